@@ -43,8 +43,7 @@ func TestOrder(t *testing.T) {
 	broken.Store(false)
 	d.pass(5 * time.Second)
 	d.until("the rest follows", r.took("bad", "opened", "taggeda", "taggedb"))
-	d.pass(time.Second)
-	d.until("nothing waits", func() bool {
+	d.untilReported("nothing waits", func() bool {
 		w := d.webhook("crm")
 		return w.Delivered == 6 && fsm.BacklogOf(d.Latest(), w, 100).Waiting == 0
 	})
@@ -87,8 +86,7 @@ func TestBackOff(t *testing.T) {
 			}
 			return fsm.Delivery{}
 		}
-		d.pass(time.Second) // reports
-		d.until("the state knows of the try", func() bool { return int(letter().Tries) == i+1 })
+		d.untilReported("the state knows of the try", func() bool { return int(letter().Tries) == i+1 })
 		if got := letter(); got.Failure != fsm.WebhookStatus || got.Status != http.StatusBadRequest || time.Duration(got.DueMs-got.LastMs)*time.Millisecond != wait {
 			t.Errorf("after try %d: %+v, want the next after %s", i+1, got, wait)
 		}
@@ -96,17 +94,15 @@ func TestBackOff(t *testing.T) {
 		d.until("the next try", func() bool { return tries() == i+2 })
 	}
 	d.until("what comes later is sent", r.took("bad", "taggedlater"))
-	d.pass(time.Second)
 	dead := func() int { return fsm.BacklogOf(d.Latest(), d.webhook("crm"), 100).Dead }
-	d.until("it is given up", func() bool { return dead() == 1 })
+	d.untilReported("it is given up", func() bool { return dead() == 1 })
 	if d.webhook("crm").Off != fsm.WebhookIsOn {
 		t.Error("the webhook is off, and others got through")
 	}
 	broken.Store(false)
 	d.accept(fsm.ResendDeliveries{Webhook: "crm"})
 	d.until("it is sent again", r.took("bad", "taggedlater", "opened"))
-	d.pass(time.Second)
-	d.until("it is no letter any more", func() bool { return dead() == 0 })
+	d.untilReported("it is no letter any more", func() bool { return dead() == 0 })
 }
 
 // TestNothingGetsThrough: after three days the webhook is switched off, and nothing is lost:
@@ -130,9 +126,8 @@ func TestNothingGetsThrough(t *testing.T) {
 	}
 	d.open(want...)
 	d.until("it is tried", func() bool { return r.tried() >= fsm.MaxDeliveries })
-	d.pass(time.Second)
 	under := func() int { return len(slices.Collect(d.Latest().Deliveries.Of(d.webhook("crm").Handle))) }
-	d.until("the state knows", func() bool { return under() == fsm.MaxDeliveries })
+	d.untilReported("the state knows", func() bool { return under() == fsm.MaxDeliveries })
 	hours := 0
 	for ; hours < 300 && d.webhook("crm").Off == fsm.WebhookIsOn; hours++ {
 		d.pass(time.Hour)
@@ -177,13 +172,17 @@ func TestServerComesBack(t *testing.T) {
 	d.hook("crm", r.URL)
 	d.sender(allow(t, r))
 	d.open("a", "b", "c")
-	for _, wait := range waits[:4] {
-		had := r.tried()
-		d.until("a try", func() bool { return r.tried() >= had })
-		time.Sleep(30 * time.Millisecond) //tidy:sleep nothing tells that no more calls come
+	allFailed := func(times int) func() bool {
+		return func() bool {
+			rows := slices.Collect(d.Latest().Deliveries.Of(d.webhook("crm").Handle))
+			return len(rows) == 3 && !slices.ContainsFunc(rows, func(row fsm.Delivery) bool { return int(row.Tries) != times })
+		}
+	}
+	for i, wait := range waits[:4] {
+		d.untilReported("each is tried", allFailed(i+1))
 		d.pass(wait)
 	}
-	time.Sleep(30 * time.Millisecond) //tidy:sleep nothing tells that no more calls come
+	d.untilReported("each is tried", allFailed(5))
 	up.Store(true)
 	d.pass(6 * time.Minute) // the next tries would be hours away
 	for _, id := range []string{"a", "b", "c"} {
@@ -211,9 +210,8 @@ func TestNotTaken(t *testing.T) {
 		}
 		return why
 	}
-	d.pass(time.Second)
-	d.until("the redirect has failed", func() bool { return failure("moved") == fsm.WebhookRedirect })
-	d.until("the stranger is not called", func() bool { return failure("stranger") == fsm.WebhookNotAllowed })
+	d.untilReported("the redirect has failed", func() bool { return failure("moved") == fsm.WebhookRedirect })
+	d.untilReported("the stranger is not called", func() bool { return failure("stranger") == fsm.WebhookNotAllowed })
 	if moved.tried() != 1 || stranger.tried() != 0 {
 		t.Errorf("%d calls, and %d of a host that is not listed", moved.tried(), stranger.tried())
 	}
@@ -328,8 +326,7 @@ func TestAnotherLeader(t *testing.T) {
 			return len(got) >= 2 && got[0] == "opened" && got[len(got)-1] == "taggedx"
 		})
 	}
-	d.pass(time.Second)
-	d.until("the state knows", func() bool { return fsm.BacklogOf(d.Latest(), d.webhook("crm"), 1000).Waiting == 0 })
+	d.untilReported("the state knows", func() bool { return fsm.BacklogOf(d.Latest(), d.webhook("crm"), 1000).Waiting == 0 })
 	if d.reports > 60 {
 		t.Errorf("%d entries for 200 events", d.reports)
 	}
@@ -404,8 +401,7 @@ func TestRetryAfter(t *testing.T) {
 		}
 		return fsm.Delivery{}
 	}
-	d.pass(time.Second)
-	d.until("the state knows", func() bool { return waits().Status == http.StatusTooManyRequests })
+	d.untilReported("the state knows", func() bool { return waits().Status == http.StatusTooManyRequests })
 	if w := waits(); w.DueMs-w.LastMs != 120_000 || w.Tries != 0 {
 		t.Errorf("%+v, want the next try after two minutes, and that this one does not count", w)
 	}
@@ -448,6 +444,5 @@ func TestLongLine(t *testing.T) {
 	}
 	d.tag("bad", "b")
 	d.until("the others are sent", func() bool { return len(r.of("bad")) == MaxFollowing+1 })
-	d.pass(time.Second)
-	d.until("it is given up", func() bool { return fsm.BacklogOf(d.Latest(), d.webhook("crm"), 100).Dead == 1 })
+	d.untilReported("it is given up", func() bool { return fsm.BacklogOf(d.Latest(), d.webhook("crm"), 100).Dead == 1 })
 }

@@ -34,6 +34,7 @@ type desk struct {
 	changed chan struct{}
 	n       int
 	reports int
+	running *Sender // the newest; only the test's own goroutine touches it
 }
 
 func newDesk(t testing.TB) *desk {
@@ -151,6 +152,30 @@ func (d *desk) until(what string, so func() bool) {
 	}
 }
 
+// untilReported waits for something that the state learns by a report. A receiver has seen a call
+// before the sender has its answer, so the clock is turned only when the sender waits for that alone.
+func (d *desk) untilReported(what string, so func() bool) {
+	d.t.Helper()
+	d.until(what, func() bool {
+		if waitsToReport(d.running) {
+			d.pass(reportPause)
+		}
+		return so()
+	})
+}
+
+func waitsToReport(s *Sender) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	nowMs := s.Now().UnixMilli()
+	for _, c := range s.courses {
+		if len(s.flying) == 0 && !c.worthTelling(nowMs) && c.worthTelling(nowMs+reportPause.Milliseconds()) {
+			return true
+		}
+	}
+	return false
+}
+
 // options are those of a sender that may call hosts.
 func (d *desk) options(hosts webhook.Hosts) Options {
 	list := func() webhook.Hosts { return hosts }
@@ -171,6 +196,7 @@ func (d *desk) sender(hosts webhook.Hosts) (stop func()) {
 	if err != nil {
 		d.t.Fatal(err)
 	}
+	d.running = s
 	ctx, cancel := context.WithCancel(context.Background())
 	done := make(chan struct{})
 	go func() {
