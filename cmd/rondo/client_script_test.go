@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/rogpeppe/go-internal/testscript"
 )
@@ -33,12 +34,25 @@ func TestClientScripts(t *testing.T) {
 			env.Setenv("NOBODY", "http://"+nobody)
 			env.Setenv("HOOK", hook)
 			env.Setenv("TZ", "UTC")
+			setDutyDays(env)
 			return nil
 		},
 		Cmds:                map[string]func(*testscript.TestScript, bool, []string){"exits": exits, "grab": grab},
 		RequireExplicitExec: true,
 		RequireUniqueNames:  true,
 	})
+}
+
+// setDutyDays names days of three weeks to come, since a schedule knows nothing of the past.
+// The first of them is one of d-ana, in the duty of schedules.txtar.
+func setDutyDays(env *testscript.Env) {
+	saturday := time.Date(2027, time.January, 9, 0, 0, 0, 0, time.UTC)
+	for time.Until(saturday) < 24*time.Hour || saturday.YearDay() == 1 { // New Year is closed there
+		saturday = saturday.AddDate(0, 0, 14)
+	}
+	for name, days := range map[string]int{"SAT1": 0, "MON2": 2, "SAT2": 7, "SAT3": 14} {
+		env.Setenv(name, saturday.AddDate(0, 0, days).Format(time.DateOnly))
+	}
 }
 
 // deafAddress returns an address that takes no connection, and that nobody else gets

@@ -135,6 +135,12 @@ func both(a, b any) any {
 	}
 }
 
+// dependsOnTheHour says whether a list may be empty now, though it was not when the release was
+// recorded.
+func dependsOnTheHour(at string) bool {
+	return strings.HasSuffix(at, ".on_shift")
+}
+
 // lacks says what of a shape is not in v.
 func lacks(at string, want, v any) (wrong []string) {
 	switch w := want.(type) {
@@ -155,7 +161,7 @@ func lacks(at string, want, v any) (wrong []string) {
 		slices.Sort(wrong)
 	case []any:
 		items, ok := v.([]any)
-		if !ok || len(w) > 0 && len(items) == 0 {
+		if !ok || len(w) > 0 && len(items) == 0 && !dependsOnTheHour(at) {
 			return []string{fmt.Sprintf("%s is %v, was a list of %d", at, v, len(w))}
 		}
 		for i := range min(len(w)*len(items), len(items)) {
