@@ -44,10 +44,18 @@ func (j journalAt) create(size int64) (journalFile, error) {
 	if err == nil {
 		err = syncDir(filepath.Dir(string(j)))
 	}
-	if err != nil {
-		return nil, errors.Join(err, f.Close(), j.remove())
+	var direct journalFile
+	if err == nil {
+		direct, err = openDirect(string(j))
 	}
-	return syncedFile{f}, nil
+	switch {
+	case err != nil:
+		return nil, errors.Join(err, f.Close(), j.remove())
+	case direct == nil:
+		return syncedFile{f}, nil
+	}
+	_ = f.Close() // all that it wrote is synced
+	return direct, nil
 }
 
 func (j journalAt) remove() error {

@@ -33,8 +33,9 @@ type names struct {
 func (n *names) create(path string, flags int, mode uint32) (*os.File, error) {
 	_, err := os.Lstat(path)
 	fresh := errors.Is(err, fs.ErrNotExist)
-	// Data is cut off by a call that is undone, never by opening.
-	file, err := os.OpenFile(path, flags&^(os.O_TRUNC|os.O_APPEND|os.O_WRONLY)|os.O_RDWR|os.O_CREATE, os.FileMode(mode))
+	// Data is cut off by a call that is undone, never by opening. Nor is O_DIRECT passed on:
+	// what is written with it can be lost like all else.
+	file, err := os.OpenFile(path, flags&os.O_EXCL|os.O_RDWR|os.O_CREATE, os.FileMode(mode))
 	if err != nil {
 		return nil, err
 	}
