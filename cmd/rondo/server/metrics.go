@@ -38,6 +38,7 @@ func openMetrics() (*prometheus.Registry, http.Handler, error) {
 type sink struct {
 	*bridge.PrometheusSink
 	ofLeader *bridge.PrometheusSink // gauges that nobody sets any more once it leads no longer
+	samples  *summaries
 }
 
 func newSink(registry *prometheus.Registry, forget time.Duration) (*sink, error) {
@@ -49,14 +50,24 @@ func newSink(registry *prometheus.Registry, forget time.Duration) (*sink, error)
 	if err != nil {
 		return nil, fmt.Errorf("open metrics: %w", err)
 	}
-	return &sink{lasting, ofLeader}, nil
+	samples := &summaries{byKey: map[string]prometheus.Summary{}}
+	if err := registry.Register(samples); err != nil {
+		return nil, fmt.Errorf("open metrics: %w", err)
+	}
+	return &sink{lasting, ofLeader, samples}, nil
 }
 
-// SetGauge implements metrics.MetricSink.
-func (s *sink) SetGauge(key []string, value float32) {
+// SetGaugeWithLabels implements metrics.MetricSink. The library calls it for gauges without
+// labels, too.
+func (s *sink) SetGaugeWithLabels(key []string, value float32, labels []metrics.Label) {
 	if len(key) > 1 && key[0] == "raft" && key[1] == "leader" {
-		s.ofLeader.SetGauge(key, value)
+		s.ofLeader.SetGaugeWithLabels(key, value, labels)
 		return
 	}
-	s.PrometheusSink.SetGauge(key, value)
+	s.PrometheusSink.SetGaugeWithLabels(key, value, labels)
+}
+
+// AddSampleWithLabels implements metrics.MetricSink, likewise for all samples.
+func (s *sink) AddSampleWithLabels(key []string, value float32, labels []metrics.Label) {
+	s.samples.of(key, labels).Observe(float64(value))
 }

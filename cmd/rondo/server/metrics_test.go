@@ -1,10 +1,14 @@
 package server
 
 import (
+	"errors"
+	"fmt"
 	"slices"
 	"testing"
 	"time"
 
+	metrics "github.com/hashicorp/go-metrics/compat"
+	bridge "github.com/hashicorp/go-metrics/compat/prometheus"
 	"github.com/prometheus/client_golang/prometheus"
 )
 
@@ -12,10 +16,11 @@ import (
 // is forgotten when it has not been said for a while.
 func TestCountersStay(t *testing.T) {
 	registry := prometheus.NewRegistry()
-	s, err := newSink(registry, time.Nanosecond)
+	sink, err := newSink(registry, time.Nanosecond)
 	if err != nil {
 		t.Fatal(err)
 	}
+	s := measuring(t, sink)
 	s.IncrCounter([]string{"raft", "state", "leader"}, 2)
 	s.AddSample([]string{"raft", "commitTime"}, 5)
 	s.SetGauge([]string{"raft", "peers"}, 3)
@@ -35,5 +40,44 @@ func TestCountersStay(t *testing.T) {
 	slices.Sort(names)
 	if want := []string{"raft_commit_time_seconds", "raft_peers", "raft_state_leader_total"}; !slices.Equal(names, want) {
 		t.Errorf("there are %v, want %v", names, want)
+	}
+}
+
+// measuring returns what the libraries speak to. It decides which methods of a sink are called.
+func measuring(t *testing.T, sink metrics.MetricSink) *metrics.Metrics {
+	t.Helper()
+	m, err := metrics.New(&metrics.Config{FilterDefault: true}, sink)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return m
+}
+
+// Summaries have the names, labels and quantiles that the bridge gave them in earlier releases.
+func TestSummariesAsTheBridge(t *testing.T) {
+	ours, theirs := prometheus.NewRegistry(), prometheus.NewRegistry()
+	ourSink, ourErr := newSink(ours, time.Hour)
+	theirSink, theirErr := bridge.NewPrometheusSinkFrom(bridge.PrometheusOpts{Registerer: theirs})
+	if err := errors.Join(ourErr, theirErr); err != nil {
+		t.Fatal(err)
+	}
+	shown := func(m *metrics.Metrics, registry *prometheus.Registry) string {
+		for i := range 100 {
+			m.AddSample([]string{"raft", "a.b c", "d-e/f=g"}, float32(i))
+			m.AddSampleWithLabels([]string{"raft", "rpc"}, float32(i), []metrics.Label{{Name: "peer_id", Value: fmt.Sprint("n-", i%3)}})
+		}
+		families, err := registry.Gather()
+		if err != nil || len(families) != 2 {
+			t.Fatalf("%v: %v", families, err)
+		}
+		for _, family := range families {
+			for _, metric := range family.GetMetric() {
+				metric.Summary.CreatedTimestamp = nil
+			}
+		}
+		return fmt.Sprint(families)
+	}
+	if got, want := shown(measuring(t, ourSink), ours), shown(measuring(t, theirSink), theirs); got != want {
+		t.Errorf("summaries are\n%s\nwant\n%s", got, want)
 	}
 }
