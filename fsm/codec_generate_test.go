@@ -12,11 +12,13 @@ import (
 	"strings"
 	"testing"
 	"unicode/utf8"
+
+	"github.com/fxamacker/cbor/v2"
 )
 
 // generated are the types of which there are most.
 var generated = []reflect.Type{
-	reflect.TypeFor[Record](), reflect.TypeFor[Conversation](), reflect.TypeFor[KeyRow](), reflect.TypeFor[Contact](),
+	reflect.TypeFor[Entry](), reflect.TypeFor[Record](), reflect.TypeFor[Conversation](), reflect.TypeFor[KeyRow](), reflect.TypeFor[Contact](),
 	reflect.TypeFor[OpenConversation](), reflect.TypeFor[CloseConversation](), reflect.TypeFor[ReceiveMessage](),
 }
 
@@ -212,7 +214,12 @@ func valueOf(t reflect.Type, at string) (write, read string, structure reflect.T
 	if t.Kind() == reflect.Pointer || t.Kind() == reflect.Slice {
 		home = t.Elem()
 	}
-	if t.Kind() == reflect.Map || slices.Contains(leftToLibrary, home) {
+	switch {
+	case t == reflect.TypeFor[cbor.RawMessage]():
+		return call("Raw")
+	case t == reflect.TypeFor[map[string]string]():
+		return call("Texts")
+	case t.Kind() == reflect.Map || slices.Contains(leftToLibrary, home):
 		return "", "", nil
 	}
 	switch t.Kind() {
@@ -269,7 +276,7 @@ func TestGeneratedCodeIsAsGoodAsTheLibrary(t *testing.T) {
 				data = append(data, 7) // something follows
 				if random.IntN(2) == 0 {
 					data[random.IntN(len(data))] = byte(random.Uint32())
-					data = data[:random.IntN(len(data)+1)]
+					data = data[:pick(random, len(data), random.IntN(len(data)+1))]
 				}
 				got, want := reflect.New(of), reflect.New(of)
 				rest, ok := got.Interface().(codeRead).read(data)
@@ -302,6 +309,10 @@ func fillSome(random *rand.Rand, v reflect.Value, depth, few int) {
 		}
 		return
 	}
+	if v.Type() == reflect.TypeFor[cbor.RawMessage]() {
+		v.SetBytes(someBody(random))
+		return
+	}
 	if random.IntN(few+1) > 0 || depth > 3 {
 		return
 	}
@@ -317,7 +328,7 @@ func fillSome(random *rand.Rand, v reflect.Value, depth, few int) {
 	case reflect.Map:
 		v.Set(reflect.MakeMap(v.Type()))
 		for range random.IntN(3) {
-			v.SetMapIndex(reflect.ValueOf(pick(random, "a", "b")), reflect.ValueOf("c"))
+			v.SetMapIndex(reflect.ValueOf(pick(random, "a", "b", "aa", "", "ü", strings.Repeat("a", 24))), reflect.ValueOf("c"))
 		}
 	case reflect.Array:
 		for i := range v.Len() {
@@ -339,4 +350,15 @@ func fillSome(random *rand.Rand, v reflect.Value, depth, few int) {
 	default:
 		v.SetUint(random.Uint64() >> (64 - random.IntN(v.Type().Bits()+1)) & (math.MaxUint64 >> (64 - v.Type().Bits())))
 	}
+}
+
+// someBody returns that of a command, or now and then none, or one beyond the limits of the codec.
+func someBody(random *rand.Rand) []byte {
+	if random.IntN(20) == 0 {
+		deep := append(bytes.Repeat([]byte{0x81}, maxDecodedNesting-random.IntN(6)), 0)
+		return pick(random, nil, deep, encode(make([]bool, maxDecodedElements+random.IntN(2))))
+	}
+	var command OpenConversation
+	fillSome(random, reflect.ValueOf(&command).Elem(), 0, 3)
+	return encode(command)
 }

@@ -2,6 +2,170 @@
 
 package fsm
 
+func writeEntry(w *codeWriter, v *Entry) {
+	at, fields := w.begin(), 4
+	w.field(1)
+	writeNumber(w, &v.Format)
+	w.field(2)
+	writeNumber(w, &v.MinSemantics)
+	w.field(3)
+	writeSigned(w, &v.TimeMs)
+	if v.Reserved != 0 {
+		fields++
+		w.field(4)
+		writeNumber(w, &v.Reserved)
+	}
+	w.field(5)
+	writeLength(w, v.Items)
+	for i := range v.Items {
+		writeItem(w, &v.Items[i])
+	}
+	w.end(at, fields)
+}
+
+func readEntry(r *codeReader, v *Entry) {
+	for f := r.fields(); r.next(&f); {
+		switch f.number {
+		case 1:
+			readNumber(r, &v.Format)
+		case 2:
+			readNumber(r, &v.MinSemantics)
+		case 3:
+			readSigned(r, &v.TimeMs)
+		case 4:
+			readNumber(r, &v.Reserved)
+		case 5:
+			readLength(r, &v.Items)
+			for i := range v.Items {
+				readItem(r, &v.Items[i])
+			}
+		default:
+			r.ok = false
+		}
+	}
+}
+
+func writeItem(w *codeWriter, v *Item) {
+	at, fields := w.begin(), 7
+	w.field(1)
+	writeNumber(w, &v.Kind)
+	w.field(2)
+	writeNumber(w, &v.Workspace)
+	w.field(3)
+	writeText(w, &v.Principal)
+	w.field(4)
+	writeText(w, &v.Via)
+	w.field(5)
+	writeBytes(w, v.Key)
+	w.field(6)
+	writeSigned(w, &v.NotAfterMs)
+	w.field(7)
+	writeRaw(w, &v.Body)
+	if v.If.Demand != 0 || v.If.Revision != 0 {
+		fields++
+		w.field(8)
+		writePrecondition(w, &v.If)
+	}
+	if v.Amends != nil {
+		fields++
+		w.field(9)
+		if writeNull(w, v.Amends == nil) {
+			writeAmendment(w, &(*v.Amends))
+		}
+	}
+	w.end(at, fields)
+}
+
+func readItem(r *codeReader, v *Item) {
+	for f := r.fields(); r.next(&f); {
+		switch f.number {
+		case 1:
+			readNumber(r, &v.Kind)
+		case 2:
+			readNumber(r, &v.Workspace)
+		case 3:
+			readText(r, &v.Principal)
+		case 4:
+			readText(r, &v.Via)
+		case 5:
+			readBytes(r, &v.Key)
+		case 6:
+			readSigned(r, &v.NotAfterMs)
+		case 7:
+			readRaw(r, &v.Body)
+		case 8:
+			readPrecondition(r, &v.If)
+		case 9:
+			if readPointer(r, &v.Amends) {
+				readAmendment(r, &(*v.Amends))
+			}
+		default:
+			r.ok = false
+		}
+	}
+}
+
+func writePrecondition(w *codeWriter, v *Precondition) {
+	at, fields := w.begin(), 1
+	w.field(1)
+	writeNumber(w, &v.Demand)
+	if v.Revision != 0 {
+		fields++
+		w.field(2)
+		writeNumber(w, &v.Revision)
+	}
+	w.end(at, fields)
+}
+
+func readPrecondition(r *codeReader, v *Precondition) {
+	for f := r.fields(); r.next(&f); {
+		switch f.number {
+		case 1:
+			readNumber(r, &v.Demand)
+		case 2:
+			readNumber(r, &v.Revision)
+		default:
+			r.ok = false
+		}
+	}
+}
+
+func writeAmendment(w *codeWriter, v *Amendment) {
+	at, fields := w.begin(), 2
+	w.field(1)
+	writeBytes(w, v.Asked[:])
+	w.field(2)
+	writeNumber(w, &v.Revision)
+	w.end(at, fields)
+}
+
+func readAmendment(r *codeReader, v *Amendment) {
+	for f := r.fields(); r.next(&f); {
+		switch f.number {
+		case 1:
+			readArray(r, v.Asked[:])
+		case 2:
+			readNumber(r, &v.Revision)
+		default:
+			r.ok = false
+		}
+	}
+}
+
+func (v *Entry) write(to []byte) (text []byte, whole bool) {
+	w := codeWriter{text: to}
+	writeEntry(&w, v)
+	return w.text, !w.left
+}
+
+func (v *Entry) read(data []byte) (rest []byte, ok bool) {
+	r := codeReader{data: data, ok: true}
+	if readEntry(&r, v); !r.ok {
+		*v = Entry{}
+	}
+	return r.data[r.at:], r.ok
+}
+
 func writeRecord(w *codeWriter, v *Record) {
 	at, fields := w.begin(), 5
 	w.field(1)
@@ -1692,7 +1856,11 @@ func writeOpenConversation(w *codeWriter, v *OpenConversation) {
 		w.field(5)
 		writeText(w, &v.Direction)
 	}
-	w.left = w.left || len(v.Attributes) > 0
+	if len(v.Attributes) > 0 {
+		fields++
+		w.field(6)
+		writeTexts(w, &v.Attributes)
+	}
 	if len(v.Tags) > 0 {
 		fields++
 		w.field(15)
@@ -1753,6 +1921,8 @@ func readOpenConversation(r *codeReader, v *OpenConversation) {
 			}
 		case 5:
 			readText(r, &v.Direction)
+		case 6:
+			readTexts(r, &v.Attributes)
 		case 15:
 			readLength(r, &v.Tags)
 			for i := range v.Tags {

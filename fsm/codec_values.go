@@ -1,9 +1,14 @@
 package fsm
 
 import (
+	"bytes"
+	"cmp"
 	"encoding/binary"
 	"math"
+	"slices"
 	"unicode/utf8"
+
+	"github.com/fxamacker/cbor/v2"
 
 	"github.com/rondohq/rondo/fsm/peek"
 )
@@ -109,6 +114,28 @@ func writeBytes[B ~uint8](w *codeWriter, list []B) {
 	for _, b := range list {
 		w.text = append(w.text, byte(b))
 	}
+}
+
+// writeTexts writes a map in the order of its encoded keys: the shorter ones first.
+func writeTexts(w *codeWriter, texts *map[string]string) {
+	if !writeNull(w, *texts == nil) {
+		return
+	}
+	list := sortedAttributes(*texts)
+	slices.SortStableFunc(list, func(a, b Attribute) int { return cmp.Compare(len(a.Name), len(b.Name)) })
+	w.head(peek.Map, uint64(len(list)))
+	for i := range list {
+		writeText(w, &list[i].Name)
+		writeText(w, &list[i].Value)
+	}
+}
+
+// writeRaw writes what is encoded already, if it is one plain value.
+func writeRaw(w *codeWriter, raw *cbor.RawMessage) {
+	r := codeReader{data: *raw, ok: true}
+	skipPlain(&r, plainNesting)
+	w.left = w.left || !r.ok || r.at < len(r.data)
+	w.text = append(w.text, *raw...)
 }
 
 // writeLength writes the head of a list, whose elements follow.
@@ -252,4 +279,53 @@ func readPointer[E any](r *codeReader, to **E) (some bool) {
 	}
 	*to = new(E)
 	return true
+}
+
+func readTexts(r *codeReader, to *map[string]string) {
+	n := r.head(peek.Map)
+	if r.ok = r.ok && n <= MaxAttributes; !r.ok {
+		return
+	}
+	*to = make(map[string]string, n)
+	for range n {
+		var name, value string
+		readText(r, &name)
+		readText(r, &value)
+		(*to)[name] = value
+	}
+	r.ok = r.ok && uint64(len(*to)) == n // no key stands twice
+}
+
+// readRaw copies a plain value as it is encoded.
+func readRaw(r *codeReader, to *cbor.RawMessage) {
+	from := r.at
+	if skipPlain(r, plainNesting); r.ok {
+		*to = bytes.Clone(r.data[from:r.at])
+	}
+}
+
+// plainNesting is so far below maxDecodedNesting that it does not matter where a value stands.
+const plainNesting = 16
+
+// skipPlain passes a value that the library would surely take: without tags and floats, and
+// within the limits of the codec.
+func skipPlain(r *codeReader, nesting int) {
+	if r.simple(codedFalse) || r.simple(codedTrue) || r.simple(codedNull) {
+		return
+	}
+	major, n, rest, whole := peek.Head(r.data[r.at:])
+	r.at = len(r.data) - len(rest)
+	r.ok = r.ok && whole && major <= peek.Map
+	switch major {
+	case peek.Bytes, peek.Text:
+		r.take(n)
+	case peek.Array, peek.Map:
+		r.ok = r.ok && nesting > 0 && n <= maxDecodedElements
+		if major == peek.Map {
+			n *= 2
+		}
+		for ; r.ok && n > 0; n-- {
+			skipPlain(r, nesting-1)
+		}
+	}
 }

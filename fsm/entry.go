@@ -82,7 +82,7 @@ func EncodeEntry(e Entry) []byte {
 	if e.Items == nil {
 		e.Items = []Item{} // an absent list and an empty one must be the same bytes
 	}
-	body := encode(e)
+	body := encode(&e)
 	data := make([]byte, entryHeader, entryHeader+len(body))
 	data[0] = EntryFormat
 	binary.BigEndian.PutUint32(data[1:], crc32.Checksum(body, castagnoli))
@@ -110,7 +110,7 @@ func DecodeEntry(data []byte) (Entry, error) {
 		return Entry{}, err
 	}
 	var e Entry
-	if err := decoding.Unmarshal(data[entryHeader:], &e); err != nil {
+	if err := decode(data[entryHeader:], &e); err != nil {
 		return Entry{}, undecodable("entry", err)
 	}
 	switch {
