@@ -160,9 +160,9 @@ func (t Contacts) Writer(from Sender) (Contact, bool) {
 		{address: from.Address}, // of one whose normal form nobody has found out yet
 		{address: from.Address, written: true},
 	}
-	if from.Normal == from.Address {
+	if from.Normal == from.Address || from.Normal == "" {
 		keys = slices.Delete(keys, 1, 2)
-	} else if from.Normal != "" {
+	} else {
 		keys = keys[:2] // others who write so may be people in another country
 	}
 	for _, key := range keys {

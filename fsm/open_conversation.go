@@ -109,8 +109,9 @@ func checkFields(check *checker, pointer string, fields map[string]string) {
 		return
 	}
 	for _, a := range sortedAttributes(fields) {
-		check.id(fieldPointer(pointer, a.Name), a.Name)
-		check.text(fieldPointer(pointer, a.Name), a.Value, MaxAttributeRunes)
+		at := fieldPointer(pointer, a.Name)
+		check.id(at, a.Name)
+		check.text(at, a.Value, MaxAttributeRunes)
 	}
 }
 
@@ -118,7 +119,7 @@ func fieldPointer(pointer, name string) string {
 	if len(name) > MaxIDBytes {
 		name = clip(name)
 	}
-	return pointer + "/" + strings.NewReplacer("~", "~0", "/", "~1").Replace(name) // RFC 6901
+	return pointer + "/" + strings.ReplaceAll(strings.ReplaceAll(name, "~", "~0"), "/", "~1") // RFC 6901
 }
 
 func sortedAttributes(attributes map[string]string) []Attribute {
@@ -156,7 +157,7 @@ func (c OpenConversation) apply(tx *Tx) (Result, error) {
 			return Result{}, err
 		}
 	} else {
-		contact, _ = blockedSender(tx.State, *c.From)
+		contact, _ = tx.Contacts.Writer(*c.From)
 	}
 	desk, err := c.RepliesTo.resolve(tx)
 	if err != nil {
@@ -169,8 +170,8 @@ func (c OpenConversation) apply(tx *Tx) (Result, error) {
 	if contact.Blocked {
 		return turnedAway(tx, contact, inbox), nil
 	}
-	if c.From != nil {
-		contact = contactOf(tx, *c.From, c.MintedContact)
+	if contact.Handle == 0 {
+		contact = newContact(tx, *c.From, c.MintedContact)
 	}
 	direction, _ := numberOf(directions, c.Direction)
 	row := openOne(tx, cmp.Or(c.ID, c.MintedID), inbox, contact)

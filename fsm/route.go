@@ -276,6 +276,11 @@ func contactOf(tx *Tx, from Sender, minted ContactID) Contact {
 	if contact, ok := tx.Contacts.Writer(from); ok {
 		return contact
 	}
+	return newContact(tx, from, minted)
+}
+
+// newContact makes the contact of an address that nobody has.
+func newContact(tx *Tx, from Sender, minted ContactID) Contact {
 	contact := Contact{Handle: ContactHandle(tx.mint()), ID: minted, Name: from.Name, CreatedMs: tx.NowMs, Revision: tx.Seq}
 	contact.setAddresses([]string{from.Address}, from.normals())
 	unread(tx, contact.Handle, from.normals())
