@@ -21,7 +21,7 @@ func numberKeys[K numberKey]() indexPacking[K, numbers] {
 
 func calledKeys[ID ~string, H numberKey]() indexPacking[called[ID, H], texts] {
 	return packTexts(
-		func(c called[ID, H]) texts { return texts{text: string(c.id), tail: uint64(c.handle)} },
+		func(c called[ID, H]) texts { return texts{prefixOf(string(c.id)), string(c.id), uint64(c.handle)} },
 		func(t texts) called[ID, H] { return called[ID, H]{ID(t.text), H(t.tail)} })
 }
 
@@ -106,11 +106,15 @@ var (
 		func(o owned) numbers { return numbers{uint64(o.owner), uint64(o.contact), 0} },
 		func(n numbers) owned { return owned{AgentHandle(n.a), ContactHandle(n.b)} })
 	addressKeys = packTexts(
-		func(c contactAddress) texts { return texts{uint64(bit(c.written)), c.address, uint64(c.handle)} },
-		func(t texts) contactAddress { return contactAddress{t.text, ContactHandle(t.tail), t.head == 1} })
+		func(c contactAddress) texts {
+			return texts{kindAndPrefix(uint8(bit(c.written)), c.address), c.address, uint64(c.handle)}
+		},
+		func(t texts) contactAddress {
+			return contactAddress{t.text, ContactHandle(t.tail), kindIn(t.head) == 1}
+		})
 	aspectKeys = packTexts(
-		func(a aspect) texts { return texts{uint64(a.kind), a.value, uint64(a.handle)} },
-		func(t texts) aspect { return aspect{aspectKind(t.head), t.text, ContactHandle(t.tail)} })
+		func(a aspect) texts { return texts{kindAndPrefix(uint8(a.kind), a.value), a.value, uint64(a.handle)} },
+		func(t texts) aspect { return aspect{aspectKind(kindIn(t.head)), t.text, ContactHandle(t.tail)} })
 	followKeys = packing[followKey, numbers]{numbersOrder,
 		func(k followKey) numbers { return numbers{uint64(k.contact), uint64(k.agent), 0} }}
 	followingKeys = packNumbers(

@@ -99,7 +99,8 @@ func vary(random *rand.Rand, v reflect.Value) {
 	case reflect.Bool:
 		v.SetBool(!v.Bool())
 	case reflect.String:
-		v.SetString(pick(random, "", "\x00", "\x00\x00", "\x00\x01", "\x01", "a", "a\x00", "a\x00b", "a\x01", "ab", "b", "é", "\x7f", "\x80", "\xff", "\xff\x00", "\xff\xff"))
+		v.SetString(pick(random, "", "\x00", "\x00\x00", "\x00\x01", "\x01", "a", "a\x00", "a\x00b", "a\x01", "ab", "b", "é", "\x7f", "\x80", "\xff", "\xff\x00", "\xff\xff",
+			"abcdefg", "abcdefg\x00", "abcdefgh", "abcdefgh\x00", "abcdefghi", "abcdefgi", "abcdefh"))
 	case reflect.Int64:
 		v.SetInt(pick[int64](random, math.MinInt64, -1<<56, -256, -1, 0, 1, 255, 256, 1<<56, math.MaxInt64))
 	default:

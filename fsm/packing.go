@@ -58,8 +58,8 @@ func (t texts) before(other texts) bool {
 	if t.head != other.head {
 		return t.head < other.head
 	}
-	if t.text != other.text {
-		return t.text < other.text
+	if order := strings.Compare(t.text, other.text); order != 0 {
+		return order < 0
 	}
 	return t.tail < other.tail
 }
@@ -69,6 +69,9 @@ func (t texts) before(other texts) bool {
 // could not inline before.
 func findNumbers(keys []numbers, key numbers) (at int, found bool) {
 	end := len(keys)
+	if end > 0 && keys[end-1].before(key) {
+		return end, false // handles and times rise, so most new keys come last
+	}
 	for at < end {
 		if middle := int(uint(at+end) >> 1); keys[middle].before(key) {
 			at = middle + 1
@@ -97,6 +100,19 @@ func findTexts(keys []texts, key texts) (at int, found bool) {
 func pairOf(high, low uint32) uint64        { return uint64(high)<<32 | uint64(low) }
 func highOf[N ~uint32 | ~uint8](n uint64) N { return N(n >> 32) }
 func lowOf[N ~uint32 | ~uint8](n uint64) N  { return N(n) }
+
+// prefixOf returns the first eight bytes of a text as a number that sorts as they do. As the head
+// of a key it decides most comparisons without a look at the text, which is seldom in the
+// processor's cache.
+func prefixOf(text string) uint64 {
+	var first [8]byte
+	copy(first[:], text)
+	return binary.BigEndian.Uint64(first[:])
+}
+
+// kindAndPrefix is the head of a key that sorts by its kind first, and kindIn returns that.
+func kindAndPrefix(kind uint8, text string) uint64 { return uint64(kind)<<56 | prefixOf(text)>>8 }
+func kindIn(head uint64) uint8                     { return uint8(head >> 56) }
 
 // packMs packs a time so that negative ones come first.
 func packMs(ms int64) uint64       { return uint64(ms) ^ 1<<63 }

@@ -46,8 +46,13 @@ func (t *pages[K, V]) copy() pages[K, V] {
 }
 
 func (t *pages[K, V]) get(key K) (value V, ok bool) {
-	if at, found, ok := t.root.next(t, key); ok && at == key {
-		return found, true
+	p := t.root
+	for b, is := p.(*branch[K, V]); is; b, is = p.(*branch[K, V]) {
+		p = b.pages[b.way(t, key)]
+	}
+	l := p.(*leaf[K, V])
+	if at, found := t.Find(l.keys[:l.n], key); found {
+		return l.values[at], true
 	}
 	return value, false
 }
