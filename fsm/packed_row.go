@@ -51,17 +51,14 @@ func (t *table[K, V, P]) restore(rows []writtenRow[V], key func(*V) K) {
 	t.rows.Gather(false)
 }
 
-func (t *table[K, V, P]) nearest(key K, falling bool) (nearest K, ok bool) {
-	take := func(i item[K, V]) bool {
-		nearest, ok = i.key, true
-		return false
+func (t *table[K, V, P]) nearest(key K, falling bool) (K, bool) {
+	from := item[K, V]{key: key}
+	if !falling {
+		found, ok := t.rows.Next(from)
+		return found.key, ok
 	}
-	if falling {
-		t.rows.Descend(item[K, V]{key: key}, take)
-	} else {
-		t.rows.Ascend(item[K, V]{key: key}, take)
-	}
-	return nearest, ok
+	found, ok := first(func(yield func(item[K, V]) bool) { t.rows.Descend(from, yield) })
+	return found.key, ok
 }
 
 // value returns the row of an item, or nil where there is none.

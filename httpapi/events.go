@@ -322,7 +322,7 @@ func (s *stream) show(n *news) (done bool) {
 	}
 	looked := 0
 	for rec := range n.view.Records.From(behind(s.position)) {
-		if looked == recordsAtOnce || s.wire.buffered() >= streamBuffer {
+		if looked == recordsAtOnce || s.wire.full() {
 			return false
 		}
 		looked++

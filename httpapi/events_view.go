@@ -1,6 +1,7 @@
 package httpapi
 
 import (
+	"bytes"
 	"net/url"
 	"sync"
 
@@ -8,15 +9,40 @@ import (
 )
 
 // An event is a record as clients see it. Streams share it, and the first that shows it makes
-// its JSON.
+// its text.
 type event struct {
 	record fsm.Record
-	json   func() []byte
+	view   *fsm.State
+
+	once   sync.Once
+	text   []byte // as a server-sent event
+	jsonAt int    // in text
 }
 
 // newEvent shows a record with the names of v, which is at least as new.
-func newEvent(v *fsm.State, rec fsm.Record) *event {
-	return &event{rec, sync.OnceValue(func() []byte { return jsonOf(viewEvent(v, rec)) })}
+func newEvent(v *fsm.State, rec fsm.Record) *event { return &event{record: rec, view: v} }
+
+// frame returns it as a server-sent event.
+func (e *event) frame() []byte {
+	e.once.Do(e.render)
+	return e.text
+}
+
+// line returns it as a line of JSON.
+func (e *event) line() []byte {
+	text := e.frame()
+	return text[e.jsonAt : len(text)-1]
+}
+
+func (e *event) render() {
+	b := buffers.Get().(*bytes.Buffer)
+	defer release(b)
+	shown := viewEvent(e.view, e.record)
+	b.WriteString("id: " + shown.ID + "\nevent: " + shown.Type + "\ndata: ")
+	e.jsonAt = b.Len()
+	_ = encodeValue(b, &shown) // it cannot fail; see jsonOf
+	b.WriteString("\n\n")
+	e.text = bytes.Clone(b.Bytes())
 }
 
 // An eventView is something that happened: a CloudEvent, version 1.0. It holds ids
@@ -79,10 +105,9 @@ type eventTelling struct {
 }
 
 func viewTelling(v *fsm.State, rec fsm.Record) eventTelling {
-	merged, _ := v.Contacts.Get(rec.Other)
-	told := eventTelling{Tags: append([]string{}, rec.Tags...), From: momentOf(rec.FromMs), Until: momentOf(rec.UntilMs), PlannedBy: orNull(rec.PlannedBy), Merged: orNull(merged.ID), Shift: orNull(rec.Shift), eventRun: viewEventRun(rec)}
+	told := eventTelling{Tags: append([]string{}, rec.Tags...), From: momentOf(rec.FromMs), Until: momentOf(rec.UntilMs), PlannedBy: orNull(rec.PlannedBy), Merged: orNull(v.Contacts.IDOf(rec.Other)), Shift: orNull(rec.Shift), eventRun: viewEventRun(rec)}
 	if rec.Event == fsm.ConversationPrioritized {
-		told.Priority = &rec.Priority
+		told.Priority = new(rec.Priority)
 	}
 	if !rec.Refunds.IsZero() {
 		id := rec.Refunds.String()
@@ -103,14 +128,11 @@ type messageView struct {
 func sourceOf(v *fsm.State) string { return "/clusters/" + url.PathEscape(v.ClusterID) }
 
 func viewEvent(v *fsm.State, rec fsm.Record) eventView {
-	contact, _ := v.Contacts.Get(rec.Contact)
-	group, _ := v.Groups.Get(rec.Group)
-	schedule, _ := v.Schedules.Get(rec.Schedule)
 	things := eventThings{
-		Conversation: conversationName(v, rec.Conversation), Contact: orNull(contact.ID), Inbox: inboxName(v, rec.Inbox),
-		Team: teamName(v, rec.Team), Agent: agentName(v, rec.Agent), Node: orNull(rec.Node), Group: orNull(group.ID),
+		Conversation: conversationName(v, rec.Conversation), Contact: orNull(v.Contacts.IDOf(rec.Contact)), Inbox: inboxName(v, rec.Inbox),
+		Team: teamName(v, rec.Team), Agent: agentName(v, rec.Agent), Node: orNull(rec.Node), Group: orNull(v.Groups.IDOf(rec.Group)),
 		View:     viewName(v, rec.View),
-		Schedule: orNull(schedule.ID), Rule: ruleName(v, rec.Rule), Webhook: webhookName(v, rec.Webhook),
+		Schedule: orNull(v.Schedules.IDOf(rec.Schedule)), Rule: ruleName(v, rec.Rule), Webhook: webhookName(v, rec.Webhook),
 	}
 	if rec.Event == fsm.PresenceChanged || rec.Event == fsm.PresencePlanned {
 		things.Status = orNull(rec.Status.String())

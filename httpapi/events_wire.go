@@ -25,7 +25,7 @@ type eventWire struct {
 	control *http.ResponseController
 	index   uint64 // of the view the stream was begun with
 	lines   bool
-	buffer  bytes.Buffer
+	unsent  *bytes.Buffer // nil: nothing
 
 	patience time.Duration // for one flush
 }
@@ -55,7 +55,7 @@ func (w *eventWire) open() {
 	h.Set("Rondo-Index", strconv.FormatUint(w.index, 10))
 	w.out.WriteHeader(http.StatusOK)
 	if !w.lines {
-		fmt.Fprintf(&w.buffer, "retry: %d\n", streamRetryMs)
+		fmt.Fprintf(w.buffer(), "retry: %d\n", streamRetryMs)
 	}
 }
 
@@ -73,7 +73,7 @@ func (w *eventWire) id(position fsm.RecordID) {
 		w.line(positionLine{Type: "stream.position", ID: showPosition(position)})
 		return
 	}
-	fmt.Fprintf(&w.buffer, "id: %s\n\n", showPosition(position))
+	fmt.Fprintf(w.buffer(), "id: %s\n\n", showPosition(position))
 }
 
 func (w *eventWire) comment(text string) {
@@ -81,16 +81,15 @@ func (w *eventWire) comment(text string) {
 		w.line(positionLine{Type: "stream.comment", Text: text})
 		return
 	}
-	fmt.Fprintf(&w.buffer, ": %s\n\n", text)
+	fmt.Fprintf(w.buffer(), ": %s\n\n", text)
 }
 
 func (w *eventWire) event(shown *event) {
 	if w.lines {
-		w.buffer.Write(shown.json())
-		w.buffer.WriteByte('\n')
+		w.buffer().Write(shown.line())
 		return
 	}
-	fmt.Fprintf(&w.buffer, "id: %s\nevent: %s\ndata: %s\n\n", shown.record.ID, shown.record.Event, shown.json())
+	w.buffer().Write(shown.frame())
 }
 
 func (w *eventWire) reset(lost *reset) {
@@ -102,28 +101,38 @@ func (w *eventWire) reset(lost *reset) {
 		}{"stream.reset", showPosition(lost.position), lost.view})
 		return
 	}
-	fmt.Fprintf(&w.buffer, "id: %s\nevent: reset\ndata: %s\n\n", showPosition(lost.position), jsonOf(lost.view))
+	fmt.Fprintf(w.buffer(), "id: %s\nevent: reset\ndata: %s\n\n", showPosition(lost.position), jsonOf(lost.view))
 }
 
 func (w *eventWire) line(v any) {
-	w.buffer.Write(jsonOf(v))
-	w.buffer.WriteByte('\n')
+	w.buffer().Write(jsonOf(v))
+	w.buffer().WriteByte('\n')
 }
 
-func (w *eventWire) buffered() int { return w.buffer.Len() }
+// buffer borrows one until the next flush: thousands of streams that wait need none.
+func (w *eventWire) buffer() *bytes.Buffer {
+	if w.unsent == nil {
+		w.unsent = buffers.Get().(*bytes.Buffer)
+	}
+	return w.unsent
+}
+
+func (w *eventWire) full() bool { return w.unsent != nil && w.unsent.Len() >= streamBuffer }
 
 // flush sends what is buffered. An error says that the client is gone or too slow.
 func (w *eventWire) flush() error {
-	if w.buffer.Len() == 0 {
+	text := w.unsent
+	if text == nil {
 		return nil
 	}
+	w.unsent = nil
+	defer release(text)
 	if err := w.control.SetWriteDeadline(time.Now().Add(w.patience)); err != nil && !errors.Is(err, http.ErrNotSupported) {
 		return err
 	}
-	if _, err := w.out.Write(w.buffer.Bytes()); err != nil {
+	if _, err := w.out.Write(text.Bytes()); err != nil {
 		return err
 	}
-	w.buffer.Reset()
 	return w.control.Flush()
 }
 

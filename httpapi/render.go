@@ -39,18 +39,15 @@ func orNull[T ~string](s T) *string {
 // The names of handles; nil is 0, which is nobody and nothing.
 
 func agentName(v *fsm.State, h fsm.AgentHandle) *string {
-	row, _ := v.Agents.Get(h)
-	return orNull(row.ID)
+	return orNull(v.Agents.IDOf(h))
 }
 
 func teamName(v *fsm.State, h fsm.TeamHandle) *string {
-	row, _ := v.Teams.Get(h)
-	return orNull(row.ID)
+	return orNull(v.Teams.IDOf(h))
 }
 
 func inboxName(v *fsm.State, h fsm.InboxHandle) *string {
-	row, _ := v.Inboxes.Get(h)
-	return orNull(row.ID)
+	return orNull(v.Inboxes.IDOf(h))
 }
 
 // orEmpty shows a list of nothing as [].

@@ -86,13 +86,12 @@ type assignmentView struct {
 }
 
 func viewConversation(v *fsm.State, row fsm.Conversation) conversationView {
-	contact, _ := v.Contacts.Get(row.Contact)
 	attributes := make(map[string]string, len(row.Attributes))
 	for _, a := range row.Attributes {
 		attributes[a.Name] = a.Value
 	}
 	return conversationView{
-		ID: row.ID, Inbox: inboxName(v, row.Inbox), Contact: contact.ID,
+		ID: row.ID, Inbox: inboxName(v, row.Inbox), Contact: v.Contacts.IDOf(row.Contact),
 		conversationProgress: conversationProgress{
 			Direction: row.Direction.String(), Status: row.Status.String(),
 			Team: teamName(v, row.Assignment.Team), Assignee: agentName(v, row.Assignment.Assignee),

@@ -125,6 +125,9 @@ func viewDecision(v *fsm.State, rec fsm.Record) decisionView {
 }
 
 func conversationName(v *fsm.State, h fsm.ConversationHandle) *string {
+	if id := v.Conversations.IDOf(h); id != "" {
+		return orNull(id)
+	}
 	row, _ := fsm.EverConversation(v, h)
 	return orNull(row.ID)
 }

@@ -336,6 +336,5 @@ func objectOf(view any) (map[string]any, error) {
 }
 
 func ruleName(v *fsm.State, h fsm.RuleHandle) *string {
-	row, _ := v.Rules.Get(h)
-	return orNull(row.ID)
+	return orNull(v.Rules.IDOf(h))
 }

@@ -169,7 +169,7 @@ type eventRun struct {
 func viewEventRun(rec fsm.Record) eventRun {
 	shown := eventRun{Run: orNull(rec.Run.String()), Outcome: orNull(rec.Outcome), Note: orNull(rec.Note), Offer: orNull(rec.Offer.String()), Escalation: viewEventEscalation(rec)}
 	if rec.Event == fsm.RuleWaits || rec.Event == fsm.RuleRan {
-		shown.Step = &rec.Step
+		shown.Step = new(rec.Step)
 	}
 	return shown
 }

@@ -284,8 +284,7 @@ func (v webhookView) cautioned(a *api) webhookView {
 }
 
 func webhookName(v *fsm.State, h fsm.WebhookHandle) *string {
-	row, _ := v.Webhooks.Get(h)
-	return orNull(row.ID)
+	return orNull(v.Webhooks.IDOf(h))
 }
 
 // RenderEvent shows a record as GET /v1/events does. view is as new as the record.
