@@ -32,6 +32,11 @@
 // on it. It fills the state by State.Apply, without a cluster, since what it
 // measures begins where the conversations are there.
 //
+//	go run ./scripts/bench watchers
+//
+// measures what 5,000 open screens cost those who write; with --replicas, when read replicas
+// serve them. If the screens miss an assignment, the run is void.
+//
 //	go run ./scripts/bench reports
 //
 // measures how long a report over a year takes, and whether decisions wait for it.

@@ -159,7 +159,7 @@ func awaitWhole(ctx context.Context, servers []string) (leader node, err error) 
 				leader = n
 			}
 		}
-		if err == nil && up == len(servers) && leader.PID > 0 {
+		if err == nil && up >= len(servers) && up == len(list.Items) && leader.PID > 0 {
 			return leader, pause(ctx, time.Second) // until the last to start has caught up
 		}
 		if err := pause(ctx, 200*time.Millisecond); err != nil {

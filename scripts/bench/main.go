@@ -25,7 +25,7 @@ func run(ctx context.Context, arguments []string) error {
 	}
 	commands := map[string]func(context.Context, []string) error{
 		"batch": batch, "failover": failover, "scale": scale, "reports": reports, "flood": flood, "flooder": flooder,
-		"overload": overload, "offer": offerer, "watchers": watchers,
+		"overload": overload, "offer": offerer, "watchers": watchers, "screens": readScreens,
 	}
 	command, known := commands[arguments[0]]
 	if !known {

@@ -9,61 +9,98 @@ import (
 	"net/url"
 	"slices"
 	"strconv"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
 )
 
 const (
-	pageSize  = 200
-	pagesEach = 400 // of each list
+	pageSize         = 200
+	pagesEach        = 400 // of each list, between two looks at the garbage collector
+	leastCollections = 3
 
 	readers      = 500 // at once
 	readsOfEach  = 20
 	readerAgents = 20 // see staff
 )
 
-// measurePages turns the pages of lists as a console does, one after the other. Where a list ends
-// it begins again.
+// measurePages turns the pages of three lists as a console does, one after the other, until the
+// server's garbage collector has run several times: fewer pages would show either none of its
+// runs or little else.
 func measurePages(ctx context.Context, out io.Writer, api string) error {
-	for _, list := range []struct{ name, query string }{
-		{"the oldest first", ""},
-		{"the last to be active first", "sort=-activity"},
-		{"of one agent, open", "assignee=bench-07&status=open"},
-	} {
-		took := make([]time.Duration, 0, pagesEach)
-		token := ""
-		for len(took) < pagesEach {
-			q, err := url.ParseQuery(list.query)
-			if err != nil {
+	lists := []*pagedList{
+		{name: "the oldest first"},
+		{name: "the last to be active first", query: "&sort=-activity"},
+		{name: "of one agent, open", query: "&assignee=bench-07&status=open"},
+	}
+	before, err := collections(ctx, api)
+	if err != nil {
+		return err
+	}
+	now := before
+	for now < before+leastCollections {
+		for i := range pagesEach * len(lists) {
+			if err := lists[i%len(lists)].turn(ctx, api); err != nil {
 				return err
-			}
-			q.Set("limit", strconv.Itoa(pageSize))
-			q.Set("consistency", "stale")
-			if token != "" {
-				q.Set("page_token", token)
-			}
-			began := time.Now()
-			answer, err := read(ctx, api, "/v1/conversations?"+q.Encode())
-			if err != nil {
-				return fmt.Errorf("a page, %s: %w", list.name, err)
-			}
-			took = append(took, time.Since(began))
-			var page struct {
-				Items []json.RawMessage `json:"items"`
-				Next  string            `json:"next_page_token"`
-			}
-			if err := json.Unmarshal(answer.body, &page); err != nil {
-				return err
-			}
-			if token = page.Next; token != "" && len(page.Items) != pageSize || len(page.Items) == 0 {
-				return fmt.Errorf("a page, %s: %d conversations, want %d", list.name, len(page.Items), pageSize)
 			}
 		}
-		slices.Sort(took)
-		fmt.Fprintf(out, "a page of %d conversations, %s\tp50 %.1f ms\tp99 %.1f ms\n", pageSize, list.name, ms(at(took, 0.5)), ms(at(took, 0.99)))
+		if now, err = collections(ctx, api); err != nil {
+			return err
+		}
+	}
+	for _, l := range lists {
+		slices.Sort(l.took)
+		fmt.Fprintf(out, "a page of %d conversations, %s\tp50 %.1f ms\tp99 %.1f ms, longest %.0f ms of %d, beside %d garbage collections\n",
+			pageSize, l.name, ms(at(l.took, 0.5)), ms(at(l.took, 0.99)), ms(at(l.took, 1)), len(l.took), now-before)
 	}
 	return nil
+}
+
+// A pagedList is a list of conversations, and how long its pages took.
+type pagedList struct {
+	name, query string
+	token       string // of the next page; "": the first
+	took        []time.Duration
+}
+
+// turn reads the next page. Where the list ends it begins again.
+func (l *pagedList) turn(ctx context.Context, api string) error {
+	path := fmt.Sprintf("/v1/conversations?consistency=stale&limit=%d%s", pageSize, l.query)
+	if l.token != "" {
+		path += "&page_token=" + url.QueryEscape(l.token)
+	}
+	began := time.Now()
+	answer, err := read(ctx, api, path)
+	if err != nil {
+		return fmt.Errorf("a page, %s: %w", l.name, err)
+	}
+	l.took = append(l.took, time.Since(began))
+	var page struct {
+		Items []struct{} `json:"items"`
+		Next  string     `json:"next_page_token"`
+	}
+	if err := json.Unmarshal(answer.body, &page); err != nil {
+		return err
+	}
+	if l.token = page.Next; l.token != "" && len(page.Items) != pageSize || len(page.Items) == 0 {
+		return fmt.Errorf("a page, %s: %d conversations, want %d", l.name, len(page.Items), pageSize)
+	}
+	return nil
+}
+
+// collections returns how often the garbage collector of a server has run.
+func collections(ctx context.Context, api string) (n int, err error) {
+	const metric = "go_gc_duration_seconds_count"
+	answer, err := read(ctx, api, "/metrics")
+	if err != nil {
+		return 0, err
+	}
+	_, value, _ := strings.Cut(string(answer.body), "\n"+metric)
+	if _, err := fmt.Sscan(value, &n); err != nil {
+		return 0, fmt.Errorf("read %s: %w", metric, err)
+	}
+	return n, nil
 }
 
 // measureReaders has many clients read the newest state at once, and says how many entries of the
@@ -123,6 +160,8 @@ func read(ctx context.Context, api, path string) (a readAnswer, err error) {
 	if response.StatusCode != http.StatusOK {
 		return a, fmt.Errorf("GET %s: %s: %.300s", path, response.Status, a.body)
 	}
-	a.index, err = strconv.ParseUint(response.Header.Get("Rondo-Index"), 10, 64)
+	if strings.HasPrefix(path, "/v1/") {
+		a.index, err = strconv.ParseUint(response.Header.Get("Rondo-Index"), 10, 64)
+	}
 	return a, err
 }

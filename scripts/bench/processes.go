@@ -93,7 +93,7 @@ func requireFree(ports ...int) error {
 	return nil
 }
 
-// A server is a process of another product.
+// A server is a process of another product, or a read replica.
 type server struct {
 	cmd *exec.Cmd
 	log string

@@ -1,0 +1,84 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"runtime"
+	"strconv"
+	"time"
+)
+
+// replicas are read replicas with processors of their own, as they have on other machines. The
+// disk is still that of the voters.
+type replicas struct {
+	addresses  []string
+	processors string // as taskset names them
+	running    []*server
+}
+
+// start adds as many as the watchers need, and leaves the other half of the processors to this
+// process and the voters. Also after an error the caller calls kill.
+func (r *replicas) start(ctx context.Context, c *cluster, dir string, o watchOptions) error {
+	all := runtime.NumCPU()
+	if _, err := exec.LookPath("taskset"); err != nil || all < 2 {
+		return errors.New("--replicas: it takes Linux, taskset (package util-linux) and two processors at least")
+	}
+	r.processors = fmt.Sprintf("%d-%d", all/2, all-1)
+	for len(r.addresses)*streamsOfNode <= o.watchers {
+		if err := r.add(ctx, c, dir, o.portBase+10*(len(c.servers)+len(r.addresses))); err != nil {
+			return err
+		}
+	}
+	for pid, p := range processes() {
+		if pid != os.Getpid() && p.parent != c.dev.Process.Pid {
+			continue
+		}
+		if said, err := exec.CommandContext(ctx, "taskset", "-a", "-p", "-c", fmt.Sprintf("0-%d", all/2-1), strconv.Itoa(pid)).CombinedOutput(); err != nil {
+			return fmt.Errorf("taskset: %w\n%s", err, said)
+		}
+	}
+	return nil
+}
+
+// add starts one, and returns when it serves.
+func (r *replicas) add(ctx context.Context, c *cluster, dir string, port int) error {
+	if err := requireFree(port, port+1); err != nil {
+		return err
+	}
+	id, api, peer := fmt.Sprint("r", len(r.addresses)+1), fmt.Sprint("127.0.0.1:", port), fmt.Sprint("127.0.0.1:", port+1)
+	s, err := startServer(dir, id, commandOn(ctx, r.processors, c.dev.Path, "server", "--read-replica",
+		"--node-id", id, "--data-dir", filepath.Join(dir, id), "--http-listen", api, "--cluster-listen", peer))
+	if err != nil {
+		return err
+	}
+	r.running, r.addresses = append(r.running, s), append(r.addresses, api)
+	ctx, cancel := context.WithTimeout(ctx, time.Minute)
+	defer cancel()
+	var said []byte
+	for !answers(ctx, "http://"+api+"/readyz") {
+		if err := pause(ctx, 500*time.Millisecond); err != nil {
+			return fmt.Errorf("add read replica %s: %w\n%s%s", id, err, said, s.said())
+		}
+		// It fails until the node listens, and may be repeated.
+		said, _ = exec.CommandContext(ctx, c.dev.Path, "cluster", "add", peer, "--server", c.servers[0]).CombinedOutput()
+	}
+	return nil
+}
+
+func (r *replicas) kill() {
+	for _, s := range r.running {
+		s.kill()
+	}
+}
+
+// commandOn is a command that runs on some processors; "": on any.
+func commandOn(ctx context.Context, processors, program string, arguments ...string) *exec.Cmd {
+	if processors == "" {
+		return exec.CommandContext(ctx, program, arguments...)
+	}
+	return exec.CommandContext(ctx, "taskset", append([]string{"-c", processors, program}, arguments...)...)
+}
