@@ -10,6 +10,10 @@
 // counts is how products compare. What each has stored is read afterwards. If an answered
 // conversation is missing, or a turn was skipped, the run is void.
 //
+//	go run ./scripts/bench followers
+//
+// measures how much longer a call takes through a follower than at the leader.
+//
 //	go run ./scripts/bench failover
 //
 // measures for how long nothing can be assigned when the leader dies (kill -9)

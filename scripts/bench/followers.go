@@ -1,0 +1,74 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"flag"
+	"fmt"
+	"os"
+	"slices"
+	"text/tabwriter"
+	"time"
+)
+
+// followers measures how much longer a call takes through a follower than at the leader, in turn
+// on the same cluster.
+func followers(ctx context.Context, arguments []string) error {
+	flags := flag.NewFlagSet("followers", flag.ExitOnError)
+	length := flags.Duration("round", 2*time.Second, "how long to measure each way, each time")
+	rounds := flags.Int("rounds", 5, "how often, in turn; the median counts")
+	base := flags.Int("port-base", 14600, "first port of the cluster")
+	if err := flags.Parse(arguments); err != nil {
+		return err
+	}
+	if *rounds < 1 || *rounds > 100 {
+		return fmt.Errorf("--rounds: %d is not from 1 to 100", *rounds)
+	}
+	dir, err := os.MkdirTemp("", "rondo-bench-")
+	if err != nil {
+		return err
+	}
+	defer os.RemoveAll(dir)
+	c, err := startCluster(ctx, dir, *base)
+	if err != nil {
+		return err
+	}
+	defer c.end()
+	if err := setUp(ctx, c.servers, agents); err != nil {
+		return err
+	}
+	nodes := &rondo{cluster: c, through: "leader"}
+	w := tabwriter.NewWriter(os.Stdout, 0, 0, 3, ' ', tabwriter.AlignRight)
+	fmt.Fprintln(w, "connections\tp50 ms at the leader\tthrough followers\ttimes as long\t")
+	for _, n := range []int{1, 16, 64, 256} {
+		direct, forwarded, err := bothWays(ctx, nodes, n, *rounds, times{*length / 10, *length})
+		if err != nil {
+			return err
+		}
+		fmt.Fprintf(w, "%d\t%.1f\t%.1f\t%.2f\t\n", n, ms(direct), ms(forwarded), ms(forwarded)/ms(direct))
+	}
+	return w.Flush()
+}
+
+// bothWays returns the median p50 of calls to the leader, and of calls to the other nodes.
+func bothWays(ctx context.Context, nodes *rondo, connections, rounds int, t times) (direct, forwarded time.Duration, err error) {
+	var p50 [2][]time.Duration
+	for range rounds {
+		if err := nodes.prepare(ctx, 0, t); err != nil {
+			return 0, 0, err
+		}
+		leader := nodes.called
+		others := slices.DeleteFunc(slices.Clone(nodes.cluster.servers), func(s string) bool { return slices.Contains(leader, s) })
+		for way, called := range [][]string{leader, others} {
+			nodes.called = called
+			r, err := nodes.load(ctx, connections, t)
+			if err := errors.Join(err, noErrors(r.errors)); err != nil {
+				return 0, 0, err
+			}
+			p50[way] = append(p50[way], r.p50)
+		}
+	}
+	slices.Sort(p50[0])
+	slices.Sort(p50[1])
+	return p50[0][rounds/2], p50[1][rounds/2], nil
+}
