@@ -10,7 +10,7 @@ import (
 // machine, so whoever makes the way of every call dearer is told here. Where they fall by
 // more than a tenth, lower them.
 const (
-	assignmentAllocations = 54
+	assignmentAllocations = 52
 	assignmentBytes       = 15_200
 )
 
@@ -67,5 +67,16 @@ func within(t *testing.T, what string, got, most uint64) {
 	}
 	if got > most || got < most*9/10 {
 		t.Errorf("%d %s an assignment, the limit is %d", got, what, most)
+	}
+}
+
+// TestCostOfAttributes: every node checks each attribute, so a good one costs no more than the
+// name of its place.
+func TestCostOfAttributes(t *testing.T) {
+	fields := map[string]string{"campaign": "spring", "source": "landing page", "plan": "pro", "seats": "12"}
+	var check checker
+	const most = 8
+	if got := testing.AllocsPerRun(100, func() { checkFields(&check, "/attributes", fields) }); got > most || check.err() != nil {
+		t.Errorf("%.0f allocations, the limit is %d: %v", got, most, check.err())
 	}
 }

@@ -107,7 +107,7 @@ var (
 		func(n numbers) owned { return owned{AgentHandle(n.a), ContactHandle(n.b)} })
 	addressKeys = packTexts(
 		func(c contactAddress) texts {
-			return texts{kindAndPrefix(uint8(bit(c.written)), c.address), c.address, uint64(c.handle)}
+			return texts{kindAndPrefix(bit(c.written), c.address), c.address, uint64(c.handle)}
 		},
 		func(t texts) contactAddress {
 			return contactAddress{t.text, ContactHandle(t.tail), kindIn(t.head) == 1}

@@ -13,7 +13,7 @@ import (
 // in memory. These do not depend on the machine, so whoever makes the way of every call dearer
 // is told here. Where they fall by more than a tenth, lower them.
 const (
-	callAllocations = 490
+	callAllocations = 470
 	callBytes       = 92_000
 )
 
