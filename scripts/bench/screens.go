@@ -68,6 +68,12 @@ func readScreens(ctx context.Context, arguments []string) error {
 		return errors.New("screens is started by watchers")
 	}
 	s.servers = arguments[2:]
+	for _, server := range s.servers {
+		// After a read the node has all that came before, and its streams begin behind that.
+		if _, err := read(ctx, server, "/v1/inboxes/bench"); err != nil {
+			return err
+		}
+	}
 	var seen atomic.Int64
 	for i := range s.n {
 		in, err := openScreen(ctx, s.servers[i%len(s.servers)], i%s.agents)
