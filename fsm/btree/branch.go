@@ -1,7 +1,8 @@
 package btree
 
 // A branch has other pages below it. keys[i] is not behind any key in pages[i], and
-// behind all before it. keys[0] is its own key in the branch above; none is sought there.
+// behind all before it. keys[0] means nothing: only the branch above knows where this one
+// begins, and that changes when the page before it is dropped.
 type branch[K comparable, V any] struct {
 	owner uint64
 	n     int
@@ -133,7 +134,7 @@ func (b *branch[K, V]) merge(t *pages[K, V], at int) bool {
 	if left.len()+right.len() > left.room()*3/4 {
 		return false
 	}
-	b.pages[at] = left.absorb(t, right)
+	b.pages[at] = left.absorb(t, b.keys[at+1], right)
 	drop(b, at+1)
 	return true
 }
@@ -141,9 +142,6 @@ func (b *branch[K, V]) merge(t *pages[K, V], at int) bool {
 // drop takes a page out. An empty one must not stay: where rows come at one end and go at the
 // other there would soon be thousands, and each search would pass them.
 func drop[K comparable, V any](b *branch[K, V], at int) {
-	if at == 0 && b.n > 1 {
-		b.keys[1] = b.keys[0] // what is sought before the next page is sought in it now
-	}
 	copy(b.keys[at:], b.keys[at+1:b.n])
 	copy(b.pages[at:], b.pages[at+1:b.n])
 	b.n--
@@ -151,10 +149,11 @@ func drop[K comparable, V any](b *branch[K, V], at int) {
 	clear(b.pages[b.n : b.n+1])
 }
 
-func (b *branch[K, V]) absorb(t *pages[K, V], right page[K, V]) page[K, V] {
+func (b *branch[K, V]) absorb(t *pages[K, V], lowest K, right page[K, V]) page[K, V] {
 	r := right.(*branch[K, V])
 	b = b.own(t)
-	copy(b.keys[b.n:], r.keys[:r.n])
+	b.keys[b.n] = lowest
+	copy(b.keys[b.n+1:], r.keys[1:r.n])
 	copy(b.pages[b.n:], r.pages[:r.n])
 	b.n += r.n
 	return b

@@ -120,7 +120,7 @@ func (l *leaf[K, V]) remove(t *pages[K, V], key K) (self page[K, V], old V, remo
 	return l, old, true
 }
 
-func (l *leaf[K, V]) absorb(t *pages[K, V], right page[K, V]) page[K, V] {
+func (l *leaf[K, V]) absorb(t *pages[K, V], _ K, right page[K, V]) page[K, V] {
 	r := right.(*leaf[K, V])
 	l = l.own(t)
 	copy(l.keys[l.n:], r.keys[:r.n])

@@ -25,8 +25,8 @@ type page[K comparable, V any] interface {
 	set(t *pages[K, V], key K, value V) (self page[K, V], more grown[K, V], old V, replaced bool)
 	remove(t *pages[K, V], key K) (self page[K, V], old V, removed bool)
 
-	// absorb returns the page with all that the next one has.
-	absorb(t *pages[K, V], right page[K, V]) page[K, V]
+	// absorb returns the page with all that the next one has, which begins at lowest.
+	absorb(t *pages[K, V], lowest K, right page[K, V]) page[K, V]
 	len() int
 	room() int
 }

@@ -1,0 +1,42 @@
+package btree
+
+import (
+	"math/rand/v2"
+	"testing"
+)
+
+// TestDeepTree has four levels, so that branches of branches are emptied, filled again and merged.
+// Keys come in order and go in runs, as those of a queue do.
+func TestDeepTree(t *testing.T) {
+	const keys = 3 * leafSize * branchSize * branchSize
+	for seed := range uint64(60) {
+		random := rand.New(rand.NewPCG(seed, 0))
+		tree, there := newPlainTree().tree, make([]bool, keys)
+		change := func(key int, in bool) {
+			do := tree.Delete
+			if in {
+				do = tree.Set
+			}
+			_, found := tree.Get(row{key: uint64(key)})
+			if _, had := do(row{key: uint64(key)}); had != there[key] || found != there[key] {
+				t.Fatalf("seed %d: key %d is there: %v; a read says %v, and a change %v", seed, key, there[key], found, had)
+			}
+			there[key] = in
+		}
+		for key := range keys {
+			change(key, true)
+		}
+		for range 40 {
+			from, n := random.IntN(keys), random.IntN(2000)
+			for key := from; key < min(from+n, keys); key++ {
+				change(key, false)
+			}
+			for range 10 {
+				change(random.IntN(keys), true)
+			}
+		}
+		for _, key := range random.Perm(keys) {
+			change(key, false)
+		}
+	}
+}
