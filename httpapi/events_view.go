@@ -12,37 +12,31 @@ import (
 // its text.
 type event struct {
 	record fsm.Record
-	view   *fsm.State
+	text   func() sentEvent
+}
 
-	once   sync.Once
-	text   []byte // as a server-sent event
-	jsonAt int    // in text
+// A sentEvent is an event as it is sent. Both forms share their memory.
+type sentEvent struct {
+	frame []byte // a server-sent event
+	line  []byte // of JSON
 }
 
 // newEvent shows a record with the names of v, which is at least as new.
-func newEvent(v *fsm.State, rec fsm.Record) *event { return &event{record: rec, view: v} }
-
-// frame returns it as a server-sent event.
-func (e *event) frame() []byte {
-	e.once.Do(e.render)
-	return e.text
+func newEvent(v *fsm.State, rec fsm.Record) *event {
+	e := &event{record: rec}
+	e.text = sync.OnceValue(func() sentEvent { return newSentEvent(viewEvent(v, e.record)) })
+	return e
 }
 
-// line returns it as a line of JSON.
-func (e *event) line() []byte {
-	text := e.frame()
-	return text[e.jsonAt : len(text)-1]
-}
-
-func (e *event) render() {
+func newSentEvent(shown eventView) sentEvent {
 	b := buffers.Get().(*bytes.Buffer)
 	defer release(b)
-	shown := viewEvent(e.view, e.record)
 	b.WriteString("id: " + shown.ID + "\nevent: " + shown.Type + "\ndata: ")
-	e.jsonAt = b.Len()
+	jsonAt := b.Len()
 	_ = encodeValue(b, &shown) // it cannot fail; see jsonOf
 	b.WriteString("\n\n")
-	e.text = bytes.Clone(b.Bytes())
+	frame := bytes.Clone(b.Bytes())
+	return sentEvent{frame, frame[jsonAt : len(frame)-1]}
 }
 
 // An eventView is something that happened: a CloudEvent, version 1.0. It holds ids

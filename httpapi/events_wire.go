@@ -86,10 +86,10 @@ func (w *eventWire) comment(text string) {
 
 func (w *eventWire) event(shown *event) {
 	if w.lines {
-		w.buffer().Write(shown.line())
+		w.buffer().Write(shown.text().line)
 		return
 	}
-	w.buffer().Write(shown.frame())
+	w.buffer().Write(shown.text().frame)
 }
 
 func (w *eventWire) reset(lost *reset) {
