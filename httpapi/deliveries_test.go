@@ -243,6 +243,7 @@ func TestNoLeader(t *testing.T) {
 type lateStarter struct {
 	*machine
 	old   *fsm.State
+	asked atomic.Bool // nobody answers the first time
 	heard atomic.Bool
 }
 
@@ -254,6 +255,9 @@ func (l *lateStarter) View(index uint64) *fsm.State {
 }
 
 func (l *lateStarter) Read(ctx context.Context, stale bool, index uint64) (*fsm.State, error) {
+	if !stale && !l.asked.Swap(true) {
+		return nil, trouble{"no_leader", outcomeRejected, time.Second}
+	}
 	v, err := l.machine.Read(ctx, stale, index)
 	if err == nil && !stale {
 		l.heard.Store(true)
@@ -276,7 +280,6 @@ func TestDeliveryToLateStarter(t *testing.T) {
 			t.Fatal(err)
 		}
 		late := providing{p.machine, h, p.keys}
-		p.fail = trouble{"no_leader", outcomeRejected, time.Second}
 		for _, want := range []int{503, 200} {
 			if w := late.send(t, "chatwoot", deliverySample(t, "chatwoot-incoming.json"), time.Now()); w.Code != want {
 				t.Errorf("a state with %s: %d %s, want %d", what, w.Code, w.Body, want)
