@@ -44,6 +44,10 @@ type ruleJudge struct {
 	newest map[fsm.ConversationHandle]fsm.Record // decision
 	opened *fsm.Record                           // by the command at hand
 	inbox  map[fsm.InboxHandle]fsm.InboxID
+
+	// spent is the last entry in which a run took all the steps it may. A few such runs use up
+	// fsm.StepsPerEntry, and timers that are due then wait for the next entry.
+	spent uint64
 }
 
 func (j *judged) drawnRules(log course) {
@@ -168,6 +172,9 @@ func (f *ruleJudge) goOn(rec, before fsm.Record) {
 		}
 	case fsm.RuleRan:
 		run.ended = true
+		if rec.Outcome == fsm.OutcomeTooManySteps {
+			f.spent = rec.ID.Index
+		}
 	case fsm.WebhookAnswered:
 		f.counts["webhooks answered"]++
 	}
@@ -182,7 +189,7 @@ func (f *ruleJudge) waited(rec, before, waits fsm.Record) {
 	forTime := (waits.UntilMs-waits.TimeMs)/1000%2 == 1
 	switch {
 	case waits.UntilMs == 0:
-	case before.TimeMs >= waits.UntilMs && before.ID.Index != rec.ID.Index:
+	case before.TimeMs >= waits.UntilMs && before.ID.Index != rec.ID.Index && before.ID.Index != f.spent:
 		f.accuse("record %s: run %d goes on too late: it waited until %d, and record %s of before is of %d", rec.ID, rec.Run, waits.UntilMs, before.ID, before.TimeMs)
 	case forTime && rec.TimeMs < waits.UntilMs && !ends:
 		f.accuse("record %s: run %d goes on at %d, and was to wait until %d", rec.ID, rec.Run, rec.TimeMs, waits.UntilMs)
