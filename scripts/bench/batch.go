@@ -31,14 +31,11 @@ func batch(ctx context.Context, arguments []string) error {
 		return err
 	}
 	defer os.RemoveAll(dir)
-	nodes, err := startCluster(ctx, dir, *base)
+	nodes, err := startCluster(ctx, dir, *base, agents)
 	if err != nil {
 		return err
 	}
 	defer nodes.end()
-	if err := setUp(ctx, nodes.servers, 20); err != nil {
-		return err
-	}
 	called := &rondo{cluster: nodes, through: "leader"}
 	t := times{warmUp: time.Second, round: *length}
 	ways := []string{"1 connection", "16 connections", "64 connections", "a batch", "1 connection beside a batch"}

@@ -20,8 +20,9 @@ type cluster struct {
 	dev     *exec.Cmd
 }
 
-// startCluster builds the binary and runs `rondo dev` until end is called.
-func startCluster(ctx context.Context, dir string, base int, extra ...string) (*cluster, error) {
+// startCluster builds the binary and runs `rondo dev` until end is called. It has a team of so many
+// agents; see setUp.
+func startCluster(ctx context.Context, dir string, base, agents int, extra ...string) (*cluster, error) {
 	binary := filepath.Join(dir, "rondo")
 	if out, err := exec.CommandContext(ctx, "go", "build", "-o", binary, "github.com/rondohq/rondo/cmd/rondo").CombinedOutput(); err != nil {
 		return nil, fmt.Errorf("build rondo: %w\n%s", err, out)
@@ -50,6 +51,10 @@ func startCluster(ctx context.Context, dir string, base int, extra ...string) (*
 	go func() { _, _ = io.Copy(io.Discard, lines) }()
 	for k := range 3 {
 		c.servers = append(c.servers, fmt.Sprintf("127.0.0.1:%d", base+10*k))
+	}
+	if err := setUp(ctx, c.servers, agents); err != nil {
+		c.end()
+		return nil, err
 	}
 	return c, nil
 }

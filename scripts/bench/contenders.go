@@ -34,15 +34,12 @@ func (f *field) stop() {
 // start runs Rondo and those of the others that are wanted and installed. Also after an error
 // the caller calls stop.
 func (f *field) start(ctx context.Context, dir string, o options) error {
-	nodes, err := startCluster(ctx, dir, o.portBase)
+	nodes, err := startCluster(ctx, dir, o.portBase, agents)
 	if err != nil {
 		return err
 	}
 	f.stops = append(f.stops, nodes.end)
 	f.all = append(f.all, contender{&rondo{cluster: nodes, through: o.through}, "Rondo", majority})
-	if err := setUp(ctx, nodes.servers, agents); err != nil {
-		return err
-	}
 	wanted := func(name string) bool { return slices.Contains(o.with, name) }
 	if wanted("etcd") && installed("etcd", "etcd-server") {
 		if err := f.startEtcd(ctx, dir, o); err != nil {

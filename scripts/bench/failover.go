@@ -37,15 +37,12 @@ func failover(ctx context.Context, arguments []string) error {
 		return err
 	}
 	defer os.RemoveAll(dir)
-	nodes, err := startCluster(ctx, dir, *portBase, "--restart-after", "1s")
+	nodes, err := startCluster(ctx, dir, *portBase, agents, "--restart-after", "1s")
 	if err != nil {
 		return err
 	}
 	defer nodes.end()
 	servers := nodes.servers
-	if err := setUp(ctx, servers, 20); err != nil {
-		return err
-	}
 	w := tabwriter.NewWriter(os.Stdout, 0, 0, 3, ' ', tabwriter.AlignRight)
 	fmt.Fprintln(w, "longest time without an assignment\trounds\tmin ms\tmedian ms\tmax ms\t")
 	for _, b := range blows {

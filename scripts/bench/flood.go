@@ -57,15 +57,12 @@ func flood(ctx context.Context, arguments []string) error {
 		return err
 	}
 	defer os.RemoveAll(dir)
-	nodes, err := startCluster(ctx, dir, *portBase)
+	nodes, err := startCluster(ctx, dir, *portBase, agents)
 	if err != nil {
 		return err
 	}
 	defer nodes.end()
 	servers := nodes.servers
-	if err := setUp(ctx, servers, 20); err != nil {
-		return err
-	}
 	leader, err := awaitWhole(ctx, servers)
 	if err != nil {
 		return err

@@ -29,14 +29,11 @@ func followers(ctx context.Context, arguments []string) error {
 		return err
 	}
 	defer os.RemoveAll(dir)
-	c, err := startCluster(ctx, dir, *base)
+	c, err := startCluster(ctx, dir, *base, agents)
 	if err != nil {
 		return err
 	}
 	defer c.end()
-	if err := setUp(ctx, c.servers, agents); err != nil {
-		return err
-	}
 	nodes := &rondo{cluster: c, through: "leader"}
 	w := tabwriter.NewWriter(os.Stdout, 0, 0, 3, ' ', tabwriter.AlignRight)
 	fmt.Fprintln(w, "connections\tp50 ms at the leader\tthrough followers\ttimes as long\t")

@@ -23,14 +23,11 @@ func overload(ctx context.Context, arguments []string) error {
 		return err
 	}
 	defer os.RemoveAll(dir)
-	nodes, err := startCluster(ctx, dir, portBase)
+	nodes, err := startCluster(ctx, dir, portBase, agents)
 	if err != nil {
 		return err
 	}
 	defer nodes.end()
-	if err := setUp(ctx, nodes.servers, agents); err != nil {
-		return err
-	}
 	fmt.Printf("%s; load before: %s\n\n", machine(), loadAverage())
 	r := &rondo{cluster: nodes, through: "leader"}
 	best, given, err := findBest(ctx, r)

@@ -60,14 +60,11 @@ func watchers(ctx context.Context, arguments []string) error {
 	if err := os.Setenv("RONDO_HTTP_MAX_EVENT_STREAMS", strconv.Itoa(streamsOfNode)); err != nil {
 		return err
 	}
-	c, err := startCluster(ctx, dir, o.portBase)
+	c, err := startCluster(ctx, dir, o.portBase, o.agents)
 	if err != nil {
 		return err
 	}
 	defer c.end()
-	if err := setUp(ctx, c.servers, o.agents); err != nil {
-		return err
-	}
 	s := screens{n: o.watchers, agents: o.agents, servers: c.servers}
 	if o.replicas {
 		var r replicas
