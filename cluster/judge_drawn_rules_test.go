@@ -45,9 +45,18 @@ type ruleJudge struct {
 	opened *fsm.Record                           // by the command at hand
 	inbox  map[fsm.InboxHandle]fsm.InboxID
 
-	// spent is the last entry in which a run took all the steps it may. A few such runs use up
-	// fsm.StepsPerEntry, and timers that are due then wait for the next entry.
-	spent uint64
+	looped []uint64 // the entry of each run that took all the steps it may
+}
+
+// spent says whether such runs have used up an entry. Timers that are due then wait for the next.
+func (f *ruleJudge) spent(entry uint64) bool {
+	steps := 0
+	for _, index := range f.looped {
+		if index == entry {
+			steps += fsm.MaxStepsOfRun
+		}
+	}
+	return steps >= fsm.StepsPerEntry
 }
 
 func (j *judged) drawnRules(log course) {
@@ -173,7 +182,7 @@ func (f *ruleJudge) goOn(rec, before fsm.Record) {
 	case fsm.RuleRan:
 		run.ended = true
 		if rec.Outcome == fsm.OutcomeTooManySteps {
-			f.spent = rec.ID.Index
+			f.looped = append(f.looped, rec.ID.Index)
 		}
 	case fsm.WebhookAnswered:
 		f.counts["webhooks answered"]++
@@ -189,7 +198,7 @@ func (f *ruleJudge) waited(rec, before, waits fsm.Record) {
 	forTime := (waits.UntilMs-waits.TimeMs)/1000%2 == 1
 	switch {
 	case waits.UntilMs == 0:
-	case before.TimeMs >= waits.UntilMs && before.ID.Index != rec.ID.Index && before.ID.Index != f.spent:
+	case before.TimeMs >= waits.UntilMs && before.ID.Index != rec.ID.Index && !f.spent(before.ID.Index):
 		f.accuse("record %s: run %d goes on too late: it waited until %d, and record %s of before is of %d", rec.ID, rec.Run, waits.UntilMs, before.ID, before.TimeMs)
 	case forTime && rec.TimeMs < waits.UntilMs && !ends:
 		f.accuse("record %s: run %d goes on at %d, and was to wait until %d", rec.ID, rec.Run, rec.TimeMs, waits.UntilMs)
