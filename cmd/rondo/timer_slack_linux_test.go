@@ -1,0 +1,59 @@
+package main
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"runtime"
+	"strings"
+	"testing"
+
+	"golang.org/x/sys/unix"
+)
+
+// TestTimerSlack: all threads of a node have a millisecond, those of the runtime too, unless whoever
+// starts it has chosen something else.
+func TestTimerSlack(t *testing.T) {
+	t.Parallel()
+	for inherited, want := range map[uintptr]string{50_000: "1000000", 200_000: "200000"} {
+		t.Run(fmt.Sprint(inherited), func(t *testing.T) {
+			runtime.LockOSThread() // for good: the thread ends with this test, and its slack with it
+			if err := unix.Prctl(unix.PR_SET_TIMERSLACK, inherited, 0, 0, 0); err != nil {
+				t.Fatal(err)
+			}
+			s := alone(t, "n1")
+			s.start(t)
+			s.awaitReady(t)
+			for thread, slack := range timerSlacks(t, s.running.pid()) {
+				if slack != want {
+					t.Errorf("thread %s has %s ns, want %s", thread, slack, want)
+				}
+			}
+			s.stop(t)
+		})
+	}
+}
+
+// timerSlacks returns those of a process, by thread.
+func timerSlacks(t *testing.T, pid int) map[string]string {
+	t.Helper()
+	threads, err := os.ReadDir(fmt.Sprintf("/proc/%d/task", pid))
+	if err != nil {
+		t.Fatal(err)
+	}
+	slacks := map[string]string{}
+	for _, thread := range threads {
+		text, err := os.ReadFile("/proc/" + thread.Name() + "/timerslack_ns")
+		if errors.Is(err, fs.ErrPermission) {
+			skip(t, "only root may read the timer slack of another process")
+		}
+		if err == nil { // else it has ended
+			slacks[thread.Name()] = strings.TrimSpace(string(text))
+		}
+	}
+	if len(slacks) < 2 {
+		t.Fatalf("%d threads were found", len(slacks))
+	}
+	return slacks
+}
