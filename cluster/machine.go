@@ -22,8 +22,8 @@ type machine struct {
 	logger hclog.Logger
 	owner
 
-	mu    sync.Mutex // held for an entry, a clone, a restore
-	state *fsm.State
+	mu     sync.Mutex // held for an entry, a clone, a restore
+	state  *fsm.State
 	past
 	faults faults
 
@@ -53,14 +53,15 @@ type owner struct {
 
 // past is what a machine remembers of the log.
 type past struct {
-	tip   tip
+	tip   atomic.Pointer[tip] // read without the lock: every call asks, and must not wait for an entry
 	trail trail
 }
 
 // A tip is what is known of the newest entry that was applied.
 type tip struct {
-	at   time.Duration // when, since started
-	term uint64        // of Raft; 0 if it came in a snapshot
+	index, term uint64        // of Raft; 0 if it came in a snapshot
+	nowMs       int64         // the cluster's time
+	at          time.Duration // when, since started
 }
 
 // A view is a clone of the state and the Raft index it stands for, which may be
@@ -75,6 +76,7 @@ var started = time.Now()
 
 func newMachine(logger hclog.Logger, fatal func(error), adopt func(string) error) *machine {
 	m := &machine{logger: logger, owner: owner{fatal: fatal, adopt: adopt}, state: fsm.NewState(), marked: make(chan *fsm.State, 1)}
+	m.tip.Store(&tip{})
 	m.applied.changed = make(chan struct{})
 	m.applied.semantics.Store(m.state.Semantics)
 	return m
@@ -149,7 +151,7 @@ func (m *machine) change(entry *raft.Log, decoded fsm.Entry) (outcomes []fsm.Out
 	if m.settled != nil {
 		m.settled(decoded.Items, outcomes)
 	}
-	m.tip = tip{time.Since(started), entry.Term}
+	m.tip.Store(&tip{entry.Index, entry.Term, m.state.NowMs, time.Since(started)})
 	m.trail.add(entry.Index, m.state.NowMs, len(entry.Data))
 	m.applied.semantics.Store(m.state.Semantics)
 	if m.state.Checkpoint.Index == entry.Index {
@@ -179,12 +181,8 @@ func (m *machine) giveUp(reason error) error {
 // newest returns the newest entry that was applied; index 0 says that it came in
 // a snapshot and its term is not known.
 func (m *machine) newest() (index, term uint64) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	if m.tip.term == 0 {
-		return 0, 0
-	}
-	return m.state.Index, m.tip.term
+	t := m.tip.Load()
+	return t.index, t.term
 }
 
 // View returns a clone that is at least as new as index, which must have been
@@ -210,9 +208,8 @@ func (m *machine) Latest() *fsm.State { return m.View(m.applied.now()) }
 // nowMs estimates the cluster's time from the newest entry and the time since,
 // without asking the wall clock: it may be an hour wrong.
 func (m *machine) nowMs() int64 {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	return m.state.NowMs + (time.Since(started) - m.tip.at).Milliseconds()
+	t := m.tip.Load()
+	return t.nowMs + (time.Since(started) - t.at).Milliseconds()
 }
 
 // nextDue returns when the state wants an entry of its own; see fsm.NextDue.

@@ -210,7 +210,9 @@ func TestNodeThatDoesNotKnowTheTime(t *testing.T) {
 func (m *machine) setBack(d time.Duration) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.tip.at += d
+	later := *m.tip.Load()
+	later.at += d
+	m.tip.Store(&later)
 }
 
 // TestItemsDoNotOutliveTheirKeys: a node that believes to be in the future cannot

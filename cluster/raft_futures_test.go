@@ -140,7 +140,8 @@ func TestLedgerDoesNotWaitForSilence(t *testing.T) {
 }
 
 // TestCloseWithAStuckMachine: while the log is committed and nothing is applied,
-// callers are answered as soon as the node is closed, and the node does close.
+// calls still reach the log. They are answered as soon as the node is closed, and the node
+// does close.
 // This runs in real time: a lock that is held stops virtual time.
 func TestCloseWithAStuckMachine(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), 30*time.Second)
@@ -155,8 +156,10 @@ func TestCloseWithAStuckMachine(t *testing.T) {
 	answers := make(chan error, 20)
 	for i := range cap(answers) {
 		it := itemOf(presence(0, "away"), fmt.Sprint(i))
-		it.NotAfterMs = 1 << 50 // propose would ask the machine
-		go func() { answers <- g.proposer.submit(context.Background(), &it).asError() }()
+		go func() {
+			_, _, err := g.Propose(context.Background(), it)
+			answers <- err
+		}()
 	}
 	for g.replica.raft.LastIndex() == last && ctx.Err() == nil {
 		sleep(ctx, time.Millisecond)
@@ -193,13 +196,6 @@ func TestCloseWithAStuckMachine(t *testing.T) {
 	if _, err := g.Fence(ctx); err == nil {
 		t.Error("a fence after the end succeeded")
 	}
-}
-
-func (r result) asError() error {
-	if r.err == nil {
-		return nil
-	}
-	return r.err
 }
 
 // TestMachineStopsAtWhatItCannotApply: skipping an entry would make this node

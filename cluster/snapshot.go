@@ -152,7 +152,7 @@ func (m *machine) Restore(r io.ReadCloser) error {
 	m.mu.Lock()
 	m.state = s
 	m.applied.semantics.Store(s.Semantics)
-	m.tip = tip{at: time.Since(started)}
+	m.tip.Store(&tip{nowMs: s.NowMs, at: time.Since(started)})
 	m.trail = newTrail(s.Index, s.NowMs)
 	m.view.Store(nil)
 	m.mu.Unlock()
