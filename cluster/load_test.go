@@ -241,7 +241,8 @@ func (c *client) try(o *op, patience time.Duration, command fsm.Command) *Error 
 	if isExpired(outcome) { // refused, and not remembered
 		return rejected(CodeDeadline, outcome.Rejection)
 	}
-	state := node.group.View(index)
+	state, giveBack := Borrow(node.group, index)
+	defer giveBack()
 	first := o.End == ""
 	o.End, o.Return, o.Seq, o.Decision, o.Assignee = endDone, c.now(), outcome.Seq, outcome.Decision, nobody
 	if r := outcome.Rejection; r != nil {

@@ -22,12 +22,12 @@ type machine struct {
 	logger hclog.Logger
 	owner
 
-	mu     sync.Mutex // held for an entry, a clone, a restore
-	state  *fsm.State
+	mu    sync.Mutex // held for an entry, a clone, a restore
+	state *fsm.State
 	past
 	faults faults
 
-	view    atomic.Pointer[view]
+	views   views
 	applied progress
 	load    tally
 
@@ -59,16 +59,10 @@ type past struct {
 
 // A tip is what is known of the newest entry that was applied.
 type tip struct {
-	index, term uint64        // of Raft; 0 if it came in a snapshot
+	index, term uint64 // of Raft; 0 if it came in a snapshot
+	commands    int
 	nowMs       int64         // the cluster's time
 	at          time.Duration // when, since started
-}
-
-// A view is a clone of the state and the Raft index it stands for, which may be
-// past the state's own: Raft's configuration entries change no state.
-type view struct {
-	state   *fsm.State
-	applied uint64
 }
 
 // started is the origin of monotonic readings in this process.
@@ -77,6 +71,7 @@ var started = time.Now()
 func newMachine(logger hclog.Logger, fatal func(error), adopt func(string) error) *machine {
 	m := &machine{logger: logger, owner: owner{fatal: fatal, adopt: adopt}, state: fsm.NewState(), marked: make(chan *fsm.State, 1)}
 	m.tip.Store(&tip{})
+	m.views.begin(nil)
 	m.applied.changed = make(chan struct{})
 	m.applied.semantics.Store(m.state.Semantics)
 	return m
@@ -144,6 +139,7 @@ func (m *machine) change(entry *raft.Log, decoded fsm.Entry) (outcomes []fsm.Out
 	if m.faults.apply != nil {
 		return nil, "", m.faults.apply
 	}
+	leaveToBorrowers(m)
 	known := m.state.ClusterID != ""
 	if outcomes, err = m.state.Apply(entry.Index, decoded); err != nil {
 		return nil, "", err
@@ -151,7 +147,7 @@ func (m *machine) change(entry *raft.Log, decoded fsm.Entry) (outcomes []fsm.Out
 	if m.settled != nil {
 		m.settled(decoded.Items, outcomes)
 	}
-	m.tip.Store(&tip{entry.Index, entry.Term, m.state.NowMs, time.Since(started)})
+	m.tip.Store(&tip{entry.Index, entry.Term, len(outcomes), m.state.NowMs, time.Since(started)})
 	m.trail.add(entry.Index, m.state.NowMs, len(entry.Data))
 	m.applied.semantics.Store(m.state.Semantics)
 	if m.state.Checkpoint.Index == entry.Index {
@@ -184,26 +180,6 @@ func (m *machine) newest() (index, term uint64) {
 	t := m.tip.Load()
 	return t.index, t.term
 }
-
-// View returns a clone that is at least as new as index, which must have been
-// applied. Clones are shared: many readers of one moment cost one.
-func (m *machine) View(index uint64) *fsm.State {
-	if v := m.view.Load(); v != nil && v.applied >= index {
-		return v.state
-	}
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	// Somebody else may have made one meanwhile.
-	if v := m.view.Load(); v != nil && v.applied >= index {
-		return v.state
-	}
-	v := &view{m.state.Clone(), max(m.applied.now(), index)}
-	m.view.Store(v)
-	return v.state
-}
-
-// Latest returns a view of everything that has been applied.
-func (m *machine) Latest() *fsm.State { return m.View(m.applied.now()) }
 
 // nowMs estimates the cluster's time from the newest entry and the time since,
 // without asking the wall clock: it may be an hour wrong.

@@ -154,7 +154,7 @@ func (m *machine) Restore(r io.ReadCloser) error {
 	m.applied.semantics.Store(s.Semantics)
 	m.tip.Store(&tip{nowMs: s.NowMs, at: time.Since(started)})
 	m.trail = newTrail(s.Index, s.NowMs)
-	m.view.Store(nil)
+	m.views.begin(nil)
 	m.mu.Unlock()
 	m.load.settle(m.load.now())
 	m.applied.advance(s.Index)

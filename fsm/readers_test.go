@@ -1,6 +1,7 @@
 package fsm
 
 import (
+	"bytes"
 	"fmt"
 	"io"
 	"sync"
@@ -62,4 +63,21 @@ func readAll(view *State) error {
 		return fmt.Errorf("the view of entry %d holds %d conversations and %d openings", view.Index, n, opened)
 	}
 	return view.WriteSnapshot(io.Discard)
+}
+
+// TestSuccessor: it adds records in place, unless its state had them from another one, and leaves
+// that state as it was.
+func TestSuccessor(t *testing.T) {
+	l := newLab(t)
+	l.staff(1, RotationSettings{})
+	for _, left := range []*State{l.state.Clone(), l.state} {
+		before := snapshotIn(t, left)
+		next := *l
+		next.state = Successor(left)
+		next.accept(openIt("c1"))
+		inPlace := cap(next.state.Records.tail.data) < segmentBytes // a copy has room for a whole segment
+		if inPlace != (left == l.state) || !bytes.Equal(snapshotIn(t, left), before) {
+			t.Errorf("of a clone: %t, in place: %t, or its state has changed", left != l.state, inPlace)
+		}
+	}
 }

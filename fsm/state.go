@@ -193,6 +193,14 @@ func (s *State) Clone() *State {
 	}
 }
 
+// Successor returns a clone that takes the place of s, which is only read from then on, also by
+// those who are reading it now. Unlike a clone it need not copy the newest records to add one.
+func Successor(s *State) *State {
+	next := s.Clone()
+	next.Records.borrowed = s.Records.borrowed
+	return next
+}
+
 // mint returns a handle for a conversation or a contact that was never used
 // before.
 func (s *State) mint() uint64 {

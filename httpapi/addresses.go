@@ -47,7 +47,9 @@ func withNormalForms(v *fsm.State, command fsm.Command) fsm.Command {
 func readAddresses(a *api, command fsm.Command) fsm.Command {
 	switch command.(type) {
 	case fsm.ReceiveMessage, fsm.OpenConversation, fsm.SubmitForm, fsm.PutContact:
-		return withNormalForms(a.cluster.View(0), command)
+		v, giveBack := a.cluster.Borrow(0)
+		defer giveBack()
+		return withNormalForms(v, command)
 	default: // it has no addresses, and nobody needs to look at the state for it
 		return command
 	}

@@ -22,17 +22,11 @@ import (
 // at once.
 type Cluster interface {
 	Proposer
+	Viewer
 
 	// Read returns a view that nobody changes any more: linearizable by a fence,
 	// or, if stale, what this node has. Either is at least as new as minIndex.
 	Read(ctx context.Context, stale bool, minIndex uint64) (*fsm.State, error)
-
-	// View returns a view at least as new as index, which this node has applied.
-	View(index uint64) *fsm.State
-
-	// Copy returns a state as new as View(0) that is the caller's alone: it may be
-	// changed, and nothing of that reaches the cluster.
-	Copy() *fsm.State
 
 	// Changed returns a channel that is closed when this node has next applied
 	// something. Take it before View(0), so that nothing falls in between.
@@ -58,6 +52,21 @@ type Cluster interface {
 
 	// Alive returns why this process should be killed, or nil.
 	Alive() error
+}
+
+// A Viewer shows the state that this node has, and asks no other.
+type Viewer interface {
+	// View returns a view at least as new as index, which this node has applied.
+	View(index uint64) *fsm.State
+
+	// Borrow is View for a caller who calls giveBack, once, when he has done with the state. It may
+	// change after that; what he has taken out of it does not. That spares a quiet node a clone
+	// for each change. Who never gives it back costs as much as a view.
+	Borrow(index uint64) (s *fsm.State, giveBack func())
+
+	// Copy returns a state as new as View(0) that is the caller's alone: it may be
+	// changed, and nothing of that reaches the cluster.
+	Copy() *fsm.State
 }
 
 // A Proposer has commands carried out.

@@ -146,6 +146,7 @@ func (l *batchLine) run(ctx context.Context) {
 	a.meter.resolved(got)
 	logCall(a, r, c.route, got, got.status, took)
 	l.done = lineDone{got.status, l.row(got)}
+	c.loans.giveBack()
 }
 
 // answer never fails, as that of a call that came alone.

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net/http"
 	"path/filepath"
+	"reflect"
 	"strings"
 	"sync"
 	"testing"
@@ -21,6 +22,8 @@ type machine struct {
 	mu    sync.Mutex
 	state *fsm.State
 	nowMs int64
+
+	lendsItself bool // as a quiet node does; for one caller at a time
 
 	lose    bool          // the next Propose is carried out and its answer lost
 	fail    error         // of the next Propose or Read
@@ -218,6 +221,20 @@ func (m *machine) View(index uint64) *fsm.State {
 		m.view = m.state.Clone()
 	}
 	return m.view
+}
+
+// Borrow spoils a state that is given back, so that whoever still looks at it fails.
+func (m *machine) Borrow(index uint64) (*fsm.State, func()) {
+	if m.lendsItself {
+		return m.state, func() {}
+	}
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if index > m.state.Index {
+		panic(fmt.Sprintf("a view of %d was asked for at %d", index, m.state.Index))
+	}
+	lent := m.state.Clone()
+	return lent, func() { reflect.ValueOf(lent).Elem().SetZero() }
 }
 
 func (m *machine) Copy() *fsm.State {

@@ -13,8 +13,8 @@ import (
 // in memory. These do not depend on the machine, so whoever makes the way of every call dearer
 // is told here. Where they fall by more than a tenth, lower them.
 const (
-	callAllocations = 470
-	callBytes       = 92_000
+	callAllocations = 180
+	callBytes       = 16_300
 )
 
 // TestCostOfCall: see callAllocations.
@@ -65,6 +65,7 @@ func (s *sink) Write(b []byte) (int, error) {
 func openings(t testing.TB) (one func()) {
 	m := newMachine(t)
 	desk(t, m)
+	m.lendsItself = true
 	h, n := newHandler(t, m), 0
 	r, err := http.NewRequestWithContext(t.Context(), "POST", "/v1/conversations", nil)
 	if err != nil {

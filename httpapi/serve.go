@@ -63,6 +63,7 @@ func (a *api) serve(w http.ResponseWriter, r *http.Request, rt *route, by Princi
 	c := &call{route: rt, principal: by, reading: reading{lanes: a.lanes, request: r}}
 	got := a.answer(w, r, c)
 	status := a.write(w, got)
+	c.loans.giveBack()
 	a.audit.note(w.Header(), r, c, got)
 	took := time.Since(started)
 	a.meter.answered(rt, status, took)

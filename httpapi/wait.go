@@ -42,6 +42,7 @@ type reading struct {
 	fresh   freshness
 	seen    *fsm.State // the view that it last looked at
 	applied uint64     // by this node, at a look after the first
+	loans   loans
 }
 
 // freshnessOf reads the parameters that all reads have in common.

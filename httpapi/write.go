@@ -11,7 +11,7 @@ import (
 // A done is a command that was carried out, now or, if it is a replay, before.
 type done struct {
 	fsm.Outcome
-	view *fsm.State // not older than the outcome
+	view *fsm.State // not older than the outcome; borrowed until the call is answered
 }
 
 // propose carries a command to the cluster. Whatever is not "carried out" comes
@@ -48,13 +48,29 @@ func (a *api) propose(c *call, command fsm.Command) (done, error) {
 	if slices.Contains([]string{"access.write", "agents.write", "sessions.end"}, c.route.permission) {
 		a.doors.forget() // what was revoked is so at once where it was done
 	}
-	view := a.cluster.View(index)
+	view := c.loans.borrow(a.cluster, index)
 	if out.Rejection != nil {
 		p := refused(out.Rejection, c.key)
 		p.index, p.replayed = view.Index, out.Replayed
 		return done{}, p
 	}
 	return done{out, view}, nil
+}
+
+// loans give back the states that a call has borrowed for its answer.
+type loans []func()
+
+func (l *loans) borrow(from Viewer, index uint64) *fsm.State {
+	v, giveBack := from.Borrow(index)
+	*l = append(*l, giveBack)
+	return v
+}
+
+// giveBack is called once, when the answer has been encoded: some are made only then.
+func (l *loans) giveBack() {
+	for _, giveBack := range *l {
+		giveBack()
+	}
 }
 
 // answer is the usual one to a command: 201 if its subject is new. A replay has

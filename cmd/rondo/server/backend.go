@@ -108,6 +108,9 @@ func (b *backend) View(index uint64) *fsm.State {
 	return b.group.View(index)
 }
 
+// Borrow implements httpapi.Cluster.
+func (b *backend) Borrow(index uint64) (*fsm.State, func()) { return cluster.Borrow(b.group, index) }
+
 // Copy implements httpapi.Cluster.
 func (b *backend) Copy() *fsm.State { return cluster.Copy(b.group) }
 
