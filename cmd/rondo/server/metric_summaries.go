@@ -49,7 +49,8 @@ func newSummary(key []string, labels []metrics.Label) prometheus.Summary {
 	}
 	return prometheus.NewSummary(prometheus.SummaryOpts{
 		Name: name, Help: name, ConstLabels: named,
-		MaxAge: 10 * time.Second, Objectives: map[float64]float64{0.5: 0.05, 0.9: 0.01, 0.99: 0.001},
+		MaxAge: 10 * time.Second, AgeBuckets: 2, // each sample is sorted into each of them
+		Objectives: map[float64]float64{0.5: 0.05, 0.9: 0.01, 0.99: 0.001},
 	})
 }
 
