@@ -14,7 +14,7 @@ import (
 
 // lendUpTo is how many commands the newest entry may have had for the state to be lent. The callers
 // of a larger one would not all be through before the next, and the late ones would wait for it.
-const lendUpTo = 4
+const lendUpTo = 16
 
 // views are what readers have of a machine.
 type views struct {
