@@ -2,6 +2,7 @@ package fsm
 
 import (
 	"encoding/binary"
+	"math/bits"
 	"strings"
 
 	"github.com/rondohq/rondo/fsm/btree"
@@ -64,27 +65,43 @@ func (t texts) before(other texts) bool {
 	return t.tail < other.tail
 }
 
-// findNumbers returns the place of the first key that is not before the one sought.
-// It and findTexts are what a tree does most, so they are no generic function: that
-// could not inline before.
+// precedes is before as 1 or 0, without a jump that the processor would have to guess.
+func (n *numbers) precedes(other numbers) int {
+	_, borrow := bits.Sub64(n.c, other.c, 0)
+	_, borrow = bits.Sub64(n.b, other.b, borrow)
+	_, borrow = bits.Sub64(n.a, other.a, borrow)
+	return int(borrow)
+}
+
+// findNumbers returns the place of the first key that is not before the one sought. It and
+// findTexts are what a tree does most, so they are no generic function.
+//
+// A page is seldom in the processor's cache. A binary search would wait for one part of it after
+// the other; these count what stands before the key, so that all parts are fetched at once. First
+// the last key of each four is looked at, then the others of the four where the key belongs.
 func findNumbers(keys []numbers, key numbers) (at int, found bool) {
-	end := len(keys)
-	if end > 0 && keys[end-1].before(key) {
+	const stride = 4
+	if end := len(keys); end > 0 && keys[end-1].before(key) {
 		return end, false // handles and times rise, so most new keys come last
 	}
-	for at < end {
-		if middle := int(uint(at+end) >> 1); keys[middle].before(key) {
-			at = middle + 1
-		} else {
-			end = middle
-		}
+	for i := stride - 1; i < len(keys); i += stride {
+		at += stride * keys[i].precedes(key)
+	}
+	for i, end := at, min(at+stride-1, len(keys)); i < end; i++ {
+		at += keys[i].precedes(key)
 	}
 	return at, at < len(keys) && keys[at] == key
 }
 
-// findTexts is findNumbers for texts.
+// findTexts is findNumbers for texts. It counts by the heads, and searches among the keys with an
+// equal one.
 func findTexts(keys []texts, key texts) (at int, found bool) {
-	end := len(keys)
+	end := 0
+	for i := range keys {
+		_, lower := bits.Sub64(keys[i].head, key.head, 0)
+		_, higher := bits.Sub64(key.head, keys[i].head, 0)
+		at, end = at+int(lower), end+1-int(higher)
+	}
 	for at < end {
 		if middle := int(uint(at+end) >> 1); keys[middle].before(key) {
 			at = middle + 1

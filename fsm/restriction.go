@@ -98,11 +98,16 @@ func demandOf(s *State, c *Conversation) demand {
 	}
 	needs := requires.needs()
 	if serving.demands() {
-		needs = append(needs, need{"inbox", string(serving.ID), rotation.NoAccess, func(a Agent) bool { return inboxAllows(s, serving, a.Handle) }})
+		needs = append(needs, needOfInbox(s, serving))
 	}
 	slices.SortFunc(needs, func(a, b need) int { return strings.Compare(a.name, b.name) })
 	d.text, d.needs = textOf(needs), needs
 	return d
+}
+
+// needOfInbox is that whoever takes a conversation may have those of an inbox.
+func needOfInbox(s *State, inbox Inbox) need {
+	return need{"inbox", string(inbox.ID), rotation.NoAccess, func(a Agent) bool { return inboxAllows(s, inbox, a.Handle) }}
 }
 
 // fullOf returns who has come to the limit of the inbox of c, whose serving inbox is known;

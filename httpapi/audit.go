@@ -118,6 +118,9 @@ func auditActor(v *fsm.State, name string) string {
 // behind a proxy: his address or, of IPv6, his network.
 func fullAddress(r *http.Request) string {
 	client := ClientOf(r.Context())
+	if client != "" && !strings.Contains(client, "/") {
+		return client // it is an address
+	}
 	peer, err := netip.ParseAddrPort(r.RemoteAddr)
 	if err != nil {
 		return client

@@ -13,8 +13,8 @@ import (
 // in memory. These do not depend on the machine, so whoever makes the way of every call dearer
 // is told here. Where they fall by more than a tenth, lower them.
 const (
-	callAllocations = 180
-	callBytes       = 16_300
+	callAllocations = 172
+	callBytes       = 15_200
 )
 
 // TestCostOfCall: see callAllocations.

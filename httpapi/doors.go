@@ -150,8 +150,7 @@ func ofNode(c fsm.Command, principal string) fsm.Item {
 // access can see who would be shut out.
 func (d *doors) noteStranger(r *http.Request, p Principal) {
 	program, _, _ := strings.Cut(r.UserAgent(), " ")
-	from := cmp.Or(ClientOf(r.Context()), addressOf(r))
-	who := caller{from, p.Name, clip(program)}
+	who := caller{p.address, p.Name, clip(program)}
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if _, known := d.strangers[who]; !known && len(d.strangers) >= maxStrangers {

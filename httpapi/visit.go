@@ -1,7 +1,6 @@
 package httpapi
 
 import (
-	"cmp"
 	"context"
 	"net/http"
 	"net/netip"
@@ -22,7 +21,7 @@ type visit struct {
 }
 
 func visitOf(r *http.Request) visit {
-	v := visit{address: cmp.Or(ClientOf(r.Context()), addressOf(r)), nearby: isNearby(r), encrypted: r.TLS != nil || cameEncrypted(r.Context())}
+	v := visit{address: clientAddress(r), nearby: isNearby(r), encrypted: r.TLS != nil || cameEncrypted(r.Context())}
 	if c, err := r.Cookie(wayCookie); err == nil {
 		v.onWay = c.Value
 	}
@@ -47,8 +46,11 @@ func cameEncrypted(ctx context.Context) bool {
 	return ok && c.Encrypted()
 }
 
-// addressOf returns the address from which a request came, without its port.
-func addressOf(r *http.Request) string {
+// clientAddress returns whose a request is, or else the address from which it came, without its port.
+func clientAddress(r *http.Request) string {
+	if client := ClientOf(r.Context()); client != "" {
+		return client
+	}
 	from, err := netip.ParseAddrPort(r.RemoteAddr)
 	if err != nil {
 		return r.RemoteAddr
