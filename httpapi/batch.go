@@ -32,8 +32,9 @@ const stopParameter = "stop_on_refusal"
 // What has arrived makes a chunk, of maxChunk lines at most. Their handlers run up to the
 // commands that they propose, which travel together (see Cluster.ProposeInOrder). A line
 // that looks at the state first waits until those before it are done, and has those behind
-// it wait. Read batch_input.go for what is read, batch_line.go for one line, and
-// batch_stream.go for how chunks are worked on and answered.
+// it wait. Read batch_input.go for what is read, batch_line.go for one line,
+// batch_stream.go for how chunks are worked on and answered, and batch_company.go for how a
+// batch makes way for others.
 
 const (
 	// maxBatches is how many batches a node serves at once. Each takes about 1 MiB at most.

@@ -26,7 +26,7 @@ type batchStream struct {
 	in  *batchInput
 	out batchOutput
 
-	company time.Time // when others were last seen to call
+	company company
 }
 
 // A batchOutput writes the answers in the order of the lines.
@@ -137,7 +137,7 @@ func (s *batchStream) chunk(ctx context.Context, texts []batchText) error {
 	if !s.out.add(ctx, lines) {
 		return context.Cause(ctx)
 	}
-	var t batchSequence
+	t := batchSequence{company: &s.company}
 	for i, l := range lines {
 		err := s.begin(ctx, &t, l)
 		if err == nil && i == len(lines)-1 {
@@ -172,10 +172,13 @@ func (s *batchStream) begin(ctx context.Context, t *batchSequence, l *batchLine)
 		wait := s.api.rates.pace(ctx, s.by)
 		if wait == 0 {
 			go l.run(ctx)
-			if err := t.take(ctx, s.api, l); err != nil || len(t.items) < besideOthers || !s.hasCompany() {
+			if err := t.take(ctx, s.api, l); err != nil || len(t.items) < besideOthers || !s.company.present(s.api) {
 				return err
 			}
-			return t.carry(ctx, s.api)
+			if err := t.carry(ctx, s.api); err != nil {
+				return err
+			}
+			return restFor(ctx, restBesideOthers)
 		}
 		if err = t.carry(ctx, s.api); err == nil {
 			t.leave()
@@ -188,28 +191,13 @@ func (s *batchStream) begin(ctx context.Context, t *batchSequence, l *batchLine)
 	return err
 }
 
-const (
-	// besideOthers is how many commands a batch proposes at once while others call, too: what
-	// they send waits until all of them have been applied.
-	besideOthers = 8
-
-	// companyKept is how long others count as present after a call.
-	companyKept = 100 * time.Millisecond
-)
-
-// hasCompany says whether others have called this node lately.
-func (s *batchStream) hasCompany() bool {
-	if s.api.lanes.usual.Within() > 1 {
-		s.company = time.Now()
-	}
-	return time.Since(s.company) < companyKept
-}
-
 // A batchSequence is what some lines propose together.
 type batchSequence struct {
 	lines []*batchLine
 	items []fsm.Item
 	out   func() // of the lane; nil: it is not in it
+
+	company *company
 }
 
 // enter takes a place in the lane, however long that takes: a batch goes slower where
@@ -245,6 +233,7 @@ func (t *batchSequence) take(ctx context.Context, a *api, l *batchLine) error {
 			return nil
 		}
 		err := t.carry(ctx, a)
+		t.company.loseTrack()
 		l.told <- proposed{err: err}
 		<-l.ended
 		if err == nil && (l.done.status == http.StatusTooManyRequests || l.done.status >= http.StatusInternalServerError) {
@@ -272,6 +261,7 @@ func (t *batchSequence) carry(ctx context.Context, a *api) (failed error) {
 		if err != nil && !(errors.As(err, &u) && (u.Code() == codeTooLarge || u.Code() == codeNotUnderstood)) {
 			failed = err
 		}
+		t.company.note(out)
 		t.lines[at].told <- proposed{out, index, err}
 		at++
 	})

@@ -1,0 +1,82 @@
+package httpapi
+
+import (
+	"context"
+	"fmt"
+	"net/http"
+	"slices"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/rondohq/rondo/fsm"
+)
+
+// callUnderWay is a cluster in which a single call takes as long as the test wants.
+type callUnderWay struct {
+	*machine
+	begun, end chan struct{}
+	elsewhere  bool  // somebody calls another node before each sequence
+	sequences  []int // how many commands were proposed at once
+}
+
+func (c *callUnderWay) ProposeInOrder(ctx context.Context, items []fsm.Item, told func(fsm.Outcome, uint64, error)) {
+	c.sequences = append(c.sequences, len(items))
+	if c.elsewhere {
+		c.apply(ofNode(fsm.PutContact{ID: "elsewhere", Name: "E"}, "system:other"))
+	}
+	c.machine.ProposeInOrder(ctx, items, told)
+}
+
+func (c *callUnderWay) Propose(ctx context.Context, it fsm.Item) (fsm.Outcome, uint64, error) {
+	close(c.begun)
+	<-c.end
+	return c.machine.Propose(ctx, it)
+}
+
+// TestBatchMakesWay: alone it proposes a whole chunk at once. Beside a call to this node or to
+// another one it proposes a few, and rests.
+func TestBatchMakesWay(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := &callUnderWay{machine: newMachine(t), begun: make(chan struct{}), end: make(chan struct{})}
+		h, err := New(Options{Cluster: c})
+		if err != nil {
+			t.Fatal(err)
+		}
+		var chunk strings.Builder
+		for i := range maxChunk {
+			chunk.WriteString(putContact(fmt.Sprint("c", i), "C"))
+		}
+		want := func(when, lines string, rests int, sequences ...int) {
+			t.Helper()
+			began := time.Now()
+			c.sequences = nil
+			batch(t, h, lines)
+			if took := time.Since(began); !slices.Equal(c.sequences, sequences) || took != time.Duration(rests)*restBesideOthers {
+				t.Errorf("%s it proposed %v in %s, want %v and %d rests", when, c.sequences, took, sequences, rests)
+			}
+		}
+		const parts = maxChunk / besideOthers
+		few, three := slices.Repeat([]int{besideOthers}, parts), strings.Repeat(chunk.String(), 3)
+		want("alone", three, 0, maxChunk, maxChunk, maxChunk)
+
+		patch := `{"method":"PATCH","path":"/v1/contacts/c0","body":{"name":"D"}}` + "\n"
+		keyed := `{"method":"PUT","path":"/v1/contacts/k","body":{"name":"K"},"key":"k"}` + "\n"
+		want("behind its own patch", strings.Repeat(putContact("c0", "C"), maxChunk-3)+keyed+patch+putContact("l", "L")+chunk.String(), 0, maxChunk-2, 1, 1, maxChunk)
+		want("behind its own replay", keyed+strings.Repeat(putContact("c0", "C"), 2*maxChunk-1), 0, maxChunk, maxChunk)
+
+		c.elsewhere = true
+		want("beside calls to another node", three, parts, append([]int{maxChunk, maxChunk}, few...)...)
+		c.elsewhere = false
+
+		other := make(chan reply)
+		go func() { other <- do(h, "PUT", "/v1/contacts/other", `{"name":"O"}`) }()
+		<-c.begun
+		want("beside a call to this node", chunk.String(), parts, few...)
+		close(c.end)
+		if r := <-other; r.status != http.StatusCreated {
+			t.Errorf("the other call: %d %s", r.status, r.body)
+		}
+	})
+}
