@@ -10,7 +10,7 @@ import (
 	"io"
 	"net/http"
 	"os"
-	"slices"
+	"sync"
 	"text/tabwriter"
 	"time"
 )
@@ -26,64 +26,89 @@ func batch(ctx context.Context, arguments []string) error {
 	if err := flags.Parse(arguments); err != nil {
 		return err
 	}
+	if err := checkRounds(*rounds, *length); err != nil {
+		return err
+	}
 	dir, err := os.MkdirTemp("", "rondo-bench-")
 	if err != nil {
 		return err
 	}
 	defer os.RemoveAll(dir)
-	nodes, err := startCluster(ctx, dir, *base, agents)
+	c, err := startCluster(ctx, dir, *base, agents)
 	if err != nil {
 		return err
 	}
-	defer nodes.end()
-	called := &rondo{cluster: nodes, through: "leader"}
-	t := times{warmUp: time.Second, round: *length}
-	ways := []string{"1 connection", "16 connections", "64 connections", "a batch", "1 connection beside a batch"}
-	rates, p50 := map[string][]float64{}, map[string][]float64{}
+	defer c.end()
+	nodes := &rondo{cluster: c, through: "leader"}
+	calls, lines := make([][]round, len(mixes)), make([][]round, len(mixes))
 	for range *rounds {
-		if err := called.prepare(ctx, 0, t); err != nil {
-			return err
-		}
-		for i, way := range ways {
-			r, err := measureWay(ctx, called, i, t)
+		for i, m := range mixes {
+			single, streamed, err := m.measure(ctx, nodes, times{warmUp: *length / 4, round: *length})
 			if err != nil {
-				return fmt.Errorf("%s: %w", way, err)
+				return fmt.Errorf("%s: %w", m.name, err)
 			}
-			rates[way], p50[way] = append(rates[way], r.perSecond), append(p50[way], float64(r.p50.Microseconds())/1000)
+			calls[i], lines[i] = append(calls[i], single), append(lines[i], streamed)
 		}
 	}
-	w := tabwriter.NewWriter(os.Stdout, 0, 0, 3, ' ', tabwriter.AlignRight)
-	fmt.Fprintln(w, "one client\tassignments/s\tp50 ms\tthe batch is so many times as fast\t")
-	for _, way := range ways {
-		slices.Sort(rates[way])
-		slices.Sort(p50[way])
-	}
-	for _, way := range ways {
-		fmt.Fprintf(w, "%s\t%.0f\t%.1f\t%.1f\t\n", way, rates[way][*rounds/2], p50[way][*rounds/2], rates["a batch"][*rounds/2]/rates[way][*rounds/2])
-	}
-	return w.Flush()
+	return tellMixes(calls, lines)
 }
 
-// measureWay opens conversations over 1, 16 or 64 connections, in a batch, or over one
-// connection beside a batch.
-func measureWay(ctx context.Context, called *rondo, way int, t times) (r round, err error) {
-	if way < 3 {
-		r, err = called.load(ctx, []int{1, 16, 64}[way], t)
-		return r, errors.Join(err, noErrors(r.errors))
+// A mix is what opens conversations at the same time. A batch goes to the leader.
+type mix struct {
+	name        string
+	connections int // for single calls
+	batch       bool
+	elsewhere   bool // the calls go to a follower
+}
+
+var mixes = []mix{
+	{name: "a batch", batch: true},
+	{name: "1 connection", connections: 1},
+	{name: "16 connections", connections: 16},
+	{name: "64 connections", connections: 64},
+	{name: "1 connection beside a batch", connections: 1, batch: true},
+	{name: "1 connection to a follower", connections: 1, elsewhere: true},
+	{name: "the same beside a batch", connections: 1, batch: true, elsewhere: true},
+}
+
+// measure returns a round of the single calls, and one of the batch.
+func (m mix) measure(ctx context.Context, nodes *rondo, t times) (calls, lines round, err error) {
+	if err := nodes.prepare(ctx, 0, t); err != nil {
+		return calls, lines, err
 	}
-	called.rounds++
-	stream := batchStream{server: called.called[0], prefix: fmt.Sprint("b", called.rounds), begin: time.Now().Add(t.warmUp)}
-	if way == 3 {
-		n, err := stream.run(ctx, stream.begin.Add(t.round))
-		return round{perSecond: float64(n) / t.round.Seconds()}, err
+	var streaming sync.WaitGroup
+	var errStream error
+	if m.batch {
+		nodes.rounds++
+		stream := batchStream{server: nodes.called[0], prefix: fmt.Sprint("b", nodes.rounds), begin: time.Now().Add(t.warmUp)}
+		streaming.Go(func() {
+			lines.inTime, errStream = stream.run(ctx, stream.begin.Add(t.round))
+			lines.perSecond = float64(lines.inTime) / t.round.Seconds()
+		})
 	}
-	ended := make(chan error, 1)
-	go func() {
-		_, err := stream.run(ctx, stream.begin.Add(t.round))
-		ended <- err
-	}()
-	r, err = called.load(ctx, 1, t)
-	return r, errors.Join(err, <-ended, noErrors(r.errors))
+	if m.elsewhere {
+		nodes.called = nodes.others()
+	}
+	calls, err = nodes.load(ctx, m.connections, t)
+	streaming.Wait()
+	return calls, lines, errors.Join(err, errStream, noErrors(calls.errors))
+}
+
+// tellMixes prints the round with the median rate of each.
+func tellMixes(calls, lines [][]round) error {
+	w := tabwriter.NewWriter(os.Stdout, 0, 0, 3, ' ', tabwriter.AlignRight)
+	fmt.Fprintln(w, "\tcalls/s\tp50 ms\tp99 ms\tlines/s\t")
+	for i, m := range mixes {
+		single, streamed := "-\t-\t-", "-"
+		if r := middle(calls[i]); m.connections > 0 {
+			single = fmt.Sprintf("%.0f\t%.1f\t%.1f", r.perSecond, ms(r.p50), ms(r.p99))
+		}
+		if m.batch {
+			streamed = fmt.Sprintf("%.0f", middle(lines[i]).perSecond)
+		}
+		fmt.Fprintf(w, "%s\t%s\t%s\t\n", m.name, single, streamed)
+	}
+	return w.Flush()
 }
 
 func noErrors(n int) error {

@@ -16,6 +16,17 @@ import (
 // times are how long one round takes.
 type times struct{ warmUp, round time.Duration }
 
+// checkRounds refuses a number of rounds, or a length, with which nothing can be measured.
+func checkRounds(rounds int, length time.Duration) error {
+	switch {
+	case rounds < 1 || rounds > 100:
+		return fmt.Errorf("--rounds: %d is not from 1 to 100", rounds)
+	case length < 100*time.Millisecond:
+		return fmt.Errorf("--round: %s is less than 100ms", length)
+	}
+	return nil
+}
+
 type options struct {
 	times
 	connections []int
@@ -100,10 +111,8 @@ func compareOptions(arguments []string) (o options, err error) {
 		return o, fmt.Errorf("%q is not understood: see --help", flags.Arg(0))
 	case o.through != "leader" && o.through != "all":
 		return o, fmt.Errorf("--through: %q is neither leader nor all", o.through)
-	case o.rounds < 1 || o.rounds > 100:
-		return o, fmt.Errorf("--rounds: %d is not from 1 to 100", o.rounds)
-	case o.round < 100*time.Millisecond || o.warmUp < 0:
-		return o, errors.New("--round, --warm-up: measure for at least 100ms, and warm up for at least 0s")
+	case o.warmUp < 0:
+		return o, fmt.Errorf("--warm-up: %s is less than 0s", o.warmUp)
 	}
 	for _, word := range strings.Split(*list, ",") {
 		n, err := strconv.Atoi(word)
@@ -112,5 +121,5 @@ func compareOptions(arguments []string) (o options, err error) {
 		}
 		o.connections = append(o.connections, n)
 	}
-	return o, err
+	return o, errors.Join(err, checkRounds(o.rounds, o.round))
 }

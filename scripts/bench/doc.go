@@ -14,6 +14,10 @@
 //
 // measures how much longer a call takes through a follower than at the leader.
 //
+//	go run ./scripts/bench batch
+//
+// measures a batch against single calls, and what a client beside it notices.
+//
 //	go run ./scripts/bench failover
 //
 // measures for how long nothing can be assigned when the leader dies (kill -9)

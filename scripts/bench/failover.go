@@ -32,6 +32,9 @@ func failover(ctx context.Context, arguments []string) error {
 	if err := flags.Parse(arguments); err != nil {
 		return err
 	}
+	if *rounds < 1 || *rounds > 100 {
+		return fmt.Errorf("--rounds: %d is not from 1 to 100", *rounds)
+	}
 	dir, err := os.MkdirTemp("", "rondo-bench-")
 	if err != nil {
 		return err

@@ -21,8 +21,8 @@ func followers(ctx context.Context, arguments []string) error {
 	if err := flags.Parse(arguments); err != nil {
 		return err
 	}
-	if *rounds < 1 || *rounds > 100 {
-		return fmt.Errorf("--rounds: %d is not from 1 to 100", *rounds)
+	if err := checkRounds(*rounds, *length); err != nil {
+		return err
 	}
 	dir, err := os.MkdirTemp("", "rondo-bench-")
 	if err != nil {
@@ -54,9 +54,7 @@ func bothWays(ctx context.Context, nodes *rondo, connections, rounds int, t time
 		if err := nodes.prepare(ctx, 0, t); err != nil {
 			return 0, 0, err
 		}
-		leader := nodes.called
-		others := slices.DeleteFunc(slices.Clone(nodes.cluster.servers), func(s string) bool { return slices.Contains(leader, s) })
-		for way, called := range [][]string{leader, others} {
+		for way, called := range [][]string{nodes.called, nodes.others()} {
 			nodes.called = called
 			r, err := nodes.load(ctx, connections, t)
 			if err := errors.Join(err, noErrors(r.errors)); err != nil {

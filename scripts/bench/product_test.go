@@ -93,3 +93,29 @@ func TestRequireFree(t *testing.T) {
 		t.Errorf("the same, free again: %v", err)
 	}
 }
+
+// A slow minute of the machine changes no ratio, as it would that of two medians.
+func TestRatioOf(t *testing.T) {
+	rounds := func(rates ...float64) (all []round) {
+		for _, rate := range rates {
+			all = append(all, round{perSecond: rate})
+		}
+		return all
+	}
+	if got := ratioOf(rounds(200, 100, 100), rounds(100, 100, 50)); got != 2 {
+		t.Errorf("got %v, want 2", got)
+	}
+}
+
+// What cannot be measured is refused before anything is started.
+func TestNoRounds(t *testing.T) {
+	for _, line := range []string{
+		"--round 0", "--rounds 0", "--warm-up -1s", "batch --round 0", "batch --rounds 0", "followers --round 0", "followers --rounds 101",
+		"watchers --round 99ms", "watchers --rounds 0", "failover --rounds 0",
+	} {
+		words := strings.Fields(line)
+		if err := run(t.Context(), words); err == nil || !strings.HasPrefix(err.Error(), words[len(words)-2]+": ") {
+			t.Errorf("%s: %v", line, err)
+		}
+	}
+}

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"net/url"
+	"slices"
 	"time"
 
 	"github.com/rondohq/rondo/httpapi/client"
@@ -28,6 +29,11 @@ func (r *rondo) prepare(ctx context.Context, _ int, _ times) error {
 		r.called = []string{leader.HTTP}
 	}
 	return err
+}
+
+// others returns the nodes that are not called.
+func (r *rondo) others() []string {
+	return slices.DeleteFunc(slices.Clone(r.cluster.servers), func(s string) bool { return slices.Contains(r.called, s) })
 }
 
 func (r *rondo) load(ctx context.Context, n int, t times) (round, error) {

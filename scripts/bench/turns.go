@@ -18,10 +18,11 @@ type figure struct {
 	p50, p99    time.Duration
 	cpu         time.Duration // of all servers, for each conversation
 	errors      int           // of all rounds
+	ratio       float64       // how many times as many Rondo gave; see ratioOf
 }
 
 // takeTurns has one product after the other do its work, again and again, and then looks at
-// what each has stored.
+// what each has stored. The first is Rondo.
 func takeTurns(ctx context.Context, o options, all []contender) ([]figure, error) {
 	found := make([]figure, 0, len(all)*len(o.connections))
 	given := make([]int, len(all))
@@ -37,7 +38,9 @@ func takeTurns(ctx context.Context, o options, all []contender) ([]figure, error
 			rounds[at] = append(rounds[at], r)
 		}
 		for i, c := range all {
-			found = append(found, medians(c, n, rounds[i]))
+			f := medians(c, n, rounds[i])
+			f.ratio = ratioOf(rounds[0], rounds[i])
+			found = append(found, f)
 		}
 	}
 	for i, c := range all {
@@ -76,6 +79,17 @@ func medians(c contender, n int, rounds []round) figure {
 	return f
 }
 
+// ratioOf compares each round with the one that was next to it in time, and returns the median: the
+// machine's speed changes from minute to minute.
+func ratioOf(ours, theirs []round) float64 {
+	ratios := make([]float64, len(ours))
+	for i := range ours {
+		ratios[i] = ours[i].perSecond / theirs[i].perSecond
+	}
+	slices.Sort(ratios)
+	return ratios[(len(ratios)-1)/2]
+}
+
 func median[T cmp.Ordered](rounds []round, of func(round) T) T {
 	all := make([]T, 0, len(rounds))
 	for _, r := range rounds {
@@ -87,9 +101,9 @@ func median[T cmp.Ordered](rounds []round, of func(round) T) T {
 
 func printFigures(out io.Writer, found []figure) error {
 	w := tabwriter.NewWriter(out, 0, 0, 3, ' ', 0)
-	fmt.Fprintln(w, "connections\tproduct\ta second\tp50 ms\tp99 ms\tCPU us each\terrors\tsynced to")
+	fmt.Fprintln(w, "connections\tproduct\ta second\tRondo / this\tp50 ms\tp99 ms\tCPU us each\terrors\tsynced to")
 	for _, f := range found {
-		fmt.Fprintf(w, "%d\t%s\t%.0f\t%.1f\t%.1f\t%d\t%d\t%s\n", f.connections, f.name, f.perSecond, ms(f.p50), ms(f.p99), f.cpu.Microseconds(), f.errors, f.kept)
+		fmt.Fprintf(w, "%d\t%s\t%.0f\t%.2f\t%.1f\t%.1f\t%d\t%d\t%s\n", f.connections, f.name, f.perSecond, f.ratio, ms(f.p50), ms(f.p99), f.cpu.Microseconds(), f.errors, f.kept)
 	}
 	if err := w.Flush(); err != nil {
 		return err

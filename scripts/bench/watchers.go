@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"errors"
 	"flag"
 	"fmt"
 	"os"
@@ -38,10 +39,8 @@ func readWatchOptions(arguments []string) (o watchOptions, err error) {
 		return o, fmt.Errorf("--agents: %d is not from 1 to 2000", o.agents)
 	case o.connections < 1 || o.connections > 1000:
 		return o, fmt.Errorf("--connections: %d is not from 1 to 1000", o.connections)
-	case o.rounds < 1 || o.rounds > 100:
-		return o, fmt.Errorf("--rounds: %d is not from 1 to 100", o.rounds)
 	}
-	return o, err
+	return o, errors.Join(err, checkRounds(o.rounds, o.round))
 }
 
 // watchers measures what open screens cost those who write: each follows the events of one
