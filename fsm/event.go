@@ -129,7 +129,7 @@ var events = [eventCount]wording{
 	InboxChanged:            {"inbox.changed", "{Actor} changed {inbox}."},
 	ContactChanged:          {"contact.changed", "{Actor} changed the contact."},
 	ConversationOpened:      {"conversation.opened", "{Conversation} came to {inbox}, {opener}."},
-	MessageReceived:         {"message.received", "The customer wrote in {conversation}, in {inbox}."},
+	MessageReceived:         {"message.received", "The customer wrote to {inbox} ({conversation})."},
 	ConversationAssigned:    {"conversation.assigned", "{Actor} assigned {conversation}."},
 	ConversationUnassigned:  {"conversation.unassigned", "{Actor} took {conversation} away from its agent."},
 	ConversationRequeued:    {"conversation.requeued", "{Actor} gave {conversation} back to the rotation."},
