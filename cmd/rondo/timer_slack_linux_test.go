@@ -12,22 +12,30 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// TestTimerSlack: all threads of a node have a millisecond, those of the runtime too, unless whoever
-// starts it has chosen something else.
+// TestTimerSlack: all threads of a node with few processors have a millisecond, those of the runtime
+// too, unless whoever starts it has chosen something else.
 func TestTimerSlack(t *testing.T) {
 	t.Parallel()
-	for inherited, want := range map[uintptr]string{50_000: "1000000", 200_000: "200000"} {
-		t.Run(fmt.Sprint(inherited), func(t *testing.T) {
+	for name, c := range map[string]struct {
+		processors, want string
+		inherited        uintptr
+	}{
+		"few processors":  {"2", "1000000", 50_000},
+		"more processors": {"3", "50000", 50_000},
+		"chosen":          {"2", "200000", 200_000},
+	} {
+		t.Run(name, func(t *testing.T) {
 			runtime.LockOSThread() // for good: the thread ends with this test, and its slack with it
-			if err := unix.Prctl(unix.PR_SET_TIMERSLACK, inherited, 0, 0, 0); err != nil {
+			if err := unix.Prctl(unix.PR_SET_TIMERSLACK, c.inherited, 0, 0, 0); err != nil {
 				t.Fatal(err)
 			}
 			s := alone(t, "n1")
+			s.env = []string{"GOMAXPROCS=" + c.processors}
 			s.start(t)
 			s.awaitReady(t)
 			for thread, slack := range timerSlacks(t, s.running.pid()) {
-				if slack != want {
-					t.Errorf("thread %s has %s ns, want %s", thread, slack, want)
+				if slack != c.want {
+					t.Errorf("thread %s has %s ns, want %s", thread, slack, c.want)
 				}
 			}
 			s.stop(t)

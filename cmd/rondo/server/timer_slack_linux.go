@@ -18,24 +18,30 @@ const (
 	nodeTimerSlack  = time.Millisecond
 )
 
-// RaiseTimerSlack begins this process anew with the slack of a node, unless somebody has chosen
-// one. A thread inherits its slack and may set only its own, and those of the runtime are there
-// before main. The process keeps its number and its files. Where the kernel refuses, it returns:
-// the node is slower then, and as right.
+// fewProcessors are those with which the slack is raised. It also prolongs a short sleep of a
+// thread that looks for work, and Go wakes no further one meanwhile: more processors might stand idle.
+const fewProcessors = 2
+
+// RaiseTimerSlack begins this process anew with the slack of a node, if it has the usual one and
+// few processors. A thread inherits its slack and may set only its own, and those of the runtime
+// are there before main. The process keeps its number and its files. Where the kernel refuses, it
+// returns, and the node is only slower.
 func RaiseTimerSlack() {
 	runtime.LockOSThread()
 	defer runtime.UnlockOSThread()
 	program, err := os.Executable()
-	if err != nil || timerSlack() != usualTimerSlack {
+	var files syscall.Rlimit
+	if err != nil || runtime.GOMAXPROCS(0) > fewProcessors || timerSlack() != usualTimerSlack || syscall.Getrlimit(syscall.RLIMIT_NOFILE, &files) != nil {
 		return
 	}
 	// A kernel that only pretends would have the process begin anew for ever.
 	if unix.Prctl(unix.PR_SET_TIMERSLACK, uintptr(nodeTimerSlack), 0, 0, 0) == nil && timerSlack() == nodeTimerSlack {
 		_ = syscall.Exec(program, os.Args, os.Environ())
+		_ = syscall.Setrlimit(syscall.RLIMIT_NOFILE, &files) // Exec has lowered it before it failed
 	}
 }
 
-// timerSlack returns that of this thread, or a negative one if the kernel does not say.
+// timerSlack returns that of this thread, or 0 if the kernel does not say.
 func timerSlack() time.Duration {
 	ns, _ := unix.PrctlRetInt(unix.PR_GET_TIMERSLACK, 0, 0, 0, 0)
 	return time.Duration(ns)
