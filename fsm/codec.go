@@ -43,15 +43,13 @@ func undecodable(what string, err error) error {
 
 // encode cannot fail: every type that is given to it is one of ours, without
 // channels, functions or cycles.
-func encode(v any) []byte { return appendEncoded(make([]byte, 0, usualBytes), v) }
-
-func appendEncoded(to []byte, v any) []byte {
+func encode(v any) []byte {
 	if c, is := v.(codeWritten); is {
-		if text, whole := c.write(to); whole {
+		if text, whole := c.write(make([]byte, 0, usualBytes)); whole {
 			return text
 		}
 	}
-	return append(to, must(encoding.Marshal(v))...)
+	return must(encoding.Marshal(v))
 }
 
 const usualBytes = 256 // of a coded value: most are shorter

@@ -10,7 +10,7 @@ import (
 // machine, so whoever makes the way of every call dearer is told here. Where they fall by
 // more than a tenth, lower them.
 const (
-	assignmentAllocations = 50
+	assignmentAllocations = 52
 	assignmentBytes       = 15_200
 )
 

@@ -1,0 +1,28 @@
+package main
+
+import (
+	"runtime"
+	"testing"
+)
+
+// What a closed conversation may keep of memory, with its records, its indexes and its share of a
+// contact. It does not depend on the machine. A large state needs a little less for each.
+const keptBytes = 700
+
+func TestMemoryOfAConversation(t *testing.T) {
+	const conversations = 50_000
+	before := heap()
+	f, err := fill(t.Context(), conversations, conversations/500)
+	if err == nil {
+		err = f.forgetKeys()
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got := (heap() - before) / conversations; got > keptBytes || got < keptBytes*9/10 {
+		t.Errorf("%d bytes a conversation, the limit is %d", got, keptBytes)
+	} else {
+		t.Logf("%d bytes a conversation", got)
+	}
+	runtime.KeepAlive(f)
+}
