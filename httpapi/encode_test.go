@@ -14,40 +14,29 @@ import (
 	"github.com/hashicorp/go-hclog"
 )
 
-// TestListsAreEncodedAsOne: a list is written as the library writes it, however many share the
-// work, and a panic in it is an error.
+// TestListsAreEncodedAsOne: a list is written as the library writes it, and an item that cannot be
+// written makes the answer a problem.
 func TestListsAreEncodedAsOne(t *testing.T) {
 	token := "<next>"
-	a := &api{cluster: newMachine(t), log: hclog.NewNullLogger()}
-	for _, n := range []int{0, 1, fewItems - 1, fewItems, fewItems + 1, 200} {
-		plain, made := listView{Items: []any{}, NextPageToken: &token}, listView{NextPageToken: &token}
-		for i := range n {
-			item := map[string]any{"n": i, "text": "a < b"}
-			plain.Items = append(plain.Items, item)
-			made.Items = append(made.Items, later(func() any { return item }))
-		}
+	list := listView{Items: []any{}, NextPageToken: &token}
+	for i := range 3 {
 		var want, got bytes.Buffer
 		encoder := json.NewEncoder(&want)
 		encoder.SetEscapeHTML(false)
-		if err := encoder.Encode(plain); err != nil {
+		if err := encoder.Encode(list); err != nil {
 			t.Fatal(err)
 		}
-		if err := encode(&got, made); err != nil || got.String() != want.String() {
-			t.Errorf("%d items: %v, %.300s\nwant %.300s", n, err, got.String(), want.String())
+		if err := encode(&got, list); err != nil || got.String() != want.String() {
+			t.Errorf("%d items: %v, %s\nwant %s", i, err, got.String(), want.String())
 		}
-		if n == 0 {
-			continue
-		}
-		made.Items[n-1] = later(func() any { panic("no such row") })
-		w := httptest.NewRecorder()
-		broken := answer{status: http.StatusOK, body: made, outcome: outcomeCommitted}
-		if status := a.write(w, broken); status != http.StatusInternalServerError || w.Code != status ||
-			!strings.Contains(w.Body.String(), `"code":"internal"`) || w.Header().Get("Rondo-Outcome") != outcomeCommitted {
-			t.Errorf("%d items, the last panics: %d %v %s", n, status, w.Header(), w.Body)
-		}
-		if err := encode(new(bytes.Buffer), made); err == nil || !strings.Contains(err.Error(), "no such row") {
-			t.Errorf("%d items, the last panics: %v", n, err)
-		}
+		list.Items = append(list.Items, map[string]any{"n": i, "text": "a < b"})
+	}
+	list.Items = append(list.Items, func() {})
+	a, w := &api{cluster: newMachine(t), log: hclog.NewNullLogger()}, httptest.NewRecorder()
+	broken := answer{status: http.StatusOK, body: list, outcome: outcomeCommitted}
+	if status := a.write(w, broken); status != http.StatusInternalServerError || w.Code != status ||
+		!strings.Contains(w.Body.String(), `"code":"internal"`) || w.Header().Get("Rondo-Outcome") != outcomeCommitted {
+		t.Errorf("an item that cannot be written: %d %v %s", status, w.Header(), w.Body)
 	}
 }
 

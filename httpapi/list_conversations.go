@@ -202,7 +202,7 @@ func pageRead(v *fsm.State, l listQuery, rows conversationReader, place func() [
 			end(at)
 			return list
 		}
-		list.Items = append(list.Items, later(func() any { return viewConversation(v, row) }))
+		list.Items = append(list.Items, viewConversation(v, row))
 		at = place()
 	}
 }
