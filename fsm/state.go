@@ -149,7 +149,8 @@ func NewState() *State {
 
 // Clone returns a copy that later changes to s do not reach, in microseconds
 // whatever the size. It writes to s, so whoever calls it must hold s as if to
-// apply an entry. The copy may be read by many goroutines at once.
+// apply an entry. What it writes no reader looks at, so others may read s meanwhile. The copy may
+// be read by many goroutines at once.
 func (s *State) Clone() *State {
 	return &State{
 		Meta:          s.Meta,

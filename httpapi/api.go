@@ -60,8 +60,8 @@ type Viewer interface {
 	View(index uint64) *fsm.State
 
 	// Borrow is View for a caller who calls giveBack, once, when he has done with the state. It may
-	// change after that; what he has taken out of it does not. That spares a quiet node a clone
-	// for each change. Who never gives it back costs as much as a view.
+	// change after that, and so may its tables and iterators; rows that he has read do not. That
+	// spares a quiet node a clone for each change. Who never gives it back costs as much as a view.
 	Borrow(index uint64) (s *fsm.State, giveBack func())
 
 	// Copy returns a state as new as View(0) that is the caller's alone: it may be

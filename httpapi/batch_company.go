@@ -20,7 +20,8 @@ const (
 )
 
 // A company is what a batch knows of others who call: it sees those of its own node, and those of
-// other nodes by what was applied between two of its own commands.
+// other nodes by what was applied between two of its own commands. Timers that fire there count as
+// callers, too.
 type company struct {
 	seen    time.Time
 	lastSeq uint64 // of its last command; 0: not known

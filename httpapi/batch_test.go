@@ -467,4 +467,3 @@ func TestBatchMemory(t *testing.T) {
 		}
 	}
 }
-

@@ -223,7 +223,8 @@ func (m *machine) View(index uint64) *fsm.State {
 	return m.view
 }
 
-// Borrow spoils a state that is given back, so that whoever still looks at it fails.
+// Borrow spoils a state that is given back, so that whoever still looks at it fails. A table that
+// was taken out of it before is not spoiled.
 func (m *machine) Borrow(index uint64) (*fsm.State, func()) {
 	if m.lendsItself {
 		return m.state, func() {}

@@ -66,7 +66,7 @@ func (l *loans) borrow(from Viewer, index uint64) *fsm.State {
 	return v
 }
 
-// giveBack is called once, when the answer has been encoded: some are made only then.
+// giveBack is called once, when the answer has been written.
 func (l *loans) giveBack() {
 	for _, giveBack := range *l {
 		giveBack()

@@ -39,7 +39,8 @@ type grown[K comparable, V any] struct {
 }
 
 // copy writes to its source: both go on under a number that none of their pages has,
-// so a page with the number of its tree was made by that tree, and is its alone.
+// so a page with the number of its tree was made by that tree, and is its alone. Others may read
+// the source meanwhile, so a reader must never look at that number, or copy the struct.
 func (t *pages[K, V]) copy() pages[K, V] {
 	t.owner++
 	return *t

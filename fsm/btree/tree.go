@@ -4,7 +4,7 @@
 package btree
 
 // A Tree is an ordered set of elements. One goroutine may write or copy while others
-// read copies; Copy writes to its source, so it counts as writing.
+// read copies; Copy writes to its source, but nothing that its readers look at.
 //
 // It is an interface so that the pages stay inside this package: a generic type that a
 // field names is compiled anew, with all its methods, by every package that knows the
