@@ -49,13 +49,18 @@ func overload(ctx context.Context, arguments []string) error {
 	if err != nil {
 		return err
 	}
-	if err := printOverload(best, o, got, after-term); err != nil {
+	// The state has grown meanwhile, and the machine's speed changes.
+	again, givenAgain, err := findBest(ctx, r)
+	if err != nil {
+		return err
+	}
+	if err := printOverload(best, again, o, got, after-term); err != nil {
 		return err
 	}
 	if got.Unsure > 0 {
 		return fmt.Errorf("%d calls have no answer, or one that leaves open what happened", got.Unsure)
 	}
-	return r.verify(ctx, given+got.Given)
+	return r.verify(ctx, given+got.Given+givenAgain)
 }
 
 func overloadOptions(arguments []string) (o offer, times10, portBase int, err error) {
@@ -104,12 +109,13 @@ func findBest(ctx context.Context, r *rondo) (best round, given int, _ error) {
 	return best, given, nil
 }
 
-func printOverload(best round, o offer, got offered, changes int) error {
+func printOverload(best, again round, o offer, got offered, changes int) error {
 	each := func(n int) float64 { return float64(n) / o.Length.Seconds() }
 	w := tabwriter.NewWriter(os.Stdout, 0, 0, 3, ' ', 0)
 	fmt.Fprintf(w, "best throughput\t%.0f a second\tp50 %.0f ms, p99 %.0f ms\n", best.perSecond, ms(best.p50), ms(best.p99))
 	fmt.Fprintf(w, "offered\t%.0f a second\tover %d connections\n", each(got.Offered), o.Connections)
 	fmt.Fprintf(w, "given\t%.0f a second\t%.0f %% of the best; p50 %.0f ms, p99 %.0f ms\n", each(got.InTime), 100*each(got.InTime)/best.perSecond, ms(got.GivenIn.P50), ms(got.GivenIn.P99))
+	fmt.Fprintf(w, "best throughput afterwards\t%.0f a second\t%.0f %% of that was given\n", again.perSecond, 100*each(got.InTime)/again.perSecond)
 	fmt.Fprintf(w, "refused with 429 or 503\t%.0f a second\tp50 %.1f ms, p99 %.1f ms\n", each(got.Refused), ms(got.RefusedIn.P50), ms(got.RefusedIn.P99))
 	fmt.Fprintf(w, "not sent\t%.0f a second\tevery connection was busy, or told to come again later\n", each(got.Kept))
 	fmt.Fprintf(w, "processor time of all nodes\t%d us for each that was given\t%d us at the best throughput\n", got.CPU.Microseconds(), best.cpu.Microseconds())
