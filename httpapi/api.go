@@ -59,9 +59,9 @@ type Viewer interface {
 	// View returns a view at least as new as index, which this node has applied.
 	View(index uint64) *fsm.State
 
-	// Borrow is View for a caller who calls giveBack, once, when he has done with the state. It may
-	// change after that, and so may its tables and iterators; rows that he has read do not. That
-	// spares a quiet node a clone for each change. Who never gives it back costs as much as a view.
+	// Borrow is View for a caller who calls giveBack, once, when he has done with the state. That
+	// spares a quiet node a clone for each change. Afterwards the state may change, with its tables
+	// and iterators; rows that he has read do not. A state that is never given back costs a clone.
 	Borrow(index uint64) (s *fsm.State, giveBack func())
 
 	// Copy returns a state as new as View(0) that is the caller's alone: it may be

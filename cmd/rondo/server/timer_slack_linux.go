@@ -18,8 +18,8 @@ const (
 	nodeTimerSlack  = time.Millisecond
 )
 
-// fewProcessors are those with which the slack is raised. It also prolongs a short sleep of a
-// thread that looks for work, and Go wakes no further one meanwhile: more processors might stand idle.
+// fewProcessors is the most with which the slack is raised. The slack also prolongs a short sleep of
+// a thread that looks for work. Go wakes no other thread meanwhile, so more processors might stand idle.
 const fewProcessors = 2
 
 // RaiseTimerSlack begins this process anew with the slack of a node, if it has the usual one and
