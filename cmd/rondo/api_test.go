@@ -236,6 +236,22 @@ func (a answer) want(t *testing.T, status int, want string) answer {
 	return a
 }
 
+// await reads a path until its body is as want would have it.
+func (n node) await(t *testing.T, path, want string) {
+	t.Helper()
+	wanted, err := decodeJSON([]byte(want))
+	if err != nil {
+		t.Fatalf("the test's own JSON: %v: %s", err, want)
+	}
+	eventually(t, "GET "+path+" on "+n.id, func() error {
+		got := n.get(t, path)
+		if wrong := differences("", got.decode(t), wanted); len(wrong) > 0 {
+			return errorText(strings.Join(wrong, "; ") + ": " + string(got.raw))
+		}
+		return nil
+	})
+}
+
 var wildcards = map[string]*regexp.Regexp{
 	"<number>": regexp.MustCompile(`^[1-9][0-9]*$`),
 	"<time>":   regexp.MustCompile(`^20\d\d-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}Z$`),

@@ -175,7 +175,8 @@ func TestHelpDeskLosesLeader(t *testing.T) {
 	d.wantSaid("51 to 7, 52 to 8, 53 to 7", "51: Chris is here, 52: Dana is here, 53: Chris is here")
 	for _, s := range d.nodes {
 		if s != leader {
-			s.get(t, "/v1/connectors/desk/comparison").want(t, 200, `{"compared":3,"same":2,"items":[{"remote_id":"52","here":"dana","reason":"message_unsure"}]}`)
+			// The desk has a message before the leader has noted that it was sent.
+			s.await(t, "/v1/connectors/desk/comparison", `{"compared":3,"same":2,"items":[{"remote_id":"52","here":"dana","reason":"message_unsure"}]}`)
 		}
 	}
 	leader.start(t)

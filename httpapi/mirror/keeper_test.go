@@ -124,13 +124,24 @@ func connected(t *testing.T, assignments string) (*cluster, *chatwoot) {
 	return c, desk
 }
 
-// mirror waits until nothing is due, and returns how the two stand.
+// mirror waits until nothing is due or something has failed, and returns how the two stand.
 func (c *cluster) mirror() fsm.Mirror {
+	c.t.Helper()
+	return c.await(func(m fsm.Mirror) bool { return m.DueMs == 0 || m.Reason != "" })
+}
+
+// settled waits until nothing is due.
+func (c *cluster) settled() fsm.Mirror {
+	c.t.Helper()
+	return c.await(func(m fsm.Mirror) bool { return m.DueMs == 0 })
+}
+
+func (c *cluster) await(done func(fsm.Mirror) bool) fsm.Mirror {
 	c.t.Helper()
 	for end := time.Now().Add(patience); time.Now().Before(end); time.Sleep(5 * time.Millisecond) { //tidy:sleep polls another goroutine
 		view := c.Latest()
 		for m := range view.Mirrors.All() {
-			if m.DueMs == 0 || m.Reason != "" {
+			if done(m) {
 				return m
 			}
 		}
@@ -289,6 +300,27 @@ func TestLostAnswers(t *testing.T) {
 			t.Errorf("the customer was told %q", got)
 		}
 	})
+}
+
+// TestUnsureMessageStaysKnown: a later look that finds both sides equal does not hide that the
+// customer may not know. The next message that reaches her does.
+func TestUnsureMessageStaysKnown(t *testing.T) {
+	t.Parallel()
+	c, desk := connected(t, fsm.AssignmentsWrite)
+	c.mirror()
+	desk.set(func(s *chatwoot) { s.assignee, s.loses = "7", 1 }) // only the message is written
+	c.do(assign("chris"))
+	if m := c.settled(); m.Reason != MessageUnsure {
+		t.Fatalf("after a lost answer it says %q", m.Reason)
+	}
+	c.do(fsm.LookAtDesk{Connector: "cw", Remote: "51", Assignee: "9"}) // it comes late
+	if m := c.settled(); m.Reason != MessageUnsure || m.Detail == "" {
+		t.Errorf("after another look it says %q, %q", m.Reason, m.Detail)
+	}
+	c.do(assign("dana"))
+	if m := c.settled(); m.Reason != "" {
+		t.Errorf("after the next message it says %q, %q", m.Reason, m.Detail)
+	}
 }
 
 // TestNobodyToTell: who has no account there is said, and the desk is left as it is.

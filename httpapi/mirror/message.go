@@ -15,8 +15,11 @@ const messageLife = time.Hour
 // greet sends the customer the assignment message that is due. The state is told first, so
 // that nobody sends it again.
 func (v visit) greet(ctx context.Context, note *fsm.NoteMirror) error {
-	if v.Sending != 0 {
+	switch {
+	case v.Sending != 0:
 		v.unsure(note, v.Sending, "the leader changed while it was sent")
+	case v.Reason == MessageUnsure && note.Reason == "" && note.Agent == v.agent.ID && v.Agent == v.agent.Handle:
+		note.Reason, note.Detail = v.Reason, v.Detail // another look at the desk has told her nothing
 	}
 	if v.Message == 0 || v.connector.Assignments() != fsm.AssignmentsWrite || note.Agent != v.agent.ID {
 		return nil // another message comes with the new assignee
