@@ -60,6 +60,7 @@ type Recent struct {
 	most      int
 	steps     int
 	done      bool
+	rows      unpacker
 }
 
 // A Moment is a place in the order of activity.
@@ -162,8 +163,8 @@ func (x *Recent) Next() (Conversation, bool) {
 		}
 		x.at = at
 		x.steps++
-		if row, ok := x.state.Conversations.Get(at.Handle); ok && x.where.Keeps(x.state, &row) {
-			return row, true
+		if row := x.rows.find(x.state.Conversations, at.Handle); row != nil && x.where.Keeps(x.state, row) {
+			return *row, true
 		}
 	}
 	return Conversation{}, false

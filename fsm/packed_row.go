@@ -80,3 +80,20 @@ func (t *table[K, V, P]) written() iter.Seq[any] {
 		})
 	}
 }
+
+// An unpacker reads many conversations, one after the other, into the same memory.
+type unpacker struct {
+	row  Conversation
+	text []byte
+}
+
+// find returns a conversation, or nil. It is good until the next call.
+func (u *unpacker) find(t Conversations, handle ConversationHandle) *Conversation {
+	table := t.Named.(*named[ConversationID, ConversationHandle, Conversation])
+	found, _ := table.rows.Get(item[ConversationHandle, Conversation]{key: handle})
+	if found.packed == "" {
+		return found.row
+	}
+	u.row, u.text = Conversation{}, append(u.text[:0], found.packed...)
+	return must(&u.row, decode(u.text, &u.row)) // this process has packed it
+}

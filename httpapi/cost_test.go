@@ -1,12 +1,16 @@
 package httpapi
 
 import (
+	"bytes"
 	"fmt"
 	"io"
 	"net/http"
+	"net/http/httptest"
 	"runtime"
 	"strings"
 	"testing"
+
+	"github.com/rondohq/rondo/fsm"
 )
 
 // What a call that opens a conversation may cost, from its headers to its answer, with a log
@@ -42,6 +46,38 @@ func TestCostOfCall(t *testing.T) {
 		if !underRace && (cost.got > cost.most || cost.got < cost.most*9/10) {
 			t.Errorf("%d %s a call, the limit is %d", cost.got, cost.what, cost.most)
 		}
+	}
+}
+
+// pageBytes is what a page of 200 closed conversations may allocate. In a large state the garbage
+// collector runs for seconds, and pages are slow meanwhile: this decides how many of them are.
+const pageBytes = 75_000
+
+// TestCostOfPage: see pageBytes.
+func TestCostOfPage(t *testing.T) {
+	const pages = 50
+	m := newMachine(t)
+	desk(t, m)
+	for i := range 200 {
+		id := fmt.Sprint("c", i)
+		m.call(t, opening(id), fsm.CloseConversation{Conversation: fsm.ConversationID(id)})
+	}
+	h, w := newHandler(t, m), &sink{header: http.Header{}}
+	r := httptest.NewRequestWithContext(t.Context(), "GET", "/v1/conversations?limit=200", nil)
+	h.ServeHTTP(w, r)
+	var before, after runtime.MemStats
+	runtime.ReadMemStats(&before)
+	for range pages {
+		h.ServeHTTP(w, r)
+	}
+	runtime.ReadMemStats(&after)
+	if closed := bytes.Count(w.body, []byte(`"status":"closed"`)); closed != 200 {
+		t.Fatalf("the page has %d closed conversations: %.300s", closed, w.body)
+	}
+	got := (after.TotalAlloc - before.TotalAlloc) / pages
+	t.Logf("%d bytes a page", got)
+	if !underRace && got > pageBytes {
+		t.Errorf("%d bytes a page, the limit is %d", got, pageBytes)
 	}
 }
 

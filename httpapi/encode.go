@@ -11,29 +11,51 @@ import (
 // encode writes the body of an answer as a line of JSON.
 func encode(to *bytes.Buffer, body any) error {
 	defer to.WriteByte('\n')
-	list, is := body.(listView)
-	if !is {
-		return encodeValue(to, body)
+	switch list := body.(type) {
+	case listView:
+		encoded := newEncodedList()
+		for _, item := range list.Items {
+			encoded.add(item)
+		}
+		encoded.next = list.NextPageToken
+		return encoded.moveTo(to)
+	case *encodedList:
+		return list.moveTo(to)
 	}
-	to.WriteString(`{"items":[`)
-	err := encodeItems(to, list.Items)
-	to.WriteString(`],"next_page_token":`)
-	err = errors.Join(err, encodeValue(to, list.NextPageToken))
-	to.WriteByte('}')
-	return err
+	return encodeValue(to, body)
 }
 
-// encodeItems writes them with commas between them, each into the room that the buffer has.
-func encodeItems(to *bytes.Buffer, items []any) error {
-	for i, item := range items {
-		if i > 0 {
-			to.WriteByte(',')
-		}
-		if err := encodeValue(to, item); err != nil {
-			return fmt.Errorf("item %d of a list: %w", i, err)
-		}
+// An encodedList is sent as a listView is, once. Its items are encoded as they are added, so
+// that one variable can hold each of them in turn.
+type encodedList struct {
+	items *bytes.Buffer // with commas between them
+	count int
+	next  *string // the token of the next page
+	err   error   // of the first item that cannot be encoded
+}
+
+func newEncodedList() *encodedList { return &encodedList{items: buffers.Get().(*bytes.Buffer)} }
+
+func (l *encodedList) add(item any) {
+	if l.count > 0 {
+		l.items.WriteByte(',')
 	}
-	return nil
+	if err := encodeValue(l.items, item); err != nil && l.err == nil {
+		l.err = fmt.Errorf("item %d of a list: %w", l.count, err)
+	}
+	l.count++
+}
+
+// moveTo writes the list and gives its buffer back.
+func (l *encodedList) moveTo(to *bytes.Buffer) error {
+	to.WriteString(`{"items":[`)
+	to.Write(l.items.Bytes())
+	release(l.items)
+	l.items = nil
+	to.WriteString(`],"next_page_token":`)
+	err := errors.Join(l.err, encodeValue(to, l.next))
+	to.WriteByte('}')
+	return err
 }
 
 // encodeValue writes what the standard library would, which takes three times as long.

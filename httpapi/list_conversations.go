@@ -180,29 +180,30 @@ func readerOf(v *fsm.State, w fsm.Where, sort string, after []uint64) (conversat
 
 // pageRead collects one page. It ends with a token unless it is certain that nothing
 // follows.
-func pageRead(v *fsm.State, l listQuery, rows conversationReader, place func() []uint64) listView {
-	list := listView{Items: []any{}}
+func pageRead(v *fsm.State, l listQuery, rows conversationReader, place func() []uint64) *encodedList {
+	list, shown := newEncodedList(), new(conversationView)
 	end := func(at []uint64) {
 		token := l.numbers(at...).String()
-		list.NextPageToken = &token
+		list.next = &token
 	}
 	at := place()
 	for {
 		row, ok := rows.Next()
 		switch {
 		case !ok && rows.Cut():
-			if len(list.Items) < l.limit {
+			if list.count < l.limit {
 				at = place()
 			}
 			end(at)
 			return list
 		case !ok:
 			return list
-		case len(list.Items) == l.limit:
+		case list.count == l.limit:
 			end(at)
 			return list
 		}
-		list.Items = append(list.Items, viewConversation(v, row))
+		*shown = viewConversation(v, row)
+		list.add(shown)
 		at = place()
 	}
 }
