@@ -13,7 +13,6 @@ import (
 	"slices"
 	"strconv"
 	"sync"
-	"sync/atomic"
 	"time"
 )
 
@@ -63,57 +62,65 @@ func offerer(ctx context.Context, arguments []string) error {
 	return json.NewEncoder(os.Stdout).Encode(got)
 }
 
-// make offers calls to whichever connection is free, the one that was used longest ago first.
+// make offers each call to a connection that is free when it is due.
 func (o offer) make(ctx context.Context) (all offered, _ error) {
-	calls := make(chan struct{})
-	var mu sync.Mutex
-	var given, refused []time.Duration
-	var working sync.WaitGroup
-	end, counts := make(chan struct{}), new(atomic.Bool)
-	for i := range o.Connections {
+	customers := make([]customer, o.Connections)
+	for i := range customers {
 		conn, err := net.Dial("tcp", o.Server)
 		if err != nil {
-			close(calls)
 			return all, fmt.Errorf("connection %d: %w", i+1, err)
 		}
-		working.Go(func() {
-			defer conn.Close()
-			c := customer{connection: connection{server: o.Server, prefix: fmt.Sprint("o", i), conn: conn, in: bufio.NewReaderSize(conn, 4<<10)}, heedless: o.Heedless, end: end, counts: counts}
-			c.serve(calls)
-			mu.Lock()
-			defer mu.Unlock()
-			given, refused = append(given, c.given...), append(refused, c.refused...)
-			all.Given += c.all
-			all.Unsure += c.unsure
-		})
+		defer conn.Close()
+		customers[i].connection = connection{server: o.Server, prefix: fmt.Sprint("o", i), conn: conn, in: bufio.NewReaderSize(conn, 4<<10)}
 	}
-	began, sent := time.Now(), 0
-	tick := time.NewTicker(time.Millisecond)
-	defer tick.Stop()
-	for since := time.Duration(0); ctx.Err() == nil && since < o.WarmUp+o.Length; since = time.Since(began) {
-		counts.Store(since >= o.WarmUp)
-		for due := int(since.Seconds() * float64(o.PerSecond)); sent < due; sent++ {
-			kept := 0
-			select {
-			case calls <- struct{}{}:
-			default:
-				kept = 1
-			}
-			if counts.Load() {
-				all.Offered++
-				all.Kept += kept
-			}
-		}
-		<-tick.C
+	calls := &timetable{apart: time.Second / time.Duration(o.PerSecond), counted: time.Now().Add(o.WarmUp)}
+	calls.end = calls.counted.Add(o.Length)
+	ongoing, cancel := context.WithDeadline(ctx, calls.end)
+	defer cancel()
+	var working sync.WaitGroup
+	for i := range customers {
+		working.Go(func() { customers[i].serve(ongoing, calls, o.Heedless) })
 	}
-	counts.Store(false)
-	close(end)
-	close(calls)
 	working.Wait()
+	var given, refused []time.Duration
+	for _, c := range customers {
+		given, refused = append(given, c.given...), append(refused, c.refused...)
+		all.Given += c.all
+		all.Unsure += c.unsure
+	}
+	all.Offered = int(o.Length / calls.apart)
+	all.Kept = all.Offered - calls.sent
 	all.InTime, all.Refused = len(given), len(refused)
 	all.GivenIn, all.RefusedIn = tookOf(given), tookOf(refused)
 	return all, ctx.Err()
 }
+
+// A timetable says when calls are due. Nobody ticks for it: that would take processor time from
+// the nodes, a thousand times a second.
+type timetable struct {
+	apart        time.Duration
+	counted, end time.Time // what is between them counts
+
+	mu   sync.Mutex
+	last time.Time // when the call is due that was taken last
+	sent int       // of those that count
+}
+
+// take returns when the next call is due that no other connection has taken. Those that were due
+// while none was free are not sent.
+func (t *timetable) take(now time.Time) (due time.Time) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if t.last = t.last.Add(t.apart); t.last.Before(now) {
+		t.last = now
+	}
+	if t.counts(t.last) {
+		t.sent++
+	}
+	return t.last
+}
+
+func (t *timetable) counts(at time.Time) bool { return !at.Before(t.counted) && at.Before(t.end) }
 
 func tookOf(all []time.Duration) took {
 	slices.Sort(all)
@@ -124,42 +131,44 @@ func tookOf(all []time.Duration) took {
 // A customer sends calls over one connection.
 type customer struct {
 	connection
-	heedless bool
-	end      <-chan struct{}
-	counts   *atomic.Bool // whether it is after the warm-up and before the end
-
 	given, refused []time.Duration // that count
 	all, unsure    int
 }
 
-func (c *customer) serve(calls <-chan struct{}) {
-	for range calls {
+// serve sends calls until ctx ends.
+func (c *customer) serve(ctx context.Context, calls *timetable, heedless bool) {
+	for await(ctx, time.Until(calls.take(time.Now()))) {
 		began := time.Now()
 		status, wait, err := c.ask()
-		took := time.Since(began)
+		took, counts := time.Since(began), calls.counts(time.Now())
 		switch {
 		case err != nil:
 			c.unsure++
 			return
 		case status == http.StatusCreated:
 			c.all++
-			if c.counts.Load() {
+			if counts {
 				c.given = append(c.given, took)
 			}
 		case status == http.StatusTooManyRequests || status == http.StatusServiceUnavailable:
-			if c.counts.Load() {
+			if counts {
 				c.refused = append(c.refused, took)
 			}
 		default:
 			c.unsure++
 		}
-		if wait > 0 && !c.heedless {
-			select {
-			case <-time.After(wait):
-			case <-c.end:
-			}
+		if !heedless && !await(ctx, wait) {
+			return
 		}
 	}
+}
+
+// await waits, unless it is for less than a millisecond, and says whether ctx goes on.
+func await(ctx context.Context, length time.Duration) bool {
+	if length < time.Millisecond {
+		return ctx.Err() == nil
+	}
+	return pause(ctx, length) == nil
 }
 
 // ask sends one call. wait is how long the answer says to wait before the next.

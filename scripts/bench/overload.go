@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -8,118 +9,145 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
+	"slices"
 	"text/tabwriter"
 	"time"
 )
 
-// overload finds how much the cluster can do, and then offers it many times as much.
-func overload(ctx context.Context, arguments []string) error {
-	o, times10, portBase, err := overloadOptions(arguments)
-	if err != nil {
-		return err
-	}
-	dir, err := os.MkdirTemp("", "rondo-bench-")
-	if err != nil {
-		return err
-	}
-	defer os.RemoveAll(dir)
-	nodes, err := startCluster(ctx, dir, portBase, agents)
-	if err != nil {
-		return err
-	}
-	defer nodes.end()
-	fmt.Printf("%s; load before: %s\n\n", machine(), loadAverage())
-	r := &rondo{cluster: nodes, through: "leader"}
-	best, given, err := findBest(ctx, r)
-	if err != nil {
-		return err
-	}
-	term, err := termOf(ctx, nodes.servers)
-	if err != nil {
-		return err
-	}
-	o.Server, o.PerSecond = r.called[0], int(best.perSecond)*times10
-	before := cpuOf(r.servers()...)
-	got, err := o.start(ctx)
-	if err != nil {
-		return err
-	}
-	got.CPU = (cpuOf(r.servers()...) - before) / time.Duration(max(got.Given, 1))
-	after, err := termOf(ctx, nodes.servers)
-	if err != nil {
-		return err
-	}
-	// The state has grown meanwhile, and the machine's speed changes.
-	again, givenAgain, err := findBest(ctx, r)
-	if err != nil {
-		return err
-	}
-	if err := printOverload(best, again, o, got, after-term); err != nil {
-		return err
-	}
-	if got.Unsure > 0 {
-		return fmt.Errorf("%d calls have no answer, or one that leaves open what happened", got.Unsure)
-	}
-	return r.verify(ctx, given+got.Given+givenAgain)
+// An overloading is what the command is asked for.
+type overloading struct {
+	offer
+	times, rounds, portBase int
 }
 
-func overloadOptions(arguments []string) (o offer, times10, portBase int, err error) {
+// An overloadRound is a new cluster at its best, under the offer, and at its best again. The
+// machine's speed changes and the state grows, so the offer is compared with the mean of the two.
+type overloadRound struct {
+	before, after round
+	got           offered
+	kept          float64 // share of the best throughput
+	changes       int     // of the leader
+}
+
+// bestConnections are as many as a node works on at once. More only wait.
+const bestConnections = 256
+
+// bestTimes is how long the best throughput is measured.
+var bestTimes = times{time.Second, 4 * time.Second}
+
+// overload finds how much the cluster can do, and then offers it many times as much.
+func overload(ctx context.Context, arguments []string) error {
+	o, err := overloadOptions(arguments)
+	if err != nil {
+		return err
+	}
+	fmt.Printf("%s; load before: %s\n\n", machine(), loadAverage())
+	rounds := make([]overloadRound, o.rounds)
+	for i := range rounds {
+		if rounds[i], err = o.measure(ctx); err != nil {
+			return err
+		}
+		fmt.Fprintf(os.Stderr, "round %d of %d: %.0f %%\n", i+1, o.rounds, 100*rounds[i].kept)
+	}
+	return o.print(rounds)
+}
+
+func overloadOptions(arguments []string) (o overloading, err error) {
 	o.WarmUp = 4 * time.Second
 	flags := flag.NewFlagSet("overload", flag.ExitOnError)
-	flags.IntVar(&times10, "times", 10, "how many times the best throughput is offered; 1 to 100")
+	flags.IntVar(&o.times, "times", 10, "how many times the best throughput is offered; 1 to 100")
 	flags.IntVar(&o.Connections, "connections", 4000, "over which it is offered; 1 to 9000")
-	flags.DurationVar(&o.Length, "length", 10*time.Second, "how long it is measured, after 4s")
+	flags.DurationVar(&o.Length, "length", 8*time.Second, "how long it is measured in each round, after 4s")
+	flags.IntVar(&o.rounds, "rounds", 7, "how often it is measured, each time with a new cluster")
 	flags.BoolVar(&o.Heedless, "heedless", false, "the clients do not heed Retry-After")
-	flags.IntVar(&portBase, "port-base", 14600, "first port of the cluster")
+	flags.IntVar(&o.portBase, "port-base", 14600, "first port of the cluster")
 	err = flags.Parse(arguments)
 	switch {
 	case err != nil:
-	case times10 < 1 || times10 > 100:
-		err = fmt.Errorf("--times: %d is not from 1 to 100", times10)
+	case o.times < 1 || o.times > 100:
+		err = fmt.Errorf("--times: %d is not from 1 to 100", o.times)
 	case o.Connections < 1 || o.Connections > 9000:
 		err = fmt.Errorf("--connections: %d is not from 1 to 9000", o.Connections)
 	case o.Length < time.Second:
 		err = fmt.Errorf("--length: %s is less than 1s", o.Length)
+	default:
+		err = checkRounds(o.rounds, o.Length)
 	}
-	return o, times10, portBase, err
+	return o, err
 }
 
-// findBest returns the round with the best throughput, and how many conversations were given
-// in all.
-func findBest(ctx context.Context, r *rondo) (best round, given int, _ error) {
-	for _, n := range []int{64, 256, 512} {
-		t := times{time.Second, 4 * time.Second}
-		if err := r.prepare(ctx, n, t); err != nil {
-			return best, given, err
-		}
-		before := cpuOf(r.servers()...)
-		found, err := r.load(ctx, n, t)
-		if err != nil {
-			return best, given, err
-		}
-		found.cpu = (cpuOf(r.servers()...) - before) / time.Duration(max(found.given, 1))
-		given += found.given
-		if found.perSecond > best.perSecond {
-			best = found
-		}
+func (o overloading) measure(ctx context.Context) (m overloadRound, _ error) {
+	dir, err := os.MkdirTemp("", "rondo-bench-")
+	if err != nil {
+		return m, err
 	}
-	if best.perSecond < 1 {
-		return best, given, errors.New("the cluster gives less than one conversation a second")
+	defer os.RemoveAll(dir)
+	nodes, err := startCluster(ctx, dir, o.portBase, agents)
+	if err != nil {
+		return m, err
 	}
-	return best, given, nil
+	defer nodes.end()
+	r := &rondo{cluster: nodes, through: "leader"}
+	first, err := termOf(ctx, nodes.servers)
+	if err != nil {
+		return m, err
+	}
+	if m.before, err = measureBest(ctx, r); err != nil {
+		return m, err
+	}
+	o.Server, o.PerSecond = r.called[0], int(m.before.perSecond)*o.times
+	before := cpuOf(r.servers()...)
+	if m.got, err = o.start(ctx); err != nil {
+		return m, err
+	}
+	if m.got.Unsure > 0 {
+		return m, fmt.Errorf("%d calls have no answer, or one that leaves open what happened", m.got.Unsure)
+	}
+	m.got.CPU = (cpuOf(r.servers()...) - before) / time.Duration(max(m.got.Given, 1))
+	if m.after, err = measureBest(ctx, r); err != nil {
+		return m, err
+	}
+	last, err := termOf(ctx, nodes.servers)
+	if err != nil {
+		return m, err
+	}
+	m.kept, m.changes = 2*o.each(m.got.InTime)/(m.before.perSecond+m.after.perSecond), last-first
+	return m, r.verify(ctx, m.before.given+m.got.Given+m.after.given)
 }
 
-func printOverload(best, again round, o offer, got offered, changes int) error {
-	each := func(n int) float64 { return float64(n) / o.Length.Seconds() }
+func measureBest(ctx context.Context, r *rondo) (round, error) {
+	if err := r.prepare(ctx, bestConnections, bestTimes); err != nil {
+		return round{}, err
+	}
+	found, err := weighed(ctx, r, bestConnections, bestTimes)
+	if err == nil && found.perSecond < 1 {
+		err = errors.New("the cluster gives less than one conversation a second")
+	}
+	return found, err
+}
+
+// each turns a count into one for each second.
+func (o offer) each(n int) float64 { return float64(n) / o.Length.Seconds() }
+
+// print shows the round that kept the median share.
+func (o overloading) print(rounds []overloadRound) error {
+	changes := 0
+	for _, m := range rounds {
+		changes += m.changes
+	}
+	slices.SortFunc(rounds, func(a, b overloadRound) int { return cmp.Compare(a.kept, b.kept) })
+	shown := rounds[(len(rounds)-1)/2]
+	got := shown.got
 	w := tabwriter.NewWriter(os.Stdout, 0, 0, 3, ' ', 0)
-	fmt.Fprintf(w, "best throughput\t%.0f a second\tp50 %.0f ms, p99 %.0f ms\n", best.perSecond, ms(best.p50), ms(best.p99))
-	fmt.Fprintf(w, "offered\t%.0f a second\tover %d connections\n", each(got.Offered), o.Connections)
-	fmt.Fprintf(w, "given\t%.0f a second\t%.0f %% of the best; p50 %.0f ms, p99 %.0f ms\n", each(got.InTime), 100*each(got.InTime)/best.perSecond, ms(got.GivenIn.P50), ms(got.GivenIn.P99))
-	fmt.Fprintf(w, "best throughput afterwards\t%.0f a second\t%.0f %% of that was given\n", again.perSecond, 100*each(got.InTime)/again.perSecond)
-	fmt.Fprintf(w, "refused with 429 or 503\t%.0f a second\tp50 %.1f ms, p99 %.1f ms\n", each(got.Refused), ms(got.RefusedIn.P50), ms(got.RefusedIn.P99))
-	fmt.Fprintf(w, "not sent\t%.0f a second\tevery connection was busy, or told to come again later\n", each(got.Kept))
-	fmt.Fprintf(w, "processor time of all nodes\t%d us for each that was given\t%d us at the best throughput\n", got.CPU.Microseconds(), best.cpu.Microseconds())
-	fmt.Fprintf(w, "changes of leader\t%d\t\n", changes)
+	fmt.Fprintf(w, "kept of the best throughput\t%.0f %%, the median of %d rounds\tfrom %.0f to %.0f %%; that round follows\n", 100*shown.kept, len(rounds), 100*rounds[0].kept, 100*rounds[len(rounds)-1].kept)
+	fmt.Fprintf(w, "best throughput\t%.0f a second before, %.0f after\tover %d connections; p50 %.0f ms, p99 %.0f ms\n",
+		shown.before.perSecond, shown.after.perSecond, bestConnections, ms(shown.before.p50), ms(shown.before.p99))
+	fmt.Fprintf(w, "offered\t%.0f a second\tover %d connections\n", o.each(got.Offered), o.Connections)
+	fmt.Fprintf(w, "given\t%.0f a second\tp50 %.0f ms, p99 %.0f ms\n", o.each(got.InTime), ms(got.GivenIn.P50), ms(got.GivenIn.P99))
+	fmt.Fprintf(w, "refused with 429 or 503\t%.0f a second\tp50 %.1f ms, p99 %.1f ms\n", o.each(got.Refused), ms(got.RefusedIn.P50), ms(got.RefusedIn.P99))
+	fmt.Fprintf(w, "not sent\t%.0f a second\tevery connection was busy, or told to come again later\n", o.each(got.Kept))
+	fmt.Fprintf(w, "processor time of all nodes\t%d us for each that was given\t%d us at the best throughput\n", got.CPU.Microseconds(), ((shown.before.cpu + shown.after.cpu) / 2).Microseconds())
+	fmt.Fprintf(w, "changes of leader\t%d\tin all rounds\n", changes)
 	return w.Flush()
 }
 

@@ -119,3 +119,17 @@ func TestNoRounds(t *testing.T) {
 		}
 	}
 }
+
+// TestTimetable: calls are due evenly, and those that no connection was free for are left out.
+func TestTimetable(t *testing.T) {
+	at := func(ms int) time.Time { return time.UnixMilli(int64(ms)) }
+	calls := timetable{apart: 10 * time.Millisecond, counted: at(10), end: at(110)}
+	for _, step := range []struct{ free, due int }{{0, 0}, {0, 10}, {1, 20}, {95, 95}, {95, 105}, {96, 115}} {
+		if got := calls.take(at(step.free)); !got.Equal(at(step.due)) {
+			t.Errorf("free at %d ms, it gets the call of %d ms, want %d", step.free, got.UnixMilli(), step.due)
+		}
+	}
+	if calls.sent != 4 {
+		t.Errorf("%d calls count, want 4", calls.sent)
+	}
+}

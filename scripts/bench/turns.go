@@ -86,8 +86,7 @@ func ratioOf(ours, theirs []round) float64 {
 	for i := range ours {
 		ratios[i] = ours[i].perSecond / theirs[i].perSecond
 	}
-	slices.Sort(ratios)
-	return ratios[(len(ratios)-1)/2]
+	return medianOf(ratios)
 }
 
 func median[T cmp.Ordered](rounds []round, of func(round) T) T {
@@ -95,6 +94,11 @@ func median[T cmp.Ordered](rounds []round, of func(round) T) T {
 	for _, r := range rounds {
 		all = append(all, of(r))
 	}
+	return medianOf(all)
+}
+
+// medianOf sorts values and returns their median.
+func medianOf[T cmp.Ordered](all []T) T {
 	slices.Sort(all)
 	return all[(len(all)-1)/2]
 }
