@@ -233,8 +233,8 @@ const (
 // run sends events until the stream ends, and says why it did.
 func (s *stream) run(ctx context.Context) (why string) {
 	feed := s.events.feed
-	among := feed.join()
-	defer feed.leave(among)
+	among := feed.join(s.filter.follows())
+	defer feed.leave(among, s.filter.follows())
 	s.wire.open()
 	s.wire.id(s.position)
 	s.told = s.position

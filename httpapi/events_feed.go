@@ -1,9 +1,9 @@
 package httpapi
 
 import (
-	"cmp"
 	"context"
 	"iter"
+	"slices"
 	"sync"
 	"time"
 
@@ -23,10 +23,16 @@ const (
 	listenersAtOnce = 64
 	wakePause       = 20 * time.Millisecond
 
+	// So many events in one look say that the cluster is busy. The pauses are up to twice as long
+	// then, while all groups still have their turn within busyRound: half as many writes leave
+	// more of the processors to those who wait for an answer.
+	busyEvents = 1000
+	busyRound  = time.Second
+
 	// sharedMost bounds the records that are read once for all streams; where more have come
 	// at once, each stream reads for itself. A busy cluster has so many in two seconds, and
-	// thousands of streams are shown news in half of one.
-	sharedMost = 8192
+	// thousands of streams are shown news in one.
+	sharedMost = 16384
 )
 
 // An eventFeed looks for new events on behalf of all streams of a node, so that one view and
@@ -37,7 +43,8 @@ type eventFeed struct {
 	mu      sync.Mutex
 	streams int
 	groups  []*listeners
-	newest  *news // nil while there is no stream
+	screens map[fsm.AgentHandle]int // how many streams follow an agent
+	newest  *news                   // nil while there is no stream
 	stop    context.CancelFunc
 }
 
@@ -63,7 +70,7 @@ type news struct {
 // need not look at what happens to thousands of others.
 func (n *news) of(f *eventFilter) iter.Seq[*event] {
 	return func(yield func(*event) bool) {
-		agent := cmp.Or(f.agent, f.notify)
+		agent := f.follows()
 		if agent == 0 {
 			for _, e := range n.events {
 				if !yield(e) {
@@ -91,8 +98,9 @@ func (n *news) add(rec fsm.Record) {
 	}
 }
 
-// join is called before now, and leave after it.
-func (f *eventFeed) join() *listeners {
+// join is called before now, and leave after it. Both are told which agent the stream follows;
+// 0 is none.
+func (f *eventFeed) join(agent fsm.AgentHandle) *listeners {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.streams++
@@ -100,8 +108,10 @@ func (f *eventFeed) join() *listeners {
 		ctx, cancel := context.WithCancel(context.Background())
 		v := f.cluster.View(0)
 		f.newest, f.groups, f.stop = &news{view: v, after: v.Records.Newest(), last: v.Records.Newest()}, nil, cancel
+		f.screens = map[fsm.AgentHandle]int{}
 		go f.run(ctx)
 	}
+	f.screens[agent]++
 	for _, c := range f.groups {
 		if c.streams < listenersAtOnce {
 			c.streams++
@@ -113,11 +123,14 @@ func (f *eventFeed) join() *listeners {
 	return c
 }
 
-func (f *eventFeed) leave(c *listeners) {
+func (f *eventFeed) leave(c *listeners, agent fsm.AgentHandle) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	c.streams--
 	f.streams--
+	if f.screens[agent]--; f.screens[agent] == 0 {
+		delete(f.screens, agent)
+	}
 	if f.streams == 0 {
 		f.stop()
 		f.newest = nil
@@ -167,10 +180,38 @@ func (f *eventFeed) look(ctx context.Context, v *fsm.State) bool {
 		}
 		n.add(rec)
 	}
+	followed, groups := f.followed(n)
+	for _, at := range followed {
+		n.events[at].text()
+	}
+	between := pauseBetween(groups, len(n.events))
 	for i := 0; f.show(ctx, n, i); i++ {
-		pause(ctx, wakePause)
+		pause(ctx, between)
 	}
 	return ctx.Err() == nil
+}
+
+// followed returns the places of the events about agents whom streams follow, and how many groups
+// of listeners there are. The feed makes their texts, in this order: what one needs of the state
+// stands beside what the one before needed, and the stacks of thousands of streams stay small.
+func (f *eventFeed) followed(n *news) (places []int, groups int) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	for agent, about := range n.about {
+		if agent != 0 && f.screens[agent] > 0 && n.events != nil {
+			places = append(places, about...)
+		}
+	}
+	slices.Sort(places)
+	return places, len(f.groups)
+}
+
+// pauseBetween returns how long after one group of listeners the next is woken.
+func pauseBetween(groups, events int) time.Duration {
+	if events < busyEvents {
+		return wakePause
+	}
+	return min(max(busyRound/time.Duration(max(groups, 1)), wakePause), 2*wakePause)
 }
 
 // show wakes the listeners with this number, and says whether there are more.

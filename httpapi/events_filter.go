@@ -1,6 +1,7 @@
 package httpapi
 
 import (
+	"cmp"
 	"fmt"
 	"iter"
 	"math"
@@ -94,6 +95,9 @@ func (f *eventFilter) wants(rec fsm.Record) bool {
 		(f.agent == 0 || rec.Agent == f.agent ||
 			rec.Decision != nil && (rec.Decision.Assignee == f.agent || rec.Decision.Before == f.agent))
 }
+
+// follows returns the agent under whose name all records stand that the filter wants, or 0.
+func (f *eventFilter) follows() fsm.AgentHandle { return cmp.Or(f.agent, f.notify) }
 
 // agentsNamed yields the agents under whose name a filter may want a record, some of them twice.
 func agentsNamed(rec fsm.Record) iter.Seq[fsm.AgentHandle] {

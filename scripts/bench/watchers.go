@@ -115,14 +115,15 @@ func weighed(ctx context.Context, nodes *rondo, connections int, t times) (round
 func tellWatchers(n int, behind time.Duration, without, with []round) error {
 	w := tabwriter.NewWriter(os.Stdout, 0, 0, 3, ' ', tabwriter.AlignRight)
 	fmt.Fprintln(w, "watchers\tassignments/s\tp50 ms\tp99 ms\tCPU us of the voters for each\terrors\t")
+	left := ratioOf(with, without)
 	before, after := middle(without), middle(with)
 	fmt.Fprintf(w, "none\t%.0f\t%.1f\t%.1f\t%d\t%d\t\n", before.perSecond, ms(before.p50), ms(before.p99), before.cpu.Microseconds(), before.errors)
 	fmt.Fprintf(w, "%d\t%.0f\t%.1f\t%.1f\t%d\t%d\t\n", n, after.perSecond, ms(after.p50), ms(after.p99), after.cpu.Microseconds(), after.errors)
 	if err := w.Flush(); err != nil {
 		return err
 	}
-	fmt.Printf("\n%.0f%% of the rate is left beside them; medians of %d rounds each.\nThey saw every assignment, the last of a round %s after its answer at most.\n",
-		100*after.perSecond/before.perSecond, len(with), seconds(behind))
+	fmt.Printf("\n%.0f%% of the rate is left beside them: the median of %d rounds, each beside the one before it without them.\nThey saw every assignment, the last of a round %s after its answer at most.\n",
+		100*left, len(with), seconds(behind))
 	return nil
 }
 
