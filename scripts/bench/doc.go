@@ -31,8 +31,9 @@
 //	go run ./scripts/bench overload
 //
 // finds the best throughput, and offers ten times as much from a process of its own. It
-// shows how much of the best stays, how fast the rest is refused, and whether the leader
-// goes on. All that was answered must be there afterwards, in the order of turns.
+// shows how much of the best stays, in the median of several rounds, how fast the rest is
+// refused, and whether the leader goes on. All that was answered must be there afterwards, in
+// the order of turns.
 //
 //	go run ./scripts/bench scale --conversations 1000000
 //
