@@ -182,7 +182,7 @@ func (f *eventFeed) look(ctx context.Context, v *fsm.State) bool {
 	}
 	followed, groups := f.followed(n)
 	for _, at := range followed {
-		n.events[at].text()
+		n.events[at].prepare()
 	}
 	between := pauseBetween(groups, len(n.events))
 	for i := 0; f.show(ctx, n, i); i++ {

@@ -47,3 +47,15 @@ func TestOnlyFollowedEventsAreMadeAhead(t *testing.T) {
 	feed.leave(second, 2)
 	want(2)
 }
+
+// TestEventThatCannotBeShown panics in the stream that shows it, and not in the feed.
+func TestEventThatCannotBeShown(t *testing.T) {
+	e := newEvent(nil, fsm.Record{Conversation: 1}) // without a state
+	e.prepare()
+	defer func() {
+		if recover() == nil {
+			t.Error("the stream is not told")
+		}
+	}()
+	e.text()
+}

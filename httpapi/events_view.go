@@ -28,6 +28,13 @@ func newEvent(v *fsm.State, rec fsm.Record) *event {
 	return e
 }
 
+// prepare makes the text ahead. A panic must not end the node: text repeats it in the streams
+// that show the event, which the server ends and logs.
+func (e *event) prepare() {
+	defer func() { _ = recover() }()
+	e.text()
+}
+
 func newSentEvent(shown eventView) sentEvent {
 	b := buffers.Get().(*bytes.Buffer)
 	defer release(b)
