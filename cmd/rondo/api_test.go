@@ -236,7 +236,7 @@ func (a answer) want(t *testing.T, status int, want string) answer {
 	return a
 }
 
-// await reads a path until its body is as want would have it.
+// await reads a path until its body is as want would have it. Every answer must have status 200.
 func (n node) await(t *testing.T, path, want string) {
 	t.Helper()
 	wanted, err := decodeJSON([]byte(want))
@@ -244,7 +244,7 @@ func (n node) await(t *testing.T, path, want string) {
 		t.Fatalf("the test's own JSON: %v: %s", err, want)
 	}
 	eventually(t, "GET "+path+" on "+n.id, func() error {
-		got := n.get(t, path)
+		got := n.get(t, path).want(t, 200, `{}`)
 		if wrong := differences("", got.decode(t), wanted); len(wrong) > 0 {
 			return errorText(strings.Join(wrong, "; ") + ": " + string(got.raw))
 		}
