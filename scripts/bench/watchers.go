@@ -122,7 +122,7 @@ func tellWatchers(n int, behind time.Duration, without, with []round) error {
 	if err := w.Flush(); err != nil {
 		return err
 	}
-	fmt.Printf("\n%.0f%% of the rate is left beside them: the median of %d rounds, each beside the one before it without them.\nThey saw every assignment, the last of a round %s after its answer at most.\n",
+	fmt.Printf("\n%.0f%% of the rate is left beside them: the median of %d pairs of rounds.\nThey saw every assignment, the last of a round %s after its answer at most.\n",
 		100*left, len(with), seconds(behind))
 	return nil
 }
