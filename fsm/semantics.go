@@ -27,7 +27,7 @@ const (
 
 	// Semantics is the highest feature level that this binary supports. A node stops before
 	// applying an entry that needs a higher one.
-	Semantics = 7
+	Semantics = 8
 )
 
 const sinceTag = "since"

@@ -25,6 +25,7 @@ var Releases = []Release{
 	{"daf5ee58c0ca76abff04c8844265d11f40e7139c", "2026-12-25", Formats{Entry: 1, State: 1, Archive: 1, Semantics: 5}},
 	{"12b1303bc39861dcea0cca9388b3a1dc0ef04a89", "2026-12-26", Formats{Entry: 1, State: 1, Archive: 1, Semantics: 5}},
 	{"463b55cba8002e987833e867e97818b9362c6ff4", "2026-12-26", Formats{Entry: 1, State: 1, Archive: 1, Semantics: 6}},
+	{"dd81978d554c32c6419ca2a788f81f467b7ce312", "2026-12-26", Formats{Entry: 1, State: 1, Archive: 1, Semantics: 7}},
 }
 
 // Name returns the release's short name: the first seven characters of its commit.
