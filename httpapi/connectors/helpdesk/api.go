@@ -172,7 +172,7 @@ func (a *API) rest() time.Duration {
 // heed starts a backoff if the response is rate limited or reports that no requests remain.
 func (a *API) heed(response *http.Response) {
 	rest, limited := time.Duration(0), response.StatusCode == http.StatusTooManyRequests
-	told := retryAfter(response.Header)
+	told := egress.RetryAfter(response.Header)
 	switch {
 	case limited && told == 0:
 		rest = defaultRest
@@ -190,18 +190,6 @@ func (a *API) heed(response *http.Response) {
 	a.mu.Lock()
 	a.until = time.Now().Add(min(rest, maxRest))
 	a.mu.Unlock()
-}
-
-// retryAfter parses Retry-After as seconds or as a date.
-func retryAfter(header http.Header) time.Duration {
-	written := header.Get("Retry-After")
-	if seconds, err := strconv.ParseUint(written, 10, 31); err == nil {
-		return time.Duration(seconds) * time.Second
-	}
-	if at, err := http.ParseTime(written); err == nil {
-		return max(time.Until(at), 0)
-	}
-	return 0
 }
 
 func (a *API) refused(response *http.Response) *Failure {

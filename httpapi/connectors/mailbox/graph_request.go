@@ -9,12 +9,12 @@ import (
 	"io"
 	"net/http"
 	"net/url"
-	"strconv"
 	"strings"
 	"time"
 
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/httpapi/connectors/oauth"
+	"github.com/rondohq/rondo/httpapi/egress"
 )
 
 const (
@@ -105,7 +105,7 @@ func (g *graph) send(ctx context.Context, link, token string, result any) error 
 	defer func() { _ = response.Body.Close() }()
 	body := json.NewDecoder(io.LimitReader(response.Body, maxResponseBytes))
 	if response.StatusCode != http.StatusOK {
-		no := &graphError{status: response.StatusCode, after: retryAfter(response.Header.Get("Retry-After")), token: token}
+		no := &graphError{status: response.StatusCode, after: egress.RetryAfter(response.Header), token: token}
 		_ = body.Decode(no) // gateways send no JSON
 		return no
 	}
@@ -113,16 +113,6 @@ func (g *graph) send(ctx context.Context, link, token string, result any) error 
 		return unavailable(g.host).because("the response cannot be parsed")
 	}
 	return nil
-}
-
-func retryAfter(value string) time.Duration {
-	if seconds, err := strconv.ParseUint(value, 10, 32); err == nil {
-		return time.Duration(seconds) * time.Second
-	}
-	if at, err := http.ParseTime(value); err == nil {
-		return time.Until(at)
-	}
-	return 0
 }
 
 // A graphError is an error response.

@@ -8,7 +8,6 @@ import (
 	"io"
 	"net"
 	"net/http"
-	"strconv"
 	"strings"
 	"time"
 
@@ -63,8 +62,7 @@ func (n Network) do(ctx context.Context, c call, into any) *helpdesk.Failure {
 	case status == http.StatusUnauthorized:
 		f.Reason = helpdesk.Unauthorized
 	case status == http.StatusTooManyRequests:
-		seconds, _ := strconv.ParseUint(response.Header.Get("Retry-After"), 10, 31)
-		f.Reason, f.After = helpdesk.Limited, time.Duration(seconds)*time.Second //nolint:gosec // of 31 bits
+		f.Reason, f.After = helpdesk.Limited, egress.RetryAfter(response.Header)
 	case status >= 500:
 		f.Reason, f.Uncertain = helpdesk.Unavailing, true
 	default:

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"io"
 	"net/http"
-	"strconv"
 	"time"
 
 	"github.com/hashicorp/go-hclog"
@@ -132,19 +131,6 @@ func failureOf(err error) (why fsm.WebhookFailure, after time.Duration) {
 	return webhook.Why(err), 0
 }
 
-// retryAfter parses Retry-After as seconds or as a date.
-func retryAfter(header http.Header) time.Duration {
-	text := header.Get("Retry-After")
-	if seconds, err := strconv.ParseUint(text, 10, 32); err == nil {
-		return time.Duration(seconds) * time.Second //nolint:gosec // of 32 bits
-	}
-	at, err := http.ParseTime(text)
-	if err != nil {
-		return 0
-	}
-	return max(0, time.Until(at))
-}
-
 func try(ctx context.Context, s *Sender, view *fsm.State, row fsm.Webhook, id string, body []byte) (status uint16, err error) {
 	message := webhook.Message{URL: row.URL, ID: id, ContentType: contentType, Body: body}
 	for _, sealed := range row.Secrets {
@@ -172,7 +158,7 @@ func try(ctx context.Context, s *Sender, view *fsm.State, row fsm.Webhook, id st
 	_, _ = io.CopyN(io.Discard, response.Body, maxDrained)
 	_ = response.Body.Close() // the body is not needed
 	if response.StatusCode < http.StatusOK || response.StatusCode >= http.StatusMultipleChoices {
-		return uint16(response.StatusCode), statusError{response.StatusCode, retryAfter(response.Header)} //nolint:gosec // net/http reads three digits
+		return uint16(response.StatusCode), statusError{response.StatusCode, egress.RetryAfter(response.Header)} //nolint:gosec // net/http reads three digits
 	}
 	return uint16(response.StatusCode), nil //nolint:gosec // likewise
 }
