@@ -59,6 +59,32 @@ func TestMailThatIsMovedBackCountsOnce(t *testing.T) {
 	})
 }
 
+func TestMailThatIsMovedAcrossALostCursorCountsOnce(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		f, g := newGraphFixture(t)
+		g.add("inbox", "old", time.Now().Add(-time.Minute))
+		g.add("AQMkBilling", "backlog", pass(time.Second))
+		g.add("junkemail", "lou", pass(time.Second))
+		g.add("junkemail", "noa", pass(time.Second))
+		g.add("inbox", "kim", pass(time.Second), object{"name": "Auto-Submitted", "value": "auto-replied"})
+		f.poll()
+		f.set("folders", "Inbox, inbox/billing")
+		g.add("inbox", "kim", pass(72*time.Hour))
+		f.poll()
+
+		g.move(2, "inbox")
+		clear(g.states)
+		f.poll()
+		f.want("kim", "lou")
+		g.move(3, "inbox")
+		f.poll()
+		pass(48 * time.Hour)
+		clear(g.states)
+		f.poll()
+		f.want("kim", "lou", "noa")
+	})
+}
+
 func TestNewsletterWithoutPrecedenceOpensNothing(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		f, g := newGraphFixture(t)

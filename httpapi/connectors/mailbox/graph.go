@@ -65,22 +65,34 @@ func (g *graph) list(ctx context.Context, f folder, from bookmark, since time.Ti
 	return found, nil
 }
 
-// scan starts a new delta query.
+// scan starts a new delta query. The query also reports older mail that is moved into the folder
+// later, so it reaches as far back as leaves it half of maxDeltaResults for new mail.
 func (g *graph) scan(ctx context.Context, name string, since time.Time) (listing, error) {
 	id, err := g.folderID(ctx, name)
 	if err != nil {
 		return listing{}, err
 	}
 	path := g.mailbox + "/mailFolders/" + url.PathEscape(id) + "/messages"
-	query := "?$select=" + graphFields + "&$filter=receivedDateTime+ge+" + since.UTC().Format(time.RFC3339)
-	messages, link, err := pages[graphMessage](ctx, g, path+"/delta"+query+"&changeType=created")
-	if err == nil && link == "" {
-		err = unavailable(g.host).because("the response has no delta link")
+	query := func(since time.Time) string {
+		return "?$select=" + graphFields + "&$filter=receivedDateTime+ge+" + since.UTC().Format(time.RFC3339)
 	}
-	if err == nil && len(messages) >= maxDeltaResults {
-		messages, _, err = pages[graphMessage](ctx, g, path+query+"&$orderby=receivedDateTime&$top="+graphPageSize)
+	delta := func(since time.Time) ([]graphMessage, string, error) {
+		messages, link, err := pages[graphMessage](ctx, g, path+"/delta"+query(since)+"&changeType=created")
+		if err == nil && link == "" {
+			err = unavailable(g.host).because("the response has no delta link")
+		}
+		return messages, link, err
 	}
-	return listing{items: itemsOf(messages), next: bookmark{Name: name, Link: link, Count: len(messages)}, scanned: true}, err
+	messages, link, err := delta(since)
+	count := len(messages)
+	if err == nil && count > maxDeltaResults/2 {
+		slices.SortFunc(messages, func(a, b graphMessage) int { return b.Received.Compare(a.Received) })
+		messages, link, err = delta(messages[maxDeltaResults/2].Received)
+		if count = len(messages); err == nil { // listed after the delta query, so that nothing falls between them
+			messages, _, err = pages[graphMessage](ctx, g, path+query(since)+"&$orderby=receivedDateTime&$top="+graphPageSize)
+		}
+	}
+	return listing{items: itemsOf(messages), next: bookmark{Name: name, Link: link, Count: count}, scanned: true}, err
 }
 
 // folderID resolves a path of display names, such as Inbox/Billing. Inbox and the other

@@ -125,7 +125,6 @@ func TestGraphBacklogBeyondTheDeltaLimit(t *testing.T) {
 		}
 		f.poll()
 		f.want(want...)
-		f.poll() // restarts the delta query
 		f.wantIdle()
 		f.want(want...)
 	})

@@ -125,7 +125,8 @@ func (p *poller) read(ctx context.Context, cursor *leaderloop.Cursor) (err error
 func (p *poller) list(ctx context.Context, at position) (items []item, folders map[string]bookmark, scanned bool, err error) {
 	folders = map[string]bookmark{}
 	for _, f := range foldersOf(p.connector) {
-		since := at.since(f, p.configured)
+		start := at.start(f, p.configured)
+		since := at.since(f, start)
 		found, err := p.source.list(ctx, f, at.Folders[f.key()], since)
 		if err != nil {
 			return nil, nil, false, err
@@ -141,6 +142,7 @@ func (p *poller) list(ctx context.Context, at position) (items []item, folders m
 			}
 		}
 		if found.next != (bookmark{}) {
+			found.next.Start = start
 			folders[f.key()], scanned = found.next, scanned || found.scanned
 		}
 	}
@@ -156,7 +158,7 @@ func withoutRedated(channel connectors.Mailbox, at position, items []item) []ite
 	redated := false
 	for _, it := range items {
 		e := channel.Event(it.Mail)
-		if !e.At.IsZero() && e.At.Before(time.Unix(at.Floor, 0).Add(-maxTransit)) {
+		if it.Received.Unix() >= at.Floor && !e.At.IsZero() && e.At.Before(time.Unix(at.Floor, 0).Add(-maxTransit)) {
 			continue
 		}
 		recent = append(recent, it)
@@ -179,13 +181,17 @@ func (p *poller) commit(ctx context.Context, at position, items []item) (map[str
 		e := p.channel.Event(it.Mail)
 		id := shortHash(e.ID)
 		read[id] = it.Received.Unix()
-		if _, seen := at.Seen[id]; seen || p.recorded(e, it) || returned(e, it) {
+		if _, seen := at.Seen[id]; seen || returned(e, it) || p.recorded(e, it) {
 			continue
 		}
 		if err := p.source.complete(ctx, &it); err != nil {
 			return nil, err
 		}
-		if err := p.take(ctx, p.channel.Event(it.Mail)); err != nil {
+		e = p.channel.Event(it.Mail)
+		if it.Received.Unix() < at.Floor && (e.Automatic || e.Kind == connectors.Unknown) {
+			continue // it left no record if it was read before
+		}
+		if err := p.take(ctx, e); err != nil {
 			return nil, err
 		}
 		taken = true

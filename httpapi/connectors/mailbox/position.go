@@ -16,7 +16,7 @@ import (
 const (
 	stream = "mailbox"
 
-	// overlap is how far before the newest known email a scan starts. Servers do not store mail
+	// overlap is how far before the newest known email Floor lies. Servers do not store mail
 	// strictly in order of arrival.
 	overlap = time.Hour
 	maxSeen = 500
@@ -37,14 +37,15 @@ type position struct {
 	Revision uint64              `json:"revision"` // of the connector at the last poll
 	Mailbox  string              `json:"mailbox"`  // a hash; another mailbox starts afresh
 	Start    int64               `json:"start"`    // earlier mail is never read
-	Floor    int64               `json:"floor"`    // where a scan starts
+	Floor    int64               `json:"floor"`    // older mail is not in Seen
 	Seen     map[string]int64    `json:"seen,omitempty"`
 	Folders  map[string]bookmark `json:"folders,omitempty"`
 }
 
 // A bookmark is the position in one folder.
 type bookmark struct {
-	Name string `json:"name"`
+	Name  string `json:"name"`
+	Start int64  `json:"start,omitempty"` // see position.start
 
 	Server   string `json:"server,omitempty"` // IMAP
 	Validity uint32 `json:"validity,omitempty"`
@@ -87,12 +88,28 @@ func (p position) resume(c fsm.Connector, configured, now time.Time) position {
 	return p
 }
 
-// since returns where a scan of f starts. A folder that was added later has no backlog.
-func (p position) since(f folder, configured time.Time) time.Time {
-	if _, known := p.Folders[f.key()]; known || len(p.Folders) == 0 {
-		return time.Unix(p.Floor, 0)
+// start returns the time before which a scan of f ignores mail. A folder that was added later has
+// no backlog.
+func (p position) start(f folder, configured time.Time) int64 {
+	mark, known := p.Folders[f.key()]
+	switch {
+	case len(p.Folders) == 0:
+		return p.Start
+	case !known:
+		return max(p.Floor, configured.Unix())
+	case mark.Start == 0: // written by a release that did not store it
+		return p.Floor
 	}
-	return time.Unix(max(p.Floor, configured.Unix()), 0)
+	return mark.Start
+}
+
+// since returns where a scan of f begins. Old mail may have been moved into an incoming folder
+// while its bookmark was invalid.
+func (p position) since(f folder, start int64) time.Time {
+	if f.sent {
+		return time.Unix(max(start, p.Floor), 0)
+	}
+	return time.Unix(max(start, p.oldest().Unix()), 0)
 }
 
 // oldest returns the time before which mail is ignored even if it is new in its folder.
