@@ -15,7 +15,8 @@ const OptOut = "opt_out"
 // provider does not block messages itself.
 var optOutKeywords = []string{"STOP", "STOPALL", "UNSUBSCRIBE", "CANCEL", "END", "QUIT", "REVOKE", "OPTOUT"}
 
-func isOptOut(message string) bool {
+// IsOptOut reports whether the text of a message is an opt-out keyword.
+func IsOptOut(message string) bool {
 	message = strings.Trim(message, " \t\r\n.!")
 	return slices.ContainsFunc(optOutKeywords, func(word string) bool { return strings.EqualFold(word, message) })
 }

@@ -123,7 +123,7 @@ func (Twilio) Read(d Delivery) ([]Event, error) {
 		Kind: Message, ID: form.Get("MessageSid"), Place: Place{Channel: channel, Account: form.Get("AccountSid"), Inbox: to},
 		Customer: Person{Name: form.Get("ProfileName"), Phone: from},
 	}
-	if form.Get("OptOutType") == "STOP" || isOptOut(form.Get("Body")) {
+	if form.Get("OptOutType") == "STOP" || IsOptOut(form.Get("Body")) {
 		e.Type = OptOut
 	}
 	if channel == "messenger" || channel == whatsApp && !strings.HasPrefix(from, "+") {

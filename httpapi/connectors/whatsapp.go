@@ -50,7 +50,7 @@ type optOut bool
 // UnmarshalJSON implements json.Unmarshaler. It never fails.
 func (o *optOut) UnmarshalJSON(raw []byte) error {
 	var content struct{ Body text }
-	*o = optOut(json.Unmarshal(raw, &content) == nil && isOptOut(string(content.Body)))
+	*o = optOut(json.Unmarshal(raw, &content) == nil && IsOptOut(string(content.Body)))
 	return nil
 }
 

@@ -7,6 +7,8 @@ import (
 	"net/url"
 	"slices"
 	"time"
+
+	"github.com/rondohq/rondo/httpapi/connectors"
 )
 
 // Twilio is a client for a Twilio account at https://api.twilio.com.
@@ -37,6 +39,7 @@ type twilioMessage struct {
 	From      string `json:"from"`
 	To        string `json:"to"`
 	Created   string `json:"date_created"`
+	Body      string `json:"body"`
 }
 
 // Missed implements Archive. Twilio lists messages newest first, and filters by date but not by
@@ -81,10 +84,14 @@ func (t Twilio) missedBy(ctx context.Context, number string, since time.Time, go
 	return nil
 }
 
-// asWebhook returns the webhook payload for a message.
+// asWebhook returns the webhook payload for a message, without its text.
 func (m twilioMessage) asWebhook() url.Values {
-	return url.Values{
+	form := url.Values{
 		"MessageSid": {m.SID}, "AccountSid": {m.Account}, "MessagingServiceSid": {m.Service},
 		"From": {m.From}, "To": {m.To}, "SmsStatus": {"received"},
 	}
+	if connectors.IsOptOut(m.Body) {
+		form.Set("OptOutType", "STOP")
+	}
+	return form
 }

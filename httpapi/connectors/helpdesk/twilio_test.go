@@ -10,7 +10,7 @@ import (
 
 func TestTwilio(t *testing.T) {
 	message := func(sid, direction, at string) map[string]any {
-		return map[string]any{"sid": sid, "account_sid": "AC1", "direction": direction, "from": "+15550111", "to": "+15550100", "date_created": at, "body": "SECRET"}
+		return map[string]any{"sid": sid, "account_sid": "AC1", "direction": direction, "from": "+15550111", "to": "+15550100", "date_created": at, "body": map[bool]string{true: "Stop", false: "SECRET"}[sid == "SM4"]}
 	}
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET /2010-04-01/Accounts/AC1/Messages.json", func(w http.ResponseWriter, r *http.Request) {
@@ -40,10 +40,10 @@ func TestTwilio(t *testing.T) {
 		if form.Get("AccountSid") != "AC1" || form.Get("From") != "+15550111" || form.Has("Body") {
 			t.Errorf("it came as %s", body)
 		}
-		ids = append(ids, form.Get("MessageSid"))
+		ids = append(ids, form.Get("MessageSid")+form.Get("OptOutType"))
 		return err
 	})
-	if err != nil || !slices.Equal(ids, []string{"SM2", "SM4"}) {
-		t.Errorf("missed were %v, %v; want SM2 and SM4", ids, err)
+	if err != nil || !slices.Equal(ids, []string{"SM2", "SM4STOP"}) {
+		t.Errorf("missed were %v, %v; want SM2, and SM4 as an opt-out", ids, err)
 	}
 }
