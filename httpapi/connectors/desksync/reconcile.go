@@ -126,8 +126,12 @@ func compare(ctx context.Context, k *Keeper, a *account, there helpdesk.Conversa
 	}
 	current, err := a.ticket(ctx, there.ID)
 	if err != nil {
-		readFailed(ctx, k, a, err)
-		return false
+		f, failed := errors.AsType[*helpdesk.Failure](err)
+		denied := failed && (f.Reason == helpdesk.Forbidden || f.Reason == helpdesk.Refused)
+		if denied { // waiting for this ticket would hold up all later ones
+			declined[there.ID] = there.Updated
+		}
+		return !readFailed(ctx, k, a, err) && denied
 	}
 	declined[there.ID] = there.Updated
 	ticket = ingest.Report(view, k.Read, a.connector, a.event(current))

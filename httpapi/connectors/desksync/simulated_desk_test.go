@@ -37,6 +37,7 @@ type simulatedDesk struct {
 	mu       sync.Mutex
 	random   *rand.Rand
 	flaky    bool
+	private  int // the ticket that the token may not read
 	tickets  []*simulatedTicket
 	webhooks [][]byte // not delivered yet
 	serial   int
@@ -103,6 +104,8 @@ func (d *simulatedDesk) serve(r *http.Request) (status int, body any) {
 	n, _ := strconv.Atoi(path[1])
 	t := d.tickets[n-1]
 	switch {
+	case n == d.private:
+		return http.StatusForbidden, object{"error": "Forbidden"}
 	case t.status == "deleted":
 		return http.StatusNotFound, object{"error": "RecordNotFound"}
 	case r.Method != http.MethodGet:
