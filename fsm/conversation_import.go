@@ -98,6 +98,16 @@ func (c ImportConversation) Fate(s *State) (ImportFate, Conversation) {
 	}
 }
 
+// FateWithNewAgent is Fate as it will be once the help desk's assignee has become an agent.
+func (c ImportConversation) FateWithNewAgent(s *State) ImportFate {
+	connector, _ := c.connector(s)
+	fate, row := c.Fate(s)
+	if fate == ImportKeeps && c.Agent == "" && c.mayGive(s, connector, row) {
+		return ImportGives
+	}
+	return fate
+}
+
 // known returns the cluster's conversation for the help desk conversation: the linked one or, if
 // the customer arrived by another route, their open conversation in the same inbox.
 func (c ImportConversation) known(s *State, connector Connector) (Conversation, bool) {

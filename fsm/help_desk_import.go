@@ -21,6 +21,8 @@ type DeskImport struct {
 	Counts ImportCounts `cbor:"8,keyasint,omitzero"`
 	Shares []DeskShare  `cbor:"9,keyasint,omitempty"`  // sorted by agent; copy on write
 	Detail string       `cbor:"10,keyasint,omitempty"` // why the last conversation was rejected, or why the import stopped
+
+	NewAgents []string `cbor:"155,keyasint,omitempty" since:"8"` // see ImportDesk
 }
 
 // ImportCounts counts conversations by ImportFate.
@@ -78,14 +80,23 @@ type ImportDesk struct {
 	// Whether conversations that are unassigned at the help desk are assigned by rotation. If
 	// false (the default), each is picked up when its customer writes again.
 	ShareOut bool `json:"share_out" cbor:"3,keyasint,omitempty"`
+	// For a dry run, the help desk's ids of users who are counted as if they were agents already.
+	// At most 5,000.
+	NewAgents []string `json:"new_agents" cbor:"155,keyasint,omitempty" since:"8"`
 }
 
-// Check implements Command.
-func (c ImportDesk) Check() error { return checkConnector(c.Connector) }
+const maxNewAgents = 5000
 
-func checkConnector(id ConnectorID) error {
+// Check implements Command.
+func (c ImportDesk) Check() error {
 	var check checker
-	check.id("/connector", string(id))
+	check.id("/connector", string(c.Connector))
+	if len(c.NewAgents) > maxNewAgents || len(c.NewAgents) > 0 && !c.DryRun {
+		check.add("/new_agents", "unexpected", "only a dry run takes new agents, at most 5,000; create the agents first")
+	}
+	for _, id := range c.NewAgents {
+		check.text("/new_agents", id, maxDeskIDRunes)
+	}
 	return check.err()
 }
 
@@ -103,8 +114,8 @@ func (c ImportDesk) apply(tx *Tx) (Result, error) {
 	}
 	row, _ := tx.HelpDesks.Get(connector.Handle)
 	row.Connector = connector.Handle
-	if !row.Importing() || row.Import.Preview != c.DryRun || row.Import.ShareOut != c.ShareOut {
-		row.Import = &DeskImport{Run: tx.Seq, Preview: c.DryRun, ShareOut: c.ShareOut, BeganMs: tx.NowMs}
+	if !row.Importing() || row.Import.Preview != c.DryRun || row.Import.ShareOut != c.ShareOut || !slices.Equal(row.Import.NewAgents, c.NewAgents) {
+		row.Import = &DeskImport{Run: tx.Seq, Preview: c.DryRun, ShareOut: c.ShareOut, BeganMs: tx.NowMs, NewAgents: c.NewAgents}
 		tx.HelpDesks.Put(row)
 	}
 	return Result{Subject: Subject{NounConnector, uint64(connector.Handle)}}, nil

@@ -13,6 +13,7 @@ func init() {
 		ImportConversation{Connector: "cw", Remote: "51", URL: "https://chat.example.com/51", From: Sender{Address: "+1555", Name: "Ann"}, Also: []Sender{{Address: "cw:3:9"}},
 			There: "7", Agent: "ann", ShareOut: true, MintedContact: "p1", MintedID: "c1"},
 	)
+	laterSamples["later entry of connector.import, new agents"] = ImportDesk{Connector: "cw", DryRun: true, NewAgents: []string{"9"}}
 }
 
 func importLab(t *testing.T, assignments string) *lab {

@@ -61,6 +61,8 @@ type layout struct {
 	places  map[string][]int    // cell indexes by column name
 	labels  map[int]int         // the cell that says which kind of phone a cell holds
 	header  []string
+
+	ofAgents bool
 }
 
 // newLayout applies the --map flags to columns.
@@ -78,6 +80,7 @@ func newLayout(columns []sheet.Column, maps []string) (*layout, error) {
 	}
 	for _, c := range columns {
 		name := c.Name
+		l.ofAgents = l.ofAgents || name == "role"
 		if headers, isMapped := l.mapped[name]; isMapped {
 			for _, header := range headers {
 				l.columns, l.names = append(l.columns, sheet.Column{Name: header}), append(l.names, name)
@@ -161,7 +164,7 @@ func (l *layout) locate(table *sheet.Reader) (string, error) {
 // repeats reports whether header is a further instance of a column. An agent has only one email
 // address.
 func (l *layout) repeats(name, header string) bool {
-	return repeated[name] != nil && !slices.Contains(l.names, "role") && repeated[name].MatchString(sheet.Plain(header))
+	return repeated[name] != nil && !l.ofAgents && repeated[name].MatchString(sheet.Plain(header))
 }
 
 // floatID matches a numeric id that a program has exported as a floating-point number.

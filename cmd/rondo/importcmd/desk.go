@@ -4,8 +4,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"net/http"
 	"net/url"
+	"slices"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -63,22 +65,24 @@ func (d deskImport) path(what string) string {
 }
 
 func (d deskImport) run(ctx context.Context, c *client.Client, out *cli.Printer) error {
+	pending := map[string]string{} // by help desk id, the agents who would be created
 	if d.agents {
-		if _, err := d.follow(ctx, c, out, true); err != nil { // a dry run fetches the help desk's users
+		if _, err := d.follow(ctx, c, out, cli.Doc{"dry_run": true}); err != nil { // a dry run fetches the help desk's users
 			return err
 		}
-		if err := d.createAgents(ctx, c, out); err != nil {
+		if err := d.createAgents(ctx, c, out, pending); err != nil {
 			return err
-		}
-		if d.dry {
-			fmt.Fprintln(out.Err, "import: the counts that follow do not yet include the agents who would be created")
 		}
 	}
-	raw, err := d.follow(ctx, c, out, d.dry)
+	request := cli.Doc{"dry_run": d.dry}
+	if len(pending) > 0 {
+		request["new_agents"] = slices.Sorted(maps.Keys(pending))
+	}
+	raw, err := d.follow(ctx, c, out, request)
 	if err != nil {
 		return err
 	}
-	return showDeskImport(out, raw)
+	return showDeskImport(out, raw, pending)
 }
 
 // errStopped is returned after Ctrl-C, and errEnded if a help desk error ended the import.
@@ -88,9 +92,10 @@ var (
 )
 
 // follow starts an import, or attaches to one in progress, and returns its final status.
-func (d deskImport) follow(ctx context.Context, c *client.Client, out *cli.Printer, dry bool) (raw []byte, err error) {
+func (d deskImport) follow(ctx context.Context, c *client.Client, out *cli.Printer, request cli.Doc) (raw []byte, err error) {
 	at := d.path("import")
-	if err := d.ask(ctx, c, http.MethodPost, at, cli.Doc{"dry_run": dry, "share_out": d.shareOut}, &raw); err != nil {
+	request["share_out"] = d.shareOut
+	if err := d.ask(ctx, c, http.MethodPost, at, request, &raw); err != nil {
 		return nil, err
 	}
 	said := progress{out: out, next: time.Now().Add(progressEvery)}
@@ -139,8 +144,9 @@ func (d deskImport) stop(ctx context.Context, c *client.Client) error {
 	return errStopped
 }
 
-// createAgents creates an agent for each unmatched help desk user who has an email address.
-func (d deskImport) createAgents(ctx context.Context, c *client.Client, out *cli.Printer) error {
+// createAgents creates an agent for each unmatched help desk user who has an email address. A dry
+// run adds them to pending instead.
+func (d deskImport) createAgents(ctx context.Context, c *client.Client, out *cli.Printer, pending map[string]string) error {
 	var told struct {
 		OnlyThere []struct{ ID, Name, Email string } `json:"only_there"`
 	}
@@ -176,6 +182,9 @@ func (d deskImport) createAgents(ctx context.Context, c *client.Client, out *cli
 		case err != nil:
 			return fmt.Errorf("create an agent for %s: %w", user.Email, err)
 		default:
+			if d.dry {
+				pending[user.ID] = a.ID
+			}
 			fmt.Fprintf(out.Err, "import: agent %s %s%s: %s\n", a.ID, would, a.Outcome, cli.Printable(user.Email))
 		}
 	}

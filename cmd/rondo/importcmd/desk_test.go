@@ -27,7 +27,7 @@ func TestConnectorImportCreatesAgents(t *testing.T) {
 	predicted := asDone(n.notes.String())
 	n.notes.Reset()
 	n.must("", args...)
-	if notes := n.notes.String(); !strings.HasPrefix(predicted, notes) || strings.Count(notes, "no agent for") != 2 {
+	if notes := n.notes.String(); predicted != notes || strings.Count(notes, "no agent for") != 2 {
 		t.Errorf("dry run:\n%sreal run:\n%s", predicted, notes)
 	}
 	var got []string

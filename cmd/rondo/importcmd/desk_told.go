@@ -1,6 +1,7 @@
 package importcmd
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"time"
@@ -54,8 +55,9 @@ func (p *progress) tell(state deskState) {
 	}
 }
 
-// showDeskImport prints the conversations per agent, the unmatched users and a summary.
-func showDeskImport(p *cli.Printer, raw []byte) error {
+// showDeskImport prints the conversations per agent, the unmatched users and a summary. pending
+// has the agents whom a dry run would create.
+func showDeskImport(p *cli.Printer, raw []byte, pending map[string]string) error {
 	if done, err := p.Raw(raw); done {
 		return err //nolint:wrapcheck // it says where it could not write
 	}
@@ -66,6 +68,7 @@ func showDeskImport(p *cli.Printer, raw []byte) error {
 	var rows [][]cli.Cell
 	strangers := 0
 	for _, s := range state.Agents {
+		s.Agent = cmp.Or(s.Agent, pending[s.ID])
 		here, there := cli.Cell{Text: s.Agent}, s.Email
 		switch {
 		case s.ID == "":

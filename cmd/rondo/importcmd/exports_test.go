@@ -87,6 +87,8 @@ func TestRowsOfOtherPeopleAreRejected(t *testing.T) {
 		{"switchboard in the cluster", "contacts", "name,email,phone\nSimon Meier,,+12025550100\n,simon@example.com,+12025550100", "rejected rejected"},
 		{"relatives", "contacts", "name,phone\nJohn Roe,+12025550101\nJohn Roe Jr.,+12025550101\nMary John Roe,+12025550101\nSara Meier III,+12025550100", "created rejected rejected rejected"},
 		{"same first name", "contacts", "name,email,phone\nAnn,a@example.com,+12025550101\nAnn,b@example.com,+12025550101", "created rejected"},
+		{"same full name", "contacts", "name,email,phone\nLi Wei,a@example.com,+12025550101\nLi Wei,b@example.com,+12025550101", "created rejected"},
+		{"ignored role", "agents --map role=", "name,email,work email,role\nMax,max@example.com,m@example.org,boss", "created"},
 		{"shared mailbox", "contacts", "name,email\nAnn Lee,info@example.com\nAnn Poe,INFO@example.com\nBo,sara@example.com", "created rejected rejected"},
 		{"placeholders", "contacts", "id,name,email,phone\n-,A,a@example.com,N/A\n-,B,none,+12025550102\nn/a,C,c@example.com,000-000\n-,D,d@example.com,N/A\n-,E,-,-", "created created created created rejected"},
 		{"two contacts in a row", "contacts", "email,phone\ntom@example.com,+12025550100", "rejected"},

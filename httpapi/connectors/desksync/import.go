@@ -83,6 +83,9 @@ func (p *importedPage) take(ctx context.Context, there helpdesk.Conversation, e 
 	agent, _ := view.Agents.WithEmail(colleague.Email)
 	command.Agent, command.ShareOut = agent.ID, p.desk.Import.ShareOut && e.Ticket.Status != fsm.TicketPending && e.Ticket.Status != fsm.TicketSnoozed
 	fate, _ := command.Fate(view)
+	if slices.Contains(p.desk.Import.NewAgents, there.Assignee) {
+		fate = command.FateWithNewAgent(view)
+	}
 	if !p.desk.Import.Preview && fate != fsm.ImportLeaves && fate != fsm.ImportRefuses {
 		refused, done := p.propose(ctx, command, importer)
 		switch {

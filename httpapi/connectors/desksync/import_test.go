@@ -119,4 +119,10 @@ func TestImport(t *testing.T) {
 	if again := c.until("done again", func(i fsm.DeskImport) bool { return i.Run != done.Run && ended(i) }); again.Counts.Kept != 40 || again.Counts.Opened != 0 {
 		t.Errorf("done again it is %+v", again.Counts)
 	}
+	c.do(fsm.ImportDesk{Connector: "cw", DryRun: true, NewAgents: []string{"9"}})
+	predicted := c.until("predicted", func(i fsm.DeskImport) bool { return i.Preview && ended(i) })
+	c.do(fsm.PutAgent{ID: "eve", Name: "Eve", Email: "eve@example.com"}, fsm.ImportDesk{Connector: "cw"})
+	if got := c.until("done with Eve", func(i fsm.DeskImport) bool { return !i.Preview && ended(i) }); got.Counts != predicted.Counts || got.Counts.Given != 20 {
+		t.Errorf("with a new agent the dry run counted %+v, and the import %+v", predicted.Counts, got.Counts)
+	}
 }
