@@ -398,6 +398,11 @@ func writeRecord(w *codeWriter, v *Record) {
 		w.field(49)
 		writeRouting(w, &v.Routing)
 	}
+	if v.Telling.Returned {
+		fields++
+		w.field(155)
+		writeBool(w, &v.Telling.Returned)
+	}
 	w.end(at, fields)
 }
 
@@ -508,6 +513,8 @@ func readRecord(r *codeReader, v *Record) {
 			readNumber(r, &v.Number)
 		case 49:
 			readRouting(r, &v.Routing)
+		case 155:
+			readBool(r, &v.Telling.Returned)
 		default:
 			r.ok = false
 		}
@@ -1352,7 +1359,7 @@ func writeConversation(w *codeWriter, v *Conversation) {
 		w.field(17)
 		writeReplyTarget(w, &v.RepliesTo)
 	}
-	if v.Talk.Unread != 0 || v.Talk.InboundMs != 0 || v.Talk.OutboundMs != 0 || v.Talk.FirstReplyMs != 0 || v.Talk.ReplyWait.SinceMs != 0 || v.Talk.ReplyWait.Asked != 0 || v.Talk.ReplyWait.DueMs != 0 || v.Talk.ReplyWait.AskedBy != nil {
+	if v.Talk.Unread != 0 || v.Talk.InboundMs != 0 || v.Talk.OutboundMs != 0 || v.Talk.FirstReplyMs != 0 || v.Talk.ReplyWait.SinceMs != 0 || v.Talk.ReplyWait.Asked != 0 || v.Talk.ReplyWait.DueMs != 0 || v.Talk.ReplyWait.AskedBy != nil || v.Talk.ReturnedMs != 0 {
 		fields++
 		w.field(18)
 		writeTalk(w, &v.Talk)
@@ -1735,6 +1742,11 @@ func writeTalk(w *codeWriter, v *Talk) {
 			writeAskedBy(w, &v.ReplyWait.AskedBy[i])
 		}
 	}
+	if v.ReturnedMs != 0 {
+		fields++
+		w.field(155)
+		writeSigned(w, &v.ReturnedMs)
+	}
 	w.end(at, fields)
 }
 
@@ -1760,6 +1772,8 @@ func readTalk(r *codeReader, v *Talk) {
 			for i := range v.ReplyWait.AskedBy {
 				readAskedBy(r, &v.ReplyWait.AskedBy[i])
 			}
+		case 155:
+			readSigned(r, &v.ReturnedMs)
 		default:
 			r.ok = false
 		}

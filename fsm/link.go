@@ -30,6 +30,8 @@ type Link struct {
 	Status string   `cbor:"70,keyasint,omitempty" since:"7"` // the ticket status that was last followed; see TicketAt
 	AtMs   int64    `cbor:"71,keyasint,omitempty" since:"7"` // the help desk's time of that status
 	Kept   Position `cbor:"72,keyasint,omitempty" since:"7"` // the decision that reopened it for an ineligible assignee
+
+	ReopenedMs int64 `cbor:"155,keyasint,omitempty" since:"8"` // the help desk's time of a reopening that no message has followed yet
 }
 
 // Links is the table of links, indexed in both directions.

@@ -53,7 +53,8 @@ type Telling struct {
 
 	Escalation uint8 `cbor:"41,keyasint,omitempty"` // for conversation.escalated: position of the step in the team's list, from 1
 
-	Automatic bool `cbor:"43,keyasint,omitempty" since:"3"` // for messages: not written by a person
+	Automatic bool `cbor:"43,keyasint,omitempty" since:"3"`  // for messages: not written by a person
+	Returned  bool `cbor:"155,keyasint,omitempty" since:"8"` // for message.received: it caused a reopening that the help desk reported first
 
 	Other ContactHandle `cbor:"27,keyasint,omitempty"` // for contact.merged: the contact that was merged away
 	OfSchedule

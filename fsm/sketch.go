@@ -47,6 +47,7 @@ type sketch struct {
 // CBOR keys of the fields that a sketch reads, in addition to those of peekRecord. A test
 // compares sketches with fully decoded records.
 const (
+	recordSeqKey          = 2
 	recordActorKey        = 4
 	recordEventKey        = 6
 	recordConversationKey = 7
@@ -56,6 +57,7 @@ const (
 	recordMessageKey      = 16
 	recordAutomaticKey    = 43
 	recordRoutingKey      = 49
+	recordReturnedKey     = 155
 
 	routingOverrideKey  = 6
 	overrideStrategyKey = 2
@@ -90,8 +92,13 @@ func (s *sketch) read(packed []byte) bool {
 	}
 	rec.ID, rec.Event, rec.Conversation, rec.Agent, rec.Team, rec.Inbox = id, EventNone, 0, 0, 0, 0
 	rec.Decision, rec.Automatic, rec.Actor, rec.MessageID, rec.Routing, s.actor = nil, false, "", "", Routing{}, nil
+	rec.Returned = false
 	peek.Fields(packed, func(key uint64, value []byte) bool {
 		switch key {
+		case recordSeqKey:
+			rec.Seq = uintOf[uint64](value)
+		case recordReturnedKey:
+			rec.Returned = value[0] == cborTrue
 		case recordActorKey:
 			if _, n, text, ok := peek.Head(value); ok && n <= uint64(len(text)) {
 				s.actor = text[:n]

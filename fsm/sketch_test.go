@@ -31,7 +31,7 @@ func TestSketches(t *testing.T) {
 		if rec.Decision == nil && !sketched[rec.Event] {
 			continue
 		}
-		kept := Record{ID: rec.ID, TimeMs: rec.TimeMs, Event: rec.Event, Conversation: rec.Conversation, Agent: rec.Agent, Team: rec.Team, Inbox: rec.Inbox}
+		kept := Record{ID: rec.ID, Seq: rec.Seq, TimeMs: rec.TimeMs, Event: rec.Event, Conversation: rec.Conversation, Agent: rec.Agent, Team: rec.Team, Inbox: rec.Inbox}
 		if rec.Automatic = rec.Automatic && rec.Event == MessageSent; rec.Event == MessageSent {
 			kept.Actor, kept.Automatic = rec.Actor, rec.Automatic
 		}

@@ -11,6 +11,9 @@ package fsm
 // serviceLevelsSince is the feature level from which first responses and queues are timed.
 const serviceLevelsSince = 7
 
+// returnsSince is the feature level from which a conversation stores when its customer returned.
+const returnsSince = 8
+
 // A Response is the state of a customer's wait for the first response. It is tracked even
 // without a target, because a transfer or a new target can give the wait a deadline.
 type Response struct {
@@ -39,6 +42,13 @@ func deadlineTimer(c *Conversation) Timer {
 
 // owedResponse returns the state of a wait that starts with the conversation's next record.
 func owedResponse(s *State) Response { return Response{Owed: s.Semantics >= serviceLevelsSince} }
+
+// customerReturns starts a new wait, because the customer has written after c was closed.
+func customerReturns(tx *Tx, c *Conversation) {
+	if c.Response = owedResponse(tx.State); tx.Semantics >= returnsSince {
+		c.Talk.ReturnedMs = tx.NowMs
+	}
+}
 
 // watchResponse updates c's wait from rec. consequences calls it for each record, before the
 // caller stores c.

@@ -35,7 +35,9 @@ func hear(tx *Tx, c *Conversation, inbox Inbox, tags []string) bool {
 	if c.Status == StatusClosed && tx.NowMs-c.ClosedMs > ReopenWithinMs {
 		return false
 	}
-	if c.Status == StatusClosed || c.Direction == Outbound && c.Talk.InboundMs == 0 {
+	if c.Status == StatusClosed {
+		customerReturns(tx, c)
+	} else if c.Direction == Outbound && c.Talk.InboundMs == 0 {
 		c.Response = owedResponse(tx.State)
 	}
 	hears(tx, &c.Talk)

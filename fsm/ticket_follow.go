@@ -1,5 +1,7 @@
 package fsm
 
+import "cmp"
+
 // FollowTicket applies a ticket's state to its conversation, or opens one for it.
 type FollowTicket struct {
 	Ticket
@@ -101,7 +103,8 @@ func (x *ticketTx) follow(assigns bool) {
 		return
 	}
 	x.link.Kept = 0
-	switch closed := x.row.Status == StatusClosed; {
+	closed := x.row.Status == StatusClosed
+	switch {
 	case closed && (x.Status == TicketClosed || !mayReopenTicket(x)):
 	case x.Status == TicketPending:
 		leaveToDeskBot(x)
@@ -112,6 +115,9 @@ func (x *ticketTx) follow(assigns bool) {
 		resumeTicket(x)
 	case x.Status == TicketOpen && x.row.Status == StatusPending:
 		handOff(x.tx, &x.row, ConversationHandedOff)
+	}
+	if closed && x.row.Status != StatusClosed && x.tx.Semantics >= returnsSince {
+		x.link.ReopenedMs = cmp.Or(x.AtMs, x.tx.NowMs)
 	}
 	x.store()
 	x.setAside()

@@ -1,5 +1,7 @@
 package fsm
 
+import "cmp"
+
 // sameActionMs is how far apart a help desk may date a customer's message and the reopening
 // that it caused.
 const sameActionMs = 10_000
@@ -114,6 +116,7 @@ func hearInTicket(x *ticketTx, inbox Inbox, sent message) {
 	}
 	switch {
 	case kept && x.AtMs <= x.link.AtMs+sameActionMs: // the customer reopened it, so the assignee must be eligible
+		matchReopening(x)
 		tx.message = sent
 		hears(tx, &c.Talk)
 		route(tx, c, inbox, MessageReceived)
@@ -136,7 +139,26 @@ func hearInTicket(x *ticketTx, inbox Inbox, sent message) {
 	}
 }
 
+// matchReopening treats the customer as returning if this message is what reopened the ticket.
+// A help desk reports the message and the new status in either order.
+func matchReopening(x *ticketTx) {
+	if x.link.ReopenedMs == 0 {
+		return
+	}
+	apart := cmp.Or(x.AtMs, x.tx.NowMs) - x.link.ReopenedMs
+	if max(apart, -apart) <= sameActionMs && x.row.Status != StatusClosed {
+		if x.tx.returned = true; x.row.Response.Running() { // an unanswered wait resumed with the reopening
+			x.row.Talk.ReturnedMs = x.tx.NowMs
+		} else {
+			customerReturns(x.tx, &x.row)
+		}
+	}
+	x.link.ReopenedMs = 0
+	x.tx.Links.Put(x.link)
+}
+
 func deliverToTicket(x *ticketTx, inbox Inbox, sent message) {
+	matchReopening(x)
 	x.tx.message = sent
 	if x.row.Status == StatusClosed {
 		x.row.ClosedMs = x.tx.NowMs // within ReopenWithinMs

@@ -123,6 +123,41 @@ func TestTicketStartedByAnAgentHasNoDeadline(t *testing.T) {
 	}
 }
 
+func TestReturningCustomerHasADeadlineInEitherOrder(t *testing.T) {
+	for _, c := range []struct {
+		name              string
+		statusFirst, away bool
+		laterMs           int64 // from the reopening to the message
+	}{{name: "message first"}, {name: "status first", statusFirst: true}, {name: "assignee away", statusFirst: true, away: true}, {name: "reopened by a person", statusFirst: true, laterMs: 2 * sameActionMs}} {
+		l := newTicketLab(t)
+		l.accept(PutTeam{ID: "desk", Name: "Desk", Members: []TeamMember{{Agent: "ann"}, {Agent: "bob"}}, ServiceLevel: &ServiceLevelSettings{WithinSeconds: 60}})
+		l.write(l.ticket("1", TicketOpen))
+		l.accept(ReceiveTicketMessage{Ticket: l.ticket("1", TicketOpen), ID: "reply", Outbound: true})
+		l.follow(l.ticket("1", TicketClosed))
+		if c.away {
+			l.accept(PutPresence{Agent: "ann", Status: "away"})
+		}
+		reopened := l.ticket("1", TicketOpen)
+		if c.statusFirst {
+			l.follow(reopened)
+		}
+		reopened.AtMs += c.laterMs
+		l.write(reopened)
+		l.follow(reopened)
+		row, _ := l.state.Conversations.ByID("t1")
+		marked := false
+		for rec := range Sketches(&l.state.Records, RecordID{}) {
+			marked = marked || rec.Returned
+		}
+		if marked != (c.statusFirst && c.laterMs == 0) {
+			t.Errorf("%s: a record is marked for reports: %v", c.name, marked)
+		}
+		if want := c.laterMs == 0; row.Response.Running() != want || (row.Talk.ReturnedMs != 0) != want {
+			t.Errorf("%s: the response is %+v, and the customer returned at %d", c.name, row.Response, row.Talk.ReturnedMs)
+		}
+	}
+}
+
 func TestTicketMovesToAnotherInbox(t *testing.T) {
 	l := newTicketLab(t)
 	l.write(l.ticket("1", TicketOpen))

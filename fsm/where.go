@@ -57,6 +57,9 @@ type WhereMarked struct {
 	Outbound AnyOf[uint8]         // 1: started by the company
 	Lead     AnyOf[uint8]         // 1: a lead, which has no messages
 	Deadline AnyOf[DeadlineState] // has no index
+	Replied  AnyOf[uint8]         // 1: a customer's message has been answered; has no index
+
+	ReturnedFromMs int64 // the earliest Talk.ReturnedMs; has no index
 
 	// The range of opening times, inclusive and exclusive. 0 means no bound.
 	OpenedFromMs, OpenedBeforeMs int64
@@ -65,11 +68,12 @@ type WhereMarked struct {
 // A DeadlineState is where a conversation stands against its service level.
 type DeadlineState uint8
 
-// The deadline states. The zero value means that no target applies or that it was met.
+// The deadline states. The zero value means that no target applies.
 const (
 	DeadlineDue      DeadlineState = iota + 1 // the customer is waiting, and there is time left
 	DeadlineBreached                          // the customer is waiting, and the deadline has passed
 	DeadlineMissed                            // the wait ended after the deadline
+	DeadlineMet                               // the customer was answered in time
 )
 
 func (r Response) deadlineState() DeadlineState {
@@ -80,6 +84,8 @@ func (r Response) deadlineState() DeadlineState {
 		return DeadlineBreached
 	case r.Breached:
 		return DeadlineMissed
+	case r.EndedMs != 0:
+		return DeadlineMet
 	}
 	return 0
 }
@@ -97,7 +103,7 @@ func (w Where) And(other Where) Where {
 func (w WhereMarked) and(other WhereMarked) WhereMarked {
 	both := WhereMarked{
 		Unread: w.Unread.And(other.Unread), Outbound: w.Outbound.And(other.Outbound), Lead: w.Lead.And(other.Lead),
-		Deadline:     w.Deadline.And(other.Deadline),
+		Deadline: w.Deadline.And(other.Deadline), Replied: w.Replied.And(other.Replied), ReturnedFromMs: max(w.ReturnedFromMs, other.ReturnedFromMs),
 		OpenedFromMs: max(w.OpenedFromMs, other.OpenedFromMs), OpenedBeforeMs: w.OpenedBeforeMs,
 	}
 	if both.OpenedBeforeMs == 0 || other.OpenedBeforeMs != 0 && other.OpenedBeforeMs < both.OpenedBeforeMs {
@@ -114,6 +120,7 @@ func (w *Where) Keeps(s *State, c *Conversation) bool {
 
 func (w *WhereMarked) keeps(c *Conversation) bool {
 	return w.Unread.Has(bit(c.Talk.Unread > 0)) && w.Outbound.Has(bit(c.Direction == Outbound)) && w.Lead.Has(bit(c.Lead)) &&
+		w.Replied.Has(bit(c.Talk.FirstReplyMs != 0)) && c.Talk.ReturnedMs >= w.ReturnedFromMs &&
 		w.Deadline.Has(c.Response.deadlineState()) && c.OpenedMs >= w.OpenedFromMs && (w.OpenedBeforeMs == 0 || c.OpenedMs < w.OpenedBeforeMs)
 }
 

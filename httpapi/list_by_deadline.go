@@ -40,7 +40,7 @@ func selectByDeadline(v *fsm.State, w fsm.Where, after []uint64) (*deadlineReade
 		r.at = deadlinePlace{after[0], fsm.ConversationHandle(after[1])}
 	}
 	others := w
-	others.Deadline = w.Deadline.And(fsm.OneOf(0, fsm.DeadlineMissed))
+	others.Deadline = w.Deadline.And(fsm.OneOf(0, fsm.DeadlineMissed, fsm.DeadlineMet))
 	if len(others.Deadline) == 0 {
 		others.Assignee = fsm.OneOf[fsm.AgentHandle]() // also matches nothing, but needs no scan
 	}

@@ -151,7 +151,7 @@ type conversationReader interface {
 func readerOf(v *fsm.State, w fsm.Where, sort string, after []uint64) (conversationReader, func() []uint64) {
 	falling := sort != "" && sort[0] == '-'
 	steps := maxScanned
-	if w.Deadline != nil {
+	if w.Deadline != nil || w.Replied != nil || w.ReturnedFromMs != 0 {
 		steps = maxDeadlineSteps
 	}
 	switch sort {

@@ -91,8 +91,14 @@ func TestListsByDeadline(t *testing.T) {
 	for _, id := range []string{"met", "missed"} {
 		send("POST", "/v1/conversations/"+id+"/messages", `{"id":"m","direction":"outbound"}`)
 	}
+	send("POST", "/v1/conversations/none/close", `{}`)
+	send("POST", "/v1/conversations/none/messages", `{"id":"m","direction":"inbound"}`)
+	send("POST", "/v1/conversations/none/messages", `{"id":"n","direction":"outbound"}`)
 	send("PUT", "/v1/views/urgent", `{"name":"Urgent","filter":"sla=due,breached","sort":"deadline"}`)
 	for path, want := range map[string]string{
+		"conversations?sla=met&sort=deadline":       "met",
+		"conversations?returned_after=1m":           "none",
+		"conversations?replied=true":                "none",
 		"conversations?sla=due":                     "due",
 		"conversations?sla=breached":                "late1 late2",
 		"conversations?sla=missed&sort=deadline":    "missed",

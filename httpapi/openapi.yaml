@@ -9366,13 +9366,13 @@ paths:
           explode: false
         - name: sla
           in: query
-          description: 'Only conversations in one of these service level states (comma-separated). `due`: the customer is waiting for the first reply, and there is time left. `breached`: the customer is waiting, and the deadline has passed. `missed`: the wait ended after the deadline.'
+          description: 'Only conversations in one of these service level states (comma-separated). `due`: the customer is waiting for the first reply, and there is time left. `breached`: the customer is waiting, and the deadline has passed. `missed`: the wait ended after the deadline. `met`: the customer was answered in time.'
           schema:
             type: array
             minItems: 1
             items:
               type: string
-              enum: [due, breached, missed]
+              enum: [due, breached, missed, met]
           style: form
           explode: false
         - name: opened_after
@@ -9384,6 +9384,23 @@ paths:
         - name: opened_before
           in: query
           description: Only conversations opened before this timestamp or age.
+          schema:
+            type: string
+            pattern: ^([0-9]{1,10}[smhd]|[0-9]{4}-.*)$
+        - name: replied
+          in: query
+          description: Only conversations in which a customer's message has been answered (`true`), or only the others (`false`).
+          schema:
+            type: array
+            minItems: 1
+            items:
+              type: string
+              enum: ["true", "false"]
+          style: form
+          explode: false
+        - name: returned_after
+          in: query
+          description: Only conversations that a customer's message reopened after this timestamp or age.
           schema:
             type: string
             pattern: ^([0-9]{1,10}[smhd]|[0-9]{4}-.*)$
@@ -9616,13 +9633,13 @@ paths:
           explode: false
         - name: sla
           in: query
-          description: 'Only conversations in one of these service level states (comma-separated). `due`: the customer is waiting for the first reply, and there is time left. `breached`: the customer is waiting, and the deadline has passed. `missed`: the wait ended after the deadline.'
+          description: 'Only conversations in one of these service level states (comma-separated). `due`: the customer is waiting for the first reply, and there is time left. `breached`: the customer is waiting, and the deadline has passed. `missed`: the wait ended after the deadline. `met`: the customer was answered in time.'
           schema:
             type: array
             minItems: 1
             items:
               type: string
-              enum: [due, breached, missed]
+              enum: [due, breached, missed, met]
           style: form
           explode: false
         - name: opened_after
@@ -9634,6 +9651,23 @@ paths:
         - name: opened_before
           in: query
           description: Only conversations opened before this timestamp or age.
+          schema:
+            type: string
+            pattern: ^([0-9]{1,10}[smhd]|[0-9]{4}-.*)$
+        - name: replied
+          in: query
+          description: Only conversations in which a customer's message has been answered (`true`), or only the others (`false`).
+          schema:
+            type: array
+            minItems: 1
+            items:
+              type: string
+              enum: ["true", "false"]
+          style: form
+          explode: false
+        - name: returned_after
+          in: query
+          description: Only conversations that a customer's message reopened after this timestamp or age.
           schema:
             type: string
             pattern: ^([0-9]{1,10}[smhd]|[0-9]{4}-.*)$
@@ -14960,7 +14994,7 @@ paths:
                 version: test
                 upgrade:
                   finished: true
-                  semantics: 7
+                  semantics: 8
                   waits_for: null
                   way_back_closes: null
                 access_controlled: false
@@ -15000,7 +15034,7 @@ paths:
                 $ref: '#/components/schemas/Upgrade'
               example:
                 finished: true
-                semantics: 7
+                semantics: 8
                 waits_for: null
                 way_back_closes: null
         "400":
@@ -27109,13 +27143,13 @@ paths:
           explode: false
         - name: sla
           in: query
-          description: 'Only conversations in one of these service level states (comma-separated). `due`: the customer is waiting for the first reply, and there is time left. `breached`: the customer is waiting, and the deadline has passed. `missed`: the wait ended after the deadline.'
+          description: 'Only conversations in one of these service level states (comma-separated). `due`: the customer is waiting for the first reply, and there is time left. `breached`: the customer is waiting, and the deadline has passed. `missed`: the wait ended after the deadline. `met`: the customer was answered in time.'
           schema:
             type: array
             minItems: 1
             items:
               type: string
-              enum: [due, breached, missed]
+              enum: [due, breached, missed, met]
           style: form
           explode: false
         - name: opened_after
@@ -27127,6 +27161,23 @@ paths:
         - name: opened_before
           in: query
           description: Only conversations opened before this timestamp or age.
+          schema:
+            type: string
+            pattern: ^([0-9]{1,10}[smhd]|[0-9]{4}-.*)$
+        - name: replied
+          in: query
+          description: Only conversations in which a customer's message has been answered (`true`), or only the others (`false`).
+          schema:
+            type: array
+            minItems: 1
+            items:
+              type: string
+              enum: ["true", "false"]
+          style: form
+          explode: false
+        - name: returned_after
+          in: query
+          description: Only conversations that a customer's message reopened after this timestamp or age.
           schema:
             type: string
             pattern: ^([0-9]{1,10}[smhd]|[0-9]{4}-.*)$
@@ -27781,13 +27832,13 @@ paths:
           explode: false
         - name: sla
           in: query
-          description: 'Only conversations in one of these service level states (comma-separated). `due`: the customer is waiting for the first reply, and there is time left. `breached`: the customer is waiting, and the deadline has passed. `missed`: the wait ended after the deadline.'
+          description: 'Only conversations in one of these service level states (comma-separated). `due`: the customer is waiting for the first reply, and there is time left. `breached`: the customer is waiting, and the deadline has passed. `missed`: the wait ended after the deadline. `met`: the customer was answered in time.'
           schema:
             type: array
             minItems: 1
             items:
               type: string
-              enum: [due, breached, missed]
+              enum: [due, breached, missed, met]
           style: form
           explode: false
         - name: opened_after
@@ -27799,6 +27850,23 @@ paths:
         - name: opened_before
           in: query
           description: Only conversations opened before this timestamp or age.
+          schema:
+            type: string
+            pattern: ^([0-9]{1,10}[smhd]|[0-9]{4}-.*)$
+        - name: replied
+          in: query
+          description: Only conversations in which a customer's message has been answered (`true`), or only the others (`false`).
+          schema:
+            type: array
+            minItems: 1
+            items:
+              type: string
+              enum: ["true", "false"]
+          style: form
+          explode: false
+        - name: returned_after
+          in: query
+          description: Only conversations that a customer's message reopened after this timestamp or age.
           schema:
             type: string
             pattern: ^([0-9]{1,10}[smhd]|[0-9]{4}-.*)$
@@ -28009,13 +28077,13 @@ paths:
           explode: false
         - name: sla
           in: query
-          description: 'Only conversations in one of these service level states (comma-separated). `due`: the customer is waiting for the first reply, and there is time left. `breached`: the customer is waiting, and the deadline has passed. `missed`: the wait ended after the deadline.'
+          description: 'Only conversations in one of these service level states (comma-separated). `due`: the customer is waiting for the first reply, and there is time left. `breached`: the customer is waiting, and the deadline has passed. `missed`: the wait ended after the deadline. `met`: the customer was answered in time.'
           schema:
             type: array
             minItems: 1
             items:
               type: string
-              enum: [due, breached, missed]
+              enum: [due, breached, missed, met]
           style: form
           explode: false
         - name: opened_after
@@ -28027,6 +28095,23 @@ paths:
         - name: opened_before
           in: query
           description: Only conversations opened before this timestamp or age.
+          schema:
+            type: string
+            pattern: ^([0-9]{1,10}[smhd]|[0-9]{4}-.*)$
+        - name: replied
+          in: query
+          description: Only conversations in which a customer's message has been answered (`true`), or only the others (`false`).
+          schema:
+            type: array
+            minItems: 1
+            items:
+              type: string
+              enum: ["true", "false"]
+          style: form
+          explode: false
+        - name: returned_after
+          in: query
+          description: Only conversations that a customer's message reopened after this timestamp or age.
           schema:
             type: string
             pattern: ^([0-9]{1,10}[smhd]|[0-9]{4}-.*)$
@@ -33409,6 +33494,13 @@ components:
           type: boolean
           nullable: true
           description: Whether conversations that are unassigned at the help desk are assigned by rotation. If false (the default), each is picked up when its customer writes again.
+        new_agents:
+          type: array
+          maxItems: 0
+          items:
+            type: string
+          nullable: true
+          description: For a dry run, the help desk's ids of users who are counted as if they were agents already. At most 5,000.
     ImportShare:
       type: object
       description: The number of open conversations of one help desk account.

@@ -41,11 +41,13 @@ var parameters = map[string]parameter{
 	"limit": {"The maximum number of items per page.", `{"type":"integer","minimum":1,"maximum":200,"default":50}`},
 	"max_stale": {"With `consistency=stale`, the maximum staleness, such as `5s`, up to one hour. If the node's state may be " +
 		"older, it performs a linearizable read instead.", durationSchema},
-	"min_index":     {"Reads from a state at least as new as this `Rondo-Index`.", `{"type":"integer","format":"int64","minimum":0}`},
-	"notify":        {"Only events that notify this agent on the stream channel, according to their preferences.", ""},
-	"of":            {"The version to use: `draft` (the default) or `live`, the published version.", `{"type":"string","enum":["draft","live"]}`},
-	"opened_after":  {"Only conversations opened after this timestamp or age (`30s`, `5m`, `2h`, `7d`).", sinceSchema},
-	"opened_before": {"Only conversations opened before this timestamp or age.", sinceSchema},
+	"min_index":      {"Reads from a state at least as new as this `Rondo-Index`.", `{"type":"integer","format":"int64","minimum":0}`},
+	"notify":         {"Only events that notify this agent on the stream channel, according to their preferences.", ""},
+	"of":             {"The version to use: `draft` (the default) or `live`, the published version.", `{"type":"string","enum":["draft","live"]}`},
+	"opened_after":   {"Only conversations opened after this timestamp or age (`30s`, `5m`, `2h`, `7d`).", sinceSchema},
+	"replied":        {"Only conversations in which a customer's message has been answered (`true`), or only the others (`false`).", ""},
+	"returned_after": {"Only conversations that a customer's message reopened after this timestamp or age.", sinceSchema},
+	"opened_before":  {"Only conversations opened before this timestamp or age.", sinceSchema},
 	"owner": {"Only conversations whose contact is owned by one of these agents (comma-separated). `me` is the caller or the " +
 		"agent in `as`; `none` matches contacts without an owner.", idsSchema},
 	"page_token":    {"The `next_page_token` of the previous page. Keep the filters and sort order the same.", ""},
@@ -61,7 +63,8 @@ var parameters = map[string]parameter{
 	"seconds":       {"The duration of the profile in seconds.", `{"type":"integer","minimum":1,"maximum":30,"default":5}`},
 	"since":         {"Start of the period. Defaults to when the agent last left, or to the beginning if they never did.", `{"type":"string","format":"date-time"}`},
 	"sla": {"Only conversations in one of these service level states (comma-separated). `due`: the customer is waiting for the first " +
-		"reply, and there is time left. `breached`: the customer is waiting, and the deadline has passed. `missed`: the wait ended after the deadline.", ""},
+		"reply, and there is time left. `breached`: the customer is waiting, and the deadline has passed. `missed`: the wait ended after the deadline. " +
+		"`met`: the customer was answered in time.", ""},
 	"sort":    {"The sort order. A leading minus reverses it.", ""},
 	"source":  {"Only conversations in inboxes with one of these channel kinds (comma-separated).", idsSchema},
 	"state":   {"Only conversations with one of these assignment states (comma-separated).", ""},

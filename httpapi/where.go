@@ -98,7 +98,7 @@ func (r *resolver) field(w *fsm.Where, field string, values []string) (err error
 		w.Inbox = w.Inbox.And(inboxesOfKind(v, values))
 	case filter.Tag:
 		w.Tags = append(w.Tags, fsm.OneOf(values...))
-	case filter.OpenedAfter, filter.OpenedBefore:
+	case filter.OpenedAfter, filter.OpenedBefore, filter.ReturnedAfter:
 		err = r.age(w, field, values[0])
 	default:
 		plainly(w, field, values)
@@ -137,10 +137,12 @@ func plainly(w *fsm.Where, field string, values []string) {
 			w.Priority = append(w.Priority, value[0]-'0')
 		}
 	case filter.SLA:
-		states := map[string]fsm.DeadlineState{"due": fsm.DeadlineDue, "breached": fsm.DeadlineBreached, "missed": fsm.DeadlineMissed}
+		states := map[string]fsm.DeadlineState{"due": fsm.DeadlineDue, "breached": fsm.DeadlineBreached, "missed": fsm.DeadlineMissed, "met": fsm.DeadlineMet}
 		for _, value := range values {
 			w.Deadline = fsm.OneOf(append(w.Deadline, states[value])...)
 		}
+	case filter.Replied:
+		w.Replied = yes("true")
 	case filter.Unread:
 		w.Unread = yes("true")
 	case filter.Direction:
@@ -184,16 +186,19 @@ func (r *resolver) followed(w *fsm.Where, values []string) error {
 	return nil
 }
 
-// age adds a bound on the opening time. Relative ages use the state's clock.
+// age adds a bound on a time. Relative ages use the state's clock.
 func (r *resolver) age(w *fsm.Where, field, value string) error {
 	at, err := filter.Time(value, time.UnixMilli(r.v.NowMs))
 	if err != nil {
 		return invalid(inQuery(field, "format", err.Error()))
 	}
 	ms := max(at.UnixMilli(), 1)
-	if field == filter.OpenedBefore {
+	switch field {
+	case filter.OpenedBefore:
 		w.OpenedBeforeMs = ms
-	} else {
+	case filter.ReturnedAfter:
+		w.ReturnedFromMs = ms + 1
+	default:
 		w.OpenedFromMs = ms + 1
 	}
 	return nil

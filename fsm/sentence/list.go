@@ -417,4 +417,5 @@ var sentences = []Listed{
 	406: {Text: "in the service level of team %q"},
 	407: {Text: "a connector of the kind %s sends notifications and has no inbox; omit it"},
 	408: {Text: "connector %q already sends notifications through %s; change or delete it"},
+	409: {Text: "only a dry run takes new agents, at most 5,000; create the agents first"},
 }

@@ -132,6 +132,26 @@ var conversationColumns = []Column{
 	Plain("ID", "/id"), Plain("INBOX", "/inbox"), Plain("CONTACT", "/contact"), Plain("STATUS", "/status"),
 	word("STATE", "/assignment/state", stateColours), Plain("REASON", "/assignment/reason"),
 	Plain("TEAM", "/team"), Plain("ASSIGNEE", "/assignee"), Plain("UNREAD", "/unread"), Moment("OPENED", "/opened_at"), Plain("TAGS", "/tags"),
+	{"TIME LEFT", func(d cli.Doc) cli.Cell { return timeLeft(d, time.Now()) }},
+}
+
+// timeLeft shows how a conversation stands against the deadline for its first reply.
+func timeLeft(d cli.Doc, now time.Time) cli.Cell {
+	level, _ := d["service_level"].(map[string]any)
+	text, _ := level["deadline"].(string)
+	deadline, err := time.Parse(time.RFC3339, text)
+	left, breached := deadline.Sub(now).Round(time.Second), level["breached"] == true
+	switch {
+	case err != nil:
+		return cli.Cell{Text: cli.Text(nil)}
+	case level["ended_at"] != nil && breached:
+		return cli.Cell{Text: "missed", Colour: cli.Yellow}
+	case level["ended_at"] != nil:
+		return cli.Cell{Text: "met"}
+	case breached || left < 0:
+		return cli.Cell{Text: "overdue " + max(0, -left).String(), Colour: cli.Red}
+	}
+	return cli.Cell{Text: left.String()}
 }
 
 var decisionColumns = []Column{

@@ -57,7 +57,7 @@ func (f *filterFlags) query() (url.Values, error) {
 			query.Set(name, *value)
 		}
 	}
-	for _, name := range []string{"opened_before", "opened_after"} {
+	for _, name := range []string{"opened_before", "opened_after", "returned_after"} {
 		if at := query.Get(name); at != "" {
 			query.Set(name, noun.AgoOr(at, time.Now()))
 		}

@@ -98,16 +98,16 @@ func filterHelp(name string) string {
 		return "filter by follower"
 	case "owner":
 		return "filter by the contact's owner"
-	case "opened_before", "opened_after":
+	case "opened_before", "opened_after", "returned_after":
 		return "only conversations " + strings.ReplaceAll(name, "_", " ") + " a timestamp, or an age such as 2h"
 	case "as":
 		return `agent that "me" refers to`
 	case "source":
 		return "filter by channel type, such as sms"
-	case "unread", "known", "blocked":
+	case "unread", "known", "blocked", "replied":
 		return "only items that are " + name + "; use =false for the opposite"
 	case "sla":
-		return "filter by service level: due, breached (still unanswered) or missed (answered late)"
+		return "filter by service level: due, breached (still unanswered), missed (answered late) or met"
 	case "state":
 		return "filter by state: assigned, waiting, offered, held, manual or outbound"
 	default:

@@ -16,23 +16,25 @@ import (
 
 // The filter fields, in canonical order.
 const (
-	Assignee     = "assignee" // ids, Me, None
-	Follower     = "follower" // ids or Me; matches the contacts they follow
-	Team         = "team"
-	Inbox        = "inbox"
-	Contact      = "contact"
-	Owner        = "owner"  // the contact's owner: ids, Me, None
-	Source       = "source" // the inbox's channel kind
-	Status       = "status"
-	State        = "state" // assignment state
-	Direction    = "direction"
-	Kind         = "kind"
-	Tag          = "tag" // conversation tag
-	Priority     = "priority"
-	Unread       = "unread"
-	SLA          = "sla"           // the deadline for the first reply
-	OpenedAfter  = "opened_after"  // a time, or an age such as 2d
-	OpenedBefore = "opened_before" // same format as OpenedAfter
+	Assignee      = "assignee" // ids, Me, None
+	Follower      = "follower" // ids or Me; matches the contacts they follow
+	Team          = "team"
+	Inbox         = "inbox"
+	Contact       = "contact"
+	Owner         = "owner"  // the contact's owner: ids, Me, None
+	Source        = "source" // the inbox's channel kind
+	Status        = "status"
+	State         = "state" // assignment state
+	Direction     = "direction"
+	Kind          = "kind"
+	Tag           = "tag" // conversation tag
+	Priority      = "priority"
+	Unread        = "unread"
+	Replied       = "replied"        // whether a customer's message has been answered
+	SLA           = "sla"            // the deadline for the first reply
+	OpenedAfter   = "opened_after"   // a time, or an age such as 2d
+	OpenedBefore  = "opened_before"  // same format as OpenedAfter
+	ReturnedAfter = "returned_after" // when a customer's message last reopened it; same format
 )
 
 // Reserved words in id fields. An agent with one of these ids cannot be filtered for.
@@ -53,11 +55,12 @@ var enumerations = map[string][]string{
 	State:     {"assigned", "waiting", "held", "manual", "outbound", "offered"},
 	Direction: {"inbound", "outbound"},
 	Kind:      {"conversation", "lead"},
-	SLA:       {"due", "breached", "missed"},
+	SLA:       {"due", "breached", "missed", "met"},
+	Replied:   {"true", "false"},
 	Unread:    {"true", "false"},
 }
 
-var fields = []string{Assignee, Follower, Team, Inbox, Contact, Owner, Source, Status, State, Direction, Kind, Tag, Priority, Unread, SLA, OpenedAfter, OpenedBefore}
+var fields = []string{Assignee, Follower, Team, Inbox, Contact, Owner, Source, Status, State, Direction, Kind, Tag, Priority, Unread, SLA, OpenedAfter, OpenedBefore, Replied, ReturnedAfter}
 
 // Fields returns all field names in canonical order.
 func Fields() []string { return slices.Clone(fields) }
@@ -129,7 +132,9 @@ func Of(given map[string]string) (Filter, error) {
 	return f, nil
 }
 
-func single(field string) bool { return field == OpenedAfter || field == OpenedBefore }
+func single(field string) bool {
+	return field == OpenedAfter || field == OpenedBefore || field == ReturnedAfter
+}
 
 // judge validates one value. It returns empty strings if the value is valid.
 func judge(field, value string) (code, detail string) {
@@ -147,7 +152,7 @@ func judge(field, value string) (code, detail string) {
 		if len(value) != 1 || value[0] < '0' || value[0] > '9' {
 			return "unknown_value", fmt.Sprintf("%q is not a number from 0 to 9", clip(value))
 		}
-	case OpenedAfter, OpenedBefore:
+	case OpenedAfter, OpenedBefore, ReturnedAfter:
 		if _, err := Time(value, time.Time{}); err != nil {
 			return "format", err.Error()
 		}

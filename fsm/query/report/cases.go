@@ -22,6 +22,8 @@ type cases struct {
 
 	// Cases and laters are referred to by number, from 1. These are the counts of forgotten ones.
 	casesGone, latersGone int
+
+	silentSeq uint64 // the command that last opened a conversation without a customer's message
 }
 
 // A thread links a conversation to its latest case.
@@ -60,8 +62,14 @@ type aCase struct {
 	resolved stretch // until the close
 
 	holder
-	later     int // number of the open wait for a later reply; 0: none
-	returning bool
+	later int // number of the open wait for a later reply; 0: none
+	recurrence
+}
+
+// A recurrence links the cases of a conversation that was reopened.
+type recurrence struct {
+	returning bool  // the case began when the customer wrote after a close
+	closedMs  int64 // of the close that a reopening without a message undid
 }
 
 // A holder says who has a case.
@@ -127,6 +135,7 @@ func (l *cases) note(rec *fsm.Record, staff staff) {
 		l.outcomes = append(l.outcomes, outcome{rec.TimeMs, from, rec.Agent, rec.Event == fsm.ServiceLevelMet})
 		return
 	}
+	l.correct(rec)
 	c, number := l.caseOf(rec)
 	if c == nil {
 		return
@@ -139,7 +148,7 @@ func (l *cases) note(rec *fsm.Record, staff staff) {
 		l.close(c, rec.TimeMs)
 		return // an unassignment on closing does not change who resolved it
 	case rec.Event == fsm.ConversationReopened && c.closed():
-		c.resolved.toMs, c.assignee, c.assigneeMs = 0, 0, rec.TimeMs
+		c.closedMs, c.resolved.toMs, c.assignee, c.assigneeMs = c.resolved.toMs, 0, 0, rec.TimeMs
 		c.begin(rec.TimeMs)
 	case rec.Event == fsm.MessageSent && !rec.Automatic:
 		l.reply(c, rec, staff)
@@ -153,6 +162,33 @@ func (l *cases) note(rec *fsm.Record, staff staff) {
 	}
 }
 
+// correct revises a case when a help desk's message shows what its previous record meant.
+func (l *cases) correct(rec *fsm.Record) {
+	if rec.Event == fsm.ConversationOpened && rec.MessageID == "" {
+		l.silentSeq = rec.Seq
+	}
+	last := len(l.list) - 1
+	if rec.Event == fsm.MessageSent && rec.Seq == l.silentSeq && last >= 0 && l.list[last].handle == rec.Conversation {
+		at, _ := l.threadAt(rec.Conversation)
+		l.list, l.threads[at].number = l.list[:last], 0 // an agent started the ticket, so no customer waits
+	}
+	if !rec.Returned {
+		return
+	}
+	if at, known := l.threadAt(rec.Conversation); known {
+		if c := l.numbered(l.threads[at].number); c != nil && c.closedMs != 0 {
+			c.resolved.toMs = c.closedMs // the message starts a new case
+		}
+	}
+}
+
+func (l *cases) threadAt(handle fsm.ConversationHandle) (at int, known bool) {
+	if at = len(l.threads); at == 0 || l.threads[at-1].handle < handle {
+		return at, false
+	}
+	return slices.BinarySearchFunc(l.threads, handle, func(t thread, h fsm.ConversationHandle) int { return cmp.Compare(t.handle, h) })
+}
+
 // customerWrote reports whether rec is a customer's message in an existing conversation.
 func customerWrote(rec *fsm.Record) bool {
 	return rec.Event == fsm.MessageReceived && !rec.Automatic || rec.Event == fsm.ConversationReopened && rec.MessageID != ""
@@ -161,12 +197,9 @@ func customerWrote(rec *fsm.Record) bool {
 // caseOf returns the case that rec belongs to and its number, after starting one if rec does. It
 // returns nil if there is none.
 func (l *cases) caseOf(rec *fsm.Record) (*aCase, int) {
-	at, known := len(l.threads), false
-	if at > 0 && l.threads[at-1].handle >= rec.Conversation {
-		at, known = slices.BinarySearchFunc(l.threads, rec.Conversation, func(t thread, h fsm.ConversationHandle) int { return cmp.Compare(t.handle, h) })
-	}
+	at, known := l.threadAt(rec.Conversation)
 	opens := rec.Event == fsm.ConversationOpened
-	returns := rec.Event == fsm.ConversationReopened && customerWrote(rec)
+	returns := rec.Event == fsm.ConversationReopened && customerWrote(rec) || rec.Returned
 	if !known {
 		if !opens && !returns {
 			return nil, 0 // its opening has been forgotten
@@ -183,7 +216,8 @@ func (l *cases) caseOf(rec *fsm.Record) (*aCase, int) {
 	}
 	start := stretch{fromMs: rec.TimeMs}
 	l.list = append(l.list, aCase{handle: rec.Conversation, cameMs: rec.TimeMs, first: source{inbox: rec.Inbox},
-		waited: start, replied: answer{stretch: start}, resolved: start, holder: holder{assigneeMs: rec.TimeMs}, returning: returns && (c != nil || !known)})
+		waited: start, replied: answer{stretch: start}, resolved: start, holder: holder{assigneeMs: rec.TimeMs},
+		recurrence: recurrence{returning: returns && (c != nil || !known)}})
 	t.sinceMs, t.number = rec.TimeMs, l.casesGone+len(l.list)
 	return l.numbered(t.number), t.number
 }

@@ -88,7 +88,7 @@ async function* answersOf(source: Source, node: string, lines: Line[], signal?: 
   try {
     const answer = await fetch(`${node}/v1/batch`, {
       method: "POST",
-      headers: source.headers({ "Content-Type": "application/x-ndjson" }),
+      headers: source.headers({ "Content-Type": "application/x-ndjson" }, "POST /v1/batch"),
       body: lines.map(({ text }) => text).join(""),
       credentials: "include",
       signal: signal ? AbortSignal.any([signal, silent.signal]) : silent.signal,

@@ -38,7 +38,7 @@ export type Step =
 export interface Source {
   readonly node: string;
   leave(node: string): void;
-  headers(more: Record<string, string | undefined>): Headers;
+  headers(more: Record<string, string | undefined>, operation?: keyof Calls): Headers;
 }
 
 /** The idle timeout. By default, nodes send a keep-alive every 15 seconds. */

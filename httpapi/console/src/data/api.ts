@@ -9,7 +9,7 @@ const others = document.querySelector<HTMLMetaElement>("meta[name=rondo-nodes]")
 export const trouble = signal<Trouble | undefined>(undefined);
 
 /** The operations of an agent's own work. Only these are sent as the selected agent if the user keeps their permissions. */
-const ownWork = /^\w+ \/v1\/(self|views|offers|conversations)\b/;
+const ownWork = /^\w+ \/v1\/(self|views|offers|conversations|batch)\b/;
 
 export const api = new Rondo({
   nodes: [location.origin, ...others.split(" ").filter((origin) => origin.startsWith("http"))],

@@ -22,6 +22,8 @@ export const filterNames = [
   "kind",
   "unread",
   "opened_after",
+  "replied",
+  "returned_after",
 ] as const;
 
 export type FilterName = (typeof filterNames)[number];

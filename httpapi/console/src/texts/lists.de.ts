@@ -32,6 +32,8 @@ export const lists: Texts["lists"] = {
     kind: "Typ",
     unread: "Nachrichten",
     opened_after: "Neuer als",
+    replied: "Antwort",
+    returned_after: "Erneut gemeldet seit",
   },
   clear: "Filter entfernen",
   reset: "Filter zurücksetzen",
@@ -53,7 +55,8 @@ export const lists: Texts["lists"] = {
   directions: { inbound: "Eingehend", outbound: "Ausgehend" },
   kinds: { conversation: "Konversation", lead: "Lead" },
   unread: { true: "Ungelesen", false: "Gelesen" },
-  sla: { due: "Antwort fällig", breached: "Überfällig", missed: "Zu spät beantwortet" },
+  sla: { due: "Antwort fällig", breached: "Überfällig", missed: "Zu spät beantwortet", met: "Rechtzeitig beantwortet" },
+  replied: { true: "Beantwortet", false: "Unbeantwortet" },
   sorts: {
     opened_at: "Älteste zuerst",
     "-opened_at": "Neueste zuerst",

@@ -36,6 +36,8 @@ export const lists = {
     kind: "Type",
     unread: "Messages",
     opened_after: "Newer than",
+    replied: "Reply",
+    returned_after: "Customer returned within",
   },
   clear: "Clear filter",
   reset: "Reset filters",
@@ -57,7 +59,8 @@ export const lists = {
   directions: { inbound: "Inbound", outbound: "Outbound" } satisfies Record<Conversation["direction"], string>,
   kinds: { conversation: "Conversation", lead: "Lead" } satisfies Record<Conversation["kind"], string>,
   unread: { true: "Unread", false: "Read" },
-  sla: { due: "Reply due", breached: "Overdue", missed: "Answered late" },
+  sla: { due: "Reply due", breached: "Overdue", missed: "Answered late", met: "Answered in time" },
+  replied: { true: "Answered", false: "Not answered" },
   sorts: {
     opened_at: "Oldest first",
     "-opened_at": "Newest first",

@@ -42,10 +42,12 @@ const facets: Record<Exclude<FilterName, "contact">, Settings> = {
   kind: { options: () => Object.entries(t.lists.kinds), single: true },
   unread: { options: () => Object.entries(t.lists.unread), single: true },
   opened_after: age,
+  replied: { options: () => Object.entries(t.lists.replied), single: true },
+  returned_after: age,
 };
 
 /** Filters that come from links and saved views. They are shown only while they are set. */
-const rare: FilterName[] = ["state", "owner", "source", "kind", "unread", "opened_after"];
+const rare: FilterName[] = ["state", "owner", "source", "kind", "unread", "opened_after", "replied", "returned_after"];
 
 export function Filters({ filter, set }: { filter: Filter; set: (change: Filter) => void }) {
   const shown = { ...filter, status: filter.status === "all" ? undefined : filter.status };

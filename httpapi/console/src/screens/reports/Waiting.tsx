@@ -2,6 +2,7 @@ import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
 import type { WaitingReport } from "../../../client/rondo";
 import { api } from "../../data/api";
+import type { Filter } from "../../data/conversationFilter";
 import { useLive } from "../../data/live";
 import { overdueAt, waitingStates } from "../../data/overview";
 import { Customer } from "../../parts/decision";
@@ -14,7 +15,7 @@ import { Chart } from "./Chart";
 import { Download, Kept } from "./Download";
 import { HeatMap } from "./HeatMap";
 import { changeOf, isDuration, type Measure, measures, numberOf, textOf } from "./measures";
-import { arrivedAt, type Query, refreshMs } from "./period";
+import { arrivedAt, type Query, refreshMs, returnedAt } from "./period";
 
 /** Volume, service level and waiting times, against the previous period. */
 export function Waiting({ query, hours, live }: { query: Query; hours: string; live: boolean }) {
@@ -77,16 +78,25 @@ function Card({ report, measure, chosen, choose }: Shown & { chosen: boolean; ch
   );
 }
 
-const stillWaitingAt = (query: Query) => arrivedAt(query, { status: "open", state: waitingStates.join() });
+const unassigned = { status: "open", state: waitingStates.join() };
+const stillWaitingAt = (query: Query) => arrivedAt(query, unassigned);
+
+// The conversations in which a measured wait has ended, and those in which it goes on.
+const completed: Partial<Record<Measure, Filter>> = { waited: { state: "assigned" }, resolution: { status: "closed" } };
+const ongoing: Partial<Record<Measure, Filter>> = {
+  waited: unassigned,
+  first_reply: { status: "open,snoozed", direction: "inbound", replied: "false" },
+};
+const unreadAgain = { status: "open,snoozed", replied: "true", unread: "true" };
 
 /** The other figures of the chosen measure. */
 function Details({ report: { all }, measure, query }: Shown & { query: Query }) {
   const words = t.sla.report;
   const filter = { team: query.team, inbox: query.inbox };
-  const count = (n: number, to?: string) => <Count n={n} to={to} />;
+  const count = (n: number, to: string) => <Count n={n} to={to} />;
   let figures = [
     [words.opened, count(all.came - all.returning, arrivedAt(query))],
-    [words.returning, count(all.returning)],
+    [words.returning, count(all.returning, returnedAt(query))],
     [words.leads, count(all.leads, arrivedAt(query, { kind: "lead" }))],
     [t.reports.open, count(all.waiting, stillWaitingAt(query))],
     [words.pending, count(all.pending, arrivedAt(query, { status: "pending" }))],
@@ -94,7 +104,7 @@ function Details({ report: { all }, measure, query }: Shown & { query: Query }) 
   if (measure === "service_level")
     figures = [
       [t.sla.target, goalText(all.service_level)],
-      [words.met, count(all.service_level.met)],
+      [words.met, count(all.service_level.met, arrivedAt(query, { sla: "met" }))],
       [words.breached, count(all.service_level.breached, arrivedAt(query, { sla: "breached,missed" }))],
       [
         t.sla.overview.overdue,
@@ -110,13 +120,13 @@ function Details({ report: { all }, measure, query }: Shown & { query: Query }) 
       [words.mean, textOf(took.mean_seconds, measure)],
       [t.reports.p95, textOf(took.p95_seconds, measure)],
       [t.reports.longest, textOf(took.longest_seconds, measure)],
-      [words.completed, count(took.count, measure === "resolution" ? arrivedAt(query, { status: "closed" }) : undefined)],
+      [words.completed, count(took.count, arrivedAt(query, completed[measure] ?? { replied: "true" }))],
     ];
-    if (measure !== "resolution")
-      figures.push([t.reports.open, count(took.ongoing, measure === "waited" ? stillWaitingAt(query) : undefined)]);
+    if (measure !== "resolution") figures.push([t.reports.open, count(took.ongoing, arrivedAt(query, ongoing[measure] ?? unreadAgain))]);
     if (measure === "waited")
       figures.push([t.reports.never.waited, count(all.unassigned, arrivedAt(query, { status: "closed", assignee: "none" }))]);
-    if (measure === "first_reply") figures.push([t.reports.never.first_reply, count(all.silent)]);
+    if (measure === "first_reply")
+      figures.push([t.reports.never.first_reply, count(all.silent, arrivedAt(query, { status: "closed", replied: "false" }))]);
   }
   return (
     <dl class="figures">

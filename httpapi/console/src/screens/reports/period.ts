@@ -74,3 +74,7 @@ export function arrivedAt({ from, to, team, inbox }: Query, filter: Filter = {})
     ...filter,
   });
 }
+
+/** Builds the URL of the list of conversations whose customer has returned since a report's period began. */
+export const returnedAt = ({ from, team, inbox }: Query) =>
+  conversationsAt({ status: "all", team, inbox, returned_after: new Date(`${from}T00:00`).toISOString() });
