@@ -18,11 +18,11 @@ import (
 const companyPath = "/v1/sign-in/openid"
 
 var companyRoutes = []route{
-	{probes, "GET", companyPath, "sessions.begin", nil, shows[string](toCompany), doc{
+	{probes, "GET", companyPath, "sessions.begin", nil, shows[string](prefixed(toCompany)), doc{
 		id: "beginOpenID", summary: "Start single sign-on", tag: "access", answers: []int{http.StatusSeeOther},
 		about: "For browsers. Redirects to the OpenID Connect issuer in `oidc.issuer`, or to the password sign-in page if none is configured.",
 	}},
-	{probes, "GET", openid.CallbackPath, "sessions.begin", anyParameter, shows[string](fromCompany), doc{
+	{probes, "GET", openid.CallbackPath, "sessions.begin", anyParameter, shows[string](prefixed(fromCompany)), doc{
 		id: "endOpenID", summary: "Complete single sign-on", tag: "access", answers: []int{http.StatusSeeOther},
 	}},
 }
@@ -33,8 +33,8 @@ const wayCookie = "rondo_openid"
 
 const wayLasts = 10 * time.Minute
 
-func (v visit) wayCookieOf(text string, age time.Duration) string {
-	c := http.Cookie{Name: wayCookie, Value: text, Path: companyPath, HttpOnly: true, SameSite: http.SameSiteLaxMode, Secure: v.encrypted, MaxAge: int(age.Seconds())}
+func (v visit) wayCookieOf(prefix, text string, age time.Duration) string {
+	c := http.Cookie{Name: wayCookie, Value: text, Path: prefix + companyPath, HttpOnly: true, SameSite: http.SameSiteLaxMode, Secure: v.encrypted, MaxAge: int(age.Seconds())}
 	return c.String()
 }
 
@@ -76,7 +76,7 @@ func toCompany(a *api, c *call) (answer, error) {
 		a.log.Warn("single sign-on is unavailable", "request", requestID(c.request), "error", err)
 		return failedAs(companyAway), nil
 	}
-	return sendTo(address, c.principal.wayCookieOf(kept, wayLasts)), nil
+	return sendTo(address, c.principal.wayCookieOf(companyPrefix(a, c), kept, wayLasts)), nil
 }
 
 func fromCompany(a *api, c *call) (answer, error) {
@@ -108,7 +108,7 @@ func fromCompany(a *api, c *call) (answer, error) {
 	if _, err := letIn(a, c, command, fsm.Agent{ID: command.ID}, made, true); err != nil {
 		return companyFailure(a, c, err), nil
 	}
-	return sendTo(consolePage, c.principal.cookieOf(made).String(), c.principal.wayCookieOf("", -time.Second)), nil
+	return sendTo(consolePage, c.principal.cookieOf(made).String(), c.principal.wayCookieOf(companyPrefix(a, c), "", -time.Second)), nil
 }
 
 var (

@@ -42,7 +42,7 @@ func publicAddress(a *api, id fsm.ConnectorID, setting string, r *http.Request) 
 	if visitOf(r).encrypted {
 		scheme = "https://"
 	}
-	return scheme + r.Host + deliveriesOf(id), addressOfNode
+	return scheme + r.Host + prefixOf(r) + deliveriesOf(id), addressOfNode
 }
 
 // deliveriesOf returns a connector's webhook path.

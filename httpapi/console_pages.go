@@ -2,6 +2,7 @@ package httpapi
 
 import (
 	"bytes"
+	"cmp"
 	"html"
 	"net/http"
 	"strings"
@@ -25,7 +26,7 @@ const consolePolicy = "default-src 'none'; script-src 'self'; style-src 'self'; 
 // that does not accept HTML is left to the API.
 func showConsole(a *api, w http.ResponseWriter, r *http.Request) bool {
 	name, page := strings.CutPrefix(r.URL.Path, consoleFiles)
-	if r.URL.Path == consolePage && strings.Contains(r.Header.Get("Accept"), "text/html") {
+	if r.URL.Path == consolePage && acceptsHTML(r) {
 		name, page = "index.html", true
 	}
 	file, there := console.Get(name)
@@ -56,8 +57,11 @@ func showConsole(a *api, w http.ResponseWriter, r *http.Request) bool {
 	return true
 }
 
+func acceptsHTML(r *http.Request) bool { return strings.Contains(r.Header.Get("Accept"), "text/html") }
+
 // showConsolePage serves the page with the other nodes' addresses, so that the console can fail
-// over.
+// over. Its links are made relative, or start with the path prefix if that is known: relative
+// links would miss the prefix if the page's URL has no trailing slash.
 func showConsolePage(a *api, w http.ResponseWriter, r *http.Request, file console.File) {
 	others := strings.Join(otherNodes(a, r), " ")
 	header := w.Header()
@@ -65,5 +69,6 @@ func showConsolePage(a *api, w http.ResponseWriter, r *http.Request, file consol
 	header.Set("Vary", "Accept")
 	header.Set("X-Frame-Options", "DENY")
 	header.Set("Content-Security-Policy", strings.TrimSpace(consolePolicy+" "+others))
-	_, _ = w.Write(bytes.Replace(file.Text, []byte("{{nodes}}"), []byte(html.EscapeString(others)), 1))
+	page := bytes.ReplaceAll(file.Text, []byte(`="/`), []byte(`="`+cmp.Or(prefixOf(r), ".")+"/"))
+	_, _ = w.Write(bytes.Replace(page, []byte("{{nodes}}"), []byte(html.EscapeString(others)), 1))
 }

@@ -19,7 +19,7 @@ func deliveryAddress(a *api, c fsm.Connector, r *http.Request) (address string, 
 	}
 	for _, host := range hostsOf(r) {
 		for _, scheme := range []string{"https://", "http://"} {
-			others = append(others, scheme+host+r.URL.EscapedPath())
+			others = append(others, scheme+host+prefixOf(r)+r.URL.EscapedPath())
 		}
 	}
 	return address, others

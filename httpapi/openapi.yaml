@@ -33919,7 +33919,7 @@ components:
         path:
           type: string
           nullable: true
-          description: The path of the page for setting a password, returned only once; null if you supplied the secret's hash.
+          description: The path of the page for setting a password, to append to Rondo's base URL. It is returned only once; null if you supplied the secret's hash.
         expires_at:
           type: string
           format: date-time

@@ -42,7 +42,7 @@ func schemeOf(r *http.Request) string {
 // are listed: the browser would not send the session cookie elsewhere, and unauthenticated
 // callers should learn no more.
 func otherNodes(a *api, r *http.Request) []string {
-	if len(r.Header["Forwarded"])+len(r.Header["X-Forwarded-For"]) > 0 {
+	if len(r.Header["Forwarded"])+len(r.Header["X-Forwarded-For"]) > 0 || prefixOf(r) != "" {
 		return nil
 	}
 	here, ownPort := hostOf(r.Host)

@@ -55,7 +55,7 @@ func showsPage(name string) action {
 	return shows[htmlPage](func(a *api, _ *call) (answer, error) {
 		shown := text
 		if a.authState.company != nil {
-			shown = strings.Replace(text, "<!-- company -->", `<a class="button second" href="`+companyPath+`">Use your company account</a>`, 1)
+			shown = strings.Replace(text, "<!-- company -->", `<a class="button second" href=".`+companyPath+`">Use your company account</a>`, 1)
 		}
 		return answer{status: http.StatusOK, body: document{"text/html; charset=utf-8", shown}, header: header}, nil
 	})

@@ -81,7 +81,7 @@ type signedOutView struct {
 // An invitationView is an invitation link for an agent.
 type invitationView struct {
 	Agent     fsm.AgentID `json:"agent"`
-	Path      *string     `json:"path"`       // The path of the page for setting a password, returned only once; null if you supplied the secret's hash.
+	Path      *string     `json:"path"`       // The path of the page for setting a password, to append to Rondo's base URL. It is returned only once; null if you supplied the secret's hash.
 	ExpiresAt moment      `json:"expires_at"` // When the link expires.
 }
 

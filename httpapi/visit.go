@@ -18,10 +18,11 @@ type visit struct {
 	nearby    bool   // from this machine, without a proxy
 	encrypted bool   // over TLS, at least as far as a trusted proxy
 	onWay     string // value of wayCookie, during single sign-on
+	prefix    string // path prefix behind a proxy, if it is known
 }
 
 func visitOf(r *http.Request) visit {
-	v := visit{address: clientAddress(r), nearby: isNearby(r), encrypted: r.TLS != nil || cameEncrypted(r.Context())}
+	v := visit{address: clientAddress(r), nearby: isNearby(r), encrypted: r.TLS != nil || cameEncrypted(r.Context()), prefix: prefixOf(r)}
 	if c, err := r.Cookie(wayCookie); err == nil {
 		v.onWay = c.Value
 	}
@@ -70,7 +71,7 @@ const sessionCookie = "rondo_session"
 
 // cookieOf returns the session cookie for a secret. An empty secret deletes the cookie.
 func (v visit) cookieOf(text string) *http.Cookie {
-	c := &http.Cookie{Name: sessionCookie, Value: text, Path: "/", HttpOnly: true, SameSite: http.SameSiteLaxMode, Secure: v.encrypted,
+	c := &http.Cookie{Name: sessionCookie, Value: text, Path: v.prefix + "/", HttpOnly: true, SameSite: http.SameSiteLaxMode, Secure: v.encrypted,
 		MaxAge: int((fsm.SessionMaxMs * time.Millisecond).Seconds())}
 	if text == "" {
 		c.MaxAge = -1

@@ -134,11 +134,15 @@ func baseURL(server string) (string, error) {
 		s = "http://" + s
 	}
 	u, err := url.Parse(s)
-	if err != nil || u.Host == "" || strings.Trim(u.Path, "/") != "" || u.RawQuery != "" || u.Fragment != "" || u.User != nil ||
+	if err != nil || u.Host == "" || u.RawQuery != "" || u.Fragment != "" || u.User != nil ||
 		(u.Scheme != "http" && u.Scheme != "https") {
 		return "", fmt.Errorf("server %q: use the form http://127.0.0.1:4600", server)
 	}
-	return u.Scheme + "://" + u.Host, nil
+	prefix := strings.TrimRight(u.EscapedPath(), "/") // behind a reverse proxy
+	if strings.Contains(prefix+"/", "/v1/") {
+		return "", fmt.Errorf("server %q: omit /v1 and what follows it, as in https://example.com or https://example.com/rondo", server)
+	}
+	return u.Scheme + "://" + u.Host + prefix, nil
 }
 
 // Servers returns the distinct node URLs in the order of Options.Servers. DoOn and StartAt take

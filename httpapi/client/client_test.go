@@ -388,7 +388,7 @@ func TestBadCallsAreRefusedBeforeTheyAreSent(t *testing.T) {
 	if len(n.asked()) != 0 {
 		t.Errorf("sent %v", n.paths)
 	}
-	for _, servers := range [][]string{nil, {"ftp://x"}, {"http://"}, {"http://a/path"}, make([]string, ServersMax+1)} {
+	for _, servers := range [][]string{nil, {"ftp://x"}, {"http://"}, {"http://a/v1"}, {"http://a/rondo/v1/agents"}, make([]string, ServersMax+1)} {
 		if _, err := New(Options{Servers: servers}); err == nil {
 			t.Errorf("servers %v were taken", servers)
 		}

@@ -1,10 +1,11 @@
 const at = (id) => document.getElementById(id);
 
 // call sends an API request and returns the response body. It throws an error with a message for the user.
+// Like all links on these pages, its URL is relative, so that it works under a proxy's path prefix.
 async function call(method, path, body) {
   let answer;
   try {
-    answer = await fetch(path, { method, headers: body ? { "Content-Type": "application/json" } : {}, body: body && JSON.stringify(body) });
+    answer = await fetch("." + path, { method, headers: body ? { "Content-Type": "application/json" } : {}, body: body && JSON.stringify(body) });
   } catch {
     throw new Error("The server is not responding. Try again in a moment.");
   }

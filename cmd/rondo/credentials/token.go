@@ -36,6 +36,9 @@ func FindShared(servers []string) (string, error) {
 		return whole(text, "environment variable "+TokenEnv)
 	}
 	if path := os.Getenv(TokenFileEnv); path != "" {
+		if ownKey(servers) != "" && path == FindOwnNode().key {
+			return "", nil // other nodes do not accept it
+		}
 		text, err := readPrivate(path)
 		if err != nil {
 			return "", err
@@ -66,7 +69,13 @@ func whole(text, where string) (string, error) {
 
 // Authorize sets r's Authorization header if there is a token for its server.
 func Authorize(r *http.Request) error {
-	text, err := FindToken([]string{r.URL.Scheme + "://" + r.URL.Host})
+	// The server's URL may have a path prefix, which ends before /v1/ or a path such as /metrics.
+	path := r.URL.EscapedPath()
+	prefix, _, isAPI := strings.Cut(path, "/v1/")
+	if !isAPI {
+		prefix = path[:max(0, strings.LastIndex(path, "/"))]
+	}
+	text, err := FindToken([]string{r.URL.Scheme + "://" + r.URL.Host + prefix})
 	if err == nil && text != "" {
 		r.Header.Set("Authorization", "Bearer "+text)
 	}

@@ -150,7 +150,7 @@ func places(ctx context.Context, o *cli.Options) (list []place, err error) {
 			address = "http://" + address
 		}
 		if u, errParse := url.Parse(address); errParse == nil {
-			list = append(list, place{unfit.ReplaceAllString(u.Host, "_"), u.Scheme + "://" + u.Host})
+			list = append(list, place{unfit.ReplaceAllString(u.Host, "_"), strings.TrimRight(address, "/")})
 		}
 	}
 	return list, err

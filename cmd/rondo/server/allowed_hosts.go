@@ -10,10 +10,13 @@ import (
 
 var hostAndPort = regexp.MustCompile(`^([\w-]+(\.[\w-]+)*\.?|\[[0-9A-Fa-f:.]+\])(:\d{1,5})?$`)
 
-// checkHosts validates the proxies and host names through which clients reach the node.
+// checkHosts validates the proxies, host names and path prefix through which clients reach the node.
 func (c HTTPConfig) checkHosts() (errs []error) {
 	if _, err := parseProxies(c.TrustedProxies); err != nil {
 		errs = append(errs, fmt.Errorf("http.trusted_proxies: %w", err))
+	}
+	if err := httpapi.CheckPrefix(c.PathPrefix); err != nil {
+		errs = append(errs, fmt.Errorf("http.path_prefix is %q: %w", c.PathPrefix, err))
 	}
 	for _, host := range c.AllowedHosts {
 		if !hostAndPort.MatchString(host) {

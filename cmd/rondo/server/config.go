@@ -63,6 +63,7 @@ type HTTPConfig struct {
 
 	TrustedProxies []string `toml:"trusted_proxies"` // addresses and prefixes; see proxies
 	AllowedHosts   []string `toml:"allowed_hosts"`   // see httpapi.Hosts
+	PathPrefix     string   `toml:"path_prefix"`     // see httpapi.Mount
 
 	CallRates
 	HTTPTLS

@@ -111,7 +111,7 @@ func openPort(c Config, secured encryption, handler http.Handler, logger hclog.L
 	if err != nil {
 		return nil, nil, fmt.Errorf("listen for the API: %w", err)
 	}
-	port := newFront(handler, logger, limits{c.HTTP.MaxConnections, readHeaderTimeout, writeTimeout, c.HTTP.proxies()})
+	port := newFront(httpapi.Mount(c.HTTP.PathPrefix, handler), logger, limits{c.HTTP.MaxConnections, readHeaderTimeout, writeTimeout, c.HTTP.proxies()})
 	listener = openHTTPS(listener, secured.http, c.HTTP.TLS == tlsOptional, port.door.turns, logger)
 	served := make(chan error, 1)
 	go func() { served <- port.serve(listener) }()

@@ -2,6 +2,7 @@ import { signal } from "@preact/signals";
 import { Refusal, Rondo, type Self, type Trouble } from "../../client/rondo";
 import { remember } from "./did";
 import { chosen, keepsRights, lookAs } from "./person";
+import { site } from "./site";
 
 const others = document.querySelector<HTMLMetaElement>("meta[name=rondo-nodes]")?.content ?? "";
 
@@ -12,7 +13,7 @@ export const trouble = signal<Trouble | undefined>(undefined);
 const ownWork = /^\w+ \/v1\/(self|views|offers|conversations|batch)\b/;
 
 export const api = new Rondo({
-  nodes: [location.origin, ...others.split(" ").filter((origin) => origin.startsWith("http"))],
+  nodes: [site, ...others.split(" ").filter((origin) => origin.startsWith("http"))],
   actor: (name) =>
     self.value?.controlled || !chosen.value || (keepsRights && !ownWork.test(name ?? "")) ? undefined : `agent:${chosen.value}`,
   onChange: remember,
@@ -31,8 +32,8 @@ export const may = (right: string) => self.value?.rights.includes(right) ?? fals
 
 /** Reloads the page from the node that is currently responding, because the one that served it may be down. */
 export function reload(): void {
-  if (api.node === location.origin) location.reload();
-  else location.assign(api.node + location.pathname + location.hash);
+  if (api.node === site) location.reload();
+  else location.assign(`${api.node}/${location.hash}`);
 }
 
 /** Loads the current user. If sign-in is required, redirects to the sign-in page. */
@@ -45,7 +46,7 @@ export async function enter(): Promise<boolean> {
     if (!(wrong instanceof Refusal)) throw wrong;
     if (wrong.problem.status !== 401) throw wrong;
     sessionStorage.setItem("rondo.back", location.hash);
-    location.assign("/sign-in");
+    location.assign(`${site}/sign-in`);
     return false;
   }
 }
@@ -53,6 +54,6 @@ export async function enter(): Promise<boolean> {
 export async function signOut(): Promise<void> {
   if (self.value?.controlled) {
     await api.call("POST /v1/sign-out", { body: {} } as never);
-    location.assign("/sign-in");
+    location.assign(`${site}/sign-in`);
   } else lookAs("");
 }

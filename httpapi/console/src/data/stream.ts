@@ -2,6 +2,7 @@ import { signal } from "@preact/signals";
 import { type Event, isBehind } from "../../client/rondo";
 import { api, self } from "./api";
 import { heard } from "./clock";
+import { site } from "./site";
 
 // Tabs of the same user share one event stream, because browsers limit connections per host. One tab reads the
 // stream and broadcasts to the others. When it closes, another tab resumes after the last event it received.
@@ -75,7 +76,7 @@ function take(told: Told): void {
 }
 
 export function startStream(): void {
-  const name = `rondo:${self.value?.actor}`;
+  const name = `rondo:${site}:${self.value?.actor}`;
   const channel = new BroadcastChannel(name);
   const tell = (told: Told) => {
     channel.postMessage(told);

@@ -3,6 +3,7 @@ import { may, me, self, signOut } from "../data/api";
 import { agents, nameOf } from "../data/directory";
 import { isPartOf } from "../data/fold";
 import { lookAs } from "../data/person";
+import { site } from "../data/site";
 import { Face, Status } from "../parts/Face";
 import { Icon } from "../parts/Icon";
 import { Menu } from "../parts/Menu";
@@ -40,7 +41,7 @@ export function Me() {
             {agent && may("agents.presence") && <MyStatus agent={agent} close={close} />}
             {self.value?.signed_in && <p class="small dim">{fill(t.frame.signInId, { id: me() })}</p>}
             {self.value?.signed_in && (
-              <button type="button" onClick={() => location.assign("/change-password")}>
+              <button type="button" onClick={() => location.assign(`${site}/change-password`)}>
                 <Icon name="door" />
                 {t.shell.changePassword}
               </button>

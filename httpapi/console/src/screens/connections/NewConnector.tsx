@@ -2,6 +2,7 @@ import { useState } from "preact/hooks";
 import { api } from "../../data/api";
 import { inboxes } from "../../data/directory";
 import { make } from "../../data/make";
+import { site } from "../../data/site";
 import { Create } from "../../parts/Create";
 import { byName } from "../../parts/People";
 import { Named, Select } from "../../parts/settings";
@@ -18,7 +19,7 @@ export function NewConnector() {
   const [chosen, setInbox] = useState<string>();
   const inbox = chosen ?? all.find((one) => one.channel.kind === kind)?.id ?? all[0]?.id ?? "";
   const create = async (name: string) => {
-    const body = isNotifier(kind) ? { name, kind, settings: { console: location.origin } } : { name, kind, inbox };
+    const body = isNotifier(kind) ? { name, kind, settings: { console: site } } : { name, kind, inbox };
     const put = (id: string) => api.call("PUT /v1/connectors/{id}", { path: { id }, body }, { create: true });
     const { data } = await make(name, put);
     await makeWord(data).catch(() => undefined); // the connector's page offers a retry and shows the error

@@ -1,4 +1,5 @@
 import type { Connector } from "../../../client/rondo";
+import { site } from "../../data/site";
 
 export type Provider = Connector["kind"];
 
@@ -74,10 +75,10 @@ const pathOf = (connector: string) => `/v1/connectors/${connector}/deliveries`;
 
 type Addressed = Pick<Connector, "id" | "kind" | "settings" | "address" | "address_from">;
 
-/** Returns the URL for the provider: the configured one, or one derived from this page's origin. */
+/** Returns the URL for the provider: the configured one, or one derived from this page's URL. */
 export function addressOf({ id, settings, address, address_from: from }: Addressed): string {
   if (settings.address) return wholeAddress(settings.address, id);
-  return from === "sign_in" ? address : location.origin + pathOf(id);
+  return from === "sign_in" ? address : site + pathOf(id);
 }
 
 /** Returns the values to enter at the provider, in order. undefined means that the token can no longer be shown. */

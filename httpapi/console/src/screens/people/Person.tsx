@@ -8,6 +8,7 @@ import { loadAt } from "../../data/conversationFilter";
 import { teamName } from "../../data/directory";
 import { useDraft, wordsOf } from "../../data/draft";
 import { administers, supervises } from "../../data/roles";
+import { site } from "../../data/site";
 import { setPresence } from "../../parts/Away";
 import { Status } from "../../parts/Face";
 import { Remove } from "../../parts/Remove";
@@ -171,7 +172,7 @@ function Ends({ agent }: { agent: Agent }) {
   const invite = async () => {
     try {
       const answer = await api.call("POST /v1/agents/{id}/invite", { path: { id: agent.id }, body: {} });
-      setLink(answer.data.path ? new URL(answer.data.path, location.origin).href : "");
+      setLink(answer.data.path ? site + answer.data.path : "");
     } catch (error) {
       setLink(wordsOf(error));
     }

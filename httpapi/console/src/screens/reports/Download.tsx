@@ -1,10 +1,11 @@
+import { site } from "../../data/site";
 import { Icon } from "../../parts/Icon";
 import { fill, t } from "../../texts";
 import { clockTime } from "../../texts/times";
 
 /** The link that exports a report as CSV. */
 export function Download({ report, query }: { report: "turns" | "waiting"; query: Record<string, string> }) {
-  const address = `/v1/reports/${report}?${new URLSearchParams({ ...query, format: "csv" })}`;
+  const address = `${site}/v1/reports/${report}?${new URLSearchParams({ ...query, format: "csv" })}`;
   return (
     <a class="button" href={address} download={`${report}.csv`}>
       <Icon name="down" />

@@ -1,0 +1,71 @@
+import assert from "node:assert/strict";
+import { execFile } from "node:child_process";
+import { once } from "node:events";
+import { createServer, request } from "node:http";
+import { after, test } from "node:test";
+import { promisify } from "node:util";
+import { call, open, rondo, startBrowser, startNode, write } from "./cluster.mjs";
+
+const cluster = await startNode("--access");
+const [node] = cluster.nodes;
+const browser = await startBrowser();
+const token = /^ +admin .*(rondo_\w+)/m.exec(cluster.out)[1];
+const admin = { Authorization: `Bearer ${token}` };
+
+/** Starts a reverse proxy that strips /tools/rondo, and lists in `missed` the requests outside that prefix. */
+async function startProxy(headers) {
+  const missed = [];
+  const proxy = createServer((from, to) => {
+    const [, path] = /^\/tools\/rondo(\/.*|)$/.exec(from.url) ?? [];
+    if (path === undefined) {
+      if (from.url !== "/favicon.ico") missed.push(from.url);
+      return to.writeHead(404).end();
+    }
+    const onward = request(node.url + path, { method: from.method, headers: { ...from.headers, ...headers } }, (response) => {
+      to.writeHead(response.statusCode, response.headers).flushHeaders();
+      response.pipe(to);
+    });
+    to.on("close", () => onward.destroy());
+    from.pipe(onward.on("error", () => to.destroy()));
+  }).listen(0, "127.0.0.1");
+  await once(proxy, "listening");
+  after(() => proxy.close().closeAllConnections());
+  return { site: `http://127.0.0.1:${proxy.address().port}/tools/rondo`, missed };
+}
+
+for (const [name, headers, start, cookiePath] of [
+  ["sends X-Forwarded-Prefix", { "x-forwarded-prefix": "/tools/rondo" }, "", "/tools/rondo/"],
+  ["sends no header", {}, "/", "/"],
+]) {
+  test(`the console and the CLI work under the path prefix of a proxy that ${name}`, async () => {
+    const { site, missed } = await startProxy(headers);
+    const env = { ...process.env, RONDO_TOKEN: token };
+    const { stdout: invitation } = await promisify(execFile)(rondo, ["agent", "invite", "mallory", "--server", site], { env });
+    assert.ok(invitation.startsWith(`${site}/set-password#`), invitation);
+    const password = "correct horse battery";
+    await call(node, "POST", "/password", { secret: invitation.trim().split("#")[1], password });
+
+    const page = await open(browser, site + start);
+    await page.waitForURL(`${site}/sign-in`);
+    await page.locator("[name=name]").fill("mallory");
+    await page.locator("[name=password]").fill(password);
+    await page.keyboard.press("Enter");
+    await page.getByRole("link", { name: "Overview" }).click();
+    const [cookie] = await page.context().cookies();
+    assert.equal(cookie.path, cookiePath);
+
+    const customer = `Customer ${cookiePath.length}`;
+    await write(node, customer, "sms", admin);
+    await page.getByRole("link", { name: customer }).first().click();
+    await page.locator("h1", { hasText: customer }).waitFor();
+
+    await page.getByRole("button", { name: "Mallory Quinn" }).first().click();
+    await page.getByRole("button", { name: "Change password" }).click();
+    await page.waitForURL(`${site}/change-password`);
+    await page.getByRole("link", { name: "Back to the console" }).click();
+    await page.getByRole("button", { name: "Mallory Quinn" }).first().click();
+    await page.getByRole("button", { name: "Sign out" }).click();
+    await page.waitForURL(`${site}/sign-in`);
+    assert.deepEqual([await page.context().cookies(), missed, page.faults], [[], [], []]);
+  });
+}
