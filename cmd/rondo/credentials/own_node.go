@@ -32,10 +32,26 @@ type OwnNode struct {
 var FindOwnNode = sync.OnceValue(func() *OwnNode {
 	text, err := os.ReadFile(cmp.Or(os.Getenv(NodeConfigEnv), PackagedConfig))
 	if err != nil {
-		return nil
+		return containerNode(os.Getenv)
 	}
 	return ownNode(text)
 })
+
+// containerNode returns the node that the environment configures, as in the container image, or
+// nil. A command in the node's container inherits that environment.
+func containerNode(getenv func(string) string) *OwnNode {
+	dir, listen := getenv("RONDO_DATA_DIR"), getenv("RONDO_HTTP_LISTEN")
+	if dir == "" || listen == "" {
+		return nil
+	}
+	// Use loopback and not the advertised name, which is rejected until access control is on.
+	address := reachable(listen, "")
+	n := &OwnNode{Server: "http://" + address, key: filepath.Join(dir, "owner.key")}
+	if getenv("RONDO_HTTP_TLS_CERT") != "" {
+		n.Server, n.Authority = "https://"+address, getenv("RONDO_CLUSTER_TLS_CA")
+	}
+	return n
+}
 
 func ownNode(config []byte) *OwnNode {
 	var c struct {

@@ -22,3 +22,15 @@ func TestOwnNode(t *testing.T) {
 		})
 	}
 }
+
+func TestContainerNode(t *testing.T) {
+	env := map[string]string{"RONDO_DATA_DIR": "/data"}
+	getenv := func(name string) string { return env[name] }
+	if n := containerNode(getenv); n != nil {
+		t.Errorf("without a listen address: %+v", n)
+	}
+	env["RONDO_HTTP_LISTEN"], env["RONDO_HTTP_TLS_CERT"], env["RONDO_CLUSTER_TLS_CA"] = "0.0.0.0:4600", "/n.crt", "/ca.crt"
+	if n := containerNode(getenv); n == nil || *n != (OwnNode{"https://127.0.0.1:4600", "/ca.crt", "/data/owner.key"}) {
+		t.Errorf("in a container: %+v", n)
+	}
+}

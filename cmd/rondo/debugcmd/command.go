@@ -43,7 +43,7 @@ func Command(defaults []string) *cobra.Command {
 	}
 	o.Attach(cmd)
 	o.SetDefaultTimeout(cmd, 2*time.Minute)
-	cmd.Flags().StringVar(&path, "file", "", "output file (default: rondo-debug-DATE-TIME.tar.gz in the current directory)")
+	cmd.Flags().StringVar(&path, "file", "", "output file, or - for standard output (default: rondo-debug-DATE-TIME.tar.gz in the current directory)")
 	cmd.Flags().IntVar(&seconds, "seconds", 5, "duration of the CPU profile in seconds, 1 to 30")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		if seconds < 1 || seconds > 30 {
@@ -56,7 +56,11 @@ func Command(defaults []string) *cobra.Command {
 		if path == "" {
 			path = now.Format("rondo-debug-20060102-150405.tar.gz")
 		}
-		if _, err := os.Stat(path); !errors.Is(err, fs.ErrNotExist) {
+		if path == cli.Stdout {
+			if err := cli.CheckBinaryOutput(cmd.OutOrStdout()); err != nil {
+				return err
+			}
+		} else if _, err := os.Stat(path); !errors.Is(err, fs.ErrNotExist) {
 			return fmt.Errorf("%s exists: choose another name with --file", path)
 		}
 		ctx, cancel := context.WithTimeout(cmd.Context(), o.Timeout)
@@ -65,11 +69,8 @@ func Command(defaults []string) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		if err := write(path, now, found); err != nil {
+		if err := deliver(cmd.OutOrStdout(), path, now, found); err != nil {
 			return err
-		}
-		if _, err := fmt.Fprintln(cmd.OutOrStdout(), path); err != nil {
-			return fmt.Errorf("print the bundle's path: %w", err)
 		}
 		if len(found.failures) > 0 {
 			return ErrIncomplete
@@ -81,11 +82,23 @@ func Command(defaults []string) *cobra.Command {
 	return cmd
 }
 
+// deliver writes the archive to out, or to a file whose path it then prints.
+func deliver(out io.Writer, path string, now time.Time, b *bundle) error {
+	if path == cli.Stdout {
+		return pack(out, now, b)
+	}
+	if err := write(path, now, b); err != nil {
+		return err
+	}
+	_, err := fmt.Fprintln(out, path)
+	return err
+}
+
 // write creates the archive, readable only by the current user.
 func write(path string, now time.Time, b *bundle) (err error) {
 	f, err := os.OpenFile(path, os.O_CREATE|os.O_EXCL|os.O_WRONLY, 0o600)
 	if err != nil {
-		return fmt.Errorf("write the file: %w", err)
+		return fmt.Errorf("write the file: %w; choose another with --file, or use --file - for standard output", err)
 	}
 	defer func() {
 		if err = errors.Join(err, f.Close()); err != nil {

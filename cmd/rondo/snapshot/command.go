@@ -42,7 +42,8 @@ func saveCommand() *cobra.Command {
 		Short: "Save the state of a running cluster to a file",
 		Long: `Download a snapshot from any node while the cluster keeps running. It includes
 every write that was acknowledged before the request. The snapshot is verified
-during the download, and FILE is written atomically.
+during the download, and FILE is written atomically. If FILE is -, the snapshot is
+written to standard output, and is complete only if the exit code is 0.
 
 With --stale, the snapshot is the node's local state, which may be out of date.
 Use it if the cluster has lost quorum.`,

@@ -7,7 +7,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"github.com/rondohq/rondo/cmd/rondo/credentials"
 	"hash"
 	"io"
 	"io/fs"
@@ -19,6 +18,8 @@ import (
 	"time"
 
 	"github.com/rondohq/rondo/cluster/archive"
+	"github.com/rondohq/rondo/cmd/rondo/cli"
+	"github.com/rondohq/rondo/cmd/rondo/credentials"
 	"github.com/rondohq/rondo/fsm"
 )
 
@@ -34,9 +35,16 @@ type saveOptions struct {
 	force   bool
 }
 
+// errPartial ends the attempts, because another node's snapshot would be appended to the output.
+var errPartial = errors.New("the output is incomplete: discard it and try again")
+
 // save tries each server in turn until one sends a complete snapshot.
 func save(ctx context.Context, o saveOptions, out, progress io.Writer) error {
-	if _, err := os.Stat(o.path); err == nil && !o.force {
+	if o.path == cli.Stdout {
+		if err := cli.CheckBinaryOutput(out); err != nil {
+			return err
+		}
+	} else if _, err := os.Stat(o.path); err == nil && !o.force {
 		return fmt.Errorf("%s exists: choose another name, or replace it with --force", o.path)
 	} else if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return fmt.Errorf("check %s: %w", o.path, err)
@@ -44,7 +52,7 @@ func save(ctx context.Context, o saveOptions, out, progress io.Writer) error {
 	var failures []error
 	for _, s := range o.servers {
 		err := saveFrom(ctx, s, o, out, progress)
-		if err == nil || ctx.Err() != nil {
+		if err == nil || ctx.Err() != nil || errors.Is(err, errPartial) {
 			return err
 		}
 		failures = append(failures, err)
@@ -85,11 +93,16 @@ func saveFrom(ctx context.Context, server string, o saveOptions, out, progress i
 	defer stop()
 	var h archive.Header
 	var sizes []fsm.TableSize
-	err = place(o.path, func(file io.Writer) error {
-		h, sizes, err = archive.Check(io.TeeReader(m, file))
+	download := func(to io.Writer) error {
+		h, sizes, err = archive.Check(io.TeeReader(m, to))
 		return err
-	})
-	if err != nil {
+	}
+	if o.path == cli.Stdout {
+		if err := download(out); err != nil {
+			return fmt.Errorf("save from %s: %w; %w", server, why(ctx, err), errPartial)
+		}
+		out, o.path = progress, "standard output"
+	} else if err := place(o.path, download); err != nil {
 		return fmt.Errorf("save from %s: %w; %s was not written", server, why(ctx, err), o.path)
 	}
 	stop()
