@@ -28,6 +28,7 @@ type bucket struct {
 	client       minio.Core
 	name, prefix string
 	writer       string // random; marks the objects that were uploaded through this value
+	hasRole      bool   // see S3.Role
 }
 
 // openBucket opens a destination given as "bucket/prefix".
@@ -55,13 +56,13 @@ func openBucket(rest string, o S3) (*bucket, error) {
 	}
 	transport.DialContext = dialWithStallTimeout(cmp.Or(o.stallTimeout, answerTimeout))
 	client, err := minio.New(endpoint.Host, &minio.Options{
-		Creds: credentials.New(&keys{from: o}), Secure: secure, Region: o.Region,
+		Creds: credentials.New(o.provider()), Secure: secure, Region: o.Region,
 		BucketLookup: lookup, Transport: transport, MaxRetries: attempts,
 	})
 	if err != nil {
 		return nil, fmt.Errorf("backup.s3_endpoint: %w", err)
 	}
-	return &bucket{minio.Core{Client: client}, name, prefix, rand.Text()}, nil
+	return &bucket{minio.Core{Client: client}, name, prefix, rand.Text(), o.Role}, nil
 }
 
 func (b *bucket) list(ctx context.Context) ([]file, error) {
@@ -113,10 +114,13 @@ func (b *bucket) remove(ctx context.Context, name string) error {
 
 // explain adds a suggested fix to a storage error.
 func (b *bucket) explain(err error) error {
-	if err == nil {
-		return nil
+	if err == nil || errors.Is(err, errNoRole) {
+		return err
 	}
-	endpoint := b.client.EndpointURL()
+	endpoint, keys := b.client.EndpointURL(), "backup.s3_access_key and backup.s3_secret_key, or the file in backup.s3_credentials_file"
+	if b.hasRole {
+		keys = "the IAM role of this node (backup.s3_role)"
+	}
 	var said minio.ErrorResponse
 	if !errors.As(err, &said) {
 		var failed *url.Error
@@ -131,9 +135,9 @@ func (b *bucket) explain(err error) error {
 	case "NoSuchBucket":
 		return fmt.Errorf("%s has no bucket %q: create it, or correct backup.to", endpoint.Host, b.name)
 	case "InvalidAccessKeyId", "SignatureDoesNotMatch", "InvalidTokenId", "ExpiredToken", "InvalidToken":
-		return fmt.Errorf("%s rejected the credentials (%s): correct backup.s3_access_key and backup.s3_secret_key, or the file in backup.s3_credentials_file", endpoint.Host, said.Code)
+		return fmt.Errorf("%s rejected the credentials (%s): correct %s", endpoint.Host, said.Code, keys)
 	case "AccessDenied":
-		return fmt.Errorf("%s denied access to the bucket %q: grant list, read, write and delete permissions, or correct backup.s3_access_key and backup.s3_secret_key", endpoint.Host, b.name)
+		return fmt.Errorf("%s denied access to the bucket %q: grant list, read, write and delete permissions, or correct %s", endpoint.Host, b.name, keys)
 	}
 	if said.StatusCode == http.StatusNotFound && said.Key != "" && path.Base(said.Key) != "" {
 		return ErrNotFound

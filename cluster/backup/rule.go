@@ -7,9 +7,9 @@ import (
 )
 
 // A Rule is a retention policy. It keeps the newest Last backups, and the last backup of each of
-// the newest Daily days and Weekly weeks that have any. Days are in UTC and weeks start on
-// Monday. A backup is kept if any part selects it.
-type Rule struct{ Last, Daily, Weekly int }
+// the newest Hourly hours, Daily days and Weekly weeks that have any. Days are in UTC and weeks
+// start on Monday. A backup is kept if any part selects it.
+type Rule struct{ Last, Hourly, Daily, Weekly int }
 
 // Drop returns the backups to delete from list, which is sorted oldest first. Backups of another
 // cluster, such as those from before a restore, are deleted only once this cluster's backups
@@ -46,6 +46,7 @@ func (r Rule) keep(own []Entry) (keep map[string]bool, full bool) {
 		period func(Entry) time.Time
 	}{
 		{r.Last, nil},
+		{r.Hourly, func(e Entry) time.Time { return e.Time.Truncate(time.Hour) }},
 		{r.Daily, func(e Entry) time.Time { return e.Time.Truncate(day) }},
 		{r.Weekly, func(e Entry) time.Time { return e.Time.Truncate(week) }}, // the zero time was a Monday
 	} {

@@ -88,3 +88,22 @@ func TestUnverifiedDisplacesNothing(t *testing.T) {
 		t.Errorf("it drops %+v, want the two old ones", drop)
 	}
 }
+
+// TestFrequentBackups applies the rule after each of three days' backups, five minutes apart.
+func TestFrequentBackups(t *testing.T) {
+	rule, now := Rule{Last: 8, Hourly: 24, Daily: 14}, time.Date(2026, 12, 21, 0, 0, 0, 0, time.UTC)
+	var list []Entry
+	for end := now.Add(3 * day); now.Before(end); now = now.Add(5 * time.Minute) {
+		list = append(list, Entry{Name: now.Format("02 15:04"), Time: now, Cluster: "a", Verified: true})
+		drop := rule.Drop(list, "a")
+		list = slices.DeleteFunc(list, func(e Entry) bool { return slices.Contains(drop, e) })
+	}
+	if len(list) != 2+23+8 {
+		t.Fatalf("%d backups are kept, want 2 earlier days, 23 earlier hours and the last 8", len(list))
+	}
+	for i, want := range map[int]string{0: "21 23:55", 1: "22 23:55", 2: "23 00:55", 24: "23 22:55", 25: "23 23:20"} {
+		if list[i].Name != want {
+			t.Errorf("backup %d is from %s, want %s", i, list[i].Name, want)
+		}
+	}
+}

@@ -13,7 +13,7 @@ import (
 )
 
 // S3 configures access to S3-compatible storage. Empty fields default to the standard AWS_*
-// variables. Credentials are never fetched over the network.
+// variables. Credentials are fetched over the network only if Role is set.
 type S3 struct {
 	Endpoint  string // https://host[:port]; "": Amazon S3 in the region
 	Region    string
@@ -25,6 +25,11 @@ type S3 struct {
 	// CredentialsFile has the keys in the format of ~/.aws/credentials. It is read for
 	// each use, so new keys need no restart.
 	CredentialsFile string
+
+	// Role uses the temporary credentials of the instance or workload instead of keys.
+	// RoleEndpoint replaces the URL of the service that issues them.
+	Role         bool
+	RoleEndpoint string
 
 	stallTimeout time.Duration // 0: answerTimeout
 }
@@ -57,6 +62,14 @@ func (o S3) endpoint() (*url.URL, error) {
 	return u, nil
 }
 
+// provider returns the source of the credentials.
+func (o S3) provider() credentials.Provider {
+	if o.Role {
+		return newRole(o)
+	}
+	return &keys{from: o}
+}
+
 // keys provides the current credentials.
 type keys struct{ from S3 }
 
@@ -86,7 +99,7 @@ func (k *keys) Retrieve() (credentials.Value, error) {
 		}
 	}
 	if v.AccessKeyID == "" || v.SecretAccessKey == "" {
-		return v, errors.New("no S3 credentials: set backup.s3_credentials_file, or AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY")
+		return v, errors.New("no S3 credentials: set backup.s3_credentials_file, or AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY; for an IAM role, set backup.s3_role")
 	}
 	return v, nil
 }

@@ -139,9 +139,9 @@ func TestAlertsFire(t *testing.T) {
 	}
 	takeSlot(t)
 	w := startWatched(t)
-	w.awaitAlerts(t, "RondoClockOff", "RondoCertificateExpires", "RondoCertificateExpiresNow")
+	w.awaitAlerts(t, "RondoClockOff", "RondoCertificateExpires", "RondoCertificateExpiresNow", "RondoBackupsNotConfigured")
 	if extra := slices.DeleteFunc(w.prometheus.firing(t), func(a string) bool {
-		return strings.HasPrefix(a, "rondo-") || strings.Contains(a, "Clock") || strings.Contains(a, "Certificate")
+		return strings.HasPrefix(a, "rondo-") || strings.Contains(a, "Clock") || strings.Contains(a, "Certificate") || strings.Contains(a, "BackupsNotConfigured")
 	}); len(extra) > 0 {
 		t.Errorf("%v fire before there is a fault", extra)
 	}

@@ -221,12 +221,24 @@ groups:
           runbook: deploy/RUNBOOK.md#state-divergence-or-split-brain
 
       - alert: RondoBackupTooOld
-        expr: time() - max by (job, place) (rondo_backup_last_success_timestamp_seconds) > 26 * 3600
+        expr: >-
+          time() - max by (job, place) (rondo_backup_last_success_timestamp_seconds) > 26 * 3600
+          or time() - max by (job, place) (rondo_backup_last_success_timestamp_seconds)
+          > on (job) group_left () 2 * (max by (job) (rondo_backup_interval_seconds) > 0)
         for: 15m
         labels: {severity: ticket}
         annotations:
           summary: The last verified backup of {{ $labels.job }} in {{ $labels.place }} is too old
           description: It is {{ $value | humanizeDuration }} old; an age of decades means that there is none. The node logs show why backups are failing.
+          runbook: deploy/RUNBOOK.md#backup-overdue-or-failing
+
+      - alert: RondoBackupsNotConfigured
+        expr: max by (job) (rondo_backup_interval_seconds == 0 and on (job, instance) rondo_leader == 1) == 0
+        for: 1h
+        labels: {severity: ticket}
+        annotations:
+          summary: "{{ $labels.job }} takes no backups"
+          description: The leader has no backup destination, so losing all nodes would lose all data. Set `backup.to` on every node.
           runbook: deploy/RUNBOOK.md#backup-overdue-or-failing
 
       - alert: RondoOldConversationsStay

@@ -31,6 +31,26 @@ tests:
     promql_expr_test:
       - {expr: 'count by (alertname) (ALERTS{alertname="RondoNoNodeMayFail",alertstate="firing"})', eval_time: 18m, exp_samples: []}
       - {expr: 'count by (alertname) (ALERTS{alertname="RondoNoNodeMayFail",alertstate="firing"})', eval_time: 35m, exp_samples: [{labels: '{alertname="RondoNoNodeMayFail"}', value: 1}]}
+  # Backups are due every five minutes, and stop after half an hour.
+  - name: RondoBackupTooOld
+    interval: 5m
+    input_series:
+      - {series: 'rondo_backup_last_success_timestamp_seconds{job="rondo",instance="n1",place="/b"}', values: '0+300x6 1800x12'}
+      - {series: 'rondo_backup_interval_seconds{job="rondo",instance="n1"}', values: '300x18'}
+    promql_expr_test:
+      - {expr: 'count by (alertname) (ALERTS{alertname="RondoBackupTooOld",alertstate="firing"})', eval_time: 50m, exp_samples: []}
+      - {expr: 'count by (alertname) (ALERTS{alertname="RondoBackupTooOld",alertstate="firing"})', eval_time: 60m, exp_samples: [{labels: '{alertname="RondoBackupTooOld"}', value: 1}]}
+  # Only the leader's destination counts. After 70 minutes, a node without one takes over.
+  - name: RondoBackupsNotConfigured
+    interval: 1m
+    input_series:
+      - {series: 'rondo_backup_interval_seconds{job="rondo",instance="n1"}', values: '300x140'}
+      - {series: 'rondo_backup_interval_seconds{job="rondo",instance="n2"}', values: '0x140'}
+      - {series: 'rondo_leader{job="rondo",instance="n1"}', values: '1x69 0x70'}
+      - {series: 'rondo_leader{job="rondo",instance="n2"}', values: '0x69 1x70'}
+    promql_expr_test:
+      - {expr: 'count by (alertname) (ALERTS{alertname="RondoBackupsNotConfigured",alertstate="firing"})', eval_time: 69m, exp_samples: []}
+      - {expr: 'count by (alertname) (ALERTS{alertname="RondoBackupsNotConfigured",alertstate="firing"})', eval_time: 135m, exp_samples: [{labels: '{alertname="RondoBackupsNotConfigured"}', value: 1}]}
   # A single node is meant to be alone.
   - name: RondoNoNodeMayFail
     interval: 1m

@@ -2,6 +2,7 @@ package server
 
 import (
 	"fmt"
+	"net/url"
 	"slices"
 	"strings"
 	"time"
@@ -11,12 +12,14 @@ import (
 
 // BackupConfig sets the destinations, interval and retention of backups.
 type BackupConfig struct {
-	To         []string `toml:"to"` // see backup.Open; empty disables backups
-	EveryHours int      `toml:"every_hours"`
-	KeepLast   int      `toml:"keep_last"` // see backup.Rule
-	KeepDaily  int      `toml:"keep_daily"`
-	KeepWeekly int      `toml:"keep_weekly"`
-	Recipients []string `toml:"recipients"` // empty disables encryption
+	To           []string `toml:"to"` // see backup.Open; empty disables backups
+	EveryHours   int      `toml:"every_hours"`
+	EveryMinutes int      `toml:"every_minutes"` // overrides EveryHours unless 0
+	KeepLast     int      `toml:"keep_last"`     // see backup.Rule
+	KeepHourly   int      `toml:"keep_hourly"`
+	KeepDaily    int      `toml:"keep_daily"`
+	KeepWeekly   int      `toml:"keep_weekly"`
+	Recipients   []string `toml:"recipients"` // empty disables encryption
 
 	BackupStorage
 }
@@ -29,9 +32,11 @@ type BackupStorage struct {
 	AccessKey       string `toml:"s3_access_key"`
 	SecretKey       string `toml:"s3_secret_key"`
 	CredentialsFile string `toml:"s3_credentials_file"`
+	Role            bool   `toml:"s3_role"`
+	RoleEndpoint    string `toml:"s3_role_endpoint"`
 }
 
-var defaultBackups = BackupConfig{EveryHours: 6, KeepLast: 8, KeepDaily: 14, KeepWeekly: 8}
+var defaultBackups = BackupConfig{EveryHours: 6, KeepLast: 8, KeepHourly: 24, KeepDaily: 14, KeepWeekly: 8}
 
 var backupSettings = []setting{
 	{"backup.to", "backup destinations, comma-separated: /a/folder or s3://bucket/prefix; empty disables backups", func(c *Config, v string) error {
@@ -39,7 +44,9 @@ var backupSettings = []setting{
 		return nil
 	}, func(c *Config) any { return c.Backup.To }},
 	number("backup.every_hours", "backup interval in hours, counted from midnight UTC: 1, 2, 3, 4, 6, 8, 12 or 24", func(c *Config) *int { return &c.Backup.EveryHours }),
+	number("backup.every_minutes", "backup interval in minutes, which overrides backup.every_hours: 5, 10, 15, 20 or 30", func(c *Config) *int { return &c.Backup.EveryMinutes }),
 	number("backup.keep_last", "number of most recent backups to keep", func(c *Config) *int { return &c.Backup.KeepLast }),
+	number("backup.keep_hourly", "with backup.every_minutes: number of hourly backups to keep (the last of each hour)", func(c *Config) *int { return &c.Backup.KeepHourly }),
 	number("backup.keep_daily", "number of daily backups to keep (the last of each UTC day)", func(c *Config) *int { return &c.Backup.KeepDaily }),
 	number("backup.keep_weekly", "number of weekly backups to keep (the last of each week; weeks start on Monday)", func(c *Config) *int { return &c.Backup.KeepWeekly }),
 	{"backup.recipients", "age public keys to encrypt backups to, comma-separated; empty disables encryption", func(c *Config, v string) error {
@@ -52,12 +59,14 @@ var backupSettings = []setting{
 	text("backup.s3_access_key", "S3 access key id; default: AWS_ACCESS_KEY_ID", func(c *Config) *string { return &c.Backup.AccessKey }),
 	text("backup.s3_secret_key", "S3 secret access key; default: AWS_SECRET_ACCESS_KEY", func(c *Config) *string { return &c.Backup.SecretKey }),
 	text("backup.s3_credentials_file", "S3 credentials file in the format of ~/.aws/credentials; read on each use", func(c *Config) *string { return &c.Backup.CredentialsFile }),
+	truth("backup.s3_role", "use the IAM role of the instance, container or Kubernetes service account instead of S3 keys", func(c *Config) *bool { return &c.Backup.Role }),
+	text("backup.s3_role_endpoint", "with backup.s3_role: URL of the STS or instance metadata service; default: Amazon's", func(c *Config) *string { return &c.Backup.RoleEndpoint }),
 }
 
 // Options returns the options for opening backup destinations.
 func (b BackupConfig) Options() backup.Options {
 	return backup.Options{S3: backup.S3{Endpoint: b.Endpoint, Region: b.Region, PathStyle: b.PathStyle,
-		AccessKey: b.AccessKey, SecretKey: b.SecretKey, CredentialsFile: b.CredentialsFile}}
+		AccessKey: b.AccessKey, SecretKey: b.SecretKey, CredentialsFile: b.CredentialsFile, Role: b.Role, RoleEndpoint: b.RoleEndpoint}}
 }
 
 // Places opens all backup destinations. Each error starts with the name of the invalid setting.
@@ -82,14 +91,18 @@ func (b BackupConfig) plan() (backup.Plan, error) {
 	if err != nil {
 		return backup.Plan{}, fmt.Errorf("backup.recipients: %w", err)
 	}
-	return backup.Plan{Places: places, Every: time.Duration(b.EveryHours) * time.Hour, Recipients: recipients,
-		Keep: backup.Rule{Last: b.KeepLast, Daily: b.KeepDaily, Weekly: b.KeepWeekly}}, nil
+	plan := backup.Plan{Places: places, Every: time.Duration(b.EveryHours) * time.Hour, Recipients: recipients,
+		Keep: backup.Rule{Last: b.KeepLast, Daily: b.KeepDaily, Weekly: b.KeepWeekly}}
+	if b.EveryMinutes > 0 {
+		plan.Every, plan.Keep.Hourly = time.Duration(b.EveryMinutes)*time.Minute, b.KeepHourly
+	}
+	return plan, nil
 }
 
 // Limits of the backup settings.
 const (
 	hoursOfDay = 24
-	mostKept   = 1000 // for each of keep_last, keep_daily and keep_weekly
+	mostKept   = 1000 // for each of keep_last, keep_hourly, keep_daily and keep_weekly
 )
 
 func (b BackupConfig) check(dataDir string) (errs []error) {
@@ -97,10 +110,13 @@ func (b BackupConfig) check(dataDir string) (errs []error) {
 	if b.EveryHours < 1 || b.EveryHours > hoursOfDay || hoursOfDay%b.EveryHours != 0 {
 		add("backup.every_hours is %d: use 1, 2, 3, 4, 6, 8, 12 or 24, so that backups run at the same times each day", b.EveryHours)
 	}
+	if !slices.Contains([]int{0, 5, 10, 15, 20, 30}, b.EveryMinutes) {
+		add("backup.every_minutes is %d: use 5, 10, 15, 20 or 30; for a longer interval, use 0 and set backup.every_hours", b.EveryMinutes)
+	}
 	if b.KeepLast < 1 || b.KeepLast > mostKept {
 		add("backup.keep_last is %d: use 1 to %d", b.KeepLast, mostKept)
 	}
-	for key, n := range map[string]int{"backup.keep_daily": b.KeepDaily, "backup.keep_weekly": b.KeepWeekly} {
+	for key, n := range map[string]int{"backup.keep_hourly": b.KeepHourly, "backup.keep_daily": b.KeepDaily, "backup.keep_weekly": b.KeepWeekly} {
 		if n < 0 || n > mostKept {
 			add("%s is %d: use 0 (none) to %d", key, n, mostKept)
 		}
@@ -110,6 +126,12 @@ func (b BackupConfig) check(dataDir string) (errs []error) {
 	}
 	if b.CredentialsFile != "" && b.SecretKey != "" {
 		add("backup.s3_credentials_file and backup.s3_secret_key are both set: use one")
+	}
+	if b.Role && b.CredentialsFile+b.SecretKey != "" {
+		add("backup.s3_role is set together with S3 keys: remove backup.s3_access_key, backup.s3_secret_key and backup.s3_credentials_file, or turn it off")
+	}
+	if at, err := url.Parse(b.RoleEndpoint); b.RoleEndpoint != "" && (err != nil || at.Host == "" || at.Scheme != "https" && at.Scheme != "http") {
+		add("backup.s3_role_endpoint is %q: use a URL such as https://sts.eu-central-1.amazonaws.com", b.RoleEndpoint)
 	}
 	for i, where := range b.To {
 		if slices.Contains(b.To[:i], where) {

@@ -3,6 +3,9 @@ package server
 import (
 	"strings"
 	"testing"
+	"time"
+
+	"github.com/rondohq/rondo/cluster/backup"
 )
 
 var recipientsForTests = []string{
@@ -32,6 +35,12 @@ func TestBackupSettings(t *testing.T) {
 		{"backup.every_hours is 0", func(b *BackupConfig) { b.EveryHours = 0 }},
 		{"backup.every_hours is 48", func(b *BackupConfig) { b.EveryHours = 48 }},
 		{"", func(b *BackupConfig) { b.EveryHours, b.KeepLast, b.KeepDaily, b.KeepWeekly = 24, 1, 0, 0 }},
+		{"backup.every_minutes is 1: use 5, 10, 15, 20 or 30", func(b *BackupConfig) { b.EveryMinutes = 1 }},
+		{"backup.every_minutes is 60", func(b *BackupConfig) { b.EveryMinutes = 60 }},
+		{"backup.keep_hourly is -1", func(b *BackupConfig) { b.KeepHourly = -1 }},
+		{"", func(b *BackupConfig) { b.EveryMinutes, b.Role, b.RoleEndpoint = 5, true, "http://127.0.0.1:1" }},
+		{"backup.s3_role is set together with S3 keys", func(b *BackupConfig) { b.Role, b.CredentialsFile = true, "/c" }},
+		{`backup.s3_role_endpoint is "sts"`, func(b *BackupConfig) { b.RoleEndpoint = "sts" }},
 		{"backup.keep_last is 0: use 1 to 1000", func(b *BackupConfig) { b.KeepLast = 0 }},
 		{"backup.keep_daily is -1: use 0 (none) to 1000", func(b *BackupConfig) { b.KeepDaily = -1 }},
 		{"backup.keep_weekly is 1001", func(b *BackupConfig) { b.KeepWeekly = 1001 }},
@@ -46,5 +55,18 @@ func TestBackupSettings(t *testing.T) {
 		case c.want != "" && (err == nil || !strings.HasPrefix(err.Error(), c.want)):
 			t.Errorf("%v\nwant %s", err, c.want)
 		}
+	}
+}
+
+// TestBackupInterval checks that hourly retention applies only to intervals in minutes. With a
+// longer interval it would keep 24 more backups than keep_last asks for.
+func TestBackupInterval(t *testing.T) {
+	b := defaultBackups
+	if plan, err := b.plan(); err != nil || plan.Every != 6*time.Hour || plan.Keep != (backup.Rule{Last: 8, Daily: 14, Weekly: 8}) {
+		t.Errorf("by default: %+v, %v", plan, err)
+	}
+	b.EveryMinutes = 5
+	if plan, err := b.plan(); err != nil || plan.Every != 5*time.Minute || plan.Keep != (backup.Rule{Last: 8, Hourly: 24, Daily: 14, Weekly: 8}) {
+		t.Errorf("every five minutes: %+v, %v", plan, err)
 	}
 }

@@ -151,13 +151,14 @@ func refusedBackup(err error) error {
 }
 
 // backupFigures collects the backup metrics. Without destinations it exports only
-// rondo_retention_blocked.
+// rondo_retention_blocked and rondo_backup_interval_seconds.
 type backupFigures struct{ *backup.Keeper }
 
 var (
 	backupSuccess = prometheus.NewDesc("rondo_backup_last_success_timestamp_seconds",
 		"Unix time of the newest verified backup in a destination, as seen by this node (a directory may be local to it); 0 if there is none.", []string{"place"}, nil)
 	backupBytes    = prometheus.NewDesc("rondo_backup_bytes", "Size of the newest verified backup in a destination; 0 if there is none.", []string{"place"}, nil)
+	backupInterval = prometheus.NewDesc("rondo_backup_interval_seconds", "Interval of scheduled backups; 0 if this node has no destination.", nil, nil)
 	backupUnkept   = prometheus.NewDesc("rondo_retention_blocked", "1 while conversation retention is blocked because this node cannot archive conversations.", nil, nil)
 	backupFailures = prometheus.NewDesc("rondo_backup_failures_total", "Failed backups on this node, by destination.", []string{"place"}, nil)
 )
@@ -168,6 +169,7 @@ func (f *backupFigures) Describe(to chan<- *prometheus.Desc) {
 	to <- backupBytes
 	to <- backupFailures
 	to <- backupUnkept
+	to <- backupInterval
 }
 
 // Collect implements prometheus.Collector.
@@ -177,7 +179,11 @@ func (f *backupFigures) Collect(to chan<- prometheus.Metric) {
 		blocked = 1
 	}
 	to <- prometheus.MustNewConstMetric(backupUnkept, prometheus.GaugeValue, blocked)
-	standings, _ := f.Standings()
+	standings, every := f.Standings()
+	if len(standings) == 0 {
+		every = 0
+	}
+	to <- prometheus.MustNewConstMetric(backupInterval, prometheus.GaugeValue, every.Seconds())
 	for _, s := range standings {
 		place := s.Place.String()
 		if !s.Looked.IsZero() { // unknown until the destination has been listed

@@ -57,6 +57,7 @@ var samples = map[string][3]string{
 	"http.calls_per_second":           {"41", "42", "43"},
 	"http.calls_burst":                {"51", "52", "53"},
 	"http.trusted_proxies":            {"10.0.0.1", "10.1.0.0/16", "2001:db8::/32"},
+	"http.path_prefix":                {"/a", "/b", "/c/d"},
 	"http.allowed_hosts":              {"a.example", "b.example", "c.example:8080"},
 	"http.event_heartbeat_seconds":    {"21", "22", "23"},
 	"oidc.issuer":                     {"https://a.example", "https://b.example", "https://c.example"},
@@ -73,6 +74,8 @@ var samples = map[string][3]string{
 	"insecure_listen":                 {"true", "false", "true"},
 	"backup.to":                       {"/backups/a", "/backups/b", "/backups/c"},
 	"backup.every_hours":              {"1", "2", "3"},
+	"backup.every_minutes":            {"5", "10", "15"},
+	"backup.keep_hourly":              {"1", "2", "3"},
 	"backup.keep_last":                {"11", "12", "13"},
 	"backup.keep_daily":               {"21", "22", "23"},
 	"backup.keep_weekly":              {"31", "32", "33"},
@@ -80,6 +83,8 @@ var samples = map[string][3]string{
 	"backup.s3_endpoint":              {"https://a.example", "https://b.example", "https://c.example"},
 	"backup.s3_region":                {"a", "b", "c"},
 	"backup.s3_path_style":            {"true", "false", "true"},
+	"backup.s3_role":                  {"true", "false", "true"},
+	"backup.s3_role_endpoint":         {"http://127.0.0.1:1", "http://127.0.0.1:2", "http://127.0.0.1:3"},
 	"backup.s3_access_key":            {"a", "b", "c"},
 	"backup.s3_secret_key":            {"a", "b", "c"},
 	"backup.s3_credentials_file":      {"/a", "/b", "/c"},
@@ -104,7 +109,7 @@ func inFile(key, value string) string {
 		return "[[cluster.initial_voters]]\nid = '" + id + "'\naddress = '" + address + "'\n"
 	case key == "gossip.join", key == "gossip.accept_keys", key == "webhook_hosts", key == "http.trusted_proxies", key == "http.allowed_hosts", key == "oidc.roles", key == "oidc.scopes", key == "backup.to", key == "backup.recipients":
 		value = "['" + value + "']"
-	case key == "http.max_connections", key == "insecure_listen" || key == "read_replica" || key == "backup.s3_path_style" || key == "oidc.create_agents" || key == "cluster.bootstrap_expect" || table == "raft" || table == "disk" || numbers[key],
+	case key == "http.max_connections", key == "insecure_listen" || key == "read_replica" || key == "backup.s3_path_style" || key == "backup.s3_role" || key == "oidc.create_agents" || key == "cluster.bootstrap_expect" || table == "raft" || table == "disk" || numbers[key],
 		strings.HasPrefix(key, "http.calls_"), key == "http.max_event_streams", key == "http.event_heartbeat_seconds":
 	default:
 		value = "'" + value + "'"
@@ -116,7 +121,7 @@ func inFile(key, value string) string {
 }
 
 var numbers = map[string]bool{"cluster.max_voters": true, "cluster.stable_ms": true, "cluster.remove_dead_after_hours": true, "audit.keep_days": true,
-	"backup.every_hours": true, "backup.keep_last": true, "backup.keep_daily": true, "backup.keep_weekly": true}
+	"backup.every_hours": true, "backup.every_minutes": true, "backup.keep_hourly": true, "backup.keep_last": true, "backup.keep_daily": true, "backup.keep_weekly": true}
 
 func write(t *testing.T, text string) string {
 	t.Helper()
@@ -138,7 +143,7 @@ func flagSet(t *testing.T, args ...string) *pflag.FlagSet {
 }
 
 // ofTwo are the settings that have two values, so that one of the samples is the default.
-var ofTwo = map[string]bool{"log_format": true, "insecure_listen": true, "read_replica": true, "backup.s3_path_style": true, "oidc.create_agents": true, "cluster.finish_upgrade": true, "http.tls": true, "gossip.encrypt": true}
+var ofTwo = map[string]bool{"log_format": true, "insecure_listen": true, "read_replica": true, "backup.s3_path_style": true, "backup.s3_role": true, "oidc.create_agents": true, "cluster.finish_upgrade": true, "http.tls": true, "gossip.encrypt": true}
 
 // set returns what a configuration is after one setting was given a value.
 func set(t *testing.T, s setting, value string) Config {
