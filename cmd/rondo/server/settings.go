@@ -52,7 +52,7 @@ func number(key, usage string, field func(*Config) *int) setting {
 }
 
 var settings = slices.Concat([]setting{
-	text("node_id", "permanent name of this node; auto generates one and stores it in the data directory", func(c *Config) *string { return &c.NodeID }),
+	text("node_id", "permanent name of this node; auto takes it from the cluster certificate or generates one, and stores it in the data directory", func(c *Config) *string { return &c.NodeID }),
 	text("data_dir", "data directory of this node", func(c *Config) *string { return &c.DataDir }),
 	text("log_level", "log level: trace, debug, info, warn or error", func(c *Config) *string { return &c.LogLevel }),
 	text("log_format", "log format: text or json", func(c *Config) *string { return &c.LogFormat }),
@@ -60,9 +60,9 @@ var settings = slices.Concat([]setting{
 	text("region", "region of this node", func(c *Config) *string { return &c.Region }),
 	truth("read_replica", "run as a read replica: never vote, serve reads, and forward writes to the leader", func(c *Config) *bool { return &c.ReadReplica }),
 	text("http.listen", "listen address of the HTTP API", func(c *Config) *string { return &c.HTTP.Listen }),
-	text("http.advertise", "address of the HTTP API to advertise to others", func(c *Config) *string { return &c.HTTP.Advertise }),
+	text("http.advertise", "address of the HTTP API to advertise to others; default: http.listen", func(c *Config) *string { return &c.HTTP.Advertise }),
 	number("http.event_heartbeat_seconds", "heartbeat interval of event streams", func(c *Config) *int { return &c.HTTP.EventHeartbeatSeconds }),
-	number("http.max_event_streams", "maximum number of concurrent event streams", func(c *Config) *int { return &c.HTTP.MaxEventStreams }),
+	number("http.max_event_streams", "maximum number of concurrent event streams, at most 4096", func(c *Config) *int { return &c.HTTP.MaxEventStreams }),
 	number("http.max_connections", "maximum number of client connections; 25% more are accepted for one request or told to retry", func(c *Config) *int { return &c.HTTP.MaxConnections }),
 	number("http.calls_per_second", "rate limit on this node, in requests per second per token (per address without a token); 0 disables it", func(c *Config) *int { return &c.HTTP.CallsPerSecond }),
 	number("http.calls_burst", "burst size of the rate limit; 0 means http.calls_per_second", func(c *Config) *int { return &c.HTTP.CallsBurst }),
@@ -75,12 +75,13 @@ var settings = slices.Concat([]setting{
 		c.HTTP.AllowedHosts = splitList(v)
 		return nil
 	}, func(c *Config) any { return c.HTTP.AllowedHosts }},
+	text("http.path_prefix", "also serve the API and console under this path, such as /rondo, for a proxy that does not strip it", func(c *Config) *string { return &c.HTTP.PathPrefix }),
 	text("http.tls_cert", "TLS certificate of the API (PEM file); enables HTTPS; reloaded when the file changes", func(c *Config) *string { return &c.HTTP.Cert }),
 	text("http.tls_key", "private key of http.tls_cert", func(c *Config) *string { return &c.HTTP.Key }),
 	text("http.tls_client_ca", "CA certificates (PEM file) for mTLS: clients must present a certificate signed by one of them", func(c *Config) *string { return &c.HTTP.ClientCA }),
 	text("http.tls", "with http.tls_cert: required, or optional to also serve plain HTTP while clients migrate", func(c *Config) *string { return &c.HTTP.TLS }),
 	text("cluster.listen", "listen address of the cluster port", func(c *Config) *string { return &c.Cluster.Listen }),
-	text("cluster.advertise", "address of the cluster port to advertise to other nodes", func(c *Config) *string { return &c.Cluster.Advertise }),
+	text("cluster.advertise", "address of the cluster port to advertise to other nodes; default: cluster.listen", func(c *Config) *string { return &c.Cluster.Advertise }),
 	number("cluster.bootstrap_expect", "number of nodes to wait for before bootstrapping a new cluster", func(c *Config) *int { return &c.Cluster.BootstrapExpect }),
 	{"cluster.initial_voters", "all nodes of a new cluster: n1=HOST:PORT,n2=HOST:PORT,...", setVoters, func(c *Config) any { return c.Cluster.InitialVoters }},
 	number("cluster.max_voters", "maximum number of voters; further nodes are non-voters", func(c *Config) *int { return &c.Cluster.MaxVoters }),
@@ -92,7 +93,7 @@ var settings = slices.Concat([]setting{
 	text("cluster.tls_key", "private key of cluster.tls_cert", func(c *Config) *string { return &c.Cluster.Key }),
 	text("cluster.tls_ca", "CA certificates (PEM file) that sign node certificates", func(c *Config) *string { return &c.Cluster.CA }),
 	text("gossip.listen", "listen address for gossip; empty disables gossip", func(c *Config) *string { return &c.Gossip.Listen }),
-	text("gossip.advertise", "gossip address to advertise to other nodes", func(c *Config) *string { return &c.Gossip.Advertise }),
+	text("gossip.advertise", "gossip address to advertise to other nodes; default: gossip.listen", func(c *Config) *string { return &c.Gossip.Advertise }),
 	{"gossip.join", "gossip addresses of some other nodes, comma-separated", func(c *Config, v string) error {
 		c.Gossip.Join = splitList(v)
 		return nil
@@ -110,7 +111,7 @@ var settings = slices.Concat([]setting{
 	number("raft.commit_ms", "interval at which an idle leader sends the commit index to followers", func(c *Config) *int { return &c.Raft.CommitMs }),
 	number("raft.snapshot_commands", "take a snapshot and compact the log after this many commands", func(c *Config) *int { return &c.Raft.SnapshotCommands }),
 	number("raft.snapshot_mib", "take a snapshot and compact the log after this many MiB of log", func(c *Config) *int { return &c.Raft.SnapshotMiB }),
-	number("raft.purge_days", "purge erased and expired data from this node's disk within this many days", func(c *Config) *int { return &c.Raft.PurgeDays }),
+	number("raft.purge_days", "purge erased and expired data from this node's disk within this many days, 1 to 365", func(c *Config) *int { return &c.Raft.PurgeDays }),
 	number("disk.soft_free_mib", "reject new work when free disk space falls below this many MiB", func(c *Config) *int { return &c.Disk.SoftFreeMiB }),
 	number("disk.soft_free_percent", "disk.soft_free_mib as a percentage of the volume; the smaller of the two applies", func(c *Config) *int { return &c.Disk.SoftFreePercent }),
 	number("disk.reserve_mib", "disk space to reserve and release when the volume is nearly full; 0 disables the reserve", func(c *Config) *int { return &c.Disk.ReserveMiB }),
