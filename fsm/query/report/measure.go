@@ -223,7 +223,7 @@ func (m *measure) addOutcome(o outcome) {
 
 // rank computes the percentiles of one span for all groups from a single sort.
 func (m *measure) rank(which int) {
-	slices.Sort(m.samples[which])
+	m.samples[which] = sortedBySeconds(m.samples[which])
 	passed, next := make([]int, len(m.groups)), make([]int, len(m.groups))
 	for g := range m.groups {
 		next[g] = m.groups[g].span(which).reach(0, 0)
@@ -235,6 +235,29 @@ func (m *measure) rank(which int) {
 			}
 		}
 	}
+}
+
+// sortedBySeconds is a radix sort on the high half of the samples. It is several times faster than a
+// comparison sort on a month of them, and may reuse the slice.
+func sortedBySeconds(samples []uint64) []uint64 {
+	const digitBits, digits = 11, 1 << 11
+	spare := make([]uint64, len(samples))
+	for shift := 32; shift < 64; shift += digitBits {
+		var next [digits + 1]int
+		for _, sample := range samples {
+			next[sample>>shift%digits+1]++
+		}
+		for digit := range digits {
+			next[digit+1] += next[digit]
+		}
+		for _, sample := range samples {
+			digit := sample >> shift % digits
+			spare[next[digit]] = sample
+			next[digit]++
+		}
+		samples, spare = spare, samples
+	}
+	return samples
 }
 
 // reach records the group's nth smallest time and returns the next rank needed.

@@ -1,6 +1,6 @@
 import { render } from "preact";
 import { enter, me } from "./data/api";
-import { startStream } from "./data/stream";
+import { startStream, streaming } from "./data/stream";
 import { Frame } from "./shell/Frame";
 import { startKeys } from "./shell/keys";
 import { startNotices } from "./shell/notices";
@@ -22,8 +22,10 @@ if (known && root) {
   startStream();
   startKeys();
   startNotices();
+  // Data requests wait for the stream. Rendering and preloading come after them, so that they do not delay the requests.
+  await Promise.race([streaming, new Promise((done) => setTimeout(done, 200))]);
   render(<Frame />, root);
-  preloadScreens();
+  setTimeout(preloadScreens);
   // The invitation page sets this. It is the first time that an invited agent can be told their id.
   if (sessionStorage.getItem("rondo.welcome"))
     say(fill(t.frame.welcome, { id: me() }), { name: t.frame.dismiss, run: () => {} }, undefined, 60_000);

@@ -396,7 +396,7 @@ export const de: Texts = {
     took: "Zuweisungen",
     fair: "Sollanteil",
     why: "Abweichung",
-    number: (n) => n.toLocaleString("de", { maximumFractionDigits: 1 }),
+    number: new Intl.NumberFormat("de", { maximumFractionDigits: 1 }).format,
     of: (turns, fair) => `${turns} erhalten, Sollanteil ${fair}`,
     differs: (n) =>
       n === 0 ? "Entspricht dem Sollanteil" : `${count(Math.abs(n), "1 Zuweisung", "{n} Zuweisungen")} ${n < 0 ? "weniger" : "mehr"}`,

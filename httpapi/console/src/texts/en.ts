@@ -386,7 +386,7 @@ export const en = {
     took: "Turns taken",
     fair: "Fair share",
     why: "Difference",
-    number: (n: number) => n.toLocaleString("en", { maximumFractionDigits: 1 }),
+    number: new Intl.NumberFormat("en", { maximumFractionDigits: 1 }).format as (n: number) => string,
     of: (turns: number, fair: string) => `${turns} taken, fair share ${fair}`,
     /** The difference between an agent's turns and their fair share. */
     differs: (n: number) =>

@@ -1,6 +1,6 @@
 import type { Texts } from ".";
 
-const number = (n: number) => n.toLocaleString("de", { maximumFractionDigits: 1 });
+const number: (n: number) => string = new Intl.NumberFormat("de", { maximumFractionDigits: 1 }).format;
 
 export const sla: Texts["sla"] = {
   left: "noch {time}",

@@ -1,7 +1,7 @@
 import type { TeamOverview } from "../../client/rondo";
 import type { Labels } from "./labels";
 
-const number = (n: number) => n.toLocaleString("en", { maximumFractionDigits: 1 });
+const number: (n: number) => string = new Intl.NumberFormat("en", { maximumFractionDigits: 1 }).format;
 
 /** Texts about service levels, the table of teams, the wallboard and the managers' report. */
 export const sla = {

@@ -14,22 +14,30 @@ export function span(ms: number): string {
 /** The browser's regional variant of the console's language, such as en-GB. */
 const locale = () => navigator.languages.find((one) => one.startsWith(t.language)) ?? t.language;
 
+/** Returns a function that formats a time. Creating a formatter takes far longer than using one, so it is kept. */
+function formatter(options: Intl.DateTimeFormatOptions): (date: Date) => string {
+  let format: Intl.DateTimeFormat | undefined;
+  return (date) => {
+    format ??= new Intl.DateTimeFormat(locale(), options);
+    return Number.isNaN(date.getTime()) ? "" : format.format(date);
+  };
+}
+
+const time = formatter({ hour: "2-digit", minute: "2-digit" });
+const dayAndTime = formatter({ hour: "2-digit", minute: "2-digit", day: "numeric", month: "short" });
+const full = formatter({ dateStyle: "full", timeStyle: "long" });
+const dayAndMonth = formatter({ day: "numeric", month: "short", timeZone: "UTC" });
+
 /** Formats a local time, with the date unless it is today. */
 export function clockTime(iso: string): string {
   const date = new Date(iso);
-  const other = date.toDateString() !== new Date().toDateString();
-  return date.toLocaleString(locale(), {
-    hour: "2-digit",
-    minute: "2-digit",
-    ...(other && { day: "numeric", month: "short" }),
-  });
+  return (date.toDateString() === new Date().toDateString() ? time : dayAndTime)(date);
 }
 
-export const fullTime = (iso: string) => new Date(iso).toLocaleString(locale(), { dateStyle: "full", timeStyle: "long" });
+export const fullTime = (iso: string) => full(new Date(iso));
 
 /** Formats a date with its year. */
-export const longDay = (date: Date) => date.toLocaleDateString(locale(), { dateStyle: "long" });
+export const longDay = formatter({ dateStyle: "long" });
 
 /** Formats a date such as 2026-12-24 as day and month. */
-export const shortDay = (day: string) =>
-  new Date(`${day}T12:00:00Z`).toLocaleDateString(locale(), { day: "numeric", month: "short", timeZone: "UTC" });
+export const shortDay = (day: string) => dayAndMonth(new Date(`${day}T12:00:00Z`));

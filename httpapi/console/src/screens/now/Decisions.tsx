@@ -1,4 +1,4 @@
-import { useEffect, useRef, useState } from "preact/hooks";
+import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import type { Decision } from "../../../client/rondo";
 import { api } from "../../data/api";
 import { listen, streaming, toldIndex } from "../../data/stream";
@@ -8,9 +8,8 @@ import { t } from "../../texts";
 
 const most = 60;
 
-/** The latest decisions of a team or of all teams, newest first, updated from the event stream. */
-export function Decisions({ team }: { team: string | undefined }) {
-  const { decisions, fresh } = useDecisions(team);
+/** Lists the latest decisions. */
+export function Decisions({ decisions, fresh }: ReturnType<typeof useDecisions>) {
   const [held, setHeld] = useState<Decision[]>();
   const shown = held ?? decisions ?? [];
   const behind = held ? (decisions ?? []).findIndex((decision) => decision.id === held[0]?.id) : 0;
@@ -34,11 +33,14 @@ export function Decisions({ team }: { team: string | undefined }) {
   );
 }
 
-function useDecisions(team: string | undefined) {
-  const [decisions, setDecisions] = useState<Decision[]>(); // undefined until loaded
+/** The latest decisions of a team or of all teams, newest first, updated from the event stream. */
+export function useDecisions(team: string | undefined) {
+  const [loaded, setLoaded] = useState<{ team: string | undefined; list: Decision[] }>();
   const fresh = useRef(new Set<string>()).current;
-  useEffect(() => {
-    const put = (more: Decision[]) => setDecisions((before = []) => merged(before, more));
+  useLayoutEffect(() => {
+    let current = true;
+    const put = (more: Decision[]) =>
+      current && setLoaded((before) => ({ team, list: merged(before && before.team === team ? before.list : [], more) }));
     const read = async () => {
       const query = { sort: "-id", limit: most, ...(team && { team }), consistency: "stale", min_index: toldIndex() } as const;
       put((await api.call("GET /v1/decisions", { query })).data.items);
@@ -51,10 +53,13 @@ function useDecisions(team: string | undefined) {
       },
       () => void read(),
     );
-    void streaming.then(read);
-    return silence;
+    streaming.then(read).catch(() => put([])); // the URL may name a team that does not exist
+    return () => {
+      current = false;
+      silence();
+    };
   }, [fresh, team]);
-  return { decisions, fresh };
+  return { decisions: loaded?.team === team ? loaded?.list : undefined, fresh };
 }
 
 /** Sorts newest first and removes duplicates, because a decision can come from both the stream and the list. */

@@ -1,4 +1,4 @@
-import type { OverviewReport, Rotation } from "../../../client/rondo";
+import type { Rotation } from "../../../client/rondo";
 import { known, rings, teamName, teams } from "../../data/directory";
 import { useOffers } from "../../data/offers";
 import { useOverview } from "../../data/overview";
@@ -12,17 +12,24 @@ import { Select } from "../../parts/settings";
 import { Loading } from "../../shell/Frame";
 import { at } from "../../shell/route";
 import { t } from "../../texts";
-import { Decisions } from "./Decisions";
+import { Decisions, useDecisions } from "./Decisions";
 import "./now.css";
 import { TeamTable } from "./TeamTable";
 import { Turns } from "./Turns";
-import { Waits } from "./Waits";
+import { type Queue, useQueue, Waits } from "./Waits";
 
-/** The Overview screen: all teams in a table, or one team's rotation and queue. */
+/** The Overview screen: all teams in a table, and the rotation and queue of the chosen or only team. */
 export function Now({ rest: [team = ""] }: { rest: string[] }) {
   const { value: report, wrong } = useOverview();
-  if (!known.value.ready) return <Loading title={t.now.title} />;
   const chosen = rings.value.get(team);
+  // The team's lists load alongside the directory, on the assumption that the team exists.
+  const asked = known.value.ready ? chosen?.team : team || undefined;
+  const [first, other] = rings.value.values();
+  const only = other ? undefined : first;
+  const decisions = useDecisions(asked);
+  const queue = useQueue(asked ?? only?.team);
+  if (!known.value.ready) return <Loading title={t.now.title} />;
+  const ring = chosen ?? only;
   const figures = chosen ? report?.teams.find((row) => row.team === team) : report?.all;
   return (
     <>
@@ -42,8 +49,11 @@ export function Now({ rest: [team = ""] }: { rest: string[] }) {
         <>
           <div class="now-figures">{figures && <Figures of={figures} team={chosen?.team} />}</div>
           <div class="now">
-            <div>{chosen ? <Team ring={chosen} /> : <AllTeams report={report} />}</div>
-            <Decisions key={chosen?.team} team={chosen?.team} />
+            <div>
+              {!chosen && report && <TeamTable rows={report.teams} />}
+              {ring && <Team ring={ring} queue={queue} />}
+            </div>
+            <Decisions key={chosen?.team} {...decisions} />
           </div>
         </>
       )}
@@ -76,18 +86,7 @@ function TeamTitle({ team }: { team: string }) {
   );
 }
 
-/** Shows the table of teams. If there is only one team, its rotation and queue follow. */
-function AllTeams({ report }: { report: OverviewReport | undefined }) {
-  const [only, other] = rings.value.values();
-  return (
-    <>
-      {report && <TeamTable rows={report.teams} />}
-      {only && !other && <Team ring={only} />}
-    </>
-  );
-}
-
-function Team({ ring }: { ring: Rotation }) {
+function Team({ ring, queue }: { ring: Rotation; queue: Queue }) {
   const offers = useOffers().filter((offer) => offer.team === ring.team);
   return (
     <>
@@ -103,7 +102,7 @@ function Team({ ring }: { ring: Rotation }) {
       ) : (
         <p class="empty">{t.now.empty}</p>
       )}
-      <Waits team={ring.team} />
+      <Waits team={ring.team} value={queue} />
     </>
   );
 }

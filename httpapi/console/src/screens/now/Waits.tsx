@@ -23,15 +23,21 @@ async function read(team: string, fresh: Fresh) {
   return { rows: [...offered(true), ...queued.items, ...offered(false)], more: Boolean(queued.next_page_token ?? others.next_page_token) };
 }
 
-/** Lists a team's unassigned conversations in the order in which they will be served. */
-export function Waits({ team }: { team: string }) {
-  const { value } = useLive(
+/** Keeps the head of a team's queue up to date. */
+export function useQueue(team: string | undefined) {
+  return useLive(
     `waits ${team}`,
-    (fresh) => read(team, fresh),
+    async (fresh) => (team ? read(team, fresh) : undefined),
     // A decision of another team may have taken a conversation out of this queue.
     ({ data }) => data.conversation !== null && (data.team === team || data.decision !== null),
     pauseMs,
-  );
+  ).value;
+}
+
+export type Queue = ReturnType<typeof useQueue>;
+
+/** Lists a team's unassigned conversations in the order in which they will be served. */
+export function Waits({ team, value }: { team: string; value: Queue }) {
   const rows = value?.rows ?? [];
   const { queue } = t.sla;
   return (
