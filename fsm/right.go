@@ -85,7 +85,7 @@ var rights = [...]RightRow{
 	{"schedules.read", colleagues | auditors, "view schedules"},
 	{"schedules.write", supervisors | admins, "create, update and delete schedules"},
 	{"self.read", everybody, "view your own identity and permissions"},
-	{"sessions.begin", everybody | strangers, "sign in, set a password with an invitation link"},
+	{"sessions.begin", everybody | strangers, "sign in, set a password with an invitation link, add a node with a join token"},
 	{"sessions.end", colleagues, "sign out (admins can also sign out others)"},
 	{"teams.read", colleagues | auditors, "view teams and whose turn is next"},
 	{"teams.write", colleagues, "update teams and their rotation (agents only for teams that they supervise or can join)"},

@@ -84,6 +84,8 @@ type Meta struct {
 
 	Purge PurgeRequest `cbor:"24,keyasint,omitzero" since:"6"` // the newest
 
+	JoinTokens JoinTokens `cbor:"130,keyasint,omitempty" since:"8"`
+
 	// FoundedAt is the feature level at which the cluster was created; 0: below 6. A restore
 	// keeps it.
 	FoundedAt uint32 `cbor:"28,keyasint,omitempty" since:"6"`

@@ -63,6 +63,7 @@ var stormless = map[string]string{
 	"report_settings.put": "does not affect routing",
 	"numbering.put":       "no number is read in a storm", "addresses.read": "of the cluster",
 	"webhook.put": hookless, "webhook.exchange": hookless, "webhook.delete": hookless, "webhook.resend": hookless, "webhook.drop": hookless, "webhook.test": hookless, "webhook.report": hookless,
+	"join_token.create": tokenless, "join_token.revoke": tokenless, "join_token.use": tokenless,
 	"access.start": tokenless, "access.stop": tokenless, "token.put": tokenless, "token.exchange": tokenless, "token.delete": tokenless, "token.note": tokenless,
 	"connector.put": unconnected, "connector.delete": unconnected, "connector.note": unconnected, "conversation.link": unconnected, "conversation.await": unconnected,
 	"mirror.look": unconnected, "mirror.note": unconnected, "help_desk.note": unconnected, "connector.cursor_put": unconnected,

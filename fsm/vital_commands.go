@@ -12,6 +12,12 @@ func (DeletePlan) vital()        {}
 func (RenewPresence) vital()     {}
 func (CloseConversation) vital() {}
 
+// Adding a node with a larger disk is one way to get space.
+
+func (CreateJoinToken) vital() {}
+func (RevokeJoinToken) vital() {}
+func (UseJoinToken) vital()    {}
+
 // Answering an offer writes less than letting it expire.
 
 func (AcceptOffer) vital()  {}

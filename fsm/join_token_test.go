@@ -1,0 +1,77 @@
+package fsm
+
+import (
+	"fmt"
+	"testing"
+)
+
+func init() {
+	samples = append(samples, CreateJoinToken{"first", 2, 60, NewSecret{Minted: SecretHash{1}}}, RevokeJoinToken{"first"}, UseJoinToken{"n2", [32]byte{2}, SecretHash{1}})
+	laterRows["join token"] = JoinToken{"first", SecretHash{1}, 2, 3, []Joiner{{"n2", [32]byte{4}}}}
+}
+
+func joinToken(id string, uses, seconds uint32) CreateJoinToken {
+	return CreateJoinToken{id, uses, seconds, NewSecret{Minted: SecretHash{id[0]}}}
+}
+
+func joining(token string, node NodeID, key byte) UseJoinToken {
+	return UseJoinToken{node, [32]byte{key}, SecretHash{token[0]}}
+}
+
+func TestJoinTokens(t *testing.T) {
+	l := newTextLab(t, Semantics)
+	l.accept(AnnounceNode{ID: "n1", HTTP: "a:1", Cluster: "a:2"})
+	l.accept(ForgetNode{"gone"})
+	l.accept(joinToken("a", 2, 60))
+	l.accept(joinToken("b", 0, 0))
+	before := l.state.Clone()
+	for i, step := range []struct {
+		afterMs int64
+		command Command
+		want    Reason
+	}{
+		{0, joinToken("a", 1, 60), IDTaken},
+		{0, joinToken("c", MaxJoinUses+1, 60), Invalid},
+		{0, joinToken("c", 1, MaxJoinSeconds+1), Invalid},
+		{0, joining("unknown", "n2", 2), NotSignedIn},
+		{0, joining("a", "n1", 2), IDTaken},
+		{0, joining("a", "gone", 2), NodeRemoved},
+		{0, joining("a", "n2", 2), ""},
+		{0, joining("a", "n2", 2), ""}, // a retry
+		{0, joining("a", "n2", 9), IDTaken},
+		{0, joining("b", "n2", 9), IDTaken},
+		{0, joining("a", "n3", 3), ""},
+		{0, joining("a", "n4", 4), NotSignedIn},
+		{0, joining("a", "n3", 3), ""}, // a retry needs no use
+		{60_000, joining("a", "n3", 3), NotSignedIn},
+		{0, joining("b", "n3", 9), ""}, // n3 never started, and its claim has expired
+		{0, joining("b", "n4", 4), NotSignedIn},
+		{0, joinToken("a", MaxJoinUses, MaxJoinSeconds), ""},
+		{0, RevokeJoinToken{"a"}, ""},
+		{0, RevokeJoinToken{"a"}, NotFound},
+		{0, joining("a", "n4", 4), NotSignedIn},
+	} {
+		l.nowMs += step.afterMs
+		l.state = restore(t, snapshotIn(t, l.state))
+		var got Reason
+		if no := l.apply(l.item(step.command))[0].Rejection; no != nil {
+			got = no.Reason
+		}
+		if got != step.want {
+			t.Fatalf("step %d, %+v: got %q, want %q", i, step.command, got, step.want)
+		}
+	}
+	successor := &lab{t: t, state: before.Clone(), nowMs: before.NowMs, minted: l.minted}
+	if successor.accept(joining("a", "n2", 2)); len(before.JoinTokens[0].UsedBy) > 0 {
+		t.Error("using a join token changed an earlier view")
+	}
+	for i := 1; i < MaxJoinTokens; i++ {
+		l.accept(joinToken(fmt.Sprint("t", i), 1, 60))
+	}
+	if no := l.apply(l.item(joinToken("over", 1, 60)))[0].Rejection; no == nil || no.Reason != TooManyTokens {
+		t.Errorf("a token beyond the limit: %v", no)
+	}
+	if Refound(l.state, "restored"); len(l.state.JoinTokens) > 0 {
+		t.Error("a restore brings back join tokens, which may have been revoked since")
+	}
+}
