@@ -202,6 +202,9 @@ func OpenGroup(o GroupOptions) (*Group, error) {
 // Handler returns the handler for frames from other nodes.
 func (g *Group) Handler() wire.Handler {
 	return func(ctx context.Context, from string, f wire.Frame) wire.Frame {
+		if g.Members.standing.bars(from, f) {
+			return refuse(wire.CodeNotReady, errRemovedPeer.Error())
+		}
 		switch f.Kind {
 		case wire.Propose, wire.Fence:
 			return g.proposer.serve(ctx, from, f)

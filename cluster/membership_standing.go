@@ -3,12 +3,15 @@ package cluster
 import (
 	"context"
 	"errors"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
 
 	"github.com/hashicorp/go-hclog"
+	"github.com/hashicorp/raft"
 
+	"github.com/rondohq/rondo/cluster/wire"
 	"github.com/rondohq/rondo/fsm"
 )
 
@@ -75,6 +78,20 @@ func (s *standing) admit(id string, blank bool) error {
 		return errUnsure
 	}
 	return nil
+}
+
+// bars reports whether a frame comes from a removed node, whose certificate may still be valid.
+// Such a node may only ask for its status, which tells it to stop, and repeat its own removal.
+func (s *standing) bars(from string, f wire.Frame) bool {
+	// Members are checked first, because taking a view for every frame would slow down writes.
+	if f.Kind == wire.Stats || slices.ContainsFunc(s.replica.servers(), func(m raft.Server) bool { return string(m.ID) == from }) {
+		return false
+	}
+	var r memberRequest
+	if f.Kind == wire.Members && frameDecoding.Unmarshal(f.Payload, &r) == nil && r.Act == actRemove && r.ID == from {
+		return false
+	}
+	return s.replica.machine.Latest().Nodes.IsForgotten(fsm.NodeID(from))
 }
 
 func removedNode(id string) *Refusal {

@@ -67,9 +67,13 @@ func VerifyNode(chain []*x509.Certificate, authorities *x509.CertPool) error {
 	return nil
 }
 
+// OneNode is the organisational unit of a certificate whose DNS names are not node ids. Without
+// it, a removed node could return under a name such as localhost.
+const OneNode = "Rondo node"
+
 // Names reports whether the certificate names nodeID.
 func Names(c *x509.Certificate, nodeID string) bool {
-	return c.Subject.CommonName == nodeID || slices.Contains(c.DNSNames, nodeID)
+	return c.Subject.CommonName == nodeID || slices.Contains(c.DNSNames, nodeID) && !slices.Contains(c.Subject.OrganizationalUnit, OneNode)
 }
 
 // identify checks the peer's claimed node id against its certificate. A plaintext connection has
