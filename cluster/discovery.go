@@ -87,6 +87,14 @@ func SetGossipKeys(n *Node, k gossip.Keys) error {
 	return n.peers.gossip.SetKeys(k)
 }
 
+// GossipAddresses returns the gossip addresses of the running nodes, including n.
+func GossipAddresses(n *Node) []string {
+	if !n.peers.enabled() {
+		return nil
+	}
+	return gossip.Addresses(n.peers.gossip)
+}
+
 func (d *discovery) enabled() bool { return d.gossip != nil }
 
 func (d *discovery) close() error {

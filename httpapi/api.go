@@ -178,6 +178,7 @@ type Trust struct {
 	OpenID     *openid.Provider // single sign-on provider; nil: SSO is off
 	Keys       *keyring.Keys    // decrypt the secrets of external systems; nil: no keys
 	Neighbours Neighbours       // peers that may share the keys; nil: none
+	Authority  Authority        // admits new nodes; nil: this node cannot
 
 	Hosts func() egress.Hosts // the hosts that handlers may call; nil: none
 }

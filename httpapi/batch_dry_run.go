@@ -79,7 +79,7 @@ func (s *batchStream) beginDryRun() error {
 	s.target = &api{
 		cluster: &scratchCluster{Cluster: a.cluster, state: a.cluster.Copy()},
 		log:     a.log, version: a.version, timeout: a.timeout, lanes: a.lanes, stopping: a.stopping,
-		parts: parts{admission: admission{authState: a.authState}, neighbourhood: neighbourhood{keys: a.keys, dry: true}, helps: a.helps},
+		parts: parts{admission: admission{authState: a.authState}, neighbourhood: neighbourhood{keys: a.keys, authority: a.authority, dry: true}, helps: a.helps},
 	}
 	return nil
 }

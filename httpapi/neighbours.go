@@ -35,7 +35,8 @@ type neighbourhood struct {
 	serve http.Handler  // all routes
 	dry   bool          // in a dry run, which must not generate a key
 
-	egress egressClient
+	authority Authority // nil: this node cannot admit others
+	egress    egressClient
 }
 
 // answer handles a request from another node.
@@ -81,7 +82,7 @@ func newNeighbourhood(t Trust) neighbourhood {
 	if t.Keys == nil {
 		t.Keys = new(keyring.Keys)
 	}
-	return neighbourhood{Neighbours: t.Neighbours, keys: t.Keys, egress: newEgressClient(t.Hosts)}
+	return neighbourhood{Neighbours: t.Neighbours, keys: t.Keys, authority: t.Authority, egress: newEgressClient(t.Hosts)}
 }
 
 // open starts serving requests from other nodes.

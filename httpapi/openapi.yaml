@@ -15354,6 +15354,302 @@ paths:
           $ref: '#/components/responses/Failed'
         "503":
           $ref: '#/components/responses/Unavailable'
+  /v1/cluster/join:
+    post:
+      operationId: joinCluster
+      tags: [cluster]
+      summary: Obtain a new node's credentials
+      description: Used by `rondo join`. Spends one use of a join token and signs the new node's certificate. A repeat with the same node id and key spends nothing. HTTPS is required.
+      parameters:
+        - $ref: '#/components/parameters/Rondo-Actor'
+      requestBody:
+        required: false
+        content:
+          application/json:
+            schema:
+              $ref: '#/components/schemas/httpapi.joinBody'
+      responses:
+        "200":
+          description: Success.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/JoinCredentials'
+        "400":
+          $ref: '#/components/responses/Invalid'
+        "401":
+          $ref: '#/components/responses/NotSignedIn'
+        "403":
+          description: |-
+            Forbidden.
+
+            * `not_permitted`: Permission denied.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [not_permitted]
+        "408":
+          $ref: '#/components/responses/BodyIncomplete'
+        "409":
+          description: |-
+            Conflict.
+
+            * `id_taken`: Id already in use.
+            * `node_removed`: Node was removed.
+            * `upgrade_unfinished`: Upgrade not finished.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [id_taken, node_removed, upgrade_unfinished]
+        "413":
+          $ref: '#/components/responses/TooLarge'
+        "415":
+          $ref: '#/components/responses/NotJSON'
+        "429":
+          $ref: '#/components/responses/TooBusy'
+        "500":
+          $ref: '#/components/responses/Failed'
+        "503":
+          $ref: '#/components/responses/Unavailable'
+  /v1/cluster/join-tokens:
+    post:
+      operationId: createJoinToken
+      tags: [cluster]
+      summary: Create a join token
+      description: A join token lets new machines become nodes with `rondo join`, and so gives access to all data. `token` is returned only once. The cluster must have been created with `rondo init`, or have `cluster.tls_ca_key` set; otherwise the response is 409 `no_authority`.
+      parameters:
+        - $ref: '#/components/parameters/Idempotency-Key'
+        - $ref: '#/components/parameters/Rondo-Actor'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: '#/components/schemas/CreateJoinToken'
+      responses:
+        "201":
+          description: Created.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+            Rondo-Outcome:
+              $ref: '#/components/headers/RondoOutcome'
+            Idempotency-Replayed:
+              $ref: '#/components/headers/IdempotencyReplayed'
+            Rondo-Events:
+              $ref: '#/components/headers/RondoEvents'
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/NewJoinToken'
+        "400":
+          $ref: '#/components/responses/Invalid'
+        "401":
+          $ref: '#/components/responses/NotSignedIn'
+        "403":
+          description: |-
+            Forbidden.
+
+            * `not_permitted`: Permission denied.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [not_permitted]
+        "408":
+          $ref: '#/components/responses/BodyIncomplete'
+        "409":
+          description: |-
+            Conflict.
+
+            * `id_taken`: Id already in use.
+            * `upgrade_unfinished`: Upgrade not finished.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [id_taken, upgrade_unfinished]
+        "413":
+          $ref: '#/components/responses/TooLarge'
+        "415":
+          $ref: '#/components/responses/NotJSON'
+        "422":
+          description: |-
+            Unprocessable Entity.
+
+            * `idempotency_key_reused`: Idempotency key reused.
+            * `key_expired`: Idempotency key expired.
+            * `too_many_tokens`: Too many tokens.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [idempotency_key_reused, key_expired, too_many_tokens]
+        "429":
+          $ref: '#/components/responses/TooBusy'
+        "500":
+          $ref: '#/components/responses/Failed'
+        "503":
+          $ref: '#/components/responses/Unavailable'
+    get:
+      operationId: listJoinTokens
+      tags: [cluster]
+      summary: List join tokens
+      description: Returns a single page, oldest first, without secrets. Expired tokens are listed until the next one is created.
+      parameters:
+        - $ref: '#/components/parameters/consistency'
+        - $ref: '#/components/parameters/max_stale'
+        - $ref: '#/components/parameters/min_index'
+        - $ref: '#/components/parameters/wait'
+        - $ref: '#/components/parameters/Rondo-Actor'
+      responses:
+        "200":
+          description: Success.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/JoinTokenPage'
+              example:
+                items: []
+                next_page_token: null
+        "400":
+          $ref: '#/components/responses/Invalid'
+        "401":
+          $ref: '#/components/responses/NotSignedIn'
+        "403":
+          $ref: '#/components/responses/NotPermitted'
+        "429":
+          $ref: '#/components/responses/TooBusy'
+        "500":
+          $ref: '#/components/responses/Failed'
+        "503":
+          $ref: '#/components/responses/Unavailable'
+  /v1/cluster/join-tokens/{id}:
+    delete:
+      operationId: revokeJoinToken
+      tags: [cluster]
+      summary: Revoke a join token
+      description: The token stops working at once. Nodes that have joined with it are not affected.
+      parameters:
+        - name: id
+          in: path
+          description: The resource's id. Decision ids come from responses and look like `1042.0`.
+          schema:
+            type: string
+            minLength: 1
+            maxLength: 64
+            pattern: ^[A-Za-z0-9+.:@_-]+$
+          required: true
+        - $ref: '#/components/parameters/Idempotency-Key'
+        - $ref: '#/components/parameters/Rondo-Actor'
+      responses:
+        "200":
+          description: Success.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+            Rondo-Outcome:
+              $ref: '#/components/headers/RondoOutcome'
+            Idempotency-Replayed:
+              $ref: '#/components/headers/IdempotencyReplayed'
+            Rondo-Events:
+              $ref: '#/components/headers/RondoEvents'
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/RevokedJoinToken'
+        "400":
+          $ref: '#/components/responses/Invalid'
+        "401":
+          $ref: '#/components/responses/NotSignedIn'
+        "403":
+          description: |-
+            Forbidden.
+
+            * `not_permitted`: Permission denied.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [not_permitted]
+        "404":
+          description: |-
+            Not Found.
+
+            * `not_found`: Not found.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [not_found]
+        "408":
+          $ref: '#/components/responses/BodyIncomplete'
+        "409":
+          description: |-
+            Conflict.
+
+            * `upgrade_unfinished`: Upgrade not finished.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [upgrade_unfinished]
+        "413":
+          $ref: '#/components/responses/TooLarge'
+        "415":
+          $ref: '#/components/responses/NotJSON'
+        "422":
+          description: |-
+            Unprocessable Entity.
+
+            * `idempotency_key_reused`: Idempotency key reused.
+            * `key_expired`: Idempotency key expired.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [idempotency_key_reused, key_expired]
+        "429":
+          $ref: '#/components/responses/TooBusy'
+        "500":
+          $ref: '#/components/responses/Failed'
+        "503":
+          $ref: '#/components/responses/Unavailable'
   /v1/cluster/leave:
     post:
       operationId: leaveCluster
@@ -17908,7 +18204,7 @@ paths:
                     channel: whatsapp
                     customer: "+12025550143"
                 preview:
-                  index: 160
+                  index: 161
                   at: "2026-11-21T09:00:00.740Z"
                   conversation:
                     id: preview
@@ -31888,6 +32184,34 @@ components:
           items:
             $ref: '#/components/schemas/GroupCount'
           description: With `group_by`, the groups that have conversations, largest first, or by id for assignees. Omitted if there are none.
+    CreateJoinToken:
+      type: object
+      description: Creates a token with which new machines can join the cluster.
+      additionalProperties: false
+      required: [id]
+      properties:
+        id:
+          type: string
+          minLength: 1
+          maxLength: 64
+          pattern: ^[A-Za-z0-9+.:@_-]*$
+          description: The id of the join token.
+        uses:
+          type: integer
+          minimum: 0
+          maximum: 32
+          nullable: true
+          description: The number of machines that can join with the token, at most 32. The default is 1.
+        ttl_seconds:
+          type: integer
+          minimum: 0
+          maximum: 604800
+          nullable: true
+          description: The lifetime of the token in seconds, at most 604800 (7 days). The default is 3600.
+        secret_sha256:
+          type: string
+          nullable: true
+          description: The SHA-256, as 64 hexadecimal digits, of a secret that you generated. The secret must be `rondo_` followed by 52 base32 characters. If omitted, the node generates a secret and returns it once.
     Credit:
       type: object
       required: [agent, reason, decision, inbox, restriction, expires_at]
@@ -33938,6 +34262,83 @@ components:
           type: string
           nullable: true
           description: The SHA-256, as 64 hexadecimal digits, of a secret that you generated. The secret must be `rondo_` followed by 52 base32 characters. If omitted, the node generates a secret and returns it once.
+    JoinCredentials:
+      type: object
+      description: What a new node needs to connect to the others.
+      required: [certificate, ca, ca_key, hosts, gossip]
+      properties:
+        certificate:
+          type: string
+          description: The node's certificate, followed by the CA's, in PEM format.
+        ca:
+          type: string
+          description: The trusted CA certificates, in PEM format.
+        ca_key:
+          type: string
+          description: The CA's private key, with which the node renews its certificate and admits others.
+        hosts:
+          type: array
+          items:
+            type: string
+          description: The host names that all nodes serve, such as that of a load balancer.
+        gossip:
+          $ref: '#/components/schemas/JoinGossip'
+    JoinGossip:
+      type: object
+      description: The gossip settings of a new node.
+      required: [join, label, secret_key, accept_keys]
+      properties:
+        join:
+          type: array
+          items:
+            type: string
+          description: The gossip addresses of the running nodes.
+        label:
+          type: string
+          description: The cluster's gossip label.
+        secret_key:
+          type: string
+          description: The gossip encryption key.
+        accept_keys:
+          type: array
+          items:
+            type: string
+          description: Further keys to accept during a key rotation.
+    JoinToken:
+      type: object
+      description: A join token.
+      required: [id, uses, used_by, expires_at]
+      properties:
+        id:
+          type: string
+        uses:
+          type: integer
+          minimum: 0
+          maximum: 4294967295
+          description: The number of machines that can join with the token, including those that have.
+        used_by:
+          type: array
+          items:
+            type: string
+          description: The ids of the nodes that have used the token.
+        expires_at:
+          type: string
+          format: date-time
+          nullable: true
+          description: When the token expires.
+    JoinTokenPage:
+      type: object
+      description: One page of a list.
+      required: [items, next_page_token]
+      properties:
+        items:
+          type: array
+          items:
+            $ref: '#/components/schemas/JoinToken'
+        next_page_token:
+          type: string
+          nullable: true
+          description: Send this as `page_token` to get the next page. Null on the last page.
     JumpStep:
       type: object
       description: Continues the run at a labelled step.
@@ -34306,6 +34707,35 @@ components:
           pattern: ^[A-Za-z0-9+.:@_-]*$
           nullable: true
           description: The id of the team to transfer the conversation to.
+    NewJoinToken:
+      type: object
+      description: A join token that was just created.
+      required: [id, uses, used_by, expires_at, token, ca_pin]
+      properties:
+        id:
+          type: string
+        uses:
+          type: integer
+          minimum: 0
+          maximum: 4294967295
+          description: The number of machines that can join with the token, including those that have.
+        used_by:
+          type: array
+          items:
+            type: string
+          description: The ids of the nodes that have used the token.
+        expires_at:
+          type: string
+          format: date-time
+          nullable: true
+          description: When the token expires.
+        token:
+          type: string
+          nullable: true
+          description: 'The value for `rondo join --token`: the secret, a dot and `ca_pin`. Null on a replay, or if you supplied the secret''s hash.'
+        ca_pin:
+          type: string
+          description: The SHA-256 of the CA's public key, by which a new machine recognises the cluster.
     NextEscalation:
       type: object
       description: The next escalation step that is due.
@@ -37151,6 +37581,13 @@ components:
           type: string
           nullable: true
           description: Send this as `page_token` to get the next page. Null on the last page.
+    RevokedJoinToken:
+      type: object
+      description: A join token that was revoked.
+      required: [id]
+      properties:
+        id:
+          type: string
     RingPlace:
       type: object
       description: The agent's position in one ring.
@@ -40411,6 +40848,20 @@ components:
           type: string
           nullable: true
           description: The idempotency key. If empty, it is derived from the batch's key, or generated if the batch has none. Messages and forms take no key, because their id deduplicates them.
+    httpapi.joinBody:
+      type: object
+      description: A machine's request to become a node.
+      additionalProperties: false
+      properties:
+        secret:
+          type: string
+          format: date-time
+          nullable: true
+          description: The part of the join token before the dot.
+        csr:
+          type: string
+          nullable: true
+          description: A certificate signing request in PEM format. Its common name is the new node's id.
     httpapi.passwordBody:
       type: object
       description: A new password.

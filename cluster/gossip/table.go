@@ -1,6 +1,8 @@
 package gossip
 
 import (
+	"maps"
+	"slices"
 	"sync"
 
 	"github.com/hashicorp/go-hclog"
@@ -19,13 +21,13 @@ type table struct {
 
 	mu       sync.Mutex
 	own      Meta
-	address  string
+	address  map[string]string // by node id
 	promised []byte
 	nodes    map[string]Meta
 }
 
 func newTable(self string, logger hclog.Logger) *table {
-	return &table{self: self, logger: logger, changed: make(chan struct{}, 1), nodes: map[string]Meta{}}
+	return &table{self: self, logger: logger, changed: make(chan struct{}, 1), nodes: map[string]Meta{}, address: map[string]string{}}
 }
 
 // setOwn sets this node's metadata after checking that it fits, including the hash.
@@ -45,7 +47,14 @@ func (t *table) setOwn(m Meta) error {
 func (t *table) ownAddress() string {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	return t.address
+	return t.address[t.self]
+}
+
+// Addresses returns the gossip addresses of the live nodes, including this one, sorted.
+func Addresses(g *Gossip) []string {
+	g.table.mu.Lock()
+	defer g.table.mu.Unlock()
+	return slices.Sorted(maps.Values(g.table.address))
 }
 
 func (t *table) members() []Meta {
@@ -96,10 +105,7 @@ func (t *table) note(n *memberlist.Node) {
 		t.logger.Warn("too many gossip members; ignoring a node", "node", n.Name, "max", maxMembers)
 		return
 	}
-	if n.Name == t.self {
-		// A memberlist.Node is safe to read only during this callback.
-		t.address = n.Address()
-	}
+	t.address[n.Name] = n.Address() // a memberlist.Node is safe to read only during this callback
 	t.nodes[n.Name] = m
 	t.tell()
 }
@@ -115,6 +121,9 @@ func (t *table) NotifyLeave(n *memberlist.Node) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	delete(t.nodes, n.Name)
+	if n.Name != t.self {
+		delete(t.address, n.Name)
+	}
 	t.tell()
 }
 

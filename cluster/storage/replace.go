@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"time"
 )
 
@@ -58,6 +59,34 @@ func Replace(dir string, f Foundation) (kept string, err error) {
 		return "", errors.Join(err, os.RemoveAll(founding))
 	}
 	return kept, swap(dir, kept)
+}
+
+// SetAside empties dir for a new node by moving its contents to the subdirectory kept, which is
+// never deleted automatically. It fails if a node is running there.
+func SetAside(dir string) (kept string, err error) {
+	lock, err := lockDir(dir)
+	if err != nil {
+		return "", err
+	}
+	defer func() { err = errors.Join(err, lock.release(), KeepOwner(dir)) }()
+	entries, err := os.ReadDir(dir)
+	kept = keptStart + time.Now().UTC().Format("20060102T150405.000Z")
+	if err := errors.Join(err, os.Mkdir(filepath.Join(dir, kept), dirMode)); err != nil {
+		return "", fmt.Errorf("keep the old state: %w", err)
+	}
+	var names []string
+	for _, e := range entries {
+		if name := e.Name(); name != lockFile && name != nodeIDFile && name != "lost+found" && !strings.HasPrefix(name, keptStart) {
+			names = append(names, name)
+		}
+	}
+	// The node id goes last, so that an interrupted move is still recognised as a node's data.
+	for _, name := range append(names, nodeIDFile) {
+		if err := os.Rename(filepath.Join(dir, name), filepath.Join(dir, kept, name)); err != nil {
+			return "", fmt.Errorf("keep the old state: %w", err)
+		}
+	}
+	return kept, errors.Join(syncDir(filepath.Join(dir, kept)), syncDir(dir))
 }
 
 func (f Foundation) check() error {

@@ -24,6 +24,7 @@ import (
 	"github.com/rondohq/rondo/cmd/rondo/dev"
 	"github.com/rondohq/rondo/cmd/rondo/events"
 	"github.com/rondohq/rondo/cmd/rondo/importcmd"
+	"github.com/rondohq/rondo/cmd/rondo/joincmd"
 	"github.com/rondohq/rondo/cmd/rondo/manifest"
 	"github.com/rondohq/rondo/cmd/rondo/nouncmd"
 	"github.com/rondohq/rondo/cmd/rondo/preset"
@@ -56,6 +57,7 @@ func rootCommand() *cobra.Command {
 		serverCommand(), dev.Command(), configcmd.Command(), tlscmd.Command(), versionCommand(), manCommand(), cli.SpeakTLS(clustercmd.Command()), cli.SpeakTLS(replay.Command(hours.Load)),
 		cli.SpeakTLS(events.Command(replay.DevServers)), cli.SpeakTLS(snapshot.Command()),
 		recoverycmd.RestoreCommand(), recoverycmd.RecoverCommand(),
+		joincmd.InitCommand(), joincmd.JoinCommand(),
 	} {
 		cli.Careful(cmd)
 		root.AddCommand(cmd)
@@ -65,6 +67,7 @@ func rootCommand() *cobra.Command {
 	}
 	calling := append(nouncmd.Commands(replay.DevServers), manifest.Commands(replay.DevServers)...)
 	calling = append(calling, accesscmd.Commands(replay.DevServers)...)
+	calling = append(calling, joincmd.TokenCommand(replay.DevServers))
 	for _, cmd := range append(calling, conformance.Command(replay.DevServers, presetForCases), preset.Command(replay.DevServers), importcmd.Command(replay.DevServers), batchcmd.Command(replay.DevServers), auditcmd.Command(replay.DevServers), backupcmd.Command(replay.DevServers), debugcmd.Command(replay.DevServers), topcmd.Command(replay.DevServers), reportcmd.Command(replay.DevServers), verify.Command(replay.DevServers)) {
 		root.AddCommand(cli.SpeakTLS(cmd))
 	}
@@ -75,7 +78,7 @@ func rootCommand() *cobra.Command {
 // elsewhere maps commonly guessed command names to a hint.
 var elsewhere = map[string]string{
 	"status": "use rondo cluster status for nodes, or rondo conversation list for conversations",
-	"start":  "use rondo server to run a node, or rondo dev to run a local cluster",
+	"start":  "use rondo init to create a cluster, rondo server to run a node, or rondo dev to run a local cluster",
 	"user":   "users are called agents; use rondo agent list",
 	"users":  "users are called agents; use rondo agent list",
 	"nodes":  "use rondo cluster status to list the nodes",

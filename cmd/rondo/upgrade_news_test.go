@@ -23,6 +23,7 @@ var novelties = []novelty{
 	{2, skipATurn},
 	{2, letAProgramIn},
 	{2, signIn},
+	{8, admitAMachine},
 	{3, sayTheCountry},
 	{3, bindPeople},
 	{4, changeSeveral},

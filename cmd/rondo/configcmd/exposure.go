@@ -86,7 +86,7 @@ func readableSecret(n node) (hits []hit) {
 }
 
 func readableKey(n node) (hits []hit) {
-	for _, f := range []tlsfiles.File{{Setting: "http.tls_key", Path: n.HTTP.Key}, {Setting: "cluster.tls_key", Path: n.Cluster.Key}} {
+	for _, f := range []tlsfiles.File{{Setting: "http.tls_key", Path: n.HTTP.Key}, {Setting: "cluster.tls_key", Path: n.Cluster.Key}, {Setting: "cluster.tls_ca_key", Path: n.Cluster.CAKey}} {
 		if f.Path != "" && readableByAll(f.Path) {
 			hits = append(hits, hit{f.Setting, []any{f.Path}})
 		}
@@ -119,9 +119,15 @@ func (n node) certificates() []tlsfiles.Files {
 	})
 }
 
+// renews reports whether the node replaces a certificate itself when it is about to expire or
+// lacks a name.
+func (n node) renews(f tlsfiles.Files) bool {
+	return n.Cluster.CAKey != "" && f.Certificate.Path == n.Cluster.Cert
+}
+
 func certificateEnds(n node) (hits []hit) {
 	for _, f := range n.certificates() {
-		if r, err := f.Read(n.now); err == nil && r.Certificate.Leaf.NotAfter.Sub(n.now) < server.ExpiryNotice {
+		if r, err := f.Read(n.now); err == nil && !n.renews(f) && r.Certificate.Leaf.NotAfter.Sub(n.now) < server.ExpiryNotice {
 			hits = append(hits, hit{f.Certificate.Setting, []any{r.Certificate.Leaf.NotAfter.UTC().Format(time.DateOnly)}})
 		}
 	}
@@ -134,7 +140,7 @@ func certificateName(n node) []hit {
 	host, _, err := net.SplitHostPort(cmp.Or(n.HTTP.Advertise, n.HTTP.Listen))
 	for _, f := range n.certificates() {
 		r, errRead := f.Read(n.now)
-		if f.Certificate.Setting == "http.tls_cert" && err == nil && errRead == nil && r.Certificate.Leaf.VerifyHostname(host) != nil {
+		if f.Certificate.Setting == "http.tls_cert" && err == nil && errRead == nil && !n.renews(f) && r.Certificate.Leaf.VerifyHostname(host) != nil {
 			return found("http.tls_cert", host, n.NodeID)
 		}
 	}

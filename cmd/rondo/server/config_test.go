@@ -44,6 +44,7 @@ var samples = map[string][3]string{
 	"cluster.tls":                     {"optional", "required", "optional"},
 	"cluster.tls_cert":                {"/a.crt", "/b.crt", "/c.crt"},
 	"cluster.tls_key":                 {"/a.key", "/b.key", "/c.key"},
+	"cluster.tls_ca_key":              {"/a.key", "/b.key", "/c.key"},
 	"cluster.tls_ca":                  {"/a.crt", "/b.crt", "/c.crt"},
 	"raft.heartbeat_ms":               {"301", "302", "303"},
 	"raft.election_ms":                {"401", "402", "403"},

@@ -27,9 +27,9 @@ func openTrust(c Config) (t trust, err error) {
 }
 
 // among adds the other nodes as peers.
-func (t trust) among(group *cluster.Group, c Config, hosts func() egress.Hosts) httpapi.Trust {
-	t.Hosts = hosts
-	t.Neighbours = neighbours{group, fsm.NodeID(c.NodeID)}
+func (t trust) among(node *cluster.Node, config *reloader, hosts func() egress.Hosts) httpapi.Trust {
+	t.Hosts, t.Authority = hosts, authorityOf(config, node)
+	t.Neighbours = neighbours{node.Group(), fsm.NodeID(config.began.NodeID)}
 	return t.Trust
 }
 

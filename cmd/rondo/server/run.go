@@ -45,7 +45,7 @@ type Supervision struct {
 // Run runs a node until ctx ends, its supervisor exits, or a fatal error occurs. It returns nil
 // only after a graceful shutdown. It logs to log.
 func Run(ctx context.Context, c Config, version string, log io.Writer, sup Supervision) error {
-	if err := c.findNodeID(); err != nil {
+	if err := identify(&c); err != nil {
 		return err
 	}
 	logger, lines := openLog(&c, log)
@@ -79,7 +79,7 @@ func Run(ctx context.Context, c Config, version string, log io.Writer, sup Super
 	defer stopWaiting()
 	handler, err := httpapi.New(httpapi.Options{
 		Cluster: b, Stopping: stopping, Logger: logger.Named("http"), Registry: registry, MetricsHandler: metricsHandler, Version: version, Operator: members,
-		Copies: httpapi.Copies{WriteSnapshot: archive.Write, Backups: reload.backups}, Access: accessOptions(c, logger), Trust: trusted.among(node.Group(), c, hooks.caller.Hosts), Audit: trail,
+		Copies: httpapi.Copies{WriteSnapshot: archive.Write, Backups: reload.backups}, Access: accessOptions(c, logger), Trust: trusted.among(node, reload, hooks.caller.Hosts), Audit: trail,
 		Events: reload.events(stopping), Rates: reload.rates, WebhookAllowed: hooks.caller.Allow, Presets: preset.Source{}, Insight: insight{reload, lines},
 	})
 	if err != nil {
@@ -130,6 +130,7 @@ func runBesides(stopping context.Context, b *backend, hooks *hooks, reload *relo
 	reload.backups.start(stopping, leader)
 	go reload.run(stopping, sup, b.group, hooks)
 	go b.host.look(stopping, &reload.began, b.group, sup.Alive != nil)
+	go keepRenewed(stopping, &reload.began, b.group.Members.Standing, reload.logger.Named("tls"))
 	go b.secured.warn(stopping, reload.logger.Named("tls"))
 }
 

@@ -92,6 +92,7 @@ var settings = slices.Concat([]setting{
 	text("cluster.tls_cert", "certificate of this node (PEM file); one of its names must be node_id; reloaded when the file changes", func(c *Config) *string { return &c.Cluster.Cert }),
 	text("cluster.tls_key", "private key of cluster.tls_cert", func(c *Config) *string { return &c.Cluster.Key }),
 	text("cluster.tls_ca", "CA certificates (PEM file) that sign node certificates", func(c *Config) *string { return &c.Cluster.CA }),
+	text("cluster.tls_ca_key", "private key of a CA in cluster.tls_ca (PEM file); the node then renews cluster.tls_cert itself and serves rondo join", func(c *Config) *string { return &c.Cluster.CAKey }),
 	text("gossip.listen", "listen address for gossip; empty disables gossip", func(c *Config) *string { return &c.Gossip.Listen }),
 	text("gossip.advertise", "gossip address to advertise to other nodes; default: gossip.listen", func(c *Config) *string { return &c.Gossip.Advertise }),
 	{"gossip.join", "gossip addresses of some other nodes, comma-separated", func(c *Config, v string) error {

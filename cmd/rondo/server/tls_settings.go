@@ -33,6 +33,8 @@ type ClusterTLS struct {
 	Cert string `toml:"tls_cert"`
 	Key  string `toml:"tls_key"`
 	CA   string `toml:"tls_ca"`
+
+	CAKey string `toml:"tls_ca_key"` // "" disables renewal and rondo join; see authority.go
 }
 
 // GossipKeys configures gossip encryption. Each key is 16, 24 or 32 bytes in base64.
@@ -65,6 +67,11 @@ func (t ClusterTLS) files() tlsfiles.Files {
 func (c *Config) checkTLS() (errs []error) {
 	add := func(format string, args ...any) { errs = append(errs, fmt.Errorf(format, args...)) }
 	h, n := c.HTTP.HTTPTLS, c.Cluster.ClusterTLS
+	// A certificate that is due may have expired while the node was off. Run renews it first.
+	due, err := renewal(c, time.Now())
+	if err != nil {
+		return []error{err}
+	}
 	if h.TLS != tlsOptional && h.TLS != tlsRequired {
 		add("http.tls is %q: use optional or required; without http.tls_cert the port serves plain HTTP", h.TLS)
 	}
@@ -78,17 +85,21 @@ func (c *Config) checkTLS() (errs []error) {
 		add("%s requires http.tls_cert, the certificate file of this node", set)
 	case h.Key == "":
 		add("http.tls_cert requires http.tls_key, the private key file")
+	case due != nil && h.Cert == n.Cert:
 	default:
 		if _, err := h.files().Read(time.Now()); err != nil {
 			errs = append(errs, mistakes(err)...)
 		}
 	}
 	switch {
+	case n.TLS == tlsOff && n.CAKey != "":
+		add(`cluster.tls_ca_key requires cluster.tls = "required"`)
 	case n.TLS == tlsOff:
 	case n.TLS != tlsOptional && n.TLS != tlsRequired:
 		add("cluster.tls is %q: use off, optional or required", n.TLS)
 	case n.Cert == "" || n.Key == "" || n.CA == "":
 		add("cluster.tls is %q, which requires cluster.tls_cert, cluster.tls_key and cluster.tls_ca (create them with rondo tls node)", n.TLS)
+	case due != nil:
 	default:
 		r, err := n.files().Read(time.Now())
 		if err == nil && c.NodeID != autoNodeID {

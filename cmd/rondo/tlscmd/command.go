@@ -2,12 +2,13 @@
 // certificates for a small deployment.
 //
 // It works offline. Certificates from any other CA also work if they have the properties that
-// issue.go sets.
+// package pki sets.
 //
-// Start with this file, then issue.go (certificate contents) and pair.go (files).
+// Start with this file, then pair.go (files).
 package tlscmd
 
 import (
+	"crypto/x509"
 	"fmt"
 	"io"
 	"path/filepath"
@@ -17,6 +18,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/rondohq/rondo/cmd/rondo/cli"
+	"github.com/rondohq/rondo/cmd/rondo/pki"
 )
 
 const commandHelp = `Create TLS certificates: first a certificate authority (CA), then one certificate
@@ -25,7 +27,8 @@ mTLS. Files are written to --dir in PEM format. Private keys are readable only b
 their owner.
 
 Keep ca.key away from nodes and clients: anyone who has it can impersonate a node.
-To enable TLS on a running cluster, see deploy/TLS.md.`
+To enable TLS on a running cluster, see deploy/TLS.md. For a new cluster, rondo init
+and rondo join create and renew all certificates for you.`
 
 const commandExamples = `  rondo tls ca
   rondo tls node n1 --host 10.0.0.1 --host n1.example.com
@@ -54,7 +57,7 @@ func (p *place) ca() *cobra.Command {
 		Short: "Create a certificate authority (CA), valid for 10 years",
 		Args:  cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			made, err := newAuthority(time.Now())
+			made, err := pki.NewAuthority(time.Now())
 			if err != nil {
 				return err
 			}
@@ -65,7 +68,7 @@ func (p *place) ca() *cobra.Command {
 Next, create a certificate for each node, with the host names and addresses that clients use:
 
   rondo tls node n1 --host 10.0.0.1%s
-`, p.path(authorityName, certificateEnd), day(made.certificate.NotAfter), p.path(authorityName, keyEnd), p.flag())
+`, p.path(authorityName, certificateEnd), day(made.Certificate.NotAfter), p.path(authorityName, keyEnd), p.flag())
 		},
 	}
 }
@@ -81,9 +84,9 @@ func (p *place) node() *cobra.Command {
 	cmd.Flags().StringArrayVar(&hosts, "host", nil, "host name or IP address that clients use for the node (repeatable); localhost is always included")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		id := args[0]
-		template, err := forNode(id, hosts)
+		template, err := pki.ForNode(id, hosts)
 		if err != nil {
-			return err
+			return cli.Usage("%w", err)
 		}
 		made, err := p.issue(id, template)
 		if err != nil {
@@ -101,7 +104,7 @@ tls = "required"          # on a running cluster without TLS, use "optional" fir
 tls_cert = %q
 tls_key = %q
 tls_ca = %q
-`, p.path(id, certificateEnd), id, day(made.certificate.NotAfter), strings.Join(namesOf(made.certificate), ", "), p.path(authorityName, certificateEnd),
+`, p.path(id, certificateEnd), id, day(made.Certificate.NotAfter), strings.Join(pki.NamesOf(made.Certificate), ", "), p.path(authorityName, certificateEnd),
 			p.full(id, certificateEnd), p.full(id, keyEnd), p.full(id, certificateEnd), p.full(id, keyEnd), p.full(authorityName, certificateEnd))
 	}
 	return cmd
@@ -114,7 +117,7 @@ func (p *place) client() *cobra.Command {
 		Args:  cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			name := args[0]
-			made, err := p.issue(name, forClient(name))
+			made, err := p.issue(name, pki.ForClient(name))
 			if err != nil {
 				return err
 			}
@@ -126,24 +129,29 @@ tls_client_ca = %q
 To use the certificate:
 
   rondo cluster status --server https://n1:4600 --tls-ca %s --tls-cert %s --tls-key %s
-`, p.path(name, certificateEnd), name, day(made.certificate.NotAfter), p.full(authorityName, certificateEnd),
+`, p.path(name, certificateEnd), name, day(made.Certificate.NotAfter), p.full(authorityName, certificateEnd),
 				p.path(authorityName, certificateEnd), p.path(name, certificateEnd), p.path(name, keyEnd))
 		},
 	}
 }
 
 // issue signs a certificate with the CA and writes it to disk.
-func (p *place) issue(name string, template *template) (pair, error) {
+func (p *place) issue(name string, template *x509.Certificate) (pki.Pair, error) {
 	if err := checkName(name); err != nil {
-		return pair{}, err
+		return pki.Pair{}, err
 	}
 	authority, err := p.readAuthority()
 	if err != nil {
-		return pair{}, err
+		return pki.Pair{}, err
 	}
-	made, err := authority.sign(template, time.Now())
+	var made pki.Pair
+	if made.Key, err = pki.NewKey(); err != nil {
+		return pki.Pair{}, err
+	}
+	now := time.Now()
+	made.Certificate, err = authority.Sign(template, made.Key.Public(), now, now.AddDate(1, 0, 0))
 	if err != nil {
-		return pair{}, err
+		return pki.Pair{}, err
 	}
 	return made, p.write(name, made)
 }

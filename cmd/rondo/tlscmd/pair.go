@@ -1,17 +1,13 @@
 package tlscmd
 
 import (
-	"crypto"
-	"crypto/tls"
-	"crypto/x509"
-	"encoding/pem"
 	"errors"
 	"fmt"
 	"io/fs"
 	"os"
-	"path/filepath"
 
 	"github.com/rondohq/rondo/cmd/rondo/cli"
+	"github.com/rondohq/rondo/cmd/rondo/pki"
 )
 
 // The names of files.
@@ -21,15 +17,11 @@ const (
 	keyEnd         = ".key"
 )
 
-const (
-	ownerOnly = 0o600
-	forAll    = 0o644
-	ownerDir  = 0o700
-)
+const ownerDir = 0o700
 
 // write stores a certificate and its private key, each atomically. Existing files are replaced
 // only with --force.
-func (p *place) write(name string, made pair) error {
+func (p *place) write(name string, made pki.Pair) error {
 	for _, end := range []string{certificateEnd, keyEnd} {
 		switch _, err := os.Lstat(p.path(name, end)); {
 		case err == nil && !p.force:
@@ -41,47 +33,25 @@ func (p *place) write(name string, made pair) error {
 	if err := os.MkdirAll(p.dir, ownerDir); err != nil {
 		return fmt.Errorf("create --dir: %w", err)
 	}
-	key, err := x509.MarshalPKCS8PrivateKey(made.key)
-	if err != nil {
-		return fmt.Errorf("encode the private key: %w", err)
-	}
-	if err := put(p.path(name, keyEnd), "PRIVATE KEY", key, ownerOnly); err != nil {
-		return err
-	}
-	return put(p.path(name, certificateEnd), "CERTIFICATE", made.certificate.Raw, forAll)
-}
-
-// put replaces a file atomically, because a node may be reading it.
-func put(path, kind string, content []byte, mode fs.FileMode) (err error) {
-	f, err := os.CreateTemp(filepath.Dir(path), ".*"+filepath.Base(path)) // created with mode 0600
-	if err != nil {
-		return fmt.Errorf("write %s: %w", path, err)
-	}
-	defer func() {
-		if err != nil {
-			err = errors.Join(fmt.Errorf("write %s: %w", path, err), os.Remove(f.Name()))
-		}
-	}()
-	err = errors.Join(pem.Encode(f, &pem.Block{Type: kind, Bytes: content}), f.Chmod(mode), f.Sync(), f.Close())
+	key, err := pki.EncodeKey(made.Key)
 	if err != nil {
 		return err
 	}
-	return os.Rename(f.Name(), path)
+	if err := pki.WriteFile(p.path(name, keyEnd), key, pki.Private); err != nil {
+		return err
+	}
+	return pki.WriteFile(p.path(name, certificateEnd), pki.EncodeCertificates(made.Certificate), pki.Public)
 }
 
 // readAuthority loads the CA from ca.crt and ca.key, which need not come from rondo tls ca.
-func (p *place) readAuthority() (pair, error) {
+func (p *place) readAuthority() (pki.Pair, error) {
 	certificate, key := p.path(authorityName, certificateEnd), p.path(authorityName, keyEnd)
-	read, err := tls.LoadX509KeyPair(certificate, key)
-	if errors.Is(err, fs.ErrNotExist) {
-		return pair{}, cli.Usage("signing requires %s and %s: create them with rondo tls ca%s, or specify their directory with --dir", certificate, key, p.flag())
+	ca, err := pki.ReadAuthority(certificate, key)
+	switch {
+	case errors.Is(err, fs.ErrNotExist):
+		return ca, cli.Usage("signing requires %s and %s: create them with rondo tls ca%s, or specify their directory with --dir", certificate, key, p.flag())
+	case err != nil:
+		return ca, fmt.Errorf("%w: specify the CA's directory with --dir", err)
 	}
-	if err != nil {
-		return pair{}, fmt.Errorf("read the CA from %s and %s: %w", certificate, key, err)
-	}
-	signer, ok := read.PrivateKey.(crypto.Signer)
-	if !ok || !read.Leaf.IsCA {
-		return pair{}, fmt.Errorf("%s is the certificate of %q, which is not a CA: specify the CA's directory with --dir", certificate, read.Leaf.Subject.CommonName)
-	}
-	return pair{read.Leaf, signer}, nil
+	return ca, nil
 }

@@ -1,0 +1,133 @@
+package pki
+
+import (
+	"crypto"
+	"crypto/x509"
+	"encoding/pem"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+)
+
+// File modes of private keys and certificates.
+const (
+	Private fs.FileMode = 0o600
+	Public  fs.FileMode = 0o644
+)
+
+// EncodeCertificates returns certificates in PEM format.
+func EncodeCertificates(list ...*x509.Certificate) (text []byte) {
+	for _, c := range list {
+		text = append(text, pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: c.Raw})...)
+	}
+	return text
+}
+
+// EncodeKey returns a private key in PEM format.
+func EncodeKey(key crypto.Signer) ([]byte, error) {
+	raw, err := x509.MarshalPKCS8PrivateKey(key)
+	if err != nil {
+		return nil, fmt.Errorf("encode the private key: %w", err)
+	}
+	return pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: raw}), nil
+}
+
+// ParseCertificates returns the certificates in PEM text, of which there must be at least one.
+func ParseCertificates(text []byte) (list []*x509.Certificate, err error) {
+	for block, rest := pem.Decode(text); block != nil; block, rest = pem.Decode(rest) {
+		if block.Type != "CERTIFICATE" {
+			continue
+		}
+		c, err := x509.ParseCertificate(block.Bytes)
+		if err != nil {
+			return nil, fmt.Errorf("certificate %d is corrupt (%w); copy the file again", len(list)+1, err)
+		}
+		list = append(list, c)
+	}
+	if len(list) == 0 {
+		return nil, errors.New("no certificate found; the file must be in PEM format, with the line -----BEGIN CERTIFICATE-----")
+	}
+	return list, nil
+}
+
+// ParseKey returns the first private key in PEM text.
+func ParseKey(text []byte) (crypto.Signer, error) {
+	for block, rest := pem.Decode(text); block != nil; block, rest = pem.Decode(rest) {
+		if key, err := x509.ParsePKCS8PrivateKey(block.Bytes); err == nil {
+			if signer, ok := key.(crypto.Signer); ok {
+				return signer, nil
+			}
+		}
+		if key, err := x509.ParseECPrivateKey(block.Bytes); err == nil {
+			return key, nil
+		}
+		if key, err := x509.ParsePKCS1PrivateKey(block.Bytes); err == nil {
+			return key, nil
+		}
+	}
+	return nil, errors.New("not an unencrypted private key in PEM format")
+}
+
+// ParseAuthority returns the CA in bundle that key belongs to. A bundle has several during a
+// rotation.
+func ParseAuthority(bundle, key []byte) (Pair, error) {
+	signer, err := ParseKey(key)
+	if err != nil {
+		return Pair{}, err
+	}
+	list, err := ParseCertificates(bundle)
+	if err != nil {
+		return Pair{}, err
+	}
+	for _, c := range list {
+		public, ok := c.PublicKey.(interface{ Equal(crypto.PublicKey) bool })
+		switch {
+		case !ok || !public.Equal(signer.Public()):
+		case !c.IsCA:
+			return Pair{}, fmt.Errorf("it is the certificate of %q, which is not a CA", c.Subject.CommonName)
+		default:
+			return Pair{c, signer}, nil
+		}
+	}
+	return Pair{}, errors.New("the private key does not match the certificate")
+}
+
+// ReadAuthority is ParseAuthority for two files.
+func ReadAuthority(bundleFile, keyFile string) (Pair, error) {
+	bundle, errBundle := os.ReadFile(bundleFile)
+	key, errKey := os.ReadFile(keyFile)
+	var ca Pair
+	err := errBundle
+	if err == nil {
+		err = errKey
+	}
+	if err == nil {
+		ca, err = ParseAuthority(bundle, key)
+	}
+	if err != nil {
+		return Pair{}, fmt.Errorf("read the CA from %s and %s: %w", bundleFile, keyFile, err)
+	}
+	return ca, nil
+}
+
+// WriteFile replaces a file atomically, because a node may be reading it. prepare can change the
+// new file's owner before the file appears.
+func WriteFile(path string, content []byte, mode fs.FileMode, prepare ...func(*os.File) error) error {
+	f, err := os.CreateTemp(filepath.Dir(path), ".*"+filepath.Base(path)) // created with mode 0600
+	if err != nil {
+		return fmt.Errorf("write %s: %w", path, err)
+	}
+	_, err = f.Write(content)
+	for _, do := range prepare {
+		err = errors.Join(err, do(f))
+	}
+	if err = errors.Join(err, f.Chmod(mode), f.Sync(), f.Close()); err == nil {
+		err = os.Rename(f.Name(), path)
+	}
+	if err != nil {
+		return errors.Join(fmt.Errorf("write %s: %w", path, err), os.Remove(f.Name()))
+	}
+	return nil
+}

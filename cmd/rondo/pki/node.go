@@ -1,0 +1,62 @@
+package pki
+
+import (
+	"crypto"
+	"crypto/rand"
+	"crypto/x509"
+	"encoding/pem"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/rondohq/rondo/cluster/wire"
+)
+
+// A self-renewing certificate is renewed halfway through its life, which leaves two weeks for
+// retries before the expiry warnings start.
+const (
+	nodeLife  = 90 * 24 * time.Hour
+	renewWith = nodeLife / 2
+)
+
+// SignNode creates the self-renewing certificate of a node. It is valid for that node id alone,
+// and not as an API client certificate, so removing the node leaves it no access.
+func (ca Pair) SignNode(id string, hosts []string, public crypto.PublicKey, now time.Time) (*x509.Certificate, error) {
+	t, err := ForNode(id, hosts)
+	if err != nil {
+		return nil, err
+	}
+	t.Subject.OrganizationalUnit = []string{wire.OneNode}
+	t.ExtKeyUsage = []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth}
+	return ca.Sign(t, public, now, now.Add(nodeLife))
+}
+
+// Renewed returns a replacement for a node's certificate, with the same key, its names and hosts.
+// It returns nil if old is good enough: signed by ca, valid for hosts, and far from expiry.
+func (ca Pair) Renewed(old *x509.Certificate, id string, hosts []string, now time.Time) (*x509.Certificate, error) {
+	ending := old.NotAfter.Sub(now) < renewWith && old.NotAfter.Before(ca.Certificate.NotAfter)
+	unnamed := slices.ContainsFunc(hosts, func(host string) bool { return old.VerifyHostname(host) != nil })
+	if !ending && !unnamed && !now.Before(old.NotBefore) && old.CheckSignatureFrom(ca.Certificate) == nil {
+		return nil, nil
+	}
+	return ca.SignNode(id, append(NamesOf(old), hosts...), old.PublicKey, now)
+}
+
+// NewRequest returns a certificate signing request (CSR) for a node, in PEM format.
+func NewRequest(id string, hosts []string, key crypto.Signer) (string, error) {
+	t, err := ForNode(id, hosts)
+	if err != nil {
+		return "", err
+	}
+	raw, err := x509.CreateCertificateRequest(rand.Reader, &x509.CertificateRequest{Subject: t.Subject, DNSNames: t.DNSNames, IPAddresses: t.IPAddresses}, key)
+	if err != nil {
+		return "", fmt.Errorf("create a certificate signing request: %w", err)
+	}
+	return string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE REQUEST", Bytes: raw})), nil
+}
+
+// SignRequest answers a CSR, whose signature the caller has checked. Only its common name, hosts
+// and public key are used, so it cannot ask for further rights.
+func (ca Pair) SignRequest(r *x509.CertificateRequest, now time.Time) (*x509.Certificate, error) {
+	return ca.SignNode(r.Subject.CommonName, names(r.DNSNames, r.IPAddresses), r.PublicKey, now)
+}

@@ -1,0 +1,172 @@
+package server
+
+import (
+	"cmp"
+	"context"
+	"crypto/tls"
+	"crypto/x509"
+	"errors"
+	"fmt"
+	"net"
+	"os"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/hashicorp/go-hclog"
+
+	"github.com/rondohq/rondo/cluster"
+	"github.com/rondohq/rondo/cluster/wire"
+	"github.com/rondohq/rondo/cmd/rondo/pki"
+	"github.com/rondohq/rondo/httpapi"
+)
+
+// A node with cluster.tls_ca_key is a copy of the cluster's certificate authority (CA). It renews
+// its own certificate without a quorum or any other node, and signs those of joining nodes.
+//
+// Invariant: the CA's private key is never in the replicated state, so no snapshot, backup or
+// log entry contains it.
+
+// renewEvery is how often a running node checks whether its certificate is due.
+const renewEvery = time.Minute
+
+// renewal returns the node's next certificate chain in PEM format, or nil if none is due.
+func renewal(c *Config, now time.Time) ([]byte, error) {
+	t := c.Cluster.ClusterTLS
+	if t.CAKey == "" || t.CA == "" || t.Cert == "" || !t.encrypts() {
+		return nil, nil
+	}
+	ca, err := pki.ReadAuthority(t.CA, t.CAKey)
+	if err != nil {
+		return nil, fmt.Errorf("cluster.tls_ca_key: %w; specify the private key of a CA in cluster.tls_ca", err)
+	}
+	text, err := os.ReadFile(t.Cert)
+	var chain []*x509.Certificate
+	if err == nil {
+		chain, err = pki.ParseCertificates(text)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("cluster.tls_cert: %s: %w", t.Cert, err)
+	}
+	old, id := chain[0], c.NodeID
+	if id == autoNodeID {
+		id = old.Subject.CommonName
+	}
+	if !wire.Names(old, id) { // a new id needs a join token
+		return nil, fmt.Errorf("cluster.tls_cert: %s is the certificate of %q, but this node is %q; to give the machine a new id, run rondo join --replace", t.Cert, old.Subject.CommonName, id)
+	}
+	fresh, err := ca.Renewed(old, id, certifiedHosts(c), now)
+	switch {
+	case err != nil:
+		return nil, fmt.Errorf("cluster.tls_ca: %w", err)
+	case fresh == nil && slices.ContainsFunc(chain, ca.Certificate.Equal):
+		return nil, nil
+	}
+	text = pki.EncodeCertificates(cmp.Or(fresh, old), ca.Certificate) // rondo join finds the pinned CA in the chain
+	key, err := os.ReadFile(t.Key)
+	if err == nil {
+		_, err = tls.X509KeyPair(text, key)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("cluster.tls_key: %s: %w; specify the private key of cluster.tls_cert", t.Key, err)
+	}
+	return text, nil
+}
+
+// certifiedHosts returns the names that the node's certificate must have.
+func certifiedHosts(c *Config) (hosts []string) {
+	for _, address := range append([]string{cmp.Or(c.HTTP.Advertise, c.HTTP.Listen)}, c.HTTP.AllowedHosts...) {
+		if host, _, err := net.SplitHostPort(address); err == nil {
+			address = host
+		}
+		hosts = append(hosts, strings.Trim(address, "[]."))
+	}
+	return hosts
+}
+
+// renew replaces the node's certificate if it is due. The ports reload the file by themselves.
+func renew(c *Config, now time.Time) error {
+	chain, err := renewal(c, now)
+	if chain == nil {
+		return err
+	}
+	return pki.WriteFile(c.Cluster.Cert, chain, pki.Public)
+}
+
+// identify gives a starting node a valid certificate, if it renews its own, and resolves its id.
+// A failed renewal is left to keepRenewed while the old certificate is still usable.
+func identify(c *Config) error {
+	if err := renew(c, time.Now()); err != nil {
+		if _, unusable := c.Cluster.files().Read(time.Now()); unusable != nil {
+			return fmt.Errorf("renew the node's certificate: %w", err)
+		}
+	}
+	return c.findNodeID()
+}
+
+// keepRenewed renews the node's certificate until ctx ends or the node is removed from its
+// cluster. It logs a lasting failure once an hour.
+func keepRenewed(ctx context.Context, c *Config, standing func() error, logger hclog.Logger) {
+	ticker := time.NewTicker(renewEvery)
+	defer ticker.Stop()
+	var warned time.Time
+	for standing() == nil {
+		if err := renew(c, time.Now()); err != nil && time.Since(warned) >= time.Hour {
+			warned = time.Now()
+			logger.Warn("failed to renew the node's certificate", "error", err)
+		}
+		select {
+		case <-ticker.C:
+		case <-ctx.Done():
+			return
+		}
+	}
+}
+
+// authority implements httpapi.Authority. It reads the files for each request, so it follows a
+// rotation of the CA or the gossip key.
+type authority struct {
+	config *reloader
+	node   *cluster.Node
+}
+
+// authorityOf returns nil if the node cannot admit others.
+func authorityOf(r *reloader, node *cluster.Node) httpapi.Authority {
+	if c := r.began; c.Cluster.CAKey == "" || c.Gossip.Listen == "" || !sealed(&c) {
+		return nil
+	}
+	return authority{r, node}
+}
+
+// Pin implements httpapi.Authority.
+func (a authority) Pin() (string, error) {
+	t := a.config.began.Cluster
+	ca, err := pki.ReadAuthority(t.CA, t.CAKey)
+	if err != nil {
+		return "", err
+	}
+	return pki.Pin(ca.Certificate), nil
+}
+
+// Admit implements httpapi.Authority.
+func (a authority) Admit(request *x509.CertificateRequest) (httpapi.JoinCredentials, error) {
+	began, now := &a.config.began, a.config.now.Load()
+	bundle, errBundle := os.ReadFile(began.Cluster.CA)
+	key, errKey := os.ReadFile(began.Cluster.CAKey)
+	ca, err := pki.ParseAuthority(bundle, key)
+	if err := errors.Join(errBundle, errKey, err); err != nil {
+		return httpapi.JoinCredentials{}, fmt.Errorf("read the CA: %w", err)
+	}
+	made, err := ca.SignRequest(request, time.Now())
+	if err != nil {
+		return httpapi.JoinCredentials{}, err
+	}
+	return httpapi.JoinCredentials{
+		Certificate: string(pki.EncodeCertificates(made, ca.Certificate)), CA: string(bundle), CAKey: string(key),
+		Hosts: append([]string{}, now.HTTP.AllowedHosts...),
+		Gossip: httpapi.JoinGossip{
+			Join: cluster.GossipAddresses(a.node), Label: began.Gossip.Label,
+			SecretKey: now.Gossip.SecretKey, AcceptKeys: append([]string{}, now.Gossip.AcceptKeys...),
+		},
+	}, nil
+}

@@ -1,0 +1,131 @@
+package server
+
+import (
+	"context"
+	"crypto/x509"
+	"errors"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/hashicorp/go-hclog"
+
+	"github.com/rondohq/rondo/cluster/wire"
+	"github.com/rondohq/rondo/cmd/rondo/pki"
+)
+
+const oneDay = 24 * time.Hour
+
+func succeed[T any](value T, err error) T {
+	if err != nil {
+		panic(err)
+	}
+	return value
+}
+
+func writePEM(path string, text []byte) { succeed(0, pki.WriteFile(path, text, pki.Private)) }
+
+// renewingNode returns the configuration of a node whose certificate was issued at the given time.
+func renewingNode(t *testing.T, issued time.Time) *Config {
+	t.Helper()
+	dir, c := t.TempDir(), Defaults()
+	at := func(name string) string { return filepath.Join(dir, name) }
+	c.NodeID, c.DataDir, c.HTTP.Cert, c.HTTP.Key = "n1", at("data"), at("node.crt"), at("node.key")
+	c.Cluster.ClusterTLS = ClusterTLS{TLS: tlsRequired, Cert: at("node.crt"), Key: at("node.key"), CA: at("ca.crt"), CAKey: at("ca.key")}
+	ca, key := succeed(pki.NewAuthority(time.Now().Add(-500*oneDay))), succeed(pki.NewKey())
+	writePEM(c.Cluster.CA, pki.EncodeCertificates(ca.Certificate))
+	writePEM(c.Cluster.CAKey, succeed(pki.EncodeKey(ca.Key)))
+	writePEM(c.Cluster.Key, succeed(pki.EncodeKey(key)))
+	writePEM(c.Cluster.Cert, pki.EncodeCertificates(succeed(ca.SignNode("n1", []string{"old.example.com"}, key.Public(), issued)), ca.Certificate))
+	return &c
+}
+
+// usable returns the node's certificate, and fails the test if other nodes would reject it.
+func usable(t *testing.T, c *Config) *x509.Certificate {
+	t.Helper()
+	r, err := c.Cluster.files().Read(time.Now())
+	if err == nil {
+		err = c.Cluster.fits(c.NodeID)(r)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	return r.Certificate.Leaf
+}
+
+func TestRenewalAtStart(t *testing.T) {
+	for name, tc := range map[string]struct {
+		age    time.Duration
+		change func(*Config)
+		due    bool
+	}{
+		"fresh":                     {44 * oneDay, nil, false},
+		"halfway":                   {46 * oneDay, nil, true},
+		"off past its expiry":       {400 * oneDay, nil, true},
+		"issued with a wrong clock": {-400 * oneDay, nil, true},
+		"a new address":             {0, func(c *Config) { c.HTTP.Advertise = "10.0.0.9:4600" }, true},
+		"a new host name":           {0, func(c *Config) { c.HTTP.AllowedHosts = []string{"rondo.example.com:443", "[fd00::1]"} }, true},
+		"a new CA": {0, func(c *Config) {
+			next := succeed(pki.NewAuthority(time.Now()))
+			writePEM(c.Cluster.CA, append(succeed(os.ReadFile(c.Cluster.CA)), pki.EncodeCertificates(next.Certificate)...))
+			writePEM(c.Cluster.CAKey, succeed(pki.EncodeKey(next.Key)))
+		}, true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			c := renewingNode(t, time.Now().Add(-tc.age))
+			if tc.change != nil {
+				tc.change(c)
+			}
+			before := string(succeed(os.ReadFile(c.Cluster.Cert)))
+			if err := errors.Join(c.Check(), identify(c)); err != nil {
+				t.Fatal(err)
+			}
+			if renewed := string(succeed(os.ReadFile(c.Cluster.Cert))) != before; renewed != tc.due {
+				t.Errorf("renewed: %v", renewed)
+			}
+			leaf := usable(t, c)
+			for _, host := range append(certifiedHosts(c), "old.example.com") {
+				if err := leaf.VerifyHostname(host); err != nil {
+					t.Error(err)
+				}
+			}
+			if again, err := renewal(c, time.Now()); again != nil || err != nil || wire.Names(leaf, "localhost") {
+				t.Errorf("the certificate is still due, or is valid for another node id (%v)", err)
+			}
+		})
+	}
+}
+
+func TestRenewalMistakes(t *testing.T) {
+	for want, change := range map[string]func(*Config){
+		`is the certificate of "n1", but this node is "n2"`: func(c *Config) { c.NodeID = "n2" },
+		"the private key does not match":                    func(c *Config) { c.Cluster.CAKey = c.Cluster.Key },
+		"specify the private key of cluster.tls_cert":       func(c *Config) { c.Cluster.Key = c.Cluster.CAKey },
+		"cluster.tls_ca_key requires":                       func(c *Config) { c.Cluster.TLS = tlsOff },
+		"the certificate expired":                           func(c *Config) { c.Cluster.CAKey = "" },
+	} {
+		c := renewingNode(t, time.Now().Add(-100*oneDay))
+		change(c)
+		if err := c.Check(); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("got %v, want %q", err, want)
+		}
+	}
+}
+
+// A running node renews its certificate before any expiry warning, and a removed one stops.
+func TestRenewalWhileRunning(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		for _, standing := range []error{nil, errors.New("removed")} {
+			c := renewingNode(t, time.Now().Add(-45*oneDay+time.Hour))
+			ctx, cancel := context.WithTimeout(t.Context(), 2*time.Hour)
+			keepRenewed(ctx, c, func() error { return standing }, hclog.NewNullLogger())
+			cancel()
+			if left := time.Until(usable(t, c).NotAfter); (left > 89*oneDay) != (standing == nil) || left < ExpiryNotice {
+				t.Errorf("with the standing %v, the certificate is valid for %s", standing, left)
+			}
+		}
+	})
+}

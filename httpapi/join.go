@@ -1,0 +1,211 @@
+package httpapi
+
+import (
+	"crypto/sha256"
+	"crypto/x509"
+	"encoding/pem"
+	"fmt"
+	"net/http"
+	"strings"
+
+	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/httpapi/auth/secret"
+)
+
+var joinRoutes = []route{
+	{writes, "POST", "/v1/cluster/join-tokens", "access.write", nil, takes[fsm.CreateJoinToken, newJoinTokenView](createJoinToken), doc{
+		id: "createJoinToken", summary: "Create a join token", tag: "cluster", answers: []int{http.StatusCreated},
+		about: "A join token lets new machines become nodes with `rondo join`, and so gives access to all data. `token` is returned only once. " +
+			"The cluster must have been created with `rondo init`, or have `cluster.tls_ca_key` set; otherwise the response is 409 `no_authority`.",
+		refusals: []fsm.Reason{fsm.IDTaken, fsm.TooManyTokens, fsm.NotPermitted, fsm.UpgradeUnfinished},
+	}},
+	{reads, "GET", "/v1/cluster/join-tokens", "access.read", nil, lists[joinTokenView](listJoinTokens), doc{
+		id: "listJoinTokens", summary: "List join tokens", tag: "cluster",
+		about: "Returns a single page, oldest first, without secrets. Expired tokens are listed until the next one is created.",
+		call:  "/v1/cluster/join-tokens",
+	}},
+	{writes, "DELETE", "/v1/cluster/join-tokens/{id}", "access.write", nil, takes[fsm.RevokeJoinToken, revokedJoinTokenView](revokeJoinToken), doc{
+		id: "revokeJoinToken", summary: "Revoke a join token", tag: "cluster",
+		about:    "The token stops working at once. Nodes that have joined with it are not affected.",
+		refusals: []fsm.Reason{fsm.NotPermitted, fsm.UpgradeUnfinished},
+	}},
+	{enters, "POST", "/v1/cluster/join", "sessions.begin", nil, takes[joinBody, JoinCredentials](joinCluster), doc{
+		id: "joinCluster", summary: "Obtain a new node's credentials", tag: "cluster",
+		about: "Used by `rondo join`. Spends one use of a join token and signs the new node's certificate. A repeat with the same " +
+			"node id and key spends nothing. HTTPS is required.",
+		refusals: []fsm.Reason{fsm.IDTaken, fsm.NodeRemoved, fsm.NotPermitted, fsm.UpgradeUnfinished},
+	}},
+}
+
+// An Authority is the cluster's certificate authority (CA). It must be safe for concurrent use.
+type Authority interface {
+	// Pin returns the SHA-256 of the CA's public key, in hex.
+	Pin() (string, error)
+
+	// Admit signs a new node's certificate, and returns it with the node's other credentials.
+	Admit(request *x509.CertificateRequest) (JoinCredentials, error)
+}
+
+// A joinBody is a machine's request to become a node.
+type joinBody struct {
+	Secret string `json:"secret"` // The part of the join token before the dot.
+	CSR    string `json:"csr"`    // A certificate signing request in PEM format. Its common name is the new node's id.
+}
+
+// JoinCredentials are what a new node needs to connect to the others.
+type JoinCredentials struct {
+	Certificate string     `json:"certificate"` // The node's certificate, followed by the CA's, in PEM format.
+	CA          string     `json:"ca"`          // The trusted CA certificates, in PEM format.
+	CAKey       string     `json:"ca_key"`      // The CA's private key, with which the node renews its certificate and admits others.
+	Hosts       []string   `json:"hosts"`       // The host names that all nodes serve, such as that of a load balancer.
+	Gossip      JoinGossip `json:"gossip"`      // How the node discovers the others.
+}
+
+// A JoinGossip is the gossip settings of a new node.
+type JoinGossip struct {
+	Join       []string `json:"join"`        // The gossip addresses of the running nodes.
+	Label      string   `json:"label"`       // The cluster's gossip label.
+	SecretKey  string   `json:"secret_key"`  // The gossip encryption key.
+	AcceptKeys []string `json:"accept_keys"` // Further keys to accept during a key rotation.
+}
+
+// A joinTokenView is a join token.
+type joinTokenView struct {
+	ID        string       `json:"id"`
+	Uses      uint32       `json:"uses"`       // The number of machines that can join with the token, including those that have.
+	UsedBy    []fsm.NodeID `json:"used_by"`    // The ids of the nodes that have used the token.
+	ExpiresAt moment       `json:"expires_at"` // When the token expires.
+}
+
+// A newJoinTokenView is a join token that was just created.
+type newJoinTokenView struct {
+	joinTokenView
+	Token *string `json:"token"`  // The value for `rondo join --token`: the secret, a dot and `ca_pin`. Null on a replay, or if you supplied the secret's hash.
+	CAPin string  `json:"ca_pin"` // The SHA-256 of the CA's public key, by which a new machine recognises the cluster.
+}
+
+// A revokedJoinTokenView is a join token that was revoked.
+type revokedJoinTokenView struct {
+	ID string `json:"id"`
+}
+
+var (
+	joinShape            = shapeOf[joinBody]()
+	createJoinTokenInput = inputOf[fsm.CreateJoinToken]()
+	revokeJoinTokenInput = inputOf[fsm.RevokeJoinToken]()
+)
+
+func viewJoinToken(row fsm.JoinToken) joinTokenView {
+	view := joinTokenView{ID: row.ID, Uses: row.Uses, UsedBy: []fsm.NodeID{}, ExpiresAt: momentOf(row.ExpiresMs)}
+	for _, by := range row.UsedBy {
+		view.UsedBy = append(view.UsedBy, by.Node)
+	}
+	return view
+}
+
+func noAuthority() *problem {
+	return newProblem(http.StatusConflict, "no_authority", "Node cannot sign certificates",
+		"this node cannot admit others, because it was not set up with rondo init or rondo join; add the node manually (see NODES.md), "+
+			"or encrypt all three ports and set cluster.tls_ca_key (see TLS.md)")
+}
+
+func createJoinToken(a *api, c *call) (answer, error) {
+	command, err := createJoinTokenInput.read(c)
+	if err != nil {
+		return answer{}, err
+	}
+	if a.authority == nil {
+		return answer{}, noAuthority()
+	}
+	pin, err := a.authority.Pin()
+	if err != nil {
+		return answer{}, fmt.Errorf("create a join token: %w", err)
+	}
+	made := mintSecret(&command.NewSecret)
+	return carryOut(a, c, command, func(d done) (newJoinTokenView, error) {
+		row, _ := d.view.JoinTokens.ByID(command.ID) // a replay may come after the revocation
+		row.ID = command.ID
+		view := newJoinTokenView{joinTokenView: viewJoinToken(row), CAPin: pin}
+		if made != "" && !d.Replayed {
+			view.Token = orNull(made + "." + pin)
+		}
+		return view, nil
+	})
+}
+
+func listJoinTokens(a *api, c *call) (answer, error) {
+	v, err := a.view(c)
+	if err != nil {
+		return answer{}, err
+	}
+	list := listView{Items: []any{}}
+	for _, row := range v.JoinTokens {
+		list.Items = append(list.Items, viewJoinToken(row))
+	}
+	return answer{status: http.StatusOK, body: list, index: v.Index}, nil
+}
+
+func revokeJoinToken(a *api, c *call) (answer, error) {
+	command, err := revokeJoinTokenInput.read(c)
+	if err != nil {
+		return answer{}, err
+	}
+	return carryOut(a, c, command, func(done) (revokedJoinTokenView, error) { return revokedJoinTokenView{command.ID}, nil })
+}
+
+func joinCluster(a *api, c *call) (answer, error) {
+	body, err := read[joinBody](c, joinShape)
+	if err != nil {
+		return answer{}, err
+	}
+	request := parseRequest(body.CSR)
+	switch {
+	case !secret.Is(body.Secret):
+		return answer{}, invalid(inBody("/secret", "format", "send the part of the join token before the dot"))
+	case request == nil:
+		return answer{}, invalid(inBody("/csr", "format", "send a signed certificate signing request in PEM format, with the node id as its common name and valid host names"))
+	case !c.principal.encrypted:
+		return answer{}, forbidden("a node can join only over HTTPS")
+	case a.authority == nil:
+		return answer{}, noAuthority()
+	}
+	command := fsm.UseJoinToken{Node: fsm.NodeID(request.Subject.CommonName), Key: sha256.Sum256(request.RawSubjectPublicKeyInfo), Hash: secret.Hash(body.Secret)}
+	v, err := a.cluster.Read(c.ctx, false, 0)
+	if err != nil {
+		return answer{}, fmt.Errorf("look up the join token: %w", err)
+	}
+	if no := command.Refusal(v); no != nil {
+		if err := a.rates.wrongToken(c.principal.address); err != nil {
+			return answer{}, err
+		}
+		return answer{}, refused(no, fsm.IdempotencyKey{})
+	}
+	// Sign first, so that a failure spends no use. Nothing is sent unless the cluster accepts.
+	credentials, err := a.authority.Admit(request)
+	if err != nil {
+		return answer{}, fmt.Errorf("sign the certificate of %s: %w", command.Node, err)
+	}
+	if v, err = settled(c.ctx, a, command, nodePrincipal); err != nil {
+		return answer{}, err
+	}
+	c.principal.Name = "system:" + string(command.Node) // for the audit log
+	return answer{status: http.StatusOK, index: v.Index, body: credentials}, nil
+}
+
+// parseRequest returns nil unless text is a well-formed request, signed with the key in it.
+func parseRequest(text string) *x509.CertificateRequest {
+	block, _ := pem.Decode([]byte(text))
+	if block == nil {
+		return nil
+	}
+	r, err := x509.ParseCertificateRequest(block.Bytes)
+	if err != nil || r.CheckSignature() != nil || !isID(r.Subject.CommonName) {
+		return nil
+	}
+	for _, name := range r.DNSNames {
+		if name == "" || strings.Trim(strings.ToLower(name), "abcdefghijklmnopqrstuvwxyz0123456789.-_") != "" {
+			return nil
+		}
+	}
+	return r
+}
