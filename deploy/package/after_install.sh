@@ -15,4 +15,5 @@ if [ -d /run/systemd/system ]; then
 		exit 0
 	fi
 fi
-echo "Edit /etc/rondo/rondo.toml, then: systemctl enable --now rondo"
+echo "To create a cluster, run: rondo init. To add this machine to one, run: rondo join"
+echo "The manual starts at /usr/share/doc/rondo/deploy/INSTALL.md"

@@ -25,6 +25,15 @@ contents:
     dst: /usr/share/rondo/rondo.toml
     file_info: {mode: 0644}
     packager: deb
+  - src: ${BUILD}/manual/
+    expand: true
+    dst: /usr/share/doc/rondo
+    type: tree
+  # A second copy, because minimal systems do not install /usr/share/doc.
+  - src: ${BUILD}/manual/deploy/monitoring/
+    expand: true
+    dst: /usr/share/rondo/monitoring
+    type: tree
   - src: ${BUILD}/man/
     expand: true
     dst: /usr/share/man/man1

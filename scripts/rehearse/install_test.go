@@ -11,42 +11,18 @@ import (
 	"github.com/rondohq/rondo/scripts/rehearse/page"
 )
 
-// TestInstall follows INSTALL.md on fresh Debian machines.
+// TestInstall installs, upgrades and removes the package on fresh Debian machines.
 func TestInstall(t *testing.T) {
 	isLong(t)
 	room := newRoom(t, 4)
-	manual := readPage(t, "INSTALL.md")
 	deb := builtPackage(t, "*.deb")
-	for _, m := range room.Machines {
-		copyTo(t, m, deb)
-		run(t, m, commands(t, manual, "Install the package"))
-	}
-	t.Run("three machines become a cluster", func(t *testing.T) { installCluster(t, room.Machines[:3], manual) })
-	t.Run("one machine is a cluster", func(t *testing.T) { installOne(t, room.Machines[3], manual, deb) })
-}
-
-func installCluster(t *testing.T, machines []*machine.Machine, manual *page.Page) {
-	config, err := readPage(t, "OPERATING.md").Text("Running a cluster", "toml")
-	if err != nil {
-		t.Fatal(err)
-	}
-	first := machines[0]
-	for _, m := range machines {
-		own := strings.NewReplacer(`"`+first.Name+`"`, `"`+m.Name+`"`, first.Address, m.Address, m.Address, first.Address)
-		configure(t, m, own.Replace(config))
-		run(t, m, commands(t, manual, "Production: three nodes"))
-	}
-	for _, m := range machines {
-		status := run(t, m, "sudo rondo cluster status --check --wait 2m")
-		for _, other := range machines {
-			if !strings.Contains(status, other.Address+":4600") {
-				t.Errorf("%s does not name %s:\n%s", m.Name, other.Name, status)
-			}
-		}
-	}
+	t.Run("three machines are upgraded", func(t *testing.T) { upgradeCluster(t, room, deb) })
+	t.Run("one machine is a cluster", func(t *testing.T) { installOne(t, room.Machines[3], readPage(t, "INSTALL.md"), deb) })
 }
 
 func installOne(t *testing.T, m *machine.Machine, manual *page.Page, deb string) {
+	copyTo(t, m, deb)
+	run(t, m, commands(t, manual, "Install the package"))
 	run(t, m, commands(t, manual, "Evaluation: one node"))
 	run(t, m, "rondo agent create ann --name Ann")
 	run(t, m, "sudo sed -i '1i log_level = \"debug\"' /etc/rondo/rondo.toml")

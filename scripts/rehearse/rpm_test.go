@@ -24,7 +24,12 @@ func TestRPM(t *testing.T) {
 		}
 	}
 	slices.Sort(want)
-	got := strings.Fields(tool(t, nil, "rpm", "--query", "--package", "--queryformat", "[%{FILENAMES}\n]", rpm))
+	var got []string
+	for line := range strings.Lines(tool(t, nil, "rpm", "--query", "--package", "--queryformat", "[%{FILEMODES:perms} %{FILENAMES}\n]", rpm)) {
+		if !strings.HasPrefix(line, "d") {
+			got = append(got, strings.Fields(line)[1])
+		}
+	}
 	slices.Sort(got)
 	if !slices.Equal(got, want) {
 		t.Errorf("the rpm has\n%s\nand the deb\n%s", strings.Join(got, "\n"), strings.Join(want, "\n"))

@@ -2,6 +2,8 @@ package rehearse
 
 import (
 	"bytes"
+	"crypto/tls"
+	"crypto/x509"
 	"encoding/json"
 	"fmt"
 	"io"
@@ -18,6 +20,7 @@ import (
 // with its idempotency key until a node acknowledges it.
 type customers struct {
 	client *http.Client
+	scheme string
 
 	mu    sync.Mutex
 	nodes []string // addresses of nodes, the next one to ask first
@@ -32,10 +35,21 @@ const (
 	writeTimeout = time.Minute // for one conversation
 )
 
-func startCustomers(t *testing.T, room *machine.Room, nodes ...*machine.Machine) *customers {
-	t.Helper()
-	c := &customers{client: room.Client(), stop: make(chan struct{}), done: make(chan struct{})}
+// newCustomers returns a client that has not started. If ca is not empty, it uses HTTPS and
+// verifies the nodes as a load balancer does, under the cluster's public name.
+func newCustomers(room *machine.Room, ca string) *customers {
+	c := &customers{client: room.Client(), scheme: "http://", stop: make(chan struct{}), done: make(chan struct{})}
 	c.client.Timeout = 5 * time.Second
+	if ca != "" {
+		trust := &tls.Config{RootCAs: x509.NewCertPool(), ServerName: "rondo.example.com"}
+		trust.RootCAs.AppendCertsFromPEM([]byte(ca))
+		c.scheme, c.client.Transport.(*http.Transport).TLSClientConfig = "https://", trust
+	}
+	return c
+}
+
+func (c *customers) start(t *testing.T, nodes ...*machine.Machine) {
+	t.Helper()
 	c.reach(nodes...)
 	go func() {
 		defer close(c.done)
@@ -52,7 +66,6 @@ func startCustomers(t *testing.T, room *machine.Room, nodes ...*machine.Machine)
 		}
 	}()
 	t.Cleanup(c.pause)
-	return c
 }
 
 // reach sets the nodes that requests go to.
@@ -110,7 +123,7 @@ func (c *customers) call(method, path, body, key string) (status int, said []byt
 	c.mu.Lock()
 	node, token := c.nodes[0], c.token
 	c.mu.Unlock()
-	request, err := http.NewRequest(method, "http://"+node+path, bytes.NewReader([]byte(body)))
+	request, err := http.NewRequest(method, c.scheme+node+path, bytes.NewReader([]byte(body)))
 	if err != nil {
 		return 0, nil, err
 	}

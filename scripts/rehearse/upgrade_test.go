@@ -1,0 +1,117 @@
+package rehearse
+
+import (
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/rondohq/rondo/scripts/rehearse/machine"
+	"github.com/rondohq/rondo/scripts/released"
+)
+
+// upgradeCluster sets up three machines manually with the first release, upgrades them, and
+// starts access control. A client writes throughout.
+func upgradeCluster(t *testing.T, room *machine.Room, deb string) {
+	r := &rehearsal{t: t, began: time.Now(), cluster: room.Machines[:3], deb: deb}
+	r.foundOld(released.Releases[0])
+	r.customers = newCustomers(room, "")
+	r.customers.start(t, r.cluster...)
+	r.upgrade()
+	r.controlAccess()
+}
+
+// foundOld bootstraps the cluster on an old release. That release had no package, so its
+// binary is put into the current one.
+func (r *rehearsal) foundOld(from released.Release) {
+	program, err := released.Build(".", from)
+	if err != nil {
+		r.t.Fatal(err)
+	}
+	old := repacked(r.t, r.deb, "0.0.0~"+strings.ReplaceAll(from.Date, "-", "")+"000000."+from.Name(), program)
+	config, err := readPage(r.t, "OPERATING.md").Text("Running a cluster", "toml")
+	if err != nil {
+		r.t.Fatal(err)
+	}
+	for _, m := range r.cluster {
+		copyTo(r.t, m, old)
+		run(r.t, m, commands(r.t, readPage(r.t, "INSTALL.md"), "Install the package"))
+		configure(r.t, m, r.configOf(m, config))
+		run(r.t, m, "sudo systemctl enable --now rondo")
+	}
+	run(r.t, r.cluster[0], `
+		until rondo cluster status --check >/dev/null 2>&1; do sleep 0.2; ((SECONDS < 60)) || break; done
+		rondo cluster status --check
+`+company)
+	r.tell("three machines run release " + from.Name())
+}
+
+// configOf adapts a page's configuration to m. The node listens on all addresses, because
+// the first release's CLI looks for it on loopback.
+func (r *rehearsal) configOf(m *machine.Machine, config string) string {
+	first := r.cluster[0]
+	own := strings.NewReplacer(`"`+first.Name+`"`, `"`+m.Name+`"`, first.Address, m.Address, m.Address, first.Address)
+	return strings.Replace(own.Replace(config), `listen = "`+m.Address+`:4600"`, `listen = "0.0.0.0:4600"`+"\nadvertise = \""+m.Address+`:4600"`, 1)
+}
+
+// repacked returns a copy of deb with the given version and binary.
+func repacked(t *testing.T, deb, version, program string) string {
+	t.Helper()
+	dir := t.TempDir()
+	made := filepath.Join(dir, regexp.MustCompile(`_[^_]+_`).ReplaceAllString(filepath.Base(deb), "_"+version+"_"))
+	cmd := exec.Command("sh", "-ec", `
+		dpkg-deb --raw-extract "$1" files
+		sed -i "s/^Version: .*/Version: $3/" files/DEBIAN/control
+		cp "$4" files/usr/bin/rondo
+		dpkg-deb -Zgzip -z1 --build files "$2"`, "sh", deb, made, version, program)
+	cmd.Dir = dir
+	if out, err := cmd.CombinedOutput(); err != nil {
+		t.Fatalf("%v: %s", err, out)
+	}
+	return made
+}
+
+// upgrade performs a rolling upgrade.
+func (r *rehearsal) upgrade() {
+	manual := readPage(r.t, "UPGRADES.md")
+	for _, m := range r.cluster {
+		copyTo(r.t, m, r.deb)
+		run(r.t, m, commands(r.t, manual, "Rolling upgrade"))
+		r.tell(m.Name + " is upgraded")
+	}
+	run(r.t, r.cluster[0], "sudo rondo cluster finish-upgrade")
+	r.customers.wantKept(r.t, r.customers.count())
+	r.tell("the upgrade is finished")
+}
+
+func (r *rehearsal) controlAccess() {
+	manual := readPage(r.t, "../httpapi/ACCESS.md")
+	run(r.t, r.cluster[0], "rondo inbox create whatsapp --channel whatsapp")
+	steps, last, found := strings.Cut(commands(r.t, manual, "Start access control"), "rondo login")
+	if !found || strings.Count(last, "\n") > 1 {
+		r.t.Fatal("the last step of ACCESS.md is not to log in any more")
+	}
+	said := tokenForm.FindAllString(run(r.t, r.cluster[0], steps), -1)
+	if len(said) != 3 {
+		r.t.Fatalf("the commands of ACCESS.md print %d tokens, want 3", len(said))
+	}
+	r.customers.show(said[2])
+	run(r.t, r.cluster[1], "sleep 1") // access control reaches every node within a second
+	if out, err := r.cluster[1].Run("rondo agent list"); err == nil {
+		r.t.Errorf("access is controlled, and who shows no token sees\n%s", out)
+	}
+	// With sudo on one node, the diagnostic commands reach all nodes.
+	seen := run(r.t, r.cluster[1], `sudo rondo debug --seconds 1 --file all.tar.gz 2>&1; sudo tar --list --file all.tar.gz; sudo rondo top --once; sudo rondo audit | tail -3`)
+	for _, m := range r.cluster {
+		if !strings.Contains(seen, "rondo-debug/"+m.Name+"/metrics") {
+			r.t.Errorf("rondo debug has nothing of %s:\n%s", m.Name, seen)
+		}
+	}
+	if left := run(r.t, r.cluster[1], "sudo rondo token list"); strings.Contains(left, "cli-") {
+		r.t.Errorf("a command has left its token:\n%s", left)
+	}
+	r.customers.wantKept(r.t, r.customers.count())
+	r.tell("access is controlled")
+}
