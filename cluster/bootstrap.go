@@ -55,6 +55,7 @@ func (n *Node) bootstrap() {
 		if reason != last {
 			n.options.Logger.Info("waiting for a cluster", "because", reason)
 			last = reason
+			n.group.overview.notes.waiting.Store(&reason)
 		}
 		sleep(n.ctx, bootstrapPause)
 	}

@@ -26,9 +26,9 @@ type clockReading struct {
 	majority   int     // size of a quorum
 }
 
-// newClock sets a leader's clock. With a quorum of readings it advances to their median without
-// limit, because the cluster may have been down for hours. Otherwise it advances by at most
-// maxLoneJump.
+// newClock sets a leader's clock. With a quorum of readings it advances to their median, because
+// the cluster may have been down for hours; see time_leap.go for the limit. Otherwise it advances
+// by at most maxLoneJump.
 func newClock(r clockReading, now time.Time) clock {
 	target := r.clocksMs[0]
 	if len(r.clocksMs) >= r.majority {

@@ -28,14 +28,18 @@ type clockWatch struct {
 	replica     *replica
 	handover    *handover
 	leaderState *leaderState
+	proposer    *proposer
+	maxLeap     time.Duration // see Upkeep
 	logger      hclog.Logger
+
+	acceptedMs atomic.Int64 // the time that an operator last confirmed; see acceptLeap
 
 	skew atomic.Int64 // time.Duration by which this node's clock is ahead
 }
 
 // run loops until ctx ends.
 func (w *clockWatch) run(ctx context.Context) {
-	warned, slow := false, false
+	warned, slow, astray := false, false, false
 	for ctx.Err() == nil {
 		ahead, majority := w.compare(ctx)
 		skew := skewOf(ahead)
@@ -54,6 +58,10 @@ func (w *clockWatch) run(ctx context.Context) {
 			w.leaderState.leave() // the leader re-initialises its clock from a quorum
 			slow = false
 		}
+		if !slow {
+			astray = watchOffset(w, astray)
+		}
+		stampIdle(ctx, w)
 		sleep(ctx, clocksEvery)
 	}
 }
@@ -66,7 +74,7 @@ func (w *clockWatch) clusterIsSlow(ahead []time.Duration, majority int) bool {
 	for _, by := range ahead {
 		r.clocksMs = append(r.clocksMs, w.wall().Add(-by).UnixMilli())
 	}
-	return len(ahead) >= majority && r.doubtful() && r.median() > r.estimateMs
+	return len(ahead) >= majority && r.doubtful() && r.median() > r.estimateMs && !w.leaps(r)
 }
 
 // giveUp transfers leadership to a voter with a better clock, if there is one.

@@ -50,6 +50,7 @@ func discover(n *Node) (*discovery, error) {
 	}
 	d.gossip = g
 	n.group.Members.suggest(d.suggestions)
+	n.group.Members.where.rumours.peers.Store(g)
 	n.running.Go(d.keepMeta)
 	return d, nil
 }

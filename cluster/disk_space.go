@@ -198,7 +198,7 @@ func (w *spaceWatch) room() DiskRoom {
 }
 
 func (w *spaceWatch) check() Check {
-	c := Check{"disk", !w.full.Load(), fmt.Sprintf("%d MiB free", w.room().DiskFree>>20)}
+	c := Check{diskCheck, !w.full.Load(), fmt.Sprintf("%d MiB free", w.room().DiskFree>>20)}
 	if !c.OK {
 		c.Detail += "; nearly full: free up space on the data volume"
 	}

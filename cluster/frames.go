@@ -138,6 +138,13 @@ type moreStats struct {
 	Life uint64 `cbor:"9,keyasint,omitempty"`
 
 	ProcessNote
+	copyNote
+}
+
+// A copyNote is what a node knows about cloned nodes; see copyWatch. Older releases omit it.
+type copyNote struct {
+	Copy   bool     `cbor:"135,keyasint,omitempty"` // this node is a copy
+	Copies []uint64 `cbor:"136,keyasint,omitempty"` // the Life of each process that it knows to be a copy
 }
 
 func (s Stats) sameProcess(other Stats) bool {

@@ -7,15 +7,19 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/rondohq/rondo/cluster/storage"
+	"github.com/rondohq/rondo/cluster/wire"
 )
 
 // A gate decides which peers Raft may talk to (standing.admit), reports whether the local disk
 // is blank (never written by Raft), and is notified of closed connections.
 type gate struct {
 	disk    *storage.Disk
+	self    wire.Claim
 	written atomic.Bool // never reset
 	group   atomic.Pointer[Group]
 }
+
+var _ wire.Screener = (*gate)(nil)
 
 var errStarting = errors.New("this node is starting")
 
@@ -26,6 +30,17 @@ func (g *gate) Admit(id string, blank bool) error {
 		return errStarting
 	}
 	return group.Members.standing.admit(id, blank)
+}
+
+// Claim implements wire.Screener.
+func (g *gate) Claim() wire.Claim { return g.self }
+
+// Screen implements wire.Screener.
+func (g *gate) Screen(peer wire.Claim) error {
+	if group := g.group.Load(); group != nil {
+		return group.Members.standing.copies.screen(group.life.ctx, peer)
+	}
+	return nil // Admit rejects Raft connections, and no frames are served yet
 }
 
 // Blank implements wire.Gate. An unreadable disk is not blank.
@@ -48,7 +63,7 @@ func (g *gate) supports(candidate string, end logEnd) bool {
 		return false
 	}
 	group := g.group.Load()
-	return group != nil && group.doubt.supports(candidate, end)
+	return group != nil && group.Members.standing.copies.aside.Load() == nil && group.doubt.supports(candidate, end)
 }
 
 // raft returns nil until the group is open. No connection is admitted before that.

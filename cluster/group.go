@@ -76,6 +76,7 @@ type Connections struct {
 	where      *nodeAddresses
 	heartbeats *heartbeats
 	history    *historyGuard
+	copies     *copyWatch // set by OpenGroup
 }
 
 // Upkeep configures background maintenance. The zero value uses the defaults.
@@ -87,6 +88,10 @@ type Upkeep struct {
 	// WayBack is the downgrade window after the last member is upgraded; 0 means one day. See
 	// upgrade.
 	WayBack time.Duration
+
+	// MaxLeap is how far cluster time may advance at once without an operator's confirmation; 0
+	// means any distance. See Members.AcceptTime.
+	MaxLeap time.Duration
 }
 
 func (u Upkeep) withDefaults() Upkeep {
@@ -161,6 +166,7 @@ func OpenGroup(o GroupOptions) (*Group, error) {
 	peers := &peerClient{pool: o.Pool, group: g.id, replica: r}
 	g.questions.peers = peers
 	leaderState := newLeaderState()
+	o.copies = newCopyWatch(o, peers, leaderState)
 	g.earlyCandidate = newEarlyCandidate(o, r, leader, peers.farthestVoter)
 	g.handover = &handover{replica: r, peers: peers, leader: leader, logger: o.Logger, turn: make(chan struct{}, 1)}
 	space := newSpaceWatch(o, r, peers, g.handover)
@@ -172,7 +178,7 @@ func OpenGroup(o GroupOptions) (*Group, error) {
 	}
 	g.keeper, g.doubt = newKeeper(o, r, g.Fence), newDoubtfulTail(o, r, peers, g.proposer)
 	arrival := &arrival{self: o.Self.AnnounceNode, proposer: g.proposer, machine: r.machine, leader: leader, logger: o.Logger}
-	clocks := &clockWatch{wall: o.Wall, peers: peers, replica: r, handover: g.handover, leaderState: leaderState, logger: o.Logger}
+	clocks := &clockWatch{wall: o.Wall, peers: peers, replica: r, handover: g.handover, leaderState: leaderState, proposer: g.proposer, maxLeap: o.Upkeep.MaxLeap, logger: o.Logger}
 	points := &checkpoints{self: o.Self.ID, every: o.Upkeep.Checkpoint, replica: r, proposer: g.proposer, leaderState: leaderState, logger: o.Logger}
 	g.upgrade = &upgrade{self: o.Self, way: o.Upkeep.WayBack, replica: r, peers: peers, proposer: g.proposer, leaderState: leaderState, logger: o.Logger}
 	replay := newReplayWatch(r, o.Logger)
@@ -183,13 +189,14 @@ func OpenGroup(o GroupOptions) (*Group, error) {
 	g.Members = openMembers(o, g, peers, leaderState, leader)
 	g.overview.standing, g.overview.notes.paces = g.Members.standing, g.Members.pilot.members.book.paces
 	leaderTerm := &leaderTerm{
-		self: o.Self, cluster: o.Disk.ClusterID, wall: o.Wall, replica: r, peers: peers,
-		leaderState: leaderState, leader: leader, proposer: g.proposer, logger: o.Logger,
+		self: o.Self, cluster: o.Disk.ClusterID, replica: r, peers: peers,
+		leaderState: leaderState, leader: leader, proposer: g.proposer, clocks: clocks, copies: o.copies, logger: o.Logger,
 	}
 	if err := g.keeper.inspect(); err != nil {
 		return nil, errors.Join(err, g.Close())
 	}
 	life.running.Go(func() { leaderTerm.watch(life.ctx, notify) })
+	life.running.Go(func() { o.copies.run(life.ctx, g.Members.standing) })
 	life.running.Go(func() { g.upgrade.run(life.ctx, g.Members.memberClient.finishUpgrade) })
 	for _, run := range append(overDistances(o, g.earlyCandidate, peers, leader),
 		g.keeper.run, g.doubt.run, g.earlyCandidate.run, arrival.run, clocks.run, cutOff.run, points.run, space.run, replay.run, g.Members.pilot.run, g.Members.standing.run, g.Members.regions.run,
@@ -209,6 +216,7 @@ func (g *Group) Handler() wire.Handler {
 		case wire.Propose, wire.Fence:
 			return g.proposer.serve(ctx, from, f)
 		case wire.Stats:
+			g.Members.standing.copies.hear(ctx, from, f.Payload)
 			stats := g.overview.stats()
 			stats.More.Asker = g.Members.standing.tell(from)
 			return answer(stats)

@@ -47,6 +47,14 @@ func (o *leaderState) ready() bool {
 	return o.held
 }
 
+// now returns the cluster time if this node is the ready leader. Unlike stamp, it does not count
+// as a sign that the leader is running.
+func (o *leaderState) now() (ms int64, ok bool) {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	return o.clock.nowMs(time.Now()), o.held
+}
+
 // stamp returns the cluster time if this node is the ready leader in term. The term is checked
 // because the node may have lost and regained leadership without having been notified yet.
 func (o *leaderState) stamp(term uint64) (ms int64, ok bool) {

@@ -3,6 +3,7 @@ package cluster
 import (
 	"context"
 	"errors"
+	"fmt"
 	"sync"
 	"time"
 
@@ -20,12 +21,13 @@ const principalNode = "system:node"
 type leaderTerm struct {
 	self        Identity
 	cluster     func() string // returns the cluster id from the disk
-	wall        func() time.Time
 	replica     *replica
 	peers       *peerClient
 	leaderState *leaderState
 	leader      *leaderWatch
 	proposer    *proposer
+	clocks      *clockWatch
+	copies      *copyWatch
 	logger      hclog.Logger
 }
 
@@ -62,7 +64,7 @@ func (i *leaderTerm) begin(ctx context.Context) func() {
 }
 
 func (i *leaderTerm) lead(ctx context.Context) {
-	for ctx.Err() == nil && i.replica.leads() {
+	for ctx.Err() == nil && i.replica.leads() && i.copies.original(ctx) {
 		term := i.replica.raft.CurrentTerm()
 		err := i.takeLeadership(ctx, term)
 		if err == nil {
@@ -81,11 +83,10 @@ func (i *leaderTerm) takeLeadership(ctx context.Context, term uint64) error {
 	if clusterID == "" {
 		return errors.New("this node has no cluster id: the cluster was never bootstrapped")
 	}
-	reading := i.askClocks(ctx)
-	if err := ctx.Err(); err != nil {
+	c, err := i.setClock(ctx)
+	if err != nil {
 		return err
 	}
-	c := newClock(reading, time.Now())
 	begin := fsm.BeginTerm{
 		Node: i.self.ID, Term: term, Version: i.self.Version,
 		Semantics: i.self.Semantics, Collation: i.self.Collation, ClusterID: clusterID,
@@ -103,6 +104,22 @@ func (i *leaderTerm) takeLeadership(ctx context.Context, term uint64) error {
 	i.logger.Info("became leader", "term", term, "index", index)
 	i.leader.announce() // wake the batcher
 	return nil
+}
+
+// setClock returns the clock for a new term.
+func (i *leaderTerm) setClock(ctx context.Context) (clock, error) {
+	r, m := i.askClocks(ctx), i.replica.machine
+	if i.clocks.mayLeap(r) {
+		// After a restart the state is as old as the last snapshot until the log is applied.
+		if err := i.replica.await(ctx, i.replica.raft.Barrier(enqueueTimeout)); err != nil {
+			return clock{}, fmt.Errorf("apply the log: %w", err)
+		}
+		r = i.askClocks(ctx)
+	}
+	if i.clocks.leaps(r) {
+		return clock{baseMs: m.nowMs(), since: time.Now()}, ctx.Err()
+	}
+	return newClock(r, time.Now()), ctx.Err()
 }
 
 // appendOwn appends a command directly to the log, because the proposer serves only a ready
@@ -157,7 +174,7 @@ func (i *leaderTerm) askClocks(ctx context.Context) clockReading {
 	ctx, cancel := context.WithTimeout(ctx, statsTimeout)
 	defer cancel()
 	answers, asked, voters := i.peers.voters(ctx)
-	r := clockReading{clocksMs: []int64{i.wall().UnixMilli()}, majority: voters/2 + 1}
+	r := clockReading{clocksMs: []int64{i.clocks.wall().UnixMilli()}, majority: voters/2 + 1}
 	r.stateMs = i.replica.machine.Latest().NowMs
 	r.estimateMs = i.replica.machine.nowMs()
 	for range asked {

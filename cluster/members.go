@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"sync/atomic"
 	"time"
+
+	"github.com/rondohq/rondo/cluster/gossip"
 )
 
 // MembershipPolicy controls automatic membership changes. Zero values take defaults.
@@ -77,6 +79,7 @@ const (
 	CodeMembershipMoved = "membership_moved" // the membership changed concurrently
 
 	CodeUpgradeUnfinished = "upgrade_unfinished" // a member runs an older version
+	CodeTimeAhead         = "time_ahead"         // cluster time is ahead of the clocks and cannot go back
 )
 
 func (r *Refusal) Error() string { return r.detail }
@@ -144,6 +147,13 @@ func (m *Members) FinishUpgrade(ctx context.Context) error {
 	return err
 }
 
+// AcceptTime advances cluster time to the nodes' clocks after a leap that was held back; see
+// Upkeep.MaxLeap. It is idempotent.
+func (m *Members) AcceptTime(ctx context.Context) error {
+	_, err := m.memberClient.ask(ctx, memberRequest{Act: actAcceptTime})
+	return err
+}
+
 // Standing returns a *Refusal with instructions if this node is no longer a member, and
 // otherwise nil.
 func (m *Members) Standing() error { return m.standing.reason() }
@@ -165,6 +175,15 @@ type suggestion struct{ id, address string }
 // rumours provides gossip's suggestions. It is empty until gossip has started.
 type rumours struct {
 	heard atomic.Pointer[func() []suggestion]
+	peers atomic.Pointer[gossip.Gossip]
+}
+
+// gossiped returns what the other nodes in gossip publish about themselves.
+func (r *rumours) gossiped() []gossip.Meta {
+	if g := r.peers.Load(); g != nil {
+		return g.Peers()
+	}
+	return nil
 }
 
 func (r *rumours) list() []suggestion {
@@ -178,7 +197,7 @@ func (r *rumours) list() []suggestion {
 func openMembers(o GroupOptions, g *Group, peers *peerClient, leaderState *leaderState, leader *leaderWatch) *Members {
 	o.where.replica.Store(g.replica)
 	policy := o.Members.Policy.withDefaults()
-	standing := &standing{self: o.Self.ID, replica: g.replica, peers: peers, leaderState: leaderState, options: o.Members, where: o.where, logger: o.Logger}
+	standing := &standing{self: o.Self.ID, replica: g.replica, peers: peers, leaderState: leaderState, options: o.Members, where: o.where, copies: o.copies, logger: o.Logger}
 	changes := &membership{
 		replica: g.replica, disk: o.Disk, peers: peers, leaderState: leaderState, proposer: g.proposer, handover: g.handover, upgrade: g.upgrade,
 		logger: o.Logger, turn: make(chan struct{}, 1),
@@ -186,6 +205,7 @@ func openMembers(o GroupOptions, g *Group, peers *peerClient, leaderState *leade
 	}
 	pilot := &autopilot{members: changes, policy: policy, rumours: &o.where.rumours, logger: o.Logger, told: map[string]string{}}
 	memberClient := &memberClient{replica: g.replica, peers: peers, leader: leader, standing: standing, members: changes}
+	g.overview.notes.checks = append(g.overview.notes.checks, pilot.votesGiven)
 	regions := &regionWatch{members: changes, leader: leader}
 	return &Members{self: string(o.Self.ID), memberClient: memberClient, pilot: pilot, standing: standing, where: o.where, regions: regions}
 }

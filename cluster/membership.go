@@ -50,6 +50,8 @@ func (m *membership) carryOut(ctx context.Context, r memberRequest) (memberAnswe
 		return m.transfer(ctx, r.ID)
 	case actFinish:
 		return memberAnswer{}, m.upgrade.finish(ctx)
+	case actAcceptTime:
+		return memberAnswer{}, m.book.overview.clocks.acceptLeap(ctx)
 	default:
 		return memberAnswer{}, refusal(CodeMalformed, "the leader does not support request %d: upgrade every node", r.Act)
 	}
@@ -118,6 +120,9 @@ func (m *membership) readdress(ctx context.Context, s raft.Server, address strin
 	id := string(s.ID)
 	if _, known := m.replica.machine.Latest().Nodes.Known(fsm.NodeID(id)); known && !found.HasState {
 		return wiped(id)
+	}
+	if found.More.Copy || m.book.overview.standing.copies.knows(found.More.Life) {
+		return refusal(CodeIDTaken, "the node at %s is a copy of %s: give it a new node_id and an empty data directory", address, id)
 	}
 	if string(s.Address) == address || s.ID == m.replica.self && address != m.book.overview.self.Cluster {
 		return nil // this node may reach itself at addresses that others cannot use

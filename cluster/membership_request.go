@@ -24,6 +24,8 @@ const (
 	actRemove   = 2
 	actTransfer = 3
 	actFinish   = 4 // finish the upgrade
+
+	actAcceptTime = 135
 )
 
 // A memberAnswer is the result of a memberRequest: the affected node, or a rejection.

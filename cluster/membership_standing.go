@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -25,6 +26,7 @@ type standing struct {
 	leaderState *leaderState
 	options     MembersOptions
 	where       *nodeAddresses
+	copies      *copyWatch
 	logger      hclog.Logger
 
 	lost   atomic.Pointer[Refusal]
@@ -34,6 +36,8 @@ type standing struct {
 const (
 	standingEvery = time.Second
 
+	membershipCheck = "membership"
+
 	// The membership status that a node reports to a requester.
 	askerKnown     = 1 // an announced member
 	askerForgotten = 2 // removed
@@ -41,17 +45,17 @@ const (
 
 // reason implements Members.Standing.
 func (s *standing) reason() error {
-	if no := s.lost.Load(); no != nil {
+	if no := cmp.Or(s.copies.aside.Load(), s.lost.Load()); no != nil {
 		return no
 	}
 	return nil
 }
 
 func (s *standing) check() Check {
-	if no := s.lost.Load(); no != nil {
-		return Check{"membership", false, no.detail}
+	if err := s.reason(); err != nil {
+		return Check{membershipCheck, false, err.Error()}
 	}
-	return Check{"membership", true, "this node was not removed"}
+	return Check{membershipCheck, true, "this node was not removed"}
 }
 
 // Reasons for rejecting a Raft connection. They are short because Raft logs them five times per
@@ -113,7 +117,7 @@ func (s *standing) tell(asker string) uint8 {
 
 // run loops until it finds that this node is no longer a member, or ctx ends.
 func (s *standing) run(ctx context.Context) {
-	for ctx.Err() == nil && s.lost.Load() == nil {
+	for ctx.Err() == nil && s.reason() == nil {
 		if no := s.look(ctx); no != nil {
 			s.lost.Store(no)
 			s.logger.Error("this node is no longer a cluster member", "reason", no.code, "detail", no.detail)
@@ -138,6 +142,9 @@ func (s *standing) look(ctx context.Context) *Refusal {
 	blank := s.options.Blank()
 	s.absent.note(s.replica.servers(), answers, s.self, s.logger)
 	for _, a := range answers {
+		if !blank {
+			s.copies.believe(a)
+		}
 		switch {
 		case a.More.Asker == askerForgotten:
 			return removedNode(string(s.self))

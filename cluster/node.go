@@ -86,7 +86,7 @@ func (n *Node) open() (err error) {
 			return fmt.Errorf("open data directory: %w", err)
 		}
 	}
-	gate := &gate{disk: n.disk}
+	gate := &gate{disk: n.disk, self: wire.Claim{NodeID: string(o.Self.ID), Address: o.Self.Cluster, Life: o.Self.life}}
 	where := newWhereabouts(Voter{string(o.Self.ID), o.Self.Cluster}, o.Bootstrap.InitialVoters)
 	options := wire.Options{
 		NodeID: string(o.Self.ID), ClusterID: n.disk.ClusterID, Adopt: n.disk.AdoptClusterID,
@@ -106,7 +106,7 @@ func (n *Node) open() (err error) {
 	n.running.Go(transport.run)
 	n.running.Go(transport.deliverHeartbeats)
 	n.group, err = OpenGroup(GroupOptions{
-		Self: o.Self, Disk: n.disk, Connections: Connections{transport, n.pool, options.Probe, transport.stand, transport.tellRaft, where, transport.heartbeats, transport.history}, Timing: o.Timing,
+		Self: o.Self, Disk: n.disk, Connections: Connections{transport, n.pool, options.Probe, transport.stand, transport.tellRaft, where, transport.heartbeats, transport.history, nil}, Timing: o.Timing,
 		Logger: o.Logger, Upkeep: o.Upkeep, Wall: o.Host.Wall, Observe: o.Host.Observe, Fatal: n.die,
 		Members: MembersOptions{Policy: o.Members, Blank: gate.Blank},
 	})

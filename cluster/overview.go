@@ -87,6 +87,7 @@ type partNotes struct {
 	backups atomic.Pointer[func() BackupNote]
 	paces   func() []PaceNote
 	doubt   *doubtfulTail
+	waiting atomic.Pointer[string] // why bootstrap last waited; nil if it never did
 }
 
 // ShowBackups sets the source of the backup status that this node reports. It may be called at
@@ -133,6 +134,7 @@ func (o *overview) moreStats() moreStats {
 	if err := o.standing.reason(); err != nil {
 		more.Standing = err.Error()
 	}
+	more.copyNote = o.standing.copies.note()
 	return more
 }
 
@@ -175,8 +177,34 @@ func (o *overview) nodes(ctx context.Context) []NodeStatus {
 			list[i].Pace = paces[list[i].ID].since(answers[i].Applied)
 		}
 		list[i].judge(answers[i], announced, newest)
+		if a := answers[i]; a != nil && !a.HasState && o.replica.raft.LastIndex() > foundersIndex && (announced || leader == "") {
+			list[i].cannotVote()
+		}
+	}
+	if !slices.ContainsFunc(servers, func(s raft.Server) bool { return s.ID == o.replica.self }) {
+		list = append(list, o.outsider())
 	}
 	return list
+}
+
+// outsider returns the status of this node while Raft's configuration does not list it.
+func (o *overview) outsider() NodeStatus {
+	own := o.stats()
+	n := NodeStatus{ID: own.NodeID, HTTP: o.self.HTTP, Cluster: o.self.Cluster, Applied: own.Applied, PID: own.PID, Version: own.Version, Reachable: true}
+	n.DiskRoom, n.ProcessNote = own.More.DiskRoom, own.More.ProcessNote
+	n.Reason = cmp.Or(own.More.Standing, "not a cluster member yet")
+	if why := o.notes.waiting.Load(); why != nil && !own.HasState && own.More.Standing == "" {
+		n.Reason += ": " + *why
+	}
+	return n
+}
+
+// cannotVote records that a member's disk is empty, which the member itself may not know to be a
+// problem. It gives no vote (gate.supports), so it does not count towards a quorum.
+func (n *NodeStatus) cannotVote() {
+	if !slices.ContainsFunc(n.Failing, func(c Check) bool { return c.Name == membershipCheck }) {
+		n.Failing = append(n.Failing, Check{membershipCheck, false, "its data directory is empty"})
+	}
 }
 
 // heard returns the highest applied index of any node, and the leader's view of replication
@@ -206,7 +234,7 @@ func (n *NodeStatus) judge(a *Stats, announced bool, newest uint64) {
 		n.Skew = time.Duration(a.More.SkewMs) * time.Millisecond
 		n.ProcessNote = a.More.ProcessNote
 	}
-	doubt := slices.IndexFunc(n.Failing, func(c Check) bool { return c.Name == logCheck })
+	doubt := slices.IndexFunc(n.Failing, func(c Check) bool { return c.Name == logCheck || c.Name == "checkpoint" })
 	switch {
 	case a == nil:
 		n.Reason = cmp.Or(n.Reason, "unreachable")
@@ -218,6 +246,8 @@ func (n *NodeStatus) judge(a *Stats, announced bool, newest uint64) {
 		n.Reason = n.Failing[doubt].Detail
 	case !a.More.HearsLeader:
 		n.Reason = "no known leader"
+	case n.Leader && !a.Leader:
+		n.Reason = "elected as leader, but not accepting writes yet"
 	case n.LastContact >= staleContact:
 		n.Reason = fmt.Sprintf("no contact with the leader for %s", n.LastContact.Round(time.Millisecond))
 	case n.Pace.Does != "" && n.Pace.Does != KeepsUp:
@@ -234,6 +264,7 @@ func (n *NodeStatus) judge(a *Stats, announced bool, newest uint64) {
 func (o *overview) health() []Check {
 	list := []Check{
 		o.standing.check(), o.knowsLeader(), o.hasContact(), o.hasCaughtUp(), o.clocks.check(), o.space.check(), o.keepsRecords(),
+		o.hasKeyRoom(), o.clocks.timeCheck(), o.standing.copies.check(), o.oneCluster(),
 	}
 	for _, check := range o.notes.checks {
 		list = append(list, check())

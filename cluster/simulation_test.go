@@ -41,6 +41,7 @@ type world struct {
 
 	checkpoint time.Duration
 	wayBack    time.Duration
+	maxLeap    time.Duration
 
 	apart time.Duration // the delay of every line, when nothing is wrong
 
@@ -171,7 +172,7 @@ func (w *world) start(n *simNode, b Bootstrap) (err error) {
 			Region: n.region, Zone: n.zone, ReadReplica: n.readReplica}, PID: 1, Collation: collation.Version},
 		Bootstrap: b,
 		Timing:    w.timing,
-		Upkeep:    Upkeep{Snapshots: w.snapshots, Checkpoint: w.checkpoint, WayBack: w.wayBack}, Members: w.members,
+		Upkeep:    Upkeep{Snapshots: w.snapshots, Checkpoint: w.checkpoint, WayBack: w.wayBack, MaxLeap: w.maxLeap}, Members: w.members,
 		Logger: hclog.New(&hclog.LoggerOptions{Name: n.name, Level: hclog.Info, Output: n.log}),
 		Host: Host{Disk: disk, Listener: socket,
 			Dial:    func(ctx context.Context, to string) (net.Conn, error) { return host.Dial(ctx, w.leadsTo(to)) },

@@ -16,7 +16,7 @@ var accessRoutes = []route{
 	{writes, "POST", "/v1/access/start", "access.write", nil, takes[fsm.StartAccess, startedView](startAccess), doc{
 		id: "startAccess", summary: "Turn on access control", answers: okOrCreated,
 		about: "Turns on access control and creates the first admin token. From then on, requests without credentials are " +
-			"accepted only at `/livez` and `/readyz`. Send this request from a node's own machine, or authenticate with " +
+			"accepted only at `/livez`, `/readyz` and `/servez`. Send this request from a node's own machine, or authenticate with " +
 			"the owner key in the node's data directory. " + secretText,
 		refusals: []fsm.Reason{fsm.AlreadyStarted, fsm.IDTaken, fsm.NotPermitted, fsm.UpgradeUnfinished},
 	}},

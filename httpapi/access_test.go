@@ -194,7 +194,7 @@ func TestAccessBeginsNearby(t *testing.T) {
 // TestReadyzTellsStrangersNothing besides whether the node is ready.
 func TestReadyzTellsStrangersNothing(t *testing.T) {
 	g := newGuarded(t)
-	g.checks = []Check{{"disk", true, "80 % free"}}
+	g.checks = []Check{{"disk", true, "80 % free", Readiness}}
 	if r := g.ask("", "GET", "/readyz?verbose", ""); r.status != 200 || r.body != "ready\n" {
 		t.Errorf("a stranger: %d %q", r.status, r.body)
 	}

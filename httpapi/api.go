@@ -112,7 +112,18 @@ type Check struct {
 	Name   string
 	OK     bool
 	Detail string
+	Fails  Probes // the probes that fail if the check does
 }
+
+// Probes is a set of probes.
+type Probes uint8
+
+// The probes that a check can fail.
+const (
+	Readiness Probes = iota // /readyz
+	NoProbe                 // the problem concerns the cluster, and this node still works
+	AllProbes               // /readyz and /servez
+)
 
 // Default values of Options.
 const (

@@ -21,7 +21,7 @@ var backupRoutes = []route{
 		about: "Starts a backup on the responding node and returns immediately. The backup contains every write acknowledged " +
 			"before the request, and goes to every destination in that node's configuration. Get the backup by name to " +
 			"follow its progress.",
-		refusals: []fsm.Reason{"no_backups", "backup_busy"}, call: "/v1/backups", answers: []int{http.StatusAccepted},
+		refusals: []fsm.Reason{"no_backups", "backup_busy", "backups_held"}, call: "/v1/backups", answers: []int{http.StatusAccepted},
 	}},
 	{operates, "GET", "/v1/backups/{name}", "backups.read", nil, shows[BackupRun](getBackupRun), doc{
 		id: "getBackupRun", summary: "Get backup progress", tag: "cluster",

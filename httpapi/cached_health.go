@@ -22,7 +22,7 @@ func (g *cachedHealth) good(c Cluster) bool {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	if now := time.Now(); g.at.IsZero() || now.Sub(g.at) > healthLasts {
-		g.at, g.well = now, !slices.ContainsFunc(c.Health(), func(check Check) bool { return !check.OK })
+		g.at, g.well = now, !slices.ContainsFunc(c.Health(), Check.unready)
 	}
 	return g.well
 }

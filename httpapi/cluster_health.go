@@ -3,15 +3,14 @@ package httpapi
 import (
 	"fmt"
 	"net/http"
-	"slices"
 
 	"github.com/rondohq/rondo/httpapi/clusterhealth"
 )
 
 // A healthView is the health of the cluster, as reported by the nodes that currently respond.
 type healthView struct {
-	// `well`: there is a leader and all nodes are healthy. `impaired`: the cluster accepts
-	// writes, but has a problem. `leaderless`: there is no leader; an election takes less than a
+	// `well`: there is a leader and all nodes are healthy. `impaired`: there is a leader,
+	// but the cluster has a problem; see `to_do`. `leaderless`: there is no leader; an election takes less than a
 	// second. `stopped`: too few nodes are healthy for a quorum, so writes fail.
 	State   string       `json:"state"`
 	Says    string       `json:"says"`     // A human-readable summary, with the next step.
@@ -21,6 +20,10 @@ type healthView struct {
 	ToDo    []deedView   `json:"to_do"`    // Recommended actions, most urgent first.
 	Nodes   []NodeStatus `json:"nodes"`    // The nodes, as in the node list.
 
+	// Whether new conversations are accepted. False without a leader, and while full disks or
+	// the idempotency key limit reject them.
+	Accepts bool `json:"accepts_work"`
+
 	Outgoing outgoingView         `json:"outgoing"` // The status of outgoing requests to other systems.
 	Webhooks []webhookTroubleView `json:"webhooks"` // Webhooks that need attention.
 }
@@ -29,9 +32,11 @@ type healthView struct {
 type deedView struct {
 	// `start_node`: the node does not respond. `mend_node`: the node needs repair; see its
 	// `reason`. `make_room`: the node's disk is nearly full. `add_nodes`: all nodes are healthy,
-	// but the cluster cannot tolerate a failure.
+	// but the cluster cannot tolerate a failure. `resolve`: the cluster has another problem, such
+	// as a pending promotion, a cloned node or a wrong time; see `says`.
 	Do   string  `json:"do"`
 	Node *string `json:"node"` // The node's id; null if the action concerns the whole cluster.
+	Says string  `json:"says"` // A human-readable description of the action.
 }
 
 func getHealth(a *api, c *call) (answer, error) {
@@ -42,9 +47,9 @@ func getHealth(a *api, c *call) (answer, error) {
 	o := clusterhealth.Of(known)
 	v := a.cluster.View(0)
 	view := healthView{State: o.State, Says: o.Says(known), Voters: o.Voters, Healthy: o.Healthy, MayFail: o.MayFail, ToDo: []deedView{}, Nodes: nodes,
-		Outgoing: viewOutgoing(v), Webhooks: troubledWebhooks(v)}
+		Accepts: o.Accepts, Outgoing: viewOutgoing(v), Webhooks: troubledWebhooks(v)}
 	for _, d := range o.ToDo {
-		view.ToDo = append(view.ToDo, deedView{d.Do, orNull(d.Node)})
+		view.ToDo = append(view.ToDo, deedView{d.Do, orNull(d.Node), d.Says(known)})
 	}
 	return answer{status: http.StatusOK, body: view}, nil
 }
@@ -60,8 +65,10 @@ func judgedNodes(a *api, c *call) ([]NodeStatus, []clusterhealth.Node, error) {
 		known = append(known, clusterhealth.Node{
 			ID: n.ID, Voter: n.Role == "voter", Leads: n.Leader, Answers: n.Reachable, Healthy: n.Healthy, Reason: n.Reason, DiskFull: n.Full,
 			Region: n.Region, ReadReplica: n.ReadReplica,
-			InDoubt: slices.ContainsFunc(n.Failing, func(c NodeCheck) bool { return c.Name == "log" }),
 		})
+		for _, c := range n.Failing {
+			known[len(known)-1].Fails(c.Name, c.Detail)
+		}
 	}
 	for i := range nodes {
 		if nodes[i].Failing == nil {

@@ -28,6 +28,9 @@ type Operator interface {
 	// FinishUpgrade finishes a rolling upgrade, which rules out a downgrade. Every node must run
 	// the newer version.
 	FinishUpgrade(ctx context.Context) error
+
+	// AcceptTime advances cluster time to the nodes' clocks after a leap that was held back.
+	AcceptTime(ctx context.Context) error
 }
 
 // A MemberRefusal is a rejected membership change or other operator request.
@@ -63,8 +66,10 @@ var memberRefusalTitles = map[string]string{
 	"membership_moved": "Membership has changed",
 
 	"upgrade_unfinished": "Upgrade not finished",
+	"time_ahead":         "Cluster time is ahead",
 
 	"no_backups":   "Backups not configured",
+	"backups_held": "Backups on hold",
 	"backup_busy":  "Backup in progress",
 	"place_failed": "Backup destination unreadable",
 }
@@ -209,4 +214,27 @@ func finishUpgrade(a *api, c *call) (answer, error) {
 		return answer{}, memberProblem(err)
 	}
 	return answer{status: http.StatusOK, body: a.cluster.Upgrade(), outcome: outcomeCommitted}, nil
+}
+
+// acceptedTimeView is the result of accepting a leap in time.
+type acceptedTimeView struct {
+	Now moment `json:"now"` // The cluster time.
+}
+
+func acceptTime(a *api, c *call) (answer, error) {
+	if _, err := read[emptyBody](c, emptyShape); err != nil {
+		return answer{}, err
+	}
+	o, err := operatorOf(a)
+	if err != nil {
+		return answer{}, err
+	}
+	if err := o.AcceptTime(c.ctx); err != nil {
+		return answer{}, memberProblem(err)
+	}
+	v, err := a.cluster.Read(c.ctx, false, 0)
+	if err != nil {
+		return answer{}, fmt.Errorf("read the cluster time: %w", err)
+	}
+	return answer{status: http.StatusOK, body: acceptedTimeView{momentOf(v.NowMs)}, outcome: outcomeCommitted}, nil
 }

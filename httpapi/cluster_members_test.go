@@ -35,6 +35,11 @@ func (o *scriptedOperator) FinishUpgrade(context.Context) error {
 	return err
 }
 
+func (o *scriptedOperator) AcceptTime(context.Context) error {
+	_, err := o.note("accept-time", "")
+	return err
+}
+
 func (o *scriptedOperator) Transfer(_ context.Context, to string) (string, error) {
 	return o.note("transfer", to)
 }

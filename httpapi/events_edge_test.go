@@ -288,7 +288,7 @@ func TestEventsStop(t *testing.T) {
 // be silent.
 func TestEventsOutOfTouch(t *testing.T) {
 	m := newMachine(t)
-	m.checks = []Check{{"contact", false, "has not heard from a leader yet"}}
+	m.checks = []Check{{"contact", false, "has not heard from a leader yet", Readiness}}
 	w := watch(t, serve(t, m, EventOptions{Heartbeat: time.Millisecond}).URL+"/v1/events")
 	if rest, err := io.ReadAll(w.lines); err != nil || !strings.Contains(string(rest), "lost contact") {
 		t.Errorf("%v %s", err, rest)

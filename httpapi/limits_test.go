@@ -264,7 +264,7 @@ func TestMetrics(t *testing.T) {
 
 func TestProbes(t *testing.T) {
 	m := newMachine(t)
-	m.checks = []Check{{"leader", true, "leader is n1"}, {"contact", false, "heard from the leader 9s ago"}, {"applied", true, ""}}
+	m.checks = []Check{{"leader", true, "leader is n1", Readiness}, {"contact", false, "heard from the leader 9s ago", Readiness}, {"applied", true, "", Readiness}}
 	m.nodes = []NodeStatus{{ID: "n1", HTTP: "127.0.0.1:4600", Cluster: "127.0.0.1:4601", Role: "voter", Leader: true, AppliedIndex: 7, PID: 123, Version: "1", Reachable: true,
 		NodeCondition: NodeCondition{Healthy: true, ClockSkewMs: -3, NodePlace: NodePlace{Zone: "a"}}}}
 	h := newHandler(t, m)

@@ -14134,7 +14134,7 @@ paths:
       operationId: startAccess
       tags: [access]
       summary: Turn on access control
-      description: Turns on access control and creates the first admin token. From then on, requests without credentials are accepted only at `/livez` and `/readyz`. Send this request from a node's own machine, or authenticate with the owner key in the node's data directory. `secret` is returned only once, so store it now. If you lose it, exchange the token's secret. If you send `secret_sha256`, no secret is returned.
+      description: Turns on access control and creates the first admin token. From then on, requests without credentials are accepted only at `/livez`, `/readyz` and `/servez`. Send this request from a node's own machine, or authenticate with the owner key in the node's data directory. `secret` is returned only once, so store it now. If you lose it, exchange the token's secret. If you send `secret_sha256`, no secret is returned.
       parameters:
         - $ref: '#/components/parameters/Idempotency-Key'
         - $ref: '#/components/parameters/Rondo-Actor'
@@ -14524,6 +14524,7 @@ paths:
             Conflict.
 
             * `backup_busy`: Backup in progress.
+            * `backups_held`: Backups on hold.
           headers:
             Rondo-Index:
               $ref: '#/components/headers/RondoIndex'
@@ -14531,7 +14532,7 @@ paths:
             application/problem+json:
               schema:
                 $ref: '#/components/schemas/Problem'
-          x-codes: [backup_busy]
+          x-codes: [backup_busy, backups_held]
         "413":
           $ref: '#/components/responses/TooLarge'
         "415":
@@ -14998,6 +14999,7 @@ paths:
                   waits_for: null
                   way_back_closes: null
                 access_controlled: false
+                local_only: false
                 preferred_regions: []
         "400":
           $ref: '#/components/responses/Invalid'
@@ -15005,6 +15007,87 @@ paths:
           $ref: '#/components/responses/NotSignedIn'
         "403":
           $ref: '#/components/responses/NotPermitted'
+        "429":
+          $ref: '#/components/responses/TooBusy'
+        "500":
+          $ref: '#/components/responses/Failed'
+        "503":
+          $ref: '#/components/responses/Unavailable'
+  /v1/cluster/accept-time:
+    post:
+      operationId: acceptTime
+      tags: [cluster]
+      summary: Accept a leap in time
+      description: 'Advances cluster time to the nodes'' clocks after a leap of more than `cluster.max_leap_days`, for example after a long shutdown. This cannot be undone: tokens expire, and data past its retention is deleted. The request is idempotent: repeating it succeeds.'
+      parameters:
+        - $ref: '#/components/parameters/Idempotency-Key'
+        - $ref: '#/components/parameters/Rondo-Actor'
+      responses:
+        "200":
+          description: Success.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+            Rondo-Outcome:
+              $ref: '#/components/headers/RondoOutcome'
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/AcceptedTime'
+              example:
+                now: "2026-11-21T09:00:00.310Z"
+        "400":
+          $ref: '#/components/responses/Invalid'
+        "401":
+          $ref: '#/components/responses/NotSignedIn'
+        "403":
+          $ref: '#/components/responses/NotPermitted'
+        "404":
+          description: |-
+            Not Found.
+
+            * `no_operator`: This node was started without support for membership changes.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [no_operator]
+        "408":
+          $ref: '#/components/responses/BodyIncomplete'
+        "409":
+          description: |-
+            Conflict.
+
+            * `not_member`: Not a member.
+            * `time_ahead`: Cluster time is ahead.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [not_member, time_ahead]
+        "413":
+          $ref: '#/components/responses/TooLarge'
+        "415":
+          $ref: '#/components/responses/NotJSON'
+        "422":
+          description: |-
+            Unprocessable Entity.
+
+            * `key_expired`: Idempotency key expired.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [key_expired]
         "429":
           $ref: '#/components/responses/TooBusy'
         "500":
@@ -15122,6 +15205,7 @@ paths:
                 to_do:
                   - do: add_nodes
                     node: null
+                    says: 'Add nodes: a cluster of three tolerates one failure.'
                 nodes:
                   - id: n1
                     http: 127.0.0.1:4600
@@ -15166,6 +15250,7 @@ paths:
                     any_host: false
                     if_lost: standstill
                     if_removed: refused
+                accepts_work: true
                 outgoing:
                   paused: false
                   since: null
@@ -16117,7 +16202,7 @@ paths:
               schema:
                 $ref: '#/components/schemas/PurgeNote'
               example:
-                index: 134
+                index: 135
                 at: "2026-11-21T09:00:00.610Z"
         "400":
           $ref: '#/components/responses/Invalid'
@@ -24880,7 +24965,7 @@ paths:
               schema:
                 $ref: '#/components/schemas/RuleTried'
               example:
-                index: 123
+                index: 124
                 items:
                   - conversation: 01jd0000-0000-7000-8000-000000000001
                     "on": conversation_opened
@@ -30006,7 +30091,37 @@ paths:
       operationId: getReadyz
       tags: [cluster]
       summary: Check readiness
-      description: Reports whether this node should receive traffic. Lists the failing checks, or all checks with `?verbose`.
+      description: Reports whether this node should receive traffic. Lists the failing checks, or all checks with `?verbose`. Checks marked `[!]`, such as low disk space, report a problem but do not fail the probe.
+      parameters:
+        - name: verbose
+          in: query
+          description: Lists all checks.
+          schema:
+            type: string
+          allowEmptyValue: true
+      responses:
+        "200":
+          description: Success.
+          content:
+            text/plain:
+              schema:
+                type: string
+        "503":
+          description: The check failed.
+          content:
+            text/plain:
+              schema:
+                type: string
+          headers:
+            Retry-After:
+              $ref: '#/components/headers/RetryAfter'
+      x-other-parameters: ignored
+  /servez:
+    get:
+      operationId: getServez
+      tags: [cluster]
+      summary: Check for stale reads
+      description: Reports whether this node can serve stale reads and the console. Unlike `/readyz`, it needs no quorum. It fails until the node has caught up once since it started, while it shuts down and, under access control, after a minute without a quorum, when the node stops accepting tokens for data.
       parameters:
         - name: verbose
           in: query
@@ -30288,6 +30403,16 @@ components:
             $ref: '#/components/schemas/Problem'
       x-codes: [deadline, disk_full, expired, index_not_reached, no_leader, no_secret_key, not_member, not_ready, not_understood, other_cluster, out_of_touch, shutting_down]
   schemas:
+    AcceptedTime:
+      type: object
+      description: The result of accepting a leap in time.
+      required: [now]
+      properties:
+        now:
+          type: string
+          format: date-time
+          nullable: true
+          description: The cluster time.
     Access:
       type: object
       description: The status of access control.
@@ -31447,7 +31572,7 @@ components:
     Cluster:
       type: object
       description: The responding node's view of the cluster.
-      required: [cluster_id, leader, term, index, seq, now, nodes, version, upgrade, access_controlled, preferred_regions]
+      required: [cluster_id, leader, term, index, seq, now, nodes, version, upgrade, access_controlled, local_only, preferred_regions]
       properties:
         cluster_id:
           type: string
@@ -31488,6 +31613,9 @@ components:
         access_controlled:
           type: boolean
           description: Whether access control is on. If not, anyone who can reach a node has full access.
+        local_only:
+          type: boolean
+          description: Whether the responding node rejects clients on other machines until access control is on.
         preferred_regions:
           type: array
           items:
@@ -31496,12 +31624,12 @@ components:
     ClusterHealth:
       type: object
       description: The health of the cluster, as reported by the nodes that currently respond.
-      required: [state, says, voters, healthy, may_fail, to_do, nodes, outgoing, webhooks]
+      required: [state, says, voters, healthy, may_fail, to_do, nodes, accepts_work, outgoing, webhooks]
       properties:
         state:
           type: string
           enum: [well, impaired, leaderless, stopped]
-          description: '`well`: there is a leader and all nodes are healthy. `impaired`: the cluster accepts writes, but has a problem. `leaderless`: there is no leader; an election takes less than a second. `stopped`: too few nodes are healthy for a quorum, so writes fail.'
+          description: '`well`: there is a leader and all nodes are healthy. `impaired`: there is a leader, but the cluster has a problem; see `to_do`. `leaderless`: there is no leader; an election takes less than a second. `stopped`: too few nodes are healthy for a quorum, so writes fail.'
         says:
           type: string
           description: A human-readable summary, with the next step.
@@ -31527,6 +31655,9 @@ components:
           items:
             $ref: '#/components/schemas/Node'
           description: The nodes, as in the node list.
+        accepts_work:
+          type: boolean
+          description: Whether new conversations are accepted. False without a leader, and while full disks or the idempotency key limit reject them.
         outgoing:
           $ref: '#/components/schemas/Outgoing'
         webhooks:
@@ -35509,16 +35640,19 @@ components:
     OperatorDeed:
       type: object
       description: A recommended operator action.
-      required: [do, node]
+      required: [do, node, says]
       properties:
         do:
           type: string
-          enum: [start_node, mend_node, make_room, add_nodes]
-          description: '`start_node`: the node does not respond. `mend_node`: the node needs repair; see its `reason`. `make_room`: the node''s disk is nearly full. `add_nodes`: all nodes are healthy, but the cluster cannot tolerate a failure.'
+          enum: [start_node, mend_node, make_room, add_nodes, resolve]
+          description: '`start_node`: the node does not respond. `mend_node`: the node needs repair; see its `reason`. `make_room`: the node''s disk is nearly full. `add_nodes`: all nodes are healthy, but the cluster cannot tolerate a failure. `resolve`: the cluster has another problem, such as a pending promotion, a cloned node or a wrong time; see `says`.'
         node:
           type: string
           nullable: true
           description: The node's id; null if the action concerns the whole cluster.
+        says:
+          type: string
+          description: A human-readable description of the action.
     OrderRules:
       type: object
       description: Moves the listed rules to the start of the evaluation order. The other rules follow in their existing order. The change takes effect immediately.

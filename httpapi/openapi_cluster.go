@@ -139,6 +139,7 @@ func (exampleOperator) Transfer(_ context.Context, to string) (string, error)   
 func (exampleOperator) Leave(context.Context) (string, error)                   { return "n1", nil }
 func (exampleOperator) RemoveNode(context.Context, string) error                { return nil }
 func (exampleOperator) FinishUpgrade(context.Context) error                     { return nil }
+func (exampleOperator) AcceptTime(context.Context) error                        { return nil }
 
 // exampleBackups has one finished backup.
 type exampleBackups struct{}

@@ -20,7 +20,7 @@ var exampleOrder = []string{
 	"DELETE /v1/contacts/{id}/owner", "PUT /v1/inboxes/{id}/access/{agent}", "PUT /v1/inboxes/{id}/members/{agent}",
 	"POST /v1/teams/{id}/rotation/resort", "POST /v1/conversations/{id}/messages", "POST /v1/conversations/{id}/read",
 	"PUT /v1/conversations/{id}/priority", "POST /v1/conversations/{id}/snooze", "PUT /v1/conversations/{id}/tags/{tag}",
-	"DELETE /v1/conversations/{id}/tags/{tag}", "POST /v1/cluster/nodes", "POST /v1/cluster/transfer", "POST /v1/cluster/finish-upgrade",
+	"DELETE /v1/conversations/{id}/tags/{tag}", "POST /v1/cluster/nodes", "POST /v1/cluster/transfer", "POST /v1/cluster/finish-upgrade", "POST /v1/cluster/accept-time",
 	"DELETE /v1/cluster/nodes/{id}", "POST /v1/cluster/leave", "PUT /v1/contacts/{id}/tags/{tag}", "PUT /v1/contacts/{id}/followers/{agent}",
 	"GET /v1/contacts/{id}/followers", "PUT /v1/conversations/{id}/followers/{agent}", "PUT /v1/agents/{id}/preferences",
 	"GET /v1/agents/{id}/preferences", "GET /v1/agents/{id}/notifications", "POST /v1/agents/{id}/notifications/read", "GET /v1/offers",

@@ -22,7 +22,7 @@ func (g *generator) parameters(rt *route) []*yaml.Node {
 	}
 	own := rt.query
 	switch {
-	case rt.path == "/readyz":
+	case rt.path == "/readyz", rt.path == "/servez":
 		own = []string{"verbose"}
 	case slices.Equal(own, anyParameter):
 		own = nil

@@ -2,8 +2,6 @@ package httpapi
 
 import (
 	"net/http"
-	"strings"
-	"time"
 
 	"github.com/rondohq/rondo/fsm"
 )
@@ -63,6 +61,13 @@ var clusterRoutes = []route{
 		refusals: []fsm.Reason{"not_member", "upgrade_unfinished"},
 		call:     "/v1/cluster/finish-upgrade",
 	}},
+	{administers, "POST", "/v1/cluster/accept-time", "cluster.write", nil, takes[emptyBody, acceptedTimeView](acceptTime), doc{
+		id: "acceptTime", summary: "Accept a leap in time",
+		about: "Advances cluster time to the nodes' clocks after a leap of more than `cluster.max_leap_days`, for example " +
+			"after a long shutdown. This cannot be undone: tokens expire, and data past its retention is deleted. " + repeatText,
+		refusals: []fsm.Reason{"not_member", "time_ahead"},
+		call:     "/v1/cluster/accept-time",
+	}},
 	{operates, "GET", "/metrics", "metrics.read", anyParameter, shows[string](nil), doc{
 		id: "getMetrics", summary: "Get Prometheus metrics",
 	}},
@@ -74,7 +79,14 @@ var clusterRoutes = []route{
 	}},
 	{probes, "GET", "/readyz", "health.read", anyParameter, shows[string](getReadyz), doc{
 		id: "getReadyz", summary: "Check readiness", answers: []int{200, 503},
-		about: "Reports whether this node should receive traffic. Lists the failing checks, or all checks with `?verbose`.",
+		about: "Reports whether this node should receive traffic. Lists the failing checks, or all checks with `?verbose`. " +
+			"Checks marked `[!]`, such as low disk space, report a problem but do not fail the probe.",
+	}},
+	{probes, "GET", "/servez", "health.read", anyParameter, shows[string](getServez), doc{
+		id: "getServez", summary: "Check for stale reads", answers: []int{200, 503},
+		about: "Reports whether this node can serve stale reads and the console. Unlike `/readyz`, it needs no quorum. It fails " +
+			"until the node has caught up once since it started, while it shuts down and, under access control, after a " +
+			"minute without a quorum, when the node stops accepting tokens for data.",
 	}},
 }
 
@@ -102,6 +114,8 @@ type clusterView struct {
 type clusterSettings struct {
 	// Whether access control is on. If not, anyone who can reach a node has full access.
 	Controlled bool `json:"access_controlled"`
+	// Whether the responding node rejects clients on other machines until access control is on.
+	LocalOnly bool `json:"local_only"`
 	// The preferred regions for the leader, best first. Empty means no preference.
 	Regions []string `json:"preferred_regions"`
 }
@@ -111,7 +125,7 @@ func getCluster(a *api, _ *call) (answer, error) {
 	return show(v, clusterView{
 		ClusterID: orNull(v.ClusterID), Leader: orNull(v.Leader), Term: v.Term, Index: v.Index, Seq: v.Seq,
 		Now: momentOf(v.NowMs), Nodes: v.Nodes.CountKnown(), Version: a.version, Upgrade: a.cluster.Upgrade(),
-		clusterSettings: clusterSettings{v.Settings.Access, preferredRegions(v)},
+		clusterSettings: clusterSettings{v.Settings.Access, a.authState.NearbyOnly && !v.Settings.Access, preferredRegions(v)},
 	})
 }
 
@@ -125,39 +139,4 @@ func listNodes(a *api, c *call) (answer, error) {
 		list.Items = append(list.Items, n)
 	}
 	return answer{status: http.StatusOK, body: list}, nil
-}
-
-// getLivez is the liveness probe. It contacts no other node.
-func getLivez(a *api, _ *call) (answer, error) {
-	if err := a.cluster.Alive(); err != nil {
-		return answer{status: http.StatusServiceUnavailable, body: "dying: " + err.Error() + "\n", retryAfter: time.Second}, nil
-	}
-	return answer{status: http.StatusOK, body: "ok\n"}, nil
-}
-
-// line formats a check for /readyz.
-func (c Check) line() string {
-	mark, word := "[+]", " ok"
-	if !c.OK {
-		mark, word = "[-]", ""
-	}
-	return strings.TrimRight(mark+c.Name+word+" "+c.Detail, " ") + "\n"
-}
-
-// getReadyz is the readiness probe. It lists the failing checks, or all checks with ?verbose.
-func getReadyz(a *api, c *call) (answer, error) {
-	_, verbose := c.query["verbose"]
-	bare := a.authState.view().Settings.Access && !c.principal.proven() // unauthenticated callers get no details
-	var lines strings.Builder
-	ready := true
-	for _, check := range a.cluster.Health() {
-		ready = ready && check.OK
-		if !bare && (verbose || !check.OK) {
-			lines.WriteString(check.line())
-		}
-	}
-	if !ready {
-		return answer{status: http.StatusServiceUnavailable, body: lines.String() + "not ready\n", retryAfter: time.Second}, nil
-	}
-	return answer{status: http.StatusOK, body: lines.String() + "ready\n"}, nil
 }

@@ -88,7 +88,7 @@ func (a *api) identify(r *http.Request, rt *route) (Principal, error) {
 func (a *api) holder(v *fsm.State, p Principal, rt *route) (Principal, error) {
 	if v.Settings.Access {
 		var err error
-		if v, err = a.authState.touch.renewed(a, v); err != nil {
+		if v, err = a.authState.touch.renewed(a, v); err != nil && !rt.monitors() {
 			return p, err
 		}
 	}

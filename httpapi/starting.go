@@ -7,7 +7,7 @@ import (
 )
 
 // Starting returns a handler to use instead of New's while a node loads its data, which takes
-// minutes for a large state. /livez succeeds, /readyz fails with the current result of checks,
+// minutes for a large state. /livez succeeds, /readyz and /servez fail with the result of checks,
 // and /metrics is served if metrics is not nil. All other requests get 503 not_ready. The
 // handler is safe for concurrent use. If access control was on, pass nil for both arguments,
 // because the handler cannot authenticate callers.
@@ -24,13 +24,17 @@ func Starting(checks func() []Check, metrics http.Handler) http.Handler {
 			writeStarting(w, http.StatusOK, "text/plain; charset=utf-8", "ok\n")
 		case r.URL.Path == "/metrics" && metrics != nil:
 			metrics.ServeHTTP(w, r)
-		case r.URL.Path == "/readyz":
+		case r.URL.Path == "/readyz", r.URL.Path == "/servez":
+			verdict := "not ready\n"
+			if r.URL.Path == "/servez" {
+				verdict = "not serving\n"
+			}
 			var lines strings.Builder
 			for _, c := range checks() {
 				lines.WriteString(c.line())
 			}
 			header.Set("Retry-After", "1")
-			writeStarting(w, http.StatusServiceUnavailable, "text/plain; charset=utf-8", lines.String()+"not ready\n")
+			writeStarting(w, http.StatusServiceUnavailable, "text/plain; charset=utf-8", lines.String()+verdict)
 		default:
 			var doing []string
 			for _, c := range checks() {

@@ -11,7 +11,7 @@ import (
 // takes nothing.
 func TestStarting(t *testing.T) {
 	metrics := http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { _, _ = w.Write([]byte("figures\n")) })
-	h := Starting(func() []Check { return []Check{{"start", false, "loading 3 of 9"}} }, metrics)
+	h := Starting(func() []Check { return []Check{{"start", false, "loading 3 of 9", Readiness}} }, metrics)
 	for _, test := range []struct {
 		method, path string
 		status       int

@@ -10,13 +10,20 @@ import (
 
 const (
 	// maxTokenAge is the maximum staleness for accepting tokens. A node that is partitioned for
-	// longer rejects them all, because any may have been revoked.
+	// longer rejects them all, because any may have been revoked. See route.monitors for the exception.
 	maxTokenAge = time.Minute
 
 	// touchTimeout limits the check with the other nodes, and is also the backoff after a failed
 	// check.
 	touchTimeout = time.Second
 )
+
+// monitors reports whether a route only shows the health of the nodes. Such routes accept the last
+// known tokens however stale they are: they matter most without a quorum, and expose no customer
+// data.
+func (rt *route) monitors() bool {
+	return rt.kind == probes || rt.kind == operates && (rt.permission == "cluster.read" || rt.permission == "metrics.read")
+}
 
 // A touch confirms that this node's state is current. A node learns its staleness only from
 // requests that pass through it, so after an idle minute it must ask.

@@ -57,6 +57,19 @@ func TestQuietNight(t *testing.T) {
 		if got := answersTo(100, stale); got[503] != 100 || q.asked != 2 {
 			t.Errorf("cut off for longer: %v after %d questions", got, q.asked)
 		}
+		for _, path := range []string{"/v1/cluster", "/v1/cluster/nodes", "/v1/cluster/health", "/readyz"} {
+			if r := g.ask("admin", "GET", path, ""); r.status != 200 {
+				t.Errorf("%s without a quorum: %d %s", path, r.status, r.body)
+			}
+		}
+		for _, path := range []string{"/v1/cluster/snapshot?consistency=stale", "/servez"} {
+			if r := g.ask("admin", "GET", path, ""); r.status != 503 {
+				t.Errorf("%s without a quorum: %d", path, r.status)
+			}
+		}
+		if r := g.ask("admin", "GET", "/metrics", ""); r.status != 404 { // authorised, but this API has no metrics
+			t.Errorf("/metrics without a quorum: %d %s", r.status, r.body)
+		}
 		g.fail = nil
 		time.Sleep(touchTimeout) //tidy:sleep virtual time
 		if r := stale(); r.status != 200 {

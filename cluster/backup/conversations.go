@@ -42,6 +42,9 @@ func (k *Keeper) KeepConversations(ctx context.Context, s *fsm.State, write func
 	plan := k.plan.Load()
 	err := ErrNoPlaces
 	if len(plan.Places) > 0 {
+		err = held(k)
+	}
+	if err == nil {
 		err = plan.keepConversations(ctx, s, write)
 	}
 	k.board.Lock()

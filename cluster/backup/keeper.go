@@ -3,6 +3,7 @@ package backup
 import (
 	"context"
 	"errors"
+	"fmt"
 	"sync/atomic"
 	"time"
 
@@ -27,6 +28,20 @@ type Cluster interface {
 
 	// Latest returns this node's newest state.
 	Latest() *fsm.State
+
+	// Held returns why this node must not write to the destinations now, or "".
+	Held() string
+}
+
+// ErrHeld means that the node must not write to the destinations; see Cluster.Held.
+var ErrHeld = errors.New("backups are on hold")
+
+// held returns an ErrHeld with the reason, or nil.
+func held(k *Keeper) error {
+	if why := k.cluster.Held(); why != "" {
+		return fmt.Errorf("%w: %s", ErrHeld, why)
+	}
+	return nil
 }
 
 // A Keeper takes a node's backups, tracks the status of the destinations, and maintains the
@@ -67,6 +82,9 @@ func (k *Keeper) Look(ctx context.Context) time.Duration {
 	plan := k.plan.Load()
 	if len(plan.Places) == 0 {
 		return lookAgain // Changed interrupts the wait
+	}
+	if held(k) != nil {
+		return lookPause
 	}
 	k.slot <- struct{}{}
 	defer func() { <-k.slot }()

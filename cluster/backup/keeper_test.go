@@ -16,6 +16,7 @@ import (
 
 // Read and Latest make a history a Cluster.
 func (h *history) Read(context.Context) (*fsm.State, error) { return h.Clone(), nil }
+func (h *history) Held() string                             { return "" }
 func (h *history) Latest() *fsm.State                       { return h.Clone() }
 
 func keeperOf(t *testing.T, c Cluster, folders ...string) *Keeper {

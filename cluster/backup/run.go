@@ -34,6 +34,9 @@ func draft(ctx context.Context, k *Keeper, plan *Plan, to []*Place) (*Run, error
 	if err != nil {
 		return nil, err
 	}
+	if err := held(k); err != nil {
+		return nil, err
+	}
 	d := Draft{State: s, At: at, Recipients: plan.Recipients}
 	return k.board.remember(&Run{Name: d.Name(), Began: at, Parts: partsOf(to), draft: d}), nil
 }

@@ -53,7 +53,7 @@ func (k *Keeper) Watch(ctx context.Context) {
 	defer ticker.Stop()
 	for {
 		for _, p := range k.plan.Load().Places {
-			if k.board.isDue(p, k.cluster) {
+			if held(k) == nil && k.board.isDue(p, k.cluster) {
 				k.note(ctx, p)
 			}
 		}

@@ -137,16 +137,12 @@ func groupDir(dir string) string { return filepath.Join(dir, "groups", "0") }
 
 func openLocked(dir string, o Options, journalBytes int64, lock *dirLock) (*Disk, error) {
 	if interrupted(dir) {
-		return nil, fmt.Errorf("%w in %s: run the same rondo restore or rondo recover command again to continue", ErrInterrupted, dir)
+		return nil, interruption(dir)
 	}
 	group := groupDir(dir)
-	_, statErr := os.Stat(filepath.Join(group, "raft.db"))
-	ident, err := openIdentity(dirFiles(dir), o.NodeID, statErr == nil)
+	ident, err := identify(dirFiles(dir), dir, o.NodeID)
 	if err != nil {
-		return nil, fmt.Errorf("open data directory %s: %w", dir, err)
-	}
-	if errors.Is(statErr, os.ErrNotExist) && ident.cluster() != "" {
-		return nil, corrupt("open data directory %s: groups/0/raft.db is missing", dir)
+		return nil, err
 	}
 	if err := os.MkdirAll(group, dirMode); err != nil {
 		return nil, fmt.Errorf("make group directory: %w", err)

@@ -61,7 +61,7 @@ func openIdentity(f files, nodeID string, hasLog bool) (*identity, error) {
 			return nil, err
 		}
 	case found != nodeID:
-		return nil, fmt.Errorf("%w: its file %s says %q and this node is %q; use the directory of %q, or change the node id back. If the file was damaged, write %q into it", ErrOtherNode, nodeIDFile, found, nodeID, nodeID, nodeID)
+		return nil, fmt.Errorf("%w: its file %s says %q and this node is %q; use the directory of %q, or change the node id back. If the file was damaged, write %q into it. To discard the data, for example after a trial, empty the directory", ErrOtherNode, nodeIDFile, found, nodeID, nodeID, nodeID)
 	}
 	clusterID, err := f.read(clusterIDFile)
 	if err != nil {

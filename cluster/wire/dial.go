@@ -96,6 +96,9 @@ func (o *Options) dial(ctx context.Context, to callee, proto byte, group uint64)
 	if err == nil {
 		err = identify(conn, theirs.NodeID)
 	}
+	if err == nil && to.node != "" {
+		err = o.screen(theirs)
+	}
 	if !stop() && err == nil {
 		err = context.Cause(ctx)
 	}

@@ -30,6 +30,8 @@ var (
 	ErrVersion = errors.New("peer uses an incompatible version of the cluster protocol")
 	// ErrOtherNode means that a node other than the expected one responded.
 	ErrOtherNode = errors.New("another node responded")
+	// ErrCopy is the error of Screener.Screen for a connection from or to a copy of a node.
+	ErrCopy = errors.New("the node is a copy of another node")
 	// ErrRefused means that the peer rejected the hello.
 	ErrRefused = errors.New("peer refused the connection")
 )
@@ -47,10 +49,25 @@ type hello struct {
 	// To is the node id that the dialler expects, or "" for any. The first release neither sends
 	// nor checks it, so the dialler also checks the id in the response.
 	To string `cbor:"7,keyasint,omitempty"`
+	// Address and Life describe the sender's process; see Claim. Older releases omit them.
+	Address string `cbor:"135,keyasint,omitempty"`
+	Life    uint64 `cbor:"136,keyasint,omitempty"`
+}
+
+// A Claim is a process's statement that it is a node. A cloned machine claims the same NodeID as
+// its original, and has the same certificate, but another Life.
+type Claim struct {
+	NodeID  string `cbor:"1,keyasint"`
+	Address string `cbor:"2,keyasint"` // its advertised cluster address
+	Life    uint64 `cbor:"3,keyasint"` // a random id of the process; 0 for older releases
 }
 
 func (o *Options) hello(group uint64) hello {
-	return hello{ClusterID: o.ClusterID(), NodeID: o.NodeID, Versions: [2]uint64{minVersion, maxVersion}, Group: group, Blank: o.Gate.Blank()}
+	h := hello{ClusterID: o.ClusterID(), NodeID: o.NodeID, Versions: [2]uint64{minVersion, maxVersion}, Group: group, Blank: o.Gate.Blank()}
+	if s, ok := o.Gate.(Screener); ok {
+		h.Address, h.Life = s.Claim().Address, s.Claim().Life
+	}
+	return h
 }
 
 // check validates the peer's hello. It is symmetric, so both sides reach the same result.

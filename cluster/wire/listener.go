@@ -74,6 +74,23 @@ type Gate interface {
 	Lost(nodeID string)
 }
 
+// A Screener is a Gate that tells nodes from their copies.
+type Screener interface {
+	// Claim returns this node's claim, which is sent to the peer.
+	Claim() Claim
+	// Screen checks the peer of every connection that is addressed to a node id, incoming or
+	// outgoing. An error rejects the connection. Screen may block while it calls addresses,
+	// because such calls are not screened.
+	Screen(peer Claim) error
+}
+
+func (o *Options) screen(theirs hello) error {
+	if s, ok := o.Gate.(Screener); ok {
+		return s.Screen(Claim{theirs.NodeID, theirs.Address, theirs.Life})
+	}
+	return nil
+}
+
 type openGate struct{}
 
 func (openGate) Blank() bool              { return false }
@@ -243,6 +260,9 @@ func (l *Listener) admit(conn net.Conn) {
 		case errors.Is(err, errNoTLS):
 			// The peer retries in plaintext, or logs an error if it requires TLS.
 			l.options.Logger.Debug("closed a connection on the cluster port", "from", conn.RemoteAddr().String(), "error", err)
+		case errors.Is(err, ErrCopy):
+			// A copy may call for days, and Screen logs it once.
+			l.options.Logger.Debug("closed a connection on the cluster port", "from", conn.RemoteAddr().String(), "error", err)
 		case errors.Is(err, ErrOtherNode):
 			// A peer may look for a down node for days, and logs that itself.
 			l.options.Logger.Debug("closed a connection that was meant for another node", "error", err)
@@ -287,6 +307,9 @@ func (l *Listener) serve(tracked *trackedConn) error {
 	}
 	var layer *raftLayer
 	refusal := l.options.admits(conn, theirs.NodeID)
+	if ours := l.options.hello(0); refusal == nil && theirs.To != "" && ours.check(theirs, "") == nil {
+		refusal = l.options.screen(theirs)
+	}
 	if refusal == nil && proto == protoRaft && (theirs.To == "" || theirs.To == l.options.NodeID) {
 		layer, refusal = l.admitRaft(theirs)
 	}

@@ -33,6 +33,9 @@ var said = []struct{ alert, why, series string }{
 	{"RondoStatesNotCompared", "the leader begins a comparison for as long as it leads", `rondo_states_compared_age_seconds 9000`},
 	{"RondoBackupTooOld", "a backup has to be a day old", `rondo_backup_last_success_timestamp_seconds 1`},
 	{"RondoWebhookBehind", "an event has to wait for an hour", `rondo_webhook_oldest_event_seconds 7200`},
+	{"RondoClusterTimeOff", "it would disturb the other faults; TestAdviceOnTime causes it", `rondo_cluster_time_offset_seconds 7200`},
+	{"RondoDuplicateNode", "it needs a fourth machine; TestAdviceOnNodes causes it", `rondo_check_ok{check="identity"} 0`},
+	{"RondoSecondCluster", "it needs a fourth machine; TestAdviceOnNodes causes it", `rondo_check_ok{check="gossip"} 0`},
 }
 
 func jobOf(alert string) string { return "rondo-" + alert }
@@ -41,7 +44,7 @@ func jobOf(alert string) string { return "rondo-" + alert }
 func saying(t *testing.T, n node, series string) (address string) {
 	t.Helper()
 	name, _, _ := strings.Cut(series, " ")
-	own := regexp.MustCompile(`(?m)^` + name + ` .*\n`)
+	own := regexp.MustCompile(`(?m)^` + regexp.QuoteMeta(name) + ` .*\n`)
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		page, err := n.ask("/metrics")
 		if err != nil {

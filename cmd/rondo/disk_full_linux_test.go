@@ -108,14 +108,16 @@ func TestDiskFull(t *testing.T) {
 	s.do(t, "PUT", "/v1/agents/w.a/presence", `{"status":"available"}`).want(t, http.StatusOK, `{}`)
 	s.do(t, "POST", "/v1/conversations/"+acks[0].conversation+"/close", "").want(t, http.StatusOK, `{}`)
 	s.get(t, "/v1/conversations/"+acks[1].conversation)
-	if got, err := s.ask("/readyz?verbose"); err != nil || !strings.Contains(string(got.raw), "[-]disk") {
+	if got, err := s.ask("/readyz?verbose"); err != nil || got.status != http.StatusOK || !strings.Contains(string(got.raw), "[!]disk") {
 		t.Errorf("readyz says %s (%v)", got.raw, err)
 	}
+	wantSaid(t, s.operate(t, 1, "status", "--check"), "The cluster rejects new work.")
 
 	if err := os.Remove(ballast); err != nil {
 		t.Fatal(err)
 	}
 	s.do(t, "POST", "/v1/conversations", `{"id":"room-again","inbox":"w.inbox","contact":"w.contact"}`).want(t, http.StatusCreated, `{}`)
+	s.operate(t, 0, "status", "--check")
 	eventually(t, "the reserve is held again", func() error { _, err := os.Stat(reserve); return err })
 
 	ballast = fill(t, volume, 0)

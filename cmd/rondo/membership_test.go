@@ -17,7 +17,7 @@ const quickly = "--cluster-stable-ms=1500"
 // founder starts the first server as a cluster of one.
 func founder(t *testing.T, s *host) {
 	t.Helper()
-	s.start(t, "--cluster-bootstrap-expect=1", quickly)
+	s.start(t, "--cluster-bootstrap-expect=1", "--gossip-join=", quickly)
 	s.awaitReady(t)
 }
 

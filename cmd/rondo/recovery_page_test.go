@@ -14,6 +14,8 @@ import (
 
 var shellBlock = regexp.MustCompile("(?s)```sh\n(.*?)```")
 
+var offeredCluster = regexp.MustCompile(`several clusters:\s+(\w+)`)
+
 // section returns the commands of a section of deploy/RECOVERY.md, without their sudo.
 func section(t *testing.T, title string) (commands []string) {
 	t.Helper()
@@ -58,7 +60,12 @@ func (s *host) follow(t *testing.T, title, backups string) string {
 			if words[1] == "recover" && len(words) == 2 { // what the operator types
 				words = append(words, "--yes", "--old-nodes-are-off")
 			}
-			p := start(t, command, []string{credentials.NodeConfigEnv + "=" + s.config()}, rondo, words[1:]...)
+			env := []string{credentials.NodeConfigEnv + "=" + s.config()}
+			p := start(t, command, env, rondo, words[1:]...)
+			p.wait(t, timeout)
+			if first := offeredCluster.FindStringSubmatch(p.stderr.String()); first != nil { // the operator's choice
+				p = start(t, command, env, rondo, append(words[1:], "--cluster", first[1])...)
+			}
 			if code := p.wait(t, timeout); code != 0 {
 				t.Fatalf("%s: %d\n%s%s", command, code, p.stdout, p.stderr)
 			}

@@ -151,7 +151,13 @@ A node listens only on loopback addresses unless --insecure-listen is set.`,
 		signal.Notify(hangup, syscall.SIGHUP) // register first, so that an early SIGHUP cannot terminate the process
 		load := func() (server.Config, error) { return server.Load(file, os.Environ(), cmd.Flags()) }
 		config, err := load()
+		if err == nil {
+			err = server.Source{File: file, Environ: os.Environ(), Flags: cmd.Flags()}.CheckFirstStart(&config)
+		}
 		if err != nil {
+			for _, unknown := range server.UnknownVariables(os.Environ()) { // often the cause
+				err = fmt.Errorf("%w\n%s", err, unknown)
+			}
 			return cli.Usage("configuration:\n%w", err)
 		}
 		sup := server.Supervision{Reload: hangup, Load: load, Wall: wallClock}

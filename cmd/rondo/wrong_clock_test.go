@@ -26,8 +26,16 @@ func asNode() bool {
 	return true
 }
 
-// withWrongClock has a host run as the same program, with a clock that is fast.
+// withWrongClock has a host run as the same program, with a clock that is fast, and that
+// cluster time follows however far.
 func (s *host) withWrongClock(t *testing.T, by time.Duration) {
+	t.Helper()
+	s.withFastClock(t, by)
+	s.env = append(s.env, "RONDO_CLUSTER_MAX_LEAP_DAYS=0")
+}
+
+// withFastClock is withWrongClock with the default limit on leaps.
+func (s *host) withFastClock(t *testing.T, by time.Duration) {
 	t.Helper()
 	self, err := os.Executable()
 	if err != nil {

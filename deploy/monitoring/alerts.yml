@@ -69,6 +69,33 @@ groups:
           description: The clock differs from the other nodes' by {{ $value | printf "%.1f" }} seconds. Beyond 10 seconds the node gives up leadership. Fix time synchronisation (NTP) on its machine.
           runbook: deploy/RUNBOOK.md#clock-skew
 
+      - alert: RondoClusterTimeOff
+        expr: abs(max by (job) (rondo_cluster_time_offset_seconds)) > 60
+        for: 5m
+        labels: {severity: page}
+        annotations:
+          summary: The cluster time of {{ $labels.job }} differs from the clocks
+          description: The difference is {{ $value | humanizeDuration }}, so schedules, timers and expiry are wrong. Check the nodes' clocks. `rondo cluster status` gives the next step.
+          runbook: deploy/RUNBOOK.md#cluster-time-differs-from-the-clocks
+
+      - alert: RondoDuplicateNode
+        expr: min by (job) (rondo_check_ok{check="identity"}) == 0
+        for: 1m
+        labels: {severity: page}
+        annotations:
+          summary: Two running nodes of {{ $labels.job }} have the same id
+          description: A machine was cloned, or an old one was started again. The copy is kept out, but it has production's data and keys. `rondo cluster status` gives its address; stop it.
+          runbook: deploy/RUNBOOK.md#duplicate-node-or-second-cluster
+
+      - alert: RondoSecondCluster
+        expr: min by (job) (rondo_check_ok{check="gossip"}) == 0
+        for: 5m
+        labels: {severity: page}
+        annotations:
+          summary: "{{ $labels.job }} shares gossip with another cluster"
+          description: If both are behind one load balancer, each assigns conversations in its own order. `rondo cluster status` names the other cluster's nodes.
+          runbook: deploy/RUNBOOK.md#duplicate-node-or-second-cluster
+
       - alert: RondoDiskFull
         expr: rondo_check_ok{check="disk"} == 0
         for: 2m
@@ -98,9 +125,9 @@ groups:
 
       - alert: RondoCallsFail
         expr: >-
-          sum by (job) (rate(rondo_http_requests_total{class="5xx",route!~"/readyz|/livez|/metrics"}[5m]))
-          / sum by (job) (rate(rondo_http_requests_total{route!~"/readyz|/livez|/metrics"}[5m])) > 0.05
-          and sum by (job) (rate(rondo_http_requests_total{class="5xx",route!~"/readyz|/livez|/metrics"}[5m])) > 0.1
+          sum by (job) (rate(rondo_http_requests_total{class="5xx",route!~"/readyz|/servez|/livez|/metrics"}[5m]))
+          / sum by (job) (rate(rondo_http_requests_total{route!~"/readyz|/servez|/livez|/metrics"}[5m])) > 0.05
+          and sum by (job) (rate(rondo_http_requests_total{class="5xx",route!~"/readyz|/servez|/livez|/metrics"}[5m])) > 0.1
         for: 5m
         labels: {severity: page}
         annotations:

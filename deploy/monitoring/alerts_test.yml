@@ -110,6 +110,27 @@ tests:
     promql_expr_test:
       - {expr: 'count by (alertname) (ALERTS{alertname="RondoClockOff",alertstate="firing"})', eval_time: 20m, exp_samples: []}
       - {expr: 'count by (alertname) (ALERTS{alertname="RondoClockOff",alertstate="firing"})', eval_time: 35m, exp_samples: [{labels: '{alertname="RondoClockOff"}', value: 1}]}
+  - name: RondoClusterTimeOff
+    interval: 1m
+    input_series:
+      - {series: 'rondo_cluster_time_offset_seconds{job="rondo",instance="n1"}', values: '5x10 -34560000x10'}
+    promql_expr_test:
+      - {expr: 'count by (alertname) (ALERTS{alertname="RondoClusterTimeOff",alertstate="firing"})', eval_time: 10m, exp_samples: []}
+      - {expr: 'count by (alertname) (ALERTS{alertname="RondoClusterTimeOff",alertstate="firing"})', eval_time: 18m, exp_samples: [{labels: '{alertname="RondoClusterTimeOff"}', value: 1}]}
+  - name: RondoDuplicateNode
+    interval: 1m
+    input_series:
+      - {series: 'rondo_check_ok{job="rondo",instance="n1",check="identity"}', values: '1x10 0x10'}
+    promql_expr_test:
+      - {expr: 'count by (alertname) (ALERTS{alertname="RondoDuplicateNode",alertstate="firing"})', eval_time: 10m, exp_samples: []}
+      - {expr: 'count by (alertname) (ALERTS{alertname="RondoDuplicateNode",alertstate="firing"})', eval_time: 13m, exp_samples: [{labels: '{alertname="RondoDuplicateNode"}', value: 1}]}
+  - name: RondoSecondCluster
+    interval: 1m
+    input_series:
+      - {series: 'rondo_check_ok{job="rondo",instance="n1",check="gossip"}', values: '1x10 0x10'}
+    promql_expr_test:
+      - {expr: 'count by (alertname) (ALERTS{alertname="RondoSecondCluster",alertstate="firing"})', eval_time: 13m, exp_samples: []}
+      - {expr: 'count by (alertname) (ALERTS{alertname="RondoSecondCluster",alertstate="firing"})', eval_time: 18m, exp_samples: [{labels: '{alertname="RondoSecondCluster"}', value: 1}]}
   - name: RondoDiskFull
     interval: 1m
     input_series:

@@ -19,16 +19,40 @@ type Node struct {
 	Healthy  bool
 	Reason   string // why the node is unhealthy
 	DiskFull bool
-	InDoubt  bool // the end of its log may be missing, so it votes only after all voters have responded
+	Findings
 
 	Region      string // "" if not configured
 	ReadReplica bool   // never a voter
 }
 
+// Findings are the consequences of a node's failing checks.
+type Findings struct {
+	InDoubt bool // the end of its log may be missing, so it votes only after all voters have responded
+	Out     bool // it runs but cannot vote: its data is lost, or it was removed
+
+	// Problems are the cluster's problems that the node reports, each with its fix. Rejects is
+	// set if one of them stops new work.
+	Problems []string
+	Rejects  bool
+}
+
+// Fails records a check that the node fails.
+func (n *Findings) Fails(check, detail string) {
+	switch check {
+	case "log":
+		n.InDoubt = true
+	case "membership":
+		n.Out = true
+	case "keys", "voters", "gossip", "time", "identity":
+		n.Problems = append(n.Problems, detail)
+		n.Rejects = n.Rejects || check == "keys"
+	}
+}
+
 // The states of a cluster.
 const (
-	Well       = "well"       // there is a leader, and all nodes are healthy
-	Impaired   = "impaired"   // the cluster accepts writes, but a node is unhealthy
+	Well       = "well"       // there is a leader, all nodes are healthy, and none reports a problem
+	Impaired   = "impaired"   // there is a leader, but a node is unhealthy or reports a problem
 	Leaderless = "leaderless" // there is a quorum but no leader; an election takes less than a second
 	Stopped    = "stopped"    // there is no quorum, so writes fail
 )
@@ -60,20 +84,23 @@ const (
 	MendNode  = "mend_node"  // the node is unhealthy; see its Reason
 	MakeRoom  = "make_room"  // the node's data volume is nearly full
 	AddNodes  = "add_nodes"  // the cluster is healthy but tolerates no failure
+	Resolve   = "resolve"    // the cluster has a problem; see the Detail
 )
 
 // Deeds lists all recommended actions.
-var Deeds = []string{StartNode, MendNode, MakeRoom, AddNodes}
+var Deeds = []string{StartNode, MendNode, MakeRoom, AddNodes, Resolve}
 
 // A Deed is a recommended action. Node is "" if the action concerns the whole cluster.
-type Deed struct{ Do, Node string }
+// Detail is set only for Resolve.
+type Deed struct{ Do, Node, Detail string }
 
 // A Health is the overall health of a cluster.
 type Health struct {
 	State   string
 	Voters  int
-	Healthy int // healthy voters; without a leader, reachable voters
-	MayFail int // further failures tolerated before the quorum is lost
+	Healthy int  // healthy voters; without a leader, reachable voters
+	MayFail int  // further failures tolerated before the quorum is lost
+	Accepts bool // whether new work is accepted
 	ToDo    []Deed
 }
 
@@ -91,15 +118,26 @@ func count(nodes []Node) (voters, up int) {
 	return voters, up
 }
 
+// leads reports whether there is a leader that can commit. For a moment after a failure, Raft
+// still names a leader that is down or has lost its quorum.
 func leads(nodes []Node) bool {
-	return slices.ContainsFunc(nodes, func(n Node) bool { return n.Leads })
+	voters, answering := 0, 0
+	for _, n := range nodes {
+		if n.Voter {
+			voters++
+			if n.Answers {
+				answering++
+			}
+		}
+	}
+	return answering >= quorum(voters) && slices.ContainsFunc(nodes, func(n Node) bool { return n.Leads && n.Answers })
 }
 
 // up reports whether n counts towards the quorum. Without a leader no node is healthy, so
 // reachable nodes count instead.
 func (n Node) up(all []Node) bool {
 	waits := n.InDoubt && slices.ContainsFunc(all, func(other Node) bool { return other.Voter && !other.Answers })
-	return n.Healthy || !leads(all) && n.Answers && !waits
+	return n.Healthy || !leads(all) && n.Answers && !waits && !n.Out
 }
 
 // Of computes the health of a cluster.
@@ -108,31 +146,66 @@ func Of(nodes []Node) Health {
 	o.Voters, o.Healthy = count(nodes)
 	o.MayFail = max(0, o.Healthy-quorum(o.Voters))
 	led := leads(nodes)
-	sound := !slices.ContainsFunc(nodes, func(n Node) bool { return !n.Healthy })
+	o.ToDo = deeds(nodes)
 	switch {
 	case o.Healthy < quorum(o.Voters):
 		o.State = Stopped
 	case !led:
 		o.State = Leaderless
-	case !sound:
+	case len(o.ToDo) > 0:
 		o.State = Impaired
 	default:
 		o.State = Well
 	}
-	for _, n := range nodes {
-		switch {
-		case !n.Healthy && !n.Answers:
-			o.ToDo = append(o.ToDo, Deed{StartNode, n.ID})
-		case !n.Healthy && led:
-			o.ToDo = append(o.ToDo, Deed{MendNode, n.ID})
-		case n.DiskFull:
-			o.ToDo = append(o.ToDo, Deed{MakeRoom, n.ID})
-		}
-	}
+	o.Accepts = (o.State == Well || o.State == Impaired) && !rejects(nodes)
 	if o.State == Well && o.MayFail == 0 {
 		o.ToDo = append(o.ToDo, Deed{Do: AddNodes})
 	}
 	return o
+}
+
+// deeds returns the actions that the nodes need, and then those that the cluster needs.
+func deeds(nodes []Node) (list []Deed) {
+	for _, n := range nodes {
+		switch {
+		case !n.Healthy && !n.Answers:
+			list = append(list, Deed{Do: StartNode, Node: n.ID})
+		case !n.Healthy && (leads(nodes) || !n.Voter && n.Out || len(nodes) == 1 && !n.Voter):
+			list = append(list, Deed{Do: MendNode, Node: n.ID})
+		case n.Out: // its Reason advises a removal, which needs a leader
+			list = append(list, Deed{Do: Resolve, Detail: "node " + n.ID + " has lost its data or its membership, and cannot vote"})
+		case n.DiskFull:
+			list = append(list, Deed{Do: MakeRoom, Node: n.ID})
+		}
+	}
+	for _, n := range nodes {
+		for _, problem := range n.Problems {
+			if d := (Deed{Do: Resolve, Detail: problem}); !slices.Contains(list, d) {
+				list = append(list, d)
+			}
+		}
+	}
+	return list
+}
+
+// rejects reports whether a cluster with a leader rejects new work. Package cluster enforces the
+// rule for disks: the leader and a quorum must have space.
+func rejects(nodes []Node) bool {
+	voters, full, room := 0, 0, 0
+	for _, n := range nodes {
+		if n.Rejects || n.Leads && n.DiskFull {
+			return true
+		}
+		if !n.Voter {
+			continue
+		}
+		if voters++; n.DiskFull {
+			full++
+		} else if n.Answers {
+			room++
+		}
+	}
+	return full > 0 && room < quorum(voters)
 }
 
 // IfLost returns the effect of node id failing now.
@@ -176,14 +249,20 @@ func (o Health) Says(nodes []Node) string {
 	says := map[string]string{
 		Well:       wellText(len(nodes)) + " " + mayFail(o.MayFail),
 		Impaired:   "The cluster is degraded but accepts writes. " + mayFail(o.MayFail),
-		Leaderless: "There is no leader. An election takes less than a second; check again.",
-		Stopped:    fmt.Sprintf("The cluster has no quorum: %d of %d voters are available, and %d are needed.", o.Healthy, o.Voters, quorum(o.Voters)),
+		Leaderless: "There is no leader. An election takes less than a second; check again. If this lasts, see deploy/RUNBOOK.md#no-leader-or-quorum-lost.",
+		Stopped:    fmt.Sprintf("The cluster has no quorum: %d of %d voters are available, and %d are needed. Nothing is decided until it has one.", o.Healthy, o.Voters, quorum(o.Voters)),
 	}[o.State]
-	for _, d := range o.ToDo {
-		says += " " + d.says(nodes)
+	switch {
+	case o.Voters == 0:
+		says = "This node is waiting for a cluster (deploy/RUNBOOK.md#waiting-for-a-cluster)."
+	case o.State == Impaired && !o.Accepts:
+		says = "The cluster rejects new work. " + mayFail(o.MayFail)
 	}
-	if o.State == Stopped && !leads(nodes) {
-		says += " Without a quorum no node can be removed. If machines are permanently lost, use rondo recover (deploy/RECOVERY.md)."
+	for _, d := range o.ToDo {
+		says += " " + d.Says(nodes)
+	}
+	if o.State == Stopped && !leads(nodes) && o.Voters > 0 {
+		says += " Without a quorum no node can be removed. If machines or their data are permanently lost, use rondo recover (deploy/RECOVERY.md)."
 	}
 	if votes := standing(nodes).says(); votes != "" && (o.State == Well || o.State == Impaired) {
 		says += " " + votes
@@ -220,7 +299,8 @@ func mayFail(n int) string {
 	return strings.ToUpper(word[:1]) + word[1:] + " node failures can be tolerated."
 }
 
-func (d Deed) says(nodes []Node) string {
+// Says describes the action in a sentence or two.
+func (d Deed) Says(nodes []Node) string {
 	switch d.Do {
 	case StartNode:
 		if !leads(nodes) {
@@ -229,9 +309,19 @@ func (d Deed) says(nodes []Node) string {
 		return "Start " + d.Node + " again; if its machine is lost, remove it and add another node."
 	case MakeRoom:
 		return "The disk of " + d.Node + " is nearly full: free up space."
+	case Resolve:
+		return sentence(d.Detail)
 	case AddNodes:
+		if eligible := slices.DeleteFunc(slices.Clone(nodes), func(n Node) bool { return n.ReadReplica }); len(eligible) >= 3 {
+			return "Too few nodes may vote: set cluster.max_voters to 3 or more on every node, and restart them."
+		}
 		return "Add nodes: a cluster of three tolerates one failure."
 	}
 	i := slices.IndexFunc(nodes, func(n Node) bool { return n.ID == d.Node })
 	return d.Node + ": " + nodes[i].Reason + "."
+}
+
+// sentence capitalises a detail and ends it with a full stop.
+func sentence(detail string) string {
+	return strings.ToUpper(detail[:min(1, len(detail))]) + detail[min(1, len(detail)):] + "."
 }

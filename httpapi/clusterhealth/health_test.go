@@ -39,7 +39,7 @@ func TestHealth(t *testing.T) {
 		{"++-", Impaired, 0, "The cluster is degraded but accepts writes. No node failure can be tolerated. Start n3 again; if its machine is lost, remove it and add another node.", Standstill, Refused},
 		{"-++", Impaired, 0, "Start n1 again", Nothing, NoSpare},
 		{"+++~+", Impaired, 1, "n4: its clock is off.", NewLeader, NoSpare},
-		{"+--", Stopped, 0, "The cluster has no quorum: 1 of 3 voters are available, and 2 are needed. Start n2 again", Standstill, Refused},
+		{"+--", Stopped, 0, "The cluster has no quorum: 1 of 3 voters are available, and 2 are needed. Nothing is decided until it has one. Start n2 again. Start n3 again. Without a quorum no node can be removed", Standstill, Refused},
 	} {
 		list := nodes(test.nodes)
 		o := Of(list)
@@ -80,6 +80,33 @@ func TestNodeInDoubt(t *testing.T) {
 		o := Of(list)
 		if says := o.Says(list); o.State != state || strings.Contains(says, "remove it") || strings.Contains(says, "rondo recover") != (state == Stopped) {
 			t.Errorf("%s: %s: %s", how, o.State, says)
+		}
+	}
+}
+
+func TestProblemsImpairTheCluster(t *testing.T) {
+	for name, test := range map[string]struct {
+		nodes   string
+		change  func([]Node)
+		state   string
+		accepts bool
+		says    string
+	}{
+		"one full disk":      {"+++", func(n []Node) { n[1].DiskFull = true }, Impaired, true, "accepts writes"},
+		"two full disks":     {"+++", func(n []Node) { n[1].DiskFull, n[2].DiskFull = true, true }, Impaired, false, "rejects new work"},
+		"one full, one down": {"++-", func(n []Node) { n[1].DiskFull = true }, Impaired, false, "rejects new work"},
+		"the key limit":      {"+++", func(n []Node) { n[0].Fails("keys", "no keys") }, Impaired, false, "rejects new work. One node failure can be tolerated. No keys."},
+		"a due promotion":    {"++.", func(n []Node) { n[0].Fails("voters", "waiting for n3") }, Impaired, true, "Waiting for n3."},
+		"a copy, seen twice": {"+++", func(n []Node) { n[0].Fails("identity", "a copy"); n[1].Fails("identity", "a copy") }, Impaired, true, "tolerated. A copy."},
+		"an emptied voter":   {"~~", func(n []Node) { n[1].Fails("membership", "") }, Stopped, false, "n2 has lost its data or its membership, and cannot vote. Without a quorum"},
+		"too few may vote":   {"+..", func([]Node) {}, Well, true, "set cluster.max_voters"},
+		"waiting for a peer": {"~", func(n []Node) { n[0].Voter, n[0].Reason = false, "1 of 3 visible" }, Stopped, false, "waiting-for-a-cluster). n1: 1 of 3 visible."},
+	} {
+		list := nodes(test.nodes)
+		test.change(list)
+		o := Of(list)
+		if says := o.Says(list); o.State != test.state || o.Accepts != test.accepts || !strings.Contains(says, test.says) || strings.Count(says, "A copy") > 1 {
+			t.Errorf("%s: %+v says %q", name, o, says)
 		}
 	}
 }

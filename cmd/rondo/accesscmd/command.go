@@ -31,7 +31,7 @@ import (
 const OwnerKeyFile = "owner.key"
 
 const accessHelp = `Manage access control. Until it is enabled, anyone who can reach a node has full
-access. After "start", every endpoint except /livez and /readyz requires a token.
+access. After "start", every endpoint except the health probes requires a token.
 "start" lists the clients that connected without a token in the last day, which
 will be locked out, and prints the first admin token once.
 
@@ -83,7 +83,7 @@ func (c command) status() *cobra.Command {
 					return err
 				}
 				if doc["controlled"] == true {
-					return errors.Join(p.Line("access control is enabled: every endpoint except /livez and /readyz requires a token"), showSettings(p, doc))
+					return errors.Join(p.Line("access control is enabled: every endpoint except the health probes requires a token"), showSettings(p, doc))
 				}
 				if err := p.Line("access control is disabled: anyone who can reach a node has full access; enable it with rondo access start"); err != nil {
 					return err

@@ -23,8 +23,8 @@ const (
 	formJSON = "json"
 )
 
-// ErrUnhealthy is returned by `rondo cluster status --check` when a node is unhealthy or the
-// cluster has no leader or no quorum.
+// ErrUnhealthy is returned by `rondo cluster status --check` when the cluster has a problem, or
+// tolerates fewer failures than required.
 var ErrUnhealthy = errors.New("the cluster is not healthy")
 
 // A nodeStatus is a row of GET /v1/cluster/nodes.
@@ -51,29 +51,35 @@ type condition struct {
 	DiskFull  bool   `json:"disk_full"`
 	IfRemoved string `json:"if_removed"` // "" if an older release responded
 	Backups   *backupNote
+	Failing   []struct{ Name, Detail string }
 }
 
 func (o *options) status() *cobra.Command {
 	var check bool
+	var mayFail uint
 	var wait time.Duration
 	cmd := &cobra.Command{
 		Use:     "status",
 		Short:   "Show the role, replication lag, clock skew and health of every node",
 		Args:    cobra.NoArgs,
-		Example: "  rondo cluster status --check --wait 2m    # after a restart, wait until the cluster is healthy",
+		Example: "  rondo cluster status --check --may-fail 1 --wait 2m    # wait until the next node may be stopped",
 	}
-	cmd.Flags().BoolVar(&check, "check", false, "fail unless there is a leader and all nodes are healthy")
+	cmd.Flags().BoolVar(&check, "check", false, "fail unless the cluster accepts new work, all nodes are healthy and no problem or promotion is pending")
+	cmd.Flags().UintVar(&mayFail, "may-fail", 0, "with --check: also fail unless the cluster tolerates this many node failures")
 	cmd.Flags().DurationVar(&wait, "wait", 0, "with --check: how long to wait for the cluster to become healthy")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		if wait != 0 && !check {
 			return cli.Usage("--wait requires --check")
+		}
+		if cmd.Flags().Changed("may-fail") && !check {
+			return cli.Usage("--may-fail requires --check")
 		}
 		ctx, cancel := context.WithTimeout(cmd.Context(), wait)
 		defer cancel()
 		for {
 			seen, err := see(cmd.Context(), o, check)
 			if check && err == nil {
-				err = seen.judged.fault(seen.nodes)
+				err = seen.judged.fault(seen.nodes, mayFail)
 			}
 			if usage := new(cli.UsageError); err == nil || ctx.Err() != nil || errors.As(err, &usage) {
 				if seen != nil {
@@ -143,7 +149,11 @@ func (seen *sight) tell(out io.Writer, o *options) error {
 		return o.write(out, seen.raw)
 	}
 	err := show(out, seen.nodes, onTerminal(out))
-	for _, says := range []string{seen.judged.Says, preferredSay(seen.known.Regions), seen.judged.Outgoing.hint(), seen.judged.Webhooks.says(), seen.keys.says(), seen.known.Upgrade.says(), backupsSay(seen.nodes, time.Now()), seen.known.warning(seen.nodes), gossipWarning(seen.nodes), hostWarning(seen.nodes)} {
+	advice := []string{seen.judged.Says, preferredSay(seen.known.Regions), seen.judged.Outgoing.hint(), seen.judged.Webhooks.says(), seen.keys.says(), seen.known.Upgrade.says(), backupsSay(seen.nodes, time.Now()), seen.known.warning(seen.nodes), gossipWarning(seen.nodes), hostWarning(seen.nodes)}
+	if !slices.ContainsFunc(seen.nodes, func(n nodeStatus) bool { return n.Leader }) {
+		advice = advice[:1] // the rest needs a leader, and may come from a state that is not loaded yet
+	}
+	for _, says := range advice {
 		if err == nil && says != "" {
 			_, err = fmt.Fprint(out, "\n", says, "\n")
 		}
@@ -155,6 +165,7 @@ func (seen *sight) tell(out io.Writer, o *options) error {
 type knowledge struct {
 	Upgrade    *upgrade
 	Controlled *bool    `json:"access_controlled"` // nil: the release has no access control
+	LocalOnly  bool     `json:"local_only"`
 	Regions    []string `json:"preferred_regions"`
 }
 
@@ -166,6 +177,9 @@ func (k knowledge) warning(nodes []nodeStatus) string {
 	})
 	if !reached || k.Controlled != nil && *k.Controlled {
 		return ""
+	}
+	if k.LocalOnly {
+		return "Access control is off, so this node serves only clients on its own machine. To admit others, run: rondo access start"
 	}
 	return "WARNING: access control is off and the cluster is reachable from other machines: every client has full access. To enable it, run: rondo access start"
 }

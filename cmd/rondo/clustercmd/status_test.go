@@ -181,3 +181,30 @@ func TestWarningOfAnyHost(t *testing.T) {
 		t.Errorf("%v\n%s", err, out)
 	}
 }
+
+func TestCheckFailsOnProblemsAndDemands(t *testing.T) {
+	healthy := strings.ReplaceAll(twoNodes, `"healthy":false`, `"healthy":true`)
+	with := func(fields string) string {
+		return strings.Replace(healthy, `"leader":true`, `"leader":true,`+fields, 1)
+	}
+	for _, c := range []struct{ answer, mayFail, want string }{
+		{healthy, "1", "it tolerates 0 node failures, and --may-fail requires 1"},
+		{with(`"disk_full":true`), "0", "n1: the disk is nearly full"},
+		{with(`"failing":[{"name":"keys","detail":"no keys are left"}]`), "0", "no keys are left"},
+		{with(`"failing":[{"name":"voters","detail":"waiting for n2"}]`), "0", "waiting for n2"},
+	} {
+		if _, _, err := run(t, 200, c.answer, "status", "--check", "--may-fail", c.mayFail); !errors.Is(err, ErrUnhealthy) || !strings.Contains(err.Error(), c.want) {
+			t.Errorf("got %v, want %s", err, c.want)
+		}
+	}
+	var usage *cli.UsageError
+	if _, _, err := run(t, 200, healthy, "status", "--may-fail", "1"); !errors.As(err, &usage) {
+		t.Errorf("--may-fail without --check: %v", err)
+	}
+}
+
+func TestLocalOnlyNodeIsNotCalledExposed(t *testing.T) {
+	if got := (knowledge{Controlled: new(bool), LocalOnly: true}).warning([]nodeStatus{{HTTP: "10.0.0.1:4600"}}); strings.Contains(got, "WARNING") || !strings.Contains(got, "rondo access start") {
+		t.Error(got)
+	}
+}

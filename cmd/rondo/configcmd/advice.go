@@ -49,10 +49,15 @@ var advices = []advice{
 
 	{"data_dir_relative", dataDirRelative, "%s is %q, which depends on the working directory; use an absolute path"},
 	{"data_dir_missing", dataDirMissing, "%s: %s does not exist, so the node would start empty; mount its volume, or create it for a new node (mkdir -p -m 700 %[2]s)"},
-	{"data_dir_closed", dataDirClosed, "%s: this user cannot write to %s; run the check as the node's user, or change the directory's owner (chown)"},
 	{"data_dir_fleeting", dataDirFleeting, "%s: %s is on %s, which does not survive a restart of the machine or container; use persistent storage"},
 	{"few_files", fewFiles, "%s is %d, which needs up to %d open files, but this user's limit is %d; raise the limit (ulimit -n, or the " +
 		"service's LimitNOFILE) or lower the setting"},
+}
+
+// obstacles are errors that depend on the machine and the user, so that only the start or this
+// check can find them.
+var obstacles = []advice{
+	{"data_dir_closed", dataDirClosed, "%s: this user cannot write to %s; run the check as the node's user, or change the directory's owner (chown)"},
 	{"foreign_address", foreignAddress, "%s is %q, which is not an address of this machine, so the node cannot listen on it"},
 }
 
@@ -61,16 +66,24 @@ func inspect(s server.Source, now time.Time) (wrong, unwise []string) {
 	c, errs := s.Inspect()
 	wrong = texts(errs)
 	if c == nil {
-		return wrong, nil
+		return wrong, server.UnknownVariables(s.Environ)
 	}
-	for _, a := range advices {
-		for _, h := range a.judge(node{c, s, now}) {
+	n := node{c, s, now}
+	if len(wrong) == 0 {
+		wrong = n.findings(obstacles)
+	}
+	return wrong, append(n.findings(advices), server.UnknownVariables(s.Environ)...)
+}
+
+func (n node) findings(checks []advice) (list []string) {
+	for _, a := range checks {
+		for _, h := range a.judge(n) {
 			says := fmt.Sprintf(a.says, append([]any{h.key}, h.about...)...)
-			if place := s.PlaceOf(h.key); place != "" {
+			if place := n.source.PlaceOf(h.key); place != "" {
 				says = place + ": " + says
 			}
-			unwise = append(unwise, says)
+			list = append(list, says)
 		}
 	}
-	return wrong, unwise
+	return list
 }

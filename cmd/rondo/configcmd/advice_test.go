@@ -1,6 +1,7 @@
 package configcmd
 
 import (
+	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -12,6 +13,7 @@ import (
 
 	"github.com/spf13/pflag"
 
+	"github.com/rondohq/rondo/cmd/rondo/credentials"
 	"github.com/rondohq/rondo/cmd/rondo/server"
 	"github.com/rondohq/rondo/cmd/rondo/tlscmd"
 )
@@ -95,7 +97,7 @@ func TestAdvices(t *testing.T) {
 		"":                    {text: "[http]\n" + apiTLS + "[cluster]\ntls = 'required'\n" + clusterTLS},
 		"even_voters, named":  {text: "[[cluster.initial_voters]]\nid = 'n1'\naddress = 'a:1'\n[[cluster.initial_voters]]\nid = 'n2'\naddress = 'b:1'\n", want: "3: cluster.initial_voters gives a cluster of 2 nodes"},
 	}
-	for _, a := range advices {
+	for _, a := range slices.Concat(advices, obstacles) {
 		if _, ok := cases[a.name]; !ok && !slices.Contains(ofLinux, a.name) {
 			t.Errorf("nothing tries the advice %s", a.name)
 		}
@@ -183,5 +185,57 @@ func TestShow(t *testing.T) {
 	}
 	if strings.Contains(said, "AAAA") {
 		t.Errorf("a secret is shown:\n%s", said)
+	}
+}
+
+func TestCheckPassesOnlyWhatWouldStart(t *testing.T) {
+	const gossip = "[gossip]\nlisten = '127.0.0.1:4602'\n"
+	const alone = "[cluster]\nbootstrap_expect = 1\n" + gossip
+	member := map[string]string{"node-id": "n1", "cluster-id": "c", "groups/0/raft.db": "x"}
+	s := newSite(t)
+	for _, c := range []struct {
+		text  string
+		files map[string]string
+		want  string // "": no error
+	}{
+		{alone + "join = ['127.0.0.1:4612']\n", nil, "4: cluster.bootstrap_expect is 1, but gossip.join names other nodes (127.0.0.1:4612)"},
+		{gossip + "join = ['n2:4602']\n[[cluster.initial_voters]]\nid = 'n1'\naddress = 'n1:4601'\n", nil, "cluster.initial_voters lists only this node"},
+		{alone + "join = ['127.0.0.1:4612']\n", member, ""},
+		{alone + "join = ['127.0.0.1:4602', 'localhost:4602']\n", nil, ""},
+		{alone + "join = ['nodes.ns.svc:4602']\n[http]\nadvertise = 'rondo-0.nodes.ns.svc:4600'\n", nil, ""},
+		{"", map[string]string{"node-id": "node-1a2b"}, "2: data_dir: open data directory DIR/data: disk belongs to another node"},
+		{"", map[string]string{"node-id": "n1", "cluster-id": "c"}, "raft.db is missing"},
+		{"", map[string]string{"groups/0/quarantined": "split"}, "is quarantined: split"},
+		{"", map[string]string{"groups/0/copy": "seen"}, "is a copy of another node's data directory"},
+		{"", map[string]string{"secrets.key": "garbage"}, "secrets.key"},
+		{"[http]\nlisten = '127.0.0.1:99999'\n", nil, "the port must be a number"},
+	} {
+		if err := errors.Join(os.RemoveAll(s.at("data")), os.MkdirAll(s.at("data/groups/0"), 0o700)); err != nil {
+			t.Fatal(err)
+		}
+		for name, content := range c.files {
+			if err := os.WriteFile(s.at("data/"+name), []byte(content), 0o600); err != nil {
+				t.Fatal(err)
+			}
+		}
+		wrong, _ := inspect(s.source(t, c.text), time.Now())
+		if got := strings.Join(wrong, "\n"); (got == "") != (c.want == "") || !strings.Contains(got, strings.ReplaceAll(c.want, "DIR", s.dir)) {
+			t.Errorf("%q with %v: got %q, want %q", c.text, c.files, got, c.want)
+		}
+	}
+}
+
+func TestMisspeltVariables(t *testing.T) {
+	source := newSite(t).source(t, "", "RONDO_BACKUP_TOO=/b", "RONDO_GOSSIP_SECRET_KEY_FILE=secret", "rondo_zone=a", "RONDO_PORT=4600", "RONDO_ZONE=a", "HOME=/",
+		credentials.TokenEnv+"=t", credentials.TokenFileEnv+"=f", credentials.NodeConfigEnv+"=c", "RONDO_SERVERS=s",
+		"RONDO_PORT=tcp://10.0.0.1:4600", "RONDO_SERVICE_HOST=h", "RONDO_SERVICE_PORT_HTTP=1", "RONDO_PORT_4600_TCP_ADDR=a", "RONDO_NODES_SERVICE_PORT=1")
+	want := []string{
+		"RONDO_BACKUP_TOO is not a setting and is ignored; did you mean RONDO_BACKUP_TO?",
+		"RONDO_GOSSIP_SECRET_KEY_FILE is not a setting and is ignored; did you mean RONDO_GOSSIP_SECRET_KEY?",
+		"RONDO_PORT is not a setting and is ignored; rondo server --help lists all settings",
+		"rondo_zone is not a setting and is ignored; did you mean RONDO_ZONE?",
+	}
+	if wrong, unwise := inspect(source, time.Now()); len(wrong) > 0 || !slices.Equal(unwise, want) {
+		t.Errorf("errors %q, warnings %q", wrong, unwise)
 	}
 }

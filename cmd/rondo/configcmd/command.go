@@ -26,7 +26,8 @@ order of precedence. It does not start a node or use the network.`
 
 const checkHelp = `Report errors, which prevent the node from starting, and warnings about risky
 settings, each with its location and a fix. Run it on the node's host as the
-node's user.
+node's user: it also checks the data directory and the listen addresses. It does
+not check whether a port is free, because the node may be running.
 
 Exit codes: 0 no errors, 1 warnings (only with --strict), 2 errors.`
 

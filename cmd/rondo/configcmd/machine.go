@@ -6,7 +6,6 @@ import (
 	"net"
 	"os"
 	"path/filepath"
-	"slices"
 
 	"github.com/rondohq/rondo/cmd/rondo/server"
 )
@@ -25,11 +24,17 @@ func dataDirMissing(n node) []hit {
 	return found("data_dir", n.DataDir)
 }
 
+// dataDirClosed checks the data directory or, if the node has to create it, its nearest existing
+// parent.
 func dataDirClosed(n node) []hit {
-	if _, err := os.Stat(n.DataDir); n.DataDir == "" || errors.Is(err, fs.ErrNotExist) || writable(n.DataDir) {
+	dir := n.DataDir
+	for _, err := os.Stat(dir); errors.Is(err, fs.ErrNotExist) && dir != filepath.Dir(dir); _, err = os.Stat(dir) {
+		dir = filepath.Dir(dir)
+	}
+	if writable(dir) {
 		return nil
 	}
-	return found("data_dir", n.DataDir)
+	return found("data_dir", dir)
 }
 
 func dataDirFleeting(n node) []hit {
@@ -49,8 +54,7 @@ func fewFiles(n node) []hit {
 }
 
 func foreignAddress(n node) (hits []hit) {
-	own, err := net.InterfaceAddrs()
-	if err != nil {
+	if _, err := net.InterfaceAddrs(); err != nil {
 		return nil
 	}
 	for _, port := range []struct{ key, listen string }{{"http.listen", n.HTTP.Listen}, {"cluster.listen", n.Cluster.Listen}, {"gossip.listen", n.Gossip.Listen}} {
@@ -59,7 +63,7 @@ func foreignAddress(n node) (hits []hit) {
 		if ip == nil || ip.IsUnspecified() || ip.IsLoopback() {
 			continue // host names are not resolved, to avoid network access
 		}
-		if !slices.ContainsFunc(own, func(a net.Addr) bool { network, ok := a.(*net.IPNet); return ok && network.IP.Equal(ip) }) {
+		if !server.IsOwnIP(host) {
 			hits = append(hits, hit{port.key, []any{port.listen}})
 		}
 	}

@@ -208,7 +208,8 @@ func (o Options) config(k int, dir string) string {
 	fmt.Fprintf(&b, "[gossip]\nlisten = %q\njoin = [%q]\nlabel = \"rondo-dev-%d\"\n\n", o.address(k, 2), o.address(0, 2), o.PortBase)
 	// A disk reserve per node would waste space on a development machine.
 	fmt.Fprintf(&b, "[disk]\nreserve_mib = 0\n\n")
-	fmt.Fprintf(&b, "[cluster]\nlisten = %q\n", o.address(k, 1))
+	// A development cluster is often left alone for weeks, and has nothing to protect from a leap.
+	fmt.Fprintf(&b, "[cluster]\nmax_leap_days = 0\nlisten = %q\n", o.address(k, 1))
 	if o.Agents > 0 { // the first node starts from the company's state, and the others join it
 		return b.String() + "stable_ms = 1000\n"
 	}

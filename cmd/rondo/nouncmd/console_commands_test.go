@@ -45,6 +45,7 @@ var byHand = []consoleCommand{
 	{Call: "PUT /v1/cluster/history-retention", Words: "cluster keep-history", Says: cli.Doc{"/days": nil}, Rest: "--forever"},
 	{Call: "POST /v1/conversations/{}/notes", Words: "conversation note", Args: []string{"0"}, Flags: flagsOf(noteAction.fields)},
 	{Call: "PUT /v1/reports/settings", Words: "report settings", Flags: map[string][2]string{"/per_agent": {"per-agent", "bool"}}},
+	{Call: "POST /v1/cluster/accept-time", Words: "cluster accept-time"},
 	{Call: "POST /v1/cluster/finish-upgrade", Words: "cluster finish-upgrade"},
 	{Call: "POST /v1/cluster/pause", Words: "pause"},
 	{Call: "POST /v1/cluster/resume", Words: "resume", Flags: map[string][2]string{"/drop_restored": {"drop-restored", "bool"}}, Rest: "--yes"},

@@ -80,7 +80,7 @@ Next:
      Nodes that still have data from the old cluster are rejected.
 `, start, rondo, at)
 	if resume {
-		r.printf("  5. Resume outgoing requests:  %s resume%s\n", rondo, at)
+		r.printf("  5. Resume outgoing requests and backups, unless this is a rehearsal:  %s resume%s\n", rondo, at)
 	}
 }
 

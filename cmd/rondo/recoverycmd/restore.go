@@ -25,11 +25,13 @@ cluster continues from the backup with its conversations, turns, idempotency key
 and log index. The node is its only voter, and the other nodes then join it.
 
 FROM is a snapshot file or a backup location: a directory or s3://bucket/prefix.
-For a location, the newest readable backup is used.
+For a location, the newest readable backup is used. If the location has backups of
+several clusters, the command asks which one you mean; see --cluster.
 
 Contacts erased and tokens revoked since the backup are removed again, using the
 list stored with the backups. Outgoing requests are paused until "rondo resume",
-because the old cluster may already have sent them.
+because the old cluster may already have sent them. Backups are on hold until then
+too, so that a rehearsal writes nothing to the backup location.
 
 The new cluster has a new id and rejects nodes of the old cluster.`
 
@@ -57,6 +59,7 @@ func RestoreCommand() *cobra.Command {
 	f := ofNode(cmd)
 	f.StringVar(&o.config, "config", "", configUsage)
 	f.StringVar(&o.name, "backup", "", "name of the backup to restore; see --list")
+	f.StringVar(&o.cluster, "cluster", "", "id of the cluster to restore, if the location has backups of several; see --list")
 	f.BoolVar(&o.list, "list", false, "list the available backups and exit")
 	f.StringVar(&o.identity, "identity", "", "age identity file for encrypted backups")
 	f.BoolVar(&o.without, "without-removals", false, "do not reapply erasures and revocations made since the backup; use this if their list is unreadable")
@@ -69,6 +72,9 @@ func RestoreCommand() *cobra.Command {
 		}
 		if len(args) > 0 {
 			o.from = args[0]
+		}
+		if cli.OnKeyboard() {
+			o.answers = cmd.InOrStdin()
 		}
 		if err := o.open(config); err != nil {
 			return err
@@ -118,6 +124,7 @@ func (o *restoreOptions) restore(ctx context.Context, c server.Config, out, prog
 	r.row("from", "%s", taken.name)
 	r.row("removed", "%s", removed.says(changed))
 	r.row("paused", "outgoing requests: %s until rondo resume", waiting(changed.Calls))
+	r.row("", "backups: none is taken until rondo resume")
 	r.founded(c, s.ClusterID, old, address, kept)
 	r.next(c, o.config, true)
 	return r.err

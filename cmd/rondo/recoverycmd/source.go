@@ -23,7 +23,10 @@ import (
 type source struct {
 	from     string // the FROM argument
 	name     string // backup name; "" for the newest readable one
+	cluster  string // id of the cluster whose backups count; "" if the location has only one
 	identity string
+
+	answers io.Reader // the operator's input; nil without a terminal
 
 	place *backup.Place // nil if from is a file outside a backup location
 }
@@ -104,12 +107,18 @@ func (s *source) read(ctx context.Context, progress io.Writer) (backupState, err
 		return s.readNamed(ctx, s.name)
 	}
 	list, err := s.place.List(ctx)
+	if err == nil {
+		list, err = s.ofOneCluster(list, progress)
+	}
 	if err != nil {
 		return backupState{}, err
 	}
 	var failures []error
 	for _, e := range slices.Backward(list) {
 		taken, err := s.readNamed(ctx, e.Name)
+		if err == nil {
+			err = notFuture(taken)
+		}
 		if err == nil || ctx.Err() != nil || errors.Is(err, backup.ErrStalled) { // no reason to restore older data
 			return taken, err
 		}

@@ -46,6 +46,9 @@ func openAudit(reload *reloader, group *cluster.Group, registry *prometheus.Regi
 		HasRoom: func() bool { return !cluster.Cramped(group) },
 		Rule: func() audit.Rule {
 			now := reload.now.Load().Audit
+			if !cluster.ClockTrusted(group) {
+				now.KeepDays = 0 // a wrong clock must not expire the log
+			}
 			return audit.Rule{Days: now.KeepDays, ArchiveDir: now.ArchiveDir}
 		},
 	})

@@ -168,9 +168,9 @@ func failing(checks []cluster.Check) []httpapi.NodeCheck {
 func (b *backend) Health() []httpapi.Check {
 	var list []httpapi.Check
 	for _, c := range b.group.Health() {
-		list = append(list, httpapi.Check{Name: c.Name, OK: c.OK, Detail: c.Detail})
+		list = append(list, httpapi.Check{Name: c.Name, OK: c.OK, Detail: c.Detail, Fails: probesOf(c)})
 	}
-	draining := httpapi.Check{Name: "draining", OK: !b.draining.Load(), Detail: "not shutting down"}
+	draining := httpapi.Check{Name: "draining", OK: !b.draining.Load(), Detail: "not shutting down", Fails: httpapi.AllProbes}
 	if !draining.OK {
 		draining.Detail = "this node is shutting down"
 	}
@@ -180,6 +180,18 @@ func (b *backend) Health() []httpapi.Check {
 		list = append(list, httpapi.Check{Name: "machine", OK: true, Detail: says})
 	}
 	return list
+}
+
+// probesOf returns the probes that a check fails. A state that differs from the other nodes' must
+// not be served even as stale.
+func probesOf(c cluster.Check) httpapi.Probes {
+	switch {
+	case c.Advisory():
+		return httpapi.NoProbe
+	case c.Name == "membership", c.Name == "checkpoint":
+		return httpapi.AllProbes
+	}
+	return httpapi.Readiness
 }
 
 // Alive implements httpapi.Cluster.

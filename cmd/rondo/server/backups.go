@@ -36,6 +36,20 @@ func (s stateOf) Read(ctx context.Context) (*fsm.State, error) { return s.backen
 // Latest implements backup.Cluster.
 func (s stateOf) Latest() *fsm.State { return s.group.Latest() }
 
+// Held implements backup.Cluster. A rehearsed restore or a cloned machine has production's
+// destinations in its configuration, and a wrong clock would date a backup ahead of all later ones.
+func (s stateOf) Held() string {
+	switch {
+	case s.group.Latest().Settings.Outgoing.RestoredMs != 0:
+		return "this cluster was restored from a backup; if it is not a rehearsal, run: rondo resume"
+	case !s.group.CaughtUp():
+		return "this node has not caught up with the cluster, or is not a member"
+	case !cluster.ClockTrusted(s.group):
+		return "this node's clock is far ahead of cluster time; see rondo cluster status"
+	}
+	return ""
+}
+
 // newBackups sets r.backups.
 func newBackups(r *reloader, b *backend, registry *prometheus.Registry, logger hclog.Logger) error {
 	plan, err := r.began.Backup.plan()
@@ -46,7 +60,7 @@ func newBackups(r *reloader, b *backend, registry *prometheus.Registry, logger h
 	if err := registry.Register(&backupFigures{keeper}); err != nil {
 		return fmt.Errorf("register backup metrics: %w", err)
 	}
-	cluster.ShowBackups(b.group, func() cluster.BackupNote { return noteBackups(keeper) })
+	cluster.ShowBackups(b.group, func() cluster.BackupNote { return noteBackups(keeper, stateOf{b}.Held()) })
 	r.backups = &backups{keeper: keeper, places: func() ([]*backup.Place, error) { return r.now.Load().Backup.Places() }, stopping: context.Background()}
 	return nil
 }
@@ -142,6 +156,8 @@ func refusedBackup(err error) error {
 		return err
 	case errors.Is(err, backup.ErrNoPlaces):
 		code = "no_backups"
+	case errors.Is(err, backup.ErrHeld):
+		code = "backups_held"
 	case errors.Is(err, backup.ErrBusy):
 		code = "backup_busy"
 	case errors.Is(err, backup.ErrNotFound):
@@ -196,7 +212,7 @@ func (f *backupFigures) Collect(to chan<- prometheus.Metric) {
 }
 
 // noteBackups returns the backup status that this node reports to other nodes.
-func noteBackups(k *backup.Keeper) cluster.BackupNote {
+func noteBackups(k *backup.Keeper, held string) cluster.BackupNote {
 	var note cluster.BackupNote
 	if err := backup.Unkept(k); err != nil {
 		note.Unkept = err.Error()
@@ -206,6 +222,9 @@ func noteBackups(k *backup.Keeper) cluster.BackupNote {
 		return note
 	}
 	note.EverySeconds = int64(every / time.Second)
+	if held != "" {
+		note.Problem = fmt.Sprintf("%s: %s", backup.ErrHeld, held)
+	}
 	for i, s := range standings {
 		if at := max(0, s.Newest.Time.UnixMilli()); i == 0 || at < note.AtMs {
 			note.AtMs = at

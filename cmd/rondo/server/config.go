@@ -81,6 +81,7 @@ type ClusterConfig struct {
 	RemoveDeadAfterHours int `toml:"remove_dead_after_hours"` // 0: never
 
 	FinishUpgrade string `toml:"finish_upgrade"` // when the downgrade window closes
+	MaxLeapDays   int    `toml:"max_leap_days"`  // 0: no limit
 
 	ClusterTLS
 }
@@ -123,7 +124,7 @@ func Defaults() Config {
 			EventHeartbeatSeconds: int(httpapi.DefaultHeartbeat.Seconds()), MaxEventStreams: httpapi.DefaultMaxStreams,
 			MaxConnections: defaultConnections, HTTPTLS: HTTPTLS{TLS: tlsRequired},
 		},
-		Cluster:      ClusterConfig{Listen: "127.0.0.1:4601", MaxVoters: 5, StableMs: 10_000, FinishUpgrade: finishAfterADay, ClusterTLS: ClusterTLS{TLS: tlsOff}},
+		Cluster:      ClusterConfig{Listen: "127.0.0.1:4601", MaxVoters: 5, StableMs: 10_000, MaxLeapDays: 3, FinishUpgrade: finishAfterADay, ClusterTLS: ClusterTLS{TLS: tlsOff}},
 		Gossip:       GossipConfig{Label: "rondo", GossipKeys: GossipKeys{Encrypt: tlsRequired}},
 		Surroundings: Surroundings{Logs: Logs{LogFormat: logText}, Audit: AuditConfig{KeepDays: 365}, Backup: defaultBackups},
 
@@ -349,49 +350,6 @@ func (c *Config) checkVoters() (errs []error) {
 		errs = append(errs, fmt.Errorf("cluster.initial_voters does not list this node, %q", c.NodeID))
 	}
 	return errs
-}
-
-// An address is a configured address and its key.
-type address struct {
-	key, value string
-	listens    bool
-}
-
-func (c *Config) addresses() []address {
-	list := []address{
-		{"http.listen", c.HTTP.Listen, true},
-		{"cluster.listen", c.Cluster.Listen, true},
-		{"gossip.listen", c.Gossip.Listen, true},
-		{"http.advertise", c.HTTP.Advertise, false},
-		{"cluster.advertise", c.Cluster.Advertise, false},
-		{"gossip.advertise", c.Gossip.Advertise, false},
-	}
-	for _, j := range c.Gossip.Join {
-		list = append(list, address{"gossip.join", j, false})
-	}
-	return slices.DeleteFunc(list, func(a address) bool {
-		optional := a.key != "http.listen" && a.key != "cluster.listen"
-		return a.value == "" && optional
-	})
-}
-
-var errBeyondLoopback = errors.New("the address is reachable from other machines; listen on 127.0.0.1, encrypt all three ports (rondo tls), or " +
-	"set insecure_listen (--insecure-listen) on a trusted network")
-
-func checkAddress(value string, loopbackOnly bool) error {
-	host, port, err := net.SplitHostPort(value)
-	if err != nil || port == "" {
-		return errors.New("the address must be host:port, such as 127.0.0.1:4600")
-	}
-	if loopbackOnly && !isLoopback(host) {
-		return errBeyondLoopback
-	}
-	return nil
-}
-
-func isLoopback(host string) bool {
-	ip := net.ParseIP(host)
-	return host == "localhost" || ip != nil && ip.IsLoopback()
 }
 
 func (r RaftConfig) timing() cluster.Timing {

@@ -28,6 +28,7 @@ var samples = map[string][3]string{
 	"http.advertise":                  {"a:1", "b:2", "c:3"},
 	"cluster.listen":                  {"127.0.0.1:4", "127.0.0.1:5", "127.0.0.1:6"},
 	"cluster.advertise":               {"a:4", "b:5", "c:6"},
+	"cluster.max_leap_days":           {"1", "2", "30"},
 	"cluster.bootstrap_expect":        {"1", "3", "5"},
 	"cluster.initial_voters":          {"n1=a:1", "n1=a:2,n2=b:2", "n1=a:3,n2=b:3,n3=c:3"},
 	"gossip.listen":                   {"127.0.0.1:7", "127.0.0.1:8", "127.0.0.1:9"},
@@ -111,7 +112,7 @@ func inFile(key, value string) string {
 	case key == "gossip.join", key == "gossip.accept_keys", key == "webhook_hosts", key == "http.trusted_proxies", key == "http.allowed_hosts", key == "oidc.roles", key == "oidc.scopes", key == "backup.to", key == "backup.recipients":
 		value = "['" + value + "']"
 	case key == "http.max_connections", key == "insecure_listen" || key == "read_replica" || key == "backup.s3_path_style" || key == "backup.s3_role" || key == "oidc.create_agents" || key == "cluster.bootstrap_expect" || table == "raft" || table == "disk" || numbers[key],
-		strings.HasPrefix(key, "http.calls_"), key == "http.max_event_streams", key == "http.event_heartbeat_seconds":
+		strings.HasPrefix(key, "http.calls_"), key == "cluster.max_leap_days", key == "http.max_event_streams", key == "http.event_heartbeat_seconds":
 	default:
 		value = "'" + value + "'"
 	}

@@ -19,7 +19,7 @@ type healthFigures struct {
 
 var (
 	buildInfo      = describe("build_info", "Always 1; the label is the version of this node.", "version")
-	checkOK        = describe("check_ok", "1 if the node passes a readiness check, by check; /readyz?verbose gives the reason.", "check")
+	checkOK        = describe("check_ok", "1 if the node passes a health check, by check; /readyz?verbose gives the reason.", "check")
 	mayFail        = describe("nodes_may_fail", "Further node failures that the cluster tolerates before it loses its quorum. Exported by the leader only.")
 	votersNow      = describe("voters", "Number of voters. Exported by the leader only.")
 	followerLag    = describe("follower_lag_entries", "Replication lag of a node in entries, at its last response. Exported by the leader only, and not after a minute without a response.", "node")
@@ -30,6 +30,7 @@ var (
 	diskSize       = describe("disk_size_bytes", "Size of the volume of the data directory.")
 	diskNeeded     = describe("disk_needed_bytes", "Free space below which new work is rejected, unless a quorum of nodes has enough space.")
 	comparedAge    = describe("states_compared_age_seconds", "Time since the last state comparison (checkpoint) began; 0 if there is nothing new to compare.")
+	timeOffset     = describe("cluster_time_offset_seconds", "How far cluster time is ahead of the nodes' clocks; negative if it is behind. Exported by the leader only.")
 	upgradeWaits   = describe("upgrade_unfinished", "1 while a rolling upgrade waits for a node with an older version, or for the downgrade window to close.")
 	longestWait    = describe("longest_wait_seconds", "Longest current wait of a queued conversation, across all teams; 0 if none is waiting.")
 	longestWaitFor = describe("longest_attended_wait_seconds", "Longest current wait of a queued conversation, across teams with an agent on duty.")
@@ -38,7 +39,7 @@ var (
 // Describe implements prometheus.Collector.
 func (f *healthFigures) Describe(ch chan<- *prometheus.Desc) {
 	for _, d := range []*prometheus.Desc{buildInfo, checkOK, mayFail, votersNow, followerLag, followerBytes, followerAge, roundTrip, diskFree, diskSize, diskNeeded, comparedAge,
-		upgradeWaits, longestWait, longestWaitFor} {
+		timeOffset, upgradeWaits, longestWait, longestWaitFor} {
 		ch <- d
 	}
 }
@@ -54,6 +55,9 @@ func (f *healthFigures) Collect(ch chan<- prometheus.Metric) {
 		gauge(checkOK, oneIf(check.OK), check.Name)
 	}
 	gaugeMembers(g, gauge)
+	if offset, leads := cluster.TimeOffset(f.group); leads {
+		gauge(timeOffset, offset.Seconds())
+	}
 	if g.Disk.DiskTotal > 0 {
 		gauge(diskFree, float64(g.Disk.DiskFree))
 		gauge(diskSize, float64(g.Disk.DiskTotal))

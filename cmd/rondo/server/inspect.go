@@ -1,6 +1,7 @@
 package server
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 
@@ -27,7 +28,11 @@ func (s Source) Inspect() (*Config, []error) {
 			return &c, []error{err}
 		}
 	}
-	if err := locate(c.Check(), s.File, s.Environ, s.Flags); err != nil {
+	err = locate(c.Check(), s.File, s.Environ, s.Flags)
+	if err == nil { // the remaining checks need valid settings
+		err = cmp.Or(locate(checkFiles(&c), s.File, s.Environ, s.Flags), s.CheckFirstStart(&c))
+	}
+	if err != nil {
 		return &c, mistakes(err)
 	}
 	return &c, nil

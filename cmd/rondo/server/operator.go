@@ -60,6 +60,9 @@ func (o *operator) FinishUpgrade(ctx context.Context) error {
 	return refused(o.members.FinishUpgrade(ctx))
 }
 
+// AcceptTime implements httpapi.Operator.
+func (o *operator) AcceptTime(ctx context.Context) error { return refused(o.members.AcceptTime(ctx)) }
+
 func refused(err error) error {
 	var no *cluster.Refusal
 	if errors.As(err, &no) {
@@ -73,6 +76,7 @@ const (
 	votersMax       = 9
 	stableMsMax     = 24 * 3600 * 1000
 	removeHoursMax  = 24 * 365
+	leapDaysMax     = 3650
 	autoNodeID      = "auto"
 	autoNodeIDBytes = 8
 )
@@ -104,6 +108,9 @@ func (c *ClusterConfig) checkMembership() (errs []error) {
 	}
 	if c.MaxVoters < 1 || c.MaxVoters > votersMax || c.MaxVoters%2 == 0 {
 		errs = append(errs, fmt.Errorf("cluster.max_voters is %d: use 1, 3, 5, 7 or 9; an even number adds no fault tolerance", c.MaxVoters))
+	}
+	if c.MaxLeapDays < 0 || c.MaxLeapDays > leapDaysMax {
+		errs = append(errs, fmt.Errorf("cluster.max_leap_days is %d: use 1 to %d, or 0 to follow the clocks without confirmation", c.MaxLeapDays, leapDaysMax))
 	}
 	if c.StableMs < 1 || c.StableMs > stableMsMax {
 		errs = append(errs, fmt.Errorf("cluster.stable_ms is %d: use 1 to %d", c.StableMs, stableMsMax))

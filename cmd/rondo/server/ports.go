@@ -1,8 +1,10 @@
 package server
 
 import (
+	"errors"
 	"fmt"
 	"net"
+	"slices"
 )
 
 // checkPorts finds conflicting listen addresses. Gossip uses TCP as well as UDP. Port 0 never
@@ -40,4 +42,50 @@ func covers(host, other string) bool {
 		return one != nil && one.IsLoopback()
 	}
 	return ip != nil && ip.Equal(one)
+}
+
+// An address is a configured address and its key.
+type address struct {
+	key, value string
+	listens    bool
+}
+
+func (c *Config) addresses() []address {
+	list := []address{
+		{"http.listen", c.HTTP.Listen, true},
+		{"cluster.listen", c.Cluster.Listen, true},
+		{"gossip.listen", c.Gossip.Listen, true},
+		{"http.advertise", c.HTTP.Advertise, false},
+		{"cluster.advertise", c.Cluster.Advertise, false},
+		{"gossip.advertise", c.Gossip.Advertise, false},
+	}
+	for _, j := range c.Gossip.Join {
+		list = append(list, address{"gossip.join", j, false})
+	}
+	return slices.DeleteFunc(list, func(a address) bool {
+		optional := a.key != "http.listen" && a.key != "cluster.listen"
+		return a.value == "" && optional
+	})
+}
+
+var errBeyondLoopback = errors.New("the address is reachable from other machines; listen on 127.0.0.1, encrypt all three ports (rondo tls), or " +
+	"set insecure_listen (--insecure-listen) on a trusted network")
+
+func checkAddress(value string, loopbackOnly bool) error {
+	host, port, err := net.SplitHostPort(value)
+	if err != nil || port == "" {
+		return errors.New("the address must be host:port, such as 127.0.0.1:4600")
+	}
+	if _, err := net.LookupPort("tcp", port); err != nil {
+		return errors.New("the port must be a number from 0 to 65535")
+	}
+	if loopbackOnly && !isLoopback(host) {
+		return errBeyondLoopback
+	}
+	return nil
+}
+
+func isLoopback(host string) bool {
+	ip := net.ParseIP(host)
+	return host == "localhost" || ip != nil && ip.IsLoopback()
 }

@@ -136,6 +136,7 @@ func runBesides(stopping context.Context, b *backend, hooks *hooks, reload *relo
 
 // announce logs that the API is being served and notifies the supervisor.
 func announce(c Config, b *backend, version string, logger hclog.Logger, ready io.Writer) {
+	warnOfVariables(logger, os.Environ())
 	if c.beyondLoopback() {
 		logger.Warn(c.warning(), "insecure_listen", c.InsecureListen)
 	}
@@ -204,7 +205,7 @@ func nodeOptions(c Config, version string, logger hclog.Logger) cluster.NodeOpti
 		Members:   c.Cluster.membership(),
 		Timing:    c.Raft.timing(),
 		Logger:    logger,
-		Upkeep:    cluster.Upkeep{WayBack: c.Cluster.wayBack(), Snapshots: c.Raft.snapshots(), Space: c.Disk.policy()},
+		Upkeep:    cluster.Upkeep{WayBack: c.Cluster.wayBack(), Snapshots: c.Raft.snapshots(), Space: c.Disk.policy(), MaxLeap: time.Duration(c.Cluster.MaxLeapDays) * 24 * time.Hour},
 	}
 	for _, v := range c.Cluster.InitialVoters {
 		o.Bootstrap.InitialVoters = append(o.Bootstrap.InitialVoters, cluster.Voter{ID: v.ID, Address: v.Address})

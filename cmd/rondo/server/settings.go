@@ -88,6 +88,7 @@ var settings = slices.Concat([]setting{
 	number("cluster.stable_ms", "how long a new node must be healthy before it becomes a voter", func(c *Config) *int { return &c.Cluster.StableMs }),
 	number("cluster.remove_dead_after_hours", "remove a node that has been unreachable for this many hours; 0 means never", func(c *Config) *int { return &c.Cluster.RemoveDeadAfterHours }),
 	text("cluster.finish_upgrade", "when to finish a rolling upgrade, which rules out a downgrade: after_a_day or by_hand (rondo cluster finish-upgrade)", func(c *Config) *string { return &c.Cluster.FinishUpgrade }),
+	number("cluster.max_leap_days", "advance cluster time by more than this many days at once only after rondo cluster accept-time; 0 means no limit", func(c *Config) *int { return &c.Cluster.MaxLeapDays }),
 	text("cluster.tls", "mTLS between nodes: off, optional (also accept plaintext) or required", func(c *Config) *string { return &c.Cluster.TLS }),
 	text("cluster.tls_cert", "certificate of this node (PEM file); one of its names must be node_id; reloaded when the file changes", func(c *Config) *string { return &c.Cluster.Cert }),
 	text("cluster.tls_key", "private key of cluster.tls_cert", func(c *Config) *string { return &c.Cluster.Key }),

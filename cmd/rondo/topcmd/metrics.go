@@ -48,7 +48,7 @@ func label(labels, name string) string {
 
 // ofOperators matches monitoring routes, which are excluded so that the command does not count
 // its own requests.
-var ofOperators = regexp.MustCompile(`^(/metrics|/livez|/readyz|/v1/cluster.*|/v1/node/.*)$`)
+var ofOperators = regexp.MustCompile(`^(/metrics|/livez|/readyz|/servez|/v1/cluster.*|/v1/node/.*)$`)
 
 // calls returns the total number of client requests.
 func (m metrics) calls() (n float64) {

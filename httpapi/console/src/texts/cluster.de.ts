@@ -20,7 +20,8 @@ export const cluster: Texts["cluster"] = {
   silent: "nicht erreichbar",
   state: {
     well: ({ nodes, may_fail }) => `${allHealthy(nodes.length)} ${tolerance(may_fail)}`,
-    impaired: ({ may_fail }) => `Der Betrieb ist beeinträchtigt, Konversationen werden aber weiter zugewiesen. ${tolerance(may_fail)}`,
+    impaired: ({ may_fail, accepts_work }) =>
+      `${accepts_work === false ? "Neue Konversationen werden abgelehnt." : "Der Betrieb ist beeinträchtigt, Konversationen werden aber weiter zugewiesen."} ${tolerance(may_fail)}`,
     leaderless: () => "Ein neuer Leader wird gewählt. Das dauert in der Regel weniger als eine Sekunde.",
     stopped: ({ healthy, voters }) =>
       `Ohne Quorum sind keine Zuweisungen möglich. Fehlerfreie stimmberechtigte Knoten: ${healthy} von ${voters}, erforderlich: ${Math.floor(voters / 2) + 1}.`,
@@ -32,6 +33,7 @@ export const cluster: Texts["cluster"] = {
     mend_node: "{node}: {reason}.",
     make_room: "Der Datenträger von {node} ist fast voll. Geben Sie Speicherplatz frei.",
     add_nodes: "Fügen Sie für Ausfallsicherheit weitere Knoten hinzu. Drei Knoten tolerieren einen Ausfall.",
+    resolve: "Der Cluster meldet ein Problem: {says}",
   },
   restoreQuorum:
     "{node} ist nicht erreichbar. Starten Sie den Knoten neu, um das Quorum wiederherzustellen. Ist der Server dauerhaft ausgefallen, folgen Sie deploy/RECOVERY.md.",

@@ -6,7 +6,7 @@ import type { Labels } from "./labels";
 const count = (n: number, one: string, more: string) => (n === 1 ? one : more.replace("{n}", String(n)));
 
 /** The fields of the cluster's health that the status line uses. */
-type Health = Pick<ClusterHealth, "nodes" | "voters" | "healthy" | "may_fail">;
+type Health = Pick<ClusterHealth, "nodes" | "voters" | "healthy" | "may_fail" | "accepts_work">;
 
 const allHealthy = (nodes: number) =>
   nodes === 1 ? "The node is healthy." : nodes === 2 ? "Both nodes are healthy." : `All ${nodes} nodes are healthy.`;
@@ -27,7 +27,8 @@ export const cluster = {
   /** The status line, by cluster state. `unknown` is shown when no node responds. */
   state: {
     well: ({ nodes, may_fail }: Health) => `${allHealthy(nodes.length)} ${tolerance(may_fail)}`,
-    impaired: ({ may_fail }: Health) => `Degraded, but still assigning conversations. ${tolerance(may_fail)}`,
+    impaired: ({ may_fail, accepts_work }: Health) =>
+      `${accepts_work === false ? "New conversations are being rejected." : "Degraded, but still assigning conversations."} ${tolerance(may_fail)}`,
     leaderless: () => "Leader election in progress. This usually takes less than a second.",
     stopped: ({ healthy, voters }: Health) =>
       `Quorum lost, so assignments have stopped. Healthy voters: ${healthy} of ${voters}, ${Math.floor(voters / 2) + 1} required.`,
@@ -38,6 +39,7 @@ export const cluster = {
     mend_node: "{node}: {reason}.",
     make_room: "The disk on {node} is almost full. Free up disk space.",
     add_nodes: "Add nodes for fault tolerance. A cluster of three tolerates one node failure.",
+    resolve: "{says}",
   } satisfies Record<OperatorDeed["do"], string>,
   /** Replaces `toDo.start_node` when quorum is lost, because removing or adding a node requires quorum. */
   restoreQuorum: "{node} is unreachable. Restart it to restore quorum. If the machine is permanently lost, follow deploy/RECOVERY.md.",

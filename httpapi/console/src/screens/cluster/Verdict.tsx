@@ -24,7 +24,7 @@ export function Verdict({ health, cluster, lost }: Props) {
         {says}
       </p>
       <ul>
-        {!lost && health?.to_do.map((deed) => <li key={deed.do + deed.node}>{deedText(deed, health)}</li>)}
+        {!lost && health?.to_do.map((deed) => <li key={deed.do + deed.node + deed.says}>{deedText(deed, health)}</li>)}
         {health?.outgoing?.paused && <Paused outgoing={health.outgoing} />}
         {health?.webhooks && <Troubled webhooks={health.webhooks} />}
         {cluster && !cluster.upgrade.finished && <Upgrade upgrade={cluster.upgrade} />}
@@ -45,12 +45,12 @@ function deedText(deed: ClusterHealth["to_do"][number], health: ClusterHealth): 
   const node = health.nodes.find((one) => one.id === deed.node);
   if (node?.reachable && isBehind(node)) return `${node.id}: ${reasonOf(node)}.${node.pace === "stuck" ? ` ${t.cluster.pace.look}` : ""}`;
   const advice = deed.do === "start_node" && health.state === "stopped" ? t.cluster.restoreQuorum : t.cluster.toDo[deed.do];
-  return fill(advice, { node: deed.node ?? "", reason: node?.reason ?? "" });
+  return fill(advice, { node: deed.node ?? "", reason: node?.reason ?? "", says: deed.says });
 }
 
 /** Reports whether the cluster is reachable from other machines while access control is off. */
 const isOpen = (cluster: Cluster, health: ClusterHealth) =>
-  !cluster.access_controlled && health.nodes.some((node) => node.http && !/^(127\.|\[::1\])/.test(node.http));
+  !cluster.access_controlled && !cluster.local_only && health.nodes.some((node) => node.http && !/^(127\.|\[::1\])/.test(node.http));
 
 function Upgrade({ upgrade }: { upgrade: Cluster["upgrade"] }) {
   const finish = () => void act("POST /v1/cluster/finish-upgrade", {}, { done: t.cluster.upgrade.finished });

@@ -1,0 +1,104 @@
+package cluster
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/hashicorp/raft"
+
+	"github.com/rondohq/rondo/fsm"
+)
+
+// The names of the advisory checks. They are labels of a metric and appear in the API.
+const (
+	diskCheck     = "disk"
+	keysCheck     = "keys"
+	votersCheck   = "voters"
+	gossipCheck   = "gossip"
+	timeCheck     = "time"
+	identityCheck = "identity"
+)
+
+// Advisory reports whether a check concerns the cluster rather than this node's ability to serve.
+// Such a check fails on all nodes at once, or on a node that works, so failing readiness would
+// only take working nodes out of the load balancer.
+func (c Check) Advisory() bool {
+	return slices.Contains([]string{diskCheck, keysCheck, votersCheck, gossipCheck, timeCheck, identityCheck}, c.Name)
+}
+
+// hasKeyRoom fails on the leader while the idempotency key limit rejects new work.
+func (o *overview) hasKeyRoom() Check {
+	s := o.replica.machine.Latest()
+	c := Check{keysCheck, true, fmt.Sprintf("%d of %d idempotency keys", s.Keys.Len(), s.Settings.MaxKeys)}
+	if o.replica.leads() && uint64(s.Keys.Len()) >= s.Settings.MaxKeys {
+		c.OK = false
+		c.Detail = fmt.Sprintf("the limit of %d idempotency keys is reached, so writes are rejected until older keys expire "+
+			"(deploy/RUNBOOK.md#idempotency-key-limit-reached)", s.Settings.MaxKeys)
+	}
+	return c
+}
+
+// votesGiven fails on the leader while a node waits to be added or promoted. Until then the
+// cluster tolerates fewer failures than its number of nodes suggests.
+func (p *autopilot) votesGiven() Check {
+	if !p.members.leads() {
+		return Check{votersCheck, true, "checked by the leader"}
+	}
+	servers, nodes := p.members.replica.servers(), p.members.replica.machine.Latest().Nodes
+	if due := dueVoters(p.members.book.configured(servers, nodes), p.policy); len(due) > 0 {
+		return Check{votersCheck, false, fmt.Sprintf("waiting for %s to become a voter, which takes %s of good health",
+			strings.Join(due, " and "), p.policy.StableFor)}
+	}
+	for _, n := range p.rumours.gossiped() {
+		member := slices.ContainsFunc(servers, func(s raft.Server) bool { return string(s.ID) == n.ID })
+		if !member && !n.HasState && n.ClusterID == "" && !nodes.IsForgotten(fsm.NodeID(n.ID)) {
+			return Check{votersCheck, false, fmt.Sprintf("waiting for %s to join; if it does not, run rondo cluster add %s to see why", n.ID, n.ClusterAddr)}
+		}
+	}
+	return Check{votersCheck, true, "no promotion is due"}
+}
+
+// configured returns the servers of Raft's configuration with their placement. It includes those
+// added since the last survey.
+func (b *book) configured(servers []raft.Server, nodes fsm.Nodes) []server {
+	surveyed := b.known()
+	list := make([]server, len(servers))
+	for i, s := range servers {
+		list[i] = server{id: string(s.ID), voter: s.Suffrage == raft.Voter, placement: placementOf(nodes, string(s.ID), nil)}
+		if at := slices.IndexFunc(surveyed, func(known server) bool { return known.id == list[i].id }); at >= 0 {
+			list[i].readReplica = surveyed[at].readReplica
+		}
+	}
+	return list
+}
+
+// dueVoters returns the non-voters that would be promoted if all servers were stable.
+func dueVoters(servers []server, p MembershipPolicy) (due []string) {
+	servers = slices.Clone(servers)
+	for i := range servers {
+		servers[i].healthy, servers[i].healthyFor, servers[i].announced = true, p.StableFor, true
+	}
+	for next, found := nextVoter(servers, p); found; next, found = nextVoter(servers, p) {
+		due = append(due, next.id)
+		servers[slices.IndexFunc(servers, func(s server) bool { return s.id == next.id })].voter = true
+	}
+	return due
+}
+
+// oneCluster fails while gossip shows nodes of another cluster. Behind one load balancer, two
+// clusters would each keep their own order of turns.
+func (o *overview) oneCluster() Check {
+	var others []string
+	for _, n := range o.standing.where.rumours.gossiped() {
+		if own := o.cluster(); own != "" && n.ClusterID != "" && n.ClusterID != own {
+			others = append(others, n.ID)
+		}
+	}
+	if len(others) == 0 {
+		return Check{gossipCheck, true, "no other cluster is visible"}
+	}
+	slices.Sort(others)
+	return Check{gossipCheck, false, fmt.Sprintf("gossip shows nodes of another cluster (%s). If they should belong to this one, start them with "+
+		"an empty data directory and without cluster.bootstrap_expect; otherwise give them their own gossip.label", strings.Join(others, ", "))}
+}

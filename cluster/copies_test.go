@@ -1,0 +1,132 @@
+package cluster
+
+import (
+	"context"
+	"slices"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/rondohq/rondo/cluster/storage"
+)
+
+// image stops n and returns a machine with a copy of its disk at another address. Neither runs.
+func (w *world) image(n *simNode) *simNode {
+	w.stop(n)
+	disk := n.disk
+	n.disk = disk.Crash()
+	return &simNode{name: "copy-" + n.name, id: n.nodeID(), disk: disk.Crash()}
+}
+
+func (w *world) awaitCopy(ctx context.Context, n *simNode) {
+	w.t.Helper()
+	w.await(ctx, n.name+" to know that it is a copy", func() bool { return strings.Contains(checkOf(n, membershipCheck).Detail, "is a copy of") })
+}
+
+func (w *world) awaitIdentity(ctx context.Context, ok bool) {
+	w.t.Helper()
+	w.await(ctx, "the identity check to change", func() bool {
+		return !slices.ContainsFunc(w.nodes, func(n *simNode) bool { return checkOf(n, identityCheck).OK != ok })
+	})
+}
+
+func TestClonedClusterNeverTakesOver(t *testing.T) {
+	inWorld(t, 841, func(ctx context.Context, t *testing.T, w *world, _ *simNode) {
+		var copies []*simNode
+		var staging []Voter
+		for _, n := range w.nodes {
+			copies, staging = append(copies, w.image(n)), append(staging, Voter{n.name, "copy-" + n.name})
+			w.boot(n)
+			w.settle(ctx)
+		}
+		for _, c := range copies {
+			w.bootAs(c, Bootstrap{InitialVoters: staging})
+		}
+		w.awaitIdentity(ctx, false)
+		for i, n := range w.nodes { // the copy restarts too, and must remember without its original
+			w.stop(n)
+			w.stop(copies[i])
+			w.bootAs(copies[i], Bootstrap{InitialVoters: staging})
+			sleep(ctx, 10*time.Second)
+			if _, err := w.awaitLeader(ctx).group().Members.Add(ctx, n.name, copies[i].name); codeOf(err) != CodeIDTaken {
+				t.Errorf("adding the copy of %s: %v", n.name, err)
+			}
+			w.boot(n)
+			w.mustOn(ctx, n, open(conversation(i)))
+			w.settle(ctx)
+		}
+		w.awaitAddresses(ctx)
+		for _, c := range copies {
+			if n := c.group().Latest().Conversations.Len(); n > 0 || c.group().CaughtUp() {
+				t.Errorf("%s serves, or has received %d conversations", c.name, n)
+			}
+			w.stop(c)
+		}
+		w.awaitIdentity(ctx, true)
+	})
+}
+
+func TestCopyThatCannotReachItsOriginal(t *testing.T) {
+	inWorld(t, 842, func(ctx context.Context, t *testing.T, w *world, leader *simNode) {
+		original := w.others(leader)[0]
+		twin := w.image(original)
+		w.boot(original)
+		w.settle(ctx)
+		w.net.Delay(twin.name, original.name, time.Hour)
+		w.bootAs(twin, Bootstrap{})
+		w.awaitCopy(ctx, twin)
+		if c := checkOf(leader, identityCheck); c.OK || !strings.Contains(c.Detail, original.name+" at "+twin.name) {
+			t.Error(c)
+		}
+		w.stop(twin)
+		w.awaitAddresses(ctx)
+	})
+}
+
+// The first to run after a move keeps the seat, since the other has missed its votes.
+func TestOldMachineReturnsAfterAMove(t *testing.T) {
+	inWorld(t, 843, func(ctx context.Context, _ *testing.T, w *world, leader *simNode) {
+		old := w.others(leader)[0]
+		moved := w.image(old)
+		w.nodes[slices.Index(w.nodes, old)] = moved
+		w.bootAs(moved, Bootstrap{})
+		w.awaitAddresses(ctx)
+		w.bootAs(old, Bootstrap{})
+		w.awaitCopy(ctx, old)
+		w.mustOn(ctx, moved, open("c"))
+		w.stop(old)
+		w.settle(ctx)
+	})
+}
+
+func TestEmptyNodeWithAMembersIDIsReported(t *testing.T) {
+	inWorld(t, 844, func(ctx context.Context, _ *testing.T, w *world, _ *simNode) {
+		twin := &simNode{name: "twin", id: "n2", disk: storage.NewMemDisk(1)}
+		w.boot(twin)
+		w.awaitIdentity(ctx, false)
+		w.stop(twin)
+		w.awaitIdentity(ctx, true)
+	})
+}
+
+// The copy of an only voter needs no vote, and as a leader it would call webhooks.
+func TestCopyOfTheOnlyVoterNeverLeads(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		ctx, cancel := context.WithTimeout(t.Context(), time.Hour)
+		defer cancel()
+		w := newWorld(t, 1, 845)
+		defer w.close()
+		w.setUpTeam(ctx, 1, nil)
+		twin := w.image(w.nodes[0])
+		w.boot(w.nodes[0])
+		w.bootAs(twin, Bootstrap{})
+		w.awaitCopy(ctx, twin)
+		w.awaitIdentity(ctx, false)
+		sleep(ctx, 5*time.Second)
+		if twin.group().overview.leaderState.ready() {
+			t.Error("the copy leads")
+		}
+		w.stop(twin)
+	})
+}

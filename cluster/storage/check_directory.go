@@ -1,0 +1,54 @@
+package storage
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+)
+
+// HasCluster reports whether data directory dir belongs to a cluster, or cannot be read.
+func HasCluster(dir string) bool {
+	id, err := dirFiles(dir).read(clusterIDFile)
+	return id != "" || err != nil
+}
+
+// CheckDirectory returns why node nodeID could not run in data directory dir, as far as its small
+// files show. It does not verify the log or the snapshots. It only reads, and may be called while
+// the directory is open.
+func CheckDirectory(dir, nodeID string) error {
+	if interrupted(dir) {
+		return interruption(dir)
+	}
+	if err := CheckQuarantine(dir); err != nil {
+		return err
+	}
+	if evidence, _ := dirFiles(groupDir(dir)).read(copyFile); evidence != "" {
+		return fmt.Errorf("%s is a copy of another node's data directory (%s): delete it, and see deploy/STAGING.md", dir, evidence)
+	}
+	_, err := identify(unwritten{dirFiles(dir)}, dir, nodeID)
+	return err
+}
+
+// identify opens the ids of data directory dir and checks that they fit its content.
+func identify(f files, dir, nodeID string) (*identity, error) {
+	_, statErr := os.Stat(filepath.Join(groupDir(dir), "raft.db"))
+	ident, err := openIdentity(f, nodeID, statErr == nil)
+	if err != nil {
+		return nil, fmt.Errorf("open data directory %s: %w", dir, err)
+	}
+	if errors.Is(statErr, fs.ErrNotExist) && ident.cluster() != "" {
+		return nil, corrupt("open data directory %s: groups/0/raft.db is missing", dir)
+	}
+	return ident, nil
+}
+
+func interruption(dir string) error {
+	return fmt.Errorf("%w in %s: run the same rondo restore or rondo recover command again to continue", ErrInterrupted, dir)
+}
+
+// unwritten discards writes.
+type unwritten struct{ files }
+
+func (unwritten) write(string, string) error { return nil }

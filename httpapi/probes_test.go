@@ -1,0 +1,32 @@
+package httpapi
+
+import (
+	"strings"
+	"testing"
+)
+
+func TestProbesFailOnTheirOwnChecks(t *testing.T) {
+	m := newMachine(t)
+	h, err := New(Options{Cluster: m})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, c := range []struct {
+		check          Check
+		ready, serving int
+		line           string
+	}{
+		{Check{"disk", false, "nearly full", NoProbe}, 200, 200, "[!]disk nearly full\n"},
+		{Check{"leader", false, "none", Readiness}, 503, 200, "[-]leader none\n"},
+		{Check{"draining", false, "stopping", AllProbes}, 503, 503, "[-]draining stopping\n"},
+	} {
+		m.checks = []Check{c.check}
+		ready, serving := do(h, "GET", "/readyz?verbose", ""), do(h, "GET", "/servez", "")
+		if ready.status != c.ready || serving.status != c.serving || !strings.HasPrefix(ready.body, c.line) {
+			t.Errorf("%s: /readyz %d %q, /servez %d %q", c.check.Name, ready.status, ready.body, serving.status, serving.body)
+		}
+	}
+	if r := do(Starting(nil, nil), "GET", "/servez", ""); r.status != 503 || r.body != "not serving\n" {
+		t.Errorf("/servez while starting: %d %q", r.status, r.body)
+	}
+}
