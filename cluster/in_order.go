@@ -176,6 +176,7 @@ func (d *proposer) proposeSequence(ctx context.Context, items []fsm.Item) (resul
 		notAfter := d.machine.nowMs() + fsm.MintedKeyLifeMs
 		for i := range items {
 			items[i].NotAfterMs = notAfter
+			items[i].Follows = i > 0 && d.machine.applied.semantics.Load() >= fsm.FollowsSince
 		}
 		results = d.submitSequence(ctx, items)
 		switch {

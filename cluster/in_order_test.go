@@ -181,6 +181,7 @@ func TestKeyLimitKeepsTheOrder(t *testing.T) {
 		for i := range items {
 			items[i] = itemOf(fsm.PutContact{ID: fsm.ContactID(fmt.Sprint("c", i)), Name: "C"}, fmt.Sprint(i))
 		}
+		items[0] = itemOf(fsm.OpenConversation{ID: "c", Inbox: "i", Contact: "c"}, "0") // the others are rejected only for following it
 		before := leader.group().Latest().Seq
 		if got := resultsOf(ctx, leader, items); !slices.Equal(got, slices.Repeat([]string{string(fsm.TooManyKeys)}, len(items))) {
 			t.Errorf("%q", got)

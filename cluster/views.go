@@ -44,10 +44,13 @@ func (m *machine) View(index uint64) *fsm.State {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	// Another goroutine may have created one meanwhile.
-	if v := m.views.last.Load(); v != nil && v.applied >= index {
-		return v.state
+	var last *fsm.State
+	if v := m.views.last.Load(); v != nil {
+		if last = v.state; v.applied >= index {
+			return last
+		}
 	}
-	v := &view{m.state.Clone(), max(m.applied.now(), index)}
+	v := &view{fsm.ViewOf(m.state, last), max(m.applied.now(), index)}
 	m.views.last.Store(v)
 	return v.state
 }

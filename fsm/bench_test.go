@@ -68,7 +68,7 @@ func BenchmarkOpen(b *testing.B) {
 				l.apply(l.item(openOf(next, existing/10)))
 				next++
 				if every > 0 && n%every == 0 {
-					view = l.state.Clone()
+					view = ViewOf(l.state, view)
 				}
 			}
 			b.ReportMetric(size, "B/conversation")

@@ -73,6 +73,11 @@ func writeItem(w *codeWriter, v *Item) {
 			writeAmendment(w, &(*v.Amends))
 		}
 	}
+	if v.Follows {
+		fields++
+		w.field(140)
+		writeBool(w, &v.Follows)
+	}
 	w.end(at, fields)
 }
 
@@ -99,6 +104,8 @@ func readItem(r *codeReader, v *Item) {
 			if readPointer(r, &v.Amends) {
 				readAmendment(r, &(*v.Amends))
 			}
+		case 140:
+			readBool(r, &v.Follows)
 		default:
 			r.ok = false
 		}

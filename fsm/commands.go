@@ -138,6 +138,7 @@ var commands = [...]registration{
 	306: commandSince[ReportDeliveries](5, "webhook.report", ofNodes),
 	307: commandSince[PutAccessSettings](6, "access.settings_put", "access.write"),
 	309: commandSince[PutHistoryRetention](6, "history_retention.put", "cluster.write"),
+	440: commandSince[PutLimits](8, "limits.put", "cluster.write"),
 	310: commandSince[RequestPurge](6, "cluster.purge", "cluster.write"),
 	313: commandSince[ChangePassword](6, "password.change", ofNodes),
 	365: commandSince[PutPollCursor](7, "connector.cursor_put", ofNodes),

@@ -123,11 +123,10 @@ func noteDoubled(t Contacts, key contactAddress) {
 	}
 	form := contactAddress{address: key.address}
 	shared := 0
-	for range t.sharing(form) {
-		if shared++; shared > 1 {
-			t.doubled.add(form)
-			return
-		}
+	t.eachSharing(form, func(ContactHandle) bool { shared++; return shared < 2 })
+	if shared > 1 {
+		t.doubled.add(form)
+		return
 	}
 	if t.doubled.Len() > 0 {
 		t.doubled.remove(form)
@@ -137,16 +136,18 @@ func noteDoubled(t Contacts, key contactAddress) {
 // sharing yields the contacts that have key, oldest first.
 func (t Contacts) sharing(key contactAddress) iter.Seq[Contact] {
 	return func(yield func(Contact) bool) {
-		for range maxSharing {
-			next, ok := t.addresses.next(key)
-			if !ok || next.address != key.address || next.written != key.written {
-				return
-			}
-			if row, _ := t.Get(next.handle); !yield(row) {
-				return
-			}
-			key.handle = next.handle + 1
+		t.eachSharing(key, func(handle ContactHandle) bool { return yield(*t.find(handle)) })
+	}
+}
+
+// eachSharing is sharing for the path of every message: it neither allocates nor copies rows.
+func (t Contacts) eachSharing(key contactAddress, do func(ContactHandle) bool) {
+	for range maxSharing {
+		next, ok := t.addresses.next(key)
+		if !ok || next.address != key.address || next.written != key.written || !do(next.handle) {
+			return
 		}
+		key.handle = next.handle + 1
 	}
 }
 
@@ -184,11 +185,12 @@ func likeliestWriter(t Contacts, key contactAddress, written string) (best Conta
 			return 0
 		}
 	}
-	for row := range t.sharing(key) {
-		if !found || rank(row) > rank(best) {
-			best, found = row, true
+	t.eachSharing(key, func(handle ContactHandle) bool {
+		if row := t.find(handle); !found || rank(*row) > rank(best) {
+			best, found = *row, true
 		}
-	}
+		return true
+	})
 	return best, found
 }
 

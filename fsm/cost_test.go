@@ -10,8 +10,8 @@ import (
 // machine, so whoever makes the way of every call dearer is told here. Where they fall by
 // more than a tenth, lower them.
 const (
-	assignmentAllocations = 52
-	assignmentBytes       = 15_200
+	assignmentAllocations = 42
+	assignmentBytes       = 10_400
 )
 
 // TestCostOfAssignment: see assignmentAllocations.
@@ -45,7 +45,7 @@ func TestCostOfAssignment(t *testing.T) {
 	runtime.ReadMemStats(&before)
 	for _, items := range made {
 		l.apply(items...)
-		view = l.state.Clone()
+		view = ViewOf(l.state, view)
 	}
 	runtime.ReadMemStats(&after)
 	if n := view.Conversations.Len(); n != existing+entries*batch {

@@ -59,7 +59,15 @@ type Item struct {
 
 	// Amends is set if Body was built by merging a change into an existing resource.
 	Amends *Amendment `cbor:"9,keyasint,omitempty"`
+
+	// Follows is set if the item must not overtake the preceding item of its entry. If that item
+	// is rejected at the idempotency key limit, so is this one. It needs feature level
+	// FollowsSince.
+	Follows bool `cbor:"140,keyasint,omitempty" since:"8"`
 }
+
+// FollowsSince is the feature level from which Item.Follows may be set.
+const FollowsSince = limitsSince
 
 // NewItem encodes a command as an item. The caller sets NotAfterMs.
 func NewItem(c Command, principal, via string, key IdempotencyKey) Item {
@@ -82,11 +90,18 @@ func EncodeEntry(e Entry) []byte {
 	if e.Items == nil {
 		e.Items = []Item{} // nil and empty must encode identically
 	}
-	body := encode(&e)
-	data := make([]byte, entryHeader, entryHeader+len(body))
+	size := entryHeader + usualBytes/8
+	for i := range e.Items {
+		it := &e.Items[i]
+		size += usualBytes/8 + len(it.Principal) + len(it.Via) + len(it.Key) + len(it.Body)
+	}
+	data, whole := e.write(make([]byte, entryHeader, size))
+	if !whole {
+		data = append(data[:entryHeader], must(encoding.Marshal(e))...)
+	}
 	data[0] = EntryFormat
-	binary.BigEndian.PutUint32(data[1:], crc32.Checksum(body, castagnoli))
-	return append(data, body...)
+	binary.BigEndian.PutUint32(data[1:], crc32.Checksum(data[entryHeader:], castagnoli))
+	return data
 }
 
 // VerifyEntry checks only the format and checksum, which is cheap enough for every read of the

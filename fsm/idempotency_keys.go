@@ -18,8 +18,7 @@ const (
 	KeyLifeMs       = 24 * 3600 * 1000
 	MintedKeyLifeMs = 60 * 1000
 
-	// DefaultMaxKeys limits the key table; see Settings.MaxKeys. A row takes about 190 bytes of
-	// memory, including its indexes.
+	// DefaultMaxKeys is the default of Settings.MaxKeys.
 	DefaultMaxKeys = 10_000_000
 )
 
@@ -67,41 +66,6 @@ type KeyRow struct {
 	Each      []Result   `cbor:"11,keyasint,omitempty" since:"4"`
 }
 
-// Keys is the table of idempotency keys.
-type Keys struct {
-	Table[KeyHash, KeyRow]
-	expiry Index[keyExpiry, KeyRow]
-}
-
-type keyExpiry struct {
-	ms   int64
-	hash KeyHash
-}
-
-func newKeys() Keys {
-	return Keys{
-		newPackedTable(hashKeys, func(k *KeyRow) bool { return k.Rejection == nil }), // see wordlessKeys
-		newIndex(expiryKeys,
-			func(k *KeyRow) (keyExpiry, bool) { return keyExpiry{k.ExpiresMs, k.Hash}, true }),
-	}
-}
-
-func (t Keys) clone() Keys { return Keys{cloneTable(t.Table), cloneIndex(t.expiry)} }
-
-// Put stores row under its hash.
-func (t Keys) Put(row KeyRow) { t.expiry.move(t.set(row.Hash, &row), &row) }
-
-// Delete removes a key.
-func (t Keys) Delete(hash KeyHash) { t.expiry.move(t.remove(hash), nil) }
-
-// restored loads snapshot rows, which arrive in hash order.
-func (t Keys) restored(rows []writtenRow[KeyRow]) {
-	t.restore(rows, func(k *KeyRow) KeyHash { return k.Hash })
-	for i := range rows {
-		t.expiry.move(nil, &rows[i].row)
-	}
-}
-
 // requestHash distinguishes different requests under one key. Generated fields are excluded,
 // because a retry through another node generates its own.
 func requestHash(it Item, c Command) KeyHash {
@@ -111,7 +75,7 @@ func requestHash(it Item, c Command) KeyHash {
 	} else if m, ok := c.(Minter); ok {
 		body = encode(m.withoutMinted())
 	}
-	request := append([]byte{byte(it.Kind >> 8), byte(it.Kind)}, body...)
+	request := append(append(make([]byte, 0, usualBytes), byte(it.Kind>>8), byte(it.Kind)), body...)
 	if it.If != (Precondition{}) {
 		request = append(request, encode(it.If)...)
 	}

@@ -172,11 +172,11 @@ func TestRefusalsAreKept(t *testing.T) {
 	}
 }
 
-// TestTooManyKeys: at the limit nothing new is taken and nothing old is forgotten
+// TestTooManyKeys: below feature level 8, at the limit nothing new is taken and nothing old is forgotten
 // for it: repetitions are still answered, and there is room when keys expire.
 func TestTooManyKeys(t *testing.T) {
 	const most = 5
-	l := newLab(t)
+	l := newLabAt(t, limitsSince-1)
 	l.state.Settings.MaxKeys = most
 	var known Item
 	for i := range most - l.state.Keys.Len() {

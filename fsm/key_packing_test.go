@@ -297,6 +297,7 @@ var innerOrders = []keyOrder{
 		return cmp.Or(cmp.Compare(a.noun, b.noun), cmp.Compare(a.handle, b.handle), cmp.Compare(a.revision, b.revision))
 	}),
 	inTable(hashKeys.packing, func(a, b KeyHash) int { return bytes.Compare(a[:], b[:]) }),
+	inTree(func() btree.Tree[slotRef] { return &newKeyLog().index }, cmp.Compare[slotRef]),
 	inIndex(expiryKeys, func(a, b keyExpiry) int { return cmp.Or(cmp.Compare(a.ms, b.ms), bytes.Compare(a.hash[:], b.hash[:])) }),
 	inTable(timerKeys, func(a, b Timer) int {
 		return cmp.Or(cmp.Compare(a.DueMs, b.DueMs), cmp.Compare(a.Kind, b.Kind), cmp.Compare(a.Team, b.Team), cmp.Compare(a.Agent, b.Agent), cmp.Compare(a.Ref, b.Ref))

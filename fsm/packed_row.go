@@ -16,6 +16,7 @@ func newPackedTable[V any, K, P comparable](p indexPacking[K, P], rests func(*V)
 	return &table[K, V, P]{btree.NewPacked(p.order,
 		func(i item[K, V]) (P, any) {
 			switch {
+			case i.row == nil && i.packed != "": // see packOld
 			case i.row == nil || !rests(i.row):
 				if i.packed != "" { // see restore
 					kept := *i.row
@@ -80,6 +81,53 @@ func (t *table[K, V, P]) written() iter.Seq[any] {
 	}
 }
 
+// Closed conversations are always packed. An assigned one is packed once recentHandles newer
+// conversations and contacts exist, until it next changes: a cluster whose clients never close
+// conversations would otherwise spend most of its memory on them.
+const recentHandles = 1 << 17
+
+func isOld(c *Conversation, newest ConversationHandle) bool {
+	return c.Handle+recentHandles <= newest && c.Assignment.Assignee != 0
+}
+
+type conversationItem = item[ConversationHandle, Conversation]
+
+func conversationRows(t Conversations) *btree.Packed[conversationItem, numbers, any] {
+	return &t.Named.(*named[ConversationID, ConversationHandle, Conversation]).rows
+}
+
+// packOld packs the conversations that became old when newest was opened. It looks at a few,
+// because other rows take handles too.
+func packOld(t Conversations, newest ConversationHandle) {
+	if newest <= recentHandles {
+		return
+	}
+	rows := conversationRows(t)
+	var found [4]*Conversation
+	n := 0
+	rows.Descend(conversationItem{key: newest - recentHandles}, func(i conversationItem) bool {
+		found[n], n = i.row, n+1
+		return n < len(found)
+	})
+	for _, c := range found {
+		if c != nil && isOld(c, newest) {
+			rows.Set(conversationItem{key: c.Handle, packed: packedRow(encode(c))})
+		}
+	}
+}
+
+// packRestored is packOld for rows that were just read from a snapshot.
+func packRestored(t Conversations, restored []writtenRow[Conversation], newest ConversationHandle) {
+	rows := conversationRows(t)
+	rows.Gather(true)
+	for i := range restored {
+		if r := &restored[i]; r.row.Status != StatusClosed && isOld(&r.row, newest) {
+			rows.Set(conversationItem{key: r.row.Handle, packed: r.written})
+		}
+	}
+	rows.Gather(false)
+}
+
 // An unpacker decodes conversations one at a time, reusing its memory.
 type unpacker struct {
 	row  Conversation
@@ -88,8 +136,7 @@ type unpacker struct {
 
 // find returns a conversation, or nil. The result is valid until the next call.
 func (u *unpacker) find(t Conversations, handle ConversationHandle) *Conversation {
-	table := t.Named.(*named[ConversationID, ConversationHandle, Conversation])
-	found, _ := table.rows.Get(item[ConversationHandle, Conversation]{key: handle})
+	found, _ := conversationRows(t).Get(conversationItem{key: handle})
 	if found.packed == "" {
 		return found.row
 	}

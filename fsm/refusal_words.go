@@ -77,12 +77,12 @@ func (r *Rejection) wordless() *Rejection {
 	return &plain
 }
 
-// wordlessKeys strips the messages from idempotency key rows, as yielded by Table.written, so
-// that nodes can compare them. Packed rows have no rejection.
+// wordlessKeys strips the messages from idempotency key rows, as yielded by Keys.written, so
+// that nodes can compare them.
 func wordlessKeys(rows iter.Seq[any]) iter.Seq[any] {
 	return func(yield func(any) bool) {
 		for row := range rows {
-			if key, refused := row.(*KeyRow); refused {
+			if key := row.(*KeyRow); key.Rejection != nil {
 				plain := *key
 				plain.Rejection = key.Rejection.wordless()
 				row = &plain

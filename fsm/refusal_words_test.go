@@ -148,10 +148,6 @@ func checkProse(t testing.TB, s *State, heard []byte) {
 		}
 	}
 	for row := range wordlessKeys(s.Keys.written()) {
-		if packed, is := row.(packedRow); is {
-			key := new(KeyRow)
-			row = must(key, decoding.Unmarshal([]byte(packed), key))
-		}
 		look("Keys", reflect.ValueOf(row))
 	}
 	for rec := range s.Records.From(RecordID{}) {

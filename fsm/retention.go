@@ -92,10 +92,7 @@ func (tx *Tx) forgetRecords() {
 // have outlived every idempotency key (dueMs), and whether it must be deleted before then
 // (early).
 func surplus(s *State) (dueMs int64, early, ok bool) {
-	limit := s.Settings.RecordBytes
-	if limit == 0 {
-		limit = DefaultRecordBytes
-	}
+	limit := s.Settings.HistoryLimit()
 	size := uint64(s.Records.Bytes())
 	if size <= limit || len(s.Records.full) == 0 {
 		return 0, false, false

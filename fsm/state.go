@@ -100,6 +100,8 @@ type Settings struct {
 	MaxKeys     uint64 `cbor:"1,keyasint"`
 	RecordBytes uint64 `cbor:"2,keyasint,omitempty"` // 0: DefaultRecordBytes; see forgetRecords
 
+	LimitsRevision uint64 `cbor:"140,keyasint,omitempty" since:"8"` // Seq of the last change of these two limits; 0: never
+
 	Criteria Criteria `cbor:"15,keyasint,omitzero"`
 
 	Access bool `cbor:"16,keyasint,omitempty" since:"2"` // access control is on
@@ -174,58 +176,82 @@ func linkRecords(s *State) *State {
 // Clone returns a copy that is isolated from later changes to s. It takes microseconds,
 // regardless of size. It modifies s, so the caller needs the same exclusive write access as for
 // Apply, but concurrent readers of s are unaffected. The copy is safe for concurrent reads.
-func (s *State) Clone() *State {
+func (s *State) Clone() *State { return copyState(s, s, false) }
+
+// ViewOf is a cheaper Clone for readers: the result shares each table that has not changed with
+// last, an earlier view. It must never be modified or cloned. last may be nil.
+func ViewOf(s, last *State) *State {
+	if last == nil {
+		return s.Clone()
+	}
+	return copyState(s, last, true)
+}
+
+// copyOf returns a clone of now or, if share is set and the rows are the same, last. Indexes need
+// no comparison, because they are derived from the rows.
+func copyOf[T interface {
+	clone() T
+	version() any
+}](share bool, now, last T) T {
+	if share && now.version() == last.version() {
+		return last
+	}
+	return now.clone()
+}
+
+func copyState(s, last *State, share bool) *State {
 	return linkRecords(&State{
 		Meta:          s.Meta,
-		Agents:        s.Agents.clone(),
-		Groups:        s.Groups.clone(),
-		Teams:         s.Teams.clone(),
-		Members:       s.Members.clone(),
-		Cursors:       s.Cursors.clone(),
-		Credits:       s.Credits.clone(),
-		Inboxes:       s.Inboxes.clone(),
-		Contacts:      s.Contacts.clone(),
-		Conversations: s.Conversations.clone(),
-		Queues:        s.Queues.clone(),
-		Timers:        s.Timers.clone(),
-		Chores:        s.Chores.clone(),
+		Agents:        copyOf(share, s.Agents, last.Agents),
+		Groups:        copyOf(share, s.Groups, last.Groups),
+		Teams:         copyOf(share, s.Teams, last.Teams),
+		Members:       copyOf(share, s.Members, last.Members),
+		Cursors:       copyOf(share, s.Cursors, last.Cursors),
+		Credits:       copyOf(share, s.Credits, last.Credits),
+		Inboxes:       copyOf(share, s.Inboxes, last.Inboxes),
+		Contacts:      copyOf(share, s.Contacts, last.Contacts),
+		Conversations: copyOf(share, s.Conversations, last.Conversations),
+		Queues:        copyOf(share, s.Queues, last.Queues),
+		Timers:        copyOf(share, s.Timers, last.Timers),
+		Chores:        copyOf(share, s.Chores, last.Chores),
 		Keys:          s.Keys.clone(),
-		Nodes:         s.Nodes.clone(),
+		Nodes:         copyOf(share, s.Nodes, last.Nodes),
 		Revisions:     s.Revisions.clone(),
-		Followers:     s.Followers.clone(),
+		Followers:     copyOf(share, s.Followers, last.Followers),
 		Notifications: s.Notifications.clone(),
-		Views:         s.Views.clone(),
-		Schedules:     s.Schedules.clone(),
-		Rules:         s.Rules.clone(),
-		Editions:      s.Editions.clone(),
-		Runs:          s.Runs.clone(),
-		Offers:        s.Offers.clone(),
-		Tokens:        s.Tokens.clone(),
-		Sessions:      s.Sessions.clone(),
-		Credentials:   s.Credentials.clone(),
-		Tries:         s.Tries.clone(),
-		Connectors:    s.Connectors.clone(),
-		Links:         s.Links.clone(),
-		Awaited:       s.Awaited.clone(),
-		Webhooks:      s.Webhooks.clone(),
-		Deliveries:    s.Deliveries.clone(),
-		Mirrors:       s.Mirrors.clone(),
-		HelpDesks:     s.HelpDesks.clone(),
-		PollCursors:   s.PollCursors.clone(),
-		Tombstones:    s.Tombstones.clone(),
-		ReplyPaths:    s.ReplyPaths.clone(),
+		Views:         copyOf(share, s.Views, last.Views),
+		Schedules:     copyOf(share, s.Schedules, last.Schedules),
+		Rules:         copyOf(share, s.Rules, last.Rules),
+		Editions:      copyOf(share, s.Editions, last.Editions),
+		Runs:          copyOf(share, s.Runs, last.Runs),
+		Offers:        copyOf(share, s.Offers, last.Offers),
+		Tokens:        copyOf(share, s.Tokens, last.Tokens),
+		Sessions:      copyOf(share, s.Sessions, last.Sessions),
+		Credentials:   copyOf(share, s.Credentials, last.Credentials),
+		Tries:         copyOf(share, s.Tries, last.Tries),
+		Connectors:    copyOf(share, s.Connectors, last.Connectors),
+		Links:         copyOf(share, s.Links, last.Links),
+		Awaited:       copyOf(share, s.Awaited, last.Awaited),
+		Webhooks:      copyOf(share, s.Webhooks, last.Webhooks),
+		Deliveries:    copyOf(share, s.Deliveries, last.Deliveries),
+		Mirrors:       copyOf(share, s.Mirrors, last.Mirrors),
+		HelpDesks:     copyOf(share, s.HelpDesks, last.HelpDesks),
+		PollCursors:   copyOf(share, s.PollCursors, last.PollCursors),
+		Tombstones:    copyOf(share, s.Tombstones, last.Tombstones),
+		ReplyPaths:    copyOf(share, s.ReplyPaths, last.ReplyPaths),
 		LastAssignees: s.LastAssignees.clone(),
-		Texts:         s.Texts.clone(),
+		Texts:         copyOf(share, s.Texts, last.Texts),
 		Records:       s.Records.clone(),
 	})
 }
 
 // Successor returns a clone that replaces s as the writable state. s must only be read from then
-// on. Unlike a plain clone, the successor can append records without first copying the newest
-// segment.
+// on. Unlike a plain clone, the successor can append records and idempotency keys without first
+// copying the newest ones.
 func Successor(s *State) *State {
 	next := s.Clone()
 	next.Records.borrowed = s.Records.borrowed
+	next.Keys.log.full, next.Keys.log.tail = s.Keys.log.full, s.Keys.log.tail
 	return next
 }
 

@@ -272,6 +272,11 @@ func derivedOf(s *State) string {
 		for v.Kind() == reflect.Interface || v.Kind() == reflect.Pointer {
 			v = v.Elem()
 		}
+		if path == ".Keys" { // which keys are in the log differs between equal states
+			ms, _ := s.Keys.firstExpiry()
+			fmt.Fprintln(&out, path, s.Keys.Len(), ms, s.Keys.Expiring(s.NowMs, s.NowMs+MintedKeyLifeMs/2))
+			return
+		}
 		if v.Kind() != reflect.Struct || path == ".Records" || path == ".Meta" || strings.HasPrefix(v.Type().Name(), "table[") {
 			return
 		}
@@ -302,7 +307,7 @@ func firstDifference(kept, made string) string {
 func TestAllThatIsDerivedIsCompared(t *testing.T) {
 	l := everything(t)
 	found := derivedOf(l.state)
-	for _, part := range []string{".Conversations.waiting.ages.keys [{", ".Conversations.Named.ids.keys [{", ".Conversations.unqueued.aside.keys ", ".Notifications.counts [", ".Followers.following.counts ", ".Keys.expiry.keys [{", ".Conversations.load.counts [{"} {
+	for _, part := range []string{".Conversations.waiting.ages.keys [{", ".Conversations.Named.ids.keys [{", ".Conversations.unqueued.aside.keys ", ".Notifications.counts [", ".Followers.following.counts ", ".Keys ", ".Conversations.load.counts [{"} {
 		if !strings.Contains(found, part) {
 			t.Errorf("%s is not compared", part)
 		}

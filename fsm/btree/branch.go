@@ -9,7 +9,22 @@ type branch[K comparable, V any] struct {
 	owner uint64
 	n     int
 	pages [branchSize]page[K, V]
-	keys  [branchSize]K
+
+	// Most writes replace a child and leave the keys alone, so a copy of a branch shares them
+	// until it calls ownKeys.
+	keys   *[branchSize]K
+	shared bool
+}
+
+func newBranch[K comparable, V any](t *pages[K, V]) *branch[K, V] {
+	return &branch[K, V]{owner: t.owner, keys: new([branchSize]K)}
+}
+
+// ownKeys must be called before the keys are modified, on a branch that the tree owns.
+func (b *branch[K, V]) ownKeys() {
+	if b.shared {
+		b.keys, b.shared = new(*b.keys), false
+	}
 }
 
 func (b *branch[K, V]) len() int  { return b.n }
@@ -21,7 +36,7 @@ func (b *branch[K, V]) own(t *pages[K, V]) *branch[K, V] {
 		return b
 	}
 	c := *b
-	c.owner = t.owner
+	c.owner, c.shared = t.owner, true
 	return &c
 }
 
@@ -78,6 +93,7 @@ func (b *branch[K, V]) set(t *pages[K, V], key K, value V) (self page[K, V], mor
 		return b, more, old, replaced
 	}
 	at++
+	b.ownKeys()
 	if b.n < branchSize {
 		b.insert(at, split)
 		return b, more, old, replaced
@@ -86,7 +102,7 @@ func (b *branch[K, V]) set(t *pages[K, V], key K, value V) (self page[K, V], mor
 	if at == branchSize {
 		cut = at // sequential inserts leave full pages
 	}
-	right := &branch[K, V]{owner: t.owner}
+	right := newBranch(t)
 	right.n = copy(right.keys[:], b.keys[cut:])
 	copy(right.pages[:], b.pages[cut:])
 	clear(b.keys[cut:])
@@ -144,6 +160,7 @@ func (b *branch[K, V]) merge(t *pages[K, V], at int) bool {
 // drop removes a child page. Empty pages must be dropped: a table used as a queue would
 // otherwise accumulate thousands, and every search would have to skip them.
 func drop[K comparable, V any](b *branch[K, V], at int) {
+	b.ownKeys()
 	copy(b.keys[at:], b.keys[at+1:b.n])
 	copy(b.pages[at:], b.pages[at+1:b.n])
 	b.n--
@@ -154,6 +171,7 @@ func drop[K comparable, V any](b *branch[K, V], at int) {
 func (b *branch[K, V]) absorb(t *pages[K, V], lowest K, right page[K, V]) page[K, V] {
 	r := right.(*branch[K, V])
 	b = b.own(t)
+	b.ownKeys()
 	b.keys[b.n] = lowest
 	copy(b.keys[b.n+1:], r.keys[1:r.n])
 	copy(b.pages[b.n:], r.pages[:r.n])

@@ -9,10 +9,11 @@ type pages[K comparable, V any] struct {
 }
 
 // Pages are small enough to be cheap to copy after a clone, and large enough to keep the tree
-// shallow at a million rows. 31 keys of 24 bytes fit the 768-byte allocation size class.
+// shallow at a million rows. 31 keys of 24 bytes fit the 768-byte allocation size class, and
+// a branch with 16 children the 288-byte class.
 const (
 	leafSize   = 31
-	branchSize = 15
+	branchSize = 16
 )
 
 // A page is a leaf or a branch. Pages are shared between trees, so methods take the calling
@@ -66,8 +67,8 @@ func (t *pages[K, V]) set(key K, value V) (old V, replaced bool) {
 	self, more, old, replaced := t.root.set(t, key, value)
 	t.root = self
 	if more.page != nil {
-		root := &branch[K, V]{owner: t.owner, n: 2}
-		root.pages[0], root.pages[1], root.keys[1] = self, more.page, more.lowest
+		root := newBranch(t)
+		root.n, root.pages[0], root.pages[1], root.keys[1] = 2, self, more.page, more.lowest
 		t.root = root
 	}
 	if !replaced {

@@ -23,7 +23,7 @@ type Tree[T any] interface {
 	Copy() Tree[T]
 
 	// Gather(true) makes Set buffer rows, and Gather(false) inserts them in bulk, which is about
-	// ten times faster. The rows must be new to the tree, and the tree must not be read in
+	// ten times faster. The rows must have distinct keys, and the tree must not be read in
 	// between.
 	Gather(on bool)
 }
@@ -68,6 +68,10 @@ func element[T any, K comparable, V any](t *Packed[T, K, V], key K, value V, ok 
 	}
 	return t.join(key, value), true
 }
+
+// Version returns a value that is equal for a tree and its copy until either is modified. The
+// first write after a copy always replaces the root page.
+func (t *Packed[T, K, V]) Version() any { return t.pages.root }
 
 // Len implements Tree.
 func (t *Packed[T, K, V]) Len() int { return t.pages.size }

@@ -428,4 +428,6 @@ var sentences = []Listed{
 	417: {Text: "the join token has no uses left; create a new one on a node: rondo join-token create"},
 	418: {Text: "the limit of %d join tokens has been reached; revoke one first"},
 	419: {Text: "there is no join token %q"},
+	420: {Text: "%d is out of range; it must be from %d to %d, or omitted for the default"},
+	421: {Text: "idempotency key limit reached (%d keys), so new messages are rejected, and so are later lines of their batch; retry after older keys have expired, or raise the limit with rondo cluster limits"},
 }

@@ -1,0 +1,105 @@
+package fsm
+
+import (
+	"cmp"
+	"sort"
+)
+
+// The ranges of the limits that PutLimits sets.
+const (
+	MinKeyLimit = 1000
+	MaxKeyLimit = 1_000_000_000 // leaves room for the keys that are stored above the limit; see keyLog.base
+
+	MinHistoryMiB = 16
+	MaxHistoryMiB = 1 << 20
+
+	limitsSince = 8
+)
+
+// PutLimits sets the limits on idempotency keys and on the size of the event history.
+type PutLimits struct {
+	// The number of idempotency keys from which new messages are rejected, from 1000 to
+	// 1000000000. A key is kept for 24 hours and takes about 90 bytes of memory on every node. The
+	// default is 10000000.
+	IdempotencyKeys uint64 `json:"idempotency_keys" cbor:"1,keyasint,omitempty"`
+	// The size of the event history in MiB above which the oldest events are deleted, from 16 to
+	// 1048576. Events of the last 24 hours are deleted only above twice this size. The default is
+	// 1024.
+	HistoryMiB uint32 `json:"history_mib" cbor:"2,keyasint,omitempty"`
+}
+
+// Check implements Command.
+func (c PutLimits) Check() error {
+	var check checker
+	within := func(pointer string, n, least, most uint64) {
+		if n != 0 && (n < least || n > most) {
+			check.add(pointer, "out_of_range", "%d is out of range; it must be from %d to %d, or omitted for the default", n, least, most)
+		}
+	}
+	within("/idempotency_keys", c.IdempotencyKeys, MinKeyLimit, MaxKeyLimit)
+	within("/history_mib", uint64(c.HistoryMiB), MinHistoryMiB, MaxHistoryMiB)
+	return check.err()
+}
+
+func (PutLimits) allowed(*Tx, Agent) bool { return false }
+
+func (PutLimits) target(s *State) Target {
+	return Target{"limits", "idempotency_keys", s.Settings.LimitsRevision > 0, s.Settings.LimitsRevision, true}
+}
+
+func (c PutLimits) apply(tx *Tx) (Result, error) {
+	s := &tx.Settings
+	keys, history := cmp.Or(c.IdempotencyKeys, DefaultMaxKeys), cmp.Or(uint64(c.HistoryMiB)<<20, DefaultRecordBytes)
+	if keys == s.MaxKeys && history == s.HistoryLimit() {
+		return Result{}, nil
+	}
+	created := s.LimitsRevision == 0
+	s.MaxKeys, s.RecordBytes, s.LimitsRevision = keys, history, tx.Seq
+	return Result{Created: created}, nil
+}
+
+// HistoryLimit returns the size limit of the event history in bytes.
+func (s *Settings) HistoryLimit() uint64 { return cmp.Or(s.RecordBytes, DefaultRecordBytes) }
+
+// intake marks the commands that bring in a new message or conversation. Only these are rejected
+// at the idempotency key limit. All others are applied and store their keys above the limit, so
+// that they too are applied exactly once.
+type intake interface{ intake() }
+
+func (OpenConversation) intake()     {}
+func (ReceiveMessage) intake()       {}
+func (AddMessage) intake()           {}
+func (SubmitForm) intake()           {}
+func (ReceiveTicketMessage) intake() {}
+func (ImportConversation) intake()   {}
+
+// refuseNewKey returns the rejection of a command for which there is no room in the key table,
+// or nil.
+func refuseNewKey(tx *Tx, c Command) *Rejection {
+	limit := tx.Settings.MaxKeys
+	if uint64(tx.Keys.Len()) < limit {
+		return nil
+	}
+	if tx.Semantics < limitsSince {
+		return reject(TooManyKeys, "idempotency key limit reached (%d keys); retry after older keys have expired", limit)
+	}
+	if _, is := c.(intake); is || tx.held {
+		tx.held = true
+		return reject(TooManyKeys, "idempotency key limit reached (%d keys), so new messages are rejected, and so are later lines of their batch; "+
+			"retry after older keys have expired, or raise the limit with rondo cluster limits", limit)
+	}
+	return nil
+}
+
+// BytesSince estimates the size of the records that were written after ms, to within a segment.
+func (r *Records) BytesSince(ms int64) int {
+	n := segmentCount(r)
+	older := sort.Search(n, func(i int) bool { return r.kept(uint64(i)).firstMs > ms })
+	if older == n {
+		return 0
+	}
+	return (len(r.full)-older)*segmentBytes + len(r.tail.data)
+}
+
+// OldestMs returns the time of the oldest stored record, or 0.
+func (r *Records) OldestMs() int64 { return r.kept(0).firstMs }

@@ -1,0 +1,227 @@
+package fsm
+
+import (
+	"bytes"
+	"encoding/binary"
+	"slices"
+	"sort"
+
+	"github.com/rondohq/rondo/fsm/btree"
+)
+
+// A keyLog stores idempotency keys in order of expiry, in append-only chunks without pointers.
+// The garbage collector does not scan the chunks, and clones share them.
+//
+// Invariants: expiry times never decrease from one slot to the next; a slot is live only while
+// the index refers to it; the oldest slot is live.
+type keyLog struct {
+	full []*keyChunk
+	tail []keySlot // clipped in a clone, so that an append copies it
+
+	// Slots are numbered consecutively, and the numbers wrap around. base is the number of the
+	// first slot of the oldest chunk, and skip counts the deleted slots at the front of that chunk.
+	base uint32
+	skip int
+
+	index btree.Packed[slotRef, slotRef, struct{}]
+}
+
+const chunkSlots = 1024
+
+type keyChunk [chunkSlots]keySlot
+
+// A keySlot is a KeyRow without the parts that need pointers.
+type keySlot struct {
+	hash, request      KeyHash
+	expiresMs          int64
+	seq, index, handle uint64
+	warnings           Warnings
+	decision           uint16 // 1 + the decision's number within its entry; 0: no decision
+	noun               Noun
+	created            bool
+}
+
+// slotOf converts a row, and reports whether a slot can hold all of it.
+func slotOf(k *KeyRow) (keySlot, bool) {
+	slot := keySlot{k.Hash, k.Request, k.ExpiresMs, k.Seq, k.Index, k.Subject.Handle, k.Warnings, 0, k.Subject.Noun, k.Created}
+	if !k.Decision.IsZero() {
+		slot.decision = uint16(k.Decision.N + 1)
+	}
+	return slot, k.Rejection == nil && len(k.Each) == 0 && slot.decisionID() == k.Decision
+}
+
+func (s *keySlot) decisionID() RecordID {
+	if s.decision == 0 {
+		return RecordID{}
+	}
+	return RecordID{s.index, uint32(s.decision - 1)}
+}
+
+func (s *keySlot) row() KeyRow {
+	return KeyRow{Hash: s.hash, Request: s.request, ExpiresMs: s.expiresMs, Created: s.created, Subject: Subject{s.noun, s.handle},
+		Decision: s.decisionID(), Seq: s.seq, Index: s.index, Warnings: s.warnings}
+}
+
+// A slotRef is an index entry: the first 32 bits of a key's hash, then the number of its slot.
+type slotRef uint64
+
+func refOf(hash KeyHash, number uint32) slotRef {
+	return slotRef(pairOf(binary.BigEndian.Uint32(hash[:]), number))
+}
+
+func (r slotRef) prefix() uint32 { return highOf[uint32](uint64(r)) }
+
+var slotRefOrder = &btree.Order[slotRef]{Find: findSlotRef, Before: func(a, b slotRef) bool { return a < b }}
+
+// findSlotRef counts the smaller keys, for the reason given at findNumbers.
+func findSlotRef(keys []slotRef, key slotRef) (at int, found bool) {
+	for _, other := range keys {
+		if other < key {
+			at++
+		}
+	}
+	return at, at < len(keys) && keys[at] == key
+}
+
+func newKeyLog() *keyLog {
+	return &keyLog{index: btree.NewPacked(slotRefOrder,
+		func(r slotRef) (slotRef, struct{}) { return r, struct{}{} },
+		func(r slotRef, _ struct{}) slotRef { return r })}
+}
+
+func (l *keyLog) clone() *keyLog {
+	return &keyLog{slices.Clip(l.full), slices.Clip(l.tail), l.base, l.skip, btree.CopyOf(&l.index)}
+}
+
+// end returns the offset after the newest slot. Offsets count from the start of the oldest chunk.
+func (l *keyLog) end() int { return len(l.full)*chunkSlots + len(l.tail) }
+
+func (l *keyLog) at(offset int) *keySlot {
+	if chunk := offset / chunkSlots; chunk < len(l.full) {
+		return &l.full[chunk][offset%chunkSlots]
+	}
+	return &l.tail[offset%chunkSlots]
+}
+
+func (l *keyLog) slot(r slotRef) *keySlot { return l.at(int(uint32(r) - l.base)) }
+func (l *keyLog) ref(offset int) slotRef  { return refOf(l.at(offset).hash, l.base+uint32(offset)) }
+
+// after returns the offset of the first slot that expires after ms.
+func (l *keyLog) after(ms int64) int {
+	return l.skip + sort.Search(l.end()-l.skip, func(i int) bool { return l.at(l.skip+i).expiresMs > ms })
+}
+
+// oldest returns the slot that expires first, or nil.
+func (l *keyLog) oldest() *keySlot {
+	if l.index.Len() == 0 {
+		return nil
+	}
+	return l.at(l.skip)
+}
+
+func (l *keyLog) find(hash KeyHash) (slotRef, bool) {
+	from := refOf(hash, 0)
+	for r, ok := l.index.Next(from); ok && r.prefix() == from.prefix(); r, ok = l.index.Next(r + 1) {
+		if l.slot(r).hash == hash {
+			return r, true
+		}
+		if r+1 == 0 {
+			break
+		}
+	}
+	return 0, false
+}
+
+// add stores a row whose hash is not in the log. It reports false if the row does not fit a
+// slot, or expires before the newest one.
+func (l *keyLog) add(row *KeyRow) bool {
+	slot, fits := slotOf(row)
+	if !fits || l.index.Len() > 0 && row.ExpiresMs < l.at(l.end()-1).expiresMs {
+		return false
+	}
+	l.push(slot)
+	l.index.Set(l.ref(l.end() - 1))
+	return true
+}
+
+// push appends a slot without indexing it. A new log grows gradually, because most states in dry
+// runs and tests hold only a few keys.
+func (l *keyLog) push(slot keySlot) {
+	if len(l.tail) == chunkSlots {
+		l.full, l.tail = append(l.full, (*keyChunk)(l.tail)), make([]keySlot, 0, chunkSlots)
+	}
+	if len(l.tail) == cap(l.tail) {
+		l.tail = append(make([]keySlot, 0, min(max(2*len(l.tail), 16), chunkSlots)), l.tail...)
+	}
+	l.tail = append(l.tail, slot)
+}
+
+// remove deletes a key, and frees the chunks that precede the oldest live slot.
+func (l *keyLog) remove(r slotRef) {
+	l.index.Delete(r)
+	for l.skip < l.end() {
+		if _, live := l.index.Get(l.ref(l.skip)); live {
+			break
+		}
+		l.skip++
+	}
+	if n := min(l.skip/chunkSlots, len(l.full)); n > 0 {
+		l.full = slices.Clone(l.full[n:]) // reslicing would keep the chunks in memory
+		l.base, l.skip = l.base+uint32(n*chunkSlots), l.skip-n*chunkSlots
+	}
+}
+
+// scan calls each for every key in hash order, until each returns false.
+func (l *keyLog) scan(each func(*keySlot) bool) {
+	// Slots are read in batches, so that the CPU can wait for their cache lines in parallel.
+	const batch = 64
+	refs, slots := make([]slotRef, 0, batch), make([]keySlot, 0, batch)
+	more := true
+	flush := func() {
+		slots = slots[:0]
+		for _, r := range refs {
+			slots = append(slots, *l.slot(r))
+		}
+		refs = refs[:0]
+		for i := 1; i < len(slots); i++ { // only slots with an equal prefix can be out of order
+			for k := i; k > 0 && bytes.Compare(slots[k].hash[:], slots[k-1].hash[:]) < 0; k-- {
+				slots[k], slots[k-1] = slots[k-1], slots[k]
+			}
+		}
+		for i := 0; more && i < len(slots); i++ {
+			more = each(&slots[i])
+		}
+	}
+	l.index.Scan(func(r slotRef) bool {
+		if len(refs) >= batch && r.prefix() != refs[len(refs)-1].prefix() {
+			flush()
+		}
+		refs = append(refs, r)
+		return more
+	})
+	flush()
+}
+
+// arrange finishes a new log whose slots were pushed in hash order: it sorts them by expiry and
+// builds the index. Their expiry times must lie within 2^32 ms after fromMs.
+func (l *keyLog) arrange(fromMs int64) {
+	order := make([]uint64, l.end())
+	for i := range order {
+		order[i] = pairOf(uint32(l.at(i).expiresMs-fromMs), uint32(i))
+	}
+	slices.Sort(order)
+	target := make([]uint32, len(order))
+	for to, pair := range order {
+		target[uint32(pair)] = uint32(to)
+	}
+	for i, to := range target {
+		l.index.Set(refOf(l.at(i).hash, to))
+	}
+	for i := range target {
+		for to := target[i]; int(to) != i; to = target[i] {
+			here, there := l.at(i), l.at(int(to))
+			*here, *there = *there, *here
+			target[i], target[to] = target[to], to
+		}
+	}
+}

@@ -1,0 +1,137 @@
+package fsm
+
+import (
+	"bytes"
+	"cmp"
+	"maps"
+	"math"
+	"math/rand/v2"
+	"reflect"
+	"slices"
+	"testing"
+)
+
+// A keyPair is a state and a plain map that must hold the same idempotency keys.
+type keyPair struct {
+	state *State
+	plain map[KeyHash]KeyRow
+}
+
+func (p keyPair) put(r *rand.Rand) {
+	// Few prefixes and few hashes, so that prefixes collide and keys are used again.
+	row := KeyRow{Hash: KeyHash{0: byte(r.IntN(256)), 1: 255, 2: 255, 3: 255, 15: byte(r.IntN(16))}, Request: KeyHash{byte(r.IntN(256))},
+		ExpiresMs: p.state.NowMs + 40, Created: r.IntN(2) == 0, Subject: Subject{NounConversation, r.Uint64()}, Seq: r.Uint64(), Index: r.Uint64()}
+	switch r.IntN(16) {
+	case 0:
+		row.Rejection = &Rejection{Reason: NotFound}
+	case 1:
+		row.Each = []Result{{Created: true}}
+	case 2:
+		row.Decision = RecordID{7, 1}
+	case 3:
+		row.Decision = RecordID{row.Index, math.MaxUint16 - 1 + uint32(r.IntN(3))}
+	case 4:
+		row.ExpiresMs -= 30
+	case 5:
+		row.Decision, row.Warnings = RecordID{row.Index, uint32(r.IntN(3))}, 2
+	}
+	p.state.Keys.Put(row)
+	p.plain[row.Hash] = row
+}
+
+func (p keyPair) sorted(byExpiry bool) []KeyRow {
+	return slices.SortedFunc(maps.Values(p.plain), func(a, b KeyRow) int {
+		if byExpiry && a.ExpiresMs != b.ExpiresMs {
+			return cmp.Compare(a.ExpiresMs, b.ExpiresMs)
+		}
+		return bytes.Compare(a.Hash[:], b.Hash[:])
+	})
+}
+
+func (p keyPair) forget(t *testing.T, steps int) {
+	tx := &Tx{State: p.state, progress: progress{steps: steps}}
+	tx.forgetKeys()
+	for _, row := range p.sorted(true) {
+		if steps > 0 && row.ExpiresMs < p.state.NowMs {
+			steps--
+			delete(p.plain, row.Hash)
+		}
+	}
+	if tx.steps != steps || p.state.Keys.Len() != len(p.plain) {
+		t.Fatalf("%d steps and %d keys are left, want %d and %d", tx.steps, p.state.Keys.Len(), steps, len(p.plain))
+	}
+}
+
+func (p keyPair) check(t *testing.T) {
+	t.Helper()
+	if got := slices.Collect(p.state.Keys.All()); !reflect.DeepEqual(got, p.sorted(false)) {
+		t.Fatalf("the table's %d rows differ from the map's %d", len(got), len(p.plain))
+	}
+	for hash, want := range p.plain {
+		if got, _ := p.state.Keys.Get(hash); !reflect.DeepEqual(got, want) {
+			t.Fatalf("got %+v, want %+v", got, want)
+		}
+	}
+}
+
+// TestKeysMatchAMap covers what decides where a key is stored: its contents, its expiry, clones
+// that are written to, successors, restores, and slot numbers that wrap around.
+func TestKeysMatchAMap(t *testing.T) {
+	r := rand.New(rand.NewPCG(1, 2))
+	p := keyPair{NewState(), map[KeyHash]KeyRow{}}
+	p.state.Keys.log.base = math.MaxUint32 - 2*chunkSlots
+	var earlier []keyPair
+	for round := range 240 {
+		for range r.IntN(80) {
+			p.put(r)
+		}
+		p.state.NowMs += r.Int64N(4)
+		p.forget(t, r.IntN(100))
+		if round%20 != 19 {
+			continue
+		}
+		left := keyPair{p.state, maps.Clone(p.plain)}
+		switch {
+		case round%120 == 119:
+			p.state = restore(t, snapshotIn(t, p.state))
+		case round%40 == 19:
+			p.state = Successor(p.state)
+		default:
+			left.state = p.state.Clone()
+			left.put(r)
+			left.put(r)
+		}
+		p.check(t)
+		earlier = append(earlier, left)
+	}
+	for _, left := range earlier {
+		left.check(t)
+	}
+	p.state.NowMs += 100
+	if p.forget(t, math.MaxInt); len(p.state.Keys.log.full) > 0 {
+		t.Errorf("%d chunks are left after all keys have expired", len(p.state.Keys.log.full))
+	}
+}
+
+// TestViewsShareUnchangedTables: a view equals a clone, stays as it is, and reuses the tables of
+// the previous view.
+func TestViewsShareUnchangedTables(t *testing.T) {
+	l := everything(t)
+	views, want := []*State{ViewOf(l.state, nil)}, [][]byte{snapshotIn(t, l.state)}
+	for _, c := range []Command{putAgent(90), PutContact{ID: "seen", Name: "Seen"}, PutAgent{ID: agentID(90), Name: "Renamed"}, EraseContact{"seen"}} {
+		l.accept(c)
+		view := ViewOf(l.state, views[len(views)-1])
+		if derivedOf(view) != derivedOf(l.state) {
+			t.Fatalf("after %T: %s", c, firstDifference(derivedOf(view), derivedOf(l.state)))
+		}
+		views, want = append(views, view), append(want, snapshotIn(t, l.state))
+	}
+	for i, view := range views {
+		if !bytes.Equal(snapshotIn(t, view), want[i]) {
+			t.Errorf("view %d differs from the state that it was made of", i)
+		}
+	}
+	if views[0].Groups != views[len(views)-1].Groups {
+		t.Error("the unchanged groups were cloned")
+	}
+}

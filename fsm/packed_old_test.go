@@ -1,0 +1,63 @@
+package fsm
+
+import (
+	"bytes"
+	"fmt"
+	"testing"
+)
+
+// TestOldConversationsArePacked: packing changes no result, skips conversations that wait, and
+// also happens when a snapshot is read.
+func TestOldConversationsArePacked(t *testing.T) {
+	l := newLab(t)
+	l.staff(1, RotationSettings{})
+	l.accept(available(0), openIt("a"), openIt("b"), UnassignConversation{Conversation: "b"})
+	before := l.conversation("a")
+	l.state.LastHandle += recentHandles
+	l.accept(openIt("c"))
+	for _, s := range []*State{l.state, restore(t, snapshotIn(t, l.state))} {
+		for id, want := range map[ConversationID]bool{"a": true, "b": false, "c": false} {
+			found, _ := conversationRows(s.Conversations).Get(conversationItem{key: l.conversation(id).Handle})
+			if packed := found.packed != ""; packed != want {
+				t.Errorf("%s is packed: %v", id, packed)
+			}
+		}
+		if !same(l.conversation("a"), before) || derivedOf(s) != derivedOf(l.state) || !bytes.Equal(snapshotIn(t, s), snapshotIn(t, l.state)) {
+			t.Error("packing changed the state")
+		}
+	}
+	l.accept(CloseConversation{"a"})
+	if open := l.state.Conversations.load.Of(before.Assignment.Assignee); open != 1 {
+		t.Errorf("the agent has %d open conversations", open)
+	}
+}
+
+// TestRecordLookupsAgree compares the lookups that skip records with a plain scan, across a
+// segment boundary and for entries older than Records.recent.
+func TestRecordLookupsAgree(t *testing.T) {
+	l := newLab(t)
+	l.staff(1, RotationSettings{})
+	var outcomes []Outcome
+	for i := 0; len(l.state.Records.full) == 0 || len(l.state.Records.tail.data) < segmentBytes/4; i++ {
+		items := []Item{l.item(putAgent(0)), l.item(openIt(fmt.Sprint("c", i))), l.item(PutContact{ID: "c", Name: fmt.Sprint(i)})}
+		for k := range items {
+			items[k].Principal = fmt.Sprintf("agent:%02000d", 0)
+		}
+		outcomes = append(outcomes, l.apply(items...)...)
+	}
+	r, emitted := &l.state.Records, map[uint64]bool{}
+	for rec := range r.From(RecordID{}) {
+		emitted[rec.Seq] = true
+		if found, ok := r.ByID(rec.ID); !ok || !same(found, rec) {
+			t.Fatalf("record %v was not found", rec.ID)
+		}
+		if _, ok := r.ByID(RecordID{rec.ID.Index, 99}); ok {
+			t.Fatalf("entry %d has a record 99", rec.ID.Index)
+		}
+	}
+	for _, out := range outcomes {
+		if got := r.Emitted(out.Index, out.Seq); got != emitted[out.Seq] {
+			t.Fatalf("item %d emitted a record: %v", out.Seq, got)
+		}
+	}
+}

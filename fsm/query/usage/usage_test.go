@@ -1,0 +1,95 @@
+package usage
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/rondohq/rondo/fsm"
+)
+
+// A world applies one entry every ten minutes of virtual time.
+type world struct {
+	t *testing.T
+	*fsm.State
+	sent int
+}
+
+func newWorld(t *testing.T) *world {
+	w := &world{t: t, State: fsm.NewState()}
+	w.Semantics, w.NowMs = fsm.Semantics, 1_800_000_000_000
+	return w
+}
+
+// pass applies n writes every ten minutes for d. Each write stores a key and an event of about
+// padding bytes.
+func (w *world) pass(d time.Duration, n, padding int) {
+	for range d / (10 * time.Minute) {
+		nowMs, items := w.NowMs+600_000, make([]fsm.Item, n)
+		for i := range items {
+			w.sent++
+			key := fsm.IdempotencyKey{Source: fsm.KeyClient, Text: fmt.Sprint(w.sent)}
+			items[i] = fsm.NewItem(fsm.PutContact{ID: "c", Name: key.Text}, "system:"+strings.Repeat("x", padding), "", key)
+			items[i].NotAfterMs = nowMs
+		}
+		if _, err := w.Apply(w.Index+1, fsm.NewEntry(w.Semantics, nowMs, items)); err != nil {
+			w.t.Fatal(err)
+		}
+	}
+}
+
+func (w *world) want(limit string, least, most time.Duration, says string) {
+	w.t.Helper()
+	list := Warnings(w.State)
+	if len(list) != 1 || list[0].Limit != limit || list[0].In < least || list[0].In > most || !strings.Contains(list[0].Says(), says) {
+		w.t.Fatalf("got %+v, want %s in %s to %s, saying %q", list, limit, least, most, says)
+	}
+}
+
+func (w *world) wantNone() {
+	w.t.Helper()
+	if list := Warnings(w.State); len(list) > 0 {
+		w.t.Fatal(list[0].Says())
+	}
+}
+
+func TestKeyForecast(t *testing.T) {
+	w := newWorld(t)
+	w.Settings.MaxKeys = 1000
+	for range 48 { // 86 % of the limit, but steady
+		w.pass(time.Hour, 6, 0)
+		if w.sent > 900 {
+			w.wantNone()
+		}
+	}
+	w.pass(time.Hour, 9, 0)
+	w.want(Keys, 2*time.Hour, Horizon, "run: rondo cluster limits --idempotency-keys 2")
+	w.pass(8*time.Hour, 9, 0)
+	w.want(Keys, 0, 0, "is reached")
+	w.Settings.MaxKeys = Warnings(w.State)[0].Suggested
+	w.pass(25*time.Hour, 9, 0)
+	w.wantNone()
+}
+
+func TestHistoryForecast(t *testing.T) {
+	const padding = 60_000 // with one write, 8 MiB a day
+	w := newWorld(t)
+	w.Settings.RecordBytes = 16 << 20
+	w.pass(24*time.Hour, 1, padding)
+	w.wantNone()
+	w.pass(14*time.Hour, 1, padding)
+	w.want(History, time.Minute, Horizon, "--history-mib 3")
+	w.pass(12*time.Hour, 1, padding)
+	w.wantNone() // only events older than a day are deleted, and no period promises more
+
+	w.Settings.History.Days = 7
+	w.want(History, 0, 0, "is reached")
+	w.Settings.History.Days = 0
+
+	for w.Forgotten.Early == 0 {
+		w.pass(time.Hour, 12, padding)
+		w.want(History, 0, Horizon, "--history-mib")
+	}
+	w.want(History, 0, 0, "is reached")
+}
