@@ -58,6 +58,31 @@ func (p SnapshotPolicy) wants(load logLoad) bool {
 	return load.commands > p.Commands || load.bytes > p.Bytes
 }
 
+// A snapshot costs more the larger the state is, so a large state takes fewer than the policy
+// wants. Snapshots use at most a tenth of the CPU if either of two conditions holds: the node
+// has paused for restFactor times the duration of the last snapshot, or it has applied one
+// command for every rowsPerCommand rows, since a row is written about twenty times as fast as a
+// command is applied. The first of the two to hold bounds the log that a restart replays.
+const (
+	restFactor     = 9
+	rowsPerCommand = 2
+	historyPerRow  = 256 // bytes of event history that cost as much as a row
+)
+
+// affordable reports whether a snapshot of so many rows stays within its share of the CPU. The
+// last one took the given time, and ended rested ago.
+func affordable(load logLoad, rows uint64, took, rested time.Duration) bool {
+	return rested >= restFactor*took || load.commands*rowsPerCommand >= rows
+}
+
+// rows measures the size of the state by its large tables.
+func (m *machine) rows() uint64 {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	s := m.state
+	return uint64(s.Keys.Len() + s.Conversations.Len() + s.Contacts.Len() + s.Members.Len() + s.Records.Bytes()/historyPerRow)
+}
+
 // trailing converts TrailingBytes to a number of entries, using the average entry size since the
 // last snapshot.
 func (p SnapshotPolicy) trailing(load logLoad) uint64 {

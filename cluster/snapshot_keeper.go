@@ -38,6 +38,9 @@ type keeper struct {
 
 	scrubbed time.Time // when the newest snapshot was last verified
 	reported string    // id of the last damaged snapshot that was logged
+
+	ended time.Time     // of the last snapshot that run took
+	took  time.Duration // its duration, including compaction
 }
 
 func newKeeper(o GroupOptions, r *replica, fence func(context.Context) (uint64, error)) *keeper {
@@ -81,8 +84,11 @@ func (k *keeper) run(ctx context.Context) {
 		}
 		k.note()
 		var err error
-		if damaged := k.scrub(); damaged || k.policy.Load().wants(k.replica.machine.load.now()) {
-			err = k.take(ctx)
+		if damaged := k.scrub(); damaged || k.due() {
+			began := time.Now()
+			if err = k.take(ctx); err == nil {
+				k.ended, k.took = time.Now(), time.Since(began)
+			}
 		}
 		if err == nil && purgeDue(k) {
 			err = purge(ctx, k)
@@ -96,6 +102,13 @@ func (k *keeper) run(ctx context.Context) {
 			k.logger.Warn("snapshot failed; will retry", "error", err, "next_try_in", pause)
 		}
 	}
+}
+
+// due reports whether the policy wants a snapshot and the node can afford one.
+func (k *keeper) due() bool {
+	m := k.replica.machine
+	load := m.load.now()
+	return k.policy.Load().wants(load) && affordable(load, m.rows(), k.took, time.Since(k.ended))
 }
 
 // scrub verifies the newest snapshot when that is due, and reports whether it is damaged. The
