@@ -31,6 +31,7 @@ type options struct {
 	times
 	connections []int
 	rounds      int
+	runs        int
 	portBase    int
 	through     string // leader or all
 	with        []string
@@ -43,33 +44,44 @@ func compare(ctx context.Context, arguments []string) error {
 	if err != nil {
 		return err
 	}
+	runs := make([][]figure, o.runs)
+	for i := range runs {
+		if runs[i], err = compareOnce(ctx, o); err != nil {
+			return err
+		}
+	}
+	if o.runs > 1 {
+		err = printRuns(os.Stdout, runs)
+	}
+	if err == nil && o.plot != "" {
+		err = os.WriteFile(o.plot, []byte(plot(runs[o.runs-1])), 0o644)
+	}
+	return err
+}
+
+// compareOnce starts new servers, and measures and prints one run.
+func compareOnce(ctx context.Context, o options) ([]figure, error) {
 	dir, err := os.MkdirTemp("", "rondo-bench-")
 	if err != nil {
-		return err
+		return nil, err
 	}
 	defer os.RemoveAll(dir)
 	var f field
 	defer f.stop()
 	if err := f.start(ctx, dir, o); err != nil {
-		return err
+		return nil, err
 	}
 	syncs, err := syncsPerSecond(dir, time.Second)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	fmt.Printf("%s; the disk appends and syncs 512 bytes %.0f times a second; load average: %s\n", machine(), syncs, loadAverage())
 	fmt.Printf("medians of %d alternating rounds of %s per row\n\n", o.rounds, o.round)
 	found, err := takeTurns(ctx, o, f.all)
 	if err != nil {
-		return err
+		return nil, err
 	}
-	if err := printFigures(os.Stdout, found); err != nil {
-		return err
-	}
-	if o.plot != "" {
-		return os.WriteFile(o.plot, []byte(plot(found)), 0o644)
-	}
-	return nil
+	return found, printFigures(os.Stdout, found)
 }
 
 // machine describes the machine that all servers and clients share.
@@ -81,11 +93,12 @@ func compareOptions(arguments []string) (o options, err error) {
 	flags := flag.NewFlagSet("bench", flag.ExitOnError)
 	list := flags.String("connections", "1,16,64,256", "connection counts, comma-separated")
 	flags.IntVar(&o.rounds, "rounds", 3, "rounds per product and connection count")
+	flags.IntVar(&o.runs, "runs", 1, "separate runs, each with new servers; their median and range are reported")
 	flags.DurationVar(&o.round, "round", 4*time.Second, "duration of each round")
 	flags.DurationVar(&o.warmUp, "warm-up", time.Second, "unmeasured time before each round")
 	flags.IntVar(&o.portBase, "port-base", 14600, "first of 100 ports")
 	flags.StringVar(&o.through, "through", "leader", "Rondo and etcd nodes to send requests to: leader (no forwarding) or all")
-	flags.StringVar(&o.plot, "plot", "", "SVG file to plot the results in")
+	flags.StringVar(&o.plot, "plot", "", "SVG file to plot the last run in")
 	with := flags.String("with", strings.Join(peers, ","), "products to compare with, comma-separated")
 	quick := flags.Bool("quick", false, "default to one short round at 1 and 64 connections")
 	if err := flags.Parse(arguments); err != nil {
@@ -111,6 +124,8 @@ func compareOptions(arguments []string) (o options, err error) {
 		return o, fmt.Errorf("unexpected argument %q: see --help", flags.Arg(0))
 	case o.through != "leader" && o.through != "all":
 		return o, fmt.Errorf("--through: %q is neither leader nor all", o.through)
+	case o.runs < 1 || o.runs > 100:
+		return o, fmt.Errorf("--runs: %d is not from 1 to 100", o.runs)
 	case o.warmUp < 0:
 		return o, fmt.Errorf("--warm-up: %s is less than 0s", o.warmUp)
 	}

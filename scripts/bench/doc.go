@@ -24,6 +24,7 @@
 //     order.
 //   - scale: memory, snapshot, restore and start-up time for a large state (--conversations
 //     1000000). The state is filled with State.Apply, without a cluster.
+//   - sustained: throughput and memory of one node over ten million messages, and its restart.
 //   - watchers: the cost to writers of 5,000 event streams, served by read replicas with
 //     --replicas. A missed event makes the run void.
 //   - reports: the duration of a report over one year, and whether it delays decisions.

@@ -11,6 +11,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strconv"
+	"strings"
 	"time"
 )
 
@@ -35,6 +36,12 @@ func startEtcd(ctx context.Context, dir string, port int) (*etcdServers, error) 
 	if err := requireFree(port, port+1, port+2, port+10, port+11, port+12); err != nil {
 		return nil, err
 	}
+	version, err := exec.CommandContext(ctx, "etcd", "--version").Output()
+	if err != nil {
+		return nil, fmt.Errorf("run etcd --version: %w", err)
+	}
+	first, _, _ := strings.Cut(string(version), "\n")
+	fmt.Println(first)
 	binary := filepath.Join(dir, "etcd-client")
 	build := exec.CommandContext(ctx, "go", "build", "-o", binary, ".")
 	build.Dir = filepath.Join("scripts", "bench", "etcd")

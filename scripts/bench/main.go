@@ -26,10 +26,11 @@ func run(ctx context.Context, arguments []string) error {
 	commands := map[string]func(context.Context, []string) error{
 		"batch": batch, "failover": failover, "scale": scale, "reports": reports, "flood": flood, "flooder": flooder,
 		"overload": overload, "offer": offerer, "watchers": watchers, "screens": readScreens, "followers": followers, "wal": wal,
+		"sustained": sustained,
 	}
 	command, known := commands[arguments[0]]
 	if !known {
-		return fmt.Errorf("unknown command %q: use batch, failover, flood, followers, overload, reports, scale, wal or watchers, or no command to compare with other products", arguments[0])
+		return fmt.Errorf("unknown command %q: use batch, failover, flood, followers, overload, reports, scale, sustained, wal or watchers, or no command to compare with other products", arguments[0])
 	}
 	return command(ctx, arguments[1:])
 }

@@ -20,6 +20,7 @@ import (
 // earlier requests have completed.
 type offer struct {
 	Server      string
+	Round       int // keeps the ids of rounds on one cluster apart
 	Connections int
 	PerSecond   int
 	WarmUp      time.Duration // lets rejected clients start backing off
@@ -71,7 +72,7 @@ func (o offer) make(ctx context.Context) (all offered, _ error) {
 			return all, fmt.Errorf("connection %d: %w", i+1, err)
 		}
 		defer conn.Close()
-		customers[i].connection = connection{server: o.Server, prefix: fmt.Sprint("o", i), conn: conn, in: bufio.NewReaderSize(conn, 4<<10)}
+		customers[i].connection = connection{server: o.Server, prefix: fmt.Sprintf("o%dc%d", o.Round, i), conn: conn, in: bufio.NewReaderSize(conn, 4<<10)}
 	}
 	calls := &timetable{apart: time.Second / time.Duration(o.PerSecond), counted: time.Now().Add(o.WarmUp)}
 	calls.end = calls.counted.Add(o.Length)

@@ -18,9 +18,10 @@ import (
 type overloading struct {
 	offer
 	times, rounds, portBase int
+	growing                 bool // all rounds share one cluster
 }
 
-// An overloadRound measures a new cluster at peak throughput, under overload, and at peak again.
+// An overloadRound measures a cluster at peak throughput, under overload, and at peak again.
 // The machine's speed varies and the state grows, so overload is compared with the mean of the
 // two peaks.
 type overloadRound struct {
@@ -44,12 +45,15 @@ func overload(ctx context.Context, arguments []string) error {
 		return err
 	}
 	fmt.Printf("%s; load average: %s\n\n", machine(), loadAverage())
-	rounds := make([]overloadRound, o.rounds)
-	for i := range rounds {
-		if rounds[i], err = o.measure(ctx); err != nil {
+	each := 1
+	if o.growing {
+		each = o.rounds
+	}
+	var rounds []overloadRound
+	for len(rounds) < o.rounds {
+		if rounds, err = o.measureCluster(ctx, rounds, each); err != nil {
 			return err
 		}
-		fmt.Fprintf(os.Stderr, "round %d of %d: %.0f %%\n", i+1, o.rounds, 100*rounds[i].kept)
 	}
 	return o.print(rounds)
 }
@@ -60,7 +64,8 @@ func overloadOptions(arguments []string) (o overloading, err error) {
 	flags.IntVar(&o.times, "times", 10, "offered load as a multiple of peak throughput, 1 to 100")
 	flags.IntVar(&o.Connections, "connections", 4000, "connections that carry the offered load, 1 to 9000")
 	flags.DurationVar(&o.Length, "length", 8*time.Second, "duration of each round, after a 4s warm-up")
-	flags.IntVar(&o.rounds, "rounds", 7, "number of rounds, each with a new cluster")
+	flags.IntVar(&o.rounds, "rounds", 7, "number of rounds, each with a new cluster unless --growing is set")
+	flags.BoolVar(&o.growing, "growing", false, "run all rounds on one cluster, whose state grows")
 	flags.BoolVar(&o.Heedless, "heedless", false, "ignore Retry-After")
 	flags.IntVar(&o.portBase, "port-base", 14600, "first port of the cluster")
 	err = flags.Parse(arguments)
@@ -78,18 +83,33 @@ func overloadOptions(arguments []string) (o overloading, err error) {
 	return o, err
 }
 
-func (o overloading) measure(ctx context.Context) (m overloadRound, _ error) {
+// measureCluster appends n rounds on a new cluster to rounds, and verifies the stored data.
+func (o overloading) measureCluster(ctx context.Context, rounds []overloadRound, n int) ([]overloadRound, error) {
 	dir, err := os.MkdirTemp("", "rondo-bench-")
 	if err != nil {
-		return m, err
+		return nil, err
 	}
 	defer os.RemoveAll(dir)
 	nodes, err := startCluster(ctx, dir, o.portBase, agents)
 	if err != nil {
-		return m, err
+		return nil, err
 	}
 	defer nodes.end()
-	r := &rondo{cluster: nodes, through: "leader"}
+	r, given := &rondo{cluster: nodes, through: "leader"}, 0
+	for range n {
+		o.Round = len(rounds)
+		m, err := o.measure(ctx, r)
+		if err != nil {
+			return nil, err
+		}
+		rounds, given = append(rounds, m), given+m.before.given+m.got.Given+m.after.given
+		fmt.Fprintf(os.Stderr, "round %d of %d: %.0f %%, with %d conversations stored\n", len(rounds), o.rounds, 100*m.kept, given)
+	}
+	return rounds, r.verify(ctx, given)
+}
+
+func (o overloading) measure(ctx context.Context, r *rondo) (m overloadRound, _ error) {
+	nodes := r.cluster
 	first, err := termOf(ctx, nodes.servers)
 	if err != nil {
 		return m, err
@@ -114,7 +134,7 @@ func (o overloading) measure(ctx context.Context) (m overloadRound, _ error) {
 		return m, err
 	}
 	m.kept, m.changes = 2*o.each(m.got.InTime)/(m.before.perSecond+m.after.perSecond), last-first
-	return m, r.verify(ctx, m.before.given+m.got.Given+m.after.given)
+	return m, nil
 }
 
 func measureBest(ctx context.Context, r *rondo) (round, error) {
