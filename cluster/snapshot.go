@@ -75,8 +75,8 @@ func affordable(load logLoad, rows uint64, took, rested time.Duration) bool {
 	return rested >= restFactor*took || load.commands*rowsPerCommand >= rows
 }
 
-// rows measures the size of the state by its large tables.
-func (m *machine) rows() uint64 {
+// stateRows measures the size of the state by its large tables.
+func stateRows(m *machine) uint64 {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	s := m.state

@@ -108,7 +108,7 @@ func (k *keeper) run(ctx context.Context) {
 func (k *keeper) due() bool {
 	m := k.replica.machine
 	load := m.load.now()
-	return k.policy.Load().wants(load) && affordable(load, m.rows(), k.took, time.Since(k.ended))
+	return k.policy.Load().wants(load) && affordable(load, stateRows(m), k.took, time.Since(k.ended))
 }
 
 // scrub verifies the newest snapshot when that is due, and reports whether it is damaged. The

@@ -91,8 +91,8 @@ func refuseNewKey(tx *Tx, c Command) *Rejection {
 	return nil
 }
 
-// BytesSince estimates the size of the records that were written after ms, to within a segment.
-func (r *Records) BytesSince(ms int64) int {
+// RecordBytesSince estimates the size of the records that were written after ms, to within a segment.
+func RecordBytesSince(r *Records, ms int64) int {
 	n := segmentCount(r)
 	older := sort.Search(n, func(i int) bool { return r.kept(uint64(i)).firstMs > ms })
 	if older == n {
@@ -101,5 +101,5 @@ func (r *Records) BytesSince(ms int64) int {
 	return (len(r.full)-older)*segmentBytes + len(r.tail.data)
 }
 
-// OldestMs returns the time of the oldest stored record, or 0.
-func (r *Records) OldestMs() int64 { return r.kept(0).firstMs }
+// OldestRecordMs returns the time of the oldest stored record, or 0.
+func OldestRecordMs(r *Records) int64 { return r.kept(0).firstMs }

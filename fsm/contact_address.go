@@ -123,7 +123,7 @@ func noteDoubled(t Contacts, key contactAddress) {
 	}
 	form := contactAddress{address: key.address}
 	shared := 0
-	t.eachSharing(form, func(ContactHandle) bool { shared++; return shared < 2 })
+	eachSharing(t, form, func(ContactHandle) bool { shared++; return shared < 2 })
 	if shared > 1 {
 		t.doubled.add(form)
 		return
@@ -136,12 +136,12 @@ func noteDoubled(t Contacts, key contactAddress) {
 // sharing yields the contacts that have key, oldest first.
 func (t Contacts) sharing(key contactAddress) iter.Seq[Contact] {
 	return func(yield func(Contact) bool) {
-		t.eachSharing(key, func(handle ContactHandle) bool { return yield(*t.find(handle)) })
+		eachSharing(t, key, func(handle ContactHandle) bool { return yield(*t.find(handle)) })
 	}
 }
 
 // eachSharing is sharing for the path of every message: it neither allocates nor copies rows.
-func (t Contacts) eachSharing(key contactAddress, do func(ContactHandle) bool) {
+func eachSharing(t Contacts, key contactAddress, do func(ContactHandle) bool) {
 	for range maxSharing {
 		next, ok := t.addresses.next(key)
 		if !ok || next.address != key.address || next.written != key.written || !do(next.handle) {
@@ -185,7 +185,7 @@ func likeliestWriter(t Contacts, key contactAddress, written string) (best Conta
 			return 0
 		}
 	}
-	t.eachSharing(key, func(handle ContactHandle) bool {
+	eachSharing(t, key, func(handle ContactHandle) bool {
 		if row := t.find(handle); !found || rank(*row) > rank(best) {
 			best, found = *row, true
 		}

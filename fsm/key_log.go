@@ -202,9 +202,9 @@ func (l *keyLog) scan(each func(*keySlot) bool) {
 	flush()
 }
 
-// arrange finishes a new log whose slots were pushed in hash order: it sorts them by expiry and
+// arrangeKeys finishes a new log whose slots were pushed in hash order: it sorts them by expiry and
 // builds the index. Their expiry times must lie within 2^32 ms after fromMs.
-func (l *keyLog) arrange(fromMs int64) {
+func arrangeKeys(l *keyLog, fromMs int64) {
 	order := make([]uint64, l.end())
 	for i := range order {
 		order[i] = pairOf(uint32(l.at(i).expiresMs-fromMs), uint32(i))

@@ -165,5 +165,5 @@ func readKeys(in *snapshotReader, s *State) {
 			t.putOther(row)
 		}
 	})
-	in.aside(func() { t.log.arrange(fromMs) })
+	in.aside(func() { arrangeKeys(t.log, fromMs) })
 }

@@ -56,7 +56,7 @@ func TestRecordLookupsAgree(t *testing.T) {
 		}
 	}
 	for _, out := range outcomes {
-		if got := r.Emitted(out.Index, out.Seq); got != emitted[out.Seq] {
+		if got := Emitted(r, out.Index, out.Seq); got != emitted[out.Seq] {
 			t.Fatalf("item %d emitted a record: %v", out.Seq, got)
 		}
 	}

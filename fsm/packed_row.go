@@ -51,13 +51,14 @@ func (t *table[K, V, P]) restore(rows []writtenRow[V], key func(*V) K) {
 	t.rows.Gather(false)
 }
 
-func (t *table[K, V, P]) nearest(key K, falling bool) (K, bool) {
-	from := item[K, V]{key: key}
+// nearestConversation returns the first handle >= handle or, if falling, the last one <= handle.
+func nearestConversation(t Conversations, handle ConversationHandle, falling bool) (ConversationHandle, bool) {
+	rows, from := conversationRows(t), conversationItem{key: handle}
 	if !falling {
-		found, ok := t.rows.Next(from)
+		found, ok := rows.Next(from)
 		return found.key, ok
 	}
-	found, ok := first(func(yield func(item[K, V]) bool) { t.rows.Descend(from, yield) })
+	found, ok := first(func(yield func(conversationItem) bool) { rows.Descend(from, yield) })
 	return found.key, ok
 }
 

@@ -36,9 +36,9 @@ func allPostings(t Conversations) postingList {
 	return func(after ConversationHandle, falling bool) (ConversationHandle, bool) {
 		switch {
 		case falling && after > 0:
-			return t.nearest(after-1, true)
+			return nearestConversation(t, after-1, true)
 		case !falling && after < math.MaxUint64:
-			return t.nearest(after+1, false)
+			return nearestConversation(t, after+1, false)
 		}
 		return 0, false
 	}

@@ -271,10 +271,11 @@ func TestLostOutcome(t *testing.T) {
 // TestKeyLimitEndsABatch: a line that gets 429 is sent again, so no later chunk may overtake it.
 func TestKeyLimitEndsABatch(t *testing.T) {
 	m := newMachine(t)
+	desk(t, m)
 	h := newHandler(t, m)
 	var text strings.Builder
 	for i := range 3 * maxChunk {
-		text.WriteString(putContact(fmt.Sprint("c", i), "C"))
+		fmt.Fprintf(&text, `{"method":"POST","path":"/v1/conversations","body":{"id":"c%d","inbox":"sms","contact":"ann"}}`+"\n", i)
 	}
 	m.state.Settings.MaxKeys = uint64(m.state.Keys.Len()) + 1
 	got := batch(t, h, text.String(), keyHeader, "k")

@@ -26,6 +26,7 @@ type healthView struct {
 
 	Outgoing outgoingView         `json:"outgoing"` // The status of outgoing requests to other systems.
 	Webhooks []webhookTroubleView `json:"webhooks"` // Webhooks that need attention.
+	Limits   []limitWarningView   `json:"limits"`   // Limits that are reached, or will be within six hours.
 }
 
 // A deedView is a recommended operator action.
@@ -47,7 +48,7 @@ func getHealth(a *api, c *call) (answer, error) {
 	o := clusterhealth.Of(known)
 	v := a.cluster.View(0)
 	view := healthView{State: o.State, Says: o.Says(known), Voters: o.Voters, Healthy: o.Healthy, MayFail: o.MayFail, ToDo: []deedView{}, Nodes: nodes,
-		Accepts: o.Accepts, Outgoing: viewOutgoing(v), Webhooks: troubledWebhooks(v)}
+		Accepts: o.Accepts, Outgoing: viewOutgoing(v), Webhooks: troubledWebhooks(v), Limits: limitWarnings(v)}
 	for _, d := range o.ToDo {
 		view.ToDo = append(view.ToDo, deedView{d.Do, orNull(d.Node), d.Says(known)})
 	}

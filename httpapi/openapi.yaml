@@ -772,7 +772,7 @@ paths:
                 agent: mallory
                 host: calendar.example.com
                 zone: Europe/Berlin
-                set_at: "2026-11-21T09:00:00.750Z"
+                set_at: "2026-11-21T09:00:00.760Z"
                 out_since: null
                 out_until: null
                 reason: null
@@ -896,7 +896,7 @@ paths:
                 agent: mallory
                 host: calendar.example.com
                 zone: Europe/Berlin
-                set_at: "2026-11-21T09:00:00.750Z"
+                set_at: "2026-11-21T09:00:00.760Z"
                 out_since: null
                 out_until: null
                 reason: null
@@ -1443,7 +1443,7 @@ paths:
               example:
                 agent: mallory
                 path: null
-                expires_at: "2026-11-24T09:00:00.770Z"
+                expires_at: "2026-11-24T09:00:00.780Z"
         "400":
           $ref: '#/components/responses/Invalid'
         "401":
@@ -14831,7 +14831,7 @@ paths:
                       presence:
                         status: unavailable
                         reason: null
-                        since: "2026-11-21T09:00:00.800Z"
+                        since: "2026-11-21T09:00:00.810Z"
                         by: system:anonymous
                         until: null
                         lease_seconds: null
@@ -14842,7 +14842,7 @@ paths:
                       teams:
                         - sales
                       open: 0
-                      revision: 85
+                      revision: 86
                   - status: 200
                     body:
                       id: sales
@@ -14875,7 +14875,7 @@ paths:
                         alert_after_seconds: 300
                         offer_seconds: 0
                         offer_pause_seconds: 60
-                      revision: 86
+                      revision: 87
                       when_away: keep
                       dwell_seconds: 0
                       unassign_on_close: false
@@ -14917,7 +14917,7 @@ paths:
                         agents: {}
                       phone_region: null
                       service_level: null
-                      revision: 87
+                      revision: 88
                       warnings:
                         - code: team_unavailable
                           detail: no one in the team is available; new conversations are queued or go to the fallback
@@ -15260,6 +15260,7 @@ paths:
                   events: 0
                   from_backup: 0
                 webhooks: []
+                limits: []
         "400":
           $ref: '#/components/responses/Invalid'
         "401":
@@ -15820,6 +15821,180 @@ paths:
           $ref: '#/components/responses/Failed'
         "503":
           $ref: '#/components/responses/Unavailable'
+  /v1/cluster/limits:
+    get:
+      operationId: getClusterLimits
+      tags: [cluster]
+      summary: Get the limits on idempotency keys and event history
+      parameters:
+        - $ref: '#/components/parameters/consistency'
+        - $ref: '#/components/parameters/max_stale'
+        - $ref: '#/components/parameters/min_index'
+        - $ref: '#/components/parameters/wait'
+        - $ref: '#/components/parameters/Rondo-Actor'
+      responses:
+        "200":
+          description: Success.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+            ETag:
+              $ref: '#/components/headers/ETag'
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/ClusterLimits'
+              example:
+                idempotency_keys: 10000000
+                history_mib: 1024
+                used:
+                  idempotency_keys: 60
+                  history_mib: 0
+                revision: 0
+        "400":
+          $ref: '#/components/responses/Invalid'
+        "401":
+          $ref: '#/components/responses/NotSignedIn'
+        "403":
+          $ref: '#/components/responses/NotPermitted'
+        "429":
+          $ref: '#/components/responses/TooBusy'
+        "500":
+          $ref: '#/components/responses/Failed'
+        "503":
+          $ref: '#/components/responses/Unavailable'
+    put:
+      operationId: putClusterLimits
+      tags: [cluster]
+      summary: Set the limits on idempotency keys and event history
+      description: An omitted limit returns to its default. Every node holds the keys and the history in memory. Lowering `history_mib` below the current size deletes the oldest events, which cannot be undone. Lowering `idempotency_keys` deletes no key.
+      parameters:
+        - $ref: '#/components/parameters/Idempotency-Key'
+        - $ref: '#/components/parameters/If-Match'
+        - $ref: '#/components/parameters/If-None-Match'
+        - $ref: '#/components/parameters/Rondo-Actor'
+      requestBody:
+        required: false
+        content:
+          application/json:
+            schema:
+              $ref: '#/components/schemas/PutLimits'
+            example:
+              idempotency_keys: 30000000
+              history_mib: 4096
+      responses:
+        "200":
+          description: The existing resource was replaced.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+            Rondo-Outcome:
+              $ref: '#/components/headers/RondoOutcome'
+            Idempotency-Replayed:
+              $ref: '#/components/headers/IdempotencyReplayed'
+            Rondo-Events:
+              $ref: '#/components/headers/RondoEvents'
+            ETag:
+              $ref: '#/components/headers/ETag'
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/ClusterLimits'
+        "201":
+          description: Created.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+            Rondo-Outcome:
+              $ref: '#/components/headers/RondoOutcome'
+            Idempotency-Replayed:
+              $ref: '#/components/headers/IdempotencyReplayed'
+            Rondo-Events:
+              $ref: '#/components/headers/RondoEvents'
+            ETag:
+              $ref: '#/components/headers/ETag'
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/ClusterLimits'
+              example:
+                idempotency_keys: 30000000
+                history_mib: 4096
+                used:
+                  idempotency_keys: 61
+                  history_mib: 0
+                revision: 64
+        "400":
+          $ref: '#/components/responses/Invalid'
+        "401":
+          $ref: '#/components/responses/NotSignedIn'
+        "403":
+          description: |-
+            Forbidden.
+
+            * `not_permitted`: Permission denied.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [not_permitted]
+        "408":
+          $ref: '#/components/responses/BodyIncomplete'
+        "409":
+          description: |-
+            Conflict.
+
+            * `upgrade_unfinished`: Upgrade not finished.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [upgrade_unfinished]
+        "412":
+          description: |-
+            Precondition Failed.
+
+            * `revision_mismatch`: Revision mismatch.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+            ETag:
+              $ref: '#/components/headers/ETag'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [revision_mismatch]
+        "413":
+          $ref: '#/components/responses/TooLarge'
+        "415":
+          $ref: '#/components/responses/NotJSON'
+        "422":
+          description: |-
+            Unprocessable Entity.
+
+            * `idempotency_key_reused`: Idempotency key reused.
+            * `key_expired`: Idempotency key expired.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [idempotency_key_reused, key_expired]
+        "429":
+          $ref: '#/components/responses/TooBusy'
+        "500":
+          $ref: '#/components/responses/Failed'
+        "503":
+          $ref: '#/components/responses/Unavailable'
   /v1/cluster/nodes:
     get:
       operationId: listNodes
@@ -16114,7 +16289,7 @@ paths:
                 $ref: '#/components/schemas/Outgoing'
               example:
                 paused: true
-                since: "2026-11-21T09:00:00.620Z"
+                since: "2026-11-21T09:00:00.630Z"
                 restored_from: null
                 waiting: 0
                 waiting_exact: true
@@ -16202,8 +16377,8 @@ paths:
               schema:
                 $ref: '#/components/schemas/PurgeNote'
               example:
-                index: 135
-                at: "2026-11-21T09:00:00.610Z"
+                index: 137
+                at: "2026-11-21T09:00:00.620Z"
         "400":
           $ref: '#/components/responses/Invalid'
         "401":
@@ -17027,7 +17202,7 @@ paths:
                     address: http://example.com/v1/connectors/whatsapp/deliveries
                     address_from: node
                     polling: null
-                    revision: 78
+                    revision: 79
                 next_page_token: null
         "400":
           $ref: '#/components/responses/Invalid'
@@ -17124,7 +17299,7 @@ paths:
                 address: http://example.com/v1/connectors/whatsapp/deliveries
                 address_from: node
                 polling: null
-                revision: 77
+                revision: 78
         "400":
           $ref: '#/components/responses/Invalid'
         "401":
@@ -17267,7 +17442,7 @@ paths:
                 address: http://example.com/v1/connectors/whatsapp/deliveries
                 address_from: node
                 polling: null
-                revision: 78
+                revision: 79
         "400":
           $ref: '#/components/responses/Invalid'
         "401":
@@ -17404,7 +17579,7 @@ paths:
                 address: http://example.com/v1/connectors/whatsapp/deliveries
                 address_from: node
                 polling: null
-                revision: 78
+                revision: 79
         "400":
           $ref: '#/components/responses/Invalid'
         "401":
@@ -18001,12 +18176,12 @@ paths:
                 $ref: '#/components/schemas/RevisionPage'
               example:
                 items:
-                  - revision: 78
-                    at: "2026-11-21T09:00:00.740Z"
+                  - revision: 79
+                    at: "2026-11-21T09:00:00.750Z"
                     actor: system:anonymous
                     asserted: false
-                  - revision: 77
-                    at: "2026-11-21T09:00:00.730Z"
+                  - revision: 78
+                    at: "2026-11-21T09:00:00.740Z"
                     actor: system:anonymous
                     asserted: false
                 next_page_token: null
@@ -18289,8 +18464,8 @@ paths:
                     channel: whatsapp
                     customer: "+12025550143"
                 preview:
-                  index: 161
-                  at: "2026-11-21T09:00:00.740Z"
+                  index: 164
+                  at: "2026-11-21T09:00:00.750Z"
                   conversation:
                     id: preview
                     inbox: sms
@@ -18299,7 +18474,7 @@ paths:
                     status: open
                     team: sales
                     assignee: null
-                    opened_at: "2026-11-21T09:00:00.740Z"
+                    opened_at: "2026-11-21T09:00:00.750Z"
                     closed_at: null
                     replies_to: null
                     escalated: null
@@ -18316,7 +18491,7 @@ paths:
                     snoozed_until: null
                     wake_on_message: true
                     unread: 1
-                    last_inbound_at: "2026-11-21T09:00:00.740Z"
+                    last_inbound_at: "2026-11-21T09:00:00.750Z"
                     last_outbound_at: null
                     first_reply_at: null
                     service_level: null
@@ -18326,12 +18501,12 @@ paths:
                     assignment:
                       state: waiting
                       reason: no_one_available
-                      since: "2026-11-21T09:00:00.740Z"
+                      since: "2026-11-21T09:00:00.750Z"
                       offer: null
                       asked: []
                   decision:
                     id: preview
-                    at: "2026-11-21T09:00:00.740Z"
+                    at: "2026-11-21T09:00:00.750Z"
                     actor: connector:whatsapp
                     asserted: false
                     conversation: preview
@@ -20956,7 +21131,7 @@ paths:
               schema:
                 $ref: '#/components/schemas/OverviewReport'
               example:
-                now: "2026-11-21T09:00:00.780Z"
+                now: "2026-11-21T09:00:00.790Z"
                 today: "2026-11-21T00:00:00.000Z"
                 zone: UTC
                 all:
@@ -21375,7 +21550,7 @@ paths:
               schema:
                 $ref: '#/components/schemas/WaitingReport'
               example:
-                from: "2026-11-14T09:00:00.780Z"
+                from: "2026-11-14T09:00:00.790Z"
                 to: null
                 zone: UTC
                 kept_since: null
@@ -21623,8 +21798,8 @@ paths:
                   - conversation: c1
                     since: "2026-11-21T09:00:00.220Z"
                 previous:
-                  from: "2026-11-07T09:00:00.779Z"
-                  to: "2026-11-14T09:00:00.780Z"
+                  from: "2026-11-07T09:00:00.789Z"
+                  to: "2026-11-14T09:00:00.790Z"
                   zone: UTC
                   kept_since: null
                   truncated: false
@@ -26680,11 +26855,11 @@ paths:
                     teams: []
                     expires_at: null
                     secrets:
-                      - since: "2026-11-21T09:00:00.700Z"
+                      - since: "2026-11-21T09:00:00.710Z"
                         until: null
                     last_used_at: null
                     secret: null
-                    revision: 75
+                    revision: 76
                 next_page_token: null
         "400":
           $ref: '#/components/responses/Invalid'
@@ -26773,11 +26948,11 @@ paths:
                 teams: []
                 expires_at: null
                 secrets:
-                  - since: "2026-11-21T09:00:00.700Z"
+                  - since: "2026-11-21T09:00:00.710Z"
                     until: null
                 last_used_at: null
                 secret: null
-                revision: 74
+                revision: 75
         "400":
           $ref: '#/components/responses/Invalid'
         "401":
@@ -26911,11 +27086,11 @@ paths:
                 teams: []
                 expires_at: null
                 secrets:
-                  - since: "2026-11-21T09:00:00.700Z"
+                  - since: "2026-11-21T09:00:00.710Z"
                     until: null
                 last_used_at: null
                 secret: null
-                revision: 75
+                revision: 76
         "400":
           $ref: '#/components/responses/Invalid'
         "401":
@@ -27043,11 +27218,11 @@ paths:
                 teams: []
                 expires_at: null
                 secrets:
-                  - since: "2026-11-21T09:00:00.700Z"
+                  - since: "2026-11-21T09:00:00.710Z"
                     until: null
                 last_used_at: null
                 secret: null
-                revision: 75
+                revision: 76
         "400":
           $ref: '#/components/responses/Invalid'
         "401":
@@ -27251,13 +27426,13 @@ paths:
                 teams: []
                 expires_at: null
                 secrets:
-                  - since: "2026-11-21T09:00:00.700Z"
-                    until: "2026-11-22T09:00:00.720Z"
-                  - since: "2026-11-21T09:00:00.720Z"
+                  - since: "2026-11-21T09:00:00.710Z"
+                    until: "2026-11-22T09:00:00.730Z"
+                  - since: "2026-11-21T09:00:00.730Z"
                     until: null
                 last_used_at: null
                 secret: null
-                revision: 76
+                revision: 77
         "400":
           $ref: '#/components/responses/Invalid'
         "401":
@@ -28803,7 +28978,7 @@ paths:
                     "off": false
                     off_because: null
                     secrets:
-                      - since: "2026-11-21T09:00:00.640Z"
+                      - since: "2026-11-21T09:00:00.650Z"
                         until: null
                     secret: null
                     deliveries:
@@ -28817,7 +28992,7 @@ paths:
                       missed: 0
                       last_missed_at: null
                     warnings: []
-                    revision: 68
+                    revision: 69
                 next_page_token: null
         "400":
           $ref: '#/components/responses/Invalid'
@@ -28914,7 +29089,7 @@ paths:
                 "off": false
                 off_because: null
                 secrets:
-                  - since: "2026-11-21T09:00:00.640Z"
+                  - since: "2026-11-21T09:00:00.650Z"
                     until: null
                 secret: null
                 deliveries:
@@ -28928,7 +29103,7 @@ paths:
                   missed: 0
                   last_missed_at: null
                 warnings: []
-                revision: 68
+                revision: 69
         "400":
           $ref: '#/components/responses/Invalid'
         "401":
@@ -29065,7 +29240,7 @@ paths:
                 "off": false
                 off_because: null
                 secrets:
-                  - since: "2026-11-21T09:00:00.640Z"
+                  - since: "2026-11-21T09:00:00.650Z"
                     until: null
                 secret: null
                 deliveries:
@@ -29079,7 +29254,7 @@ paths:
                   missed: 0
                   last_missed_at: null
                 warnings: []
-                revision: 68
+                revision: 69
         "400":
           $ref: '#/components/responses/Invalid'
         "401":
@@ -29210,7 +29385,7 @@ paths:
                 "off": false
                 off_because: null
                 secrets:
-                  - since: "2026-11-21T09:00:00.640Z"
+                  - since: "2026-11-21T09:00:00.650Z"
                     until: null
                 secret: null
                 deliveries:
@@ -29224,7 +29399,7 @@ paths:
                   missed: 0
                   last_missed_at: null
                 warnings: []
-                revision: 68
+                revision: 69
         "400":
           $ref: '#/components/responses/Invalid'
         "401":
@@ -29514,9 +29689,9 @@ paths:
                 "off": false
                 off_because: null
                 secrets:
-                  - since: "2026-11-21T09:00:00.640Z"
-                    until: "2026-11-22T09:00:00.660Z"
-                  - since: "2026-11-21T09:00:00.660Z"
+                  - since: "2026-11-21T09:00:00.650Z"
+                    until: "2026-11-22T09:00:00.670Z"
+                  - since: "2026-11-21T09:00:00.670Z"
                     until: null
                 secret: null
                 deliveries:
@@ -29530,7 +29705,7 @@ paths:
                   missed: 0
                   last_missed_at: null
                 warnings: []
-                revision: 70
+                revision: 71
         "400":
           $ref: '#/components/responses/Invalid'
         "401":
@@ -29660,9 +29835,9 @@ paths:
                 "off": false
                 off_because: null
                 secrets:
-                  - since: "2026-11-21T09:00:00.640Z"
-                    until: "2026-11-22T09:00:00.660Z"
-                  - since: "2026-11-21T09:00:00.660Z"
+                  - since: "2026-11-21T09:00:00.650Z"
+                    until: "2026-11-22T09:00:00.670Z"
+                  - since: "2026-11-21T09:00:00.670Z"
                     until: null
                 secret: null
                 deliveries:
@@ -29676,7 +29851,7 @@ paths:
                   missed: 0
                   last_missed_at: null
                 warnings: []
-                revision: 70
+                revision: 71
         "400":
           $ref: '#/components/responses/Invalid'
         "401":
@@ -29816,9 +29991,9 @@ paths:
                 "off": false
                 off_because: null
                 secrets:
-                  - since: "2026-11-21T09:00:00.640Z"
-                    until: "2026-11-22T09:00:00.660Z"
-                  - since: "2026-11-21T09:00:00.660Z"
+                  - since: "2026-11-21T09:00:00.650Z"
+                    until: "2026-11-22T09:00:00.670Z"
+                  - since: "2026-11-21T09:00:00.670Z"
                     until: null
                 secret: null
                 deliveries:
@@ -29832,7 +30007,7 @@ paths:
                   missed: 0
                   last_missed_at: null
                 warnings: []
-                revision: 70
+                revision: 71
         "400":
           $ref: '#/components/responses/Invalid'
         "401":
@@ -31624,7 +31799,7 @@ components:
     ClusterHealth:
       type: object
       description: The health of the cluster, as reported by the nodes that currently respond.
-      required: [state, says, voters, healthy, may_fail, to_do, nodes, accepts_work, outgoing, webhooks]
+      required: [state, says, voters, healthy, may_fail, to_do, nodes, accepts_work, outgoing, webhooks, limits]
       properties:
         state:
           type: string
@@ -31665,6 +31840,33 @@ components:
           items:
             $ref: '#/components/schemas/WebhookTrouble'
           description: Webhooks that need attention.
+        limits:
+          type: array
+          items:
+            $ref: '#/components/schemas/LimitWarning'
+          description: Limits that are reached, or will be within six hours.
+    ClusterLimits:
+      type: object
+      description: The limits on idempotency keys and on the size of the event history.
+      required: [idempotency_keys, history_mib, used, revision]
+      properties:
+        idempotency_keys:
+          type: integer
+          format: int64
+          minimum: 0
+          description: The number of idempotency keys from which new messages are rejected.
+        history_mib:
+          type: integer
+          format: int64
+          minimum: 0
+          description: The size of the event history in MiB above which the oldest events are deleted.
+        used:
+          $ref: '#/components/schemas/LimitUsage'
+        revision:
+          type: integer
+          format: int64
+          minimum: 0
+          description: Increases with every change to the limits.
     CommentStep:
       type: object
       description: Adds a note to the conversation. Rondo stores the note's id and author, never its text.
@@ -34573,6 +34775,52 @@ components:
           format: double
           nullable: true
           description: The current target. If several apply, their mean, weighted by outcomes. Null if there is none.
+    LimitUsage:
+      type: object
+      description: The usage of each limit.
+      required: [idempotency_keys, history_mib]
+      properties:
+        idempotency_keys:
+          type: integer
+          format: int64
+          minimum: 0
+          description: The number of stored idempotency keys.
+        history_mib:
+          type: integer
+          format: int64
+          minimum: 0
+          description: The size of the event history in MiB, rounded down.
+    LimitWarning:
+      type: object
+      description: A limit that is reached, or will be within six hours at the current rate.
+      required: [limit, used, max, in_seconds, suggested, says]
+      properties:
+        limit:
+          type: string
+          enum: [idempotency_keys, history_mib]
+          description: The name of the limit.
+        used:
+          type: integer
+          format: int64
+          minimum: 0
+          description: The current usage, in the unit of the limit.
+        max:
+          type: integer
+          format: int64
+          minimum: 0
+          description: The current limit.
+        in_seconds:
+          type: integer
+          format: int64
+          description: The estimated time until the limit is reached; 0 if it is.
+        suggested:
+          type: integer
+          format: int64
+          minimum: 0
+          description: A limit that is enough for the current rate.
+        says:
+          type: string
+          description: A human-readable summary, with the command that raises the limit.
     Limits:
       type: object
       description: An agent's capacity limits.
@@ -36775,6 +37023,22 @@ components:
             - $ref: '#/components/schemas/ServiceLevelInput'
           nullable: true
           description: The target for first replies in the inbox. It takes precedence over a team's target. If null, the target of the conversation's team applies.
+    PutLimits:
+      type: object
+      description: Sets the limits on idempotency keys and on the size of the event history.
+      additionalProperties: false
+      properties:
+        idempotency_keys:
+          type: integer
+          minimum: 0
+          nullable: true
+          description: The number of idempotency keys from which new messages are rejected, from 1000 to 1000000000. A key is kept for 24 hours and takes about 90 bytes of memory on every node. The default is 10000000.
+        history_mib:
+          type: integer
+          minimum: 0
+          maximum: 1048576
+          nullable: true
+          description: The size of the event history in MiB above which the oldest events are deleted, from 16 to 1048576. Events of the last 24 hours are deleted only above twice this size. The default is 1024.
     PutMember:
       type: object
       description: Adds one member to a team, or changes their weight, without replacing the member list, so concurrent edits do not overwrite each other. In a team ordered by list, a new member goes last.

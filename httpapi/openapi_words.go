@@ -13,6 +13,7 @@ import (
 
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/query/report"
+	"github.com/rondohq/rondo/fsm/query/usage"
 	"github.com/rondohq/rondo/httpapi/auth/audit"
 	"github.com/rondohq/rondo/httpapi/clusterhealth"
 	"github.com/rondohq/rondo/rotation"
@@ -25,6 +26,7 @@ var vocabulary = map[string][]string{
 	"httpapi.NodeLoss.if_removed":               clusterhealth.Removals,
 	"httpapi.NodePace.pace":                     {"keeps_up", "catches_up", "stuck"},
 	"httpapi.NodeStatus.role":                   {"voter", "nonvoter"},
+	"httpapi.limitWarningView.limit":            usage.Limits,
 	"httpapi.deedView.do":                       clusterhealth.Deeds,
 	"httpapi.healthView.state":                  clusterhealth.States,
 	"httpapi.absenceRules.when_away":            wordsOf(fsm.WhenAway.String),

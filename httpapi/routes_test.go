@@ -144,7 +144,7 @@ func TestUnknownReason(t *testing.T) {
 func TestLater(t *testing.T) {
 	m := newMachine(t)
 	m.state.Settings.MaxKeys = uint64(m.state.Keys.Len())
-	r := do(newHandler(t, m), "PUT", "/v1/agents/a", `{"name":"A"}`, "Idempotency-Key", "k")
+	r := do(newHandler(t, m), "POST", "/v1/conversations", `{"inbox":"sms","contact":"ann"}`, "Idempotency-Key", "k")
 	if r.status != 429 || r.header.Get("Retry-After") != "60" || r.code(t) != "too_many_keys" || !strings.Contains(r.body, `"outcome":"rejected","key":"k"`) {
 		t.Errorf("%d %v %s", r.status, r.header, r.body)
 	}

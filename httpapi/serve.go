@@ -7,6 +7,7 @@ import (
 	"maps"
 	"net/http"
 	"runtime/debug"
+	"slices"
 	"strconv"
 	"sync"
 	"time"
@@ -268,23 +269,31 @@ func (a *api) write(w http.ResponseWriter, got answer) int {
 		}
 		header.Set("Rondo-Index", strconv.FormatUint(got.index, 10))
 	}
-	header.Set("Content-Type", contentType)
-	header.Set("Content-Length", strconv.Itoa(buffer.Len()))
-	header.Set("Cache-Control", "no-store")
-	header.Set("X-Content-Type-Options", "nosniff")
-	if tag := etag(got.body); tag != "" {
-		header.Set("ETag", tag)
-	}
-	if got.outcome != "" {
-		header.Set("Rondo-Outcome", got.outcome)
-	}
-	if got.eventless {
-		header.Set("Rondo-Events", "none")
-	}
-	if got.replayed {
-		header.Set("Idempotency-Replayed", "true")
-	}
+	got.setHeaders(header, contentType, buffer.Len())
 	w.WriteHeader(got.status)
 	_, _ = w.Write(buffer.Bytes())
 	return got.status
+}
+
+// setHeaders sets the headers that describe a response's body and outcome.
+func (got *answer) setHeaders(header http.Header, contentType string, length int) {
+	values := make([]string, 0, 6) // one allocation for all, where Header.Set makes one each
+	set := func(canonicalName, value string) {
+		if value != "" {
+			values = append(values, value)
+			header[canonicalName] = slices.Clip(values[len(values)-1:])
+		}
+	}
+	set("Content-Type", contentType)
+	set("Content-Length", strconv.Itoa(length))
+	set("Cache-Control", "no-store")
+	set("X-Content-Type-Options", "nosniff")
+	set("Etag", etag(got.body))
+	set("Rondo-Outcome", got.outcome)
+	if got.eventless {
+		set("Rondo-Events", "none")
+	}
+	if got.replayed {
+		set("Idempotency-Replayed", "true")
+	}
 }

@@ -96,7 +96,7 @@ func TestStatusTable(t *testing.T) {
 	check(read, do(h, read.method, read.path, ""))
 	m.fail = nil
 	m.state.Settings.MaxKeys = 1
-	full := statusRow{429, "too_many_keys", "PUT", "/v1/agents/x", `{"name":"X"}`, nil, `"outcome":"rejected"`}
+	full := statusRow{429, "too_many_keys", "POST", "/v1/conversations", `{"inbox":"sms","contact":"ann"}`, nil, `"outcome":"rejected"`}
 	check(full, do(h, full.method, full.path, full.body))
 
 	for _, status := range promised {

@@ -114,12 +114,7 @@ func causedNoEvent(v *fsm.State, out fsm.Outcome) bool {
 	if out.Created || out.Decision != (fsm.RecordID{}) || len(out.Each) > 0 || out.Replayed && v.Records.Oldest().Index > out.Index {
 		return false
 	}
-	for rec := range v.Records.From(fsm.RecordID{Index: out.Index}) {
-		if rec.Seq >= out.Seq {
-			return rec.Seq > out.Seq
-		}
-	}
-	return true
+	return !fsm.Emitted(&v.Records, out.Index, out.Seq)
 }
 
 // errLost reports a command's subject that is missing from the view, which is a bug.

@@ -30,6 +30,7 @@ import (
 // page of a real node in which one series is another one.
 var said = []struct{ alert, why, series string }{
 	{"RondoKeysNearLimit", "it takes eight million changes", `rondo_keys 8.5e+06`},
+	{"RondoLimitApproaching", "it takes hundreds of thousands of messages", `rondo_limit_reached_in_seconds{limit="idempotency_keys"} 3600`},
 	{"RondoStatesNotCompared", "the leader begins a comparison for as long as it leads", `rondo_states_compared_age_seconds 9000`},
 	{"RondoBackupTooOld", "a backup has to be a day old", `rondo_backup_last_success_timestamp_seconds 1`},
 	{"RondoWebhookBehind", "an event has to wait for an hour", `rondo_webhook_oldest_event_seconds 7200`},

@@ -158,6 +158,26 @@ func TestRollbackAfterPurge(t *testing.T) {
 	s.stop(t)
 }
 
+// TestLimitsCommand sets the limits with the CLI, and reads the warning in status.
+func TestLimitsCommand(t *testing.T) {
+	isLong(t)
+	t.Parallel()
+	takeSlot(t)
+	s := alone(t, "n1")
+	s.start(t)
+	s.awaitReady(t)
+	wantSaid(t, s.operate(t, 0, "limits"), " of 10000000")
+	wantRefused(t, "from 1000 to 1000000000", "cluster", "limits", "--idempotency-keys", "5", "--server", s.url)
+	wantSaid(t, s.operate(t, 0, "limits", "--history-mib", "64"), "0 of 64 MiB")
+	wantSaid(t, s.operate(t, 0, "limits", "--idempotency-keys", "1000"), "0 of 64 MiB")
+	s.do(t, http.MethodPut, "/v1/inboxes/i", `{"name":"I"}`)
+	for i := range 50 {
+		s.do(t, http.MethodPost, "/v1/inboxes/i/messages", fmt.Sprintf(`{"id":"m%d","from":{"address":"a"}}`, i))
+	}
+	wantSaid(t, s.operate(t, 0, "status"), "run: rondo cluster limits --idempotency-keys 6000")
+	s.stop(t)
+}
+
 // TestHistoryRetention sets the period with the CLI, and lets it pass.
 func TestHistoryRetention(t *testing.T) {
 	isLong(t)

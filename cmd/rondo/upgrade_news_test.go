@@ -37,6 +37,7 @@ var novelties = []novelty{
 	{6, putAccessSettings},
 	{7, followATicket},
 	{6, keepHistoryForAYear},
+	{8, raiseTheLimits},
 	{6, changeAPassword},
 	{7, storeAPollCursor},
 	{7, setAServiceLevel},
@@ -172,6 +173,16 @@ func keepHistoryForAYear(t *testing.T, hosts []*host, status int) {
 		return
 	}
 	put.want(t, okOrCreated(put), `{"days":365}`)
+}
+
+func raiseTheLimits(t *testing.T, hosts []*host, status int) {
+	t.Helper()
+	put := hosts[0].do(t, http.MethodPut, "/v1/cluster/limits", `{"idempotency_keys":20000000}`)
+	if status != http.StatusOK {
+		put.want(t, status, tooEarly)
+		return
+	}
+	put.want(t, okOrCreated(put), `{"idempotency_keys":20000000}`)
 }
 
 func skipATurn(t *testing.T, hosts []*host, status int) {

@@ -226,7 +226,16 @@ groups:
         labels: {severity: ticket}
         annotations:
           summary: "{{ $labels.job }} is close to its idempotency key limit"
-          description: "{{ $value | humanizePercentage }} of the limit is in use. At 100%, writes are rejected with too_many_keys. Keys expire automatically; find the client that sends so many writes."
+          description: "{{ $value | humanizePercentage }} of the limit is in use. At 100%, new messages are rejected with too_many_keys. Raise the limit with rondo cluster limits, or find the client that sends so many writes."
+          runbook: deploy/RUNBOOK.md#idempotency-key-limit-reached
+
+      - alert: RondoLimitApproaching
+        expr: min by (job, limit) (rondo_limit_reached_in_seconds) < 6 * 3600
+        for: 5m
+        labels: {severity: ticket}
+        annotations:
+          summary: "{{ $labels.job }} is reaching its limit {{ $labels.limit }}"
+          description: At the current rate, the limit is reached in {{ $value | humanizeDuration }}. Run rondo cluster status to see which value to set.
           runbook: deploy/RUNBOOK.md#idempotency-key-limit-reached
 
       - alert: RondoStatesDiffer

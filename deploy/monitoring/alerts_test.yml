@@ -244,6 +244,13 @@ tests:
     promql_expr_test:
       - {expr: 'count by (alertname) (ALERTS{alertname="RondoKeysNearLimit",alertstate="firing"})', eval_time: 10m, exp_samples: []}
       - {expr: 'count by (alertname) (ALERTS{alertname="RondoKeysNearLimit",alertstate="firing"})', eval_time: 35m, exp_samples: [{labels: '{alertname="RondoKeysNearLimit"}', value: 1}]}
+  - name: RondoLimitApproaching
+    interval: 1m
+    input_series:
+      - {series: 'rondo_limit_reached_in_seconds{job="rondo",instance="n1",limit="idempotency_keys"}', values: '_x10 18000x30'}
+    promql_expr_test:
+      - {expr: 'count by (alertname) (ALERTS{alertname="RondoLimitApproaching",alertstate="firing"})', eval_time: 10m, exp_samples: []}
+      - {expr: 'count by (alertname) (ALERTS{alertname="RondoLimitApproaching",alertstate="firing"})', eval_time: 20m, exp_samples: [{labels: '{alertname="RondoLimitApproaching"}', value: 1}]}
   - name: RondoStatesDiffer
     interval: 1m
     input_series:

@@ -21,7 +21,7 @@ func newBranch[K comparable, V any](t *pages[K, V]) *branch[K, V] {
 }
 
 // ownKeys must be called before the keys are modified, on a branch that the tree owns.
-func (b *branch[K, V]) ownKeys() {
+func ownKeys[K comparable, V any](b *branch[K, V]) {
 	if b.shared {
 		b.keys, b.shared = new(*b.keys), false
 	}
@@ -93,7 +93,7 @@ func (b *branch[K, V]) set(t *pages[K, V], key K, value V) (self page[K, V], mor
 		return b, more, old, replaced
 	}
 	at++
-	b.ownKeys()
+	ownKeys(b)
 	if b.n < branchSize {
 		b.insert(at, split)
 		return b, more, old, replaced
@@ -160,7 +160,7 @@ func (b *branch[K, V]) merge(t *pages[K, V], at int) bool {
 // drop removes a child page. Empty pages must be dropped: a table used as a queue would
 // otherwise accumulate thousands, and every search would have to skip them.
 func drop[K comparable, V any](b *branch[K, V], at int) {
-	b.ownKeys()
+	ownKeys(b)
 	copy(b.keys[at:], b.keys[at+1:b.n])
 	copy(b.pages[at:], b.pages[at+1:b.n])
 	b.n--
@@ -171,7 +171,7 @@ func drop[K comparable, V any](b *branch[K, V], at int) {
 func (b *branch[K, V]) absorb(t *pages[K, V], lowest K, right page[K, V]) page[K, V] {
 	r := right.(*branch[K, V])
 	b = b.own(t)
-	b.ownKeys()
+	ownKeys(b)
 	b.keys[b.n] = lowest
 	copy(b.keys[b.n+1:], r.keys[1:r.n])
 	copy(b.pages[b.n:], r.pages[:r.n])

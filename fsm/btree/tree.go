@@ -71,7 +71,7 @@ func element[T any, K comparable, V any](t *Packed[T, K, V], key K, value V, ok 
 
 // Version returns a value that is equal for a tree and its copy until either is modified. The
 // first write after a copy always replaces the root page.
-func (t *Packed[T, K, V]) Version() any { return t.pages.root }
+func Version[T any, K comparable, V any](t *Packed[T, K, V]) any { return t.pages.root }
 
 // Len implements Tree.
 func (t *Packed[T, K, V]) Len() int { return t.pages.size }

@@ -106,7 +106,7 @@ var hints = map[string]string{
 	"no_route":            "This node does not support the request and may be running an older version. Compare rondo version with rondo cluster status.",
 	"unknown_reference":   "Create the referenced resource first, or correct the id. Ids are case-sensitive.",
 	"unknown_field":       "The node may be running an older version. Compare rondo version with rondo cluster status.",
-	"too_many_keys":       "The cluster has reached its limit of idempotency keys. Wait a moment and retry.",
+	"too_many_keys":       "The cluster has reached its limit of idempotency keys. Retry later, or raise the limit with rondo cluster limits.",
 	"idempotency_key":     "Omit --key to send a new request.",
 	"disk_full":           "Free up disk space. rondo cluster status shows which nodes are affected.",
 	"fallback_cycle":      "Choose a fallback team whose own fallback does not lead back to this team.",

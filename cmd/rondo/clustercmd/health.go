@@ -21,6 +21,7 @@ type health struct {
 	Nodes       json.RawMessage // the node list that State is based on
 	Outgoing    outgoing
 	Webhooks    troubledWebhooks
+	Limits      limitWarnings
 }
 
 // ask fetches the cluster's health. It leaves h empty if the node's release lacks the endpoint.

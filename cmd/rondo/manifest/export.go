@@ -97,7 +97,7 @@ func Export(ctx context.Context, c *client.Client, wanted Wanted, note func(stri
 		if err != nil {
 			return nil, fmt.Errorf("list %s: %w", n.Plural, err)
 		}
-		if n == noun.Reports && noun.RevisionOf(views[0]) == 0 && !wanted.Named {
+		if (n == noun.Reports || n == noun.Limits) && noun.RevisionOf(views[0]) == 0 && !wanted.Named {
 			continue // never changed, and earlier releases would reject the section
 		}
 		if n.Single != "" {

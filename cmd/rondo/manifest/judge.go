@@ -22,6 +22,7 @@ var commands = map[*noun.Noun]func() checked{
 	noun.Connector: func() checked { return new(fsm.PutConnector) },
 	noun.Webhook:   func() checked { return new(fsm.PutWebhook) },
 	noun.History:   func() checked { return new(fsm.PutHistoryRetention) },
+	noun.Limits:    func() checked { return new(fsm.PutLimits) },
 	noun.Reports:   func() checked { return new(fsm.PutReportSettings) },
 	noun.Retention: func() checked { return new(fsm.PutRetention) },
 }

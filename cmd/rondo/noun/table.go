@@ -91,9 +91,9 @@ var ConversationFilters = append(filter.Fields(), "as")
 var All = []*Noun{Agent, Group, Team, Schedule, Inbox, Contact, View, Rule, Conversation, Decision, Offer}
 
 // Files lists the nouns that can appear in a manifest, in dependency order.
-var Files = []*Noun{Agent, Group, Schedule, Team, Inbox, Numbering, Contact, View, Rule, Criteria, Connector, Webhook, Regions, Retention, History, Reports}
+var Files = []*Noun{Agent, Group, Schedule, Team, Inbox, Numbering, Contact, View, Rule, Criteria, Connector, Webhook, Regions, Retention, History, Limits, Reports}
 
-// Numbering, Criteria, Regions, Retention, History and Reports are cluster-wide settings.
+// Numbering, Criteria, Regions, Retention, History, Limits and Reports are cluster-wide settings.
 var (
 	Numbering = &Noun{
 		Name: "numbering", Plural: "numbering", Single: "phone_region",
@@ -117,6 +117,13 @@ var (
 	Reports = &Noun{
 		Name: "reports", Plural: "reports", At: "reports/settings", Single: "per_agent",
 		Fields: []Field{{Pointer: "/per_agent", Kind: Bool, Default: true, Help: "if false, reports have no figures for individual agents"}},
+	}
+	Limits = &Noun{
+		Name: "limits", Plural: "limits", At: "cluster/limits", Single: "idempotency_keys",
+		Fields: []Field{
+			{Pointer: "/idempotency_keys", Kind: Number, Default: number("10000000"), Help: "number of idempotency keys from which new messages are rejected"},
+			{Pointer: "/history_mib", Kind: Number, Default: number("1024"), Help: "size of the event history in MiB above which the oldest events are deleted"},
+		},
 	}
 	History = &Noun{
 		Name: "history", Plural: "history", At: "cluster/history-retention", Single: "days",

@@ -43,6 +43,7 @@ var byHand = []consoleCommand{
 	{Call: "PUT /v1/cluster/retention", Words: "cluster keep", Says: cli.Doc{"/closed_days": nil}, Rest: "--forever"},
 	{Call: "PUT /v1/cluster/history-retention", Words: "cluster keep-history", Args: []string{"/days"}},
 	{Call: "PUT /v1/cluster/history-retention", Words: "cluster keep-history", Says: cli.Doc{"/days": nil}, Rest: "--forever"},
+	{Call: "PUT /v1/cluster/limits", Words: "cluster limits", Flags: map[string][2]string{"/idempotency_keys": {"idempotency-keys", "number"}, "/history_mib": {"history-mib", "number"}}},
 	{Call: "POST /v1/conversations/{}/notes", Words: "conversation note", Args: []string{"0"}, Flags: flagsOf(noteAction.fields)},
 	{Call: "PUT /v1/reports/settings", Words: "report settings", Flags: map[string][2]string{"/per_agent": {"per-agent", "bool"}}},
 	{Call: "POST /v1/cluster/accept-time", Words: "cluster accept-time"},

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"os"
 	"path"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -69,6 +70,16 @@ func memoryRoom() uint64 {
 	return free + used
 }
 
+// memoryTotal returns the machine's memory or, if that is lower, the cgroup limit. It returns 0
+// if unknown.
+func memoryTotal() uint64 {
+	total := kibibytes("/proc/meminfo", "MemTotal:")
+	if limit := memoryLimit("/"); limit > 0 && (total == 0 || limit < total) {
+		return limit
+	}
+	return total
+}
+
 // memoryLimit returns the lowest memory limit of this process's cgroups, or 0. root is the
 // directory that contains proc and sys.
 func memoryLimit(root string) (least uint64) {
@@ -78,11 +89,11 @@ func memoryLimit(root string) (least uint64) {
 	}
 	for line := range strings.Lines(string(groups)) {
 		parts := strings.SplitN(strings.TrimSpace(line), ":", 3) // number, controllers, path
-		if len(parts) != 3 || parts[1] != "" && parts[1] != "memory" {
+		if len(parts) != 3 || parts[1] != "" && !slices.Contains(strings.Split(parts[1], ","), "memory") {
 			continue
 		}
 		below, file := "sys/fs/cgroup", "memory.max"
-		if parts[1] == "memory" {
+		if parts[1] != "" { // cgroup v1
 			below, file = "sys/fs/cgroup/memory", "memory.limit_in_bytes"
 		}
 		for group := path.Join("/", parts[2]); ; group = path.Dir(group) {

@@ -15,3 +15,5 @@ func OpenFiles() (most uint64, known bool) { return 0, false }
 func clockLeftAlone() bool { return false }
 
 func memoryRoom() uint64 { return 0 }
+
+func memoryTotal() uint64 { return 0 }

@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"os"
-	"runtime/metrics"
 	"slices"
 	"strings"
 	"sync"
@@ -25,8 +24,8 @@ const (
 	syncTries   = 5 // the median counts
 	syncTimeout = time.Second
 
-	// memoryBesides is the memory that a node needs in addition to twice its state. The garbage
-	// collector lets the heap double between cycles.
+	// memoryBesides is the memory that a node needs in addition to one and a half times its
+	// state, which leaves headroom for the garbage collector; see paceHeap.
 	memoryBesides = 128 << 20
 )
 
@@ -43,7 +42,7 @@ func isSlow(sync time.Duration) bool { return sync >= slowSync }
 
 func fewFiles(need, most uint64) bool { return most < need }
 
-func memoryNeeded(state uint64) uint64 { return 2*state + memoryBesides }
+func memoryNeeded(state uint64) uint64 { return state + state/2 + memoryBesides }
 
 // littleMemory reports whether room is too small for the state. A room of 0 means unknown.
 func littleMemory(room, state uint64) bool { return room > 0 && room < memoryNeeded(state) }
@@ -121,17 +120,6 @@ func (h *hostWarnings) lookLater(ctx context.Context, group *cluster.Group, tria
 
 // isAlone reports whether the cluster consists of a single node that is the leader.
 func isAlone(nodes []cluster.NodeStatus) bool { return len(nodes) == 1 && nodes[0].Leader }
-
-// liveHeap returns the live heap after the last garbage collection, which approximates the size
-// of the state.
-func liveHeap() uint64 {
-	sample := []metrics.Sample{{Name: "/gc/heap/live:bytes"}}
-	metrics.Read(sample)
-	if sample[0].Value.Kind() != metrics.KindUint64 {
-		return 0
-	}
-	return sample[0].Value.Uint64()
-}
 
 // measureSync returns how long a small write and sync takes in dir.
 func measureSync(dir string) (time.Duration, error) {

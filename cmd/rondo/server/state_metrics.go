@@ -5,6 +5,7 @@ import (
 
 	"github.com/rondohq/rondo/cluster"
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/query/usage"
 )
 
 // maxTeamSeries bounds the series with a team's id; further teams are added up
@@ -33,8 +34,11 @@ var (
 	contacts        = describe("contacts", "Contacts in the state.")
 	agents          = describe("agents", "Agents in the state.")
 	keys            = describe("keys", "Idempotency keys stored.")
-	keysMax         = describe("keys_limit", "Maximum number of idempotency keys; at the limit, writes are rejected with too_many_keys.")
+	keysMax         = describe("keys_limit", "Limit on idempotency keys; at the limit, new messages are rejected with too_many_keys.")
 	recordBytes     = describe("record_bytes", "Size of the event history.")
+	recordBytesMax  = describe("record_bytes_limit", "Size limit of the event history.")
+	limitIn         = describe("limit_reached_in_seconds", "Estimated time until a limit is reached, or 0 if it is; absent unless that is within six hours.", "limit")
+	heapLive        = describe("heap_live_bytes", "Live heap after the last garbage collection, which approximates the size of the state.")
 	timers          = describe("timers", "Pending timers.")
 	outgoingPaused  = describe("outgoing_paused", "1 while outgoing requests are paused until rondo resume.")
 	waitingIn       = describe("waiting_conversations", "Queued conversations, by team.", "team")
@@ -44,7 +48,7 @@ var (
 // Describe implements prometheus.Collector.
 func (f *figures) Describe(ch chan<- *prometheus.Desc) {
 	for _, d := range []*prometheus.Desc{appliedIndex, committedIndex, lastLogIndex, isLeader, termNumber, sinceContact, clockSkew, sinceSnapshot,
-		bytesToSnapshot, conversations, contacts, agents, keys, keysMax, recordBytes, timers, outgoingPaused, waitingIn, oldestWaiting} {
+		bytesToSnapshot, conversations, contacts, agents, keys, keysMax, recordBytes, recordBytesMax, limitIn, heapLive, timers, outgoingPaused, waitingIn, oldestWaiting} {
 		ch <- d
 	}
 }
@@ -76,6 +80,11 @@ func (f *figures) Collect(ch chan<- prometheus.Metric) {
 	gauge(keys, float64(v.Keys.Len()))
 	gauge(keysMax, float64(v.Settings.MaxKeys))
 	gauge(recordBytes, float64(v.Records.Bytes()))
+	gauge(recordBytesMax, float64(v.Settings.HistoryLimit()))
+	for _, w := range usage.Warnings(v) {
+		gauge(limitIn, w.In.Seconds(), w.Limit)
+	}
+	gauge(heapLive, float64(liveHeap()))
 	gauge(timers, float64(v.Timers.Len()))
 	paused := 0.0
 	if v.Settings.Outgoing.Paused() {

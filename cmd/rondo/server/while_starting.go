@@ -46,6 +46,7 @@ func (d *reception) let(inside http.Handler) { d.inside.Store(&inside) }
 // openNode opens a node. If ctx ends or the supervisor exits first, it returns nil immediately
 // and the process must exit. The abandoned work is either read-only or crash-safe.
 func openNode(ctx context.Context, o cluster.NodeOptions, supervisor <-chan struct{}) (*cluster.Node, error) {
+	go paceHeap(ctx) // reading a large snapshot already needs the memory limit
 	type opened struct {
 		node *cluster.Node
 		err  error

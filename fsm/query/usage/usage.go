@@ -1,5 +1,7 @@
 // Package usage forecasts when a cluster reaches its limits on idempotency keys and on the size
 // of the event history. A forecast depends only on the state, so every node makes the same one.
+//
+// Package fsm enforces the limits. Start with Warnings.
 package usage
 
 import (
@@ -82,9 +84,9 @@ func keys(s *fsm.State) (Warning, bool) {
 // retention period, and before it deletes events of the last 24 hours. A history that stays at
 // its limit and loses only older events, with no period set, is working as configured.
 func history(s *fsm.State) (Warning, bool) {
-	rate := perHour(s.Records.BytesSince, s.NowMs)
+	rate := perHour(func(ms int64) int { return fsm.RecordBytesSince(&s.Records, ms) }, s.NowMs)
 	used, limit := int64(s.Records.Bytes()), int64(s.Settings.HistoryLimit())
-	keptMs, periodMs := s.NowMs-s.Records.OldestMs(), int64(s.Settings.History.Days)*dayMs
+	keptMs, periodMs := s.NowMs-fsm.OldestRecordMs(&s.Records), int64(s.Settings.History.Days)*dayMs
 	needed := max(2*limit, 30*rate)
 	if keptMs >= dayMs {
 		needed = max(needed, used/(keptMs/hourMs)*(periodMs/hourMs)*5/4)

@@ -1,0 +1,71 @@
+package httpapi
+
+import (
+	"time"
+
+	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/query/usage"
+)
+
+var limitRoutes = []route{
+	{reads, "GET", "/v1/cluster/limits", "cluster.read", nil, shows[clusterLimitsView](getClusterLimits), doc{
+		id: "getClusterLimits", summary: "Get the limits on idempotency keys and event history", tag: "cluster",
+		call: "/v1/cluster/limits",
+	}},
+	{writes, "PUT", "/v1/cluster/limits", "cluster.write", nil, does[fsm.PutLimits](changedClusterLimits), doc{
+		id: "putClusterLimits", summary: "Set the limits on idempotency keys and event history", tag: "cluster", answers: okOrCreated,
+		about: "An omitted limit returns to its default. Every node holds the keys and the history in memory. Lowering `history_mib` below the " +
+			"current size deletes the oldest events, which cannot be undone. Lowering `idempotency_keys` deletes no key.",
+		refusals: []fsm.Reason{fsm.NotPermitted, fsm.UpgradeUnfinished},
+		call:     "/v1/cluster/limits", sent: `{"idempotency_keys":30000000,"history_mib":4096}`,
+	}},
+}
+
+// A clusterLimitsView is the limits on idempotency keys and on the size of the event history.
+type clusterLimitsView struct {
+	IdempotencyKeys uint64         `json:"idempotency_keys"` // The number of idempotency keys from which new messages are rejected.
+	HistoryMiB      uint64         `json:"history_mib"`      // The size of the event history in MiB above which the oldest events are deleted.
+	Used            limitUsageView `json:"used"`             // The current usage.
+	Revision        uint64         `json:"revision"`         // Increases with every change to the limits.
+}
+
+// A limitUsageView is the usage of each limit.
+type limitUsageView struct {
+	IdempotencyKeys uint64 `json:"idempotency_keys"` // The number of stored idempotency keys.
+	HistoryMiB      uint64 `json:"history_mib"`      // The size of the event history in MiB, rounded down.
+}
+
+// A limitWarningView is a limit that is reached, or will be within six hours at the current rate.
+type limitWarningView struct {
+	Limit     string `json:"limit"`      // The name of the limit.
+	Used      uint64 `json:"used"`       // The current usage, in the unit of the limit.
+	Max       uint64 `json:"max"`        // The current limit.
+	InSeconds int64  `json:"in_seconds"` // The estimated time until the limit is reached; 0 if it is.
+	Suggested uint64 `json:"suggested"`  // A limit that is enough for the current rate.
+	Says      string `json:"says"`       // A human-readable summary, with the command that raises the limit.
+}
+
+func (v clusterLimitsView) version() uint64 { return v.Revision }
+
+func viewClusterLimits(v *fsm.State) clusterLimitsView {
+	used := limitUsageView{uint64(v.Keys.Len()), uint64(v.Records.Bytes() >> 20)}
+	return clusterLimitsView{v.Settings.MaxKeys, v.Settings.HistoryLimit() >> 20, used, v.Settings.LimitsRevision}
+}
+
+func limitWarnings(v *fsm.State) []limitWarningView {
+	list := []limitWarningView{}
+	for _, w := range usage.Warnings(v) {
+		list = append(list, limitWarningView{w.Limit, w.Used, w.Max, int64(w.In / time.Second), w.Suggested, w.Says()})
+	}
+	return list
+}
+
+func getClusterLimits(a *api, c *call) (answer, error) {
+	v, err := a.view(c)
+	if err != nil {
+		return answer{}, err
+	}
+	return show(v, viewClusterLimits(v))
+}
+
+func changedClusterLimits(d done) (clusterLimitsView, error) { return viewClusterLimits(d.view), nil }
