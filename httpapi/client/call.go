@@ -34,6 +34,9 @@ type call struct {
 	only         int // the only node to use, or -1 for any
 	once         bool
 	match        *uint64 // the expected revision; 0 if the resource must not exist; nil for no precondition
+
+	shown   string // the Authorization header of the last attempt
+	renewed bool   // see tokenReplaced
 }
 
 // takesKey reports whether the route accepts an Idempotency-Key. All writes do, except messages
@@ -62,7 +65,7 @@ func (c *Client) send(ctx context.Context, call *call) (*Meta, []byte, error) {
 		}
 		if err == nil {
 			problem := problemOf(meta, answer)
-			if call.once || !passing(meta.Status) {
+			if call.once || !passing(meta.Status) && !call.tokenReplaced(c, meta) {
 				return meta, nil, problem
 			}
 			rest(rests, at, problem)
@@ -121,6 +124,17 @@ func passing(status int) bool {
 		return true
 	}
 	return false
+}
+
+// tokenReplaced reports, at most once, that a 401 is for a token which TokenFor has replaced while
+// the request was under way. A node that starts replaces its owner key in this way.
+func (call *call) tokenReplaced(c *Client, meta *Meta) bool {
+	if meta.Status != http.StatusUnauthorized || call.renewed {
+		return false
+	}
+	token := c.token(meta.Server)
+	call.renewed = token != "" && "Bearer "+token != call.shown
+	return call.renewed
 }
 
 // rest records a Retry-After. A 429 applies to the whole cluster, and other statuses to one
@@ -206,6 +220,7 @@ func (c *Client) attempt(ctx context.Context, at int, call *call, meta *Meta) ([
 		req.Header.Set("Idempotency-Key", call.key)
 	}
 	introduce(c, req, server)
+	call.shown = req.Header.Get("Authorization")
 	switch {
 	case call.match == nil:
 	case *call.match == 0:

@@ -47,7 +47,8 @@ type Options struct {
 	Actor string
 	// Token is the bearer token, required once access control is on.
 	Token string
-	// TokenFor, if set, overrides Token. It is called for each request.
+	// TokenFor, if set, overrides Token. It is called for each request. After a 401, the request is
+	// repeated once if the token has changed meanwhile.
 	TokenFor func(server string) string
 	// Timeout limits one attempt; 0 means DefaultTimeout. Use the context to limit a request
 	// including its retries.

@@ -13,10 +13,10 @@ func New(o client.Options) (*client.Client, error) {
 		return c, err
 	}
 	servers := c.Servers()
-	if o.Token, err = FindToken(servers); err != nil {
+	if o.Token, err = FindShared(servers); err != nil {
 		return nil, err
 	}
-	if o.Token == ownKey(servers) { // read the owner key for each request: the node regenerates it at every start
+	if o.Token == "" || o.Token == ownKey(servers) { // read the owner key for each request: the node regenerates it at every start
 		o.TokenFor = func(string) string { return ownKey(servers) }
 	}
 	return client.New(o)
