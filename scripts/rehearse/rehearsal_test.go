@@ -154,11 +154,9 @@ func (r *rehearsal) monitor() {
 	run(r.t, r.cluster[0], "cd /usr/share/rondo/monitoring; ls prometheus.yml alerts.yml dashboard.json /usr/share/doc/rondo/{deploy/INSTALL.md,httpapi/ACCESS.md}")
 }
 
-// balance prepares the nodes for a load balancer, and probes them as one would.
+// balance has one node trust a load balancer, and probes all nodes as one would.
 func (r *rehearsal) balance() {
-	for _, m := range r.cluster {
-		r.follow(m, "Set up a load balancer")
-	}
+	r.follow(r.cluster[2], "Set up a load balancer")
 	r.want(http.StatusOK, "", "/readyz")
 	r.tell("the nodes are ready for a load balancer")
 }
