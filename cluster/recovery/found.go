@@ -14,9 +14,12 @@ var ErrMoved = errors.New("the node has run since its data directory was read: s
 
 // Found turns s's data directory into that of the first node of a new cluster with s's state.
 // The node keeps its id, and address is its advertised cluster address. The old content is moved
-// to the subdirectory kept. s must not be used afterwards.
-func (s *Survivor) Found(clusterID, address string) (kept string, err error) {
+// to the subdirectory kept. The nodes in removed stay removed. s must not be used afterwards.
+func (s *Survivor) Found(clusterID, address string, removed ...fsm.Node) (kept string, err error) {
 	fsm.Refound(s.State, clusterID)
+	for _, row := range removed {
+		s.State.Nodes.Put(row)
+	}
 	return storage.Replace(s.dir, storage.Foundation{
 		NodeID: s.NodeID, ClusterID: clusterID, Address: address,
 		Index: s.State.Index, Term: max(s.State.Term, s.Term),

@@ -115,7 +115,8 @@ func (j joiner) credentials() *tlsfiles.Reading {
 	return r
 }
 
-// TestInitAndJoin follows a cluster from rondo init to the replacement of its first machine.
+// TestInitAndJoin follows a cluster from rondo init through the loss of its first machine to a
+// recovery and a restore.
 func TestInitAndJoin(t *testing.T) {
 	isLong(t)
 	t.Parallel()
@@ -166,6 +167,19 @@ func TestInitAndJoin(t *testing.T) {
 	n1.awaitVoters(3)
 	if list, _ := n1.rondo(0, "join-token", "list"); strings.Count(list, "used up") != 2 || !strings.Contains(list, "n5") {
 		t.Errorf("the join tokens are:\n%s", list)
+	}
+
+	// The removed node stays out of a recovered cluster, and of a restored one.
+	n2.rondo(0, "snapshot", "save", n4.file("saved.snapshot"))
+	for _, j := range all {
+		j.kill()
+	}
+	n2.rondo(0, "recover", "--yes", "--old-nodes-are-off")
+	n4.rondo(0, "init", "--no-start")
+	n4.rondo(0, "restore", n4.file("saved.snapshot"), "--replace", "--without-removals")
+	for _, j := range []joiner{n2, n4} {
+		j.rondo(0, "init") // starts the node
+		n3.fails("cannot be used again", "join", j.api, "--token", j.token("join-token", "create").Token, "--replace", "--node-id", "n1")
 	}
 }
 

@@ -108,7 +108,7 @@ func (o *recoverOptions) recover(ctx context.Context, c server.Config, in io.Rea
 		return fmt.Errorf("generate a cluster id: %w", err)
 	}
 	old, address := s.State.ClusterID, cmp.Or(c.Cluster.Advertise, c.Cluster.Listen)
-	kept, err := s.Found(id.String(), address)
+	kept, err := s.Found(id.String(), address, server.StillRemoved(c, s.State)...)
 	if err != nil {
 		return fmt.Errorf("recover in %s: %w; nothing was changed", c.DataDir, err)
 	}

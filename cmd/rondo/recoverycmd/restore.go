@@ -107,9 +107,13 @@ func (o *restoreOptions) restore(ctx context.Context, c server.Config, out, prog
 		return fmt.Errorf("generate a cluster id: %w", err)
 	}
 	old, from, conversations := s.ClusterID, s.NowMs, s.Conversations.Len()
+	barred := server.StillRemoved(c, s)
 	changed, err := fsm.Restore(s, id.String(), removed.list, time.Now().UnixMilli())
 	if err != nil {
 		return err
+	}
+	for _, row := range barred {
+		s.Nodes.Put(row)
 	}
 	address := cmp.Or(c.Cluster.Advertise, c.Cluster.Listen)
 	kept, err := storage.Replace(c.DataDir, storage.Foundation{

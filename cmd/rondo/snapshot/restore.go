@@ -27,7 +27,11 @@ func restore(path string, c server.Config, configFile string, out io.Writer) err
 	if err != nil {
 		return fmt.Errorf("generate a cluster id: %w", err)
 	}
+	barred := server.StillRemoved(c, s)
 	fsm.Refound(s, id.String())
+	for _, row := range barred {
+		s.Nodes.Put(row)
+	}
 	address := cmp.Or(c.Cluster.Advertise, c.Cluster.Listen)
 	err = storage.Found(c.DataDir, storage.Foundation{
 		NodeID: c.NodeID, ClusterID: s.ClusterID, Address: address, Index: s.Index, Term: s.Term,
