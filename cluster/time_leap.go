@@ -120,11 +120,17 @@ func (w *clockWatch) acceptLeap(ctx context.Context) error {
 	return nil
 }
 
+// Current is like Group.CaughtUp, but also holds for a ready leader before its first fence, which
+// is when the leader's background jobs start. It is safe for concurrent use.
+func Current(g *Group) bool {
+	return g.CaughtUp() || g.overview.leaderState.ready() && g.Members.Standing() == nil
+}
+
 // ClockTrusted reports whether this node's wall clock is known not to have leapt ahead of cluster
 // time. Until it is, nothing may be dated or deleted by that clock. It is safe for concurrent use.
 func ClockTrusted(g *Group) bool {
 	w := g.overview.clocks
-	return w.maxLeap == 0 || g.proposer.knowsTime.Load() && w.wall().UnixMilli()-g.replica.machine.nowMs() <= w.maxLeap.Milliseconds()
+	return w.maxLeap == 0 || Current(g) && w.wall().UnixMilli()-g.replica.machine.nowMs() <= w.maxLeap.Milliseconds()
 }
 
 // TimeOffset returns how far cluster time is ahead of the nodes' clocks, or false if this node is

@@ -42,7 +42,7 @@ func (s stateOf) Held() string {
 	switch {
 	case s.group.Latest().Settings.Outgoing.RestoredMs != 0:
 		return "this cluster was restored from a backup; if it is not a rehearsal, run: rondo resume"
-	case !s.group.CaughtUp():
+	case !cluster.Current(s.group):
 		return "this node has not caught up with the cluster, or is not a member"
 	case !cluster.ClockTrusted(s.group):
 		return "this node's clock is far ahead of cluster time; see rondo cluster status"

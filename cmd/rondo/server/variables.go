@@ -14,7 +14,7 @@ import (
 // that run beside it.
 var clientVariables = []string{
 	cli.ServersEnv, cli.OldServersEnv, cli.ActorEnv, cli.TLSCAEnv, cli.TLSCertEnv, cli.TLSKeyEnv,
-	"RONDO_TOKEN", "RONDO_TOKEN_FILE", "RONDO_NODE_CONFIG", // package credentials, which imports this one
+	"RONDO_TOKEN", "RONDO_TOKEN_FILE", "RONDO_NODE_CONFIG", "RONDO_JOIN_TOKEN", // declared in packages that import this one
 }
 
 // serviceLink matches the NAME=value pairs that Kubernetes injects for each Service whose name
