@@ -3,12 +3,15 @@ package httpapi
 import (
 	"strings"
 	"testing"
+
+	"github.com/rondohq/rondo/fsm"
 )
 
 // TestClusterLimits: at the key limit only messages are rejected, the health response says what
 // to set, and raising the limit admits the same message.
 func TestClusterLimits(t *testing.T) {
 	m := newMachine(t)
+	m.state.Semantics = fsm.Semantics
 	desk(t, m)
 	h := newHandler(t, m)
 	want := func(status int, part, method, path, body string) {

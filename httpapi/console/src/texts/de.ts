@@ -1,6 +1,7 @@
 import type { Event } from "../../client/rondo";
 import type { Texts } from ".";
 import { cluster } from "./cluster.de";
+import { clusterLimits } from "./clusterLimits.de";
 import { connections } from "./connections.de";
 import { frame } from "./frame.de";
 import type { SomeLabels } from "./labels";
@@ -727,6 +728,7 @@ export const de: Texts = {
 
   rules,
   sla,
+  clusterLimits,
 
   schedules: {
     title: "Zeitpläne",

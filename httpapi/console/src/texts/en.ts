@@ -17,6 +17,7 @@ import type {
   Team,
 } from "../../client/rondo";
 import { cluster } from "./cluster.en";
+import { clusterLimits } from "./clusterLimits.en";
 import { connections } from "./connections.en";
 import { frame } from "./frame.en";
 import type { Labels, SomeLabels } from "./labels";
@@ -749,6 +750,7 @@ export const en = {
 
   rules,
   sla,
+  clusterLimits,
 
   schedules: {
     title: "Schedules",

@@ -3,6 +3,7 @@ import { usePolled } from "../../data/poll";
 import { AddNode } from "./AddNode";
 import { HistoryRetention } from "./HistoryRetention";
 import { LeaderRing } from "./LeaderRing";
+import { Limits } from "./Limits";
 import { Regions } from "./Regions";
 import { Retention } from "./Retention";
 import { Snapshot } from "./Snapshot";
@@ -27,6 +28,7 @@ export function Nodes() {
       {health && may("cluster.snapshot") && <Snapshot nodes={health.nodes} />}
       {health && <Retention nodes={health.nodes} />}
       {health && <HistoryRetention />}
+      {health?.limits && <Limits />}
       {health && may("cluster.write") && <AddNode nodes={health.nodes} changed={again} />}
     </div>
   );

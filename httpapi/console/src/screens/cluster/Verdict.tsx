@@ -4,6 +4,7 @@ import { may } from "../../data/api";
 import { at } from "../../shell/route";
 import { fill, t } from "../../texts";
 import { clockTime } from "../../texts/times";
+import { LimitWarnings } from "./Limits";
 import { isBehind, reasonOf } from "./pace";
 import { Troubled } from "./Troubled";
 
@@ -25,6 +26,7 @@ export function Verdict({ health, cluster, lost }: Props) {
       </p>
       <ul>
         {!lost && health?.to_do.map((deed) => <li key={deed.do + deed.node + deed.says}>{deedText(deed, health)}</li>)}
+        {health?.limits && <LimitWarnings warnings={health.limits} />}
         {health?.outgoing?.paused && <Paused outgoing={health.outgoing} />}
         {health?.webhooks && <Troubled webhooks={health.webhooks} />}
         {cluster && !cluster.upgrade.finished && <Upgrade upgrade={cluster.upgrade} />}
