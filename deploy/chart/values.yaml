@@ -1,28 +1,128 @@
-image: rondo:latest
+# See deploy/KUBERNETES.md for the procedures that use these values.
 
-# 3 nodes tolerate one failure, 5 tolerate two.
+image: rondo:latest
+imagePullPolicy: "" # empty uses the Kubernetes default
+imagePullSecrets: [] # such as [{name: registry}]
+
+# 3 nodes tolerate one failure, 5 tolerate two. Read "Scaling" before you change the number.
 nodes: 3
 
-# The name of a Secret with ca.crt, the certificate and key of each node (rondo-0.crt,
-# rondo-0.key and so on), and the gossip key (gossip). All ports are then encrypted.
+# The name of a Secret with the gossip key (gossip). All ports are then encrypted. Without
+# cert-manager, it also holds ca.crt and each node's certificate and key (rondo-0.crt,
+# rondo-0.key and so on).
 secret: ""
 
 # Run without a secret, and so without encryption. Use only if all clients are trusted.
 insecureListen: false
 
-# Allow several pods on one host. Needed for evaluation on fewer than three hosts, where pods
-# would otherwise stay pending.
-shareMachines: false
+# Accept only API clients that have a certificate from the nodes' CA (mTLS).
+requireClientCertificates: false
+
+certManager:
+  # Setting a name makes cert-manager issue and renew the certificates. The issuer must be a
+  # private CA that provides ca.crt.
+  issuerRef: {name: "", kind: Issuer, group: cert-manager.io}
+  # Use cert-manager's CSI driver instead of Secrets, so that each pod has only its own key.
+  csi: false
+  # Additional host names that clients use.
+  dnsNames: []
+  # Part of the id that a node with an empty volume takes. Raise it before you replace a volume
+  # or add back a pod that has left.
+  generation: 1
+
+# Node settings by their key in deploy/SETTINGS.md, such as
+#   backup.to: [s3://company-backups/rondo]
+settings: {}
+
+# Environment variables, which override the chart's own. To reference a Secret:
+#   - {name: RONDO_WEBHOOK_SECRET, valueFrom: {secretKeyRef: {name: rondo, key: webhooks}}}
+env: []
+envFrom: []
 
 volume:
   size: 10Gi
   storageClass: "" # empty uses the default storage class
 
-# See deploy/CAPACITY.md for sizing.
-resources:
-  requests: {cpu: 500m, memory: 512Mi}
-  limits: {memory: 2Gi}
+# For example, a shared directory for backups, or the OpenID Connect client secret.
+extraVolumes: []
+extraVolumeMounts: []
 
-# Extra settings as environment variables (see rondo server --help). To reference a Secret:
-#   - {name: RONDO_WEBHOOK_SECRET, valueFrom: {secretKeyRef: {name: rondo, key: webhooks}}}
-env: []
+# The memory limit must be at least twice the state plus 128 MiB; see deploy/CAPACITY.md.
+resources:
+  requests: {cpu: 500m, memory: 1Gi}
+  limits: {memory: 4Gi}
+
+# /servez keeps pods in the Service without a quorum. /readyz removes every pod without a leader.
+readinessPath: /servez
+# How long a restarted pod must be ready before a rolling update continues.
+minReadySeconds: 10
+
+# Allow several pods on one host. Needed for evaluation on fewer than three hosts, where pods
+# would otherwise stay pending.
+shareMachines: false
+topologySpreadConstraints: [] # replaces the default spread over hosts and zones
+nodeSelector: {}
+tolerations: []
+affinity: {}
+priorityClassName: ""
+
+commonLabels: {}
+annotations: {} # of the StatefulSet
+podLabels: {}
+podAnnotations: {}
+
+# On OpenShift, set runAsUser, runAsGroup and fsGroup to null.
+podSecurityContext:
+  runAsNonRoot: true
+  runAsUser: 65534
+  runAsGroup: 65534
+  fsGroup: 65534
+  fsGroupChangePolicy: OnRootMismatch
+  seccompProfile: {type: RuntimeDefault}
+securityContext:
+  readOnlyRootFilesystem: true
+  allowPrivilegeEscalation: false
+  capabilities: {drop: [ALL]}
+
+# Rondo does not use the Kubernetes API. The account exists for workload identity.
+serviceAccount:
+  create: true
+  name: "" # default: the release name, or the namespace's default account if create is false
+  annotations: {}
+
+service:
+  type: ClusterIP
+  annotations: {}
+  loadBalancerSourceRanges: []
+
+ingress:
+  enabled: false
+  className: ""
+  annotations: {}
+  host: ""
+  path: / # any other path also sets http.path_prefix
+  tlsSecret: ""
+
+# Restricts the cluster and gossip ports to the release's own pods.
+networkPolicy:
+  enabled: false
+  clients: [] # NetworkPolicy peers that may reach the API; empty allows all
+
+# These two need the Prometheus Operator.
+podMonitor:
+  enabled: false
+  labels: {}
+  interval: 15s
+  tokenSecret: "" # a Secret whose key "token" is an operator token
+prometheusRule:
+  labels: {}
+  rules: "" # --set-file prometheusRule.rules=deploy/monitoring/alerts.yml
+
+# Stop all pods and keep their volumes.
+stopped: false
+
+# While the pods are stopped, run a rondo command with one pod's volume and settings.
+#   args: [recover, --look]
+#   pod: 0                 the pod's ordinal
+#   createVolume: false    create the pod's volume first, to restore into a new installation
+job: {}

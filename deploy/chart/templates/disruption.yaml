@@ -3,7 +3,8 @@ apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
   name: {{ .Release.Name }}
+  labels: {{ include "rondo.labels" (list .) }}
 spec:
   maxUnavailable: 1
   selector:
-    matchLabels: {{ include "labels" . }}
+    matchLabels: {{ include "rondo.selector" . }}

@@ -3,11 +3,11 @@ apiVersion: v1
 kind: Service
 metadata:
   name: {{ .Release.Name }}-nodes
-  labels: {{ include "labels" . }}
+  labels: {{ include "rondo.labels" (list .) }}
 spec:
   clusterIP: None
   publishNotReadyAddresses: true
-  selector: {{ include "labels" . }}
+  selector: {{ include "rondo.selector" . }}
   ports:
     - {name: http, port: 4600}
     - {name: cluster, port: 4601}
@@ -19,8 +19,13 @@ apiVersion: v1
 kind: Service
 metadata:
   name: {{ .Release.Name }}
-  labels: {{ include "labels" . }}
+  labels: {{ include "rondo.labels" (list .) }}
+  annotations: {{ toJson .Values.service.annotations }}
 spec:
-  selector: {{ include "labels" . }}
+  type: {{ .Values.service.type }}
+  {{- with .Values.service.loadBalancerSourceRanges }}
+  loadBalancerSourceRanges: {{ toJson . }}
+  {{- end }}
+  selector: {{ include "rondo.selector" . }}
   ports:
-    - {name: http, port: 4600, targetPort: http}
+    - {name: http, port: 4600, targetPort: http, appProtocol: {{ ternary "http" "https" (not .Values.secret) }}}

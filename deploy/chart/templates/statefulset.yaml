@@ -1,39 +1,41 @@
 {{- if not (or .Values.secret .Values.insecureListen) }}
 {{- fail "the nodes would listen without encryption: set secret to the name of a Secret with certificates, or set insecureListen=true if all clients are trusted" }}
 {{- end }}
-{{- $scheme := ternary "HTTPS" "HTTP" (ne .Values.secret "") }}
-{{- $nodes := printf "%s-nodes.%s.svc" .Release.Name .Release.Namespace }}
+{{- if and (not .Values.secret) (or .Values.certManager.issuerRef.name .Values.requireClientCertificates) }}
+{{- fail "certManager and requireClientCertificates need encryption: set secret to the name of a Secret with the gossip key" }}
+{{- end }}
+{{- if and .Values.certManager.csi (not .Values.certManager.issuerRef.name) }}
+{{- fail "certManager.csi needs an issuer: set certManager.issuerRef.name" }}
+{{- end }}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   name: {{ .Release.Name }}
-  labels: {{ include "labels" . }}
+  labels: {{ include "rondo.labels" (list .) }}
+  annotations: {{ toJson .Values.annotations }}
 spec:
   serviceName: {{ .Release.Name }}-nodes
-  replicas: {{ .Values.nodes }}
+  replicas: {{ ternary 0 .Values.nodes .Values.stopped }}
   podManagementPolicy: Parallel # a new cluster bootstraps only once all pods are running
+  minReadySeconds: {{ .Values.minReadySeconds }}
   selector:
-    matchLabels: {{ include "labels" . }}
+    matchLabels: {{ include "rondo.selector" . }}
   template:
     metadata:
-      labels: {{ include "labels" . }}
+      labels: {{ include "rondo.labels" (list . .Values.podLabels) }}
+      annotations: {{ toJson .Values.podAnnotations }}
     spec:
-      automountServiceAccountToken: false
-      enableServiceLinks: false # service links would add RONDO_* variables that are not settings
+      {{- include "rondo.pod" . | nindent 6 }}
       # Allow time to transfer leadership and finish in-flight requests.
       terminationGracePeriodSeconds: 60
-      securityContext:
-        runAsNonRoot: true
-        runAsUser: 65534
-        runAsGroup: 65534
-        fsGroup: 65534
-        fsGroupChangePolicy: OnRootMismatch
-        seccompProfile: {type: RuntimeDefault}
+      {{- if .Values.topologySpreadConstraints }}
+      topologySpreadConstraints: {{ toJson .Values.topologySpreadConstraints }}
+      {{- else }}
       topologySpreadConstraints:
         - topologyKey: topology.kubernetes.io/zone
           maxSkew: 1
           whenUnsatisfiable: ScheduleAnyway
-          labelSelector: {matchLabels: {{ include "labels" . }}}
+          labelSelector: {matchLabels: {{ include "rondo.selector" . }}}
         - topologyKey: kubernetes.io/hostname
           maxSkew: 1
           {{- if .Values.shareMachines }}
@@ -42,72 +44,34 @@ spec:
           whenUnsatisfiable: DoNotSchedule
           minDomains: 3 # otherwise all pods can share a host when there is only one
           {{- end }}
-          labelSelector: {matchLabels: {{ include "labels" . }}}
+          labelSelector: {matchLabels: {{ include "rondo.selector" . }}}
+      {{- end }}
       containers:
         - name: rondo
-          image: {{ .Values.image }}
           args: [server]
+          {{- include "rondo.container" . | nindent 10 }}
           env:
             - {name: POD, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
-            - {name: POD_IP, valueFrom: {fieldRef: {fieldPath: status.podIP}}}
-            - {name: RONDO_HTTP_ADVERTISE, value: "$(POD).{{ $nodes }}:4600"}
-            - {name: RONDO_CLUSTER_ADVERTISE, value: "$(POD).{{ $nodes }}:4601"}
-            - {name: RONDO_CLUSTER_BOOTSTRAP_EXPECT, value: "{{ .Values.nodes }}"}
-            - {name: RONDO_GOSSIP_ADVERTISE, value: "$(POD_IP):4602"}
-            - {name: RONDO_GOSSIP_JOIN, value: "{{ $nodes }}:4602"}
-            # A node that loses its volume needs a new id. With auto, the node generates one
-            # or takes it from its certificate.
-            - {name: RONDO_NODE_ID, value: auto}
-            {{- if .Values.secret }}
-            - {name: RONDO_HTTP_TLS_CERT, value: /tls/$(POD).crt}
-            - {name: RONDO_HTTP_TLS_KEY, value: /tls/$(POD).key}
-            - {name: RONDO_CLUSTER_TLS, value: required}
-            - {name: RONDO_CLUSTER_TLS_CERT, value: /tls/$(POD).crt}
-            - {name: RONDO_CLUSTER_TLS_KEY, value: /tls/$(POD).key}
-            - {name: RONDO_CLUSTER_TLS_CA, value: /tls/ca.crt}
-            - {name: RONDO_GOSSIP_SECRET_KEY, valueFrom: {secretKeyRef: {name: {{ .Values.secret }}, key: gossip}}}
-            # For kubectl exec POD -- rondo ...
-            - {name: RONDO_SERVERS, value: "https://127.0.0.1:4600"}
-            - {name: RONDO_TLS_CA, value: /tls/ca.crt}
-            {{- else }}
-            - {name: RONDO_INSECURE_LISTEN, value: "true"}
-            {{- end }}
-            {{- with .Values.env }}
-            {{- toYaml . | nindent 12 }}
-            {{- end }}
+            {{- include "rondo.env" . | nindent 12 }}
           ports:
             - {name: http, containerPort: 4600}
             - {name: cluster, containerPort: 4601}
             - {name: gossip, containerPort: 4602}
             - {name: gossip-udp, containerPort: 4602, protocol: UDP}
+          # No startup probe is needed: a node is live while it loads its state.
           livenessProbe:
-            httpGet: {path: /livez, port: http, scheme: {{ $scheme }}}
+            {{- include "rondo.probe" (list . "/livez") | nindent 12 }}
             periodSeconds: 10
             timeoutSeconds: 5
             failureThreshold: 6
+          # A node is not ready until it has caught up once, which makes a rolling update safe.
           readinessProbe:
-            httpGet: {path: /readyz, port: http, scheme: {{ $scheme }}}
+            {{- include "rondo.probe" (list . .Values.readinessPath) | nindent 12 }}
             periodSeconds: 5
             timeoutSeconds: 5
-          securityContext:
-            readOnlyRootFilesystem: true
-            allowPrivilegeEscalation: false
-            capabilities: {drop: [ALL]}
-          resources: {{- toYaml .Values.resources | nindent 12 }}
-          volumeMounts:
-            - {name: data, mountPath: /data}
-            {{- if .Values.secret }}
-            - {name: tls, mountPath: /tls, readOnly: true}
-            {{- end }}
-      {{- if .Values.secret }}
-      volumes:
-        - {name: tls, secret: {secretName: {{ .Values.secret }}, defaultMode: 0440}}
+      {{- with include "rondo.volumes" (list . "${POD_NAME}") }}
+      volumes: {{- . | nindent 8 }}
       {{- end }}
   volumeClaimTemplates:
     - metadata: {name: data}
-      spec:
-        accessModes: [ReadWriteOnce]
-        {{- with .Values.volume.storageClass }}
-        storageClassName: {{ . }}
-        {{- end }}
-        resources: {requests: {storage: {{ .Values.volume.size }}}}
+      spec: {{- include "rondo.claim" . | nindent 8 }}

@@ -1,3 +1,0 @@
-{{- define "labels" -}}
-{app.kubernetes.io/name: rondo, app.kubernetes.io/instance: {{ .Release.Name }}}
-{{- end }}

@@ -1,0 +1,24 @@
+{{- with .Values.ingress }}
+{{- if .enabled }}
+apiVersion: networking.k8s.io/v1
+kind: Ingress
+metadata:
+  name: {{ $.Release.Name }}
+  labels: {{ include "rondo.labels" (list $) }}
+  annotations: {{ toJson .annotations }}
+spec:
+  {{- with .className }}
+  ingressClassName: {{ quote . }}
+  {{- end }}
+  {{- if .tlsSecret }}
+  tls: [{hosts: [{{ quote .host }}], secretName: {{ quote .tlsSecret }}}]
+  {{- end }}
+  rules:
+    - host: {{ required "ingress.host is required: the public host name, such as rondo.example.com" .host | quote }}
+      http:
+        paths:
+          - path: {{ quote .path }}
+            pathType: Prefix
+            backend: {service: {name: {{ $.Release.Name }}, port: {name: http}}}
+{{- end }}
+{{- end }}
