@@ -15,6 +15,7 @@ groups:
           summary: "{{ $labels.job }} has no leader"
           description: No conversations are being assigned. Too few nodes are running for a quorum, or they cannot reach each other. Run `rondo cluster status --check` on any node and start the nodes that are down.
           runbook: deploy/RUNBOOK.md#no-leader-or-quorum-lost
+          runbook_url: https://github.com/rondohq/rondo/blob/main/deploy/RUNBOOK.md#no-leader-or-quorum-lost
 
       - alert: RondoNoNodeMayFail
         expr: max by (job) (rondo_nodes_may_fail) == 0 and max by (job) (rondo_voters) > 1
@@ -24,6 +25,7 @@ groups:
           summary: "{{ $labels.job }} will lose its quorum if one more node fails"
           description: Restore the node that is down or unhealthy, or add one. `rondo cluster status --check` names the node and the problem.
           runbook: deploy/RUNBOOK.md#node-down
+          runbook_url: https://github.com/rondohq/rondo/blob/main/deploy/RUNBOOK.md#node-down
 
       - alert: RondoNodeDown
         expr: up{job=~"rondo.*"} == 0
@@ -33,6 +35,7 @@ groups:
           summary: "{{ $labels.instance }} is down"
           description: Check that the machine and the service are running, and read the end of the log. A node that stopped itself logs the fix.
           runbook: deploy/RUNBOOK.md#node-down
+          runbook_url: https://github.com/rondohq/rondo/blob/main/deploy/RUNBOOK.md#node-down
 
       - alert: RondoNodeTakesNoPart
         expr: min by (job, instance) (rondo_check_ok{check=~"membership|replay"}) == 0 and on (job) max by (job) (rondo_check_ok{check="contact"}) == 1
@@ -42,6 +45,7 @@ groups:
           summary: "{{ $labels.instance }} is running but not participating in the cluster"
           description: The node was removed, lost its data, or is still replaying its log. `/readyz?verbose` on the node shows which, and the fix.
           runbook: deploy/RUNBOOK.md#node-removed-or-data-lost
+          runbook_url: https://github.com/rondohq/rondo/blob/main/deploy/RUNBOOK.md#node-removed-or-data-lost
 
       - alert: RondoLeaderUnsteady
         expr: max by (job) (increase(rondo_leader_changes_total[30m])) > 8
@@ -50,6 +54,7 @@ groups:
           summary: "{{ $labels.job }} has frequent leader elections"
           description: The leader changed {{ $value | printf "%.0f" }} times in 30 minutes, and each election briefly pauses writes. Check for a slow disk, an overloaded machine or network problems.
           runbook: deploy/RUNBOOK.md#frequent-leader-elections
+          runbook_url: https://github.com/rondohq/rondo/blob/main/deploy/RUNBOOK.md#frequent-leader-elections
 
       - alert: RondoFollowerBehind
         expr: max by (job, node) (rondo_follower_lag_entries) > 250 or max by (job, node) (rondo_follower_lag_seconds) > 30
@@ -59,6 +64,7 @@ groups:
           summary: "{{ $labels.node }} in {{ $labels.job }} has high replication lag"
           description: The node is more than 250 entries or 30 seconds behind and cannot take over as leader. `rondo cluster status` shows whether it is catching up. Check its network, disk and CPU.
           runbook: deploy/RUNBOOK.md#replication-lag
+          runbook_url: https://github.com/rondohq/rondo/blob/main/deploy/RUNBOOK.md#replication-lag
 
       - alert: RondoClockOff
         expr: abs(rondo_clock_skew_seconds) > 0.5
@@ -68,6 +74,7 @@ groups:
           summary: Clock skew on {{ $labels.instance }}
           description: The clock differs from the other nodes' by {{ $value | printf "%.1f" }} seconds. Beyond 10 seconds the node gives up leadership. Fix time synchronisation (NTP) on its machine.
           runbook: deploy/RUNBOOK.md#clock-skew
+          runbook_url: https://github.com/rondohq/rondo/blob/main/deploy/RUNBOOK.md#clock-skew
 
       - alert: RondoClusterTimeOff
         expr: abs(max by (job) (rondo_cluster_time_offset_seconds)) > 60
@@ -104,6 +111,7 @@ groups:
           summary: The disk of {{ $labels.instance }} is full
           description: Without a quorum of nodes with free space, new conversations are rejected. A completely full disk stops the node. Free up space on the data volume, or enlarge it.
           runbook: deploy/RUNBOOK.md#disk-full-or-slow
+          runbook_url: https://github.com/rondohq/rondo/blob/main/deploy/RUNBOOK.md#disk-full-or-slow
 
       - alert: RondoDiskFillsUp
         expr: rondo_disk_free_bytes < 3 * rondo_disk_needed_bytes and rondo_disk_free_bytes >= rondo_disk_needed_bytes
@@ -113,6 +121,7 @@ groups:
           summary: The disk of {{ $labels.instance }} will soon be full
           description: "{{ $value | humanize1024 }}B are free. Free up space on the data volume, or enlarge it."
           runbook: deploy/RUNBOOK.md#disk-full-or-slow
+          runbook_url: https://github.com/rondohq/rondo/blob/main/deploy/RUNBOOK.md#disk-full-or-slow
 
       - alert: RondoDiskSlow
         expr: rate(rondo_disk_operation_seconds_sum{operation="write_canary"}[5m]) / rate(rondo_disk_operation_seconds_count{operation="write_canary"}[5m]) > 0.1
@@ -122,6 +131,7 @@ groups:
           summary: The disk of {{ $labels.instance }} is slow
           description: A small write and sync takes {{ $value | humanizeDuration }}; a healthy disk needs a few milliseconds. Check whether other workloads share the disk, and whether it is failing.
           runbook: deploy/RUNBOOK.md#disk-full-or-slow
+          runbook_url: https://github.com/rondohq/rondo/blob/main/deploy/RUNBOOK.md#disk-full-or-slow
 
       - alert: RondoCallsFail
         expr: >-
@@ -134,6 +144,7 @@ groups:
           summary: "{{ $value | humanizePercentage }} of requests to {{ $labels.job }} are failing"
           description: Clients cannot submit conversations. Check first that there is a leader; otherwise the responses and the node logs give the reason.
           runbook: deploy/RUNBOOK.md#requests-failing
+          runbook_url: https://github.com/rondohq/rondo/blob/main/deploy/RUNBOOK.md#requests-failing
 
       - alert: RondoCallsSlow
         expr: >-
@@ -145,6 +156,7 @@ groups:
           summary: "{{ $labels.job }} has high write latency"
           description: The 99th percentile is {{ $value | humanizeDuration }}. The usual causes are a slow disk and too little CPU.
           runbook: deploy/RUNBOOK.md#high-latency
+          runbook_url: https://github.com/rondohq/rondo/blob/main/deploy/RUNBOOK.md#high-latency
 
       - alert: RondoWorkWaits
         expr: max by (job) (rondo_longest_attended_wait_seconds) > 30 * 60
@@ -154,6 +166,7 @@ groups:
           summary: A conversation in {{ $labels.job }} has been queued for {{ $value | humanizeDuration }} although agents are on duty
           description: The agents are at capacity, busy or not eligible. Notify the team's supervisor; the conversation's timeline shows who was skipped and why.
           runbook: deploy/RUNBOOK.md#conversations-waiting-too-long
+          runbook_url: https://github.com/rondohq/rondo/blob/main/deploy/RUNBOOK.md#conversations-waiting-too-long
 
       - alert: RondoWebhooksFail
         expr: >-
@@ -164,6 +177,7 @@ groups:
           summary: Most webhook requests of {{ $labels.job }} are failing
           description: "{{ $value | humanizePercentage }} of the requests sent by rules failed. `rondo_webhook_failures_total` has the reasons. Fix the receiver, or pause the rule."
           runbook: deploy/RUNBOOK.md#webhook-steps-or-help-desk-sync-failing
+          runbook_url: https://github.com/rondohq/rondo/blob/main/deploy/RUNBOOK.md#webhook-steps-or-help-desk-sync-failing
 
       - alert: RondoConnectorRefusesAll
         expr: >-
@@ -175,6 +189,7 @@ groups:
           summary: Connector {{ $labels.connector }} in {{ $labels.job }} is rejecting all incoming deliveries
           description: Customer messages from this connector are not reaching agents. `rondo connector show {{ $labels.connector }}` gives the reason and the fix.
           runbook: deploy/RUNBOOK.md#incoming-deliveries-rejected
+          runbook_url: https://github.com/rondohq/rondo/blob/main/deploy/RUNBOOK.md#incoming-deliveries-rejected
 
       - alert: RondoMailboxUnreadable
         expr: max by (job, connector) (rondo_mailbox_failing) == 1
@@ -184,6 +199,7 @@ groups:
           summary: The mailbox of connector {{ $labels.connector }} in {{ $labels.job }} cannot be read
           description: New email is not being assigned. `rondo connector test {{ $labels.connector }}` gives the reason and the fix.
           runbook: deploy/RUNBOOK.md#mailbox-cannot-be-read
+          runbook_url: https://github.com/rondohq/rondo/blob/main/deploy/RUNBOOK.md#mailbox-cannot-be-read
 
       - alert: RondoWebhookBehind
         expr: max by (job) (rondo_webhook_oldest_event_seconds) > 3600
@@ -193,6 +209,7 @@ groups:
           summary: A webhook delivery in {{ $labels.job }} has been pending for {{ $value | humanizeDuration }}
           description: The receiver is not accepting events, or the webhook was disabled after days of failures. Find it with `rondo webhook list` and diagnose it with `rondo webhook test`.
           runbook: deploy/RUNBOOK.md#webhook-deliveries-delayed
+          runbook_url: https://github.com/rondohq/rondo/blob/main/deploy/RUNBOOK.md#webhook-deliveries-delayed
 
       - alert: RondoAuditLinesLost
         expr: sum by (job, instance) (increase(rondo_audit_lost_lines_total[1h])) > 0
@@ -201,6 +218,7 @@ groups:
           summary: The audit log of {{ $labels.instance }} has gaps
           description: Lines could not be written, usually because the disk is full. Free up space. The audit log marks where lines are missing.
           runbook: deploy/RUNBOOK.md#audit-log-has-gaps
+          runbook_url: https://github.com/rondohq/rondo/blob/main/deploy/RUNBOOK.md#audit-log-has-gaps
 
       - alert: RondoCertificateExpiresNow
         expr: rondo_tls_certificate_expiry_timestamp_seconds - time() < 2 * 86400
@@ -210,6 +228,7 @@ groups:
           summary: The {{ $labels.port }} TLS certificate of {{ $labels.instance }} expires within two days
           description: It expires in {{ $value | humanizeDuration }}, after which clients or nodes reject this node. Renew it, replace the file and send SIGHUP.
           runbook: deploy/RUNBOOK.md#tls-certificate-expiring
+          runbook_url: https://github.com/rondohq/rondo/blob/main/deploy/RUNBOOK.md#tls-certificate-expiring
 
       - alert: RondoCertificateExpires
         expr: rondo_tls_certificate_expiry_timestamp_seconds - time() < 14 * 86400 and rondo_tls_certificate_expiry_timestamp_seconds - time() >= 2 * 86400
@@ -219,6 +238,7 @@ groups:
           summary: The {{ $labels.port }} TLS certificate of {{ $labels.instance }} expires within two weeks
           description: It expires in {{ $value | humanizeDuration }}. Renew it, replace the file and send SIGHUP.
           runbook: deploy/RUNBOOK.md#tls-certificate-expiring
+          runbook_url: https://github.com/rondohq/rondo/blob/main/deploy/RUNBOOK.md#tls-certificate-expiring
 
       - alert: RondoKeysNearLimit
         expr: max by (job) (rondo_keys / rondo_keys_limit) > 0.8
@@ -237,6 +257,7 @@ groups:
           summary: "{{ $labels.job }} is reaching its limit {{ $labels.limit }}"
           description: At the current rate, the limit is reached in {{ $value | humanizeDuration }}. Run rondo cluster status to see which value to set.
           runbook: deploy/RUNBOOK.md#idempotency-key-limit-reached
+          runbook_url: https://github.com/rondohq/rondo/blob/main/deploy/RUNBOOK.md#idempotency-key-limit-reached
 
       - alert: RondoStatesDiffer
         expr: min by (job, instance) (rondo_check_ok{check="checkpoint"}) == 0
@@ -246,6 +267,7 @@ groups:
           summary: The state of {{ $labels.instance }} has diverged from the other nodes
           description: The cause is faulty memory, a faulty disk or a bug in Rondo. `/readyz?verbose` on each node shows which one differs. Replace that node under a new id, and keep its data directory.
           runbook: deploy/RUNBOOK.md#state-divergence-or-split-brain
+          runbook_url: https://github.com/rondohq/rondo/blob/main/deploy/RUNBOOK.md#state-divergence-or-split-brain
 
       - alert: RondoStatesNotCompared
         expr: max by (job) (rondo_states_compared_age_seconds) > 2 * 3600
@@ -255,6 +277,7 @@ groups:
           summary: The nodes of {{ $labels.job }} have stopped comparing their states
           description: The last comparison was {{ $value | humanizeDuration }} ago instead of within ten minutes, so divergence would go undetected. Search the leader's log for "failed to start a checkpoint".
           runbook: deploy/RUNBOOK.md#state-divergence-or-split-brain
+          runbook_url: https://github.com/rondohq/rondo/blob/main/deploy/RUNBOOK.md#state-divergence-or-split-brain
 
       - alert: RondoBackupTooOld
         expr: >-
@@ -267,6 +290,7 @@ groups:
           summary: The last verified backup of {{ $labels.job }} in {{ $labels.place }} is too old
           description: It is {{ $value | humanizeDuration }} old; an age of decades means that there is none. The node logs show why backups are failing.
           runbook: deploy/RUNBOOK.md#backup-overdue-or-failing
+          runbook_url: https://github.com/rondohq/rondo/blob/main/deploy/RUNBOOK.md#backup-overdue-or-failing
 
       - alert: RondoBackupsNotConfigured
         expr: max by (job) (rondo_backup_interval_seconds == 0 and on (job, instance) rondo_leader == 1) == 0
@@ -276,6 +300,7 @@ groups:
           summary: "{{ $labels.job }} takes no backups"
           description: The leader has no backup destination, so losing all nodes would lose all data. Set `backup.to` on every node.
           runbook: deploy/RUNBOOK.md#backup-overdue-or-failing
+          runbook_url: https://github.com/rondohq/rondo/blob/main/deploy/RUNBOOK.md#backup-overdue-or-failing
 
       - alert: RondoOldConversationsStay
         expr: max by (job) (rondo_retention_blocked) == 1
@@ -285,6 +310,7 @@ groups:
           summary: Conversation retention is blocked in {{ $labels.job }}
           description: Expired conversations must be archived before deletion, and a node cannot archive them, or could not as leader. Memory use grows daily on all nodes. `rondo cluster status` shows the cause.
           runbook: deploy/RUNBOOK.md#conversation-retention-blocked
+          runbook_url: https://github.com/rondohq/rondo/blob/main/deploy/RUNBOOK.md#conversation-retention-blocked
 
       - alert: RondoOutgoingPaused
         expr: max by (job) (rondo_outgoing_paused) == 1
@@ -294,6 +320,7 @@ groups:
           summary: Outgoing requests are paused in {{ $labels.job }}
           description: The usual cause is a restore. If the old cluster is permanently stopped, run `rondo resume`.
           runbook: deploy/RUNBOOK.md#outgoing-requests-paused
+          runbook_url: https://github.com/rondohq/rondo/blob/main/deploy/RUNBOOK.md#outgoing-requests-paused
 
       - alert: RondoUpgradeUnfinished
         expr: max by (job) (rondo_upgrade_unfinished) == 1 or count by (job) (count by (job, version) (rondo_build_info)) > 1
@@ -303,3 +330,4 @@ groups:
           summary: A rolling upgrade of {{ $labels.job }} is not finished
           description: Nodes run different versions, or the feature level has not been raised. `rondo cluster status` shows which node is behind; upgrade it, or finish the upgrade.
           runbook: deploy/RUNBOOK.md#rolling-upgrade-not-finished
+          runbook_url: https://github.com/rondohq/rondo/blob/main/deploy/RUNBOOK.md#rolling-upgrade-not-finished
