@@ -40,8 +40,8 @@ const (
 
 // Options configures New.
 type Options struct {
-	// Servers lists the nodes' base URLs, as "http://127.0.0.1:4600" or "127.0.0.1:4600". Give
-	// between 1 and ServersMax.
+	// Servers lists the nodes' base URLs, as "http://127.0.0.1:4600" or "127.0.0.1:4600". A
+	// URL may end in a proxy's path prefix. Give between 1 and ServersMax.
 	Servers []string
 	// Actor, such as "agent:mallory", is sent as Rondo-Actor unless it is empty.
 	Actor string
