@@ -84,6 +84,7 @@ groups:
           summary: The cluster time of {{ $labels.job }} differs from the clocks
           description: The difference is {{ $value | humanizeDuration }}, so schedules, timers and expiry are wrong. Check the nodes' clocks. `rondo cluster status` gives the next step.
           runbook: deploy/RUNBOOK.md#cluster-time-differs-from-the-clocks
+          runbook_url: https://github.com/rondohq/rondo/blob/main/deploy/RUNBOOK.md#cluster-time-differs-from-the-clocks
 
       - alert: RondoDuplicateNode
         expr: min by (job) (rondo_check_ok{check="identity"}) == 0
@@ -93,6 +94,7 @@ groups:
           summary: Two running nodes of {{ $labels.job }} have the same id
           description: A machine was cloned, or an old one was started again. The copy is kept out, but it has production's data and keys. `rondo cluster status` gives its address; stop it.
           runbook: deploy/RUNBOOK.md#duplicate-node-or-second-cluster
+          runbook_url: https://github.com/rondohq/rondo/blob/main/deploy/RUNBOOK.md#duplicate-node-or-second-cluster
 
       - alert: RondoSecondCluster
         expr: min by (job) (rondo_check_ok{check="gossip"}) == 0
@@ -102,6 +104,7 @@ groups:
           summary: "{{ $labels.job }} shares gossip with another cluster"
           description: If both are behind one load balancer, each assigns conversations in its own order. `rondo cluster status` names the other cluster's nodes.
           runbook: deploy/RUNBOOK.md#duplicate-node-or-second-cluster
+          runbook_url: https://github.com/rondohq/rondo/blob/main/deploy/RUNBOOK.md#duplicate-node-or-second-cluster
 
       - alert: RondoDiskFull
         expr: rondo_check_ok{check="disk"} == 0
