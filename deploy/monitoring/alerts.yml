@@ -251,6 +251,7 @@ groups:
           summary: "{{ $labels.job }} is close to its idempotency key limit"
           description: "{{ $value | humanizePercentage }} of the limit is in use. At 100%, new messages are rejected with too_many_keys. Raise the limit with rondo cluster limits, or find the client that sends so many writes."
           runbook: deploy/RUNBOOK.md#idempotency-key-limit-reached
+          runbook_url: https://github.com/rondohq/rondo/blob/main/deploy/RUNBOOK.md#idempotency-key-limit-reached
 
       - alert: RondoLimitApproaching
         expr: min by (job, limit) (rondo_limit_reached_in_seconds) < 6 * 3600
