@@ -1,7 +1,8 @@
 package fsm
 
 // DeleteAgent removes an agent, including from all teams, groups and other lists. The agent's
-// open conversations are requeued or stay assigned, as `conversations` specifies.
+// open conversations are requeued or stay assigned, as `conversations` specifies. The agent keeps
+// their contacts unless `to_agent` or `to_team` redistributes them.
 //
 // The row is kept, without e-mail address, fields and calendar, so that records can still refer
 // to it.
@@ -11,13 +12,22 @@ type DeleteAgent struct {
 	// What happens to the agent's open conversations: `requeue` (the default) or `keep`. It can
 	// also be given as a query parameter.
 	Conversations string `json:"conversations" cbor:"2,keyasint,omitempty"`
+	// The id of the agent who gets the deleted agent's contacts, and their conversations as far as
+	// limits allow. It can also be given as a query parameter.
+	ToAgent AgentID `json:"to_agent" cbor:"90,keyasint,omitempty" since:"8"`
+	// Like `to_agent`, but the members of this team share the contacts evenly.
+	ToTeam TeamID `json:"to_team" cbor:"91,keyasint,omitempty" since:"8"`
+}
+
+func (c DeleteAgent) redistribution() RedistributeAgent {
+	return RedistributeAgent{c.ID, c.ToAgent, c.ToTeam, c.Conversations}
 }
 
 // Check implements Command.
 func (c DeleteAgent) Check() error {
 	var check checker
 	check.id("/id", string(c.ID))
-	check.oneOf("/conversations", c.Conversations, toRequeue, toKeep)
+	c.redistribution().checkOptions(&check)
 	return check.err()
 }
 
@@ -31,6 +41,13 @@ func (c DeleteAgent) apply(tx *Tx) (Result, error) {
 	if err := refuseInUse(tx.State, "agent", string(c.ID), agent.Handle, usesOfAgent); err != nil {
 		return Result{}, err
 	}
+	var to Succession
+	if c.ToAgent != "" || c.ToTeam != "" {
+		var err error
+		if to, err = c.redistribution().succession(tx.State, agent.Handle); err != nil {
+			return Result{}, err
+		}
+	}
 
 	agent.Removed, agent.Email, agent.Fields, agent.Calendar = true, "", nil, nil
 	agent.Revision = tx.Seq
@@ -39,7 +56,9 @@ func (c DeleteAgent) apply(tx *Tx) (Result, error) {
 	for _, depart := range departures {
 		depart(tx, agent)
 	}
-	if c.Conversations != toKeep {
+	if to != (Succession{}) {
+		to.begin(tx, agent.Handle)
+	} else if c.Conversations != toKeep {
 		Chore{Kind: ChoreRequeue, Agent: agent.Handle, Because: AgentRemoved}.begin(tx)
 	}
 	return Result{Subject: Subject{NounAgent, uint64(agent.Handle)}, Warnings: warnOfRules(tx.State, NounAgent, string(agent.ID))}, nil

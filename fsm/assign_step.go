@@ -17,6 +17,8 @@ func (a *AssignStep) do(tx *Tx, co *execution, in instruction) error {
 	switch {
 	case co.about.named && !a.Nobody: // an explicit team or inbox takes precedence over rules
 		return nil
+	case announcesAgain(co, &c) && !a.Nobody:
+		return nil
 	case c.Status == StatusClosed && a.Nobody:
 		letGoClosed(tx, &c)
 		return nil

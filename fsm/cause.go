@@ -99,6 +99,9 @@ const (
 	SharedRing // the turn was taken in the shared ring, which has no cursor
 
 	ReopenedAtDesk // the assignee kept it, whatever their limits, because its ticket was reopened
+
+	OwnershipLost // the previous assignee owned the contact without having responded
+	BecameOwner   // the assignee of an open lead or an escalated conversation is the new owner
 	noteCount
 )
 
@@ -120,6 +123,8 @@ var notes = [noteCount]wording{
 	DeputyInstead:      {"deputy_instead", "{Assignee} is the deputy of the intended agent, who was absent."},
 	SharedRing:         {"shared_ring", "This requirement shares a ring with others, in which {assignee} was furthest behind a fair share."},
 	ReopenedAtDesk:     {"ticket_reopened", "The ticket was reopened at the help desk, so it stays with {assignee}."},
+	OwnershipLost:      {"ownership_lost", "The previous assignee had not responded and no longer owns the contact."},
+	BecameOwner:        {"became_owner", "{Assignee} is now the contact's owner."},
 }
 
 func (n Note) String() string { return nameIn(notes[:], int(n)) }

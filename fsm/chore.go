@@ -17,6 +17,8 @@ type Chore struct {
 	OfRule    // 20 to 25; see rule_chore.go
 
 	WithinLimits bool `cbor:"30,keyasint,omitempty" since:"6"` // for ChoreOwner: no request chose the owner, so capacity applies
+
+	Succession Succession `cbor:"90,keyasint,omitzero" since:"8"` // for ChoreRedistribute
 }
 
 // A ChoreKind identifies what a chore does. The numbers are stored in snapshots.
@@ -39,6 +41,8 @@ const (
 	ChoreCalls       ChoreKind = 30 // resume or drop paused outgoing requests
 	ChoreEscalate    ChoreKind = 45 // set timers for a team's changed escalations
 	ChoreDeadlines   ChoreKind = 70 // move the deadlines of waiting customers after a target or its schedule has changed
+
+	ChoreRedistribute ChoreKind = 71 // pass an agent's contacts and conversations on to colleagues
 
 	ChoreEraseTexts ChoreKind = 48 // the free text about an erased contact is deleted
 	ChoreReerase    ChoreKind = 49 // erasures of earlier feature levels are repeated
@@ -63,6 +67,8 @@ var chores = [...]func(*Tx, Chore) (more bool){
 	ChoreCalls:       func(tx *Tx, c Chore) bool { resumeCalls(tx, c); return tx.steps > 0 },
 	ChoreEscalate:    func(tx *Tx, c Chore) bool { ofEscalation(tx, c); return tx.steps > 0 },
 	ChoreDeadlines:   moveDeadline,
+
+	ChoreRedistribute: redistributeOne,
 
 	ChoreEraseTexts: eraseTexts,
 	ChoreReerase:    reerase,
@@ -162,10 +168,15 @@ func (c Chore) goOn(tx *Tx, next Conversation, found bool) (more bool) {
 	return true
 }
 
-// giveUp takes row from its assignee on behalf of the chore's actor.
-func (c Chore) giveUp(tx *Tx, row Conversation) {
+// actFor starts a unit of work on behalf of the chore's actor.
+func actFor(tx *Tx, c Chore) {
 	tx.asTimer()
 	tx.actor, tx.via, tx.because = c.Actor, c.Via, c.Because
+}
+
+// giveUp takes row from its assignee on behalf of the chore's actor.
+func (c Chore) giveUp(tx *Tx, row Conversation) {
+	actFor(tx, c)
 	giveUp(tx, &row)
 	tx.rearm()
 	runRules(tx)

@@ -400,7 +400,7 @@ func writeRecord(w *codeWriter, v *Record) {
 		w.field(48)
 		writeNumber(w, &v.Number)
 	}
-	if v.Routing.Status != 0 || v.Routing.State != 0 || v.Routing.Priority != 0 || v.Routing.QueueSeq != 0 || v.Routing.Requires.Language != "" || v.Routing.Requires.Region != "" || v.Routing.Requires.Skill != "" || v.Routing.Override.AssignTo != 0 || v.Routing.Override.Strategy != 0 || v.Routing.Override.FewerThan != 0 || v.Routing.Override.AnyLoad || v.Routing.Override.Shift != 0 || v.Routing.Desk != 0 || v.Routing.Lead || v.Routing.Refunded != "" || v.Routing.Paused != nil || v.Routing.ChargedMs != 0 {
+	if v.Routing.Status != 0 || v.Routing.State != 0 || v.Routing.Priority != 0 || v.Routing.QueueSeq != 0 || v.Routing.Requires.Language != "" || v.Routing.Requires.Region != "" || v.Routing.Requires.Skill != "" || v.Routing.Override.AssignTo != 0 || v.Routing.Override.Strategy != 0 || v.Routing.Override.FewerThan != 0 || v.Routing.Override.AnyLoad || v.Routing.Override.Shift != 0 || v.Routing.Desk != 0 || v.Routing.Lead || v.Routing.Refunded != "" || v.Routing.Paused != nil || v.Routing.ChargedMs != 0 || v.Routing.KeepOpen {
 		fields++
 		w.field(49)
 		writeRouting(w, &v.Routing)
@@ -1037,6 +1037,11 @@ func writeRouting(w *codeWriter, v *Routing) {
 		w.field(11)
 		writeSigned(w, &v.ChargedMs)
 	}
+	if v.KeepOpen {
+		fields++
+		w.field(90)
+		writeBool(w, &v.KeepOpen)
+	}
 	w.end(at, fields)
 }
 
@@ -1068,6 +1073,8 @@ func readRouting(r *codeReader, v *Routing) {
 			}
 		case 11:
 			readSigned(r, &v.ChargedMs)
+		case 90:
+			readBool(r, &v.KeepOpen)
 		default:
 			r.ok = false
 		}
@@ -1460,6 +1467,26 @@ func writeConversation(w *codeWriter, v *Conversation) {
 			writeDeferredMessage(w, &(*v.Deferred))
 		}
 	}
+	if v.KeepOpen {
+		fields++
+		w.field(90)
+		writeBool(w, &v.KeepOpen)
+	}
+	if v.OfForm {
+		fields++
+		w.field(91)
+		writeBool(w, &v.OfForm)
+	}
+	if v.ReplacesOwner {
+		fields++
+		w.field(92)
+		writeBool(w, &v.ReplacesOwner)
+	}
+	if v.MadeOwner {
+		fields++
+		w.field(93)
+		writeBool(w, &v.MadeOwner)
+	}
 	w.end(at, fields)
 }
 
@@ -1549,6 +1576,14 @@ func readConversation(r *codeReader, v *Conversation) {
 			if readPointer(r, &v.Deferred) {
 				readDeferredMessage(r, &(*v.Deferred))
 			}
+		case 90:
+			readBool(r, &v.KeepOpen)
+		case 91:
+			readBool(r, &v.OfForm)
+		case 92:
+			readBool(r, &v.ReplacesOwner)
+		case 93:
+			readBool(r, &v.MadeOwner)
 		default:
 			r.ok = false
 		}

@@ -2,12 +2,16 @@ package fsm
 
 // AssignContact finds an owner for a contact through a team's rotation, without a conversation.
 // It creates a lead, which is queued, falls back, and can be claimed or assigned like a
-// conversation. The assignee becomes the contact's owner, and the lead closes.
+// conversation. The assignee becomes the contact's owner, and the lead closes unless
+// `keep_open` is set.
 type AssignContact struct {
 	// The id of the contact.
 	Contact ContactID `json:"contact" cbor:"1,keyasint"`
 	// The id of the team whose rotation picks the owner.
 	Team TeamID `json:"team" cbor:"2,keyasint"`
+	// If true, the lead stays open after it is assigned, until it is worked or closed. Capacity,
+	// escalations and the service level target then apply to it. The default is false.
+	KeepOpen bool `json:"keep_open" cbor:"90,keyasint,omitempty" since:"8"`
 
 	MintedID ConversationID `json:"-" cbor:"21,keyasint"` // id of the lead
 }
@@ -47,30 +51,14 @@ func (c AssignContact) apply(tx *Tx) (Result, error) {
 		return Result{}, lost(tx, lead, AlreadyWaiting, "contact %q is already waiting for an owner as lead %q", contact.ID, lead.ID)
 	}
 
-	row := openOne(tx, c.MintedID, Inbox{}, contact)
-	row.Lead, row.RepliesTo = true, ReplyTarget{Team: team.Handle} // a requeue returns it to this team
+	row := newLead(tx, c.MintedID, contact, team.Handle, c.KeepOpen)
 	tx.subject = row.Handle
 	enqueue(tx, &row, team, ConversationOpened)
 	result := tx.accept(true)
-	if row.Status != StatusClosed {
+	if row.Status != StatusClosed && row.holder() == 0 {
 		result.Warnings = warnOfTurns(tx, team, Inbox{})
 	}
 	return result, nil
 }
 
 func (c AssignContact) target(s *State) Target { return contactTarget(s, c.Contact) }
-
-// closeLead closes the lead c and stores it.
-func closeLead(tx *Tx, c *Conversation) {
-	c.Status, c.ClosedMs, c.Revision = StatusClosed, tx.NowMs, tx.Seq
-	tx.emit(Record{Event: ConversationIsClosed}, c)
-	tx.Conversations.Put(*c)
-}
-
-// refuseLead rejects an operation that does not apply to leads, if c is one.
-func refuseLead(c Conversation) error {
-	if c.Lead {
-		return reject(NotForLeads, "%q is a lead: it has no messages and closes when its contact gets an owner", c.ID)
-	}
-	return nil
-}

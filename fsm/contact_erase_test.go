@@ -38,7 +38,7 @@ func (l *lab) person() {
 		PutContact{ID: "x", Name: "Zyxwvut II", Addresses: []string{"+49777123"}, Tags: []string{"tagmark77"}},
 		PutContactTag{"x", "tagmark77b"}, DeleteContactTag{"x", "tagmark77b"},
 		PutContactOwner{Contact: "y", Agent: agentID(1)}, DeleteContactOwner{Contact: "y"},
-		PutPresence{Agent: agentID(0), Status: "away"}, AssignContact{"x", "t", "lead"})
+		PutPresence{Agent: agentID(0), Status: "away"}, AssignContact{Contact: "x", Team: "t", MintedID: "lead"})
 	// What is refused is remembered, too.
 	for _, c := range []Command{
 		PutContact{ID: "p", Name: "P", Addresses: []string{"+49777123"}}, DeleteContactTag{"x", "tagmark77c"},

@@ -109,7 +109,7 @@ func TestALeadEndsWhenItsContactHasAnOwner(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			l := newLab(t)
 			l.staff(2, RotationSettings{})
-			l.accept(PutInbox{ID: "j", Name: "J", Assignment: InboxAssignment{SetOwner: "first_assignee"}}, AssignContact{"p", "t", "lead"}, openIt("other"))
+			l.accept(PutInbox{ID: "j", Name: "J", Assignment: InboxAssignment{SetOwner: "first_assignee"}}, AssignContact{Contact: "p", Team: "t", MintedID: "lead"}, openIt("other"))
 			l.accept(own...)
 			if c := l.conversation("lead"); c.Status != StatusClosed || c.Assignment.Assignee != handleOf(l, 1) {
 				t.Fatalf("the lead is %s, with %d", c.Status, c.Assignment.Assignee)

@@ -116,7 +116,7 @@ func (c Chore) moveOver(tx *Tx, row Conversation) {
 // one owner, so that lead would waste a turn.
 func laterLead(a, b Conversation) Conversation {
 	stage := func(c Conversation) int {
-		return slices.Index([]AssignmentState{StateWaiting, StateOffered}, c.Assignment.State)
+		return slices.Index([]AssignmentState{StateWaiting, StateOffered, StateAssigned}, c.Assignment.State)
 	}
 	if cmp.Or(cmp.Compare(stage(b), stage(a)), cmp.Compare(ranked(&a), ranked(&b))) < 0 {
 		return b

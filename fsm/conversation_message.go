@@ -4,6 +4,8 @@ package fsm
 // An inbound message for a conversation that was closed long ago goes to the contact's unclosed
 // conversation in that inbox, or opens a new one.
 //
+// An outbound message to a lead that is kept open marks it as worked.
+//
 // In other respects it behaves like ReceiveMessage.
 type AddMessage struct {
 	// The id of the conversation.
@@ -53,6 +55,10 @@ func (c AddMessage) apply(tx *Tx) (Result, error) {
 	switch {
 	case !ok:
 		return Result{}, NoConversation(tx.State, c.Conversation)
+	case row.KeepOpen && !inbound && !c.Automatic:
+		tx.message.id = c.ID
+		tx.message.sentMs, _ = parseTime(c.SentAt)
+		return WorkLead{row.ID}.apply(tx)
 	case row.Lead:
 		return Result{}, refuseLead(row)
 	case inbound && inbox.Removed:

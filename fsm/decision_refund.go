@@ -3,8 +3,8 @@ package fsm
 import "github.com/rondohq/rondo/rotation"
 
 // RefundDecision refunds the turn that a decision used, for example because the conversation was
-// spam. The agent goes first, once, for the next conversation they are eligible for within 24
-// hours. The conversation is unchanged. A turn can be refunded once, within 24 hours of the
+// spam. The agent goes first, once, for the next conversation they are eligible for within 30
+// days. The conversation is unchanged. A turn can be refunded once, within 30 days of the
 // decision.
 type RefundDecision struct {
 	// The id of the decision, such as `1042.0`.
@@ -31,13 +31,16 @@ func (c RefundDecision) apply(tx *Tx) (Result, error) {
 	}
 	agent, _ := tx.Agents.Get(rec.Decision.Assignee)
 	team, _ := tx.Teams.Get(rec.Team)
+	row, _ := EverConversation(tx.State, rec.Conversation)
 	m, seated := tx.Members.Of(rec.Team, agent.Handle)
 	switch {
 	case !rec.Decision.Turn:
 		return Result{}, reject(NoTurn, "decision %s did not use a turn, so there is nothing to refund", id)
-	case tx.Credits.Refunded(id):
+	case tx.Credits.Refunded(id), tx.Semantics >= longRefundsSince && refundedEarlier(tx.State, row, rec):
 		return Result{}, reject(AlreadyRefunded, "the turn of decision %s was already refunded", id)
-	case tx.NowMs-rec.TimeMs >= CreditLifeMs: // the credit of an earlier refund may have expired
+	case tx.Semantics >= longRefundsSince && tx.NowMs-rec.TimeMs >= RefundLifeMs:
+		return Result{}, reject(RefundTooLate, "decision %s was made at %s; a turn can only be refunded within 30 days", id, clockTime(rec.TimeMs))
+	case tx.Semantics < longRefundsSince && tx.NowMs-rec.TimeMs >= CreditLifeMs: // the credit of an earlier refund may have expired
 		return Result{}, reject(RefundTooLate, "decision %s was made at %s; a turn can only be refunded within 24 hours", id, clockTime(rec.TimeMs))
 	case !seated:
 		return Result{}, reject(NotAMember, "agent %q is no longer a member of team %q", agent.ID, team.ID)
@@ -46,7 +49,6 @@ func (c RefundDecision) apply(tx *Tx) (Result, error) {
 		return Result{}, err
 	}
 
-	row, _ := tx.Conversations.Get(rec.Conversation)
 	tx.subject = row.Handle
 	giveTurnBack(tx, &row, m, rec, c.Reason)
 	tx.decided = id
@@ -58,6 +60,22 @@ func (c RefundDecision) apply(tx *Tx) (Result, error) {
 		result.Warnings = WarnRefundedAbsent
 	}
 	return result, nil
+}
+
+// refundedEarlier reports whether c's history has a refund of turn. A refund from before
+// longRefundsSince can outlive its credit. At most 10,000 records are read.
+func refundedEarlier(s *State, c Conversation, turn Record) bool {
+	if s.NowMs-turn.TimeMs < CreditLifeMs || s.NowMs-turn.TimeMs >= RefundLifeMs {
+		return false
+	}
+	rec, ok := s.Records.At(c.Latest)
+	for left := 10_000; ok && left > 0 && rec.ID.Compare(turn.ID) > 0; left-- {
+		if rec.Refunds == turn.ID {
+			return true
+		}
+		rec, ok = s.Records.At(rec.Previous)
+	}
+	return false
 }
 
 // refuseRefunds rejects a refund if the team has MaxRefunds unused ones. Up to feature level 6,
@@ -79,7 +97,8 @@ func refuseRefunds(tx *Tx, handle TeamHandle) error {
 	return nil
 }
 
-// giveTurnBack grants m a credit for the turn used by rec, a decision about c.
+// giveTurnBack grants m a credit for the turn used by rec, a decision about c. Retention may have
+// reduced c to a tombstone.
 func giveTurnBack(tx *Tx, c *Conversation, m Member, rec Record, reason string) {
 	team, _ := tx.Teams.Get(m.Team)
 	credit := Credit{Team: team.Handle, Agent: m.Agent, Seq: tx.Seq, ExpiresMs: tx.NowMs + CreditLifeMs,
@@ -87,12 +106,24 @@ func giveTurnBack(tx *Tx, c *Conversation, m Member, rec Record, reason string) 
 	if tx.Semantics < textsSince { // later levels omit it: it is never shown, and an erasure could not find it
 		credit.Reason = reason
 	}
+	refund := Record{Event: TurnRefunded, Agent: m.Agent, Refunds: rec.ID}
+	if tx.Semantics >= longRefundsSince {
+		credit.ExpiresMs = tx.NowMs + RefundLifeMs
+		refund.UntilMs = credit.ExpiresMs
+	}
+	_, deleted := tx.Tombstones.Get(c.Handle)
+	if deleted {
+		c.RepliesTo.Inbox = rec.Routing.Desk
+	}
 	if team.Rotation.Per == PerInbox {
 		credit.Inbox = servingInbox(tx.State, *c).Handle
 	}
 	tx.Credits.Put(credit)
 	tx.Timers.Put(credit.timer())
-	tx.emit(Record{Event: TurnRefunded, Agent: m.Agent, Refunds: rec.ID}, c)
-	tx.Conversations.Put(*c)
+	if tx.emit(refund, c); deleted {
+		leaveTombstone(tx, *c)
+	} else {
+		tx.Conversations.Put(*c)
+	}
 	uncharge(tx, rec)
 }

@@ -129,7 +129,7 @@ func TestRefundedOnceOnly(t *testing.T) {
 	l.accept(available(0))
 	decision := l.accept(openIt("c"))[0].Decision.String()
 	l.accept(RefundDecision{Decision: decision})
-	l.nowMs += CreditLifeMs
+	l.nowMs += RefundLifeMs
 	l.apply() // the credit expires
 	_ = l.refuse(RefundDecision{Decision: decision})
 }

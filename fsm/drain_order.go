@@ -112,7 +112,7 @@ func crowdedInOrder(tx *Tx, c *Conversation, team TeamHandle, agent AgentHandle)
 // heldBack returns the first held-back conversation that would lose a slot if the agent got c in
 // team, or 0 if the agent has enough slots for c and all that are ahead of c.
 func heldBack(tx *Tx, team TeamHandle, c *Conversation, agent AgentHandle) ConversationHandle {
-	if !ordersAcross(tx.State) || c.Lead || tx.Queues.Len() == 0 || unlimited(tx.State) {
+	if !ordersAcross(tx.State) || closesOnAssignment(c) || tx.Queues.Len() == 0 || unlimited(tx.State) {
 		return 0
 	}
 	old, _ := tx.Conversations.Get(c.Handle)
@@ -170,7 +170,7 @@ func onlyDrainHolds(s *State, m Member, handle ConversationHandle) bool {
 	c, _ := s.Conversations.Get(handle)
 	team, _ := s.Teams.Get(m.Team)
 	team, m.Draining = overrideOf(&c).over(team), false
-	return !c.Lead && !team.ByHand && !team.Rotation.IgnoreCapacity && !wasAsked(&c, m.Agent) &&
+	return !closesOnAssignment(&c) && !team.ByHand && !team.Rotation.IgnoreCapacity && !wasAsked(&c, m.Agent) &&
 		verdictOver(s, team, &c, m) == rotation.Eligible && demandOf(s, &c).takes(m.Agent)
 }
 

@@ -121,6 +121,9 @@ const (
 	ServiceLevelBreached // the deadline passed without a response
 
 	RoutingBaseline // one part of a baseline; see baseline.go
+
+	LeadWorked         // the contact of an open lead was approached
+	AgentRedistributed // an agent's contacts and conversations are being passed on
 	eventCount
 )
 
@@ -228,6 +231,8 @@ var events = [eventCount]wording{
 	ServiceLevelMet:         {"conversation.service_level_met", "{Conversation} was answered within the service level target."},
 	ServiceLevelBreached:    {"conversation.service_level_breached", "{Conversation} was not answered within the service level target."},
 	RoutingBaseline:         {"routing.baseline", "The state of routing was recorded, so that later decisions can be verified."},
+	LeadWorked:              {"lead.worked", "{Actor} worked {conversation}."},
+	AgentRedistributed:      {"agent.redistributed", "{Actor} redistributed an agent's contacts and conversations."},
 }
 
 func (e Event) String() string { return nameIn(events[:], int(e)) }

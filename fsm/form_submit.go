@@ -4,7 +4,8 @@ import "slices"
 
 // SubmitForm records a form submission in an inbox. The contact with the sender's address is
 // updated, or a new one is created. Omitted values, and whether the contact is known, are
-// unchanged. Rules determine what happens next.
+// unchanged. Rules determine what happens next. They can open a lead, and never change the
+// contact's conversations.
 type SubmitForm struct {
 	// The id of the inbox.
 	Inbox InboxID `json:"inbox" cbor:"1,keyasint"`
@@ -91,11 +92,19 @@ func (c SubmitForm) apply(tx *Tx) (Result, error) {
 	tx.emit(Record{Event: FormSubmitted, Contact: row.Handle, Inbox: inbox.Handle}, nil)
 	result := putContact(tx, row, old)
 	result.Created = !known
-	row, _ = tx.Contacts.Get(row.Handle)
-	f := aboutContact(tx.State, row, FormSubmitted)
-	f.on, f.word, f.form, f.inbox = OnFormSubmitted, c.Form, c.Form, inbox.Handle
-	fire(tx, f)
+	c.fire(tx, row, inbox)
 	return result, nil
+}
+
+// fire fires form_submitted after the triggers for the form's tags, fields and qualification.
+func (c SubmitForm) fire(tx *Tx, contact Contact, inbox Inbox) {
+	f := aboutContact(tx.State, contact, FormSubmitted)
+	f.on, f.word, f.form, f.inbox = OnFormSubmitted, c.Form, c.Form, inbox.Handle
+	if fire(tx, f); tx.Semantics >= leadsSince {
+		for i := range tx.answers.firings {
+			tx.answers.firings[i].keepToLead(tx.State)
+		}
+	}
 }
 
 // ownsContact reports whether a caller's form may overwrite a contact. Anybody can type any

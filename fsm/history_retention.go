@@ -6,7 +6,7 @@ import (
 )
 
 // Limits of the retention period of the event history, in days. The minimum is well above the 24
-// hours in which a decision can be undone, refunded or returned for an idempotency key.
+// hours in which a decision can be undone or returned for an idempotency key.
 const (
 	MinHistoryDays = 7
 	MaxHistoryDays = 36500
@@ -24,7 +24,8 @@ type HistoryRetention struct {
 // PutHistoryRetention sets the retention period of the event history.
 type PutHistoryRetention struct {
 	// How long events, decisions and presence history are kept, from 7 to 36500 days. With null
-	// there is no retention period, and only the size limit of the history applies.
+	// there is no retention period, and only the size limit of the history applies. A turn can be
+	// refunded only while its decision is kept, so fewer than 30 days shorten the refund period.
 	Days uint32 `json:"days" cbor:"1,keyasint,omitempty"`
 }
 

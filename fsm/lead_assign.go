@@ -3,23 +3,23 @@ package fsm
 import "strconv"
 
 // doForContact runs an assign step for a contact when the run has no conversation. It opens a
-// lead, or uses the one that is waiting. It does nothing if the contact has an owner, unless the
-// rule takes precedence over owners.
+// lead, or uses the one that is open. If the contact has an owner and the rule does not take
+// precedence over owners, only a form opens a lead, which goes to the owner.
 func (a *AssignStep) doForContact(tx *Tx, co *execution, in instruction) error {
 	contact, ok := co.contact(tx)
-	owned := ownerOf(tx.State, contact) != 0
+	owner := ownerOf(tx.State, contact)
+	if evenIfOwned(tx.State, co) {
+		owner = 0
+	}
+	lead, had := tx.Conversations.LatestOf(contact.Handle, 0)
 	switch {
 	case !ok:
 		return otherwise(co, in, "the contact no longer exists")
 	case contact.Blocked:
 		return otherwise(co, in, "contact %q is blocked", contact.ID)
-	case owned && !evenIfOwned(tx.State, co):
+	case owner != 0 && (!co.run.OfForm || co.run.Because != FormSubmitted):
 		return nil
-	}
-	lead, there := tx.Conversations.LatestOf(contact.Handle, 0)
-	there = there && lead.Status != StatusClosed
-	switch {
-	case there:
+	case had && lead.Status != StatusClosed:
 		goAbout(co, lead)
 		if co.overruled(tx) { // carryOut did not check this lead
 			co.outcome = OutcomeDecidedByPerson
@@ -28,19 +28,37 @@ func (a *AssignStep) doForContact(tx *Tx, co *execution, in instruction) error {
 		return a.do(tx, co, in)
 	case a.Nobody:
 		return nil // already unassigned
+	case owner != 0 && had && lead.OfForm && lead.Revision >= co.run.BegunSeq:
+		return nil // an earlier step or rule has already made this form's lead
 	}
+	return a.openLead(tx, co, in, contact, owner)
+}
 
-	lead = openOne(tx, leadID(tx.State), Inbox{}, contact)
-	if team, found := tx.Teams.ByID(a.Team); found {
-		lead.RepliesTo = ReplyTarget{Team: team.Handle}
-	}
-	lead.Lead = true
+// openLead opens a lead and assigns it, to owner if that is not 0 and the owner can take it.
+func (a *AssignStep) openLead(tx *Tx, co *execution, in instruction, contact Contact, owner AgentHandle) (err error) {
+	team, _ := tx.Teams.ByID(a.Team)
+	lead := newLead(tx, leadID(tx.State), contact, team.Handle, a.KeepOpen)
+	lead.OfForm, lead.ReplacesOwner = co.run.OfForm, a.KeepOpen && evenIfOwned(tx.State, co)
 	tx.subject, tx.because = lead.Handle, co.run.Because
-	err := a.give(tx, co, in, &lead, ConversationOpened)
+	switch {
+	case owner != 0 && !a.KeepOpen:
+		giveOwner(tx, &lead, 0, owner, ConversationOpened) // in no team, so that no limit or turn is affected
+	case owner != 0 && toOwner(tx, &lead, Inbox{Team: team.Handle}, owner, ConversationOpened):
+	default:
+		err = a.give(tx, co, in, &lead, ConversationOpened)
+	}
 	if _, opened := tx.Conversations.Get(lead.Handle); opened {
 		goAbout(co, lead)
 	}
 	return err
+}
+
+// announcesAgain reports whether c is an assigned lead that was open before the run began, and the
+// run was started by the lead's opening, another form or the contact's qualification. Assigning c
+// again would use a second turn.
+func announcesAgain(co *execution, c *Conversation) bool {
+	again := co.run.OfForm || co.run.Because == ContactQualified || co.run.Because == ConversationOpened
+	return again && co.run.Waits == 0 && c.KeepOpen && c.Status == StatusOpen && c.holder() != 0 && uint64(c.Handle) < uint64(co.run.Handle) // both are minted from one counter
 }
 
 // goAbout makes c the subject of the run's later steps.

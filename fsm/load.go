@@ -4,7 +4,7 @@ import "cmp"
 
 // This file counts agents' open conversations and detects when they reach a limit. An open
 // conversation counts for its assignee or the recipient of its offer, in its team and its inbox.
-// Closed, snoozed and pending conversations do not count, nor do leads, which have no messages.
+// Closed, snoozed and pending conversations do not count, nor do leads that close on assignment.
 //
 // Verdicts are recomputed only when a count crosses a limit, so agents below their limits cost
 // nothing, however many teams they are in.
@@ -18,7 +18,7 @@ type share struct {
 }
 
 func shareOf(c *Conversation) share {
-	if c == nil || c.Status != StatusOpen || c.Lead {
+	if c == nil || c.Status != StatusOpen || closesOnAssignment(c) {
 		return share{}
 	}
 	agent := cmp.Or(c.Assignment.Assignee, c.Assignment.Offered)

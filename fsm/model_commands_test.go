@@ -575,11 +575,11 @@ func (d *dumb) refund(p dumbPick) string {
 		return string(NoTurn)
 	case done:
 		return string(AlreadyRefunded)
-	case d.nowMs-p.ms >= 24*3600*1000:
+	case d.nowMs-p.ms >= 30*24*3600*1000:
 		return string(RefundTooLate)
 	case t.member(d.agent(p.agent)) == nil:
 		return string(NotAMember)
 	}
-	t.credit(&dumbCredit{member: t.member(d.agent(p.agent)), seq: d.seq, expiresMs: d.nowMs + 24*3600*1000, decision: p.id, ring: t.ringOf(p.inbox, p.restriction)})
+	t.credit(&dumbCredit{member: t.member(d.agent(p.agent)), seq: d.seq, expiresMs: d.nowMs + 30*24*3600*1000, decision: p.id, ring: t.ringOf(p.inbox, p.restriction)})
 	return wordOK
 }

@@ -9,7 +9,7 @@ const MaxToldOfWork = 100
 func (n *notices) work(about *Conversation) {
 	at, d := about.Assignment, n.rec.Decision
 	came := d != nil && at.State == StateManual && at.For == 0 && (at.Cause == CauseMode || at.Cause == CauseTransferred)
-	if n.state.Semantics < 3 || !came || about.Status != StatusOpen || about.Lead {
+	if n.state.Semantics < 3 || !came || about.Status != StatusOpen || closesOnAssignment(about) {
 		return
 	}
 	inbox, _ := n.state.Inboxes.Get(about.Inbox)

@@ -52,8 +52,9 @@ func (c Chore) handOver(tx *Tx, row Conversation) (served bool) {
 	owner := ownerOf(tx.State, contact)
 	inbox, _ := tx.Inboxes.Get(row.Inbox)
 	switch {
-	case row.Lead && owner != 0:
+	case closesOnAssignment(&row) && owner != 0:
 		giveToOwner(tx, &row, owner)
+	case row.KeepOpen && c.Kind == ChoreLeads: // it will not replace the owner
 	case at.Individual, at.State == StateHeld, at.State == StateOutbound, at.SinceMs > c.BegunMs:
 	case c.WithinLimits && servedSinceChange(tx.State, &row, contact):
 	case (at.Assignee != 0 || !c.WithinLimits) && barred(tx, row, owner):

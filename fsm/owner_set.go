@@ -1,5 +1,7 @@
 package fsm
 
+import "slices"
+
 // A SetOwner determines whether a conversation's assignee becomes the contact's owner.
 type SetOwner uint8
 
@@ -21,18 +23,98 @@ func assigneeOwns(tx *Tx, c *Conversation) {
 	agent, _ := tx.Agents.Get(c.Assignment.Assignee)
 	contact := customerOf(tx.State, *c)
 	switch {
-	case c.Lead:
+	case closesOnAssignment(c):
 		if contact.End == (End{}) && contact.Owner != agent.Handle {
-			before := contact.Owner
-			own(tx, contact, agent.Handle)
-			withinLimits(tx.State, handOver(contact.Handle, before)).begin(tx)
+			if c.OfForm {
+				replaceOwner(tx, contact, agent.Handle)
+			} else {
+				own(tx, contact, agent.Handle)
+				withinLimits(tx.State, handOver(contact.Handle, contact.Owner)).begin(tx)
+			}
 		}
 		closeLead(tx, c)
-	case agent.Kind != Bot && contact.End == (End{}) && ownerOf(tx.State, contact) == 0:
-		own(tx, contact, agent.Handle)
-		if lead, asked := tx.Conversations.LatestOf(contact.Handle, 0); asked && lead.Status != StatusClosed {
-			endLeads(contact.Handle).begin(tx)
+	case (c.Lead || agent.Kind != Bot) && contact.End == (End{}) && (c.ReplacesOwner || ownerOf(tx.State, contact) == 0):
+		if tx.Semantics >= leadsSince {
+			c.MadeOwner, c.ReplacesOwner = true, false
+			tx.Conversations.Put(*c)
 		}
+		if contact.Owner != agent.Handle {
+			replaceOwner(tx, contact, agent.Handle)
+		}
+		endLeadOf(tx, contact.Handle)
+	}
+}
+
+// endLeadOf ends a waiting lead that would replace the owner whom the contact has just got.
+func endLeadOf(tx *Tx, contact ContactHandle) {
+	if lead, asked := tx.Conversations.LatestOf(contact, 0); asked && lead.Status != StatusClosed && !lead.KeepOpen {
+		endLeads(contact).begin(tx)
+	}
+}
+
+// noteOwner adds the notes that say what d means for the ownership of c's contact. Ownership that
+// came with an open lead always follows the lead. Ownership that came with a conversation follows
+// it only through an escalation, and only if the owner has never responded to the contact.
+func noteOwner(tx *Tx, d *Decision, c *Conversation) {
+	if d.Before == d.Assignee || c.Status == StatusClosed {
+		return
+	}
+	contact := customerOf(tx.State, *c)
+	lost := c.MadeOwner && d.Before != 0 && contact.Owner == d.Before &&
+		(c.Lead || escalates(tx, d) && !c.Talk.answered() && !hasResponded(tx.State, contact))
+	if lost {
+		d.Notes = append(d.Notes, OwnershipLost)
+	}
+	next, assigned := tx.Agents.Get(d.Assignee)
+	vacant := lost || c.Lead && (c.ReplacesOwner || ownerOf(tx.State, contact) == 0)
+	if assigned && vacant && (c.Lead || next.Kind != Bot) && contact.End == (End{}) {
+		d.Notes = append(d.Notes, BecameOwner)
+	}
+}
+
+// watchOwner carries out the note OwnershipLost. If c has no new assignee yet, the contact has no
+// owner until assigneeOwns gives it one. The caller stores c.
+func watchOwner(tx *Tx, rec *Record, c *Conversation) {
+	d := rec.Decision
+	if !c.MadeOwner || d == nil || d.Before == d.Assignee {
+		return
+	}
+	if c.MadeOwner = false; slices.Contains(d.Notes, OwnershipLost) {
+		var next AgentHandle
+		if slices.Contains(d.Notes, BecameOwner) {
+			next, c.MadeOwner = d.Assignee, true
+		}
+		replaceOwner(tx, customerOf(tx.State, *c), next)
+	}
+}
+
+// escalates reports whether d was made by an escalation step or by a no_reply rule.
+func escalates(tx *Tx, d *Decision) bool {
+	co := tx.answers.course
+	return d.Trigger == ConversationEscalated || co != nil && co.rule.Live != nil && co.rule.Live.On.On == OnNoReply
+}
+
+// hasResponded reports whether the contact's owner has a conversation in which the contact was
+// written to. It reads at most 64 conversations.
+func hasResponded(s *State, contact Contact) bool {
+	left := 64
+	for c := range s.Conversations.OfContact(contact.Handle) {
+		if c.Assignment.Assignee == contact.Owner && c.Talk.OutboundMs != 0 {
+			return true
+		}
+		if left--; left == 0 {
+			break
+		}
+	}
+	return false
+}
+
+// replaceOwner sets a contact's owner without moving its assigned conversations. It may be called
+// while a conversation is being routed, so a timer reroutes those that wait for the previous owner.
+func replaceOwner(tx *Tx, contact Contact, owner AgentHandle) {
+	own(tx, contact, owner)
+	if held, ok := tx.Conversations.reserved.next(reservation{agent: contact.Owner}); ok && held.agent == contact.Owner && tx.Semantics >= leadsSince {
+		tx.Timers.Put(Timer{DueMs: tx.NowMs, Kind: TimerOwner, Agent: contact.Owner})
 	}
 }
 

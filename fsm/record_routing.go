@@ -24,6 +24,8 @@ type Routing struct {
 	Paused   []AgentHandle      `cbor:"10,keyasint,omitempty" since:"6"` // see withPaused
 
 	ChargedMs int64 `cbor:"11,keyasint,omitempty" since:"7"` // for turn.refunded: when the turn counted towards a rate limit
+
+	KeepOpen bool `cbor:"90,keyasint,omitempty" since:"8"`
 }
 
 // HasRouting reports whether rec.Routing is set. It is set on decisions, and on the other events
@@ -49,7 +51,7 @@ func numberRecord(tx *Tx, rec *Record) {
 func routingOf(c *Conversation) Routing {
 	return Routing{
 		Status: c.Status, State: c.Assignment.State, Priority: c.Priority, QueueSeq: c.Assignment.QueueSeq,
-		Requires: requirementOf(c), Override: overrideOf(c), Desk: c.RepliesTo.Inbox, Lead: c.Lead,
+		Requires: requirementOf(c), Override: overrideOf(c), Desk: c.RepliesTo.Inbox, Lead: c.Lead, KeepOpen: c.KeepOpen,
 	}
 }
 

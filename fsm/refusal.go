@@ -48,6 +48,7 @@ const (
 	ErasedContact      Reason = "contact_erased"
 	BlockedContact     Reason = "contact_blocked"
 	NotForLeads        Reason = "not_for_leads"
+	NotWorkable        Reason = "not_workable"
 	Outdated           Reason = "outdated" // for an Amendment; no idempotency key is stored
 	InAnotherTeam      Reason = "team_changed"
 	DecisionChanged    Reason = "decision_changed"

@@ -132,6 +132,11 @@ type AssignStep struct {
 
 	AssignTeam // only with Team
 
+	// If true, a lead that this step opens stays open after it is assigned, until it is worked or
+	// closed. Capacity, escalations and the service level target then apply to it. It has no effect
+	// on conversations. Not allowed with `nobody`.
+	KeepOpen bool `json:"keep_open,omitempty" cbor:"90,keyasint,omitempty" since:"8"`
+
 	// If true, assigns only an agent who can be picked right now. If there is none, the run
 	// continues with `otherwise` immediately. Not allowed with `nobody`.
 	OnlyAvailable bool `json:"only_available,omitempty" cbor:"6,keyasint,omitempty"`

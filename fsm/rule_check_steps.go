@@ -66,6 +66,7 @@ func (a *AssignStep) checkStep(w *stepWalk, at string, depth int) {
 		w.only(isTeam || isAgent, set, at+"/"+member, "allowed only when assigning to an agent or a team; omit it")
 	}
 	ofSomebody(a.OnlyAvailable, "only_available")
+	ofSomebody(a.KeepOpen, "keep_open")
 	ofSomebody(a.FewerThan > 0, "fewer_than")
 	if a.FewerThan > MaxFewerThan {
 		w.check.add(at+"/fewer_than", "out_of_range", "%d is out of range; it must be from 1 to %d", a.FewerThan, MaxFewerThan)

@@ -28,6 +28,14 @@ func aboutContact(s *State, row Contact, because Event) firing {
 	return firing{contact: row.Handle, conversation: newestOf(s, row.Handle), origin: origin{because: because}}
 }
 
+// keepToLead makes f a consequence of a form, which must leave the contact's conversations alone.
+func (f *firing) keepToLead(s *State) {
+	f.ofForm = true
+	if c, ok := s.Conversations.Get(f.conversation); ok && !c.Lead {
+		f.conversation, f.contact = 0, c.Contact
+	}
+}
+
 // newestOf returns the newest conversation of a contact that is not closed, or 0.
 func newestOf(s *State, contact ContactHandle) (newest ConversationHandle) {
 	for key := range s.Conversations.live.From(thread{contact: contact}) {

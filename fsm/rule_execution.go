@@ -50,7 +50,7 @@ func newExecution(tx *Tx, rule Rule, f firing) *execution {
 	co := &execution{
 		run: Run{
 			Handle: RunHandle(tx.mint()), Rule: rule.Handle, Edition: rule.Edition, Conversation: f.conversation,
-			BegunSeq: cmp.Or(f.begunSeq, tx.Seq), Because: f.because, Depth: f.depth, Form: f.form, Agent: f.agent,
+			BegunSeq: cmp.Or(f.begunSeq, tx.Seq), Because: f.because, Depth: f.depth, Form: f.form, Agent: f.agent, OfForm: f.ofForm,
 		},
 		rule: rule, program: newProgram(rule.Live.Steps), about: f, runProgress: runProgress{failure: -1},
 	}

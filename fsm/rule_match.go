@@ -23,6 +23,7 @@ type origin struct {
 	begunSeq uint64      // Seq at which that chain started, or 0; later decisions by people are not overridden
 	form     string      // the submitted form
 	inbox    InboxHandle // for form_submitted: the form's inbox
+	ofForm   bool        // a form caused it, so it is about the contact and its lead, never another conversation
 	left     bool        // the conversation was left to rules, and must be routed in the end
 	named    bool        // already routed to an explicit team or inbox, so a rule must not use a second turn
 }
@@ -70,6 +71,9 @@ func matchRuleAbout(s *State, f firing, about facts) (rule Rule, missed []Missed
 
 func (f firing) facts(s *State) facts {
 	about := facts{state: s, agent: f.agent, form: f.form}
+	if f.ofForm && f.conversation == 0 {
+		f.conversation = newestOf(s, f.contact) // conditions may read what steps must not change
+	}
 	if c, ok := s.Conversations.Get(f.conversation); ok {
 		about.conversation = &c
 		about.contact = customerOf(s, c)

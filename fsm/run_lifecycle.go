@@ -89,7 +89,7 @@ func resume(tx *Tx, run Run) (*execution, bool) {
 	edition, kept := tx.Editions.Get(editionKey{run.Rule, run.Edition})
 	co := &execution{run: run, rule: rule, by: run.By, runProgress: runProgress{at: int(run.At), number: int(run.At), failure: -1}}
 	co.run.Pending = Pending{}
-	co.about.form, co.about.agent = run.Form, run.Agent
+	co.about.form, co.about.agent, co.about.ofForm = run.Form, run.Agent, run.OfForm
 	co.program = newProgram(edition.Body.Steps)
 	return co, kept && !rule.Removed
 }

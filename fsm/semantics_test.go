@@ -72,6 +72,11 @@ var laterWords = map[string]uint32{
 	"event conversation.service_level_breached": 7,
 	"notice service_level_breached":             7,
 
+	"note ownership_lost":       8,
+	"note became_owner":         8,
+	"event lead.worked":         8,
+	"event agent.redistributed": 8,
+
 	"note shared_ring":            6,
 	"warning weights_with_offers": 6,
 

@@ -60,6 +60,7 @@ const (
 	recordReturnedKey     = 155
 
 	routingOverrideKey  = 6
+	routingKeepOpenKey  = 90
 	overrideStrategyKey = 2
 
 	decisionKindKey     = 1
@@ -77,7 +78,7 @@ const SketchedMessage = "message"
 var sketched = [eventCount]bool{
 	ConversationOpened: true, ConversationIsClosed: true, ConversationReopened: true, MessageSent: true,
 	OfferDeclined: true, OfferTimedOut: true, TurnRefunded: true, MessageReceived: true,
-	ServiceLevelMet: true, ServiceLevelBreached: true,
+	ServiceLevelMet: true, ServiceLevelBreached: true, LeadWorked: true,
 }
 
 // read partially decodes a record, and reports whether reports count it.
@@ -127,7 +128,7 @@ func (s *sketch) read(packed []byte) bool {
 		return key < recordDecisionKey || rec.Decision != nil || rec.Event < eventCount && sketched[rec.Event]
 	})
 	switch rec.Event {
-	case MessageSent:
+	case MessageSent, LeadWorked:
 		rec.Actor = string(s.actor)
 	case TurnRefunded:
 		return decode(packed, rec) == nil // refunds are rare
@@ -162,7 +163,7 @@ func (s *sketch) decide(packed []byte) *Decision {
 	return d
 }
 
-// route reads a rule's strategy from the routing inputs.
+// route reads a rule's strategy, and whether a lead is kept open, from the routing inputs.
 func (s *sketch) route(packed []byte) {
 	peek.Fields(packed, func(key uint64, value []byte) bool {
 		if key == routingOverrideKey {
@@ -173,7 +174,10 @@ func (s *sketch) route(packed []byte) {
 				return key < overrideStrategyKey
 			})
 		}
-		return key < routingOverrideKey
+		if key == routingKeepOpenKey {
+			s.rec.Routing.KeepOpen = value[0] == cborTrue
+		}
+		return key < routingOverrideKey || s.rec.Inbox == 0 // only leads have no inbox
 	})
 }
 

@@ -2,8 +2,8 @@ package fsm
 
 // A customer waits for a first response from the moment that a conversation needs a person: when
 // it opens or is handed off, when the customer answers an outbound conversation, and when they
-// write again after it was closed. The wait ends with a person's reply or, for a lead, with its
-// assignment.
+// write again after it was closed. The wait ends with a person's reply or, for a lead, when it is
+// worked or closes on assignment.
 //
 // Invariant: a wait emits at most one of ServiceLevelMet and ServiceLevelBreached. Reports count
 // these events, so a later change of the target does not rewrite the past.
@@ -73,10 +73,10 @@ func watchResponse(tx *Tx, rec *Record, c *Conversation) {
 // responder reports whether rec is a response, and returns the agent to credit. A program is
 // assumed to write for the assignee, or for the bot while the conversation is pending.
 func responder(s *State, rec *Record, c *Conversation) (AgentHandle, bool) {
-	if c.Lead {
+	if closesOnAssignment(c) {
 		return c.Assignment.Assignee, rec.Decision != nil && c.Assignment.Assignee != 0
 	}
-	if rec.Event != MessageSent || rec.Automatic {
+	if rec.Event != MessageSent && rec.Event != LeadWorked || rec.Automatic {
 		return 0, false
 	}
 	if by, known := actingAgent(s, rec.Actor); known {

@@ -1,6 +1,7 @@
 package fsm
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 
@@ -200,7 +201,12 @@ func (w *storm) drawContact(t *rapid.T) Command {
 	case 5:
 		return DeleteContactTag{id, secret}
 	case 6, 7:
-		return AssignContact{id, stormTeam(t), ConversationID(w.minted())}
+		if upTo(t, 3, "work") == 0 {
+			contact, _ := w.state.Contacts.ByID(id)
+			lead, _ := openLeadOf(w.state, contact.Handle)
+			return WorkLead{cmp.Or(lead.ID, "none")}
+		}
+		return AssignContact{id, stormTeam(t), upTo(t, 1, "keep open") == 0, ConversationID(w.minted())}
 	case 8, 9:
 		return MergeContacts{id, stormContact(t)}
 	case 10:
@@ -234,7 +240,9 @@ func (w *storm) drawPerson(t *rapid.T) Command {
 		off := &ChannelPreferences{List: new(upTo(t, 1, "list") == 0), Stream: new(upTo(t, 1, "stream") == 0), Webhook: new(false)}
 		return PutPreferences{agent, NoticePreferences{Assigned: off, Message: off}}
 	case 6:
-		return DeleteAgent{agent, pickOne(t, []string{"", "keep"}, "conversations")}
+		conversations := pickOne(t, []string{"", "keep"}, "conversations")
+		return pickOne(t, []Command{DeleteAgent{ID: agent, Conversations: conversations}, DeleteAgent{agent, conversations, "", stormTeam(t)},
+			RedistributeAgent{agent, "", stormTeam(t), conversations}}, "leave")
 	case 7:
 		return ReleaseAgent{Agent: agent, To: pickOne(t, []string{"requeue", "keep"}, "to")}
 	case 8:

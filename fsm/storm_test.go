@@ -217,7 +217,7 @@ func (w *storm) checkRows(t *rapid.T) {
 			t.Fatalf("%s is that of a contact that is part of another one", c.ID)
 		case contact.ErasedMs != 0 && (len(c.Attributes) > 0 || c.Lead && c.Status != StatusClosed):
 			t.Fatalf("%s of an erased contact is %+v", c.ID, c)
-		case c.Lead && c.Status != StatusClosed && ownedBefore(s, contact) && !ruleOpened(s, c):
+		case closesOnAssignment(&c) && c.Status != StatusClosed && ownedBefore(s, contact) && !ruleOpened(s, c):
 			t.Fatalf("lead %s waits though its contact %s has an owner", c.ID, contact.ID)
 		}
 	}

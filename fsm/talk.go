@@ -76,7 +76,9 @@ func say(tx *Tx, c *Conversation) Warnings {
 	c.Revision = tx.Seq
 	tx.emit(Record{Event: MessageSent}, c)
 	tx.Conversations.Put(*c)
-	return takeByAnswer(tx, c)
+	warnings := takeByAnswer(tx, c)
+	workByMessage(tx, c)
+	return warnings
 }
 
 // sayFirst starts an outbound conversation with a message to the customer. The conversation

@@ -67,7 +67,7 @@ var warnings = []struct {
 	{WarnNarrowed, "list_narrowed", "the list was empty, which allowed everyone; now only the listed agents and groups are allowed"},
 	{WarnOwnerAbsent, "owner_absent", "the owner is not available; until they are, the inbox's when_owner_absent setting decides who gets the contact's conversations"},
 	{WarnRepliesNoRotation, "replies_no_rotation", "the inbox that receives the replies does not assign by rotation"},
-	{WarnRefundedAbsent, "refunded_absent", "the refunded agent is not available; they go first for the next conversation that they can take within 24 hours"},
+	{WarnRefundedAbsent, "refunded_absent", "the refunded agent is not available; they go first for the next conversation that they can take before the refund expires"},
 	{WarnContactBlocked, "contact_blocked", "the contact is blocked, so no conversation was opened and no one was notified"},
 	{WarnOverCapacity, "over_capacity", "the assignee is now over capacity and gets no automatic assignments until they are below the limit"},
 	{WarnTurnsByInbox, "turns_by_inbox", "with one ring per inbox, turns do not reorder members, and each ring follows the order in which the agents " +

@@ -94,11 +94,15 @@ var agentRoutes = append([]route{
 		about: "Returns agents sorted by id or by name. Use `q` for type-ahead search: it matches the start of the name and sorts by name.",
 		call:  "/v1/agents?limit=2",
 	}},
-	{writes, "DELETE", "/v1/agents/{id}", "agents.write", []string{"conversations"}, does[fsm.DeleteAgent](agents.changed), doc{
+	{writes, "DELETE", "/v1/agents/{id}", "agents.write", []string{"conversations", "to_agent", "to_team"}, does[fsm.DeleteAgent](deletedAgent), doc{
 		id: "deleteAgent", summary: "Delete an agent",
 		about: "Removes the agent from all teams, groups and lists. Their open conversations are requeued or stay assigned to " +
-			"them. If there are many, this finishes shortly after the response. " + removedText,
-		refusals: []fsm.Reason{fsm.InUse, fsm.NotPermitted},
+			"them. Their contacts are redistributed if you set `to_agent` or `to_team`. If there are many, this finishes shortly after the response. " + removedText,
+		refusals: []fsm.Reason{fsm.InUse, fsm.UnknownReference, fsm.NotPermitted},
+		parameters: map[string]parameter{
+			"to_agent": {"The agent who gets the contacts, and their conversations as far as limits allow.", ""},
+			"to_team":  {"The team whose members share the contacts, and their conversations as far as limits allow.", ""},
+		},
 	}},
 	{writes, "POST", "/v1/agents/{id}/release", "agents.presence", nil, does[fsm.ReleaseAgent](agents.changed), doc{
 		id: "releaseAgent", summary: "Release an agent",

@@ -76,6 +76,12 @@ var conversationRoutes = []route{
 		refusals: []fsm.Reason{fsm.AssigneeChanged, fsm.DecisionChanged, fsm.DecidedByPerson, fsm.NotPermitted, fsm.NoAccess, fsm.ConversationClosed, fsm.AlreadyWaiting, fsm.NoRotation, fsm.ConversationPending},
 		call:     "/v1/conversations/c1/requeue",
 	}},
+	{writes, "POST", "/v1/conversations/{id}/worked", "conversations.close", nil, does[fsm.WorkLead](changedConversation), doc{
+		id: "workLead", summary: "Mark a lead as worked",
+		about: "Records the first response to an assigned lead that was opened with `keep_open`, and closes the lead. To discard a " +
+			"lead without a response, close it instead.",
+		refusals: []fsm.Reason{fsm.NotWorkable, fsm.AlreadyClosed, fsm.UpgradeUnfinished},
+	}},
 	{writes, "POST", "/v1/conversations/{id}/reopen", "conversations.close", nil, does[fsm.ReopenConversation](changedConversation), doc{
 		id: "reopenConversation", summary: "Reopen a conversation",
 		refusals: []fsm.Reason{fsm.AlreadyOpen, fsm.InboxRemoved, fsm.NotForLeads},
@@ -120,7 +126,7 @@ var conversationRoutes = []route{
 		about: "Records an inbound message from the customer or an outbound message from the actor. An inbound message to a " +
 			"conversation that was closed long ago opens a new one. Messages are deduplicated by id within the " +
 			"conversation, so `Idempotency-Key` is rejected.",
-		refusals: []fsm.Reason{fsm.InboxRemoved, fsm.NotForLeads},
+		refusals: []fsm.Reason{fsm.InboxRemoved, fsm.NotForLeads, fsm.NotWorkable, fsm.AlreadyClosed},
 		call:     "/v1/conversations/c1/messages", sent: `{"id":"SM82","direction":"outbound","sent_at":"2026-11-21T09:10:00Z"}`,
 	}},
 	{writes, "POST", "/v1/conversations/{id}/notes", "conversations.note", nil, does[fsm.NoteConversation](changedConversation), doc{

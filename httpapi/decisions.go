@@ -31,13 +31,21 @@ var decisionRoutes = []route{
 		about: hiddenText,
 		call:  "/v1/decisions/9.0",
 	}},
-	{writes, "POST", "/v1/decisions/{id}/refund", "decisions.refund", nil, does[fsm.RefundDecision](changedConversation), doc{
+	{writes, "POST", "/v1/decisions/{id}/refund", "decisions.refund", nil, does[fsm.RefundDecision](refundedConversation), doc{
 		id: "refundDecision", summary: "Refund a turn",
 		about: "Use this for spam and mistakes. The agent who used the turn goes first, once, at the next assignment they are " +
-			"eligible for within 24 hours. The conversation and other agents' turns do not change. A decision can be " +
-			"refunded once, within 24 hours.",
+			"eligible for within 30 days. The conversation and other agents' turns do not change. A decision can be " +
+			"refunded once, within 30 days, if the event history still has it. `conversation` is null if retention has deleted it.",
 		refusals: []fsm.Reason{fsm.NoTurn, fsm.AlreadyRefunded, fsm.RefundTooLate, fsm.NotAMember, fsm.TooManyRefunds},
 	}},
+}
+
+// refundedConversation renders the result of a refund, which can outlive its conversation.
+func refundedConversation(d done) (actionView, error) {
+	if _, deleted := d.view.Tombstones.Get(fsm.ConversationHandle(d.Subject.Handle)); deleted {
+		return actionView{Warnings: viewWarnings(d.Warnings)}, nil
+	}
+	return changedConversation(d)
 }
 
 const boundedText = "Each page scans at most 10,000 rows, so a page can be short or empty. The list ends when `next_page_token` is null."

@@ -20,7 +20,8 @@ type routingView struct {
 	State      string        `json:"state,omitempty"`                // The conversation's assignment state.
 	Priority   uint8         `json:"priority,omitempty"`             // From 0 to 9.
 	QueuedAt   uint64        `json:"queued_at_seq,omitempty"`        // The `seq` that orders it among queued conversations of equal priority.
-	Lead       bool          `json:"lead,omitempty"`                 // Whether it is a lead, which counts towards no limit.
+	Lead       bool          `json:"lead,omitempty"`                 // Whether it is a lead, which counts towards no capacity unless `keep_open` is set.
+	KeepOpen   bool          `json:"keep_open,omitempty"`            // Whether it is a lead that stays open until it is worked.
 	ReplyInbox *string       `json:"replies_to_inbox,omitempty"`     // The inbox whose lists and ring apply instead of its own.
 	Override   *overrideView `json:"override,omitempty"`             // The team settings that a rule replaced for it.
 	Refunded   string        `json:"refunded_restriction,omitempty"` // In `turn.refunded`, the `restriction` of the refunded decision.
@@ -51,7 +52,7 @@ func viewEventRouting(v *fsm.State, rec fsm.Record) (shown eventRouting) {
 func viewRouting(v *fsm.State, r fsm.Routing) (shown eventRouting) {
 	shown.Routing = &routingView{
 		Status: r.Status.String(), State: r.State.String(), Priority: r.Priority, QueuedAt: r.QueueSeq,
-		Lead: r.Lead, ReplyInbox: inboxName(v, r.Desk), Refunded: r.Refunded, Paused: agentIDs(v, r.Paused), ChargedMs: r.ChargedMs,
+		Lead: r.Lead, KeepOpen: r.KeepOpen, ReplyInbox: inboxName(v, r.Desk), Refunded: r.Refunded, Paused: agentIDs(v, r.Paused), ChargedMs: r.ChargedMs,
 	}
 	if r.Requires != (fsm.Requirement{}) {
 		shown.Requires = new(r.Requires)

@@ -96,7 +96,7 @@ type eventTelling struct {
 	Tags      []string `json:"tags"`       // The tags that were added or removed, or that a conversation was opened with.
 	Refunds   *string  `json:"refunds"`    // The id of the decision whose turn was refunded.
 	From      moment   `json:"from"`       // When a planned presence begins.
-	Until     moment   `json:"until"`      // When a current or planned presence ends.
+	Until     moment   `json:"until"`      // When a current or planned presence ends, or a refund expires.
 	PlannedBy *string  `json:"planned_by"` // The actor who planned the presence that now begins.
 	Merged    *string  `json:"merged"`     // In `contact.merged`, the id of the contact that was merged into this one.
 	Shift     *string  `json:"shift"`      // The name of the shift that began or ended.

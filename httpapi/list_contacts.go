@@ -15,12 +15,17 @@ import (
 // A contactFilter adds the conditions that the contact indexes do not cover.
 type contactFilter struct {
 	fsm.ContactsWhere
-	unowned  bool
-	followed fsm.AnyOf[fsm.ContactHandle]
+	unownedIn *fsm.State // if set, only contacts that have no owner, or one who is deleted in this state
+	followed  fsm.AnyOf[fsm.ContactHandle]
 }
 
 func (w contactFilter) matches(row fsm.Contact) bool {
-	return w.Matches(row) && (!w.unowned || row.Owner == 0) && w.followed.Has(row.Handle)
+	if w.unownedIn != nil {
+		if owner, owned := w.unownedIn.Agents.Get(row.Owner); owned && !owner.Removed {
+			return false
+		}
+	}
+	return w.Matches(row) && w.followed.Has(row.Handle)
 }
 
 // readContactFilter parses the contact list filters, except address and q.
@@ -51,11 +56,15 @@ func readContactFilter(v *fsm.State, q query) (w contactFilter, filtered bool, e
 		return w, filtered, invalid(fieldErrors...)
 	}
 	if id, given := q["owner"]; given {
-		row, ok := v.Agents.ByID(fsm.AgentID(id))
-		if !ok && id != filter.None {
+		switch row, ok := fsm.EverAgent(v, fsm.AgentID(id)); {
+		case id == filter.None && (!ok || row.Removed):
+			w.unownedIn = v
+		case !ok:
 			return w, true, unknownFilter(v, "owner", "agent", id)
+		default:
+			w.Owner = row.Handle
 		}
-		w.Owner, w.unowned, filtered = row.Handle, !ok, true
+		filtered = true
 	}
 	if id, given := q["follower"]; given {
 		row, ok := v.Agents.ByID(fsm.AgentID(id))

@@ -589,7 +589,7 @@ paths:
       operationId: deleteAgent
       tags: [agents]
       summary: Delete an agent
-      description: Removes the agent from all teams, groups and lists. Their open conversations are requeued or stay assigned to them. If there are many, this finishes shortly after the response. Returns the deleted resource. Creating one with the same id restores its identity, for both past and future decisions.
+      description: Removes the agent from all teams, groups and lists. Their open conversations are requeued or stay assigned to them. Their contacts are redistributed if you set `to_agent` or `to_team`. If there are many, this finishes shortly after the response. Returns the deleted resource. Creating one with the same id restores its identity, for both past and future decisions.
       parameters:
         - name: id
           in: path
@@ -610,6 +610,16 @@ paths:
               - keep
               - all
               - none
+        - name: to_agent
+          in: query
+          description: The agent who gets the contacts, and their conversations as far as limits allow.
+          schema:
+            type: string
+        - name: to_team
+          in: query
+          description: The team whose members share the contacts, and their conversations as far as limits allow.
+          schema:
+            type: string
         - $ref: '#/components/parameters/Idempotency-Key'
         - $ref: '#/components/parameters/If-Match'
         - $ref: '#/components/parameters/If-None-Match'
@@ -709,6 +719,7 @@ paths:
 
             * `idempotency_key_reused`: Idempotency key reused.
             * `key_expired`: Idempotency key expired.
+            * `unknown_reference`: Referenced resource not found.
           headers:
             Rondo-Index:
               $ref: '#/components/headers/RondoIndex'
@@ -716,7 +727,7 @@ paths:
             application/problem+json:
               schema:
                 $ref: '#/components/schemas/Problem'
-          x-codes: [idempotency_key_reused, key_expired]
+          x-codes: [idempotency_key_reused, key_expired, unknown_reference]
         "429":
           $ref: '#/components/responses/TooBusy'
         "500":
@@ -1132,6 +1143,74 @@ paths:
           $ref: '#/components/responses/TooLarge'
         "415":
           $ref: '#/components/responses/NotJSON'
+        "429":
+          $ref: '#/components/responses/TooBusy'
+        "500":
+          $ref: '#/components/responses/Failed'
+        "503":
+          $ref: '#/components/responses/Unavailable'
+  /v1/agents/{id}/holdings:
+    get:
+      operationId: getHoldings
+      tags: [agents]
+      summary: List what an agent owns
+      description: Counts an agent's contacts, conversations and leads, and lists the settings that refer to the agent. It also works after the agent was deleted. To list the items, use `GET /v1/contacts?owner=` and `GET /v1/conversations?assignee=`.
+      parameters:
+        - name: id
+          in: path
+          description: The resource's id. Decision ids come from responses and look like `1042.0`.
+          schema:
+            type: string
+            minLength: 1
+            maxLength: 64
+            pattern: ^[A-Za-z0-9+.:@_-]+$
+          required: true
+        - $ref: '#/components/parameters/consistency'
+        - $ref: '#/components/parameters/max_stale'
+        - $ref: '#/components/parameters/min_index'
+        - $ref: '#/components/parameters/wait'
+        - $ref: '#/components/parameters/Rondo-Actor'
+      responses:
+        "200":
+          description: Success.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Holdings'
+              example:
+                agent: mallory
+                deleted: false
+                contacts: 0
+                conversations: 0
+                leads: 0
+                exact: true
+                redistributing: false
+                references:
+                  - kind: rule
+                    id: vip
+                    blocks_deletion: false
+        "400":
+          $ref: '#/components/responses/Invalid'
+        "401":
+          $ref: '#/components/responses/NotSignedIn'
+        "403":
+          $ref: '#/components/responses/NotPermitted'
+        "404":
+          description: |-
+            Not Found.
+
+            * `not_found`: Not found.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [not_found]
         "429":
           $ref: '#/components/responses/TooBusy'
         "500":
@@ -2588,6 +2667,135 @@ paths:
               schema:
                 $ref: '#/components/schemas/Problem'
           x-codes: [idempotency_key_reused, key_expired]
+        "429":
+          $ref: '#/components/responses/TooBusy'
+        "500":
+          $ref: '#/components/responses/Failed'
+        "503":
+          $ref: '#/components/responses/Unavailable'
+  /v1/agents/{id}/redistribute:
+    post:
+      operationId: redistributeAgent
+      tags: [agents]
+      summary: Redistribute an agent's work
+      description: Gives the agent's contacts to a colleague or shares them among a team. Each conversation then goes to its contact's owner, or is requeued if the owner is unavailable or at a limit. It also works after the agent was deleted. If there is much to move, this finishes after the response; see `redistributing` in `GET /v1/agents/{id}/holdings`.
+      parameters:
+        - name: id
+          in: path
+          description: The resource's id. Decision ids come from responses and look like `1042.0`.
+          schema:
+            type: string
+            minLength: 1
+            maxLength: 64
+            pattern: ^[A-Za-z0-9+.:@_-]+$
+          required: true
+        - $ref: '#/components/parameters/Idempotency-Key'
+        - $ref: '#/components/parameters/If-Match'
+        - $ref: '#/components/parameters/If-None-Match'
+        - $ref: '#/components/parameters/Rondo-Actor'
+      requestBody:
+        required: false
+        content:
+          application/json:
+            schema:
+              $ref: '#/components/schemas/RedistributeAgent'
+      responses:
+        "200":
+          description: Success.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+            Rondo-Outcome:
+              $ref: '#/components/headers/RondoOutcome'
+            Idempotency-Replayed:
+              $ref: '#/components/headers/IdempotencyReplayed'
+            Rondo-Events:
+              $ref: '#/components/headers/RondoEvents'
+            ETag:
+              $ref: '#/components/headers/ETag'
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Agent'
+        "400":
+          $ref: '#/components/responses/Invalid'
+        "401":
+          $ref: '#/components/responses/NotSignedIn'
+        "403":
+          description: |-
+            Forbidden.
+
+            * `not_permitted`: Permission denied.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [not_permitted]
+        "404":
+          description: |-
+            Not Found.
+
+            * `not_found`: Not found.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [not_found]
+        "408":
+          $ref: '#/components/responses/BodyIncomplete'
+        "409":
+          description: |-
+            Conflict.
+
+            * `upgrade_unfinished`: Upgrade not finished.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [upgrade_unfinished]
+        "412":
+          description: |-
+            Precondition Failed.
+
+            * `revision_mismatch`: Revision mismatch.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+            ETag:
+              $ref: '#/components/headers/ETag'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [revision_mismatch]
+        "413":
+          $ref: '#/components/responses/TooLarge'
+        "415":
+          $ref: '#/components/responses/NotJSON'
+        "422":
+          description: |-
+            Unprocessable Entity.
+
+            * `idempotency_key_reused`: Idempotency key reused.
+            * `key_expired`: Idempotency key expired.
+            * `unknown_reference`: Referenced resource not found.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [idempotency_key_reused, key_expired, unknown_reference]
         "429":
           $ref: '#/components/responses/TooBusy'
         "500":
@@ -6443,6 +6651,7 @@ paths:
                     skill: null
                   followers: []
                   kind: conversation
+                  keep_open: false
                   individual: false
                   snoozed_until: null
                   wake_on_message: true
@@ -6599,6 +6808,7 @@ paths:
                     skill: null
                   followers: []
                   kind: conversation
+                  keep_open: false
                   individual: false
                   snoozed_until: null
                   wake_on_message: true
@@ -6926,7 +7136,7 @@ paths:
             maxLength: 200
         - name: owner
           in: query
-          description: Only contacts owned by this agent. `none` matches contacts without an owner.
+          description: Only contacts owned by this agent, who may have been deleted. `none` matches contacts that have no owner or whose owner was deleted.
           schema:
             type: string
         - name: follower
@@ -7428,7 +7638,7 @@ paths:
       operationId: assignContact
       tags: [contacts]
       summary: Assign an owner by rotation
-      description: Creates a lead, which uses a team's rotation to find an owner for a contact that has no conversation. The lead waits in the team's queue if necessary. The agent who gets it becomes the owner, and the lead is closed.
+      description: Creates a lead, which uses a team's rotation to find an owner for a contact that has no conversation. The lead waits in the team's queue if necessary. The agent who gets it becomes the owner, and the lead is closed, or stays open until it is worked if `keep_open` is set.
       parameters:
         - name: id
           in: path
@@ -9142,6 +9352,7 @@ paths:
                     skill: null
                   followers: []
                   kind: conversation
+                  keep_open: false
                   individual: false
                   snoozed_until: null
                   wake_on_message: true
@@ -9472,6 +9683,7 @@ paths:
                       skill: null
                     followers: []
                     kind: conversation
+                    keep_open: false
                     individual: false
                     snoozed_until: null
                     wake_on_message: true
@@ -9778,6 +9990,7 @@ paths:
                   skill: null
                 followers: []
                 kind: conversation
+                keep_open: false
                 individual: false
                 snoozed_until: null
                 wake_on_message: true
@@ -9889,6 +10102,7 @@ paths:
                     skill: null
                   followers: []
                   kind: conversation
+                  keep_open: false
                   individual: false
                   snoozed_until: null
                   wake_on_message: true
@@ -10102,6 +10316,7 @@ paths:
                     skill: null
                   followers: []
                   kind: conversation
+                  keep_open: false
                   individual: true
                   snoozed_until: null
                   wake_on_message: true
@@ -10433,6 +10648,7 @@ paths:
                     skill: null
                   followers: []
                   kind: conversation
+                  keep_open: false
                   individual: false
                   snoozed_until: null
                   wake_on_message: true
@@ -10709,6 +10925,7 @@ paths:
                   followers:
                     - mallory
                   kind: conversation
+                  keep_open: false
                   individual: false
                   snoozed_until: "2026-11-28T09:00:00.000Z"
                   wake_on_message: true
@@ -11149,6 +11366,7 @@ paths:
                     skill: null
                   followers: []
                   kind: conversation
+                  keep_open: false
                   individual: false
                   snoozed_until: null
                   wake_on_message: true
@@ -11207,8 +11425,10 @@ paths:
           description: |-
             Conflict.
 
+            * `already_closed`: Already closed.
             * `inbox_removed`: Inbox was deleted.
             * `not_for_leads`: Not supported for leads.
+            * `not_workable`: Cannot be marked as worked.
           headers:
             Rondo-Index:
               $ref: '#/components/headers/RondoIndex'
@@ -11216,7 +11436,7 @@ paths:
             application/problem+json:
               schema:
                 $ref: '#/components/schemas/Problem'
-          x-codes: [inbox_removed, not_for_leads]
+          x-codes: [already_closed, inbox_removed, not_for_leads, not_workable]
         "413":
           $ref: '#/components/responses/TooLarge'
         "415":
@@ -11426,6 +11646,7 @@ paths:
                     skill: null
                   followers: []
                   kind: conversation
+                  keep_open: false
                   individual: false
                   snoozed_until: null
                   wake_on_message: true
@@ -11610,6 +11831,7 @@ paths:
                     skill: null
                   followers: []
                   kind: conversation
+                  keep_open: false
                   individual: false
                   snoozed_until: null
                   wake_on_message: true
@@ -11792,6 +12014,7 @@ paths:
                     skill: null
                   followers: []
                   kind: conversation
+                  keep_open: false
                   individual: false
                   snoozed_until: null
                   wake_on_message: true
@@ -11981,6 +12204,7 @@ paths:
                     skill: null
                   followers: []
                   kind: conversation
+                  keep_open: false
                   individual: false
                   snoozed_until: null
                   wake_on_message: true
@@ -12188,6 +12412,7 @@ paths:
                     skill: null
                   followers: []
                   kind: conversation
+                  keep_open: false
                   individual: false
                   snoozed_until: "2026-11-28T09:00:00.000Z"
                   wake_on_message: true
@@ -12828,6 +13053,7 @@ paths:
                     skill: null
                   followers: []
                   kind: conversation
+                  keep_open: false
                   individual: false
                   snoozed_until: "2026-11-28T09:00:00.000Z"
                   wake_on_message: true
@@ -13020,6 +13246,7 @@ paths:
                     skill: null
                   followers: []
                   kind: conversation
+                  keep_open: false
                   individual: false
                   snoozed_until: "2026-11-28T09:00:00.000Z"
                   wake_on_message: true
@@ -13212,6 +13439,7 @@ paths:
                     skill: null
                   followers: []
                   kind: conversation
+                  keep_open: false
                   individual: false
                   snoozed_until: null
                   wake_on_message: true
@@ -13425,6 +13653,7 @@ paths:
                     skill: null
                   followers: []
                   kind: conversation
+                  keep_open: false
                   individual: false
                   snoozed_until: null
                   wake_on_message: true
@@ -13522,6 +13751,119 @@ paths:
               schema:
                 $ref: '#/components/schemas/Problem'
           x-codes: [assignee_changed, conversation_closed, decided_by_person, decision_changed, team_changed, upgrade_unfinished]
+        "412":
+          description: |-
+            Precondition Failed.
+
+            * `revision_mismatch`: Revision mismatch.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+            ETag:
+              $ref: '#/components/headers/ETag'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [revision_mismatch]
+        "413":
+          $ref: '#/components/responses/TooLarge'
+        "415":
+          $ref: '#/components/responses/NotJSON'
+        "422":
+          description: |-
+            Unprocessable Entity.
+
+            * `idempotency_key_reused`: Idempotency key reused.
+            * `key_expired`: Idempotency key expired.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [idempotency_key_reused, key_expired]
+        "429":
+          $ref: '#/components/responses/TooBusy'
+        "500":
+          $ref: '#/components/responses/Failed'
+        "503":
+          $ref: '#/components/responses/Unavailable'
+  /v1/conversations/{id}/worked:
+    post:
+      operationId: workLead
+      tags: [conversations]
+      summary: Mark a lead as worked
+      description: Records the first response to an assigned lead that was opened with `keep_open`, and closes the lead. To discard a lead without a response, close it instead.
+      parameters:
+        - name: id
+          in: path
+          description: The resource's id. Decision ids come from responses and look like `1042.0`.
+          schema:
+            type: string
+            minLength: 1
+            maxLength: 128
+            pattern: ^[A-Za-z0-9+.:@_-]+$
+          required: true
+        - $ref: '#/components/parameters/Idempotency-Key'
+        - $ref: '#/components/parameters/If-Match'
+        - $ref: '#/components/parameters/If-None-Match'
+        - $ref: '#/components/parameters/Rondo-Actor'
+      responses:
+        "200":
+          description: Success.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+            Rondo-Outcome:
+              $ref: '#/components/headers/RondoOutcome'
+            Idempotency-Replayed:
+              $ref: '#/components/headers/IdempotencyReplayed'
+            Rondo-Events:
+              $ref: '#/components/headers/RondoEvents'
+            ETag:
+              $ref: '#/components/headers/ETag'
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/ConversationChange'
+        "400":
+          $ref: '#/components/responses/Invalid'
+        "401":
+          $ref: '#/components/responses/NotSignedIn'
+        "403":
+          $ref: '#/components/responses/NotPermitted'
+        "404":
+          description: |-
+            Not Found.
+
+            * `not_found`: Not found.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [not_found]
+        "408":
+          $ref: '#/components/responses/BodyIncomplete'
+        "409":
+          description: |-
+            Conflict.
+
+            * `already_closed`: Already closed.
+            * `not_workable`: Cannot be marked as worked.
+            * `upgrade_unfinished`: Upgrade not finished.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [already_closed, not_workable, upgrade_unfinished]
         "412":
           description: |-
             Precondition Failed.
@@ -13780,7 +14122,7 @@ paths:
       operationId: refundDecision
       tags: [decisions]
       summary: Refund a turn
-      description: Use this for spam and mistakes. The agent who used the turn goes first, once, at the next assignment they are eligible for within 24 hours. The conversation and other agents' turns do not change. A decision can be refunded once, within 24 hours.
+      description: Use this for spam and mistakes. The agent who used the turn goes first, once, at the next assignment they are eligible for within 30 days. The conversation and other agents' turns do not change. A decision can be refunded once, within 30 days, if the event history still has it. `conversation` is null if retention has deleted it.
       parameters:
         - name: id
           in: path
@@ -18487,6 +18829,7 @@ paths:
                       skill: null
                     followers: []
                     kind: conversation
+                    keep_open: false
                     individual: false
                     snoozed_until: null
                     wake_on_message: true
@@ -18864,7 +19207,7 @@ paths:
             minItems: 1
             items:
               type: string
-              enum: [term.begun, node.announced, agent.changed, agent.presence_changed, team.changed, inbox.changed, contact.changed, conversation.opened, message.received, conversation.assigned, conversation.unassigned, conversation.requeued, conversation.closed, conversation.reopened, queue.waiting, queue.alert, allowance.due, queue.resumed, members.joined, node.forgotten, group.changed, agent.presence_planned, agent.presence_plan_cancelled, conversation.returned, agent.removed, group.removed, team.removed, agent.released, team.member_removed, rotation.resorted, fallback.due, conversation.tagged, conversation.untagged, turn.refunded, conversation.snoozed, conversation.handed_off, conversation.priority_changed, conversation.transferred, conversation.read, message.sent, conversation.held_alert, decision.undone, contact.followed, contact.unfollowed, contact.merged, contact.erased, assignment.message_due, notifications.read, agent.preferences_changed, view.changed, view.removed, window.passed, schedule.changed, schedule.removed, schedule.opened, schedule.closed, shift.began, shift.ended, rule.changed, rule.removed, rule.published, rule.paused, rules.ordered, rule.waits, rule.ran, contact.qualified, criteria.changed, form.submitted, conversation.noted, conversation.moved, webhook.due, webhook.answered, rule.notified, offer.made, offer.accepted, offer.declined, offer.timed_out, offer.withdrawn, conversation.escalated, cluster.upgraded, turn.skip_planned, turn.skip_cancelled, access.started, access.stopped, token.changed, token.revoked, token.expired, agent.invited, agent.password_changed, agent.signed_in, agent.signed_out, outgoing.paused, outgoing.resumed, connector.changed, connector.removed, webhook.changed, webhook.removed, webhook.stopped, webhook.missed, conversation.service_level_met, conversation.service_level_breached, routing.baseline]
+              enum: [term.begun, node.announced, agent.changed, agent.presence_changed, team.changed, inbox.changed, contact.changed, conversation.opened, message.received, conversation.assigned, conversation.unassigned, conversation.requeued, conversation.closed, conversation.reopened, queue.waiting, queue.alert, allowance.due, queue.resumed, members.joined, node.forgotten, group.changed, agent.presence_planned, agent.presence_plan_cancelled, conversation.returned, agent.removed, group.removed, team.removed, agent.released, team.member_removed, rotation.resorted, fallback.due, conversation.tagged, conversation.untagged, turn.refunded, conversation.snoozed, conversation.handed_off, conversation.priority_changed, conversation.transferred, conversation.read, message.sent, conversation.held_alert, decision.undone, contact.followed, contact.unfollowed, contact.merged, contact.erased, assignment.message_due, notifications.read, agent.preferences_changed, view.changed, view.removed, window.passed, schedule.changed, schedule.removed, schedule.opened, schedule.closed, shift.began, shift.ended, rule.changed, rule.removed, rule.published, rule.paused, rules.ordered, rule.waits, rule.ran, contact.qualified, criteria.changed, form.submitted, conversation.noted, conversation.moved, webhook.due, webhook.answered, rule.notified, offer.made, offer.accepted, offer.declined, offer.timed_out, offer.withdrawn, conversation.escalated, cluster.upgraded, turn.skip_planned, turn.skip_cancelled, access.started, access.stopped, token.changed, token.revoked, token.expired, agent.invited, agent.password_changed, agent.signed_in, agent.signed_out, outgoing.paused, outgoing.resumed, connector.changed, connector.removed, webhook.changed, webhook.removed, webhook.stopped, webhook.missed, conversation.service_level_met, conversation.service_level_breached, routing.baseline, lead.worked, agent.redistributed]
           style: form
           explode: false
         - name: team
@@ -21597,6 +21940,14 @@ paths:
                     median_seconds: null
                     p95_seconds: null
                     longest_seconds: null
+                  speed_to_lead:
+                    count: 0
+                    ongoing: 0
+                    within: null
+                    mean_seconds: null
+                    median_seconds: null
+                    p95_seconds: null
+                    longest_seconds: null
                   service_level:
                     met: 0
                     breached: 0
@@ -21644,6 +21995,14 @@ paths:
                       median_seconds: null
                       p95_seconds: null
                       longest_seconds: null
+                    speed_to_lead:
+                      count: 0
+                      ongoing: 0
+                      within: null
+                      mean_seconds: null
+                      median_seconds: null
+                      p95_seconds: null
+                      longest_seconds: null
                     service_level:
                       met: 0
                       breached: 0
@@ -21684,6 +22043,14 @@ paths:
                       p95_seconds: null
                       longest_seconds: null
                     resolution:
+                      count: 0
+                      ongoing: 0
+                      within: null
+                      mean_seconds: null
+                      median_seconds: null
+                      p95_seconds: null
+                      longest_seconds: null
+                    speed_to_lead:
                       count: 0
                       ongoing: 0
                       within: null
@@ -21739,6 +22106,14 @@ paths:
                       median_seconds: null
                       p95_seconds: null
                       longest_seconds: null
+                    speed_to_lead:
+                      count: 0
+                      ongoing: 0
+                      within: null
+                      mean_seconds: null
+                      median_seconds: null
+                      p95_seconds: null
+                      longest_seconds: null
                     service_level:
                       met: 0
                       breached: 0
@@ -21780,6 +22155,14 @@ paths:
                       p95_seconds: null
                       longest_seconds: null
                     resolution:
+                      count: 0
+                      ongoing: 0
+                      within: null
+                      mean_seconds: null
+                      median_seconds: null
+                      p95_seconds: null
+                      longest_seconds: null
+                    speed_to_lead:
                       count: 0
                       ongoing: 0
                       within: null
@@ -21837,6 +22220,14 @@ paths:
                       p95_seconds: null
                       longest_seconds: null
                     resolution:
+                      count: 0
+                      ongoing: 0
+                      within: null
+                      mean_seconds: null
+                      median_seconds: null
+                      p95_seconds: null
+                      longest_seconds: null
+                    speed_to_lead:
                       count: 0
                       ongoing: 0
                       within: null
@@ -23085,7 +23476,7 @@ paths:
                     findings: []
                   - name: qualified-leads
                     title: Qualified Leads
-                    sentence: Assigns a contact to the team as a lead, by round robin, when the contact first meets the qualification criteria.
+                    sentence: Assigns a contact to the team as a lead, by round robin, when the contact first meets the qualification criteria. The lead stays open until it is worked.
                     needs:
                       - Qualification criteria.
                     parameters:
@@ -23098,7 +23489,7 @@ paths:
                     findings: []
                   - name: form-leads
                     title: Leads from a Form
-                    sentence: Assigns each contact who submits the form to the team as a lead, by round robin.
+                    sentence: Assigns each contact who submits the form to the team as a lead, by round robin. The lead stays open until it is worked.
                     needs:
                       - A web form that submits to an inbox.
                     parameters:
@@ -30882,7 +31273,7 @@ components:
     AgentWaiting:
       type: object
       description: The figures of one agent. A reply counts for the agent who wrote it, from when they got the conversation. A resolution counts for the assignee at the close.
-      required: [agent, name, came, first_reply, next_reply, resolution, service_level]
+      required: [agent, name, came, first_reply, next_reply, resolution, speed_to_lead, service_level]
       properties:
         agent:
           type: string
@@ -30899,6 +31290,8 @@ components:
         next_reply:
           $ref: '#/components/schemas/TookFigure'
         resolution:
+          $ref: '#/components/schemas/TookFigure'
+        speed_to_lead:
           $ref: '#/components/schemas/TookFigure'
         service_level:
           $ref: '#/components/schemas/LevelFigure'
@@ -30922,7 +31315,7 @@ components:
           description: The number of new messages.
     AssignContact:
       type: object
-      description: Finds an owner for a contact through a team's rotation, without a conversation. It creates a lead, which is queued, falls back, and can be claimed or assigned like a conversation. The assignee becomes the contact's owner, and the lead closes.
+      description: Finds an owner for a contact through a team's rotation, without a conversation. It creates a lead, which is queued, falls back, and can be claimed or assigned like a conversation. The assignee becomes the contact's owner, and the lead closes unless `keep_open` is set.
       additionalProperties: false
       required: [team]
       properties:
@@ -30936,6 +31329,10 @@ components:
           maxLength: 64
           pattern: ^[A-Za-z0-9+.:@_-]*$
           description: The id of the team whose rotation picks the owner.
+        keep_open:
+          type: boolean
+          nullable: true
+          description: If true, the lead stays open after it is assigned, until it is worked or closed. Capacity, escalations and the service level target then apply to it. The default is false.
     AssignConversation:
       type: object
       description: Assigns a conversation to an agent manually, replacing any current assignee. It does not use a turn.
@@ -31034,6 +31431,10 @@ components:
           type: string
           nullable: true
           description: 'With `team`: the id of a schedule. Only members who are on one of its shifts are eligible.'
+        keep_open:
+          type: boolean
+          nullable: true
+          description: If true, a lead that this step opens stays open after it is assigned, until it is worked or closed. Capacity, escalations and the service level target then apply to it. It has no effect on conversations. Not allowed with `nobody`.
         only_available:
           type: boolean
           nullable: true
@@ -32312,7 +32713,7 @@ components:
     Conversation:
       type: object
       description: A customer conversation or lead, the unit of assignment.
-      required: [id, inbox, contact, direction, status, team, assignee, opened_at, closed_at, replies_to, escalated, attributes, priority, tags, requires, followers, kind, individual, snoozed_until, wake_on_message, unread, last_inbound_at, last_outbound_at, first_reply_at, service_level, queue_position, estimated_wait_seconds, revision, assignment]
+      required: [id, inbox, contact, direction, status, team, assignee, opened_at, closed_at, replies_to, escalated, attributes, priority, tags, requires, followers, kind, keep_open, individual, snoozed_until, wake_on_message, unread, last_inbound_at, last_outbound_at, first_reply_at, service_level, queue_position, estimated_wait_seconds, revision, assignment]
       properties:
         id:
           type: string
@@ -32381,6 +32782,9 @@ components:
           type: string
           enum: [conversation, lead]
           description: '`conversation` or `lead`. A lead has no messages and exists to find an owner for its contact.'
+        keep_open:
+          type: boolean
+          description: Whether it is a lead that stays open after its assignment, until it is worked or closed.
         individual:
           type: boolean
           description: Whether a person assigned or unassigned this conversation individually. If so, a change of the contact's owner does not move it.
@@ -32411,7 +32815,7 @@ components:
           type: string
           format: date-time
           nullable: true
-          description: The time of the first reply to the customer.
+          description: The time of the first reply to the customer, or when a lead was worked.
         service_level:
           type: object
           allOf:
@@ -32637,7 +33041,7 @@ components:
     DayWaiting:
       type: object
       description: The waiting times for one day.
-      required: [date, came, leads, returning, waited, waiting, unassigned, unanswered, silent, pending, first_reply, next_reply, resolution, service_level]
+      required: [date, came, leads, returning, waited, waiting, unassigned, unanswered, silent, pending, first_reply, next_reply, resolution, speed_to_lead, service_level]
       properties:
         date:
           type: string
@@ -32682,6 +33086,8 @@ components:
           $ref: '#/components/schemas/TookFigure'
         resolution:
           $ref: '#/components/schemas/TookFigure'
+        speed_to_lead:
+          $ref: '#/components/schemas/TookFigure'
         service_level:
           $ref: '#/components/schemas/LevelFigure'
     Deadline:
@@ -32724,11 +33130,11 @@ components:
           nullable: true
         event:
           type: string
-          enum: [term.begun, node.announced, agent.changed, agent.presence_changed, team.changed, inbox.changed, contact.changed, conversation.opened, message.received, conversation.assigned, conversation.unassigned, conversation.requeued, conversation.closed, conversation.reopened, queue.waiting, queue.alert, allowance.due, queue.resumed, members.joined, node.forgotten, group.changed, agent.presence_planned, agent.presence_plan_cancelled, conversation.returned, agent.removed, group.removed, team.removed, agent.released, team.member_removed, rotation.resorted, fallback.due, conversation.tagged, conversation.untagged, turn.refunded, conversation.snoozed, conversation.handed_off, conversation.priority_changed, conversation.transferred, conversation.read, message.sent, conversation.held_alert, decision.undone, contact.followed, contact.unfollowed, contact.merged, contact.erased, assignment.message_due, notifications.read, agent.preferences_changed, view.changed, view.removed, window.passed, schedule.changed, schedule.removed, schedule.opened, schedule.closed, shift.began, shift.ended, rule.changed, rule.removed, rule.published, rule.paused, rules.ordered, rule.waits, rule.ran, contact.qualified, criteria.changed, form.submitted, conversation.noted, conversation.moved, webhook.due, webhook.answered, rule.notified, offer.made, offer.accepted, offer.declined, offer.timed_out, offer.withdrawn, conversation.escalated, cluster.upgraded, turn.skip_planned, turn.skip_cancelled, access.started, access.stopped, token.changed, token.revoked, token.expired, agent.invited, agent.password_changed, agent.signed_in, agent.signed_out, outgoing.paused, outgoing.resumed, connector.changed, connector.removed, webhook.changed, webhook.removed, webhook.stopped, webhook.missed, conversation.service_level_met, conversation.service_level_breached, routing.baseline]
+          enum: [term.begun, node.announced, agent.changed, agent.presence_changed, team.changed, inbox.changed, contact.changed, conversation.opened, message.received, conversation.assigned, conversation.unassigned, conversation.requeued, conversation.closed, conversation.reopened, queue.waiting, queue.alert, allowance.due, queue.resumed, members.joined, node.forgotten, group.changed, agent.presence_planned, agent.presence_plan_cancelled, conversation.returned, agent.removed, group.removed, team.removed, agent.released, team.member_removed, rotation.resorted, fallback.due, conversation.tagged, conversation.untagged, turn.refunded, conversation.snoozed, conversation.handed_off, conversation.priority_changed, conversation.transferred, conversation.read, message.sent, conversation.held_alert, decision.undone, contact.followed, contact.unfollowed, contact.merged, contact.erased, assignment.message_due, notifications.read, agent.preferences_changed, view.changed, view.removed, window.passed, schedule.changed, schedule.removed, schedule.opened, schedule.closed, shift.began, shift.ended, rule.changed, rule.removed, rule.published, rule.paused, rules.ordered, rule.waits, rule.ran, contact.qualified, criteria.changed, form.submitted, conversation.noted, conversation.moved, webhook.due, webhook.answered, rule.notified, offer.made, offer.accepted, offer.declined, offer.timed_out, offer.withdrawn, conversation.escalated, cluster.upgraded, turn.skip_planned, turn.skip_cancelled, access.started, access.stopped, token.changed, token.revoked, token.expired, agent.invited, agent.password_changed, agent.signed_in, agent.signed_out, outgoing.paused, outgoing.resumed, connector.changed, connector.removed, webhook.changed, webhook.removed, webhook.stopped, webhook.missed, conversation.service_level_met, conversation.service_level_breached, routing.baseline, lead.worked, agent.redistributed]
           description: The type of event.
         trigger:
           type: string
-          enum: [term.begun, node.announced, agent.changed, agent.presence_changed, team.changed, inbox.changed, contact.changed, conversation.opened, message.received, conversation.assigned, conversation.unassigned, conversation.requeued, conversation.closed, conversation.reopened, queue.waiting, queue.alert, allowance.due, queue.resumed, members.joined, node.forgotten, group.changed, agent.presence_planned, agent.presence_plan_cancelled, conversation.returned, agent.removed, group.removed, team.removed, agent.released, team.member_removed, rotation.resorted, fallback.due, conversation.tagged, conversation.untagged, turn.refunded, conversation.snoozed, conversation.handed_off, conversation.priority_changed, conversation.transferred, conversation.read, message.sent, conversation.held_alert, decision.undone, contact.followed, contact.unfollowed, contact.merged, contact.erased, assignment.message_due, notifications.read, agent.preferences_changed, view.changed, view.removed, window.passed, schedule.changed, schedule.removed, schedule.opened, schedule.closed, shift.began, shift.ended, rule.changed, rule.removed, rule.published, rule.paused, rules.ordered, rule.waits, rule.ran, contact.qualified, criteria.changed, form.submitted, conversation.noted, conversation.moved, webhook.due, webhook.answered, rule.notified, offer.made, offer.accepted, offer.declined, offer.timed_out, offer.withdrawn, conversation.escalated, cluster.upgraded, turn.skip_planned, turn.skip_cancelled, access.started, access.stopped, token.changed, token.revoked, token.expired, agent.invited, agent.password_changed, agent.signed_in, agent.signed_out, outgoing.paused, outgoing.resumed, connector.changed, connector.removed, webhook.changed, webhook.removed, webhook.stopped, webhook.missed, conversation.service_level_met, conversation.service_level_breached, routing.baseline]
+          enum: [term.begun, node.announced, agent.changed, agent.presence_changed, team.changed, inbox.changed, contact.changed, conversation.opened, message.received, conversation.assigned, conversation.unassigned, conversation.requeued, conversation.closed, conversation.reopened, queue.waiting, queue.alert, allowance.due, queue.resumed, members.joined, node.forgotten, group.changed, agent.presence_planned, agent.presence_plan_cancelled, conversation.returned, agent.removed, group.removed, team.removed, agent.released, team.member_removed, rotation.resorted, fallback.due, conversation.tagged, conversation.untagged, turn.refunded, conversation.snoozed, conversation.handed_off, conversation.priority_changed, conversation.transferred, conversation.read, message.sent, conversation.held_alert, decision.undone, contact.followed, contact.unfollowed, contact.merged, contact.erased, assignment.message_due, notifications.read, agent.preferences_changed, view.changed, view.removed, window.passed, schedule.changed, schedule.removed, schedule.opened, schedule.closed, shift.began, shift.ended, rule.changed, rule.removed, rule.published, rule.paused, rules.ordered, rule.waits, rule.ran, contact.qualified, criteria.changed, form.submitted, conversation.noted, conversation.moved, webhook.due, webhook.answered, rule.notified, offer.made, offer.accepted, offer.declined, offer.timed_out, offer.withdrawn, conversation.escalated, cluster.upgraded, turn.skip_planned, turn.skip_cancelled, access.started, access.stopped, token.changed, token.revoked, token.expired, agent.invited, agent.password_changed, agent.signed_in, agent.signed_out, outgoing.paused, outgoing.resumed, connector.changed, connector.removed, webhook.changed, webhook.removed, webhook.stopped, webhook.missed, conversation.service_level_met, conversation.service_level_breached, routing.baseline, lead.worked, agent.redistributed]
           description: What triggered the decision.
         kind:
           type: string
@@ -32821,7 +33227,7 @@ components:
           type: array
           items:
             type: string
-            enum: [assignee_absent, owner_absent, owner_no_access, last_assignee_absent, turn_refunded, returned, over_capacity, bot_absent, rule_gave_nobody, skip_in_vain, answered, reopened_it, writer_absent, deputy_instead, shared_ring, ticket_reopened]
+            enum: [assignee_absent, owner_absent, owner_no_access, last_assignee_absent, turn_refunded, returned, over_capacity, bot_absent, rule_gave_nobody, skip_in_vain, answered, reopened_it, writer_absent, deputy_instead, shared_ring, ticket_reopened, ownership_lost, became_owner]
           description: Additional facts about the decision.
         explanation:
           type: string
@@ -32859,7 +33265,7 @@ components:
           description: An optional reason for declining, shown in the event history. At most 200 characters. Do not include personal data about the customer.
     DeleteAgent:
       type: object
-      description: Removes an agent, including from all teams, groups and other lists. The agent's open conversations are requeued or stay assigned, as `conversations` specifies.
+      description: Removes an agent, including from all teams, groups and other lists. The agent's open conversations are requeued or stay assigned, as `conversations` specifies. The agent keeps their contacts unless `to_agent` or `to_team` redistributes them.
       additionalProperties: false
       properties:
         id:
@@ -32871,6 +33277,18 @@ components:
           enum: [requeue, keep, null]
           nullable: true
           description: 'What happens to the agent''s open conversations: `requeue` (the default) or `keep`. It can also be given as a query parameter.'
+        to_agent:
+          type: string
+          maxLength: 64
+          pattern: ^[A-Za-z0-9+.:@_-]*$
+          nullable: true
+          description: The id of the agent who gets the deleted agent's contacts, and their conversations as far as limits allow. It can also be given as a query parameter.
+        to_team:
+          type: string
+          maxLength: 64
+          pattern: ^[A-Za-z0-9+.:@_-]*$
+          nullable: true
+          description: Like `to_agent`, but the members of this team share the contacts evenly.
     DeleteContactOwner:
       type: object
       description: Removes a contact's owner. By default, the owner's conversations with the contact are requeued, except those that a person assigned individually.
@@ -33259,7 +33677,7 @@ components:
           description: The cluster that emitted the event.
         type:
           type: string
-          enum: [term.begun, node.announced, agent.changed, agent.presence_changed, team.changed, inbox.changed, contact.changed, conversation.opened, message.received, conversation.assigned, conversation.unassigned, conversation.requeued, conversation.closed, conversation.reopened, queue.waiting, queue.alert, allowance.due, queue.resumed, members.joined, node.forgotten, group.changed, agent.presence_planned, agent.presence_plan_cancelled, conversation.returned, agent.removed, group.removed, team.removed, agent.released, team.member_removed, rotation.resorted, fallback.due, conversation.tagged, conversation.untagged, turn.refunded, conversation.snoozed, conversation.handed_off, conversation.priority_changed, conversation.transferred, conversation.read, message.sent, conversation.held_alert, decision.undone, contact.followed, contact.unfollowed, contact.merged, contact.erased, assignment.message_due, notifications.read, agent.preferences_changed, view.changed, view.removed, window.passed, schedule.changed, schedule.removed, schedule.opened, schedule.closed, shift.began, shift.ended, rule.changed, rule.removed, rule.published, rule.paused, rules.ordered, rule.waits, rule.ran, contact.qualified, criteria.changed, form.submitted, conversation.noted, conversation.moved, webhook.due, webhook.answered, rule.notified, offer.made, offer.accepted, offer.declined, offer.timed_out, offer.withdrawn, conversation.escalated, cluster.upgraded, turn.skip_planned, turn.skip_cancelled, access.started, access.stopped, token.changed, token.revoked, token.expired, agent.invited, agent.password_changed, agent.signed_in, agent.signed_out, outgoing.paused, outgoing.resumed, connector.changed, connector.removed, webhook.changed, webhook.removed, webhook.stopped, webhook.missed, conversation.service_level_met, conversation.service_level_breached, routing.baseline]
+          enum: [term.begun, node.announced, agent.changed, agent.presence_changed, team.changed, inbox.changed, contact.changed, conversation.opened, message.received, conversation.assigned, conversation.unassigned, conversation.requeued, conversation.closed, conversation.reopened, queue.waiting, queue.alert, allowance.due, queue.resumed, members.joined, node.forgotten, group.changed, agent.presence_planned, agent.presence_plan_cancelled, conversation.returned, agent.removed, group.removed, team.removed, agent.released, team.member_removed, rotation.resorted, fallback.due, conversation.tagged, conversation.untagged, turn.refunded, conversation.snoozed, conversation.handed_off, conversation.priority_changed, conversation.transferred, conversation.read, message.sent, conversation.held_alert, decision.undone, contact.followed, contact.unfollowed, contact.merged, contact.erased, assignment.message_due, notifications.read, agent.preferences_changed, view.changed, view.removed, window.passed, schedule.changed, schedule.removed, schedule.opened, schedule.closed, shift.began, shift.ended, rule.changed, rule.removed, rule.published, rule.paused, rules.ordered, rule.waits, rule.ran, contact.qualified, criteria.changed, form.submitted, conversation.noted, conversation.moved, webhook.due, webhook.answered, rule.notified, offer.made, offer.accepted, offer.declined, offer.timed_out, offer.withdrawn, conversation.escalated, cluster.upgraded, turn.skip_planned, turn.skip_cancelled, access.started, access.stopped, token.changed, token.revoked, token.expired, agent.invited, agent.password_changed, agent.signed_in, agent.signed_out, outgoing.paused, outgoing.resumed, connector.changed, connector.removed, webhook.changed, webhook.removed, webhook.stopped, webhook.missed, conversation.service_level_met, conversation.service_level_breached, routing.baseline, lead.worked, agent.redistributed]
           description: The event type, such as `conversation.opened`.
         time:
           type: string
@@ -33375,7 +33793,7 @@ components:
           type: string
           format: date-time
           nullable: true
-          description: When a current or planned presence ends.
+          description: When a current or planned presence ends, or a refund expires.
         planned_by:
           type: string
           nullable: true
@@ -33922,6 +34340,40 @@ components:
           format: int64
           minimum: 0
           description: Increases with every change to the retention period.
+    Holdings:
+      type: object
+      description: What an agent owns, and the settings that refer to the agent.
+      required: [agent, deleted, contacts, conversations, leads, exact, redistributing, references]
+      properties:
+        agent:
+          type: string
+          description: The agent's id.
+        deleted:
+          type: boolean
+          description: Whether the agent was deleted.
+        contacts:
+          type: integer
+          format: int64
+          description: The number of contacts that the agent owns.
+        conversations:
+          type: integer
+          format: int64
+          description: The number of the agent's open, pending and snoozed conversations that you can see, without leads.
+        leads:
+          type: integer
+          format: int64
+          description: The number of the agent's open leads.
+        exact:
+          type: boolean
+          description: If false, counting stopped at 100,000 and the numbers are lower bounds.
+        redistributing:
+          type: boolean
+          description: Whether a redistribution is still under way.
+        references:
+          type: array
+          items:
+            $ref: '#/components/schemas/Reference'
+          description: The settings that refer to the agent.
     Holidays:
       type: object
       description: The result of a holiday import.
@@ -33982,7 +34434,7 @@ components:
     HourWaiting:
       type: object
       description: The waiting times for one hour of the week.
-      required: [day, hour, came, leads, returning, waited, waiting, unassigned, unanswered, silent, pending, first_reply, next_reply, resolution, service_level]
+      required: [day, hour, came, leads, returning, waited, waiting, unassigned, unanswered, silent, pending, first_reply, next_reply, resolution, speed_to_lead, service_level]
       properties:
         day:
           type: string
@@ -34031,6 +34483,8 @@ components:
         next_reply:
           $ref: '#/components/schemas/TookFigure'
         resolution:
+          $ref: '#/components/schemas/TookFigure'
+        speed_to_lead:
           $ref: '#/components/schemas/TookFigure'
         service_level:
           $ref: '#/components/schemas/LevelFigure'
@@ -34519,7 +34973,7 @@ components:
     InboxWaiting:
       type: object
       description: The waiting times for one inbox.
-      required: [inbox, came, leads, returning, waited, waiting, unassigned, unanswered, silent, pending, first_reply, next_reply, resolution, service_level]
+      required: [inbox, came, leads, returning, waited, waiting, unassigned, unanswered, silent, pending, first_reply, next_reply, resolution, speed_to_lead, service_level]
       properties:
         inbox:
           type: string
@@ -34563,6 +35017,8 @@ components:
         next_reply:
           $ref: '#/components/schemas/TookFigure'
         resolution:
+          $ref: '#/components/schemas/TookFigure'
+        speed_to_lead:
           $ref: '#/components/schemas/TookFigure'
         service_level:
           $ref: '#/components/schemas/LevelFigure'
@@ -36961,7 +37417,7 @@ components:
           minimum: 0
           maximum: 36500
           nullable: true
-          description: How long events, decisions and presence history are kept, from 7 to 36500 days. With null there is no retention period, and only the size limit of the history applies.
+          description: How long events, decisions and presence history are kept, from 7 to 36500 days. With null there is no retention period, and only the size limit of the history applies. A turn can be refunded only while its decision is kept, so fewer than 30 days shorten the refund period.
     PutInbox:
       type: object
       description: Creates or replaces an inbox.
@@ -37470,7 +37926,7 @@ components:
           description: The URL that events are sent to. Unless the webhook is disabled, its host must be listed in the nodes' `webhook_hosts` setting. Redirects are not followed.
         types:
           type: array
-          maxItems: 103
+          maxItems: 105
           items:
             type: string
           nullable: true
@@ -37653,9 +38109,51 @@ components:
           items:
             $ref: '#/components/schemas/Warning'
           description: Warnings about the change. Omitted if there are none.
+    RedistributeAgent:
+      type: object
+      description: Gives an agent's contacts to a colleague, or shares them evenly among a team, without using turns. Each of the agent's conversations then goes to its contact's owner if the owner is available and within their limits, and is requeued otherwise. The agent may already have been deleted. Set exactly one of `to_agent` and `to_team`.
+      additionalProperties: false
+      properties:
+        agent:
+          type: string
+          description: Taken from the path. Omit this field.
+          nullable: true
+        to_agent:
+          type: string
+          maxLength: 64
+          pattern: ^[A-Za-z0-9+.:@_-]*$
+          nullable: true
+          description: The id of the agent who gets all the contacts.
+        to_team:
+          type: string
+          minLength: 1
+          maxLength: 64
+          pattern: ^[A-Za-z0-9+.:@_-]*$
+          nullable: true
+          description: The id of the team whose members share the contacts, whatever their presence. Bots and agents who are not onboarded get none.
+        conversations:
+          type: string
+          enum: [requeue, keep, null]
+          nullable: true
+          description: 'What happens to the agent''s conversations: `requeue` (the default) passes them on, and `keep` leaves them assigned.'
+    Reference:
+      type: object
+      description: A setting that refers to an agent.
+      required: [kind, id, blocks_deletion]
+      properties:
+        kind:
+          type: string
+          enum: [rule, team_fallback, team_escalation, team_supervisor, inbox_default_assignee, inbox_bot, agent_deputy, token]
+          description: The setting. It determines whether `id` is that of a rule, team, inbox, agent or token.
+        id:
+          type: string
+          description: The id of the resource that has the setting.
+        blocks_deletion:
+          type: boolean
+          description: Whether you must change the setting before you can delete the agent.
     RefundDecision:
       type: object
-      description: Refunds the turn that a decision used, for example because the conversation was spam. The agent goes first, once, for the next conversation they are eligible for within 24 hours. The conversation is unchanged. A turn can be refunded once, within 24 hours of the decision.
+      description: Refunds the turn that a decision used, for example because the conversation was spam. The agent goes first, once, for the next conversation they are eligible for within 30 days. The conversation is unchanged. A turn can be refunded once, within 30 days of the decision.
       additionalProperties: false
       properties:
         decision:
@@ -38264,7 +38762,10 @@ components:
           description: The `seq` that orders it among queued conversations of equal priority.
         lead:
           type: boolean
-          description: Whether it is a lead, which counts towards no limit.
+          description: Whether it is a lead, which counts towards no capacity unless `keep_open` is set.
+        keep_open:
+          type: boolean
+          description: Whether it is a lead that stays open until it is worked.
         replies_to_inbox:
           type: string
           description: The inbox whose lists and ring apply instead of its own.
@@ -38659,7 +39160,7 @@ components:
         because:
           type: string
           nullable: true
-          enum: [term.begun, node.announced, agent.changed, agent.presence_changed, team.changed, inbox.changed, contact.changed, conversation.opened, message.received, conversation.assigned, conversation.unassigned, conversation.requeued, conversation.closed, conversation.reopened, queue.waiting, queue.alert, allowance.due, queue.resumed, members.joined, node.forgotten, group.changed, agent.presence_planned, agent.presence_plan_cancelled, conversation.returned, agent.removed, group.removed, team.removed, agent.released, team.member_removed, rotation.resorted, fallback.due, conversation.tagged, conversation.untagged, turn.refunded, conversation.snoozed, conversation.handed_off, conversation.priority_changed, conversation.transferred, conversation.read, message.sent, conversation.held_alert, decision.undone, contact.followed, contact.unfollowed, contact.merged, contact.erased, assignment.message_due, notifications.read, agent.preferences_changed, view.changed, view.removed, window.passed, schedule.changed, schedule.removed, schedule.opened, schedule.closed, shift.began, shift.ended, rule.changed, rule.removed, rule.published, rule.paused, rules.ordered, rule.waits, rule.ran, contact.qualified, criteria.changed, form.submitted, conversation.noted, conversation.moved, webhook.due, webhook.answered, rule.notified, offer.made, offer.accepted, offer.declined, offer.timed_out, offer.withdrawn, conversation.escalated, cluster.upgraded, turn.skip_planned, turn.skip_cancelled, access.started, access.stopped, token.changed, token.revoked, token.expired, agent.invited, agent.password_changed, agent.signed_in, agent.signed_out, outgoing.paused, outgoing.resumed, connector.changed, connector.removed, webhook.changed, webhook.removed, webhook.stopped, webhook.missed, conversation.service_level_met, conversation.service_level_breached, routing.baseline, null]
+          enum: [term.begun, node.announced, agent.changed, agent.presence_changed, team.changed, inbox.changed, contact.changed, conversation.opened, message.received, conversation.assigned, conversation.unassigned, conversation.requeued, conversation.closed, conversation.reopened, queue.waiting, queue.alert, allowance.due, queue.resumed, members.joined, node.forgotten, group.changed, agent.presence_planned, agent.presence_plan_cancelled, conversation.returned, agent.removed, group.removed, team.removed, agent.released, team.member_removed, rotation.resorted, fallback.due, conversation.tagged, conversation.untagged, turn.refunded, conversation.snoozed, conversation.handed_off, conversation.priority_changed, conversation.transferred, conversation.read, message.sent, conversation.held_alert, decision.undone, contact.followed, contact.unfollowed, contact.merged, contact.erased, assignment.message_due, notifications.read, agent.preferences_changed, view.changed, view.removed, window.passed, schedule.changed, schedule.removed, schedule.opened, schedule.closed, shift.began, shift.ended, rule.changed, rule.removed, rule.published, rule.paused, rules.ordered, rule.waits, rule.ran, contact.qualified, criteria.changed, form.submitted, conversation.noted, conversation.moved, webhook.due, webhook.answered, rule.notified, offer.made, offer.accepted, offer.declined, offer.timed_out, offer.withdrawn, conversation.escalated, cluster.upgraded, turn.skip_planned, turn.skip_cancelled, access.started, access.stopped, token.changed, token.revoked, token.expired, agent.invited, agent.password_changed, agent.signed_in, agent.signed_out, outgoing.paused, outgoing.resumed, connector.changed, connector.removed, webhook.changed, webhook.removed, webhook.stopped, webhook.missed, conversation.service_level_met, conversation.service_level_breached, routing.baseline, lead.worked, agent.redistributed, null]
           description: The id of the event that triggered the run.
         actor:
           type: string
@@ -39469,7 +39970,7 @@ components:
           description: When the event happened, in cluster time.
         event:
           type: string
-          enum: [term.begun, node.announced, agent.changed, agent.presence_changed, team.changed, inbox.changed, contact.changed, conversation.opened, message.received, conversation.assigned, conversation.unassigned, conversation.requeued, conversation.closed, conversation.reopened, queue.waiting, queue.alert, allowance.due, queue.resumed, members.joined, node.forgotten, group.changed, agent.presence_planned, agent.presence_plan_cancelled, conversation.returned, agent.removed, group.removed, team.removed, agent.released, team.member_removed, rotation.resorted, fallback.due, conversation.tagged, conversation.untagged, turn.refunded, conversation.snoozed, conversation.handed_off, conversation.priority_changed, conversation.transferred, conversation.read, message.sent, conversation.held_alert, decision.undone, contact.followed, contact.unfollowed, contact.merged, contact.erased, assignment.message_due, notifications.read, agent.preferences_changed, view.changed, view.removed, window.passed, schedule.changed, schedule.removed, schedule.opened, schedule.closed, shift.began, shift.ended, rule.changed, rule.removed, rule.published, rule.paused, rules.ordered, rule.waits, rule.ran, contact.qualified, criteria.changed, form.submitted, conversation.noted, conversation.moved, webhook.due, webhook.answered, rule.notified, offer.made, offer.accepted, offer.declined, offer.timed_out, offer.withdrawn, conversation.escalated, cluster.upgraded, turn.skip_planned, turn.skip_cancelled, access.started, access.stopped, token.changed, token.revoked, token.expired, agent.invited, agent.password_changed, agent.signed_in, agent.signed_out, outgoing.paused, outgoing.resumed, connector.changed, connector.removed, webhook.changed, webhook.removed, webhook.stopped, webhook.missed, conversation.service_level_met, conversation.service_level_breached, routing.baseline]
+          enum: [term.begun, node.announced, agent.changed, agent.presence_changed, team.changed, inbox.changed, contact.changed, conversation.opened, message.received, conversation.assigned, conversation.unassigned, conversation.requeued, conversation.closed, conversation.reopened, queue.waiting, queue.alert, allowance.due, queue.resumed, members.joined, node.forgotten, group.changed, agent.presence_planned, agent.presence_plan_cancelled, conversation.returned, agent.removed, group.removed, team.removed, agent.released, team.member_removed, rotation.resorted, fallback.due, conversation.tagged, conversation.untagged, turn.refunded, conversation.snoozed, conversation.handed_off, conversation.priority_changed, conversation.transferred, conversation.read, message.sent, conversation.held_alert, decision.undone, contact.followed, contact.unfollowed, contact.merged, contact.erased, assignment.message_due, notifications.read, agent.preferences_changed, view.changed, view.removed, window.passed, schedule.changed, schedule.removed, schedule.opened, schedule.closed, shift.began, shift.ended, rule.changed, rule.removed, rule.published, rule.paused, rules.ordered, rule.waits, rule.ran, contact.qualified, criteria.changed, form.submitted, conversation.noted, conversation.moved, webhook.due, webhook.answered, rule.notified, offer.made, offer.accepted, offer.declined, offer.timed_out, offer.withdrawn, conversation.escalated, cluster.upgraded, turn.skip_planned, turn.skip_cancelled, access.started, access.stopped, token.changed, token.revoked, token.expired, agent.invited, agent.password_changed, agent.signed_in, agent.signed_out, outgoing.paused, outgoing.resumed, connector.changed, connector.removed, webhook.changed, webhook.removed, webhook.stopped, webhook.missed, conversation.service_level_met, conversation.service_level_breached, routing.baseline, lead.worked, agent.redistributed]
           description: The event type, as in `/v1/events`.
         actor:
           type: string
@@ -39536,7 +40037,7 @@ components:
           description: The text of a comment.
     SubmitForm:
       type: object
-      description: Records a form submission in an inbox. The contact with the sender's address is updated, or a new one is created. Omitted values, and whether the contact is known, are unchanged. Rules determine what happens next.
+      description: Records a form submission in an inbox. The contact with the sender's address is updated, or a new one is created. Omitted values, and whether the contact is known, are unchanged. Rules determine what happens next. They can open a lead, and never change the contact's conversations.
       additionalProperties: false
       required: [id, form]
       properties:
@@ -39642,7 +40143,7 @@ components:
           description: The actor who took it.
         event:
           type: string
-          enum: [term.begun, node.announced, agent.changed, agent.presence_changed, team.changed, inbox.changed, contact.changed, conversation.opened, message.received, conversation.assigned, conversation.unassigned, conversation.requeued, conversation.closed, conversation.reopened, queue.waiting, queue.alert, allowance.due, queue.resumed, members.joined, node.forgotten, group.changed, agent.presence_planned, agent.presence_plan_cancelled, conversation.returned, agent.removed, group.removed, team.removed, agent.released, team.member_removed, rotation.resorted, fallback.due, conversation.tagged, conversation.untagged, turn.refunded, conversation.snoozed, conversation.handed_off, conversation.priority_changed, conversation.transferred, conversation.read, message.sent, conversation.held_alert, decision.undone, contact.followed, contact.unfollowed, contact.merged, contact.erased, assignment.message_due, notifications.read, agent.preferences_changed, view.changed, view.removed, window.passed, schedule.changed, schedule.removed, schedule.opened, schedule.closed, shift.began, shift.ended, rule.changed, rule.removed, rule.published, rule.paused, rules.ordered, rule.waits, rule.ran, contact.qualified, criteria.changed, form.submitted, conversation.noted, conversation.moved, webhook.due, webhook.answered, rule.notified, offer.made, offer.accepted, offer.declined, offer.timed_out, offer.withdrawn, conversation.escalated, cluster.upgraded, turn.skip_planned, turn.skip_cancelled, access.started, access.stopped, token.changed, token.revoked, token.expired, agent.invited, agent.password_changed, agent.signed_in, agent.signed_out, outgoing.paused, outgoing.resumed, connector.changed, connector.removed, webhook.changed, webhook.removed, webhook.stopped, webhook.missed, conversation.service_level_met, conversation.service_level_breached, routing.baseline]
+          enum: [term.begun, node.announced, agent.changed, agent.presence_changed, team.changed, inbox.changed, contact.changed, conversation.opened, message.received, conversation.assigned, conversation.unassigned, conversation.requeued, conversation.closed, conversation.reopened, queue.waiting, queue.alert, allowance.due, queue.resumed, members.joined, node.forgotten, group.changed, agent.presence_planned, agent.presence_plan_cancelled, conversation.returned, agent.removed, group.removed, team.removed, agent.released, team.member_removed, rotation.resorted, fallback.due, conversation.tagged, conversation.untagged, turn.refunded, conversation.snoozed, conversation.handed_off, conversation.priority_changed, conversation.transferred, conversation.read, message.sent, conversation.held_alert, decision.undone, contact.followed, contact.unfollowed, contact.merged, contact.erased, assignment.message_due, notifications.read, agent.preferences_changed, view.changed, view.removed, window.passed, schedule.changed, schedule.removed, schedule.opened, schedule.closed, shift.began, shift.ended, rule.changed, rule.removed, rule.published, rule.paused, rules.ordered, rule.waits, rule.ran, contact.qualified, criteria.changed, form.submitted, conversation.noted, conversation.moved, webhook.due, webhook.answered, rule.notified, offer.made, offer.accepted, offer.declined, offer.timed_out, offer.withdrawn, conversation.escalated, cluster.upgraded, turn.skip_planned, turn.skip_cancelled, access.started, access.stopped, token.changed, token.revoked, token.expired, agent.invited, agent.password_changed, agent.signed_in, agent.signed_out, outgoing.paused, outgoing.resumed, connector.changed, connector.removed, webhook.changed, webhook.removed, webhook.stopped, webhook.missed, conversation.service_level_met, conversation.service_level_breached, routing.baseline, lead.worked, agent.redistributed]
           description: The event type.
         assignee:
           type: string
@@ -40013,7 +40514,7 @@ components:
     TeamWaiting:
       type: object
       description: The waiting times for one team.
-      required: [team, came, leads, returning, waited, waiting, unassigned, unanswered, silent, pending, first_reply, next_reply, resolution, service_level]
+      required: [team, came, leads, returning, waited, waiting, unassigned, unanswered, silent, pending, first_reply, next_reply, resolution, speed_to_lead, service_level]
       properties:
         team:
           type: string
@@ -40058,6 +40559,8 @@ components:
         next_reply:
           $ref: '#/components/schemas/TookFigure'
         resolution:
+          $ref: '#/components/schemas/TookFigure'
+        speed_to_lead:
           $ref: '#/components/schemas/TookFigure'
         service_level:
           $ref: '#/components/schemas/LevelFigure'
@@ -40774,7 +41277,7 @@ components:
     WaitingFigures:
       type: object
       description: The counts and waiting times of customers' requests. A request is an inbound conversation, a lead, the reply to an outbound conversation, or a message that reopens a closed conversation.
-      required: [came, leads, returning, waited, waiting, unassigned, unanswered, silent, pending, first_reply, next_reply, resolution, service_level]
+      required: [came, leads, returning, waited, waiting, unassigned, unanswered, silent, pending, first_reply, next_reply, resolution, speed_to_lead, service_level]
       properties:
         came:
           type: integer
@@ -40815,6 +41318,8 @@ components:
         next_reply:
           $ref: '#/components/schemas/TookFigure'
         resolution:
+          $ref: '#/components/schemas/TookFigure'
+        speed_to_lead:
           $ref: '#/components/schemas/TookFigure'
         service_level:
           $ref: '#/components/schemas/LevelFigure'
@@ -41039,7 +41544,7 @@ components:
           description: The URL that events are sent to. Unless the webhook is disabled, its host must be listed in the nodes' `webhook_hosts` setting. Redirects are not followed.
         types:
           type: array
-          maxItems: 103
+          maxItems: 105
           items:
             type: string
           nullable: true

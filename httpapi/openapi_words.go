@@ -51,6 +51,7 @@ var vocabulary = map[string][]string{
 	"httpapi.doneEscalationView.when":           wordsOf(fsm.EscalationWhen.String),
 	"httpapi.escalationView.do":                 wordsOf(fsm.EscalationDo.String),
 	"httpapi.escalationView.when":               wordsOf(fsm.EscalationWhen.String),
+	"httpapi.referenceView.kind":                referenceKinds,
 	"httpapi.routingView.status":                wordsOf(fsm.ConversationStatus.String),
 	"httpapi.routingView.state":                 wordsOf(fsm.AssignmentState.String),
 	"httpapi.inboxRouting.mode":                 wordsOf(fsm.Mode.String),

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/input/ruletemplate"
 )
 
 var presetRoutes = []route{
@@ -133,6 +134,9 @@ func getPreset(a *api, c *call) (answer, error) {
 	}
 	view.Changes = []plannedChange{}
 	for _, thing := range things {
+		if v.Semantics < ruletemplate.KeepOpenSince {
+			ruletemplate.WithoutKeepOpen(thing.Doc)
+		}
 		view.Changes = append(view.Changes, thing.changes(v)...)
 	}
 	return show(v, view)

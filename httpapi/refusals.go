@@ -53,6 +53,7 @@ var refusals = map[fsm.Reason]refusal{
 	fsm.BlockedContact:     {http.StatusConflict, "Contact is blocked", 0},
 	fsm.AtCapacity:         {http.StatusConflict, "Agent is at capacity", 0},
 	fsm.NotForLeads:        {http.StatusConflict, "Not supported for leads", 0},
+	fsm.NotWorkable:        {http.StatusConflict, "Cannot be marked as worked", 0},
 	fsm.InAnotherTeam:      {http.StatusConflict, "Team has changed", 0},
 	fsm.DecisionChanged:    {http.StatusConflict, "Decision has changed", 0},
 	fsm.DecidedByPerson:    {http.StatusConflict, "Decided by a person", 0},

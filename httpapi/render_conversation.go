@@ -45,6 +45,8 @@ type conversationContent struct {
 // conversationLife is a conversation's kind and message activity.
 type conversationLife struct {
 	Kind string `json:"kind"` // `conversation` or `lead`. A lead has no messages and exists to find an owner for its contact.
+	// Whether it is a lead that stays open after its assignment, until it is worked or closed.
+	KeepOpen bool `json:"keep_open"`
 	// Whether a person assigned or unassigned this conversation individually. If so, a change of
 	// the contact's owner does not move it.
 	Individual   bool   `json:"individual"`
@@ -54,7 +56,7 @@ type conversationLife struct {
 	Unread         uint32 `json:"unread"`           // The number of customer messages since the conversation was last read or answered.
 	LastInboundAt  moment `json:"last_inbound_at"`  // The time of the latest message from the customer.
 	LastOutboundAt moment `json:"last_outbound_at"` // The time of the latest message to the customer.
-	FirstReplyAt   moment `json:"first_reply_at"`   // The time of the first reply to the customer.
+	FirstReplyAt   moment `json:"first_reply_at"`   // The time of the first reply to the customer, or when a lead was worked.
 }
 
 // Values of a conversation's kind.
@@ -68,7 +70,7 @@ func viewLife(row fsm.Conversation) conversationLife {
 	if row.Lead {
 		kind = kindLead
 	}
-	return conversationLife{Kind: kind, Individual: row.Assignment.Individual, SnoozedUntil: momentOf(row.UntilMs), WakeOnMessage: !row.SleepsOn, Unread: row.Talk.Unread, LastInboundAt: momentOf(row.Talk.InboundMs),
+	return conversationLife{Kind: kind, KeepOpen: row.KeepOpen, Individual: row.Assignment.Individual, SnoozedUntil: momentOf(row.UntilMs), WakeOnMessage: !row.SleepsOn, Unread: row.Talk.Unread, LastInboundAt: momentOf(row.Talk.InboundMs),
 		LastOutboundAt: momentOf(row.Talk.OutboundMs), FirstReplyAt: momentOf(row.Talk.FirstReplyMs)}
 }
 

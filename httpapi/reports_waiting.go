@@ -58,9 +58,10 @@ type waitingFigures struct {
 
 // replyFigures are the figures that also apply to a single agent.
 type replyFigures struct {
-	FirstReply tookFigure  `json:"first_reply"` // The time to the first reply, excluding bots. A lead is answered by its assignment.
-	NextReply  tookFigure  `json:"next_reply"`  // The time from each later customer message to its reply.
-	Resolution tookFigure  `json:"resolution"`  // The time to closing, excluding leads.
+	FirstReply tookFigure  `json:"first_reply"`   // The time to the first reply, excluding bots. Leads count as in `speed_to_lead`.
+	NextReply  tookFigure  `json:"next_reply"`    // The time from each later customer message to its reply.
+	Resolution tookFigure  `json:"resolution"`    // The time to closing, excluding leads.
+	ToLead     tookFigure  `json:"speed_to_lead"` // The time until a lead was worked or, without `keep_open`, assigned.
 	Level      levelFigure `json:"service_level"`
 }
 
@@ -211,7 +212,7 @@ func (w waitingViewer) figures(f report.Figures) waitingFigures {
 }
 
 func (w waitingViewer) replies(f report.Figures) replyFigures {
-	return replyFigures{w.took(f.Replied), w.took(f.RepliedLater), w.took(f.Resolved), viewLevel(f.Level)}
+	return replyFigures{w.took(f.Replied), w.took(f.RepliedLater), w.took(f.Resolved), w.took(f.ToLead), viewLevel(f.Level)}
 }
 
 func (w waitingViewer) took(s report.Span) tookFigure {

@@ -121,6 +121,9 @@ func getTemplate(a *api, c *call) (answer, error) {
 		}
 		return answer{}, invalid(list[:min(len(list), maxFieldErrors)]...)
 	}
+	if v.Semantics < ruletemplate.KeepOpenSince {
+		ruletemplate.WithoutKeepOpen(filled.Document)
+	}
 	view.Rule = filled.Document
 	view.Findings = viewFindings(rulelint.Rule(v, fsm.RuleID(""), filled.RuleBody, worldOf(a, v)))
 	return show(v, view)

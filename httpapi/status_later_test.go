@@ -24,6 +24,7 @@ func init() {
 		statusRow{409, "conversation_pending", "POST", "/v1/conversations/h1/snooze", `{"until":"2026-12-01T00:00:00Z"}`, nil, "h1"},
 		statusRow{200, "", "POST", "/v1/conversations/h1/handoff", "", nil, `"status":"open"`},
 		statusRow{409, "not_pending", "POST", "/v1/conversations/h1/handoff", "", nil, "h1"},
+		statusRow{409, "not_workable", "POST", "/v1/conversations/h1/worked", "", nil, "not a lead"},
 		statusRow{409, "team_changed", "PUT", "/v1/conversations/h1/team", `{"team":"empty","if_team":"empty"}`, nil, `"decision":"`},
 		statusRow{409, "decision_changed", "PUT", "/v1/conversations/h1/team", `{"team":"empty","if_decision":"1.0"}`, nil, `"decision":"`},
 		statusRow{200, "", "PUT", "/v1/conversations/h1/assignee", `{"agent":"b"}`, a, `"assignee":"b"`},

@@ -167,7 +167,7 @@ func (r *resolver) agents(field string, values []string, nobody bool) (fsm.AnyOf
 		case filter.None:
 			return 0, true
 		}
-		row, ok := r.v.Agents.ByID(fsm.AgentID(id))
+		row, ok := fsm.EverAgent(r.v, fsm.AgentID(id)) // a deleted agent can still have conversations
 		return row.Handle, ok
 	})
 }

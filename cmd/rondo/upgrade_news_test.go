@@ -42,6 +42,7 @@ var novelties = []novelty{
 	{7, storeAPollCursor},
 	{7, setAServiceLevel},
 	{7, sendThroughChannels},
+	{8, workALead},
 }
 
 const tooEarly = `{"code":"upgrade_unfinished"}`
@@ -183,6 +184,25 @@ func raiseTheLimits(t *testing.T, hosts []*host, status int) {
 		return
 	}
 	put.want(t, okOrCreated(put), `{"idempotency_keys":20000000}`)
+}
+
+// workALead also redistributes the contact that the lead's assignee has gained.
+func workALead(t *testing.T, hosts []*host, status int) {
+	t.Helper()
+	n := hosts[0]
+	n.do(t, http.MethodPut, "/v1/agents/successor", `{"name":"Successor"}`)
+	n.do(t, http.MethodPut, "/v1/contacts/prospect", `{"name":"Prospect"}`)
+	const redistribute, to = "/v1/agents/news/redistribute", `{"to_agent":"successor"}`
+	if status != http.StatusOK {
+		n.do(t, http.MethodPost, "/v1/contacts/prospect/assign", `{"team":"news","keep_open":true}`).want(t, status, tooEarly)
+		n.do(t, http.MethodPost, "/v1/conversations/prospect-lead/worked", "").want(t, status, tooEarly)
+		n.do(t, http.MethodPost, redistribute, to).want(t, status, tooEarly)
+		return
+	}
+	proposeAsNode(t, hosts, fsm.AssignContact{Contact: "prospect", Team: "news", KeepOpen: true, MintedID: "prospect-lead"},
+		fsm.AssignConversation{Conversation: "prospect-lead", Agent: "news"})
+	n.do(t, http.MethodPost, "/v1/conversations/prospect-lead/worked", "").want(t, status, `{"conversation":{"status":"closed"}}`)
+	n.do(t, http.MethodPost, redistribute, to).want(t, status, `{"id":"news"}`)
 }
 
 func skipATurn(t *testing.T, hosts []*host, status int) {

@@ -430,4 +430,12 @@ var sentences = []Listed{
 	419: {Text: "there is no join token %q"},
 	420: {Text: "%d is out of range; it must be from %d to %d, or omitted for the default"},
 	421: {Text: "idempotency key limit reached (%d keys), so new messages are rejected, and so are later lines of their batch; retry after older keys have expired, or raise the limit with rondo cluster limits"},
+	422: {Text: "%q is a lead, which cannot be snoozed, reopened, moved to an inbox or sent customer messages; use a conversation with its contact instead"},
+	423: {Text: "agent %q cannot take over; choose another agent who is onboarded and is not a bot"},
+	424: {Text: "conversation %q is not a lead; reply to it or close it instead"},
+	425: {Text: "decision %s was made at %s; a turn can only be refunded within 30 days"},
+	426: {Text: "lead %q has no assignee; claim it, assign it or accept its offer first"},
+	427: {Text: "specify only one of to_team and to_agent"},
+	428: {Text: "specify who gets the contacts: to_team or to_agent"},
+	429: {Text: "team %q has no other onboarded member who is not a bot; add one, or choose another team"},
 }

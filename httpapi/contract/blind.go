@@ -26,6 +26,7 @@ var blindnesses = []blindness{
 	{`.*`, `duplicate_field|trailing|encoding`, "a schema describes values, not their encoding"},
 	{`.*`, `differs`, "the path and the body are validated separately"},
 	{`^/contact$`, `required|unexpected`, "either contact or from is required; expressing that would generate union types"},
+	{`^/to_(team|agent)$`, `required|ambiguous|no_successor|characters|too_long`, "exactly one is required, it depends on the state, and it can come from the query"},
 	{`^/assignment/team$`, `required`, "depends on the mode"},
 	{`^/rotation/fallback/agent$`, `required|unexpected`, "depends on the fallback's target"},
 	{`^/channel/kind$`, `required`, "depends on the address"},

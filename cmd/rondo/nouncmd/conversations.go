@@ -90,6 +90,7 @@ var conversationActions = []action{
 	sendAction,
 	{use: "unassign CONVERSATION", short: "Unassign a conversation and put it on hold", args: []string{"conversations"}, call: "DELETE /v1/conversations/{0}/assignee", show: showAction},
 	{use: "requeue CONVERSATION", short: "Return a conversation to its team's queue", args: []string{"conversations"}, call: "POST /v1/conversations/{0}/requeue", show: showAction, waits: true},
+	{use: "worked LEAD", short: "Mark a lead as worked, which closes it", args: []string{"conversations"}, call: "POST /v1/conversations/{0}/worked", show: showAction},
 	{use: "close CONVERSATION", short: "Close a conversation", args: []string{"conversations"}, call: "POST /v1/conversations/{0}/close", show: showAction},
 	{use: "reopen CONVERSATION", short: "Reopen a conversation", args: []string{"conversations"}, call: "POST /v1/conversations/{0}/reopen", show: showAction, waits: true},
 	{use: "tag CONVERSATION TAG", short: "Add a tag to a conversation (see also: tag remove)", args: []string{"conversations", ""}, call: "PUT /v1/conversations/{0}/tags/{1}", show: showAction},

@@ -53,3 +53,36 @@ func TestDeleteAgentAsks(t *testing.T) {
 		}
 	}
 }
+
+func TestDeleteAgentOffersToRedistribute(t *testing.T) {
+	deleted := ""
+	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.Method == http.MethodDelete {
+			deleted = r.URL.RawQuery
+		}
+		_, _ = io.WriteString(w, `{"id":"ana","agent":"ana","count":1,"exact":true,"contacts":12,"references":[{"kind":"rule","id":"vip"}]}`)
+	}))
+	defer s.Close()
+	for types, want := range map[string]string{
+		"team:sales\nr\n": "conversations=requeue&to_team=sales",
+		"agent:ben\nk\n":  "conversations=keep&to_agent=ben",
+		"\nr\n":           "conversations=requeue",
+		"sales\nr\n":      "",
+		"team:sales\n\n":  "",
+	} {
+		deleted = ""
+		o := cli.New([]string{s.URL})
+		root := &cobra.Command{Use: "rondo", SilenceErrors: true, SilenceUsage: true}
+		o.Attach(root)
+		root.AddCommand(deleteAgentCommand(o, func() bool { return true }))
+		var asked bytes.Buffer
+		root.SetOut(io.Discard)
+		root.SetErr(&asked)
+		root.SetIn(strings.NewReader(types))
+		root.SetArgs([]string{"delete", "ana"})
+		err := root.ExecuteContext(t.Context())
+		if deleted != want || (want == "") != errors.Is(err, errStays) || !strings.Contains(asked.String(), "owns 12 contacts") || !strings.Contains(asked.String(), "rule: vip") {
+			t.Errorf("%q: deleted with %q after %q: %v", types, deleted, asked.String(), err)
+		}
+	}
+}

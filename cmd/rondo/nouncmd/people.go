@@ -16,6 +16,8 @@ their presence, and release their conversations when they are absent or leave.`
   rondo agent away mallory --reason lunch --until 13:30
   rondo agent available mallory
   rondo agent release mallory --reason sick      # requeue the agent's conversations
+  rondo agent holdings mallory                   # what the agent owns
+  rondo agent delete mallory --to-team sales     # share their contacts among a team
   rondo agent skipped mallory --since 2026-03-01T00:00:00Z
   rondo agent list --sort name -o json`
 
@@ -80,6 +82,8 @@ func showPresence(p *cli.Printer, raw []byte) error {
 
 var agentActions = []action{
 	{use: "release AGENT", short: "Release an agent's open conversations and set them to unavailable", args: []string{"agents"}, call: "POST /v1/agents/{0}/release", fields: []noun.Field{toField, reasonField, untilField}, show: showPresence},
+	holdingsAction,
+	redistributeAction,
 	setPresence("available AGENT", "Set an agent to available", "available"),
 	setPresence("away AGENT", "Set an agent to away; team settings determine whether their conversations are requeued", "away"),
 	setPresence("break AGENT", "Put an agent on a break", "in_break"),

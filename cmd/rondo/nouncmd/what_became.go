@@ -27,9 +27,11 @@ func ofContact(p *cli.Printer, doc cli.Doc) string {
 	kind, _ := cli.Get(doc, "/conversation/kind")
 	owner, _ := cli.Get(doc, "/contact/owner")
 	id, _ := cli.Get(doc, "/contact/id")
+	keptOpen, _ := cli.Get(doc, "/conversation/keep_open")
 	switch {
 	case doc["blocked"] == true && doc["conversation"] == nil:
 		return "the contact is blocked: no conversation was opened"
+	case keptOpen == true: // its assignee may differ from the contact's owner
 	case kind == "lead" && owner != nil:
 		return fmt.Sprintf("%s is owned by %s", cli.Text(id), p.Paint(cli.Green, cli.Text(owner)))
 	case kind == "lead" && id != nil:

@@ -182,6 +182,7 @@ func applyCommand(o *cli.Options) *cobra.Command {
 		if err != nil {
 			return err
 		}
+		fitToCluster(cmd.Context(), o, files)
 		if err := manifest.Run(cmd, o, files, mode); err != nil || mode.DryRun {
 			return err
 		}

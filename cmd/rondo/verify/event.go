@@ -55,12 +55,16 @@ type Routing struct {
 	Priority   int      `json:"priority"`
 	QueuedAt   uint64   `json:"queued_at_seq"`
 	Lead       bool     `json:"lead"`
+	KeepOpen   bool     `json:"keep_open"`
 	ReplyInbox string   `json:"replies_to_inbox"`
 	Override   Override `json:"override"`
 	Refunded   string   `json:"refunded_restriction"`
 	Paused     []string `json:"paused"`
 	ChargedMs  int64    `json:"charged_at_ms"`
 }
+
+// closesOnAssignment reports whether the conversation is a lead that needs no slot.
+func (r *Routing) closesOnAssignment() bool { return r.Lead && !r.KeepOpen }
 
 // An Override holds the team settings that a rule replaced for one conversation.
 type Override struct {

@@ -40,7 +40,7 @@ func (a *agent) count(s share, n int) {
 
 // occupy makes c count for the agent, or for nobody if a is nil.
 func occupy(v *Verifier, c *conversation, a *agent) {
-	if c.Status != "open" || c.Lead {
+	if c.Status != "open" || c.closesOnAssignment() {
 		a = nil
 	}
 	if was := c.counted; was != nil {
@@ -148,7 +148,7 @@ func checkLimits(v *Verifier, e *Event, c *conversation, a *agent) {
 	var why doubt
 	for i, l := range capacities(v, a, c) {
 		switch {
-		case l.open == 0 || c.Status != "open" || c.Lead || c.counted == a && c.share.within(l.share):
+		case l.open == 0 || c.Status != "open" || c.closesOnAssignment() || c.counted == a && c.share.within(l.share):
 		case l.open > 0 && a.load[l.share] >= l.open:
 			v.violate(CheckLimits, e, "%s already had %d open, and the %s limit is %d", a.id, a.load[l.share], []string{"agent's", "team's", "inbox's"}[i], l.open)
 		case l.open < 0 || a.born == 0:
@@ -189,7 +189,7 @@ type newOwner struct {
 
 func watchOwners(v *Verifier, e *Event) {
 	switch d := &e.Data; {
-	case e.Type == "contact.merged", d.Decision != nil && d.Decision.Assignee != "" && d.Decision.Trigger != "contact.changed" && d.Routing != nil && d.Routing.Lead:
+	case e.Type == "contact.merged", d.Decision != nil && d.Decision.Assignee != "" && d.Decision.Trigger != "contact.changed" && d.Routing != nil && d.Routing.closesOnAssignment():
 		maps.DeleteFunc(v.newOwners, func(_ string, o newOwner) bool { return o.ms < v.firedMs })
 		v.newOwners[d.Contact] = newOwner{d.Seq, v.nowMs}
 	case e.Type == "contact.changed" && v.newOwners[d.Contact].seq != d.Seq:

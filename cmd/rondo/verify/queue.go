@@ -82,7 +82,7 @@ func firstFor(v *Verifier, m *member, before *conversation, lastSlot bool) (firs
 			continue
 		}
 		s := v.standing(m, w)
-		if lastSlot && !w.Lead && capacities(v, m.agent, w)[0].open > 0 {
+		if lastSlot && !w.closesOnAssignment() && capacities(v, m.agent, w)[0].open > 0 {
 			s.may &^= drainAllowance
 		}
 		known = known && (s.must != 0 || s.unknown == 0)
@@ -129,7 +129,7 @@ func checkOvertaking(v *Verifier, e *Event, c *conversation, a *agent) {
 }
 
 func takesLastSlot(c *conversation, a *agent) bool {
-	return a.config != nil && a.load[share{}]+1 == a.config.Limits.Open && !c.Lead && c.counted != a
+	return a.config != nil && a.load[share{}]+1 == a.config.Limits.Open && !c.closesOnAssignment() && c.counted != a
 }
 
 // directKinds are the decisions that pick an agent automatically, but not from a queue.

@@ -5,7 +5,7 @@ import (
 	"slices"
 )
 
-// creditLifeMs is how long a refunded turn or a return lets a member go first.
+// creditLifeMs is how long a return, or a refund whose event gives no expiry, lets a member go first.
 const creditLifeMs = 24 * 3600 * 1000
 
 // An agent is what the events reveal about one agent.
@@ -260,7 +260,11 @@ func refund(v *Verifier, e *Event) {
 	}
 	key := ringOf(v, m.team, &conversation{inbox: d.Inbox, Routing: *d.Routing}, d.Routing.Refunded)
 	m.team.dropCredits(func(c credit) bool { return c.expiresMs <= v.nowMs })
-	m.team.addCredit(credit{m, &key, d.Seq, v.nowMs + creditLifeMs})
+	expiresMs := v.nowMs + creditLifeMs
+	if !d.Until.IsZero() {
+		expiresMs = d.Until.UnixMilli()
+	}
+	m.team.addCredit(credit{m, &key, d.Seq, expiresMs})
 	m.uncharge(d.Refunds, d.Routing.ChargedMs)
 	m.refundedSeq = d.Seq
 	v.touch(m.agent)

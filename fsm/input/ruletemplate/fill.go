@@ -30,6 +30,20 @@ type Filled struct {
 	fsm.RuleBody
 }
 
+// KeepOpenSince is the feature level that the option keep_open needs.
+const KeepOpenSince = 8
+
+// WithoutKeepOpen removes the option keep_open from the steps of a filled rule, for a cluster
+// below KeepOpenSince. Its leads then close on assignment.
+func WithoutKeepOpen(rule map[string]any) {
+	steps, _ := rule["steps"].([]any)
+	for _, step := range steps {
+		fields, _ := step.(map[string]any)
+		assign, _ := fields["assign"].(map[string]any)
+		delete(assign, "keep_open")
+	}
+}
+
 // Fill builds a rule from the template. Empty values count as omitted. The field errors cover
 // the format of the values; Fill does not check that ids exist. A non-nil error means that the
 // built-in template is broken.

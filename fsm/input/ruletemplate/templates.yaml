@@ -253,7 +253,7 @@ rule:
 ---
 name: qualified-leads
 title: Qualified Leads
-sentence: Assigns a contact to the team as a lead, by round robin, when the contact first meets the qualification criteria.
+sentence: Assigns a contact to the team as a lead, by round robin, when the contact first meets the qualification criteria. The lead stays open until it is worked.
 needs: [Qualification criteria.]
 sources: [S2.14, S2.15, S2.16]
 parameters:
@@ -261,11 +261,11 @@ parameters:
 rule:
   on: {on: contact_qualified}
   steps:
-    - assign: {team: $team}
+    - assign: {team: $team, keep_open: true}
 ---
 name: form-leads
 title: Leads from a Form
-sentence: Assigns each contact who submits the form to the team as a lead, by round robin.
+sentence: Assigns each contact who submits the form to the team as a lead, by round robin. The lead stays open until it is worked.
 needs: [A web form that submits to an inbox.]
 sources: [S4.17, S4.22]
 parameters:
@@ -274,7 +274,7 @@ parameters:
 rule:
   on: {on: form_submitted, form: $form}
   steps:
-    - assign: {team: $team}
+    - assign: {team: $team, keep_open: true}
 ---
 name: unassign-after-close
 title: Unassign after Close

@@ -72,9 +72,7 @@ func (s story) tell() string {
 		}
 	}
 	text = append(text, how.text)
-	if isLead(s) && s.decision.Assignee != 0 && s.decision.Kind != fsm.DecidedOwner {
-		text = append(text, "{Assignee} is now the contact's owner.")
-	}
+	text = append(text, leadOutcome(s))
 	for _, note := range s.decision.Notes {
 		said, known := note.Sentence()
 		if !known {

@@ -32,6 +32,19 @@ func isLead(s story) bool {
 	return row.Lead && s.rec.Inbox == 0
 }
 
+// leadOutcome returns what an assignment means for a lead, or "". The note BecameOwner says whether
+// the assignee of an open lead owns the contact.
+func leadOutcome(s story) string {
+	switch {
+	case s.decision.Assignee == 0:
+	case s.rec.Routing.KeepOpen:
+		return "The lead stays open until it is worked."
+	case isLead(s) && s.decision.Kind != fsm.DecidedOwner:
+		return "{Assignee} is now the contact's owner."
+	}
+	return ""
+}
+
 // nowhere removes the inbox from a template, for leads.
 var nowhere = strings.NewReplacer(", in {inbox},", "", ", in {inbox}", "", " in {inbox}", "")
 

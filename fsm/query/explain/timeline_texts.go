@@ -12,6 +12,7 @@ var briefEvents = map[fsm.Event]string{
 	fsm.ConversationRead:      "Read",
 	fsm.ConversationMoved:     "Moved to another inbox",
 	fsm.MessageSent:           "Reply sent",
+	fsm.LeadWorked:            "Lead worked",
 	fsm.TurnRefunded:          "Turn refunded",
 }
 
@@ -64,6 +65,8 @@ var briefNotes = map[fsm.Note]string{
 	fsm.OwnerAbsent:        "Owner not available.",
 	fsm.OwnerNoAccess:      "Owner has no access to the inbox.",
 	fsm.LastAssigneeAbsent: "Last assignee not eligible.",
+	fsm.OwnershipLost:      "The previous assignee no longer owns the contact.",
+	fsm.BecameOwner:        "Became the contact's owner.",
 	fsm.WentFirstRefunded:  "Went first after a refunded turn.",
 	fsm.WentFirstReturned:  "Went first on returning.",
 	fsm.OverCapacity:       "Assignee over capacity.",

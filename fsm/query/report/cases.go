@@ -78,6 +78,7 @@ type holder struct {
 	assigneeMs int64           // when assignee last changed
 	pending    bool            // assigned to a bot, or awaiting handoff
 	withBot    bool            // assigned to a bot, whatever its status
+	keptOpen   bool            // a lead that its assignee answers by working it, not by getting it
 }
 
 // A later is a wait for a reply after the first.
@@ -150,7 +151,7 @@ func (l *cases) note(rec *fsm.Record, staff staff) {
 	case rec.Event == fsm.ConversationReopened && c.closed():
 		c.closedMs, c.resolved.toMs, c.assignee, c.assigneeMs = c.resolved.toMs, 0, 0, rec.TimeMs
 		c.begin(rec.TimeMs)
-	case rec.Event == fsm.MessageSent && !rec.Automatic:
+	case rec.Event == fsm.MessageSent && !rec.Automatic, rec.Event == fsm.LeadWorked:
 		l.reply(c, rec, staff)
 	}
 	if rec.Decision != nil {
@@ -216,7 +217,7 @@ func (l *cases) caseOf(rec *fsm.Record) (*aCase, int) {
 	}
 	start := stretch{fromMs: rec.TimeMs}
 	l.list = append(l.list, aCase{handle: rec.Conversation, cameMs: rec.TimeMs, first: source{inbox: rec.Inbox},
-		waited: start, replied: answer{stretch: start}, resolved: start, holder: holder{assigneeMs: rec.TimeMs},
+		waited: start, replied: answer{stretch: start}, resolved: start, holder: holder{assigneeMs: rec.TimeMs, keptOpen: rec.Routing.KeepOpen},
 		recurrence: recurrence{returning: returns && (c != nil || !known)}})
 	t.sinceMs, t.number = rec.TimeMs, l.casesGone+len(l.list)
 	return l.numbered(t.number), t.number
@@ -284,7 +285,7 @@ func (c *aCase) decided(rec *fsm.Record, staff staff) {
 		c.assignee, c.assigneeMs = person, rec.TimeMs
 	}
 	if person != 0 && !c.waited.over() {
-		if c.waited.toMs = rec.TimeMs; c.lead() {
+		if c.waited.toMs = rec.TimeMs; c.lead() && !c.keptOpen {
 			c.replied.toMs = rec.TimeMs
 		}
 	}

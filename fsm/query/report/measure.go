@@ -58,11 +58,12 @@ const (
 	replied
 	repliedLater
 	resolved
+	toLead
 	spanCount
 )
 
 func (f *Figures) span(which int) *Span {
-	return [spanCount]*Span{&f.Waited, &f.Replied, &f.RepliedLater, &f.Resolved}[which]
+	return [spanCount]*Span{&f.Waited, &f.Replied, &f.RepliedLater, &f.Resolved, &f.ToLead}[which]
 }
 
 func newMeasure(s *fsm.State, q Question) *measure {
@@ -183,6 +184,9 @@ func (m *measure) addCase(c *aCase) {
 	}
 	if c.replied.over() || !c.closed() {
 		m.sampleAnswer(replied, at, c, c.replied)
+		if c.lead() {
+			m.sampleAnswer(toLead, at, c, c.replied)
+		}
 	}
 	if c.closed() && !c.lead() {
 		m.sample(resolved, at, from.inbox, c.resolved)

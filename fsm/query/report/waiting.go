@@ -33,6 +33,7 @@ type Figures struct {
 	Pending      int  // with a bot, or not handed off yet
 	RepliedLater Span
 	Resolved     Span
+	ToLead       Span // Replied, for leads only
 	Level        Level
 }
 

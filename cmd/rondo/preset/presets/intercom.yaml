@@ -6,8 +6,9 @@ description: |
   their conversations when they go away. Replies to an outbound message go to the team set on
   it: rondo conversation open --direction outbound --replies-to-team TEAM.
   The inbox assigns new inbound conversations. A published rule assigns qualified leads: a
-  contact who first meets the criteria becomes a lead of the team. Define the criteria with
-  rondo contact criteria set. Without criteria, contacts are qualified only by a bot or
+  contact who first meets the criteria becomes a lead of the team, which stays open until it is
+  worked. Define the criteria with rondo contact criteria set.
+  Without criteria, contacts are qualified only by a bot or
   manually, with rondo contact qualify CONTACT. For a capacity per member, use --set
   max_open=20; unlike in Intercom, it also applies to round robin.
   Intercom's documentation does not say what happens if no agent is eligible. Rondo queues the

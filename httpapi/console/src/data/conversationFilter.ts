@@ -33,8 +33,8 @@ type Query = NonNullable<Given<"GET /v1/conversations">["query"]>;
 /** Builds the URL of the list of conversations that match a filter. */
 export const conversationsAt = (filter: Filter & { view?: string | undefined; select?: "all" }) => atWith("conversations", filter);
 
-/** Builds the URL of the conversations that make up an agent's load, which excludes leads. */
-export const loadAt = (assignee: string, team?: string) => conversationsAt({ assignee, team, kind: "conversation" });
+/** Builds the URL of the conversations that make up an agent's load. */
+export const loadAt = (assignee: string, team?: string) => conversationsAt({ assignee, team });
 
 /** Returns the filter and sort order in a URL's parameters. Equal filters have the same keys in the same order. */
 export function filterOf(params: Params): Filter {

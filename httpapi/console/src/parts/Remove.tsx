@@ -1,3 +1,4 @@
+import type { ComponentChildren } from "preact";
 import type { CallName, Given } from "../../client/rondo";
 import { act } from "../data/acts";
 import { forget } from "../data/draft";
@@ -15,10 +16,12 @@ interface Props<N extends CallName> {
   subject: string;
   /** The route to open after deleting. */
   then: string;
+  /** Details and options, shown between the question and the button. */
+  children?: ComponentChildren;
 }
 
 /** A delete button with a confirmation. */
-export function Remove<N extends CallName>({ name, question, call, given, done, subject, then }: Props<N>) {
+export function Remove<N extends CallName>({ name, question, call, given, done, subject, then, children }: Props<N>) {
   const remove = async (close: () => void) => {
     close();
     if (!(await act(call, given, { done }))) return;
@@ -30,6 +33,7 @@ export function Remove<N extends CallName>({ name, question, call, given, done, 
       {(close) => (
         <>
           <p>{question}</p>
+          {children}
           <button type="button" onClick={() => void remove(close)}>
             <Icon name="close" />
             {name}

@@ -5,6 +5,7 @@ import { clusterLimits } from "./clusterLimits.de";
 import { connections } from "./connections.de";
 import { frame } from "./frame.de";
 import type { SomeLabels } from "./labels";
+import { leads } from "./leads.de";
 import { contacts, details, lists } from "./lists.de";
 import { mailboxes } from "./mailboxes.de";
 import { rules } from "./rules.de";
@@ -296,6 +297,7 @@ export const de: Texts = {
       "offer.timed_out": "Das Angebot ist abgelaufen.",
       "offer.withdrawn": "Das Angebot wurde zurückgezogen.",
       "assignment.message_due": "Die Zuweisungsnachricht an den Kunden wurde ausgelöst.",
+      "lead.worked": "{by} hat den Lead bearbeitet.",
       "turn.refunded": "Die Zuweisung wird in der Rotation nicht angerechnet.",
       "fallback.due": "Kein Agent war verfügbar, daher wurde der Fallback angewendet.",
     } satisfies SomeLabels<Event["type"]>,
@@ -729,6 +731,7 @@ export const de: Texts = {
   rules,
   sla,
   clusterLimits,
+  leads,
 
   schedules: {
     title: "Zeitpläne",

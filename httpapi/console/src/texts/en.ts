@@ -21,6 +21,7 @@ import { clusterLimits } from "./clusterLimits.en";
 import { connections } from "./connections.en";
 import { frame } from "./frame.en";
 import type { Labels, SomeLabels } from "./labels";
+import { leads } from "./leads.en";
 import { contacts, details, lists } from "./lists.en";
 import { mailboxes } from "./mailboxes.en";
 import { rules } from "./rules.en";
@@ -751,6 +752,7 @@ export const en = {
   rules,
   sla,
   clusterLimits,
+  leads,
 
   schedules: {
     title: "Schedules",

@@ -12,9 +12,21 @@ import { aboutStatus } from "../../parts/presence";
 import { at, atWith } from "../../shell/route";
 import { t } from "../../texts";
 import { GroupSettings } from "./GroupSettings";
+import { Ownership, useHoldings } from "./Holdings";
 import { Person } from "./Person";
 import "./people.css";
 import { Table } from "./Table";
+
+/** The page of an agent who does not exist, with whatever a deleted agent still owns. */
+function Departed({ id }: { id: string }) {
+  const holdings = useHoldings(id);
+  return (
+    <>
+      <Missing up={["people", t.people.title]} text={t.people.gone} />
+      {holdings?.deleted && <Ownership holdings={holdings} />}
+    </>
+  );
+}
 
 /** The list of agents and groups, or the settings of one. */
 export function People({ rest: [id, group] }: { rest: string[] }) {
@@ -22,6 +34,7 @@ export function People({ rest: [id, group] }: { rest: string[] }) {
   if (found) return <GroupSettings key={found.id} group={found} />;
   const agent = id && group === undefined ? agents.value.get(id) : undefined;
   if (agent) return <Person key={agent.id} agent={agent} />;
+  if (id && group === undefined) return <Departed key={id} id={id} />;
   if (id) return <Missing key={group ?? id} up={["people", t.people.title]} text={t.people.gone} />;
   const all = [...agents.value.values()].sort((one, other) => byName(one.name, other.name));
   const free = all.filter((one) => one.presence.status === "available").length;

@@ -11,7 +11,6 @@ import { administers, supervises } from "../../data/roles";
 import { site } from "../../data/site";
 import { setPresence } from "../../parts/Away";
 import { Status } from "../../parts/Face";
-import { Remove } from "../../parts/Remove";
 import { SaveBar } from "../../parts/SaveBar";
 import { Named, NumberField, Select, Setting, Switch } from "../../parts/settings";
 import { Title } from "../../parts/Title";
@@ -19,6 +18,7 @@ import { at } from "../../shell/route";
 import { screenAt } from "../../shell/screens";
 import { fill, t } from "../../texts";
 import { HandOver } from "./HandOver";
+import { DeleteAgent, Ownership, useHoldings } from "./Holdings";
 import { NotificationPreferences } from "./NotificationPreferences";
 import { languageName, Presence } from "./People";
 
@@ -168,6 +168,7 @@ function Words({ field, words, set, fault }: WordsProps) {
 /** Account actions: invite, sign out and delete. */
 function Ends({ agent }: { agent: Agent }) {
   const [link, setLink] = useState("");
+  const holdings = useHoldings(agent.id);
   const path = { id: agent.id };
   const invite = async () => {
     try {
@@ -179,34 +180,29 @@ function Ends({ agent }: { agent: Agent }) {
   };
   const signOut = () => act("DELETE /v1/agents/{id}/sessions", { path }, { done: fill(t.people.signedOut, { agent: agent.name }) });
   return (
-    <section class="part">
-      <p class="row wrap">
-        <button type="button" class="button" onClick={invite}>
-          {t.people.invite}
-        </button>
-        {self.value?.controlled && may("sessions.end") && (
-          <button type="button" class="button" onClick={signOut}>
-            {t.people.signOut}
+    <>
+      {holdings && <Ownership holdings={holdings} />}
+      <section class="part">
+        <p class="row wrap">
+          <button type="button" class="button" onClick={invite}>
+            {t.people.invite}
           </button>
-        )}
-        <Remove
-          name={t.people.remove}
-          question={fill(t.people.removing, { agent: agent.name })}
-          call="DELETE /v1/agents/{id}"
-          given={{ path: { id: agent.id }, body: {} }}
-          done={fill(t.setup.removed, { name: agent.name })}
-          subject={`agents/${agent.id}`}
-          then={at("people")}
-        />
-      </p>
-      <p class="link-made" role="status">
-        {link && (
-          <>
-            {fill(t.people.linkIs, { id: agent.id })} <code>{link}</code>
-          </>
-        )}
-      </p>
-    </section>
+          {self.value?.controlled && may("sessions.end") && (
+            <button type="button" class="button" onClick={signOut}>
+              {t.people.signOut}
+            </button>
+          )}
+          <DeleteAgent agent={agent} holdings={holdings} />
+        </p>
+        <p class="link-made" role="status">
+          {link && (
+            <>
+              {fill(t.people.linkIs, { id: agent.id })} <code>{link}</code>
+            </>
+          )}
+        </p>
+      </section>
+    </>
   );
 }
 

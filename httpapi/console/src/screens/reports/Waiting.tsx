@@ -127,6 +127,11 @@ function Details({ report: { all }, measure, query }: Shown & { query: Query }) 
       figures.push([t.reports.never.waited, count(all.unassigned, arrivedAt(query, { status: "closed", assignee: "none" }))]);
     if (measure === "first_reply")
       figures.push([t.reports.never.first_reply, count(all.silent, arrivedAt(query, { status: "closed", replied: "false" }))]);
+    if (measure === "first_reply" && all.leads > 0)
+      figures.push(
+        [t.leads.speed, textOf(all.speed_to_lead.median_seconds, measure)],
+        [t.leads.unworked, count(all.speed_to_lead.ongoing, arrivedAt(query, { kind: "lead", status: "open" }))],
+      );
   }
   return (
     <dl class="figures">

@@ -1,7 +1,7 @@
 import type { AssignStep } from "../../../client/rondo";
 import { Icon } from "../../parts/Icon";
 import { Say } from "../../parts/Say";
-import { Select } from "../../parts/settings";
+import { Select, Setting, Switch } from "../../parts/settings";
 import { t } from "../../texts";
 import { AssignMore } from "./AssignMore";
 import { Duration } from "./Duration";
@@ -60,16 +60,30 @@ export function AssignFields({ assign, set, at }: Props) {
         )}
       </div>
       {isTeam && <AssignMore assign={assign} set={set} />}
+      {value && value !== "nobody" && <KeepOpen assign={assign} set={set} />}
       {value && value !== "nobody" && <Otherwise assign={assign} set={set} at={at} />}
     </div>
   );
 }
 
+function KeepOpen({ assign: { keep_open, ...rest }, set }: Omit<Props, "at">) {
+  return (
+    <Setting name={t.leads.keepOpen}>
+      <Switch on={keep_open ?? false} turn={(on) => set(on ? { ...rest, keep_open: true } : rest)} />
+    </Setting>
+  );
+}
+
 /** Team options are dropped when the target is not a team. */
-function givenTo(word: string, { otherwise, only_available, fewer_than, ...old }: AssignStep): AssignStep {
+function givenTo(word: string, { otherwise, only_available, fewer_than, keep_open, ...old }: AssignStep): AssignStep {
   const [kind, id] = split(word);
   if (kind === "nobody") return { nobody: true };
-  const kept = { ...(otherwise && { otherwise }), ...(only_available && { only_available }), ...(fewer_than && { fewer_than }) };
+  const kept = {
+    ...(otherwise && { otherwise }),
+    ...(only_available && { only_available }),
+    ...(fewer_than && { fewer_than }),
+    ...(keep_open && { keep_open }),
+  };
   if (kind === "team") {
     const { agent: _, owner: _o, field: _f, nobody: _n, ...ofTeam } = old;
     return { ...ofTeam, ...kept, team: id };

@@ -7,6 +7,7 @@ import { giveBack, mayTakeBack } from "../../data/takeBack";
 import { Icon } from "../../parts/Icon";
 import { fill, t } from "../../texts";
 import { mayReassign } from "./Assignee";
+import { LeadActions } from "./Lead";
 import { PassOn } from "./PassOn";
 import { Snooze } from "./Snooze";
 
@@ -16,6 +17,7 @@ export function Actions({ row }: { row: Conversation }) {
   return (
     <div class="row wrap end">
       {me() && open && !row.assignee && may("conversations.claim") && <Claim row={row} />}
+      {row.kind === "lead" && <LeadActions row={row} />}
       {me() && open && mayTakeOver(row) && <TakeOver row={row} />}
       {me() && may("contacts.follow") && <Follow row={row} />}
       {open && mayReassign(row) && <PassOn row={row} />}
@@ -79,8 +81,8 @@ function Follow({ row }: { row: Conversation }) {
 function Close({ row }: { row: Conversation }) {
   const path = { id: row.id };
   const reopen = () => void act("POST /v1/conversations/{id}/reopen", { path }, { done: t.act.reopened });
-  const close = () =>
-    void act("POST /v1/conversations/{id}/close", { path }, { done: fill(t.act.closed, { customer: customerName(row.id) }), undo: reopen });
+  const done = fill(t.act.closed, { customer: customerName(row.id) });
+  const close = () => void act("POST /v1/conversations/{id}/close", { path }, { done, ...(row.kind !== "lead" && { undo: reopen }) });
   const open = row.status !== "closed";
   return (
     <button type="button" class="button" data-key="e" onClick={open ? close : reopen}>

@@ -8,6 +8,7 @@ import { fill, t } from "../../texts";
 /** Links to the place where the agent replies, or says that the channel provided no such link. */
 export function Reply({ row }: { row: Conversation }) {
   const link = row.attributes.url ?? "";
+  if (row.keep_open && row.status === "open") return <p class="small dim end">{t.leads.open}</p>;
   if (row.kind === "lead") return <p class="small dim end">{t.details.leadHasNoLink}</p>;
   if (!/^https?:\/\//.test(link)) return <p class="small dim end">{fill(t.details.noLink, { inbox: inboxName(row.inbox) })}</p>;
   const read = () => void (row.unread && may("conversations.note") && act("POST /v1/conversations/{id}/read", { path: { id: row.id } }));

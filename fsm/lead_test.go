@@ -1,0 +1,224 @@
+package fsm
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"testing"
+)
+
+func init() {
+	maps.Copy(laterSamples, map[string]Command{
+		"later entry of contact.assign, kept open": AssignContact{"p1", "sales", true, "c9"},
+		"later entry of agent.delete, successors":  DeleteAgent{"chris", "", "mallory", "sales"},
+		"later entry of rule.put, kept open":       PutRule{ID: "r", Name: "R", RuleBody: RuleBody{Steps: []Step{{Assign: &AssignStep{Team: "sales", KeepOpen: true}}}}},
+	})
+	maps.Copy(laterRows, map[string]any{
+		"conversations, open lead": Conversation{Handle: 9, ID: "c1", Lead: true, KeepOpen: true, OfForm: true, ReplacesOwner: true, MadeOwner: true},
+		"runs, of a form":          Run{3, 4, 5, 6, 7, 8, Pending{For: PendingTime}, 9, FormSubmitted, 1, "system:site", "demo", 2, 1, true},
+		"chores, redistribution":   Chore{Kind: ChoreRedistribute, Agent: 1, Succession: Succession{2, 3, 4, true}},
+	})
+}
+
+// salesLab has the available agents 0 and 1 in the team "sales", and agent 2 in the team "t", which
+// serves the inbox "i".
+func salesLab(t *testing.T, sales PutTeam) *lab {
+	l := newLab(t)
+	l.staff(3, RotationSettings{})
+	sales.ID, sales.Name, sales.Members = "sales", "Sales", []TeamMember{{Agent: agentID(0)}, {Agent: agentID(1)}}
+	l.accept(sales, PutTeam{ID: "t", Name: "T", Members: []TeamMember{{Agent: agentID(2)}}}, available(0), available(1), available(2),
+		PutContact{ID: "p", Name: "P", Addresses: []string{"p@example.com"}})
+	return l
+}
+
+func (l *lab) publishRule(id RuleID, on string, steps ...Step) {
+	l.accept(PutRule{ID: id, Name: "R", RuleBody: RuleBody{On: Trigger{On: on}, Steps: steps}}, PublishRule{ID: id})
+}
+
+func toSales(keepOpen bool) Step { return Step{Assign: &AssignStep{Team: "sales", KeepOpen: keepOpen}} }
+
+// submit sends a form for the contact "p" and returns the contact's leads.
+func (l *lab) submit(tags ...string) (leads []Conversation) {
+	l.accept(SubmitForm{Inbox: "i", ID: fmt.Sprint("f", l.state.Seq), Form: "demo", From: Sender{Address: "p@example.com"}, Tags: tags, MintedContact: "new"})
+	contact, _ := l.state.Contacts.ByID("p")
+	return slices.DeleteFunc(slices.Collect(l.state.Conversations.OfContact(contact.Handle)), func(c Conversation) bool { return !c.Lead })
+}
+
+func (l *lab) openLead(id ConversationID, contact ContactID) {
+	l.accept(PutContact{ID: contact, Name: "P"}, AssignContact{contact, "sales", true, id})
+}
+
+func (l *lab) wantOwner(id ContactID, want AgentID) {
+	l.t.Helper()
+	if contact, _ := l.state.Contacts.ByID(id); l.state.Agents.IDOf(contact.Owner) != want {
+		l.t.Errorf("the owner of %s is %q, want %q", id, l.state.Agents.IDOf(contact.Owner), want)
+	}
+}
+
+func (l *lab) wantHolder(id ConversationID, want AgentID, status ConversationStatus) {
+	l.t.Helper()
+	if c := l.conversation(id); l.state.Agents.IDOf(c.holder()) != want || c.Status != status {
+		l.t.Errorf("%s is %s with %q, want %s with %q", id, c.Status, l.state.Agents.IDOf(c.holder()), status, want)
+	}
+}
+
+func TestFormLeavesConversationsAlone(t *testing.T) {
+	for name, rules := range map[string]func(*lab, Step){
+		"directly":     func(l *lab, s Step) { l.publishRule("r", OnFormSubmitted, s) },
+		"by its tag":   func(l *lab, s Step) { l.publishRule("r", OnTagApplied, s) },
+		"by two rules": func(l *lab, s Step) { l.publishRule("r", OnFormSubmitted, s); l.publishRule("s", OnTagApplied, s) },
+		"by a triggered rule": func(l *lab, s Step) {
+			l.publishRule("s", OnRule, s)
+			l.publishRule("r", OnFormSubmitted, Step{TriggerRule: &RuleStep{"s"}})
+		},
+		"by a rule's field": func(l *lab, s Step) {
+			l.publishRule("s", OnFieldChanged, s)
+			l.publishRule("r", OnFormSubmitted, Step{SetField: &FieldStep{"plan", "pro"}})
+		},
+	} {
+		for _, keepOpen := range []bool{false, true} {
+			t.Run(fmt.Sprint(name, " ", keepOpen), func(t *testing.T) {
+				l := salesLab(t, PutTeam{})
+				rules(l, toSales(keepOpen))
+				l.accept(openIt("ticket"))
+				leads := l.submit("hot")
+				if len(leads) != 1 || (leads[0].Status == StatusOpen) != keepOpen {
+					t.Fatalf("leads: %+v", leads)
+				}
+				l.wantOwner("p", agentID(0))
+				l.wantHolder("ticket", agentID(2), StatusOpen)
+			})
+		}
+	}
+}
+
+func TestFormBeforeLevel8TakesTheConversation(t *testing.T) {
+	l := salesLab(t, PutTeam{})
+	l.state.Semantics = leadsSince - 1
+	l.publishRule("r", OnFormSubmitted, toSales(false))
+	l.accept(openIt("ticket"))
+	if leads := l.submit(); len(leads) != 0 {
+		t.Errorf("leads: %+v", leads)
+	}
+	l.wantHolder("ticket", agentID(0), StatusOpen)
+}
+
+func TestFormOfAnOwnedContact(t *testing.T) {
+	l := salesLab(t, PutTeam{})
+	l.publishRule("r", OnFormSubmitted, toSales(true))
+	l.accept(PutContactOwner{Contact: "p", Agent: agentID(1)})
+	l.submit()
+	leads := l.submit()
+	if len(leads) != 1 {
+		t.Fatalf("a repeated form made %d leads", len(leads))
+	}
+	l.wantHolder(leads[0].ID, agentID(1), StatusOpen)
+
+	l.accept(WorkLead{leads[0].ID}, PutPresence{Agent: agentID(1), Status: "away"})
+	l.wantHolder(l.submit()[1].ID, agentID(0), StatusOpen)
+	l.wantOwner("p", agentID(1))
+}
+
+func TestOpenLeadsTakeSlotsUntilWorked(t *testing.T) {
+	l := salesLab(t, PutTeam{Capacity: &CapacitySettings{Open: new(uint32(1))}, ServiceLevel: &ServiceLevelSettings{WithinSeconds: 60}})
+	for _, id := range []string{"p", "q", "r", "s"} {
+		l.openLead(ConversationID("l"+id), ContactID(id))
+	}
+	l.wantHolder("lr", "", StatusOpen)
+	if r := l.refuse(WorkLead{"lr"}); r.Reason != NotWorkable {
+		t.Errorf("an unassigned lead: %v", r)
+	}
+	if !l.conversation("lp").Response.Running() {
+		t.Error("the assignment ended the wait for a response")
+	}
+	l.accept(WorkLead{"lp"})
+	l.wantHolder("lp", agentID(0), StatusClosed)
+	l.wantHolder("lr", agentID(0), StatusOpen)
+	l.accept(AddMessage{Conversation: "lq", ID: "m", Direction: "outbound", MintedID: "x"})
+	l.wantHolder("ls", agentID(1), StatusOpen)
+
+	l.accept(OpenConversation{ID: "mail", Inbox: "i", Contact: "r", Direction: "outbound"})
+	l.as(agentID(2), AddMessage{Conversation: "mail", ID: "m1", Direction: "outbound", MintedID: "x"})
+	l.wantHolder("lr", agentID(0), StatusOpen)
+	l.as(agentID(0), AddMessage{Conversation: "mail", ID: "m2", Direction: "outbound", MintedID: "x"})
+	l.wantHolder("lr", agentID(0), StatusClosed)
+
+	l.accept(CloseConversation{"ls"})
+	if met := slices.DeleteFunc(slices.Collect(l.state.Records.From(RecordID{})), func(r Record) bool { return r.Event != ServiceLevelMet }); len(met) != 3 {
+		t.Errorf("%d leads met the target, want the 3 that were worked", len(met))
+	}
+}
+
+func TestOwnershipFollowsAnOpenLead(t *testing.T) {
+	for _, when := range []string{"no_acceptance", "no_first_reply", "no_reply"} {
+		l := salesLab(t, PutTeam{Escalations: []EscalationSettings{{When: when, AfterSeconds: 60, Do: "next"}}})
+		l.openLead("lead", "p")
+		l.wantOwner("p", agentID(0))
+		l.passSeconds(61)
+		l.wantHolder("lead", agentID(1), StatusOpen)
+		l.wantOwner("p", agentID(1))
+		l.accept(UnassignConversation{Conversation: "lead"})
+		l.wantOwner("p", "")
+		l.as(agentID(0), ClaimConversation{Conversation: "lead", Agent: agentID(0)})
+		l.wantOwner("p", agentID(0))
+	}
+}
+
+func TestOwnershipFollowsAnEscalation(t *testing.T) {
+	reply := func(id ConversationID) Command {
+		return AddMessage{Conversation: id, ID: "out", Direction: "outbound", MintedID: "x"}
+	}
+	for name, c := range map[string]struct {
+		level         uint32
+		before, after []Command
+		owner         int
+	}{
+		"never responded":     {leadsSince, nil, nil, 1},
+		"at level 7":          {leadsSince - 1, nil, nil, 0},
+		"responded":           {leadsSince, nil, []Command{reply("c")}, 0},
+		"responded elsewhere": {leadsSince, nil, []Command{openIt("other"), reply("other")}, 0},
+		"owner beforehand":    {leadsSince, []Command{PutContactOwner{Contact: "p", Agent: agentID(0)}}, nil, 0},
+	} {
+		t.Run(name, func(t *testing.T) {
+			l := salesLab(t, PutTeam{Escalations: []EscalationSettings{{When: "no_reply", AfterSeconds: 60, Do: "next"}}})
+			l.state.Semantics = c.level
+			l.accept(append(c.before, PutInbox{ID: "web", Name: "Web", Assignment: InboxAssignment{Mode: "rotation", Team: "sales", SetOwner: "first_assignee"}},
+				OpenConversation{ID: "c", Inbox: "web", Contact: "p"})...)
+			l.accept(append(c.after, AddMessage{Conversation: "c", ID: "in", MintedID: "x"})...)
+			l.passSeconds(61)
+			l.wantHolder("c", agentID(1), StatusOpen)
+			l.wantOwner("p", agentID(c.owner))
+		})
+	}
+}
+
+func TestRefundWithin30Days(t *testing.T) {
+	l := salesLab(t, PutTeam{})
+	l.keepFor(7)
+	junk := l.accept(AssignContact{Contact: "p", Team: "sales", MintedID: "junk"})[0].Decision.String()
+	late := l.accept(PutContact{ID: "q", Name: "Q"}, AssignContact{Contact: "q", Team: "sales", MintedID: "late"})[1].Decision.String()
+	l.openLead("third", "r")
+	l.passSeconds(29 * 24 * 3600)
+	if _, kept := l.state.Conversations.ByID("junk"); kept {
+		t.Fatal("retention has not deleted the lead")
+	}
+	l.accept(RefundDecision{Decision: junk})
+	if _, back := l.state.Conversations.Get(0); back || l.refuse(RefundDecision{Decision: junk}).Reason != AlreadyRefunded {
+		t.Error("the refund of a deleted lead stored a row, or can be repeated")
+	}
+	l.passSeconds(29 * 24 * 3600)
+	l.refuseAs(RefundTooLate, RefundDecision{Decision: late})
+	l.openLead("fourth", "s")
+	l.wantHolder("fourth", agentID(0), StatusOpen) // it is agent 1's turn
+}
+
+func TestRefundAtLevel7IsNotRepeated(t *testing.T) {
+	l := salesLab(t, PutTeam{})
+	l.state.Semantics = longRefundsSince - 1
+	refund := RefundDecision{Decision: l.accept(openIt("c"))[0].Decision.String()}
+	l.accept(refund)
+	l.passSeconds(2 * 24 * 3600)
+	l.refuseAs(RefundTooLate, refund)
+	l.state.Semantics = longRefundsSince
+	l.refuseAs(AlreadyRefunded, refund)
+}

@@ -1,0 +1,62 @@
+package fsm
+
+// WorkLead records that the contact of an assigned lead has been approached, for example by phone.
+// It ends the lead's wait for a response and closes the lead. The contact's owner is unchanged.
+type WorkLead struct {
+	// The id of the lead.
+	Conversation ConversationID `json:"conversation" cbor:"1,keyasint"`
+}
+
+// Check implements Command.
+func (c WorkLead) Check() error { return checkConversation(c.Conversation) }
+
+func (c WorkLead) target(s *State) Target { return conversationTarget(s, c.Conversation) }
+
+func (c WorkLead) apply(tx *Tx) (Result, error) {
+	row, ok := tx.Conversations.ByID(c.Conversation)
+	switch {
+	case !ok:
+		return Result{}, NoConversation(tx.State, c.Conversation)
+	case !row.Lead:
+		return Result{}, reject(NotWorkable, "conversation %q is not a lead; reply to it or close it instead", row.ID)
+	case row.Status == StatusClosed:
+		return Result{}, reject(AlreadyClosed, "conversation %q is already closed (since %s)", row.ID, clockTime(row.ClosedMs))
+	case row.holder() == 0:
+		return Result{}, reject(NotWorkable, "lead %q has no assignee; claim it, assign it or accept its offer first", row.ID)
+	}
+	work(tx, row)
+	return tx.accept(false), nil
+}
+
+// work records the first response to an assigned lead, and closes it.
+func work(tx *Tx, lead Conversation) {
+	tx.subject = lead.Handle
+	lead.Talk.said(tx.NowMs)
+	lead.Talk.FirstReplyMs, lead.Revision = tx.NowMs, tx.Seq
+	tx.emit(Record{Event: LeadWorked, Agent: lead.Assignment.Assignee}, &lead)
+	tx.Conversations.Put(lead)
+	tx.message = message{}
+	dismiss(tx, lead)
+}
+
+// workByMessage works the open lead of c's contact if the lead's assignee has just written in c. A
+// program is assumed to write for c's assignee.
+func workByMessage(tx *Tx, c *Conversation) {
+	if tx.Semantics < leadsSince {
+		return
+	}
+	lead, open := openLeadOf(tx.State, c.Contact)
+	if !open || lead.holder() == 0 {
+		return
+	}
+	writer := c.holder()
+	if by, known := actingAgent(tx.State, tx.actor); known {
+		writer = by.Handle
+	}
+	if writer == lead.holder() {
+		was := tx.focus
+		tx.begin()
+		work(tx, lead)
+		tx.focus = was
+	}
+}

@@ -1,0 +1,48 @@
+// German texts of leads, and of passing on an agent's work.
+
+import type { leads as english } from "./leads.en";
+
+export const leads: typeof english = {
+  work: "Als bearbeitet markieren",
+  worked: "Der Lead von {customer} wurde bearbeitet und geschlossen.",
+  open: "Kontaktieren Sie den Kunden und markieren Sie den Lead dann als bearbeitet. Bis dahin zählt er zu Ihrer Auslastung und kann eskaliert werden.",
+  junk: "Spam",
+  junkQuestion:
+    "Der Lead wird geschlossen und in der Rotation nicht angerechnet, sodass der Agent einmal Vorrang hat. Das ist 30 Tage lang möglich.",
+  junkAnswer: "Schließen und nicht anrechnen",
+  refunded: "Der Lead wird {agent} nicht angerechnet.",
+  noTurn: "Der Lead wurde nicht per Rotation zugewiesen und daher auch nicht angerechnet.",
+  keepOpen: "Lead offen halten, bis er bearbeitet ist",
+  speed: "Reaktionszeit bei Leads (Median)",
+  unworked: "Leads ohne Reaktion",
+
+  holdings: {
+    title: "Zuständigkeiten",
+    contacts: "Kontakte",
+    conversations: "Konversationen",
+    leads: "Leads",
+    references: "Einstellungen, die auf diesen Agenten verweisen",
+    blocks: "vor dem Löschen ändern",
+    kinds: {
+      rule: "Regel",
+      team_fallback: "Fallback des Teams",
+      team_escalation: "Eskalation des Teams",
+      team_supervisor: "Teamleitung von",
+      inbox_default_assignee: "Standardzuweisung des Postfachs",
+      inbox_bot: "Bot des Postfachs",
+      agent_deputy: "Vertretung von",
+      token: "Token",
+    },
+    successor: "Kontakte übergeben an",
+    later: "Später entscheiden",
+    choose: "Team oder Agenten wählen",
+    team: "Team {name}",
+    about:
+      "In einem Team werden die Kontakte gleichmäßig verteilt. Jede Konversation geht an die für den Kontakt zuständige Person. Ist diese nicht verfügbar oder ausgelastet, wird die Konversation zurück in die Warteschlange gestellt.",
+    removing: "{agent} wird gelöscht. Die Kontakte und Konversationen werden umverteilt.",
+    redistribute: "Umverteilen",
+    started: "Die Kontakte und Konversationen von {agent} werden umverteilt.",
+    running: "Die Umverteilung läuft.",
+    deleted: "Dieser Agent wurde gelöscht. Seine verbliebenen Kontakte werden behandelt, als wäre niemand für sie zuständig.",
+  },
+};

@@ -1,0 +1,47 @@
+// English texts of leads, and of passing on an agent's work.
+
+import type { Holdings } from "../../client/rondo";
+
+export const leads = {
+  work: "Mark as worked",
+  worked: "The lead of {customer} was worked and is closed.",
+  open: "Contact the customer, then mark the lead as worked. Until then it counts towards your capacity and can be escalated.",
+  junk: "Junk",
+  junkQuestion: "This closes the lead and refunds its turn, so the agent goes first once. Turns can be refunded for 30 days.",
+  junkAnswer: "Close and refund",
+  refunded: "The turn was refunded to {agent}.",
+  noTurn: "The lead used no turn, so there is nothing to refund.",
+  keepOpen: "Keep a lead open until it is worked",
+  speed: "Speed to lead (median)",
+  unworked: "Leads without a response",
+
+  holdings: {
+    title: "Ownership",
+    contacts: "Contacts",
+    conversations: "Conversations",
+    leads: "Leads",
+    references: "Settings that refer to this agent",
+    blocks: "change this before deleting",
+    kinds: {
+      rule: "Rule",
+      team_fallback: "Fallback of team",
+      team_escalation: "Escalation of team",
+      team_supervisor: "Supervisor of team",
+      inbox_default_assignee: "Default assignee of inbox",
+      inbox_bot: "Bot of inbox",
+      agent_deputy: "Deputy of",
+      token: "Token",
+    } satisfies Record<Holdings["references"][number]["kind"], string>,
+    successor: "Give contacts to",
+    later: "Decide later",
+    choose: "Choose a team or an agent",
+    team: "Team {name}",
+    about:
+      "A team shares the contacts evenly. Each conversation goes to its contact’s owner, or is requeued if the owner is unavailable or at capacity.",
+    removing: "This deletes {agent} and redistributes their contacts and conversations.",
+    redistribute: "Redistribute",
+    started: "The work of {agent} is being redistributed.",
+    running: "A redistribution is under way.",
+    deleted: "This agent was deleted. Contacts that they still own are routed as if they had no owner.",
+  },
+};

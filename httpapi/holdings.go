@@ -1,0 +1,114 @@
+package httpapi
+
+import (
+	"slices"
+
+	"github.com/rondohq/rondo/fsm"
+)
+
+var holdingsRoutes = []route{
+	{reads, "GET", "/v1/agents/{id}/holdings", "contacts.read", nil, shows[holdingsView](getHoldings), doc{
+		id: "getHoldings", summary: "List what an agent owns",
+		about: "Counts an agent's contacts, conversations and leads, and lists the settings that refer to the agent. It also " +
+			"works after the agent was deleted. To list the items, use `GET /v1/contacts?owner=` and `GET /v1/conversations?assignee=`.",
+		call: "/v1/agents/mallory/holdings",
+	}},
+	{writes, "POST", "/v1/agents/{id}/redistribute", "agents.write", nil, does[fsm.RedistributeAgent](agents.changed), doc{
+		id: "redistributeAgent", summary: "Redistribute an agent's work",
+		about: "Gives the agent's contacts to a colleague or shares them among a team. Each conversation then goes to its " +
+			"contact's owner, or is requeued if the owner is unavailable or at a limit. It also works after the agent was deleted. " +
+			"If there is much to move, this finishes after the response; see `redistributing` in `GET /v1/agents/{id}/holdings`.",
+		refusals: []fsm.Reason{fsm.UnknownReference, fsm.NotPermitted, fsm.UpgradeUnfinished},
+	}},
+}
+
+// A holdingsView is what an agent owns, and the settings that refer to the agent.
+type holdingsView struct {
+	Agent          fsm.AgentID     `json:"agent"`          // The agent's id.
+	Deleted        bool            `json:"deleted"`        // Whether the agent was deleted.
+	Contacts       int             `json:"contacts"`       // The number of contacts that the agent owns.
+	Conversations  int             `json:"conversations"`  // The number of the agent's open, pending and snoozed conversations that you can see, without leads.
+	Leads          int             `json:"leads"`          // The number of the agent's open leads.
+	Exact          bool            `json:"exact"`          // If false, counting stopped at 100,000 and the numbers are lower bounds.
+	Redistributing bool            `json:"redistributing"` // Whether a redistribution is still under way.
+	References     []referenceView `json:"references"`     // The settings that refer to the agent.
+}
+
+// A referenceView is a setting that refers to an agent.
+type referenceView struct {
+	Kind   string `json:"kind"`            // The setting. It determines whether `id` is that of a rule, team, inbox, agent or token.
+	ID     string `json:"id"`              // The id of the resource that has the setting.
+	Blocks bool   `json:"blocks_deletion"` // Whether you must change the setting before you can delete the agent.
+}
+
+var referenceKinds = []string{"rule", "team_fallback", "team_escalation", "team_supervisor", "inbox_default_assignee", "inbox_bot", "agent_deputy", "token"}
+
+func getHoldings(a *api, c *call) (answer, error) {
+	v, err := a.view(c)
+	if err != nil {
+		return answer{}, err
+	}
+	agent, ok := fsm.EverAgent(v, fsm.AgentID(c.path["id"]))
+	if !ok {
+		return answer{}, absent(v, fsm.NounAgent.String(), c.path["id"])
+	}
+	by := c.principal.caller(v)
+	view := holdingsView{Agent: agent.ID, Deleted: agent.Removed, Redistributing: fsm.Redistributing(v, agent.Handle), References: referencesTo(v, by, agent)}
+	for range fsm.ContactsOf(v, agent.Handle) {
+		if view.Contacts++; view.Contacts == maxUpTo {
+			break
+		}
+	}
+	unclosed := fsm.Where{Assignee: fsm.OneOf(agent.Handle), Status: fsm.OneOf(fsm.StatusOpen, fsm.StatusPending, fsm.StatusSnoozed)}
+	rows := fsm.Select(v, by.Narrow(v, unclosed), 0, false, stepsPerCount*maxUpTo)
+	row, more := rows.Next()
+	for ; more && view.Conversations+view.Leads < maxUpTo; row, more = rows.Next() {
+		if row.Lead {
+			view.Leads++
+		} else {
+			view.Conversations++
+		}
+	}
+	view.Exact = view.Contacts < maxUpTo && !more && !rows.Cut()
+	return show(v, view)
+}
+
+// referencesTo lists the settings that refer to an agent, as far as the caller may read them.
+func referencesTo(v *fsm.State, by fsm.Caller, agent fsm.Agent) []referenceView {
+	list, handle := []referenceView{}, agent.Handle
+	add := func(refers bool, kind, id string, blocks bool) {
+		if refers {
+			list = append(list, referenceView{kind, id, blocks})
+		}
+	}
+	for _, rule := range fsm.RulesNaming(v, fsm.NounAgent, string(agent.ID)) {
+		add(by.Lacks("rules.read") == nil, "rule", string(rule), false)
+	}
+	for team := range v.Teams.FromID("") {
+		add(slices.ContainsFunc(team.Rotation.Steps(), func(f fsm.FallbackStep) bool { return f.Agent == handle }), "team_fallback", string(team.ID), true)
+		add(slices.ContainsFunc(team.Escalations, func(e fsm.EscalationStep) bool { return e.Agent == handle }), "team_escalation", string(team.ID), true)
+		add(slices.Contains(team.Supervisors, handle), "team_supervisor", string(team.ID), false)
+	}
+	for inbox := range v.Inboxes.FromID("") {
+		add(inbox.Mode == fsm.ModeDefaultAssignee && inbox.Rules.DefaultAssignee == handle, "inbox_default_assignee", string(inbox.ID), true)
+		add(inbox.Rules.Bot == handle, "inbox_bot", string(inbox.ID), true)
+	}
+	for other := range v.Agents.FromID("") {
+		add(other.Presence.Deputy == handle || other.Plan.Deputy == handle, "agent_deputy", string(other.ID), false)
+	}
+	for token := range v.Tokens.Listed() {
+		add(token.Agent == handle && by.Lacks("access.read") == nil, "token", string(token.ID), false)
+	}
+	return list
+}
+
+// deletedAgent renders a deleted agent, and warns if no one is taking over their contacts.
+func deletedAgent(d done) (agentView, error) {
+	view, err := agents.changed(d)
+	handle := fsm.AgentHandle(d.Subject.Handle)
+	if fsm.OwnsContacts(d.view, handle) && !fsm.Redistributing(d.view, handle) {
+		view.Warnings = append(view.Warnings, warningView{"owns_contacts", "the deleted agent still owns contacts, which are routed as if they had no owner; " +
+			"list them with GET /v1/contacts?owner=" + string(view.ID) + ", and pass them on with POST /v1/agents/" + string(view.ID) + "/redistribute"})
+	}
+	return view, err
+}
