@@ -20,13 +20,13 @@ async function openLead(contact, team) {
 test("an agent works a lead, and a supervisor refunds junk", async () => {
   const team = await createDesk(node, "Inbound", ["Ida", "Jon"]);
   const [good, junk] = [await openLead("good", team), await openLead("junk", team)];
-  const page = await open(browser, `${node.url}/#/conversations/${good.id}`, { as: "ida" });
+  const page = await open(browser, `${node.url}/#/story/${good.id}`, { as: "ida" });
   await button(page, "Mark as worked").waitFor();
   assert.equal(await button(page, "Junk").count(), 0);
   await button(page, "Mark as worked").click();
   await untilEqual(field(`/conversations/${good.id}`, "status"), "closed");
 
-  const admin = await open(browser, `${node.url}/#/conversations/${junk.id}`, { as: "root" });
+  const admin = await open(browser, `${node.url}/#/story/${junk.id}`, { as: "root" });
   await button(admin, "Junk").click();
   await button(admin, "Close and refund").click();
   await untilEqual(field(`/conversations/${junk.id}`, "status"), "closed");
