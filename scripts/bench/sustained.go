@@ -197,7 +197,8 @@ func (s *single) said() string { return (&server{log: filepath.Join(s.dir, "node
 func (s *single) start(ctx context.Context) (time.Duration, error) {
 	ctx, cancel := context.WithTimeout(ctx, startLimit)
 	defer cancel()
-	cmd := exec.Command(filepath.Join(s.dir, "rondo"), "server", "--node-id", "single", "--bootstrap-expect", "1", "--data-dir", filepath.Join(s.dir, "data"),
+	cmd := exec.Command(filepath.Join(s.dir, "rondo"), "server", "--node-id", "single", "--cluster-bootstrap-expect", "1",
+		"--data-dir", filepath.Join(s.dir, "data"),
 		"--http-listen", s.api(), "--cluster-listen", fmt.Sprintf("127.0.0.1:%d", s.port+1))
 	began, ended := time.Now(), make(chan struct{})
 	if _, err := startServer(s.dir, "node", cmd); err != nil {
