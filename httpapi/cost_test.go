@@ -17,8 +17,8 @@ import (
 // The allocation budget of a request that opens a conversation, with an in-memory log. It does
 // not depend on the machine. If the cost falls by more than a tenth, lower the budget.
 const (
-	callAllocations = 160
-	callBytes       = 15_400
+	callAllocations = 146
+	callBytes       = 14_600
 )
 
 // keepPools makes allocation counts repeatable. A sync.Pool loses its buffers at a garbage

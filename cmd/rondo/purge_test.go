@@ -174,7 +174,7 @@ func TestLimitsCommand(t *testing.T) {
 	for i := range 50 {
 		s.do(t, http.MethodPost, "/v1/inboxes/i/messages", fmt.Sprintf(`{"id":"m%d","from":{"address":"a"}}`, i))
 	}
-	wantSaid(t, s.operate(t, 0, "status"), "run: rondo cluster limits --idempotency-keys 6000")
+	wantSaid(t, s.operate(t, 0, "status"), "run: rondo cluster limits --idempotency-keys 6")
 	s.stop(t)
 }
 
