@@ -9,6 +9,7 @@ import (
 	"github.com/hashicorp/go-hclog"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/input/horizon"
 	"github.com/rondohq/rondo/fsm/input/hours"
 	"github.com/rondohq/rondo/httpapi/leaderloop"
 )
@@ -74,7 +75,7 @@ func (k *extender) topUp(ctx context.Context, v *fsm.State) bool {
 			}
 			continue
 		}
-		if err := k.extend(ctx, fsm.ExtendSchedule{ID: row.ID, Revision: row.Revision, Ahead: horizonOf(zone, row.Hours, v.NowMs)}); err != nil {
+		if err := k.extend(ctx, fsm.ExtendSchedule{ID: row.ID, Revision: row.Revision, Ahead: horizon.Of(zone, row.Hours, v.NowMs)}); err != nil {
 			k.log.Debug("schedule is not extended yet", "schedule", row.ID, "error", err)
 			return false
 		}
@@ -90,10 +91,10 @@ func dueForTopUp(row fsm.Schedule, nowMs int64) bool {
 	switch {
 	case ahead.Zones < hours.Version:
 		return true
-	case ahead.Zones > hours.Version && ahead.UntilMs > nowMs+horizonMs/2:
+	case ahead.Zones > hours.Version && ahead.UntilMs > nowMs+horizon.LengthMs/2:
 		return false
 	default:
-		return ahead.UntilMs < nowMs+horizonMs-topUpMs && len(ahead.Flips) <= fsm.MaxFlips/2
+		return ahead.UntilMs < nowMs+horizon.LengthMs-topUpMs && len(ahead.Flips) <= fsm.MaxFlips/2
 	}
 }
 

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/input/horizon"
 	"github.com/rondohq/rondo/fsm/input/hours"
 )
 
@@ -44,7 +45,7 @@ func (k *kept) ahead() time.Duration {
 	return time.Duration(k.row().Ahead.UntilMs-k.View(0).NowMs) * time.Millisecond
 }
 
-const wholeHorizon = horizonMs * time.Millisecond
+const wholeHorizon = horizon.LengthMs * time.Millisecond
 
 func TestExtenderTopsUpDaily(t *testing.T) {
 	k := newKept(t)

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/input/horizon"
 	"github.com/rondohq/rondo/fsm/input/hours"
 )
 
@@ -52,7 +53,7 @@ func peopleFrom(row fsm.Schedule, ms int64) (fsm.Schedule, error) {
 	if err != nil {
 		return row, fmt.Errorf("evaluate schedule: %w", err)
 	}
-	row.Ahead = horizonOf(zone, row.Hours, ms)
+	row.Ahead = horizon.Of(zone, row.Hours, ms)
 	return row, nil
 }
 
@@ -135,11 +136,11 @@ func turnsFrom(row fsm.Schedule, ms int64) (on uint32, turns []fsm.Flip, err err
 		}
 		last = row.Ahead.At(from)
 	} else {
-		on = horizonOf(zone, row.Hours, ms).On
+		on = horizon.Of(zone, row.Hours, ms).On
 		last = on
 	}
 	for until := from; len(turns) < shownTurns && until < ms+lookAheadMs; from = until {
-		ahead := horizonOf(zone, row.Hours, from)
+		ahead := horizon.Of(zone, row.Hours, from)
 		until = ahead.UntilMs
 		if ahead.On != last { // a transition exactly at the boundary
 			turns = append(turns, fsm.Flip{AtMs: from, On: ahead.On})

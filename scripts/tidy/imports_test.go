@@ -16,15 +16,16 @@ type importRow struct {
 // importTable defines the layers: rotation <- fsm <- cluster and httpapi <- cmd. The row of the
 // longest matching directory applies.
 var importTable = map[string]importRow{
-	"rotation":      {},
-	"fsm":           {code: []string{"rotation", "fsm/btree", "fsm/fold", "fsm/peek", "fsm/sentence"}, tests: []string{"fsm/..."}},
-	"fsm/btree":     {},
-	"fsm/collation": {},
-	"fsm/fold":      {},
-	"fsm/peek":      {},
-	"fsm/sentence":  {},
-	"fsm/input":     {code: []string{"fsm"}, tests: []string{"fsm/..."}},
-	"fsm/query":     {code: []string{"fsm"}, tests: []string{"fsm/...", "rotation"}},
+	"rotation":          {},
+	"fsm":               {code: []string{"rotation", "fsm/btree", "fsm/fold", "fsm/peek", "fsm/sentence"}, tests: []string{"fsm/..."}},
+	"fsm/btree":         {},
+	"fsm/collation":     {},
+	"fsm/fold":          {},
+	"fsm/peek":          {},
+	"fsm/sentence":      {},
+	"fsm/input":         {code: []string{"fsm"}, tests: []string{"fsm/..."}},
+	"fsm/input/horizon": {code: []string{"fsm", "fsm/input/hours"}},
+	"fsm/query":         {code: []string{"fsm"}, tests: []string{"fsm/...", "rotation"}},
 
 	"cluster":           {code: []string{"fsm", "fsm/collation", "cluster/archive", "cluster/storage", "cluster/wire", "cluster/gossip", "cluster/stopwatch"}, tests: []string{"cluster/...", "rotation"}},
 	"cluster/archive":   {code: []string{"fsm"}},
@@ -39,6 +40,7 @@ var importTable = map[string]importRow{
 	// Tests of httpapi may use a local state machine, but never package cluster.
 	"httpapi":            {code: []string{"fsm", "fsm/collation", "fsm/fold", "fsm/input/...", "fsm/query/...", "httpapi/..."}, tests: []string{"fsm/...", "rotation"}},
 	"httpapi/connectors": {code: []string{"fsm", "fsm/collation", "fsm/input/...", "httpapi/connectors/...", "httpapi/egress", "httpapi/leaderloop"}, tests: []string{"httpapi/..."}},
+	"httpapi/simulate":   {code: []string{"fsm", "fsm/collation", "fsm/input/...", "rotation", "httpapi/simulate/..."}, tests: []string{"httpapi/..."}},
 	"httpapi/egress":     {},
 	"httpapi/console":    {},
 	// Users compile the client into their own programs, together with everything it imports.

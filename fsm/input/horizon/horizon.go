@@ -1,0 +1,113 @@
+// Package horizon expands a schedule's local hours into the instants that the state machine acts
+// on, with the time zone data in this binary.
+//
+// Package hours does the calendar arithmetic. The callers decide when a horizon is extended.
+package horizon
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/input/hours"
+)
+
+// LengthMs is how far ahead a schedule's transitions are precomputed.
+const LengthMs = 35 * 24 * 3600 * 1000
+
+// Of expands the hours starting at fromMs. With more than fsm.MaxFlips transitions the
+// horizon is shortened, but never below ten days.
+func Of(zone *time.Location, h fsm.ScheduleHours, fromMs int64) fsm.Horizon {
+	ahead := fsm.Horizon{Zones: hours.Version, FromMs: fromMs, UntilMs: fromMs + LengthMs}
+	on, turns := planOf(h).Expand(zone, ahead.FromMs, ahead.UntilMs)
+	ahead.On = on
+	if len(turns) > fsm.MaxFlips {
+		ahead.UntilMs, turns = turns[fsm.MaxFlips].AtMs, turns[:fsm.MaxFlips]
+	}
+	for _, t := range turns {
+		ahead.Flips = append(ahead.Flips, fsm.Flip{AtMs: t.AtMs, On: t.On})
+	}
+	return withStints(ahead, zone, h)
+}
+
+// withStints adds the staffing of shifts whose agents vary, and a transition wherever only the
+// agents change.
+func withStints(ahead fsm.Horizon, zone *time.Location, h fsm.ScheduleHours) fsm.Horizon {
+	changes := make([]bool, len(h.Shifts))
+	for i := range h.Shifts {
+		changes[i] = h.Changes(i)
+	}
+	if !slices.Contains(changes, true) {
+		return ahead
+	}
+	own := ownHours(h)
+	last := map[uint8]fsm.Stint{}
+	for _, s := range planOf(h).Stints(zone, ahead.FromMs, ahead.UntilMs) {
+		if !changes[s.Shift] {
+			continue
+		}
+		by := -1
+		if s.Exception >= 0 {
+			by = own[s.Exception]
+		}
+		next := fsm.Stint{Shift: uint8(s.Shift), Turn: int32(h.Shifts[s.Shift].TurnOn(s.Date)), Cover: uint16(h.CoverOf(s.Shift, s.Date, by))}
+		if before, known := last[next.Shift]; known && before == next {
+			continue
+		}
+		last[next.Shift] = next
+		if next.AtMs = s.AtMs; len(ahead.Stints) == fsm.MaxStints {
+			ahead.UntilMs = s.AtMs
+			break
+		}
+		ahead.Stints = append(ahead.Stints, next)
+	}
+	return withHandovers(ahead)
+}
+
+// withHandovers adds transitions at which only the agents change.
+func withHandovers(ahead fsm.Horizon) fsm.Horizon {
+	flips := ahead.Flips
+	for _, s := range ahead.Stints {
+		if s.AtMs > ahead.FromMs {
+			flips = append(flips, fsm.Flip{AtMs: s.AtMs, On: ahead.At(s.AtMs)})
+		}
+	}
+	flips = slices.DeleteFunc(flips, func(f fsm.Flip) bool { return f.AtMs >= ahead.UntilMs })
+	slices.SortFunc(flips, func(a, b fsm.Flip) int { return cmp.Compare(a.AtMs, b.AtMs) })
+	flips = slices.CompactFunc(flips, func(a, b fsm.Flip) bool { return a.AtMs == b.AtMs })
+	if len(flips) > fsm.MaxFlips {
+		ahead.UntilMs, flips = flips[fsm.MaxFlips].AtMs, flips[:fsm.MaxFlips]
+		ahead.Stints = slices.DeleteFunc(ahead.Stints, func(s fsm.Stint) bool { return s.AtMs >= ahead.UntilMs })
+	}
+	ahead.Flips = flips
+	return ahead
+}
+
+// ownHours returns the indexes of the exceptions that override hours. The others only override
+// staffing.
+func ownHours(h fsm.ScheduleHours) (list []int) {
+	for i, row := range h.Exceptions {
+		if !row.Usual {
+			list = append(list, i)
+		}
+	}
+	return list
+}
+
+func planOf(h fsm.ScheduleHours) (p hours.Plan) {
+	window := func(row fsm.HoursRow) hours.Window {
+		return hours.Window{Days: row.Days, From: int(row.From), To: int(row.To)}
+	}
+	for _, row := range h.Weekly {
+		p.Weekly = append(p.Weekly, window(row))
+	}
+	for _, i := range ownHours(h) {
+		row := h.Exceptions[i]
+		p.Exceptions = append(p.Exceptions, hours.Exception{Date: int(row.Date), Closed: row.Closed, From: int(row.From), To: int(row.To)})
+	}
+	for _, row := range h.Shifts {
+		p.Shifts = append(p.Shifts, window(row.Hours))
+	}
+	return p
+}
