@@ -201,6 +201,8 @@ type Copies struct {
 	WriteSnapshot func(io.Writer, *fsm.State) error
 
 	Backups Backups // nil: backups are off
+
+	offline *Offline // set by Offline.Handler
 }
 
 // api holds what all handlers share. It is immutable after New.
@@ -219,10 +221,11 @@ type api struct {
 	parts
 }
 
-// tallies holds the counters that this node derives from the event history.
+// tallies holds what this node derives from the event history.
 type tallies struct {
 	ledger report.Ledger // source data for reports
 	ran    ruleActivity
+	jobs   jobs // simulations
 }
 
 // parts holds state that only some routes use.
@@ -300,6 +303,7 @@ func New(o Options) (http.Handler, error) {
 	if o.WriteSnapshot != nil {
 		a.exports = newExporter(o.WriteSnapshot)
 	}
+	a.jobs.offline = o.offline
 	a.events = newEvents(a, o.Events)
 	a.authState, a.audit = newAuthState(a, o.Access), newAuditor(a, o.Audit)
 	a.authState.company = o.OpenID

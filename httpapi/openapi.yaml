@@ -16719,7 +16719,7 @@ paths:
               schema:
                 $ref: '#/components/schemas/PurgeNote'
               example:
-                index: 137
+                index: 138
                 at: "2026-11-21T09:00:00.620Z"
         "400":
           $ref: '#/components/responses/Invalid'
@@ -18806,7 +18806,7 @@ paths:
                     channel: whatsapp
                     customer: "+12025550143"
                 preview:
-                  index: 164
+                  index: 165
                   at: "2026-11-21T09:00:00.750Z"
                   conversation:
                     id: preview
@@ -25531,7 +25531,7 @@ paths:
               schema:
                 $ref: '#/components/schemas/RuleTried'
               example:
-                index: 124
+                index: 125
                 items:
                   - conversation: 01jd0000-0000-7000-8000-000000000001
                     "on": conversation_opened
@@ -27177,6 +27177,96 @@ paths:
                 $ref: '#/components/schemas/SignedOut'
               example:
                 agent: null
+        "400":
+          $ref: '#/components/responses/Invalid'
+        "401":
+          $ref: '#/components/responses/NotSignedIn'
+        "403":
+          $ref: '#/components/responses/NotPermitted'
+        "408":
+          $ref: '#/components/responses/BodyIncomplete'
+        "413":
+          $ref: '#/components/responses/TooLarge'
+        "415":
+          $ref: '#/components/responses/NotJSON'
+        "429":
+          $ref: '#/components/responses/TooBusy'
+        "500":
+          $ref: '#/components/responses/Failed'
+        "503":
+          $ref: '#/components/responses/Unavailable'
+  /v1/simulations:
+    post:
+      operationId: simulate
+      tags: [reports]
+      summary: Try changes on past conversations
+      description: |-
+        Replays the recorded arrivals and presence on a copy of the state, once unchanged and once with the changes, and compares both with what really happened. Each change needs the permission that making it would need. Nothing is changed, and no other system is called. The result covers only the conversations that you can see.
+
+        While `done` is false, send the same request again; the work is cancelled if you do not within 5 seconds. A node works on one request at a time, and responds to other callers with `429`.
+      parameters:
+        - $ref: '#/components/parameters/Rondo-Actor'
+      requestBody:
+        required: false
+        content:
+          application/json:
+            schema:
+              $ref: '#/components/schemas/httpapi.simulationRequest'
+      responses:
+        "200":
+          description: Success.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Simulation'
+        "400":
+          $ref: '#/components/responses/Invalid'
+        "401":
+          $ref: '#/components/responses/NotSignedIn'
+        "403":
+          $ref: '#/components/responses/NotPermitted'
+        "408":
+          $ref: '#/components/responses/BodyIncomplete'
+        "413":
+          $ref: '#/components/responses/TooLarge'
+        "415":
+          $ref: '#/components/responses/NotJSON'
+        "429":
+          $ref: '#/components/responses/TooBusy'
+        "500":
+          $ref: '#/components/responses/Failed'
+        "503":
+          $ref: '#/components/responses/Unavailable'
+  /v1/staffing:
+    post:
+      operationId: estimateStaffing
+      tags: [reports]
+      summary: Estimate the agents that a team needs
+      description: |-
+        Estimates the agents needed in each hour of the week with Erlang's formulas, from the last eight weeks, and optionally confirms one hour by simulation. Nothing is changed, and no other system is called. The result covers only the conversations that you can see.
+
+        While `done` is false, send the same request again; the work is cancelled if you do not within 5 seconds. A node works on one request at a time, and responds to other callers with `429`.
+      parameters:
+        - $ref: '#/components/parameters/Rondo-Actor'
+      requestBody:
+        required: false
+        content:
+          application/json:
+            schema:
+              $ref: '#/components/schemas/httpapi.staffingRequest'
+      responses:
+        "200":
+          description: Success.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Staffing'
         "400":
           $ref: '#/components/responses/Invalid'
         "401":
@@ -39682,6 +39772,240 @@ components:
           type: string
           nullable: true
           description: The agent who was signed out; null if no one was signed in.
+    Simulation:
+      type: object
+      description: The progress of a simulation and, at the end, its result.
+      required: [done, progress, result]
+      properties:
+        done:
+          type: boolean
+          description: Whether the result is included. If not, send the same request again.
+        progress:
+          type: number
+          format: double
+          description: The share of the work that is done, from 0 to 1.
+        result:
+          type: object
+          allOf:
+            - $ref: '#/components/schemas/SimulationResult'
+          nullable: true
+          description: Null until `done`.
+    SimulationAgentShare:
+      type: object
+      description: The number of conversations that went to an agent first.
+      required: [agent, name, actual, unchanged, draft]
+      properties:
+        agent:
+          type: string
+          description: The agent's id.
+        name:
+          type: string
+          description: The agent's name.
+        actual:
+          type: integer
+          format: int64
+          description: In reality.
+        unchanged:
+          type: integer
+          format: int64
+          description: In the unchanged simulation.
+        draft:
+          type: integer
+          format: int64
+          description: With the draft.
+    SimulationAssumption:
+      type: object
+      description: Something that the history does not settle.
+      required: [code, value, text]
+      properties:
+        code:
+          type: string
+          description: Identifies the assumption.
+        value:
+          type: integer
+          format: int64
+          description: The number of seconds or cases that the text mentions; otherwise 0.
+        text:
+          type: string
+          description: A plain-language description.
+    SimulationColumns:
+      type: object
+      description: The figures of reality and of both simulations.
+      required: [actual, unchanged, draft]
+      properties:
+        actual:
+          $ref: '#/components/schemas/SimulationFigures'
+        unchanged:
+          $ref: '#/components/schemas/SimulationFigures'
+        draft:
+          type: object
+          allOf:
+            - $ref: '#/components/schemas/SimulationFigures'
+          nullable: true
+          description: Null if the request has no changes.
+    SimulationDifference:
+      type: object
+      description: One conversation that the draft treats differently.
+      required: [conversation, arrived, unchanged, draft]
+      properties:
+        conversation:
+          type: string
+          description: The conversation's id.
+        arrived:
+          type: string
+          description: When it arrived, in RFC 3339.
+        unchanged:
+          $ref: '#/components/schemas/SimulationFate'
+        draft:
+          $ref: '#/components/schemas/SimulationFate'
+    SimulationDifferences:
+      type: object
+      description: The conversations that the draft assigns to another agent or at another time than the unchanged simulation.
+      required: [count, examples]
+      properties:
+        count:
+          type: integer
+          format: int64
+          description: The number of such conversations.
+        examples:
+          type: array
+          items:
+            $ref: '#/components/schemas/SimulationDifference'
+          description: Up to 20 of them, largest change of wait first. Conversations of erased contacts are left out.
+    SimulationFate:
+      type: object
+      description: The first assignment of a conversation in a simulation.
+      required: [agent, wait_seconds]
+      properties:
+        agent:
+          type: string
+          nullable: true
+          description: The assignee's id; null if it was never assigned, or figures per agent are switched off.
+        wait_seconds:
+          type: integer
+          format: int64
+          nullable: true
+          description: The wait; null if it was never assigned.
+    SimulationFidelity:
+      type: object
+      description: Says how well the unchanged simulation reproduces reality.
+      required: [decisions, reproduced, trusted]
+      properties:
+        decisions:
+          type: integer
+          format: int64
+          description: The number of automatic assignments and offers that were really made.
+        reproduced:
+          type: integer
+          format: int64
+          description: The number of them that went to the same agent in the unchanged simulation.
+        trusted:
+          type: boolean
+          description: Whether at least 95% were reproduced. Otherwise there is no verdict.
+    SimulationFigures:
+      type: object
+      description: Describe the conversations that arrived in the period. A wait lasts from the arrival to the first assignment.
+      required: [conversations, waited, unassigned, within_percent, service_level_percent, fallbacks, wait, distribution]
+      properties:
+        conversations:
+          type: integer
+          format: int64
+          description: The number of conversations.
+        waited:
+          type: integer
+          format: int64
+          description: The number that were assigned after a wait.
+        unassigned:
+          type: integer
+          format: int64
+          description: The number that were closed before an assignment, or were still waiting at the end.
+        within_percent:
+          type: number
+          format: double
+          description: The share of all conversations that were assigned within `within_seconds`.
+        service_level_percent:
+          type: number
+          format: double
+          nullable: true
+          description: The share of first replies within the service level target; null if no target applied.
+        fallbacks:
+          type: integer
+          format: int64
+          description: The number of conversations for which a fallback step ran.
+        wait:
+          $ref: '#/components/schemas/SimulationWaits'
+        distribution:
+          type: array
+          items:
+            type: integer
+            format: int64
+          description: The number of conversations that were assigned at once, within 1, 5 and 15 minutes, within 1 and 4 hours, later, and never.
+    SimulationResult:
+      type: object
+      description: 'The result of a simulation: what happened, the unchanged simulation and the draft.'
+      required: [from, to, start, within_seconds, fidelity, verdict, columns, alternative, agents, differences, assumptions]
+      properties:
+        from:
+          type: string
+          description: The start of the period, in RFC 3339. It is later than requested if the history is shorter.
+        to:
+          type: string
+          description: The end of the period, in RFC 3339.
+        start:
+          type: string
+          enum: [history, backup, log]
+          description: Where the state at the start of the period came from.
+        within_seconds:
+          type: integer
+          format: int64
+          description: The wait that `within_percent` refers to.
+        fidelity:
+          $ref: '#/components/schemas/SimulationFidelity'
+        verdict:
+          type: string
+          enum: [none, better, worse, same, mixed, depends]
+          description: Whether customers wait less with the draft than in the unchanged simulation.
+        columns:
+          $ref: '#/components/schemas/SimulationColumns'
+        alternative:
+          type: object
+          allOf:
+            - $ref: '#/components/schemas/SimulationColumns'
+          nullable: true
+          description: The figures if each conversation closes when it really did; null if they lead to the same answer.
+        agents:
+          type: array
+          items:
+            $ref: '#/components/schemas/SimulationAgentShare'
+          description: The first assignments of each agent. Empty if figures per agent are switched off.
+        differences:
+          $ref: '#/components/schemas/SimulationDifferences'
+        assumptions:
+          type: array
+          items:
+            $ref: '#/components/schemas/SimulationAssumption'
+          description: What the simulation assumed, and where it left the record.
+    SimulationWaits:
+      type: object
+      description: Summarise the waits of the conversations that were assigned, in seconds.
+      required: [mean_seconds, median_seconds, p95_seconds, longest_seconds]
+      properties:
+        mean_seconds:
+          type: integer
+          format: int64
+          description: The mean.
+        median_seconds:
+          type: integer
+          format: int64
+          description: The median.
+        p95_seconds:
+          type: integer
+          format: int64
+          description: The 95th percentile.
+        longest_seconds:
+          type: integer
+          format: int64
+          description: The longest wait.
     SkipTurn:
       type: object
       description: Makes a member skip their next turn in one team, under any strategy. The turn goes to the next member. The skip stays pending while the member is not eligible. If no one else can take the conversation, the member gets it anyway and the skip is used up.
@@ -39793,6 +40117,167 @@ components:
           type: string
           nullable: true
           description: A human-readable description of the error, and what to do.
+    Staffing:
+      type: object
+      description: The progress of a staffing estimate and, at the end, its result.
+      required: [done, progress, result]
+      properties:
+        done:
+          type: boolean
+          description: Whether the result is included. If not, send the same request again.
+        progress:
+          type: number
+          format: double
+          description: The share of the work that is done, from 0 to 1.
+        result:
+          type: object
+          allOf:
+            - $ref: '#/components/schemas/StaffingResult'
+          nullable: true
+          description: Null until `done`.
+    StaffingConfirmation:
+      type: object
+      description: The result of simulating one hour many times.
+      required: [day, hour, runs, trials]
+      properties:
+        day:
+          type: string
+          description: The day of the week.
+        hour:
+          type: integer
+          format: int64
+          description: From 0 to 23.
+        runs:
+          type: integer
+          format: int64
+          description: How often the hour was simulated for each number of agents.
+        trials:
+          type: array
+          items:
+            $ref: '#/components/schemas/StaffingTrial'
+          description: The estimate and the numbers next to it, in ascending order.
+    StaffingGoal:
+      type: object
+      description: The share of conversations to assign within a time.
+      required: [percent, within_seconds]
+      properties:
+        percent:
+          type: integer
+          format: int64
+          description: From 1 to 99.
+        within_seconds:
+          type: integer
+          format: int64
+          description: From 0 to 86400.
+    StaffingHour:
+      type: object
+      description: One hour of the week.
+      required: [day, hour, weeks, arrivals, needed, scheduled, available]
+      properties:
+        day:
+          type: string
+          description: '`mon`, `tue`, `wed`, `thu`, `fri`, `sat` or `sun`.'
+        hour:
+          type: integer
+          format: int64
+          description: From 0 to 23.
+        weeks:
+          type: integer
+          format: int64
+          description: How often the history contains this hour. If 0, nothing is known about it.
+        arrivals:
+          type: number
+          format: double
+          description: The mean number of conversations.
+        needed:
+          type: integer
+          format: int64
+          description: The agents needed to meet the goal.
+        scheduled:
+          type: integer
+          format: int64
+          nullable: true
+          description: The members on a shift in the middle of this hour in the coming week; null if no member has shifts.
+        available:
+          type: number
+          format: double
+          nullable: true
+          description: The mean number of members who were available in the middle of this hour; null if unknown.
+    StaffingResult:
+      type: object
+      description: The number of agents that a team needs in each hour of the week.
+      required: [team, zone, goal, workload, hours, confirmation]
+      properties:
+        team:
+          type: string
+          description: The team's id.
+        zone:
+          type: string
+          description: The time zone of the hours.
+        goal:
+          $ref: '#/components/schemas/StaffingGoal'
+        workload:
+          $ref: '#/components/schemas/StaffingWorkload'
+        hours:
+          type: array
+          items:
+            $ref: '#/components/schemas/StaffingHour'
+          description: The 168 hours of the week, from Monday at 00:00.
+        confirmation:
+          type: object
+          allOf:
+            - $ref: '#/components/schemas/StaffingConfirmation'
+          nullable: true
+          description: The simulation of the hour in `at`; null if none was requested.
+    StaffingTrial:
+      type: object
+      description: The result for one number of agents.
+      required: [agents, met, within_percent]
+      properties:
+        agents:
+          type: integer
+          format: int64
+          description: The number of agents.
+        met:
+          type: integer
+          format: int64
+          description: The number of runs that met the goal.
+        within_percent:
+          type: number
+          format: double
+          description: The share of the conversations of all runs that were assigned in time.
+    StaffingWorkload:
+      type: object
+      description: What a staffing estimate is based on.
+      required: [from, to, conversations, handling_seconds, wrap_up_seconds, slots, patience_seconds]
+      properties:
+        from:
+          type: string
+          description: The start of the history that was used, in RFC 3339.
+        to:
+          type: string
+          description: Its end, in RFC 3339.
+        conversations:
+          type: integer
+          format: int64
+          description: The number of conversations that arrived.
+        handling_seconds:
+          type: integer
+          format: int64
+          description: The mean time for which a conversation takes a slot, including wrap-up.
+        wrap_up_seconds:
+          type: integer
+          format: int64
+          description: The wrap-up that was assumed.
+        slots:
+          type: integer
+          format: int64
+          description: The number of conversations that an agent handles at once.
+        patience_seconds:
+          type: integer
+          format: int64
+          nullable: true
+          description: The mean time after which customers give up (Erlang A); null if they never do (Erlang C).
     StartAccess:
       type: object
       description: Turns on access control, after which requests must be authenticated. It creates an admin token, or gives a new secret to an existing admin token with the same id.
@@ -41825,6 +42310,107 @@ components:
           type: boolean
           nullable: true
           description: Whether to store the session in a cookie.
+    httpapi.simulationRequest:
+      type: object
+      description: A period, and the changes to try on it.
+      additionalProperties: false
+      properties:
+        since:
+          type: string
+          format: date-time
+          nullable: true
+          description: The start of the period, as a timestamp or an age (`2h`, `7d`). The default is `7d`.
+        until:
+          type: string
+          format: date-time
+          nullable: true
+          description: The end of the period, in the same form. The default is now.
+        changes:
+          type: array
+          items:
+            $ref: '#/components/schemas/ChangeCall'
+          nullable: true
+          description: Up to 1000 changes to agents, groups, teams, inboxes, schedules and rules, as in `POST /v1/changes`.
+        like:
+          type: object
+          additionalProperties:
+            type: string
+          nullable: true
+          description: For each agent whom the changes create without a shift, the id of an agent whose presence they get.
+        team:
+          type: string
+          nullable: true
+          description: Counts only the conversations that this team gets.
+        within_seconds:
+          type: integer
+          minimum: 0
+          maximum: 86400
+          nullable: true
+          description: The wait that counts as in time, up to 86400. The default is 120.
+        fixed_closing:
+          type: boolean
+          nullable: true
+          description: Closes each conversation when it really closed, instead of letting it last as long after its assignment.
+        wrap_up_seconds:
+          type: integer
+          minimum: 0
+          maximum: 86400
+          nullable: true
+          description: How long a conversation keeps its slot after it is closed, up to 86400. The default is 0.
+        patience_seconds:
+          type: integer
+          minimum: 0
+          maximum: 86400
+          nullable: true
+          description: The mean time after which waiting customers give up, up to 86400, or 0 for never. If omitted, it is fitted to the history.
+    httpapi.staffingRequest:
+      type: object
+      description: A team and its goal.
+      additionalProperties: false
+      properties:
+        team:
+          type: string
+          minLength: 1
+          nullable: true
+          description: The id of the team.
+        percent:
+          type: integer
+          minimum: 0
+          maximum: 4294967294
+          nullable: true
+          description: The share of conversations to assign in time, from 1 to 99. The default is 80.
+        within_seconds:
+          type: integer
+          minimum: 0
+          maximum: 4294967294
+          nullable: true
+          description: The wait that counts as in time, up to 86400. The default is 120.
+        work_seconds:
+          type: integer
+          minimum: 0
+          maximum: 4294967294
+          nullable: true
+          description: The work per conversation, up to 86400, for agents who do one at a time. If omitted, a conversation is work for as long as it is open, which requires a capacity.
+        at:
+          type: string
+          nullable: true
+          description: An hour to confirm by simulation, such as `mon 10:00`.
+        zone:
+          type: string
+          nullable: true
+          description: The time zone of the hours. The default is that of the office hours of the team's inboxes, or else UTC.
+        wrap_up_seconds:
+          type: integer
+          minimum: 0
+          maximum: 4294967294
+          nullable: true
+          description: How long a conversation keeps its slot after it is closed, up to 86400. The default is 0.
+        patience_seconds:
+          type: integer
+          minimum: 0
+          maximum: 4294967294
+          nullable: true
+          description: The mean time after which waiting customers give up, up to 86400, or 0 for never. If omitted, it is fitted to the history.
   securitySchemes:
     token:
       type: http

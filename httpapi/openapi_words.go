@@ -16,12 +16,15 @@ import (
 	"github.com/rondohq/rondo/fsm/query/usage"
 	"github.com/rondohq/rondo/httpapi/auth/audit"
 	"github.com/rondohq/rondo/httpapi/clusterhealth"
+	"github.com/rondohq/rondo/httpapi/simulate"
 	"github.com/rondohq/rondo/rotation"
 )
 
 // vocabulary lists the enum values of response fields.
 var vocabulary = map[string][]string{
 	"audit.Entry.outcome":                       audit.Outcomes,
+	"simulate.Comparison.verdict":               {simulate.VerdictNone, simulate.VerdictBetter, simulate.VerdictWorse, simulate.VerdictSame, simulate.VerdictMixed, simulate.VerdictDepends},
+	"simulate.Scope.start":                      {simulate.StartHistory, simulate.StartBackup, simulate.StartLog},
 	"httpapi.NodeLoss.if_lost":                  clusterhealth.Losses,
 	"httpapi.NodeLoss.if_removed":               clusterhealth.Removals,
 	"httpapi.NodePace.pace":                     {"keeps_up", "catches_up", "stuck"},
@@ -149,23 +152,40 @@ var always = map[string]bool{
 
 // componentNames lists the schema names that do not follow from the Go type name.
 var componentNames = map[string]string{
-	"audit.Entry":                 "AuditEntry",
-	"fsm.CapacitySettings":        "CapacityInput",
-	"fsm.Channel":                 "InboxChannelInput",
-	"fsm.ChannelPreferences":      "ChannelPreferencesInput",
-	"fsm.EscalationSettings":      "EscalationInput",
-	"fsm.FallbackSettings":        "FallbackSettingsInput",
-	"fsm.InboxAssignment":         "InboxAssignmentInput",
-	"fsm.LimitSettings":           "LimitsInput",
-	"fsm.ListedAgent":             "ListedAgentInput",
-	"fsm.NoticePreferences":       "NoticePreferencesInput",
-	"fsm.RateSettings":            "RateInput",
-	"fsm.ReplyDesk":               "ReplyDeskInput",
-	"fsm.RosterEntry":             "ParticipantInput",
-	"fsm.RotationSettings":        "RotationSettingsInput",
-	"fsm.ServiceLevelSettings":    "ServiceLevelInput",
-	"fsm.Shift":                   "ShiftInput",
-	"fsm.TeamMember":              "TeamMemberInput",
+	"audit.Entry":              "AuditEntry",
+	"fsm.CapacitySettings":     "CapacityInput",
+	"fsm.Channel":              "InboxChannelInput",
+	"fsm.ChannelPreferences":   "ChannelPreferencesInput",
+	"fsm.EscalationSettings":   "EscalationInput",
+	"fsm.FallbackSettings":     "FallbackSettingsInput",
+	"fsm.InboxAssignment":      "InboxAssignmentInput",
+	"fsm.LimitSettings":        "LimitsInput",
+	"fsm.ListedAgent":          "ListedAgentInput",
+	"fsm.NoticePreferences":    "NoticePreferencesInput",
+	"fsm.RateSettings":         "RateInput",
+	"fsm.ReplyDesk":            "ReplyDeskInput",
+	"fsm.RosterEntry":          "ParticipantInput",
+	"fsm.RotationSettings":     "RotationSettingsInput",
+	"fsm.ServiceLevelSettings": "ServiceLevelInput",
+	"fsm.Shift":                "ShiftInput",
+	"fsm.TeamMember":           "TeamMemberInput",
+	"simulate.Comparison":      "SimulationResult",
+	"simulate.Fidelity":        "SimulationFidelity",
+	"simulate.Columns":         "SimulationColumns",
+	"simulate.Figures":         "SimulationFigures",
+	"simulate.Waits":           "SimulationWaits",
+	"simulate.AgentShare":      "SimulationAgentShare",
+	"simulate.Differences":     "SimulationDifferences",
+	"simulate.Difference":      "SimulationDifference",
+	"simulate.Fate":            "SimulationFate",
+	"simulate.Assumption":      "SimulationAssumption",
+	"simulate.Staffing":        "StaffingResult",
+	"simulate.Goal":            "StaffingGoal",
+	"simulate.Workload":        "StaffingWorkload",
+	"simulate.Confirmation":    "StaffingConfirmation",
+	"simulate.Trial":           "StaffingTrial",
+	"simulate.StaffingHour":    "StaffingHour",
+
 	"httpapi.NodeStatus":          "Node",
 	"httpapi.NodeCheck":           "FailingCheck",
 	"httpapi.SnapshotNote":        "NodeSnapshot",

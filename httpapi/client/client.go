@@ -58,6 +58,8 @@ type Options struct {
 	Lonely time.Duration
 	// TLS configures https connections; nil uses the settings of http.DefaultTransport.
 	TLS *tls.Config
+	// Transport, if set, replaces the client's own connections, and TLS is ignored.
+	Transport http.RoundTripper
 }
 
 // A Client sends requests to one cluster. It is safe for concurrent use.
@@ -114,11 +116,14 @@ func New(o Options) (*Client, error) {
 	if o.TokenFor == nil {
 		o.TokenFor = func(string) string { return o.Token }
 	}
-	transport := &http.Transport{
+	var transport http.RoundTripper = &http.Transport{
 		TLSClientConfig:     o.TLS,
 		DialContext:         (&net.Dialer{Timeout: 2 * time.Second}).DialContext,
 		MaxIdleConnsPerHost: 256,
 		IdleConnTimeout:     60 * time.Second,
+	}
+	if o.Transport != nil {
+		transport = o.Transport
 	}
 	return &Client{servers: servers, actor: o.Actor, token: o.TokenFor, timeout: o.Timeout, lonely: o.Lonely, current: new(atomic.Int64),
 		http: &http.Client{Transport: transport, CheckRedirect: stay}}, nil

@@ -4,7 +4,7 @@
 // API. This package applies four weeks of commands to a state machine on virtual time instead,
 // and the cluster starts from the result. Every decision in that history is a real one.
 //
-// Start with company.go (teams and agents), then workload.go (conversations) and timeline.go.
+// Start with company.go (teams and agents), then workload.go (conversations).
 package company
 
 import (
@@ -18,6 +18,7 @@ import (
 
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/collation"
+	"github.com/rondohq/rondo/httpapi/simulate/timeline"
 )
 
 const (
@@ -60,7 +61,7 @@ type team struct {
 }
 
 type company struct {
-	timeline
+	timeline.Timeline
 
 	random *rand.Rand
 	end    time.Time
@@ -73,19 +74,19 @@ type company struct {
 // always give the same state.
 func Build(ctx context.Context, agents int, now time.Time) (*fsm.State, error) {
 	c := &company{random: rand.New(rand.NewPCG(1, 2)), end: now}
-	c.timeline = timeline{state: fsm.NewState(), now: now.Add(-history)}
-	c.apply(system, fsm.BeginTerm{Node: "n1", Term: 1, Semantics: fsm.Semantics, Collation: collation.Version, ClusterID: "demo"})
-	c.apply(system, fsm.RaiseSemantics{To: fsm.Semantics, Founding: true})
+	c.State, c.NowMs = fsm.NewState(), now.Add(-history).UnixMilli()
+	c.Must(system, fsm.BeginTerm{Node: "n1", Term: 1, Semantics: fsm.Semantics, Collation: collation.Version, ClusterID: "demo"})
+	c.Must(system, fsm.RaiseSemantics{To: fsm.Semantics, Founding: true})
 	for k := range agents / TeamSize {
 		c.addTeam(k)
 	}
 	c.changeShift()
 	c.scheduleArrivals(agents * OpenPerAgent)
 	c.scheduleIncidents()
-	if err := c.runUntil(ctx, now); err != nil {
+	if err := c.RunUntil(ctx, now.UnixMilli()-1); err != nil {
 		return nil, fmt.Errorf("generate the demo company: %w", err)
 	}
-	return c.state, nil
+	return c.State, nil
 }
 
 func (c *company) addTeam(k int) {
@@ -98,13 +99,13 @@ func (c *company) addTeam(k int) {
 	for i := range TeamSize {
 		person := personName(k*TeamSize + i)
 		id := fsm.AgentID(idOf(person))
-		c.apply(system, fsm.PutAgent{
+		c.Must(system, fsm.PutAgent{
 			ID: id, Name: person, Email: string(id) + "@example.com", SortKey: cbor.ByteString(collation.Key(person)), Collation: collation.Version,
 		})
 		t.put.Members = append(t.put.Members, fsm.TeamMember{Agent: id})
 	}
-	c.apply(system, t.put)
-	c.apply(system, fsm.PutInbox{
+	c.Must(system, t.put)
+	c.Must(system, fsm.PutInbox{
 		ID: fsm.InboxID(t.put.ID), Name: name + " mail", Channel: fsm.Channel{Kind: "email", Address: string(t.put.ID) + "@example.com"},
 		Assignment: fsm.InboxAssignment{Mode: "rotation", Team: t.put.ID},
 	})
@@ -118,19 +119,19 @@ func (c *company) changeShift() {
 	for _, t := range c.teams {
 		for i, member := range t.put.Members {
 			status := "unavailable"
-			if isDay(c.now) == (i >= nightStaff) {
+			if isDay(c.now()) == (i >= nightStaff) {
 				status = "available"
 			}
 			if !t.incident {
-				c.apply(agent(member.Agent), fsm.PutPresence{Agent: member.Agent, Status: status})
+				c.Must(agent(member.Agent), fsm.PutPresence{Agent: member.Agent, Status: status})
 			}
 		}
 	}
-	next := c.now.Truncate(time.Hour).Add(time.Hour)
-	for isDay(next) == isDay(c.now) {
+	next := c.now().Truncate(time.Hour).Add(time.Hour)
+	for isDay(next) == isDay(c.now()) {
 		next = next.Add(time.Hour)
 	}
-	c.after(next.Sub(c.now), c.changeShift)
+	c.after(next.Sub(c.now()), c.changeShift)
 }
 
 // scheduleIncidents gives a supervisor something to do: in the last hour, every eighth team stops
@@ -142,11 +143,11 @@ func (c *company) scheduleIncidents() {
 			t.incident = true
 			if k%16 == 0 {
 				for _, member := range t.put.Members {
-					c.apply(agent(member.Agent), fsm.PutPresence{Agent: member.Agent, Status: "in_break", Reason: "training"})
+					c.Must(agent(member.Agent), fsm.PutPresence{Agent: member.Agent, Status: "in_break", Reason: "training"})
 				}
 			} else {
 				t.put.Capacity.Open = new(uint32(OpenPerAgent / 4))
-				c.apply(system, t.put)
+				c.Must(system, t.put)
 			}
 			for range 30 + k {
 				c.after(time.Duration(c.random.Int64N(int64(lasts))), func() { c.arrive(t) })

@@ -34,7 +34,7 @@ func demand(t time.Time) float64 {
 func (c *company) scheduleArrivals(open int) {
 	for left := open * 21 / 10; left > 0; {
 		delay := time.Duration(c.random.Int64N(int64(history)))
-		if c.random.Float64() < demand(c.now.Add(delay)) {
+		if c.random.Float64() < demand(c.now().Add(delay)) {
 			t := c.teams[left%len(c.teams)]
 			c.after(delay, func() { c.arrive(t) })
 			left--
@@ -57,15 +57,15 @@ func (c *company) arrive(t *team) {
 	if c.random.Float64() < vipShare {
 		open.Priority, open.Tags = 8, append(open.Tags, "vip")
 	}
-	c.apply(system, open)
+	c.Must(system, open)
 	c.message(system, open.ID, "inbound")
 	c.awaitAssignee(t, open.ID)
 }
 
 // awaitAssignee schedules the first reply once the conversation is assigned.
 func (c *company) awaitAssignee(t *team, id fsm.ConversationID) {
-	conversation, _ := c.state.Conversations.ByID(id)
-	if assignee, ok := c.state.Agents.Get(conversation.Assignment.Assignee); ok {
+	conversation, _ := c.State.Conversations.ByID(id)
+	if assignee, ok := c.State.Agents.Get(conversation.Assignment.Assignee); ok {
 		c.after(c.around(t.replyTime), func() { c.reply(t, id, assignee.ID) })
 	} else {
 		c.after(time.Minute, func() { c.awaitAssignee(t, id) })
@@ -82,14 +82,14 @@ func (c *company) reply(t *team, id fsm.ConversationID, assignee fsm.AgentID) {
 			c.message(system, id, "inbound")
 			c.after(c.around(3*t.replyTime), func() { c.reply(t, id, assignee) })
 		})
-	case c.random.Float64() < float64(c.end.Sub(c.now))/float64(history):
-		c.after(c.around(2*time.Hour), func() { c.apply(agent(assignee), fsm.CloseConversation{Conversation: id}) })
+	case c.random.Float64() < float64(c.end.Sub(c.now()))/float64(history):
+		c.after(c.around(2*time.Hour), func() { c.Must(agent(assignee), fsm.CloseConversation{Conversation: id}) })
 	}
 }
 
 func (c *company) message(actor string, id fsm.ConversationID, direction string) {
-	message := "m" + strconv.FormatUint(c.state.Index, 10)
-	c.apply(actor, fsm.AddMessage{Conversation: id, ID: message, Direction: direction, MintedID: fsm.ConversationID(message)})
+	message := "m" + strconv.FormatUint(c.State.Index, 10)
+	c.Must(actor, fsm.AddMessage{Conversation: id, ID: message, Direction: direction, MintedID: fsm.ConversationID(message)})
 }
 
 // around returns a log-normally distributed duration with the given median.

@@ -1,0 +1,301 @@
+package simulate
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"math"
+	"slices"
+	"time"
+
+	"github.com/rondohq/rondo/fsm"
+)
+
+const maxExamples = 20
+
+// A Question is what to compare.
+type Question struct {
+	Draft     *Draft // nil: only the unchanged run
+	Translate Translate
+	Model     Model
+	WithinMs  int64
+	Team      fsm.TeamID // only conversations that this team gets in any column; "": all
+	// Sees reports whether a conversation may be counted; nil: all may.
+	Sees func(fsm.ConversationID) bool
+}
+
+// Compare replays the history unchanged and with the draft.
+func (h *History) Compare(ctx context.Context, q Question, pace Pace) (*Comparison, error) {
+	if q.Draft != nil {
+		if err := q.Draft.check(h.Current); err != nil {
+			return nil, err
+		}
+	}
+	if q.Model.FixedClosing && h.habits.absenceGapMs != 0 {
+		return nil, errorf("fixed_closing", "unsupported", "a call cannot end before it is answered; omit this setting")
+	}
+	q.Model.PatienceMs = cmp.Or(q.Model.PatienceMs, h.habits.patienceMs)
+	unchanged, drafted, err := h.playBoth(ctx, q, nil, pace.Part(0, 0.7))
+	if err != nil {
+		return nil, err
+	}
+	m := h.measure(q, unchanged, drafted)
+	if err := tooFew(len(m.counted)); err != nil {
+		return nil, err
+	}
+	c := &Comparison{Scope: Scope{timeText(h.FromMs), timeText(h.ToMs), h.origin, q.WithinMs / secondMs}, Columns: m.columns(unchanged, drafted),
+		Fidelity: m.fidelity(unchanged), Agents: m.shares(unchanged, drafted), Differences: m.differences(unchanged, drafted)}
+	c.Verdict, c.Assumptions = verdictOf(c.Columns), assumptions(h, q, cmp.Or(drafted, unchanged).counts)
+	calls := h.habits.absenceGapMs != 0 // a call cannot end before it is answered
+	if !calls && !q.Model.FixedClosing && cmp.Or(drafted, unchanged).counts.displaced+unchanged.counts.displaced > 0 {
+		q.Model.FixedClosing = true
+		if unchanged.counts.displaced > 0 {
+			unchanged = nil
+		}
+		if unchanged, drafted, err = h.playBoth(ctx, q, unchanged, pace.Part(0.7, 1)); err != nil {
+			return nil, err
+		}
+		c.addAlternative(m.columns(unchanged, drafted))
+	}
+	if !c.Fidelity.Trusted {
+		c.Verdict = VerdictNone
+	}
+	return c, nil
+}
+
+// playBoth plays the draft, and the unchanged configuration unless its result is known.
+func (h *History) playBoth(ctx context.Context, q Question, known *result, pace Pace) (unchanged, drafted *result, err error) {
+	half := 0.5
+	if q.Draft == nil {
+		half = 1
+	}
+	if unchanged = known; known != nil {
+		half = 0
+	} else if unchanged, err = h.play(ctx, q.Model, q.Translate, nil, pace.Part(0, half)); err != nil {
+		return nil, nil, err
+	}
+	if q.Draft != nil {
+		drafted, err = h.play(ctx, q.Model, q.Translate, q.Draft, pace.Part(half, 1))
+	}
+	return unchanged, drafted, err
+}
+
+// addAlternative adds the figures under the other assumption about closing, if they differ noticeably.
+func (c *Comparison) addAlternative(other Columns) {
+	differs := change(c.Columns.Unchanged, other.Unchanged) != VerdictSame
+	if other.Draft != nil {
+		differs = differs || change(*c.Columns.Draft, *other.Draft) != VerdictSame
+	}
+	if verdictOf(other) != c.Verdict {
+		c.Verdict, differs = VerdictDepends, true
+	}
+	if differs {
+		c.Alternative = &other
+	}
+}
+
+func verdictOf(c Columns) string {
+	if c.Draft == nil {
+		return VerdictNone
+	}
+	return change(c.Unchanged, *c.Draft)
+}
+
+// change compares two columns. It ignores less than one point of a share, and less than a tenth or five
+// seconds of the mean wait.
+func change(before, after Figures) string {
+	gains := []float64{after.WithinPercent - before.WithinPercent, percent(before.Unassigned, before.Conversations) - percent(after.Unassigned, after.Conversations),
+		float64(before.Wait.Mean-after.Wait.Mean) / max(float64(before.Wait.Mean)/10, 5)}
+	if before.ServiceLevelPercent != nil && after.ServiceLevelPercent != nil {
+		gains = append(gains, *after.ServiceLevelPercent-*before.ServiceLevelPercent)
+	}
+	switch better, worse := slices.Max(gains) >= 1, slices.Min(gains) <= -1; {
+	case better && worse:
+		return VerdictMixed
+	case better:
+		return VerdictBetter
+	case worse:
+		return VerdictWorse
+	default:
+		return VerdictSame
+	}
+}
+
+// A measure computes figures over the tracks that a question is about.
+type measure struct {
+	history  *History
+	question Question
+	visible  []int // indexes of tracks
+	counted  []int // those that arrived in the period
+	actual   *result
+}
+
+func (h *History) measure(q Question, runs ...*result) measure {
+	m := measure{history: h, question: q, actual: &result{}}
+	for i, t := range h.tracks {
+		m.actual.outcomes = append(m.actual.outcomes, t.actual)
+		inTeam := q.Team == "" || t.actual.team == q.Team || slices.ContainsFunc(runs, func(r *result) bool { return r != nil && r.outcomes[i].team == q.Team })
+		if !inTeam || q.Sees != nil && !q.Sees(t.id) {
+			continue
+		}
+		if m.visible = append(m.visible, i); t.actual.arrivedMs >= h.FromMs {
+			m.counted = append(m.counted, i)
+		}
+	}
+	return m
+}
+
+func (m measure) fidelity(unchanged *result) (f Fidelity) {
+	for _, i := range m.visible {
+		same, of := unchanged.outcomes[i].reproduces(&m.actual.outcomes[i], m.history.FromMs)
+		f.Reproduced, f.Decisions = f.Reproduced+same, f.Decisions+of
+	}
+	f.Trusted = f.Decisions > 0 && 100*f.Reproduced >= TrustedPercent*f.Decisions
+	return f
+}
+
+func (m measure) columns(unchanged, drafted *result) Columns {
+	c := Columns{Actual: m.figures(m.actual), Unchanged: m.figures(unchanged)}
+	if drafted != nil {
+		c.Draft = new(m.figures(drafted))
+	}
+	return c
+}
+
+// distributionMs holds the upper bounds of the first classes of Figures.Distribution.
+var distributionMs = []int64{0, minuteMs, 5 * minuteMs, 15 * minuteMs, hourMs, 4 * hourMs}
+
+func (m measure) figures(r *result) Figures {
+	f := Figures{Conversations: len(m.counted), Distribution: make([]int, len(distributionMs)+2)}
+	var waits []int64
+	var totalMs int64
+	within, levels := 0, map[fsm.Event]int{}
+	for _, i := range m.counted {
+		o := &r.outcomes[i]
+		if levels[o.level]++; o.fellBack {
+			f.Fallbacks++
+		}
+		wait, assigned := o.waitMs()
+		if !assigned {
+			f.Unassigned++
+			continue
+		}
+		class, _ := slices.BinarySearch(distributionMs, wait)
+		f.Distribution[class]++
+		if waits, totalMs = append(waits, wait/secondMs), totalMs+wait; wait <= m.question.WithinMs {
+			within++
+		}
+	}
+	slices.Sort(waits)
+	f.Distribution[len(f.Distribution)-1], f.Waited, f.WithinPercent = f.Unassigned, len(waits)-f.Distribution[0], percent(within, f.Conversations)
+	f.Wait = Waits{totalMs / secondMs / int64(max(len(waits), 1)), percentile(waits, 50), percentile(waits, 95), percentile(waits, 100)}
+	if met, breached := levels[fsm.ServiceLevelMet], levels[fsm.ServiceLevelBreached]; met+breached > 0 {
+		f.ServiceLevelPercent = new(percent(met, met+breached))
+	}
+	return f
+}
+
+// percent returns a share in percent, rounded to one decimal.
+func percent(n, of int) float64 { return math.Round(1000*float64(n)/float64(max(of, 1))) / 10 }
+
+// percentile returns the value at the nearest rank, or 0 if there is none.
+func percentile(sorted []int64, p int) int64 {
+	if len(sorted) == 0 {
+		return 0
+	}
+	return sorted[(p*len(sorted)+99)/100-1]
+}
+
+func (m measure) shares(unchanged, drafted *result) []AgentShare {
+	names, list := m.history.Current, []AgentShare{}
+	if names.Settings.Reports.HideAgents {
+		return list
+	}
+	if d := m.question.Draft; d != nil {
+		names = d.State
+	}
+	counts := map[fsm.AgentID][3]int{}
+	for column, r := range []*result{m.actual, unchanged, drafted} {
+		for _, i := range m.counted {
+			if r != nil && r.outcomes[i].agent != "" {
+				n := counts[r.outcomes[i].agent]
+				n[column]++
+				counts[r.outcomes[i].agent] = n
+			}
+		}
+	}
+	for _, id := range sortedKeys(counts) {
+		agent, _ := fsm.EverAgent(names, id)
+		list = append(list, AgentShare{id, agent.Name, counts[id][0], counts[id][1], counts[id][2]})
+	}
+	return list
+}
+
+func (m measure) differences(unchanged, drafted *result) Differences {
+	d := Differences{Examples: []Difference{}}
+	if drafted == nil {
+		return d
+	}
+	waited := func(o *outcome) int64 { return cmp.Or(o.assignedMs, o.closedMs, m.history.ToMs) }
+	gap := func(i int) int64 {
+		ms := waited(&drafted.outcomes[i]) - waited(&unchanged.outcomes[i])
+		return max(ms, -ms)
+	}
+	differing := slices.DeleteFunc(slices.Clone(m.counted), func(i int) bool {
+		return drafted.outcomes[i].agent == unchanged.outcomes[i].agent && (gap(i) < secondMs || drafted.outcomes[i].agent == "")
+	})
+	d.Count = len(differing)
+	slices.SortStableFunc(differing, func(a, b int) int { return cmp.Compare(gap(b), gap(a)) })
+	for _, i := range differing {
+		if t := m.history.tracks[i]; !t.erased && len(d.Examples) < maxExamples {
+			d.Examples = append(d.Examples, Difference{t.id, timeText(t.actual.arrivedMs), m.fate(&unchanged.outcomes[i]), m.fate(&drafted.outcomes[i])})
+		}
+	}
+	return d
+}
+
+func (m measure) fate(o *outcome) (f Fate) {
+	if wait, assigned := o.waitMs(); assigned {
+		if f.WaitSeconds = new(wait / secondMs); !m.history.Current.Settings.Reports.HideAgents {
+			f.Agent = new(o.agent)
+		}
+	}
+	return f
+}
+
+func assumptions(h *History, q Question, n counts) []Assumption {
+	list := []Assumption{
+		{"times", 0, "Customers arrive, and agents come and go, when they really did."},
+		{"work", 0, "Accepting, replying and closing take as long after the assignment as they really did, whoever has the conversation and however busy they are."},
+	}
+	duration := func(code string, ms int64, format string) {
+		if ms > 0 {
+			list = append(list, Assumption{code, ms / secondMs, fmt.Sprintf(format, (time.Duration(ms) * time.Millisecond).Round(time.Second))})
+		}
+	}
+	count := func(code string, n int, text string) {
+		if n > 0 {
+			list = append(list, Assumption{code, int64(n), fmt.Sprintf("%s: %d.", text, n)})
+		}
+	}
+	if q.Model.FixedClosing {
+		list = append(list, Assumption{"fixed_closing", 0, "As an exception, conversations close when they really did, however late they were assigned."})
+	}
+	duration("patience", q.Model.PatienceMs, "Customers who have to wait longer than they really did give up after another %s on average.")
+	if q.Model.PatienceMs <= 0 {
+		list = append(list, Assumption{"no_patience_limit", 0, "Customers who were served never give up, however long they wait."})
+	}
+	duration("wrap_up", q.Model.WrapUpMs, "A conversation keeps its slot for %s of wrap-up.")
+	duration("absence_gap", h.habits.absenceGapMs, "The log has no presence. An agent who takes no call for %s counts as absent.")
+	if h.habits.tickets {
+		list = append(list, Assumption{"working_day", 0, "The log has no presence. An agent counts as available from their first to their last event of each day."})
+	}
+	if q.Sees != nil { // the counts are those of the whole cluster
+		return list
+	}
+	count("borrowed", n.borrowed, "Conversations that nobody really handled, and that take as long as the one before them")
+	count("dropped", n.dropped, "Claims, manual assignments and requeues that were left out, because the conversation had another assignee")
+	count("unknown_webhooks", n.unknown, "Webhook steps that time out, because no response is recorded")
+	count("rejected", n.rejected, "Recorded requests that the simulation rejected")
+	return list
+}

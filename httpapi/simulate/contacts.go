@@ -1,0 +1,121 @@
+package simulate
+
+import (
+	"reflect"
+	"slices"
+
+	"github.com/rondohq/rondo/fsm"
+)
+
+func isZero[T any](v T) bool { return reflect.ValueOf(&v).Elem().IsZero() }
+
+// contactAt returns a contact as it was after seq, as far as its revisions reach. An erased contact
+// becomes an anonymous one, because its conversations still took up agents' time.
+func contactAt(now *fsm.State, handle fsm.ContactHandle, seq uint64) fsm.Contact {
+	row, _ := now.Contacts.Get(handle)
+	if r, ok := revisionAt(now, fsm.Subject{Noun: fsm.NounContact, Handle: uint64(handle)}, seq, true); ok && r.Revision != row.Revision {
+		if then, err := fsm.RowOf[fsm.Contact](r); err == nil {
+			if slices.Equal(then.Addresses, row.Addresses) {
+				then.Normals = row.Normals
+			}
+			row = then
+		}
+	}
+	if fsm.IsErased(&now.Contacts, handle) {
+		row = fsm.Contact{Handle: handle, ID: row.ID, CreatedMs: row.CreatedMs}
+	}
+	row.End = fsm.End{}
+	if len(row.Addresses) == 0 {
+		row.Addresses, row.Normals = []string{"contact:" + string(row.ID)}, nil
+	}
+	return row
+}
+
+// contact returns the simulated contact for a real one, and creates it if this is its first mention.
+func (r *run) contact(real fsm.ContactHandle, seq uint64) fsm.Contact {
+	s, now := r.State, r.history.Current
+	if row, ok := s.Contacts.ByID(now.Contacts.IDOf(real)); ok && len(row.Addresses) > 0 {
+		return row
+	}
+	return r.overwrite(contactAt(now, real, seq))
+}
+
+// overwrite stores a real contact's row without an event.
+func (r *run) overwrite(row fsm.Contact) fsm.Contact {
+	s := r.State
+	old, exists := s.Contacts.ByID(row.ID)
+	if row.Handle = old.Handle; !exists {
+		s.LastHandle++
+		row.Handle = fsm.ContactHandle(s.LastHandle)
+	}
+	owner, _ := s.Agents.ByID(r.history.Current.Agents.IDOf(row.Owner))
+	row.Owner = owner.Handle
+	s.Contacts.Put(row)
+	return row
+}
+
+// contactInput returns the input for a request that changed a contact.
+func contactInput(r *reader, rec fsm.Record) func(*run) {
+	now := r.now
+	before, after := contactAt(now, rec.Contact, rec.Seq-1), contactAt(now, rec.Contact, rec.Seq)
+	switch {
+	case fsm.IsErased(&now.Contacts, rec.Contact) && rec.Event != fsm.FormSubmitted:
+		return nil
+	case rec.Event == fsm.FormSubmitted:
+		return formInput(r, rec, before, after)
+	case rec.Event == fsm.ContactQualified:
+		return func(run *run) {
+			run.attempt(rec.Actor, fsm.QualifyContact{Contact: run.contact(rec.Contact, rec.Seq-1).ID})
+		}
+	case rec.Event == fsm.ContactMerged:
+		r.contacts[rec.Other] = true
+		return func(run *run) {
+			run.attempt(system, fsm.MergeContacts{Contact: run.contact(rec.Contact, rec.Seq-1).ID, From: run.contact(rec.Other, rec.Seq-1).ID})
+		}
+	}
+	moves := "none"
+	if slices.ContainsFunc(r.group, func(other fsm.Record) bool { return other.Decision != nil }) {
+		moves = "all"
+	}
+	return func(run *run) {
+		simulated, exists := run.State.Contacts.ByID(after.ID)
+		if !after.Known {
+			run.overwrite(after)
+			return
+		}
+		revision, _ := revisionAt(now, fsm.Subject{Noun: fsm.NounContact, Handle: uint64(rec.Contact)}, rec.Seq, true)
+		put, ok := run.translated(revision).(fsm.PutContact)
+		if !ok {
+			return
+		}
+		if put.Normals, put.Conversations = after.Normals, moves; exists && before.Owner == after.Owner {
+			put.Owner = run.State.Agents.IDOf(simulated.Owner) // the router may have chosen another
+		}
+		if len(put.Normals) == 0 {
+			put.Normals = put.Addresses
+		}
+		run.attempt(rec.Actor, put)
+	}
+}
+
+// formInput returns the input for a form. Its name has no record, so it is taken from a rule that it
+// triggered.
+func formInput(r *reader, rec fsm.Record, before, after fsm.Contact) func(*run) {
+	form := fsm.SubmitForm{Inbox: r.now.Inboxes.IDOf(rec.Inbox), Form: "form", Fields: fieldMap(after.Fields),
+		Language: after.Language, Region: after.Region, Tags: after.Tags, MintedContact: after.ID}
+	for _, other := range r.group {
+		revision, _ := revisionAt(r.now, fsm.Subject{Noun: fsm.NounRule, Handle: uint64(other.Rule)}, rec.Seq, true)
+		if rule, err := fsm.RowOf[fsm.Rule](revision); other.Rule != 0 && err == nil && rule.Live != nil && rule.Live.On.Form != "" {
+			form.Form = rule.Live.On.Form
+			break
+		}
+	}
+	return func(run *run) {
+		form := form
+		form.ID, form.From = run.mint(), senderOf(after)
+		if before.CreatedMs < rec.TimeMs {
+			form.From = senderOf(run.contact(rec.Contact, rec.Seq-1))
+		}
+		run.apply(rec.Actor, form)
+	}
+}

@@ -1,0 +1,173 @@
+package simulate
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/rondohq/rondo/fsm"
+)
+
+// A Draft is a change of configuration that applies throughout a simulation.
+type Draft struct {
+	State   *fsm.State    // History.Current with the draft applied
+	Changed []fsm.Subject // in State, in the order of the changes
+	// Translate adds the draft's changes to a recorded revision, whose other fields keep their history.
+	Translate Translate
+	// Like gives new agents the presence of existing ones.
+	Like map[fsm.AgentID]fsm.AgentID
+}
+
+// replaces reports whether the draft overrides a recorded revision entirely.
+func (d *Draft) replaces(r fsm.Revision) bool {
+	thing := fsm.Subject{Noun: r.Noun, Handle: r.Handle}
+	if d == nil || !slices.Contains(d.Changed, thing) {
+		return false
+	}
+	drafted, _ := fsm.PresentRevision(d.State, thing)
+	return r.Noun == fsm.NounRule || resourceOf(drafted).removed || resourceOf(r).removed
+}
+
+// applyDraft changes the configuration at the start of the period. If the draft refers to resources
+// that were only created later, they are created now.
+func (r *run) applyDraft(d *Draft) {
+	before := r.State.Clone()
+	r.draft, r.translate = d, d.Translate
+	var wanted []fsm.Revision
+	for _, thing := range d.Changed {
+		revision, _ := fsm.PresentRevision(d.State, thing)
+		if then, ok := r.history.revisionThen(thing); ok && !d.replaces(then) {
+			revision = then
+		}
+		wanted = append(wanted, revision)
+	}
+	wanted, rejection := r.configureAll(wanted)
+	for _, nouns := range [][]fsm.Noun{{fsm.NounAgent, fsm.NounGroup}, {fsm.NounSchedule, fsm.NounTeam, fsm.NounInbox}} {
+		if len(wanted) > 0 {
+			r.configureAll(missing(r.State, d.State, nouns))
+			wanted, rejection = r.configureAll(wanted)
+		}
+	}
+	if len(wanted) > 0 {
+		r.Fail(errorf("changes", "not_applicable", "the draft cannot be applied to the configuration at the start of the period: %s; choose a shorter period", rejection.Detail))
+	}
+	r.rescheduled = rescheduled(before, r.State)
+	for id, model := range d.Like {
+		if like, ok := r.State.Agents.ByID(model); ok {
+			r.attempt(system, fsm.PutPresence{Agent: id, Status: like.Presence.Status.String()})
+		}
+	}
+}
+
+// configureAll applies revisions in an order that satisfies their references, and returns those that
+// are left.
+func (r *run) configureAll(wanted []fsm.Revision) (left []fsm.Revision, last *fsm.Rejection) {
+	for n := -1; n != len(wanted); {
+		n = len(wanted)
+		wanted = slices.DeleteFunc(wanted, func(revision fsm.Revision) bool {
+			rejection := r.configure(revision)
+			last = cmp.Or(rejection, last)
+			return rejection == nil
+		})
+	}
+	return wanted, last
+}
+
+// revisionThen returns a resource's configuration at the start of the period.
+func (h *History) revisionThen(thing fsm.Subject) (fsm.Revision, bool) {
+	r, ok := fsm.PresentRevision(h.Current, thing)
+	if _, kept := h.Current.Revisions.InForce(thing, r.Revision); !ok || !kept {
+		return r, ok
+	}
+	for r, ok = h.Current.Revisions.InForce(thing, h.Current.Seq); ok && r.TimeMs >= h.FromMs; {
+		r, ok = h.Current.Revisions.InForce(thing, r.Revision-1)
+	}
+	return r, ok
+}
+
+// missing returns the resources of all that s does not have.
+func missing(s, all *fsm.State, nouns []fsm.Noun) (list []fsm.Revision) {
+	have := map[string]bool{}
+	for _, r := range resources(s) {
+		have[r.Noun.String()+" "+resourceOf(r).id] = !resourceOf(r).removed
+	}
+	for _, r := range resources(all) {
+		if of := resourceOf(r); slices.Contains(nouns, r.Noun) && !of.removed && !have[r.Noun.String()+" "+of.id] {
+			list = append(list, r)
+		}
+	}
+	return list
+}
+
+// resources returns the present configuration of s, including removed resources.
+func resources(s *fsm.State) (list []fsm.Revision) {
+	for handle := range uint64(s.LastSmall) {
+		for _, noun := range []fsm.Noun{fsm.NounAgent, fsm.NounGroup, fsm.NounSchedule, fsm.NounTeam, fsm.NounInbox, fsm.NounRule} {
+			if r, ok := fsm.PresentRevision(s, fsm.Subject{Noun: noun, Handle: handle + 1}); ok {
+				list = append(list, r)
+			}
+		}
+	}
+	return list
+}
+
+// rescheduled returns the agents whose presence follows different shifts in the two states.
+func rescheduled(before, after *fsm.State) map[fsm.AgentID]bool {
+	was, is := shiftsByAgent(before), shiftsByAgent(after)
+	changed := map[fsm.AgentID]bool{}
+	for agent := range after.Agents.FromID("") {
+		if was[agent.ID] != is[agent.ID] && is[agent.ID] != "" {
+			changed[agent.ID] = true
+		}
+	}
+	return changed
+}
+
+// shiftsByAgent describes the shifts that each agent's presence follows.
+func shiftsByAgent(s *fsm.State) map[fsm.AgentID]string {
+	shifts := map[fsm.AgentID]string{}
+	for row := range s.Schedules.FromID("") {
+		for _, shift := range row.Hours.Shifts {
+			for _, agent := range shift.Agents.Expand(s) {
+				if row.Presence {
+					shifts[agent.ID] += fmt.Sprint(row.Zone, row.Hours.Weekly, row.Hours.Exceptions, shift.Hours, shift.Rotate, shift.FirstDate)
+				}
+			}
+		}
+	}
+	return shifts
+}
+
+// onShift returns the agents who are on a shift at ms. With presence, it only looks at schedules that
+// control presence.
+func onShift(s *fsm.State, ms int64, presence bool) map[fsm.AgentID]bool {
+	agents := map[fsm.AgentID]bool{}
+	for row := range s.Schedules.FromID("") {
+		for shift := range row.OnShift(ms) {
+			for _, agent := range shift.Agents.Expand(s) {
+				agents[agent.ID] = agents[agent.ID] || row.Presence || !presence
+			}
+		}
+	}
+	return agents
+}
+
+// check returns an error if the draft has an agent who would never be at work.
+func (d *Draft) check(current *fsm.State) error {
+	for id, model := range d.Like {
+		if _, ok := d.State.Agents.ByID(id); !ok {
+			return errorf("like", "unknown_agent", "there is no agent %q; add the agent to the draft", id)
+		}
+		if _, ok := current.Agents.ByID(model); !ok {
+			return errorf("like", "unknown_agent", "there is no agent %q whose presence %q could have; name an existing agent", model, id)
+		}
+	}
+	shifts := shiftsByAgent(d.State)
+	for agent := range d.State.Agents.FromID("") {
+		if _, exists := current.Agents.ByID(agent.ID); !exists && d.Like[agent.ID] == "" && shifts[agent.ID] == "" {
+			return errorf("like", "required", "the new agent %q has no recorded presence; put the agent on a shift that controls presence, "+
+				"or name an agent who works the same hours (--like %s=AGENT)", agent.ID, agent.ID)
+		}
+	}
+	return nil
+}

@@ -1,0 +1,206 @@
+// Package simulate replays a period of history through the real state machine on virtual time,
+// unchanged and with a draft of the configuration, and compares the results. It also estimates
+// staffing. It works on copies, uses only the exported API of package fsm, and does no I/O.
+//
+// Routing is exact, because it is the code that runs in the cluster. People are a model, which
+// people.go describes.
+//
+// Read this file first, then:
+//   - recorded.go and inputs.go: from a cluster's records to a History; log.go: from another product's log
+//   - rewind.go: the state at the start of the period
+//   - run.go and people.go: one replay; configuration.go: recorded changes and the draft
+//   - compare.go and report.go: the result
+//   - staffing.go, erlang.go and confirm.go: staffing
+package simulate
+
+import (
+	"fmt"
+
+	"github.com/rondohq/rondo/fsm"
+)
+
+const (
+	secondMs = 1000
+	minuteMs = 60 * secondMs
+	hourMs   = 60 * minuteMs
+	dayMs    = 24 * hourMs
+
+	// MinConversations is the least history that is simulated.
+	MinConversations = 10
+
+	// system is the actor of commands whose real actor does not matter.
+	system = "system:simulation"
+	timer  = "system:timer"
+)
+
+// Where the state at the start of a simulation comes from.
+const (
+	StartHistory = "history"
+	StartBackup  = "backup"
+	StartLog     = "log"
+)
+
+// An Error means that a question cannot be answered as it was asked. Field is the request's field
+// to change.
+type Error struct{ Field, Code, Detail string }
+
+func (e *Error) Error() string { return e.Detail }
+
+func errorf(field, code, format string, args ...any) error {
+	return &Error{field, code, fmt.Sprintf(format, args...)}
+}
+
+// A History is what came from outside during a period, and what the router made of it. Runs do not
+// change it.
+type History struct {
+	// Current is the newest state. Drafts are written against it.
+	Current      *fsm.State
+	FromMs, ToMs int64
+
+	origin string     // one of the Start constants
+	start  *fsm.State // at or before FromMs; the time in between is a warm-up
+	tracks []*track
+	inputs []input // in order
+	ticks  []int64 // when timers fired
+	calls  map[webhookCall][]webhookAnswer
+	habits habits
+}
+
+// An input concerns no single conversation, and keeps its time.
+type input struct {
+	atMs  int64
+	order int
+	play  func(*run)
+}
+
+// A track is the part that people played in one conversation.
+type track struct {
+	id      fsm.ConversationID
+	leadOf  fsm.ContactID // for a lead that a rule opened; its id differs between runs
+	opening *input        // nil if it was open at the start, or a rule opens it
+	early   []step        // before anyone worked on it; each keeps its time
+	steps   []step        // each follows the previous one
+	answers []answer      // to its offers, in order
+	actual  outcome
+	erased  bool // its id must not be shown
+}
+
+type stepKind uint8
+
+const (
+	stepOther   stepKind = iota
+	stepMessage          // from the customer
+	stepReply            // to the customer
+	stepClose
+	stepDecision // a person's response to one particular assignment
+)
+
+// A step is one request about a conversation.
+type step struct {
+	atMs     int64
+	order    int
+	kind     stepKind
+	actor    string
+	byHolder bool   // the assignee did it, so the simulated assignee does
+	work     bool   // it needs an assignee, and follows the assignment
+	after    tenure // for work: the real assignments since the previous step
+	// command returns nil if the step makes no sense in the simulated conversation.
+	command func(*run, fsm.Conversation) fsm.Command
+}
+
+// A tenure describes the assignments of a conversation since its previous step.
+type tenure struct {
+	holder  fsm.AgentID // "": unassigned
+	firstMs int64       // the first time with an assignee; 0: none yet
+	lastMs  int64       // when the latest assignee got it
+	count   int
+}
+
+// restart begins the tenure of the next step.
+func (t *tenure) restart(nowMs int64) {
+	t.firstMs, t.lastMs, t.count = 0, nowMs, 0
+	if t.holder != "" {
+		t.firstMs = nowMs
+	}
+}
+
+// pass notes the assignee after a decision, and reports whether it changed.
+func (t *tenure) pass(to fsm.AgentID, nowMs int64) bool {
+	switch {
+	case to == t.holder:
+		return false
+	case to != "":
+		t.count, t.lastMs = t.count+1, nowMs
+		if t.firstMs == 0 {
+			t.firstMs = nowMs
+		}
+	case t.firstMs == nowMs:
+		t.firstMs = 0
+	}
+	t.holder = to
+	return true
+}
+
+// An answer is the response to one offer.
+type answer struct {
+	delayMs int64
+	order   int
+	end     fsm.OfferEnd // open or withdrawn: the agent would have taken longer than delayMs
+}
+
+type webhookCall struct {
+	rule    fsm.RuleID
+	contact fsm.ContactID
+}
+
+// A webhookAnswer is the recorded result of one attempt of a rule's webhook step.
+type webhookAnswer struct {
+	delayMs int64
+	order   int
+	ok      bool
+	silent  bool            // it timed out
+	fields  []fsm.Attribute // the contact's fields afterwards; nil: unchanged
+}
+
+// add appends a step to the track.
+func (t *track) add(s step) (early bool) {
+	if n := len(t.early); s.work || len(t.steps) > 0 || n > 0 && t.early[n-1].kind == stepClose {
+		t.steps = append(t.steps, s)
+		return false
+	}
+	t.early = append(t.early, s)
+	return true
+}
+
+func closeCommand(_ *run, c fsm.Conversation) fsm.Command {
+	if c.Status == fsm.StatusClosed {
+		return nil
+	}
+	return fsm.CloseConversation{Conversation: c.ID}
+}
+
+func messageCommand(direction fsm.Direction, automatic bool) func(*run, fsm.Conversation) fsm.Command {
+	return func(r *run, c fsm.Conversation) fsm.Command {
+		id := r.mint()
+		return fsm.AddMessage{Conversation: c.ID, ID: id, Direction: direction.String(), Automatic: automatic, MintedID: fsm.ConversationID(id)}
+	}
+}
+
+// enough returns an error if the period has too few conversations.
+func (h *History) enough() error {
+	n := 0
+	for _, t := range h.tracks {
+		if t.actual.arrivedMs >= h.FromMs {
+			n++
+		}
+	}
+	return tooFew(n)
+}
+
+func tooFew(conversations int) error {
+	if conversations >= MinConversations {
+		return nil
+	}
+	return errorf("since", "too_little_history", "there is too little history: the period has %d conversations, and at least %d are needed; choose a longer period",
+		conversations, MinConversations)
+}

@@ -1,0 +1,86 @@
+package simulate
+
+import (
+	"github.com/rondohq/rondo/fsm"
+)
+
+// An outcome is what became of one conversation, in reality or in a run.
+type outcome struct {
+	arrivedMs  int64 // when it first needed a person; 0: never
+	assignedMs int64 // when it first got one; 0: never
+	closedMs   int64 // when it was first closed after its arrival
+	agent      fsm.AgentID
+	team       fsm.TeamID // of the first assignment, or else the latest
+	fellBack   bool
+	level      fsm.Event // ServiceLevelMet or ServiceLevelBreached, for its first reply
+	decisions  []decision
+}
+
+// A decision is an assignment or offer that the router made.
+type decision struct {
+	atMs  int64
+	agent fsm.AgentID
+	offer bool
+}
+
+// note updates the outcome from one of the conversation's records in s.
+func (o *outcome) note(s *fsm.State, rec *fsm.Record) {
+	if rec.Event == fsm.ConversationOpened && o.arrivedMs == 0 {
+		o.arrivedMs = notYet
+	}
+	if o.arrivedMs == notYet && rec.HasRouting() && rec.Routing.Status == fsm.StatusOpen && rec.Routing.State != fsm.StateOutbound {
+		o.arrivedMs = rec.TimeMs
+	}
+	switch {
+	case rec.Event == fsm.ConversationIsClosed && o.closedMs == 0 && o.arrivedMs > 0:
+		o.closedMs = rec.TimeMs
+	case o.level == fsm.EventNone && (rec.Event == fsm.ServiceLevelMet || rec.Event == fsm.ServiceLevelBreached):
+		o.level = rec.Event
+	}
+	d := rec.Decision
+	if d == nil {
+		return
+	}
+	if o.assignedMs == 0 && o.closedMs == 0 {
+		o.team, o.fellBack = s.Teams.IDOf(rec.Team), o.fellBack || d.FallbackStep != nil || d.Kind == fsm.DecidedFallback
+		if d.Assignee != 0 && o.arrivedMs > 0 {
+			o.assignedMs, o.agent = rec.TimeMs, s.Agents.IDOf(d.Assignee)
+		}
+	}
+	switch {
+	case rec.Event == fsm.OfferMade:
+		o.decisions = append(o.decisions, decision{rec.TimeMs, s.Agents.IDOf(rec.Agent), true})
+	case d.Assignee != 0 && !replayedAsInput(d.Kind):
+		o.decisions = append(o.decisions, decision{rec.TimeMs, s.Agents.IDOf(d.Assignee), false})
+	}
+}
+
+// notYet is the arrival time of a conversation that is with a bot, or is outbound and unanswered.
+const notYet = -1
+
+// replayedAsInput reports whether a person chose the assignee. A simulation copies such decisions, so
+// they do not count as reproduced.
+func replayedAsInput(kind fsm.DecisionKind) bool {
+	switch kind {
+	case fsm.DecidedOffer, fsm.DecidedClaim, fsm.DecidedManual, fsm.DecidedTransfer, fsm.DecidedUndo:
+		return true
+	default:
+		return false
+	}
+}
+
+// waitMs returns the time from arrival to assignment, or false if there was no assignment.
+func (o *outcome) waitMs() (int64, bool) { return o.assignedMs - o.arrivedMs, o.assignedMs != 0 }
+
+// reproduces returns how many of the actual decisions from fromMs on are in o, at the same position.
+func (o *outcome) reproduces(actual *outcome, fromMs int64) (same, of int) {
+	for i, d := range actual.decisions {
+		if d.atMs < fromMs {
+			continue
+		}
+		if of++; i < len(o.decisions) && o.decisions[i].agent == d.agent && o.decisions[i].offer == d.offer {
+			same++
+		}
+	}
+	return same, of
+}

@@ -1,0 +1,318 @@
+package simulate
+
+import (
+	"cmp"
+	"maps"
+	"math/rand/v2"
+	"slices"
+
+	"github.com/rondohq/rondo/fsm"
+)
+
+// The model of people:
+//
+//   - Customers arrive, and agents come and go, when they really did.
+//   - What an agent did (accept, reply, close) takes as long after the assignment as it really did, and
+//     is done by the simulated assignee. Agents are equally fast, however busy they are.
+//   - A customer's later message keeps its time, but never precedes the reply that it followed.
+//   - A customer who really gave up does so at the same time, unless they have been assigned. Then
+//     the conversation takes as long as the one before it.
+//   - A customer who was really served can wait at least as long. Beyond that, patience is exponential.
+//
+// Invariant: while the router decides as it really did, every step happens at its real time.
+
+// A Model holds the assumptions about people that the history does not settle.
+type Model struct {
+	// FixedClosing closes each conversation when it really closed, however late it was assigned.
+	FixedClosing bool
+	// WrapUpMs is how long a conversation keeps its slot after the work has ended.
+	WrapUpMs int64
+	// PatienceMs is the mean time that a customer waits. 0 fits it to the history, and NoPatienceLimit
+	// lets everyone wait.
+	PatienceMs int64
+}
+
+// NoPatienceLimit is the patience of customers who never give up.
+const NoPatienceLimit = -1
+
+// habits are fitted to a history.
+type habits struct {
+	acceptMs   int64 // median time to accept an offer
+	patienceMs int64
+	// absenceGapMs is the gap between calls from which a call log's agent counts as absent; otherwise 0.
+	absenceGapMs int64
+	// tickets is set for an event log, in which a case that nobody took was neither abandoned nor unhandled.
+	tickets bool
+}
+
+const (
+	defaultAcceptMs = 10 * secondMs
+	// minAbandoned is the number of customers who must have given up before patience is fitted. A few
+	// conversations that were closed in the queue are more likely spam.
+	minAbandoned = 20
+)
+
+func habitsOf(h *History) habits {
+	var accepts []int64
+	var outcomes []*outcome
+	for _, t := range h.tracks {
+		outcomes = append(outcomes, &t.actual)
+		for _, a := range t.answers {
+			if a.end == fsm.OfferEndAccepted {
+				accepts = append(accepts, a.delayMs)
+			}
+		}
+	}
+	slices.Sort(accepts)
+	return habits{acceptMs: cmp.Or(percentile(accepts, 50), defaultAcceptMs), patienceMs: fitPatience(outcomes)}
+}
+
+// fitPatience returns the maximum-likelihood mean of exponential patience: all waiting, divided by the
+// customers who gave up.
+func fitPatience(outcomes []*outcome) int64 {
+	var waitedMs, abandoned int64
+	for _, o := range outcomes {
+		if wait, assigned := o.waitMs(); assigned {
+			waitedMs += wait
+		} else if o.closedMs != 0 {
+			waitedMs, abandoned = waitedMs+o.closedMs-o.arrivedMs, abandoned+1
+		}
+	}
+	if abandoned < minAbandoned {
+		return NoPatienceLimit
+	}
+	return max(waitedMs/abandoned, 1)
+}
+
+func sortedKeys[K cmp.Ordered, V any](m map[K]V) []K { return slices.Sorted(maps.Keys(m)) }
+
+// A cast matches a run's conversations to tracks. It goes by id, because handles shift with a draft.
+type cast struct {
+	all      []*player
+	byID     map[fsm.ConversationID]*player
+	leads    map[fsm.ContactID][]*player
+	byHandle map[fsm.ConversationHandle]*player
+}
+
+// A player plays one track in one run.
+type player struct {
+	run     *run
+	track   *track
+	handle  fsm.ConversationHandle // 0: not opened yet
+	outcome outcome
+	steps   []step // those still to come
+	tenure  tenure
+	plan    int // counts the times that the next step was scheduled; only the latest is valid
+	offers  int
+	spare   *track // lends its steps if this one was never handled
+	seed    uint64
+}
+
+func newCast(r *run) cast {
+	c := cast{byID: map[fsm.ConversationID]*player{}, leads: map[fsm.ContactID][]*player{}, byHandle: map[fsm.ConversationHandle]*player{}}
+	handled := func(t *track) bool { return t.actual.assignedMs != 0 && t.actual.closedMs != 0 && len(t.steps) > 0 }
+	var spare *track
+	if i := slices.IndexFunc(r.history.tracks, handled); i >= 0 {
+		spare = r.history.tracks[i]
+	}
+	for i, t := range r.history.tracks {
+		p := &player{run: r, track: t, steps: t.steps, seed: uint64(i)}
+		if handled(t) {
+			spare = t
+		} else if t.actual.arrivedMs > 0 && t.actual.assignedMs == 0 && len(t.steps) == 0 && !r.history.habits.tickets {
+			p.spare = spare
+		}
+		c.all = append(c.all, p)
+		switch row, exists := r.State.Conversations.ByID(t.id); {
+		case t.leadOf != "":
+			c.leads[t.leadOf] = append(c.leads[t.leadOf], p)
+		case t.opening != nil:
+			c.byID[t.id] = p
+			r.At(t.opening.atMs, t.opening.order, func() { t.opening.play(r) })
+		case exists:
+			c.byHandle[row.Handle], p.tenure.holder = p, r.State.Agents.IDOf(row.Assignment.Assignee)
+			p.tenure.restart(r.NowMs)
+			p.begin(row.Handle)
+			if offer, open := r.State.Offers.OpenOf(row.Handle); open {
+				p.answerOffer(offer.Handle)
+			}
+		}
+	}
+	return c
+}
+
+// of returns the player of a record's conversation, or nil.
+func (c cast) of(s *fsm.State, rec *fsm.Record) *player {
+	p, known := c.byHandle[rec.Conversation]
+	if known || rec.Previous != 0 {
+		return p
+	}
+	p = c.byID[s.Conversations.IDOf(rec.Conversation)]
+	if contact := s.Contacts.IDOf(rec.Contact); p == nil && len(c.leads[contact]) > 0 && rec.Routing.Lead {
+		p, c.leads[contact] = c.leads[contact][0], c.leads[contact][1:]
+	}
+	if p != nil {
+		c.byHandle[rec.Conversation] = p
+		p.begin(rec.Conversation)
+	}
+	return p
+}
+
+// begin schedules what keeps its time, once the conversation exists.
+func (p *player) begin(handle fsm.ConversationHandle) {
+	r := p.run
+	p.handle = handle
+	for _, s := range p.track.early {
+		r.At(s.atMs, s.order, func() {
+			if p.outcome.closedMs == 0 && (s.kind != stepClose || p.tenure.holder == "" || p.track.actual.assignedMs != 0 || len(p.track.steps) > 0) {
+				p.perform(s)
+			}
+		})
+	}
+	for i, s := range p.track.steps {
+		if s.kind == stepClose && r.model.FixedClosing {
+			r.At(s.atMs, s.order, func() {
+				if rest := p.track.steps[i:]; len(rest) <= len(p.steps) {
+					p.steps = rest
+					p.step()
+				}
+			})
+		}
+	}
+	if wait, served := p.track.actual.waitMs(); served && r.model.PatienceMs > 0 {
+		more := rand.New(rand.NewPCG(p.seed, 1)).ExpFloat64() * float64(r.model.PatienceMs)
+		r.At(p.track.actual.arrivedMs+wait+1+int64(more), 0, func() {
+			if p.outcome.assignedMs == 0 {
+				p.steps = nil
+				p.perform(step{kind: stepClose, actor: system, command: closeCommand})
+			}
+		})
+	}
+	p.schedule()
+}
+
+func (p *player) observe(rec *fsm.Record) {
+	r := p.run
+	p.outcome.note(r.State, rec)
+	if rec.Event == fsm.OfferMade {
+		p.answerOffer(rec.Offer)
+	}
+	if rec.Decision == nil {
+		return
+	}
+	was := p.tenure
+	if !p.tenure.pass(r.State.Agents.IDOf(rec.Decision.Assignee), rec.TimeMs) {
+		return
+	}
+	if len(p.steps) > 0 && len(p.steps) < len(p.track.steps) && was.firstMs != 0 && p.tenure.count > p.steps[0].after.count {
+		p.tenure.lastMs = was.lastMs // work that has begun does not start again with another assignee
+	}
+	if p.spare != nil && p.outcome.assignedMs != 0 {
+		p.borrow()
+	}
+	p.schedule()
+}
+
+// borrow gives a conversation that nobody really handled the first reply and the closing of another.
+func (p *player) borrow() {
+	spare, r := p.spare, p.run
+	p.spare = nil
+	r.counts.borrowed++
+	if i := slices.IndexFunc(spare.steps, func(s step) bool { return s.kind == stepReply }); i >= 0 && spare.steps[i].atMs < spare.actual.closedMs {
+		reply := step{kind: stepReply, actor: system, byHolder: true, command: spare.steps[i].command}
+		r.At(r.NowMs+spare.steps[i].atMs-spare.actual.assignedMs, 0, func() { p.perform(reply) })
+	}
+	r.At(r.NowMs+spare.actual.closedMs-spare.actual.assignedMs+r.model.WrapUpMs, 0, func() {
+		p.perform(step{kind: stepClose, actor: system, command: closeCommand})
+	})
+}
+
+// schedule plans the next step, replacing any earlier plan.
+func (p *player) schedule() {
+	p.plan++
+	if len(p.steps) == 0 {
+		return
+	}
+	r, s, plan := p.run, &p.steps[0], p.plan
+	dueMs := s.atMs
+	switch t := p.tenure; {
+	case s.kind == stepClose && r.model.FixedClosing:
+		return
+	case !s.work, t.holder == "" && p.outcome.closedMs != 0 && p.closed():
+	case t.holder == "":
+		return // until it is assigned
+	case s.after.count >= carriedOver:
+	case t.count >= s.after.count:
+		dueMs = t.lastMs + s.atMs - s.after.lastMs
+	default: // it was really reassigned in between, perhaps because nobody replied
+		dueMs = t.firstMs + s.atMs - s.after.firstMs
+	}
+	if s.work && s.kind == stepClose {
+		dueMs += r.model.WrapUpMs
+	}
+	r.At(dueMs, s.order, func() {
+		if p.plan == plan && len(p.steps) > 0 {
+			p.step()
+		}
+	})
+}
+
+func (p *player) closed() bool {
+	c, _ := p.run.State.Conversations.Get(p.handle)
+	return c.Status == fsm.StatusClosed
+}
+
+// step performs the next step.
+func (p *player) step() {
+	s := p.steps[0]
+	if s.kind == stepClose && s.atMs != p.run.NowMs {
+		p.run.counts.displaced++
+	}
+	p.steps = p.steps[1:]
+	p.tenure.restart(p.run.NowMs)
+	p.perform(s)
+	p.schedule()
+}
+
+func (p *player) perform(s step) {
+	r := p.run
+	c, _ := r.State.Conversations.Get(p.handle)
+	actor := s.actor
+	if s.byHolder && p.tenure.holder != "" {
+		actor = agentActor(p.tenure.holder)
+	}
+	switch command := s.command(r, c); {
+	case s.kind == stepDecision:
+		if command == nil || !r.attempt(actor, command) {
+			r.counts.dropped++
+		}
+	case command != nil:
+		r.apply(actor, command)
+	}
+}
+
+// answerOffer responds to the conversation's nth offer as its nth real offer was answered. Further
+// offers are accepted after the usual time.
+func (p *player) answerOffer(handle fsm.OfferHandle) {
+	r := p.run
+	a := answer{delayMs: r.history.habits.acceptMs, end: fsm.OfferEndAccepted}
+	if p.offers < len(p.track.answers) {
+		a = p.track.answers[p.offers]
+	}
+	p.offers++
+	var response fsm.Command = fsm.AcceptOffer{Offer: handle}
+	switch a.end {
+	case fsm.OfferEndTimedOut:
+		return
+	case fsm.OfferEndDeclined:
+		response = fsm.DeclineOffer{Offer: handle}
+	case fsm.OfferOpen, fsm.OfferEndWithdrawn:
+		a.delayMs = max(a.delayMs+1, r.history.habits.acceptMs)
+	default:
+	}
+	r.At(r.NowMs+a.delayMs, a.order, func() {
+		if offer, ok := r.State.Offers.Get(handle); ok && offer.EndAt(r.NowMs) == fsm.OfferOpen {
+			r.apply(agentActor(r.State.Agents.IDOf(offer.Agent)), response)
+		}
+	})
+}

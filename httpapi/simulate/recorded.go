@@ -1,0 +1,275 @@
+package simulate
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/rondohq/rondo/fsm"
+)
+
+// A Pace is called regularly during long work, with the share that is done, from 0 to 1. It may
+// block to save CPU. An error cancels the work.
+type Pace func(done float64) error
+
+// Part returns the pace of the work from one share of p to another.
+func (p Pace) Part(from, to float64) Pace {
+	return func(done float64) error {
+		if p == nil {
+			return nil
+		}
+		return p(from + (to-from)*min(max(done, 0), 1))
+	}
+}
+
+// recordsPerPace is the number of records between two calls of a Pace.
+const recordsPerPace = 1024
+
+// A Source selects a period of a cluster's history.
+type Source struct {
+	State        *fsm.State // private to the caller, because it is cloned
+	Backup       *fsm.State // an older state of the same cluster to start from; nil: rebuild it
+	FromMs, ToMs int64
+	// MaxRecords limits the events in the period; 0: no limit.
+	MaxRecords int
+	Translate  Translate
+}
+
+// A reader turns records into a History.
+type reader struct {
+	*History
+
+	now      *fsm.State
+	order    int // of the current record
+	open     map[fsm.ConversationHandle]*reading
+	contacts map[fsm.ContactHandle]bool // that the period mentions
+	asked    map[fsm.RunHandle]int64    // when a webhook was due
+	absences map[fsm.AgentHandle]int64  // when the agent's presence ends
+	group    []fsm.Record               // the records of one command or timer
+}
+
+// reading is a track that is being read.
+type reading struct {
+	*track
+
+	tenure  tenure
+	offerMs int64 // when its open offer was made
+}
+
+// Recorded reads a period of a cluster's history.
+func Recorded(src Source, pace Pace) (*History, error) {
+	s := src.State
+	h := &History{Current: s, FromMs: src.FromMs, ToMs: min(src.ToMs, s.NowMs), origin: StartHistory, calls: map[webhookCall][]webhookAnswer{}}
+	first, err := h.begin(src, pace.Part(0, 0.3))
+	if err != nil {
+		return nil, err
+	}
+	r := &reader{History: h, now: s, open: map[fsm.ConversationHandle]*reading{}, contacts: map[fsm.ContactHandle]bool{},
+		asked: map[fsm.RunHandle]int64{}, absences: map[fsm.AgentHandle]int64{}}
+	if err := r.read(first, src.MaxRecords, pace.Part(0.3, 0.8)); err != nil {
+		return nil, err
+	}
+	if err := h.enough(); err != nil {
+		return nil, err
+	}
+	h.habits = habitsOf(h)
+	if src.Backup != nil {
+		h.start = isolate(src.Backup.Clone())
+		return h, nil
+	}
+	h.start, err = rewind(s, first, r, src.Translate, pace.Part(0.8, 1))
+	return h, err
+}
+
+// begin returns the first record to replay, and narrows the period to the history that exists.
+func (h *History) begin(src Source, pace Pace) (first fsm.Record, err error) {
+	s, from := src.State, fsm.RecordID{}
+	if b := src.Backup; b != nil {
+		switch {
+		case b.ClusterID != s.ClusterID:
+			return first, errorf("start", "other_cluster", "the two backups are from different clusters; use two backups of one cluster")
+		case b.Index >= s.Index:
+			return first, errorf("start", "order", "the backup to start from is not the older one; swap the two")
+		case s.Forgotten.Last.Index > b.Index:
+			return first, errorf("start", "too_little_history", "retention has deleted events that follow the older backup; start from a later backup")
+		}
+		h.origin, h.FromMs, from = StartBackup, max(h.FromMs, b.NowMs), fsm.RecordID{Index: b.Index + 1}
+	} else if from, err = quietStart(s, h.FromMs, pace); err != nil {
+		return first, err
+	}
+	for rec := range s.Records.From(from) {
+		if rec.Number != 0 { // older events lack the inputs of routing
+			h.FromMs = max(h.FromMs, rec.TimeMs)
+			return rec, nil
+		}
+	}
+	return first, tooFew(0)
+}
+
+func (r *reader) read(first fsm.Record, limit int, pace Pace) error {
+	n := 0
+	for rec := range r.now.Records.From(first.ID) {
+		if rec.TimeMs > r.ToMs {
+			break
+		}
+		if n++; limit > 0 && n > limit {
+			return errorf("since", "too_much_history", "the period has more than %d events, which is the limit on a node; choose a shorter period, "+
+				"or run rondo simulate --backup on a snapshot", limit)
+		}
+		if n%recordsPerPace == 0 {
+			if err := pace(float64(rec.TimeMs-first.TimeMs) / float64(r.ToMs-first.TimeMs+1)); err != nil {
+				return err
+			}
+		}
+		if len(r.group) > 0 && (rec.Seq != r.group[0].Seq || rec.ID.Index != r.group[0].ID.Index) {
+			r.readGroup()
+		}
+		r.group = append(r.group, rec)
+	}
+	r.readGroup()
+	for _, c := range r.open {
+		if c.offerMs != 0 {
+			c.answers = append(c.answers, answer{delayMs: r.ToMs - c.offerMs})
+		}
+	}
+	return nil
+}
+
+// readGroup reads the records of one command or timer.
+func (r *reader) readGroup() {
+	configured := false
+	for i := range r.group {
+		rec := &r.group[i]
+		r.order++
+		if n := len(r.ticks); rec.Actor == timer && (n == 0 || r.ticks[n-1] != rec.TimeMs) {
+			r.ticks = append(r.ticks, rec.TimeMs)
+		}
+		if rec.Contact != 0 {
+			r.contacts[rec.Contact] = true
+		}
+		r.readWebhook(rec)
+		switch {
+		case rec.Conversation != 0:
+			r.readConversation(rec)
+		case rec.Event == fsm.PresenceChanged:
+			r.readPresence(rec)
+		case fromOutside(rec) && !configured: // later changes in the group are consequences
+			if play := generalInput(r, rec, i == 0); play != nil {
+				r.inputs, configured = append(r.inputs, input{rec.TimeMs, r.order, play}), true
+			}
+		}
+	}
+	r.group = r.group[:0]
+}
+
+// fromOutside reports whether a request wrote the record. What timers and rules do is output.
+func fromOutside(rec *fsm.Record) bool {
+	return rec.Actor != timer && !strings.HasPrefix(rec.Actor, "rule:")
+}
+
+func (r *reader) readConversation(rec *fsm.Record) {
+	c := r.open[rec.Conversation]
+	if c == nil {
+		c = r.newTrack(rec)
+	}
+	if fromOutside(rec) {
+		for _, s := range stepsOf(r, rec) {
+			s.atMs, s.order, s.actor, s.after = rec.TimeMs, r.order, rec.Actor, c.tenure
+			s.byHolder = c.tenure.holder != "" && rec.Actor == agentActor(c.tenure.holder)
+			s.work = c.tenure.holder != "" && (s.work || s.byHolder) && s.kind != stepMessage
+			if !c.add(s) {
+				c.tenure.restart(rec.TimeMs)
+			}
+		}
+	}
+	switch end, ends := offerEnds[rec.Event]; {
+	case rec.Event == fsm.OfferMade:
+		c.offerMs = rec.TimeMs
+	case ends:
+		c.answers = append(c.answers, answer{rec.TimeMs - cmp.Or(c.offerMs, r.group[0].TimeMs), r.order, end})
+		c.offerMs = 0
+	}
+	if rec.Decision != nil {
+		c.tenure.pass(r.now.Agents.IDOf(rec.Decision.Assignee), rec.TimeMs)
+	}
+	c.actual.note(r.now, rec)
+}
+
+var offerEnds = map[fsm.Event]fsm.OfferEnd{
+	fsm.OfferAccepted: fsm.OfferEndAccepted, fsm.OfferDeclined: fsm.OfferEndDeclined,
+	fsm.OfferTimedOut: fsm.OfferEndTimedOut, fsm.OfferWithdrawn: fsm.OfferEndWithdrawn,
+}
+
+// newTrack begins the track of a conversation at its first record in the period.
+func (r *reader) newTrack(rec *fsm.Record) *reading {
+	row, _ := fsm.EverConversation(r.now, rec.Conversation)
+	c := &reading{track: &track{id: row.ID, erased: fsm.IsErased(&r.now.Contacts, rec.Contact)}}
+	if c.id == "" {
+		c.id = fsm.ConversationID("deleted-" + rec.ID.String())
+	}
+	r.open[rec.Conversation], r.tracks = c, append(r.tracks, c.track)
+	switch {
+	case rec.Previous != 0:
+		c.tenure.holder = r.now.Agents.IDOf(holderAt(r.now, rec.Previous, rec, row))
+		c.tenure.restart(rec.TimeMs) // so that its next step keeps its time
+		c.tenure.count = carriedOver
+	case fromOutside(rec):
+		c.opening = &input{rec.TimeMs, r.order, openingOf(r.now, *rec, row, c.id)}
+	default:
+		c.leadOf = r.now.Contacts.IDOf(rec.Contact)
+	}
+	return c
+}
+
+// carriedOver is the tenure count of a conversation that was open before the start. No run reaches it.
+const carriedOver = 1 << 20
+
+// holderAt returns a conversation's assignee after the record at p. next is the record that follows.
+func holderAt(s *fsm.State, p fsm.Position, next *fsm.Record, row fsm.Conversation) fsm.AgentHandle {
+	for rec, ok := s.Records.At(p); ok; rec, ok = s.Records.At(rec.Previous) {
+		if rec.Decision != nil {
+			return rec.Decision.Assignee
+		}
+	}
+	if next.Decision != nil { // retention has deleted the decision
+		return next.Decision.Before
+	}
+	return row.Assignment.Assignee
+}
+
+// readPresence makes an input of a presence change. Heartbeats have no record, so a lease is played
+// as the changes that it caused.
+func (r *reader) readPresence(rec *fsm.Record) {
+	agent, untilMs := r.now.Agents.IDOf(rec.Agent), r.absences[rec.Agent]
+	r.absences[rec.Agent] = rec.UntilMs
+	put := fsm.PutPresence{Agent: agent, Status: rec.Status.String(), Reason: rec.Reason, Until: timeText(rec.UntilMs)}
+	derived := rec.Reason == fsm.ReasonShift || rec.Actor == timer && rec.PlannedBy == "" && untilMs != 0 && untilMs <= rec.TimeMs
+	r.inputs = append(r.inputs, input{rec.TimeMs, r.order, func(run *run) { run.setPresence(put, derived) }})
+}
+
+// readWebhook keeps the results of rules' webhook steps, because a simulation never calls out.
+func (r *reader) readWebhook(rec *fsm.Record) {
+	switch rec.Event {
+	case fsm.WebhookDue:
+		r.asked[rec.Run] = rec.TimeMs
+	case fsm.WebhookAnswered:
+		a := webhookAnswer{delayMs: rec.TimeMs - cmp.Or(r.asked[rec.Run], rec.TimeMs), order: r.order, ok: rec.Outcome == "answered", silent: rec.Actor == timer}
+		if slices.ContainsFunc(r.group, func(other fsm.Record) bool { return other.Event == fsm.ContactChanged }) {
+			a.fields = contactAt(r.now, rec.Contact, rec.Seq).Fields
+		}
+		call := webhookCall{r.now.Rules.IDOf(rec.Rule), r.now.Contacts.IDOf(rec.Contact)}
+		r.calls[call] = append(r.calls[call], a)
+	default:
+	}
+}
+
+func agentActor(id fsm.AgentID) string { return "agent:" + string(id) }
+
+// timeText formats a time for a command, or returns "" for 0.
+func timeText(ms int64) string {
+	if ms == 0 {
+		return ""
+	}
+	return time.UnixMilli(ms).UTC().Format("2006-01-02T15:04:05.000Z")
+}

@@ -1,0 +1,313 @@
+package simulate
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/httpapi/simulate/timeline"
+	"github.com/rondohq/rondo/rotation"
+)
+
+// isolate removes from a state what would delete history, deny requests or prepare calls to other
+// systems.
+func isolate(s *fsm.State) *fsm.State {
+	empty := fsm.NewState()
+	s.Settings.Access, s.Settings.Outgoing, s.Settings.Retention, s.Settings.History = false, fsm.Outgoing{}, fsm.Retention{}, fsm.HistoryRetention{}
+	s.Keys, s.Webhooks, s.Deliveries, s.Links, s.Mirrors, s.Awaited = empty.Keys, empty.Webhooks, empty.Deliveries, empty.Links, empty.Mirrors, empty.Awaited
+	return s
+}
+
+// A rewinder rebuilds an earlier state from today's rows, revisions and records. It keeps the records and
+// the handles, so that rows can be copied whole.
+type rewinder struct {
+	*timeline.Timeline
+
+	now       *fsm.State
+	first     fsm.Record // the first record that has not happened yet
+	translate Translate
+	queued    []fsm.Conversation
+}
+
+// rewind returns the state before first. period lists what the replay refers to.
+func rewind(now *fsm.State, first fsm.Record, period *reader, translate Translate, pace Pace) (*fsm.State, error) {
+	s, empty := isolate(now.Clone()), fsm.NewState()
+	s.Members, s.Cursors, s.Credits, s.Queues, s.Offers, s.Runs = empty.Members, empty.Cursors, empty.Credits, empty.Queues, empty.Offers, empty.Runs
+	s.Contacts, s.Conversations, s.Tombstones, s.Rules = empty.Contacts, empty.Conversations, empty.Tombstones, empty.Rules
+	s.Timers, s.Chores, s.Notifications, s.Followers, s.ReplyPaths = empty.Timers, empty.Chores, empty.Notifications, empty.Followers, empty.ReplyPaths
+	s.NowMs, s.Leaving = first.TimeMs-1, fsm.Leaving{}
+	w := &rewinder{Timeline: &timeline.Timeline{State: s, NowMs: s.NowMs}, now: now, first: first, translate: translate}
+	var teams, rules []fsm.Revision
+	for _, present := range resources(now) {
+		r, existed := revisionAt(now, fsm.Subject{Noun: present.Noun, Handle: present.Handle}, first.Seq-1, false)
+		switch err := w.putResource(r, existed); {
+		case err != nil:
+			return nil, fmt.Errorf("rebuild the configuration: %w", err)
+		case !existed || resourceOf(r).removed:
+		case r.Noun == fsm.NounTeam:
+			teams = append(teams, r)
+		case r.Noun == fsm.NounRule:
+			rules = append(rules, r)
+		}
+	}
+	if err := w.putConversations(period, pace.Part(0, 0.5)); err != nil {
+		return nil, err
+	}
+	if err := seatTeams(w, teams, pace.Part(0.5, 1)); err != nil {
+		return nil, err
+	}
+	slices.SortFunc(w.queued, func(a, b fsm.Conversation) int { return cmp.Compare(a.Assignment.QueueSeq, b.Assignment.QueueSeq) })
+	for _, c := range w.queued {
+		w.Apply(system, fsm.RequeueConversation{Conversation: c.ID})
+	}
+	for _, r := range rules { // last, so that rebuilding triggers none
+		rule, _ := fsm.RowOf[fsm.Rule](r)
+		if s.Rules.Put(rule); rule.Live != nil && !hasEdition(s, rule) {
+			s.Editions.Put(fsm.Edition{Rule: rule.Handle, Edition: rule.Edition, Body: *rule.Live})
+		}
+	}
+	return s, w.Err()
+}
+
+func hasEdition(s *fsm.State, rule fsm.Rule) bool {
+	for e := range s.Editions.All() {
+		if e.Rule == rule.Handle && e.Edition == rule.Edition {
+			return true
+		}
+	}
+	return false
+}
+
+// putResource stores the row of a revision. A resource that did not exist yet is stored as removed, so
+// that it gets its real handle when it is created.
+func (w *rewinder) putResource(r fsm.Revision, existed bool) error {
+	s := w.State
+	switch r.Noun {
+	case fsm.NounAgent:
+		return withRow(r, func(row fsm.Agent) {
+			row.Removed, row.Calendar = row.Removed || !existed, nil
+			s.Agents.Put(w.withPresence(row))
+		})
+	case fsm.NounGroup:
+		return withRow(r, func(row fsm.Group) {
+			if !existed {
+				row = fsm.Group{Handle: row.Handle, ID: row.ID, Removed: true}
+			}
+			s.Groups.Put(row)
+		})
+	case fsm.NounTeam:
+		return withRow(r, func(row fsm.Team) {
+			if !existed {
+				row = fsm.Team{Handle: row.Handle, ID: row.ID, Removed: true}
+			}
+			row.Members = 0
+			s.Teams.Put(row)
+		})
+	case fsm.NounInbox:
+		return withRow(r, func(row fsm.Inbox) {
+			if !existed {
+				row = fsm.Inbox{Handle: row.Handle, ID: row.ID, Removed: true}
+			}
+			s.Inboxes.Put(row)
+		})
+	case fsm.NounSchedule:
+		return withRow(r, func(row fsm.Schedule) { w.putSchedule(row, existed) })
+	default:
+		return withRow(r, func(row fsm.Rule) { s.Rules.Put(fsm.Rule{Handle: row.Handle, ID: row.ID, Removed: true}) })
+	}
+}
+
+func withRow[R any](r fsm.Revision, use func(R)) error {
+	row, err := fsm.RowOf[R](r)
+	if err == nil {
+		use(row)
+	}
+	return err
+}
+
+func (w *rewinder) putSchedule(row fsm.Schedule, existed bool) {
+	if row.Removed || !existed {
+		w.State.Schedules.Put(fsm.Schedule{Handle: row.Handle, ID: row.ID, Removed: true})
+		return
+	}
+	today, _ := w.now.Schedules.Get(row.Handle)
+	row.Lived = slices.DeleteFunc(slices.Clone(today.Lived), func(f fsm.Flip) bool { return f.AtMs > w.NowMs })
+	// A transition that the first record reports was due a little before it.
+	row.Ahead = horizonAt(row.Zone, row.Hours, w.NowMs-secondMs)
+	w.State.Schedules.Put(row)
+	if len(row.Ahead.Flips) > 0 {
+		w.State.Timers.Put(fsm.Timer{DueMs: row.Ahead.Flips[0].AtMs, Kind: fsm.TimerSchedule, Ref: uint64(row.Handle)})
+	}
+}
+
+// withPresence adds an agent's presence to the row of a revision.
+func (w *rewinder) withPresence(row fsm.Agent) fsm.Agent {
+	today, _ := w.now.Agents.Get(row.Handle)
+	p, found := fsm.Presence{}, false
+	if today.Presence.SinceMs < w.first.TimeMs { // retention may have deleted its record
+		p = fsm.Presence{Status: today.Presence.Status, SinceMs: today.Presence.SinceMs, Deputy: today.Presence.Deputy}
+	}
+	for rec := range fsm.PresenceHistory(w.now, today, 0) {
+		if rec.ID.Compare(w.first.ID) >= 0 {
+			continue
+		}
+		if !found {
+			p.Status, p.Reason, p.UntilMs, found = rec.Status, rec.Reason, rec.UntilMs, true
+		}
+		if rec.Status != p.Status {
+			break
+		}
+		p.SinceMs = rec.TimeMs
+	}
+	if row.Presence = p; p.Status != rotation.StatusAvailable {
+		row.LeftMs = p.SinceMs
+	}
+	if p.UntilMs != 0 && !row.Removed {
+		w.State.Timers.Put(fsm.Timer{DueMs: p.UntilMs, Kind: fsm.TimerUntil, Agent: row.Handle})
+	}
+	return row
+}
+
+// putConversations copies the conversations that were open, and the earlier ones of the period's
+// contacts, which decide who their last assignee is.
+func (w *rewinder) putConversations(period *reader, pace Pace) error {
+	wanted := map[fsm.ConversationHandle]bool{}
+	for handle := range period.open {
+		wanted[handle] = true
+	}
+	n, total := 0, w.now.Conversations.Len()
+	for c := range w.now.Conversations.All() {
+		if c.OpenedMs > w.first.TimeMs {
+			break
+		}
+		if n++; n%recordsPerPace == 0 {
+			if err := pace(float64(n) / float64(total)); err != nil {
+				return err
+			}
+		}
+		if c.Status != fsm.StatusClosed || c.ClosedMs >= w.first.TimeMs || period.contacts[c.Contact] {
+			wanted[c.Handle] = true
+		}
+	}
+	for _, handle := range slices.Sorted(maps.Keys(wanted)) {
+		if n++; n%recordsPerPace == 0 {
+			if err := pace(1); err != nil {
+				return err
+			}
+		}
+		if today, ok := w.now.Conversations.Get(handle); ok && today.OpenedMs <= w.first.TimeMs {
+			if c, existed := conversationBefore(w.now, today, w.first.ID); existed {
+				w.putConversation(c)
+			}
+		}
+	}
+	for _, handle := range slices.Sorted(maps.Keys(period.contacts)) {
+		if today, _ := w.now.Contacts.Get(handle); today.CreatedMs < w.first.TimeMs {
+			w.State.Contacts.Put(contactAt(w.now, handle, w.first.Seq-1))
+		}
+	}
+	return nil
+}
+
+func (w *rewinder) putConversation(c fsm.Conversation) {
+	s, at := w.State, &c.Assignment
+	if _, copied := s.Contacts.Get(c.Contact); !copied {
+		s.Contacts.Put(contactAt(w.now, c.Contact, w.first.Seq-1))
+	}
+	c.Response, c.Talk.DueMs, c.Asked = fsm.Response{}, 0, nil
+	if c.Escalated != nil {
+		c.Escalated = new(*c.Escalated)
+		c.Escalated.DueMs = 0 // seating the team sets the timer
+	}
+	if at.State == fsm.StateWaiting || at.State == fsm.StateOffered {
+		w.queued = append(w.queued, c)
+		if inbox, _ := s.Inboxes.Get(c.Inbox); inbox.Team != at.Team || inbox.Mode != fsm.ModeRotation {
+			c.Home = at.Team
+		}
+		*at = fsm.Assignment{State: fsm.StateManual, Cause: fsm.CauseMode, SinceMs: at.SinceMs, Team: at.Team}
+	}
+	if c.Status == fsm.StatusSnoozed {
+		s.Timers.Put(fsm.Timer{DueMs: c.UntilMs, Kind: fsm.TimerWake, Ref: uint64(c.Handle)})
+	}
+	s.Conversations.Put(c)
+}
+
+// conversationBefore returns a conversation as it was before a record, or false if it did not exist.
+func conversationBefore(now *fsm.State, c fsm.Conversation, id fsm.RecordID) (fsm.Conversation, bool) {
+	var later *fsm.Record
+	var earlier []fsm.Record
+	for rec := range now.History(c) {
+		switch {
+		case rec.ID.Compare(id) >= 0:
+			later, c.Latest = &rec, rec.Previous
+			c.Tags = tagsBefore(c.Tags, &rec)
+		case later == nil:
+			return c, true
+		default:
+			earlier = append(earlier, rec)
+		}
+	}
+	if later == nil {
+		return c, true
+	}
+	c.Talk, c.Escalated, c.GaveUp, c.Willed, c.Decided, c.ClosedMs = fsm.Talk{}, nil, 0, fsm.Willed{}, 0, 0
+	c.Status, c.Home, c.Narrowed = fsm.StatusOpen, 0, nil
+	c.Assignment = fsm.Assignment{State: fsm.StateAssigned, SinceMs: c.OpenedMs, Team: later.Team, Assignee: holderAt(now, 0, later, c)}
+	for i, rec := range slices.Backward(earlier) {
+		replayOnto(&c, &rec)
+		if rec.Decision != nil {
+			if c.Decided = c.Latest; i > 0 {
+				c.Decided = earlier[i-1].Previous
+			}
+		}
+	}
+	if c.Assignment.State == fsm.StateAssigned && c.Assignment.Assignee == 0 {
+		c.Assignment.State = fsm.StateManual
+	}
+	return c, later.Previous != 0
+}
+
+func tagsBefore(tags []string, rec *fsm.Record) []string {
+	switch rec.Event {
+	case fsm.ConversationTagged:
+		return slices.DeleteFunc(slices.Clone(tags), func(tag string) bool { return slices.Contains(rec.Tags, tag) })
+	case fsm.ConversationUntagged:
+		return slices.Compact(slices.Sorted(slices.Values(slices.Concat(tags, rec.Tags))))
+	default:
+		return tags
+	}
+}
+
+// replayOnto updates a conversation's row from one of its records.
+func replayOnto(c *fsm.Conversation, rec *fsm.Record) {
+	c.Contact, c.Inbox = rec.Contact, rec.Inbox
+	if d := rec.Decision; d != nil {
+		c.Assignment = fsm.Assignment{Cause: d.Cause, SinceMs: rec.TimeMs, Team: rec.Team, Assignee: d.Assignee,
+			Individual: d.Kind == fsm.DecidedClaim || d.Kind == fsm.DecidedManual}
+		if d.Rule != "" && (d.Turn || rec.Routing.State == fsm.StateWaiting || rec.Event == fsm.OfferMade) && !slices.Contains(d.Notes, fsm.RuleGaveNobody) {
+			c.Home, c.Narrowed = rec.Team, &fsm.Narrowing{Team: rec.Team, Requires: rec.Routing.Requires, Override: rec.Routing.Override}
+		}
+	}
+	if rec.Event == fsm.ConversationTransferred || rec.Decision != nil && rec.Decision.Kind == fsm.DecidedTransfer {
+		c.Home = rec.Team
+	}
+	if r := rec.Routing; rec.HasRouting() {
+		c.Status, c.Priority, c.Assignment.State, c.Assignment.QueueSeq = r.Status, r.Priority, r.State, r.QueueSeq
+	}
+	talk := &c.Talk
+	switch {
+	case rec.Event == fsm.ConversationIsClosed:
+		c.ClosedMs = rec.TimeMs
+	case rec.Event == fsm.ConversationSnoozed:
+		c.UntilMs = rec.UntilMs
+	case rec.Event == fsm.ConversationRead:
+		talk.Unread = 0
+	case rec.Automatic || rec.MessageID == "":
+	case rec.Event == fsm.MessageSent:
+		talk.Unread, talk.SinceMs, talk.OutboundMs, talk.FirstReplyMs = 0, 0, rec.TimeMs, cmp.Or(talk.FirstReplyMs, rec.TimeMs)
+	case rec.Event == fsm.MessageReceived, rec.Event == fsm.ConversationOpened, rec.Event == fsm.ConversationReopened:
+		talk.Unread, talk.SinceMs, talk.InboundMs = talk.Unread+1, cmp.Or(talk.SinceMs, rec.TimeMs), rec.TimeMs
+	}
+}

@@ -1,0 +1,248 @@
+package simulate
+
+import (
+	"cmp"
+	"encoding/binary"
+	"fmt"
+	"slices"
+
+	"github.com/fxamacker/cbor/v2"
+
+	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/rotation"
+)
+
+// lookBack limits the records that are searched for the last turns before the start.
+const lookBack = 200_000
+
+type ringKey struct {
+	team        fsm.TeamHandle
+	inbox       fsm.InboxHandle
+	restriction string
+}
+
+type seatKey struct {
+	team  fsm.TeamHandle
+	agent fsm.AgentHandle
+}
+
+// pastTurns is what the records before the start say about the rotations.
+type pastTurns struct {
+	cursors  map[ringKey]fsm.Cursor
+	lastTurn map[seatKey]fsm.Record
+	given    map[seatKey][]int64 // within the team's rate window, newest first
+	skips    map[seatKey]bool
+}
+
+// seatTeams gives the teams their members and the state of their rotations.
+func seatTeams(w *rewinder, teams []fsm.Revision, pace Pace) error {
+	past, err := turnsBefore(w, pace)
+	if err != nil {
+		return err
+	}
+	for _, r := range teams {
+		put, err := w.translate(r)
+		if err != nil {
+			return fmt.Errorf("rebuild a team: %w", err)
+		}
+		handle := fsm.TeamHandle(r.Handle)
+		// Creating a team seats its members, judges each of them and sets the timers of escalations.
+		create := func() {
+			team, _ := w.State.Teams.Get(handle)
+			team.Removed = true
+			w.State.Teams.Put(team)
+			w.Must(system, put)
+		}
+		create()
+		team, _ := w.State.Teams.Get(handle)
+		past.restoreMembers(w, team, r)
+		create()
+		past.restoreCursors(w, team)
+	}
+	return w.Err()
+}
+
+// ringOf returns the ring in which a record took a regular turn.
+func ringOf(s *fsm.State, rec *fsm.Record) (ringKey, bool) {
+	d := rec.Decision
+	if d == nil || rec.Event != fsm.OfferMade && (!d.Turn || d.Kind == fsm.DecidedOffer) ||
+		slices.Contains(d.Notes, fsm.WentFirstRefunded) || slices.Contains(d.Notes, fsm.WentFirstReturned) {
+		return ringKey{}, false
+	}
+	key := ringKey{team: rec.Team, restriction: d.Restriction}
+	if team, _ := s.Teams.Get(rec.Team); team.Rotation.Per == fsm.PerInbox {
+		key.inbox = cmp.Or(rec.Routing.Desk, rec.Inbox)
+	}
+	return key, true
+}
+
+func turnsBefore(w *rewinder, pace Pace) (pastTurns, error) {
+	past := pastTurns{map[ringKey]fsm.Cursor{}, map[seatKey]fsm.Record{}, map[seatKey][]int64{}, map[seatKey]bool{}}
+	n := 0
+	for rec := range w.now.Records.Back(w.first.ID) {
+		if n++; n > lookBack {
+			break
+		}
+		if n%recordsPerPace == 0 {
+			if err := pace(float64(n) / lookBack); err != nil {
+				return past, err
+			}
+		}
+		past.noteSkips(&rec)
+		d := rec.Decision
+		if d == nil {
+			continue
+		}
+		seat := seatKey{rec.Team, cmp.Or(d.Assignee, rec.Agent)}
+		if ring, turn := ringOf(w.State, &rec); turn {
+			if _, known := past.cursors[ring]; !known && !slices.Contains(d.Notes, fsm.SharedRing) {
+				past.cursors[ring] = fsm.Cursor{Team: ring.team, Inbox: ring.inbox, Restriction: ring.restriction, Agent: d.CursorAfter, UsedSeq: rec.Seq}
+			}
+			if _, known := past.lastTurn[seat]; !known {
+				past.lastTurn[seat] = rec
+			}
+		}
+		if team, _ := w.State.Teams.Get(rec.Team); rec.TimeMs > w.NowMs-team.Rate.WindowMs && d.Assignee != 0 && d.Assignee != d.Before &&
+			(d.Kind == fsm.DecidedOffer || !replayedAsInput(d.Kind)) {
+			past.given[seat] = append(past.given[seat], rec.TimeMs)
+		}
+	}
+	return past, nil
+}
+
+// noteSkips keeps the newest fact about each member's planned skip.
+func (p pastTurns) noteSkips(rec *fsm.Record) {
+	note := func(agent fsm.AgentHandle, skips bool) {
+		if _, known := p.skips[seatKey{rec.Team, agent}]; !known {
+			p.skips[seatKey{rec.Team, agent}] = skips
+		}
+	}
+	if rec.Event == fsm.SkipPlanned || rec.Event == fsm.SkipCancelled {
+		note(rec.Agent, rec.Event == fsm.SkipPlanned)
+	} else if d := rec.Decision; d != nil {
+		note(cmp.Or(d.Assignee, rec.Agent), false)
+		for _, passed := range d.Passed {
+			if passed.Verdict == rotation.Skipping {
+				note(passed.Agent, false)
+			}
+		}
+	}
+}
+
+func (p pastTurns) restoreMembers(w *rewinder, team fsm.Team, r fsm.Revision) {
+	members := w.State.MembersOf(team.Handle)
+	today, _ := w.now.Teams.Get(team.Handle)
+	var ranks []cbor.ByteString
+	for _, m := range members {
+		ranks = append(ranks, m.Rank)
+	}
+	waited := func(m fsm.Member) (seq uint64, place int) {
+		if turn := p.lastTurn[seatKey{m.Team, m.Agent}]; turn.Seq > r.Revision {
+			return turn.Seq, int(turn.ID.N)
+		}
+		return 0, slices.Index(r.RingOrder(), m.Agent)
+	}
+	if team.Rotation.Order == fsm.OrderLeastRecent {
+		slices.SortStableFunc(members, func(a, b fsm.Member) int {
+			seqA, placeA := waited(a)
+			seqB, placeB := waited(b)
+			return cmp.Or(cmp.Compare(seqA, seqB), cmp.Compare(placeA, placeB))
+		})
+	}
+	for i, m := range members {
+		seat := seatKey{m.Team, m.Agent}
+		m.Rank, m.Skips, m.LastTurn = ranks[i], p.skips[seat], p.lastTurn[seat].ID
+		m.CouldBefore = m.CouldBefore || !m.LastTurn.IsZero()
+		if still, ok := w.now.Members.Of(m.Team, m.Agent); ok && still.JoinedMs <= w.NowMs {
+			if m.JoinedMs = still.JoinedMs; team.Rotation.Order == fsm.OrderName && today.Rotation.Order == fsm.OrderName {
+				m.Rank = still.Rank // a rename does not move a member
+			}
+		}
+		for _, ms := range slices.Backward(p.given[seat]) {
+			m.Given = cbor.ByteString(binary.BigEndian.AppendUint64([]byte(m.Given), uint64(ms)))
+		}
+		w.State.Members.Put(m)
+	}
+}
+
+func (p pastTurns) restoreCursors(w *rewinder, team fsm.Team) {
+	restricted := false
+	for today := range w.now.Cursors.OfTeam(team.Handle) {
+		if today.UsedSeq < w.first.Seq { // it has not moved since, perhaps for longer than the history
+			p.cursors[ringKey{today.Team, today.Inbox, today.Restriction}] = today
+		}
+	}
+	for ring, cursor := range p.cursors {
+		if ring.team != team.Handle || cursor.Agent == 0 {
+			continue
+		}
+		m, seated := w.State.Members.Of(team.Handle, cursor.Agent)
+		switch agent, _ := w.State.Agents.Get(cursor.Agent); {
+		case seated:
+			cursor.Rank = m.Rank
+		case team.Rotation.Order == fsm.OrderName:
+			cursor.Rank = agent.SortKey
+		}
+		if team.Rotation.Strategy == fsm.Weighted && cursor.Slot == (rotation.Slot{}) && m.Weight > 1 {
+			cursor.Slot = inferSlot(w, ring, cursor, uint32(m.Weight))
+		}
+		w.State.Cursors.Put(cursor)
+		restricted = restricted || ring.restriction != ""
+	}
+	for shared := range w.now.Cursors.All() { // no record has the balances of the shared ring
+		if restricted && shared.Team == team.Handle && shared.Restriction == sharedRing {
+			shared.Balances = nil
+			w.State.Cursors.Put(shared)
+		}
+	}
+}
+
+// sharedRing is the restriction of the ring that rare requirements share.
+const sharedRing = "*"
+
+// inferSlot finds which of the agent's turns in a weighted lap was the last. No record says so, but
+// only one of them leads to the turns that followed.
+func inferSlot(w *rewinder, ring ringKey, cursor fsm.Cursor, weight uint32) (best rotation.Slot) {
+	const compared = 64
+	var next []*fsm.Decision
+	n := 0
+	for rec := range w.now.Records.From(w.first.ID) {
+		if key, turn := ringOf(w.State, &rec); turn && key == ring {
+			next = append(next, rec.Decision)
+		}
+		if n++; len(next) == compared || n > lookBack/10 {
+			break
+		}
+	}
+	seats, longest := rotation.Seats(slices.Collect(w.State.Members.Ring(ring.team).After(rotation.Key{}))), -1
+	for candidate := range weight {
+		at, slot, same := rotation.Key{Rank: string(cursor.Rank), Agent: uint32(cursor.Agent)}, rotation.Slot{N: candidate, Of: weight}, 0
+		for _, d := range next {
+			turn := rotation.Weighted(judged(seats, d), at, slot)
+			if turn.Next.Agent != uint32(d.CursorAfter) {
+				break
+			}
+			if same += 2; slices.EqualFunc(turn.Passed, d.Passed, func(a rotation.Seat, b fsm.PassedOver) bool { return a.Agent == uint32(b.Agent) }) {
+				same++
+			}
+			at, slot = turn.Next, turn.Slot
+		}
+		if same > longest {
+			best, longest = rotation.Slot{N: candidate, Of: weight}, same
+		}
+	}
+	return best
+}
+
+// judged makes all seats eligible, except those that a decision skipped.
+func judged(seats rotation.Seats, d *fsm.Decision) rotation.Seats {
+	for i := range seats {
+		seats[i].Verdict = rotation.Eligible
+		for _, passed := range d.Passed {
+			if uint32(passed.Agent) == seats[i].Agent {
+				seats[i].Verdict = passed.Verdict
+			}
+		}
+	}
+	return seats
+}

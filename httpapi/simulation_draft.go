@@ -1,0 +1,138 @@
+package httpapi
+
+import (
+	"encoding/json"
+	"fmt"
+	"reflect"
+	"slices"
+
+	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/httpapi/simulate"
+)
+
+// A simulation replays revisions as commands. Like PATCH, it gets each from the resource's view, so
+// every field that PUT accepts carries over.
+
+// A replayable converts the revisions of a noun.
+type replayable struct {
+	body    func(v *fsm.State, r fsm.Revision) (map[string]any, error) // the body of a PUT
+	command func(body []byte) (fsm.Command, error)
+}
+
+var replayables = map[fsm.Noun]replayable{
+	fsm.NounAgent: replayableOf(&agents), fsm.NounGroup: replayableOf(&groups), fsm.NounTeam: replayableOf(&teams),
+	fsm.NounInbox: replayableOf(&inboxes), fsm.NounSchedule: replayableOf(&schedules), fsm.NounContact: replayableOf(&contacts),
+}
+
+func replayableOf[ID ~string, H ~uint32 | ~uint64, R any, V versioned, P fsm.Command](n *noun[ID, H, R, V, P]) replayable {
+	return replayable{
+		body: func(v *fsm.State, r fsm.Revision) (map[string]any, error) {
+			view, err := n.revisable().view(v, r)
+			if err != nil {
+				return nil, err
+			}
+			shown, err := decodeObject(jsonOf(view))
+			body, _ := n.shape.writable(shown).(map[string]any)
+			return body, err
+		},
+		command: func(body []byte) (fsm.Command, error) {
+			var command P
+			if err := json.Unmarshal(body, &command); err != nil {
+				return nil, fmt.Errorf("decode a revision as a request: %w", err)
+			}
+			for _, complete := range n.complete {
+				complete(&call{}, &command)
+			}
+			return command, nil
+		},
+	}
+}
+
+// translator converts the revisions of v, with a merge patch for some resources.
+func translator(v *fsm.State, patches map[fsm.Subject]map[string]any) simulate.Translate {
+	return func(r fsm.Revision) (fsm.Command, error) {
+		n := replayables[r.Noun]
+		body, err := n.body(v, r)
+		if err != nil {
+			return nil, err
+		}
+		return n.command(jsonOf(merge(body, patches[fsm.Subject{Noun: r.Noun, Handle: r.Handle}])))
+	}
+}
+
+// draftRights are the permissions of the changes that a draft may contain.
+var draftRights = []string{"agents.write", "groups.write", "teams.write", "inboxes.write", "schedules.write", "rules.write"}
+
+// draftOf makes the changes on a copy of the state, as the caller. It returns nil if there are none.
+func draftOf(a *api, c *call, current *fsm.State, changes []changeCall) (*simulate.Draft, error) {
+	if len(changes) == 0 {
+		return nil, nil
+	}
+	d := &simulate.Draft{State: current.Clone()}
+	for i, one := range changes {
+		if fieldErrors := one.fieldErrors(fmt.Sprintf("/changes/%d", i)); len(fieldErrors) > 0 {
+			return nil, invalid(fieldErrors...)
+		}
+		inner, err := one.call(c, d.State)
+		if err == nil && !slices.Contains(draftRights, inner.route.permission) {
+			err = invalid(inQuery("path", "unsupported", "a draft can only change agents, groups, teams, inboxes, schedules and rules"))
+		}
+		if err == nil {
+			err = gather(a, inner)
+		}
+		if err != nil {
+			return nil, inChange(i, err)
+		}
+	}
+	patches := map[fsm.Subject]map[string]any{}
+	for rec := range d.State.Records.From(fsm.RecordID{Index: current.Index + 1}) {
+		thing, changed := simulate.ChangedBy(&rec)
+		if !changed || slices.Contains(d.Changed, thing) {
+			continue
+		}
+		d.Changed = append(d.Changed, thing)
+		var err error
+		if patches[thing], err = patchOf(current, d.State, thing); err != nil {
+			return nil, err
+		}
+	}
+	d.Translate = translator(d.State, patches)
+	return d, nil
+}
+
+// patchOf returns the merge patch from a resource's configuration in one state to that in another.
+func patchOf(before, after *fsm.State, thing fsm.Subject) (map[string]any, error) {
+	n, hasFields := replayables[thing.Noun]
+	old, existed := fsm.PresentRevision(before, thing)
+	if !hasFields || !existed {
+		return nil, nil
+	}
+	drafted, _ := fsm.PresentRevision(after, thing)
+	was, err := n.body(before, old)
+	if err != nil {
+		return nil, err
+	}
+	is, err := n.body(after, drafted)
+	return mergeDifference(was, is), err
+}
+
+// mergeDifference is the inverse of merge.
+func mergeDifference(was, is map[string]any) map[string]any {
+	patch := map[string]any{}
+	for name := range was {
+		if _, stays := is[name]; !stays {
+			patch[name] = nil
+		}
+	}
+	for name, value := range is {
+		old, wasObject := was[name].(map[string]any)
+		switch inner, isObject := value.(map[string]any); {
+		case reflect.DeepEqual(was[name], value):
+		case wasObject && isObject:
+			patch[name] = mergeDifference(old, inner)
+		default:
+			patch[name] = value
+		}
+	}
+	return patch
+}

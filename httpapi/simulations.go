@@ -1,0 +1,266 @@
+package httpapi
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/input/filter"
+	"github.com/rondohq/rondo/fsm/input/hours"
+	"github.com/rondohq/rondo/httpapi/simulate"
+)
+
+const jobText = "Nothing is changed, and no other system is called. The result covers only the conversations that you can see.\n\n" +
+	"While `done` is false, send the same request again; the work is cancelled if you do not within 5 seconds. A node works on " +
+	"one request at a time, and responds to other callers with `429`."
+
+var simulationRoutes = []route{
+	{previews, "POST", "/v1/simulations", "reports.read", nil, takes[simulationRequest, simulationView](postSimulation).upTo(maxDraftBytes), doc{
+		id: "simulate", summary: "Try changes on past conversations", tag: "reports",
+		about: "Replays the recorded arrivals and presence on a copy of the state, once unchanged and once with the changes, and " +
+			"compares both with what really happened. Each change needs the permission that making it would need. " + jobText,
+	}},
+	{previews, "POST", "/v1/staffing", "reports.read", nil, takes[staffingRequest, staffingView](postStaffing), doc{
+		id: "estimateStaffing", summary: "Estimate the agents that a team needs", tag: "reports",
+		about: "Estimates the agents needed in each hour of the week with Erlang's formulas, from the last eight weeks, and " +
+			"optionally confirms one hour by simulation. " + jobText,
+	}},
+}
+
+const (
+	maxDraftBytes   = 1 << 20
+	maxDraftChanges = 1000
+	staffingWeeks   = 8
+	daySeconds      = 24 * 3600
+)
+
+// peopleSettings override what a simulation assumes about people.
+type peopleSettings struct {
+	// How long a conversation keeps its slot after it is closed, up to 86400. The default is 0.
+	WrapUpSeconds uint32 `json:"wrap_up_seconds"`
+	// The mean time after which waiting customers give up, up to 86400, or 0 for never. If omitted, it is
+	// fitted to the history.
+	PatienceSeconds *uint32 `json:"patience_seconds"`
+}
+
+// A simulationRequest is a period, and the changes to try on it.
+type simulationRequest struct {
+	Since   string       `json:"since"`   // The start of the period, as a timestamp or an age (`2h`, `7d`). The default is `7d`.
+	Until   string       `json:"until"`   // The end of the period, in the same form. The default is now.
+	Changes []changeCall `json:"changes"` // Up to 1000 changes to agents, groups, teams, inboxes, schedules and rules, as in `POST /v1/changes`.
+	// For each agent whom the changes create without a shift, the id of an agent whose presence they get.
+	Like          map[fsm.AgentID]fsm.AgentID `json:"like"`
+	Team          fsm.TeamID                  `json:"team"`           // Counts only the conversations that this team gets.
+	WithinSeconds *uint32                     `json:"within_seconds"` // The wait that counts as in time, up to 86400. The default is 120.
+	// Closes each conversation when it really closed, instead of letting it last as long after its assignment.
+	FixedClosing bool `json:"fixed_closing"`
+
+	peopleSettings
+}
+
+// A simulationView is the progress of a simulation and, at the end, its result.
+type simulationView struct {
+	jobProgress
+
+	Result *simulate.Comparison `json:"result"` // Null until `done`.
+}
+
+// A staffingRequest is a team and its goal.
+type staffingRequest struct {
+	Team          fsm.TeamID `json:"team"`           // The id of the team.
+	Percent       *uint32    `json:"percent"`        // The share of conversations to assign in time, from 1 to 99. The default is 80.
+	WithinSeconds *uint32    `json:"within_seconds"` // The wait that counts as in time, up to 86400. The default is 120.
+	// The work per conversation, up to 86400, for agents who do one at a time. If omitted, a conversation is work
+	// for as long as it is open, which requires a capacity.
+	WorkSeconds uint32 `json:"work_seconds"`
+	At          string `json:"at"`   // An hour to confirm by simulation, such as `mon 10:00`.
+	Zone        string `json:"zone"` // The time zone of the hours. The default is that of the office hours of the team's inboxes, or else UTC.
+
+	peopleSettings
+}
+
+// A staffingView is the progress of a staffing estimate and, at the end, its result.
+type staffingView struct {
+	jobProgress
+
+	Result *simulate.Staffing `json:"result"` // Null until `done`.
+}
+
+var simulationShape, staffingShape = shapeOf[simulationRequest](), shapeOf[staffingRequest]()
+
+// durations converts fields in seconds, and collects those that are out of range.
+type durations struct{ faults []fieldError }
+
+func (d *durations) ms(name string, seconds *uint32, otherwise int64) int64 {
+	if seconds == nil {
+		return otherwise * 1000
+	}
+	if *seconds > daySeconds {
+		d.faults = append(d.faults, inBody("/"+name, "out_of_range", fmt.Sprintf("%d is out of range; it must be from 0 to %d", *seconds, daySeconds)))
+	}
+	return int64(*seconds) * 1000
+}
+
+func (d *durations) model(p peopleSettings) simulate.Model {
+	model := simulate.Model{WrapUpMs: d.ms("wrap_up_seconds", &p.WrapUpSeconds, 0)}
+	if p.PatienceSeconds != nil {
+		model.PatienceMs = cmp.Or(d.ms("patience_seconds", p.PatienceSeconds, 0), simulate.NoPatienceLimit)
+	}
+	return model
+}
+
+func (d *durations) instant(name, text string, nowMs int64) int64 {
+	at, err := filter.Time(text, time.UnixMilli(nowMs))
+	if err != nil {
+		d.faults = append(d.faults, inBody("/"+name, "format", err.Error()))
+	}
+	return at.UnixMilli()
+}
+
+// freshCopy returns a private state with every acknowledged write.
+func freshCopy(a *api, c *call) (*fsm.State, error) {
+	if _, err := a.view(c); err != nil {
+		return nil, err
+	}
+	return a.cluster.Copy(), nil
+}
+
+func postSimulation(a *api, c *call) (answer, error) {
+	asked, err := read[simulationRequest](c, simulationShape)
+	if err != nil {
+		return answer{}, err
+	}
+	progress, result, err := a.jobs.poll(a, c, func() (work, error) { return prepareSimulation(a, c, asked) })
+	if err != nil {
+		return answer{}, err
+	}
+	v := a.cluster.View(0)
+	comparison, _ := result.(*simulate.Comparison)
+	if comparison != nil { // a contact may have been erased meanwhile
+		comparison = new(*comparison)
+		comparison.Differences.Examples = slices.DeleteFunc(slices.Clone(comparison.Differences.Examples), func(d simulate.Difference) bool {
+			row, _ := fsm.EverConversationByID(v, d.Conversation)
+			return fsm.IsErased(&v.Contacts, row.Contact)
+		})
+	}
+	return show(v, simulationView{progress, comparison})
+}
+
+func prepareSimulation(a *api, c *call, asked simulationRequest) (work, error) {
+	v, err := freshCopy(a, c)
+	if err != nil {
+		return nil, err
+	}
+	var d durations
+	nowMs, translate := currentMs(a.cluster, v), translator(v, nil)
+	source := simulate.Source{State: v, Translate: translate, MaxRecords: maxJobRecords,
+		FromMs: d.instant("since", cmp.Or(asked.Since, "7d"), nowMs), ToMs: d.instant("until", cmp.Or(asked.Until, "0s"), nowMs)}
+	q := simulate.Question{Translate: translate, Model: d.model(asked.peopleSettings), WithinMs: d.ms("within_seconds", asked.WithinSeconds, 120), Team: asked.Team}
+	q.Model.FixedClosing = asked.FixedClosing
+	switch {
+	case len(d.faults) > 0:
+		return nil, invalid(d.faults...)
+	case source.FromMs >= source.ToMs:
+		return nil, invalid(inBody("/since", "out_of_range", "must be earlier than the end of the period"))
+	case len(asked.Changes) > maxDraftChanges:
+		return nil, invalid(inBody("/changes", "length", fmt.Sprintf("has %d changes; at most %d are allowed", len(asked.Changes), maxDraftChanges)))
+	}
+	if q.Draft, err = draftOf(a, c, v, asked.Changes); err != nil {
+		return nil, err
+	}
+	drafted := v
+	if q.Draft != nil {
+		q.Draft.Like, drafted = asked.Like, q.Draft.State
+	}
+	if _, known := drafted.Teams.ByID(asked.Team); asked.Team != "" && !known {
+		return nil, invalid(inBody("/team", "unknown_team", fmt.Sprintf("there is no team %q", clip(string(asked.Team)))))
+	}
+	if by := c.principal.caller(v); !by.Unlimited() {
+		q.Sees = func(id fsm.ConversationID) bool {
+			row, known := fsm.EverConversationByID(v, id)
+			return known && by.SeesConversation(v, row)
+		}
+	}
+	return func(ctx context.Context, pace simulate.Pace) (any, error) {
+		const reading = 0.15 // of the work
+		h, err := a.jobs.offline.history(source, pace.Part(0, reading))
+		if err != nil {
+			return nil, err
+		}
+		return h.Compare(ctx, q, pace.Part(reading, 1))
+	}, nil
+}
+
+func postStaffing(a *api, c *call) (answer, error) {
+	asked, err := read[staffingRequest](c, staffingShape)
+	if err != nil {
+		return answer{}, err
+	}
+	progress, result, err := a.jobs.poll(a, c, func() (work, error) { return prepareStaffing(a, c, asked) })
+	if err != nil {
+		return answer{}, err
+	}
+	staffing, _ := result.(*simulate.Staffing)
+	return show(a.cluster.View(0), staffingView{progress, staffing})
+}
+
+func prepareStaffing(a *api, c *call, asked staffingRequest) (work, error) {
+	v, err := freshCopy(a, c)
+	if err != nil {
+		return nil, err
+	}
+	team, known := v.Teams.ByID(asked.Team)
+	where := c.principal.caller(v).Narrow(v, fsm.Where{})
+	if !known || !where.Team.Has(team.Handle) {
+		return nil, invalid(inBody("/team", "unknown_team", fmt.Sprintf("there is no team %q that you can see", clip(string(asked.Team)))))
+	}
+	q, err := asked.question(defaultZone(v, fsm.Where{Team: fsm.OneOf(team.Handle)}))
+	if err != nil {
+		return nil, err
+	}
+	return func(ctx context.Context, pace simulate.Pace) (any, error) {
+		reading := 0.9 // of the work
+		if q.At != nil {
+			reading = 0.1
+		}
+		demand, err := a.jobs.offline.demand(v, team, where.Inbox.Has, pace.Part(0, reading))
+		if err != nil {
+			return nil, err
+		}
+		return demand.Staff(ctx, q, pace.Part(reading, 1))
+	}, nil
+}
+
+func (r staffingRequest) question(zone *time.Location) (simulate.StaffingQuestion, error) {
+	var d durations
+	percent := *cmp.Or(r.Percent, new(uint32(80)))
+	q := simulate.StaffingQuestion{Zone: zone, Model: d.model(r.peopleSettings), WorkMs: d.ms("work_seconds", &r.WorkSeconds, 0),
+		Goal: simulate.Goal{Percent: int(min(percent, math.MaxInt8)), WithinSeconds: d.ms("within_seconds", r.WithinSeconds, 120) / 1000}}
+	if percent < 1 || percent > 99 {
+		d.faults = append(d.faults, inBody("/percent", "out_of_range", fmt.Sprintf("%d is out of range; it must be from 1 to 99", percent)))
+	}
+	if r.Zone != "" {
+		var err error
+		if q.Zone, err = hours.Load(r.Zone); err != nil {
+			d.faults = append(d.faults, inBody("/zone", "unknown_zone", err.Error()))
+		}
+	}
+	if r.At != "" {
+		name, clock, _ := strings.Cut(strings.ToLower(r.At), " ")
+		day := slices.Index(simulate.Weekdays, name)
+		at, err := time.Parse("15:04", clock)
+		if day < 0 || err != nil || at.Minute() != 0 {
+			d.faults = append(d.faults, inBody("/at", "format", fmt.Sprintf(`%q is not a day and a full hour; use the form "mon 10:00"`, clip(r.At))))
+		}
+		q.At = new(24*day + at.Hour())
+	}
+	if len(d.faults) > 0 {
+		return q, invalid(d.faults...)
+	}
+	return q, nil
+}
