@@ -32,6 +32,7 @@ import (
 	"github.com/rondohq/rondo/cmd/rondo/replay"
 	"github.com/rondohq/rondo/cmd/rondo/reportcmd"
 	"github.com/rondohq/rondo/cmd/rondo/server"
+	"github.com/rondohq/rondo/cmd/rondo/simulatecmd"
 	"github.com/rondohq/rondo/cmd/rondo/snapshot"
 	"github.com/rondohq/rondo/cmd/rondo/tlscmd"
 	"github.com/rondohq/rondo/cmd/rondo/topcmd"
@@ -68,7 +69,7 @@ func rootCommand() *cobra.Command {
 	calling := append(nouncmd.Commands(replay.DevServers), manifest.Commands(replay.DevServers)...)
 	calling = append(calling, accesscmd.Commands(replay.DevServers)...)
 	calling = append(calling, joincmd.TokenCommand(replay.DevServers))
-	for _, cmd := range append(calling, conformance.Command(replay.DevServers, presetForCases), preset.Command(replay.DevServers), importcmd.Command(replay.DevServers), batchcmd.Command(replay.DevServers), auditcmd.Command(replay.DevServers), backupcmd.Command(replay.DevServers), debugcmd.Command(replay.DevServers), topcmd.Command(replay.DevServers), reportcmd.Command(replay.DevServers), verify.Command(replay.DevServers)) {
+	for _, cmd := range append(calling, conformance.Command(replay.DevServers, presetForCases), preset.Command(replay.DevServers), importcmd.Command(replay.DevServers), batchcmd.Command(replay.DevServers), auditcmd.Command(replay.DevServers), backupcmd.Command(replay.DevServers), debugcmd.Command(replay.DevServers), topcmd.Command(replay.DevServers), reportcmd.Command(replay.DevServers), simulatecmd.Simulate(replay.DevServers), simulatecmd.Staff(replay.DevServers), verify.Command(replay.DevServers)) {
 		root.AddCommand(cli.SpeakTLS(cmd))
 	}
 	refuseUnknown(root)

@@ -26,6 +26,26 @@ func (p *Plan) Carry(ctx context.Context, c *client.Client, conversations string
 	return index, nil
 }
 
+// A Request is one request of a plan, in the form of POST /v1/changes.
+type Request struct {
+	Method string  `json:"method"`
+	Path   string  `json:"path"`
+	Body   cli.Doc `json:"body,omitempty"`
+
+	Where string `json:"-"` // file and line of the resource
+}
+
+// Requests returns the requests that Carry would send for a plan without deletions.
+func Requests(p *Plan) (list []Request) {
+	for _, s := range p.Steps {
+		list = append(list, Request{http.MethodPut, s.thing.path(), s.body, s.thing.Where})
+		if s.then != "" {
+			list = append(list, Request{http.MethodPost, s.thing.path() + "/" + s.then, nil, s.thing.Where})
+		}
+	}
+	return list
+}
+
 func (s Step) send(ctx context.Context, c *client.Client, conversations string) (*client.Meta, cli.Doc, error) {
 	var raw []byte
 	var meta *client.Meta

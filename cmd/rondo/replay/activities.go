@@ -26,10 +26,10 @@ func (f Format) settled(activity string) string {
 	return activity
 }
 
-// checkActivities rejects a log in which no case is closed, because every case would stay open
+// CheckActivities rejects a log in which no case is closed, because every case would stay open
 // forever. The taking activity is required only if the user named it in asked. says summarises
 // the result for the user.
-func (l *Log) checkActivities(asked Format) (says string, err error) {
+func (l *Log) CheckActivities(asked Format) (says string, err error) {
 	events := map[string]int{}
 	for _, e := range l.Events {
 		events[e.Activity]++

@@ -77,7 +77,7 @@ func Command(zoneNamed func(string) (*time.Location, error)) *cobra.Command {
 	f.StringVarP(&o.Form, "format", "o", FormText, "report format: text or json")
 	f.IntVar(&o.Compare.Capacity, "capacity", 0, "maximum open conversations per agent; compares strategies by customer waiting time")
 	f.StringArrayVar(&o.Compare.Strategies, "strategy", nil, "strategy to compare: round_robin, least_open, weighted or all (default with --capacity); repeatable")
-	logFlags(f, &o.Log)
+	LogFlags(f, &o.Log)
 	var zone string
 	f.StringVar(&zone, "zone", "", "time zone for day boundaries, such as America/New_York (default: the zone of the log's timestamps, or UTC)")
 	f.StringArrayVar(&attributes, "attribute-column", nil, "column to store as an attribute; repeatable (default: seriousness, customer and product, if present)")
@@ -109,8 +109,8 @@ func Command(zoneNamed func(string) (*time.Location, error)) *cobra.Command {
 	return cmd
 }
 
-// logFlags adds the flags that describe the log's format. Unset values are detected.
-func logFlags(f *pflag.FlagSet, log *Format) {
+// LogFlags adds the flags that describe the log's format. Unset values are detected.
+func LogFlags(f *pflag.FlagSet, log *Format) {
 	d := DefaultFormat()
 	for _, flag := range []struct {
 		to                  *string

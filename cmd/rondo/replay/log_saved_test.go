@@ -112,7 +112,7 @@ func TestActivitiesThatAreNotThere(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		says, err := log.checkActivities(f)
+		says, err := log.CheckActivities(f)
 		if !strings.HasPrefix(says, c.says) || (err == nil) != (c.wrong == "") || err != nil && !strings.Contains(err.Error(), c.wrong) {
 			t.Errorf("%q, %q: %q, %v", c.closed, c.taken, says, err)
 		}

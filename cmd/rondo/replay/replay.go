@@ -146,7 +146,7 @@ func load(o Options) (*Log, *Plan, error) {
 	if err != nil {
 		return nil, nil, cli.Usage("%s: %w", o.Path, err)
 	}
-	activities, err := log.checkActivities(o.Log)
+	activities, err := log.CheckActivities(o.Log)
 	if err != nil {
 		return nil, nil, cli.Usage("%s: %w", o.Path, err)
 	}
