@@ -43,6 +43,26 @@ test("README", async () => {
   await save(page, taken);
 });
 
+test("what-if", async () => {
+  const [node] = (await startNodes("--demo", "--agents", "20", "--nodes", "1")).nodes;
+  const page = await open(await startBrowser(), `${node.url}/#/teams/orders-europe`, {
+    timezoneId,
+    viewport: size,
+    reducedMotion: "reduce",
+  });
+  await page.getByLabel(/^Capacity/).fill("100");
+  await page.getByRole("button", { name: "Try on last week" }).click();
+  await page.locator(".verdict").waitFor({ timeout: 120_000 });
+  await page.evaluate(() => document.activeElement.blur());
+  await page.mouse.move(0, 0);
+  const taken = [];
+  for (const colorScheme of ["light", "dark"]) {
+    await page.emulateMedia({ colorScheme });
+    taken.push([`what-if-${colorScheme}`, await capture(page)]);
+  }
+  await save(page, taken);
+});
+
 /** Makes a generated team require acceptance, has a customer write to it, and returns the agent who receives the offer. */
 async function offerToBusyAgent(node) {
   await call(node, "PATCH", "/teams/orders-europe", { rotation: { offer_seconds: 45 } });

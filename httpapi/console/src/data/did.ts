@@ -8,7 +8,7 @@ export const did = signal<Said[]>([]);
 const most = 200;
 
 /** Dry runs and background requests, which are left out of the script. */
-const quiet = /\/(preview|lint|try|read|sign-out)$/;
+const quiet = /\/(preview|lint|try|simulations|staffing|read|sign-out)$/;
 
 /** Secrets must never appear in the script. */
 const holdsSecret = (body: unknown) => typeof body === "object" && body !== null && ("secret" in body || "secrets" in body);

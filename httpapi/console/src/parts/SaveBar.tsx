@@ -18,12 +18,14 @@ interface Props<F> {
   done?: string;
   /** Additional information to show before saving. */
   says?: ComponentChildren;
+  /** An action that tries the changes, shown before Save. */
+  trial?: ComponentChildren;
   /** Additional actions. */
   children?: ComponentChildren;
 }
 
 /** Shows unsaved changes and other users' concurrent changes, with Save and Discard buttons. */
-export function SaveBar<F extends object>({ draft, names, lacks = "", words, done = t.setup.saved, says, children }: Props<F>) {
+export function SaveBar<F extends object>({ draft, names, lacks = "", words, done = t.setup.saved, says, trial, children }: Props<F>) {
   const [asked, setAsked] = useState("");
   const { changed, others, clashes, wrong } = draft;
   const fields = (keys: Array<keyof F>) => t.list([...new Set(keys.map((key) => names[key as keyof F & string]))]);
@@ -64,6 +66,7 @@ export function SaveBar<F extends object>({ draft, names, lacks = "", words, don
       <button type="button" class="button plain" onClick={discard}>
         {t.setup.discard}
       </button>
+      {changed.length > 0 && trial}
       <button type="button" class="button" onClick={save} aria-disabled={draft.saving}>
         {t.setup.save}
       </button>

@@ -12,6 +12,7 @@ import { rules } from "./rules.de";
 import { sending } from "./sending.de";
 import { sla } from "./sla.de";
 import { sources } from "./sources.de";
+import { whatIf } from "./whatIf.de";
 
 const count = (n: number, one: string, more: string) => (n === 1 ? one : more.replace("{n}", n.toLocaleString("de")));
 
@@ -732,6 +733,7 @@ export const de: Texts = {
   sla,
   clusterLimits,
   leads,
+  whatIf,
 
   schedules: {
     title: "Zeitpläne",

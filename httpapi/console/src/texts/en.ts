@@ -28,6 +28,7 @@ import { rules } from "./rules.en";
 import { sending } from "./sending.en";
 import { sla } from "./sla.en";
 import { sources } from "./sources.en";
+import { whatIf } from "./whatIf.en";
 
 const count = (n: number, one: string, more: string) => (n === 1 ? one : more.replace("{n}", n.toLocaleString("en")));
 
@@ -753,6 +754,7 @@ export const en = {
   sla,
   clusterLimits,
   leads,
+  whatIf,
 
   schedules: {
     title: "Schedules",

@@ -2,6 +2,7 @@ import { useContext, useEffect, useState } from "preact/hooks";
 import { api } from "../../data/api";
 import { wordsOf } from "../../data/draft";
 import { make } from "../../data/make";
+import { publishing, TryButton } from "../../parts/whatif/TryButton";
 import { at } from "../../shell/route";
 import { say } from "../../shell/toast";
 import { fill, t } from "../../texts";
@@ -50,6 +51,7 @@ export function NewBar({ name, body, lacks, judgement }: Props) {
         <Against errors={errors.map((one) => one.detail)} />
         <p role="alert">{wrong}</p>
       </div>
+      {body && !lacks && errors.length === 0 && <TryButton changes={() => publishing(`draft-${Date.now()}`, { name, ...body })} />}
       <button type="button" class="button plain" aria-disabled={busy} onClick={() => void save(false)}>
         {t.rules.save}
       </button>

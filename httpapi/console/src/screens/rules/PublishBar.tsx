@@ -3,6 +3,7 @@ import type { Condition, Rule, Step, Trigger } from "../../../client/rondo";
 import { act } from "../../data/acts";
 import type { Draft } from "../../data/draft";
 import { SaveBar } from "../../parts/SaveBar";
+import { publishing, TryButton } from "../../parts/whatif/TryButton";
 import { say } from "../../shell/toast";
 import { fill, t } from "../../texts";
 import { Changes } from "./Changes";
@@ -49,6 +50,7 @@ export function PublishBar({ rule, draft, judgement, saveAndPublish }: Props) {
       {unsaved || criteria?.changed.length ? t.rules.publish : t.rules.publishOnly}
     </button>
   );
+  const trial = errors.length === 0 && <TryButton changes={() => publishing(rule.id, draft.form)} />;
   const against = (
     <>
       {rule.live && judgement && <Changes changes={judgement.changes} />}
@@ -58,7 +60,7 @@ export function PublishBar({ rule, draft, judgement, saveAndPublish }: Props) {
   return (
     <>
       {unsaved || draft.wrong ? (
-        <SaveBar draft={withCriteria} names={t.rules.fields} words={wordsOf} done={t.rules.saved} says={against}>
+        <SaveBar draft={withCriteria} names={t.rules.fields} words={wordsOf} done={t.rules.saved} says={against} trial={trial}>
           {(rule.changed || draft.changed.some((field) => field !== "name")) && button}
         </SaveBar>
       ) : (
@@ -67,6 +69,7 @@ export function PublishBar({ rule, draft, judgement, saveAndPublish }: Props) {
             <p>{t.rules.notInForce}</p>
             {against}
           </div>
+          {trial}
           {button}
         </section>
       )}

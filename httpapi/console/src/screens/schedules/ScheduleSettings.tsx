@@ -9,6 +9,7 @@ import { Remove } from "../../parts/Remove";
 import { SaveBar } from "../../parts/SaveBar";
 import { Select, Setting, Switch } from "../../parts/settings";
 import { Title } from "../../parts/Title";
+import { changesOf, TryButton } from "../../parts/whatif/TryButton";
 import { at } from "../../shell/route";
 import { fill, t } from "../../texts";
 import { formOf, gapsOf, merges, patchOf, type ScheduleForm } from "./form";
@@ -81,7 +82,7 @@ export function ScheduleSettings({ schedule }: { schedule: Schedule }) {
             />
           </p>
         )}
-        <SaveBar draft={draft} names={t.schedules.fields} words={words} />
+        <SaveBar draft={draft} names={t.schedules.fields} words={words} trial={<TryButton changes={() => changesOf(draft.change())} />} />
       </fieldset>
     </>
   );

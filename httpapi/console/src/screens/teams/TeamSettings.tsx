@@ -1,5 +1,5 @@
 import type { Team } from "../../../client/rondo";
-import { api } from "../../data/api";
+import { api, may as permitted } from "../../data/api";
 import { change } from "../../data/change";
 import { nameOf, rings } from "../../data/directory";
 import { type Draft, useDraft } from "../../data/draft";
@@ -14,11 +14,13 @@ import { SaveBar } from "../../parts/SaveBar";
 import { ServiceLevelFields, targetText } from "../../parts/ServiceLevel";
 import { NumberField, Select, Setting, SettingButton, Switch } from "../../parts/settings";
 import { Title } from "../../parts/Title";
+import { changesOf, TryButton } from "../../parts/whatif/TryButton";
 import { at } from "../../shell/route";
 import { fill, t } from "../../texts";
 import { formOf, merges, patchOf, type TeamForm } from "./form";
 import { Members } from "./Members";
 import { SetUpLike } from "./SetUpLike";
+import { Staffing } from "./Staffing";
 
 /** The settings of a team: members and assignment. */
 export function TeamSettings({ team }: { team: Team }) {
@@ -48,6 +50,7 @@ export function TeamSettings({ team }: { team: Team }) {
             faults={draft.faults}
             hint={t.sla.ofTeam}
           />
+          {permitted("reports.read") && <Staffing key={team.id} team={team.id} />}
           <More draft={draft} />
           {administers() && <SetUpLike team={team} />}
           {administers() && (
@@ -63,7 +66,12 @@ export function TeamSettings({ team }: { team: Team }) {
               />
             </p>
           )}
-          <SaveBar draft={draft} names={t.teams.fields} words={wordsOf} />
+          <SaveBar
+            draft={draft}
+            names={t.teams.fields}
+            words={wordsOf}
+            trial={<TryButton changes={() => changesOf(draft.change())} team={team.id} />}
+          />
         </fieldset>
         <TheRing team={team} unsaved={draft.changed.length > 0} />
       </div>

@@ -1,0 +1,32 @@
+import { useEffect, useState } from "preact/hooks";
+import { wordsOf } from "./draft";
+
+export interface Job<R> {
+  /** The share of the work that is done, from 0 to 1. */
+  progress: number;
+  result?: R;
+  /** Why the job failed. */
+  error?: unknown;
+  wrong: string;
+}
+
+type Ask<R> = (signal: AbortSignal) => Promise<{ data: { progress: number; result: R | null } }>;
+
+/** Repeats a request until it has a result. The node cancels the work when the component stops asking. */
+export function useJob<R>(ask: Ask<R> | undefined, inputs: unknown[]): Job<R> {
+  const [job, setJob] = useState<Job<R>>({ progress: 0, wrong: "" });
+  useEffect(() => {
+    const stop = new AbortController();
+    const run = async (next: Ask<R>) => {
+      for (;;) {
+        const { progress, result } = (await next(stop.signal)).data;
+        setJob({ progress, wrong: "", ...(result && { result }) });
+        if (result) return;
+      }
+    };
+    setJob({ progress: 0, wrong: "" });
+    if (ask) run(ask).catch((error) => stop.signal.aborted || setJob({ progress: 0, error, wrong: wordsOf(error) }));
+    return () => stop.abort();
+  }, inputs);
+  return job;
+}

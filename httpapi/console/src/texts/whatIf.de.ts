@@ -1,0 +1,100 @@
+import type { Texts } from ".";
+
+const count = (n: number, one: string, more: string) => (n === 1 ? one : more.replace("{n}", n.toLocaleString("de")));
+
+export const whatIf: Texts["whatIf"] = {
+  button: "An der letzten Woche testen",
+  title: "Die letzte Woche mit Ihren Änderungen",
+  running: "Die Woche wird auf einer Kopie nachgespielt. Es wird nichts gespeichert oder gesendet.",
+  cancel: "Abbrechen",
+  close: "Schließen",
+  fidelity: "Ohne Ihre Änderungen trifft die Simulation {n} von {of} tatsächlichen Entscheidungen.",
+  period: "Zeitraum: {from} bis {to}.",
+  verdicts: {
+    none: "Keine Bewertung: Die Simulation weicht zu stark vom tatsächlichen Verlauf ab.",
+    better: "Kunden hätten kürzer gewartet.",
+    worse: "Kunden hätten länger gewartet.",
+    same: "Kunden hätten etwa gleich lange gewartet.",
+    mixed: "Einige Kennzahlen wären besser gewesen, andere schlechter.",
+    depends: "Die Wirkung hängt davon ab, wann Konversationen geschlossen werden.",
+  },
+  columns: ["Tatsächlich", "Unverändert", "Geändert"],
+  figure: "Kennzahl",
+  figures: {
+    conversations: "Konversationen",
+    within: "Zugewiesen innerhalb von {time}",
+    level: "Service-Level",
+    waited: "Mussten warten",
+    mean: "Mittlere Wartezeit",
+    p95: "Wartezeit, 95. Perzentil",
+    longest: "Längste Wartezeit",
+    unassigned: "Nie zugewiesen",
+    fallbacks: "Fallbacks",
+  },
+  perAgent: "Konversationen je Agent",
+  moreAgents: (n) =>
+    count(n, "Bei 1 weiteren Agenten ändert sich weniger oder nichts.", "Bei {n} weiteren Agenten ändert sich weniger oder nichts."),
+  alternative: "Wenn Konversationen zur tatsächlichen Zeit enden, statt gleich lange zu dauern",
+  differences: (n) =>
+    count(
+      n,
+      "1 Konversation wird einem anderen Agenten oder zu anderer Zeit zugewiesen",
+      "{n} Konversationen werden einem anderen Agenten oder zu anderer Zeit zugewiesen",
+    ),
+  arrived: "Eingegangen",
+  atOnce: "sofort",
+  after: "nach {time}",
+  to: "{agent}, {when}",
+  assumed: "Annahmen",
+  assumptions: {
+    times: "Kunden melden sich und Agenten kommen und gehen zu den tatsächlichen Zeiten.",
+    work: "Annehmen, Antworten und Schließen dauern ab der Zuweisung so lange wie tatsächlich, unabhängig vom Agenten und seiner Auslastung.",
+    patience: "Kunden, die länger als tatsächlich warten müssen, geben im Mittel nach weiteren {time} auf.",
+    no_patience_limit: "Kunden, die bedient wurden, geben nie auf, wie lange sie auch warten.",
+    borrowed: "Konversationen, die niemand bearbeitet hat und die so lange dauern wie die vorherige: {n}.",
+    dropped: "Übernahmen, manuelle Zuweisungen und Rückgaben, die entfallen, weil ein anderer Agent zuständig war: {n}.",
+    unknown_webhooks: "Webhook-Schritte, die ohne aufgezeichnete Antwort ablaufen: {n}.",
+    rejected: "Aufgezeichnete Aktionen, die die Simulation abgelehnt hat: {n}.",
+  },
+  faults: {
+    too_little_history: "Der Verlauf reicht nicht aus. Eine Simulation braucht mindestens 10 Konversationen.",
+    too_much_history: "Der Verlauf ist für eine Simulation auf einem Knoten zu groß. Führen Sie rondo simulate mit einem Backup aus.",
+    too_busy: "Jemand anderes führt gerade eine Simulation aus. Versuchen Sie es in einer Minute erneut.",
+    cancelled: "Diese Simulation wurde abgebrochen, weil Sie eine andere gestartet haben.",
+  },
+
+  staffing: {
+    title: "Personalbedarf",
+    about: "Schätzen Sie anhand der letzten acht Wochen, wie viele Agenten das Team in jeder Stunde braucht.",
+    percent: "Ziel (% zugewiesen)",
+    within: "Innerhalb (Sekunden)",
+    work: "Aufwand (Minuten)",
+    measured: "Solange offen",
+    estimate: "Schätzen",
+    reading: "Der Verlauf wird gelesen.",
+    gaps: (n) =>
+      n
+        ? count(n, "In 1 Stunde der Woche fehlen Agenten.", "In {n} Stunden der Woche fehlen Agenten.")
+        : "In jeder Stunde gibt es genug Agenten.",
+    unknown: "Der Verlauf umfasst noch keine ganze Woche.",
+    needed: "Benötigt",
+    missing: "Fehlend",
+    scheduled: "In der kommenden Woche eingeplant",
+    available: "Üblicherweise verfügbar",
+    basis: "Grundlage sind {n} Konversationen von im Mittel {time}, je Agent {slots} gleichzeitig.",
+    patient: "Kunden geben nie auf.",
+    impatient: "Kunden geben im Mittel nach {time} auf.",
+    assumed: "Pausen, Abwesenheiten und Arbeit für andere Teams sind nicht enthalten. Zeitzone: {zone}.",
+    hour: "Eine Stunde prüfen",
+    confirm: "Simulieren",
+    simulating: "Die Stunde wird simuliert.",
+    trial: (agents, met, runs) =>
+      `${count(agents, "1 Agent erreicht", "{n} Agenten erreichen")} das Ziel in ${met} von ${runs} simulierten Wochen.`,
+    faults: {
+      no_capacity:
+        "Das Team hat keine Kapazitätsgrenze, also müsste nie jemand warten. Geben Sie den Aufwand je Konversation in Minuten an.",
+      long_conversations:
+        "Konversationen bleiben viel länger offen, als die Arbeit dauert. Geben Sie den Aufwand je Konversation in Minuten an.",
+    },
+  },
+};
