@@ -4,6 +4,7 @@ import { api, may } from "../../data/api";
 import { customerName } from "../../data/customers";
 import { nameOf } from "../../data/directory";
 import { wordsOf } from "../../data/draft";
+import { supervises } from "../../data/roles";
 import { Confirm } from "../../parts/ContactActions";
 import { Icon } from "../../parts/Icon";
 import { say } from "../../shell/toast";
@@ -21,7 +22,7 @@ export function LeadActions({ row }: { row: Conversation }) {
           {t.leads.work}
         </button>
       )}
-      {may("decisions.refund") && (
+      {supervises() && may("decisions.refund") && (
         <Confirm name={t.leads.junk} question={t.leads.junkQuestion} answer={t.leads.junkAnswer} run={() => discard(row)} />
       )}
     </>
