@@ -92,6 +92,8 @@ type listing struct {
 type item struct {
 	connectors.Mail
 	id string // the server's id, if complete needs it
+
+	arrived time.Time // Received, or the Date field if a migration has reset Received
 }
 
 // FolderNames splits the setting folders.

@@ -22,6 +22,8 @@ func TestDovecot(t *testing.T) {
 	d := startDovecot(t)
 	for name, test := range map[string]func(*testing.T, *dovecot){
 		"new mail and replies": testIMAPReads, "each mail once": testIMAPOnce, "failures": testIMAPFailures, "OAuth": testIMAPOAuth,
+		"scan after a migration": testIMAPScanAfterMigration, "gradual migration": testIMAPGradualMigration,
+		"migration of recent mail": testIMAPMigrationOfRecentMail, "renamed folder": testIMAPRenamedFolder, "new alias": testIMAPScanAfterNewAlias,
 	} {
 		t.Run(name, func(t *testing.T) { test(t, d) })
 	}

@@ -3,6 +3,7 @@ package mailbox
 import (
 	"context"
 	"errors"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -103,7 +104,7 @@ func (p *poller) read(ctx context.Context, cursor *leaderloop.Cursor) (err error
 	if p.fresh != nil && p.version == cursor.Version {
 		at.Folders = p.fresh
 	}
-	items, folders, scanned, err := p.list(ctx, at)
+	items, folders, scanned, err := p.list(ctx, at, p.added(at, cursor.Reason))
 	if err != nil {
 		return err
 	}
@@ -120,24 +121,35 @@ func (p *poller) read(ctx context.Context, cursor *leaderloop.Cursor) (err error
 	return nil
 }
 
+// added returns when a folder without a bookmark was added. If it replaces a folder that was not
+// found, it is that folder under a new name, and its mail since the last poll is not a backlog.
+func (p *poller) added(at position, reason string) time.Time {
+	removed := maps.Clone(at.Folders)
+	for _, f := range foldersOf(p.connector) {
+		delete(removed, f.key())
+	}
+	if reason == notFound && len(removed) > 0 {
+		return time.Unix(at.Floor, 0)
+	}
+	return p.configured
+}
+
 // list returns the new mail of all folders in order of arrival, so that a reply follows the email
 // that it answers.
-func (p *poller) list(ctx context.Context, at position) (items []item, folders map[string]bookmark, scanned bool, err error) {
+func (p *poller) list(ctx context.Context, at position, added time.Time) (items []item, folders map[string]bookmark, scanned bool, err error) {
 	folders = map[string]bookmark{}
 	for _, f := range foldersOf(p.connector) {
-		start := at.start(f, p.configured)
+		start, from := at.start(f, added), at.Folders[f.key()]
 		since := at.since(f, start)
-		found, err := p.source.list(ctx, f, at.Folders[f.key()], since)
+		found, err := p.source.list(ctx, f, from, since)
 		if err != nil {
 			return nil, nil, false, err
 		}
-		if found.scanned {
-			found.items = withoutRedated(p.channel, at, found.items)
-		} else {
+		if !found.scanned {
 			since = at.oldest()
 		}
-		for _, it := range found.items {
-			if it.Sent = f.sent; !it.Received.Before(since) {
+		for _, it := range redate(p.channel, at, from, &found) {
+			if it.Sent = f.sent; !it.arrived.Before(since) && (!found.scanned || !isOldReply(p.channel, at, it)) {
 				items = append(items, it)
 			}
 		}
@@ -146,30 +158,14 @@ func (p *poller) list(ctx context.Context, at position) (items []item, folders m
 			folders[f.key()], scanned = found.next, scanned || found.scanned
 		}
 	}
-	slices.SortStableFunc(items, func(a, b item) int { return a.Received.Compare(b.Received) })
+	slices.SortStableFunc(items, func(a, b item) int { return a.arrived.Compare(b.arrived) })
 	return items, folders, scanned, nil
 }
 
-// withoutRedated drops old mail from a scan if a migration has reset the arrival times. The Date
-// field alone cannot decide, because some senders' clocks are wrong. The evidence is a known email
-// with a new arrival time, or many old dates at once.
-func withoutRedated(channel connectors.Mailbox, at position, items []item) []item {
-	var recent []item
-	redated := false
-	for _, it := range items {
-		e := channel.Event(it.Mail)
-		if it.Received.Unix() >= at.Floor && !e.At.IsZero() && e.At.Before(time.Unix(at.Floor, 0).Add(-maxTransit)) {
-			continue
-		}
-		recent = append(recent, it)
-		if received, known := at.Seen[shortHash(e.ID)]; known && !e.At.IsZero() && received != it.Received.Unix() {
-			redated = true
-		}
-	}
-	if redated || len(items)-len(recent) > maxWrongClocks {
-		return recent
-	}
-	return items
+// isOldReply reports whether a scan must skip a reply. If it was read before the setting own
+// listed its sender, it was recorded as a customer's email, under another key.
+func isOldReply(channel connectors.Mailbox, at position, it item) bool {
+	return it.arrived.Unix() < at.Floor && channel.Event(it.Mail).Kind == connectors.Answer
 }
 
 // commit applies the items that are new, one at a time. It returns the arrival times of all items
@@ -180,7 +176,7 @@ func (p *poller) commit(ctx context.Context, at position, items []item) (map[str
 	for _, it := range items {
 		e := p.channel.Event(it.Mail)
 		id := shortHash(e.ID)
-		read[id] = it.Received.Unix()
+		read[id] = it.arrived.Unix()
 		if _, seen := at.Seen[id]; seen || returned(e, it) || p.recorded(e, it) {
 			continue
 		}
@@ -188,7 +184,7 @@ func (p *poller) commit(ctx context.Context, at position, items []item) (map[str
 			return nil, err
 		}
 		e = p.channel.Event(it.Mail)
-		if it.Received.Unix() < at.Floor && (e.Automatic || e.Kind == connectors.Unknown) {
+		if it.arrived.Unix() < at.Floor && (e.Automatic || e.Kind == connectors.Unknown) {
 			continue // it left no record if it was read before
 		}
 		if err := p.take(ctx, e); err != nil {
@@ -204,7 +200,7 @@ func (p *poller) commit(ctx context.Context, at position, items []item) (map[str
 
 // recorded searches the history back to a day before the email was written or received.
 func (p *poller) recorded(e connectors.Event, it item) bool {
-	since := it.Received
+	since := it.arrived
 	if !e.At.IsZero() && e.At.Before(since) {
 		since = e.At
 	}
@@ -217,10 +213,10 @@ func (p *poller) recorded(e connectors.Event, it item) bool {
 func (p *poller) returned(at position) func(connectors.Event, item) bool {
 	var keys map[string]bool // read on first use
 	return func(e connectors.Event, it item) bool {
-		if e.Kind == connectors.Unknown || it.Received.Unix() >= at.Floor {
+		if e.Kind == connectors.Unknown || it.arrived.Unix() >= at.Floor {
 			return false
 		}
-		v, since := p.Cluster.Latest(), it.Received.Add(-maxClockSkew)
+		v, since := p.Cluster.Latest(), it.arrived.Add(-maxClockSkew)
 		first, found := v.Records.ByID(v.Records.Oldest())
 		if kept := time.UnixMilli(first.TimeMs); !found || kept.Unix() > at.Start && since.Before(kept) {
 			return true

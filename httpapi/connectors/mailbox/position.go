@@ -25,8 +25,6 @@ const (
 	maxClockSkew  = 10 * time.Minute    // between the mail server and the leader
 	maxMovedAge   = 30 * 24 * time.Hour // older mail that is moved into a folder is ignored
 	maxTransit    = 5 * 24 * time.Hour  // mail servers give up after this
-
-	maxWrongClocks = 20 // emails with an old date in one scan; see withoutRedated
 )
 
 // A position is the replicated progress of one mailbox. Times are Unix seconds.
@@ -46,6 +44,9 @@ type position struct {
 type bookmark struct {
 	Name  string `json:"name"`
 	Start int64  `json:"start,omitempty"` // see position.start
+
+	Reset   int64 `json:"reset,omitempty"`   // when a poll last found a new UIDVALIDITY
+	Redated int64 `json:"redated,omitempty"` // the latest arrival time that a migration has set
 
 	Server   string `json:"server,omitempty"` // IMAP
 	Validity uint32 `json:"validity,omitempty"`
@@ -90,13 +91,13 @@ func (p position) resume(c fsm.Connector, configured, now time.Time) position {
 
 // start returns the time before which a scan of f ignores mail. A folder that was added later has
 // no backlog.
-func (p position) start(f folder, configured time.Time) int64 {
+func (p position) start(f folder, added time.Time) int64 {
 	mark, known := p.Folders[f.key()]
 	switch {
 	case len(p.Folders) == 0:
 		return p.Start
 	case !known:
-		return max(p.Floor, configured.Unix())
+		return max(p.Floor, added.Unix())
 	case mark.Start == 0: // written by a release that did not store it
 		return p.Floor
 	}

@@ -1,0 +1,60 @@
+package mailbox
+
+import (
+	"slices"
+	"time"
+
+	"github.com/rondohq/rondo/httpapi/connectors"
+)
+
+const (
+	maxWrongClocks = 20               // emails with an old date in one listing
+	maxCopyDelay   = 30 * time.Second // between two deliveries of one email
+	maxMigration   = 24 * time.Hour   // a recreated folder may take this long to fill
+	maxCopyPause   = 10 * time.Minute // between two emails that a migration copies
+)
+
+// redate returns the items of found with their times of arrival, and updates its bookmark. Where a
+// migration has reset the server's time, the Date field replaces it, so that copied mail is treated
+// as old mail. The bookmark remembers the migration, because later scans list the same copies.
+func redate(channel connectors.Mailbox, at position, from bookmark, found *listing) (items []item) {
+	mark, now := &found.next, time.Now()
+	mark.Reset, mark.Redated = from.Reset, from.Redated
+	if from.Validity != 0 && mark.Validity != from.Validity {
+		mark.Reset = now.Unix()
+	}
+	migrated := (found.scanned || now.Sub(time.Unix(mark.Reset, 0)) < maxMigration) && isRedated(channel, at, found.items)
+	slices.SortStableFunc(found.items, func(a, b item) int { return a.Received.Compare(b.Received) })
+	for _, it := range found.items {
+		it.arrived = it.Received
+		copied := migrated || it.Received.Add(-maxCopyPause).Unix() <= mark.Redated
+		if e := channel.Event(it.Mail); copied && !e.At.IsZero() && e.At.Unix() < at.Floor && e.At.Before(it.Received) {
+			it.arrived, mark.Redated = e.At, max(mark.Redated, min(it.Received.Unix(), now.Unix()))
+			if channel.Event(connectors.Mail{Header: it.Header}).ID != e.ID {
+				continue // without a Message-ID, the id includes the arrival time and matches no record
+			}
+		}
+		items = append(items, it)
+	}
+	return items
+}
+
+// isRedated reports whether a migration has reset the arrival times. One Date field cannot decide,
+// because some senders' clocks are wrong. The evidence is a known email with a new arrival time, or
+// many old dates at once.
+func isRedated(channel connectors.Mailbox, at position, items []item) bool {
+	old := 0
+	for _, it := range items {
+		e := channel.Event(it.Mail)
+		if e.At.IsZero() || it.Received.Unix() < at.Floor {
+			continue
+		}
+		if received, known := at.Seen[shortHash(e.ID)]; known && it.Received.Sub(time.Unix(received, 0)) > maxCopyDelay {
+			return true
+		}
+		if e.At.Before(time.Unix(at.Floor, 0).Add(-maxTransit)) {
+			old++
+		}
+	}
+	return old > maxWrongClocks
+}
