@@ -127,6 +127,8 @@ var samples = map[string][]string{
 	"telegram-group.json":    {"message telegram 12 at 12:00:00 from 41 'Ann' in -1001000000000001"},
 	"telegram-moved.json":    nil,
 	"telegram-business.json": {"answer telegram bc1 14 at 12:00:00 from 41 'Ann' by 7 'Chris' in 41"},
+	"telegram-away.json":     {"answer automatic telegram bc1 15 at 12:00:00 from 41 'Ann' by 7 'Chris' in 41"},
+	"telegram-post.json":     nil,
 	"telegram-edited.json":   nil,
 	"telegram-unknown.json":  {"unknown purchased_paid_media"},
 

@@ -30,6 +30,9 @@ type telegramMessage struct {
 	Time     text          `json:"date"`
 	Business text          `json:"business_connection_id"`
 	ByBot    *struct{}     `json:"sender_business_bot"`
+
+	Implicit bool `json:"is_from_offline"`      // an away message, a greeting or a scheduled message
+	Post     bool `json:"is_automatic_forward"` // a channel's post, copied to its discussion group
 }
 
 // A telegramParty is a person or a chat.
@@ -89,7 +92,7 @@ func readTelegram(raw json.RawMessage, business bool) ([]Event, error) {
 		return nil, err
 	}
 	var members map[string]json.RawMessage
-	if json.Unmarshal(raw, &members) != nil || !slices.ContainsFunc(telegramContent, func(name string) bool { return members[name] != nil }) {
+	if m.Post || json.Unmarshal(raw, &members) != nil || !slices.ContainsFunc(telegramContent, func(name string) bool { return members[name] != nil }) {
 		return events, nil
 	}
 	e := Event{
@@ -98,7 +101,7 @@ func readTelegram(raw json.RawMessage, business bool) ([]Event, error) {
 	}
 	if business && m.From.ID != m.Chat.ID {
 		e.Kind, e.Customer, e.Colleague = Answer, m.Chat.person(), m.From.person()
-		e.Automatic = m.From.Bot || m.ByBot != nil
+		e.Automatic = m.From.Bot || m.ByBot != nil || m.Implicit
 	}
 	return append(events, e), nil
 }
