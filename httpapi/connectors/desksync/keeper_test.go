@@ -57,6 +57,7 @@ func (s *chatwoot) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		Content  string      `json:"content"`
 	}
 	_ = json.NewDecoder(r.Body).Decode(&body) // of a GET there is none
+	response := "null"
 	switch _, what, _ := strings.Cut(r.URL.Path, "/accounts/3/"); what {
 	case "agents":
 		fmt.Fprint(w, `[{"id":7,"email":"chris@example.com"},{"id":8,"email":"DANA@example.com"},{"id":9,"email":"eve@example.com"}]`)
@@ -72,6 +73,9 @@ func (s *chatwoot) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	case "conversations/51/assignments":
 		s.assignee = strings.TrimPrefix(body.Assignee.String(), "0")
 		s.writes = append(s.writes, s.assignee)
+		if s.assignee != "" {
+			response = `{"id":` + s.assignee + "}"
+		}
 	case "conversations/51/messages":
 		if r.Method == http.MethodGet {
 			now := time.Now().Unix()
@@ -79,15 +83,20 @@ func (s *chatwoot) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 			return
 		}
 		s.messages = append(s.messages, body.Content)
+		response = fmt.Sprintf(`{"id":%d}`, 100+len(s.messages))
 	case "conversations/51":
-		fmt.Fprintf(w, `{"id":51,"meta":{"assignee":{"id":"%s"}}}`, s.assignee)
+		meta := ""
+		if s.assignee != "" {
+			meta = `"assignee":{"id":` + s.assignee + "}"
+		}
+		fmt.Fprintf(w, `{"id":51,"meta":{%s}}`, meta)
 		return
 	}
 	if s.loses > 0 {
 		s.loses--
 		panic(http.ErrAbortHandler)
 	}
-	fmt.Fprintf(w, `{"id":"%s"}`, s.assignee)
+	fmt.Fprint(w, response)
 }
 
 func (s *chatwoot) set(how func(*chatwoot)) {

@@ -22,7 +22,7 @@ func TestTwilioResumesFromItsCursor(t *testing.T) {
 	newest.Store(new(time.Now().Add(-time.Hour)))
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		requests.Add(1)
-		const message = `{"sid":"SM1","direction":"inbound","date_created":%q}`
+		const message = `{"sid":"SM00000000000000000000000000000001","direction":"inbound","date_created":%q}`
 		fmt.Fprintf(w, `{"messages":[`+message+`,`+message+`],"next_page_uri":"/older"}`, newest.Load().Format(time.RFC1123Z), time.Now().Add(-2*time.Hour).Format(time.RFC1123Z))
 	}))
 	t.Cleanup(server.Close)

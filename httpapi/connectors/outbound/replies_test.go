@@ -18,8 +18,21 @@ func withChannel(t *testing.T, kind, from, to string) *fixture {
 		ID: "out", Name: "Out", Kind: kind, Inbox: "support", Sealed: []fsm.NamedSealed{{Name: channels[kind].secret, Sealed: fsm.Sealed{1}}},
 		Settings: map[string]string{APISetting: f.api, "account": "AC1", fsm.MessageSetting: fsm.MessageOn},
 	})
+	f.accept(kind)
 	f.write("c1", "Kim", &fsm.ReplyAddress{Connector: "out", From: from, To: to})
 	return f
+}
+
+// accept responds as the provider does when it accepts a message.
+func (f *fixture) accept(kind string) {
+	switch kind {
+	case "twilio":
+		f.respondWith(http.StatusCreated, `{"sid":"SM00000000000000000000000000000001","status":"queued","error_code":null}`)
+	case "whatsapp":
+		f.respondWith(http.StatusOK, `{"messaging_product":"whatsapp","contacts":[{"input":"+15550111","wa_id":"15550111"}],"messages":[{"id":"wamid.1"}]}`)
+	default:
+		f.respondWith(http.StatusOK, `{"ok":true,"result":{"message_id":1,"date":1795348800,"chat":{"id":77,"type":"private"}}}`)
+	}
 }
 
 func TestRequestsOfEachChannel(t *testing.T) {
@@ -73,7 +86,7 @@ func TestProviderErrors(t *testing.T) {
 		if got := f.failure(); got.Reason != c.reason || strings.Contains(got.Detail, "15550111") {
 			t.Errorf("%s: the status is %q, %q; want %q without the number", c.body, got.Reason, got.Detail, c.reason)
 		}
-		f.respondWith(http.StatusOK, `{}`)
+		f.accept(c.kind)
 		if c.retry == 0 {
 			if got := f.after(maxBackoff); len(got) != 0 {
 				t.Errorf("%s: the message was sent again", c.body)

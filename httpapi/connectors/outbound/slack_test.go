@@ -22,7 +22,7 @@ func mockSlack(w http.ResponseWriter, r request) {
 	case r.authorization != "Bearer secret":
 		_, _ = io.WriteString(w, `{"ok":false,"error":"invalid_auth"}`)
 	case u.Path == "/chat.postMessage":
-		_, _ = io.WriteString(w, `{"ok":true,"channel":"D1","ts":"1503435956.000247","message":{"type":"message","text":"","ts":"1503435956.000247"}}`)
+		_, _ = io.WriteString(w, `{"ok":true,"channel":"D00000001","ts":"1503435956.000247","message":{"type":"message","text":"","ts":"1503435956.000247"}}`)
 	case known:
 		fmt.Fprintf(w, `{"ok":true,"user":{"id":"U-%s"}}`, name)
 	default:
