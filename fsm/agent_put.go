@@ -33,6 +33,8 @@ type PutAgent struct {
 	Regions []string `json:"regions" cbor:"8,keyasint,omitempty"`
 	// The agent's skills, at most 32, in the same format as ids.
 	Skills []string `json:"skills" cbor:"9,keyasint,omitempty"`
+	// The agent's level in some of those skills, from 1 to 10. A skill without a level has level 1.
+	SkillLevels map[string]uint8 `json:"skill_levels" cbor:"100,keyasint,omitempty" since:"8"`
 	// Custom fields, at most 32. Names have the same format as ids, and values have at most 500
 	// characters.
 	Fields map[string]string `json:"fields" cbor:"11,keyasint,omitempty"`
@@ -57,6 +59,7 @@ func (c PutAgent) Check() error {
 	check.abilities("/languages", c.Languages)
 	check.abilities("/regions", c.Regions)
 	check.abilities("/skills", c.Skills)
+	checkSkillLevels(&check, c.SkillLevels, c.Skills)
 	checkFields(&check, "/fields", c.Fields)
 	c.Limits.check(&check)
 	if len(c.SortKey) > MaxSortKeyBytes {
@@ -139,7 +142,7 @@ func (c PutAgent) over(old Agent) Agent {
 	row.ID, row.Name, row.Kind, row.SortKey, row.Removed = c.ID, c.Name, AgentKind(kind), c.SortKey, false
 	row.Email, row.Role, row.Pending = c.Email, Role(role), c.Onboarded != nil && !*c.Onboarded
 	row.Languages, row.Regions, row.Skills = orNil(c.Languages), orNil(c.Regions), orNil(c.Skills)
-	row.Fields, row.Limits = sortedAttributes(c.Fields), c.Limits.resolve()
+	row.SkillLevels, row.Fields, row.Limits = sortedLevels(c.SkillLevels), sortedAttributes(c.Fields), c.Limits.resolve()
 	return row
 }
 

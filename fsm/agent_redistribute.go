@@ -2,7 +2,7 @@ package fsm
 
 import "iter"
 
-// RedistributeAgent gives an agent's contacts to a colleague, or shares them evenly among a team,
+// RedistributeAgent gives an agent's accounts and contacts to a colleague, or shares them evenly among a team,
 // without using turns. Each of the agent's conversations then goes to its contact's owner if the
 // owner is available and within their limits, and is requeued otherwise. The agent may already have
 // been deleted. Set exactly one of `to_agent` and `to_team`.
@@ -118,18 +118,43 @@ func (to Succession) next(s *State, leaver AgentHandle) AgentHandle {
 	return 0
 }
 
-// redistributeOne runs one step of ChoreRedistribute. Contacts go first, so that each conversation
-// finds its new owner. If every successor has left in the meantime, the remaining contacts stay.
+// ofAccount returns the member of the successors' team who owns the contact's account, or 0. Where
+// inboxes route by account, colleagues stay together.
+func (to Succession) ofAccount(s *State, contact *Contact, leaver AgentHandle) AgentHandle {
+	if s.Inboxes.byCompany.Len() == 0 {
+		return 0
+	}
+	owner, _ := AccountOwner(s, MembershipsOf(s, contact, nil))
+	if _, member := s.Members.Of(to.Team, owner); !member {
+		return 0
+	}
+	return Succession{Agent: owner}.next(s, leaver)
+}
+
+// redistributeOne runs one step of ChoreRedistribute. Accounts and contacts go first, so that each
+// conversation finds its new owner. If every successor has left in the meantime, the remaining
+// accounts and contacts stay.
 func redistributeOne(tx *Tx, chore Chore) (more bool) {
+	saved, ownsAccount := first(tx.Accounts.OwnedBy(chore.Agent))
 	handle, owns := first(ContactsOf(tx.State, chore.Agent))
-	if successor := chore.Succession.next(tx.State, chore.Agent); owns && successor != 0 {
+	if successor := chore.Succession.next(tx.State, chore.Agent); (owns || ownsAccount) && successor != 0 {
 		if !tx.step() {
 			return false
 		}
-		chore.Succession.Last = successor
+		contact, _ := tx.Contacts.Get(handle)
+		if owner := chore.Succession.ofAccount(tx.State, &contact, chore.Agent); owner != 0 && !ownsAccount {
+			successor = owner
+		} else {
+			chore.Succession.Last = successor
+		}
 		tx.Chores.Put(chore)
 		actFor(tx, chore)
-		contact, _ := tx.Contacts.Get(handle)
+		if ownsAccount {
+			account, _ := tx.Accounts.Get(saved)
+			account.Owner = successor
+			putAccount(tx, account, AccountChanged)
+			return true
+		}
 		replaceOwner(tx, contact, successor)
 		endLeadOf(tx, handle)
 		return true
@@ -147,7 +172,7 @@ func passToOwner(tx *Tx, c Chore, row Conversation) {
 	actFor(tx, c)
 	tx.subject = row.Handle
 	owner, team := ownerOf(tx.State, customerOf(tx.State, row)), row.Assignment.Team
-	if owner != 0 && owner != c.Agent && row.Status == StatusOpen && hasAccess(tx.State, servingInbox(tx.State, row), owner) &&
+	if owner != 0 && owner != c.Agent && !excludesAgent(tx.State, &row, owner) && row.Status == StatusOpen && hasAccess(tx.State, servingInbox(tx.State, row), owner) &&
 		pickable(tx, team, owner) && !crowdedInOrder(tx, &row, team, owner) {
 		giveOwner(tx, &row, team, owner, ConversationAssigned)
 	} else {

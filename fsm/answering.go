@@ -127,7 +127,7 @@ func toWriter(tx *Tx, c *Conversation, inbox Inbox, event Event) bool {
 		return false
 	}
 	c.Writer = 0
-	if !hasAccess(tx.State, inbox, writer) || !pickable(tx, inbox.Team, writer) || crowded(tx.State, c, inbox.Team, writer) ||
+	if excludesAgent(tx.State, c, writer) || !hasAccess(tx.State, inbox, writer) || !pickable(tx, inbox.Team, writer) || crowded(tx.State, c, inbox.Team, writer) ||
 		yieldFrom7(tx, inbox.Team, c, writer) && crowded(tx.State, c, inbox.Team, writer) {
 		tx.notes = append(tx.notes, WriterAbsent)
 		return false

@@ -47,12 +47,12 @@ func evenIfOwned(s *State, co *execution) bool {
 	return co.rule.Live != nil && co.rule.Live.EvenIfOwned
 }
 
-// ownersFirst routes a conversation that was left to a rule to the contact's owner, as if there
-// were no rule.
+// ownersFirst routes a conversation that was left to a rule to the owner of the contact or of
+// their account, as if there were no rule.
 func ownersFirst(tx *Tx, c *Conversation) bool {
 	owner := ownerOf(tx.State, customerOf(tx.State, *c))
 	inbox, _ := tx.Inboxes.Get(c.Inbox)
-	return owner != 0 && toOwner(tx, c, inbox, owner, ConversationAssigned)
+	return owner != 0 && toOwner(tx, c, inbox, owner, ConversationAssigned) || toAccountOwner(tx, c, inbox, ConversationAssigned)
 }
 
 // give applies the step to c, which is open, snoozed or a lead that is not stored yet.
@@ -114,7 +114,7 @@ func (a *AssignStep) target(s *State, c Conversation) (Agent, DecisionKind) {
 // conditions.
 func (a *AssignStep) mayGive(tx *Tx, c Conversation, agent Agent) bool {
 	switch {
-	case agent.Handle == 0 || agent.Pending:
+	case agent.Handle == 0 || agent.Pending || excludesAgent(tx.State, &c, agent.Handle):
 		return false
 	case !c.Lead && !hasAccess(tx.State, servingInbox(tx.State, c), agent.Handle):
 		return false
@@ -161,8 +161,12 @@ func (a *AssignStep) mayReach(s *State, c Conversation, team Team) bool {
 	narrow(s, &c, a, team)
 	c.Assignment.Team = team.Handle
 	if a.OnlyAvailable {
+		if !c.Assignment.queued() {
+			c.Relaxed = nil // it would start a new wait
+		}
 		return !team.Rotation.excludes(c) && choose(s, team, &c).Found
 	}
+	c.Relaxed = &Relaxation{Seconds: MaxRelaxSeconds}
 	demand := demandOf(s, &c)
 	for m := range s.Members.From(memberKey{team: team.Handle}) {
 		if m.Team != team.Handle {
@@ -180,7 +184,7 @@ func (a *AssignStep) mayReach(s *State, c Conversation, team Team) bool {
 func (a *AssignStep) bring(tx *Tx, c *Conversation, team Team, event Event) {
 	was, next := c.Assignment, *c
 	narrow(tx.State, &next, a, team)
-	if was.queued() && was.Team == team.Handle && overrideOf(c) == overrideOf(&next) && requirementOf(c) == requirementOf(&next) {
+	if was.queued() && was.Team == team.Handle && overrideOf(c) == overrideOf(&next) && same(statedRequirement(c), statedRequirement(&next)) {
 		tx.Conversations.Put(next) // keeps its position in the queue
 		return
 	}

@@ -77,7 +77,7 @@ func listAgent(tx *Tx, b *Baseline, from uint64) (next uint64, size int) {
 	}
 	keepFirst(tx, Subject{NounAgent, uint64(row.Handle)}, row.Revision)
 	b.Agents = append(b.Agents, BaselineAgent{Agent: row.Handle, Status: row.Presence.Status, SinceMs: row.Presence.SinceMs})
-	return uint64(row.Handle) + 1, configurationBytes + listedBytes*(len(row.Languages)+len(row.Regions)+len(row.Skills))
+	return uint64(row.Handle) + 1, configurationBytes + listedBytes*(len(row.Languages)+len(row.Regions)+len(row.Skills)+len(row.SkillLevels))
 }
 
 func listConversation(tx *Tx, b *Baseline, from uint64) (next uint64, size int) {

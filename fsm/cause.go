@@ -34,6 +34,8 @@ const (
 	CauseNoSkill
 
 	CauseBlocked // the contact is blocked, so it uses no turn
+
+	CauseAgentExcluded // the conversation excludes every agent who could take it
 	causeCount
 )
 
@@ -62,6 +64,7 @@ var causes = [causeCount]wording{
 	CauseNoRegion:          {"no_region", "Queued: no one in {team} covers the required region. It waits until someone does, or it is transferred."},
 	CauseNoSkill:           {"no_skill", "Queued: no one in {team} has the required skill. It waits until someone does, or it is transferred."},
 	CauseBlocked:           {"contact_blocked", "Waiting to be claimed: the contact is blocked, so it is not assigned automatically."},
+	CauseAgentExcluded:     {"agent_excluded", "Unassigned: the conversation excludes every agent who could take it automatically."},
 }
 
 func (c Cause) String() string { return nameIn(causes[:], int(c)) }
@@ -100,31 +103,35 @@ const (
 
 	ReopenedAtDesk // the assignee kept it, whatever their limits, because its ticket was reopened
 
-	OwnershipLost // the previous assignee owned the contact without having responded
-	BecameOwner   // the assignee of an open lead or an escalated conversation is the new owner
+	OwnershipLost       // the previous assignee owned the contact without having responded
+	BecameOwner         // the assignee of an open lead or an escalated conversation is the new owner
+	AccountOwnerSkipped // the owner of the contact's account is not eligible
+	OwnerExcluded       // the conversation excludes the contact's owner
 	noteCount
 )
 
 var notes = [noteCount]wording{
-	NoteNone:           {},
-	AssigneeAbsent:     {"assignee_absent", "{Assignee} was assigned despite being unavailable."},
-	OwnerAbsent:        {"owner_absent", "The contact's owner was skipped: not available."},
-	OwnerNoAccess:      {"owner_no_access", "The contact's owner was skipped: no access to {inbox}."},
-	LastAssigneeAbsent: {"last_assignee_absent", "The contact's last assignee was skipped: not eligible."},
-	WentFirstRefunded:  {"turn_refunded", "{Assignee} went first once because of a refunded turn; the rotation order is unchanged."},
-	WentFirstReturned:  {"returned", "An agent who returns to {team} goes first once; the rotation order is unchanged."},
-	OverCapacity:       {"over_capacity", "{Assignee} was assigned despite being at capacity."},
-	BotAbsent:          {"bot_absent", "The bot of {inbox} was skipped: not available."},
-	RuleGaveNobody:     {"rule_gave_nobody", "The matching rule assigned no one, so normal routing applied."},
-	SkipInVain:         {"skip_in_vain", "{Assignee} was due to skip this turn, but no one else was eligible."},
-	HasAnswered:        {"answered", "{Assignee} replied to the customer while the conversation was unassigned."},
-	HasReopened:        {"reopened_it", "{Assignee} reopened the conversation, and the previous assignee was unavailable."},
-	WriterAbsent:       {"writer_absent", "The agent who sent the first message was skipped: not eligible."},
-	DeputyInstead:      {"deputy_instead", "{Assignee} is the deputy of the intended agent, who was absent."},
-	SharedRing:         {"shared_ring", "This requirement shares a ring with others, in which {assignee} was furthest behind a fair share."},
-	ReopenedAtDesk:     {"ticket_reopened", "The ticket was reopened at the help desk, so it stays with {assignee}."},
-	OwnershipLost:      {"ownership_lost", "The previous assignee had not responded and no longer owns the contact."},
-	BecameOwner:        {"became_owner", "{Assignee} is now the contact's owner."},
+	NoteNone:            {},
+	AssigneeAbsent:      {"assignee_absent", "{Assignee} was assigned despite being unavailable."},
+	OwnerAbsent:         {"owner_absent", "The contact's owner was skipped: not available."},
+	OwnerNoAccess:       {"owner_no_access", "The contact's owner was skipped: no access to {inbox}."},
+	LastAssigneeAbsent:  {"last_assignee_absent", "The contact's last assignee was skipped: not eligible."},
+	WentFirstRefunded:   {"turn_refunded", "{Assignee} went first once because of a refunded turn; the rotation order is unchanged."},
+	WentFirstReturned:   {"returned", "An agent who returns to {team} goes first once; the rotation order is unchanged."},
+	OverCapacity:        {"over_capacity", "{Assignee} was assigned despite being at capacity."},
+	BotAbsent:           {"bot_absent", "The bot of {inbox} was skipped: not available."},
+	RuleGaveNobody:      {"rule_gave_nobody", "The matching rule assigned no one, so normal routing applied."},
+	SkipInVain:          {"skip_in_vain", "{Assignee} was due to skip this turn, but no one else was eligible."},
+	HasAnswered:         {"answered", "{Assignee} replied to the customer while the conversation was unassigned."},
+	HasReopened:         {"reopened_it", "{Assignee} reopened the conversation, and the previous assignee was unavailable."},
+	WriterAbsent:        {"writer_absent", "The agent who sent the first message was skipped: not eligible."},
+	DeputyInstead:       {"deputy_instead", "{Assignee} is the deputy of the intended agent, who was absent."},
+	SharedRing:          {"shared_ring", "This requirement shares a ring with others, in which {assignee} was furthest behind a fair share."},
+	ReopenedAtDesk:      {"ticket_reopened", "The ticket was reopened at the help desk, so it stays with {assignee}."},
+	OwnershipLost:       {"ownership_lost", "The previous assignee had not responded and no longer owns the contact."},
+	BecameOwner:         {"became_owner", "{Assignee} is now the contact's owner."},
+	AccountOwnerSkipped: {"account_owner_skipped", "The owner of the contact's account was skipped: not eligible."},
+	OwnerExcluded:       {"owner_excluded", "The contact's owner was skipped: excluded from this conversation."},
 }
 
 func (n Note) String() string { return nameIn(notes[:], int(n)) }

@@ -400,10 +400,15 @@ func writeRecord(w *codeWriter, v *Record) {
 		w.field(48)
 		writeNumber(w, &v.Number)
 	}
-	if v.Routing.Status != 0 || v.Routing.State != 0 || v.Routing.Priority != 0 || v.Routing.QueueSeq != 0 || v.Routing.Requires.Language != "" || v.Routing.Requires.Region != "" || v.Routing.Requires.Skill != "" || v.Routing.Override.AssignTo != 0 || v.Routing.Override.Strategy != 0 || v.Routing.Override.FewerThan != 0 || v.Routing.Override.AnyLoad || v.Routing.Override.Shift != 0 || v.Routing.Desk != 0 || v.Routing.Lead || v.Routing.Refunded != "" || v.Routing.Paused != nil || v.Routing.ChargedMs != 0 || v.Routing.KeepOpen {
+	if v.Routing.Status != 0 || v.Routing.State != 0 || v.Routing.Priority != 0 || v.Routing.QueueSeq != 0 || !v.Routing.Requires.IsZero() || v.Routing.Override.AssignTo != 0 || v.Routing.Override.Strategy != 0 || v.Routing.Override.FewerThan != 0 || v.Routing.Override.AnyLoad || v.Routing.Override.Shift != 0 || v.Routing.Desk != 0 || v.Routing.Lead || v.Routing.Refunded != "" || v.Routing.Paused != nil || v.Routing.ChargedMs != 0 || v.Routing.KeepOpen {
 		fields++
 		w.field(49)
 		writeRouting(w, &v.Routing)
+	}
+	if v.Telling.OfThing.Account != 0 {
+		fields++
+		w.field(100)
+		writeNumber(w, &v.Telling.OfThing.Account)
 	}
 	if v.Telling.Returned {
 		fields++
@@ -520,6 +525,8 @@ func readRecord(r *codeReader, v *Record) {
 			readNumber(r, &v.Number)
 		case 49:
 			readRouting(r, &v.Routing)
+		case 100:
+			readNumber(r, &v.Telling.OfThing.Account)
 		case 155:
 			readBool(r, &v.Telling.Returned)
 		default:
@@ -999,7 +1006,7 @@ func writeRouting(w *codeWriter, v *Routing) {
 		w.field(4)
 		writeNumber(w, &v.QueueSeq)
 	}
-	if v.Requires.Language != "" || v.Requires.Region != "" || v.Requires.Skill != "" {
+	if !v.Requires.IsZero() {
 		fields++
 		w.field(5)
 		writeRequirement(w, &v.Requires)
@@ -1098,6 +1105,22 @@ func writeRequirement(w *codeWriter, v *Requirement) {
 		w.field(3)
 		writeText(w, &v.Skill)
 	}
+	if len(v.Skills) > 0 {
+		fields++
+		w.field(100)
+		writeLength(w, v.Skills)
+		for i := range v.Skills {
+			writeSkillNeed(w, &v.Skills[i])
+		}
+	}
+	if len(v.Not) > 0 {
+		fields++
+		w.field(101)
+		writeLength(w, v.Not)
+		for i := range v.Not {
+			writeText(w, &v.Not[i])
+		}
+	}
 	w.end(at, fields)
 }
 
@@ -1110,6 +1133,79 @@ func readRequirement(r *codeReader, v *Requirement) {
 			readText(r, &v.Region)
 		case 3:
 			readText(r, &v.Skill)
+		case 100:
+			readLength(r, &v.Skills)
+			for i := range v.Skills {
+				readSkillNeed(r, &v.Skills[i])
+			}
+		case 101:
+			readLength(r, &v.Not)
+			for i := range v.Not {
+				readText(r, &v.Not[i])
+			}
+		default:
+			r.ok = false
+		}
+	}
+}
+
+func writeSkillNeed(w *codeWriter, v *SkillNeed) {
+	at, fields := w.begin(), 1
+	w.field(1)
+	writeText(w, &v.Skill)
+	if v.Level != 0 {
+		fields++
+		w.field(2)
+		writeNumber(w, &v.Level)
+	}
+	if len(v.Relax) > 0 {
+		fields++
+		w.field(3)
+		writeLength(w, v.Relax)
+		for i := range v.Relax {
+			writeRelaxStep(w, &v.Relax[i])
+		}
+	}
+	w.end(at, fields)
+}
+
+func readSkillNeed(r *codeReader, v *SkillNeed) {
+	for f := r.fields(); r.next(&f); {
+		switch f.number {
+		case 1:
+			readText(r, &v.Skill)
+		case 2:
+			readNumber(r, &v.Level)
+		case 3:
+			readLength(r, &v.Relax)
+			for i := range v.Relax {
+				readRelaxStep(r, &v.Relax[i])
+			}
+		default:
+			r.ok = false
+		}
+	}
+}
+
+func writeRelaxStep(w *codeWriter, v *RelaxStep) {
+	at, fields := w.begin(), 1
+	w.field(1)
+	writeNumber(w, &v.AfterSeconds)
+	if v.Level != 0 {
+		fields++
+		w.field(2)
+		writeNumber(w, &v.Level)
+	}
+	w.end(at, fields)
+}
+
+func readRelaxStep(r *codeReader, v *RelaxStep) {
+	for f := r.fields(); r.next(&f); {
+		switch f.number {
+		case 1:
+			readNumber(r, &v.AfterSeconds)
+		case 2:
+			readNumber(r, &v.Level)
 		default:
 			r.ok = false
 		}
@@ -1363,7 +1459,7 @@ func writeConversation(w *codeWriter, v *Conversation) {
 			writeText(w, &v.Tags[i])
 		}
 	}
-	if v.Requires.Language != "" || v.Requires.Region != "" || v.Requires.Skill != "" {
+	if !v.Requires.IsZero() {
 		fields++
 		w.field(16)
 		writeRequirement(w, &v.Requires)
@@ -1487,6 +1583,18 @@ func writeConversation(w *codeWriter, v *Conversation) {
 		w.field(93)
 		writeBool(w, &v.MadeOwner)
 	}
+	if v.Relaxed != nil {
+		fields++
+		w.field(100)
+		if writeNull(w, v.Relaxed == nil) {
+			writeRelaxation(w, &(*v.Relaxed))
+		}
+	}
+	if v.AwaitsAccount != 0 {
+		fields++
+		w.field(101)
+		writeNumber(w, &v.AwaitsAccount)
+	}
 	w.end(at, fields)
 }
 
@@ -1584,6 +1692,12 @@ func readConversation(r *codeReader, v *Conversation) {
 			readBool(r, &v.ReplacesOwner)
 		case 93:
 			readBool(r, &v.MadeOwner)
+		case 100:
+			if readPointer(r, &v.Relaxed) {
+				readRelaxation(r, &(*v.Relaxed))
+			}
+		case 101:
+			readNumber(r, &v.AwaitsAccount)
 		default:
 			r.ok = false
 		}
@@ -1841,7 +1955,7 @@ func writeNarrowing(w *codeWriter, v *Narrowing) {
 		w.field(1)
 		writeNumber(w, &v.Team)
 	}
-	if v.Requires.Language != "" || v.Requires.Region != "" || v.Requires.Skill != "" {
+	if !v.Requires.IsZero() {
 		fields++
 		w.field(2)
 		writeRequirement(w, &v.Requires)
@@ -2142,6 +2256,34 @@ func readDeferredMessage(r *codeReader, v *DeferredMessage) {
 	}
 }
 
+func writeRelaxation(w *codeWriter, v *Relaxation) {
+	at, fields := w.begin(), 0
+	if v.Seconds != 0 {
+		fields++
+		w.field(1)
+		writeNumber(w, &v.Seconds)
+	}
+	if v.DueMs != 0 {
+		fields++
+		w.field(2)
+		writeSigned(w, &v.DueMs)
+	}
+	w.end(at, fields)
+}
+
+func readRelaxation(r *codeReader, v *Relaxation) {
+	for f := r.fields(); r.next(&f); {
+		switch f.number {
+		case 1:
+			readNumber(r, &v.Seconds)
+		case 2:
+			readSigned(r, &v.DueMs)
+		default:
+			r.ok = false
+		}
+	}
+}
+
 func (v *Conversation) write(to []byte) (text []byte, whole bool) {
 	w := codeWriter{text: to}
 	writeConversation(&w, v)
@@ -2331,6 +2473,11 @@ func writeContact(w *codeWriter, v *Contact) {
 			writeText(w, &v.Normals[i])
 		}
 	}
+	if v.OwnedSeq != 0 {
+		fields++
+		w.field(100)
+		writeNumber(w, &v.OwnedSeq)
+	}
 	w.end(at, fields)
 }
 
@@ -2383,6 +2530,8 @@ func readContact(r *codeReader, v *Contact) {
 			for i := range v.Normals {
 				readText(r, &v.Normals[i])
 			}
+		case 100:
+			readNumber(r, &v.OwnedSeq)
 		default:
 			r.ok = false
 		}

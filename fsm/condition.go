@@ -1,6 +1,7 @@
 package fsm
 
 import (
+	"slices"
 	"strconv"
 )
 
@@ -17,7 +18,7 @@ const (
 //
 // Invariant: the meaning of a field or operator never changes, so old logs replay identically.
 // Read condition.go (evaluation), then condition_fields.go (fields), condition_operators.go
-// (operators), condition_facts.go (field values), condition_check.go (validation) and
+// and condition_order.go (operators), condition_facts.go (field values), condition_check.go (validation) and
 // rule_trial.go (explaining why a condition is not met).
 type Condition struct {
 	// True if all of these conditions are true.
@@ -33,11 +34,13 @@ type Condition struct {
 	Of string `json:"of,omitempty" cbor:"5,keyasint,omitempty"`
 	// The comparison operator, such as `is`, `is_not`, `in`, `has` or `at_least`.
 	Op string `json:"op,omitempty" cbor:"6,keyasint,omitempty"`
-	// The value to compare with, always as a string, such as `"vip"`, `"5"` or `"true"`. At most
-	// 256 bytes.
+	// The value to compare with, always as a string, such as `"vip"`, `"5"`, `"true"`, `"2026-12-31"`
+	// or `"today+30d"`. At most 256 bytes.
 	Value string `json:"value,omitempty" cbor:"7,keyasint,omitempty"`
 	// The values to compare with, for `in`, `not_in`, `has_any` and `has_all`. At most 32.
 	Values []string `json:"values,omitempty" cbor:"8,keyasint,omitempty"`
+	// If true, text is compared without regard to case. Addresses, domains and accounts always are.
+	AnyCase bool `json:"any_case,omitempty" cbor:"100,keyasint,omitempty" since:"8"`
 }
 
 // facts are the subjects that a condition is evaluated against. Any comparison with a field of a
@@ -94,7 +97,7 @@ func (c *Condition) compares(f *facts) bool {
 		return false
 	}
 	found := f.find(field.number, name, c.Of)
-	return found.there && c.accepts(field.Type, &found)
+	return found.there && c.accepts(field, &found, f.state.NowMs)
 }
 
 // failed appends the JSON pointer of the first failing node under c, which must not be met.
@@ -106,4 +109,13 @@ func (c *Condition) failed(f *facts, pointer []byte) []byte {
 		}
 	}
 	return pointer
+}
+
+// comparisonNeeds returns the feature level that a node's field and operator need.
+func comparisonNeeds(c *Condition) uint32 {
+	field, _ := conditionFieldOf(c.Field)
+	if field == nil || slices.Contains(operatorsOf[field.Type], c.Op) && field.since() == FirstSemantics {
+		return FirstSemantics
+	}
+	return accountsSince
 }

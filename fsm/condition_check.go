@@ -76,6 +76,9 @@ func (w *conditionWalk) oneKind(c *Condition, pointer string) bool {
 		}
 	}
 	compared := c.Op != "" || c.Of != "" || c.Value != "" || c.Values != nil
+	if c.AnyCase && c.Field == "" && len(kinds) == 1 {
+		w.check.add(pointer+"/any_case", "unexpected", "any_case applies to one comparison; set it next to each field")
+	}
 	switch {
 	case len(kinds) > 1:
 		w.check.add(pointer, "ambiguous", "a condition must have exactly one of all, any, not and field, but this one has %s; combine them in an all", strings.Join(kinds, " and "))
@@ -105,6 +108,7 @@ func (c *Condition) checkComparison(check *checker, pointer string) {
 	if !field.checkOperator(check, pointer+"/op", c.Op) {
 		return
 	}
+	field.checkAnyCase(check, pointer+"/any_case", c)
 	one, list := pointer+"/value", pointer+"/values"
 	takes := operatorTakes(c.Op)
 	switch {
@@ -160,18 +164,34 @@ func (f *ConditionField) checkOf(check *checker, pointer, of string) {
 }
 
 func (f *ConditionField) checkOperator(check *checker, pointer, op string) bool {
-	allowed := operatorsOf[f.Type]
+	allowed := f.Operators()
 	switch {
 	case op == "":
 		check.add(pointer, "required", "an operator is required: %s supports %s", f.Name, strings.Join(allowed, ", "))
 	case slices.Contains(allowed, op):
 		return true
-	case slices.ContainsFunc([]FieldType{FieldText, FieldSet, FieldNumber, FieldYesNo}, func(other FieldType) bool { return slices.Contains(operatorsOf[other], op) }):
+	case slices.ContainsFunc(conditionFields, func(other ConditionField) bool { return slices.Contains(other.Operators(), op) }):
 		check.add(pointer, "operator", "%s is a %s field and does not support %q; use one of %s", f.Name, f.Type.word(), op, strings.Join(allowed, ", "))
 	default:
 		check.add(pointer, "unknown_value", "unknown operator %q; %s", clip(op), meant(op, allowed))
 	}
 	return false
+}
+
+func (f *ConditionField) checkAnyCase(check *checker, pointer string, c *Condition) {
+	if c.AnyCase && (!f.MayIgnoreCase() || slices.Contains(numberOperators, c.Op) || slices.Contains(dateOperators, c.Op)) {
+		check.add(pointer, "unexpected", `case does not matter for %s with operator %q; omit "any_case"`, f.Name, c.Op)
+	}
+}
+
+// checkOrdered validates the number or date that a custom field or attribute is compared with.
+func checkOrdered(check *checker, pointer, op, value string) {
+	if _, ok := parseDecimal(value); !ok && slices.Contains(numberOperators, op) {
+		check.add(pointer, "type", `operator %q needs a number such as "500" or "19.99", not %q; for dates, use before or after`, op, clip(printable(value)))
+	}
+	if _, ok := parseDateValue(value, 0); !ok && slices.Contains(dateOperators, op) {
+		check.add(pointer, "type", `operator %q needs a date such as "2026-12-31", "2026-12-31T09:30:00Z", "today+30d" or "now-2h", not %q`, op, clip(printable(value)))
+	}
 }
 
 func (t FieldType) word() string {
@@ -201,7 +221,7 @@ func (f *ConditionField) example() said {
 
 // checkValue rejects a value that the field can never have.
 func (f *ConditionField) checkValue(check *checker, pointer, op, value string) {
-	part := op == OpStartsWith || op == OpContains
+	part := op == OpStartsWith || op == OpEndsWith || op == OpContains
 	switch {
 	case value == "":
 		check.add(pointer, "required", "the value is empty%s", f.example())
@@ -217,8 +237,11 @@ func (f *ConditionField) checkValue(check *checker, pointer, op, value string) {
 		}
 	case len(value) > MaxConditionBytes:
 		check.add(pointer, "too_long", "%d bytes, but at most %d are allowed", len(value), MaxConditionBytes)
-	case f.form == formFree:
+	case f.form == formDomain && (strings.ContainsAny(value, "@ *") || !part && !isDomain(value)):
+		check.add(pointer, "impossible", "%q is not an email domain; use the part after the @, such as example.com", clip(printable(value)))
+	case f.form == formFree || f.form == formDomain:
 		check.text(pointer, value, MaxConditionBytes)
+		checkOrdered(check, pointer, op, value)
 	case f.form == formCountry && strings.Contains(value, "-"):
 		check.add(pointer, "impossible", `a country is the part of a region before the "-", such as US; to compare with %q, use contact.region`, clip(value))
 	default:

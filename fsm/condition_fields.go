@@ -21,6 +21,11 @@ const (
 	contactQualifiedField
 	contactVIP
 	contactFieldNamed
+	contactAddressField
+	contactDomain
+	contactAccount
+	contactAccountOwner
+	contactAccountTags
 	conversationInbox
 	conversationChannel
 	conversationDirection
@@ -65,6 +70,7 @@ const (
 	formLong                     // a long id
 	formFree                     // any text
 	formCountry                  // an id without a dash
+	formDomain                   // all or part of an email domain
 )
 
 // A ConditionField describes a field that a condition can test. Names and their meanings never
@@ -102,6 +108,11 @@ var conditionFields = []ConditionField{
 	{Name: "contact.language", Type: FieldText, number: contactLanguage, Says: "The contact's language, as entered."},
 	{Name: "contact.region", Type: FieldText, number: contactRegion, Says: "The contact's region, as entered."},
 	{Name: "contact.country", Type: FieldText, number: contactCountry, form: formCountry, Says: `The part of the contact's region before the first "-".`},
+	{Name: "contact.address", Type: FieldText, number: contactAddressField, form: formFree, Says: "Any of the contact's addresses, in normal form, such as kim@example.com or +15550100."},
+	{Name: "contact.domain", Type: FieldText, number: contactDomain, form: formDomain, Says: "The part after the @ in any of the contact's email addresses."},
+	{Name: "contact.account", Type: FieldText, number: contactAccount, form: formFree, Says: "The contact's account: the id of a saved account, or else the company's domain or name."},
+	{Name: "contact.account_owner", Type: FieldText, number: contactAccountOwner, names: NounAgent, Says: "The id of the agent who owns the contact's account."},
+	{Name: "contact.account_tags", Type: FieldSet, number: contactAccountTags, Says: "The tags of the contact's saved account."},
 	{Name: fieldPrefix, Type: FieldText, number: contactFieldNamed, form: formFree, Says: "A custom field of the contact, by name."},
 
 	{Name: "conversation.inbox", Type: FieldText, number: conversationInbox, names: NounInbox, Says: "The id of the conversation's inbox."},
@@ -145,7 +156,35 @@ func ofTeam(is FieldType, number fieldNumber, name, says string) ConditionField 
 func ConditionFields() []ConditionField { return slices.Clone(conditionFields) }
 
 // Operators returns the operators that the field supports.
-func (f ConditionField) Operators() []string { return slices.Clone(operatorsOf[f.Type]) }
+func (f ConditionField) Operators() []string {
+	switch list := operatorsOf[f.Type]; {
+	case strings.HasSuffix(f.Name, "."):
+		return slices.Concat(list, []string{OpEndsWith}, numberOperators, dateOperators)
+	case f.Type == FieldText && f.MayIgnoreCase():
+		return append(slices.Clone(list), OpEndsWith)
+	default:
+		return slices.Clone(list)
+	}
+}
+
+// MayIgnoreCase reports whether the field supports AnyCase. Ids and fixed values have one spelling.
+func (f ConditionField) MayIgnoreCase() bool {
+	return (f.Type == FieldText || f.Type == FieldSet) && f.Values == nil && f.names == NounNone
+}
+
+// Several reports whether a text field can have several values, which are compared without regard
+// to case. is_not and not_in must then hold for all of them, and any other operator for one.
+func (f ConditionField) Several() bool {
+	return f.number >= contactAddressField && f.number <= contactAccount
+}
+
+// since returns the feature level that introduced the field.
+func (f ConditionField) since() uint32 {
+	if f.number >= contactAddressField && f.number <= contactAccountTags {
+		return accountsSince
+	}
+	return FirstSemantics
+}
 
 var conditionFieldsByName = func() map[string]*ConditionField {
 	byName := make(map[string]*ConditionField, len(conditionFields))

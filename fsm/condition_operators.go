@@ -1,13 +1,16 @@
 package fsm
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/rondohq/rondo/fsm/casefold"
 )
 
 // The operators. An operator's meaning never changes; a new meaning needs a new name.
-// Comparisons are case-sensitive.
+// Comparisons are case-sensitive unless the condition sets AnyCase.
 const (
 	OpIs         = "is"
 	OpIsNot      = "is_not"
@@ -25,8 +28,21 @@ const (
 	OpAtMost     = "at_most"
 	OpMoreThan   = "more_than"
 	OpLessThan   = "less_than"
+
+	OpEndsWith   = "ends_with"
+	OpBefore     = "before"
+	OpAfter      = "after"
+	OpOnOrBefore = "on_or_before"
+	OpOnOrAfter  = "on_or_after"
 )
 
+// The operators that read a custom field or attribute as a number or a date.
+var (
+	numberOperators = []string{OpAtLeast, OpAtMost, OpMoreThan, OpLessThan}
+	dateOperators   = []string{OpBefore, OpAfter, OpOnOrBefore, OpOnOrAfter}
+)
+
+// operatorsOf lists the operators of the first feature level. For all, see ConditionField.Operators.
 var operatorsOf = map[FieldType][]string{
 	FieldText:   {OpIs, OpIsNot, OpIn, OpNotIn, OpStartsWith, OpContains, OpSet, OpNotSet},
 	FieldSet:    {OpHas, OpHasNot, OpHasAny, OpHasAll, OpSet, OpNotSet},
@@ -59,25 +75,47 @@ type fact struct {
 	there  bool // the field's subject exists
 	yes    bool
 	number uint64
-	text   string // "": it is not set
-	set    []string
+	text   string   // "": it is not set
+	set    []string // also the values of a text field that can have several
 }
 
 // accepts compares a fact with the node's operator and value.
-func (c *Condition) accepts(is FieldType, found *fact) bool {
-	switch is {
-	case FieldText:
-		return acceptsText(c, found.text)
-	case FieldSet:
-		return acceptsSet(c, found.set)
-	case FieldNumber:
-		wanted, err := strconv.ParseUint(c.Value, 10, 64)
-		return err == nil && acceptsNumber(c, found.number, wanted)
-	case FieldYesNo:
-		return c.Op == OpIs && c.Value == yesOrNo(found.yes)
-	default:
-		return false
+func (c *Condition) accepts(field *ConditionField, found *fact, nowMs int64) bool {
+	if c.AnyCase || field.Several() {
+		c = &Condition{Op: c.Op, Value: casefold.Text(c.Value), Values: foldAll(c.Values)}
+		found = &fact{text: casefold.Text(found.text), set: foldAll(found.set)}
 	}
+	switch {
+	case field.Several() && len(found.set) > 0:
+		if c.Op == OpIsNot || c.Op == OpNotIn {
+			return !slices.ContainsFunc(found.set, func(text string) bool { return !acceptsText(c, text, nowMs) })
+		}
+		return slices.ContainsFunc(found.set, func(text string) bool { return acceptsText(c, text, nowMs) })
+	case field.Type == FieldText:
+		return acceptsText(c, found.text, nowMs)
+	case field.Type == FieldSet:
+		return acceptsSet(c, found.set)
+	case field.Type == FieldNumber:
+		wanted, err := strconv.ParseUint(c.Value, 10, 64)
+		return err == nil && acceptsOrder(c.Op, cmp.Compare(found.number, wanted))
+	default:
+		return field.Type == FieldYesNo && c.Op == OpIs && c.Value == yesOrNo(found.yes)
+	}
+}
+
+// Accepts reports whether a comparison of a text field is true at a time if the field has the
+// single value text.
+func Accepts(c Condition, text string, nowMs int64) bool {
+	field, _ := conditionFieldOf(c.Field)
+	return field != nil && c.accepts(field, &fact{text: text}, nowMs)
+}
+
+func foldAll(list []string) []string {
+	folded := make([]string, len(list))
+	for i, text := range list {
+		folded[i] = casefold.Text(text)
+	}
+	return folded
 }
 
 func yesOrNo(yes bool) string {
@@ -87,7 +125,7 @@ func yesOrNo(yes bool) string {
 	return "false"
 }
 
-func acceptsText(c *Condition, text string) bool {
+func acceptsText(c *Condition, text string, nowMs int64) bool {
 	switch c.Op {
 	case OpIs:
 		return text == c.Value
@@ -99,6 +137,12 @@ func acceptsText(c *Condition, text string) bool {
 		return !slices.Contains(c.Values, text)
 	case OpStartsWith:
 		return strings.HasPrefix(text, c.Value)
+	case OpEndsWith:
+		return strings.HasSuffix(text, c.Value)
+	case OpAtLeast, OpAtMost, OpMoreThan, OpLessThan:
+		return acceptsDecimal(c, text)
+	case OpBefore, OpAfter, OpOnOrBefore, OpOnOrAfter:
+		return acceptsDate(c, text, nowMs)
 	case OpContains:
 		return strings.Contains(text, c.Value)
 	case OpSet:
@@ -134,23 +178,6 @@ func acceptsSet(c *Condition, set []string) bool {
 		return len(set) > 0
 	case OpNotSet:
 		return len(set) == 0
-	default:
-		return false
-	}
-}
-
-func acceptsNumber(c *Condition, number, wanted uint64) bool {
-	switch c.Op {
-	case OpIs:
-		return number == wanted
-	case OpAtLeast:
-		return number >= wanted
-	case OpAtMost:
-		return number <= wanted
-	case OpMoreThan:
-		return number > wanted
-	case OpLessThan:
-		return number < wanted
 	default:
 		return false
 	}

@@ -53,7 +53,9 @@ func (c AssignContact) apply(tx *Tx) (Result, error) {
 
 	row := newLead(tx, c.MintedID, contact, team.Handle, c.KeepOpen)
 	tx.subject = row.Handle
-	enqueue(tx, &row, team, ConversationOpened)
+	if !leadToAccountOwner(tx, &row, team.Handle, 0) {
+		enqueue(tx, &row, team, ConversationOpened)
+	}
 	result := tx.accept(true)
 	if row.Status != StatusClosed && row.holder() == 0 {
 		result.Warnings = warnOfTurns(tx, team, Inbox{})

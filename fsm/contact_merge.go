@@ -54,7 +54,7 @@ func (c MergeContacts) apply(tx *Tx) (Result, error) {
 	keepFirst(tx, Subject{NounContact, uint64(into.Handle)}, into.Revision)
 	tx.Revisions.DeleteOf(Subject{NounContact, uint64(from.Handle)})
 	tx.Contacts.Put(Contact{Handle: from.Handle, ID: from.ID, CreatedMs: from.CreatedMs, Revision: tx.Seq, End: End{MergedInto: into.Handle}})
-	row.Revision = tx.Seq
+	row.Revision, row.OwnedSeq = tx.Seq, mergedOwnedSeq(row, into, from)
 	tx.Contacts.Put(row)
 	if pass := tx.AddressPass; !pass.Done && pass.Next <= from.Handle {
 		unread(tx, row.Handle, nil)

@@ -92,7 +92,7 @@ func (c DeleteContactOwner) apply(tx *Tx) (Result, error) {
 func putContact(tx *Tx, row, old Contact) Result {
 	if !row.equal(old) {
 		keepFirst(tx, Subject{NounContact, uint64(row.Handle)}, old.Revision)
-		row.Revision = tx.Seq
+		row.Revision, row.OwnedSeq = tx.Seq, ownedSeqOf(tx.State, row, old)
 		tx.Contacts.Put(row)
 		tx.emit(Record{Event: ContactChanged, Contact: row.Handle}, nil)
 		if row.Owner != old.Owner && old.Owner != 0 {

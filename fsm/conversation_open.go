@@ -39,7 +39,7 @@ type OpenConversation struct {
 	RepliesTo *ReplyDesk `json:"replies_to" cbor:"17,keyasint,omitempty"`
 	// The conversation's tags, at most 32, in the same format as ids.
 	Tags []string `json:"tags" cbor:"15,keyasint,omitempty"`
-	// The language, region and skill that the assignee must have.
+	// The language, region and skills that the assignee must have, and the agents to exclude.
 	Requires *Requirement `json:"requires" cbor:"16,keyasint,omitempty"`
 
 	MintedContact ContactID      `json:"-" cbor:"20,keyasint,omitempty"`
@@ -104,7 +104,7 @@ func (c OpenConversation) Check() error {
 	}
 	checkFields(&check, "/attributes", c.Attributes)
 	checkTags(&check, "/tags", c.Tags)
-	c.Requires.check(&check)
+	c.Requires.check(&check, "/requires")
 	c.RepliesTo.check(&check, c.Direction)
 	c.checkStatus(&check)
 	checkPriority(&check, c.Priority)
@@ -183,6 +183,9 @@ func (c OpenConversation) apply(tx *Tx) (Result, error) {
 		return c.repeat(tx, old, desk)
 	}
 
+	if err := c.Requires.refuseUnknown(tx.State); err != nil {
+		return Result{}, err
+	}
 	if contact.Blocked {
 		return turnedAway(tx, contact, inbox), nil
 	}
@@ -229,7 +232,7 @@ func (c OpenConversation) repeat(tx *Tx, old Conversation, desk ReplyTarget) (Re
 	if desk != old.RepliesTo {
 		differs = append(differs, "replies_to")
 	}
-	if c.Requires.value() != old.Requires { // tags are not compared: they can change later
+	if !same(c.Requires.value(), old.Requires) { // tags are not compared: they can change later
 		differs = append(differs, "requires")
 	}
 	if c.Status != "" && (c.Status == StatusPending.String()) != beganPending(opening) && known {

@@ -287,6 +287,8 @@ const (
 	DecidedBot    // given to the inbox's bot first
 	DecidedWriter // the reply went to the agent who wrote first
 	DecidedDeputy // the deputy of an absent agent
+
+	DecidedAccountOwner // the owner of the contact's account
 )
 
 var decisionKinds = []string{
@@ -310,6 +312,7 @@ var decisionKinds = []string{
 	DecidedBot:             "bot",
 	DecidedWriter:          "writer",
 	DecidedDeputy:          "deputy",
+	DecidedAccountOwner:    "account_owner",
 }
 
 func (k DecisionKind) String() string { return nameOf(decisionKinds, int(k)) }

@@ -100,6 +100,8 @@ func (p *climb) look(s *State, c *Conversation) {
 		switch {
 		case s.Semantics >= 3 && !hasAccess(s, servingInbox(s, *c), p.Agent):
 			p.outcome = EscalationNoAccess
+		case excludesAgent(s, c, p.Agent):
+			p.outcome = EscalationAgentExcluded
 		case waitedFor(c) == p.Agent && c.Assignment.State == StateAssigned:
 			p.outcome = EscalationUnnecessary
 		case crowded(s, c, p.team.Handle, p.Agent):

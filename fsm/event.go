@@ -124,6 +124,9 @@ const (
 
 	LeadWorked         // the contact of an open lead was approached
 	AgentRedistributed // an agent's contacts and conversations are being passed on
+	RequirementRelaxed // a queued conversation's required skills were lowered
+	AccountChanged
+	AccountRemoved
 	eventCount
 )
 
@@ -233,6 +236,9 @@ var events = [eventCount]wording{
 	RoutingBaseline:         {"routing.baseline", "The state of routing was recorded, so that later decisions can be verified."},
 	LeadWorked:              {"lead.worked", "{Actor} worked {conversation}."},
 	AgentRedistributed:      {"agent.redistributed", "{Actor} redistributed an agent's contacts and conversations."},
+	RequirementRelaxed:      {"conversation.requirement_relaxed", "The skills that {conversation} requires were relaxed."},
+	AccountChanged:          {"account.changed", "{Actor} changed an account."},
+	AccountRemoved:          {"account.removed", "{Actor} removed an account."},
 }
 
 func (e Event) String() string { return nameIn(events[:], int(e)) }

@@ -50,6 +50,7 @@ const (
 	NounToken
 	NounConnector
 	NounWebhook
+	NounAccount
 )
 
 // A Subject is the resource that a command acted on. It is stored so that a repeated request can

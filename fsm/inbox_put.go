@@ -56,6 +56,9 @@ type InboxAssignment struct {
 	// Whether the assignee of the contact's last conversation in this inbox receives the next one,
 	// without a turn, if eligible. The default is false.
 	LastAssignee bool `json:"last_assignee" cbor:"7,keyasint,omitempty"`
+	// If set, a contact without an owner goes to the owner of their account before the rotation. This
+	// also applies to leads from the inbox's forms and leads for its team. Null or omitted turns it off.
+	SameCompany *SameCompany `json:"same_company" cbor:"100,keyasint,omitempty" since:"8"`
 	// Whether the assignee becomes the owner of a contact that has none: `never` (the default) or
 	// `first_assignee`.
 	SetOwner string `json:"set_owner" cbor:"20,keyasint,omitempty"`
@@ -138,6 +141,7 @@ func (a InboxAssignment) check(check *checker) {
 	check.oneOf("/assignment/reassign", a.Reassign, reassigns...)
 	check.oneOf("/assignment/reply_goes_to", a.ReplyGoesTo, repliesGoTo...)
 	a.checkHours(check)
+	a.SameCompany.check(check)
 	if a.Bot != "" {
 		check.id("/assignment/bot", string(a.Bot))
 	}
@@ -168,6 +172,7 @@ func (c PutInbox) apply(tx *Tx) (Result, error) {
 	row.Rules.Bot = c.Assignment.bot(tx.State)
 	row.Rules.OfficeHours = c.Assignment.officeHours(tx.State)
 	row.Rules.Answering = c.Assignment.answering()
+	row.SameCompany = c.Assignment.SameCompany.stored()
 	row.Capacity, row.PhoneRegion = to.capacity, c.PhoneRegion
 	row.ServiceLevel = c.ServiceLevel.resolve(tx.State)
 	was := old
@@ -211,7 +216,7 @@ func keepInbox(tx *Tx, row Inbox) {
 }
 
 func (i Inbox) equal(other Inbox) bool {
-	return i.People.equal(other.People) && i.Capacity.equal(other.Capacity) && i.Handle == other.Handle && i.Name == other.Name && i.Channel == other.Channel && i.Mode == other.Mode &&
+	return same(i.SameCompany, other.SameCompany) && i.People.equal(other.People) && i.Capacity.equal(other.Capacity) && i.Handle == other.Handle && i.Name == other.Name && i.Channel == other.Channel && i.Mode == other.Mode &&
 		i.Team == other.Team && i.Rules == other.Rules && i.Removed == other.Removed && i.PhoneRegion == other.PhoneRegion && i.ServiceLevel == other.ServiceLevel
 }
 

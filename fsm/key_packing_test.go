@@ -141,7 +141,16 @@ var keyOrders = slices.Concat(
 	namedOrder[AgentID, AgentHandle](), namedOrder[GroupID, GroupHandle](), namedOrder[TeamID, TeamHandle](), namedOrder[InboxID, InboxHandle](),
 	namedOrder[ContactID, ContactHandle](), namedOrder[ConversationID, ConversationHandle](), namedOrder[ScheduleID, ScheduleHandle](),
 	namedOrder[RuleID, RuleHandle](), namedOrder[ViewID, ViewHandle](), numberOrder[OfferHandle](), numberOrder[RunHandle](), numberOrder[pair](), numberOrder[source](), numberOrder[queueBlock](),
+	namedOrder[AccountID, AccountHandle](), accountOrders,
 	conversationOrders, contactOrders, teamOrders, settingOrders, innerOrders, entryOrders, forgottenOrders)
+
+var accountOrders = []keyOrder{
+	inIndex(calledKeys[string, AccountHandle](), compareCalled[string, AccountHandle]),
+	inIndex(companyInboxKeys, func(a, b companyInbox) int { return cmp.Or(cmp.Compare(a.team, b.team), cmp.Compare(a.inbox, b.inbox)) }),
+	inIndex(colleagueKeys, func(a, b colleague) int {
+		return cmp.Or(cmp.Compare(a.trait, b.trait), cmp.Compare(a.owner, b.owner), cmp.Compare(a.ownedSeq, b.ownedSeq), cmp.Compare(a.contact, b.contact))
+	}),
+}
 
 // forgottenOrders are those of what is left of conversations.
 var forgottenOrders = []keyOrder{

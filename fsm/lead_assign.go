@@ -44,6 +44,7 @@ func (a *AssignStep) openLead(tx *Tx, co *execution, in instruction, contact Con
 	case owner != 0 && !a.KeepOpen:
 		giveOwner(tx, &lead, 0, owner, ConversationOpened) // in no team, so that no limit or turn is affected
 	case owner != 0 && toOwner(tx, &lead, Inbox{Team: team.Handle}, owner, ConversationOpened):
+	case !evenIfOwned(tx.State, co) && leadToAccountOwner(tx, &lead, team.Handle, co.about.inbox):
 	default:
 		err = a.give(tx, co, in, &lead, ConversationOpened)
 	}

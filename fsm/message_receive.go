@@ -61,7 +61,7 @@ func (c ReceiveMessage) Check() error {
 	check.oneOf("/direction", c.Direction, directions...)
 	checkFields(&check, "/attributes", c.Attributes)
 	checkTags(&check, "/tags", c.Tags)
-	c.Requires.check(&check)
+	c.Requires.check(&check, "/requires")
 	checkSentAt(&check, c.SentAt)
 	c.Reply.check(&check)
 	for _, other := range c.Also {

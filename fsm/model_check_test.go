@@ -154,7 +154,7 @@ func (w *witness) checkLine(t *rapid.T, s *State, rec Record) {
 		}
 		for _, earlier := range queue[:at] {
 			other, _ := s.Conversations.Get(earlier)
-			if rec.Decision.FallbackStep == nil && other.Inbox == c.Inbox && other.Requires == c.Requires && rec.Event != ConversationUntagged {
+			if rec.Decision.FallbackStep == nil && other.Inbox == c.Inbox && same(other.Requires, c.Requires) && rec.Event != ConversationUntagged {
 				t.Fatalf("record %s overtakes %s: %+v", rec.ID, other.ID, rec)
 			}
 		}

@@ -2,6 +2,7 @@ package fsm
 
 import (
 	"cmp"
+	"slices"
 
 	"github.com/rondohq/rondo/rotation"
 )
@@ -53,18 +54,31 @@ func overrideOf(c *Conversation) PolicyOverride {
 	return narrowing(c).Override
 }
 
-// requirementOf returns the requirements on c's assignee. Where both the rule and the
-// conversation set one, the rule's wins.
+// requirementOf returns what c requires of its assignee now, after any relaxation.
 func requirementOf(c *Conversation) Requirement {
+	if c.Narrowed == nil && len(c.Requires.Skills) == 0 {
+		return c.Requires
+	}
+	return statedRequirement(c).after(c.Relaxed.value().Seconds)
+}
+
+// statedRequirement combines the requirements of c and of a rule. Where both set one, the rule's
+// wins, except that the agents whom either excludes are excluded.
+func statedRequirement(c *Conversation) Requirement {
 	if c.Narrowed == nil {
 		return c.Requires
 	}
-	by := narrowing(c).Requires
-	return Requirement{
-		Language: cmp.Or(by.Language, c.Requires.Language),
-		Region:   cmp.Or(by.Region, c.Requires.Region),
-		Skill:    cmp.Or(by.Skill, c.Requires.Skill),
+	r := narrowing(c).Requires
+	r.Language, r.Region, r.Skill = cmp.Or(r.Language, c.Requires.Language), cmp.Or(r.Region, c.Requires.Region), cmp.Or(r.Skill, c.Requires.Skill)
+	if len(r.Skills) == 0 {
+		r.Skills = c.Requires.Skills
 	}
+	for _, id := range c.Requires.Not {
+		if !slices.Contains(r.Not, id) {
+			r.Not = append(slices.Clip(r.Not), id)
+		}
+	}
+	return r
 }
 
 // Contact properties that a step can require the agent to match.

@@ -56,6 +56,8 @@ func (j Subject) Name(s *State) string {
 		return string(row.ID)
 	case NounRun:
 		return RunHandle(h).String()
+	case NounAccount:
+		return string(s.Accounts.IDOf(AccountHandle(h)))
 	case NounView:
 		row, _ := s.Views.Get(ViewHandle(h))
 		return string(row.ID)
@@ -93,6 +95,7 @@ var nouns = []string{
 	NounToken:        "token",
 	NounConnector:    "connector",
 	NounWebhook:      "webhook",
+	NounAccount:      "account",
 }
 
 func (n Noun) String() string { return nameOf(nouns, int(n)) }

@@ -9,6 +9,10 @@ import "github.com/rondohq/rondo/rotation"
 // toOwner assigns c to its contact's owner or the owner's deputy, or holds it for the owner. It
 // reports false if c should be routed as if there were no owner.
 func toOwner(tx *Tx, c *Conversation, inbox Inbox, owner AgentHandle, event Event) bool {
+	if excludesAgent(tx.State, c, owner) {
+		addNote(tx, OwnerExcluded)
+		return false
+	}
 	if hasAccess(tx.State, inbox, owner) && pickable(tx, inbox.Team, owner) && !crowded(tx.State, c, inbox.Team, owner) {
 		yieldSlots(tx, inbox.Team, c, owner)
 	}

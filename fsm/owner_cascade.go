@@ -56,6 +56,10 @@ func (c Chore) handOver(tx *Tx, row Conversation) (served bool) {
 		giveToOwner(tx, &row, owner)
 	case row.KeepOpen && c.Kind == ChoreLeads: // it will not replace the owner
 	case at.Individual, at.State == StateHeld, at.State == StateOutbound, at.SinceMs > c.BegunMs:
+	case excludesAgent(tx.State, &row, owner):
+		if at.For != 0 && staleFor(tx.State, &row, at.For) {
+			sendOn(tx, &row)
+		}
 	case c.WithinLimits && servedSinceChange(tx.State, &row, contact):
 	case (at.Assignee != 0 || !c.WithinLimits) && barred(tx, row, owner):
 	case owner == 0:

@@ -121,6 +121,7 @@ func replaceOwner(tx *Tx, contact Contact, owner AgentHandle) {
 // own sets a contact's owner as the result of an assignment.
 func own(tx *Tx, contact Contact, owner AgentHandle) {
 	keepFirst(tx, Subject{NounContact, uint64(contact.Handle)}, contact.Revision)
+	contact.OwnedSeq = ownedSeqOf(tx.State, Contact{Owner: owner}, contact)
 	contact.Owner, contact.Revision = owner, tx.Seq
 	tx.Contacts.Put(contact)
 	tx.emit(Record{Event: ContactChanged, Contact: contact.Handle}, nil)

@@ -180,7 +180,7 @@ func (by Caller) SeesRecord(s *State, rec Record) bool {
 	case rec.Contact != 0 && rec.Inbox != 0:
 		inbox, _ := s.Inboxes.Get(rec.Inbox)
 		return by.SeesInbox(s, inbox)
-	case rec.Contact != 0:
+	case rec.Contact != 0 || rec.Account != 0:
 		return by.Lacks("contacts.read") == nil
 	case rec.View != 0:
 		view, _ := s.Views.Get(rec.View)

@@ -46,7 +46,8 @@ func serveFirst(tx *Tx, team Team, c Conversation, ch choice, trigger Event) {
 		giveReserved(tx, &reserved, trigger)
 		return
 	}
-	if choreFirst(tx, c) || swapForHeldBack(tx, team, &c, AgentHandle(ch.Next.Agent), trigger) {
+	if choreFirst(tx, c) || !team.Rotation.excludes(c) && accountFirst(tx, team, c, trigger) ||
+		swapForHeldBack(tx, team, &c, AgentHandle(ch.Next.Agent), trigger) {
 		return
 	}
 	leave(tx, &c, team)

@@ -154,7 +154,8 @@ func windowPassed(tx *Tx, team Team, handle AgentHandle) {
 // and those caused by changing a contact's owner, do not.
 func (d Decision) automatic() bool {
 	switch d.Kind {
-	case DecidedRotation, DecidedLeastOpen, DecidedLastAssignee, DecidedDefaultAssignee, DecidedRule, DecidedFallback, DecidedOffer, DecidedEscalation, DecidedWriter, DecidedDeputy:
+	case DecidedRotation, DecidedLeastOpen, DecidedLastAssignee, DecidedDefaultAssignee, DecidedRule, DecidedFallback, DecidedOffer, DecidedEscalation, DecidedWriter, DecidedDeputy,
+		DecidedAccountOwner:
 		return true
 	case DecidedOwner:
 		return d.Trigger != ContactChanged

@@ -61,13 +61,14 @@ type Telling struct {
 	Offering
 }
 
-// OfThing identifies the subject of an event about a view, token, connector or webhook.
+// OfThing identifies the subject of an event about a view, token, connector, webhook or account.
 type OfThing struct {
 	View  ViewHandle  `cbor:"30,keyasint,omitempty"`
 	Token TokenHandle `cbor:"42,keyasint,omitempty" since:"2"`
 
 	Connector ConnectorHandle `cbor:"46,keyasint,omitempty" since:"5"`
 	Webhook   WebhookHandle   `cbor:"47,keyasint,omitempty" since:"5"`
+	Account   AccountHandle   `cbor:"100,keyasint,omitempty" since:"8"`
 }
 
 // Offering holds the fields of offer events. Record.Agent is the offer's recipient.

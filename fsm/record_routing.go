@@ -33,7 +33,7 @@ type Routing struct {
 func (rec *Record) HasRouting() bool {
 	switch rec.Event {
 	case ConversationOpened, ConversationIsClosed, ConversationReopened, ConversationSnoozed, ConversationHandedOff,
-		ConversationPrioritized, TurnRefunded:
+		ConversationPrioritized, RequirementRelaxed, TurnRefunded:
 		return rec.Number != 0
 	default:
 		return rec.Number != 0 && rec.Decision != nil

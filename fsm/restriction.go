@@ -1,84 +1,6 @@
 package fsm
 
-import (
-	"slices"
-	"strings"
-
-	"github.com/rondohq/rondo/rotation"
-)
-
-// A Requirement is the language, region and skill that an agent must have to be assigned the
-// conversation. Omitted fields are not checked.
-type Requirement struct {
-	// A language that must be in the agent's `languages`.
-	Language string `json:"language" cbor:"1,keyasint,omitempty"`
-	// A region that must be in the agent's `regions`.
-	Region string `json:"region" cbor:"2,keyasint,omitempty"`
-	// A skill that must be in the agent's `skills`.
-	Skill string `json:"skill" cbor:"3,keyasint,omitempty"`
-}
-
-func (r *Requirement) check(c *checker) {
-	if r == nil {
-		return
-	}
-	for _, need := range r.needs() {
-		c.id("/requires/"+need.name, need.value)
-	}
-}
-
-func (r *Requirement) value() Requirement {
-	if r == nil {
-		return Requirement{}
-	}
-	return *r
-}
-
-// A need is one part of a demand.
-type need struct {
-	name, value string
-	verdict     rotation.Verdict // for an agent who does not meet it
-	met         func(Agent) bool
-}
-
-// needs returns the parts of a requirement, sorted by name.
-func (r Requirement) needs() (list []need) {
-	add := func(name, value string, has func(Agent) []string) {
-		if value != "" {
-			list = append(list, need{name, value, rotation.Requirement, func(a Agent) bool { return slices.Contains(has(a), value) }})
-		}
-	}
-	add("language", r.Language, func(a Agent) []string { return a.Languages })
-	add("region", r.Region, func(a Agent) []string { return a.Regions })
-	add("skill", r.Skill, func(a Agent) []string { return a.Skills })
-	return list
-}
-
-// MetBy reports whether agent meets every part of the requirement.
-func (r Requirement) MetBy(agent Agent) bool {
-	for _, need := range r.needs() {
-		if !need.met(agent) {
-			return false
-		}
-	}
-	return true
-}
-
-// text returns the canonical form: name=value pairs sorted by name.
-func (r Requirement) text() string {
-	if r == (Requirement{}) {
-		return ""
-	}
-	return textOf(r.needs())
-}
-
-func textOf(needs []need) string {
-	parts := make([]string, 0, len(needs))
-	for _, a := range needs {
-		parts = append(parts, a.name+"="+a.value)
-	}
-	return strings.Join(parts, ";")
-}
+import "github.com/rondohq/rondo/rotation"
 
 // A demand is everything that a conversation requires of its assignee. The members who meet a
 // demand take turns separately: text identifies their cursor, if they have one (see OwnRings).
@@ -94,14 +16,14 @@ type demand struct {
 func demandOf(s *State, c *Conversation) demand {
 	serving, requires := servingInbox(s, *c), requirementOf(c)
 	d := demand{state: s, full: fullOf(s, c, serving)}
-	if requires == (Requirement{}) && !serving.demands() {
+	if requires.IsZero() && !serving.demands() {
 		return d
 	}
 	needs := requires.needs()
 	if serving.demands() {
 		needs = append(needs, needOfInbox(s, serving))
 	}
-	slices.SortFunc(needs, func(a, b need) int { return strings.Compare(a.name, b.name) })
+	sortNeeds(needs)
 	d.text, d.needs = textOf(needs), needs
 	return d
 }

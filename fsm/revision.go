@@ -156,6 +156,8 @@ func (rec Record) revised() (Subject, bool) {
 		return Subject{NounTeam, uint64(rec.Team)}, true
 	case InboxChanged:
 		return Subject{NounInbox, uint64(rec.Inbox)}, true
+	case AccountChanged, AccountRemoved:
+		return Subject{NounAccount, uint64(rec.Account)}, true
 	case ViewChanged, ViewRemoved:
 		return Subject{NounView, uint64(rec.View)}, true
 	case RuleChanged, RuleRemoved, RuleIsPublished, RuleIsPaused:
@@ -228,6 +230,9 @@ func presentRevision(s *State, thing Subject, listing []AgentHandle) (Revision, 
 		return kept.holding(row, row.Revision), ok
 	case NounInbox:
 		row, ok := s.Inboxes.Get(InboxHandle(thing.Handle))
+		return kept.holding(row, row.Revision), ok
+	case NounAccount:
+		row, ok := s.Accounts.Get(AccountHandle(thing.Handle))
 		return kept.holding(row, row.Revision), ok
 	case NounView:
 		row, ok := s.Views.Get(ViewHandle(thing.Handle))

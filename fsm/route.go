@@ -20,6 +20,7 @@ const ReopenWithinMs = 7 * 24 * 3600 * 1000
 //   - the agent who started an outbound conversation, if the inbox is set to that;
 //   - the contact's owner, unless the owner reopens a colleague's conversation that only
 //     supervisors may reassign;
+//   - the owner of the contact's account, if the inbox is set to that and the contact has no owner;
 //   - the assignee of the contact's last conversation, if the inbox is set to that;
 //   - the inbox's mode.
 //
@@ -53,6 +54,7 @@ func routeOpen(tx *Tx, c *Conversation, inbox Inbox, event Event) {
 	case toNamed(tx, c, event):
 	case toWriter(tx, c, inbox, event):
 	case owner != 0 && (event != ConversationReopened || !reopenerBarred(tx, *c, owner)) && toOwner(tx, c, inbox, owner, event):
+	case inbox.SameCompany != nil && toAccountOwner(tx, c, inbox, event):
 	case inbox.Rules.LastAssignee && toLastAssignee(tx, c, inbox, event):
 	case inbox.Mode == ModeRotation && inbox.Rules.HoldUnknown && !contact.Known:
 		leaveToPeople(tx, c, inbox.Team, CauseUnknownSender, event)
@@ -72,6 +74,10 @@ func routeByMode(tx *Tx, c *Conversation, inbox Inbox, event Event) {
 		team, _ := tx.Teams.Get(inbox.Team)
 		enqueue(tx, c, team, event)
 	case ModeDefaultAssignee:
+		if excludesAgent(tx.State, c, inbox.Rules.DefaultAssignee) {
+			leaveToPeople(tx, c, inbox.Team, CauseAgentExcluded, event)
+			return
+		}
 		if toDeputy(tx, c, inbox, inbox.Rules.DefaultAssignee, event) {
 			return
 		}

@@ -158,7 +158,8 @@ type AssignTeam struct {
 	Strategy string `json:"strategy,omitempty" cbor:"10,keyasint,omitempty"`
 	// With `team`: overrides which members are eligible, with `available`, `not_away` or `anyone`.
 	AssignTo string `json:"assign_to,omitempty" cbor:"11,keyasint,omitempty"`
-	// With `team`: the language, region and skill that the assignee must have.
+	// With `team`: the language, region and skills that the assignee must have, and the agents to
+	// exclude.
 	Requires *Requirement `json:"requires,omitempty" cbor:"12,keyasint,omitempty"`
 	// With `team`: the attributes that the assignee must share with the contact, `language`,
 	// `region` or both. An attribute cannot also be set in `requires`.

@@ -96,9 +96,7 @@ func (a *AssignTeam) checkStep(w *stepWalk, at string, isTeam bool) {
 	w.check.oneOf(at+"/strategy", a.Strategy, stepStrategies...)
 	w.check.oneOf(at+"/assign_to", a.AssignTo, assignTos...)
 	w.optionalID(at+"/on_shift", string(a.Schedule))
-	for _, need := range a.Requires.value().needs() {
-		w.check.id(at+"/requires/"+need.name, need.value)
-	}
+	a.Requires.check(w.check, at+"/requires")
 	if len(a.Match) > 2 {
 		w.check.add(at+"/match", "too_many", "%d entries, but only language and region can be matched", len(a.Match))
 		return

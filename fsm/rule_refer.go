@@ -128,6 +128,9 @@ func (r references) step(pointer string, s *Step) {
 		r.agent(at+"/agent", a.Agent)
 		r.team(at+"/team", a.Team)
 		r.schedule(at+"/on_shift", a.Schedule)
+		for i, id := range a.Requires.value().Not {
+			r.agent(at+"/requires/not/"+strconv.Itoa(i), id)
+		}
 		r.steps(at+"/otherwise", a.Otherwise)
 	}
 	if m := s.Move; m != nil {

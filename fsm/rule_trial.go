@@ -123,6 +123,9 @@ func holding(c *Condition, f *facts) string {
 // comparison describes a condition's operator and values.
 func comparison(c *Condition) string {
 	op := strings.ReplaceAll(c.Op, "_", " ")
+	if c.AnyCase {
+		op += ", in any case,"
+	}
 	switch operatorTakes(c.Op) {
 	case takesNone:
 		return op
@@ -152,7 +155,7 @@ func (f *facts) found(name, of string) string {
 		return name + " is false"
 	case field.Type == FieldNumber:
 		return name + " is " + strconv.FormatUint(fact.number, 10)
-	case field.Type == FieldSet && len(fact.set) > 0:
+	case len(fact.set) > 0:
 		return name + " is " + strings.Join(fact.set, ", ")
 	case field.Type == FieldText && fact.text != "":
 		return name + " is " + fact.text

@@ -22,7 +22,7 @@ var sampleRule = RuleBody{
 	}},
 	Steps: []Step{
 		{Label: "first", Assign: &AssignStep{Agent: "ann", Owner: true, Field: "account_manager", Nobody: true, OnlyAvailable: true, FewerThan: 3, WithinSeconds: 60, Team: "sales",
-			AssignTeam: AssignTeam{Strategy: "least_open", AssignTo: "not_away", Requires: &Requirement{"es", "EU", "vip"}, Match: []string{"language"}, IgnoreLimit: true, Schedule: "hours"},
+			AssignTeam: AssignTeam{Strategy: "least_open", AssignTo: "not_away", Requires: &Requirement{Language: "es", Region: "EU", Skill: "vip"}, Match: []string{"language"}, IgnoreLimit: true, Schedule: "hours"},
 			Otherwise:  []Step{{Requeue: &PlainStep{}}}}},
 		{AddTag: &TagStep{"vip", "contact"}}, {RemoveTag: &TagStep{"new", ""}},
 		{SetField: &FieldStep{"plan", "pro"}}, {SetPriority: &PriorityStep{2}}, {Move: &MoveStep{"sms", "sales"}},

@@ -32,7 +32,10 @@ const (
 
 const sinceTag = "since"
 
-var remarkType = reflect.TypeFor[Remark]()
+var (
+	remarkType    = reflect.TypeFor[Remark]()
+	conditionType = reflect.TypeFor[Condition]()
+)
 
 // Needs returns the feature level that must be active before the item can be written to the log.
 func (it Item) Needs() uint32 {
@@ -86,6 +89,9 @@ func neededBy(v reflect.Value) (need uint32) {
 			need = max(need, neededBy(v.Index(i)))
 		}
 	case reflect.Struct:
+		if v.Type() == conditionType {
+			need = comparisonNeeds(&Condition{Field: v.FieldByName("Field").String(), Op: v.FieldByName("Op").String()})
+		}
 		for i := range v.NumField() {
 			if field := v.Field(i); !field.IsZero() {
 				need = max(need, cameWith(v.Type().Field(i)).of(field), neededBy(field))

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/rondohq/rondo/fsm/domains"
 	"github.com/rondohq/rondo/rotation"
 )
 
@@ -83,6 +84,14 @@ var laterWords = map[string]uint32{
 	"cause contact_blocked":  7,
 	"note ticket_reopened":   7,
 	"event routing.baseline": 7,
+
+	"event conversation.requirement_relaxed": 8,
+	"event account.changed":                  8,
+	"event account.removed":                  8,
+	"decision account_owner":                 8,
+	"note account_owner_skipped":             8,
+	"note owner_excluded":                    8,
+	"cause agent_excluded":                   8,
 }
 
 // laterRights came after access control.
@@ -90,7 +99,7 @@ var laterRights = map[Right]uint32{"backups.read": 4, "backups.write": 4, "chang
 	"connectors.read": 5, "connectors.write": 5, "webhooks.read": 5, "webhooks.write": 5}
 
 // laterTables are tables of the state that came as a whole.
-var laterTables = map[string]uint32{"tokens": 2, "sessions": 2, "credentials": 2, "tries": 2, "connectors": 5, "links": 5, "awaited": 5, "webhooks": 5, "deliveries": 5, "mirrors": 5, "helpdesks": 5, "pollcursors": 7, "traces": 5, "lastassignees": 5, "texts": 6, "replypaths": 7}
+var laterTables = map[string]uint32{"accounts": 8, "tokens": 2, "sessions": 2, "credentials": 2, "tries": 2, "connectors": 5, "links": 5, "awaited": 5, "webhooks": 5, "deliveries": 5, "mirrors": 5, "helpdesks": 5, "pollcursors": 7, "traces": 5, "lastassignees": 5, "texts": 6, "replypaths": 7}
 
 // TestSemantics: each command, field and word came with the semantics that it
 // says. Those that testdata/semantics lists are released: other versions run
@@ -186,8 +195,15 @@ func catalogue(t *testing.T) map[string]uint32 {
 	}
 	for _, list := range [][]string{triggerNames(), conditionFieldNames(), greetingNames()} {
 		for _, word := range list {
-			add("word of rules "+word, FirstSemantics)
+			since := uint32(FirstSemantics)
+			if field, _ := conditionFieldOf(word); field != nil {
+				since = field.since()
+			}
+			add("word of rules "+word, since)
 		}
+	}
+	for level := uint32(domains.FirstLevel); level <= Semantics; level++ {
+		add(fmt.Sprintf("domain lists of level %d: %s", level, domains.Digest(level)), level)
 	}
 	return found
 }

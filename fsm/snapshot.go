@@ -138,6 +138,9 @@ func writeLaterTables(out *snapshotWriter, s *State) {
 	if s.LastAssignees.Len() > 0 {
 		writeRows(out, "last_assignees", s.LastAssignees.Len(), s.LastAssignees.All())
 	}
+	if s.Accounts.Len() > 0 {
+		writeRows(out, "accounts", s.Accounts.Len(), s.Accounts.All())
+	}
 	if s.Texts.Len() > 0 {
 		writeRows(out, "texts", s.Texts.Len(), s.Texts.All())
 	}
@@ -256,6 +259,7 @@ func readLaterTables(in *snapshotReader, s *State) {
 	readRows(in, "traces", s.Tombstones.Put)
 	readRows(in, "reply_paths", s.ReplyPaths.Put)
 	readRows(in, "last_assignees", s.LastAssignees.Put)
+	readRows(in, "accounts", s.Accounts.Put)
 	readRows(in, "texts", s.Texts.Put)
 }
 

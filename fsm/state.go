@@ -15,6 +15,7 @@ type State struct {
 	Credits       Credits
 	Inboxes       Inboxes
 	Contacts      Contacts
+	Accounts      Accounts
 	Conversations Conversations
 	Queues        Queues
 	Timers        Timers
@@ -108,6 +109,8 @@ type Settings struct {
 
 	Numbering Numbering `cbor:"17,keyasint,omitzero" since:"3"`
 
+	Accounts AccountSettings `cbor:"100,keyasint,omitzero" since:"8"`
+
 	Outgoing Outgoing `cbor:"30,keyasint,omitzero" since:"4"`
 
 	Regions PreferredRegions `cbor:"31,keyasint,omitzero" since:"5"`
@@ -132,6 +135,7 @@ func NewState() *State {
 		Credits:       newCredits(),
 		Inboxes:       newInboxes(),
 		Contacts:      newContacts(),
+		Accounts:      newAccounts(),
 		Conversations: newConversations(),
 		Queues:        newQueues(),
 		Timers:        newTimers(),
@@ -210,6 +214,7 @@ func copyState(s, last *State, share bool) *State {
 		Credits:       copyOf(share, s.Credits, last.Credits),
 		Inboxes:       copyOf(share, s.Inboxes, last.Inboxes),
 		Contacts:      copyOf(share, s.Contacts, last.Contacts),
+		Accounts:      copyOf(share, s.Accounts, last.Accounts),
 		Conversations: copyOf(share, s.Conversations, last.Conversations),
 		Queues:        copyOf(share, s.Queues, last.Queues),
 		Timers:        copyOf(share, s.Timers, last.Timers),

@@ -60,6 +60,7 @@ var stormless = map[string]string{
 	"term.begin": "once, at the beginning", "agent.presence_plan_delete": "plans are not drawn", "checkpoint.begin": "of the cluster", "checkpoint.report": "of the cluster",
 	"semantics.raise": "of the cluster", "node.announce": "of the cluster", "node.forget": "of the cluster", "presence.renew": "leases are not drawn",
 	"regions.prefer": "of the cluster", "retention.put": "once, at the beginning",
+	"account.put": "TestOracle draws them", "account.delete": "TestOracle draws them", "account_settings.put": "TestOracle draws them",
 	"report_settings.put": "does not affect routing",
 	"numbering.put":       "no number is read in a storm", "addresses.read": "of the cluster",
 	"webhook.put": hookless, "webhook.exchange": hookless, "webhook.delete": hookless, "webhook.resend": hookless, "webhook.drop": hookless, "webhook.test": hookless, "webhook.report": hookless,

@@ -14,7 +14,7 @@ func noTaker(s *State, team Team, c Conversation) Cause {
 		c.Assignment.Team, c.Home = team.Handle, team.Handle
 	}
 	reached := NoMembers
-	inbox, needs := servingInbox(s, c), requirementOf(&c)
+	inbox, needs := servingInbox(s, c), statedRequirement(&c).Loosest()
 	for m := range s.Members.From(memberKey{team: team.Handle}) {
 		if m.Team != team.Handle {
 			break
@@ -32,7 +32,7 @@ func noTaker(s *State, team Team, c Conversation) Cause {
 
 // lackings lists the reasons why no member can take a conversation, in the order in which they
 // are checked.
-var lackings = []Cause{NoMembers, CauseNoAccess, CauseNoLanguage, CauseNoRegion, CauseNoSkill}
+var lackings = []Cause{NoMembers, CauseNoAccess, CauseNoLanguage, CauseNoRegion, CauseNoSkill, CauseAgentExcluded}
 
 func stageOf(cause Cause) int {
 	for i, c := range lackings {
@@ -56,8 +56,10 @@ func lacks(s *State, team Team, inbox Inbox, needs Requirement, handle AgentHand
 		return CauseNoLanguage
 	case !(Requirement{Region: needs.Region}).MetBy(agent):
 		return CauseNoRegion
-	case !(Requirement{Skill: needs.Skill}).MetBy(agent):
+	case !(Requirement{Skill: needs.Skill, Skills: needs.Skills}).MetBy(agent):
 		return CauseNoSkill
+	case !needs.MetBy(agent):
+		return CauseAgentExcluded
 	default:
 		return CauseNone
 	}
@@ -95,7 +97,7 @@ func warnOfTakers(tx *Tx, handle ConversationHandle) Warnings {
 		return WarnTeamNoAccess
 	case CauseNoLanguage:
 		return WarnTeamNoLanguage
-	case CauseNoRegion, CauseNoSkill:
+	case CauseNoRegion, CauseNoSkill, CauseAgentExcluded:
 		return WarnTeamNoAbility
 	default:
 		return 0

@@ -84,7 +84,7 @@ func TestEscalatedToNobody(t *testing.T) {
 }
 
 func (c Conversation) need() *Requirement {
-	if c.Requires == (Requirement{}) {
+	if c.Requires.IsZero() {
 		return nil
 	}
 	return &c.Requires

@@ -23,7 +23,7 @@ var laterSamples = map[string]Command{
 	"entry with conversation.open, its desk": OpenConversation{ID: "c1", Inbox: "sms", Contact: "p1", Direction: "outbound", RepliesTo: &ReplyDesk{Team: "sales", Inbox: "wa"}},
 	"entry with team.put, its rotation": PutTeam{ID: "sales", Name: "Sales", Rotation: &RotationSettings{OnReturn: "next", ExcludeTags: []string{"spam"},
 		Fallback: &FallbackSettings{To: "team", Team: "support", AfterSeconds: new(uint32(60)), Then: &FallbackSettings{To: "agent", Agent: "boss"}}}},
-	"entry with conversation.open, requires": OpenConversation{ID: "c1", Inbox: "sms", Contact: "p1", Tags: []string{"spam"}, Requires: &Requirement{"es", "EU", "vip"}},
+	"entry with conversation.open, requires": OpenConversation{ID: "c1", Inbox: "sms", Contact: "p1", Tags: []string{"spam"}, Requires: &Requirement{Language: "es", Region: "EU", Skill: "vip"}},
 	"entry with message.receive, requires":   ReceiveMessage{Inbox: "sms", ID: "SM1", From: Sender{Address: "+15550111"}, Tags: []string{"spam"}, Requires: &Requirement{Language: "es"}},
 	"entry with team.put, groups":            PutTeam{ID: "sales", Name: "Sales", Members: []TeamMember{{Group: "uk"}}, Supervisors: []ListedAgent{{"mallory"}}, SelfJoin: true},
 	"later entry of agent.presence, planned": PutPresence{Agent: "chris", Status: "away", Reason: "lunch", From: "2026-11-21T12:00:00Z",

@@ -170,24 +170,35 @@ type agentView struct {
 
 // A profileView is an agent's profile.
 type profileView struct {
-	Email     *string           `json:"email"`     // The agent's email address.
-	Role      string            `json:"role"`      // The role, which determines the agent's permissions.
-	Onboarded bool              `json:"onboarded"` // An agent who is not onboarded is skipped in every rotation.
-	Languages []string          `json:"languages"` // The languages the agent speaks.
-	Regions   []string          `json:"regions"`   // The regions the agent covers.
-	Skills    []string          `json:"skills"`    // The agent's skills.
-	Fields    map[string]string `json:"fields"`    // Custom fields.
+	Email     *string  `json:"email"`     // The agent's email address.
+	Role      string   `json:"role"`      // The role, which determines the agent's permissions.
+	Onboarded bool     `json:"onboarded"` // An agent who is not onboarded is skipped in every rotation.
+	Languages []string `json:"languages"` // The languages the agent speaks.
+	Regions   []string `json:"regions"`   // The regions the agent covers.
+	Skills    []string `json:"skills"`    // The agent's skills.
+	// The agent's level in some of those skills, from 1 to 10. Other skills have level 1.
+	SkillLevels map[string]uint8  `json:"skill_levels"`
+	Fields      map[string]string `json:"fields"` // Custom fields.
 }
 
 func viewProfile(row fsm.Agent) profileView {
 	view := profileView{
 		Email: orNull(row.Email), Role: row.Role.String(), Onboarded: !row.Pending,
-		Languages: orEmpty(row.Languages), Regions: orEmpty(row.Regions), Skills: orEmpty(row.Skills), Fields: map[string]string{},
+		Languages: orEmpty(row.Languages), Regions: orEmpty(row.Regions), Skills: orEmpty(row.Skills), SkillLevels: viewSkillLevels(row),
+		Fields: map[string]string{},
 	}
 	for _, f := range row.Fields {
 		view.Fields[f.Name] = f.Value
 	}
 	return view
+}
+
+func viewSkillLevels(row fsm.Agent) map[string]uint8 {
+	levels := make(map[string]uint8, len(row.SkillLevels))
+	for _, has := range row.SkillLevels {
+		levels[has.Skill] = has.Level
+	}
+	return levels
 }
 
 func viewAgent(v *fsm.State, row fsm.Agent) agentView {

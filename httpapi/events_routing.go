@@ -7,7 +7,7 @@ import (
 )
 
 // eventRouting is what routing knew about a conversation. It is present, from feature level 6,
-// in decisions and in the events that open, close, snooze or reprioritise a conversation.
+// in decisions and in the events that open, close, snooze or reprioritise a conversation, or relax its skills.
 type eventRouting struct {
 	Requires *fsm.Requirement `json:"requires,omitempty"` // What the assignee must have, including a rule's requirements. Omitted if nothing.
 	Routing  *routingView     `json:"routing,omitempty"`  // The conversation's other routing inputs after the event.
@@ -54,7 +54,7 @@ func viewRouting(v *fsm.State, r fsm.Routing) (shown eventRouting) {
 		Status: r.Status.String(), State: r.State.String(), Priority: r.Priority, QueuedAt: r.QueueSeq,
 		Lead: r.Lead, KeepOpen: r.KeepOpen, ReplyInbox: inboxName(v, r.Desk), Refunded: r.Refunded, Paused: agentIDs(v, r.Paused), ChargedMs: r.ChargedMs,
 	}
-	if r.Requires != (fsm.Requirement{}) {
+	if !r.Requires.IsZero() {
 		shown.Requires = new(r.Requires)
 	}
 	if o := r.Override; o != (fsm.PolicyOverride{}) {
@@ -121,6 +121,8 @@ type agentRouting struct {
 	Regions   []string   `json:"regions"`   // The agent's regions.
 	Skills    []string   `json:"skills"`    // The agent's skills.
 	Limits    limitsView `json:"limits"`
+
+	SkillLevels map[string]uint8 `json:"skill_levels,omitempty"` // The levels of the agent's skills. A skill that is not listed has level 1.
 }
 
 // An inboxRouting is an inbox's routing configuration.
@@ -159,7 +161,7 @@ func viewRevised(v *fsm.State, r fsm.Revision) *eventConfiguration {
 	case fsm.NounAgent:
 		return configurationOf(r, func(row fsm.Agent) eventConfiguration {
 			return eventConfiguration{Removed: row.Removed, Agent: &agentRouting{
-				!row.Pending, orEmpty(row.Languages), orEmpty(row.Regions), orEmpty(row.Skills), viewLimits(row.Limits)}}
+				!row.Pending, orEmpty(row.Languages), orEmpty(row.Regions), orEmpty(row.Skills), viewLimits(row.Limits), viewSkillLevels(row)}}
 		})
 	case fsm.NounInbox:
 		return configurationOf(r, func(row fsm.Inbox) eventConfiguration {

@@ -89,6 +89,8 @@ type eventThings struct {
 	Schedule     *string `json:"schedule"` // The schedule's id.
 	Rule         *string `json:"rule"`     // The rule's id.
 	Webhook      *string `json:"webhook"`  // The id of the webhook that changed or is failing.
+
+	Account *string `json:"account,omitempty"` // The id of the saved account. Omitted in other events.
 }
 
 // eventTelling is the type-specific details of an event.
@@ -146,7 +148,7 @@ func viewBriefEvent(v *fsm.State, rec fsm.Record) eventView {
 	things := eventThings{
 		Conversation: conversationName(v, rec.Conversation), Contact: orNull(v.Contacts.IDOf(rec.Contact)), Inbox: inboxName(v, rec.Inbox),
 		Team: teamName(v, rec.Team), Agent: agentName(v, rec.Agent), Node: orNull(rec.Node), Group: orNull(v.Groups.IDOf(rec.Group)),
-		View:     viewName(v, rec.View),
+		View: viewName(v, rec.View), Account: orNull(v.Accounts.IDOf(rec.Account)),
 		Schedule: orNull(v.Schedules.IDOf(rec.Schedule)), Rule: ruleName(v, rec.Rule), Webhook: webhookName(v, rec.Webhook),
 	}
 	if rec.Event == fsm.PresenceChanged || rec.Event == fsm.PresencePlanned {
@@ -179,6 +181,7 @@ func (t *eventThings) subject() *string {
 	}{
 		{"conversations/", t.Conversation}, {"agents/", t.Agent}, {"contacts/", t.Contact},
 		{"inboxes/", t.Inbox}, {"teams/", t.Team}, {"cluster/nodes/", t.Node}, {"groups/", t.Group}, {"views/", t.View}, {"schedules/", t.Schedule}, {"rules/", t.Rule}, {"webhooks/", t.Webhook},
+		{"accounts/", t.Account},
 	} {
 		if thing.id != nil {
 			path := thing.path + url.PathEscape(*thing.id)

@@ -9,13 +9,13 @@ import (
 var holdingsRoutes = []route{
 	{reads, "GET", "/v1/agents/{id}/holdings", "contacts.read", nil, shows[holdingsView](getHoldings), doc{
 		id: "getHoldings", summary: "List what an agent owns",
-		about: "Counts an agent's contacts, conversations and leads, and lists the settings that refer to the agent. It also " +
+		about: "Counts an agent's accounts, contacts, conversations and leads, and lists the settings that refer to the agent. It also " +
 			"works after the agent was deleted. To list the items, use `GET /v1/contacts?owner=` and `GET /v1/conversations?assignee=`.",
 		call: "/v1/agents/mallory/holdings",
 	}},
 	{writes, "POST", "/v1/agents/{id}/redistribute", "agents.write", nil, does[fsm.RedistributeAgent](agents.changed), doc{
 		id: "redistributeAgent", summary: "Redistribute an agent's work",
-		about: "Gives the agent's contacts to a colleague or shares them among a team. Each conversation then goes to its " +
+		about: "Gives the agent's accounts and contacts to a colleague or shares them among a team. Each conversation then goes to its " +
 			"contact's owner, or is requeued if the owner is unavailable or at a limit. It also works after the agent was deleted. " +
 			"If there is much to move, this finishes after the response; see `redistributing` in `GET /v1/agents/{id}/holdings`.",
 		refusals: []fsm.Reason{fsm.UnknownReference, fsm.NotPermitted, fsm.UpgradeUnfinished},
@@ -27,6 +27,7 @@ type holdingsView struct {
 	Agent          fsm.AgentID     `json:"agent"`          // The agent's id.
 	Deleted        bool            `json:"deleted"`        // Whether the agent was deleted.
 	Contacts       int             `json:"contacts"`       // The number of contacts that the agent owns.
+	Accounts       int             `json:"accounts"`       // The number of saved accounts that name the agent as their owner.
 	Conversations  int             `json:"conversations"`  // The number of the agent's open, pending and snoozed conversations that you can see, without leads.
 	Leads          int             `json:"leads"`          // The number of the agent's open leads.
 	Exact          bool            `json:"exact"`          // If false, counting stopped at 100,000 and the numbers are lower bounds.
@@ -59,6 +60,11 @@ func getHoldings(a *api, c *call) (answer, error) {
 			break
 		}
 	}
+	for range v.Accounts.OwnedBy(agent.Handle) {
+		if view.Accounts++; view.Accounts == maxUpTo {
+			break
+		}
+	}
 	unclosed := fsm.Where{Assignee: fsm.OneOf(agent.Handle), Status: fsm.OneOf(fsm.StatusOpen, fsm.StatusPending, fsm.StatusSnoozed)}
 	rows := fsm.Select(v, by.Narrow(v, unclosed), 0, false, stepsPerCount*maxUpTo)
 	row, more := rows.Next()
@@ -69,7 +75,7 @@ func getHoldings(a *api, c *call) (answer, error) {
 			view.Conversations++
 		}
 	}
-	view.Exact = view.Contacts < maxUpTo && !more && !rows.Cut()
+	view.Exact = max(view.Contacts, view.Accounts) < maxUpTo && !more && !rows.Cut()
 	return show(v, view)
 }
 

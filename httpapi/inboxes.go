@@ -153,6 +153,8 @@ type assigningView struct {
 	// Whether the assignee of the contact's last conversation in this inbox gets the next one,
 	// if eligible, without using a turn.
 	LastAssignee bool `json:"last_assignee"`
+	// Unless null, a contact without an owner goes to the owner of their account before the rotation.
+	SameCompany *colleaguesView `json:"same_company"`
 	// Whether the assignee becomes the owner of a contact that has none: `never` (the default)
 	// or `first_assignee`.
 	SetOwner string `json:"set_owner"`
@@ -189,7 +191,7 @@ func viewInbox(v *fsm.State, row fsm.Inbox) inboxView {
 		Assignment: assigningView{
 			Mode: row.Mode.String(), Team: teamName(v, row.Team), Agent: agentName(v, row.Rules.DefaultAssignee),
 			AssignUnknown: !row.Rules.HoldUnknown, KnownWithoutOwner: row.Rules.KnownWithoutOwner.String(),
-			WhenOwnerAbsent: row.Rules.WhenOwnerAbsent.String(), LastAssignee: row.Rules.LastAssignee,
+			WhenOwnerAbsent: row.Rules.WhenOwnerAbsent.String(), LastAssignee: row.Rules.LastAssignee, SameCompany: viewSameCompany(row.SameCompany),
 			SetOwner: row.Rules.SetOwner.String(), Reassign: row.Rules.Reassign.String(),
 			inboxBesides: inboxBesides{agentName(v, row.Rules.Bot), scheduleName(v, row.Rules.Hours), row.Rules.Outside.String(),
 				!row.Rules.OnlyAnswers, row.Rules.ReplyGoesTo.String()},

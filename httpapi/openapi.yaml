@@ -38,6 +38,8 @@ tags:
     description: Office hours, shifts and holidays.
   - name: contacts
     description: Customers and their owners.
+  - name: accounts
+    description: Companies whose contacts share an owner.
   - name: conversations
     description: Conversations and leads, and their assignment.
   - name: decisions
@@ -128,6 +130,7 @@ paths:
                     languages: []
                     regions: []
                     skills: []
+                    skill_levels: {}
                     fields: {}
                     limits:
                       open: null
@@ -234,6 +237,7 @@ paths:
                 languages: []
                 regions: []
                 skills: []
+                skill_levels: {}
                 fields: {}
                 limits:
                   open: null
@@ -392,6 +396,7 @@ paths:
                 regions: []
                 skills:
                   - vip
+                skill_levels: {}
                 fields:
                   desk: "4"
                 limits:
@@ -540,6 +545,7 @@ paths:
                 languages: []
                 regions: []
                 skills: []
+                skill_levels: {}
                 fields: {}
                 limits:
                   open: null
@@ -783,7 +789,7 @@ paths:
                 agent: mallory
                 host: calendar.example.com
                 zone: Europe/Berlin
-                set_at: "2026-11-21T09:00:00.760Z"
+                set_at: "2026-11-21T09:00:00.790Z"
                 out_since: null
                 out_until: null
                 reason: null
@@ -907,7 +913,7 @@ paths:
                 agent: mallory
                 host: calendar.example.com
                 zone: Europe/Berlin
-                set_at: "2026-11-21T09:00:00.760Z"
+                set_at: "2026-11-21T09:00:00.790Z"
                 out_since: null
                 out_until: null
                 reason: null
@@ -1154,7 +1160,7 @@ paths:
       operationId: getHoldings
       tags: [agents]
       summary: List what an agent owns
-      description: Counts an agent's contacts, conversations and leads, and lists the settings that refer to the agent. It also works after the agent was deleted. To list the items, use `GET /v1/contacts?owner=` and `GET /v1/conversations?assignee=`.
+      description: Counts an agent's accounts, contacts, conversations and leads, and lists the settings that refer to the agent. It also works after the agent was deleted. To list the items, use `GET /v1/contacts?owner=` and `GET /v1/conversations?assignee=`.
       parameters:
         - name: id
           in: path
@@ -1184,6 +1190,7 @@ paths:
                 agent: mallory
                 deleted: false
                 contacts: 0
+                accounts: 0
                 conversations: 0
                 leads: 0
                 exact: true
@@ -1522,7 +1529,7 @@ paths:
               example:
                 agent: mallory
                 path: null
-                expires_at: "2026-11-24T09:00:00.780Z"
+                expires_at: "2026-11-24T09:00:00.810Z"
         "400":
           $ref: '#/components/responses/Invalid'
         "401":
@@ -2361,6 +2368,7 @@ paths:
                 languages: []
                 regions: []
                 skills: []
+                skill_levels: {}
                 fields: {}
                 limits:
                   open: null
@@ -2678,7 +2686,7 @@ paths:
       operationId: redistributeAgent
       tags: [agents]
       summary: Redistribute an agent's work
-      description: Gives the agent's contacts to a colleague or shares them among a team. Each conversation then goes to its contact's owner, or is requeued if the owner is unavailable or at a limit. It also works after the agent was deleted. If there is much to move, this finishes after the response; see `redistributing` in `GET /v1/agents/{id}/holdings`.
+      description: Gives the agent's accounts and contacts to a colleague or shares them among a team. Each conversation then goes to its contact's owner, or is requeued if the owner is unavailable or at a limit. It also works after the agent was deleted. If there is much to move, this finishes after the response; see `redistributing` in `GET /v1/agents/{id}/holdings`.
       parameters:
         - name: id
           in: path
@@ -2859,6 +2867,7 @@ paths:
                 languages: []
                 regions: []
                 skills: []
+                skill_levels: {}
                 fields: {}
                 limits:
                   open: null
@@ -5199,6 +5208,7 @@ paths:
                       known_without_owner: rotation
                       when_owner_absent: reassign
                       last_assignee: false
+                      same_company: null
                       set_owner: never
                       reassign: anyone
                       bot: null
@@ -5323,6 +5333,7 @@ paths:
                   known_without_owner: rotation
                   when_owner_absent: reassign
                   last_assignee: false
+                  same_company: null
                   set_owner: never
                   reassign: anyone
                   bot: null
@@ -5476,6 +5487,7 @@ paths:
                   known_without_owner: rotation
                   when_owner_absent: reassign
                   last_assignee: false
+                  same_company: null
                   set_owner: never
                   reassign: anyone
                   bot: null
@@ -5629,6 +5641,7 @@ paths:
                   known_without_owner: rotation
                   when_owner_absent: reassign
                   last_assignee: false
+                  same_company: null
                   set_owner: never
                   reassign: anyone
                   bot: null
@@ -5869,6 +5882,7 @@ paths:
                   known_without_owner: rotation
                   when_owner_absent: reassign
                   last_assignee: false
+                  same_company: null
                   set_owner: never
                   reassign: anyone
                   bot: null
@@ -6325,6 +6339,7 @@ paths:
                   known_without_owner: rotation
                   when_owner_absent: reassign
                   last_assignee: false
+                  same_company: null
                   set_owner: never
                   reassign: anyone
                   bot: null
@@ -7607,6 +7622,70 @@ paths:
                 erased_at: null
                 qualified_at: null
                 revision: 8
+        "400":
+          $ref: '#/components/responses/Invalid'
+        "401":
+          $ref: '#/components/responses/NotSignedIn'
+        "403":
+          $ref: '#/components/responses/NotPermitted'
+        "404":
+          description: |-
+            Not Found.
+
+            * `merged`: Contact was merged.
+            * `not_found`: Not found.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [merged, not_found]
+        "429":
+          $ref: '#/components/responses/TooBusy'
+        "500":
+          $ref: '#/components/responses/Failed'
+        "503":
+          $ref: '#/components/responses/Unavailable'
+  /v1/contacts/{id}/account:
+    get:
+      operationId: getContactAccount
+      tags: [contacts]
+      summary: Get a contact's account
+      description: Returns the account and its owner as an inbox with `same_company.by` set to `both` finds them.
+      parameters:
+        - name: id
+          in: path
+          description: The resource's id. Decision ids come from responses and look like `1042.0`.
+          schema:
+            type: string
+            minLength: 1
+            maxLength: 64
+            pattern: ^[A-Za-z0-9+.:@_-]+$
+          required: true
+        - $ref: '#/components/parameters/consistency'
+        - $ref: '#/components/parameters/max_stale'
+        - $ref: '#/components/parameters/min_index'
+        - $ref: '#/components/parameters/wait'
+        - $ref: '#/components/parameters/Rondo-Actor'
+      responses:
+        "200":
+          description: Success.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/ContactAccount'
+              example:
+                account: null
+                by: null
+                saved: false
+                name: null
+                owner: null
+                colleague: null
         "400":
           $ref: '#/components/responses/Invalid'
         "401":
@@ -14657,6 +14736,937 @@ paths:
           $ref: '#/components/responses/Failed'
         "503":
           $ref: '#/components/responses/Unavailable'
+  /v1/account-settings:
+    get:
+      operationId: getAccountSettings
+      tags: [accounts]
+      summary: Get the account settings
+      parameters:
+        - $ref: '#/components/parameters/consistency'
+        - $ref: '#/components/parameters/max_stale'
+        - $ref: '#/components/parameters/min_index'
+        - $ref: '#/components/parameters/wait'
+        - $ref: '#/components/parameters/Rondo-Actor'
+      responses:
+        "200":
+          description: Success.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+            ETag:
+              $ref: '#/components/headers/ETag'
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/AccountSettings'
+              example:
+                field: company
+                free_domains: []
+                business_domains: []
+                revision: 0
+        "400":
+          $ref: '#/components/responses/Invalid'
+        "401":
+          $ref: '#/components/responses/NotSignedIn'
+        "403":
+          $ref: '#/components/responses/NotPermitted'
+        "429":
+          $ref: '#/components/responses/TooBusy'
+        "500":
+          $ref: '#/components/responses/Failed'
+        "503":
+          $ref: '#/components/responses/Unavailable'
+    put:
+      operationId: putAccountSettings
+      tags: [accounts]
+      summary: Set the account settings
+      description: Names the company field, and extends or overrides the built-in list of free-mail domains.
+      parameters:
+        - $ref: '#/components/parameters/Idempotency-Key'
+        - $ref: '#/components/parameters/If-Match'
+        - $ref: '#/components/parameters/If-None-Match'
+        - $ref: '#/components/parameters/Rondo-Actor'
+      requestBody:
+        required: false
+        content:
+          application/json:
+            schema:
+              $ref: '#/components/schemas/PutAccountSettings'
+            example:
+              free_domains:
+                - mail.example
+      responses:
+        "200":
+          description: The existing resource was replaced.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+            Rondo-Outcome:
+              $ref: '#/components/headers/RondoOutcome'
+            Idempotency-Replayed:
+              $ref: '#/components/headers/IdempotencyReplayed'
+            Rondo-Events:
+              $ref: '#/components/headers/RondoEvents'
+            ETag:
+              $ref: '#/components/headers/ETag'
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/AccountSettings'
+        "201":
+          description: Created.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+            Rondo-Outcome:
+              $ref: '#/components/headers/RondoOutcome'
+            Idempotency-Replayed:
+              $ref: '#/components/headers/IdempotencyReplayed'
+            Rondo-Events:
+              $ref: '#/components/headers/RondoEvents'
+            ETag:
+              $ref: '#/components/headers/ETag'
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/AccountSettings'
+              example:
+                field: company
+                free_domains:
+                  - mail.example
+                business_domains: []
+                revision: 62
+        "400":
+          $ref: '#/components/responses/Invalid'
+        "401":
+          $ref: '#/components/responses/NotSignedIn'
+        "403":
+          description: |-
+            Forbidden.
+
+            * `not_permitted`: Permission denied.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [not_permitted]
+        "408":
+          $ref: '#/components/responses/BodyIncomplete'
+        "409":
+          description: |-
+            Conflict.
+
+            * `upgrade_unfinished`: Upgrade not finished.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [upgrade_unfinished]
+        "412":
+          description: |-
+            Precondition Failed.
+
+            * `revision_mismatch`: Revision mismatch.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+            ETag:
+              $ref: '#/components/headers/ETag'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [revision_mismatch]
+        "413":
+          $ref: '#/components/responses/TooLarge'
+        "415":
+          $ref: '#/components/responses/NotJSON'
+        "422":
+          description: |-
+            Unprocessable Entity.
+
+            * `idempotency_key_reused`: Idempotency key reused.
+            * `key_expired`: Idempotency key expired.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [idempotency_key_reused, key_expired]
+        "429":
+          $ref: '#/components/responses/TooBusy'
+        "500":
+          $ref: '#/components/responses/Failed'
+        "503":
+          $ref: '#/components/responses/Unavailable'
+  /v1/accounts:
+    get:
+      operationId: listAccounts
+      tags: [accounts]
+      summary: List saved accounts
+      description: Returns accounts sorted by id.
+      parameters:
+        - name: owner
+          in: query
+          description: Only accounts that name this agent as their owner, even if the agent was removed. `none` matches accounts that name no one.
+          schema:
+            type: string
+        - name: q
+          in: query
+          description: A part of the id, the name or a domain, ignoring case and accents.
+          schema:
+            type: string
+            minLength: 1
+            maxLength: 200
+        - name: sort
+          in: query
+          description: The sort order. A leading minus reverses it.
+          schema:
+            type: string
+        - name: limit
+          in: query
+          description: The maximum number of items per page.
+          schema:
+            type: integer
+            minimum: 1
+            maximum: 200
+            default: 50
+        - name: page_token
+          in: query
+          description: The `next_page_token` of the previous page. Keep the filters and sort order the same.
+          schema:
+            type: string
+        - $ref: '#/components/parameters/consistency'
+        - $ref: '#/components/parameters/max_stale'
+        - $ref: '#/components/parameters/min_index'
+        - $ref: '#/components/parameters/wait'
+        - $ref: '#/components/parameters/Rondo-Actor'
+      responses:
+        "200":
+          description: Success.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/AccountPage'
+              example:
+                items:
+                  - id: acme
+                    name: Acme
+                    domains:
+                      - acme.example
+                    owner: mallory
+                    tags:
+                      - enterprise
+                    revision: 61
+                next_page_token: null
+        "400":
+          $ref: '#/components/responses/Invalid'
+        "401":
+          $ref: '#/components/responses/NotSignedIn'
+        "403":
+          $ref: '#/components/responses/NotPermitted'
+        "429":
+          $ref: '#/components/responses/TooBusy'
+        "500":
+          $ref: '#/components/responses/Failed'
+        "503":
+          $ref: '#/components/responses/Unavailable'
+  /v1/accounts/{id}:
+    put:
+      operationId: putAccount
+      tags: [accounts]
+      summary: Create or replace an account
+      description: Contacts form accounts by themselves, by email domain or company field. Save an account to give it a fixed owner, several domains or tags. Only supervisors and admins can.
+      parameters:
+        - name: id
+          in: path
+          description: The resource's id. Decision ids come from responses and look like `1042.0`.
+          schema:
+            type: string
+            minLength: 1
+            maxLength: 64
+            pattern: ^[A-Za-z0-9+.:@_-]+$
+          required: true
+        - $ref: '#/components/parameters/Idempotency-Key'
+        - $ref: '#/components/parameters/If-Match'
+        - $ref: '#/components/parameters/If-None-Match'
+        - $ref: '#/components/parameters/Rondo-Actor'
+      requestBody:
+        required: false
+        content:
+          application/json:
+            schema:
+              $ref: '#/components/schemas/PutAccount'
+            example:
+              name: Acme
+              domains:
+                - acme.example
+              owner: mallory
+      responses:
+        "200":
+          description: The existing resource was replaced.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+            Rondo-Outcome:
+              $ref: '#/components/headers/RondoOutcome'
+            Idempotency-Replayed:
+              $ref: '#/components/headers/IdempotencyReplayed'
+            Rondo-Events:
+              $ref: '#/components/headers/RondoEvents'
+            ETag:
+              $ref: '#/components/headers/ETag'
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Account'
+        "201":
+          description: Created.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+            Rondo-Outcome:
+              $ref: '#/components/headers/RondoOutcome'
+            Idempotency-Replayed:
+              $ref: '#/components/headers/IdempotencyReplayed'
+            Rondo-Events:
+              $ref: '#/components/headers/RondoEvents'
+            ETag:
+              $ref: '#/components/headers/ETag'
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Account'
+              example:
+                id: acme
+                name: Acme
+                domains:
+                  - acme.example
+                owner: mallory
+                tags: []
+                revision: 60
+        "400":
+          $ref: '#/components/responses/Invalid'
+        "401":
+          $ref: '#/components/responses/NotSignedIn'
+        "403":
+          description: |-
+            Forbidden.
+
+            * `not_permitted`: Permission denied.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [not_permitted]
+        "408":
+          $ref: '#/components/responses/BodyIncomplete'
+        "409":
+          description: |-
+            Conflict.
+
+            * `address_taken`: Address already in use.
+            * `upgrade_unfinished`: Upgrade not finished.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [address_taken, upgrade_unfinished]
+        "412":
+          description: |-
+            Precondition Failed.
+
+            * `revision_mismatch`: Revision mismatch.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+            ETag:
+              $ref: '#/components/headers/ETag'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [revision_mismatch]
+        "413":
+          $ref: '#/components/responses/TooLarge'
+        "415":
+          $ref: '#/components/responses/NotJSON'
+        "422":
+          description: |-
+            Unprocessable Entity.
+
+            * `idempotency_key_reused`: Idempotency key reused.
+            * `key_expired`: Idempotency key expired.
+            * `unknown_reference`: Referenced resource not found.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [idempotency_key_reused, key_expired, unknown_reference]
+        "429":
+          $ref: '#/components/responses/TooBusy'
+        "500":
+          $ref: '#/components/responses/Failed'
+        "503":
+          $ref: '#/components/responses/Unavailable'
+    patch:
+      operationId: patchAccount
+      tags: [accounts]
+      summary: Update an account
+      description: Applies a JSON merge patch (RFC 7396). The fields you send are changed, null resets a field to its default, and arrays are replaced whole. Other fields are preserved, even under concurrent updates. The response is the same as for PUT. PATCH never creates a resource.
+      parameters:
+        - name: id
+          in: path
+          description: The resource's id. Decision ids come from responses and look like `1042.0`.
+          schema:
+            type: string
+            minLength: 1
+            maxLength: 64
+            pattern: ^[A-Za-z0-9+.:@_-]+$
+          required: true
+        - $ref: '#/components/parameters/Idempotency-Key'
+        - $ref: '#/components/parameters/If-Match'
+        - $ref: '#/components/parameters/If-None-Match'
+        - $ref: '#/components/parameters/Rondo-Actor'
+      requestBody:
+        required: false
+        content:
+          application/merge-patch+json:
+            schema:
+              $ref: '#/components/schemas/AccountPatch'
+            example:
+              tags:
+                - enterprise
+          application/json:
+            schema:
+              $ref: '#/components/schemas/AccountPatch'
+            example:
+              tags:
+                - enterprise
+      responses:
+        "200":
+          description: Success.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+            Rondo-Outcome:
+              $ref: '#/components/headers/RondoOutcome'
+            Idempotency-Replayed:
+              $ref: '#/components/headers/IdempotencyReplayed'
+            Rondo-Events:
+              $ref: '#/components/headers/RondoEvents'
+            ETag:
+              $ref: '#/components/headers/ETag'
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Account'
+              example:
+                id: acme
+                name: Acme
+                domains:
+                  - acme.example
+                owner: mallory
+                tags:
+                  - enterprise
+                revision: 61
+        "400":
+          $ref: '#/components/responses/Invalid'
+        "401":
+          $ref: '#/components/responses/NotSignedIn'
+        "403":
+          description: |-
+            Forbidden.
+
+            * `not_permitted`: Permission denied.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [not_permitted]
+        "404":
+          description: |-
+            Not Found.
+
+            * `not_found`: Not found.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [not_found]
+        "408":
+          $ref: '#/components/responses/BodyIncomplete'
+        "409":
+          description: |-
+            Conflict.
+
+            * `address_taken`: Address already in use.
+            * `upgrade_unfinished`: Upgrade not finished.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [address_taken, upgrade_unfinished]
+        "412":
+          description: |-
+            Precondition Failed.
+
+            * `revision_mismatch`: Revision mismatch.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+            ETag:
+              $ref: '#/components/headers/ETag'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [revision_mismatch]
+        "413":
+          $ref: '#/components/responses/TooLarge'
+        "415":
+          $ref: '#/components/responses/NotJSON'
+        "422":
+          description: |-
+            Unprocessable Entity.
+
+            * `idempotency_key_reused`: Idempotency key reused.
+            * `key_expired`: Idempotency key expired.
+            * `unknown_reference`: Referenced resource not found.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [idempotency_key_reused, key_expired, unknown_reference]
+        "429":
+          $ref: '#/components/responses/TooBusy'
+        "500":
+          $ref: '#/components/responses/Failed'
+        "503":
+          $ref: '#/components/responses/Unavailable'
+    get:
+      operationId: getAccount
+      tags: [accounts]
+      summary: Get an account
+      parameters:
+        - name: id
+          in: path
+          description: The resource's id. Decision ids come from responses and look like `1042.0`.
+          schema:
+            type: string
+            minLength: 1
+            maxLength: 64
+            pattern: ^[A-Za-z0-9+.:@_-]+$
+          required: true
+        - $ref: '#/components/parameters/consistency'
+        - $ref: '#/components/parameters/max_stale'
+        - $ref: '#/components/parameters/min_index'
+        - $ref: '#/components/parameters/wait'
+        - $ref: '#/components/parameters/Rondo-Actor'
+      responses:
+        "200":
+          description: Success.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+            ETag:
+              $ref: '#/components/headers/ETag'
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Account'
+              example:
+                id: acme
+                name: Acme
+                domains:
+                  - acme.example
+                owner: mallory
+                tags:
+                  - enterprise
+                revision: 61
+        "400":
+          $ref: '#/components/responses/Invalid'
+        "401":
+          $ref: '#/components/responses/NotSignedIn'
+        "403":
+          $ref: '#/components/responses/NotPermitted'
+        "404":
+          description: |-
+            Not Found.
+
+            * `not_found`: Not found.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [not_found]
+        "429":
+          $ref: '#/components/responses/TooBusy'
+        "500":
+          $ref: '#/components/responses/Failed'
+        "503":
+          $ref: '#/components/responses/Unavailable'
+    delete:
+      operationId: deleteAccount
+      tags: [accounts]
+      summary: Delete an account
+      description: Deletes the name, domains, owner, tags and revisions. The contacts and their owners are not affected.
+      parameters:
+        - name: id
+          in: path
+          description: The resource's id. Decision ids come from responses and look like `1042.0`.
+          schema:
+            type: string
+            minLength: 1
+            maxLength: 64
+            pattern: ^[A-Za-z0-9+.:@_-]+$
+          required: true
+        - $ref: '#/components/parameters/Idempotency-Key'
+        - $ref: '#/components/parameters/If-Match'
+        - $ref: '#/components/parameters/If-None-Match'
+        - $ref: '#/components/parameters/Rondo-Actor'
+      responses:
+        "200":
+          description: Success.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+            Rondo-Outcome:
+              $ref: '#/components/headers/RondoOutcome'
+            Idempotency-Replayed:
+              $ref: '#/components/headers/IdempotencyReplayed'
+            Rondo-Events:
+              $ref: '#/components/headers/RondoEvents'
+            ETag:
+              $ref: '#/components/headers/ETag'
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Account'
+        "400":
+          $ref: '#/components/responses/Invalid'
+        "401":
+          $ref: '#/components/responses/NotSignedIn'
+        "403":
+          description: |-
+            Forbidden.
+
+            * `not_permitted`: Permission denied.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [not_permitted]
+        "404":
+          description: |-
+            Not Found.
+
+            * `not_found`: Not found.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [not_found]
+        "408":
+          $ref: '#/components/responses/BodyIncomplete'
+        "409":
+          description: |-
+            Conflict.
+
+            * `upgrade_unfinished`: Upgrade not finished.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [upgrade_unfinished]
+        "412":
+          description: |-
+            Precondition Failed.
+
+            * `revision_mismatch`: Revision mismatch.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+            ETag:
+              $ref: '#/components/headers/ETag'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [revision_mismatch]
+        "413":
+          $ref: '#/components/responses/TooLarge'
+        "415":
+          $ref: '#/components/responses/NotJSON'
+        "422":
+          description: |-
+            Unprocessable Entity.
+
+            * `idempotency_key_reused`: Idempotency key reused.
+            * `key_expired`: Idempotency key expired.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [idempotency_key_reused, key_expired]
+        "429":
+          $ref: '#/components/responses/TooBusy'
+        "500":
+          $ref: '#/components/responses/Failed'
+        "503":
+          $ref: '#/components/responses/Unavailable'
+  /v1/accounts/{id}/revisions:
+    get:
+      operationId: listAccountRevisions
+      tags: [accounts]
+      summary: List the revisions of an account
+      description: Returns up to 50 revisions, newest first, on a single page. Each shows who made the change and when.
+      parameters:
+        - name: id
+          in: path
+          description: The resource's id. Decision ids come from responses and look like `1042.0`.
+          schema:
+            type: string
+            minLength: 1
+            maxLength: 64
+            pattern: ^[A-Za-z0-9+.:@_-]+$
+          required: true
+        - $ref: '#/components/parameters/consistency'
+        - $ref: '#/components/parameters/max_stale'
+        - $ref: '#/components/parameters/min_index'
+        - $ref: '#/components/parameters/wait'
+        - $ref: '#/components/parameters/Rondo-Actor'
+      responses:
+        "200":
+          description: Success.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/RevisionPage'
+              example:
+                items:
+                  - revision: 61
+                    at: "2026-11-21T09:00:00.580Z"
+                    actor: system:anonymous
+                    asserted: false
+                  - revision: 60
+                    at: "2026-11-21T09:00:00.570Z"
+                    actor: system:anonymous
+                    asserted: false
+                next_page_token: null
+        "400":
+          $ref: '#/components/responses/Invalid'
+        "401":
+          $ref: '#/components/responses/NotSignedIn'
+        "403":
+          $ref: '#/components/responses/NotPermitted'
+        "404":
+          description: |-
+            Not Found.
+
+            * `not_found`: Not found.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [not_found]
+        "429":
+          $ref: '#/components/responses/TooBusy'
+        "500":
+          $ref: '#/components/responses/Failed'
+        "503":
+          $ref: '#/components/responses/Unavailable'
+  /v1/accounts/{id}/revisions/{revision}:
+    get:
+      operationId: getAccountRevision
+      tags: [accounts]
+      summary: Get a revision of an account
+      parameters:
+        - name: id
+          in: path
+          description: The resource's id. Decision ids come from responses and look like `1042.0`.
+          schema:
+            type: string
+            minLength: 1
+            maxLength: 64
+            pattern: ^[A-Za-z0-9+.:@_-]+$
+          required: true
+        - name: revision
+          in: path
+          description: The revision number, from the revision list or an `ETag`.
+          schema:
+            type: string
+            pattern: ^[0-9]+$
+          required: true
+        - $ref: '#/components/parameters/consistency'
+        - $ref: '#/components/parameters/max_stale'
+        - $ref: '#/components/parameters/min_index'
+        - $ref: '#/components/parameters/wait'
+        - $ref: '#/components/parameters/Rondo-Actor'
+      responses:
+        "200":
+          description: Success.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/RevisionDetail'
+        "400":
+          $ref: '#/components/responses/Invalid'
+        "401":
+          $ref: '#/components/responses/NotSignedIn'
+        "403":
+          $ref: '#/components/responses/NotPermitted'
+        "404":
+          description: |-
+            Not Found.
+
+            * `not_found`: Not found.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [not_found]
+        "429":
+          $ref: '#/components/responses/TooBusy'
+        "500":
+          $ref: '#/components/responses/Failed'
+        "503":
+          $ref: '#/components/responses/Unavailable'
+  /v1/accounts/{id}/revisions/{revision}/diff:
+    get:
+      operationId: diffAccountRevisions
+      tags: [accounts]
+      summary: Compare revisions of an account
+      description: Compares the revision with the previous one, or with `against`. For lists, it shows the added and removed elements.
+      parameters:
+        - name: id
+          in: path
+          description: The resource's id. Decision ids come from responses and look like `1042.0`.
+          schema:
+            type: string
+            minLength: 1
+            maxLength: 64
+            pattern: ^[A-Za-z0-9+.:@_-]+$
+          required: true
+        - name: revision
+          in: path
+          description: The revision number, from the revision list or an `ETag`.
+          schema:
+            type: string
+            pattern: ^[0-9]+$
+          required: true
+        - name: against
+          in: query
+          description: The revision to compare with. Defaults to the previous one.
+          schema:
+            type: string
+            pattern: ^[0-9]+$
+        - name: explain
+          in: query
+          description: '`text` adds a plain-language explanation.'
+          schema:
+            type: string
+            enum:
+              - text
+        - $ref: '#/components/parameters/consistency'
+        - $ref: '#/components/parameters/max_stale'
+        - $ref: '#/components/parameters/min_index'
+        - $ref: '#/components/parameters/wait'
+        - $ref: '#/components/parameters/Rondo-Actor'
+      responses:
+        "200":
+          description: Success.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Diff'
+        "400":
+          $ref: '#/components/responses/Invalid'
+        "401":
+          $ref: '#/components/responses/NotSignedIn'
+        "403":
+          $ref: '#/components/responses/NotPermitted'
+        "404":
+          description: |-
+            Not Found.
+
+            * `not_found`: Not found.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [not_found]
+        "429":
+          $ref: '#/components/responses/TooBusy'
+        "500":
+          $ref: '#/components/responses/Failed'
+        "503":
+          $ref: '#/components/responses/Unavailable'
   /v1/audit:
     get:
       operationId: listAudit
@@ -15166,6 +16176,7 @@ paths:
                       languages: []
                       regions: []
                       skills: []
+                      skill_levels: {}
                       fields: {}
                       limits:
                         open: null
@@ -15173,7 +16184,7 @@ paths:
                       presence:
                         status: unavailable
                         reason: null
-                        since: "2026-11-21T09:00:00.810Z"
+                        since: "2026-11-21T09:00:00.840Z"
                         by: system:anonymous
                         until: null
                         lease_seconds: null
@@ -15184,7 +16195,7 @@ paths:
                       teams:
                         - sales
                       open: 0
-                      revision: 86
+                      revision: 89
                   - status: 200
                     body:
                       id: sales
@@ -15217,7 +16228,7 @@ paths:
                         alert_after_seconds: 300
                         offer_seconds: 0
                         offer_pause_seconds: 60
-                      revision: 87
+                      revision: 90
                       when_away: keep
                       dwell_seconds: 0
                       unassign_on_close: false
@@ -15245,6 +16256,7 @@ paths:
                         known_without_owner: rotation
                         when_owner_absent: reassign
                         last_assignee: false
+                        same_company: null
                         set_owner: never
                         reassign: anyone
                         bot: null
@@ -15259,7 +16271,7 @@ paths:
                         agents: {}
                       phone_region: null
                       service_level: null
-                      revision: 88
+                      revision: 91
                       warnings:
                         - code: team_unavailable
                           detail: no one in the team is available; new conversations are queued or go to the fallback
@@ -15710,7 +16722,7 @@ paths:
               example:
                 days: 365
                 oldest_at: "2026-11-21T09:00:00.010Z"
-                revision: 63
+                revision: 66
         "400":
           $ref: '#/components/responses/Invalid'
         "401":
@@ -16190,7 +17202,7 @@ paths:
                 idempotency_keys: 10000000
                 history_mib: 1024
                 used:
-                  idempotency_keys: 60
+                  idempotency_keys: 63
                   history_mib: 0
                 revision: 0
         "400":
@@ -16263,9 +17275,9 @@ paths:
                 idempotency_keys: 30000000
                 history_mib: 4096
                 used:
-                  idempotency_keys: 61
+                  idempotency_keys: 64
                   history_mib: 0
-                revision: 64
+                revision: 67
         "400":
           $ref: '#/components/responses/Invalid'
         "401":
@@ -16631,7 +17643,7 @@ paths:
                 $ref: '#/components/schemas/Outgoing'
               example:
                 paused: true
-                since: "2026-11-21T09:00:00.630Z"
+                since: "2026-11-21T09:00:00.660Z"
                 restored_from: null
                 waiting: 0
                 waiting_exact: true
@@ -16719,8 +17731,8 @@ paths:
               schema:
                 $ref: '#/components/schemas/PurgeNote'
               example:
-                index: 138
-                at: "2026-11-21T09:00:00.620Z"
+                index: 147
+                at: "2026-11-21T09:00:00.650Z"
         "400":
           $ref: '#/components/responses/Invalid'
         "401":
@@ -16874,7 +17886,7 @@ paths:
                 preferred:
                   - eu
                   - us
-                revision: 61
+                revision: 64
                 warnings:
                   - code: unknown_region
                     detail: no node is in region "eu"; check the region setting of each node
@@ -17146,7 +18158,7 @@ paths:
               example:
                 closed_days: 365
                 archive: backups
-                revision: 62
+                revision: 65
                 forgotten: 0
                 due: 0
                 problem: null
@@ -17544,7 +18556,7 @@ paths:
                     address: http://example.com/v1/connectors/whatsapp/deliveries
                     address_from: node
                     polling: null
-                    revision: 79
+                    revision: 82
                 next_page_token: null
         "400":
           $ref: '#/components/responses/Invalid'
@@ -17641,7 +18653,7 @@ paths:
                 address: http://example.com/v1/connectors/whatsapp/deliveries
                 address_from: node
                 polling: null
-                revision: 78
+                revision: 81
         "400":
           $ref: '#/components/responses/Invalid'
         "401":
@@ -17784,7 +18796,7 @@ paths:
                 address: http://example.com/v1/connectors/whatsapp/deliveries
                 address_from: node
                 polling: null
-                revision: 79
+                revision: 82
         "400":
           $ref: '#/components/responses/Invalid'
         "401":
@@ -17921,7 +18933,7 @@ paths:
                 address: http://example.com/v1/connectors/whatsapp/deliveries
                 address_from: node
                 polling: null
-                revision: 79
+                revision: 82
         "400":
           $ref: '#/components/responses/Invalid'
         "401":
@@ -18518,12 +19530,12 @@ paths:
                 $ref: '#/components/schemas/RevisionPage'
               example:
                 items:
-                  - revision: 79
-                    at: "2026-11-21T09:00:00.750Z"
+                  - revision: 82
+                    at: "2026-11-21T09:00:00.780Z"
                     actor: system:anonymous
                     asserted: false
-                  - revision: 78
-                    at: "2026-11-21T09:00:00.740Z"
+                  - revision: 81
+                    at: "2026-11-21T09:00:00.770Z"
                     actor: system:anonymous
                     asserted: false
                 next_page_token: null
@@ -18806,8 +19818,8 @@ paths:
                     channel: whatsapp
                     customer: "+12025550143"
                 preview:
-                  index: 165
-                  at: "2026-11-21T09:00:00.750Z"
+                  index: 174
+                  at: "2026-11-21T09:00:00.780Z"
                   conversation:
                     id: preview
                     inbox: sms
@@ -18816,7 +19828,7 @@ paths:
                     status: open
                     team: sales
                     assignee: null
-                    opened_at: "2026-11-21T09:00:00.750Z"
+                    opened_at: "2026-11-21T09:00:00.780Z"
                     closed_at: null
                     replies_to: null
                     escalated: null
@@ -18834,7 +19846,7 @@ paths:
                     snoozed_until: null
                     wake_on_message: true
                     unread: 1
-                    last_inbound_at: "2026-11-21T09:00:00.750Z"
+                    last_inbound_at: "2026-11-21T09:00:00.780Z"
                     last_outbound_at: null
                     first_reply_at: null
                     service_level: null
@@ -18844,12 +19856,12 @@ paths:
                     assignment:
                       state: waiting
                       reason: no_one_available
-                      since: "2026-11-21T09:00:00.750Z"
+                      since: "2026-11-21T09:00:00.780Z"
                       offer: null
                       asked: []
                   decision:
                     id: preview
-                    at: "2026-11-21T09:00:00.750Z"
+                    at: "2026-11-21T09:00:00.780Z"
                     actor: connector:whatsapp
                     asserted: false
                     conversation: preview
@@ -19207,7 +20219,7 @@ paths:
             minItems: 1
             items:
               type: string
-              enum: [term.begun, node.announced, agent.changed, agent.presence_changed, team.changed, inbox.changed, contact.changed, conversation.opened, message.received, conversation.assigned, conversation.unassigned, conversation.requeued, conversation.closed, conversation.reopened, queue.waiting, queue.alert, allowance.due, queue.resumed, members.joined, node.forgotten, group.changed, agent.presence_planned, agent.presence_plan_cancelled, conversation.returned, agent.removed, group.removed, team.removed, agent.released, team.member_removed, rotation.resorted, fallback.due, conversation.tagged, conversation.untagged, turn.refunded, conversation.snoozed, conversation.handed_off, conversation.priority_changed, conversation.transferred, conversation.read, message.sent, conversation.held_alert, decision.undone, contact.followed, contact.unfollowed, contact.merged, contact.erased, assignment.message_due, notifications.read, agent.preferences_changed, view.changed, view.removed, window.passed, schedule.changed, schedule.removed, schedule.opened, schedule.closed, shift.began, shift.ended, rule.changed, rule.removed, rule.published, rule.paused, rules.ordered, rule.waits, rule.ran, contact.qualified, criteria.changed, form.submitted, conversation.noted, conversation.moved, webhook.due, webhook.answered, rule.notified, offer.made, offer.accepted, offer.declined, offer.timed_out, offer.withdrawn, conversation.escalated, cluster.upgraded, turn.skip_planned, turn.skip_cancelled, access.started, access.stopped, token.changed, token.revoked, token.expired, agent.invited, agent.password_changed, agent.signed_in, agent.signed_out, outgoing.paused, outgoing.resumed, connector.changed, connector.removed, webhook.changed, webhook.removed, webhook.stopped, webhook.missed, conversation.service_level_met, conversation.service_level_breached, routing.baseline, lead.worked, agent.redistributed]
+              enum: [term.begun, node.announced, agent.changed, agent.presence_changed, team.changed, inbox.changed, contact.changed, conversation.opened, message.received, conversation.assigned, conversation.unassigned, conversation.requeued, conversation.closed, conversation.reopened, queue.waiting, queue.alert, allowance.due, queue.resumed, members.joined, node.forgotten, group.changed, agent.presence_planned, agent.presence_plan_cancelled, conversation.returned, agent.removed, group.removed, team.removed, agent.released, team.member_removed, rotation.resorted, fallback.due, conversation.tagged, conversation.untagged, turn.refunded, conversation.snoozed, conversation.handed_off, conversation.priority_changed, conversation.transferred, conversation.read, message.sent, conversation.held_alert, decision.undone, contact.followed, contact.unfollowed, contact.merged, contact.erased, assignment.message_due, notifications.read, agent.preferences_changed, view.changed, view.removed, window.passed, schedule.changed, schedule.removed, schedule.opened, schedule.closed, shift.began, shift.ended, rule.changed, rule.removed, rule.published, rule.paused, rules.ordered, rule.waits, rule.ran, contact.qualified, criteria.changed, form.submitted, conversation.noted, conversation.moved, webhook.due, webhook.answered, rule.notified, offer.made, offer.accepted, offer.declined, offer.timed_out, offer.withdrawn, conversation.escalated, cluster.upgraded, turn.skip_planned, turn.skip_cancelled, access.started, access.stopped, token.changed, token.revoked, token.expired, agent.invited, agent.password_changed, agent.signed_in, agent.signed_out, outgoing.paused, outgoing.resumed, connector.changed, connector.removed, webhook.changed, webhook.removed, webhook.stopped, webhook.missed, conversation.service_level_met, conversation.service_level_breached, routing.baseline, lead.worked, agent.redistributed, conversation.requirement_relaxed, account.changed, account.removed]
           style: form
           explode: false
         - name: team
@@ -20614,7 +21626,7 @@ paths:
                 $ref: '#/components/schemas/Numbering'
               example:
                 phone_region: DE
-                revision: 60
+                revision: 63
         "400":
           $ref: '#/components/responses/Invalid'
         "401":
@@ -21474,7 +22486,7 @@ paths:
               schema:
                 $ref: '#/components/schemas/OverviewReport'
               example:
-                now: "2026-11-21T09:00:00.790Z"
+                now: "2026-11-21T09:00:00.820Z"
                 today: "2026-11-21T00:00:00.000Z"
                 zone: UTC
                 all:
@@ -21893,7 +22905,7 @@ paths:
               schema:
                 $ref: '#/components/schemas/WaitingReport'
               example:
-                from: "2026-11-14T09:00:00.790Z"
+                from: "2026-11-14T09:00:00.820Z"
                 to: null
                 zone: UTC
                 kept_since: null
@@ -22181,8 +23193,8 @@ paths:
                   - conversation: c1
                     since: "2026-11-21T09:00:00.220Z"
                 previous:
-                  from: "2026-11-07T09:00:00.789Z"
-                  to: "2026-11-14T09:00:00.790Z"
+                  from: "2026-11-07T09:00:00.819Z"
+                  to: "2026-11-14T09:00:00.820Z"
                   zone: UTC
                   kept_since: null
                   truncated: false
@@ -22534,6 +23546,7 @@ paths:
                     of_required: false
                     operators:
                       - is
+                    any_case: false
                     values: []
                     max: null
                     about: Whether the contact was saved explicitly, rather than created by a first message.
@@ -22543,6 +23556,7 @@ paths:
                     of_required: false
                     operators:
                       - is
+                    any_case: false
                     values: []
                     max: null
                     about: Whether this is the contact's first conversation.
@@ -22552,6 +23566,7 @@ paths:
                     of_required: false
                     operators:
                       - is
+                    any_case: false
                     values: []
                     max: null
                     about: Whether the contact has an earlier conversation.
@@ -22568,6 +23583,7 @@ paths:
                       - contains
                       - set
                       - not_set
+                    any_case: false
                     values: []
                     max: null
                     about: The id of the agent who owns the contact.
@@ -22582,6 +23598,7 @@ paths:
                       - has_all
                       - set
                       - not_set
+                    any_case: true
                     values: []
                     max: null
                     about: The tags of the contact.
@@ -22591,6 +23608,7 @@ paths:
                     of_required: false
                     operators:
                       - is
+                    any_case: false
                     values: []
                     max: null
                     about: Whether the contact has the tag "vip".
@@ -22600,6 +23618,7 @@ paths:
                     of_required: false
                     operators:
                       - is
+                    any_case: false
                     values: []
                     max: null
                     about: Whether the contact is qualified.
@@ -22616,6 +23635,8 @@ paths:
                       - contains
                       - set
                       - not_set
+                      - ends_with
+                    any_case: true
                     values: []
                     max: null
                     about: The contact's language, as entered.
@@ -22632,6 +23653,8 @@ paths:
                       - contains
                       - set
                       - not_set
+                      - ends_with
+                    any_case: true
                     values: []
                     max: null
                     about: The contact's region, as entered.
@@ -22648,9 +23671,97 @@ paths:
                       - contains
                       - set
                       - not_set
+                      - ends_with
+                    any_case: true
                     values: []
                     max: null
                     about: The part of the contact's region before the first "-".
+                  - name: contact.address
+                    type: text
+                    of: null
+                    of_required: false
+                    operators:
+                      - is
+                      - is_not
+                      - in
+                      - not_in
+                      - starts_with
+                      - contains
+                      - set
+                      - not_set
+                      - ends_with
+                    any_case: false
+                    values: []
+                    max: null
+                    about: Any of the contact's addresses, in normal form, such as kim@example.com or +15550100.
+                  - name: contact.domain
+                    type: text
+                    of: null
+                    of_required: false
+                    operators:
+                      - is
+                      - is_not
+                      - in
+                      - not_in
+                      - starts_with
+                      - contains
+                      - set
+                      - not_set
+                      - ends_with
+                    any_case: false
+                    values: []
+                    max: null
+                    about: The part after the @ in any of the contact's email addresses.
+                  - name: contact.account
+                    type: text
+                    of: null
+                    of_required: false
+                    operators:
+                      - is
+                      - is_not
+                      - in
+                      - not_in
+                      - starts_with
+                      - contains
+                      - set
+                      - not_set
+                      - ends_with
+                    any_case: false
+                    values: []
+                    max: null
+                    about: 'The contact''s account: the id of a saved account, or else the company''s domain or name.'
+                  - name: contact.account_owner
+                    type: text
+                    of: null
+                    of_required: false
+                    operators:
+                      - is
+                      - is_not
+                      - in
+                      - not_in
+                      - starts_with
+                      - contains
+                      - set
+                      - not_set
+                    any_case: false
+                    values: []
+                    max: null
+                    about: The id of the agent who owns the contact's account.
+                  - name: contact.account_tags
+                    type: set
+                    of: null
+                    of_required: false
+                    operators:
+                      - has
+                      - has_not
+                      - has_any
+                      - has_all
+                      - set
+                      - not_set
+                    any_case: true
+                    values: []
+                    max: null
+                    about: The tags of the contact's saved account.
                   - name: contact.field.
                     type: text
                     of: null
@@ -22664,6 +23775,16 @@ paths:
                       - contains
                       - set
                       - not_set
+                      - ends_with
+                      - at_least
+                      - at_most
+                      - more_than
+                      - less_than
+                      - before
+                      - after
+                      - on_or_before
+                      - on_or_after
+                    any_case: true
                     values: []
                     max: null
                     about: A custom field of the contact, by name.
@@ -22680,6 +23801,7 @@ paths:
                       - contains
                       - set
                       - not_set
+                    any_case: false
                     values: []
                     max: null
                     about: The id of the conversation's inbox.
@@ -22696,6 +23818,8 @@ paths:
                       - contains
                       - set
                       - not_set
+                      - ends_with
+                    any_case: true
                     values: []
                     max: null
                     about: The channel kind of the conversation's inbox.
@@ -22712,6 +23836,7 @@ paths:
                       - contains
                       - set
                       - not_set
+                    any_case: false
                     values:
                       - inbound
                       - outbound
@@ -22727,6 +23852,7 @@ paths:
                       - at_most
                       - more_than
                       - less_than
+                    any_case: false
                     values: []
                     max: 9
                     about: The priority of the conversation; 0 is normal.
@@ -22741,6 +23867,7 @@ paths:
                       - has_all
                       - set
                       - not_set
+                    any_case: true
                     values: []
                     max: null
                     about: The tags of the conversation.
@@ -22754,6 +23881,7 @@ paths:
                       - at_most
                       - more_than
                       - less_than
+                    any_case: false
                     values: []
                     max: 315360000
                     about: Seconds since the conversation was opened.
@@ -22770,6 +23898,7 @@ paths:
                       - contains
                       - set
                       - not_set
+                    any_case: false
                     values:
                       - open
                       - closed
@@ -22790,6 +23919,7 @@ paths:
                       - contains
                       - set
                       - not_set
+                    any_case: false
                     values:
                       - assigned
                       - waiting
@@ -22811,6 +23941,7 @@ paths:
                       - contains
                       - set
                       - not_set
+                    any_case: false
                     values: []
                     max: null
                     about: The id of the conversation's team.
@@ -22827,6 +23958,7 @@ paths:
                       - contains
                       - set
                       - not_set
+                    any_case: false
                     values: []
                     max: null
                     about: The id of the conversation's assignee.
@@ -22840,6 +23972,7 @@ paths:
                       - at_most
                       - more_than
                       - less_than
+                    any_case: false
                     values: []
                     max: null
                     about: The number of customer messages that no one has read or replied to.
@@ -22856,6 +23989,16 @@ paths:
                       - contains
                       - set
                       - not_set
+                      - ends_with
+                      - at_least
+                      - at_most
+                      - more_than
+                      - less_than
+                      - before
+                      - after
+                      - on_or_before
+                      - on_or_after
+                    any_case: true
                     values: []
                     max: null
                     about: A custom attribute of the conversation, by name.
@@ -22872,6 +24015,8 @@ paths:
                       - contains
                       - set
                       - not_set
+                      - ends_with
+                    any_case: true
                     values: []
                     max: null
                     about: 'The source attribute: where the customer came from.'
@@ -22888,6 +24033,8 @@ paths:
                       - contains
                       - set
                       - not_set
+                      - ends_with
+                    any_case: true
                     values: []
                     max: null
                     about: 'The ad attribute: the advertisement that brought the customer.'
@@ -22904,6 +24051,8 @@ paths:
                       - contains
                       - set
                       - not_set
+                      - ends_with
+                    any_case: true
                     values: []
                     max: null
                     about: 'The landing_page attribute: the page where the customer started.'
@@ -22913,6 +24062,7 @@ paths:
                     of_required: false
                     operators:
                       - is
+                    any_case: false
                     values: []
                     max: null
                     about: Whether any member of the team is eligible for a turn now.
@@ -22926,6 +24076,7 @@ paths:
                       - at_most
                       - more_than
                       - less_than
+                    any_case: false
                     values: []
                     max: null
                     about: The number of conversations in the team's queue.
@@ -22939,6 +24090,7 @@ paths:
                       - at_most
                       - more_than
                       - less_than
+                    any_case: false
                     values: []
                     max: null
                     about: Seconds that the oldest conversation in the team's queue has waited; 0 if the queue is empty.
@@ -22955,6 +24107,7 @@ paths:
                       - contains
                       - set
                       - not_set
+                    any_case: false
                     values:
                       - available
                       - away
@@ -22972,6 +24125,7 @@ paths:
                       - at_most
                       - more_than
                       - less_than
+                    any_case: false
                     values: []
                     max: null
                     about: The number of open conversations that the agent has.
@@ -22981,6 +24135,7 @@ paths:
                     of_required: true
                     operators:
                       - is
+                    any_case: false
                     values: []
                     max: null
                     about: Whether the schedule is open now.
@@ -22995,6 +24150,7 @@ paths:
                       - has_all
                       - set
                       - not_set
+                    any_case: true
                     values: []
                     max: null
                     about: The schedule's shifts that are active now.
@@ -23011,6 +24167,8 @@ paths:
                       - contains
                       - set
                       - not_set
+                      - ends_with
+                    any_case: true
                     values: []
                     max: null
                     about: The form that was submitted, in a rule on form_submitted.
@@ -25531,7 +26689,7 @@ paths:
               schema:
                 $ref: '#/components/schemas/RuleTried'
               example:
-                index: 125
+                index: 134
                 items:
                   - conversation: 01jd0000-0000-7000-8000-000000000001
                     "on": conversation_opened
@@ -27336,11 +28494,11 @@ paths:
                     teams: []
                     expires_at: null
                     secrets:
-                      - since: "2026-11-21T09:00:00.710Z"
+                      - since: "2026-11-21T09:00:00.740Z"
                         until: null
                     last_used_at: null
                     secret: null
-                    revision: 76
+                    revision: 79
                 next_page_token: null
         "400":
           $ref: '#/components/responses/Invalid'
@@ -27429,11 +28587,11 @@ paths:
                 teams: []
                 expires_at: null
                 secrets:
-                  - since: "2026-11-21T09:00:00.710Z"
+                  - since: "2026-11-21T09:00:00.740Z"
                     until: null
                 last_used_at: null
                 secret: null
-                revision: 75
+                revision: 78
         "400":
           $ref: '#/components/responses/Invalid'
         "401":
@@ -27567,11 +28725,11 @@ paths:
                 teams: []
                 expires_at: null
                 secrets:
-                  - since: "2026-11-21T09:00:00.710Z"
+                  - since: "2026-11-21T09:00:00.740Z"
                     until: null
                 last_used_at: null
                 secret: null
-                revision: 76
+                revision: 79
         "400":
           $ref: '#/components/responses/Invalid'
         "401":
@@ -27699,11 +28857,11 @@ paths:
                 teams: []
                 expires_at: null
                 secrets:
-                  - since: "2026-11-21T09:00:00.710Z"
+                  - since: "2026-11-21T09:00:00.740Z"
                     until: null
                 last_used_at: null
                 secret: null
-                revision: 76
+                revision: 79
         "400":
           $ref: '#/components/responses/Invalid'
         "401":
@@ -27907,13 +29065,13 @@ paths:
                 teams: []
                 expires_at: null
                 secrets:
-                  - since: "2026-11-21T09:00:00.710Z"
-                    until: "2026-11-22T09:00:00.730Z"
-                  - since: "2026-11-21T09:00:00.730Z"
+                  - since: "2026-11-21T09:00:00.740Z"
+                    until: "2026-11-22T09:00:00.760Z"
+                  - since: "2026-11-21T09:00:00.760Z"
                     until: null
                 last_used_at: null
                 secret: null
-                revision: 77
+                revision: 80
         "400":
           $ref: '#/components/responses/Invalid'
         "401":
@@ -29459,7 +30617,7 @@ paths:
                     "off": false
                     off_because: null
                     secrets:
-                      - since: "2026-11-21T09:00:00.650Z"
+                      - since: "2026-11-21T09:00:00.680Z"
                         until: null
                     secret: null
                     deliveries:
@@ -29473,7 +30631,7 @@ paths:
                       missed: 0
                       last_missed_at: null
                     warnings: []
-                    revision: 69
+                    revision: 72
                 next_page_token: null
         "400":
           $ref: '#/components/responses/Invalid'
@@ -29570,7 +30728,7 @@ paths:
                 "off": false
                 off_because: null
                 secrets:
-                  - since: "2026-11-21T09:00:00.650Z"
+                  - since: "2026-11-21T09:00:00.680Z"
                     until: null
                 secret: null
                 deliveries:
@@ -29584,7 +30742,7 @@ paths:
                   missed: 0
                   last_missed_at: null
                 warnings: []
-                revision: 69
+                revision: 72
         "400":
           $ref: '#/components/responses/Invalid'
         "401":
@@ -29721,7 +30879,7 @@ paths:
                 "off": false
                 off_because: null
                 secrets:
-                  - since: "2026-11-21T09:00:00.650Z"
+                  - since: "2026-11-21T09:00:00.680Z"
                     until: null
                 secret: null
                 deliveries:
@@ -29735,7 +30893,7 @@ paths:
                   missed: 0
                   last_missed_at: null
                 warnings: []
-                revision: 69
+                revision: 72
         "400":
           $ref: '#/components/responses/Invalid'
         "401":
@@ -29866,7 +31024,7 @@ paths:
                 "off": false
                 off_because: null
                 secrets:
-                  - since: "2026-11-21T09:00:00.650Z"
+                  - since: "2026-11-21T09:00:00.680Z"
                     until: null
                 secret: null
                 deliveries:
@@ -29880,7 +31038,7 @@ paths:
                   missed: 0
                   last_missed_at: null
                 warnings: []
-                revision: 69
+                revision: 72
         "400":
           $ref: '#/components/responses/Invalid'
         "401":
@@ -30170,9 +31328,9 @@ paths:
                 "off": false
                 off_because: null
                 secrets:
-                  - since: "2026-11-21T09:00:00.650Z"
-                    until: "2026-11-22T09:00:00.670Z"
-                  - since: "2026-11-21T09:00:00.670Z"
+                  - since: "2026-11-21T09:00:00.680Z"
+                    until: "2026-11-22T09:00:00.700Z"
+                  - since: "2026-11-21T09:00:00.700Z"
                     until: null
                 secret: null
                 deliveries:
@@ -30186,7 +31344,7 @@ paths:
                   missed: 0
                   last_missed_at: null
                 warnings: []
-                revision: 71
+                revision: 74
         "400":
           $ref: '#/components/responses/Invalid'
         "401":
@@ -30316,9 +31474,9 @@ paths:
                 "off": false
                 off_because: null
                 secrets:
-                  - since: "2026-11-21T09:00:00.650Z"
-                    until: "2026-11-22T09:00:00.670Z"
-                  - since: "2026-11-21T09:00:00.670Z"
+                  - since: "2026-11-21T09:00:00.680Z"
+                    until: "2026-11-22T09:00:00.700Z"
+                  - since: "2026-11-21T09:00:00.700Z"
                     until: null
                 secret: null
                 deliveries:
@@ -30332,7 +31490,7 @@ paths:
                   missed: 0
                   last_missed_at: null
                 warnings: []
-                revision: 71
+                revision: 74
         "400":
           $ref: '#/components/responses/Invalid'
         "401":
@@ -30472,9 +31630,9 @@ paths:
                 "off": false
                 off_because: null
                 secrets:
-                  - since: "2026-11-21T09:00:00.650Z"
-                    until: "2026-11-22T09:00:00.670Z"
-                  - since: "2026-11-21T09:00:00.670Z"
+                  - since: "2026-11-21T09:00:00.680Z"
+                    until: "2026-11-22T09:00:00.700Z"
+                  - since: "2026-11-21T09:00:00.700Z"
                     until: null
                 secret: null
                 deliveries:
@@ -30488,7 +31646,7 @@ paths:
                   missed: 0
                   last_missed_at: null
                 warnings: []
-                revision: 71
+                revision: 74
         "400":
           $ref: '#/components/responses/Invalid'
         "401":
@@ -31085,6 +32243,109 @@ components:
           items:
             $ref: '#/components/schemas/Stranger'
           description: Clients that called this node without a token in the last day, most recent first. Empty while access control is on.
+    Account:
+      type: object
+      description: 'A saved account: a company whose contacts share an owner.'
+      required: [id, name, domains, owner, tags, revision]
+      properties:
+        id:
+          type: string
+        name:
+          type: string
+        domains:
+          type: array
+          items:
+            type: string
+          description: The company's email domains. Each includes its subdomains.
+        owner:
+          type: string
+          nullable: true
+          description: The id of the owner. If it is null or was removed, the owner is derived from the account's contacts.
+        tags:
+          type: array
+          items:
+            type: string
+          description: The account's tags, sorted.
+        revision:
+          type: integer
+          format: int64
+          minimum: 0
+          description: Increases with every change to this resource.
+    AccountPage:
+      type: object
+      description: One page of a list.
+      required: [items, next_page_token]
+      properties:
+        items:
+          type: array
+          items:
+            $ref: '#/components/schemas/Account'
+        next_page_token:
+          type: string
+          nullable: true
+          description: Send this as `page_token` to get the next page. Null on the last page.
+    AccountPatch:
+      type: object
+      description: A JSON merge patch. It has the fields of PutAccount, all optional.
+      additionalProperties: false
+      properties:
+        id:
+          type: string
+          description: Taken from the path. Omit this field.
+          nullable: true
+        name:
+          type: string
+          maxLength: 200
+          pattern: ^[^\x00-\x1F\x7F-\x9F]*$
+          nullable: true
+          description: The company's name, at most 200 characters. A contact belongs to the account if their company field has this name or the id, ignoring case.
+        domains:
+          type: array
+          maxItems: 32
+          items:
+            type: string
+            minLength: 1
+          nullable: true
+          description: The company's email domains in lower case, at most 32. Each includes its subdomains, and can belong to only one account.
+        owner:
+          type: string
+          maxLength: 64
+          pattern: ^[A-Za-z0-9+.:@_-]*$
+          nullable: true
+          description: The id of the agent who owns the account. If null or omitted, it is the owner of the account's contact that has had an owner for longest.
+        tags:
+          type: array
+          maxItems: 32
+          items:
+            type: string
+            minLength: 1
+            maxLength: 64
+            pattern: ^[A-Za-z0-9+.:@_-]*$
+          nullable: true
+          description: The account's tags, at most 32, in the same format as ids. Rules can test them.
+    AccountSettings:
+      type: object
+      description: The settings that determine which contacts form an account.
+      required: [field, free_domains, business_domains, revision]
+      properties:
+        field:
+          type: string
+          description: The contact field that holds the company's name or id.
+        free_domains:
+          type: array
+          items:
+            type: string
+          description: Domains that never form an account, in addition to the built-in list.
+        business_domains:
+          type: array
+          items:
+            type: string
+          description: Domains that form an account despite the built-in lists.
+        revision:
+          type: integer
+          format: int64
+          minimum: 0
+          description: Increases with every change to this resource.
     AddMessage:
       type: object
       description: Records an inbound or outbound message, without its text, in a known conversation. An inbound message for a conversation that was closed long ago goes to the contact's unclosed conversation in that inbox, or opens a new one.
@@ -31134,7 +32395,7 @@ components:
     Agent:
       type: object
       description: A person, shared account or bot that takes conversations.
-      required: [id, name, kind, email, role, onboarded, languages, regions, skills, fields, limits, presence, groups, teams, open, revision]
+      required: [id, name, kind, email, role, onboarded, languages, regions, skills, skill_levels, fields, limits, presence, groups, teams, open, revision]
       properties:
         id:
           type: string
@@ -31170,6 +32431,13 @@ components:
           items:
             type: string
           description: The agent's skills.
+        skill_levels:
+          type: object
+          additionalProperties:
+            type: integer
+            minimum: 0
+            maximum: 255
+          description: The agent's level in some of those skills, from 1 to 10. Other skills have level 1.
         fields:
           type: object
           additionalProperties:
@@ -31284,6 +32552,13 @@ components:
             pattern: ^[A-Za-z0-9+.:@_-]*$
           nullable: true
           description: The agent's skills, at most 32, in the same format as ids.
+        skill_levels:
+          type: object
+          additionalProperties:
+            type: string
+            nullable: true
+          nullable: true
+          description: The agent's level in some of those skills, from 1 to 10. A skill without a level has level 1.
         fields:
           type: object
           additionalProperties:
@@ -31325,6 +32600,13 @@ components:
           description: The agent's skills.
         limits:
           $ref: '#/components/schemas/Limits'
+        skill_levels:
+          type: object
+          additionalProperties:
+            type: integer
+            minimum: 0
+            maximum: 255
+          description: The levels of the agent's skills. A skill that is not listed has level 1.
     AgentTurns:
       type: object
       description: One agent's share of the turns.
@@ -31506,7 +32788,7 @@ components:
           allOf:
             - $ref: '#/components/schemas/Requirement'
           nullable: true
-          description: 'With `team`: the language, region and skill that the assignee must have.'
+          description: 'With `team`: the language, region and skills that the assignee must have, and the agents to exclude.'
         match:
           type: array
           items:
@@ -32358,6 +33640,20 @@ components:
           format: int64
           minimum: 0
           description: Increases with every change to the limits.
+    Colleagues:
+      type: object
+      description: How an inbox recognises colleagues.
+      required: [by, except]
+      properties:
+        by:
+          type: string
+          enum: [domain, field, both]
+          description: By email `domain`, by the contact's company `field`, or by `both`.
+        except:
+          type: array
+          items:
+            type: string
+          description: Domains that form no account in this inbox, in addition to free-mail providers.
     CommentStep:
       type: object
       description: Adds a note to the conversation. Rondo stores the note's id and author, never its text.
@@ -32441,13 +33737,17 @@ components:
         value:
           type: string
           nullable: true
-          description: The value to compare with, always as a string, such as `"vip"`, `"5"` or `"true"`. At most 256 bytes.
+          description: The value to compare with, always as a string, such as `"vip"`, `"5"`, `"true"`, `"2026-12-31"` or `"today+30d"`. At most 256 bytes.
         values:
           type: array
           items:
             type: string
           nullable: true
           description: The values to compare with, for `in`, `not_in`, `has_any` and `has_all`. At most 32.
+        any_case:
+          type: boolean
+          nullable: true
+          description: If true, text is compared without regard to case. Addresses, domains and accounts always are.
     Connector:
       type: object
       description: An account at a messaging provider.
@@ -32714,6 +34014,35 @@ components:
           items:
             $ref: '#/components/schemas/Warning'
           description: Warnings about the change. Omitted if there are none.
+    ContactAccount:
+      type: object
+      description: The account that a contact belongs to.
+      required: [account, by, saved, name, owner, colleague]
+      properties:
+        account:
+          type: string
+          nullable: true
+          description: The id of a saved account, or else the company's domain or its name in lower case. Null if the contact belongs to no account.
+        by:
+          type: string
+          nullable: true
+          enum: [domain, field, null]
+          description: Whether the contact belongs to it by `domain` or by `field`.
+        saved:
+          type: boolean
+          description: Whether it is a saved account.
+        name:
+          type: string
+          nullable: true
+          description: The name of a saved account.
+        owner:
+          type: string
+          nullable: true
+          description: The id of the agent who owns the account; null if there is none yet.
+        colleague:
+          type: string
+          nullable: true
+          description: The id of the contact whose owner owns the account; null if a saved account names the owner.
     ContactPage:
       type: object
       description: One page of a list.
@@ -32942,7 +34271,7 @@ components:
         reason:
           type: string
           nullable: true
-          enum: [no_one_available, no_members, queue_ahead, mode, fallback, outbound, unassigned, unknown_sender, known_without_owner, owner_absent, excluded, pending, transferred, closed, outside_hours, rule, after_hours, declined, no_access, no_language, no_region, no_skill, contact_blocked, null]
+          enum: [no_one_available, no_members, queue_ahead, mode, fallback, outbound, unassigned, unknown_sender, known_without_owner, owner_absent, excluded, pending, transferred, closed, outside_hours, rule, after_hours, declined, no_access, no_language, no_region, no_skill, contact_blocked, agent_excluded, null]
           description: Why the conversation is not assigned.
         since:
           type: string
@@ -33220,20 +34549,20 @@ components:
           nullable: true
         event:
           type: string
-          enum: [term.begun, node.announced, agent.changed, agent.presence_changed, team.changed, inbox.changed, contact.changed, conversation.opened, message.received, conversation.assigned, conversation.unassigned, conversation.requeued, conversation.closed, conversation.reopened, queue.waiting, queue.alert, allowance.due, queue.resumed, members.joined, node.forgotten, group.changed, agent.presence_planned, agent.presence_plan_cancelled, conversation.returned, agent.removed, group.removed, team.removed, agent.released, team.member_removed, rotation.resorted, fallback.due, conversation.tagged, conversation.untagged, turn.refunded, conversation.snoozed, conversation.handed_off, conversation.priority_changed, conversation.transferred, conversation.read, message.sent, conversation.held_alert, decision.undone, contact.followed, contact.unfollowed, contact.merged, contact.erased, assignment.message_due, notifications.read, agent.preferences_changed, view.changed, view.removed, window.passed, schedule.changed, schedule.removed, schedule.opened, schedule.closed, shift.began, shift.ended, rule.changed, rule.removed, rule.published, rule.paused, rules.ordered, rule.waits, rule.ran, contact.qualified, criteria.changed, form.submitted, conversation.noted, conversation.moved, webhook.due, webhook.answered, rule.notified, offer.made, offer.accepted, offer.declined, offer.timed_out, offer.withdrawn, conversation.escalated, cluster.upgraded, turn.skip_planned, turn.skip_cancelled, access.started, access.stopped, token.changed, token.revoked, token.expired, agent.invited, agent.password_changed, agent.signed_in, agent.signed_out, outgoing.paused, outgoing.resumed, connector.changed, connector.removed, webhook.changed, webhook.removed, webhook.stopped, webhook.missed, conversation.service_level_met, conversation.service_level_breached, routing.baseline, lead.worked, agent.redistributed]
+          enum: [term.begun, node.announced, agent.changed, agent.presence_changed, team.changed, inbox.changed, contact.changed, conversation.opened, message.received, conversation.assigned, conversation.unassigned, conversation.requeued, conversation.closed, conversation.reopened, queue.waiting, queue.alert, allowance.due, queue.resumed, members.joined, node.forgotten, group.changed, agent.presence_planned, agent.presence_plan_cancelled, conversation.returned, agent.removed, group.removed, team.removed, agent.released, team.member_removed, rotation.resorted, fallback.due, conversation.tagged, conversation.untagged, turn.refunded, conversation.snoozed, conversation.handed_off, conversation.priority_changed, conversation.transferred, conversation.read, message.sent, conversation.held_alert, decision.undone, contact.followed, contact.unfollowed, contact.merged, contact.erased, assignment.message_due, notifications.read, agent.preferences_changed, view.changed, view.removed, window.passed, schedule.changed, schedule.removed, schedule.opened, schedule.closed, shift.began, shift.ended, rule.changed, rule.removed, rule.published, rule.paused, rules.ordered, rule.waits, rule.ran, contact.qualified, criteria.changed, form.submitted, conversation.noted, conversation.moved, webhook.due, webhook.answered, rule.notified, offer.made, offer.accepted, offer.declined, offer.timed_out, offer.withdrawn, conversation.escalated, cluster.upgraded, turn.skip_planned, turn.skip_cancelled, access.started, access.stopped, token.changed, token.revoked, token.expired, agent.invited, agent.password_changed, agent.signed_in, agent.signed_out, outgoing.paused, outgoing.resumed, connector.changed, connector.removed, webhook.changed, webhook.removed, webhook.stopped, webhook.missed, conversation.service_level_met, conversation.service_level_breached, routing.baseline, lead.worked, agent.redistributed, conversation.requirement_relaxed, account.changed, account.removed]
           description: The type of event.
         trigger:
           type: string
-          enum: [term.begun, node.announced, agent.changed, agent.presence_changed, team.changed, inbox.changed, contact.changed, conversation.opened, message.received, conversation.assigned, conversation.unassigned, conversation.requeued, conversation.closed, conversation.reopened, queue.waiting, queue.alert, allowance.due, queue.resumed, members.joined, node.forgotten, group.changed, agent.presence_planned, agent.presence_plan_cancelled, conversation.returned, agent.removed, group.removed, team.removed, agent.released, team.member_removed, rotation.resorted, fallback.due, conversation.tagged, conversation.untagged, turn.refunded, conversation.snoozed, conversation.handed_off, conversation.priority_changed, conversation.transferred, conversation.read, message.sent, conversation.held_alert, decision.undone, contact.followed, contact.unfollowed, contact.merged, contact.erased, assignment.message_due, notifications.read, agent.preferences_changed, view.changed, view.removed, window.passed, schedule.changed, schedule.removed, schedule.opened, schedule.closed, shift.began, shift.ended, rule.changed, rule.removed, rule.published, rule.paused, rules.ordered, rule.waits, rule.ran, contact.qualified, criteria.changed, form.submitted, conversation.noted, conversation.moved, webhook.due, webhook.answered, rule.notified, offer.made, offer.accepted, offer.declined, offer.timed_out, offer.withdrawn, conversation.escalated, cluster.upgraded, turn.skip_planned, turn.skip_cancelled, access.started, access.stopped, token.changed, token.revoked, token.expired, agent.invited, agent.password_changed, agent.signed_in, agent.signed_out, outgoing.paused, outgoing.resumed, connector.changed, connector.removed, webhook.changed, webhook.removed, webhook.stopped, webhook.missed, conversation.service_level_met, conversation.service_level_breached, routing.baseline, lead.worked, agent.redistributed]
+          enum: [term.begun, node.announced, agent.changed, agent.presence_changed, team.changed, inbox.changed, contact.changed, conversation.opened, message.received, conversation.assigned, conversation.unassigned, conversation.requeued, conversation.closed, conversation.reopened, queue.waiting, queue.alert, allowance.due, queue.resumed, members.joined, node.forgotten, group.changed, agent.presence_planned, agent.presence_plan_cancelled, conversation.returned, agent.removed, group.removed, team.removed, agent.released, team.member_removed, rotation.resorted, fallback.due, conversation.tagged, conversation.untagged, turn.refunded, conversation.snoozed, conversation.handed_off, conversation.priority_changed, conversation.transferred, conversation.read, message.sent, conversation.held_alert, decision.undone, contact.followed, contact.unfollowed, contact.merged, contact.erased, assignment.message_due, notifications.read, agent.preferences_changed, view.changed, view.removed, window.passed, schedule.changed, schedule.removed, schedule.opened, schedule.closed, shift.began, shift.ended, rule.changed, rule.removed, rule.published, rule.paused, rules.ordered, rule.waits, rule.ran, contact.qualified, criteria.changed, form.submitted, conversation.noted, conversation.moved, webhook.due, webhook.answered, rule.notified, offer.made, offer.accepted, offer.declined, offer.timed_out, offer.withdrawn, conversation.escalated, cluster.upgraded, turn.skip_planned, turn.skip_cancelled, access.started, access.stopped, token.changed, token.revoked, token.expired, agent.invited, agent.password_changed, agent.signed_in, agent.signed_out, outgoing.paused, outgoing.resumed, connector.changed, connector.removed, webhook.changed, webhook.removed, webhook.stopped, webhook.missed, conversation.service_level_met, conversation.service_level_breached, routing.baseline, lead.worked, agent.redistributed, conversation.requirement_relaxed, account.changed, account.removed]
           description: What triggered the decision.
         kind:
           type: string
-          enum: [rotation, least_open, owner, last_assignee, default_assignee, rule, fallback, offer, claim, manual, transfer, requeue, escalation, unassign, waiting, undo, bot, writer, deputy]
+          enum: [rotation, least_open, owner, last_assignee, default_assignee, rule, fallback, offer, claim, manual, transfer, requeue, escalation, unassign, waiting, undo, bot, writer, deputy, account_owner]
           description: How the decision was made.
         reason:
           type: string
           nullable: true
-          enum: [no_one_available, no_members, queue_ahead, mode, fallback, outbound, unassigned, unknown_sender, known_without_owner, owner_absent, excluded, pending, transferred, closed, outside_hours, rule, after_hours, declined, no_access, no_language, no_region, no_skill, contact_blocked, null]
+          enum: [no_one_available, no_members, queue_ahead, mode, fallback, outbound, unassigned, unknown_sender, known_without_owner, owner_absent, excluded, pending, transferred, closed, outside_hours, rule, after_hours, declined, no_access, no_language, no_region, no_skill, contact_blocked, agent_excluded, null]
           description: Why the conversation was not assigned.
         said:
           type: string
@@ -33317,7 +34646,7 @@ components:
           type: array
           items:
             type: string
-            enum: [assignee_absent, owner_absent, owner_no_access, last_assignee_absent, turn_refunded, returned, over_capacity, bot_absent, rule_gave_nobody, skip_in_vain, answered, reopened_it, writer_absent, deputy_instead, shared_ring, ticket_reopened, ownership_lost, became_owner]
+            enum: [assignee_absent, owner_absent, owner_no_access, last_assignee_absent, turn_refunded, returned, over_capacity, bot_absent, rule_gave_nobody, skip_in_vain, answered, reopened_it, writer_absent, deputy_instead, shared_ring, ticket_reopened, ownership_lost, became_owner, account_owner_skipped, owner_excluded]
           description: Additional facts about the decision.
         explanation:
           type: string
@@ -33591,8 +34920,8 @@ components:
           description: When the step ran.
         outcome:
           type: string
-          enum: [done, nobody_else, at_capacity, unnecessary, no_members, no_access, no_language, no_region, no_skill]
-          description: 'The result: `done`, `nobody_else` (no other agent was eligible), `at_capacity` (the target agent was full) or `unnecessary`. With `no_members`, `no_access`, `no_language`, `no_region` or `no_skill`, no one at the target could ever take the conversation, so it did not move.'
+          enum: [done, nobody_else, at_capacity, unnecessary, no_members, no_access, no_language, no_region, no_skill, agent_excluded]
+          description: 'The result: `done`, `nobody_else` (no other agent was eligible), `at_capacity` (the target agent was full) or `unnecessary`. With `no_members`, `no_access`, `no_language`, `no_region`, `no_skill` or `agent_excluded`, no one at the target could ever take the conversation, so it did not move.'
     Double:
       type: object
       description: An address shared by several contacts.
@@ -33767,7 +35096,7 @@ components:
           description: The cluster that emitted the event.
         type:
           type: string
-          enum: [term.begun, node.announced, agent.changed, agent.presence_changed, team.changed, inbox.changed, contact.changed, conversation.opened, message.received, conversation.assigned, conversation.unassigned, conversation.requeued, conversation.closed, conversation.reopened, queue.waiting, queue.alert, allowance.due, queue.resumed, members.joined, node.forgotten, group.changed, agent.presence_planned, agent.presence_plan_cancelled, conversation.returned, agent.removed, group.removed, team.removed, agent.released, team.member_removed, rotation.resorted, fallback.due, conversation.tagged, conversation.untagged, turn.refunded, conversation.snoozed, conversation.handed_off, conversation.priority_changed, conversation.transferred, conversation.read, message.sent, conversation.held_alert, decision.undone, contact.followed, contact.unfollowed, contact.merged, contact.erased, assignment.message_due, notifications.read, agent.preferences_changed, view.changed, view.removed, window.passed, schedule.changed, schedule.removed, schedule.opened, schedule.closed, shift.began, shift.ended, rule.changed, rule.removed, rule.published, rule.paused, rules.ordered, rule.waits, rule.ran, contact.qualified, criteria.changed, form.submitted, conversation.noted, conversation.moved, webhook.due, webhook.answered, rule.notified, offer.made, offer.accepted, offer.declined, offer.timed_out, offer.withdrawn, conversation.escalated, cluster.upgraded, turn.skip_planned, turn.skip_cancelled, access.started, access.stopped, token.changed, token.revoked, token.expired, agent.invited, agent.password_changed, agent.signed_in, agent.signed_out, outgoing.paused, outgoing.resumed, connector.changed, connector.removed, webhook.changed, webhook.removed, webhook.stopped, webhook.missed, conversation.service_level_met, conversation.service_level_breached, routing.baseline, lead.worked, agent.redistributed]
+          enum: [term.begun, node.announced, agent.changed, agent.presence_changed, team.changed, inbox.changed, contact.changed, conversation.opened, message.received, conversation.assigned, conversation.unassigned, conversation.requeued, conversation.closed, conversation.reopened, queue.waiting, queue.alert, allowance.due, queue.resumed, members.joined, node.forgotten, group.changed, agent.presence_planned, agent.presence_plan_cancelled, conversation.returned, agent.removed, group.removed, team.removed, agent.released, team.member_removed, rotation.resorted, fallback.due, conversation.tagged, conversation.untagged, turn.refunded, conversation.snoozed, conversation.handed_off, conversation.priority_changed, conversation.transferred, conversation.read, message.sent, conversation.held_alert, decision.undone, contact.followed, contact.unfollowed, contact.merged, contact.erased, assignment.message_due, notifications.read, agent.preferences_changed, view.changed, view.removed, window.passed, schedule.changed, schedule.removed, schedule.opened, schedule.closed, shift.began, shift.ended, rule.changed, rule.removed, rule.published, rule.paused, rules.ordered, rule.waits, rule.ran, contact.qualified, criteria.changed, form.submitted, conversation.noted, conversation.moved, webhook.due, webhook.answered, rule.notified, offer.made, offer.accepted, offer.declined, offer.timed_out, offer.withdrawn, conversation.escalated, cluster.upgraded, turn.skip_planned, turn.skip_cancelled, access.started, access.stopped, token.changed, token.revoked, token.expired, agent.invited, agent.password_changed, agent.signed_in, agent.signed_out, outgoing.paused, outgoing.resumed, connector.changed, connector.removed, webhook.changed, webhook.removed, webhook.stopped, webhook.missed, conversation.service_level_met, conversation.service_level_breached, routing.baseline, lead.worked, agent.redistributed, conversation.requirement_relaxed, account.changed, account.removed]
           description: The event type, such as `conversation.opened`.
         time:
           type: string
@@ -33865,6 +35194,9 @@ components:
           type: string
           nullable: true
           description: The id of the webhook that changed or is failing.
+        account:
+          type: string
+          description: The id of the saved account. Omitted in other events.
         tags:
           type: array
           items:
@@ -33992,8 +35324,8 @@ components:
           description: The step's position in the team's list, starting at 1.
         outcome:
           type: string
-          enum: [done, nobody_else, at_capacity, unnecessary, no_members, no_access, no_language, no_region, no_skill]
-          description: 'The result: `done`, `nobody_else` (no other agent was eligible), `at_capacity` (the target agent was full) or `unnecessary`. With `no_members`, `no_access`, `no_language`, `no_region` or `no_skill`, no one at the target could ever take the conversation, so it did not move.'
+          enum: [done, nobody_else, at_capacity, unnecessary, no_members, no_access, no_language, no_region, no_skill, agent_excluded]
+          description: 'The result: `done`, `nobody_else` (no other agent was eligible), `at_capacity` (the target agent was full) or `unnecessary`. With `no_members`, `no_access`, `no_language`, `no_region`, `no_skill` or `agent_excluded`, no one at the target could ever take the conversation, so it did not move.'
     EventMessage:
       type: object
       description: A received message. Its text is never stored.
@@ -34433,7 +35765,7 @@ components:
     Holdings:
       type: object
       description: What an agent owns, and the settings that refer to the agent.
-      required: [agent, deleted, contacts, conversations, leads, exact, redistributing, references]
+      required: [agent, deleted, contacts, accounts, conversations, leads, exact, redistributing, references]
       properties:
         agent:
           type: string
@@ -34445,6 +35777,10 @@ components:
           type: integer
           format: int64
           description: The number of contacts that the agent owns.
+        accounts:
+          type: integer
+          format: int64
+          description: The number of saved accounts that name the agent as their owner.
         conversations:
           type: integer
           format: int64
@@ -34775,7 +36111,7 @@ components:
     InboxAssignment:
       type: object
       description: An inbox's assignment settings.
-      required: [mode, team, agent, assign_unknown, known_without_owner, when_owner_absent, last_assignee, set_owner, reassign, bot, hours, outside_hours, answering_takes, reply_goes_to]
+      required: [mode, team, agent, assign_unknown, known_without_owner, when_owner_absent, last_assignee, same_company, set_owner, reassign, bot, hours, outside_hours, answering_takes, reply_goes_to]
       properties:
         mode:
           type: string
@@ -34803,6 +36139,12 @@ components:
         last_assignee:
           type: boolean
           description: Whether the assignee of the contact's last conversation in this inbox gets the next one, if eligible, without using a turn.
+        same_company:
+          type: object
+          allOf:
+            - $ref: '#/components/schemas/Colleagues'
+          nullable: true
+          description: Unless null, a contact without an owner goes to the owner of their account before the rotation.
         set_owner:
           type: string
           description: 'Whether the assignee becomes the owner of a contact that has none: `never` (the default) or `first_assignee`.'
@@ -34866,6 +36208,12 @@ components:
           type: boolean
           nullable: true
           description: Whether the assignee of the contact's last conversation in this inbox receives the next one, without a turn, if eligible. The default is false.
+        same_company:
+          type: object
+          allOf:
+            - $ref: '#/components/schemas/SameCompany'
+          nullable: true
+          description: If set, a contact without an owner goes to the owner of their account before the rotation. This also applies to leads from the inbox's forms and leads for its team. Null or omitted turns it off.
         set_owner:
           type: string
           enum: [never, first_assignee, null]
@@ -36335,7 +37683,7 @@ components:
           allOf:
             - $ref: '#/components/schemas/Requirement'
           nullable: true
-          description: The language, region and skill that the assignee must have.
+          description: The language, region and skills that the assignee must have, and the agents to exclude.
     Opened:
       type: object
       description: The result of opening a conversation.
@@ -36424,7 +37772,7 @@ components:
       properties:
         noun:
           type: string
-          enum: [agent, connector, contact, conversation, group, inbox, rule, run, schedule, team, view]
+          enum: [account, agent, connector, contact, conversation, group, inbox, rule, run, schedule, team, view]
           description: The type of resource.
         id:
           type: string
@@ -37060,7 +38408,7 @@ components:
           allOf:
             - $ref: '#/components/schemas/Requirement'
           nullable: true
-          description: The language, region and skill that the assignee must have.
+          description: The language, region and skills that the assignee must have, and the agents to exclude.
     PreviousWaiting:
       type: object
       description: The figures of the period before the requested one. If the requested period has not ended, this one is shortened to the same length.
@@ -37216,6 +38564,72 @@ components:
         restrict_supervisors:
           type: boolean
           description: If `true`, a supervisor must be on an inbox's access list, like an agent. If `false`, supervisors have access to every inbox. Required.
+    PutAccount:
+      type: object
+      description: Creates or replaces a saved account. The change applies to later conversations; it moves no conversation and changes no contact's owner.
+      additionalProperties: false
+      properties:
+        id:
+          type: string
+          description: Taken from the path. Omit this field.
+          nullable: true
+        name:
+          type: string
+          maxLength: 200
+          pattern: ^[^\x00-\x1F\x7F-\x9F]*$
+          nullable: true
+          description: The company's name, at most 200 characters. A contact belongs to the account if their company field has this name or the id, ignoring case.
+        domains:
+          type: array
+          maxItems: 32
+          items:
+            type: string
+            minLength: 1
+          nullable: true
+          description: The company's email domains in lower case, at most 32. Each includes its subdomains, and can belong to only one account.
+        owner:
+          type: string
+          maxLength: 64
+          pattern: ^[A-Za-z0-9+.:@_-]*$
+          nullable: true
+          description: The id of the agent who owns the account. If null or omitted, it is the owner of the account's contact that has had an owner for longest.
+        tags:
+          type: array
+          maxItems: 32
+          items:
+            type: string
+            minLength: 1
+            maxLength: 64
+            pattern: ^[A-Za-z0-9+.:@_-]*$
+          nullable: true
+          description: The account's tags, at most 32, in the same format as ids. Rules can test them.
+    PutAccountSettings:
+      type: object
+      description: Sets which contacts form an account. It applies to all contacts immediately.
+      additionalProperties: false
+      properties:
+        field:
+          type: string
+          maxLength: 64
+          pattern: ^[A-Za-z0-9+.:@_-]*$
+          nullable: true
+          description: The name of the contact field that holds the company's name or id. The default is `company`.
+        free_domains:
+          type: array
+          maxItems: 1000
+          items:
+            type: string
+            minLength: 1
+          nullable: true
+          description: Domains that never form an account, in addition to the built-in list of free-mail providers. Each includes its subdomains. At most 1000.
+        business_domains:
+          type: array
+          maxItems: 1000
+          items:
+            type: string
+            minLength: 1
+          nullable: true
+          description: Domains that form one account each, even if the built-in lists have them as a free-mail provider or a public suffix. Each includes its subdomains. At most 1000.
     PutAgent:
       type: object
       description: Creates or replaces an agent. A new agent is unavailable until their presence is set. Using the id of a removed agent restores that agent, also as unavailable.
@@ -37285,6 +38699,14 @@ components:
             pattern: ^[A-Za-z0-9+.:@_-]*$
           nullable: true
           description: The agent's skills, at most 32, in the same format as ids.
+        skill_levels:
+          type: object
+          additionalProperties:
+            type: integer
+            minimum: 1000
+            maximum: 254
+          nullable: true
+          description: The agent's level in some of those skills, from 1 to 10. A skill without a level has level 1.
         fields:
           type: object
           maxProperties: 32
@@ -38016,7 +39438,7 @@ components:
           description: The URL that events are sent to. Unless the webhook is disabled, its host must be listed in the nodes' `webhook_hosts` setting. Redirects are not followed.
         types:
           type: array
-          maxItems: 105
+          maxItems: 108
           items:
             type: string
           nullable: true
@@ -38201,7 +39623,7 @@ components:
           description: Warnings about the change. Omitted if there are none.
     RedistributeAgent:
       type: object
-      description: Gives an agent's contacts to a colleague, or shares them evenly among a team, without using turns. Each of the agent's conversations then goes to its contact's owner if the owner is available and within their limits, and is requeued otherwise. The agent may already have been deleted. Set exactly one of `to_agent` and `to_team`.
+      description: Gives an agent's accounts and contacts to a colleague, or shares them evenly among a team, without using turns. Each of the agent's conversations then goes to its contact's owner if the owner is available and within their limits, and is requeued otherwise. The agent may already have been deleted. Set exactly one of `to_agent` and `to_team`.
       additionalProperties: false
       properties:
         agent:
@@ -38276,6 +39698,38 @@ components:
           items:
             $ref: '#/components/schemas/Warning'
           description: Warnings about regions without nodes. Omitted if there are none.
+    RelaxStep:
+      type: object
+      description: Lowers the level of a required skill.
+      additionalProperties: false
+      properties:
+        after_seconds:
+          type: integer
+          minimum: 1
+          maximum: 2592000
+          nullable: true
+          description: How long the conversation has waited in all, from 1 second to 30 days.
+        level:
+          type: integer
+          minimum: 0
+          maximum: 0
+          nullable: true
+          description: The minimum level from then on. With 0, the default, the skill is no longer required.
+    Relaxation:
+      type: object
+      description: One step in which a required skill is relaxed.
+      required: [after_seconds, level]
+      properties:
+        after_seconds:
+          type: integer
+          minimum: 0
+          maximum: 4294967295
+          description: How long the conversation has waited in all.
+        level:
+          type: integer
+          minimum: 0
+          maximum: 255
+          description: The minimum level from then on; 0 if the skill is no longer required.
     ReleaseAgent:
       type: object
       description: Takes an agent off duty, for example because of illness. The agent becomes unavailable, and their open conversations are requeued or kept, as `to` specifies.
@@ -38393,9 +39847,27 @@ components:
           pattern: ^[^\x00-\x1F\x7F-\x9F]*$
           nullable: true
           description: The reason, shown in the event history. At most 200 characters. Do not include personal data about the customer.
+    RequiredSkill:
+      type: object
+      description: A required skill.
+      required: [skill, level]
+      properties:
+        skill:
+          type: string
+          description: The skill.
+        level:
+          type: integer
+          minimum: 0
+          maximum: 255
+          description: The minimum level, from 1 to 10.
+        relax:
+          type: array
+          items:
+            $ref: '#/components/schemas/Relaxation'
+          description: The steps in which the level is lowered. Omitted if there are none.
     Requirement:
       type: object
-      description: The language, region and skill that an agent must have to be assigned the conversation. Omitted fields are not checked.
+      description: What an agent must have to be assigned the conversation automatically. Omitted fields are not checked.
       additionalProperties: false
       properties:
         language:
@@ -38415,7 +39887,24 @@ components:
           maxLength: 64
           pattern: ^[A-Za-z0-9+.:@_-]*$
           nullable: true
-          description: A skill that must be in the agent's `skills`.
+          description: A skill that must be in the agent's `skills`, at any level.
+        skills:
+          type: array
+          items:
+            $ref: '#/components/schemas/SkillNeed'
+          nullable: true
+          description: Further skills that the agent must all have, each with a minimum level. At most 8.
+        not:
+          type: array
+          maxItems: 16
+          uniqueItems: true
+          items:
+            type: string
+            minLength: 1
+            maxLength: 64
+            pattern: ^[A-Za-z0-9+.:@_-]*$
+          nullable: true
+          description: The ids of agents who are never assigned the conversation automatically, even as the contact's owner or a fallback. At most 16.
     Requires:
       type: object
       required: [language, region, skill]
@@ -38432,6 +39921,21 @@ components:
           type: string
           nullable: true
           description: A skill that the agent must have.
+        skills:
+          type: array
+          items:
+            $ref: '#/components/schemas/RequiredSkill'
+          description: Further skills that the agent must have, before any relaxation. Omitted if there are none.
+        not:
+          type: array
+          items:
+            type: string
+          description: The agents who are excluded. Omitted if there are none.
+        relaxed_seconds:
+          type: integer
+          minimum: 0
+          maximum: 4294967295
+          description: The steps of relaxation up to this wait have been applied. Omitted if none has.
     ResendDeliveries:
       type: object
       description: Resends a webhook's failed deliveries, and retries its pending deliveries immediately.
@@ -38993,7 +40497,7 @@ components:
     RuleField:
       type: object
       description: A field that a condition can test.
-      required: [name, type, of, of_required, operators, values, max, about]
+      required: [name, type, of, of_required, operators, any_case, values, max, about]
       properties:
         name:
           type: string
@@ -39013,6 +40517,9 @@ components:
           items:
             type: string
           description: The supported operators.
+        any_case:
+          type: boolean
+          description: Whether the field is case-sensitive by default and supports `any_case`.
         values:
           type: array
           items:
@@ -39250,7 +40757,7 @@ components:
         because:
           type: string
           nullable: true
-          enum: [term.begun, node.announced, agent.changed, agent.presence_changed, team.changed, inbox.changed, contact.changed, conversation.opened, message.received, conversation.assigned, conversation.unassigned, conversation.requeued, conversation.closed, conversation.reopened, queue.waiting, queue.alert, allowance.due, queue.resumed, members.joined, node.forgotten, group.changed, agent.presence_planned, agent.presence_plan_cancelled, conversation.returned, agent.removed, group.removed, team.removed, agent.released, team.member_removed, rotation.resorted, fallback.due, conversation.tagged, conversation.untagged, turn.refunded, conversation.snoozed, conversation.handed_off, conversation.priority_changed, conversation.transferred, conversation.read, message.sent, conversation.held_alert, decision.undone, contact.followed, contact.unfollowed, contact.merged, contact.erased, assignment.message_due, notifications.read, agent.preferences_changed, view.changed, view.removed, window.passed, schedule.changed, schedule.removed, schedule.opened, schedule.closed, shift.began, shift.ended, rule.changed, rule.removed, rule.published, rule.paused, rules.ordered, rule.waits, rule.ran, contact.qualified, criteria.changed, form.submitted, conversation.noted, conversation.moved, webhook.due, webhook.answered, rule.notified, offer.made, offer.accepted, offer.declined, offer.timed_out, offer.withdrawn, conversation.escalated, cluster.upgraded, turn.skip_planned, turn.skip_cancelled, access.started, access.stopped, token.changed, token.revoked, token.expired, agent.invited, agent.password_changed, agent.signed_in, agent.signed_out, outgoing.paused, outgoing.resumed, connector.changed, connector.removed, webhook.changed, webhook.removed, webhook.stopped, webhook.missed, conversation.service_level_met, conversation.service_level_breached, routing.baseline, lead.worked, agent.redistributed, null]
+          enum: [term.begun, node.announced, agent.changed, agent.presence_changed, team.changed, inbox.changed, contact.changed, conversation.opened, message.received, conversation.assigned, conversation.unassigned, conversation.requeued, conversation.closed, conversation.reopened, queue.waiting, queue.alert, allowance.due, queue.resumed, members.joined, node.forgotten, group.changed, agent.presence_planned, agent.presence_plan_cancelled, conversation.returned, agent.removed, group.removed, team.removed, agent.released, team.member_removed, rotation.resorted, fallback.due, conversation.tagged, conversation.untagged, turn.refunded, conversation.snoozed, conversation.handed_off, conversation.priority_changed, conversation.transferred, conversation.read, message.sent, conversation.held_alert, decision.undone, contact.followed, contact.unfollowed, contact.merged, contact.erased, assignment.message_due, notifications.read, agent.preferences_changed, view.changed, view.removed, window.passed, schedule.changed, schedule.removed, schedule.opened, schedule.closed, shift.began, shift.ended, rule.changed, rule.removed, rule.published, rule.paused, rules.ordered, rule.waits, rule.ran, contact.qualified, criteria.changed, form.submitted, conversation.noted, conversation.moved, webhook.due, webhook.answered, rule.notified, offer.made, offer.accepted, offer.declined, offer.timed_out, offer.withdrawn, conversation.escalated, cluster.upgraded, turn.skip_planned, turn.skip_cancelled, access.started, access.stopped, token.changed, token.revoked, token.expired, agent.invited, agent.password_changed, agent.signed_in, agent.signed_out, outgoing.paused, outgoing.resumed, connector.changed, connector.removed, webhook.changed, webhook.removed, webhook.stopped, webhook.missed, conversation.service_level_met, conversation.service_level_breached, routing.baseline, lead.worked, agent.redistributed, conversation.requirement_relaxed, account.changed, account.removed, null]
           description: The id of the event that triggered the run.
         actor:
           type: string
@@ -39312,6 +40819,24 @@ components:
           type: string
           nullable: true
           description: Send this as `page_token` to get the next page. Null on the last page.
+    SameCompany:
+      type: object
+      description: Sends a contact who has no owner to the owner of their account, without a turn. If that agent is absent, at a limit or does not meet the conversation's requirements, it is routed as usual.
+      additionalProperties: false
+      properties:
+        by:
+          type: string
+          enum: [domain, field, both, null]
+          nullable: true
+          description: 'How colleagues are recognised: by email `domain` (the default), by the contact''s company `field`, or by `both`.'
+        except:
+          type: array
+          maxItems: 1000
+          items:
+            type: string
+            minLength: 1
+          nullable: true
+          description: Domains that form no account in this inbox, in addition to free-mail providers. Each includes its subdomains. At most 1000.
     Schedule:
       type: object
       description: A set of opening hours and shifts.
@@ -40006,6 +41531,30 @@ components:
           type: integer
           format: int64
           description: The longest wait.
+    SkillNeed:
+      type: object
+      description: A required skill and its minimum level.
+      additionalProperties: false
+      required: [skill]
+      properties:
+        skill:
+          type: string
+          minLength: 1
+          maxLength: 64
+          pattern: ^[A-Za-z0-9+.:@_-]*$
+          description: A skill that must be in the agent's `skills`.
+        level:
+          type: integer
+          minimum: 0
+          maximum: 10
+          nullable: true
+          description: The minimum level in the agent's `skill_levels`, from 1 (the default) to 10.
+        relax:
+          type: array
+          items:
+            $ref: '#/components/schemas/RelaxStep'
+          nullable: true
+          description: The steps in which the level is lowered while the conversation waits in a queue, in order. At most 4.
     SkipTurn:
       type: object
       description: Makes a member skip their next turn in one team, under any strategy. The turn goes to the next member. The skip stays pending while the member is not eligible. If no one else can take the conversation, the member gets it anyway and the skip is used up.
@@ -40455,7 +42004,7 @@ components:
           description: When the event happened, in cluster time.
         event:
           type: string
-          enum: [term.begun, node.announced, agent.changed, agent.presence_changed, team.changed, inbox.changed, contact.changed, conversation.opened, message.received, conversation.assigned, conversation.unassigned, conversation.requeued, conversation.closed, conversation.reopened, queue.waiting, queue.alert, allowance.due, queue.resumed, members.joined, node.forgotten, group.changed, agent.presence_planned, agent.presence_plan_cancelled, conversation.returned, agent.removed, group.removed, team.removed, agent.released, team.member_removed, rotation.resorted, fallback.due, conversation.tagged, conversation.untagged, turn.refunded, conversation.snoozed, conversation.handed_off, conversation.priority_changed, conversation.transferred, conversation.read, message.sent, conversation.held_alert, decision.undone, contact.followed, contact.unfollowed, contact.merged, contact.erased, assignment.message_due, notifications.read, agent.preferences_changed, view.changed, view.removed, window.passed, schedule.changed, schedule.removed, schedule.opened, schedule.closed, shift.began, shift.ended, rule.changed, rule.removed, rule.published, rule.paused, rules.ordered, rule.waits, rule.ran, contact.qualified, criteria.changed, form.submitted, conversation.noted, conversation.moved, webhook.due, webhook.answered, rule.notified, offer.made, offer.accepted, offer.declined, offer.timed_out, offer.withdrawn, conversation.escalated, cluster.upgraded, turn.skip_planned, turn.skip_cancelled, access.started, access.stopped, token.changed, token.revoked, token.expired, agent.invited, agent.password_changed, agent.signed_in, agent.signed_out, outgoing.paused, outgoing.resumed, connector.changed, connector.removed, webhook.changed, webhook.removed, webhook.stopped, webhook.missed, conversation.service_level_met, conversation.service_level_breached, routing.baseline, lead.worked, agent.redistributed]
+          enum: [term.begun, node.announced, agent.changed, agent.presence_changed, team.changed, inbox.changed, contact.changed, conversation.opened, message.received, conversation.assigned, conversation.unassigned, conversation.requeued, conversation.closed, conversation.reopened, queue.waiting, queue.alert, allowance.due, queue.resumed, members.joined, node.forgotten, group.changed, agent.presence_planned, agent.presence_plan_cancelled, conversation.returned, agent.removed, group.removed, team.removed, agent.released, team.member_removed, rotation.resorted, fallback.due, conversation.tagged, conversation.untagged, turn.refunded, conversation.snoozed, conversation.handed_off, conversation.priority_changed, conversation.transferred, conversation.read, message.sent, conversation.held_alert, decision.undone, contact.followed, contact.unfollowed, contact.merged, contact.erased, assignment.message_due, notifications.read, agent.preferences_changed, view.changed, view.removed, window.passed, schedule.changed, schedule.removed, schedule.opened, schedule.closed, shift.began, shift.ended, rule.changed, rule.removed, rule.published, rule.paused, rules.ordered, rule.waits, rule.ran, contact.qualified, criteria.changed, form.submitted, conversation.noted, conversation.moved, webhook.due, webhook.answered, rule.notified, offer.made, offer.accepted, offer.declined, offer.timed_out, offer.withdrawn, conversation.escalated, cluster.upgraded, turn.skip_planned, turn.skip_cancelled, access.started, access.stopped, token.changed, token.revoked, token.expired, agent.invited, agent.password_changed, agent.signed_in, agent.signed_out, outgoing.paused, outgoing.resumed, connector.changed, connector.removed, webhook.changed, webhook.removed, webhook.stopped, webhook.missed, conversation.service_level_met, conversation.service_level_breached, routing.baseline, lead.worked, agent.redistributed, conversation.requirement_relaxed, account.changed, account.removed]
           description: The event type, as in `/v1/events`.
         actor:
           type: string
@@ -40628,7 +42177,7 @@ components:
           description: The actor who took it.
         event:
           type: string
-          enum: [term.begun, node.announced, agent.changed, agent.presence_changed, team.changed, inbox.changed, contact.changed, conversation.opened, message.received, conversation.assigned, conversation.unassigned, conversation.requeued, conversation.closed, conversation.reopened, queue.waiting, queue.alert, allowance.due, queue.resumed, members.joined, node.forgotten, group.changed, agent.presence_planned, agent.presence_plan_cancelled, conversation.returned, agent.removed, group.removed, team.removed, agent.released, team.member_removed, rotation.resorted, fallback.due, conversation.tagged, conversation.untagged, turn.refunded, conversation.snoozed, conversation.handed_off, conversation.priority_changed, conversation.transferred, conversation.read, message.sent, conversation.held_alert, decision.undone, contact.followed, contact.unfollowed, contact.merged, contact.erased, assignment.message_due, notifications.read, agent.preferences_changed, view.changed, view.removed, window.passed, schedule.changed, schedule.removed, schedule.opened, schedule.closed, shift.began, shift.ended, rule.changed, rule.removed, rule.published, rule.paused, rules.ordered, rule.waits, rule.ran, contact.qualified, criteria.changed, form.submitted, conversation.noted, conversation.moved, webhook.due, webhook.answered, rule.notified, offer.made, offer.accepted, offer.declined, offer.timed_out, offer.withdrawn, conversation.escalated, cluster.upgraded, turn.skip_planned, turn.skip_cancelled, access.started, access.stopped, token.changed, token.revoked, token.expired, agent.invited, agent.password_changed, agent.signed_in, agent.signed_out, outgoing.paused, outgoing.resumed, connector.changed, connector.removed, webhook.changed, webhook.removed, webhook.stopped, webhook.missed, conversation.service_level_met, conversation.service_level_breached, routing.baseline, lead.worked, agent.redistributed]
+          enum: [term.begun, node.announced, agent.changed, agent.presence_changed, team.changed, inbox.changed, contact.changed, conversation.opened, message.received, conversation.assigned, conversation.unassigned, conversation.requeued, conversation.closed, conversation.reopened, queue.waiting, queue.alert, allowance.due, queue.resumed, members.joined, node.forgotten, group.changed, agent.presence_planned, agent.presence_plan_cancelled, conversation.returned, agent.removed, group.removed, team.removed, agent.released, team.member_removed, rotation.resorted, fallback.due, conversation.tagged, conversation.untagged, turn.refunded, conversation.snoozed, conversation.handed_off, conversation.priority_changed, conversation.transferred, conversation.read, message.sent, conversation.held_alert, decision.undone, contact.followed, contact.unfollowed, contact.merged, contact.erased, assignment.message_due, notifications.read, agent.preferences_changed, view.changed, view.removed, window.passed, schedule.changed, schedule.removed, schedule.opened, schedule.closed, shift.began, shift.ended, rule.changed, rule.removed, rule.published, rule.paused, rules.ordered, rule.waits, rule.ran, contact.qualified, criteria.changed, form.submitted, conversation.noted, conversation.moved, webhook.due, webhook.answered, rule.notified, offer.made, offer.accepted, offer.declined, offer.timed_out, offer.withdrawn, conversation.escalated, cluster.upgraded, turn.skip_planned, turn.skip_cancelled, access.started, access.stopped, token.changed, token.revoked, token.expired, agent.invited, agent.password_changed, agent.signed_in, agent.signed_out, outgoing.paused, outgoing.resumed, connector.changed, connector.removed, webhook.changed, webhook.removed, webhook.stopped, webhook.missed, conversation.service_level_met, conversation.service_level_breached, routing.baseline, lead.worked, agent.redistributed, conversation.requirement_relaxed, account.changed, account.removed]
           description: The event type.
         assignee:
           type: string
@@ -42029,7 +43578,7 @@ components:
           description: The URL that events are sent to. Unless the webhook is disabled, its host must be listed in the nodes' `webhook_hosts` setting. Redirects are not followed.
         types:
           type: array
-          maxItems: 105
+          maxItems: 108
           items:
             type: string
           nullable: true

@@ -250,6 +250,7 @@ func tagNodes() []*yaml.Node {
 		{"inboxes", "The channels that customers write to, and incoming messages."},
 		{"schedules", "Office hours, shifts and holidays."},
 		{"contacts", "Customers and their owners."},
+		{"accounts", "Companies whose contacts share an owner."},
 		{"conversations", "Conversations and leads, and their assignment."},
 		{"decisions", "The history of assignments, with the reason for each."},
 		{"notifications", "Agents' notifications and notification preferences."},

@@ -35,6 +35,8 @@ var vocabulary = map[string][]string{
 	"httpapi.absenceRules.when_away":            wordsOf(fsm.WhenAway.String),
 	"httpapi.agentView.kind":                    wordsOf(fsm.AgentKind.String),
 	"httpapi.assigningView.known_without_owner": wordsOf(fsm.KnownWithoutOwner.String),
+	"httpapi.colleaguesView.by":                 {fsm.ByDomain, fsm.ByField, "both"},
+	"httpapi.contactAccountView.by":             {fsm.ByDomain, fsm.ByField},
 	"httpapi.assigningView.mode":                wordsOf(fsm.Mode.String),
 	"httpapi.assigningView.reassign":            wordsOf(fsm.Reassign.String),
 	"httpapi.assigningView.when_owner_absent":   wordsOf(fsm.WhenOwnerAbsent.String),

@@ -172,7 +172,7 @@ var plurals = map[string]string{
 	"view":  "views",
 	"rule":  "rules",
 	"run":   "runs",
-	"agent": "agents", "team": "teams", "inbox": "inboxes", "contact": "contacts", "conversation": "conversations",
+	"agent": "agents", "team": "teams", "inbox": "inboxes", "contact": "contacts", "account": "accounts", "conversation": "conversations",
 	"group": "groups", "schedule": "schedules", "connector": "connectors",
 }
 

@@ -101,7 +101,7 @@ func viewConversation(v *fsm.State, row fsm.Conversation) conversationView {
 			RepliesTo: viewReplyTarget(v, row), Escalated: viewEscalated(v, row),
 		},
 		conversationContent: conversationContent{
-			Attributes: attributes, Priority: row.Priority, Tags: orEmpty(row.Tags), Requires: viewRequires(row.Requires), Followers: followersOf(v, row.Contact),
+			Attributes: attributes, Priority: row.Priority, Tags: orEmpty(row.Tags), Requires: viewRequires(row.Requires, row.Relaxed), Followers: followersOf(v, row.Contact),
 		},
 		conversationLife: viewLife(row),
 		conversationWait: viewWait(v, &row),

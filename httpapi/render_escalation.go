@@ -44,7 +44,7 @@ type doneEscalationView struct {
 	At   moment  `json:"at"`   // When the step ran.
 	// The result: `done`, `nobody_else` (no other agent was eligible), `at_capacity` (the target
 	// agent was full) or `unnecessary`. With `no_members`, `no_access`, `no_language`,
-	// `no_region` or `no_skill`, no one at the target could ever take the conversation, so it
+	// `no_region`, `no_skill` or `agent_excluded`, no one at the target could ever take the conversation, so it
 	// did not move.
 	Outcome string `json:"outcome"`
 }
@@ -62,7 +62,7 @@ type eventEscalation struct {
 	Step uint8 `json:"step"` // The step's position in the team's list, starting at 1.
 	// The result: `done`, `nobody_else` (no other agent was eligible), `at_capacity` (the target
 	// agent was full) or `unnecessary`. With `no_members`, `no_access`, `no_language`,
-	// `no_region` or `no_skill`, no one at the target could ever take the conversation, so it
+	// `no_region`, `no_skill` or `agent_excluded`, no one at the target could ever take the conversation, so it
 	// did not move.
 	Outcome string `json:"outcome"`
 }

@@ -67,6 +67,9 @@ func (n revisable) routes(example string) []route {
 		a = "an " + name
 	}
 	path, may := "/v1/"+all+"/{id}/revisions", all+".read"
+	if n.noun == fsm.NounAccount {
+		may = "contacts.read" // accounts have no permissions of their own
+	}
 	return []route{
 		{reads, "GET", path, may, nil, lists[revisionView](n.listRevisions), doc{
 			id: "list" + Name + "Revisions", summary: "List the revisions of " + a,

@@ -23,6 +23,7 @@ type ruleFieldView struct {
 	// assignee.
 	OfRequired bool     `json:"of_required"`
 	Operators  []string `json:"operators"` // The supported operators.
+	AnyCase    bool     `json:"any_case"`  // Whether the field is case-sensitive by default and supports `any_case`.
 	Values     []string `json:"values"`    // The possible values. Empty if any value is allowed.
 	Max        *uint64  `json:"max"`       // The maximum of a numeric field; null if there is none.
 	About      string   `json:"about"`     // A one-sentence description.
@@ -36,7 +37,7 @@ func listRuleFields(a *api, c *call) (answer, error) {
 	view := ruleFieldsView{Items: []ruleFieldView{}}
 	for _, f := range fsm.ConditionFields() {
 		shown := ruleFieldView{Name: f.Name, Type: f.Type, Of: orNull(f.Of), OfRequired: f.OfNeed,
-			Operators: f.Operators(), Values: append([]string{}, f.Values...), About: f.Says}
+			Operators: f.Operators(), AnyCase: f.MayIgnoreCase() && !f.Several(), Values: append([]string{}, f.Values...), About: f.Says}
 		if f.Max > 0 {
 			shown.Max = &f.Max
 		}

@@ -43,6 +43,7 @@ var novelties = []novelty{
 	{7, setAServiceLevel},
 	{7, sendThroughChannels},
 	{8, workALead},
+	{8, saveAnAccount},
 }
 
 const tooEarly = `{"code":"upgrade_unfinished"}`
@@ -86,6 +87,22 @@ func sayTheCountry(t *testing.T, hosts []*host, status int) {
 		return
 	}
 	put.want(t, http.StatusCreated, `{"phone_region":"DE"}`)
+}
+
+// saveAnAccount changes the account settings, and saves and deletes an account.
+func saveAnAccount(t *testing.T, hosts []*host, status int) {
+	t.Helper()
+	n := hosts[0]
+	settings := n.do(t, http.MethodPut, "/v1/account-settings", `{"field":"firm"}`)
+	put := n.do(t, http.MethodPut, "/v1/accounts/news", `{"domains":["news.example"]}`)
+	if status != http.StatusOK {
+		settings.want(t, status, tooEarly)
+		put.want(t, status, tooEarly)
+		return
+	}
+	settings.want(t, okOrCreated(settings), `{"field":"firm"}`)
+	put.want(t, http.StatusCreated, `{"id":"news"}`)
+	n.do(t, http.MethodDelete, "/v1/accounts/news", "").want(t, status, `{"id":"news"}`)
 }
 
 // bindPeople lets the limits of the agent news hold for claims, and takes that back: what an

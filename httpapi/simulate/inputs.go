@@ -13,6 +13,7 @@ func openingOf(now *fsm.State, rec fsm.Record, row fsm.Conversation, id fsm.Conv
 	inbox, _ := now.Inboxes.Get(rec.Inbox)
 	open := fsm.OpenConversation{ID: id, Inbox: inbox.ID, Priority: rec.Routing.Priority, Tags: rec.Tags, Attributes: fieldMap(row.Attributes)}
 	if requires := rec.Routing.Requires; !isZero(requires) {
+		requires.Skills = row.Requires.Skills // events omit the steps of relaxation
 		open.Requires = &requires
 	}
 	switch {

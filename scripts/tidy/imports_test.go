@@ -17,15 +17,17 @@ type importRow struct {
 // longest matching directory applies.
 var importTable = map[string]importRow{
 	"rotation":          {},
-	"fsm":               {code: []string{"rotation", "fsm/btree", "fsm/fold", "fsm/peek", "fsm/sentence"}, tests: []string{"fsm/..."}},
+	"fsm":               {code: []string{"rotation", "fsm/btree", "fsm/casefold", "fsm/domains", "fsm/fold", "fsm/peek", "fsm/sentence"}, tests: []string{"fsm/..."}},
 	"fsm/btree":         {},
+	"fsm/casefold":      {},
+	"fsm/domains":       {},
 	"fsm/collation":     {},
 	"fsm/fold":          {},
 	"fsm/peek":          {},
 	"fsm/sentence":      {},
 	"fsm/input":         {code: []string{"fsm"}, tests: []string{"fsm/..."}},
 	"fsm/input/horizon": {code: []string{"fsm", "fsm/input/hours"}},
-	"fsm/query":         {code: []string{"fsm"}, tests: []string{"fsm/...", "rotation"}},
+	"fsm/query":         {code: []string{"fsm", "fsm/casefold"}, tests: []string{"fsm/...", "rotation"}},
 
 	"cluster":           {code: []string{"fsm", "fsm/collation", "cluster/archive", "cluster/storage", "cluster/wire", "cluster/gossip", "cluster/stopwatch"}, tests: []string{"cluster/...", "rotation"}},
 	"cluster/archive":   {code: []string{"fsm"}},
@@ -52,6 +54,7 @@ var importTable = map[string]importRow{
 	"cmd/rondo/verify":      {code: []string{"cmd/rondo/cli", "httpapi/client"}, tests: []string{"..."}},
 	"cmd/rondo/conformance": {code: []string{"cmd/rondo/cli", "cmd/rondo/credentials", "httpapi/client"}},
 
+	"scripts/domains":     {code: []string{"fsm/casefold", "fsm/domains"}},
 	"scripts/chaos/check": {code: []string{"scripts/...", "cmd/rondo/verify"}, tests: []string{"..."}},
 
 	"scripts": {code: []string{"scripts/..."}, tests: []string{"..."}},

@@ -13,9 +13,9 @@ import (
 )
 
 const applyHelp = `Apply configuration from YAML files. Agents, groups, schedules, teams, inboxes,
-contacts, shared views, rules, connectors and webhooks are listed by id, with the
-fields of their PUT request. The cluster-wide settings numbering, criteria,
-regions, retention and history have no id.
+contacts, accounts, shared views, rules, connectors and webhooks are listed by id,
+with the fields of their PUT request. The cluster-wide settings numbering,
+account_settings, criteria, regions, retention and history have no id.
 
   agents:
     ana: {name: Ana, languages: [es], role: supervisor}

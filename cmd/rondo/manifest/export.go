@@ -18,7 +18,7 @@ import (
 )
 
 const exportHelp = `Export the cluster's configuration as a file for rondo apply: agents, groups, teams,
-schedules, inboxes, shared views, rules, qualification criteria, the default phone
+schedules, inboxes, accounts, shared views, rules, qualification criteria, the default phone
 country (numbering), connectors, webhooks and retention. For a published rule, the
 published version is exported, not the draft.
 
@@ -34,7 +34,7 @@ rondo snapshot save. Changes made during the export may or may not be included.`
 
 func exportCommand(defaults []string) *cobra.Command {
 	o := cli.New(defaults)
-	words, match := "agents,groups,teams,schedules,inboxes,numbering,views,rules,criteria,connectors,webhooks,retention,reports", "*"
+	words, match := "agents,groups,teams,schedules,inboxes,numbering,account_settings,accounts,views,rules,criteria,connectors,webhooks,retention,reports", "*"
 	cmd := &cobra.Command{
 		Use: "export", Short: "Export the configuration as a file for rondo apply", Long: exportHelp + "\n\n" + cli.ExitHelp, Args: cobra.NoArgs,
 		Example: "  rondo export > desk.yaml\n  rondo export --nouns teams,inboxes --match 'sales-*'",
@@ -97,7 +97,8 @@ func Export(ctx context.Context, c *client.Client, wanted Wanted, note func(stri
 		if err != nil {
 			return nil, fmt.Errorf("list %s: %w", n.Plural, err)
 		}
-		if (n == noun.Reports || n == noun.Limits) && noun.RevisionOf(views[0]) == 0 && !wanted.Named {
+		unset := (n == noun.Reports || n == noun.Limits || n == noun.AccountSettings) && noun.RevisionOf(views[0]) == 0
+		if !wanted.Named && (unset || n == noun.Account && len(views) == 0) {
 			continue // never changed, and earlier releases would reject the section
 		}
 		if n.Single != "" {

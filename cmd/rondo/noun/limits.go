@@ -38,7 +38,7 @@ func parseCounts(flag string, pairs []string) (any, error) {
 	for _, pair := range pairs {
 		id, n, ok := strings.Cut(pair, "=")
 		if _, err := strconv.ParseUint(n, 10, 32); !ok || err != nil || id == "" {
-			return nil, cli.Usage("--%s is %q: use AGENT=NUMBER, such as ana=3", flag, pair)
+			return nil, cli.Usage("--%s is %q: use ID=NUMBER, such as ana=3", flag, pair)
 		}
 		doc[id] = json.Number(n)
 	}
@@ -48,7 +48,7 @@ func parseCounts(flag string, pairs []string) (any, error) {
 func checkCounts(pointer string, value any, wrong func(at, says string)) {
 	counts, ok := value.(cli.Doc)
 	if !ok {
-		wrong(pointer, "must be an object that maps agent ids to integers")
+		wrong(pointer, "must be an object that maps ids to integers")
 	}
 	for _, id := range Names(counts) {
 		if !whole(counts[id]) {

@@ -39,9 +39,10 @@ const (
 	Weekly              // a schedule's weekly hours; Dated holds its exceptions, Shifts its shifts
 	Dated
 	Shifts
-	Counts // a map from agent id to integer
+	Counts // a map from an id, such as an agent's, to an integer
 
 	Escalations // a team's escalation steps: when, after_seconds, do and its argument
+	Skills      // required skills with levels and steps of relaxation; only for flags
 )
 
 // A Field describes one writable field of a resource.
@@ -115,16 +116,16 @@ func (n *Noun) Writable(view cli.Doc) cli.Doc {
 // rejects some objects that are only partly specified.
 func (n *Noun) Lean(doc cli.Doc) {
 	for _, f := range n.Fields {
-		at, name := doc, strings.TrimPrefix(f.Pointer, "/")
-		parent, below, deep := strings.Cut(name, "/")
-		if deep {
-			at, _ = doc[parent].(cli.Doc)
-			name = below
+		at, holder, parent, name := doc, cli.Doc(nil), "", strings.TrimPrefix(f.Pointer, "/")
+		for strings.Contains(name, "/") {
+			parent, name, _ = strings.Cut(name, "/")
+			holder = at
+			at, _ = holder[parent].(cli.Doc)
 		}
 		if value, said := at[name]; said && value == nil {
 			delete(at, name)
-			if deep && (len(at) == 0 || f.Essential) {
-				delete(doc, parent)
+			if len(at) == 0 || f.Essential {
+				delete(holder, parent)
 			}
 		}
 	}

@@ -23,7 +23,8 @@ func TestTableIsRight(t *testing.T) {
 				t.Errorf("%s: %s (--%s) is there twice", n.Name, f.Pointer, f.Flag)
 			}
 			flags, pointers = append(flags, f.Flag), append(pointers, f.Pointer)
-			if f.Kind == Choice && !slices.Contains(f.Choices, f.Default.(string)) || f.Help == "" {
+			optional := f.Essential && f.Default == nil // without it, its object is absent
+			if f.Kind == Choice && !optional && !slices.Contains(f.Choices, f.Default.(string)) || f.Help == "" {
 				t.Errorf("%s: %s has default %v of %v, help %q", n.Name, f.Pointer, f.Default, f.Choices, f.Help)
 			}
 			if _, ok := Named(f.Of); f.Of != "" && !ok {

@@ -10,7 +10,7 @@ import (
 // number returns a numeric default in its decoded JSON form.
 func number(n string) json.Number { return json.Number(n) }
 
-// Agent, Group, Team, Inbox, Contact and View are configurable resources.
+// Agent, Group, Team, Inbox, Contact, Account and View are configurable resources.
 var (
 	Agent = &Noun{
 		Name: "agent", Plural: "agents",
@@ -25,6 +25,7 @@ var (
 			{Pointer: "/languages", Kind: List, Flag: "languages", Help: "comma-separated languages"},
 			{Pointer: "/regions", Kind: List, Flag: "regions", Help: "comma-separated regions"},
 			{Pointer: "/skills", Kind: List, Flag: "skills", Help: "comma-separated skills"},
+			{Pointer: "/skill_levels", Kind: Counts, Flag: "skill-levels", Help: "levels of those skills from 1 (the default) to 10, such as billing=4,tax=2"},
 			{Pointer: "/fields", Kind: Mapping, Flag: "field", Help: "custom field as NAME=VALUE (repeatable)"},
 		},
 		Columns: agentColumns, Filters: []string{"q"}, Sorts: []string{"id", "-id", "name", "-name"},
@@ -57,6 +58,17 @@ var (
 		Columns: contactColumns, Sorts: byID,
 		Filters: []string{"address", "owner", "follower", "tag", "known", "blocked", "language", "region", "q"},
 	}
+	Account = &Noun{
+		Name: "account", Plural: "accounts",
+		Fields: []Field{
+			{Pointer: "/name", Kind: Text, Flag: "name", Help: "company name, which is also matched against contacts' company field"},
+			{Pointer: "/domains", Kind: List, Flag: "domains", Help: "comma-separated email domains"},
+			{Pointer: "/owner", Kind: Text, Flag: "owner", Help: "agent who owns the account (default: the owner of its first contact)", Of: "agents"},
+			{Pointer: "/tags", Kind: List, Flag: "tags", Help: "comma-separated tags"},
+		},
+		Columns: []Column{Plain("ID", "/id"), Plain("NAME", "/name"), Plain("DOMAINS", "/domains"), Plain("OWNER", "/owner"), Plain("TAGS", "/tags")},
+		Sorts:   byID, Filters: []string{"owner", "q"},
+	}
 	View = &Noun{
 		Name: "view", Plural: "views",
 		Fields: []Field{
@@ -88,16 +100,24 @@ var (
 var ConversationFilters = append(filter.Fields(), "as")
 
 // All lists the nouns in dependency order, which is the order in which a manifest is applied.
-var All = []*Noun{Agent, Group, Team, Schedule, Inbox, Contact, View, Rule, Conversation, Decision, Offer}
+var All = []*Noun{Agent, Group, Team, Schedule, Inbox, Contact, Account, View, Rule, Conversation, Decision, Offer}
 
 // Files lists the nouns that can appear in a manifest, in dependency order.
-var Files = []*Noun{Agent, Group, Schedule, Team, Inbox, Numbering, Contact, View, Rule, Criteria, Connector, Webhook, Regions, Retention, History, Limits, Reports}
+var Files = []*Noun{Agent, Group, Schedule, Team, Inbox, Numbering, Contact, AccountSettings, Account, View, Rule, Criteria, Connector, Webhook, Regions, Retention, History, Limits, Reports}
 
-// Numbering, Criteria, Regions, Retention, History, Limits and Reports are cluster-wide settings.
+// Numbering, AccountSettings, Criteria, Regions, Retention, History, Limits and Reports are cluster-wide settings.
 var (
 	Numbering = &Noun{
 		Name: "numbering", Plural: "numbering", Single: "phone_region",
 		Fields: []Field{{Pointer: "/phone_region", Kind: Text, Help: "default country for phone numbers without a country code"}},
+	}
+	AccountSettings = &Noun{
+		Name: "account_settings", Plural: "account_settings", At: "account-settings", Single: "field",
+		Fields: []Field{
+			{Pointer: "/field", Kind: Text, Flag: "field", Default: "company", Help: "contact field that holds the company's name or id"},
+			{Pointer: "/free_domains", Kind: List, Flag: "free-domains", Help: "comma-separated domains that never form an account, besides the built-in list"},
+			{Pointer: "/business_domains", Kind: List, Flag: "business-domains", Help: "comma-separated domains that form an account despite the built-in list"},
+		},
 	}
 	Criteria = &Noun{
 		Name: "criteria", Plural: "criteria", Single: "qualified",
@@ -202,5 +222,7 @@ var inboxFields = []Field{
 	{Pointer: "/assignment/outside_hours", Kind: Choice, Flag: "outside-hours", Choices: []string{"assign", "team_inbox", "wait"}, Default: "assign", Help: "how to handle conversations outside office hours"},
 	{Pointer: "/assignment/answering_takes", Kind: Bool, Flag: "answering-takes", Default: true, Help: "assign an unassigned conversation to the agent who replies"},
 	{Pointer: "/assignment/reply_goes_to", Kind: Choice, Flag: "reply-goes-to", Choices: []string{"inbox", "writer"}, Default: "inbox", Propose: "writer", Help: "who gets the reply to an outbound conversation"},
+	{Pointer: "/assignment/same_company/by", Kind: Choice, Flag: "same-company", Choices: []string{"domain", "field", "both"}, Essential: true, Help: "send colleagues to their account's owner (--same-company= turns this off); recognise them by"},
+	{Pointer: "/assignment/same_company/except", Kind: List, Flag: "same-company-except", Help: "comma-separated domains that form no account in this inbox"},
 	{Pointer: "/assignment/last_assignee", Kind: Bool, Flag: "last-assignee", Default: false, Help: "prefer the contact's previous assignee"},
 }

@@ -49,6 +49,8 @@ func (f Field) Parse(text string) (any, error) {
 		return parsePairs(f.Flag, words(text))
 	case Counts:
 		return parseCounts(f.Flag, words(text))
+	case Skills:
+		return parseSkills(f.Flag, words(text))
 	case Escalations:
 		return parseEscalations(f.Flag, text)
 	case Chain:

@@ -63,6 +63,7 @@ var betweenShort = map[string]string{
 	"members":  "Add or remove members", "access": "Grant or revoke access",
 	"runs": "Manage rule runs that are waiting", "criteria": "Manage the criteria for qualified contacts",
 	"numbering": "Manage the default country for phone numbers",
+	"settings":  "Manage which contacts form an account",
 	"owner":     "Set or clear the owner", "team": "Remove a conversation from its team",
 }
 

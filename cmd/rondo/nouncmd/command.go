@@ -23,6 +23,7 @@ var groups = []group{
 	{noun.Team, "Manage teams, members and rotations", teamHelp, teamExamples, teamActions, teamCommands},
 	{noun.Inbox, "Manage inboxes, their access and assignment settings", inboxHelp, inboxExamples, inboxActions, inboxCommands},
 	{noun.Contact, "Manage contacts and their owners", contactHelp, contactExamples, contactActions, nil},
+	{noun.Account, "Manage accounts, so that colleagues share an owner", accountHelp, accountExamples, accountActions, nil},
 	{noun.Conversation, "Open, assign, close and inspect conversations", conversationHelp, conversationExamples, conversationActions, conversationCommands},
 	{noun.View, "Manage saved views of conversations", viewHelp, viewExamples, viewActions, viewCommands},
 	{noun.Offer, "List, accept and decline offers", offerHelp, offerExamples, offerActions, nil},

@@ -60,6 +60,7 @@ var contactActions = []action{
 	{use: "untag CONTACT TAG", short: "Remove a tag from a contact", args: []string{"contacts", ""}, call: "DELETE /v1/contacts/{0}/tags/{1}", show: showNow(noun.Contact)},
 	{use: "follow CONTACT AGENT", short: "Notify an agent of a contact's messages", args: []string{"contacts", "agents"}, call: "PUT /v1/contacts/{0}/followers/{1}", show: showNow(noun.Contact)},
 	{use: "unfollow CONTACT AGENT", short: "Stop notifying an agent of a contact's messages", args: []string{"contacts", "agents"}, call: "DELETE /v1/contacts/{0}/followers/{1}", show: showNow(noun.Contact)},
+	{use: "account CONTACT", short: "Show a contact's account and its owner", args: []string{"contacts"}, call: "GET /v1/contacts/{0}/account", show: showThing},
 	{use: "followers CONTACT", short: "List a contact's followers", args: []string{"contacts"}, call: "GET /v1/contacts/{0}/followers", show: showFollowers},
 	{use: "block CONTACT", short: "Block a contact, so that their messages open no conversations", args: []string{"contacts"}, call: "PATCH /v1/contacts/{0}", body: cli.Doc{"blocked": true}, show: showNow(noun.Contact)},
 	{use: "unblock CONTACT", short: "Unblock a contact", args: []string{"contacts"}, call: "PATCH /v1/contacts/{0}", body: cli.Doc{"blocked": false}, show: showNow(noun.Contact)},

@@ -44,6 +44,10 @@ var (
 	fromName    = noun.Field{Pointer: "/from/name", Kind: noun.Text, Flag: "name", Help: "sender's name"}
 	tagsField   = noun.Field{Pointer: "/tags", Kind: noun.List, Flag: "tags", Help: "comma-separated tags"}
 	requires    = noun.Field{Pointer: "/requires", Kind: noun.Mapping, Flag: "requires", Help: "requirement for the agent, such as language=es, region=EU or skill=vip (repeatable)"}
+
+	requiredSkills = noun.Field{Pointer: "/requires/skills", Kind: noun.Skills, Flag: "skills", Help: "required skills, such as tax,billing=4; billing=4/2@1m/0@5m asks for level 2 after a minute and for none after five"}
+	excludedAgents = noun.Field{Pointer: "/requires/not", Kind: noun.List, Flag: "not", Help: "comma-separated agents who must not be assigned automatically", Of: "agents"}
+
 	direction   = noun.Field{Pointer: "/direction", Kind: noun.Choice, Flag: "direction", Choices: []string{"inbound", "outbound"}, Help: "message direction"}
 	sentAt      = noun.Field{Pointer: "/sent_at", Kind: noun.Text, Flag: "sent-at", Help: "time the message was sent (RFC 3339); informational only"}
 	ifAssignee  = noun.Field{Pointer: "/if_assignee", Kind: noun.Text, Flag: "if-assignee", Help: "fail unless this agent is the assignee", Of: "agents"}
@@ -53,7 +57,7 @@ var (
 
 var inboxActions = []action{
 	{use: "delete INBOX", short: "Delete an inbox that has no open conversations", args: []string{"inboxes"}, call: "DELETE /v1/inboxes/{0}", show: showDeleted},
-	{use: "preview INBOX", short: "Show who would get the next conversation and why (dry run)", args: []string{"inboxes"}, call: "POST /v1/inboxes/{0}/preview", fields: []noun.Field{contactFlag, fromAddress, fromName, tagsField, requires}, show: showPreview},
+	{use: "preview INBOX", short: "Show who would get the next conversation and why (dry run)", args: []string{"inboxes"}, call: "POST /v1/inboxes/{0}/preview", fields: []noun.Field{contactFlag, fromAddress, fromName, tagsField, requires, requiredSkills, excludedAgents}, show: showPreview},
 	{under: "access", use: "add INBOX AGENT", short: "Grant an agent access to an inbox", args: []string{"inboxes", "agents"}, call: "PUT /v1/inboxes/{0}/access/{1}", show: showNow(noun.Inbox)},
 	{under: "access", use: "remove INBOX AGENT", short: "Revoke an agent's access to an inbox", args: []string{"inboxes", "agents"}, call: "DELETE /v1/inboxes/{0}/access/{1}", fields: []noun.Field{openField("?conversations")}, show: showNow(noun.Inbox)},
 	{under: "members", use: "add INBOX AGENT", short: "Make an agent eligible for assignment in an inbox", args: []string{"inboxes", "agents"}, call: "PUT /v1/inboxes/{0}/members/{1}", show: showNow(noun.Inbox)},
@@ -64,7 +68,7 @@ var conversationActions = []action{
 	{use: "open", short: "Open a conversation", call: "POST /v1/conversations", fields: []noun.Field{
 		{Pointer: "/inbox", Kind: noun.Text, Flag: "inbox", Help: "inbox to open the conversation in", Of: "inboxes"},
 		{Pointer: "/id", Kind: noun.Text, Flag: "id", Help: "conversation id (default: generated)"},
-		contactFlag, fromAddress, fromName, direction, tagsField, requires,
+		contactFlag, fromAddress, fromName, direction, tagsField, requires, requiredSkills, excludedAgents,
 		{Pointer: "/status", Kind: noun.Choice, Flag: "status", Choices: []string{"open", "pending"}, Help: "initial status; a pending conversation is not assigned until it is handed off"},
 		{Pointer: "/priority", Kind: noun.Number, Flag: "priority", Help: "priority from 0 (default) to 9; higher is assigned first"},
 		{Pointer: "/attributes", Kind: noun.Mapping, Flag: "attribute", Help: "attribute as NAME=VALUE (repeatable)"},
@@ -111,7 +115,7 @@ var messageAction = action{
 		fromAddress, fromName, direction,
 		{Pointer: "/to/address", Kind: noun.Text, Flag: "to", Help: "recipient's address, for an outbound message"},
 		{Pointer: "/to/name", Kind: noun.Text, Flag: "to-name", Help: "recipient's name, for an outbound message"},
-		sentAt, tagsField, requires,
+		sentAt, tagsField, requires, requiredSkills, excludedAgents,
 	}, body: cli.Doc{"direction": "inbound"}, fill: mintMessage, show: showAction, waits: true,
 }
 

@@ -96,10 +96,10 @@ func look(ctx context.Context, o *cli.Options, path string, result any) error {
 func askSuccessor(cmd *cobra.Command, in *bufio.Reader, o *cli.Options, agent string) error {
 	var h holdings
 	known := look(cmd.Context(), o, "/v1/agents/"+url.PathEscape(agent)+"/holdings", &h) == nil
-	if known && h.Contacts+len(h.References) > 0 {
+	if known && h.Contacts+h.Accounts+len(h.References) > 0 {
 		fmt.Fprint(cmd.ErrOrStderr(), cli.Printable(h.text()))
 	}
-	if h.Contacts == 0 || hasSuccessor(cmd) {
+	if h.Contacts+h.Accounts == 0 || hasSuccessor(cmd) {
 		return nil
 	}
 	fmt.Fprint(cmd.ErrOrStderr(), "Who gets the contacts? Enter team:ID, agent:ID, or nothing to decide later: ")

@@ -28,6 +28,7 @@ var (
 type holdings struct {
 	Agent                          string
 	Contacts, Conversations, Leads int
+	Accounts                       int
 	Deleted, Exact, Redistributing bool
 	References                     []struct {
 		Kind, ID string
@@ -55,6 +56,9 @@ func (h holdings) text() string {
 	b.WriteString(" owns ")
 	if !h.Exact {
 		b.WriteString("at least ")
+	}
+	if h.Accounts > 0 {
+		b.WriteString(cli.Count(h.Accounts, "account") + ", ")
 	}
 	fmt.Fprintf(&b, "%s, %s and %s\n", cli.Count(h.Contacts, "contact"), cli.Count(h.Conversations, "conversation"), cli.Count(h.Leads, "lead"))
 	for _, r := range h.References {

@@ -47,6 +47,8 @@ func now(n *noun.Noun, doc cli.Doc) string {
 			open = "open now"
 		}
 		return open + " (" + at("zone") + ")"
+	case noun.Account:
+		return orNone(at("owner"), "owned by the owner of its first contact", "owned by ")
 	case noun.View:
 		return orNone(at("filter"), "all conversations", "")
 	case noun.Webhook:

@@ -102,6 +102,7 @@ func decide(v *Verifier, e *Event, c, was *conversation) {
 		to = v.agent(id)
 		checkLimits(v, e, c, to)
 		checkHeldBack(v, e, c, to)
+		checkDirect(v, e, c, to)
 	}
 	if d.movesRing() && to != nil {
 		arrival := *c

@@ -91,12 +91,10 @@ func (v *Verifier) standing(m *member, c *conversation) (s standing) {
 }
 
 func judgeDemands(v *Verifier, s *standing, a *agent, c *conversation) {
-	if need := c.requires; a.config == nil {
-		s.unknown |= notOnboarded | when(need != Requirement{}, requirement)
+	if a.config == nil {
+		s.unknown |= notOnboarded | when(c.requires.text() != "", requirement)
 	} else {
-		lacks := func(has []string, value string) bool { return value != "" && !slices.Contains(has, value) }
-		s.must |= when(!a.config.Onboarded, notOnboarded) |
-			when(lacks(a.config.Languages, need.Language) || lacks(a.config.Regions, need.Region) || lacks(a.config.Skills, need.Skill), requirement)
+		s.must |= when(!a.config.Onboarded, notOnboarded) | when(!c.requires.metBy(a), requirement)
 	}
 	in, known := servingInbox(v, c)
 	if s.unknown |= when(!known, noAccess); in == nil {
@@ -133,10 +131,8 @@ func (v *Verifier) restriction(c *conversation) (text string, known bool) {
 	if in != nil && len(in.Access)+len(in.Members) > 0 {
 		parts = append(parts, "inbox="+in.id)
 	}
-	for _, need := range [][2]string{{"language=", c.requires.Language}, {"region=", c.requires.Region}, {"skill=", c.requires.Skill}} {
-		if need[1] != "" {
-			parts = append(parts, need[0]+need[1])
-		}
+	if needs := c.requires.text(); needs != "" {
+		parts = append(parts, needs)
 	}
 	return strings.Join(parts, ";"), known
 }

@@ -41,13 +41,6 @@ type Data struct {
 	Baseline      *Baseline      `json:"baseline"`
 }
 
-// A Requirement is what the assignee of a conversation must have.
-type Requirement struct {
-	Language string `json:"language"`
-	Region   string `json:"region"`
-	Skill    string `json:"skill"`
-}
-
 // Routing is the state of a conversation after an event.
 type Routing struct {
 	Status     string   `json:"status"`
@@ -165,6 +158,8 @@ type AgentConfig struct {
 	Regions   []string `json:"regions"`
 	Skills    []string `json:"skills"`
 	Limits    Capacity `json:"limits"`
+
+	SkillLevels map[string]int `json:"skill_levels"`
 }
 
 // An InboxConfig is an inbox's lists and capacity.

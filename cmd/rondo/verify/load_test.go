@@ -19,6 +19,7 @@ type load struct {
 	rarity   int  // a feature is switched on in one of this many configurations
 	sales    bool // leads, owners and deputies dominate; see salesCommands
 	timed    bool // agents often come back at the same instant; see comebackCommands
+	accounts bool // accounts, skill levels and exclusions; see load_accounts_test.go
 	opened   int
 	lastTeam fsm.Command                // repeated, as `rondo apply` does
 	blocked  map[fsm.ContactHandle]bool // as audit last saw them
@@ -38,6 +39,7 @@ func newLoad(t testing.TB, seed uint64) *load { return newLoadAt(t, seed, fsm.Se
 
 func newLoadAt(t testing.TB, seed uint64, level uint32) *load {
 	l := &load{cluster: newCluster(t, level), timed: seed%8 == 3, Rand: rand.New(rand.NewPCG(seed, 0)), blocked: map[fsm.ContactHandle]bool{}, sales: seed%8 == 7 || seed%8 == 5, rarity: 2 + int(seed%4)}
+	l.accounts = level >= 8 && (seed%8 == 1 || seed%8 == 4 || seed%16 == 7)
 	for i := range loadAgents {
 		l.must(l.putAgent(fsm.AgentID(fmt.Sprint("a", i))), fsm.PutPresence{Agent: fsm.AgentID(fmt.Sprint("a", i)), Status: "available"})
 	}
@@ -117,7 +119,7 @@ func (l *load) some(values ...string) []string {
 }
 
 func (l *load) requirement() *fsm.Requirement {
-	return &fsm.Requirement{Language: oneOf(l, "", "de", "en", "fr"), Region: oneOf(l, "", "n", "s", "e", "w"), Skill: seldom(l, "tax")}
+	return l.withSkills(&fsm.Requirement{Language: oneOf(l, "", "de", "en", "fr"), Region: oneOf(l, "", "n", "s", "e", "w"), Skill: seldom(l, "tax")})
 }
 
 func (l *load) putAgent(id fsm.AgentID) fsm.Command {
@@ -127,7 +129,7 @@ func (l *load) putAgent(id fsm.AgentID) fsm.Command {
 	if l.IntN(2) == 0 {
 		a.Limits = &fsm.LimitSettings{Open: l.upTo(4)}
 	}
-	return a
+	return l.withLevels(a)
 }
 
 func (l *load) putTeam(id fsm.TeamID) fsm.Command {
@@ -180,7 +182,7 @@ func (l *load) putInbox(id fsm.InboxID) fsm.Command {
 	case 1:
 		in.Assignment.Mode, in.Assignment.Agent, in.Access, in.Members = "default_assignee", l.agent(), nil, nil
 	}
-	return in
+	return l.withAccounts(in)
 }
 
 func (l *load) putRule() {
@@ -207,7 +209,13 @@ func (l *load) run(n int) *load {
 		if l.timed && l.IntN(20) == 0 {
 			commands = append(commands, l.comebackCommands()...)
 		}
+		if l.accounts && l.IntN(3) == 0 {
+			commands = append(commands, l.accountCommands()...)
+		}
 		l.apply(commands...)
+		if l.broken == "" && l.accounts {
+			l.broken = l.auditAccount()
+		}
 		if l.broken == "" {
 			l.broken = l.audit()
 		}

@@ -9,7 +9,7 @@ import (
 // A lineKey identifies the queued conversations of a team that the same agents can take.
 type lineKey struct {
 	inbox, replyInbox string
-	requires          Requirement
+	requires          string
 	override          Override
 	only              *conversation // one that some agents have declined has a line of its own
 }
@@ -41,7 +41,7 @@ func (c *conversation) compare(other *conversation) int {
 }
 
 func enqueue(v *Verifier, c *conversation) {
-	c.queue, c.line = v.team(c.team), lineKey{c.inbox, c.ReplyInbox, c.requires, c.Override, nil}
+	c.queue, c.line = v.team(c.team), lineKey{c.inbox, c.ReplyInbox, c.requires.text(), c.Override, nil}
 	if len(c.asked) > 0 {
 		c.line.only = c
 	}
@@ -133,7 +133,7 @@ func takesLastSlot(c *conversation, a *agent) bool {
 }
 
 // directKinds are the decisions that pick an agent automatically, but not from a queue.
-var directKinds = []string{"escalation", "fallback", "deputy", "writer", "last_assignee", "default_assignee", "owner"}
+var directKinds = []string{"escalation", "fallback", "deputy", "writer", "last_assignee", "default_assignee", "owner", "account_owner"}
 
 // checkHeldBack checks that such a decision does not take an agent's last slot from a conversation of
 // higher priority that only the drain limit delays.

@@ -41,6 +41,7 @@ var moments = map[string]func(story) string{
 	"conversation.priority_changed": func(s story) string {
 		return fmt.Sprintf("Priority set to %d%s.", s.rec.Priority, by(s))
 	},
+	"conversation.requirement_relaxed": relaxed,
 	"conversation.snoozed": func(s story) string {
 		if s.rec.UntilMs == 0 {
 			return "Snoozed" + by(s) + " until the customer replies."

@@ -104,7 +104,7 @@ func asked(s story) string {
 
 // queued is the set of causes that put a conversation in a queue.
 var queued = map[fsm.Cause]bool{fsm.NoOneAvailable: true, fsm.NoMembers: true, fsm.QueueAhead: true, fsm.CauseDeclined: true,
-	fsm.CauseNoAccess: true, fsm.CauseNoLanguage: true, fsm.CauseNoRegion: true, fsm.CauseNoSkill: true}
+	fsm.CauseNoAccess: true, fsm.CauseNoLanguage: true, fsm.CauseNoRegion: true, fsm.CauseNoSkill: true, fsm.CauseAgentExcluded: true}
 
 func orderOf(s story) string {
 	word := s.team.Rotation.Order.String()

@@ -29,6 +29,7 @@ var kinds = map[string]kindText{
 	"least_open": {text: "{Step} {Team} assigns to the agent with the fewest open conversations and breaks ties by round robin " +
 		"{order}{ring}. {Only} {Last} {Passed} {Chosen} and was assigned, using a turn."},
 	"owner":            {say: owning},
+	"account_owner":    {text: "It was assigned to {assignee}, the owner of the contact's account. No turn was used."},
 	"writer":           {text: "The reply was assigned to {assignee}, who started the conversation. No turn was used."},
 	"last_assignee":    {text: "It was assigned to {assignee}, who last handled {lastHad}. No turn was used."},
 	"default_assignee": {text: "It was assigned to {assignee}, the default assignee of {inbox}. No turn was used."},

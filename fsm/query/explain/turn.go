@@ -2,6 +2,7 @@ package explain
 
 import (
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/rondohq/rondo/fsm"
@@ -19,26 +20,60 @@ func demands(s story) (list []demand) {
 
 type demand struct{ name, value string }
 
-// demandText describes agents who meet a requirement and agents who do not.
-type demandText struct {
-	met, unmet string // followed by the required value
-	has        func(fsm.Agent) []string
+// texts returns how agents who meet the demand are described, and one who does not. ok is false if
+// the demand is not about the agent's attributes.
+func (d demand) texts(s story) (met, unmet string, requires fsm.Requirement, ok bool) {
+	switch d.name {
+	case "language":
+		return "speak " + d.value, "does not speak " + d.value, fsm.Requirement{Language: d.value}, true
+	case "region":
+		return "work in " + d.value, "does not work in " + d.value, fsm.Requirement{Region: d.value}, true
+	case "skill":
+		skill, level, _ := strings.Cut(d.value, ">=")
+		n, _ := strconv.ParseUint(level, 10, 8) // 0 without a level
+		need := fsm.SkillNeed{Skill: skill, Level: uint8(n)}
+		return "have skill " + skillText(need), "does not have skill " + skillText(need), fsm.Requirement{Skills: []fsm.SkillNeed{need}}, true
+	case "not":
+		name := d.value
+		if row, there := s.state.Agents.ByID(fsm.AgentID(d.value)); there {
+			name = agent(s.state, row.Handle)
+		}
+		return "are not " + name, "excluded from this conversation", fsm.Requirement{Not: []fsm.AgentID{fsm.AgentID(d.value)}}, true
+	default:
+		return "", "", requires, false
+	}
 }
 
-var demandTexts = map[string]demandText{
-	"language": {"speak ", "does not speak ", func(a fsm.Agent) []string { return a.Languages }},
-	"region":   {"work in ", "does not work in ", func(a fsm.Agent) []string { return a.Regions }},
-	"skill":    {"have skill ", "does not have skill ", func(a fsm.Agent) []string { return a.Skills }},
+func skillText(need fsm.SkillNeed) string {
+	if need.Level <= 1 {
+		return need.Skill
+	}
+	return need.Skill + " at level " + strconv.Itoa(int(need.Level)) + " or higher"
+}
+
+// relaxed is the timeline entry for a step of relaxation.
+func relaxed(s story) string {
+	var skills []string
+	if skill := s.rec.Routing.Requires.Skill; skill != "" {
+		skills = append(skills, skill)
+	}
+	for _, need := range s.rec.Routing.Requires.Skills {
+		skills = append(skills, skillText(need))
+	}
+	if len(skills) == 0 {
+		return "Requirement relaxed after waiting: no skill is required any more."
+	}
+	return "Requirement relaxed after waiting: it now requires " + list(skills) + "."
 }
 
 // onlyThose describes the conversation's requirements.
 func onlyThose(s story) string {
 	var parts []string
 	for _, d := range demands(s) {
-		said, known := demandTexts[d.name]
+		met, _, _, known := d.texts(s)
 		switch inbox, there := s.state.Inboxes.ByID(fsm.InboxID(d.value)); {
 		case known:
-			parts = append(parts, said.met+d.value)
+			parts = append(parts, met)
 		case d.name == "inbox" && there:
 			parts = append(parts, "may be assigned in inbox "+isolate(inbox.Name))
 		default:
@@ -55,8 +90,8 @@ func onlyThose(s story) string {
 func unmet(s story, agent fsm.Agent) string {
 	var parts []string
 	for _, d := range demands(s) {
-		if said, known := demandTexts[d.name]; known && !slices.Contains(said.has(agent), d.value) {
-			parts = append(parts, said.unmet+d.value)
+		if _, lacks, requires, known := d.texts(s); known && !requires.MetBy(agent) {
+			parts = append(parts, lacks)
 		}
 	}
 	return list(parts)

@@ -9,8 +9,7 @@ import (
 	"github.com/rondohq/rondo/fsm"
 )
 
-// Implication and contradiction between conditions. Both return true only when it is certain,
-// whether or not an operator ignores case.
+// Implication and contradiction between conditions. Both return true only when it is certain.
 
 // maxSteps bounds the work for one query. Beyond it, the result is false.
 const maxSteps = 10_000
@@ -91,7 +90,8 @@ func isOneOf(op string) bool { return op == fsm.OpIs || op == fsm.OpIn }
 // presupposes reports whether a comparison can be true only if the field is set.
 func presupposes(c *fsm.Condition) bool {
 	switch c.Op {
-	case fsm.OpSet, fsm.OpStartsWith, fsm.OpContains, fsm.OpHas, fsm.OpHasAny, fsm.OpHasAll, fsm.OpAtLeast, fsm.OpMoreThan, fsm.OpAtMost, fsm.OpLessThan:
+	case fsm.OpSet, fsm.OpStartsWith, fsm.OpContains, fsm.OpHas, fsm.OpHasAny, fsm.OpHasAll, fsm.OpAtLeast, fsm.OpMoreThan, fsm.OpAtMost, fsm.OpLessThan,
+		fsm.OpEndsWith, fsm.OpBefore, fsm.OpAfter, fsm.OpOnOrBefore, fsm.OpOnOrAfter:
 		return true
 	default:
 		return isOneOf(c.Op) && len(values(c)) > 0
@@ -119,6 +119,9 @@ func leafImplies(b, a *fsm.Condition) bool {
 	a, b = plain(a), plain(b)
 	if !sameField(b, a) {
 		return false
+	}
+	if evaluated(a) || evaluated(b) {
+		return evaluatedImplies(b, a)
 	}
 	vb, va := values(b), values(a)
 	if a.Op == b.Op && slices.Equal(va, vb) {
@@ -172,6 +175,9 @@ func leafContradict(x, y *fsm.Condition) bool {
 	x, y = plain(x), plain(y)
 	if !sameField(x, y) {
 		return onlyOneOf(x, y)
+	}
+	if evaluated(x) || evaluated(y) {
+		return evaluatedContradict(x, y)
 	}
 	vx, vy := values(x), values(y)
 	in := func(v string) bool { return slices.Contains(vy, v) }

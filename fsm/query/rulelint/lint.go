@@ -76,7 +76,7 @@ func Rule(s *fsm.State, id fsm.RuleID, body fsm.RuleBody, world World) []Finding
 		j.handle, j.place = row.Handle, row.Place
 	}
 	for _, ask := range []func(*judge){
-		references, zones, targets, agents, fallbackCycles, ruleCycles, flow, conditions, order, snoozes, rounds, webhooks, messages, owned, cover,
+		references, zones, targets, agents, fallbackCycles, ruleCycles, flow, conditions, freeMail, order, snoozes, rounds, webhooks, messages, owned, cover,
 	} {
 		ask(j)
 	}

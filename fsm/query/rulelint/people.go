@@ -187,7 +187,7 @@ func (j people) mayTake(at place, step fsm.AssignStep, inbox fsm.Inbox, handle f
 // attributes whose value is known there.
 func requiredAt(at place, step fsm.AssignStep) (r fsm.Requirement) {
 	if step.Requires != nil {
-		r = *step.Requires
+		r = step.Requires.Loosest()
 	}
 	if value, ok := at.givenValue(fieldLanguage); ok && r.Language == "" && slices.Contains(step.Match, "language") {
 		r.Language = value
@@ -208,6 +208,12 @@ func (j people) wants(at place, step fsm.AssignStep, inbox fsm.Inbox) string {
 		} else if slices.Contains(step.Match, part.name) {
 			parts = append(parts, "a "+part.name)
 		}
+	}
+	for _, need := range r.Skills {
+		parts = append(parts, fmt.Sprintf("skill %s at level %d", need.Skill, need.Level))
+	}
+	if len(r.Not) > 0 {
+		parts = append(parts, "an id that requires.not does not exclude")
 	}
 	says := ""
 	if len(parts) > 0 {

@@ -141,7 +141,7 @@ func triggerFacts(t fsm.Trigger) (list []fsm.Condition) {
 // givenValue returns the value that field is known to have at this step.
 func (at place) givenValue(field string) (string, bool) {
 	for _, c := range at.given {
-		if c.Field == field && c.Op == fsm.OpIs {
+		if c.Field == field && c.Op == fsm.OpIs && !c.AnyCase {
 			return c.Value, true
 		}
 	}

@@ -49,6 +49,7 @@ const screens = [
   "conversations?team=sales&select=all",
   "contacts",
   "contacts?show=duplicates",
+  "contacts?show=accounts",
   `contacts/${contact}`,
   "person/chris",
   "nowhere",

@@ -18,7 +18,7 @@ const (
 )
 
 // queued lists the reasons for which a conversation waits in a team's queue.
-var queued = []string{"no_one_available", "no_members", "no_access", "no_language", "no_region", "no_skill", "queue_ahead"}
+var queued = []string{"no_one_available", "no_members", "no_access", "no_language", "no_region", "no_skill", "agent_excluded", "queue_ahead"}
 
 type say func(format string, args ...any)
 

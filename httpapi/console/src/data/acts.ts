@@ -15,7 +15,7 @@ interface After<N extends CallName> {
 }
 
 /** Operations on these resources emit an event for every change, so a write without an event changed nothing. */
-const evented = /^\w+ \/v1\/(agents|contacts|conversations|decisions|groups|inboxes|offers|rules|schedules|teams|views)\//;
+const evented = /^\w+ \/v1\/(accounts|agents|contacts|conversations|decisions|groups|inboxes|offers|rules|schedules|teams|views)\//;
 const unevented = /\/(sessions|invite|identity|calendar|heartbeat|qualify|read)$/;
 
 /**

@@ -5,6 +5,8 @@ import { act } from "../data/acts";
 import { api, may } from "../data/api";
 import { contactName } from "../data/contacts";
 import { nameOf } from "../data/directory";
+import { useLive } from "../data/live";
+import { atWith } from "../shell/route";
 import { fill, t } from "../texts";
 import { AddValue, Chips } from "./Chips";
 import "./details.css";
@@ -57,6 +59,7 @@ export function ContactDetails({ contact }: { contact: Contact }) {
           </Chips>
         </Detail>
         <Detail name={words.owner}>{edits ? <Owner contact={contact} /> : <bdi>{nameOf(contact.owner) || words.noOwner}</bdi>}</Detail>
+        <AccountOf contact={contact} />
         <Detail name={words.tags}>
           <Chips values={tags} remove={edits ? untag : undefined}>
             <AddValue name={words.addContactTag} add={(tag) => act("PUT /v1/contacts/{id}/tags/{tag}", { path: { id, tag } })} />
@@ -87,6 +90,23 @@ export function ContactDetails({ contact }: { contact: Contact }) {
       </dl>
       {edits && <AddField contact={contact} />}
     </>
+  );
+}
+
+/** The contact's account and its owner, if the contact belongs to one. */
+function AccountOf({ contact: { id, revision } }: { contact: Contact }) {
+  const found = useLive(
+    `account of ${id} ${revision}`,
+    async (fresh) => (await api.call("GET /v1/contacts/{id}/account", { path: { id }, query: fresh })).data,
+    (event) => event.type.startsWith("account.") || event.type === "agent.removed",
+  ).value;
+  if (!found?.account) return null;
+  const name = <bdi>{found.name ?? found.account}</bdi>;
+  return (
+    <Detail name={t.accounts.one}>
+      {found.saved ? <a href={atWith("contacts", { account: found.account })}>{name}</a> : name}
+      {found.owner && <span class="small dim">{fill(t.accounts.ownedBy, { agent: nameOf(found.owner) })}</span>}
+    </Detail>
   );
 }
 

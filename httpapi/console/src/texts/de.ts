@@ -1,5 +1,6 @@
 import type { Event } from "../../client/rondo";
 import type { Texts } from ".";
+import { accounts } from "./accounts.de";
 import { cluster } from "./cluster.de";
 import { clusterLimits } from "./clusterLimits.de";
 import { connections } from "./connections.de";
@@ -142,6 +143,7 @@ export const de: Texts = {
     no_access: "„Mitglieder verwalten“ oder „Zugriff auf das Postfach“ schließt alle Agenten in {team} aus",
     no_language: "kein Agent in {team} spricht die erforderliche Sprache",
     no_region: "kein Agent in {team} betreut die erforderliche Region",
+    agent_excluded: "die Konversation schließt alle infrage kommenden Agenten aus",
     no_skill: "kein Agent in {team} hat den erforderlichen Skill",
   },
 
@@ -155,6 +157,7 @@ export const de: Texts = {
       rotation: "reguläre Rotation",
       least_open: "wenigste offene Konversationen",
       owner: "Kundenbetreuer, außer der Reihe",
+      account_owner: "Firmenbetreuer, außer der Reihe",
       last_assignee: "letzter Bearbeiter, außer der Reihe",
       default_assignee: "Standardbearbeiter des Postfachs",
       rule: "per Regel, außer der Reihe",
@@ -730,6 +733,7 @@ export const de: Texts = {
   },
 
   rules,
+  accounts,
   sla,
   clusterLimits,
   leads,

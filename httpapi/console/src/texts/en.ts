@@ -16,6 +16,7 @@ import type {
   ShiftInput,
   Team,
 } from "../../client/rondo";
+import { accounts } from "./accounts.en";
 import { cluster } from "./cluster.en";
 import { clusterLimits } from "./clusterLimits.en";
 import { connections } from "./connections.en";
@@ -161,6 +162,7 @@ export const en = {
     no_access: "Manage Members or Inbox access excludes every agent in {team}",
     no_language: "no agent in {team} speaks the required language",
     no_region: "no agent in {team} covers the required region",
+    agent_excluded: "the conversation excludes every agent who could take it",
     no_skill: "no agent in {team} has the required skill",
   } satisfies Record<NonNullable<Decision["reason"]>, string> as Labels,
 
@@ -175,6 +177,7 @@ export const en = {
       rotation: "next in rotation",
       least_open: "fewest open conversations",
       owner: "customer’s owner, no turn used",
+      account_owner: "account owner, no turn used",
       last_assignee: "previous assignee, no turn used",
       default_assignee: "default assignee of the inbox",
       rule: "assigned by a rule, no turn used",
@@ -751,6 +754,7 @@ export const en = {
   },
 
   rules,
+  accounts,
   sla,
   clusterLimits,
   leads,

@@ -12,6 +12,8 @@ import { Menu } from "../../parts/Menu";
 import { SearchField } from "../../parts/SearchField";
 import { at, atWith, type Params, params } from "../../shell/route";
 import { t } from "../../texts";
+import { AccountPage } from "./AccountPage";
+import { Accounts } from "./Accounts";
 import { ContactPage } from "./ContactPage";
 import "./contacts.css";
 import { Duplicates } from "./Duplicates";
@@ -20,7 +22,10 @@ import { Duplicates } from "./Duplicates";
 export function Contacts({ rest: [id] }: { rest: string[] }) {
   if (id) return <ContactPage key={id} id={id} />;
   const words = t.contacts;
-  const duplicates = params.value.show === "duplicates";
+  const { show, account } = params.value;
+  if (account) return <AccountPage key={account} id={account} />;
+  const duplicates = show === "duplicates";
+  const accounts = show === "accounts";
   return (
     <div class="list-screen">
       <header class="head">
@@ -32,14 +37,17 @@ export function Contacts({ rest: [id] }: { rest: string[] }) {
         )}
       </header>
       <nav class="tabs" aria-label={t.inbox.lists}>
-        <a href={at("contacts")} aria-current={duplicates ? undefined : "page"}>
+        <a href={at("contacts")} aria-current={duplicates || accounts ? undefined : "page"}>
           {words.all}
+        </a>
+        <a href={atWith("contacts", { show: "accounts" })} aria-current={accounts ? "page" : undefined}>
+          {t.accounts.title}
         </a>
         <a href={atWith("contacts", { show: "duplicates" })} aria-current={duplicates ? "page" : undefined}>
           {words.duplicates}
         </a>
       </nav>
-      {duplicates ? <Duplicates /> : <List />}
+      {duplicates ? <Duplicates /> : accounts ? <Accounts /> : <List />}
     </div>
   );
 }

@@ -11,6 +11,7 @@ import { SaveBar } from "../../parts/SaveBar";
 import { ServiceLevelFields, targetText } from "../../parts/ServiceLevel";
 import { NumberField, Select, Setting, SettingButton, Switch } from "../../parts/settings";
 import { Title } from "../../parts/Title";
+import { faultIn, WordsField } from "../../parts/WordsField";
 import { at } from "../../shell/route";
 import { screenAt } from "../../shell/screens";
 import { fill, t } from "../../texts";
@@ -61,7 +62,12 @@ export function InboxSettings({ inbox }: { inbox: Inbox }) {
               />
             </p>
           )}
-          <SaveBar draft={draft} names={t.inboxes.fields} lacks={lackOf(draft.form)} words={wordsOf} />
+          <SaveBar
+            draft={draft}
+            names={{ ...t.inboxes.fields, same_company: t.accounts.sameCompany }}
+            lacks={lackOf(draft.form)}
+            words={wordsOf}
+          />
         </fieldset>
         <IfSomebodyWrote inbox={inbox} unsaved={draft.changed.length > 0} />
       </div>
@@ -77,6 +83,7 @@ function lackOf({ mode, team, agent }: InboxForm): string {
 function wordsOf(field: keyof InboxForm, value: unknown): string {
   if (typeof value === "boolean") return value ? t.setup.on : t.setup.off;
   if (field === "service_level") return targetText(value as InboxForm["service_level"]);
+  if (field === "same_company") return t.accounts.by[(value as InboxForm["same_company"])?.by ?? ""];
   if (field === "team") return teamName(value as string);
   if (field === "agent" || field === "bot") return nameOf(value as string) || t.setup.nobody;
   if (field === "mode") return t.inboxes.modes[value as InboxForm["mode"]].name;
@@ -147,6 +154,7 @@ function Rules({ draft }: Part) {
       <Setting name={fields.last_assignee}>
         <Switch on={form.last_assignee} turn={(last_assignee) => set({ last_assignee })} />
       </Setting>
+      <SameCompany draft={draft} />
       {(schedules.length > 0 || screenAt("schedules")) && (
         <Setting
           name={fields.hours}
@@ -168,6 +176,27 @@ function Rules({ draft }: Part) {
         </Setting>
       )}
     </section>
+  );
+}
+
+function SameCompany({ draft: { form, set, faults } }: Part) {
+  const words = t.accounts;
+  const how = form.same_company;
+  return (
+    <>
+      <Setting name={words.sameCompany} hint={how && form.set_owner === "never" && words.sameCompanyHint}>
+        <Select
+          value={how?.by ?? ""}
+          options={words.by}
+          choose={(by) => set({ same_company: by ? { by, except: how?.except ?? [] } : null })}
+        />
+      </Setting>
+      {how && how.by !== "field" && (
+        <Setting name={words.except} fault={faultIn(faults, "/assignment/same_company")}>
+          <WordsField words={how.except} set={(except) => set({ same_company: { ...how, except } })} />
+        </Setting>
+      )}
+    </>
   );
 }
 

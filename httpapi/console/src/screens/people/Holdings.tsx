@@ -52,11 +52,16 @@ function Successor({ leaver, value, choose, none }: SuccessorProps) {
 }
 
 /** What an agent owns, with links to the lists, and the settings that refer to the agent. */
-function Summary({ holdings: { agent, contacts, conversations, leads, exact, references, redistributing } }: { holdings: Holdings }) {
+function Summary({
+  holdings: { agent, contacts, accounts, conversations, leads, exact, references, redistributing },
+}: {
+  holdings: Holdings;
+}) {
   const words = t.leads.holdings;
   const assigned = (kind: string) => conversationsAt({ assignee: agent, kind, status: "open,pending,snoozed" });
   const counts: [string, number, string][] = [
     [words.contacts, contacts, atWith("contacts", { owner: agent })],
+    [t.accounts.title, accounts, atWith("contacts", { show: "accounts", owner: agent })],
     [words.conversations, conversations, assigned("conversation")],
     [words.leads, leads, assigned("lead")],
   ];
@@ -86,7 +91,7 @@ function Summary({ holdings: { agent, contacts, conversations, leads, exact, ref
 /** An agent's holdings and the form that passes them on. It also serves deleted agents. */
 export function Ownership({ holdings }: { holdings: Holdings }) {
   const [choice, setChoice] = useState("");
-  const { agent: id, contacts, conversations, leads } = holdings;
+  const { agent: id, contacts, accounts, conversations, leads } = holdings;
   const words = t.leads.holdings;
   const done = fill(words.started, { agent: nameOf(id) });
   const redistribute = () => void act("POST /v1/agents/{id}/redistribute", { path: { id }, body: destinationOf(choice) }, { done });
@@ -95,7 +100,7 @@ export function Ownership({ holdings }: { holdings: Holdings }) {
       <h2>{words.title}</h2>
       {holdings.deleted && <p>{words.deleted}</p>}
       <Summary holdings={holdings} />
-      {may("agents.write") && contacts + conversations + leads > 0 && (
+      {may("agents.write") && contacts + accounts + conversations + leads > 0 && (
         <>
           <Successor leaver={id} value={choice} choose={setChoice} none={words.choose} />
           <p>
@@ -120,10 +125,12 @@ export function DeleteAgent({ agent: { id, name }, holdings }: { agent: Agent; h
       given={{ path: { id }, query: destinationOf(choice), body: {} }}
       done={fill(t.setup.removed, { name })}
       subject={`agents/${id}`}
-      then={holdings?.contacts && !choice ? at("people", id) : at("people")}
+      then={(holdings?.contacts || holdings?.accounts) && !choice ? at("people", id) : at("people")}
     >
       {holdings && <Summary holdings={holdings} />}
-      {!!holdings?.contacts && <Successor leaver={id} value={choice} choose={setChoice} none={t.leads.holdings.later} />}
+      {!!(holdings?.contacts || holdings?.accounts) && (
+        <Successor leaver={id} value={choice} choose={setChoice} none={t.leads.holdings.later} />
+      )}
     </Remove>
   );
 }

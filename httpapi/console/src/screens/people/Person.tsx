@@ -14,6 +14,7 @@ import { Status } from "../../parts/Face";
 import { SaveBar } from "../../parts/SaveBar";
 import { Named, NumberField, Select, Setting, Switch } from "../../parts/settings";
 import { Title } from "../../parts/Title";
+import { faultIn, WordsField } from "../../parts/WordsField";
 import { at } from "../../shell/route";
 import { screenAt } from "../../shell/screens";
 import { fill, t } from "../../texts";
@@ -22,8 +23,8 @@ import { DeleteAgent, Ownership, useHoldings } from "./Holdings";
 import { NotificationPreferences } from "./NotificationPreferences";
 import { languageName, Presence } from "./People";
 
-function formOf({ name, email, role, onboarded, languages, skills, regions, limits }: Agent) {
-  return { name, email, role, onboarded, languages, skills, regions, open: limits.open };
+function formOf({ name, email, role, onboarded, languages, skills, skill_levels, regions, limits }: Agent) {
+  return { name, email, role, onboarded, languages, skills, skill_levels, regions, open: limits.open };
 }
 
 type PersonForm = ReturnType<typeof formOf>;
@@ -38,7 +39,17 @@ export function Person({ agent }: { agent: Agent }) {
     read: async () => (await api.call("GET /v1/agents/{id}", { path })).data,
     change: (form, changed) => {
       const own = changed.filter((key) => key !== "open").map((key) => [key, form[key]]);
-      const body = { ...Object.fromEntries(own), ...(changed.includes("open") && { limits: { open: form.open } }) };
+      // A merge patch keeps the levels that it does not name, so those of removed skills are cleared.
+      const levels = Object.keys({ ...agent.skill_levels, ...form.skill_levels }).map((skill) => [
+        skill,
+        form.skills.includes(skill) ? form.skill_levels[skill] : null,
+      ]);
+      const relevels = levels.length > 0 && changed.some((key) => key === "skills" || key === "skill_levels");
+      const body = {
+        ...Object.fromEntries(own),
+        ...(relevels && { skill_levels: Object.fromEntries(levels) }),
+        ...(changed.includes("open") && { limits: { open: form.open } }),
+      };
       return change("PATCH /v1/agents/{id}", { path, body });
     },
   });
@@ -54,7 +65,7 @@ export function Person({ agent }: { agent: Agent }) {
           <fieldset disabled={!administers()}>
             <Fields form={draft.form} set={draft.set} faults={draft.faults} />
             {administers() && <Ends agent={agent} />}
-            <SaveBar draft={draft} names={t.people.fields} words={inWords} />
+            <SaveBar draft={draft} names={{ ...t.people.fields, skill_levels: t.accounts.levels }} words={inWords} />
           </fieldset>
           {(supervises() || agent.id === me()) && <NotificationPreferences agent={agent} />}
         </div>
@@ -66,6 +77,10 @@ export function Person({ agent }: { agent: Agent }) {
 
 function inWords(field: keyof PersonForm, value: unknown): string {
   if (field === "role") return t.people.roles[String(value)] ?? String(value);
+  if (field === "skill_levels")
+    return Object.entries(value as object)
+      .map((pair) => pair.join(" "))
+      .join(", ");
   if (typeof value === "boolean") return value ? t.setup.on : t.setup.off;
   return Array.isArray(value) ? value.join(", ") : String(value ?? "–");
 }
@@ -126,42 +141,26 @@ function Fields({ form, set, faults }: FieldsProps) {
         <NumberField value={form.open} set={(open) => set({ open })} least={1} empty={t.setup.noLimit} />
       </Setting>
       {(["languages", "skills", "regions"] as const).map((key) => (
-        <Words
+        <Setting
           key={key}
-          field={key}
-          words={form[key]}
-          set={(words) => set({ [key]: words })}
-          fault={faults[`/${key}`] ?? faults[`/${key}/0`]}
-        />
+          name={fields[key]}
+          hint={(key === "languages" && form.languages.map(languageName).join(", ")) || hints[key]}
+          fault={faultIn(faults, `/${key}`)}
+        >
+          <WordsField words={form[key]} set={(words) => set({ [key]: words })} />
+        </Setting>
+      ))}
+      {form.skills.map((skill) => (
+        <Setting key={skill} name={fill(t.accounts.levelOf, { skill })} fault={faults[`/skill_levels/${skill}`]}>
+          <NumberField
+            value={form.skill_levels[skill] ?? 1}
+            set={(level) => set({ skill_levels: { ...form.skill_levels, [skill]: level ?? 1 } })}
+            least={1}
+            most={10}
+          />
+        </Setting>
       ))}
     </section>
-  );
-}
-
-interface WordsProps {
-  field: "languages" | "skills" | "regions";
-  words: string[];
-  set: (words: string[]) => void;
-  fault: string | undefined;
-}
-
-/** A comma-separated list field. */
-function Words({ field, words, set, fault }: WordsProps) {
-  const [text, setText] = useState(words.join(", "));
-  const read = (typed: string) => [...new Set(typed.split(/[,;\s]+/).filter(Boolean))];
-  const shown = read(text).join() === words.join() ? text : words.join(", ");
-  const known = field === "languages" ? words.map(languageName).join(", ") : "";
-  return (
-    <Setting name={t.people.fields[field]} hint={known || t.people.hints[field]} fault={fault}>
-      <input
-        type="text"
-        value={shown}
-        onInput={(event) => {
-          setText(event.currentTarget.value);
-          set(read(event.currentTarget.value));
-        }}
-      />
-    </Setting>
   );
 }
 

@@ -1,8 +1,12 @@
 import type { AssignStep, Requirement } from "../../../client/rondo";
-import { NumberField, Setting, Switch } from "../../parts/settings";
+import { nameOf } from "../../data/directory";
+import { Chips } from "../../parts/Chips";
+import "../../parts/details.css";
+import { NumberField, Setting, SettingButton, Switch } from "../../parts/settings";
 import { t } from "../../texts";
 import { withWord } from "./AssignFields";
 import { Pick, Word } from "./fields";
+import { SkillFields } from "./SkillFields";
 
 interface Props {
   assign: AssignStep;
@@ -17,11 +21,12 @@ export function AssignMore({ assign, set }: Props) {
     const next = [...(match ?? []).filter((other) => other !== one), ...(on ? [one] : [])];
     set(next.length ? { ...rest, match: next } : rest);
   };
-  const need = (member: keyof Requirement, value: string) => {
+  const need = <K extends keyof Requirement>(member: K, value: Requirement[K]) => {
     const { requires: old, ...rest } = assign;
-    const next = Object.fromEntries(Object.entries({ ...old, [member]: value }).filter(([, one]) => one));
+    const next = Object.fromEntries(Object.entries({ ...old, [member]: value }).filter(([, one]) => one?.length));
     set(Object.keys(next).length ? { ...rest, requires: next } : rest);
   };
+  const not = requires?.not ?? [];
   const set_ = [match?.length, requires, on_shift, fewer_than, ignore_limits].filter(Boolean).length;
   return (
     <details class="rule-more-of">
@@ -39,6 +44,27 @@ export function AssignMore({ assign, set }: Props) {
           <Word name={t.rules.may.requires[one]} value={requires?.[one]} set={(value) => need(one, value)} empty={t.rules.anything} />
         </Setting>
       ))}
+      <SkillFields skills={requires?.skills ?? []} set={(skills) => need("skills", skills)} />
+      <SettingButton name={t.accounts.not}>
+        <Chips
+          values={not}
+          label={nameOf}
+          remove={(gone) =>
+            need(
+              "not",
+              not.filter((id) => id !== gone),
+            )
+          }
+        >
+          <Pick
+            key={not.length}
+            thing="agent"
+            name={t.accounts.exclude}
+            value=""
+            set={(id) => id && need("not", [...new Set([...not, id])])}
+          />
+        </Chips>
+      </SettingButton>
       <Setting name={t.rules.may.fewer_than}>
         <NumberField value={fewer_than || null} set={(n) => set({ ...assign, fewer_than: n ?? 0 })} empty={t.setup.noLimit} />
       </Setting>

@@ -1,6 +1,6 @@
 import type { Condition, RuleField } from "../../../client/rondo";
 import { Icon } from "../../parts/Icon";
-import { NumberField, Select } from "../../parts/settings";
+import { Named, NumberField, Select } from "../../parts/settings";
 import { fill, t } from "../../texts";
 import { fields } from "./data";
 import { Pick, Word } from "./fields";
@@ -12,6 +12,8 @@ export const newComparison = (): Condition => ({ field: "contact.vip", op: "is",
 
 const lists = ["in", "not_in", "has_any", "has_all"];
 const bare = ["set", "not_set"];
+const dates = ["before", "after", "on_or_before", "on_or_after"];
+const caseless = [...bare, ...dates, "at_least", "at_most", "more_than", "less_than"];
 
 interface Props {
   node: Condition;
@@ -57,6 +59,15 @@ export function Comparison({ node, set }: Props) {
         />
       )}
       {field && !bare.includes(node.op ?? "") && <Compared field={field} node={node} set={set} />}
+      {field?.any_case && !caseless.includes(node.op ?? "") && (
+        <Named name={t.accounts.anyCase}>
+          <input
+            type="checkbox"
+            checked={node.any_case ?? false}
+            onChange={(event) => set(withAnyCase(node, event.currentTarget.checked))}
+          />
+        </Named>
+      )}
     </>
   );
 }
@@ -68,17 +79,21 @@ function fieldName({ name, of }: RuleField): string {
 
 const withOf = ({ of: _, ...rest }: Condition, of: string): Condition => (of ? { ...rest, of } : rest);
 
+const withAnyCase = ({ any_case: _, ...rest }: Condition, on: boolean): Condition => (on ? { ...rest, any_case: true } : rest);
+
 /** Adapts a condition to a new field or operator, keeping the values that are still valid. */
 function compared(field: RuleField, op: string, old: Condition | undefined): Condition {
   const values = old?.values ?? (old?.value ? [old.value] : []);
   if (bare.includes(op)) return { op };
-  if (lists.includes(op)) return { op, values: values.length ? values : [first(field)] };
-  return { op, value: values[0] ?? first(field) };
+  const next = lists.includes(op) ? { op, values: values.length ? values : [first(field)] } : { op, value: values[0] ?? first(field) };
+  return withAnyCase(next, Boolean(old?.any_case) && !caseless.includes(op));
 }
 
 const first = ({ type, values }: RuleField) => values[0] ?? (type === "yes_no" ? "true" : type === "number" ? "1" : "");
 
 function Compared({ field, node, set }: Props & { field: RuleField }) {
+  if (dates.includes(node.op ?? ""))
+    return <Word name={t.rules.valueIs} value={node.value} set={(value) => set({ ...node, value })} empty={t.accounts.dateExample} />;
   if (!lists.includes(node.op ?? "")) return <Value field={field} value={node.value ?? ""} set={(value) => set({ ...node, value })} />;
   const values = node.values ?? [];
   const put = (next: string[]) => set({ ...node, values: next });
@@ -111,6 +126,7 @@ const things: Record<string, Thing> = {
   "conversation.team": "team",
   "conversation.assignee": "agent",
   "contact.owner": "agent",
+  "contact.account_owner": "agent",
 };
 
 /** The value input. It is a select if the field has a fixed set of values. */

@@ -44,7 +44,7 @@ function sayDenied(node: Condition): string {
     : fill(t.rules.not, { what: sayCondition(node) });
 }
 
-function sayComparison({ field: name, of, op, value, values }: Condition): string {
+function sayComparison({ field: name, of, op, value, values, any_case }: Condition): string {
   const field = name ?? "";
   const kind = field.split(".")[0] ?? "";
   const parts = { of: nameOfThing(kind, of) || (t.rules.ownOf[kind] ?? ""), name: field.split(".").slice(2).join(".") };
@@ -52,7 +52,9 @@ function sayComparison({ field: name, of, op, value, values }: Condition): strin
   if (pair) return fill(pair[value === "false" ? 1 : 0], parts);
   const what = fill(t.rules.field[field] ?? t.rules.field[prefixOf(field)] ?? field, parts);
   const compared = (values?.length ? values : [value ?? ""]).map((one) => valueWords(field, one));
-  return [what, t.rules.op[op ?? ""] ?? op, t.list(compared.filter(Boolean))].filter(Boolean).join(" ");
+  return [what, t.rules.op[op ?? ""] ?? op, t.list(compared.filter(Boolean)), any_case && `(${t.accounts.anyCase})`]
+    .filter(Boolean)
+    .join(" ");
 }
 
 /** Returns the prefix of a user-defined field, such as "contact.field.". */
@@ -68,7 +70,7 @@ export function nameOfThing(kind: string, id: string | null | undefined): string
 export function valueWords(field: string, value: string): string {
   if (field === "conversation.inbox") return inboxName(value);
   if (field === "conversation.team") return teamName(value);
-  if (field === "conversation.assignee" || field === "contact.owner") return nameOf(value);
+  if (field === "conversation.assignee" || field === "contact.owner" || field === "contact.account_owner") return nameOf(value);
   if (field === "conversation.channel") return t.inboxes.kinds[value] ?? value;
   return t.rules.value[value] ?? t.status[value] ?? value;
 }

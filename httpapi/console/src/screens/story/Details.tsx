@@ -4,7 +4,7 @@ import { api, may } from "../../data/api";
 import { useContact } from "../../data/contacts";
 import { conversationsAt } from "../../data/conversationFilter";
 import { listPauseMs } from "../../data/counts";
-import { inboxName, teamName } from "../../data/directory";
+import { inboxName, nameOf, teamName } from "../../data/directory";
 import { useLive } from "../../data/live";
 import { AddValue, Chips } from "../../parts/Chips";
 import { ContactActions } from "../../parts/ContactActions";
@@ -75,6 +75,29 @@ function Wait({ row }: { row: Conversation }) {
   );
 }
 
+/** What the conversation requires of its assignee, and whom it excludes. */
+function Requires({ requires }: Pick<Conversation, "requires">) {
+  const words = t.accounts;
+  const { language, region, skill, skills = [], not = [], relaxed_seconds: relaxed } = requires;
+  const levels = skills.map((need) => fill(words.atLevel, { skill: need.skill, level: String(need.level) }));
+  const needs = [language, region, skill, ...levels].filter(Boolean).join(", ");
+  return (
+    <>
+      {needs && (
+        <Detail name={words.requires}>
+          {needs}
+          {relaxed && <span class="tag">{fill(words.relaxed, { time: span(relaxed * 1000) })}</span>}
+        </Detail>
+      )}
+      {not.length > 0 && (
+        <Detail name={words.not}>
+          <bdi>{t.list(not.map(nameOf))}</bdi>
+        </Detail>
+      )}
+    </>
+  );
+}
+
 function Properties({ row }: { row: Conversation }) {
   const { id, inbox, team } = row;
   const words = t.details;
@@ -121,6 +144,7 @@ function Properties({ row }: { row: Conversation }) {
           <AddValue name={words.addTag} add={(tag) => act("PUT /v1/conversations/{id}/tags/{tag}", { path: { id, tag } })} />
         </Chips>
       </Detail>
+      <Requires requires={row.requires} />
       {Object.entries(row.attributes)
         .filter(([name]) => name !== "url")
         .map(([name, value]) => (

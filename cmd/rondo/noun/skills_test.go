@@ -1,0 +1,30 @@
+package noun
+
+import (
+	"encoding/json"
+	"testing"
+
+	"github.com/rondohq/rondo/cmd/rondo/cli"
+)
+
+func TestParseSkills(t *testing.T) {
+	f := Field{Kind: Skills, Flag: "skills"}
+	value, err := f.Parse("tax,billing=4/2@1m/0@5m")
+	const want = `[{"skill":"tax"},{"level":4,"relax":[{"after_seconds":60,"level":2},{"after_seconds":300,"level":0}],"skill":"billing"}]`
+	if got, _ := json.Marshal(value); err != nil || string(got) != want {
+		t.Errorf("got %s, %v", got, err)
+	}
+	for _, text := range []string{"=3", "tax=high", "tax=3/2", "tax=3/2@soon", "tax=3/@1m", "tax=3/2@1.5s"} {
+		if _, err := f.Parse(text); err == nil {
+			t.Errorf("%q was accepted", text)
+		}
+	}
+}
+
+func TestClearingSameCompanyKeepsTheAssignment(t *testing.T) {
+	doc := cli.Doc{"assignment": cli.Doc{"mode": "manual", "same_company": cli.Doc{"by": nil, "except": []any{"a.example"}}}}
+	Inbox.Lean(doc)
+	if got, _ := json.Marshal(doc); string(got) != `{"assignment":{"mode":"manual"}}` {
+		t.Errorf("got %s", got)
+	}
+}

@@ -1,0 +1,91 @@
+package verify
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/rondohq/rondo/fsm"
+)
+
+// The parts of a load with accounts, skill levels and exclusions. They draw no random numbers
+// unless load.accounts is set, so the other seeds are unaffected.
+
+func (l *load) withSkills(r *fsm.Requirement) *fsm.Requirement {
+	if !l.accounts {
+		return r
+	}
+	if l.IntN(2) == 0 {
+		r.Language, r.Region = "", ""
+	}
+	for _, skill := range l.some("law", "sql") {
+		steps := []fsm.RelaxStep{{AfterSeconds: oneOf[uint32](l, 5, 20), Level: 1}, {AfterSeconds: oneOf[uint32](l, 30, 90)}}
+		r.Skills = append(r.Skills, fsm.SkillNeed{Skill: skill, Level: uint8(2 + l.IntN(3)), Relax: steps[:l.IntN(3)]})
+	}
+	r.Not = slices.Compact(oneOf(l, nil, []fsm.AgentID{l.agent()}, []fsm.AgentID{l.agent(), l.agent()}))
+	return r
+}
+
+func (l *load) withLevels(a fsm.PutAgent) fsm.PutAgent {
+	if l.accounts {
+		a.SkillLevels = map[string]uint8{}
+		for _, skill := range l.some("law", "sql") {
+			a.Skills, a.SkillLevels[skill] = append(a.Skills, skill), uint8(1+l.IntN(4))
+		}
+	}
+	return a
+}
+
+func (l *load) withAccounts(in fsm.PutInbox) fsm.PutInbox {
+	if l.accounts && l.IntN(4) > 0 {
+		in.Assignment.SameCompany = &fsm.SameCompany{By: oneOf(l, "domain", "field", "both"), Except: seldom(l, []string{"d0.example"})}
+		in.Assignment.SetOwner = oneOf(l, "first_assignee", "first_assignee", "never")
+	}
+	return in
+}
+
+// accountCommands changes a contact's company or a saved account, or lets two new colleagues write.
+func (l *load) accountCommands() []fsm.Command {
+	domain := oneOf(l, "gmail.com", l.id("d", 6)+".example", l.id("eu.d", 6)+".example", l.id("d", 6)+".co.uk")
+	id, inbox := l.contact(), l.inbox()
+	writes := func() fsm.Command {
+		c := l.fresh()
+		return fsm.OpenConversation{ID: c, Inbox: inbox, From: &fsm.Sender{Address: fmt.Sprintf("%s@new%d.example", c, l.opened/4)}, MintedContact: fsm.ContactID(c)}
+	}
+	switch l.IntN(10) {
+	case 0:
+		return []fsm.Command{fsm.PutAccount{ID: fsm.AccountID(l.id("k", 3)), Name: l.id("Firm", 4), Domains: []string{domain}, Owner: maybe(l, l.agent())}}
+	case 1:
+		return []fsm.Command{oneOf[fsm.Command](l, fsm.DeleteAccount{ID: fsm.AccountID(l.id("k", 3))}, fsm.PutAccountSettings{Free: maybe(l, []string{domain})})}
+	case 2, 3:
+		return []fsm.Command{writes(), writes()}
+	default:
+		return []fsm.Command{fsm.PutContact{ID: id, Name: "P", Addresses: []string{fmt.Sprint(id, "@", domain)}, Fields: maybe(l, map[string]string{"company": l.id("FIRM", 4)})}}
+	}
+}
+
+// auditAccount compares the owner that the index finds for one account with a scan of all contacts.
+func (l *load) auditAccount() string {
+	s := l.state
+	contact, _ := s.Contacts.ByID(l.contact())
+	for _, account := range fsm.MembershipsOf(s, &contact, nil) {
+		present := func(handle fsm.AgentHandle) bool {
+			agent, ok := s.Agents.Get(handle)
+			return ok && !agent.Removed
+		}
+		same := func(m fsm.Membership) bool { return m.Key == account.Key }
+		var first fsm.Contact
+		for row := range s.Contacts.All() {
+			if present(row.Owner) && !row.Blocked && (first.Handle == 0 || row.OwnedSeq < first.OwnedSeq) && slices.ContainsFunc(fsm.MembershipsOf(s, &row, nil), same) {
+				first = row
+			}
+		}
+		if !present(account.Saved.Owner) {
+			account.Saved.Owner = 0
+		}
+		if got, _ := fsm.AccountOwner(s, []fsm.Membership{account}); got != cmp.Or(account.Saved.Owner, first.Owner) {
+			return fmt.Sprintf("entry %d: account %s has owner %d, but a scan finds %d", s.Index, account.Key, got, first.Owner)
+		}
+	}
+	return ""
+}

@@ -1,0 +1,66 @@
+package verify
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+)
+
+// A Requirement is what the assignee of a conversation must have, after any relaxation so far.
+type Requirement struct {
+	Language string      `json:"language"`
+	Region   string      `json:"region"`
+	Skill    string      `json:"skill"`
+	Skills   []SkillNeed `json:"skills"`
+	Not      []string    `json:"not"`
+}
+
+// A SkillNeed is a required skill and its minimum level.
+type SkillNeed struct {
+	Skill string `json:"skill"`
+	Level int    `json:"level"`
+}
+
+// text returns the requirement's part of a restriction.
+func (r Requirement) text() string {
+	var parts []string
+	for _, need := range [...][2]string{{"language=", r.Language}, {"region=", r.Region}, {"skill=", r.Skill}} {
+		if need[1] != "" {
+			parts = append(parts, need[0]+need[1])
+		}
+	}
+	for _, need := range r.Skills {
+		if parts = append(parts, "skill="+need.Skill); need.Level > 1 {
+			parts[len(parts)-1] += ">=" + strconv.Itoa(need.Level)
+		}
+	}
+	for _, id := range r.Not {
+		parts = append(parts, "not="+id)
+	}
+	slices.Sort(parts)
+	return strings.Join(parts, ";")
+}
+
+// metBy reports whether an agent, whose configuration must be known, meets the requirement.
+func (r Requirement) metBy(a *agent) bool {
+	has := func(list []string, value string) bool { return value == "" || slices.Contains(list, value) }
+	lacks := func(need SkillNeed) bool {
+		return !has(a.config.Skills, need.Skill) || max(a.config.SkillLevels[need.Skill], 1) < need.Level
+	}
+	return has(a.config.Languages, r.Language) && has(a.config.Regions, r.Region) && has(a.config.Skills, r.Skill) &&
+		!slices.ContainsFunc(r.Skills, lacks) && !slices.Contains(r.Not, a.id)
+}
+
+// checkDirect checks the requirements that bind an automatic decision without a turn: all of them
+// for an account's owner, and otherwise the exclusions. An assignee keeps a reopened conversation,
+// and a lead ends with its contact's owner, whatever it excludes.
+func checkDirect(v *Verifier, e *Event, c *conversation, a *agent) {
+	d := e.Data.Decision
+	switch {
+	case d.Kind == "account_owner" && a.config != nil && !c.requires.metBy(a):
+		v.violate(CheckTurns, e, "%s got it as the account's owner, but does not meet %q", a.id, c.requires.text())
+	case !slices.Contains(c.requires.Not, a.id), d.Kind == "last_assignee" && d.PreviousAssignee == a.id, d.Kind == "owner" && c.Lead:
+	case (d.Kind == "rule" || slices.Contains(directKinds, d.Kind)) && !chosenByPerson(v, e):
+		v.violate(CheckTurns, e, "it went to %s, whom it excludes", a.id)
+	}
+}

@@ -1,0 +1,221 @@
+package fsm
+
+import (
+	"cmp"
+	"iter"
+	"slices"
+	"strings"
+
+	"github.com/rondohq/rondo/fsm/casefold"
+	"github.com/rondohq/rondo/fsm/domains"
+)
+
+// An account is the contacts of one company. Membership is never stored: it follows from a
+// contact's addresses or company field. An account needs a row only to have a name, tags, several
+// domains or a fixed owner. Otherwise its owner is derived from the owners of its contacts
+// (account_colleagues.go), so erasing or merging a contact leaves nothing to clean up.
+//
+// Read account_route.go for routing, and account_put.go and account_settings.go for the commands.
+
+// accountsSince is the feature level that introduced accounts.
+const accountsSince = 8
+
+// AccountID and AccountHandle identify a saved account.
+type (
+	AccountID     string
+	AccountHandle uint32
+)
+
+// An Account is a saved account.
+type Account struct {
+	Handle   AccountHandle `cbor:"1,keyasint"`
+	ID       AccountID     `cbor:"2,keyasint"`
+	Name     string        `cbor:"3,keyasint,omitempty"`
+	Domains  []string      `cbor:"4,keyasint,omitempty"`
+	Owner    AgentHandle   `cbor:"5,keyasint,omitempty"` // 0: derived from its contacts
+	Tags     []string      `cbor:"6,keyasint,omitempty"` // sorted
+	Revision uint64        `cbor:"7,keyasint"`           // Seq of the last change
+	Removed  bool          `cbor:"8,keyasint,omitempty"` // the row stays, so that records can name it
+}
+
+// Accounts is the table of saved accounts.
+type Accounts struct {
+	Named[AccountID, AccountHandle, Account]
+	aliases Index[accountAlias, Account]
+	owners  Index[pair, Account] // owner and account
+}
+
+// An accountAlias is a domain of an account with the prefix "@", or its folded id or name with
+// the prefix "=".
+type accountAlias = called[string, AccountHandle]
+
+func newAccounts() Accounts {
+	return Accounts{
+		newNamedUnless(func(a *Account) (AccountID, AccountHandle) { return a.ID, a.Handle }, func(a *Account) bool { return a.Removed }),
+		newManyIndex[Account](calledKeys[string, AccountHandle]()), // maintained by Put
+		newIndex(numberKeys[pair](), func(a *Account) (pair, bool) { return pair(pairOf(uint32(a.Owner), uint32(a.Handle))), a.Owner != 0 }),
+	}
+}
+
+func (t Accounts) clone() Accounts {
+	return Accounts{cloneNamed(t.Named), cloneIndex(t.aliases), cloneIndex(t.owners)}
+}
+
+// Put stores row under its handle.
+func (t Accounts) Put(row Account) {
+	old := t.put(row.Handle, &row)
+	moveAll(t.aliases, old.aliases(), row.aliases())
+	t.owners.move(old, &row)
+}
+
+// OwnedBy yields the accounts that name an agent as their owner, even if the agent was removed.
+func (t Accounts) OwnedBy(agent AgentHandle) iter.Seq[AccountHandle] {
+	return func(yield func(AccountHandle) bool) {
+		for key := range t.owners.From(pair(pairOf(uint32(agent), 0))) {
+			if highOf[AgentHandle](uint64(key)) != agent || !yield(lowOf[AccountHandle](uint64(key))) {
+				return
+			}
+		}
+	}
+}
+
+func (a *Account) aliases() (keys []accountAlias) {
+	if a == nil || a.Removed {
+		return nil
+	}
+	for _, domain := range a.Domains {
+		keys = append(keys, accountAlias{"@" + domain, a.Handle})
+	}
+	for _, name := range []string{string(a.ID), a.Name} {
+		keys = append(keys, accountAlias{"=" + companyName(name), a.Handle})
+	}
+	return keys
+}
+
+// byAlias returns the oldest account that has an alias.
+func (t Accounts) byAlias(alias string) (Account, bool) {
+	if key, ok := t.aliases.next(accountAlias{id: alias}); ok && key.id == alias {
+		return t.Get(key.handle)
+	}
+	return Account{}, false
+}
+
+// companyName returns the form in which company names are compared.
+func companyName(text string) string { return casefold.Text(strings.Trim(text, " ")) }
+
+// emailDomain returns the folded domain of a normalised address, or "" if it is no email address.
+func emailDomain(address string) string {
+	at := strings.LastIndexByte(address, '@')
+	if at <= 0 || !isDomain(address[at+1:]) {
+		return ""
+	}
+	return casefold.Text(address[at+1:])
+}
+
+// isDomain reports whether text has several labels and is not an IP address.
+func isDomain(text string) bool {
+	dot := strings.LastIndexByte(text, '.')
+	return dot > 0 && text[0] != '.' && !strings.Contains(text, "..") && strings.Trim(text[dot+1:], "0123456789") != "" &&
+		!strings.ContainsFunc(text, func(r rune) bool { return r < 0x80 && (!idRune(r) || r == '@' || r == ':' || r == '+') })
+}
+
+// The ways in which a contact belongs to an account.
+const (
+	ByDomain = "domain"
+	ByField  = "field"
+	byBoth   = "both"
+)
+
+// A Membership is the account that a contact belongs to in one way.
+type Membership struct {
+	By    string  // ByDomain or ByField
+	Key   string  // the saved account's id, or else the company's domain or folded name; "": no account
+	Saved Account // zero if the account has no row
+}
+
+func (a Account) membership(by string) Membership { return Membership{by, string(a.ID), a} }
+
+// membershipOf returns the contact's account by one way. Domains in except form no account.
+func membershipOf(s *State, contact *Contact, by string, except []string) Membership {
+	if by == ByField {
+		name := companyName(attributeNamed(contact.Fields, s.Settings.Accounts.CompanyField()))
+		if saved, ok := s.Accounts.byAlias("=" + name); ok && name != "" {
+			return saved.membership(by)
+		}
+		return Membership{By: by, Key: name}
+	}
+	for i := range contact.Addresses {
+		if domain := emailDomain(contact.Normal(i)); domain != "" && listedParent(except, domain) == "" {
+			if m := membershipAt(s, domain); m.Key != "" {
+				return m
+			}
+		}
+	}
+	return Membership{}
+}
+
+// membershipAt returns the account of an email domain. The most specific saved domain wins.
+func membershipAt(s *State, domain string) Membership {
+	if listedParent(s.Settings.Accounts.Free, domain) != "" {
+		return Membership{}
+	}
+	company := cmp.Or(listedParent(s.Settings.Accounts.Business, domain), domains.Company(domain, s.Semantics))
+	for name := range domains.Parents(domain) {
+		if company == "" || len(name) < len(company) {
+			break
+		}
+		if saved, ok := s.Accounts.byAlias("@" + name); ok {
+			return saved.membership(ByDomain)
+		}
+	}
+	return Membership{By: ByDomain, Key: company}
+}
+
+// IsFreeDomain reports whether a folded text is a domain that forms no account.
+func IsFreeDomain(s *State, text string) bool {
+	return s.Semantics >= accountsSince && isDomain(text) && membershipAt(s, text).Key == ""
+}
+
+// listedParent returns the most specific entry of list that is domain or above it, or "".
+func listedParent(list []string, domain string) string {
+	for name := range domains.Parents(domain) {
+		if slices.Contains(list, name) {
+			return name
+		}
+	}
+	return ""
+}
+
+// MembershipsOf returns the contact's accounts under an inbox's setting, or by both ways if how is
+// nil. Saved accounts come first, and then the field before the domain.
+func MembershipsOf(s *State, contact *Contact, how *SameCompany) (list []Membership) {
+	if how == nil {
+		how = &SameCompany{By: byBoth}
+	}
+	for _, by := range [...]string{ByField, ByDomain} {
+		if how.By != by && how.By != byBoth {
+			continue
+		}
+		if m := membershipOf(s, contact, by, how.Except); m.Key != "" {
+			list = append(list, m)
+		}
+	}
+	if len(list) == 2 && list[0].Saved.Handle == 0 && list[1].Saved.Handle != 0 {
+		slices.Reverse(list)
+	}
+	return list
+}
+
+// AccountOwner returns the owner of the first of the accounts that has one, or 0. colleague is the
+// contact from whom the owner is derived, or 0 if a saved account names the owner.
+func AccountOwner(s *State, accounts []Membership) (owner AgentHandle, colleague ContactHandle) {
+	for _, m := range accounts {
+		if agent, ok := s.Agents.shown(m.Saved.Owner); ok {
+			return agent.Handle, 0
+		}
+		if first := firstOwned(s, m); first.contact != 0 {
+			return first.owner, first.contact
+		}
+	}
+	return 0, 0
+}

@@ -1,0 +1,134 @@
+package fsm
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/rondohq/rondo/rotation"
+)
+
+// SameCompany sends a contact who has no owner to the owner of their account, without a turn. If
+// that agent is absent, at a limit or does not meet the conversation's requirements, it is routed
+// as usual.
+type SameCompany struct {
+	// How colleagues are recognised: by email `domain` (the default), by the contact's company
+	// `field`, or by `both`.
+	By string `json:"by" cbor:"1,keyasint,omitempty" since:"8,domain=8,field=8,both=8"`
+	// Domains that form no account in this inbox, in addition to free-mail providers. Each includes
+	// its subdomains. At most 1000.
+	Except []string `json:"except,omitempty" cbor:"2,keyasint,omitempty"`
+}
+
+func (c *SameCompany) check(check *checker) {
+	if c != nil {
+		check.oneOf("/assignment/same_company/by", c.By, ByDomain, ByField, byBoth)
+		checkDomains(check, "/assignment/same_company/except", c.Except, MaxListedDomains)
+	}
+}
+
+// stored returns the setting with its default filled in.
+func (c *SameCompany) stored() *SameCompany {
+	if c == nil {
+		return nil
+	}
+	return &SameCompany{cmp.Or(c.By, ByDomain), orNil(c.Except)}
+}
+
+// A companyInbox is a key in the index of inboxes that route by account.
+type companyInbox struct {
+	team  TeamHandle
+	inbox InboxHandle
+}
+
+var companyInboxKeys = packNumbers(
+	func(k companyInbox) numbers { return numbers{uint64(k.team), uint64(k.inbox), 0} },
+	func(n numbers) companyInbox { return companyInbox{TeamHandle(n.a), InboxHandle(n.b)} })
+
+func newCompanyInboxes() Index[companyInbox, Inbox] {
+	return newIndex(companyInboxKeys, func(i *Inbox) (companyInbox, bool) {
+		return companyInbox{i.Team, i.Handle}, i.SameCompany != nil && !i.Removed
+	})
+}
+
+// accountOwnerOf returns the owner of the account of c's contact under the inbox's setting, and
+// whether the contact has an account. A contact with an owner of their own has none here.
+func accountOwnerOf(s *State, c *Conversation, inbox Inbox) (owner AgentHandle, belongs bool) {
+	if inbox.SameCompany == nil {
+		return 0, false
+	}
+	contact := customerOf(s, *c)
+	if contact.Blocked || ownerOf(s, contact) != 0 {
+		return 0, false
+	}
+	accounts := MembershipsOf(s, &contact, inbox.SameCompany)
+	owner, _ = AccountOwner(s, accounts)
+	return owner, len(accounts) > 0
+}
+
+// toAccountOwner assigns c to the owner of its contact's account, or to that owner's deputy. It
+// reports false if the caller must continue routing.
+func toAccountOwner(tx *Tx, c *Conversation, inbox Inbox, event Event) bool {
+	owner, belongs := accountOwnerOf(tx.State, c, inbox)
+	if owner == 0 {
+		if belongs {
+			c.AwaitsAccount = inbox.Handle
+		}
+		return false
+	}
+	there := pickable(tx, inbox.Team, owner)
+	if !there && toDeputy(tx, c, inbox, owner, event) {
+		return true
+	}
+	if !there || !hasAccess(tx.State, inbox, owner) || !demandOf(tx.State, c).allows(owner) || crowdedInOrder(tx, c, inbox.Team, owner) {
+		addNote(tx, AccountOwnerSkipped)
+		return false
+	}
+	give(tx, c,
+		Assignment{State: StateAssigned, SinceMs: tx.NowMs, Team: inbox.Team, Assignee: owner},
+		Decision{Kind: DecidedAccountOwner, Trigger: event, Before: c.Assignment.Assignee}, event)
+	return true
+}
+
+// addNote adds a note to the next decision once, although several rule steps may try the same route.
+func addNote(tx *Tx, note Note) {
+	if !slices.Contains(tx.notes, note) {
+		tx.notes = append(tx.notes, note)
+	}
+}
+
+// leadToAccountOwner is toAccountOwner for a new lead that is bound for team. It uses the setting
+// of the form's inbox, if there is one, and otherwise of the team's oldest inbox that has a setting.
+func leadToAccountOwner(tx *Tx, lead *Conversation, team TeamHandle, form InboxHandle) bool {
+	if tx.Inboxes.byCompany.Len() == 0 {
+		return false
+	}
+	inbox, _ := tx.Inboxes.Get(form)
+	if key, ok := tx.Inboxes.byCompany.next(companyInbox{team: team}); inbox.SameCompany == nil && ok && key.team == team {
+		inbox, _ = tx.Inboxes.Get(key.inbox)
+	}
+	return toAccountOwner(tx, lead, Inbox{Handle: inbox.Handle, Team: team, SameCompany: inbox.SameCompany}, ConversationOpened)
+}
+
+// accountFirst assigns c, which is next to be served from team's queue, to the owner that its
+// account has gained while c waited. Otherwise colleagues who wait together would be split among
+// agents. The owner must be a member who could take c now without overtaking anything.
+func accountFirst(tx *Tx, team Team, c Conversation, trigger Event) bool {
+	if c.AwaitsAccount == 0 {
+		return false
+	}
+	inbox, _ := tx.Inboxes.Get(c.AwaitsAccount)
+	owner, _ := accountOwnerOf(tx.State, &c, inbox)
+	m, member := tx.Members.Of(team.Handle, owner)
+	if !member || m.Verdict != rotation.Eligible || !mayGet(tx.State, team, &c, owner) || crowded(tx.State, &c, team.Handle, owner) ||
+		overtakes(tx, team, c, owner) || heldBack(tx, team.Handle, &c, owner) != 0 {
+		return false
+	}
+	if _, reserved := reservedAhead(tx, team, &c, owner); reserved {
+		return false
+	}
+	leave(tx, &c, team)
+	give(tx, &c,
+		Assignment{State: StateAssigned, SinceMs: tx.NowMs, Team: team.Handle, Assignee: owner},
+		Decision{Kind: DecidedAccountOwner, Trigger: trigger}, ConversationAssigned)
+	return true
+}

@@ -1,0 +1,97 @@
+package fsm
+
+import (
+	"strings"
+	"testing"
+	"time"
+)
+
+func TestNumbersAndDates(t *testing.T) {
+	now := time.Date(2026, 3, 10, 15, 0, 0, 0, time.UTC).UnixMilli()
+	for _, c := range []struct {
+		op, value, accepted, rejected string
+	}{
+		{"at_least", "500", "500|1000|0500|+500| 500 |500.0|99999999999999999999999", "90|499.999|-600||many|1,000|5e3|500.|.5"},
+		{"more_than", "19.9", "19.91|20", "19.90|19.89|2"},
+		{"less_than", "-1.5", "-2|-1.51|-10", "-1.5|-1|0|3|-"},
+		{"at_most", "-0", "0|0.0|-0.1", "0.01"},
+		{"before", "2026-03-10", "2026-03-09|2026-03-09T23:59:59.9Z|2026-03-10T00:30+01:00", "2026-03-10|2026-03-10 00:00|2026-02-30|09.03.2026|2026-3-9||5"},
+		{"after", "2026-03-10", "2026-03-11|2026-03-10T23:00:00-02:00", "2026-03-10T23:59:59Z|2026-03-11T24:00|2026-03-11T"},
+		{"on_or_before", "today+30d", "2026-04-09T23:00Z|2024-02-29", "2026-04-10|2025-02-29"},
+		{"on_or_after", "today", "2026-03-10", "2026-03-09"},
+		{"after", "now-2h", "2026-03-10T13:00:01Z", "2026-03-10T13:00:00Z|2026-03-10"},
+		{"ends_with", "-eu", "shop-eu", "shop-EU|"},
+	} {
+		when := Condition{Field: "contact.field.x", Op: c.op, Value: c.value}
+		if err := (PutCriteria{&when}).Check(); err != nil {
+			t.Error(err)
+		}
+		for want, texts := range map[bool]string{true: c.accepted, false: c.rejected} {
+			for text := range strings.SplitSeq(texts, "|") {
+				if Accepts(when, text, now) != want {
+					t.Errorf("%q %s %s: want %t", text, c.op, c.value, want)
+				}
+			}
+		}
+	}
+}
+
+func TestConditionsOnAddressesAndAccounts(t *testing.T) {
+	l := labForRules(t)
+	l.accept(PutAccount{ID: "acme", Domains: []string{"acme.example"}, Owner: "ana", Tags: []string{"key"}},
+		PutContact{ID: "p1", Addresses: []string{"+15550100", "kim@gmail.com", "Kim@EU.Acme.example"}, Tags: []string{"VIP"}, Fields: map[string]string{"town": "GIESSEN"}})
+	for text, want := range map[string]bool{
+		`"contact.field.town","op":"is","value":"Gießen"`:                        false,
+		`"contact.field.town","op":"is","value":"Gießen","any_case":true`:        true,
+		`"contact.field.town","op":"not_in","values":["gießen"],"any_case":true`: false,
+		`"contact.tags","op":"has","value":"vip","any_case":true`:                true,
+		`"contact.address","op":"starts_with","value":"+1555"`:                   true,
+		`"contact.address","op":"is","value":"KIM@eu.acme.example"`:              true,
+		`"contact.domain","op":"in","values":["eu.acme.example"]`:                true,
+		`"contact.domain","op":"is","value":"acme.example"`:                      false,
+		`"contact.domain","op":"ends_with","value":".acme.example"`:              true,
+		`"contact.domain","op":"is_not","value":"gmail.com"`:                     false,
+		`"contact.account","op":"is","value":"acme"`:                             true,
+		`"contact.account_owner","op":"is","value":"ana"`:                        true,
+		`"contact.account_tags","op":"has","value":"key"`:                        true,
+	} {
+		when := whenOf(t, `{"field":`+text+`}`)
+		if met, _ := when.holds(l.about("c2")); met != want || (PutCriteria{when}).Check() != nil {
+			t.Errorf("%s: got %t, %v", text, met, PutCriteria{when}.Check())
+		}
+		if newer := !strings.HasSuffix(text, `"Gießen"`); newer != (l.item(PutCriteria{&Condition{Not: when}}).Needs() == 8) {
+			t.Errorf("%s needs the wrong feature level", text)
+		}
+	}
+	if met, _ := whenOf(t, `{"field":"contact.account","op":"not_set"}`).holds(l.about("c1")); !met {
+		t.Error("a contact without addresses has an account")
+	}
+	for field, need := range map[string]uint32{"contact.field.n": 8, "conversation.priority": FirstSemantics} {
+		rule := PutRule{ID: "r", RuleBody: RuleBody{Steps: []Step{{Branch: &BranchStep{If: &Condition{Field: field, Op: OpAtLeast, Value: "5"}}}}}}
+		if got := l.item(rule).Needs(); got != need {
+			t.Errorf("at_least on %s needs level %d, want %d", field, got, need)
+		}
+	}
+}
+
+func TestInvalidComparisons(t *testing.T) {
+	for text, pointer := range map[string]string{
+		`"field":"contact.field.n","op":"at_least","value":"1,000"`:             "/value",
+		`"field":"contact.field.n","op":"before","value":"today+2h"`:            "/value",
+		`"field":"contact.field.n","op":"before","value":"nowd"`:                "/value",
+		`"field":"contact.field.n","op":"at_least","value":"1","any_case":true`: "/any_case",
+		`"field":"contact.owner","op":"is","value":"ana","any_case":true`:       "/any_case",
+		`"not":{"field":"contact.domain","op":"set"},"any_case":true`:           "/any_case",
+		`"field":"contact.domain","op":"is","value":"@acme.example"`:            "/value",
+		`"field":"contact.language","op":"before","value":"today"`:              "/op",
+	} {
+		wantFieldError(t, PutCriteria{whenOf(t, "{"+text+"}")}, "/qualified"+pointer)
+	}
+}
+
+func wantFieldError(t *testing.T, c Command, pointer string) {
+	t.Helper()
+	if r, _ := asRejection(c.Check()); r == nil || r.Fields[0].Pointer != pointer {
+		t.Errorf("%+v: got %v, want an error at %s", c, c.Check(), pointer)
+	}
+}

@@ -1,0 +1,64 @@
+package rulelint
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/rondohq/rondo/fsm"
+)
+
+// compared reads "op value", with a trailing ~ on the operator for any_case.
+func compared(field, text string) *fsm.Condition {
+	op, value, _ := strings.Cut(text, " ")
+	op, anyCase := strings.CutSuffix(op, "~")
+	return &fsm.Condition{Field: field, Op: op, Value: value, AnyCase: anyCase}
+}
+
+func TestEvaluatedComparisons(t *testing.T) {
+	const custom, domain = "contact.field.x", "contact.domain"
+	for _, c := range []struct {
+		field, x, y         string
+		implies, contradict bool
+	}{
+		{custom, "at_least 1000", "at_least 500", true, false},
+		{custom, "more_than 5", "less_than 6", false, false},
+		{custom, "more_than 5", "at_most 5.0", false, true},
+		{custom, "is many", "at_least 1", false, true},
+		{custom, "after 2026-05-01", "before 2026-01-01", false, true},
+		{custom, "after 2026-05-01", "before today", false, false},
+		{custom, "is Köln", "is~ KÖLN", true, false},
+		{custom, "is~ Köln", "is Köln", false, false},
+		{custom, "is~ Köln", "is_not Köln", false, false},
+		{custom, "is~ Köln", "is~ Bonn", false, true},
+		{domain, "is a.example", "is b.example", false, false},
+		{domain, "is a.example", "is_not A.example", false, true},
+		{domain, "is eu.a.example", "ends_with .a.example", true, false},
+	} {
+		x, y := compared(c.field, c.x), compared(c.field, c.y)
+		if implies(x, y) != c.implies || contradict(x, y) != c.contradict || contradict(y, x) != c.contradict {
+			t.Errorf("%s and %s: implies %t, contradict %t", c.x, c.y, implies(x, y), contradict(x, y))
+		}
+	}
+}
+
+// TestEvaluatedComparisonsAreSound checks every claim about two comparisons against sample values.
+func TestEvaluatedComparisonsAreSound(t *testing.T) {
+	texts := []string{"", "5", "5.0", "5.5", "6", "7", "a", "A", "ab", "2026-01-01", "2026-01-01T12:00Z", "2026-01-02", "2026-01-03"}
+	var all []*fsm.Condition
+	for _, op := range []string{"is", "is~", "is_not", "is_not~", "starts_with", "ends_with~", "at_least", "more_than", "at_most", "less_than", "before", "after", "on_or_before", "on_or_after"} {
+		for _, value := range texts[1:] {
+			if c := compared("contact.field.x", op+" "+value); (fsm.PutCriteria{Qualified: c}).Check() == nil {
+				all = append(all, c)
+			}
+		}
+	}
+	for _, x := range all {
+		for _, y := range all {
+			accepted := slices.DeleteFunc(slices.Clone(texts), func(text string) bool { return !acceptedBy(x)(text) })
+			if implies(x, y) && len(accepted) > 0 && !within(accepted, acceptedBy(y)) || contradict(x, y) && slices.ContainsFunc(accepted, acceptedBy(y)) {
+				t.Errorf("wrong claim about %+v and %+v", *x, *y)
+			}
+		}
+	}
+}

@@ -1,0 +1,50 @@
+import type { Texts } from ".";
+
+export const accounts: Texts["accounts"] = {
+  title: "Firmen",
+  one: "Firma",
+  about:
+    "Kontakte mit derselben E-Mail-Domain oder demselben Firmennamen bilden automatisch eine Firma. Speichern Sie eine Firma, um ihr einen festen Betreuer, mehrere Domains oder Tags zu geben.",
+  create: "Neue Firma",
+  id: "ID",
+  search: "Nach Name oder Domain suchen",
+  none: "Keine gespeicherten Firmen.",
+  noMatch: "Keine Firma gefunden.",
+  derived: "Betreuer des ersten Kontakts",
+  ownedBy: "betreut von {agent}",
+  remove: "Firma löschen",
+  removing: "{account} löschen? Die Kontakte behalten ihre Betreuer.",
+  fields: { name: "Name", domains: "E-Mail-Domains", owner: "Firmenbetreuer", tags: "Tags" },
+  domainsHint: "Beispiel: acme.com, acme.de. Subdomains sind eingeschlossen.",
+  settings: "Einstellungen für Firmen",
+  settingFields: { field: "Kontaktfeld für die Firma", free_domains: "Weitere Freemail-Domains", business_domains: "Firmendomains" },
+  freeHint: "Diese Domains bilden nie eine Firma. Gmail und Tausende weitere Anbieter sind bereits ausgenommen.",
+  businessHint: "Diese Domains bilden eine Firma, auch wenn Rondo sie als Freemail führt.",
+
+  sameCompany: "Kollegen dem Firmenbetreuer zuweisen",
+  sameCompanyHint:
+    "Setzt einen Betreuer voraus: Speichern Sie eine Firma mit Betreuer, oder machen Sie den ersten Bearbeiter zum Kundenbetreuer.",
+  by: { "": "Aus", domain: "Nach E-Mail-Domain", field: "Nach Firmenfeld", both: "Nach Domain oder Firmenfeld" },
+  except: "Domains, die in diesem Postfach keine Firma bilden",
+
+  levels: "Skill-Level",
+  levelOf: "Level in {skill} (1 bis 10)",
+  skills: "Skills mit Level",
+  skillsHint: "Der Agent braucht alle. Sie können ein Level senken, während die Konversation wartet.",
+  skill: "Skill",
+  addSkill: "Skill hinzufügen",
+  level: "Mindestlevel",
+  relax: "Nach Wartezeit senken",
+  after: "Nach Wartezeit (Sekunden)",
+  lowerTo: "Senken auf Level",
+  dropped: "Nicht erforderlich",
+  removeStep: "Stufe entfernen",
+  not: "Ausgeschlossene Agenten",
+  exclude: "Agenten ausschließen",
+  requires: "Erfordert",
+  atLevel: "{skill} (Level {level})",
+  relaxed: "gelockert nach {time}",
+
+  anyCase: "Groß-/Kleinschreibung ignorieren",
+  dateExample: "2026-12-31 oder today+30d",
+};
