@@ -134,7 +134,7 @@ func beyondLimits(s *State, c Conversation, agent AgentHandle) bool {
 	at := c.Assignment
 	m, member := s.Members.Of(at.Team, agent)
 	c.Status, c.Narrowed = StatusOpen, nil // ignore_limits of an earlier step does not apply
-	return member && at.Assignee != agent && at.Offered != agent && atRate(s, m) || exceeds(s, &c, Assignment{Team: at.Team, Assignee: agent})
+	return at.Assignee != agent && at.Offered != agent && (member && atRate(s, m) || inWrapUp(s, agent)) || exceeds(s, &c, Assignment{Team: at.Team, Assignee: agent})
 }
 
 // giveTo assigns c to the agent without a turn. If the agent already has c, it records no

@@ -30,6 +30,20 @@ type Baseline struct {
 	Agents        []BaselineAgent        `cbor:"5,keyasint,omitempty" since:"7"`
 	Conversations []BaselineConversation `cbor:"6,keyasint,omitempty" since:"7"` // those that are not closed
 	Teams         []BaselineTeam         `cbor:"7,keyasint,omitempty" since:"7"`
+
+	WrappingUp []AgentHandle     `cbor:"110,keyasint,omitempty" since:"8"` // of Agents
+	Accounts   []BaselineAccount `cbor:"111,keyasint,omitempty" since:"8"` // of the members of Teams who have one
+}
+
+// A BaselineAccount holds a member's total, further skips and credited turns.
+type BaselineAccount struct {
+	_         struct{} `cbor:",toarray"`
+	Team      TeamHandle
+	Agent     AgentHandle
+	FromMs    int64 // as in Total
+	Level     uint32
+	MoreSkips uint8
+	Granted   []uint32 // the Credit.Granted of each of the member's credits in BaselineTeam.Credits
 }
 
 // A BaselineAgent is an agent's presence.

@@ -77,6 +77,9 @@ func listAgent(tx *Tx, b *Baseline, from uint64) (next uint64, size int) {
 	}
 	keepFirst(tx, Subject{NounAgent, uint64(row.Handle)}, row.Revision)
 	b.Agents = append(b.Agents, BaselineAgent{Agent: row.Handle, Status: row.Presence.Status, SinceMs: row.Presence.SinceMs})
+	if row.WrapUpMs != 0 {
+		b.WrappingUp = append(b.WrappingUp, row.Handle)
+	}
 	return uint64(row.Handle) + 1, configurationBytes + listedBytes*(len(row.Languages)+len(row.Regions)+len(row.Skills)+len(row.SkillLevels))
 }
 
@@ -115,15 +118,36 @@ func listTeam(tx *Tx, b *Baseline, from uint64) (next uint64, size int) {
 			Draining: m.Draining, Allowance: m.Allowance, AllowanceMs: m.AllowanceMs, LastTurn: m.LastTurn})
 	}
 	size = len(encode(item))
+	accounts := accountsOf(tx.State, members)
+	for _, account := range accounts {
+		size += len(encode(account))
+	}
 	whole := item
 	whole.Ring = slices.Clone(item.Ring)
 	if size += addRingState(tx.State, &whole, team, members, maxTeamBytes-size); size > maxTeamBytes {
 		item.Partial = true
 	} else {
-		item = whole
+		item, b.Accounts = whole, append(b.Accounts, accounts...)
 	}
 	b.Teams = append(b.Teams, item)
 	return uint64(team.Handle) + 1, configurationBytes + size
+}
+
+func accountsOf(s *State, members []Member) (accounts []BaselineAccount) {
+	for _, m := range members {
+		account := BaselineAccount{Team: m.Team, Agent: m.Agent, FromMs: m.Total.FromMs, Level: m.Total.Level, MoreSkips: m.MoreSkips}
+		if CreditedTurns(s, m) > 0 {
+			for credit := range s.Credits.Of(m.Team) {
+				if credit.Agent == m.Agent {
+					account.Granted = append(account.Granted, credit.Granted)
+				}
+			}
+		}
+		if account.Level > 0 || account.MoreSkips > 0 || account.Granted != nil {
+			accounts = append(accounts, account)
+		}
+	}
+	return accounts
 }
 
 // addRingState adds a team's rate windows, cursors and credits, and returns their size. It stops once

@@ -2,7 +2,6 @@ package fsm
 
 import (
 	"cmp"
-	"fmt"
 	"maps" //tidy:ordered its keys are sorted before they are looked at
 	"slices"
 )
@@ -59,15 +58,19 @@ func (s *CapacitySettings) check(c *checker) {
 		return
 	}
 	checkLimit(c, "/capacity/open", s.Open)
-	if len(s.Agents) > MaxMembers {
-		c.add("/capacity/agents", "too_many", "%d items, but at most %d are allowed", len(s.Agents), MaxMembers)
+	checkAgentLimits(c, "/capacity/agents", s.Agents, MaxOpenLimit)
+}
+
+func checkAgentLimits(c *checker, pointer string, limits map[AgentID]uint32, most uint32) {
+	if len(limits) > MaxMembers {
+		c.add(pointer, "too_many", "%d items, but at most %d are allowed", len(limits), MaxMembers)
 		return
 	}
-	for _, id := range slices.Sorted(maps.Keys(s.Agents)) {
-		at := fmt.Sprintf("/capacity/agents/%s", clip(string(id)))
+	for _, id := range slices.Sorted(maps.Keys(limits)) {
+		at := pointer + "/" + clip(string(id))
 		c.id(at, string(id))
-		if n := s.Agents[id]; n < 1 || n > MaxOpenLimit {
-			c.add(at, "out_of_range", "%d is out of range; it must be from 1 to %d, or omit the agent to use the default limit", n, MaxOpenLimit)
+		if n := limits[id]; n < 1 || n > most {
+			c.add(at, "out_of_range", "%d is out of range; it must be from 1 to %d, or omit the agent to use the default limit", n, most)
 		}
 	}
 }
@@ -77,26 +80,32 @@ func (s *CapacitySettings) resolve(state *State, c *checker) (row Capacity) {
 	if s == nil {
 		return row
 	}
-	row.Open = valueOr(s.Open, 0)
-	for _, id := range slices.Sorted(maps.Keys(s.Agents)) {
-		agent, ok := state.Agents.ByID(id)
-		if !ok {
-			c.add("/capacity/agents/"+string(id), "unknown_agent", "there is no agent %q; create it first", id)
-		}
-		row.Agents = append(row.Agents, AgentLimit{Agent: agent.Handle, Open: s.Agents[id]})
-	}
-	slices.SortFunc(row.Agents, func(a, b AgentLimit) int { return cmp.Compare(a.Agent, b.Agent) })
-	return row
+	return Capacity{valueOr(s.Open, 0), resolveAgentLimits(state, c, "/capacity/agents", s.Agents)}
 }
 
-// leaveLimits removes the agent's overrides from all team and inbox capacities.
+func resolveAgentLimits(s *State, c *checker, pointer string, limits map[AgentID]uint32) (list []AgentLimit) {
+	for _, id := range slices.Sorted(maps.Keys(limits)) {
+		agent, ok := s.Agents.ByID(id)
+		if !ok {
+			c.add(pointer+"/"+string(id), "unknown_agent", "there is no agent %q; create it first", id)
+		}
+		list = append(list, AgentLimit{Agent: agent.Handle, Open: limits[id]})
+	}
+	slices.SortFunc(list, func(a, b AgentLimit) int { return cmp.Compare(a.Agent, b.Agent) })
+	return list
+}
+
+// leaveLimits removes the agent's overrides from all capacities and rate limits.
 func leaveLimits(tx *Tx, agent Agent) {
 	names := func(c Capacity) bool {
 		return slices.ContainsFunc(c.Agents, func(l AgentLimit) bool { return l.Agent == agent.Handle })
 	}
 	for _, team := range slices.Collect(tx.Teams.FromID("")) {
-		if names(team.Capacity) {
-			team.Capacity = team.Capacity.without(agent.Handle)
+		if rate := (Capacity{Agents: team.Rate.Agents}); names(team.Capacity) || names(rate) {
+			team.Capacity, team.Rate.Agents = team.Capacity.without(agent.Handle), rate.without(agent.Handle).Agents
+			if !team.Rate.Limits() {
+				team.Rate = Rate{}
+			}
 			changeTeam(tx, team)
 		}
 	}

@@ -107,6 +107,8 @@ const (
 	BecameOwner         // the assignee of an open lead or an escalated conversation is the new owner
 	AccountOwnerSkipped // the owner of the contact's account is not eligible
 	OwnerExcluded       // the conversation excludes the contact's owner
+	WentFirstCredited   // went first on a turn that a supervisor credited; the cursor does not move
+	LowestTotal         // picked by the fewest_given strategy
 	noteCount
 )
 
@@ -132,6 +134,8 @@ var notes = [noteCount]wording{
 	BecameOwner:         {"became_owner", "{Assignee} is now the contact's owner."},
 	AccountOwnerSkipped: {"account_owner_skipped", "The owner of the contact's account was skipped: not eligible."},
 	OwnerExcluded:       {"owner_excluded", "The contact's owner was skipped: excluded from this conversation."},
+	WentFirstCredited:   {"turn_credited", "{Assignee} went first on a turn that a supervisor credited; the rotation order is unchanged."},
+	LowestTotal:         {"fewest_given", "{Assignee} had the lowest total of the eligible agents in this period."},
 }
 
 func (n Note) String() string { return nameIn(notes[:], int(n)) }

@@ -26,6 +26,9 @@ func (c CloseConversation) apply(tx *Tx) (Result, error) {
 	leave(tx, &row, team)
 	unsnooze(tx, &row)
 	letGo := team.UnassignOnClose && row.Status == StatusOpen && row.Assignment.State == StateAssigned
+	if team.WrapUpMs > 0 && row.Status == StatusOpen && row.Assignment.State == StateAssigned {
+		defer startWrapUp(tx, team, row.Assignment.Assignee) // its event follows that of the close
+	}
 	row.Status, row.ClosedMs, row.Revision, row.GaveUp = StatusClosed, tx.NowMs, tx.Seq, 0
 	if letGo {
 		closeUnassigned(tx, &row)

@@ -16,14 +16,15 @@ import (
 //	settling                     the agent has only just returned
 //	offered                      the agent has an open offer
 //	at_capacity                  the agent's own limit or the team's is reached
-//	rate_limited                 the team's rate limit is reached
+//	rate_limited                 the team's rate limit or quota is reached
+//	wrap_up                      the agent has just closed a conversation
 //	drain_allowance              the agent has used their share of the queue for now
 //	at_capacity                  the inbox's limit is reached
 //	declined                     already offered in this lap; also overrides offered
 //	excluded                     it was taken from the agent, and someone else is eligible
 //	skipping                     the agent skips this turn
 //
-// Package rotation adds busier, for the least_open strategy.
+// Package rotation adds busier, for the least_open strategy. For fewest_given it becomes ahead.
 //
 // Most reasons do not depend on the conversation. verdictOn computes them and rejudge stores the
 // verdict with the member, so that a turn does not have to evaluate every member. The type
@@ -48,6 +49,8 @@ func verdictOn(s *State, team Team, agent Agent, m Member, override PolicyOverri
 		return rotation.AtCapacity
 	case m.rated(s, team):
 		return rotation.RateLimited
+	case agent.WrapUpMs != 0:
+		return rotation.WrapUp
 	case m.Draining && m.Allowance == 0:
 		return rotation.DrainAllowance
 	default:
@@ -102,7 +105,7 @@ func rejudge(tx *Tx, team Team, m Member, agent Agent) (returned bool) {
 // slot therefore does not count as returning.
 func mayTake(v rotation.Verdict) bool {
 	switch v {
-	case rotation.Eligible, rotation.DrainAllowance, rotation.AtCapacity, rotation.RateLimited, rotation.Offered:
+	case rotation.Eligible, rotation.DrainAllowance, rotation.AtCapacity, rotation.RateLimited, rotation.Offered, rotation.WrapUp:
 		return true
 	default:
 		return false

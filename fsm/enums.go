@@ -104,12 +104,13 @@ func (o Order) String() string { return nameOf(orders, int(o)) }
 type Strategy uint8
 
 const (
-	RoundRobin Strategy = iota // the next in turn
-	LeastOpen                  // the fewest open conversations; turn order breaks ties
-	Weighted                   // the next in turn, with as many turns per lap as the member's weight
+	RoundRobin  Strategy = iota // the next in turn
+	LeastOpen                   // the fewest open conversations; turn order breaks ties
+	Weighted                    // the next in turn, with as many turns per lap as the member's weight
+	FewestGiven                 // the lowest total in a period; see totals.go
 )
 
-var strategies = []string{"round_robin", "least_open", "weighted"}
+var strategies = []string{"round_robin", "least_open", "weighted", "fewest_given"}
 
 func (s Strategy) String() string { return nameOf(strategies, int(s)) }
 

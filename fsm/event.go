@@ -127,6 +127,10 @@ const (
 	RequirementRelaxed // a queued conversation's required skills were lowered
 	AccountChanged
 	AccountRemoved
+	TurnsCredited   // a supervisor gave a member extra turns
+	CreditCancelled // the unused ones were cancelled
+	WrapUpStarted   // or extended
+	WrapUpEnded
 	eventCount
 )
 
@@ -183,7 +187,7 @@ var events = [eventCount]wording{
 	PreferencesChanged:      {"agent.preferences_changed", "An agent's notification preferences were changed."},
 	ViewChanged:             {"view.changed", "{Actor} changed a view."},
 	ViewRemoved:             {"view.removed", "{Actor} removed a view."},
-	WindowPassed:            {"window.passed", "A rate limit window passed, so an agent could take another conversation."},
+	WindowPassed:            {"window.passed", "A rate limit window or quota period ended, so an agent could take another conversation."},
 	ScheduleChanged:         {"schedule.changed", "{Actor} changed a schedule."},
 	ScheduleRemoved:         {"schedule.removed", "{Actor} removed a schedule."},
 	ScheduleOpened:          {"schedule.opened", "A schedule opened."},
@@ -214,6 +218,10 @@ var events = [eventCount]wording{
 	ClusterUpgraded:         {"cluster.upgraded", "The cluster was upgraded: every node runs the new version, and its features are available."},
 	SkipPlanned:             {"turn.skip_planned", "{Actor} set an agent to skip a turn."},
 	SkipCancelled:           {"turn.skip_cancelled", "{Actor} cancelled a planned skip."},
+	TurnsCredited:           {"turn.credited", "{Actor} credited turns to {about}."},
+	CreditCancelled:         {"turn.credit_cancelled", "{Actor} cancelled the credited turns of {about}."},
+	WrapUpStarted:           {"agent.wrap_up_started", "An agent's wrap-up time started."},
+	WrapUpEnded:             {"agent.wrap_up_ended", "An agent's wrap-up time ended, so they could take another conversation."},
 	AccessStarted:           {"access.started", "{Actor} turned on access control."},
 	AccessStopped:           {"access.stopped", "{Actor} turned off access control."},
 	TokenChanged:            {"token.changed", "{Actor} changed a token."},

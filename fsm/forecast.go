@@ -16,17 +16,19 @@ func (s *State) NextTurns(team Team, inbox InboxHandle, n int) []AgentHandle {
 		at.inbox = inbox
 	}
 	cursor := cursorAt(s, at)
-	skips := map[uint32]bool{} // members with a skip still to come
+	skips := map[uint32]uint32{} // the skips still to come
 	for agent := range s.Members.skippingIn(team.Handle) {
-		skips[uint32(agent)] = true
+		m, _ := s.Members.Of(team.Handle, agent)
+		skips[uint32(agent)] = m.PendingSkips()
 	}
 	list := firstByCredit(s, team, cursor, n, skips)
 
-	load := map[uint32]uint32{} // predicted assignments so far
-	for _, agent := range list {
-		load[uint32(agent)]++
+	load := map[uint32]uint32{}                    // predicted assignments so far
+	evens := team.Rotation.Strategy == FewestGiven // counts skipped turns, but not credits
+	for i := 0; i < len(list) && !evens; i++ {
+		load[uint32(list[i])]++
 	}
-	has := openBy(s, team, inbox)
+	has := scoreBy(s, team, inbox)
 	open := func(agent uint32) uint32 { return has(agent) + load[agent] }
 	ring, key := ringOf(s, team, cursor)
 	slot := cursor.Slot
@@ -38,7 +40,7 @@ func (s *State) NextTurns(team Team, inbox InboxHandle, n int) []AgentHandle {
 	}
 	for len(list) < n {
 		turn, out := turnWithSkips(skips, seats, func(ring rotation.Ring) rotation.Turn {
-			if team.Rotation.Strategy == LeastOpen {
+			if team.Rotation.Strategy.picksLowest() {
 				return rotation.LeastOpen(ring, key, open)
 			}
 			return nextTurn(team, ring, key, slot)
@@ -48,6 +50,9 @@ func (s *State) NextTurns(team Team, inbox InboxHandle, n int) []AgentHandle {
 		}
 		list = append(list, AgentHandle(turn.Next.Agent))
 		load[turn.Next.Agent]++
+		for i := 0; i < len(out) && evens; i++ {
+			load[out[i]]++
+		}
 		if team.Rotation.OfferMs > 0 {
 			markOffered(seats, turn.Next.Agent)
 			key, slot = turn.Next, turn.Slot
@@ -67,28 +72,28 @@ func (s *State) NextTurns(team Team, inbox InboxHandle, n int) []AgentHandle {
 }
 
 // firstByCredit returns up to n members who go first because they have a credit.
-func firstByCredit(s *State, team Team, cursor Cursor, n int, skips map[uint32]bool) (list []AgentHandle) {
+func firstByCredit(s *State, team Team, cursor Cursor, n int, skips map[uint32]uint32) (list []AgentHandle) {
 	for credit := range s.Credits.Of(team.Handle) {
 		m, seated := s.Members.Of(team.Handle, credit.Agent)
 		if len(list) == n || !seated || m.Verdict != rotation.Eligible || credit.ExpiresMs < s.NowMs || !credit.serves(cursor) {
 			continue
 		}
-		if skips[uint32(credit.Agent)] {
-			delete(skips, uint32(credit.Agent))
-			continue
+		skipped := min(skips[uint32(credit.Agent)], credit.Turns())
+		skips[uint32(credit.Agent)] -= skipped
+		for range min(int(credit.Turns()-skipped), n-len(list)) {
+			list = append(list, credit.Agent)
 		}
-		list = append(list, credit.Agent)
 	}
 	return list
 }
 
 // turnWithSkips is passSkips for a forecast. It returns the members who skipped the turn, and
-// removes them from skips.
-func turnWithSkips(skips map[uint32]bool, ring rotation.Ring, next func(rotation.Ring) rotation.Turn) (turn rotation.Turn, out []uint32) {
-	turn, passed := sitOut(next(ring), func(t rotation.Turn) rotation.Turn { return t }, func(agent uint32) bool { return skips[agent] },
+// uses up one skip of each.
+func turnWithSkips(skips map[uint32]uint32, ring rotation.Ring, next func(rotation.Ring) rotation.Turn) (turn rotation.Turn, out []uint32) {
+	turn, passed := sitOut(next(ring), func(t rotation.Turn) rotation.Turn { return t }, func(agent uint32) bool { return skips[agent] > 0 },
 		func(out []uint32) rotation.Turn { return next(sparing{Ring: ring, out: out}) })
 	for _, p := range passed {
-		delete(skips, p.Next.Agent)
+		skips[p.Next.Agent]--
 		if p.Next != turn.Next { // unless the member got the turn anyway
 			out = append(out, p.Next.Agent)
 		}

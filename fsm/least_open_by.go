@@ -13,9 +13,15 @@ var leastOpenBys = []string{"overall", "team", "inbox"}
 
 func (b LeastOpenBy) String() string { return nameOf(leastOpenBys, int(b)) }
 
-// openBy returns a function that counts an agent's open conversations as the team's LeastOpenBy
-// specifies.
-func openBy(s *State, team Team, inbox InboxHandle) func(agent uint32) uint32 {
+// picksLowest reports whether the strategy picks the member with the lowest score; see scoreBy.
+func (s Strategy) picksLowest() bool { return s == LeastOpen || s == FewestGiven }
+
+// scoreBy returns a function that gives an agent's level under fewest_given, and otherwise their
+// open conversations as the team's LeastOpenBy specifies.
+func scoreBy(s *State, team Team, inbox InboxHandle) func(agent uint32) uint32 {
+	if team.Rotation.Strategy == FewestGiven {
+		return levelsOf(s, team)
+	}
 	at := share{}
 	switch team.Rotation.LeastOpenBy {
 	case LeastOpenByTeam:

@@ -6,7 +6,8 @@ import (
 )
 
 // ReplyWait tracks how long a customer has waited for a reply. The wait starts at the first
-// unanswered message and ends with a reply.
+// unanswered message and ends with a reply. After that, Asked and the timer track the customer's
+// silence instead.
 type ReplyWait struct {
 	SinceMs int64  `cbor:"5,keyasint,omitempty"` // 0: no unanswered message
 	Asked   uint32 `cbor:"6,keyasint,omitempty"` // longest wait, in seconds, that rules have been triggered for
@@ -27,6 +28,18 @@ type replyDeadline struct {
 	clock   ScheduleHandle
 	seconds uint32
 	dueMs   int64
+}
+
+// waitTriggers are the triggers that fire when one side has not written for some time.
+var waitTriggers = []string{OnNoReply, OnCustomerSilent}
+
+// waitOf returns the trigger for the side that is due to write, and since when. sinceMs is 0 if there
+// are no messages. A new assignment restarts the customer's silence.
+func waitOf(c *Conversation) (on string, sinceMs int64) {
+	if c.Talk.SinceMs != 0 || c.Talk.OutboundMs == 0 {
+		return OnNoReply, c.Talk.SinceMs
+	}
+	return OnCustomerSilent, max(c.Talk.OutboundMs, c.Assignment.SinceMs)
 }
 
 // asked returns the longest wait that has triggered rules counting by clock.
@@ -52,12 +65,12 @@ func (p *ReplyWait) ask(end replyDeadline) {
 	p.AskedBy = append(p.AskedBy, AskedBy{Clock: end.clock, Seconds: end.seconds})
 }
 
-// watchReply sets the timer for the next no-reply rule, or stops it. It must be called before
+// watchReply sets the timer for the next rule with one of waitTriggers, or stops it. It must be called before
 // storing c whenever the start of the wait or c's status changes.
 func watchReply(tx *Tx, c *Conversation) {
 	p := &c.Talk.ReplyWait
 	due := int64(0)
-	if p.SinceMs != 0 && c.Status == StatusOpen {
+	if (p.SinceMs != 0 || c.Talk.OutboundMs != 0) && c.Status == StatusOpen {
 		if end, ok := nextReplyDeadline(tx.State, c); ok {
 			due = end.dueMs
 		}
@@ -77,19 +90,20 @@ func replyTimer(c *Conversation) Timer {
 	return Timer{DueMs: c.Talk.DueMs, Kind: TimerNoReply, Ref: uint64(c.Handle)}
 }
 
-// nextReplyDeadline returns the earliest deadline of a published no-reply rule that has not been
-// triggered yet. c's customer must be waiting.
+// nextReplyDeadline returns the earliest deadline of a published rule that has not been triggered in
+// c's current wait.
 func nextReplyDeadline(s *State, c *Conversation) (end replyDeadline, ok bool) {
-	if s.Rules.live.Len() == 0 {
+	on, sinceMs := waitOf(c)
+	if s.Rules.live.Len() == 0 || sinceMs == 0 {
 		return end, false
 	}
 	p := &c.Talk.ReplyWait
-	for rule := range s.Rules.On(OnNoReply) {
+	for rule := range s.Rules.On(on) {
 		one := replyDeadline{clock: rule.Live.On.clock(s), seconds: rule.Live.On.ForSeconds}
 		if one.seconds <= p.asked(one.clock) {
 			continue
 		}
-		one.dueMs = passedBy(s, c, one.clock, p.SinceMs, int64(one.seconds)*1000)
+		one.dueMs = passedBy(s, c, one.clock, sinceMs, int64(one.seconds)*1000)
 		if !ok || cmp.Or(cmp.Compare(one.dueMs, end.dueMs), cmp.Compare(one.seconds, end.seconds), cmp.Compare(one.clock, end.clock)) < 0 {
 			end, ok = one, true
 		}
@@ -97,7 +111,7 @@ func nextReplyDeadline(s *State, c *Conversation) (end replyDeadline, ok bool) {
 	return end, ok
 }
 
-// replyDue triggers the no-reply rules for each deadline that has passed. The first matching
+// replyDue triggers the rules for each deadline that has passed. The first matching
 // rule runs, once per threshold and wait.
 func replyDue(tx *Tx, handle ConversationHandle) {
 	c, ok := tx.Conversations.Get(handle)
@@ -105,13 +119,14 @@ func replyDue(tx *Tx, handle ConversationHandle) {
 		return
 	}
 	c.Talk.DueMs = 0 // the timer has fired
-	for c.Talk.SinceMs != 0 && c.Status == StatusOpen {
+	on, _ := waitOf(&c)
+	for c.Status == StatusOpen {
 		end, more := nextReplyDeadline(tx.State, &c)
 		if !more || end.dueMs > tx.NowMs {
 			break
 		}
 		c.Talk.ask(end)
-		fire(tx, firing{on: OnNoReply, conversation: c.Handle, contact: c.Contact, replyDeadline: end})
+		fire(tx, firing{on: on, conversation: c.Handle, contact: c.Contact, replyDeadline: end})
 	}
 	watchReply(tx, &c)
 	tx.Conversations.Put(c)

@@ -28,8 +28,8 @@ func ratedByOffer(s *State, m Member) bool {
 	}
 	offer, _ := s.Offers.OfAgent(m.Agent)
 	team, _ := s.Teams.Get(m.Team)
-	n := len(givenSince(m.Given, s.NowMs-team.Rate.WindowMs)) / givenBytes
-	return team.Rate.Limit > 0 && (n >= int(team.Rate.Limit) || offer.Team == m.Team && n+1 >= int(team.Rate.Limit))
+	n, limit := RateUsed(s, team, m), team.Rate.Of(m.Agent)
+	return limit > 0 && (n >= limit || offer.Team == m.Team && n+1 >= limit)
 }
 
 func (o Offer) timer() Timer { return Timer{DueMs: o.DueMs, Kind: TimerOffer, Ref: uint64(o.Handle)} }

@@ -25,7 +25,7 @@ func toOwner(tx *Tx, c *Conversation, inbox Inbox, owner AgentHandle, event Even
 	case access && there, access && rule == OwnerKeep && !full:
 		giveOwner(tx, c, inbox.Team, owner, event)
 		return true
-	case access && rule != OwnerReassign: // even OwnerKeep does not exceed the owner's capacity
+	case access && (rule != OwnerReassign || onlyWrapUpHolds(tx, inbox.Team, owner)): // even OwnerKeep does not exceed the owner's capacity
 		give(tx, c,
 			Assignment{State: StateManual, Cause: CauseOwnerAbsent, SinceMs: tx.NowMs, Team: inbox.Team, For: owner},
 			Decision{Kind: DecidedWaiting, Trigger: event, Before: c.Assignment.Assignee, Cause: CauseOwnerAbsent}, event)

@@ -20,6 +20,7 @@ type choice struct {
 	skipped []choice      // turns of members who are skipping
 	paused  []AgentHandle // see withPaused
 
+	evens  bool           // picked by fewest_given
 	shares bool           // the turn is taken in the shared ring
 	among  rotation.Seats // if picked by balance: all members, with weight 0 unless they were candidates
 }
@@ -75,10 +76,13 @@ func chooseWithout(s *State, team Team, c *Conversation, excluded AgentHandle, o
 	switch {
 	case byWait:
 		ch.chooseByWait(s, team, c.Inbox, ring, from)
-	case team.Rotation.Strategy == LeastOpen:
-		ch.Turn = rotation.LeastOpen(ring, from, openBy(s, team, c.Inbox))
+	case team.Rotation.Strategy.picksLowest():
+		ch.Turn = rotation.LeastOpen(ring, from, scoreBy(s, team, c.Inbox))
 	default:
 		ch.Turn = nextTurn(team, ring, from, ch.cursor.Slot)
+	}
+	if team.Rotation.Strategy == FewestGiven {
+		ch.byTotals()
 	}
 	return ch
 }

@@ -2,55 +2,43 @@ package fsm
 
 import (
 	"encoding/binary"
+	"slices"
 
 	"github.com/fxamacker/cbor/v2"
 )
 
-// Bounds of a rate limit.
-const (
-	MaxRateLimit         = 1000
-	MaxRateWindowSeconds = 7 * 24 * 3600
-)
-
-// A Rate limits the automatic assignments to each member of a team within a sliding window. The
-// zero value means no limit.
+// A Rate limits the automatic assignments to each member of a team, within a sliding window or, as
+// a quota, per calendar period. The zero value means no limit.
 type Rate struct {
-	Limit    uint32 `cbor:"1,keyasint,omitempty"`
-	WindowMs int64  `cbor:"2,keyasint,omitempty"`
+	Limit    uint32       `cbor:"1,keyasint,omitempty"` // default for all members; 0: no limit
+	WindowMs int64        `cbor:"2,keyasint,omitempty"`
+	Period   Period       `cbor:"110,keyasint,omitempty" since:"8"` // replaces WindowMs
+	Agents   []AgentLimit `cbor:"111,keyasint,omitempty" since:"8"` // overrides of Limit, as in Capacity
 }
 
-// RateSettings is a limit on how many conversations are automatically assigned to each member
-// within a sliding time window. Both fields are required; null means no rate limit.
-type RateSettings struct {
-	// The maximum number of automatic assignments per member within the window, from 1 to 1000.
-	Limit uint32 `json:"limit" cbor:"1,keyasint"`
-	// The length of the window in seconds, from 1 to 604800 (one week).
-	WindowSeconds uint32 `json:"window_seconds" cbor:"2,keyasint"`
-}
-
-func (r *RateSettings) check(c *checker) {
-	if r == nil {
-		return
+// Of returns the agent's limit, or 0 for no limit.
+func (r Rate) Of(agent AgentHandle) uint32 {
+	if len(r.Agents) == 0 {
+		return r.Limit
 	}
-	checkAtLeastOne(c, "/rate/limit", r.Limit, MaxRateLimit)
-	checkAtLeastOne(c, "/rate/window_seconds", r.WindowSeconds, MaxRateWindowSeconds)
+	return Capacity{r.Limit, r.Agents}.Of(agent)
 }
 
-// checkAtLeastOne checks that n is from 1 to most. It reports 0 as a missing field.
-func checkAtLeastOne(c *checker, pointer string, n, most uint32) {
-	switch {
-	case n == 0:
-		c.add(pointer, "required", "a value from 1 to %d is required; omit rate for no rate limit", most)
-	case n > most:
-		c.add(pointer, "out_of_range", "%d is out of range; it must be from 1 to %d", n, most)
+// Limits reports whether any member has a limit.
+func (r Rate) Limits() bool { return r.Limit > 0 || len(r.Agents) > 0 }
+
+// charged returns the times of m's assignments that count towards the team's rate limit now.
+func (m Member) charged(s *State, team Team) given {
+	if team.Rate.Period == 0 {
+		return givenSince(m.Given, s.NowMs-team.Rate.WindowMs)
 	}
+	fromMs, _ := team.Zone.Span(team.Rate.Period, s.NowMs)
+	return givenSince(m.Given, fromMs-1)
 }
 
-func (r *RateSettings) resolve() Rate {
-	if r == nil {
-		return Rate{}
-	}
-	return Rate{Limit: r.Limit, WindowMs: int64(r.WindowSeconds) * 1000}
+// RateUsed returns how many of m's assignments count towards the team's rate limit now.
+func RateUsed(s *State, team Team, m Member) uint32 {
+	return uint32(len(m.charged(s, team)) / givenBytes)
 }
 
 // given holds the times of a member's automatic assignments within the rate window, 8 bytes
@@ -82,20 +70,24 @@ func (row *Member) watchRate(tx *Tx, team Team) {
 		tx.Timers.Delete(row.rateTimer())
 		row.RateMs = 0
 	}
-	if team.Rate.Limit == 0 {
+	limit := team.Rate.Of(row.Agent)
+	if limit == 0 {
 		row.Given = ""
 		return
 	}
-	row.Given = givenSince(row.Given, tx.NowMs-team.Rate.WindowMs)
-	if over := len(row.Given)/givenBytes - int(team.Rate.Limit); over >= 0 {
-		row.RateMs = givenAt(row.Given, over) + team.Rate.WindowMs
+	row.Given = row.charged(tx.State, team)
+	if over := len(row.Given)/givenBytes - int(limit); over >= 0 {
+		if row.RateMs = givenAt(row.Given, over) + team.Rate.WindowMs; team.Rate.Period != 0 {
+			_, row.RateMs = team.Zone.Span(team.Rate.Period, tx.NowMs)
+		}
 		tx.Timers.Put(row.rateTimer())
 	}
 }
 
 // rated reports whether the member has reached the team's rate limit.
 func (m Member) rated(s *State, team Team) bool {
-	return team.Rate.Limit > 0 && len(givenSince(m.Given, s.NowMs-team.Rate.WindowMs))/givenBytes >= int(team.Rate.Limit)
+	limit := team.Rate.Of(m.Agent)
+	return limit > 0 && RateUsed(s, team, m) >= limit
 }
 
 func (m Member) rateTimer() Timer {
@@ -109,12 +101,13 @@ func charge(tx *Tx, handle TeamHandle, to AgentHandle) {
 	}
 	team, _ := tx.Teams.Get(handle)
 	m, member := tx.Members.Of(handle, to)
-	if !member || team.Rate.Limit == 0 {
+	limit := team.Rate.Of(to)
+	if !member || limit == 0 {
 		return
 	}
-	m.Given = givenAlso(givenSince(m.Given, tx.NowMs-team.Rate.WindowMs), tx.NowMs)
+	m.Given = givenAlso(m.charged(tx.State, team), tx.NowMs)
 	tx.Members.Put(m)
-	if len(m.Given)/givenBytes >= int(team.Rate.Limit) {
+	if len(m.Given)/givenBytes >= int(limit) {
 		agent, _ := tx.Agents.Get(to)
 		rejudge(tx, team, m, agent)
 	}
@@ -126,6 +119,7 @@ func uncharge(tx *Tx, rec Record) {
 	if tx.Semantics < 6 || d.Assignee == d.Before {
 		return
 	}
+	takeFromTotal(tx, rec)
 	m, _ := tx.Members.Of(rec.Team, d.Assignee)
 	for i := range len(m.Given) / givenBytes {
 		if givenAt(m.Given, i) == rec.TimeMs {
@@ -143,11 +137,48 @@ func windowPassed(tx *Tx, team Team, handle AgentHandle) {
 	if !ok {
 		return
 	}
+	if team.Rate.Period != 0 {
+		renewQuotas(tx, team)
+		return
+	}
 	agent, _ := tx.Agents.Get(handle)
 	if rejudge(tx, team, m, agent) {
 		serveOnTimer(tx, team, handle, WindowPassed)
 	}
 	ownerReturns(tx, handle, WindowPassed)
+}
+
+// renewQuotas lifts all limits that have ended in a team, and in the teams that compete for the same
+// agents, before it serves any queue. Otherwise the member whose timer fires first would get all the
+// work that waited for the new period.
+func renewQuotas(tx *Tx, own Team) {
+	due := func(m Member) bool { return m.RateMs != 0 && m.RateMs <= tx.NowMs }
+	teams, agents := []TeamHandle{own.Handle}, []AgentHandle(nil)
+	for i := 0; i < len(teams); i++ {
+		team, _ := tx.Teams.Get(teams[i])
+		for _, m := range tx.MembersOf(team.Handle) {
+			if !due(m) {
+				continue
+			}
+			agent, _ := tx.Agents.Get(m.Agent)
+			m.watchRate(tx, team)
+			tx.Members.Put(m)
+			rejudge(tx, team, m, agent)
+			agents = append(agents, m.Agent)
+			for handle := range tx.Members.TeamsOf(m.Agent) {
+				if other, _ := tx.Members.Of(handle, m.Agent); due(other) && !slices.Contains(teams, handle) {
+					teams = append(teams, handle)
+				}
+			}
+		}
+	}
+	for _, handle := range teams {
+		team, _ := tx.Teams.Get(handle)
+		serve(tx, team, WindowPassed)
+	}
+	for _, agent := range agents {
+		ownerReturns(tx, agent, WindowPassed)
+	}
 }
 
 // automatic reports whether a decision counts as an automatic assignment. Assignments to a bot,

@@ -56,6 +56,8 @@ type Telling struct {
 	Automatic bool `cbor:"43,keyasint,omitempty" since:"3"`  // for messages: not written by a person
 	Returned  bool `cbor:"155,keyasint,omitempty" since:"8"` // for message.received: it caused a reopening that the help desk reported first
 
+	Turns uint8 `cbor:"110,keyasint,omitempty" since:"8"` // the turns that were skipped, credited or cancelled; 0: one skip that does not add up
+
 	Other ContactHandle `cbor:"27,keyasint,omitempty"` // for contact.merged: the contact that was merged away
 	OfSchedule
 	Offering

@@ -71,7 +71,7 @@ func describeRouting(tx *Tx, rec *Record, c *Conversation) {
 	case TurnRefunded:
 		if turn, _ := tx.Records.ByID(rec.Refunds); turn.Decision != nil {
 			rec.Team, rec.Routing.Refunded = turn.Team, turn.Decision.Restriction // c may be in another team by now
-			if team, _ := tx.Teams.Get(turn.Team); tx.Semantics >= 7 && team.Rate.Limit > 0 && turn.Decision.Assignee != turn.Decision.Before {
+			if team, _ := tx.Teams.Get(turn.Team); tx.Semantics >= 7 && team.Rate.Limits() && turn.Decision.Assignee != turn.Decision.Before {
 				rec.Routing.ChargedMs = turn.TimeMs
 			}
 		}

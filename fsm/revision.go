@@ -215,7 +215,7 @@ func presentRevision(s *State, thing Subject, listing []AgentHandle) (Revision, 
 	switch thing.Noun {
 	case NounAgent:
 		row, ok := s.Agents.Get(AgentHandle(thing.Handle))
-		row.Presence, row.Plan, row.LeftMs = Presence{}, Plan{}, 0 // presence has its own history
+		row.Presence, row.Plan, row.LeftMs, row.WrapUpMs = Presence{}, Plan{}, 0, 0 // presence has its own history
 		row.LatestPresence, row.LatestLoss, row.Muted, row.OptedIn = 0, 0, 0, 0
 		return kept.holding(row, row.Revision), ok
 	case NounGroup:

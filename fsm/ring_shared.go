@@ -78,8 +78,8 @@ func (ch *choice) chooseByWait(s *State, team Team, inbox InboxHandle, ring rota
 		seats[i] = claimants[i].Seat
 	}
 	open := func(uint32) uint32 { return 0 }
-	if team.Rotation.Strategy == LeastOpen {
-		open = openBy(s, team, inbox)
+	if team.Rotation.Strategy.picksLowest() {
+		open = scoreBy(s, team, inbox)
 	}
 	if ch.Turn = rotation.LeastOpen(seats, rotation.Key{}, open); !byBalance {
 		return

@@ -18,6 +18,8 @@ type Rotation struct {
 	IgnoreCapacity  bool            `cbor:"30,keyasint,omitempty"` // ignore limits on open conversations
 	OfferMs         int64           `cbor:"32,keyasint,omitempty"` // how long an offer stays open; 0: assign directly
 	OfferPauseMs    int64           `cbor:"33,keyasint,omitempty"` // delay before a new round of offers; 0: the default
+
+	Totals Totals `cbor:"110,keyasint,omitzero" since:"8"`
 }
 
 // drains reports whether returning agents take queued conversations in batches.
@@ -35,8 +37,9 @@ const (
 // available.
 type RotationSettings struct {
 	// How the next member is picked: `round_robin` (the default), `least_open` (the member with the
-	// fewest open conversations) or `weighted` (in proportion to each member's `weight`).
-	Strategy string `json:"strategy" cbor:"1,keyasint,omitempty"`
+	// fewest open conversations), `weighted` (in proportion to each member's `weight`) or
+	// `fewest_given` (the member with the fewest assignments in the current `period`).
+	Strategy string `json:"strategy" cbor:"1,keyasint,omitempty" since:"fewest_given=8"`
 	// The order of the ring: `name` (the default), `list` (as listed in `members`) or
 	// `least_recently_assigned`, which cannot be combined with the `weighted` strategy.
 	Order string `json:"order" cbor:"2,keyasint,omitempty"`
@@ -73,6 +76,19 @@ type RotationSettings struct {
 	// How long to wait before a new round of offers when no eligible member accepted and there is
 	// no fallback, from 1 second to 30 days. The default is 60.
 	OfferPauseSeconds *uint32 `json:"offer_pause_seconds" cbor:"33,keyasint,omitempty"`
+
+	// The calendar period over which `fewest_given` evens out totals, in the team's `time_zone`:
+	// `day`, `week` (from Monday) or `month` (the default).
+	Period string `json:"period" cbor:"110,keyasint,omitempty" since:"8"`
+	// Whether `fewest_given` counts the team's conversations that were claimed or assigned manually.
+	// The default is true.
+	CountManual *bool `json:"count_manual" cbor:"111,keyasint,omitempty" since:"8"`
+	// Whether `fewest_given` counts the team's conversations that went to a contact's owner or last
+	// assignee. The default is true.
+	CountOwned *bool `json:"count_owned" cbor:"112,keyasint,omitempty" since:"8"`
+	// How many assignments a member can catch up on under `fewest_given`, for example after leave,
+	// from 1 to 1000. The default is 5.
+	MaxCatchUp *uint32 `json:"max_catch_up" cbor:"113,keyasint,omitempty" since:"8"`
 }
 
 func (r *RotationSettings) check(c *checker) {
@@ -93,6 +109,7 @@ func (r *RotationSettings) check(c *checker) {
 		c.add("/rotation/drain_burst", "too_large", "%d is too large; the maximum is %d, and 0 means no limit", *r.DrainBurst, MaxMembers)
 	}
 	checkOffers(c, r)
+	r.checkTotals(c)
 	c.oneOf("/rotation/on_return", r.OnReturn, onReturns...)
 	checkTags(c, "/rotation/exclude_tags", r.ExcludeTags)
 	r.Fallback.check(c)
@@ -131,6 +148,7 @@ func (r *RotationSettings) resolve(s *State) Rotation {
 		IgnoreCapacity:  r.RespectCapacity != nil && !*r.RespectCapacity,
 		OfferMs:         int64(valueOr(r.OfferSeconds, 0)) * 1000,
 		OfferPauseMs:    r.offerPauseMs(),
+		Totals:          r.totals(),
 	}
 }
 

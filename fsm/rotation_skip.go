@@ -7,19 +7,22 @@ import (
 	"github.com/rondohq/rondo/rotation"
 )
 
-// SkipTurn makes a member skip their next turn in one team, under any strategy. The turn goes to
-// the next member. The skip stays pending while the member is not eligible. If no one else can
-// take the conversation, the member gets it anyway and the skip is used up.
+// SkipTurn makes a member skip their next turns in one team, under any strategy. Each turn goes to
+// the next member. A skip stays pending while the member is not eligible. If no one else can
+// take the conversation, the member gets it anyway and one skip is used up.
 type SkipTurn struct {
 	// The id of the team.
 	Team TeamID `json:"team" cbor:"1,keyasint"`
 	// The id of the agent who skips a turn. They must be a member of the team.
 	Agent AgentID `json:"agent" cbor:"2,keyasint"`
-	// Why the turn is skipped, for the event history. At most 200 characters.
+	// Why the turn is skipped, for the event history and the turns report. At most 200 characters.
 	Reason string `json:"reason" cbor:"3,keyasint,omitempty"`
+	// How many turns to add to the member's pending skips, which can total 100. If omitted, the
+	// member skips one turn unless a skip is already pending.
+	Turns *uint32 `json:"turns" cbor:"110,keyasint,omitempty" since:"8"`
 }
 
-// UnskipTurn cancels a member's pending skip.
+// UnskipTurn cancels a member's pending skips.
 type UnskipTurn struct {
 	// The id of the team.
 	Team TeamID `json:"team" cbor:"1,keyasint"`
@@ -33,6 +36,9 @@ func (c SkipTurn) Check() error {
 	check.id("/team", string(c.Team))
 	check.id("/agent", string(c.Agent))
 	check.text("/reason", c.Reason, MaxReasonRunes)
+	if n := c.Turns; n != nil && (*n < 1 || *n > MaxPendingTurns) {
+		check.add("/turns", "out_of_range", "%d is out of range; it must be from 1 to %d", *n, MaxPendingTurns)
+	}
 	return check.err()
 }
 
@@ -40,33 +46,61 @@ func (c SkipTurn) Check() error {
 func (c UnskipTurn) Check() error { return SkipTurn{Team: c.Team, Agent: c.Agent}.Check() }
 
 func (c SkipTurn) apply(tx *Tx) (Result, error) {
-	return setSkip(tx, c.Team, c.Agent, true, Record{Event: SkipPlanned, Telling: Telling{Reason: c.Reason}})
-}
-
-func (c UnskipTurn) apply(tx *Tx) (Result, error) {
-	return setSkip(tx, c.Team, c.Agent, false, Record{Event: SkipCancelled})
-}
-
-func setSkip(tx *Tx, teamID TeamID, agentID AgentID, skips bool, told Record) (Result, error) {
-	team, agent, err := teamAndAgent(tx, teamID, agentID)
+	m, err := memberNamed(tx, c.Team, c.Agent)
 	if err != nil {
 		return Result{}, err
 	}
-	m, member := tx.Members.Of(team.Handle, agent.Handle)
-	switch {
-	case !member:
-		return Result{}, reject(NotAMember, "agent %q is not in team %q", agent.ID, team.ID)
-	case !skips && !m.Skips:
-		return Result{}, reject(NotFound, "agent %q has no pending skip in team %q", agent.ID, team.ID)
+	more := valueOr(c.Turns, 0)
+	if err := refuseMoreTurns(m.PendingSkips(), more); err != nil {
+		return Result{}, err
 	}
-	if m.Skips != skips {
-		m.Skips = skips
+	if pending := max(m.PendingSkips()+more, 1); pending != m.PendingSkips() {
+		m.setSkips(pending)
 		tx.Members.Put(m)
-		told.Team, told.Agent = team.Handle, agent.Handle
-		tx.emit(told, nil)
+		tx.emit(Record{Event: SkipPlanned, Team: m.Team, Agent: m.Agent, Telling: Telling{Reason: c.Reason, Turns: uint8(more)}}, nil)
 	}
-	return Result{Subject: Subject{NounTeam, uint64(team.Handle)}}, nil
+	return Result{Subject: Subject{NounTeam, uint64(m.Team)}}, nil
 }
+
+func (c UnskipTurn) apply(tx *Tx) (Result, error) {
+	m, err := memberNamed(tx, c.Team, c.Agent)
+	if err != nil {
+		return Result{}, err
+	}
+	if !m.Skips {
+		return Result{}, reject(NotFound, "agent %q has no pending skip in team %q", c.Agent, c.Team)
+	}
+	told := Record{Event: SkipCancelled, Team: m.Team, Agent: m.Agent}
+	if m.MoreSkips > 0 {
+		told.Turns = uint8(m.PendingSkips())
+	}
+	m.setSkips(0)
+	tx.Members.Put(m)
+	tx.emit(told, nil)
+	return Result{Subject: Subject{NounTeam, uint64(m.Team)}}, nil
+}
+
+func memberNamed(tx *Tx, teamID TeamID, agentID AgentID) (Member, error) {
+	team, agent, err := teamAndAgent(tx, teamID, agentID)
+	if err != nil {
+		return Member{}, err
+	}
+	m, member := tx.Members.Of(team.Handle, agent.Handle)
+	if !member {
+		return m, reject(NotAMember, "agent %q is not in team %q", agent.ID, team.ID)
+	}
+	return m, nil
+}
+
+// PendingSkips returns how many turns the member is still to skip.
+func (m Member) PendingSkips() uint32 {
+	if !m.Skips {
+		return 0
+	}
+	return 1 + uint32(m.MoreSkips)
+}
+
+func (m *Member) setSkips(n uint32) { m.Skips, m.MoreSkips = n > 0, uint8(max(n, 1)-1) }
 
 // Only a supervisor of the team can skip a turn.
 func (c SkipTurn) allowed(tx *Tx, by Agent) bool {
@@ -111,11 +145,15 @@ func sitOut[T any](first T, turn func(T) rotation.Turn, skips func(agent uint32)
 func (ch choice) skipInVain() bool { return len(ch.skipped) > 0 && ch.skipped[0].Next == ch.Next }
 
 // useSkips clears the skips that ch used up. A skipped turn counts as taken: it spends the
-// member's credit, or moves them to the end of a least-recently-assigned ring.
+// member's credit, or raises their level and moves them to the end of a least-recently-assigned ring.
 func useSkips(tx *Tx, team Team, ch choice) {
 	for _, skipped := range ch.skipped {
 		m, _ := tx.Members.Of(team.Handle, AgentHandle(skipped.Next.Agent))
-		m.Skips = false
+		m.setSkips(uint32(m.MoreSkips))
+		if !ch.skipInVain() && skipped.credit.Seq == 0 && team.Rotation.Strategy == FewestGiven {
+			m.Total = scoreboardOf(tx.State, team).of(m)
+			m.Total.Level++
+		}
 		if !ch.skipInVain() && skipped.credit.Seq == 0 && moves(team, skipped.cursor) {
 			m.Rank = turnRank(tx.Seq, afterJoins+tx.records)
 		}

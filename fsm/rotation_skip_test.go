@@ -7,7 +7,7 @@ import (
 )
 
 func init() {
-	samples = append(samples, SkipTurn{"sales", "uk", "a long call"}, UnskipTurn{"sales", "uk"})
+	samples = append(samples, SkipTurn{Team: "sales", Agent: "uk", Reason: "a long call"}, UnskipTurn{"sales", "uk"})
 	laterRows["members, a skip"] = Member{Team: 1, Agent: 2, Skips: true}
 }
 

@@ -261,8 +261,8 @@ func mayKeep(tx *Tx, c Conversation) bool {
 	if _, member := tx.Members.Of(c.Assignment.Team, had); c.Assignment.Team != 0 && !member {
 		return false
 	}
-	if m, _ := tx.Members.Of(c.Assignment.Team, had); m.Verdict == rotation.RateLimited {
-		return !crowdedBy(tx.State, &c, c.Assignment.Team, had) // keeping a conversation does not count against the rate limit
+	if m, _ := tx.Members.Of(c.Assignment.Team, had); m.Verdict == rotation.RateLimited || m.Verdict == rotation.WrapUp {
+		return !crowdedBy(tx.State, &c, c.Assignment.Team, had) // keeping a conversation is not a new assignment
 	}
 	return pickable(tx, c.Assignment.Team, had) && !crowdedBy(tx.State, &c, c.Assignment.Team, had)
 }

@@ -28,6 +28,7 @@ const (
 	OnContactQualified = "contact_qualified" // by the criteria, or manually
 	OnFormSubmitted    = "form_submitted"    // by a contact
 	OnNoReply          = "no_reply"          // the customer has waited for_seconds for a reply
+	OnCustomerSilent   = "customer_silent"   // the customer has not written for for_seconds since the last reply
 	OnRule             = "rule"              // only through another rule's trigger_rule step
 
 	// These fire once for each affected open conversation:
@@ -41,7 +42,7 @@ const (
 // to the event in `on` is rejected.
 type Trigger struct {
 	// The event that starts the rule, such as `conversation_opened`.
-	On string `json:"on" cbor:"1,keyasint"`
+	On string `json:"on" cbor:"1,keyasint" since:"customer_silent=8"`
 	// Matches only this inbox. For `reply_to_outbound`, it also matches the inbox that replies are
 	// routed to.
 	Inbox InboxID `json:"inbox,omitempty" cbor:"2,keyasint,omitempty"`
@@ -61,10 +62,10 @@ type Trigger struct {
 	// For `presence_changed`: matches only this new status (`available`, `away`, `unavailable` or
 	// `in_break`). If omitted, any status matches.
 	Status string `json:"status,omitempty" cbor:"9,keyasint,omitempty"`
-	// Required for `no_reply`: how long the customer has waited for a reply, from 1 second to 30
-	// days.
+	// Required for `no_reply` (how long the customer has waited for a reply) and `customer_silent`
+	// (how long the customer has not answered), from 1 second to 30 days.
 	ForSeconds uint32 `json:"for_seconds,omitempty" cbor:"10,keyasint,omitempty"`
-	// For `no_reply`: which time counts towards `for_seconds`. With `always` (the default), all
+	// Which time counts towards `for_seconds`. With `always` (the default), all
 	// time counts. With `inbox` or the id of a schedule, time counts only while the inbox's
 	// schedule or that schedule is open.
 	Hours string `json:"hours,omitempty" cbor:"11,keyasint,omitempty" since:"3"`

@@ -11,7 +11,7 @@ type firing struct {
 	word         string         // the tag, field, form, shift or status, depending on the trigger
 	rule         RuleHandle     // for OnRule: the rule to run
 
-	replyDeadline // for OnNoReply: only rules with exactly this deadline match
+	replyDeadline // for waitTriggers: only rules with exactly this deadline match
 	origin
 	going
 }

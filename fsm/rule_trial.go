@@ -37,6 +37,9 @@ func (b RuleBody) Try(s *State, q RuleTrial) RuleTrialResult {
 	case "team":
 		return RuleTrialResult{Pointer: "/on/team", Says: fmt.Sprintf("the rule applies only to team %s; %s", b.On.Team, about.found("conversation.team", ""))}
 	default:
+		if b.On.On == OnCustomerSilent {
+			return RuleTrialResult{Pointer: "/on/" + missed, Says: fmt.Sprintf("the customer has not been silent for %d seconds since a reply", b.On.ForSeconds)}
+		}
 		return RuleTrialResult{Pointer: "/on/" + missed, Says: fmt.Sprintf("the customer has not been waiting %d seconds for a reply", b.On.ForSeconds)}
 	}
 	return b.tryWhen(&about)

@@ -25,6 +25,7 @@ var triggerKinds = []triggerKind{
 	{OnContactQualified, nil, nil},
 	{OnFormSubmitted, []string{"inbox", "form"}, nil},
 	{OnNoReply, []string{"inbox", "team", "for_seconds", "hours"}, []string{"for_seconds"}},
+	{OnCustomerSilent, []string{"inbox", "team", "for_seconds", "hours"}, []string{"for_seconds"}},
 	{OnRule, nil, nil},
 	{OnPresence, []string{"inbox", "team", "status"}, nil},
 	{OnScheduleOpened, []string{"inbox", "team", "schedule"}, []string{"schedule"}},
@@ -164,8 +165,9 @@ func (t Trigger) withTeam(s *State, c *Conversation) bool {
 	return ok && (c.Assignment.Team == team.Handle || t.On == OnReply && c.RepliesTo.Team == team.Handle)
 }
 
-// isLate reports whether the customer has waited at least ForSeconds for a reply.
+// isLate reports whether the customer has waited for a reply, or been silent, for at least
+// ForSeconds.
 func (t Trigger) isLate(s *State, c *Conversation) bool {
-	since := unansweredMs(c)
-	return since != 0 && passedBy(s, c, t.clock(s), since, int64(t.ForSeconds)*1000) <= s.NowMs
+	on, since := waitOf(c)
+	return since != 0 && on == t.On && passedBy(s, c, t.clock(s), since, int64(t.ForSeconds)*1000) <= s.NowMs
 }

@@ -12,7 +12,7 @@ func RuleStateNames() []string { return slices.Clone(ruleStates) }
 func Triggers() []string { return slices.Clone(ruleTriggers) }
 
 var ruleTriggers = []string{OnOpened, OnFirstInbound, OnReply, OnClosed, OnReopened, OnTagApplied, OnTagRemoved, OnFieldChanged,
-	OnContactQualified, OnFormSubmitted, OnNoReply, OnRule, OnPresence, OnScheduleOpened, OnScheduleClosed, OnShiftEnded}
+	OnContactQualified, OnFormSubmitted, OnNoReply, OnCustomerSilent, OnRule, OnPresence, OnScheduleOpened, OnScheduleClosed, OnShiftEnded}
 
 // Behind yields the rules that come after the given place and handle in evaluation order.
 func (t Rules) Behind(place uint32, handle RuleHandle) iter.Seq[Rule] {

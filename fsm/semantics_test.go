@@ -92,6 +92,15 @@ var laterWords = map[string]uint32{
 	"note account_owner_skipped":             8,
 	"note owner_excluded":                    8,
 	"cause agent_excluded":                   8,
+	"event turn.credited":                    8,
+	"event turn.credit_cancelled":            8,
+	"event agent.wrap_up_started":            8,
+	"event agent.wrap_up_ended":              8,
+	"note turn_credited":                     8,
+	"note fewest_given":                      8,
+	"verdict wrap_up":                        8,
+	"verdict ahead":                          8,
+	"word of rules customer_silent":          8,
 }
 
 // laterRights came after access control.
@@ -195,7 +204,7 @@ func catalogue(t *testing.T) map[string]uint32 {
 	}
 	for _, list := range [][]string{triggerNames(), conditionFieldNames(), greetingNames()} {
 		for _, word := range list {
-			since := uint32(FirstSemantics)
+			since := max(FirstSemantics, laterWords["word of rules "+word])
 			if field, _ := conditionFieldOf(word); field != nil {
 				since = field.since()
 			}
@@ -254,6 +263,7 @@ func wordsOf(c Command, add func(string, uint32)) {
 		for word, since := range came.words {
 			later[word] = since
 		}
+		since := max(since, came.field)
 		set("no such word")
 		r, _ := c.Check().(*Rejection) //nolint:errorlint // Check gives nothing else
 		set("")

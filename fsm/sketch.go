@@ -79,6 +79,7 @@ var sketched = [eventCount]bool{
 	ConversationOpened: true, ConversationIsClosed: true, ConversationReopened: true, MessageSent: true,
 	OfferDeclined: true, OfferTimedOut: true, TurnRefunded: true, MessageReceived: true,
 	ServiceLevelMet: true, ServiceLevelBreached: true, LeadWorked: true,
+	SkipPlanned: true, SkipCancelled: true, TurnsCredited: true, CreditCancelled: true,
 }
 
 // read partially decodes a record, and reports whether reports count it.

@@ -294,7 +294,7 @@ func (w *storm) drawPlaces(t *rapid.T) Command {
 	case 14:
 		return pickOne(t, []Command{PutInboxMember{inbox, agent}, DeleteInboxMember{inbox, agent}}, "inbox member")
 	default:
-		return pickOne(t, []Command{ResortRotation{team}, SkipTurn{team, agent, "call"}, SkipTurn{team, agent, ""}, UnskipTurn{team, agent}, PutView{ID: "tv", Name: "V", Team: team},
+		return pickOne(t, []Command{ResortRotation{team}, SkipTurn{Team: team, Agent: agent, Reason: "call"}, SkipTurn{Team: team, Agent: agent, Reason: ""}, UnskipTurn{team, agent}, PutView{ID: "tv", Name: "V", Team: team},
 			PutCriteria{&Condition{Field: "contact.tags", Op: "has", Value: "lead"}},
 			PutRule{ID: "r", Name: "R", RuleBody: RuleBody{On: Trigger{On: "conversation_opened"}, Steps: []Step{{Close: &PlainStep{}}}}}, DeleteRule{"r"}}, "sort")
 	}

@@ -9,7 +9,7 @@ func (t *Talk) heard(nowMs int64) {
 	}
 	t.InboundMs = nowMs
 	if t.SinceMs == 0 {
-		t.SinceMs = nowMs
+		t.SinceMs, t.Asked, t.AskedBy = nowMs, 0, nil
 	}
 }
 

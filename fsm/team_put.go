@@ -56,8 +56,16 @@ type PutTeam struct {
 	// them. A manual assignment can exceed the limit, with a warning.
 	Capacity *CapacitySettings `json:"capacity" cbor:"20,keyasint,omitempty"`
 	// How many conversations are automatically assigned to each member within a sliding time
-	// window. If null, there is no rate limit.
+	// window, or per calendar day, week or month. If null, there is no limit.
 	Rate *RateSettings `json:"rate" cbor:"21,keyasint,omitempty"`
+	// How many seconds an agent gets no automatic assignments, from any team, after one of their
+	// conversations in this team is closed, up to 3600. The default is 0.
+	WrapUpSeconds uint32 `json:"wrap_up_seconds" cbor:"111,keyasint,omitempty" since:"8"`
+	// The IANA time zone, such as `Europe/Berlin`, in which the periods of `rate` and of the
+	// `fewest_given` strategy begin. If null, it is UTC.
+	TimeZone string `json:"time_zone" cbor:"110,keyasint,omitempty" since:"8"`
+	// Offsets are those of TimeZone, listed by the node that receives the request.
+	Offsets []Offset `json:"-" cbor:"112,keyasint,omitempty" since:"8"`
 
 	// The actions to take when a conversation waits too long, at most 10. Their timers are
 	// independent, and escalations that are due together run in list order. Each runs at most once
@@ -85,6 +93,10 @@ func (c PutTeam) Check() error {
 	check.seconds("/held_alert_seconds", c.HeldAlertSeconds, 0)
 	c.Capacity.check(&check)
 	c.Rate.check(&check)
+	if c.WrapUpSeconds > MaxWrapUpSeconds {
+		check.add("/wrap_up_seconds", "out_of_range", "%d is out of range; it must be from 0 to %d", c.WrapUpSeconds, MaxWrapUpSeconds)
+	}
+	checkZone(&check, c.TimeZone, c.Offsets)
 	c.ServiceLevel.check(&check)
 	checkEscalations(&check, c.ID, c.Escalations)
 	return check.err()
@@ -92,12 +104,19 @@ func (c PutTeam) Check() error {
 
 // plain implements laterDefaults.
 func (c PutTeam) plain() Command {
+	c.Rotation, c.Rate = c.Rotation.plain(), c.Rate.plain()
 	c.Escalations = slices.Clone(c.Escalations)
 	for i := range c.Escalations {
 		if c.Escalations[i].Hours == hoursAlways {
 			c.Escalations[i].Hours = ""
 		}
 	}
+	return c
+}
+
+// withoutMinted implements Minter. Nodes may have different time zone data.
+func (c PutTeam) withoutMinted() Command {
+	c.Offsets = nil
 	return c
 }
 
@@ -109,7 +128,8 @@ func (c PutTeam) apply(tx *Tx) (Result, error) {
 			return Result{}, err
 		}
 	}
-	roster, supervisors, capacity, escalations, err := c.resolve(tx)
+	row := old
+	roster, err := c.resolve(tx, &row)
 	if err != nil {
 		return Result{}, err
 	}
@@ -121,20 +141,21 @@ func (c PutTeam) apply(tx *Tx) (Result, error) {
 		return Result{}, err
 	}
 
-	row := old
 	if old.Handle == 0 {
-		row = Team{Handle: TeamHandle(tx.mintSmall()), ID: c.ID}
+		row.Handle, row.ID = TeamHandle(tx.mintSmall()), c.ID
 	}
 	row.Removed = false
 	row.Name, row.Rotation = c.Name, c.Rotation.resolve(tx.State)
-	row.Supervisors, row.SelfJoin, row.Greeting = supervisors, c.SelfJoin, c.Greeting
+	row.SelfJoin, row.Greeting = c.SelfJoin, c.Greeting
 	row.UnassignOnClose = c.UnassignOnClose
 	whenAway, _ := numberOf(whenAways, c.WhenAway)
 	row.WhenAway, row.DwellMs = WhenAway(whenAway), int64(valueOr(c.DwellSeconds, 0))*1000
 	row.HandoverRules = c.handoverRules()
-	row.Capacity, row.Rate = capacity, c.Rate.resolve()
+	row.WrapUpMs, row.Zone = int64(c.WrapUpSeconds)*1000, nil
+	if c.TimeZone != "" {
+		row.Zone = &Zone{c.TimeZone, c.Offsets}
+	}
 	row.Weights = weightings(tx.State, c.Members)
-	row.Escalations = escalations
 	row.ServiceLevel = c.ServiceLevel.resolve(tx.State)
 	row = reseatTeam(tx, old, row, roster, agents)
 	escalateAnew(tx, old, row)
@@ -142,24 +163,25 @@ func (c PutTeam) apply(tx *Tx) (Result, error) {
 	return Result{Created: !known, Subject: Subject{NounTeam, uint64(row.Handle)}, Warnings: warnOfTeam(tx, row)}, nil
 }
 
-// resolve looks up the command's references, and reports all unknown ones in one rejection.
-func (c PutTeam) resolve(tx *Tx) (roster Roster, supervisors []AgentHandle, capacity Capacity, escalations []EscalationStep, err error) {
+// resolve looks up the command's references and sets them in row. It reports all unknown ones in
+// one rejection.
+func (c PutTeam) resolve(tx *Tx, row *Team) (Roster, error) {
 	var check checker
-	roster = resolveRoster(tx.State, &check, "/members", entriesOf(c.Members))
-	supervisors = resolveListed(tx.State, &check, "/supervisors", c.Supervisors)
-	capacity = c.Capacity.resolve(tx.State, &check)
-	escalations = resolveEscalations(tx.State, &check, c.Escalations)
+	roster := resolveRoster(tx.State, &check, "/members", entriesOf(c.Members))
+	row.Supervisors = resolveListed(tx.State, &check, "/supervisors", c.Supervisors)
+	row.Capacity, row.Rate = c.Capacity.resolve(tx.State, &check), c.Rate.resolve(tx.State, &check)
+	row.Escalations = resolveEscalations(tx.State, &check, c.Escalations)
 	c.ServiceLevel.refer(tx.State, &check)
 	if c.Rotation != nil {
 		c.Rotation.Fallback.refer(tx.State, c.ID, &check)
 	}
 	if err := check.as(UnknownReference); err != nil {
-		return nil, nil, Capacity{}, nil, err
+		return nil, err
 	}
 	if c.Rotation != nil {
-		return roster, supervisors, capacity, escalations, c.Rotation.Fallback.refuseCycle(tx.State, c.ID)
+		return roster, c.Rotation.Fallback.refuseCycle(tx.State, c.ID)
 	}
-	return roster, supervisors, capacity, escalations, nil
+	return roster, nil
 }
 
 // refuseMoreTeams enforces MaxTeamsOfAgent. The limit bounds the cost of a presence change,

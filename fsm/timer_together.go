@@ -12,7 +12,7 @@ import (
 // instant fire before such a conversation is returned.
 
 // enablingTimers are the kinds that can make an agent eligible.
-var enablingTimers = []TimerKind{TimerAllowance, TimerSettled, TimerPlan, TimerUntil, TimerRate, TimerSchedule, TimerShift}
+var enablingTimers = []TimerKind{TimerAllowance, TimerSettled, TimerPlan, TimerUntil, TimerRate, TimerSchedule, TimerShift, TimerWrapUp}
 
 // colleagueFirst fires one such timer if the agent is about to get back the queued conversation c.
 // It reports whether it did, in which case the caller must choose again. The caller pays the step.

@@ -299,7 +299,7 @@ func sampleRows() map[string]any {
 		"teams, escalations":      Team{Handle: 1, ID: "sales", Escalations: []EscalationStep{{WhenNoReply, 5, EscalateToAgent, 6, 7, 8, true, 0}}},
 		"conversations, narrowed": Conversation{Handle: 1, ID: "c1", Narrowed: &Narrowing{4, Requirement{Language: "de"}, PolicyOverride{3, 2, 5, true, 7}}},
 		"agents, limits":          Agent{Handle: 1, ID: "chris", Limits: Limits{Open: 2}},
-		"teams, limits": Team{Handle: 1, ID: "sales", Capacity: Capacity{2, []AgentLimit{{Agent: 3, Open: 4}}}, Rate: Rate{5, 6},
+		"teams, limits": Team{Handle: 1, ID: "sales", Capacity: Capacity{2, []AgentLimit{{Agent: 3, Open: 4}}}, Rate: Rate{Limit: 5, WindowMs: 6},
 			Weights: []Weighting{{Participant: Participant{Agent: 3}, Weight: 7}}},
 		"inboxes, capacity": Inbox{Handle: 1, ID: "sms", Capacity: Capacity{Open: 2}},
 		"members, limits":   Member{Team: 1, Agent: 2, Rated: Rated{"\x00\x00\x00\x00\x00\x00\x00\x03", 4}, Weight: 5},

@@ -160,13 +160,12 @@ func clocksMoved(tx *Tx, because Event, moved func(clock ScheduleHandle) bool) {
 	if len(serviceLevelsOn(tx.State, moved)) > 0 {
 		Chore{Kind: ChoreDeadlines, Because: because}.begin(tx)
 	}
-	if !tx.Rules.answer(OnNoReply) {
-		return
-	}
-	for rule := range tx.Rules.On(OnNoReply) {
-		if clock := rule.Live.On.clock(tx.State); clock != 0 && moved(clock) {
-			Chore{Kind: ChoreReplyTimers, Because: because}.begin(tx)
-			return
+	for _, on := range waitTriggers {
+		for rule := range tx.Rules.On(on) {
+			if clock := rule.Live.On.clock(tx.State); clock != 0 && moved(clock) {
+				Chore{Kind: ChoreReplyTimers, Because: because}.begin(tx)
+				return
+			}
 		}
 	}
 }

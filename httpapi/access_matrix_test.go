@@ -190,7 +190,8 @@ var matrixRequests = map[string][]string{
 	"PUT /v1/views/{id}":            {` {"name":"X","team":"team-a","filter":"inbox=box-a"}`},
 	"POST /v1/heartbeats":           {` {"agents":["away-$"]}`},
 
-	"POST /v1/teams/{id}/rotation/skip": {` {"agent":"lead-$"}`},
+	"POST /v1/teams/{id}/rotation/credit": {` {"agent":"lead-$"}`},
+	"POST /v1/teams/{id}/rotation/skip":   {` {"agent":"lead-$"}`},
 }
 
 // requestsFor returns the requests that aim a route at the rows of one side.

@@ -48,6 +48,12 @@ var agentRoutes = append([]route{
 		about:    "The agent's current presence does not change.",
 		refusals: []fsm.Reason{fsm.NotPermitted},
 	}},
+	{writes, "DELETE", "/v1/agents/{id}/wrap-up", "agents.presence", nil, does[fsm.EndWrapUp](agents.changed), doc{
+		id: "endWrapUp", summary: "End an agent's wrap-up time",
+		about:    "The agent can be assigned conversations again immediately. Nothing changes if the agent is not in wrap-up.",
+		refusals: []fsm.Reason{fsm.NotPermitted, fsm.UpgradeUnfinished},
+		call:     "/v1/agents/mallory/wrap-up",
+	}},
 	{reads, "GET", "/v1/agents/{id}/presence/history", "agents.read", []string{"limit", "page_token"}, lists[presenceSpan](listPresence), doc{
 		id: "listPresence", summary: "List an agent's presence history",
 		about: "Returns each presence period and who set it, newest first. `truncated` is true if older periods are no longer retained.",

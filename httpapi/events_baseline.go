@@ -13,6 +13,20 @@ type baselineView struct {
 	Agents        []baselineAgent        `json:"agents,omitempty"`        // The agents in this part.
 	Conversations []baselineConversation `json:"conversations,omitempty"` // The conversations in this part.
 	Teams         []baselineTeam         `json:"teams,omitempty"`         // The teams in this part.
+
+	WrappingUp []fsm.AgentID     `json:"wrapping_up,omitempty"` // The agents in this part who are in wrap-up.
+	Accounts   []baselineAccount `json:"accounts,omitempty"`    // The totals and pending corrections of these teams' members.
+}
+
+// A baselineAccount is a member's level under `fewest_given`, and their pending corrections.
+type baselineAccount struct {
+	Team      fsm.TeamID  `json:"team"`                 // The team's id.
+	Agent     fsm.AgentID `json:"agent"`                // The agent's id.
+	FromMs    int64       `json:"from_ms,omitempty"`    // The start of the period that `level` belongs to.
+	Level     uint32      `json:"level,omitempty"`      // The member's level, before `max_catch_up` is applied.
+	MoreSkips uint8       `json:"more_skips,omitempty"` // The planned skips after the first.
+	// For each of the member's `credits`, the turns left if a supervisor credited them, and otherwise 0.
+	Credited []uint32 `json:"credited,omitempty"`
 }
 
 // A baselineResource is a resource and its routing configuration.
@@ -96,7 +110,10 @@ func viewBaseline(v *fsm.State, rec fsm.Record) *baselineView {
 		r, _ := v.Revisions.InForce(fsm.Subject{Noun: noun, Handle: uint64(handle)}, rec.Seq)
 		return baselineResource{id, viewRevised(v, r)}
 	}
-	shown := &baselineView{First: b.First, Last: b.Last}
+	shown := &baselineView{First: b.First, Last: b.Last, WrappingUp: agentIDs(v, b.WrappingUp)}
+	for _, a := range b.Accounts {
+		shown.Accounts = append(shown.Accounts, baselineAccount{v.Teams.IDOf(a.Team), v.Agents.IDOf(a.Agent), a.FromMs, a.Level, a.MoreSkips, a.Granted})
+	}
 	for _, group := range b.Groups {
 		shown.Groups = append(shown.Groups, resource(fsm.NounGroup, uint32(group), string(v.Groups.IDOf(group))))
 	}

@@ -112,6 +112,13 @@ type teamRouting struct {
 	Rotation rotationConfig         `json:"rotation"`
 	teamRules
 	teamLimits
+	Offsets []utcOffset `json:"utc_offsets,omitempty"` // The offsets of `time_zone` that the cluster uses, in order.
+}
+
+// A utcOffset is the difference between local time and UTC from an instant on.
+type utcOffset struct {
+	FromMs  int64 `json:"from_ms"` // When the offset takes effect, in Unix milliseconds.
+	Seconds int64 `json:"seconds"` // Local time minus UTC.
 }
 
 // An agentRouting is an agent's routing configuration.
@@ -187,7 +194,12 @@ func configurationOf[V any](r fsm.Revision, view func(V) eventConfiguration) *ev
 
 func viewTeamRouting(v *fsm.State, row fsm.Team, r fsm.Revision) *teamRouting {
 	team, weights := viewTeamOf(v, row, nil), fsm.WeightsThen(v, row, r)
-	shown := &teamRouting{agentIDs(v, r.RingOrder()), map[fsm.AgentID]uint32{}, team.Rotation, team.teamRules, team.teamLimits}
+	shown := &teamRouting{agentIDs(v, r.RingOrder()), map[fsm.AgentID]uint32{}, team.Rotation, team.teamRules, team.teamLimits, nil}
+	if row.Zone != nil {
+		for _, o := range row.Zone.Offsets {
+			shown.Offsets = append(shown.Offsets, utcOffset{o.FromMs, int64(o.Seconds)})
+		}
+	}
 	for i, agent := range r.RingOrder() {
 		if weights[agent] > 1 {
 			shown.Weights[shown.Ring[i]] = weights[agent]

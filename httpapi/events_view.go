@@ -98,11 +98,13 @@ type eventTelling struct {
 	Tags      []string `json:"tags"`       // The tags that were added or removed, or that a conversation was opened with.
 	Refunds   *string  `json:"refunds"`    // The id of the decision whose turn was refunded.
 	From      moment   `json:"from"`       // When a planned presence begins.
-	Until     moment   `json:"until"`      // When a current or planned presence ends, or a refund expires.
+	Until     moment   `json:"until"`      // When a current or planned presence or a wrap-up time ends, or a refund expires.
 	PlannedBy *string  `json:"planned_by"` // The actor who planned the presence that now begins.
 	Merged    *string  `json:"merged"`     // In `contact.merged`, the id of the contact that was merged into this one.
 	Shift     *string  `json:"shift"`      // The name of the shift that began or ended.
 	Priority  *uint8   `json:"priority"`   // The new priority, or the one that a conversation was opened with.
+	// How many turns were credited, added to a member's skips, or cancelled. Omitted for a single skip.
+	Turns uint8 `json:"turns,omitempty"`
 
 	eventRun
 
@@ -112,7 +114,7 @@ type eventTelling struct {
 }
 
 func viewTelling(v *fsm.State, rec fsm.Record) eventTelling {
-	told := eventTelling{Tags: append([]string{}, rec.Tags...), From: momentOf(rec.FromMs), Until: momentOf(rec.UntilMs), PlannedBy: orNull(rec.PlannedBy), Merged: orNull(v.Contacts.IDOf(rec.Other)), Shift: orNull(rec.Shift), eventRun: viewEventRun(rec)}
+	told := eventTelling{Tags: append([]string{}, rec.Tags...), From: momentOf(rec.FromMs), Until: momentOf(rec.UntilMs), PlannedBy: orNull(rec.PlannedBy), Merged: orNull(v.Contacts.IDOf(rec.Other)), Shift: orNull(rec.Shift), Turns: rec.Turns, eventRun: viewEventRun(rec)}
 	if rec.Event == fsm.ConversationPrioritized {
 		told.Priority = new(rec.Priority)
 	}

@@ -80,6 +80,12 @@ func (k *extender) topUp(ctx context.Context, v *fsm.State) bool {
 			return false
 		}
 	}
+	for _, refresh := range hours.ZoneRefreshes(v) {
+		if err := k.extend(ctx, refresh); err != nil {
+			k.log.Debug("time zone of a team is not refreshed yet", "team", refresh.Team, "error", err)
+			return false
+		}
+	}
 	return true
 }
 
@@ -98,7 +104,7 @@ func dueForTopUp(row fsm.Schedule, nowMs int64) bool {
 	}
 }
 
-func (k *extender) extend(ctx context.Context, command fsm.ExtendSchedule) error {
+func (k *extender) extend(ctx context.Context, command fsm.Command) error {
 	key, err := uuid.NewV7()
 	if err != nil {
 		return fmt.Errorf("generate idempotency key: %w", err)

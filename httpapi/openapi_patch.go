@@ -10,7 +10,8 @@ import (
 )
 
 // patchOf derives the schema of a merge patch from the named schema. All fields become optional,
-// but those that were required cannot be null.
+// but those that were required cannot be null. In a map, such as the limits of individual agents, null
+// removes an entry.
 func (g *generator) patchOf(name string) *yaml.Node {
 	whole := get(g.schemas, name)
 	var needed []string
@@ -24,13 +25,14 @@ func (g *generator) patchOf(name string) *yaml.Node {
 		if all := get(p, "allOf"); all != nil {
 			inner = all.Content[0]
 		}
-		if to := referred(inner); to != "" && get(g.schemas, to, "required") != nil {
+		if to := referred(inner); to != "" && (get(g.schemas, to, "required") != nil || get(g.schemas, to, "properties", "agents", "additionalProperties") != nil) {
 			p = g.patchOf(to)
 			if !slices.Contains(needed, field) {
 				p = nullable(p)
 			}
 		} else if each := get(p, "additionalProperties"); each != nil && each.Kind == yaml.MappingNode {
-			p = obj("type", "object", "additionalProperties", nullable(obj("type", "string", "maxLength", get(each, "maxLength"), "pattern", get(each, "pattern"))),
+			p = obj("type", "object", "additionalProperties", nullable(obj("type", get(each, "type"), "maxLength", get(each, "maxLength"), "pattern", get(each, "pattern"),
+				"minimum", get(each, "minimum"), "maximum", get(each, "maximum"))),
 				"nullable", true, "description", get(p, "description"), "maxProperties", get(p, "maxProperties"))
 		}
 		set(properties, field, p)

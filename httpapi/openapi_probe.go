@@ -106,7 +106,8 @@ var droppedFields = map[string][]string{"fsm.ReceiveMessage": messageInput.shape
 var saidByActor = map[string]bool{"fsm.ClaimConversation.agent": true}
 
 // optionalForSome lists the fields that only some values of another field require.
-var optionalForSome = map[string]bool{"fsm.PutConnector.inbox": true, "fsm.RedistributeAgent.to_team": true}
+var optionalForSome = map[string]bool{"fsm.PutConnector.inbox": true, "fsm.RedistributeAgent.to_team": true,
+	"fsm.RateSettings.limit": true, "fsm.RateSettings.window_seconds": true}
 
 // missing reports whether the field at pointer is required in an otherwise empty object.
 func (p *prober) missing(pointer string) bool {

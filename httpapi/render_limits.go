@@ -22,15 +22,21 @@ type teamLimits struct {
 	// The number of open conversations from this team at which an agent gets no more
 	// automatically. A manual assignment can exceed it, with a warning.
 	Capacity capacityView `json:"capacity"`
-	// The rate limit on automatic assignments per member; null for no limit.
+	// The rate limit or quota on automatic assignments per member; null for no limit.
 	Rate *rateView `json:"rate"`
+	// How long an agent gets no automatic assignments after one of their conversations in this team is closed.
+	WrapUpSeconds int64 `json:"wrap_up_seconds"`
+	// The time zone in which the periods of `rate` and of the `fewest_given` strategy begin; null for UTC.
+	TimeZone *string `json:"time_zone"`
 }
 
 // A rateView is a limit on the automatic assignments that one member gets within a sliding
-// window.
+// window or a calendar period.
 type rateView struct {
-	Limit         uint32 `json:"limit"`          // The number of conversations, from 1 to 1000.
-	WindowSeconds int64  `json:"window_seconds"` // The length of the window, up to one week.
+	Limit         *uint32           `json:"limit"`            // The number of conversations, from 1 to 1000; null if only `agents` have a limit.
+	WindowSeconds *int64            `json:"window_seconds"`   // The length of the sliding window, up to 31 days; null for a quota.
+	Period        string            `json:"period,omitempty"` // The calendar period of a quota. Omitted for a sliding window.
+	Agents        map[string]uint32 `json:"agents,omitempty"` // Overrides of `limit`, by agent id. Omitted if there are none.
 }
 
 // A teamMemberView is an agent, or a group that stands for all its members.
@@ -62,11 +68,15 @@ func viewCapacity(v *fsm.State, c fsm.Capacity) capacityView {
 	return view
 }
 
-func viewRate(r fsm.Rate) *rateView {
-	if r.Limit == 0 {
-		return nil
+func viewTeamLimits(v *fsm.State, row fsm.Team) teamLimits {
+	view := teamLimits{Capacity: viewCapacity(v, row.Capacity), WrapUpSeconds: row.WrapUpMs / 1000}
+	if r := row.Rate; r.Limits() {
+		view.Rate = &rateView{limitOrNull(r.Limit), seconds(r.WindowMs), r.Period.String(), viewCapacity(v, fsm.Capacity{Agents: r.Agents}).Agents}
 	}
-	return &rateView{r.Limit, r.WindowMs / 1000}
+	if row.Zone != nil {
+		view.TimeZone = &row.Zone.Name
+	}
+	return view
 }
 
 func viewTeamMembers(v *fsm.State, row fsm.Team, roster fsm.Roster) []teamMemberView {

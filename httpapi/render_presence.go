@@ -15,6 +15,8 @@ type presenceView struct {
 	LeaseExpires moment    `json:"lease_expires"`
 	Planned      *planView `json:"planned"` // The next planned presence.
 	Deputy       *string   `json:"deputy"`  // The agent who meanwhile gets conversations that would go to this agent without a turn.
+	// When the agent's wrap-up time ends; null unless the agent is in wrap-up.
+	WrapUpUntil moment `json:"wrap_up_until"`
 
 	of fsm.AgentHandle
 }
@@ -55,6 +57,7 @@ func viewPresence(v *fsm.State, row fsm.Agent) presenceView {
 	view := presenceView{
 		Status: p.Status.String(), Reason: orNull(p.Reason), Since: momentOf(p.SinceMs), By: p.By, Until: momentOf(p.UntilMs),
 		LeaseSeconds: seconds(p.Lease.PeriodMs), LeaseExpires: momentOf(p.LeaseExpiresMs(v)), Deputy: agentName(v, p.Deputy), of: row.Handle,
+		WrapUpUntil: momentOf(row.WrapUpMs),
 	}
 	if plan := row.Plan; plan.FromMs != 0 {
 		view.Planned = &planView{plan.Status.String(), orNull(plan.Reason), momentOf(plan.FromMs), momentOf(plan.UntilMs), seconds(plan.LeaseMs), plan.By, agentName(v, plan.Deputy)}

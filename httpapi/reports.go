@@ -156,11 +156,15 @@ func reportZone(c *call, v *fsm.State, where fsm.Where) (*time.Location, error) 
 	return defaultZone(v, where), nil
 }
 
-// defaultZone returns the zone that the matching inboxes share, or else UTC.
+// defaultZone returns the zone that the matching inboxes share, or else UTC. An inbox without office
+// hours has the zone of its team.
 func defaultZone(v *fsm.State, where fsm.Where) *time.Location {
 	name := ""
 	for inbox := range v.Inboxes.All() {
 		schedule, _ := v.Schedules.Get(inbox.Rules.Hours)
+		if team, _ := v.Teams.Get(inbox.Team); schedule.Zone == "" && team.Zone != nil {
+			schedule.Zone = team.Zone.Name
+		}
 		switch {
 		case inbox.Removed || schedule.Zone == "" || !where.Inbox.Has(inbox.Handle) || !where.Team.Has(inbox.Team):
 		case name == "":

@@ -14,6 +14,20 @@ type turnsReport struct {
 	PerAgent     bool         `json:"per_agent"` // Whether figures per agent are switched on. If not, `agents` is empty.
 	Turns        int          `json:"turns"`     // The total number of turns.
 	Agents       []agentTurns `json:"agents"`    // The agents who had a turn, or were members of a team that gave one.
+	// The turns that supervisors credited or debited, oldest first. Empty if `per_agent` is false or
+	// the report is limited to inboxes.
+	Adjustments []turnAdjustment `json:"adjustments"`
+}
+
+// A turnAdjustment is a supervisor's correction of a member's turns.
+type turnAdjustment struct {
+	At     moment      `json:"at"`     // When the correction was made.
+	Team   fsm.TeamID  `json:"team"`   // The team's id.
+	Agent  fsm.AgentID `json:"agent"`  // The agent's id.
+	Kind   string      `json:"kind"`   // Whether turns were credited or skipped, or pending ones were cancelled.
+	Turns  int         `json:"turns"`  // The turns that the agent gains, or loses if negative.
+	Reason *string     `json:"reason"` // The reason given.
+	Actor  string      `json:"actor"`  // The actor who made the correction.
 }
 
 // An agentTurns is one agent's share of the turns.
@@ -27,7 +41,7 @@ type agentTurns struct {
 	Difference float64     `json:"difference"` // `turns` minus `fair_share`.
 	TakenOver  float64     `json:"taken_over"` // The turns gained because other agents were skipped.
 	Lost       []lostTurns `json:"lost"`       // The turns lost because this agent was skipped, largest first.
-	Text       string      `json:"text"`       // A plain-language explanation of the difference.
+	Text       string      `json:"text"`       // A plain-language explanation of the difference, followed by the agent's adjustments.
 }
 
 // A lostTurns is the turns that an agent lost for one skip reason.
@@ -43,12 +57,20 @@ func getTurnsReport(a *api, c *call) (answer, error) {
 		return answer{}, err
 	}
 	shares := a.ledger.Turns(r.view, r.about)
-	view := turnsReport{r.shown, momentOf(shares.MembersSinceMs), !r.view.Settings.Reports.HideAgents, shares.Turns, []agentTurns{}}
+	view := turnsReport{r.shown, momentOf(shares.MembersSinceMs), !r.view.Settings.Reports.HideAgents, shares.Turns, []agentTurns{}, []turnAdjustment{}}
 	if !view.PerAgent {
-		shares.Agents = nil
+		shares.Agents, shares.Adjustments = nil, nil
+	}
+	phrases := map[fsm.AgentHandle]string{}
+	for _, one := range shares.Adjustments {
+		phrases[one.Agent] += "; " + one.Phrase()
+		view.Adjustments = append(view.Adjustments, turnAdjustment{momentOf(one.Ms), r.view.Teams.IDOf(one.Team), r.view.Agents.IDOf(one.Agent),
+			one.Kind, one.Turns, orNull(one.Reason), one.Actor})
 	}
 	for _, share := range shares.Agents {
-		view.Agents = append(view.Agents, viewShare(r.view, share))
+		shown := viewShare(r.view, share)
+		shown.Text += phrases[share.Agent]
+		view.Agents = append(view.Agents, shown)
 	}
 	return showReport(c, r.view, "turns", view)
 }

@@ -22,7 +22,8 @@ type cursorView struct {
 
 type creditView struct {
 	Agent       *string `json:"agent"`
-	Reason      string  `json:"reason"`      // `refund` or `returned`.
+	Reason      string  `json:"reason"`      // `refund`, `returned`, or `credited` by a supervisor.
+	Turns       uint32  `json:"turns"`       // How many times the agent still goes first.
 	Decision    *string `json:"decision"`    // The id of the decision whose turn was refunded.
 	Inbox       *string `json:"inbox"`       // For a refund, the inbox of the ring that it applies to.
 	Restriction *string `json:"restriction"` // For a refund, the restriction that it applies to.
@@ -33,6 +34,7 @@ type creditView struct {
 const (
 	creditRefund   = "refund"
 	creditReturned = "returned"
+	creditGranted  = "credited"
 )
 
 // upcomingTurns is the number of future turns shown.
@@ -45,11 +47,13 @@ func viewTurns(v *fsm.State, row fsm.Team, inbox fsm.InboxHandle) rotationTurns 
 	}
 	for credit := range v.Credits.Of(row.Handle) {
 		shown := creditView{
-			Agent: agentName(v, credit.Agent), Reason: creditReturned, Decision: orNull(credit.Decision.String()),
+			Agent: agentName(v, credit.Agent), Reason: creditReturned, Turns: credit.Turns(), Decision: orNull(credit.Decision.String()),
 			Inbox: inboxName(v, credit.Inbox), Restriction: orNull(credit.Restriction), ExpiresAt: momentOf(credit.ExpiresMs),
 		}
 		if !credit.Decision.IsZero() {
 			shown.Reason = creditRefund
+		} else if credit.Granted > 0 {
+			shown.Reason = creditGranted
 		}
 		view.Credits = append(view.Credits, shown)
 	}
@@ -150,6 +154,34 @@ type seatView struct {
 	Open uint32 `json:"open"`
 	// The member's limit in this team or overall, whichever leaves fewer free slots; null for none.
 	Capacity *uint32 `json:"capacity"`
+	seatAccount
+}
+
+// A seatAccount is a member's standing in the current period, and their pending corrections.
+type seatAccount struct {
+	Rate *rateUse `json:"rate"` // The member's use of the team's rate limit or quota; null if they have none.
+	// Under `fewest_given`, the member's assignments in the current period, less refunds; otherwise null.
+	Total    *uint32 `json:"total"`
+	Skips    uint32  `json:"skips"`    // How many turns the member is still to skip.
+	Credited uint32  `json:"credited"` // How many turns that a supervisor credited are still unused.
+}
+
+// A rateUse is how much of a rate limit or quota a member has used.
+type rateUse struct {
+	Used     uint32 `json:"used"`      // The automatic assignments in the current window or period.
+	Limit    uint32 `json:"limit"`     // The member's limit.
+	ResumeAt moment `json:"resume_at"` // When the limit allows another assignment; null if it does now.
+}
+
+func viewAccount(v *fsm.State, team fsm.Team, m fsm.Member) seatAccount {
+	view := seatAccount{Skips: m.PendingSkips(), Credited: fsm.CreditedTurns(v, m)}
+	if limit := team.Rate.Of(m.Agent); limit > 0 {
+		view.Rate = &rateUse{fsm.RateUsed(v, team, m), limit, momentOf(m.RateMs)}
+	}
+	if total, kept := fsm.PeriodTotal(v, team, m); kept {
+		view.Total = &total
+	}
+	return view
 }
 
 // A waitingView is the state of a team's queue.
@@ -172,15 +204,15 @@ func viewRotation(v *fsm.State, row fsm.Team, inbox fsm.InboxHandle) rotationVie
 		agent, _ := v.Agents.Get(m.Agent)
 		view.OrderStale = view.OrderStale || row.Rotation.Order == fsm.OrderName && before.SortKey > agent.SortKey
 		before = agent
-		view.Members = append(view.Members, viewSeat(v, agent, m, position(m)))
+		view.Members = append(view.Members, viewSeat(v, row, agent, m, position(m)))
 	}
 	return view
 }
 
-func viewSeat(v *fsm.State, agent fsm.Agent, m fsm.Member, position uint32) seatView {
+func viewSeat(v *fsm.State, team fsm.Team, agent fsm.Agent, m fsm.Member, position uint32) seatView {
 	view := seatView{
 		Agent: orNull(agent.ID), Eligible: m.Eligible(), Position: position,
-		Draining: m.Draining, NextAllowanceAt: momentOf(m.AllowanceMs),
+		Draining: m.Draining, NextAllowanceAt: momentOf(m.AllowanceMs), seatAccount: viewAccount(v, team, m),
 	}
 	open, limit := fsm.SeatLoad(v, m.Team, m.Agent)
 	view.Open, view.Capacity = open, limitOrNull(limit)
@@ -234,5 +266,5 @@ func getMember(a *api, c *call) (answer, error) {
 	if !ok {
 		return answer{}, absent(v, "member", c.path["agent"])
 	}
-	return show(v, shownSeat{viewSeat(v, agent, m, fsm.Positions(v, row)(m)), row.Revision})
+	return show(v, shownSeat{viewSeat(v, row, agent, m, fsm.Positions(v, row)(m)), row.Revision})
 }

@@ -1,6 +1,9 @@
 package httpapi
 
-import "github.com/rondohq/rondo/fsm"
+import (
+	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/input/hours"
+)
 
 var teams = noun[fsm.TeamID, fsm.TeamHandle, fsm.Team, teamView, fsm.PutTeam]{
 	kind:     fsm.NounTeam,
@@ -9,6 +12,7 @@ var teams = noun[fsm.TeamID, fsm.TeamHandle, fsm.Team, teamView, fsm.PutTeam]{
 	view:     viewTeam,
 	input:    inputOf[fsm.PutTeam](),
 	warn:     func(view *teamView, warnings []warningView) { view.Warnings = warnings },
+	prepare:  listOffsets,
 	viewPast: func(v *fsm.State, row fsm.Team, r fsm.Revision) teamView { return viewTeamOf(v, row, r.Seats) },
 }
 
@@ -49,14 +53,25 @@ var teamRoutes = append([]route{
 		call: "/v1/teams/sales/rotation/resort",
 	}},
 	{writes, "POST", "/v1/teams/{id}/rotation/skip", "teams.write", nil, does[fsm.SkipTurn](ringAfter), doc{
-		id: "skipTurn", summary: "Skip a member's next turn",
-		about: "The member's next turn goes to the following agent. Until then, the rotation shows them as `skipping`. The " +
+		id: "skipTurn", summary: "Skip a member's next turns",
+		about: "The member's next turn, or as many as `turns`, goes to the following agent. Until then, the rotation shows them as `skipping`. A " +
 			"skip stays pending while they are away. If no one else is eligible, they get the conversation anyway.",
 		refusals: []fsm.Reason{fsm.NotAMember, fsm.NotPermitted, fsm.UpgradeUnfinished},
 		call:     "/v1/teams/sales/rotation/skip", sent: `{"agent":"mallory","reason":"a long call"}`,
 	}},
 	{writes, "DELETE", "/v1/teams/{id}/rotation/skip/{agent}", "teams.write", nil, does[fsm.UnskipTurn](ringAfter), doc{
-		id: "unskipTurn", summary: "Cancel a pending skip",
+		id: "unskipTurn", summary: "Cancel a member's pending skips",
+		refusals: []fsm.Reason{fsm.NotAMember, fsm.NotPermitted, fsm.UpgradeUnfinished},
+	}},
+	{writes, "POST", "/v1/teams/{id}/rotation/credit", "teams.write", nil, does[fsm.CreditTurns](ringAfter), doc{
+		id: "creditTurns", summary: "Credit extra turns to a member",
+		about: "The member goes first for that many conversations that they are eligible for, within 31 days. Limits and quotas " +
+			"still apply. The turns report lists the credit with its reason.",
+		refusals: []fsm.Reason{fsm.NotAMember, fsm.NotPermitted, fsm.UpgradeUnfinished},
+		call:     "/v1/teams/sales/rotation/credit", sent: `{"agent":"mallory","turns":2,"reason":"two no-shows"}`,
+	}},
+	{writes, "DELETE", "/v1/teams/{id}/rotation/credit/{agent}", "teams.write", nil, does[fsm.CancelCredits](ringAfter), doc{
+		id: "cancelCredits", summary: "Cancel a member's credited turns",
 		refusals: []fsm.Reason{fsm.NotAMember, fsm.NotPermitted, fsm.UpgradeUnfinished},
 	}},
 	{reads, "GET", "/v1/teams/{id}/members/{agent}", "teams.read", nil, shows[seatView](getMember), doc{
@@ -80,6 +95,19 @@ var teamRoutes = append([]route{
 		refusals: []fsm.Reason{fsm.InUse, fsm.NotPermitted},
 	}},
 }, teams.revisable().routes("sales")...)
+
+// listOffsets adds the UTC offsets of the team's time zone to a command.
+func listOffsets(a *api, put *fsm.PutTeam) error {
+	if put.TimeZone == "" {
+		return nil
+	}
+	zone, err := zoneOf("/time_zone", put.TimeZone)
+	if err != nil {
+		return err
+	}
+	put.Offsets = hours.Offsets(zone, a.cluster.View(0).NowMs)
+	return nil
+}
 
 // ringAfter renders the rotation of the team that a command changed.
 func ringAfter(d done) (rotationView, error) {
@@ -157,6 +185,15 @@ type rotationConfig struct {
 	DrainIntervalSeconds int64  `json:"drain_interval_seconds"` // The interval between those batches.
 	AlertAfterSeconds    int64  `json:"alert_after_seconds"`    // How long the oldest conversation can wait before `queue.alert` is emitted. 0 disables the alert.
 	offerConfig
+	totalsConfig
+}
+
+// A totalsConfig is the settings of the `fewest_given` strategy.
+type totalsConfig struct {
+	Period      string `json:"period"`       // The calendar period over which `fewest_given` evens out totals.
+	CountManual bool   `json:"count_manual"` // Whether `fewest_given` counts claims and manual assignments.
+	CountOwned  bool   `json:"count_owned"`  // Whether `fewest_given` counts assignments to an owner or last assignee.
+	MaxCatchUp  uint32 `json:"max_catch_up"` // How many assignments a member can catch up on under `fewest_given`.
 }
 
 // An offerConfig is a team's settings for offers.
@@ -192,7 +229,7 @@ func viewTeamOf(v *fsm.State, row fsm.Team, seats []fsm.AgentHandle) teamView {
 			handoverRules{AutoAssign: !row.ByHand, HeldAlertSeconds: row.HeldAlertSeconds()},
 			orNull(row.Greeting), viewEscalations(v, row.Escalations), viewServiceLevel(v, row.ServiceLevel),
 		},
-		teamLimits: teamLimits{viewCapacity(v, row.Capacity), viewRate(row.Rate)},
+		teamLimits: viewTeamLimits(v, row),
 		Rotation:   viewRotationConfig(v, row.Rotation), Revision: row.Revision}
 }
 
@@ -203,7 +240,8 @@ func viewRotationConfig(v *fsm.State, r fsm.Rotation) rotationConfig {
 		LeastOpenBy: r.LeastOpenBy.String(), RespectCapacity: !r.IgnoreCapacity,
 		OnReturn: r.OnReturn.String(), ExcludeTags: orEmpty(r.ExcludeTags), Fallback: viewFallback(v, r.Steps()),
 		DrainBurst: r.DrainBurst, DrainIntervalSeconds: r.DrainIntervalMs / msPerSecond, AlertAfterSeconds: r.AlertAfterMs / msPerSecond,
-		offerConfig: offerConfig{OfferSeconds: r.OfferMs / msPerSecond, OfferPauseSeconds: r.Pause() / msPerSecond},
+		offerConfig:  offerConfig{OfferSeconds: r.OfferMs / msPerSecond, OfferPauseSeconds: r.Pause() / msPerSecond},
+		totalsConfig: totalsConfig{r.Totals.Period().String(), !r.Totals.IgnoreManual, !r.Totals.IgnoreOwned, r.Totals.MaxCatchUp()},
 	}
 }
 

@@ -22,6 +22,8 @@ const (
 	Busier         // has more open conversations than the picked member
 	Offered        // has an unanswered offer
 	Skipping       // is skipping this turn
+	WrapUp         // is in wrap-up time after closing a conversation
+	Ahead          // has a higher total in the period than the picked member
 	verdictCount
 )
 
@@ -45,6 +47,8 @@ var verdicts = [verdictCount]struct{ name, phrase string }{
 	Busier:         {"busier", "with more open conversations"},
 	Offered:        {"offered", "holding another offer"},
 	Skipping:       {"skipping", "skipping this turn"},
+	WrapUp:         {"wrap_up", "in wrap-up"},
+	Ahead:          {"ahead", "with a higher total in this period"},
 }
 
 // String returns the name the API uses, or "unknown" for a number that a newer

@@ -44,6 +44,7 @@ var novelties = []novelty{
 	{7, sendThroughChannels},
 	{8, workALead},
 	{8, saveAnAccount},
+	{8, creditTurnsAndWrapUp},
 }
 
 const tooEarly = `{"code":"upgrade_unfinished"}`
@@ -231,6 +232,20 @@ func skipATurn(t *testing.T, hosts []*host, status int) {
 	}
 	planned.want(t, status, `{"team":"news"}`)
 	hosts[0].do(t, http.MethodDelete, "/v1/teams/news/rotation/skip/news", "").want(t, status, `{"team":"news"}`)
+}
+
+func creditTurnsAndWrapUp(t *testing.T, hosts []*host, status int) {
+	t.Helper()
+	credited := hosts[0].do(t, http.MethodPost, "/v1/teams/news/rotation/credit", `{"agent":"news","turns":2}`)
+	if status != http.StatusOK {
+		credited.want(t, status, tooEarly)
+		hosts[0].do(t, http.MethodPatch, "/v1/teams/news", `{"rate":{"limit":5,"window_seconds":2592000}}`).want(t, status, tooEarly)
+		return
+	}
+	credited.want(t, status, `{"team":"news"}`)
+	hosts[0].do(t, http.MethodDelete, "/v1/teams/news/rotation/credit/news", "").want(t, status, `{"team":"news"}`)
+	hosts[0].do(t, http.MethodDelete, "/v1/agents/news/wrap-up", "").want(t, status, `{"id":"news"}`)
+	proposeAsNode(t, hosts, fsm.RefreshZone{Team: "news", Zone: fsm.Zone{Name: "UTC"}})
 }
 
 func letAProgramIn(t *testing.T, hosts []*host, status int) {

@@ -40,7 +40,7 @@ var blindnesses = []blindness{
 	{`^(assignee|follower|owner|team|inbox|contact|source|tag|ids)$`, `too_many|out_of_range`, "limits on comma-separated values"},
 	{`^opened_(after|before)$`, `format|too_many`, "times are strings"},
 	{`^/id$`, `reserved`, "some views are built in"},
-	{`^/zone$`, `unknown_zone`, "the list of time zones changes"},
+	{`^/(time_)?zone$`, `unknown_zone`, "the list of time zones changes"},
 	{`^/ics$`, `malformed`, "the iCalendar format"},
 	{`^/exceptions/\d+`, `required|ambiguous|date`, "either closed, or from and to; and calendar validity"},
 	{`^/(weekly|exceptions|shifts)$`, `too_many`, "a limit on the total number of transitions"},
@@ -56,6 +56,8 @@ var blindnesses = []blindness{
 	{`^/(on|when|steps|qualified)(/|$)`, `.*`, "the members of a trigger, a condition and a step depend on each other"},
 	{`.*`, `duplicate`, "a parameter given twice"},
 	{`^/escalations/\d+/(do|team|agent|priority|only_first)$`, `required|unexpected|same|out_of_range`, "depends on the step's condition and action"},
+	{`^/rate/(limit|window_seconds|period)$`, `required|ambiguous`, "a rate has a window or a period, and a limit or individual ones"},
+	{`^/turns$`, `too_many`, "depends on the turns that are pending"},
 	{`^/rotation/order$`, `ambiguous`, "the weighted strategy cannot be combined with an order by time"},
 }
 

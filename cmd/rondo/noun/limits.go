@@ -11,6 +11,10 @@ import (
 
 // This file handles capacity limits, rate limits and weights.
 
+// rateAgents is the field of individual rate limits. If it is empty, it must not keep an otherwise
+// cleared rate in a request.
+const rateAgents = "/rate/agents"
+
 // entry parses a member with an optional weight: "ana=3", "group:night=2".
 func (f Field) entry(word string) (cli.Doc, error) {
 	id, weight, weighs := strings.Cut(word, "=")
@@ -57,12 +61,20 @@ func checkCounts(pointer string, value any, wrong func(at, says string)) {
 	}
 }
 
-// rateColumn shows a rate limit as "20 in 3600 s", or "-" if there is none.
+// rateColumn shows a rate limit as "20 in 3600 s" or "20 per day", or "-" if there is none.
 var rateColumn = Column{"RATE", func(d cli.Doc) cli.Cell {
 	limit, _ := cli.Get(d, "/rate/limit")
 	window, _ := cli.Get(d, "/rate/window_seconds")
-	if limit == nil || window == nil {
+	period, _ := cli.Get(d, "/rate/period")
+	if limit == nil {
+		limit = "individual"
+	}
+	switch {
+	case period != nil:
+		return cli.Cell{Text: fmt.Sprintf("%v per %v", limit, period)}
+	case window != nil:
+		return cli.Cell{Text: fmt.Sprintf("%v in %v s", limit, window)}
+	default:
 		return cli.Cell{Text: "-"}
 	}
-	return cli.Cell{Text: fmt.Sprintf("%v in %v s", limit, window)}
 }}

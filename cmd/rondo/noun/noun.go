@@ -122,7 +122,8 @@ func (n *Noun) Lean(doc cli.Doc) {
 			holder = at
 			at, _ = holder[parent].(cli.Doc)
 		}
-		if value, said := at[name]; said && value == nil {
+		value, said := at[name]
+		if object, is := value.(cli.Doc); said && (value == nil || f.Pointer == rateAgents && is && len(object) == 0) {
 			delete(at, name)
 			if len(at) == 0 || f.Essential {
 				delete(holder, parent)

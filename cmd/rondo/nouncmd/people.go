@@ -73,6 +73,9 @@ func showPresence(p *cli.Printer, raw []byte) error {
 		if reason := field("/presence/reason"); reason != "-" {
 			says += " (" + reason + ")"
 		}
+		if until := field("/presence/wrap_up_until"); until != "-" {
+			says += "; in wrap-up until " + until
+		}
 		if status := field("/presence/planned/status"); status != "-" {
 			says += "; " + strings.ReplaceAll(status, "_", " ") + " from " + field("/presence/planned/from")
 		}
@@ -136,6 +139,7 @@ func presenceCommand(defaults []string) *cobra.Command {
 		{use: "show AGENT", short: "Show an agent and their presence", args: []string{"agents"}, call: "GET /v1/agents/{0}", show: showThing},
 		{use: "heartbeat AGENT", short: "Renew an agent's presence lease", args: []string{"agents"}, call: "POST /v1/agents/{0}/heartbeat", show: showPresence},
 		{use: "unplan AGENT", short: "Cancel a planned status change", args: []string{"agents"}, call: "DELETE /v1/agents/{0}/presence/plan", show: showNothing},
+		{use: "end-wrap-up AGENT", short: "End an agent's wrap-up time early", args: []string{"agents"}, call: "DELETE /v1/agents/{0}/wrap-up", show: showPresence},
 		historyAction,
 	} {
 		add(cmd, o, a)

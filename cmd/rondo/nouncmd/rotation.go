@@ -30,10 +30,15 @@ var teamActions = []action{
 	{under: "members", use: "remove TEAM AGENT", short: "Remove an agent from a team", args: []string{"teams", "agents"}, call: "DELETE /v1/teams/{0}/members/{1}",
 		fields: []noun.Field{openField("?conversations")}, show: showNow(noun.Team)},
 	{use: "resort TEAM", short: "Re-sort the rotation by the members' current names", args: []string{"teams"}, call: "POST /v1/teams/{0}/rotation/resort", show: showNow(noun.Team)},
-	{use: "skip TEAM AGENT", short: "Skip a member's next turn", args: []string{"teams", "agents"}, call: "POST /v1/teams/{0}/rotation/skip",
-		fields: []noun.Field{fromArg(1, "/agent"), reasonField}, show: showRing},
-	{use: "unskip TEAM AGENT", short: "Cancel a pending skip", args: []string{"teams", "agents"}, call: "DELETE /v1/teams/{0}/rotation/skip/{1}", show: showRing},
+	{use: "skip TEAM AGENT", short: "Skip a member's next turns", args: []string{"teams", "agents"}, call: "POST /v1/teams/{0}/rotation/skip",
+		fields: []noun.Field{fromArg(1, "/agent"), turnsField, reasonField}, show: showRing},
+	{use: "unskip TEAM AGENT", short: "Cancel a member's pending skips", args: []string{"teams", "agents"}, call: "DELETE /v1/teams/{0}/rotation/skip/{1}", show: showRing},
+	{use: "credit TEAM AGENT", short: "Give a member extra turns", args: []string{"teams", "agents"}, call: "POST /v1/teams/{0}/rotation/credit",
+		fields: []noun.Field{fromArg(1, "/agent"), turnsField, reasonField}, show: showRing},
+	{use: "uncredit TEAM AGENT", short: "Cancel a member's credited turns", args: []string{"teams", "agents"}, call: "DELETE /v1/teams/{0}/rotation/credit/{1}", show: showRing},
 }
+
+var turnsField = noun.Field{Pointer: "/turns", Kind: noun.Number, Flag: "turns", Help: "number of turns to add, up to 100 (default 1)"}
 
 func teamCommands(o *cli.Options) []*cobra.Command { return []*cobra.Command{rotationCommand(o)} }
 
@@ -172,8 +177,20 @@ func (r *ring) notes(member any, name string) string {
 		allowance, _ := cli.Get(member, "/allowance")
 		notes = append(notes, "can take "+cli.Text(allowance)+" from the queue")
 	}
-	if credits, ok := cli.Get(member, "/credits"); ok && credits != nil && cli.Text(credits) != "0" && cli.Text(credits) != "-" {
-		notes = append(notes, "turns owed: "+cli.Text(credits))
+	number := func(pointer string) string {
+		n, _ := cli.Get(member, pointer)
+		return cli.Text(n)
+	}
+	if limit := number("/rate/limit"); limit != "-" {
+		notes = append(notes, "used "+number("/rate/used")+" of "+limit)
+	}
+	if total := number("/total"); total != "-" {
+		notes = append(notes, "total this period: "+total)
+	}
+	for _, pending := range [][2]string{{"/credited", "turns credited: "}, {"/skips", "turns to skip: "}} {
+		if n := number(pending[0]); n != "-" && n != "0" {
+			notes = append(notes, pending[1]+n)
+		}
 	}
 	return strings.Join(notes, "; ")
 }

@@ -146,7 +146,7 @@ func TestMembersAreLeftOut(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	want := cli.Doc{"when_away": "keep", "unassign_on_close": false, "assignment_message": nil, "escalations": []any{}, "capacity": cli.Doc{"open": nil}, "rate": cli.Doc{"limit": nil, "window_seconds": nil},
+	want := cli.Doc{"when_away": "keep", "unassign_on_close": false, "assignment_message": nil, "escalations": []any{}, "capacity": cli.Doc{"open": nil}, "rate": cli.Doc{"limit": nil, "window_seconds": nil, "period": nil, "agents": nil},
 		"rotation": cli.Doc{"strategy": "round_robin", "least_open_by": "overall", "order": "list", "per": "inbox", "assign_to": "available",
 			"on_return": "wait_turn", "offer_seconds": json.Number("0"), "offer_pause_seconds": json.Number("60"), "fallback": cli.Doc{"to": "agent", "agent": "boss"}}}
 	if diff := cmp.Diff(want, files.Things[0].Doc); diff != "" || files.Things[1].Noun != noun.Rule {

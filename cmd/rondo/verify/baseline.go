@@ -13,6 +13,16 @@ type Baseline struct {
 	Agents          []baselineAgent
 	Conversations   []baselineConversation
 	Teams           []baselineTeam
+	WrappingUp      []string `json:"wrapping_up"`
+	Accounts        []baselineAccount
+}
+
+type baselineAccount struct {
+	Team, Agent string
+	FromMs      int64 `json:"from_ms"`
+	MoreSkips   int   `json:"more_skips"`
+	Level       int
+	Credited    []int
 }
 
 type baselineResource struct {
@@ -95,7 +105,7 @@ func adopt(v *Verifier, b *Baseline) {
 	}
 	for _, t := range b.Teams {
 		if v.adopting || v.complete && !v.team(t.ID).whole {
-			adoptTeam(v, v.team(t.ID), t)
+			adoptTeam(v, v.team(t.ID), t, b.Accounts)
 		}
 	}
 	if b.Last && v.adopting {
@@ -114,6 +124,7 @@ func adoptResources(v *Verifier, b *Baseline) {
 		a := v.agent(listed.ID)
 		configureAgent(v, a, listed.Configuration)
 		a.status, a.sinceMs, v.listed = listed.Status, listed.SinceMs, append(v.listed, a)
+		a.wrapsUp = slices.Contains(b.WrappingUp, a.id)
 	}
 	for _, c := range b.Conversations {
 		adoptConversation(v, c)
@@ -143,14 +154,14 @@ func adoptConversation(v *Verifier, from baselineConversation) {
 	}
 }
 
-func adoptTeam(v *Verifier, t *team, from baselineTeam) {
+func adoptTeam(v *Verifier, t *team, from baselineTeam, accounts []baselineAccount) {
 	t.loseTurns(v.nowMs)
 	configureTeam(v, t, from.Configuration, false)
 	if t.queueKnown = true; t.replaced || from.Partial {
 		t.loseTurns(v.nowMs)
 		return
 	}
-	t.whole, t.restricted, t.credits = true, from.Restricted, nil
+	t.whole, t.restricted, t.credits, t.uncountedMs = true, from.Restricted, nil, 0
 	for _, listed := range from.Members {
 		adoptMember(t.members[listed.Agent], listed)
 	}
@@ -166,7 +177,22 @@ func adoptTeam(v *Verifier, t *team, from baselineTeam) {
 			t.cursors[ringKey{c.Inbox, c.Restriction}] = &cursor{[]position{at}}
 		}
 	}
-	for _, listed := range from.Credits {
+	adoptCredits(t, from.Credits, adoptAccounts(t, accounts))
+}
+
+// adoptAccounts returns the Credited list of each of the team's members.
+func adoptAccounts(t *team, accounts []baselineAccount) map[*member][]int {
+	credited := map[*member][]int{}
+	for _, a := range accounts {
+		if m := t.members[a.Agent]; m != nil && a.Team == t.id {
+			m.total, m.skips, credited[m] = total{a.FromMs, a.Level}, m.skips+a.MoreSkips, a.Credited
+		}
+	}
+	return credited
+}
+
+func adoptCredits(t *team, credits []baselineCredit, credited map[*member][]int) {
+	for _, listed := range credits {
 		c := credit{member: t.members[listed.Agent], seq: listed.Seq, expiresMs: listed.ExpiresMs}
 		if c.member == nil {
 			continue
@@ -174,8 +200,17 @@ func adoptTeam(v *Verifier, t *team, from baselineTeam) {
 		if listed.Refund {
 			c.ring = &ringKey{listed.Inbox, listed.Restriction}
 		}
-		if t.addCredit(c); listed.Offered && c.member.offer != nil {
-			c.member.offer.credit = c
+		turns := 0
+		if rest := credited[c.member]; len(rest) > 0 {
+			turns, credited[c.member] = rest[0], rest[1:]
+		}
+		if turns > 0 {
+			c = t.grant(c, turns)
+		} else {
+			t.addCredit(c)
+		}
+		if listed.Offered && c.member.offer != nil {
+			c.member.offer.credit, c.member.offer.onCredit = c, true
 		}
 	}
 }
@@ -184,7 +219,10 @@ func adoptMember(m *member, from baselineMember) {
 	if m == nil {
 		return
 	}
-	m.whole, m.skips, m.wasPresent, m.given, m.draining = true, from.Skips, from.WasPresent, nil, draining{}
+	m.whole, m.skips, m.wasPresent, m.given, m.draining = true, 0, from.WasPresent, nil, draining{}
+	if m.total = (total{}); from.Skips {
+		m.skips = 1
+	}
 	m.lastTurn, _ = ParseID(from.LastTurn)
 	if from.Draining {
 		m.draining = draining{true, m.team.burst - from.Allowance, from.RefillMs}

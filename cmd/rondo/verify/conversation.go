@@ -33,6 +33,7 @@ type handling struct {
 	offeredTo string // the recipient of its open offer, or of the one that the command endedSeq ended
 	endedSeq  uint64
 	credit    credit          // on which the open offer was made
+	onCredit  bool            // the latest offer was made on a credit
 	asked     map[string]bool // agents who declined in this lap; false: the lap may have ended
 	lapEndsMs int64           // 0: the pause before the next lap has not begun
 	tried     []string        // agents from whom an escalation took it
@@ -113,6 +114,7 @@ func decide(v *Verifier, e *Event, c, was *conversation) {
 		checkOvertaking(v, e, &arrival, to)
 	}
 
+	countTotal(v, d, c)
 	occupy(v, c, to)
 	c.assignee, c.decided, c.offeredTo, c.endedSeq = d.Assignee, true, d.OfferedTo, 0
 	switch {

@@ -25,10 +25,13 @@ const (
 	excluded
 	skipping
 	busier
+	wrapUp
+	ahead
 )
 
 var reasonNames = []string{"requirement", "no_access", "not_onboarded", "away", "in_break", "unavailable", "off_shift",
-	"settling", "offered", "at_capacity", "rate_limited", "drain_allowance", "declined", "excluded", "skipping", "busier"}
+	"settling", "offered", "at_capacity", "rate_limited", "drain_allowance", "declined", "excluded", "skipping", "busier",
+	"wrap_up", "ahead"}
 
 func reasonNamed(name string) reasons {
 	if i := slices.Index(reasonNames, name); i >= 0 {
@@ -81,7 +84,8 @@ func (v *Verifier) standing(m *member, c *conversation) (s standing) {
 	judgePresence(v, &s, m, c)
 	judgeLimits(v, &s, m, c)
 	judgeOffers(v, &s, m, c)
-	s.unknown |= when(!m.whole, skipping)
+	s.must |= when(m.wrapsUp, wrapUp)
+	s.unknown |= when(!m.whole, skipping) | when(m.born == 0, wrapUp)
 	r := m.team.config.Rotation
 	if r.DrainBurst > 0 {
 		s.may |= when(m.drained >= m.team.burst && m.refillMs > v.firedMs, drainAllowance)

@@ -2,6 +2,7 @@ package verify
 
 import (
 	"cmp"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -29,6 +30,8 @@ type Data struct {
 	Refunds      string `json:"refunds"`
 	Actor        string `json:"actor"`
 	PlannedBy    string `json:"planned_by"`
+	Turns        int    `json:"turns"`
+	Outcome      string `json:"outcome"`
 	FoundedAt    int    `json:"founded_at_level"`
 
 	From  time.Time `json:"from"`
@@ -102,6 +105,13 @@ func (d *Decision) movesRing() bool {
 	return d.OfferedTo != "" || d.Kind == "rotation" || d.Kind == "least_open" || d.ConsumedTurn && d.Kind != "offer"
 }
 
+// wentFirst reports whether the turn was taken on a credit.
+func (d *Decision) wentFirst() bool {
+	return slices.ContainsFunc(d.Notes, func(note string) bool {
+		return note == "returned" || note == "turn_refunded" || note == "turn_credited"
+	})
+}
+
 // A Configuration is the routing configuration of one team, agent, inbox or group.
 type Configuration struct {
 	Created bool         `json:"created"`
@@ -122,11 +132,19 @@ type TeamConfig struct {
 	AutoAssign   bool           `json:"auto_assign"`
 	DwellSeconds int64          `json:"dwell_seconds"`
 	Capacity     Capacity       `json:"capacity"`
-	Rate         struct {
-		Limit         int   `json:"limit"`
-		WindowSeconds int64 `json:"window_seconds"`
-	} `json:"rate"`
+	Rate         Rate           `json:"rate"`
+	Offsets      []Offset       `json:"utc_offsets"`
 }
+
+// A Rate limits the automatic assignments per member in a sliding window or a calendar period.
+type Rate struct {
+	Limit         int            `json:"limit"`
+	WindowSeconds int64          `json:"window_seconds"`
+	Period        string         `json:"period"`
+	Agents        map[string]int `json:"agents"`
+}
+
+func (r Rate) of(agent string) int { return cmp.Or(r.Agents[agent], r.Limit) }
 
 // A Rotation is how a team distributes conversations.
 type Rotation struct {
@@ -141,6 +159,10 @@ type Rotation struct {
 	DrainIntervalSeconds int64  `json:"drain_interval_seconds"`
 	OfferSeconds         int64  `json:"offer_seconds"`
 	OfferPauseSeconds    int64  `json:"offer_pause_seconds"`
+	Period               string `json:"period"`
+	CountManual          bool   `json:"count_manual"`
+	CountOwned           bool   `json:"count_owned"`
+	MaxCatchUp           int    `json:"max_catch_up"`
 }
 
 // A Capacity limits the open conversations per agent. 0 means no limit.

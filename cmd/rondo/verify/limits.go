@@ -2,7 +2,9 @@ package verify
 
 import (
 	"cmp"
+	"fmt"
 	"maps"
+	"reflect"
 	"slices"
 )
 
@@ -92,38 +94,38 @@ func judgeLimits(v *Verifier, s *standing, m *member, c *conversation) {
 		s.ended |= when(l.open > 0 && load+freed >= l.open, atCapacity)
 		s.unknown |= when(l.open < 0 || m.born == 0, atCapacity)
 	}
-	if rate := m.team.config.Rate; rate.Limit > 0 {
-		s.must |= when(m.charged(v.nowMs) >= rate.Limit, rateLimited)
-		s.ended |= when(m.charged(v.firedMs) >= rate.Limit || m.refundedSeq == v.last.Data.Seq, rateLimited)
-		s.may |= when(m.team.widenedMs+1000*rate.WindowSeconds > v.firedMs, rateLimited)
+	if limit := m.team.config.Rate.of(m.id); limit > 0 {
+		s.must |= when(m.charged(v.nowMs) >= limit, rateLimited)
+		s.ended |= when(m.charged(v.firedMs) >= limit || m.refundedSeq == v.last.Data.Seq, rateLimited)
+		s.may |= when(m.team.widenedMs >= m.team.config.rateStart(v.firedMs), rateLimited)
 		s.unknown |= when(!rateKnown(v, m), rateLimited)
 	}
 }
 
-// charged returns the number of assignments in the rate window that ends at ms.
+// charged returns the number of assignments that count towards the rate limit at ms.
 func (m *member) charged(ms int64) int {
-	start := ms - 1000*m.team.config.Rate.WindowSeconds
-	before, _ := slices.BinarySearchFunc(m.given, start+1, func(c charge, ms int64) int { return cmp.Compare(c.ms, ms) })
+	before, _ := slices.BinarySearchFunc(m.given, m.team.config.rateStart(ms), func(c charge, ms int64) int { return cmp.Compare(c.ms, ms) })
 	return len(m.given) - before
 }
 
 // rateKnown reports whether the history covers the member's whole rate window.
 func rateKnown(v *Verifier, m *member) bool {
-	return m.whole || m.team.seenMs+1000*m.team.config.Rate.WindowSeconds <= v.firedMs
+	return m.whole || m.team.seenMs < m.team.config.rateStart(v.firedMs)
 }
 
 // changeRate follows a change of a team's rate limit. The cluster discards old assignments at no
 // defined time, so a window that grows may or may not include them.
 func changeRate(v *Verifier, t *team, old *TeamConfig) {
-	if t.config.Rate == old.Rate {
+	if reflect.DeepEqual(t.config.Rate, old.Rate) && slices.Equal(t.config.Offsets, old.Offsets) {
 		return
 	}
-	if old.Rate.Limit > 0 && t.config.Rate.WindowSeconds > old.Rate.WindowSeconds {
+	startMs := old.rateStart(v.nowMs)
+	if (old.Rate.Limit > 0 || len(old.Rate.Agents) > 0) && t.config.rateStart(v.nowMs) < startMs {
 		t.widenedMs = v.nowMs
 	}
 	for _, m := range t.ring {
 		m.given = slices.DeleteFunc(m.given, func(c charge) bool {
-			return t.config.Rate.Limit == 0 || c.ms <= v.nowMs-1000*old.Rate.WindowSeconds
+			return t.config.Rate.of(m.id) == 0 || c.ms < startMs
 		})
 	}
 }
@@ -156,7 +158,11 @@ func checkLimits(v *Verifier, e *Event, c *conversation, a *agent) {
 		}
 	}
 	t := v.team(c.team)
-	if m := t.members[a.id]; m != nil && !t.replaced && t.config.Rate.Limit > 0 && !d.followsOwner() && d.Kind != "transfer" && a.id != d.PreviousAssignee {
+	fresh := !d.followsOwner() && d.Kind != "transfer" && a.id != d.PreviousAssignee
+	if fresh && a.wrapsUp && (d.Kind != "offer" || d.Assignee == "") { // an open offer can still be accepted
+		v.violate(CheckLimits, e, "%s was in wrap-up", a.id)
+	}
+	if m := t.members[a.id]; m != nil && !t.replaced && t.config.Rate.of(a.id) > 0 && fresh {
 		why = cmp.Or(why, checkRate(v, e, m))
 	}
 	if c.team != "" {
@@ -168,8 +174,12 @@ func checkLimits(v *Verifier, e *Event, c *conversation, a *agent) {
 func checkRate(v *Verifier, e *Event, m *member) doubt {
 	d, rate := e.Data.Decision, m.team.config.Rate
 	accepted := d.Kind == "offer" && d.Assignee != "" // the limit applied when the offer was made
-	if n := m.charged(v.nowMs); n >= rate.Limit && !accepted {
-		v.violate(CheckLimits, e, "%s already got %d in %d seconds, and the team's rate limit is %d", m.id, n, rate.WindowSeconds, rate.Limit)
+	if n := m.charged(v.nowMs); n >= rate.of(m.id) && !accepted {
+		within := fmt.Sprintf("in %d seconds", rate.WindowSeconds)
+		if rate.Period != "" {
+			within = "this " + rate.Period
+		}
+		v.violate(CheckLimits, e, "%s already got %d %s, and the team's rate limit is %d", m.id, n, within, rate.of(m.id))
 	}
 	if d.Assignee != "" {
 		m.given = append(m.given[len(m.given)-m.charged(v.firedMs):], charge{e.ID, v.nowMs})

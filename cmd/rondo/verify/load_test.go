@@ -20,6 +20,7 @@ type load struct {
 	sales    bool // leads, owners and deputies dominate; see salesCommands
 	timed    bool // agents often come back at the same instant; see comebackCommands
 	accounts bool // accounts, skill levels and exclusions; see load_accounts_test.go
+	periodic bool // quotas, totals, corrections and wrap-up are used; see load_periods_test.go
 	opened   int
 	lastTeam fsm.Command                // repeated, as `rondo apply` does
 	blocked  map[fsm.ContactHandle]bool // as audit last saw them
@@ -38,7 +39,7 @@ const (
 func newLoad(t testing.TB, seed uint64) *load { return newLoadAt(t, seed, fsm.Semantics) }
 
 func newLoadAt(t testing.TB, seed uint64, level uint32) *load {
-	l := &load{cluster: newCluster(t, level), timed: seed%8 == 3, Rand: rand.New(rand.NewPCG(seed, 0)), blocked: map[fsm.ContactHandle]bool{}, sales: seed%8 == 7 || seed%8 == 5, rarity: 2 + int(seed%4)}
+	l := &load{cluster: newCluster(t, level), timed: seed%8 == 3, periodic: level >= 8 && seed%3 == 1, Rand: rand.New(rand.NewPCG(seed, 0)), blocked: map[fsm.ContactHandle]bool{}, sales: seed%8 == 7 || seed%8 == 5, rarity: 2 + int(seed%4)}
 	l.accounts = level >= 8 && (seed%8 == 1 || seed%8 == 4 || seed%16 == 7)
 	for i := range loadAgents {
 		l.must(l.putAgent(fsm.AgentID(fmt.Sprint("a", i))), fsm.PutPresence{Agent: fsm.AgentID(fmt.Sprint("a", i)), Status: "available"})
@@ -165,6 +166,9 @@ func (l *load) putTeam(id fsm.TeamID) fsm.Command {
 		fsm.EscalationSettings{When: "no_first_reply", AfterSeconds: 60, Do: "agent", Agent: l.agent()},
 		fsm.EscalationSettings{When: oneOf(l, "waiting", "no_first_reply"), AfterSeconds: 40, Do: "team", Team: l.team()},
 		fsm.EscalationSettings{When: "waiting", AfterSeconds: 30, Do: "priority", Priority: new(uint8(7))})})
+	if l.periodic {
+		l.addPeriods(&t)
+	}
 	return t
 }
 
@@ -211,6 +215,9 @@ func (l *load) run(n int) *load {
 		}
 		if l.accounts && l.IntN(3) == 0 {
 			commands = append(commands, l.accountCommands()...)
+		}
+		if l.periodic {
+			commands = append(commands, l.periodCommands()...)
 		}
 		l.apply(commands...)
 		if l.broken == "" && l.accounts {

@@ -69,6 +69,16 @@ func story(t testing.TB, level uint32) *cluster {
 	return c
 }
 
+// storyWithTotals adds a team that evens out totals, which needs feature level 8.
+func storyWithTotals(t *testing.T) *cluster {
+	c := story(t, fsm.Semantics)
+	c.staff(fsm.PutTeam{ID: "even", Rotation: &fsm.RotationSettings{Strategy: "fewest_given"}}, "lea", "max")
+	c.open(0, "even1", "even2")
+	c.must(fsm.AssignConversation{Conversation: "even2", Agent: "lea"})
+	c.open(0, "even3") // max again
+	return c
+}
+
 // A history is a list of events in which a fault is planted.
 type history []*Event
 
@@ -187,6 +197,19 @@ var plantedFaults = []struct {
 		h.of("team.changed", "rated").Data.Configuration.Team.Rate.Limit = 1
 		return edit(h.opened("rated2"), byRule)
 	}},
+	{"quota exceeded", CheckLimits, "already got 1 this month", func(h *history) *Event {
+		h.of("team.changed", "rated").Data.Configuration.Team.Rate = Rate{Period: "month", Agents: map[string]int{"ida": 1}}
+		return edit(h.opened("rated2"), byRule)
+	}},
+	{"assigned in wrap-up", CheckLimits, "ida was in wrap-up", func(h *history) *Event {
+		e := h.opened("rated1")
+		e.Type, e.Data.Agent, e.Data.Decision = "agent.wrap_up_started", "ida", nil
+		return edit(h.opened("rated2"), byRule)
+	}},
+	{"manual assignment not counted", CheckTurns, "it was the turn of lea", func(h *history) *Event {
+		h.of("team.changed", "even").Data.Configuration.Team.Rotation.CountManual = false
+		return h.opened("even3")
+	}},
 
 	{"older one overtaken", CheckQueue, "overtook full2", func(h *history) *Event {
 		e := h.of("assigned", "full2")
@@ -213,7 +236,7 @@ func byRule(d *Decision) { d.Kind, d.ConsumedTurn = "rule", false }
 
 // TestPlantedFaults: each fault is the report's first violation, with the right event.
 func TestPlantedFaults(t *testing.T) {
-	c := story(t, fsm.Semantics)
+	c := storyWithTotals(t)
 	if r := check(c.events()); !r.OK || r.NotCheckable > 0 {
 		t.Fatalf("the story itself fails:\n%s", r)
 	}

@@ -65,7 +65,7 @@ func (t *team) loseTurns(nowMs int64) {
 	clear(t.cursors)
 	t.whole, t.credits, t.seenMs = false, nil, nowMs
 	for _, m := range t.ring {
-		m.skips, m.whole = false, false
+		m.skips, m.whole = 0, false
 	}
 }
 
@@ -110,7 +110,7 @@ func (x *turn) advance(picks []pick) {
 	spendAllowances(x, m)
 	if m.dwelt && !x.wentFirst() { // so m has no credit for a return
 		m.dwelt = false
-		t.dropCredits(func(c credit) bool { return c.member == m && c.ring == nil })
+		t.dropCredits(func(c credit) bool { return c.member == m && c.forReturn() })
 	}
 	p := pick{seat: seat{member: m}}
 	if len(picks) > 0 {
@@ -121,11 +121,13 @@ func (x *turn) advance(picks []pick) {
 	}
 	var moved []*member
 	for _, taken := range append(p.skipped, p) {
-		taken.skips = false
+		taken.skips = max(taken.skips-1, 0)
 		switch {
 		case taken.credit.member == nil:
 			moved = append(moved, taken.member)
-			settle(x, taken)
+			if settle(x, taken); taken.member != m {
+				taken.raise(x.nowMs, 1)
+			}
 		case taken.member == m && x.d.OfferedTo != "":
 			x.c.credit = taken.credit // spent when the agent responds
 		default:
@@ -144,9 +146,7 @@ func (x *turn) advance(picks []pick) {
 	}
 }
 
-func (x *turn) wentFirst() bool {
-	return slices.Contains(x.d.Notes, "returned") || slices.Contains(x.d.Notes, "turn_refunded")
-}
+func (x *turn) wentFirst() bool { return x.d.wentFirst() }
 
 // resume continues after a turn of m that was not recomputed.
 func resume(x *turn, m *member) {
@@ -154,8 +154,8 @@ func resume(x *turn, m *member) {
 		x.t.dropCredits(func(c credit) bool { return c.member == m || x.why != "" })
 	}
 	for _, other := range x.t.ring {
-		if other.skips { // the turn may have used the skip
-			other.skips, other.whole = false, false
+		if other.skips > 0 { // the turn may have used the skip
+			other.skips, other.whole = 0, false
 		}
 	}
 	if x.why != "" || x.wentFirst() || x.shared && x.byBalance() {

@@ -8,6 +8,9 @@ import (
 // creditLifeMs is how long a return, or a refund whose event gives no expiry, lets a member go first.
 const creditLifeMs = 24 * 3600 * 1000
 
+// grantLifeMs is how long a turn that a supervisor credited is valid.
+const grantLifeMs = 31 * 24 * 3600 * 1000
+
 // An agent is what the events reveal about one agent.
 type agent struct {
 	id      string
@@ -28,7 +31,8 @@ type workload struct {
 	load     map[share]int
 	offer    *conversation
 	freed    []share // slots that the current command freed
-	answered bool    // the current command ended the agent's offer
+	wrapsUp  bool
+	answered bool // the current command ended the agent's offer
 }
 
 // A team is what the events reveal about one team.
@@ -54,13 +58,16 @@ type rings struct {
 	balances   map[string]map[string]int64 // of the shared rings, by ringKey.inbox and agent
 	restricted bool                        // a conversation with a restriction has taken a turn
 	credits    []credit                    // oldest first
+
+	uncountedMs int64 // when an assignment last could not be added to the totals
 }
 
 // A member is an agent in a team.
 type member struct {
 	*agent
 	team  *team
-	skips bool
+	skips int // pending
+	total total
 	whole bool     // everything since the member joined is known
 	given []charge // automatic assignments that count towards the rate limit, oldest first
 
@@ -93,10 +100,13 @@ type inbox struct {
 // A credit lets a member go first once.
 type credit struct {
 	member    *member
-	ring      *ringKey // of a refunded turn; nil for a return, which applies in every ring
+	ring      *ringKey // of a refunded turn; nil for other credits, which apply in every ring
 	seq       uint64
 	expiresMs int64
+	granted   int // numbers the turns of a supervisor's credit from 1; otherwise 0
 }
+
+func (c credit) forReturn() bool { return c.ring == nil && c.granted == 0 }
 
 func (v *Verifier) agent(id string) *agent {
 	a := v.agents[id]
@@ -217,12 +227,12 @@ func reviewMember(v *Verifier, m *member) {
 	present := m.config.Onboarded && absence(m.status, t.config.Rotation.AssignTo) == 0
 	goesFirst := t.config.Rotation.OnReturn == "next"
 	if m.present && !present || !goesFirst {
-		t.dropCredits(func(c credit) bool { return c.member == m && c.ring == nil })
+		t.dropCredits(func(c credit) bool { return c.member == m && c.forReturn() })
 		m.dwelt = m.dwelt && !m.present
 	}
 	if present && !m.present {
 		if goesFirst && m.wasPresent {
-			t.addCredit(credit{m, nil, v.last.Data.Seq, v.nowMs + creditLifeMs})
+			t.addCredit(credit{m, nil, v.last.Data.Seq, v.nowMs + creditLifeMs, 0})
 		}
 		m.drains = m.drains || len(t.lines) > 0 || !t.queueKnown
 	}
@@ -264,7 +274,7 @@ func refund(v *Verifier, e *Event) {
 	if !d.Until.IsZero() {
 		expiresMs = d.Until.UnixMilli()
 	}
-	m.team.addCredit(credit{m, &key, d.Seq, expiresMs})
+	m.team.addCredit(credit{m, &key, d.Seq, expiresMs, 0})
 	m.uncharge(d.Refunds, d.Routing.ChargedMs)
 	m.refundedSeq = d.Seq
 	v.touch(m.agent)

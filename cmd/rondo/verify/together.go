@@ -37,7 +37,7 @@ func followTimers(v *Verifier, e *Event, a *agent) {
 	v.returns = slices.DeleteFunc(v.returns, func(r earlyReturn) bool {
 		t := v.team(r.conversation.team)
 		m := t.members[a.id]
-		if r.dueMs != dueMs || t.doubt() != "" || m == nil || m.skips || a.id == r.conversation.avoid {
+		if r.dueMs != dueMs || t.doubt() != "" || m == nil || m.skips > 0 || a.id == r.conversation.avoid {
 			return r.dueMs != dueMs
 		}
 		free := v.standing(m, &r.conversation).possible() == 0

@@ -115,7 +115,7 @@ func pickSkipping(x *turn, seats []seat) pick {
 	for {
 		p := x.pick(seats)
 		switch {
-		case p.member != nil && p.skips:
+		case p.member != nil && p.skips > 0:
 			x.out[p.member], skipped = skipping, append(skipped, p)
 		case p.member == nil && len(skipped) > 0:
 			for _, inVain := range skipped {
@@ -129,31 +129,32 @@ func pickSkipping(x *turn, seats []seat) pick {
 	}
 }
 
-// pick applies the strategy: the oldest credit, or else the first eligible seat, or for least_open
-// the first among those with the fewest open conversations.
+// pick applies the strategy: the oldest credit, or else the first eligible seat, or the first among
+// those with the fewest open conversations (least_open) or the lowest level (fewest_given).
 func (x *turn) pick(seats []seat) (p pick) {
 	if c, found := firstCredit(x); found {
 		return pick{seat: seat{member: c.member}, credit: c}
 	}
 	p.passed = seats
+	totals := totalsFor(x)
 	for i, s := range seats {
 		if !x.eligible(s.member) {
 			continue
 		}
-		switch order := compareLoad(x, s.member, p.member); {
+		switch order := compareLoad(x, s.member, p.member, totals); {
 		case order < 0:
 			p.seat, p.passed, p.candidates = s, seats[:i], []*member{s.member}
 		case order == 0:
 			p.candidates = append(p.candidates, s.member)
 		}
-		if !x.shared && x.strategy != "least_open" {
+		if !x.shared && x.strategy != "least_open" && x.strategy != "fewest_given" {
 			break
 		}
 	}
 	return p
 }
 
-func compareLoad(x *turn, m, best *member) int {
+func compareLoad(x *turn, m, best *member, totals map[*member]total) int {
 	var key share
 	switch x.t.config.Rotation.LeastOpenBy {
 	case "team":
@@ -167,6 +168,11 @@ func compareLoad(x *turn, m, best *member) int {
 	switch {
 	case best == nil:
 		return -1
+	case x.strategy == "fewest_given":
+		if !x.t.whole || x.t.uncountedMs >= totals[m].fromMs {
+			x.why = missingStart
+		}
+		return cmp.Compare(totals[m].level, totals[best].level)
 	case x.strategy == "least_open":
 		return cmp.Compare(m.load[key], best.load[key])
 	default:
@@ -182,7 +188,7 @@ func firstCredit(x *turn) (credit, bool) {
 		x.why = missingStart
 	}
 	for _, c := range x.t.credits {
-		if x.why == dwellCredit && c.member.id == x.d.recipient() && (c.ring == nil) != slices.Contains(x.d.Notes, "returned") {
+		if x.why == dwellCredit && c.member.id == x.d.recipient() && c.forReturn() != slices.Contains(x.d.Notes, "returned") {
 			continue // the order of the member's credits is unknown, so the note says which was used
 		}
 		if c.expiresMs > x.nowMs && (c.ring == nil || *c.ring == x.key) && x.eligible(c.member) {
@@ -214,11 +220,11 @@ func (x *turn) eligible(m *member) bool {
 	at := slices.IndexFunc(x.d.Skipped, func(skip Skip) bool { return skip.Agent == m.id })
 	eligible := m.id == x.d.recipient() && x.d.movesRing()
 	switch {
-	case at >= 0 && x.d.Skipped[at].Reason == "skipping" && !m.whole && !m.skips: // it may have been planned earlier
+	case at >= 0 && x.d.Skipped[at].Reason == "skipping" && !m.whole && m.skips == 0: // it may have been planned earlier
 		eligible = false
 	case at >= 0:
-		eligible = reasonNamed(x.d.Skipped[at].Reason)&(busier|skipping) != 0
-	case x.d.movesRing() && (x.shared || m.skips):
+		eligible = reasonNamed(x.d.Skipped[at].Reason)&(busier|ahead|skipping) != 0
+	case x.d.movesRing() && (x.shared || m.skips > 0):
 		eligible = eligible || !slices.Contains(x.c.Paused, m.id)
 	}
 	switch {
@@ -245,7 +251,7 @@ func (x *turn) compare(p pick) (check, wrong string) {
 	case p.member == nil || p.id != got:
 		return CheckTurns, wrongAgent(x, p)
 	case x.wentFirst() != (p.credit.member != nil):
-		return CheckTurns, fmt.Sprintf("the notes %v are wrong about whether %s went first on a refund or return", d.Notes, got)
+		return CheckTurns, fmt.Sprintf("the notes %v are wrong about whether %s went first on a refund, credit or return", d.Notes, got)
 	case p.credit.member == nil && d.CursorAfter != got, p.credit.member != nil && d.CursorAfter != d.CursorBefore:
 		return CheckTurns, fmt.Sprintf("cursor_after is %s after a turn of %s", orNobody(d.CursorAfter), got)
 	case d.Kind != "offer" && d.Kind != "escalation" && (d.Kind == "least_open") != (x.strategy == "least_open"):
@@ -282,7 +288,8 @@ func compareSkips(x *turn, passed []seat) string {
 		if i >= len(listed) || listed[i].Agent != s.id {
 			return fmt.Sprintf("%s was skipped, but is not at place %d of passed_over", s.id, i+1)
 		}
-		valid := x.standingOf(s.member).possible() | x.out[s.member] | when(x.strategy == "least_open" && x.eligible(s.member), busier)
+		valid := x.standingOf(s.member).possible() | x.out[s.member] | when(x.strategy == "least_open" && x.eligible(s.member), busier) |
+			when(x.strategy == "fewest_given" && x.eligible(s.member), ahead)
 		if valid&reasonNamed(listed[i].Reason) == 0 {
 			return fmt.Sprintf("%s was skipped as %s, but was %s", s.id, listed[i].Reason, valid)
 		}

@@ -11,12 +11,13 @@
 //
 // Start with this file. Then read conversation.go (what is checked for each decision),
 // eligibility.go (who can be picked), turn.go and ring.go (whose turn it is), shared_ring.go,
-// limits.go and queue.go. team.go follows the configuration, and baseline.go supplies the state if
+// totals.go, limits.go and queue.go. team.go follows the configuration, and baseline.go supplies the state if
 // the start of the history is missing.
 package verify
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 )
 
@@ -186,8 +187,19 @@ func apply(v *Verifier, e *Event) {
 	case "group.changed", "group.removed":
 		configureGroup(v, d.Group, d.Configuration)
 	case "turn.skip_planned", "turn.skip_cancelled":
-		if m := v.team(d.Team).members[d.Agent]; m != nil {
-			m.skips = e.Type == "turn.skip_planned"
+		if m := v.team(d.Team).members[d.Agent]; m != nil && e.Type == "turn.skip_planned" {
+			m.skips = max(m.skips+d.Turns, 1)
+		} else if m != nil {
+			m.skips = 0
+		}
+	case "turn.credited", "turn.credit_cancelled":
+		creditTurns(v, e)
+	case "agent.wrap_up_started", "agent.wrap_up_ended":
+		v.agent(d.Agent).wrapsUp = e.Type == "agent.wrap_up_started"
+		v.touch(v.agent(d.Agent))
+	case "conversation.escalated": // one that finds nobody else has no decision, but has tried the holder
+		if c := v.conversations[d.Conversation]; c != nil && d.Outcome == "nobody_else" && !slices.Contains(c.tried, d.Agent) {
+			c.tried = append(c.tried, d.Agent)
 		}
 	case "turn.refunded":
 		refund(v, e)

@@ -15,6 +15,9 @@ func (s story) kind() string {
 	if s.decision.Kind == fsm.DecidedOffer && s.rec.Event != fsm.OfferMade {
 		return kindAccepted
 	}
+	if s.decision.Kind == fsm.DecidedRotation && byTotals(s) {
+		return kindFewestGiven
+	}
 	return s.decision.Kind.String()
 }
 
@@ -34,6 +37,9 @@ func (s story) follows() bool {
 
 // asks describes the strategy of a team that requires acceptance.
 func asks(s story) string {
+	if byTotals(s) {
+		return capital(teamName(s)) + " offers to the agent with the fewest assignments and breaks ties by round robin " + orderOf(s) + ringOf(s) + "."
+	}
 	if s.team.Rotation.Strategy == fsm.LeastOpen {
 		return capital(teamName(s)) + " offers to the agent with the fewest open conversations and breaks ties by round robin " + orderOf(s) + ringOf(s) + "."
 	}

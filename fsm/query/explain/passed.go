@@ -57,6 +57,9 @@ func reasonOf(s story, p fsm.PassedOver) string {
 	if lacks := unmet(s, row); word == "requirement" && lacks != "" {
 		return lacks
 	}
+	if period := s.team.Rate.Period; word == "rate_limited" && period != 0 {
+		return "quota for the " + period.String() + " reached"
+	}
 	if ok && statuses[word] && row.Presence.Status.String() == word && row.Presence.SinceMs <= s.rec.TimeMs {
 		said += " since " + since(row.Presence.SinceMs, s.rec.TimeMs)
 	}

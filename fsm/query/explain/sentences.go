@@ -28,6 +28,8 @@ var kinds = map[string]kindText{
 	"rotation": {text: "{Step} {Team} uses round robin {order}{ring}. {Only} {Last} {Passed} {Next} and was assigned, using a turn."},
 	"least_open": {text: "{Step} {Team} assigns to the agent with the fewest open conversations and breaks ties by round robin " +
 		"{order}{ring}. {Only} {Last} {Passed} {Chosen} and was assigned, using a turn."},
+	kindFewestGiven: {text: "{Step} {Team} assigns to the agent with the fewest assignments and breaks ties by round robin " +
+		"{order}{ring}. {Only} {Last} {Passed} {Chosen} and was assigned, using a turn."},
 	"owner":            {say: owning},
 	"account_owner":    {text: "It was assigned to {assignee}, the owner of the contact's account. No turn was used."},
 	"writer":           {text: "The reply was assigned to {assignee}, who started the conversation. No turn was used."},

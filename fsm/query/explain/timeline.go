@@ -85,7 +85,7 @@ func (s story) briefOutcome() string {
 		return s.assigned() + " (offer accepted)"
 	}
 	switch s.kind() {
-	case "rotation", "least_open":
+	case "rotation", "least_open", kindFewestGiven:
 		return s.assigned() + briefStrategy(s, s.kind() == "least_open")
 	case "claim":
 		return "Claimed by " + assigneeName(s) + asked(s)
@@ -150,6 +150,9 @@ func (s story) briefState() string {
 
 // briefStrategy names the strategy, the team and the agent who had the previous turn.
 func briefStrategy(s story, leastOpen bool) string {
+	if byTotals(s) {
+		return " by fewest assignments" + s.briefDetails(isolate(s.team.Name))
+	}
 	if leastOpen {
 		return " by fewest open conversations" + s.briefDetails(isolate(s.team.Name))
 	}

@@ -83,4 +83,6 @@ var briefNotes = map[fsm.Note]string{
 	fsm.ReopenedAtDesk:      "Reopened at the help desk.",
 	fsm.OwnerExcluded:       "Owner excluded.",
 	fsm.AccountOwnerSkipped: "Account owner not eligible.",
+	fsm.WentFirstCredited:   "Went first on a credited turn.",
+	fsm.LowestTotal:         "Lowest total in this period.",
 }

@@ -115,10 +115,14 @@ func lastTurn(s story) string {
 	}
 }
 
-// byCredit reports whether the agent went first because of a refund or a return, out of ring
-// order.
-func byCredit(s story) bool {
-	return slices.Contains(s.decision.Notes, fsm.WentFirstRefunded) || slices.Contains(s.decision.Notes, fsm.WentFirstReturned)
+// byCredit reports whether the agent went first on a credit, out of ring order.
+func byCredit(s story) bool { return s.decision.WentFirst() }
+
+// kindFewestGiven is a turn of that strategy, whose decision has the kind rotation.
+const kindFewestGiven = "fewest_given"
+
+func byTotals(s story) bool {
+	return slices.Contains(s.decision.Notes, fsm.LowestTotal) || byCredit(s) && s.team.Rotation.Strategy == fsm.FewestGiven
 }
 
 // nextTurn describes how the turn reached the chosen agent.

@@ -18,6 +18,8 @@ type Ledger struct {
 	index uint64       // Raft index of the state last read
 	slots []slot
 	cases cases
+
+	adjustments []Adjustment // in record order
 }
 
 // A slot records that the rotation reached an agent.
@@ -62,7 +64,7 @@ func (l *Ledger) catchUp(s *fsm.State) {
 		return // another goroutine has caught up
 	}
 	if _, there := s.Records.ByID(l.read); !there && !l.read.IsZero() && !s.Forgotten.Misses(l.read) && l.read != s.Forgotten.Last {
-		l.read, l.slots, l.cases = fsm.RecordID{}, nil, cases{} // the cluster was restored from a snapshot
+		l.read, l.slots, l.cases, l.adjustments = fsm.RecordID{}, nil, cases{}, nil // the cluster was restored from a snapshot
 	}
 	staff := staffOf(s)
 	for rec := range fsm.Sketches(&s.Records, l.read) {
@@ -77,6 +79,7 @@ func (l *Ledger) forget(beforeMs int64) {
 	if old := l.slotsFrom(beforeMs); 2*old > len(l.slots) {
 		l.slots = slices.Clone(l.slots[old:])
 	}
+	l.adjustments = slices.DeleteFunc(l.adjustments, func(a Adjustment) bool { return a.Ms < beforeMs })
 	l.cases.forget(beforeMs)
 }
 
@@ -85,8 +88,13 @@ func (l *Ledger) note(s *fsm.State, rec *fsm.Record, staff staff) {
 	for at := range rec.Slots {
 		l.slots = append(l.slots, slot{rec.TimeMs, rec.Team, rec.Inbox, at, rec.Routing.Override.Strategy, false})
 	}
-	if rec.Event == fsm.TurnRefunded {
+	switch rec.Event {
+	case fsm.TurnRefunded:
 		l.refund(s, rec)
+	case fsm.TurnsCredited, fsm.CreditCancelled, fsm.SkipPlanned, fsm.SkipCancelled:
+		l.adjust(s, rec.ID)
+		return
+	default:
 	}
 	l.cases.note(rec, staff)
 }

@@ -32,6 +32,8 @@ type Shares struct {
 	Turns  int
 	Agents []Share // agents who took a turn or were members, in handle order
 
+	Adjustments []Adjustment // oldest first
+
 	// MembersSinceMs is the time from which team membership is known, or 0 if it is always
 	// known. Earlier turns use the oldest known membership.
 	MembersSinceMs int64
@@ -57,7 +59,13 @@ func (l *Ledger) Turns(s *fsm.State, period Period) Shares {
 			count.lap(at.team, at.ms).come(at)
 		}
 	}
-	return count.shares()
+	shares := count.shares()
+	for _, a := range l.adjustments {
+		if period.FromMs <= a.Ms && a.Ms < period.ToMs && period.Counts(0, a.Team) {
+			shares.Adjustments = append(shares.Adjustments, a)
+		}
+	}
+	return shares
 }
 
 // A tally counts turns.

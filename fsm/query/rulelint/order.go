@@ -29,7 +29,9 @@ func order(j *judge) {
 
 // inOrder reports whether only the first matching rule runs for a trigger. That does not apply
 // to rules triggered by name, or to no_reply rules, which each have their own timer.
-func inOrder(on string) bool { return on != fsm.OnRule && on != fsm.OnNoReply }
+func inOrder(on string) bool {
+	return on != fsm.OnRule && on != fsm.OnNoReply && on != fsm.OnCustomerSilent
+}
 
 // hides reports whether first matches whenever second would.
 func hides(first, second fsm.RuleBody) bool {

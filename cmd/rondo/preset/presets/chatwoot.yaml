@@ -47,7 +47,7 @@ teams:
     assignment_message: null
     capacity: {open: null}
     escalations: []
-    rate: {limit: $rate_limit, window_seconds: $rate_window}
+    rate: {limit: $rate_limit, window_seconds: $rate_window, period: null, agents: null}
     rotation:
       strategy: $strategy
       least_open_by: inbox

@@ -56,7 +56,7 @@ teams:
     assignment_message: null
     capacity: {open: null}
     escalations: []
-    rate: {limit: null, window_seconds: null}
+    rate: {limit: null, window_seconds: null, period: null, agents: null}
     rotation:
       strategy: round_robin
       least_open_by: overall

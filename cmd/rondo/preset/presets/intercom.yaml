@@ -35,7 +35,7 @@ teams:
     assignment_message: null
     capacity: {open: $max_open}
     escalations: []
-    rate: {limit: null, window_seconds: null}
+    rate: {limit: null, window_seconds: null, period: null, agents: null}
     rotation:
       strategy: $strategy
       least_open_by: team

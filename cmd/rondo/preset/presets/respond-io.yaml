@@ -45,7 +45,7 @@ teams:
     assignment_message: $message
     capacity: {open: null}
     escalations: no_reply $transfer_seconds next first hours:$hours
-    rate: {limit: null, window_seconds: null}
+    rate: {limit: null, window_seconds: null, period: null, agents: null}
     rotation:
       strategy: round_robin
       least_open_by: overall

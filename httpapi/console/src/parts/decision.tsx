@@ -42,7 +42,8 @@ const named = 3;
 /** Returns the reason for a decision, including the skipped agents. */
 export function whyOf(decision: Decision): string {
   const team = teamName(decision.team);
-  const how = decision.offered_to ? t.decision.how.rotation : (t.decision.how[decision.kind] ?? "");
+  const noted = (["turn_credited", "fewest_given"] as const).find((note) => decision.notes.includes(note));
+  const how = noted ? t.quotas.how[noted] : t.decision.how[decision.offered_to ? "rotation" : decision.kind];
   const cause = decision.assignee || decision.offered_to ? "" : (t.cause[decision.reason ?? ""] ?? "");
   const said = decision.said ? fill(t.decision.said, { said: decision.said.replaceAll("_", " ") }) : "";
   const parts = { by: actorName(decision.actor), before: nameOf(decision.previous_assignee), team };

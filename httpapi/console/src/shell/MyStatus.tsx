@@ -24,8 +24,17 @@ export function MyStatus({ agent: { id, presence }, close }: { agent: Agent; clo
     const done = back ? t.me.back : fill(t.me.away, { status: t.status[status] ?? status });
     void act("PUT /v1/agents/{id}/presence", { path: { id }, body }, { done });
   };
+  const endWrapUp = () => {
+    close();
+    void act("DELETE /v1/agents/{id}/wrap-up", { path: { id } }, { done: t.quotas.wrapUpEnded });
+  };
   return (
     <>
+      {presence.wrap_up_until && (
+        <button type="button" onClick={endWrapUp}>
+          {t.quotas.endWrapUp}
+        </button>
+      )}
       <label class="set">
         {t.me.reason}
         <input value={reason} maxLength={60} onInput={(event) => setReason(event.currentTarget.value)} />

@@ -240,6 +240,7 @@ export const cluster: Texts["cluster"] = {
       resume: "hat {what} fortgesetzt",
       rollback: "hat {what} auf eine frühere Version zurückgesetzt",
       skip: "hat in {what} einen Agenten aussetzen lassen",
+      credit: "hat in {what} Zuweisungen gutgeschrieben",
       exchange: "hat das Secret von {what} erneuert",
     },
     somebody: "Unbekannt",

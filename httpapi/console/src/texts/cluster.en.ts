@@ -248,6 +248,7 @@ export const cluster = {
       resume: "resumed {what}",
       rollback: "rolled back {what}",
       skip: "skipped a turn in {what}",
+      credit: "credited turns in {what}",
       exchange: "rotated the secret of {what}",
     } as Labels,
     /** The actor of an unauthenticated request. */

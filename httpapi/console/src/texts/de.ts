@@ -9,6 +9,7 @@ import type { SomeLabels } from "./labels";
 import { leads } from "./leads.de";
 import { contacts, details, lists } from "./lists.de";
 import { mailboxes } from "./mailboxes.de";
+import { quotas } from "./quotas.de";
 import { rules } from "./rules.de";
 import { sending } from "./sending.de";
 import { sla } from "./sla.de";
@@ -99,18 +100,20 @@ export const de: Texts = {
     in_break: "in der Pause",
     unavailable: "nicht verfügbar",
     at_capacity: "ausgelastet",
-    rate_limited: "Ratenlimit erreicht",
+    rate_limited: "Kontingent erreicht",
     no_access: "kein Mitglied des Postfachs",
     not_onboarded: "in Einarbeitung",
     declined: "abgelehnt",
     off_shift: "nicht im Dienst",
-    drain_allowance: "Kontingent erreicht",
+    drain_allowance: "Warteschlangenanteil erreicht",
     excluded: "war zuvor zuständig",
     settling: "gerade zurückgekehrt",
     requirement: "Anforderungen nicht erfüllt",
     busier: "höhere Auslastung",
     offered: "Angebot offen",
-    skipping: "setzt einmal aus",
+    skipping: "setzt aus",
+    wrap_up: "in Nachbearbeitung",
+    ahead: "mehr Zuweisungen",
   },
 
   statusReason: {
@@ -538,7 +541,12 @@ export const de: Texts = {
     },
     options: {
       order: { name: "Alphabetisch", list: "Benutzerdefiniert", least_recently_assigned: "Am längsten ohne Zuweisung" },
-      strategy: { round_robin: "Round Robin", least_open: "Wenigste offene Konversationen", weighted: "Gewichtetes Round Robin" },
+      strategy: {
+        round_robin: "Round Robin",
+        least_open: "Wenigste offene Konversationen",
+        weighted: "Gewichtetes Round Robin",
+        fewest_given: "Gleiche Gesamtzahl",
+      },
       least_open_by: { overall: "In allen Teams", team: "In diesem Team", inbox: "Im selben Postfach" },
       assign_to: { available: "Nur verfügbare Agenten", not_away: "Alle außer abwesenden", anyone: "Alle, unabhängig vom Status" },
       when_away: { keep: "Zuweisung beibehalten", next_message: "Bei nächster Nachricht neu zuweisen", at_once: "Sofort neu zuweisen" },
@@ -734,6 +742,7 @@ export const de: Texts = {
 
   rules,
   accounts,
+  quotas,
   sla,
   clusterLimits,
   leads,

@@ -25,6 +25,7 @@ import type { Labels, SomeLabels } from "./labels";
 import { leads } from "./leads.en";
 import { contacts, details, lists } from "./lists.en";
 import { mailboxes } from "./mailboxes.en";
+import { quotas } from "./quotas.en";
 import { rules } from "./rules.en";
 import { sending } from "./sending.en";
 import { sla } from "./sla.en";
@@ -116,7 +117,7 @@ export const en = {
     in_break: "on a break",
     unavailable: "unavailable",
     at_capacity: "at capacity",
-    rate_limited: "rate limit reached",
+    rate_limited: "quota reached",
     no_access: "not a member of this inbox",
     not_onboarded: "not onboarded",
     declined: "declined",
@@ -128,6 +129,8 @@ export const en = {
     busier: "higher workload",
     offered: "offer pending",
     skipping: "skipping this turn",
+    wrap_up: "in wrap-up",
+    ahead: "higher total",
   } satisfies Record<NonNullable<Member["reason"]>, string> as Labels,
 
   /** Reasons for automatic status changes. Any other reason is free text and is shown as entered. */
@@ -536,6 +539,7 @@ export const en = {
         round_robin: "Round robin",
         least_open: "Fewest open conversations",
         weighted: "Weighted round robin",
+        fewest_given: "Even totals",
       } satisfies Record<Rotation["strategy"], string>,
       least_open_by: {
         overall: "Across all teams",
@@ -755,6 +759,7 @@ export const en = {
 
   rules,
   accounts,
+  quotas,
   sla,
   clusterLimits,
   leads,

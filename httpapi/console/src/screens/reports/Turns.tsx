@@ -6,6 +6,7 @@ import { useSorting } from "../../parts/sorting";
 import { at } from "../../shell/route";
 import { screenAt } from "../../shell/screens";
 import { t } from "../../texts";
+import { Adjustments } from "./Adjustments";
 import { Download, Kept } from "./Download";
 import { useFirst } from "./first";
 import { type Query, refreshMs } from "./period";
@@ -16,7 +17,7 @@ export function Turns({ query: { today: _, ...query }, live }: { query: Query; l
   const found = useLive(
     `turns ${JSON.stringify(query)}`,
     async (fresh) => (await api.call("GET /v1/reports/turns", { query: { ...query, ...fresh } })).data,
-    (event) => live && event.data.decision !== null,
+    (event) => live && (event.data.decision !== null || event.type.startsWith("turn.")),
     refreshMs,
   );
   const report = found.value;
@@ -57,6 +58,7 @@ export function Turns({ query: { today: _, ...query }, live }: { query: Query; l
         </table>
       )}
       {more}
+      <Adjustments list={report.adjustments} />
     </section>
   );
 }

@@ -24,6 +24,7 @@ const members: Record<Trigger["on"], Member[]> = {
   contact_qualified: [],
   form_submitted: ["form", "inbox"],
   no_reply: ["for_seconds", "hours", ...usual],
+  customer_silent: ["for_seconds", "hours", ...usual],
   rule: [],
   presence_changed: ["status", ...usual],
   schedule_opened: ["schedule", ...usual],
@@ -40,7 +41,7 @@ interface Props {
 export function TriggerFields({ on, set }: Props) {
   const choose = (next: Trigger["on"]) => {
     const kept = Object.fromEntries(members[next].filter((member) => on[member]).map((member) => [member, on[member]]));
-    set({ on: next, ...kept, ...(next === "no_reply" && { for_seconds: on.for_seconds || 600 }) });
+    set({ on: next, ...kept, ...(members[next].includes("for_seconds") && { for_seconds: on.for_seconds || 600 }) });
   };
   return (
     <div class="rule-node">

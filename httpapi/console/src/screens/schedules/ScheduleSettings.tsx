@@ -10,6 +10,7 @@ import { SaveBar } from "../../parts/SaveBar";
 import { Select, Setting, Switch } from "../../parts/settings";
 import { Title } from "../../parts/Title";
 import { changesOf, TryButton } from "../../parts/whatif/TryButton";
+import { zones } from "../../parts/zones";
 import { at } from "../../shell/route";
 import { fill, t } from "../../texts";
 import { formOf, gapsOf, merges, patchOf, type ScheduleForm } from "./form";
@@ -89,11 +90,6 @@ export function ScheduleSettings({ schedule }: { schedule: Schedule }) {
 }
 
 const onNow = (schedule: Schedule) => (schedule.on_shift.length ? fill(t.schedules.onNow, { shifts: t.list(schedule.on_shift) }) : "");
-
-const zones = (now: string): Record<string, string> => {
-  const all = [...new Set([now, "UTC", ...Intl.supportedValuesOf("timeZone")])];
-  return Object.fromEntries(all.map((zone) => [zone, zone.replaceAll("_", " ")]));
-};
 
 /** Shows the weekly office hours and how many have no shift coverage. */
 function Sum({ form }: { form: ScheduleForm }) {

@@ -130,6 +130,10 @@ const ringOf = (people: Someone[]): Rotation => ({
     next_allowance_at: null,
     open: 0,
     capacity: null,
+    rate: null,
+    total: null,
+    skips: 0,
+    credited: 0,
   })),
   waiting: { count: 0, oldest_since: null, alerted: false },
 });

@@ -13,6 +13,7 @@ import { Named, NumberField, Select } from "../../parts/settings";
 import { moved, useOrder } from "../../parts/useOrder";
 import { fill, t } from "../../texts";
 import type { TeamForm } from "./form";
+import { accountOf } from "./Quota";
 
 /** A team's members in rotation order. Moving a member switches the team to custom order. */
 export function Members({ team, draft }: { team: Team; draft: Draft<TeamForm> }) {
@@ -146,6 +147,6 @@ function Person({ id, team }: { id: string; team: Team }) {
 
 function stateOf(member: Member | undefined, next: boolean): string {
   if (!member) return t.teams.withSave;
-  if (next) return t.teams.isNext;
-  return member.reason ? (t.reason[member.reason] ?? member.reason) : "";
+  const reason = member.reason && (t.reason[member.reason] ?? member.reason);
+  return [next ? t.teams.isNext : reason, ...accountOf(member)].filter(Boolean).join(", ");
 }

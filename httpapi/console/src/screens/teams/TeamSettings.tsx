@@ -17,8 +17,10 @@ import { Title } from "../../parts/Title";
 import { changesOf, TryButton } from "../../parts/whatif/TryButton";
 import { at } from "../../shell/route";
 import { fill, t } from "../../texts";
+import { Adjust } from "./Adjust";
 import { formOf, merges, patchOf, type TeamForm } from "./form";
 import { Members } from "./Members";
+import { QuotaFields, rateText, TotalsFields } from "./Quota";
 import { SetUpLike } from "./SetUpLike";
 import { Staffing } from "./Staffing";
 
@@ -31,7 +33,7 @@ export function TeamSettings({ team }: { team: Team }) {
     formOf,
     merges,
     read: async () => (await api.call("GET /v1/teams/{id}", { path })).data,
-    change: (form, changed) => change("PATCH /v1/teams/{id}", { path, body: patchOf(form, changed) }),
+    change: (form, changed) => change("PATCH /v1/teams/{id}", { path, body: patchOf(form, changed, team) }),
   });
   const may = looksAfter(team);
   return (
@@ -44,6 +46,7 @@ export function TeamSettings({ team }: { team: Team }) {
         <fieldset disabled={!may}>
           <Members team={team} draft={draft} />
           <Turns draft={draft} team={team} />
+          <QuotaFields draft={draft} team={team} />
           <ServiceLevelFields
             value={draft.form.service_level}
             set={(service_level) => draft.set({ service_level })}
@@ -52,6 +55,7 @@ export function TeamSettings({ team }: { team: Team }) {
           />
           {permitted("reports.read") && <Staffing key={team.id} team={team.id} />}
           <More draft={draft} />
+          <Adjust team={team} />
           {administers() && <SetUpLike team={team} />}
           {administers() && (
             <p class="part">
@@ -68,7 +72,7 @@ export function TeamSettings({ team }: { team: Team }) {
           )}
           <SaveBar
             draft={draft}
-            names={t.teams.fields}
+            names={{ ...t.teams.fields, ...t.quotas.fields }}
             words={wordsOf}
             trial={<TryButton changes={() => changesOf(draft.change())} team={team.id} />}
           />
@@ -82,6 +86,9 @@ export function TeamSettings({ team }: { team: Team }) {
 function wordsOf(field: keyof TeamForm, value: unknown): string {
   const options = (t.teams.options as Record<string, Record<string, string>>)[field];
   if (field === "service_level") return targetText(value as TeamForm["service_level"]);
+  if (field === "rate") return rateText(value as TeamForm["rate"]);
+  if (field === "period") return t.quotas.periods[value as TeamForm["period"]];
+  if (field === "time_zone") return String(value ?? "UTC");
   if (field === "fallback") return fallbackText(value as TeamForm["fallback"]);
   if (typeof value === "boolean") return value ? t.setup.on : t.setup.off;
   return options?.[String(value)] ?? String(value ?? t.setup.noLimit);
@@ -124,6 +131,7 @@ function Turns({ draft, team }: { draft: Draft<TeamForm>; team: Team }) {
           <Select value={form.least_open_by} options={options.least_open_by} choose={(least_open_by) => set({ least_open_by })} />
         </Setting>
       )}
+      {form.strategy === "fewest_given" && <TotalsFields draft={draft} />}
       <Setting name={fields.assign_to}>
         <Select value={form.assign_to} options={options.assign_to} choose={(assign_to) => set({ assign_to })} />
       </Setting>
@@ -182,6 +190,14 @@ function More({ draft }: { draft: Draft<TeamForm> }) {
       </Setting>
       <Setting name={fields.per}>
         <Select value={form.per} options={options.per} choose={(per) => set({ per })} />
+      </Setting>
+      <Setting name={t.quotas.fields.wrap_up_seconds} hint={t.quotas.hints.wrap_up_seconds} fault={faults["/wrap_up_seconds"]}>
+        <NumberField
+          value={form.wrap_up_seconds}
+          set={(seconds) => set({ wrap_up_seconds: seconds ?? 0 })}
+          most={3600}
+          unit={t.setup.seconds}
+        />
       </Setting>
       <Setting name={fields.unassign_on_close}>
         <Switch on={form.unassign_on_close} turn={(unassign_on_close) => set({ unassign_on_close })} />

@@ -1,4 +1,4 @@
-import type { Calls, ListedAgent, Team, TeamMember } from "../../../client/rondo";
+import type { Calls, ListedAgent, Rate, Team, TeamMember } from "../../../client/rondo";
 import { mergeLists } from "../../data/merge";
 import { keyOf } from "../../parts/People";
 
@@ -6,9 +6,25 @@ import { keyOf } from "../../parts/People";
 export function formOf(team: Team) {
   const { order, strategy, least_open_by, assign_to, offer_seconds, fallback, on_return, per, alert_after_seconds } = team.rotation;
   const rotation = { order, strategy, least_open_by, assign_to, offer_seconds, fallback, on_return, per, alert_after_seconds };
+  const { period, count_manual, count_owned, max_catch_up } = team.rotation;
+  const totals = { period, count_manual, count_owned, max_catch_up };
   const { name, members, supervisors, self_join, auto_assign, when_away, unassign_on_close, assignment_message, capacity } = team;
   const others = { open: capacity.open, service_level: team.service_level };
-  return { name, members, supervisors, self_join, auto_assign, when_away, unassign_on_close, assignment_message, ...others, ...rotation };
+  const limits = { rate: team.rate, time_zone: team.time_zone, wrap_up_seconds: team.wrap_up_seconds };
+  return {
+    name,
+    members,
+    supervisors,
+    self_join,
+    auto_assign,
+    when_away,
+    unassign_on_close,
+    assignment_message,
+    ...others,
+    ...limits,
+    ...rotation,
+    ...totals,
+  };
 }
 
 export type TeamForm = ReturnType<typeof formOf>;
@@ -25,10 +41,20 @@ const ofRotation: Array<keyof TeamForm> = [
   "on_return",
   "per",
   "alert_after_seconds",
+  "period",
+  "count_manual",
+  "count_owned",
+  "max_catch_up",
 ];
 
+/** A merge patch keeps what it omits, so the removed period and individual quotas are set to null. */
+function ratePatch(rate: Rate, saved: Rate | null) {
+  const removed = Object.fromEntries(Object.keys(saved?.agents ?? {}).map((agent) => [agent, null]));
+  return { period: null, ...rate, agents: { ...removed, ...rate.agents } };
+}
+
 /** Builds the patch that saves the given fields. */
-export function patchOf(form: TeamForm, changed: Array<keyof TeamForm>): Calls["PATCH /v1/teams/{id}"]["body"] {
+export function patchOf(form: TeamForm, changed: Array<keyof TeamForm>, saved: Team): Calls["PATCH /v1/teams/{id}"]["body"] {
   const pick = (keys: Array<keyof TeamForm>) => Object.fromEntries(keys.map((key) => [key, form[key]]));
   const own = changed.filter((key) => key !== "open" && !ofRotation.includes(key));
   const rotation = changed.filter((key) => ofRotation.includes(key));
@@ -36,5 +62,6 @@ export function patchOf(form: TeamForm, changed: Array<keyof TeamForm>): Calls["
     ...pick(own),
     ...(rotation.length && { rotation: pick(rotation) }),
     ...(changed.includes("open") && { capacity: { open: form.open } }),
+    ...(changed.includes("rate") && form.rate && { rate: ratePatch(form.rate, saved.rate) }),
   };
 }

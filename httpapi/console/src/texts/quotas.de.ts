@@ -1,0 +1,57 @@
+import type { quotas as english } from "./quotas.en";
+
+export const quotas: typeof english = {
+  fields: {
+    rate: "Kontingent pro Agent",
+    time_zone: "Zeitzone",
+    wrap_up_seconds: "Nachbearbeitungszeit",
+    period: "Zuweisungen ausgleichen pro",
+    count_manual: "Manuelle Zuweisungen mitzählen",
+    count_owned: "Zuweisungen an Kundenbetreuer mitzählen",
+    max_catch_up: "Aufholgrenze",
+  },
+  hints: {
+    rate: "Begrenzt, wie viele Konversationen und Leads jedes Mitglied automatisch erhält. Weitere warten oder gehen an andere.",
+    time_zone: "Tage, Wochen und Monate beginnen um Mitternacht in dieser Zeitzone. Wochen beginnen am Montag.",
+    wrap_up_seconds: "Nach dem Schließen einer Konversation erhält der Agent so lange aus keinem Team eine neue.",
+    max_catch_up: "So viele Zuweisungen kann ein Mitglied höchstens aufholen, etwa nach dem Urlaub.",
+  },
+  periods: { day: "Tag", week: "Woche", month: "Monat" },
+  window: "Gleitendes Zeitfenster",
+  per: "Zeitraum des Kontingents",
+  windowLength: "Länge des Zeitfensters",
+  limit: "Zuweisungen pro Agent",
+  individual: "Individuelle Kontingente",
+  quotaOf: "Kontingent für {agent}",
+  used: "{used} von {limit} verbraucht",
+  total: "{total} in diesem Zeitraum",
+  credited: (n) => (n === 1 ? "1 zusätzliche Zuweisung" : `${n} zusätzliche Zuweisungen`),
+  skips: (n) => (n === 1 ? "setzt einmal aus" : `setzt ${n}-mal aus`),
+  how: { fewest_given: "wenigste Zuweisungen in diesem Zeitraum", turn_credited: "gutgeschriebene Zuweisung" },
+  endWrapUp: "Nachbearbeitung beenden",
+  wrapUpEnded: "Die Nachbearbeitung ist beendet.",
+
+  adjust: {
+    title: "Zuweisungen gutschreiben oder abziehen",
+    about:
+      "Mit einer Gutschrift kommt ein Mitglied zuerst an die Reihe, mit einem Abzug setzt es aus. Beides gilt sofort und erscheint im Bericht.",
+    agent: "Mitglied",
+    turns: "Anzahl der Zuweisungen",
+    reason: "Grund",
+    credit: "Gutschreiben",
+    debit: "Abziehen",
+    credited: "{agent} hat eine Gutschrift erhalten.",
+    debited: "{agent} wird aussetzen.",
+    cancel: "Aufheben",
+    cancelOf: "Für {agent} aufheben: {what}",
+    cancelled: "Die offene Korrektur wurde aufgehoben.",
+  },
+  report: {
+    title: "Gutschriften und Abzüge",
+    when: "Zeit",
+    team: "Team",
+    change: "Änderung",
+    by: "Von",
+    kinds: { credit: "Gutschrift", skip: "Abzug", credit_cancelled: "Gutschrift aufgehoben", skip_cancelled: "Abzug aufgehoben" },
+  },
+};
