@@ -410,6 +410,11 @@ func writeRecord(w *codeWriter, v *Record) {
 		w.field(100)
 		writeNumber(w, &v.Telling.OfThing.Account)
 	}
+	if v.Telling.Turns != 0 {
+		fields++
+		w.field(110)
+		writeNumber(w, &v.Telling.Turns)
+	}
 	if v.Telling.Returned {
 		fields++
 		w.field(155)
@@ -527,6 +532,8 @@ func readRecord(r *codeReader, v *Record) {
 			readRouting(r, &v.Routing)
 		case 100:
 			readNumber(r, &v.Telling.OfThing.Account)
+		case 110:
+			readNumber(r, &v.Telling.Turns)
 		case 155:
 			readBool(r, &v.Telling.Returned)
 		default:
@@ -889,6 +896,22 @@ func writeBaseline(w *codeWriter, v *Baseline) {
 			writeBaselineTeam(w, &v.Teams[i])
 		}
 	}
+	if len(v.WrappingUp) > 0 {
+		fields++
+		w.field(110)
+		writeLength(w, v.WrappingUp)
+		for i := range v.WrappingUp {
+			writeNumber(w, &v.WrappingUp[i])
+		}
+	}
+	if len(v.Accounts) > 0 {
+		fields++
+		w.field(111)
+		writeLength(w, v.Accounts)
+		for i := range v.Accounts {
+			writeBaselineAccount(w, &v.Accounts[i])
+		}
+	}
 	w.end(at, fields)
 }
 
@@ -923,6 +946,16 @@ func readBaseline(r *codeReader, v *Baseline) {
 			readLength(r, &v.Teams)
 			for i := range v.Teams {
 				readBaselineTeam(r, &v.Teams[i])
+			}
+		case 110:
+			readLength(r, &v.WrappingUp)
+			for i := range v.WrappingUp {
+				readNumber(r, &v.WrappingUp[i])
+			}
+		case 111:
+			readLength(r, &v.Accounts)
+			for i := range v.Accounts {
+				readBaselineAccount(r, &v.Accounts[i])
 			}
 		default:
 			r.ok = false
@@ -1393,6 +1426,32 @@ func readBaselineCredit(r *codeReader, v *BaselineCredit) {
 	readBool(r, &v.Offered)
 	readNumber(r, &v.Inbox)
 	readText(r, &v.Restriction)
+}
+
+func writeBaselineAccount(w *codeWriter, v *BaselineAccount) {
+	w.array(6)
+	writeNumber(w, &v.Team)
+	writeNumber(w, &v.Agent)
+	writeSigned(w, &v.FromMs)
+	writeNumber(w, &v.Level)
+	writeNumber(w, &v.MoreSkips)
+	writeLength(w, v.Granted)
+	for i := range v.Granted {
+		writeNumber(w, &v.Granted[i])
+	}
+}
+
+func readBaselineAccount(r *codeReader, v *BaselineAccount) {
+	r.array(6)
+	readNumber(r, &v.Team)
+	readNumber(r, &v.Agent)
+	readSigned(r, &v.FromMs)
+	readNumber(r, &v.Level)
+	readNumber(r, &v.MoreSkips)
+	readLength(r, &v.Granted)
+	for i := range v.Granted {
+		readNumber(r, &v.Granted[i])
+	}
 }
 
 func (v *Record) write(to []byte) (text []byte, whole bool) {

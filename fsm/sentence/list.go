@@ -452,4 +452,8 @@ var sentences = []Listed{
 	441: {Text: `operator %q needs a number such as "500" or "19.99", not %q; for dates, use before or after`},
 	442: {Text: "write an international domain with its own letters, not in the xn-- form"},
 	443: {Text: "write the domain in lower case, as %q"},
+	444: {Text: "%d turns are already pending, and the limit is %d; add fewer, or cancel the pending ones"},
+	445: {Text: "a rate has either a period or a sliding window; set period or window_seconds to null"},
+	446: {Text: "agent %q has no credited turns in team %q"},
+	447: {Text: "the UTC offsets of the time zone are invalid; choose another time zone"},
 }
