@@ -145,6 +145,7 @@ paths:
                       lease_expires: null
                       planned: null
                       deputy: null
+                      wrap_up_until: null
                     groups:
                       - uk
                     teams:
@@ -252,6 +253,7 @@ paths:
                   lease_expires: null
                   planned: null
                   deputy: null
+                  wrap_up_until: null
                 groups: []
                 teams: []
                 open: 0
@@ -412,6 +414,7 @@ paths:
                   lease_expires: null
                   planned: null
                   deputy: null
+                  wrap_up_until: null
                 groups:
                   - uk
                 teams:
@@ -560,6 +563,7 @@ paths:
                   lease_expires: null
                   planned: null
                   deputy: null
+                  wrap_up_until: null
                 groups:
                   - uk
                 teams:
@@ -789,7 +793,7 @@ paths:
                 agent: mallory
                 host: calendar.example.com
                 zone: Europe/Berlin
-                set_at: "2026-11-21T09:00:00.790Z"
+                set_at: "2026-11-21T09:00:00.810Z"
                 out_since: null
                 out_until: null
                 reason: null
@@ -913,7 +917,7 @@ paths:
                 agent: mallory
                 host: calendar.example.com
                 zone: Europe/Berlin
-                set_at: "2026-11-21T09:00:00.790Z"
+                set_at: "2026-11-21T09:00:00.810Z"
                 out_since: null
                 out_until: null
                 reason: null
@@ -1112,6 +1116,7 @@ paths:
                   lease_expires: null
                   planned: null
                   deputy: null
+                  wrap_up_until: null
                 heartbeat_seconds: null
         "400":
           $ref: '#/components/responses/Invalid'
@@ -1529,7 +1534,7 @@ paths:
               example:
                 agent: mallory
                 path: null
-                expires_at: "2026-11-24T09:00:00.810Z"
+                expires_at: "2026-11-24T09:00:00.830Z"
         "400":
           $ref: '#/components/responses/Invalid'
         "401":
@@ -2383,6 +2388,7 @@ paths:
                   lease_expires: null
                   planned: null
                   deputy: null
+                  wrap_up_until: null
                 groups: []
                 teams: []
                 open: 0
@@ -2882,6 +2888,7 @@ paths:
                   lease_expires: null
                   planned: null
                   deputy: null
+                  wrap_up_until: null
                 groups:
                   - uk
                 teams:
@@ -3278,6 +3285,162 @@ paths:
           $ref: '#/components/responses/Failed'
         "503":
           $ref: '#/components/responses/Unavailable'
+  /v1/agents/{id}/wrap-up:
+    delete:
+      operationId: endWrapUp
+      tags: [agents]
+      summary: End an agent's wrap-up time
+      description: The agent can be assigned conversations again immediately. Nothing changes if the agent is not in wrap-up.
+      parameters:
+        - name: id
+          in: path
+          description: The resource's id. Decision ids come from responses and look like `1042.0`.
+          schema:
+            type: string
+            minLength: 1
+            maxLength: 64
+            pattern: ^[A-Za-z0-9+.:@_-]+$
+          required: true
+        - $ref: '#/components/parameters/Idempotency-Key'
+        - $ref: '#/components/parameters/If-Match'
+        - $ref: '#/components/parameters/If-None-Match'
+        - $ref: '#/components/parameters/Rondo-Actor'
+      responses:
+        "200":
+          description: Success.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+            Rondo-Outcome:
+              $ref: '#/components/headers/RondoOutcome'
+            Idempotency-Replayed:
+              $ref: '#/components/headers/IdempotencyReplayed'
+            Rondo-Events:
+              $ref: '#/components/headers/RondoEvents'
+            ETag:
+              $ref: '#/components/headers/ETag'
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Agent'
+              example:
+                id: mallory
+                name: Mallory P
+                kind: person
+                email: null
+                role: agent
+                onboarded: true
+                languages: []
+                regions: []
+                skills:
+                  - vip
+                skill_levels: {}
+                fields:
+                  desk: "4"
+                limits:
+                  open: null
+                  binds_people: false
+                presence:
+                  status: unavailable
+                  reason: sick
+                  since: "2026-11-21T09:00:00.190Z"
+                  by: system:anonymous
+                  until: null
+                  lease_seconds: null
+                  lease_expires: null
+                  planned: null
+                  deputy: null
+                  wrap_up_until: null
+                groups:
+                  - uk
+                teams:
+                  - sales
+                open: 0
+                revision: 40
+        "400":
+          $ref: '#/components/responses/Invalid'
+        "401":
+          $ref: '#/components/responses/NotSignedIn'
+        "403":
+          description: |-
+            Forbidden.
+
+            * `not_permitted`: Permission denied.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [not_permitted]
+        "404":
+          description: |-
+            Not Found.
+
+            * `not_found`: Not found.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [not_found]
+        "408":
+          $ref: '#/components/responses/BodyIncomplete'
+        "409":
+          description: |-
+            Conflict.
+
+            * `upgrade_unfinished`: Upgrade not finished.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [upgrade_unfinished]
+        "412":
+          description: |-
+            Precondition Failed.
+
+            * `revision_mismatch`: Revision mismatch.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+            ETag:
+              $ref: '#/components/headers/ETag'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [revision_mismatch]
+        "413":
+          $ref: '#/components/responses/TooLarge'
+        "415":
+          $ref: '#/components/responses/NotJSON'
+        "422":
+          description: |-
+            Unprocessable Entity.
+
+            * `idempotency_key_reused`: Idempotency key reused.
+            * `key_expired`: Idempotency key expired.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [idempotency_key_reused, key_expired]
+        "429":
+          $ref: '#/components/responses/TooBusy'
+        "500":
+          $ref: '#/components/responses/Failed'
+        "503":
+          $ref: '#/components/responses/Unavailable'
   /v1/teams:
     get:
       operationId: listTeams
@@ -3351,6 +3514,10 @@ paths:
                       alert_after_seconds: 300
                       offer_seconds: 0
                       offer_pause_seconds: 60
+                      period: month
+                      count_manual: true
+                      count_owned: true
+                      max_catch_up: 5
                     revision: 5
                     when_away: keep
                     dwell_seconds: 0
@@ -3364,6 +3531,8 @@ paths:
                       open: null
                       agents: {}
                     rate: null
+                    wrap_up_seconds: 0
+                    time_zone: null
                 next_page_token: null
         "400":
           $ref: '#/components/responses/Invalid'
@@ -3476,6 +3645,10 @@ paths:
                   alert_after_seconds: 300
                   offer_seconds: 0
                   offer_pause_seconds: 60
+                  period: month
+                  count_manual: true
+                  count_owned: true
+                  max_catch_up: 5
                 revision: 5
                 when_away: keep
                 dwell_seconds: 0
@@ -3489,6 +3662,8 @@ paths:
                   open: null
                   agents: {}
                 rate: null
+                wrap_up_seconds: 0
+                time_zone: null
         "400":
           $ref: '#/components/responses/Invalid'
         "401":
@@ -3647,6 +3822,10 @@ paths:
                   alert_after_seconds: 600
                   offer_seconds: 0
                   offer_pause_seconds: 60
+                  period: month
+                  count_manual: true
+                  count_owned: true
+                  max_catch_up: 5
                 revision: 42
                 when_away: keep
                 dwell_seconds: 0
@@ -3660,6 +3839,8 @@ paths:
                   open: null
                   agents: {}
                 rate: null
+                wrap_up_seconds: 0
+                time_zone: null
         "400":
           $ref: '#/components/responses/Invalid'
         "401":
@@ -3809,6 +3990,10 @@ paths:
                   alert_after_seconds: 300
                   offer_seconds: 0
                   offer_pause_seconds: 60
+                  period: month
+                  count_manual: true
+                  count_owned: true
+                  max_catch_up: 5
                 revision: 5
                 when_away: keep
                 dwell_seconds: 0
@@ -3822,6 +4007,8 @@ paths:
                   open: null
                   agents: {}
                 rate: null
+                wrap_up_seconds: 0
+                time_zone: null
         "400":
           $ref: '#/components/responses/Invalid'
         "401":
@@ -4020,6 +4207,10 @@ paths:
                 next_allowance_at: null
                 open: 0
                 capacity: null
+                rate: null
+                total: null
+                skips: 0
+                credited: 0
         "400":
           $ref: '#/components/responses/Invalid'
         "401":
@@ -4128,6 +4319,10 @@ paths:
                   alert_after_seconds: 300
                   offer_seconds: 0
                   offer_pause_seconds: 60
+                  period: month
+                  count_manual: true
+                  count_owned: true
+                  max_catch_up: 5
                 revision: 5
                 when_away: keep
                 dwell_seconds: 0
@@ -4141,6 +4336,8 @@ paths:
                   open: null
                   agents: {}
                 rate: null
+                wrap_up_seconds: 0
+                time_zone: null
         "201":
           description: Created.
           headers:
@@ -4651,6 +4848,10 @@ paths:
                     next_allowance_at: null
                     open: 0
                     capacity: null
+                    rate: null
+                    total: null
+                    skips: 0
+                    credited: 0
                 waiting:
                   count: 1
                   oldest_since: "2026-11-21T09:00:00.190Z"
@@ -4687,6 +4888,303 @@ paths:
               schema:
                 $ref: '#/components/schemas/Problem'
           x-codes: [unknown_reference]
+        "429":
+          $ref: '#/components/responses/TooBusy'
+        "500":
+          $ref: '#/components/responses/Failed'
+        "503":
+          $ref: '#/components/responses/Unavailable'
+  /v1/teams/{id}/rotation/credit:
+    post:
+      operationId: creditTurns
+      tags: [teams]
+      summary: Credit extra turns to a member
+      description: The member goes first for that many conversations that they are eligible for, within 31 days. Limits and quotas still apply. The turns report lists the credit with its reason.
+      parameters:
+        - name: id
+          in: path
+          description: The resource's id. Decision ids come from responses and look like `1042.0`.
+          schema:
+            type: string
+            minLength: 1
+            maxLength: 64
+            pattern: ^[A-Za-z0-9+.:@_-]+$
+          required: true
+        - $ref: '#/components/parameters/Idempotency-Key'
+        - $ref: '#/components/parameters/If-Match'
+        - $ref: '#/components/parameters/If-None-Match'
+        - $ref: '#/components/parameters/Rondo-Actor'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: '#/components/schemas/CreditTurns'
+            example:
+              agent: mallory
+              turns: 2
+              reason: two no-shows
+      responses:
+        "200":
+          description: Success.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+            Rondo-Outcome:
+              $ref: '#/components/headers/RondoOutcome'
+            Idempotency-Replayed:
+              $ref: '#/components/headers/IdempotencyReplayed'
+            Rondo-Events:
+              $ref: '#/components/headers/RondoEvents'
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Rotation'
+              example:
+                team: sales
+                strategy: round_robin
+                order: name
+                per: team
+                order_stale: false
+                cursors:
+                  - inbox: null
+                    restriction: null
+                    agent: mallory
+                credits:
+                  - agent: mallory
+                    reason: credited
+                    turns: 2
+                    decision: null
+                    inbox: null
+                    restriction: null
+                    expires_at: "2026-12-22T09:00:00.580Z"
+                next: []
+                members:
+                  - agent: mallory
+                    eligible: false
+                    reason: unavailable
+                    position: 0
+                    draining: false
+                    allowance: null
+                    next_allowance_at: null
+                    open: 0
+                    capacity: null
+                    rate: null
+                    total: null
+                    skips: 1
+                    credited: 2
+                waiting:
+                  count: 1
+                  oldest_since: "2026-11-21T09:00:00.200Z"
+                  alerted: false
+        "400":
+          $ref: '#/components/responses/Invalid'
+        "401":
+          $ref: '#/components/responses/NotSignedIn'
+        "403":
+          description: |-
+            Forbidden.
+
+            * `not_permitted`: Permission denied.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [not_permitted]
+        "404":
+          description: |-
+            Not Found.
+
+            * `not_found`: Not found.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [not_found]
+        "408":
+          $ref: '#/components/responses/BodyIncomplete'
+        "409":
+          description: |-
+            Conflict.
+
+            * `not_a_member`: No longer a team member.
+            * `upgrade_unfinished`: Upgrade not finished.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [not_a_member, upgrade_unfinished]
+        "412":
+          description: |-
+            Precondition Failed.
+
+            * `revision_mismatch`: Revision mismatch.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+            ETag:
+              $ref: '#/components/headers/ETag'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [revision_mismatch]
+        "413":
+          $ref: '#/components/responses/TooLarge'
+        "415":
+          $ref: '#/components/responses/NotJSON'
+        "422":
+          description: |-
+            Unprocessable Entity.
+
+            * `idempotency_key_reused`: Idempotency key reused.
+            * `key_expired`: Idempotency key expired.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [idempotency_key_reused, key_expired]
+        "429":
+          $ref: '#/components/responses/TooBusy'
+        "500":
+          $ref: '#/components/responses/Failed'
+        "503":
+          $ref: '#/components/responses/Unavailable'
+  /v1/teams/{id}/rotation/credit/{agent}:
+    delete:
+      operationId: cancelCredits
+      tags: [teams]
+      summary: Cancel a member's credited turns
+      parameters:
+        - name: id
+          in: path
+          description: The resource's id. Decision ids come from responses and look like `1042.0`.
+          schema:
+            type: string
+            minLength: 1
+            maxLength: 64
+            pattern: ^[A-Za-z0-9+.:@_-]+$
+          required: true
+        - name: agent
+          in: path
+          description: The agent's id.
+          schema:
+            type: string
+            minLength: 1
+            maxLength: 64
+            pattern: ^[A-Za-z0-9+.:@_-]+$
+          required: true
+        - $ref: '#/components/parameters/Idempotency-Key'
+        - $ref: '#/components/parameters/If-Match'
+        - $ref: '#/components/parameters/If-None-Match'
+        - $ref: '#/components/parameters/Rondo-Actor'
+      responses:
+        "200":
+          description: Success.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+            Rondo-Outcome:
+              $ref: '#/components/headers/RondoOutcome'
+            Idempotency-Replayed:
+              $ref: '#/components/headers/IdempotencyReplayed'
+            Rondo-Events:
+              $ref: '#/components/headers/RondoEvents'
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Rotation'
+        "400":
+          $ref: '#/components/responses/Invalid'
+        "401":
+          $ref: '#/components/responses/NotSignedIn'
+        "403":
+          description: |-
+            Forbidden.
+
+            * `not_permitted`: Permission denied.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [not_permitted]
+        "404":
+          description: |-
+            Not Found.
+
+            * `not_found`: Not found.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [not_found]
+        "408":
+          $ref: '#/components/responses/BodyIncomplete'
+        "409":
+          description: |-
+            Conflict.
+
+            * `not_a_member`: No longer a team member.
+            * `upgrade_unfinished`: Upgrade not finished.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [not_a_member, upgrade_unfinished]
+        "412":
+          description: |-
+            Precondition Failed.
+
+            * `revision_mismatch`: Revision mismatch.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+            ETag:
+              $ref: '#/components/headers/ETag'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [revision_mismatch]
+        "413":
+          $ref: '#/components/responses/TooLarge'
+        "415":
+          $ref: '#/components/responses/NotJSON'
+        "422":
+          description: |-
+            Unprocessable Entity.
+
+            * `idempotency_key_reused`: Idempotency key reused.
+            * `key_expired`: Idempotency key expired.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [idempotency_key_reused, key_expired]
         "429":
           $ref: '#/components/responses/TooBusy'
         "500":
@@ -4762,6 +5260,10 @@ paths:
                   alert_after_seconds: 300
                   offer_seconds: 0
                   offer_pause_seconds: 60
+                  period: month
+                  count_manual: true
+                  count_owned: true
+                  max_catch_up: 5
                 revision: 5
                 when_away: keep
                 dwell_seconds: 0
@@ -4775,6 +5277,8 @@ paths:
                   open: null
                   agents: {}
                 rate: null
+                wrap_up_seconds: 0
+                time_zone: null
         "400":
           $ref: '#/components/responses/Invalid'
         "401":
@@ -4852,8 +5356,8 @@ paths:
     post:
       operationId: skipTurn
       tags: [teams]
-      summary: Skip a member's next turn
-      description: The member's next turn goes to the following agent. Until then, the rotation shows them as `skipping`. The skip stays pending while they are away. If no one else is eligible, they get the conversation anyway.
+      summary: Skip a member's next turns
+      description: The member's next turn, or as many as `turns`, goes to the following agent. Until then, the rotation shows them as `skipping`. A skip stays pending while they are away. If no one else is eligible, they get the conversation anyway.
       parameters:
         - name: id
           in: path
@@ -4915,6 +5419,10 @@ paths:
                     next_allowance_at: null
                     open: 0
                     capacity: null
+                    rate: null
+                    total: null
+                    skips: 1
+                    credited: 0
                 waiting:
                   count: 1
                   oldest_since: "2026-11-21T09:00:00.200Z"
@@ -5008,7 +5516,7 @@ paths:
     delete:
       operationId: unskipTurn
       tags: [teams]
-      summary: Cancel a pending skip
+      summary: Cancel a member's pending skips
       parameters:
         - name: id
           in: path
@@ -14835,7 +15343,7 @@ paths:
                 free_domains:
                   - mail.example
                 business_domains: []
-                revision: 62
+                revision: 64
         "400":
           $ref: '#/components/responses/Invalid'
         "401":
@@ -14968,7 +15476,7 @@ paths:
                     owner: mallory
                     tags:
                       - enterprise
-                    revision: 61
+                    revision: 63
                 next_page_token: null
         "400":
           $ref: '#/components/responses/Invalid'
@@ -15055,7 +15563,7 @@ paths:
                   - acme.example
                 owner: mallory
                 tags: []
-                revision: 60
+                revision: 62
         "400":
           $ref: '#/components/responses/Invalid'
         "401":
@@ -15189,7 +15697,7 @@ paths:
                 owner: mallory
                 tags:
                   - enterprise
-                revision: 61
+                revision: 63
         "400":
           $ref: '#/components/responses/Invalid'
         "401":
@@ -15315,7 +15823,7 @@ paths:
                 owner: mallory
                 tags:
                   - enterprise
-                revision: 61
+                revision: 63
         "400":
           $ref: '#/components/responses/Invalid'
         "401":
@@ -15495,12 +16003,12 @@ paths:
                 $ref: '#/components/schemas/RevisionPage'
               example:
                 items:
-                  - revision: 61
-                    at: "2026-11-21T09:00:00.580Z"
+                  - revision: 63
+                    at: "2026-11-21T09:00:00.600Z"
                     actor: system:anonymous
                     asserted: false
-                  - revision: 60
-                    at: "2026-11-21T09:00:00.570Z"
+                  - revision: 62
+                    at: "2026-11-21T09:00:00.590Z"
                     actor: system:anonymous
                     asserted: false
                 next_page_token: null
@@ -16184,18 +16692,19 @@ paths:
                       presence:
                         status: unavailable
                         reason: null
-                        since: "2026-11-21T09:00:00.840Z"
+                        since: "2026-11-21T09:00:00.860Z"
                         by: system:anonymous
                         until: null
                         lease_seconds: null
                         lease_expires: null
                         planned: null
                         deputy: null
+                        wrap_up_until: null
                       groups: []
                       teams:
                         - sales
                       open: 0
-                      revision: 89
+                      revision: 91
                   - status: 200
                     body:
                       id: sales
@@ -16228,7 +16737,11 @@ paths:
                         alert_after_seconds: 300
                         offer_seconds: 0
                         offer_pause_seconds: 60
-                      revision: 90
+                        period: month
+                        count_manual: true
+                        count_owned: true
+                        max_catch_up: 5
+                      revision: 92
                       when_away: keep
                       dwell_seconds: 0
                       unassign_on_close: false
@@ -16241,6 +16754,8 @@ paths:
                         open: null
                         agents: {}
                       rate: null
+                      wrap_up_seconds: 0
+                      time_zone: null
                   - status: 200
                     body:
                       id: sms
@@ -16271,7 +16786,7 @@ paths:
                         agents: {}
                       phone_region: null
                       service_level: null
-                      revision: 91
+                      revision: 93
                       warnings:
                         - code: team_unavailable
                           detail: no one in the team is available; new conversations are queued or go to the fallback
@@ -16722,7 +17237,7 @@ paths:
               example:
                 days: 365
                 oldest_at: "2026-11-21T09:00:00.010Z"
-                revision: 66
+                revision: 68
         "400":
           $ref: '#/components/responses/Invalid'
         "401":
@@ -17202,7 +17717,7 @@ paths:
                 idempotency_keys: 10000000
                 history_mib: 1024
                 used:
-                  idempotency_keys: 63
+                  idempotency_keys: 65
                   history_mib: 0
                 revision: 0
         "400":
@@ -17275,9 +17790,9 @@ paths:
                 idempotency_keys: 30000000
                 history_mib: 4096
                 used:
-                  idempotency_keys: 64
+                  idempotency_keys: 66
                   history_mib: 0
-                revision: 67
+                revision: 69
         "400":
           $ref: '#/components/responses/Invalid'
         "401":
@@ -17643,7 +18158,7 @@ paths:
                 $ref: '#/components/schemas/Outgoing'
               example:
                 paused: true
-                since: "2026-11-21T09:00:00.660Z"
+                since: "2026-11-21T09:00:00.680Z"
                 restored_from: null
                 waiting: 0
                 waiting_exact: true
@@ -17731,8 +18246,8 @@ paths:
               schema:
                 $ref: '#/components/schemas/PurgeNote'
               example:
-                index: 147
-                at: "2026-11-21T09:00:00.650Z"
+                index: 149
+                at: "2026-11-21T09:00:00.670Z"
         "400":
           $ref: '#/components/responses/Invalid'
         "401":
@@ -17886,7 +18401,7 @@ paths:
                 preferred:
                   - eu
                   - us
-                revision: 64
+                revision: 66
                 warnings:
                   - code: unknown_region
                     detail: no node is in region "eu"; check the region setting of each node
@@ -18158,7 +18673,7 @@ paths:
               example:
                 closed_days: 365
                 archive: backups
-                revision: 65
+                revision: 67
                 forgotten: 0
                 due: 0
                 problem: null
@@ -18556,7 +19071,7 @@ paths:
                     address: http://example.com/v1/connectors/whatsapp/deliveries
                     address_from: node
                     polling: null
-                    revision: 82
+                    revision: 84
                 next_page_token: null
         "400":
           $ref: '#/components/responses/Invalid'
@@ -18653,7 +19168,7 @@ paths:
                 address: http://example.com/v1/connectors/whatsapp/deliveries
                 address_from: node
                 polling: null
-                revision: 81
+                revision: 83
         "400":
           $ref: '#/components/responses/Invalid'
         "401":
@@ -18796,7 +19311,7 @@ paths:
                 address: http://example.com/v1/connectors/whatsapp/deliveries
                 address_from: node
                 polling: null
-                revision: 82
+                revision: 84
         "400":
           $ref: '#/components/responses/Invalid'
         "401":
@@ -18933,7 +19448,7 @@ paths:
                 address: http://example.com/v1/connectors/whatsapp/deliveries
                 address_from: node
                 polling: null
-                revision: 82
+                revision: 84
         "400":
           $ref: '#/components/responses/Invalid'
         "401":
@@ -19530,12 +20045,12 @@ paths:
                 $ref: '#/components/schemas/RevisionPage'
               example:
                 items:
-                  - revision: 82
-                    at: "2026-11-21T09:00:00.780Z"
+                  - revision: 84
+                    at: "2026-11-21T09:00:00.800Z"
                     actor: system:anonymous
                     asserted: false
-                  - revision: 81
-                    at: "2026-11-21T09:00:00.770Z"
+                  - revision: 83
+                    at: "2026-11-21T09:00:00.790Z"
                     actor: system:anonymous
                     asserted: false
                 next_page_token: null
@@ -19818,8 +20333,8 @@ paths:
                     channel: whatsapp
                     customer: "+12025550143"
                 preview:
-                  index: 174
-                  at: "2026-11-21T09:00:00.780Z"
+                  index: 176
+                  at: "2026-11-21T09:00:00.800Z"
                   conversation:
                     id: preview
                     inbox: sms
@@ -19828,7 +20343,7 @@ paths:
                     status: open
                     team: sales
                     assignee: null
-                    opened_at: "2026-11-21T09:00:00.780Z"
+                    opened_at: "2026-11-21T09:00:00.800Z"
                     closed_at: null
                     replies_to: null
                     escalated: null
@@ -19846,7 +20361,7 @@ paths:
                     snoozed_until: null
                     wake_on_message: true
                     unread: 1
-                    last_inbound_at: "2026-11-21T09:00:00.780Z"
+                    last_inbound_at: "2026-11-21T09:00:00.800Z"
                     last_outbound_at: null
                     first_reply_at: null
                     service_level: null
@@ -19856,12 +20371,12 @@ paths:
                     assignment:
                       state: waiting
                       reason: no_one_available
-                      since: "2026-11-21T09:00:00.780Z"
+                      since: "2026-11-21T09:00:00.800Z"
                       offer: null
                       asked: []
                   decision:
                     id: preview
-                    at: "2026-11-21T09:00:00.780Z"
+                    at: "2026-11-21T09:00:00.800Z"
                     actor: connector:whatsapp
                     asserted: false
                     conversation: preview
@@ -20219,7 +20734,7 @@ paths:
             minItems: 1
             items:
               type: string
-              enum: [term.begun, node.announced, agent.changed, agent.presence_changed, team.changed, inbox.changed, contact.changed, conversation.opened, message.received, conversation.assigned, conversation.unassigned, conversation.requeued, conversation.closed, conversation.reopened, queue.waiting, queue.alert, allowance.due, queue.resumed, members.joined, node.forgotten, group.changed, agent.presence_planned, agent.presence_plan_cancelled, conversation.returned, agent.removed, group.removed, team.removed, agent.released, team.member_removed, rotation.resorted, fallback.due, conversation.tagged, conversation.untagged, turn.refunded, conversation.snoozed, conversation.handed_off, conversation.priority_changed, conversation.transferred, conversation.read, message.sent, conversation.held_alert, decision.undone, contact.followed, contact.unfollowed, contact.merged, contact.erased, assignment.message_due, notifications.read, agent.preferences_changed, view.changed, view.removed, window.passed, schedule.changed, schedule.removed, schedule.opened, schedule.closed, shift.began, shift.ended, rule.changed, rule.removed, rule.published, rule.paused, rules.ordered, rule.waits, rule.ran, contact.qualified, criteria.changed, form.submitted, conversation.noted, conversation.moved, webhook.due, webhook.answered, rule.notified, offer.made, offer.accepted, offer.declined, offer.timed_out, offer.withdrawn, conversation.escalated, cluster.upgraded, turn.skip_planned, turn.skip_cancelled, access.started, access.stopped, token.changed, token.revoked, token.expired, agent.invited, agent.password_changed, agent.signed_in, agent.signed_out, outgoing.paused, outgoing.resumed, connector.changed, connector.removed, webhook.changed, webhook.removed, webhook.stopped, webhook.missed, conversation.service_level_met, conversation.service_level_breached, routing.baseline, lead.worked, agent.redistributed, conversation.requirement_relaxed, account.changed, account.removed]
+              enum: [term.begun, node.announced, agent.changed, agent.presence_changed, team.changed, inbox.changed, contact.changed, conversation.opened, message.received, conversation.assigned, conversation.unassigned, conversation.requeued, conversation.closed, conversation.reopened, queue.waiting, queue.alert, allowance.due, queue.resumed, members.joined, node.forgotten, group.changed, agent.presence_planned, agent.presence_plan_cancelled, conversation.returned, agent.removed, group.removed, team.removed, agent.released, team.member_removed, rotation.resorted, fallback.due, conversation.tagged, conversation.untagged, turn.refunded, conversation.snoozed, conversation.handed_off, conversation.priority_changed, conversation.transferred, conversation.read, message.sent, conversation.held_alert, decision.undone, contact.followed, contact.unfollowed, contact.merged, contact.erased, assignment.message_due, notifications.read, agent.preferences_changed, view.changed, view.removed, window.passed, schedule.changed, schedule.removed, schedule.opened, schedule.closed, shift.began, shift.ended, rule.changed, rule.removed, rule.published, rule.paused, rules.ordered, rule.waits, rule.ran, contact.qualified, criteria.changed, form.submitted, conversation.noted, conversation.moved, webhook.due, webhook.answered, rule.notified, offer.made, offer.accepted, offer.declined, offer.timed_out, offer.withdrawn, conversation.escalated, cluster.upgraded, turn.skip_planned, turn.skip_cancelled, access.started, access.stopped, token.changed, token.revoked, token.expired, agent.invited, agent.password_changed, agent.signed_in, agent.signed_out, outgoing.paused, outgoing.resumed, connector.changed, connector.removed, webhook.changed, webhook.removed, webhook.stopped, webhook.missed, conversation.service_level_met, conversation.service_level_breached, routing.baseline, lead.worked, agent.redistributed, conversation.requirement_relaxed, account.changed, account.removed, turn.credited, turn.credit_cancelled, agent.wrap_up_started, agent.wrap_up_ended]
           style: form
           explode: false
         - name: team
@@ -21387,6 +21902,7 @@ paths:
                       lease_expires: null
                       planned: null
                       deputy: null
+                      wrap_up_until: null
                     heartbeat_seconds: null
         "400":
           $ref: '#/components/responses/Invalid'
@@ -21626,7 +22142,7 @@ paths:
                 $ref: '#/components/schemas/Numbering'
               example:
                 phone_region: DE
-                revision: 63
+                revision: 65
         "400":
           $ref: '#/components/responses/Invalid'
         "401":
@@ -22486,7 +23002,7 @@ paths:
               schema:
                 $ref: '#/components/schemas/OverviewReport'
               example:
-                now: "2026-11-21T09:00:00.820Z"
+                now: "2026-11-21T09:00:00.840Z"
                 today: "2026-11-21T00:00:00.000Z"
                 zone: UTC
                 all:
@@ -22793,7 +23309,22 @@ paths:
                     difference: 0
                     taken_over: 0
                     lost: []
-                    text: matches the fair share
+                    text: matches the fair share; 1 turn debited (a long call); 2 turns credited (two no-shows)
+                adjustments:
+                  - at: "2026-11-21T09:00:00.570Z"
+                    team: sales
+                    agent: mallory
+                    kind: skip
+                    turns: -1
+                    reason: a long call
+                    actor: system:anonymous
+                  - at: "2026-11-21T09:00:00.580Z"
+                    team: sales
+                    agent: mallory
+                    kind: credit
+                    turns: 2
+                    reason: two no-shows
+                    actor: system:anonymous
             text/csv:
               schema:
                 type: string
@@ -22905,7 +23436,7 @@ paths:
               schema:
                 $ref: '#/components/schemas/WaitingReport'
               example:
-                from: "2026-11-14T09:00:00.820Z"
+                from: "2026-11-14T09:00:00.840Z"
                 to: null
                 zone: UTC
                 kept_since: null
@@ -23193,8 +23724,8 @@ paths:
                   - conversation: c1
                     since: "2026-11-21T09:00:00.220Z"
                 previous:
-                  from: "2026-11-07T09:00:00.819Z"
-                  to: "2026-11-14T09:00:00.820Z"
+                  from: "2026-11-07T09:00:00.839Z"
+                  to: "2026-11-14T09:00:00.840Z"
                   zone: UTC
                   kept_since: null
                   truncated: false
@@ -23335,7 +23866,14 @@ paths:
                       - inbox: null
                         restriction: null
                         agent: mallory
-                    credits: []
+                    credits:
+                      - agent: mallory
+                        reason: credited
+                        turns: 2
+                        decision: null
+                        inbox: null
+                        restriction: null
+                        expires_at: "2026-12-22T09:00:00.580Z"
                     next: []
                     members:
                       - agent: mallory
@@ -23347,6 +23885,10 @@ paths:
                         next_allowance_at: null
                         open: 0
                         capacity: null
+                        rate: null
+                        total: null
+                        skips: 1
+                        credited: 2
                     waiting:
                       count: 1
                       oldest_since: "2026-11-21T09:00:00.200Z"
@@ -23434,6 +23976,7 @@ paths:
               - contact_qualified
               - form_submitted
               - no_reply
+              - customer_silent
               - rule
               - presence_changed
               - schedule_opened
@@ -26689,7 +27232,7 @@ paths:
               schema:
                 $ref: '#/components/schemas/RuleTried'
               example:
-                index: 134
+                index: 136
                 items:
                   - conversation: 01jd0000-0000-7000-8000-000000000001
                     "on": conversation_opened
@@ -28494,11 +29037,11 @@ paths:
                     teams: []
                     expires_at: null
                     secrets:
-                      - since: "2026-11-21T09:00:00.740Z"
+                      - since: "2026-11-21T09:00:00.760Z"
                         until: null
                     last_used_at: null
                     secret: null
-                    revision: 79
+                    revision: 81
                 next_page_token: null
         "400":
           $ref: '#/components/responses/Invalid'
@@ -28587,11 +29130,11 @@ paths:
                 teams: []
                 expires_at: null
                 secrets:
-                  - since: "2026-11-21T09:00:00.740Z"
+                  - since: "2026-11-21T09:00:00.760Z"
                     until: null
                 last_used_at: null
                 secret: null
-                revision: 78
+                revision: 80
         "400":
           $ref: '#/components/responses/Invalid'
         "401":
@@ -28725,11 +29268,11 @@ paths:
                 teams: []
                 expires_at: null
                 secrets:
-                  - since: "2026-11-21T09:00:00.740Z"
+                  - since: "2026-11-21T09:00:00.760Z"
                     until: null
                 last_used_at: null
                 secret: null
-                revision: 79
+                revision: 81
         "400":
           $ref: '#/components/responses/Invalid'
         "401":
@@ -28857,11 +29400,11 @@ paths:
                 teams: []
                 expires_at: null
                 secrets:
-                  - since: "2026-11-21T09:00:00.740Z"
+                  - since: "2026-11-21T09:00:00.760Z"
                     until: null
                 last_used_at: null
                 secret: null
-                revision: 79
+                revision: 81
         "400":
           $ref: '#/components/responses/Invalid'
         "401":
@@ -29065,13 +29608,13 @@ paths:
                 teams: []
                 expires_at: null
                 secrets:
-                  - since: "2026-11-21T09:00:00.740Z"
-                    until: "2026-11-22T09:00:00.760Z"
                   - since: "2026-11-21T09:00:00.760Z"
+                    until: "2026-11-22T09:00:00.780Z"
+                  - since: "2026-11-21T09:00:00.780Z"
                     until: null
                 last_used_at: null
                 secret: null
-                revision: 80
+                revision: 82
         "400":
           $ref: '#/components/responses/Invalid'
         "401":
@@ -30617,7 +31160,7 @@ paths:
                     "off": false
                     off_because: null
                     secrets:
-                      - since: "2026-11-21T09:00:00.680Z"
+                      - since: "2026-11-21T09:00:00.700Z"
                         until: null
                     secret: null
                     deliveries:
@@ -30631,7 +31174,7 @@ paths:
                       missed: 0
                       last_missed_at: null
                     warnings: []
-                    revision: 72
+                    revision: 74
                 next_page_token: null
         "400":
           $ref: '#/components/responses/Invalid'
@@ -30728,7 +31271,7 @@ paths:
                 "off": false
                 off_because: null
                 secrets:
-                  - since: "2026-11-21T09:00:00.680Z"
+                  - since: "2026-11-21T09:00:00.700Z"
                     until: null
                 secret: null
                 deliveries:
@@ -30742,7 +31285,7 @@ paths:
                   missed: 0
                   last_missed_at: null
                 warnings: []
-                revision: 72
+                revision: 74
         "400":
           $ref: '#/components/responses/Invalid'
         "401":
@@ -30879,7 +31422,7 @@ paths:
                 "off": false
                 off_because: null
                 secrets:
-                  - since: "2026-11-21T09:00:00.680Z"
+                  - since: "2026-11-21T09:00:00.700Z"
                     until: null
                 secret: null
                 deliveries:
@@ -30893,7 +31436,7 @@ paths:
                   missed: 0
                   last_missed_at: null
                 warnings: []
-                revision: 72
+                revision: 74
         "400":
           $ref: '#/components/responses/Invalid'
         "401":
@@ -31024,7 +31567,7 @@ paths:
                 "off": false
                 off_because: null
                 secrets:
-                  - since: "2026-11-21T09:00:00.680Z"
+                  - since: "2026-11-21T09:00:00.700Z"
                     until: null
                 secret: null
                 deliveries:
@@ -31038,7 +31581,7 @@ paths:
                   missed: 0
                   last_missed_at: null
                 warnings: []
-                revision: 72
+                revision: 74
         "400":
           $ref: '#/components/responses/Invalid'
         "401":
@@ -31328,9 +31871,9 @@ paths:
                 "off": false
                 off_because: null
                 secrets:
-                  - since: "2026-11-21T09:00:00.680Z"
-                    until: "2026-11-22T09:00:00.700Z"
                   - since: "2026-11-21T09:00:00.700Z"
+                    until: "2026-11-22T09:00:00.720Z"
+                  - since: "2026-11-21T09:00:00.720Z"
                     until: null
                 secret: null
                 deliveries:
@@ -31344,7 +31887,7 @@ paths:
                   missed: 0
                   last_missed_at: null
                 warnings: []
-                revision: 74
+                revision: 76
         "400":
           $ref: '#/components/responses/Invalid'
         "401":
@@ -31474,9 +32017,9 @@ paths:
                 "off": false
                 off_because: null
                 secrets:
-                  - since: "2026-11-21T09:00:00.680Z"
-                    until: "2026-11-22T09:00:00.700Z"
                   - since: "2026-11-21T09:00:00.700Z"
+                    until: "2026-11-22T09:00:00.720Z"
+                  - since: "2026-11-21T09:00:00.720Z"
                     until: null
                 secret: null
                 deliveries:
@@ -31490,7 +32033,7 @@ paths:
                   missed: 0
                   last_missed_at: null
                 warnings: []
-                revision: 74
+                revision: 76
         "400":
           $ref: '#/components/responses/Invalid'
         "401":
@@ -31630,9 +32173,9 @@ paths:
                 "off": false
                 off_because: null
                 secrets:
-                  - since: "2026-11-21T09:00:00.680Z"
-                    until: "2026-11-22T09:00:00.700Z"
                   - since: "2026-11-21T09:00:00.700Z"
+                    until: "2026-11-22T09:00:00.720Z"
+                  - since: "2026-11-21T09:00:00.720Z"
                     until: null
                 secret: null
                 deliveries:
@@ -31646,7 +32189,7 @@ paths:
                   missed: 0
                   last_missed_at: null
                 warnings: []
-                revision: 74
+                revision: 76
         "400":
           $ref: '#/components/responses/Invalid'
         "401":
@@ -32555,7 +33098,9 @@ components:
         skill_levels:
           type: object
           additionalProperties:
-            type: string
+            type: integer
+            minimum: 1000
+            maximum: 254
             nullable: true
           nullable: true
           description: The agent's level in some of those skills, from 1 to 10. A skill without a level has level 1.
@@ -32641,7 +33186,7 @@ components:
           description: The turns lost because this agent was skipped, largest first.
         text:
           type: string
-          description: A plain-language explanation of the difference.
+          description: A plain-language explanation of the difference, followed by the agent's adjustments.
     AgentWaiting:
       type: object
       description: The figures of one agent. A reply counts for the agent who wrote it, from when they got the conversation. A resolution counts for the assignee at the close.
@@ -33059,6 +33604,48 @@ components:
           items:
             $ref: '#/components/schemas/BaselineTeam'
           description: The teams in this part.
+        wrapping_up:
+          type: array
+          items:
+            type: string
+          description: The agents in this part who are in wrap-up.
+        accounts:
+          type: array
+          items:
+            $ref: '#/components/schemas/BaselineAccount'
+          description: The totals and pending corrections of these teams' members.
+    BaselineAccount:
+      type: object
+      description: A member's level under `fewest_given`, and their pending corrections.
+      required: [team, agent]
+      properties:
+        team:
+          type: string
+          description: The team's id.
+        agent:
+          type: string
+          description: The agent's id.
+        from_ms:
+          type: integer
+          format: int64
+          description: The start of the period that `level` belongs to.
+        level:
+          type: integer
+          minimum: 0
+          maximum: 4294967295
+          description: The member's level, before `max_catch_up` is applied.
+        more_skips:
+          type: integer
+          minimum: 0
+          maximum: 255
+          description: The planned skips after the first.
+        credited:
+          type: array
+          items:
+            type: integer
+            minimum: 0
+            maximum: 4294967295
+          description: For each of the member's `credits`, the turns left if a supervisor credited them, and otherwise 0.
     BaselineAgent:
       type: object
       description: An agent's configuration and presence.
@@ -33401,6 +33988,26 @@ components:
             type: integer
             minimum: 1
             maximum: 100000
+          nullable: true
+          description: Limits for individual agents, by agent id, that override `open`. Each is from 1 to 100000.
+    CapacityInputPatch:
+      type: object
+      description: A JSON merge patch. It has the fields of CapacityInput, all optional.
+      additionalProperties: false
+      properties:
+        open:
+          type: integer
+          minimum: 1
+          maximum: 100000
+          nullable: true
+          description: The limit for every agent, from 1 to 100000. Null or omitted means no limit.
+        agents:
+          type: object
+          additionalProperties:
+            type: integer
+            minimum: 1
+            maximum: 100000
+            nullable: true
           nullable: true
           description: Limits for individual agents, by agent id, that override `open`. Each is from 1 to 100000.
     Change:
@@ -34370,14 +34977,19 @@ components:
           description: The SHA-256, as 64 hexadecimal digits, of a secret that you generated. The secret must be `rondo_` followed by 52 base32 characters. If omitted, the node generates a secret and returns it once.
     Credit:
       type: object
-      required: [agent, reason, decision, inbox, restriction, expires_at]
+      required: [agent, reason, turns, decision, inbox, restriction, expires_at]
       properties:
         agent:
           type: string
         reason:
           type: string
-          enum: [refund, returned]
-          description: '`refund` or `returned`.'
+          enum: [refund, returned, credited]
+          description: '`refund`, `returned`, or `credited` by a supervisor.'
+        turns:
+          type: integer
+          minimum: 0
+          maximum: 4294967295
+          description: How many times the agent still goes first.
         decision:
           type: string
           nullable: true
@@ -34394,6 +35006,34 @@ components:
           type: string
           format: date-time
           description: When the credit expires.
+    CreditTurns:
+      type: object
+      description: Gives a member extra turns in one team, under any strategy. The member goes first for that many conversations that they are eligible for, within 31 days. Limits and quotas still apply, and the other members keep their order.
+      additionalProperties: false
+      required: [agent]
+      properties:
+        team:
+          type: string
+          description: Taken from the path. Omit this field.
+          nullable: true
+        agent:
+          type: string
+          minLength: 1
+          maxLength: 64
+          pattern: ^[A-Za-z0-9+.:@_-]*$
+          description: The id of the agent who gets the turns. They must be a member of the team.
+        turns:
+          type: integer
+          minimum: 1
+          maximum: 100
+          nullable: true
+          description: How many turns to add. The default is 1. A member can have up to 100 unused.
+        reason:
+          type: string
+          maxLength: 200
+          pattern: ^[^\x00-\x1F\x7F-\x9F]*$
+          nullable: true
+          description: Why the turns are credited, for the event history and the turns report. At most 200 characters. Do not include personal data about customers.
     Criteria:
       type: object
       description: The criteria for qualifying a contact.
@@ -34549,11 +35189,11 @@ components:
           nullable: true
         event:
           type: string
-          enum: [term.begun, node.announced, agent.changed, agent.presence_changed, team.changed, inbox.changed, contact.changed, conversation.opened, message.received, conversation.assigned, conversation.unassigned, conversation.requeued, conversation.closed, conversation.reopened, queue.waiting, queue.alert, allowance.due, queue.resumed, members.joined, node.forgotten, group.changed, agent.presence_planned, agent.presence_plan_cancelled, conversation.returned, agent.removed, group.removed, team.removed, agent.released, team.member_removed, rotation.resorted, fallback.due, conversation.tagged, conversation.untagged, turn.refunded, conversation.snoozed, conversation.handed_off, conversation.priority_changed, conversation.transferred, conversation.read, message.sent, conversation.held_alert, decision.undone, contact.followed, contact.unfollowed, contact.merged, contact.erased, assignment.message_due, notifications.read, agent.preferences_changed, view.changed, view.removed, window.passed, schedule.changed, schedule.removed, schedule.opened, schedule.closed, shift.began, shift.ended, rule.changed, rule.removed, rule.published, rule.paused, rules.ordered, rule.waits, rule.ran, contact.qualified, criteria.changed, form.submitted, conversation.noted, conversation.moved, webhook.due, webhook.answered, rule.notified, offer.made, offer.accepted, offer.declined, offer.timed_out, offer.withdrawn, conversation.escalated, cluster.upgraded, turn.skip_planned, turn.skip_cancelled, access.started, access.stopped, token.changed, token.revoked, token.expired, agent.invited, agent.password_changed, agent.signed_in, agent.signed_out, outgoing.paused, outgoing.resumed, connector.changed, connector.removed, webhook.changed, webhook.removed, webhook.stopped, webhook.missed, conversation.service_level_met, conversation.service_level_breached, routing.baseline, lead.worked, agent.redistributed, conversation.requirement_relaxed, account.changed, account.removed]
+          enum: [term.begun, node.announced, agent.changed, agent.presence_changed, team.changed, inbox.changed, contact.changed, conversation.opened, message.received, conversation.assigned, conversation.unassigned, conversation.requeued, conversation.closed, conversation.reopened, queue.waiting, queue.alert, allowance.due, queue.resumed, members.joined, node.forgotten, group.changed, agent.presence_planned, agent.presence_plan_cancelled, conversation.returned, agent.removed, group.removed, team.removed, agent.released, team.member_removed, rotation.resorted, fallback.due, conversation.tagged, conversation.untagged, turn.refunded, conversation.snoozed, conversation.handed_off, conversation.priority_changed, conversation.transferred, conversation.read, message.sent, conversation.held_alert, decision.undone, contact.followed, contact.unfollowed, contact.merged, contact.erased, assignment.message_due, notifications.read, agent.preferences_changed, view.changed, view.removed, window.passed, schedule.changed, schedule.removed, schedule.opened, schedule.closed, shift.began, shift.ended, rule.changed, rule.removed, rule.published, rule.paused, rules.ordered, rule.waits, rule.ran, contact.qualified, criteria.changed, form.submitted, conversation.noted, conversation.moved, webhook.due, webhook.answered, rule.notified, offer.made, offer.accepted, offer.declined, offer.timed_out, offer.withdrawn, conversation.escalated, cluster.upgraded, turn.skip_planned, turn.skip_cancelled, access.started, access.stopped, token.changed, token.revoked, token.expired, agent.invited, agent.password_changed, agent.signed_in, agent.signed_out, outgoing.paused, outgoing.resumed, connector.changed, connector.removed, webhook.changed, webhook.removed, webhook.stopped, webhook.missed, conversation.service_level_met, conversation.service_level_breached, routing.baseline, lead.worked, agent.redistributed, conversation.requirement_relaxed, account.changed, account.removed, turn.credited, turn.credit_cancelled, agent.wrap_up_started, agent.wrap_up_ended]
           description: The type of event.
         trigger:
           type: string
-          enum: [term.begun, node.announced, agent.changed, agent.presence_changed, team.changed, inbox.changed, contact.changed, conversation.opened, message.received, conversation.assigned, conversation.unassigned, conversation.requeued, conversation.closed, conversation.reopened, queue.waiting, queue.alert, allowance.due, queue.resumed, members.joined, node.forgotten, group.changed, agent.presence_planned, agent.presence_plan_cancelled, conversation.returned, agent.removed, group.removed, team.removed, agent.released, team.member_removed, rotation.resorted, fallback.due, conversation.tagged, conversation.untagged, turn.refunded, conversation.snoozed, conversation.handed_off, conversation.priority_changed, conversation.transferred, conversation.read, message.sent, conversation.held_alert, decision.undone, contact.followed, contact.unfollowed, contact.merged, contact.erased, assignment.message_due, notifications.read, agent.preferences_changed, view.changed, view.removed, window.passed, schedule.changed, schedule.removed, schedule.opened, schedule.closed, shift.began, shift.ended, rule.changed, rule.removed, rule.published, rule.paused, rules.ordered, rule.waits, rule.ran, contact.qualified, criteria.changed, form.submitted, conversation.noted, conversation.moved, webhook.due, webhook.answered, rule.notified, offer.made, offer.accepted, offer.declined, offer.timed_out, offer.withdrawn, conversation.escalated, cluster.upgraded, turn.skip_planned, turn.skip_cancelled, access.started, access.stopped, token.changed, token.revoked, token.expired, agent.invited, agent.password_changed, agent.signed_in, agent.signed_out, outgoing.paused, outgoing.resumed, connector.changed, connector.removed, webhook.changed, webhook.removed, webhook.stopped, webhook.missed, conversation.service_level_met, conversation.service_level_breached, routing.baseline, lead.worked, agent.redistributed, conversation.requirement_relaxed, account.changed, account.removed]
+          enum: [term.begun, node.announced, agent.changed, agent.presence_changed, team.changed, inbox.changed, contact.changed, conversation.opened, message.received, conversation.assigned, conversation.unassigned, conversation.requeued, conversation.closed, conversation.reopened, queue.waiting, queue.alert, allowance.due, queue.resumed, members.joined, node.forgotten, group.changed, agent.presence_planned, agent.presence_plan_cancelled, conversation.returned, agent.removed, group.removed, team.removed, agent.released, team.member_removed, rotation.resorted, fallback.due, conversation.tagged, conversation.untagged, turn.refunded, conversation.snoozed, conversation.handed_off, conversation.priority_changed, conversation.transferred, conversation.read, message.sent, conversation.held_alert, decision.undone, contact.followed, contact.unfollowed, contact.merged, contact.erased, assignment.message_due, notifications.read, agent.preferences_changed, view.changed, view.removed, window.passed, schedule.changed, schedule.removed, schedule.opened, schedule.closed, shift.began, shift.ended, rule.changed, rule.removed, rule.published, rule.paused, rules.ordered, rule.waits, rule.ran, contact.qualified, criteria.changed, form.submitted, conversation.noted, conversation.moved, webhook.due, webhook.answered, rule.notified, offer.made, offer.accepted, offer.declined, offer.timed_out, offer.withdrawn, conversation.escalated, cluster.upgraded, turn.skip_planned, turn.skip_cancelled, access.started, access.stopped, token.changed, token.revoked, token.expired, agent.invited, agent.password_changed, agent.signed_in, agent.signed_out, outgoing.paused, outgoing.resumed, connector.changed, connector.removed, webhook.changed, webhook.removed, webhook.stopped, webhook.missed, conversation.service_level_met, conversation.service_level_breached, routing.baseline, lead.worked, agent.redistributed, conversation.requirement_relaxed, account.changed, account.removed, turn.credited, turn.credit_cancelled, agent.wrap_up_started, agent.wrap_up_ended]
           description: What triggered the decision.
         kind:
           type: string
@@ -34646,7 +35286,7 @@ components:
           type: array
           items:
             type: string
-            enum: [assignee_absent, owner_absent, owner_no_access, last_assignee_absent, turn_refunded, returned, over_capacity, bot_absent, rule_gave_nobody, skip_in_vain, answered, reopened_it, writer_absent, deputy_instead, shared_ring, ticket_reopened, ownership_lost, became_owner, account_owner_skipped, owner_excluded]
+            enum: [assignee_absent, owner_absent, owner_no_access, last_assignee_absent, turn_refunded, returned, over_capacity, bot_absent, rule_gave_nobody, skip_in_vain, answered, reopened_it, writer_absent, deputy_instead, shared_ring, ticket_reopened, ownership_lost, became_owner, account_owner_skipped, owner_excluded, turn_credited, fewest_given]
           description: Additional facts about the decision.
         explanation:
           type: string
@@ -35096,7 +35736,7 @@ components:
           description: The cluster that emitted the event.
         type:
           type: string
-          enum: [term.begun, node.announced, agent.changed, agent.presence_changed, team.changed, inbox.changed, contact.changed, conversation.opened, message.received, conversation.assigned, conversation.unassigned, conversation.requeued, conversation.closed, conversation.reopened, queue.waiting, queue.alert, allowance.due, queue.resumed, members.joined, node.forgotten, group.changed, agent.presence_planned, agent.presence_plan_cancelled, conversation.returned, agent.removed, group.removed, team.removed, agent.released, team.member_removed, rotation.resorted, fallback.due, conversation.tagged, conversation.untagged, turn.refunded, conversation.snoozed, conversation.handed_off, conversation.priority_changed, conversation.transferred, conversation.read, message.sent, conversation.held_alert, decision.undone, contact.followed, contact.unfollowed, contact.merged, contact.erased, assignment.message_due, notifications.read, agent.preferences_changed, view.changed, view.removed, window.passed, schedule.changed, schedule.removed, schedule.opened, schedule.closed, shift.began, shift.ended, rule.changed, rule.removed, rule.published, rule.paused, rules.ordered, rule.waits, rule.ran, contact.qualified, criteria.changed, form.submitted, conversation.noted, conversation.moved, webhook.due, webhook.answered, rule.notified, offer.made, offer.accepted, offer.declined, offer.timed_out, offer.withdrawn, conversation.escalated, cluster.upgraded, turn.skip_planned, turn.skip_cancelled, access.started, access.stopped, token.changed, token.revoked, token.expired, agent.invited, agent.password_changed, agent.signed_in, agent.signed_out, outgoing.paused, outgoing.resumed, connector.changed, connector.removed, webhook.changed, webhook.removed, webhook.stopped, webhook.missed, conversation.service_level_met, conversation.service_level_breached, routing.baseline, lead.worked, agent.redistributed, conversation.requirement_relaxed, account.changed, account.removed]
+          enum: [term.begun, node.announced, agent.changed, agent.presence_changed, team.changed, inbox.changed, contact.changed, conversation.opened, message.received, conversation.assigned, conversation.unassigned, conversation.requeued, conversation.closed, conversation.reopened, queue.waiting, queue.alert, allowance.due, queue.resumed, members.joined, node.forgotten, group.changed, agent.presence_planned, agent.presence_plan_cancelled, conversation.returned, agent.removed, group.removed, team.removed, agent.released, team.member_removed, rotation.resorted, fallback.due, conversation.tagged, conversation.untagged, turn.refunded, conversation.snoozed, conversation.handed_off, conversation.priority_changed, conversation.transferred, conversation.read, message.sent, conversation.held_alert, decision.undone, contact.followed, contact.unfollowed, contact.merged, contact.erased, assignment.message_due, notifications.read, agent.preferences_changed, view.changed, view.removed, window.passed, schedule.changed, schedule.removed, schedule.opened, schedule.closed, shift.began, shift.ended, rule.changed, rule.removed, rule.published, rule.paused, rules.ordered, rule.waits, rule.ran, contact.qualified, criteria.changed, form.submitted, conversation.noted, conversation.moved, webhook.due, webhook.answered, rule.notified, offer.made, offer.accepted, offer.declined, offer.timed_out, offer.withdrawn, conversation.escalated, cluster.upgraded, turn.skip_planned, turn.skip_cancelled, access.started, access.stopped, token.changed, token.revoked, token.expired, agent.invited, agent.password_changed, agent.signed_in, agent.signed_out, outgoing.paused, outgoing.resumed, connector.changed, connector.removed, webhook.changed, webhook.removed, webhook.stopped, webhook.missed, conversation.service_level_met, conversation.service_level_breached, routing.baseline, lead.worked, agent.redistributed, conversation.requirement_relaxed, account.changed, account.removed, turn.credited, turn.credit_cancelled, agent.wrap_up_started, agent.wrap_up_ended]
           description: The event type, such as `conversation.opened`.
         time:
           type: string
@@ -35215,7 +35855,7 @@ components:
           type: string
           format: date-time
           nullable: true
-          description: When a current or planned presence ends, or a refund expires.
+          description: When a current or planned presence or a wrap-up time ends, or a refund expires.
         planned_by:
           type: string
           nullable: true
@@ -35234,6 +35874,11 @@ components:
           maximum: 255
           nullable: true
           description: The new priority, or the one that a conversation was opened with.
+        turns:
+          type: integer
+          minimum: 0
+          maximum: 255
+          description: How many turns were credited, added to a member's skips, or cancelled. Omitted for a single skip.
         run:
           type: string
           nullable: true
@@ -36339,9 +36984,8 @@ components:
         capacity:
           type: object
           allOf:
-            - $ref: '#/components/schemas/CapacityInput'
+            - $ref: '#/components/schemas/CapacityInputPatch'
           nullable: true
-          description: How many of the inbox's open conversations each agent can have before automatic assignment skips them. A person can exceed the limit, and gets a warning.
         phone_region:
           type: string
           pattern: ^([A-Z]{2})?$
@@ -36834,7 +37478,7 @@ components:
       properties:
         reason:
           type: string
-          enum: [away, in_break, unavailable, at_capacity, rate_limited, no_access, not_onboarded, declined, off_shift, drain_allowance, excluded, settling, requirement, busier, offered, skipping]
+          enum: [away, in_break, unavailable, at_capacity, rate_limited, no_access, not_onboarded, declined, off_shift, drain_allowance, excluded, settling, requirement, busier, offered, skipping, wrap_up, ahead]
           description: The skip reason.
         times:
           type: integer
@@ -36894,7 +37538,7 @@ components:
     Member:
       type: object
       description: A member's state in the rotation.
-      required: [agent, eligible, reason, position, draining, allowance, next_allowance_at, open, capacity]
+      required: [agent, eligible, reason, position, draining, allowance, next_allowance_at, open, capacity, rate, total, skips, credited]
       properties:
         agent:
           type: string
@@ -36904,7 +37548,7 @@ components:
         reason:
           type: string
           nullable: true
-          enum: [away, in_break, unavailable, at_capacity, rate_limited, no_access, not_onboarded, declined, off_shift, drain_allowance, excluded, settling, requirement, busier, offered, skipping, null]
+          enum: [away, in_break, unavailable, at_capacity, rate_limited, no_access, not_onboarded, declined, off_shift, drain_allowance, excluded, settling, requirement, busier, offered, skipping, wrap_up, ahead, null]
           description: The skip reason, if the member is not eligible.
         position:
           type: integer
@@ -36936,6 +37580,28 @@ components:
           maximum: 4294967295
           nullable: true
           description: The member's limit in this team or overall, whichever leaves fewer free slots; null for none.
+        rate:
+          type: object
+          allOf:
+            - $ref: '#/components/schemas/RateUse'
+          nullable: true
+          description: The member's use of the team's rate limit or quota; null if they have none.
+        total:
+          type: integer
+          minimum: 0
+          maximum: 4294967295
+          nullable: true
+          description: Under `fewest_given`, the member's assignments in the current period, less refunds; otherwise null.
+        skips:
+          type: integer
+          minimum: 0
+          maximum: 4294967295
+          description: How many turns the member is still to skip.
+        credited:
+          type: integer
+          minimum: 0
+          maximum: 4294967295
+          description: How many turns that a supervisor credited are still unused.
     MergeContacts:
       type: object
       description: Merges a duplicate into this contact, which receives everything that the duplicate has. Where both have a name, field, language, region or owner, this contact's value wins. The duplicate can no longer be looked up, but past events still refer to it.
@@ -37948,7 +38614,7 @@ components:
           type: string
         reason:
           type: string
-          enum: [away, in_break, unavailable, at_capacity, rate_limited, no_access, not_onboarded, declined, off_shift, drain_allowance, excluded, settling, requirement, busier, offered, skipping]
+          enum: [away, in_break, unavailable, at_capacity, rate_limited, no_access, not_onboarded, declined, off_shift, drain_allowance, excluded, settling, requirement, busier, offered, skipping, wrap_up, ahead]
           description: The skip reason.
     PassedOverDecision:
       type: object
@@ -37964,7 +38630,7 @@ components:
           description: When the decision was made.
         reason:
           type: string
-          enum: [away, in_break, unavailable, at_capacity, rate_limited, no_access, not_onboarded, declined, off_shift, drain_allowance, excluded, settling, requirement, busier, offered, skipping]
+          enum: [away, in_break, unavailable, at_capacity, rate_limited, no_access, not_onboarded, declined, off_shift, drain_allowance, excluded, settling, requirement, busier, offered, skipping, wrap_up, ahead]
           description: The skip reason.
         conversation:
           type: string
@@ -38131,7 +38797,7 @@ components:
     Presence:
       type: object
       description: An agent's availability. It applies to all their teams.
-      required: [status, reason, since, by, until, lease_seconds, lease_expires, planned, deputy]
+      required: [status, reason, since, by, until, lease_seconds, lease_expires, planned, deputy, wrap_up_until]
       properties:
         status:
           type: string
@@ -38172,6 +38838,11 @@ components:
           type: string
           nullable: true
           description: The agent who meanwhile gets conversations that would go to this agent without a turn.
+        wrap_up_until:
+          type: string
+          format: date-time
+          nullable: true
+          description: When the agent's wrap-up time ends; null unless the agent is in wrap-up.
     PresencePlan:
       type: object
       description: A presence that is scheduled to begin later.
@@ -39304,7 +39975,18 @@ components:
           allOf:
             - $ref: '#/components/schemas/RateInput'
           nullable: true
-          description: How many conversations are automatically assigned to each member within a sliding time window. If null, there is no rate limit.
+          description: How many conversations are automatically assigned to each member within a sliding time window, or per calendar day, week or month. If null, there is no limit.
+        wrap_up_seconds:
+          type: integer
+          minimum: 0
+          maximum: 3600
+          nullable: true
+          description: How many seconds an agent gets no automatic assignments, from any team, after one of their conversations in this team is closed, up to 3600. The default is 0.
+        time_zone:
+          type: string
+          maxLength: 64
+          nullable: true
+          description: The IANA time zone, such as `Europe/Berlin`, in which the periods of `rate` and of the `fewest_given` strategy begin. If null, it is UTC.
         escalations:
           type: array
           items:
@@ -39438,7 +40120,7 @@ components:
           description: The URL that events are sent to. Unless the webhook is disabled, its host must be listed in the nodes' `webhook_hosts` setting. Redirects are not followed.
         types:
           type: array
-          maxItems: 108
+          maxItems: 112
           items:
             type: string
           nullable: true
@@ -39465,34 +40147,61 @@ components:
           description: 'The signing secret: `whsec_` followed by the base64 encoding of 24 to 64 random bytes. If omitted when a secret is needed, the node generates one and returns it once.'
     Rate:
       type: object
-      description: A limit on the automatic assignments that one member gets within a sliding window.
+      description: A limit on the automatic assignments that one member gets within a sliding window or a calendar period.
       required: [limit, window_seconds]
       properties:
         limit:
           type: integer
           minimum: 0
           maximum: 4294967295
-          description: The number of conversations, from 1 to 1000.
+          nullable: true
+          description: The number of conversations, from 1 to 1000; null if only `agents` have a limit.
         window_seconds:
           type: integer
           format: int64
-          description: The length of the window, up to one week.
+          nullable: true
+          description: The length of the sliding window, up to 31 days; null for a quota.
+        period:
+          type: string
+          enum: [day, week, month]
+          description: The calendar period of a quota. Omitted for a sliding window.
+        agents:
+          type: object
+          additionalProperties:
+            type: integer
+            minimum: 0
+            maximum: 4294967295
+          description: Overrides of `limit`, by agent id. Omitted if there are none.
     RateInput:
       type: object
-      description: A limit on how many conversations are automatically assigned to each member within a sliding time window. Both fields are required; null means no rate limit.
+      description: A limit on how many conversations and leads are automatically assigned to each member, either within a sliding time window or, as a quota, per calendar period. Set exactly one of `window_seconds` and `period`. Null means no limit.
       additionalProperties: false
-      required: [limit, window_seconds]
       properties:
         limit:
           type: integer
           minimum: 1
           maximum: 1000
-          description: The maximum number of automatic assignments per member within the window, from 1 to 1000.
+          nullable: true
+          description: The maximum number of automatic assignments per member, from 1 to 1000. Required unless `agents` is set, in which case omitting it leaves the other members without a limit.
         window_seconds:
           type: integer
           minimum: 1
-          maximum: 604800
-          description: The length of the window in seconds, from 1 to 604800 (one week).
+          maximum: 2678400
+          nullable: true
+          description: The length of the sliding window in seconds, from 1 to 2678400 (31 days).
+        period:
+          type: string
+          enum: [day, week, month, null]
+          nullable: true
+          description: 'The calendar period of a quota, in the team''s `time_zone`: `day`, `week` (from Monday) or `month`.'
+        agents:
+          type: object
+          additionalProperties:
+            type: integer
+            minimum: 1
+            maximum: 1000
+          nullable: true
+          description: Limits for individual agents, by agent id, that override `limit`. Each is from 1 to 1000.
     RateInputPatch:
       type: object
       description: A JSON merge patch. It has the fields of RateInput, all optional.
@@ -39502,12 +40211,48 @@ components:
           type: integer
           minimum: 1
           maximum: 1000
-          description: The maximum number of automatic assignments per member within the window, from 1 to 1000.
+          nullable: true
+          description: The maximum number of automatic assignments per member, from 1 to 1000. Required unless `agents` is set, in which case omitting it leaves the other members without a limit.
         window_seconds:
           type: integer
           minimum: 1
-          maximum: 604800
-          description: The length of the window in seconds, from 1 to 604800 (one week).
+          maximum: 2678400
+          nullable: true
+          description: The length of the sliding window in seconds, from 1 to 2678400 (31 days).
+        period:
+          type: string
+          enum: [day, week, month, null]
+          nullable: true
+          description: 'The calendar period of a quota, in the team''s `time_zone`: `day`, `week` (from Monday) or `month`.'
+        agents:
+          type: object
+          additionalProperties:
+            type: integer
+            minimum: 1
+            maximum: 1000
+            nullable: true
+          nullable: true
+          description: Limits for individual agents, by agent id, that override `limit`. Each is from 1 to 1000.
+    RateUse:
+      type: object
+      description: How much of a rate limit or quota a member has used.
+      required: [used, limit, resume_at]
+      properties:
+        used:
+          type: integer
+          minimum: 0
+          maximum: 4294967295
+          description: The automatic assignments in the current window or period.
+        limit:
+          type: integer
+          minimum: 0
+          maximum: 4294967295
+          description: The member's limit.
+        resume_at:
+          type: string
+          format: date-time
+          nullable: true
+          description: When the limit allows another assignment; null if it does now.
     ReadNotifications:
       type: object
       description: Marks an agent's notifications as read, either all up to an id or a list of ids. Ids that are no longer in the agent's list are ignored.
@@ -40092,7 +40837,7 @@ components:
         reason:
           type: string
           nullable: true
-          enum: [away, in_break, unavailable, at_capacity, rate_limited, no_access, not_onboarded, declined, off_shift, drain_allowance, excluded, settling, requirement, busier, offered, skipping, null]
+          enum: [away, in_break, unavailable, at_capacity, rate_limited, no_access, not_onboarded, declined, off_shift, drain_allowance, excluded, settling, requirement, busier, offered, skipping, wrap_up, ahead, null]
           description: The skip reason, if the agent is not eligible.
         ahead:
           type: integer
@@ -40138,7 +40883,7 @@ components:
           type: string
         strategy:
           type: string
-          enum: [round_robin, least_open, weighted]
+          enum: [round_robin, least_open, weighted, fewest_given]
           description: How the next agent is chosen.
         order:
           type: string
@@ -40189,11 +40934,11 @@ components:
     RotationSettings:
       type: object
       description: The settings of a team's rotation.
-      required: [strategy, order, on_return, least_open_by, respect_capacity, exclude_tags, assign_to, per, fallback, drain_burst, drain_interval_seconds, alert_after_seconds, offer_seconds, offer_pause_seconds]
+      required: [strategy, order, on_return, least_open_by, respect_capacity, exclude_tags, assign_to, per, fallback, drain_burst, drain_interval_seconds, alert_after_seconds, offer_seconds, offer_pause_seconds, period, count_manual, count_owned, max_catch_up]
       properties:
         strategy:
           type: string
-          enum: [round_robin, least_open, weighted]
+          enum: [round_robin, least_open, weighted, fewest_given]
           description: How the next agent is chosen.
         order:
           type: string
@@ -40246,6 +40991,21 @@ components:
           type: integer
           format: int64
           description: The delay before a new round of offers, if no eligible agent accepted and there is no fallback.
+        period:
+          type: string
+          enum: [day, week, month]
+          description: The calendar period over which `fewest_given` evens out totals.
+        count_manual:
+          type: boolean
+          description: Whether `fewest_given` counts claims and manual assignments.
+        count_owned:
+          type: boolean
+          description: Whether `fewest_given` counts assignments to an owner or last assignee.
+        max_catch_up:
+          type: integer
+          minimum: 0
+          maximum: 4294967295
+          description: How many assignments a member can catch up on under `fewest_given`.
     RotationSettingsInput:
       type: object
       description: 'How a team distributes conversations. Omitted fields take their defaults: round robin among available members in name order, with conversations queued when no one is available.'
@@ -40253,9 +41013,9 @@ components:
       properties:
         strategy:
           type: string
-          enum: [round_robin, least_open, weighted, null]
+          enum: [round_robin, least_open, weighted, fewest_given, null]
           nullable: true
-          description: 'How the next member is picked: `round_robin` (the default), `least_open` (the member with the fewest open conversations) or `weighted` (in proportion to each member''s `weight`).'
+          description: 'How the next member is picked: `round_robin` (the default), `least_open` (the member with the fewest open conversations), `weighted` (in proportion to each member''s `weight`) or `fewest_given` (the member with the fewest assignments in the current `period`).'
         order:
           type: string
           enum: [name, list, least_recently_assigned, null]
@@ -40331,6 +41091,25 @@ components:
           maximum: 2592000
           nullable: true
           description: How long to wait before a new round of offers when no eligible member accepted and there is no fallback, from 1 second to 30 days. The default is 60.
+        period:
+          type: string
+          enum: [day, week, month, null]
+          nullable: true
+          description: 'The calendar period over which `fewest_given` evens out totals, in the team''s `time_zone`: `day`, `week` (from Monday) or `month` (the default).'
+        count_manual:
+          type: boolean
+          nullable: true
+          description: Whether `fewest_given` counts the team's conversations that were claimed or assigned manually. The default is true.
+        count_owned:
+          type: boolean
+          nullable: true
+          description: Whether `fewest_given` counts the team's conversations that went to a contact's owner or last assignee. The default is true.
+        max_catch_up:
+          type: integer
+          minimum: 1
+          maximum: 1000
+          nullable: true
+          description: How many assignments a member can catch up on under `fewest_given`, for example after leave, from 1 to 1000. The default is 5.
     Routing:
       type: object
       description: The state of a conversation after an event, as far as routing depends on it. Empty fields are omitted.
@@ -40757,7 +41536,7 @@ components:
         because:
           type: string
           nullable: true
-          enum: [term.begun, node.announced, agent.changed, agent.presence_changed, team.changed, inbox.changed, contact.changed, conversation.opened, message.received, conversation.assigned, conversation.unassigned, conversation.requeued, conversation.closed, conversation.reopened, queue.waiting, queue.alert, allowance.due, queue.resumed, members.joined, node.forgotten, group.changed, agent.presence_planned, agent.presence_plan_cancelled, conversation.returned, agent.removed, group.removed, team.removed, agent.released, team.member_removed, rotation.resorted, fallback.due, conversation.tagged, conversation.untagged, turn.refunded, conversation.snoozed, conversation.handed_off, conversation.priority_changed, conversation.transferred, conversation.read, message.sent, conversation.held_alert, decision.undone, contact.followed, contact.unfollowed, contact.merged, contact.erased, assignment.message_due, notifications.read, agent.preferences_changed, view.changed, view.removed, window.passed, schedule.changed, schedule.removed, schedule.opened, schedule.closed, shift.began, shift.ended, rule.changed, rule.removed, rule.published, rule.paused, rules.ordered, rule.waits, rule.ran, contact.qualified, criteria.changed, form.submitted, conversation.noted, conversation.moved, webhook.due, webhook.answered, rule.notified, offer.made, offer.accepted, offer.declined, offer.timed_out, offer.withdrawn, conversation.escalated, cluster.upgraded, turn.skip_planned, turn.skip_cancelled, access.started, access.stopped, token.changed, token.revoked, token.expired, agent.invited, agent.password_changed, agent.signed_in, agent.signed_out, outgoing.paused, outgoing.resumed, connector.changed, connector.removed, webhook.changed, webhook.removed, webhook.stopped, webhook.missed, conversation.service_level_met, conversation.service_level_breached, routing.baseline, lead.worked, agent.redistributed, conversation.requirement_relaxed, account.changed, account.removed, null]
+          enum: [term.begun, node.announced, agent.changed, agent.presence_changed, team.changed, inbox.changed, contact.changed, conversation.opened, message.received, conversation.assigned, conversation.unassigned, conversation.requeued, conversation.closed, conversation.reopened, queue.waiting, queue.alert, allowance.due, queue.resumed, members.joined, node.forgotten, group.changed, agent.presence_planned, agent.presence_plan_cancelled, conversation.returned, agent.removed, group.removed, team.removed, agent.released, team.member_removed, rotation.resorted, fallback.due, conversation.tagged, conversation.untagged, turn.refunded, conversation.snoozed, conversation.handed_off, conversation.priority_changed, conversation.transferred, conversation.read, message.sent, conversation.held_alert, decision.undone, contact.followed, contact.unfollowed, contact.merged, contact.erased, assignment.message_due, notifications.read, agent.preferences_changed, view.changed, view.removed, window.passed, schedule.changed, schedule.removed, schedule.opened, schedule.closed, shift.began, shift.ended, rule.changed, rule.removed, rule.published, rule.paused, rules.ordered, rule.waits, rule.ran, contact.qualified, criteria.changed, form.submitted, conversation.noted, conversation.moved, webhook.due, webhook.answered, rule.notified, offer.made, offer.accepted, offer.declined, offer.timed_out, offer.withdrawn, conversation.escalated, cluster.upgraded, turn.skip_planned, turn.skip_cancelled, access.started, access.stopped, token.changed, token.revoked, token.expired, agent.invited, agent.password_changed, agent.signed_in, agent.signed_out, outgoing.paused, outgoing.resumed, connector.changed, connector.removed, webhook.changed, webhook.removed, webhook.stopped, webhook.missed, conversation.service_level_met, conversation.service_level_breached, routing.baseline, lead.worked, agent.redistributed, conversation.requirement_relaxed, account.changed, account.removed, turn.credited, turn.credit_cancelled, agent.wrap_up_started, agent.wrap_up_ended, null]
           description: The id of the event that triggered the run.
         actor:
           type: string
@@ -41557,7 +42336,7 @@ components:
           description: The steps in which the level is lowered while the conversation waits in a queue, in order. At most 4.
     SkipTurn:
       type: object
-      description: Makes a member skip their next turn in one team, under any strategy. The turn goes to the next member. The skip stays pending while the member is not eligible. If no one else can take the conversation, the member gets it anyway and the skip is used up.
+      description: Makes a member skip their next turns in one team, under any strategy. Each turn goes to the next member. A skip stays pending while the member is not eligible. If no one else can take the conversation, the member gets it anyway and one skip is used up.
       additionalProperties: false
       required: [agent]
       properties:
@@ -41576,7 +42355,13 @@ components:
           maxLength: 200
           pattern: ^[^\x00-\x1F\x7F-\x9F]*$
           nullable: true
-          description: Why the turn is skipped, for the event history. At most 200 characters.
+          description: Why the turn is skipped, for the event history and the turns report. At most 200 characters.
+        turns:
+          type: integer
+          minimum: 1
+          maximum: 100
+          nullable: true
+          description: How many turns to add to the member's pending skips, which can total 100. If omitted, the member skips one turn unless a skip is already pending.
     SkippedEvent:
       type: object
       description: A calendar event that was not imported as a holiday.
@@ -42004,7 +42789,7 @@ components:
           description: When the event happened, in cluster time.
         event:
           type: string
-          enum: [term.begun, node.announced, agent.changed, agent.presence_changed, team.changed, inbox.changed, contact.changed, conversation.opened, message.received, conversation.assigned, conversation.unassigned, conversation.requeued, conversation.closed, conversation.reopened, queue.waiting, queue.alert, allowance.due, queue.resumed, members.joined, node.forgotten, group.changed, agent.presence_planned, agent.presence_plan_cancelled, conversation.returned, agent.removed, group.removed, team.removed, agent.released, team.member_removed, rotation.resorted, fallback.due, conversation.tagged, conversation.untagged, turn.refunded, conversation.snoozed, conversation.handed_off, conversation.priority_changed, conversation.transferred, conversation.read, message.sent, conversation.held_alert, decision.undone, contact.followed, contact.unfollowed, contact.merged, contact.erased, assignment.message_due, notifications.read, agent.preferences_changed, view.changed, view.removed, window.passed, schedule.changed, schedule.removed, schedule.opened, schedule.closed, shift.began, shift.ended, rule.changed, rule.removed, rule.published, rule.paused, rules.ordered, rule.waits, rule.ran, contact.qualified, criteria.changed, form.submitted, conversation.noted, conversation.moved, webhook.due, webhook.answered, rule.notified, offer.made, offer.accepted, offer.declined, offer.timed_out, offer.withdrawn, conversation.escalated, cluster.upgraded, turn.skip_planned, turn.skip_cancelled, access.started, access.stopped, token.changed, token.revoked, token.expired, agent.invited, agent.password_changed, agent.signed_in, agent.signed_out, outgoing.paused, outgoing.resumed, connector.changed, connector.removed, webhook.changed, webhook.removed, webhook.stopped, webhook.missed, conversation.service_level_met, conversation.service_level_breached, routing.baseline, lead.worked, agent.redistributed, conversation.requirement_relaxed, account.changed, account.removed]
+          enum: [term.begun, node.announced, agent.changed, agent.presence_changed, team.changed, inbox.changed, contact.changed, conversation.opened, message.received, conversation.assigned, conversation.unassigned, conversation.requeued, conversation.closed, conversation.reopened, queue.waiting, queue.alert, allowance.due, queue.resumed, members.joined, node.forgotten, group.changed, agent.presence_planned, agent.presence_plan_cancelled, conversation.returned, agent.removed, group.removed, team.removed, agent.released, team.member_removed, rotation.resorted, fallback.due, conversation.tagged, conversation.untagged, turn.refunded, conversation.snoozed, conversation.handed_off, conversation.priority_changed, conversation.transferred, conversation.read, message.sent, conversation.held_alert, decision.undone, contact.followed, contact.unfollowed, contact.merged, contact.erased, assignment.message_due, notifications.read, agent.preferences_changed, view.changed, view.removed, window.passed, schedule.changed, schedule.removed, schedule.opened, schedule.closed, shift.began, shift.ended, rule.changed, rule.removed, rule.published, rule.paused, rules.ordered, rule.waits, rule.ran, contact.qualified, criteria.changed, form.submitted, conversation.noted, conversation.moved, webhook.due, webhook.answered, rule.notified, offer.made, offer.accepted, offer.declined, offer.timed_out, offer.withdrawn, conversation.escalated, cluster.upgraded, turn.skip_planned, turn.skip_cancelled, access.started, access.stopped, token.changed, token.revoked, token.expired, agent.invited, agent.password_changed, agent.signed_in, agent.signed_out, outgoing.paused, outgoing.resumed, connector.changed, connector.removed, webhook.changed, webhook.removed, webhook.stopped, webhook.missed, conversation.service_level_met, conversation.service_level_breached, routing.baseline, lead.worked, agent.redistributed, conversation.requirement_relaxed, account.changed, account.removed, turn.credited, turn.credit_cancelled, agent.wrap_up_started, agent.wrap_up_ended]
           description: The event type, as in `/v1/events`.
         actor:
           type: string
@@ -42177,7 +42962,7 @@ components:
           description: The actor who took it.
         event:
           type: string
-          enum: [term.begun, node.announced, agent.changed, agent.presence_changed, team.changed, inbox.changed, contact.changed, conversation.opened, message.received, conversation.assigned, conversation.unassigned, conversation.requeued, conversation.closed, conversation.reopened, queue.waiting, queue.alert, allowance.due, queue.resumed, members.joined, node.forgotten, group.changed, agent.presence_planned, agent.presence_plan_cancelled, conversation.returned, agent.removed, group.removed, team.removed, agent.released, team.member_removed, rotation.resorted, fallback.due, conversation.tagged, conversation.untagged, turn.refunded, conversation.snoozed, conversation.handed_off, conversation.priority_changed, conversation.transferred, conversation.read, message.sent, conversation.held_alert, decision.undone, contact.followed, contact.unfollowed, contact.merged, contact.erased, assignment.message_due, notifications.read, agent.preferences_changed, view.changed, view.removed, window.passed, schedule.changed, schedule.removed, schedule.opened, schedule.closed, shift.began, shift.ended, rule.changed, rule.removed, rule.published, rule.paused, rules.ordered, rule.waits, rule.ran, contact.qualified, criteria.changed, form.submitted, conversation.noted, conversation.moved, webhook.due, webhook.answered, rule.notified, offer.made, offer.accepted, offer.declined, offer.timed_out, offer.withdrawn, conversation.escalated, cluster.upgraded, turn.skip_planned, turn.skip_cancelled, access.started, access.stopped, token.changed, token.revoked, token.expired, agent.invited, agent.password_changed, agent.signed_in, agent.signed_out, outgoing.paused, outgoing.resumed, connector.changed, connector.removed, webhook.changed, webhook.removed, webhook.stopped, webhook.missed, conversation.service_level_met, conversation.service_level_breached, routing.baseline, lead.worked, agent.redistributed, conversation.requirement_relaxed, account.changed, account.removed]
+          enum: [term.begun, node.announced, agent.changed, agent.presence_changed, team.changed, inbox.changed, contact.changed, conversation.opened, message.received, conversation.assigned, conversation.unassigned, conversation.requeued, conversation.closed, conversation.reopened, queue.waiting, queue.alert, allowance.due, queue.resumed, members.joined, node.forgotten, group.changed, agent.presence_planned, agent.presence_plan_cancelled, conversation.returned, agent.removed, group.removed, team.removed, agent.released, team.member_removed, rotation.resorted, fallback.due, conversation.tagged, conversation.untagged, turn.refunded, conversation.snoozed, conversation.handed_off, conversation.priority_changed, conversation.transferred, conversation.read, message.sent, conversation.held_alert, decision.undone, contact.followed, contact.unfollowed, contact.merged, contact.erased, assignment.message_due, notifications.read, agent.preferences_changed, view.changed, view.removed, window.passed, schedule.changed, schedule.removed, schedule.opened, schedule.closed, shift.began, shift.ended, rule.changed, rule.removed, rule.published, rule.paused, rules.ordered, rule.waits, rule.ran, contact.qualified, criteria.changed, form.submitted, conversation.noted, conversation.moved, webhook.due, webhook.answered, rule.notified, offer.made, offer.accepted, offer.declined, offer.timed_out, offer.withdrawn, conversation.escalated, cluster.upgraded, turn.skip_planned, turn.skip_cancelled, access.started, access.stopped, token.changed, token.revoked, token.expired, agent.invited, agent.password_changed, agent.signed_in, agent.signed_out, outgoing.paused, outgoing.resumed, connector.changed, connector.removed, webhook.changed, webhook.removed, webhook.stopped, webhook.missed, conversation.service_level_met, conversation.service_level_breached, routing.baseline, lead.worked, agent.redistributed, conversation.requirement_relaxed, account.changed, account.removed, turn.credited, turn.credit_cancelled, agent.wrap_up_started, agent.wrap_up_ended]
           description: The event type.
         assignee:
           type: string
@@ -42202,7 +42987,7 @@ components:
     Team:
       type: object
       description: A team and its assignment settings.
-      required: [id, name, members, seats, supervisors, self_join, rotation, revision, when_away, dwell_seconds, unassign_on_close, auto_assign, held_alert_seconds, assignment_message, escalations, service_level, capacity, rate]
+      required: [id, name, members, seats, supervisors, self_join, rotation, revision, when_away, dwell_seconds, unassign_on_close, auto_assign, held_alert_seconds, assignment_message, escalations, service_level, capacity, rate, wrap_up_seconds, time_zone]
       properties:
         id:
           type: string
@@ -42273,7 +43058,15 @@ components:
           allOf:
             - $ref: '#/components/schemas/Rate'
           nullable: true
-          description: The rate limit on automatic assignments per member; null for no limit.
+          description: The rate limit or quota on automatic assignments per member; null for no limit.
+        wrap_up_seconds:
+          type: integer
+          format: int64
+          description: How long an agent gets no automatic assignments after one of their conversations in this team is closed.
+        time_zone:
+          type: string
+          nullable: true
+          description: The time zone in which the periods of `rate` and of the `fewest_given` strategy begin; null for UTC.
         warnings:
           type: array
           items:
@@ -42465,14 +43258,24 @@ components:
         capacity:
           type: object
           allOf:
-            - $ref: '#/components/schemas/CapacityInput'
+            - $ref: '#/components/schemas/CapacityInputPatch'
           nullable: true
-          description: How many of the team's open conversations an agent can have before automatic assignment skips them. A manual assignment can exceed the limit, with a warning.
         rate:
           type: object
           allOf:
             - $ref: '#/components/schemas/RateInputPatch'
           nullable: true
+        wrap_up_seconds:
+          type: integer
+          minimum: 0
+          maximum: 3600
+          nullable: true
+          description: How many seconds an agent gets no automatic assignments, from any team, after one of their conversations in this team is closed, up to 3600. The default is 0.
+        time_zone:
+          type: string
+          maxLength: 64
+          nullable: true
+          description: The IANA time zone, such as `Europe/Berlin`, in which the periods of `rate` and of the `fewest_given` strategy begin. If null, it is UTC.
         escalations:
           type: array
           items:
@@ -42488,7 +43291,7 @@ components:
     TeamRouting:
       type: object
       description: A team's routing configuration.
-      required: [ring, weights, rotation, when_away, dwell_seconds, unassign_on_close, auto_assign, held_alert_seconds, assignment_message, escalations, service_level, capacity, rate]
+      required: [ring, weights, rotation, when_away, dwell_seconds, unassign_on_close, auto_assign, held_alert_seconds, assignment_message, escalations, service_level, capacity, rate, wrap_up_seconds, time_zone]
       properties:
         ring:
           type: array
@@ -42544,7 +43347,20 @@ components:
           allOf:
             - $ref: '#/components/schemas/Rate'
           nullable: true
-          description: The rate limit on automatic assignments per member; null for no limit.
+          description: The rate limit or quota on automatic assignments per member; null for no limit.
+        wrap_up_seconds:
+          type: integer
+          format: int64
+          description: How long an agent gets no automatic assignments after one of their conversations in this team is closed.
+        time_zone:
+          type: string
+          nullable: true
+          description: The time zone in which the periods of `rate` and of the `fewest_given` strategy begin; null for UTC.
+        utc_offsets:
+          type: array
+          items:
+            $ref: '#/components/schemas/UtcOffset'
+          description: The offsets of `time_zone` that the cluster uses, in order.
     TeamWaiting:
       type: object
       description: The waiting times for one team.
@@ -42954,7 +43770,7 @@ components:
       properties:
         "on":
           type: string
-          enum: [conversation_opened, first_inbound_message, reply_to_outbound, conversation_closed, conversation_reopened, tag_applied, tag_removed, field_changed, contact_qualified, form_submitted, no_reply, rule, presence_changed, schedule_opened, schedule_closed, shift_ended]
+          enum: [conversation_opened, first_inbound_message, reply_to_outbound, conversation_closed, conversation_reopened, tag_applied, tag_removed, field_changed, contact_qualified, form_submitted, no_reply, customer_silent, rule, presence_changed, schedule_opened, schedule_closed, shift_ended]
           description: The event that starts the rule, such as `conversation_opened`.
         inbox:
           type: string
@@ -42993,11 +43809,11 @@ components:
           minimum: 0
           maximum: 4294967294
           nullable: true
-          description: 'Required for `no_reply`: how long the customer has waited for a reply, from 1 second to 30 days.'
+          description: Required for `no_reply` (how long the customer has waited for a reply) and `customer_silent` (how long the customer has not answered), from 1 second to 30 days.
         hours:
           type: string
           nullable: true
-          description: 'For `no_reply`: which time counts towards `for_seconds`. With `always` (the default), all time counts. With `inbox` or the id of a schedule, time counts only while the inbox''s schedule or that schedule is open.'
+          description: Which time counts towards `for_seconds`. With `always` (the default), all time counts. With `inbox` or the id of a schedule, time counts only while the inbox's schedule or that schedule is open.
     TriggerPatch:
       type: object
       description: A JSON merge patch. It has the fields of Trigger, all optional.
@@ -43005,7 +43821,7 @@ components:
       properties:
         "on":
           type: string
-          enum: [conversation_opened, first_inbound_message, reply_to_outbound, conversation_closed, conversation_reopened, tag_applied, tag_removed, field_changed, contact_qualified, form_submitted, no_reply, rule, presence_changed, schedule_opened, schedule_closed, shift_ended]
+          enum: [conversation_opened, first_inbound_message, reply_to_outbound, conversation_closed, conversation_reopened, tag_applied, tag_removed, field_changed, contact_qualified, form_submitted, no_reply, customer_silent, rule, presence_changed, schedule_opened, schedule_closed, shift_ended]
           description: The event that starts the rule, such as `conversation_opened`.
         inbox:
           type: string
@@ -43044,11 +43860,41 @@ components:
           minimum: 0
           maximum: 4294967294
           nullable: true
-          description: 'Required for `no_reply`: how long the customer has waited for a reply, from 1 second to 30 days.'
+          description: Required for `no_reply` (how long the customer has waited for a reply) and `customer_silent` (how long the customer has not answered), from 1 second to 30 days.
         hours:
           type: string
           nullable: true
-          description: 'For `no_reply`: which time counts towards `for_seconds`. With `always` (the default), all time counts. With `inbox` or the id of a schedule, time counts only while the inbox''s schedule or that schedule is open.'
+          description: Which time counts towards `for_seconds`. With `always` (the default), all time counts. With `inbox` or the id of a schedule, time counts only while the inbox's schedule or that schedule is open.
+    TurnAdjustment:
+      type: object
+      description: A supervisor's correction of a member's turns.
+      required: [at, team, agent, kind, turns, reason, actor]
+      properties:
+        at:
+          type: string
+          format: date-time
+          description: When the correction was made.
+        team:
+          type: string
+          description: The team's id.
+        agent:
+          type: string
+          description: The agent's id.
+        kind:
+          type: string
+          enum: [credit, skip, credit_cancelled, skip_cancelled]
+          description: Whether turns were credited or skipped, or pending ones were cancelled.
+        turns:
+          type: integer
+          format: int64
+          description: The turns that the agent gains, or loses if negative.
+        reason:
+          type: string
+          nullable: true
+          description: The reason given.
+        actor:
+          type: string
+          description: The actor who made the correction.
     Turns:
       type: object
       description: The number of compared conversations that one person received in each system.
@@ -43073,7 +43919,7 @@ components:
     TurnsReport:
       type: object
       description: The distribution of turns among agents.
-      required: [from, to, zone, kept_since, truncated, members_since, per_agent, turns, agents]
+      required: [from, to, zone, kept_since, truncated, members_since, per_agent, turns, agents, adjustments]
       properties:
         from:
           type: string
@@ -43113,6 +43959,11 @@ components:
           items:
             $ref: '#/components/schemas/AgentTurns'
           description: The agents who had a turn, or were members of a team that gave one.
+        adjustments:
+          type: array
+          items:
+            $ref: '#/components/schemas/TurnAdjustment'
+          description: The turns that supervisors credited or debited, oldest first. Empty if `per_agent` is false or the report is limited to inboxes.
     UnassignConversation:
       type: object
       description: Removes a conversation's assignee and puts it on hold. Automatic assignment ignores it until it is requeued or claimed.
@@ -43187,6 +44038,19 @@ components:
           format: date-time
           nullable: true
           description: When the upgrade finishes automatically, ruling out a downgrade; null if it must be finished manually.
+    UtcOffset:
+      type: object
+      description: The difference between local time and UTC from an instant on.
+      required: [from_ms, seconds]
+      properties:
+        from_ms:
+          type: integer
+          format: int64
+          description: When the offset takes effect, in Unix milliseconds.
+        seconds:
+          type: integer
+          format: int64
+          description: Local time minus UTC.
     View:
       type: object
       description: A named conversation filter.
@@ -43578,7 +44442,7 @@ components:
           description: The URL that events are sent to. Unless the webhook is disabled, its host must be listed in the nodes' `webhook_hosts` setting. Redirects are not followed.
         types:
           type: array
-          maxItems: 108
+          maxItems: 112
           items:
             type: string
           nullable: true

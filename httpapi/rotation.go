@@ -154,11 +154,11 @@ type seatView struct {
 	Open uint32 `json:"open"`
 	// The member's limit in this team or overall, whichever leaves fewer free slots; null for none.
 	Capacity *uint32 `json:"capacity"`
-	seatAccount
+	seatBalance
 }
 
-// A seatAccount is a member's standing in the current period, and their pending corrections.
-type seatAccount struct {
+// A seatBalance is a member's standing in the current period, and their pending corrections.
+type seatBalance struct {
 	Rate *rateUse `json:"rate"` // The member's use of the team's rate limit or quota; null if they have none.
 	// Under `fewest_given`, the member's assignments in the current period, less refunds; otherwise null.
 	Total    *uint32 `json:"total"`
@@ -173,8 +173,8 @@ type rateUse struct {
 	ResumeAt moment `json:"resume_at"` // When the limit allows another assignment; null if it does now.
 }
 
-func viewAccount(v *fsm.State, team fsm.Team, m fsm.Member) seatAccount {
-	view := seatAccount{Skips: m.PendingSkips(), Credited: fsm.CreditedTurns(v, m)}
+func viewSeatBalance(v *fsm.State, team fsm.Team, m fsm.Member) seatBalance {
+	view := seatBalance{Skips: m.PendingSkips(), Credited: fsm.CreditedTurns(v, m)}
 	if limit := team.Rate.Of(m.Agent); limit > 0 {
 		view.Rate = &rateUse{fsm.RateUsed(v, team, m), limit, momentOf(m.RateMs)}
 	}
@@ -212,7 +212,7 @@ func viewRotation(v *fsm.State, row fsm.Team, inbox fsm.InboxHandle) rotationVie
 func viewSeat(v *fsm.State, team fsm.Team, agent fsm.Agent, m fsm.Member, position uint32) seatView {
 	view := seatView{
 		Agent: orNull(agent.ID), Eligible: m.Eligible(), Position: position,
-		Draining: m.Draining, NextAllowanceAt: momentOf(m.AllowanceMs), seatAccount: viewAccount(v, team, m),
+		Draining: m.Draining, NextAllowanceAt: momentOf(m.AllowanceMs), seatBalance: viewSeatBalance(v, team, m),
 	}
 	open, limit := fsm.SeatLoad(v, m.Team, m.Agent)
 	view.Open, view.Capacity = open, limitOrNull(limit)
