@@ -1,0 +1,87 @@
+package main
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+)
+
+var (
+	recipeFile    = regexp.MustCompile("(?s)```yaml\n# (\\S+)\n(.*?)```")
+	recipeSession = regexp.MustCompile("(?s)```console(\n.*?)\n```")
+	// A read can be repeated, so it may wait for a timer or for background work.
+	recipeRead   = regexp.MustCompile(`^rondo \w+ (list|holdings) `)
+	recipeMinute = regexp.MustCompile(`\b60\b`)
+)
+
+// TestRecipesPage runs every recipe of httpapi/HOW-DO-I.md and compares what each command
+// prints with the page. The recipes share one node and run at the same time, which also
+// checks that none depends on another or disturbs it.
+func TestRecipesPage(t *testing.T) {
+	isLong(t)
+	t.Parallel()
+	recipes := strings.Split(read(t, "../../httpapi/HOW-DO-I.md"), "\n## ")[1:]
+	if len(recipes) < 15 {
+		t.Fatalf("the page has %d recipes, want at least 15", len(recipes))
+	}
+	server := startDev(t, "--nodes", "1").at(0)
+	// The recipes that sleep start at once, and the others share the CPU while they sleep.
+	slots := make(chan struct{}, 3)
+	together(len(recipes), func(i int) {
+		title, text, _ := strings.Cut(recipes[i], "\n")
+		if strings.Contains(text, "\n$ sleep 60\n") {
+			text = recipeMinute.ReplaceAllString(text, "5") // the shortest time that an escalation accepts
+		} else {
+			slots <- struct{}{}
+			defer func() { <-slots }()
+		}
+		t.Run(title, func(t *testing.T) { followRecipe(t, server, text) })
+	})
+}
+
+// followRecipe saves a recipe's files in a new directory and runs its commands there.
+func followRecipe(t *testing.T, server node, text string) {
+	dir := t.TempDir()
+	for _, file := range recipeFile.FindAllStringSubmatch(text, -1) {
+		if err := os.WriteFile(filepath.Join(dir, file[1]), []byte(file[2]), 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+	results := 0
+	for _, session := range recipeSession.FindAllStringSubmatch(text, -1) {
+		for _, step := range strings.Split(session[1], "\n$ ")[1:] {
+			command, shown, _ := strings.Cut(step, "\n")
+			run := func() error { return runRecipeStep(t, server, dir, command, shown) }
+			if recipeRead.MatchString(command) {
+				eventually(t, "the output on the page", run)
+			} else if err := run(); err != nil {
+				t.Fatal(err)
+			}
+			if shown != "" {
+				results++
+			}
+		}
+	}
+	if results == 0 {
+		t.Error("the recipe shows no result")
+	}
+}
+
+// runRecipeStep runs a command, which must succeed. Unless shown is empty, the command must
+// print exactly those lines, in which "…" stands for any part of one line.
+func runRecipeStep(t *testing.T, server node, dir, command, shown string) error {
+	t.Helper()
+	env := []string{"RONDO_PROGRAM=" + rondo, "RONDO_SERVERS=" + server.url}
+	p := start(t, command, env, "sh", "-ec", `rondo() { "$RONDO_PROGRAM" "$@"; }; cd "$0"; `+command, dir)
+	if code := p.wait(t, timeout); code != 0 {
+		t.Fatalf("%s\nexits with %d\n%s%s", command, code, p.stdout, p.stderr)
+	}
+	want := regexp.MustCompile("^" + strings.ReplaceAll(regexp.QuoteMeta(shown), "…", ".+") + "\n$")
+	if shown != "" && !want.MatchString(p.stdout.String()) {
+		return fmt.Errorf("%s\nprints\n%sbut the page shows\n%s", command, p.stdout, shown)
+	}
+	return nil
+}
