@@ -15,8 +15,8 @@ import (
 	"github.com/rondohq/rondo/cmd/rondo/cli"
 )
 
-// ownMachine are the commands that speak to no cluster, with all below them.
-var ownMachine = []string{"rondo server", "rondo dev", "rondo tls", "rondo config", "rondo version", "rondo completion", "rondo help", "rondo man", "rondo snapshot inspect", "rondo snapshot restore", "rondo restore", "rondo recover", "rondo preset list", "rondo preset show"}
+// ownMachine lists the commands that act on this machine and take no --server, with their subcommands.
+var ownMachine = []string{"rondo server", "rondo init", "rondo join", "rondo dev", "rondo tls", "rondo config", "rondo version", "rondo completion", "rondo help", "rondo man", "rondo snapshot inspect", "rondo snapshot restore", "rondo restore", "rondo recover", "rondo preset list", "rondo preset show"}
 
 // Every command that speaks to a cluster takes --server and the flags for https, and says
 // in its help which variable stands for each.

@@ -33,6 +33,7 @@ type consoleCommand struct {
 // byHand are the commands that are no rows of the tables, and the calls without any.
 var byHand = []consoleCommand{
 	{Call: "DELETE /v1/agents/{}", Words: "agent delete", Args: []string{"0"}, Flags: map[string][2]string{"?conversations": {"conversations", "text"}}, Rest: "--yes"},
+	{Call: "DELETE /v1/agents/{}/wrap-up", Words: "presence end-wrap-up", Args: []string{"0"}},
 	{Call: "DELETE /v1/cluster/nodes/{}", Words: "cluster remove", Args: []string{"0"}, Rest: "--yes"},
 	{Call: "DELETE /v1/connectors/{}", Words: "connector remove", Args: []string{"0"}},
 	{Call: "POST /v1/connectors/{}/import", Words: "connector import", Args: []string{"0"}, Flags: map[string][2]string{"/dry_run": {"dry-run", "bool"}}},
