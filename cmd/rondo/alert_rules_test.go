@@ -120,7 +120,7 @@ func TestAlertsHaveCases(t *testing.T) {
 		if page != "deploy/RUNBOOK.md" || !runbook[anchor] {
 			t.Errorf("%s: its runbook is %q, want a heading of deploy/RUNBOOK.md", rule.Alert, rule.Annotations["runbook"])
 		}
-		if want := "https://github.com/rondohq/rondo/blob/main/" + rule.Annotations["runbook"]; rule.Annotations["runbook_url"] != want {
+		if want := "file:///usr/share/doc/rondo/" + rule.Annotations["runbook"]; rule.Annotations["runbook_url"] != want {
 			t.Errorf("%s: add the annotation runbook_url: %s", rule.Alert, want)
 		}
 	}

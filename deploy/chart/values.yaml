@@ -4,6 +4,10 @@ image: rondo:latest
 imagePullPolicy: "" # empty uses the Kubernetes default
 imagePullSecrets: [] # such as [{name: registry}]
 
+# Set these only when you install: other names mean other volumes, and so a new, empty cluster.
+fullnameOverride: "" # the name of the resources; default: the release name
+nameOverride: "" # the label app.kubernetes.io/name; default: rondo
+
 # 3 nodes tolerate one failure, 5 tolerate two. Read "Scaling" before you change the number.
 nodes: 3
 
@@ -117,6 +121,7 @@ podMonitor:
 prometheusRule:
   labels: {}
   rules: "" # --set-file prometheusRule.rules=deploy/monitoring/alerts.yml
+  manualURL: "" # where you host the manual, for the alerts' runbook_url
 
 # Stop all pods and keep their volumes.
 stopped: false

@@ -87,6 +87,23 @@ func TestChart(t *testing.T) {
 	}
 }
 
+// TestChartNames checks that the overrides reach every name and link, with all resources enabled.
+func TestChartNames(t *testing.T) {
+	isLong(t)
+	manifests := string(render(t, "helm install shop deploy/chart --set-file prometheusRule.rules=deploy/monitoring/alerts.yml --set "+
+		"fullnameOverride=desk,nameOverride=routing,secret=keys,certManager.issuerRef.name=ca,ingress.enabled=true,ingress.host=example.com,"+
+		"networkPolicy.enabled=true,podMonitor.enabled=true,stopped=true,job.createVolume=true,job.args={restore},prometheusRule.manualURL=https://example.com/manual/"))
+	for _, want := range []string{"claimName: data-desk-0", "desk-0.desk-nodes.default.svc", "[routing, routing-job]", `name":"routing-job"`, "https://example.com/manual/deploy/RUNBOOK.md#"} {
+		if !strings.Contains(manifests, want) {
+			t.Errorf("the manifests lack %s", want)
+		}
+	}
+	rest := regexp.MustCompile(`kubernetes.io/instance"?: ?"shop"`).ReplaceAllString(manifests, "")
+	if left := regexp.MustCompile(`.*(shop|file://|kubernetes.io/name"?: ?"?rondo).*`).FindAllString(rest, -1); left != nil {
+		t.Errorf("not overridden:\n%s", strings.Join(left, "\n"))
+	}
+}
+
 // makeSecrets runs the page's certificate commands on the host and returns the directory
 // they create.
 func makeSecrets(t *testing.T) string {

@@ -1,6 +1,15 @@
+{{/* The name of the StatefulSet and the Service, and the start of all other names. */}}
+{{- define "rondo.fullname" -}}
+{{ .Values.fullnameOverride | default .Release.Name }}
+{{- end }}
+
+{{- define "rondo.name" -}}
+{{ .Values.nameOverride | default "rondo" }}
+{{- end }}
+
 {{/* Selects the nodes' pods. Kubernetes forbids changing it in an installed StatefulSet. */}}
 {{- define "rondo.selector" -}}
-{app.kubernetes.io/name: rondo, app.kubernetes.io/instance: {{ .Release.Name | quote }}}
+{app.kubernetes.io/name: {{ include "rondo.name" . }}, app.kubernetes.io/instance: {{ .Release.Name | quote }}}
 {{- end }}
 
 {{/* Takes the root context and any number of additional label maps. */}}
@@ -12,11 +21,11 @@
 
 {{/* The DNS name of the headless Service, below which each pod has its own name. */}}
 {{- define "rondo.domain" -}}
-{{ .Release.Name }}-nodes.{{ .Release.Namespace }}.svc
+{{ include "rondo.fullname" . }}-nodes.{{ .Release.Namespace }}.svc
 {{- end }}
 
 {{- define "rondo.serviceAccount" -}}
-{{ .Values.serviceAccount.name | default (ternary .Release.Name "default" .Values.serviceAccount.create) }}
+{{ .Values.serviceAccount.name | default (ternary (include "rondo.fullname" .) "default" .Values.serviceAccount.create) }}
 {{- end }}
 
 {{/*
@@ -32,7 +41,7 @@ certificate also names the older ids, so that nodes with data keep theirs.
 {{/* The DNS names in a pod's certificate, comma-separated. Takes the same arguments. */}}
 {{- define "rondo.dnsNames" -}}
 {{- $root := first . }}
-{{- $service := printf "%s.%s.svc" $root.Release.Name $root.Release.Namespace }}
+{{- $service := printf "%s.%s.svc" (include "rondo.fullname" $root) $root.Release.Namespace }}
 {{- $own := list (include "rondo.nodeIDs" .) (printf "%s.%s" (last .) (include "rondo.domain" $root)) $service (print $service ".cluster.local") }}
 {{- concat $own $root.Values.certManager.dnsNames | join "," }}
 {{- end }}

@@ -12,8 +12,8 @@ RONDO_NODE_ID: auto # a node that loses its volume needs a new id
 RONDO_HTTP_ADVERTISE: $(POD).{{ $domain }}:4600
 RONDO_CLUSTER_ADVERTISE: $(POD).{{ $domain }}:4601
 RONDO_GOSSIP_ADVERTISE: "[$(POD_IP)]:4602" # the brackets suit IPv4 and IPv6
-RONDO_CLUSTER_BOOTSTRAP_EXPECT: {configMapKeyRef: {name: {{ .Release.Name }}-members, key: nodes}}
-RONDO_GOSSIP_JOIN: {configMapKeyRef: {name: {{ .Release.Name }}-members, key: join}}
+RONDO_CLUSTER_BOOTSTRAP_EXPECT: {configMapKeyRef: {name: {{ include "rondo.fullname" . }}-members, key: nodes}}
+RONDO_GOSSIP_JOIN: {configMapKeyRef: {name: {{ include "rondo.fullname" . }}-members, key: join}}
 {{- if and .Values.ingress.enabled (ne .Values.ingress.path "/") }}
 RONDO_HTTP_PATH_PREFIX: {{ .Values.ingress.path | quote }}
 {{- end }}
@@ -115,7 +115,7 @@ securityContext: {{ toJson .Values.podSecurityContext }}
     defaultMode: 0440
     sources: # one for every possible pod
       {{- range until 9 }}
-      {{- $pod := printf "%s-%d" $root.Release.Name . }}
+      {{- $pod := printf "%s-%d" (include "rondo.fullname" $root) . }}
       - secret:
           name: {{ $pod }}-tls
           optional: true

@@ -1,6 +1,6 @@
 {{- if and .Values.certManager.issuerRef.name (not .Values.certManager.csi) }}
 {{- range until (int .Values.nodes) }}
-{{- $pod := printf "%s-%d" $.Release.Name . }}
+{{- $pod := printf "%s-%d" (include "rondo.fullname" $) . }}
 ---
 apiVersion: cert-manager.io/v1
 kind: Certificate

@@ -2,7 +2,7 @@
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
-  name: {{ .Release.Name }}
+  name: {{ include "rondo.fullname" . }}
   labels: {{ include "rondo.labels" (list .) }}
 spec:
   maxUnavailable: 1

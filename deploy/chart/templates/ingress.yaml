@@ -3,7 +3,7 @@
 apiVersion: networking.k8s.io/v1
 kind: Ingress
 metadata:
-  name: {{ $.Release.Name }}
+  name: {{ include "rondo.fullname" $ }}
   labels: {{ include "rondo.labels" (list $) }}
   annotations: {{ toJson .annotations }}
 spec:
@@ -19,6 +19,6 @@ spec:
         paths:
           - path: {{ quote .path }}
             pathType: Prefix
-            backend: {service: {name: {{ $.Release.Name }}, port: {name: http}}}
+            backend: {service: {name: {{ include "rondo.fullname" $ }}, port: {name: http}}}
 {{- end }}
 {{- end }}

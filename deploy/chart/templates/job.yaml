@@ -7,7 +7,7 @@
 {{- if ge (int $job.pod) (int .Values.nodes) }}
 {{- fail (printf "job.pod is %d: use an ordinal below %d" (int $job.pod) (int .Values.nodes)) }}
 {{- end }}
-{{- $pod := printf "%s-%d" .Release.Name (int $job.pod) }}
+{{- $pod := printf "%s-%d" (include "rondo.fullname" .) (int $job.pod) }}
 {{- if $job.createVolume }}
 # The StatefulSet adopts this claim by its name.
 apiVersion: v1
@@ -22,7 +22,7 @@ spec: {{- include "rondo.claim" . | nindent 2 }}
 apiVersion: batch/v1
 kind: Job
 metadata:
-  name: {{ .Release.Name }}-job
+  name: {{ include "rondo.fullname" . }}-job
   labels: {{ include "rondo.labels" (list .) }}
   annotations:
     helm.sh/hook: post-install,post-upgrade
@@ -32,7 +32,7 @@ spec:
   template:
     metadata:
       # Another name keeps the pod out of the Services and the disruption budget.
-      labels: {{ set (include "rondo.labels" (list . .Values.podLabels) | fromJson) "app.kubernetes.io/name" "rondo-job" | toJson }}
+      labels: {{ set (include "rondo.labels" (list . .Values.podLabels) | fromJson) "app.kubernetes.io/name" (print (include "rondo.name" .) "-job") | toJson }}
       annotations: {{ toJson .Values.podAnnotations }}
     spec:
       {{- include "rondo.pod" . | nindent 6 }}

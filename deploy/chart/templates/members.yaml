@@ -5,11 +5,11 @@ installation and in helm template.
 */}}
 {{- $nodes := int .Values.nodes }}
 {{- $namespace := .Release.Namespace }}
-{{- $before := lookup "v1" "ConfigMap" $namespace (print .Release.Name "-members") | dig "data" "nodes" "" }}
-{{- $before = $before | default (lookup "apps/v1" "StatefulSet" $namespace .Release.Name | dig "spec" "replicas" 0) | default $nodes | int }}
+{{- $before := lookup "v1" "ConfigMap" $namespace (print (include "rondo.fullname" .) "-members") | dig "data" "nodes" "" }}
+{{- $before = $before | default (lookup "apps/v1" "StatefulSet" $namespace (include "rondo.fullname" .) | dig "spec" "replicas" 0) | default $nodes | int }}
 
 {{- range untilStep $nodes $before 1 }}
-{{- $name := printf "%s-%d" $.Release.Name . }}
+{{- $name := printf "%s-%d" (include "rondo.fullname" $) . }}
 {{- $pod := lookup "v1" "Pod" $namespace $name }}
 {{- $left := eq (dig "metadata" "annotations" "rondo/removed" "" $pod) "true" }}
 {{- /* After a recovery, a stopped pod without a volume has nothing to lose. */}}
@@ -24,7 +24,7 @@ installation and in helm template.
 {{- end }}
 
 {{- range untilStep $before $nodes 1 }}
-{{- $claim := printf "data-%s-%d" $.Release.Name . }}
+{{- $claim := printf "data-%s-%d" (include "rondo.fullname" $) . }}
 {{- if lookup "v1" "PersistentVolumeClaim" $namespace $claim }}
 {{- fail (printf "cannot scale up to %d nodes: the volume %s belongs to an earlier node, which cannot rejoin once it has left. Run kubectl delete pvc %s and try again" $nodes $claim $claim) }}
 {{- end }}
@@ -33,7 +33,7 @@ installation and in helm template.
 apiVersion: v1
 kind: ConfigMap
 metadata:
-  name: {{ .Release.Name }}-members
+  name: {{ include "rondo.fullname" . }}-members
   labels: {{ include "rondo.labels" (list .) }}
 data:
   nodes: {{ quote $nodes }}

@@ -2,7 +2,7 @@
 apiVersion: monitoring.coreos.com/v1
 kind: PodMonitor
 metadata:
-  name: {{ .Release.Name }}
+  name: {{ include "rondo.fullname" . }}
   labels: {{ include "rondo.labels" (list . .Values.podMonitor.labels) }}
 spec:
   selector: {matchLabels: {{ include "rondo.selector" . }}}
@@ -11,18 +11,18 @@ spec:
       interval: {{ .Values.podMonitor.interval }}
       relabelings:
         # The alerts and the dashboard expect one job per cluster, whose name starts with rondo.
-        - {action: replace, targetLabel: job, replacement: rondo-{{ .Release.Namespace }}-{{ .Release.Name }}}
+        - {action: replace, targetLabel: job, replacement: rondo-{{ .Release.Namespace }}-{{ include "rondo.fullname" . }}}
         - {action: replace, targetLabel: instance, sourceLabels: [__meta_kubernetes_pod_name]}
       {{- with .Values.podMonitor.tokenSecret }}
       authorization: {credentials: {name: {{ quote . }}, key: token}}
       {{- end }}
       {{- if .Values.secret }}
       {{- $managed := not (empty .Values.certManager.issuerRef.name) }}
-      {{- $secret := ternary (print .Release.Name "-0-tls") .Values.secret (and $managed (not .Values.certManager.csi)) }}
-      {{- $pair := ternary "tls" (print .Release.Name "-0") $managed }}
+      {{- $secret := ternary (print (include "rondo.fullname" .) "-0-tls") .Values.secret (and $managed (not .Values.certManager.csi)) }}
+      {{- $pair := ternary "tls" (print (include "rondo.fullname" .) "-0") $managed }}
       scheme: https
       tlsConfig:
-        serverName: {{ .Release.Name }}.{{ .Release.Namespace }}.svc
+        serverName: {{ include "rondo.fullname" . }}.{{ .Release.Namespace }}.svc
         ca: {secret: {name: {{ quote $secret }}, key: ca.crt}}
         {{- if .Values.requireClientCertificates }}
         cert: {secret: {name: {{ quote $secret }}, key: {{ $pair }}.crt}}
@@ -35,7 +35,8 @@ spec:
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
 metadata:
-  name: {{ $.Release.Name }}
+  name: {{ include "rondo.fullname" $ }}
   labels: {{ include "rondo.labels" (list $ $.Values.prometheusRule.labels) }}
-spec: {{- . | nindent 2 }}
+{{- $installed := "file:///usr/share/doc/rondo" }}
+spec: {{- replace $installed ($.Values.prometheusRule.manualURL | default $installed | trimSuffix "/") . | nindent 2 }}
 {{- end }}

@@ -2,7 +2,7 @@
 apiVersion: v1
 kind: Service
 metadata:
-  name: {{ .Release.Name }}-nodes
+  name: {{ include "rondo.fullname" . }}-nodes
   labels: {{ include "rondo.labels" (list .) }}
 spec:
   clusterIP: None
@@ -18,7 +18,7 @@ spec:
 apiVersion: v1
 kind: Service
 metadata:
-  name: {{ .Release.Name }}
+  name: {{ include "rondo.fullname" . }}
   labels: {{ include "rondo.labels" (list .) }}
   annotations: {{ toJson .Values.service.annotations }}
 spec:

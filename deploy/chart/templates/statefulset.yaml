@@ -10,11 +10,11 @@
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
-  name: {{ .Release.Name }}
+  name: {{ include "rondo.fullname" . }}
   labels: {{ include "rondo.labels" (list .) }}
   annotations: {{ toJson .Values.annotations }}
 spec:
-  serviceName: {{ .Release.Name }}-nodes
+  serviceName: {{ include "rondo.fullname" . }}-nodes
   replicas: {{ ternary 0 .Values.nodes .Values.stopped }}
   podManagementPolicy: Parallel # a new cluster bootstraps only once all pods are running
   minReadySeconds: {{ .Values.minReadySeconds }}
