@@ -3,9 +3,12 @@ package cli
 import (
 	"cmp"
 	"context"
+	"errors"
 	"net/http"
 	"os"
+	"slices"
 	"strings"
+	"time"
 
 	"github.com/rondohq/rondo/cmd/rondo/credentials"
 	"github.com/rondohq/rondo/httpapi/client"
@@ -18,11 +21,10 @@ type Node struct {
 	Call *client.Client
 }
 
-// Nodes lists the cluster's nodes. Their clients use the same URL scheme and token as api. The
-// caller must close them.
+// Nodes lists the cluster's nodes, except those that have never taken part. Their clients use the
+// same URL scheme and token as api. The caller must close them.
 func (o *Options) Nodes(ctx context.Context, api *client.Client) ([]Node, error) {
-	var answer struct{ Items []struct{ ID, HTTP string } }
-	meta, err := api.Do(ctx, http.MethodGet, "/v1/cluster/nodes", nil, &answer)
+	members, meta, err := addressed(ctx, api)
 	if err != nil {
 		return nil, err
 	}
@@ -32,7 +34,7 @@ func (o *Options) Nodes(ctx context.Context, api *client.Client) ([]Node, error)
 	}
 	scheme, _, _ := strings.Cut(meta.Server, "://")
 	var list []Node
-	for _, n := range answer.Items {
+	for _, n := range members {
 		url := scheme + "://" + n.HTTP
 		one, err := credentials.New(client.Options{Servers: []string{url}, Actor: cmp.Or(o.Actor, os.Getenv(ActorEnv)), Token: token, Lonely: Lonely})
 		if err != nil {
@@ -41,4 +43,24 @@ func (o *Options) Nodes(ctx context.Context, api *client.Client) ([]Node, error)
 		list = append(list, Node{n.ID, url, one})
 	}
 	return list, nil
+}
+
+type member struct{ ID, HTTP string }
+
+// addressed returns the members whose API address is known. The founders of a new cluster
+// register theirs just after the first election, so it waits briefly for any that are missing.
+func addressed(ctx context.Context, api *client.Client) ([]member, *client.Meta, error) {
+	const attempts, pause = 10, 200 * time.Millisecond
+	for attempt := 1; ; attempt++ {
+		var answer struct{ Items []member }
+		meta, err := api.Do(ctx, http.MethodGet, "/v1/cluster/nodes", nil, &answer)
+		known := slices.DeleteFunc(answer.Items, func(m member) bool { return m.HTTP == "" })
+		switch {
+		case err != nil || len(known) == len(answer.Items) || attempt == attempts && len(known) > 0:
+			return known, meta, err
+		case attempt == attempts:
+			return nil, meta, errors.New("no node has registered its address yet; wait until the cluster has a leader")
+		}
+		Pause(ctx, pause)
+	}
 }
