@@ -69,3 +69,33 @@ for (const [name, headers, start, cookiePath] of [
     assert.deepEqual([await page.context().cookies(), missed, page.faults], [[], [], []]);
   });
 }
+
+test("every screen and tab stays under the path prefix, in its requests and its links", async () => {
+  const { site, missed } = await startProxy({ "x-forwarded-prefix": "/tools/rondo" });
+  await call(node, "PUT", "/agents/root", { name: "Root", role: "admin" }, admin);
+  const { path } = await call(node, "POST", "/agents/root/invite", {}, admin);
+  const password = "correct horse battery";
+  await call(node, "POST", "/password", { secret: path.split("#")[1], password });
+  const page = await open(browser, `${site}/sign-in`);
+  await page.locator("[name=name]").fill("root");
+  await page.locator("[name=password]").fill(password);
+  await page.keyboard.press("Enter");
+  await page.getByRole("link", { name: "Overview" }).waitFor();
+
+  const links = (selector) => page.locator(selector).evaluateAll((all) => all.map((link) => link.href));
+  const entries = 'nav a[href]:not([href="#/"])'; // without the logo
+  const screens = new Set(await links(entries));
+  const outside = [];
+  for (const screen of screens) {
+    await page.goto(screen);
+    await page
+      .locator(`nav a[aria-current][href="${new URL(screen).hash}"]`)
+      .first()
+      .waitFor();
+    await page.locator("h1").first().waitFor();
+    for (const tab of await links(entries)) screens.add(tab);
+    outside.push(...(await links("a[href]")).filter((link) => link.startsWith(new URL(site).origin) && !link.startsWith(`${site}/`)));
+  }
+  assert.ok(screens.size > 12, [...screens].join("\n"));
+  assert.deepEqual([outside, missed, page.faults], [[], [], []]);
+});
