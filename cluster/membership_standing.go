@@ -99,7 +99,7 @@ func (s *standing) bars(from string, f wire.Frame) bool {
 }
 
 func removedNode(id string) *Refusal {
-	return refusal(CodeNotMember, `%s was removed from its cluster: stop it. To reuse the machine, start it with an empty data directory and a new node_id (node_id = "auto" generates one)`, id)
+	return refusal(CodeNotMember, `%s was removed from its cluster: stop it. To reuse the machine, run rondo join --replace, or in a manual setup start it with an empty data directory and a new node_id (node_id = "auto" generates one)`, id)
 }
 
 // tell returns the membership status of asker.

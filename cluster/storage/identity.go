@@ -199,3 +199,6 @@ func syncDir(dir string) error {
 // NodeIDOf returns the node id stored in data directory dir, or "" if there is none. It only
 // reads, and may be called while the directory is open.
 func NodeIDOf(dir string) (string, error) { return dirFiles(dir).read(nodeIDFile) }
+
+// ClusterIDOf returns the id of the cluster that data directory dir belongs to, or "" if none.
+func ClusterIDOf(dir string) (string, error) { return dirFiles(dir).read(clusterIDFile) }

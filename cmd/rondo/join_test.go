@@ -129,9 +129,12 @@ func TestInitAndJoin(t *testing.T) {
 
 	n2.fails("The token was not sent", "join", other.api, "--token", made.First)
 	n2.fails("already a member", "join", n1.api, "--token", made.First, "--node-id", "n1")
+	n2.fails("use the API port", "join", fmt.Sprint("127.0.0.1:", n1.port+1), "--token", made.First)
 	n2.rondo(0, "join", n1.api, "--token", made.First, "--no-start")
 	n2.rondo(0, "join", n1.api, "--token", made.First)
+	n2.rondo(0, "join", n1.api, "--token", made.First) // a repeat changes nothing
 	n2.fails("of another cluster", "join", other.api, "--token", foreign)
+	n2.fails("is still running", "join", other.api, "--token", foreign, "--replace", "--data-dir", n2.file("elsewhere"))
 	other.kill()
 	n3.rondo(0, "join", n2.api, "--token", made.First)
 	n4.fails("no uses left", "join", n1.api, "--token", made.First)
@@ -174,13 +177,23 @@ func TestInitAndJoin(t *testing.T) {
 	for _, j := range all {
 		j.kill()
 	}
-	n2.rondo(0, "recover", "--yes", "--old-nodes-are-off")
+	if next, _ := n2.rondo(0, "recover", "--yes", "--old-nodes-are-off"); !strings.Contains(next, "join-token create") {
+		t.Errorf("the next steps do not use rondo join:\n%s", next)
+	}
 	n4.rondo(0, "init", "--no-start")
 	n4.rondo(0, "restore", n4.file("saved.snapshot"), "--replace", "--without-removals")
 	for _, j := range []joiner{n2, n4} {
 		j.rondo(0, "init") // starts the node
 		n3.fails("cannot be used again", "join", j.api, "--token", j.token("join-token", "create").Token, "--replace", "--node-id", "n1")
 	}
+
+	// The recovered cluster has the old CA, but joining it must not start a node of the old cluster.
+	again := n2.token("join-token", "create").Token
+	n3.fails("another cluster with the same CA", "join", n2.api, "--token", again)
+	if len(running(n3.dir)) > 0 {
+		t.Error("the node of the old cluster was started")
+	}
+	n3.rondo(0, "join", n2.api, "--token", again, "--replace")
 }
 
 // initAfterFailure creates a cluster with the operator's own CA, at the second attempt, and returns

@@ -85,7 +85,8 @@ func (o *options) remove() *cobra.Command {
 		Short: "Remove a node permanently; its id cannot be reused",
 		Long: `Remove a node from the cluster permanently. The request is rejected if too few healthy
 voters would remain for a quorum. If the node is the leader, it transfers leadership
-first. To reuse the machine, start it with an empty data directory and a new node_id.
+first. To reuse the machine, run rondo join --replace, or in a manual setup start it
+with an empty data directory and a new node_id.
 
 The command warns if the remaining nodes cannot tolerate another failure. On a terminal
 it asks for confirmation, unless you pass --yes.`,

@@ -114,7 +114,7 @@ func (o *initOptions) create(ctx context.Context) (initResult, error) {
 			return initResult{}, err
 		}
 	}
-	if err := o.checkUnused(); err != nil {
+	if err := o.checkUnused(ctx); err != nil {
 		return initResult{}, err
 	}
 	own, credentials, err := o.credentials()

@@ -12,11 +12,14 @@ import (
 	"net/http"
 	"os"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
 
+	"github.com/rondohq/rondo/cluster/storage"
+	"github.com/rondohq/rondo/cluster/wire"
 	"github.com/rondohq/rondo/cmd/rondo/cli"
 	"github.com/rondohq/rondo/cmd/rondo/pki"
 	"github.com/rondohq/rondo/cmd/rondo/tlsfiles"
@@ -120,6 +123,10 @@ func (o *joinOptions) setUp(ctx context.Context) error {
 		if o.pinned(bundle) == nil {
 			return fmt.Errorf("this machine is node %s of another cluster. To stop that node and move its data aside, add --replace. Nothing was changed", o.before.NodeID)
 		}
+		if o.inOtherCluster(ctx) {
+			return fmt.Errorf("this machine is node %s of another cluster with the same CA, such as the one before a restore or recovery. "+
+				"Starting it could cause split brain. To stop that node and move its data aside, add --replace. Nothing was changed", o.before.NodeID)
+		}
 		o.id = o.before.NodeID
 		o.tell("This machine is already set up as node %s, so its settings stay as they are.", o.id)
 		return nil
@@ -128,7 +135,7 @@ func (o *joinOptions) setUp(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if err := o.checkUnused(); err != nil {
+	if err := o.checkUnused(ctx); err != nil {
 		return err
 	}
 	key, err := o.key()
@@ -146,6 +153,31 @@ func (o *joinOptions) setUp(ctx context.Context) error {
 		return err
 	}
 	return o.commit()
+}
+
+// inOtherCluster reports whether the server rejects this machine's data as another cluster's. The
+// CA cannot tell, because a restore or recovery keeps it. A server that cannot be asked proves
+// nothing, so that the command can be repeated while that server is down.
+func (o *joinOptions) inOtherCluster(ctx context.Context) bool {
+	c := o.before.Cluster
+	id, _ := storage.ClusterIDOf(o.before.DataDir) // the node reports an unreadable directory
+	own, err := tlsfiles.Files{Certificate: tlsfiles.File{Path: c.Cert}, Key: tlsfiles.File{Path: c.Key}, Authorities: tlsfiles.File{Path: c.CA}}.Read(time.Now())
+	if id == "" || err != nil {
+		return false
+	}
+	pool, err := wire.NewPool(wire.Options{NodeID: o.before.NodeID, ClusterID: func() string { return id }, TLS: &wire.TLS{
+		Required: true, Credentials: func() (*tls.Certificate, *x509.CertPool) { return own.Certificate, own.Authorities },
+	}})
+	if err != nil {
+		return false
+	}
+	defer pool.Close()
+	ctx, cancel := context.WithTimeout(ctx, dialTimeout)
+	defer cancel()
+	host, port, _ := net.SplitHostPort(o.server) // readServer has checked it
+	api, _ := strconv.Atoi(port)                 // otherwise the call fails
+	_, err = pool.Call(ctx, net.JoinHostPort(host, strconv.Itoa(api+1)), wire.Frame{Kind: wire.Stats})
+	return errors.Is(err, wire.ErrOtherCluster)
 }
 
 // pinned returns the CA in bundle that the token names, or nil.
@@ -242,6 +274,9 @@ func (o *joinOptions) ask(ctx context.Context, trust *tls.Config, key crypto.Sig
 	}
 	if problem := (*client.Problem)(nil); errors.As(err, &problem) && problem.Status < http.StatusInternalServerError {
 		return c, fmt.Errorf("%s rejected the join: %s", o.server, problem.Detail)
+	}
+	if err != nil && strings.Contains(err.Error(), "certificate required") {
+		return c, fmt.Errorf("%s requires a client certificate. If that is the cluster port, use the API port instead (4600 by default); otherwise add --tls-cert and --tls-key", o.server)
 	}
 	if err != nil {
 		return c, fmt.Errorf("join through %s: %w", o.server, err)

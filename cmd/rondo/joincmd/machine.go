@@ -12,6 +12,7 @@ package joincmd
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -160,8 +161,12 @@ func (m *machine) unfinished() bool {
 }
 
 // checkUnused fails if the machine has another node's data, or cannot listen on its addresses.
-func (m *machine) checkUnused() error {
+func (m *machine) checkUnused(ctx context.Context) error {
 	if m.replace {
+		if id, _ := storage.NodeIDOf(m.before.DataDir); id != "" && !m.hasUnit(ctx) && listens(m.before.HTTP.Listen) {
+			return fmt.Errorf("node %s is still running, and without systemd this command cannot stop it. Stop it (its process id is in %s) and repeat the command. Nothing was changed",
+				id, filepath.Join(m.before.DataDir, "lock"))
+		}
 		return m.checkPorts(false) // the old node may still hold the ports
 	}
 	// With --data-dir, the node that the file describes has its data elsewhere.

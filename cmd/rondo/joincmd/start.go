@@ -3,6 +3,7 @@ package joincmd
 import (
 	"context"
 	"crypto/tls"
+	"errors"
 	"fmt"
 	"net"
 	"net/http"
@@ -31,6 +32,8 @@ const (
 	notMember = "[-]membership"
 )
 
+var errRejected = errors.New("the cluster rejects this node, so it must join again with --replace")
+
 // A runner starts the node of a layout, with systemd or as a process of its own.
 type runner struct {
 	layout
@@ -57,13 +60,14 @@ func (m *machine) vacate(ctx context.Context) error {
 			return err
 		}
 	}
+	// Check first, so that a failure leaves the previous node with its data and keys.
+	if err := m.checkPorts(true); err != nil {
+		return err
+	}
 	if err := m.makeDirs(); err != nil {
 		return err
 	}
-	if err := m.setAside(); err != nil {
-		return err
-	}
-	return m.checkPorts(true)
+	return m.setAside()
 }
 
 // start runs the configured node unless it is running, and waits until it is ready. With
@@ -98,6 +102,9 @@ func (r *runner) start(ctx context.Context) (*client.Client, error) {
 	}
 	r.tell("Waiting until the node is ready.")
 	api, err := awaitReady(ctx, c, failed)
+	if errors.Is(err, errRejected) {
+		return nil, err
+	}
 	if err != nil {
 		return nil, fmt.Errorf("%w\nThe node stays set up. Correct the cause and repeat this command without --replace, or start again from nothing with --replace", err)
 	}
@@ -219,7 +226,9 @@ func awaitReady(ctx context.Context, c server.Config, failed func() error) (*cli
 		case ready:
 			return client.New(options)
 		case strings.Contains(checks, notMember):
-			return nil, fmt.Errorf("the cluster rejects this node, so it must join again with --replace:\n%s", checks)
+			_, reason, _ := strings.Cut(checks, notMember)
+			reason, _, _ = strings.Cut(reason, "\n")
+			return nil, fmt.Errorf("%w:%s", errRejected, reason)
 		case err == nil:
 			why = checks
 		case ctx.Err() == nil:

@@ -70,15 +70,22 @@ func (r *report) next(c server.Config, configFile string, resume bool) {
 	}
 	if configFile != credentials.PackagedConfig && configFile != "" {
 		start = "rondo server --config " + configFile
+		if c.Cluster.CAKey != "" { // --server would need the CA and a token
+			rondo, at = credentials.NodeConfigEnv+"="+configFile+" rondo", ""
+		}
+	}
+	others := "empty their data directories, then start them."
+	if c.Cluster.CAKey != "" { // after rondo init on a new machine, their gossip key is outdated
+		others = "on each, run the command that this prints, with --replace:\n                        " + rondo + " join-token create"
 	}
 	r.printf(`
 Next:
   1. Keep every node of the old cluster stopped: it has the same conversations.
   2. Start this node:   %s
   3. Check it:          %s cluster status%s
-  4. Add the other nodes one at a time: empty their data directories, then start them.
+  4. Add the other nodes one at a time: %s
      Nodes that still have data from the old cluster are rejected.
-`, start, rondo, at)
+`, start, rondo, at, others)
 	if resume {
 		r.printf("  5. Resume outgoing requests and backups, unless this is a rehearsal:  %s resume%s\n", rondo, at)
 	}
