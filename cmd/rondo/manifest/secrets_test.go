@@ -106,6 +106,17 @@ func TestSecretsAreBroughtOnce(t *testing.T) {
 	}
 }
 
+func TestExportIncludesBothRetentionPeriods(t *testing.T) {
+	_, run := start(t)
+	const file = "retention:\n  closed_days: 365\nhistory:\n  days: 60\n"
+	if out, err := run(file, "apply", "-f", "-"); err != nil {
+		t.Fatal(err, out)
+	}
+	if out, err := run("", "export"); err != nil || !strings.Contains(out, file) {
+		t.Errorf("%v\n%s", err, out)
+	}
+}
+
 // TestNoSecretYet: who makes something without its secret is told what follows.
 func TestNoSecretYet(t *testing.T) {
 	f, run := start(t)
