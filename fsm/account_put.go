@@ -15,7 +15,7 @@ const (
 )
 
 // PutAccount creates or replaces a saved account. The change applies to later conversations; it
-// moves no conversation and changes no contact's owner.
+// moves no assigned conversation and changes no contact's owner.
 type PutAccount struct {
 	// The id of the account.
 	ID AccountID `json:"id" cbor:"1,keyasint"`
@@ -109,6 +109,7 @@ func putAccount(tx *Tx, row Account, event Event) {
 	row.Revision = tx.Seq
 	tx.Accounts.Put(row)
 	tx.emit(Record{Event: event, Telling: Telling{OfThing: OfThing{Account: row.Handle}}}, nil)
+	reviewReservations(tx)
 }
 
 // DeleteAccount deletes a saved account and its revisions. Its contacts and their owners are

@@ -2,14 +2,15 @@ package fsm
 
 import (
 	"cmp"
+	"math"
 	"slices"
 
 	"github.com/rondohq/rondo/rotation"
 )
 
 // SameCompany sends a contact who has no owner to the owner of their account, without a turn. If
-// that agent is absent, at a limit or does not meet the conversation's requirements, it is routed
-// as usual.
+// that agent is absent or at a limit, `when_owner_absent` applies. If they do not meet the
+// conversation's requirements, it is routed as usual.
 type SameCompany struct {
 	// How colleagues are recognised: by email `domain` (the default), by the contact's company
 	// `field`, or by `both`.
@@ -65,8 +66,8 @@ func accountOwnerOf(s *State, c *Conversation, inbox Inbox) (owner AgentHandle, 
 	return owner, len(accounts) > 0
 }
 
-// toAccountOwner assigns c to the owner of its contact's account, or to that owner's deputy. It
-// reports false if the caller must continue routing.
+// toAccountOwner assigns c to the owner of its contact's account or to that owner's deputy, or
+// reserves it for the owner. It reports false if the caller must continue routing.
 func toAccountOwner(tx *Tx, c *Conversation, inbox Inbox, event Event) bool {
 	owner, belongs := accountOwnerOf(tx.State, c, inbox)
 	if owner == 0 {
@@ -79,14 +80,63 @@ func toAccountOwner(tx *Tx, c *Conversation, inbox Inbox, event Event) bool {
 	if !there && toDeputy(tx, c, inbox, owner, event) {
 		return true
 	}
-	if !there || !hasAccess(tx.State, inbox, owner) || !demandOf(tx.State, c).allows(owner) || crowdedInOrder(tx, c, inbox.Team, owner) {
-		addNote(tx, AccountOwnerSkipped)
-		return false
+	rule := inbox.Rules.WhenOwnerAbsent
+	switch {
+	case !hasAccess(tx.State, inbox, owner) || !demandOf(tx.State, c).allows(owner):
+	case there && !crowdedInOrder(tx, c, inbox.Team, owner), !there && rule == OwnerKeep && !crowded(tx.State, c, inbox.Team, owner):
+		give(tx, c,
+			Assignment{State: StateAssigned, SinceMs: tx.NowMs, Team: inbox.Team, Assignee: owner},
+			Decision{Kind: DecidedAccountOwner, Trigger: event, Before: c.Assignment.Assignee}, event)
+		return true
+	case rule != OwnerReassign || onlyWrapUpHolds(tx, inbox.Team, owner):
+		c.AwaitsAccount = inbox.Handle
+		give(tx, c,
+			Assignment{State: StateManual, Cause: CauseAccountOwnerAbsent, SinceMs: tx.NowMs, Team: inbox.Team, For: owner},
+			Decision{Kind: DecidedWaiting, Trigger: event, Before: c.Assignment.Assignee, Cause: CauseAccountOwnerAbsent}, event)
+		return true
 	}
-	give(tx, c,
-		Assignment{State: StateAssigned, SinceMs: tx.NowMs, Team: inbox.Team, Assignee: owner},
-		Decision{Kind: DecidedAccountOwner, Trigger: event, Before: c.Assignment.Assignee}, event)
-	return true
+	addNote(tx, AccountOwnerSkipped)
+	return false
+}
+
+// awaitsAccountOwner reports whether c, which was reserved for its account's owner, would still go
+// to the agent in that role.
+func awaitsAccountOwner(s *State, c *Conversation, agent AgentHandle) bool {
+	inbox, _ := s.Inboxes.Get(c.AwaitsAccount)
+	owner, _ := accountOwnerOf(s, c, inbox)
+	return owner == agent && demandOf(s, c).allows(agent)
+}
+
+// reviewReservations lets timers reroute the reservations that have become obsolete. Call it after a
+// change that can give any number of accounts another owner.
+func reviewReservations(tx *Tx) {
+	for at := (reservation{agent: 1}); ; {
+		next, ok := tx.Conversations.reserved.next(at)
+		if !ok {
+			return
+		}
+		if at = next; next.cause == CauseAccountOwnerAbsent {
+			tx.Timers.Put(Timer{DueMs: tx.NowMs, Kind: TimerOwner, Agent: next.agent})
+			at = reservation{agent: next.agent + 1}
+		} else {
+			at.handle = math.MaxUint64 // the next class
+		}
+	}
+}
+
+// reviewReservationsOf is reviewReservations for one contact, whose owner or account may have changed.
+func reviewReservationsOf(tx *Tx, contact ContactHandle) {
+	if tx.Inboxes.byCompany.Len() == 0 || tx.Conversations.reserved.Len() == 0 {
+		return
+	}
+	for key := range tx.Conversations.live.From(thread{contact: contact}) {
+		if key.contact != contact {
+			return
+		}
+		if c, _ := tx.Conversations.Get(key.handle); c.Assignment.Cause == CauseAccountOwnerAbsent && c.Assignment.For != 0 {
+			tx.Timers.Put(Timer{DueMs: tx.NowMs, Kind: TimerOwner, Agent: c.Assignment.For})
+		}
+	}
 }
 
 // addNote adds a note to the next decision once, although several rule steps may try the same route.
@@ -96,17 +146,26 @@ func addNote(tx *Tx, note Note) {
 	}
 }
 
-// leadToAccountOwner is toAccountOwner for a new lead that is bound for team. It uses the setting
-// of the form's inbox, if there is one, and otherwise of the team's oldest inbox that has a setting.
-func leadToAccountOwner(tx *Tx, lead *Conversation, team TeamHandle, form InboxHandle) bool {
+// leadInbox returns the settings with which a lead that is bound for team goes to an owner: those
+// of the form's inbox, if there is one. Its access list and limits do not apply to a lead.
+func leadInbox(s *State, team TeamHandle, form InboxHandle) Inbox {
+	inbox, _ := s.Inboxes.Get(form)
+	settings := Inbox{Handle: inbox.Handle, Team: team, SameCompany: inbox.SameCompany}
+	settings.Rules.WhenOwnerAbsent = inbox.Rules.WhenOwnerAbsent
+	return settings
+}
+
+// leadToAccountOwner is toAccountOwner for a lead that is bound for team. It uses the settings of
+// the form's inbox if that routes by account, and otherwise of the team's oldest inbox that does.
+func leadToAccountOwner(tx *Tx, lead *Conversation, team TeamHandle, form InboxHandle, event Event) bool {
 	if tx.Inboxes.byCompany.Len() == 0 {
 		return false
 	}
-	inbox, _ := tx.Inboxes.Get(form)
+	inbox := leadInbox(tx.State, team, form)
 	if key, ok := tx.Inboxes.byCompany.next(companyInbox{team: team}); inbox.SameCompany == nil && ok && key.team == team {
-		inbox, _ = tx.Inboxes.Get(key.inbox)
+		inbox = leadInbox(tx.State, team, key.inbox)
 	}
-	return toAccountOwner(tx, lead, Inbox{Handle: inbox.Handle, Team: team, SameCompany: inbox.SameCompany}, ConversationOpened)
+	return toAccountOwner(tx, lead, inbox, event)
 }
 
 // accountFirst assigns c, which is next to be served from team's queue, to the owner that its

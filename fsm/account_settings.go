@@ -65,6 +65,7 @@ func (c PutAccountSettings) apply(tx *Tx) (Result, error) {
 	if !same(next, old) {
 		next.Revision = tx.Seq
 		tx.Settings.Accounts = next
+		reviewReservations(tx)
 	}
 	return Result{Created: old.Revision == 0 && tx.Settings.Accounts.Revision != 0}, nil
 }

@@ -26,6 +26,11 @@ func (a *AssignStep) do(tx *Tx, co *execution, in instruction) error {
 		return otherwise(co, in, "conversation %q is %s", c.ID, c.Status)
 	case c.leftToRule() && !evenIfOwned(tx.State, co) && ownersFirst(tx, &c):
 		return nil
+	case c.Assignment.Cause == CauseNoRule && !a.Nobody && !evenIfOwned(tx.State, co):
+		team, _ := tx.Teams.ByID(a.Team)
+		if leadToOwners(tx, &c, cmp.Or(team.Handle, c.Assignment.Team), co.about.inbox, ConversationAssigned) {
+			return nil
+		}
 	}
 	return a.give(tx, co, in, &c, ConversationAssigned)
 }

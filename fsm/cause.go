@@ -36,6 +36,9 @@ const (
 	CauseBlocked // the contact is blocked, so it uses no turn
 
 	CauseAgentExcluded // the conversation excludes every agent who could take it
+
+	CauseAccountOwnerAbsent // held for the return of the account's owner
+	CauseNoRule             // a form's lead that no rule assigned
 	causeCount
 )
 
@@ -65,6 +68,9 @@ var causes = [causeCount]wording{
 	CauseNoSkill:           {"no_skill", "Queued: no one in {team} has the required skill. It waits until someone does, or it is transferred."},
 	CauseBlocked:           {"contact_blocked", "Waiting to be claimed: the contact is blocked, so it is not assigned automatically."},
 	CauseAgentExcluded:     {"agent_excluded", "Unassigned: the conversation excludes every agent who could take it automatically."},
+
+	CauseAccountOwnerAbsent: {"account_owner_absent", "The owner of the contact's account could not take it: it waits until {owner} can, or someone claims it."},
+	CauseNoRule:             {"no_rule", "Waiting to be claimed: no rule assigned the form's lead."},
 }
 
 func (c Cause) String() string { return nameIn(causes[:], int(c)) }

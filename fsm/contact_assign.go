@@ -53,7 +53,7 @@ func (c AssignContact) apply(tx *Tx) (Result, error) {
 
 	row := newLead(tx, c.MintedID, contact, team.Handle, c.KeepOpen)
 	tx.subject = row.Handle
-	if !leadToAccountOwner(tx, &row, team.Handle, 0) {
+	if !leadToAccountOwner(tx, &row, team.Handle, 0, ConversationOpened) {
 		enqueue(tx, &row, team, ConversationOpened)
 	}
 	result := tx.accept(true)

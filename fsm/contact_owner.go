@@ -98,6 +98,7 @@ func putContact(tx *Tx, row, old Contact) Result {
 		if row.Owner != old.Owner && old.Owner != 0 {
 			letGo(tx, old.Owner)
 		}
+		reviewReservationsOf(tx, row.Handle)
 		contactFires(tx, row, old)
 	}
 	if row.equal(old) && !slices.Equal(row.Normals, old.Normals) {

@@ -4,8 +4,9 @@ import "slices"
 
 // SubmitForm records a form submission in an inbox. The contact with the sender's address is
 // updated, or a new one is created. Omitted values, and whether the contact is known, are
-// unchanged. Rules determine what happens next. They can open a lead, and never change the
-// contact's conversations.
+// unchanged. Rules determine what happens next, and never change the contact's conversations. If a
+// published rule for the form has an `assign` step with `keep_open`, the contact gets a lead even if
+// no rule assigns it.
 type SubmitForm struct {
 	// The id of the inbox.
 	Inbox InboxID `json:"inbox" cbor:"1,keyasint"`
@@ -103,6 +104,9 @@ func (c SubmitForm) fire(tx *Tx, contact Contact, inbox Inbox) {
 	if fire(tx, f); tx.Semantics >= leadsSince {
 		for i := range tx.answers.firings {
 			tx.answers.firings[i].keepToLead(tx.State)
+		}
+		if tx.Rules.answer(OnFormSubmitted) {
+			tx.answers.forms = append(tx.answers.forms, submission{contact.Handle, c.Form, inbox.Handle, tx.Seq})
 		}
 	}
 }

@@ -203,6 +203,9 @@ func putInbox(tx *Tx, row, old Inbox) {
 	if old.Mode == ModeDefaultAssignee && (row.Mode != old.Mode || row.Rules.DefaultAssignee != old.Rules.DefaultAssignee) {
 		letGo(tx, old.Rules.DefaultAssignee)
 	}
+	if old.SameCompany != nil && !same(row.SameCompany, old.SameCompany) {
+		reviewReservations(tx)
+	}
 	if !row.People.equal(old.People) || !row.Capacity.equal(old.Capacity) {
 		accessChanged(tx)
 	}

@@ -43,8 +43,7 @@ func (a *AssignStep) openLead(tx *Tx, co *execution, in instruction, contact Con
 	switch {
 	case owner != 0 && !a.KeepOpen:
 		giveOwner(tx, &lead, 0, owner, ConversationOpened) // in no team, so that no limit or turn is affected
-	case owner != 0 && toOwner(tx, &lead, Inbox{Team: team.Handle}, owner, ConversationOpened):
-	case !evenIfOwned(tx.State, co) && leadToAccountOwner(tx, &lead, team.Handle, co.about.inbox):
+	case tx.Semantics >= leadsSince && !evenIfOwned(tx.State, co) && leadToOwners(tx, &lead, team.Handle, co.about.inbox, ConversationOpened):
 	default:
 		err = a.give(tx, co, in, &lead, ConversationOpened)
 	}
@@ -54,12 +53,23 @@ func (a *AssignStep) openLead(tx *Tx, co *execution, in instruction, contact Con
 	return err
 }
 
-// announcesAgain reports whether c is an assigned lead that was open before the run began, and the
+// leadToOwners routes an unassigned lead that is bound for team to the owner of its contact or, if
+// there is none, of its account. It reports false if the caller must continue routing.
+func leadToOwners(tx *Tx, lead *Conversation, team TeamHandle, form InboxHandle, event Event) bool {
+	if owner := ownerOf(tx.State, customerOf(tx.State, *lead)); owner != 0 {
+		return toOwner(tx, lead, leadInbox(tx.State, team, form), owner, event)
+	}
+	return leadToAccountOwner(tx, lead, team, form, event)
+}
+
+// announcesAgain reports whether c is an assigned, offered or reserved lead that was open before the run began, and the
 // run was started by the lead's opening, another form or the contact's qualification. Assigning c
 // again would use a second turn.
 func announcesAgain(co *execution, c *Conversation) bool {
 	again := co.run.OfForm || co.run.Because == ContactQualified || co.run.Because == ConversationOpened
-	return again && co.run.Waits == 0 && c.KeepOpen && c.Status == StatusOpen && c.holder() != 0 && uint64(c.Handle) < uint64(co.run.Handle) // both are minted from one counter
+	at := c.Assignment
+	placed := c.KeepOpen && (c.holder() != 0 || at.Offered != 0 || at.For != 0) || c.Lead && at.Cause == CauseAccountOwnerAbsent
+	return again && co.run.Waits == 0 && placed && c.Status == StatusOpen && uint64(c.Handle) < uint64(co.run.Handle) // both are minted from one counter
 }
 
 // goAbout makes c the subject of the run's later steps.

@@ -15,7 +15,8 @@ func init() {
 	})
 	maps.Copy(laterRows, map[string]any{
 		"conversations, open lead": Conversation{Handle: 9, ID: "c1", Lead: true, KeepOpen: true, OfForm: true, ReplacesOwner: true, MadeOwner: true},
-		"runs, of a form":          Run{3, 4, 5, 6, 7, 8, Pending{For: PendingTime}, 9, FormSubmitted, 1, "system:site", "demo", 2, 1, true},
+		"runs, of a form":          Run{3, 4, 5, 6, 7, 8, Pending{For: PendingTime}, 9, FormSubmitted, 1, "system:site", "demo", 2, 1, true, 0},
+		"runs, form inbox":         Run{Handle: 3, OfForm: true, FormInbox: 10},
 		"chores, redistribution":   Chore{Kind: ChoreRedistribute, Agent: 1, Succession: Succession{2, 3, 4, true}},
 	})
 }

@@ -8,7 +8,7 @@ const MaxToldOfWork = 100
 // allows them to take it. If there is no team and the inbox lists no one, no one is notified.
 func (n *notices) work(about *Conversation) {
 	at, d := about.Assignment, n.rec.Decision
-	came := d != nil && at.State == StateManual && at.For == 0 && (at.Cause == CauseMode || at.Cause == CauseTransferred)
+	came := d != nil && at.State == StateManual && at.For == 0 && (at.Cause == CauseMode || at.Cause == CauseTransferred || at.Cause == CauseNoRule)
 	if n.state.Semantics < 3 || !came || about.Status != StatusOpen || closesOnAssignment(about) {
 		return
 	}

@@ -64,8 +64,11 @@ func ownerOf(s *State, contact Contact) AgentHandle {
 // giveLate assigns a conversation that was held for an owner or default assignee.
 func giveLate(tx *Tx, c *Conversation, owner AgentHandle, trigger Event) {
 	kind := DecidedOwner
-	if c.Assignment.Cause == CauseMode {
+	switch cause := c.Assignment.Cause; {
+	case cause == CauseMode:
 		kind = DecidedDefaultAssignee
+	case cause == CauseAccountOwnerAbsent && customerOf(tx.State, *c).Owner != owner:
+		kind = DecidedAccountOwner
 	}
 	give(tx, c,
 		Assignment{State: StateAssigned, SinceMs: tx.NowMs, Team: c.Assignment.Team, Assignee: owner},

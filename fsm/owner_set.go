@@ -125,4 +125,5 @@ func own(tx *Tx, contact Contact, owner AgentHandle) {
 	contact.Owner, contact.Revision = owner, tx.Seq
 	tx.Contacts.Put(contact)
 	tx.emit(Record{Event: ContactChanged, Contact: contact.Handle}, nil)
+	reviewReservationsOf(tx, contact.Handle)
 }

@@ -54,6 +54,9 @@ func newExecution(tx *Tx, rule Rule, f firing) *execution {
 		},
 		rule: rule, program: newProgram(rule.Live.Steps), about: f, runProgress: runProgress{failure: -1},
 	}
+	if f.ofForm {
+		co.run.FormInbox = f.inbox
+	}
 	if f.conversation == 0 {
 		row, _ := tx.Contacts.Get(f.contact)
 		co.run.Contact = survivorOf(tx.State, row).Handle

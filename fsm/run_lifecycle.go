@@ -65,6 +65,9 @@ func goOn(tx *Tx, f firing) {
 	if run.Pending.Left {
 		tx.answers.left = append(tx.answers.left, firing{conversation: run.Conversation, origin: origin{because: run.Because}})
 	}
+	if run.delaysLead() {
+		tx.answers.forms = append(tx.answers.forms, submission{run.Contact, run.Form, run.FormInbox, run.BegunSeq})
+	}
 	switch {
 	case !known:
 		co.end(tx, OutcomeRemoved)
@@ -89,7 +92,7 @@ func resume(tx *Tx, run Run) (*execution, bool) {
 	edition, kept := tx.Editions.Get(editionKey{run.Rule, run.Edition})
 	co := &execution{run: run, rule: rule, by: run.By, runProgress: runProgress{at: int(run.At), number: int(run.At), failure: -1}}
 	co.run.Pending = Pending{}
-	co.about.form, co.about.agent, co.about.ofForm = run.Form, run.Agent, run.OfForm
+	co.about.form, co.about.agent, co.about.ofForm, co.about.inbox = run.Form, run.Agent, run.OfForm, run.FormInbox
 	co.program = newProgram(edition.Body.Steps)
 	return co, kept && !rule.Removed
 }

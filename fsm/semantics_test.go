@@ -91,6 +91,8 @@ var laterWords = map[string]uint32{
 	"decision account_owner":                 8,
 	"note account_owner_skipped":             8,
 	"note owner_excluded":                    8,
+	"cause account_owner_absent":             8,
+	"cause no_rule":                          8,
 	"cause agent_excluded":                   8,
 	"event turn.credited":                    8,
 	"event turn.credit_cancelled":            8,

@@ -11,6 +11,9 @@ func TestAccountRoutes(t *testing.T) {
 	call("PUT", "/v1/contacts/kim", `{"addresses":["Kim <kim@XN--MNCHEN-3YA.example>"],"owner":"ada"}`, `"id":"kim"`)
 	call("POST", "/v1/conversations", `{"id":"c","inbox":"web","from":{"address":"lou@mail.München.example"}}`, `"kind":"account_owner"`)
 	call("GET", "/v1/conversations/c/decisions?explain=text", "", "the owner of the contact")
+	call("GET", "/v1/reports/turns", "", `"to_account_owners":1`)
+	call("GET", "/v1/reports/turns", "", `1 more as account owner, without a turn","as_account_owner":1`)
+	call("GET", "/v1/reports/turns?to=2000-01-01T00:00:00Z", "", `"to_account_owners":0`)
 	call("GET", "/v1/contacts/kim/account", "", `{"account":"münchen.example","by":"domain","saved":false,"name":null,"owner":"ada","colleague":"kim"}`)
 
 	call("PUT", "/v1/accounts/city", `{"name":"Stadt München","domains":["münchen.example"],"owner":"ada"}`, `"owner":"ada"`)

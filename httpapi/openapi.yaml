@@ -23310,6 +23310,8 @@ paths:
                     taken_over: 0
                     lost: []
                     text: matches the fair share; 1 turn debited (a long call); 2 turns credited (two no-shows)
+                    as_account_owner: 0
+                to_account_owners: 0
                 adjustments:
                   - at: "2026-11-21T09:00:00.570Z"
                     team: sales
@@ -33155,7 +33157,7 @@ components:
     AgentTurns:
       type: object
       description: One agent's share of the turns.
-      required: [agent, name, turns, fair_share, difference, taken_over, lost, text]
+      required: [agent, name, turns, fair_share, difference, taken_over, lost, text, as_account_owner]
       properties:
         agent:
           type: string
@@ -33187,6 +33189,10 @@ components:
         text:
           type: string
           description: A plain-language explanation of the difference, followed by the agent's adjustments.
+        as_account_owner:
+          type: integer
+          format: int64
+          description: The number of conversations and leads that the agent got as the owner of an account, without a turn.
     AgentWaiting:
       type: object
       description: The figures of one agent. A reply counts for the agent who wrote it, from when they got the conversation. A resolution counts for the assignee at the close.
@@ -34878,7 +34884,7 @@ components:
         reason:
           type: string
           nullable: true
-          enum: [no_one_available, no_members, queue_ahead, mode, fallback, outbound, unassigned, unknown_sender, known_without_owner, owner_absent, excluded, pending, transferred, closed, outside_hours, rule, after_hours, declined, no_access, no_language, no_region, no_skill, contact_blocked, agent_excluded, null]
+          enum: [no_one_available, no_members, queue_ahead, mode, fallback, outbound, unassigned, unknown_sender, known_without_owner, owner_absent, excluded, pending, transferred, closed, outside_hours, rule, after_hours, declined, no_access, no_language, no_region, no_skill, contact_blocked, agent_excluded, account_owner_absent, no_rule, null]
           description: Why the conversation is not assigned.
         since:
           type: string
@@ -35202,7 +35208,7 @@ components:
         reason:
           type: string
           nullable: true
-          enum: [no_one_available, no_members, queue_ahead, mode, fallback, outbound, unassigned, unknown_sender, known_without_owner, owner_absent, excluded, pending, transferred, closed, outside_hours, rule, after_hours, declined, no_access, no_language, no_region, no_skill, contact_blocked, agent_excluded, null]
+          enum: [no_one_available, no_members, queue_ahead, mode, fallback, outbound, unassigned, unknown_sender, known_without_owner, owner_absent, excluded, pending, transferred, closed, outside_hours, rule, after_hours, declined, no_access, no_language, no_region, no_skill, contact_blocked, agent_excluded, account_owner_absent, no_rule, null]
           description: Why the conversation was not assigned.
         said:
           type: string
@@ -39237,7 +39243,7 @@ components:
           description: If `true`, a supervisor must be on an inbox's access list, like an agent. If `false`, supervisors have access to every inbox. Required.
     PutAccount:
       type: object
-      description: Creates or replaces a saved account. The change applies to later conversations; it moves no conversation and changes no contact's owner.
+      description: Creates or replaces a saved account. The change applies to later conversations; it moves no assigned conversation and changes no contact's owner.
       additionalProperties: false
       properties:
         id:
@@ -41600,7 +41606,7 @@ components:
           description: Send this as `page_token` to get the next page. Null on the last page.
     SameCompany:
       type: object
-      description: Sends a contact who has no owner to the owner of their account, without a turn. If that agent is absent, at a limit or does not meet the conversation's requirements, it is routed as usual.
+      description: Sends a contact who has no owner to the owner of their account, without a turn. If that agent is absent or at a limit, `when_owner_absent` applies. If they do not meet the conversation's requirements, it is routed as usual.
       additionalProperties: false
       properties:
         by:
@@ -42856,7 +42862,7 @@ components:
           description: The text of a comment.
     SubmitForm:
       type: object
-      description: Records a form submission in an inbox. The contact with the sender's address is updated, or a new one is created. Omitted values, and whether the contact is known, are unchanged. Rules determine what happens next. They can open a lead, and never change the contact's conversations.
+      description: Records a form submission in an inbox. The contact with the sender's address is updated, or a new one is created. Omitted values, and whether the contact is known, are unchanged. Rules determine what happens next, and never change the contact's conversations. If a published rule for the form has an `assign` step with `keep_open`, the contact gets a lead even if no rule assigns it.
       additionalProperties: false
       required: [id, form]
       properties:
@@ -43919,7 +43925,7 @@ components:
     TurnsReport:
       type: object
       description: The distribution of turns among agents.
-      required: [from, to, zone, kept_since, truncated, members_since, per_agent, turns, agents, adjustments]
+      required: [from, to, zone, kept_since, truncated, members_since, per_agent, turns, agents, to_account_owners, adjustments]
       properties:
         from:
           type: string
@@ -43958,7 +43964,11 @@ components:
           type: array
           items:
             $ref: '#/components/schemas/AgentTurns'
-          description: The agents who had a turn, or were members of a team that gave one.
+          description: The agents who had a turn, were members of a team that gave one, or got work as an account's owner.
+        to_account_owners:
+          type: integer
+          format: int64
+          description: The number of conversations and leads that went to the owner of an account, without a turn.
         adjustments:
           type: array
           items:

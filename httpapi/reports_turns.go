@@ -1,6 +1,8 @@
 package httpapi
 
 import (
+	"fmt"
+
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/query/report"
 )
@@ -13,7 +15,9 @@ type turnsReport struct {
 	MembersSince moment       `json:"members_since"`
 	PerAgent     bool         `json:"per_agent"` // Whether figures per agent are switched on. If not, `agents` is empty.
 	Turns        int          `json:"turns"`     // The total number of turns.
-	Agents       []agentTurns `json:"agents"`    // The agents who had a turn, or were members of a team that gave one.
+	Agents       []agentTurns `json:"agents"`    // The agents who had a turn, were members of a team that gave one, or got work as an account's owner.
+	// The number of conversations and leads that went to the owner of an account, without a turn.
+	ToAccountOwners int `json:"to_account_owners"`
 	// The turns that supervisors credited or debited, oldest first. Empty if `per_agent` is false or
 	// the report is limited to inboxes.
 	Adjustments []turnAdjustment `json:"adjustments"`
@@ -42,6 +46,8 @@ type agentTurns struct {
 	TakenOver  float64     `json:"taken_over"` // The turns gained because other agents were skipped.
 	Lost       []lostTurns `json:"lost"`       // The turns lost because this agent was skipped, largest first.
 	Text       string      `json:"text"`       // A plain-language explanation of the difference, followed by the agent's adjustments.
+	// The number of conversations and leads that the agent got as the owner of an account, without a turn.
+	AsAccountOwner int `json:"as_account_owner"`
 }
 
 // A lostTurns is the turns that an agent lost for one skip reason.
@@ -57,7 +63,7 @@ func getTurnsReport(a *api, c *call) (answer, error) {
 		return answer{}, err
 	}
 	shares := a.ledger.Turns(r.view, r.about)
-	view := turnsReport{r.shown, momentOf(shares.MembersSinceMs), !r.view.Settings.Reports.HideAgents, shares.Turns, []agentTurns{}, []turnAdjustment{}}
+	view := turnsReport{r.shown, momentOf(shares.MembersSinceMs), !r.view.Settings.Reports.HideAgents, shares.Turns, []agentTurns{}, shares.ToAccountOwners, []turnAdjustment{}}
 	if !view.PerAgent {
 		shares.Agents, shares.Adjustments = nil, nil
 	}
@@ -79,7 +85,10 @@ func viewShare(v *fsm.State, share report.Share) agentTurns {
 	agent, _ := v.Agents.Get(share.Agent)
 	view := agentTurns{
 		Agent: string(agent.ID), Name: agent.Name, Turns: share.Turns, FairShare: turnsOf(share.Fair), Difference: turnsOf(100*share.Turns - share.Fair),
-		TakenOver: turnsOf(share.Gained), Lost: []lostTurns{}, Text: share.Sentence(),
+		TakenOver: turnsOf(share.Gained), Lost: []lostTurns{}, Text: share.Sentence(), AsAccountOwner: share.AsAccountOwner,
+	}
+	if share.AsAccountOwner > 0 {
+		view.Text += fmt.Sprintf("; %d more as account owner, without a turn", share.AsAccountOwner)
 	}
 	for _, lost := range share.Lost {
 		view.Lost = append(view.Lost, lostTurns{lost.Reason, lost.Times, turnsOf(lost.Turns)})
@@ -96,7 +105,7 @@ func (r turnsReport) table() report.Table {
 	for _, reason := range reasons {
 		t.Columns = append(t.Columns, "lost_"+reason)
 	}
-	t.Columns = append(t.Columns, "text")
+	t.Columns = append(t.Columns, "as_account_owner", "text")
 	for _, agent := range r.Agents {
 		row := []any{agent.Agent, agent.Name, agent.Turns, agent.FairShare, agent.Difference, agent.TakenOver}
 		lost := map[string]float64{}
@@ -106,7 +115,7 @@ func (r turnsReport) table() report.Table {
 		for _, reason := range reasons {
 			row = append(row, lost[reason])
 		}
-		t.Rows = append(t.Rows, append(row, agent.Text))
+		t.Rows = append(t.Rows, append(row, agent.AsAccountOwner, agent.Text))
 	}
 	return t
 }

@@ -10,6 +10,7 @@ type turnsReport struct {
 	period
 	PerAgent *bool `json:"per_agent"`
 	Turns    int
+	Accounts int `json:"to_account_owners"`
 	Agents   []struct {
 		Agent      string
 		Turns      int
@@ -24,10 +25,14 @@ func showTurns(p *cli.Printer, raw []byte) error {
 	if err := read(raw, &r); err != nil {
 		return err
 	}
-	if r.PerAgent != nil && !*r.PerAgent {
-		return p.Line("Turns: %d. %s", r.Turns, agentsOff)
+	total := fmt.Sprintf("Turns: %d", r.Turns)
+	if r.Accounts > 0 {
+		total += fmt.Sprintf(" (and %d to account owners, without a turn)", r.Accounts)
 	}
-	if err := r.tell(p, fmt.Sprintf("Turns: %d", r.Turns)); err != nil || len(r.Agents) == 0 {
+	if r.PerAgent != nil && !*r.PerAgent {
+		return p.Line("%s. %s", total, agentsOff)
+	}
+	if err := r.tell(p, total); err != nil || len(r.Agents) == 0 {
 		return err
 	}
 	var rows [][]cli.Cell

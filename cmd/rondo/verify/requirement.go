@@ -56,6 +56,9 @@ func (r Requirement) metBy(a *agent) bool {
 // and a lead ends with its contact's owner, whatever it excludes.
 func checkDirect(v *Verifier, e *Event, c *conversation, a *agent) {
 	d := e.Data.Decision
+	if d.Kind == "account_owner" {
+		v.count(CheckTurns, accountOwner) // addresses and fields are personal data, which events omit
+	}
 	switch {
 	case d.Kind == "account_owner" && a.config != nil && !c.requires.metBy(a):
 		v.violate(CheckTurns, e, "%s got it as the account's owner, but does not meet %q", a.id, c.requires.text())

@@ -129,6 +129,8 @@ func until(s story, named bool) string {
 		return "{Conversation} had been queued in {earlier} since " + since(earlier.TimeMs, s.rec.TimeMs) + "."
 	case ok && earlier.Decision.Cause == fsm.CauseOwnerAbsent:
 		return "{Conversation} in {inbox} had been waiting for the contact's owner since " + since(earlier.TimeMs, s.rec.TimeMs) + "."
+	case ok && earlier.Decision.Cause == fsm.CauseAccountOwnerAbsent:
+		return "{Conversation} in {inbox} had been waiting for the account's owner since " + since(earlier.TimeMs, s.rec.TimeMs) + "."
 	case s.decision.Before != 0:
 		return "{Conversation} in {inbox} had been assigned to {before}."
 	default:

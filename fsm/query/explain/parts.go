@@ -57,6 +57,9 @@ func conversationName(s story) string {
 }
 
 func inboxName(s story) string {
+	if s.rec.Inbox == 0 && s.rec.Routing.Lead {
+		return "the team inbox"
+	}
 	row, _ := s.state.Inboxes.Get(s.rec.Inbox)
 	return "inbox " + cmp.Or(isolate(row.Name), "without a name")
 }

@@ -59,6 +59,9 @@ var briefCauses = map[fsm.Cause]string{
 	fsm.CauseNoRegion:          "Queued in {team}: no member covers the region",
 	fsm.CauseNoSkill:           "Queued in {team}: no member has the skill",
 	fsm.CauseAgentExcluded:     "Unassigned: every agent who could take it is excluded",
+
+	fsm.CauseAccountOwnerAbsent: "Waiting for the account's owner, who cannot take it now",
+	fsm.CauseNoRule:             "Unassigned: no rule assigned the lead",
 }
 
 // briefNotes holds the timeline text of each note on a decision.

@@ -20,6 +20,7 @@ type Ledger struct {
 	cases cases
 
 	adjustments []Adjustment // in record order
+	accounts    []accountAssignment
 }
 
 // A slot records that the rotation reached an agent.
@@ -64,7 +65,7 @@ func (l *Ledger) catchUp(s *fsm.State) {
 		return // another goroutine has caught up
 	}
 	if _, there := s.Records.ByID(l.read); !there && !l.read.IsZero() && !s.Forgotten.Misses(l.read) && l.read != s.Forgotten.Last {
-		l.read, l.slots, l.cases, l.adjustments = fsm.RecordID{}, nil, cases{}, nil // the cluster was restored from a snapshot
+		l.read, l.slots, l.cases, l.adjustments, l.accounts = fsm.RecordID{}, nil, cases{}, nil, nil // the cluster was restored from a snapshot
 	}
 	staff := staffOf(s)
 	for rec := range fsm.Sketches(&s.Records, l.read) {
@@ -80,6 +81,9 @@ func (l *Ledger) forget(beforeMs int64) {
 		l.slots = slices.Clone(l.slots[old:])
 	}
 	l.adjustments = slices.DeleteFunc(l.adjustments, func(a Adjustment) bool { return a.Ms < beforeMs })
+	if n := len(l.accounts); n > 0 && l.accounts[n/2].ms < beforeMs {
+		l.accounts = slices.Clone(l.accounts[n/2+1:])
+	}
 	l.cases.forget(beforeMs)
 }
 
@@ -87,6 +91,9 @@ func (l *Ledger) forget(beforeMs int64) {
 func (l *Ledger) note(s *fsm.State, rec *fsm.Record, staff staff) {
 	for at := range rec.Slots {
 		l.slots = append(l.slots, slot{rec.TimeMs, rec.Team, rec.Inbox, at, rec.Routing.Override.Strategy, false})
+	}
+	if d := rec.Decision; d != nil && d.Kind == fsm.DecidedAccountOwner {
+		l.accounts = append(l.accounts, accountAssignment{rec.TimeMs, source{rec.Inbox, rec.Team}, d.Assignee})
 	}
 	switch rec.Event {
 	case fsm.TurnRefunded:

@@ -17,6 +17,8 @@ type Share struct {
 	Fair   int    // the agent's weighted share of the turns taken while they were a member
 	Lost   []Loss // turns lost by being skipped, largest first
 	Gained int    // turns gained because others were skipped
+
+	AsAccountOwner int // assignments as the owner of an account, which use no turn
 }
 
 // A Loss is the turns lost to one skip reason.
@@ -30,7 +32,9 @@ type Loss struct {
 // Shares is the turn report of a period.
 type Shares struct {
 	Turns  int
-	Agents []Share // agents who took a turn or were members, in handle order
+	Agents []Share // agents who took a turn, were members or got work as an account's owner, in handle order
+
+	ToAccountOwners int // the sum of AsAccountOwner
 
 	Adjustments []Adjustment // oldest first
 
@@ -60,6 +64,7 @@ func (l *Ledger) Turns(s *fsm.State, period Period) Shares {
 		}
 	}
 	shares := count.shares()
+	shares.addAccounts(l.accounts, period)
 	for _, a := range l.adjustments {
 		if period.FromMs <= a.Ms && a.Ms < period.ToMs && period.Counts(0, a.Team) {
 			shares.Adjustments = append(shares.Adjustments, a)

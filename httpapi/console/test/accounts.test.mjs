@@ -53,6 +53,23 @@ test("a saved account gets its colleagues' conversations", async () => {
   assert.equal(decision.kind, "account_owner");
   await go(`contacts/${conversation.contact}`);
   await page.getByRole("link", { name: "Acme", exact: true }).waitFor();
+  await go("reports");
+  await page.getByText("Plus 1 as account owner").waitFor();
+});
+
+test("a lead that no rule assigns says so", async () => {
+  const when = { field: "contact.tags", op: "has", value: "pro" };
+  await api("PUT", "/rules/pros", {
+    name: "Pros",
+    on: { on: "form_submitted" },
+    when,
+    steps: [{ assign: { team: "firms", keep_open: true } }],
+  });
+  await api("POST", "/rules/pros/publish", {});
+  await api("POST", "/inboxes/firms/forms", { id: "f1", form: "demo", from: { address: "max@other.example" } });
+  const { items } = await api("GET", "/conversations?kind=lead");
+  await go(`story/${items[0].id}`);
+  await page.getByText("no rule assigned").first().waitFor();
 });
 
 test("skill levels are set on the agent and required in a rule", async () => {

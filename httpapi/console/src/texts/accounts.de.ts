@@ -26,6 +26,8 @@ export const accounts: Texts["accounts"] = {
     "Setzt einen Betreuer voraus: Speichern Sie eine Firma mit Betreuer, oder machen Sie den ersten Bearbeiter zum Kundenbetreuer.",
   by: { "": "Aus", domain: "Nach E-Mail-Domain", field: "Nach Firmenfeld", both: "Nach Domain oder Firmenfeld" },
   except: "Domains, die in diesem Postfach keine Firma bilden",
+  toOwners: "Ohne Rotation an Firmenbetreuer zugewiesen: {n}.",
+  asOwner: "Zusätzlich {n} als Firmenbetreuer",
 
   levels: "Skill-Level",
   levelOf: "Level in {skill} (1 bis 10)",

@@ -24,6 +24,8 @@ export const accounts = {
   sameCompanyHint: "Needs an owner: save an account with one, or let the first assignee become the contact’s owner.",
   by: { "": "Off", domain: "By email domain", field: "By company field", both: "By domain or company field" },
   except: "Domains that form no account in this inbox",
+  toOwners: "Assigned to account owners without a turn: {n}.",
+  asOwner: "Plus {n} as account owner",
 
   levels: "Skill levels",
   levelOf: "Level in {skill} (1 to 10)",

@@ -146,6 +146,8 @@ export const de: Texts = {
     no_access: "„Mitglieder verwalten“ oder „Zugriff auf das Postfach“ schließt alle Agenten in {team} aus",
     no_language: "kein Agent in {team} spricht die erforderliche Sprache",
     no_region: "kein Agent in {team} betreut die erforderliche Region",
+    account_owner_absent: "wartet auf den Firmenbetreuer",
+    no_rule: "keine Regel hat diesen Lead zugewiesen",
     agent_excluded: "die Konversation schließt alle infrage kommenden Agenten aus",
     no_skill: "kein Agent in {team} hat den erforderlichen Skill",
   },

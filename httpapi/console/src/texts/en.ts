@@ -165,6 +165,8 @@ export const en = {
     no_access: "Manage Members or Inbox access excludes every agent in {team}",
     no_language: "no agent in {team} speaks the required language",
     no_region: "no agent in {team} covers the required region",
+    account_owner_absent: "waiting for the account owner",
+    no_rule: "no rule assigned this lead",
     agent_excluded: "the conversation excludes every agent who could take it",
     no_skill: "no agent in {team} has the required skill",
   } satisfies Record<NonNullable<Decision["reason"]>, string> as Labels,

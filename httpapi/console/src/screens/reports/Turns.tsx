@@ -5,7 +5,7 @@ import { byName } from "../../parts/People";
 import { useSorting } from "../../parts/sorting";
 import { at } from "../../shell/route";
 import { screenAt } from "../../shell/screens";
-import { t } from "../../texts";
+import { fill, t } from "../../texts";
 import { Adjustments } from "./Adjustments";
 import { Download, Kept } from "./Download";
 import { useFirst } from "./first";
@@ -40,6 +40,7 @@ export function Turns({ query: { today: _, ...query }, live }: { query: Query; l
         {agents.length > 0 && <Download report="turns" query={query} />}
       </div>
       <Kept report={report} />
+      {report.to_account_owners > 0 && <p class="soft">{fill(t.accounts.toOwners, { n: t.reports.number(report.to_account_owners) })}</p>}
       {!report.per_agent && <p class="soft">{t.sla.report.agentsOff}</p>}
       {agents.length > 0 && (
         <p class="row small soft">
@@ -86,7 +87,12 @@ function Row({ one, most }: { one: AgentTurns; most: number }) {
           <span class="small soft">{t.reports.of(one.turns, t.reports.number(one.fair_share))}</span>
         </a>
       </td>
-      <td class="why">{why(one)}</td>
+      <td class="why">
+        {why(one)}
+        {one.as_account_owner > 0 && (
+          <div class="small soft">{fill(t.accounts.asOwner, { n: t.reports.number(one.as_account_owner) })}</div>
+        )}
+      </td>
     </tr>
   );
 }

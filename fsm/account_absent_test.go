@@ -1,0 +1,101 @@
+package fsm
+
+import "testing"
+
+func companyInboxWith(absent string) PutInbox {
+	return PutInbox{ID: "i", Name: "I", Assignment: InboxAssignment{Mode: "rotation", Team: "t", SetOwner: "first_assignee", WhenOwnerAbsent: absent, SameCompany: &SameCompany{}}}
+}
+
+// absentOwnerLab is companyLab in which agent 2 owns acme.example through the contact "kim", and is away.
+func absentOwnerLab(t *testing.T, absent string) *lab {
+	l := companyLab(t, SameCompany{})
+	l.accept(companyInboxWith(absent), PutContact{ID: "kim", Addresses: []string{"kim@acme.example"}, Owner: agentID(2)}, PutPresence{Agent: agentID(2), Status: "away"})
+	return l
+}
+
+func (l *lab) wantUnassigned(id ConversationID, cause Cause, reserved AgentID) {
+	l.t.Helper()
+	if at := l.conversation(id).Assignment; at.Assignee != 0 || at.Cause != cause || l.state.Agents.IDOf(at.For) != reserved {
+		l.t.Errorf("%s is %+v, want it to wait as %s for %q", id, at, cause, reserved)
+	}
+}
+
+func TestWhenAccountOwnerAbsent(t *testing.T) {
+	const lou = "lou@acme.example"
+	absentOwnerLab(t, "reassign").wantRoute(lou, 0, DecidedRotation, AccountOwnerSkipped)
+
+	l := absentOwnerLab(t, "keep")
+	l.accept(l.limited(2, 1))
+	l.wantRoute(lou, 2, DecidedAccountOwner, AssigneeAbsent)
+	l.writes("max@acme.example")
+	l.wantUnassigned("max@acme.example", CauseAccountOwnerAbsent, agentID(2))
+
+	l = absentOwnerLab(t, "wait")
+	l.accept(OpenConversation{ID: "c", Inbox: "i", From: &Sender{Address: lou}, MintedContact: "lou", Requires: &Requirement{Not: []AgentID{agentID(2)}}})
+	l.wantDecision("c", 0, DecidedRotation, AccountOwnerSkipped)
+}
+
+func TestWaitForAccountOwnerEnds(t *testing.T) {
+	const lou = "lou@acme.example"
+	for name, c := range map[string]struct {
+		change Command
+		agent  int
+		kind   DecisionKind
+	}{
+		"the owner returns":     {available(2), 2, DecidedAccountOwner},
+		"the owner is removed":  {DeleteAgent{ID: agentID(2)}, 0, DecidedRotation},
+		"the owner's successor": {RedistributeAgent{Agent: agentID(2), ToAgent: agentID(1)}, 1, DecidedAccountOwner},
+		"a saved account":       {PutAccount{ID: "acme", Domains: []string{"acme.example"}, Owner: agentID(1)}, 1, DecidedAccountOwner},
+		"colleague reassigned":  {PutContactOwner{Contact: "kim", Agent: agentID(1)}, 1, DecidedAccountOwner},
+		"colleague erased":      {EraseContact{"kim"}, 0, DecidedRotation},
+		"an owner of their own": {PutContact{ID: lou, Addresses: []string{lou}, Owner: agentID(1), Conversations: "none"}, 1, DecidedOwner},
+		"another employer":      {PutContact{ID: lou, Addresses: []string{"lou@other.example"}}, 0, DecidedRotation},
+		"free mail":             {PutAccountSettings{Free: []string{"acme.example"}}, 0, DecidedRotation},
+		"the setting is off":    {PutInbox{ID: "i", Name: "I", Assignment: InboxAssignment{Mode: "rotation", Team: "t"}}, 0, DecidedRotation},
+	} {
+		t.Run(name, func(t *testing.T) {
+			l := absentOwnerLab(t, "wait")
+			l.writes(lou)
+			l.wantUnassigned(lou, CauseAccountOwnerAbsent, agentID(2))
+			l.accept(c.change)
+			l.passSeconds(1)
+			l.wantDecision(lou, c.agent, c.kind)
+		})
+	}
+}
+
+func TestColleagueWaitsForWrapUp(t *testing.T) {
+	l := companyLab(t, SameCompany{})
+	l.accept(PutTeam{ID: "t", Name: "T", WrapUpSeconds: 60, Members: []TeamMember{{Agent: agentID(0)}, {Agent: agentID(1)}}})
+	l.writes("kim@acme.example")
+	l.accept(CloseConversation{"kim@acme.example"})
+	l.writes("lou@acme.example")
+	l.wantUnassigned("lou@acme.example", CauseAccountOwnerAbsent, agentID(0))
+	l.passSeconds(61)
+	l.wantDecision("lou@acme.example", 0, DecidedAccountOwner)
+}
+
+func TestLeadWaitsForAnAbsentOwner(t *testing.T) {
+	for name, c := range map[string]struct {
+		owner    AgentID
+		keepOpen bool
+		cause    Cause
+	}{
+		"of the account": {"", true, CauseAccountOwnerAbsent}, "closing": {"", false, CauseAccountOwnerAbsent}, "of the contact": {agentID(2), true, CauseOwnerAbsent},
+	} {
+		t.Run(name, func(t *testing.T) {
+			l := absentOwnerLab(t, "wait")
+			l.accept(PutContact{ID: "p", Addresses: []string{"p@example.com"}, Owner: c.owner}, PutAccount{ID: "e", Domains: []string{"example.com"}, Owner: agentID(2)})
+			l.publishRule("r", OnFormSubmitted, Step{Assign: &AssignStep{Team: "t", KeepOpen: c.keepOpen}})
+			l.submit()
+			lead := l.submit()[0].ID
+			l.wantUnassigned(lead, c.cause, agentID(2))
+			l.accept(RedistributeAgent{Agent: agentID(2), ToAgent: agentID(1)})
+			l.passSeconds(1)
+			if got := l.conversation(lead).Assignment.Assignee; got != l.agent(1) {
+				t.Errorf("the lead went to %q", l.state.Agents.IDOf(got))
+			}
+			l.wantOwner("p", agentID(1))
+		})
+	}
+}

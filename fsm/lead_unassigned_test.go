@@ -1,0 +1,86 @@
+package fsm
+
+import "testing"
+
+// onlyForPros publishes a rule for the form that runs only for contacts with the tag "pro".
+func (l *lab) onlyForPros(form string, steps ...Step) {
+	body := RuleBody{On: Trigger{On: OnFormSubmitted, Form: form}, When: &Condition{Field: "contact.tags", Op: "has", Value: "pro"}, Steps: steps}
+	l.accept(PutRule{ID: "r", Name: "R", RuleBody: body}, PublishRule{ID: "r"})
+}
+
+func TestFormThatNoRuleAssigns(t *testing.T) {
+	for name, next := range map[string]func(*lab, ConversationID){
+		"claimed":   func(l *lab, id ConversationID) { l.accept(ClaimConversation{Conversation: id, Agent: agentID(0)}) },
+		"requeued":  func(l *lab, id ConversationID) { l.accept(RequeueConversation{Conversation: id}) },
+		"qualifies": func(l *lab, _ ConversationID) { l.submit("pro") },
+	} {
+		t.Run(name, func(t *testing.T) {
+			l := salesLab(t, PutTeam{})
+			l.onlyForPros("demo", toSales(true))
+			l.accept(openIt("ticket"))
+			l.submit()
+			leads := l.submit()
+			if len(leads) != 1 || l.state.Teams.IDOf(leads[0].Assignment.Team) != "sales" {
+				t.Fatalf("leads: %+v", leads)
+			}
+			l.wantUnassigned(leads[0].ID, CauseNoRule, "")
+			l.wantOwner("p", "")
+			next(l, leads[0].ID)
+			l.wantHolder(leads[0].ID, agentID(0), StatusOpen)
+			l.wantOwner("p", agentID(0))
+			l.wantHolder("ticket", agentID(2), StatusOpen)
+		})
+	}
+}
+
+func TestOnlyLeadFormsGetAnUnassignedLead(t *testing.T) {
+	for form, keepOpen := range map[string]bool{"demo": false, "another": true} {
+		l := salesLab(t, PutTeam{})
+		l.onlyForPros(form, toSales(keepOpen))
+		if leads := l.submit(); len(leads) != 0 {
+			t.Errorf("a rule for %s: %+v", form, leads)
+		}
+	}
+	l := salesLab(t, PutTeam{})
+	l.publishRule("r", OnFormSubmitted, toSales(true), Step{Close: &PlainStep{}})
+	if leads := l.submit(); len(leads) != 1 {
+		t.Errorf("a lead that its rule closed was opened again: %+v", leads)
+	}
+}
+
+func TestLeadWithoutARuleGoesToTheOwner(t *testing.T) {
+	l := salesLab(t, PutTeam{})
+	l.onlyForPros("", toSales(true))
+	l.accept(PutContactOwner{Contact: "p", Agent: agentID(1)})
+	l.wantHolder(l.submit()[0].ID, agentID(1), StatusOpen)
+}
+
+func TestLeadAfterARuleHasWaited(t *testing.T) {
+	pro := &Condition{Field: "contact.tags", Op: "has", Value: "pro"}
+	for _, tag := range []string{"pro", "free"} {
+		l := salesLab(t, PutTeam{})
+		l.publishRule("r", OnFormSubmitted, Step{Wait: &WaitStep{Seconds: 60}}, Step{Branch: &BranchStep{If: pro, Then: []Step{toSales(true)}}})
+		if tag == "pro" { // the form's inbox still applies after the wait
+			l.accept(companyInboxWith(""), PutAccount{ID: "e", Domains: []string{"example.com"}, Owner: agentID(1)})
+		}
+		if leads := l.submit(tag); len(leads) != 0 {
+			t.Fatalf("a lead while the rule waits: %+v", leads)
+		}
+		l.passSeconds(61)
+		contact, _ := l.state.Contacts.ByID("p")
+		if lead, _ := openLeadOf(l.state, contact.Handle); tag == "pro" {
+			l.wantHolder(lead.ID, agentID(1), StatusOpen)
+		} else {
+			l.wantUnassigned(lead.ID, CauseNoRule, "")
+		}
+	}
+}
+
+func TestRepeatedFormLeavesAnOfferAlone(t *testing.T) {
+	l := salesLab(t, PutTeam{Rotation: &RotationSettings{OfferSeconds: new(uint32(60))}})
+	l.publishRule("r", OnFormSubmitted, toSales(true))
+	l.submit()
+	if at := l.submit()[0].Assignment; at.Offered != l.agent(0) {
+		t.Errorf("the lead is %+v", at)
+	}
+}
