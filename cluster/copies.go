@@ -37,6 +37,8 @@ type copyWatch struct {
 	looked chan struct{}           // closed once this node has looked for its original, if it has moved
 	aside  atomic.Pointer[Refusal] // set if this node is a copy
 
+	marked atomic.Bool // the node can find out from its original and from another node at once
+
 	sightings
 }
 
@@ -94,6 +96,11 @@ func (w *copyWatch) run(ctx context.Context, s *standing) {
 			w.report(ctx)
 		case first || moved() || !w.peers.replica.hearsLeader():
 			w.look(ctx)
+			// A copy from before its original moved looks at the wrong seat. The others know the
+			// right one, but screen only new connections.
+			if w.seat(w.self.NodeID) != "" && moved() && !w.peers.replica.hearsLeader() {
+				w.report(ctx)
+			}
 		}
 		sleep(ctx, copyEvery)
 	}
@@ -115,6 +122,9 @@ func (w *copyWatch) believe(other Stats) {
 
 // mark takes this node out of the cluster permanently.
 func (w *copyWatch) mark(evidence string) {
+	if w.marked.Swap(true) {
+		return
+	}
 	if err := storage.MarkCopy(w.disk, evidence); err != nil {
 		w.logger.Error("failed to mark the data directory as a copy; do not start this node again", "error", err)
 	}

@@ -100,6 +100,30 @@ func TestOldMachineReturnsAfterAMove(t *testing.T) {
 	})
 }
 
+// Both machines connect while the old seat is empty, so each looks like the node that has moved.
+func TestTwoMachinesClaimOneMove(t *testing.T) {
+	inWorld(t, 846, func(ctx context.Context, t *testing.T, w *world, leader *simNode) {
+		old := w.others(leader)[0]
+		a := w.image(old)
+		b := &simNode{name: "other-" + old.name, id: old.nodeID(), disk: old.disk.Crash()}
+		w.bootAs(a, Bootstrap{})
+		w.bootAs(b, Bootstrap{})
+		isCopy := func(n *simNode) bool { return strings.Contains(checkOf(n, membershipCheck).Detail, "is a copy of") }
+		w.await(ctx, "one of them to know that it is a copy", func() bool { return isCopy(a) || isCopy(b) })
+		if isCopy(a) {
+			a, b = b, a
+		}
+		w.nodes[slices.Index(w.nodes, old)] = a
+		w.await(ctx, "the leader to report the copy", func() bool { return !checkOf(leader, identityCheck).OK })
+		w.mustOn(ctx, a, open("c"))
+		if isCopy(a) {
+			t.Error("both machines are marked as copies")
+		}
+		w.stop(b)
+		w.awaitAddresses(ctx)
+	})
+}
+
 func TestEmptyNodeWithAMembersIDIsReported(t *testing.T) {
 	inWorld(t, 844, func(ctx context.Context, _ *testing.T, w *world, _ *simNode) {
 		twin := &simNode{name: "twin", id: "n2", disk: storage.NewMemDisk(1)}
