@@ -39,6 +39,26 @@ func lockDir(dir string) (*dirLock, error) {
 	return &dirLock{file: f}, nil
 }
 
+// Holder returns the lock file of data directory dir and the id of the process that holds it, as
+// seen in that process's own namespace. The file is "" if the directory is certainly not in use,
+// and the id is 0 if it is unknown. The probe takes the lock for a moment if it is free.
+func Holder(dir string) (file string, pid int) {
+	file = filepath.Join(dir, lockFile)
+	f, err := os.Open(file)
+	if errors.Is(err, os.ErrNotExist) {
+		return "", 0
+	}
+	if err != nil {
+		return file, 0
+	}
+	defer f.Close()
+	if syscall.Flock(int(f.Fd()), syscall.LOCK_SH|syscall.LOCK_NB) == nil {
+		return "", 0
+	}
+	pid, _ = strconv.Atoi(readHolder(f))
+	return file, pid
+}
+
 func writeHolder(f *os.File) error {
 	if err := f.Truncate(0); err != nil {
 		return err

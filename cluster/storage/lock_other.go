@@ -2,7 +2,10 @@
 
 package storage
 
-import "errors"
+import (
+	"errors"
+	"path/filepath"
+)
 
 // ErrLocked means that another process has the data directory open.
 var ErrLocked = errors.New("data directory is in use")
@@ -12,5 +15,8 @@ var ErrLocked = errors.New("data directory is in use")
 type dirLock struct{}
 
 func lockDir(string) (*dirLock, error) { return &dirLock{}, nil }
+
+// Holder returns the lock file of data directory dir and 0, because its holder is unknown.
+func Holder(dir string) (file string, pid int) { return filepath.Join(dir, lockFile), 0 }
 
 func (*dirLock) release() error { return nil }

@@ -54,7 +54,11 @@ func TestReleasedSnapshot(t *testing.T) {
 			old, now := alone(t, "m1"), alone(t, "m1")
 			old.run(releasedBinary(t, r))
 			for _, s := range []*host{old, now} {
-				p := start(t, "rondo snapshot restore", nil, s.command(), "snapshot", "restore", releasedFile(r, ".snapshot"), "--config", s.config())
+				args := []string{"snapshot", "restore", releasedFile(r, ".snapshot"), "--config", s.config()}
+				if s == now {
+					args = append(args, "--no-pause") // the releases do not pause
+				}
+				p := start(t, "rondo snapshot restore", nil, s.command(), args...)
 				if code := p.wait(t, timeout); code != 0 {
 					t.Fatalf("%d\n%s", code, p.stderr)
 				}

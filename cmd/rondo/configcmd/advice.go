@@ -61,8 +61,9 @@ var obstacles = []advice{
 	{"foreign_address", foreignAddress, "%s is %q, which is not an address of this machine, so the node cannot listen on it"},
 }
 
-// inspect returns the errors and warnings of a configuration, each with its location.
-func inspect(s server.Source, now time.Time) (wrong, unwise []string) {
+// inspect returns the errors and warnings of a configuration, each with its location. more are
+// further obstacles.
+func inspect(s server.Source, now time.Time, more ...advice) (wrong, unwise []string) {
 	c, errs := s.Inspect()
 	wrong = texts(errs)
 	if c == nil {
@@ -70,7 +71,7 @@ func inspect(s server.Source, now time.Time) (wrong, unwise []string) {
 	}
 	n := node{c, s, now}
 	if len(wrong) == 0 {
-		wrong = n.findings(obstacles)
+		wrong = append(n.findings(obstacles), n.findings(more)...)
 	}
 	return wrong, append(n.findings(advices), server.UnknownVariables(s.Environ)...)
 }

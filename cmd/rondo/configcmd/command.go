@@ -26,8 +26,8 @@ order of precedence. It does not start a node or use the network.`
 
 const checkHelp = `Report errors, which prevent the node from starting, and warnings about risky
 settings, each with its location and a fix. Run it on the node's host as the
-node's user: it also checks the data directory and the listen addresses. It does
-not check whether a port is free, because the node may be running.
+node's user: it also checks the data directory and the listen addresses. A port
+that another program holds is an error; one that the running node holds is not.
 
 Exit codes: 0 no errors, 1 warnings (only with --strict), 2 errors.`
 
@@ -59,7 +59,7 @@ func checkCommand() *cobra.Command {
 	source := sourceOf(cmd)
 	cmd.Flags().BoolVar(&strict, "strict", false, "exit with code 1 if there are warnings")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		wrong, unwise := inspect(source(args[0]), time.Now())
+		wrong, unwise := inspect(source(args[0]), time.Now(), portInUse)
 		var b strings.Builder
 		for _, says := range wrong {
 			fmt.Fprintf(&b, "error: %s\n", says)
