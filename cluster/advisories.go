@@ -33,7 +33,7 @@ func (o *overview) hasKeyRoom() Check {
 	c := Check{keysCheck, true, fmt.Sprintf("%d of %d idempotency keys", s.Keys.Len(), s.Settings.MaxKeys)}
 	if o.replica.leads() && uint64(s.Keys.Len()) >= s.Settings.MaxKeys {
 		c.OK = false
-		c.Detail = fmt.Sprintf("the limit of %d idempotency keys is reached, so new messages are rejected until older keys expire or rondo cluster limits raises it "+
+		c.Detail = fmt.Sprintf("the limit of %d idempotency keys is reached, so new messages are rejected: raise it with rondo cluster limits, "+
 			"or wait until older keys expire (deploy/RUNBOOK.md#idempotency-key-limit-reached)", s.Settings.MaxKeys)
 	}
 	return c

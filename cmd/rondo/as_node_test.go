@@ -21,6 +21,12 @@ import (
 // would: through the cluster port.
 func proposeAsNode(t *testing.T, all []*host, commands ...fsm.Command) {
 	t.Helper()
+	proposeAsNodeAt(t, all, time.Now(), commands...)
+}
+
+// proposeAsNodeAt is proposeAsNode for a cluster whose time is now.
+func proposeAsNodeAt(t *testing.T, all []*host, now time.Time, commands ...fsm.Command) {
+	t.Helper()
 	id := all[0].clusterID(t)
 	pool, err := wire.NewPool(wire.Options{NodeID: "test", ClusterID: func() string { return id }})
 	if err != nil {
@@ -30,7 +36,7 @@ func proposeAsNode(t *testing.T, all []*host, commands ...fsm.Command) {
 	var items []fsm.Item
 	for _, c := range commands {
 		it := fsm.NewItem(c, "system:node", "", fsm.IdempotencyKey{Source: fsm.KeyMinted, Text: uuid.NewString()})
-		it.NotAfterMs = time.Now().UnixMilli() + fsm.MintedKeyLifeMs/2 // its clock may be behind ours
+		it.NotAfterMs = now.UnixMilli() + fsm.MintedKeyLifeMs/2 // its clock may be behind ours
 		items = append(items, it)
 	}
 	payload, err := cbor.Marshal(map[int]any{1: items})

@@ -89,13 +89,13 @@ func (c *cluster) loseKey(t *testing.T, id string) {
 // same.
 func (n node) wantServedElsewhere(t *testing.T) {
 	t.Helper()
-	if said := mustRun(t, "cluster", "status", "--server", n.url); !strings.Contains(said, "The secrets key is missing on "+n.id) {
+	if said := mustRun(t, "cluster", "status", "--server", n.url); !strings.Contains(said, "The secrets key is missing on "+n.id+". Other nodes serve the requests that need it. To copy it, run: rondo connector key.") {
 		t.Errorf("rondo cluster status does not say that %s lacks the key:\n%s", n.id, said)
 	}
 	if err := n.deliver(0); err != nil {
 		t.Errorf("without the key: %v", err)
 	}
-	n.do(t, "POST", "/v1/cluster/secrets-key", `{}`).want(t, http.StatusOK, `{}`)
+	mustRun(t, "connector", "key", "--server", n.url)
 	if said := mustRun(t, "cluster", "status", "--server", n.url); strings.Contains(said, "secrets key") {
 		t.Errorf("after it was brought there it is said still:\n%s", said)
 	}

@@ -112,6 +112,8 @@ func TestDiskFull(t *testing.T) {
 		t.Errorf("readyz says %s (%v)", got.raw, err)
 	}
 	wantSaid(t, s.operate(t, 1, "status", "--check"), "The cluster rejects new work.")
+	wantSaid(t, string(s.get(t, "/readyz?verbose").raw), "nearly full: free up space on the data volume")
+	wantSaid(t, s.operate(t, 0, "status"), "is nearly full: free up space.")
 
 	if err := os.Remove(ballast); err != nil {
 		t.Fatal(err)

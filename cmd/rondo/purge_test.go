@@ -174,7 +174,28 @@ func TestLimitsCommand(t *testing.T) {
 	for i := range 50 {
 		s.do(t, http.MethodPost, "/v1/inboxes/i/messages", fmt.Sprintf(`{"id":"m%d","from":{"address":"a"}}`, i))
 	}
-	wantSaid(t, s.operate(t, 0, "status"), "run: rondo cluster limits --idempotency-keys 6")
+	// 53 keys in a quarter of an hour (the messages, the inbox and two limits) are 6,360 in 30 hours.
+	wantSaid(t, s.operate(t, 0, "status"), "of memory for them, run: rondo cluster limits --idempotency-keys 6400\n")
+	const last = `{"id":"last","from":{"address":"a"}}`
+	var got answer
+	for i := 50; i <= 1000 && got.status != http.StatusTooManyRequests; i++ { // s.do would retry
+		request, err := http.NewRequest(http.MethodPost, s.url+"/v1/inboxes/i/messages", strings.NewReader(strings.Replace(last, "last", fmt.Sprint("m", i), 1)))
+		if err != nil {
+			t.Fatal(err)
+		}
+		request.Header.Set("Content-Type", "application/json")
+		if got, err = s.once(request); err != nil {
+			t.Fatal(err)
+		}
+	}
+	got.want(t, http.StatusTooManyRequests, `{"code":"too_many_keys"}`)
+	said := s.operate(t, 1, "status", "--check")
+	wantSaid(t, said, "new messages are rejected: raise it with rondo cluster limits, or wait until older keys expire")
+	_, command, _ := strings.Cut(said, "of memory for them, run: rondo cluster ")
+	command, _, _ = strings.Cut(command, "\n")
+	s.operate(t, 0, strings.Fields(command)...)
+	s.do(t, http.MethodPost, "/v1/inboxes/i/messages", last).want(t, http.StatusOK, `{}`)
+	s.awaitNoAdvice(t, "WARNING")
 	s.stop(t)
 }
 

@@ -92,8 +92,17 @@ func TestSnapshotSaveRestore(t *testing.T) {
 		t.Errorf("restore does not say what to do next:\n%s", said)
 	}
 	wantRefused(t, "not empty", "snapshot", "restore", file, "--config", s.config())
-	s.start(t)
+	backups := t.TempDir()
+	s.start(t, "--backup-to", backups)
 	s.awaitReady(t)
+	wantSaid(t, said, "run: rondo resume")
+	s.get(t, "/v1/cluster/health").want(t, http.StatusOK, `{"outgoing":{"paused":true}}`)
+	wantRefused(t, "backups are on hold", "backup", "now", "--server", s.url)
+	if written, _ := os.ReadDir(backups); len(written) > 0 {
+		t.Errorf("the restored cluster wrote %v", written)
+	}
+	mustRun(t, "resume", "--server", s.url)
+	s.backUp(t)
 	wantRefused(t, "stop the node first", "snapshot", "restore", file, "--config", s.config())
 	if id := s.clusterID(t); id == old || id == "" {
 		t.Errorf("the new cluster is %q, the old one %q", id, old)

@@ -173,7 +173,7 @@ type knowledge struct {
 func (k knowledge) warning(nodes []nodeStatus) string {
 	reached := slices.ContainsFunc(nodes, func(n nodeStatus) bool {
 		address, err := netip.ParseAddrPort(n.HTTP)
-		return n.HTTP != "" && (err != nil || !address.Addr().IsLoopback())
+		return n.HTTP != "" && !strings.HasPrefix(n.HTTP, "localhost:") && (err != nil || !address.Addr().IsLoopback())
 	})
 	if !reached || k.Controlled != nil && *k.Controlled {
 		return ""

@@ -1,0 +1,156 @@
+package main
+
+import (
+	"go/ast"
+	"go/parser"
+	"go/token"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+)
+
+// adviceSources are the functions whose text rondo cluster status prints, by directory.
+var adviceSources = map[string]*regexp.Regexp{
+	"clustercmd":                  regexp.MustCompile(`(?i)(says?|hint|warning)$`),
+	"server":                      regexp.MustCompile(`^Held$`),
+	"../../httpapi/clusterhealth": regexp.MustCompile(``),
+	"../../fsm/query/usage":       regexp.MustCompile(``),
+	"../../cluster":               regexp.MustCompile(`^(check|checks|\w+Check|hasKeyRoom|votesGiven|oneCluster|judge|outsider|wiped|removedNode|stepAside|status|says|whatHolds)$`),
+}
+
+// advises matches a text that names a command or a page, or has a clause in the imperative.
+var advises = regexp.MustCompile(`rondo [a-z]+|deploy/|(?i:(^|[.:;,] +)(add|check|correct|delete|enable|fix|free|give|move|put|raise|remove|replace|restart|run|see|set|split|start|stop|synchronise|upgrade|use|wait) )`)
+
+// followedAdvice lists a phrase of each piece of advice, under the test that follows the advice.
+// %s stands for a value.
+var followedAdvice = map[string][]string{
+	"TestAdviceOnNodes": {
+		"This node is waiting for a cluster", "Start %s again.", "Start %s again; if its machine is lost", "Add nodes: a cluster of three",
+		"is kept out: stop it and delete its data directory", "takes no part in the cluster: stop it",
+		"If they should belong to this one, start them with an empty data directory", "and remove %s: rondo cluster remove %s", "use rondo recover",
+	},
+	"TestAdviceOnTime": {
+		"run: rondo cluster accept-time", "see deploy/RECOVERY.md#undo-a-leap-in-time", "this node's clock is far ahead of cluster time",
+		"if it is not a rehearsal, run: rondo resume", "To send them, run: rondo resume.",
+	},
+	"TestAdviceOnVoters": {
+		"run rondo cluster add %s to see why", "set cluster.max_voters to 3 or more", "Add a node in another region.",
+		"was removed from its cluster: stop it", "Add a voting node.", "synchronise the clock (NTP)",
+	},
+	"TestAdviceOnBackups":   {"set backup.to on every node."},
+	"TestAdviceOnSecurity":  {"run: rondo connector key --from FILE.", "Set gossip.secret_key on all nodes", "To enable it, run: rondo access start"},
+	"TestAdviceOnLocalOnly": {"To admit others, run: rondo access start"},
+	"TestAdviceOnUpgrade": {
+		"upgrade it, or remove it if it is permanently lost", "To close it now, run: rondo cluster finish-upgrade.",
+		"until you close the downgrade window", "Set http.allowed_hosts to the names",
+	},
+	"TestAdviceOnWebhooks": {
+		"To enable it again, run: rondo webhook set", "Fix the endpoint, then run: rondo webhook set",
+		"To diagnose, run: rondo webhook test", "For details, run: rondo webhook show",
+	},
+	"TestLimitsCommand":   {"of memory for them, run: rondo cluster limits", "raise it with rondo cluster limits"},
+	"TestDiskFull":        {"is nearly full: free up space.", "free up space on the data volume"},
+	"wantServedElsewhere": {"To copy it, run: rondo connector key."},
+}
+
+// unfollowedAdvice is the advice that no test with real processes follows, with the reason.
+var unfollowedAdvice = map[string]string{
+	"An election takes less than a second; check again": "the state ends by itself",
+	"a disk sync takes %s; check the disk":              "it names a cause, not a procedure",
+	"not replaced yet: check the disk":                  "it names a cause, not a procedure",
+	"check its CPU":                                     "it names a cause, not a procedure",
+	"check the network link to the leader":              "it names a cause, not a procedure",
+	"split the load across clusters":                    "it takes a limit of a billion keys or a terabyte of history",
+	"keep the old directory for diagnosis":              "the node exits with this message; TestAdviceOnNodes replaces a node",
+	"which may have the missing entries":                "it takes a torn write, which the simulations of package cluster cause",
+}
+
+// texts returns the string literals under a node. A concatenation is one text.
+func texts(root ast.Node) (list []string) {
+	var concatenate func(ast.Node) string
+	concatenate = func(n ast.Node) string {
+		switch n := n.(type) {
+		case *ast.BasicLit:
+			text, _ := strconv.Unquote(n.Value) // "" for a number
+			return text
+		case *ast.BinaryExpr:
+			return concatenate(n.X) + concatenate(n.Y)
+		}
+		list = append(list, texts(n)...)
+		return "%s"
+	}
+	ast.Inspect(root, func(n ast.Node) bool {
+		switch n.(type) {
+		case *ast.BasicLit, *ast.BinaryExpr:
+			text := concatenate(n)
+			list = append(list, text)
+			return false
+		}
+		return true
+	})
+	return list
+}
+
+// textsByFunction returns the texts of the functions in a directory's tests, or in its other files.
+func textsByFunction(t *testing.T, dir string, tests bool) map[string][]string {
+	t.Helper()
+	found := map[string][]string{}
+	files, _ := filepath.Glob(filepath.Join(dir, "*.go"))
+	for _, path := range files {
+		if strings.HasSuffix(path, "_test.go") != tests {
+			continue
+		}
+		file, err := parser.ParseFile(token.NewFileSet(), path, nil, parser.SkipObjectResolution)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, d := range file.Decls {
+			if f, ok := d.(*ast.FuncDecl); ok {
+				found[f.Name.Name] = append(found[f.Name.Name], texts(f)...)
+			}
+		}
+	}
+	return found
+}
+
+// TestAllAdviceIsFollowed fails if status gives advice that no test follows, or if a listed test
+// no longer waits for its advice.
+func TestAllAdviceIsFollowed(t *testing.T) {
+	isLong(t)
+	t.Parallel()
+	var phrases, advice []string
+	tests := textsByFunction(t, ".", true)
+	for test, list := range followedAdvice {
+		phrases = append(phrases, list...)
+		for _, phrase := range list {
+			pattern := regexp.MustCompile(strings.ReplaceAll(regexp.QuoteMeta(phrase), "%s", `\S+`))
+			if !slices.ContainsFunc(tests[test], pattern.MatchString) {
+				t.Errorf("%s does not wait for %q", test, phrase)
+			}
+		}
+	}
+	for phrase := range unfollowedAdvice {
+		phrases = append(phrases, phrase)
+	}
+	for dir, printed := range adviceSources {
+		for name, list := range textsByFunction(t, dir, false) {
+			for _, text := range list {
+				if !printed.MatchString(name) || !advises.MatchString(text) {
+					continue
+				}
+				advice = append(advice, text)
+				if !slices.ContainsFunc(phrases, func(phrase string) bool { return strings.Contains(text, phrase) }) {
+					t.Errorf("%s, %s: follow this advice in a test, and add it to followedAdvice: %q", dir, name, text)
+				}
+			}
+		}
+	}
+	for _, phrase := range phrases {
+		if !strings.Contains(strings.Join(advice, "\n"), phrase) {
+			t.Errorf("status no longer says %q", phrase)
+		}
+	}
+}

@@ -1,0 +1,267 @@
+package main
+
+import (
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/rondohq/rondo/cluster/archive"
+	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/scripts/released"
+)
+
+// TestAdviceOnVoters follows the advice on who votes, and where.
+func TestAdviceOnVoters(t *testing.T) {
+	isLong(t)
+	t.Parallel()
+	takeSlot(t)
+	all := servers(t, 5)
+	a, b, c, d, e := all[0], all[1], all[2], all[3], all[4]
+	const fast, oneVoter = "--cluster-stable-ms=300", "--cluster-max-voters=1"
+	a.env, b.env, c.env = []string{"RONDO_REGION=eu"}, []string{"RONDO_REGION=eu"}, []string{"RONDO_REGION=us"}
+	d.env, e.env = []string{"RONDO_REGION=asia"}, []string{"RONDO_REGION=africa"}
+	a.start(t, "--cluster-bootstrap-expect=1", "--gossip-join=", oneVoter)
+	joins(t, b, oneVoter)
+	nowhere := portAt(freePorts(t), 0, 1)
+	joins(t, c, oneVoter, "--cluster-advertise", nowhere)
+	a.awaitAdvice(t, 1, "n3 to join; if it does not, run rondo cluster add "+nowhere+" to see why")
+	wantSaid(t, a.operate(t, 1, "add", nowhere), "refused")
+	c.stop(t)
+	joins(t, c, oneVoter)
+
+	a.awaitAdvice(t, 0, "set cluster.max_voters to 3 or more on every node, and restart them")
+	for _, s := range []*host{b, c, a} {
+		s.restart(t, fast)
+	}
+	a.awaitHealthy(t, "1")
+
+	a.awaitAdvice(t, 0, "Region eu has 2 of 3 voters: losing it would lose the quorum. Add a node in another region.")
+	joins(t, d, fast)
+	a.awaitNoAdvice(t, "Region eu")
+	spare := a
+	eventually(t, "a node in eu has passed its vote on", func() error {
+		said := c.operate(t, 0, "status")
+		found := regexp.MustCompile(`(?m)^(n[12]) +nonvoter`).FindStringSubmatch(said)
+		if found == nil || strings.Count(said, "nonvoter") != 1 {
+			return errorText(said)
+		}
+		if found[1] == b.id {
+			spare = b
+		}
+		return nil
+	})
+	c.operate(t, 0, "remove", spare.id, "--yes")
+	spare.awaitAdvice(t, 1, "was removed from its cluster: stop it")
+	spare.stop(t)
+
+	d.restart(t, fast, "--cluster-bootstrap-expect=0", "--read-replica=true")
+	c.awaitAdvice(t, 0, "n4 is configured as a read replica but remains a voter until another node can replace it. Add a voting node.")
+	joins(t, e, fast)
+	c.awaitNoAdvice(t, "remains a voter")
+	c.awaitHealthy(t, "1")
+
+	e.stop(t)
+	e.withFastClock(t, time.Minute)
+	e.start(t, fast)
+	c.awaitAdvice(t, 1, "synchronise the clock (NTP)")
+	e.binary, e.env = "", e.env[:1]
+	e.restart(t, fast)
+	c.awaitHealthy(t, "1")
+}
+
+// TestAdviceOnBackups follows the advice on backup settings.
+func TestAdviceOnBackups(t *testing.T) {
+	isLong(t)
+	t.Parallel()
+	takeSlot(t)
+	all, dir := servers(t, 2), filepath.Join(t.TempDir(), "backups")
+	a, b := all[0], all[1]
+	a.start(t, "--cluster-bootstrap-expect=1", "--gossip-join=", "--backup-to", dir)
+	joins(t, b)
+	a.awaitAdvice(t, 0, "No backups are taken while n2 is the leader: set backup.to on every node.")
+	b.restart(t, "--backup-to", dir)
+	a.awaitNoAdvice(t, "No backups are taken")
+
+	run(t, "backup", "now", "--server", a.url)
+	a.awaitAdvice(t, 0, "create the directory and make it writable for the rondo user")
+	if err := os.Mkdir(dir, 0o700); err != nil {
+		t.Fatal(err)
+	}
+	a.backUp(t)
+	a.awaitAdvice(t, 0, "The last verified backup is a minute old.")
+	a.awaitNoAdvice(t, "Backups are failing on n1")
+}
+
+// TestAdviceOnSecurity follows the advice on gossip keys, the secrets key and access control.
+func TestAdviceOnSecurity(t *testing.T) {
+	isLong(t)
+	t.Parallel()
+	takeSlot(t)
+	s := servers(t, 1)[0]
+	port := s.url[strings.LastIndex(s.url, ":"):]
+	s.start(t, "--http-advertise", "localhost"+port)
+	s.awaitNoAdvice(t, "WARNING")
+	s.do(t, http.MethodPut, "/v1/inboxes/i", `{"name":"I"}`).want(t, http.StatusCreated, `{}`)
+	s.do(t, http.MethodPut, "/v1/connectors/wa", `{"name":"WhatsApp","kind":"whatsapp","inbox":"i","secrets":{"app_secret":"secret"}}`).want(t, http.StatusCreated, `{}`)
+	s.stop(t)
+	saved := filepath.Join(s.dir, "saved.key")
+	if err := os.Rename(filepath.Join(s.data(), "secrets.key"), saved); err != nil {
+		t.Fatal(err)
+	}
+
+	gossip := portAt(freePorts(t), 0, 2)
+	exposed := []string{"--insecure-listen", "--http-advertise", "n1.localhost" + port, "--gossip-advertise", gossip, "--gossip-listen", strings.Replace(gossip, "127.0.0.1", "0.0.0.0", 1)}
+	s.start(t, exposed...)
+	s.awaitAdvice(t, 0, "from a copy, run: rondo connector key --from FILE.")
+	mustRun(t, "connector", "key", "--from", saved, "--server", s.url)
+	s.awaitNoAdvice(t, "secrets key")
+
+	s.awaitAdvice(t, 0, "Set gossip.secret_key on all nodes")
+	s.restart(t, append(exposed, "--gossip-secret-key=AAAAAAAAAAAAAAAAAAAAAA==")...)
+	s.awaitNoAdvice(t, "gossip without a key")
+
+	s.awaitAdvice(t, 0, "every client has full access. To enable it, run: rondo access start")
+	wantNoAdviceAfterAccessStart(t, s, "--server", s.url)
+}
+
+// TestAdviceOnLocalOnly follows the advice of an encrypted node that has no access control yet.
+func TestAdviceOnLocalOnly(t *testing.T) {
+	isLong(t)
+	t.Parallel()
+	takeSlot(t)
+	s := alone(t, "n1")
+	port := s.url[strings.LastIndex(s.url, ":"):]
+	mustRun(t, "tls", "ca", "--dir", s.dir)
+	mustRun(t, "tls", "node", "n1", "--dir", s.dir, "--host", "127.0.0.1", "--host", "n1.localhost")
+	ca, cert, key := filepath.Join(s.dir, "ca.crt"), filepath.Join(s.dir, "n1.crt"), filepath.Join(s.dir, "n1.key")
+	s.start(t, "--http-listen", "0.0.0.0"+port, "--http-advertise", "n1.localhost"+port, "--http-tls-cert", cert, "--http-tls-key", key,
+		"--cluster-tls=required", "--cluster-tls-ca", ca, "--cluster-tls-cert", cert, "--cluster-tls-key", key)
+	to := []string{"--server", "https://127.0.0.1" + port, "--tls-ca", ca}
+	wantSaid(t, mustRun(t, append([]string{"cluster", "status", "--check", "--wait", timeout.String()}, to...)...), "To admit others, run: rondo access start")
+	wantNoAdviceAfterAccessStart(t, s, to...)
+}
+
+func wantNoAdviceAfterAccessStart(t *testing.T, s *host, to ...string) {
+	t.Helper()
+	token, file := tokenLine.FindString(mustRun(t, append([]string{"access", "start", "--yes", "--data-dir", s.data()}, to...)...)), filepath.Join(s.dir, "token")
+	if err := os.WriteFile(file, []byte(token), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	if said := mustRun(t, append([]string{"cluster", "status", "--check", "--token-file", file}, to...)...); strings.Contains(said, "access start") {
+		t.Errorf("status still says:\n%s", said)
+	}
+}
+
+// TestAdviceOnUpgrade follows the advice during and after an upgrade from the last release that
+// did not check host names.
+func TestAdviceOnUpgrade(t *testing.T) {
+	isLong(t)
+	t.Parallel()
+	takeSlot(t)
+	const checksHosts = 6 // the feature level
+	old := releasedBinary(t, released.Releases[slices.IndexFunc(released.Releases, func(r released.Release) bool { return r.Semantics >= checksHosts })-1])
+	all := servers(t, 2)
+	a, b := all[0], all[1]
+	a.run(old)
+	b.run(old)
+	founder(t, a)
+	joins(t, b)
+	a.awaitMembers(t, 2)
+	b.awaitReady(t)
+	a.run("")
+	a.restart(t)
+	a.awaitAdvice(t, 0, "upgrade it, or remove it if it is permanently lost")
+	b.run("")
+	b.restart(t)
+	a.awaitAdvice(t, 0, "To close it now, run: rondo cluster finish-upgrade.")
+
+	a.awaitAdvice(t, 0, `Set http.allowed_hosts to the names that your clients use (the nodes log them), or to ["localhost"]`)
+	for _, s := range all {
+		s.restart(t, "--http-allowed-hosts=localhost", "--cluster-finish-upgrade=by_hand")
+	}
+	a.awaitNoAdvice(t, "any host name")
+
+	a.awaitAdvice(t, 0, "until you close the downgrade window: rondo cluster finish-upgrade.")
+	a.operate(t, 0, "finish-upgrade")
+	a.awaitNoAdvice(t, "upgrade")
+	a.get(t, "/v1/cluster").want(t, http.StatusOK, fmt.Sprintf(`{"upgrade":{"finished":true,"semantics":%d}}`, fsm.Semantics))
+}
+
+// TestAdviceOnWebhooks lets a webhook's endpoint fail for longer and longer.
+func TestAdviceOnWebhooks(t *testing.T) {
+	isLong(t)
+	t.Parallel()
+	takeSlot(t)
+	var status atomic.Int64
+	endpoint := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(int(status.Load())) }))
+	defer endpoint.Close()
+	s, contacts := alone(t, "n1"), 0
+	respond := func(code int) {
+		status.Store(int64(code))
+		contacts++
+		s.do(t, http.MethodPost, "/v1/inboxes/i/messages", fmt.Sprintf(`{"id":"m%d","from":{"address":"a%[1]d"}}`, contacts)).want(t, http.StatusCreated, `{}`)
+	}
+	after := func(passed time.Duration) {
+		s.env = nil
+		s.withWrongClock(t, passed)
+		s.restart(t, hookFlag(endpoint.URL))
+	}
+	awaitWebhook := func(want string) {
+		eventually(t, "the webhook has "+want, func() error {
+			if raw := string(s.get(t, "/v1/webhooks/crm").raw); !strings.Contains(raw, want) {
+				return errorText(raw)
+			}
+			return nil
+		})
+	}
+	enable := func() {
+		status.Store(http.StatusNoContent)
+		mustRun(t, "webhook", "set", "crm", "--off=false", "--server", s.url)
+		s.awaitNoAdvice(t, "is disabled")
+	}
+	s.start(t, hookFlag(endpoint.URL))
+	s.awaitReady(t)
+	s.do(t, http.MethodPut, "/v1/inboxes/i", `{"name":"I"}`).want(t, http.StatusCreated, `{}`)
+	s.do(t, http.MethodPut, "/v1/webhooks/crm", fmt.Sprintf(`{"name":"CRM","url":%q,"types":["conversation.opened"]}`, endpoint.URL)).want(t, http.StatusCreated, `{}`)
+	respond(http.StatusGone)
+	s.awaitAdvice(t, 0, "returned 410. To enable it again, run: rondo webhook set crm --off=false.")
+	enable()
+
+	respond(http.StatusBadGateway)
+	awaitWebhook(`"failing_since":"`)
+	after(time.Hour)
+	s.awaitAdvice(t, 0, "To diagnose, run: rondo webhook test crm.")
+	_, said, complaint := run(t, "webhook", "test", "crm", "--server", s.url)
+	wantSaid(t, said+complaint, "502")
+
+	s.operate(t, 0, "keep-history", "7")
+	after(8 * 24 * time.Hour)
+	awaitWebhook(`"last_missed_at":"`)
+
+	s.giveUpOn(t, "crm")
+	s.awaitAdvice(t, 0, "Fix the endpoint, then run: rondo webhook set crm --off=false.")
+	enable()
+
+	s.awaitAdvice(t, 0, "For details, run: rondo webhook show crm.")
+	wantSaid(t, strings.ToLower(mustRun(t, "webhook", "show", "crm", "--server", s.url)), "missed")
+}
+
+// giveUpOn reports what the leader reports after three days of failed deliveries.
+func (s *host) giveUpOn(t *testing.T, id fsm.WebhookID) {
+	t.Helper()
+	state, err := archive.Read(strings.NewReader(mustRun(t, "snapshot", "save", "-", "--server", s.url)))
+	if err != nil {
+		t.Fatal(err)
+	}
+	row, _ := state.Webhooks.ByID(id)
+	report := fsm.DeliveryReport{Webhook: row.Handle, Era: row.Era, From: row.Position, Position: row.Position, Off: fsm.OffSinceFailed}
+	proposeAsNodeAt(t, []*host{s}, time.UnixMilli(state.NowMs), fsm.ReportDeliveries{Term: state.Term, Webhooks: []fsm.DeliveryReport{report}})
+}
