@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"reflect"
+	"regexp"
 	"strconv"
 	"strings"
 	"time"
@@ -46,7 +47,7 @@ func (f Field) Parse(text string) (any, error) {
 		}
 		return list, nil
 	case Mapping:
-		return parsePairs(f.Flag, words(text))
+		return parsePairs(f.Flag, pairs(text))
 	case Counts:
 		return parseCounts(f.Flag, words(text))
 	case Skills:
@@ -80,6 +81,21 @@ func Entry(word string) cli.Doc {
 
 func words(text string) []string {
 	return strings.FieldsFunc(text, func(r rune) bool { return r == ',' || r == ' ' })
+}
+
+// nextPair matches the separator before a NAME=VALUE pair, and the name.
+var nextPair = regexp.MustCompile(`[, ]+[^, =]*=`)
+
+// pairs splits text only where a new pair starts, so that a value can contain spaces and commas.
+func pairs(text string) (list []string) {
+	from := 0
+	for _, at := range append(nextPair.FindAllStringIndex(text, -1), []int{len(text)}) {
+		if pair := strings.Trim(text[from:at[0]], ", "); pair != "" {
+			list = append(list, pair)
+		}
+		from = at[0]
+	}
+	return list
 }
 
 func parsePairs(flag string, pairs []string) (any, error) {
