@@ -83,7 +83,7 @@ func toAccountOwner(tx *Tx, c *Conversation, inbox Inbox, event Event) bool {
 	rule := inbox.Rules.WhenOwnerAbsent
 	switch {
 	case !hasAccess(tx.State, inbox, owner) || !demandOf(tx.State, c).allows(owner):
-	case there && !crowdedInOrder(tx, c, inbox.Team, owner), !there && rule == OwnerKeep && !crowded(tx.State, c, inbox.Team, owner):
+	case (there || rule == OwnerKeep) && !crowdedInOrder(tx, c, inbox.Team, owner):
 		give(tx, c,
 			Assignment{State: StateAssigned, SinceMs: tx.NowMs, Team: inbox.Team, Assignee: owner},
 			Decision{Kind: DecidedAccountOwner, Trigger: event, Before: c.Assignment.Assignee}, event)

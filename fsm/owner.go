@@ -22,7 +22,7 @@ func toOwner(tx *Tx, c *Conversation, inbox Inbox, owner AgentHandle, event Even
 	switch {
 	case !pickable(tx, inbox.Team, owner) && toDeputy(tx, c, inbox, owner, event):
 		return true
-	case access && there, access && rule == OwnerKeep && !full:
+	case access && there, access && rule == OwnerKeep && !full && (tx.Semantics < 8 || !crowdedInOrder(tx, c, inbox.Team, owner)):
 		giveOwner(tx, c, inbox.Team, owner, event)
 		return true
 	case access && (rule != OwnerReassign || onlyWrapUpHolds(tx, inbox.Team, owner)): // even OwnerKeep does not exceed the owner's capacity

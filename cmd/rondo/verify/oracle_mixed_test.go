@@ -9,10 +9,10 @@ import (
 
 // runMixed runs the first seeds with commands from extra between those of the load. It returns how many
 // decisions were checked, in percent.
-func runMixed(t *testing.T, extra func(l *load) []fsm.Command) int {
+func runMixed(t *testing.T, extra func(l *load) []fsm.Command, regressions ...uint64) int {
 	skipIfShort(t)
 	decisions, checked := 0, 0
-	for _, seed := range oracleSeeds()[:(*seeds+2)/3] {
+	for _, seed := range append(regressions, oracleSeeds()[:(*seeds+2)/3]...) {
 		l := newLoad(t, seed)
 		for range oracleEntries / 2 {
 			l.apply(extra(l)...)
@@ -31,7 +31,8 @@ func runMixed(t *testing.T, extra func(l *load) []fsm.Command) int {
 
 // TestOracleWithTickets adds help desk tickets and service level deadlines to the load.
 func TestOracleWithTickets(t *testing.T) {
-	if percent := runMixed(t, (*load).deskCommands); percent < 98 {
+	const absentOwnerTookTheSlot = 1024
+	if percent := runMixed(t, (*load).deskCommands, absentOwnerTookTheSlot); percent < 98 {
 		t.Errorf("only %d%% of the decisions were checkable", percent)
 	}
 }
