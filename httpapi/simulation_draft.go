@@ -1,12 +1,14 @@
 package httpapi
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"reflect"
 	"slices"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/input/hours"
 	"github.com/rondohq/rondo/httpapi/simulate"
 )
 
@@ -22,6 +24,7 @@ type replayable struct {
 var replayables = map[fsm.Noun]replayable{
 	fsm.NounAgent: replayableOf(&agents), fsm.NounGroup: replayableOf(&groups), fsm.NounTeam: replayableOf(&teams),
 	fsm.NounInbox: replayableOf(&inboxes), fsm.NounSchedule: replayableOf(&schedules), fsm.NounContact: replayableOf(&contacts),
+	fsm.NounAccount: replayableOf(&accounts),
 }
 
 func replayableOf[ID ~string, H ~uint32 | ~uint64, R any, V versioned, P fsm.Command](n *noun[ID, H, R, V, P]) replayable {
@@ -56,8 +59,27 @@ func translator(v *fsm.State, patches map[fsm.Subject]map[string]any) simulate.T
 		if err != nil {
 			return nil, err
 		}
-		return n.command(jsonOf(merge(body, patches[fsm.Subject{Noun: r.Noun, Handle: r.Handle}])))
+		command, err := n.command(jsonOf(merge(body, patches[fsm.Subject{Noun: r.Noun, Handle: r.Handle}])))
+		if put, isTeam := command.(fsm.PutTeam); isTeam && put.TimeZone != "" {
+			return withOffsets(put, r, v.NowMs)
+		}
+		return command, err
 	}
+}
+
+// withOffsets adds the UTC offsets, which no view shows. Those of the revision come first, because the
+// cluster decided by them, whatever this binary's time zone data says.
+func withOffsets(put fsm.PutTeam, r fsm.Revision, nowMs int64) (fsm.Command, error) {
+	if row, err := fsm.RowOf[fsm.Team](r); err == nil && row.Zone != nil && row.Zone.Name == put.TimeZone {
+		put.Offsets = row.Zone.Offsets
+		return put, nil
+	}
+	zone, err := zoneOf("/time_zone", put.TimeZone)
+	if err != nil {
+		return nil, err
+	}
+	put.Offsets = hours.Offsets(zone, cmp.Or(r.TimeMs, nowMs))
+	return put, nil
 }
 
 // draftRights are the permissions of the changes that a draft may contain.

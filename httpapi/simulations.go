@@ -41,7 +41,8 @@ const (
 
 // peopleSettings override what a simulation assumes about people.
 type peopleSettings struct {
-	// How long a conversation keeps its slot after it is closed, up to 86400. The default is 0.
+	// How long a conversation keeps its slot after it is closed, up to 86400. The default is 0, or for staffing
+	// the team's wrap-up time.
 	WrapUpSeconds uint32 `json:"wrap_up_seconds"`
 	// The mean time after which waiting customers give up, up to 86400, or 0 for never. If omitted, it is
 	// fitted to the history.
@@ -167,6 +168,8 @@ func prepareSimulation(a *api, c *call, asked simulationRequest) (work, error) {
 		return nil, invalid(d.faults...)
 	case source.FromMs >= source.ToMs:
 		return nil, invalid(inBody("/since", "out_of_range", "must be earlier than the end of the period"))
+	case len(asked.Like) > 0 && len(asked.Changes) == 0:
+		return nil, invalid(inBody("/like", "unexpected", "there is no draft that creates the agent; add one"))
 	case len(asked.Changes) > maxDraftChanges:
 		return nil, invalid(inBody("/changes", "length", fmt.Sprintf("has %d changes; at most %d are allowed", len(asked.Changes), maxDraftChanges)))
 	}
@@ -223,6 +226,7 @@ func prepareStaffing(a *api, c *call, asked staffingRequest) (work, error) {
 	if err != nil {
 		return nil, err
 	}
+	q.Model.WrapUpMs = cmp.Or(q.Model.WrapUpMs, team.WrapUpMs)
 	return func(ctx context.Context, pace simulate.Pace) (any, error) {
 		reading := 0.9 // of the work
 		if q.At != nil {

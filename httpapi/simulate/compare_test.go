@@ -14,19 +14,24 @@ import (
 	"github.com/rondohq/rondo/httpapi/simulate"
 )
 
-var seeds = flag.Int("seeds", 2, "number of random companies that the unchanged simulation must reproduce")
+var (
+	seeds     = flag.Int("seeds", 2, "number of random companies that the unchanged simulation must reproduce")
+	firstSeed = flag.Uint64("seed", 0, "seed of the first of those companies")
+)
 
 func TestUnchangedSimulationReproducesHistory(t *testing.T) {
 	if testing.Short() {
 		t.Skip("simulates several days")
 	}
 	var all simulate.Fidelity
-	for seed := range uint64(*seeds) {
+	for seed := *firstSeed; seed < *firstSeed+uint64(*seeds); seed++ {
 		w := company(t, seed)
+		addSales(w)
 		w.until(monday + day + 12*hour)
 		backup := w.State.Clone()
 		w.until(monday + 4*day)
 		since := time.UnixMilli(backup.NowMs).UTC().Format(time.RFC3339)
+		wantSalesFeatures(t, w.State, backup.NowMs)
 		for name, history := range map[string]httpapi.Offline{"backup": {State: w.State, Backup: backup}, "history": {State: w.State}} {
 			c := compare(t, history, `{"since":%q}`, since)
 			f := c.Fidelity
@@ -184,6 +189,23 @@ func TestStaffingBesideShifts(t *testing.T) {
 	}
 	if l := s.Workload; l.HandlingSeconds != 600 || l.Slots != 2 || l.PatienceSeconds != nil || *s.Hours[0].Available != 1 {
 		t.Errorf("workload %+v, %v available", l, *s.Hours[0].Available)
+	}
+}
+
+func TestStaffingCountsTheTeamsWrapUp(t *testing.T) {
+	w := queueOfOne(t, 24)
+	w.do("team.put", `{"id":"desk","name":"Desk","members":[{"agent":"ana"}],"capacity":{"open":2},"wrap_up_seconds":60}`)
+	if s, problem := ask[simulate.Staffing](t, httpapi.Offline{State: w.State}, "/v1/staffing", `{"team":"desk"}`); s == nil || s.Workload.HandlingSeconds != 660 {
+		t.Errorf("%+v %s", s, problem)
+	}
+}
+
+func TestDraftedQuotaFollowsTheTimeZone(t *testing.T) {
+	c := compare(t, httpapi.Offline{State: queueOfOne(t, 12).State},
+		`{"changes":[{"method":"PATCH","path":"/v1/teams/desk","body":{"time_zone":"America/Chicago","rate":{"limit":11,"period":"day"}}}]}`)
+	// The last call arrives at 00:55 UTC, and waits for midnight in Chicago.
+	if got := c.Columns.Draft.Wait.Longest; got != (6*60-55)*60 {
+		t.Errorf("longest wait %d s", got)
 	}
 }
 

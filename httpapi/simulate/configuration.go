@@ -25,6 +25,8 @@ func ChangedBy(rec *fsm.Record) (fsm.Subject, bool) {
 		return fsm.Subject{Noun: fsm.NounTeam, Handle: uint64(rec.Team)}, rec.Conversation == 0
 	case fsm.InboxChanged:
 		return fsm.Subject{Noun: fsm.NounInbox, Handle: uint64(rec.Inbox)}, rec.Conversation == 0
+	case fsm.AccountChanged, fsm.AccountRemoved:
+		return fsm.Subject{Noun: fsm.NounAccount, Handle: uint64(rec.Account)}, true
 	case fsm.ScheduleChanged, fsm.ScheduleRemoved:
 		return fsm.Subject{Noun: fsm.NounSchedule, Handle: uint64(rec.Schedule)}, true
 	case fsm.RuleChanged, fsm.RuleRemoved, fsm.RuleIsPublished, fsm.RuleIsPaused:
@@ -44,8 +46,8 @@ func revisionAt(s *fsm.State, thing fsm.Subject, seq uint64, orOldest bool) (fsm
 	if len(kept) == 0 {
 		return fsm.PresentRevision(s, thing)
 	}
-	// Only rules and contacts lose revisions while their events are retained.
-	return kept[0], orOldest || thing.Noun == fsm.NounRule && len(kept) == fsm.MaxRevisions
+	// Only rules, accounts and contacts lose revisions while their events are retained.
+	return kept[0], orOldest || (thing.Noun == fsm.NounRule || thing.Noun == fsm.NounAccount) && len(kept) == fsm.MaxRevisions
 }
 
 // A resource is what all configuration rows have in common.
@@ -69,6 +71,9 @@ func resourceOf(r fsm.Revision) resource {
 	case fsm.NounInbox:
 		row, _ := fsm.RowOf[fsm.Inbox](r)
 		return resource{string(row.ID), row.Removed, fsm.DeleteInbox{Inbox: row.ID}}
+	case fsm.NounAccount:
+		row, _ := fsm.RowOf[fsm.Account](r)
+		return resource{string(row.ID), row.Removed, fsm.DeleteAccount{ID: row.ID}}
 	case fsm.NounSchedule:
 		row, _ := fsm.RowOf[fsm.Schedule](r)
 		return resource{string(row.ID), row.Removed, fsm.DeleteSchedule{ID: row.ID}}
@@ -79,7 +84,8 @@ func resourceOf(r fsm.Revision) resource {
 }
 
 // configurationInput returns the input for a recorded change of configuration, or nil.
-func configurationInput(now *fsm.State, rec *fsm.Record) func(*run) {
+func configurationInput(read *reader, rec *fsm.Record) func(*run) {
+	now := read.now
 	var revisions []fsm.Revision
 	if thing, changed := ChangedBy(rec); changed {
 		r, _ := revisionAt(now, thing, rec.Seq, true)
@@ -96,7 +102,7 @@ func configurationInput(now *fsm.State, rec *fsm.Record) func(*run) {
 	}
 	var special fsm.Command // the request, if a revision does not say enough
 	if rec.Event == fsm.AgentRemoved {
-		special = fsm.DeleteAgent{ID: now.Agents.IDOf(rec.Agent), Conversations: handedBack(now, rec, fsm.AgentRemoved)}
+		special = removalOf(read, rec)
 	}
 	return func(r *run) {
 		for _, revision := range revisions {

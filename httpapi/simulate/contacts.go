@@ -13,12 +13,17 @@ func isZero[T any](v T) bool { return reflect.ValueOf(&v).Elem().IsZero() }
 // becomes an anonymous one, because its conversations still took up agents' time.
 func contactAt(now *fsm.State, handle fsm.ContactHandle, seq uint64) fsm.Contact {
 	row, _ := now.Contacts.Get(handle)
-	if r, ok := revisionAt(now, fsm.Subject{Noun: fsm.NounContact, Handle: uint64(handle)}, seq, true); ok && r.Revision != row.Revision {
+	thing := fsm.Subject{Noun: fsm.NounContact, Handle: uint64(handle)}
+	if _, revised := now.Revisions.InForce(thing, now.Seq); revised && row.Revision > seq {
+		r, _ := revisionAt(now, thing, seq, true)
 		if then, err := fsm.RowOf[fsm.Contact](r); err == nil {
 			if slices.Equal(then.Addresses, row.Addresses) {
 				then.Normals = row.Normals
 			}
 			row = then
+		}
+		if r.Revision > seq && r.TimeMs == row.CreatedMs { // the request that created the contact also found its owner
+			row.Owner, row.OwnedSeq = 0, 0
 		}
 	}
 	if fsm.IsErased(&now.Contacts, handle) {
@@ -49,7 +54,9 @@ func (r *run) overwrite(row fsm.Contact) fsm.Contact {
 		row.Handle = fsm.ContactHandle(s.LastHandle)
 	}
 	owner, _ := s.Agents.ByID(r.history.Current.Agents.IDOf(row.Owner))
-	row.Owner = owner.Handle
+	if row.Owner = owner.Handle; row.Owner == old.Owner {
+		row.OwnedSeq = old.OwnedSeq // a run has its own sequence numbers
+	}
 	s.Contacts.Put(row)
 	return row
 }
@@ -73,14 +80,17 @@ func contactInput(r *reader, rec fsm.Record) func(*run) {
 			run.attempt(system, fsm.MergeContacts{Contact: run.contact(rec.Contact, rec.Seq-1).ID, From: run.contact(rec.Other, rec.Seq-1).ID})
 		}
 	}
-	moves := "none"
-	if slices.ContainsFunc(r.group, func(other fsm.Record) bool { return other.Decision != nil }) {
-		moves = "all"
-	}
+	moves := movedWithOwner(now, rec)
 	return func(run *run) {
 		simulated, exists := run.State.Contacts.ByID(after.ID)
 		if !after.Known {
-			run.overwrite(after)
+			if exists && before.Owner != 0 && after.Owner == 0 {
+				run.attempt(system, fsm.DeleteContactOwner{Contact: after.ID, Conversations: moves})
+			}
+			if row := run.overwrite(after); exists && before.Owner == after.Owner {
+				row.Owner, row.OwnedSeq = simulated.Owner, simulated.OwnedSeq // the router may have chosen another
+				run.State.Contacts.Put(row)
+			}
 			return
 		}
 		revision, _ := revisionAt(now, fsm.Subject{Noun: fsm.NounContact, Handle: uint64(rec.Contact)}, rec.Seq, true)
@@ -96,6 +106,19 @@ func contactInput(r *reader, rec fsm.Record) func(*run) {
 		}
 		run.attempt(rec.Actor, put)
 	}
+}
+
+// movedWithOwner returns which of a contact's conversations followed a change of the contact: all or none.
+func movedWithOwner(now *fsm.State, change fsm.Record) string {
+	for rec := range now.Records.From(change.ID) {
+		if rec.ID.Index != change.ID.Index {
+			break
+		}
+		if rec.Decision != nil && rec.Contact == change.Contact && rec.Actor == change.Actor {
+			return "all"
+		}
+	}
+	return "none"
 }
 
 // formInput returns the input for a form. Its name has no record, so it is taken from a rule that it

@@ -102,7 +102,7 @@ func missing(s, all *fsm.State, nouns []fsm.Noun) (list []fsm.Revision) {
 // resources returns the present configuration of s, including removed resources.
 func resources(s *fsm.State) (list []fsm.Revision) {
 	for handle := range uint64(s.LastSmall) {
-		for _, noun := range []fsm.Noun{fsm.NounAgent, fsm.NounGroup, fsm.NounSchedule, fsm.NounTeam, fsm.NounInbox, fsm.NounRule} {
+		for _, noun := range []fsm.Noun{fsm.NounAgent, fsm.NounGroup, fsm.NounSchedule, fsm.NounTeam, fsm.NounInbox, fsm.NounRule, fsm.NounAccount} {
 			if r, ok := fsm.PresentRevision(s, fsm.Subject{Noun: noun, Handle: handle + 1}); ok {
 				list = append(list, r)
 			}

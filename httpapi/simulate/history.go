@@ -7,7 +7,7 @@
 //
 // Read this file first, then:
 //   - recorded.go and inputs.go: from a cluster's records to a History; log.go: from another product's log
-//   - rewind.go: the state at the start of the period
+//   - rewind.go and rewind_*.go: the state at the start of the period
 //   - run.go and people.go: one replay; configuration.go: recorded changes and the draft
 //   - compare.go and report.go: the result
 //   - staffing.go, erlang.go and confirm.go: staffing

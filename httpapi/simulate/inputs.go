@@ -30,7 +30,7 @@ func openingOf(now *fsm.State, rec fsm.Record, row fsm.Conversation, id fsm.Conv
 	contact, seq, actor, written, lead, team := rec.Contact, rec.Seq, rec.Actor, rec.MessageID != "", rec.Routing.Lead, now.Teams.IDOf(rec.Team)
 	keepOpen := row.KeepOpen
 	return func(r *run) {
-		customer := r.contact(contact, seq)
+		customer := r.contact(contact, seq-1)
 		open := open
 		open.Contact = customer.ID
 		switch {
@@ -232,7 +232,19 @@ func generalInput(r *reader, rec *fsm.Record, first bool) func(*run) {
 	send := func(c fsm.Command) func(*run) { return func(run *run) { run.attempt(system, c) } }
 	switch rec.Event {
 	case fsm.SkipPlanned:
-		return send(fsm.SkipTurn{Team: team, Agent: agent})
+		skip := fsm.SkipTurn{Team: team, Agent: agent}
+		if rec.Turns > 0 {
+			skip.Turns = new(uint32(rec.Turns))
+		}
+		return send(skip)
+	case fsm.TurnsCredited:
+		return send(fsm.CreditTurns{Team: team, Agent: agent, Turns: new(uint32(rec.Turns))})
+	case fsm.CreditCancelled:
+		return send(fsm.CancelCredits{Team: team, Agent: agent})
+	case fsm.WrapUpEnded:
+		return send(fsm.EndWrapUp{Agent: agent})
+	case fsm.AgentRedistributed:
+		return send(redistributionOf(r, rec))
 	case fsm.SkipCancelled:
 		return send(fsm.UnskipTurn{Team: team, Agent: agent})
 	case fsm.RotationResorted:
@@ -247,7 +259,7 @@ func generalInput(r *reader, rec *fsm.Record, first bool) func(*run) {
 		}
 		return contactInput(r, *rec)
 	default:
-		return configurationInput(now, rec)
+		return configurationInput(r, rec)
 	}
 }
 

@@ -182,14 +182,18 @@ var (
 	GapsMs    = []int64{3 * minuteMs, 5 * minuteMs, 10 * minuteMs}
 )
 
-// Fit tries each pair of candidates on the first week of a call log. The rest of the log is not looked at,
-// so it can test the result.
+// maxFitCalls limits the calls of a Fit, which plays them once per pair of candidates.
+const maxFitCalls = 10_000
+
+// Fit tries each pair of candidates on the first week of a call log, up to maxFitCalls. The rest of the
+// log is not looked at, so it can test the result.
 func (l *Log) Fit(ctx context.Context, wrapUpsMs, gapsMs []int64, withinMs int64, pace Pace) (Fit, error) {
 	if err := tooFew(len(l.Cases)); err != nil {
 		return Fit{}, err
 	}
 	firstDay := l.Cases[0].ArrivedMs / dayMs * dayMs
 	week, best := l.Between(firstDay, firstDay+7*dayMs), Fit{Error: math.Inf(1)}
+	week.Cases = week.Cases[:min(len(week.Cases), maxFitCalls)]
 	patienceMs := week.PatienceMs()
 	tried, pairs := 0.0, float64(len(wrapUpsMs)*len(gapsMs))
 	for _, gapMs := range gapsMs {

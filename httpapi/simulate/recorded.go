@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/rotation"
 )
 
 // A Pace is called regularly during long work, with the share that is done, from 0 to 1. It may
@@ -47,6 +48,16 @@ type reader struct {
 	asked    map[fsm.RunHandle]int64    // when a webhook was due
 	absences map[fsm.AgentHandle]int64  // when the agent's presence ends
 	group    []fsm.Record               // the records of one command or timer
+
+	effects map[fsm.RecordID]bool // written by a redistribution, in the name of its actor
+
+	standIns
+}
+
+// standIns is what a reader knows about deputies.
+type standIns struct {
+	presences map[fsm.AgentHandle]*fsm.PutPresence // each agent's latest in the period
+	deputies  map[fsm.AgentHandle]fsm.AgentHandle  // of the absences that began before the period
 }
 
 // reading is a track that is being read.
@@ -66,7 +77,8 @@ func Recorded(src Source, pace Pace) (*History, error) {
 		return nil, err
 	}
 	r := &reader{History: h, now: s, open: map[fsm.ConversationHandle]*reading{}, contacts: map[fsm.ContactHandle]bool{},
-		asked: map[fsm.RunHandle]int64{}, absences: map[fsm.AgentHandle]int64{}}
+		asked: map[fsm.RunHandle]int64{}, absences: map[fsm.AgentHandle]int64{},
+		standIns: standIns{map[fsm.AgentHandle]*fsm.PutPresence{}, map[fsm.AgentHandle]fsm.AgentHandle{}}, effects: map[fsm.RecordID]bool{}}
 	if err := r.read(first, src.MaxRecords, pace.Part(0.3, 0.8)); err != nil {
 		return nil, err
 	}
@@ -142,7 +154,7 @@ func (r *reader) readGroup() {
 	for i := range r.group {
 		rec := &r.group[i]
 		r.order++
-		if n := len(r.ticks); rec.Actor == timer && (n == 0 || r.ticks[n-1] != rec.TimeMs) {
+		if n := len(r.ticks); !fromOutside(rec) && (n == 0 || r.ticks[n-1] != rec.TimeMs) {
 			r.ticks = append(r.ticks, rec.TimeMs)
 		}
 		if rec.Contact != 0 {
@@ -154,6 +166,7 @@ func (r *reader) readGroup() {
 			r.readConversation(rec)
 		case rec.Event == fsm.PresenceChanged:
 			r.readPresence(rec)
+		case r.effects[rec.ID]:
 		case fromOutside(rec) && !configured: // later changes in the group are consequences
 			if play := generalInput(r, rec, i == 0); play != nil {
 				r.inputs, configured = append(r.inputs, input{rec.TimeMs, r.order, play}), true
@@ -173,7 +186,7 @@ func (r *reader) readConversation(rec *fsm.Record) {
 	if c == nil {
 		c = r.newTrack(rec)
 	}
-	if fromOutside(rec) {
+	if fromOutside(rec) && !r.effects[rec.ID] {
 		for _, s := range stepsOf(r, rec) {
 			s.atMs, s.order, s.actor, s.after = rec.TimeMs, r.order, rec.Actor, c.tenure
 			s.byHolder = c.tenure.holder != "" && rec.Actor == agentActor(c.tenure.holder)
@@ -191,6 +204,7 @@ func (r *reader) readConversation(rec *fsm.Record) {
 		c.offerMs = 0
 	}
 	if rec.Decision != nil {
+		r.readDeputy(rec)
 		c.tenure.pass(r.now.Agents.IDOf(rec.Decision.Assignee), rec.TimeMs)
 	}
 	c.actual.note(r.now, rec)
@@ -245,7 +259,38 @@ func (r *reader) readPresence(rec *fsm.Record) {
 	r.absences[rec.Agent] = rec.UntilMs
 	put := fsm.PutPresence{Agent: agent, Status: rec.Status.String(), Reason: rec.Reason, Until: timeText(rec.UntilMs)}
 	derived := rec.Reason == fsm.ReasonShift || rec.Actor == timer && rec.PlannedBy == "" && untilMs != 0 && untilMs <= rec.TimeMs
+	r.presences[rec.Agent] = &put
+	if today, _ := r.now.Agents.Get(rec.Agent); today.Presence.Deputy != 0 {
+		if latest, _ := r.now.Records.At(today.LatestPresence); latest.ID == rec.ID {
+			put.Deputy = r.now.Agents.IDOf(today.Presence.Deputy)
+		}
+	}
 	r.inputs = append(r.inputs, input{rec.TimeMs, r.order, func(run *run) { run.setPresence(put, derived) }})
+}
+
+// readDeputy completes an absence with its deputy. Only the decisions that went to a deputy name them.
+func (r *reader) readDeputy(rec *fsm.Record) {
+	d := rec.Decision
+	if d.Kind != fsm.DecidedDeputy || len(d.Passed) == 0 {
+		return
+	}
+	absent := d.Passed[0].Agent
+	put, deputy := r.presences[absent], r.now.Agents.IDOf(d.Assignee)
+	if put == nil {
+		r.deputies[absent] = cmp.Or(r.deputies[absent], d.Assignee)
+		return
+	}
+	if put.Status != rotation.StatusAvailable.String() {
+		put.Deputy = cmp.Or(put.Deputy, deputy)
+	}
+	// The first decision may have gone to the deputy's deputy, so each later one corrects the absence.
+	r.inputs = append(r.inputs, input{rec.TimeMs - 1, r.order, func(run *run) {
+		agent, _ := run.State.Agents.ByID(put.Agent)
+		if named, ok := run.State.Agents.ByID(deputy); ok && agent.Handle != 0 && agent.Presence.Status != rotation.StatusAvailable {
+			agent.Presence.Deputy = named.Handle
+			run.State.Agents.Put(agent)
+		}
+	}})
 }
 
 // readWebhook keeps the results of rules' webhook steps, because a simulation never calls out.

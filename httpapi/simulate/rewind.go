@@ -28,17 +28,19 @@ type rewinder struct {
 	now       *fsm.State
 	first     fsm.Record // the first record that has not happened yet
 	translate Translate
+	deputies  map[fsm.AgentHandle]fsm.AgentHandle
 	queued    []fsm.Conversation
+	unclosed  []fsm.ConversationHandle
 }
 
 // rewind returns the state before first. period lists what the replay refers to.
 func rewind(now *fsm.State, first fsm.Record, period *reader, translate Translate, pace Pace) (*fsm.State, error) {
 	s, empty := isolate(now.Clone()), fsm.NewState()
 	s.Members, s.Cursors, s.Credits, s.Queues, s.Offers, s.Runs = empty.Members, empty.Cursors, empty.Credits, empty.Queues, empty.Offers, empty.Runs
-	s.Contacts, s.Conversations, s.Tombstones, s.Rules = empty.Contacts, empty.Conversations, empty.Tombstones, empty.Rules
+	s.Contacts, s.Conversations, s.Tombstones, s.Rules, s.Accounts = empty.Contacts, empty.Conversations, empty.Tombstones, empty.Rules, empty.Accounts
 	s.Timers, s.Chores, s.Notifications, s.Followers, s.ReplyPaths = empty.Timers, empty.Chores, empty.Notifications, empty.Followers, empty.ReplyPaths
 	s.NowMs, s.Leaving = first.TimeMs-1, fsm.Leaving{}
-	w := &rewinder{Timeline: &timeline.Timeline{State: s, NowMs: s.NowMs}, now: now, first: first, translate: translate}
+	w := &rewinder{Timeline: &timeline.Timeline{State: s, NowMs: s.NowMs}, now: now, first: first, translate: translate, deputies: period.deputies}
 	var teams, rules []fsm.Revision
 	for _, present := range resources(now) {
 		r, existed := revisionAt(now, fsm.Subject{Noun: present.Noun, Handle: present.Handle}, first.Seq-1, false)
@@ -52,7 +54,10 @@ func rewind(now *fsm.State, first fsm.Record, period *reader, translate Translat
 			rules = append(rules, r)
 		}
 	}
-	if err := w.putConversations(period, pace.Part(0, 0.5)); err != nil {
+	if err := w.putConversations(period, pace.Part(0, 0.3)); err != nil {
+		return nil, err
+	}
+	if err := putContacts(w, period, pace.Part(0.3, 0.5)); err != nil {
 		return nil, err
 	}
 	if err := seatTeams(w, teams, pace.Part(0.5, 1)); err != nil {
@@ -68,6 +73,7 @@ func rewind(now *fsm.State, first fsm.Record, period *reader, translate Translat
 			s.Editions.Put(fsm.Edition{Rule: rule.Handle, Edition: rule.Edition, Body: *rule.Live})
 		}
 	}
+	watchSilences(w)
 	return s, w.Err()
 }
 
@@ -111,6 +117,13 @@ func (w *rewinder) putResource(r fsm.Revision, existed bool) error {
 				row = fsm.Inbox{Handle: row.Handle, ID: row.ID, Removed: true}
 			}
 			s.Inboxes.Put(row)
+		})
+	case fsm.NounAccount:
+		return withRow(r, func(row fsm.Account) {
+			if !existed {
+				row = fsm.Account{Handle: row.Handle, ID: row.ID, Removed: true}
+			}
+			s.Accounts.Put(row)
 		})
 	case fsm.NounSchedule:
 		return withRow(r, func(row fsm.Schedule) { w.putSchedule(row, existed) })
@@ -162,7 +175,7 @@ func (w *rewinder) withPresence(row fsm.Agent) fsm.Agent {
 		p.SinceMs = rec.TimeMs
 	}
 	if row.Presence = p; p.Status != rotation.StatusAvailable {
-		row.LeftMs = p.SinceMs
+		row.LeftMs, row.Presence.Deputy = p.SinceMs, cmp.Or(p.Deputy, w.deputies[row.Handle])
 	}
 	if p.UntilMs != 0 && !row.Removed {
 		w.State.Timers.Put(fsm.Timer{DueMs: p.UntilMs, Kind: fsm.TimerUntil, Agent: row.Handle})
@@ -203,11 +216,6 @@ func (w *rewinder) putConversations(period *reader, pace Pace) error {
 			}
 		}
 	}
-	for _, handle := range slices.Sorted(maps.Keys(period.contacts)) {
-		if today, _ := w.now.Contacts.Get(handle); today.CreatedMs < w.first.TimeMs {
-			w.State.Contacts.Put(contactAt(w.now, handle, w.first.Seq-1))
-		}
-	}
 	return nil
 }
 
@@ -216,7 +224,7 @@ func (w *rewinder) putConversation(c fsm.Conversation) {
 	if _, copied := s.Contacts.Get(c.Contact); !copied {
 		s.Contacts.Put(contactAt(w.now, c.Contact, w.first.Seq-1))
 	}
-	c.Response, c.Talk.DueMs, c.Asked = fsm.Response{}, 0, nil
+	c.Response, c.Talk.DueMs, c.Asked, c.Relaxed = fsm.Response{}, 0, nil, nil
 	if c.Escalated != nil {
 		c.Escalated = new(*c.Escalated)
 		c.Escalated.DueMs = 0 // seating the team sets the timer
@@ -231,7 +239,9 @@ func (w *rewinder) putConversation(c fsm.Conversation) {
 	if c.Status == fsm.StatusSnoozed {
 		s.Timers.Put(fsm.Timer{DueMs: c.UntilMs, Kind: fsm.TimerWake, Ref: uint64(c.Handle)})
 	}
-	s.Conversations.Put(c)
+	if s.Conversations.Put(c); c.Status == fsm.StatusOpen {
+		w.unclosed = append(w.unclosed, c.Handle)
+	}
 }
 
 // conversationBefore returns a conversation as it was before a record, or false if it did not exist.
@@ -253,11 +263,14 @@ func conversationBefore(now *fsm.State, c fsm.Conversation, id fsm.RecordID) (fs
 		return c, true
 	}
 	c.Talk, c.Escalated, c.GaveUp, c.Willed, c.Decided, c.ClosedMs = fsm.Talk{}, nil, 0, fsm.Willed{}, 0, 0
-	c.Status, c.Home, c.Narrowed = fsm.StatusOpen, 0, nil
+	c.Status, c.Home, c.Narrowed, c.MadeOwner = fsm.StatusOpen, 0, nil, false
 	c.Assignment = fsm.Assignment{State: fsm.StateAssigned, SinceMs: c.OpenedMs, Team: later.Team, Assignee: holderAt(now, 0, later, c)}
 	for i, rec := range slices.Backward(earlier) {
 		replayOnto(&c, &rec)
-		if rec.Decision != nil {
+		if d := rec.Decision; d != nil {
+			if d.Assignee != d.Before {
+				c.MadeOwner = d.Assignee != 0 && contactAt(now, rec.Contact, rec.Seq).Owner == d.Assignee && contactAt(now, rec.Contact, rec.Seq-1).Owner != d.Assignee
+			}
 			if c.Decided = c.Latest; i > 0 {
 				c.Decided = earlier[i-1].Previous
 			}
@@ -301,13 +314,19 @@ func replayOnto(c *fsm.Conversation, rec *fsm.Record) {
 	case rec.Event == fsm.ConversationIsClosed:
 		c.ClosedMs = rec.TimeMs
 	case rec.Event == fsm.ConversationSnoozed:
-		c.UntilMs = rec.UntilMs
+		if c.UntilMs = rec.UntilMs; !fromOutside(rec) && talk.SinceMs == 0 && talk.OutboundMs != 0 {
+			talk.Asked = uint32((rec.TimeMs - talk.OutboundMs) / secondMs) // a customer_silent rule fires once per reply
+		}
 	case rec.Event == fsm.ConversationRead:
 		talk.Unread = 0
+	case rec.Previous == 0 && c.KeepOpen:
+		talk.SinceMs = rec.TimeMs
 	case rec.Automatic || rec.MessageID == "":
 	case rec.Event == fsm.MessageSent:
+		talk.Asked = 0
 		talk.Unread, talk.SinceMs, talk.OutboundMs, talk.FirstReplyMs = 0, 0, rec.TimeMs, cmp.Or(talk.FirstReplyMs, rec.TimeMs)
 	case rec.Event == fsm.MessageReceived, rec.Event == fsm.ConversationOpened, rec.Event == fsm.ConversationReopened:
+		talk.Asked = 0
 		talk.Unread, talk.SinceMs, talk.InboundMs = talk.Unread+1, cmp.Or(talk.SinceMs, rec.TimeMs), rec.TimeMs
 	}
 }

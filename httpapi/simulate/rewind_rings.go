@@ -2,7 +2,6 @@ package simulate
 
 import (
 	"cmp"
-	"encoding/binary"
 	"fmt"
 	"slices"
 
@@ -30,8 +29,7 @@ type seatKey struct {
 type pastTurns struct {
 	cursors  map[ringKey]fsm.Cursor
 	lastTurn map[seatKey]fsm.Record
-	given    map[seatKey][]int64 // within the team's rate window, newest first
-	skips    map[seatKey]bool
+	ledger   *ledger
 }
 
 // seatTeams gives the teams their members and the state of their rotations.
@@ -58,6 +56,7 @@ func seatTeams(w *rewinder, teams []fsm.Revision, pace Pace) error {
 		past.restoreMembers(w, team, r)
 		create()
 		past.restoreCursors(w, team)
+		past.ledger.restoreShares(w, team)
 	}
 	return w.Err()
 }
@@ -65,8 +64,7 @@ func seatTeams(w *rewinder, teams []fsm.Revision, pace Pace) error {
 // ringOf returns the ring in which a record took a regular turn.
 func ringOf(s *fsm.State, rec *fsm.Record) (ringKey, bool) {
 	d := rec.Decision
-	if d == nil || rec.Event != fsm.OfferMade && (!d.Turn || d.Kind == fsm.DecidedOffer) ||
-		slices.Contains(d.Notes, fsm.WentFirstRefunded) || slices.Contains(d.Notes, fsm.WentFirstReturned) {
+	if d == nil || rec.Event != fsm.OfferMade && (!d.Turn || d.Kind == fsm.DecidedOffer) || d.WentFirst() {
 		return ringKey{}, false
 	}
 	key := ringKey{team: rec.Team, restriction: d.Restriction}
@@ -77,10 +75,10 @@ func ringOf(s *fsm.State, rec *fsm.Record) (ringKey, bool) {
 }
 
 func turnsBefore(w *rewinder, pace Pace) (pastTurns, error) {
-	past := pastTurns{map[ringKey]fsm.Cursor{}, map[seatKey]fsm.Record{}, map[seatKey][]int64{}, map[seatKey]bool{}}
+	past := pastTurns{map[ringKey]fsm.Cursor{}, map[seatKey]fsm.Record{}, newLedger(w)}
 	n := 0
 	for rec := range w.now.Records.Back(w.first.ID) {
-		if n++; n > lookBack {
+		if n++; n > lookBack && rec.TimeMs < past.ledger.fromMs {
 			break
 		}
 		if n%recordsPerPace == 0 {
@@ -88,7 +86,7 @@ func turnsBefore(w *rewinder, pace Pace) (pastTurns, error) {
 				return past, err
 			}
 		}
-		past.noteSkips(&rec)
+		past.ledger.collect(w, &rec)
 		d := rec.Decision
 		if d == nil {
 			continue
@@ -102,31 +100,9 @@ func turnsBefore(w *rewinder, pace Pace) (pastTurns, error) {
 				past.lastTurn[seat] = rec
 			}
 		}
-		if team, _ := w.State.Teams.Get(rec.Team); rec.TimeMs > w.NowMs-team.Rate.WindowMs && d.Assignee != 0 && d.Assignee != d.Before &&
-			(d.Kind == fsm.DecidedOffer || !replayedAsInput(d.Kind)) {
-			past.given[seat] = append(past.given[seat], rec.TimeMs)
-		}
 	}
+	past.ledger.settle()
 	return past, nil
-}
-
-// noteSkips keeps the newest fact about each member's planned skip.
-func (p pastTurns) noteSkips(rec *fsm.Record) {
-	note := func(agent fsm.AgentHandle, skips bool) {
-		if _, known := p.skips[seatKey{rec.Team, agent}]; !known {
-			p.skips[seatKey{rec.Team, agent}] = skips
-		}
-	}
-	if rec.Event == fsm.SkipPlanned || rec.Event == fsm.SkipCancelled {
-		note(rec.Agent, rec.Event == fsm.SkipPlanned)
-	} else if d := rec.Decision; d != nil {
-		note(cmp.Or(d.Assignee, rec.Agent), false)
-		for _, passed := range d.Passed {
-			if passed.Verdict == rotation.Skipping {
-				note(passed.Agent, false)
-			}
-		}
-	}
 }
 
 func (p pastTurns) restoreMembers(w *rewinder, team fsm.Team, r fsm.Revision) {
@@ -151,15 +127,13 @@ func (p pastTurns) restoreMembers(w *rewinder, team fsm.Team, r fsm.Revision) {
 	}
 	for i, m := range members {
 		seat := seatKey{m.Team, m.Agent}
-		m.Rank, m.Skips, m.LastTurn = ranks[i], p.skips[seat], p.lastTurn[seat].ID
+		m.Rank, m.LastTurn = ranks[i], p.lastTurn[seat].ID
+		p.ledger.restoreLimits(&m)
 		m.CouldBefore = m.CouldBefore || !m.LastTurn.IsZero()
 		if still, ok := w.now.Members.Of(m.Team, m.Agent); ok && still.JoinedMs <= w.NowMs {
 			if m.JoinedMs = still.JoinedMs; team.Rotation.Order == fsm.OrderName && today.Rotation.Order == fsm.OrderName {
 				m.Rank = still.Rank // a rename does not move a member
 			}
-		}
-		for _, ms := range slices.Backward(p.given[seat]) {
-			m.Given = cbor.ByteString(binary.BigEndian.AppendUint64([]byte(m.Given), uint64(ms)))
 		}
 		w.State.Members.Put(m)
 	}

@@ -93,6 +93,9 @@ func (r *run) attempt(actor string, c fsm.Command) bool {
 // setPresence plays a recorded presence. The state machine derives some changes itself, from shifts
 // and the ends of absences; those only correct it where it lacks a lease or a plan.
 func (r *run) setPresence(put fsm.PutPresence, derived bool) {
+	if _, exists := r.State.Agents.ByID(put.Deputy); !exists {
+		put.Deputy = ""
+	}
 	agent, exists := r.State.Agents.ByID(put.Agent)
 	switch {
 	case !exists:

@@ -17,6 +17,7 @@ import (
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/collation"
 	"github.com/rondohq/rondo/fsm/input/horizon"
+	"github.com/rondohq/rondo/fsm/input/hours"
 	"github.com/rondohq/rondo/httpapi"
 	"github.com/rondohq/rondo/httpapi/simulate"
 	"github.com/rondohq/rondo/httpapi/simulate/timeline"
@@ -61,6 +62,10 @@ func (w *world) do(name, format string, args ...any) {
 	switch c := zero.(type) {
 	case *fsm.PutAgent:
 		c.SortKey, c.Collation = cbor.ByteString(collation.Key(c.Name)), collation.Version
+	case *fsm.PutTeam:
+		if zone, err := hours.Load(c.TimeZone); c.TimeZone != "" && err == nil {
+			c.Offsets = hours.Offsets(zone, w.NowMs)
+		}
 	case *fsm.PutSchedule:
 		c.Ahead = horizon.Of(time.UTC, c.Hours(), w.NowMs)
 	}
@@ -167,6 +172,8 @@ func (w *world) work(handle fsm.ConversationHandle, agent fsm.AgentHandle) {
 	}
 	by, id := "agent:"+string(w.State.Agents.IDOf(agent)), fmt.Sprint("r", w.State.Index)
 	switch n := w.random.IntN(40); {
+	case c.Lead && n > 1:
+		w.workLead(c, by, n)
 	case n == 0:
 		w.Apply(by, fsm.RequeueConversation{Conversation: c.ID})
 	case n == 1:

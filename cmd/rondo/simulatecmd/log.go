@@ -46,7 +46,7 @@ func (s *source) logHistory(cmd *cobra.Command, withinSeconds int64) (*simulate.
 			return nil, logError(cmd, err)
 		}
 		s.wrapUp, s.gap = time.Duration(fit.WrapUpMs)*time.Millisecond, time.Duration(fit.GapMs)*time.Millisecond
-		fmt.Fprintf(cmd.ErrOrStderr(), "Fitted to the first week: --wrap-up %s --absence-gap %s. A day's share in time is off by %.1f points on average.\n", s.wrapUp, s.gap, fit.Error)
+		fmt.Fprintf(cmd.ErrOrStderr(), "Fitted to the first week, up to 10,000 calls: --wrap-up %s --absence-gap %s. A day's share in time is off by %.1f points on average.\n", s.wrapUp, s.gap, fit.Error)
 	}
 	h, err := log.History(s.gap.Milliseconds())
 	if err != nil {
@@ -196,9 +196,16 @@ func agentID(name string, n int) string {
 func callOf(cell func(column int) string, zone *time.Location) (c simulate.Case, err error) {
 	arrived, err := time.Parse(time.RFC3339, cell(0))
 	if err != nil {
-		if arrived, err = time.ParseInLocation(time.DateTime, strings.Replace(cell(0), "T", " ", 1), zone); err != nil || arrived.Unix() <= 0 {
-			return c, fmt.Errorf("arrived is %q: use the form 2026-03-14T09:20:00", cell(0))
-		}
+		arrived, err = time.ParseInLocation(time.DateTime, strings.Replace(cell(0), "T", " ", 1), zone)
+	}
+	if err != nil {
+		return c, fmt.Errorf("arrived is %q: use the form 2026-03-14T09:20:00", cell(0))
+	}
+	if year := arrived.Year(); year <= 1970 || year >= 2100 {
+		return c, fmt.Errorf("arrived is %q: use a year from 1971 to 2099", cell(0))
+	}
+	if cell(3) != "" && cell(2) == "" {
+		return c, errors.New("handle_seconds is empty, but the call has an agent: state how long it lasted")
 	}
 	var numbers [5]float64
 	for column, most := range []float64{1: 24 * 3600, 2: 24 * 3600, 4: fsm.MaxPriority} {

@@ -85,6 +85,9 @@ func Simulate(defaults []string) *cobra.Command {
 		if within < 0 {
 			return cli.Usage("--within is %s: use a duration such as 2m", within)
 		}
+		if src.zone != "" && src.log == "" {
+			return cli.Usage("--zone is the time zone of a log, and a cluster's history has its own: omit it, or add --log")
+		}
 		if src.start != "" && asked.Since == "" {
 			asked.Since = "36500d"
 		}

@@ -14,6 +14,7 @@ import (
 	"testing"
 	"time"
 
+	"filippo.io/age"
 	"github.com/spf13/cobra"
 
 	"github.com/rondohq/rondo/cluster/archive"
@@ -51,7 +52,7 @@ func compared(t *testing.T, draft string, args ...string) (c simulate.Comparison
 	return c
 }
 
-func file(t *testing.T, content string) string {
+func file(t testing.TB, content string) string {
 	t.Helper()
 	path := filepath.Join(t.TempDir(), "history")
 	if err := os.WriteFile(path, []byte(content), 0o600); err != nil {
@@ -106,6 +107,10 @@ func TestErrors(t *testing.T) {
 		{"agents: {zoe: {name: Zoe}}", calls, "--like zoe=AGENT"},
 		{"", append([]string{"--since", "20m"}, calls...), "too little history"},
 		{"", []string{"--log", file(t, "arrived,wait_seconds,handle_seconds,agent\n2026-03-02T09:00:00,NaN,1,ana\n")}, "line 2: wait_seconds"},
+		{"", []string{"--log", file(t, "arrived,wait_seconds,handle_seconds,agent\n9026-03-02T09:00:00Z,0,1,ana\n")}, "use a year from"},
+		{"", []string{"--log", file(t, "arrived,wait_seconds,handle_seconds,agent\n2026-03-02T09:00:00,0,,ana\n")}, "line 2: handle_seconds is empty"},
+		{"", []string{"--zone", "Europe/Berlin"}, "omit it, or add --log"},
+		{"", append([]string{"--like", "zoe=ben"}, calls...), "there is no draft"},
 		{"", []string{"--log", file(t, "a,b\n1,2\n")}, "A call log needs the columns"},
 		{"", []string{"--log", "missing.csv"}, "missing.csv: open the log"},
 		{"", []string{"--backup", file(t, "no backup")}, "is not a readable backup"},
@@ -144,6 +149,34 @@ func TestDemoCompanyFromABackup(t *testing.T) {
 	c := compared(t, "teams: {billing-europe: {capacity: {open: 60}}}", "--backup", backupOf(t, s))
 	if c.Fidelity.Decisions < 400 || c.Fidelity.Reproduced != c.Fidelity.Decisions || c.Verdict != simulate.VerdictWorse {
 		t.Errorf("%+v, verdict %s", c.Fidelity, c.Verdict)
+	}
+}
+
+func TestEncryptedBackup(t *testing.T) {
+	log, err := logOptions{log: callLog(t)}.readLog()
+	if err != nil {
+		t.Fatal(err)
+	}
+	h, err := log.History(0)
+	if err != nil {
+		t.Fatal(err)
+	}
+	ours, _ := age.GenerateX25519Identity()
+	theirs, _ := age.GenerateX25519Identity()
+	var b bytes.Buffer
+	w, err := age.Encrypt(&b, ours.Recipient())
+	if err != nil {
+		t.Fatal(err)
+	}
+	path := filepath.Join(t.TempDir(), "last-week.snapshot.age")
+	if err := errors.Join(archive.Write(w, h.Current), w.Close(), os.WriteFile(path, b.Bytes(), 0o600)); err != nil {
+		t.Fatal(err)
+	}
+	// The backup has no conversations, so a command that can read it reports too little history.
+	for identity, want := range map[string]string{"": "--identity", file(t, theirs.String()): "none of the", file(t, ours.String()): "too little history"} {
+		if _, err := execute(t.Context(), Simulate(nil), "", "--backup", path, "--identity", identity); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("got %v, want %q", err, want)
+		}
 	}
 }
 
@@ -189,6 +222,19 @@ func TestBankCallsPredictTheSecondWeek(t *testing.T) {
 	t.Logf("%+v, patience %d ms: really %+v, simulated %+v", fit, first.PatienceMs(), c.Actual, c.Unchanged)
 	if math.Abs(c.Actual.WithinPercent-c.Unchanged.WithinPercent) > 3 {
 		t.Error("the shares answered within two minutes are more than 3 points apart")
+	}
+}
+
+// BenchmarkCalls simulates a log of b.N calls once. Its 100 agents are busy enough for calls to wait.
+func BenchmarkCalls(b *testing.B) {
+	log, began := bytes.NewBufferString("arrived,wait_seconds,handle_seconds,agent\n"), time.Date(2026, 3, 2, 0, 0, 0, 0, time.UTC)
+	for i := range max(b.N, simulate.MinConversations) {
+		fmt.Fprintf(log, "%s,0,%d,agent-%d\n", began.Add(time.Duration(i)*6*time.Second).Format(time.RFC3339), 540+i*37%60, i%100)
+	}
+	path := file(b, log.String())
+	b.ResetTimer()
+	if out, err := execute(b.Context(), Simulate(nil), "", "--log", path, "--wrap-up", "30s", "--absence-gap", "10m"); err != nil {
+		b.Fatal(err, out)
 	}
 }
 

@@ -1,6 +1,8 @@
 package simulatecmd
 
 import (
+	"bufio"
+	"bytes"
 	"context"
 	"encoding/json"
 	"errors"
@@ -9,16 +11,14 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"os"
-	"path/filepath"
 	"slices"
-	"strings"
 	"time"
 
+	"filippo.io/age"
 	"github.com/mattn/go-isatty"
 	"github.com/spf13/cobra"
 
 	"github.com/rondohq/rondo/cluster/archive"
-	"github.com/rondohq/rondo/cluster/backup"
 	"github.com/rondohq/rondo/cmd/rondo/cli"
 	"github.com/rondohq/rondo/cmd/rondo/replay"
 	"github.com/rondohq/rondo/fsm"
@@ -78,8 +78,8 @@ func (s *source) open(cmd *cobra.Command, p *people, withinSeconds int64) (*clie
 	case s.log != "":
 		offline.Log, err = s.logHistory(cmd, withinSeconds)
 	case s.backup != "":
-		if offline.State, err = s.readBackup(cmd.Context(), s.backup); err == nil && s.start != "" {
-			offline.Backup, err = s.readBackup(cmd.Context(), s.start)
+		if offline.State, err = s.readBackup(s.backup); err == nil && s.start != "" {
+			offline.Backup, err = s.readBackup(s.start)
 		}
 	}
 	if p.WrapUpSeconds = int64(s.wrapUp / time.Second); err != nil {
@@ -115,12 +115,16 @@ func (s *source) check(p *people) error {
 	return s.Check()
 }
 
-func (s *source) readBackup(ctx context.Context, path string) (*fsm.State, error) {
-	body, err := s.openBackup(ctx, path)
+func (s *source) readBackup(path string) (*fsm.State, error) {
+	f, err := os.Open(path)
 	if err != nil {
 		return nil, &cli.UsageError{Err: err}
 	}
-	defer body.Close()
+	defer f.Close()
+	body, err := s.decrypted(bufio.NewReader(f))
+	if err != nil {
+		return nil, cli.Usage("%s is encrypted: %w", path, err)
+	}
 	state, err := archive.Read(body)
 	if err != nil {
 		return nil, cli.Usage("%s is not a readable backup: %w", path, err)
@@ -128,19 +132,28 @@ func (s *source) readBackup(ctx context.Context, path string) (*fsm.State, error
 	return state, nil
 }
 
-func (s *source) openBackup(ctx context.Context, path string) (io.ReadCloser, error) {
-	if !strings.HasSuffix(path, ".age") {
-		return os.Open(path)
+// decrypted goes by the content and not the name, because a copy of a backup is often renamed.
+func (s *source) decrypted(body *bufio.Reader) (io.Reader, error) {
+	const header = "age-encryption.org/"
+	if first, _ := body.Peek(len(header)); string(first) != header {
+		return body, nil
 	}
-	whole, err := filepath.Abs(path)
+	if s.identity == "" {
+		return nil, errors.New("name the file with its key, with --identity")
+	}
+	keys, err := os.ReadFile(s.identity)
 	if err != nil {
-		return nil, fmt.Errorf("find %s: %w", path, err)
+		return nil, fmt.Errorf("read --identity: %w", err)
 	}
-	place, err := backup.Open(filepath.Dir(whole), backup.Options{})
+	identities, err := age.ParseIdentities(bytes.NewReader(keys))
 	if err != nil {
-		return nil, err
+		return nil, fmt.Errorf("--identity is not an age identity file: %w", err)
 	}
-	return place.Read(ctx, filepath.Base(whole), s.identity)
+	plain, err := age.Decrypt(body, identities...)
+	if err != nil {
+		return nil, fmt.Errorf("none of the keys in %s decrypts it: %w", s.identity, err)
+	}
+	return plain, nil
 }
 
 // inProcess sends requests to a handler, so that a backup is never exposed on a port.

@@ -1,0 +1,77 @@
+package simulate
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/rondohq/rondo/fsm"
+)
+
+// choreGapMs is the longest pause between two steps of a redistribution. A leader continues one at once,
+// so only an election delays it.
+const choreGapMs = 10 * secondMs
+
+// removalOf returns the request that removed an agent.
+func removalOf(r *reader, rec *fsm.Record) fsm.Command {
+	if i := slices.IndexFunc(r.group, func(other fsm.Record) bool { return other.Event == fsm.AgentRedistributed }); i >= 0 {
+		c := redistributionOf(r, &r.group[i])
+		return fsm.DeleteAgent{ID: c.Agent, Conversations: c.Conversations, ToAgent: c.ToAgent, ToTeam: c.ToTeam}
+	}
+	return fsm.DeleteAgent{ID: r.now.Agents.IDOf(rec.Agent), Conversations: handedBack(r.now, rec, fsm.AgentRemoved)}
+}
+
+// redistributionOf returns the request that passed on an agent's work. The record names only a team, so
+// the other options are inferred from the effects, which are marked so that they are not replayed as requests.
+func redistributionOf(r *reader, request *fsm.Record) fsm.RedistributeAgent {
+	now, leaver, lastMs := r.now, request.Agent, request.TimeMs
+	c := fsm.RedistributeAgent{Agent: now.Agents.IDOf(leaver), ToTeam: now.Teams.IDOf(request.Team), Conversations: "keep"}
+	var successor fsm.AgentHandle
+	for rec := range now.Records.From(request.ID) {
+		if rec.TimeMs > lastMs+choreGapMs {
+			break
+		}
+		if rec.Actor != request.Actor {
+			continue
+		}
+		if d := rec.Decision; d != nil && d.Before == leaver && !replayedAsInput(d.Kind) {
+			c.Conversations = "requeue"
+		} else if was, is := ownersAround(now, &rec); was == leaver && is != leaver && is != 0 {
+			successor = cmp.Or(successor, is)
+		} else {
+			continue
+		}
+		r.effects[rec.ID], lastMs = true, rec.TimeMs
+	}
+	if c.ToTeam == "" {
+		c.ToAgent = now.Agents.IDOf(cmp.Or(successor, colleagueOf(now, leaver)))
+	}
+	return c
+}
+
+// ownersAround returns the owner of a contact or account before and after the record that changed it.
+func ownersAround(now *fsm.State, rec *fsm.Record) (was, is fsm.AgentHandle) {
+	switch rec.Event {
+	case fsm.ContactChanged:
+		return contactAt(now, rec.Contact, rec.Seq-1).Owner, contactAt(now, rec.Contact, rec.Seq).Owner
+	case fsm.AccountChanged:
+		ownerAt := func(seq uint64) fsm.AgentHandle {
+			r, _ := revisionAt(now, fsm.Subject{Noun: fsm.NounAccount, Handle: uint64(rec.Account)}, seq, true)
+			row, _ := fsm.RowOf[fsm.Account](r)
+			return row.Owner
+		}
+		return ownerAt(rec.Seq - 1), ownerAt(rec.Seq)
+	default:
+		return 0, 0
+	}
+}
+
+// colleagueOf returns the longest-serving other agent. They stand in for the successor of an agent who
+// owned nothing, whom no record names.
+func colleagueOf(now *fsm.State, leaver fsm.AgentHandle) fsm.AgentHandle {
+	for agent := range now.Agents.All() {
+		if agent.Handle != leaver && !agent.Removed && !agent.Pending && agent.Kind != fsm.Bot {
+			return agent.Handle
+		}
+	}
+	return 0
+}

@@ -1,0 +1,299 @@
+package simulate
+
+import (
+	"cmp"
+	"encoding/binary"
+	"slices"
+
+	"github.com/fxamacker/cbor/v2"
+
+	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/rotation"
+)
+
+// A ledger recounts, from the records before the start, what members have had and are owed: rate limits
+// and quotas, totals, skips, credits and wrap-up.
+type ledger struct {
+	fromMs  int64 // the earliest time that a rate limit or total counts from
+	teams   map[fsm.TeamHandle]*teamLedger
+	entries []entry // newest first
+	wrapUps map[fsm.AgentHandle]bool
+	shares  map[seatKey]*share
+}
+
+// An entry is the part of a record that a ledger needs.
+type entry struct {
+	seatKey
+
+	timeMs, chargedMs int64
+	event             fsm.Event
+	turns             uint8
+	credit            *fsm.Credit // that the record granted
+
+	taken
+}
+
+// taken is what an assignment or an offer used up.
+type taken struct {
+	passed           []fsm.PassedOver // and those known to have been ineligible
+	turn             bool             // the rotation chose the agent
+	first            fsm.Note         // why the agent went first, if they did
+	charged, counted bool             // towards the rate limit, and the total
+}
+
+type teamLedger struct {
+	fsm.Team
+
+	rateFromMs, totalFromMs int64             // after the start if the team keeps no such count
+	highest                 uint32            // level
+	skippers                []fsm.AgentHandle // the members who have had a skip
+}
+
+type share struct {
+	givenMs []int64
+	total   fsm.Total
+	skips   uint32
+	credits []fsm.Credit // unspent, oldest first
+}
+
+func newLedger(w *rewinder) *ledger {
+	l := &ledger{fromMs: w.NowMs, teams: map[fsm.TeamHandle]*teamLedger{}, wrapUps: map[fsm.AgentHandle]bool{}, shares: map[seatKey]*share{}}
+	for team := range w.State.Teams.FromID("") {
+		t := &teamLedger{Team: team, rateFromMs: w.NowMs + 2, totalFromMs: w.NowMs + 2}
+		if limits := func(row fsm.Team) bool { return row.Rate.Limits() }; limits(team) {
+			if t.rateFromMs = w.NowMs - team.Rate.WindowMs + 1; team.Rate.Period != 0 {
+				t.rateFromMs, _ = team.Zone.Span(team.Rate.Period, w.NowMs)
+			}
+			t.rateFromMs = trueSince(w, team, t.rateFromMs, limits)
+		}
+		if evens := func(row fsm.Team) bool { return row.Rotation.Strategy == fsm.FewestGiven }; evens(team) {
+			t.totalFromMs, _ = team.Zone.Span(team.Rotation.Totals.Period(), w.NowMs)
+			t.totalFromMs = trueSince(w, team, t.totalFromMs, evens)
+		}
+		l.teams[team.Handle], l.fromMs = t, min(l.fromMs, t.rateFromMs, t.totalFromMs)
+	}
+	return l
+}
+
+// trueSince returns since when a condition has held for a team's configuration, but not before fromMs.
+func trueSince(w *rewinder, team fsm.Team, fromMs int64, holds func(fsm.Team) bool) int64 {
+	thing, sinceMs := fsm.Subject{Noun: fsm.NounTeam, Handle: uint64(team.Handle)}, w.NowMs
+	for r, ok := w.now.Revisions.InForce(thing, w.first.Seq-1); ok && sinceMs > fromMs; r, ok = w.now.Revisions.InForce(thing, r.Revision-1) {
+		if row, err := fsm.RowOf[fsm.Team](r); err == nil && !holds(row) {
+			return sinceMs
+		}
+		sinceMs = r.TimeMs
+	}
+	return fromMs
+}
+
+// collect takes the records before the start, newest first. It keeps only what settle needs, because a
+// quota can reach back a month.
+func (l *ledger) collect(w *rewinder, rec *fsm.Record) {
+	t, d := l.teams[rec.Team], rec.Decision
+	switch rec.Event {
+	case fsm.WrapUpStarted, fsm.WrapUpEnded:
+		if agent, _ := w.State.Agents.Get(rec.Agent); !l.wrapUps[rec.Agent] && rec.UntilMs > w.NowMs {
+			agent.WrapUpMs = rec.UntilMs
+			w.State.Agents.Put(agent)
+			w.State.Timers.Put(fsm.Timer{DueMs: rec.UntilMs, Kind: fsm.TimerWrapUp, Agent: rec.Agent})
+		}
+		l.wrapUps[rec.Agent] = true
+	case fsm.SkipPlanned, fsm.SkipCancelled, fsm.TurnsCredited, fsm.CreditCancelled, fsm.TurnRefunded:
+		if t != nil {
+			l.entries = append(l.entries, entry{seatKey: seatKey{rec.Team, rec.Agent}, timeMs: rec.TimeMs, chargedMs: rec.Routing.ChargedMs,
+				event: rec.Event, turns: rec.Turns, credit: creditOf(t.Team, rec)})
+		}
+	default:
+		if d != nil && t != nil && (d.Assignee != 0 || rec.Event == fsm.OfferMade) {
+			l.entries = append(l.entries, entryOf(t.Rotation.Totals, rec))
+		}
+	}
+}
+
+// creditOf returns the credit that a record granted, or nil.
+func creditOf(team fsm.Team, rec *fsm.Record) *fsm.Credit {
+	c := fsm.Credit{Team: rec.Team, Agent: rec.Agent, Seq: rec.Seq}
+	switch rec.Event {
+	case fsm.TurnsCredited:
+		c.Granted, c.ExpiresMs = uint32(rec.Turns), rec.TimeMs+fsm.GrantLifeMs
+	case fsm.TurnRefunded:
+		c.Decision, c.Restriction, c.ExpiresMs = rec.Refunds, rec.Routing.Refunded, cmp.Or(rec.UntilMs, rec.TimeMs+fsm.CreditLifeMs)
+		if team.Rotation.Per == fsm.PerInbox {
+			c.Inbox = cmp.Or(rec.Routing.Desk, rec.Inbox)
+		}
+	default:
+		return nil
+	}
+	return &c
+}
+
+// entryOf returns the entry for an assignment or an offer.
+func entryOf(totals fsm.Totals, rec *fsm.Record) entry {
+	d := rec.Decision
+	e := entry{seatKey: seatKey{rec.Team, cmp.Or(d.Assignee, rec.Agent)}, timeMs: rec.TimeMs}
+	if e.turn = rec.Event == fsm.OfferMade || d.Turn && d.Kind != fsm.DecidedOffer; e.turn {
+		e.passed = slices.Clip(d.Passed)
+		for _, agent := range append(slices.Clip(rec.Routing.Paused), d.Before) {
+			if agent != 0 {
+				e.passed = append(e.passed, fsm.PassedOver{Agent: agent, Verdict: rotation.Excluded})
+			}
+		}
+	}
+	for _, note := range []fsm.Note{fsm.WentFirstRefunded, fsm.WentFirstCredited, fsm.WentFirstReturned} {
+		if slices.Contains(d.Notes, note) {
+			e.first = note
+		}
+	}
+	if d.Assignee == 0 || d.Assignee == d.Before {
+		return e
+	}
+	switch d.Kind {
+	case fsm.DecidedOwner, fsm.DecidedLastAssignee:
+		e.charged, e.counted = d.Trigger != fsm.ContactChanged, !totals.IgnoreOwned
+	case fsm.DecidedManual, fsm.DecidedClaim, fsm.DecidedTransfer:
+		e.counted = !totals.IgnoreManual
+	case fsm.DecidedBot, fsm.DecidedUndo:
+	default:
+		e.charged, e.counted = true, true
+	}
+	return e
+}
+
+func (l *ledger) of(seat seatKey) *share {
+	if l.shares[seat] == nil {
+		l.shares[seat] = &share{}
+	}
+	return l.shares[seat]
+}
+
+// settle adds up the entries, oldest first.
+func (l *ledger) settle() {
+	for _, e := range slices.Backward(l.entries) {
+		m := l.of(e.seatKey)
+		m.credits = slices.DeleteFunc(m.credits, func(c fsm.Credit) bool {
+			return c.ExpiresMs < e.timeMs || e.event == fsm.CreditCancelled && c.Granted > 0
+		})
+		if e.credit != nil {
+			m.credits = append(m.credits, *e.credit)
+		}
+		switch e.event {
+		case fsm.SkipPlanned:
+			m.skips = min(max(m.skips+uint32(e.turns), 1), fsm.MaxPendingTurns)
+			if t := l.teams[e.team]; !slices.Contains(t.skippers, e.agent) {
+				t.skippers = append(t.skippers, e.agent)
+			}
+		case fsm.SkipCancelled:
+			m.skips = 0
+		case fsm.TurnRefunded:
+			if i := slices.Index(m.givenMs, e.chargedMs); i >= 0 {
+				m.givenMs = slices.Delete(m.givenMs, i, i+1)
+			}
+		case fsm.EventNone:
+			l.settleDecision(e, m)
+		default:
+		}
+	}
+	l.entries = nil
+}
+
+func (l *ledger) settleDecision(e entry, m *share) {
+	t := l.teams[e.team]
+	if e.turn {
+		l.useSkips(t, e, m)
+		m.skips = max(m.skips, 1) - 1 // nobody else could take the turn
+		m.spend(e.first)
+	}
+	if e.charged && e.timeMs >= t.rateFromMs {
+		m.givenMs = append(m.givenMs, e.timeMs)
+	}
+	if e.counted && e.first == 0 {
+		t.raise(m, e.timeMs)
+	}
+}
+
+// useSkips uses up the skips of the members who came before the taker of a turn. A decision lists only those
+// between the cursor and the taker. The others came first by an older credit or a lower level, and are
+// assumed to have been eligible unless the decision says otherwise.
+func (l *ledger) useSkips(t *teamLedger, e entry, taker *share) {
+	for _, agent := range t.skippers {
+		m, listed, eligible := l.of(seatKey{e.team, agent}), false, true
+		if m == taker || m.skips == 0 {
+			continue
+		}
+		for _, p := range e.passed {
+			if p.Agent == agent {
+				listed = listed || p.Verdict == rotation.Skipping
+				eligible = eligible && p.Verdict == rotation.Skipping
+			}
+		}
+		switch {
+		case !eligible && !listed:
+		case len(m.credits) > 0 && (e.first == 0 || len(taker.credits) == 0 || m.credits[0].Seq < taker.credits[0].Seq):
+			m.skips-- // a skip cancels out a credit
+			m.spendAt(0)
+		case listed, e.first == 0 && t.level(m) < t.level(taker):
+			m.skips--
+			t.raise(m, e.timeMs)
+		}
+	}
+}
+
+// level returns a member's level within the team's catch-up limit.
+func (t *teamLedger) level(m *share) uint32 {
+	limit := t.Rotation.Totals.MaxCatchUp()
+	return max(m.total.Level, max(t.highest, limit)-limit)
+}
+
+// raise adds one to a member's level, if the team counts from atMs or earlier.
+func (t *teamLedger) raise(m *share, atMs int64) {
+	if atMs >= t.totalFromMs {
+		m.total.Level = t.level(m) + 1
+		t.highest = max(t.highest, m.total.Level)
+	}
+}
+
+// spend uses one turn of the oldest credit of the kind that a note names.
+func (m *share) spend(first fsm.Note) {
+	m.spendAt(slices.IndexFunc(m.credits, func(c fsm.Credit) bool {
+		return first == fsm.WentFirstCredited && c.Granted > 0 || first == fsm.WentFirstRefunded && c.Granted == 0
+	}))
+}
+
+func (m *share) spendAt(i int) {
+	switch {
+	case i < 0:
+	case m.credits[i].Granted > 1:
+		m.credits[i].Granted--
+	default:
+		m.credits = slices.Delete(m.credits, i, i+1)
+	}
+}
+
+// restoreLimits gives a member what their verdict depends on.
+func (l *ledger) restoreLimits(m *fsm.Member) {
+	past := l.of(seatKey{m.Team, m.Agent})
+	var given []byte
+	for _, ms := range past.givenMs {
+		given = binary.BigEndian.AppendUint64(given, uint64(ms))
+	}
+	m.Given, m.Skips, m.MoreSkips = cbor.ByteString(given), past.skips > 0, uint8(max(past.skips, 1)-1)
+}
+
+// restoreShares gives a team's members their totals and credits.
+func (l *ledger) restoreShares(w *rewinder, team fsm.Team) {
+	s := w.State
+	for _, m := range s.MembersOf(team.Handle) {
+		past := l.of(seatKey{m.Team, m.Agent})
+		if m.Total = past.total; m.Total.Level > 0 {
+			m.Total.FromMs, _ = team.Zone.Span(team.Rotation.Totals.Period(), w.NowMs)
+			s.Members.Put(m)
+		}
+		for _, c := range past.credits {
+			if c.ExpiresMs > w.NowMs {
+				s.Credits.Put(c)
+				s.Timers.Put(fsm.Timer{DueMs: c.ExpiresMs, Kind: fsm.TimerCredit, Team: c.Team, Agent: c.Agent, Ref: c.Seq})
+			}
+		}
+	}
+}
