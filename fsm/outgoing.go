@@ -10,6 +10,10 @@ type Outgoing struct {
 	Restored   uint64 `cbor:"3,keyasint,omitempty" since:"4"` // Seq of the restored backup
 }
 
+// HeldBackupsSince is the feature level from which RestoredMs may be set without a pause. It then
+// holds only the backups, until ResumeOutgoing.
+const HeldBackupsSince = 8
+
 // Paused reports whether outgoing requests are paused. Check it before calling another system.
 func (o Outgoing) Paused() bool { return o.PausedMs != 0 }
 
@@ -48,7 +52,7 @@ func (ResumeOutgoing) allowed(*Tx, Agent) bool { return false }
 // apply starts a chore that ends the pause only after it has processed every call, so that no
 // call is made that should be dropped.
 func (c ResumeOutgoing) apply(tx *Tx) (Result, error) {
-	if !tx.Settings.Outgoing.Paused() {
+	if held := tx.Settings.Outgoing; !held.Paused() && held.RestoredMs == 0 {
 		return Result{}, nil
 	}
 	stopResuming(tx)

@@ -54,11 +54,7 @@ func TestReleasedSnapshot(t *testing.T) {
 			old, now := alone(t, "m1"), alone(t, "m1")
 			old.run(releasedBinary(t, r))
 			for _, s := range []*host{old, now} {
-				args := []string{"snapshot", "restore", releasedFile(r, ".snapshot"), "--config", s.config()}
-				if s == now {
-					args = append(args, "--no-pause") // the releases do not pause
-				}
-				p := start(t, "rondo snapshot restore", nil, s.command(), args...)
+				p := start(t, "rondo snapshot restore", nil, s.command(), "snapshot", "restore", releasedFile(r, ".snapshot"), "--config", s.config())
 				if code := p.wait(t, timeout); code != 0 {
 					t.Fatalf("%d\n%s", code, p.stderr)
 				}

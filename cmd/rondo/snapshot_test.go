@@ -96,7 +96,7 @@ func TestSnapshotSaveRestore(t *testing.T) {
 	s.start(t, "--backup-to", backups)
 	s.awaitReady(t)
 	wantSaid(t, said, "run: rondo resume")
-	s.get(t, "/v1/cluster/health").want(t, http.StatusOK, `{"outgoing":{"paused":true}}`)
+	s.get(t, "/v1/cluster/health").want(t, http.StatusOK, `{"outgoing":{"paused":false}}`)
 	wantRefused(t, "backups are on hold", "backup", "now", "--server", s.url)
 	if written, _ := os.ReadDir(backups); len(written) > 0 {
 		t.Errorf("the restored cluster wrote %v", written)

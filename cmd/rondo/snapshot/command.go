@@ -79,7 +79,6 @@ intact.`,
 
 func restoreCommand() *cobra.Command {
 	var file string
-	var noPause bool
 	cmd := &cobra.Command{
 		Use:   "restore FILE",
 		Short: "Create a new cluster from a snapshot, offline",
@@ -87,9 +86,9 @@ func restoreCommand() *cobra.Command {
 The cluster continues from the snapshot with its conversations, turns, idempotency
 keys and log index. The node is its only voter.
 
-Outgoing requests and backups are paused until "rondo resume", so that a rehearsal
-reaches neither your other systems nor the backup location. Unlike "rondo restore",
-this command does not repeat erasures and revocations made since the snapshot.
+The cluster takes no backups until "rondo resume". Unlike "rondo restore", this
+command neither pauses outgoing requests nor repeats erasures and revocations made
+since the snapshot, so do not use it for a rehearsal.
 
 The node's id, data directory and cluster address are read as for "rondo server":
 from the file, RONDO_* environment variables and flags.
@@ -100,14 +99,13 @@ them again.`,
 		Args: cobra.ExactArgs(1),
 	}
 	cmd.Flags().StringVar(&file, "config", "", "the node's TOML file")
-	cmd.Flags().BoolVar(&noPause, "no-pause", false, "send outgoing requests and take backups at once, without rondo resume")
 	server.Flags(cmd.Flags())
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		config, err := server.Load(file, os.Environ(), cmd.Flags())
 		if err != nil {
 			return cli.Usage("configuration:\n%w", err)
 		}
-		return restore(args[0], config, file, noPause, cmd.OutOrStdout())
+		return restore(args[0], config, file, cmd.OutOrStdout())
 	}
 	return cmd
 }

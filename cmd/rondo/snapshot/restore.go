@@ -6,8 +6,6 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"slices"
-	"time"
 
 	"github.com/google/uuid"
 
@@ -18,26 +16,18 @@ import (
 	"github.com/rondohq/rondo/fsm"
 )
 
-// pauseSemantics is the feature level from which a cluster can be paused and resumed.
-const pauseSemantics = 4
-
-// pause holds s's outgoing requests and backups until rondo resume, and returns the line for the
-// report. Unlike fsm.Restore it applies no entry, so the feature level and the log index stay.
-func pause(s *fsm.State) string {
-	if s.Semantics < pauseSemantics {
-		return "NOTHING, because the snapshot is too old; for a rehearsal, use rondo restore"
+// holdBackups stops s's backups until rondo resume, and returns the line for the report. Outgoing
+// requests continue, because scripts that restore production rely on them.
+func holdBackups(s *fsm.State) string {
+	if s.Semantics < fsm.HeldBackupsSince {
+		return "start at once, because the snapshot is from an earlier release"
 	}
-	for _, chore := range slices.Collect(s.Chores.All()) {
-		if chore.Kind == fsm.ChoreCalls { // an unfinished resume would end the pause
-			s.Chores.Delete(chore)
-		}
-	}
-	s.Settings.Outgoing = fsm.Outgoing{PausedMs: time.Now().UnixMilli(), RestoredMs: s.NowMs, Restored: s.Seq}
-	return "outgoing requests and backups; unless this is a rehearsal, start the node and run: rondo resume"
+	s.Settings.Outgoing.RestoredMs = max(s.NowMs, 1)
+	return "on hold; unless this is a rehearsal, start the node and run: rondo resume"
 }
 
 // restore creates a new cluster from the snapshot at path.
-func restore(path string, c server.Config, configFile string, noPause bool, out io.Writer) error {
+func restore(path string, c server.Config, configFile string, out io.Writer) error {
 	s, err := load(path)
 	if err != nil {
 		return err
@@ -52,10 +42,7 @@ func restore(path string, c server.Config, configFile string, noPause bool, out 
 	for _, row := range barred {
 		s.Nodes.Put(row)
 	}
-	paused := "nothing, because of --no-pause"
-	if !noPause {
-		paused = pause(s)
-	}
+	backups := holdBackups(s)
 	address := cmp.Or(c.Cluster.Advertise, c.Cluster.Listen)
 	err = storage.Found(c.DataDir, storage.Foundation{
 		NodeID: c.NodeID, ClusterID: s.ClusterID, Address: address, Index: s.Index, Term: s.Term,
@@ -78,7 +65,7 @@ func restore(path string, c server.Config, configFile string, noPause bool, out 
 	_, err = fmt.Fprintf(out, `restored       %s, index %d, time %s
 new cluster    %s (was %s)
 data           %s of node %s, its only voter, at %s
-paused         %s
+backups        %s
 
 Next:
   1. Permanently stop every node of the old cluster: it has the same conversations.
@@ -87,7 +74,7 @@ Next:
   4. Add the other nodes with EMPTY data directories. Nodes that still have data
      from the old cluster are rejected.
 `, cli.Count(s.Conversations.Len(), "conversation"), s.Index, timeOf(archive.HeaderOf(s)), s.ClusterID, old, c.DataDir, c.NodeID, address,
-		paused, start, scheme, cmp.Or(c.HTTP.Advertise, c.HTTP.Listen))
+		backups, start, scheme, cmp.Or(c.HTTP.Advertise, c.HTTP.Listen))
 	return err
 }
 

@@ -89,7 +89,7 @@ func FoundOnSnapshot(b *Bed, save func() (file string, err error)) error {
 		return err
 	}
 	first.who.founders = ""
-	restore := exec.Command(first.args[0], append([]string{"snapshot", "restore", file, "--no-pause"}, first.flags()...)...)
+	restore := exec.Command(first.args[0], append([]string{"snapshot", "restore", file}, first.flags()...)...)
 	restore.Env = environment()
 	if out, err := restore.CombinedOutput(); err != nil {
 		return fmt.Errorf("restore a snapshot: %w: %s", err, out)
