@@ -118,7 +118,7 @@ func (d *durations) model(p peopleSettings) simulate.Model {
 func (d *durations) instant(name, text string, nowMs int64) int64 {
 	at, err := filter.Time(text, time.UnixMilli(nowMs))
 	if err != nil {
-		d.faults = append(d.faults, inBody("/"+name, "format", err.Error()))
+		d.faults = append(d.faults, inBody("/"+name, "syntax", err.Error()))
 	}
 	return at.UnixMilli()
 }

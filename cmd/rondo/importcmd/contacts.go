@@ -192,11 +192,13 @@ func sameByID(had, row person, foreign, inFile bool) bool {
 // sameByAddress reports whether a row may update the contact with which it shares an address.
 func sameByAddress(had, row person, inFile bool) bool {
 	switch emails := had.emails(row); had.names(row) {
+	case same: // a stored contact may have a new email address, but two rows of one file are namesakes
+		return emails != different || row.hasFullName() && !inFile
 	case similar: // José García and María José García may share a phone
 		return emails == same || emails == unknown && (!inFile || !had.hasFullName() || !row.hasFullName())
 	case different: // a new family name, unless the file has both names
 		return emails == same && had.sameGivenName(row) && !inFile
-	default: // namesakes may share a switchboard
+	default:
 		return emails != different
 	}
 }
