@@ -70,7 +70,7 @@ func TestColleagueWaitsForWrapUp(t *testing.T) {
 	l.writes("kim@acme.example")
 	l.accept(CloseConversation{"kim@acme.example"})
 	l.writes("lou@acme.example")
-	l.wantUnassigned("lou@acme.example", CauseAccountOwnerAbsent, agentID(0))
+	l.wantUnassigned("lou@acme.example", CauseOwnerWrapUp, agentID(0))
 	l.passSeconds(61)
 	l.wantDecision("lou@acme.example", 0, DecidedAccountOwner)
 }

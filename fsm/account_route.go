@@ -88,6 +88,8 @@ func toAccountOwner(tx *Tx, c *Conversation, inbox Inbox, event Event) bool {
 			Assignment{State: StateAssigned, SinceMs: tx.NowMs, Team: inbox.Team, Assignee: owner},
 			Decision{Kind: DecidedAccountOwner, Trigger: event, Before: c.Assignment.Assignee}, event)
 		return true
+	case rule == OwnerReassign && holdForWrapUp(tx, c, inbox.Team, owner, event):
+		return true
 	case rule != OwnerReassign || onlyWrapUpHolds(tx, inbox.Team, owner):
 		c.AwaitsAccount = inbox.Handle
 		give(tx, c,

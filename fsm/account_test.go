@@ -179,3 +179,15 @@ func TestInvalidAccounts(t *testing.T) {
 	}
 	l.accept(DeleteAccount{"a"}, PutAccount{ID: "b", Domains: []string{"a.example"}})
 }
+
+func TestTotalsCanIgnoreAccountOwners(t *testing.T) {
+	for counted, next := range map[bool]int{true: 1, false: 0} {
+		l := companyLab(t, SameCompany{})
+		l.accept(PutTeam{ID: "t", Name: "T", Members: []TeamMember{{Agent: agentID(0)}, {Agent: agentID(1)}},
+			Rotation: &RotationSettings{Strategy: "fewest_given", CountOwned: &counted}})
+		l.wantRoute("kim@acme.example", 0, DecidedRotation, LowestTotal)
+		l.wantRoute("lou@acme.example", 0, DecidedAccountOwner)
+		l.wantRoute("max@b.example", 1, DecidedRotation, LowestTotal)
+		l.wantRoute("ned@c.example", next, DecidedRotation, LowestTotal)
+	}
+}

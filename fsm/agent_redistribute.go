@@ -172,10 +172,13 @@ func passToOwner(tx *Tx, c Chore, row Conversation) {
 	actFor(tx, c)
 	tx.subject = row.Handle
 	owner, team := ownerOf(tx.State, customerOf(tx.State, row)), row.Assignment.Team
-	if owner != 0 && owner != c.Agent && !excludesAgent(tx.State, &row, owner) && row.Status == StatusOpen && hasAccess(tx.State, servingInbox(tx.State, row), owner) &&
-		pickable(tx, team, owner) && !crowdedInOrder(tx, &row, team, owner) {
+	succeeds := owner != 0 && owner != c.Agent && !excludesAgent(tx.State, &row, owner) && row.Status == StatusOpen &&
+		hasAccess(tx.State, servingInbox(tx.State, row), owner)
+	switch {
+	case succeeds && pickable(tx, team, owner) && !crowdedInOrder(tx, &row, team, owner):
 		giveOwner(tx, &row, team, owner, ConversationAssigned)
-	} else {
+	case succeeds && holdForWrapUp(tx, &row, team, owner, ConversationUnassigned):
+	default:
 		giveUp(tx, &row)
 	}
 	tx.rearm()

@@ -39,6 +39,7 @@ const (
 
 	CauseAccountOwnerAbsent // held for the return of the account's owner
 	CauseNoRule             // a form's lead that no rule assigned
+	CauseOwnerWrapUp        // held until the wrap-up time of the contact's or account's owner ends
 	causeCount
 )
 
@@ -71,6 +72,7 @@ var causes = [causeCount]wording{
 
 	CauseAccountOwnerAbsent: {"account_owner_absent", "The owner of the contact's account could not take it: it waits until {owner} can, or someone claims it."},
 	CauseNoRule:             {"no_rule", "Waiting to be claimed: no rule assigned the form's lead."},
+	CauseOwnerWrapUp:        {"owner_wrap_up", "The owner was in wrap-up: {inbox} holds it for {owner} until the wrap-up time ends."},
 }
 
 func (c Cause) String() string { return nameIn(causes[:], int(c)) }

@@ -209,7 +209,7 @@ func (c RemoveFromTeam) apply(tx *Tx) (Result, error) {
 	next := row.Assignment
 	leave(tx, &row, team)
 	row.Home, next.Team = 0, 0
-	if next.queued() || next.Cause == CauseExcluded || next.Cause == CauseOwnerAbsent || next.Cause == CauseAccountOwnerAbsent {
+	if next.queued() || next.Cause == CauseExcluded || next.Cause == CauseOwnerAbsent || next.Cause == CauseAccountOwnerAbsent || next.Cause == CauseOwnerWrapUp {
 		next = Assignment{State: StateManual, Cause: CauseTransferred, SinceMs: tx.NowMs}
 	}
 	give(tx, &row, next, Decision{Kind: DecidedTransfer, Trigger: ConversationTransferred, Before: row.Assignment.Assignee, Cause: next.Cause}, ConversationTransferred)

@@ -25,6 +25,8 @@ func toOwner(tx *Tx, c *Conversation, inbox Inbox, owner AgentHandle, event Even
 	case access && there, access && rule == OwnerKeep && !full && (tx.Semantics < 8 || !crowdedInOrder(tx, c, inbox.Team, owner)):
 		giveOwner(tx, c, inbox.Team, owner, event)
 		return true
+	case access && rule == OwnerReassign && holdForWrapUp(tx, c, inbox.Team, owner, event):
+		return true
 	case access && (rule != OwnerReassign || onlyWrapUpHolds(tx, inbox.Team, owner)): // even OwnerKeep does not exceed the owner's capacity
 		give(tx, c,
 			Assignment{State: StateManual, Cause: CauseOwnerAbsent, SinceMs: tx.NowMs, Team: inbox.Team, For: owner},
@@ -48,10 +50,14 @@ func giveOwner(tx *Tx, c *Conversation, team TeamHandle, owner AgentHandle, even
 // non-member, by presence. A drain allowance is ignored, because a direct assignment uses no
 // turn. Use crowded to check capacity.
 func pickable(tx *Tx, team TeamHandle, handle AgentHandle) bool {
-	if m, member := tx.Members.Of(team, handle); member {
+	return pickableIn(tx.State, team, handle)
+}
+
+func pickableIn(s *State, team TeamHandle, handle AgentHandle) bool {
+	if m, member := s.Members.Of(team, handle); member {
 		return m.Verdict == rotation.Eligible || m.Verdict == rotation.DrainAllowance
 	}
-	agent, ok := tx.Agents.shown(handle)
+	agent, ok := s.Agents.shown(handle)
 	return ok && !agent.Pending && agent.Presence.Status == rotation.StatusAvailable
 }
 
@@ -67,7 +73,7 @@ func giveLate(tx *Tx, c *Conversation, owner AgentHandle, trigger Event) {
 	switch cause := c.Assignment.Cause; {
 	case cause == CauseMode:
 		kind = DecidedDefaultAssignee
-	case cause == CauseAccountOwnerAbsent && customerOf(tx.State, *c).Owner != owner:
+	case (cause == CauseAccountOwnerAbsent || cause == CauseOwnerWrapUp) && customerOf(tx.State, *c).Owner != owner:
 		kind = DecidedAccountOwner
 	}
 	give(tx, c,

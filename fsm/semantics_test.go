@@ -94,6 +94,7 @@ var laterWords = map[string]uint32{
 	"cause account_owner_absent":             8,
 	"cause no_rule":                          8,
 	"cause agent_excluded":                   8,
+	"cause owner_wrap_up":                    8,
 	"event turn.credited":                    8,
 	"event turn.credit_cancelled":            8,
 	"event agent.wrap_up_started":            8,

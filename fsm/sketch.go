@@ -42,6 +42,8 @@ type sketch struct {
 	rec      Record
 	decision Decision
 	actor    []byte
+
+	restrictions map[string]string // interned, because few distinct ones occur
 }
 
 // CBOR keys of the fields that a sketch reads, in addition to those of peekRecord. A test
@@ -66,7 +68,9 @@ const (
 	decisionKindKey     = 1
 	decisionAssigneeKey = 3
 	decisionTurnKey     = 7
+	decisionCountsKey   = 9
 	decisionCauseKey    = 11
+	decisionDemandKey   = 12
 
 	cborTrue = 0xf5
 )
@@ -79,7 +83,7 @@ var sketched = [eventCount]bool{
 	ConversationOpened: true, ConversationIsClosed: true, ConversationReopened: true, MessageSent: true,
 	OfferDeclined: true, OfferTimedOut: true, TurnRefunded: true, MessageReceived: true,
 	ServiceLevelMet: true, ServiceLevelBreached: true, LeadWorked: true,
-	SkipPlanned: true, SkipCancelled: true, TurnsCredited: true, CreditCancelled: true,
+	SkipPlanned: true, SkipCancelled: true, TurnsCredited: true, CreditCancelled: true, RequirementRelaxed: true,
 }
 
 // read partially decodes a record, and reports whether reports count it.
@@ -142,10 +146,11 @@ func uintOf[N ~uint8 | ~uint32 | ~uint64 | ~int64](value []byte) N {
 	return N(n)
 }
 
-// decide partially decodes a decision.
+// decide partially decodes a decision. It sets Counts only if there is a restriction.
 func (s *sketch) decide(packed []byte) *Decision {
 	d := &s.decision
-	*d = Decision{Passed: d.Passed[:0]}
+	*d = Decision{Passed: d.Passed[:0], Counts: d.Counts[:0]}
+	var counts []byte
 	peek.Fields(packed, func(key uint64, value []byte) bool {
 		switch key {
 		case decisionKindKey:
@@ -158,10 +163,33 @@ func (s *sketch) decide(packed []byte) *Decision {
 			d.Passed = appendPassed(d.Passed, value)
 		case decisionCauseKey:
 			d.Cause = uintOf[Cause](value)
+		case decisionCountsKey:
+			counts = value
+		case decisionDemandKey:
+			d.Restriction = s.restriction(value)
+			eachPair(counts, func(verdict, n uint64) {
+				d.Counts = append(d.Counts, Count{Verdict: rotation.Verdict(verdict), N: uint32(n)})
+			})
 		}
-		return key < decisionCauseKey
+		return key < decisionDemandKey
 	})
 	return d
+}
+
+func (s *sketch) restriction(value []byte) string {
+	_, n, text, ok := peek.Head(value)
+	if !ok || n > uint64(len(text)) {
+		return ""
+	}
+	restriction, known := s.restrictions[string(text[:n])]
+	if !known {
+		if s.restrictions == nil {
+			s.restrictions = map[string]string{}
+		}
+		restriction = string(text[:n])
+		s.restrictions[restriction] = restriction
+	}
+	return restriction
 }
 
 // route reads a rule's strategy, and whether a lead is kept open, from the routing inputs.
@@ -184,18 +212,25 @@ func (s *sketch) route(packed []byte) {
 
 // appendPassed decodes a list of skipped members, encoded as (agent, verdict) pairs.
 func appendPassed(into []PassedOver, list []byte) []PassedOver {
+	eachPair(list, func(agent, verdict uint64) {
+		into = append(into, PassedOver{Agent: AgentHandle(agent), Verdict: rotation.Verdict(verdict)})
+	})
+	return into
+}
+
+// eachPair decodes a list of pairs of integers.
+func eachPair(list []byte, use func(a, b uint64)) {
 	_, n, rest, ok := peek.Head(list)
 	for ; ok && n > 0; n-- {
-		var agent, verdict uint64
+		var a, b uint64
 		if _, _, rest, ok = peek.Head(rest); ok {
-			agent, rest, ok = peek.Uint(rest)
+			a, rest, ok = peek.Uint(rest)
 		}
 		if ok {
-			verdict, rest, ok = peek.Uint(rest)
+			b, rest, ok = peek.Uint(rest)
 		}
 		if ok {
-			into = append(into, PassedOver{Agent: AgentHandle(agent), Verdict: rotation.Verdict(verdict)})
+			use(a, b)
 		}
 	}
-	return into
 }

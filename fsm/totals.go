@@ -38,7 +38,7 @@ func (t Totals) MaxCatchUp() uint32 { return uint32(cmp.Or(t.CatchUp, DefaultCat
 // counts reports whether a decision that gives a conversation a new assignee adds to their total.
 func (t Totals) counts(d *Decision) bool {
 	switch d.Kind {
-	case DecidedOwner, DecidedLastAssignee:
+	case DecidedOwner, DecidedAccountOwner, DecidedLastAssignee:
 		return !t.IgnoreOwned
 	case DecidedManual, DecidedClaim, DecidedTransfer:
 		return !t.IgnoreManual

@@ -5,7 +5,10 @@ import "github.com/rondohq/rondo/rotation"
 // When an agent's conversation is closed in a team with a wrap-up time, the agent gets no automatic
 // assignment from any team until that time has passed. Wrap-up is not an absence: it changes no
 // presence, earns no credit and starts no drain. The agent keeps a conversation that is reopened,
-// and new conversations of their own contacts wait for them.
+// and new conversations of their own contacts and accounts wait for them.
+//
+// Invariant: no conversation is held with CauseOwnerWrapUp once the wrap-up has ended. The owner gets
+// it, or it is routed again.
 
 // MaxWrapUpSeconds is the maximum of wrap_up_seconds.
 const MaxWrapUpSeconds = 3600
@@ -67,6 +70,7 @@ func endWrapUp(tx *Tx, agent Agent) {
 	tx.Agents.Put(agent)
 	tx.emit(Record{Event: WrapUpEnded, Agent: agent.Handle}, nil)
 	rejudgeEverywhere(tx, agent, WrapUpEnded)
+	letGo(tx, agent.Handle)
 }
 
 func inWrapUp(s *State, handle AgentHandle) bool {
@@ -83,4 +87,29 @@ func onlyWrapUpHolds(tx *Tx, team TeamHandle, agent AgentHandle) bool {
 		return m.Verdict == rotation.WrapUp
 	}
 	return inWrapUp(tx.State, agent) && pickable(tx, team, agent) && !reached(tx.State, share{agent: agent})
+}
+
+// holdForWrapUp reserves c for an owner who could take it but for wrap-up, and reports whether it
+// did. It does not apply to a lead, because it has no inbox that could route it again.
+func holdForWrapUp(tx *Tx, c *Conversation, team TeamHandle, owner AgentHandle, event Event) bool {
+	if c.Lead || !onlyWrapUpHolds(tx, team, owner) {
+		return false
+	}
+	give(tx, c,
+		Assignment{State: StateManual, Cause: CauseOwnerWrapUp, SinceMs: tx.NowMs, Team: team, For: owner},
+		Decision{Kind: DecidedWaiting, Trigger: event, Before: c.Assignment.Assignee, Cause: CauseOwnerWrapUp}, event)
+	return true
+}
+
+// awaitsWrapUp reports whether holdForWrapUp's reservation of c still stands: the agent owns the
+// contact or its account, and is in wrap-up or can take c now.
+func awaitsWrapUp(s *State, c *Conversation, agent AgentHandle) bool {
+	inbox, _ := s.Inboxes.Get(c.Inbox)
+	if ownerOf(s, customerOf(s, *c)) != agent {
+		if owner, _ := accountOwnerOf(s, c, inbox); owner != agent || !demandOf(s, c).allows(agent) {
+			return false
+		}
+	}
+	team := c.Assignment.Team
+	return inWrapUp(s, agent) || hasAccess(s, inbox, agent) && pickableIn(s, team, agent) && !crowded(s, &Conversation{Inbox: c.Inbox}, team, agent)
 }

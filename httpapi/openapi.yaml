@@ -23327,6 +23327,9 @@ paths:
                     turns: 2
                     reason: two no-shows
                     actor: system:anonymous
+                requirements: []
+                relaxations: 0
+                relaxed: 0
             text/csv:
               schema:
                 type: string
@@ -33101,8 +33104,8 @@ components:
           type: object
           additionalProperties:
             type: integer
-            minimum: 1000
-            maximum: 254
+            minimum: 1
+            maximum: 10
             nullable: true
           nullable: true
           description: The agent's level in some of those skills, from 1 to 10. A skill without a level has level 1.
@@ -34884,7 +34887,7 @@ components:
         reason:
           type: string
           nullable: true
-          enum: [no_one_available, no_members, queue_ahead, mode, fallback, outbound, unassigned, unknown_sender, known_without_owner, owner_absent, excluded, pending, transferred, closed, outside_hours, rule, after_hours, declined, no_access, no_language, no_region, no_skill, contact_blocked, agent_excluded, account_owner_absent, no_rule, null]
+          enum: [no_one_available, no_members, queue_ahead, mode, fallback, outbound, unassigned, unknown_sender, known_without_owner, owner_absent, excluded, pending, transferred, closed, outside_hours, rule, after_hours, declined, no_access, no_language, no_region, no_skill, contact_blocked, agent_excluded, account_owner_absent, no_rule, owner_wrap_up, null]
           description: Why the conversation is not assigned.
         since:
           type: string
@@ -35208,7 +35211,7 @@ components:
         reason:
           type: string
           nullable: true
-          enum: [no_one_available, no_members, queue_ahead, mode, fallback, outbound, unassigned, unknown_sender, known_without_owner, owner_absent, excluded, pending, transferred, closed, outside_hours, rule, after_hours, declined, no_access, no_language, no_region, no_skill, contact_blocked, agent_excluded, account_owner_absent, no_rule, null]
+          enum: [no_one_available, no_members, queue_ahead, mode, fallback, outbound, unassigned, unknown_sender, known_without_owner, owner_absent, excluded, pending, transferred, closed, outside_hours, rule, after_hours, declined, no_access, no_language, no_region, no_skill, contact_blocked, agent_excluded, account_owner_absent, no_rule, owner_wrap_up, null]
           description: Why the conversation was not assigned.
         said:
           type: string
@@ -39380,8 +39383,8 @@ components:
           type: object
           additionalProperties:
             type: integer
-            minimum: 1000
-            maximum: 254
+            minimum: 1
+            maximum: 10
           nullable: true
           description: The agent's level in some of those skills, from 1 to 10. A skill without a level has level 1.
         fields:
@@ -40160,13 +40163,11 @@ components:
           type: integer
           minimum: 0
           maximum: 4294967295
-          nullable: true
-          description: The number of conversations, from 1 to 1000; null if only `agents` have a limit.
+          description: The number of conversations, from 1 to 1000; 0 if only `agents` have a limit.
         window_seconds:
           type: integer
           format: int64
-          nullable: true
-          description: The length of the sliding window, up to 31 days; null for a quota.
+          description: The length of the sliding window, up to 31 days; 0 for a quota.
         period:
           type: string
           enum: [day, week, month]
@@ -40185,13 +40186,13 @@ components:
       properties:
         limit:
           type: integer
-          minimum: 1
+          minimum: 0
           maximum: 1000
           nullable: true
           description: The maximum number of automatic assignments per member, from 1 to 1000. Required unless `agents` is set, in which case omitting it leaves the other members without a limit.
         window_seconds:
           type: integer
-          minimum: 1
+          minimum: 0
           maximum: 2678400
           nullable: true
           description: The length of the sliding window in seconds, from 1 to 2678400 (31 days).
@@ -40215,13 +40216,13 @@ components:
       properties:
         limit:
           type: integer
-          minimum: 1
+          minimum: 0
           maximum: 1000
           nullable: true
           description: The maximum number of automatic assignments per member, from 1 to 1000. Required unless `agents` is set, in which case omitting it leaves the other members without a limit.
         window_seconds:
           type: integer
-          minimum: 1
+          minimum: 0
           maximum: 2678400
           nullable: true
           description: The length of the sliding window in seconds, from 1 to 2678400 (31 days).
@@ -40463,7 +40464,7 @@ components:
         level:
           type: integer
           minimum: 0
-          maximum: 0
+          maximum: 9
           nullable: true
           description: The minimum level from then on. With 0, the default, the skill is no longer required.
     Relaxation:
@@ -40656,6 +40657,26 @@ components:
             pattern: ^[A-Za-z0-9+.:@_-]*$
           nullable: true
           description: The ids of agents who are never assigned the conversation automatically, even as the contact's owner or a fallback. At most 16.
+    RequirementTurns:
+      type: object
+      description: Counts the decisions that required the same language, region and skills.
+      required: [requirement, turns, queued, skipped]
+      properties:
+        requirement:
+          type: string
+          description: The requirement at the time of the decision, such as `language=de;skill=billing>=2`.
+        turns:
+          type: integer
+          format: int64
+          description: The turns taken with this requirement, including refunded ones.
+        queued:
+          type: integer
+          format: int64
+          description: How often a conversation with this requirement was queued.
+        skipped:
+          type: integer
+          format: int64
+          description: How often a turn or offer skipped a member with the reason `requirement`.
     Requires:
       type: object
       required: [language, region, skill]
@@ -41006,7 +41027,7 @@ components:
           description: Whether `fewest_given` counts claims and manual assignments.
         count_owned:
           type: boolean
-          description: Whether `fewest_given` counts assignments to an owner or last assignee.
+          description: Whether `fewest_given` counts assignments to a contact's or account's owner, or to a last assignee.
         max_catch_up:
           type: integer
           minimum: 0
@@ -43925,7 +43946,7 @@ components:
     TurnsReport:
       type: object
       description: The distribution of turns among agents.
-      required: [from, to, zone, kept_since, truncated, members_since, per_agent, turns, agents, to_account_owners, adjustments]
+      required: [from, to, zone, kept_since, truncated, members_since, per_agent, turns, agents, to_account_owners, adjustments, requirements, relaxations, relaxed]
       properties:
         from:
           type: string
@@ -43974,6 +43995,19 @@ components:
           items:
             $ref: '#/components/schemas/TurnAdjustment'
           description: The turns that supervisors credited or debited, oldest first. Empty if `per_agent` is false or the report is limited to inboxes.
+        requirements:
+          type: array
+          items:
+            $ref: '#/components/schemas/RequirementTurns'
+          description: The turns by required language, region and skills, with the most often queued first.
+        relaxations:
+          type: integer
+          format: int64
+          description: The number of steps in which required skills were relaxed.
+        relaxed:
+          type: integer
+          format: int64
+          description: The number of conversations and leads that had at least one such step.
     UnassignConversation:
       type: object
       description: Removes a conversation's assignee and puts it on hold. Automatic assignment ignores it until it is requeued or claimed.

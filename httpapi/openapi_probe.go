@@ -13,6 +13,7 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
+	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/input/filter"
 )
 
@@ -213,11 +214,22 @@ func (p *prober) most(limit int, taken func(int) bool) (int, bool) {
 	return sort.Search(limit, func(n int) bool { return n > 0 && !taken(n) }) - 1, true
 }
 
+// dependentRanges holds, by the end of their pointer, the ranges that probing cannot find because
+// they depend on a field in an enclosing object.
+var dependentRanges = map[string][2]int{"/skill_levels/%": {1, fsm.MaxSkillLevel}, "/relax/*/level": {0, fsm.MaxSkillLevel - 1}}
+
 // number adds an integer field's range to schema.
 func (p *prober) number(pointer string, bits int, schema *yaml.Node) {
 	if f, bad := p.try(pointer, 7); bad && f.Code == "differs" {
 		set(schema, "description", pathSaysSo)
 		return
+	}
+	for suffix, bounds := range dependentRanges {
+		if strings.HasSuffix(pointer, suffix) {
+			set(schema, "minimum", bounds[0])
+			set(schema, "maximum", bounds[1])
+			return
+		}
 	}
 	least := 0
 	for least < 1000 && !p.ok(pointer, least) { // linear search, because the range may be narrow
@@ -319,6 +331,9 @@ func (p *prober) object(g *generator, pointer string, s *shape, typ string) *yam
 			required = append(required, name)
 		} else {
 			schema = nullable(schema)
+		}
+		if optionalForSome[typ+"."+name] && get(schema, "minimum") != nil {
+			get(schema, "minimum").Value = "0" // 0 means omitted, and is what a response has
 		}
 		if get(schema, "description") == nil {
 			g.describeField(schema, typ, name)

@@ -33,8 +33,8 @@ type teamLimits struct {
 // A rateView is a limit on the automatic assignments that one member gets within a sliding
 // window or a calendar period.
 type rateView struct {
-	Limit         *uint32           `json:"limit"`            // The number of conversations, from 1 to 1000; null if only `agents` have a limit.
-	WindowSeconds *int64            `json:"window_seconds"`   // The length of the sliding window, up to 31 days; null for a quota.
+	Limit         uint32            `json:"limit"`            // The number of conversations, from 1 to 1000; 0 if only `agents` have a limit.
+	WindowSeconds int64             `json:"window_seconds"`   // The length of the sliding window, up to 31 days; 0 for a quota.
 	Period        string            `json:"period,omitempty"` // The calendar period of a quota. Omitted for a sliding window.
 	Agents        map[string]uint32 `json:"agents,omitempty"` // Overrides of `limit`, by agent id. Omitted if there are none.
 }
@@ -71,7 +71,7 @@ func viewCapacity(v *fsm.State, c fsm.Capacity) capacityView {
 func viewTeamLimits(v *fsm.State, row fsm.Team) teamLimits {
 	view := teamLimits{Capacity: viewCapacity(v, row.Capacity), WrapUpSeconds: row.WrapUpMs / 1000}
 	if r := row.Rate; r.Limits() {
-		view.Rate = &rateView{limitOrNull(r.Limit), seconds(r.WindowMs), r.Period.String(), viewCapacity(v, fsm.Capacity{Agents: r.Agents}).Agents}
+		view.Rate = &rateView{r.Limit, r.WindowMs / 1000, r.Period.String(), viewCapacity(v, fsm.Capacity{Agents: r.Agents}).Agents}
 	}
 	if row.Zone != nil {
 		view.TimeZone = &row.Zone.Name

@@ -21,6 +21,18 @@ type turnsReport struct {
 	// The turns that supervisors credited or debited, oldest first. Empty if `per_agent` is false or
 	// the report is limited to inboxes.
 	Adjustments []turnAdjustment `json:"adjustments"`
+	// The turns by required language, region and skills, with the most often queued first.
+	Requirements []requirementTurns `json:"requirements"`
+	Relaxations  int                `json:"relaxations"` // The number of steps in which required skills were relaxed.
+	Relaxed      int                `json:"relaxed"`     // The number of conversations and leads that had at least one such step.
+}
+
+// A requirementTurns counts the decisions that required the same language, region and skills.
+type requirementTurns struct {
+	Requirement string `json:"requirement"` // The requirement at the time of the decision, such as `language=de;skill=billing>=2`.
+	Turns       int    `json:"turns"`       // The turns taken with this requirement, including refunded ones.
+	Queued      int    `json:"queued"`      // How often a conversation with this requirement was queued.
+	Skipped     int    `json:"skipped"`     // How often a turn or offer skipped a member with the reason `requirement`.
 }
 
 // A turnAdjustment is a supervisor's correction of a member's turns.
@@ -63,7 +75,11 @@ func getTurnsReport(a *api, c *call) (answer, error) {
 		return answer{}, err
 	}
 	shares := a.ledger.Turns(r.view, r.about)
-	view := turnsReport{r.shown, momentOf(shares.MembersSinceMs), !r.view.Settings.Reports.HideAgents, shares.Turns, []agentTurns{}, shares.ToAccountOwners, []turnAdjustment{}}
+	view := turnsReport{r.shown, momentOf(shares.MembersSinceMs), !r.view.Settings.Reports.HideAgents, shares.Turns, []agentTurns{}, shares.ToAccountOwners, []turnAdjustment{},
+		[]requirementTurns{}, shares.Requirements.Relaxations, shares.Requirements.Relaxed}
+	for _, row := range shares.Requirements.Demands {
+		view.Requirements = append(view.Requirements, requirementTurns(row))
+	}
 	if !view.PerAgent {
 		shares.Agents, shares.Adjustments = nil, nil
 	}

@@ -192,7 +192,7 @@ type rotationConfig struct {
 type totalsConfig struct {
 	Period      string `json:"period"`       // The calendar period over which `fewest_given` evens out totals.
 	CountManual bool   `json:"count_manual"` // Whether `fewest_given` counts claims and manual assignments.
-	CountOwned  bool   `json:"count_owned"`  // Whether `fewest_given` counts assignments to an owner or last assignee.
+	CountOwned  bool   `json:"count_owned"`  // Whether `fewest_given` counts assignments to a contact's or account's owner, or to a last assignee.
 	MaxCatchUp  uint32 `json:"max_catch_up"` // How many assignments a member can catch up on under `fewest_given`.
 }
 

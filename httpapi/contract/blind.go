@@ -57,6 +57,8 @@ var blindnesses = []blindness{
 	{`.*`, `duplicate`, "a parameter given twice"},
 	{`^/escalations/\d+/(do|team|agent|priority|only_first)$`, `required|unexpected|same|out_of_range`, "depends on the step's condition and action"},
 	{`^/rate/(limit|window_seconds|period)$`, `required|ambiguous`, "a rate has a window or a period, and a limit or individual ones"},
+	{`^/skill_levels/`, `unknown_value`, "a level needs its skill"},
+	{`/relax/\d+/(level|after_seconds)$`, `out_of_range`, "each step depends on the one before"},
 	{`^/turns$`, `too_many`, "depends on the turns that are pending"},
 	{`^/rotation/order$`, `ambiguous`, "the weighted strategy cannot be combined with an order by time"},
 }

@@ -169,6 +169,7 @@ func (p *Plan) compare(ctx context.Context, c *client.Client, thing Thing) error
 			cli.Set(step.body, f.Pointer, want)
 		}
 	}
+	noun.Displace(step.body, thing.Doc)
 	thing.Noun.Lean(step.body)
 	p.bringSecrets(&step, view)
 	if len(step.Fields) == 0 {

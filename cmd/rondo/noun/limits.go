@@ -15,6 +15,22 @@ import (
 // cleared rate in a request.
 const rateAgents = "/rate/agents"
 
+// unset reports whether a field has no value. In a response, the unused parts of a rate are 0.
+func unset(pointer string, value any) bool {
+	return value == nil || value == json.Number("0") && (pointer == "/rate/limit" || pointer == "/rate/window_seconds")
+}
+
+// Displace clears a rate's window in a PUT body if wanted sets a period, and the reverse. If wanted
+// sets both, the cluster reports the conflict.
+func Displace(body, wanted cli.Doc) {
+	for set, other := range map[string]string{"/rate/period": "/rate/window_seconds", "/rate/window_seconds": "/rate/period"} {
+		value, _ := cli.Get(wanted, set)
+		if _, named := cli.Get(wanted, other); !named && !unset(set, value) {
+			cli.Set(body, other, nil)
+		}
+	}
+}
+
 // entry parses a member with an optional weight: "ana=3", "group:night=2".
 func (f Field) entry(word string) (cli.Doc, error) {
 	id, weight, weighs := strings.Cut(word, "=")
@@ -66,7 +82,7 @@ var rateColumn = Column{"RATE", func(d cli.Doc) cli.Cell {
 	limit, _ := cli.Get(d, "/rate/limit")
 	window, _ := cli.Get(d, "/rate/window_seconds")
 	period, _ := cli.Get(d, "/rate/period")
-	if limit == nil {
+	if limit == json.Number("0") {
 		limit = "individual"
 	}
 	switch {

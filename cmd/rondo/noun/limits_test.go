@@ -62,3 +62,23 @@ func TestLean(t *testing.T) {
 		t.Errorf("it is %v, want %v", doc, want)
 	}
 }
+
+func TestPeriodAndWindowReplaceEachOther(t *testing.T) {
+	window := cli.Doc{"limit": number("4"), "window_seconds": number("60")}
+	quota := cli.Doc{"limit": number("0"), "window_seconds": number("0"), "period": "day", "agents": cli.Doc{"ana": number("2")}}
+	for _, c := range []struct{ have, set, want cli.Doc }{
+		{window, cli.Doc{"/rate/period": "day"}, cli.Doc{"limit": number("4"), "period": "day"}},
+		{quota, cli.Doc{"/rate/window_seconds": number("60")}, cli.Doc{"window_seconds": number("60"), "agents": quota["agents"]}},
+		{quota, cli.Doc{}, cli.Doc{"period": "day", "agents": quota["agents"]}},
+		{window, cli.Doc{"/rate/period": "day", "/rate/window_seconds": number("9")}, cli.Doc{"limit": number("4"), "period": "day", "window_seconds": number("9")}},
+	} {
+		body := Merge(Team.Writable(cli.Doc{"rate": c.have}), c.set)
+		Displace(body, Merge(c.set))
+		if Team.Lean(body); !reflect.DeepEqual(body["rate"], c.want) {
+			t.Errorf("setting %v on %v sends %v, want %v", c.set, c.have, body["rate"], c.want)
+		}
+	}
+	if limit, _ := Team.Field("/rate/limit"); !limit.Same(number("0"), nil) {
+		t.Error("a limit of 0 differs from none")
+	}
+}

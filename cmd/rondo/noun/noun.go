@@ -101,7 +101,7 @@ func (n *Noun) Writable(view cli.Doc) cli.Doc {
 	doc := cli.Doc{}
 	for _, f := range n.Fields {
 		value, ok := cli.Get(view, f.Pointer)
-		if !ok || value == nil || f.Apart {
+		if !ok || unset(f.Pointer, value) || f.Apart {
 			continue
 		}
 		if itemFields[f.Kind] != nil {

@@ -28,3 +28,21 @@ func TestClearingSameCompanyKeepsTheAssignment(t *testing.T) {
 		t.Errorf("got %s", got)
 	}
 }
+
+func TestRequirementsCompareWithoutEmptyValues(t *testing.T) {
+	steps, _ := Rule.Field("/steps")
+	requiring := func(text string) any {
+		doc, err := cli.DecodeDoc([]byte(`{"steps":[{"assign":{"team":"t","requires":` + text + `}}]}`))
+		if err != nil {
+			t.Fatal(err)
+		}
+		return doc["steps"]
+	}
+	stored := requiring(`{"language":"","region":"","skill":"","skills":[{"skill":"tax","level":2,"relax":[{"after_seconds":9,"level":0}]}]}`)
+	if !steps.Same(stored, requiring(`{"not":[],"skills":[{"skill":"tax","level":2,"relax":[{"after_seconds":9}]}]}`)) {
+		t.Error("omitting empty values is a change")
+	}
+	if steps.Same(stored, requiring(`{"skills":[{"skill":"tax","level":2,"relax":[{"after_seconds":9,"level":1}]}]}`)) {
+		t.Error("another level is no change")
+	}
+}

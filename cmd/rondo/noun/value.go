@@ -169,7 +169,7 @@ func (f Field) Same(a, b any) bool {
 
 // settled returns v in normal form, with defaults applied.
 func (f Field) settled(v any) any {
-	if v == nil {
+	if unset(f.Pointer, v) {
 		v = f.Default
 	}
 	v = withoutNulls(v)
@@ -197,6 +197,8 @@ func (f Field) settled(v any) any {
 			}
 		}
 		return nil
+	case Tree:
+		settleRequirements(v, false)
 	case Escalations:
 		return settledEscalations(v)
 	case Chain:

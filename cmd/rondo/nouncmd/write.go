@@ -188,6 +188,7 @@ func amend(ctx context.Context, c *client.Client, n *noun.Noun, id string, named
 			doc, match = n.Writable(view), noun.RevisionOf(view)
 		}
 		doc = noun.Merge(doc, named)
+		noun.Displace(doc, noun.Merge(named))
 		n.Lean(doc)
 		meta, err := c.Do(ctx, http.MethodPut, path, doc, raw, append(opts, client.IfMatch(match))...)
 		if try < amendTries && errors.As(err, &problem) && problem.Status == http.StatusPreconditionFailed {

@@ -44,6 +44,8 @@ func TestReportsAreShown(t *testing.T) {
 	for _, c := range []struct{ args, answer, asked, want string }{
 		{"turns --team sales --from 2026-12-01", someTurns, "/v1/reports/turns?from=2026-12-01&team=sales", "ana    3      6.0         -3.0        3 turns fewer"},
 		{"turns", someTurns, "/v1/reports/turns?", "Turns: 12 from 2026-12-01 00:00:00 (Europe/Berlin)\nData before 2026-12-03 00:00:00 is no longer retained"},
+		{"turns", `{"per_agent":false,"relaxed":1,"relaxations":2,"requirements":[{"requirement":"skill=tax","turns":3,"queued":4,"skipped":5}]}`, "/v1/reports/turns?",
+			"relaxed skills: 1 (steps: 2)\nREQUIREMENT  TURNS  QUEUED  AGENTS SKIPPED\nskill=tax    3      4       5"},
 		{"waiting", someWaiting, "/v1/reports/waiting?", "all    7         1 min 15 s  2 h 5 min  2 d 2 h  -      -    -        2        7"},
 		{"waiting --by hour", someWaiting, "/v1/reports/waiting?", "mon 09:00  7"},
 		{"waiting --by agent --from 7d --compare previous --within-seconds 60", someAgents, "/v1/reports/waiting?compare=previous&from=7d&within_seconds=60",

@@ -18,6 +18,11 @@ type turnsReport struct {
 		Difference float64
 		Text       string
 	}
+	Requirements []struct {
+		Requirement            string
+		Turns, Queued, Skipped int
+	}
+	Relaxations, Relaxed int
 }
 
 func showTurns(p *cli.Printer, raw []byte) error {
@@ -25,6 +30,27 @@ func showTurns(p *cli.Printer, raw []byte) error {
 	if err := read(raw, &r); err != nil {
 		return err
 	}
+	if err := r.showAgents(p); err != nil {
+		return err
+	}
+	return r.showRequirements(p)
+}
+
+func (r turnsReport) showRequirements(p *cli.Printer) error {
+	var rows [][]cli.Cell
+	for _, row := range r.Requirements {
+		rows = append(rows, []cli.Cell{{Text: row.Requirement}, {Text: fmt.Sprint(row.Turns)}, {Text: fmt.Sprint(row.Queued)}, {Text: fmt.Sprint(row.Skipped)}})
+	}
+	if len(rows) == 0 && r.Relaxed == 0 {
+		return nil
+	}
+	if err := p.Line("Conversations with relaxed skills: %d (steps: %d)", r.Relaxed, r.Relaxations); err != nil || len(rows) == 0 {
+		return err
+	}
+	return p.Table([]string{"REQUIREMENT", "TURNS", "QUEUED", "AGENTS SKIPPED"}, rows)
+}
+
+func (r turnsReport) showAgents(p *cli.Printer) error {
 	total := fmt.Sprintf("Turns: %d", r.Turns)
 	if r.Accounts > 0 {
 		total += fmt.Sprintf(" (and %d to account owners, without a turn)", r.Accounts)

@@ -50,7 +50,7 @@ func countTotal(v *Verifier, d *Decision, c *conversation) {
 	m, r := t.members[d.Assignee], t.config.Rotation
 	switch {
 	case m == nil, d.Kind == "bot", d.Kind == "undo":
-	case !r.CountOwned && (d.Kind == "owner" || d.Kind == "last_assignee"):
+	case !r.CountOwned && slices.Contains([]string{"owner", "account_owner", "last_assignee"}, d.Kind):
 	case !r.CountManual && slices.Contains([]string{"manual", "claim", "transfer"}, d.Kind):
 	case d.wentFirst(), d.Kind == "offer" && c.onCredit:
 		m.raise(v.nowMs, 0)

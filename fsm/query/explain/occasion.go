@@ -131,6 +131,8 @@ func until(s story, named bool) string {
 		return "{Conversation} in {inbox} had been waiting for the contact's owner since " + since(earlier.TimeMs, s.rec.TimeMs) + "."
 	case ok && earlier.Decision.Cause == fsm.CauseAccountOwnerAbsent:
 		return "{Conversation} in {inbox} had been waiting for the account's owner since " + since(earlier.TimeMs, s.rec.TimeMs) + "."
+	case ok && earlier.Decision.Cause == fsm.CauseOwnerWrapUp:
+		return "{Conversation} in {inbox} had been waiting for the owner to finish wrap-up since " + since(earlier.TimeMs, s.rec.TimeMs) + "."
 	case s.decision.Before != 0:
 		return "{Conversation} in {inbox} had been assigned to {before}."
 	default:

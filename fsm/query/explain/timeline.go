@@ -198,12 +198,24 @@ func briefSkipped(s story) string {
 	var names []string
 	for i, p := range shown {
 		name := agent(s.state, p.Agent)
-		if i == len(shown)-1 || shown[i+1].Verdict != p.Verdict {
-			name += " (" + p.Verdict.Phrase() + ")"
+		if i == len(shown)-1 || briefReason(s, shown[i+1]) != briefReason(s, p) {
+			name += " (" + briefReason(s, p) + ")"
 		}
 		names = append(names, name)
 	}
 	return "Skipped: " + strings.Join(names, ", ") + andMore(int(total)-len(shown)) + "."
+}
+
+// briefReason is the skip reason, which tells exclusions and quotas from the others of their verdict.
+func briefReason(s story, p fsm.PassedOver) string {
+	switch word := p.Verdict.String(); {
+	case word == "requirement" && slices.Contains(demands(s), demand{"not", string(s.state.Agents.IDOf(p.Agent))}):
+		return "excluded"
+	case word == "rate_limited" && s.team.Rate.Period != 0:
+		return "quota reached"
+	default:
+		return p.Verdict.Phrase()
+	}
 }
 
 // briefMissed names the rules that were evaluated and did not match.

@@ -58,6 +58,7 @@ var briefCauses = map[fsm.Cause]string{
 	fsm.CauseNoLanguage:        "Queued in {team}: no member speaks the language",
 	fsm.CauseNoRegion:          "Queued in {team}: no member covers the region",
 	fsm.CauseNoSkill:           "Queued in {team}: no member has the skill",
+	fsm.CauseOwnerWrapUp:       "Waiting for the owner to finish wrap-up",
 	fsm.CauseAgentExcluded:     "Unassigned: every agent who could take it is excluded",
 
 	fsm.CauseAccountOwnerAbsent: "Waiting for the account's owner, who cannot take it now",

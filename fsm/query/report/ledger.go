@@ -21,6 +21,7 @@ type Ledger struct {
 
 	adjustments []Adjustment // in record order
 	accounts    []accountAssignment
+	demands     []demanding // in record order
 }
 
 // A slot records that the rotation reached an agent.
@@ -65,7 +66,7 @@ func (l *Ledger) catchUp(s *fsm.State) {
 		return // another goroutine has caught up
 	}
 	if _, there := s.Records.ByID(l.read); !there && !l.read.IsZero() && !s.Forgotten.Misses(l.read) && l.read != s.Forgotten.Last {
-		l.read, l.slots, l.cases, l.adjustments, l.accounts = fsm.RecordID{}, nil, cases{}, nil, nil // the cluster was restored from a snapshot
+		l.read, l.slots, l.cases, l.adjustments, l.accounts, l.demands = fsm.RecordID{}, nil, cases{}, nil, nil, nil // the cluster was restored from a snapshot
 	}
 	staff := staffOf(s)
 	for rec := range fsm.Sketches(&s.Records, l.read) {
@@ -79,6 +80,9 @@ func (l *Ledger) catchUp(s *fsm.State) {
 func (l *Ledger) forget(beforeMs int64) {
 	if old := l.slotsFrom(beforeMs); 2*old > len(l.slots) {
 		l.slots = slices.Clone(l.slots[old:])
+	}
+	if old := firstFrom(l.demands, beforeMs); 2*old > len(l.demands) {
+		l.demands = slices.Clone(l.demands[old:])
 	}
 	l.adjustments = slices.DeleteFunc(l.adjustments, func(a Adjustment) bool { return a.Ms < beforeMs })
 	if n := len(l.accounts); n > 0 && l.accounts[n/2].ms < beforeMs {
@@ -95,7 +99,10 @@ func (l *Ledger) note(s *fsm.State, rec *fsm.Record, staff staff) {
 	if d := rec.Decision; d != nil && d.Kind == fsm.DecidedAccountOwner {
 		l.accounts = append(l.accounts, accountAssignment{rec.TimeMs, source{rec.Inbox, rec.Team}, d.Assignee})
 	}
+	l.noteDemand(rec)
 	switch rec.Event {
+	case fsm.RequirementRelaxed:
+		return
 	case fsm.TurnRefunded:
 		l.refund(s, rec)
 	case fsm.TurnsCredited, fsm.CreditCancelled, fsm.SkipPlanned, fsm.SkipCancelled:

@@ -36,7 +36,8 @@ type Shares struct {
 
 	ToAccountOwners int // the sum of AsAccountOwner
 
-	Adjustments []Adjustment // oldest first
+	Adjustments  []Adjustment // oldest first
+	Requirements Requirements
 
 	// MembersSinceMs is the time from which team membership is known, or 0 if it is always
 	// known. Earlier turns use the oldest known membership.
@@ -65,6 +66,7 @@ func (l *Ledger) Turns(s *fsm.State, period Period) Shares {
 	}
 	shares := count.shares()
 	shares.addAccounts(l.accounts, period)
+	shares.Requirements = requirementsOf(l.demands, period)
 	for _, a := range l.adjustments {
 		if period.FromMs <= a.Ms && a.Ms < period.ToMs && period.Counts(0, a.Team) {
 			shares.Adjustments = append(shares.Adjustments, a)

@@ -21,7 +21,7 @@ test("a supervisor sets quotas, even totals and wrap-up time", async () => {
   await page.getByLabel("Wrap-up time").fill("45");
   await save(page);
   const { rate, time_zone, wrap_up_seconds, rotation } = await call(node, "GET", `/teams/${id}`);
-  assert.deepEqual(rate, { limit: 2, window_seconds: null, period: "week", agents: { ben: 1 } });
+  assert.deepEqual(rate, { limit: 2, window_seconds: 0, period: "week", agents: { ben: 1 } });
   assert.deepEqual([time_zone, wrap_up_seconds, rotation.strategy, rotation.max_catch_up], ["Europe/Berlin", 45, "fewest_given", 3]);
   assert.deepEqual(await assignees(node, id, 4), ["ana", "ben", "ana", null]);
   await page.getByText("quota reached, 1 of 1 used, 1 this period").waitFor();
@@ -29,6 +29,12 @@ test("a supervisor sets quotas, even totals and wrap-up time", async () => {
   await page.getByLabel("Quota period").selectOption("window");
   await save(page);
   assert.deepEqual((await call(node, "GET", `/teams/${id}`)).rate, { limit: 2, window_seconds: 3600, agents: { ben: 1 } });
+
+  await page.getByLabel("Assignments per agent").fill("");
+  await save(page);
+  assert.equal((await call(node, "GET", `/teams/${id}`)).rate.limit, 0);
+  await page.reload();
+  assert.equal(await page.getByLabel("Assignments per agent").inputValue(), "");
   assert.deepEqual(page.faults, []);
 });
 
@@ -48,5 +54,15 @@ test("credits and debits apply at once, and the report gives their reasons", asy
 
   await page.goto(`${node.url}/#/reports`);
   await page.getByRole("row", { name: "Dee Credit +2 (credit) <b>no-shows</b>" }).waitFor();
+  assert.deepEqual(page.faults, []);
+});
+
+test("the report lists required skills with the agents that were skipped", async () => {
+  const id = await createDesk(node, "Skills", ["Eve", "Fay"]);
+  await call(node, "PATCH", "/agents/fay", { skills: ["tax"], skill_levels: { tax: 3 } });
+  const requires = { skills: [{ skill: "tax", level: 2 }] };
+  await call(node, "POST", "/conversations", { inbox: id, from: { address: "kim@example.com" }, requires });
+  const page = await open(browser, `${node.url}/#/reports`);
+  await page.getByRole("row", { name: "Skill tax ≥ 2 1 0 1" }).waitFor();
   assert.deepEqual(page.faults, []);
 });

@@ -135,6 +135,7 @@ export const de: Texts = {
     contact_blocked: "Kontakt blockiert, wartet auf Übernahme",
     known_without_owner: "Kunde ohne Betreuer, wartet auf Übernahme",
     owner_absent: "wartet auf den Kundenbetreuer",
+    owner_wrap_up: "wartet, bis der Kundenbetreuer die Nachbearbeitung beendet",
     excluded: "Tag in {team} von der automatischen Zuweisung ausgenommen, wartet auf Übernahme",
     pending: "wartet auf Übergabe",
     transferred: "an {team} weitergeleitet, wartet auf Übernahme",

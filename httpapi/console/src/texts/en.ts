@@ -154,6 +154,7 @@ export const en = {
     contact_blocked: "contact is blocked, waiting to be claimed",
     known_without_owner: "customer has no owner, waiting to be claimed",
     owner_absent: "waiting for the customer’s owner",
+    owner_wrap_up: "waiting for the owner to finish wrap-up",
     excluded: "tag excluded from automatic assignment in {team}, waiting to be claimed",
     pending: "waiting for handoff",
     transferred: "transferred to {team}, waiting to be claimed",

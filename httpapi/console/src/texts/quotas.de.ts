@@ -46,6 +46,15 @@ export const quotas: typeof english = {
     cancelOf: "Für {agent} aufheben: {what}",
     cancelled: "Die offene Korrektur wurde aufgehoben.",
   },
+  requirements: {
+    title: "Skills und andere Anforderungen",
+    relaxed: (conversations, steps) => `Konversationen mit gelockerten Skills: ${conversations} (Stufen: ${steps})`,
+    requirement: "Anforderung",
+    turns: "Zuweisungen",
+    queued: "In der Warteschlange",
+    skipped: "Übersprungene Agenten",
+    kinds: { language: "Sprache", region: "Region", skill: "Skill" },
+  },
   report: {
     title: "Gutschriften und Abzüge",
     when: "Zeit",

@@ -47,6 +47,15 @@ export const quotas = {
     cancelOf: "Cancel for {agent}: {what}",
     cancelled: "Pending turns cancelled.",
   },
+  requirements: {
+    title: "Skills and other requirements",
+    relaxed: (conversations: number, steps: number) => `Conversations with relaxed skills: ${conversations} (steps: ${steps})`,
+    requirement: "Requirement",
+    turns: "Turns",
+    queued: "Queued",
+    skipped: "Agents skipped",
+    kinds: { language: "Language", region: "Region", skill: "Skill" },
+  },
   report: {
     title: "Credits and debits",
     when: "Time",

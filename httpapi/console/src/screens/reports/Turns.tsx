@@ -10,6 +10,7 @@ import { Adjustments } from "./Adjustments";
 import { Download, Kept } from "./Download";
 import { useFirst } from "./first";
 import { type Query, refreshMs } from "./period";
+import { Requirements } from "./Requirements";
 import { why } from "./why";
 
 /** Compares each agent's turns with their fair share and explains the difference. */
@@ -17,7 +18,8 @@ export function Turns({ query: { today: _, ...query }, live }: { query: Query; l
   const found = useLive(
     `turns ${JSON.stringify(query)}`,
     async (fresh) => (await api.call("GET /v1/reports/turns", { query: { ...query, ...fresh } })).data,
-    (event) => live && (event.data.decision !== null || event.type.startsWith("turn.")),
+    (event) =>
+      live && (event.data.decision !== null || event.type.startsWith("turn.") || event.type === "conversation.requirement_relaxed"),
     refreshMs,
   );
   const report = found.value;
@@ -60,6 +62,7 @@ export function Turns({ query: { today: _, ...query }, live }: { query: Query; l
       )}
       {more}
       <Adjustments list={report.adjustments} />
+      <Requirements report={report} />
     </section>
   );
 }

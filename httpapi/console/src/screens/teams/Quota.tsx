@@ -7,7 +7,7 @@ import { zones } from "../../parts/zones";
 import { fill, t } from "../../texts";
 import type { TeamForm } from "./form";
 
-const usual: Rate = { limit: 10, window_seconds: null, period: "day" };
+const usual: Rate = { limit: 10, window_seconds: 0, period: "day" };
 
 /** The settings of the strategy that evens out totals. */
 export function TotalsFields({ draft: { form, set, faults } }: { draft: Draft<TeamForm> }) {
@@ -66,18 +66,29 @@ function RateFields({ rate, set, faults, seats }: RateProps) {
   return (
     <>
       <Setting name={t.quotas.limit} fault={faults["/rate/limit"]}>
-        <NumberField value={rate.limit} set={(limit) => set({ ...rate, limit })} least={1} most={1000} empty={t.setup.noLimit} />
+        <NumberField
+          value={rate.limit || null}
+          set={(n) => set({ ...rate, limit: n ?? 0 })}
+          least={1}
+          most={1000}
+          empty={t.setup.noLimit}
+        />
       </Setting>
       <Setting name={t.quotas.per}>
         <Select
           value={period ?? "window"}
           options={{ ...t.quotas.periods, window: t.quotas.window }}
-          choose={(per) => set(per === "window" ? { ...sliding, window_seconds: 3600 } : { ...rate, period: per, window_seconds: null })}
+          choose={(per) => set(per === "window" ? { ...sliding, window_seconds: 3600 } : { ...rate, period: per, window_seconds: 0 })}
         />
       </Setting>
       {!period && (
         <Setting name={t.quotas.windowLength} fault={faults["/rate/window_seconds"]}>
-          <NumberField value={rate.window_seconds} set={(n) => set({ ...rate, window_seconds: n })} least={1} unit={t.setup.seconds} />
+          <NumberField
+            value={rate.window_seconds || null}
+            set={(n) => set({ ...rate, window_seconds: n ?? 0 })}
+            least={1}
+            unit={t.setup.seconds}
+          />
         </Setting>
       )}
       <details>
@@ -91,7 +102,7 @@ function RateFields({ rate, set, faults, seats }: RateProps) {
                 set={(limit) => setOwn(agent, limit)}
                 least={1}
                 most={1000}
-                empty={String(rate.limit ?? t.setup.noLimit)}
+                empty={String(rate.limit || t.setup.noLimit)}
               />
             </Setting>
           ))}
@@ -103,7 +114,7 @@ function RateFields({ rate, set, faults, seats }: RateProps) {
 /** Describes a quota in a few words. */
 export const rateText = (rate: Rate | null) =>
   rate
-    ? `${rate.limit ?? t.quotas.individual} / ${rate.period ? t.quotas.periods[rate.period] : `${rate.window_seconds} ${t.setup.seconds}`}`
+    ? `${rate.limit || t.quotas.individual} / ${rate.period ? t.quotas.periods[rate.period] : `${rate.window_seconds} ${t.setup.seconds}`}`
     : t.setup.noLimit;
 
 /** Describes a member's use of their quota, and their total. */

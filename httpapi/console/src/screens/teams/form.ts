@@ -47,10 +47,11 @@ const ofRotation: Array<keyof TeamForm> = [
   "max_catch_up",
 ];
 
-/** A merge patch keeps what it omits, so the removed period and individual quotas are set to null. */
+/** A merge patch keeps what it omits, so the unused parts and the removed individual quotas are set to null. */
 function ratePatch(rate: Rate, saved: Rate | null) {
   const removed = Object.fromEntries(Object.keys(saved?.agents ?? {}).map((agent) => [agent, null]));
-  return { period: null, ...rate, agents: { ...removed, ...rate.agents } };
+  const { limit, window_seconds, period } = rate;
+  return { limit: limit || null, window_seconds: window_seconds || null, period: period ?? null, agents: { ...removed, ...rate.agents } };
 }
 
 /** Builds the patch that saves the given fields. */

@@ -1,0 +1,102 @@
+package report
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/rondohq/rondo/fsm"
+)
+
+// A Demand counts the decisions that required the same language, region and skills.
+type Demand struct {
+	Requirement string // as in a restriction, without its inbox and exclusions
+	Turns       int    // including refunded ones
+	Queued      int    // how often a conversation had to wait
+	Skipped     int    // members who did not meet the requirement, summed over turns and offers
+}
+
+// Requirements summarises routing by language, region and skills.
+type Requirements struct {
+	Demands     []Demand // most often queued first
+	Relaxations int      // steps of relaxation
+	Relaxed     int      // conversations with at least one step
+}
+
+// A demanding entry is a decision with a requirement, or a step of relaxation.
+type demanding struct {
+	ms int64
+	source
+	restriction  string
+	relaxed      fsm.ConversationHandle // 0 for a decision
+	skipped      uint32
+	took, queued bool
+}
+
+func (d demanding) timeMs() int64 { return d.ms }
+
+// noteDemand adds rec to the ledger if it is a step of relaxation or a restricted decision.
+func (l *Ledger) noteDemand(rec *fsm.Record) {
+	entry, d := demanding{ms: rec.TimeMs, source: source{rec.Inbox, rec.Team}}, rec.Decision
+	switch {
+	case rec.Event == fsm.RequirementRelaxed:
+		entry.relaxed = rec.Conversation
+	case d == nil || !strings.Contains(d.Restriction, "skill=") && !strings.Contains(d.Restriction, "language=") && !strings.Contains(d.Restriction, "region="):
+		return
+	case d.Turn || rec.Event == fsm.OfferMade:
+		entry.restriction, entry.took = d.Restriction, d.Turn
+		for _, count := range d.Counts {
+			if count.Verdict.String() == "requirement" {
+				entry.skipped += count.N
+			}
+		}
+	case d.Kind == fsm.DecidedWaiting:
+		entry.restriction, entry.queued = d.Restriction, true
+	default:
+		return
+	}
+	l.demands = append(l.demands, entry)
+}
+
+// requirementsOf sums the entries of a period.
+func requirementsOf(entries []demanding, period Period) (all Requirements) {
+	rows, relaxed := map[string]*Demand{}, map[fsm.ConversationHandle]bool{}
+	requirements := map[string]string{} // by restriction
+	for _, entry := range during(entries, period) {
+		if !period.Counts(entry.inbox, entry.team) {
+			continue
+		}
+		if entry.relaxed != 0 {
+			all.Relaxations++
+			relaxed[entry.relaxed] = true
+			continue
+		}
+		requirement, known := requirements[entry.restriction]
+		if !known {
+			requirement = requirementIn(entry.restriction)
+			requirements[entry.restriction] = requirement
+			rows[requirement] = cmp.Or(rows[requirement], &Demand{Requirement: requirement})
+		}
+		row := rows[requirement]
+		if row.Skipped += int(entry.skipped); entry.took {
+			row.Turns++
+		} else if entry.queued {
+			row.Queued++
+		}
+	}
+	for _, row := range rows {
+		all.Demands = append(all.Demands, *row)
+	}
+	slices.SortFunc(all.Demands, func(a, b Demand) int {
+		return cmp.Or(cmp.Compare(b.Queued, a.Queued), cmp.Compare(b.Turns, a.Turns), cmp.Compare(a.Requirement, b.Requirement))
+	})
+	all.Relaxed = len(relaxed)
+	return all
+}
+
+// requirementIn removes the inbox and the excluded agents from a restriction.
+func requirementIn(restriction string) string {
+	return strings.Join(slices.DeleteFunc(strings.Split(restriction, ";"), func(part string) bool {
+		return strings.HasPrefix(part, "inbox=") || strings.HasPrefix(part, "not=")
+	}), ";")
+}

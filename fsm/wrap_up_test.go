@@ -1,0 +1,39 @@
+package fsm
+
+import "testing"
+
+// ownerInWrapUp is a companyLab in which agent 0 owns kim@acme.example and is in wrap-up for 30 seconds.
+func ownerInWrapUp(t *testing.T) *quotaLab {
+	l := &quotaLab{lab: companyLab(t, SameCompany{})}
+	l.accept(PutTeam{ID: "t", Name: "T", WrapUpSeconds: 30, Members: []TeamMember{{Agent: agentID(0)}, {Agent: agentID(1)}, {Agent: agentID(2)}}})
+	l.wantRoute("kim@acme.example", 0, DecidedRotation)
+	l.accept(CloseConversation{"kim@acme.example"})
+	return l
+}
+
+func (l *quotaLab) wantHeld(id ConversationID, agent int) {
+	l.t.Helper()
+	if at := l.conversation(id).Assignment; at.Cause != CauseOwnerWrapUp || at.For != l.agent(agent) || at.Assignee != 0 {
+		l.t.Fatalf("%s is not held for the wrap-up of %s: %+v", id, agentID(agent), at)
+	}
+}
+
+func TestOwnerWhoLeavesDuringWrapUpHoldsNothing(t *testing.T) {
+	l := ownerInWrapUp(t)
+	l.accept(OpenConversation{ID: "again", Inbox: "i", Contact: "kim@acme.example"})
+	l.writes("lou@acme.example")
+	l.wantHeld("again", 0)
+	l.accept(PutPresence{Agent: agentID(0), Status: "unavailable"})
+	l.at(l.nowMs + 30_000)
+	l.wantDecision("again", 1, DecidedRotation, OwnerAbsent)
+	l.wantDecision("lou@acme.example", 2, DecidedRotation, AccountOwnerSkipped)
+}
+
+func TestRedistributionWaitsForWrapUp(t *testing.T) {
+	l := ownerInWrapUp(t)
+	l.wantRoute("max@other.example", 1, DecidedRotation)
+	l.accept(RedistributeAgent{Agent: agentID(1), ToAgent: agentID(0)})
+	l.wantHeld("max@other.example", 0)
+	l.accept(EndWrapUp{agentID(0)})
+	l.wantDecision("max@other.example", 0, DecidedOwner)
+}
