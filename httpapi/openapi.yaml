@@ -44774,12 +44774,11 @@ components:
       properties:
         since:
           type: string
-          format: date-time
+          minLength: 1
           nullable: true
           description: The start of the period, as a timestamp or an age (`2h`, `7d`). The default is `7d`.
         until:
           type: string
-          format: date-time
           nullable: true
           description: The end of the period, in the same form. The default is now.
         changes:
@@ -44790,6 +44789,7 @@ components:
           description: Up to 1000 changes to agents, groups, teams, inboxes, schedules and rules, as in `POST /v1/changes`.
         like:
           type: object
+          maxProperties: 0
           additionalProperties:
             type: string
           nullable: true
@@ -44813,7 +44813,7 @@ components:
           minimum: 0
           maximum: 86400
           nullable: true
-          description: How long a conversation keeps its slot after it is closed, up to 86400. The default is 0.
+          description: How long a conversation keeps its slot after it is closed, up to 86400. The default is 0, or for staffing the team's wrap-up time.
         patience_seconds:
           type: integer
           minimum: 0
@@ -44861,7 +44861,7 @@ components:
           minimum: 0
           maximum: 4294967294
           nullable: true
-          description: How long a conversation keeps its slot after it is closed, up to 86400. The default is 0.
+          description: How long a conversation keeps its slot after it is closed, up to 86400. The default is 0, or for staffing the team's wrap-up time.
         patience_seconds:
           type: integer
           minimum: 0
