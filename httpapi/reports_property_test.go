@@ -54,7 +54,7 @@ func TestReportsAgreeWithTheEvents(t *testing.T) {
 		})
 	}
 	for figure := range strings.FieldsSeq("leads returning waiting unassigned unanswered silent pending waited/count first_reply/count " +
-		"next_reply/count next_reply/ongoing resolution/count service_level/met service_level/breached " +
+		"speed_to_lead/count speed_to_lead/ongoing next_reply/count next_reply/ongoing resolution/count service_level/met service_level/breached " +
 		"turns/weighted turns/weighted_by_rule turns/even turns/refunded lost_away lost_at_capacity lost_declined") {
 		if !exercised["all /"+figure] {
 			t.Errorf("no seed produced %s", figure)
@@ -228,10 +228,10 @@ func figuresOfCSV(table [][]string, period string) map[string]float64 {
 	for _, row := range table[1:] {
 		for i, column := range table[0] {
 			n, err := strconv.ParseFloat(row[i], 64)
-			if err != nil || row[len(row)-1] != period || column == "next_reply_ongoing" || row[0] == "agent" && column == "unanswered" {
+			if err != nil || row[slices.Index(table[0], "period")] != period || column == "next_reply_ongoing" || row[0] == "agent" && column == "unanswered" {
 				continue
 			}
-			for _, span := range []string{"waited", "first_reply", "next_reply", "resolution", "service_level"} {
+			for _, span := range []string{"waited", "first_reply", "next_reply", "resolution", "service_level", "speed_to_lead"} {
 				if rest, ok := strings.CutPrefix(column, span); ok {
 					column = span + "/" + strings.TrimPrefix(rest+map[bool]string{true: "count"}[rest == ""], "_")
 				}

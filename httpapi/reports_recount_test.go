@@ -230,7 +230,10 @@ func (r *recount) wasClosed(rec fsm.Record) bool {
 
 func (r *recount) firstReply(steps []stateAfter, answered int, groups []string) {
 	cameMs, last := steps[0].TimeMs, steps[len(steps)-1]
-	owner := last.person
+	owner, figures := last.person, []string{"first_reply"}
+	if steps[0].Inbox == 0 {
+		figures = append(figures, "speed_to_lead")
+	}
 	switch {
 	case answered >= 0:
 		at, start := steps[answered], restart(steps[:answered+1])
@@ -239,12 +242,16 @@ func (r *recount) firstReply(steps []stateAfter, answered int, groups []string) 
 		}
 		by, _ := r.replier(at)
 		owner = cmp.Or(by, owner)
-		r.reply(groups, "first_reply", cameMs, start, at, by, at.TimeMs)
+		for _, figure := range figures {
+			r.reply(groups, figure, cameMs, start, at, by, at.TimeMs)
+		}
 	case last.closed:
 		r.count(groups, "silent")
 	default:
 		r.count(groups, "unanswered")
-		r.reply(groups, "first_reply", cameMs, restart(steps), last, last.person, 0)
+		for _, figure := range figures {
+			r.reply(groups, figure, cameMs, restart(steps), last, last.person, 0)
+		}
 	}
 	r.count(r.agent(cameMs, owner), "came")
 }
