@@ -193,59 +193,56 @@ func ViewOf(s, last *State) *State {
 
 // copyOf returns a clone of now or, if share is set and the rows are the same, last. Indexes need
 // no comparison, because they are derived from the rows.
-func copyOf[T interface {
-	clone() T
-	version() any
-}](share bool, now, last T) T {
+func copyOf[T interface{ version() any }](share bool, now, last T, clone func(T) T) T {
 	if share && now.version() == last.version() {
 		return last
 	}
-	return now.clone()
+	return clone(now)
 }
 
 func copyState(s, last *State, share bool) *State {
 	return linkRecords(&State{
 		Meta:          s.Meta,
-		Agents:        copyOf(share, s.Agents, last.Agents),
-		Groups:        copyOf(share, s.Groups, last.Groups),
-		Teams:         copyOf(share, s.Teams, last.Teams),
-		Members:       copyOf(share, s.Members, last.Members),
-		Cursors:       copyOf(share, s.Cursors, last.Cursors),
-		Credits:       copyOf(share, s.Credits, last.Credits),
-		Inboxes:       copyOf(share, s.Inboxes, last.Inboxes),
-		Contacts:      copyOf(share, s.Contacts, last.Contacts),
-		Accounts:      copyOf(share, s.Accounts, last.Accounts),
-		Conversations: copyOf(share, s.Conversations, last.Conversations),
-		Queues:        copyOf(share, s.Queues, last.Queues),
-		Timers:        copyOf(share, s.Timers, last.Timers),
-		Chores:        copyOf(share, s.Chores, last.Chores),
+		Agents:        copyOf(share, s.Agents, last.Agents, Agents.clone),
+		Groups:        copyOf(share, s.Groups, last.Groups, Groups.clone),
+		Teams:         copyOf(share, s.Teams, last.Teams, Teams.clone),
+		Members:       copyOf(share, s.Members, last.Members, Members.clone),
+		Cursors:       copyOf(share, s.Cursors, last.Cursors, Cursors.clone),
+		Credits:       copyOf(share, s.Credits, last.Credits, Credits.clone),
+		Inboxes:       copyOf(share, s.Inboxes, last.Inboxes, Inboxes.clone),
+		Contacts:      copyOf(share, s.Contacts, last.Contacts, Contacts.clone),
+		Accounts:      copyOf(share, s.Accounts, last.Accounts, Accounts.clone),
+		Conversations: copyOf(share, s.Conversations, last.Conversations, Conversations.clone),
+		Queues:        copyOf(share, s.Queues, last.Queues, Queues.clone),
+		Timers:        copyOf(share, s.Timers, last.Timers, Timers.clone),
+		Chores:        copyOf(share, s.Chores, last.Chores, Chores.clone),
 		Keys:          s.Keys.clone(),
-		Nodes:         copyOf(share, s.Nodes, last.Nodes),
+		Nodes:         copyOf(share, s.Nodes, last.Nodes, Nodes.clone),
 		Revisions:     s.Revisions.clone(),
-		Followers:     copyOf(share, s.Followers, last.Followers),
+		Followers:     copyOf(share, s.Followers, last.Followers, Followers.clone),
 		Notifications: s.Notifications.clone(),
-		Views:         copyOf(share, s.Views, last.Views),
-		Schedules:     copyOf(share, s.Schedules, last.Schedules),
-		Rules:         copyOf(share, s.Rules, last.Rules),
-		Editions:      copyOf(share, s.Editions, last.Editions),
-		Runs:          copyOf(share, s.Runs, last.Runs),
-		Offers:        copyOf(share, s.Offers, last.Offers),
-		Tokens:        copyOf(share, s.Tokens, last.Tokens),
-		Sessions:      copyOf(share, s.Sessions, last.Sessions),
-		Credentials:   copyOf(share, s.Credentials, last.Credentials),
-		Tries:         copyOf(share, s.Tries, last.Tries),
-		Connectors:    copyOf(share, s.Connectors, last.Connectors),
-		Links:         copyOf(share, s.Links, last.Links),
-		Awaited:       copyOf(share, s.Awaited, last.Awaited),
-		Webhooks:      copyOf(share, s.Webhooks, last.Webhooks),
-		Deliveries:    copyOf(share, s.Deliveries, last.Deliveries),
-		Mirrors:       copyOf(share, s.Mirrors, last.Mirrors),
-		HelpDesks:     copyOf(share, s.HelpDesks, last.HelpDesks),
-		PollCursors:   copyOf(share, s.PollCursors, last.PollCursors),
-		Tombstones:    copyOf(share, s.Tombstones, last.Tombstones),
-		ReplyPaths:    copyOf(share, s.ReplyPaths, last.ReplyPaths),
+		Views:         copyOf(share, s.Views, last.Views, Views.clone),
+		Schedules:     copyOf(share, s.Schedules, last.Schedules, Schedules.clone),
+		Rules:         copyOf(share, s.Rules, last.Rules, Rules.clone),
+		Editions:      copyOf(share, s.Editions, last.Editions, Editions.clone),
+		Runs:          copyOf(share, s.Runs, last.Runs, Runs.clone),
+		Offers:        copyOf(share, s.Offers, last.Offers, Offers.clone),
+		Tokens:        copyOf(share, s.Tokens, last.Tokens, Tokens.clone),
+		Sessions:      copyOf(share, s.Sessions, last.Sessions, Sessions.clone),
+		Credentials:   copyOf(share, s.Credentials, last.Credentials, Credentials.clone),
+		Tries:         copyOf(share, s.Tries, last.Tries, Tries.clone),
+		Connectors:    copyOf(share, s.Connectors, last.Connectors, Connectors.clone),
+		Links:         copyOf(share, s.Links, last.Links, Links.clone),
+		Awaited:       copyOf(share, s.Awaited, last.Awaited, AwaitedTable.clone),
+		Webhooks:      copyOf(share, s.Webhooks, last.Webhooks, Webhooks.clone),
+		Deliveries:    copyOf(share, s.Deliveries, last.Deliveries, Deliveries.clone),
+		Mirrors:       copyOf(share, s.Mirrors, last.Mirrors, Mirrors.clone),
+		HelpDesks:     copyOf(share, s.HelpDesks, last.HelpDesks, HelpDesks.clone),
+		PollCursors:   copyOf(share, s.PollCursors, last.PollCursors, PollCursors.clone),
+		Tombstones:    copyOf(share, s.Tombstones, last.Tombstones, Tombstones.clone),
+		ReplyPaths:    copyOf(share, s.ReplyPaths, last.ReplyPaths, ReplyPaths.clone),
 		LastAssignees: s.LastAssignees.clone(),
-		Texts:         copyOf(share, s.Texts, last.Texts),
+		Texts:         copyOf(share, s.Texts, last.Texts, Texts.clone),
 		Records:       s.Records.clone(),
 	})
 }

@@ -44,7 +44,7 @@ func (r *run) applyDraft(d *Draft) {
 	wanted, rejection := r.configureAll(wanted)
 	for _, nouns := range [][]fsm.Noun{{fsm.NounAgent, fsm.NounGroup}, {fsm.NounSchedule, fsm.NounTeam, fsm.NounInbox}} {
 		if len(wanted) > 0 {
-			r.configureAll(missing(r.State, d.State, nouns))
+			_, _ = r.configureAll(missing(r.State, d.State, nouns)) // only a rejection of wanted matters
 			wanted, rejection = r.configureAll(wanted)
 		}
 	}

@@ -96,7 +96,8 @@ func Recorded(src Source, pace Pace) (*History, error) {
 
 // begin returns the first record to replay, and narrows the period to the history that exists.
 func (h *History) begin(src Source, pace Pace) (first fsm.Record, err error) {
-	s, from := src.State, fsm.RecordID{}
+	var from fsm.RecordID
+	s := src.State
 	if b := src.Backup; b != nil {
 		switch {
 		case b.ClusterID != s.ClusterID:
