@@ -172,7 +172,7 @@ test("actions that would be rejected are not offered", async () => {
   await api("PUT", "/contacts/lead", { name: "New Lead" });
   const { conversation } = await api("POST", "/contacts/lead/assign", { team: "sales" });
   await go(`story/${conversation.id}`);
-  await untilEqual(offered, ["Follow"]);
+  await untilEqual(offered, ["Junk", "Follow"]);
 });
 
 test("a name with a directional override does not reverse the text around it", async () => {
