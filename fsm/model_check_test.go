@@ -114,7 +114,7 @@ func (w *witness) checkRecords(t *rapid.T, s *State, index uint64) {
 		w.checkLine(t, s, rec)
 	}
 	for handle := range touched {
-		c, _ := s.Conversations.Get(handle)
+		c, _ := EverConversation(s, handle) // a turn can be refunded after retention has deleted the conversation
 		var ids []RecordID
 		for at := c.Latest; at != 0; {
 			rec, ok := s.Records.At(at)
@@ -122,7 +122,7 @@ func (w *witness) checkRecords(t *rapid.T, s *State, index uint64) {
 				t.Fatalf("position %d of %s holds %+v", at, c.ID, rec)
 			}
 			ids = append(ids, rec.ID)
-			if rec.Previous == 0 && at != c.Opening {
+			if _, deleted := s.Tombstones.Get(handle); !deleted && rec.Previous == 0 && at != c.Opening {
 				t.Fatalf("%s was opened at %d and its records go back to %d", c.ID, c.Opening, at)
 			}
 			at = rec.Previous
