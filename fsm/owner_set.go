@@ -38,7 +38,7 @@ func assigneeOwns(tx *Tx, c *Conversation) {
 			c.MadeOwner, c.ReplacesOwner = true, false
 			tx.Conversations.Put(*c)
 		}
-		if contact.Owner != agent.Handle {
+		if tx.Semantics < leadsSince || contact.Owner != agent.Handle { // earlier levels also rewrite an unchanged owner
 			replaceOwner(tx, contact, agent.Handle)
 		}
 		endLeadOf(tx, contact.Handle)
