@@ -35,7 +35,7 @@ func TestBaseline(t *testing.T) {
 			t.Errorf("seed %d: with all events: %v; from the baseline: %v", seed, whole.First, r.First)
 			l.keep(seed)
 		}
-		decisions, checked = decisions+r.Checked+r.NotCheckable, checked+r.Checked+ownerAssumed(r)
+		decisions, checked = decisions+r.Checked+r.NotCheckable, checked+r.Checked
 	}
 	t.Logf("%d of %d decisions checked", checked, decisions)
 	if checked < decisions*98/100 {

@@ -23,7 +23,7 @@ func runMixed(t *testing.T, extra func(l *load) []fsm.Command, regressions ...ui
 			t.Errorf("-seed %d: %s: %s", seed, r.First.Check, r.First)
 			l.keep(seed)
 		}
-		decisions, checked = decisions+r.Checked+r.NotCheckable, checked+r.Checked+ownerAssumed(r)
+		decisions, checked = decisions+r.Checked+r.NotCheckable, checked+r.Checked
 	}
 	t.Logf("%d of %d decisions checked", checked, decisions)
 	return 100 * checked / decisions

@@ -53,7 +53,7 @@ func TestOracle(t *testing.T) {
 			t.Errorf("-seed %d: %s", seed, l.broken)
 			l.keep(seed)
 		}
-		decisions, checked = decisions+r.Checked+r.NotCheckable, checked+r.Checked+ownerAssumed(r)
+		decisions, checked = decisions+r.Checked+r.NotCheckable, checked+r.Checked
 		for _, c := range r.Checks {
 			applied[c.Name] += c.Checked
 		}
