@@ -19,9 +19,9 @@ import (
 
 const exportHelp = `Export the cluster's configuration as a file for rondo apply: agents, groups, teams,
 schedules, inboxes, accounts, shared views, rules, qualification criteria, the default phone
-country (numbering), connectors, webhooks, and the retention periods of conversations
-(retention) and events (history). For a published rule, the
-published version is exported, not the draft.
+country (numbering), connectors, webhooks, the retention periods of conversations
+(retention) and events (history), and limits that you have set. For a published rule,
+the published version is exported, not the draft.
 
 Contacts and the leader's preferred regions are exported only if you list them in
 --nouns. Only known contacts are exported, not those created by incoming messages.
@@ -35,7 +35,7 @@ rondo snapshot save. Changes made during the export may or may not be included.`
 
 func exportCommand(defaults []string) *cobra.Command {
 	o := cli.New(defaults)
-	words, match := "agents,groups,teams,schedules,inboxes,numbering,account_settings,accounts,views,rules,criteria,connectors,webhooks,retention,history,reports", "*"
+	words, match := "agents,groups,teams,schedules,inboxes,numbering,account_settings,accounts,views,rules,criteria,connectors,webhooks,retention,history,limits,reports", "*"
 	cmd := &cobra.Command{
 		Use: "export", Short: "Export the configuration as a file for rondo apply", Long: exportHelp + "\n\n" + cli.ExitHelp, Args: cobra.NoArgs,
 		Example: "  rondo export > desk.yaml\n  rondo export --nouns teams,inboxes --match 'sales-*'",

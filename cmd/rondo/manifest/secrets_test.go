@@ -117,6 +117,19 @@ func TestExportIncludesBothRetentionPeriods(t *testing.T) {
 	}
 }
 
+func TestExportIncludesLimitsOnceSet(t *testing.T) {
+	_, run := start(t)
+	if out, err := run("", "export"); err != nil || strings.Contains(out, "limits:") {
+		t.Errorf("with the defaults: %v\n%s", err, out)
+	}
+	if out, err := run("limits: {idempotency_keys: 30000000}\n", "apply", "-f", "-"); err != nil {
+		t.Fatal(err, out)
+	}
+	if out, err := run("", "export"); err != nil || !strings.Contains(out, "limits:\n  idempotency_keys: 30000000\n") {
+		t.Errorf("%v\n%s", err, out)
+	}
+}
+
 // TestNoSecretYet: who makes something without its secret is told what follows.
 func TestNoSecretYet(t *testing.T) {
 	f, run := start(t)
