@@ -149,11 +149,11 @@ func (seen *sight) tell(out io.Writer, o *options) error {
 		return o.write(out, seen.raw)
 	}
 	err := show(out, seen.nodes, onTerminal(out))
-	advice := []string{seen.judged.Says, preferredSay(seen.known.Regions), seen.judged.Outgoing.hint(), seen.judged.Webhooks.says(), seen.judged.Limits.says(), seen.keys.says(), seen.known.Upgrade.says(), backupsSay(seen.nodes, time.Now()), seen.known.warning(seen.nodes), gossipWarning(seen.nodes), hostWarning(seen.nodes)}
+	advice := []string{seen.judged.Says, preferredSay(seen.known.Regions), seen.judged.Outgoing.hint(), seen.judged.Webhooks.says(), seen.judged.Limits.says(), seen.keys.says(), seen.known.Upgrade.says(), backupsSay(seen.nodes, time.Now()), seen.known.warning(seen.nodes)}
 	if !slices.ContainsFunc(seen.nodes, func(n nodeStatus) bool { return n.Leader }) {
 		advice = advice[:1] // the rest needs a leader, and may come from a state that is not loaded yet
 	}
-	for _, says := range advice {
+	for _, says := range append(advice, gossipWarning(seen.nodes), hostWarning(seen.nodes)) {
 		if err == nil && says != "" {
 			_, err = fmt.Fprint(out, "\n", says, "\n")
 		}

@@ -182,6 +182,13 @@ func TestWarningOfAnyHost(t *testing.T) {
 	}
 }
 
+func TestSecurityWarningsNeedNoLeader(t *testing.T) {
+	nodes := strings.NewReplacer(`"leader":true`, `"leader":false`, `"healthy":false`, `"healthy":true,"open_gossip":true,"any_host":true`).Replace(twoNodes)
+	if out, _, _ := run(t, 200, nodes, "status"); !strings.Contains(out, "gossip without a key") || !strings.Contains(out, "http.allowed_hosts") {
+		t.Error(out)
+	}
+}
+
 func TestCheckFailsOnProblemsAndDemands(t *testing.T) {
 	healthy := strings.ReplaceAll(twoNodes, `"healthy":false`, `"healthy":true`)
 	with := func(fields string) string {
