@@ -181,9 +181,9 @@ func renewQuotas(tx *Tx, own Team) {
 	}
 }
 
-// automatic reports whether a decision counts as an automatic assignment. Assignments to a bot,
+// Automatic reports whether a decision counts as an automatic assignment. Assignments to a bot,
 // and those caused by changing a contact's owner, do not.
-func (d Decision) automatic() bool {
+func (d Decision) Automatic() bool {
 	switch d.Kind {
 	case DecidedRotation, DecidedLeastOpen, DecidedLastAssignee, DecidedDefaultAssignee, DecidedRule, DecidedFallback, DecidedOffer, DecidedEscalation, DecidedWriter, DecidedDeputy,
 		DecidedAccountOwner:

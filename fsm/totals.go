@@ -35,15 +35,15 @@ func (t Totals) Period() Period { return cmp.Or(t.Per, PeriodMonth) }
 // MaxCatchUp returns how many turns a member can be owed.
 func (t Totals) MaxCatchUp() uint32 { return uint32(cmp.Or(t.CatchUp, DefaultCatchUp)) }
 
-// counts reports whether a decision that gives a conversation a new assignee adds to their total.
-func (t Totals) counts(d *Decision) bool {
+// Counts reports whether a decision that gives a conversation a new assignee adds to their total.
+func (t Totals) Counts(d *Decision) bool {
 	switch d.Kind {
 	case DecidedOwner, DecidedAccountOwner, DecidedLastAssignee:
 		return !t.IgnoreOwned
 	case DecidedManual, DecidedClaim, DecidedTransfer:
 		return !t.IgnoreManual
 	default:
-		return d.automatic()
+		return d.Automatic()
 	}
 }
 
@@ -140,7 +140,7 @@ func addToTotal(tx *Tx, handle TeamHandle, d *Decision) {
 		return
 	}
 	team, _ := tx.Teams.Get(handle)
-	if team.Rotation.Strategy != FewestGiven || !team.Rotation.Totals.counts(d) {
+	if team.Rotation.Strategy != FewestGiven || !team.Rotation.Totals.Counts(d) {
 		return
 	}
 	m, member := tx.Members.Of(handle, d.Assignee)

@@ -1,13 +1,10 @@
 package simulate
 
 import (
-	"reflect"
 	"slices"
 
 	"github.com/rondohq/rondo/fsm"
 )
-
-func isZero[T any](v T) bool { return reflect.ValueOf(&v).Elem().IsZero() }
 
 // contactAt returns a contact as it was after seq, as far as its revisions reach. An erased contact
 // becomes an anonymous one, because its conversations still took up agents' time.

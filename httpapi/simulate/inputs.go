@@ -12,7 +12,7 @@ import (
 func openingOf(now *fsm.State, rec fsm.Record, row fsm.Conversation, id fsm.ConversationID) func(*run) {
 	inbox, _ := now.Inboxes.Get(rec.Inbox)
 	open := fsm.OpenConversation{ID: id, Inbox: inbox.ID, Priority: rec.Routing.Priority, Tags: rec.Tags, Attributes: fieldMap(row.Attributes)}
-	if requires := rec.Routing.Requires; !isZero(requires) {
+	if requires := rec.Routing.Requires; !requires.IsZero() {
 		requires.Skills = row.Requires.Skills // events omit the steps of relaxation
 		open.Requires = &requires
 	}

@@ -148,15 +148,7 @@ func entryOf(totals fsm.Totals, rec *fsm.Record) entry {
 	if d.Assignee == 0 || d.Assignee == d.Before {
 		return e
 	}
-	switch d.Kind {
-	case fsm.DecidedOwner, fsm.DecidedLastAssignee:
-		e.charged, e.counted = d.Trigger != fsm.ContactChanged, !totals.IgnoreOwned
-	case fsm.DecidedManual, fsm.DecidedClaim, fsm.DecidedTransfer:
-		e.counted = !totals.IgnoreManual
-	case fsm.DecidedBot, fsm.DecidedUndo:
-	default:
-		e.charged, e.counted = true, true
-	}
+	e.charged, e.counted = d.Automatic(), totals.Counts(d)
 	return e
 }
 
