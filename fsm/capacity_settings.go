@@ -62,8 +62,7 @@ func (s *CapacitySettings) check(c *checker) {
 }
 
 func checkAgentLimits(c *checker, pointer string, limits map[AgentID]uint32, most uint32) {
-	if len(limits) > MaxMembers {
-		c.add(pointer, "too_many", "%d items, but at most %d are allowed", len(limits), MaxMembers)
+	if limited(c, pointer, len(limits), MaxMembers) {
 		return
 	}
 	for _, id := range slices.Sorted(maps.Keys(limits)) {

@@ -83,8 +83,7 @@ func (r *Requirement) check(c *checker, at string) {
 
 // capped returns list, or reports it and returns nil if it has more than limit items.
 func capped[T any](c *checker, pointer string, list []T, limit int) []T {
-	if len(list) > limit {
-		c.add(pointer, "too_many", "%d items, but at most %d are allowed", len(list), limit)
+	if limited(c, pointer, len(list), limit) {
 		return nil
 	}
 	return list

@@ -10,7 +10,7 @@ import (
 
 // HasCluster reports whether data directory dir belongs to a cluster, or cannot be read.
 func HasCluster(dir string) bool {
-	id, err := dirFiles(dir).read(clusterIDFile)
+	id, err := ClusterIDOf(dir)
 	return id != "" || err != nil
 }
 
