@@ -31,12 +31,12 @@ type Baseline struct {
 	Conversations []BaselineConversation `cbor:"6,keyasint,omitempty" since:"7"` // those that are not closed
 	Teams         []BaselineTeam         `cbor:"7,keyasint,omitempty" since:"7"`
 
-	WrappingUp []AgentHandle     `cbor:"110,keyasint,omitempty" since:"8"` // of Agents
-	Accounts   []BaselineAccount `cbor:"111,keyasint,omitempty" since:"8"` // of the members of Teams who have one
+	WrappingUp []AgentHandle   `cbor:"110,keyasint,omitempty" since:"8"` // of Agents
+	Totals     []BaselineTotal `cbor:"111,keyasint,omitempty" since:"8"` // of the members of Teams who have one
 }
 
-// A BaselineAccount holds a member's total, further skips and credited turns.
-type BaselineAccount struct {
+// A BaselineTotal holds a member's total, further skips and credited turns.
+type BaselineTotal struct {
 	_         struct{} `cbor:",toarray"`
 	Team      TeamHandle
 	Agent     AgentHandle

@@ -118,36 +118,36 @@ func listTeam(tx *Tx, b *Baseline, from uint64) (next uint64, size int) {
 			Draining: m.Draining, Allowance: m.Allowance, AllowanceMs: m.AllowanceMs, LastTurn: m.LastTurn})
 	}
 	size = len(encode(item))
-	accounts := accountsOf(tx.State, members)
-	for _, account := range accounts {
-		size += len(encode(account))
+	totals := totalsOf(tx.State, members)
+	for _, total := range totals {
+		size += len(encode(total))
 	}
 	whole := item
 	whole.Ring = slices.Clone(item.Ring)
 	if size += addRingState(tx.State, &whole, team, members, maxTeamBytes-size); size > maxTeamBytes {
 		item.Partial = true
 	} else {
-		item, b.Accounts = whole, append(b.Accounts, accounts...)
+		item, b.Totals = whole, append(b.Totals, totals...)
 	}
 	b.Teams = append(b.Teams, item)
 	return uint64(team.Handle) + 1, configurationBytes + size
 }
 
-func accountsOf(s *State, members []Member) (accounts []BaselineAccount) {
+func totalsOf(s *State, members []Member) (totals []BaselineTotal) {
 	for _, m := range members {
-		account := BaselineAccount{Team: m.Team, Agent: m.Agent, FromMs: m.Total.FromMs, Level: m.Total.Level, MoreSkips: m.MoreSkips}
+		total := BaselineTotal{Team: m.Team, Agent: m.Agent, FromMs: m.Total.FromMs, Level: m.Total.Level, MoreSkips: m.MoreSkips}
 		if CreditedTurns(s, m) > 0 {
 			for credit := range s.Credits.Of(m.Team) {
 				if credit.Agent == m.Agent {
-					account.Granted = append(account.Granted, credit.Granted)
+					total.Granted = append(total.Granted, credit.Granted)
 				}
 			}
 		}
-		if account.Level > 0 || account.MoreSkips > 0 || account.Granted != nil {
-			accounts = append(accounts, account)
+		if total.Level > 0 || total.MoreSkips > 0 || total.Granted != nil {
+			totals = append(totals, total)
 		}
 	}
-	return accounts
+	return totals
 }
 
 // addRingState adds a team's rate windows, cursors and credits, and returns their size. It stops once

@@ -904,12 +904,12 @@ func writeBaseline(w *codeWriter, v *Baseline) {
 			writeNumber(w, &v.WrappingUp[i])
 		}
 	}
-	if len(v.Accounts) > 0 {
+	if len(v.Totals) > 0 {
 		fields++
 		w.field(111)
-		writeLength(w, v.Accounts)
-		for i := range v.Accounts {
-			writeBaselineAccount(w, &v.Accounts[i])
+		writeLength(w, v.Totals)
+		for i := range v.Totals {
+			writeBaselineTotal(w, &v.Totals[i])
 		}
 	}
 	w.end(at, fields)
@@ -953,9 +953,9 @@ func readBaseline(r *codeReader, v *Baseline) {
 				readNumber(r, &v.WrappingUp[i])
 			}
 		case 111:
-			readLength(r, &v.Accounts)
-			for i := range v.Accounts {
-				readBaselineAccount(r, &v.Accounts[i])
+			readLength(r, &v.Totals)
+			for i := range v.Totals {
+				readBaselineTotal(r, &v.Totals[i])
 			}
 		default:
 			r.ok = false
@@ -1428,7 +1428,7 @@ func readBaselineCredit(r *codeReader, v *BaselineCredit) {
 	readText(r, &v.Restriction)
 }
 
-func writeBaselineAccount(w *codeWriter, v *BaselineAccount) {
+func writeBaselineTotal(w *codeWriter, v *BaselineTotal) {
 	w.array(6)
 	writeNumber(w, &v.Team)
 	writeNumber(w, &v.Agent)
@@ -1441,7 +1441,7 @@ func writeBaselineAccount(w *codeWriter, v *BaselineAccount) {
 	}
 }
 
-func readBaselineAccount(r *codeReader, v *BaselineAccount) {
+func readBaselineTotal(r *codeReader, v *BaselineTotal) {
 	r.array(6)
 	readNumber(r, &v.Team)
 	readNumber(r, &v.Agent)

@@ -80,7 +80,7 @@ func (r *RotationSettings) totals() Totals {
 	return Totals{periodNamed(p.Period), p.CountManual != nil, p.CountOwned != nil, uint16(valueOr(p.MaxCatchUp, 0))}
 }
 
-// A Total is a member's account for the period that starts at FromMs. It is void in any other period.
+// A Total is a member's count for the period that starts at FromMs. It is void in any other period.
 type Total struct {
 	FromMs int64  `cbor:"1,keyasint"`
 	Count  uint32 `cbor:"2,keyasint,omitempty"` // assignments that count, less refunds; for display

@@ -14,12 +14,12 @@ type baselineView struct {
 	Conversations []baselineConversation `json:"conversations,omitempty"` // The conversations in this part.
 	Teams         []baselineTeam         `json:"teams,omitempty"`         // The teams in this part.
 
-	WrappingUp []fsm.AgentID     `json:"wrapping_up,omitempty"` // The agents in this part who are in wrap-up.
-	Accounts   []baselineAccount `json:"accounts,omitempty"`    // The totals and pending corrections of these teams' members.
+	WrappingUp []fsm.AgentID   `json:"wrapping_up,omitempty"` // The agents in this part who are in wrap-up.
+	Totals     []baselineTotal `json:"totals,omitempty"`      // The totals and pending corrections of these teams' members.
 }
 
-// A baselineAccount is a member's level under `fewest_given`, and their pending corrections.
-type baselineAccount struct {
+// A baselineTotal is a member's level under `fewest_given`, and their pending corrections.
+type baselineTotal struct {
 	Team      fsm.TeamID  `json:"team"`                 // The team's id.
 	Agent     fsm.AgentID `json:"agent"`                // The agent's id.
 	FromMs    int64       `json:"from_ms,omitempty"`    // The start of the period that `level` belongs to.
@@ -111,8 +111,8 @@ func viewBaseline(v *fsm.State, rec fsm.Record) *baselineView {
 		return baselineResource{id, viewRevised(v, r)}
 	}
 	shown := &baselineView{First: b.First, Last: b.Last, WrappingUp: agentIDs(v, b.WrappingUp)}
-	for _, a := range b.Accounts {
-		shown.Accounts = append(shown.Accounts, baselineAccount{v.Teams.IDOf(a.Team), v.Agents.IDOf(a.Agent), a.FromMs, a.Level, a.MoreSkips, a.Granted})
+	for _, a := range b.Totals {
+		shown.Totals = append(shown.Totals, baselineTotal{v.Teams.IDOf(a.Team), v.Agents.IDOf(a.Agent), a.FromMs, a.Level, a.MoreSkips, a.Granted})
 	}
 	for _, group := range b.Groups {
 		shown.Groups = append(shown.Groups, resource(fsm.NounGroup, uint32(group), string(v.Groups.IDOf(group))))

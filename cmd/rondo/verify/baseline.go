@@ -14,10 +14,10 @@ type Baseline struct {
 	Conversations   []baselineConversation
 	Teams           []baselineTeam
 	WrappingUp      []string `json:"wrapping_up"`
-	Accounts        []baselineAccount
+	Totals          []baselineTotal
 }
 
-type baselineAccount struct {
+type baselineTotal struct {
 	Team, Agent string
 	FromMs      int64 `json:"from_ms"`
 	MoreSkips   int   `json:"more_skips"`
@@ -105,7 +105,7 @@ func adopt(v *Verifier, b *Baseline) {
 	}
 	for _, t := range b.Teams {
 		if v.adopting || v.complete && !v.team(t.ID).whole {
-			adoptTeam(v, v.team(t.ID), t, b.Accounts)
+			adoptTeam(v, v.team(t.ID), t, b.Totals)
 		}
 	}
 	if b.Last && v.adopting {
@@ -154,7 +154,7 @@ func adoptConversation(v *Verifier, from baselineConversation) {
 	}
 }
 
-func adoptTeam(v *Verifier, t *team, from baselineTeam, accounts []baselineAccount) {
+func adoptTeam(v *Verifier, t *team, from baselineTeam, totals []baselineTotal) {
 	t.loseTurns(v.nowMs)
 	configureTeam(v, t, from.Configuration, false)
 	if t.queueKnown = true; t.replaced || from.Partial {
@@ -177,13 +177,13 @@ func adoptTeam(v *Verifier, t *team, from baselineTeam, accounts []baselineAccou
 			t.cursors[ringKey{c.Inbox, c.Restriction}] = &cursor{[]position{at}}
 		}
 	}
-	adoptCredits(t, from.Credits, adoptAccounts(t, accounts))
+	adoptCredits(t, from.Credits, adoptTotals(t, totals))
 }
 
-// adoptAccounts returns the Credited list of each of the team's members.
-func adoptAccounts(t *team, accounts []baselineAccount) map[*member][]int {
+// adoptTotals returns the Credited list of each of the team's members.
+func adoptTotals(t *team, totals []baselineTotal) map[*member][]int {
 	credited := map[*member][]int{}
-	for _, a := range accounts {
+	for _, a := range totals {
 		if m := t.members[a.Agent]; m != nil && a.Team == t.id {
 			m.total, m.skips, credited[m] = total{a.FromMs, a.Level}, m.skips+a.MoreSkips, a.Credited
 		}
