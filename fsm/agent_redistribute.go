@@ -7,14 +7,14 @@ import "iter"
 // owner is available and within their limits, and is requeued otherwise. The agent may already have
 // been deleted. Set exactly one of `to_agent` and `to_team`.
 type RedistributeAgent struct {
-	// The id of the agent whose work is passed on.
+	// The id of the agent whose work is redistributed.
 	Agent AgentID `json:"agent" cbor:"1,keyasint"`
 	// The id of the agent who gets all the contacts.
 	ToAgent AgentID `json:"to_agent" cbor:"2,keyasint,omitempty"`
 	// The id of the team whose members share the contacts, whatever their presence. Bots and agents
 	// who are not onboarded get none.
 	ToTeam TeamID `json:"to_team" cbor:"3,keyasint,omitempty"`
-	// What happens to the agent's conversations: `requeue` (the default) passes them on, and `keep`
+	// What happens to the agent's conversations: `requeue` (the default) reassigns them, and `keep`
 	// leaves them assigned.
 	Conversations string `json:"conversations" cbor:"4,keyasint,omitempty"`
 }

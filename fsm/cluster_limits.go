@@ -18,7 +18,7 @@ const (
 
 // PutLimits sets the limits on idempotency keys and on the size of the event history.
 type PutLimits struct {
-	// The number of idempotency keys from which new messages are rejected, from 1000 to
+	// The idempotency key limit, at which new messages are rejected, from 1000 to
 	// 1000000000. A key is kept for 24 hours and takes about 90 bytes of memory on every node. The
 	// default is 10000000.
 	IdempotencyKeys uint64 `json:"idempotency_keys" cbor:"1,keyasint,omitempty"`

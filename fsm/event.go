@@ -123,7 +123,7 @@ const (
 	RoutingBaseline // one part of a baseline; see baseline.go
 
 	LeadWorked         // the contact of an open lead was approached
-	AgentRedistributed // an agent's contacts and conversations are being passed on
+	AgentRedistributed // an agent's contacts and conversations are being redistributed
 	RequirementRelaxed // a queued conversation's required skills were lowered
 	AccountChanged
 	AccountRemoved

@@ -33618,43 +33618,11 @@ components:
           items:
             type: string
           description: The agents in this part who are in wrap-up.
-        accounts:
+        totals:
           type: array
           items:
-            $ref: '#/components/schemas/BaselineAccount'
+            $ref: '#/components/schemas/BaselineTotal'
           description: The totals and pending corrections of these teams' members.
-    BaselineAccount:
-      type: object
-      description: A member's level under `fewest_given`, and their pending corrections.
-      required: [team, agent]
-      properties:
-        team:
-          type: string
-          description: The team's id.
-        agent:
-          type: string
-          description: The agent's id.
-        from_ms:
-          type: integer
-          format: int64
-          description: The start of the period that `level` belongs to.
-        level:
-          type: integer
-          minimum: 0
-          maximum: 4294967295
-          description: The member's level, before `max_catch_up` is applied.
-        more_skips:
-          type: integer
-          minimum: 0
-          maximum: 255
-          description: The planned skips after the first.
-        credited:
-          type: array
-          items:
-            type: integer
-            minimum: 0
-            maximum: 4294967295
-          description: For each of the member's `credits`, the turns left if a supervisor credited them, and otherwise 0.
     BaselineAgent:
       type: object
       description: An agent's configuration and presence.
@@ -33868,6 +33836,38 @@ components:
           items:
             $ref: '#/components/schemas/BaselineCredit'
           description: The members who go first once, oldest first.
+    BaselineTotal:
+      type: object
+      description: A member's level under `fewest_given`, and their pending corrections.
+      required: [team, agent]
+      properties:
+        team:
+          type: string
+          description: The team's id.
+        agent:
+          type: string
+          description: The agent's id.
+        from_ms:
+          type: integer
+          format: int64
+          description: The start of the period that `level` belongs to.
+        level:
+          type: integer
+          minimum: 0
+          maximum: 4294967295
+          description: The member's level, before `max_catch_up` is applied.
+        more_skips:
+          type: integer
+          minimum: 0
+          maximum: 255
+          description: The planned skips after the first.
+        credited:
+          type: array
+          items:
+            type: integer
+            minimum: 0
+            maximum: 4294967295
+          description: For each of the member's `credits`, the turns left if a supervisor credited them, and otherwise 0.
     BatchResult:
       type: object
       description: The result of one line of a batch.
@@ -39680,7 +39680,7 @@ components:
           type: integer
           minimum: 0
           nullable: true
-          description: The number of idempotency keys from which new messages are rejected, from 1000 to 1000000000. A key is kept for 24 hours and takes about 90 bytes of memory on every node. The default is 10000000.
+          description: The idempotency key limit, at which new messages are rejected, from 1000 to 1000000000. A key is kept for 24 hours and takes about 90 bytes of memory on every node. The default is 10000000.
         history_mib:
           type: integer
           minimum: 0
@@ -40399,7 +40399,7 @@ components:
           type: string
           enum: [requeue, keep, null]
           nullable: true
-          description: 'What happens to the agent''s conversations: `requeue` (the default) passes them on, and `keep` leaves them assigned.'
+          description: 'What happens to the agent''s conversations: `requeue` (the default) reassigns them, and `keep` leaves them assigned.'
     Reference:
       type: object
       description: A setting that refers to an agent.
@@ -44855,7 +44855,7 @@ components:
         zone:
           type: string
           nullable: true
-          description: The time zone of the hours. The default is that of the office hours of the team's inboxes, or else UTC.
+          description: The time zone of the hours. The default is the one that the team's inboxes share, from their office hours or the team's `time_zone`, or else UTC.
         wrap_up_seconds:
           type: integer
           minimum: 0

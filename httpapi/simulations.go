@@ -80,7 +80,7 @@ type staffingRequest struct {
 	// for as long as it is open, which requires a capacity.
 	WorkSeconds uint32 `json:"work_seconds"`
 	At          string `json:"at"`   // An hour to confirm by simulation, such as `mon 10:00`.
-	Zone        string `json:"zone"` // The time zone of the hours. The default is that of the office hours of the team's inboxes, or else UTC.
+	Zone        string `json:"zone"` // The time zone of the hours. The default is the one that the team's inboxes share, from their office hours or the team's `time_zone`, or else UTC.
 
 	peopleSettings
 }

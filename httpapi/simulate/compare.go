@@ -266,7 +266,7 @@ func (m measure) fate(o *outcome) (f Fate) {
 func assumptions(h *History, q Question, n counts) []Assumption {
 	list := []Assumption{
 		{"times", 0, "Customers arrive, and agents come and go, when they really did."},
-		{"work", 0, "Accepting, replying and closing take as long after the assignment as they really did, whoever has the conversation and however busy they are."},
+		{"work", 0, "Accepting, replying and closing take as long after the assignment as they really did, regardless of the assignee and their workload."},
 	}
 	duration := func(code string, ms int64, format string) {
 		if ms > 0 {

@@ -94,7 +94,8 @@ func resumeCommand(o *options) *cobra.Command {
 		Use:   "resume",
 		Short: "Resume outgoing requests after a restore or rondo pause",
 		Long: `Send the queued outgoing requests and resume sending new ones. A cluster created by
-"rondo restore" is paused until you run this command.
+"rondo restore" is paused until you run this command. A restored cluster also takes no
+backups until then, so do not run it during a rehearsal.
 
 The command shows how many requests are queued. Requests that were already queued when the
 backup was taken may have been sent by the old cluster; --drop-restored discards them. Their

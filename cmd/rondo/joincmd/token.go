@@ -26,7 +26,7 @@ const tokensPath = "/v1/cluster/join-tokens"
 var tokenForm = regexp.MustCompile(`^` + secret.Prefix + `[a-z2-7]{52}\.[0-9a-f]{64}$`)
 
 const tokenHelp = `Manage the tokens with which machines join the cluster (rondo join). A join token
-expires and is limited in uses. Whoever holds one can become a node and read all
+expires and is limited in uses. Anyone who has one can become a node and read all
 data, so only admins can create them.`
 
 // terms are the limits of a join token.

@@ -59,7 +59,7 @@ func newSource(cmd *cobra.Command, defaults []string, forms string) *source {
 	f.StringVar(&s.backup, "backup", "", "read the history from a backup or snapshot file instead of a cluster")
 	f.StringVar(&s.identity, "identity", "", "age identity file for encrypted backups")
 	f.StringVar(&s.log, "log", "", "read the history from another product's event log or call log, as CSV or .xlsx")
-	f.DurationVar(&s.wrapUp, "wrap-up", 0, "time for which a conversation keeps its slot after it is closed (default: fitted for a call log, otherwise 0)")
+	f.DurationVar(&s.wrapUp, "wrap-up", 0, "time for which a conversation keeps its slot after it is closed (default: fitted for a call log, the team's for staffing, otherwise 0)")
 	f.StringVar(&s.patience, "patience", "", "mean time after which customers give up, or none (default: fitted)")
 	f.DurationVar(&s.gap, "absence-gap", 0, "gap between calls from which an agent in a call log counts as absent (default: fitted)")
 	f.StringVar(&s.zone, "zone", "", "time zone of days and hours, such as Europe/Berlin")

@@ -241,8 +241,8 @@ func (m *measure) rank(which int) {
 	}
 }
 
-// sortedBySeconds is a radix sort on the high half of the samples. It is several times faster than a
-// comparison sort on a month of them, and may reuse the slice.
+// sortedBySeconds is a radix sort on the high half of the samples. It takes linear time, and may
+// reuse the slice.
 func sortedBySeconds(samples []uint64) []uint64 {
 	const digitBits, digits = 11, 1 << 11
 	spare := make([]uint64, len(samples))
