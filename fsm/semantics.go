@@ -27,7 +27,7 @@ const (
 
 	// Semantics is the highest feature level that this binary supports. A node stops before
 	// applying an entry that needs a higher one.
-	Semantics = 8
+	Semantics = 9
 )
 
 const sinceTag = "since"

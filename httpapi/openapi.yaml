@@ -16864,7 +16864,7 @@ paths:
                 version: test
                 upgrade:
                   finished: true
-                  semantics: 8
+                  semantics: 9
                   waits_for: null
                   way_back_closes: null
                 access_controlled: false
@@ -16986,7 +16986,7 @@ paths:
                 $ref: '#/components/schemas/Upgrade'
               example:
                 finished: true
-                semantics: 8
+                semantics: 9
                 waits_for: null
                 way_back_closes: null
         "400":
