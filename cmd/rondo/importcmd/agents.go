@@ -42,13 +42,13 @@ func (t *agentImport) take(ctx context.Context, to target, r row) (answer, error
 	if had.deleted && r.cells["id"] == "" {
 		return answer{ID: id}, cli.Usage("the row would restore the deleted agent %s: put that id in the id column if it is the same person, or else give the row an id of its own", id)
 	}
-	if earlier := t.ledger.get(id); had.ID != "" && !sameAgent(had, wanted, r.cells["id"] != "", earlier.line > 0) {
+	if earlier := t.ledger.get(id); had.ID != "" && !sameAgent(had, wanted, r.cells["id"] != "", earlier.line > 0 && earlier.row != r.content()) {
 		return answer{ID: id}, cli.Usage("the row would overwrite agent %s%s, who seems to be another person: give the row an id of its own, or change that agent with rondo agent set",
 			had, earlier.where())
 	}
 	a, err := put(ctx, to, manifest.Thing{Noun: noun.Agent, ID: id, Doc: doc}, wanted.Name)
 	if err == nil {
-		t.ledger.note(id, entry{line: r.line})
+		t.ledger.note(id, entry{line: r.line, row: r.content()})
 		if key := addressKey(wanted.Email); key != "" && t.byEmail[key] == "" {
 			t.byEmail[key] = id
 		}
@@ -60,16 +60,18 @@ func (t *agentImport) take(ctx context.Context, to target, r row) (answer, error
 }
 
 // sameAgent reports whether a row may update an agent. byID means that the row gives the id, and
-// inFile that an earlier row describes the agent too.
+// inFile that an earlier row with other values describes the agent too.
 func sameAgent(had, row person, byID, inFile bool) bool {
 	names, emails := had.names(row), had.emails(row)
 	switch {
 	case inFile && (names == different || emails == different):
+		return false
+	case inFile && !byID && emails == unknown: // namesakes
 		return false
 	case byID:
 		return emails != different || names == same || names == unknown
 	case emails == unknown: // only a derived id connects them, so the row must not gain a stranger's role
 		return names == same || len(had.words()) == 0 && had.Role == "agent" || had.Name == row.Name
 	}
-	return emails == same && (names != different || had.sameGivenName(row))
+	return emails == same && (names != different || had.renamedTo(row))
 }

@@ -18,7 +18,7 @@ var (
 	// noValue matches further placeholders that could be a name, a tag or a region elsewhere.
 	noValue = regexp.MustCompile(`^(?i:na|none|null|nil|nan|undefined|unknown|tbd|tba|keine?|unbekannt|not (available|provided|given))$`)
 	// noAddress matches the placeholders that are specific to addresses.
-	noAddress = regexp.MustCompile(`^(?i:no|no[ -]?(e-?mail|phone|number)|[-+0x(). ]+)$`)
+	noAddress = regexp.MustCompile(`^(?i:no|no[ -]?(e-?mail|phone|number)|[-+0x(). ]+|(no[-_.]?e?-?mail|none|n/a|unknown|keine)@\S+)$`)
 )
 
 // isPlaceholder reports whether a cell of the column is empty or stands for an empty value.

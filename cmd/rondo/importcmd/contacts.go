@@ -197,7 +197,7 @@ func sameByAddress(had, row person, inFile bool) bool {
 	case similar: // José García and María José García may share a phone
 		return emails == same || emails == unknown && (!inFile || !had.hasFullName() || !row.hasFullName())
 	case different: // a new family name, unless the file has both names
-		return emails == same && had.sameGivenName(row) && !inFile
+		return had.renamedTo(row) && !inFile
 	default:
 		return emails != different
 	}

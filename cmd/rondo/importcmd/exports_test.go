@@ -106,6 +106,10 @@ func TestRowsOfOtherPeopleAreRejected(t *testing.T) {
 		{"reused login", "agents", "id,name,email\njorg,Eve,eve@example.org\nx,Max,\nx,Mia,", "rejected created rejected"},
 		{"customers on a switchboard", "conversations --inbox in", "name,phone\nSimon,+12025550100\nSara,+12025550100\nAl,+12025550104\nBo,+12025550104", "rejected created created rejected"},
 		{"statuses", "conversations --inbox in --status Fertig=closed --status Dran=open", "email,status\na@example.com,Odd\na@example.com,Fertig\na@example.com,dran\na@example.com,Spam", "rejected skipped created skipped"},
+		{"status as a symbol", "conversations --inbox in --status ✓=closed", "email,status\na@example.com,✓\na@example.com,✗", "skipped rejected"},
+		{"agents with one name", "agents", "name,role\nJosé Núñez,admin\nJosé Núñez,admin\nJose Nunez,agent\nJosé Núñez,agent", "created unchanged rejected rejected"},
+		{"marks that make a name", "contacts", "name,phone\nかとう,+12025550101\nがとう,+12025550101\nसुमन,+12025550102\nसमन,+12025550102", "created rejected created rejected"},
+		{"placeholder email", "contacts", "email,phone\nnoemail@example.com,+12025550101\nNoEmail@example.com,+12025550102", "created created"},
 		{"Unicode forms", "conversations --inbox in", "email,assignee\na@example.com,JÖRG\nb@example.com,Jo\u0308rg", "created created"},
 	} {
 		t.Run(c.name, func(t *testing.T) {

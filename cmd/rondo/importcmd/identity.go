@@ -9,7 +9,6 @@ import (
 	"slices"
 	"strings"
 	"sync"
-	"unicode"
 
 	"github.com/rondohq/rondo/fsm/fold"
 	"github.com/rondohq/rondo/fsm/input/address"
@@ -37,49 +36,6 @@ const (
 	similar                   // one name is part of the other, such as Ann and Ann Lee
 	same
 )
-
-// words returns the words of the name without case and accents. A name that only repeats an id
-// or address is a default, and has none.
-func (p person) words() []string {
-	if p.Name == p.ID || slices.Contains(p.Addresses, p.Name) {
-		return nil
-	}
-	words := strings.FieldsFunc(fold.Text(p.Name), func(r rune) bool { return unicode.IsSpace(r) || unicode.IsPunct(r) })
-	return slices.DeleteFunc(words, func(word string) bool { return strings.TrimFunc(word, isFormatting) == "" })
-}
-
-func isFormatting(r rune) bool { return unicode.Is(unicode.Cf, r) }
-
-// generations are the suffixes that tell a parent from a child of the same name.
-var generations = []string{"jr", "jnr", "junior", "sr", "snr", "senior", "ii", "iii", "iv"}
-
-// hasFullName reports whether the name has more than one word.
-func (p person) hasFullName() bool { return len(p.words()) > 1 }
-
-// names compares the names, in any word order.
-func (p person) names(other person) likeness {
-	a, b := p.words(), other.words()
-	within := func(part, whole []string) bool {
-		return !slices.ContainsFunc(part, func(word string) bool { return !slices.Contains(whole, word) })
-	}
-	switch {
-	case len(a) == 0 || len(b) == 0:
-		return unknown
-	case within(a, b) && within(b, a):
-		return same
-	case slices.ContainsFunc(generations, func(word string) bool { return slices.Contains(a, word) != slices.Contains(b, word) }):
-		return different
-	case within(a, b) || within(b, a):
-		return similar
-	}
-	return different
-}
-
-// sameGivenName reports whether the names start with the same word.
-func (p person) sameGivenName(other person) bool {
-	a, b := p.words(), other.words()
-	return len(a) > 0 && len(b) > 0 && a[0] == b[0]
-}
 
 // emails compares the email addresses.
 func (p person) emails(other person) likeness { return overlap(p.keys(true), other.keys(true)) }
@@ -136,7 +92,8 @@ type entry struct {
 	line      int
 	record    string // the row's record id
 	name      string
-	generated bool // this import generated the record's id
+	row       string // the row's content
+	generated bool   // this import generated the record's id
 }
 
 // where names the row in an error message, or is "" if there is none.

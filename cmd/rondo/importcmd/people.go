@@ -56,7 +56,7 @@ func docOf(n *noun.Noun, r row) (cli.Doc, error) {
 		case noun.Number:
 			value, err := f.Parse(whole(cell))
 			if err != nil {
-				return nil, cli.Usage("%s is %q: use a non-negative integer", column, cell)
+				return nil, cli.Usage("%s is %q: use a non-negative integer without separators", column, cell)
 			}
 			cli.Set(doc, f.Pointer, value)
 		default:

@@ -4,6 +4,7 @@ import (
 	"crypto/sha256"
 	"encoding/binary"
 	"encoding/hex"
+	"fmt"
 	"maps"
 	"math"
 	"regexp"
@@ -38,6 +39,9 @@ func (r row) print(columns []sheet.Column) fingerprint {
 }
 
 func (f fingerprint) String() string { return hex.EncodeToString(f[:]) }
+
+// content returns a text that only identical rows share.
+func (r row) content() string { return fmt.Sprintf("%q", r.cells) }
 
 // name returns the name column, or else the first, middle and last name.
 func (r row) name() string {
@@ -87,10 +91,13 @@ func (r row) check() error {
 	return nil
 }
 
+// thousands matches a number such as 1,000, whose separator may be a decimal mark or not.
+var thousands = regexp.MustCompile(`^[1-9][0-9]{0,2}[.,][0-9]{3}$`)
+
 // whole normalises integers that a spreadsheet has written as 5.0 or 5.00E+00.
 func whole(cell string) string {
 	n, err := strconv.ParseFloat(strings.Replace(norm.NFKC.String(cell), ",", ".", 1), 64)
-	if err != nil || n < 0 || n > 1e9 || n != math.Trunc(n) {
+	if err != nil || n < 0 || n > 1e9 || n != math.Trunc(n) || thousands.MatchString(cell) {
 		return cell
 	}
 	return strconv.FormatFloat(n, 'f', 0, 64)

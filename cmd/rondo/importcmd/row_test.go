@@ -25,7 +25,7 @@ func TestCells(t *testing.T) {
 
 // What spreadsheets write besides values is no value.
 func TestSpreadsheetLeftovers(t *testing.T) {
-	for cell, want := range map[string]string{"5": "5", "5.0": "5", "5,0": "5", "5.00E+00": "5", "５": "5", "5.5": "5.5", "-1": "-1", "five": "five"} {
+	for cell, want := range map[string]string{"5": "5", "5.0": "5", "5,0": "5", "5.00E+00": "5", "５": "5", "5.5": "5.5", "-1": "-1", "five": "five", "1,000": "1,000", "2.000": "2.000"} {
 		if got := whole(cell); got != want {
 			t.Errorf("%q is %q, want %q", cell, got, want)
 		}

@@ -1,6 +1,7 @@
 package importcmd
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -22,8 +23,11 @@ var (
 	}
 )
 
-// statuses maps each known status, in the form of sheet.Plain, to whether it is open.
+// statuses maps each known status, by its statusKey, to whether it is open.
 type statuses map[string]bool
+
+// statusKey keeps a status that has only symbols, such as a tick.
+func statusKey(status string) string { return cmp.Or(sheet.Plain(status), strings.TrimSpace(status)) }
 
 // statusesWith returns the built-in statuses and those of the --status flags.
 func statusesWith(flags []string) (statuses, error) {
@@ -33,10 +37,10 @@ func statusesWith(flags []string) (statuses, error) {
 	}
 	for _, pair := range flags {
 		status, meaning, _ := strings.Cut(pair, "=")
-		if sheet.Plain(status) == "" || meaning != "open" && meaning != "closed" {
+		if statusKey(status) == "" || meaning != "open" && meaning != "closed" {
 			return nil, cli.Usage("--status is %q: use STATUS=open or STATUS=closed", pair)
 		}
-		known[sheet.Plain(status)] = meaning == "open"
+		known[statusKey(status)] = meaning == "open"
 	}
 	return known, nil
 }
@@ -44,7 +48,7 @@ func statusesWith(flags []string) (statuses, error) {
 // isOpen interprets a status cell. It never guesses, because opening a finished conversation puts
 // it in front of an agent.
 func (s statuses) isOpen(cell string) (bool, error) {
-	open, known := s[sheet.Plain(cell)]
+	open, known := s[statusKey(cell)]
 	if cell != "" && !known {
 		return false, cli.Usage("status is %q, which is not known: use --status %q or --status %q", cell, cell+"=open", cell+"=closed")
 	}
