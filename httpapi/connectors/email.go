@@ -2,6 +2,7 @@ package connectors
 
 import (
 	"net/mail"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -41,7 +42,7 @@ func (c Email) event(head mailHead, id string, sent bool) Event {
 		}
 	}
 	if writer, found := c.stranger(head); found && !sent {
-		e.Kind, e.Customer, e.Inbox = Message, writer, firstEmail(c.recipients(head), c.own)
+		e.Kind, e.Customer, e.Inbox = Message, writer, c.recipient(head)
 		e.Automatic = head.isResponse() || (head.isGenerated(c.Own) || head.isNewsletter(c.Own)) && !c.isForm(head)
 		return e
 	}
@@ -95,12 +96,24 @@ func (c Email) own(p Person) bool {
 	return slices.ContainsFunc(c.Own, func(own string) bool { return strings.EqualFold(strings.TrimSpace(own), p.Email) })
 }
 
-func (c Email) recipients(head mailHead) (list []Person) {
+// recipient returns the company's address that received the email, without a subaddress such as
+// +billing. If the header names none, it returns the first recipient.
+func (c Email) recipient(head mailHead) string {
+	var list []Person
 	for _, name := range []string{"Delivered-To", "X-Original-To", "To", "Cc"} {
 		list = append(list, head.people(name)...)
 	}
-	return list
+	if !slices.ContainsFunc(list, c.own) {
+		for _, p := range list {
+			if p.Email = subaddress.ReplaceAllString(p.Email, "@"); c.own(p) {
+				return p.Email
+			}
+		}
+	}
+	return firstEmail(list, c.own)
 }
+
+var subaddress = regexp.MustCompile(`\+[^@]*@`)
 
 // firstEmail returns the first wanted address, or else the first address.
 func firstEmail(people []Person, wanted func(Person) bool) string {

@@ -8,7 +8,13 @@ import (
 )
 
 // Mailbox is the channel for a mailbox that Rondo polls. It accepts no deliveries.
-type Mailbox struct{ Email }
+type Mailbox struct {
+	Email
+
+	// StableIDs identifies an email without a Message-ID by its header alone, if the header has a
+	// time. Otherwise the id includes the time of arrival, which a migration can reset.
+	StableIDs bool
+}
 
 // Secrets implements Channel.
 func (Mailbox) Secrets() []Setting { return nil }
@@ -26,8 +32,9 @@ type Mail struct {
 	URL      string    // where an agent can open it, or ""
 }
 
-// MailFields lists the header fields that Mailbox reads. Subject only helps to tell emails apart.
-var MailFields = strings.Fields(`From Sender Reply-To To Cc Date Subject Message-ID In-Reply-To References
+// MailFields lists the header fields that Mailbox reads. Subject and Received only help to tell
+// emails apart.
+var MailFields = strings.Fields(`From Sender Reply-To To Cc Date Subject Message-ID In-Reply-To References Received
 	Delivered-To X-Original-To X-Original-Sender Return-Path Auto-Submitted Precedence Content-Type
 	X-Autoreply X-Autorespond X-Failed-Recipients List-Id List-Post List-Unsubscribe`)
 
@@ -40,19 +47,57 @@ func (c Mailbox) Event(m Mail) Event {
 	if m.Sent && c.toItself(head) {
 		return unknown("sent copy of an incoming email")
 	}
-	identity := []string{cmp.Or(head.first("Message-Id"), m.Received.UTC().Format(time.RFC3339))}
-	for _, name := range []string{"From", "Reply-To", "To", "Date", "Subject"} {
-		identity = append(identity, head.first(name))
+	id := head.idAt(m.Received)
+	if c.StableIDs && head.first("Message-Id") == "" {
+		id = cmp.Or(head.stableID(), id)
 	}
 	if m.Sent {
 		c.Own = append(addressesIn(head.people("From")), c.Own...)
 	}
-	e := c.event(head, digest(identity...), m.Sent || c.sentOut(head))
+	e := c.event(head, id, m.Sent || c.sentOut(head))
 	if onBehalf := head.people("Sender"); m.Sent && len(onBehalf) > 0 {
 		e.Colleague = onBehalf[0]
 	}
 	e.Conversation.URL = m.URL
 	return settle([]Event{e})[0]
+}
+
+// FormerID returns a function for the id that an email has without StableIDs, by its time of
+// arrival. It returns nil if the email has a Message-ID, which makes the id independent of both.
+func FormerID(m Mail) func(received time.Time) string {
+	if head, _ := readMailHead(m.Header); head.first("Message-Id") == "" {
+		return head.idAt
+	}
+	return nil
+}
+
+// identifying lists the fields that tell apart emails whose senders reuse or omit the Message-ID.
+var identifying = []string{"From", "Reply-To", "To", "Date", "Subject"}
+
+func (h mailHead) idAt(received time.Time) string {
+	identity := []string{cmp.Or(h.first("Message-Id"), received.UTC().Format(time.RFC3339))}
+	for _, name := range identifying {
+		identity = append(identity, h.first(name))
+	}
+	return digest(identity...)
+}
+
+// stableID returns "" if nothing tells the email from the sender's next one with the same subject.
+// Of the Received fields it uses the oldest, because every copy has that one. It ignores
+// whitespace, because servers fold long lines differently.
+func (h mailHead) stableID() string {
+	origin := ""
+	if hops := h["Received"]; len(hops) > 0 {
+		origin = hops[len(hops)-1]
+	}
+	if origin == "" && mailTime(h.first("Date")).IsZero() {
+		return ""
+	}
+	identity := []string{strings.Join(strings.Fields(origin), "")}
+	for _, name := range identifying {
+		identity = append(identity, strings.Join(strings.Fields(h.first(name)), ""))
+	}
+	return digest(identity...)
 }
 
 // toItself reports whether a customer's email was sent from the mailbox to the company, as a

@@ -7,8 +7,8 @@
 // known email.
 //
 // Three checks keep an email that is read again from counting twice: the position remembers the
-// last hour's emails, the event history remembers older ones (ingest.Recorded), and idempotency
-// keys cover two leaders that overlap.
+// last hour's emails and those that left no record, the event history remembers the others
+// (ingest.Recorded), and idempotency keys cover two leaders that overlap.
 //
 // Read keeper.go (scheduling), poll.go, position.go, and then imap.go or graph.go.
 package mailbox

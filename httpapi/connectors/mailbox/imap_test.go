@@ -24,6 +24,7 @@ func TestDovecot(t *testing.T) {
 		"new mail and replies": testIMAPReads, "each mail once": testIMAPOnce, "failures": testIMAPFailures, "OAuth": testIMAPOAuth,
 		"scan after a migration": testIMAPScanAfterMigration, "gradual migration": testIMAPGradualMigration,
 		"migration of recent mail": testIMAPMigrationOfRecentMail, "renamed folder": testIMAPRenamedFolder, "new alias": testIMAPScanAfterNewAlias,
+		"no Message-ID": testIMAPWithoutMessageID, "former ids": testIMAPFormerIDs, "new user name": testIMAPNewUsername,
 	} {
 		t.Run(name, func(t *testing.T) { test(t, d) })
 	}

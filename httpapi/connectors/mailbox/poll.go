@@ -1,6 +1,7 @@
 package mailbox
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"maps"
@@ -101,19 +102,27 @@ func (p *poller) read(ctx context.Context, cursor *leaderloop.Cursor) (err error
 	}
 	began, stored := time.Now(), parsePosition(cursor.Position)
 	at := stored.resume(p.connector, p.configured, began)
+	if p.channel.StableIDs = p.Cluster.Latest().Semantics >= stableIDLevel; p.channel.StableIDs {
+		at.Stable = cmp.Or(at.Stable, began.Unix())
+	}
 	if p.fresh != nil && p.version == cursor.Version {
 		at.Folders = p.fresh
+	}
+	if at.Mailbox != mailboxOf(p.connector) {
+		if at, err = switchMailbox(ctx, p, at, cursor); err != nil {
+			return err
+		}
 	}
 	items, folders, scanned, err := p.list(ctx, at, p.added(at, cursor.Reason))
 	if err != nil {
 		return err
 	}
-	read, err := p.commit(ctx, at, items)
+	read, dropped, err := p.commit(ctx, at, items)
 	if err != nil {
 		return err
 	}
 	if scanned || len(items) > 0 || stored.Revision != at.Revision || cursor.Reason != "" {
-		if err := cursor.Advance(ctx, at.after(folders, read, began).String()); err != nil {
+		if err := cursor.Advance(ctx, at.after(folders, read, began).withDropped(dropped).String()); err != nil {
 			return err //nolint:wrapcheck // poll words it
 		}
 	}
@@ -149,7 +158,7 @@ func (p *poller) list(ctx context.Context, at position, added time.Time) (items 
 			since = at.oldest()
 		}
 		for _, it := range redate(p.channel, at, from, &found) {
-			if it.Sent = f.sent; !it.arrived.Before(since) && (!found.scanned || !isOldReply(p.channel, at, it)) {
+			if it.Sent = f.sent; !it.arrived.Before(since) && (!found.scanned || !isUntraceable(p.channel, at, it)) {
 				items = append(items, it)
 			}
 		}
@@ -162,46 +171,69 @@ func (p *poller) list(ctx context.Context, at position, added time.Time) (items 
 	return items, folders, scanned, nil
 }
 
-// isOldReply reports whether a scan must skip a reply. If it was read before the setting own
-// listed its sender, it was recorded as a customer's email, under another key.
-func isOldReply(channel connectors.Mailbox, at position, it item) bool {
-	return it.arrived.Unix() < at.Floor && channel.Event(it.Mail).Kind == connectors.Answer
+// isUntraceable reports whether a scan must skip an old email, because nothing would show that it
+// was read. It may have been in Dropped. Or it is a reply, which was recorded as a customer's email,
+// under another key, if the setting own did not list its sender yet.
+func isUntraceable(channel connectors.Mailbox, at position, it item) bool {
+	return it.arrived.Unix() < at.Floor && (it.arrived.Unix() <= at.Forgotten || channel.Event(it.Mail).Kind == connectors.Answer)
 }
 
-// commit applies the items that are new, one at a time. It returns the arrival times of all items
-// by their ids in position.Seen.
-func (p *poller) commit(ctx context.Context, at position, items []item) (map[string]int64, error) {
-	read, taken := map[string]int64{}, false
-	returned := p.returned(at)
+// commit applies the items that are new, one at a time. It returns the entries for position.Seen and
+// position.Dropped.
+func (p *poller) commit(ctx context.Context, at position, items []item) (read, dropped map[string]int64, err error) {
+	read, dropped = map[string]int64{}, map[string]int64{}
+	known, taken := readBefore(p, at), false
 	for _, it := range items {
 		e := p.channel.Event(it.Mail)
 		id := shortHash(e.ID)
 		read[id] = it.arrived.Unix()
-		if _, seen := at.Seen[id]; seen || returned(e, it) || p.recorded(e, it) {
+		if known(e, it) {
 			continue
 		}
 		if err := p.source.complete(ctx, &it); err != nil {
-			return nil, err
+			return nil, nil, err
 		}
 		e = p.channel.Event(it.Mail)
 		if it.arrived.Unix() < at.Floor && (e.Automatic || e.Kind == connectors.Unknown) {
 			continue // it left no record if it was read before
 		}
 		if err := p.take(ctx, e); err != nil {
-			return nil, err
+			return nil, nil, err
 		}
-		taken = true
+		if taken = true; e.Kind == connectors.Message && !e.Automatic && !p.recorded(e, it) {
+			dropped[id] = it.arrived.Unix()
+		}
 	}
 	if taken {
 		p.noteActivity(ctx)
 	}
-	return read, nil
+	return read, dropped, nil
 }
 
-// recorded searches the history back to a day before the email was written or received.
+// readBefore returns a test for mail that is known under its id or its former id. The test must
+// be called with the oldest mail first.
+func readBefore(p *poller, at position) func(connectors.Event, item) bool {
+	returned := p.returned(at)
+	return func(e connectors.Event, it item) bool {
+		_, seen := at.seen(p.channel, e, it.Mail)
+		if _, dropped := at.Dropped[shortHash(e.ID)]; seen || dropped || returned(e, it) || p.recorded(e, it) {
+			return true
+		}
+		former := connectors.FormerID(it.Mail)
+		if former == nil || !p.channel.StableIDs {
+			return false
+		}
+		e.ID = former(it.Received)
+		_, dropped := at.Dropped[shortHash(e.ID)]
+		return dropped || returned(e, it) || p.recorded(e, it)
+	}
+}
+
+// recorded searches the history back to a day before the email was written or received. An email
+// without a Date may be a copy of any age.
 func (p *poller) recorded(e connectors.Event, it item) bool {
 	since := it.arrived
-	if !e.At.IsZero() && e.At.Before(since) {
+	if e.At.Before(since) {
 		since = e.At
 	}
 	return e.Kind != connectors.Unknown && ingest.Recorded(p.Taker, p.connector, e, since.Add(-24*time.Hour))

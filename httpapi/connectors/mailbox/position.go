@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/httpapi/connectors"
 )
 
 const (
@@ -20,6 +21,11 @@ const (
 	// strictly in order of arrival.
 	overlap = time.Hour
 	maxSeen = 500
+
+	maxDropped = 100
+
+	// stableIDLevel is the feature level from which every node knows connectors.Mailbox.StableIDs.
+	stableIDLevel = 9
 
 	maxSetupDelay = time.Hour           // the first successful poll reads at most this far back
 	maxClockSkew  = 10 * time.Minute    // between the mail server and the leader
@@ -33,11 +39,18 @@ const (
 // that was received from Floor onwards is in Seen.
 type position struct {
 	Revision uint64              `json:"revision"` // of the connector at the last poll
-	Mailbox  string              `json:"mailbox"`  // a hash; another mailbox starts afresh
+	Mailbox  string              `json:"mailbox"`  // a hash; see switchMailbox
 	Start    int64               `json:"start"`    // earlier mail is never read
 	Floor    int64               `json:"floor"`    // older mail is not in Seen
 	Seen     map[string]int64    `json:"seen,omitempty"`
 	Folders  map[string]bookmark `json:"folders,omitempty"`
+
+	// Dropped is like Seen for the customers' mail that left no record in the history, for example
+	// because its sender was blocked. It lists such mail if it arrived after Forgotten.
+	Dropped   map[string]int64 `json:"dropped,omitempty"`
+	Forgotten int64            `json:"forgotten,omitempty"`
+
+	Stable int64 `json:"stable,omitempty"` // mail that was read earlier may have its connectors.FormerID
 }
 
 // A bookmark is the position in one folder.
@@ -76,16 +89,30 @@ func (p position) String() string {
 	return strings.TrimSpace(text.String())
 }
 
+func mailboxOf(c fsm.Connector) string {
+	return shortHash(c.Kind + " " + strings.ToLower(c.Setting("mailbox")+c.Setting("username")))
+}
+
 // resume returns the position for a poll of c, which was last changed at configured.
 func (p position) resume(c fsm.Connector, configured, now time.Time) position {
-	if mailbox := shortHash(c.Kind + " " + strings.ToLower(c.Setting("mailbox")+c.Setting("username"))); p.Mailbox != mailbox {
-		p = position{Mailbox: mailbox, Start: configured.Unix()}
-	}
 	if len(p.Folders) == 0 {
+		if p.Mailbox != mailboxOf(c) {
+			p = position{Mailbox: mailboxOf(c), Start: configured.Unix()}
+		}
 		p.Start = max(p.Start, now.Add(-maxSetupDelay).Unix())
 		p.Floor = p.Start
 	}
 	p.Revision = c.Revision
+	return p
+}
+
+// rescanFrom returns the position with bookmarks that make the next poll scan from start.
+func (p position) rescanFrom(start int64) position {
+	p.Folders = maps.Clone(p.Folders)
+	for key, mark := range p.Folders {
+		mark.Name, mark.Start = "", max(mark.Start, start) // no folder has an empty name
+		p.Folders[key] = mark
+	}
 	return p
 }
 
@@ -118,6 +145,44 @@ func (p position) oldest() time.Time {
 	return time.Unix(max(p.Start-int64(maxClockSkew.Seconds()), p.Floor-int64(maxMovedAge.Seconds())), 0)
 }
 
+// seen returns the time of arrival that Seen has for an email. An entry under the email's former
+// id is found by its own time, because a migration may have reset the email's.
+func (p position) seen(channel connectors.Mailbox, e connectors.Event, m connectors.Mail) (received int64, ok bool) {
+	if received, ok = p.Seen[shortHash(e.ID)]; ok || !channel.StableIDs {
+		return received, ok
+	}
+	if former := connectors.FormerID(m); former != nil {
+		for id, received := range p.Seen {
+			// Without a Date, the sender's other emails would match too.
+			if (!e.At.IsZero() || received == m.Received.Unix()) && shortHash(former(time.Unix(received, 0))) == id {
+				return received, true
+			}
+		}
+	}
+	return 0, false
+}
+
+// newestFirst returns the ids of a map like Seen.
+func newestFirst(times map[string]int64) []string {
+	return slices.SortedFunc(maps.Keys(times), func(a, b string) int { return cmp.Or(cmp.Compare(times[b], times[a]), cmp.Compare(a, b)) })
+}
+
+// withDropped returns the position with further entries in Dropped.
+func (p position) withDropped(dropped map[string]int64) position {
+	maps.Copy(dropped, p.Dropped)
+	p.Dropped = map[string]int64{}
+	for i, id := range newestFirst(dropped) {
+		switch arrived := dropped[id]; {
+		case arrived < p.oldest().Unix():
+		case i < maxDropped:
+			p.Dropped[id] = arrived
+		default:
+			p.Forgotten = max(p.Forgotten, arrived)
+		}
+	}
+	return p
+}
+
 // after returns the position once a poll that started at began has committed read.
 func (p position) after(folders map[string]bookmark, read map[string]int64, began time.Time) position {
 	p.Folders = folders
@@ -127,7 +192,7 @@ func (p position) after(folders map[string]bookmark, read map[string]int64, bega
 		seen[id] = received
 		p.Floor = max(p.Floor, min(received, began.Unix())-int64(overlap.Seconds()))
 	}
-	ids := slices.SortedFunc(maps.Keys(seen), func(a, b string) int { return cmp.Or(cmp.Compare(seen[b], seen[a]), cmp.Compare(a, b)) })
+	ids := newestFirst(seen)
 	if len(ids) > maxSeen {
 		p.Floor, ids = max(p.Floor, min(seen[ids[maxSeen]]+1, began.Unix())), ids[:maxSeen]
 	}

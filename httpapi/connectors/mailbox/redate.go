@@ -30,8 +30,8 @@ func redate(channel connectors.Mailbox, at position, from bookmark, found *listi
 		copied := migrated || it.Received.Add(-maxCopyPause).Unix() <= mark.Redated
 		if e := channel.Event(it.Mail); copied && !e.At.IsZero() && e.At.Unix() < at.Floor && e.At.Before(it.Received) {
 			it.arrived, mark.Redated = e.At, max(mark.Redated, min(it.Received.Unix(), now.Unix()))
-			if channel.Event(connectors.Mail{Header: it.Header}).ID != e.ID {
-				continue // without a Message-ID, the id includes the arrival time and matches no record
+			if (!channel.StableIDs || e.At.Add(-maxClockSkew).Unix() < at.Stable) && connectors.FormerID(it.Mail) != nil {
+				continue // its record, if there is one, has an id that includes the original time of arrival
 			}
 		}
 		items = append(items, it)
@@ -49,7 +49,7 @@ func isRedated(channel connectors.Mailbox, at position, items []item) bool {
 		if e.At.IsZero() || it.Received.Unix() < at.Floor {
 			continue
 		}
-		if received, known := at.Seen[shortHash(e.ID)]; known && it.Received.Sub(time.Unix(received, 0)) > maxCopyDelay {
+		if received, known := at.seen(channel, e, it.Mail); known && it.Received.Sub(time.Unix(received, 0)) > maxCopyDelay {
 			return true
 		}
 		if e.At.Before(time.Unix(at.Floor, 0).Add(-maxTransit)) {
