@@ -190,6 +190,37 @@ func TestServerComesBack(t *testing.T) {
 	}
 }
 
+// TestSuccessfulTestEndsOutage checks that a repaired receiver does not wait for the next
+// scheduled attempt once it has accepted a test event.
+func TestSuccessfulTestEndsOutage(t *testing.T) {
+	t.Parallel()
+	var status atomic.Int32
+	status.Store(http.StatusBadGateway)
+	r := newReceiver(t, func(shown) int { return int(status.Load()) })
+	d := newFixture(t)
+	d.hook("crm", r.URL)
+	d.sender(allow(t, r))
+	d.open("a")
+	for i := range 2 {
+		d.untilReported("the attempt fails", func() bool {
+			rows := slices.Collect(d.Latest().Deliveries.Of(d.webhook("crm").Handle))
+			return len(rows) == 1 && int(rows[0].Tries) == i+1
+		})
+		d.pass(waits[0])
+	}
+	test := func() {
+		d.accept(fsm.TestWebhook{Webhook: "crm"})
+		d.until("the test event is sent", func() bool { return d.webhook("crm").Test.AnsweredMs != 0 })
+	}
+	if test(); r.tried() != 3 || d.webhook("crm").FailingMs == 0 {
+		t.Errorf("after a failed test: %d requests, failing since %d", r.tried(), d.webhook("crm").FailingMs)
+	}
+	status.Store(http.StatusOK)
+	test()
+	d.until("the event is delivered", r.took("a", "opened"))
+	d.untilReported("the outage ends", func() bool { return d.webhook("crm").FailingMs == 0 })
+}
+
 // TestNotTaken: 410 switches a webhook off at once; a redirect is no success and is not
 // followed; a host that is not listed is not called.
 func TestNotTaken(t *testing.T) {

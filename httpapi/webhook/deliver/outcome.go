@@ -12,12 +12,24 @@ func (c *sendState) delivered(l *letter, nowMs int64) {
 	c.news.Delivered++
 	c.deliveredMs = nowMs
 	if c.failingMs != 0 && nowMs-c.failingMs >= probeMs {
-		for _, other := range c.letters {
-			other.probeAt(nowMs)
-		}
+		probeAll(c, nowMs)
 	}
 	c.failingMs = 0
 	c.finish(l)
+}
+
+// testDelivered retries all letters immediately, because the receiver has accepted a test event.
+// While letters remain, only delivering one of them ends the outage.
+func testDelivered(c *sendState, nowMs int64) {
+	if probeAll(c, nowMs); len(c.letters) == 0 {
+		c.failingMs = 0
+	}
+}
+
+func probeAll(c *sendState, nowMs int64) {
+	for _, l := range c.letters {
+		l.probeAt(nowMs)
+	}
 }
 
 // finish replaces a letter with the next event of its conversation.

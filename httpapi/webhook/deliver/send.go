@@ -91,6 +91,9 @@ func (s *Sender) sendSample(ctx context.Context, view *fsm.State, to destination
 	defer s.mu.Unlock()
 	s.landed(to.flight)
 	if c := s.sendStates[to.webhook]; c != nil && ctx.Err() == nil {
+		if got.err == nil && to.row.Off == fsm.WebhookIsOn {
+			testDelivered(c, s.nowMs(view))
+		}
 		c.standing.told = false
 		c.tested = fsm.WebhookTest{Seq: seq, AnsweredMs: s.nowMs(view), Failure: got.why, Status: got.status, TookMs: uint32(got.took.Milliseconds())} //nolint:gosec // at most seconds
 	}
