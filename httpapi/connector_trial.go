@@ -92,6 +92,7 @@ func tryConnector(a *api, c *call) (answer, error) {
 	default:
 		err = t.run(address, asked.Sample)
 		checkSending(t)
+		checkMapping(t, v)
 	}
 	if err != nil {
 		return answer{}, err
@@ -146,6 +147,18 @@ func (t trial) run(address, sample string) error {
 		t.miss("not_understood", "", "unrecognised event: %s", received.Events[0].Type)
 	}
 	return t.take(received.Events)
+}
+
+// checkMapping reports mapped inboxes that have been deleted.
+func checkMapping(t trial, v *fsm.State) {
+	mapping, _ := connectors.ParseInboxMap(t.connector.Kind, t.connector.Setting(connectors.InboxMapSetting))
+	own, _ := v.Inboxes.Get(t.connector.Inbox)
+	for _, id := range mapping.Inboxes(own.ID) {
+		if _, exists := v.Inboxes.ByID(id); !exists {
+			t.miss(string(connectors.NotSetUp), connectors.InboxMapSetting,
+				"inbox %s was deleted, so its messages are rejected; create it again, or change %s", id, connectors.InboxMapSetting)
+		}
+	}
 }
 
 // unmapped returns c without its mapping, and with the inbox of the mapping's first entry. The

@@ -118,3 +118,20 @@ func TestMappingWithScopedToken(t *testing.T) {
 		}
 	}
 }
+
+func TestTrialReportsDeletedInbox(t *testing.T) {
+	p := newTeamed(t)
+	p.state.Semantics = fsm.Semantics
+	p.must(t, "/v1/inboxes/sales", `{"name":"Sales"}`)
+	p.connect(t, "chatwoot", "")
+	p.mapInboxes("chatwoot", "1, 2=sales")
+	p.want(t, "chatwoot", `{"event":"message_created","id":1,"message_type":"incoming","account":{"id":1},"inbox":{"id":1},
+		"conversation":{"id":1,"status":"open","meta":{"sender":{"id":1}}}}`, http.StatusOK)
+	if view, missing := p.try(t, "chatwoot", ""); view.Preview == nil || len(missing) > 0 {
+		t.Errorf("beside the real conversation 1, the sample opens none: %q, %+v", missing, view)
+	}
+	do(p, "DELETE", "/v1/inboxes/sales", "")
+	if _, missing := p.try(t, "chatwoot", ""); !slices.Equal(missing, []string{"not_set_up only_inboxes"}) {
+		t.Errorf("without the inbox, missing is %q", missing)
+	}
+}

@@ -29,11 +29,11 @@ func Sample(channel Channel, address string, at time.Time) Delivery {
 		d.Body = []byte(url.Values{"MessageSid": {"SM" + one.id}, "AccountSid": {"ACsample"}, "From": {samplePhone}, "To": {"+12025550100"}, "NumMedia": {"0"}}.Encode())
 	case Chatwoot:
 		d.Body = one.fill(`{"event":"message_created","id":ID,"message_type":"incoming","private":false,"created_at":SECONDS,"account":{"id":1},"inbox":{"id":1},
-			"sender":{"id":1,"name":"Sample","email":"EMAIL","phone_number":"PHONE"},
-			"conversation":{"id":1,"inbox_id":1,"status":"open","meta":{"sender":{"id":1,"name":"Sample","email":"EMAIL","phone_number":"PHONE","type":"contact"}}}}`)
+			"sender":{"id":ID,"name":"Sample","email":"EMAIL","phone_number":"PHONE"},
+			"conversation":{"id":ID,"inbox_id":1,"status":"open","meta":{"sender":{"id":ID,"name":"Sample","email":"EMAIL","phone_number":"PHONE","type":"contact"}}}}`)
 	case Intercom:
 		d.Body = one.fill(`{"type":"notification_event","app_id":"sample","id":"notif_sample","topic":"conversation.user.created","created_at":SECONDS,
-			"data":{"item":{"type":"conversation","id":"1","created_at":SECONDS,"source":{"id":"ID","author":{"type":"user","id":"1","name":"Sample","email":"EMAIL"}}}}}`)
+			"data":{"item":{"type":"conversation","id":"ID","created_at":SECONDS,"source":{"id":"ID","author":{"type":"user","id":"1","name":"Sample","email":"EMAIL"}}}}}`)
 	case Zendesk:
 		d.Body = one.fill(`{"rondo":"message","ticket":"ID","requester":"1","email":"EMAIL","phone":"PHONE","writer":"1","writer_email":"EMAIL"}`)
 	case Telegram:
@@ -47,7 +47,7 @@ func Sample(channel Channel, address string, at time.Time) Delivery {
 }
 
 // sampleWords holds the values that vary between samples. Each sample has its own id, so that it
-// is not dropped as a duplicate.
+// is neither dropped as a duplicate nor taken for a real ticket.
 type sampleWords struct{ id, seconds string }
 
 func newSample(at time.Time) sampleWords {

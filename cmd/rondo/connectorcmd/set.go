@@ -163,5 +163,5 @@ func change(cmd *cobra.Command, o *cli.Options, method, id string, body cli.Doc)
 	if answer, _ := cli.DecodeDoc(raw); answer["polling"] != nil {
 		return p.Line("The mailbox is polled with the new secret now. Check the result with: rondo connector test %s", id)
 	}
-	return p.Line("Any replaced secret remains valid for a day. Update it at the provider now.")
+	return p.Line("If you replaced a secret that verifies deliveries, the old value remains valid for a day. Update it at the provider now.")
 }

@@ -2,6 +2,7 @@ package setupguide
 
 import (
 	"fmt"
+	"maps"
 	"net/url"
 	"slices"
 	"strings"
@@ -127,8 +128,15 @@ func (g Guide) use(secret string, use Use) {
 }
 
 // StepsWith returns the steps with address and the generated values filled in. A token that no
-// step mentions is added to the URL.
-func (g Guide) StepsWith(address string, made map[string]string) []Step {
+// step mentions is added to the URL. A value that the user supplied instead is shown as YOUR_NAME.
+func (g Guide) StepsWith(address string, generated map[string]string) []Step {
+	made := map[string]string{}
+	for _, v := range g.Values {
+		if v.Use == Made {
+			made[v.Name] = "YOUR_" + strings.ToUpper(v.Name)
+		}
+	}
+	maps.Copy(made, generated)
 	named := slices.ContainsFunc(g.Steps, func(s Step) bool { return strings.Contains(s.Enter, "{"+tokenName+"}") })
 	if token := made[tokenName]; token != "" && !named {
 		address += "?" + url.Values{tokenName: {token}}.Encode()

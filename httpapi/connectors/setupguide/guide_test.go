@@ -1,6 +1,7 @@
 package setupguide
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
@@ -69,5 +70,16 @@ func TestGenericGuideFollowsMapping(t *testing.T) {
 	}
 	if steps := guide.StepsWith("https://x.example/in", map[string]string{"token": "t"}); steps[0].Enter != "https://x.example/in?token=t" {
 		t.Errorf("%+v", steps)
+	}
+}
+
+func TestStepsNameSuppliedSecrets(t *testing.T) {
+	telegram, _ := To("telegram")
+	chatwoot, _ := To("chatwoot")
+	unsigned, _ := chatwoot.Unsigned()
+	for want, guide := range map[string]Guide{"secret_token=YOUR_SECRET_TOKEN": telegram, "/in?token=YOUR_TOKEN": unsigned, "/in": chatwoot} {
+		if steps := guide.StepsWith("https://x.example/in", nil); !slices.ContainsFunc(steps, func(s Step) bool { return strings.HasSuffix(s.Enter, want) }) {
+			t.Errorf("no step ends with %q: %+v", want, steps)
+		}
 	}
 }
