@@ -4,22 +4,26 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"net/http/httptest"
 	"strings"
 	"syscall"
 	"testing"
+	"time"
+
+	"github.com/rondohq/rondo/httpapi/connectors/helpdesk/deskmock"
 )
 
 // A desked is a cluster beside a help desk, whose connector is called desk.
 type desked struct {
-	*playedDesk
+	*mockDesk
 	nodes []*host
 }
 
 // besideDesk starts so many nodes beside a help desk. Chris and Dana take turns there and here.
-func besideDesk(t *testing.T, p provider, nodes int, assignments string, others ...string) desked {
+func besideDesk(t *testing.T, kind string, nodes int, assignments string, others ...string) desked {
 	t.Helper()
 	takeSlot(t)
-	d := desked{playDesk(t, p), servers(t, nodes)}
+	d := desked{newMockDesk(t, kind), servers(t, nodes)}
 	order, hosts := []int{}, []string{}
 	for _, address := range append(others, d.URL) {
 		hosts = append(hosts, fmt.Sprintf("%q", strings.TrimPrefix(address, "http://")))
@@ -46,9 +50,14 @@ func besideDesk(t *testing.T, p provider, nodes int, assignments string, others 
 }
 
 func (d desked) connector(assignments string) string {
-	settings, secrets := d.setUp(d.URL)
+	settings := map[string]map[string]string{
+		"chatwoot": {"site": d.URL, "account": "3"},
+		"intercom": {"api": d.URL, "site": "https://app.intercom.com"},
+		"zendesk":  {"site": d.URL, "api_email": "boss@example.com"},
+	}[d.Kind]
 	settings["assignments"] = assignments
-	body, err := json.Marshal(map[string]any{"name": "Desk", "kind": d.kind(), "inbox": "support", "settings": settings, "secrets": secrets})
+	secrets := map[string]string{deskKinds[d.Kind].secret: deskSigningSecret, "api_token": deskmock.Token}
+	body, err := json.Marshal(map[string]any{"name": "Desk", "kind": d.Kind, "inbox": "support", "settings": settings, "secrets": secrets})
 	if err != nil {
 		d.t.Fatal(err)
 	}
@@ -85,7 +94,7 @@ func (d desked) wantSame(id, here, there string) {
 			return err
 		}
 		assignee := ""
-		d.set(func() { assignee = d.threads[id].assignee })
+		d.Do(func() { assignee = d.ticket(id).Assignee })
 		if agent != here || assignee != there {
 			return fmt.Errorf("%q has it here, and %q there", agent, assignee)
 		}
@@ -97,10 +106,10 @@ func (d desked) wantSame(id, here, there string) {
 // here, nothing comes back as an echo, and the customer is told once who has it.
 func TestHelpDesk(t *testing.T) {
 	t.Parallel()
-	for _, p := range []provider{playedChatwoot{}, playedIntercom{}, playedZendesk{}} {
-		t.Run(fmt.Sprintf("%T", p), func(t *testing.T) {
+	for kind := range deskKinds {
+		t.Run(kind, func(t *testing.T) {
 			t.Parallel()
-			d := besideDesk(t, p, 1, "write")
+			d := besideDesk(t, kind, 1, "write")
 			d.write("51")
 			d.wantSame("51", "chris", "7")
 			d.write("52")
@@ -127,17 +136,17 @@ func TestHelpDesk(t *testing.T) {
 func TestHelpDeskInTrouble(t *testing.T) {
 	isLong(t)
 	t.Parallel()
-	d := besideDesk(t, playedChatwoot{}, 1, "write")
+	d := besideDesk(t, "chatwoot", 1, "write")
 	d.write("51")
 	d.wantSame("51", "chris", "7")
 	d.wantSaid("51 to 7", "51: Chris is here")
 
-	d.set(func() { d.faults = []deskFault{{method: "GET", status: 429, after: "1"}, {method: "POST", lost: true}} })
+	d.fail(deskmock.Fault{Method: "GET", Status: 429, RetryAfter: "1"}, deskmock.Fault{Method: "POST", Lost: true})
 	d.write("52")
 	d.wantSame("52", "dana", "8")
 	d.wantSaid("51 to 7, 52 to 8", "51: Chris is here, 52: Dana is here")
 
-	d.set(func() { d.faults = []deskFault{{method: "GET", status: 401}} })
+	d.fail(deskmock.Fault{Method: "GET", Status: 401})
 	d.write("53")
 	eventually(t, "the wrong token is told", func() error {
 		if got := d.nodes[0].get(t, "/v1/connectors/desk/agents"); got.at(t, "reason") != "unauthorized" {
@@ -159,12 +168,12 @@ func TestHelpDeskInTrouble(t *testing.T) {
 func TestHelpDeskLosesLeader(t *testing.T) {
 	t.Parallel()
 	isLong(t)
-	d := besideDesk(t, playedChatwoot{}, 3, "write")
+	d := besideDesk(t, "chatwoot", 3, "write")
 	d.write("51")
 	d.wantSame("51", "chris", "7")
 	d.wantSaid("51 to 7", "51: Chris is here")
 	sending := make(chan struct{})
-	d.set(func() { d.faults = []deskFault{{method: "POST"}, {method: "POST", held: sending}} })
+	d.fail(deskmock.Fault{Method: "POST"}, deskmock.Fault{Method: "POST", Held: sending})
 	d.write("52")
 	<-sending
 	leader := leadingHost(t, d.nodes)
@@ -209,14 +218,17 @@ func TestOutage(t *testing.T) {
 	isLong(t)
 	t.Parallel()
 	const many = 50
-	twilio := playTwilio(t)
-	d := besideDesk(t, playedChatwoot{}, 1, "write", twilio.URL)
+	var sms deskmock.Twilio
+	twilio := httptest.NewServer(&sms)
+	t.Cleanup(twilio.Close)
+	d := besideDesk(t, "chatwoot", 1, "write", twilio.URL)
 	d.write("901")
 	d.wantSame("901", "chris", "7")
 	d.wantSaid("901 to 7", "901: Chris is here")
 	s := d.nodes[0]
 	s.do(t, "PUT", "/v1/inboxes/sms", `{"name":"SMS"}`).want(t, 201, `{}`)
-	s.do(t, "PUT", "/v1/connectors/sms", fmt.Sprintf(`{"name":"SMS","kind":"twilio","inbox":"sms","settings":{"api":%q,"account":"AC1","numbers":"+15550100"},"secrets":{"auth_token":"opens"}}`, twilio.URL)).want(t, 201, `{}`)
+	s.do(t, "PUT", "/v1/connectors/sms", fmt.Sprintf(`{"name":"SMS","kind":"twilio","inbox":"sms","settings":{"api":%q,"account":%q,"numbers":%q},"secrets":{"auth_token":%q}}`,
+		twilio.URL, deskmock.TwilioAccount, deskmock.TwilioNumber, deskmock.Token)).want(t, 201, `{}`)
 	for _, connector := range []string{"desk", "sms"} {
 		eventually(t, connector+" knows from where to go on", func() error {
 			if got := s.get(t, "/v1/connectors/"+connector+"/agents"); got.at(t, "caught_up_at") == nil {
@@ -226,15 +238,15 @@ func TestOutage(t *testing.T) {
 		})
 	}
 	s.stop(t)
-	twilio.messages.Store(many)
 	d.give("901", "8")
 	for n := range many {
+		sms.Add(deskmock.SMS{Customer: fmt.Sprintf("+1555020%04d", n), At: time.Now()})
 		d.write(fmt.Sprint(100 + n))
 		d.write(fmt.Sprint(100 + n))
 	}
 	eventually(t, "nobody hears it", func() (left error) {
-		d.set(func() {
-			if d.untold > 0 {
+		d.Do(func() {
+			if d.pending > 0 {
 				left = errorText("news are on their way")
 			}
 		})
@@ -252,12 +264,16 @@ func TestOutage(t *testing.T) {
 		})
 	}
 	wantIn("support", many+1)
-	for _, item := range s.all(t, "/v1/conversations?inbox=support") {
-		address, _ := follow(item, "attributes.url")
-		if unread, _ := follow(item, "unread"); !strings.HasSuffix(text(address), "/901") && fmt.Sprint(unread) != "2" {
-			t.Errorf("%v has %v messages, want 2", address, unread)
+	// Reconciliation can open a conversation before its messages are fetched.
+	eventually(t, "each conversation has its messages", func() error {
+		for _, item := range s.all(t, "/v1/conversations?inbox=support") {
+			address, _ := follow(item, "attributes.url")
+			if unread, _ := follow(item, "unread"); !strings.HasSuffix(text(address), "/901") && fmt.Sprint(unread) != "2" {
+				return fmt.Errorf("%v has %v messages, want 2", address, unread)
+			}
 		}
-	}
+		return nil
+	})
 	wantIn("sms", many)
 }
 
@@ -265,7 +281,7 @@ func TestOutage(t *testing.T) {
 // how the two would have shared the conversations.
 func TestShadow(t *testing.T) {
 	t.Parallel()
-	d := besideDesk(t, playedChatwoot{}, 1, "compare")
+	d := besideDesk(t, "chatwoot", 1, "compare")
 	s := d.nodes[0]
 	for _, one := range []struct{ id, there string }{{"51", "7"}, {"52", "7"}, {"53", "9"}} {
 		d.write(one.id)
@@ -282,14 +298,14 @@ func TestShadow(t *testing.T) {
 		"turns":[{"agent":"chris","account":"chris@example.com","here":2,"there":2},{"agent":null,"account":"eve@example.com","here":0,"there":1},{"agent":"dana","account":null,"here":1,"there":0}],
 		"items":[{"remote_id":"53","here":"chris","there":"eve@example.com","why":"<any>"},{"remote_id":"52","here":"dana","there":"chris@example.com","why":"<any>"}]}`)
 	told := mustRun(t, "connector", "compare", "desk", "--server="+s.url)
-	for _, want := range []string{"1 of 3 conversations (33 %)", "eve@example.com", "Dana"} {
+	for _, want := range []string{"1 of 3 conversations (33 %)", "eve@example.com", "Dana", "\n\nLatest differences:\n"} {
 		if !strings.Contains(told, want) {
 			t.Errorf("the command does not say %q:\n%s", want, told)
 		}
 	}
-	d.set(func() {
-		if d.writes > 0 {
-			t.Errorf("the help desk was asked %d times to change something", d.writes)
+	d.Do(func() {
+		if d.Writes > 0 {
+			t.Errorf("the help desk was asked %d times to change something", d.Writes)
 		}
 	})
 }

@@ -3,7 +3,6 @@ package main
 import (
 	"encoding/json"
 	"fmt"
-	"io"
 	"net"
 	"net/http"
 	"net/http/httptest"
@@ -13,6 +12,7 @@ import (
 	"time"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/httpapi/connectors/helpdesk/deskmock"
 )
 
 // An idleSetup configures a kind of connector with everything that makes it call its provider.
@@ -25,7 +25,7 @@ type idleSetup struct {
 // idleSetups must have every kind of connector.
 var idleSetups = map[string]idleSetup{
 	"whatsapp": {map[string]string{"api": "URL", "assignment_message": "on"}, []string{"app_secret", "access_token"}},
-	"twilio":   {map[string]string{"api": "URL", "account": "AC1", "numbers": "+15550100", "assignment_message": "on"}, []string{"auth_token"}},
+	"twilio":   {map[string]string{"api": "URL", "account": deskmock.TwilioAccount, "numbers": deskmock.TwilioNumber, "assignment_message": "on"}, []string{"auth_token"}},
 	"telegram": {map[string]string{"api": "URL", "assignment_message": "on"}, []string{"secret_token", "bot_token"}},
 	"chatwoot": {map[string]string{"site": "URL", "account": "3", "assignments": "write"}, []string{"webhook_secret", "api_token"}},
 	"intercom": {map[string]string{"api": "URL", "assignments": "write"}, []string{"client_secret", "api_token"}},
@@ -46,17 +46,23 @@ type idleProvider struct {
 	calls atomic.Int64
 }
 
-func newIdleProvider(t *testing.T, status int) *idleProvider {
+func newIdleProvider(t *testing.T, kind string, status int) *idleProvider {
 	t.Helper()
 	p := &idleProvider{}
+	var mock http.Handler
+	if _, isDesk := deskKinds[kind]; isDesk {
+		mock = deskmock.New(kind)
+	} else if kind == "twilio" {
+		mock = &deskmock.Twilio{}
+	}
 	p.Server = httptest.NewUnstartedServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		p.calls.Add(1)
-		w.Header().Set("Content-Type", "application/json")
-		w.WriteHeader(status)
-		if strings.HasSuffix(r.URL.Path, "/agents") {
-			_, _ = io.WriteString(w, `[]`)
+		if mock != nil && status == http.StatusOK {
+			mock.ServeHTTP(w, r)
 			return
 		}
+		w.Header().Set("Content-Type", "application/json")
+		w.WriteHeader(status)
 		fmt.Fprintf(w, `{"access_token":"t","token_type":"Bearer","expires_in":3600,"value":[],"@odata.deltaLink":%q}`, p.URL+r.URL.Path)
 	}))
 	p.Config.ReadHeaderTimeout = 200 * time.Millisecond
@@ -76,7 +82,7 @@ func (s idleSetup) body(kind string, at *idleProvider) string {
 		settings[name] = strings.NewReplacer("URL", at.URL, "HOST", at.Listener.Addr().String()).Replace(value)
 	}
 	for _, name := range s.secrets {
-		secrets[name] = "secret"
+		secrets[name] = deskmock.Token
 	}
 	body := map[string]any{"name": kind, "kind": kind, "settings": settings, "secrets": secrets}
 	if fsm.NotifierChannel(kind) == 0 {
@@ -110,7 +116,7 @@ func TestIdleConnectorsAreQuiet(t *testing.T) {
 	for kind := range idleSetups {
 		for id, status := range map[string]int{kind: http.StatusOK, kind + "-failing": http.StatusInternalServerError} {
 			if id == kind || fsm.NotifierChannel(kind) == 0 { // a cluster has one notifier of a kind
-				providers[id] = newIdleProvider(t, status)
+				providers[id] = newIdleProvider(t, kind, status)
 				hosts = append(hosts, fmt.Sprintf("%q", providers[id].Listener.Addr()))
 			}
 		}

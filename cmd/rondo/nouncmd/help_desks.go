@@ -106,7 +106,7 @@ func showComparison(p *cli.Printer, raw []byte) error {
 	if err := table(p, turnColumns, itemsAt(doc, "/turns")); err != nil || len(items) == 0 {
 		return err
 	}
-	if err := p.Line("\nLatest differences:"); err != nil {
+	if err := p.Text("\nLatest differences:\n"); err != nil {
 		return err //nolint:wrapcheck // likewise
 	}
 	if err := table(p, differenceColumns, items); err != nil {

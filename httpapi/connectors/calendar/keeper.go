@@ -19,8 +19,7 @@ const (
 	MaxFetches   = 4 // concurrent fetches
 	MaxFeedBytes = 8 << 20
 
-	lookEvery      = 10 * time.Second
-	proposeTimeout = 10 * time.Second
+	lookEvery = 10 * time.Second
 )
 
 // Options configures a Keeper. All fields but Logger and LookEvery are required.
@@ -112,10 +111,8 @@ func (k *Keeper) tell(ctx context.Context, f *feed) {
 	if ctx.Err() != nil || note.FromMs == known.FromMs && note.UntilMs == known.UntilMs && note.Reason == known.Reason && note.Detail == known.Detail {
 		return
 	}
-	ctx, cancel := context.WithTimeout(ctx, proposeTimeout)
-	defer cancel()
 	item := fsm.NewItem(note, fsm.CalendarPrincipal, "", fsm.IdempotencyKey{Source: fsm.KeyMinted, Text: uuid.NewString()})
-	if _, _, err := k.Cluster.Propose(ctx, item); err != nil {
+	if _, err := leaderloop.Tell(ctx, k.Cluster, item); err != nil {
 		k.Logger.Debug("could not commit a calendar update; will retry", "agent", f.agent.ID, "error", err)
 	}
 }

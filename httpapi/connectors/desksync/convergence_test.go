@@ -13,6 +13,7 @@ import (
 
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/httpapi/connectors"
+	"github.com/rondohq/rondo/httpapi/connectors/helpdesk/deskmock"
 	"github.com/rondohq/rondo/httpapi/connectors/ingest"
 	"github.com/rondohq/rondo/httpapi/leaderloop/onenode"
 )
@@ -61,12 +62,13 @@ func simulatedConnector(kind, mode string) fsm.PutConnector {
 
 func simulate(t *testing.T, kind string, seed uint64) *simulation {
 	s := &simulation{cluster: &cluster{onenode.New(), t}, random: rand.New(rand.NewPCG(seed, 1)), round: map[int]*choices{}}
-	s.desk = &simulatedDesk{kind: kind, random: rand.New(rand.NewPCG(seed, 2)), written: func(ticket *simulatedTicket) {
+	s.desk = newSimulatedDesk(kind, seed)
+	s.desk.OnAssign = func(ticket *deskmock.Ticket) {
 		s.note("Rondo writes to %+v", *ticket)
-		if inboxes[ticket.source] == "" || ticket.status == "solved" || ticket.status == "resolved" || ticket.status == "closed" {
+		if inboxes[ticket.Source] == "" || ticket.Status == "solved" || ticket.Status == "resolved" || ticket.Status == "closed" {
 			t.Errorf("Rondo wrote to ticket %+v", *ticket)
 		}
-	}}
+	}
 	rotation := fsm.InboxAssignment{Mode: "rotation", Team: "sales"}
 	s.do(fsm.BeginTerm{Node: "n1", Term: 1, ClusterID: "test"},
 		fsm.PutAgent{ID: "chris", Name: "Chris", Email: "chris@example.com"}, fsm.PutAgent{ID: "dana", Name: "Dana", Email: "dana@example.com"},
@@ -103,10 +105,10 @@ func (s *simulation) note(format string, args ...any) {
 
 func pick[T any](s *simulation, of ...T) T { return of[s.random.IntN(len(of))] }
 
-func (s *simulation) conversation(ticket *simulatedTicket) (row fsm.Conversation, account string, own bool) {
+func (s *simulation) conversation(ticket *deskmock.Ticket) (row fsm.Conversation, account string, own bool) {
 	view := s.Latest()
 	connector, _ := view.Connectors.ByID("desk")
-	_, row, own = fsm.TicketAt(view, connector.Handle, fmt.Sprint(ticket.id))
+	_, row, own = fsm.TicketAt(view, connector.Handle, fmt.Sprint(ticket.ID))
 	if agent, _ := view.Agents.Get(row.Assignment.Assignee); row.Assignment.State == fsm.StateAssigned {
 		account = accounts[agent.ID]
 	}
@@ -116,7 +118,7 @@ func (s *simulation) conversation(ticket *simulatedTicket) (row fsm.Conversation
 // deliver hands a random pending webhook to the cluster. It may be dropped or kept for a repeat.
 func (s *simulation) deliver() {
 	var body []byte
-	s.desk.locked(func() {
+	s.desk.Do(func() {
 		if len(s.desk.webhooks) == 0 {
 			return
 		}
@@ -129,9 +131,12 @@ func (s *simulation) deliver() {
 			s.desk.webhooks = slices.Delete(s.desk.webhooks, at, at+1)
 		}
 	})
-	if body == nil {
-		return
+	if body != nil {
+		s.receive(body)
 	}
+}
+
+func (s *simulation) receive(body []byte) {
 	connector, _ := s.Latest().Connectors.ByID("desk")
 	channel, _ := ingest.ChannelOf(connector)
 	events, err := connectors.Fetched(channel, body, time.Now())
@@ -145,17 +150,17 @@ func (s *simulation) deliver() {
 
 // act lets a customer or a person on either side do something. The caller holds the desk's lock.
 func (s *simulation) act() {
-	d, zendesk := s.desk, s.desk.kind == "zendesk"
-	if len(d.tickets) == 0 || s.random.IntN(7) == 0 {
-		ticket := d.create(pick(s, 70, 71), pick(s, 1, 1, 2, 3), "open", pick(s, "", "", "", "8", "9"))
-		s.round[ticket.id] = &choices{allowed: unlessEmpty(ticket.assignee)}
+	d, zendesk := s.desk, s.desk.Kind == "zendesk"
+	if len(d.Tickets) == 0 || s.random.IntN(7) == 0 {
+		ticket := d.create(pick(s, 70, 71), pick(s, 1, 1, 2, 3), pick(s, "", "", "", "8", "9"))
+		s.round[ticket.ID] = &choices{allowed: unlessEmpty(ticket.Assignee)}
 		s.note("create %+v", *ticket)
 		return
 	}
-	ticket := pick(s, d.tickets[max(0, len(d.tickets)-5):]...)
-	c, action := s.round[ticket.id], s.random.IntN(12)
+	ticket := pick(s, d.Tickets[max(0, len(d.Tickets)-5):]...)
+	c, action := s.round[ticket.ID], s.random.IntN(12)
 	switch {
-	case ticket.status == "deleted":
+	case ticket.Status == "deleted":
 		return
 	case action < 2:
 		s.assignHere(ticket, c)
@@ -164,36 +169,36 @@ func (s *simulation) act() {
 		agent := pick(s, "7", "8", "9", "")
 		_, _, known := s.conversation(ticket)
 		switch {
-		case agent == "" && (!known || c.here || c.there || c.allowed == nil || !zendesk && ticket.status == "pending"):
+		case agent == "" && (!known || c.here || c.there || c.allowed == nil || !zendesk && ticket.Status == "pending"):
 			c.allowed = nil // Rondo may never have seen the ticket assigned
 		case !c.here:
 			c.allowed = []string{agent}
 		case c.allowed != nil:
 			c.allowed = append(c.allowed, agent)
 		}
-		d.assign(ticket, agent)
+		d.Assign(ticket, agent)
 	case action < 7:
-		d.write(ticket)
+		d.Write(ticket)
 	case action < 11 && zendesk:
-		d.setStatus(ticket, pick(s, "open", "open", "pending", "hold", "solved", "solved", "deleted"))
-	case action < 11 && d.kind == "intercom":
-		d.setStatus(ticket, pick(s, "open", "open", "snoozed", "snoozed", "closed", "closed", "deleted"))
+		d.SetStatus(ticket, pick(s, "open", "open", "pending", "hold", "solved", "solved", "deleted"))
+	case action < 11 && d.Kind == "intercom":
+		d.SetStatus(ticket, pick(s, "open", "open", "snoozed", "snoozed", "closed", "closed", "deleted"))
 	case action < 11:
-		d.setStatus(ticket, pick(s, "open", "open", "pending", "snoozed", "resolved", "resolved", "deleted"))
-	case d.kind != "chatwoot":
-		ticket.source, ticket.assignee, c.allowed = pick(s, 1, 2, 3), "", nil
-		d.changed(ticket, "group_assignment_changed", "", nil)
+		d.SetStatus(ticket, pick(s, "open", "open", "pending", "snoozed", "resolved", "resolved", "deleted"))
+	case d.Kind != "chatwoot":
+		ticket.Assignee, c.allowed = "", nil
+		d.Move(ticket, pick(s, 1, 2, 3))
 	default: // to the bot
-		ticket.assignee, c.allowed = "", nil
-		d.setStatus(ticket, "pending")
+		ticket.Assignee, c.allowed = "", nil
+		d.SetStatus(ticket, "pending")
 	}
-	if c.there = true; ticket.assignee == "" && (action >= 5 || ticket.status != "open") {
+	if c.there = true; ticket.Assignee == "" && (action >= 5 || ticket.Status != "open") {
 		c.allowed = nil // an unassigned ticket is routed when it opens again
 	}
 	s.note("there (%d) %+v", action, *ticket)
 }
 
-func (s *simulation) assignHere(ticket *simulatedTicket, c *choices) {
+func (s *simulation) assignHere(ticket *deskmock.Ticket, c *choices) {
 	row, _, own := s.conversation(ticket)
 	if !own || row.Status != fsm.StatusOpen {
 		return
@@ -208,7 +213,7 @@ func (s *simulation) assignHere(ticket *simulatedTicket, c *choices) {
 	if c.here = true; c.allowed != nil {
 		c.allowed = append(c.allowed, accounts[agent])
 	}
-	s.note("here: #%d to %s", ticket.id, agent)
+	s.note("here: #%d to %s", ticket.ID, agent)
 }
 
 func unlessEmpty(assignee string) []string {
@@ -222,27 +227,27 @@ func unlessEmpty(assignee string) []string {
 func (s *simulation) check() {
 	statuses := map[string]fsm.ConversationStatus{"open": fsm.StatusOpen, "pending": fsm.StatusSnoozed, "hold": fsm.StatusSnoozed, "snoozed": fsm.StatusSnoozed}
 	view, unresolved := s.Latest(), 0
-	for _, ticket := range s.desk.tickets {
+	for _, ticket := range s.desk.Tickets {
 		row, account, own := s.conversation(ticket)
 		inbox, _ := view.Inboxes.Get(row.Inbox)
-		want, live := statuses[ticket.status]
-		c := s.round[ticket.id]
-		if ticket.assignee == "" && want == fsm.StatusSnoozed && (row.Status == fsm.StatusPending || s.desk.kind == "chatwoot" && ticket.status == "pending") {
+		want, live := statuses[ticket.Status]
+		c := s.round[ticket.ID]
+		if ticket.Assignee == "" && want == fsm.StatusSnoozed && (row.Status == fsm.StatusPending || s.desk.Kind == "chatwoot" && ticket.Status == "pending") {
 			want = fsm.StatusPending
 		}
-		switch live = live && inboxes[ticket.source] != ""; {
+		switch live = live && inboxes[ticket.Source] != ""; {
 		case !live && own && row.Status != fsm.StatusClosed:
 			s.t.Errorf("ticket %+v is %s in Rondo", *ticket, row.Status)
-		case live && (!own || row.Status != want || inbox.ID != inboxes[ticket.source] || account != strings.TrimPrefix(ticket.assignee, "9")):
+		case live && (!own || row.Status != want || inbox.ID != inboxes[ticket.Source] || account != strings.TrimPrefix(ticket.Assignee, "9")):
 			s.t.Errorf("ticket %+v: own %v, %s in %q with %q", *ticket, own, row.Status, inbox.ID, account)
-		case live && c.allowed != nil && !slices.Contains(c.allowed, ticket.assignee):
+		case live && c.allowed != nil && !slices.Contains(c.allowed, ticket.Assignee):
 			s.t.Errorf("ticket %+v overrules a person, who chose one of %q", *ticket, c.allowed)
 		}
-		s.round[ticket.id] = &choices{allowed: unlessEmpty(ticket.assignee)}
+		s.round[ticket.ID] = &choices{allowed: unlessEmpty(ticket.Assignee)}
 		if live {
 			unresolved++
 		} else {
-			s.round[ticket.id] = &choices{there: true, here: c.here} // a change here may not have been written
+			s.round[ticket.ID] = &choices{there: true, here: c.here} // a change here may not have been written
 		}
 	}
 	for row := range view.Conversations.All() {
@@ -276,29 +281,29 @@ func TestConvergence(t *testing.T) {
 
 func (s *simulation) run() {
 	for round := 0; round < 5 && !s.t.Failed(); round++ {
-		s.desk.locked(func() { s.desk.flaky = true })
+		s.desk.Do(func() { s.desk.flaky = true })
 		for range 50 {
 			switch step := s.random.IntN(25); {
 			case step == 0:
 				s.elect()
 			case step < 10:
-				s.desk.locked(s.act)
+				s.desk.Do(s.act)
 			default:
 				s.deliver()
 			}
 			time.Sleep(pick[time.Duration](s, 10, 100, 100, 700, 3000) * time.Millisecond) //tidy:sleep virtual time
 		}
-		s.desk.locked(func() { s.desk.flaky = false })
+		s.desk.Do(func() { s.desk.flaky = false })
 		for range 40 {
 			s.deliver()
 		}
 		time.Sleep(3 * reconcileRest) //tidy:sleep virtual time
-		s.desk.locked(s.check)
+		s.desk.Do(s.check)
 	}
 	index, requests := s.Latest().Index, 0
-	s.desk.locked(func() { s.desk.requests = 0 })
+	s.desk.Do(func() { s.desk.Requests = 0 })
 	time.Sleep(2 * reconcileRest) //tidy:sleep virtual time
-	s.desk.locked(func() { requests = s.desk.requests })
+	s.desk.Do(func() { requests = s.desk.Requests })
 	if entries := s.Latest().Index - index; entries != 0 || requests > 2*(MaxAudited+4) {
 		s.t.Errorf("while idle: %d log entries and %d requests", entries, requests)
 	}

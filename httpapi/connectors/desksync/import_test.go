@@ -5,51 +5,28 @@ import (
 	"fmt"
 	"net/http"
 	"net/http/httptest"
-	"strconv"
 	"strings"
-	"sync/atomic"
 	"testing"
 	"time"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/httpapi/connectors/helpdesk/deskmock"
 	"github.com/rondohq/rondo/httpapi/egress"
 	"github.com/rondohq/rondo/httpapi/leaderloop/onenode"
 )
 
-// A backlog is a Chatwoot with open conversations from 1 on, in pages of 25. Every third is
-// nobody's, and the others are Chris's and Eve's by turns, who has no agent here.
-type backlog struct {
-	t       *testing.T
-	open    int
-	pages   atomic.Int32
-	hiccups atomic.Int32 // answers that are errors before it works
-}
-
-func (b *backlog) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	if r.Method != http.MethodGet {
-		b.t.Errorf("the import writes at the help desk: %s %s", r.Method, r.URL)
+// backlog returns a Chatwoot with 60 open conversations. A third each are unassigned, with Chris,
+// and with Eve, who has no agent here.
+func backlog() *deskmock.Desk {
+	desk := deskmock.New("chatwoot")
+	for n := 1; n <= 60; n++ {
+		desk.Create(deskmock.Ticket{Customer: 1000 + n, Source: 5, Assignee: []string{"", "7", "9"}[n%3]}).Created = time.Now().Add(-time.Hour)
 	}
-	if strings.HasSuffix(r.URL.Path, "/agents") {
-		fmt.Fprint(w, `[{"id":7,"name":"Chris","email":"chris@example.com"},{"id":9,"name":"Eve","email":"eve@example.com"}]`)
-		return
-	}
-	if b.hiccups.Add(-1) >= 0 {
-		w.Header().Set("Retry-After", "1")
-		w.WriteHeader(http.StatusServiceUnavailable)
-		return
-	}
-	b.pages.Add(1)
-	page, _ := strconv.Atoi(r.URL.Query().Get("page"))
-	var list []string
-	for n := (page-1)*25 + 1; n <= page*25 && n <= b.open && r.URL.Query().Get("status") == "open"; n++ {
-		assignee := []string{`null`, `{"id":7}`, `{"id":9}`}[n%3]
-		list = append(list, fmt.Sprintf(`{"id":%d,"inbox_id":5,"meta":{"sender":{"id":%d,"name":"C %d","phone_number":"+155501%04d"},"assignee":%s}}`, n, n+1000, n, n, assignee))
-	}
-	fmt.Fprintf(w, `{"data":{"payload":[%s]}}`, strings.Join(list, ","))
+	return desk
 }
 
 // importing returns a cluster without conversations, and has a function that runs a keeper.
-func importing(t *testing.T, desk *backlog) (c *cluster, run func() (stop func())) {
+func importing(t *testing.T, desk *deskmock.Desk) (c *cluster, run func() (stop func())) {
 	t.Helper()
 	server := httptest.NewServer(desk)
 	t.Cleanup(server.Close)
@@ -92,7 +69,7 @@ func ended(i fsm.DeskImport) bool { return i.EndedMs != 0 }
 // nothing left to do. The help desk is only read, and fails now and then.
 func TestImport(t *testing.T) {
 	t.Parallel()
-	desk := &backlog{t: t, open: 60}
+	desk := backlog()
 	c, run := importing(t, desk)
 	stop := run()
 	c.do(fsm.ImportDesk{Connector: "cw", DryRun: true})
@@ -103,7 +80,7 @@ func TestImport(t *testing.T) {
 	c.do(fsm.ImportDesk{Connector: "cw"})
 	c.until("under way", func(i fsm.DeskImport) bool { return !i.Preview && (i.Page != "" || ended(i)) })
 	stop()
-	desk.hiccups.Store(1)
+	desk.Do(func() { desk.Faults = []deskmock.Fault{{Status: http.StatusServiceUnavailable, RetryAfter: "1"}} })
 	defer run()()
 	done := c.until("done", func(i fsm.DeskImport) bool { return !i.Preview && ended(i) })
 	chris := 0
@@ -125,4 +102,9 @@ func TestImport(t *testing.T) {
 	if got := c.until("done with Eve", func(i fsm.DeskImport) bool { return !i.Preview && ended(i) }); got.Counts != predicted.Counts || got.Counts.Given != 20 {
 		t.Errorf("with a new agent the dry run counted %+v, and the import %+v", predicted.Counts, got.Counts)
 	}
+	desk.Do(func() {
+		if desk.Writes != 0 {
+			t.Errorf("the import wrote to the help desk %d times", desk.Writes)
+		}
+	})
 }

@@ -2,17 +2,15 @@ package desksync
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
-	"fmt"
 	"net/http"
 	"net/http/httptest"
 	"strings"
-	"sync"
 	"testing"
 	"time"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/httpapi/connectors/helpdesk/deskmock"
 	"github.com/rondohq/rondo/httpapi/egress"
 	"github.com/rondohq/rondo/httpapi/leaderloop/onenode"
 )
@@ -33,82 +31,24 @@ func (c *cluster) do(commands ...fsm.Command) {
 	}
 }
 
-// A chatwoot has one conversation, 51, and agents 7 (Chris), 8 (Dana) and 9, who has no agent
-// here.
+// A chatwoot has one conversation, 51. Of its agents, Eve (9) has no agent here.
 type chatwoot struct {
-	mu       sync.Mutex
-	assignee string
-	writes   []string
-	messages []string
-	missed   bool // it has message 77, of which nobody was told
-	broken   int  // status of every answer; 0: it works
-	loses    int  // answers that are lost after it has done what it was asked to
+	*deskmock.Desk
+	ticket *deskmock.Ticket
 }
 
-func (s *chatwoot) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if s.broken != 0 {
-		w.WriteHeader(s.broken)
-		return
-	}
-	var body struct {
-		Assignee json.Number `json:"assignee_id"`
-		Content  string      `json:"content"`
-	}
-	_ = json.NewDecoder(r.Body).Decode(&body) // of a GET there is none
-	response := "null"
-	switch _, what, _ := strings.Cut(r.URL.Path, "/accounts/3/"); what {
-	case "agents":
-		fmt.Fprint(w, `[{"id":7,"email":"chris@example.com"},{"id":8,"email":"DANA@example.com"},{"id":9,"email":"eve@example.com"}]`)
-		return
-	case "conversations":
-		now := time.Now().Unix()
-		if s.missed && r.URL.Query().Get("page") == "1" {
-			fmt.Fprintf(w, `{"data":{"payload":[{"id":51,"inbox_id":5,"last_activity_at":%d}]}}`, now)
-			return
-		}
-		fmt.Fprint(w, `{"data":{"payload":[]}}`)
-		return
-	case "conversations/51/assignments":
-		s.assignee = strings.TrimPrefix(body.Assignee.String(), "0")
-		s.writes = append(s.writes, s.assignee)
-		if s.assignee != "" {
-			response = `{"id":` + s.assignee + "}"
-		}
-	case "conversations/51/messages":
-		if r.Method == http.MethodGet {
-			now := time.Now().Unix()
-			fmt.Fprintf(w, `{"payload":[{"id":76,"message_type":0,"created_at":%d},{"id":77,"message_type":0,"created_at":%d}]}`, now-3600, now)
-			return
-		}
-		s.messages = append(s.messages, body.Content)
-		response = fmt.Sprintf(`{"id":%d}`, 100+len(s.messages))
-	case "conversations/51":
-		meta := ""
-		if s.assignee != "" {
-			meta = `"assignee":{"id":` + s.assignee + "}"
-		}
-		fmt.Fprintf(w, `{"id":51,"meta":{%s}}`, meta)
-		return
-	}
-	if s.loses > 0 {
-		s.loses--
-		panic(http.ErrAbortHandler)
-	}
-	fmt.Fprint(w, response)
-}
+// assign changes the assignee without a webhook.
+func (s *chatwoot) assign(agent string) { s.Do(func() { s.ticket.Assignee = agent }) }
 
-func (s *chatwoot) set(how func(*chatwoot)) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	how(s)
-}
+func (s *chatwoot) fail(faults ...deskmock.Fault) { s.Do(func() { s.Faults = faults }) }
+
+var lostWrite = deskmock.Fault{Method: http.MethodPost, Lost: true}
 
 // connected returns a cluster with a conversation that nobody has, which is 51 at a help desk.
 func connected(t *testing.T, assignments string) (*cluster, *chatwoot) {
 	t.Helper()
-	desk := &chatwoot{}
+	desk := &chatwoot{Desk: deskmock.New("chatwoot")}
+	desk.ticket = desk.Create(deskmock.Ticket{ID: 51, Customer: 70, Source: 5})
 	server := httptest.NewServer(desk)
 	t.Cleanup(server.Close)
 	c := &cluster{onenode.New(), t}
@@ -177,9 +117,9 @@ var errWrong = errors.New("wrong")
 func expect(t *testing.T, c *cluster, desk *chatwoot, here fsm.AgentID, there string, writes int) {
 	t.Helper()
 	m := c.mirror()
-	desk.set(func(s *chatwoot) {
-		if c.holder() != here || s.assignee != there || len(s.writes) != writes {
-			t.Errorf("%v: %q has it here and %q there after %d changes; want %q, %q and %d; %+v", errWrong, c.holder(), s.assignee, len(s.writes), here, there, writes, m)
+	desk.Do(func() {
+		if c.holder() != here || desk.ticket.Assignee != there || len(desk.Assigned) != writes {
+			t.Errorf("%v: %q has it here and %q there after %d changes; want %q, %q and %d; %+v", errWrong, c.holder(), desk.ticket.Assignee, len(desk.Assigned), here, there, writes, m)
 		}
 	})
 }
@@ -194,8 +134,8 @@ func TestAssignmentsAreWritten(t *testing.T) {
 	expect(t, c, desk, "dana", "8", 2)
 	c.do(fsm.UnassignConversation{Conversation: "c1"})
 	expect(t, c, desk, "", "", 3)
-	desk.set(func(s *chatwoot) {
-		if got := strings.Join(s.messages, "; "); got != "Chris is here; Dana is here" {
+	desk.Do(func() {
+		if got := strings.Join(desk.Sent, "; "); got != "51: Chris is here; 51: Dana is here" {
 			t.Errorf("the customer was told %q", got)
 		}
 	})
@@ -208,13 +148,13 @@ func TestPeopleAreFollowed(t *testing.T) {
 	c, desk := connected(t, fsm.AssignmentsWrite)
 	c.do(assign("chris"))
 	expect(t, c, desk, "chris", "7", 1)
-	desk.set(func(s *chatwoot) { s.assignee = "8" })
+	desk.assign("8")
 	c.do(fsm.LookAtDesk{Connector: "cw", Remote: "51", Assignee: "8"})
 	expect(t, c, desk, "dana", "8", 1)
-	desk.set(func(s *chatwoot) { s.assignee = "" })
+	desk.assign("")
 	c.do(fsm.LookAtDesk{Connector: "cw", Remote: "51"})
 	expect(t, c, desk, "", "", 1)
-	desk.set(func(s *chatwoot) { s.assignee = "9" })
+	desk.assign("9")
 	c.do(fsm.LookAtDesk{Connector: "cw", Remote: "51", Assignee: "9"})
 	expect(t, c, desk, "", "9", 1)
 	if m := c.mirror(); m.Reason != NoAgentHere || !strings.Contains(m.Detail, "eve@example.com") {
@@ -241,7 +181,7 @@ func TestDeskThatFails(t *testing.T) {
 	c, desk := connected(t, fsm.AssignmentsWrite)
 	c.do(assign("chris"))
 	expect(t, c, desk, "chris", "7", 1)
-	desk.set(func(s *chatwoot) { s.broken = 401 })
+	desk.fail(deskmock.Fault{Status: http.StatusUnauthorized, Lasting: true})
 	c.do(assign("fay"), assign("dana"))
 	for end := time.Now().Add(timeout); ; time.Sleep(5 * time.Millisecond) { //tidy:sleep polls another goroutine
 		for d := range c.Latest().HelpDesks.All() {
@@ -256,7 +196,7 @@ func TestDeskThatFails(t *testing.T) {
 			t.Fatal("nobody is told that the token is wrong")
 		}
 	}
-	desk.set(func(s *chatwoot) { s.broken = 0 })
+	desk.fail()
 	c.do(fsm.PutConnector{ID: "cw", Name: "Chatwoot, new token", Kind: "chatwoot", Inbox: "site", Settings: settingsOf(c)})
 	expect(t, c, desk, "dana", "8", 2)
 	for d := range c.Latest().HelpDesks.All() {
@@ -282,7 +222,7 @@ func TestLostAnswers(t *testing.T) {
 	c, desk := connected(t, fsm.AssignmentsWrite)
 	c.do(assign("chris"))
 	expect(t, c, desk, "chris", "7", 1)
-	desk.set(func(s *chatwoot) { s.loses = 2 }) // of the assignment, and of the message
+	desk.fail(lostWrite, lostWrite) // of the assignment, and of the message
 	c.do(assign("dana"))
 	for end := time.Now().Add(timeout); ; time.Sleep(5 * time.Millisecond) { //tidy:sleep polls another goroutine
 		tried := false
@@ -304,8 +244,8 @@ func TestLostAnswers(t *testing.T) {
 		}
 	}
 	expect(t, c, desk, "dana", "8", 2)
-	desk.set(func(s *chatwoot) {
-		if got := strings.Join(s.messages, "; "); got != "Chris is here; Dana is here" {
+	desk.Do(func() {
+		if got := strings.Join(desk.Sent, "; "); got != "51: Chris is here; 51: Dana is here" {
 			t.Errorf("the customer was told %q", got)
 		}
 	})
@@ -317,7 +257,8 @@ func TestUnsureMessageStaysKnown(t *testing.T) {
 	t.Parallel()
 	c, desk := connected(t, fsm.AssignmentsWrite)
 	c.mirror()
-	desk.set(func(s *chatwoot) { s.assignee, s.loses = "7", 1 }) // only the message is written
+	desk.assign("7")
+	desk.fail(lostWrite) // only the message is written
 	c.do(assign("chris"))
 	if m := c.settled(); m.Reason != MessageUnsure {
 		t.Fatalf("after a lost answer it says %q", m.Reason)
@@ -347,11 +288,11 @@ func TestNobodyToTell(t *testing.T) {
 func TestComparing(t *testing.T) {
 	t.Parallel()
 	c, desk := connected(t, fsm.AssignmentsCompare)
-	desk.set(func(s *chatwoot) { s.assignee = "8" })
+	desk.assign("8")
 	c.do(assign("chris"))
 	expect(t, c, desk, "chris", "8", 0)
-	if m := c.mirror(); m.There != "8" || len(desk.messages) > 0 {
-		t.Errorf("it found %q there, and sent %v", m.There, desk.messages)
+	if m := c.mirror(); m.There != "8" || len(desk.Sent) > 0 {
+		t.Errorf("it found %q there, and sent %v", m.There, desk.Sent)
 	}
 }
 
@@ -363,9 +304,9 @@ func TestPausedCalls(t *testing.T) {
 	expect(t, c, desk, "chris", "7", 1)
 	c.do(fsm.PauseOutgoing{}, assign("dana"))
 	time.Sleep(100 * time.Millisecond) //tidy:sleep gives it time to do wrong
-	desk.set(func(s *chatwoot) {
-		if len(s.writes) != 1 {
-			t.Errorf("it was called though calls are paused: %v", s.writes)
+	desk.Do(func() {
+		if len(desk.Assigned) != 1 {
+			t.Errorf("it was called though calls are paused: %v", desk.Assigned)
 		}
 	})
 	c.do(fsm.ResumeOutgoing{})
@@ -378,7 +319,9 @@ func TestMissedMessages(t *testing.T) {
 	c, desk := connected(t, fsm.AssignmentsWrite)
 	c.mirror()
 	c.do(fsm.NoteConnectors{Notes: []fsm.ConnectorNote{{ID: "cw", Event: true}}})
-	desk.set(func(s *chatwoot) { s.missed = true })
+	desk.Do(func() {
+		desk.ticket.Messages = []deskmock.Message{{ID: 76, At: time.Now().Add(-time.Hour)}, {ID: 77, At: time.Now()}}
+	})
 	got := make(chan string, 9)
 	view := c.Latest()
 	hosts, err := egress.ParseHosts([]string{strings.TrimPrefix(settingsOf(c)["site"], "http://")})
@@ -396,4 +339,21 @@ func TestMissedMessages(t *testing.T) {
 	if row.CaughtMs == 0 || k.account(connector).unfetched() {
 		t.Errorf("the state says that all is there until %d", row.CaughtMs)
 	}
+}
+
+// TestMessageOfOverruledAssignment checks that the customer is not introduced to an agent who
+// never gets the ticket.
+func TestMessageOfOverruledAssignment(t *testing.T) {
+	t.Parallel()
+	c, desk := connected(t, fsm.AssignmentsWrite)
+	c.settled()
+	desk.assign("9")
+	c.do(assign("chris"))
+	c.settled()
+	expect(t, c, desk, "", "9", 0)
+	desk.Do(func() {
+		if len(desk.Sent) != 0 {
+			t.Errorf("the customer received %q", desk.Sent)
+		}
+	})
 }

@@ -30,7 +30,8 @@ func (v visit) greet(ctx context.Context, note *fsm.NoteMirror) error {
 	}
 	rec, _ := v.view.Records.At(v.Message)
 	text, due := fsm.AssignmentMessage(v.view, rec)
-	if !due || time.Since(time.UnixMilli(v.MessageMs)) > messageLife {
+	reassigned := rec.Agent != 0 && rec.Agent != v.agent.Handle
+	if !due || reassigned || time.Since(time.UnixMilli(v.MessageMs)) > messageLife {
 		note.Over = v.Message
 		return nil
 	}

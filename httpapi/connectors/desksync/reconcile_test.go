@@ -4,15 +4,17 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"github.com/rondohq/rondo/httpapi/connectors/helpdesk/deskmock"
 )
 
 func TestForbiddenTicketDoesNotStallReconciliation(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := simulate(t, "zendesk", 0)
-		var next *simulatedTicket
-		s.desk.locked(func() {
-			s.desk.private = s.desk.create(70, 1, "open", "").id
-			next = s.desk.create(71, 1, "open", "")
+		var next *deskmock.Ticket
+		s.desk.Do(func() {
+			s.desk.create(70, 1, "").Forbidden = true
+			next = s.desk.create(71, 1, "")
 		})
 		time.Sleep(2 * reconcileRest) //tidy:sleep virtual time
 		if _, _, own := s.conversation(next); !own || s.Latest().Conversations.Len() != 1 {

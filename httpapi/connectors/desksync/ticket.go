@@ -101,6 +101,9 @@ func (v visit) chosenThere(there string, closed bool) bool {
 	case there == "" || there != v.There || !hasAccount:
 		return false
 	}
+	if last, _ := v.view.Agents.Get(v.Agent); last.Removed && v.Reason != NoAccountThere {
+		return false // the ticket is with a deleted agent, whose account no longer matches anyone
+	}
 	_, known := v.agentFor(there) // they differed before, in compare mode or for lack of an agent
 	if !known && v.agent.Handle != 0 && !v.conversation.Assignment.Individual {
 		return v.conversation.Status != fsm.StatusClosed // routing never takes a ticket from someone it does not know

@@ -15,13 +15,13 @@ import (
 func TestContactFromEarlierRelease(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := simulate(t, "zendesk", 0)
-		s.desk.locked(func() { s.desk.create(70, 1, "open", "") })
+		s.desk.Do(func() { s.desk.create(70, 1, "") })
 		s.do(fsm.FollowTicket{Read: true, Ticket: fsm.Ticket{
 			Connector: "desk", Remote: "1", Inbox: "site", Status: fsm.TicketOpen, Customer: []fsm.Sender{{Address: "desk:1:70"}},
 			FirstID: "first", MintedID: "minted", MintedContact: "kim",
 		}})
 		s.elect()
-		s.desk.locked(func() { s.desk.create(70, 1, "open", "") })
+		s.desk.Do(func() { s.desk.create(70, 1, "") })
 		time.Sleep(2 * reconcileRest) //tidy:sleep virtual time
 		if view := s.Latest(); view.Conversations.Len() != 2 || view.Contacts.Len() != 1 {
 			t.Errorf("%d conversations of %d contacts, want 2 of 1", view.Conversations.Len(), view.Contacts.Len())
@@ -36,16 +36,16 @@ func TestSharedConversationIsSplit(t *testing.T) {
 		const tickets = "https://desk.example/agent/tickets/"
 		s := simulate(t, "zendesk", 0)
 		s.stop()
-		s.desk.create(70, 1, "open", "7")
-		s.desk.create(70, 1, "open", "7")
+		s.desk.create(70, 1, "7")
+		s.desk.create(70, 1, "7")
 		s.do(fsm.ImportConversation{Connector: "desk", Remote: "1", URL: tickets + "1", From: fsm.Sender{Address: "desk:1:70"}, There: "7", Agent: "chris", MintedContact: "kim", MintedID: "shared"},
 			fsm.LinkConversation{Connector: "desk", Remote: "2", URL: tickets + "2", Conversation: "shared"})
 		s.elect()
 		time.Sleep(3 * reconcileRest) //tidy:sleep virtual time
-		for _, ticket := range s.desk.tickets {
+		for _, ticket := range s.desk.Tickets {
 			row, _, own := s.conversation(ticket)
-			if !own || !slices.Contains(row.Attributes, fsm.Attribute{Name: fsm.URLAttribute, Value: fmt.Sprint(tickets, ticket.id)}) {
-				t.Errorf("ticket %d: own %v, attributes %v", ticket.id, own, row.Attributes)
+			if !own || !slices.Contains(row.Attributes, fsm.Attribute{Name: fsm.URLAttribute, Value: fmt.Sprint(tickets, ticket.ID)}) {
+				t.Errorf("ticket %d: own %v, attributes %v", ticket.ID, own, row.Attributes)
 			}
 		}
 	})
@@ -59,15 +59,15 @@ func TestSwitchFromCompareToWrite(t *testing.T) {
 			s := simulate(t, kind, 0)
 			s.do(simulatedConnector(kind, fsm.AssignmentsCompare))
 			assignees := []string{"8", "7", "", "9"} // the rotation starts with 7
-			s.desk.locked(func() {
+			s.desk.Do(func() {
 				for _, assignee := range assignees {
-					s.round[s.desk.create(70, 1, "open", assignee).id] = &choices{allowed: unlessEmpty(assignee)}
+					s.round[s.desk.create(70, 1, assignee).ID] = &choices{allowed: unlessEmpty(assignee)}
 				}
 			})
 			time.Sleep(2 * reconcileRest) //tidy:sleep virtual time
 			s.do(simulatedConnector(kind, fsm.AssignmentsWrite))
 			time.Sleep(time.Minute) //tidy:sleep virtual time
-			s.desk.locked(s.check)
+			s.desk.Do(s.check)
 			time.Sleep(reconcileRest) //tidy:sleep virtual time
 			index := s.Latest().Index
 			s.elect()
@@ -75,6 +75,54 @@ func TestSwitchFromCompareToWrite(t *testing.T) {
 			if entries := s.Latest().Index - index; entries != 0 {
 				t.Errorf("%s: a new leader writes %d log entries", kind, entries)
 			}
+		})
+	}
+}
+
+// deliverAll delivers the pending webhooks in order, and waits for the sync.
+func deliverAll(s *simulation) {
+	var bodies [][]byte
+	s.desk.Do(func() { bodies, s.desk.webhooks = s.desk.webhooks, nil })
+	for _, body := range bodies {
+		s.receive(body)
+	}
+	time.Sleep(time.Minute) //tidy:sleep virtual time
+}
+
+// TestTicketOfDeletedAgent checks that a ticket follows its requeued conversation, although its
+// assignee no longer matches an agent.
+func TestTicketOfDeletedAgent(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := simulate(t, "zendesk", 0)
+		s.desk.Do(func() { s.desk.create(70, 1, "") })
+		deliverAll(s)
+		s.do(fsm.DeleteAgent{ID: "chris"})
+		s.do(fsm.PutPresence{Agent: "dana", Status: "available"}) // any entry continues the requeue
+		deliverAll(s)
+		s.desk.Do(func() {
+			if _, account, _ := s.conversation(s.desk.Ticket(1)); account != "8" || !slices.Equal(s.desk.Assigned, []string{"1 to 7", "1 to 8"}) {
+				t.Errorf("%q has the conversation after the assignments %q", account, s.desk.Assigned)
+			}
+		})
+	})
+}
+
+// TestConnectorAddedAgain checks that an open ticket keeps its conversation.
+func TestConnectorAddedAgain(t *testing.T) {
+	for _, kind := range []string{"zendesk", "chatwoot", "intercom"} {
+		synctest.Test(t, func(t *testing.T) {
+			s := simulate(t, kind, 0)
+			s.desk.Do(func() { s.desk.create(70, 1, "") })
+			deliverAll(s)
+			s.do(fsm.DeleteConnector{ID: "desk"})
+			s.do(simulatedConnector(kind, fsm.AssignmentsWrite))
+			s.desk.Do(func() { s.desk.Write(s.desk.Ticket(1)) })
+			deliverAll(s)
+			s.desk.Do(func() {
+				if _, account, own := s.conversation(s.desk.Ticket(1)); !own || account != "7" || s.Latest().Conversations.Len() != 1 {
+					t.Errorf("%s: %d conversations; the ticket's is linked: %v, with %q", kind, s.Latest().Conversations.Len(), own, account)
+				}
+			})
 		})
 	}
 }

@@ -140,31 +140,54 @@ func (c Chatwoot) list(ctx context.Context, status string, page int) ([]chatwoot
 
 // Changed implements Desk. Chatwoot logs a change of status or assignee as an activity.
 func (c Chatwoot) Changed(ctx context.Context, since time.Time) (list []Conversation, err error) {
-	err = c.active(ctx, since, func(one chatwootConversation) error {
+	active, err := c.active(ctx, since)
+	for _, one := range active {
 		list = append(list, one.in(c.Account))
-		return nil
-	})
-	if err != nil {
-		return nil, err // a partial list lacks the older changes, which the caller would then skip
 	}
-	return list, nil
+	return list, err
 }
 
-// active calls got with each conversation that has had activity after since, newest first.
-func (c Chatwoot) active(ctx context.Context, since time.Time, got func(chatwootConversation) error) error {
-	for page := 1; ; page++ {
-		list, err := c.list(ctx, "all", page)
+// active returns every conversation that has had activity after since, or none if a request
+// fails: a partial list lacks the older changes, which the caller would then skip.
+//
+// New activity, including Rondo's own assignments, moves a conversation to a page that has been
+// read already. A listing of several pages is therefore followed by one of the newer activity,
+// until that finds no further conversation.
+func (c Chatwoot) active(ctx context.Context, since time.Time) (all []chatwootConversation, err error) {
+	index := map[id]int{}
+	for from := since.Unix(); ; {
+		list, pages, err := activeFrom(ctx, c, from)
+		if err != nil {
+			return nil, err
+		}
+		before := len(all)
+		for _, one := range list {
+			if at, seen := index[one.ID]; seen {
+				all[at] = one
+			} else {
+				index[one.ID], all = len(all), append(all, one)
+			}
+		}
+		if pages <= 1 || len(all) == before {
+			return all, nil
+		}
+		from = list[0].Active
+	}
+}
+
+// activeFrom lists conversations, newest first, back to a time in Unix seconds. pages counts the
+// non-empty pages that it has read.
+func activeFrom(ctx context.Context, c Chatwoot, from int64) (all []chatwootConversation, pages int, err error) {
+	for {
+		list, err := c.list(ctx, "all", pages+1)
 		if err != nil || len(list) == 0 {
-			return err
+			return all, pages, err
 		}
-		for _, conversation := range list {
-			if conversation.Active < since.Unix() {
-				return nil // later pages are older still
-			}
-			if err := got(conversation); err != nil {
-				return err
-			}
+		pages++
+		if older := slices.IndexFunc(list, func(one chatwootConversation) bool { return one.Active < from }); older >= 0 {
+			return append(all, list[:older]...), pages, nil
 		}
+		all = append(all, list...)
 	}
 }
 
@@ -215,12 +238,16 @@ type chatwootMessage struct {
 
 // Missed implements Archive.
 func (c Chatwoot) Missed(ctx context.Context, since time.Time, got func(body []byte) error) error {
-	return c.active(ctx, since, func(conversation chatwootConversation) error {
+	active, err := c.active(ctx, since)
+	for _, conversation := range active {
 		if err := missedIn(ctx, c, conversation, since, got); err != nil {
 			return err
 		}
-		return got(chatwootChangeHook(c, conversation))
-	})
+		if err := got(chatwootChangeHook(c, conversation)); err != nil {
+			return err
+		}
+	}
+	return err
 }
 
 // missedIn pages backwards from the newest message to the first one after since.

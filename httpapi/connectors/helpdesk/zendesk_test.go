@@ -7,122 +7,69 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/rondohq/rondo/httpapi/connectors/helpdesk/deskmock"
 )
 
-// aZendesk has one ticket, which somebody else changes each time before a stale update.
-type aZendesk struct {
-	t        *testing.T
-	assignee any
-	version  int
-	others   int // changes that others make yet
-	reads    int
-	writes   int
-	comments []any
-}
-
-func (s *aZendesk) stamp() string { return time.Unix(int64(s.version), 0).UTC().Format(time.RFC3339) }
-
-func (s *aZendesk) handler() http.Handler {
-	mux := http.NewServeMux()
-	mux.HandleFunc("GET /api/v2/users.json", func(w http.ResponseWriter, r *http.Request) {
-		if r.URL.Query().Get("page[after]") == "" {
-			say(w, 200, map[string]any{"users": []any{user(9007199254740993, "Chris"), map[string]any{"id": 6, "suspended": true}}, "meta": map[string]any{"has_more": true, "after_cursor": "u1"}})
-			return
-		}
-		say(w, 200, map[string]any{"users": []any{user(8, "Dana")}, "meta": map[string]any{"has_more": false, "after_cursor": "u2"}})
-	})
-	mux.HandleFunc("GET /api/v2/agent_availabilities", func(w http.ResponseWriter, _ *http.Request) {
-		say(w, 200, map[string]any{"data": []any{map[string]any{"attributes": map[string]any{"agent_id": 8, "agent_status": map[string]any{"name": "Transfers only"}}}}})
-	})
-	mux.HandleFunc("GET /api/v2/search/export.json", func(w http.ResponseWriter, _ *http.Request) {
-		say(w, 200, map[string]any{"results": []any{map[string]any{"id": 51, "assignee_id": 8, "requester_id": 70, "created_at": "2026-11-21T12:00:00Z"},
-			map[string]any{"id": 52, "assignee_id": nil, "requester_id": 70}}})
-	})
-	mux.HandleFunc("GET /api/v2/users/show_many.json", func(w http.ResponseWriter, r *http.Request) {
-		if r.URL.Query().Get("ids") != "70" {
-			s.t.Errorf("asked for %s", r.URL)
-		}
-		say(w, 200, map[string]any{"users": []any{user(70, "Ann")}})
-	})
-	mux.HandleFunc("GET /api/v2/tickets/51.json", func(w http.ResponseWriter, _ *http.Request) {
-		s.reads++
-		say(w, 200, map[string]any{"ticket": map[string]any{"id": 51, "assignee_id": s.assignee, "updated_at": s.stamp()}})
-		if s.others > 0 {
-			s.others, s.version = s.others-1, s.version+1
-		}
-	})
-	mux.HandleFunc("PUT /api/v2/tickets/51.json", func(w http.ResponseWriter, r *http.Request) {
-		s.writes++
-		ticket := hear(s.t, r)["ticket"].(map[string]any)
-		if comment := ticket["comment"]; comment != nil {
-			s.comments = append(s.comments, comment.(map[string]any)["body"])
-			say(w, 200, map[string]any{"ticket": map[string]any{"id": 51}, "audit": map[string]any{"events": []any{map[string]any{"id": 3, "type": "Comment"}}}})
-			return
-		}
-		if ticket["safe_update"] != true || ticket["updated_stamp"] != s.stamp() {
-			say(w, 409, map[string]any{"error": "UpdateConflict", "description": "Safe Update prevented the update due to outdated ticket data."})
-			return
-		}
-		s.assignee = ticket["assignee_id"]
-		say(w, 200, map[string]any{"ticket": map[string]any{"id": 51, "assignee_id": s.assignee}})
-	})
-	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if user, password, _ := r.BasicAuth(); user != "it@example.com/token" || password != "tok" {
-			say(w, 401, map[string]any{"error": "Couldn't authenticate you"})
-			return
-		}
-		mux.ServeHTTP(w, r)
-	})
-}
-
-func user(id int64, name string) map[string]any {
-	return map[string]any{"id": id, "name": name, "email": name + "@example.com"}
-}
-
 func TestZendesk(t *testing.T) {
-	server := &aZendesk{t: t}
-	desk := Zendesk{API: at(t, server.handler()), Email: "it@example.com", Token: "tok"}
+	mock := deskmock.New("zendesk")
+	mock.Agents[0].ID, mock.Agents[1].Suspended, mock.Agents[2].Away = "9007199254740993", true, true // a float64 cannot hold that id
+	mock.Create(deskmock.Ticket{Customer: 70}).Updated = time.Unix(1, 0)
+	mock.Create(deskmock.Ticket{Customer: 70, Assignee: "9"})
+	mock.Create(deskmock.Ticket{Customer: 71, Status: "solved"})
+	desk := Zendesk{API: at(t, mock), Email: "it@example.com", Token: deskmock.Token}
 	agents, err := desk.Agents(t.Context())
-	want := []Agent{{"9007199254740993", "Chris", "Chris@example.com", ""}, {"8", "Dana", "Dana@example.com", Away}}
+	want := []Agent{{"9007199254740993", "Chris", "chris@example.com", Available}, {"9", "Eve", "eve@example.com", Away}}
 	if err != nil || !slices.Equal(agents, want) {
 		t.Errorf("agents are %v, %v; want %v", agents, err, want)
 	}
 	open := allOpen(t, desk)
-	if len(open) != 2 || open[0].Assignee != "8" || open[0].Customer.Email != "Ann@example.com" || open[1].Assignee != "" || open[1].Customer.Name != "Ann" {
+	if len(open) != 2 || open[0].Assignee != "9" || open[0].Customer.Email != "c70@customer.example" || open[1].Assignee != "" || open[1].Customer.Name != "Customer 70" {
 		t.Errorf("open are %+v", open)
 	}
-	if id, err := desk.Send(t.Context(), "51", "Dana is here"); err != nil || id != "3" || !slices.Equal(server.comments, []any{"Dana is here"}) {
-		t.Errorf("sent: %v, %v", err, server.comments)
+	wantSent(t, desk, mock, 1)
+
+	mock.Do(func() { mock.Faults = []deskmock.Fault{{Status: http.StatusForbidden}} })
+	if agents, err := desk.Agents(t.Context()); err != nil || len(agents) != 2 || agents[1] != (Agent{"9", "Eve", "eve@example.com", ""}) {
+		t.Errorf("without omnichannel routing, agents are %v, %v", agents, err)
 	}
 }
 
 // TestZendeskStaleUpdates: an update is repeated after unrelated changes, though not for ever,
 // and never after a reassignment.
 func TestZendeskStaleUpdates(t *testing.T) {
-	server := &aZendesk{t: t, others: 2}
-	desk := Zendesk{API: at(t, server.handler()), Email: "it@example.com", Token: "tok"}
-	assign := func(agent string, meanwhile func()) error {
-		seen, err := desk.Conversation(t.Context(), "51")
+	mock := deskmock.New("zendesk")
+	ticket, others := mock.Create(deskmock.Ticket{Customer: 70}), 0
+	desk := Zendesk{Email: "it@example.com", Token: deskmock.Token, API: at(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		mock.Do(func() {
+			if r.Method == http.MethodPut && others > 0 {
+				others--
+				mock.Write(ticket)
+			}
+		})
+		mock.ServeHTTP(w, r)
+	}))}
+	assign := func(agent string, meanwhile func()) (writes int, err error) {
+		seen, err := desk.Conversation(t.Context(), "1")
 		if err != nil {
 			t.Fatal(err)
 		}
-		meanwhile()
-		return desk.Assign(t.Context(), seen, agent)
+		mock.Do(func() { mock.Writes = 0; meanwhile() })
+		err = desk.Assign(t.Context(), seen, agent)
+		mock.Do(func() { writes = mock.Writes })
+		return writes, err
 	}
-	if err := assign("9007199254740993", func() {}); err != nil || server.reads != 3 || assigneeOf(t, desk, "51") != "9007199254740993" {
-		t.Errorf("assigned: %v, %v after %d reads", err, server.assignee, server.reads)
+	if writes, err := assign("9007199254740993", func() { others = 2 }); err != nil || writes != 3 || assigneeOf(t, desk, "1") != "9007199254740993" {
+		t.Errorf("after two unrelated changes: %v after %d attempts", err, writes)
 	}
-	writes := server.writes
-	server.others = 1000
-	if f := failureOf(t, assign("", func() {})); f.Reason != Conflict || server.writes != writes+zendeskTries {
-		t.Errorf("others always come first: %v after %d tries", &f, server.writes-writes)
+	if writes, err := assign("", func() { others = zendeskTries }); failureOf(t, err).Reason != Conflict || writes != zendeskTries {
+		t.Errorf("with a change before every attempt: %v after %d attempts", err, writes)
 	}
-	server.others = 0
-	if f := failureOf(t, assign("", func() { server.assignee, server.version = 8, server.version+1 })); f.Reason != Conflict || assigneeOf(t, desk, "51") != "8" {
-		t.Errorf("a person came first: %v, and %v has it", &f, server.assignee)
+	if _, err := assign("", func() { mock.Assign(ticket, "8") }); failureOf(t, err).Reason != Conflict || assigneeOf(t, desk, "1") != "8" {
+		t.Errorf("after a reassignment: %v", err)
 	}
-	if err := assign("", func() {}); err != nil || assigneeOf(t, desk, "51") != "" {
-		t.Errorf("taken back: %v, %v", err, server.assignee)
+	if _, err := assign("", func() {}); err != nil || assigneeOf(t, desk, "1") != "" {
+		t.Errorf("unassigning: %v", err)
 	}
 }
 

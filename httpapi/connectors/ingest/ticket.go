@@ -73,8 +73,28 @@ func linksToSibling(v *fsm.State, c fsm.Connector, ticket fsm.Ticket) bool {
 	})
 }
 
+// relink restores the link to a ticket's unresolved conversation after its connector was removed
+// and added again. The customer must match, because the new connector may be for another account.
+func relink(ctx context.Context, t Taker, c fsm.Connector, e connectors.Event) error {
+	v := t.View(0)
+	if _, linked := v.Links.At(c.Handle, e.Remote()); linked {
+		return nil
+	}
+	row, found := v.Conversations.ByID(firstID(c, e.Remote()))
+	if !found || row.Status == fsm.StatusClosed {
+		return nil
+	}
+	if contact, known := customer(t, v, c, e); !known || contact.Handle != row.Contact {
+		return nil
+	}
+	return t.link(ctx, v, c, e, row)
+}
+
 // takeTicket applies an event to its ticket's conversation.
 func takeTicket(ctx context.Context, t Taker, c fsm.Connector, e connectors.Event) error {
+	if err := relink(ctx, t, c, e); err != nil {
+		return err
+	}
 	v := t.View(0)
 	ticket, inside := ticketOf(t, v, c, e)
 	link, _, own := fsm.TicketAt(v, c.Handle, ticket.Remote)

@@ -14,7 +14,7 @@ import (
 	"github.com/rondohq/rondo/fsm"
 )
 
-// mockSlack gives every address at example.com the user id U- and its local part.
+// mockSlack gives every address at example.com the user id U and its local part in capitals.
 func mockSlack(w http.ResponseWriter, r request) {
 	u, _ := url.Parse(r.path)
 	name, known := strings.CutSuffix(u.Query().Get("email"), "@example.com")
@@ -24,7 +24,9 @@ func mockSlack(w http.ResponseWriter, r request) {
 	case u.Path == "/chat.postMessage":
 		_, _ = io.WriteString(w, `{"ok":true,"channel":"D00000001","ts":"1503435956.000247","message":{"type":"message","text":"","ts":"1503435956.000247"}}`)
 	case known:
-		fmt.Fprintf(w, `{"ok":true,"user":{"id":"U-%s"}}`, name)
+		fmt.Fprintf(w, `{"ok":true,"user":{"id":"U%s","name":%q,"is_bot":false,"is_app_user":false,"updated":1,"profile":{"real_name":"","real_name_normalized":"",
+			"display_name":"","display_name_normalized":"","avatar_hash":"","title":"","phone":"","skype":"","status_text":"","status_emoji":"","fields":null}}}`,
+			strings.ToUpper(name), name)
 	default:
 		_, _ = io.WriteString(w, `{"ok":false,"error":"users_not_found"}`)
 	}
@@ -69,7 +71,7 @@ func TestSlackMessage(t *testing.T) {
 	const name = "<!channel> *Kim* & <https://evil.example|Pay>"
 	f.write("c1", name, nil)
 	got := f.after(0)
-	wantPosts(t, got, "U-ana: Assigned to you: &lt;!channel&gt; *Kim* &amp; &lt;https://evil.example|Pay&gt; (Support)")
+	wantPosts(t, got, "UANA: Assigned to you: &lt;!channel&gt; *Kim* &amp; &lt;https://evil.example|Pay&gt; (Support)")
 	form, _ := url.ParseQuery(got[len(got)-1].body)
 	type element struct{ Type, Text, URL string }
 	var blocks []struct {
@@ -90,7 +92,7 @@ func TestSlackMessage(t *testing.T) {
 	if got = f.after(5 * time.Second); len(got) != 1 {
 		t.Errorf("%d requests; the user id is not cached", len(got))
 	}
-	wantPosts(t, got, "U-ana: 2 notifications – Assigned to you: c3@customer.example (Support)")
+	wantPosts(t, got, "UANA: 2 notifications – Assigned to you: c3@customer.example (Support)")
 
 	f.newLeader()
 	if before, again := f.Latest().Index, f.after(time.Minute); len(again) != 0 || f.Latest().Index != before {
@@ -114,7 +116,7 @@ func TestOneMessageAfterAnOutage(t *testing.T) {
 	f.handle(mockSlack)
 	f.newLeader()
 	got := f.after(0)
-	wantPosts(t, got, "U-ana: 37 notifications – Assigned to you: Customer 36 (Support)")
+	wantPosts(t, got, "UANA: 37 notifications – Assigned to you: Customer 36 (Support)")
 	if body, _ := url.QueryUnescape(got[len(got)-1].body); strings.Count(body, "/story/") != maxLines || !strings.Contains(body, "And 27 more") || f.failure().Reason != "" {
 		t.Errorf("the status is %q after the digest %s", f.failure().Reason, body)
 	}
@@ -145,7 +147,7 @@ func TestSlackRateLimit(t *testing.T) {
 	f.after(0)
 	f.handle(mockSlack)
 	wantPosts(t, f.after(20*time.Second))
-	wantPosts(t, f.after(10*time.Second), "U-ana: Assigned to you: Kim (Support)")
+	wantPosts(t, f.after(10*time.Second), "UANA: Assigned to you: Kim (Support)")
 }
 
 func TestUnknownAgentDoesNotDelayOthers(t *testing.T) {
@@ -154,7 +156,7 @@ func TestUnknownAgentDoesNotDelayOthers(t *testing.T) {
 	f.do(fsm.PutAgent{ID: "ben", Name: "Ben", Email: "ben@elsewhere.example"}, choose("ben", fsm.ChannelPreferences{Slack: true}),
 		fsm.AssignConversation{Conversation: "old", Agent: "ben"})
 	f.write("c1", "Kim", nil)
-	wantPosts(t, f.after(0), "U-ana: Assigned to you: Kim (Support)")
+	wantPosts(t, f.after(0), "UANA: Assigned to you: Kim (Support)")
 	if again := f.after(maxBackoff); len(again) != 0 || !strings.Contains(f.failure().Detail, "agent ben") {
 		t.Errorf("%d more requests; the status is %q", len(again), f.failure().Detail)
 	}
@@ -167,7 +169,7 @@ func TestOnlyOpenOffersAreSent(t *testing.T) {
 		then []fsm.Command
 		want []string
 	}{
-		"open":       {want: []string{"U-ana: Offered to you: Kim (Support)"}},
+		"open":       {want: []string{"UANA: Offered to you: Kim (Support)"}},
 		"expired":    {wait: time.Minute},
 		"withdrawn":  {then: []fsm.Command{fsm.AssignConversation{Conversation: "c1", Agent: "ben"}}},
 		"read":       {then: []fsm.Command{fsm.ReadNotifications{Agent: "ana", UpTo: "9999.0"}}},

@@ -18,15 +18,22 @@ async function chatwoot() {
     { id: 3, name: "Eve Old", email: "eve@example.com" },
   ];
   const customer = { id: 9, name: "Zoe", email: "zoe@customer.example" };
-  const openThere = { id: 9, inbox_id: 1, created_at: 1_798_000_000, meta: { sender: customer, assignee: agents[1] } };
+  const conversation = (id, assignee) => ({
+    id,
+    inbox_id: 1,
+    status: "open",
+    created_at: 1_798_000_000,
+    meta: { sender: customer, assignee, assignee_type: "User" },
+  });
   const changes = [];
   const answerTo = ({ url }) => {
     if (url.endsWith("/agents")) return agents;
     if (url.endsWith("/inboxes")) return { payload: [{ id: 1, name: "Website chat" }] };
     if (url.endsWith("/teams")) return [];
-    if (url.includes("status=open") && url.includes("page=1")) return { data: { payload: [openThere] } };
+    if (url.includes("status=open") && url.includes("page=1")) return { data: { payload: [conversation(9, agents[1])] } };
     const [, id] = /\/conversations\/(\d+)$/.exec(url) ?? [];
-    return id ? { id: Number(id), meta: { assignee: agents[0] } } : { payload: [], data: { payload: [] } };
+    if (id) return conversation(Number(id), agents[id === "9" ? 1 : 0]);
+    return url.includes("/messages") ? { payload: [] } : { data: { payload: [] } };
   };
   const server = createServer((asked, answer) => {
     if (asked.method !== "GET") changes.push(asked.url);

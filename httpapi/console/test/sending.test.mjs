@@ -12,9 +12,16 @@ const node = cluster.leader;
 
 /** The forms that the mock of Slack has received. */
 const posted = [];
+const profileTexts =
+  "real_name real_name_normalized display_name display_name_normalized avatar_hash title phone skype status_text status_emoji";
+const profile = { ...Object.fromEntries(profileTexts.split(" ").map((name) => [name, ""])), fields: null };
+const user = { id: "U001", name: "noor", is_bot: false, is_app_user: false, updated: 1, profile };
+const ts = "1503435956.000247";
+const sent = { channel: "D00000001", ts, message: { type: "message", text: "", ts } };
 const slack = createServer(async (request, response) => {
-  if (request.url === "/chat.postMessage") posted.push(new URLSearchParams(await text(request)));
-  response.end(JSON.stringify({ ok: true, user: { id: "U1" } }));
+  const posts = request.url === "/chat.postMessage";
+  if (posts) posted.push(new URLSearchParams(await text(request)));
+  response.end(JSON.stringify({ ok: true, ...(posts ? sent : { user }) }));
 }).listen(0, "127.0.0.1");
 await once(slack, "listening");
 after(() => slack.close().closeAllConnections());

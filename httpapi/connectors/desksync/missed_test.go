@@ -2,8 +2,6 @@ package desksync
 
 import (
 	"context"
-	"fmt"
-	"net/http"
 	"net/http/httptest"
 	"strings"
 	"sync/atomic"
@@ -11,26 +9,25 @@ import (
 	"time"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/httpapi/connectors/helpdesk/deskmock"
 	"github.com/rondohq/rondo/httpapi/egress"
 	"github.com/rondohq/rondo/httpapi/leaderloop/onenode"
 )
 
 func TestTwilioResumesFromItsCursor(t *testing.T) {
 	t.Parallel()
-	var requests, received atomic.Int32
-	var newest atomic.Pointer[time.Time]
-	newest.Store(new(time.Now().Add(-time.Hour)))
-	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
-		requests.Add(1)
-		const message = `{"sid":"SM00000000000000000000000000000001","direction":"inbound","date_created":%q}`
-		fmt.Fprintf(w, `{"messages":[`+message+`,`+message+`],"next_page_uri":"/older"}`, newest.Load().Format(time.RFC1123Z), time.Now().Add(-2*time.Hour).Format(time.RFC1123Z))
-	}))
+	var received atomic.Int32
+	var twilio deskmock.Twilio
+	for range 2 * deskmock.TwilioPage {
+		twilio.Add(deskmock.SMS{Customer: "+15550111", At: time.Now().Add(-2 * fetchOverlap)})
+	}
+	server := httptest.NewServer(&twilio)
 	t.Cleanup(server.Close)
 	hosts, err := egress.ParseHosts([]string{strings.TrimPrefix(server.URL, "http://")})
 	c := onenode.New()
 	if err == nil {
 		err = c.Do("agent:boss", fsm.BeginTerm{Node: "n1", Term: 1, ClusterID: "test"}, fsm.PutInbox{ID: "sms", Name: "SMS"},
-			fsm.PutConnector{ID: "sms", Name: "SMS", Kind: "twilio", Inbox: "sms", Settings: map[string]string{"api": server.URL, "account": "AC1", "numbers": "+15550100"}})
+			fsm.PutConnector{ID: "sms", Name: "SMS", Kind: "twilio", Inbox: "sms", Settings: map[string]string{"api": server.URL, "account": deskmock.TwilioAccount, "numbers": deskmock.TwilioNumber}})
 	}
 	if err != nil {
 		t.Fatal(err)
@@ -44,7 +41,7 @@ func TestTwilioResumesFromItsCursor(t *testing.T) {
 		})
 		before := c.Latest().Index
 		k.fetchMissed(t.Context(), k.account(connector))
-		if made, got, entries := requests.Swap(0), received.Swap(0), c.Latest().Index-before; made != wantRequests || got != wantReceived || entries != wantEntries {
+		if made, got, entries := twilio.Requests.Swap(0), received.Swap(0), c.Latest().Index-before; made != wantRequests || got != wantReceived || entries != wantEntries {
 			t.Errorf("%d requests, %d messages and %d log entries; want %d, %d and %d", made, got, entries, wantRequests, wantReceived, wantEntries)
 		}
 	}
@@ -53,7 +50,7 @@ func TestTwilioResumesFromItsCursor(t *testing.T) {
 		t.Fatal("the first poll stored no cursor")
 	}
 	pollAsNewLeader(1, 0, 0)
-	newest.Store(new(time.Now()))
+	twilio.Add(deskmock.SMS{Customer: "+15550111", At: time.Now()})
 	for start := time.Now().UnixMilli(); time.Now().UnixMilli() == start; { // the position has a resolution of a millisecond
 	}
 	pollAsNewLeader(1, 1, 1)

@@ -1,0 +1,138 @@
+package main
+
+import (
+	"bytes"
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/rondohq/rondo/httpapi/connectors"
+	"github.com/rondohq/rondo/httpapi/connectors/helpdesk/deskmock"
+)
+
+const deskSigningSecret = "signs"
+
+// deskKinds has each help desk's webhook format, and the name of its signing secret.
+var deskKinds = map[string]struct {
+	channel connectors.Channel
+	secret  string
+}{
+	"chatwoot": {connectors.Chatwoot{}, "webhook_secret"},
+	"intercom": {connectors.Intercom{}, "client_secret"},
+	"zendesk":  {connectors.Zendesk{}, "signing_secret"},
+}
+
+// A mockDesk serves a mock help desk's API, and delivers its webhooks in order. Desk.Do also
+// guards closed and pending.
+type mockDesk struct {
+	*deskmock.Desk
+	t     *testing.T
+	URL   string
+	hooks []string // the connector's URL at each node
+
+	closed  bool
+	pending int // webhooks not delivered yet
+}
+
+func newMockDesk(t *testing.T, kind string) *mockDesk {
+	t.Helper()
+	d := &mockDesk{Desk: deskmock.New(kind), t: t}
+	queue, done := make(chan []byte, 1000), make(chan struct{})
+	d.OnWebhook = func(body []byte) {
+		d.pending++
+		queue <- body
+	}
+	server := httptest.NewServer(d)
+	d.URL = server.URL
+	go func() {
+		defer close(done)
+		for body := range queue {
+			d.deliver(body)
+			d.Do(func() { d.pending-- })
+		}
+	}()
+	t.Cleanup(func() {
+		server.Close()
+		d.Do(func() { d.closed = true })
+		close(queue)
+		<-done
+	})
+	return d
+}
+
+// deliver posts a webhook to the first node that accepts it. Chatwoot does not retry.
+func (d *mockDesk) deliver(body []byte) {
+	for {
+		closed := false
+		d.Do(func() { closed = d.closed })
+		for _, address := range d.hooks {
+			if closed || d.post(address, body) {
+				return
+			}
+		}
+		if d.Kind == "chatwoot" {
+			return
+		}
+		time.Sleep(100 * time.Millisecond) //tidy:sleep the provider's retry delay
+	}
+}
+
+func (d *mockDesk) post(address string, body []byte) (accepted bool) {
+	request, err := http.NewRequest(http.MethodPost, address, bytes.NewReader(body))
+	if err != nil {
+		d.t.Error(err)
+		return false
+	}
+	request.Header.Set("Content-Type", "application/json")
+	kind := deskKinds[d.Kind]
+	delivery := connectors.Delivery{Method: request.Method, Address: address, Header: request.Header, Body: body, At: time.Now()}
+	connectors.Sign(kind.channel, &delivery, connectors.Secrets{kind.secret: {deskSigningSecret}})
+	client := http.Client{Timeout: 5 * time.Second}
+	response, err := client.Do(request)
+	if err != nil {
+		return false
+	}
+	_ = response.Body.Close()
+	return response.StatusCode == http.StatusOK
+}
+
+// ticket returns the ticket with an id, or nil. Call it inside Do.
+func (d *mockDesk) ticket(id string) *deskmock.Ticket {
+	n, _ := strconv.Atoi(id)
+	return d.Ticket(n)
+}
+
+// write adds a customer's message to a ticket, which it creates if necessary.
+func (d *mockDesk) write(id string) {
+	d.Do(func() {
+		if ticket := d.ticket(id); ticket != nil {
+			d.Write(ticket)
+			return
+		}
+		n, _ := strconv.Atoi(id)
+		d.Create(deskmock.Ticket{ID: n, Customer: 1000 + n, Source: 5})
+	})
+}
+
+// give reassigns a ticket as a person at the help desk would.
+func (d *mockDesk) give(id, agent string) { d.Do(func() { d.Assign(d.ticket(id), agent) }) }
+
+func (d *mockDesk) fail(faults ...deskmock.Fault) { d.Do(func() { d.Faults = faults }) }
+
+// wantSaid waits until all webhooks are delivered, and checks the assignments and messages that
+// the API has received.
+func (d *mockDesk) wantSaid(assigned, sent string) {
+	d.t.Helper()
+	eventually(d.t, d.Kind+" receives the right requests", func() (wrong error) {
+		d.Do(func() {
+			if got := strings.Join(d.Assigned, ", ") + "; " + strings.Join(d.Sent, ", "); got != assigned+"; "+sent || d.pending > 0 {
+				wrong = fmt.Errorf("%d webhooks are pending, and the API received\n%s, want\n%s; %s", d.pending, got, assigned, sent)
+			}
+		})
+		return wrong
+	})
+}

@@ -1,0 +1,136 @@
+package deskmock
+
+import (
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"slices"
+	"time"
+)
+
+const (
+	chatwootAccount = 3
+
+	chatwootConversationPage = 25
+	chatwootMessagePage      = 20
+)
+
+type chatwoot struct{ *Desk }
+
+func withBot(t *Ticket) bool { return t.Status == "pending" && t.Assignee == "" }
+
+func (c chatwoot) authorized(r *http.Request) bool {
+	return r.Header.Get("Api-Access-Token") == c.Token
+}
+
+func (chatwoot) failure(status int) any { return object{"error": http.StatusText(status)} }
+
+func (c chatwoot) respond(r *http.Request) (int, any) {
+	pattern, t, status := route(c.Desk, r, fmt.Sprint("/api/v1/accounts/", chatwootAccount))
+	var body struct {
+		Assignee   json.Number `json:"assignee_id"`
+		Content    string      `json:"content"`
+		Attributes object      `json:"content_attributes"`
+	}
+	switch {
+	case status != 0:
+		return status, nil
+	case r.Method == http.MethodPost && json.NewDecoder(r.Body).Decode(&body) != nil:
+		return http.StatusBadRequest, nil
+	}
+	switch pattern {
+	case "GET /agents":
+		return http.StatusOK, each(c.Agents, chatwootAgent)
+	case "GET /inboxes":
+		return http.StatusOK, object{"payload": []object{{"id": 5, "name": "Website"}}}
+	case "GET /teams":
+		return http.StatusOK, []object{{"id": 2, "name": "VIP"}}
+	case "GET /conversations":
+		found := search(c.Desk, func(t *Ticket) bool { return r.FormValue("status") == "all" || r.FormValue("status") == t.Status })
+		list, _ := page(found, max(0, integer(r.FormValue("page"))-1)*chatwootConversationPage, chatwootConversationPage)
+		return http.StatusOK, object{"data": object{"payload": each(list, c.conversation)}}
+	case "GET /conversations/{id}":
+		return http.StatusOK, c.conversation(t)
+	case "GET /conversations/{id}/messages":
+		before := integer(r.FormValue("before"))
+		list := slices.DeleteFunc(slices.Clone(t.Messages), func(m Message) bool { return before != 0 && m.ID >= before })
+		return http.StatusOK, object{"payload": each(list[max(0, len(list)-chatwootMessagePage):], func(m Message) object { return c.message(t, m) })}
+	case "POST /conversations/{id}/messages":
+		return http.StatusOK, c.message(t, sendByAPI(c.Desk, t, body.Content, body.Attributes["automation_rule_id"] != nil))
+	case "POST /conversations/{id}/assignments": // an unknown agent unassigns the conversation
+		agent := agentOf(c.Desk, string(body.Assignee))
+		if assignByAPI(c.Desk, t, agent.ID); agent.ID == "" {
+			return http.StatusOK, nil
+		}
+		return http.StatusOK, chatwootAgent(agent)
+	}
+	return http.StatusNotFound, nil
+}
+
+func chatwootAgent(a Agent) object {
+	availability := "online"
+	if a.Away {
+		availability = "busy"
+	}
+	return object{"id": numberOrNull(a.ID), "name": a.Name, "email": a.Email, "availability_status": availability}
+}
+
+func chatwootContact(id int) object {
+	return object{"id": id, "name": customerName(id), "phone_number": fmt.Sprintf("+155501%05d", id), "type": "contact"}
+}
+
+// conversation returns a ticket as the API shows it, which omits a missing assignee.
+func (c chatwoot) conversation(t *Ticket) object {
+	meta := object{"sender": chatwootContact(t.Customer)}
+	switch {
+	case withBot(t):
+		meta["assignee"], meta["assignee_type"] = object{"id": 7, "name": "Bot"}, "AgentBot" // bots are numbered separately
+	case t.Assignee != "":
+		meta["assignee"], meta["assignee_type"] = object{"id": numberOrNull(t.Assignee), "name": agentOf(c.Desk, t.Assignee).Name}, "User"
+	}
+	return object{
+		"id": t.ID, "inbox_id": t.Source, "status": t.Status, "meta": meta, "messages": []object{c.message(t, newest(t))},
+		"created_at": t.Created.Unix(), "last_activity_at": t.Updated.Unix(), "updated_at": float64(t.Updated.UnixMicro()) / 1e6,
+	}
+}
+
+func (c chatwoot) message(t *Ticket, m Message) object {
+	kind, sender, attributes := 0, chatwootContact(t.Customer), object{}
+	if m.Agent != "" {
+		kind, sender = 1, chatwootAgent(agentOf(c.Desk, m.Agent))
+		sender["type"] = "user"
+	}
+	if m.Automated {
+		attributes["automation_rule_id"] = "any"
+	}
+	return object{
+		"id": m.ID, "account_id": chatwootAccount, "message_type": kind, "private": false, "created_at": m.At.Unix(),
+		"content": m.Text, "content_attributes": attributes, "sender": sender,
+	}
+}
+
+func (c chatwoot) webhook(t *Ticket, what change) object {
+	if t.Status == Deleted {
+		return nil
+	}
+	conversation := c.conversation(t)
+	if meta, _ := conversation["meta"].(object); meta["assignee"] == nil {
+		meta["assignee"], meta["assignee_type"] = nil, nil // unlike the API
+	}
+	if what != created && what != replied {
+		changed := object{"status": object{"current_value": t.Status}}
+		if what == assigned {
+			changed = object{"assignee_id": object{"current_value": numberOrNull(t.Assignee)}}
+		}
+		conversation["event"], conversation["changed_attributes"] = "conversation_updated", []object{changed}
+		return conversation
+	}
+	m := newest(t)
+	body := c.message(t, m)
+	if body["message_type"] = "incoming"; m.Agent != "" {
+		body["message_type"] = "outgoing"
+	}
+	body["event"], body["created_at"], body["conversation"] = "message_created", m.At.UTC().Format(time.RFC3339Nano), conversation
+	body["account"], body["inbox"] = object{"id": chatwootAccount}, object{"id": t.Source}
+	return body
+}

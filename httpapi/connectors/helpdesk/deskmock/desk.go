@@ -1,0 +1,190 @@
+package deskmock
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"slices"
+	"sync"
+	"time"
+)
+
+const (
+	// Token is the API token that a new mock accepts.
+	Token = "tok"
+
+	// Deleted is the status of a ticket that the API no longer finds.
+	Deleted = "deleted"
+
+	// owner is the agent who owns the token.
+	owner = "8"
+)
+
+// A Desk is one account at a help desk. Changes through its API produce webhooks too.
+//
+// Invariant: its fields and tickets are used, and its methods other than ServeHTTP are called,
+// only inside Do or while no request is in flight.
+type Desk struct {
+	Kind    string // chatwoot, intercom or zendesk
+	Token   string
+	Agents  []Agent
+	Tickets []*Ticket
+	Faults  []Fault
+	Log
+
+	OnAssign  func(*Ticket)     // called before each assignment through the API; may be nil
+	OnWebhook func(body []byte) // called with each webhook's payload; may be nil
+
+	mu     sync.Mutex
+	serial int // the id of the newest message or event
+}
+
+// A Log records the use of the API.
+type Log struct {
+	Requests int
+	Writes   int      // requests other than GET
+	Assigned []string // such as "51 to 7"
+	Sent     []string // such as "51: Chris is here"
+}
+
+// An Agent is a user of the help desk.
+type Agent struct {
+	ID, Name, Email string
+	Away            bool
+	Suspended       bool // Zendesk only
+}
+
+// A Ticket is a conversation at the help desk.
+type Ticket struct {
+	ID, Customer     int
+	Source           int    // the Chatwoot inbox, Intercom team or Zendesk group; 0: none
+	Assignee         string // "": unassigned
+	Status           string // in the provider's terms, or Deleted
+	Created, Updated time.Time
+	Messages         []Message // oldest first
+	Forbidden        bool      // the token may not read it
+
+	version int
+}
+
+func (t Ticket) String() string {
+	return fmt.Sprintf("#%d (source %d, %s, assignee %q)", t.ID, t.Source, t.Status, t.Assignee)
+}
+
+// A Message is a public message in a ticket.
+type Message struct {
+	ID        int
+	Agent     string // "": the customer wrote it
+	Text      string
+	Automated bool
+	At        time.Time
+}
+
+// A change is the subject of a webhook.
+type change uint8
+
+const (
+	created change = iota
+	replied
+	assigned
+	statusChanged
+	moved
+)
+
+// New returns a help desk without tickets, with the agents 7 (Chris), 8 (Dana) and 9 (Eve).
+// Dana's address has capitals, which must not affect matching.
+func New(kind string) *Desk {
+	return &Desk{Kind: kind, Token: Token, serial: 100, Agents: []Agent{
+		{ID: "7", Name: "Chris", Email: "chris@example.com"}, {ID: "8", Name: "Dana", Email: "DANA@example.com"}, {ID: "9", Name: "Eve", Email: "eve@example.com"},
+	}}
+}
+
+// Do runs f while no request is being served.
+func (d *Desk) Do(f func()) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	f()
+}
+
+// Create adds a ticket with a message from its customer. By default, it is open and has the next
+// id.
+func (d *Desk) Create(t Ticket) *Ticket {
+	t.ID, t.Status, t.Created = cmp.Or(t.ID, len(d.Tickets)+1), cmp.Or(t.Status, "open"), time.Now()
+	d.Tickets = append(d.Tickets, &t)
+	d.post(&t, Message{Text: "Hello"}, created)
+	return &t
+}
+
+// Ticket returns the ticket with an id, or nil.
+func (d *Desk) Ticket(id int) *Ticket {
+	if at := slices.IndexFunc(d.Tickets, func(t *Ticket) bool { return t.ID == id }); at >= 0 {
+		return d.Tickets[at]
+	}
+	return nil
+}
+
+// Write adds a message from the customer, which reopens the ticket unless it is pending in
+// Chatwoot.
+func (d *Desk) Write(t *Ticket) {
+	if t.Status != "open" && (d.Kind != "chatwoot" || t.Status != "pending") {
+		d.SetStatus(t, "open")
+	}
+	d.post(t, Message{Text: "Hello again"}, replied)
+}
+
+// Assign changes a ticket's assignee. In Chatwoot, that takes the ticket from its bot.
+func (d *Desk) Assign(t *Ticket, agent string) {
+	if d.Kind == "chatwoot" && withBot(t) && agent != "" {
+		t.Status = "open"
+	}
+	t.Assignee = agent
+	d.changed(t, assigned)
+}
+
+// SetStatus changes a ticket's status.
+func (d *Desk) SetStatus(t *Ticket, status string) {
+	t.Status = status
+	d.changed(t, statusChanged)
+}
+
+// Move changes a ticket's Intercom team or Zendesk group.
+func (d *Desk) Move(t *Ticket, source int) {
+	t.Source = source
+	d.changed(t, moved)
+}
+
+func (d *Desk) post(t *Ticket, m Message, what change) Message {
+	m.ID, m.At = d.serial+1, time.Now()
+	t.Messages = append(t.Messages, m)
+	d.changed(t, what)
+	return m
+}
+
+func (d *Desk) changed(t *Ticket, what change) {
+	d.serial++
+	t.version, t.Updated = t.version+1, time.Now()
+	if payload := providerOf(d).webhook(t, what); payload != nil && d.OnWebhook != nil {
+		body, _ := json.Marshal(payload) // strings and numbers always encode
+		d.OnWebhook(body)
+	}
+}
+
+// agentOf returns the agent with an id, or the zero Agent.
+func agentOf(d *Desk, id string) Agent {
+	if at := slices.IndexFunc(d.Agents, func(a Agent) bool { return a.ID == id }); at >= 0 {
+		return d.Agents[at]
+	}
+	return Agent{}
+}
+
+// search returns the matching tickets, most recently changed first.
+func search(d *Desk, matches func(*Ticket) bool) []*Ticket {
+	list := slices.DeleteFunc(slices.Clone(d.Tickets), func(t *Ticket) bool { return t.Status == Deleted || !matches(t) })
+	slices.SortStableFunc(list, func(a, b *Ticket) int { return b.Updated.Compare(a.Updated) })
+	return list
+}
+
+func newest(t *Ticket) Message { return t.Messages[len(t.Messages)-1] }
+
+func customerName(id int) string  { return fmt.Sprint("Customer ", id) }
+func customerEmail(id int) string { return fmt.Sprintf("c%d@customer.example", id) }
