@@ -136,3 +136,11 @@ func ClockTrusted(g *Group) bool {
 // TimeOffset returns how far cluster time is ahead of the nodes' clocks, or false if this node is
 // not the leader. It is safe for concurrent use.
 func TimeOffset(g *Group) (time.Duration, bool) { return g.overview.clocks.offset() }
+
+// ClockTime returns the median of the nodes' clocks, and whether this node's estimate of cluster
+// time is far behind it. The estimate is too low until the node has caught up. It is safe for
+// concurrent use.
+func ClockTime(g *Group) (now time.Time, behind bool) {
+	now = g.overview.clocks.agreed()
+	return now, now.Sub(time.UnixMilli(g.replica.machine.nowMs())) > offsetLimit
+}

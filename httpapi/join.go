@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"net/http"
 	"strings"
+	"time"
 
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/httpapi/auth/secret"
@@ -16,7 +17,8 @@ var joinRoutes = []route{
 	{writes, "POST", "/v1/cluster/join-tokens", "access.write", nil, takes[fsm.CreateJoinToken, newJoinTokenView](createJoinToken), doc{
 		id: "createJoinToken", summary: "Create a join token", tag: "cluster", answers: []int{http.StatusCreated},
 		about: "A join token lets new machines become nodes with `rondo join`, and so gives access to all data. `token` is returned only once. " +
-			"The cluster must have been created with `rondo init`, or have `cluster.tls_ca_key` set; otherwise the response is 409 `no_authority`.",
+			"The cluster must have been created with `rondo init`, or have `cluster.tls_ca_key` set; otherwise the response is 409 `no_authority`. " +
+			"While cluster time waits for `rondo cluster accept-time`, the response is 409 `time_behind`.",
 		refusals: []fsm.Reason{fsm.IDTaken, fsm.TooManyTokens, fsm.NotPermitted, fsm.UpgradeUnfinished},
 	}},
 	{reads, "GET", "/v1/cluster/join-tokens", "access.read", nil, lists[joinTokenView](listJoinTokens), doc{
@@ -44,6 +46,10 @@ type Authority interface {
 
 	// Admit signs a new node's certificate, and returns it with the node's other credentials.
 	Admit(request *x509.CertificateRequest) (JoinCredentials, error)
+
+	// Clock returns the time on the nodes' clocks, and whether cluster time is far behind it. The
+	// second result is valid only after a linearizable read.
+	Clock() (now time.Time, behind bool)
 }
 
 // A joinBody is a machine's request to become a node.
@@ -121,6 +127,14 @@ func createJoinToken(a *api, c *call) (answer, error) {
 	if err != nil {
 		return answer{}, fmt.Errorf("create a join token: %w", err)
 	}
+	if _, err := a.cluster.Read(c.ctx, false, 0); err != nil {
+		return answer{}, fmt.Errorf("read the cluster time: %w", err)
+	}
+	if _, behind := a.authority.Clock(); behind {
+		return answer{}, newProblem(http.StatusConflict, "time_behind", "Cluster time is behind",
+			"cannot create a join token, because cluster time is behind the nodes' clocks and the token would expire early; "+
+				"if the clocks are wrong, correct them, and otherwise run rondo cluster accept-time")
+	}
 	made := mintSecret(&command.NewSecret)
 	return carryOut(a, c, command, func(d done) (newJoinTokenView, error) {
 		row, _ := d.view.JoinTokens.ByID(command.ID) // a replay may come after the revocation
@@ -174,7 +188,8 @@ func joinCluster(a *api, c *call) (answer, error) {
 	if err != nil {
 		return answer{}, fmt.Errorf("look up the join token: %w", err)
 	}
-	if no := command.Refusal(v); no != nil {
+	now, _ := a.authority.Clock()
+	if no := joinRefusal(command, v, now); no != nil {
 		if err := a.rates.wrongToken(c.principal.address); err != nil {
 			return answer{}, err
 		}
@@ -190,6 +205,17 @@ func joinCluster(a *api, c *call) (answer, error) {
 	}
 	c.principal.Name = "system:" + string(command.Node) // for the audit log
 	return answer{status: http.StatusOK, index: v.Index, body: credentials}, nil
+}
+
+// joinRefusal returns why a join is rejected, or nil. A join token expires by the nodes' clocks as
+// well as by cluster time, which does not count a long shutdown until an operator confirms it.
+func joinRefusal(command fsm.UseJoinToken, v *fsm.State, now time.Time) *fsm.Rejection {
+	for _, token := range v.JoinTokens {
+		if token.Hash == command.Hash && token.ExpiresMs <= now.UnixMilli() {
+			command.Hash = fsm.SecretHash{} // rejected like any other expired token
+		}
+	}
+	return command.Refusal(v)
 }
 
 // parseRequest returns nil unless text is a well-formed request, signed with the key in it.

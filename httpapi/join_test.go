@@ -12,17 +12,23 @@ import (
 	"net/http"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/httpapi/auth/secret"
 )
 
 // A stubAuthority returns the requested name instead of a certificate.
-type stubAuthority struct{}
+type stubAuthority struct {
+	now    time.Time
+	behind bool
+}
 
-func (stubAuthority) Pin() (string, error) { return "pin", nil }
+func (a *stubAuthority) Clock() (time.Time, bool) { return a.now, a.behind }
 
-func (stubAuthority) Admit(r *x509.CertificateRequest) (JoinCredentials, error) {
+func (*stubAuthority) Pin() (string, error) { return "pin", nil }
+
+func (*stubAuthority) Admit(r *x509.CertificateRequest) (JoinCredentials, error) {
 	return JoinCredentials{Certificate: r.Subject.CommonName, CAKey: "the CA's key"}, nil
 }
 
@@ -55,9 +61,10 @@ func TestJoin(t *testing.T) {
 		t.Errorf("a join token on a node without a CA: %d %s", r.status, r.body)
 	}
 	var proposed joinCounter
+	var authority stubAuthority
 	g := newGuardedBy(t, func(m *machine) http.Handler {
 		proposed.machine = m
-		h, err := New(Options{Cluster: &proposed, Trust: Trust{Authority: stubAuthority{}}})
+		h, err := New(Options{Cluster: &proposed, Trust: Trust{Authority: &authority}})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -91,6 +98,16 @@ func TestJoin(t *testing.T) {
 		t.Error("a caller without a join token has written to the log")
 	}
 	join(overHTTPS, g.secrets["admin"], n2, 401)
+
+	// The clocks reach the token's expiry, and cluster time does not.
+	authority = stubAuthority{time.UnixMilli(g.View(0).JoinTokens[0].ExpiresMs), true}
+	if join(overHTTPS, text, n2, 401); proposed.uses > 0 {
+		t.Error("an expired join token was spent")
+	}
+	if r := g.ask("admin", "POST", tokens, `{"id":"b"}`); r.status != 409 || codeOf(r) != "time_behind" {
+		t.Errorf("a join token while cluster time is behind: %d %s", r.status, r.body)
+	}
+	authority = stubAuthority{now: authority.now.Add(-time.Millisecond)}
 	join(overHTTPS, text, n2, 200)
 	join(overHTTPS, text, n2, 200)
 	join(overHTTPS, text, signingRequest(t, "n2"), 409)

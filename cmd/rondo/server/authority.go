@@ -161,6 +161,9 @@ func (a authority) Pin() (string, error) {
 	return pki.Pin(ca.Certificate), nil
 }
 
+// Clock implements httpapi.Authority.
+func (a authority) Clock() (time.Time, bool) { return cluster.ClockTime(a.node.Group()) }
+
 // Admit implements httpapi.Authority.
 func (a authority) Admit(request *x509.CertificateRequest) (httpapi.JoinCredentials, error) {
 	began, now := &a.config.began, a.config.now.Load()
