@@ -46,6 +46,30 @@ type AccessOptions struct {
 	// Tell, if set, is called with the access control status, once initially and then on every
 	// change. It must return quickly.
 	Tell func(controlled bool)
+
+	// Recall, if set, returns the node's record from its previous run while its state may be older
+	// than that, and otherwise nil. A restarted node cannot replay its log without a quorum.
+	Recall func() Monitors
+}
+
+// Monitors lists the tokens that may use the monitoring routes (route.monitors), by the hashes of
+// their secrets. A nil list means that access control is off.
+type Monitors map[fsm.SecretHash]fsm.TokenID
+
+// MonitorsOf returns the Monitors of a state.
+func MonitorsOf(v *fsm.State) Monitors {
+	if !v.Settings.Access {
+		return nil
+	}
+	list := Monitors{}
+	for token := range v.Tokens.Listed() {
+		if by := fsm.NewCaller(v, "", &token); by.Lacks("cluster.read") == nil && by.Lacks("metrics.read") == nil {
+			for _, s := range token.Secrets {
+				list[s.Hash] = token.ID
+			}
+		}
+	}
+	return list
 }
 
 // authState is a node's authentication state.
@@ -57,11 +81,17 @@ type authState struct {
 	passwords *password.Hasher
 	company   *openid.Provider // SSO provider; nil: passwords only
 
-	mu        sync.Mutex
-	state     *fsm.State
-	at        time.Time
+	mu sync.Mutex
+	cachedView
 	noted     map[string]time.Time // when use of a token or session was last recorded, by Via
 	strangers map[caller]time.Time // latest request of each caller without a token
+}
+
+// A cachedView is the state that requests are authenticated against.
+type cachedView struct {
+	state    *fsm.State
+	recalled Monitors // see Recall; read before state, so that a nil list never comes with an outdated state
+	at       time.Time
 }
 
 // A caller identifies a client without a token while access control is off.
@@ -73,16 +103,32 @@ func newAuthState(a *api, o AccessOptions) *authState {
 
 // view returns a state no older than knownFor.
 func (d *authState) view() *fsm.State {
+	v, _ := d.known()
+	return v
+}
+
+// controlled reports whether access control is on, in the view or in a later state that the node
+// had before its restart.
+func (d *authState) controlled() bool {
+	v, recalled := d.known()
+	return v.Settings.Access || recalled != nil
+}
+
+// known returns the view, and the result of Recall that belongs to it.
+func (d *authState) known() (*fsm.State, Monitors) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if now := time.Now(); d.state == nil || now.Sub(d.at) > knownFor {
 		before := d.state
+		if d.Recall != nil {
+			d.recalled = d.Recall()
+		}
 		d.state, d.at = d.api.cluster.View(0), now
 		if d.Tell != nil && (before == nil || before.Settings.Access != d.state.Settings.Access) {
 			d.Tell(d.state.Settings.Access)
 		}
 	}
-	return d.state
+	return d.state, d.recalled
 }
 
 // newest returns the current local state.

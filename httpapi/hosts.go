@@ -83,11 +83,11 @@ func (g *hostGuard) refuse(r *http.Request) *problem {
 	authState, name := g.api.authState, clip(plainHost(r.Host))
 	lenient := func(v *fsm.State) bool { return len(authState.Hosts.Allowed) == 0 && AcceptsAnyHost(v) }
 	v := authState.view()
-	if !v.Settings.Access && !lenient(v) {
+	if !authState.controlled() && !lenient(v) {
 		v = authState.certain() // a node that is catching up may not have seen access control start
 	}
 	switch {
-	case v.Settings.Access:
+	case authState.controlled():
 		return nil
 	case lenient(v):
 		g.logOnce(name)

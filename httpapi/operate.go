@@ -121,11 +121,13 @@ type clusterSettings struct {
 }
 
 func getCluster(a *api, _ *call) (answer, error) {
+	_, recalled := a.authState.known()
 	v := a.cluster.View(0)
+	controlled := v.Settings.Access || recalled != nil
 	return show(v, clusterView{
 		ClusterID: orNull(v.ClusterID), Leader: orNull(v.Leader), Term: v.Term, Index: v.Index, Seq: v.Seq,
 		Now: momentOf(v.NowMs), Nodes: v.Nodes.CountKnown(), Version: a.version, Upgrade: a.cluster.Upgrade(),
-		clusterSettings: clusterSettings{v.Settings.Access, a.authState.NearbyOnly && !v.Settings.Access, preferredRegions(v)},
+		clusterSettings: clusterSettings{controlled, a.authState.NearbyOnly && !controlled, preferredRegions(v)},
 	})
 }
 

@@ -44,8 +44,9 @@ func (a *api) identify(r *http.Request, rt *route) (Principal, error) {
 	if err != nil {
 		return Principal{}, err
 	}
-	v := a.authState.view()
-	shown, err := secretOf(r, v.Settings.Access)
+	v, recalled := a.authState.known()
+	controlled := v.Settings.Access || recalled != nil
+	shown, err := secretOf(r, controlled)
 	p := Principal{Name: anonymous, said: said, asOf: v.Index, visit: visitOf(r)}
 	if cookie := secretInCookie(r); err == nil && shown == "" && cookie != "" {
 		if by, known, err := signedIn(a, r, v, p, cookie, rt); known {
@@ -60,7 +61,7 @@ func (a *api) identify(r *http.Request, rt *route) (Principal, error) {
 			p.Name, p.Via = said, asserted
 		}
 		open := rt.right().OfStrangers()
-		if !v.Settings.Access {
+		if !controlled {
 			if a.authState.NearbyOnly && !p.nearby && !open {
 				return p, forbidden("access control is off, so this node accepts only requests from its own machine; run rondo access start there, then send a token")
 			}
@@ -81,23 +82,30 @@ func (a *api) identify(r *http.Request, rt *route) (Principal, error) {
 		}
 		return p, nil
 	}
-	return a.holder(v, p, rt)
+	return a.holder(p, rt)
 }
 
 // holder completes the principal of a caller who presented a token or session secret.
-func (a *api) holder(v *fsm.State, p Principal, rt *route) (Principal, error) {
+func (a *api) holder(p Principal, rt *route) (Principal, error) {
+	v, recalled := a.authState.known()
+	if id, ok := recalled[p.hash]; ok && rt.monitors() {
+		p.token, p.Via = &fsm.Token{ID: id, TokenScope: fsm.TokenScope{Role: fsm.RoleOperator}}, fsm.ViaToken(id)
+		err := p.name(v)
+		return p, err
+	}
 	if v.Settings.Access {
 		var err error
 		if v, err = a.authState.touch.renewed(a, v); err != nil && !rt.monitors() {
 			return p, err
 		}
 	}
-	if !p.shows(v) {
+	// A state from before access control would give every token all permissions.
+	if outdated := recalled != nil && !v.Settings.Access; outdated || !p.shows(v) {
 		if err := a.rates.wrongToken(p.address); err != nil {
 			return p, err
 		}
 		var err error
-		if v, err = a.authState.confirmed(touchTimeout); !p.shows(v) { // the token may be newer than the view
+		if v, err = a.authState.confirmed(touchTimeout); outdated && err != nil || !p.shows(v) { // the token may be newer than the view
 			if err != nil {
 				return p, unconfirmed()
 			}
@@ -163,13 +171,13 @@ func signedIn(a *api, r *http.Request, v *fsm.State, p Principal, cookie string,
 		}
 		var err error
 		if v, err = a.authState.confirmed(touchTimeout); !p.shows(v) {
-			if err != nil && v.Settings.Access && !rt.right().OfStrangers() {
+			if err != nil && a.authState.controlled() && !rt.right().OfStrangers() {
 				return p, true, unconfirmed()
 			}
 			return p, false, nil
 		}
 	}
-	by, err := a.holder(v, p, rt)
+	by, err := a.holder(p, rt)
 	return by, true, err
 }
 

@@ -52,7 +52,7 @@ func getServez(a *api, c *call) (answer, error) {
 // probeAnswer lists the failing checks, or all checks with ?verbose, followed by the verdict.
 func probeAnswer(a *api, c *call, checks []Check, verdict string) answer {
 	_, verbose := c.query["verbose"]
-	bare := a.authState.view().Settings.Access && !c.principal.proven() // unauthenticated callers get no details
+	bare := a.authState.controlled() && !c.principal.proven() // unauthenticated callers get no details
 	var lines strings.Builder
 	for _, check := range checks {
 		if !bare && (verbose || check.unready()) {

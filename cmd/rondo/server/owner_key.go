@@ -17,31 +17,13 @@ import (
 // is regenerated at each start.
 const ownerKeyFile = "owner.key"
 
-// controlledFile exists while access control is on, so that the node knows this before it has
-// loaded its state.
-const controlledFile = "access.controlled"
-
-func wasControlled(dataDir string) bool {
-	_, err := os.Stat(filepath.Join(dataDir, controlledFile))
-	return err == nil
-}
-
 // accessOptions returns the node's access control options. If all ports use TLS and
 // insecure_listen is not set, other machines are rejected until access control is on.
-func accessOptions(c Config, logger hclog.Logger) httpapi.AccessOptions {
-	tell := func(controlled bool) {
-		path := filepath.Join(c.DataDir, controlledFile)
-		var err error
-		if controlled {
-			err = os.WriteFile(path, nil, 0o600)
-		} else if wasControlled(c.DataDir) {
-			err = os.Remove(path)
-		}
-		if err != nil {
-			logger.Warn("failed to record the access control state for the next start", "error", err)
-		}
+func accessOptions(c Config, record *accessRecord, logger hclog.Logger) httpapi.AccessOptions {
+	return httpapi.AccessOptions{
+		OwnerKey: ownerKey(c.DataDir, logger), NearbyOnly: c.beyondLoopback() && !c.InsecureListen, Hosts: hostsOf(c),
+		Tell: func(bool) { record.update() }, Recall: record.recall,
 	}
-	return httpapi.AccessOptions{OwnerKey: ownerKey(c.DataDir, logger), NearbyOnly: c.beyondLoopback() && !c.InsecureListen, Hosts: hostsOf(c), Tell: tell}
 }
 
 // ownerKey writes a new owner key and returns its hash. Failure is only logged: a full disk must

@@ -77,9 +77,11 @@ func Run(ctx context.Context, c Config, version string, log io.Writer, sup Super
 	reload.secured, reload.gossip = secured, func(k gossip.Keys) error { return cluster.SetGossipKeys(node, k) }
 	stopping, stopWaiting := context.WithCancel(context.Background())
 	defer stopWaiting()
+	access := openAccessRecord(c.DataDir, node.Group(), logger)
+	go access.keep(stopping)
 	handler, err := httpapi.New(httpapi.Options{
 		Cluster: b, Stopping: stopping, Logger: logger.Named("http"), Registry: registry, MetricsHandler: metricsHandler, Version: version, Operator: members,
-		Copies: httpapi.Copies{WriteSnapshot: archive.Write, Backups: reload.backups}, Access: accessOptions(c, logger), Trust: trusted.among(node, reload, hooks.caller.Hosts), Audit: trail,
+		Copies: httpapi.Copies{WriteSnapshot: archive.Write, Backups: reload.backups}, Access: accessOptions(c, access, logger), Trust: trusted.among(node, reload, hooks.caller.Hosts), Audit: trail,
 		Events: reload.events(stopping), Rates: reload.rates, WebhookAllowed: hooks.caller.Allow, Presets: preset.Source{}, Insight: insight{reload, lines},
 	})
 	if err != nil {
@@ -89,20 +91,29 @@ func Run(ctx context.Context, c Config, version string, log io.Writer, sup Super
 	desk.let(handler)
 	announce(c, b, version, logger, sup.Ready)
 
+	if err := awaitEnd(ctx, supervisor, members.left, served, node, logger); err != nil {
+		return err
+	}
+	b.draining.Store(true)
+	access.update()
+	hooks.end(stopWaiting)
+	return stop(logger, port, node)
+}
+
+// awaitEnd returns nil when the node should stop gracefully, or the error that ends it.
+func awaitEnd(ctx context.Context, supervisor, left <-chan struct{}, served <-chan error, node *cluster.Node, logger hclog.Logger) error {
 	select {
 	case <-ctx.Done():
 	case <-supervisor:
 		logger.Info("supervisor process exited")
-	case <-members.left:
+	case <-left:
 		logger.Info("left the cluster")
 	case err := <-served:
 		return fmt.Errorf("serve the API: %w", err)
 	case err := <-node.Fatal():
 		return fmt.Errorf("%w: %w", ErrFatal, err)
 	}
-	b.draining.Store(true)
-	hooks.end(stopWaiting)
-	return stop(logger, port, node)
+	return nil
 }
 
 // openPort starts serving the HTTP port. The channel receives the error that ends serving.

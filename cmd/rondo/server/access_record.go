@@ -1,0 +1,117 @@
+package server
+
+import (
+	"context"
+	"encoding/hex"
+	"fmt"
+	"maps"
+	"os"
+	"path/filepath"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/hashicorp/go-hclog"
+
+	"github.com/rondohq/rondo/cluster"
+	"github.com/rondohq/rondo/cmd/rondo/pki"
+	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/httpapi"
+)
+
+const (
+	// controlledFile exists while access control is on. Each line has the hash of a secret and the
+	// id of a token that may monitor the node. Earlier releases leave the file empty.
+	controlledFile = "access.controlled"
+
+	recordEvery = time.Second
+)
+
+func wasControlled(dataDir string) bool {
+	_, err := os.Stat(filepath.Join(dataDir, controlledFile))
+	return err == nil
+}
+
+// An accessRecord keeps controlledFile current. Until a restarted node has caught up, its state is
+// that of its last snapshot, which may predate a token or access control itself.
+//
+// Invariant: the file is written only from a state that has caught up, so it never goes back.
+type accessRecord struct {
+	path   string
+	group  *cluster.Group
+	logger hclog.Logger
+
+	mu      sync.Mutex
+	stored  httpapi.Monitors // the file's content; nil if there is no file
+	current bool             // the node has caught up since it started
+	failing bool             // the last write failed, and that was logged
+}
+
+func openAccessRecord(dataDir string, group *cluster.Group, logger hclog.Logger) *accessRecord {
+	r := &accessRecord{path: filepath.Join(dataDir, controlledFile), group: group, logger: logger}
+	if wasControlled(dataDir) {
+		r.stored = httpapi.Monitors{}
+	}
+	text, _ := os.ReadFile(r.path) // an unreadable file admits no token
+	for line := range strings.Lines(string(text)) {
+		digits, id, _ := strings.Cut(strings.TrimSpace(line), " ")
+		if hash, err := hex.DecodeString(digits); err == nil && len(hash) == len(fsm.SecretHash{}) && r.stored != nil {
+			r.stored[fsm.SecretHash(hash)] = fsm.TokenID(id)
+		}
+	}
+	return r
+}
+
+// recall implements httpapi.AccessOptions.Recall.
+func (r *accessRecord) recall() httpapi.Monitors {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.current = r.current || r.group.CaughtUp(); r.current {
+		return nil
+	}
+	return r.stored
+}
+
+// keep updates the file until ctx ends, because tokens also change through other nodes.
+func (r *accessRecord) keep(ctx context.Context) {
+	ticker := time.NewTicker(recordEvery)
+	defer ticker.Stop()
+	for {
+		select {
+		case <-ticker.C:
+			r.update()
+		case <-ctx.Done():
+			return
+		}
+	}
+}
+
+func (r *accessRecord) update() {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.current = r.current || r.group.CaughtUp(); !r.current {
+		return
+	}
+	now := httpapi.MonitorsOf(r.group.Latest())
+	if (now == nil) == (r.stored == nil) && maps.Equal(now, r.stored) {
+		return
+	}
+	err := r.write(now)
+	if err == nil {
+		r.stored = now
+	} else if !r.failing {
+		r.logger.Warn("failed to record the access control state for the next start", "error", err)
+	}
+	r.failing = err != nil
+}
+
+func (r *accessRecord) write(list httpapi.Monitors) error {
+	if list == nil {
+		return os.RemoveAll(r.path)
+	}
+	var text []byte
+	for hash, id := range list {
+		text = fmt.Appendf(text, "%x %s\n", hash[:], id)
+	}
+	return pki.WriteFile(r.path, text, pki.Private)
+}
