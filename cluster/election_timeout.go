@@ -8,18 +8,23 @@ import (
 )
 
 const (
-	// maxTimeout caps the heartbeat timeout.
+	// maxTimeout caps the heartbeat and election timeouts.
 	maxTimeout = 3 * time.Second
 
 	// maxSlowness caps the extra timeout allowed for busy machines.
 	maxSlowness = 300 * time.Millisecond
+
+	// voteSyncs is how many of a voter's disk syncs a candidate waits for. A vote takes four
+	// writes (see storage.AtomicVotes) of two syncs each, and the rest is a margin.
+	voteSyncs = 12
 
 	// timeoutEvery is how often the timeouts are recomputed.
 	timeoutEvery = time.Second
 )
 
 // A timeoutTuner adapts the heartbeat and election timeouts to the voters' response times,
-// whether due to distance or to load.
+// whether due to distance or to load. The election timeout also allows for slow disks: a candidate
+// that gives up before the votes are written starts a new term, and no election ever completes.
 //
 // The leader sends heartbeats at a fixed rate at any distance (package wire), and silentLeader
 // detects their loss quickly. Across regions, Raft's own timeout is only the fallback: it fires
@@ -34,7 +39,7 @@ type timeoutTuner struct {
 
 // run loops until ctx ends.
 func (p *timeoutTuner) run(ctx context.Context) {
-	wait, adopted := p.least.Heartbeat, p.least.Heartbeat
+	wait, adopted, adoptedElection := p.least.Heartbeat, p.least.Heartbeat, p.least.Election
 	for ctx.Err() == nil {
 		changed := p.leader.next()
 		trip, slowest := p.peers.farthestVoter(), p.peers.slowestVoter()
@@ -46,8 +51,9 @@ func (p *timeoutTuner) run(ctx context.Context) {
 		if p.replica.leads() {
 			now = p.least.Heartbeat // Raft derives the leader's heartbeat interval from this value
 		}
-		if now != adopted && p.adopt(now) {
-			adopted = now
+		election := max(now, min(voteSyncs*p.peers.slowestSync(), maxTimeout))
+		if (now != adopted || election != adoptedElection) && p.adopt(now, election) {
+			adopted, adoptedElection = now, election
 		}
 		rest(ctx, timeoutEvery, changed)
 	}
@@ -58,9 +64,9 @@ func (p *timeoutTuner) wanted(trip, slowest time.Duration) time.Duration {
 	return min(p.least.Heartbeat+more.Round(10*time.Millisecond), maxTimeout)
 }
 
-func (p *timeoutTuner) adopt(heartbeat time.Duration) bool {
+func (p *timeoutTuner) adopt(heartbeat, election time.Duration) bool {
 	c := p.replica.raft.ReloadableConfig()
-	c.HeartbeatTimeout, c.ElectionTimeout = heartbeat, heartbeat
+	c.HeartbeatTimeout, c.ElectionTimeout = heartbeat, election
 	if err := p.replica.raft.ReloadConfig(c); err != nil {
 		p.logger.Warn("failed to adjust the Raft heartbeat timeout", "wait", heartbeat, "error", err)
 		return false

@@ -3,6 +3,7 @@ package cluster
 import (
 	"context"
 	"fmt"
+	"sync"
 	"time"
 
 	"github.com/hashicorp/raft"
@@ -20,6 +21,7 @@ type peerClient struct {
 	replica *replica
 
 	distances distances
+	syncs     sync.Map // by node id: the time.Duration of its latest disk sync
 }
 
 // call sends a frame to the node with an id.
@@ -32,6 +34,9 @@ func (p *peerClient) call(ctx context.Context, id raft.ServerID, f wire.Frame) (
 func (p *peerClient) stats(ctx context.Context, id raft.ServerID) (Stats, error) {
 	began, connected := time.Now(), p.replica.hearsLeader()
 	stats, err := askStats(ctx, p.pool.CallNode, p.group, string(id))
+	if err == nil {
+		p.syncs.Store(string(id), time.Duration(stats.More.SyncUs)*time.Microsecond)
+	}
 	if err == nil && connected { // otherwise the time may include a network outage
 		p.distances.note(string(id), time.Since(began))
 	}
@@ -41,6 +46,17 @@ func (p *peerClient) stats(ctx context.Context, id raft.ServerID) (Stats, error)
 // whoIsAt fetches the Stats of whichever node responds at address.
 func (p *peerClient) whoIsAt(ctx context.Context, address string) (Stats, error) {
 	return askStats(ctx, p.pool.Call, p.group, address)
+}
+
+// slowestSync returns the longest disk sync that any other voter has last reported.
+func (p *peerClient) slowestSync() (longest time.Duration) {
+	others, _ := p.replica.peers()
+	for _, other := range others {
+		if took, ok := p.syncs.Load(other.id); ok && other.voter {
+			longest = max(longest, took.(time.Duration))
+		}
+	}
+	return longest
 }
 
 // A report is a voter's Stats or an error. Its time is half a round trip before the response

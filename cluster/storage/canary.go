@@ -45,6 +45,14 @@ func keepCanary(dir string, g *Guard, reserve *Reserve) *canary {
 	return c
 }
 
+// latest returns the duration of the latest write, or 0 if there is no canary.
+func (c *canary) latest() time.Duration {
+	if c == nil {
+		return 0
+	}
+	return time.Duration(c.took.Load())
+}
+
 func sing(path string) error {
 	f, err := os.OpenFile(path, os.O_CREATE|os.O_WRONLY, fileMode)
 	if err != nil {

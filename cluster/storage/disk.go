@@ -89,6 +89,8 @@ type volume struct {
 	dir   string // "" in memory
 	space func() (Space, error)
 	bird  *canary // nil in memory
+
+	syncTime func() time.Duration
 }
 
 // Open opens or creates the data directory dir:
@@ -178,6 +180,7 @@ func openLocked(dir string, o Options, journalBytes int64, lock *dirLock) (*Disk
 	}
 	disk.dir, disk.bird = dir, keepCanary(dir, disk.guard, reserve)
 	disk.space = func() (Space, error) { return spaceOf(dir) }
+	disk.syncTime = func() time.Duration { return disk.bird.latest() }
 	closeLog := disk.release
 	disk.release = sync.OnceValue(func() error {
 		disk.bird.close()
@@ -205,6 +208,7 @@ func OpenMem(mem *MemDisk, o Options) (*Disk, error) {
 		return nil, fmt.Errorf("open disk in memory: %w", err)
 	}
 	disk.space = func() (Space, error) { return memSpace(mem), nil }
+	disk.syncTime = func() time.Duration { return memDelay(mem) }
 	return disk, nil
 }
 
@@ -282,14 +286,9 @@ func openSnapshots(group string, logger hclog.Logger) (*raft.FileSnapshotStore, 
 	return store, nil
 }
 
-// SyncTime returns the duration of the latest canary write. It is 0 before the first one, and
-// for a disk in memory.
-func (d *Disk) SyncTime() time.Duration {
-	if d.bird == nil {
-		return 0
-	}
-	return time.Duration(d.bird.took.Load())
-}
+// SyncTime returns the duration of the latest canary write. It is 0 before the first one. For a
+// disk in memory it is the write delay.
+func (d *Disk) SyncTime() time.Duration { return d.syncTime() }
 
 // Logs returns the decorated log store.
 func (d *Disk) Logs() raft.LogStore { return d.stores.Logs }

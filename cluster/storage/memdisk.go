@@ -80,6 +80,12 @@ func (d *MemDisk) SetWriteDelay(delay time.Duration) {
 	d.delay = delay
 }
 
+func memDelay(d *MemDisk) time.Duration {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	return d.delay
+}
+
 // Crash simulates a power failure. It returns a new disk with the durable data and a seeded
 // selection of the writes in flight. Writes to d, including those in flight, then fail with
 // ErrCrashed. Reads still work, because Raft panics on a missing entry and the old node must run
