@@ -44,8 +44,10 @@ RONDO_INSECURE_LISTEN: "true"
 {{- $variables := include "rondo.variables" . | fromYaml }}
 {{- range $key, $value := .Values.settings }}
 {{- if kindIs "map" $value }}{{ fail (printf "settings.%s is a map: write each key in full, such as backup.to (with --set, backup\\.to)" $key) }}{{ end }}
+{{- if not (kindIs "invalid" $value) }}{{/* null leaves the default */}}
 {{- if kindIs "slice" $value }}{{ $value = join "," $value }}{{ else if not (kindIs "string" $value) }}{{ $value = toJson $value }}{{ end }}
 {{- $_ := set $variables (print "RONDO_" $key | replace "." "_" | upper) $value }}
+{{- end }}
 {{- end }}
 {{- range .Values.env }}{{ $_ := unset $variables .name }}{{ end -}}
 - {name: POD_IP, valueFrom: {fieldRef: {fieldPath: status.podIP}}}
