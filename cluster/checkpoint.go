@@ -171,8 +171,8 @@ func (c *checkpoints) propose(ctx context.Context, command fsm.Command) error {
 func (c *checkpoints) judge() {
 	v := c.verdict()
 	if v.drifted {
-		_ = c.replica.machine.giveUp(fmt.Errorf("%w: %s; stop the node and rejoin it with an empty data directory and a new node_id; keep the old directory "+
-			"for diagnosis (faulty memory, a faulty disk, or a bug in Rondo)", errDrifted, v.detail))
+		_ = c.replica.machine.giveUp(fmt.Errorf("%w: %s; stop the node, remove it from the cluster, and rejoin it with an empty data directory and a new node_id; "+
+			"keep the old directory for diagnosis (faulty memory, a faulty disk, or a bug in Rondo)", errDrifted, v.detail))
 		return
 	}
 	c.mu.Lock()

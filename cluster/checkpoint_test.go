@@ -78,8 +78,12 @@ func TestCheckpoint(t *testing.T) {
 		m.state.Agents.Put(row)
 		m.mu.Unlock()
 		w.must(ctx, presence(0, "away"))
+		const advice = "stop the node, remove it from the cluster, and rejoin it with an empty data directory and a new node_id"
 		select {
 		case err := <-drifted.life.Load().Fatal():
+			if !strings.Contains(err.Error(), advice) {
+				t.Errorf("%v", err)
+			}
 			if !errors.Is(err, errDrifted) || !strings.Contains(err.Error(), "had the hash") || !strings.Contains(err.Error(), "this node has") {
 				t.Errorf("%v", err)
 			}
@@ -98,6 +102,18 @@ func TestCheckpoint(t *testing.T) {
 				t.Errorf("%s: %s", n.name, c.Detail)
 			}
 		}
+
+		w.stop(drifted)
+		if err := leader.group().Members.Remove(ctx, drifted.name); err != nil {
+			t.Fatal(err)
+		}
+		w.nodes = w.others(drifted)
+		if _, err := leader.group().Members.Add(ctx, "n4", w.arrives("n4").name); err != nil {
+			t.Fatal(err)
+		}
+		w.awaitVoters(ctx, leader, 3)
+		w.mustOn(ctx, leader, open("replaced"))
+		w.awaitAgreement(ctx)
 	})
 }
 

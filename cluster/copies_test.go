@@ -86,17 +86,28 @@ func TestCopyThatCannotReachItsOriginal(t *testing.T) {
 
 // The first to run after a move keeps the seat, since the other has missed its votes.
 func TestOldMachineReturnsAfterAMove(t *testing.T) {
-	inWorld(t, 843, func(ctx context.Context, _ *testing.T, w *world, leader *simNode) {
+	inWorld(t, 843, func(ctx context.Context, t *testing.T, w *world, leader *simNode) {
+		w.mustOn(ctx, leader, open("before"))
 		old := w.others(leader)[0]
 		moved := w.image(old)
 		w.nodes[slices.Index(w.nodes, old)] = moved
 		w.bootAs(moved, Bootstrap{})
 		w.awaitAddresses(ctx)
+		w.mustOn(ctx, moved, open("meanwhile"))
 		w.bootAs(old, Bootstrap{})
 		w.awaitCopy(ctx, old)
-		w.mustOn(ctx, moved, open("c"))
+		sleep(ctx, 2*copySilence) // the alert must last
+		for _, n := range w.others(moved) {
+			if c := checkOf(n, identityCheck); c.OK || !strings.Contains(c.Detail, old.name+" at "+old.name) {
+				t.Errorf("%s reports %v", n.name, c)
+			}
+		}
+		w.mustOn(ctx, moved, open("after"))
 		w.stop(old)
-		w.settle(ctx)
+		w.awaitIdentity(ctx, true)
+		if n := w.settle(ctx).Conversations.Len(); n != 3 {
+			t.Errorf("%d of 3 conversations are left", n)
+		}
 	})
 }
 

@@ -63,7 +63,7 @@ func TestDoubtfulTailDoesNotOutvoteAGoodCopy(t *testing.T) {
 			if damaged.group().replica.leads() || away.group().replica.leads() {
 				t.Fatal("a node without the acknowledged entry was elected")
 			}
-			if c := checkOf(damaged, logCheck); c.OK || !strings.Contains(c.Detail, "Start "+leader.name) {
+			if c := checkOf(damaged, logCheck); c.OK || !strings.Contains(c.Detail, "Start "+leader.name+", which may have the missing entries") {
 				t.Errorf("the node's health says %+v", c)
 			}
 			for _, status := range away.group().Nodes(ctx) {

@@ -109,11 +109,11 @@ func (p Pace) says(answer *Stats, newest uint64) string {
 func whatHolds(answer *Stats, newest uint64) string {
 	switch sync := time.Duration(answer.More.SyncUs) * time.Microsecond; {
 	case sync >= slowSync:
-		return fmt.Sprintf("a disk sync takes %s; check the disk", sync.Round(time.Millisecond))
+		return fmt.Sprintf("a disk sync takes %s; move the data directory to a faster disk", sync.Round(time.Millisecond))
 	case answer.LastIndex >= newest:
-		return "the node has all entries but is not applying them; check its CPU"
+		return "the node has all entries but is not applying them; give it more CPU"
 	}
-	return "check the network link to the leader"
+	return "the log arrives too slowly; give the node a faster network link to the leader"
 }
 
 // inWords formats a byte count in KiB or MiB.

@@ -85,11 +85,11 @@ func TestPaceInWords(t *testing.T) {
 		pace   Pace
 		answer Stats
 	}{
-		"catching up: 12.0 MiB behind, about 20s left":                                                           {Pace{CatchesUp, Lag{9, 12 << 20, time.Minute}, 12 << 20 / 20}, Stats{}},
-		"catching up: 1 KiB behind":                                                                              {Pace{CatchesUp, Lag{9, 700, time.Minute}, 0}, Stats{}},
-		"replication is stuck 18.0 MiB behind: check the network link to the leader":                             {stuck, Stats{LastIndex: 30}},
-		"replication is stuck 18.0 MiB behind: the node has all entries but is not applying them; check its CPU": {stuck, Stats{LastIndex: 100}},
-		"replication is stuck 18.0 MiB behind: a disk sync takes 800ms; check the disk": {stuck,
+		"catching up: 12.0 MiB behind, about 20s left": {Pace{CatchesUp, Lag{9, 12 << 20, time.Minute}, 12 << 20 / 20}, Stats{}},
+		"catching up: 1 KiB behind":                    {Pace{CatchesUp, Lag{9, 700, time.Minute}, 0}, Stats{}},
+		"replication is stuck 18.0 MiB behind: the log arrives too slowly; give the node a faster network link to the leader": {stuck, Stats{LastIndex: 30}},
+		"replication is stuck 18.0 MiB behind: the node has all entries but is not applying them; give it more CPU":           {stuck, Stats{LastIndex: 100}},
+		"replication is stuck 18.0 MiB behind: a disk sync takes 800ms; move the data directory to a faster disk": {stuck,
 			Stats{LastIndex: 30, More: moreStats{DiskRoom: DiskRoom{SyncUs: 800_000}}}},
 		"": {Pace{Does: KeepsUp, Lag: Lag{900, 9 << 20, time.Second}}, Stats{}},
 	} {

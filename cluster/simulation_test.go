@@ -67,6 +67,8 @@ type simNode struct {
 	zombies []zombie     // cut off, to be shut down a while later
 	skew    atomic.Int64 // time.Duration by which its clock is fast
 
+	applyTime atomic.Int64 // time.Duration that it takes to apply an entry
+
 	joins   bool                    // it is added to the running cluster, and is no initial voter
 	process atomic.Pointer[process] // the current life as the monitor sees it; nil without a monitor
 
@@ -153,7 +155,11 @@ func (w *world) start(n *simNode, b Bootstrap) (err error) {
 		return err
 	}
 	id := n.nodeID()
-	var observe func(*raft.Log)
+	observe := func(*raft.Log) {
+		if takes := n.applyTime.Load(); takes > 0 {
+			sleep(context.Background(), time.Duration(takes))
+		}
+	}
 	options := storage.Options{NodeID: id, Verify: VerifyLog}
 	var p *process
 	if w.monitor != nil {

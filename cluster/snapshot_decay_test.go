@@ -49,7 +49,7 @@ func TestDecayedSnapshotIsReplaced(t *testing.T) {
 			damage(t, snapshots[2])
 			if needed {
 				wait = 0
-				if _, _, err := keeper.disk.Snapshots().Open(id); err == nil || !strings.Contains(keeper.check().Detail, id+", is damaged") {
+				if _, _, err := keeper.disk.Snapshots().Open(id); err == nil || !strings.Contains(keeper.check().Detail, id+", is damaged and not replaced yet: wait for the next snapshot") {
 					t.Errorf("opening returns %v, and health says %q", err, keeper.check().Detail)
 				}
 			}

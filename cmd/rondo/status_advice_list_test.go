@@ -31,6 +31,7 @@ var followedAdvice = map[string][]string{
 		"This node is waiting for a cluster", "Start %s again.", "Start %s again; if its machine is lost", "Add nodes: a cluster of three",
 		"is kept out: stop it and delete its data directory", "takes no part in the cluster: stop it",
 		"If they should belong to this one, start them with an empty data directory", "and remove %s: rondo cluster remove %s", "use rondo recover",
+		"An election takes less than a second; check again", "run rondo cluster status on another node", "keep that cluster, and rejoin this node to it",
 	},
 	"TestAdviceOnTime": {
 		"run: rondo cluster accept-time", "see deploy/RECOVERY.md#undo-a-leap-in-time", "this node's clock is far ahead of cluster time",
@@ -54,18 +55,14 @@ var followedAdvice = map[string][]string{
 	"TestLimitsCommand":   {"of memory for them, run: rondo cluster limits", "raise it with rondo cluster limits"},
 	"TestDiskFull":        {"is nearly full: free up space.", "free up space on the data volume"},
 	"wantServedElsewhere": {"To copy it, run: rondo connector key."},
-}
 
-// unfollowedAdvice is the advice that no test with real processes follows, with the reason.
-var unfollowedAdvice = map[string]string{
-	"An election takes less than a second; check again": "the state ends by itself",
-	"a disk sync takes %s; check the disk":              "it names a cause, not a procedure",
-	"not replaced yet: check the disk":                  "it names a cause, not a procedure",
-	"check its CPU":                                     "it names a cause, not a procedure",
-	"check the network link to the leader":              "it names a cause, not a procedure",
-	"split the load across clusters":                    "it takes a limit of a billion keys or a terabyte of history",
-	"keep the old directory for diagnosis":              "the node exits with this message; TestAdviceOnNodes replaces a node",
-	"which may have the missing entries":                "it takes a torn write, which the simulations of package cluster cause",
+	// These are in package cluster, whose simulation can slow down or damage a node.
+	"TestAdviceOnStuckReplication": {
+		"move the data directory to a faster disk", "give it more CPU", "give the node a faster network link to the leader",
+	},
+	"TestDecayedSnapshotIsReplaced":           {"not replaced yet: wait for the next snapshot"},
+	"TestCheckpoint":                          {"stop the node, remove it from the cluster, and rejoin it"},
+	"TestDoubtfulTailDoesNotOutvoteAGoodCopy": {"which may have the missing entries"},
 }
 
 // texts returns the string literals under a node. A concatenation is one text.
@@ -123,6 +120,9 @@ func TestAllAdviceIsFollowed(t *testing.T) {
 	t.Parallel()
 	var phrases, advice []string
 	tests := textsByFunction(t, ".", true)
+	for test, list := range textsByFunction(t, "../../cluster", true) {
+		tests[test] = append(tests[test], list...)
+	}
 	for test, list := range followedAdvice {
 		phrases = append(phrases, list...)
 		for _, phrase := range list {
@@ -131,9 +131,6 @@ func TestAllAdviceIsFollowed(t *testing.T) {
 				t.Errorf("%s does not wait for %q", test, phrase)
 			}
 		}
-	}
-	for phrase := range unfollowedAdvice {
-		phrases = append(phrases, phrase)
 	}
 	for dir, printed := range adviceSources {
 		for name, list := range textsByFunction(t, dir, false) {

@@ -80,7 +80,11 @@ func TestAdviceOnNodes(t *testing.T) {
 	a.awaitAdvice(t, 1, "Start n3 again; if its machine is lost, remove it and add another node.")
 	b.kill(t)
 	a.awaitAdvice(t, 1, "Start n2 again.")
-	b.start(t, quickly)
+	a.restart(t, "--raft-heartbeat-ms=600000", "--raft-election-ms=600000")
+	b.start(t, "--raft-heartbeat-ms=600000", "--raft-election-ms=600000")
+	a.awaitAdvice(t, 1, "An election takes less than a second; check again. If this lasts, see deploy/RUNBOOK.md#no-leader-or-quorum-lost.")
+	a.restart(t, quickly) // the runbook says to unset long timeouts
+	b.restart(t, quickly)
 	c.start(t, quickly)
 	a.awaitHealthy(t, "1")
 
@@ -92,6 +96,8 @@ func TestAdviceOnNodes(t *testing.T) {
 	d.start(t, "--node-id=n3")
 	a.awaitAdvice(t, 1, "(n3 at "+d.cluster+"), and is kept out: stop it and delete its data directory")
 	d.awaitAdvice(t, 1, "takes no part in the cluster: stop it and delete its data directory")
+	d.awaitAdvice(t, 1, "To find out, run rondo cluster status on another node.")
+	a.awaitAdvice(t, 1, "accepts writes")
 	d.stop(t)
 	d.wipe(t)
 	a.awaitHealthy(t, "1")
@@ -125,6 +131,12 @@ func TestAdviceOnNodes(t *testing.T) {
 	d.stop(t)
 	a.follow(t, "Recover from quorum loss", "")
 	a.awaitHealthy(t, "0")
+	b.start(t, quickly)
+	b.awaitAdvice(t, 1, "address of n1. If the cluster was recovered or restored there, keep that cluster, and rejoin this node to it")
+	b.stop(t)
+	b.wipe(t)
+	joins(t, b)
+	b.awaitHealthy(t, "0")
 	a.stop(t)
 }
 

@@ -90,6 +90,10 @@ const (
 // Deeds lists all recommended actions.
 var Deeds = []string{StartNode, MendNode, MakeRoom, AddNodes, Resolve}
 
+// otherCluster is the Reason that package cluster gives for a member whose address now belongs to
+// another cluster.
+const otherCluster = "a node of another cluster responds at its address"
+
 // A Deed is a recommended action. Node is "" if the action concerns the whole cluster.
 // Detail is set only for Resolve.
 type Deed struct{ Do, Node, Detail string }
@@ -253,6 +257,8 @@ func (o Health) Says(nodes []Node) string {
 		Stopped:    fmt.Sprintf("The cluster has no quorum: %d of %d voters are available, and %d are needed. Nothing is decided until it has one.", o.Healthy, o.Voters, quorum(o.Voters)),
 	}[o.State]
 	switch {
+	case o.Voters > 0 && isolated(nodes):
+		return "This node takes no part in the cluster, so it cannot tell whether the others are healthy. To find out, run rondo cluster status on another node."
 	case o.Voters == 0:
 		says = "This node is waiting for a cluster (deploy/RUNBOOK.md#waiting-for-a-cluster)."
 	case o.State == Impaired && !o.Accepts:
@@ -268,6 +274,13 @@ func (o Health) Says(nodes []Node) string {
 		says += " " + votes
 	}
 	return says
+}
+
+// isolated reports whether only nodes that take no part respond. The members reject a copy, so to
+// the copy a healthy cluster looks lost, and advice to recover it would cause split brain.
+func isolated(nodes []Node) bool {
+	return slices.ContainsFunc(nodes, func(n Node) bool { return n.Out }) &&
+		!slices.ContainsFunc(nodes, func(n Node) bool { return n.Answers && !n.Out })
 }
 
 func wellText(nodes int) string {
@@ -303,6 +316,10 @@ func mayFail(n int) string {
 func (d Deed) Says(nodes []Node) string {
 	switch d.Do {
 	case StartNode:
+		if !leads(nodes) && slices.ContainsFunc(nodes, func(n Node) bool { return n.ID == d.Node && n.Reason == otherCluster }) {
+			return "A node of another cluster responds at the address of " + d.Node + ". If the cluster was recovered or restored there, " +
+				"keep that cluster, and rejoin this node to it (deploy/RECOVERY.md#rejoin-the-other-nodes)."
+		}
 		if !leads(nodes) {
 			return "Start " + d.Node + " again."
 		}

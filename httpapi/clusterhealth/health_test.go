@@ -110,3 +110,12 @@ func TestProblemsImpairTheCluster(t *testing.T) {
 		}
 	}
 }
+
+// A copy is rejected by the members, and must not take that for a lost quorum.
+func TestCopyDoesNotAdviseRecovery(t *testing.T) {
+	list := nodes("--~")
+	list[2].Fails("membership", "this node is a copy")
+	if says := Of(list).Says(list); strings.Contains(says, "recover") || strings.Contains(says, "Start") || !strings.Contains(says, "on another node") {
+		t.Error(says)
+	}
+}

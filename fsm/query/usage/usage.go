@@ -143,7 +143,7 @@ func (w Warning) Says() string {
 		flag, mib = "--history-mib", w.Suggested
 	}
 	if w.Suggested <= w.Max {
-		return says + " The limit cannot be raised further: split the load across clusters."
+		return says + " The limit is already at its maximum."
 	}
 	return fmt.Sprintf("%s If every node has %d MiB of memory for them, run: rondo cluster limits %s %d", says, mib, flag, w.Suggested)
 }
