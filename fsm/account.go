@@ -103,6 +103,15 @@ func (t Accounts) byAlias(alias string) (Account, bool) {
 // companyName returns the form in which company names are compared.
 func companyName(text string) string { return casefold.Text(strings.Trim(text, " ")) }
 
+// placeholders are what people without a company enter when a form requires one.
+var placeholders = []string{"", "n/a", "n.a", "na", "no", "no company", "none", "null", "unknown", "private", "personal", "self", "self-employed",
+	"self employed", "freelance", "freelancer", "student", "k.a", "keine", "privat"}
+
+// isPlaceholder reports whether a folded company name stands for no company.
+func isPlaceholder(name string) bool {
+	return slices.Contains(placeholders, strings.Trim(name, " -–—_./?*"))
+}
+
 // emailDomain returns the folded domain of a normalised address, or "" if it is no email address.
 func emailDomain(address string) string {
 	at := strings.LastIndexByte(address, '@')
@@ -141,6 +150,9 @@ func membershipOf(s *State, contact *Contact, by string, except []string) Member
 		name := companyName(attributeNamed(contact.Fields, s.Settings.Accounts.CompanyField()))
 		if saved, ok := s.Accounts.byAlias("=" + name); ok && name != "" {
 			return saved.membership(by)
+		}
+		if s.Semantics >= 9 && isPlaceholder(name) {
+			name = ""
 		}
 		return Membership{By: by, Key: name}
 	}

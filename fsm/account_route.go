@@ -51,25 +51,46 @@ func newCompanyInboxes() Index[companyInbox, Inbox] {
 	})
 }
 
+// An accountOwner is the owner of a contact's account, and what makes them the owner.
+type accountOwner struct {
+	agent     AgentHandle   // 0: none
+	saved     AccountHandle // 0: the account has no row
+	colleague ContactHandle // 0: the saved account names the agent
+}
+
 // accountOwnerOf returns the owner of the account of c's contact under the inbox's setting, and
 // whether the contact has an account. A contact with an owner of their own has none here.
-func accountOwnerOf(s *State, c *Conversation, inbox Inbox) (owner AgentHandle, belongs bool) {
+func accountOwnerOf(s *State, c *Conversation, inbox Inbox) (owner accountOwner, belongs bool) {
 	if inbox.SameCompany == nil {
-		return 0, false
+		return owner, false
 	}
 	contact := customerOf(s, *c)
 	if contact.Blocked || ownerOf(s, contact) != 0 {
-		return 0, false
+		return owner, false
 	}
 	accounts := MembershipsOf(s, &contact, inbox.SameCompany)
-	owner, _ = AccountOwner(s, accounts)
+	for i, m := range accounts {
+		if agent, colleague := AccountOwner(s, accounts[i:i+1]); agent != 0 {
+			return accountOwner{agent, m.Saved.Handle, colleague}, true
+		}
+	}
 	return owner, len(accounts) > 0
+}
+
+// decision returns the decision that gives a conversation to o.
+func (o accountOwner) decision(s *State, trigger Event, before AgentHandle) Decision {
+	d := Decision{Kind: DecidedAccountOwner, Trigger: trigger, Before: before}
+	if s.Semantics >= ownersCheckableSince {
+		d.Account, d.Colleague = o.saved, o.colleague
+	}
+	return d
 }
 
 // toAccountOwner assigns c to the owner of its contact's account or to that owner's deputy, or
 // reserves it for the owner. It reports false if the caller must continue routing.
 func toAccountOwner(tx *Tx, c *Conversation, inbox Inbox, event Event) bool {
-	owner, belongs := accountOwnerOf(tx.State, c, inbox)
+	account, belongs := accountOwnerOf(tx.State, c, inbox)
+	owner, records := account.agent, tx.records
 	if owner == 0 {
 		if belongs {
 			c.AwaitsAccount = inbox.Handle
@@ -84,11 +105,15 @@ func toAccountOwner(tx *Tx, c *Conversation, inbox Inbox, event Event) bool {
 	switch {
 	case !hasAccess(tx.State, inbox, owner) || !demandOf(tx.State, c).allows(owner):
 	case (there || rule == OwnerKeep) && !crowdedInOrder(tx, c, inbox.Team, owner):
+		if tx.Semantics >= ownersCheckableSince && tx.records != records { // the work served ahead of c may have changed an owner
+			own := ownerOf(tx.State, customerOf(tx.State, *c))
+			return own != 0 && toOwner(tx, c, inbox, own, event) || toAccountOwner(tx, c, inbox, event)
+		}
 		give(tx, c,
 			Assignment{State: StateAssigned, SinceMs: tx.NowMs, Team: inbox.Team, Assignee: owner},
-			Decision{Kind: DecidedAccountOwner, Trigger: event, Before: c.Assignment.Assignee}, event)
+			account.decision(tx.State, event, c.Assignment.Assignee), event)
 		return true
-	case rule == OwnerReassign && holdForWrapUp(tx, c, inbox.Team, owner, event):
+	case rule == OwnerReassign && holdForWrapUp(tx, c, inbox, owner, event):
 		return true
 	case rule != OwnerReassign || onlyWrapUpHolds(tx, inbox.Team, owner):
 		c.AwaitsAccount = inbox.Handle
@@ -101,12 +126,21 @@ func toAccountOwner(tx *Tx, c *Conversation, inbox Inbox, event Event) bool {
 	return false
 }
 
+// reservedAccount returns the present owner of the account for whose owner c was reserved.
+func reservedAccount(s *State, c *Conversation) accountOwner {
+	handle := c.AwaitsAccount
+	if c.Assignment.Cause == CauseOwnerWrapUp && !c.Lead {
+		handle = c.Inbox
+	}
+	inbox, _ := s.Inboxes.Get(handle)
+	owner, _ := accountOwnerOf(s, c, inbox)
+	return owner
+}
+
 // awaitsAccountOwner reports whether c, which was reserved for its account's owner, would still go
 // to the agent in that role.
 func awaitsAccountOwner(s *State, c *Conversation, agent AgentHandle) bool {
-	inbox, _ := s.Inboxes.Get(c.AwaitsAccount)
-	owner, _ := accountOwnerOf(s, c, inbox)
-	return owner == agent && demandOf(s, c).allows(agent)
+	return reservedAccount(s, c).agent == agent && demandOf(s, c).allows(agent)
 }
 
 // reviewReservations lets timers reroute the reservations that have become obsolete. Call it after a
@@ -178,7 +212,8 @@ func accountFirst(tx *Tx, team Team, c Conversation, trigger Event) bool {
 		return false
 	}
 	inbox, _ := tx.Inboxes.Get(c.AwaitsAccount)
-	owner, _ := accountOwnerOf(tx.State, &c, inbox)
+	account, _ := accountOwnerOf(tx.State, &c, inbox)
+	owner := account.agent
 	m, member := tx.Members.Of(team.Handle, owner)
 	if !member || m.Verdict != rotation.Eligible || !mayGet(tx.State, team, &c, owner) || crowded(tx.State, &c, team.Handle, owner) ||
 		overtakes(tx, team, c, owner) || heldBack(tx, team.Handle, &c, owner) != 0 {
@@ -190,6 +225,6 @@ func accountFirst(tx *Tx, team Team, c Conversation, trigger Event) bool {
 	leave(tx, &c, team)
 	give(tx, &c,
 		Assignment{State: StateAssigned, SinceMs: tx.NowMs, Team: team.Handle, Assignee: owner},
-		Decision{Kind: DecidedAccountOwner, Trigger: trigger}, ConversationAssigned)
+		account.decision(tx.State, trigger, 0), ConversationAssigned)
 	return true
 }

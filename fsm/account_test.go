@@ -19,6 +19,8 @@ func init() {
 		"accounts":                       Account{3, "acme", "Acme", []string{"acme.example"}, 4, []string{"key"}, 5, true},
 		"account settings":               AccountSettings{"firm", []string{"a.example"}, []string{"b.example"}, 5},
 		"contacts, owned since":          Contact{Handle: 7, ID: "p1", Owner: 3, OwnedSeq: 9},
+		"records, an owner":              Record{ID: RecordID{8, 0}, Owner: 3},
+		"decisions, an account's owner":  Decision{Kind: DecidedAccountOwner, Account: 4, Colleague: 5},
 		"inboxes, same company":          Inbox{Handle: 4, ID: "sms", SameCompany: &SameCompany{By: "domain"}},
 		"conversations, awaits an owner": Conversation{Handle: 1, ID: "c1", AwaitsAccount: 4},
 	})
@@ -189,5 +191,18 @@ func TestTotalsCanIgnoreAccountOwners(t *testing.T) {
 		l.wantRoute("lou@acme.example", 0, DecidedAccountOwner)
 		l.wantRoute("max@b.example", 1, DecidedRotation, LowestTotal)
 		l.wantRoute("ned@c.example", next, DecidedRotation, LowestTotal)
+	}
+}
+
+func TestPlaceholdersFormNoAccount(t *testing.T) {
+	l := companyLab(t, SameCompany{})
+	l.accept(PutAccount{ID: "nordic", Name: "NO"})
+	for name, want := range map[string]int{"N/A": 0, " - ": 0, "n.a.": 0, "Self-employed": 0, "None Such Ltd": 1, "no": 1} {
+		contact := Contact{Addresses: []string{"kim@tuta.com"}, Traits: Traits{Fields: []Attribute{{Name: "company", Value: name}}}}
+		for level, want := range map[uint32]int{8: 2, 9: want} { // level 9 also lists tuta.com as free mail
+			if l.state.Semantics = level; len(MembershipsOf(l.state, &contact, nil)) != want {
+				t.Errorf("at level %d, %q has the accounts %+v", level, name, MembershipsOf(l.state, &contact, nil))
+			}
+		}
 	}
 }

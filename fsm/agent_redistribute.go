@@ -177,7 +177,7 @@ func passToOwner(tx *Tx, c Chore, row Conversation) {
 	switch {
 	case succeeds && pickable(tx, team, owner) && !crowdedInOrder(tx, &row, team, owner):
 		giveOwner(tx, &row, team, owner, ConversationAssigned)
-	case succeeds && holdForWrapUp(tx, &row, team, owner, ConversationUnassigned):
+	case succeeds && holdForWrapUp(tx, &row, Inbox{Team: team}, owner, ConversationUnassigned):
 	default:
 		giveUp(tx, &row)
 	}

@@ -49,3 +49,14 @@ func TestRedistributeAfterDeletion(t *testing.T) {
 	l.accept(RedistributeAgent{Agent: agentID(2), ToTeam: "sales"})
 	l.wantHolder("c", agentID(1), StatusOpen)
 }
+
+// Leaving a group serves the queues of its inboxes while the agent is still in the team.
+func TestAgentTakesNoTurnWhileBeingDeleted(t *testing.T) {
+	l := newLab(t)
+	l.staff(2, RotationSettings{AssignTo: "not_away"})
+	l.accept(PutPresence{Agent: agentID(0), Status: "away"}, PutPresence{Agent: agentID(1), Status: "away"},
+		PutGroup{ID: "g", Name: "G", Members: []ListedAgent{{Agent: agentID(0)}}},
+		PutInbox{ID: "i", Name: "I", Access: []RosterEntry{{Group: "g"}, {Agent: agentID(0)}}, Assignment: InboxAssignment{Mode: "rotation", Team: "t"}},
+		openIt("c"), DeleteAgent{ID: agentID(0), Conversations: "keep"})
+	l.wantHolder("c", "", StatusOpen)
+}

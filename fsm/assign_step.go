@@ -13,6 +13,7 @@ func (a *AssignStep) do(tx *Tx, co *execution, in instruction) error {
 	if !ok {
 		return a.doForContact(tx, co, in)
 	}
+	adoptLead(tx, co, &c)
 	tx.subject, tx.because = c.Handle, co.run.Because
 	switch {
 	case co.about.named && !a.Nobody: // an explicit team or inbox takes precedence over rules

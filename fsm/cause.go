@@ -71,8 +71,8 @@ var causes = [causeCount]wording{
 	CauseAgentExcluded:     {"agent_excluded", "Unassigned: the conversation excludes every agent who could take it automatically."},
 
 	CauseAccountOwnerAbsent: {"account_owner_absent", "The owner of the contact's account could not take it: it waits until {owner} can, or someone claims it."},
-	CauseNoRule:             {"no_rule", "Waiting to be claimed: no rule assigned the form's lead."},
-	CauseOwnerWrapUp:        {"owner_wrap_up", "The owner was in wrap-up: {inbox} holds it for {owner} until the wrap-up time ends."},
+	CauseNoRule:             {"no_rule", "Unassigned: no rule assigned the form's lead."},
+	CauseOwnerWrapUp:        {"owner_wrap_up", "The owner was in wrap-up: it waits for {owner} until the wrap-up time ends."},
 }
 
 func (c Cause) String() string { return nameIn(causes[:], int(c)) }

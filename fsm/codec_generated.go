@@ -420,6 +420,11 @@ func writeRecord(w *codeWriter, v *Record) {
 		w.field(155)
 		writeBool(w, &v.Telling.Returned)
 	}
+	if v.Owner != 0 {
+		fields++
+		w.field(162)
+		writeNumber(w, &v.Owner)
+	}
 	w.end(at, fields)
 }
 
@@ -536,6 +541,8 @@ func readRecord(r *codeReader, v *Record) {
 			readNumber(r, &v.Telling.Turns)
 		case 155:
 			readBool(r, &v.Telling.Returned)
+		case 162:
+			readNumber(r, &v.Owner)
 		default:
 			r.ok = false
 		}
@@ -658,6 +665,16 @@ func writeDecision(w *codeWriter, v *Decision) {
 			writeMissed(w, &v.Missed[i])
 		}
 	}
+	if v.Account != 0 {
+		fields++
+		w.field(160)
+		writeNumber(w, &v.Account)
+	}
+	if v.Colleague != 0 {
+		fields++
+		w.field(161)
+		writeNumber(w, &v.Colleague)
+	}
 	w.end(at, fields)
 }
 
@@ -711,6 +728,10 @@ func readDecision(r *codeReader, v *Decision) {
 			for i := range v.Missed {
 				readMissed(r, &v.Missed[i])
 			}
+		case 160:
+			readNumber(r, &v.Account)
+		case 161:
+			readNumber(r, &v.Colleague)
 		default:
 			r.ok = false
 		}

@@ -1,6 +1,8 @@
 package fsm
 
 import (
+	"math/big"
+	"math/rand/v2"
 	"strings"
 	"testing"
 	"time"
@@ -33,6 +35,36 @@ func TestNumbersAndDates(t *testing.T) {
 				}
 			}
 		}
+	}
+}
+
+// TestRandomComparisons checks numbers against math/big, and times in any zone against package time.
+func TestRandomComparisons(t *testing.T) {
+	r := rand.New(rand.NewPCG(3, 4))
+	pick := func(values ...string) string { return values[r.IntN(len(values))] }
+	number := func() (string, *big.Rat) {
+		text := pick("", "", "-", "+") + pick("0", "00", "9", "09", "10", "100000000000000000001") + pick("", ".0", ".5", ".50", ".05")
+		value, _ := new(big.Rat).SetString(text + "e0")
+		return text, value
+	}
+	instant := func() (string, time.Time) {
+		at := time.Date(2028, 2, 28, 0, 0, 0, 0, time.UTC).Add(time.Duration(r.IntN(12)) * 6 * time.Hour)
+		return at.In(time.FixedZone("", (r.IntN(49)-24)*1800)).Format(time.RFC3339), at
+	}
+	check := func(text, value string, order int, ops ...string) {
+		for i, want := range []bool{order < 0, order <= 0, order >= 0, order > 0} {
+			if Accepts(Condition{Field: "contact.field.x", Op: ops[i], Value: value}, text, 0) != want {
+				t.Fatalf("%s %s %s: want %t", text, ops[i], value, want)
+			}
+		}
+	}
+	for range 2000 {
+		text, a := number()
+		value, b := number()
+		check(text, value, a.Cmp(b), "less_than", "at_most", "at_least", "more_than")
+		text, early := instant()
+		value, late := instant()
+		check(text, value, early.Compare(late), "before", "on_or_before", "on_or_after", "after")
 	}
 }
 

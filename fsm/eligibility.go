@@ -39,6 +39,8 @@ func verdictOn(s *State, team Team, agent Agent, m Member, override PolicyOverri
 		return rotation.NotOnboarded
 	case presence != rotation.Eligible:
 		return presence
+	case agent.Removed && s.Semantics >= 9: // queues are served while the agent is being removed from teams
+		return rotation.Unavailable
 	case override.Shift != 0 && !onShift(s, override.Shift, m.Agent):
 		return rotation.OffShift
 	case m.SettledMs != 0 && team.Rotation.AssignTo != rotation.AssignToAnyone:

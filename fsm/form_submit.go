@@ -4,9 +4,9 @@ import "slices"
 
 // SubmitForm records a form submission in an inbox. The contact with the sender's address is
 // updated, or a new one is created. Omitted values, and whether the contact is known, are
-// unchanged. Rules determine what happens next, and never change the contact's conversations. If a
-// published rule for the form has an `assign` step with `keep_open`, the contact gets a lead even if
-// no rule assigns it.
+// unchanged. Rules determine what happens next, and never change the contact's conversations. The
+// contact gets a lead even if no rule assigns it. That lead closes immediately, unless a published
+// rule for the form has an `assign` step with `keep_open`.
 type SubmitForm struct {
 	// The id of the inbox.
 	Inbox InboxID `json:"inbox" cbor:"1,keyasint"`
@@ -105,7 +105,7 @@ func (c SubmitForm) fire(tx *Tx, contact Contact, inbox Inbox) {
 		for i := range tx.answers.firings {
 			tx.answers.firings[i].keepToLead(tx.State)
 		}
-		if tx.Rules.answer(OnFormSubmitted) {
+		if tx.Semantics >= everyFormSince || tx.Rules.answer(OnFormSubmitted) {
 			tx.answers.forms = append(tx.answers.forms, submission{contact.Handle, c.Form, inbox.Handle, tx.Seq})
 		}
 	}

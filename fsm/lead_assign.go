@@ -68,8 +68,17 @@ func leadToOwners(tx *Tx, lead *Conversation, team TeamHandle, form InboxHandle,
 func announcesAgain(co *execution, c *Conversation) bool {
 	again := co.run.OfForm || co.run.Because == ContactQualified || co.run.Because == ConversationOpened
 	at := c.Assignment
-	placed := c.KeepOpen && (c.holder() != 0 || at.Offered != 0 || at.For != 0) || c.Lead && at.Cause == CauseAccountOwnerAbsent
+	placed := c.KeepOpen && (c.holder() != 0 || at.Offered != 0 || at.For != 0) || c.Lead && (at.Cause == CauseAccountOwnerAbsent || at.Cause == CauseOwnerWrapUp)
 	return again && co.run.Waits == 0 && placed && c.Status == StatusOpen && uint64(c.Handle) < uint64(co.run.Handle) // both are minted from one counter
+}
+
+// adoptLead makes c the form's lead, if it is an open lead that a form's run is about to route.
+// Otherwise the contact's conversations would follow it to the new owner.
+func adoptLead(tx *Tx, co *execution, c *Conversation) {
+	if tx.Semantics >= everyFormSince && co.run.OfForm && closesOnAssignment(c) && c.Status == StatusOpen && !c.OfForm {
+		c.OfForm = true
+		tx.Conversations.Put(*c)
+	}
 }
 
 // goAbout makes c the subject of the run's later steps.

@@ -1,8 +1,15 @@
 package fsm
 
-// A form is a lead form if a published rule for it has an assign step with keep_open. A submission
-// of a lead form gets a lead even if no rule assigns one, for example because it is outside every
-// territory. Other forms, such as a newsletter sign-up, only update the contact.
+// A submission gets a lead even if no rule assigns one, for example because it is outside every
+// territory. The lead stays open if the form is a lead form: one for which a published rule has an
+// assign step with keep_open. The lead of any other form, such as a newsletter sign-up, only records
+// the submission.
+//
+// Invariant: such a record closes at once, changes no owner and triggers no rule, so a cluster that
+// does not use keep_open routes as if it did not exist.
+
+// everyFormSince is the feature level from which forms other than lead forms get a lead.
+const everyFormSince = 9
 
 // A submission is a form whose rules are running.
 type submission struct {
@@ -15,8 +22,15 @@ type submission struct {
 // delaysLead reports whether r is a form's own run, which may still open the form's lead.
 func (r Run) delaysLead() bool { return r.FormInbox != 0 && r.Contact != 0 }
 
-// openMissingLeads opens a lead for each submission of a lead form whose rules have ended without
-// one. It goes to the owner of the contact or account, or else waits to be claimed.
+// awaitLead makes runRules check that r's form has a lead. Call it when r stops waiting.
+func (r Run) awaitLead(tx *Tx) {
+	if r.delaysLead() {
+		tx.answers.forms = append(tx.answers.forms, submission{r.Contact, r.Form, r.FormInbox, r.BegunSeq})
+	}
+}
+
+// openMissingLeads opens a lead for each submission whose rules have ended without one. That of a
+// lead form goes to the owner of the contact or account, or else waits to be claimed.
 func openMissingLeads(tx *Tx) {
 	forms := tx.answers.forms
 	tx.answers.forms = nil
@@ -26,31 +40,50 @@ func openMissingLeads(tx *Tx) {
 		if !ok || contact.ErasedMs != 0 || contact.Blocked || form.served(tx.State, contact.Handle) {
 			continue
 		}
-		team, wanted := form.leadTeam(tx.State)
-		if !wanted {
+		team, keepOpen := form.leadTeam(tx.State)
+		if !keepOpen && tx.Semantics < everyFormSince {
 			continue
 		}
 		tx.begin()
-		lead := newLead(tx, leadID(tx.State), contact, team, true)
-		lead.OfForm, tx.subject, tx.because = true, lead.Handle, FormSubmitted
-		if !leadToOwners(tx, &lead, team, form.inbox, ConversationOpened) {
+		lead := newLead(tx, leadID(tx.State), contact, team, keepOpen)
+		lead.OfForm, tx.subject, tx.because = keepOpen, lead.Handle, FormSubmitted
+		if !keepOpen {
+			recordSubmission(tx, &lead)
+		} else if !leadToOwners(tx, &lead, team, form.inbox, ConversationOpened) {
 			leaveToPeople(tx, &lead, team, CauseNoRule, ConversationOpened)
 		}
 	}
 }
 
+// recordSubmission opens and closes a lead that nobody is to work.
+func recordSubmission(tx *Tx, lead *Conversation) {
+	lead.Response = Response{}
+	leaveToPeople(tx, lead, 0, CauseNoRule, ConversationOpened)
+	lead.Assignment = Assignment{Cause: CauseNoRule, SinceMs: tx.NowMs}
+	closeLead(tx, lead)
+}
+
+// recordsSubmission reports whether c is a lead from recordSubmission.
+func recordsSubmission(c *Conversation) bool {
+	return closesOnAssignment(c) && c.Assignment.Cause == CauseNoRule
+}
+
+// LeadSince returns the contact's open lead, or else their newest one if the command seq or a later
+// one changed it.
+func LeadSince(s *State, contact ContactHandle, seq uint64) (Conversation, bool) {
+	lead, had := s.Conversations.LatestOf(contact, 0)
+	return lead, had && (lead.Status != StatusClosed || lead.Revision >= seq)
+}
+
 // served reports whether the contact has a lead for the submission, or a waiting run may open one.
 func (f submission) served(s *State, contact ContactHandle) bool {
-	if _, open := openLeadOf(s, contact); open {
-		return true
-	}
 	for run := range s.Runs.About(0, contact) {
 		if run.delaysLead() {
 			return true
 		}
 	}
-	lead, had := s.Conversations.LatestOf(contact, 0)
-	return had && lead.Revision >= f.seq
+	_, has := LeadSince(s, contact, f.seq)
+	return has
 }
 
 // leadTeam reports whether the form is a lead form. team is the first team to which one of its

@@ -33,14 +33,56 @@ func TestFormThatNoRuleAssigns(t *testing.T) {
 	}
 }
 
-func TestOnlyLeadFormsGetAnUnassignedLead(t *testing.T) {
-	for form, keepOpen := range map[string]bool{"demo": false, "another": true} {
+func TestEveryFormGetsALead(t *testing.T) {
+	for name, rules := range map[string]func(*lab){
+		"no rule":             func(*lab) {},
+		"without keep_open":   func(l *lab) { l.onlyForPros("demo", toSales(false)) },
+		"another form's rule": func(l *lab) { l.onlyForPros("another", toSales(true)) },
+		"a rule that tags":    func(l *lab) { l.publishRule("r", OnFormSubmitted, Step{SetField: &FieldStep{"plan", "pro"}}) },
+	} {
+		t.Run(name, func(t *testing.T) {
+			l := salesLab(t, PutTeam{})
+			rules(l)
+			l.publishRule("opened", OnOpened, Step{SetField: &FieldStep{"seen", "yes"}})
+			l.publishRule("closed", OnClosed, Step{SetField: &FieldStep{"seen", "yes"}})
+			l.submit()
+			leads := l.submit()
+			if len(leads) != 2 || leads[1].Assignment.Cause != CauseNoRule {
+				t.Fatalf("leads: %+v", leads)
+			}
+			l.wantHolder(leads[1].ID, "", StatusClosed)
+			if contact, _ := l.state.Contacts.ByID("p"); contact.Owner != 0 || attributeNamed(contact.Fields, "seen") != "" {
+				t.Errorf("the lead set an owner or triggered a rule: %+v", contact)
+			}
+			l.accept(AssignContact{"p", "sales", false, "later"})
+			l.wantOwner("p", agentID(0))
+		})
+	}
+}
+
+func TestOnlyLeadFormsGetALeadAtLevel8(t *testing.T) {
+	l := salesLab(t, PutTeam{})
+	l.state.Semantics = 8
+	l.onlyForPros("demo", toSales(false))
+	if leads := l.submit(); len(leads) != 0 {
+		t.Errorf("leads: %+v", leads)
+	}
+}
+
+func TestFormGetsALeadWhenItsRunIsCancelled(t *testing.T) {
+	for keepOpen, status := range map[bool]ConversationStatus{true: StatusOpen, false: StatusClosed} {
 		l := salesLab(t, PutTeam{})
-		l.onlyForPros(form, toSales(keepOpen))
-		if leads := l.submit(); len(leads) != 0 {
-			t.Errorf("a rule for %s: %+v", form, leads)
+		l.publishRule("r", OnFormSubmitted, Step{Wait: &WaitStep{Seconds: 60}}, toSales(keepOpen))
+		l.submit()
+		run, _ := first(l.state.Runs.All())
+		l.accept(EndRun{run.Handle})
+		if lead, has := LeadSince(l.state, run.Contact, 0); !has || lead.Status != status || lead.holder() != 0 {
+			t.Errorf("with keep_open %t, the lead is %+v", keepOpen, lead)
 		}
 	}
+}
+
+func TestLeadThatItsRuleClosedStaysClosed(t *testing.T) {
 	l := salesLab(t, PutTeam{})
 	l.publishRule("r", OnFormSubmitted, toSales(true), Step{Close: &PlainStep{}})
 	if leads := l.submit(); len(leads) != 1 {
@@ -83,4 +125,13 @@ func TestRepeatedFormLeavesAnOfferAlone(t *testing.T) {
 	if at := l.submit()[0].Assignment; at.Offered != l.agent(0) {
 		t.Errorf("the lead is %+v", at)
 	}
+}
+
+func TestFormThatRoutesAWaitingLeadLeavesConversationsAlone(t *testing.T) {
+	l := salesLab(t, PutTeam{})
+	l.publishRule("r", OnFormSubmitted, toSales(false))
+	l.accept(openIt("ticket"), PutTeam{ID: "empty", Name: "Empty"}, AssignContact{"p", "empty", false, "waiting"})
+	l.submit()
+	l.wantOwner("p", agentID(0))
+	l.wantHolder("ticket", agentID(2), StatusOpen)
 }

@@ -25,7 +25,7 @@ func toOwner(tx *Tx, c *Conversation, inbox Inbox, owner AgentHandle, event Even
 	case access && there, access && rule == OwnerKeep && !full && (tx.Semantics < 8 || !crowdedInOrder(tx, c, inbox.Team, owner)):
 		giveOwner(tx, c, inbox.Team, owner, event)
 		return true
-	case access && rule == OwnerReassign && holdForWrapUp(tx, c, inbox.Team, owner, event):
+	case access && rule == OwnerReassign && holdForWrapUp(tx, c, inbox, owner, event):
 		return true
 	case access && (rule != OwnerReassign || onlyWrapUpHolds(tx, inbox.Team, owner)): // even OwnerKeep does not exceed the owner's capacity
 		give(tx, c,
@@ -69,14 +69,12 @@ func ownerOf(s *State, contact Contact) AgentHandle {
 
 // giveLate assigns a conversation that was held for an owner or default assignee.
 func giveLate(tx *Tx, c *Conversation, owner AgentHandle, trigger Event) {
-	kind := DecidedOwner
+	d := Decision{Kind: DecidedOwner, Trigger: trigger}
 	switch cause := c.Assignment.Cause; {
 	case cause == CauseMode:
-		kind = DecidedDefaultAssignee
+		d.Kind = DecidedDefaultAssignee
 	case (cause == CauseAccountOwnerAbsent || cause == CauseOwnerWrapUp) && customerOf(tx.State, *c).Owner != owner:
-		kind = DecidedAccountOwner
+		d = reservedAccount(tx.State, c).decision(tx.State, trigger, 0)
 	}
-	give(tx, c,
-		Assignment{State: StateAssigned, SinceMs: tx.NowMs, Team: c.Assignment.Team, Assignee: owner},
-		Decision{Kind: kind, Trigger: trigger}, ConversationAssigned)
+	give(tx, c, Assignment{State: StateAssigned, SinceMs: tx.NowMs, Team: c.Assignment.Team, Assignee: owner}, d, ConversationAssigned)
 }

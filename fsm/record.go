@@ -34,6 +34,8 @@ type Record struct {
 	Routing Routing `cbor:"49,keyasint,omitzero" since:"6"`  // see HasRouting
 
 	Baseline *Baseline `cbor:"45,keyasint,omitempty" since:"7"` // for routing.baseline
+
+	Owner AgentHandle `cbor:"162,keyasint,omitempty" since:"9"` // see describeOwner
 }
 
 // A Telling holds the event-specific fields of a Record.
@@ -114,6 +116,11 @@ type Decision struct {
 	FallbackStep *uint8       `cbor:"15,keyasint,omitempty"` // the fallback step that applied
 	Former       *FormerState `cbor:"20,keyasint,omitempty"` // the conversation's previous state; nil if it is new
 	Missed       []Missed     `cbor:"22,keyasint,omitempty"` // rules that were evaluated first and did not match
+
+	// For DecidedAccountOwner: the saved account, if there is one, and the contact from whom the
+	// owner is derived, unless the account names the owner.
+	Account   AccountHandle `cbor:"160,keyasint,omitempty" since:"9"`
+	Colleague ContactHandle `cbor:"161,keyasint,omitempty" since:"9"`
 }
 
 // A PassedOver is a skipped member and the skip reason.

@@ -10,6 +10,9 @@ import (
 // so that `rondo verify` can recompute it.
 const checkableSince = 6
 
+// ownersCheckableSince is the feature level from which it also shows who owns an account.
+const ownersCheckableSince = 9
+
 // Routing holds the inputs of routing that a conversation had after an event.
 type Routing struct {
 	Status   ConversationStatus `cbor:"1,keyasint,omitempty" since:"6"`
@@ -45,6 +48,21 @@ func numberRecord(tx *Tx, rec *Record) {
 	if tx.Semantics >= checkableSince {
 		tx.Events++
 		rec.Number = tx.Events
+	}
+}
+
+// describeOwner sets rec.Owner if rec reports a change to a contact or a saved account. A blocked
+// contact has none there, because their owner does not count for the account.
+func describeOwner(tx *Tx, rec *Record) {
+	switch {
+	case tx.Semantics < ownersCheckableSince:
+	case rec.Event == AccountChanged:
+		account, _ := tx.Accounts.Get(rec.Account)
+		rec.Owner = account.Owner
+	case rec.Event == ContactChanged, rec.Event == ContactMerged:
+		if contact, _ := tx.Contacts.Get(rec.Contact); !contact.Blocked {
+			rec.Owner = contact.Owner
+		}
 	}
 }
 

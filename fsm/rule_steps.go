@@ -161,6 +161,7 @@ func (requeueing) do(tx *Tx, co *execution, _ instruction) error {
 	if err != nil {
 		return err
 	}
+	adoptLead(tx, co, &c)
 	return perform(tx, RequeueConversation{Conversation: c.ID}, AlreadyWaiting)
 }
 

@@ -65,9 +65,7 @@ func goOn(tx *Tx, f firing) {
 	if run.Pending.Left {
 		tx.answers.left = append(tx.answers.left, firing{conversation: run.Conversation, origin: origin{because: run.Because}})
 	}
-	if run.delaysLead() {
-		tx.answers.forms = append(tx.answers.forms, submission{run.Contact, run.Form, run.FormInbox, run.BegunSeq})
-	}
+	run.awaitLead(tx)
 	switch {
 	case !known:
 		co.end(tx, OutcomeRemoved)
@@ -167,6 +165,9 @@ func endRun(tx *Tx, run Run, outcome string) {
 	co.end(tx, outcome)
 	layDown(tx)
 	tx.actor, tx.via, tx.focus = actor, via, was
+	if tx.Semantics >= everyFormSince {
+		run.awaitLead(tx)
+	}
 	if run.Pending.Left {
 		tx.answers.firings = append(tx.answers.firings, firing{conversation: run.Conversation, origin: origin{because: run.Because, left: true}})
 	}

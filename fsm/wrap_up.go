@@ -90,10 +90,14 @@ func onlyWrapUpHolds(tx *Tx, team TeamHandle, agent AgentHandle) bool {
 }
 
 // holdForWrapUp reserves c for an owner who could take it but for wrap-up, and reports whether it
-// did. It does not apply to a lead, because it has no inbox that could route it again.
-func holdForWrapUp(tx *Tx, c *Conversation, team TeamHandle, owner AgentHandle, event Event) bool {
-	if c.Lead || !onlyWrapUpHolds(tx, team, owner) {
+// did. A lead has no inbox, so it remembers the one whose settings apply.
+func holdForWrapUp(tx *Tx, c *Conversation, inbox Inbox, owner AgentHandle, event Event) bool {
+	team := inbox.Team
+	if c.Lead && tx.Semantics < 9 || !onlyWrapUpHolds(tx, team, owner) {
 		return false
+	}
+	if c.Lead {
+		c.AwaitsAccount = inbox.Handle
 	}
 	give(tx, c,
 		Assignment{State: StateManual, Cause: CauseOwnerWrapUp, SinceMs: tx.NowMs, Team: team, For: owner},
@@ -105,10 +109,8 @@ func holdForWrapUp(tx *Tx, c *Conversation, team TeamHandle, owner AgentHandle, 
 // contact or its account, and is in wrap-up or can take c now.
 func awaitsWrapUp(s *State, c *Conversation, agent AgentHandle) bool {
 	inbox, _ := s.Inboxes.Get(c.Inbox)
-	if ownerOf(s, customerOf(s, *c)) != agent {
-		if owner, _ := accountOwnerOf(s, c, inbox); owner != agent || !demandOf(s, c).allows(agent) {
-			return false
-		}
+	if ownerOf(s, customerOf(s, *c)) != agent && !awaitsAccountOwner(s, c, agent) {
+		return false
 	}
 	team := c.Assignment.Team
 	return inWrapUp(s, agent) || hasAccess(s, inbox, agent) && pickableIn(s, team, agent) && !crowded(s, &Conversation{Inbox: c.Inbox}, team, agent)

@@ -37,3 +37,19 @@ func TestRedistributionWaitsForWrapUp(t *testing.T) {
 	l.accept(EndWrapUp{agentID(0)})
 	l.wantDecision("max@other.example", 0, DecidedOwner)
 }
+
+func TestLeadWaitsOnlyForTheWrapUp(t *testing.T) {
+	for _, owner := range []AgentID{"", agentID(0)} {
+		for status, want := range map[string]int{"available": 0, "unavailable": 1} {
+			l := ownerInWrapUp(t)
+			l.accept(PutContact{ID: "p", Addresses: []string{"p@example.com", "p@acme.example"}, Owner: owner}, PutAccountSettings{Free: []string{"example.com"}})
+			l.publishRule("r", OnFormSubmitted, Step{Assign: &AssignStep{Team: "t", KeepOpen: true}})
+			l.submit()
+			lead := l.submit()[0].ID
+			l.wantHeld(lead, 0)
+			l.accept(PutPresence{Agent: agentID(0), Status: status})
+			l.at(l.nowMs + 30_000)
+			l.wantHolder(lead, agentID(want), StatusOpen)
+		}
+	}
+}

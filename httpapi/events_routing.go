@@ -75,10 +75,24 @@ type eventProof struct {
 	Baseline *baselineView `json:"baseline,omitempty"`
 	// In the event with number 1, the feature level at which the cluster was created, if that is 7 or higher.
 	FoundedAt uint32 `json:"founded_at_level,omitempty"`
+	// From feature level 9, the owner after `contact.changed`, `contact.merged` or `account.changed`. Omitted if there is none,
+	// or the contact is blocked.
+	Owner fsm.AgentID `json:"owner,omitempty"`
+	// From feature level 9, what made the assignee the owner in a decision of the kind `account_owner`.
+	OwnerFrom *ownerSource `json:"owner_from,omitempty"`
+}
+
+// An ownerSource is what makes an agent the owner of an account.
+type ownerSource struct {
+	Account   fsm.AccountID `json:"account,omitempty"`   // The id of the saved account. Omitted if the account is not saved.
+	Colleague fsm.ContactID `json:"colleague,omitempty"` // The id of the contact from whom the owner is derived. Omitted if the saved account names the owner.
 }
 
 func viewProof(v *fsm.State, rec fsm.Record) eventProof {
-	shown := eventProof{Number: rec.Number, Configuration: viewConfiguration(v, rec), Baseline: viewBaseline(v, rec)}
+	shown := eventProof{Number: rec.Number, Configuration: viewConfiguration(v, rec), Baseline: viewBaseline(v, rec), Owner: v.Agents.IDOf(rec.Owner)}
+	if d := rec.Decision; d != nil && (d.Account != 0 || d.Colleague != 0) {
+		shown.OwnerFrom = &ownerSource{v.Accounts.IDOf(d.Account), v.Contacts.IDOf(d.Colleague)}
+	}
 	if rec.Number == 1 && v.FoundedAt >= 7 {
 		shown.FoundedAt = v.FoundedAt
 	}

@@ -56,8 +56,8 @@ var inboxRoutes = append([]route{
 	{messages, "POST", "/v1/inboxes/{id}/forms", "messages.receive", nil, takes[fsm.SubmitForm, submittedView](submitForm), doc{
 		id: "submitForm", summary: "Submit a form", answers: okOrCreated,
 		about: "Records a form from a prospect. Updates the contact that has the address, or creates one. Omitted fields and " +
-			"the contact's `known` flag do not change. A form opens no conversation by itself; rules triggered by " +
-			"`form_submitted` decide what happens. As with messages, the id is the idempotency key. To look up the " +
+			"the contact's `known` flag do not change. The contact gets a lead, and rules triggered by " +
+			"`form_submitted` decide who is assigned. As with messages, the id is the idempotency key. To look up the " +
 			"outcome, use `GET /v1/operations/{key}?form_inbox=`.",
 		refusals: []fsm.Reason{fsm.ListFull, fsm.TooManyTags},
 		call:     "/v1/inboxes/sms/forms", sent: `{"id":"f1","form":"landing-1","from":{"address":"+15550177","name":"Dee"},"fields":{"plan":"gold"},"language":"es"}`,

@@ -6650,7 +6650,7 @@ paths:
       operationId: submitForm
       tags: [inboxes]
       summary: Submit a form
-      description: Records a form from a prospect. Updates the contact that has the address, or creates one. Omitted fields and the contact's `known` flag do not change. A form opens no conversation by itself; rules triggered by `form_submitted` decide what happens. As with messages, the id is the idempotency key. To look up the outcome, use `GET /v1/operations/{key}?form_inbox=`.
+      description: Records a form from a prospect. Updates the contact that has the address, or creates one. Omitted fields and the contact's `known` flag do not change. The contact gets a lead, and rules triggered by `form_submitted` decide who is assigned. As with messages, the id is the idempotency key. To look up the outcome, use `GET /v1/operations/{key}?form_inbox=`.
       parameters:
         - name: id
           in: path
@@ -6724,6 +6724,7 @@ paths:
                   revision: 52
                 decision: null
                 blocked: false
+                lead: null
         "400":
           $ref: '#/components/responses/Invalid'
         "401":
@@ -35950,6 +35951,14 @@ components:
           minimum: 0
           maximum: 4294967295
           description: In the event with number 1, the feature level at which the cluster was created, if that is 7 or higher.
+        owner:
+          type: string
+          description: From feature level 9, the owner after `contact.changed`, `contact.merged` or `account.changed`. Omitted if there is none, or the contact is blocked.
+        owner_from:
+          type: object
+          allOf:
+            - $ref: '#/components/schemas/OwnerSource'
+          description: From feature level 9, what made the assignee the owner in a decision of the kind `account_owner`.
         notices:
           type: array
           items:
@@ -38563,6 +38572,16 @@ components:
           items:
             $ref: '#/components/schemas/TeamOverview'
           description: Teams in trouble first, then by longest wait and name.
+    OwnerSource:
+      type: object
+      description: What makes an agent the owner of an account.
+      properties:
+        account:
+          type: string
+          description: The id of the saved account. Omitted if the account is not saved.
+        colleague:
+          type: string
+          description: The id of the contact from whom the owner is derived. Omitted if the saved account names the owner.
     Parameter:
       type: object
       description: A parameter of a rule template.
@@ -42883,7 +42902,7 @@ components:
           description: The text of a comment.
     SubmitForm:
       type: object
-      description: Records a form submission in an inbox. The contact with the sender's address is updated, or a new one is created. Omitted values, and whether the contact is known, are unchanged. Rules determine what happens next, and never change the contact's conversations. If a published rule for the form has an `assign` step with `keep_open`, the contact gets a lead even if no rule assigns it.
+      description: Records a form submission in an inbox. The contact with the sender's address is updated, or a new one is created. Omitted values, and whether the contact is known, are unchanged. Rules determine what happens next, and never change the contact's conversations. The contact gets a lead even if no rule assigns it. That lead closes immediately, unless a published rule for the form has an `assign` step with `keep_open`.
       additionalProperties: false
       required: [id, form]
       properties:
@@ -42943,7 +42962,7 @@ components:
     SubmittedForm:
       type: object
       description: The result of a form submission.
-      required: [contact, decision, blocked]
+      required: [contact, decision, blocked, lead]
       properties:
         contact:
           $ref: '#/components/schemas/Contact'
@@ -42956,6 +42975,10 @@ components:
         blocked:
           type: boolean
           description: Whether the contact is blocked, in which case nothing changed and no one was notified.
+        lead:
+          type: string
+          nullable: true
+          description: The id of the contact's lead. Null if the contact is blocked, a rule is still waiting, or you cannot see the lead.
     TagStep:
       type: object
       description: Adds or removes a tag.

@@ -471,6 +471,7 @@ a-germandu.de
 a.lacdn.cn
 a0.engineer
 a0.jesys.net
+a1.net 9
 a45.in
 a7996.com
 aa55.tech
@@ -2914,6 +2915,7 @@ disposemail.com
 disposemymail.com
 disposly.com
 dispostable.com
+disroot.org 9
 divad.ga
 divermail.com
 divismail.ru
@@ -6068,6 +6070,7 @@ kdpsl.org
 ke1le.cyou
 kee40vq.ddnsfree.com
 keecs.com
+keemail.me 9
 keepmail.dev
 keepmymail.com
 keg-party.com
@@ -6718,6 +6721,7 @@ maennerversteherin.de
 maffia.hu
 magamail.com
 magbit.food
+magenta.de 9
 maggotymeat.ga
 maghbiz.store
 magicbox.ro
@@ -8999,6 +9003,7 @@ muonwhila.com
 muralin-aja.com
 muratec.eu.org
 muratreis.icu
+murena.io 9
 murkstar.com
 music.com
 musiccode.me
@@ -9108,6 +9113,7 @@ myworldmail.com
 mywrld.site
 mywrld.top
 myxentra.cfd
+myyahoo.com 9
 myzx.com
 mzico.com
 mzl2wvp6.nsmjj.tech
@@ -9951,6 +9957,7 @@ partynight.at
 parvazi.com
 passeone.com
 passeone.xyz
+passmail.net 9
 passwordmail.com
 past-line.com
 pastebitch.com
@@ -11644,6 +11651,7 @@ start.com.au
 start.no
 startfu.com
 startkeys.com
+startmail.com 9
 statdvr.com
 stathost.net
 statiix.com
@@ -11965,6 +11973,7 @@ teleworm.com
 teleworm.us
 telfort.nl
 telfortglasvezel.nl
+telia.com 9
 teliedge.com
 teligmail.site
 telimail.online
@@ -12643,7 +12652,9 @@ turoid.com
 turual.com
 turuma.com
 tut.by
+tuta.com 9
 tuta.io
+tutamail.com 9
 tutanota.de
 tutuapp.bid
 tuyenchau.click
@@ -13096,6 +13107,7 @@ vnxdxpf.loseyourip.com
 vobau.net
 vodafone.ne.jp
 vodafone.nl
+vodafonemail.de 9
 vodafonethuis.nl
 voerpemww.click
 voicesforchangeinc.org
@@ -14053,6 +14065,8 @@ zoemail.org
 zoetropes.org
 zoho.com
 zohomail.com
+zohomail.eu 9
+zohomail.in 9
 zolamin.com
 zolmiu.cfd
 zombie-hive.com

@@ -76,7 +76,7 @@ type input struct {
 // A track is the part that people played in one conversation.
 type track struct {
 	id      fsm.ConversationID
-	leadOf  fsm.ContactID // for a lead that a rule opened; its id differs between runs
+	leadOf  fsm.ContactID // for a lead that a rule or form opened; its id differs between runs
 	opening *input        // nil if it was open at the start, or a rule opens it
 	early   []step        // before anyone worked on it; each keeps its time
 	steps   []step        // each follows the previous one

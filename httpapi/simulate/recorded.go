@@ -63,6 +63,7 @@ type standIns struct {
 // reading is a track that is being read.
 type reading struct {
 	*track
+	formSeq uint64 // of the command that opened it as a form's lead
 
 	tenure  tenure
 	offerMs int64 // when its open offer was made
@@ -187,7 +188,7 @@ func (r *reader) readConversation(rec *fsm.Record) {
 	if c == nil {
 		c = r.newTrack(rec)
 	}
-	if fromOutside(rec) && !r.effects[rec.ID] {
+	if fromOutside(rec) && !r.effects[rec.ID] && rec.Seq != c.formSeq {
 		for _, s := range stepsOf(r, rec) {
 			s.atMs, s.order, s.actor, s.after = rec.TimeMs, r.order, rec.Actor, c.tenure
 			s.byHolder = c.tenure.holder != "" && rec.Actor == agentActor(c.tenure.holder)
@@ -229,6 +230,8 @@ func (r *reader) newTrack(rec *fsm.Record) *reading {
 		c.tenure.holder = r.now.Agents.IDOf(holderAt(r.now, rec.Previous, rec, row))
 		c.tenure.restart(rec.TimeMs) // so that its next step keeps its time
 		c.tenure.count = carriedOver
+	case rec.Decision != nil && rec.Decision.Trigger == fsm.FormSubmitted: // playing the form opens it again
+		c.leadOf, c.formSeq = r.now.Contacts.IDOf(rec.Contact), rec.Seq
 	case fromOutside(rec):
 		c.opening = &input{rec.TimeMs, r.order, openingOf(r.now, *rec, row, c.id)}
 	default:

@@ -72,6 +72,8 @@ func (w *world) prospect() {
 	case n < 5:
 		w.Must("connector:site", fsm.SubmitForm{Inbox: "site", ID: id, Form: "demo", From: from, Fields: map[string]string{"plan": fmt.Sprint(n)}, MintedContact: contact})
 		return
+	case n == 9: // no rule assigns its lead
+		w.Must("connector:site", fsm.SubmitForm{Inbox: "web", ID: id, Form: "newsletter", From: from, MintedContact: contact})
 	case n < 7:
 		message.Requires = &fsm.Requirement{Skills: []fsm.SkillNeed{{Skill: "billing", Level: 9, Relax: []fsm.RelaxStep{{AfterSeconds: 60, Level: 7}, {AfterSeconds: 300}}}}}
 	}

@@ -20,7 +20,11 @@ import (
 )
 
 // moreFreeMail lists providers, address relays and chat networks that the source omits.
-var moreFreeMail = []string{"c.us", "g.us", "hey.com", "mailbox.org", "mozmail.com", "privaterelay.appleid.com", "s.whatsapp.net"}
+var moreFreeMail = []string{
+	"a1.net", "c.us", "disroot.org", "g.us", "hey.com", "keemail.me", "magenta.de", "mailbox.org", "mozmail.com", "murena.io", "myyahoo.com",
+	"passmail.net", "privaterelay.appleid.com", "s.whatsapp.net", "startmail.com", "telia.com", "tuta.com", "tutamail.com", "vodafonemail.de",
+	"zohomail.eu", "zohomail.in",
+}
 
 // moreSuffixes lists domains under which each name is a different company's mail domain.
 var moreSuffixes = []string{"onmicrosoft.com"}
