@@ -148,6 +148,9 @@ func judgePresence(v *Verifier, s *standing, m *member, c *conversation) {
 		assignTo = c.Override.AssignTo
 	}
 	s.unknown |= when(c.Override.OnShift != "", offShift)
+	if m.config != nil && m.config.Removed { // up to feature level 8, assign_to applied until the agent had left the team
+		s.must, s.may = s.must|when(v.level9, unavailable), s.may|unavailable
+	}
 	switch {
 	case assignTo == "anyone":
 	case m.status == "":

@@ -33,6 +33,9 @@ type Data struct {
 	Turns        int    `json:"turns"`
 	Outcome      string `json:"outcome"`
 	FoundedAt    int    `json:"founded_at_level"`
+	Account      string `json:"account"`
+	Merged       string `json:"merged"`
+	Owner        string `json:"owner"`
 
 	From  time.Time `json:"from"`
 	Until time.Time `json:"until"`
@@ -42,6 +45,13 @@ type Data struct {
 	Decision      *Decision      `json:"decision"`
 	Configuration *Configuration `json:"configuration"`
 	Baseline      *Baseline      `json:"baseline"`
+	OwnerFrom     *OwnerSource   `json:"owner_from"`
+}
+
+// An OwnerSource is what the cluster says made an agent the owner of an account.
+type OwnerSource struct {
+	Account   string `json:"account"`   // "": the account is not saved
+	Colleague string `json:"colleague"` // "": the saved account names the owner
 }
 
 // Routing is the state of a conversation after an event.
@@ -182,6 +192,7 @@ type AgentConfig struct {
 	Limits    Capacity `json:"limits"`
 
 	SkillLevels map[string]int `json:"skill_levels"`
+	Removed     bool           `json:"-"` // copied from the Configuration
 }
 
 // An InboxConfig is an inbox's lists and capacity.

@@ -159,7 +159,8 @@ func checkLimits(v *Verifier, e *Event, c *conversation, a *agent) {
 	}
 	t := v.team(c.team)
 	fresh := !d.followsOwner() && d.Kind != "transfer" && a.id != d.PreviousAssignee
-	if fresh && a.wrapsUp && (d.Kind != "offer" || d.Assignee == "") { // an open offer can still be accepted
+	noWork := d.Kind == "owner" && c.closesOnAssignment() && c.team == ""         // a form only reaches its contact's owner
+	if fresh && a.wrapsUp && !noWork && (d.Kind != "offer" || d.Assignee == "") { // an open offer can still be accepted
 		v.violate(CheckLimits, e, "%s was in wrap-up", a.id)
 	}
 	if m := t.members[a.id]; m != nil && !t.replaced && t.config.Rate.of(a.id) > 0 && fresh {

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"testing"
 
 	"github.com/rondohq/rondo/fsm"
 )
@@ -89,27 +88,4 @@ func (l *load) auditAccount() string {
 		}
 	}
 	return ""
-}
-
-// ownerAssumed returns the number of decisions that passed every check, except that events cannot
-// show who owns the account. auditAccount covers that part.
-func ownerAssumed(r *Report) int {
-	for _, why := range r.Because {
-		if why.Code == string(accountOwner) {
-			return why.Decisions
-		}
-	}
-	return 0
-}
-
-func TestAccountOwnersAreNotReportedAsChecked(t *testing.T) {
-	l, made := newLoad(t, 1).run(oracleEntries), 0
-	for rec := range l.state.Records.From(fsm.RecordID{}) {
-		if rec.Decision != nil && rec.Decision.Kind == fsm.DecidedAccountOwner {
-			made++
-		}
-	}
-	if r := check(l.events()); made == 0 || ownerAssumed(r) != made {
-		t.Errorf("%d decisions for account owners, but: %s", made, r.Summary())
-	}
 }

@@ -25,6 +25,7 @@ type load struct {
 	lastTeam fsm.Command                // repeated, as `rondo apply` does
 	blocked  map[fsm.ContactHandle]bool // as audit last saw them
 	broken   string                     // the first finding of audit
+	watch    *watch                     // see oracle_invariants_test.go
 }
 
 const (

@@ -8,10 +8,21 @@ import (
 	"github.com/rondohq/rondo/fsm"
 )
 
-// TestOracleWithLeads adds forms, leads that stay open, late refunds and redistributions to the load.
+// TestOracleWithLeads adds forms, leads that stay open, late refunds, redistributions and silent
+// customers to the load. It fails if the seeds no longer reach one of salesFeatures.
 func TestOracleWithLeads(t *testing.T) {
-	if percent := runMixed(t, (*load).leadCommands); percent < 98 {
+	seen := tally{}
+	percent := runMixed(t, func(l *load) []fsm.Command {
+		l.probe(seen)
+		return l.leadCommands()
+	})
+	if percent < 98 {
 		t.Errorf("only %d%% of the decisions were checkable", percent)
+	}
+	for _, feature := range salesFeatures {
+		if t.Logf("%s: %d", feature, seen[feature]); seen[feature] < 3 && *seeds >= 40 {
+			t.Errorf("the load reaches %q only %d times", feature, seen[feature])
+		}
 	}
 }
 
@@ -19,11 +30,12 @@ func (l *load) leadCommands() []fsm.Command {
 	l.auditLeads()
 	contact, _ := l.state.Contacts.ByID(l.waitingLead())
 	lead, _ := l.state.Conversations.LatestOf(contact.Handle, 0)
+	_, routesForms := l.state.Rules.ByID("form")
 	switch roll := l.IntN(100); {
-	case l.state.Rules.Len() <= loadRules || roll < 3:
+	case !routesForms || roll < 3:
 		step := oneOf(l, fsm.AssignStep{Team: l.team()}, fsm.AssignStep{Team: l.team()}, fsm.AssignStep{Agent: l.agent()}, fsm.AssignStep{Owner: true})
 		step.KeepOpen = l.IntN(4) > 0
-		body := fsm.RuleBody{On: fsm.Trigger{On: fsm.OnFormSubmitted}, Steps: []fsm.Step{{Assign: &step}}, EvenIfOwned: maybe(l, true)}
+		body := fsm.RuleBody{On: fsm.Trigger{On: fsm.OnFormSubmitted, Form: "demo"}, Steps: []fsm.Step{{Assign: &step}}, EvenIfOwned: maybe(l, true)}
 		return []fsm.Command{fsm.PutRule{ID: "form", Name: "Form", RuleBody: body}, fsm.PublishRule{ID: "form"}}
 	case roll < 30:
 		id := l.contact()

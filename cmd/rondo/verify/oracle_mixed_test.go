@@ -20,7 +20,10 @@ func runMixed(t *testing.T, extra func(l *load) []fsm.Command, regressions ...ui
 		}
 		r := check(l.events())
 		if !r.OK {
-			t.Errorf("-seed %d: %s: %s", seed, r.First.Check, r.First)
+			l.broken = fmt.Sprint(r.First.Check, ": ", r.First)
+		}
+		if l.broken != "" {
+			t.Errorf("-seed %d: %s", seed, l.broken)
 			l.keep(seed)
 		}
 		decisions, checked = decisions+r.Checked+r.NotCheckable, checked+r.Checked

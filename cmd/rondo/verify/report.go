@@ -44,7 +44,7 @@ var doubts = map[doubt]string{
 	vagueCursor:  "a change to the ring left more than one valid next turn",
 	onShift:      "a rule required a shift, and events do not say who works it",
 	dwellCredit:  "the team combines on_return next with dwell_seconds",
-	accountOwner: "they went to an account's owner, and events do not say which account a contact is in",
+	accountOwner: "they went to an account's owner before feature level 9",
 }
 
 // A Report is the result of verifying a history. Its JSON names are stable.

@@ -57,7 +57,7 @@ func (r Requirement) metBy(a *agent) bool {
 func checkDirect(v *Verifier, e *Event, c *conversation, a *agent) {
 	d := e.Data.Decision
 	if d.Kind == "account_owner" {
-		v.count(CheckTurns, accountOwner) // addresses and fields are personal data, which events omit
+		v.count(CheckTurns, checkAccountOwner(v, e))
 	}
 	switch {
 	case d.Kind == "account_owner" && a.config != nil && !c.requires.metBy(a):

@@ -142,7 +142,10 @@ func configureAgent(v *Verifier, a *agent, c *Configuration) {
 	if a.config = nil; c == nil {
 		return
 	}
-	if a.config = c.Agent; c.Created {
+	if a.config = c.Agent; a.config != nil {
+		a.config.Removed = c.Removed
+	}
+	if c.Created {
 		v.created++
 		a.born, a.status, a.sinceMs = v.created, "unavailable", v.nowMs
 	}
@@ -231,7 +234,7 @@ func reviewMember(v *Verifier, m *member) {
 		m.dwelt = m.dwelt && !m.present
 	}
 	if present && !m.present {
-		if goesFirst && m.wasPresent {
+		if goesFirst && m.wasPresent && !m.config.Removed {
 			t.addCredit(credit{m, nil, v.last.Data.Seq, v.nowMs + creditLifeMs, 0})
 		}
 		m.drains = m.drains || len(t.lines) > 0 || !t.queueKnown

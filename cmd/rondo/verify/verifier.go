@@ -7,12 +7,13 @@
 // Invariant: a violation is reported only if the events prove it. Whatever depends on something
 // that the events do not say is counted as not checkable.
 //
-// Memory depends on the configuration and on the open conversations, not on the number of events.
+// Memory depends on the configuration, the open conversations and the contacts that have had an
+// owner, not on the number of events.
 //
 // Start with this file. Then read conversation.go (what is checked for each decision),
 // eligibility.go (who can be picked), turn.go and ring.go (whose turn it is), shared_ring.go,
-// totals.go, limits.go and queue.go. team.go follows the configuration, and baseline.go supplies the state if
-// the start of the history is missing.
+// totals.go, limits.go, queue.go and account.go. team.go follows the configuration, and baseline.go supplies
+// the state if the start of the history is missing.
 package verify
 
 import (
@@ -49,8 +50,8 @@ type clock struct {
 
 // A world is the state of the cluster as far as the events reveal it. A gap discards it.
 type world struct {
-	complete bool   // the events go back to the creation of the cluster, or to a baseline
-	created  uint64 // the highest agent.born
+	coverage
+	created uint64 // the highest agent.born
 	adoption
 
 	agents        map[string]*agent
@@ -58,9 +59,15 @@ type world struct {
 	inboxes       map[string]*inbox
 	groups        map[string]map[string]bool // members; nil if unknown
 	conversations map[string]*conversation   // those that are not closed
-	newOwners     map[string]newOwner        // by contact
 
+	ownership
 	pending
+}
+
+// coverage is how far back the events go.
+type coverage struct {
+	complete bool // to the creation of the cluster, or to a baseline
+	level9   bool // to its creation, at feature level 9 or higher
 }
 
 // pending holds what later events must settle.
@@ -79,7 +86,8 @@ func New() *Verifier {
 
 func newWorld() world {
 	return world{agents: map[string]*agent{}, teams: map[string]*team{}, inboxes: map[string]*inbox{},
-		groups: map[string]map[string]bool{}, conversations: map[string]*conversation{}, newOwners: map[string]newOwner{}}
+		groups: map[string]map[string]bool{}, conversations: map[string]*conversation{},
+		ownership: ownership{map[owned]string{}, map[string]newOwner{}}}
 }
 
 // isReset reports whether e is the cluster's notice that retention deleted events.
@@ -105,6 +113,7 @@ func (v *Verifier) Add(e *Event) {
 	default:
 		v.complete = v.complete || e.Data.Number == 1 && v.unchecked[oldLevel] == 0 && e.Type != "cluster.upgraded"
 		v.level7 = v.level7 || e.Data.FoundedAt >= 7
+		v.level9 = v.level9 || e.Data.FoundedAt >= 9
 		apply(v, e)
 	}
 	switch {
@@ -123,8 +132,8 @@ func (v *Verifier) Add(e *Event) {
 // forget discards what earlier events revealed, because later ones are missing.
 func (v *Verifier) forget() {
 	endCommand(v, false)
-	v.complete, v.adoption = false, adoption{}
-	if len(v.agents)+len(v.teams)+len(v.inboxes)+len(v.groups)+len(v.conversations)+len(v.newOwners) > 0 {
+	v.coverage, v.adoption = coverage{}, adoption{}
+	if len(v.agents)+len(v.teams)+len(v.inboxes)+len(v.groups)+len(v.conversations)+len(v.newOwners)+len(v.owners) > 0 {
 		v.world = newWorld()
 	}
 }
@@ -170,6 +179,7 @@ func (v *Verifier) inOrder(e *Event) bool {
 func apply(v *Verifier, e *Event) {
 	d := &e.Data
 	watchOwners(v, e)
+	followOwnership(v, e)
 	switch e.Type {
 	case "agent.changed", "agent.removed":
 		configureAgent(v, v.agent(d.Agent), d.Configuration)

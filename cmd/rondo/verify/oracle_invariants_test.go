@@ -1,0 +1,230 @@
+package verify
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/rondohq/rondo/fsm"
+)
+
+// The verifier checks whom the cluster picks. This file checks what it cannot see in events: what
+// forms, redistributions and requeued leads do to contacts, and that timers for silence, wrap-up and
+// skill levels fire neither early nor late.
+
+// salesFeatures are the events, decision kinds, notes, skip reasons and probes that a load must reach.
+var salesFeatures = []string{
+	"lead.worked", "ownership_lost", "turn.refunded", "account_owner", "owner_wrap_up", "quota reached", "fewest_given", "ahead", "turn_credited", "skipping",
+	"conversation.requirement_relaxed", "exclusion", "wrap_up", "silent customer",
+	"form beside a conversation", "form without a rule", "requeued lead", "redistributed contact", "started wrap-up",
+}
+
+type tally map[string]int
+
+// silenceMs is how long a customer may be silent before a rule frees the slot.
+const silenceMs = 20_000
+
+// A watch follows a load's records.
+type watch struct {
+	next    fsm.RecordID
+	replied map[fsm.ConversationHandle]int64 // when, unless the customer has written or the rule has run since
+}
+
+// probe checks the invariants that hold between entries, and sometimes one command's effect.
+func (l *load) probe(seen tally) {
+	if l.watch == nil {
+		l.watch = &watch{replied: map[fsm.ConversationHandle]int64{}}
+		l.must(fsm.PutRule{ID: "silent", Name: "Silent", RuleBody: fsm.RuleBody{On: fsm.Trigger{On: fsm.OnCustomerSilent, ForSeconds: silenceMs / 1000},
+			Steps: []fsm.Step{{Snooze: &fsm.SnoozeStep{Seconds: 600}}}}}, fsm.PublishRule{ID: "silent"})
+	}
+	l.apply() // so that no timer is due
+	for rec := range l.state.Records.From(l.watch.next) {
+		l.watch.next = fsm.RecordID{Index: rec.ID.Index + 1}
+		l.watchSilence(rec, seen)
+		seen.count(l.state, rec)
+	}
+	for c := range l.state.Conversations.All() {
+		if c.Status == fsm.StatusOpen {
+			l.auditTimers(c)
+		}
+	}
+	if l.IntN(3) == 0 {
+		oneOf(l, l.probeForm, l.probeForm, l.probeRequeue, l.probeClose, l.probeMessage, l.probeMessage, l.debit)(seen)
+	} else if l.IntN(60) == 0 {
+		l.probeLeaver(seen)
+	}
+}
+
+func (seen tally) count(s *fsm.State, rec fsm.Record) {
+	seen[rec.Event.String()]++
+	d := rec.Decision
+	if d == nil {
+		return
+	}
+	seen[d.Kind.String()]++
+	seen[d.Cause.String()]++
+	for _, note := range d.Notes {
+		seen[note.String()]++
+	}
+	team, _ := s.Teams.Get(rec.Team)
+	for _, skip := range d.Passed {
+		if seen[skip.Verdict.String()]++; skip.Verdict.String() == "rate_limited" && team.Rate.Period != 0 {
+			seen["quota reached"]++
+		}
+	}
+	if d.Turn && len(rec.Routing.Requires.Not) > 0 {
+		seen["exclusion"]++
+	}
+}
+
+func (l *load) fail(format string, args ...any) {
+	l.broken = cmp.Or(l.broken, fmt.Sprintf("entry %d: %s", l.state.Index, fmt.Sprintf(format, args...)))
+}
+
+func (l *load) watchSilence(rec fsm.Record, seen tally) {
+	repliedMs, silent := l.watch.replied[rec.Conversation]
+	switch {
+	case rec.Event == fsm.ConversationSnoozed && rec.Actor == "rule:silent":
+		if seen["silent customer"]++; !silent || rec.TimeMs-repliedMs < silenceMs {
+			l.fail("event %s freed the slot of a customer who was not silent for long enough", rec.ID)
+		}
+		delete(l.watch.replied, rec.Conversation)
+	case rec.Actor == "rule:silent" && rec.Outcome == fsm.OutcomeDecidedByPerson: // a person has put it on hold
+		delete(l.watch.replied, rec.Conversation)
+	case rec.Event == fsm.MessageSent:
+		l.watch.replied[rec.Conversation] = rec.TimeMs
+	case rec.Event == fsm.MessageReceived, rec.Event == fsm.ConversationReopened && rec.MessageID != "":
+		delete(l.watch.replied, rec.Conversation)
+	}
+}
+
+// auditTimers checks that no timer about an open conversation is overdue, and that its skills are
+// relaxed no further than its wait allows.
+func (l *load) auditTimers(c fsm.Conversation) {
+	at := c.Assignment
+	if repliedMs, silent := l.watch.replied[c.Handle]; silent && l.nowMs-max(repliedMs, at.SinceMs) >= silenceMs {
+		l.fail("%s is still open, although its customer is silent", c.ID)
+	}
+	if owner, _ := l.state.Agents.Get(at.For); at.Cause == fsm.CauseOwnerWrapUp && owner.WrapUpMs <= l.nowMs {
+		l.fail("%s waits for a wrap-up time that has ended", c.ID)
+	}
+	if at.State != fsm.StateWaiting || c.Narrowed != nil {
+		return
+	}
+	var relaxed uint32
+	if c.Relaxed != nil {
+		relaxed = c.Relaxed.Seconds
+	}
+	for _, need := range c.Requires.Skills {
+		for _, step := range need.Relax {
+			if due := l.nowMs-at.SinceMs >= 1000*int64(step.AfterSeconds); due != (step.AfterSeconds <= relaxed) {
+				l.fail("%s has waited %d ms, but is relaxed by %d s", c.ID, l.nowMs-at.SinceMs, relaxed)
+			}
+		}
+	}
+}
+
+func (l *load) accepts(c fsm.Command) bool { return l.apply(c)[0].Rejection == nil }
+
+// probeForm: every form has a lead, and the contact's assigned conversations stay as they are.
+func (l *load) probeForm(seen tally) {
+	c, _ := l.state.Conversations.ByID(l.conversation())
+	contact, _ := l.state.Contacts.Get(c.Contact)
+	if len(contact.Addresses) == 0 || contact.Blocked {
+		return
+	}
+	before, form := slices.Collect(l.state.Conversations.OfContact(contact.Handle)), oneOf(l, "demo", "newsletter")
+	submit := fsm.SubmitForm{Inbox: l.inbox(), ID: string(l.fresh()), Form: form, From: fsm.Sender{Address: contact.Addresses[0]},
+		Tags: maybe(l, []string{l.id("r", 3)}), MintedContact: "unused"}
+	outcome := l.apply(submit)[0]
+	if outcome.Rejection != nil {
+		return
+	}
+	led := false
+	for c := range l.state.Conversations.OfContact(contact.Handle) {
+		led = led || c.Lead && (c.Status == fsm.StatusOpen || c.Revision >= outcome.Seq)
+	}
+	if !led {
+		l.fail("the form of %s has no lead", contact.ID)
+	}
+	if form == "newsletter" {
+		seen["form without a rule"]++
+	}
+	for _, was := range before {
+		if now, _ := l.state.Conversations.Get(was.Handle); !was.Lead && was.Status == fsm.StatusOpen && was.Assignment.Assignee != 0 {
+			if seen["form beside a conversation"]++; now.Assignment != was.Assignment || now.Status != was.Status || now.Inbox != was.Inbox {
+				l.fail("a form changed %s", was.ID)
+			}
+		}
+	}
+}
+
+// probeRequeue: ownership that came with an open lead follows the lead.
+func (l *load) probeRequeue(seen tally) {
+	contact, _ := l.state.Contacts.ByID(l.waitingLead())
+	lead, _ := l.state.Conversations.LatestOf(contact.Handle, 0)
+	if !lead.MadeOwner || lead.Assignment.Assignee != contact.Owner || !l.accepts(fsm.RequeueConversation{Conversation: lead.ID}) {
+		return
+	}
+	seen["requeued lead"]++
+	contact, _ = l.state.Contacts.Get(contact.Handle)
+	for c := range l.state.Conversations.OfContact(contact.Handle) {
+		if c.Status == fsm.StatusOpen && c.Assignment.Assignee == contact.Owner && (c.Lead || c.MadeOwner) {
+			return
+		}
+	}
+	l.fail("the owner of %s did not follow %s", contact.ID, lead.ID)
+}
+
+// probeClose: closing a conversation starts its team's wrap-up time, and shortens none.
+func (l *load) probeClose(seen tally) {
+	c, _ := l.state.Conversations.ByID(l.conversation())
+	team, _ := l.state.Teams.Get(c.Assignment.Team)
+	was, assigned := l.state.Agents.Get(c.Assignment.Assignee)
+	if !assigned || was.Removed || c.Status != fsm.StatusOpen || team.WrapUpMs == 0 || !l.accepts(fsm.CloseConversation{Conversation: c.ID}) {
+		return
+	}
+	seen["started wrap-up"]++
+	if now, _ := l.state.Agents.Get(was.Handle); now.WrapUpMs != max(was.WrapUpMs, l.nowMs+team.WrapUpMs) {
+		l.fail("the wrap-up time of %s ends in %d ms, want %d", now.ID, now.WrapUpMs-l.nowMs, team.WrapUpMs)
+	}
+}
+
+func (l *load) probeMessage(tally) {
+	l.apply(fsm.AddMessage{Conversation: l.conversation(), ID: string(l.fresh()), Direction: oneOf(l, "outbound", "outbound", "inbound"), MintedID: l.fresh()})
+}
+
+func (l *load) debit(tally) {
+	l.apply(fsm.SkipTurn{Team: l.team(), Agent: l.agent(), Turns: l.upTo(3)})
+}
+
+// probeLeaver: a deleted agent's successors own every contact that no lead takes elsewhere, and the
+// agent keeps no account or open conversation.
+func (l *load) probeLeaver(seen tally) {
+	leaver, _ := l.state.Agents.ByID(l.agent())
+	team, _ := l.state.Teams.ByID(l.team())
+	owned := slices.Collect(fsm.ContactsOf(l.state, leaver.Handle))
+	if !l.accepts(fsm.DeleteAgent{ID: cmp.Or(leaver.ID, "nobody"), ToTeam: team.ID}) || team.ID == "" {
+		return
+	}
+	for fsm.Redistributing(l.state, leaver.Handle) {
+		l.apply()
+	}
+	for _, handle := range owned {
+		contact, _ := l.state.Contacts.Get(handle)
+		lead, _ := l.state.Conversations.LatestOf(handle, 0)
+		if _, member := l.state.Members.Of(team.Handle, contact.Owner); contact.Owner == leaver.Handle || !member && !lead.KeepOpen {
+			l.fail("%s did not go to a successor of %s", contact.ID, leaver.ID)
+		}
+		seen["redistributed contact"]++
+	}
+	for account := range l.state.Accounts.OwnedBy(leaver.Handle) {
+		l.fail("%s still owns account %d", leaver.ID, account)
+	}
+	for c := range l.state.Conversations.All() {
+		if c.Status == fsm.StatusOpen && c.Assignment.Assignee == leaver.Handle {
+			l.fail("%s still has %s", leaver.ID, c.ID)
+		}
+	}
+	l.must(l.putAgent(leaver.ID), fsm.PutPresence{Agent: leaver.ID, Status: "available"})
+}
