@@ -2,6 +2,7 @@ package cli
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"maps"
@@ -107,9 +108,26 @@ func Text(v any) string {
 	}
 }
 
+// skillText formats a required skill as --skills takes it, such as billing=4/2@60s.
+func skillText(need Doc) string {
+	text := Text(need["skill"])
+	if level := need["level"]; level != nil && Text(level) != "0" {
+		text += "=" + Text(level)
+	}
+	steps, _ := need["relax"].([]any)
+	for _, item := range steps {
+		step, _ := item.(Doc)
+		text += "/" + Text(cmp.Or[any](step["level"], 0)) + "@" + Text(step["after_seconds"]) + "s"
+	}
+	return text
+}
+
 // textOf formats an object on one line, omitting null fields. {agent: a} becomes a, and {group:
 // g} becomes group:g.
 func textOf(v Doc) string {
+	if v["skill"] != nil && (v["level"] != nil || v["relax"] != nil) {
+		return skillText(v)
+	}
 	var names []string
 	for _, name := range slices.Sorted(maps.Keys(v)) {
 		if v[name] != nil && (name != "weight" || fmt.Sprint(v[name]) != "1") { // 1 is the default

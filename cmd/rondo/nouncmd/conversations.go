@@ -143,7 +143,16 @@ var decisionActions = []action{
 	{use: "undo DECISION", short: "Undo a decision: restore the previous assignee and refund the turn", args: []string{"decisions"}, call: "POST /v1/decisions/{0}/undo",
 		fields: []noun.Field{reasonField}, show: showAction},
 	{use: "refund DECISION", short: "Refund the turn that a decision used", args: []string{"decisions"}, call: "POST /v1/decisions/{0}/refund",
-		fields: []noun.Field{reasonField}, show: showThing},
+		fields: []noun.Field{reasonField}, show: showRefunded},
+}
+
+// showRefunded prints whose turn was refunded.
+func showRefunded(p *cli.Printer, raw []byte) error {
+	return showNamed(p, raw, func(doc cli.Doc) error {
+		id, _ := cli.Get(doc, "/decision/id")
+		agent, _ := cli.Get(doc, "/decision/assignee")
+		return p.Line("refunded the turn of decision %s to %s", cli.Text(id), p.Paint(cli.Green, cli.Text(agent)))
+	})
 }
 
 // showPreview prints the explanation of a preview.

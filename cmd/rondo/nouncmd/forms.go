@@ -34,7 +34,7 @@ var submitFormAction = action{
 	}, fill: mintMessage, show: showSubmitted,
 }
 
-// showSubmitted prints the contact and any decision that a rule made immediately.
+// showSubmitted prints the contact, any decision that a rule made immediately, and the lead.
 func showSubmitted(p *cli.Printer, raw []byte) error {
 	return showDoc(p, raw, func(doc cli.Doc) error {
 		contact, _ := doc["contact"].(cli.Doc)
@@ -53,6 +53,9 @@ func showSubmitted(p *cli.Printer, raw []byte) error {
 		}
 		if id, _ := cli.Get(doc, "/decision/id"); id != nil {
 			says += "; decision " + cli.Text(id)
+		}
+		if doc["lead"] != nil {
+			says += "; lead " + cli.Text(doc["lead"])
 		}
 		return p.Line("%s", says)
 	})

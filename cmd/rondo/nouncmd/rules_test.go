@@ -56,6 +56,7 @@ func TestRunsAreShown(t *testing.T) {
 	}
 	for _, c := range []struct{ answer, want string }{
 		{`{"contact":{"id":"p1","owner":"ana"},"decision":{"id":"9.1"},"blocked":false}`, "contact p1 is owned by ana; decision 9.1\n"},
+		{`{"contact":{"id":"p1","owner":null},"decision":null,"lead":"lead-7"}`, "contact p1 has no owner; lead lead-7\n"},
 		{`{"contact":{"id":"p1","owner":null},"decision":null,"blocked":true}`, "contact p1 is blocked: the form was ignored\n"},
 	} {
 		if out, _, err := run(t, 200, c.answer, "contact", "submit-form", "site", "landing", "--from", "ann@x"); err != nil || out != c.want {
