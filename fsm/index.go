@@ -49,9 +49,10 @@ type index[K, P comparable, W, V any] struct {
 }
 
 func newIndex[K, P comparable, V any](p indexPacking[K, P], of func(*V) (K, bool)) Index[K, V] {
-	return &index[K, P, struct{}, V]{btree.NewPacked(p.order,
+	compactor, _ := any(textCompactor).(*btree.Compactor[P, struct{}]) // nil if the keys are numbers
+	return &index[K, P, struct{}, V]{btree.Compacted(btree.NewPacked(p.order,
 		func(key K) (P, struct{}) { return p.pack(key), struct{}{} },
-		func(packed P, _ struct{}) K { return p.unpack(packed) }), of}
+		func(packed P, _ struct{}) K { return p.unpack(packed) }), compactor), of}
 }
 
 // newManyIndex returns an index with any number of keys per row. The caller maintains it, for

@@ -3,6 +3,7 @@ package fsm
 import (
 	"bytes"
 	"fmt"
+	"runtime"
 	"testing"
 )
 
@@ -29,6 +30,37 @@ func TestOldConversationsArePacked(t *testing.T) {
 	l.accept(CloseConversation{"a"})
 	if open := l.state.Conversations.load.Of(before.Assignment.Assignee); open != 1 {
 		t.Errorf("the agent has %d open conversations", open)
+	}
+}
+
+// TestOldContactsArePacked: an old contact costs the garbage collector about one object instead of
+// five, and is still found by its handle, id and address.
+func TestOldContactsArePacked(t *testing.T) {
+	const contacts, gap = 20_000, recentHandles / 100
+	contact := func(i int) Contact {
+		return Contact{Handle: ContactHandle(gap * (i + 1)), ID: ContactID(fmt.Sprintf("customer-%016d", i*997%contacts)),
+			Name: fmt.Sprintf("Customer %016d", i), Addresses: []string{fmt.Sprintf("+4917%012d", i)}}
+	}
+	objects := func() int {
+		var stats runtime.MemStats
+		runtime.GC()
+		runtime.ReadMemStats(&stats)
+		return int(stats.HeapObjects)
+	}
+	table, before := newContacts(), objects()
+	for i := range contacts {
+		table.Put(contact(i))
+	}
+	if n := objects() - before; n > 2*contacts {
+		t.Errorf("%d contacts take %d objects", contacts, n)
+	}
+	for i := range contacts {
+		want := contact(i)
+		byHandle, _ := table.Get(want.Handle)
+		byID, _ := table.ByID(want.ID)
+		if !same(byHandle, want) || !same(byID, want) || !table.addresses.has(contactAddress{address: want.Addresses[0], handle: want.Handle}) {
+			t.Fatalf("contact %d is %+v by handle and %+v by id", i, byHandle, byID)
+		}
 	}
 }
 

@@ -12,9 +12,9 @@ import (
 type packedRow string
 
 // newPackedTable returns a table that stores a row in encoded form if rests reports true for it.
-func newPackedTable[V any, K, P comparable](p indexPacking[K, P], rests func(*V) bool) Table[K, V] {
-	return &table[K, V, P]{btree.NewPacked(p.order,
-		func(i item[K, V]) (P, any) {
+func newPackedTable[V any, K comparable](p indexPacking[K, numbers], rests func(*V) bool) Table[K, V] {
+	return &table[K, V, numbers]{btree.Compacted(btree.NewPacked(p.order,
+		func(i item[K, V]) (numbers, any) {
 			switch {
 			case i.row == nil && i.packed != "": // see packOld
 			case i.row == nil || !rests(i.row):
@@ -24,16 +24,16 @@ func newPackedTable[V any, K, P comparable](p indexPacking[K, P], rests func(*V)
 				}
 				return p.pack(i.key), i.row
 			case i.packed == "":
-				return p.pack(i.key), packedRow(encode(i.row))
+				i.packed = packedRow(encode(i.row))
 			}
-			return p.pack(i.key), i.packed
+			return p.pack(i.key), new(i.packed)
 		},
-		func(key P, row any) item[K, V] {
-			if packed, ok := row.(packedRow); ok {
-				return item[K, V]{key: p.unpack(key), packed: packed}
+		func(key numbers, row any) item[K, V] {
+			if packed, ok := row.(*packedRow); ok {
+				return item[K, V]{key: p.unpack(key), packed: *packed}
 			}
 			return item[K, V]{key: p.unpack(key), row: row.(*V)}
-		})}
+		}), rowCompactor)}
 }
 
 // A writtenRow is a decoded row together with its encoding.
@@ -82,14 +82,16 @@ func (t *table[K, V, P]) written() iter.Seq[any] {
 	}
 }
 
-// Closed conversations are always packed. An assigned one is packed once recentHandles newer
-// conversations and contacts exist, until it next changes: a cluster whose clients never close
-// conversations would otherwise spend most of its memory on them.
+// Closed conversations are always packed. An assigned one, or a contact, is packed once
+// recentHandles newer conversations and contacts exist, until it next changes: a cluster whose
+// clients never close conversations would otherwise spend most of its memory on them.
 const recentHandles = 1 << 17
 
 func isOld(c *Conversation, newest ConversationHandle) bool {
-	return c.Handle+recentHandles <= newest && c.Assignment.Assignee != 0
+	return c.Handle+recentHandles <= newest && isAssigned(c)
 }
+
+func isAssigned(c *Conversation) bool { return c.Assignment.Assignee != 0 }
 
 type conversationItem = item[ConversationHandle, Conversation]
 
@@ -97,22 +99,22 @@ func conversationRows(t Conversations) *btree.Packed[conversationItem, numbers, 
 	return &t.Named.(*named[ConversationID, ConversationHandle, Conversation]).rows
 }
 
-// packOld packs the conversations that became old when newest was opened. It looks at a few,
-// because other rows take handles too.
-func packOld(t Conversations, newest ConversationHandle) {
+// packOld packs the rows that became old when newest was added, if rests reports true for them.
+// It looks at a few, because other tables take handles too.
+func packOld[ID ~string, H numberKey, V any](t Named[ID, H, V], newest H, rests func(*V) bool) {
 	if newest <= recentHandles {
 		return
 	}
-	rows := conversationRows(t)
-	var found [4]*Conversation
+	rows := &t.(*named[ID, H, V]).rows
+	var found [4]item[H, V]
 	n := 0
-	rows.Descend(conversationItem{key: newest - recentHandles}, func(i conversationItem) bool {
-		found[n], n = i.row, n+1
+	rows.Descend(item[H, V]{key: newest - recentHandles}, func(i item[H, V]) bool {
+		found[n], n = i, n+1
 		return n < len(found)
 	})
-	for _, c := range found {
-		if c != nil && isOld(c, newest) {
-			rows.Set(conversationItem{key: c.Handle, packed: packedRow(encode(c))})
+	for _, i := range found {
+		if i.row != nil && rests(i.row) {
+			rows.Set(item[H, V]{key: i.key, packed: packedRow(encode(i.row))})
 		}
 	}
 }

@@ -24,6 +24,7 @@ func (t *pages[K, V]) setAll(rows []entry[K, V]) {
 			t.setIn(l, rows[0])
 			rows = rows[1:]
 		}
+		t.compactIfDue(l)
 	}
 }
 
@@ -33,12 +34,9 @@ func (t *pages[K, V]) setIn(l *leaf[K, V], row entry[K, V]) {
 	if !t.Before(l.keys[l.n-1], row.key) {
 		at, found = t.Find(l.keys[:l.n], row.key)
 	}
-	if found {
-		l.values[at] = row.value
-		return
+	if put(t, l, at, found, row.key, row.value); !found {
+		t.size++
 	}
-	l.insert(at, row.key, row.value)
-	t.size++
 }
 
 // leafOf returns the leaf for key and, if another leaf follows, that leaf's lower bound.

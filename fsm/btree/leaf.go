@@ -4,7 +4,8 @@ package btree
 type leaf[K comparable, V any] struct {
 	owner   uint64
 	n       int32
-	follows int32 // index after the last insert, to detect sequential inserts
+	follows int16 // index after the last insert, to detect sequential inserts
+	loose   int16 // writes since the leaf was compacted; see Compactor
 	values  [leafSize]V
 	keys    [leafSize]K
 }
@@ -62,13 +63,10 @@ func (l *leaf[K, V]) descend(t *pages[K, V], from K, bounded bool, each func(K, 
 func (l *leaf[K, V]) set(t *pages[K, V], key K, value V) (self page[K, V], more grown[K, V], old V, replaced bool) {
 	at, found := t.Find(l.keys[:l.n], key)
 	l = l.own(t)
-	if found {
-		old, l.values[at] = l.values[at], value
-		return l, more, old, true
-	}
-	if l.n < leafSize {
-		l.insert(at, key, value)
-		return l, more, old, false
+	if found || l.n < leafSize {
+		old = put(t, l, at, found, key, value)
+		t.compactIfDue(l)
+		return l, more, old, found
 	}
 	cut := leafSize / 2
 	if at == int(l.follows) && at > 0 {
@@ -80,7 +78,20 @@ func (l *leaf[K, V]) set(t *pages[K, V], key K, value V) (self page[K, V], more 
 	} else {
 		right.insert(at-cut, key, value)
 	}
-	return l, grown[K, V]{right.keys[0], right}, old, false
+	t.compact(l)
+	t.compact(right)
+	return l, grown[K, V]{t.separator(right), right}, old, false
+}
+
+// put replaces the value at index at if the key was found there, and otherwise inserts the entry.
+func put[K comparable, V any](t *pages[K, V], l *leaf[K, V], at int, found bool, key K, value V) (old V) {
+	if found {
+		old, l.values[at] = l.values[at], value
+	} else {
+		l.insert(at, key, value)
+	}
+	t.wrote(l, value)
+	return old
 }
 
 func (l *leaf[K, V]) insert(at int, key K, value V) {
@@ -88,7 +99,7 @@ func (l *leaf[K, V]) insert(at int, key K, value V) {
 	copy(l.values[at+1:], l.values[at:l.n])
 	l.keys[at], l.values[at] = key, value
 	l.n++
-	l.follows = int32(at) + 1
+	l.follows = int16(at) + 1
 }
 
 // cut moves the entries from index at onwards to a new leaf.
@@ -126,5 +137,6 @@ func (l *leaf[K, V]) absorb(t *pages[K, V], _ K, right page[K, V]) page[K, V] {
 	copy(l.keys[l.n:], r.keys[:r.n])
 	copy(l.values[l.n:], r.values[:r.n])
 	l.n += r.n
+	t.compact(l)
 	return l
 }

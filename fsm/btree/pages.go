@@ -6,6 +6,7 @@ type pages[K comparable, V any] struct {
 	size  int
 	owner uint64 // a page with a different owner is shared, and is copied before a write
 	*Order[K]
+	compactor *Compactor[K, V] // nil: leaves are never compacted
 }
 
 // Pages are small enough to be cheap to copy after a clone, and large enough to keep the tree

@@ -1,0 +1,59 @@
+package btree
+
+import (
+	"slices"
+	"testing"
+)
+
+// A stamped is a value that counts how often it was compacted.
+type stamped struct {
+	key   uint64
+	moves int
+}
+
+// TestCompaction: most entries are compacted, each only a few times, and the leaves of a copy are
+// never touched.
+func TestCompaction(t *testing.T) {
+	const rows = 5000
+	tree := Compacted(NewPacked(byNumber,
+		func(s stamped) (uint64, stamped) { return s.key, s },
+		func(_ uint64, s stamped) stamped { return s }),
+		&Compactor[uint64, stamped]{
+			Loose: func(stamped) bool { return true },
+			Compact: func(_ []uint64, values []stamped) {
+				for i := range values {
+					values[i].moves++
+				}
+			},
+		})
+	for i := range uint64(rows) {
+		tree.Set(stamped{key: i * 997 % rows * 2})
+	}
+	frozen := tree.Copy()
+	before, loose, moves := frozen.Items(), 0, 0
+	for _, s := range before {
+		if moves += s.moves; s.moves == 0 {
+			loose++
+		}
+	}
+	if loose > rows/3 || moves > 6*rows {
+		t.Errorf("%d of %d entries are loose after %d moves", loose, rows, moves)
+	}
+
+	tree.Gather(true)
+	for i := range uint64(rows) {
+		tree.Set(stamped{key: 2*i + 1})
+	}
+	tree.Gather(false)
+	for i := range uint64(2 * rows) {
+		if i%20 != 0 { // the leaves merge
+			tree.Delete(stamped{key: i})
+		}
+	}
+	if !slices.Equal(frozen.Items(), before) {
+		t.Error("compacting the tree changed its copy")
+	}
+	if tree.Len() != rows/10 {
+		t.Errorf("%d entries are left", tree.Len())
+	}
+}
