@@ -67,6 +67,7 @@ const (
 
 	decisionKindKey     = 1
 	decisionAssigneeKey = 3
+	decisionBeforeKey   = 4
 	decisionTurnKey     = 7
 	decisionCountsKey   = 9
 	decisionCauseKey    = 11
@@ -157,6 +158,8 @@ func (s *sketch) decide(packed []byte) *Decision {
 			d.Kind = uintOf[DecisionKind](value)
 		case decisionAssigneeKey:
 			d.Assignee = uintOf[AgentHandle](value)
+		case decisionBeforeKey:
+			d.Before = uintOf[AgentHandle](value)
 		case decisionTurnKey:
 			d.Turn = value[0] == cborTrue
 		case decisionPassedKey:

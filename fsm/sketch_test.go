@@ -39,7 +39,7 @@ func TestSketches(t *testing.T) {
 			kept.MessageID = SketchedMessage
 		}
 		if d := rec.Decision; d != nil {
-			kept.Decision = &Decision{Kind: d.Kind, Assignee: d.Assignee, Turn: d.Turn, Passed: d.Passed, Cause: d.Cause}
+			kept.Decision = &Decision{Kind: d.Kind, Assignee: d.Assignee, Before: d.Before, Turn: d.Turn, Passed: d.Passed, Cause: d.Cause}
 		}
 		want = append(want, kept)
 	}

@@ -48,16 +48,14 @@ func (f *workFigures) Collect(ch chan<- prometheus.Metric) {
 func (f *workFigures) read(v *fsm.State) {
 	newest := v.Records.Newest()
 	if f.begun && newest != f.after {
-		for rec := range v.Records.From(f.after) {
-			if rec.ID.Compare(f.after) > 0 {
-				f.count(rec)
-			}
+		for rec := range fsm.Sketches(&v.Records, f.after) {
+			f.count(rec)
 		}
 	}
 	f.begun, f.after = true, newest
 }
 
-func (f *workFigures) count(rec fsm.Record) {
+func (f *workFigures) count(rec *fsm.Record) {
 	if rec.Event == fsm.ConversationOpened {
 		f.opened++
 	}
