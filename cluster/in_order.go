@@ -85,7 +85,7 @@ func ProposeInOrder(ctx context.Context, g *Group, items []fsm.Item, told func(f
 		}
 		for _, r := range results {
 			if blocker == nil && r.blocks() {
-				blocker = &r
+				blocker = new(r)
 			}
 			if r.err != nil {
 				told(fsm.Outcome{}, 0, r.err)
@@ -130,8 +130,8 @@ func sequenceOf(items []fsm.Item) (n int) {
 // proposeSequence proposes items that fit into a sequence, and returns their results.
 func proposeSequence(ctx context.Context, g *Group, items []fsm.Item) []result {
 	results := make([]result, len(items))
-	var sent []*result // results of the items that are sent
-	var sequence []fsm.Item
+	sent := make([]*result, 0, len(items)) // results of the items that are sent
+	sequence := make([]fsm.Item, 0, len(items))
 	for i, it := range items {
 		switch {
 		case i > 0 && results[i-1].blocks():

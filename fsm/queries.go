@@ -32,6 +32,11 @@ func (s *State) OpenOf(agent AgentHandle) int { return int(s.Conversations.load.
 func (s *State) RecordOf(row Conversation, id RecordID) (Record, bool) {
 	const near = 16 // records to try; decoding a whole segment costs hundreds
 	at := row.Latest
+	if row.Decided != 0 && row.Decided != at { // skip the messages since the newest decision
+		if rec, ok := s.Records.At(row.Decided); ok && rec.ID == id {
+			return rec, true
+		}
+	}
 	for range near {
 		rec, ok := s.Records.At(at)
 		if !ok || rec.ID.Compare(id) < 0 {

@@ -1,6 +1,7 @@
 package httpapi
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"errors"
@@ -57,7 +58,7 @@ type batchLine struct {
 // A lineDone is the result of a line. It does not change after ended is closed.
 type lineDone struct {
 	status int
-	row    []byte // nil: the line did not run
+	row    *bytes.Buffer // from the pool; nil: the line did not run
 }
 
 // newLine parses a line. A parse error becomes the line's result.
@@ -211,7 +212,7 @@ func (l *batchLine) carry(ctx context.Context, item fsm.Item) (fsm.Outcome, uint
 }
 
 // row encodes the response line.
-func (l *batchLine) row(got answer) []byte {
+func (l *batchLine) row(got answer) *bytes.Buffer {
 	result := batchResult{Line: l.number, Status: got.status, Key: l.call.key.Text, Index: got.index, Outcome: got.outcome, Replayed: got.replayed, Body: got.body}
 	if l.call.route.kind == messages {
 		result.Key = ""
@@ -224,5 +225,8 @@ func (l *batchLine) row(got answer) []byte {
 		told.Request = requestID(l.stream.request)
 		result.Body = &told
 	}
-	return append(jsonOf(result), '\n')
+	row := buffers.Get().(*bytes.Buffer)
+	_ = encodeValue(row, result) // cannot fail; see jsonOf
+	row.WriteByte('\n')
+	return row
 }

@@ -26,6 +26,8 @@ type batchStream struct {
 	in  *batchInput
 	out batchOutput
 
+	idle chan *batchLine // received from by goroutines that have finished a line
+
 	company company
 }
 
@@ -52,7 +54,8 @@ func newBatchStream(a *api, w http.ResponseWriter, r *http.Request, rt *route, b
 	}
 	return &batchStream{
 		api: a, request: r, route: rt, by: by, batchMode: batchMode{key: key, stops: stops, target: a}, in: newBatchInput(w, r, most),
-		out: batchOutput{to: w, control: http.NewResponseController(w), chunks: make(chan []*batchLine, 1)},
+		idle: make(chan *batchLine),
+		out:  batchOutput{to: w, control: http.NewResponseController(w), chunks: make(chan []*batchLine, 1)},
 	}
 }
 
@@ -73,6 +76,7 @@ func (s *batchStream) run() error {
 		}
 	})
 	why := s.work(ctx)
+	close(s.idle)
 	close(s.out.chunks)
 	s.in.stop()
 	both.Wait()
@@ -145,7 +149,7 @@ func (s *batchStream) chunk(ctx context.Context, texts []batchText) error {
 	if !s.out.add(ctx, lines) {
 		return context.Cause(ctx)
 	}
-	t := batchSequence{company: &s.company}
+	t := batchSequence{lines: make([]*batchLine, 0, len(lines)), items: make([]fsm.Item, 0, len(lines)), company: &s.company}
 	for i, l := range lines {
 		err := s.begin(ctx, &t, l)
 		if err == nil && i == len(lines)-1 {
@@ -179,7 +183,7 @@ func (s *batchStream) begin(ctx context.Context, t *batchSequence, l *batchLine)
 	for err == nil {
 		wait := s.api.rates.pace(ctx, s.by)
 		if wait == 0 {
-			go l.run(ctx)
+			s.start(ctx, l)
 			if err := t.take(ctx, s.api, l); err != nil || len(t.items) < besideOthers || !s.company.present(s.api) {
 				return err
 			}
@@ -197,6 +201,20 @@ func (s *batchStream) begin(ctx context.Context, t *batchSequence, l *batchLine)
 	}
 	close(l.ended) // no result
 	return err
+}
+
+// start runs a line on an idle goroutine, or on a new one. A new goroutine would spend a tenth of
+// the line's time on growing its stack.
+func (s *batchStream) start(ctx context.Context, l *batchLine) {
+	select {
+	case s.idle <- l:
+	default:
+		go func() {
+			for more := true; more; l, more = <-s.idle {
+				l.run(ctx)
+			}
+		}()
+	}
 }
 
 // A batchSequence collects the items that several lines propose together.
@@ -293,17 +311,24 @@ func (o *batchOutput) add(ctx context.Context, lines []*batchLine) bool {
 
 // run writes results until chunks is closed.
 func (o *batchOutput) run() error {
+	held := time.NewTimer(answersHeld)
+	defer held.Stop()
 	for lines := range o.chunks {
 		for _, l := range lines {
+			held.Reset(answersHeld)
 			select {
 			case <-l.ended:
-			case <-time.After(answersHeld):
+			case <-held.C:
 				if err := o.flush(); err != nil {
 					return err
 				}
 				<-l.ended
 			}
-			if o.buffer.Write(l.done.row); o.buffer.Len() >= streamBuffer {
+			if row := l.done.row; row != nil {
+				o.buffer.Write(row.Bytes())
+				release(row)
+			}
+			if o.buffer.Len() >= streamBuffer {
 				if err := o.flush(); err != nil {
 					return err
 				}

@@ -1,6 +1,7 @@
 package httpapi
 
 import (
+	"bytes"
 	"encoding/json"
 	"fmt"
 	"strings"
@@ -273,6 +274,9 @@ const messageText = "text"
 const conversationScope = "conversation/"
 
 func hasText(body []byte) bool {
+	if !bytes.Contains(body, []byte(messageText)) && bytes.IndexByte(body, '\\') < 0 { // a name can contain escapes
+		return false
+	}
 	var sent struct{ Text json.RawMessage }
 	return json.Unmarshal(body, &sent) == nil && len(sent.Text) > 0
 }
@@ -306,8 +310,11 @@ func cameElsewhere(d done, m fsm.ReceiveMessage) []warningView {
 	}
 	for handle := range d.view.Conversations.InboxesOf(row.Contact) {
 		inbox, _ := d.view.Inboxes.Get(handle)
+		if inbox.ID == m.Inbox {
+			continue
+		}
 		key := fsm.IdempotencyKey{Source: fsm.KeyMessage, Scope: string(inbox.ID), Text: m.ID}
-		if op, known := d.view.Keys.Operation(key, d.view.NowMs); known && inbox.ID != m.Inbox && op.Seq < d.Seq {
+		if op, known := d.view.Keys.Operation(key, d.view.NowMs); known && op.Seq < d.Seq {
 			return []warningView{{"message_in_other_inbox", fmt.Sprintf("message %q already arrived in inbox %q, so the contact also has a conversation there; check whether one channel delivers to both inboxes", clip(m.ID), inbox.ID)}}
 		}
 	}

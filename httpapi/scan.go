@@ -22,7 +22,7 @@ const maxDepth = 40
 // encoding/json would accept wrong case, duplicate fields and invalid UTF-8, and would report
 // only one error, without its location.
 func scan(data []byte, s *shape, fieldErrors *[]fieldError) bool {
-	in := scanner{lexer: lexer{data: data, fieldErrors: fieldErrors}}
+	in := scanner{lexer: lexer{data: data, fieldErrors: fieldErrors}, path: make([]step, 0, 2)}
 	return in.body(s)
 }
 
