@@ -56,7 +56,7 @@ func measureStart(ctx context.Context, out io.Writer, dir, snapshot string, base
 	if err == nil {
 		fmt.Fprintf(out, "rondo server, from start to /livez\t%s\t\n", seconds(alive))
 		fmt.Fprintf(out, "rondo server, from start to ready\t%s\tfirst assignment acknowledged after %s\n", seconds(ready), seconds(first))
-		awaitIdle(server.Process.Pid) // the server loads its event history for reports
+		awaitIdle(server.Process.Pid) // the pages will still coincide with the loading of the history for reports
 		err = errors.Join(measurePages(ctx, out, api), measureReaders(ctx, out, api))
 		fmt.Fprintf(out, "rondo server, memory\t%s\tat most %s\n", statusOf(server.Process.Pid, "VmRSS"), statusOf(server.Process.Pid, "VmHWM"))
 	}

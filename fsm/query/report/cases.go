@@ -133,7 +133,7 @@ func (l *cases) note(rec *fsm.Record, staff staff) {
 	}
 	from := source{rec.Inbox, rec.Team}
 	if rec.Event == fsm.ServiceLevelMet || rec.Event == fsm.ServiceLevelBreached {
-		l.outcomes = append(l.outcomes, outcome{rec.TimeMs, from, rec.Agent, rec.Event == fsm.ServiceLevelMet})
+		l.outcomes = push(l.outcomes, outcome{rec.TimeMs, from, rec.Agent, rec.Event == fsm.ServiceLevelMet})
 		return
 	}
 	l.correct(rec)
@@ -158,7 +158,7 @@ func (l *cases) note(rec *fsm.Record, staff staff) {
 		c.decided(rec, staff)
 	}
 	if customerWrote(rec) && c.replied.over() && c.later == 0 {
-		l.laters = append(l.laters, later{answer: answer{stretch: stretch{fromMs: rec.TimeMs}}, source: from, number: number})
+		l.laters = push(l.laters, later{answer: answer{stretch: stretch{fromMs: rec.TimeMs}}, source: from, number: number})
 		c.later = l.latersGone + len(l.laters)
 	}
 }
@@ -205,7 +205,9 @@ func (l *cases) caseOf(rec *fsm.Record) (*aCase, int) {
 		if !opens && !returns {
 			return nil, 0 // its opening has been forgotten
 		}
-		l.threads = slices.Insert(l.threads, at, thread{handle: rec.Conversation, sinceMs: rec.TimeMs})
+		l.threads = push(l.threads, thread{})
+		copy(l.threads[at+1:], l.threads[at:]) // nothing, unless an old conversation returns
+		l.threads[at] = thread{handle: rec.Conversation, sinceMs: rec.TimeMs}
 	}
 	t := &l.threads[at]
 	c := l.numbered(t.number)
@@ -216,7 +218,7 @@ func (l *cases) caseOf(rec *fsm.Record) (*aCase, int) {
 		return nil, 0
 	}
 	start := stretch{fromMs: rec.TimeMs}
-	l.list = append(l.list, aCase{handle: rec.Conversation, cameMs: rec.TimeMs, first: source{inbox: rec.Inbox},
+	l.list = push(l.list, aCase{handle: rec.Conversation, cameMs: rec.TimeMs, first: source{inbox: rec.Inbox},
 		waited: start, replied: answer{stretch: start}, resolved: start, holder: holder{assigneeMs: rec.TimeMs, keptOpen: rec.Routing.KeepOpen},
 		recurrence: recurrence{returning: returns && (c != nil || !known)}})
 	t.sinceMs, t.number = rec.TimeMs, l.casesGone+len(l.list)
@@ -297,10 +299,10 @@ func (l *cases) forget(beforeMs int64) {
 	if 2*old <= len(l.list) {
 		return
 	}
-	l.list, l.casesGone = slices.Clone(l.list[old:]), l.casesGone+old
+	l.list, l.casesGone = without(l.list, old), l.casesGone+old
 	old = firstFrom(l.laters, beforeMs)
-	l.laters, l.latersGone = slices.Clone(l.laters[old:]), l.latersGone+old
-	l.outcomes = slices.Clone(l.outcomes[firstFrom(l.outcomes, beforeMs):])
+	l.laters, l.latersGone = without(l.laters, old), l.latersGone+old
+	l.outcomes = without(l.outcomes, firstFrom(l.outcomes, beforeMs))
 	l.threads = slices.DeleteFunc(l.threads, func(t thread) bool { return t.sinceMs < beforeMs })
 }
 

@@ -79,14 +79,14 @@ func (l *Ledger) catchUp(s *fsm.State) {
 // forget drops entries that retention has deleted, once they are the majority.
 func (l *Ledger) forget(beforeMs int64) {
 	if old := l.slotsFrom(beforeMs); 2*old > len(l.slots) {
-		l.slots = slices.Clone(l.slots[old:])
+		l.slots = without(l.slots, old)
 	}
 	if old := firstFrom(l.demands, beforeMs); 2*old > len(l.demands) {
-		l.demands = slices.Clone(l.demands[old:])
+		l.demands = without(l.demands, old)
 	}
 	l.adjustments = slices.DeleteFunc(l.adjustments, func(a Adjustment) bool { return a.Ms < beforeMs })
 	if n := len(l.accounts); n > 0 && l.accounts[n/2].ms < beforeMs {
-		l.accounts = slices.Clone(l.accounts[n/2+1:])
+		l.accounts = without(l.accounts, n/2+1)
 	}
 	l.cases.forget(beforeMs)
 }
@@ -94,10 +94,10 @@ func (l *Ledger) forget(beforeMs int64) {
 // note adds a record to the ledger.
 func (l *Ledger) note(s *fsm.State, rec *fsm.Record, staff staff) {
 	for at := range rec.Slots {
-		l.slots = append(l.slots, slot{rec.TimeMs, rec.Team, rec.Inbox, at, rec.Routing.Override.Strategy, false})
+		l.slots = push(l.slots, slot{rec.TimeMs, rec.Team, rec.Inbox, at, rec.Routing.Override.Strategy, false})
 	}
 	if d := rec.Decision; d != nil && d.Kind == fsm.DecidedAccountOwner {
-		l.accounts = append(l.accounts, accountAssignment{rec.TimeMs, source{rec.Inbox, rec.Team}, d.Assignee})
+		l.accounts = push(l.accounts, accountAssignment{rec.TimeMs, source{rec.Inbox, rec.Team}, d.Assignee})
 	}
 	l.noteDemand(rec)
 	switch rec.Event {

@@ -55,7 +55,7 @@ func (l *Ledger) noteDemand(rec *fsm.Record) {
 	default:
 		return
 	}
-	l.demands = append(l.demands, entry)
+	l.demands = push(l.demands, entry)
 }
 
 // requirementsOf sums the entries of a period.
