@@ -30,36 +30,45 @@ const chunkSlots = 1024
 
 type keyChunk [chunkSlots]keySlot
 
-// A keySlot is a KeyRow without the parts that need pointers.
+// A keySlot is a KeyRow without the parts that need pointers. It fills one cache line.
 type keySlot struct {
 	hash, request      KeyHash
 	expiresMs          int64
-	seq, index, handle uint64
 	warnings           Warnings
 	decision           uint16 // 1 + the decision's number within its entry; 0: no decision
+	seq, index, handle uint40
 	noun               Noun
 	created            bool
 }
 
+// A uint40 holds a counter below a million million, which takes years to reach at full speed.
+type uint40 [5]byte
+
+func uint40Of(n uint64) uint40 {
+	return uint40{byte(n), byte(n >> 8), byte(n >> 16), byte(n >> 24), byte(n >> 32)}
+}
+
+func (n uint40) value() uint64 { return uint64(binary.LittleEndian.Uint32(n[:])) | uint64(n[4])<<32 }
+
 // slotOf converts a row, and reports whether a slot can hold all of it.
 func slotOf(k *KeyRow) (keySlot, bool) {
-	slot := keySlot{k.Hash, k.Request, k.ExpiresMs, k.Seq, k.Index, k.Subject.Handle, k.Warnings, 0, k.Subject.Noun, k.Created}
+	slot := keySlot{k.Hash, k.Request, k.ExpiresMs, k.Warnings, 0, uint40Of(k.Seq), uint40Of(k.Index), uint40Of(k.Subject.Handle), k.Subject.Noun, k.Created}
 	if !k.Decision.IsZero() {
 		slot.decision = uint16(k.Decision.N + 1)
 	}
-	return slot, k.Rejection == nil && len(k.Each) == 0 && slot.decisionID() == k.Decision
+	return slot, k.Rejection == nil && len(k.Each) == 0 && (k.Seq|k.Index|k.Subject.Handle)>>40 == 0 && slot.decisionID() == k.Decision
 }
 
 func (s *keySlot) decisionID() RecordID {
 	if s.decision == 0 {
 		return RecordID{}
 	}
-	return RecordID{s.index, uint32(s.decision - 1)}
+	return RecordID{s.index.value(), uint32(s.decision - 1)}
 }
 
 func (s *keySlot) row() KeyRow {
-	return KeyRow{Hash: s.hash, Request: s.request, ExpiresMs: s.expiresMs, Created: s.created, Subject: Subject{s.noun, s.handle},
-		Decision: s.decisionID(), Seq: s.seq, Index: s.index, Warnings: s.warnings}
+	return KeyRow{Hash: s.hash, Request: s.request, ExpiresMs: s.expiresMs, Created: s.created, Subject: Subject{s.noun, s.handle.value()},
+		Decision: s.decisionID(), Seq: s.seq.value(), Index: s.index.value(), Warnings: s.warnings}
 }
 
 // A slotRef is an index entry: the first 32 bits of a key's hash, then the number of its slot.

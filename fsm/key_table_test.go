@@ -18,9 +18,10 @@ type keyPair struct {
 }
 
 func (p keyPair) put(r *rand.Rand) {
+	counter := func() uint64 { return r.Uint64N(1<<40 + 1<<35) } // a few are too large for a slot
 	// Few prefixes and few hashes, so that prefixes collide and keys are used again.
 	row := KeyRow{Hash: KeyHash{0: byte(r.IntN(256)), 1: 255, 2: 255, 3: 255, 15: byte(r.IntN(16))}, Request: KeyHash{byte(r.IntN(256))},
-		ExpiresMs: p.state.NowMs + 40, Created: r.IntN(2) == 0, Subject: Subject{NounConversation, r.Uint64()}, Seq: r.Uint64(), Index: r.Uint64()}
+		ExpiresMs: p.state.NowMs + 40, Created: r.IntN(2) == 0, Subject: Subject{NounConversation, counter()}, Seq: counter(), Index: counter()}
 	switch r.IntN(16) {
 	case 0:
 		row.Rejection = &Rejection{Reason: NotFound}
