@@ -64,7 +64,7 @@ func (p SnapshotPolicy) wants(load logLoad) bool {
 // command for every rowsPerCommand rows, since a row is written about twenty times as fast as a
 // command is applied. The first of the two to hold bounds the log that a restart replays.
 const (
-	restFactor     = 9
+	restFactor     = 11
 	rowsPerCommand = 2
 	historyPerRow  = 256 // bytes of event history that cost as much as a row
 )
