@@ -4,6 +4,7 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"regexp"
+	"strings"
 	"time"
 )
 
@@ -87,7 +88,7 @@ func tells(id string) bool {
 	if isShort(id) || counted.MatchString(id) {
 		return false
 	}
-	if len(id) > idBytesMost || !plainID.MatchString(id) || secrets.MatchString(id) || mailbox.MatchString(id) {
+	if len(id) > idBytesMost || endsInNumber(id) || !plainID.MatchString(id) || secrets.MatchString(id) || mailbox.MatchString(id) {
 		return true
 	}
 	for _, found := range number.FindAllString(harmless.ReplaceAllString(id, "/x/"), -1) {
@@ -117,4 +118,11 @@ func isShort(id string) bool {
 		}
 	}
 	return digits < leastDigits && len(id) <= idBytesMost
+}
+
+// endsInNumber is a fast path for ids such as order-12345678. An id with two hyphens could be a
+// UUID.
+func endsInNumber(id string) bool {
+	prefix := strings.TrimRight(id, "0123456789")
+	return len(id)-len(prefix) >= leastDigits && strings.Count(prefix, "-") < 2 && !strings.ContainsAny(prefix, "0123456789_")
 }
