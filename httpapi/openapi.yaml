@@ -17383,7 +17383,7 @@ paths:
       operationId: createJoinToken
       tags: [cluster]
       summary: Create a join token
-      description: A join token lets new machines become nodes with `rondo join`, and so gives access to all data. `token` is returned only once. The cluster must have been created with `rondo init`, or have `cluster.tls_ca_key` set; otherwise the response is 409 `no_authority`.
+      description: A join token lets new machines become nodes with `rondo join`, and so gives access to all data. `token` is returned only once. The cluster must have been created with `rondo init`, or have `cluster.tls_ca_key` set; otherwise the response is 409 `no_authority`. While cluster time waits for `rondo cluster accept-time`, the response is 409 `time_behind`.
       parameters:
         - $ref: '#/components/parameters/Idempotency-Key'
         - $ref: '#/components/parameters/Rondo-Actor'
