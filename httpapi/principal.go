@@ -99,8 +99,10 @@ func (a *api) holder(p Principal, rt *route) (Principal, error) {
 			return p, err
 		}
 	}
-	// A state from before access control would give every token all permissions.
-	if outdated := recalled != nil && !v.Settings.Access; outdated || !p.shows(v) {
+	// A state from before access control would give every token all permissions, and one from
+	// before a revocation would admit a token that the record omits. Earlier releases leave the
+	// record empty.
+	if outdated := recalled != nil && (!v.Settings.Access || rt.monitors() && len(recalled) > 0); outdated || !p.shows(v) {
 		if err := a.rates.wrongToken(p.address); err != nil {
 			return p, err
 		}

@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/hashicorp/go-hclog"
@@ -41,9 +42,12 @@ type accessRecord struct {
 	group  *cluster.Group
 	logger hclog.Logger
 
+	// Requests read these two without the lock, which is held while the disk syncs.
+	previous httpapi.Monitors // the file's content at startup
+	current  atomic.Bool      // the node has caught up since it started
+
 	mu      sync.Mutex
 	stored  httpapi.Monitors // the file's content; nil if there is no file
-	current bool             // the node has caught up since it started
 	failing bool             // the last write failed, and that was logged
 }
 
@@ -59,17 +63,23 @@ func openAccessRecord(dataDir string, group *cluster.Group, logger hclog.Logger)
 			r.stored[fsm.SecretHash(hash)] = fsm.TokenID(id)
 		}
 	}
+	r.previous = r.stored
 	return r
 }
 
 // recall implements httpapi.AccessOptions.Recall.
 func (r *accessRecord) recall() httpapi.Monitors {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	if r.current = r.current || r.group.CaughtUp(); r.current {
+	if r.caughtUp() {
 		return nil
 	}
-	return r.stored
+	return r.previous
+}
+
+func (r *accessRecord) caughtUp() bool {
+	if !r.current.Load() && r.group.CaughtUp() {
+		r.current.Store(true)
+	}
+	return r.current.Load()
 }
 
 // keep updates the file until ctx ends, because tokens also change through other nodes.
@@ -89,7 +99,7 @@ func (r *accessRecord) keep(ctx context.Context) {
 func (r *accessRecord) update() {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if r.current = r.current || r.group.CaughtUp(); !r.current {
+	if !r.caughtUp() {
 		return
 	}
 	now := httpapi.MonitorsOf(r.group.Latest())
