@@ -96,21 +96,17 @@ func (c Email) own(p Person) bool {
 	return slices.ContainsFunc(c.Own, func(own string) bool { return strings.EqualFold(strings.TrimSpace(own), p.Email) })
 }
 
-// recipient returns the company's address that received the email, without a subaddress such as
-// +billing. If the header names none, it returns the first recipient.
+// recipient returns the company's address that received the email, or else one of its subaddresses,
+// such as support+billing@. If the header names neither, it returns the first recipient.
 func (c Email) recipient(head mailHead) string {
 	var list []Person
 	for _, name := range []string{"Delivered-To", "X-Original-To", "To", "Cc"} {
 		list = append(list, head.people(name)...)
 	}
-	if !slices.ContainsFunc(list, c.own) {
-		for _, p := range list {
-			if p.Email = subaddress.ReplaceAllString(p.Email, "@"); c.own(p) {
-				return p.Email
-			}
-		}
+	if slices.ContainsFunc(list, c.own) {
+		return firstEmail(list, c.own)
 	}
-	return firstEmail(list, c.own)
+	return firstEmail(list, func(p Person) bool { return c.own(Person{Email: subaddress.ReplaceAllString(p.Email, "@")}) })
 }
 
 var subaddress = regexp.MustCompile(`\+[^@]*@`)

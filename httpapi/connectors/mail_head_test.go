@@ -101,10 +101,10 @@ func TestBouncesAreRecognised(t *testing.T) {
 	}
 }
 
-func TestSubaddressCountsAsItsOwnAddress(t *testing.T) {
+func TestSubaddressIsTheSourceOfACopy(t *testing.T) {
 	const raw = "Delivered-To: rondo-copy@localhost\nFrom: kim@example.com\nTo: Support+billing@acme.example\n\nHello\n"
 	events, err := Email{Own: []string{"support@acme.example"}}.Read(Delivery{Body: []byte(raw)})
-	if err != nil || events[0].Inbox != "support@acme.example" {
+	if err != nil || !strings.EqualFold(events[0].Inbox, "support+billing@acme.example") {
 		t.Errorf("%+v, %v", events, err)
 	}
 }
