@@ -36,6 +36,8 @@ func (p *peerClient) stats(ctx context.Context, id raft.ServerID) (Stats, error)
 	stats, err := askStats(ctx, p.pool.CallNode, p.group, string(id))
 	if err == nil {
 		p.syncs.Store(string(id), time.Duration(stats.More.SyncUs)*time.Microsecond)
+	} else {
+		p.syncs.Delete(string(id)) // nobody waits for the vote of a node that is down
 	}
 	if err == nil && connected { // otherwise the time may include a network outage
 		p.distances.note(string(id), time.Since(began))
