@@ -135,3 +135,14 @@ func TestFormThatRoutesAWaitingLeadLeavesConversationsAlone(t *testing.T) {
 	l.wantOwner("p", agentID(0))
 	l.wantHolder("ticket", agentID(2), StatusOpen)
 }
+
+func TestRecordedFormsDoNotHideAResponse(t *testing.T) {
+	s, contact := NewState(), Contact{Handle: 1, Owner: 7}
+	for handle := ConversationHandle(2); handle < 100; handle++ {
+		s.Conversations.Put(Conversation{Handle: handle, Contact: 1, Lead: true, Status: StatusClosed, Assignment: Assignment{Cause: CauseNoRule}})
+	}
+	s.Conversations.Put(Conversation{Handle: 100, Contact: 1, Inbox: 1, Status: StatusClosed, Assignment: Assignment{Assignee: 7}, Talk: Talk{OutboundMs: 1}})
+	if !hasResponded(s, contact) {
+		t.Error("the owner's response was not found")
+	}
+}

@@ -95,10 +95,14 @@ func escalates(tx *Tx, d *Decision) bool {
 }
 
 // hasResponded reports whether the contact's owner has a conversation in which the contact was
-// written to. It reads at most 64 conversations.
+// written to. It reads at most 64 conversations, besides up to 960 leads that only record a form.
 func hasResponded(s *State, contact Contact) bool {
-	left := 64
+	left, forms := 64, 960
 	for c := range s.Conversations.OfContact(contact.Handle) {
+		if recordsSubmission(&c) && forms > 0 {
+			forms--
+			continue
+		}
 		if c.Assignment.Assignee == contact.Owner && c.Talk.OutboundMs != 0 {
 			return true
 		}
