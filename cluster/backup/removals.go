@@ -70,7 +70,7 @@ func (r Removed) needed(since time.Time) Removed {
 // erased lists the contacts erased since the given time, including contacts merged into them,
 // which older backups still contain.
 func erased(s *fsm.State, since time.Time) (r Removed) {
-	for row := range s.Contacts.All() {
+	for row := range fsm.EndedContacts(s.Contacts) {
 		end := row
 		for end.MergedInto != 0 {
 			end, _ = s.Contacts.Get(end.MergedInto)
