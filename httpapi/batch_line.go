@@ -226,7 +226,10 @@ func (l *batchLine) row(got answer) *bytes.Buffer {
 		result.Body = &told
 	}
 	row := buffers.Get().(*bytes.Buffer)
-	_ = encodeValue(row, result) // cannot fail; see jsonOf
+	if encodeValue(row, result) != nil { // as in jsonOf
+		row.Reset()
+		row.WriteString("null")
+	}
 	row.WriteByte('\n')
 	return row
 }
