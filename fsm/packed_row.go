@@ -82,9 +82,9 @@ func (t *table[K, V, P]) written() iter.Seq[any] {
 	}
 }
 
-// Closed conversations are always packed. An assigned one, or a contact, is packed once
-// recentHandles newer conversations and contacts exist, until it next changes: a cluster whose
-// clients never close conversations would otherwise spend most of its memory on them.
+// Closed conversations are always packed. Assigned ones and contacts are packed as new rows of
+// their table leave them recentHandles behind, until they next change: a cluster whose clients
+// never close conversations would otherwise spend most of its memory on them.
 const recentHandles = 1 << 17
 
 func isOld(c *Conversation, newest ConversationHandle) bool {
