@@ -27,6 +27,7 @@ var Releases = []Release{
 	{"463b55cba8002e987833e867e97818b9362c6ff4", "2026-12-26", Formats{Entry: 1, State: 1, Archive: 1, Semantics: 6}},
 	{"dd81978d554c32c6419ca2a788f81f467b7ce312", "2026-12-26", Formats{Entry: 1, State: 1, Archive: 1, Semantics: 7}},
 	{"c72def6d388d7ed5de202db1caea8cc4aedaba05", "2026-12-26", Formats{Entry: 1, State: 1, Archive: 1, Semantics: 8}},
+	{"8b35d76dd146ded8b49957c9d889f5e393fa8000", "2026-12-26", Formats{Entry: 1, State: 1, Archive: 1, Semantics: 9}},
 }
 
 // Name returns the release's short name: the first seven characters of its commit.
