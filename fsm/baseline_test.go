@@ -33,6 +33,16 @@ func TestBaselineIsWrittenInBoundedParts(t *testing.T) {
 		if len(data) > 2*partBytes || bytes.Contains(data, []byte("personal")) {
 			t.Errorf("part %d has %d bytes, or contains a tag", i, len(data))
 		}
+		if len(b.Agents)+len(b.Teams) == 0 && !b.Last { // the cut is part of the hash chain
+			size, last := 0, 0
+			for _, c := range b.Conversations {
+				last = len(encode(c))
+				size += last
+			}
+			if size < partBytes || size-last >= partBytes {
+				t.Errorf("part %d ends after %d bytes of conversations, the last of which has %d", i, size, last)
+			}
+		}
 	}
 	if len(parts) < 3 || agents != 300 || listed != conversations-1 {
 		t.Errorf("%d parts list %d agents and %d conversations", len(parts), agents, listed)

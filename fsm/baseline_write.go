@@ -2,6 +2,7 @@ package fsm
 
 import (
 	"cmp"
+	"math"
 	"slices"
 
 	"github.com/rondohq/rondo/rotation"
@@ -17,14 +18,13 @@ const (
 	// the record, but are part of its event.
 	configurationBytes = 128
 	listedBytes        = 8
-
-	conversationLookups = 64 // index lookups per step of listConversation
 )
 
-// baselineStages each add the first item from a handle on. They return the handle at which to
-// continue, or 0 at the end, and the size of what they added.
-var baselineStages = [...]func(tx *Tx, b *Baseline, from uint64) (next uint64, size int){
-	listGroup, listInbox, listAgent, listConversation, listTeam,
+// baselineStages each add the first item from a handle on, and may add more while they have used less
+// than room bytes. They return the handle at which to continue, or 0 at the end, and the size of what
+// they added.
+var baselineStages = [...]func(tx *Tx, b *Baseline, from uint64, room int) (next uint64, size int){
+	listGroup, listInbox, listAgent, listConversations, listTeam,
 }
 
 // continueBaseline writes one part of the baseline, and leaves the next to a later entry.
@@ -35,7 +35,7 @@ func continueBaseline(tx *Tx, chore Chore) (more bool) {
 	at := &tx.Baseline
 	part := &Baseline{First: at.Stage == 0 && at.Next == 0}
 	for total := 0; total < partBytes && !part.Last; {
-		next, size := baselineStages[at.Stage](tx, part, at.Next)
+		next, size := baselineStages[at.Stage](tx, part, at.Next, partBytes-total)
 		if at.Next, total = next, total+size; next == 0 {
 			at.Stage++
 		}
@@ -50,7 +50,7 @@ func continueBaseline(tx *Tx, chore Chore) (more bool) {
 	return part.Last
 }
 
-func listGroup(tx *Tx, b *Baseline, from uint64) (next uint64, size int) {
+func listGroup(tx *Tx, b *Baseline, from uint64, _ int) (next uint64, size int) {
 	row, ok := first(tx.Groups.From(GroupHandle(from)))
 	if !ok {
 		return 0, 0
@@ -60,7 +60,7 @@ func listGroup(tx *Tx, b *Baseline, from uint64) (next uint64, size int) {
 	return uint64(row.Handle) + 1, configurationBytes + listedBytes*len(row.Members)
 }
 
-func listInbox(tx *Tx, b *Baseline, from uint64) (next uint64, size int) {
+func listInbox(tx *Tx, b *Baseline, from uint64, _ int) (next uint64, size int) {
 	row, ok := first(tx.Inboxes.From(InboxHandle(from)))
 	if !ok {
 		return 0, 0
@@ -70,7 +70,7 @@ func listInbox(tx *Tx, b *Baseline, from uint64) (next uint64, size int) {
 	return uint64(row.Handle) + 1, configurationBytes + listedBytes*(len(row.People.Access)+len(row.People.Members)+len(row.Capacity.Agents))
 }
 
-func listAgent(tx *Tx, b *Baseline, from uint64) (next uint64, size int) {
+func listAgent(tx *Tx, b *Baseline, from uint64, _ int) (next uint64, size int) {
 	row, ok := first(tx.Agents.From(AgentHandle(from)))
 	if !ok {
 		return 0, 0
@@ -83,27 +83,44 @@ func listAgent(tx *Tx, b *Baseline, from uint64) (next uint64, size int) {
 	return uint64(row.Handle) + 1, configurationBytes + listedBytes*(len(row.Languages)+len(row.Regions)+len(row.Skills)+len(row.SkillLevels))
 }
 
-func listConversation(tx *Tx, b *Baseline, from uint64) (next uint64, size int) {
+// listConversations fills the part with one query, because a baseline can list millions of conversations.
+func listConversations(tx *Tx, b *Baseline, from uint64, room int) (next uint64, size int) {
+	const leastItemBytes = 20
 	unclosed := Where{Status: OneOf(StatusOpen, StatusPending, StatusSnoozed)}
-	selection := Select(tx.State, unclosed, ConversationHandle(max(from, 1)-1), false, conversationLookups)
-	c, ok := selection.Next()
-	switch {
-	case selection.Cut() && !ok:
-		return uint64(selection.At()) + 1, conversationLookups
-	case !ok:
-		return 0, 0
+	selection := Select(tx.State, unclosed, ConversationHandle(max(from, 1)-1), false, math.MaxInt32)
+	b.Conversations = slices.Grow(b.Conversations, min(room/leastItemBytes, tx.Conversations.Len()))
+	var w codeWriter
+	for size < room {
+		c, ok := selection.Next()
+		if !ok {
+			return 0, size
+		}
+		b.Conversations = append(b.Conversations, baselineOf(&c))
+		next, size = uint64(c.Handle)+1, size+encodedSize(&w, &b.Conversations[len(b.Conversations)-1])
 	}
+	return next, size
+}
+
+// encodedSize returns len(encode(item)), reusing the buffer of w.
+func encodedSize(w *codeWriter, item *BaselineConversation) int {
+	*w = codeWriter{text: w.text[:0]}
+	if writeBaselineConversation(w, item); w.left {
+		return len(encode(item))
+	}
+	return len(w.text)
+}
+
+func baselineOf(c *Conversation) BaselineConversation {
 	at := c.Assignment
-	item := BaselineConversation{Conversation: c.Handle, Inbox: c.Inbox, Team: at.Team, Routing: routingOf(&c),
+	item := BaselineConversation{Conversation: c.Handle, Inbox: c.Inbox, Team: at.Team, Routing: routingOf(c),
 		Assignee: at.Assignee, Offered: at.Offered, GaveUp: c.GaveUp, Asked: c.Asked, AgainMs: at.AgainMs}
 	if c.Escalated != nil {
 		item.Tried = c.Escalated.Tried
 	}
-	b.Conversations = append(b.Conversations, item)
-	return uint64(c.Handle) + 1, len(encode(item))
+	return item
 }
 
-func listTeam(tx *Tx, b *Baseline, from uint64) (next uint64, size int) {
+func listTeam(tx *Tx, b *Baseline, from uint64, _ int) (next uint64, size int) {
 	team, ok := first(tx.Teams.From(TeamHandle(from)))
 	if !ok {
 		return 0, 0
