@@ -113,7 +113,7 @@ const MaxLeadersTold = 100
 // It never includes the actor, a duplicate, or a follower or supervisor without access to the
 // inbox. It depends only on its arguments.
 func noticesOf(s *State, rec *Record, about *Conversation) []Notice {
-	n := notices{state: s, rec: rec}
+	n := notices{state: s, rec: noticed{rec.Event, rec.Actor, rec.Conversation, rec.Agent, rec.Team, rec.Inbox, rec.Decision, rec.Escalation, rec.Outcome}}
 	switch rec.Event {
 	case QueueWaiting, QueueAlert:
 		n.leaders(rec.Team, NoticeWaiting, nil)
@@ -132,10 +132,11 @@ func noticesOf(s *State, rec *Record, about *Conversation) []Notice {
 	if about == nil {
 		return n.list
 	}
-	n.decided(about)
+	wrote := customerWrote(rec, about)
+	n.decided(about, wrote)
 	n.deserted(about)
 	n.work(about)
-	if customerWrote(rec, about) {
+	if wrote {
 		n.add(about.holder(), NoticeMessage)
 		n.followers(about)
 	}
@@ -167,17 +168,31 @@ func (c Conversation) holder() AgentHandle {
 // notices collects the notices for one record.
 type notices struct {
 	state *State
-	rec   *Record
+	rec   noticed
 	list  []Notice
 }
 
+// noticed holds the fields of a Record that notices depend on. A pointer to the record would move
+// every emitted record to the heap.
+type noticed struct {
+	Event        Event
+	Actor        string
+	Conversation ConversationHandle
+	Agent        AgentHandle
+	Team         TeamHandle
+	Inbox        InboxHandle
+	Decision     *Decision
+	Escalation   uint8
+	Outcome      string
+}
+
 // decided notifies the new and the previous assignee.
-func (n *notices) decided(about *Conversation) {
+func (n *notices) decided(about *Conversation, customerWrote bool) {
 	d := n.rec.Decision
 	if d == nil || d.Cause == CauseRule {
 		return // notify once the rule has decided
 	}
-	again := n.rec.Event == ConversationReopened && !customerWrote(n.rec, about)
+	again := n.rec.Event == ConversationReopened && !customerWrote
 	switch before := hadBefore(n.state, d, about); {
 	case d.Assignee != before || d.Assignee != d.Before:
 		n.add(d.Assignee, NoticeAssigned)
