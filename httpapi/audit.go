@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"iter"
+	"maps"
 	"net/http"
 	"net/netip"
 	"strconv"
@@ -82,13 +83,23 @@ func (u *auditor) note(header http.Header, r *http.Request, c *call, got answer)
 	if vars == nil { // rejected before the path was parsed
 		vars = mux.Vars(r)
 	}
-	if len(vars) > 0 {
-		e.IDs = make(map[string]string, len(vars))
-		for name, id := range vars {
-			e.IDs[name] = audit.Conceal(v.ClusterID, id)
+	e.IDs = concealAll(v.ClusterID, vars)
+	u.log.Write(e)
+}
+
+// concealAll applies audit.Conceal to path variables. It returns vars itself if none changes.
+func concealAll(salt string, vars map[string]string) map[string]string {
+	if len(vars) == 0 {
+		return nil
+	}
+	shown := vars
+	for name, id := range vars {
+		if concealed := audit.Conceal(salt, id); concealed != id {
+			shown = maps.Clone(shown)
+			shown[name] = concealed
 		}
 	}
-	u.log.Write(e)
+	return shown
 }
 
 func auditOutcome(c *call, got answer) string {

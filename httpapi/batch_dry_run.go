@@ -49,8 +49,8 @@ func dryRunRoute(method, path string) (*route, map[string]string, error) {
 	if method == http.MethodGet {
 		parts := strings.Split(path, "/")
 		for _, rt := range dryRunReadRoutes {
-			if names := strings.Split(rt.path, "/"); len(names) == len(parts) {
-				if variables, ok := match(names, parts); ok {
+			if strings.Count(rt.path, "/")+1 == len(parts) {
+				if variables, ok := match(rt.path, parts); ok {
 					return rt, variables, nil
 				}
 			}

@@ -1,6 +1,7 @@
 package httpapi
 
 import (
+	"bytes"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -44,7 +45,7 @@ var errNoObject = errors.New("must be an object")
 
 // UnmarshalJSON implements json.Unmarshaler.
 func (b *bodyText) UnmarshalJSON(raw []byte) error {
-	if trimmed := strings.TrimSpace(string(raw)); trimmed != "null" && !strings.HasPrefix(trimmed, "{") {
+	if trimmed := bytes.TrimSpace(raw); string(trimmed) != "null" && !bytes.HasPrefix(trimmed, []byte("{")) {
 		return errNoObject
 	}
 	*b = slices.Clone(raw)
@@ -282,17 +283,20 @@ func routeOf(method, path string) (*route, map[string]string) {
 		return nil, nil
 	}
 	for _, rt := range changingRoutes[routePlace{method, noun, len(parts)}] {
-		if variables, ok := match(strings.Split(rt.path, "/"), parts); ok {
+		if variables, ok := match(rt.path, parts); ok {
 			return rt, variables
 		}
 	}
 	return nil, nil
 }
 
-func match(names, parts []string) (map[string]string, bool) {
+// match returns the variables of a route's path pattern, which must have as many segments as parts.
+func match(pattern string, parts []string) (map[string]string, bool) {
 	variables := map[string]string{}
-	for i, name := range names {
-		text, err := url.PathUnescape(parts[i])
+	for i, part := range parts {
+		var name string
+		name, pattern, _ = strings.Cut(pattern, "/")
+		text, err := url.PathUnescape(part)
 		variable, isVariable := strings.CutPrefix(name, "{")
 		switch {
 		case err != nil, !isVariable && name != text, text == "" && i > 0:
