@@ -28,7 +28,10 @@ func TestAlteredHistoryIsRejected(t *testing.T) {
 		return data
 	}
 	alterations := map[string]func(s *State){
-		"a bit of the oldest segment": func(s *State) { s.Records.full[0].data = flip(s.Records.full[0].data, segmentBytes/2) },
+		"a bit of the oldest segment": func(s *State) {
+			oldest := &s.Records.full[0]
+			*oldest = compress(segment{first: oldest.first, data: flip(oldest.whole(new([]byte)), segmentBytes/2)})
+		},
 		"a bit of the newest segment": func(s *State) { s.Records.tail.data = flip(s.Records.tail.data, 0) },
 		"a missing segment":           func(s *State) { s.Records.full = s.Records.full[1:] },
 		"a missing end":               func(s *State) { s.Records.tail = segment{} },

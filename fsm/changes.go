@@ -5,11 +5,12 @@ import "sort"
 // TimeOf returns when item seq was applied. If the item has no retained record, it returns the
 // time of the next item that has one.
 func (r *Records) TimeOf(seq uint64) (ms int64) {
+	var buffer []byte
 	next := sort.Search(segmentCount(r), func(i int) bool {
-		oldest, _, err := unpack(r.kept(uint64(i)).data)
+		oldest, _, err := unpack(r.kept(uint64(i)).block(0, &buffer))
 		return err != nil || oldest.Seq > seq
 	})
-	for _, rec := range unpackUntil(RecordID{}, r.kept(uint64(max(next, 1)-1)).data) {
+	for _, rec := range unpackUntil(RecordID{}, r.kept(uint64(max(next, 1)-1)).whole(&buffer)) {
 		if ms = rec.TimeMs; rec.Seq >= seq {
 			break
 		}

@@ -1,7 +1,6 @@
 package fsm
 
 import (
-	"encoding/binary"
 	"slices"
 
 	"github.com/rondohq/rondo/fsm/peek"
@@ -18,24 +17,14 @@ func HappenedSince(s *State, after RecordID, events ...Event) bool {
 	if r.forgotten.Misses(after) {
 		return true
 	}
-	i := segmentCount(r)
-	for i > 0 && r.kept(uint64(i-1)).first.Compare(after) > 0 {
-		i--
-	}
-	for i = max(i-1, 0); i < segmentCount(r); i++ { // the previous segment may contain after
-		for data := skipTo(after, r.kept(uint64(i)).data); len(data) > 0; {
-			length, n := binary.Uvarint(data)
-			if n <= 0 || length > uint64(len(data)-n) {
-				break
-			}
-			rec := data[n : n+int(length)]
-			if id, ok := peekID(rec); ok && id.Compare(after) > 0 && slices.Contains(events, eventOf(rec)) {
-				return true
-			}
-			data = data[n+int(length):]
-		}
-	}
-	return false
+	happened := false
+	eachFrame(r, after, func(frame []byte) bool {
+		rec := unframed(frame)
+		id, ok := peekID(rec)
+		happened = ok && id.Compare(after) > 0 && slices.Contains(events, eventOf(rec))
+		return !happened
+	})
+	return happened
 }
 
 // eventOf returns the event of an encoded record.

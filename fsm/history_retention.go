@@ -60,7 +60,7 @@ func (h HistoryRetention) expiresMs(recordMs int64) int64 {
 // historyDue returns the history retention deadline for NextDue.
 func historyDue(s *State) (ms int64, ok bool) {
 	oldest := s.Records.kept(0)
-	return s.Settings.History.expiresMs(oldest.firstMs), s.Settings.History.Days != 0 && len(oldest.data) > 0
+	return s.Settings.History.expiresMs(oldest.firstMs), s.Settings.History.Days != 0 && oldest.blockCount() > 0
 }
 
 // expireOldest deletes the expired records of the oldest segment, whose first record has expired.
@@ -72,7 +72,8 @@ func expireOldest(r *Records, expired func(recordMs int64) bool) {
 	}
 	// The records of an entry have one time. An entry that continues in the next segment has
 	// therefore not expired, and the cut falls between two entries.
-	oldest, f := r.kept(0), r.forgotten
+	stored, f := r.kept(0), r.forgotten
+	oldest := segment{first: stored.first, firstMs: stored.firstMs, data: stored.whole(new([]byte))}
 	for len(oldest.data) > 0 {
 		head, _, err := unpack(oldest.data)
 		if err != nil {

@@ -1,7 +1,6 @@
 package fsm
 
 import (
-	"encoding/binary"
 	"slices"
 
 	"github.com/rondohq/rondo/fsm/peek"
@@ -22,36 +21,34 @@ type PassedOverSearch struct {
 func (q PassedOverSearch) Each(s *State, found func(rec Record, passed PassedOver)) (next RecordID) {
 	r := &s.Records
 	looked := 0
-	for i := q.segment(r); i <= len(r.full); i++ {
-		for data := r.kept(uint64(i)).data; len(data) > 0; {
-			packed, rest, ok := cutFrame(data)
-			if !ok {
-				return RecordID{}
-			}
-			frame := data
-			data = rest
-			p, ok := peekRecord(packed)
-			switch {
-			case !ok || p.id.Compare(s.Forgotten.Last) <= 0 || p.id.Compare(q.From) < 0 || p.timeMs < q.SinceMs:
-				continue
-			case q.UntilMs > 0 && p.timeMs >= q.UntilMs:
-				return RecordID{}
-			case looked == q.Most:
-				return p.id
-			}
-			looked++
-			if !p.passes(q.Agent) {
-				continue
-			}
-			if rec, _, err := unpack(frame); err == nil && rec.Decision != nil {
-				complete(r, &rec)
-				if at := slices.IndexFunc(rec.Decision.Passed, func(p PassedOver) bool { return p.Agent == q.Agent }); at >= 0 {
-					found(rec, rec.Decision.Passed[at])
-				}
+	from := r.kept(uint64(q.segment(r))).first
+	if from.Compare(q.From) < 0 {
+		from = q.From
+	}
+	eachFrame(r, from, func(frame []byte) bool {
+		p, ok := peekRecord(unframed(frame))
+		switch {
+		case !ok || p.timeMs < q.SinceMs:
+			return true
+		case q.UntilMs > 0 && p.timeMs >= q.UntilMs:
+			return false
+		case looked == q.Most:
+			next = p.id
+			return false
+		}
+		looked++
+		if !p.passes(q.Agent) {
+			return true
+		}
+		if rec, _, err := unpack(frame); err == nil && rec.Decision != nil {
+			complete(r, &rec)
+			if at := slices.IndexFunc(rec.Decision.Passed, func(p PassedOver) bool { return p.Agent == q.Agent }); at >= 0 {
+				found(rec, rec.Decision.Passed[at])
 			}
 		}
-	}
-	return RecordID{}
+		return true
+	})
+	return next
 }
 
 // segment returns the index of the segment to start in: the last one that begins before the
@@ -64,16 +61,6 @@ func (q PassedOverSearch) segment(r *Records) int {
 		return -1
 	})
 	return max(i-1, 0)
-}
-
-// cutFrame splits off the first record in data, without its length prefix.
-func cutFrame(data []byte) (packed, rest []byte, ok bool) {
-	length, n := binary.Uvarint(data)
-	if n <= 0 || length > uint64(len(data)-n) {
-		return nil, nil, false
-	}
-	end := n + int(length)
-	return data[n:end], data[end:], true
 }
 
 // A peekedRecord holds the fields of a record that are read without decoding it.

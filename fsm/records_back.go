@@ -3,19 +3,26 @@ package fsm
 import "iter"
 
 // Back yields the records before id, newest first. The zero id starts at the newest record. It
-// decodes one segment, about a thousand records, at a time.
+// decodes one block of records at a time.
 func (r *Records) Back(id RecordID) iter.Seq[Record] {
 	return func(yield func(Record) bool) {
+		var buffer []byte
 		for i := len(r.full); i >= 0; i-- {
 			s := r.kept(uint64(i))
-			if len(s.data) == 0 || !id.IsZero() && s.first.Compare(id) >= 0 {
-				continue
+			last := s.blockCount() - 1
+			if !id.IsZero() {
+				if s.first.Compare(id) >= 0 {
+					continue
+				}
+				last = min(last, s.blockOf(id))
 			}
-			list := unpackUntil(id, s.data)
-			for k := len(list) - 1; k >= 0; k-- {
-				complete(r, &list[k])
-				if list[k].ID.Compare(r.forgotten.Last) <= 0 || !yield(list[k]) {
-					return
+			for k := last; k >= 0; k-- {
+				list := unpackUntil(id, s.block(k, &buffer))
+				for n := len(list) - 1; n >= 0; n-- {
+					complete(r, &list[n])
+					if list[n].ID.Compare(r.forgotten.Last) <= 0 || !yield(list[n]) {
+						return
+					}
 				}
 			}
 		}

@@ -2,7 +2,6 @@ package fsm
 
 import (
 	"crypto/sha256"
-	"encoding/binary"
 	"hash"
 	"iter"
 )
@@ -19,7 +18,7 @@ import (
 // Records also expire by age if Settings.History is set; see history_retention.go.
 
 // DefaultRecordBytes is the default of Settings.RecordBytes. Records are held in memory and in
-// every snapshot. At about 200 bytes per decision, this is room for five million.
+// every snapshot. At about 200 bytes per uncompressed decision, this is room for five million.
 const DefaultRecordBytes = 1 << 30
 
 // SegmentBytes is the unit in which records are deleted by size.
@@ -151,21 +150,20 @@ type packedRecord struct {
 	framed []byte
 }
 
-// packed yields all stored records, each with the index of its segment.
+// packed yields all stored records, each with the index of its segment. A record is valid until
+// the next is yielded.
 func packed(r *Records) iter.Seq2[int, packedRecord] {
 	return func(yield func(int, packedRecord) bool) {
+		var buffer []byte
 		for i := range segmentCount(r) {
-			for data := r.kept(uint64(i)).data; len(data) > 0; {
-				length, n := binary.Uvarint(data)
-				if n <= 0 || length > uint64(len(data)-n) {
+			s := r.kept(uint64(i))
+			for k := range s.blockCount() {
+				if !eachFrameIn(s.block(k, &buffer), func(frame []byte) bool {
+					id, ok := peekID(unframed(frame))
+					return ok && yield(i, packedRecord{id, frame})
+				}) {
 					return
 				}
-				end := n + int(length)
-				id, ok := peekID(data[n:end])
-				if !ok || !yield(i, packedRecord{id, data[:end]}) {
-					return
-				}
-				data = data[end:]
 			}
 		}
 	}

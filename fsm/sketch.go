@@ -13,28 +13,10 @@ import (
 func Sketches(r *Records, id RecordID) iter.Seq[*Record] {
 	return func(yield func(*Record) bool) {
 		var s sketch
-		for i := segmentOf(r, id); i <= len(r.full); i++ {
-			for data := r.kept(uint64(i)).data; len(data) > 0; {
-				packed, rest, ok := cutFrame(data)
-				if !ok {
-					return
-				}
-				data = rest
-				if s.read(packed) && s.rec.ID.Compare(id) > 0 && s.rec.ID.Compare(r.forgotten.Last) > 0 && !yield(&s.rec) {
-					return
-				}
-			}
-		}
+		eachFrame(r, id, func(frame []byte) bool {
+			return !s.read(unframed(frame)) || s.rec.ID.Compare(id) <= 0 || yield(&s.rec)
+		})
 	}
-}
-
-// segmentOf returns the index of the last segment that starts at or before id.
-func segmentOf(r *Records, id RecordID) int {
-	i := len(r.full)
-	for i > 0 && r.kept(uint64(i)).first.Compare(id) > 0 {
-		i--
-	}
-	return i
 }
 
 // A sketch partially decodes records one at a time, reusing its memory.

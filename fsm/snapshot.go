@@ -263,17 +263,17 @@ func readLaterTables(in *snapshotReader, s *State) {
 	readRows(in, "texts", s.Texts.Put)
 }
 
-// readRecords reads the last table. Each segment is hashed aside while the next one is read.
+// readRecords reads the last table. Each segment is hashed and compressed aside while the next one is
+// read. Segments are not batched like rows, because a batch would hold them all uncompressed.
 func readRecords(in *snapshotReader, s *State) *chainVerifier {
 	chain := newChainVerifier(s.Meta)
-	readParts(in, lastTable, func(row *snapshotSegment) {
-		in.get(row)
-		segment := *row
-		in.aside(func() { chain.add(segment) })
-	}, func(rows []snapshotSegment) {
-		for _, segment := range rows {
+	readParts(in, lastTable, func(*struct{}) {
+		var segment snapshotSegment
+		in.get(&segment)
+		in.aside(func() {
+			chain.add(segment)
 			putSegment(&s.Records, segment)
-		}
-	})
+		})
+	}, func([]struct{}) {})
 	return chain
 }

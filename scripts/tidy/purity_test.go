@@ -23,6 +23,7 @@ var pureImports = []string{
 	"bufio", "bytes", "cmp", "crypto/sha256", "encoding/binary", "encoding/hex", "errors", "fmt", "hash", "hash/crc32", "io", "iter",
 	"math", "math/bits", "slices", "sort", "strconv", "strings", "time", "unicode", "unicode/utf8",
 	"github.com/fxamacker/cbor/v2",
+	"github.com/klauspost/compress/s2", // its output may depend on the CPU, but only the decompressed bytes are used
 }
 
 // The only pure files that may use reflection. registryFile creates an empty command of a

@@ -1,0 +1,108 @@
+package fsm
+
+import (
+	"slices"
+	"sort"
+
+	"github.com/klauspost/compress/s2"
+)
+
+// A segment holds whole, length-prefixed records. Segments are numbered from 1.
+//
+// The history is the largest part of a busy cluster's state, so a full segment is compressed. It is
+// divided into blocks, and reading one record decompresses only its block.
+//
+// Invariant: compression changes only how a node stores records in memory. Positions, sizes, the hash
+// chain and snapshots all refer to the uncompressed bytes.
+type segment struct {
+	first   RecordID
+	firstMs int64  // time of the first record; derived
+	data    []byte // nil if the segment is compressed
+
+	compressed []byte
+	blocks     []block
+}
+
+// A block is a run of whole records in a compressed segment.
+type block struct {
+	first  RecordID
+	offset uint32 // in the uncompressed segment
+	start  uint32 // in segment.compressed
+}
+
+// blockBytes is the size at which a block ends. Decompressing that much takes about as long as
+// decoding one record.
+const blockBytes = 4 << 10
+
+// compress returns the compressed form of a segment that is no longer appended to.
+func compress(s segment) segment {
+	all := make([]byte, 0, len(s.data)/2)
+	blocks := make([]block, 0, len(s.data)/blockBytes+1)
+	var buffer []byte
+	for offset := 0; offset < len(s.data); {
+		rest := s.data[offset:]
+		first, _, _ := nextRecord(rest)
+		size := blockSize(rest)
+		blocks = append(blocks, block{first, uint32(offset), uint32(len(all))})
+		buffer = s2.Encode(buffer[:cap(buffer)], rest[:size])
+		all, offset = append(all, buffer...), offset+size
+	}
+	return segment{first: s.first, firstMs: s.firstMs, compressed: slices.Clone(all), blocks: blocks}
+}
+
+// blockSize returns the size of the block at the start of data. Unreadable data is kept in one
+// block, for VerifyChain to report.
+func blockSize(data []byte) (size int) {
+	for size < min(blockBytes, len(data)) {
+		frame, ok := firstFrame(data[size:])
+		if !ok {
+			return len(data)
+		}
+		size += len(frame)
+	}
+	return size
+}
+
+// blockCount returns the number of blocks. An uncompressed segment counts as one, unless it is empty.
+func (s *segment) blockCount() int { return max(len(s.blocks), min(len(s.data), 1)) }
+
+// block returns the records of block k. It decompresses them into *buffer, which it grows as needed.
+func (s *segment) block(k int, buffer *[]byte) []byte {
+	if s.blocks == nil {
+		return s.data
+	}
+	end := len(s.compressed)
+	if k+1 < len(s.blocks) {
+		end = int(s.blocks[k+1].start)
+	}
+	*buffer = must(s2.Decode((*buffer)[:cap(*buffer)], s.compressed[s.blocks[k].start:end])) // cannot fail: this process compressed it
+	return *buffer
+}
+
+// whole returns all records. It decompresses them into *buffer, which it grows as needed.
+func (s *segment) whole(buffer *[]byte) []byte {
+	if s.blocks == nil {
+		return s.data
+	}
+	*buffer = slices.Grow((*buffer)[:0], segmentBytes)
+	var one []byte
+	for k := range s.blocks {
+		*buffer = append(*buffer, s.block(k, &one)...)
+	}
+	return *buffer
+}
+
+// from returns the bytes from offset to the end of their block.
+func (s *segment) from(offset int) []byte {
+	data := s.data
+	if s.blocks != nil {
+		k := sort.Search(len(s.blocks), func(k int) bool { return int(s.blocks[k].offset) > offset }) - 1
+		data, offset = s.block(k, new([]byte)), offset-int(s.blocks[k].offset)
+	}
+	return data[min(offset, len(data)):]
+}
+
+// blockOf returns the last block that starts at or before id, or else 0.
+func (s *segment) blockOf(id RecordID) int {
+	return max(sort.Search(len(s.blocks), func(k int) bool { return s.blocks[k].first.Compare(id) > 0 })-1, 0)
+}

@@ -1,0 +1,110 @@
+package fsm
+
+import (
+	"bytes"
+	"fmt"
+	"iter"
+	"math/rand/v2"
+	"slices"
+	"testing"
+)
+
+// uncompressed returns a clone of s whose segments are not compressed.
+func uncompressed(s *State) *State {
+	plain := s.Clone()
+	plain.Records.full = nil
+	for _, full := range s.Records.full {
+		plain.Records.full = append(plain.Records.full, segment{first: full.first, firstMs: full.firstMs, data: full.whole(new([]byte))})
+	}
+	return plain
+}
+
+// TestCompressedHistoryReadsBack compares every reader with the records as they were written, while
+// the front of the history expires and after a restore.
+func TestCompressedHistoryReadsBack(t *testing.T) {
+	random := rand.New(rand.NewPCG(4, 1))
+	l := newLab(t)
+	l.staff(3, RotationSettings{})
+	l.accept(available(0), PutHistoryRetention{Days: 7})
+	written := slices.Collect(l.state.Records.From(RecordID{}))
+	for round := 0; l.state.Forgotten.Segments < 2; round++ {
+		l.nowMs += dayMs / 16
+		items := make([]Item, 1+random.IntN(80))
+		for k := range items {
+			items[k] = l.item(openIt(fmt.Sprint("c", round, "-", k)))
+			if random.IntN(40) == 0 { // larger than a block
+				items[k].Principal = fmt.Sprintf("agent:%05000d", k)
+			}
+		}
+		l.apply(items...)
+		written = append(written, l.records()...)
+		if round%40 == 39 {
+			checkReaders(t, l.state, written, random)
+		}
+	}
+	if r := &l.state.Records; len(r.full) < 2 || r.full[1].blocks == nil {
+		t.Fatalf("%d full segments, and the second is not compressed", len(r.full))
+	}
+	data := snapshotIn(t, l.state)
+	if !bytes.Equal(data, snapshotIn(t, uncompressed(l.state))) {
+		t.Error("compression changes the snapshot")
+	}
+	restored, err := ReadSnapshot(bytes.NewReader(data))
+	if err != nil {
+		t.Fatal(err)
+	}
+	checkReaders(t, l.state, written, random)
+	checkReaders(t, restored, written, random)
+}
+
+func checkReaders(t *testing.T, s *State, written []Record, random *rand.Rand) {
+	t.Helper()
+	r := &s.Records
+	gone, _ := slices.BinarySearchFunc(written, s.Forgotten.Last.Next(), func(rec Record, id RecordID) int { return rec.ID.Compare(id) })
+	want := written[gone:]
+	if !slices.EqualFunc(slices.Collect(r.From(RecordID{})), want, same) {
+		t.Fatalf("entry %d: the history differs from the %d records written", s.Index, len(want))
+	}
+	for i, rec := range written {
+		if found, ok := r.ByID(rec.ID); ok != (i >= gone) || ok && !same(found, rec) {
+			t.Fatalf("entry %d: ByID(%s) returns %s, %t", s.Index, rec.ID, found.ID, ok)
+		}
+	}
+	for c := range s.Conversations.All() {
+		if rec, ok := r.At(c.Latest); ok && rec.Conversation != c.Handle || !ok && c.OpenedMs > want[0].TimeMs {
+			t.Fatalf("entry %d: the newest record of %s is %+v, %t", s.Index, c.ID, rec, ok)
+		}
+	}
+	const steps = 60 // more than a block
+	for range 20 {
+		i := random.IntN(len(want))
+		back := slices.Clone(want[max(i-steps, 0):i])
+		slices.Reverse(back)
+		if !startsWith(r.From(want[i].ID), want[i:min(i+steps, len(want))]) || !startsWith(r.Back(want[i].ID), back) {
+			t.Fatalf("entry %d: the records around %s differ", s.Index, want[i].ID)
+		}
+		if ms := r.TimeOf(want[i].Seq); ms != want[i].TimeMs {
+			t.Fatalf("entry %d: item %d has the time %d, want %d", s.Index, want[i].Seq, ms, want[i].TimeMs)
+		}
+	}
+}
+
+func startsWith(records iter.Seq[Record], want []Record) bool {
+	for rec := range records {
+		if len(want) == 0 || !same(rec, want[0]) {
+			break
+		}
+		want = want[1:]
+	}
+	return len(want) == 0
+}
+
+func TestHistoryIsCompressedToLessThanHalf(t *testing.T) {
+	l := newLab(t)
+	l.staff(20, RotationSettings{})
+	l.accept(available(0), available(7))
+	l.fill(3)
+	if full := l.state.Records.full[1]; full.data != nil || cap(full.compressed) > segmentBytes/2 {
+		t.Errorf("a full segment keeps %d uncompressed and %d compressed bytes", len(full.data), cap(full.compressed))
+	}
+}
