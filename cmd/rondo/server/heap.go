@@ -13,7 +13,7 @@ import (
 // node therefore sizes the headroom by the part of the heap that the collector scans.
 const (
 	leastHeadroom  = 256 << 20
-	leastGCPercent = 20
+	leastGCPercent = 50
 	gcPercentStep  = 5 // a change stops all goroutines briefly, so small ones are skipped
 
 	heapLook = time.Second

@@ -12,7 +12,7 @@ func TestHeapPacing(t *testing.T) {
 	for _, test := range []struct {
 		live, scannable uint64
 		percent         int
-	}{{0, 0, 100}, {200 * mib, 200 * mib, 100}, {640 * mib, 100 * mib, 40}, {3000 * mib, 1400 * mib, 35}, {8000 * mib, 0, 20}, {4000 * mib, 5000 * mib, 75}} {
+	}{{0, 0, 100}, {200 * mib, 200 * mib, 100}, {400 * mib, 100 * mib, 60}, {3000 * mib, 2400 * mib, 60}, {8000 * mib, 0, 50}, {4000 * mib, 5000 * mib, 75}} {
 		if got := gcPercent(test.live, test.scannable); got != test.percent {
 			t.Errorf("%+v: GOGC=%d", test, got)
 		}
