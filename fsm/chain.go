@@ -82,6 +82,6 @@ func nextRecord(data []byte) (id RecordID, size int, ok bool) {
 	if id, ok = peekID(data[n:size]); ok {
 		return id, size, true
 	}
-	record, _, err := unpack(data) // peekID gives up on a record with very many fields
+	record, _, err := unpack(data) // not in the deterministic encoding
 	return record.ID, size, err == nil
 }

@@ -50,13 +50,16 @@ func compress(s segment) segment {
 	return segment{first: s.first, firstMs: s.firstMs, compressed: slices.Clone(all), blocks: blocks}
 }
 
-// blockSize returns the size of the block at the start of data. Unreadable data is kept in one
-// block, for VerifyChain to report.
+// blockSize returns the size of the block at the start of data. A large record gets a block of its
+// own, so that its neighbours stay cheap to read. Unreadable data is kept, for VerifyChain to report.
 func blockSize(data []byte) (size int) {
 	for size < min(blockBytes, len(data)) {
 		frame, ok := firstFrame(data[size:])
 		if !ok {
 			return len(data)
+		}
+		if size > 0 && len(frame) > blockBytes {
+			break
 		}
 		size += len(frame)
 	}

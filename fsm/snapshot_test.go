@@ -203,6 +203,9 @@ func TestPeekID(t *testing.T) {
 			}
 		}
 	}
+	if id, ok := peekID([]byte{0xb8, 24, 1, 0xa2, 1, 5, 2, 6}); !ok || id != (RecordID{5, 6}) {
+		t.Errorf("a record of 24 fields is seen as %v, %v", id, ok)
+	}
 	for _, other := range [][]byte{{0x80, 1, 0xa2, 1, 5, 2, 5}, {0xa1, 2, 0xa2, 1, 5, 2, 5}, {0xa1, 1, 0xa3, 1, 5, 2, 5}, {0xa1, 1, 0xa2, 1, 0x25, 2, 5}} {
 		if id, ok := peekID(other); ok {
 			t.Errorf("%x is seen as %v", other, id)
