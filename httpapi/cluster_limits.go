@@ -14,7 +14,7 @@ var limitRoutes = []route{
 	}},
 	{writes, "PUT", "/v1/cluster/limits", "cluster.write", nil, does[fsm.PutLimits](changedClusterLimits), doc{
 		id: "putClusterLimits", summary: "Set the limits on idempotency keys and event history", tag: "cluster", answers: okOrCreated,
-		about: "An omitted limit returns to its default. Every node holds the keys and the history in memory. Lowering `history_mib` below the " +
+		about: "A limit that is omitted or 0 returns to its default. Every node holds the keys and the history in memory. Lowering `history_mib` below the " +
 			"current size deletes the oldest events, which cannot be undone. Lowering `idempotency_keys` deletes no key.",
 		refusals: []fsm.Reason{fsm.NotPermitted, fsm.UpgradeUnfinished},
 		call:     "/v1/cluster/limits", sent: `{"idempotency_keys":30000000,"history_mib":4096}`,

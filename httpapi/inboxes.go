@@ -24,7 +24,7 @@ var inboxRoutes = append([]route{
 			"conversation in this inbox. A conversation that is snoozed, or was closed less than a week ago, is reopened. " +
 			"Otherwise a new conversation is opened and assigned. If `direction` is `outbound`, the actor wrote to the " +
 			"customer: this changes no assignment, and starts an outbound conversation if there is none. Messages are " +
-			"deduplicated by id, so `Idempotency-Key` is rejected. A duplicate gets the original response, with the " +
+			"deduplicated by id, so `Idempotency-Key` is rejected. A duplicate gets the original status and decision, with the " +
 			"`Idempotency-Replayed` header.",
 		call: "/v1/inboxes/sms/messages", sent: `{"id":"SM81","direction":"inbound","from":{"address":"+15550111","name":"Ann"},"sent_at":"2026-11-21T08:59:58Z"}`,
 	}},

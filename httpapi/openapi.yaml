@@ -6,7 +6,7 @@ info:
   description: |-
     Rondo assigns conversations to agents. A cluster of nodes makes all decisions in one strict order, and any node accepts any request.
 
-    **Idempotency.** Every write has an idempotency key: your `Idempotency-Key` header, the id of a message, or a key that the node generates. A request that is repeated with the same key within 24 hours gets the original response, with `Idempotency-Replayed: true`.
+    **Idempotency.** Every write has an idempotency key: your `Idempotency-Key` header, the id of a message, or a key that the node generates. A request that is repeated with the same key within 24 hours gets the original status and decision, the resource in its current state, and `Idempotency-Replayed: true`.
 
     **Unknown outcomes.** A 503 response has `"outcome": "rejected"` if the write was not applied, or `"unknown"` if it may have been. Retry with the `key` from the response, or look up the outcome with `GET /v1/operations/{key}`.
 
@@ -7094,7 +7094,7 @@ paths:
       operationId: receiveMessage
       tags: [inboxes]
       summary: Receive a message
-      description: 'A channel sends this when a customer writes. The message is added to the contact''s open or pending conversation in this inbox. A conversation that is snoozed, or was closed less than a week ago, is reopened. Otherwise a new conversation is opened and assigned. If `direction` is `outbound`, the actor wrote to the customer: this changes no assignment, and starts an outbound conversation if there is none. Messages are deduplicated by id, so `Idempotency-Key` is rejected. A duplicate gets the original response, with the `Idempotency-Replayed` header.'
+      description: 'A channel sends this when a customer writes. The message is added to the contact''s open or pending conversation in this inbox. A conversation that is snoozed, or was closed less than a week ago, is reopened. Otherwise a new conversation is opened and assigned. If `direction` is `outbound`, the actor wrote to the customer: this changes no assignment, and starts an outbound conversation if there is none. Messages are deduplicated by id, so `Idempotency-Key` is rejected. A duplicate gets the original status and decision, with the `Idempotency-Replayed` header.'
       parameters:
         - name: id
           in: path
@@ -17737,7 +17737,7 @@ paths:
       operationId: putClusterLimits
       tags: [cluster]
       summary: Set the limits on idempotency keys and event history
-      description: An omitted limit returns to its default. Every node holds the keys and the history in memory. Lowering `history_mib` below the current size deletes the oldest events, which cannot be undone. Lowering `idempotency_keys` deletes no key.
+      description: A limit that is omitted or 0 returns to its default. Every node holds the keys and the history in memory. Lowering `history_mib` below the current size deletes the oldest events, which cannot be undone. Lowering `idempotency_keys` deletes no key.
       parameters:
         - $ref: '#/components/parameters/Idempotency-Key'
         - $ref: '#/components/parameters/If-Match'

@@ -88,7 +88,7 @@ func GenerateOpenAPI() (string, error) {
 
 const infoText = "Rondo assigns conversations to agents. A cluster of nodes makes all decisions in one strict order, and any node accepts any request.\n\n" +
 	"**Idempotency.** Every write has an idempotency key: your `Idempotency-Key` header, the id of a message, or a key that the node generates. " +
-	"A request that is repeated with the same key within 24 hours gets the original response, with `Idempotency-Replayed: true`.\n\n" +
+	"A request that is repeated with the same key within 24 hours gets the original status and decision, the resource in its current state, and `Idempotency-Replayed: true`.\n\n" +
 	"**Unknown outcomes.** A 503 response has `\"outcome\": \"rejected\"` if the write was not applied, or `\"unknown\"` if it may have been. " +
 	"Retry with the `key` from the response, or look up the outcome with `GET /v1/operations/{key}`.\n\n" +
 	"**Conditional requests.** A resource with revisions returns the current one as its `ETag`. Send it as `If-Match` with a write, " +
