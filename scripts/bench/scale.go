@@ -15,6 +15,7 @@ import (
 
 	"github.com/rondohq/rondo/cluster/archive"
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/query/report"
 )
 
 // scale measures the memory, snapshot time and start-up time of a large state.
@@ -72,6 +73,11 @@ func measureState(ctx context.Context, out io.Writer, n, open int, path string) 
 	}
 	bare := heap() - before
 	fmt.Fprintf(out, "memory, keys expired\t%s\t%.0f bytes a conversation, so %.0f a key\n", mib(bare), float64(bare)/float64(all), float64(full-bare)/float64(keys))
+	ledger := new(report.Ledger)
+	ledger.Turns(f.state, report.Period{}) // reads the whole history
+	reports := heap() - before - bare
+	fmt.Fprintf(out, "memory of the report index\t%s\t%.0f bytes a conversation\n", mib(reports), float64(reports)/float64(all))
+	runtime.KeepAlive(ledger)
 	runtime.KeepAlive(f)
 	f.state = nil
 	return measureRead(out, n, path)
