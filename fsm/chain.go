@@ -2,7 +2,6 @@ package fsm
 
 import (
 	"crypto/sha256"
-	"encoding/binary"
 	"errors"
 	"fmt"
 	"hash"
@@ -74,14 +73,13 @@ func (v *chainVerifier) finish() error {
 // nextRecord returns the id of the record at the start of data, and its size including the
 // length prefix.
 func nextRecord(data []byte) (id RecordID, size int, ok bool) {
-	length, n := binary.Uvarint(data)
-	if n <= 0 || length > uint64(len(data)-n) {
+	frame, ok := firstFrame(data)
+	if !ok {
 		return id, 0, false
 	}
-	size = n + int(length)
-	if id, ok = peekID(data[n:size]); ok {
-		return id, size, true
+	if id, ok = peekID(unframed(frame)); ok {
+		return id, len(frame), true
 	}
-	record, _, err := unpack(data) // not in the deterministic encoding
-	return record.ID, size, err == nil
+	record, _, err := unpack(frame) // not in the deterministic encoding
+	return record.ID, len(frame), err == nil
 }

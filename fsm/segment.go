@@ -30,8 +30,8 @@ type block struct {
 	start  uint32 // in segment.compressed
 }
 
-// blockBytes is the size at which a block ends. Decompressing that much takes about as long as
-// decoding one record.
+// blockBytes is the size at which a block ends. Larger blocks compress better, but make reading one
+// record slower.
 const blockBytes = 4 << 10
 
 // compress returns the compressed form of a segment that is no longer appended to.
