@@ -12,7 +12,7 @@ func (l *lab) baselineParts() []Record {
 }
 
 func TestBaselineIsWrittenInBoundedParts(t *testing.T) {
-	const conversations = 3000
+	const conversations = 6000
 	l := newLabAt(t, 6)
 	l.staff(300, RotationSettings{})
 	commands := []Command{available(0)}
@@ -23,7 +23,7 @@ func TestBaselineIsWrittenInBoundedParts(t *testing.T) {
 	l.accept(RaiseSemantics{To: 7})
 	l.finishChores()
 
-	parts, agents, listed := l.baselineParts(), 0, 0
+	parts, agents, listed, cuts := l.baselineParts(), 0, 0, 0
 	for i, rec := range parts {
 		b, data := rec.Baseline, encode(rec)
 		agents, listed = agents+len(b.Agents), listed+len(b.Conversations)
@@ -34,6 +34,7 @@ func TestBaselineIsWrittenInBoundedParts(t *testing.T) {
 			t.Errorf("part %d has %d bytes, or contains a tag", i, len(data))
 		}
 		if len(b.Agents)+len(b.Teams) == 0 && !b.Last { // the cut is part of the hash chain
+			cuts++
 			size, last := 0, 0
 			for _, c := range b.Conversations {
 				last = len(encode(c))
@@ -43,6 +44,9 @@ func TestBaselineIsWrittenInBoundedParts(t *testing.T) {
 				t.Errorf("part %d ends after %d bytes of conversations, the last of which has %d", i, size, last)
 			}
 		}
+	}
+	if cuts == 0 {
+		t.Error("no part holds only conversations")
 	}
 	if len(parts) < 3 || agents != 300 || listed != conversations-1 {
 		t.Errorf("%d parts list %d agents and %d conversations", len(parts), agents, listed)
