@@ -7,7 +7,7 @@ import (
 
 // What a closed conversation may keep of memory, with its records, its indexes and its share of a
 // contact. It does not depend on the machine. A large state needs a little less for each.
-const keptBytes = 700
+const keptBytes = 640
 
 func TestMemoryOfAConversation(t *testing.T) {
 	const conversations = 50_000
