@@ -18,12 +18,23 @@ const (
 	// defaultCheckpoint is how often the nodes compare their states.
 	defaultCheckpoint = 10 * time.Minute
 
+	// A check of the whole state takes longer as the state grows. For every slowCheck that it
+	// took, it waits one more interval, which keeps it below 2% of a CPU at the default interval.
+	// mostIntervals keeps the wait below the two hours of the alert RondoStatesNotCompared.
+	slowCheck     = 12 * time.Second
+	mostIntervals = 6
+
 	// checkpointLook is the polling interval for due checkpoints and new reports.
 	checkpointLook = time.Second
 
 	// reportTimeout bounds one attempt to report a hash.
 	reportTimeout = 10 * time.Second
 )
+
+// checkInterval returns the time between runs of a check that last took the given time.
+func checkInterval(every, took time.Duration) time.Duration {
+	return every * min(1+took/slowCheck, mostIntervals)
+}
 
 // errDrifted is the fatal error of a node whose state differs from the others'.
 var errDrifted = errors.New("this node's state has diverged from the cluster")
@@ -39,7 +50,7 @@ var errDrifted = errors.New("this node's state has diverged from the cluster")
 // A node restored from a snapshot beyond the entry skips that checkpoint.
 //
 // The hash covers the event history only through the stored value of its hash chain, so every
-// node also recomputes the chain at the same interval. That check is local, and also runs during
+// node also recomputes the chain periodically. That check is local, and also runs during
 // upgrades and while idle.
 type checkpoints struct {
 	self        fsm.NodeID
@@ -59,15 +70,16 @@ type checkpoints struct {
 func (c *checkpoints) run(ctx context.Context) {
 	begun := time.Now() // wait a full interval first
 	verified := time.Now()
+	var chainTook, hashTook time.Duration
 	for ctx.Err() == nil {
-		if time.Since(verified) >= c.every {
+		if now := time.Now(); now.Sub(verified) >= checkInterval(c.every, chainTook) {
 			c.verifyChain()
-			verified = time.Now()
+			verified, chainTook = time.Now(), time.Since(now)
 		}
 		select {
 		case s := <-c.replica.machine.marked:
 			if fsm.Comparable(s) {
-				c.hash(ctx, s)
+				hashTook = c.hash(ctx, s)
 			}
 		default:
 		}
@@ -75,7 +87,7 @@ func (c *checkpoints) run(ctx context.Context) {
 			begun = time.Now()
 		}
 		if c.comparable() {
-			if c.isDue(begun) {
+			if c.isDue(begun, checkInterval(c.every, hashTook)) {
 				begun = time.Now()
 				c.begin(ctx)
 			}
@@ -102,13 +114,13 @@ func (c *checkpoints) comparable() bool {
 
 // isDue reports whether this node is the leader, the interval has passed, and events were
 // recorded since the last checkpoint. An idle cluster stays idle.
-func (c *checkpoints) isDue(begun time.Time) bool {
+func (c *checkpoints) isDue(begun time.Time, interval time.Duration) bool {
 	if !c.leaderState.ready() {
 		return false
 	}
 	last, changed := c.newest()
-	return changed && time.Since(begun) >= min(c.every, time.Minute) &&
-		c.replica.machine.nowMs()-last.BegunMs >= c.every.Milliseconds()
+	return changed && time.Since(begun) >= min(interval, time.Minute) &&
+		c.replica.machine.nowMs()-last.BegunMs >= interval.Milliseconds()
 }
 
 // newest returns the latest checkpoint, whose reports are immutable, and whether events were
@@ -136,25 +148,27 @@ func (c *checkpoints) begin(ctx context.Context) {
 	}
 }
 
-// hash hashes s and reports the result.
-func (c *checkpoints) hash(ctx context.Context, s *fsm.State) {
+// hash hashes s and reports the result. It returns how long the hashing took.
+func (c *checkpoints) hash(ctx context.Context, s *fsm.State) time.Duration {
 	index, began := s.Checkpoint.Index, time.Now()
 	report := fsm.CheckpointReport{Node: c.self, Hash: fsm.Digest(s)}
+	took := time.Since(began)
 	c.mu.Lock()
 	c.own, c.at = report, index
 	c.mu.Unlock()
-	c.logger.Debug("checkpoint", "index", index, "hash", short(report.Hash), "took", time.Since(began).Round(time.Millisecond))
+	c.logger.Debug("checkpoint", "index", index, "hash", short(report.Hash), "took", took.Round(time.Millisecond))
 	for ctx.Err() == nil {
 		if point, _ := c.newest(); point.Index != index {
-			return // superseded by the next checkpoint
+			break // superseded by the next checkpoint
 		}
 		err := c.propose(ctx, fsm.ReportCheckpoint{Node: c.self, Index: index, Hash: report.Hash})
 		if err == nil {
-			return
+			break
 		}
 		c.logger.Debug("failed to report the checkpoint hash; will retry", "error", err)
 		sleep(ctx, checkpointLook)
 	}
+	return took
 }
 
 func (c *checkpoints) propose(ctx context.Context, command fsm.Command) error {

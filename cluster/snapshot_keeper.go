@@ -36,7 +36,7 @@ type keeper struct {
 	logger  hclog.Logger
 	fence   func(context.Context) (uint64, error) // see Group.Fence
 
-	scrubbed time.Time // when the newest snapshot was last verified
+	scrubAt  time.Time // when the newest snapshot is next verified
 	reported string    // id of the last damaged snapshot that was logged
 
 	ended time.Time     // of the last snapshot that run took
@@ -44,7 +44,7 @@ type keeper struct {
 }
 
 func newKeeper(o GroupOptions, r *replica, fence func(context.Context) (uint64, error)) *keeper {
-	k := &keeper{replica: r, fence: fence, disk: o.Disk, logger: o.Logger, scrubbed: time.Now()}
+	k := &keeper{replica: r, fence: fence, disk: o.Disk, logger: o.Logger, scrubAt: time.Now().Add(scrubEvery)}
 	k.follow(o.Upkeep.Snapshots)
 	return k
 }
@@ -114,11 +114,11 @@ func (k *keeper) due() bool {
 // scrub verifies the newest snapshot when that is due, and reports whether it is damaged. The
 // disk also notices damage whenever Raft reads the snapshot for a follower.
 func (k *keeper) scrub() (damaged bool) {
-	if time.Since(k.scrubbed) >= scrubEvery {
-		k.scrubbed = time.Now()
+	if began := time.Now(); !began.Before(k.scrubAt) {
 		if list, err := k.disk.Snapshots().List(); err == nil && len(list) > 0 {
 			_ = k.disk.VerifySnapshot(list[0].ID) // the disk remembers damage; other errors wait for the next time
 		}
+		k.scrubAt = began.Add(checkInterval(scrubEvery, time.Since(began)))
 	}
 	id := k.disk.DamagedSnapshot()
 	if id != "" && id != k.reported {

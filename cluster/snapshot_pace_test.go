@@ -31,3 +31,13 @@ func TestSnapshotsArePacedBySize(t *testing.T) {
 		}
 	}
 }
+
+// TestChecksArePacedByDuration checks the share of a CPU and the intervals that CAPACITY.md states.
+func TestChecksArePacedByDuration(t *testing.T) {
+	for took := time.Duration(0); took < 10*time.Minute; took += time.Second / 4 {
+		got := checkInterval(defaultCheckpoint, took)
+		if took < 12*time.Second && got != 10*time.Minute || got > time.Hour || got < time.Hour && took > got/50 {
+			t.Fatalf("a check that takes %s runs every %s", took, got)
+		}
+	}
+}

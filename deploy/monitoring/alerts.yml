@@ -282,7 +282,7 @@ groups:
         labels: {severity: ticket}
         annotations:
           summary: The nodes of {{ $labels.job }} have stopped comparing their states
-          description: The last comparison was {{ $value | humanizeDuration }} ago instead of within ten minutes, so divergence would go undetected. Search the leader's log for "failed to start a checkpoint".
+          description: The last comparison was {{ $value | humanizeDuration }} ago instead of within an hour, so divergence would go undetected. Search the leader's log for "failed to start a checkpoint".
           runbook: deploy/RUNBOOK.md#state-divergence-or-split-brain
           runbook_url: file:///usr/share/doc/rondo/deploy/RUNBOOK.md#state-divergence-or-split-brain
 
