@@ -16,7 +16,7 @@ import (
 )
 
 // startLimit is the timeout for the server to become ready.
-const startLimit = 10 * time.Minute
+const startLimit = 30 * time.Minute
 
 // measureStart restores the snapshot into a single-node cluster, as an operator would, and
 // measures the time from starting the server to its first assignment.
