@@ -11,7 +11,7 @@ type SubmitForm struct {
 	// The id of the inbox.
 	Inbox InboxID `json:"inbox" cbor:"1,keyasint"`
 	// Your own id for the submission, at most 128 bytes. It serves as the idempotency key: sending
-	// it again returns the original response.
+	// it again changes nothing and returns the original decision.
 	ID string `json:"id" cbor:"2,keyasint"`
 	// The name of the form, in the same format as an id. Rules can match on it.
 	Form string `json:"form" cbor:"3,keyasint"`

@@ -14,7 +14,7 @@ type ReceiveMessage struct {
 	// The id of the inbox.
 	Inbox InboxID `json:"inbox" cbor:"1,keyasint"`
 	// The channel's id of the message, at most 128 bytes. It serves as the idempotency key: a
-	// redelivered message gets the original response.
+	// redelivered message changes nothing and gets the original decision.
 	ID string `json:"id" cbor:"2,keyasint"`
 	// `inbound` (the default) for a message from the customer, or `outbound` for a message to the
 	// customer.

@@ -225,7 +225,7 @@ func openConversation(a *api, c *call) (answer, error) {
 }
 
 // receiveMessage uses the message id as the idempotency key, so a redelivery to any node gets
-// the original response.
+// the original decision.
 func receiveMessage(a *api, c *call) (answer, error) {
 	conversation, contact, err := mint()
 	if err != nil {

@@ -46,7 +46,7 @@ func newMeter(registry *prometheus.Registry, inFlight, openStreams gauge) (*mete
 	})
 	m.replays = prometheus.NewCounter(prometheus.CounterOpts{
 		Name: "rondo_replays_total",
-		Help: "Write requests with a known idempotency key, which got the original response and were not applied again.",
+		Help: "Write requests with a known idempotency key, which were not applied again.",
 	})
 	m.limited = prometheus.NewCounterVec(prometheus.CounterOpts{
 		Name: "rondo_http_rate_limited_total",

@@ -40316,7 +40316,7 @@ components:
           minLength: 1
           maxLength: 128
           pattern: ^[A-Za-z0-9+.:@_-]*$
-          description: 'The channel''s id of the message, at most 128 bytes. It serves as the idempotency key: a redelivered message gets the original response.'
+          description: 'The channel''s id of the message, at most 128 bytes. It serves as the idempotency key: a redelivered message changes nothing and gets the original decision.'
         direction:
           type: string
           enum: [inbound, outbound, null]
@@ -42915,7 +42915,7 @@ components:
           minLength: 1
           maxLength: 128
           pattern: ^[A-Za-z0-9+.:@_-]*$
-          description: 'Your own id for the submission, at most 128 bytes. It serves as the idempotency key: sending it again returns the original response.'
+          description: 'Your own id for the submission, at most 128 bytes. It serves as the idempotency key: sending it again changes nothing and returns the original decision.'
         form:
           type: string
           minLength: 1
