@@ -1,9 +1,11 @@
 package cluster
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/rondohq/rondo/fsm"
@@ -46,8 +48,7 @@ type batcher struct {
 	finished chan attempt // receives each finished attempt
 }
 
-// An attempt is the result of sending a batch once. After an error, all its proposals are still
-// pending.
+// An attempt is the result of sending a batch once: the proposals that are still pending, and why.
 type attempt struct {
 	batch batch
 	err   error
@@ -101,7 +102,7 @@ func (b *batcher) run() {
 		if len(now) > 0 {
 			b.carrying++
 			b.newest = time.Now()
-			go func() { b.finished <- attempt{now, b.attempt(now)} }()
+			go func() { b.finished <- b.attempt(now) }()
 		}
 	}
 	for b.carrying > 0 {
@@ -212,25 +213,30 @@ func cut(held batch) (now, rest batch) {
 	return now, nil
 }
 
-// attempt sends a batch once. After an error, all its proposals are still pending.
-func (b *batcher) attempt(now batch) error {
+// attempt sends a batch once.
+func (b *batcher) attempt(now batch) attempt {
 	measureWait(now[0].since)
 	done, err := b.carrier.carry(b.ctx, now.items(), now.senders())
 	switch {
 	case err == nil:
 		now.succeed(done.outcomes, done.index)
-		return nil
+		return attempt{}
 	case errors.Is(err, errNotUnderstood):
+		// One item makes the leader reject the whole batch, so bisect it to let the others pass.
+		if at := now.middle(); at > 0 {
+			first, second := b.attempt(now[:at]), b.attempt(now[at:])
+			return attempt{slices.Concat(first.batch, second.batch), cmp.Or(first.err, second.err)}
+		}
 		now.fail(CodeNotUnderstood, err) // a retry would fail the same way
-		return nil
+		return attempt{}
 	case errors.Is(err, errCutOff):
 		now.fail(CodeNoLeader, err) // retries would fail for some time
-		return nil
+		return attempt{}
 	}
 	for _, p := range now {
 		p.putBack(err)
 	}
-	return err
+	return attempt{now, err}
 }
 
 func (b *batcher) pause() { rest(b.ctx, retryPause, b.carrier.retry()) }

@@ -159,12 +159,12 @@ const (
 	codeRefused   = "refused"
 )
 
-// Decoder limits: a response has one outcome per item, each with a few fields.
+// Invariant: the decoder accepts every item that a log entry can hold.
 var (
 	frameEncoding, errFrameEncoding = cbor.CoreDetEncOptions().EncMode()
 	frameDecoding, errFrameDecoding = cbor.DecOptions{
 		DupMapKey: cbor.DupMapKeyEnforcedAPF, IndefLength: cbor.IndefLengthForbidden,
-		TagsMd: cbor.TagsForbidden, MaxArrayElements: 4096, MaxNestedLevels: 16,
+		TagsMd: cbor.TagsForbidden, MaxArrayElements: 4096, MaxNestedLevels: fsm.MaxEntryNesting,
 	}.DecMode()
 )
 

@@ -57,6 +57,17 @@ func (b batch) with(p *proposal) batch {
 	return b
 }
 
+// middle returns a position near the middle of b at which a sequence starts, or 0 if b is a single
+// sequence.
+func (b batch) middle() (at int) {
+	for i, p := range b {
+		if !p.behind && (at == 0 || i <= len(b)/2) {
+			at = i
+		}
+	}
+	return at
+}
+
 // behind flags the items that continue a sequence, or returns nil if none does.
 func (b batch) behind() (list []bool) {
 	for _, p := range b {
@@ -102,7 +113,7 @@ func (r result) blocks() bool {
 	if r.err == nil {
 		return r.outcome.Retryable()
 	}
-	return r.err.code != CodeTooLarge && r.err.code != CodeNotUnderstood // these are final
+	return r.err.code != CodeTooLarge // clients retry every other error
 }
 
 // behind returns the result of an item that was not proposed because r blocks it.

@@ -2,6 +2,7 @@ package cluster
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"math/rand/v2"
 	"time"
@@ -49,6 +50,8 @@ func (s *storm) tryBatch(b sentBatch, rng *rand.Rand) (complete bool) {
 	at, complete := 0, true
 	ProposeInOrder(attempt, s.alive(rng).group, items, func(outcome fsm.Outcome, _ uint64, err error) {
 		switch {
+		case errors.Is(err, errNotUnderstood):
+			s.history.accuse("%s failed although all nodes run the same version: %v", b.Keys[at], err)
 		case err != nil || isExpired(outcome):
 			complete = false
 		case outcome.Rejection != nil:

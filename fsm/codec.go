@@ -11,7 +11,10 @@ import (
 // prefix.
 const (
 	maxDecodedElements = 4096 // more than the 2,000 members of the largest team
-	maxDecodedNesting  = 48   // an entry with the deepest rule has 37 levels
+
+	// MaxEntryNesting also applies to any other message that holds an entry's items. An entry with
+	// the deepest rule has 37 levels.
+	MaxEntryNesting = 48
 )
 
 var (
@@ -23,7 +26,7 @@ var (
 		ExtraReturnErrors: cbor.ExtraDecErrorUnknownField,
 		MaxArrayElements:  maxDecodedElements,
 		MaxMapPairs:       maxDecodedElements,
-		MaxNestedLevels:   maxDecodedNesting,
+		MaxNestedLevels:   MaxEntryNesting,
 	}.DecMode())
 )
 

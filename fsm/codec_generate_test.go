@@ -355,7 +355,7 @@ func fillSome(random *rand.Rand, v reflect.Value, depth, few int) {
 // someBody returns that of a command, or now and then none, or one beyond the limits of the codec.
 func someBody(random *rand.Rand) []byte {
 	if random.IntN(20) == 0 {
-		deep := append(bytes.Repeat([]byte{0x81}, maxDecodedNesting-random.IntN(6)), 0)
+		deep := append(bytes.Repeat([]byte{0x81}, MaxEntryNesting-random.IntN(6)), 0)
 		return pick(random, nil, deep, encode(make([]bool, maxDecodedElements+random.IntN(2))))
 	}
 	var command OpenConversation

@@ -305,7 +305,7 @@ func readRaw(r *codeReader, to *cbor.RawMessage) {
 	}
 }
 
-// plainNesting is far enough below maxDecodedNesting to be safe at any depth where a raw value
+// plainNesting is far enough below MaxEntryNesting to be safe at any depth where a raw value
 // occurs.
 const plainNesting = 16
 

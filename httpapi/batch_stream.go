@@ -285,7 +285,7 @@ func (t *batchSequence) carry(ctx context.Context, a *api) (failed error) {
 	at := 0
 	a.cluster.ProposeInOrder(ctx, t.items, func(out fsm.Outcome, index uint64, err error) {
 		var u Unavailable
-		if err != nil && !(errors.As(err, &u) && (u.Code() == codeTooLarge || u.Code() == codeNotUnderstood)) {
+		if err != nil && (!errors.As(err, &u) || u.Code() != codeTooLarge) {
 			failed = err
 		} else if failed == nil && out.Retryable() {
 			failed = errNoOutcome
