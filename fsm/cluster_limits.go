@@ -91,14 +91,38 @@ func refuseNewKey(tx *Tx, c Command) *Rejection {
 	return nil
 }
 
-// RecordBytesSince estimates the size of the records that were written after ms, to within a segment.
+// RecordBytesSince estimates the size of the records that were written after ms, to within a segment,
+// plus the size of their free text.
 func RecordBytesSince(r *Records, ms int64) int {
 	n := segmentCount(r)
 	older := sort.Search(n, func(i int) bool { return r.kept(uint64(i)).firstMs > ms })
-	if older == n {
-		return 0
+	size := 0
+	if older < n {
+		size = (len(r.full)-older)*segmentBytes + len(r.tail.data)
 	}
-	return (len(r.full)-older)*segmentBytes + len(r.tail.data)
+	// The text of one segment can be many times its size, so the exact record is needed.
+	if r.texts.Len() > 0 {
+		for rec := range r.From(r.kept(uint64(max(older-1, 0))).first) {
+			if rec.TimeMs > ms {
+				return size + textBytesFrom(r, rec.ID)
+			}
+		}
+	}
+	return size
+}
+
+// textBytesFrom returns the size of the free text of record from and later ones. It reads about
+// textSample rows at most, and extrapolates over the remaining log entries.
+func textBytesFrom(r *Records, from RecordID) int {
+	const textSample = 10_000
+	size, rows, last := uint64(0), 0, from.Index
+	for row := range r.texts.From(from) {
+		if rows >= textSample && row.Record.Index > last {
+			return int(min(size*(r.newest.Index-from.Index+1)/(row.Record.Index-from.Index), uint64(*r.texts.bytes)))
+		}
+		size, rows, last = size+uint64(row.size()), rows+1, row.Record.Index
+	}
+	return int(size)
 }
 
 // OldestRecordMs returns the time of the oldest stored record, or 0.

@@ -127,19 +127,21 @@ func roundUp(n int64) uint64 {
 
 // Says describes the warning, and the command that raises the limit.
 func (w Warning) Says() string {
-	when := "is reached"
+	when := "within a minute"
 	switch {
 	case w.In >= 2*time.Hour:
-		when = fmt.Sprintf("will be reached in about %d hours", w.In.Round(time.Hour)/time.Hour)
+		when = fmt.Sprintf("in about %d hours", w.In.Round(time.Hour)/time.Hour)
 	case w.In > time.Minute:
-		when = fmt.Sprintf("will be reached in about %d minutes", w.In/time.Minute)
-	case w.In > 0:
-		when = "will be reached within a minute"
+		when = fmt.Sprintf("in about %d minutes", w.In/time.Minute)
 	}
-	says := fmt.Sprintf("The idempotency key limit %s (%d of %d keys). At the limit, new messages are rejected.", when, w.Used, w.Max)
+	reached, deletes := "is reached", "is deleting the oldest events"
+	if w.In > 0 {
+		reached, deletes = "will be reached "+when, "will delete the oldest events "+when
+	}
+	says := fmt.Sprintf("The idempotency key limit %s (%d of %d keys). At the limit, new messages are rejected.", reached, w.Used, w.Max)
 	flag, mib := "--idempotency-keys", w.Suggested*keyBytes>>20+1
 	if w.Limit == History {
-		says = fmt.Sprintf("The size limit of the event history %s (%d of %d MiB). At the limit, the oldest events are deleted.", when, w.Used, w.Max)
+		says = fmt.Sprintf("The size limit of the event history %s (%d of %d MiB used; the last 24 hours may use twice the limit).", deletes, w.Used, w.Max)
 		flag, mib = "--history-mib", w.Suggested
 	}
 	if w.Suggested <= w.Max {

@@ -13,7 +13,7 @@ import (
 type world struct {
 	t *testing.T
 	*fsm.State
-	sent int
+	sent, padding int
 }
 
 func newWorld(t *testing.T) *world {
@@ -26,16 +26,26 @@ func newWorld(t *testing.T) *world {
 // padding bytes.
 func (w *world) pass(d time.Duration, n, padding int) {
 	for range d / (10 * time.Minute) {
-		nowMs, items := w.NowMs+600_000, make([]fsm.Item, n)
-		for i := range items {
-			w.sent++
-			key := fsm.IdempotencyKey{Source: fsm.KeyClient, Text: fmt.Sprint(w.sent)}
-			items[i] = fsm.NewItem(fsm.PutContact{ID: "c", Name: key.Text}, "system:"+strings.Repeat("x", padding), "", key)
-			items[i].NotAfterMs = nowMs
+		list := make([]fsm.Command, n)
+		for i := range list {
+			list[i] = fsm.PutContact{ID: "c", Name: fmt.Sprint(w.sent + i)}
 		}
-		if _, err := w.Apply(w.Index+1, fsm.NewEntry(w.Semantics, nowMs, items)); err != nil {
-			w.t.Fatal(err)
-		}
+		w.padding = padding
+		w.apply(600_000, list...)
+	}
+}
+
+// apply advances the time and applies one entry.
+func (w *world) apply(afterMs int64, commands ...fsm.Command) {
+	nowMs, items := w.NowMs+afterMs, make([]fsm.Item, len(commands))
+	for i, command := range commands {
+		w.sent++
+		key := fsm.IdempotencyKey{Source: fsm.KeyClient, Text: fmt.Sprint(w.sent)}
+		items[i] = fsm.NewItem(command, "system:"+strings.Repeat("x", w.padding), "", key)
+		items[i].NotAfterMs = nowMs
+	}
+	if _, err := w.Apply(w.Index+1, fsm.NewEntry(w.Semantics, nowMs, items)); err != nil {
+		w.t.Fatal(err)
 	}
 }
 
@@ -84,12 +94,45 @@ func TestHistoryForecast(t *testing.T) {
 	w.wantNone() // only events older than a day are deleted, and no period promises more
 
 	w.Settings.History.Days = 7
-	w.want(History, 0, 0, "is reached")
+	w.want(History, 0, 0, "is deleting")
 	w.Settings.History.Days = 0
 
 	for w.Forgotten.Early == 0 {
 		w.pass(time.Hour, 12, padding)
 		w.want(History, 0, Horizon, "--history-mib")
 	}
-	w.want(History, 0, 0, "is reached")
+	w.want(History, 0, 0, "is deleting")
+}
+
+// Notes are stored beside the events. They count towards the limit, so they must count towards the
+// rate, also while deletions keep the history small.
+func TestHistoryForecastCountsNotes(t *testing.T) {
+	w := newWorld(t)
+	w.Settings.RecordBytes = 16 << 20
+	w.apply(1, fsm.PutInbox{ID: "in", Name: "In"})
+	w.apply(1, fsm.OpenConversation{ID: "c", Inbox: "in", From: &fsm.Sender{Address: "+15550100"}, MintedContact: "k"})
+	notes := func(n int, text string) {
+		list := make([]fsm.Command, n)
+		for i := range list {
+			list[i] = fsm.NoteConversation{Conversation: "c", Note: fmt.Sprint(w.sent + i), Text: text}
+		}
+		w.apply(60_000, list...)
+	}
+	for range 150 { // more texts than the estimate reads
+		notes(200, "short")
+	}
+	perMinute := w.Records.Bytes() / 150
+	if got := fsm.RecordBytesSince(&w.Records, w.NowMs-100*60_000); got < 90*perMinute || got > 105*perMinute {
+		t.Errorf("%d bytes in 100 minutes, at %d a minute", got, perMinute)
+	}
+	for range 90 {
+		if notes(200, strings.Repeat("字", 1990)); w.Forgotten.Early > 0 {
+			w.want(History, 0, Horizon, "--history-mib")
+		}
+	}
+	if w.Forgotten.Early < 3 {
+		t.Fatalf("only %d segments were deleted early", w.Forgotten.Early)
+	}
+	w.Settings.RecordBytes = Warnings(w.State)[0].Suggested << 20
+	w.wantNone()
 }
