@@ -156,6 +156,9 @@ func (b *batch) run(ctx context.Context) error {
 		}
 		b.client.current.CompareAndSwap(int64(at), int64((at+1)%len(b.client.servers)))
 		b.tries++
+		if b.call.retrying != nil {
+			b.call.retrying(refused)
+		}
 		if cause := b.client.pause(ctx, &b.call, b.tries, b.rests); cause != nil {
 			return &UnansweredError{Call: b.held[0].write.Method + " " + b.held[0].write.Path, Key: b.held[0].write.Key, Attempts: b.tries, Last: err, Cause: cause}
 		}

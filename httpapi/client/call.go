@@ -35,6 +35,10 @@ type call struct {
 	once         bool
 	match        *uint64 // the expected revision; 0 if the resource must not exist; nil for no precondition
 
+	// retrying, if set, is called with the error response before each retry of a batch, or with
+	// nil if there was no response.
+	retrying func(*Problem)
+
 	shown   string // the Authorization header of the last attempt
 	renewed bool   // see tokenReplaced
 }

@@ -136,7 +136,10 @@ func deliver(results *json.Decoder, waiting <-chan chan Result) error {
 		if err := results.Decode(&result); err != nil {
 			return fmt.Errorf("read the results of the dry run: %w", err)
 		}
-		if passing(result.Status) || len(waiting) == 0 {
+		if passing(result.Status) {
+			return fmt.Errorf("the node ended the dry run: %w", result.Err())
+		}
+		if len(waiting) == 0 {
 			return fmt.Errorf("the node ended the dry run with status %d", result.Status)
 		}
 		<-waiting <- result

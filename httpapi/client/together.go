@@ -6,6 +6,7 @@ import (
 	"errors"
 	"net/http"
 	"strconv"
+	"sync/atomic"
 )
 
 // A together merges writes from many goroutines into one batch.
@@ -14,6 +15,8 @@ type together struct {
 	reads  bool          // the batch is a dry run, and takes every request
 	over   chan struct{} // closed when the batch has ended
 	why    error         // why the batch ended; valid once over is closed
+
+	holdUp atomic.Pointer[Problem] // the error response that the batch is retrying after, or nil
 }
 
 // Together returns a client like c that sends its writes through one batch until end is called.
@@ -35,11 +38,12 @@ func Together(ctx context.Context, c *Client) (batched *Client, end func()) {
 					return
 				}
 			}
-		}) {
+		}, func(c *call) { c.retrying = t.holdUp.Store }) {
 			if err != nil {
 				t.why = err
 				return
 			}
+			t.holdUp.Store(nil)
 			result.Write.Note.(chan Result) <- result
 		}
 	}()
@@ -63,6 +67,9 @@ func (t *together) carry(ctx context.Context, call *call) (*Meta, []byte, error)
 	}
 	meta := &Meta{Key: call.key}
 	unanswered := func(last error) error {
+		if problem := t.holdUp.Load(); problem != nil {
+			last = problem
+		}
 		return &UnansweredError{Call: call.method + " " + call.path, Key: call.key, Attempts: 1, Last: last, Cause: ctx.Err()}
 	}
 	select {

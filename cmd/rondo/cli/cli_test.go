@@ -136,6 +136,7 @@ func TestExplainSaysWhatToDo(t *testing.T) {
 		&failure{&client.Problem{Code: "no_backups", Status: 404}}:                      "rondo snapshot save",
 		&failure{&client.UnansweredError{Key: "k1", Last: io.EOF}}:                      "run the command again with --key k1.",
 		&failure{&client.UnansweredError{Last: io.EOF}}:                                 "Check that the cluster is running",
+		&failure{&client.UnansweredError{Last: &client.Problem{Code: "too_many_keys"}}}: "raise the limit with rondo cluster limits",
 		&failure{&HintedError{&client.Problem{Code: "in_use"}, "Do this."}}:             "\nDo this.",
 		error(&client.UnansweredError{Call: "X", Key: "k1", Last: io.EOF, Attempts: 1}): "safe to retry with Idempotency-Key k1",
 	} {

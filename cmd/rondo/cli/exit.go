@@ -148,6 +148,8 @@ func Explain(err error) string {
 	case !errors.As(err, &ours):
 	case errors.As(err, &hinted):
 		says += "\n" + hinted.Hint
+	case client.CodeOf(err) == "too_many_keys": // also after retries that timed out
+		says += "\n" + hints["too_many_keys"]
 	case errors.As(err, &silent) && silent.Key != "" && len(silent.Nobody) == 0:
 		says += fmt.Sprintf("\nTo find out whether it was applied, run the command again with --key %s.", silent.Key)
 	case errors.As(err, &silent):

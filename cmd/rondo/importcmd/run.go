@@ -206,9 +206,10 @@ func (s source) work(ctx context.Context, stop context.CancelCauseFunc, to targe
 	}
 	var problem *client.Problem
 	var usage *cli.UsageError
+	unanswered := errors.As(err, new(*client.UnansweredError)) // the batch may still apply the row
 	switch {
 	case err == nil:
-	case errors.As(err, &problem) && problem.Outcome != "unknown" && (!s.dry || problem.Status != http.StatusRequestEntityTooLarge):
+	case !unanswered && errors.As(err, &problem) && problem.Outcome != "unknown" && (!s.dry || problem.Status != http.StatusRequestEntityTooLarge):
 		a.Outcome, a.Detail = refused, plainly(problem)
 	case errors.As(err, &usage):
 		a.Outcome, a.Detail = refused, err.Error()

@@ -1,0 +1,44 @@
+package client_test
+
+import (
+	"context"
+	"errors"
+	"os"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/rondohq/rondo/httpapi/client"
+)
+
+// A write that times out at the idempotency key limit names the limit, however it was sent.
+func TestKeyLimitIsNamed(t *testing.T) {
+	c, err := client.New(client.Options{Servers: []string{os.Getenv("RONDO_SERVERS")}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer c.Close()
+	limit := func(keys int) {
+		if _, err := c.Do(t.Context(), "PUT", "/v1/cluster/limits", map[string]int{"idempotency_keys": keys}, nil); err != nil {
+			t.Fatal(err)
+		}
+	}
+	collect(t, c, "limit", 1000)
+	limit(1000)
+	defer limit(0)
+	batched, end := client.Together(t.Context(), c)
+	defer end()
+	dry, endDry, err := client.DryRun(t.Context(), c)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer endDry()
+	for name, through := range map[string]*client.Client{"single": c, "batched": batched, "dry run": dry} {
+		ctx, cancel := context.WithTimeout(t.Context(), 3*time.Second)
+		_, err := through.Do(ctx, "POST", "/v1/conversations", map[string]any{"inbox": "sms", "from": map[string]string{"address": "late"}}, nil)
+		cancel()
+		if !errors.As(err, new(*client.UnansweredError)) || client.CodeOf(err) != "too_many_keys" || !strings.Contains(err.Error(), "was rejected") {
+			t.Errorf("%s: %v", name, err)
+		}
+	}
+}
