@@ -37,7 +37,9 @@ func TestKeyLimitIsNamed(t *testing.T) {
 		ctx, cancel := context.WithTimeout(t.Context(), 3*time.Second)
 		_, err := through.Do(ctx, "POST", "/v1/conversations", map[string]any{"inbox": "sms", "from": map[string]string{"address": "late"}}, nil)
 		cancel()
-		if !errors.As(err, new(*client.UnansweredError)) || client.CodeOf(err) != "too_many_keys" || !strings.Contains(err.Error(), "was rejected") {
+		var unanswered *client.UnansweredError
+		if !errors.As(err, &unanswered) || client.CodeOf(err) != "too_many_keys" || !strings.Contains(err.Error(), "was rejected") ||
+			!strings.HasSuffix(err.Error(), "Idempotency-Key "+unanswered.Key) {
 			t.Errorf("%s: %v", name, err)
 		}
 	}

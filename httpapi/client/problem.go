@@ -148,12 +148,13 @@ func (e *UnansweredError) Error() string {
 	if len(e.Nobody) > 0 {
 		return fmt.Sprintf("%s got no response (tried %s): cannot connect to %s (%v); nothing was sent", e.Call, tries, strings.Join(e.Nobody, ", "), reason(e.Last))
 	}
+	ending, outcome := "got no response", "may or may not have been applied, and "
 	if CodeOf(e.Last) == "too_many_keys" { // an applied write would have been replayed instead
-		return fmt.Sprintf("%s was rejected (tried %s): %v", e.Call, tries, e.Last)
+		ending, outcome = "was rejected", ""
 	}
-	says := fmt.Sprintf("%s got no response (tried %s): %v", e.Call, tries, e.Last)
+	says := fmt.Sprintf("%s %s (tried %s): %v", e.Call, ending, tries, e.Last)
 	if e.Key != "" {
-		says += fmt.Sprintf("; it may or may not have been applied, and is safe to retry with Idempotency-Key %s", e.Key)
+		says += fmt.Sprintf("; it %sis safe to retry with Idempotency-Key %s", outcome, e.Key)
 	}
 	return says
 }
