@@ -45,3 +45,16 @@ func TestDryRunFallsBackToReads(t *testing.T) {
 		})
 	}
 }
+
+// The batch keeps retrying a row that timed out, so the import must not report it as rejected.
+func TestImportStopsAtARowThatTimesOut(t *testing.T) {
+	n := startNode(t)
+	n.must(seedConfig, "apply", "-f", "-")
+	n.mu.Lock()
+	n.state.Settings.MaxKeys = 1
+	n.mu.Unlock()
+	out, err := n.run("id,email\n1,a@example.com", "import", "conversations", "-", "--inbox", "in", "--timeout", "3s")
+	if err == nil || !strings.Contains(err.Error(), "ended early") || !strings.Contains(err.Error(), "too_many_keys") || out != "" {
+		t.Errorf("%v\n%s", err, out)
+	}
+}
