@@ -284,6 +284,16 @@ func TestKeyLimitEndsABatch(t *testing.T) {
 	}
 }
 
+// TestNotUnderstoodEndsABatch checks that no later chunk overtakes lines that the client will resend.
+func TestNotUnderstoodEndsABatch(t *testing.T) {
+	m := newMachine(t)
+	h := newHandler(t, m)
+	m.fail = trouble{codeNotUnderstood, outcomeRejected, time.Second}
+	if got := batch(t, h, strings.Repeat(putContact("c", "C"), 3*maxChunk)); len(got) != maxChunk || got[0].Status != 503 {
+		t.Errorf("%d lines have a response, want %d with 503", len(got), maxChunk)
+	}
+}
+
 // A talk is a batch whose client writes and reads as it likes.
 type talk struct {
 	t      *testing.T
