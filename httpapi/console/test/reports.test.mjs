@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
-import { call, eventually, open, startBrowser, startCluster, write } from "./cluster.mjs";
+import { call, eventually, open, settled, startBrowser, startCluster, write } from "./cluster.mjs";
 
 const cluster = await startCluster();
 const browser = await startBrowser();
@@ -23,14 +23,16 @@ test("who was on a break has fewer turns, and the reason stands beside them", as
   assert.deepEqual(page.faults, []);
 });
 
-test("what is chosen stands in the address, and in the table that one downloads", async () => {
-  const page = await open(browser, `${node.url}/#/reports`);
-  await page.getByLabel("Team").selectOption({ value: "support" });
-  await page.getByText("No turns in this period.").waitFor();
-  await page.getByLabel("Team").selectOption({ value: "sales" });
-  await page.getByLabel("Period").selectOption("today");
-  await page.waitForURL("**/#/reports/today/sales/-");
+test("the filters apply to the URL and to the CSV export", async () => {
+  const page = await open(browser, `${node.url}/#/reports`, { countsRequests: true });
   const link = page.locator(".turns-report").getByRole("link", { name: "Export CSV" });
+  await page.getByRole("combobox", { name: "Team" }).selectOption({ value: "support" });
+  await page.getByText("No turns in this period.").waitFor();
+  await page.getByRole("combobox", { name: "Team" }).selectOption({ value: "sales" });
+  await link.waitFor();
+  await page.getByRole("combobox", { name: "Period" }).selectOption("today");
+  await page.waitForURL("**/#/reports/today/sales/-");
+  await settled(page); // the link moves while the section above it loads
   const [download] = await Promise.all([page.waitForEvent("download"), link.click()]);
   assert.equal(download.suggestedFilename(), "turns.csv");
   const [head, ...rows] = readFileSync(await download.path(), "utf8")
