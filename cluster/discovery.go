@@ -106,11 +106,11 @@ func (d *discovery) close() error {
 }
 
 func (d *discovery) meta() gossip.Meta {
-	self := d.node.options.Self
+	self, bootstrap := d.node.options.Self, d.node.options.Bootstrap
 	return gossip.Meta{
 		ID: string(self.ID), ClusterAddr: self.Cluster, HTTPAddr: self.HTTP,
-		Expect: d.node.options.Bootstrap.Expect, ClusterID: d.node.disk.ClusterID(),
-		HasState: d.node.group.replica.raft.LastIndex() > 0,
+		Expect: bootstrap.Expect, Joining: bootstrap.Expect == 0 && len(bootstrap.InitialVoters) == 0,
+		ClusterID: d.node.disk.ClusterID(), HasState: d.node.group.replica.raft.LastIndex() > 0,
 	}
 }
 

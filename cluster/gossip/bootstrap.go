@@ -60,8 +60,9 @@ func SeenHash(metas []Meta) []byte {
 // server in the list, so two overlapping lists cannot both be bootstrapped, however late gossip
 // is. A restart withdraws the promise.
 func Show(promised []byte, expect int, metas []Meta) (show, newPromise []byte) {
-	hash := SeenHash(metas)
-	if len(metas) != expect || slices.ContainsFunc(metas, stateful) {
+	servers, _ := splitJoining(metas)
+	hash := SeenHash(servers)
+	if len(servers) != expect || slices.ContainsFunc(metas, stateful) {
 		return hash, promised
 	}
 	if promised == nil {
@@ -73,7 +74,7 @@ func Show(promised []byte, expect int, metas []Meta) (show, newPromise []byte) {
 // Decide returns the verdict for node self, given the visible servers including itself. The node
 // with the smallest id bootstraps when exactly expect servers are visible, all publish the same
 // list, and none has state. With more servers than expected, all refuse. A node that sees state
-// waits to be contacted by a leader.
+// waits to be contacted by a leader. Joining nodes are not counted, so they may start at any time.
 //
 // Decide is a pure function. Two clusters can form only if at least twice expect servers exist
 // and are partitioned; they then have different ids and reject each other.
@@ -82,11 +83,16 @@ func Decide(self string, expect int, metas []Meta) Decision {
 	if d, wait := waitForOthers(self, expect, metas); wait {
 		return d
 	}
+	metas, joining := splitJoining(metas)
 	if reason := misconfigured(expect, metas); reason != "" {
 		return Decision{Verdict: Refuse, Reason: reason}
 	}
 	if len(metas) < expect {
-		return waiting("%d of the %d expected servers are visible (%s)", len(metas), expect, ids(metas))
+		d := waiting("%d of the %d expected servers are visible (%s)", len(metas), expect, ids(metas))
+		if len(joining) > 0 {
+			d.Reason += fmt.Sprintf("; nodes without bootstrap_expect are not counted (%s)", ids(joining))
+		}
+		return d
 	}
 	hash := SeenHash(metas)
 	for _, m := range metas {
@@ -141,6 +147,18 @@ func misconfigured(expect int, metas []Meta) string {
 		return fmt.Sprintf("%d servers are visible and %d expected (%s): stop the extra servers, or set bootstrap_expect to %d everywhere", len(metas), expect, ids(metas), len(metas))
 	}
 	return ""
+}
+
+// splitJoining separates the servers of a new cluster from the nodes that wait to be added to it.
+func splitJoining(metas []Meta) (servers, joining []Meta) {
+	for _, m := range metas {
+		if m.Joining {
+			joining = append(joining, m)
+		} else {
+			servers = append(servers, m)
+		}
+	}
+	return servers, joining
 }
 
 func stateful(m Meta) bool { return m.HasState || m.ClusterID != "" }

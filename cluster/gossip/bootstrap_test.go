@@ -34,6 +34,7 @@ func change(metas []Meta, id string, f func(*Meta)) []Meta {
 
 func TestDecide(t *testing.T) {
 	three := servers(3, "n1", "n2", "n3")
+	joining := []Meta{{ID: "n0", ClusterAddr: "n0:4601", SeenHash: SeenHash(nil), Joining: true}}
 	for name, c := range map[string]struct {
 		self   string
 		expect int
@@ -63,6 +64,10 @@ func TestDecide(t *testing.T) {
 		"one that cannot be read":      {"n1", 3, append(slices.Clone(three[:2]), Meta{ID: "n3"}), Wait, `"n3"`},
 		"one too many, not read":       {"n1", 3, append(slices.Clone(three), Meta{ID: "n4"}), Refuse, "4 servers"},
 		"two that told no address":     {"n1", 3, change(change(three, "n2", func(m *Meta) { m.ClusterAddr = "" }), "n3", func(m *Meta) { m.ClusterAddr = "" }), Wait, "n2"},
+		"a joining node":               {"n1", 3, slices.Concat(three, joining), Bootstrap, "(n1, n2, n3)"},
+		"too few, and a joining node":  {"n1", 3, slices.Concat(three[:2], joining), Wait, "without bootstrap_expect are not counted (n0)"},
+		"a joining node with state":    {"n1", 3, change(slices.Concat(three, joining), "n0", func(m *Meta) { m.HasState = true }), Wait, `"n0" has state`},
+		"one with initial voters":      {"n1", 3, change(three, "n2", func(m *Meta) { m.Expect = 0 }), Refuse, "expects 0 servers and this node 3"},
 		"names of which one is prefix": {"n1", 3, servers(3, "n1", "n10", "n2"), Bootstrap, ""},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -89,21 +94,24 @@ func TestSeenHashTellsListsApart(t *testing.T) {
 // cloud is servers that hear of each other late, partly, and never all.
 type cloud struct {
 	names    []string
-	expect   int
 	told     map[string]Meta            // what each tells now
 	heard    map[string]map[string]Meta // what each has heard, perhaps long ago
 	promised map[string][]byte
 }
 
 func newCloud(expect, count int) *cloud {
-	c := &cloud{expect: expect, told: map[string]Meta{}, heard: map[string]map[string]Meta{}, promised: map[string][]byte{}}
+	c := &cloud{told: map[string]Meta{}, heard: map[string]map[string]Meta{}, promised: map[string][]byte{}}
 	for i := range count {
 		name := fmt.Sprintf("n%d", i)
-		c.names = append(c.names, name)
-		c.told[name] = Meta{ID: name, ClusterAddr: name, Expect: expect}
-		c.heard[name] = map[string]Meta{}
+		c.add(Meta{ID: name, ClusterAddr: name, Expect: expect})
 	}
 	return c
+}
+
+func (c *cloud) add(m Meta) {
+	c.names = append(c.names, m.ID)
+	c.told[m.ID] = m
+	c.heard[m.ID] = map[string]Meta{}
 }
 
 func (c *cloud) view(name string) []Meta {
@@ -116,7 +124,7 @@ func (c *cloud) view(name string) []Meta {
 
 func (c *cloud) publish(name string) {
 	m := c.told[name]
-	m.SeenHash, c.promised[name] = Show(c.promised[name], c.expect, c.view(name))
+	m.SeenHash, c.promised[name] = Show(c.promised[name], m.Expect, c.view(name))
 	c.told[name] = m
 }
 
@@ -129,6 +137,9 @@ func TestNeverTwoFirstConfigurations(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		expect := rapid.IntRange(1, 4).Draw(t, "expect")
 		c := newCloud(expect, rapid.IntRange(expect, 2*expect-1).Draw(t, "servers"))
+		if rapid.Bool().Draw(t, "with a joining node") {
+			c.add(Meta{ID: "joining", ClusterAddr: "joining", Joining: true})
+		}
 		written := map[string]string{}
 		for range rapid.IntRange(1, 120).Draw(t, "steps") {
 			a, b := rapid.SampledFrom(c.names).Draw(t, "a"), rapid.SampledFrom(c.names).Draw(t, "b")
@@ -144,7 +155,7 @@ func TestNeverTwoFirstConfigurations(t *testing.T) {
 			}
 			// A node that has written does not tell of its state here: the
 			// worst case, in which nobody ever hears of it.
-			if d := Decide(a, expect, c.view(a)); d.Verdict == Bootstrap {
+			if d := Decide(a, c.told[a].Expect, c.view(a)); d.Verdict == Bootstrap {
 				written[a] = ids(d.Voters)
 				bootstraps++
 			}

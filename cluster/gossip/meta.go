@@ -21,13 +21,16 @@ type Meta struct {
 	// ClusterAddr and HTTPAddr are where other nodes reach this one.
 	ClusterAddr string `cbor:"2,keyasint,omitempty"`
 	HTTPAddr    string `cbor:"3,keyasint,omitempty"`
-	// Expect is the node's bootstrap_expect, 0 if it waits to be contacted.
+	// Expect is the node's bootstrap_expect, or 0 if that is not set.
 	Expect int `cbor:"4,keyasint,omitempty"`
 	// HasState is set if Raft has written to the node's disk.
 	HasState  bool   `cbor:"5,keyasint,omitempty"`
 	ClusterID string `cbor:"6,keyasint,omitempty"`
 	// SeenHash is the hash of the node's server list (see Show). Gossip sets it.
 	SeenHash []byte `cbor:"7,keyasint,omitempty"`
+	// Joining is set if the node has no bootstrap settings and waits to be added to a cluster.
+	// Expect cannot show this: it is also 0 with initial_voters.
+	Joining bool `cbor:"8,keyasint,omitempty"`
 }
 
 var (

@@ -153,6 +153,26 @@ func TestReplaceDeadNodeByHand(t *testing.T) {
 	stopAll(t, all)
 }
 
+// A joining node and a read replica that start before the cluster exists do not block its
+// bootstrap, and are added afterwards.
+func TestJoinBeforeBootstrap(t *testing.T) {
+	t.Parallel()
+	takeSlot(t)
+	all := servers(t, 4)
+	const two = "--cluster-bootstrap-expect=2"
+	joins(t, all[0])
+	joins(t, all[1], "--read-replica=true")
+	all[2].start(t, two, quickly)
+	all[2].running.stderr.await(t, all[2].running, `1 of the 2 expected servers are visible \(n3\).*not counted \(n1, n2\)`)
+	all[3].start(t, two, quickly)
+	for _, s := range all {
+		s.awaitReady(t)
+		s.awaitMembers(t, len(all))
+	}
+	wantOneCluster(t, all)
+	stopAll(t, all)
+}
+
 // Without gossip a node is added by its address. Whoever is not there is refused.
 func TestAddByAddress(t *testing.T) {
 	isLong(t)
