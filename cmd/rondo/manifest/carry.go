@@ -76,9 +76,9 @@ func (p *Plan) stopped(i int, err error) error {
 	step := p.Steps[i]
 	var left []string
 	for _, s := range p.Steps[i+1:] {
-		left = append(left, fmt.Sprintf("%s %s %s", s.Act, s.Noun, s.ID))
+		left = append(left, fmt.Sprintf("%s %s", s.Act, s.thing.label()))
 	}
-	says := fmt.Sprintf("%d of %d applied. Failed: %s %s %s", i, len(p.Steps), step.Act, step.Noun, step.ID)
+	says := fmt.Sprintf("%d of %d applied. Failed: %s %s", i, len(p.Steps), step.Act, step.thing.label())
 	if p.dry {
 		says = strings.Replace(says, "applied. Failed", "would be applied. Would fail", 1)
 	}

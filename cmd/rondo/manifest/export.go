@@ -20,8 +20,8 @@ import (
 const exportHelp = `Export the cluster's configuration as a file for rondo apply: agents, groups, teams,
 schedules, inboxes, accounts, shared views, rules, qualification criteria, the default phone
 country (numbering), connectors, webhooks, the retention periods of conversations
-(retention) and events (history), and limits that you have set. For a published rule,
-the published version is exported, not the draft.
+(retention) and events (history), and both limits if either has ever been set. For a
+published rule, the published version is exported, not the draft.
 
 Contacts and the leader's preferred regions are exported only if you list them in
 --nouns. Only known contacts are exported, not those created by incoming messages.

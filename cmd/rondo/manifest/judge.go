@@ -58,6 +58,13 @@ func (p *Plan) judge(s Step) error {
 			}
 			p.slip(s.thing, at+f.Name, f.Says)
 		}
+	case *fsm.PutLimits:
+		// The API reads 0 as the default. A user who means "no limit" would lower the limit instead.
+		for _, f := range noun.Limits.Fields {
+			if value, _ := cli.Get(s.thing.Doc, f.Pointer); cli.Text(value) == "0" {
+				p.slip(s.thing, f.Pointer, "a limit cannot be 0 or switched off: use a positive number, or null for the default")
+			}
+		}
 	case *fsm.PutRetention:
 		if archive := s.thing.Doc["archive"]; archive != nil && c.ClosedDays == 0 {
 			p.slip(s.thing, "/archive", "has no effect without closed_days: set closed_days or remove archive")
@@ -80,11 +87,7 @@ func inOneLine(connector cli.Doc) {
 // slip records a validation error for a field of thing.
 func (p *Plan) slip(thing Thing, pointer, says string) {
 	if len(p.slips) < maxSlips {
-		name := thing.Noun.Name
-		if thing.Noun.Single == "" { // a singleton's id would only repeat a field name
-			name += " " + thing.ID
-		}
-		p.slips = append(p.slips, fmt.Sprintf("%s: %s: %s: %s", thing.place(pointer), name, cli.Dotted(pointer), says))
+		p.slips = append(p.slips, fmt.Sprintf("%s: %s: %s: %s", thing.place(pointer), thing.label(), cli.Dotted(pointer), says))
 	}
 }
 

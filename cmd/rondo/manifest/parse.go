@@ -139,7 +139,7 @@ func (a *parsing) section(file string, n *noun.Noun, section *yaml.Node) {
 // thing parses one resource. key is the YAML node of its id.
 func (a *parsing) thing(file string, n *noun.Noun, id string, key, body *yaml.Node) {
 	where := at(file, key)
-	name := n.Name + " " + id
+	name := Thing{Noun: n, ID: id}.label()
 	if before, twice := a.seen[name]; twice {
 		a.slip(where, "%s is already defined at %s", name, before)
 		return

@@ -67,7 +67,7 @@ func Compare(ctx context.Context, c *client.Client, files Files, prune bool) (*P
 		}
 		for _, thing := range things {
 			if err := plan.compare(ctx, c, thing); err != nil {
-				return nil, fmt.Errorf("%s %s (%s): %w", n.Name, thing.ID, thing.Where, err)
+				return nil, fmt.Errorf("%s (%s): %w", thing.label(), thing.Where, err)
 			}
 		}
 	}
@@ -205,6 +205,15 @@ func (p *Plan) create(thing Thing) error {
 	p.bringSecrets(&step, nil)
 	p.Steps = append(p.Steps, step)
 	return p.judge(step)
+}
+
+// label names the resource in messages. A singleton's id is left out, because it is only the
+// name of one of its fields.
+func (t Thing) label() string {
+	if t.Noun.Single != "" {
+		return t.Noun.Name
+	}
+	return t.Noun.Name + " " + t.ID
 }
 
 func (t Thing) path() string {

@@ -122,7 +122,7 @@ func TestExportIncludesLimitsOnceSet(t *testing.T) {
 	if out, err := run("", "export"); err != nil || strings.Contains(out, "limits:") {
 		t.Errorf("with the defaults: %v\n%s", err, out)
 	}
-	if out, err := run("limits: {idempotency_keys: 30000000}\n", "apply", "-f", "-"); err != nil {
+	if out, err := run("limits: {idempotency_keys: 30000000}\n", "apply", "-f", "-"); err != nil || !strings.Contains(out, " limits c") {
 		t.Fatal(err, out)
 	}
 	if out, err := run("", "export"); err != nil || !strings.Contains(out, "limits:\n  idempotency_keys: 30000000\n") {
@@ -151,6 +151,8 @@ func TestJudgedBeforeAnythingIsSent(t *testing.T) {
 	for file, says := range map[string]string{
 		"retention:\n  closed_days: 3":                        "-:2: retention: closed_days: 3 is out of range; it must be from 7 to",
 		"retention: {archive: none}":                          "-:1: retention: archive: has no effect without closed_days",
+		"limits: {history_mib: 0}":                            "-:1: limits: history_mib: a limit cannot be 0",
+		"limits: {keys: 5000}":                                "-:1: limits: keys: unknown field",
 		"retention: {archive: tape}":                          "archive: is tape: use backups, none",
 		"connectors:\n  a:\n    kind: pigeon\n    inbox: sms": "-:3: connector a: kind: ",
 		"connectors:\n  a: {kind: whatsapp}":                  "connector a: inbox: ",

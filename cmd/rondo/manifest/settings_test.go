@@ -40,7 +40,7 @@ func TestSettingsOfTheCluster(t *testing.T) {
 		t.Errorf("taken away: %v\n%s", err, out)
 	}
 	for file, says := range map[string]string{
-		"criteria: [a]":            "-:1: criteria qualified must be a mapping of fields",
+		"criteria: [a]":            "-:1: criteria must be a mapping of fields",
 		"numbering: {region: DE}":  "unknown field",
 		"numbering: {}\nnumber: 1": "valid sections: agents, groups, schedules, teams",
 	} {

@@ -21,7 +21,7 @@ var marks = map[Act]struct {
 // show writes a step and its fields.
 func (s Step) show(p *cli.Printer, verb string) error {
 	mark := marks[s.Act]
-	text := p.Paint(mark.colour, mark.sign+" "+s.Noun+" "+s.ID+" "+verb) + "\n"
+	text := p.Paint(mark.colour, mark.sign+" "+s.thing.label()+" "+verb) + "\n"
 	for _, f := range s.Fields {
 		if s.Act == Create {
 			text += fmt.Sprintf("    %s: %s\n", cli.Dotted(f.Pointer), cli.Printable(f.After))

@@ -20,7 +20,7 @@ func (w *warnings) add(step Step, answer cli.Doc) {
 	list, _ := answer["warnings"].([]any)
 	for _, item := range list {
 		doc, _ := item.(cli.Doc)
-		code, detail, thing := cli.Text(doc["code"]), cli.Text(doc["detail"]), step.Noun+" "+step.ID
+		code, detail, thing := cli.Text(doc["code"]), cli.Text(doc["detail"]), step.thing.label()
 		at := slices.IndexFunc(*w, func(other warned) bool { return other.code == code && other.detail == detail })
 		if at < 0 {
 			*w = append(*w, warned{code, detail, []string{thing}})

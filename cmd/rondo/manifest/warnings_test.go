@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/rondohq/rondo/cmd/rondo/cli"
+	"github.com/rondohq/rondo/cmd/rondo/noun"
 )
 
 // What is true of several things is said once, and names them.
@@ -13,11 +14,11 @@ func TestWarningsAreToldOnce(t *testing.T) {
 		return cli.Doc{"warnings": []any{cli.Doc{"code": code, "detail": detail}}}
 	}
 	var w warnings
-	w.add(Step{Noun: "team", ID: "sales"}, answer("team_empty", "it has no members"))
-	w.add(Step{Noun: "team", ID: "care"}, answer("team_empty", "it has no members"))
-	w.add(Step{Noun: "team", ID: "care"}, answer("team_empty", "it has no members"))
-	w.add(Step{Noun: "inbox", ID: "sms"}, answer("owner_absent", "she is away"))
-	w.add(Step{Noun: "inbox", ID: "web"}, cli.Doc{})
+	w.add(Step{thing: Thing{Noun: noun.Team, ID: "sales"}}, answer("team_empty", "it has no members"))
+	w.add(Step{thing: Thing{Noun: noun.Team, ID: "care"}}, answer("team_empty", "it has no members"))
+	w.add(Step{thing: Thing{Noun: noun.Team, ID: "care"}}, answer("team_empty", "it has no members"))
+	w.add(Step{thing: Thing{Noun: noun.Inbox, ID: "sms"}}, answer("owner_absent", "she is away"))
+	w.add(Step{thing: Thing{Noun: noun.Inbox, ID: "web"}}, cli.Doc{})
 	var told bytes.Buffer
 	w.tell(&cli.Printer{Err: &told})
 	const want = "warning: team sales, team care: it has no members (team_empty)\nwarning: inbox sms: she is away (owner_absent)\n"
