@@ -71,7 +71,7 @@ func (n *Node) mayBootstrap() (voters []Voter, reason string) {
 	case b.Expect > 0 && n.peers.enabled():
 		return n.peers.mayBootstrap(b.Expect)
 	default:
-		return nil, "bootstrap is not configured: add this node to an existing cluster"
+		return nil, "bootstrap is not configured: waiting to be added to a cluster; to create one, set cluster.bootstrap_expect on each of its voters"
 	}
 }
 

@@ -101,7 +101,8 @@ func Decide(self string, expect int, metas []Meta) Decision {
 			return waiting("node %q has not published its cluster address yet", m.ID)
 		case !bytes.Equal(m.SeenHash, hash):
 			d := waiting("node %q has not seen all servers yet (%s)", m.ID, ids(metas))
-			d.Remedy = fmt.Sprintf("restart %s: it has committed to a server list that includes a server that is gone", m.ID)
+			behind := slices.DeleteFunc(slices.Clone(metas), func(m Meta) bool { return bytes.Equal(m.SeenHash, hash) })
+			d.Remedy = fmt.Sprintf("restart %s: a node keeps the first complete server list that it sees, even if a server is gone", ids(behind))
 			return d
 		}
 	}
@@ -135,8 +136,10 @@ func misconfigured(expect int, metas []Meta) string {
 		switch {
 		case i > 0 && metas[i-1].ID == m.ID:
 			return fmt.Sprintf("two servers have the id %q: give each a unique id", m.ID)
-		// A Meta without a hash was not decoded or not published yet.
-		case m.Expect != expect && m.SeenHash != nil:
+		case m.SeenHash == nil: // not decoded or not published yet
+		case m.Expect == 0:
+			return fmt.Sprintf("node %q has initial_voters, or is a joining node of an older release: use bootstrap_expect there instead, or stop it until the cluster exists", m.ID)
+		case m.Expect != expect:
 			return fmt.Sprintf("node %q expects %d servers and this node %d: set the same bootstrap_expect everywhere", m.ID, m.Expect, expect)
 		case m.ClusterAddr != "" && addresses[m.ClusterAddr] != "":
 			return fmt.Sprintf("nodes %q and %q advertise the same cluster address %s: give each a unique address", addresses[m.ClusterAddr], m.ID, m.ClusterAddr)
@@ -144,7 +147,7 @@ func misconfigured(expect int, metas []Meta) string {
 		addresses[m.ClusterAddr] = m.ID
 	}
 	if len(metas) > expect {
-		return fmt.Sprintf("%d servers are visible and %d expected (%s): stop the extra servers, or set bootstrap_expect to %d everywhere", len(metas), expect, ids(metas), len(metas))
+		return fmt.Sprintf("%d servers are visible and %d expected (%s): stop the extra servers and restart the others, or set bootstrap_expect to %d everywhere", len(metas), expect, ids(metas), len(metas))
 	}
 	return ""
 }

@@ -67,7 +67,7 @@ func TestDecide(t *testing.T) {
 		"a joining node":               {"n1", 3, slices.Concat(three, joining), Bootstrap, "(n1, n2, n3)"},
 		"too few, and a joining node":  {"n1", 3, slices.Concat(three[:2], joining), Wait, "without bootstrap_expect are not counted (n0)"},
 		"a joining node with state":    {"n1", 3, change(slices.Concat(three, joining), "n0", func(m *Meta) { m.HasState = true }), Wait, `"n0" has state`},
-		"one with initial voters":      {"n1", 3, change(three, "n2", func(m *Meta) { m.Expect = 0 }), Refuse, "expects 0 servers and this node 3"},
+		"one with initial voters":      {"n1", 3, change(three, "n2", func(m *Meta) { m.Expect = 0 }), Refuse, `"n2" has initial_voters`},
 		"names of which one is prefix": {"n1", 3, servers(3, "n1", "n10", "n2"), Bootstrap, ""},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -82,6 +82,15 @@ func TestDecide(t *testing.T) {
 				t.Fatalf("voters are not sorted: %v", got.Voters)
 			}
 		})
+	}
+}
+
+func TestRemedyNamesEveryNodeToRestart(t *testing.T) {
+	metas := servers(3, "n2", "n3", "n4")
+	metas[0].SeenHash = SeenHash(servers(3, "n1", "n2", "n3"))
+	metas[1].SeenHash = metas[0].SeenHash
+	if d := Decide("n4", 3, metas); !strings.HasPrefix(d.Remedy, "restart n2, n3:") {
+		t.Errorf("%s; %s", d.Reason, d.Remedy)
 	}
 }
 

@@ -12,7 +12,7 @@ import (
 	"github.com/rondohq/rondo/cluster/storage"
 )
 
-// CheckFirstStart rejects a configuration with which each of several machines would found its own
+// CheckFirstStart rejects a configuration with which each of several machines would create its own
 // cluster. It applies only to an empty data directory, because bootstrap settings have no effect
 // afterwards.
 func (s Source) CheckFirstStart(c *Config) error {
@@ -29,7 +29,7 @@ func (s Source) CheckFirstStart(c *Config) error {
 	if len(others) == 0 {
 		return nil
 	}
-	return locate(errors.Join(fmt.Errorf("%s, but gossip.join names other nodes (%s), so each node would found its own cluster: for a new cluster, "+
+	return locate(errors.Join(fmt.Errorf("%s, but gossip.join names other nodes (%s), so each node would create its own cluster: for a new cluster, "+
 		"set cluster.bootstrap_expect to the number of nodes on all of them; to join a running cluster, remove the setting; to start alone, "+
 		"empty gossip.join", alone, strings.Join(others, ", "))), s.File, s.Environ, s.Flags)
 }
