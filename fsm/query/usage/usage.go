@@ -147,5 +147,5 @@ func (w Warning) Says() string {
 	if w.Suggested <= w.Max {
 		return says + " The limit is already at its maximum."
 	}
-	return fmt.Sprintf("%s If every node has %d MiB of memory for them, run: rondo cluster limits %s %d", says, mib, flag, w.Suggested)
+	return fmt.Sprintf("%s If every node has %d MiB of memory for the higher limit, run: rondo cluster limits %s %d", says, mib, flag, w.Suggested)
 }
