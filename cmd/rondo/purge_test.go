@@ -175,7 +175,7 @@ func TestLimitsCommand(t *testing.T) {
 		s.do(t, http.MethodPost, "/v1/inboxes/i/messages", fmt.Sprintf(`{"id":"m%d","from":{"address":"a"}}`, i))
 	}
 	// 53 keys in a quarter of an hour (the messages, the inbox and two limits) are 6,360 in 30 hours.
-	wantSaid(t, s.operate(t, 0, "status"), "of memory for them, run: rondo cluster limits --idempotency-keys 6400\n")
+	wantSaid(t, s.operate(t, 0, "status"), "of memory for the higher limit, run: rondo cluster limits --idempotency-keys 6400\n")
 	const last = `{"id":"last","from":{"address":"a"}}`
 	var got answer
 	for i := 50; i <= 1000 && got.status != http.StatusTooManyRequests; i++ { // s.do would retry
@@ -191,7 +191,7 @@ func TestLimitsCommand(t *testing.T) {
 	got.want(t, http.StatusTooManyRequests, `{"code":"too_many_keys"}`)
 	said := s.operate(t, 1, "status", "--check")
 	wantSaid(t, said, "new messages are rejected: raise it with rondo cluster limits, or wait until older keys expire")
-	_, command, _ := strings.Cut(said, "of memory for them, run: rondo cluster ")
+	_, command, _ := strings.Cut(said, "of memory for the higher limit, run: rondo cluster ")
 	command, _, _ = strings.Cut(command, "\n")
 	s.operate(t, 0, strings.Fields(command)...)
 	s.do(t, http.MethodPost, "/v1/inboxes/i/messages", last).want(t, http.StatusOK, `{}`)

@@ -52,7 +52,7 @@ var followedAdvice = map[string][]string{
 		"To enable it again, run: rondo webhook set", "Fix the endpoint, then run: rondo webhook set",
 		"To diagnose, run: rondo webhook test", "For details, run: rondo webhook show",
 	},
-	"TestLimitsCommand":   {"of memory for them, run: rondo cluster limits", "raise it with rondo cluster limits"},
+	"TestLimitsCommand":   {"of memory for the higher limit, run: rondo cluster limits", "raise it with rondo cluster limits"},
 	"TestDiskFull":        {"is nearly full: free up space.", "free up space on the data volume"},
 	"wantServedElsewhere": {"To copy it, run: rondo connector key."},
 
