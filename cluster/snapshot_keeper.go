@@ -182,15 +182,7 @@ func (k *keeper) cut(load logLoad) error {
 	if fallback < 0 {
 		return nil
 	}
-	logs := k.disk.Logs()
-	first, err := logs.FirstIndex()
-	if err != nil {
-		return err
-	}
 	last := k.replica.raft.LastIndex()
 	upTo := min(older[fallback].Index, last-min(last, k.policy.Load().trailing(load)))
-	if first == 0 || first > upTo {
-		return nil
-	}
-	return logs.DeleteRange(first, upTo)
+	return storage.DeleteUpTo(k.disk.Logs(), upTo)
 }

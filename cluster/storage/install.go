@@ -110,21 +110,10 @@ func beginAtNewest(snapshots raft.SnapshotStore, logs raft.LogStore) (uint64, er
 	if first, err := logs.FirstIndex(); err != nil || first > index+1 {
 		return index, err
 	}
-	if err := deleteUpTo(logs, index); err != nil {
+	if err := DeleteUpTo(logs, index); err != nil {
 		return 0, err
 	}
 	return index, putAnchor(logs, index, term)
-}
-
-func deleteUpTo(logs raft.LogStore, last uint64) error {
-	first, err := logs.FirstIndex()
-	if err != nil || first == 0 || first > last {
-		return err
-	}
-	if err := logs.DeleteRange(first, last); err != nil {
-		return fmt.Errorf("delete entries %d to %d, which a snapshot has replaced: %w", first, last, err)
-	}
-	return nil
 }
 
 // putAnchor writes an empty entry at a snapshot's index, as the first entry of the log. Raft
@@ -172,11 +161,11 @@ func RepairLog(snapshots raft.SnapshotStore, logs raft.LogStore) (repaired bool,
 		err := logs.GetLog(index, &entry)
 		switch {
 		case errors.Is(err, raft.ErrLogNotFound):
-			return true, deleteUpTo(logs, index)
+			return true, DeleteUpTo(logs, index)
 		case err != nil:
 			return false, fmt.Errorf("find the entries superseded by snapshot %d: %w", newest, err)
 		case isAnchor(&entry):
-			return true, deleteUpTo(logs, index-1)
+			return true, DeleteUpTo(logs, index-1)
 		}
 	}
 	return before > 0 && before < first, nil

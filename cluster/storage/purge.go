@@ -64,7 +64,7 @@ func (p *Purger) Purge(ctx context.Context, index uint64) error {
 	if err := p.guard.write("delete snapshots", func() error { return p.dropSnapshots(index) }); err != nil {
 		return err
 	}
-	if err := deleteUpTo(p.stores.Logs, index); err != nil {
+	if err := DeleteUpTo(p.stores.Logs, index); err != nil {
 		return err
 	}
 	if p.journal != nil {
