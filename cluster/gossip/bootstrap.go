@@ -136,10 +136,10 @@ func misconfigured(expect int, metas []Meta) string {
 		switch {
 		case i > 0 && metas[i-1].ID == m.ID:
 			return fmt.Sprintf("two servers have the id %q: give each a unique id", m.ID)
-		case m.SeenHash == nil: // not decoded or not published yet
-		case m.Expect == 0:
+		// A Meta without a hash was not decoded or not published yet.
+		case m.Expect == 0 && m.SeenHash != nil:
 			return fmt.Sprintf("node %q has initial_voters, or is a joining node of an older release: use bootstrap_expect there instead, or stop it until the cluster exists", m.ID)
-		case m.Expect != expect:
+		case m.Expect != expect && m.SeenHash != nil:
 			return fmt.Sprintf("node %q expects %d servers and this node %d: set the same bootstrap_expect everywhere", m.ID, m.Expect, expect)
 		case m.ClusterAddr != "" && addresses[m.ClusterAddr] != "":
 			return fmt.Sprintf("nodes %q and %q advertise the same cluster address %s: give each a unique address", addresses[m.ClusterAddr], m.ID, m.ClusterAddr)

@@ -60,6 +60,7 @@ func TestDecide(t *testing.T) {
 		"other expectations":           {"n1", 3, change(three, "n2", func(m *Meta) { m.Expect = 5 }), Refuse, "expects 5 servers and this node 3"},
 		"one id twice":                 {"n1", 3, servers(3, "n1", "n2", "n2"), Refuse, `two servers have the id "n2"`},
 		"one address twice":            {"n1", 3, change(three, "n3", func(m *Meta) { m.ClusterAddr = "n2:4601" }), Refuse, "same cluster address"},
+		"one address twice, no hash":   {"n1", 3, change(three, "n3", func(m *Meta) { m.ClusterAddr, m.SeenHash = "n2:4601", nil }), Refuse, "same cluster address"},
 		"no address yet":               {"n1", 3, change(three, "n3", func(m *Meta) { m.ClusterAddr = "" }), Wait, "cluster address"},
 		"one that cannot be read":      {"n1", 3, append(slices.Clone(three[:2]), Meta{ID: "n3"}), Wait, `"n3"`},
 		"one too many, not read":       {"n1", 3, append(slices.Clone(three), Meta{ID: "n4"}), Refuse, "4 servers"},
