@@ -57,7 +57,8 @@ func bareRaft(t *testing.T, m raft.FSM) *raft.Raft {
 }
 
 // TestFuturesOfRaftMayHang shows the trap: entries that were committed and not
-// yet applied are never answered after a shutdown.
+// yet applied are never answered after a shutdown. It cannot use synctest, because the goroutines
+// that wait for those answers never end.
 func TestFuturesOfRaftMayHang(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
 	defer cancel()

@@ -11,10 +11,12 @@ import (
 	"runtime"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/httpapi/limit/ratelimit"
+	"github.com/rondohq/rondo/httpapi/pipehttp"
 )
 
 // A gotLine is a line of the answer to a batch.
@@ -358,39 +360,47 @@ func TestBatchTalks(t *testing.T) {
 // TestSlowReader: who does not take the answers is read no further, and takes no place from
 // others.
 func TestSlowReader(t *testing.T) {
-	m := newMachine(t)
-	server := serve(t, m, EventOptions{})
-	k := talkTo(t, server)
-	stuck := make(chan int)
-	go func() {
-		defer close(stuck)
-		line := `{"method":"PUT","path":"/v1/contacts/c","body":{"name":"C","tags":["` + strings.Repeat("x", 60) + `"]}}` + "\n"
-		for n := 0; ; n++ {
-			if _, err := io.WriteString(k.lines, line); err != nil {
-				return
+	synctest.Test(t, func(t *testing.T) {
+		m := newMachine(t)
+		server := pipehttp.NewServer(newHandler(t, m))
+		t.Cleanup(server.Close)
+		t.Cleanup(server.CloseClientConnections)
+		k := talkTo(t, server)
+		stuck := make(chan int)
+		go func() {
+			defer close(stuck)
+			line := `{"method":"PUT","path":"/v1/contacts/c","body":{"name":"C","tags":["` + strings.Repeat("x", 60) + `"]}}` + "\n"
+			for n := 0; ; n++ {
+				if _, err := io.WriteString(k.lines, line); err != nil {
+					return
+				}
+				select {
+				case stuck <- n:
+				case <-t.Context().Done():
+					return
+				}
 			}
-			stuck <- n
+		}()
+		sent := 0
+		for quiet := false; !quiet; {
+			select {
+			case sent = <-stuck:
+			case <-time.After(time.Second):
+				quiet = true
+			}
+			if sent > 500_000 {
+				t.Fatal("the node reads on, though nobody takes the answers")
+			}
 		}
-	}()
-	sent := 0
-	for quiet := false; !quiet; {
-		select {
-		case sent = <-stuck:
-		case <-time.After(time.Second):
-			quiet = true
+		if r, err := server.Client().Get(server.URL + "/v1/contacts/c"); err != nil {
+			t.Errorf("another client: %v", err)
+		} else if _ = r.Body.Close(); r.StatusCode != http.StatusOK {
+			t.Errorf("another client: %s", r.Status)
 		}
-		if sent > 500_000 {
-			t.Fatal("the node reads on, though nobody takes the answers")
+		if got := k.hear(); got.Line != 1 || got.Status != 201 {
+			t.Errorf("the first answer is %+v", got)
 		}
-	}
-	if r, err := server.Client().Get(server.URL + "/v1/contacts/c"); err != nil {
-		t.Errorf("another client: %v", err)
-	} else if _ = r.Body.Close(); r.StatusCode != http.StatusOK {
-		t.Errorf("another client: %s", r.Status)
-	}
-	if got := k.hear(); got.Line != 1 || got.Status != 201 {
-		t.Errorf("the first answer is %+v", got)
-	}
+	})
 }
 
 // TestBatchIsShared: a call of another client waits for one sequence at most.

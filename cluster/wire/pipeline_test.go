@@ -2,10 +2,24 @@ package wire
 
 import (
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/hashicorp/raft"
+
+	"github.com/rondohq/rondo/cluster/sim"
 )
+
+// memTransport returns the transport of a node on an in-memory network, where its id is its address.
+func memTransport(t *testing.T, network *sim.Net, id string) Transport {
+	t.Helper()
+	host := network.Host(id)
+	socket, err := host.Listen()
+	if err != nil {
+		t.Fatal(err)
+	}
+	return transport(t, listen(t, Options{NodeID: id, Listener: socket, Dial: host.Dial, Find: func(peer string) []string { return []string{peer} }}))
+}
 
 // refuseEntries answers every call for entries with no.
 func refuseEntries(trans Transport, stop <-chan struct{}) {
@@ -50,69 +64,73 @@ func sendAsRaft(p raft.AppendPipeline, timeout time.Duration) (ended bool) {
 // TestPipelineComesToAnEnd: Raft is told when a follower refuses entries, also while it is about
 // to send more. With the library's pipeline it would wait for ever, and the follower get nothing.
 func TestPipelineComesToAnEnd(t *testing.T) {
-	stop := make(chan struct{})
-	defer close(stop)
-	a, b := listen(t, Options{NodeID: "a"}), listen(t, Options{NodeID: "b"})
-	ta, tb := transport(t, a), transport(t, b)
-	go refuseEntries(tb, stop)
-	ta.links.of("b").pulse.trip = time.Second
+	synctest.Test(t, func(t *testing.T) {
+		stop := make(chan struct{})
+		defer close(stop)
+		network := sim.NewNet()
+		ta, tb := memTransport(t, network, "a"), memTransport(t, network, "b")
+		go refuseEntries(tb, stop)
+		ta.links.of("b").pulse.trip = time.Second
 
-	trap, err := ta.NetworkTransport.AppendEntriesPipeline("b", "nowhere")
-	if err != nil {
-		t.Fatal(err)
-	}
-	if sendAsRaft(trap, time.Second) {
-		t.Error("the library's pipeline comes to an end by itself: ours has one task less")
-	}
-	ours, err := ta.AppendEntriesPipeline("b", "nowhere")
-	if err != nil {
-		t.Fatal(err)
-	}
-	if !sendAsRaft(ours, testDeadline) {
-		t.Error("whoever sends waits for ever")
-	}
-	for _, p := range []raft.AppendPipeline{trap, ours} {
-		if err := p.Close(); err != nil {
-			t.Error(err)
+		trap, err := ta.NetworkTransport.AppendEntriesPipeline("b", "nowhere")
+		if err != nil {
+			t.Fatal(err)
 		}
-	}
+		if sendAsRaft(trap, time.Second) {
+			t.Error("the library's pipeline comes to an end by itself: ours has one task less")
+		}
+		ours, err := ta.AppendEntriesPipeline("b", "nowhere")
+		if err != nil {
+			t.Fatal(err)
+		}
+		if !sendAsRaft(ours, testDeadline) {
+			t.Error("whoever sends waits for ever")
+		}
+		for _, p := range []raft.AppendPipeline{trap, ours} {
+			if err := p.Close(); err != nil {
+				t.Error(err)
+			}
+		}
+	})
 }
 
 // TestPipelineIsBounded: what is under way to a node that does not answer yet is no more than the
 // link carries, and closing ends the wait.
 func TestPipelineIsBounded(t *testing.T) {
-	a, b := listen(t, Options{NodeID: "a"}), listen(t, Options{NodeID: "b"})
-	ta, tb := transport(t, a), transport(t, b)
-	ta.links.of("b").pulse.trip = time.Second
-	p, err := ta.AppendEntriesPipeline("b", "nowhere")
-	if err != nil {
-		t.Fatal(err)
-	}
-	sent, ended := make(chan int, 100), make(chan error, 1)
-	go func() {
-		for {
-			request := &raft.AppendEntriesRequest{Term: 1, PrevLogEntry: 7, PrevLogTerm: 1, Entries: logs(64, 50<<10)}
-			if _, err := p.AppendEntries(request, new(raft.AppendEntriesResponse)); err != nil {
-				ended <- err
-				return
-			}
-			sent <- len(request.Entries)
+	synctest.Test(t, func(t *testing.T) {
+		network := sim.NewNet()
+		ta, tb := memTransport(t, network, "a"), memTransport(t, network, "b")
+		ta.links.of("b").pulse.trip = time.Second
+		p, err := ta.AppendEntriesPipeline("b", "nowhere")
+		if err != nil {
+			t.Fatal(err)
 		}
-	}()
-	rpc := <-tb.Consumer() // and no answer
-	if first := <-sent; first != firstBurden/(50<<10) {
-		t.Errorf("%d entries of 50 KiB went at once, want %d", first, firstBurden/(50<<10))
-	}
-	select {
-	case <-sent:
-		t.Error("more was sent before the first answer")
-	case <-time.After(50 * time.Millisecond):
-	}
-	if err := p.Close(); err != nil {
-		t.Error(err)
-	}
-	if err := <-ended; err == nil {
-		t.Error("no error after the end")
-	}
-	rpc.Respond(&raft.AppendEntriesResponse{}, nil)
+		sent, ended := make(chan int, 100), make(chan error, 1)
+		go func() {
+			for {
+				request := &raft.AppendEntriesRequest{Term: 1, PrevLogEntry: 7, PrevLogTerm: 1, Entries: logs(64, 50<<10)}
+				if _, err := p.AppendEntries(request, new(raft.AppendEntriesResponse)); err != nil {
+					ended <- err
+					return
+				}
+				sent <- len(request.Entries)
+			}
+		}()
+		rpc := <-tb.Consumer() // and no answer
+		if first := <-sent; first != firstBurden/(50<<10) {
+			t.Errorf("%d entries of 50 KiB went at once, want %d", first, firstBurden/(50<<10))
+		}
+		time.Sleep(time.Second) //tidy:sleep virtual time
+		synctest.Wait()
+		if len(sent) > 0 {
+			t.Error("more was sent before the first answer")
+		}
+		if err := p.Close(); err != nil {
+			t.Error(err)
+		}
+		if err := <-ended; err == nil {
+			t.Error("no error after the end")
+		}
+		rpc.Respond(&raft.AppendEntriesResponse{}, nil)
+	})
 }

@@ -8,15 +8,26 @@ import (
 	"net/http/httptest"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
+
+	"github.com/rondohq/rondo/httpapi/pipehttp"
 )
 
 // scripted is a node that answers each call with the next of its texts; a status
 // first makes it a refusal.
 func scripted(t *testing.T, texts ...string) (server string, asked *[]string) {
 	t.Helper()
+	handler, asked := script(texts...)
+	s := httptest.NewServer(handler)
+	t.Cleanup(s.Close)
+	return s.URL, asked
+}
+
+// script returns the handler of a scripted node.
+func script(texts ...string) (handler http.HandlerFunc, asked *[]string) {
 	asked = &[]string{}
-	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	return func(w http.ResponseWriter, r *http.Request) {
 		n := len(*asked)
 		*asked = append(*asked, r.URL.RawQuery+"|"+r.Header.Get("Last-Event-ID"))
 		text := texts[min(n, len(texts)-1)]
@@ -31,9 +42,7 @@ func scripted(t *testing.T, texts ...string) (server string, asked *[]string) {
 			_ = http.NewResponseController(w).Flush()
 			<-r.Context().Done() // and then nothing more
 		}
-	}))
-	t.Cleanup(s.Close)
-	return s.URL, asked
+	}, asked
 }
 
 func event(id string) string { return "id: " + id + "\nevent: x\ndata: {}\n\n" }
@@ -67,19 +76,28 @@ func TestEvents(t *testing.T) {
 // TestEventsOfABusyProgram: one that works longer on an event than a node may be silent goes on
 // with the same stream.
 func TestEventsOfABusyProgram(t *testing.T) {
-	server, asked := scripted(t, event("1.0")+event("2.0")+"id: 9")
-	for e, err := range newClient(t, server).Events(t.Context(), "0", Silence(100*time.Millisecond)) {
+	synctest.Test(t, func(t *testing.T) {
+		handler, asked := script(event("1.0") + event("2.0") + "id: 9")
+		server := pipehttp.NewServer(handler)
+		defer server.Close()
+		c, err := New(Options{Servers: []string{server.URL}, Transport: server.Client().Transport})
 		if err != nil {
 			t.Fatal(err)
 		}
-		if e.ID == "2.0" {
-			break
+		defer c.Close()
+		for e, err := range c.Events(t.Context(), "0", Silence(100*time.Millisecond)) {
+			if err != nil {
+				t.Fatal(err)
+			}
+			if e.ID == "2.0" {
+				break
+			}
+			time.Sleep(150 * time.Millisecond) //tidy:sleep virtual time, in which the program works
 		}
-		time.Sleep(150 * time.Millisecond) //tidy:sleep it plays a program that works
-	}
-	if len(*asked) != 1 {
-		t.Errorf("asked %v", *asked)
-	}
+		if len(*asked) != 1 {
+			t.Errorf("asked %v", *asked)
+		}
+	})
 }
 
 // TestEventsEnd: what no node would answer better ends a stream, and so does its context.

@@ -34,7 +34,7 @@ var importTable = map[string]importRow{
 	"cluster/backup":    {code: []string{"fsm", "cluster/archive"}, tests: []string{"fsm/..."}},
 	"cluster/recovery":  {code: []string{"fsm", "cluster/archive", "cluster/storage"}, tests: []string{"cluster/...", "fsm/..."}},
 	"cluster/storage":   {code: []string{"cluster/stopwatch"}},
-	"cluster/wire":      {},
+	"cluster/wire":      {tests: []string{"cluster/sim"}},
 	"cluster/gossip":    {},
 	"cluster/stopwatch": {},
 	"cluster/sim":       {tests: []string{"cluster/...", "fsm/...", "rotation"}},

@@ -8,11 +8,13 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/httpapi/egress"
 	"github.com/rondohq/rondo/httpapi/leaderloop/onenode"
+	"github.com/rondohq/rondo/httpapi/pipehttp"
 )
 
 // A cluster has commands that must not be refused.
@@ -30,7 +32,7 @@ func (c *cluster) do(commands ...fsm.Command) {
 
 func (c *cluster) until(what string, so func(fsm.Agent) bool) {
 	c.t.Helper()
-	for end := time.Now().Add(30 * time.Second); time.Now().Before(end); time.Sleep(5 * time.Millisecond) { //tidy:sleep polls another goroutine
+	for end := time.Now().Add(30 * time.Second); time.Now().Before(end); time.Sleep(5 * time.Millisecond) { //tidy:sleep virtual time
 		if agent, _ := c.Latest().Agents.ByID("ana"); so(agent) {
 			return
 		}
@@ -43,42 +45,48 @@ func (c *cluster) until(what string, so func(fsm.Agent) bool) {
 // without its address.
 func TestCalendar(t *testing.T) {
 	t.Parallel()
-	var status atomic.Int32
-	status.Store(http.StatusOK)
-	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		w.WriteHeader(int(status.Load()))
-		now := time.Now().UTC()
-		fmt.Fprintf(w, "BEGIN:VCALENDAR\r\nBEGIN:VEVENT\r\nSUMMARY:Out of office\r\nDTSTART:%s\r\nDTEND:%s\r\nEND:VEVENT\r\nEND:VCALENDAR\r\n",
-			now.Add(-time.Hour).Format("20060102T150405Z"), now.Add(time.Hour).Format("20060102T150405Z"))
-	}))
-	defer server.Close()
-	hosts, err := egress.ParseHosts([]string{strings.TrimPrefix(server.URL, "http://")})
-	if err != nil {
-		t.Fatal(err)
-	}
-	c := &cluster{onenode.New(), t}
-	c.do(fsm.BeginTerm{Node: "n1", Term: 1, ClusterID: "test"}, fsm.PutAgent{ID: "ana", Name: "Ana"}, fsm.PutPresence{Agent: "ana", Status: "available"})
-	set := func(address string) {
-		c.do(fsm.PutCalendar{Agent: "ana", Zone: "UTC", Host: "calendar.example.com", Address: fsm.Sealed(address)})
-	}
-	set(server.URL + "/private-123.ics")
-	keeper := New(Options{Cluster: c, Client: egress.NewClient(func() egress.Hosts { return hosts }, nil), LookEvery: 20 * time.Millisecond,
-		Open: func(agent fsm.Agent) (string, error) { return string(agent.Calendar.Address), nil }})
-	ctx, cancel := context.WithCancel(t.Context())
-	done := make(chan struct{})
-	go func() { keeper.Run(ctx); close(done) }()
-	defer func() { cancel(); <-done }()
-
-	c.until("she is away", func(a fsm.Agent) bool {
-		return a.Presence.By == fsm.CalendarPrincipal && a.Presence.Status.String() == "away"
-	})
-	c.do(fsm.PutPresence{Agent: "ana", Status: "available"})
-	for path, reason := range map[string]string{server.URL + "/private-123.ics": "status", "http://other.example.com/private-123.ics": "not_allowed"} {
-		status.Store(http.StatusNotFound)
-		set(path)
-		c.until("it says "+reason, func(a fsm.Agent) bool { return a.Calendar.Reason == reason })
-		if agent, _ := c.Latest().Agents.ByID("ana"); strings.Contains(agent.Calendar.Detail, "123") || agent.Presence.Status.String() != "available" {
-			t.Errorf("she is %s, and the reason is %q", agent.Presence.Status, agent.Calendar.Detail)
+	unlisted := httptest.NewServer(http.NotFoundHandler()) // behind the real client, which must reject it
+	defer unlisted.Close()
+	synctest.Test(t, func(t *testing.T) {
+		var status atomic.Int32
+		status.Store(http.StatusOK)
+		server := pipehttp.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			w.WriteHeader(int(status.Load()))
+			now := time.Now().UTC()
+			fmt.Fprintf(w, "BEGIN:VCALENDAR\r\nBEGIN:VEVENT\r\nSUMMARY:Out of office\r\nDTSTART:%s\r\nDTEND:%s\r\nEND:VEVENT\r\nEND:VCALENDAR\r\n",
+				now.Add(-time.Hour).Format("20060102T150405Z"), now.Add(time.Hour).Format("20060102T150405Z"))
+		}))
+		defer server.Close()
+		hosts, err := egress.ParseHosts([]string{strings.TrimPrefix(server.URL, "http://")})
+		if err != nil {
+			t.Fatal(err)
 		}
-	}
+		c := &cluster{onenode.New(), t}
+		c.do(fsm.BeginTerm{Node: "n1", Term: 1, ClusterID: "test"}, fsm.PutAgent{ID: "ana", Name: "Ana"}, fsm.PutPresence{Agent: "ana", Status: "available"})
+		set := func(address string) {
+			c.do(fsm.PutCalendar{Agent: "ana", Zone: "UTC", Host: "calendar.example.com", Address: fsm.Sealed(address)})
+		}
+		set(server.URL + "/private-123.ics")
+		client := egress.NewClient(func() egress.Hosts { return hosts }, nil)
+		client.Transport = pipehttp.Transport{Servers: []*httptest.Server{server}, Next: client.Transport}
+		keeper := New(Options{Cluster: c, Client: client, LookEvery: 20 * time.Millisecond,
+			Open: func(agent fsm.Agent) (string, error) { return string(agent.Calendar.Address), nil }})
+		ctx, cancel := context.WithCancel(t.Context())
+		done := make(chan struct{})
+		go func() { keeper.Run(ctx); close(done) }()
+		defer func() { cancel(); <-done }()
+
+		c.until("she is away", func(a fsm.Agent) bool {
+			return a.Presence.By == fsm.CalendarPrincipal && a.Presence.Status.String() == "away"
+		})
+		c.do(fsm.PutPresence{Agent: "ana", Status: "available"})
+		for path, reason := range map[string]string{server.URL + "/private-123.ics": "status", unlisted.URL + "/private-123.ics": "not_allowed"} {
+			status.Store(http.StatusNotFound)
+			set(path)
+			c.until("it says "+reason, func(a fsm.Agent) bool { return a.Calendar.Reason == reason })
+			if agent, _ := c.Latest().Agents.ByID("ana"); strings.Contains(agent.Calendar.Detail, "private-123") || agent.Presence.Status.String() != "available" {
+				t.Errorf("she is %s, and the reason is %q", agent.Presence.Status, agent.Calendar.Detail)
+			}
+		}
+	})
 }

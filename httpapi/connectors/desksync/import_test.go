@@ -4,15 +4,16 @@ import (
 	"context"
 	"fmt"
 	"net/http"
-	"net/http/httptest"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/httpapi/connectors/helpdesk/deskmock"
 	"github.com/rondohq/rondo/httpapi/egress"
 	"github.com/rondohq/rondo/httpapi/leaderloop/onenode"
+	"github.com/rondohq/rondo/httpapi/pipehttp"
 )
 
 // backlog returns a Chatwoot with 60 open conversations. A third each are unassigned, with Chris,
@@ -28,7 +29,7 @@ func backlog() *deskmock.Desk {
 // importing returns a cluster without conversations, and has a function that runs a keeper.
 func importing(t *testing.T, desk *deskmock.Desk) (c *cluster, run func() (stop func())) {
 	t.Helper()
-	server := httptest.NewServer(desk)
+	server := pipehttp.NewServer(desk)
 	t.Cleanup(server.Close)
 	c = &cluster{onenode.New(), t}
 	c.do(fsm.BeginTerm{Node: "n1", Term: 1, ClusterID: "test"},
@@ -43,7 +44,7 @@ func importing(t *testing.T, desk *deskmock.Desk) (c *cluster, run func() (stop 
 	return c, func() func() {
 		ctx, cancel := context.WithCancel(t.Context())
 		done := make(chan struct{})
-		keeper := New(Options{Cluster: c, Hosts: hosts, Open: func(fsm.Connector, string) (string, error) { return "tok", nil }})
+		keeper := New(Options{Cluster: c, Hosts: hosts, Transport: server.Client().Transport, Open: func(fsm.Connector, string) (string, error) { return "tok", nil }})
 		go func() { keeper.Run(ctx); close(done) }()
 		return func() { cancel(); <-done }
 	}
@@ -52,7 +53,7 @@ func importing(t *testing.T, desk *deskmock.Desk) (c *cluster, run func() (stop 
 // until waits for an import to be as far as wanted.
 func (c *cluster) until(what string, reached func(fsm.DeskImport) bool) fsm.DeskImport {
 	c.t.Helper()
-	for end := time.Now().Add(timeout); time.Now().Before(end); time.Sleep(5 * time.Millisecond) { //tidy:sleep polls another goroutine
+	for end := time.Now().Add(timeout); time.Now().Before(end); time.Sleep(5 * time.Millisecond) { //tidy:sleep virtual time
 		for desk := range c.Latest().HelpDesks.All() {
 			if desk.Import != nil && reached(*desk.Import) {
 				return *desk.Import
@@ -69,42 +70,44 @@ func ended(i fsm.DeskImport) bool { return i.EndedMs != 0 }
 // nothing left to do. The help desk is only read, and fails now and then.
 func TestImport(t *testing.T) {
 	t.Parallel()
-	desk := backlog()
-	c, run := importing(t, desk)
-	stop := run()
-	c.do(fsm.ImportDesk{Connector: "cw", DryRun: true})
-	tried := c.until("tried", ended)
-	if want := (fsm.ImportCounts{Opened: 40, Left: 20}); tried.Counts != want || c.Latest().Conversations.Len() != 0 {
-		t.Errorf("it would be %+v, want %+v; %d conversations are here", tried.Counts, want, c.Latest().Conversations.Len())
-	}
-	c.do(fsm.ImportDesk{Connector: "cw"})
-	c.until("under way", func(i fsm.DeskImport) bool { return !i.Preview && (i.Page != "" || ended(i)) })
-	stop()
-	desk.Do(func() { desk.Faults = []deskmock.Fault{{Status: http.StatusServiceUnavailable, RetryAfter: "1"}} })
-	defer run()()
-	done := c.until("done", func(i fsm.DeskImport) bool { return !i.Preview && ended(i) })
-	chris := 0
-	for row := range c.Latest().Conversations.All() {
-		if agent, _ := c.Latest().Agents.Get(row.Assignment.Assignee); agent.ID == "chris" {
-			chris++
+	synctest.Test(t, func(t *testing.T) {
+		desk := backlog()
+		c, run := importing(t, desk)
+		stop := run()
+		c.do(fsm.ImportDesk{Connector: "cw", DryRun: true})
+		tried := c.until("tried", ended)
+		if want := (fsm.ImportCounts{Opened: 40, Left: 20}); tried.Counts != want || c.Latest().Conversations.Len() != 0 {
+			t.Errorf("it would be %+v, want %+v; %d conversations are here", tried.Counts, want, c.Latest().Conversations.Len())
 		}
-	}
-	if fmt.Sprint(done.Shares) != "[{ 20} {7 20} {9 20}]" || chris != 20 || c.Latest().Conversations.Len() != 40 {
-		t.Errorf("shares are %v; Chris has %d of %d", done.Shares, chris, c.Latest().Conversations.Len())
-	}
-	c.do(fsm.ImportDesk{Connector: "cw"})
-	if again := c.until("done again", func(i fsm.DeskImport) bool { return i.Run != done.Run && ended(i) }); again.Counts.Kept != 40 || again.Counts.Opened != 0 {
-		t.Errorf("done again it is %+v", again.Counts)
-	}
-	c.do(fsm.ImportDesk{Connector: "cw", DryRun: true, NewAgents: []string{"9"}})
-	predicted := c.until("predicted", func(i fsm.DeskImport) bool { return i.Preview && ended(i) })
-	c.do(fsm.PutAgent{ID: "eve", Name: "Eve", Email: "eve@example.com"}, fsm.ImportDesk{Connector: "cw"})
-	if got := c.until("done with Eve", func(i fsm.DeskImport) bool { return !i.Preview && ended(i) }); got.Counts != predicted.Counts || got.Counts.Given != 20 {
-		t.Errorf("with a new agent the dry run counted %+v, and the import %+v", predicted.Counts, got.Counts)
-	}
-	desk.Do(func() {
-		if desk.Writes != 0 {
-			t.Errorf("the import wrote to the help desk %d times", desk.Writes)
+		c.do(fsm.ImportDesk{Connector: "cw"})
+		c.until("under way", func(i fsm.DeskImport) bool { return !i.Preview && (i.Page != "" || ended(i)) })
+		stop()
+		desk.Do(func() { desk.Faults = []deskmock.Fault{{Status: http.StatusServiceUnavailable, RetryAfter: "1"}} })
+		defer run()()
+		done := c.until("done", func(i fsm.DeskImport) bool { return !i.Preview && ended(i) })
+		chris := 0
+		for row := range c.Latest().Conversations.All() {
+			if agent, _ := c.Latest().Agents.Get(row.Assignment.Assignee); agent.ID == "chris" {
+				chris++
+			}
 		}
+		if fmt.Sprint(done.Shares) != "[{ 20} {7 20} {9 20}]" || chris != 20 || c.Latest().Conversations.Len() != 40 {
+			t.Errorf("shares are %v; Chris has %d of %d", done.Shares, chris, c.Latest().Conversations.Len())
+		}
+		c.do(fsm.ImportDesk{Connector: "cw"})
+		if again := c.until("done again", func(i fsm.DeskImport) bool { return i.Run != done.Run && ended(i) }); again.Counts.Kept != 40 || again.Counts.Opened != 0 {
+			t.Errorf("done again it is %+v", again.Counts)
+		}
+		c.do(fsm.ImportDesk{Connector: "cw", DryRun: true, NewAgents: []string{"9"}})
+		predicted := c.until("predicted", func(i fsm.DeskImport) bool { return i.Preview && ended(i) })
+		c.do(fsm.PutAgent{ID: "eve", Name: "Eve", Email: "eve@example.com"}, fsm.ImportDesk{Connector: "cw"})
+		if got := c.until("done with Eve", func(i fsm.DeskImport) bool { return !i.Preview && ended(i) }); got.Counts != predicted.Counts || got.Counts.Given != 20 {
+			t.Errorf("with a new agent the dry run counted %+v, and the import %+v", predicted.Counts, got.Counts)
+		}
+		desk.Do(func() {
+			if desk.Writes != 0 {
+				t.Errorf("the import wrote to the help desk %d times", desk.Writes)
+			}
+		})
 	})
 }

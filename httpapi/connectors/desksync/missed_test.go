@@ -2,56 +2,58 @@ package desksync
 
 import (
 	"context"
-	"net/http/httptest"
 	"strings"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/httpapi/connectors/helpdesk/deskmock"
 	"github.com/rondohq/rondo/httpapi/egress"
 	"github.com/rondohq/rondo/httpapi/leaderloop/onenode"
+	"github.com/rondohq/rondo/httpapi/pipehttp"
 )
 
 func TestTwilioResumesFromItsCursor(t *testing.T) {
 	t.Parallel()
-	var received atomic.Int32
-	var twilio deskmock.Twilio
-	for range 2 * deskmock.TwilioPage {
-		twilio.Add(deskmock.SMS{Customer: "+15550111", At: time.Now().Add(-2 * fetchOverlap)})
-	}
-	server := httptest.NewServer(&twilio)
-	t.Cleanup(server.Close)
-	hosts, err := egress.ParseHosts([]string{strings.TrimPrefix(server.URL, "http://")})
-	c := onenode.New()
-	if err == nil {
-		err = c.Do("agent:boss", fsm.BeginTerm{Node: "n1", Term: 1, ClusterID: "test"}, fsm.PutInbox{ID: "sms", Name: "SMS"},
-			fsm.PutConnector{ID: "sms", Name: "SMS", Kind: "twilio", Inbox: "sms", Settings: map[string]string{"api": server.URL, "account": deskmock.TwilioAccount, "numbers": deskmock.TwilioNumber}})
-	}
-	if err != nil {
-		t.Fatal(err)
-	}
-	connector, _ := c.Latest().Connectors.ByID("sms")
-	pollAsNewLeader := func(wantRequests, wantReceived int32, wantEntries uint64) {
-		t.Helper()
-		k := New(Options{
-			Cluster: c, Hosts: hosts, Open: func(fsm.Connector, string) (string, error) { return "tok", nil },
-			Receive: func(context.Context, fsm.Connector, []byte) error { received.Add(1); return nil },
-		})
-		before := c.Latest().Index
-		k.fetchMissed(t.Context(), k.account(connector))
-		if made, got, entries := twilio.Requests.Swap(0), received.Swap(0), c.Latest().Index-before; made != wantRequests || got != wantReceived || entries != wantEntries {
-			t.Errorf("%d requests, %d messages and %d log entries; want %d, %d and %d", made, got, entries, wantRequests, wantReceived, wantEntries)
+	synctest.Test(t, func(t *testing.T) {
+		var received atomic.Int32
+		var twilio deskmock.Twilio
+		for range 2 * deskmock.TwilioPage {
+			twilio.Add(deskmock.SMS{Customer: "+15550111", At: time.Now().Add(-2 * fetchOverlap)})
 		}
-	}
-	pollAsNewLeader(0, 0, 1)
-	if c.Latest().PollCursors.At(connector.Handle, missedStream).Position == "" {
-		t.Fatal("the first poll stored no cursor")
-	}
-	pollAsNewLeader(1, 0, 0)
-	twilio.Add(deskmock.SMS{Customer: "+15550111", At: time.Now()})
-	for start := time.Now().UnixMilli(); time.Now().UnixMilli() == start; { // the position has a resolution of a millisecond
-	}
-	pollAsNewLeader(1, 1, 1)
+		server := pipehttp.NewServer(&twilio)
+		t.Cleanup(server.Close)
+		hosts, err := egress.ParseHosts([]string{strings.TrimPrefix(server.URL, "http://")})
+		c := onenode.New()
+		if err == nil {
+			err = c.Do("agent:boss", fsm.BeginTerm{Node: "n1", Term: 1, ClusterID: "test"}, fsm.PutInbox{ID: "sms", Name: "SMS"},
+				fsm.PutConnector{ID: "sms", Name: "SMS", Kind: "twilio", Inbox: "sms", Settings: map[string]string{"api": server.URL, "account": deskmock.TwilioAccount, "numbers": deskmock.TwilioNumber}})
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+		connector, _ := c.Latest().Connectors.ByID("sms")
+		pollAsNewLeader := func(wantRequests, wantReceived int32, wantEntries uint64) {
+			t.Helper()
+			k := New(Options{
+				Cluster: c, Hosts: hosts, Transport: server.Client().Transport, Open: func(fsm.Connector, string) (string, error) { return "tok", nil },
+				Receive: func(context.Context, fsm.Connector, []byte) error { received.Add(1); return nil },
+			})
+			before := c.Latest().Index
+			k.fetchMissed(t.Context(), k.account(connector))
+			if made, got, entries := twilio.Requests.Swap(0), received.Swap(0), c.Latest().Index-before; made != wantRequests || got != wantReceived || entries != wantEntries {
+				t.Errorf("%d requests, %d messages and %d log entries; want %d, %d and %d", made, got, entries, wantRequests, wantReceived, wantEntries)
+			}
+		}
+		pollAsNewLeader(0, 0, 1)
+		if c.Latest().PollCursors.At(connector.Handle, missedStream).Position == "" {
+			t.Fatal("the first poll stored no cursor")
+		}
+		pollAsNewLeader(1, 0, 0)
+		twilio.Add(deskmock.SMS{Customer: "+15550111", At: time.Now()})
+		time.Sleep(time.Millisecond) //tidy:sleep virtual time; the position has a resolution of a millisecond
+		pollAsNewLeader(1, 1, 1)
+	})
 }

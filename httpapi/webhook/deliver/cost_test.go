@@ -18,7 +18,7 @@ func BenchmarkRecord(b *testing.B) {
 				d.accept(fsm.PutWebhook{ID: fsm.WebhookID(fmt.Sprint("w", i)), Name: "W", URL: "https://hooks.example.com/", Types: []string{"rule.ran"},
 					NewWebhookSecret: fsm.NewWebhookSecret{Given: fsm.Sealed(firstSecret)}})
 			}
-			s, err := New(d.options(allow(b)))
+			s, err := New(d.options())
 			if err != nil {
 				b.Fatal(err)
 			}
@@ -54,10 +54,10 @@ func (s *Sender) upToDate() bool {
 // BenchmarkDelivery is how long an event takes that a webhook wants, to a server on this machine.
 func BenchmarkDelivery(b *testing.B) {
 	const events = 2000
-	r := newReceiver(b, nil)
+	r := newSocketReceiver(b)
 	d := newFixture(b)
 	d.hook("crm", r.URL)
-	d.sender(allow(b, r))
+	d.sender(r)
 	for b.Loop() {
 		b.StopTimer()
 		before, had := d.Latest().Seq, r.tried()

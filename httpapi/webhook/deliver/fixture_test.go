@@ -11,13 +11,15 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/httpapi/egress"
+	"github.com/rondohq/rondo/httpapi/pipehttp"
 )
 
-// limit is for events on a slow machine; nothing waits that long when all is well.
+// limit bounds every wait. It is virtual time in the tests, and real time in the benchmarks.
 const limit = time.Minute
 
 const (
@@ -152,6 +154,13 @@ func (d *fixture) until(what string, so func() bool) {
 	}
 }
 
+// settle returns when the sender has done all that it will do by the fixture's clock. The sender
+// looks for work at least once a second.
+func settle() {
+	time.Sleep(2 * time.Second) //tidy:sleep virtual time
+	synctest.Wait()
+}
+
 // untilReported waits for something that the state learns by a report. A receiver has seen a call
 // before the sender has its answer, so the clock is turned only when the sender waits for that alone.
 func (d *fixture) untilReported(what string, so func() bool) {
@@ -176,11 +185,18 @@ func waitsToReport(s *Sender) bool {
 	return false
 }
 
-// options are those of a sender that may call hosts.
-func (d *fixture) options(hosts egress.Hosts) Options {
+// options are those of a sender that may call the given receivers.
+func (d *fixture) options(allowed ...*receiver) Options {
+	hosts := allow(d.t, allowed...)
 	list := func() egress.Hosts { return hosts }
+	client := egress.NewClient(list, nil)
+	transport := pipehttp.Transport{Next: client.Transport}
+	for _, r := range allowed {
+		transport.Servers = append(transport.Servers, r.Server)
+	}
+	client.Transport = transport
 	return Options{
-		Cluster: d, Client: egress.NewClient(list, nil), Hosts: list, Now: d.now,
+		Cluster: d, Client: client, Hosts: list, Now: d.now,
 		Open:   func(_ string, sealed fsm.Sealed) (string, error) { return string(sealed), nil },
 		Render: render,
 		Sample: func(_ *fsm.State, row fsm.Webhook, id string, _ int64) []byte {
@@ -190,9 +206,9 @@ func (d *fixture) options(hosts egress.Hosts) Options {
 }
 
 // sender runs one until the test ends, or until it is stopped.
-func (d *fixture) sender(hosts egress.Hosts) (stop func()) {
+func (d *fixture) sender(allowed ...*receiver) (stop func()) {
 	d.t.Helper()
-	s, err := New(d.options(hosts))
+	s, err := New(d.options(allowed...))
 	if err != nil {
 		d.t.Fatal(err)
 	}
@@ -235,6 +251,14 @@ type receiver struct {
 
 func newReceiver(t testing.TB, answer func(shown) int) *receiver {
 	r := &receiver{answer: answer}
+	r.Server = pipehttp.NewServer(r)
+	t.Cleanup(r.Close)
+	return r
+}
+
+// newSocketReceiver returns a receiver on a loopback port. Call it outside a bubble.
+func newSocketReceiver(t testing.TB) *receiver {
+	r := &receiver{}
 	r.Server = httptest.NewServer(r)
 	t.Cleanup(r.Close)
 	return r
