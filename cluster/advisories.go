@@ -53,10 +53,15 @@ func (p *autopilot) votesGiven() Check {
 	for _, n := range p.rumours.gossiped() {
 		member := slices.ContainsFunc(servers, func(s raft.Server) bool { return string(s.ID) == n.ID })
 		if !member && !n.HasState && n.ClusterID == "" && !nodes.IsForgotten(fsm.NodeID(n.ID)) {
-			return Check{votersCheck, false, fmt.Sprintf("waiting for %s to join; if it does not, run rondo cluster add %s to see why", n.ID, n.ClusterAddr)}
+			return notJoinedCheck(n.ID, n.ClusterAddr)
 		}
 	}
 	return Check{votersCheck, true, "no promotion is due"}
+}
+
+// notJoinedCheck reports a node that gossip shows and that is not a member yet.
+func notJoinedCheck(id, address string) Check {
+	return Check{votersCheck, false, fmt.Sprintf("waiting for %s to join; if it does not, run rondo cluster add %s to see why", id, address)}
 }
 
 // configured returns the servers of Raft's configuration with their placement. It includes those
@@ -95,6 +100,11 @@ func (o *overview) oneCluster() Check {
 			others = append(others, n.ID)
 		}
 	}
+	return otherClusterCheck(others)
+}
+
+// otherClusterCheck fails if others, the ids of another cluster's nodes, is not empty.
+func otherClusterCheck(others []string) Check {
 	if len(others) == 0 {
 		return Check{gossipCheck, true, "no other cluster is visible"}
 	}

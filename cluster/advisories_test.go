@@ -2,8 +2,12 @@ package cluster
 
 import (
 	"context"
+	"errors"
+	"fmt"
 	"strings"
 	"testing"
+
+	"github.com/rondohq/rondo/fsm"
 )
 
 func TestVotersCheckFailsWhileAPromotionIsDue(t *testing.T) {
@@ -44,5 +48,43 @@ func TestKeysCheckFailsAtTheLimit(t *testing.T) {
 		if c := checkOf(leader, keysCheck); err != nil || outcome.Rejection == nil || c.OK {
 			t.Errorf("%v, %v, %v", err, outcome.Rejection, c)
 		}
+		wantDetail(t, checkOf(leader, keysCheck).Detail, "new messages are rejected: raise it with rondo cluster limits, or wait until older keys expire")
 	})
+}
+
+func wantDetail(t *testing.T, detail, want string) {
+	t.Helper()
+	if !strings.Contains(detail, want) {
+		t.Errorf("got %q, want %q in it", detail, want)
+	}
+}
+
+func TestAdviceWording(t *testing.T) {
+	var space spaceWatch
+	space.full.Store(true)
+	inWorld(t, 862, func(_ context.Context, t *testing.T, _ *world, leader *simNode) {
+		space.disk = leader.group().keeper.disk
+		wantDetail(t, space.check().Detail, "nearly full: free up space on the data volume")
+	})
+	wantDetail(t, notJoinedCheck("n3", "10.0.0.3:4601").Detail, "n3 to join; if it does not, run rondo cluster add 10.0.0.3:4601 to see why")
+	wantDetail(t, otherClusterCheck([]string{"n5", "n4"}).Detail, "(n4, n5). If they should belong to this one, start them with an empty data directory")
+	wantDetail(t, wiped("n2").detail, "n2 is a member, but its disk is empty")
+	wantDetail(t, removedNode("n2").detail, "n2 was removed from its cluster: stop it")
+}
+
+func TestStartErrorWording(t *testing.T) {
+	unreadable := whyNoStart(errors.New("failed to load any existing snapshots"), nil)
+	wantDetail(t, unreadable.Error(), "no snapshot in groups/0/snapshots can be read: check the disk, start this node with an empty data directory and a new id")
+
+	entry := fsm.EncodeEntry(fsm.Entry{MinSemantics: 1})
+	entry[0] = 9
+	newer := fsm.VerifyEntry(entry)
+	if !errors.Is(newer, fsm.ErrNewer) {
+		t.Fatalf("got %v, want ErrNewer", newer)
+	}
+	wantDetail(t, newer.Error(), "entry format 9 is newer than this binary")
+	wantDetail(t, newer.Error(), "upgrade this binary")
+
+	_, newer = fsm.NewState().Apply(1, fsm.Entry{MinSemantics: 99})
+	wantDetail(t, fmt.Sprint(newer), fmt.Sprintf("requires feature level 99, but this binary supports %d: upgrade the binary", fsm.Semantics))
 }

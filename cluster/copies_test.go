@@ -76,9 +76,10 @@ func TestCopyThatCannotReachItsOriginal(t *testing.T) {
 		w.net.Delay(twin.name, original.name, time.Hour)
 		w.bootAs(twin, Bootstrap{})
 		w.awaitCopy(ctx, twin)
-		if c := checkOf(leader, identityCheck); c.OK || !strings.Contains(c.Detail, original.name+" at "+twin.name) {
+		if c := checkOf(leader, identityCheck); c.OK || !strings.Contains(c.Detail, original.name+" at "+twin.name+"), and is kept out: stop it and delete its data directory") {
 			t.Error(c)
 		}
+		wantDetail(t, checkOf(twin, "membership").Detail, "takes no part in the cluster: stop it and delete its data directory")
 		w.stop(twin)
 		w.awaitAddresses(ctx)
 	})

@@ -15,8 +15,8 @@ import (
 // does what the status says, and expects the follower to catch up under the same load.
 func TestAdviceOnStuckReplication(t *testing.T) {
 	isLong(t)
-	for advice, slowDown := range map[string]func(w *world, n *simNode) (follow func()){
-		"move the data directory to a faster disk": func(w *world, n *simNode) func() {
+	for part, slowDown := range map[string]func(w *world, n *simNode) (follow func()){
+		"disk": func(w *world, n *simNode) func() {
 			n.disk.SetWriteDelay(8 * time.Second)
 			return func() {
 				w.stop(n)
@@ -25,11 +25,11 @@ func TestAdviceOnStuckReplication(t *testing.T) {
 				w.boot(n)
 			}
 		},
-		"give it more CPU": func(_ *world, n *simNode) func() {
+		"CPU": func(_ *world, n *simNode) func() {
 			n.applyTime.Store(int64(3 * time.Second))
 			return func() { n.applyTime.Store(0) }
 		},
-		"give the node a faster network link to the leader": func(w *world, n *simNode) func() {
+		"network": func(w *world, n *simNode) func() {
 			w.net.SetLag(func(s sim.Stream, bytes int) time.Duration {
 				if s.To == n.name && bytes > 1000 { // entries, but no heartbeats
 					return time.Minute
@@ -39,7 +39,7 @@ func TestAdviceOnStuckReplication(t *testing.T) {
 			return func() { w.net.SetLag(nil) }
 		},
 	} {
-		t.Run(advice, func(t *testing.T) {
+		t.Run(part, func(t *testing.T) {
 			inWorld(t, 860, func(ctx context.Context, _ *testing.T, w *world, leader *simNode) {
 				slow, written := w.others(leader)[0], 0
 				writeUntil := func(what string, done func(NodeStatus) bool) {
@@ -59,7 +59,7 @@ func TestAdviceOnStuckReplication(t *testing.T) {
 					}
 				}
 				follow := slowDown(w, slow)
-				writeUntil(advice, func(s NodeStatus) bool { return strings.HasSuffix(s.Reason, advice) })
+				writeUntil(part, func(s NodeStatus) bool { return strings.Contains(s.Reason, part) })
 				follow()
 				writeUntil("healthy", func(s NodeStatus) bool { return s.Healthy && s.Lag <= 1 })
 				w.settle(ctx)

@@ -49,13 +49,13 @@ func TestDecayedSnapshotIsReplaced(t *testing.T) {
 			damage(t, snapshots[2])
 			if needed {
 				wait = 0
-				if _, _, err := keeper.disk.Snapshots().Open(id); err == nil || !strings.Contains(keeper.check().Detail, id+", is damaged and not replaced yet: wait for the next snapshot") {
+				if _, _, err := keeper.disk.Snapshots().Open(id); err == nil || !strings.Contains(keeper.check().Detail, id) || !strings.Contains(keeper.check().Detail, "#corrupt-data-directory") {
 					t.Errorf("opening returns %v, and health says %q", err, keeper.check().Detail)
 				}
 			}
 			sleep(ctx, wait+3*time.Second)
 			list, err := keeper.disk.Snapshots().List()
-			if err != nil || len(list) == 0 || list[0].ID == id || list[0].ID == filepath.Base(snapshots[1]) || strings.Contains(keeper.check().Detail, "damaged") {
+			if err != nil || len(list) == 0 || list[0].ID == id || list[0].ID == filepath.Base(snapshots[1]) || strings.Contains(keeper.check().Detail, "#corrupt-data-directory") {
 				t.Errorf("needed %v: %s was not replaced (%v); health says %q", needed, id, err, keeper.check().Detail)
 			}
 		})
@@ -76,6 +76,16 @@ func TestLogIsNotCutAtDecayedSnapshot(t *testing.T) {
 		more()
 		if first, err := disk.Logs().FirstIndex(); err != nil || first > list[1].Index+1 {
 			t.Errorf("the log begins at %d, and the intact older snapshot ends at %d (%v)", first, list[1].Index, err)
+		}
+	})
+}
+
+func TestDecayedSnapshotIsReported(t *testing.T) {
+	withThreeSnapshots(t, func(_ context.Context, n *Node, snapshots []string, _ func()) {
+		keeper, id := n.group.keeper, filepath.Base(snapshots[2])
+		damage(t, snapshots[2])
+		if _, _, err := keeper.disk.Snapshots().Open(id); err == nil || !strings.Contains(keeper.check().Detail, id+", is damaged and not replaced yet: wait for the next snapshot (deploy/RECOVERY.md#corrupt-data-directory)") {
+			t.Errorf("opening returns %v, and health says %q", err, keeper.check().Detail)
 		}
 	})
 }

@@ -253,7 +253,7 @@ func TestDamagedSnapshot(t *testing.T) {
 		for n.group.keeper.disk.DamagedSnapshot() != "" && ctx.Err() == nil {
 			sleep(ctx, 100*time.Millisecond) // until the damaged one is replaced
 		}
-		if !strings.Contains(log.tail(), "cannot be read") {
+		if !strings.Contains(log.tail(), "the newest snapshot cannot be read and an older one is used: check the disk") {
 			t.Error("nobody was told")
 		}
 		snapshotMore(2)

@@ -58,7 +58,7 @@ func TestWrongClocksDoNotMoveClusterTime(t *testing.T) {
 	for _, size := range []int{1, 3} {
 		inGuardedWorld(t, size, func(ctx context.Context, t *testing.T, w *world) {
 			w.restartAll(ctx, 0, 400*testDay)
-			w.wantTime(ctx, 0, "400 days behind")
+			w.wantTime(ctx, 0, "400 days behind the nodes' clocks")
 			w.must(ctx, open("c"))
 			if ClockTrusted(w.nodes[0].group()) {
 				t.Error("the wrong clock is trusted")
@@ -68,7 +68,7 @@ func TestWrongClocksDoNotMoveClusterTime(t *testing.T) {
 			for _, n := range w.nodes { // the clocks jump while the cluster runs
 				n.skew.Store(int64(400 * testDay))
 			}
-			w.wantTime(ctx, 0, "rondo cluster accept-time")
+			w.wantTime(ctx, 0, "If they are right, run: rondo cluster accept-time")
 		})
 	}
 }

@@ -50,7 +50,7 @@ func TestRetentionNeedsBackups(t *testing.T) {
 			}
 		}
 	}
-	put(`{"closed_days":90}`, 404, `"no_backups"`, "while n2 or n3 is the leader", "backup.to", "none")
+	put(`{"closed_days":90}`, 404, `"no_backups"`, "while n2 or n3 is the leader; set backup.to on that node", "none")
 	put(`{"closed_days":90,"archive":"none"}`, 201, `"archive":"none"`)
 	m.nodes = m.nodes[:1]
 	put(`{"closed_days":90}`, 200, `"archive":"backups"`)

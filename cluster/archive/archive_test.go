@@ -132,7 +132,7 @@ func TestNewerIsNamed(t *testing.T) {
 		"state format": {Format: Format, StateFormat: fsm.SnapshotFormat + 1},
 		"semantics":    {Format: Format, Semantics: fsm.Semantics + 1},
 	} {
-		if err := h.check(); !errors.Is(err, ErrNewer) {
+		if err := h.check(); !errors.Is(err, ErrNewer) || !strings.Contains(err.Error(), "a newer version wrote the snapshot: upgrade this binary") {
 			t.Errorf("%s: %v", name, err)
 		}
 	}

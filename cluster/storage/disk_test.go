@@ -98,7 +98,7 @@ func TestDiskRefusesStateWithoutNodeID(t *testing.T) {
 	if err := os.Remove(filepath.Join(dir, "node-id")); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := Open(dir, Options{NodeID: "n1"}); !errors.Is(err, ErrOtherNode) {
+	if _, err := Open(dir, Options{NodeID: "n1"}); !errors.Is(err, ErrOtherNode) || !strings.Contains(err.Error(), "no node-id file; put the file back") {
 		t.Fatalf("want ErrOtherNode, got %v", err)
 	}
 }
@@ -126,7 +126,7 @@ func TestDiskAdoptsOneClusterForEver(t *testing.T) {
 		t.Fatal(err)
 	}
 	again := open(t, dir, "n1")
-	if err := again.AdoptClusterID("c2"); !errors.Is(err, ErrOtherCluster) {
+	if err := again.AdoptClusterID("c2"); !errors.Is(err, ErrOtherCluster) || !strings.Contains(err.Error(), "disk belongs to another cluster") {
 		t.Fatalf("want ErrOtherCluster, got %v", err)
 	}
 	if id := again.ClusterID(); id != "c1" {
@@ -215,5 +215,30 @@ func TestBoltSyncs(t *testing.T) {
 		if db.FieldByName(name).Bool() {
 			t.Errorf("bolt is opened with %s", name)
 		}
+	}
+}
+
+func TestIdentityErrorsSayWhatToDo(t *testing.T) {
+	for _, test := range []struct{ file, content, want string }{
+		{"node-id", "n2", `disk belongs to another node: its file node-id says "n2" and this node is "n1"; use the directory of "n1", or change the node id back`},
+		{"node-id", "", "the file is empty; restore the id"},
+		{"cluster-id", "\n", "the file is empty; restore the id"},
+	} {
+		dir := t.TempDir()
+		must(t, open(t, dir, "n1").Close())
+		must(t, os.WriteFile(filepath.Join(dir, test.file), []byte(test.content), 0o600))
+		if _, err := Open(dir, Options{NodeID: "n1"}); err == nil || !strings.Contains(err.Error(), test.want) {
+			t.Errorf("%s with %q: got %v, want %q", test.file, test.content, err, test.want)
+		}
+	}
+	if want := "is corrupt: check the disk, start this node with an empty data directory and a new id"; !strings.Contains(ErrCorrupt.Error(), want) {
+		t.Errorf("got %q, want %q", ErrCorrupt, want)
+	}
+}
+
+func TestLogWithoutItsSnapshotSaysWhy(t *testing.T) {
+	const want = "no snapshot in groups/0/snapshots can be read"
+	if err := checkLog(raft.NewInmemStore(), 0, 1); !errors.Is(err, ErrCorrupt) || !strings.Contains(err.Error(), want) {
+		t.Errorf("got %v, want %q", err, want)
 	}
 }

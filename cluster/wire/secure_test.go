@@ -182,3 +182,10 @@ func TestNewAuthority(t *testing.T) {
 	wantAnswer(t, next.node(t, both[1:], "client"), l, "")
 	wantAnswer(t, first.node(t, both, "client"), l, "rejected this node's certificate")
 }
+
+func TestWrongCertificateWording(t *testing.T) {
+	ca := newAuthority(t)
+	trusted := []authority{ca}
+	l := listen(t, Options{TLS: ca.node(t, trusted, "n9")})
+	wantAnswer(t, ca.node(t, trusted, "client"), l, "the certificate does not match the node id")
+}

@@ -263,7 +263,8 @@ func TestOtherClusterIsRefusedOnBothSides(t *testing.T) {
 		}
 		log.wait(t, id)
 	}
-	log.wait(t, ErrOtherCluster.Error())
+	log.wait(t, "belongs to another cluster")
+	log.wait(t, "check the addresses in the configuration")
 	for _, ids := range [][2]string{{"", "red"}, {"red", ""}, {"", ""}, {"red", "red"}} {
 		l := listen(t, Options{ClusterID: cluster(ids[0])})
 		l.Handle(echo)

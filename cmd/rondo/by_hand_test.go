@@ -6,11 +6,14 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/rondohq/rondo/cluster/wire"
 )
 
 // stopLimit is how long a server may take from SIGTERM to its end.
@@ -255,7 +258,7 @@ func TestOtherCluster(t *testing.T) {
 	all[2].stop(t)
 	stranger.start(t, "--node-id", "x1", "--cluster-listen", all[2].cluster)
 
-	stranger.running.stderr.await(t, stranger.running, `\[WARN\].*belongs to another cluster.*`+id+`.*check the addresses in the configuration`)
+	stranger.running.stderr.await(t, stranger.running, `\[WARN\].*`+regexp.QuoteMeta(wire.ErrOtherCluster.Error())+`.*`+id)
 	for _, s := range all[:2] {
 		s.do(t, "PUT", "/v1/agents/"+s.id, `{"name":"A"}`).want(t, http.StatusCreated, `{"id":"`+s.id+`"}`)
 		if got := s.clusterID(t); got != id {

@@ -29,8 +29,8 @@ func TestConfigCheckPorts(t *testing.T) {
 		mustRun(t, "config", "check", s.config())
 		for key, address := range map[string]string{"http.listen": tcp, "cluster.listen": tcp, "gossip.listen": udp} {
 			code, said, _ := run(t, "config", "check", s.config(), "--"+strings.ReplaceAll(key, ".", "-"), address)
-			if want := key + ` is "` + address + `", but another program is listening`; code != 2 || !strings.Contains(said, want) || strings.Count(said, "error: ") != 1 {
-				t.Errorf("exit code %d, want 2 and %q:\n%s", code, want, said)
+			if code != 2 || !strings.Contains(said, key) || !strings.Contains(said, address) || strings.Count(said, "error: ") != 1 {
+				t.Errorf("exit code %d, want 2 and one error with %s and %s:\n%s", code, key, address, said)
 			}
 		}
 	}

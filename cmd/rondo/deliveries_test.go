@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -89,14 +90,14 @@ func (c *cluster) loseKey(t *testing.T, id string) {
 // same.
 func (n node) wantServedElsewhere(t *testing.T) {
 	t.Helper()
-	if said := mustRun(t, "cluster", "status", "--server", n.url); !strings.Contains(said, "The secrets key is missing on "+n.id+". Other nodes serve the requests that need it. To copy it, run: rondo connector key.") {
+	if said := mustRun(t, "cluster", "status", "--server", n.url); !regexp.MustCompile(n.id+`\b.*rondo connector key`).MatchString(said) || strings.Contains(said, "--from") {
 		t.Errorf("rondo cluster status does not say that %s lacks the key:\n%s", n.id, said)
 	}
 	if err := n.deliver(0); err != nil {
 		t.Errorf("without the key: %v", err)
 	}
 	mustRun(t, "connector", "key", "--server", n.url)
-	if said := mustRun(t, "cluster", "status", "--server", n.url); strings.Contains(said, "secrets key") {
+	if said := mustRun(t, "cluster", "status", "--server", n.url); strings.Contains(said, "rondo connector key") {
 		t.Errorf("after it was brought there it is said still:\n%s", said)
 	}
 }

@@ -10,6 +10,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/rondohq/rondo/cmd/rondo/replay"
 )
 
 const (
@@ -39,8 +41,12 @@ func TestDemo(t *testing.T) {
 	if code != 0 {
 		t.Errorf("exit code %d, want 0\n%s\n%s", code, out, demo.stderr)
 	}
-	for _, check := range []string{"every ticket decided exactly once", "strictly increasing order", "ring order obeyed at every step", "windowed fairness"} {
-		if !strings.Contains(out, "✓ "+check) {
+	promises := map[string]string{}
+	for _, check := range replay.Examine(replay.History{}).Checks {
+		promises[check.Name] = check.Promise
+	}
+	for _, check := range []string{replay.DecidedOnce, replay.StrictOrder, replay.RingOrder, replay.WindowFairness} {
+		if promises[check] == "" || !strings.Contains(out, "✓ "+promises[check]) {
 			t.Errorf("the check %q does not hold:\n%s", check, out)
 		}
 	}

@@ -111,9 +111,8 @@ func TestDiskFull(t *testing.T) {
 	if got, err := s.ask("/readyz?verbose"); err != nil || got.status != http.StatusOK || !strings.Contains(string(got.raw), "[!]disk") {
 		t.Errorf("readyz says %s (%v)", got.raw, err)
 	}
-	wantSaid(t, s.operate(t, 1, "status", "--check"), "The cluster rejects new work.")
-	wantSaid(t, string(s.get(t, "/readyz?verbose").raw), "nearly full: free up space on the data volume")
-	wantSaid(t, s.operate(t, 0, "status"), "is nearly full: free up space.")
+	s.awaitFindings(t, 1, "state=impaired accepts_work=false do=make_room:"+s.id)
+	s.operate(t, 0, "status")
 
 	if err := os.Remove(ballast); err != nil {
 		t.Fatal(err)

@@ -127,7 +127,7 @@ func TestInitAndJoin(t *testing.T) {
 	n1.rondo(0, "connector", "key")
 	foreign := initAfterFailure(other)
 
-	n2.fails("The token was not sent", "join", other.api, "--token", made.First)
+	n2.fails(other.api, "join", other.api, "--token", made.First)
 	n2.fails("already a member", "join", n1.api, "--token", made.First, "--node-id", "n1")
 	n2.fails("use the API port", "join", fmt.Sprint("127.0.0.1:", n1.port+1), "--token", made.First)
 	n2.rondo(0, "join", n1.api, "--token", made.First, "--no-start")
@@ -189,7 +189,7 @@ func TestInitAndJoin(t *testing.T) {
 
 	// The recovered cluster has the old CA, but joining it must not start a node of the old cluster.
 	again := n2.token("join-token", "create").Token
-	n3.fails("another cluster with the same CA", "join", n2.api, "--token", again)
+	n3.fails("same CA", "join", n2.api, "--token", again)
 	if len(running(n3.dir)) > 0 {
 		t.Error("the node of the old cluster was started")
 	}
@@ -281,7 +281,7 @@ func wantAccess(from, to joiner, want bool) {
 			defer cancel()
 			reply, err := pool.Call(ctx, fmt.Sprint("127.0.0.1:", to.port+1), wire.Frame{Kind: wire.Question, Payload: []byte("w")})
 			said := fmt.Sprint(err, " ", reply.ErrorText)
-			if want && len(reply.Payload) > 0 || !want && (strings.Contains(said, "was removed") || strings.Contains(said, "does not match the node id")) {
+			if want && len(reply.Payload) > 0 || !want && (strings.Contains(said, "was removed") || strings.Contains(said, wire.ErrWrongCertificate.Error())) {
 				return nil
 			}
 			return errors.New(said)

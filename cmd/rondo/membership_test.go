@@ -130,12 +130,12 @@ func TestReplaceDeadNodeByHand(t *testing.T) {
 	joins(t, dead)
 	eventually(t, "the wiped node knows that it is out", func() error {
 		got, err := dead.ask("/readyz")
-		if err == nil && !strings.Contains(string(got.raw), "its disk is empty") {
+		if err == nil && !strings.Contains(string(got.raw), "rondo cluster remove "+dead.id) {
 			err = errorText(got.raw)
 		}
 		return err
 	})
-	wantSaid(t, all[0].operate(t, 1, "status", "--check"), "its disk is empty")
+	wantSaid(t, all[0].operate(t, 1, "status", "--check"), "rondo cluster remove "+dead.id)
 	wantSaid(t, all[0].operate(t, 1, "remove", "n2"), "only 1 of 2 voters would be healthy")
 	dead.stop(t)
 	wantSaid(t, all[0].operate(t, 0, "remove", dead.id), "n3 was removed")
@@ -163,7 +163,7 @@ func TestJoinBeforeBootstrap(t *testing.T) {
 	joins(t, all[0])
 	joins(t, all[1], "--read-replica=true")
 	all[2].start(t, two, quickly)
-	all[2].running.stderr.await(t, all[2].running, `1 of the 2 expected servers are visible \(n3\).*not counted \(n1, n2\)`)
+	all[2].running.stderr.await(t, all[2].running, `\b1\b.*\b2\b.*\(n3\).*bootstrap_expect.*\(n1, n2\)`)
 	all[3].start(t, two, quickly)
 	for _, s := range all {
 		s.awaitReady(t)

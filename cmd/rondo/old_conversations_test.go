@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/rondohq/rondo/cluster/backup"
 	"github.com/rondohq/rondo/fsm"
 )
 
@@ -20,9 +21,9 @@ func TestOldConversations(t *testing.T) {
 	s, dir := alone(t, "n1"), t.TempDir()
 	s.start(t)
 	s.awaitReady(t)
-	wantRefused(t, "n1 is the leader; set backup.to on that node", "cluster", "keep", "7", "--server", s.url)
+	wantRefused(t, "backup.to", "cluster", "keep", "7", "--server", s.url)
 	proposeAsNode(t, []*host{s}, fsm.PutRetention{ClosedDays: 7}) // as when the setting has vanished since
-	wantSaid(t, s.operate(t, 0, "status"), "Conversation retention is blocked while n1 is the leader: backups are not configured")
+	wantSaid(t, s.operate(t, 0, "status"), backup.ErrNoPlaces.Error())
 	wantSaid(t, string(s.get(t, "/metrics").raw), "rondo_retention_blocked 1")
 	s.do(t, "PUT", "/v1/inboxes/sms", `{"name":"SMS"}`).want(t, http.StatusCreated, `{}`)
 	s.do(t, "POST", "/v1/conversations", `{"id":"c1","inbox":"sms","from":{"address":"+15550111"}}`).want(t, http.StatusCreated, `{}`)
@@ -37,7 +38,8 @@ func TestOldConversations(t *testing.T) {
 		}
 		return nil
 	})
-	wantSaid(t, mustRun(t, "cluster", "keep", "--server", s.url), "Each is archived to the backup destinations first.\nDeleted so far: 1. Due for deletion: 0.")
+	s.get(t, "/v1/cluster/retention").want(t, http.StatusOK, `{"archive":"backups","forgotten":1,"due":0}`)
+	s.operate(t, 0, "keep")
 	wantSaid(t, string(s.get(t, "/metrics").raw), "rondo_retention_blocked 0")
 	s.stop(t)
 
@@ -46,5 +48,5 @@ func TestOldConversations(t *testing.T) {
 		t.Fatal(err)
 	}
 	wantSaid(t, mustRun(t, "backup", "find-conversation", "c1", "--config", file), `"status": "closed"`)
-	wantRefused(t, `conversation "c2" is not archived`, "backup", "find-conversation", "c2", "--config", file)
+	wantRefused(t, "rondo conversation explain c2", "backup", "find-conversation", "c2", "--config", file)
 }

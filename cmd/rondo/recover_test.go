@@ -10,6 +10,7 @@ import (
 	"syscall"
 	"testing"
 
+	"github.com/rondohq/rondo/cluster/wire"
 	"github.com/rondohq/rondo/fsm"
 )
 
@@ -39,7 +40,7 @@ func TestRecover(t *testing.T) {
 
 	// While an old node answers, there is nothing to recover.
 	lost[0].start(t)
-	wantRefused(t, "these nodes are still reachable: n1 at "+lost[0].cluster, "recover", "--config", left.config(), "--yes", "--old-nodes-are-off")
+	wantRefused(t, "n1 at "+lost[0].cluster, "recover", "--config", left.config(), "--yes", "--old-nodes-are-off")
 	lost[0].running.signal(t, syscall.SIGKILL)
 	lost[0].gone(t, -1)
 	wantRefused(t, "--old-nodes-are-off", "recover", "--config", left.config())
@@ -82,7 +83,7 @@ func TestRecover(t *testing.T) {
 	// One comes back with what it had, and is refused; empty, it joins.
 	lost[0].start(t, quickly)
 	eventually(t, "an old node is refused", func() error {
-		if !strings.Contains(lost[0].log(), "belongs to another cluster") {
+		if !strings.Contains(lost[0].log(), wire.ErrOtherCluster.Error()) {
 			return errorText("it has not heard so")
 		}
 		return nil

@@ -87,8 +87,8 @@ func TestJoinTokenExpiresDuringAShutdown(t *testing.T) {
 		}
 		return nil
 	})
-	n2.fails("the join token has expired", "join", n1.api, "--token", old, "--no-start")
-	n1.fails("run rondo cluster accept-time", "join-token", "create")
+	n2.fails("rondo join-token create", "join", n1.api, "--token", old, "--no-start")
+	n1.fails("rondo cluster accept-time", "join-token", "create")
 	n1.rondo(0, "cluster", "accept-time")
 	n2.rondo(0, "join", n1.api, "--token", n1.token("join-token", "create").Token, "--no-start")
 	late.stop(t)

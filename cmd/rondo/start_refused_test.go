@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -165,38 +166,38 @@ func TestStartRefused(t *testing.T) {
 		says   []string
 	}{
 		{"of another cluster", func(t *testing.T, r ruin) { r.write(t, r.file("cluster-id"), "other\n") }, nil, 1,
-			[]string{"DIR", "disk belongs to another cluster", `"other"`, `"big"`, "cluster-id", "empty data directory and a new id"}},
+			[]string{"DIR", storage.ErrOtherCluster.Error(), `"other"`, `"big"`, "cluster-id"}},
 		{"node-id missing", func(t *testing.T, r ruin) { must(t, os.Remove(r.file("node-id"))) }, nil, 1,
-			[]string{"DIR", "no node-id file", "put the file back"}},
+			[]string{"DIR", "node-id", storage.ErrOtherNode.Error()}},
 		{"other node configured", nil, []string{"--node-id", "n9", "--cluster-initial-voters", "n9=" + s.cluster}, 1,
-			[]string{"DIR", `node-id`, `"n1"`, `"n9"`, "change the node id back"}},
+			[]string{"DIR", `node-id`, `"n1"`, `"n9"`, storage.ErrOtherNode.Error()}},
 		{"node-id empty", func(t *testing.T, r ruin) { r.write(t, r.file("node-id"), "") }, nil, 1,
-			[]string{"DIR", "node-id", "the file is empty; restore the id"}},
+			[]string{"DIR", "node-id", "GET /v1/cluster"}},
 		{"node-id flipped", func(t *testing.T, r ruin) { r.flip(t, r.file("node-id")) }, nil, 1,
-			[]string{"DIR", "node-id", "disk belongs to another node", "change the node id back"}},
+			[]string{"DIR", "node-id", storage.ErrOtherNode.Error()}},
 		{"cluster-id empty", func(t *testing.T, r ruin) { r.write(t, r.file("cluster-id"), "\n") }, nil, 1,
-			[]string{"DIR", "cluster-id", "the file is empty; restore the id"}},
+			[]string{"DIR", "cluster-id", "GET /v1/cluster"}},
 		{"cluster-id flipped", func(t *testing.T, r ruin) { r.flip(t, r.file("cluster-id")) }, nil, 1,
-			[]string{"DIR", "cluster-id", "disk belongs to another cluster"}},
+			[]string{"DIR", "cluster-id", storage.ErrOtherCluster.Error()}},
 		{"snapshot newer than the binary", func(t *testing.T, r ruin) {
 			newer := append([]byte(nil), r.saved...)
 			newer[14] = 9 // the format in the header
 			r.addSnapshot(t, r.index+1, newer)
-		}, nil, 1, []string{"DIR", "snapshot 2-", "format is 9", "upgrade this binary"}},
+		}, nil, 1, []string{"DIR", "snapshot 2-", "format is 9", archive.ErrNewer.Error()}},
 		{"log newer than the binary", func(t *testing.T, r ruin) {
 			r.rewrite(t, func(data []byte) []byte { data[0] = 9; return data })
-		}, nil, 1, []string{"DIR", "read log entry", "entry format 9 is newer than this binary", "upgrade this binary"}},
+		}, nil, 1, []string{"DIR", "format 9", fsm.ErrNewer.Error()}},
 		{"entry that needs newer semantics", func(t *testing.T, r ruin) {
 			r.rewrite(t, func([]byte) []byte { return fsm.EncodeEntry(fsm.Entry{MinSemantics: 99}) })
-		}, nil, 3, []string{"requires feature level 99, but this binary supports ", ": upgrade the binary"}},
+		}, nil, 3, []string{"level 99", fmt.Sprint(" ", fsm.Semantics, ":")}},
 		{"bit flipped in the log", func(t *testing.T, r ruin) {
 			r.rewrite(t, func(data []byte) []byte { data[len(data)-1] ^= 1; return data })
-		}, nil, 1, []string{"DIR", "is corrupt", "an empty data directory and a new id"}},
+		}, nil, 1, []string{"DIR", storage.ErrCorrupt.Error()}},
 		{"bit flipped in all snapshots", func(t *testing.T, r ruin) {
 			for _, file := range r.snapshots(t) {
 				r.flip(t, file)
 			}
-		}, nil, 1, []string{"DIR", "no snapshot in", "can be read", "empty data directory and a new id"}},
+		}, nil, 1, []string{"DIR", "groups/0/snapshots", storage.ErrCorrupt.Error()}},
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			r := whole.copy(t)
@@ -208,7 +209,7 @@ func TestStartRefused(t *testing.T) {
 	}
 	t.Run("open in another process", func(t *testing.T) {
 		s.start(t)
-		s.wantNoStart(t, whole, 1, []string{"DIR", fmt.Sprintf("is held by process %d", s.running.pid()), "stop it"})
+		s.wantNoStart(t, whole, 1, []string{"DIR", fmt.Sprint("process ", s.running.pid())})
 		s.stop(t)
 	})
 	t.Run("bit flipped in the newest snapshot", func(t *testing.T) { s.wantOlderUsed(t, whole.copy(t)) })
@@ -258,8 +259,8 @@ func (s *host) wantOlderUsed(t *testing.T, r ruin) {
 	r.flip(t, newest)
 	s.start(t, "--data-dir", r.data)
 	id := filepath.Base(filepath.Dir(newest))
-	s.running.stderr.await(t, s.running, `the newest snapshot cannot be read and an older one is used: check the disk: snapshot=`+id)
-	if _, ready, err := s.probe("/readyz?verbose"); err != nil || !strings.Contains(ready, id+", is damaged and not replaced yet") && !strings.Contains(s.log(), "snapshot taken") {
+	s.running.stderr.await(t, s.running, `\[ERROR\].*: snapshot=`+id)
+	if _, ready, err := s.probe("/readyz?verbose"); err != nil || !regexp.MustCompile(id+`.*#corrupt-data-directory`).MatchString(ready) && !strings.Contains(s.log(), "snapshot taken") {
 		t.Errorf("readyz?verbose says\n%s (%v)", ready, err)
 	}
 	s.awaitReady(t)

@@ -74,7 +74,7 @@ func TestAliveWhileLoading(t *testing.T) {
 	s.awaitLoading(t)
 	s.running.signal(t, syscall.SIGTERM)
 	s.gone(t, 0)
-	if !strings.Contains(s.log(), "stopped while the node was still starting") {
+	if !strings.Contains(s.log(), "still starting") {
 		t.Errorf("it was not stopped while it was starting: this proves nothing\n%s", s.log())
 	}
 

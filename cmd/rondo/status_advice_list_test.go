@@ -24,45 +24,88 @@ var adviceSources = map[string]*regexp.Regexp{
 // advises matches a text that names a command or a page, or has a clause in the imperative.
 var advises = regexp.MustCompile(`rondo [a-z]+|deploy/|(?i:(^|[.:;,] +)(add|check|correct|delete|enable|fix|free|give|move|put|raise|remove|replace|restart|run|see|set|split|start|stop|synchronise|upgrade|use|wait) )`)
 
-// followedAdvice lists a phrase of each piece of advice, under the test that follows the advice.
-// %s stands for a value.
-var followedAdvice = map[string][]string{
+// followedAdvice lists each piece of advice under the test that follows it: a phrase of the advice,
+// in which %s stands for a value, and the code, command or link by which the test recognises it.
+var followedAdvice = map[string][]struct{ phrase, marker string }{
 	"TestAdviceOnNodes": {
-		"This node is waiting for a cluster", "Start %s again.", "Start %s again; if its machine is lost", "Add nodes: a cluster of three",
-		"is kept out: stop it and delete its data directory", "takes no part in the cluster: stop it",
-		"If they should belong to this one, start them with an empty data directory", "and remove %s: rondo cluster remove %s", "use rondo recover",
-		"An election takes less than a second; check again", "run rondo cluster status on another node", "keep that cluster, and rejoin this node to it",
+		{"This node is waiting for a cluster", "#waiting-for-a-cluster"},
+		{"Start %s again.", "state=stopped do=start_node"},
+		{"Start %s again; if its machine is lost", "state=impaired do=start_node"},
+		{"Add nodes: a cluster of three", "do=add_nodes"},
+		{"is kept out: stop it and delete its data directory", "failing=identity"},
+		{"takes no part in the cluster: stop it", "deploy/STAGING.md"},
+		{"If they should belong to this one, start them with an empty data directory", "failing=gossip"},
+		{"and remove %s: rondo cluster remove %s", "rondo cluster remove"},
+		{"use rondo recover", "rondo recover"},
+		{"An election takes less than a second; check again", "state=leaderless"},
+		{"run rondo cluster status on another node", "rondo cluster status"},
+		{"keep that cluster, and rejoin this node to it", "#rejoin-the-other-nodes"},
 	},
 	"TestAdviceOnTime": {
-		"run: rondo cluster accept-time", "see deploy/RECOVERY.md#undo-a-leap-in-time", "this node's clock is far ahead of cluster time",
-		"if it is not a rehearsal, run: rondo resume", "To send them, run: rondo resume.",
+		{"run: rondo cluster accept-time", "rondo cluster accept-time"},
+		{"see deploy/RECOVERY.md#undo-a-leap-in-time", "#undo-a-leap-in-time"},
+		{"this node's clock is far ahead of cluster time", "rondo cluster status"},
+		{"if it is not a rehearsal, run: rondo resume", "backups_failing=true"},
+		{"To send them, run: rondo resume.", `"paused":true`},
 	},
 	"TestAdviceOnVoters": {
-		"run rondo cluster add %s to see why", "set cluster.max_voters to 3 or more", "Add a node in another region.",
-		"was removed from its cluster: stop it", "Add a voting node.", "synchronise the clock (NTP)",
+		{"run rondo cluster add %s to see why", "rondo cluster add"},
+		{"set cluster.max_voters to 3 or more", "cluster.max_voters"},
+		{"Add a node in another region.", "Region eu"},
+		{"was removed from its cluster: stop it", "rondo join --replace"},
+		{"Add a voting node.", "remains a voter"},
+		{"synchronise the clock (NTP)", "NTP"},
 	},
-	"TestAdviceOnBackups":   {"set backup.to on every node."},
-	"TestAdviceOnSecurity":  {"run: rondo connector key --from FILE.", "Set gossip.secret_key on all nodes", "To enable it, run: rondo access start"},
-	"TestAdviceOnLocalOnly": {"To admit others, run: rondo access start"},
+	"TestAdviceOnBackups": {
+		{"set backup.to on every node.", "backups_scheduled=false"},
+	},
+	"TestAdviceOnSecurity": {
+		{"run: rondo connector key --from FILE.", "rondo connector key --from"},
+		{"Set gossip.secret_key on all nodes", "gossip.secret_key"},
+		{"To enable it, run: rondo access start", "rondo access start"},
+	},
+	"TestAdviceOnLocalOnly": {
+		{"To admit others, run: rondo access start", "rondo access start"},
+	},
 	"TestAdviceOnUpgrade": {
-		"upgrade it, or remove it if it is permanently lost", "To close it now, run: rondo cluster finish-upgrade.",
-		"until you close the downgrade window", "Set http.allowed_hosts to the names",
+		{"upgrade it, or remove it if it is permanently lost", "waits_for"},
+		{"To close it now, run: rondo cluster finish-upgrade.", `"way_back_closes":"`},
+		{"until you close the downgrade window", `"way_back_closes":null`},
+		{"Set http.allowed_hosts to the names", "http.allowed_hosts"},
 	},
 	"TestAdviceOnWebhooks": {
-		"To enable it again, run: rondo webhook set", "Fix the endpoint, then run: rondo webhook set",
-		"To diagnose, run: rondo webhook test", "For details, run: rondo webhook show",
+		{"To enable it again, run: rondo webhook set", "trouble=gone"},
+		{"Fix the endpoint, then run: rondo webhook set", "trouble=failing"},
+		{"To diagnose, run: rondo webhook test", "trouble=late"},
+		{"For details, run: rondo webhook show", "trouble=missed"},
 	},
-	"TestLimitsCommand":   {"of memory for the higher limit, run: rondo cluster limits", "raise it with rondo cluster limits"},
-	"TestDiskFull":        {"is nearly full: free up space.", "free up space on the data volume"},
-	"wantServedElsewhere": {"To copy it, run: rondo connector key."},
+	"TestLimitsCommand": {
+		{"of memory for the higher limit, run: rondo cluster limits", "rondo cluster limits --idempotency-keys"},
+		{"raise it with rondo cluster limits", "#idempotency-key-limit-reached"},
+	},
+	"TestDiskFull": {
+		{"is nearly full: free up space.", "do=make_room"},
+		{"free up space on the data volume", "[!]disk"},
+	},
+	"wantServedElsewhere": {
+		{"To copy it, run: rondo connector key.", "rondo connector key"},
+	},
 
 	// These are in package cluster, whose simulation can slow down or damage a node.
 	"TestAdviceOnStuckReplication": {
-		"move the data directory to a faster disk", "give it more CPU", "give the node a faster network link to the leader",
+		{"move the data directory to a faster disk", "disk"},
+		{"give it more CPU", "CPU"},
+		{"give the node a faster network link to the leader", "network"},
 	},
-	"TestDecayedSnapshotIsReplaced":           {"not replaced yet: wait for the next snapshot"},
-	"TestCheckpoint":                          {"stop the node, remove it from the cluster, and rejoin it"},
-	"TestDoubtfulTailDoesNotOutvoteAGoodCopy": {"which may have the missing entries"},
+	"TestDecayedSnapshotIsReplaced": {
+		{"not replaced yet: wait for the next snapshot", "#corrupt-data-directory"},
+	},
+	"TestCheckpoint": {
+		{"stop the node, remove it from the cluster, and rejoin it", "node_id"},
+	},
+	"TestDoubtfulTailDoesNotOutvoteAGoodCopy": {
+		{"which may have the missing entries", "missing entries"},
+	},
 }
 
 // texts returns the string literals under a node. A concatenation is one text.
@@ -116,7 +159,6 @@ func textsByFunction(t *testing.T, dir string, tests bool) map[string][]string {
 // TestAllAdviceIsFollowed fails if status gives advice that no test follows, or if a listed test
 // no longer waits for its advice.
 func TestAllAdviceIsFollowed(t *testing.T) {
-	isLong(t)
 	t.Parallel()
 	var phrases, advice []string
 	tests := textsByFunction(t, ".", true)
@@ -124,11 +166,10 @@ func TestAllAdviceIsFollowed(t *testing.T) {
 		tests[test] = append(tests[test], list...)
 	}
 	for test, list := range followedAdvice {
-		phrases = append(phrases, list...)
-		for _, phrase := range list {
-			pattern := regexp.MustCompile(strings.ReplaceAll(regexp.QuoteMeta(phrase), "%s", `\S+`))
-			if !slices.ContainsFunc(tests[test], pattern.MatchString) {
-				t.Errorf("%s does not wait for %q", test, phrase)
+		for _, followed := range list {
+			phrases = append(phrases, followed.phrase)
+			if !slices.ContainsFunc(tests[test], func(text string) bool { return strings.Contains(text, followed.marker) }) {
+				t.Errorf("%s does not wait for %q, which stands for %q", test, followed.marker, followed.phrase)
 			}
 		}
 	}

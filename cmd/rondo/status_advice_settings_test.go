@@ -1,6 +1,7 @@
 package main
 
 import (
+	"encoding/json"
 	"fmt"
 	"net/http"
 	"net/http/httptest"
@@ -32,18 +33,18 @@ func TestAdviceOnVoters(t *testing.T) {
 	joins(t, b, oneVoter)
 	nowhere := portAt(freePorts(t), 0, 1)
 	joins(t, c, oneVoter, "--cluster-advertise", nowhere)
-	a.awaitAdvice(t, 1, "n3 to join; if it does not, run rondo cluster add "+nowhere+" to see why")
+	a.awaitFindings(t, 1, "failing=voters", "rondo cluster add "+nowhere)
 	wantSaid(t, a.operate(t, 1, "add", nowhere), "refused")
 	c.stop(t)
 	joins(t, c, oneVoter)
 
-	a.awaitAdvice(t, 0, "set cluster.max_voters to 3 or more on every node, and restart them")
+	a.awaitFindings(t, 0, "do=add_nodes", "cluster.max_voters")
 	for _, s := range []*host{b, c, a} {
 		s.restart(t, fast)
 	}
 	a.awaitHealthy(t, "1")
 
-	a.awaitAdvice(t, 0, "Region eu has 2 of 3 voters: losing it would lose the quorum. Add a node in another region.")
+	a.awaitAdvice(t, 0, "Region eu", "2 of 3")
 	joins(t, d, fast)
 	a.awaitNoAdvice(t, "Region eu")
 	spare := a
@@ -59,11 +60,11 @@ func TestAdviceOnVoters(t *testing.T) {
 		return nil
 	})
 	c.operate(t, 0, "remove", spare.id, "--yes")
-	spare.awaitAdvice(t, 1, "was removed from its cluster: stop it")
+	spare.awaitFindings(t, 1, "failing=membership", "rondo join --replace")
 	spare.stop(t)
 
 	d.restart(t, fast, "--cluster-bootstrap-expect=0", "--read-replica=true")
-	c.awaitAdvice(t, 0, "n4 is configured as a read replica but remains a voter until another node can replace it. Add a voting node.")
+	c.awaitAdvice(t, 0, "remains a voter")
 	joins(t, e, fast)
 	c.awaitNoAdvice(t, "remains a voter")
 	c.awaitHealthy(t, "1")
@@ -71,7 +72,7 @@ func TestAdviceOnVoters(t *testing.T) {
 	e.stop(t)
 	e.withFastClock(t, time.Minute)
 	e.start(t, fast)
-	c.awaitAdvice(t, 1, "synchronise the clock (NTP)")
+	c.awaitAdvice(t, 1, "NTP")
 	e.binary, e.env = "", e.env[:1]
 	e.restart(t, fast)
 	c.awaitHealthy(t, "1")
@@ -86,18 +87,18 @@ func TestAdviceOnBackups(t *testing.T) {
 	a, b := all[0], all[1]
 	a.start(t, "--cluster-bootstrap-expect=1", "--gossip-join=", "--backup-to", dir)
 	joins(t, b)
-	a.awaitAdvice(t, 0, "No backups are taken while n2 is the leader: set backup.to on every node.")
+	a.awaitFindings(t, 0, "backups_scheduled=false:n2", "backup.to")
 	b.restart(t, "--backup-to", dir)
-	a.awaitNoAdvice(t, "No backups are taken")
+	a.awaitFindings(t, 0, "backups_scheduled=true:n2")
 
 	run(t, "backup", "now", "--server", a.url)
-	a.awaitAdvice(t, 0, "create the directory and make it writable for the rondo user")
+	a.awaitFindings(t, 0, "backups_failing=true:n1", dir, "backup.to")
 	if err := os.Mkdir(dir, 0o700); err != nil {
 		t.Fatal(err)
 	}
 	a.backUp(t)
-	a.awaitAdvice(t, 0, "The last verified backup is a minute old.")
-	a.awaitNoAdvice(t, "Backups are failing on n1")
+	a.awaitFindings(t, 0, "backups_verified=true:n1 backups_failing=false:n1")
+	a.awaitNoAdvice(t, "backup.to")
 }
 
 // TestAdviceOnSecurity follows the advice on gossip keys, the secrets key and access control.
@@ -120,15 +121,15 @@ func TestAdviceOnSecurity(t *testing.T) {
 	gossip := portAt(freePorts(t), 0, 2)
 	exposed := []string{"--insecure-listen", "--http-advertise", "n1.localhost" + port, "--gossip-advertise", gossip, "--gossip-listen", strings.Replace(gossip, "127.0.0.1", "0.0.0.0", 1)}
 	s.start(t, exposed...)
-	s.awaitAdvice(t, 0, "from a copy, run: rondo connector key --from FILE.")
+	s.awaitAdvice(t, 0, "rondo connector key --from FILE")
 	mustRun(t, "connector", "key", "--from", saved, "--server", s.url)
-	s.awaitNoAdvice(t, "secrets key")
+	s.awaitNoAdvice(t, "rondo connector key")
 
-	s.awaitAdvice(t, 0, "Set gossip.secret_key on all nodes")
+	s.awaitAdvice(t, 0, "gossip.secret_key")
 	s.restart(t, append(exposed, "--gossip-secret-key=AAAAAAAAAAAAAAAAAAAAAA==")...)
-	s.awaitNoAdvice(t, "gossip without a key")
+	s.awaitNoAdvice(t, "gossip.secret_key")
 
-	s.awaitAdvice(t, 0, "every client has full access. To enable it, run: rondo access start")
+	s.awaitAdvice(t, 0, "WARNING", "rondo access start")
 	wantNoAdviceAfterAccessStart(t, s, "--server", s.url)
 }
 
@@ -145,7 +146,11 @@ func TestAdviceOnLocalOnly(t *testing.T) {
 	s.start(t, "--http-listen", "0.0.0.0"+port, "--http-advertise", "n1.localhost"+port, "--http-tls-cert", cert, "--http-tls-key", key,
 		"--cluster-tls=required", "--cluster-tls-ca", ca, "--cluster-tls-cert", cert, "--cluster-tls-key", key)
 	to := []string{"--server", "https://127.0.0.1" + port, "--tls-ca", ca}
-	wantSaid(t, mustRun(t, append([]string{"cluster", "status", "--check", "--wait", timeout.String()}, to...)...), "To admit others, run: rondo access start")
+	said := mustRun(t, append([]string{"cluster", "status", "--check", "--wait", timeout.String()}, to...)...)
+	wantSaid(t, said, "rondo access start")
+	if strings.Contains(said, "WARNING") {
+		t.Errorf("status warns of a node that serves only its own machine:\n%s", said)
+	}
 	wantNoAdviceAfterAccessStart(t, s, to...)
 }
 
@@ -178,18 +183,31 @@ func TestAdviceOnUpgrade(t *testing.T) {
 	b.awaitReady(t)
 	a.run("")
 	a.restart(t)
-	a.awaitAdvice(t, 0, "upgrade it, or remove it if it is permanently lost")
+	eventually(t, "the upgrade waits for n2", func() error {
+		var cluster struct {
+			Upgrade struct {
+				WaitsFor string `json:"waits_for"`
+			}
+		}
+		got, err := a.ask("/v1/cluster")
+		if err != nil || json.Unmarshal(got.raw, &cluster) != nil || !strings.HasPrefix(cluster.Upgrade.WaitsFor, b.id) {
+			return errorText(fmt.Sprint(string(got.raw), err))
+		}
+		return a.statusPrints(t, 0, []string{cluster.Upgrade.WaitsFor})
+	})
 	b.run("")
 	b.restart(t)
-	a.awaitAdvice(t, 0, "To close it now, run: rondo cluster finish-upgrade.")
+	a.awaitAdvice(t, 0, "rondo cluster finish-upgrade")
+	wantSaid(t, string(a.get(t, "/v1/cluster").raw), `"way_back_closes":"`)
 
-	a.awaitAdvice(t, 0, `Set http.allowed_hosts to the names that your clients use (the nodes log them), or to ["localhost"]`)
+	a.awaitAdvice(t, 0, "http.allowed_hosts", `["localhost"]`)
 	for _, s := range all {
 		s.restart(t, "--http-allowed-hosts=localhost", "--cluster-finish-upgrade=by_hand")
 	}
-	a.awaitNoAdvice(t, "any host name")
+	a.awaitNoAdvice(t, "http.allowed_hosts")
 
-	a.awaitAdvice(t, 0, "until you close the downgrade window: rondo cluster finish-upgrade.")
+	a.awaitAdvice(t, 0, "rondo cluster finish-upgrade")
+	a.get(t, "/v1/cluster").want(t, http.StatusOK, `{"upgrade":{"finished":false,"way_back_closes":null}}`)
 	a.operate(t, 0, "finish-upgrade")
 	a.awaitNoAdvice(t, "upgrade")
 	a.get(t, "/v1/cluster").want(t, http.StatusOK, fmt.Sprintf(`{"upgrade":{"finished":true,"semantics":%d}}`, fsm.Semantics))
@@ -225,20 +243,20 @@ func TestAdviceOnWebhooks(t *testing.T) {
 	enable := func() {
 		status.Store(http.StatusNoContent)
 		mustRun(t, "webhook", "set", "crm", "--off=false", "--server", s.url)
-		s.awaitNoAdvice(t, "is disabled")
+		s.awaitNoAdvice(t, "--off=false")
 	}
 	s.start(t, hookFlag(endpoint.URL))
 	s.awaitReady(t)
 	s.do(t, http.MethodPut, "/v1/inboxes/i", `{"name":"I"}`).want(t, http.StatusCreated, `{}`)
 	s.do(t, http.MethodPut, "/v1/webhooks/crm", fmt.Sprintf(`{"name":"CRM","url":%q,"types":["conversation.opened"]}`, endpoint.URL)).want(t, http.StatusCreated, `{}`)
 	respond(http.StatusGone)
-	s.awaitAdvice(t, 0, "returned 410. To enable it again, run: rondo webhook set crm --off=false.")
+	s.awaitFindings(t, 0, "trouble=gone:crm", "410", "rondo webhook set crm --off=false")
 	enable()
 
 	respond(http.StatusBadGateway)
 	awaitWebhook(`"failing_since":"`)
 	after(time.Hour)
-	s.awaitAdvice(t, 0, "To diagnose, run: rondo webhook test crm.")
+	s.awaitFindings(t, 0, "trouble=late:crm", "rondo webhook test crm")
 	_, said, complaint := run(t, "webhook", "test", "crm", "--server", s.url)
 	wantSaid(t, said+complaint, "502")
 
@@ -247,10 +265,10 @@ func TestAdviceOnWebhooks(t *testing.T) {
 	awaitWebhook(`"last_missed_at":"`)
 
 	s.giveUpOn(t, "crm")
-	s.awaitAdvice(t, 0, "Fix the endpoint, then run: rondo webhook set crm --off=false.")
+	s.awaitFindings(t, 0, "trouble=failing:crm", "rondo webhook set crm --off=false")
 	enable()
 
-	s.awaitAdvice(t, 0, "For details, run: rondo webhook show crm.")
+	s.awaitFindings(t, 0, "trouble=missed:crm", "rondo webhook show crm")
 	wantSaid(t, strings.ToLower(mustRun(t, "webhook", "show", "crm", "--server", s.url)), "missed")
 }
 

@@ -1,25 +1,94 @@
 package main
 
 import (
+	"encoding/json"
 	"fmt"
 	"net/http"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/rondohq/rondo/cluster/backup"
 )
 
-// awaitAdvice waits until rondo cluster status says want, and checks the exit code of --check.
-func (s *host) awaitAdvice(t *testing.T, wantCode int, want string) {
+// awaitAdvice waits until rondo cluster status --check exits with wantCode and prints every name.
+// A name is a command, setting, link or id. Short tests assert the sentences around the names.
+func (s *host) awaitAdvice(t *testing.T, wantCode int, names ...string) {
 	t.Helper()
-	eventually(t, "status says "+want, func() error {
-		code, said, complaint := run(t, "cluster", "status", "--check", "--server", s.url)
-		if code != wantCode || !strings.Contains(said, want) {
-			return fmt.Errorf("exit code %d: %s%s", code, said, complaint)
+	eventually(t, fmt.Sprintf("status names %q", names), func() error { return s.statusPrints(t, wantCode, names) })
+}
+
+func (s *host) statusPrints(t *testing.T, wantCode int, parts []string) error {
+	t.Helper()
+	code, said, complaint := run(t, "cluster", "status", "--check", "--server", s.url)
+	if code != wantCode || slices.ContainsFunc(parts, func(part string) bool { return !strings.Contains(said, part) }) {
+		return fmt.Errorf("exit code %d, want %d and %q: %s%s", code, wantCode, parts, said, complaint)
+	}
+	return nil
+}
+
+// awaitFindings waits until the cluster's health has all findings, which are separated by spaces,
+// and status prints the summary of that health. The other arguments are those of awaitAdvice.
+func (s *host) awaitFindings(t *testing.T, wantCode int, findings string, names ...string) {
+	t.Helper()
+	eventually(t, "health has "+findings, func() error {
+		got, err := s.ask("/v1/cluster/health")
+		if err != nil {
+			return err
 		}
-		return nil
+		var health healthReport
+		if err := json.Unmarshal(got.raw, &health); err != nil {
+			return err
+		}
+		for finding := range strings.FieldsSeq(findings) {
+			if !slices.Contains(health.findings(), finding) {
+				return fmt.Errorf("only %v in %s", health.findings(), got.raw)
+			}
+		}
+		return s.statusPrints(t, wantCode, append([]string{health.Says}, names...))
 	})
+}
+
+// A healthReport is the response to GET /v1/cluster/health.
+type healthReport struct {
+	State, Says string
+	Accepts     bool                        `json:"accepts_work"`
+	ToDo        []struct{ Do, Node string } `json:"to_do"`
+	Webhooks    []struct{ Webhook, Trouble string }
+	Nodes       []struct {
+		ID      string
+		Failing []struct{ Name string }
+		Backups struct {
+			EverySeconds int    `json:"every_seconds"`
+			LastAt       string `json:"last_at"`
+			Problem      string
+		}
+	}
+}
+
+// findings lists the report's codes as FIELD=VALUE. Those that concern one node or webhook are
+// also listed as FIELD=VALUE:ID.
+func (h healthReport) findings() []string {
+	list := []string{"state=" + h.State, fmt.Sprint("accepts_work=", h.Accepts)}
+	add := func(finding, id string) { list = append(list, finding, finding+":"+id) }
+	for _, action := range h.ToDo {
+		add("do="+action.Do, action.Node)
+	}
+	for _, w := range h.Webhooks {
+		add("trouble="+w.Trouble, w.Webhook)
+	}
+	for _, n := range h.Nodes {
+		for _, check := range n.Failing {
+			add("failing="+check.Name, n.ID)
+		}
+		add(fmt.Sprint("backups_scheduled=", n.Backups.EverySeconds > 0), n.ID)
+		add(fmt.Sprint("backups_verified=", n.Backups.LastAt != ""), n.ID)
+		add(fmt.Sprint("backups_failing=", n.Backups.Problem != ""), n.ID)
+	}
+	return list
 }
 
 func (s *host) awaitHealthy(t *testing.T, mayFail string) {
@@ -42,6 +111,15 @@ func (s *host) backUp(t *testing.T) {
 		}
 		return nil
 	})
+}
+
+// wantBackupsHeld checks that a backup is rejected as on hold, with a pointer to command.
+func (s *host) wantBackupsHeld(t *testing.T, command string) {
+	t.Helper()
+	code, _, complaint := run(t, "backup", "now", "--server", s.url)
+	if code != 1 || !strings.Contains(complaint, backup.ErrHeld.Error()) || !strings.Contains(complaint, command) {
+		t.Errorf("exit code %d, want 1, %q and %q:\n%s", code, backup.ErrHeld, command, complaint)
+	}
 }
 
 // awaitNoAdvice waits until the cluster is healthy and status no longer says gone.
@@ -70,19 +148,18 @@ func TestAdviceOnNodes(t *testing.T) {
 	a, b, c, d := all[0], all[1], all[2], all[3]
 	const three = "--cluster-bootstrap-expect=3"
 	a.start(t, three, quickly)
-	a.awaitAdvice(t, 1, "1 of the 3 expected servers are visible")
-	a.awaitAdvice(t, 1, "This node is waiting for a cluster")
+	a.awaitFindings(t, 1, "do=mend_node:n1", "deploy/RUNBOOK.md#waiting-for-a-cluster", "1 of the 3")
 	b.start(t, three, quickly)
 	c.start(t, three, quickly)
 	a.awaitHealthy(t, "1")
 
 	c.kill(t)
-	a.awaitAdvice(t, 1, "Start n3 again; if its machine is lost, remove it and add another node.")
+	a.awaitFindings(t, 1, "state=impaired do=start_node:n3")
 	b.kill(t)
-	a.awaitAdvice(t, 1, "Start n2 again.")
+	a.awaitFindings(t, 1, "state=stopped do=start_node:n2")
 	a.restart(t, "--raft-heartbeat-ms=600000", "--raft-election-ms=600000")
 	b.start(t, "--raft-heartbeat-ms=600000", "--raft-election-ms=600000")
-	a.awaitAdvice(t, 1, "An election takes less than a second; check again. If this lasts, see deploy/RUNBOOK.md#no-leader-or-quorum-lost.")
+	a.awaitFindings(t, 1, "state=leaderless", "deploy/RUNBOOK.md#no-leader-or-quorum-lost")
 	a.restart(t, quickly) // the runbook says to unset long timeouts
 	b.restart(t, quickly)
 	c.start(t, quickly)
@@ -94,10 +171,9 @@ func TestAdviceOnNodes(t *testing.T) {
 	}
 	c.start(t, quickly)
 	d.start(t, "--node-id=n3")
-	a.awaitAdvice(t, 1, "(n3 at "+d.cluster+"), and is kept out: stop it and delete its data directory")
-	d.awaitAdvice(t, 1, "takes no part in the cluster: stop it and delete its data directory")
-	d.awaitAdvice(t, 1, "To find out, run rondo cluster status on another node.")
-	a.awaitAdvice(t, 1, "accepts writes")
+	a.awaitFindings(t, 1, "failing=identity", "n3 at "+d.cluster)
+	d.awaitFindings(t, 1, "failing=membership", "deploy/STAGING.md", "rondo cluster status")
+	a.awaitFindings(t, 1, "state=impaired accepts_work=true")
 	d.stop(t)
 	d.wipe(t)
 	a.awaitHealthy(t, "1")
@@ -105,17 +181,17 @@ func TestAdviceOnNodes(t *testing.T) {
 	founder(t, d)
 	d.stop(t)
 	d.start(t)
-	a.awaitAdvice(t, 1, "(n4). If they should belong to this one, start them with an empty data directory")
+	a.awaitFindings(t, 1, "failing=gossip", "(n4)", "cluster.bootstrap_expect")
 	d.stop(t)
 	d.wipe(t)
 
 	c.kill(t)
 	c.wipe(t)
 	joins(t, c)
-	a.awaitAdvice(t, 1, "and remove n3: rondo cluster remove n3")
+	a.awaitAdvice(t, 1, "rondo cluster remove n3")
 	c.stop(t)
 	a.operate(t, 0, "remove", "n3", "--yes")
-	a.awaitAdvice(t, 0, "Add nodes: a cluster of three")
+	a.awaitFindings(t, 0, "do=add_nodes")
 	a.operate(t, 1, "status", "--check", "--may-fail", "1")
 	joins(t, d)
 	d.operate(t, 0, "status", "--check", "--wait", timeout.String())
@@ -125,14 +201,13 @@ func TestAdviceOnNodes(t *testing.T) {
 	d.kill(t)
 	d.wipe(t)
 	joins(t, d)
-	a.awaitAdvice(t, 1, "n4 has lost its data or its membership, and cannot vote. Without a quorum no node can be removed")
-	a.awaitAdvice(t, 1, "use rondo recover")
+	a.awaitFindings(t, 1, "state=stopped failing=membership:n4 do=resolve", "rondo recover")
 	a.get(t, "/servez")
 	d.stop(t)
 	a.follow(t, "Recover from quorum loss", "")
 	a.awaitHealthy(t, "0")
 	b.start(t, quickly)
-	b.awaitAdvice(t, 1, "address of n1. If the cluster was recovered or restored there, keep that cluster, and rejoin this node to it")
+	b.awaitFindings(t, 1, "do=start_node:n1", "deploy/RECOVERY.md#rejoin-the-other-nodes")
 	b.stop(t)
 	b.wipe(t)
 	joins(t, b)
@@ -157,10 +232,9 @@ func TestAdviceOnTime(t *testing.T) {
 
 	s.withFastClock(t, 400*24*time.Hour)
 	s.start(t)
-	s.awaitAdvice(t, 1, "400 days behind the nodes' clocks")
-	s.awaitAdvice(t, 1, "If they are right, run: rondo cluster accept-time")
+	s.awaitFindings(t, 1, "failing=time", "400 days", "rondo cluster accept-time")
 	s.get(t, "/readyz")
-	wantRefused(t, "backups are on hold: this node's clock is far ahead of cluster time", "backup", "now", "--server", s.url)
+	s.wantBackupsHeld(t, "rondo cluster status")
 	s.operate(t, 0, "accept-time")
 	s.awaitHealthy(t, "0")
 	s.do(t, http.MethodPut, "/v1/contacts/late", `{"name":"Late"}`).want(t, http.StatusCreated, `{}`)
@@ -168,26 +242,27 @@ func TestAdviceOnTime(t *testing.T) {
 
 	s.binary, s.env = "", nil
 	s.start(t)
-	s.awaitAdvice(t, 1, "see deploy/RECOVERY.md#undo-a-leap-in-time")
+	s.awaitAdvice(t, 1, "deploy/RECOVERY.md#undo-a-leap-in-time")
 	wantSaid(t, string(s.get(t, "/metrics").raw), "rondo_cluster_time_offset_seconds 3.45")
 	s.backUp(t)
 	s.stop(t)
 	wantSaid(t, mustRun(t, "recover", "--missed", entry, "--config", s.config()), " late ")
-	wantSaid(t, s.follow(t, "Roll back to a backup", backups), "ahead of this machine's clock")
+	wantSaid(t, s.follow(t, "Roll back to a backup", backups), "--backup NAME")
 	s.awaitHealthy(t, "0")
 	s.get(t, "/v1/contacts/early")
 	s.do(t, http.MethodGet, "/v1/contacts/late", "").want(t, http.StatusNotFound, `{}`) // the price that the page states
 
-	s.awaitAdvice(t, 0, "if it is not a rehearsal, run: rondo resume")
-	wantRefused(t, "backups are on hold", "backup", "now", "--server", s.url)
+	s.awaitFindings(t, 0, "backups_failing=true:n1", "rondo resume")
+	s.wantBackupsHeld(t, "rondo resume")
 	id := s.clusterID(t)
 	if written, _ := filepath.Glob(filepath.Join(backups, "*"+id[:8]+"*")); len(written) > 0 {
 		t.Errorf("the restored cluster wrote %v", written)
 	}
-	s.awaitAdvice(t, 0, "To send them, run: rondo resume.")
+	s.awaitAdvice(t, 0, "rondo resume")
+	s.get(t, "/v1/cluster/health").want(t, http.StatusOK, `{"outgoing":{"paused":true}}`)
 	s.follow(t, "Resume webhooks after a restore", backups)
 	s.backUp(t)
 	s.stop(t)
-	wantRefused(t, "has backups of several clusters", "restore", "--replace", "--config", s.config())
+	wantRefused(t, "--cluster ID", "restore", "--replace", "--config", s.config())
 	wantSaid(t, mustRun(t, "restore", "--replace", "--config", s.config(), "--cluster", id), "(was "+id+")")
 }

@@ -302,7 +302,7 @@ func (s *site) wantEncrypted(t *testing.T) {
 		{[]string{"cluster", "status", "--server", h.url}, 1, "with --tls-ca or RONDO_TLS_CA"},
 		{[]string{"agent", "list", "--server", h.url}, 1, "with --tls-ca or RONDO_TLS_CA"},
 		{[]string{"agent", "list", "--server", plain}, 2, "use https:// instead of http://"},
-		{[]string{"agent", "list", "--server", h.url, "--tls-ca", "/no/ca.crt"}, 2, "--tls-ca: /no/ca.crt: cannot read the file"},
+		{[]string{"agent", "list", "--server", h.url, "--tls-ca", "/no/ca.crt"}, 2, "--tls-ca: /no/ca.crt"},
 		{[]string{"cluster", "status", "--check", "--server", h.url, "--tls-ca", filepath.Join(h.dir, "ca.crt")}, 0, ""},
 		{[]string{"agent", "list", "--server", h.url, "--tls-ca", filepath.Join(h.dir, "ca.crt")}, 0, ""},
 		{[]string{"snapshot", "save", filepath.Join(t.TempDir(), "saved"), "--server", h.url, "--tls-ca", filepath.Join(h.dir, "ca.crt")}, 0, ""},

@@ -119,3 +119,25 @@ func TestCopyDoesNotAdviseRecovery(t *testing.T) {
 		t.Error(says)
 	}
 }
+
+func TestAdviceWording(t *testing.T) {
+	for _, test := range []struct {
+		nodes  string
+		change func([]Node)
+		says   string
+	}{
+		{"~", func(n []Node) { n[0].Voter = false }, "This node is waiting for a cluster"},
+		{"~~~", func([]Node) {}, "An election takes less than a second; check again. If this lasts, see deploy/RUNBOOK.md#no-leader-or-quorum-lost."},
+		{"--~", func(n []Node) { n[2].Fails("membership", "") }, "To find out, run rondo cluster status on another node."},
+		{"+", func(n []Node) { n[0].DiskFull = true }, "The cluster rejects new work."},
+		{"+..", func([]Node) {}, "set cluster.max_voters to 3 or more on every node, and restart them."},
+		{"~--", func([]Node) {}, "If machines or their data are permanently lost, use rondo recover"},
+		{"-~-", func(n []Node) { n[0].Reason = otherCluster }, "address of n1. If the cluster was recovered or restored there, keep that cluster, and rejoin this node to it"},
+	} {
+		list := nodes(test.nodes)
+		test.change(list)
+		if says := Of(list).Says(list); !strings.Contains(says, test.says) {
+			t.Errorf("%s: got %q, want %q in it", test.nodes, says, test.says)
+		}
+	}
+}

@@ -226,7 +226,7 @@ func (r *rehearsal) restore(fresh *machine.Machine, saved string, held int) {
 	manual := readPage(r.t, "RECOVERY.md")
 	copyTo(r.t, fresh, saved)
 	run(r.t, fresh, "tar --extract --file saved.tar.gz rondo-keys.tar; sudo tar --extract --file saved.tar.gz --directory /var/backups rondo")
-	run(r.t, fresh, commands(r.t, manual, "Restore a cluster that was created with rondo init"))
+	run(r.t, fresh, commands(r.t, manual, "Restore a cluster that was created with rondo init")) //tidy:wording a heading of the manual
 	said := run(r.t, fresh, commands(r.t, manual, "Resume webhooks after a restore"))
 	r.customers.reach(fresh)
 	r.customers.wantKept(r.t, held)

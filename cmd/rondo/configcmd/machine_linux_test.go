@@ -1,6 +1,8 @@
 package configcmd
 
 import (
+	"fmt"
+	"net"
 	"os"
 	"runtime"
 	"strings"
@@ -69,5 +71,17 @@ func TestClosed(t *testing.T) {
 	}
 	if !writable(s.dir) {
 		t.Error("the user's own directory is closed")
+	}
+}
+
+func TestPortInUseSaysWhatToDo(t *testing.T) {
+	listener, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer listener.Close()
+	wrong, _ := inspect(newSite(t).source(t, fmt.Sprintf("[http]\nlisten = %q\n", listener.Addr())), time.Now(), portInUse)
+	if want := fmt.Sprintf("http.listen is %q, but another program is listening", listener.Addr()); !strings.Contains(strings.Join(wrong, "\n"), want) {
+		t.Errorf("got %q, want %q", wrong, want)
 	}
 }

@@ -2,13 +2,17 @@ package joincmd
 
 import (
 	"io"
+	"log"
 	"net"
+	"net/http"
+	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
 
 	"github.com/rondohq/rondo/cmd/rondo/server"
+	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/httpapi"
 )
 
@@ -80,5 +84,27 @@ func TestSettingsAreMerged(t *testing.T) {
 	dropped := !c.InsecureListen && c.HTTP.TLS == "required" && c.HTTP.Advertise == "" && c.Cluster.BootstrapExpect == 0
 	if !kept || !dropped || c.Gossip.Listen != "[fd00::2]:4602" || len(c.HTTP.AllowedHosts) != 1 {
 		t.Errorf("the configuration is:\n%s", text)
+	}
+}
+
+func TestTokenIsNotSentToAnotherCluster(t *testing.T) {
+	other := httptest.NewUnstartedServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) { t.Error("a request was sent") }))
+	other.Config.ErrorLog = log.New(io.Discard, "", 0)
+	other.StartTLS()
+	defer other.Close()
+	o := joinOptions{server: other.Listener.Addr().String(), pin: strings.Repeat("0", 64)}
+	if _, err := o.connect(t.Context()); err == nil || !strings.Contains(err.Error(), o.server) || !strings.HasSuffix(err.Error(), "The token was not sent") {
+		t.Errorf("got %v", err)
+	}
+}
+
+func TestJoinErrorWording(t *testing.T) {
+	for _, test := range []struct{ got, want string }{
+		{sameCAError("n3").Error(), "node n3 of another cluster with the same CA"},
+		{fsm.UseJoinToken{}.Refusal(fsm.NewState()).Detail, "the join token has expired, was revoked or belongs to another cluster; create a new one on a node: rondo join-token create"},
+	} {
+		if !strings.Contains(test.got, test.want) {
+			t.Errorf("got %q, want %q in it", test.got, test.want)
+		}
 	}
 }

@@ -124,8 +124,7 @@ func (o *joinOptions) setUp(ctx context.Context) error {
 			return fmt.Errorf("this machine is node %s of another cluster. To stop that node and move its data aside, add --replace. Nothing was changed", o.before.NodeID)
 		}
 		if o.inOtherCluster(ctx) {
-			return fmt.Errorf("this machine is node %s of another cluster with the same CA, such as the one before a restore or recovery. "+
-				"Starting it could cause split brain. To stop that node and move its data aside, add --replace. Nothing was changed", o.before.NodeID)
+			return sameCAError(o.before.NodeID)
 		}
 		o.id = o.before.NodeID
 		o.tell("This machine is already set up as node %s, so its settings stay as they are.", o.id)
@@ -178,6 +177,12 @@ func (o *joinOptions) inOtherCluster(ctx context.Context) bool {
 	api, _ := strconv.Atoi(port)                 // otherwise the call fails
 	_, err = pool.Call(ctx, net.JoinHostPort(host, strconv.Itoa(api+1)), wire.Frame{Kind: wire.Stats})
 	return errors.Is(err, wire.ErrOtherCluster)
+}
+
+// sameCAError is the error for a machine whose node trusts the cluster's CA but is not its member.
+func sameCAError(nodeID string) error {
+	return fmt.Errorf("this machine is node %s of another cluster with the same CA, such as the one before a restore or recovery. "+
+		"Starting it could cause split brain. To stop that node and move its data aside, add --replace. Nothing was changed", nodeID)
 }
 
 // pinned returns the CA in bundle that the token names, or nil.

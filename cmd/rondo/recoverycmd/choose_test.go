@@ -5,8 +5,11 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/rondohq/rondo/cluster/backup"
+	"github.com/rondohq/rondo/cluster/recovery"
+	"github.com/rondohq/rondo/fsm"
 )
 
 func TestChoosingACluster(t *testing.T) {
@@ -21,6 +24,8 @@ func TestChoosingACluster(t *testing.T) {
 		err    string
 	}{
 		{source{}, 0, "aaaaaaaa  2 backups"},
+		{source{}, 0, "has backups of several clusters"},
+		{source{}, 0, "Choose one with --cluster ID"},
 		{source{cluster: "aaaaaaaa-1111-2222"}, 2, ""},
 		{source{cluster: "cccccccc"}, 0, `no backups of cluster "cccccccc"`},
 		{source{answers: strings.NewReader("bbbbbbbb\n")}, 1, ""},
@@ -31,5 +36,21 @@ func TestChoosingACluster(t *testing.T) {
 		if len(got) != c.count || (err == nil) != (c.err == "") || err != nil && !strings.Contains(err.Error(), c.err) {
 			t.Errorf("%+v: %v, %v", c.source, got, err)
 		}
+	}
+}
+
+func TestFutureBackupSaysWhatToDo(t *testing.T) {
+	state := fsm.NewState()
+	state.NowMs = time.Now().AddDate(1, 0, 0).UnixMilli()
+	const want = "ahead of this machine's clock (use --backup NAME"
+	if err := notFuture(backupState{"b", state}); err == nil || !strings.Contains(err.Error(), want) {
+		t.Errorf("got %v, want %q", err, want)
+	}
+}
+
+func TestReachableNodesAreNamed(t *testing.T) {
+	const want = "these nodes are still reachable: n1 at 10.0.0.1:4601."
+	if err := stillThere([]recovery.Member{{ID: "n1", Address: "10.0.0.1:4601"}}); !strings.HasPrefix(err.Error(), want) {
+		t.Errorf("got %q, want %q", err, want)
 	}
 }

@@ -119,3 +119,18 @@ func TestNumbersForPeople(t *testing.T) {
 		}
 	}
 }
+
+func TestPromiseWording(t *testing.T) {
+	want := map[string]string{
+		DecidedOnce: "every ticket decided exactly once", StrictOrder: "strictly increasing order",
+		RingOrder: "ring order obeyed at every step", WindowFairness: "windowed fairness",
+	}
+	for _, check := range Examine(History{}).Checks {
+		if strings.HasPrefix(check.Promise, want[check.Name]) {
+			delete(want, check.Name)
+		}
+	}
+	if len(want) > 0 {
+		t.Errorf("no check promises %q", want)
+	}
+}

@@ -137,7 +137,7 @@ func testIMAPFailures(t *testing.T, d *dovecot) {
 	f.keeper.TLS = d.roots
 	f.poll()
 	f.hosts = egress.Hosts{}
-	f.wantFailure(notAllowed, d.plain+" is not an allowed host")
+	f.wantFailure(notAllowed, d.plain)
 }
 
 func testIMAPOAuth(t *testing.T, d *dovecot) {
