@@ -21,12 +21,21 @@ import (
 // node waits to be added to an existing cluster.
 type Bootstrap struct {
 	// InitialVoters lists all nodes of the new cluster. The smallest id bootstraps once a quorum
-	// has responded and none has state.
+	// has responded and none has state. A node that lists only itself bootstraps unless gossip shows
+	// another node that does.
 	InitialVoters []Voter
 
 	// Expect is the number of nodes in the new cluster. They discover each other by gossip, and
 	// the smallest id bootstraps once all see exactly the same nodes and none has state.
 	Expect int
+}
+
+// founder returns the id of the initial voter that bootstraps, or "" without InitialVoters.
+func (b Bootstrap) founder() string {
+	if len(b.InitialVoters) == 0 {
+		return ""
+	}
+	return slices.MinFunc(b.InitialVoters, func(a, b Voter) int { return strings.Compare(a.ID, b.ID) }).ID
 }
 
 // A Voter is a node of a new cluster.
@@ -77,9 +86,11 @@ func (n *Node) mayBootstrap() (voters []Voter, reason string) {
 
 func (n *Node) mayBootstrapVoters(voters []Voter) ([]Voter, string) {
 	self := string(n.options.Self.ID)
-	smallest := slices.MinFunc(voters, func(a, b Voter) int { return strings.Compare(a.ID, b.ID) })
-	if smallest.ID != self {
-		return nil, fmt.Sprintf("waiting for node %s to bootstrap", smallest.ID)
+	if founder := n.options.Bootstrap.founder(); founder != self {
+		return nil, fmt.Sprintf("waiting for node %s to bootstrap", founder)
+	}
+	if len(voters) == 1 && n.peers.enabled() {
+		return n.peers.mayBootstrapAlone(voters)
 	}
 	empty := 1
 	for _, v := range voters {

@@ -35,6 +35,10 @@ type discovery struct {
 // remedyAfter is how long bootstrap may wait before the log suggests a fix.
 const remedyAfter = 15 * time.Second
 
+// firstJoinTimeout limits how long the only initial voter looks for other nodes before it
+// bootstraps. An address that drops packets takes ten seconds to fail.
+const firstJoinTimeout = 3 * time.Second
+
 func discover(n *Node) (*discovery, error) {
 	d := &discovery{node: n}
 	o := n.options.Gossip
@@ -110,6 +114,7 @@ func (d *discovery) meta() gossip.Meta {
 	return gossip.Meta{
 		ID: string(self.ID), ClusterAddr: self.Cluster, HTTPAddr: self.HTTP,
 		Expect: bootstrap.Expect, Joining: bootstrap.Expect == 0 && len(bootstrap.InitialVoters) == 0,
+		Founder:   bootstrap.founder() == string(self.ID),
 		ClusterID: d.node.disk.ClusterID(), HasState: d.node.group.replica.raft.LastIndex() > 0,
 	}
 }
@@ -149,6 +154,22 @@ func (d *discovery) mayBootstrap(expect int) ([]Voter, string) {
 	voters := make([]Voter, 0, len(decision.Voters))
 	for _, m := range decision.Voters {
 		voters = append(voters, Voter{m.ID, m.ClusterAddr})
+	}
+	return voters, ""
+}
+
+// mayBootstrapAlone returns voters, which lists only this node, unless gossip shows another node
+// that creates a cluster. A node listens before it joins, so of two nodes that name each other and
+// start together, at least one sees the other.
+func (d *discovery) mayBootstrapAlone(voters []Voter) ([]Voter, string) {
+	select {
+	case <-gossip.Tried(d.gossip):
+	case <-time.After(firstJoinTimeout):
+	case <-d.node.ctx.Done():
+		return nil, "the node is stopping"
+	}
+	if decision := gossip.DecideAlone(d.gossip.Peers()); decision.Verdict != gossip.Bootstrap {
+		return nil, decision.Reason
 	}
 	return voters, ""
 }

@@ -112,6 +112,20 @@ func Decide(self string, expect int, metas []Meta) Decision {
 	return Decision{Verdict: Bootstrap, Reason: fmt.Sprintf("all %d expected servers agree on the list (%s)", expect, ids(metas)), Voters: metas}
 }
 
+// DecideAlone returns the verdict for a node whose initial_voters lists only itself, given the other
+// visible nodes. The node bootstraps unless one of them has a cluster or is about to create one.
+func DecideAlone(peers []Meta) Decision {
+	peers = sortedByID(peers)
+	if i := slices.IndexFunc(peers, stateful); i >= 0 {
+		return waiting("node %q has state: waiting to be contacted by its cluster", peers[i].ID)
+	}
+	if i := slices.IndexFunc(peers, func(m Meta) bool { return m.Founder || m.Expect == 1 }); i >= 0 {
+		return Decision{Verdict: Refuse, Reason: fmt.Sprintf("node %q would create a cluster too: "+
+			"list the same cluster.initial_voters on all nodes, or keep the bootstrap setting on only one", peers[i].ID)}
+	}
+	return Decision{Verdict: Bootstrap, Reason: "no other node creates a cluster"}
+}
+
 // waitForOthers returns the reasons to wait that do not depend on the number of servers.
 func waitForOthers(self string, expect int, metas []Meta) (Decision, bool) {
 	if expect <= 0 {

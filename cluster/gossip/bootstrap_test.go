@@ -32,6 +32,26 @@ func change(metas []Meta, id string, f func(*Meta)) []Meta {
 	return metas
 }
 
+func TestDecideAlone(t *testing.T) {
+	for name, c := range map[string]struct {
+		peers  []Meta
+		want   Verdict
+		reason string
+	}{
+		"no peers":                       {nil, Bootstrap, ""},
+		"joining nodes":                  {[]Meta{{ID: "n2", Joining: true}, {ID: "n3", Joining: true}}, Bootstrap, ""},
+		"a joining node of old releases": {[]Meta{{ID: "n2"}}, Bootstrap, ""},
+		"nodes that expect three":        {servers(3, "n2", "n3"), Bootstrap, ""},
+		"another founder":                {[]Meta{{ID: "n2", Joining: true}, {ID: "n3", Founder: true}}, Refuse, `node "n3" would create a cluster too`},
+		"a node that expects one":        {servers(1, "n2"), Refuse, `node "n2" would create a cluster too`},
+		"a founder with a cluster":       {[]Meta{{ID: "n2", Founder: true, HasState: true}}, Wait, `node "n2" has state`},
+	} {
+		if got := DecideAlone(c.peers); got.Verdict != c.want || !strings.Contains(got.Reason, c.reason) {
+			t.Errorf("%s: %v (%s), want %v (%s)", name, got.Verdict, got.Reason, c.want, c.reason)
+		}
+	}
+}
+
 func TestDecide(t *testing.T) {
 	three := servers(3, "n1", "n2", "n3")
 	joining := []Meta{{ID: "n0", ClusterAddr: "n0:4601", SeenHash: SeenHash(nil), Joining: true}}

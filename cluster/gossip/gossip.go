@@ -66,6 +66,7 @@ type Gossip struct {
 	list    *memberlist.Memberlist
 	ring    *memberlist.Keyring
 	table   *table
+	tried   chan struct{} // closed after the first attempt to join every address
 	ctx     context.Context
 	cancel  context.CancelFunc
 	running sync.WaitGroup
@@ -104,7 +105,7 @@ func Start(o Options) (*Gossip, error) {
 		return nil, fmt.Errorf("start gossip on %s: %w", o.Bind, err)
 	}
 	ctx, cancel := context.WithCancel(context.Background())
-	g := &Gossip{options: o, list: list, ring: c.Keyring, table: t, ctx: ctx, cancel: cancel}
+	g := &Gossip{options: o, list: list, ring: c.Keyring, table: t, tried: make(chan struct{}), ctx: ctx, cancel: cancel}
 	g.running.Go(g.publish)
 	// Not awaited, because a join in progress cannot be interrupted.
 	go g.join()
@@ -218,7 +219,13 @@ func (g *Gossip) publish() {
 	}
 }
 
+// Tried returns a channel that is closed once g has tried every address in Options.Join. Peers then
+// includes the nodes that responded.
+func Tried(g *Gossip) <-chan struct{} { return g.tried }
+
 func (g *Gossip) join() {
+	markTried := sync.OnceFunc(func() { close(g.tried) })
+	defer markTried()
 	if len(g.options.Join) == 0 {
 		return
 	}
@@ -229,6 +236,7 @@ func (g *Gossip) join() {
 	namesOthers := slices.ContainsFunc(g.options.Join, func(at string) bool { return at != g.options.Bind && at != g.options.Advertise })
 	for {
 		err := g.tryJoin()
+		markTried()
 		others := len(g.Peers())
 		switch {
 		case others > 0 && !joined:

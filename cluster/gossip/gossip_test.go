@@ -229,7 +229,7 @@ func TestStrangersAreKeptOut(t *testing.T) {
 }
 
 func TestMetaTravelsWholeAndIsBounded(t *testing.T) {
-	want := Meta{ID: "n1", ClusterAddr: "10.0.0.1:4601", HTTPAddr: "10.0.0.1:4600", Expect: 3, HasState: true, ClusterID: "blue", SeenHash: SeenHash(nil), Joining: true}
+	want := Meta{ID: "n1", ClusterAddr: "10.0.0.1:4601", HTTPAddr: "10.0.0.1:4600", Expect: 3, HasState: true, ClusterID: "blue", SeenHash: SeenHash(nil), Joining: true, Founder: true}
 	raw, err := want.encode()
 	if err != nil {
 		t.Fatal(err)

@@ -31,6 +31,9 @@ type Meta struct {
 	// Joining is set if the node has no bootstrap settings and waits to be added to a cluster.
 	// Expect cannot show this: it is also 0 with initial_voters.
 	Joining bool `cbor:"8,keyasint,omitempty"`
+	// Founder is set if the node has the smallest id in its own initial_voters, and so is the one
+	// that bootstraps.
+	Founder bool `cbor:"9,keyasint,omitempty"`
 }
 
 var (

@@ -2,6 +2,7 @@ package main
 
 import (
 	"fmt"
+	"net/http"
 	"regexp"
 	"testing"
 )
@@ -43,4 +44,43 @@ func TestFirstStartIsCalm(t *testing.T) {
 			stopAll(t, all)
 		})
 	}
+}
+
+// startAsOnlyVoter starts a server that lists only itself in initial_voters, and joins the others
+// by gossip.
+func startAsOnlyVoter(t *testing.T, s *host) {
+	t.Helper()
+	joins(t, s, "--cluster-initial-voters="+s.id+"="+s.cluster)
+}
+
+func TestOnlyInitialVoterCreatesOneCluster(t *testing.T) {
+	isLong(t)
+	t.Parallel()
+	takeSlot(t)
+	all := servers(t, 3)
+	joins(t, all[1]) // visible to the first node before it bootstraps
+	startAsOnlyVoter(t, all[0])
+	all[0].awaitReady(t)
+	all[0].do(t, http.MethodPut, "/v1/agents/ana", `{"name":"Ana"}`).want(t, http.StatusCreated, `{}`)
+	joins(t, all[2])
+	for _, s := range all {
+		s.awaitReady(t)
+		s.get(t, "/v1/agents/ana").want(t, http.StatusOK, `{"name":"Ana"}`)
+	}
+	stopAll(t, all)
+}
+
+func TestSecondOnlyInitialVoterJoinsTheFirst(t *testing.T) {
+	isLong(t)
+	t.Parallel()
+	takeSlot(t)
+	all := servers(t, 2)
+	for _, s := range all {
+		startAsOnlyVoter(t, s)
+		s.awaitReady(t)
+	}
+	if first, second := all[0].clusterID(t), all[1].clusterID(t); first != second {
+		t.Errorf("the nodes created the clusters %s and %s", first, second)
+	}
+	stopAll(t, all)
 }

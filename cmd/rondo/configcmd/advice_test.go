@@ -199,7 +199,7 @@ func TestCheckPassesOnlyWhatWouldStart(t *testing.T) {
 		want  string // "": no error
 	}{
 		{alone + "join = ['127.0.0.1:4612']\n", nil, "4: cluster.bootstrap_expect is 1, but gossip.join names other nodes (127.0.0.1:4612)"},
-		{gossip + "join = ['n2:4602']\n[[cluster.initial_voters]]\nid = 'n1'\naddress = 'n1:4601'\n", nil, "cluster.initial_voters lists only this node"},
+		{gossip + "join = ['n2:4602']\n[[cluster.initial_voters]]\nid = 'n1'\naddress = 'n1:4601'\n", nil, ""},
 		{alone + "join = ['127.0.0.1:4612']\n", member, ""},
 		{alone + "join = ['127.0.0.1:4602', 'localhost:4602']\n", nil, ""},
 		{alone + "join = ['nodes.ns.svc:4602']\n[http]\nadvertise = 'rondo-0.nodes.ns.svc:4600'\n", nil, ""},

@@ -12,26 +12,23 @@ import (
 	"github.com/rondohq/rondo/cluster/storage"
 )
 
-// CheckFirstStart rejects a configuration with which each of several machines would create its own
-// cluster. It applies only to an empty data directory, because bootstrap settings have no effect
-// afterwards.
+// CheckFirstStart rejects bootstrap_expect = 1 on a node that joins others, because that node would
+// create a cluster before it has seen them. It applies only to an empty data directory, because
+// bootstrap settings have no effect afterwards.
+//
+// A node that is its own only initial voter passes. Whether another node creates a cluster too
+// depends on that node's settings, so package cluster decides it from gossip.
 func (s Source) CheckFirstStart(c *Config) error {
-	alone := "cluster.bootstrap_expect is 1"
-	switch {
-	case c.Gossip.Listen == "" || storage.HasCluster(c.DataDir):
-		return nil
-	case len(c.Cluster.InitialVoters) == 1:
-		alone = "cluster.initial_voters lists only this node"
-	case c.Cluster.BootstrapExpect != 1:
+	if c.Gossip.Listen == "" || c.Cluster.BootstrapExpect != 1 || storage.HasCluster(c.DataDir) {
 		return nil
 	}
 	others := slices.DeleteFunc(slices.Clone(c.Gossip.Join), func(joined string) bool { return gossipsAt(c, joined) })
 	if len(others) == 0 {
 		return nil
 	}
-	return locate(errors.Join(fmt.Errorf("%s, but gossip.join names other nodes (%s), so each node would create its own cluster: for a new cluster, "+
-		"set cluster.bootstrap_expect to the number of nodes on all of them; to join a running cluster, remove the setting; to start alone, "+
-		"empty gossip.join", alone, strings.Join(others, ", "))), s.File, s.Environ, s.Flags)
+	return locate(errors.Join(fmt.Errorf("cluster.bootstrap_expect is 1, but gossip.join names other nodes (%s), so each node would create its own cluster: "+
+		"for a new cluster, set cluster.bootstrap_expect to the number of nodes on all of them; to join a running cluster, remove the setting; to start alone, "+
+		"empty gossip.join", strings.Join(others, ", "))), s.File, s.Environ, s.Flags)
 }
 
 // gossipsAt reports whether a gossip address may be this node's own. It resolves no names. A
