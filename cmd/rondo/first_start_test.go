@@ -15,7 +15,7 @@ var alarm = regexp.MustCompile(`(?m)^.*(\[(WARN|ERROR)\]|upgrade).*$`)
 // the test, and what one that is too busy to let its processes run in time makes of any cluster.
 var allowedAtFirst = regexp.MustCompile(`raft: (failed to contact|failed to contact quorum of nodes, stepping down|new leader elected, stepping down|duplicate requestVote from|` +
 	`rejecting (pre-)?vote request since our last (term|index) is greater)|` +
-	`: (disk sync is slow|open file limit is too low|system clock is not synchronised|data_dir is on (a network file system|ephemeral storage)|memory is low|single-node cluster)`)
+	` sync_ms=|http\.max_connections.* needed=|chrony|: (data_dir is on |memory is low|single-node cluster)`)
 
 // A first start in which nothing is wrong logs nothing that sounds as if something
 // were, alone and as three.

@@ -12,6 +12,7 @@
 //	//tidy:ordered reason   map iteration whose order cannot matter
 //	//tidy:panic reason     a panic that no input can reach
 //	//tidy:sleep reason     a sleep that cannot be replaced by waiting for an event
+//	//tidy:wording reason   text in a long test that only resembles a message of this version
 //
 // An unused directive is an error. Exceptions to size limits are listed in ceilings_test.go.
 package tidy

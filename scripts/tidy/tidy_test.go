@@ -25,6 +25,7 @@ var rules = []struct {
 	{"panics", checkPanics},
 	{"exits", checkExits},
 	{"sleeps", checkSleeps},
+	{"wording", checkWording},
 	{"ceilings", checkCeilings},
 	{"names", checkNames},
 	{"package_comments", checkPackageComments},
