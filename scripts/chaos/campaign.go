@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -78,7 +79,7 @@ func attack(ctx context.Context, o options) (result, error) {
 		c.config.Replicas = append(c.config.Replicas, testbed.Name(o.nodes+at))
 	}
 	if err = errors.Join(c.play(ctx), c.writer.Close()); err != nil {
-		return result{}, fmt.Errorf("%w (see %s)", err, dir)
+		return result{}, fmt.Errorf("%w%s\nthe logs and the history are in %s", err, logTails(dir), dir)
 	}
 	run, err := history.Load(dir)
 	if err != nil {
@@ -89,7 +90,7 @@ func attack(ctx context.Context, o options) (result, error) {
 	}
 	verdict := check.Judge(run)
 	printSummary(run)
-	printFindings(verdict)
+	printFindings(run, verdict)
 	if verdict.Pass() && !o.keep {
 		err = os.RemoveAll(dir)
 		dir = ""
@@ -121,19 +122,24 @@ func (c *campaign) play(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
+	starting, abort := context.WithCancelCause(ctx)
+	defer abort(nil)
+	watch := &exitWatch{abort: abort, exits: map[string]int{}}
 	c.bed, err = testbed.New(testbed.Options{Dir: c.dir, Binary: c.binary, ServeDisk: []string{self, "disk"}, Nodes: c.nodes,
 		Replicas: c.replicas, Spare: slices.Contains(c.nemeses, nemesis.Member), Stalls: slices.Contains(c.nemeses, nemesis.Delay),
 		Settings: c.settings(), Far: apart,
 		OnExit: func(node, how, said string) {
-			c.writer.Exit(history.Exit{Node: node, AtUs: c.clock(), How: how, Said: said})
+			exit := history.Exit{Node: node, AtUs: c.clock(), How: how, Said: said}
+			c.writer.Exit(exit)
+			watch.record(exit)
 		}})
 	if err != nil {
 		return err
 	}
 	defer func() { err = errors.Join(err, c.bed.Close()) }()
 	c.bed.Regions.Stretch(0) // an earlier release may be unable to bootstrap with high latency
-	if err := c.found(ctx); err != nil {
-		return err
+	if err := c.found(starting); err != nil {
+		return cmp.Or(context.Cause(starting), err)
 	}
 	c.bed.Regions.Stretch(1)
 	if !c.config.Watching {

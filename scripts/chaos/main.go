@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"errors"
 	"flag"
 	"fmt"
 	"math/rand/v2"
@@ -38,6 +39,7 @@ type series struct {
 	repeat int
 	deal   int
 	keep   bool
+	short  bool
 	built  bool // the binary under test was built from this checkout
 }
 
@@ -71,7 +73,7 @@ func main() {
 	stop()
 	if err != nil {
 		fmt.Fprintf(os.Stderr, "chaos: %v\n", err)
-		fmt.Println("verdict: void (the run did not finish)")
+		fmt.Printf("verdict: void (the run did not finish: %s)\n", firstLine(err))
 	}
 	if err != nil || !good {
 		os.Exit(1)
@@ -89,7 +91,8 @@ func run(ctx context.Context) (bool, error) {
 	flag.IntVar(&o.deal, "deal", 1, "split the fault kinds among this many consecutive seeds")
 	flag.IntVar(&o.rate, "rate", 0, fmt.Sprintf("minimum average operations per second; a slower run is void (default %d, or %d with --regions)", nearRate, farRate))
 	flag.IntVar(&o.repeat, "repeat", 1, "number of runs, with consecutive seeds; prints a summary table")
-	short := flag.Bool("short", false, "smoke test: 20 s of kill, partition and power at --rate 100")
+	flag.BoolVar(&o.short, "short", false, "inject every chosen fault kind at least once, in two short runs: one local and one across regions")
+	onlyBuild := flag.Bool("build", false, "compile the binaries that the run needs, and exit")
 	o.far.ask(flag.CommandLine, 0)
 	flag.BoolVar(&o.keep, "keep", false, "keep the run's directory even if it passes")
 	flag.StringVar(&o.binary, "binary", "", "rondo binary to test (default: built from this checkout)")
@@ -102,17 +105,11 @@ func run(ctx context.Context) (bool, error) {
 	if flag.NArg() > 0 {
 		return false, fmt.Errorf("unexpected argument %q; see --help", flag.Arg(0))
 	}
-	if *short {
-		o.length, o.rate = 20*time.Second, 100 // long enough for one fault of each of three kinds
-		if *kinds == "all" {
-			*kinds = "kill,partition,power"
-		}
-	}
-	if o.rate == 0 {
+	if o.rate == 0 && !o.short {
 		o.rate = map[bool]int{false: nearRate, true: farRate}[o.far.regions > 0]
 	}
 	var err error
-	if o.nemeses, err = nemesis.Parse(*kinds, o.far.regions > 0); err != nil {
+	if o.nemeses, err = nemesis.Parse(*kinds, o.far.regions > 0 || o.short); err != nil {
 		return false, fmt.Errorf("--nemesis: %w", err)
 	}
 	if o.binary != "" && slices.Contains(o.nemeses, nemesis.Clock) {
@@ -125,10 +122,27 @@ func run(ctx context.Context) (bool, error) {
 	if o.seed == 0 {
 		o.seed = rand.Uint64N(1_000_000) + 1
 	}
-	if missing := testbed.Missing(); missing != "" {
+	if missing := testbed.Missing(); missing != "" && !*onlyBuild {
 		return false, fmt.Errorf("this machine lacks %s", missing)
 	}
-	return repeat(ctx, o)
+	return buildAndRun(ctx, o, *onlyBuild)
+}
+
+// buildAndRun builds the binaries once for all runs.
+func buildAndRun(ctx context.Context, o options, onlyBuild bool) (bool, error) {
+	built, err := os.MkdirTemp("", "rondo-chaos-build-")
+	if err != nil {
+		return false, err
+	}
+	defer os.RemoveAll(built)
+	switch err := o.binaries(ctx, built); {
+	case err != nil || onlyBuild:
+		return err == nil, err
+	case o.short:
+		return runShort(ctx, o)
+	default:
+		return repeat(ctx, o)
+	}
 }
 
 func (o *options) validate() error {
@@ -137,6 +151,8 @@ func (o *options) validate() error {
 		return fmt.Errorf("--nodes %d: must be 3 or 5", o.nodes)
 	case o.replicas < 0 || o.replicas > 2:
 		return fmt.Errorf("--replicas %d: must be 0 to 2", o.replicas)
+	case o.short && (o.repeat != 1 || o.deal != 1):
+		return errors.New("--short cannot be combined with --repeat or --deal")
 	case o.deal < 1 || o.deal > len(o.nemeses):
 		return fmt.Errorf("--deal %d: must be 1 to %d, because each run needs at least one fault kind", o.deal, len(o.nemeses))
 	}
@@ -145,14 +161,6 @@ func (o *options) validate() error {
 }
 
 func repeat(ctx context.Context, o options) (bool, error) {
-	built, err := os.MkdirTemp("", "rondo-chaos-build-")
-	if err != nil {
-		return false, err
-	}
-	defer os.RemoveAll(built)
-	if err := o.binaries(ctx, built); err != nil {
-		return false, err
-	}
 	good := true
 	var rows []string
 	for i := range o.repeat {
@@ -166,7 +174,7 @@ func repeat(ctx context.Context, o options) (bool, error) {
 		if err != nil { // continue with the remaining runs
 			fmt.Fprintf(os.Stderr, "chaos: seed %d: %v\n", one.seed, err)
 			good = false
-			rows = append(rows, fmt.Sprintf("| %d | %s | void: the run did not finish |", one.seed, strings.Join(one.nemeses, ", ")))
+			rows = append(rows, fmt.Sprintf("| %d | %s | void: the run did not finish: %s |", one.seed, strings.Join(one.nemeses, ", "), firstLine(err)))
 			continue
 		}
 		good = good && result.verdict.Pass()
@@ -190,7 +198,7 @@ func judgeSaved(dir string) (bool, error) {
 		return false, err
 	}
 	verdict := check.Judge(run)
-	printFindings(verdict)
+	printFindings(run, verdict)
 	printVerdict(run, verdict, dir)
 	return verdict.Pass(), nil
 }

@@ -63,7 +63,7 @@ func printSummary(run *history.Run) {
 		check.Overlaps(run), check.LeaderChanges(run), len(run.Exits), float64(run.End.GapUs)/microseconds, float64(run.End.RecoveredUs)/microseconds)
 }
 
-func printFindings(v check.Verdict) {
+func printFindings(run *history.Run, v check.Verdict) {
 	for _, c := range v.Checks {
 		mark := "ok"
 		switch {
@@ -79,6 +79,9 @@ func printFindings(v check.Verdict) {
 	}
 	for _, why := range v.Void {
 		fmt.Printf("void: %s\n", why)
+	}
+	if len(v.Void) > 0 {
+		fmt.Print(lastExits(run.Exits))
 	}
 }
 

@@ -2,19 +2,34 @@ package main
 
 import (
 	"bytes"
-	"errors"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
+	"github.com/rondohq/rondo/scripts/chaos/check"
+	"github.com/rondohq/rondo/scripts/chaos/history"
+	"github.com/rondohq/rondo/scripts/chaos/nemesis"
 	"github.com/rondohq/rondo/scripts/chaos/testbed"
 )
 
-// TestShort is a smoke test of the harness: a 20-second run against real processes, with a
-// few kills, partitions and power losses. Long runs are started manually; see README.md.
-func TestShort(t *testing.T) {
+// asCommand is the variable that makes the test binary run as the chaos command, which saves
+// building it.
+const asCommand = "CHAOS_TEST_AS_COMMAND"
+
+func TestMain(m *testing.M) {
+	if os.Getenv(asCommand) != "" {
+		main()
+		return
+	}
+	os.Exit(m.Run())
+}
+
+// needTestbed skips a test that starts nodes under -short, or if this machine cannot run them.
+func needTestbed(t *testing.T) {
+	t.Helper()
 	if missing := testbed.Missing(); missing != "" {
 		const why = "NO CHAOS: this machine lacks "
 		if os.Getenv("RONDO_TEST_STRICT") == "1" {
@@ -25,24 +40,93 @@ func TestShort(t *testing.T) {
 	if testing.Short() {
 		t.Skip("long test: run scripts/test --all")
 	}
-	chaos := filepath.Join(t.TempDir(), "chaos")
-	if out, err := exec.Command("go", "build", "-buildvcs=false", "-o", chaos, ".").CombinedOutput(); err != nil {
-		t.Fatalf("build: %v\n%s", err, out)
+}
+
+// runChaos runs the command, which creates the directories of its runs in dir. It returns the
+// output and its last line.
+func runChaos(t *testing.T, dir string, args ...string) (out, verdict string, err error) {
+	t.Helper()
+	self, err := os.Executable()
+	if err != nil {
+		t.Fatal(err)
 	}
-	// On a loaded machine a run may be too slow and end as void, so void runs are retried.
-	for try := 1; ; try++ {
-		out, err := exec.Command(chaos, "--short").CombinedOutput()
-		lines := strings.Split(string(bytes.TrimSpace(out)), "\n")
-		last := lines[len(lines)-1]
-		var ended *exec.ExitError
-		switch {
-		case err == nil && strings.HasPrefix(last, "verdict: pass"):
-			t.Log(last)
-			return
-		case try < 3 && errors.As(err, &ended) && strings.HasPrefix(last, "verdict: void"):
-			t.Logf("try %d: %s", try, last)
-		default:
-			t.Fatalf("%v\n%s", err, out)
+	cmd := exec.Command(self, args...)
+	cmd.Env = append(os.Environ(), asCommand+"=1", "TMPDIR="+dir)
+	raw, err := cmd.CombinedOutput()
+	out = string(bytes.TrimSpace(raw))
+	return out, out[strings.LastIndex(out, "\n")+1:], err
+}
+
+// TestShort runs --short against real processes, and checks in the saved histories that every
+// kind of fault took effect in a run that passed. Long runs are started manually; see README.md.
+func TestShort(t *testing.T) {
+	needTestbed(t)
+	dir, err := os.MkdirTemp("", "rondo-chaos-test-") // kept if the test fails
+	if err != nil {
+		t.Fatal(err)
+	}
+	out, verdict, err := runChaos(t, dir, "--short", "--keep")
+	if err != nil || !strings.HasPrefix(verdict, "verdict: pass") {
+		t.Fatalf("%v\n%s", err, out)
+	}
+	t.Log(out)
+	runs, err := filepath.Glob(filepath.Join(dir, "rondo-chaos-*"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	injected := map[string]bool{}
+	for _, saved := range runs {
+		run, err := history.Load(saved)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if !check.Judge(run).Pass() {
+			continue // it was void, and was repeated
+		}
+		for _, f := range run.Faults {
+			injected[f.Kind] = injected[f.Kind] || !f.Missed
+		}
+	}
+	if left := slices.DeleteFunc(slices.Clone(nemesis.Kinds), func(kind string) bool { return injected[kind] }); len(left) > 0 {
+		t.Fatalf("no run that passed injected %v", left)
+	}
+	if err := os.RemoveAll(dir); err != nil {
+		t.Error(err)
+	}
+}
+
+func TestVoidRunPrintsWhyANodeExited(t *testing.T) {
+	needTestbed(t)
+	const cause = "the port is taken"
+	dir := t.TempDir()
+	server := filepath.Join(dir, "server")
+	if err := os.WriteFile(server, []byte("#!/bin/sh\necho '"+cause+"' >&2\nexit 2\n"), 0o700); err != nil {
+		t.Fatal(err)
+	}
+	out, verdict, err := runChaos(t, dir, "--binary", server, "--nemesis", nemesis.Delay)
+	if err == nil || !strings.HasPrefix(verdict, "verdict: void") || !strings.Contains(verdict, "n1 exited") || !strings.Contains(verdict, "exit status 2") {
+		t.Errorf("the command ends with %v and %q, want a void verdict that names the node and its exit status", err, verdict)
+	}
+	if !strings.Contains(out, "n1.log:\n    "+cause) {
+		t.Errorf("the output lacks the node's log:\n%s", out)
+	}
+}
+
+func TestVoidHistoryPrintsMinimumsAndExits(t *testing.T) {
+	dir := t.TempDir()
+	w := history.NewWriter(dir)
+	w.Config(history.Config{Nemeses: []string{nemesis.Kill}, Rate: 100})
+	w.Exit(history.Exit{Node: "n2", AtUs: 1e6, How: "exit status 2", Said: "an earlier exit\n"})
+	w.Exit(history.Exit{Node: "n2", AtUs: 2e6, How: "exit status 1", Said: "starting\nthe disk is full\n"})
+	w.End(history.End{})
+	if err := w.Close(); err != nil {
+		t.Fatal(err)
+	}
+	out, _, err := runChaos(t, dir, "--check", dir)
+	for _, want := range []string{"void: 0 operations per second, need 100", "void: 0 faults of kind kill, need 1",
+		"n2 exited after 2.0 s (exit status 1):\n    starting\n    the disk is full\n"} {
+		if err == nil || !strings.Contains(out, want) {
+			t.Errorf("the command ends with %v, want a failure and %q:\n%s", err, want, out)
 		}
 	}
 }

@@ -58,8 +58,10 @@ func (s scene) draw(kind string) *fault {
 		return members{s}.change()
 	case Region, Oneway, Thin, Lossy:
 		return lines{s}.strain(kind)
-	default:
+	case Disk:
 		return nodeFaults{s}.disk()
+	default:
+		panic("nemesis: no fault is implemented for the kind " + kind)
 	}
 }
 

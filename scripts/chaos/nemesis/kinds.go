@@ -68,6 +68,20 @@ func Parse(list string, regions bool) ([]string, error) {
 	return kinds, nil
 }
 
+// Split divides kinds between two short runs that have no conflict. far gets the faults between
+// regions, Binary, and the kinds that only wait, which cost little at a low request rate. near gets
+// all others, including any new kind. Either may be empty.
+func Split(kinds []string) (near, far []string) {
+	for _, kind := range kinds {
+		if slices.Contains(LineKinds, kind) || slices.Contains([]string{Binary, Clock, Freeze, Pause}, kind) {
+			far = append(far, kind)
+		} else {
+			near = append(near, kind)
+		}
+	}
+	return near, far
+}
+
 // Deal returns the fault kinds for the run with the given seed, which must be at least 1. Each
 // group of runs consecutive seeds, starting at 1, covers all kinds, in different combinations.
 // If runs is 1 and the kinds conflict, every fourth seed gets Binary, and the other seeds get

@@ -82,3 +82,13 @@ func TestDeal(t *testing.T) {
 		}
 	}
 }
+
+func TestSplitCoversEveryKindWithoutConflict(t *testing.T) {
+	near, far := Split(Kinds)
+	if got, want := slices.Sorted(slices.Values(slices.Concat(near, far))), slices.Sorted(slices.Values(Kinds)); !slices.Equal(got, want) {
+		t.Errorf("the runs have %v, want %v", got, want)
+	}
+	if conflicts(near) || conflicts(far) {
+		t.Errorf("%v or %v has a conflict", near, far)
+	}
+}

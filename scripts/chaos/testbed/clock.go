@@ -71,7 +71,7 @@ func Overlay(dir string) (string, error) {
 	replace := map[string]string{}
 	for name, text := range files {
 		path := filepath.Join(dir, name+".txt")
-		if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
+		if err := replaceFile(path, []byte(text)); err != nil {
 			return "", err
 		}
 		replace[filepath.Join(own, name)] = path
@@ -81,7 +81,16 @@ func Overlay(dir string) (string, error) {
 		return "", err
 	}
 	file := filepath.Join(dir, "overlay.json")
-	return file, os.WriteFile(file, table, 0o600)
+	return file, replaceFile(file, table)
+}
+
+// replaceFile writes a file atomically, because a concurrent build may be reading it.
+func replaceFile(path string, content []byte) error {
+	temp := fmt.Sprintf("%s.%d", path, os.Getpid())
+	if err := os.WriteFile(temp, content, 0o600); err != nil {
+		return err
+	}
+	return os.Rename(temp, path)
 }
 
 // SkewClock sets the offset of a node's wall clock to d, which may be negative. The offset

@@ -1,0 +1,61 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/rondohq/rondo/scripts/chaos/nemesis"
+)
+
+// The settings of --short.
+const (
+	shortLength  = 20 * time.Second // a run goes on until each of its kinds has run
+	shortRate    = 100              // the default of --rate on a local network
+	shortRegions = 3
+	shortTries   = 3 // for a run that is void, as it may be on a busy machine
+)
+
+// shortRuns returns the runs of --short. Together they have every kind in o.nemeses, whatever the
+// seed.
+func shortRuns(o options) (runs []options) {
+	near, far := nemesis.Split(o.nemeses)
+	for _, kinds := range [][]string{near, far} {
+		if len(kinds) == 0 {
+			continue
+		}
+		one := o
+		one.nemeses, one.length = kinds, shortLength
+		if slices.ContainsFunc(kinds, func(kind string) bool { return slices.Contains(nemesis.LineKinds, kind) }) {
+			one.far.regions = cmp.Or(o.far.regions, shortRegions)
+		}
+		one.rate = cmp.Or(o.rate, map[bool]int{false: shortRate, true: farRate}[one.far.regions > 0])
+		runs = append(runs, one)
+	}
+	return runs
+}
+
+// runShort implements --short, and reports whether every run passed. A void run is repeated with the
+// next seed. A violation or a run that does not finish is never repeated.
+func runShort(ctx context.Context, o options) (bool, error) {
+	runs := shortRuns(o)
+	for _, one := range runs {
+		for try := 1; ; try++ {
+			result, err := attack(ctx, one)
+			if err != nil {
+				return false, fmt.Errorf("seed %d: %w", one.seed, err)
+			}
+			if result.verdict.Pass() {
+				break
+			}
+			if result.verdict.String() != "void" || try == shortTries {
+				return false, nil
+			}
+			one.seed++
+		}
+	}
+	fmt.Printf("verdict: pass (%d fault kinds in %d runs)\n", len(o.nemeses), len(runs))
+	return true, nil
+}
