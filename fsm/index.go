@@ -39,20 +39,23 @@ type Index[K comparable, V any] interface {
 	has(key K) bool
 	add(key K)
 	remove(key K)
-	gather(on bool) // see btree.Tree
+	gather(on bool) // see btree.Map.Gather
 	copied() any    // an Index; see cloneIndex
 }
 
+// An index stores each key as a packed key P and a value W, which is usually empty.
 type index[K, P comparable, W, V any] struct {
-	keys btree.Packed[K, P, W]
-	of   func(*V) (K, bool) // false: the row is not in the index
+	keys  btree.Map[P, W]
+	split func(K) (P, W)
+	join  func(P, W) K
+	of    func(*V) (K, bool) // false: the row is not in the index
 }
 
 func newIndex[K, P comparable, V any](p indexPacking[K, P], of func(*V) (K, bool)) Index[K, V] {
 	compactor, _ := any(textCompactor).(*btree.Compactor[P, struct{}]) // nil if the keys are numbers
-	return &index[K, P, struct{}, V]{btree.Compacted(btree.NewPacked(p.order,
+	return &index[K, P, struct{}, V]{btree.NewMap(p.order, compactor),
 		func(key K) (P, struct{}) { return p.pack(key), struct{}{} },
-		func(packed P, _ struct{}) K { return p.unpack(packed) }), compactor), of}
+		func(packed P, _ struct{}) K { return p.unpack(packed) }, of}
 }
 
 // newManyIndex returns an index with any number of keys per row. The caller maintains it, for
@@ -64,35 +67,53 @@ func newManyIndex[V any, K, P comparable](p indexPacking[K, P]) Index[K, V] {
 func cloneIndex[K comparable, V any](x Index[K, V]) Index[K, V] { return x.copied().(Index[K, V]) }
 
 func (x *index[K, P, W, V]) copied() any {
-	c := copyIndex(x)
-	return &c
-}
-
-func copyIndex[K, P comparable, W, V any](x *index[K, P, W, V]) index[K, P, W, V] {
-	return index[K, P, W, V]{btree.CopyOf(&x.keys), x.of}
+	return &index[K, P, W, V]{x.keys.Copy(), x.split, x.join, x.of}
 }
 
 func (x *index[K, P, W, V]) Len() int { return x.keys.Len() }
 
 func (x *index[K, P, W, V]) From(key K) iter.Seq[K] {
-	return func(yield func(K) bool) { x.keys.Ascend(key, yield) }
+	return func(yield func(K) bool) { x.each(key, yield) }
 }
 
 func (x *index[K, P, W, V]) Back(key K) iter.Seq[K] {
-	return func(yield func(K) bool) { x.keys.Descend(key, yield) }
+	return func(yield func(K) bool) {
+		from, _ := x.split(key)
+		x.keys.Descend(from, true, func(packed P, value W) bool { return yield(x.join(packed, value)) })
+	}
 }
 
-func (x *index[K, P, W, V]) FromEnd() iter.Seq[K] { return x.keys.Reverse }
+func (x *index[K, P, W, V]) next(key K) (found K, ok bool) {
+	from, _ := x.split(key)
+	if packed, value, ok := x.keys.Next(from); ok {
+		return x.join(packed, value), true
+	}
+	return found, false
+}
 
-func (x *index[K, P, W, V]) next(key K) (K, bool)        { return x.keys.Next(key) }
-func (x *index[K, P, W, V]) each(key K, do func(K) bool) { x.keys.Ascend(key, do) }
+func (x *index[K, P, W, V]) each(key K, do func(K) bool) {
+	from, _ := x.split(key)
+	x.keys.Ascend(from, true, func(packed P, value W) bool { return do(x.join(packed, value)) })
+}
 
-func (x *index[K, P, W, V]) add(key K)      { x.keys.Set(key) }
-func (x *index[K, P, W, V]) remove(key K)   { x.keys.Delete(key) }
+func (x *index[K, P, W, V]) FromEnd() iter.Seq[K] {
+	return func(yield func(K) bool) {
+		var none P
+		x.keys.Descend(none, false, func(packed P, value W) bool { return yield(x.join(packed, value)) })
+	}
+}
+
+func (x *index[K, P, W, V]) add(key K)      { x.keys.Set(x.split(key)) }
 func (x *index[K, P, W, V]) gather(on bool) { x.keys.Gather(on) }
 
+func (x *index[K, P, W, V]) remove(key K) {
+	packed, _ := x.split(key)
+	x.keys.Delete(packed)
+}
+
 func (x *index[K, P, W, V]) has(key K) bool {
-	_, there := x.keys.Get(key)
+	packed, _ := x.split(key)
+	_, there := x.keys.Get(packed)
 	return there
 }
 
@@ -109,10 +130,10 @@ func (x *index[K, P, W, V]) move(old, row *V) {
 		return
 	}
 	if had {
-		x.keys.Delete(before)
+		x.remove(before)
 	}
 	if has {
-		x.keys.Set(after)
+		x.add(after)
 	}
 }
 

@@ -23,7 +23,7 @@ type keyLog struct {
 	base uint32
 	skip int
 
-	index btree.Packed[slotRef, slotRef, struct{}]
+	index btree.Map[slotRef, struct{}]
 }
 
 const chunkSlots = 1024
@@ -93,13 +93,11 @@ func findSlotRef(keys []slotRef, key slotRef) (at int, found bool) {
 }
 
 func newKeyLog() *keyLog {
-	return &keyLog{index: btree.NewPacked(slotRefOrder,
-		func(r slotRef) (slotRef, struct{}) { return r, struct{}{} },
-		func(r slotRef, _ struct{}) slotRef { return r })}
+	return &keyLog{index: btree.NewMap[slotRef, struct{}](slotRefOrder, nil)}
 }
 
 func (l *keyLog) clone() *keyLog {
-	return &keyLog{slices.Clip(l.full), slices.Clip(l.tail), l.base, l.skip, btree.CopyOf(&l.index)}
+	return &keyLog{slices.Clip(l.full), slices.Clip(l.tail), l.base, l.skip, l.index.Copy()}
 }
 
 // end returns the offset after the newest slot. Offsets count from the start of the oldest chunk.
@@ -130,7 +128,7 @@ func (l *keyLog) oldest() *keySlot {
 
 func (l *keyLog) find(hash KeyHash) (slotRef, bool) {
 	from := refOf(hash, 0)
-	for r, ok := l.index.Next(from); ok && r.prefix() == from.prefix(); r, ok = l.index.Next(r + 1) {
+	for r, _, ok := l.index.Next(from); ok && r.prefix() == from.prefix(); r, _, ok = l.index.Next(r + 1) {
 		if l.slot(r).hash == hash {
 			return r, true
 		}
@@ -149,7 +147,7 @@ func (l *keyLog) add(row *KeyRow) bool {
 		return false
 	}
 	l.push(slot)
-	l.index.Set(l.ref(l.end() - 1))
+	l.index.Set(l.ref(l.end()-1), struct{}{})
 	return true
 }
 
@@ -201,7 +199,7 @@ func (l *keyLog) scan(each func(*keySlot) bool) {
 			more = each(&slots[i])
 		}
 	}
-	l.index.Scan(func(r slotRef) bool {
+	l.index.Ascend(0, false, func(r slotRef, _ struct{}) bool {
 		if len(refs) >= batch && r.prefix() != refs[len(refs)-1].prefix() {
 			flush()
 		}
@@ -224,7 +222,7 @@ func arrangeKeys(l *keyLog, fromMs int64) {
 		target[uint32(pair)] = uint32(to)
 	}
 	for i, to := range target {
-		l.index.Set(refOf(l.at(i).hash, to))
+		l.index.Set(refOf(l.at(i).hash, to), struct{}{})
 	}
 	for i := range target {
 		for to := target[i]; int(to) != i; to = target[i] {

@@ -16,8 +16,10 @@ import (
 type numberKey interface{ ~uint32 | ~uint64 }
 
 func numberKeys[K numberKey]() indexPacking[K, numbers] {
-	return packNumbers(func(k K) numbers { return numbers{a: uint64(k)} }, func(n numbers) K { return K(n.a) })
+	return packNumbers(func(k K) numbers { return numberKeyOf(k) }, func(n numbers) K { return K(n.a) })
 }
+
+func numberKeyOf[K numberKey](key K) numbers { return numbers{a: uint64(key)} }
 
 func calledKeys[ID ~string, H numberKey]() indexPacking[called[ID, H], texts] {
 	return packTexts(

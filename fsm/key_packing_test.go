@@ -24,11 +24,19 @@ type keyOrder struct {
 // inIndex, inTable and inTree put keys where they belong and list them.
 
 func inIndex[K, P comparable](p indexPacking[K, P], compare func(a, b K) int) keyOrder {
-	return inTree(func() btree.Tree[K] { return treeOf[P, struct{}](newManyIndex[struct{}](p)) }, compare)
+	return inIndexOf(func() Index[K, struct{}] { return newManyIndex[struct{}](p) }, compare)
 }
 
-func treeOf[P comparable, W any, K comparable, V any](x Index[K, V]) btree.Tree[K] {
-	return &x.(*index[K, P, W, V]).keys
+func inIndexOf[K comparable, V any](empty func() Index[K, V], compare func(a, b K) int) keyOrder {
+	return orderOf(func(keys []K) []K {
+		x := empty()
+		for _, key := range keys {
+			x.add(key)
+		}
+		listed := slices.Collect(x.FromEnd())
+		slices.Reverse(listed)
+		return listed
+	}, compare)
 }
 
 func inTable[K, P comparable](p packing[K, P], compare func(a, b K) int) keyOrder {
@@ -126,10 +134,13 @@ func compareCalled[ID ~string, H numberKey](a, b called[ID, H]) int {
 func numberOrder[K numberKey]() []keyOrder {
 	return []keyOrder{
 		inIndex(numberKeys[K](), cmp.Compare[K]),
-		inTree(func() btree.Tree[count[K]] {
-			return &newTally(func(*struct{}) (k K, in bool) { return k, false }).(*tally[K, struct{}]).counts
-		},
-			func(a, b count[K]) int { return cmp.Compare(a.key, b.key) }),
+		orderOf(func(keys []K) []K {
+			tally := newTally(func(key *K) (K, bool) { return *key, true })
+			for i := range keys {
+				tally.move(nil, &keys[i])
+			}
+			return tally.keys()
+		}, cmp.Compare[K]),
 	}
 }
 
@@ -251,7 +262,7 @@ var teamOrders = []keyOrder{
 	inIndex(groupedKeys, func(a, b grouped) int { return cmp.Or(cmp.Compare(a.agent, b.agent), cmp.Compare(a.group, b.group)) }),
 	inIndex(invitedKeys, func(a, b invited) int { return cmp.Or(cmp.Compare(a.group, b.group), cmp.Compare(a.team, b.team)) }),
 	inIndex(memberKeys, func(a, b memberKey) int { return cmp.Or(cmp.Compare(a.team, b.team), cmp.Compare(a.agent, b.agent)) }),
-	inTree(func() btree.Tree[seat] { return treeOf[texts, uint64](newSeats()) }, func(a, b seat) int {
+	inIndexOf(newSeats, func(a, b seat) int {
 		return cmp.Or(cmp.Compare(a.team, b.team), a.Compare(b.Key))
 	}),
 	inIndex(spotKeys, func(a, b spot) int { return cmp.Or(cmp.Compare(a.team, b.team), a.Compare(b.Key)) }),
@@ -306,7 +317,14 @@ var innerOrders = []keyOrder{
 		return cmp.Or(cmp.Compare(a.noun, b.noun), cmp.Compare(a.handle, b.handle), cmp.Compare(a.revision, b.revision))
 	}),
 	inTable(hashKeys.packing, func(a, b KeyHash) int { return bytes.Compare(a[:], b[:]) }),
-	inTree(func() btree.Tree[slotRef] { return &newKeyLog().index }, cmp.Compare[slotRef]),
+	orderOf(func(refs []slotRef) (listed []slotRef) {
+		l := newKeyLog()
+		for _, r := range refs {
+			l.index.Set(r, struct{}{})
+		}
+		l.index.Ascend(0, false, func(r slotRef, _ struct{}) bool { listed = append(listed, r); return true })
+		return listed
+	}, cmp.Compare[slotRef]),
 	inIndex(expiryKeys, func(a, b keyExpiry) int { return cmp.Or(cmp.Compare(a.ms, b.ms), bytes.Compare(a.hash[:], b.hash[:])) }),
 	inTable(timerKeys, func(a, b Timer) int {
 		return cmp.Or(cmp.Compare(a.DueMs, b.DueMs), cmp.Compare(a.Kind, b.Kind), cmp.Compare(a.Team, b.Team), cmp.Compare(a.Agent, b.Agent), cmp.Compare(a.Ref, b.Ref))
@@ -344,25 +362,36 @@ func TestEveryTypeOfKeyIsCompared(t *testing.T) {
 		for v.Kind() == reflect.Interface || v.Kind() == reflect.Pointer {
 			v = v.Elem()
 		}
-		if v.Kind() == reflect.Struct && strings.HasPrefix(v.Type().Name(), "Packed[") {
-			get, _ := reflect.PointerTo(v.Type()).MethodByName("Get")
-			key := get.Type.In(1)
-			if strings.HasPrefix(key.Name(), "item[") {
-				key = key.Field(0).Type
-			}
+		if v.Kind() != reflect.Struct {
+			return
+		}
+		if key := keyTypeOf(v.Type()); key != nil {
 			if trees++; !known[key] {
 				t.Errorf("%s has keys of type %v: add their order to keyOrders", path, key)
 			}
 			return
 		}
-		if v.Kind() == reflect.Struct {
-			for i := range v.NumField() {
-				walk(path+"."+v.Type().Field(i).Name, v.Field(i))
-			}
+		for i := range v.NumField() {
+			walk(path+"."+v.Type().Field(i).Name, v.Field(i))
 		}
 	}
 	walk("State", reflect.ValueOf(NewState()))
 	if trees < 60 {
 		t.Errorf("only %d trees were found", trees)
 	}
+}
+
+// keyTypeOf returns the type of a container's keys before they are packed, or nil if typ is not a
+// container.
+func keyTypeOf(typ reflect.Type) reflect.Type {
+	generic, _, _ := strings.Cut(typ.Name(), "[")
+	if name, ok := map[string]string{"table": "pack", "index": "split", "tree": "split"}[generic]; ok {
+		field, _ := typ.FieldByName(name)
+		return field.Type.In(0)
+	}
+	if name, ok := map[string]string{"tally": "Of", "Map": "Get"}[generic]; ok {
+		method, _ := reflect.PointerTo(typ).MethodByName(name)
+		return method.Type.In(1)
+	}
+	return nil
 }

@@ -78,7 +78,7 @@ func (t Keys) All() iter.Seq[KeyRow] {
 func (t Keys) written() iter.Seq[any] {
 	return func(yield func(any) bool) {
 		row, more := new(KeyRow), true
-		other := nextRow(t.others, KeyHash{})
+		other := nextRow[numbers](t.others, KeyHash{})
 		t.log.scan(func(slot *keySlot) bool {
 			if other != nil && bytes.Compare(other.Hash[:], slot.hash[:]) < 0 {
 				other, more = t.othersBetween(other.Hash, &slot.hash, yield)
@@ -97,12 +97,14 @@ func (t Keys) written() iter.Seq[any] {
 // one. It returns the row that it stopped at, and false if yield did.
 func (t Keys) othersBetween(from KeyHash, end *KeyHash, yield func(any) bool) (next *KeyRow, more bool) {
 	more = true
-	t.others.(*table[KeyHash, KeyRow, numbers]).rows.Ascend(item[KeyHash, KeyRow]{key: from}, func(i item[KeyHash, KeyRow]) bool {
-		if end != nil && bytes.Compare(i.row.Hash[:], end[:]) > 0 {
-			next = i.row
+	others := t.others.(*table[KeyHash, KeyRow, numbers])
+	others.rows.Ascend(others.pack(from), true, func(_ numbers, stored any) bool {
+		row := stored.(*KeyRow)
+		if end != nil && bytes.Compare(row.Hash[:], end[:]) > 0 {
+			next = row
 			return false
 		}
-		more = yield(i.row)
+		more = yield(row)
 		return more
 	})
 	return next, more

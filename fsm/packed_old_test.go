@@ -18,8 +18,8 @@ func TestOldConversationsArePacked(t *testing.T) {
 	l.accept(openIt("c"))
 	for _, s := range []*State{l.state, restore(t, snapshotIn(t, l.state))} {
 		for id, want := range map[ConversationID]bool{"a": true, "b": false, "c": false} {
-			found, _ := conversationRows(s.Conversations).Get(conversationItem{key: l.conversation(id).Handle})
-			if packed := found.packed != ""; packed != want {
+			stored, _ := storedRows(s.Conversations.Named).Get(numberKeyOf(l.conversation(id).Handle))
+			if _, packed := stored.(*packedRow); packed != want {
 				t.Errorf("%s is packed: %v", id, packed)
 			}
 		}

@@ -11,29 +11,21 @@ import (
 // numerous, rarely read rows.
 type packedRow string
 
+func packRow(row any) *packedRow { return new(packedRow(encode(row))) }
+
+// unpackRow decodes a stored *packedRow into row.
+func unpackRow(stored, row any) {
+	must(row, decode([]byte(*stored.(*packedRow)), row)) // cannot fail: this process encoded it
+}
+
 // newPackedTable returns a table that stores a row in encoded form if rests reports true for it.
-func newPackedTable[V any, K comparable](p indexPacking[K, numbers], rests func(*V) bool) Table[K, V] {
-	return &table[K, V, numbers]{btree.Compacted(btree.NewPacked(p.order,
-		func(i item[K, V]) (numbers, any) {
-			switch {
-			case i.row == nil && i.packed != "": // see packOld
-			case i.row == nil || !rests(i.row):
-				if i.packed != "" { // see restore
-					kept := *i.row
-					return p.pack(i.key), &kept
-				}
-				return p.pack(i.key), i.row
-			case i.packed == "":
-				i.packed = packedRow(encode(i.row))
-			}
-			return p.pack(i.key), new(i.packed)
-		},
-		func(key numbers, row any) item[K, V] {
-			if packed, ok := row.(*packedRow); ok {
-				return item[K, V]{key: p.unpack(key), packed: *packed}
-			}
-			return item[K, V]{key: p.unpack(key), row: row.(*V)}
-		}), rowCompactor)}
+func newPackedTable[V any, H numberKey](rests func(*V) bool) Table[H, V] {
+	return &table[H, V, numbers]{btree.NewMap(numbersOrder, rowCompactor), numberKeys[H]().pack, rests}
+}
+
+// storedRows returns the map behind a named table.
+func storedRows[ID ~string, H numberKey, V any](t Named[ID, H, V]) *btree.Map[numbers, any] {
+	return &t.(*named[ID, H, V]).rows
 }
 
 // A writtenRow is a decoded row together with its encoding.
@@ -42,42 +34,46 @@ type writtenRow[V any] struct {
 	written packedRow
 }
 
-func (t *table[K, V, P]) restore(rows []writtenRow[V], key func(*V) K) {
+// restoreRows inserts rows that are new to a packed table. A packed row keeps its encoding and any
+// other row is copied, so the caller can reuse the slice.
+func restoreRows[ID ~string, H numberKey, V any](into Named[ID, H, V], rows []writtenRow[V], key func(*V) H) {
+	t := into.(*named[ID, H, V])
 	t.rows.Gather(true)
+	t.ids.gather(true)
 	for i := range rows {
 		r := &rows[i]
-		t.rows.Set(item[K, V]{key: key(&r.row), row: &r.row, packed: r.written})
+		if t.rests(&r.row) {
+			t.rows.Set(t.pack(key(&r.row)), new(r.written))
+		} else {
+			t.rows.Set(t.pack(key(&r.row)), new(r.row))
+		}
+		t.ids.move(nil, &r.row)
 	}
 	t.rows.Gather(false)
+	t.ids.gather(false)
 }
 
 // nearestConversation returns the first handle >= handle or, if falling, the last one <= handle.
 func nearestConversation(t Conversations, handle ConversationHandle, falling bool) (ConversationHandle, bool) {
-	rows, from := conversationRows(t), conversationItem{key: handle}
+	rows, from := storedRows(t.Named), numberKeyOf(handle)
 	if !falling {
-		found, ok := rows.Next(from)
-		return found.key, ok
+		key, _, ok := rows.Next(from)
+		return ConversationHandle(key.a), ok
 	}
-	found, ok := first(func(yield func(conversationItem) bool) { rows.Descend(from, yield) })
-	return found.key, ok
+	key, ok := first(func(yield func(numbers) bool) {
+		rows.Descend(from, true, func(key numbers, _ any) bool { return yield(key) })
+	})
+	return ConversationHandle(key.a), ok
 }
 
-// value returns the item's row, decoding it if necessary, or nil for an empty item.
-func (i item[K, V]) value() *V {
-	if i.packed == "" || i.row != nil {
-		return i.row
-	}
-	row := new(V)
-	return must(row, decode([]byte(i.packed), row)) // cannot fail: this process encoded it
-}
-
-func (t *table[K, V, P]) written() iter.Seq[any] {
+// writtenRows yields a table's rows for snapshotWriter.put, leaving packed rows encoded.
+func writtenRows(rows *btree.Map[numbers, any]) iter.Seq[any] {
 	return func(yield func(any) bool) {
-		t.rows.Scan(func(i item[K, V]) bool {
-			if i.packed != "" {
-				return yield(i.packed)
+		rows.Ascend(numbers{}, false, func(_ numbers, stored any) bool {
+			if packed, ok := stored.(*packedRow); ok {
+				return yield(*packed)
 			}
-			return yield(i.row)
+			return yield(stored)
 		})
 	}
 }
@@ -93,39 +89,36 @@ func isOld(c *Conversation, newest ConversationHandle) bool {
 
 func isAssigned(c *Conversation) bool { return c.Assignment.Assignee != 0 }
 
-type conversationItem = item[ConversationHandle, Conversation]
-
-func conversationRows(t Conversations) *btree.Packed[conversationItem, numbers, any] {
-	return &t.Named.(*named[ConversationID, ConversationHandle, Conversation]).rows
-}
-
 // packOld packs the rows that became old when newest was added, if rests reports true for them.
 // It looks at a few, because other tables take handles too.
 func packOld[ID ~string, H numberKey, V any](t Named[ID, H, V], newest H, rests func(*V) bool) {
 	if newest <= recentHandles {
 		return
 	}
-	rows := &t.(*named[ID, H, V]).rows
-	var found [4]item[H, V]
+	rows := storedRows(t)
+	var found [4]struct {
+		key    numbers
+		stored any
+	}
 	n := 0
-	rows.Descend(item[H, V]{key: newest - recentHandles}, func(i item[H, V]) bool {
-		found[n], n = i, n+1
+	rows.Descend(numberKeyOf(newest-recentHandles), true, func(key numbers, stored any) bool {
+		found[n].key, found[n].stored, n = key, stored, n+1
 		return n < len(found)
 	})
-	for _, i := range found {
-		if i.row != nil && rests(i.row) {
-			rows.Set(item[H, V]{key: i.key, packed: packedRow(encode(i.row))})
+	for _, f := range found {
+		if row, ok := f.stored.(*V); ok && rests(row) {
+			rows.Set(f.key, packRow(row))
 		}
 	}
 }
 
 // packRestored is packOld for rows that were just read from a snapshot.
 func packRestored(t Conversations, restored []writtenRow[Conversation], newest ConversationHandle) {
-	rows := conversationRows(t)
+	rows := storedRows(t.Named)
 	rows.Gather(true)
 	for i := range restored {
 		if r := &restored[i]; r.row.Status != StatusClosed && isOld(&r.row, newest) {
-			rows.Set(conversationItem{key: r.row.Handle, packed: r.written})
+			rows.Set(numberKeyOf(r.row.Handle), new(r.written))
 		}
 	}
 	rows.Gather(false)
@@ -139,10 +132,11 @@ type unpacker struct {
 
 // find returns a conversation, or nil. The result is valid until the next call.
 func (u *unpacker) find(t Conversations, handle ConversationHandle) *Conversation {
-	found, _ := conversationRows(t).Get(conversationItem{key: handle})
-	if found.packed == "" {
-		return found.row
+	stored, _ := storedRows(t.Named).Get(numberKeyOf(handle))
+	packed, ok := stored.(*packedRow)
+	if !ok {
+		return storedRow[Conversation](stored)
 	}
-	u.row, u.text = Conversation{}, append(u.text[:0], found.packed...)
+	u.row, u.text = Conversation{}, append(u.text[:0], *packed...)
 	return must(&u.row, decode(u.text, &u.row)) // cannot fail: this process encoded it
 }

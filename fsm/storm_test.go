@@ -12,6 +12,8 @@ import (
 
 	"github.com/fxamacker/cbor/v2"
 	"pgregory.net/rapid"
+
+	"github.com/rondohq/rondo/fsm/btree"
 )
 
 // TestStorm throws commands of every kind at states that were reached by others, by
@@ -281,9 +283,8 @@ func derivedOf(s *State) string {
 		if v.Kind() != reflect.Struct || path == ".Records" || path == ".Meta" || strings.HasPrefix(v.Type().Name(), "table[") {
 			return
 		}
-		if strings.HasPrefix(v.Type().Name(), "Packed[") {
-			tree := reflect.NewAt(v.Type(), unsafe.Pointer(v.UnsafeAddr()))
-			fmt.Fprintf(&out, "%s %v\n", path, tree.MethodByName("Items").Call(nil)[0].Interface())
+		if strings.HasPrefix(v.Type().Name(), "Map[") {
+			fmt.Fprintf(&out, "%s %s\n", path, formatMap(reflect.NewAt(v.Type(), unsafe.Pointer(v.UnsafeAddr())).Interface()))
 			return
 		}
 		for i := range v.NumField() {
@@ -292,6 +293,30 @@ func derivedOf(s *State) string {
 	}
 	walk("", reflect.ValueOf(s).Elem())
 	return out.String()
+}
+
+// formatMap lists the entries of a *btree.Map.
+func formatMap(m any) string {
+	switch m := m.(type) {
+	case *btree.Map[numbers, struct{}]:
+		return formatEntries(m)
+	case *btree.Map[numbers, uint64]:
+		return formatEntries(m)
+	case *btree.Map[numbers, told]:
+		return formatEntries(m)
+	case *btree.Map[texts, struct{}]:
+		return formatEntries(m)
+	case *btree.Map[texts, uint64]:
+		return formatEntries(m)
+	}
+	panic(fmt.Sprintf("add %T to formatMap", m))
+}
+
+func formatEntries[K comparable, V any](m *btree.Map[K, V]) string {
+	var none K
+	var list []any
+	m.Ascend(none, false, func(key K, value V) bool { list = append(list, key, value); return true })
+	return strings.ReplaceAll(fmt.Sprint(list), "\n", `\n`) // packed keys contain any byte
 }
 
 func firstDifference(kept, made string) string {
@@ -308,7 +333,7 @@ func firstDifference(kept, made string) string {
 func TestAllThatIsDerivedIsCompared(t *testing.T) {
 	l := everything(t)
 	found := derivedOf(l.state)
-	for _, part := range []string{".Conversations.waiting.ages.keys [{", ".Conversations.Named.ids.keys [{", ".Conversations.unqueued.aside.keys ", ".Notifications.counts [", ".Followers.following.counts ", ".Keys ", ".Conversations.load.counts [{"} {
+	for _, part := range []string{".Conversations.waiting.ages.keys [{", ".Conversations.Named.ids.keys [{", ".Conversations.unqueued.aside.keys ", ".Notifications.counts.entries [", ".Followers.following.counts ", ".Keys ", ".Conversations.load.counts [{"} {
 		if !strings.Contains(found, part) {
 			t.Errorf("%s is not compared", part)
 		}

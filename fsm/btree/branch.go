@@ -16,7 +16,7 @@ type branch[K comparable, V any] struct {
 	shared bool
 }
 
-func newBranch[K comparable, V any](t *pages[K, V]) *branch[K, V] {
+func newBranch[K comparable, V any](t *Map[K, V]) *branch[K, V] {
 	return &branch[K, V]{owner: t.owner, keys: new([branchSize]K)}
 }
 
@@ -31,7 +31,7 @@ func (b *branch[K, V]) len() int  { return b.n }
 func (b *branch[K, V]) room() int { return branchSize }
 
 // own returns a page that t may modify: b if t owns it, otherwise a copy.
-func (b *branch[K, V]) own(t *pages[K, V]) *branch[K, V] {
+func (b *branch[K, V]) own(t *Map[K, V]) *branch[K, V] {
 	if b.owner == t.owner {
 		return b
 	}
@@ -41,22 +41,22 @@ func (b *branch[K, V]) own(t *pages[K, V]) *branch[K, V] {
 }
 
 // way returns the index of the child page that holds, or would hold, key.
-func (b *branch[K, V]) way(t *pages[K, V], key K) int {
-	at, found := t.Find(b.keys[1:b.n], key)
+func (b *branch[K, V]) way(t *Map[K, V], key K) int {
+	at, found := t.order.Find(b.keys[1:b.n], key)
 	if found {
 		at++
 	}
 	return at
 }
 
-func (b *branch[K, V]) next(t *pages[K, V], from K) (key K, value V, ok bool) {
+func (b *branch[K, V]) next(t *Map[K, V], from K) (key K, value V, ok bool) {
 	for i := b.way(t, from); i < b.n && !ok; i++ {
 		key, value, ok = b.pages[i].next(t, from)
 	}
 	return key, value, ok
 }
 
-func (b *branch[K, V]) ascend(t *pages[K, V], from K, bounded bool, each func(K, V) bool) bool {
+func (b *branch[K, V]) ascend(t *Map[K, V], from K, bounded bool, each func(K, V) bool) bool {
 	i := 0
 	if bounded {
 		i = b.way(t, from)
@@ -70,7 +70,7 @@ func (b *branch[K, V]) ascend(t *pages[K, V], from K, bounded bool, each func(K,
 	return true
 }
 
-func (b *branch[K, V]) descend(t *pages[K, V], from K, bounded bool, each func(K, V) bool) bool {
+func (b *branch[K, V]) descend(t *Map[K, V], from K, bounded bool, each func(K, V) bool) bool {
 	i := b.n - 1
 	if bounded {
 		i = b.way(t, from)
@@ -84,7 +84,7 @@ func (b *branch[K, V]) descend(t *pages[K, V], from K, bounded bool, each func(K
 	return true
 }
 
-func (b *branch[K, V]) set(t *pages[K, V], key K, value V) (self page[K, V], more grown[K, V], old V, replaced bool) {
+func (b *branch[K, V]) set(t *Map[K, V], key K, value V) (self page[K, V], more grown[K, V], old V, replaced bool) {
 	at := b.way(t, key)
 	below, split, old, replaced := b.pages[at].set(t, key, value)
 	b = b.own(t)
@@ -123,7 +123,7 @@ func (b *branch[K, V]) insert(at int, split grown[K, V]) {
 	b.n++
 }
 
-func (b *branch[K, V]) remove(t *pages[K, V], key K) (self page[K, V], old V, removed bool) {
+func (b *branch[K, V]) remove(t *Map[K, V], key K) (self page[K, V], old V, removed bool) {
 	at := b.way(t, key)
 	below, old, removed := b.pages[at].remove(t, key)
 	if !removed {
@@ -144,7 +144,7 @@ func (b *branch[K, V]) remove(t *pages[K, V], key K) (self page[K, V], old V, re
 
 // merge joins the children at and at+1 if both exist and the result is at most three quarters
 // full.
-func (b *branch[K, V]) merge(t *pages[K, V], at int) bool {
+func (b *branch[K, V]) merge(t *Map[K, V], at int) bool {
 	if at < 0 || at+1 >= b.n {
 		return false
 	}
@@ -168,7 +168,7 @@ func drop[K comparable, V any](b *branch[K, V], at int) {
 	clear(b.pages[b.n : b.n+1])
 }
 
-func (b *branch[K, V]) absorb(t *pages[K, V], lowest K, right page[K, V]) page[K, V] {
+func (b *branch[K, V]) absorb(t *Map[K, V], lowest K, right page[K, V]) page[K, V] {
 	r := right.(*branch[K, V])
 	b = b.own(t)
 	ownKeys(b)

@@ -13,21 +13,15 @@ type Compactor[K, V any] struct {
 // maxLoose is the number of loose writes after which a leaf is compacted.
 const maxLoose = 10
 
-// Compacted makes an empty tree compact its leaves with c.
-func Compacted[T any, K comparable, V any](t Packed[T, K, V], c *Compactor[K, V]) Packed[T, K, V] {
-	t.pages.compactor = c
-	return t
-}
-
 // wrote counts a write of value to l, which t must own.
-func (t *pages[K, V]) wrote(l *leaf[K, V], value V) {
+func (t *Map[K, V]) wrote(l *leaf[K, V], value V) {
 	if t.compactor != nil && t.compactor.Loose(value) {
 		l.loose++
 	}
 }
 
 // compactIfDue compacts l, which t must own, if it has had enough loose writes.
-func (t *pages[K, V]) compactIfDue(l *leaf[K, V]) {
+func (t *Map[K, V]) compactIfDue(l *leaf[K, V]) {
 	if l.loose >= maxLoose {
 		t.compact(l)
 	}
@@ -35,7 +29,7 @@ func (t *pages[K, V]) compactIfDue(l *leaf[K, V]) {
 
 // compact must also follow every split and merge. An entry keeps its whole allocation alive, so
 // a few entries could otherwise hold on to the data of many that are gone.
-func (t *pages[K, V]) compact(l *leaf[K, V]) {
+func (t *Map[K, V]) compact(l *leaf[K, V]) {
 	if t.compactor != nil {
 		t.compactor.Compact(l.keys[:l.n], l.values[:l.n])
 		l.loose = 0
@@ -43,7 +37,7 @@ func (t *pages[K, V]) compact(l *leaf[K, V]) {
 }
 
 // separator returns the lowest key of l for a branch, sharing no allocation with the leaf.
-func (t *pages[K, V]) separator(l *leaf[K, V]) K {
+func (t *Map[K, V]) separator(l *leaf[K, V]) K {
 	if t.compactor == nil {
 		return l.keys[0]
 	}

@@ -15,17 +15,17 @@ type stamped struct {
 // never touched.
 func TestCompaction(t *testing.T) {
 	const rows = 5000
-	tree := Compacted(NewPacked(byNumber,
+	entries := NewMap(byNumber, &Compactor[uint64, stamped]{
+		Loose: func(stamped) bool { return true },
+		Compact: func(_ []uint64, values []stamped) {
+			for i := range values {
+				values[i].moves++
+			}
+		},
+	})
+	tree := &tree[stamped, uint64, stamped]{entries,
 		func(s stamped) (uint64, stamped) { return s.key, s },
-		func(_ uint64, s stamped) stamped { return s }),
-		&Compactor[uint64, stamped]{
-			Loose: func(stamped) bool { return true },
-			Compact: func(_ []uint64, values []stamped) {
-				for i := range values {
-					values[i].moves++
-				}
-			},
-		})
+		func(_ uint64, s stamped) stamped { return s }}
 	for i := range uint64(rows) {
 		tree.Set(stamped{key: i * 997 % rows * 2})
 	}
@@ -40,11 +40,11 @@ func TestCompaction(t *testing.T) {
 		t.Errorf("%d of %d entries are loose after %d moves", loose, rows, moves)
 	}
 
-	tree.Gather(true)
+	tree.entries.Gather(true)
 	for i := range uint64(rows) {
 		tree.Set(stamped{key: 2*i + 1})
 	}
-	tree.Gather(false)
+	tree.entries.Gather(false)
 	for i := range uint64(2 * rows) {
 		if i%20 != 0 { // the leaves merge
 			tree.Delete(stamped{key: i})

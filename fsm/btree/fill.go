@@ -8,19 +8,31 @@ type entry[K comparable, V any] struct {
 	value V
 }
 
+// Gather(true) makes Set buffer entries, and Gather(false) inserts them in bulk, which is about
+// ten times faster. The entries must have distinct keys, and the map must not be read in between.
+func (t *Map[K, V]) Gather(on bool) {
+	if on {
+		t.gathered = new([]entry[K, V])
+		return
+	}
+	entries := *t.gathered
+	t.gathered = nil
+	t.setAll(entries)
+}
+
 // setAll inserts rows in bulk, descending once per leaf rather than once per row.
-func (t *pages[K, V]) setAll(rows []entry[K, V]) {
+func (t *Map[K, V]) setAll(rows []entry[K, V]) {
 	slices.SortFunc(rows, func(a, b entry[K, V]) int {
-		if t.Before(a.key, b.key) {
+		if t.order.Before(a.key, b.key) {
 			return -1
 		}
 		return 1
 	})
 	for len(rows) > 0 {
-		t.set(rows[0].key, rows[0].value) // t now owns every page on the path to this leaf
+		t.Set(rows[0].key, rows[0].value) // t now owns every page on the path to this leaf
 		l, end, ends := t.leafOf(rows[0].key)
 		rows = rows[1:]
-		for len(rows) > 0 && l.n < leafSize && (!ends || t.Before(rows[0].key, end)) {
+		for len(rows) > 0 && l.n < leafSize && (!ends || t.order.Before(rows[0].key, end)) {
 			t.setIn(l, rows[0])
 			rows = rows[1:]
 		}
@@ -29,10 +41,10 @@ func (t *pages[K, V]) setAll(rows []entry[K, V]) {
 }
 
 // setIn stores row in l, which must be the right leaf, have room, and be owned by t.
-func (t *pages[K, V]) setIn(l *leaf[K, V], row entry[K, V]) {
+func (t *Map[K, V]) setIn(l *leaf[K, V], row entry[K, V]) {
 	at, found := int(l.n), false
-	if !t.Before(l.keys[l.n-1], row.key) {
-		at, found = t.Find(l.keys[:l.n], row.key)
+	if !t.order.Before(l.keys[l.n-1], row.key) {
+		at, found = t.order.Find(l.keys[:l.n], row.key)
 	}
 	if put(t, l, at, found, row.key, row.value); !found {
 		t.size++
@@ -40,7 +52,7 @@ func (t *pages[K, V]) setIn(l *leaf[K, V], row entry[K, V]) {
 }
 
 // leafOf returns the leaf for key and, if another leaf follows, that leaf's lower bound.
-func (t *pages[K, V]) leafOf(key K) (l *leaf[K, V], end K, ends bool) {
+func (t *Map[K, V]) leafOf(key K) (l *leaf[K, V], end K, ends bool) {
 	p := t.root
 	for {
 		b, isBranch := p.(*branch[K, V])

@@ -14,7 +14,7 @@ func (l *leaf[K, V]) len() int  { return int(l.n) }
 func (l *leaf[K, V]) room() int { return leafSize }
 
 // own returns a page that t may modify: l if t owns it, otherwise a copy.
-func (l *leaf[K, V]) own(t *pages[K, V]) *leaf[K, V] {
+func (l *leaf[K, V]) own(t *Map[K, V]) *leaf[K, V] {
 	if l.owner == t.owner {
 		return l
 	}
@@ -23,18 +23,18 @@ func (l *leaf[K, V]) own(t *pages[K, V]) *leaf[K, V] {
 	return &c
 }
 
-func (l *leaf[K, V]) next(t *pages[K, V], from K) (key K, value V, ok bool) {
-	at, _ := t.Find(l.keys[:l.n], from)
+func (l *leaf[K, V]) next(t *Map[K, V], from K) (key K, value V, ok bool) {
+	at, _ := t.order.Find(l.keys[:l.n], from)
 	if at == int(l.n) {
 		return key, value, false
 	}
 	return l.keys[at], l.values[at], true
 }
 
-func (l *leaf[K, V]) ascend(t *pages[K, V], from K, bounded bool, each func(K, V) bool) bool {
+func (l *leaf[K, V]) ascend(t *Map[K, V], from K, bounded bool, each func(K, V) bool) bool {
 	i := 0
 	if bounded {
-		i, _ = t.Find(l.keys[:l.n], from)
+		i, _ = t.order.Find(l.keys[:l.n], from)
 	}
 	for ; i < int(l.n); i++ {
 		if !each(l.keys[i], l.values[i]) {
@@ -44,10 +44,10 @@ func (l *leaf[K, V]) ascend(t *pages[K, V], from K, bounded bool, each func(K, V
 	return true
 }
 
-func (l *leaf[K, V]) descend(t *pages[K, V], from K, bounded bool, each func(K, V) bool) bool {
+func (l *leaf[K, V]) descend(t *Map[K, V], from K, bounded bool, each func(K, V) bool) bool {
 	i := int(l.n) - 1
 	if bounded {
-		at, found := t.Find(l.keys[:l.n], from)
+		at, found := t.order.Find(l.keys[:l.n], from)
 		if i = at; !found {
 			i--
 		}
@@ -60,8 +60,8 @@ func (l *leaf[K, V]) descend(t *pages[K, V], from K, bounded bool, each func(K, 
 	return true
 }
 
-func (l *leaf[K, V]) set(t *pages[K, V], key K, value V) (self page[K, V], more grown[K, V], old V, replaced bool) {
-	at, found := t.Find(l.keys[:l.n], key)
+func (l *leaf[K, V]) set(t *Map[K, V], key K, value V) (self page[K, V], more grown[K, V], old V, replaced bool) {
+	at, found := t.order.Find(l.keys[:l.n], key)
 	l = l.own(t)
 	if found || l.n < leafSize {
 		old = put(t, l, at, found, key, value)
@@ -84,7 +84,7 @@ func (l *leaf[K, V]) set(t *pages[K, V], key K, value V) (self page[K, V], more 
 }
 
 // put replaces the value at index at if the key was found there, and otherwise inserts the entry.
-func put[K comparable, V any](t *pages[K, V], l *leaf[K, V], at int, found bool, key K, value V) (old V) {
+func put[K comparable, V any](t *Map[K, V], l *leaf[K, V], at int, found bool, key K, value V) (old V) {
 	if found {
 		old, l.values[at] = l.values[at], value
 	} else {
@@ -118,8 +118,8 @@ func (l *leaf[K, V]) truncate(at int) {
 	l.n = int32(at)
 }
 
-func (l *leaf[K, V]) remove(t *pages[K, V], key K) (self page[K, V], old V, removed bool) {
-	at, found := t.Find(l.keys[:l.n], key)
+func (l *leaf[K, V]) remove(t *Map[K, V], key K) (self page[K, V], old V, removed bool) {
+	at, found := t.order.Find(l.keys[:l.n], key)
 	if !found {
 		return l, old, false
 	}
@@ -131,7 +131,7 @@ func (l *leaf[K, V]) remove(t *pages[K, V], key K) (self page[K, V], old V, remo
 	return l, old, true
 }
 
-func (l *leaf[K, V]) absorb(t *pages[K, V], _ K, right page[K, V]) page[K, V] {
+func (l *leaf[K, V]) absorb(t *Map[K, V], _ K, right page[K, V]) page[K, V] {
 	r := right.(*leaf[K, V])
 	l = l.own(t)
 	copy(l.keys[l.n:], r.keys[:r.n])

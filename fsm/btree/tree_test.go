@@ -40,14 +40,15 @@ func (p plainTree) set(t *rapid.T, key uint64, n uint32) {
 
 // gather sets many at once, as when a snapshot is read.
 func (p plainTree) gather(from, n uint64, value uint32) {
-	p.tree.Gather(true)
+	entries := &p.tree.(*tree[row, uint64, uint32]).entries
+	entries.Gather(true)
 	for k := range n {
 		if key := (from + k*997) % 2100; !has(p.plain, key) {
 			p.tree.Set(row{key, value})
 			p.plain[key] = value
 		}
 	}
-	p.tree.Gather(false)
+	entries.Gather(false)
 }
 
 func has(plain map[uint64]uint32, key uint64) bool { _, there := plain[key]; return there }
@@ -160,17 +161,17 @@ func TestTreeAgreesWithPlainMap(t *testing.T) {
 // several at once: it has no more pages than its rows need.
 func TestTreeStaysSmall(t *testing.T) {
 	const queues, length, steps = 20, 500, 1_000_000
-	tree := pages[uint64, uint32]{root: &leaf[uint64, uint32]{}, Order: byNumber}
+	tree := NewMap[uint64, uint32](byNumber, nil)
 	for i := range uint64(steps) {
 		queue := i % queues << 32
-		tree.set(queue+i, 0)
+		tree.Set(queue+i, 0)
 		if i >= queues*length {
-			if _, removed := tree.remove(queue + i - queues*length); !removed {
+			if _, removed := tree.Delete(queue + i - queues*length); !removed {
 				t.Fatalf("row %d is not there", i-queues*length)
 			}
 		}
 		if i%1000 == 0 {
-			tree.copy()
+			tree.Copy()
 		}
 	}
 	var count func(p page[uint64, uint32]) int

@@ -48,6 +48,7 @@ type ceilingException struct {
 var ceilingExceptions = []ceilingException{
 	{typeMethods, "httpapi/client.Client", 20, "one method per gateway request, where users of the client expect it"},
 	{fileLines, "fsm/sentence/list.go", 800, "one line for each numbered message template, including retired ones"},
+	{typeMethods, "fsm/btree.Map", 17, "the operations of an ordered map, and the steps of its bulk insert and compaction"},
 	{typeFields, "fsm.State", 64, "one field per table of the state"},
 	{typeFields, "fsm.Conversations", 16, "one field per index of the table"},
 	{typeMethods, "cluster.Group", 16, "the package's facade: each method delegates to a component"},
