@@ -27,7 +27,8 @@ func TestGoInstall(t *testing.T) {
 	}
 	modules := tool(t, nil, "go", "env", "GOMODCACHE")
 	env := []string{
-		"GIT_CONFIG_GLOBAL=" + config, "GOPRIVATE=" + module, "GOBIN=" + dir, "GOFLAGS=-trimpath -modcacherw", "CGO_ENABLED=0",
+		"GIT_CONFIG_GLOBAL=" + config, "GOPRIVATE=" + module, "GOBIN=" + dir,
+		"GOFLAGS=-trimpath -gcflags=all=-dwarf=false -modcacherw", "CGO_ENABLED=0", // as in scripts/env, to share the build cache
 		// Serve dependencies from the local module cache.
 		"GOMODCACHE=" + filepath.Join(dir, "modules"), "GOPROXY=file://" + filepath.Join(modules, "cache/download"), "GONOSUMDB=*",
 	}

@@ -41,6 +41,7 @@ func run(args []string, in io.Reader, out io.Writer) (ok bool, err error) {
 	flags := flag.NewFlagSet("testreport", flag.ContinueOnError)
 	flags.SetOutput(out)
 	strict := flags.Bool("strict", false, "a skipped test is a failure")
+	slowest := flags.Int("slowest", 0, "list the `n` slowest tests")
 	var passed, failed, skipped listFlag
 	flags.Var(&passed, "passed", "count `step` of the caller as passed")
 	flags.Var(&failed, "failed", "count `step` of the caller as failed")
@@ -65,5 +66,6 @@ func run(args []string, in io.Reader, out io.Writer) (ok bool, err error) {
 	if err := r.read(in, out); err != nil {
 		return false, fmt.Errorf("read test events: %w", err)
 	}
+	r.printSlowest(out, *slowest)
 	return r.close(out, *strict), nil
 }

@@ -63,7 +63,8 @@ type report struct {
 	counts   [resultSkipped + 1]int
 	skipped  []skip
 	void     []*pkg // aborted by detectorDied and not yet rerun
-	ran      bool   // a package was seen
+	timings  []timing
+	ran      bool // a package was seen
 }
 
 func newReport() *report {
@@ -116,6 +117,9 @@ func (r *report) take(e event, out io.Writer) {
 		return
 	}
 	t := p.test(e.Test)
+	if (e.Action == "pass" || e.Action == "fail") && !strings.Contains(e.Test, "/") {
+		r.timings = append(r.timings, timing{p.name + " " + e.Test, e.Elapsed})
+	}
 	switch e.Action {
 	case "output":
 		t.output = append(t.output, e.Output)

@@ -4,8 +4,8 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"os/exec"
 	"path/filepath"
-	"runtime"
 	"strings"
 	"testing"
 	"time"
@@ -239,7 +239,11 @@ func TestZoneNames(t *testing.T) {
 
 // The zones in the binary are those of a version of Go, which says which they are.
 func TestVersionOfZones(t *testing.T) {
-	dir := filepath.Join(runtime.GOROOT(), "lib", "time") //nolint:staticcheck // the test runs where it was built
+	root, err := exec.CommandContext(t.Context(), "go", "env", "GOROOT").Output()
+	if err != nil {
+		t.Fatal(err)
+	}
+	dir := filepath.Join(strings.TrimSpace(string(root)), "lib", "time")
 	script, err := os.ReadFile(filepath.Join(dir, "update.bash"))
 	if err != nil {
 		t.Skip("there is no source of Go here to compare with")

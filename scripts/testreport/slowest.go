@@ -1,0 +1,27 @@
+package main
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+	"slices"
+)
+
+// A timing is the wall time of a top-level test. It excludes the test's parallel subtests.
+type timing struct {
+	name    string
+	seconds float64
+}
+
+// printSlowest lists the n slowest tests, slowest first.
+func (r *report) printSlowest(out io.Writer, n int) {
+	n = min(n, len(r.timings))
+	if n <= 0 {
+		return
+	}
+	slices.SortStableFunc(r.timings, func(a, b timing) int { return cmp.Compare(b.seconds, a.seconds) })
+	fmt.Fprintf(out, "== the %d slowest tests\n", n)
+	for _, t := range r.timings[:n] {
+		fmt.Fprintf(out, "%7.1fs %s\n", t.seconds, t.name)
+	}
+}
