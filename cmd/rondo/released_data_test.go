@@ -2,12 +2,13 @@ package main
 
 import (
 	"bufio"
+	"compress/gzip"
 	"context"
+	"encoding/json"
 	"fmt"
 	"maps"
 	"net/http"
 	"os"
-	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
@@ -18,27 +19,73 @@ import (
 	"github.com/rondohq/rondo/scripts/released"
 )
 
-// TestReleasedData: the data directory of a release opens whole. The release itself
-// opens a copy at the same time, so both are as old, and the same timers have fired:
-// every node of today's answers every question as the release does.
+// A recording is what a release's binary responded, saved by TestRecord so that tests need not
+// build the release.
+type recording struct {
+	Data     responses `json:"data"`     // after it opened the recorded data directory
+	Snapshot responses `json:"snapshot"` // after it restored the recorded snapshot
+
+	// Rejected is the end of a killed node's log, which a release without a write-ahead log rejected.
+	Rejected logTail `json:"rejected,omitzero"`
+}
+
+// responses are those of one node, once its overdue timers have fired and its periodic tasks have run.
+type responses struct {
+	Started time.Time      `json:"started"`
+	Events  []any          `json:"events"` // up to the recorded snapshot
+	ByPath  map[string]any `json:"by_path"`
+}
+
+const recordingSuffix = ".responses.json.gz"
+
+func readRecording(t *testing.T, r released.Release) (saved recording) {
+	t.Helper()
+	f, err := os.Open(releasedFile(r, recordingSuffix))
+	if err != nil {
+		t.Fatalf("%v: record the release as testdata/released/README.md describes", err)
+	}
+	defer f.Close()
+	plain, err := gzip.NewReader(f)
+	if err != nil {
+		t.Fatal(err)
+	}
+	d := json.NewDecoder(plain)
+	d.UseNumber()
+	if err := d.Decode(&saved); err != nil {
+		t.Fatal(err)
+	}
+	return saved
+}
+
+// withClockAt sets a host's clock to the time of a recording. The same timers are then due as for the
+// release, on whatever date the test runs.
+func (s *host) withClockAt(t *testing.T, recorded time.Time) {
+	t.Helper()
+	s.withFastClock(t, time.Until(recorded))
+}
+
+// TestReleasedData: a node opens the data directory of a release, and two empty nodes join it. Each
+// responds to every request as the release did.
 func TestReleasedData(t *testing.T) {
 	isLong(t)
 	t.Parallel()
 	for _, r := range released.Releases {
 		t.Run(r.Name(), func(t *testing.T) {
-			old := alone(t, "n1")
-			old.run(releasedBinary(t, r))
-			unpackReleased(t, r, old.dir)
-			old.start(t)
-			old.awaitReady(t)
-
-			dir := t.TempDir()
-			if err := os.Mkdir(filepath.Join(dir, "n1"), 0o700); err != nil {
-				t.Fatal(err)
+			t.Parallel()
+			takeSlot(t)
+			want, all := readRecording(t, r).Data, servers(t, 3)
+			unpackReleased(t, r, all[0].dir)
+			for _, s := range all {
+				s.withClockAt(t, want.Started)
 			}
-			unpackReleased(t, r, filepath.Join(dir, "n1"))
-			wantSameAnswers(t, releasedState(t, r), old.node, startDev(t, "--data", dir).nodes)
-			old.stop(t)
+			for _, s := range all {
+				joins(t, s)
+			}
+			for _, s := range all {
+				s.awaitReady(t)
+			}
+			wantSameAnswers(t, releasedState(t, r), want, nodesOf(all))
+			stopAll(t, all)
 		})
 	}
 }
@@ -50,92 +97,59 @@ func TestReleasedSnapshot(t *testing.T) {
 	t.Parallel()
 	for _, r := range released.Releases {
 		t.Run(r.Name(), func(t *testing.T) {
+			t.Parallel()
 			takeSlot(t)
-			old, now := alone(t, "m1"), alone(t, "m1")
-			old.run(releasedBinary(t, r))
-			for _, s := range []*host{old, now} {
-				p := start(t, "rondo snapshot restore", nil, s.command(), "snapshot", "restore", releasedFile(r, ".snapshot"), "--config", s.config())
-				if code := p.wait(t, timeout); code != 0 {
-					t.Fatalf("%d\n%s", code, p.stderr)
-				}
-				s.start(t)
-				s.awaitReady(t)
-			}
-			wantSameAnswers(t, releasedState(t, r), old.node, []node{now.node})
-			old.stop(t)
-			now.stop(t)
+			want, s := readRecording(t, r).Snapshot, alone(t, "m1")
+			restoreReleased(t, r, s)
+			s.withClockAt(t, want.Started)
+			s.start(t)
+			s.awaitReady(t)
+			wantSameAnswers(t, releasedState(t, r), want, []node{s.node})
+			s.stop(t)
 		})
 	}
 }
 
-// wantSameAnswers compares what nodes answer with what the release does. saved is where
-// both began; timers may fire at one of them first, so they are asked again.
-func wantSameAnswers(t *testing.T, saved *fsm.State, old node, nodes []node) {
+func restoreReleased(t *testing.T, r released.Release, s *host) {
 	t.Helper()
-	since := beginning{saved.Index, saved.Seq, time.UnixMilli(saved.NowMs)}
-	for _, n := range []node{old, nodes[0]} { // an event behind all that are compared
-		n.do(t, http.MethodPut, "/v1/agents/later", `{"name":"Later"}`)
+	p := start(t, "rondo snapshot restore", nil, s.command(), "snapshot", "restore", releasedFile(r, ".snapshot"), "--config", s.config())
+	if code := p.wait(t, timeout); code != 0 {
+		t.Fatalf("%d\n%s", code, p.stderr)
 	}
+}
+
+// addLaterEvent writes an event after all that are compared, at which past stops reading.
+func addLaterEvent(t *testing.T, n node) {
+	t.Helper()
+	n.do(t, http.MethodPut, "/v1/agents/later", `{"name":"Later"}`)
+}
+
+// wantSameAnswers compares the responses of nodes with those of the release. saved is the state in
+// which both began. Timers may still be firing, so a node is asked again.
+func wantSameAnswers(t *testing.T, saved *fsm.State, want responses, nodes []node) {
+	t.Helper()
+	if len(want.ByPath) < 100 || len(want.Events) == 0 {
+		t.Fatalf("only %d responses and %d events are compared", len(want.ByPath), len(want.Events))
+	}
+	since := beginningOf(saved, want.Started)
+	addLaterEvent(t, nodes[0])
 	for _, n := range nodes {
-		wrong := since.differences("/v1/events", past(t, old, saved.Index), past(t, n, saved.Index))
-		if len(wrong) > 0 {
-			t.Errorf("%s tells the past otherwise:\n  %s", n.id, strings.Join(wrong, "\n  "))
+		if wrong := since.differences("/v1/events", want.Events, past(t, n, saved.Index)); len(wrong) > 0 {
+			t.Errorf("the events of %s differ:\n  %s", n.id, strings.Join(wrong, "\n  "))
 		}
-		eventually(t, n.id+" answers as the release does", func() error {
-			was := allAnswers(t, old)
-			if len(was) < 100 {
-				t.Fatalf("only %d answers are compared", len(was))
-			}
-			for _, path := range slices.Sorted(maps.Keys(was)) {
-				if found := since.differences(path, was[path], decoded(t, n, path)); len(found) > 0 {
-					return errorText(strings.Join(found, "\n  "))
-				}
-			}
-			return nil
-		})
+		eventually(t, n.id+" responds as the release did", func() error { return since.compare(t, want.ByPath, n) })
 	}
 }
 
-// allAnswers returns the answers to all questions there are about what is there, by
-// path. What a release does not know is not asked.
-func allAnswers(t *testing.T, n node) map[string]any {
+// compare returns the first of a node's responses that differs from want.
+func (b beginning) compare(t *testing.T, want map[string]any, n node) error {
 	t.Helper()
-	answers := map[string]any{}
-	ask := func(path string) any {
-		got := decoded(t, n, path)
-		if code, _ := follow(got, "code"); code != "no_route" {
-			answers[path] = got
-		}
-		return got
-	}
-	ask("/v1/decisions?limit=200")
-	ask("/v1/criteria")
-	ask("/v1/cluster/regions")
-	ask("/v1/cluster/retention")
-	for noun, parts := range map[string][]string{
-		"agents":        {"revisions", "notifications", "preferences", "presence/history", "inbox-summary", "calendar", "identity"},
-		"groups":        {"revisions"},
-		"teams":         {"revisions", "rotation"},
-		"inboxes":       {"revisions"},
-		"schedules":     {"revisions"},
-		"contacts":      {"revisions", "followers"},
-		"conversations": {"decisions", "story"},
-		"offers":        {},
-		"rules":         {"revisions", "runs", "diff", "lint"},
-		"views":         {"revisions", "count", "conversations"},
-		"connectors":    {"revisions", "agents", "comparison", "import"},
-		"webhooks":      {"deliveries"},
-	} {
-		list, _ := follow(ask("/v1/"+noun+"?limit=200"), "items")
-		items, _ := list.([]any)
-		for _, id := range column(items, "id") {
-			ask("/v1/" + noun + "/" + id)
-			for _, part := range parts {
-				ask("/v1/" + noun + "/" + id + "/" + part)
-			}
+	for _, path := range slices.Sorted(maps.Keys(want)) {
+		if found := b.differences(path, want[path], decoded(t, n, path)); len(found) > 0 {
+			return errorText(strings.Join(found, "\n  "))
 		}
 	}
-	return answers
+	return nil
 }
 
 func decoded(t *testing.T, n node, path string) any {
@@ -189,6 +203,12 @@ type beginning struct {
 	index uint64
 	seq   uint64 // of revisions
 	at    time.Time
+
+	started time.Time // when the nodes started from that state, by their clocks
+}
+
+func beginningOf(saved *fsm.State, started time.Time) beginning {
+	return beginning{saved.Index, saved.Seq, time.UnixMilli(saved.NowMs), started}
 }
 
 // mayDiffer are sentences, which may be said in better words; zones, which become
@@ -238,5 +258,5 @@ func (b beginning) later(v any) bool {
 		return n > b.seq
 	}
 	moment, err := time.Parse(time.RFC3339, number)
-	return err == nil && moment.After(b.at) && time.Since(moment).Abs() < 2*time.Hour
+	return err == nil && moment.After(b.at) && moment.Sub(b.started).Abs() < 2*time.Hour
 }

@@ -5,78 +5,168 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
-	"syscall"
 	"testing"
 
+	"github.com/hashicorp/raft"
+	raftboltdb "github.com/hashicorp/raft-boltdb/v2"
+	"go.etcd.io/bbolt"
+
+	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/scripts/released"
 )
 
-// TestReleasedAndJournal: a release knows of no journal. It refuses the directory of a node
-// that was killed, says what to do, and spoils nothing; after a stop in good order it goes on.
+// killedContacts is the number of contacts that a node acknowledges before it is killed.
+const killedContacts = 20
+
+// TestReleasedAndJournal: a release without a write-ahead log rejects the directory of a killed node
+// and damages nothing. After a clean shutdown it can use the directory again.
 func TestReleasedAndJournal(t *testing.T) {
 	isLong(t)
 	t.Parallel()
 	for _, r := range released.Releases {
-		if r.Semantics > 4 {
-			continue // it has a journal of its own
+		if r.Semantics >= journalSemantics {
+			continue
 		}
 		t.Run(r.Name(), func(t *testing.T) {
+			t.Parallel()
 			takeSlot(t)
-			s, binary := alone(t, "n1"), releasedBinary(t, r)
-			journal := filepath.Join(s.data(), "groups", "0", "journal")
-			s.run(binary) // it founds the cluster, so that there is a way back
-			s.start(t)
-			s.awaitReady(t)
-			s.stop(t)
-
-			s.run("")
-			s.start(t)
-			s.awaitReady(t)
-			const contacts = 20
-			for i := range contacts {
-				s.change(t, fmt.Sprint("killed", i))
+			if slices.Contains(released.Runnable(), r) {
+				rollBackAroundJournal(t, releasedBinary(t, r))
 			}
-			s.running.signal(t, syscall.SIGKILL)
-			s.gone(t, -1)
-			if _, err := os.Stat(journal); err != nil {
-				t.Fatalf("a killed node leaves no journal: %v", err)
+			saved, s := readRecording(t, r), alone(t, "n1")
+			unpackReleased(t, r, s.dir)
+			s.withClockAt(t, saved.Data.Started)
+			if got := killAfterWrites(t, s); got != saved.Rejected {
+				t.Errorf("the log of a killed node ends with %+v, but the release is known to reject %+v", got, saved.Rejected)
 			}
-
-			p := start(t, "a release on a journal", nil, binary, "server", "--config", s.config())
-			if code := p.wait(t, timeout); code == 0 || !strings.Contains(p.stderr.String(), "a newer version wrote it: upgrade this binary") {
-				t.Errorf("the release ends with %d\n%s", code, p.stderr)
-			}
-			wantContacts := func(name string, n int) {
-				t.Helper()
-				for i := range n {
-					if status, said, err := s.probe(fmt.Sprintf("/v1/contacts/%s%d", name, i)); err != nil || status != http.StatusOK {
-						t.Errorf("%s%d is not there: %d %s (%v)", name, i, status, said, err)
-					}
-				}
-			}
-			s.start(t)
-			s.awaitReady(t)
-			wantContacts("killed", contacts)
-			s.change(t, "stopped0")
-			s.stop(t)
-			if _, err := os.Stat(journal); err == nil {
-				t.Error("a node that has stopped leaves a journal")
-			}
-
-			s.run(binary)
-			s.start(t)
-			s.awaitReady(t)
-			wantContacts("killed", contacts)
-			wantContacts("stopped", 1)
-			s.change(t, "older0")
-			s.stop(t)
-
-			s.run("")
-			s.start(t)
-			s.awaitReady(t)
-			wantContacts("older", 1)
-			s.stop(t)
+			recoverAndStop(t, s)
+			wantLogReadableBy(t, r, s)
 		})
 	}
+}
+
+// rollBackAroundJournal runs a release's binary on the directory of a killed node, and again after a
+// clean shutdown. It returns the end of the log that the release rejected.
+func rollBackAroundJournal(t *testing.T, binary string) logTail {
+	t.Helper()
+	s := alone(t, "n1")
+	s.run(binary) // it creates the cluster, so that a downgrade is possible
+	s.start(t)
+	s.awaitReady(t)
+	s.stop(t)
+
+	s.run("")
+	rejected := killAfterWrites(t, s)
+	p := start(t, "a release on a journal", nil, binary, "server", "--config", s.config())
+	// The wording is the release's, so it cannot change.
+	if code := p.wait(t, timeout); code == 0 || !strings.Contains(p.stderr.String(), "wrote it: upgrade this") {
+		t.Errorf("the release ends with %d\n%s", code, p.stderr)
+	}
+	recoverAndStop(t, s)
+
+	s.run(binary)
+	s.start(t)
+	s.awaitReady(t)
+	wantNumberedContacts(t, s, "killed", killedContacts)
+	wantNumberedContacts(t, s, "stopped", 1)
+	s.change(t, "older0")
+	s.stop(t)
+
+	s.run("")
+	s.start(t)
+	s.awaitReady(t)
+	wantNumberedContacts(t, s, "older", 1)
+	s.stop(t)
+	return rejected
+}
+
+func journalPath(s *host) string { return filepath.Join(s.data(), "groups", "0", "journal") }
+
+// killAfterWrites starts a node, creates contacts, kills the node, and returns the end of its log.
+func killAfterWrites(t *testing.T, s *host) logTail {
+	t.Helper()
+	s.start(t)
+	s.awaitReady(t)
+	for i := range killedContacts {
+		s.change(t, fmt.Sprint("killed", i))
+	}
+	s.kill(t)
+	if _, err := os.Stat(journalPath(s)); err != nil {
+		t.Fatalf("a killed node leaves no journal: %v", err)
+	}
+	return readLogTail(t, s)
+}
+
+// recoverAndStop starts a node after killAfterWrites, creates one more contact, and shuts it down.
+func recoverAndStop(t *testing.T, s *host) {
+	t.Helper()
+	s.start(t)
+	s.awaitReady(t)
+	wantNumberedContacts(t, s, "killed", killedContacts)
+	s.change(t, "stopped0")
+	s.stop(t)
+	if _, err := os.Stat(journalPath(s)); err == nil {
+		t.Error("a node that has stopped leaves a journal")
+	}
+}
+
+func wantNumberedContacts(t *testing.T, s *host, prefix string, count int) {
+	t.Helper()
+	for i := range count {
+		if status, said, err := s.probe(fmt.Sprintf("/v1/contacts/%s%d", prefix, i)); err != nil || status != http.StatusOK {
+			t.Errorf("%s%d is missing: %d %s (%v)", prefix, i, status, said, err)
+		}
+	}
+}
+
+// wantLogReadableBy checks that raft.db alone has the contacts after recoverAndStop, in entries that
+// need nothing newer than the release.
+func wantLogReadableBy(t *testing.T, r released.Release, s *host) {
+	t.Helper()
+	state := fsm.NewState()
+	for _, l := range readLog(t, s.data()) {
+		if int(l.entry.Format) != r.Entry {
+			t.Fatalf("entry %d has format %d, but the release reads %d", l.index, l.entry.Format, r.Entry)
+		}
+		for _, it := range l.entry.Items {
+			if int(it.Needs()) > r.Semantics {
+				t.Errorf("%s in entry %d needs feature level %d, but the release has %d", it.Kind.Name(), l.index, it.Needs(), r.Semantics)
+			}
+		}
+		if _, err := state.Apply(l.index, l.entry); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if got, want := state.Contacts.Len(), releasedState(t, r).Contacts.Len()+killedContacts+1; got != want {
+		t.Errorf("the log has %d contacts, want %d", got, want)
+	}
+}
+
+// A logTail is the part of the last entry in raft.db that a release checks first.
+type logTail struct {
+	Index  uint64       `json:"index"`
+	Type   raft.LogType `json:"type"`
+	Format byte         `json:"format"` // the first byte of the entry's data
+}
+
+func readLogTail(t *testing.T, s *host) logTail {
+	t.Helper()
+	store, err := raftboltdb.New(raftboltdb.Options{
+		Path: filepath.Join(s.data(), "groups", "0", "raft.db"), BoltOptions: &bbolt.Options{ReadOnly: true},
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer store.Close()
+	var l raft.Log
+	last, err := store.LastIndex()
+	if err == nil {
+		err = store.GetLog(last, &l)
+	}
+	if err != nil || len(l.Data) == 0 {
+		t.Fatalf("the last entry, %d, has %d bytes (%v)", last, len(l.Data), err)
+	}
+	return logTail{l.Index, l.Type, l.Data[0]}
 }

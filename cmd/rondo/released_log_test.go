@@ -45,6 +45,7 @@ func TestReleasedLog(t *testing.T) {
 	t.Parallel()
 	for _, r := range released.Releases {
 		t.Run(r.Name(), func(t *testing.T) {
+			t.Parallel()
 			dir, want := t.TempDir(), releasedState(t, r)
 			unpackReleased(t, r, dir)
 			got := fsm.NewState()

@@ -16,7 +16,7 @@ func releasedFile(r released.Release, ending string) string {
 	return filepath.Join("testdata", "released", r.Name()+ending)
 }
 
-// releasedBinary returns the path of a release's binary.
+// releasedBinary returns the path of the binary of a release, which must be in released.Runnable.
 func releasedBinary(t *testing.T, r released.Release) string {
 	t.Helper()
 	binary, err := released.Build(".", r)
@@ -65,7 +65,7 @@ func hookFlag(hook string) string { return "--webhook-hosts=" + strings.TrimPref
 // differs says what of the release's answer is not in got.
 func (s step) differs(got reply) []string {
 	if s.status == 0 {
-		return []string{"nothing is known of its answer: go test ./cmd/rondo -run TestRecord -record"}
+		return []string{"no response is recorded: see testdata/released/README.md"}
 	}
 	if got.status != s.status {
 		return []string{fmt.Sprintf("status %d, was %d: %v", got.status, s.status, got.body)}

@@ -1,13 +1,18 @@
+//go:build record
+
 package main
 
 import (
+	"bytes"
+	"compress/gzip"
 	"encoding/json"
-	"flag"
+	"errors"
 	"fmt"
+	"io/fs"
+	"net/http"
 	"os"
 	"os/exec"
 	"path/filepath"
-	"reflect"
 	"regexp"
 	"slices"
 	"strings"
@@ -15,28 +20,140 @@ import (
 	"time"
 
 	"github.com/rondohq/rondo/fsm"
-	"github.com/rondohq/rondo/fsm/input/hours"
 	"github.com/rondohq/rondo/scripts/released"
 )
 
-var record = flag.String("record", "", "the `commit` (7 digits) of the release whose answers and data are written anew to testdata/released")
-
-// TestRecord plays a release's program against its own binary and writes what was
-// answered below each call, and what is left of it: the data directory and a snapshot.
-// It is run once for each release, with -record; testdata/released/README.md says how.
+// TestRecord is a tool, not a test: it writes the files that a release lacks in testdata/released,
+// with the release's own binary. It never replaces a recording. See testdata/released/README.md.
 func TestRecord(t *testing.T) {
 	for _, r := range released.Releases {
-		if r.Name() == *record {
-			recordRelease(t, r)
+		lacks := func(suffix string) bool {
+			_, err := os.Stat(releasedFile(r, suffix))
+			return errors.Is(err, fs.ErrNotExist)
 		}
+		if !lacks(recordingSuffix) {
+			continue
+		}
+		t.Run(r.Name(), func(t *testing.T) {
+			t.Parallel()
+			binary, err := released.BuildForRecording(".", r)
+			if err != nil {
+				t.Fatal(err)
+			}
+			if lacks(".tar.gz") {
+				recordData(t, r, binary)
+			}
+			recordResponses(t, r, binary)
+		})
 	}
 }
 
-func recordRelease(t *testing.T, r released.Release) {
+// backgroundWork is how long a node takes to run its periodic tasks, such as polling calendars, once.
+const backgroundWork = 12 * time.Second
+
+// recordResponses saves what a release responds after it starts from its data directory, and from
+// its snapshot.
+func recordResponses(t *testing.T, r released.Release, binary string) {
+	var saved recording
+	if r.Semantics < journalSemantics {
+		saved.Rejected = rollBackAroundJournal(t, binary)
+	}
+	state, opened, restored := releasedState(t, r), alone(t, "n1"), alone(t, "m1")
+	opened.run(binary)
+	restored.run(binary)
+	unpackReleased(t, r, opened.dir)
+	restoreReleased(t, r, restored)
+	saved.Data, saved.Snapshot = settledResponses(t, state, opened), settledResponses(t, state, restored)
+
+	// A slow test reads later than the recorder did, and must still find the same responses.
+	time.Sleep(timeout) //tidy:sleep real processes must have no timer due for this long
+	for s, want := range map[*host]responses{opened: saved.Data, restored: saved.Snapshot} {
+		if err := beginningOf(state, want.Started).compare(t, want.ByPath, s.node); err != nil {
+			t.Errorf("a timer fired during the recording; run the recorder again later: %v", err)
+		}
+		s.stop(t)
+	}
+	if t.Failed() {
+		return
+	}
+	var file bytes.Buffer
+	packed, err := gzip.NewWriterLevel(&file, gzip.BestCompression)
+	if err == nil {
+		err = errors.Join(json.NewEncoder(packed).Encode(saved), packed.Close())
+	}
+	if err == nil {
+		err = os.WriteFile(releasedFile(r, recordingSuffix), file.Bytes(), 0o644)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+// settledResponses starts a node, and returns its responses once the overdue timers have fired.
+func settledResponses(t *testing.T, state *fsm.State, s *host) responses {
+	got := responses{Started: time.Now().UTC()}
+	s.start(t)
+	s.awaitReady(t)
+	addLaterEvent(t, s.node)
+	got.Events = past(t, s.node, state.Index)
+	time.Sleep(backgroundWork) //tidy:sleep a real process runs its periodic tasks
+	eventually(t, "the responses stop changing", func() error {
+		got.ByPath = allAnswers(t, s.node)
+		time.Sleep(3 * time.Second) //tidy:sleep a real process fires its overdue timers
+		return beginningOf(state, got.Started).compare(t, got.ByPath, s.node)
+	})
+	return got
+}
+
+// allAnswers returns the answers to all questions there are about what is there, by
+// path. What a release does not know is not asked.
+func allAnswers(t *testing.T, n node) map[string]any {
+	t.Helper()
+	answers := map[string]any{}
+	ask := func(path string) any {
+		got := decoded(t, n, path)
+		if code, _ := follow(got, "code"); code != "no_route" {
+			answers[path] = got
+		}
+		return got
+	}
+	ask("/v1/decisions?limit=200")
+	ask("/v1/criteria")
+	ask("/v1/cluster/regions")
+	ask("/v1/cluster/retention")
+	for noun, parts := range map[string][]string{
+		"agents":        {"revisions", "notifications", "preferences", "presence/history", "inbox-summary", "calendar", "identity"},
+		"groups":        {"revisions"},
+		"teams":         {"revisions", "rotation"},
+		"inboxes":       {"revisions"},
+		"schedules":     {"revisions"},
+		"contacts":      {"revisions", "followers"},
+		"conversations": {"decisions", "story"},
+		"offers":        {},
+		"rules":         {"revisions", "runs", "diff", "lint"},
+		"views":         {"revisions", "count", "conversations"},
+		"connectors":    {"revisions", "agents", "comparison", "import"},
+		"webhooks":      {"deliveries"},
+	} {
+		list, _ := follow(ask("/v1/"+noun+"?limit=200"), "items")
+		items, _ := list.([]any)
+		for _, id := range column(items, "id") {
+			ask("/v1/" + noun + "/" + id)
+			for _, part := range parts {
+				ask("/v1/" + noun + "/" + id + "/" + part)
+			}
+		}
+	}
+	return answers
+}
+
+// recordData plays a release's script against its own binary. It writes the response below each
+// request, and saves the data directory and a snapshot.
+func recordData(t *testing.T, r released.Release, binary string) {
 	steps := readProgram(t, releasedFile(r, ".txt"))
 	hook := answersWebhooks(t)
 	s := alone(t, "n1")
-	s.run(releasedBinary(t, r))
+	s.run(binary)
 	s.start(t, hookFlag(hook))
 	s.awaitReady(t)
 	p := newPlayer(t, []node{s.node}, 0, hook)
@@ -68,26 +185,14 @@ func recordRelease(t *testing.T, r released.Release) {
 	}
 }
 
-// commandsOfNodes are those that no client can send, about what a lap has left.
-func commandsOfNodes(t *testing.T, n node, suffix string) []fsm.Command {
+// sendKnownNews sends what a release knows.
+func sendKnownNews(t *testing.T, s *host, r released.Release) {
 	t.Helper()
-	got, err := n.ask("/v1/schedules/never" + suffix)
-	if err != nil {
-		t.Fatal(err)
-	}
-	revision, err := got.at(t, "revision").(json.Number).Int64()
-	if err != nil {
-		t.Fatal(err)
-	}
-	nowMs := time.Now().UnixMilli()
-	return []fsm.Command{
-		fsm.ExtendSchedule{
-			ID: fsm.ScheduleID("never" + suffix), Revision: uint64(revision),
-			Ahead: fsm.Horizon{Zones: hours.Version, FromMs: nowMs, UntilMs: nowMs + fsm.MaxHorizonMs},
-		},
-		fsm.ForgetNode{ID: fsm.NodeID("gone" + suffix)},
-		fsm.RenewPresence{Agents: []fsm.AgentID{fsm.AgentID("ben" + suffix)}},
-		fsm.BeginCheckpoint{},
+	putNews(t, s)
+	for _, one := range novelties {
+		if one.since <= r.Semantics {
+			one.send(t, []*host{s}, http.StatusOK)
+		}
 	}
 }
 
@@ -98,30 +203,6 @@ func (s *step) learn(t *testing.T, lap int, got reply) {
 		now = both(now, s.shape)
 	}
 	s.status, s.shape = got.status, now
-}
-
-// wantAllKinds checks that a log has every kind of command there is by some semantics.
-func wantAllKinds(t *testing.T, log []logged, semantics int) {
-	t.Helper()
-	seen := map[fsm.Kind]bool{}
-	for _, l := range log {
-		for _, it := range l.entry.Items {
-			seen[it.Kind] = true
-		}
-	}
-	// A purge deletes the log that this check reads. TestErasedNameLeavesEveryDisk sends one.
-	seen[fsm.NewItem(fsm.RequestPurge{}, "", "", fsm.IdempotencyKey{}).Kind] = true
-	const kinds = 1 << 16
-	for kind := range fsm.Kind(kinds - 1) {
-		empty, known := fsm.ZeroCommand(kind.Name())
-		if !known || seen[kind] {
-			continue
-		}
-		command := reflect.ValueOf(empty).Elem().Interface().(fsm.Command)
-		if it := fsm.NewItem(command, "", "", fsm.IdempotencyKey{}); it.Needs() <= uint32(semantics) {
-			t.Errorf("no %s was in the log: add a call that makes one to the program", kind.Name())
-		}
-	}
 }
 
 var answerLine = regexp.MustCompile(`^\t[0-9]`)

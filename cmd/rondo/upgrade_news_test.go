@@ -8,7 +8,6 @@ import (
 
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/httpapi/auth/secret"
-	"github.com/rondohq/rondo/scripts/released"
 )
 
 // A novelty is what came with some semantics: calls that the releases before do not
@@ -66,17 +65,6 @@ func putNews(t *testing.T, n *host) {
 	t.Helper()
 	n.do(t, http.MethodPut, "/v1/agents/news", `{"name":"News"}`)
 	n.do(t, http.MethodPut, "/v1/teams/news", `{"name":"News","members":[{"agent":"news"}]}`)
-}
-
-// sendKnownNews sends what a release knows.
-func sendKnownNews(t *testing.T, s *host, r released.Release) {
-	t.Helper()
-	putNews(t, s)
-	for _, one := range novelties {
-		if one.since <= r.Semantics {
-			one.send(t, []*host{s}, http.StatusOK)
-		}
-	}
 }
 
 // sayTheCountry also has the leader read the addresses of contacts.

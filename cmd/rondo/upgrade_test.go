@@ -19,13 +19,13 @@ import (
 
 var upgradeRounds = flag.Int("upgrade-rounds", 1, "how often TestUpgrade sends each kind of edit through each node, at each step of the upgrade")
 
-var allReleases = flag.Bool("all-releases", false, "have nodes of every release in clusters with today's, not only of the oldest and the newest")
+var allReleases = flag.Bool("all-releases", false, "run mixed clusters with every release in released.Runnable, not only the oldest and the newest")
 
 // besideToday are the releases whose nodes are in clusters with today's: that takes minutes
 // for each. What releases have written is tested for all of them.
 func besideToday() []released.Release {
-	list := released.Releases
-	if *allReleases || len(list) < 2 {
+	list := released.Runnable()
+	if *allReleases {
 		return list
 	}
 	return []released.Release{list[0], list[len(list)-1]}
@@ -70,7 +70,7 @@ func (u *upgrade) thereAndBack(t *testing.T) {
 	t.Helper()
 	u.exchange(t, 0, true)
 	if u.bringsNews() {
-		wantSaid(t, u.hosts[0].operate(t, 1, "finish-upgrade"), "n2 runs")
+		wantSaid(t, u.hosts[0].operate(t, 1, "finish-upgrade"), u.hosts[1].id)
 	}
 	u.stop(t, 2)
 	u.edit(t)
@@ -317,18 +317,24 @@ func (u *upgrade) wantReadable(t *testing.T) {
 func (u *upgrade) close(t *testing.T) {
 	t.Helper()
 	eventually(t, "the upgrade is finished", func() error {
-		code, said, complaint := run(t, "cluster", "finish-upgrade", "--server", u.hosts[0].url)
+		code, _, complaint := run(t, "cluster", "finish-upgrade", "--server", u.hosts[0].url)
 		if code == 0 {
-			wantSaid(t, said, "the upgrade is finished")
 			return nil
 		}
 		t.Log(complaint)
 		return errorText(complaint)
 	})
+	eventually(t, "the node reports the finished upgrade", func() error {
+		if got := u.hosts[0].get(t, "/v1/cluster"); got.at(t, "upgrade.finished") != true {
+			return errorText(got.raw)
+		}
+		return nil
+	})
 }
 
 // wantTooOld: a node of the release ends and says that it has to be upgraded. It meets what
 // is new in its newest snapshot, or in the log behind it, as the snapshots happened to fall.
+// The wording is the release's, so it cannot change.
 func (u *upgrade) wantTooOld(t *testing.T, k int) {
 	t.Helper()
 	const refusedSnapshot, refusedEntry = 1, 3
@@ -340,7 +346,7 @@ func (u *upgrade) wantTooOld(t *testing.T, k int) {
 		says = "upgrade the binary"
 	}
 	s.running.wait(t, stopLimit)
-	if strings.Contains(s.log(), "a newer version wrote the snapshot: upgrade this binary") {
+	if strings.Contains(s.log(), "wrote the snapshot: upgrade") {
 		want, says = refusedSnapshot, "upgrade this binary"
 	}
 	s.gone(t, want)

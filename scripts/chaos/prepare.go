@@ -169,8 +169,7 @@ func exchange(ctx context.Context, method, address string, payload []byte, out a
 // binaries locates or builds the binaries that the nodes run.
 func (o *options) binaries(ctx context.Context, dir string) (err error) {
 	if slices.Contains(o.nemeses, nemesis.Binary) && o.older == "" {
-		newest := released.Releases[len(released.Releases)-1]
-		if o.older, err = released.Build(".", newest); err != nil {
+		if o.older, err = released.Build(".", released.Newest()); err != nil {
 			return fmt.Errorf("%w; alternatively omit the %s nemesis, or pass --older FILE", err, nemesis.Binary)
 		}
 	}

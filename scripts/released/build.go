@@ -7,6 +7,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"runtime"
+	"slices"
 	"strings"
 	"syscall"
 )
@@ -15,10 +16,20 @@ import (
 // how to fetch it.
 var ErrNoHistory = errors.New("the release's sources are not available")
 
-// Build returns the path of a release's binary. The first call builds it, which takes a minute
-// or two, and caches it. Concurrent calls, also from other processes, wait for a single build.
-// clone is any directory in a full clone.
+// ErrNotRunnable means that a release is not one of Runnable.
+var ErrNotRunnable = errors.New("tests do not build this release")
+
+// Build returns the path of the binary of a release, which must be one of Runnable. The first call
+// builds it, which takes a minute or two, and caches it. Concurrent calls, also from other
+// processes, wait for a single build. clone is any directory in a full clone.
 func Build(clone string, r Release) (string, error) {
+	if !slices.Contains(Runnable(), r) {
+		return "", fmt.Errorf("%s: %w: use one of released.Runnable, or the recordings in cmd/rondo/testdata/released", r.Name(), ErrNotRunnable)
+	}
+	return buildCached(clone, r)
+}
+
+func buildCached(clone string, r Release) (string, error) {
 	cache, err := os.UserCacheDir()
 	if err != nil { // no home directory: fall back to Go's build cache
 		if cache, err = output(clone, "go", "env", "GOCACHE"); err != nil {

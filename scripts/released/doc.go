@@ -1,6 +1,7 @@
 // Package released builds the binaries of earlier releases for compatibility tests.
 //
 // A release is a commit of this repository and is built from git history, so the clone must not
-// be shallow. Build caches each binary under rondo/released in the user's cache directory. To
-// add a release, append it to Releases.
+// be shallow. Build caches each binary under rondo/released in the user's cache directory. Tests may
+// build only the three releases in Runnable. To add a release, follow
+// cmd/rondo/testdata/released/README.md.
 package released

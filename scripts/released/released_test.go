@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -27,7 +28,7 @@ func TestBuild(t *testing.T) {
 	if testing.Short() {
 		t.Skip("long test: run scripts/test --all")
 	}
-	for _, r := range []Release{Releases[0], Releases[len(Releases)-1]} {
+	for _, r := range Runnable() {
 		t.Run(r.Name(), func(t *testing.T) {
 			const callers = 3
 			var (
@@ -62,6 +63,21 @@ func TestBuild(t *testing.T) {
 				t.Errorf("left behind: %v, want the binary and its lock", left)
 			}
 		})
+	}
+}
+
+func TestOnlyThreeReleasesAreBuilt(t *testing.T) {
+	runnable := Runnable()
+	if len(runnable) != 3 || runnable[0] != Releases[0] || runnable[2] != Newest() {
+		t.Fatalf("the runnable releases are %v, want the first, one between and the newest", runnable)
+	}
+	for _, r := range Releases {
+		if slices.Contains(runnable, r) {
+			continue
+		}
+		if binary, err := Build(".", r); !errors.Is(err, ErrNotRunnable) {
+			t.Errorf("%s: got %q and %v, want ErrNotRunnable", r.Name(), binary, err)
+		}
 	}
 }
 

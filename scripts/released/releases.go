@@ -1,5 +1,7 @@
 package released
 
+import "slices"
+
 // A Release is a commit whose data, logs, snapshots and clients remain supported.
 type Release struct {
 	Commit string // full hash
@@ -28,6 +30,22 @@ var Releases = []Release{
 	{"dd81978d554c32c6419ca2a788f81f467b7ce312", "2026-12-26", Formats{Entry: 1, State: 1, Archive: 1, Semantics: 7}},
 	{"c72def6d388d7ed5de202db1caea8cc4aedaba05", "2026-12-26", Formats{Entry: 1, State: 1, Archive: 1, Semantics: 8}},
 	{"8b35d76dd146ded8b49957c9d889f5e393fa8000", "2026-12-26", Formats{Entry: 1, State: 1, Archive: 1, Semantics: 9}},
+	{"c8875bb42aa7d9e902c6e1db85b563eddc9d47dd", "2026-12-27", Formats{Entry: 1, State: 1, Archive: 1, Semantics: 9}},
+}
+
+// lastWithoutChecksums is the last release that neither checksums its files nor checks host names.
+const lastWithoutChecksums = "12b1303"
+
+// Newest returns the latest release.
+func Newest() Release { return Releases[len(Releases)-1] }
+
+// Runnable returns the releases that Build accepts, oldest first: the first release, 12b1303 and the
+// newest. Invariant: there are three however many releases exist, so that the cost of the tests does
+// not grow. The others are tested against recorded data and responses.
+func Runnable() []Release {
+	return slices.DeleteFunc(slices.Clone(Releases), func(r Release) bool {
+		return r != Releases[0] && r.Name() != lastWithoutChecksums && r != Newest()
+	})
 }
 
 // Name returns the release's short name: the first seven characters of its commit.

@@ -1,0 +1,58 @@
+package main
+
+import (
+	"encoding/json"
+	"reflect"
+	"testing"
+	"time"
+
+	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/input/hours"
+)
+
+// commandsOfNodes are those that no client can send, about what a lap has left.
+func commandsOfNodes(t *testing.T, n node, suffix string) []fsm.Command {
+	t.Helper()
+	got, err := n.ask("/v1/schedules/never" + suffix)
+	if err != nil {
+		t.Fatal(err)
+	}
+	revision, err := got.at(t, "revision").(json.Number).Int64()
+	if err != nil {
+		t.Fatal(err)
+	}
+	nowMs := time.Now().UnixMilli()
+	return []fsm.Command{
+		fsm.ExtendSchedule{
+			ID: fsm.ScheduleID("never" + suffix), Revision: uint64(revision),
+			Ahead: fsm.Horizon{Zones: hours.Version, FromMs: nowMs, UntilMs: nowMs + fsm.MaxHorizonMs},
+		},
+		fsm.ForgetNode{ID: fsm.NodeID("gone" + suffix)},
+		fsm.RenewPresence{Agents: []fsm.AgentID{fsm.AgentID("ben" + suffix)}},
+		fsm.BeginCheckpoint{},
+	}
+}
+
+// wantAllKinds checks that a log has every kind of command there is by some semantics.
+func wantAllKinds(t *testing.T, log []logged, semantics int) {
+	t.Helper()
+	seen := map[fsm.Kind]bool{}
+	for _, l := range log {
+		for _, it := range l.entry.Items {
+			seen[it.Kind] = true
+		}
+	}
+	// A purge deletes the log that this check reads. TestErasedNameLeavesEveryDisk sends one.
+	seen[fsm.NewItem(fsm.RequestPurge{}, "", "", fsm.IdempotencyKey{}).Kind] = true
+	const kinds = 1 << 16
+	for kind := range fsm.Kind(kinds - 1) {
+		empty, known := fsm.ZeroCommand(kind.Name())
+		if !known || seen[kind] {
+			continue
+		}
+		command := reflect.ValueOf(empty).Elem().Interface().(fsm.Command)
+		if it := fsm.NewItem(command, "", "", fsm.IdempotencyKey{}); it.Needs() <= uint32(semantics) {
+			t.Errorf("no %s was in the log: add a call that makes one to the program", kind.Name())
+		}
+	}
+}
