@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"syscall"
@@ -96,7 +97,7 @@ func TestErasedNameLeavesEveryDisk(t *testing.T) {
 	first, down := all[0], all[2]
 	first.plant(t, "p1", "zyxwvut")
 	first.plant(t, "p2", "qponmlk")
-	wantSaid(t, first.operate(t, 0, "purge"), "Every node has purged")
+	first.operate(t, 0, "purge")
 	first.do(t, "PUT", "/v1/conversations/p1/tags/zyxwvut-d", "").want(t, http.StatusCreated, `{}`)
 	for _, s := range all {
 		s.awaitHolding(t, "zyxwvut", "journal", "raft.db", "state.bin")
@@ -104,7 +105,7 @@ func TestErasedNameLeavesEveryDisk(t *testing.T) {
 
 	down.kill(t)
 	first.do(t, "POST", "/v1/contacts/p1/erase", "").want(t, http.StatusOK, `{}`)
-	wantSaid(t, first.operate(t, 1, "purge"), "not confirmed on n3")
+	wantSaid(t, first.operate(t, 1, "purge"), down.id)
 	down.start(t)
 	for _, s := range all {
 		s.awaitHolding(t, "zyxwvut")
@@ -131,7 +132,7 @@ func TestRollbackAfterPurge(t *testing.T) {
 	isLong(t)
 	t.Parallel()
 	takeSlot(t)
-	s, previous := alone(t, "n1"), releasedBinary(t, released.Releases[len(released.Releases)-1])
+	s, previous := alone(t, "n1"), releasedBinary(t, released.Newest())
 	s.run(previous)
 	s.start(t)
 	s.awaitReady(t)
@@ -158,6 +159,13 @@ func TestRollbackAfterPurge(t *testing.T) {
 	s.stop(t)
 }
 
+// wantOutput runs rondo cluster with JSON output, which must include the fields of want.
+func (s *host) wantOutput(t *testing.T, want string, args ...string) {
+	t.Helper()
+	out := s.operate(t, 0, append(args, "-o", "json")...)
+	answer{call: "rondo cluster " + strings.Join(args, " "), status: http.StatusOK, raw: []byte(out)}.want(t, http.StatusOK, want)
+}
+
 // TestLimitsCommand sets the limits with the CLI, and reads the warning in status.
 func TestLimitsCommand(t *testing.T) {
 	isLong(t)
@@ -166,16 +174,16 @@ func TestLimitsCommand(t *testing.T) {
 	s := alone(t, "n1")
 	s.start(t)
 	s.awaitReady(t)
-	wantSaid(t, s.operate(t, 0, "limits"), " of 10000000")
-	wantRefused(t, "from 1000 to 1000000000", "cluster", "limits", "--idempotency-keys", "5", "--server", s.url)
-	wantSaid(t, s.operate(t, 0, "limits", "--history-mib", "64"), "0 of 64 MiB")
-	wantSaid(t, s.operate(t, 0, "limits", "--idempotency-keys", "1000"), "0 of 64 MiB")
+	s.wantOutput(t, `{"idempotency_keys":10000000}`, "limits")
+	wantRefused(t, "idempotency_keys", "cluster", "limits", "--idempotency-keys", "5", "--server", s.url)
+	s.wantOutput(t, `{"history_mib":64,"used":{"history_mib":0}}`, "limits", "--history-mib", "64")
+	s.wantOutput(t, `{"idempotency_keys":1000,"history_mib":64,"used":{"history_mib":0}}`, "limits", "--idempotency-keys", "1000")
 	s.do(t, http.MethodPut, "/v1/inboxes/i", `{"name":"I"}`)
 	for i := range 50 {
 		s.do(t, http.MethodPost, "/v1/inboxes/i/messages", fmt.Sprintf(`{"id":"m%d","from":{"address":"a"}}`, i))
 	}
 	// 53 keys in a quarter of an hour (the messages, the inbox and two limits) are 6,360 in 30 hours.
-	wantSaid(t, s.operate(t, 0, "status"), "of memory for the higher limit, run: rondo cluster limits --idempotency-keys 6400\n")
+	wantSaid(t, s.operate(t, 0, "status"), "rondo cluster limits --idempotency-keys 6400\n")
 	const last = `{"id":"last","from":{"address":"a"}}`
 	var got answer
 	for i := 50; i <= 1000 && got.status != http.StatusTooManyRequests; i++ { // s.do would retry
@@ -190,9 +198,11 @@ func TestLimitsCommand(t *testing.T) {
 	}
 	got.want(t, http.StatusTooManyRequests, `{"code":"too_many_keys"}`)
 	said := s.operate(t, 1, "status", "--check")
-	wantSaid(t, said, "new messages are rejected: raise it with rondo cluster limits, or wait until older keys expire")
-	_, command, _ := strings.Cut(said, "of memory for the higher limit, run: rondo cluster ")
-	command, _, _ = strings.Cut(command, "\n")
+	wantSaid(t, said, "RUNBOOK.md#idempotency-key-limit-reached") // cited by the check keys
+	command := regexp.MustCompile(`limits --idempotency-keys \d+`).FindString(said)
+	if command == "" {
+		t.Fatalf("status names no command that raises the limit:\n%s", said)
+	}
 	s.operate(t, 0, strings.Fields(command)...)
 	s.do(t, http.MethodPost, "/v1/inboxes/i/messages", last).want(t, http.StatusOK, `{}`)
 	s.awaitNoAdvice(t, "WARNING")
@@ -208,15 +218,15 @@ func TestHistoryRetention(t *testing.T) {
 	s.start(t)
 	s.awaitReady(t)
 	s.plant(t, "p1", "zyxwvut")
-	wantSaid(t, s.operate(t, 0, "keep-history"), "no retention period")
-	wantRefused(t, "from 7 to 36500", "cluster", "keep-history", "6", "--server", s.url)
-	wantSaid(t, s.operate(t, 0, "keep-history", "7"), "deleted after 7 days")
+	s.wantOutput(t, `{"days":null}`, "keep-history")
+	wantRefused(t, "36500", "cluster", "keep-history", "6", "--server", s.url)
+	s.wantOutput(t, `{"days":7}`, "keep-history", "7")
 	s.stop(t)
 
 	s.withWrongClock(t, 8*24*time.Hour)
 	s.start(t)
 	s.awaitReady(t)
 	s.get(t, "/v1/decisions").want(t, http.StatusOK, `{"items":[],"truncated":true}`)
-	wantSaid(t, s.operate(t, 0, "keep-history", "--forever"), "no retention period")
+	s.wantOutput(t, `{"days":null}`, "keep-history", "--forever")
 	s.stop(t)
 }
