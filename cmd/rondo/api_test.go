@@ -8,6 +8,7 @@ import (
 	"io"
 	"net/http"
 	"net/url"
+	"os"
 	"reflect"
 	"regexp"
 	"slices"
@@ -42,6 +43,9 @@ type answer struct {
 var httpClient = documented(http.DefaultTransport)
 
 func documented(transport http.RoundTripper) *http.Client {
+	if os.Getenv(wrongClock) != "" {
+		return nil // this binary runs as a node, and reading the document takes seconds
+	}
 	checker, err := contract.New(httpapi.OpenAPI())
 	if err != nil {
 		panic(err)

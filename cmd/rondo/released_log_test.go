@@ -1,10 +1,13 @@
 package main
 
 import (
+	"bytes"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"reflect"
+	"regexp"
+	"slices"
 	"testing"
 
 	"github.com/fxamacker/cbor/v2"
@@ -14,6 +17,28 @@ import (
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/scripts/released"
 )
+
+// recordedPorts are the first ports of the clusters in the recorded data directories. No test may
+// use them: a node that finds another n1 at its old address takes itself for a copy.
+var recordedPorts = []int{14430, 15240, 19020, 20460, 22080, 22350, 22890, 23070, 24150, 25140, 26310, 26490, 29280, 31080}
+
+func init() {
+	for _, base := range recordedPorts {
+		portsGiven[base] = true
+	}
+}
+
+// wantReservedPorts checks that the address in a recorded data directory is in recordedPorts.
+func wantReservedPorts(t *testing.T, data string) {
+	t.Helper()
+	log, err := os.ReadFile(filepath.Join(data, "groups", "0", "raft.db"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if !slices.ContainsFunc(recordedPorts, func(base int) bool { return bytes.Contains(log, []byte(portAt(base, 0, 1))) }) {
+		t.Errorf("the recorded cluster address is %s: add the port before it to recordedPorts", regexp.MustCompile(`127\.0\.0\.1:\d{5}`).Find(log))
+	}
+}
 
 // unpackReleased puts the data directory that a release has left into dir, as data.
 func unpackReleased(t *testing.T, r released.Release, dir string) {
@@ -48,6 +73,7 @@ func TestReleasedLog(t *testing.T) {
 			t.Parallel()
 			dir, want := t.TempDir(), releasedState(t, r)
 			unpackReleased(t, r, dir)
+			wantReservedPorts(t, filepath.Join(dir, "data"))
 			got := fsm.NewState()
 			for _, l := range readLog(t, filepath.Join(dir, "data")) {
 				if l.index > want.Index {
