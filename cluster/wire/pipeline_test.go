@@ -84,7 +84,7 @@ func TestPipelineComesToAnEnd(t *testing.T) {
 			t.Fatal(err)
 		}
 		if !sendAsRaft(ours, testDeadline) {
-			t.Error("whoever sends waits for ever")
+			t.Error("the sender blocks forever")
 		}
 		for _, p := range []raft.AppendPipeline{trap, ours} {
 			if err := p.Close(); err != nil {

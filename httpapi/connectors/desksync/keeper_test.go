@@ -203,7 +203,7 @@ func TestDeskThatFails(t *testing.T) {
 				break
 			}
 			if time.Now().After(end) {
-				t.Fatal("nobody is told that the token is wrong")
+				t.Fatal("the invalid token is not reported")
 			}
 		}
 		desk.fail()

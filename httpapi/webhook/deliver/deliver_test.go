@@ -146,7 +146,7 @@ func TestNothingGetsThrough(t *testing.T) {
 		}
 		d.until("it is off", func() bool { return d.webhook("crm").Off == fsm.OffSinceFailed })
 		if rec := d.record("webhook.stopped"); rec.Webhook != d.webhook("crm").Handle {
-			t.Errorf("nobody is told that it is off: %+v", rec)
+			t.Errorf("disabling the webhook caused no notification: %+v", rec)
 		}
 		if b := fsm.BacklogOf(d.Latest(), d.webhook("crm"), 1000); b.Waiting != many || b.Dead != 0 {
 			t.Errorf("%+v wait, want %d", b, many)
