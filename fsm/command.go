@@ -44,13 +44,12 @@ type Result struct {
 }
 
 type registration struct {
-	kind   Kind
-	name   string
-	typ    reflect.Type
-	decode func(cbor.RawMessage) (Command, error)
-	right  RightRow // required permission
-	since  uint32   // feature level that introduced the command
-	later  bool     // has fields or values from a later feature level
+	kind  Kind
+	name  string
+	typ   reflect.Type
+	right RightRow // required permission
+	since uint32   // feature level that introduced the command
+	later bool     // has fields or values from a later feature level
 }
 
 // registrations holds the rows of commands, sorted by kind. It is read-only.
@@ -68,21 +67,22 @@ func registered(table []registration) (list []registration) {
 }
 
 // command returns the registration of a command from the first feature level.
-func command[C Command](name string, right Right) registration {
-	return commandSince[C](FirstSemantics, name, right)
+func command(zero Command, name string, right Right) registration {
+	return commandSince(FirstSemantics, zero, name, right)
 }
 
 // commandSince returns the registration of a command introduced at feature level since.
-func commandSince[C Command](since uint32, name string, right Right) registration {
-	typ := reflect.TypeFor[C]()
-	read := func(body cbor.RawMessage) (Command, error) {
-		var c C
-		if err := decode(body, &c); err != nil {
-			return nil, undecodable(name, err)
-		}
-		return c, nil
+func commandSince(since uint32, zero Command, name string, right Right) registration {
+	typ := reflect.TypeOf(zero)
+	return registration{name: name, typ: typ, right: RowOfRight(right), since: since, later: hasLater(typ, map[reflect.Type]bool{})}
+}
+
+func (r *registration) decode(body cbor.RawMessage) (Command, error) {
+	c := reflect.New(r.typ)
+	if err := decode(body, c.Interface()); err != nil {
+		return nil, undecodable(r.name, err)
 	}
-	return registration{name: name, typ: typ, decode: read, right: RowOfRight(right), since: since, later: hasLater(typ, map[reflect.Type]bool{})}
+	return c.Elem().Interface().(Command), nil
 }
 
 func searchKind(kind Kind) (int, bool) {

@@ -9,7 +9,7 @@ import (
 // TestStateNamesNoGenericStructs: each package that knows the state would compile their
 // methods anew, some hundred of them for a second or more. See Index.
 func TestStateNamesNoGenericStructs(t *testing.T) {
-	generic := 0
+	generic, seen := 0, map[reflect.Type]bool{}
 	var walk func(path string, typ reflect.Type)
 	walk = func(path string, typ reflect.Type) {
 		if strings.Contains(typ.Name(), "[") {
@@ -17,6 +17,10 @@ func TestStateNamesNoGenericStructs(t *testing.T) {
 			if typ.Kind() != reflect.Interface {
 				t.Errorf("%s is of the generic type %v: make it an interface", path, typ)
 			}
+		}
+		if typ.Kind() == reflect.Pointer && !seen[typ] {
+			seen[typ] = true
+			walk(path, typ.Elem())
 		}
 		if typ.Kind() == reflect.Struct && strings.HasSuffix(typ.PkgPath(), "/fsm") {
 			for i := range typ.NumField() {

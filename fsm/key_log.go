@@ -23,7 +23,17 @@ type keyLog struct {
 	base uint32
 	skip int
 
-	index btree.Map[slotRef, struct{}]
+	index slotIndex
+}
+
+// A slotIndex is a *btree.Map. State names no generic struct; see Index.
+type slotIndex interface {
+	Len() int
+	Get(r slotRef) (_ struct{}, ok bool)
+	Next(from slotRef) (slotRef, struct{}, bool)
+	Ascend(from slotRef, bounded bool, each func(slotRef, struct{}) bool)
+	Set(r slotRef, _ struct{}) (_ struct{}, replaced bool)
+	Delete(r slotRef) (_ struct{}, removed bool)
 }
 
 const chunkSlots = 1024
@@ -93,11 +103,12 @@ func findSlotRef(keys []slotRef, key slotRef) (at int, found bool) {
 }
 
 func newKeyLog() *keyLog {
-	return &keyLog{index: btree.NewMap[slotRef, struct{}](slotRefOrder, nil)}
+	return &keyLog{index: new(btree.NewMap[slotRef, struct{}](slotRefOrder, nil))}
 }
 
 func (l *keyLog) clone() *keyLog {
-	return &keyLog{slices.Clip(l.full), slices.Clip(l.tail), l.base, l.skip, l.index.Copy()}
+	index := l.index.(*btree.Map[slotRef, struct{}]).Copy()
+	return &keyLog{slices.Clip(l.full), slices.Clip(l.tail), l.base, l.skip, &index}
 }
 
 // end returns the offset after the newest slot. Offsets count from the start of the oldest chunk.

@@ -28,7 +28,7 @@ func newLastAssignees() LastAssignees {
 		})}
 }
 
-func (t LastAssignees) clone() LastAssignees { return LastAssignees{t.rows.Copy()} }
+func (t LastAssignees) clone() LastAssignees { return LastAssignees{btree.Copy(t.rows)} }
 
 // Len returns the number of rows.
 func (t LastAssignees) Len() int { return t.rows.Len() }

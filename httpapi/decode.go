@@ -76,29 +76,34 @@ func isJSON(contentType string) bool {
 
 // decode parses the command in the request body, completes it with fill and validates it. The
 // error lists all validation errors at once.
-func decode[C fsm.Command](c *call, s *shape, fill func(*C)) (C, error) {
-	var command C
+func decode[C fsm.Command](c *call, s *shape, fill func(*C)) (command C, err error) {
+	err = decodeInto(c, s, &command, func() { fill(&command) })
+	return command, err
+}
+
+// decodeInto is decode for a pointer to any command. It is compiled once, not once per command.
+func decodeInto(c *call, s *shape, command any, fill func()) error {
 	c.fieldErrors = nil
 	readable := scan(c.body, s, &c.fieldErrors)
 	if readable {
-		err := json.Unmarshal(c.body, &command)
+		err := json.Unmarshal(c.body, command)
 		if err != nil && len(c.fieldErrors) == 0 {
 			c.fieldErrors = append(c.fieldErrors, inBody("", "malformed", clip(err.Error())))
 		}
-		fill(&command)
+		fill()
 		var r *fsm.Rejection
-		if err := command.Check(); errors.As(err, &r) {
+		if err := command.(fsm.Command).Check(); errors.As(err, &r) {
 			for _, f := range r.Fields {
 				c.add(f)
 			}
 		} else if err != nil {
-			return command, fmt.Errorf("check a command: %w", err)
+			return fmt.Errorf("check a command: %w", err)
 		}
 	}
 	if len(c.fieldErrors) > 0 {
-		return command, invalid(c.fieldErrors[:min(len(c.fieldErrors), maxFieldErrors)]...)
+		return invalid(c.fieldErrors[:min(len(c.fieldErrors), maxFieldErrors)]...)
 	}
-	return command, nil
+	return nil
 }
 
 // add records a validation error, unless the field or a parent already has one. A field of the

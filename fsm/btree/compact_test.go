@@ -29,7 +29,7 @@ func TestCompaction(t *testing.T) {
 	for i := range uint64(rows) {
 		tree.Set(stamped{key: i * 997 % rows * 2})
 	}
-	frozen := tree.Copy()
+	frozen := Copy(tree)
 	before, loose, moves := frozen.Items(), 0, 0
 	for _, s := range before {
 		if moves += s.moves; s.moves == 0 {

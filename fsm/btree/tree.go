@@ -15,8 +15,11 @@ type Tree[T any] interface {
 	Ascend(from T, each func(T) bool)
 	Descend(from T, each func(T) bool)
 	Items() []T
-	Copy() Tree[T]
+	copied() any // a Tree; naming the type here would also instantiate it in every package
 }
+
+// Copy returns a copy of t that is isolated from later changes; see Map.Copy.
+func Copy[T any](t Tree[T]) Tree[T] { return t.copied().(Tree[T]) }
 
 // New returns an empty tree. split divides an element into a sort key and a value, and join is
 // its inverse.
@@ -90,4 +93,4 @@ func (t *tree[T, K, V]) Items() []T {
 	return list
 }
 
-func (t *tree[T, K, V]) Copy() Tree[T] { return &tree[T, K, V]{t.entries.Copy(), t.split, t.join} }
+func (t *tree[T, K, V]) copied() any { return &tree[T, K, V]{t.entries.Copy(), t.split, t.join} }

@@ -28,7 +28,7 @@ func newPlainTree() plainTree {
 		func(key uint64, n uint32) row { return row{key, n} }), map[uint64]uint32{}}
 }
 
-func (p plainTree) clone() plainTree { return plainTree{p.tree.Copy(), maps.Clone(p.plain)} }
+func (p plainTree) clone() plainTree { return plainTree{Copy(p.tree), maps.Clone(p.plain)} }
 
 func (p plainTree) set(t *rapid.T, key uint64, n uint32) {
 	old, had := p.plain[key]
