@@ -13,7 +13,7 @@ func InboxAllows(s *State, inbox Inbox, agent AgentHandle) bool {
 }
 
 // EverAgent returns the agent with the given id, even if the agent was removed.
-func EverAgent(s *State, id AgentID) (Agent, bool) { return s.Agents.everByID(id) }
+func EverAgent(s *State, id AgentID) (Agent, bool) { return s.Agents.EverByID(id) }
 
 // InboxesSeenBy returns the inboxes whose conversations the agent may see, plus 0 for leads,
 // which have no inbox. Nil means all inboxes, as for admins or when no inbox is restricted. For

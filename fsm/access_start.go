@@ -44,7 +44,7 @@ func (c StartAccess) apply(tx *Tx) (Result, error) {
 		return Result{}, reject(IDTaken, "token %q already exists with role %s; choose another id", id, RoleOf(tx.State, token))
 	}
 	if !known {
-		gone, _ := tx.Tokens.everByID(id)
+		gone, _ := tx.Tokens.EverByID(id)
 		token = Token{Handle: gone.Handle, ID: id, Name: string(id), TokenScope: TokenScope{Role: RoleAdmin}}
 		if token.Handle == 0 {
 			token.Handle = TokenHandle(tx.mintSmall())

@@ -76,8 +76,8 @@ func accountTarget(s *State, id AccountID, creates bool) Target {
 }
 
 func (c PutAccount) apply(tx *Tx) (Result, error) {
-	old, ever := tx.Accounts.everByID(c.ID)
-	owner, _ := tx.Agents.everByID(c.Owner)
+	old, ever := tx.Accounts.EverByID(c.ID)
+	owner, _ := tx.Agents.EverByID(c.Owner)
 	if c.Owner != "" && (owner.Handle == 0 || owner.Removed && owner.Handle != old.Owner) { // a removed owner must not block other changes
 		return Result{}, unknown("/owner", "agent", string(c.Owner))
 	}

@@ -111,7 +111,7 @@ func (c PutAgent) apply(tx *Tx) (Result, error) {
 	}
 	old, known := tx.Agents.ByID(c.ID)
 	if !known {
-		old, _ = tx.Agents.everByID(c.ID)
+		old, _ = tx.Agents.EverByID(c.ID)
 		if err := refuseMoreAgents(tx.State); err != nil {
 			return Result{}, err
 		}

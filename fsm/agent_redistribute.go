@@ -51,14 +51,14 @@ func (c RedistributeAgent) checkOptions(check *checker) {
 }
 
 func (c RedistributeAgent) target(s *State) Target {
-	row, ok := s.Agents.everByID(c.Agent)
+	row, ok := s.Agents.EverByID(c.Agent)
 	return Target{NounAgent.String(), string(c.Agent), ok, row.Revision, false}
 }
 
 func (RedistributeAgent) allowed(*Tx, Agent) bool { return false }
 
 func (c RedistributeAgent) apply(tx *Tx) (Result, error) {
-	agent, ok := tx.Agents.everByID(c.Agent)
+	agent, ok := tx.Agents.EverByID(c.Agent)
 	if !ok {
 		return Result{}, reject(NotFound, "there is no agent %q", c.Agent)
 	}

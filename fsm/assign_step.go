@@ -6,9 +6,10 @@ import "cmp"
 // rotation, the contact's owner or the agent named in a contact field, or it unassigns.
 // Assigning to a team goes through the team's queue, like any other assignment.
 
-// do implements act. If the run has no conversation, the step opens a lead for the contact, and
+// runAssignStep implements act. If the run has no conversation, the step opens a lead for the contact, and
 // the lead's assignee becomes the contact's owner.
-func (a *AssignStep) do(tx *Tx, co *execution, in instruction) error {
+func runAssignStep(tx *Tx, co *execution, in instruction) error {
+	a := in.step.Assign
 	c, ok := co.conversation(tx)
 	if !ok {
 		return a.doForContact(tx, co, in)

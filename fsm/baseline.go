@@ -144,7 +144,7 @@ func baselineDue(s *State) bool {
 	if last.EndedMs == 0 && !s.Forgotten.Any() {
 		last.EndedMs = s.Records.kept(0).firstMs
 	}
-	segments := cmp.Or(s.Settings.RecordBytes, DefaultRecordBytes) / segmentBytes / baselinesRetained
+	segments := cmp.Or(s.Settings.RecordBytes, DefaultRecordBytes) / SegmentBytes / baselinesRetained
 	return lifeMs != 0 && s.NowMs-last.EndedMs >= lifeMs/baselinesRetained || newestSegment(s)-last.Segment > segments
 }
 

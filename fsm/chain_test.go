@@ -30,7 +30,7 @@ func TestAlteredHistoryIsRejected(t *testing.T) {
 	alterations := map[string]func(s *State){
 		"a bit of the oldest segment": func(s *State) {
 			oldest := &s.Records.full[0]
-			*oldest = compress(segment{first: oldest.first, data: flip(oldest.whole(new([]byte)), segmentBytes/2)})
+			*oldest = compress(segment{first: oldest.first, data: flip(oldest.whole(new([]byte)), SegmentBytes/2)})
 		},
 		"a bit of the newest segment": func(s *State) { s.Records.tail.data = flip(s.Records.tail.data, 0) },
 		"a missing segment":           func(s *State) { s.Records.full = s.Records.full[1:] },
@@ -43,7 +43,7 @@ func TestAlteredHistoryIsRejected(t *testing.T) {
 	}
 	l := newLab(t)
 	l.staff(40, RotationSettings{})
-	l.state.Settings.RecordBytes = 3 * segmentBytes
+	l.state.Settings.RecordBytes = 3 * SegmentBytes
 	l.fill(5)
 	for _, deleted := range []uint64{0, 2} {
 		if l.state.Forgotten.Segments != deleted {

@@ -98,7 +98,7 @@ func RecordBytesSince(r *Records, ms int64) int {
 	older := sort.Search(n, func(i int) bool { return r.kept(uint64(i)).firstMs > ms })
 	size := 0
 	if older < n {
-		size = (len(r.full)-older)*segmentBytes + len(r.tail.data)
+		size = (len(r.full)-older)*SegmentBytes + len(r.tail.data)
 	}
 	// The text of one segment can be many times its size, so the exact record is needed.
 	if r.texts.Len() > 0 {

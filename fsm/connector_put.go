@@ -102,7 +102,7 @@ func (c PutConnector) apply(tx *Tx) (Result, error) {
 	}
 	old, known := tx.Connectors.ByID(c.ID)
 	if !known {
-		gone, _ := tx.Connectors.everByID(c.ID)
+		gone, _ := tx.Connectors.EverByID(c.ID)
 		old = Connector{Handle: gone.Handle, ID: c.ID}
 	}
 	row := c.over(old, inbox, tx.NowMs)

@@ -3,7 +3,7 @@ package fsm
 // findContact returns the contact with the given id. It rejects a merged contact, naming the
 // survivor, and an erased contact.
 func findContact(s *State, id ContactID) (Contact, error) {
-	row, ever := s.Contacts.everByID(id)
+	row, ever := s.Contacts.EverByID(id)
 	if !ever {
 		return row, reject(NotFound, "there is no contact %q", id)
 	}
@@ -29,9 +29,6 @@ func MergedRefusal(s *State, row Contact) *Rejection {
 	r.Contact = survivor.ID
 	return r
 }
-
-// EverByID is like ByID, but also returns merged contacts.
-func (t Contacts) EverByID(id ContactID) (Contact, bool) { return t.everByID(id) }
 
 // survivorOf follows merges from row to the surviving contact. It stops after 16, so the result
 // may itself have been merged.

@@ -85,7 +85,7 @@ func (c PutContact) withoutMinted() Command {
 }
 
 func (c PutContact) apply(tx *Tx) (Result, error) {
-	if old, ever := tx.Contacts.everByID(c.ID); ever {
+	if old, ever := tx.Contacts.EverByID(c.ID); ever {
 		if err := refuseEnded(tx.State, old); err != nil {
 			return Result{}, err
 		}

@@ -166,7 +166,7 @@ func (c OpenConversation) apply(tx *Tx) (Result, error) {
 	}
 	var contact Contact
 	if c.From == nil {
-		if contact, ok = tx.Contacts.everByID(c.Contact); !ok {
+		if contact, ok = tx.Contacts.EverByID(c.Contact); !ok {
 			return Result{}, unknown("/contact", "contact", string(c.Contact))
 		}
 		if err := refuseEnded(tx.State, contact); err != nil {

@@ -175,7 +175,7 @@ func TestAfterForgetting(t *testing.T) {
 func TestTombstonesExpire(t *testing.T) {
 	l := newLab(t)
 	l.staff(1, RotationSettings{})
-	l.state.Settings.RecordBytes = 2 * segmentBytes
+	l.state.Settings.RecordBytes = 2 * SegmentBytes
 	l.accept(openIt("c"), CloseConversation{"c"})
 	l.keepFor(7)
 	l.nowMs += 8 * dayMs

@@ -12,7 +12,7 @@ func (l *lab) side(agent int, rotation RotationSettings) {
 
 func (l *lab) agent(i int) AgentHandle {
 	l.t.Helper()
-	a, ok := l.state.Agents.everByID(agentID(i))
+	a, ok := l.state.Agents.EverByID(agentID(i))
 	if !ok {
 		l.t.Fatalf("there never was an agent %s", agentID(i))
 	}
@@ -21,7 +21,7 @@ func (l *lab) agent(i int) AgentHandle {
 
 func (l *lab) team(id TeamID) TeamHandle {
 	l.t.Helper()
-	team, ok := l.state.Teams.everByID(id)
+	team, ok := l.state.Teams.EverByID(id)
 	if !ok {
 		l.t.Fatalf("there never was a team %s", id)
 	}

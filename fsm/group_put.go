@@ -37,7 +37,7 @@ func (c PutGroup) apply(tx *Tx) (Result, error) {
 	}
 	old, known := tx.Groups.ByID(c.ID)
 	if !known {
-		old, _ = tx.Groups.everByID(c.ID)
+		old, _ = tx.Groups.EverByID(c.ID)
 		if err := refuseAnotherGroup(tx.State); err != nil {
 			return Result{}, err
 		}

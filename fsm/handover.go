@@ -128,7 +128,7 @@ func actingAgent(s *State, principal string) (Agent, bool) {
 	if !isAgent {
 		return Agent{}, false
 	}
-	return s.Agents.everByID(AgentID(id))
+	return s.Agents.EverByID(AgentID(id))
 }
 
 // newestDecision returns the record of the conversation's latest decision, if it is still

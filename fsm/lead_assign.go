@@ -25,7 +25,7 @@ func (a *AssignStep) doForContact(tx *Tx, co *execution, in instruction) error {
 			co.outcome = OutcomeDecidedByPerson
 			return nil
 		}
-		return a.do(tx, co, in)
+		return runAssignStep(tx, co, in)
 	case a.Nobody:
 		return nil // already unassigned
 	case owner != 0 && had && lead.OfForm && lead.Revision >= co.run.BegunSeq:

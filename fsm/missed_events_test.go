@@ -16,7 +16,7 @@ func TestMissedEvents(t *testing.T) {
 	opened, _ := l.state.Records.At(stuck.Opening)
 	l.accept(ReportDeliveries{[]DeliveryReport{{Webhook: l.webhook("crm").Handle, Era: l.webhook("crm").Era, From: began, Position: l.state.Records.Newest(),
 		Waiting: []Delivery{{Event: opened.ID, Seq: opened.Seq, Conversation: stuck.Handle, Trials: Trials{Tries: 1, Failure: WebhookStatus, Status: 500}}}}}, l.state.Term})
-	l.state.Settings.RecordBytes = segmentBytes
+	l.state.Settings.RecordBytes = SegmentBytes
 	all := l.state.Clone()
 	l.fill(2)
 	for l.state.Forgotten.Segments == 0 {

@@ -70,7 +70,7 @@ func TestRecordLookupsAgree(t *testing.T) {
 	l := newLab(t)
 	l.staff(1, RotationSettings{})
 	var outcomes []Outcome
-	for i := 0; len(l.state.Records.full) == 0 || len(l.state.Records.tail.data) < segmentBytes/4; i++ {
+	for i := 0; len(l.state.Records.full) == 0 || len(l.state.Records.tail.data) < SegmentBytes/4; i++ {
 		items := []Item{l.item(putAgent(0)), l.item(openIt(fmt.Sprint("c", i))), l.item(PutContact{ID: "c", Name: fmt.Sprint(i)})}
 		for k := range items {
 			items[k].Principal = fmt.Sprintf("agent:%02000d", 0)

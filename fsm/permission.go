@@ -93,7 +93,7 @@ func agentOf(tx *Tx) Agent {
 	if !isAgent {
 		return Agent{}
 	}
-	by, _ := tx.Agents.everByID(AgentID(id))
+	by, _ := tx.Agents.EverByID(AgentID(id))
 	return by
 }
 

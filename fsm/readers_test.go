@@ -75,7 +75,7 @@ func TestSuccessor(t *testing.T) {
 		next := *l
 		next.state = Successor(left)
 		next.accept(openIt("c1"))
-		inPlace := cap(next.state.Records.tail.data) < segmentBytes // a copy has room for a whole segment
+		inPlace := cap(next.state.Records.tail.data) < SegmentBytes // a copy has room for a whole segment
 		if inPlace != (left == l.state) || !bytes.Equal(snapshotIn(t, left), before) {
 			t.Errorf("of a clone: %t, in place: %t, or its state has changed", left != l.state, inPlace)
 		}

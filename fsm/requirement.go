@@ -112,7 +112,7 @@ func (n SkillNeed) check(c *checker, at string) {
 // refuseUnknown rejects excluding an agent who never existed, which is most likely a typing error.
 func (r *Requirement) refuseUnknown(s *State) error {
 	for i, id := range r.value().Not {
-		if _, ever := s.Agents.everByID(id); !ever {
+		if _, ever := s.Agents.EverByID(id); !ever {
 			return unknown("/requires/not/"+strconv.Itoa(i), "agent", string(id))
 		}
 	}

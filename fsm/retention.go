@@ -21,9 +21,6 @@ import (
 // every snapshot. At about 200 bytes per uncompressed decision, this is room for five million.
 const DefaultRecordBytes = 1 << 30
 
-// SegmentBytes is the unit in which records are deleted by size.
-const SegmentBytes = segmentBytes
-
 // forgottenAtOnce limits the segments deleted per entry. Each must be hashed, which takes up to
 // a millisecond.
 const forgottenAtOnce = 4

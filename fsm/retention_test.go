@@ -52,7 +52,7 @@ func (l *lab) fill(segments uint64) {
 func TestRecordsAreBounded(t *testing.T) {
 	l := newLab(t)
 	l.staff(40, RotationSettings{})
-	l.state.Settings.RecordBytes = 3 * segmentBytes
+	l.state.Settings.RecordBytes = 3 * SegmentBytes
 	first := l.conversationAfter("first")
 	l.fill(5)
 	if f := l.state.Forgotten; f.Segments != 0 {
@@ -73,7 +73,7 @@ func TestRecordsAreBounded(t *testing.T) {
 	l.nowMs++
 	l.apply()
 	f := l.state.Forgotten
-	if f.Segments != 2 || f.Early != 0 || l.state.Records.Bytes() > 3*segmentBytes {
+	if f.Segments != 2 || f.Early != 0 || l.state.Records.Bytes() > 3*SegmentBytes {
 		t.Fatalf("%+v, %d bytes are left", f, l.state.Records.Bytes())
 	}
 	verifyChain(t, l.state)
@@ -109,7 +109,7 @@ func TestRecordsHardBound(t *testing.T) {
 	isLong(t)
 	l := newLab(t)
 	l.staff(40, RotationSettings{})
-	l.state.Settings.RecordBytes = segmentBytes
+	l.state.Settings.RecordBytes = SegmentBytes
 	twin := restore(t, snapshotIn(t, l.state))
 	for round := range 24 {
 		l.minted++
@@ -137,7 +137,7 @@ func TestRecordsHardBound(t *testing.T) {
 		}
 	}
 	f := l.state.Forgotten
-	if f.Early == 0 || f.Early != f.Segments || l.state.Records.Bytes() > 3*segmentBytes {
+	if f.Early == 0 || f.Early != f.Segments || l.state.Records.Bytes() > 3*SegmentBytes {
 		t.Errorf("%+v, %d bytes", f, l.state.Records.Bytes())
 	}
 }

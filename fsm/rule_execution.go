@@ -64,35 +64,59 @@ func newExecution(tx *Tx, rule Rule, f firing) *execution {
 	return co
 }
 
-// An act is the action of a step.
-type act interface {
-	// do performs the action, and must reject before it changes anything. After a Rejection, the
-	// step is skipped and reported in the run's outcome.
-	do(tx *Tx, co *execution, in instruction) error
-}
+// An action performs a step, and must reject before it changes anything. After a Rejection, the
+// step is skipped and reported in the run's outcome.
+type action func(tx *Tx, co *execution, in instruction) error
 
-// decisive marks actions that change a conversation's assignment or status. They never override
-// a manual hold, or a decision that a person made after the run started.
-type decisive interface{ decides() }
-
-// act returns the step's action, or nil.
-func (s *Step) act() act {
-	for _, a := range []struct {
-		has bool
-		act act
-	}{
-		{s.Assign != nil, s.Assign}, {s.AddTag != nil, addTag{s.AddTag}}, {s.RemoveTag != nil, removeTag{s.RemoveTag}},
-		{s.SetField != nil, s.SetField}, {s.SetPriority != nil, s.SetPriority}, {s.Move != nil, s.Move},
-		{s.SendMessage != nil, s.SendMessage}, {s.AddComment != nil, s.AddComment}, {s.Notify != nil, s.Notify},
-		{s.Follow != nil, s.Follow}, {s.Close != nil, closing{}}, {s.Reopen != nil, reopening{}}, {s.Snooze != nil, s.Snooze},
-		{s.Branch != nil, s.Branch}, {s.Wait != nil, s.Wait}, {s.Jump != nil, s.Jump}, {s.TriggerRule != nil, s.TriggerRule},
-		{s.Webhook != nil, s.Webhook}, {s.Requeue != nil, requeueing{}},
-	} {
-		if a.has {
-			return a.act
-		}
+// actionOf returns the step's action, or nil.
+func actionOf(s *Step) action {
+	switch {
+	case s.Assign != nil:
+		return runAssignStep
+	case s.AddTag != nil:
+		return runAddTagStep
+	case s.RemoveTag != nil:
+		return runRemoveTagStep
+	case s.SetField != nil:
+		return runSetFieldStep
+	case s.SetPriority != nil:
+		return runSetPriorityStep
+	case s.Move != nil:
+		return runMoveStep
+	case s.SendMessage != nil:
+		return runSendMessageStep
+	case s.AddComment != nil:
+		return runAddCommentStep
+	case s.Notify != nil:
+		return runNotifyStep
+	case s.Follow != nil:
+		return runFollowStep
+	case s.Close != nil:
+		return runCloseStep
+	case s.Reopen != nil:
+		return runReopenStep
+	case s.Snooze != nil:
+		return runSnoozeStep
+	case s.Branch != nil:
+		return runBranchStep
+	case s.Wait != nil:
+		return runWaitStep
+	case s.Jump != nil:
+		return runJumpStep
+	case s.TriggerRule != nil:
+		return runTriggerRuleStep
+	case s.Webhook != nil:
+		return runWebhookStep
+	case s.Requeue != nil:
+		return runRequeueStep
 	}
 	return nil
+}
+
+// isDecisive reports whether a step changes a conversation's assignment or status. Such a step
+// never overrides a manual hold, or a decision that a person made after the run started.
+func isDecisive(s *Step) bool {
+	return s.Assign != nil || s.Move != nil || s.Close != nil || s.Reopen != nil || s.Snooze != nil || s.Requeue != nil
 }
 
 // proceed executes steps until the run ends or has to wait.
@@ -134,15 +158,15 @@ func (co *execution) proceed(tx *Tx) {
 func (co *execution) carryOut(tx *Tx, in instruction) {
 	tx.begin()
 	tx.seen = true
-	a := in.step.act()
-	if a == nil {
+	run := actionOf(in.step)
+	if run == nil {
 		return
 	}
-	if _, decides := a.(decisive); decides && co.overruled(tx) {
+	if isDecisive(in.step) && co.overruled(tx) {
 		co.outcome = OutcomeDecidedByPerson
 		return
 	}
-	if err := a.do(tx, co, in); err != nil {
+	if err := run(tx, co, in); err != nil {
 		r, bug := asRejection(err)
 		if bug != nil {
 			tx.answers.bug = bug

@@ -53,7 +53,7 @@ func (c PutRule) apply(tx *Tx) (Result, error) {
 	}
 	row := old
 	if !known {
-		gone, _ := tx.Rules.everByID(c.ID)
+		gone, _ := tx.Rules.EverByID(c.ID)
 		row = Rule{Handle: gone.Handle, ID: c.ID, Place: lastPlace(tx.State)}
 	}
 	if row.Handle == 0 {

@@ -9,21 +9,6 @@ import (
 // A step that has an equivalent command applies that command as the rule, so tagging, closing
 // and following each have one implementation. A step that has nothing to change succeeds.
 
-type (
-	addTag     struct{ *TagStep }
-	removeTag  struct{ *TagStep }
-	closing    struct{}
-	reopening  struct{}
-	requeueing struct{}
-)
-
-func (closing) decides()     {}
-func (reopening) decides()   {}
-func (requeueing) decides()  {}
-func (*SnoozeStep) decides() {}
-func (*MoveStep) decides()   {}
-func (*AssignStep) decides() {}
-
 // perform applies a command. Rejections with a reason in already mean that there was nothing to
 // change, and are ignored.
 func perform(tx *Tx, c Command, already ...Reason) error {
@@ -59,7 +44,8 @@ func (s *TagStep) ofContact(co *execution) bool {
 	return s.Of == ofTheContact || s.Of == "" && co.run.Conversation == 0
 }
 
-func (s addTag) do(tx *Tx, co *execution, _ instruction) error {
+func runAddTagStep(tx *Tx, co *execution, in instruction) error {
+	s := in.step.AddTag
 	if s.ofContact(co) {
 		contact, err := co.customer(tx)
 		if err != nil {
@@ -74,7 +60,8 @@ func (s addTag) do(tx *Tx, co *execution, _ instruction) error {
 	return perform(tx, PutTag{c.ID, s.Tag})
 }
 
-func (s removeTag) do(tx *Tx, co *execution, _ instruction) error {
+func runRemoveTagStep(tx *Tx, co *execution, in instruction) error {
+	s := in.step.RemoveTag
 	if s.ofContact(co) {
 		contact, err := co.customer(tx)
 		if err != nil {
@@ -89,7 +76,8 @@ func (s removeTag) do(tx *Tx, co *execution, _ instruction) error {
 	return perform(tx, DeleteTag{c.ID, s.Tag}, NotFound)
 }
 
-func (s *FieldStep) do(tx *Tx, co *execution, _ instruction) error {
+func runSetFieldStep(tx *Tx, co *execution, in instruction) error {
+	s := in.step.SetField
 	contact, err := co.customer(tx)
 	if err != nil {
 		return err
@@ -121,7 +109,8 @@ func setFields(tx *Tx, contact Contact, fields []Attribute) error {
 	return nil
 }
 
-func (s *PriorityStep) do(tx *Tx, co *execution, _ instruction) error {
+func runSetPriorityStep(tx *Tx, co *execution, in instruction) error {
+	s := in.step.SetPriority
 	c, err := co.subject(tx)
 	if err != nil {
 		return err
@@ -132,7 +121,8 @@ func (s *PriorityStep) do(tx *Tx, co *execution, _ instruction) error {
 	return perform(tx, PutPriority{c.ID, &s.Priority})
 }
 
-func (s *FollowStep) do(tx *Tx, co *execution, _ instruction) error {
+func runFollowStep(tx *Tx, co *execution, in instruction) error {
+	s := in.step.Follow
 	contact, err := co.customer(tx)
 	if err != nil {
 		return err
@@ -140,7 +130,7 @@ func (s *FollowStep) do(tx *Tx, co *execution, _ instruction) error {
 	return perform(tx, FollowContact{contact.ID, s.Agent})
 }
 
-func (closing) do(tx *Tx, co *execution, _ instruction) error {
+func runCloseStep(tx *Tx, co *execution, _ instruction) error {
 	c, err := co.subject(tx)
 	if err != nil {
 		return err
@@ -148,7 +138,7 @@ func (closing) do(tx *Tx, co *execution, _ instruction) error {
 	return perform(tx, CloseConversation{c.ID}, AlreadyClosed)
 }
 
-func (reopening) do(tx *Tx, co *execution, _ instruction) error {
+func runReopenStep(tx *Tx, co *execution, _ instruction) error {
 	c, err := co.subject(tx)
 	if err != nil {
 		return err
@@ -156,7 +146,7 @@ func (reopening) do(tx *Tx, co *execution, _ instruction) error {
 	return perform(tx, ReopenConversation{c.ID}, AlreadyOpen)
 }
 
-func (requeueing) do(tx *Tx, co *execution, _ instruction) error {
+func runRequeueStep(tx *Tx, co *execution, _ instruction) error {
 	c, err := co.subject(tx)
 	if err != nil {
 		return err
@@ -165,7 +155,8 @@ func (requeueing) do(tx *Tx, co *execution, _ instruction) error {
 	return perform(tx, RequeueConversation{Conversation: c.ID}, AlreadyWaiting)
 }
 
-func (s *SnoozeStep) do(tx *Tx, co *execution, _ instruction) error {
+func runSnoozeStep(tx *Tx, co *execution, in instruction) error {
+	s := in.step.Snooze
 	c, err := co.subject(tx)
 	if err != nil {
 		return err
@@ -178,7 +169,8 @@ func (s *SnoozeStep) do(tx *Tx, co *execution, _ instruction) error {
 	return perform(tx, SnoozeConversation{c.ID, until, s.WakeOnMessage})
 }
 
-func (s *CommentStep) do(tx *Tx, co *execution, _ instruction) error {
+func runAddCommentStep(tx *Tx, co *execution, in instruction) error {
+	s := in.step.AddComment
 	c, err := co.subject(tx)
 	if err != nil {
 		return err

@@ -2,7 +2,8 @@ package fsm
 
 // This file holds the control flow steps.
 
-func (s *BranchStep) do(tx *Tx, co *execution, in instruction) error {
+func runBranchStep(tx *Tx, co *execution, in instruction) error {
+	s := in.step.Branch
 	met, _ := s.If.holds(co.firing().facts(tx.State))
 	co.at = in.otherwise
 	if met {
@@ -11,7 +12,8 @@ func (s *BranchStep) do(tx *Tx, co *execution, in instruction) error {
 	return nil
 }
 
-func (s *JumpStep) do(_ *Tx, co *execution, _ instruction) error {
+func runJumpStep(_ *Tx, co *execution, in instruction) error {
+	s := in.step.Jump
 	at, ok := co.program.labelled(s.To)
 	if !ok {
 		return reject(NotFound, "no step has the label %q", s.To)
@@ -20,8 +22,9 @@ func (s *JumpStep) do(_ *Tx, co *execution, _ instruction) error {
 	return nil
 }
 
-// do does not wait if the schedule is already in the awaited state or has been deleted.
-func (s *WaitStep) do(tx *Tx, co *execution, _ instruction) error {
+// runWaitStep does not wait if the schedule is already in the awaited state or has been deleted.
+func runWaitStep(tx *Tx, co *execution, in instruction) error {
+	s := in.step.Wait
 	if s.Schedule == "" {
 		co.pending = &Pending{For: PendingTime, DueMs: tx.NowMs + int64(s.Seconds)*1000}
 		return nil
@@ -47,9 +50,10 @@ func scheduleNow(s *State, id ScheduleID) (handle ScheduleHandle, open, ok bool)
 	return handle, ok && scheduleOpen(s, handle), ok
 }
 
-// do queues the other rule. It runs after the current run ends or waits, and sees the state at
+// runTriggerRuleStep queues the other rule. It runs after the current run ends or waits, and sees the state at
 // that time.
-func (s *RuleStep) do(tx *Tx, co *execution, _ instruction) error {
+func runTriggerRuleStep(tx *Tx, co *execution, in instruction) error {
+	s := in.step.TriggerRule
 	rule, ok := tx.Rules.ByID(s.Rule)
 	switch {
 	case !ok:

@@ -2,7 +2,8 @@ package fsm
 
 import "slices"
 
-func (s *MoveStep) do(tx *Tx, co *execution, _ instruction) error {
+func runMoveStep(tx *Tx, co *execution, in instruction) error {
+	s := in.step.Move
 	c, err := co.subject(tx)
 	if err != nil {
 		return err

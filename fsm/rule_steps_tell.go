@@ -1,7 +1,8 @@
 package fsm
 
-// do sends the rule's notification. Agents who cannot see the inbox are not notified.
-func (s *NotifyStep) do(tx *Tx, co *execution, _ instruction) error {
+// runNotifyStep sends the rule's notification. Agents who cannot see the inbox are not notified.
+func runNotifyStep(tx *Tx, co *execution, in instruction) error {
+	s := in.step.Notify
 	c, about := co.conversation(tx)
 	rec := Record{Event: RuleNotified, Contact: co.run.Contact}
 	switch {
@@ -49,9 +50,10 @@ func (n *notices) notified() {
 	n.leaders(n.rec.Team, NoticeRule, &inbox)
 }
 
-// do emits assignment.message_due, with the step's template or else the team's. The team's
+// runSendMessageStep emits assignment.message_due, with the step's template or else the team's. The team's
 // template is used only once for the same assignee. Without an assignee, the message is deferred.
-func (s *MessageStep) do(tx *Tx, co *execution, _ instruction) error {
+func runSendMessageStep(tx *Tx, co *execution, in instruction) error {
+	s := in.step.SendMessage
 	c, err := co.subject(tx)
 	if err != nil {
 		return err

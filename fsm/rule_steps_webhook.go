@@ -1,9 +1,10 @@
 package fsm
 
-// do starts the first attempt of a webhook step. The leader finds the waiting run and makes the
+// runWebhookStep starts the first attempt of a webhook step. The leader finds the waiting run and makes the
 // request outside the state machine, so a failover can repeat the request. The run stays at this
 // step until the response arrives as run.answer.
-func (s *WebhookStep) do(tx *Tx, co *execution, in instruction) error {
+func runWebhookStep(tx *Tx, co *execution, in instruction) error {
+	s := in.step.Webhook
 	co.at, co.run.At = in.number, uint16(in.number)
 	if tx.Runs.Len() < MaxRuns { // otherwise the run is about to end, and no call must be announced
 		s.begin(tx, &co.run)

@@ -368,7 +368,7 @@ func (c PutSchedule) apply(tx *Tx) (Result, error) {
 		return Result{}, reject(TooManySchedules, "the limit of %d schedules has been reached; delete one first", MaxSchedules)
 	}
 	if !known {
-		old, _ = tx.Schedules.everByID(c.ID)
+		old, _ = tx.Schedules.EverByID(c.ID)
 	}
 
 	row := old

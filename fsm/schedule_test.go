@@ -8,9 +8,11 @@ import (
 	"time"
 )
 
-// UnmarshalJSON lets transcripts say what a node would compute: from, until, what
+// A transcriptHorizon lets transcripts say what a node would compute: from, until, what
 // is on, and turns such as "2026-11-21T10:00:00Z 1".
-func (h *Horizon) UnmarshalJSON(data []byte) error {
+type transcriptHorizon Horizon
+
+func (h *transcriptHorizon) UnmarshalJSON(data []byte) error {
 	var text struct {
 		Zones       string
 		From, Until time.Time
@@ -21,7 +23,7 @@ func (h *Horizon) UnmarshalJSON(data []byte) error {
 	if err := json.Unmarshal(data, &text); err != nil {
 		return err
 	}
-	*h = Horizon{Zones: text.Zones, FromMs: text.From.UnixMilli(), UntilMs: text.Until.UnixMilli(), On: text.On, Stints: text.Stints}
+	*h = transcriptHorizon{Zones: text.Zones, FromMs: text.From.UnixMilli(), UntilMs: text.Until.UnixMilli(), On: text.On, Stints: text.Stints}
 	for _, line := range text.Turns {
 		at, on, _ := strings.Cut(line, " ")
 		moment, err := time.Parse(time.RFC3339, at)

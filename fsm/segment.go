@@ -87,7 +87,7 @@ func (s *segment) whole(buffer *[]byte) []byte {
 	if s.blocks == nil {
 		return s.data
 	}
-	*buffer = slices.Grow((*buffer)[:0], segmentBytes)
+	*buffer = slices.Grow((*buffer)[:0], SegmentBytes)
 	var one []byte
 	for k := range s.blocks {
 		*buffer = append(*buffer, s.block(k, &one)...)

@@ -104,7 +104,7 @@ func TestHistoryIsCompressedToLessThanHalf(t *testing.T) {
 	l.staff(20, RotationSettings{})
 	l.accept(available(0), available(7))
 	l.fill(3)
-	if full := l.state.Records.full[1]; full.data != nil || cap(full.compressed) > segmentBytes/2 {
+	if full := l.state.Records.full[1]; full.data != nil || cap(full.compressed) > SegmentBytes/2 {
 		t.Errorf("a full segment keeps %d uncompressed and %d compressed bytes", len(full.data), cap(full.compressed))
 	}
 }

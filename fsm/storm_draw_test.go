@@ -106,7 +106,7 @@ func (w *storm) minted() string { return fmt.Sprint("x", w.n) }
 func (w *storm) drawTalk(t *rapid.T) Command {
 	from := w.sender(t)
 	minted := ContactID(pickOne(t, []string{"m1", "m2", w.minted()}, "minted"))
-	if _, taken := w.state.Contacts.everByID(minted); taken {
+	if _, taken := w.state.Contacts.EverByID(minted); taken {
 		minted = ContactID(w.minted())
 	}
 	inbox, id := stormInbox(t), ConversationID(w.minted())

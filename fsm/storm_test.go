@@ -379,7 +379,7 @@ func (r recount) read(s *State, items []Item, out []Outcome) {
 		if !reads || out[i].Rejection != nil {
 			continue
 		}
-		agent, _ := s.Agents.everByID(c.Agent)
+		agent, _ := s.Agents.EverByID(c.Agent)
 		upTo, err := ParseRecordID(c.UpTo)
 		for at := range r[agent.Handle] {
 			row := &r[agent.Handle][at]

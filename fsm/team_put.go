@@ -123,7 +123,7 @@ func (c PutTeam) withoutMinted() Command {
 func (c PutTeam) apply(tx *Tx) (Result, error) {
 	old, known := tx.Teams.ByID(c.ID)
 	if !known {
-		old, _ = tx.Teams.everByID(c.ID)
+		old, _ = tx.Teams.EverByID(c.ID)
 		if err := refuseAnotherTeam(tx.State); err != nil {
 			return Result{}, err
 		}

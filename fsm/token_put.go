@@ -112,7 +112,7 @@ func tokenTarget(s *State, id TokenID, creates bool) Target {
 func (c PutToken) apply(tx *Tx) (Result, error) {
 	old, known := tx.Tokens.ByID(c.ID)
 	if !known {
-		gone, _ := tx.Tokens.everByID(c.ID)
+		gone, _ := tx.Tokens.EverByID(c.ID)
 		old = Token{Handle: gone.Handle, ID: c.ID}
 	}
 	row, err := c.over(tx.State, old)

@@ -155,7 +155,14 @@ func (s *script) item(line string) Item {
 	}
 	d := json.NewDecoder(strings.NewReader(body))
 	d.DisallowUnknownFields()
-	if err := d.Decode(pointer); err != nil {
+	into := pointer
+	if extend, ok := pointer.(*ExtendSchedule); ok {
+		into = &struct {
+			*ExtendSchedule
+			Ahead *transcriptHorizon `json:"ahead"`
+		}{extend, (*transcriptHorizon)(&extend.Ahead)}
+	}
+	if err := d.Decode(into); err != nil {
 		s.t.Fatalf("%s: %v", line, err)
 	}
 	s.minted++

@@ -77,7 +77,7 @@ func (c PutView) apply(tx *Tx) (Result, error) {
 	old, known := tx.Views.ByID(c.ID)
 	gone := View{}
 	if !known {
-		gone, _ = tx.Views.everByID(c.ID)
+		gone, _ = tx.Views.EverByID(c.ID)
 	}
 	row := View{old.Handle, c.ID, c.Name, owner.Handle, team.Handle, c.Filter, c.Sort, old.Revision, false}
 	if !known || old.Owner != row.Owner || old.Team != row.Team {

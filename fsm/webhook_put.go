@@ -109,7 +109,7 @@ func (PutWebhook) allowed(_ *Tx, by Agent) bool { return by.Role == RoleAdmin }
 func (c PutWebhook) apply(tx *Tx) (Result, error) {
 	old, known := tx.Webhooks.ByID(c.ID)
 	if !known {
-		gone, _ := tx.Webhooks.everByID(c.ID)
+		gone, _ := tx.Webhooks.EverByID(c.ID)
 		old = Webhook{Handle: gone.Handle, ID: c.ID}
 	}
 	row, err := c.over(tx.State, old)
