@@ -17,7 +17,7 @@ var ErrNotFound = errors.New("there is no such backup")
 // A Place is a backup destination. It is safe for concurrent use.
 type Place struct {
 	where string
-	files store
+	files objectStore
 }
 
 // A file is an object in a destination.
@@ -27,8 +27,8 @@ type file struct {
 	changed time.Time
 }
 
-// A store keeps files under plain names.
-type store interface {
+// An objectStore keeps files under plain names.
+type objectStore interface {
 	list(ctx context.Context) ([]file, error)
 	open(ctx context.Context, name string) (io.ReadCloser, error)
 
@@ -49,14 +49,14 @@ type renamer interface {
 }
 
 // stagingName returns the name under which to write a file; publish then gives it its own.
-func stagingName(files store, name, suffix string) string {
+func stagingName(files objectStore, name, suffix string) string {
 	if _, ok := files.(renamer); ok {
 		return name + suffix
 	}
 	return name
 }
 
-func publish(ctx context.Context, files store, staged, name string) error {
+func publish(ctx context.Context, files objectStore, staged, name string) error {
 	if r, ok := files.(renamer); ok {
 		return r.rename(ctx, staged, name)
 	}

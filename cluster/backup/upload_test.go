@@ -212,11 +212,11 @@ func TestSameBackupTwice(t *testing.T) {
 }
 
 type afterCreate struct {
-	store
+	objectStore
 	then func()
 }
 
 func (a afterCreate) create(ctx context.Context, name string, write func(io.Writer) error) error {
 	defer a.then()
-	return a.store.create(ctx, name, write)
+	return a.objectStore.create(ctx, name, write)
 }

@@ -122,10 +122,10 @@ func TestInterruptedWrite(t *testing.T) {
 }
 
 // A liar is a place that does not keep what it is given.
-type liar struct{ store }
+type liar struct{ objectStore }
 
 func (l liar) create(ctx context.Context, name string, write func(io.Writer) error) error {
-	return l.store.create(ctx, name, func(w io.Writer) error {
+	return l.objectStore.create(ctx, name, func(w io.Writer) error {
 		var b bytes.Buffer
 		if err := write(&b); err != nil {
 			return err
@@ -143,7 +143,7 @@ func TestReadBack(t *testing.T) {
 		p := &Place{"liar", liar{honest.files}}
 		if r, ok := honest.files.(renamer); ok {
 			p.files = struct {
-				store
+				objectStore
 				renamer
 			}{p.files, r}
 		}

@@ -86,14 +86,14 @@ func (s *Survivor) read(disk *storage.Disk) error {
 }
 
 // readSnapshot loads the newest intact snapshot, as Raft does.
-func (s *Survivor) readSnapshot(store raft.SnapshotStore) (members raft.Configuration, err error) {
-	list, err := store.List()
+func (s *Survivor) readSnapshot(snapshots raft.SnapshotStore) (members raft.Configuration, err error) {
+	list, err := snapshots.List()
 	if err != nil {
 		return members, fmt.Errorf("list the snapshots: %w", err)
 	}
 	var damaged error
 	for _, found := range list {
-		meta, body, err := store.Open(found.ID)
+		meta, body, err := snapshots.Open(found.ID)
 		if err == nil {
 			var state *fsm.State
 			state, err = archive.Read(body)
