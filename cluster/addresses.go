@@ -7,7 +7,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // nodeAddresses collects candidate addresses of the other nodes. Any of them may be stale, so a
@@ -69,7 +69,7 @@ func (w *nodeAddresses) find(id string) []string {
 		}
 	}
 	if r != nil {
-		if row, ok := r.machine.Latest().Nodes.Known(fsm.NodeID(id)); ok {
+		if row, ok := r.machine.Latest().Nodes.Known(store.NodeID(id)); ok {
 			add(row.Cluster)
 		}
 	}

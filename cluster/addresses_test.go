@@ -12,7 +12,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/rondohq/rondo/cluster/storage"
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // moves starts a stopped machine's disk at another address.
@@ -211,7 +211,7 @@ func TestNameOfADeadMemberLeadsToAnother(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if _, there := w.nodes[2].group().View(index).Conversations.ByID(fsm.ConversationID("c-lost")); there {
+		if _, there := w.nodes[2].group().View(index).Conversations.ByID(store.ConversationID("c-lost")); there {
 			t.Error("void: the other three have what only two were told")
 		}
 	})

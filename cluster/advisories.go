@@ -7,7 +7,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // The names of the advisory checks. They are labels of a metric and appear in the API.
@@ -52,7 +52,7 @@ func (p *autopilot) votesGiven() Check {
 	}
 	for _, n := range p.rumours.gossiped() {
 		member := slices.ContainsFunc(servers, func(s raft.Server) bool { return string(s.ID) == n.ID })
-		if !member && !n.HasState && n.ClusterID == "" && !nodes.IsForgotten(fsm.NodeID(n.ID)) {
+		if !member && !n.HasState && n.ClusterID == "" && !nodes.IsForgotten(store.NodeID(n.ID)) {
 			return notJoinedCheck(n.ID, n.ClusterAddr)
 		}
 	}
@@ -66,7 +66,7 @@ func notJoinedCheck(id, address string) Check {
 
 // configured returns the servers of Raft's configuration with their placement. It includes those
 // added since the last survey.
-func (b *book) configured(servers []raft.Server, nodes fsm.Nodes) []server {
+func (b *book) configured(servers []raft.Server, nodes store.Nodes) []server {
 	surveyed := b.known()
 	list := make([]server, len(servers))
 	for i, s := range servers {

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 func TestVotersCheckFailsWhileAPromotionIsDue(t *testing.T) {
@@ -85,6 +86,6 @@ func TestStartErrorWording(t *testing.T) {
 	wantDetail(t, newer.Error(), "entry format 9 is newer than this binary")
 	wantDetail(t, newer.Error(), "upgrade this binary")
 
-	_, newer = fsm.NewState().Apply(1, fsm.Entry{MinSemantics: 99})
-	wantDetail(t, fmt.Sprint(newer), fmt.Sprintf("requires feature level 99, but this binary supports %d: upgrade the binary", fsm.Semantics))
+	_, newer = fsm.Apply(store.NewState(), 1, fsm.Entry{MinSemantics: 99})
+	wantDetail(t, fmt.Sprint(newer), fmt.Sprintf("requires feature level 99, but this binary supports %d: upgrade the binary", store.Semantics))
 }

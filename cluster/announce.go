@@ -9,6 +9,7 @@ import (
 	"github.com/hashicorp/go-hclog"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 const (
@@ -104,8 +105,8 @@ func (a *arrival) unsaid(applied <-chan struct{}) <-chan struct{} {
 	return applied
 }
 
-func sameNode(row fsm.Node, want fsm.AnnounceNode) bool {
+func sameNode(row store.Node, want fsm.AnnounceNode) bool {
 	row.Revision = 0
-	return row == fsm.Node{ID: want.ID, HTTP: want.HTTP, Cluster: want.Cluster, Zone: want.Zone,
+	return row == store.Node{ID: want.ID, HTTP: want.HTTP, Cluster: want.Cluster, Zone: want.Zone,
 		Region: want.Region, Version: want.Version, Semantics: want.Semantics, ReadReplica: want.ReadReplica}
 }

@@ -10,7 +10,7 @@ import (
 	"github.com/hashicorp/go-hclog"
 	"github.com/hashicorp/raft"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // An autopilot manages membership on the leader. It adds empty nodes found by gossip, updates
@@ -120,10 +120,10 @@ func (p *autopilot) forgetGone(ctx context.Context) (done bool, err error) {
 }
 
 // gone returns a node that is in the node table but not in Raft's configuration.
-func (p *autopilot) gone() (fsm.NodeID, bool) {
-	servers := map[fsm.NodeID]bool{}
+func (p *autopilot) gone() (store.NodeID, bool) {
+	servers := map[store.NodeID]bool{}
 	for _, s := range p.members.replica.servers() {
-		servers[fsm.NodeID(s.ID)] = true
+		servers[store.NodeID(s.ID)] = true
 	}
 	for row := range p.members.replica.machine.Latest().Nodes.All() {
 		if !row.Forgotten && !servers[row.ID] {
@@ -169,7 +169,7 @@ func (p *autopilot) suggestions(servers []server) []suggestion {
 	}
 	nodes := p.members.replica.machine.Latest().Nodes
 	for _, s := range servers {
-		if row, ok := nodes.Known(fsm.NodeID(s.id)); ok && !spoken[s.id] && row.Cluster != s.address {
+		if row, ok := nodes.Known(store.NodeID(s.id)); ok && !spoken[s.id] && row.Cluster != s.address {
 			list = append(list, suggestion{s.id, row.Cluster})
 		}
 	}

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // The write path: Propose and Fence put a proposal in the local queue. One goroutine, the
@@ -49,7 +50,7 @@ type proposal struct {
 
 // A result is a proposal's outcome and the index of a locally applied entry at or after it.
 type result struct {
-	outcome fsm.Outcome
+	outcome store.Outcome
 	index   uint64
 	err     *Error
 }
@@ -187,7 +188,7 @@ func (b batch) items() []fsm.Item {
 }
 
 // succeed completes every proposal. outcomes has one element per item, in order.
-func (b batch) succeed(outcomes []fsm.Outcome, index uint64) {
+func (b batch) succeed(outcomes []store.Outcome, index uint64) {
 	next := 0
 	for _, p := range b {
 		r := result{index: index}
@@ -209,7 +210,7 @@ func (b batch) fail(code string, err error) {
 }
 
 // afterthought converts outcomes that do not come from the state machine's command into errors.
-func (p *proposal) afterthought(o fsm.Outcome) *Error {
+func (p *proposal) afterthought(o store.Outcome) *Error {
 	switch {
 	case p.unsure && isExpired(o):
 		// This copy was rejected, but an earlier one may have been applied and its key expired.
@@ -222,4 +223,6 @@ func (p *proposal) afterthought(o fsm.Outcome) *Error {
 	return nil
 }
 
-func isExpired(o fsm.Outcome) bool { return o.Rejection != nil && o.Rejection.Reason == fsm.Expired }
+func isExpired(o store.Outcome) bool {
+	return o.Rejection != nil && o.Rejection.Reason == store.Expired
+}

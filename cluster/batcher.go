@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // A carrier sends items to the leader and returns their outcomes, with the index of a locally
@@ -31,7 +32,7 @@ type carrier interface {
 const sendAhead = 10 * time.Millisecond
 
 type carried struct {
-	outcomes []fsm.Outcome
+	outcomes []store.Outcome
 	index    uint64
 }
 

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // A fakeCarrier answers as a test tells it to, and remembers what it was given.
@@ -56,7 +57,7 @@ func (c *fakeCarrier) count() int {
 func accept(d time.Duration) func(context.Context, int, []fsm.Item) (carried, error) {
 	return func(ctx context.Context, try int, items []fsm.Item) (carried, error) {
 		sleep(ctx, d)
-		outcomes := make([]fsm.Outcome, len(items))
+		outcomes := make([]store.Outcome, len(items))
 		for i := range items {
 			outcomes[i].Seq = uint64(len(items[i].Body))
 		}
@@ -273,12 +274,12 @@ func fails(errs ...error) func(context.Context, int, []fsm.Item) (carried, error
 		if err := errs[min(try, len(errs))-1]; err != nil {
 			return carried{}, err
 		}
-		return carried{make([]fsm.Outcome, len(items)), uint64(try)}, nil
+		return carried{make([]store.Outcome, len(items)), uint64(try)}, nil
 	}
 }
 
 func expires(context.Context, int, []fsm.Item) (carried, error) {
-	return carried{[]fsm.Outcome{{Rejection: &fsm.Rejection{Reason: fsm.Expired}}}, 1}, nil
+	return carried{[]store.Outcome{{Rejection: &store.Rejection{Reason: store.Expired}}}, 1}, nil
 }
 
 func hangs(ctx context.Context, _ int, _ []fsm.Item) (carried, error) {

@@ -19,6 +19,7 @@ import (
 	"github.com/rondohq/rondo/cluster/wire"
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/collation"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // TestBootstrapInAnyOrder: three nodes started in any order, their lists written
@@ -46,7 +47,7 @@ func TestBootstrapInAnyOrder(t *testing.T) {
 }
 
 // checkOneCluster: every node has the same first configuration and the same id.
-func checkOneCluster(t *testing.T, w *world, s *fsm.State) {
+func checkOneCluster(t *testing.T, w *world, s *store.State) {
 	t.Helper()
 	var first raft.Log
 	for _, n := range w.nodes {
@@ -192,7 +193,7 @@ func TestNodeOfAnotherClusterIsRefused(t *testing.T) {
 		if ours := w.settle(ctx).ClusterID; theirs == ours || theirs == "" {
 			t.Fatalf("clusters %q and %q", ours, theirs)
 		}
-		other.await(ctx, "the stranger's log to rest", func() bool { return stranger.group().Upgrade().Semantics == fsm.Semantics })
+		other.await(ctx, "the stranger's log to rest", func() bool { return stranger.group().Upgrade().Semantics == store.Semantics })
 		before := stranger.group().replica.raft.LastIndex()
 
 		_, err := stranger.life.Load().pool.Call(ctx, leader.name, wire.Frame{Kind: wire.Stats})
@@ -277,8 +278,8 @@ func openGossipNode(t *testing.T, i int, ports []string) *Node {
 	t.Helper()
 	name := fmt.Sprintf("n%d", i+1)
 	n, err := OpenNode(NodeOptions{
-		Self: Identity{AnnounceNode: fsm.AnnounceNode{ID: fsm.NodeID(name), HTTP: "127.0.0.1:1", Cluster: ports[i],
-			Version: "test", Semantics: fsm.Semantics}, Collation: collation.Version},
+		Self: Identity{AnnounceNode: fsm.AnnounceNode{ID: store.NodeID(name), HTTP: "127.0.0.1:1", Cluster: ports[i],
+			Version: "test", Semantics: store.Semantics}, Collation: collation.Version},
 		DataDir:   t.TempDir(),
 		Bind:      ports[i],
 		Bootstrap: Bootstrap{Expect: 3},

@@ -17,6 +17,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // A story is one world and what happens to it. The seed fixes the faults and the
@@ -351,19 +352,19 @@ func (a *logbook) list() []logged {
 }
 
 // replay makes the state of a log, with nothing but package fsm.
-func replay(entries []logged) (s *fsm.State, wrong []string) {
-	s = fsm.NewState()
+func replay(entries []logged) (s *store.State, wrong []string) {
+	s = store.NewState()
 	return s, replayOn(s, entries)
 }
 
 // replayOn goes on from a state.
-func replayOn(s *fsm.State, entries []logged) (wrong []string) {
+func replayOn(s *store.State, entries []logged) (wrong []string) {
 	stamp, term, now := int64(0), uint64(0), int64(0)
 	for _, e := range entries {
 		entry, err := fsm.DecodeEntry(e.Data)
 		if err == nil {
 			now = s.NowMs
-			_, err = s.Apply(e.Index, entry)
+			_, err = fsm.Apply(s, e.Index, entry)
 		}
 		if err != nil {
 			return append(wrong, fmt.Sprintf("entry %d: %v", e.Index, err))

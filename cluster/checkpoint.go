@@ -12,6 +12,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 const (
@@ -53,7 +54,7 @@ var errDrifted = errors.New("this node's state has diverged from the cluster")
 // node also recomputes the chain periodically. That check is local, and also runs during
 // upgrades and while idle.
 type checkpoints struct {
-	self        fsm.NodeID
+	self        store.NodeID
 	every       time.Duration
 	replica     *replica
 	proposer    *proposer
@@ -61,7 +62,7 @@ type checkpoints struct {
 	logger      hclog.Logger
 
 	mu   sync.Mutex
-	own  fsm.CheckpointReport
+	own  store.CheckpointReport
 	at   uint64 // index of the checkpoint that own belongs to; 0: none
 	told string // last mismatch logged
 }
@@ -125,7 +126,7 @@ func (c *checkpoints) isDue(begun time.Time, interval time.Duration) bool {
 
 // newest returns the latest checkpoint, whose reports are immutable, and whether events were
 // recorded since.
-func (c *checkpoints) newest() (point fsm.Checkpoint, changed bool) {
+func (c *checkpoints) newest() (point store.Checkpoint, changed bool) {
 	m := c.replica.machine
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -134,7 +135,7 @@ func (c *checkpoints) newest() (point fsm.Checkpoint, changed bool) {
 
 // setAside passes a state to run, replacing an unconsumed one. It never blocks, because there is
 // only one sender.
-func setAside(marked chan *fsm.State, s *fsm.State) {
+func setAside(marked chan *store.State, s *store.State) {
 	select {
 	case <-marked:
 	default:
@@ -149,9 +150,9 @@ func (c *checkpoints) begin(ctx context.Context) {
 }
 
 // hash hashes s and reports the result. It returns how long the hashing took.
-func (c *checkpoints) hash(ctx context.Context, s *fsm.State) time.Duration {
+func (c *checkpoints) hash(ctx context.Context, s *store.State) time.Duration {
 	index, began := s.Checkpoint.Index, time.Now()
-	report := fsm.CheckpointReport{Node: c.self, Hash: fsm.Digest(s)}
+	report := store.CheckpointReport{Node: c.self, Hash: fsm.Digest(s)}
 	took := time.Since(began)
 	c.mu.Lock()
 	c.own, c.at = report, index
@@ -211,10 +212,10 @@ func (c *checkpoints) check() Check {
 
 func (c *checkpoints) verdict() verdict {
 	point, _ := c.newest()
-	voters := map[fsm.NodeID]bool{}
+	voters := map[store.NodeID]bool{}
 	for _, s := range c.replica.servers() {
 		if s.Suffrage == raft.Voter {
-			voters[fsm.NodeID(s.ID)] = true
+			voters[store.NodeID(s.ID)] = true
 		}
 	}
 	c.mu.Lock()
@@ -236,7 +237,7 @@ type verdict struct {
 // judge evaluates a checkpoint for node self. own is the hash that this process computed, or
 // nil. A hash reported before a restart causes only a warning, because the leader may have
 // replaced the state since.
-func judge(point fsm.Checkpoint, self fsm.NodeID, own *[32]byte, voters map[fsm.NodeID]bool) verdict {
+func judge(point store.Checkpoint, self store.NodeID, own *[32]byte, voters map[store.NodeID]bool) verdict {
 	if point.Index == 0 {
 		return verdict{ok: true, detail: "the nodes have not compared their states yet"}
 	}

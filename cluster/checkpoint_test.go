@@ -8,26 +8,26 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 func TestJudge(t *testing.T) {
 	a, b, c := [32]byte{0xaa}, [32]byte{0xbb}, [32]byte{0xcc}
-	voters := map[fsm.NodeID]bool{"n1": true, "n2": true, "n3": true}
-	reports := func(hashes ...[32]byte) fsm.Checkpoint {
-		point := fsm.Checkpoint{Index: 7}
+	voters := map[store.NodeID]bool{"n1": true, "n2": true, "n3": true}
+	reports := func(hashes ...[32]byte) store.Checkpoint {
+		point := store.Checkpoint{Index: 7}
 		for i, h := range hashes {
-			point.Reports = append(point.Reports, fsm.CheckpointReport{Node: []fsm.NodeID{"n1", "n2", "n3", "nonvoter"}[i], Hash: h})
+			point.Reports = append(point.Reports, store.CheckpointReport{Node: []store.NodeID{"n1", "n2", "n3", "nonvoter"}[i], Hash: h})
 		}
 		return point
 	}
 	for name, test := range map[string]struct {
-		point       fsm.Checkpoint
+		point       store.Checkpoint
 		own         *[32]byte
 		ok, drifted bool
 		says        string
 	}{
-		"none yet":                {fsm.Checkpoint{}, nil, true, false, "not compared"},
+		"none yet":                {store.Checkpoint{}, nil, true, false, "not compared"},
 		"nobody has reported":     {reports(), &a, true, false, "0 of 3"},
 		"one alone":               {reports(a), &b, true, false, "1 of 3"},
 		"all agree":               {reports(a, a, a), &a, true, false, "3 of 3 voters had the hash aa"},
@@ -151,7 +151,7 @@ func TestBrokenChainStopsANode(t *testing.T) {
 			case err = <-n.life.Load().Fatal():
 			default:
 			}
-			if broken := n.life.Load() == damaged; broken && !errors.Is(err, fsm.ErrChain) || !broken && err != nil {
+			if broken := n.life.Load() == damaged; broken && !errors.Is(err, store.ErrChain) || !broken && err != nil {
 				t.Errorf("%s, damaged %t, stops with %v", n.name, broken, err)
 			}
 		}

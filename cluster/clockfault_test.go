@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // TestTwoWrongClocksOfFive, the same hour fast, move the cluster's time by nothing,
@@ -73,7 +74,7 @@ func playDecisions(t *testing.T, wrong func(w *world, step int)) (decisions []st
 	defer cancel()
 	w := newWorld(t, 3, 72)
 	defer w.close()
-	w.setUpTeam(ctx, 4, &fsm.RotationSettings{DrainBurst: new(uint32)})
+	w.setUpTeam(ctx, 4, &store.RotationSettings{DrainBurst: new(uint32)})
 	rng := rand.New(rand.NewPCG(72, 1))
 	for step := range 240 {
 		wrong(w, step)
@@ -101,9 +102,9 @@ func playDecisions(t *testing.T, wrong func(w *world, step int)) (decisions []st
 		}
 	}
 	state := w.settle(ctx)
-	for rec := range state.Records.From(fsm.RecordID{}) {
+	for rec := range state.Records.From(store.RecordID{}) {
 		if d := rec.Decision; d != nil {
-			decision, was := *d, fsm.FormerState{}
+			decision, was := *d, store.FormerState{}
 			if d.Former != nil {
 				was, decision.Former = *d.Former, nil
 				was.SinceMs, was.QueueSeq = 0, 0 // numbers count what timers did, too

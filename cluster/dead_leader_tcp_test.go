@@ -18,6 +18,7 @@ import (
 
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/collation"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 const (
@@ -36,8 +37,8 @@ func openSlowNode(t *testing.T, i int, ports []string, dir string, host Host, lo
 		voters = append(voters, Voter{string(rune('a' + j)), p})
 	}
 	n, err := OpenNode(NodeOptions{
-		Self: Identity{AnnounceNode: fsm.AnnounceNode{ID: fsm.NodeID(voters[i].ID), HTTP: "127.0.0.1:1", Cluster: ports[i],
-			Version: "test", Semantics: fsm.Semantics}, Collation: collation.Version},
+		Self: Identity{AnnounceNode: fsm.AnnounceNode{ID: store.NodeID(voters[i].ID), HTTP: "127.0.0.1:1", Cluster: ports[i],
+			Version: "test", Semantics: store.Semantics}, Collation: collation.Version},
 		DataDir: dir, Bind: ports[i], Bootstrap: Bootstrap{InitialVoters: voters}, Timing: slowTiming, Host: host, Logger: logger,
 	})
 	if err != nil {

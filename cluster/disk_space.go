@@ -11,6 +11,7 @@ import (
 
 	"github.com/rondohq/rondo/cluster/storage"
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // A SpacePolicy defines when a disk counts as full. Zero values take defaults.
@@ -96,7 +97,7 @@ const (
 	// CodeDiskFull is the error code of work rejected for lack of disk space.
 	CodeDiskFull = "disk_full"
 
-	reasonDiskFull fsm.Reason = CodeDiskFull
+	reasonDiskFull store.Reason = CodeDiskFull
 
 	// diskFullRetry is the Retry-After delay. It is long because an operator must free space.
 	diskFullRetry = 10 * time.Second
@@ -210,7 +211,7 @@ func (w *spaceWatch) check() Check {
 //
 // Invariant: after a rejected item, nothing else of its sequence takes effect, or a retry
 // would apply the sequence out of order. A repeated item has no effect, so it may pass.
-func (w *spaceWatch) admit(items []fsm.Item, behind []bool, view func() *fsm.State) (admitted []fsm.Item, refused []bool) {
+func (w *spaceWatch) admit(items []fsm.Item, behind []bool, view func() *store.State) (admitted []fsm.Item, refused []bool) {
 	if !w.crowded.Load() || len(items) == 0 {
 		return items, nil
 	}
@@ -228,14 +229,14 @@ func (w *spaceWatch) admit(items []fsm.Item, behind []bool, view func() *fsm.Sta
 }
 
 // merge interleaves the outcomes of admitted items with rejections for the others.
-func merge(outcomes []fsm.Outcome, refused []bool) []fsm.Outcome {
+func merge(outcomes []store.Outcome, refused []bool) []store.Outcome {
 	if refused == nil {
 		return outcomes
 	}
-	all := make([]fsm.Outcome, 0, len(refused))
+	all := make([]store.Outcome, 0, len(refused))
 	for _, no := range refused {
 		if no {
-			all = append(all, fsm.Outcome{Rejection: &fsm.Rejection{Reason: reasonDiskFull, Detail: diskFullText}})
+			all = append(all, store.Outcome{Rejection: &store.Rejection{Reason: reasonDiskFull, Detail: diskFullText}})
 			continue
 		}
 		all, outcomes = append(all, outcomes[0]), outcomes[1:]
@@ -245,6 +246,6 @@ func merge(outcomes []fsm.Outcome, refused []bool) []fsm.Outcome {
 
 const diskFullText = "the cluster's disks are nearly full: new work is rejected, but presence changes and closing still work; free up space, or add a node with more space"
 
-func isDiskFull(o fsm.Outcome) bool {
+func isDiskFull(o store.Outcome) bool {
 	return o.Rejection != nil && o.Rejection.Reason == reasonDiskFull
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/rondohq/rondo/cluster/storage"
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 var (
@@ -79,7 +80,7 @@ func TestNoMajorityHasRoom(t *testing.T) {
 			w.await(ctx, "work to be refused by "+n.name, func() bool {
 				tries++ // under a key of its own each: a known one would be answered
 				id := fmt.Sprintf("new-%s-%d", n.name, tries)
-				_, failed := propose(ctx, n, 5*time.Second, open(fsm.ConversationID(id)), id)
+				_, failed := propose(ctx, n, 5*time.Second, open(store.ConversationID(id)), id)
 				if failed == nil {
 					return false
 				}
@@ -147,7 +148,7 @@ func TestFullDiskKeepsTheOrder(t *testing.T) {
 			if got, want := resultsOf(ctx, n, items[:3]), []string{"ok", "ok", "ok"}; !slices.Equal(got, want) {
 				t.Errorf("again through %s: %q, want %q", n.name, got, want)
 			}
-			if c, _ := w.settle(ctx).Conversations.ByID("c"); c.Status != fsm.StatusClosed {
+			if c, _ := w.settle(ctx).Conversations.ByID("c"); c.Status != store.StatusClosed {
 				t.Errorf("through %s: the conversation is not closed", n.name)
 			}
 		}

@@ -13,7 +13,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 var replayDir = flag.String("replay", "", "a folder that a failed simulation has saved, for TestReplay")
@@ -99,7 +99,7 @@ func (e *evidence) finalIndex() (uint64, error) {
 	if e.final == nil {
 		return math.MaxUint64 - 1, nil
 	}
-	state, err := fsm.ReadSnapshot(bytes.NewReader(e.final))
+	state, err := store.ReadSnapshot(bytes.NewReader(e.final))
 	if err != nil {
 		return 0, fmt.Errorf("read the state that the nodes came to: %w", err)
 	}
@@ -108,10 +108,10 @@ func (e *evidence) finalIndex() (uint64, error) {
 
 // judgeLabels: what was acknowledged is there, once, under the decision that was
 // told; what was said not to have happened is not.
-func (e *evidence) judgeLabels(s *fsm.State) (wrong []string) {
+func (e *evidence) judgeLabels(s *store.State) (wrong []string) {
 	type label struct{ team, label int }
-	there := map[label]fsm.RecordID{}
-	teams := map[fsm.InboxHandle]int{}
+	there := map[label]store.RecordID{}
+	teams := map[store.InboxHandle]int{}
 	for team := range stormTeams {
 		inbox, _ := s.Inboxes.ByID(inboxCalled(team))
 		teams[inbox.Handle] = team
@@ -127,7 +127,7 @@ func (e *evidence) judgeLabels(s *fsm.State) (wrong []string) {
 		rec, _ := s.Records.At(c.Opening)
 		there[at] = rec.ID
 	}
-	decisions := map[fsm.RecordID]string{}
+	decisions := map[store.RecordID]string{}
 	for _, o := range e.Ops {
 		at := label{o.Team, o.Label}
 		decision, ok := there[at]
@@ -150,9 +150,9 @@ func (e *evidence) judgeLabels(s *fsm.State) (wrong []string) {
 
 // judgeWatchers: each has seen the records from the first on, without a gap, a
 // repetition, or another order.
-func (e *evidence) judgeWatchers(s *fsm.State) (wrong []string) {
+func (e *evidence) judgeWatchers(s *store.State) (wrong []string) {
 	var all []watched
-	for rec := range s.Records.From(fsm.RecordID{}) {
+	for rec := range s.Records.From(store.RecordID{}) {
 		all = append(all, watched{rec.ID, rec.Seq, rec.Event.String()})
 	}
 	for number, seen := range e.Watched {

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // Every state starts at feature level 1. The first leader of a new cluster raises the level
@@ -20,12 +21,12 @@ const foundingTimeout = 2 * time.Second
 
 // isNew reports whether nothing but elections has happened in a cluster. An upgraded or
 // restored cluster is never new: its nodes have announced themselves.
-func isNew(s *fsm.State) bool {
-	if s.Semantics > fsm.FirstSemantics || s.Forgotten.Any() {
+func isNew(s *store.State) bool {
+	if s.Semantics > store.FirstSemantics || s.Forgotten.Any() {
 		return false
 	}
-	for record := range s.Records.From(fsm.RecordID{}) {
-		if record.Event != fsm.TermBegun {
+	for record := range s.Records.From(store.RecordID{}) {
+		if record.Event != store.TermBegun {
 			return false
 		}
 	}
@@ -35,11 +36,11 @@ func isNew(s *fsm.State) bool {
 // found raises a new cluster to the highest feature level that its founding members
 // support. The caller has applied every committed entry.
 func (i *leaderTerm) found(ctx context.Context, c clock) error {
-	if i.self.Semantics == fsm.FirstSemantics || !isNew(i.replica.machine.Latest()) {
+	if i.self.Semantics == store.FirstSemantics || !isNew(i.replica.machine.Latest()) {
 		return nil
 	}
 	level, err := i.commonLevel(ctx)
-	if err == nil && level > fsm.FirstSemantics {
+	if err == nil && level > store.FirstSemantics {
 		_, err = i.appendOwn(ctx, c, fsm.RaiseSemantics{To: level, Founding: true})
 	}
 	if err != nil {
@@ -58,7 +59,7 @@ func (i *leaderTerm) commonLevel(ctx context.Context) (uint32, error) {
 		for range asked {
 			if r := <-reports; r.err == nil {
 				responded[r.peer.id] = true
-				level = min(level, max(r.stats.More.Semantics, fsm.FirstSemantics))
+				level = min(level, max(r.stats.More.Semantics, store.FirstSemantics))
 			}
 		}
 		if len(responded) >= voters || len(responded) > voters/2 && time.Now().After(deadline) {

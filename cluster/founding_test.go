@@ -10,24 +10,25 @@ import (
 	"time"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // TestNewClusterStartsAtItsFinalLevel: from the first instant, no write, read or readiness
 // check sees a feature level below the highest that the founding members share.
 func TestNewClusterStartsAtItsFinalLevel(t *testing.T) {
 	isLong(t)
-	const previous = fsm.Semantics - 1
+	const previous = store.Semantics - 1
 	for name, test := range map[string]struct {
 		third  uint32        // feature level of the third node
 		late   time.Duration // when the third node starts
 		want   uint32
 		behind string
 	}{
-		"all are current":        {fsm.Semantics, 0, fsm.Semantics, ""},
-		"one is down":            {fsm.Semantics, time.Minute, fsm.Semantics, ""},
+		"all are current":        {store.Semantics, 0, store.Semantics, ""},
+		"one is down":            {store.Semantics, time.Minute, store.Semantics, ""},
 		"one is older":           {previous, 0, previous, "n3 runs"},
 		"one is older, and late": {previous, time.Second, previous, "n3 runs"},
-		"one is the oldest":      {fsm.FirstSemantics, 0, fsm.FirstSemantics, "n3 runs"},
+		"one is the oldest":      {store.FirstSemantics, 0, store.FirstSemantics, "n3 runs"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
@@ -49,7 +50,7 @@ func TestNewClusterStartsAtItsFinalLevel(t *testing.T) {
 				if s := w.nodes[0].group().Upgrade(); s.Semantics != test.want || (s.Behind == "") != (test.behind == "") || !strings.Contains(s.Behind, test.behind) {
 					t.Errorf("%+v, want level %d and %q", s, test.want, test.behind)
 				}
-				if test.want < fsm.Semantics {
+				if test.want < store.Semantics {
 					wantRollbackWindow(ctx, w, test.want)
 				}
 			})
@@ -77,7 +78,7 @@ func firstRequests(ctx context.Context, t *testing.T, clients *sync.WaitGroup, n
 	})
 	requests.Go(func() {
 		for ; !checkOf(n, "applied").OK && ctx.Err() == nil; sleep(ctx, time.Millisecond) {
-			if s := g.Upgrade(); want == fsm.Semantics && (s.Behind != "" || s.Next != s.Semantics) {
+			if s := g.Upgrade(); want == store.Semantics && (s.Behind != "" || s.Next != s.Semantics) {
 				t.Errorf("%s reports an upgrade: %+v", n.name, s)
 				return
 			}
@@ -109,7 +110,7 @@ func wantRollbackWindow(ctx context.Context, w *world, level uint32) {
 // TestRestoredClusterIsNotNew: a snapshot of an older release keeps its feature level, although
 // the restore empties the node table.
 func TestRestoredClusterIsNotNew(t *testing.T) {
-	state := fsm.NewState()
+	state := store.NewState()
 	for i, step := range []struct {
 		command fsm.Command
 		isNew   bool
@@ -118,7 +119,7 @@ func TestRestoredClusterIsNotNew(t *testing.T) {
 		{fsm.BeginTerm{Node: "n2", Term: 3, ClusterID: "old"}, true},
 		{fsm.AnnounceNode{ID: "n1", HTTP: "a:1", Cluster: "a:2", Semantics: 1}, false},
 	} {
-		if _, err := state.Apply(state.Index+1, fsm.NewEntry(state.Semantics, 0, []fsm.Item{itemOf(step.command, fmt.Sprint(i))})); err != nil {
+		if _, err := fsm.Apply(state, state.Index+1, fsm.NewEntry(state.Semantics, 0, []fsm.Item{itemOf(step.command, fmt.Sprint(i))})); err != nil {
 			t.Fatal(err)
 		}
 		if isNew(state) != step.isNew {

@@ -6,6 +6,7 @@ import (
 	"github.com/rondohq/rondo/cluster/storage"
 	"github.com/rondohq/rondo/cluster/wire"
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // Frame payloads. CBOR field numbers must never change.
@@ -29,8 +30,8 @@ type proposeRequest struct {
 }
 
 type proposeAnswer struct {
-	Outcomes []fsm.Outcome `cbor:"1,keyasint"`
-	Index    uint64        `cbor:"2,keyasint"`
+	Outcomes []store.Outcome `cbor:"1,keyasint"`
+	Index    uint64          `cbor:"2,keyasint"`
 
 	// Committed is nil from an older leader, which sends a separate message.
 	Committed *commitNotice `cbor:"3,keyasint,omitempty"`
@@ -164,7 +165,7 @@ var (
 	frameEncoding, errFrameEncoding = cbor.CoreDetEncOptions().EncMode()
 	frameDecoding, errFrameDecoding = cbor.DecOptions{
 		DupMapKey: cbor.DupMapKeyEnforcedAPF, IndefLength: cbor.IndefLengthForbidden,
-		TagsMd: cbor.TagsForbidden, MaxArrayElements: 4096, MaxNestedLevels: fsm.MaxEntryNesting,
+		TagsMd: cbor.TagsForbidden, MaxArrayElements: 4096, MaxNestedLevels: store.MaxEntryNesting,
 	}.DecMode()
 )
 

@@ -5,7 +5,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // Applied returns the index that this node has applied. It is safe for concurrent use.
@@ -20,7 +20,7 @@ func Age(g *Group) time.Duration { return g.proposer.behind.age() }
 // Copy returns a private copy of the latest state, to which the caller may apply entries for a
 // dry run. Each copy causes copy-on-write work for the machine, so callers must limit how many
 // exist at once. It is safe for concurrent use.
-func Copy(g *Group) *fsm.State {
+func Copy(g *Group) *store.State {
 	m := g.replica.machine
 	m.mu.Lock()
 	defer m.mu.Unlock()

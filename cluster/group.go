@@ -12,6 +12,7 @@ import (
 	"github.com/rondohq/rondo/cluster/storage"
 	"github.com/rondohq/rondo/cluster/wire"
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // Timing holds Raft's timeouts. Invariant: Lease <= Heartbeat <= Election.
@@ -233,12 +234,12 @@ func (g *Group) Handler() wire.Handler {
 // Propose sends an item to the leader and returns its outcome, and the index of a locally
 // applied entry at or after it. It sets NotAfterMs and gives up when ctx ends. Any error is an
 // *Error.
-func (g *Group) Propose(ctx context.Context, it fsm.Item) (fsm.Outcome, uint64, error) {
+func (g *Group) Propose(ctx context.Context, it fsm.Item) (store.Outcome, uint64, error) {
 	if err := g.Members.out(); err != nil {
-		return fsm.Outcome{}, 0, err
+		return store.Outcome{}, 0, err
 	}
 	if no, index, err := g.upgrade.refuse(ctx, it); no != nil || err != nil {
-		return fsm.Outcome{Rejection: no}, index, err
+		return store.Outcome{Rejection: no}, index, err
 	}
 	return g.proposer.propose(ctx, it)
 }
@@ -267,11 +268,11 @@ func (g *Group) WaitApplied(ctx context.Context, index uint64) error {
 
 // View returns a state at least as new as index, which this node must have applied. It reuses
 // the cached view if that is new enough, so View(0) may be arbitrarily old; see Latest.
-func (g *Group) View(index uint64) *fsm.State { return g.replica.machine.View(index) }
+func (g *Group) View(index uint64) *store.State { return g.replica.machine.View(index) }
 
 // Latest returns this node's newest state. Its staleness depends on the last leader contact; see
 // CaughtUp.
-func (g *Group) Latest() *fsm.State { return g.replica.machine.Latest() }
+func (g *Group) Latest() *store.State { return g.replica.machine.Latest() }
 
 // Upgrade returns the status of a rolling upgrade.
 func (g *Group) Upgrade() UpgradeStatus { return g.upgrade.status(g.Latest()) }

@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // pauses runs f under a load of calls through every node and returns the longest
@@ -23,7 +23,7 @@ func pauses(ctx context.Context, t *testing.T, w *world, through []*simNode, f f
 		calling.Go(func() {
 			for i := 0; load.Err() == nil; i++ {
 				began := time.Now()
-				id := fsm.ConversationID(n.name + string(conversation(i)))
+				id := store.ConversationID(n.name + string(conversation(i)))
 				if outcome, failed := propose(ctx, n, 5*time.Second, open(id), string(id)); failed != nil || outcome.Rejection != nil {
 					t.Errorf("%s: %v %v", n.name, failed, outcome.Rejection)
 				}

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/rotation"
 )
 
@@ -43,12 +43,12 @@ type op struct {
 	End          string
 	Call, Return int64  // nanoseconds of virtual time
 	Seq          uint64 // of the item, or of the view
-	Refused      fsm.Reason
-	Holder       string         // who has it, in a refusal
-	Decision     fsm.RecordID   // of what was decided
-	Assignee     int            // in that decision; nobody: -1
-	View         *teamView      `json:",omitempty"` // that a read has seen
-	Outcomes     []fsm.RecordID `json:",omitempty"`
+	Refused      store.Reason
+	Holder       string           // who has it, in a refusal
+	Decision     store.RecordID   // of what was decided
+	Assignee     int              // in that decision; nobody: -1
+	View         *teamView        `json:",omitempty"` // that a read has seen
+	Outcomes     []store.RecordID `json:",omitempty"`
 
 	rank int // in the order of the log, if it is known; see place
 }
@@ -81,7 +81,7 @@ func fate(assignee int, closed bool) byte {
 }
 
 // labelOf reads the client's number off a conversation.
-func labelOf(c fsm.Conversation) int {
+func labelOf(c store.Conversation) int {
 	for _, a := range c.Attributes {
 		if label, err := strconv.Atoi(a.Value); err == nil && a.Name == "label" {
 			return label
@@ -90,11 +90,11 @@ func labelOf(c fsm.Conversation) int {
 	return -1
 }
 
-func teamCalled(team int) fsm.TeamID   { return fsm.TeamID(fmt.Sprintf("team%d", team)) }
-func inboxCalled(team int) fsm.InboxID { return fsm.InboxID(fmt.Sprintf("inbox%d", team)) }
+func teamCalled(team int) store.TeamID   { return store.TeamID(fmt.Sprintf("team%d", team)) }
+func inboxCalled(team int) store.InboxID { return store.InboxID(fmt.Sprintf("inbox%d", team)) }
 
 // agentOf is an agent's place in its team.
-func agentOf(s *fsm.State, h fsm.AgentHandle) int {
+func agentOf(s *store.State, h store.AgentHandle) int {
 	if h == 0 {
 		return nobody
 	}
@@ -107,7 +107,7 @@ func agentOf(s *fsm.State, h fsm.AgentHandle) int {
 }
 
 // viewOf is what a client would put together from the API.
-func viewOf(s *fsm.State, team int) *teamView {
+func viewOf(s *store.State, team int) *teamView {
 	row, _ := s.Teams.ByID(teamCalled(team))
 	inbox, _ := s.Inboxes.ByID(inboxCalled(team))
 	v := &teamView{Last: nobody}
@@ -133,7 +133,7 @@ func viewOf(s *fsm.State, team int) *teamView {
 		for len(fates) <= label {
 			fates = append(fates, fateNone)
 		}
-		fates[label] = fate(agentOf(s, c.Assignment.Assignee), c.Status == fsm.StatusClosed)
+		fates[label] = fate(agentOf(s, c.Assignment.Assignee), c.Status == store.StatusClosed)
 	}
 	v.Fates = string(fates)
 	return v
@@ -157,12 +157,12 @@ type history struct {
 // An acquainted conversation is one that a client may act on.
 type acquainted struct {
 	label int
-	id    fsm.ConversationID
+	id    store.ConversationID
 }
 
 // A watched record is what a watcher keeps of it.
 type watched struct {
-	ID    fsm.RecordID
+	ID    store.RecordID
 	Seq   uint64
 	Event string
 }

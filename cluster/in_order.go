@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // Commands that must take effect in order are sent as a sequence. Invariant: a sequence is
@@ -84,7 +85,7 @@ func (b batch) behind() (list []bool) {
 // ProposeInOrder is Group.Propose for several items that must take effect in order. It calls
 // told for each item, in order. A final rejection does not stop later items. After a retryable
 // failure, no later sequence is proposed. When the queue is full it waits instead of failing.
-func ProposeInOrder(ctx context.Context, g *Group, items []fsm.Item, told func(fsm.Outcome, uint64, error)) {
+func ProposeInOrder(ctx context.Context, g *Group, items []fsm.Item, told func(store.Outcome, uint64, error)) {
 	var blocker *result
 	for len(items) > 0 {
 		n := sequenceOf(items)
@@ -99,7 +100,7 @@ func ProposeInOrder(ctx context.Context, g *Group, items []fsm.Item, told func(f
 				blocker = new(r)
 			}
 			if r.err != nil {
-				told(fsm.Outcome{}, 0, r.err)
+				told(store.Outcome{}, 0, r.err)
 			} else {
 				told(r.outcome, r.index, nil)
 			}
@@ -119,7 +120,7 @@ func (r result) blocks() bool {
 // behind returns the result of an item that was not proposed because r blocks it.
 func (r result) behind() result {
 	if r.err == nil {
-		return result{outcome: fsm.Outcome{Rejection: r.outcome.Rejection}, index: r.index}
+		return result{outcome: store.Outcome{Rejection: r.outcome.Rejection}, index: r.index}
 	}
 	e := *r.err
 	e.outcome, e.cause = Rejected, fmt.Errorf("an earlier item has no outcome: %w", e.cause)
@@ -184,7 +185,7 @@ func (d *proposer) proposeSequence(ctx context.Context, items []fsm.Item) (resul
 		return slices.Repeat([]result{{err: e}}, len(items))
 	}
 	for try := 0; ; try++ {
-		notAfter := d.machine.nowMs() + fsm.MintedKeyLifeMs
+		notAfter := d.machine.nowMs() + store.MintedKeyLifeMs
 		for i := range items {
 			items[i].NotAfterMs = notAfter
 			items[i].Follows = i > 0 && d.machine.applied.semantics.Load() >= fsm.FollowsSince

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // TestOrderOutlivesLeaders: what one caller proposes in order takes effect in that order,
@@ -28,17 +29,17 @@ func TestOrderOutlivesLeaders(t *testing.T) {
 		for i := range 2 * fsm.MaxEntryItems {
 			others.Go(func() {
 				for n := 0; crowd.Err() == nil; n++ {
-					_, _, _ = through.group().Propose(crowd, itemOf(fsm.PutGroup{ID: fsm.GroupID(fmt.Sprint("g", i)), Name: "G"}, fmt.Sprint("other", i, ".", n)))
+					_, _, _ = through.group().Propose(crowd, itemOf(fsm.PutGroup{ID: store.GroupID(fmt.Sprint("g", i)), Name: "G"}, fmt.Sprint("other", i, ".", n)))
 				}
 			})
 		}
 		const all = 1000
 		items := make([]fsm.Item, all)
 		for i := range items {
-			items[i] = itemOf(fsm.PutContact{ID: fsm.ContactID(fmt.Sprint("c", i)), Name: "C"}, fmt.Sprint("mine", i))
+			items[i] = itemOf(fsm.PutContact{ID: store.ContactID(fmt.Sprint("c", i)), Name: "C"}, fmt.Sprint("mine", i))
 		}
 		heard, died, last := 0, 0, uint64(0)
-		ProposeInOrder(WithClient(ctx, "import"), through.group(), items, func(out fsm.Outcome, _ uint64, err error) {
+		ProposeInOrder(WithClient(ctx, "import"), through.group(), items, func(out store.Outcome, _ uint64, err error) {
 			if err != nil || out.Rejection != nil || out.Seq <= last {
 				t.Fatalf("item %d is command %d, and the one before was %d: %v %v", heard, out.Seq, last, out.Rejection, err)
 			}
@@ -70,10 +71,10 @@ func TestNothingBehindTheUnknown(t *testing.T) {
 		defer cancel()
 		items := make([]fsm.Item, 3*maxSequence)
 		for i := range items {
-			items[i] = itemOf(fsm.PutContact{ID: fsm.ContactID(fmt.Sprint("c", i)), Name: "C"}, fmt.Sprint(i))
+			items[i] = itemOf(fsm.PutContact{ID: store.ContactID(fmt.Sprint("c", i)), Name: "C"}, fmt.Sprint(i))
 		}
 		var outcomes []string
-		ProposeInOrder(ctx, leader.group(), items, func(_ fsm.Outcome, _ uint64, err error) {
+		ProposeInOrder(ctx, leader.group(), items, func(_ store.Outcome, _ uint64, err error) {
 			var failed *Error
 			if !errors.As(err, &failed) {
 				t.Errorf("%v is no *Error", err)
@@ -122,7 +123,7 @@ func TestSequencesStayTogether(t *testing.T) {
 
 // resultsOf proposes items in order, and returns the error code, rejection or "ok" of each.
 func resultsOf(ctx context.Context, n *simNode, items []fsm.Item) (results []string) {
-	ProposeInOrder(ctx, n.group(), items, func(out fsm.Outcome, _ uint64, err error) {
+	ProposeInOrder(ctx, n.group(), items, func(out store.Outcome, _ uint64, err error) {
 		var failed *Error
 		switch {
 		case errors.As(err, &failed):
@@ -143,7 +144,7 @@ func TestUpgradeGateKeepsTheOrder(t *testing.T) {
 		upgrade(w.nodes[0])
 		n := w.nodes[0]
 		got := resultsOf(ctx, n, []fsm.Item{itemOf(newer, "new"), itemOf(fsm.PutContact{ID: "a", Name: "A"}, "a")})
-		if want := []string{string(fsm.UpgradeUnfinished), "ok"}; !slices.Equal(got, want) {
+		if want := []string{string(store.UpgradeUnfinished), "ok"}; !slices.Equal(got, want) {
 			t.Errorf("%q, want %q", got, want)
 		}
 
@@ -179,11 +180,11 @@ func TestKeyLimitKeepsTheOrder(t *testing.T) {
 		}
 		items := make([]fsm.Item, 2*maxSequence)
 		for i := range items {
-			items[i] = itemOf(fsm.PutContact{ID: fsm.ContactID(fmt.Sprint("c", i)), Name: "C"}, fmt.Sprint(i))
+			items[i] = itemOf(fsm.PutContact{ID: store.ContactID(fmt.Sprint("c", i)), Name: "C"}, fmt.Sprint(i))
 		}
 		items[0] = itemOf(fsm.OpenConversation{ID: "c", Inbox: "i", Contact: "c"}, "0") // the others are rejected only for following it
 		before := leader.group().Latest().Seq
-		if got := resultsOf(ctx, leader, items); !slices.Equal(got, slices.Repeat([]string{string(fsm.TooManyKeys)}, len(items))) {
+		if got := resultsOf(ctx, leader, items); !slices.Equal(got, slices.Repeat([]string{string(store.TooManyKeys)}, len(items))) {
 			t.Errorf("%q", got)
 		}
 		if proposed := leader.group().Latest().Seq - before; proposed != maxSequence {

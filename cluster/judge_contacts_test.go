@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // A seenCounts counts what was seen, by name.
@@ -41,7 +42,7 @@ func (j *judged) accuse(format string, args ...any) {
 
 // A carriedOut item is one that the log has carriedOut out or refused for the first time.
 type carriedOut struct {
-	fsm.Outcome
+	store.Outcome
 	key       string
 	principal string
 	term      uint64
@@ -51,8 +52,8 @@ type carriedOut struct {
 
 // A replayedLog is what the log came to, applied once more with nothing but package fsm.
 type replayedLog struct {
-	state   *fsm.State
-	records []fsm.Record
+	state   *store.State
+	records []store.Record
 	items   []carriedOut
 	erased  []string // texts that told who somebody was
 	broken  bool     // it cannot be applied to its end
@@ -66,8 +67,8 @@ type replayedEntry struct {
 }
 
 func replayLog(entries []logged) replayedLog {
-	c := replayedLog{state: fsm.NewState()}
-	gone := map[fsm.ContactHandle][]string{}
+	c := replayedLog{state: store.NewState()}
+	gone := map[store.ContactHandle][]string{}
 	for _, e := range entries {
 		entry, err := fsm.DecodeEntry(e.Data)
 		if err != nil {
@@ -87,7 +88,7 @@ func replayLog(entries []logged) replayedLog {
 				gone[into.Handle] = slices.Concat(gone[into.Handle], gone[from.Handle], textsOf(c.state, from))
 			}
 		}
-		outcomes, err := c.state.Apply(e.Index, entry)
+		outcomes, err := fsm.Apply(c.state, e.Index, entry)
 		if err != nil {
 			c.broken = true
 			return c
@@ -100,7 +101,7 @@ func replayLog(entries []logged) replayedLog {
 			}
 		}
 	}
-	c.records = slices.Collect(c.state.Records.From(fsm.RecordID{}))
+	c.records = slices.Collect(c.state.Records.From(store.RecordID{}))
 	return c
 }
 
@@ -129,7 +130,7 @@ func judgeLoadClient(c replayedLog) judged {
 }
 
 // textsOf is what tells who a contact is.
-func textsOf(s *fsm.State, contact fsm.Contact) []string {
+func textsOf(s *store.State, contact store.Contact) []string {
 	texts := slices.Clone(contact.Addresses)
 	if contact.Name != "" {
 		texts = append(texts, contact.Name)
@@ -187,11 +188,11 @@ func (j *judged) bursts(log replayedLog) {
 		}
 	}
 	told, turns := map[string]int{}, map[string]int{}
-	last := map[fsm.ConversationHandle][]string{} // turns since its opening, and until its last message
+	last := map[store.ConversationHandle][]string{} // turns since its opening, and until its last message
 	for _, rec := range log.records {
 		name, _, is := cutBurst(rec.MessageID)
-		opens := rec.Event == fsm.ConversationOpened
-		if is && (opens || rec.Event == fsm.MessageReceived || rec.Event == fsm.ConversationReopened) {
+		opens := rec.Event == store.ConversationOpened
+		if is && (opens || rec.Event == store.MessageReceived || rec.Event == store.ConversationReopened) {
 			told[rec.MessageID]++
 			turns[name] += len(last[rec.Conversation])
 			last[rec.Conversation] = nil
@@ -248,11 +249,11 @@ func (j *judged) contests(log replayedLog) {
 			j.counts["contests won by a person"]++
 		case assign.Rejection == nil:
 			j.counts["contests won by automation"]++
-		case claim.Rejection.Reason == fsm.AlreadyAssigned && claim.Rejection.Decision.String() == assign.command.(fsm.AssignConversation).IfDecision:
+		case claim.Rejection.Reason == store.AlreadyAssigned && claim.Rejection.Decision.String() == assign.command.(fsm.AssignConversation).IfDecision:
 			j.accuse("contest %d about %v: nobody won, and the claim lost to the decision it was about", number, assign.command)
 		}
-		for _, lost := range []*fsm.Rejection{claim.Rejection, assign.Rejection} {
-			if lost != nil && (lost.Reason == fsm.AlreadyAssigned || lost.Reason == fsm.DecisionChanged) && (lost.Decision == fsm.RecordID{} || lost.SinceMs == 0) {
+		for _, lost := range []*store.Rejection{claim.Rejection, assign.Rejection} {
+			if lost != nil && (lost.Reason == store.AlreadyAssigned || lost.Reason == store.DecisionChanged) && (lost.Decision == store.RecordID{} || lost.SinceMs == 0) {
 				j.accuse("contest %d: who lost is not told by which decision: %+v", number, *lost)
 			}
 		}
@@ -263,9 +264,9 @@ func (j *judged) contests(log replayedLog) {
 func (j *judged) overwritten(log replayedLog) {
 	bySeq := map[uint64]carriedOut{}
 	for _, it := range log.items {
-		if it.Rejection != nil && it.Rejection.Reason == fsm.DecidedByPerson {
+		if it.Rejection != nil && it.Rejection.Reason == store.DecidedByPerson {
 			j.counts["automation told that a person decided"]++
-			if it.Rejection.By == "" || (it.Rejection.Decision == fsm.RecordID{}) {
+			if it.Rejection.By == "" || (it.Rejection.Decision == store.RecordID{}) {
 				j.accuse("%s is told that a person decided, and not who and when: %+v", it.principal, *it.Rejection)
 			}
 		}
@@ -273,7 +274,7 @@ func (j *judged) overwritten(log replayedLog) {
 			bySeq[it.Seq] = it
 		}
 	}
-	newest := map[fsm.ConversationHandle]fsm.Record{}
+	newest := map[store.ConversationHandle]store.Record{}
 	for _, rec := range log.records {
 		if rec.Decision == nil {
 			continue
@@ -307,13 +308,13 @@ func (j *judged) overwritten(log replayedLog) {
 
 // merged: all that a contact ever had belongs to whom it is part of now.
 func (j *judged) merged(log replayedLog) {
-	into := map[fsm.ContactHandle]fsm.ContactHandle{}
-	had := map[fsm.ConversationHandle]fsm.ContactHandle{}
+	into := map[store.ContactHandle]store.ContactHandle{}
+	had := map[store.ConversationHandle]store.ContactHandle{}
 	for _, rec := range log.records {
 		switch rec.Event {
-		case fsm.ContactErased:
+		case store.ContactErased:
 			j.counts["erasures"]++
-		case fsm.ContactMerged:
+		case store.ContactMerged:
 			into[rec.Other] = rec.Contact
 			j.counts["merges"]++
 		}

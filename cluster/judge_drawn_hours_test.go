@@ -6,13 +6,14 @@ import (
 	"strings"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // A drawnHours is a drawn schedule as its commands, one after the other, leave it, and
 // what must have been told of it.
 type drawnHours struct {
 	open  bool
-	turns []fsm.Flip
+	turns []store.Flip
 	told  []string
 }
 
@@ -21,9 +22,9 @@ func (h *drawnHours) tell(opens bool, dueMs int64) {
 		return
 	}
 	h.open = opens
-	event := fsm.ScheduleClosed
+	event := store.ScheduleClosed
 	if opens {
-		event = fsm.ScheduleOpened
+		event = store.ScheduleOpened
 	}
 	h.told = append(h.told, fmt.Sprintf("%s at %d", event, dueMs))
 }
@@ -37,7 +38,7 @@ func (h *drawnHours) pass(nowMs int64) {
 }
 
 // foresee is what a command says at a time, about what was as about what will be.
-func (h *drawnHours) foresee(ahead fsm.Horizon, nowMs int64) {
+func (h *drawnHours) foresee(ahead store.Horizon, nowMs int64) {
 	h.pass(nowMs)
 	on := ahead.On
 	for h.turns = ahead.Flips; len(h.turns) > 0 && h.turns[0].AtMs <= nowMs; h.turns = h.turns[1:] {
@@ -50,10 +51,10 @@ func (h *drawnHours) foresee(ahead fsm.Horizon, nowMs int64) {
 // its moment and in the first entry that has come to it; nothing is told of one that
 // was replaced before, or removed.
 func (j *judged) drawnHours(log replayedLog) {
-	all := map[fsm.ScheduleHandle]*drawnHours{}
+	all := map[store.ScheduleHandle]*drawnHours{}
 	for _, it := range log.items {
-		handle := fsm.ScheduleHandle(it.Subject.Handle)
-		if it.Replayed || it.Rejection != nil || it.Subject.Noun != fsm.NounSchedule {
+		handle := store.ScheduleHandle(it.Subject.Handle)
+		if it.Replayed || it.Rejection != nil || it.Subject.Noun != store.NounSchedule {
 			continue
 		}
 		if put, puts := it.command.(fsm.PutSchedule); puts && all[handle] == nil && strings.HasPrefix(string(put.ID), "ks") {
@@ -69,14 +70,14 @@ func (j *judged) drawnHours(log replayedLog) {
 		case fsm.ExtendSchedule:
 			h.foresee(c.Ahead, it.nowMs)
 		case fsm.DeleteSchedule:
-			h.foresee(fsm.Horizon{}, it.nowMs)
+			h.foresee(store.Horizon{}, it.nowMs)
 			j.counts["schedules removed"]++
 		}
 	}
-	told := map[fsm.ScheduleHandle][]string{}
-	before := fsm.Record{}
+	told := map[store.ScheduleHandle][]string{}
+	before := store.Record{}
 	for _, rec := range log.records {
-		if all[rec.Schedule] != nil && (rec.Event == fsm.ScheduleOpened || rec.Event == fsm.ScheduleClosed) {
+		if all[rec.Schedule] != nil && (rec.Event == store.ScheduleOpened || rec.Event == store.ScheduleClosed) {
 			told[rec.Schedule] = append(told[rec.Schedule], fmt.Sprintf("%s at %d", rec.Event, rec.FromMs))
 			switch {
 			case rec.FromMs == 0:

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // capriceFloors are how many of each all stories together must have seen, for one
@@ -26,11 +27,11 @@ type drawnRule struct {
 
 // A drawnRun is a run as its records tell it.
 type drawnRun struct {
-	rule         fsm.RuleHandle
+	rule         store.RuleHandle
 	draft        int    // with which it began
 	seq          uint64 // when it did
-	conversation fsm.ConversationHandle
-	waits        *fsm.Record // it has said so, and has not gone on
+	conversation store.ConversationHandle
+	waits        *store.Record // it has said so, and has not gone on
 	ended        bool
 }
 
@@ -38,12 +39,12 @@ type drawnRun struct {
 // the commands, and never from rows, editions or what a record says.
 type ruleJudge struct {
 	*judged
-	rules  map[fsm.RuleHandle]*drawnRule
-	bodies map[int]fsm.RuleBody // of drafts
-	runs   map[fsm.RunHandle]*drawnRun
-	newest map[fsm.ConversationHandle]fsm.Record // decision
-	opened *fsm.Record                           // by the command at hand
-	inbox  map[fsm.InboxHandle]fsm.InboxID
+	rules  map[store.RuleHandle]*drawnRule
+	bodies map[int]store.RuleBody // of drafts
+	runs   map[store.RunHandle]*drawnRun
+	newest map[store.ConversationHandle]store.Record // decision
+	opened *store.Record                             // by the command at hand
+	inbox  map[store.InboxHandle]store.InboxID
 
 	looped []uint64 // the entry of each run that took all the steps it may
 }
@@ -60,13 +61,13 @@ func (f *ruleJudge) spent(entry uint64) bool {
 }
 
 func (j *judged) drawnRules(log replayedLog) {
-	f := &ruleJudge{judged: j, rules: map[fsm.RuleHandle]*drawnRule{}, bodies: map[int]fsm.RuleBody{}, runs: map[fsm.RunHandle]*drawnRun{},
-		newest: map[fsm.ConversationHandle]fsm.Record{}, inbox: map[fsm.InboxHandle]fsm.InboxID{}}
+	f := &ruleJudge{judged: j, rules: map[store.RuleHandle]*drawnRule{}, bodies: map[int]store.RuleBody{}, runs: map[store.RunHandle]*drawnRun{},
+		newest: map[store.ConversationHandle]store.Record{}, inbox: map[store.InboxHandle]store.InboxID{}}
 	for i := range 2 {
 		row, _ := log.state.Inboxes.ByID(capriceInbox(i))
 		f.inbox[row.Handle] = row.ID
 	}
-	next, before := 0, fsm.Record{}
+	next, before := 0, store.Record{}
 	for _, rec := range log.records {
 		if rec.Seq != before.Seq {
 			f.answered(before.Seq)
@@ -87,7 +88,7 @@ func (j *judged) drawnRules(log replayedLog) {
 // govern notes what a command has put in force.
 func (f *ruleJudge) govern(it carriedOut) {
 	c, puts := it.command.(fsm.PutRule)
-	handle := fsm.RuleHandle(it.Subject.Handle)
+	handle := store.RuleHandle(it.Subject.Handle)
 	rule := f.rules[handle]
 	if puts {
 		number, place := 0, 0
@@ -101,7 +102,7 @@ func (f *ruleJudge) govern(it carriedOut) {
 		}
 		rule.draft, f.bodies[number] = number, c.RuleBody
 	}
-	if rule == nil || it.Subject.Noun != fsm.NounRule {
+	if rule == nil || it.Subject.Noun != store.NounRule {
 		return
 	}
 	switch c := it.command.(type) {
@@ -124,14 +125,14 @@ func (f *ruleJudge) govern(it carriedOut) {
 	rule.kept[it.Seq] = rule.draft
 }
 
-func (f *ruleJudge) step(rec, before fsm.Record) {
+func (f *ruleJudge) step(rec, before store.Record) {
 	if rec.Run != 0 {
 		f.goOn(rec, before)
 	}
 	if _, ours := f.inbox[rec.Inbox]; !ours || rec.Conversation == 0 {
 		return
 	}
-	if rec.Event == fsm.ConversationOpened {
+	if rec.Event == store.ConversationOpened {
 		f.opened = &rec
 	}
 	if rec.Decision == nil {
@@ -147,7 +148,7 @@ func (f *ruleJudge) step(rec, before fsm.Record) {
 
 // goOn: a run begins with what is in force, keeps to it, goes on when its time has
 // come, and ends once.
-func (f *ruleJudge) goOn(rec, before fsm.Record) {
+func (f *ruleJudge) goOn(rec, before store.Record) {
 	rule := f.rules[rec.Rule]
 	run := f.runs[rec.Run]
 	if run == nil {
@@ -174,24 +175,24 @@ func (f *ruleJudge) goOn(rec, before fsm.Record) {
 	}
 	run.waits = nil
 	switch rec.Event {
-	case fsm.RuleWaits:
+	case store.RuleWaits:
 		run.waits = &rec
 		if rule != nil {
 			f.counts["drawn rules that waited"]++
 		}
-	case fsm.RuleRan:
+	case store.RuleRan:
 		run.ended = true
 		if rec.Outcome == fsm.OutcomeTooManySteps {
 			f.looped = append(f.looped, rec.ID.Index)
 		}
-	case fsm.WebhookAnswered:
+	case store.WebhookAnswered:
 		f.counts["webhooks answered"]++
 	}
 }
 
 // waited judges when a run goes on that has said until when it waits.
-func (f *ruleJudge) waited(rec, before, waits fsm.Record) {
-	ends := rec.Event == fsm.RuleRan && (rec.Outcome == fsm.OutcomeRemoved || rec.Outcome == fsm.OutcomeEnded)
+func (f *ruleJudge) waited(rec, before, waits store.Record) {
+	ends := rec.Event == store.RuleRan && (rec.Outcome == fsm.OutcomeRemoved || rec.Outcome == fsm.OutcomeEnded)
 	if !ends {
 		f.counts["waits that went on"]++
 	}
@@ -215,19 +216,19 @@ func (f *ruleJudge) answered(seq uint64) {
 	if rec == nil || rec.Seq != seq {
 		return
 	}
-	var may []fsm.RuleHandle
+	var may []store.RuleHandle
 	must := false
 	for place := 0; place < capriceRules && !must; place++ {
 		for handle, rule := range f.rules {
 			body := f.bodies[rule.live]
-			if rule.place == place && rule.inForce && body.On.On == fsm.OnOpened && body.On.Inbox == f.inbox[rec.Inbox] {
+			if rule.place == place && rule.inForce && body.On.On == store.OnOpened && body.On.Inbox == f.inbox[rec.Inbox] {
 				may, must = append(may, handle), body.When == nil
 			}
 		}
 	}
-	var did []fsm.RuleHandle
+	var did []store.RuleHandle
 	for _, run := range f.runs {
-		if run.seq == seq && run.conversation == rec.Conversation && f.bodies[run.draft].On.On == fsm.OnOpened {
+		if run.seq == seq && run.conversation == rec.Conversation && f.bodies[run.draft].On.On == store.OnOpened {
 			did = append(did, run.rule)
 		}
 	}
@@ -241,8 +242,8 @@ func (f *ruleJudge) answered(seq uint64) {
 
 // end: what waits is there, and nothing else; what is left to a rule has one; and
 // nothing waits for what has come.
-func (f *ruleJudge) end(s *fsm.State) {
-	awaited := map[fsm.ConversationHandle]bool{}
+func (f *ruleJudge) end(s *store.State) {
+	awaited := map[store.ConversationHandle]bool{}
 	for run := range s.Runs.All() {
 		awaited[run.Conversation] = true
 		if told := f.runs[run.Handle]; told == nil || told.ended {
@@ -250,7 +251,7 @@ func (f *ruleJudge) end(s *fsm.State) {
 		}
 		schedule, there := s.Schedules.Get(run.Pending.Schedule)
 		open := there && schedule.Open(s.NowMs)
-		if run.Pending.For == fsm.PendingOpened && open || run.Pending.For == fsm.PendingClosed && !open {
+		if run.Pending.For == store.PendingOpened && open || run.Pending.For == store.PendingClosed && !open {
 			f.accuse("run %d of rule %d waits for schedule %s to be as it is", run.Handle, run.Rule, schedule.ID)
 		}
 	}
@@ -260,7 +261,7 @@ func (f *ruleJudge) end(s *fsm.State) {
 		}
 	}
 	for c := range s.Conversations.All() {
-		if c.Status == fsm.StatusOpen && c.Assignment.Cause == fsm.CauseRule && !awaited[c.Handle] {
+		if c.Status == store.StatusOpen && c.Assignment.Cause == store.CauseRule && !awaited[c.Handle] {
 			f.accuse("conversation %s is left to a rule for ever", c.ID)
 		}
 	}

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // courtTimes are what the steps of escalations count from.
@@ -21,32 +22,32 @@ type courtTimes struct {
 // settled is behind how many entries a change of settings has reached everything.
 const settled = 5
 
-func stepKey(team fsm.TeamHandle, step fsm.EscalationSettings) string {
+func stepKey(team store.TeamHandle, step fsm.EscalationSettings) string {
 	return fmt.Sprint(team, step.When, step.AfterSeconds, step.Do)
 }
 
 // heed notes what steps count from, behind a record; holder is the principal who has
 // the conversation then.
-func (t *courtTalk) heed(rec fsm.Record, holder string) {
+func (t *courtTalk) heed(rec store.Record, holder string) {
 	switch rec.Event {
-	case fsm.ConversationOpened, fsm.MessageReceived, fsm.ConversationReopened:
+	case store.ConversationOpened, store.MessageReceived, store.ConversationReopened:
 		if t.messageMs == 0 && rec.MessageID != "" {
 			t.messageMs = rec.TimeMs
 		}
-		if rec.Event == fsm.ConversationReopened { // no time before counts
+		if rec.Event == store.ConversationReopened { // no time before counts
 			t.teamMs = rec.TimeMs
 		}
-	case fsm.MessageSent:
+	case store.MessageSent:
 		t.messageMs, t.replied, t.seen, t.done, t.teamMs = 0, true, true, nil, rec.TimeMs
 		if t.offeredMs != 0 {
 			t.offeredMs = rec.TimeMs
 		}
-	case fsm.ConversationRead:
+	case store.ConversationRead:
 		t.seen = t.seen || rec.Actor == holder
-	case fsm.ConversationIsClosed:
+	case store.ConversationIsClosed:
 		t.done, t.offeredMs, t.givenMs, t.seen = nil, 0, 0, false
 		return
-	case fsm.OfferMade:
+	case store.OfferMade:
 		if t.offeredMs == 0 {
 			t.offeredMs = rec.TimeMs
 		}
@@ -56,14 +57,14 @@ func (t *courtTalk) heed(rec fsm.Record, holder string) {
 	if d == nil {
 		return
 	}
-	if d.Kind == fsm.DecidedClaim || d.Kind == fsm.DecidedManual || rec.Event == d.Trigger && strings.HasPrefix(rec.Actor, "agent:") {
+	if d.Kind == store.DecidedClaim || d.Kind == store.DecidedManual || rec.Event == d.Trigger && strings.HasPrefix(rec.Actor, "agent:") {
 		t.done, t.teamMs, t.offeredMs = nil, rec.TimeMs, 0
 	}
 	if d.Assignee != 0 {
 		t.offeredMs = 0
 		if d.Assignee != d.Before || t.givenMs == 0 {
 			t.givenMs = rec.TimeMs
-			t.seen = d.Kind == fsm.DecidedClaim || d.Kind == fsm.DecidedOffer || rec.Event == d.Trigger && rec.Actor == holder
+			t.seen = d.Kind == store.DecidedClaim || d.Kind == store.DecidedOffer || rec.Event == d.Trigger && rec.Actor == holder
 		}
 	} else {
 		t.givenMs = 0
@@ -90,7 +91,7 @@ func (t *courtTalk) since(step fsm.EscalationSettings) (int64, bool) {
 }
 
 // escalated judges a step: once an episode, and not before its time.
-func (k *courtship) escalated(rec fsm.Record, talk *courtTalk) {
+func (k *courtship) escalated(rec store.Record, talk *courtTalk) {
 	team := k.teams[rec.Team]
 	if team == nil || int(rec.Escalation) > len(team.Escalations) || rec.Escalation == 0 {
 		k.accuse("record %s does step %d of team %d, which has no such", rec.ID, rec.Escalation, rec.Team)
@@ -113,7 +114,7 @@ func (k *courtship) escalated(rec fsm.Record, talk *courtTalk) {
 }
 
 // overdue: no step is left undone whose time has come.
-func (k *courtship) overdue(at replayedEntry, handle fsm.ConversationHandle, talk *courtTalk) {
+func (k *courtship) overdue(at replayedEntry, handle store.ConversationHandle, talk *courtTalk) {
 	team := k.teams[talk.team]
 	if team == nil || k.entry < team.changed+settled || k.entry < talk.touched+2 {
 		return // what is due at once is done in the next entry

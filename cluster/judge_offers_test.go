@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // courtingFloors are how many of each all stories together must have seen, for one
@@ -17,11 +18,11 @@ var courtingFloors = map[string]float64{
 // it knows from the records and the commands, and never from rows or timers.
 type courtship struct {
 	*judged
-	teams map[fsm.TeamHandle]*courtTeam
-	names map[fsm.AgentHandle]string // principals
-	talks map[fsm.ConversationHandle]*courtTalk
-	asks  map[fsm.OfferHandle]*courtOffer
-	open  map[fsm.AgentHandle]fsm.OfferHandle
+	teams map[store.TeamHandle]*courtTeam
+	names map[store.AgentHandle]string // principals
+	talks map[store.ConversationHandle]*courtTalk
+	asks  map[store.OfferHandle]*courtOffer
+	open  map[store.AgentHandle]store.OfferHandle
 	entry uint64 // how many entries have passed
 }
 
@@ -32,25 +33,25 @@ type courtTeam struct {
 }
 
 type courtOffer struct {
-	conversation fsm.ConversationHandle
-	agent        fsm.AgentHandle
+	conversation store.ConversationHandle
+	agent        store.AgentHandle
 	dueMs        int64
-	end          fsm.Event
+	end          store.Event
 	endedMs      int64
 }
 
 // A courtTalk is a conversation of theirs.
 type courtTalk struct {
-	team     fsm.TeamHandle
-	holder   fsm.AgentHandle
-	offer    fsm.OfferHandle          // the open one
-	asked    map[fsm.AgentHandle]bool // in this lap
-	before   map[fsm.AgentHandle]bool // or maybe in this one: what falls due in one entry has an order of its own
-	touched  uint64                   // the number of the entry that told of it last
-	waitMs   int64                    // since when it waits; 0: it does not
-	pauseMs  int64                    // how long it does until all may be asked again; 0: nobody was
-	taken    fsm.AgentHandle          // she has accepted, and it was not given to her yet
-	between  bool                     // its offer has ended, and nothing has come of it yet
+	team     store.TeamHandle
+	holder   store.AgentHandle
+	offer    store.OfferHandle          // the open one
+	asked    map[store.AgentHandle]bool // in this lap
+	before   map[store.AgentHandle]bool // or maybe in this one: what falls due in one entry has an order of its own
+	touched  uint64                     // the number of the entry that told of it last
+	waitMs   int64                      // since when it waits; 0: it does not
+	pauseMs  int64                      // how long it does until all may be asked again; 0: nobody was
+	taken    store.AgentHandle          // she has accepted, and it was not given to her yet
+	between  bool                       // its offer has ended, and nothing has come of it yet
 	closed   bool
 	priority uint8
 	openedMs int64 // 0: somebody else has decided since, or it was passed on
@@ -58,9 +59,9 @@ type courtTalk struct {
 	courtTimes
 }
 
-func newCourtship(j *judged, s *fsm.State) *courtship {
-	k := &courtship{judged: j, teams: map[fsm.TeamHandle]*courtTeam{}, names: map[fsm.AgentHandle]string{}, talks: map[fsm.ConversationHandle]*courtTalk{},
-		asks: map[fsm.OfferHandle]*courtOffer{}, open: map[fsm.AgentHandle]fsm.OfferHandle{}}
+func newCourtship(j *judged, s *store.State) *courtship {
+	k := &courtship{judged: j, teams: map[store.TeamHandle]*courtTeam{}, names: map[store.AgentHandle]string{}, talks: map[store.ConversationHandle]*courtTalk{},
+		asks: map[store.OfferHandle]*courtOffer{}, open: map[store.AgentHandle]store.OfferHandle{}}
 	for i := range courtingTeams {
 		if team, ok := s.Teams.ByID(courtingTeam(i)); ok {
 			k.teams[team.Handle] = &courtTeam{}
@@ -85,7 +86,7 @@ func (j *judged) courtship(log replayedLog) {
 		steps := 0 // of rules that ran in a loop
 		for len(records) > 0 && records[0].ID.Index <= at.index {
 			rec := records[0]
-			if rec.Event == fsm.RuleRan && rec.Outcome == fsm.OutcomeTooManySteps {
+			if rec.Event == store.RuleRan && rec.Outcome == fsm.OutcomeTooManySteps {
 				steps += fsm.MaxStepsOfRun
 			}
 			for ; next < len(log.items) && log.items[next].Seq <= rec.Seq; next++ {
@@ -101,7 +102,7 @@ func (j *judged) courtship(log replayedLog) {
 }
 
 // put notes the settings of now.
-func (k *courtship) put(it carriedOut, s *fsm.State) {
+func (k *courtship) put(it carriedOut, s *store.State) {
 	c, puts := it.command.(fsm.PutTeam)
 	if !puts || it.Replayed || it.Rejection != nil {
 		return
@@ -112,13 +113,13 @@ func (k *courtship) put(it carriedOut, s *fsm.State) {
 	}
 }
 
-func (k *courtship) step(rec fsm.Record) {
+func (k *courtship) step(rec store.Record) {
 	talk := k.talks[rec.Conversation]
 	if talk == nil {
 		if k.teams[rec.Team] == nil || rec.Conversation == 0 {
 			return
 		}
-		talk = &courtTalk{openedMs: rec.TimeMs, seq: rec.Seq, asked: map[fsm.AgentHandle]bool{}, before: map[fsm.AgentHandle]bool{}, team: rec.Team}
+		talk = &courtTalk{openedMs: rec.TimeMs, seq: rec.Seq, asked: map[store.AgentHandle]bool{}, before: map[store.AgentHandle]bool{}, team: rec.Team}
 		talk.teamMs = rec.TimeMs
 		k.talks[rec.Conversation] = talk
 	}
@@ -127,25 +128,25 @@ func (k *courtship) step(rec fsm.Record) {
 		clear(talk.asked)
 	}
 	switch rec.Event {
-	case fsm.OfferMade:
+	case store.OfferMade:
 		k.made(rec, talk)
-	case fsm.OfferAccepted, fsm.OfferDeclined, fsm.OfferTimedOut, fsm.OfferWithdrawn:
+	case store.OfferAccepted, store.OfferDeclined, store.OfferTimedOut, store.OfferWithdrawn:
 		k.ended(rec, talk)
-	case fsm.ConversationIsClosed:
+	case store.ConversationIsClosed:
 		talk.closed, talk.openedMs, talk.waitMs, talk.between = true, 0, 0, false
 		clear(talk.asked)
-	case fsm.ConversationPrioritized:
+	case store.ConversationPrioritized:
 		talk.priority = rec.Priority
-	case fsm.ConversationRequeued, fsm.ConversationTransferred, fsm.ConversationReopened, fsm.ConversationUnassigned, fsm.DecisionUndone:
+	case store.ConversationRequeued, store.ConversationTransferred, store.ConversationReopened, store.ConversationUnassigned, store.DecisionUndone:
 		if rec.Decision == nil { // what brings an offer is told before it
 			talk.holder, talk.openedMs, talk.waitMs, talk.between, talk.closed = 0, 0, 0, true, false
 			clear(talk.asked)
 		}
 	}
-	if rec.Event == fsm.ConversationEscalated {
+	if rec.Event == store.ConversationEscalated {
 		k.escalated(rec, talk)
 	}
-	if d := rec.Decision; d != nil && rec.Event != fsm.OfferMade {
+	if d := rec.Decision; d != nil && rec.Event != store.OfferMade {
 		k.decided(rec, talk)
 	}
 	talk.touched = k.entry
@@ -153,7 +154,7 @@ func (k *courtship) step(rec fsm.Record) {
 }
 
 // made judges an offer.
-func (k *courtship) made(rec fsm.Record, talk *courtTalk) {
+func (k *courtship) made(rec store.Record, talk *courtTalk) {
 	k.counts["offers"]++
 	team := k.teams[rec.Team]
 	if talk.offer != 0 {
@@ -184,7 +185,7 @@ func (k *courtship) made(rec fsm.Record, talk *courtTalk) {
 
 // overtaken: nothing older waits that she might have been asked for. Of what people
 // have moved about, the age is not known here.
-func (k *courtship) overtaken(rec fsm.Record, talk *courtTalk) {
+func (k *courtship) overtaken(rec store.Record, talk *courtTalk) {
 	for handle, older := range k.talks {
 		if talk.openedMs != 0 && older.openedMs != 0 && older.team == talk.team && older.waitMs != 0 && older.seq < talk.seq &&
 			older.priority >= talk.priority && !older.before[rec.Agent] {
@@ -194,32 +195,32 @@ func (k *courtship) overtaken(rec fsm.Record, talk *courtTalk) {
 }
 
 // ended judges an offer's end.
-func (k *courtship) ended(rec fsm.Record, talk *courtTalk) {
+func (k *courtship) ended(rec store.Record, talk *courtTalk) {
 	offer := k.asks[rec.Offer]
 	if offer == nil || offer.conversation != rec.Conversation || offer.agent != rec.Agent {
 		k.accuse("record %s ends offer %d, which was not made like that", rec.ID, rec.Offer)
 		return
 	}
-	if offer.end != fsm.EventNone {
+	if offer.end != store.EventNone {
 		k.accuse("record %s ends offer %d, which has ended: %s", rec.ID, rec.Offer, offer.end)
 		return
 	}
 	offer.end, offer.endedMs = rec.Event, rec.TimeMs
 	delete(k.open, rec.Agent)
 	talk.offer, talk.between = 0, true
-	if strings.HasPrefix(rec.Actor, "agent:") && rec.Actor != k.names[rec.Agent] && (rec.Event == fsm.OfferAccepted || rec.Event == fsm.OfferDeclined) {
+	if strings.HasPrefix(rec.Actor, "agent:") && rec.Actor != k.names[rec.Agent] && (rec.Event == store.OfferAccepted || rec.Event == store.OfferDeclined) {
 		k.accuse("record %s: %s answers for agent %d, who is asked", rec.ID, rec.Actor, rec.Agent)
 	}
-	if (rec.Event == fsm.OfferTimedOut) != (rec.TimeMs >= offer.dueMs) {
+	if (rec.Event == store.OfferTimedOut) != (rec.TimeMs >= offer.dueMs) {
 		k.accuse("record %s: %s at %d, and the offer was open until %d", rec.ID, rec.Event, rec.TimeMs, offer.dueMs)
 	}
 	switch rec.Event {
-	case fsm.OfferAccepted:
+	case store.OfferAccepted:
 		k.counts["offers accepted"]++
 		talk.taken = rec.Agent
-	case fsm.OfferWithdrawn:
+	case store.OfferWithdrawn:
 		k.counts["offers withdrawn"]++
-	case fsm.OfferDeclined:
+	case store.OfferDeclined:
 		k.counts["offers declined"]++
 		talk.asked[rec.Agent], talk.before[rec.Agent] = true, true
 	default:
@@ -229,29 +230,29 @@ func (k *courtship) ended(rec fsm.Record, talk *courtTalk) {
 }
 
 // decided goes on with a conversation that was given to somebody, or to nobody.
-func (k *courtship) decided(rec fsm.Record, talk *courtTalk) {
+func (k *courtship) decided(rec store.Record, talk *courtTalk) {
 	d := rec.Decision
 	if talk.offer != 0 {
 		k.accuse("record %s, %s, decides about conversation %d while offer %d is open", rec.ID, rec.Event, rec.Conversation, talk.offer)
 	}
-	if talk.taken != 0 && (d.Assignee != talk.taken || !d.Turn || d.Kind != fsm.DecidedOffer) {
+	if talk.taken != 0 && (d.Assignee != talk.taken || !d.Turn || d.Kind != store.DecidedOffer) {
 		k.accuse("record %s gives conversation %d to agent %d, and agent %d has accepted it", rec.ID, rec.Conversation, d.Assignee, talk.taken)
 	}
-	if d.Kind == fsm.DecidedOffer && talk.taken == 0 {
+	if d.Kind == store.DecidedOffer && talk.taken == 0 {
 		k.accuse("record %s gives conversation %d to agent %d, who has not accepted it", rec.ID, rec.Conversation, d.Assignee)
 	}
-	talk.taken, talk.between, talk.holder, talk.closed = 0, false, d.Assignee, rec.Event == fsm.ConversationIsClosed
-	if d.Cause == fsm.CauseDeclined {
+	talk.taken, talk.between, talk.holder, talk.closed = 0, false, d.Assignee, rec.Event == store.ConversationIsClosed
+	if d.Cause == store.CauseDeclined {
 		k.counts["laps"]++
 	}
-	goesOn := d.Kind == fsm.DecidedWaiting && (d.Trigger == fsm.OfferDeclined || d.Trigger == fsm.OfferTimedOut || d.Trigger == fsm.OfferWithdrawn)
+	goesOn := d.Kind == store.DecidedWaiting && (d.Trigger == store.OfferDeclined || d.Trigger == store.OfferTimedOut || d.Trigger == store.OfferWithdrawn)
 	if !goesOn {
 		clear(talk.asked)
-		if d.Trigger != fsm.ConversationOpened {
+		if d.Trigger != store.ConversationOpened {
 			talk.openedMs = 0
 		}
 	}
-	if d.Kind != fsm.DecidedWaiting {
+	if d.Kind != store.DecidedWaiting {
 		talk.waitMs = 0
 		return
 	}
@@ -285,9 +286,9 @@ func (k *courtship) pass(at replayedEntry, spent bool) {
 
 // answers judges what those were told who have answered.
 func (k *courtship) answers(log replayedLog) {
-	won := map[fsm.OfferHandle]string{}
+	won := map[store.OfferHandle]string{}
 	for _, it := range log.items {
-		var handle fsm.OfferHandle
+		var handle store.OfferHandle
 		switch c := it.command.(type) {
 		case fsm.AcceptOffer:
 			handle = c.Offer
@@ -302,9 +303,9 @@ func (k *courtship) answers(log replayedLog) {
 				k.accuse("%s answers offer %d at %d; it was open until %d, and the answers before were %q", it.principal, handle, it.nowMs, offer.dueMs, won[handle])
 			}
 			won[handle] = it.principal
-		case it.Rejection.Reason == fsm.OfferEnded:
+		case it.Rejection.Reason == store.OfferEnded:
 			k.counts["answers that came too late"]++
-			if it.nowMs < offer.dueMs && (offer.end == fsm.EventNone || it.nowMs < offer.endedMs) {
+			if it.nowMs < offer.dueMs && (offer.end == store.EventNone || it.nowMs < offer.endedMs) {
 				k.accuse("%s is told at %d that offer %d has ended, which was open", it.principal, it.nowMs, handle)
 			}
 		case it.principal != k.names[offer.agent]:
@@ -316,11 +317,11 @@ func (k *courtship) answers(log replayedLog) {
 }
 
 // end: every conversation is where its records have brought it, and as old.
-func (k *courtship) end(s *fsm.State) {
+func (k *courtship) end(s *store.State) {
 	for handle, talk := range k.talks {
 		c, _ := s.Conversations.Get(handle)
 		at := c.Assignment
-		if offered, waits := at.State == fsm.StateOffered, at.State == fsm.StateWaiting; at.Assignee != talk.holder || offered != (talk.offer != 0) || waits != (talk.waitMs != 0) {
+		if offered, waits := at.State == store.StateOffered, at.State == store.StateWaiting; at.Assignee != talk.holder || offered != (talk.offer != 0) || waits != (talk.waitMs != 0) {
 			k.accuse("conversation %s is %s, with agent %d; by its records it is with %d, open offer %d, waiting since %d", c.ID, at.State, at.Assignee, talk.holder, talk.offer, talk.waitMs)
 		}
 		if talk.openedMs != 0 && (talk.offer != 0 || talk.waitMs != 0) && at.SinceMs != talk.openedMs {

@@ -2,6 +2,7 @@ package cluster
 
 import (
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/rotation"
 )
 
@@ -16,7 +17,7 @@ var rationingFloors = map[string]float64{
 type ration struct {
 	*judged
 	ids     map[string]uint32 // handles, by agent, team and inbox
-	talks   map[fsm.ConversationHandle]*rationTalk
+	talks   map[store.ConversationHandle]*rationTalk
 	present map[uint32]bool
 	given   map[rationSeat][]int64
 
@@ -41,8 +42,8 @@ type rationTalk struct {
 	waits                 bool
 }
 
-func newRation(j *judged, s *fsm.State) *ration {
-	r := &ration{judged: j, ids: map[string]uint32{}, talks: map[fsm.ConversationHandle]*rationTalk{}, present: map[uint32]bool{}, given: map[rationSeat][]int64{}, freed: map[uint32]uint64{},
+func newRation(j *judged, s *store.State) *ration {
+	r := &ration{judged: j, ids: map[string]uint32{}, talks: map[store.ConversationHandle]*rationTalk{}, present: map[uint32]bool{}, given: map[rationSeat][]int64{}, freed: map[uint32]uint64{},
 		rationLimits: rationLimits{map[uint32]*uint32{}, map[uint32]*fsm.CapacitySettings{}, map[uint32][]uint32{}, map[uint32]fsm.RateSettings{}}}
 	for i := range rationingAgents {
 		row, _ := s.Agents.ByID(rationed(i))
@@ -103,8 +104,8 @@ func (r *ration) settle(c fsm.Command, seq uint64) {
 	}
 }
 
-func (r *ration) step(rec fsm.Record) {
-	if rec.Event == fsm.PresenceChanged {
+func (r *ration) step(rec store.Record) {
+	if rec.Event == store.PresenceChanged {
 		r.present[uint32(rec.Agent)] = rec.Status == rotation.StatusAvailable
 	}
 	if _, ours := r.rates[uint32(rec.Team)]; !ours || rec.Conversation == 0 {
@@ -122,18 +123,18 @@ func (r *ration) step(rec fsm.Record) {
 		r.passed(rec, talk)
 		r.gave(rec, talk)
 		talk.assignee = uint32(d.Assignee)
-		talk.waits = d.Cause == fsm.NoOneAvailable || d.Cause == fsm.QueueAhead
+		talk.waits = d.Cause == store.NoOneAvailable || d.Cause == store.QueueAhead
 	}
-	if rec.Event == fsm.ConversationIsClosed {
+	if rec.Event == store.ConversationIsClosed {
 		r.freed[talk.assignee] = rec.Seq
 		delete(r.talks, rec.Conversation)
 	}
 }
 
 // gave judges what automation has given.
-func (r *ration) gave(rec fsm.Record, talk *rationTalk) {
+func (r *ration) gave(rec store.Record, talk *rationTalk) {
 	d := rec.Decision
-	if d.Assignee == 0 || d.Assignee == d.Before || d.Kind != fsm.DecidedRotation && d.Kind != fsm.DecidedLeastOpen {
+	if d.Assignee == 0 || d.Assignee == d.Before || d.Kind != store.DecidedRotation && d.Kind != store.DecidedLeastOpen {
 		return
 	}
 	seat := rationSeat{uint32(rec.Team), uint32(d.Assignee)}
@@ -145,7 +146,7 @@ func (r *ration) gave(rec fsm.Record, talk *rationTalk) {
 		r.accuse("record %s gives agent %d something, who has come to the limit %s", rec.ID, d.Assignee, over)
 	}
 	r.counts["given under a rate"]++
-	if d.Trigger == fsm.WindowPassed {
+	if d.Trigger == store.WindowPassed {
 		r.counts["rates that slid"]++
 		if n := r.ofLate(seat, r.earlier); n < int(rate.Limit) {
 			r.accuse("record %s gives agent %d something because a window has passed, and she had had %d of %d in the entry before", rec.ID, d.Assignee, n, rate.Limit)
@@ -155,7 +156,7 @@ func (r *ration) gave(rec fsm.Record, talk *rationTalk) {
 }
 
 // passed judges why members were passed over.
-func (r *ration) passed(rec fsm.Record, talk *rationTalk) {
+func (r *ration) passed(rec store.Record, talk *rationTalk) {
 	for _, p := range rec.Decision.Passed {
 		seat := rationSeat{uint32(rec.Team), uint32(p.Agent)}
 		switch p.Verdict {
@@ -174,7 +175,7 @@ func (r *ration) passed(rec fsm.Record, talk *rationTalk) {
 }
 
 // waitsInVain: at the end of an entry nothing waits that somebody may be given.
-func (r *ration) waitsInVain(rec fsm.Record) {
+func (r *ration) waitsInVain(rec store.Record) {
 	for handle, talk := range r.talks {
 		if !talk.waits {
 			continue

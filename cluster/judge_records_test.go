@@ -6,38 +6,39 @@ import (
 	"strings"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/rotation"
 )
 
 // loadClientRecords are what the records of a loadClient tell, one after the other: who is
 // there, who has what, who follows whom. It shares no code with fsm.
 type loadClientRecords struct {
-	state     *fsm.State
-	inboxes   map[fsm.InboxHandle]bool
-	agents    map[string]fsm.AgentHandle // by principal
-	created   map[fsm.AgentHandle]bool   // under faults, a queue can fill before the supervisor exists
-	there     map[fsm.AgentHandle]bool
-	followers map[fsm.ContactHandle]map[fsm.AgentHandle]bool
-	threads   map[fsm.ConversationHandle]*bustleThread
-	undone    map[fsm.RecordID]bool
-	refunded  map[fsm.RecordID]int
-	listed    map[fsm.AgentHandle][]fsm.RecordID // whom a list should name
+	state     *store.State
+	inboxes   map[store.InboxHandle]bool
+	agents    map[string]store.AgentHandle // by principal
+	created   map[store.AgentHandle]bool   // under faults, a queue can fill before the supervisor exists
+	there     map[store.AgentHandle]bool
+	followers map[store.ContactHandle]map[store.AgentHandle]bool
+	threads   map[store.ConversationHandle]*bustleThread
+	undone    map[store.RecordID]bool
+	refunded  map[store.RecordID]int
+	listed    map[store.AgentHandle][]store.RecordID // whom a list should name
 }
 
 // A bustleThread is one conversation.
 type bustleThread struct {
-	newest  fsm.Record // with a decision
-	holder  fsm.AgentHandle
+	newest  store.Record // with a decision
+	holder  store.AgentHandle
 	kept    bool // since a decision gave it to holder, nobody has given it up
 	pending bool
 	untilMs int64 // snoozed
 }
 
-func newBustleRecords(s *fsm.State) *loadClientRecords {
-	b := &loadClientRecords{state: s, inboxes: map[fsm.InboxHandle]bool{},
-		agents: map[string]fsm.AgentHandle{}, there: map[fsm.AgentHandle]bool{}, created: map[fsm.AgentHandle]bool{},
-		followers: map[fsm.ContactHandle]map[fsm.AgentHandle]bool{}, threads: map[fsm.ConversationHandle]*bustleThread{},
-		undone: map[fsm.RecordID]bool{}, refunded: map[fsm.RecordID]int{}, listed: map[fsm.AgentHandle][]fsm.RecordID{}}
+func newBustleRecords(s *store.State) *loadClientRecords {
+	b := &loadClientRecords{state: s, inboxes: map[store.InboxHandle]bool{},
+		agents: map[string]store.AgentHandle{}, there: map[store.AgentHandle]bool{}, created: map[store.AgentHandle]bool{},
+		followers: map[store.ContactHandle]map[store.AgentHandle]bool{}, threads: map[store.ConversationHandle]*bustleThread{},
+		undone: map[store.RecordID]bool{}, refunded: map[store.RecordID]int{}, listed: map[store.AgentHandle][]store.RecordID{}}
 	for _, id := range bustleInboxes {
 		inbox, _ := s.Inboxes.ByID(id)
 		b.inboxes[inbox.Handle] = true
@@ -51,30 +52,30 @@ func newBustleRecords(s *fsm.State) *loadClientRecords {
 	return b
 }
 
-func (b *loadClientRecords) step(j *judged, rec fsm.Record) {
+func (b *loadClientRecords) step(j *judged, rec store.Record) {
 	switch rec.Event {
-	case fsm.AgentChanged:
+	case store.AgentChanged:
 		b.created[rec.Agent] = true
-	case fsm.PresenceChanged:
+	case store.PresenceChanged:
 		b.there[rec.Agent] = rec.Status == rotation.StatusAvailable
-	case fsm.ContactFollowed:
+	case store.ContactFollowed:
 		if b.followers[rec.Contact] == nil {
-			b.followers[rec.Contact] = map[fsm.AgentHandle]bool{}
+			b.followers[rec.Contact] = map[store.AgentHandle]bool{}
 		}
 		b.followers[rec.Contact][rec.Agent] = true
-	case fsm.ContactUnfollowed:
+	case store.ContactUnfollowed:
 		delete(b.followers[rec.Contact], rec.Agent)
-	case fsm.ContactErased:
+	case store.ContactErased:
 		delete(b.followers, rec.Contact)
-	case fsm.ContactMerged:
+	case store.ContactMerged:
 		both := maps.Clone(b.followers[rec.Other])
 		if both == nil {
-			both = map[fsm.AgentHandle]bool{}
+			both = map[store.AgentHandle]bool{}
 		}
 		maps.Copy(both, b.followers[rec.Contact])
 		b.followers[rec.Contact] = both
 		delete(b.followers, rec.Other)
-	case fsm.TurnRefunded:
+	case store.TurnRefunded:
 		if b.refunded[rec.Refunds]++; b.refunded[rec.Refunds] > 1 {
 			j.accuse("record %s gives back the turn of %s, which was given back", rec.ID, rec.Refunds)
 		}
@@ -90,7 +91,7 @@ func (b *loadClientRecords) step(j *judged, rec fsm.Record) {
 		told := b.told(rec, *thread)
 		thread.step(j, rec, b.there)
 		b.notices(j, rec, told)
-	case rec.Event == fsm.QueueWaiting || rec.Event == fsm.QueueAlert: // of other teams too: they have no supervisor
+	case rec.Event == store.QueueWaiting || rec.Event == store.QueueAlert: // of other teams too: they have no supervisor
 		b.notices(j, rec, b.told(rec, bustleThread{}))
 	default: // who supervises is told of teams that have nobody for it
 		for _, n := range rec.Notices {
@@ -101,8 +102,8 @@ func (b *loadClientRecords) step(j *judged, rec fsm.Record) {
 
 // undo: what is taken back was the newest decision, and is taken back once: its
 // assignee is who had the conversation before it.
-func (b *loadClientRecords) undo(j *judged, rec fsm.Record, thread bustleThread) {
-	if rec.Decision == nil || rec.Event != fsm.DecisionUndone {
+func (b *loadClientRecords) undo(j *judged, rec store.Record, thread bustleThread) {
+	if rec.Decision == nil || rec.Event != store.DecisionUndone {
 		return
 	}
 	j.counts["undone"]++
@@ -112,24 +113,24 @@ func (b *loadClientRecords) undo(j *judged, rec fsm.Record, thread bustleThread)
 		j.accuse("record %s takes back %s, and the newest decision was %s", rec.ID, rec.Undoes, was.ID)
 	case b.undone[was.ID]:
 		j.accuse("record %s takes back %s for the second time", rec.ID, was.ID)
-	case was.Decision.Former != nil && was.Decision.Former.State == fsm.StateAssigned && was.Decision.Former.Status != fsm.StatusClosed && rec.Decision.Assignee != was.Decision.Before:
+	case was.Decision.Former != nil && was.Decision.Former.State == store.StateAssigned && was.Decision.Former.Status != store.StatusClosed && rec.Decision.Assignee != was.Decision.Before:
 		j.accuse("record %s takes back %s and gives it to agent %d, not to %d who had it", rec.ID, was.ID, rec.Decision.Assignee, was.Decision.Before)
 	}
 	b.undone[was.ID] = true
 }
 
 // step goes on with one conversation.
-func (t *bustleThread) step(j *judged, rec fsm.Record, there map[fsm.AgentHandle]bool) {
+func (t *bustleThread) step(j *judged, rec store.Record, there map[store.AgentHandle]bool) {
 	d := rec.Decision
 	switch rec.Event {
-	case fsm.ConversationOpened:
-		t.pending = d != nil && (d.Kind == fsm.DecidedBot || d.Cause == fsm.CausePending)
-	case fsm.ConversationSnoozed:
+	case store.ConversationOpened:
+		t.pending = d != nil && (d.Kind == store.DecidedBot || d.Cause == store.CausePending)
+	case store.ConversationSnoozed:
 		t.untilMs = rec.UntilMs
-	case fsm.ConversationHandedOff:
+	case store.ConversationHandedOff:
 		j.counts["handed off"]++
 		t.pending, t.kept = false, false
-	case fsm.ConversationReopened:
+	case store.ConversationReopened:
 		j.counts["reopenings"]++
 		if rec.Actor == "system:timer" {
 			j.counts["woken by time"]++
@@ -138,12 +139,12 @@ func (t *bustleThread) step(j *judged, rec fsm.Record, there map[fsm.AgentHandle
 			}
 		}
 		t.untilMs, t.kept = 0, false
-		t.pending = d != nil && d.Kind == fsm.DecidedBot
-	case fsm.ConversationAssigned:
+		t.pending = d != nil && d.Kind == store.DecidedBot
+	case store.ConversationAssigned:
 		t.untilMs = 0
-	case fsm.ConversationIsClosed:
+	case store.ConversationIsClosed:
 		t.untilMs, t.kept = 0, false
-	case fsm.ConversationUnassigned, fsm.ConversationRequeued, fsm.ConversationTransferred, fsm.DecisionUndone:
+	case store.ConversationUnassigned, store.ConversationRequeued, store.ConversationTransferred, store.DecisionUndone:
 		t.kept = false
 	}
 	if d == nil {
@@ -154,50 +155,50 @@ func (t *bustleThread) step(j *judged, rec fsm.Record, there map[fsm.AgentHandle
 		j.accuse("record %s: automation gives what agent %d has to agent %d, and nobody gave it up", rec.ID, t.holder, d.Assignee)
 	case d.Turn && t.pending:
 		j.accuse("record %s takes a turn for what is pending", rec.ID)
-	case rec.Event == fsm.ConversationReopened && d.Assignee != 0 && d.Kind != fsm.DecidedBot && d.Kind != fsm.DecidedClaim && !there[d.Assignee]: // who opens it herself may be absent
+	case rec.Event == store.ConversationReopened && d.Assignee != 0 && d.Kind != store.DecidedBot && d.Kind != store.DecidedClaim && !there[d.Assignee]: // who opens it herself may be absent
 		j.accuse("record %s reopens and gives it to agent %d, who is absent", rec.ID, d.Assignee)
 	}
-	if d.Assignee != 0 && d.Kind != fsm.DecidedBot && d.Kind != fsm.DecidedTransfer {
+	if d.Assignee != 0 && d.Kind != store.DecidedBot && d.Kind != store.DecidedTransfer {
 		t.pending = false
 	}
 	t.newest, t.holder, t.kept = rec, d.Assignee, d.Assignee != 0
 }
 
 // told says whom a record is to be told, and as what.
-func (b *loadClientRecords) told(rec fsm.Record, thread bustleThread) map[fsm.AgentHandle]fsm.NoticeKind {
-	list := map[fsm.AgentHandle]fsm.NoticeKind{}
-	add := func(agent fsm.AgentHandle, kind fsm.NoticeKind) {
+func (b *loadClientRecords) told(rec store.Record, thread bustleThread) map[store.AgentHandle]store.NoticeKind {
+	list := map[store.AgentHandle]store.NoticeKind{}
+	add := func(agent store.AgentHandle, kind store.NoticeKind) {
 		if _, already := list[agent]; agent != 0 && !already && b.agents[rec.Actor] != agent {
 			list[agent] = kind
 		}
 	}
-	wrote := rec.Event == fsm.MessageReceived || rec.Event == fsm.ConversationReopened && rec.MessageID != "" ||
-		rec.Event == fsm.ConversationOpened
+	wrote := rec.Event == store.MessageReceived || rec.Event == store.ConversationReopened && rec.MessageID != "" ||
+		rec.Event == store.ConversationOpened
 	holder := thread.holder
 	if d := rec.Decision; d != nil {
 		holder = d.Assignee
 		switch {
 		case d.Assignee != d.Before && d.Assignee != 0:
-			add(d.Assignee, fsm.NoticeAssigned)
-			add(d.Before, fsm.NoticeReassigned)
+			add(d.Assignee, store.NoticeAssigned)
+			add(d.Before, store.NoticeReassigned)
 		case d.Assignee != d.Before:
-			add(d.Before, fsm.NoticeUnassigned)
-		case rec.Event == fsm.ConversationReopened && !wrote:
-			add(d.Assignee, fsm.NoticeAssigned)
+			add(d.Before, store.NoticeUnassigned)
+		case rec.Event == store.ConversationReopened && !wrote:
+			add(d.Assignee, store.NoticeAssigned)
 		}
 	}
 	if wrote {
-		add(holder, fsm.NoticeMessage)
+		add(holder, store.NoticeMessage)
 		for agent := range b.followers[rec.Contact] {
-			add(agent, fsm.NoticeFollowed)
+			add(agent, store.NoticeFollowed)
 		}
 	}
 	switch boss := b.agents[principalOf(bustler(0))]; rec.Event {
-	case fsm.HeldAlert:
-		add(boss, fsm.NoticeHeld)
-	case fsm.QueueWaiting, fsm.QueueAlert:
+	case store.HeldAlert:
+		add(boss, store.NoticeHeld)
+	case store.QueueWaiting, store.QueueAlert:
 		if b.created[boss] {
-			add(boss, fsm.NoticeWaiting)
+			add(boss, store.NoticeWaiting)
 		}
 	}
 	return list
@@ -205,12 +206,12 @@ func (b *loadClientRecords) told(rec fsm.Record, thread bustleThread) map[fsm.Ag
 
 // notices: everybody whom it concerns is told of a record once, the actor
 // never, and nobody of what she does not want to hear.
-func (b *loadClientRecords) notices(j *judged, rec fsm.Record, want map[fsm.AgentHandle]fsm.NoticeKind) {
+func (b *loadClientRecords) notices(j *judged, rec store.Record, want map[store.AgentHandle]store.NoticeKind) {
 	deaf, unlisted := b.agents[principalOf(bustler(3))], b.agents[principalOf(bustler(2))]
-	maps.DeleteFunc(want, func(agent fsm.AgentHandle, kind fsm.NoticeKind) bool {
-		return agent == deaf && kind == fsm.NoticeFollowed
+	maps.DeleteFunc(want, func(agent store.AgentHandle, kind store.NoticeKind) bool {
+		return agent == deaf && kind == store.NoticeFollowed
 	})
-	got := map[fsm.AgentHandle]fsm.NoticeKind{}
+	got := map[store.AgentHandle]store.NoticeKind{}
 	for _, n := range rec.Notices {
 		j.counts["notices"]++
 		if _, twice := got[n.Agent]; twice {
@@ -221,12 +222,12 @@ func (b *loadClientRecords) notices(j *judged, rec fsm.Record, want map[fsm.Agen
 		}
 		got[n.Agent] = n.Kind
 		switch n.Kind {
-		case fsm.NoticeFollowed:
+		case store.NoticeFollowed:
 			j.counts["notices to followers"]++
-		case fsm.NoticeHeld:
+		case store.NoticeHeld:
 			j.counts["alerts of what is held"]++
 		}
-		if n.Agent != unlisted || n.Kind != fsm.NoticeMessage {
+		if n.Agent != unlisted || n.Kind != store.NoticeMessage {
 			b.listed[n.Agent] = append(b.listed[n.Agent], rec.ID)
 		}
 	}
@@ -239,7 +240,7 @@ func (b *loadClientRecords) notices(j *judged, rec fsm.Record, want map[fsm.Agen
 // beyond its time; every turn that was taken back is given back.
 func (b *loadClientRecords) end(j *judged) {
 	for principal, agent := range b.agents {
-		var rows []fsm.RecordID
+		var rows []store.RecordID
 		for n := range b.state.Notifications.Of(agent) {
 			rows = append(rows, n.Record)
 		}
@@ -250,7 +251,7 @@ func (b *loadClientRecords) end(j *judged) {
 		}
 	}
 	for c := range b.state.Conversations.All() {
-		if c.Status == fsm.StatusSnoozed && c.UntilMs <= b.state.NowMs {
+		if c.Status == store.StatusSnoozed && c.UntilMs <= b.state.NowMs {
 			j.accuse("conversation %s was snoozed until %d, and it is %d", c.ID, c.UntilMs, b.state.NowMs)
 		}
 		thread := b.threads[c.Handle]

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // rulingFloors are how many of each all stories together must have seen, for one
@@ -19,18 +20,18 @@ var rulingFloors = map[string]float64{
 type rulingThread struct {
 	left     bool // to a rule, when it was opened
 	answered bool // a decision names a rule, or a rule says why there is none
-	newest   fsm.Record
+	newest   store.Record
 }
 
 // ruling judges what rules and schedules did, from the records alone, and from the
 // state in the end.
 func (j *judged) ruling(log replayedLog) {
 	inbox, _ := log.state.Inboxes.ByID(rulingInbox)
-	threads := map[fsm.ConversationHandle]*rulingThread{}
-	inForce := map[fsm.RuleHandle]uint64{}  // its edition
-	began := map[fsm.RunHandle]fsm.Record{} // the first that tells of a run
+	threads := map[store.ConversationHandle]*rulingThread{}
+	inForce := map[store.RuleHandle]uint64{}    // its edition
+	began := map[store.RunHandle]store.Record{} // the first that tells of a run
 	for _, rec := range log.records {
-		if rec.Event == fsm.RuleIsPublished {
+		if rec.Event == store.RuleIsPublished {
 			inForce[rec.Rule] = rec.Edition
 			j.counts["rules put in force"]++
 		}
@@ -52,7 +53,7 @@ func (j *judged) ruling(log replayedLog) {
 }
 
 // runs: a run begins with what is in force then, and says so to its end.
-func (j *judged) runs(rec fsm.Record, inForce map[fsm.RuleHandle]uint64, began map[fsm.RunHandle]fsm.Record) {
+func (j *judged) runs(rec store.Record, inForce map[store.RuleHandle]uint64, began map[store.RunHandle]store.Record) {
 	first, known := began[rec.Run]
 	if !known {
 		began[rec.Run] = rec
@@ -63,9 +64,9 @@ func (j *judged) runs(rec fsm.Record, inForce map[fsm.RuleHandle]uint64, began m
 		j.accuse("record %s: run %d of edition %d goes on with edition %d", rec.ID, rec.Run, first.Edition, rec.Edition)
 	}
 	switch rec.Event {
-	case fsm.RuleWaits:
+	case store.RuleWaits:
 		j.counts["runs that waited"]++
-	case fsm.RuleRan:
+	case store.RuleRan:
 		switch rec.Outcome {
 		case fsm.OutcomeDone:
 			j.counts["runs that came to their end"]++
@@ -77,7 +78,7 @@ func (j *judged) runs(rec fsm.Record, inForce map[fsm.RuleHandle]uint64, began m
 
 // ruled goes on with one conversation: no draft has an effect, and no run
 // overwrites what a person has decided since it began.
-func (j *judged) ruled(rec fsm.Record, thread *rulingThread, began map[fsm.RunHandle]fsm.Record) {
+func (j *judged) ruled(rec store.Record, thread *rulingThread, began map[store.RunHandle]store.Record) {
 	switch {
 	case slices.Contains(rec.Tags, tagDrafted):
 		j.accuse("record %s: a draft that was never published puts a tag", rec.ID)
@@ -86,14 +87,14 @@ func (j *judged) ruled(rec fsm.Record, thread *rulingThread, began map[fsm.RunHa
 	case slices.Contains(rec.Tags, tagOver):
 		j.counts["too late for within_seconds"]++
 	}
-	if rec.Event == fsm.RuleRan && thread.left {
+	if rec.Event == store.RuleRan && thread.left {
 		thread.answered = true
 	}
 	d := rec.Decision
 	if d == nil {
 		return
 	}
-	if rec.Event == fsm.ConversationOpened && d.Cause == fsm.CauseRule {
+	if rec.Event == store.ConversationOpened && d.Cause == store.CauseRule {
 		thread.left = true
 		j.counts["conversations that a rule answered"]++
 	} else if d.Rule != "" {
@@ -108,8 +109,8 @@ func (j *judged) ruled(rec fsm.Record, thread *rulingThread, began map[fsm.RunHa
 
 // unanswered: every conversation that was left to a rule has a decision that names it,
 // or the rule says why there is none; and none is left to a run that is not there.
-func (j *judged) unanswered(s *fsm.State, threads map[fsm.ConversationHandle]*rulingThread) {
-	waits := map[fsm.ConversationHandle]bool{}
+func (j *judged) unanswered(s *store.State, threads map[store.ConversationHandle]*rulingThread) {
+	waits := map[store.ConversationHandle]bool{}
 	for run := range s.Runs.All() {
 		waits[run.Conversation] = true
 		if rule, _ := s.Rules.Get(run.Rule); run.Pending.DueMs != 0 && run.Pending.DueMs < s.NowMs {
@@ -121,7 +122,7 @@ func (j *judged) unanswered(s *fsm.State, threads map[fsm.ConversationHandle]*ru
 		if thread.left && !thread.answered && !waits[handle] {
 			j.accuse("conversation %s was left to a rule, and nothing says what came of it", c.ID)
 		}
-		if c.Status == fsm.StatusOpen && c.Assignment.Cause == fsm.CauseRule && !waits[handle] {
+		if c.Status == store.StatusOpen && c.Assignment.Cause == store.CauseRule && !waits[handle] {
 			j.accuse("conversation %s is left to a rule for ever", c.ID)
 		}
 	}
@@ -131,9 +132,9 @@ func (j *judged) unanswered(s *fsm.State, threads map[fsm.ConversationHandle]*ru
 // in the first entry that has come to it.
 func (j *judged) turns(log replayedLog) {
 	row, _ := log.state.Schedules.ByID(rulingSchedule)
-	next, before := int64(0), fsm.Record{}
+	next, before := int64(0), store.Record{}
 	for _, rec := range log.records {
-		if rec.Schedule != row.Handle || row.Handle == 0 || rec.Event != fsm.ScheduleOpened && rec.Event != fsm.ScheduleClosed {
+		if rec.Schedule != row.Handle || row.Handle == 0 || rec.Event != store.ScheduleOpened && rec.Event != store.ScheduleClosed {
 			before = rec
 			continue
 		}
@@ -152,7 +153,7 @@ func (j *judged) turns(log replayedLog) {
 		switch {
 		case rec.FromMs != next || rec.FromMs%rulingTurnMs != 0:
 			j.accuse("record %s tells the turn of %d, and the next one is that of %d", rec.ID, rec.FromMs, next)
-		case opens != (rec.Event == fsm.ScheduleOpened):
+		case opens != (rec.Event == store.ScheduleOpened):
 			j.accuse("record %s: %s at %d", rec.ID, rec.Event, rec.FromMs)
 		case rec.TimeMs < rec.FromMs:
 			j.accuse("record %s tells at %d the turn of %d", rec.ID, rec.TimeMs, rec.FromMs)

@@ -144,12 +144,12 @@ func saveSnapshot(t *testing.T, n *simNode) savedSnapshot {
 	if err := n.group().Snapshot(); err != nil {
 		t.Fatal(err)
 	}
-	store := n.life.Load().disk.Snapshots()
-	list, err := store.List()
+	logStore := n.life.Load().disk.Snapshots()
+	list, err := logStore.List()
 	if err != nil {
 		t.Fatal(err)
 	}
-	meta, reader, err := store.Open(list[0].ID)
+	meta, reader, err := logStore.Open(list[0].ID)
 	if err != nil {
 		t.Fatal(err)
 	}

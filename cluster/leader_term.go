@@ -11,6 +11,7 @@ import (
 	"github.com/hashicorp/go-hclog"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // principalNode is the principal of commands that a node issues itself.
@@ -126,7 +127,7 @@ func (i *leaderTerm) setClock(ctx context.Context) (clock, error) {
 // leader. It returns the index of the entry.
 func (i *leaderTerm) appendOwn(ctx context.Context, c clock, command fsm.Command) (uint64, error) {
 	it, nowMs := fsm.NewItem(command, principalNode, "", mintedKey()), c.nowMs(time.Now())
-	it.NotAfterMs = nowMs + fsm.MintedKeyLifeMs
+	it.NotAfterMs = nowMs + store.MintedKeyLifeMs
 	ctx, cancel := context.WithTimeout(ctx, appendLimit)
 	defer cancel()
 	done, err := i.replica.append(ctx, nowMs, []fsm.Item{it})
@@ -195,6 +196,6 @@ func (i *leaderTerm) askClocks(ctx context.Context) clockReading {
 }
 
 // mintedKey returns a new idempotency key for a command of this node.
-func mintedKey() fsm.IdempotencyKey {
-	return fsm.IdempotencyKey{Source: fsm.KeyMinted, Text: uuid.NewString()}
+func mintedKey() store.IdempotencyKey {
+	return store.IdempotencyKey{Source: store.KeyMinted, Text: uuid.NewString()}
 }

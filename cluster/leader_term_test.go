@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // drainWorld has a team of which everybody is away while five conversations come.
@@ -16,7 +17,7 @@ func drainWorld(ctx context.Context, w *world) {
 	w.t.Helper()
 	one, interval, never := uint32(1), uint32(10), uint32(0)
 	team := fsm.PutTeam{ID: "team", Name: "Team", Members: []fsm.TeamMember{{Agent: "a0"}, {Agent: "a1"}, {Agent: "a2"}},
-		Rotation: &fsm.RotationSettings{DrainBurst: &one, DrainIntervalSeconds: &interval, AlertAfterSeconds: &never}}
+		Rotation: &store.RotationSettings{DrainBurst: &one, DrainIntervalSeconds: &interval, AlertAfterSeconds: &never}}
 	w.must(ctx, team)
 	for i := range 3 {
 		w.must(ctx, presence(i, "away"))
@@ -43,7 +44,7 @@ func TestTimersFireWithoutACommand(t *testing.T) {
 				sleep(ctx, 60*time.Second-time.Since(back))
 				var taken []time.Duration
 				state := w.settle(ctx)
-				for rec := range state.Records.From(fsm.RecordID{}) {
+				for rec := range state.Records.From(store.RecordID{}) {
 					if rec.Decision != nil && rec.Decision.Assignee != 0 {
 						taken = append(taken, time.UnixMilli(rec.TimeMs).Sub(back))
 					}
@@ -104,7 +105,7 @@ func TestTickBehindASlowWrite(t *testing.T) {
 }
 
 func assignedOf(n *simNode) (count int) {
-	for rec := range n.group().Latest().Records.From(fsm.RecordID{}) {
+	for rec := range n.group().Latest().Records.From(store.RecordID{}) {
 		if rec.Decision != nil && rec.Decision.Assignee != 0 {
 			count++
 		}
@@ -170,7 +171,7 @@ func TestFirstOfATermIsItsBegin(t *testing.T) {
 			calling.Go(func() {
 				for i := 0; load.Err() == nil; i++ {
 					key := n.name + string(conversation(i))
-					if _, _, err := w.do(ctx, only(n), time.Second, same(open(fsm.ConversationID(key))), key); err != nil {
+					if _, _, err := w.do(ctx, only(n), time.Second, same(open(store.ConversationID(key))), key); err != nil {
 						t.Error(err)
 					}
 				}

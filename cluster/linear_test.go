@@ -11,7 +11,7 @@ import (
 
 	"github.com/anishathalye/porcupine"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // linearTimeout is how long the history of one team may take to be judged; it
@@ -145,7 +145,7 @@ func (m modelState) step(o *op) (bool, modelState) {
 	if reads {
 		return *o.View == m.teamView, m
 	}
-	var refused fsm.Reason
+	var refused store.Reason
 	assignee, holder := nobody, ""
 	switch o.Kind {
 	case opOpen:
@@ -175,18 +175,18 @@ func (m modelState) step(o *op) (bool, modelState) {
 }
 
 // act is a claim, a close or a requeue of a conversation that exists.
-func (m *modelState) act(o *op, f byte) (refused fsm.Reason, holder string, assignee int) {
+func (m *modelState) act(o *op, f byte) (refused store.Reason, holder string, assignee int) {
 	closed := f < fateWaiting
 	waits, has := f == fateWaiting, int(f)-fateWaiting-1
 	switch {
 	case closed && o.Kind == opClose:
-		return fsm.AlreadyClosed, "", nobody
+		return store.AlreadyClosed, "", nobody
 	case closed:
-		return fsm.ConversationClosed, "", nobody
+		return store.ConversationClosed, "", nobody
 	case o.Kind == opClaim && !waits && has != o.Agent:
-		return fsm.AlreadyAssigned, string(agentCalled(o.Team*stormAgents + has)), nobody
+		return store.AlreadyAssigned, string(agentCalled(o.Team*stormAgents + has)), nobody
 	case o.Kind == opRequeue && waits:
-		return fsm.AlreadyWaiting, "", nobody
+		return store.AlreadyWaiting, "", nobody
 	}
 	if waits {
 		m.Queue = strings.ReplaceAll(m.Queue, string(rune(firstLabelRune+o.Label)), "")

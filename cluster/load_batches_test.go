@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // A sentBatch is a batch whose items were all acknowledged.
@@ -48,7 +49,7 @@ func (s *storm) tryBatch(b sentBatch, rng *rand.Rand) (complete bool) {
 	attempt, cancel := context.WithTimeout(s.ctx, time.Duration(20+rng.IntN(1500))*time.Millisecond)
 	defer cancel()
 	at, complete := 0, true
-	ProposeInOrder(attempt, s.alive(rng).group, items, func(outcome fsm.Outcome, _ uint64, err error) {
+	ProposeInOrder(attempt, s.alive(rng).group, items, func(outcome store.Outcome, _ uint64, err error) {
 		switch {
 		case errors.Is(err, errNotUnderstood):
 			s.history.accuse("%s failed although all nodes run the same version: %v", b.Keys[at], err)

@@ -10,6 +10,7 @@ import (
 
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/collation"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // A loadClient is a client that does what people and programs do with contacts and
@@ -32,14 +33,14 @@ type guest []string
 // The world of a loadClient: b0 supervises, the others are members.
 const (
 	bustleAgents = 4
-	bustleBot    = fsm.AgentID("bbot")
+	bustleBot    = store.AgentID("bbot")
 )
 
-var bustleInboxes = []fsm.InboxID{"bi", "bp"}
+var bustleInboxes = []store.InboxID{"bi", "bp"}
 
-func bustler(i int) fsm.AgentID                { return fsm.AgentID(fmt.Sprintf("b%d", i)) }
-func bustleKey(text string) fsm.IdempotencyKey { return clientKey("loadClient-" + text) }
-func principalOf(agent fsm.AgentID) string     { return "agent:" + string(agent) }
+func bustler(i int) store.AgentID                { return store.AgentID(fmt.Sprintf("b%d", i)) }
+func bustleKey(text string) store.IdempotencyKey { return clientKey("loadClient-" + text) }
+func principalOf(agent store.AgentID) string     { return "agent:" + string(agent) }
 
 // Nothing else in a world has such an address, such a name or such a value.
 func guestAddress(n int) string { return fmt.Sprintf("zq%05d@guests.test", n) }
@@ -71,7 +72,7 @@ func (b *loadClient) run(load context.Context) {
 }
 
 func (b *loadClient) world() (list []fsm.Command) {
-	put := func(id fsm.AgentID, kind, role string) {
+	put := func(id store.AgentID, kind, role string) {
 		list = append(list, fsm.PutAgent{ID: id, Name: string(id), Kind: kind, Role: role, SortKey: sortKey(string(id)), Collation: collation.Version})
 	}
 	put(bustleBot, "bot", "agent")
@@ -95,14 +96,14 @@ func (b *loadClient) world() (list []fsm.Command) {
 }
 
 // ask does one thing until its outcome is known.
-func (b *loadClient) ask(principal string, c fsm.Command) fsm.Outcome {
+func (b *loadClient) ask(principal string, c fsm.Command) store.Outcome {
 	b.calls++
 	return b.send(b.rng.IntN(len(b.nodes)), principal, c, fmt.Sprint(b.calls))
 }
 
 // send asks for something until its outcome is known, first at the node with that
 // number, and with one key always. It may run in several goroutines.
-func (b *loadClient) send(first int, principal string, c fsm.Command, key string) fsm.Outcome {
+func (b *loadClient) send(first int, principal string, c fsm.Command, key string) store.Outcome {
 	for at := first; b.ctx.Err() == nil; at++ {
 		if node := b.nodes[at%len(b.nodes)].life.Load(); node != nil {
 			attempt, cancel := context.WithTimeout(b.ctx, 700*time.Millisecond)
@@ -115,7 +116,7 @@ func (b *loadClient) send(first int, principal string, c fsm.Command, key string
 		sleep(b.ctx, 5*time.Millisecond)
 	}
 	b.history.accuse("loadClient %s %T: no outcome until the end", key, c)
-	return fsm.Outcome{Result: fsm.Result{}, Rejection: &fsm.Rejection{}}
+	return store.Outcome{Result: store.Result{}, Rejection: &store.Rejection{}}
 }
 
 // burst is somebody unknown who writes several times within an instant, or within
@@ -126,8 +127,8 @@ func (b *loadClient) burst(load context.Context) {
 	within := []time.Duration{time.Millisecond, time.Millisecond, 600 * time.Millisecond}[b.rng.IntN(3)]
 	deliver := func(message, at int, after time.Duration) func() {
 		c := fsm.ReceiveMessage{Inbox: inbox, ID: burstMessage(number, message),
-			From:          fsm.Sender{Address: guestAddress(number), Name: guestName(number)},
-			MintedContact: fsm.ContactID(fmt.Sprintf("bc%d-%d", number, at)), MintedID: fsm.ConversationID(fmt.Sprintf("bm%d-%d", number, at))}
+			From:          store.Sender{Address: guestAddress(number), Name: guestName(number)},
+			MintedContact: store.ContactID(fmt.Sprintf("bc%d-%d", number, at)), MintedID: store.ConversationID(fmt.Sprintf("bm%d-%d", number, at))}
 		return func() {
 			sleep(load, after)
 			b.send(at, "connector:test", c, c.ID)
@@ -146,7 +147,7 @@ func (b *loadClient) burst(load context.Context) {
 // give it to somebody: one that knows the newest decision, one that knows an older
 // one, and one that knows nothing.
 func (b *loadClient) contest() {
-	c, ok := b.newest(func(c fsm.Conversation) bool { return c.Status == fsm.StatusOpen })
+	c, ok := b.newest(func(c store.Conversation) bool { return c.Status == store.StatusOpen })
 	if !ok {
 		return
 	}
@@ -177,13 +178,13 @@ func (b *loadClient) contest() {
 	meeting.Wait()
 }
 
-func (b *loadClient) decision(c fsm.Conversation) fsm.RecordID {
+func (b *loadClient) decision(c store.Conversation) store.RecordID {
 	rec, _ := b.alive(b.rng).group.Latest().Records.At(c.Decided)
 	return rec.ID
 }
 
 // newest returns one of the newest conversations of guests that a node knows.
-func (b *loadClient) newest(fits func(fsm.Conversation) bool) (fsm.Conversation, bool) {
+func (b *loadClient) newest(fits func(store.Conversation) bool) (store.Conversation, bool) {
 	state := b.alive(b.rng).group.Latest()
 	for range min(len(b.guests), 8) {
 		of := b.guests[len(b.guests)-1-b.rng.IntN(min(len(b.guests), 12))]
@@ -195,7 +196,7 @@ func (b *loadClient) newest(fits func(fsm.Conversation) bool) (fsm.Conversation,
 			}
 		}
 	}
-	return fsm.Conversation{}, false
+	return store.Conversation{}, false
 }
 
 // act does one thing of those that people do all day.
@@ -213,7 +214,7 @@ func (b *loadClient) act() {
 		b.withContacts(someone)
 		return
 	}
-	c, ok := b.newest(func(fsm.Conversation) bool { return true })
+	c, ok := b.newest(func(store.Conversation) bool { return true })
 	if !ok {
 		return
 	}
@@ -221,7 +222,7 @@ func (b *loadClient) act() {
 	b.ask(principal, b.draw(c, someone))
 }
 
-func (b *loadClient) draw(c fsm.Conversation, someone fsm.AgentID) fsm.Command {
+func (b *loadClient) draw(c store.Conversation, someone store.AgentID) fsm.Command {
 	switch b.rng.IntN(14) {
 	case 0, 1:
 		return fsm.CloseConversation{Conversation: c.ID}
@@ -237,7 +238,7 @@ func (b *loadClient) draw(c fsm.Conversation, someone fsm.AgentID) fsm.Command {
 	case 8:
 		return fsm.AssignConversation{Conversation: c.ID, Agent: someone}
 	case 9:
-		return fsm.TransferConversation{Conversation: c.ID, Team: []fsm.TeamID{"b1", "b2"}[b.rng.IntN(2)]}
+		return fsm.TransferConversation{Conversation: c.ID, Team: []store.TeamID{"b1", "b2"}[b.rng.IntN(2)]}
 	case 10:
 		return fsm.UndoDecision{Decision: b.decision(c).String()}
 	case 11:
@@ -249,7 +250,7 @@ func (b *loadClient) draw(c fsm.Conversation, someone fsm.AgentID) fsm.Command {
 
 // withContacts does something about the guests themselves, who write again most of
 // the time: that wakes or opens what they have.
-func (b *loadClient) withContacts(someone fsm.AgentID) {
+func (b *loadClient) withContacts(someone store.AgentID) {
 	state := b.alive(b.rng).group.Latest()
 	at := max(0, len(b.guests)-1-b.rng.IntN(12))
 	one := b.guests[at]
@@ -265,7 +266,7 @@ func (b *loadClient) withContacts(someone fsm.AgentID) {
 			b.guests = slices.Delete(b.guests, at, at+1)
 		}
 	case dice < 7:
-		b.ask("system:test", fsm.OpenConversation{MintedID: fsm.ConversationID(fmt.Sprintf("bo%d", b.calls)), Inbox: bustleInboxes[0],
+		b.ask("system:test", fsm.OpenConversation{MintedID: store.ConversationID(fmt.Sprintf("bo%d", b.calls)), Inbox: bustleInboxes[0],
 			Contact: contact.ID, Attributes: map[string]string{"wish": wishOf(one)}})
 	case dice < 12:
 		b.ask(principalOf(someone), fsm.FollowContact{Contact: contact.ID, Agent: someone})
@@ -273,8 +274,8 @@ func (b *loadClient) withContacts(someone fsm.AgentID) {
 		b.ask(principalOf(someone), fsm.UnfollowContact{Contact: contact.ID, Agent: someone})
 	default:
 		b.ask("connector:test", fsm.ReceiveMessage{Inbox: bustleInboxes[0], ID: fmt.Sprintf("again-%d", b.calls),
-			From:          fsm.Sender{Address: one[b.rng.IntN(len(one))]},
-			MintedContact: fsm.ContactID(fmt.Sprintf("ba%d", b.calls)), MintedID: fsm.ConversationID(fmt.Sprintf("bn%d", b.calls))})
+			From:          store.Sender{Address: one[b.rng.IntN(len(one))]},
+			MintedContact: store.ContactID(fmt.Sprintf("ba%d", b.calls)), MintedID: store.ConversationID(fmt.Sprintf("bn%d", b.calls))})
 	}
 }
 

@@ -9,6 +9,7 @@ import (
 
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/collation"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // drawnRules is a client with two inboxes whose rules and schedules are drawn at
@@ -26,17 +27,17 @@ type drawnRules struct {
 }
 
 const (
-	capriceTeam   = fsm.TeamID("kt")
+	capriceTeam   = store.TeamID("kt")
 	capriceAgents = 3
 	capriceRules  = 4
 	capriceKeys   = 3_000_000 // its calls are numbered from here
 )
 
-func capricious(i int) fsm.AgentID         { return fsm.AgentID(fmt.Sprintf("k%d", i)) }
-func capriceInbox(i int) fsm.InboxID       { return fsm.InboxID(fmt.Sprintf("ki%d", i)) }
-func capriceRule(i int) fsm.RuleID         { return fsm.RuleID(fmt.Sprintf("kr%d", i)) }
-func capriceHours(i int) fsm.ScheduleID    { return fsm.ScheduleID(fmt.Sprintf("ks%d", i)) }
-func capriceTalk(n int) fsm.ConversationID { return fsm.ConversationID(fmt.Sprintf("km%d", n)) }
+func capricious(i int) store.AgentID         { return store.AgentID(fmt.Sprintf("k%d", i)) }
+func capriceInbox(i int) store.InboxID       { return store.InboxID(fmt.Sprintf("ki%d", i)) }
+func capriceRule(i int) store.RuleID         { return store.RuleID(fmt.Sprintf("kr%d", i)) }
+func capriceHours(i int) store.ScheduleID    { return store.ScheduleID(fmt.Sprintf("ks%d", i)) }
+func capriceTalk(n int) store.ConversationID { return store.ConversationID(fmt.Sprintf("km%d", n)) }
 
 // draftTag is what only the draft with a number puts.
 func draftTag(n int) string { return fmt.Sprintf("draft-%d", n) }
@@ -47,7 +48,7 @@ func newCaprice(s *storm, seed uint64) *drawnRules {
 
 func (k *drawnRules) run(load context.Context) {
 	k.calls = capriceKeys
-	team := fsm.PutTeam{ID: capriceTeam, Name: "Capricious", Rotation: &fsm.RotationSettings{DrainBurst: new(uint32)}}
+	team := fsm.PutTeam{ID: capriceTeam, Name: "Capricious", Rotation: &store.RotationSettings{DrainBurst: new(uint32)}}
 	for i := range capriceAgents {
 		id := capricious(i)
 		k.ask("system:test", fsm.PutAgent{ID: id, Name: string(id), SortKey: sortKey(string(id)), Collation: collation.Version})
@@ -81,8 +82,8 @@ func (k *drawnRules) arrive() {
 	for at := range 1 + k.rng.IntN(2) {
 		k.guests++
 		c := fsm.ReceiveMessage{Inbox: capriceInbox(k.rng.IntN(3) / 2), ID: fmt.Sprintf("drawnRules-%d", k.guests),
-			From:          fsm.Sender{Address: fmt.Sprintf("drawnRules%d@guests.test", k.guests)},
-			MintedContact: fsm.ContactID(fmt.Sprintf("kc%d", k.guests)), MintedID: capriceTalk(k.guests)}
+			From:          store.Sender{Address: fmt.Sprintf("drawnRules%d@guests.test", k.guests)},
+			MintedContact: store.ContactID(fmt.Sprintf("kc%d", k.guests)), MintedID: capriceTalk(k.guests)}
 		arriving.Go(func() { k.send(at, "connector:test", c, c.ID) })
 	}
 	arriving.Wait()
@@ -114,11 +115,11 @@ func (k *drawnRules) govern() {
 }
 
 // revision draws one that a node knows to be kept.
-func (k *drawnRules) revision(id fsm.RuleID) uint64 {
+func (k *drawnRules) revision(id store.RuleID) uint64 {
 	state := k.alive(k.rng).group.Latest()
 	row, _ := state.Rules.ByID(id)
 	kept := []uint64{1}
-	for r := range state.Revisions.Of(fsm.Subject{Noun: fsm.NounRule, Handle: uint64(row.Handle)}) {
+	for r := range state.Revisions.Of(store.Subject{Noun: store.NounRule, Handle: uint64(row.Handle)}) {
 		kept = append(kept, r.Revision)
 	}
 	return kept[k.rng.IntN(len(kept))]
@@ -139,7 +140,7 @@ func (k *drawnRules) meddle() {
 		k.ask(principal, fsm.UnassignConversation{Conversation: id})
 	case 5:
 		k.ask("system:test", fsm.AddMessage{Conversation: id, ID: fmt.Sprintf("drawnRules-answer-%d", k.calls), Direction: "outbound",
-			MintedID: fsm.ConversationID(fmt.Sprintf("kn%d", k.calls))})
+			MintedID: store.ConversationID(fmt.Sprintf("kn%d", k.calls))})
 	default:
 		k.ask(principal, fsm.PutPresence{Agent: who, Status: []string{"available", "available", "away"}[k.rng.IntN(3)]})
 	}
@@ -151,7 +152,7 @@ func (k *drawnRules) answer() {
 	for due := range fsm.DueWebhooks(k.alive(k.rng).group.Latest()) {
 		c := fsm.AnswerRun{WebhookTry: due.WebhookTry, OK: true, Status: 200, Values: map[string]string{"data.f": "a"}}
 		if k.rng.IntN(2) == 0 {
-			c = fsm.AnswerRun{WebhookTry: due.WebhookTry, Status: 500, Failure: fsm.WebhookStatus}
+			c = fsm.AnswerRun{WebhookTry: due.WebhookTry, Status: 500, Failure: store.WebhookStatus}
 		}
 		for range 1 + k.rng.IntN(2) {
 			k.ask("system:test", c)
@@ -165,14 +166,14 @@ func (k *drawnRules) answer() {
 func (k *drawnRules) hours(i int) fsm.Command {
 	state := k.alive(k.rng).group.Latest()
 	id, now := capriceHours(i), state.NowMs-k.rng.Int64N(1500)
-	ahead := fsm.Horizon{Zones: fmt.Sprintf("test-%d", k.calls), FromMs: now, On: uint32(k.rng.IntN(2))}
+	ahead := store.Horizon{Zones: fmt.Sprintf("test-%d", k.calls), FromMs: now, On: uint32(k.rng.IntN(2))}
 	at, on := now, ahead.On
 	for range k.rng.IntN(12) {
 		at += []int64{1, 700, 3100, 9000}[k.rng.IntN(4)]
 		if k.rng.IntN(4) > 0 { // else it is a turn at which nothing is different
 			on = 1 - on
 		}
-		ahead.Flips = append(ahead.Flips, fsm.Flip{AtMs: at, On: on})
+		ahead.Flips = append(ahead.Flips, store.Flip{AtMs: at, On: on})
 	}
 	ahead.UntilMs = at + 1000
 	if row, known := state.Schedules.ByID(id); known && k.rng.IntN(2) == 0 {
@@ -184,7 +185,7 @@ func (k *drawnRules) hours(i int) fsm.Command {
 // rule draws a draft. Its place is always the same.
 func (k *drawnRules) rule(i int) fsm.Command {
 	k.drafts++
-	body := fsm.RuleBody{On: k.trigger(), Steps: append([]fsm.Step{{AddTag: &fsm.TagStep{Tag: draftTag(k.drafts)}}}, k.steps(2)...)}
+	body := store.RuleBody{On: k.trigger(), Steps: append([]store.Step{{AddTag: &store.TagStep{Tag: draftTag(k.drafts)}}}, k.steps(2)...)}
 	if k.rng.IntN(4) == 0 {
 		body.When = k.condition()
 	}
@@ -192,50 +193,50 @@ func (k *drawnRules) rule(i int) fsm.Command {
 	return fsm.PutRule{ID: capriceRule(i), Name: "Caprice", Place: new(uint32(500 + i)), RuleBody: body}
 }
 
-func (k *drawnRules) trigger() fsm.Trigger {
-	on := fsm.Trigger{Inbox: capriceInbox(k.rng.IntN(3) / 2)}
+func (k *drawnRules) trigger() store.Trigger {
+	on := store.Trigger{Inbox: capriceInbox(k.rng.IntN(3) / 2)}
 	switch dice := k.rng.IntN(14); {
 	case dice < 6:
-		on.On = fsm.OnOpened
+		on.On = store.OnOpened
 	case dice == 6:
-		on.On = fsm.OnFirstInbound
+		on.On = store.OnFirstInbound
 	case dice == 7:
-		on.On = fsm.OnClosed
+		on.On = store.OnClosed
 	case dice == 8:
-		on.On = fsm.OnReopened
+		on.On = store.OnReopened
 	case dice == 9:
-		on.On, on.ForSeconds = fsm.OnNoReply, uint32(2+k.rng.IntN(4))
+		on.On, on.ForSeconds = store.OnNoReply, uint32(2+k.rng.IntN(4))
 	case dice == 10:
-		on.On, on.Tag = fsm.OnTagApplied, "ruled"
+		on.On, on.Tag = store.OnTagApplied, "ruled"
 	case dice == 11:
-		on.On, on.Schedule = fsm.OnScheduleOpened, capriceHours(k.rng.IntN(2))
+		on.On, on.Schedule = store.OnScheduleOpened, capriceHours(k.rng.IntN(2))
 	case dice == 12:
-		on.On, on.Status = fsm.OnPresence, "away"
+		on.On, on.Status = store.OnPresence, "away"
 	default:
-		return fsm.Trigger{On: fsm.OnRule}
+		return store.Trigger{On: store.OnRule}
 	}
 	return on
 }
 
-func (k *drawnRules) condition() *fsm.Condition {
-	list := []fsm.Condition{
+func (k *drawnRules) condition() *store.Condition {
+	list := []store.Condition{
 		{Field: "conversation.tags", Op: "has", Value: "ruled"}, {Field: "team.eligible", Of: string(capriceTeam), Op: "is", Value: "true"},
 		{Field: "schedule.open", Of: string(capriceHours(k.rng.IntN(2))), Op: "is", Value: "true"}, {Field: "contact.new", Op: "is", Value: "true"},
 		{Field: "team.queue_length", Of: string(capriceTeam), Op: "at_most", Value: "2"}, {Field: "conversation.assignee", Op: "set"},
 	}
 	a, b := list[k.rng.IntN(len(list))], list[k.rng.IntN(len(list))]
-	return []*fsm.Condition{&a, {All: []fsm.Condition{a, b}}, {Any: []fsm.Condition{a, b}}, {Not: &a}}[k.rng.IntN(4)]
+	return []*store.Condition{&a, {All: []store.Condition{a, b}}, {Any: []store.Condition{a, b}}, {Not: &a}}[k.rng.IntN(4)]
 }
 
-func (k *drawnRules) steps(deep int) (steps []fsm.Step) {
+func (k *drawnRules) steps(deep int) (steps []store.Step) {
 	for range 1 + k.rng.IntN(3) {
 		steps = append(steps, k.step(deep))
 	}
 	return steps
 }
 
-func (k *drawnRules) step(deep int) fsm.Step {
-	otherwise := func() []fsm.Step {
+func (k *drawnRules) step(deep int) store.Step {
+	otherwise := func() []store.Step {
 		if deep == 0 {
 			return nil
 		}
@@ -243,30 +244,30 @@ func (k *drawnRules) step(deep int) fsm.Step {
 	}
 	switch k.rng.IntN(21) {
 	case 0, 1, 2, 3:
-		return fsm.Step{Assign: &fsm.AssignStep{Team: capriceTeam, WithinSeconds: uint32(2 * k.rng.IntN(3)), Otherwise: otherwise()}}
+		return store.Step{Assign: &store.AssignStep{Team: capriceTeam, WithinSeconds: uint32(2 * k.rng.IntN(3)), Otherwise: otherwise()}}
 	case 4:
-		return fsm.Step{Assign: &fsm.AssignStep{Agent: capricious(k.rng.IntN(capriceAgents)), OnlyAvailable: k.rng.IntN(2) == 0}}
+		return store.Step{Assign: &store.AssignStep{Agent: capricious(k.rng.IntN(capriceAgents)), OnlyAvailable: k.rng.IntN(2) == 0}}
 	case 5:
-		return fsm.Step{Assign: &fsm.AssignStep{Nobody: true}}
+		return store.Step{Assign: &store.AssignStep{Nobody: true}}
 	case 6, 7:
-		return fsm.Step{Wait: &fsm.WaitStep{Seconds: uint32(1 + 2*k.rng.IntN(3))}}
+		return store.Step{Wait: &store.WaitStep{Seconds: uint32(1 + 2*k.rng.IntN(3))}}
 	case 8, 9:
-		return fsm.Step{Wait: &fsm.WaitStep{Schedule: capriceHours(k.rng.IntN(2)), Until: []string{"opened", "closed"}[k.rng.IntN(2)]}}
+		return store.Step{Wait: &store.WaitStep{Schedule: capriceHours(k.rng.IntN(2)), Until: []string{"opened", "closed"}[k.rng.IntN(2)]}}
 	case 10:
-		return fsm.Step{AddTag: &fsm.TagStep{Tag: "ruled"}}
+		return store.Step{AddTag: &store.TagStep{Tag: "ruled"}}
 	case 11:
-		return fsm.Step{RemoveTag: &fsm.TagStep{Tag: "ruled"}}
+		return store.Step{RemoveTag: &store.TagStep{Tag: "ruled"}}
 	case 12:
-		return fsm.Step{SetPriority: &fsm.PriorityStep{Priority: uint8(k.rng.IntN(10))}}
+		return store.Step{SetPriority: &store.PriorityStep{Priority: uint8(k.rng.IntN(10))}}
 	case 13:
-		return []fsm.Step{{Close: &fsm.PlainStep{}}, {Reopen: &fsm.PlainStep{}}, {Requeue: &fsm.PlainStep{}}}[k.rng.IntN(3)]
+		return []store.Step{{Close: &store.PlainStep{}}, {Reopen: &store.PlainStep{}}, {Requeue: &store.PlainStep{}}}[k.rng.IntN(3)]
 	case 14:
-		return fsm.Step{Jump: &fsm.JumpStep{To: "top"}}
+		return store.Step{Jump: &store.JumpStep{To: "top"}}
 	case 15:
-		return fsm.Step{TriggerRule: &fsm.RuleStep{Rule: capriceRule(k.rng.IntN(capriceRules))}}
+		return store.Step{TriggerRule: &store.RuleStep{Rule: capriceRule(k.rng.IntN(capriceRules))}}
 	case 16:
-		return fsm.Step{Branch: &fsm.BranchStep{If: k.condition(), Then: append(otherwise(), fsm.Step{SetPriority: &fsm.PriorityStep{Priority: 1}})}}
+		return store.Step{Branch: &store.BranchStep{If: k.condition(), Then: append(otherwise(), store.Step{SetPriority: &store.PriorityStep{Priority: 1}})}}
 	default:
-		return fsm.Step{Webhook: &fsm.WebhookStep{URL: "https://crm.example/", TimeoutSeconds: 5, Retries: 1, Save: map[string]string{"f": "data.f"}, Otherwise: otherwise()}}
+		return store.Step{Webhook: &store.WebhookStep{URL: "https://crm.example/", TimeoutSeconds: 5, Retries: 1, Save: map[string]string{"f": "data.f"}, Otherwise: otherwise()}}
 	}
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/collation"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // A courting is a client with two teams that offer what comes, and one that gives
@@ -27,10 +28,10 @@ const (
 	courtingKeys   = 4_000_000
 )
 
-func courted(i int) fsm.AgentID               { return fsm.AgentID(fmt.Sprintf("o%d", i)) }
-func courtingTeam(i int) fsm.TeamID           { return fsm.TeamID(fmt.Sprintf("ot%d", i)) }
-func courtingInbox(i int) fsm.InboxID         { return fsm.InboxID(fmt.Sprintf("oi%d", i)) }
-func courtingTalk(n int) fsm.ConversationID   { return fsm.ConversationID(fmt.Sprintf("om%d", n)) }
+func courted(i int) store.AgentID             { return store.AgentID(fmt.Sprintf("o%d", i)) }
+func courtingTeam(i int) store.TeamID         { return store.TeamID(fmt.Sprintf("ot%d", i)) }
+func courtingInbox(i int) store.InboxID       { return store.InboxID(fmt.Sprintf("oi%d", i)) }
+func courtingTalk(n int) store.ConversationID { return store.ConversationID(fmt.Sprintf("om%d", n)) }
 func courtingAddress(n int) string            { return fmt.Sprintf("courting%d@guests.test", n) }
 func (k *courting) anyOf(of ...uint32) uint32 { return of[k.rng.IntN(len(of))] }
 
@@ -66,7 +67,7 @@ func (k *courting) run(load context.Context) {
 
 // team draws the settings of a team. No two steps of its escalations are equal.
 func (k *courting) team(i int) fsm.Command {
-	rotation := &fsm.RotationSettings{DrainBurst: new(uint32)}
+	rotation := &store.RotationSettings{DrainBurst: new(uint32)}
 	team := fsm.PutTeam{ID: courtingTeam(i), Name: "Courting", Rotation: rotation}
 	for at := range courtingAgents - 1 {
 		if at != k.rng.IntN(8) { // sometimes one is missing
@@ -77,12 +78,12 @@ func (k *courting) team(i int) fsm.Command {
 		rotation.OfferSeconds, rotation.OfferPauseSeconds = new(k.anyOf(5, 5, 7)), new(k.anyOf(2, 4))
 		team.Escalations = []fsm.EscalationSettings{{When: "no_acceptance", AfterSeconds: 11, Do: "priority", Priority: new(uint8(3))}}
 	}
-	last := &fsm.FallbackSettings{To: "agent", Agent: courted(courtingAgents - 1), AfterSeconds: new(uint32(300))}
+	last := &store.FallbackSettings{To: "agent", Agent: courted(courtingAgents - 1), AfterSeconds: new(uint32(300))}
 	switch {
 	case i == courtingTeams-1:
 		team.Escalations = k.escalations()
 	case i == 0 && k.rng.IntN(2) == 0:
-		rotation.Fallback = &fsm.FallbackSettings{To: "team", Team: courtingTeam(1), AfterSeconds: new(uint32(300)), Then: last}
+		rotation.Fallback = &store.FallbackSettings{To: "team", Team: courtingTeam(1), AfterSeconds: new(uint32(300)), Then: last}
 	case k.rng.IntN(2) == 0:
 		rotation.Fallback = last
 	}
@@ -111,8 +112,8 @@ func (k *courting) arrive() {
 	for at := range 1 + k.rng.IntN(2) {
 		k.guests++
 		c := fsm.ReceiveMessage{Inbox: courtingInbox(k.rng.IntN(courtingTeams)), ID: fmt.Sprintf("courting-%d", k.guests),
-			From:          fsm.Sender{Address: courtingAddress(k.guests)},
-			MintedContact: fsm.ContactID(fmt.Sprintf("oc%d", k.guests)), MintedID: courtingTalk(k.guests)}
+			From:          store.Sender{Address: courtingAddress(k.guests)},
+			MintedContact: store.ContactID(fmt.Sprintf("oc%d", k.guests)), MintedID: courtingTalk(k.guests)}
 		arriving.Go(func() { k.send(at, "connector:test", c, c.ID) })
 	}
 	arriving.Wait()
@@ -185,7 +186,7 @@ func (k *courting) meddle() {
 	}
 }
 
-func (k *courting) message(id fsm.ConversationID, direction string) {
+func (k *courting) message(id store.ConversationID, direction string) {
 	k.ask("connector:test", fsm.AddMessage{Conversation: id, ID: fmt.Sprintf("courting-again-%d", k.calls), Direction: direction,
-		MintedID: fsm.ConversationID(fmt.Sprintf("on%d", k.calls))})
+		MintedID: store.ConversationID(fmt.Sprintf("on%d", k.calls))})
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/collation"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // A rationing is a client with two teams that have rates, and limits that change all
@@ -29,10 +30,10 @@ const (
 // rationingRates are the rates of the teams, which stay as they are.
 var rationingRates = []fsm.RateSettings{{Limit: 2, WindowSeconds: 15}, {Limit: 3, WindowSeconds: 11}}
 
-func rationed(i int) fsm.AgentID            { return fsm.AgentID(fmt.Sprintf("q%d", i)) }
-func rationedTeam(i int) fsm.TeamID         { return fsm.TeamID(fmt.Sprintf("qt%d", i)) }
-func rationedInbox(i int) fsm.InboxID       { return fsm.InboxID(fmt.Sprintf("qi%d", i)) }
-func rationedTalk(n int) fsm.ConversationID { return fsm.ConversationID(fmt.Sprintf("qm%d", n)) }
+func rationed(i int) store.AgentID            { return store.AgentID(fmt.Sprintf("q%d", i)) }
+func rationedTeam(i int) store.TeamID         { return store.TeamID(fmt.Sprintf("qt%d", i)) }
+func rationedInbox(i int) store.InboxID       { return store.InboxID(fmt.Sprintf("qi%d", i)) }
+func rationedTalk(n int) store.ConversationID { return store.ConversationID(fmt.Sprintf("qm%d", n)) }
 func newRationing(s *storm, seed uint64) *rationing {
 	return &rationing{loadClient: &loadClient{storm: s, rng: rand.New(rand.NewPCG(seed, 700))}}
 }
@@ -85,14 +86,14 @@ func (r *rationing) agent(i int) fsm.Command {
 func (r *rationing) capacity(of ...uint32) *fsm.CapacitySettings {
 	c := &fsm.CapacitySettings{Open: r.limit(of...)}
 	if n := r.limit(of...); n != nil && r.rng.IntN(2) == 0 {
-		c.Agents = map[fsm.AgentID]uint32{rationed(1): *n}
+		c.Agents = map[store.AgentID]uint32{rationed(1): *n}
 	}
 	return c
 }
 
 func (r *rationing) team(i int) fsm.Command {
 	team := fsm.PutTeam{ID: rationedTeam(i), Name: "Rationed", Rate: &rationingRates[i], Capacity: r.capacity(0, 0, 3, 5),
-		Rotation: &fsm.RotationSettings{DrainBurst: new(uint32), Strategy: []string{"round_robin", "least_open", "weighted"}[r.rng.IntN(3)]}}
+		Rotation: &store.RotationSettings{DrainBurst: new(uint32), Strategy: []string{"round_robin", "least_open", "weighted"}[r.rng.IntN(3)]}}
 	for at := i; at < rationingAgents; at++ { // the second team lacks one
 		team.Members = append(team.Members, fsm.TeamMember{Agent: rationed(at), Weight: new(uint32(at + 1))})
 	}

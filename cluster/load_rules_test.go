@@ -8,6 +8,7 @@ import (
 
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/collation"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // A ruling is a client with an inbox in which rules say who gets what, and a team of
@@ -21,9 +22,9 @@ type ruling struct {
 }
 
 const (
-	rulingTeam     = fsm.TeamID("rt")
-	rulingInbox    = fsm.InboxID("ri")
-	rulingSchedule = fsm.ScheduleID("rs")
+	rulingTeam     = store.TeamID("rt")
+	rulingInbox    = store.InboxID("ri")
+	rulingSchedule = store.ScheduleID("rs")
 	rulingAgents   = 3
 	rulingKeys     = 1_000_000 // its calls are numbered from here
 )
@@ -37,7 +38,7 @@ const (
 	tagOver    = "over"    // nobody had it in time
 )
 
-func ruled(i int) fsm.AgentID { return fsm.AgentID(fmt.Sprintf("r%d", i)) }
+func ruled(i int) store.AgentID { return store.AgentID(fmt.Sprintf("r%d", i)) }
 
 // rulingTurnMs is the distance of turns, which all are on one grid, whoever computes
 // them: at the even ones it opens.
@@ -78,23 +79,23 @@ func (r *ruling) world() (list []fsm.Command) {
 	return append(list, team,
 		fsm.PutInbox{ID: rulingInbox, Name: "Ruled", Assignment: fsm.InboxAssignment{Mode: "rotation", Team: rulingTeam}},
 		catching(2, tagCaught), fsm.PublishRule{ID: "catch"},
-		fsm.PutRule{ID: "later", Name: "Later", RuleBody: fsm.RuleBody{
-			On:    fsm.Trigger{On: fsm.OnTagApplied, Inbox: rulingInbox, Tag: tagCaught},
-			Steps: []fsm.Step{{Wait: &fsm.WaitStep{Seconds: 2}}, {AddTag: &fsm.TagStep{Tag: tagWaited}}, {Wait: &fsm.WaitStep{Schedule: rulingSchedule, Until: "closed"}}, {SetPriority: &fsm.PriorityStep{Priority: 3}}}}},
+		fsm.PutRule{ID: "later", Name: "Later", RuleBody: store.RuleBody{
+			On:    store.Trigger{On: store.OnTagApplied, Inbox: rulingInbox, Tag: tagCaught},
+			Steps: []store.Step{{Wait: &store.WaitStep{Seconds: 2}}, {AddTag: &store.TagStep{Tag: tagWaited}}, {Wait: &store.WaitStep{Schedule: rulingSchedule, Until: "closed"}}, {SetPriority: &store.PriorityStep{Priority: 3}}}}},
 		fsm.PublishRule{ID: "later"},
-		fsm.PutRule{ID: "late", Name: "Late", RuleBody: fsm.RuleBody{
-			On: fsm.Trigger{On: fsm.OnNoReply, Inbox: rulingInbox, ForSeconds: 4}, Steps: []fsm.Step{{AddTag: &fsm.TagStep{Tag: tagLate}}}}},
+		fsm.PutRule{ID: "late", Name: "Late", RuleBody: store.RuleBody{
+			On: store.Trigger{On: store.OnNoReply, Inbox: rulingInbox, ForSeconds: 4}, Steps: []store.Step{{AddTag: &store.TagStep{Tag: tagLate}}}}},
 		fsm.PublishRule{ID: "late"})
 }
 
 // catching is the rule that says who gets what is opened.
 func catching(within uint32, tag string) fsm.Command {
-	to := func(seconds uint32, otherwise ...fsm.Step) fsm.Step {
-		return fsm.Step{Assign: &fsm.AssignStep{Team: rulingTeam, WithinSeconds: seconds, Otherwise: otherwise}}
+	to := func(seconds uint32, otherwise ...store.Step) store.Step {
+		return store.Step{Assign: &store.AssignStep{Team: rulingTeam, WithinSeconds: seconds, Otherwise: otherwise}}
 	}
-	return fsm.PutRule{ID: "catch", Name: "Catch", RuleBody: fsm.RuleBody{
-		On:    fsm.Trigger{On: fsm.OnOpened, Inbox: rulingInbox},
-		Steps: []fsm.Step{{AddTag: &fsm.TagStep{Tag: tag}}, to(within, fsm.Step{AddTag: &fsm.TagStep{Tag: tagOver}}, to(0))}}}
+	return fsm.PutRule{ID: "catch", Name: "Catch", RuleBody: store.RuleBody{
+		On:    store.Trigger{On: store.OnOpened, Inbox: rulingInbox},
+		Steps: []store.Step{{AddTag: &store.TagStep{Tag: tag}}, to(within, store.Step{AddTag: &store.TagStep{Tag: tagOver}}, to(0))}}}
 }
 
 // extend says what the schedule means further ahead, as a leader would.
@@ -103,9 +104,9 @@ func (r *ruling) extend(first bool) {
 	if !first && r.untilMs > state.NowMs+5*60_000 {
 		return
 	}
-	ahead := fsm.Horizon{Zones: "test", FromMs: state.NowMs, UntilMs: state.NowMs + 10*60_000, On: uint32(state.NowMs/rulingTurnMs+1) % 2}
+	ahead := store.Horizon{Zones: "test", FromMs: state.NowMs, UntilMs: state.NowMs + 10*60_000, On: uint32(state.NowMs/rulingTurnMs+1) % 2}
 	for at := (state.NowMs/rulingTurnMs + 1) * rulingTurnMs; at < ahead.UntilMs; at += rulingTurnMs {
-		ahead.Flips = append(ahead.Flips, fsm.Flip{AtMs: at, On: uint32(at/rulingTurnMs+1) % 2})
+		ahead.Flips = append(ahead.Flips, store.Flip{AtMs: at, On: uint32(at/rulingTurnMs+1) % 2})
 	}
 	r.untilMs = ahead.UntilMs
 	if first {
@@ -119,11 +120,13 @@ func (r *ruling) extend(first bool) {
 func (r *ruling) arrive() {
 	r.guests++
 	r.ask("connector:test", fsm.ReceiveMessage{Inbox: rulingInbox, ID: fmt.Sprintf("ruled-%d", r.guests),
-		From:          fsm.Sender{Address: fmt.Sprintf("ruled%d@guests.test", r.guests)},
-		MintedContact: fsm.ContactID(fmt.Sprintf("rc%d", r.guests)), MintedID: rulingConversation(r.guests)})
+		From:          store.Sender{Address: fmt.Sprintf("ruled%d@guests.test", r.guests)},
+		MintedContact: store.ContactID(fmt.Sprintf("rc%d", r.guests)), MintedID: rulingConversation(r.guests)})
 }
 
-func rulingConversation(n int) fsm.ConversationID { return fsm.ConversationID(fmt.Sprintf("rm%d", n)) }
+func rulingConversation(n int) store.ConversationID {
+	return store.ConversationID(fmt.Sprintf("rm%d", n))
+}
 
 // rewrite changes the rule that catches: a draft that says something else, and then
 // one that is published; or it is paused and goes on.
@@ -156,7 +159,7 @@ func (r *ruling) meddle() {
 		r.ask(principalOf(agent), fsm.CloseConversation{Conversation: id})
 	default:
 		r.ask("system:test", fsm.AddMessage{Conversation: id, ID: fmt.Sprintf("answer-%d", r.calls), Direction: "outbound",
-			MintedID: fsm.ConversationID(fmt.Sprintf("rn%d", r.calls))})
+			MintedID: store.ConversationID(fmt.Sprintf("rn%d", r.calls))})
 	}
 }
 

@@ -8,6 +8,7 @@ import (
 
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/collation"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // An upheaval is a client that changes everything that can be configured about
@@ -48,12 +49,12 @@ func (u *upheaval) world() (list []fsm.Command) {
 	return append(list, u.group(), u.team("h2"), u.team("h1"), u.inbox())
 }
 
-func (u *upheaval) agent() fsm.AgentID {
-	return fsm.AgentID(fmt.Sprintf("h%d", u.rng.IntN(upheavalAgents)))
+func (u *upheaval) agent() store.AgentID {
+	return store.AgentID(fmt.Sprintf("h%d", u.rng.IntN(upheavalAgents)))
 }
 
 func (u *upheaval) put(i int) fsm.Command {
-	id := fsm.AgentID(fmt.Sprintf("h%d", i))
+	id := store.AgentID(fmt.Sprintf("h%d", i))
 	c := fsm.PutAgent{ID: id, Name: string(id), SortKey: sortKey(string(id)), Collation: collation.Version}
 	if u.rng.IntN(2) == 0 {
 		c.Languages = []string{"es"}
@@ -65,21 +66,21 @@ func (u *upheaval) group() fsm.Command {
 	c := fsm.PutGroup{ID: "hg", Name: "Group"}
 	for i := range upheavalAgents {
 		if u.rng.IntN(2) == 0 {
-			c.Members = append(c.Members, fsm.ListedAgent{Agent: fsm.AgentID(fmt.Sprintf("h%d", i))})
+			c.Members = append(c.Members, fsm.ListedAgent{Agent: store.AgentID(fmt.Sprintf("h%d", i))})
 		}
 	}
 	return c
 }
 
 // team puts one that goes on to the other, or to one agent, if nobody is there.
-func (u *upheaval) team(id fsm.TeamID) fsm.Command {
+func (u *upheaval) team(id store.TeamID) fsm.Command {
 	one := func(words ...string) string { return words[u.rng.IntN(len(words))] }
 	dwell, soon := uint32(u.rng.IntN(3)), uint32(u.rng.IntN(20))
-	rotation := &fsm.RotationSettings{Strategy: one("round_robin", "least_open"), Order: one("name", "list", "least_recently_assigned"),
+	rotation := &store.RotationSettings{Strategy: one("round_robin", "least_open"), Order: one("name", "list", "least_recently_assigned"),
 		OnReturn: one("wait_turn", "next"), ExcludeTags: []string{"spam"}}
 	if id == "h1" && u.rng.IntN(2) == 0 {
-		rotation.Fallback = &fsm.FallbackSettings{To: "team", Team: "h2", AfterSeconds: &soon,
-			Then: &fsm.FallbackSettings{To: "agent", Agent: u.agent(), AfterSeconds: &soon}}
+		rotation.Fallback = &store.FallbackSettings{To: "team", Team: "h2", AfterSeconds: &soon,
+			Then: &store.FallbackSettings{To: "agent", Agent: u.agent(), AfterSeconds: &soon}}
 	}
 	return fsm.PutTeam{ID: id, Name: "Team", Members: []fsm.TeamMember{{Group: "hg"}}, Rotation: rotation,
 		WhenAway: one("keep", "next_message", "at_once"), DwellSeconds: &dwell}
@@ -87,7 +88,7 @@ func (u *upheaval) team(id fsm.TeamID) fsm.Command {
 
 func (u *upheaval) inbox() fsm.Command {
 	c := fsm.PutInbox{ID: "hi", Name: "Inbox", Assignment: fsm.InboxAssignment{Mode: "rotation",
-		Team: fsm.TeamID(fmt.Sprintf("h%d", 1+u.rng.IntN(2))), WhenOwnerAbsent: []string{"reassign", "keep", "wait"}[u.rng.IntN(3)], LastAssignee: u.rng.IntN(2) == 0}}
+		Team: store.TeamID(fmt.Sprintf("h%d", 1+u.rng.IntN(2))), WhenOwnerAbsent: []string{"reassign", "keep", "wait"}[u.rng.IntN(3)], LastAssignee: u.rng.IntN(2) == 0}}
 	if u.rng.IntN(2) == 0 {
 		c.Access = []fsm.RosterEntry{{Group: "hg"}, {Agent: u.agent()}}
 	}
@@ -105,13 +106,13 @@ func (u *upheaval) draw() fsm.Command {
 	case 1:
 		return u.group()
 	case 2:
-		return u.team(fsm.TeamID(fmt.Sprintf("h%d", 1+u.rng.IntN(2))))
+		return u.team(store.TeamID(fmt.Sprintf("h%d", 1+u.rng.IntN(2))))
 	case 3:
 		return u.inbox()
 	case 4:
 		return fsm.DeleteAgent{ID: u.agent(), Conversations: []string{"requeue", "keep"}[u.rng.IntN(2)]}
 	case 5:
-		return fsm.DeleteTeam{ID: fsm.TeamID(fmt.Sprintf("h%d", 1+u.rng.IntN(2)))}
+		return fsm.DeleteTeam{ID: store.TeamID(fmt.Sprintf("h%d", 1+u.rng.IntN(2)))}
 	case 6:
 		return fsm.ReleaseAgent{Agent: u.agent(), To: "requeue", Until: ahead()}
 	case 7:
@@ -121,7 +122,7 @@ func (u *upheaval) draw() fsm.Command {
 	case 10:
 		return fsm.PutPresence{Agent: u.agent(), Status: []string{"available", "away", "in_break"}[u.rng.IntN(3)]}
 	case 11:
-		return fsm.RenewPresence{Agents: []fsm.AgentID{"h0", "h1", "h2"}}
+		return fsm.RenewPresence{Agents: []store.AgentID{"h0", "h1", "h2"}}
 	case 12:
 		return fsm.PutContact{ID: "hp", Name: "Contact", Addresses: []string{"+1"}, Owner: u.agent()}
 	case 13:
@@ -134,13 +135,13 @@ func (u *upheaval) draw() fsm.Command {
 }
 
 func (u *upheaval) message() fsm.Command {
-	c := fsm.ReceiveMessage{Inbox: "hi", ID: fmt.Sprint(u.calls), From: fsm.Sender{Address: fmt.Sprintf("+%d", 1+u.rng.IntN(9))},
-		MintedContact: fsm.ContactID(fmt.Sprintf("hc%d", u.calls)), MintedID: fsm.ConversationID(fmt.Sprintf("hm%d", u.calls))}
+	c := fsm.ReceiveMessage{Inbox: "hi", ID: fmt.Sprint(u.calls), From: store.Sender{Address: fmt.Sprintf("+%d", 1+u.rng.IntN(9))},
+		MintedContact: store.ContactID(fmt.Sprintf("hc%d", u.calls)), MintedID: store.ConversationID(fmt.Sprintf("hm%d", u.calls))}
 	switch u.rng.IntN(5) {
 	case 0:
 		c.Tags = []string{"spam"}
 	case 1:
-		c.Requires = &fsm.Requirement{Language: "es"}
+		c.Requires = &store.Requirement{Language: "es"}
 	}
 	return c
 }
@@ -149,7 +150,7 @@ func (u *upheaval) message() fsm.Command {
 func (u *upheaval) onNewest() fsm.Command {
 	state := u.alive(u.rng).group.Latest()
 	inbox, _ := state.Inboxes.ByID("hi")
-	for c := range state.Conversations.Back(fsm.ConversationHandle(1) << 62) {
+	for c := range state.Conversations.Back(store.ConversationHandle(1) << 62) {
 		if c.Inbox != inbox.Handle || u.rng.IntN(3) == 0 {
 			continue
 		}
@@ -159,7 +160,7 @@ func (u *upheaval) onNewest() fsm.Command {
 		case 1:
 			return fsm.DeleteTag{Conversation: c.ID, Tag: "spam"}
 		}
-		for rec := range state.Records.From(fsm.RecordID{Index: state.Index / 2}) {
+		for rec := range state.Records.From(store.RecordID{Index: state.Index / 2}) {
 			if rec.Conversation == c.Handle && rec.Decision != nil && rec.Decision.Turn {
 				return fsm.RefundDecision{Decision: rec.ID.String()}
 			}
@@ -170,21 +171,21 @@ func (u *upheaval) onNewest() fsm.Command {
 
 // judgeDepartures: nobody who was removed is given anything, every chore has
 // ended, and nothing waits where nobody serves.
-func judgeDepartures(s *fsm.State) (removals, sentOn int, wrong []string) {
-	removed := map[fsm.AgentHandle]bool{}
-	for rec := range s.Records.From(fsm.RecordID{}) {
+func judgeDepartures(s *store.State) (removals, sentOn int, wrong []string) {
+	removed := map[store.AgentHandle]bool{}
+	for rec := range s.Records.From(store.RecordID{}) {
 		switch rec.Event {
-		case fsm.AgentRemoved:
+		case store.AgentRemoved:
 			removed[rec.Agent] = true
 			removals++
-		case fsm.AgentChanged:
+		case store.AgentChanged:
 			delete(removed, rec.Agent)
 		}
 		switch d := rec.Decision; {
 		case d == nil:
 		case removed[d.Assignee]:
 			wrong = append(wrong, fmt.Sprintf("record %s: %s gives to an agent who was removed", rec.ID, d.Kind))
-		case d.Trigger == fsm.AgentRemoved || d.Trigger == fsm.AgentReleased || d.Trigger == fsm.TeamRemoved:
+		case d.Trigger == store.AgentRemoved || d.Trigger == store.AgentReleased || d.Trigger == store.TeamRemoved:
 			sentOn++
 		}
 	}

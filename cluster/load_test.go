@@ -11,6 +11,7 @@ import (
 
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/collation"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 const (
@@ -37,7 +38,7 @@ func (s *storm) setUp() {
 	s.t.Helper()
 	s.must(s.ctx, fsm.PutContact{ID: "contact", Name: "Contact"})
 	for team := range stormTeams {
-		put := fsm.PutTeam{ID: teamCalled(team), Name: "Team", Rotation: &fsm.RotationSettings{DrainBurst: new(uint32)}}
+		put := fsm.PutTeam{ID: teamCalled(team), Name: "Team", Rotation: &store.RotationSettings{DrainBurst: new(uint32)}}
 		for i := range stormAgents {
 			number := team*stormAgents + i
 			id := agentCalled(number)
@@ -98,7 +99,7 @@ func (s *storm) work(load context.Context, working *sync.WaitGroup) (settle func
 
 // watch follows the records as a subscriber does who goes from node to node.
 func (s *storm) watch(load context.Context, number int, rng *rand.Rand) {
-	var last fsm.RecordID
+	var last store.RecordID
 	for ; load.Err() == nil; sleep(load, time.Duration(rng.IntN(600))*time.Millisecond) {
 		state := s.alive(rng).group.Latest()
 		for rec := range state.Records.From(last) {
@@ -157,7 +158,7 @@ func (c *client) run(load context.Context) {
 func (c *client) open(team int) {
 	o := &op{Kind: opOpen, Team: team, Label: c.history.newLabel(team)}
 	c.write(o, func() fsm.Command {
-		return fsm.OpenConversation{MintedID: fsm.ConversationID(fmt.Sprintf("m%x", c.rng.Uint64())), Inbox: inboxCalled(team),
+		return fsm.OpenConversation{MintedID: store.ConversationID(fmt.Sprintf("m%x", c.rng.Uint64())), Inbox: inboxCalled(team),
 			Contact: "contact", Attributes: map[string]string{"label": fmt.Sprint(o.Label), "a": "1", "z": "2"}}
 	})
 }
@@ -257,9 +258,9 @@ func (c *client) try(o *op, timeout time.Duration, command fsm.Command) *Error {
 	} else if rec, ok := state.Records.ByID(outcome.Decision); ok && rec.Decision != nil {
 		o.Assignee = agentOf(state, rec.Decision.Assignee)
 	}
-	id := fsm.ConversationID("")
+	id := store.ConversationID("")
 	if o.Kind == opOpen {
-		row, ok := state.Conversations.Get(fsm.ConversationHandle(outcome.Subject.Handle))
+		row, ok := state.Conversations.Get(store.ConversationHandle(outcome.Subject.Handle))
 		if !ok || labelOf(row) != o.Label {
 			c.history.accuse("open %s was answered with conversation %d, which is not in that view", o.Key, outcome.Subject.Handle)
 		}
@@ -345,7 +346,7 @@ func (c *client) stale(team int) {
 	c.saw(o, state)
 }
 
-func (c *client) saw(o *op, state *fsm.State) {
+func (c *client) saw(o *op, state *store.State) {
 	o.View, o.Seq, o.End, o.Return = viewOf(state, o.Team), state.Seq, endDone, c.now()
 	c.history.note(func() { c.history.ops = append(c.history.ops, o) })
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // A machine applies the Raft log to the state and provides views of it. It is the only bridge
@@ -23,7 +24,7 @@ type machine struct {
 	owner
 
 	mu    sync.Mutex // held while applying, cloning or restoring
-	state *fsm.State
+	state *store.State
 	past
 	faults faults
 
@@ -32,7 +33,7 @@ type machine struct {
 	load    tally
 
 	// marked holds the state at the newest checkpoint until it is hashed.
-	marked chan *fsm.State
+	marked chan *store.State
 }
 
 // faults records a machine's errors.
@@ -48,7 +49,7 @@ type owner struct {
 	observe func(*raft.Log)       // called with each applied command, in order; may be nil
 
 	// settled receives an entry's outcomes before readers can see its effects.
-	settled func([]fsm.Item, []fsm.Outcome)
+	settled func([]fsm.Item, []store.Outcome)
 }
 
 // past holds metadata about the applied log.
@@ -69,7 +70,7 @@ type tip struct {
 var started = time.Now()
 
 func newMachine(logger hclog.Logger, fatal func(error), adopt func(string) error) *machine {
-	m := &machine{logger: logger, owner: owner{fatal: fatal, adopt: adopt}, state: fsm.NewState(), marked: make(chan *fsm.State, 1)}
+	m := &machine{logger: logger, owner: owner{fatal: fatal, adopt: adopt}, state: store.NewState(), marked: make(chan *store.State, 1)}
 	m.tip.Store(&tip{})
 	m.views.begin(nil)
 	m.applied.changed = make(chan struct{})
@@ -112,7 +113,7 @@ func (m *machine) ApplyBatch(logs []*raft.Log) []any {
 
 // applyOne applies an entry. After one entry fails it rejects all later ones, because skipping
 // an entry would make this node diverge. Recovery needs a newer binary or a replacement node.
-func (m *machine) applyOne(entry *raft.Log) (outcomes []fsm.Outcome, err error) {
+func (m *machine) applyOne(entry *raft.Log) (outcomes []store.Outcome, err error) {
 	decoded, err := fsm.DecodeEntry(entry.Data)
 	founded := ""
 	if err == nil {
@@ -131,7 +132,7 @@ func (m *machine) applyOne(entry *raft.Log) (outcomes []fsm.Outcome, err error) 
 }
 
 // change applies an entry to the state. founded is the cluster id if this entry sets it.
-func (m *machine) change(entry *raft.Log, decoded fsm.Entry) (outcomes []fsm.Outcome, founded string, err error) {
+func (m *machine) change(entry *raft.Log, decoded fsm.Entry) (outcomes []store.Outcome, founded string, err error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if m.faults.apply != nil {
@@ -139,7 +140,7 @@ func (m *machine) change(entry *raft.Log, decoded fsm.Entry) (outcomes []fsm.Out
 	}
 	leaveToBorrowers(m)
 	known := m.state.ClusterID != ""
-	if outcomes, err = m.state.Apply(entry.Index, decoded); err != nil {
+	if outcomes, err = fsm.Apply(m.state, entry.Index, decoded); err != nil {
 		return nil, "", err
 	}
 	if m.settled != nil {

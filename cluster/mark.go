@@ -5,6 +5,7 @@ import (
 	"sync"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // A Mark identifies a request in the logs of all nodes and in the caller's trace. It is
@@ -96,7 +97,7 @@ func (c *causes) await(items []fsm.Item, marks []Mark) (forget func()) {
 }
 
 // applied is called for each entry before readers can see its effects.
-func (c *causes) applied(items []fsm.Item, outcomes []fsm.Outcome) {
+func (c *causes) applied(items []fsm.Item, outcomes []store.Outcome) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if len(c.awaited) == 0 {

@@ -13,6 +13,7 @@ import (
 	"github.com/rondohq/rondo/cluster/storage"
 	"github.com/rondohq/rondo/cluster/wire"
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // A membership changes Raft's configuration on the leader, one change at a time. Each change
@@ -61,7 +62,7 @@ func (m *membership) leads() bool { return m.leaderState.ready() && m.replica.le
 
 // add verifies the identity of the node at address and then adds it.
 func (m *membership) add(ctx context.Context, id, address string) (memberAnswer, error) {
-	if _, port, err := net.SplitHostPort(address); address == "" || len(address) > fsm.MaxAddressBytes || err == nil && port == "" {
+	if _, port, err := net.SplitHostPort(address); address == "" || len(address) > store.MaxAddressBytes || err == nil && port == "" {
 		return memberAnswer{}, refusal(CodeMalformed, "address: %q is not the host:port of a cluster port, such as 10.0.0.4:4601", address)
 	}
 	if host, _, err := net.SplitHostPort(address); err == nil && (host == "" || net.ParseIP(host).IsUnspecified()) {
@@ -71,7 +72,7 @@ func (m *membership) add(ctx context.Context, id, address string) (memberAnswer,
 	switch {
 	case errors.Is(err, wire.ErrOtherCluster):
 		return memberAnswer{}, refusal(CodeOtherCluster, "the node at %s belongs to another cluster: start it with an empty data directory and a new node_id", address)
-	case err == nil && max(found.More.Semantics, fsm.FirstSemantics) < m.replica.machine.applied.semantics.Load():
+	case err == nil && max(found.More.Semantics, store.FirstSemantics) < m.replica.machine.applied.semantics.Load():
 		return memberAnswer{}, refusal(CodeUpgradeUnfinished, "%s at %s runs %s, which cannot read what this cluster writes: upgrade it first", found.NodeID, address, found.Version)
 	case err != nil:
 		return memberAnswer{}, refusal(CodeUnreachable, "no node responds at %s: start it first, and check its cluster.listen and cluster.advertise (%v)", address, err)
@@ -100,7 +101,7 @@ func (m *membership) add(ctx context.Context, id, address string) (memberAnswer,
 func (m *membership) stranger(servers []raft.Server, address string, found Stats) *Refusal {
 	id := found.NodeID
 	switch {
-	case m.replica.machine.Latest().Nodes.IsForgotten(fsm.NodeID(id)):
+	case m.replica.machine.Latest().Nodes.IsForgotten(store.NodeID(id)):
 		return refusal(CodeNodeRemoved, `%s was permanently removed from this cluster: start the machine with an empty data directory and a new node_id (node_id = "auto" generates one)`, id)
 	case found.HasState:
 		return refusal(CodeNodeHasState, "%s at %s already has Raft state: start it with an empty data directory and a new node_id", id, address)
@@ -118,7 +119,7 @@ func (m *membership) stranger(servers []raft.Server, address string, found Stats
 // readdress updates the address of a member that has moved with its disk intact.
 func (m *membership) readdress(ctx context.Context, s raft.Server, address string, found Stats) error {
 	id := string(s.ID)
-	if _, known := m.replica.machine.Latest().Nodes.Known(fsm.NodeID(id)); known && !found.HasState {
+	if _, known := m.replica.machine.Latest().Nodes.Known(store.NodeID(id)); known && !found.HasState {
 		return wiped(id)
 	}
 	if found.More.Copy || m.book.overview.standing.copies.knows(found.More.Life) {
@@ -167,7 +168,7 @@ func (m *membership) remove(ctx context.Context, id string) (memberAnswer, error
 	done := memberAnswer{ID: id}
 	servers := m.book.survey(ctx)
 	switch no := mayRemove(servers, id); {
-	case no != nil && no.code == CodeUnknownNode && m.replica.machine.Latest().Nodes.IsForgotten(fsm.NodeID(id)):
+	case no != nil && no.code == CodeUnknownNode && m.replica.machine.Latest().Nodes.IsForgotten(store.NodeID(id)):
 		return done, nil // already removed by an earlier attempt
 	case no != nil:
 		return done, no
@@ -217,7 +218,7 @@ func noSuccessor(err error) error {
 
 // forget records the removal in the node table. If that fails, the autopilot retries.
 func (m *membership) forget(ctx context.Context, id string) error {
-	outcome, _, err := m.proposer.propose(ctx, fsm.NewItem(fsm.ForgetNode{ID: fsm.NodeID(id)}, principalNode, "", mintedKey()))
+	outcome, _, err := m.proposer.propose(ctx, fsm.NewItem(fsm.ForgetNode{ID: store.NodeID(id)}, principalNode, "", mintedKey()))
 	if err == nil && outcome.Rejection != nil {
 		err = outcome.Rejection
 	}
@@ -239,7 +240,7 @@ func (m *membership) transfer(ctx context.Context, id string) (memberAnswer, err
 			member, votes = true, p.voter
 		}
 	}
-	row, _ := m.replica.machine.Latest().Nodes.Known(fsm.NodeID(id))
+	row, _ := m.replica.machine.Latest().Nodes.Known(store.NodeID(id))
 	switch {
 	case row.ReadReplica:
 		return memberAnswer{}, refusal(CodeNoSuccessor, "%s is a read replica and cannot be the leader: choose a voter, or set read_replica = false on that node and restart it", id)

@@ -13,14 +13,14 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/rondohq/rondo/cluster/wire"
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // A standing tracks whether this node is still a member. A node that was removed, or wiped while
 // its id is in use, learns that from other nodes, logs it and stops serving. It never infers
 // that from its own log, which during catch-up contains configurations from before it was added.
 type standing struct {
-	self        fsm.NodeID
+	self        store.NodeID
 	replica     *replica
 	peers       *peerClient
 	leaderState *leaderState
@@ -70,7 +70,7 @@ var (
 // entries. A blank node is admitted only by the bootstrapping node before there is any history,
 // or by a ready leader if the node has never announced itself.
 func (s *standing) admit(id string, blank bool) error {
-	row, ok := s.replica.machine.Latest().Nodes.Get(fsm.NodeID(id))
+	row, ok := s.replica.machine.Latest().Nodes.Get(store.NodeID(id))
 	switch {
 	case row.Forgotten:
 		return errRemovedPeer
@@ -95,7 +95,7 @@ func (s *standing) bars(from string, f wire.Frame) bool {
 	if f.Kind == wire.Members && frameDecoding.Unmarshal(f.Payload, &r) == nil && r.Act == actRemove && r.ID == from {
 		return false
 	}
-	return s.replica.machine.Latest().Nodes.IsForgotten(fsm.NodeID(from))
+	return s.replica.machine.Latest().Nodes.IsForgotten(store.NodeID(from))
 }
 
 func removedNode(id string) *Refusal {
@@ -104,7 +104,7 @@ func removedNode(id string) *Refusal {
 
 // tell returns the membership status of asker.
 func (s *standing) tell(asker string) uint8 {
-	row, ok := s.replica.machine.Latest().Nodes.Get(fsm.NodeID(asker))
+	row, ok := s.replica.machine.Latest().Nodes.Get(store.NodeID(asker))
 	switch {
 	case !ok:
 		return 0

@@ -13,7 +13,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/rondohq/rondo/cluster/storage"
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // inGrowingWorld is a cluster of one, n1, that hears of every machine there is.
@@ -140,7 +140,7 @@ func TestGrowAndShrink(t *testing.T) {
 	})
 }
 
-func checkNodeTable(t *testing.T, s *fsm.State, known, forgotten int) {
+func checkNodeTable(t *testing.T, s *store.State, known, forgotten int) {
 	t.Helper()
 	if s.Nodes.CountKnown() != known || s.Nodes.Len() != known+forgotten {
 		t.Errorf("the table has %d nodes and %d rows, want %d and %d", s.Nodes.CountKnown(), s.Nodes.Len(), known, known+forgotten)
@@ -152,13 +152,13 @@ type memberLoad struct {
 	quit context.CancelFunc
 	done sync.WaitGroup
 	mu   sync.Mutex
-	acks map[fsm.ConversationID]fsm.RecordID
+	acks map[store.ConversationID]store.RecordID
 	errs []error
 }
 
 func startLoad(ctx context.Context, w *world) *memberLoad {
 	run, quit := context.WithCancel(ctx)
-	l := &memberLoad{quit: quit, acks: map[fsm.ConversationID]fsm.RecordID{}}
+	l := &memberLoad{quit: quit, acks: map[store.ConversationID]store.RecordID{}}
 	for worker := range 3 {
 		l.done.Go(func() {
 			for i := 0; run.Err() == nil; i++ {
@@ -168,7 +168,7 @@ func startLoad(ctx context.Context, w *world) *memberLoad {
 					all := w.machines()
 					return all[(turn+worker)%len(all)]
 				}
-				id := fsm.ConversationID(fmt.Sprintf("load%d-%d", worker, i))
+				id := store.ConversationID(fmt.Sprintf("load%d-%d", worker, i))
 				outcome, _, err := w.do(ctx, running(pick), time.Second, same(open(id)), string(id))
 				l.note(id, outcome, err)
 				sleep(run, 30*time.Millisecond)
@@ -189,7 +189,7 @@ func running(pick func() *simNode) func() *simNode {
 	}
 }
 
-func (l *memberLoad) note(id fsm.ConversationID, outcome fsm.Outcome, err error) {
+func (l *memberLoad) note(id store.ConversationID, outcome store.Outcome, err error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	switch {
@@ -211,12 +211,12 @@ func (l *memberLoad) stop(t *testing.T) {
 	}
 }
 
-func (l *memberLoad) check(t *testing.T, s *fsm.State) {
+func (l *memberLoad) check(t *testing.T, s *store.State) {
 	t.Helper()
 	if len(l.acks) < 100 {
 		t.Errorf("void: only %d calls", len(l.acks))
 	}
-	decided := map[fsm.RecordID]fsm.ConversationID{}
+	decided := map[store.RecordID]store.ConversationID{}
 	for id, decision := range l.acks {
 		if _, ok := s.Conversations.ByID(id); !ok || decided[decision] != "" {
 			t.Errorf("%s was acknowledged with %v (also %q); is it there: %v", id, decision, decided[decision], ok)

@@ -10,7 +10,7 @@ import (
 	"github.com/hashicorp/go-hclog"
 	"github.com/hashicorp/raft"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // absentWarnAfter delays the warning about unreachable voters, because some are always late when
@@ -40,7 +40,7 @@ func (a *absent) none() {
 }
 
 // note records which servers have not responded.
-func (a *absent) note(servers []raft.Server, answers []Stats, self fsm.NodeID, logger hclog.Logger) {
+func (a *absent) note(servers []raft.Server, answers []Stats, self store.NodeID, logger hclog.Logger) {
 	var missed []string
 	for _, s := range servers {
 		answered := slices.ContainsFunc(answers, func(stats Stats) bool { return stats.NodeID == string(s.ID) })

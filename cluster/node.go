@@ -14,7 +14,7 @@ import (
 
 	"github.com/rondohq/rondo/cluster/storage"
 	"github.com/rondohq/rondo/cluster/wire"
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // NodeOptions configures a Node.
@@ -174,4 +174,4 @@ func (n *Node) Close() error {
 }
 
 // Semantics is the highest feature level that this binary supports.
-const Semantics = fsm.Semantics
+const Semantics = store.Semantics

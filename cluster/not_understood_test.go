@@ -9,22 +9,23 @@ import (
 	"time"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // TestFollowerForwardsDeepCommands checks that a frame holds any command that an entry holds.
 func TestFollowerForwardsDeepCommands(t *testing.T) {
 	inWorld(t, 53, func(ctx context.Context, t *testing.T, w *world, leader *simNode) {
-		when := fsm.Condition{Field: "conversation.priority", Op: "is", Value: "1"}
-		for depth := range fsm.MaxEntryNesting / 2 {
+		when := store.Condition{Field: "conversation.priority", Op: "is", Value: "1"}
+		for depth := range store.MaxEntryNesting / 2 {
 			results := map[*simNode][]string{}
 			for _, n := range []*simNode{leader, w.others(leader)[0]} {
-				rule := fsm.PutRule{ID: "deep", Name: "Deep", RuleBody: fsm.RuleBody{When: &when}}
+				rule := fsm.PutRule{ID: "deep", Name: "Deep", RuleBody: store.RuleBody{When: &when}}
 				results[n] = resultsOf(ctx, n, []fsm.Item{itemOf(rule, fmt.Sprint(n.name, depth))})
 			}
 			if direct, forwarded := results[leader], results[w.others(leader)[0]]; !slices.Equal(direct, forwarded) {
 				t.Fatalf("at depth %d, the leader returns %q and a follower %q", depth, direct, forwarded)
 			}
-			when = fsm.Condition{All: []fsm.Condition{when}}
+			when = store.Condition{All: []store.Condition{when}}
 		}
 	})
 }

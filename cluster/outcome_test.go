@@ -16,6 +16,7 @@ import (
 
 	"github.com/rondohq/rondo/cluster/wire"
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // inWorld runs a story on a cluster of three with a leader, in virtual time.
@@ -33,7 +34,7 @@ func inWorld(t *testing.T, seed uint64, f func(ctx context.Context, t *testing.T
 }
 
 // propose asks once.
-func propose(ctx context.Context, n *simNode, timeout time.Duration, c fsm.Command, key string) (fsm.Outcome, *Error) {
+func propose(ctx context.Context, n *simNode, timeout time.Duration, c fsm.Command, key string) (store.Outcome, *Error) {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	outcome, _, err := n.group().Propose(ctx, itemOf(c, key))
@@ -230,7 +231,7 @@ func TestItemsDoNotOutliveTheirKeys(t *testing.T) {
 			t.Fatal(err)
 		}
 		_, entry, _ := commandAt(t, leader, done.Index)
-		if got, most := entry.Items[0].NotAfterMs, entry.TimeMs+fsm.MintedKeyLifeMs; got > most {
+		if got, most := entry.Items[0].NotAfterMs, entry.TimeMs+store.MintedKeyLifeMs; got > most {
 			t.Errorf("the item lives until %d, its key until %d", got, most)
 		}
 	})

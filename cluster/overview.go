@@ -13,7 +13,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/rondohq/rondo/cluster/wire"
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // NodeStatus is the status of one server.
@@ -171,7 +171,7 @@ func (o *overview) nodes(ctx context.Context) []NodeStatus {
 	newest, paces := heard(answers)
 	state := o.replica.machine.Latest()
 	for i := range list {
-		row, announced := state.Nodes.Known(fsm.NodeID(list[i].ID))
+		row, announced := state.Nodes.Known(store.NodeID(list[i].ID))
 		list[i].HTTP, list[i].Place = row.HTTP, Place{row.Zone, row.Region, o.peers.distances.of(list[i].ID), placementOf(state.Nodes, list[i].ID, answers[i]).readReplica}
 		if answers[i] != nil {
 			list[i].Pace = paces[list[i].ID].since(answers[i].Applied)
@@ -304,7 +304,7 @@ func (o *overview) keepsRecords() Check {
 	}
 	if s.Forgotten.Early > 0 {
 		c.Detail += fmt.Sprintf("; %d KiB were deleted before they were a day old: the write rate exceeds the size limit of the event history",
-			s.Forgotten.Early*fsm.SegmentBytes>>10)
+			s.Forgotten.Early*store.SegmentBytes>>10)
 	}
 	return c
 }

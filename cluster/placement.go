@@ -1,8 +1,6 @@
 package cluster
 
-import (
-	"github.com/rondohq/rondo/fsm"
-)
+import "github.com/rondohq/rondo/fsm/store"
 
 // A placement holds the attributes of a server that affect leader and voter selection.
 type placement struct {
@@ -20,8 +18,8 @@ type placementNote struct {
 }
 
 // placementOf combines a server's response, which may be nil, with its row in the node table.
-func placementOf(nodes fsm.Nodes, id string, answer *Stats) placement {
-	row, announced := nodes.Known(fsm.NodeID(id))
+func placementOf(nodes store.Nodes, id string, answer *Stats) placement {
+	row, announced := nodes.Known(store.NodeID(id))
 	p := placement{announced: announced, region: row.Region, zone: row.Zone, readReplica: row.ReadReplica}
 	if answer != nil {
 		more := answer.More

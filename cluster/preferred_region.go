@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 const (
@@ -113,7 +113,7 @@ func (w *regionWatch) look(ctx context.Context) {
 	if len(preferred) == 0 || leader == "" {
 		return
 	}
-	row, _ := state.Nodes.Known(fsm.NodeID(leader))
+	row, _ := state.Nodes.Known(store.NodeID(leader))
 	w.returns.see(time.Now(), regionRank(preferred, row.Region), state.Settings.Regions.Revision)
 	if leader != w.members.replica.self || !w.members.leads() || !w.returns.mayTry(time.Now()) {
 		return

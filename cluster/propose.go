@@ -10,6 +10,7 @@ import (
 
 	"github.com/rondohq/rondo/cluster/wire"
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // restamps limits the retries of an item that this node gave a wrong deadline.
@@ -32,19 +33,19 @@ type proposer struct {
 }
 
 // propose implements Group.Propose.
-func (d *proposer) propose(ctx context.Context, it fsm.Item) (fsm.Outcome, uint64, error) {
+func (d *proposer) propose(ctx context.Context, it fsm.Item) (store.Outcome, uint64, error) {
 	if err := readable(it); err != nil {
-		return fsm.Outcome{}, 0, err
+		return store.Outcome{}, 0, err
 	}
 	if err := d.learnTime(ctx); err != nil {
-		return fsm.Outcome{}, 0, err
+		return store.Outcome{}, 0, err
 	}
 	for try := 0; ; try++ {
-		it.NotAfterMs = d.machine.nowMs() + fsm.MintedKeyLifeMs
+		it.NotAfterMs = d.machine.nowMs() + store.MintedKeyLifeMs
 		r := d.submit(ctx, &it)
 		switch {
 		case r.err != nil:
-			return fsm.Outcome{}, 0, r.err
+			return store.Outcome{}, 0, r.err
 		case isExpired(r.outcome) && try < restamps && ctx.Err() == nil:
 			// The item was never applied, and expired only because this node's cluster time was
 			// stale. Applying the entry has corrected that.

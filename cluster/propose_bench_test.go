@@ -13,6 +13,7 @@ import (
 
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/collation"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // BenchmarkPropose opens conversations on three nodes of this process, with bolt
@@ -45,7 +46,7 @@ func benchmarkPropose(b *testing.B, g *Group, callers int) {
 		calling.Go(func() {
 			for left.Add(-1) >= 0 {
 				start, id := time.Now(), fmt.Sprintf("b%d", benchmarked.Add(1))
-				if _, _, err := g.Propose(b.Context(), itemOf(open(fsm.ConversationID(id)), id)); err != nil {
+				if _, _, err := g.Propose(b.Context(), itemOf(open(store.ConversationID(id)), id)); err != nil {
 					b.Error(err)
 					return
 				}
@@ -72,8 +73,8 @@ func openTCPNodes(b *testing.B) []*Node {
 	var nodes []*Node
 	for i, v := range voters {
 		n, err := OpenNode(NodeOptions{
-			Self: Identity{AnnounceNode: fsm.AnnounceNode{ID: fsm.NodeID(v.ID), HTTP: "127.0.0.1:1", Cluster: v.Address,
-				Version: "bench", Semantics: fsm.Semantics}, Collation: collation.Version},
+			Self: Identity{AnnounceNode: fsm.AnnounceNode{ID: store.NodeID(v.ID), HTTP: "127.0.0.1:1", Cluster: v.Address,
+				Version: "bench", Semantics: store.Semantics}, Collation: collation.Version},
 			DataDir: b.TempDir(), Bind: ports[i], Bootstrap: Bootstrap{InitialVoters: voters}, Timing: LANTiming, Logger: hclog.NewNullLogger(),
 		})
 		if err != nil {

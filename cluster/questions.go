@@ -9,7 +9,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/rondohq/rondo/cluster/wire"
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // An Answerer handles a request from another node's API layer. The bytes are opaque to this
@@ -29,7 +29,7 @@ func AnswerQuestions(g *Group, by Answerer) { g.questions.answerer.Store(&by) }
 
 // Ask sends a request to another node. ErrRefused means that the node rejected it; after any
 // other error the node may have handled it.
-func Ask(ctx context.Context, g *Group, node fsm.NodeID, question []byte) ([]byte, error) {
+func Ask(ctx context.Context, g *Group, node store.NodeID, question []byte) ([]byte, error) {
 	reply, err := g.questions.peers.call(ctx, raft.ServerID(node), wire.Frame{Kind: wire.Question, Payload: question})
 	switch {
 	case err != nil:
@@ -41,10 +41,10 @@ func Ask(ctx context.Context, g *Group, node fsm.NodeID, question []byte) ([]byt
 }
 
 // OtherNodes returns the ids of the other members.
-func OtherNodes(g *Group) (ids []fsm.NodeID) {
+func OtherNodes(g *Group) (ids []store.NodeID) {
 	others, _ := g.replica.peers()
 	for _, other := range others {
-		ids = append(ids, fsm.NodeID(other.id))
+		ids = append(ids, store.NodeID(other.id))
 	}
 	return ids
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // A stuckFSM applies nothing until it is released.
@@ -32,7 +33,7 @@ func (*stuckFSM) Restore(io.ReadCloser) error         { return errors.New("none"
 // bareRaft is one server that leads itself, without anything of ours.
 func bareRaft(t *testing.T, m raft.FSM) *raft.Raft {
 	t.Helper()
-	store := raft.NewInmemStore()
+	logStore := raft.NewInmemStore()
 	address, transport := raft.NewInmemTransport("")
 	c := raft.DefaultConfig()
 	c.LocalID, c.Logger = "a", hclog.NewNullLogger()
@@ -41,10 +42,10 @@ func bareRaft(t *testing.T, m raft.FSM) *raft.Raft {
 	c.NotifyCh = led
 	snapshots := raft.NewInmemSnapshotStore()
 	first := raft.Configuration{Servers: []raft.Server{{ID: "a", Address: address}}}
-	if err := raft.BootstrapCluster(c, store, store, snapshots, transport, first); err != nil {
+	if err := raft.BootstrapCluster(c, logStore, logStore, snapshots, transport, first); err != nil {
 		t.Fatal(err)
 	}
-	r, err := raft.NewRaft(c, m, store, store, snapshots, transport)
+	r, err := raft.NewRaft(c, m, logStore, logStore, snapshots, transport)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -207,14 +208,14 @@ func TestMachineStopsAtWhatItCannotApply(t *testing.T) {
 	entry := func(index uint64, data []byte) *raft.Log {
 		return &raft.Log{Index: index, Term: 1, Type: raft.LogCommand, Data: data}
 	}
-	good := fsm.EncodeEntry(fsm.Entry{MinSemantics: fsm.Semantics, TimeMs: 1000})
+	good := fsm.EncodeEntry(fsm.Entry{MinSemantics: store.Semantics, TimeMs: 1000})
 	bad := append([]byte(nil), good...)
 	bad[len(bad)-1]++
-	newer := fsm.EncodeEntry(fsm.Entry{MinSemantics: fsm.Semantics + 1, TimeMs: 2000})
+	newer := fsm.EncodeEntry(fsm.Entry{MinSemantics: store.Semantics + 1, TimeMs: 2000})
 	for _, wrong := range [][]byte{bad, newer} {
-		m.state, m.faults, fatal = fsm.NewState(), faults{}, nil
+		m.state, m.faults, fatal = store.NewState(), faults{}, nil
 		answers := m.ApplyBatch([]*raft.Log{entry(2, good), entry(3, wrong), entry(4, good)})
-		if _, ok := answers[0].([]fsm.Outcome); !ok {
+		if _, ok := answers[0].([]store.Outcome); !ok {
 			t.Errorf("the first got %v", answers[0])
 		}
 		for i, a := range append(answers[1:], m.Apply(entry(5, good))) {

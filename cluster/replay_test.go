@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // TestReplay judges again what a failed simulation has saved (-replay DIR): the log
@@ -142,7 +142,7 @@ func replayOwnStory(t *testing.T) {
 		{"an entry is damaged", func(e *evidence) {
 			e.Entries = slices.Clone(e.Entries)
 			e.Entries[5].Data = append(slices.Clone(e.Entries[5].Data), 0)
-		}, fsm.ErrCorrupt.Error()},
+		}, store.ErrCorrupt.Error()},
 	} {
 		copied := *e
 		test.falsify(&copied)

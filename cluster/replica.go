@@ -16,6 +16,7 @@ import (
 	"github.com/rondohq/rondo/cluster/archive"
 	"github.com/rondohq/rondo/cluster/storage"
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 const (
@@ -152,7 +153,7 @@ func raftConfig(o GroupOptions, notify chan<- bool) *raft.Config {
 // time.
 func (r *replica) append(ctx context.Context, stampMs int64, items []fsm.Item) (carried, error) {
 	for i := range items {
-		items[i].NotAfterMs = min(items[i].NotAfterMs, stampMs+fsm.MintedKeyLifeMs)
+		items[i].NotAfterMs = min(items[i].NotAfterMs, stampMs+store.MintedKeyLifeMs)
 	}
 	data := fsm.EncodeEntry(fsm.NewEntry(r.machine.applied.semantics.Load(), stampMs, items))
 	if err := understood(data); err != nil {
@@ -166,7 +167,7 @@ func (r *replica) append(ctx context.Context, stampMs int64, items []fsm.Item) (
 		return carried{}, fmt.Errorf("%w: %w", err, errUncertain)
 	}
 	switch response := future.Response().(type) {
-	case []fsm.Outcome:
+	case []store.Outcome:
 		return carried{response, future.Index()}, nil
 	default:
 		return carried{}, fmt.Errorf("the entry could not be applied: %v: %w", response, errUncertain)

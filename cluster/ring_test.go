@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // A ring recomputes whose turn it was in one team from the records alone, by the
@@ -15,10 +15,10 @@ import (
 type ring struct {
 	available []bool
 	last      int // who took the last turn, nobody before the first
-	queue     []fsm.ConversationHandle
-	seen      map[fsm.ConversationHandle]bool
-	closed    map[fsm.ConversationHandle]bool
-	holders   map[fsm.ConversationHandle]int // the latest assignee
+	queue     []store.ConversationHandle
+	seen      map[store.ConversationHandle]bool
+	closed    map[store.ConversationHandle]bool
+	holders   map[store.ConversationHandle]int // the latest assignee
 	counts    ringCounts
 }
 
@@ -30,27 +30,27 @@ func (c ringCounts) plus(d ringCounts) ringCounts {
 
 // recount goes through all records. It returns what was counted, and what is
 // wrong.
-func recount(s *fsm.State) (total ringCounts, wrong []string) {
-	rings := map[fsm.TeamHandle]*ring{}
-	teams := map[fsm.AgentHandle]fsm.TeamHandle{}
+func recount(s *store.State) (total ringCounts, wrong []string) {
+	rings := map[store.TeamHandle]*ring{}
+	teams := map[store.AgentHandle]store.TeamHandle{}
 	for team := range stormTeams {
 		row, _ := s.Teams.ByID(teamCalled(team))
-		rings[row.Handle] = &ring{last: nobody, available: make([]bool, stormAgents), holders: map[fsm.ConversationHandle]int{},
-			seen: map[fsm.ConversationHandle]bool{}, closed: map[fsm.ConversationHandle]bool{}}
+		rings[row.Handle] = &ring{last: nobody, available: make([]bool, stormAgents), holders: map[store.ConversationHandle]int{},
+			seen: map[store.ConversationHandle]bool{}, closed: map[store.ConversationHandle]bool{}}
 		for i := range stormAgents {
 			a, _ := s.Agents.ByID(agentCalled(team*stormAgents + i))
 			teams[a.Handle] = row.Handle
 		}
 	}
-	var before fsm.Record
-	for rec := range s.Records.From(fsm.RecordID{}) {
+	var before store.Record
+	for rec := range s.Records.From(store.RecordID{}) {
 		if rec.ID.Compare(before.ID) <= 0 || rec.Seq < before.Seq || rec.TimeMs < before.TimeMs {
 			wrong = append(wrong, fmt.Sprintf("record %s (seq %d, %d ms) comes after %s (seq %d, %d ms)",
 				rec.ID, rec.Seq, rec.TimeMs, before.ID, before.Seq, before.TimeMs))
 		}
 		before = rec
 		team := rec.Team
-		if rec.Event == fsm.PresenceChanged {
+		if rec.Event == store.PresenceChanged {
 			team = teams[rec.Agent]
 		}
 		r := rings[team]
@@ -71,27 +71,27 @@ func recount(s *fsm.State) (total ringCounts, wrong []string) {
 	return total, wrong
 }
 
-func assigneeIn(s *fsm.State, rec fsm.Record) int {
+func assigneeIn(s *store.State, rec store.Record) int {
 	if rec.Decision == nil {
 		return nobody
 	}
 	return agentOf(s, rec.Decision.Assignee)
 }
 
-func (r *ring) step(rec fsm.Record, agent, assignee int) string {
+func (r *ring) step(rec store.Record, agent, assignee int) string {
 	switch rec.Event {
-	case fsm.PresenceChanged:
+	case store.PresenceChanged:
 		if len(r.queue) > 0 && r.next() != nobody {
 			return fmt.Sprintf("%d wait and were not served before it", len(r.queue))
 		}
 		r.available[agent] = rec.Status.String() == "available"
-	case fsm.ConversationIsClosed:
+	case store.ConversationIsClosed:
 		if r.closed[rec.Conversation] {
 			return "closed twice"
 		}
 		r.closed[rec.Conversation] = true
 		r.leave(rec.Conversation)
-	case fsm.ConversationOpened:
+	case store.ConversationOpened:
 		if r.seen[rec.Conversation] {
 			return "opened twice"
 		}
@@ -102,7 +102,7 @@ func (r *ring) step(rec fsm.Record, agent, assignee int) string {
 		return ""
 	case r.closed[rec.Conversation]:
 		return "decides a closed conversation"
-	case rec.Decision.Kind == fsm.DecidedClaim:
+	case rec.Decision.Kind == store.DecidedClaim:
 		r.counts.claims++
 		r.holders[rec.Conversation] = assignee
 		r.leave(rec.Conversation)
@@ -114,11 +114,11 @@ func (r *ring) step(rec fsm.Record, agent, assignee int) string {
 	}
 }
 
-func (r *ring) leave(c fsm.ConversationHandle) {
-	r.queue = slices.DeleteFunc(r.queue, func(h fsm.ConversationHandle) bool { return h == c })
+func (r *ring) leave(c store.ConversationHandle) {
+	r.queue = slices.DeleteFunc(r.queue, func(h store.ConversationHandle) bool { return h == c })
 }
 
-func (r *ring) wait(rec fsm.Record) string {
+func (r *ring) wait(rec store.Record) string {
 	if r.next() != nobody {
 		return fmt.Sprintf("waits though agent %d is available", r.next())
 	}
@@ -127,7 +127,7 @@ func (r *ring) wait(rec fsm.Record) string {
 	return ""
 }
 
-func (r *ring) turn(rec fsm.Record, assignee int) string {
+func (r *ring) turn(rec store.Record, assignee int) string {
 	switch waits := slices.Index(r.queue, rec.Conversation); {
 	case waits > 0:
 		return "is served before what waited longer"

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 const (
@@ -20,10 +21,10 @@ const (
 var turnCycle = []uint32{0, 0b011, 0b101}
 
 // turnsFrom is a horizon with a turn a minute.
-func turnsFrom(ms int64) fsm.Horizon {
-	ahead := fsm.Horizon{Zones: "test", FromMs: ms, UntilMs: ms + 24*3600*1000, On: turnCycle[0]}
+func turnsFrom(ms int64) store.Horizon {
+	ahead := store.Horizon{Zones: "test", FromMs: ms, UntilMs: ms + 24*3600*1000, On: turnCycle[0]}
 	for i := range turnCount {
-		ahead.Flips = append(ahead.Flips, fsm.Flip{AtMs: ms + int64(i+1)*turnEveryMs, On: turnCycle[(i+1)%len(turnCycle)]})
+		ahead.Flips = append(ahead.Flips, store.Flip{AtMs: ms + int64(i+1)*turnEveryMs, On: turnCycle[(i+1)%len(turnCycle)]})
 	}
 	return ahead
 }
@@ -89,22 +90,22 @@ func (w *world) trouble(ctx context.Context, round int) (failovers int) {
 }
 
 // checkTurns holds what was told against the horizon.
-func checkTurns(t *testing.T, s *fsm.State, ahead fsm.Horizon) {
+func checkTurns(t *testing.T, s *store.State, ahead store.Horizon) {
 	t.Helper()
 	row, _ := s.Schedules.ByID("office")
 	var want, got []string
 	on := ahead.On
-	tell := func(event fsm.Event, shift string, dueMs int64) string {
+	tell := func(event store.Event, shift string, dueMs int64) string {
 		return fmt.Sprintf("%v %s %d", event, shift, dueMs-ahead.FromMs)
 	}
 	for _, turn := range ahead.Flips {
 		for _, step := range []struct {
 			now   uint32
 			bit   uint32
-			event fsm.Event
+			event store.Event
 			shift string
-		}{{on &^ turn.On, 2, fsm.ShiftEnded, "early"}, {on &^ turn.On, 4, fsm.ShiftEnded, "late"}, {on &^ turn.On, 1, fsm.ScheduleClosed, ""},
-			{turn.On &^ on, 1, fsm.ScheduleOpened, ""}, {turn.On &^ on, 2, fsm.ShiftBegan, "early"}, {turn.On &^ on, 4, fsm.ShiftBegan, "late"}} {
+		}{{on &^ turn.On, 2, store.ShiftEnded, "early"}, {on &^ turn.On, 4, store.ShiftEnded, "late"}, {on &^ turn.On, 1, store.ScheduleClosed, ""},
+			{turn.On &^ on, 1, store.ScheduleOpened, ""}, {turn.On &^ on, 2, store.ShiftBegan, "early"}, {turn.On &^ on, 4, store.ShiftBegan, "late"}} {
 			if step.now&step.bit != 0 {
 				want = append(want, tell(step.event, step.shift, turn.AtMs))
 			}
@@ -112,9 +113,9 @@ func checkTurns(t *testing.T, s *fsm.State, ahead fsm.Horizon) {
 		on = turn.On
 	}
 	turned := ahead.FromMs // up to which everything was told
-	for rec := range s.Records.From(fsm.RecordID{}) {
+	for rec := range s.Records.From(store.RecordID{}) {
 		switch rec.Event {
-		case fsm.ScheduleOpened, fsm.ScheduleClosed, fsm.ShiftBegan, fsm.ShiftEnded:
+		case store.ScheduleOpened, store.ScheduleClosed, store.ShiftBegan, store.ShiftEnded:
 			got = append(got, tell(rec.Event, rec.Shift, rec.FromMs))
 			turned = rec.FromMs
 			if rec.TimeMs < rec.FromMs || rec.Schedule != row.Handle {
@@ -133,11 +134,11 @@ func checkTurns(t *testing.T, s *fsm.State, ahead fsm.Horizon) {
 
 // checkOfficeHours: what came while it was open was assigned by its own entry, and
 // what came while it was closed by the turn that opened it.
-func checkOfficeHours(t *testing.T, s *fsm.State, ahead fsm.Horizon) {
+func checkOfficeHours(t *testing.T, s *store.State, ahead store.Horizon) {
 	t.Helper()
-	opened, waited := map[fsm.ConversationHandle]int64{}, 0
-	for rec := range s.Records.From(fsm.RecordID{}) {
-		if rec.Event == fsm.ConversationOpened {
+	opened, waited := map[store.ConversationHandle]int64{}, 0
+	for rec := range s.Records.From(store.RecordID{}) {
+		if rec.Event == store.ConversationOpened {
 			opened[rec.Conversation] = rec.TimeMs
 		}
 		if rec.Decision == nil || rec.Decision.Assignee == 0 {
@@ -145,7 +146,7 @@ func checkOfficeHours(t *testing.T, s *fsm.State, ahead fsm.Horizon) {
 		}
 		came := opened[rec.Conversation]
 		delete(opened, rec.Conversation)
-		turn := ahead.Flips[slices.IndexFunc(ahead.Flips, func(turn fsm.Flip) bool { return turn.AtMs > came })]
+		turn := ahead.Flips[slices.IndexFunc(ahead.Flips, func(turn store.Flip) bool { return turn.AtMs > came })]
 		switch isOpen := ahead.At(came)&1 == 1; {
 		case isOpen && rec.TimeMs != came:
 			t.Errorf("what came at %d ms, while it was open, was assigned at %d ms", came-ahead.FromMs, rec.TimeMs-ahead.FromMs)

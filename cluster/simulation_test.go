@@ -24,6 +24,7 @@ import (
 	"github.com/rondohq/rondo/cluster/storage"
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/collation"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // A world is a whole cluster in virtual time: real nodes with real Raft and the
@@ -170,10 +171,10 @@ func (w *world) start(n *simNode, b Bootstrap) (err error) {
 	if err != nil {
 		return err
 	}
-	host, semantics := n.host, cmp.Or(n.release, fsm.Semantics)
+	host, semantics := n.host, cmp.Or(n.release, store.Semantics)
 	n.log = &nodeLog{logTail: w.log, process: p}
 	node, err := OpenNode(NodeOptions{
-		Self: Identity{AnnounceNode: fsm.AnnounceNode{ID: fsm.NodeID(id), HTTP: n.name + ":http",
+		Self: Identity{AnnounceNode: fsm.AnnounceNode{ID: store.NodeID(id), HTTP: n.name + ":http",
 			Cluster: n.name, Version: fmt.Sprint("v", semantics), Semantics: semantics,
 			Region: n.region, Zone: n.zone, ReadReplica: n.readReplica}, PID: 1, Collation: collation.Version},
 		Bootstrap: b,
@@ -295,8 +296,8 @@ func (w *world) others(not *simNode) []*simNode {
 	return slices.DeleteFunc(slices.Clone(w.nodes), func(n *simNode) bool { return n == not })
 }
 
-func clientKey(text string) fsm.IdempotencyKey {
-	return fsm.IdempotencyKey{Source: fsm.KeyClient, Scope: "system:test", Text: text}
+func clientKey(text string) store.IdempotencyKey {
+	return store.IdempotencyKey{Source: store.KeyClient, Scope: "system:test", Text: text}
 }
 
 func itemOf(c fsm.Command, key string) fsm.Item {
@@ -305,7 +306,7 @@ func itemOf(c fsm.Command, key string) fsm.Item {
 
 // do proposes a command until it has an outcome, as a client that retries with
 // its key does, on a node of pick each time, waiting for patience at most.
-func (w *world) do(ctx context.Context, pick func() *simNode, timeout time.Duration, c func() fsm.Command, key string) (outcome fsm.Outcome, unknown int, err error) {
+func (w *world) do(ctx context.Context, pick func() *simNode, timeout time.Duration, c func() fsm.Command, key string) (outcome store.Outcome, unknown int, err error) {
 	for {
 		attempt, cancel := context.WithTimeout(ctx, timeout)
 		outcome, _, err = pick().group().Propose(attempt, itemOf(c(), key))
@@ -321,12 +322,12 @@ func (w *world) do(ctx context.Context, pick func() *simNode, timeout time.Durat
 	}
 }
 
-func only(n *simNode) func() *simNode       { return func() *simNode { return n } }
-func same(c fsm.Command) func() fsm.Command { return func() fsm.Command { return c } }
-func sortKey(name string) cbor.ByteString   { return cbor.ByteString(collation.Key(name)) }
-func agentCalled(i int) fsm.AgentID         { return fsm.AgentID(fmt.Sprintf("a%d", i)) }
-func conversation(i int) fsm.ConversationID { return fsm.ConversationID(fmt.Sprintf("c%d", i)) }
-func open(id fsm.ConversationID) fsm.Command {
+func only(n *simNode) func() *simNode         { return func() *simNode { return n } }
+func same(c fsm.Command) func() fsm.Command   { return func() fsm.Command { return c } }
+func sortKey(name string) cbor.ByteString     { return cbor.ByteString(collation.Key(name)) }
+func agentCalled(i int) store.AgentID         { return store.AgentID(fmt.Sprintf("a%d", i)) }
+func conversation(i int) store.ConversationID { return store.ConversationID(fmt.Sprintf("c%d", i)) }
+func open(id store.ConversationID) fsm.Command {
 	return fsm.OpenConversation{ID: id, Inbox: "inbox", Contact: "contact"}
 }
 func presence(agent int, s string) fsm.Command {
@@ -334,12 +335,12 @@ func presence(agent int, s string) fsm.Command {
 }
 
 // must does what no client loses: the setting up.
-func (w *world) must(ctx context.Context, c fsm.Command) fsm.Outcome {
+func (w *world) must(ctx context.Context, c fsm.Command) store.Outcome {
 	w.t.Helper()
 	return w.mustOn(ctx, w.nodes[0], c)
 }
 
-func (w *world) mustOn(ctx context.Context, n *simNode, c fsm.Command) fsm.Outcome {
+func (w *world) mustOn(ctx context.Context, n *simNode, c fsm.Command) store.Outcome {
 	w.t.Helper()
 	outcome, _, err := w.do(ctx, only(n), 3*time.Second, same(c), fmt.Sprintf("must-%d", w.rng.Uint64()))
 	if err != nil || outcome.Rejection != nil {
@@ -349,7 +350,7 @@ func (w *world) mustOn(ctx context.Context, n *simNode, c fsm.Command) fsm.Outco
 }
 
 // setUpTeam makes agents a0, a1, ... available, in one team with one inbox.
-func (w *world) setUpTeam(ctx context.Context, agents int, settings *fsm.RotationSettings) {
+func (w *world) setUpTeam(ctx context.Context, agents int, settings *store.RotationSettings) {
 	w.t.Helper()
 	team := fsm.PutTeam{ID: "team", Name: "Team", Rotation: settings}
 	for i := range agents {
@@ -363,7 +364,7 @@ func (w *world) setUpTeam(ctx context.Context, agents int, settings *fsm.Rotatio
 	w.must(ctx, fsm.PutContact{ID: "contact", Name: "Contact"})
 }
 
-func assigneeOf(s *fsm.State, id fsm.ConversationID) string {
+func assigneeOf(s *store.State, id store.ConversationID) string {
 	c, _ := s.Conversations.ByID(id)
 	a, _ := s.Agents.Get(c.Assignment.Assignee)
 	return string(a.ID)
@@ -371,11 +372,11 @@ func assigneeOf(s *fsm.State, id fsm.ConversationID) string {
 
 // settle heals everything and returns the state all nodes have come to, byte for
 // byte the same.
-func (w *world) settle(ctx context.Context) *fsm.State {
+func (w *world) settle(ctx context.Context) *store.State {
 	w.t.Helper()
 	w.net.Heal()
 	for {
-		var states []*fsm.State
+		var states []*store.State
 		newest := uint64(0)
 		for _, n := range w.nodes {
 			index, err := n.group().Fence(ctx)
@@ -394,7 +395,7 @@ func (w *world) settle(ctx context.Context) *fsm.State {
 			}
 			states = append(states, n.group().Latest())
 		}
-		other := slices.IndexFunc(states, func(s *fsm.State) bool { return s.Index != states[0].Index })
+		other := slices.IndexFunc(states, func(s *store.State) bool { return s.Index != states[0].Index })
 		if other >= 0 {
 			continue // something came in between; look again
 		}
@@ -408,7 +409,7 @@ func (w *world) settle(ctx context.Context) *fsm.State {
 	}
 }
 
-func snapshotOf(t *testing.T, s *fsm.State) []byte {
+func snapshotOf(t *testing.T, s *store.State) []byte {
 	t.Helper()
 	var b bytes.Buffer
 	if err := s.WriteSnapshot(&b); err != nil {

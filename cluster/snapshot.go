@@ -10,7 +10,7 @@ import (
 
 	"github.com/rondohq/rondo/cluster/archive"
 	"github.com/rondohq/rondo/cluster/storage"
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // The defaults of SnapshotPolicy.
@@ -140,7 +140,7 @@ func (m *machine) Snapshot() (raft.FSMSnapshot, error) {
 
 // A persisted is a state to be written as a snapshot. stored is called once it is durable.
 type persisted struct {
-	state  *fsm.State
+	state  *store.State
 	stored func()
 }
 

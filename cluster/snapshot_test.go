@@ -20,6 +20,7 @@ import (
 	"github.com/rondohq/rondo/cluster/sim"
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/collation"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // TestSnapshotOfAQuietLog shows the trap with a plain FSM, and that the machine is
@@ -42,7 +43,7 @@ func TestSnapshotOfAQuietLog(t *testing.T) {
 						t.Error(err)
 					}
 				}()
-				if err := r.Apply(fsm.EncodeEntry(fsm.Entry{MinSemantics: fsm.Semantics, TimeMs: 1}), time.Second).Error(); err != nil {
+				if err := r.Apply(fsm.EncodeEntry(fsm.Entry{MinSemantics: store.Semantics, TimeMs: 1}), time.Second).Error(); err != nil {
 					t.Fatal(err)
 				}
 				if err := r.AddNonvoter("b", "nowhere", 0, 0).Error(); err != nil {
@@ -189,7 +190,7 @@ func openDiskNode(t *testing.T, dir string, log io.Writer) (*Node, error) {
 	}
 	return OpenNode(NodeOptions{
 		Self: Identity{AnnounceNode: fsm.AnnounceNode{ID: "n1", HTTP: "n1:http", Cluster: "n1",
-			Version: "test", Semantics: fsm.Semantics}, Collation: collation.Version},
+			Version: "test", Semantics: store.Semantics}, Collation: collation.Version},
 		DataDir:   dir,
 		Bootstrap: Bootstrap{InitialVoters: []Voter{{"n1", "n1"}}},
 		Timing:    LANTiming,
@@ -323,8 +324,8 @@ func (*fakeSink) ID() string    { return "fake" }
 func TestFailedSnapshotIsWantedAgain(t *testing.T) {
 	m := newMachine(hclog.NewNullLogger(), func(err error) { t.Error(err) }, func(string) error { return nil })
 	apply := func(index uint64) {
-		m.Apply(&raft.Log{Index: index, Type: raft.LogCommand, Data: fsm.EncodeEntry(fsm.Entry{MinSemantics: fsm.Semantics,
-			Items: []fsm.Item{itemOf(fsm.PutContact{ID: fsm.ContactID(fmt.Sprint(index)), Name: "C"}, fmt.Sprint(index))}})})
+		m.Apply(&raft.Log{Index: index, Type: raft.LogCommand, Data: fsm.EncodeEntry(fsm.Entry{MinSemantics: store.Semantics,
+			Items: []fsm.Item{itemOf(fsm.PutContact{ID: store.ContactID(fmt.Sprint(index)), Name: "C"}, fmt.Sprint(index))}})})
 	}
 	persist := func(full bool, meanwhile uint64) error {
 		s, err := m.Snapshot()

@@ -7,7 +7,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 const testDay = 24 * time.Hour
@@ -129,7 +129,7 @@ func TestLeapsAreTakenDuringAnUpgrade(t *testing.T) {
 		defer w.close()
 		w.boot(w.nodes[0])
 		w.settle(ctx)
-		w.nodes[0].release = fsm.Semantics
+		w.nodes[0].release = store.Semantics
 		w.restartAll(ctx, 0, 9*testDay)
 		w.wantTime(ctx, 9*testDay, "")
 	})

@@ -16,6 +16,7 @@ import (
 	"github.com/rondohq/rondo/cluster/storage"
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/collation"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // crowd is how many timers are due in one moment.
@@ -32,23 +33,23 @@ const mostEntries = 16
 
 // crowdedState has as many teams, in each of which one conversation waits, with an
 // alert to be told at a moment of its own within the minute.
-func crowdedState(nowMs int64) *fsm.State {
-	s := fsm.NewState()
+func crowdedState(nowMs int64) *store.State {
+	s := store.NewState()
 	s.Index, s.Seq, s.NowMs, s.ClusterID, s.Collation = 10, 10, nowMs, "crowded", collation.Version
-	s.Contacts.Put(fsm.Contact{Handle: 1, ID: "contact", Name: "Contact", Revision: 1})
+	s.Contacts.Put(store.Contact{Handle: 1, ID: "contact", Name: "Contact", Revision: 1})
 	n := crowd()
 	s.LastHandle, s.LastSmall = uint64(n+1), uint32(2*n)
 	for i := range n {
-		team, inbox := fsm.TeamHandle(i+1), fsm.InboxHandle(n+i+1)
+		team, inbox := store.TeamHandle(i+1), store.InboxHandle(n+i+1)
 		due := nowMs + int64(i*7919%n)*60_000/int64(n) // in another order than the teams
-		s.Teams.Put(fsm.Team{Handle: team, ID: fsm.TeamID(fmt.Sprint("t", i)), Name: "T",
-			Rotation: fsm.Rotation{AlertAfterMs: 1, DrainIntervalMs: 1000}, Revision: 1})
-		s.Inboxes.Put(fsm.Inbox{Handle: inbox, ID: fsm.InboxID(fmt.Sprint("i", i)), Name: "I", Mode: fsm.ModeRotation, Team: team, Revision: 1})
-		s.Conversations.Put(fsm.Conversation{Handle: fsm.ConversationHandle(i + 2), ID: conversation(i), Inbox: inbox, Contact: 1,
-			Assignment: fsm.Assignment{State: fsm.StateWaiting, Cause: fsm.NoMembers, SinceMs: due - 1, Team: team, QueueSeq: uint64(i + 1)},
+		s.Teams.Put(store.Team{Handle: team, ID: store.TeamID(fmt.Sprint("t", i)), Name: "T",
+			Rotation: store.Rotation{AlertAfterMs: 1, DrainIntervalMs: 1000}, Revision: 1})
+		s.Inboxes.Put(store.Inbox{Handle: inbox, ID: store.InboxID(fmt.Sprint("i", i)), Name: "I", Mode: store.ModeRotation, Team: team, Revision: 1})
+		s.Conversations.Put(store.Conversation{Handle: store.ConversationHandle(i + 2), ID: conversation(i), Inbox: inbox, Contact: 1,
+			Assignment: store.Assignment{State: store.StateWaiting, Cause: store.NoMembers, SinceMs: due - 1, Team: team, QueueSeq: uint64(i + 1)},
 			OpenedMs:   due - 1, Revision: 1})
-		s.Queues.Put(fsm.Queue{Team: team, Waiting: 1, SinceMs: due - 1, AlertMs: due})
-		s.Timers.Put(fsm.Timer{DueMs: due, Kind: fsm.TimerAlert, Team: team})
+		s.Queues.Put(store.Queue{Team: team, Waiting: 1, SinceMs: due - 1, AlertMs: due})
+		s.Timers.Put(store.Timer{DueMs: due, Kind: store.TimerAlert, Team: team})
 	}
 	return s
 }
@@ -78,14 +79,14 @@ func TestCrowdOfTimers(t *testing.T) {
 		leader := w.awaitLeader(ctx)
 		left := func() bool { // the alerts are due first of all
 			for timer := range leader.group().Latest().Timers.All() {
-				return timer.Kind == fsm.TimerAlert
+				return timer.Kind == store.TimerAlert
 			}
 			return false
 		}
 		served, longest := 0, uint64(0)
 		for left() && ctx.Err() == nil {
 			before := leader.group().replica.machine.applied.now()
-			outcome := w.mustOn(ctx, leader, fsm.PutContact{ID: fsm.ContactID(fmt.Sprint("p", served)), Name: "P"})
+			outcome := w.mustOn(ctx, leader, fsm.PutContact{ID: store.ContactID(fmt.Sprint("p", served)), Name: "P"})
 			longest = max(longest, outcome.Index-before)
 			served++
 		}
@@ -101,12 +102,12 @@ func TestCrowdOfTimers(t *testing.T) {
 }
 
 // checkAlerts holds the alerts that were told against the timers there were.
-func checkAlerts(t *testing.T, s, before *fsm.State) {
+func checkAlerts(t *testing.T, s, before *store.State) {
 	t.Helper()
 	inEntry := map[uint64]int{}
-	var order []fsm.TeamHandle
-	for rec := range s.Records.From(fsm.RecordID{}) {
-		if rec.Event == fsm.QueueAlert {
+	var order []store.TeamHandle
+	for rec := range s.Records.From(store.RecordID{}) {
+		if rec.Event == store.QueueAlert {
 			order = append(order, rec.Team)
 			inEntry[rec.ID.Index]++
 		}

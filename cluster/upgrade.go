@@ -10,6 +10,7 @@ import (
 	"github.com/hashicorp/go-hclog"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 const (
@@ -41,8 +42,8 @@ type upgrade struct {
 // announced tracks when a node last changed its version. The node table cannot tell: a node
 // also announces itself when only its address has changed.
 type announced struct {
-	seen   fsm.RecordID // newest record at the last look
-	rows   map[fsm.NodeID]fsm.Node
+	seen   store.RecordID // newest record at the last look
+	rows   map[store.NodeID]store.Node
 	lastMs int64
 }
 
@@ -67,7 +68,7 @@ func (u *upgrade) run(ctx context.Context, finish func(context.Context) error) {
 }
 
 // status implements Group.Upgrade.
-func (u *upgrade) status(state *fsm.State) UpgradeStatus {
+func (u *upgrade) status(state *store.State) UpgradeStatus {
 	if isNew(state) {
 		return UpgradeStatus{Semantics: state.Semantics, Next: state.Semantics}
 	}
@@ -75,7 +76,7 @@ func (u *upgrade) status(state *fsm.State) UpgradeStatus {
 	finished := state.Semantics >= u.self.Semantics
 	var behind []string
 	for _, server := range u.replica.servers() {
-		row, known := state.Nodes.Known(fsm.NodeID(server.ID))
+		row, known := state.Nodes.Known(store.NodeID(server.ID))
 		switch {
 		case !known && finished: // a joining node, which cannot have an older version
 		case !known:
@@ -101,14 +102,14 @@ func (u *upgrade) status(state *fsm.State) UpgradeStatus {
 // lastUpgradeMs returns when a node last changed its version. In doubt it returns a later
 // time, which keeps the rollback window open for longer: the first look of a process counts
 // every announcement. An announcement whose record was deleted is older than the window.
-func (u *upgrade) lastUpgradeMs(state *fsm.State) int64 {
+func (u *upgrade) lastUpgradeMs(state *store.State) int64 {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	newest := state.Records.Newest()
 	if newest.Compare(u.since.seen) <= 0 {
 		return u.since.lastMs
 	}
-	rows := map[fsm.NodeID]fsm.Node{}
+	rows := map[store.NodeID]store.Node{}
 	for row := range state.Nodes.All() {
 		rows[row.ID] = row
 		if was := u.since.rows[row.ID]; !row.Forgotten && row != was && !onlyMoved(state, u.since.seen, was, row) {
@@ -122,12 +123,12 @@ func (u *upgrade) lastUpgradeMs(state *fsm.State) int64 {
 // onlyMoved reports whether a node has certainly kept its version since the record seen.
 // Builds may share a version string, so the feature level is compared too. Two announcements
 // may be a rollback and a second upgrade.
-func onlyMoved(state *fsm.State, seen fsm.RecordID, was, now fsm.Node) bool {
+func onlyMoved(state *store.State, seen store.RecordID, was, now store.Node) bool {
 	if was.Version != now.Version || was.Semantics != now.Semantics || state.Forgotten.Misses(seen) {
 		return false
 	}
 	for record := range state.Records.From(seen) {
-		if record.Event == fsm.NodeAnnounced && record.Node == now.ID && record.Seq > was.Revision {
+		if record.Event == store.NodeAnnounced && record.Node == now.ID && record.Seq > was.Revision {
 			return record.Seq == now.Revision
 		}
 	}
@@ -189,12 +190,12 @@ func (u *upgrade) confirm(ctx context.Context, semantics uint32) error {
 
 // refuse returns a rejection and a locally applied index if the item needs a feature level not
 // enabled yet, and otherwise nil.
-func (u *upgrade) refuse(ctx context.Context, it fsm.Item) (*fsm.Rejection, uint64, error) {
+func (u *upgrade) refuse(ctx context.Context, it fsm.Item) (*store.Rejection, uint64, error) {
 	if u.replica.machine.applied.semantics.Load() >= u.self.Semantics {
 		return nil, 0, nil // no upgrade is in progress, so skip decoding the item
 	}
 	need := it.Needs()
-	if need <= fsm.FirstSemantics || need <= u.replica.machine.applied.semantics.Load() || need > u.self.Semantics {
+	if need <= store.FirstSemantics || need <= u.replica.machine.applied.semantics.Load() || need > u.self.Semantics {
 		return nil, 0, nil // the proposer rejects undecodable items
 	}
 	index, err := u.proposer.fence(ctx) // this node may be behind
@@ -202,13 +203,13 @@ func (u *upgrade) refuse(ctx context.Context, it fsm.Item) (*fsm.Rejection, uint
 		return nil, 0, err
 	}
 	if state := u.replica.machine.Latest(); need > state.Semantics {
-		return &fsm.Rejection{Reason: fsm.UpgradeUnfinished, Detail: u.unfinished(state)}, index, nil
+		return &store.Rejection{Reason: store.UpgradeUnfinished, Detail: u.unfinished(state)}, index, nil
 	}
 	return nil, 0, nil
 }
 
 // unfinished explains why a feature is still disabled.
-func (u *upgrade) unfinished(state *fsm.State) string {
+func (u *upgrade) unfinished(state *store.State) string {
 	s := u.status(state)
 	switch {
 	case s.Behind != "":

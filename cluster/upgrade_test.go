@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // inUpgrade makes a cluster of the first release, and a way to start a node anew
@@ -22,7 +23,7 @@ func inUpgrade(t *testing.T, wayBack time.Duration, f func(ctx context.Context, 
 		defer w.close()
 		w.wayBack = wayBack
 		for _, n := range w.nodes {
-			n.release = fsm.FirstSemantics
+			n.release = store.FirstSemantics
 			w.boot(n)
 		}
 		w.setUpTeam(ctx, 2, nil)
@@ -32,15 +33,15 @@ func inUpgrade(t *testing.T, wayBack time.Duration, f func(ctx context.Context, 
 			n.release = 0
 			w.boot(n)
 			w.await(ctx, "it to announce itself", func() bool {
-				row, _ := w.settle(ctx).Nodes.Known(fsm.NodeID(n.name))
-				return row.Semantics == fsm.Semantics
+				row, _ := w.settle(ctx).Nodes.Known(store.NodeID(n.name))
+				return row.Semantics == store.Semantics
 			})
 		})
 	})
 }
 
 // newer is a command that the first release does not know.
-var newer = fsm.RaiseSemantics{To: fsm.Semantics}
+var newer = fsm.RaiseSemantics{To: store.Semantics}
 
 // TestUpgrade: until the last node is upgraded, and for as long after that as the way
 // back is open, nothing is
@@ -52,7 +53,7 @@ func TestUpgrade(t *testing.T) {
 		refused := func(n *simNode, says string) {
 			t.Helper()
 			outcome, failed := propose(ctx, n, time.Minute, newer, says)
-			if failed != nil || outcome.Rejection == nil || outcome.Rejection.Reason != fsm.UpgradeUnfinished || !strings.Contains(outcome.Rejection.Detail, says) {
+			if failed != nil || outcome.Rejection == nil || outcome.Rejection.Reason != store.UpgradeUnfinished || !strings.Contains(outcome.Rejection.Detail, says) {
 				t.Fatalf("%v %+v, want a refusal that says %q", failed, outcome.Rejection, says)
 			}
 		}
@@ -64,13 +65,13 @@ func TestUpgrade(t *testing.T) {
 		}
 		upgrade(w.nodes[1])
 		upgrade(w.nodes[2])
-		if s := w.nodes[1].group().Upgrade(); s.Behind != "" || s.Semantics != 1 || s.Next != fsm.Semantics || s.ClosesMs == 0 {
+		if s := w.nodes[1].group().Upgrade(); s.Behind != "" || s.Semantics != 1 || s.Next != store.Semantics || s.ClosesMs == 0 {
 			t.Fatalf("all are upgraded: %+v", s)
 		}
 		refused(w.nodes[2], "finish-upgrade")
 		before := w.settle(ctx)
 		sleep(ctx, 4*time.Minute)
-		if after := w.settle(ctx); after.Semantics != fsm.FirstSemantics || after.Seq > before.Seq+10 {
+		if after := w.settle(ctx); after.Semantics != store.FirstSemantics || after.Seq > before.Seq+10 {
 			t.Fatalf("before the way back closes: semantics %d, %d more items", after.Semantics, after.Seq-before.Seq)
 		}
 
@@ -79,14 +80,14 @@ func TestUpgrade(t *testing.T) {
 		w.stop(away)
 		sleep(ctx, 2*time.Minute)
 		leader := w.awaitLeader(ctx, away)
-		if s := leader.group().Upgrade(); s.Semantics != fsm.FirstSemantics {
+		if s := leader.group().Upgrade(); s.Semantics != store.FirstSemantics {
 			t.Fatalf("finished without %s: %+v", away.name, s)
 		}
 		if err := leader.group().Members.FinishUpgrade(ctx); !errors.As(err, &no) || !strings.Contains(err.Error(), "rondo cluster remove "+away.name) {
 			t.Fatalf("finished without %s: %v", away.name, err)
 		}
 		w.boot(away)
-		w.await(ctx, "the end of the upgrade", func() bool { return w.settle(ctx).Semantics == fsm.Semantics })
+		w.await(ctx, "the end of the upgrade", func() bool { return w.settle(ctx).Semantics == store.Semantics })
 		if outcome, failed := propose(ctx, away, time.Minute, newer, "again"); failed != nil || outcome.Rejection != nil {
 			t.Fatalf("what is new is refused still: %v %+v", failed, outcome.Rejection)
 		}
@@ -109,7 +110,7 @@ func TestMovesDoNotKeepTheWayBackOpen(t *testing.T) {
 			w.moves(moving, fmt.Sprint("pod-", i))
 			w.awaitAddresses(ctx)
 		}
-		if s := w.settle(ctx); s.Semantics != fsm.Semantics {
+		if s := w.settle(ctx); s.Semantics != store.Semantics {
 			t.Errorf("after 20 minutes semantics %d are in force: %+v", s.Semantics, w.awaitLeader(ctx).group().Upgrade())
 		}
 	})
@@ -124,7 +125,7 @@ func TestUpgradeByHand(t *testing.T) {
 			upgrade(n)
 		}
 		sleep(ctx, 10*time.Minute)
-		if s := w.settle(ctx); s.Semantics != fsm.FirstSemantics {
+		if s := w.settle(ctx); s.Semantics != store.FirstSemantics {
 			t.Fatalf("semantics %d are in force", s.Semantics)
 		}
 		follower := w.others(w.awaitLeader(ctx))[0]
@@ -133,7 +134,7 @@ func TestUpgradeByHand(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		if s := w.settle(ctx); s.Semantics != fsm.Semantics {
+		if s := w.settle(ctx); s.Semantics != store.Semantics {
 			t.Fatalf("semantics %d are in force", s.Semantics)
 		}
 	})
@@ -154,7 +155,7 @@ func TestSecondUpgradeAttempt(t *testing.T) {
 
 		doubted := w.others(leader)[0]
 		w.stop(doubted)
-		doubted.release = fsm.FirstSemantics
+		doubted.release = store.FirstSemantics
 		w.boot(doubted)
 		w.await(ctx, "the rollback", func() bool { return leader.group().Upgrade().Behind != "" })
 		if s := leader.group().Upgrade(); s.ClosesMs != 0 {
@@ -167,7 +168,7 @@ func TestSecondUpgradeAttempt(t *testing.T) {
 
 		state := w.settle(ctx)
 		for name, s := range map[string]UpgradeStatus{"leader": leader.group().Upgrade(), "absent node": absent.status(state)} {
-			if s.Semantics != fsm.FirstSemantics || s.ClosesMs < earliest {
+			if s.Semantics != store.FirstSemantics || s.ClosesMs < earliest {
 				t.Errorf("%s: %+v, want an open window until %d or later", name, s, earliest)
 			}
 		}
@@ -177,7 +178,7 @@ func TestSecondUpgradeAttempt(t *testing.T) {
 // TestUpgradeWithTheSameVersionString: development builds all have one version string, so the
 // feature level has to tell an upgrade from a move.
 func TestUpgradeWithTheSameVersionString(t *testing.T) {
-	state, u := fsm.NewState(), &upgrade{}
+	state, u := store.NewState(), &upgrade{}
 	for i, step := range []struct {
 		address string
 		level   uint32
@@ -186,7 +187,7 @@ func TestUpgradeWithTheSameVersionString(t *testing.T) {
 		nowMs := int64(i+1) * 1000
 		it := itemOf(fsm.AnnounceNode{ID: "n1", HTTP: step.address, Cluster: step.address, Version: "(devel)", Semantics: step.level}, fmt.Sprint(i))
 		it.NotAfterMs = nowMs
-		if _, err := state.Apply(state.Index+1, fsm.NewEntry(state.Semantics, nowMs, []fsm.Item{it})); err != nil {
+		if _, err := fsm.Apply(state, state.Index+1, fsm.NewEntry(state.Semantics, nowMs, []fsm.Item{it})); err != nil {
 			t.Fatal(err)
 		}
 		if got := u.lastUpgradeMs(state); got != step.wantMs {

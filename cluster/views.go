@@ -3,7 +3,7 @@ package cluster
 import (
 	"sync/atomic"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // Invariant: readers never see the state change. Most get a view, a copy-on-write clone shared
@@ -31,40 +31,40 @@ func (v *views) begin(last *view) {
 // A view is a clone of the state and its Raft index. That index may exceed the state's own,
 // because configuration entries do not change the state.
 type view struct {
-	state   *fsm.State
+	state   *store.State
 	applied uint64
 }
 
 // View returns a clone at least as new as index, which must have been applied. Concurrent
 // readers share one clone.
-func (m *machine) View(index uint64) *fsm.State {
+func (m *machine) View(index uint64) *store.State {
 	if v := m.views.last.Load(); v != nil && v.applied >= index {
 		return v.state
 	}
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	// Another goroutine may have created one meanwhile.
-	var last *fsm.State
+	var last *store.State
 	if v := m.views.last.Load(); v != nil {
 		if last = v.state; v.applied >= index {
 			return last
 		}
 	}
-	v := &view{fsm.ViewOf(m.state, last), max(m.applied.now(), index)}
+	v := &view{store.ViewOf(m.state, last), max(m.applied.now(), index)}
 	m.views.last.Store(v)
 	return v.state
 }
 
 // Latest returns a view of everything that has been applied.
-func (m *machine) Latest() *fsm.State { return m.View(m.applied.now()) }
+func (m *machine) Latest() *store.State { return m.View(m.applied.now()) }
 
 // Borrow is like Group.View, but the caller must call giveBack exactly once when done. Index 0
 // means the latest state. It is safe for concurrent use.
-func Borrow(g *Group, index uint64) (s *fsm.State, giveBack func()) {
+func Borrow(g *Group, index uint64) (s *store.State, giveBack func()) {
 	return borrow(g.replica.machine, index)
 }
 
-func borrow(m *machine, index uint64) (s *fsm.State, giveBack func()) {
+func borrow(m *machine, index uint64) (s *store.State, giveBack func()) {
 	if index == 0 {
 		index = m.applied.now()
 	}
@@ -85,6 +85,6 @@ func leaveToBorrowers(m *machine) {
 		return
 	}
 	left := &view{m.state, m.applied.now()}
-	m.state = fsm.Successor(m.state)
+	m.state = store.Successor(m.state)
 	m.views.begin(left)
 }

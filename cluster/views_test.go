@@ -12,6 +12,7 @@ import (
 
 	"github.com/rondohq/rondo/cluster/archive"
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // lender returns a machine without Raft, and a function that has it apply an entry with so many
@@ -24,10 +25,10 @@ func lender(t *testing.T) (m *machine, apply func(contacts int)) {
 		for i := range items {
 			made++
 			id := fmt.Sprint("contact-", made)
-			items[i] = itemOf(fsm.PutContact{ID: fsm.ContactID(id), Name: "Ann"}, id)
+			items[i] = itemOf(fsm.PutContact{ID: store.ContactID(id), Name: "Ann"}, id)
 			items[i].NotAfterMs = 1000
 		}
-		data := fsm.EncodeEntry(fsm.NewEntry(fsm.FirstSemantics, 1000, items))
+		data := fsm.EncodeEntry(fsm.NewEntry(store.FirstSemantics, 1000, items))
 		m.Apply(&raft.Log{Index: m.applied.now() + 1, Term: 1, Type: raft.LogCommand, Data: data})
 	}
 }

@@ -9,7 +9,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // A sighting is what somebody was shown under an id, and where first.
@@ -20,17 +20,17 @@ type sighting struct{ content, node string }
 type watch struct {
 	t    *testing.T
 	mu   sync.Mutex
-	seen map[fsm.RecordID]sighting
+	seen map[store.RecordID]sighting
 }
 
 // follow returns the ids that a node has shown, in the order it did, once ctx has
 // ended.
-func (o *watch) follow(ctx context.Context, n *simNode) (ids []fsm.RecordID) {
-	var last fsm.RecordID
+func (o *watch) follow(ctx context.Context, n *simNode) (ids []store.RecordID) {
+	var last store.RecordID
 	for {
 		g := n.group()
 		changed := g.Changed()
-		for rec := range g.Latest().Records.From(fsm.RecordID{Index: last.Index, N: last.N + 1}) {
+		for rec := range g.Latest().Records.From(store.RecordID{Index: last.Index, N: last.N + 1}) {
 			o.note(rec, n.name)
 			ids, last = append(ids, rec.ID), rec.ID
 		}
@@ -47,7 +47,7 @@ func (o *watch) follow(ctx context.Context, n *simNode) (ids []fsm.RecordID) {
 }
 
 // note: an id stands for the same everywhere and for ever.
-func (o *watch) note(rec fsm.Record, node string) {
+func (o *watch) note(rec store.Record, node string) {
 	decision := rec.Decision
 	rec.Decision = nil
 	content := fmt.Sprintf("%+v", rec)
@@ -77,9 +77,9 @@ func TestWatch(t *testing.T) {
 			defer w.close()
 			w.awaitLeader(ctx)
 			w.setUpTeam(ctx, 3, nil)
-			o := &watch{t: t, seen: map[fsm.RecordID]sighting{}}
+			o := &watch{t: t, seen: map[store.RecordID]sighting{}}
 			watching, stop := context.WithCancel(ctx)
-			shown := make([][]fsm.RecordID, len(w.nodes))
+			shown := make([][]store.RecordID, len(w.nodes))
 			var watchers sync.WaitGroup
 			for i, n := range w.nodes {
 				watchers.Go(func() { shown[i] = o.follow(watching, n) })
@@ -99,8 +99,8 @@ func TestWatch(t *testing.T) {
 				w.bury(time.Minute)
 			}
 			final := w.settle(ctx)
-			var want []fsm.RecordID
-			for rec := range final.Records.From(fsm.RecordID{}) {
+			var want []store.RecordID
+			for rec := range final.Records.From(store.RecordID{}) {
 				o.note(rec, "the end")
 				want = append(want, rec.ID)
 			}

@@ -1,12 +1,16 @@
 package fsm
 
-import "strings"
+import (
+	"strings"
+
+	"github.com/rondohq/rondo/fsm/store"
+)
 
 // StartAccess turns on access control, after which requests must be authenticated. It creates an
 // admin token, or gives a new secret to an existing admin token with the same id.
 type StartAccess struct {
 	// The id of the admin token. The default is `admin`.
-	Token TokenID `json:"token" cbor:"1,keyasint,omitempty"`
+	Token store.TokenID `json:"token" cbor:"1,keyasint,omitempty"`
 
 	NewSecret
 }
@@ -14,46 +18,46 @@ type StartAccess struct {
 // firstToken is the default id of the token that StartAccess creates.
 const firstToken = "admin"
 
-var joinedRoles = strings.Join(roles, ", ")
+var joinedRoles = strings.Join(store.RoleNames, ", ")
 
 // Check implements Command.
 func (c StartAccess) Check() error {
-	var check checker
+	var check store.Checker
 	if c.Token != "" {
-		check.id("/token", string(c.Token))
+		check.ID("/token", string(c.Token))
 	}
 	c.check(&check)
-	return check.err()
+	return check.Err()
 }
 
 func (c StartAccess) withoutMinted() Command {
-	c.Minted = SecretHash{}
+	c.Minted = store.SecretHash{}
 	return c
 }
 
-func (c StartAccess) apply(tx *Tx) (Result, error) {
+func (c StartAccess) apply(tx *Tx) (store.Result, error) {
 	if tx.Settings.Access {
-		return Result{}, reject(AlreadyStarted, "access control is already on; ask an admin to create more tokens")
+		return store.Result{}, store.Reject(store.AlreadyStarted, "access control is already on; ask an admin to create more tokens")
 	}
 	id := c.Token
 	if id == "" {
 		id = firstToken
 	}
 	token, known := tx.Tokens.ByID(id)
-	if known && RoleOf(tx.State, token) != RoleAdmin {
-		return Result{}, reject(IDTaken, "token %q already exists with role %s; choose another id", id, RoleOf(tx.State, token))
+	if known && store.RoleOf(tx.State, token) != store.RoleAdmin {
+		return store.Result{}, store.Reject(store.IDTaken, "token %q already exists with role %s; choose another id", id, store.RoleOf(tx.State, token))
 	}
 	if !known {
 		gone, _ := tx.Tokens.EverByID(id)
-		token = Token{Handle: gone.Handle, ID: id, Name: string(id), TokenScope: TokenScope{Role: RoleAdmin}}
+		token = store.Token{Handle: gone.Handle, ID: id, Name: string(id), TokenScope: store.TokenScope{Role: store.RoleAdmin}}
 		if token.Handle == 0 {
-			token.Handle = TokenHandle(tx.mintSmall())
+			token.Handle = store.TokenHandle(tx.MintSmall())
 		}
 	}
 	renewSecret(tx, &token, c.hash(), 0)
 	tx.Settings.Access = true
-	tx.emit(Record{Event: AccessStarted, Telling: ofToken(token)}, nil)
-	return Result{Created: !known, Subject: Subject{NounToken, uint64(token.Handle)}}, nil
+	tx.emit(store.Record{Event: store.AccessStarted, Telling: store.OfToken(token)}, nil)
+	return store.Result{Created: !known, Subject: store.Subject{store.NounToken, uint64(token.Handle)}}, nil
 }
 
 // StopAccess turns off access control, so that anyone who can reach a node can do everything.
@@ -63,13 +67,13 @@ type StopAccess struct{}
 // Check implements Command.
 func (StopAccess) Check() error { return nil }
 
-func (StopAccess) apply(tx *Tx) (Result, error) {
+func (StopAccess) apply(tx *Tx) (store.Result, error) {
 	if !tx.Settings.Access {
-		return Result{}, reject(NotStarted, "access control is not on")
+		return store.Result{}, store.Reject(store.NotStarted, "access control is not on")
 	}
 	tx.Settings.Access = false
-	tx.emit(Record{Event: AccessStopped}, nil)
-	return Result{}, nil
+	tx.emit(store.Record{Event: store.AccessStopped}, nil)
+	return store.Result{}, nil
 }
 
 // PutAccessSettings changes the cluster's access settings.
@@ -81,16 +85,16 @@ type PutAccessSettings struct {
 
 // Check implements Command.
 func (c PutAccessSettings) Check() error {
-	var check checker
+	var check store.Checker
 	if c.RestrictSupervisors == nil {
-		check.add("/restrict_supervisors", "required", "set it to true or false")
+		check.Add("/restrict_supervisors", "required", "set it to true or false")
 	}
-	return check.err()
+	return check.Err()
 }
 
-func (PutAccessSettings) allowed(*Tx, Agent) bool { return false }
+func (PutAccessSettings) allowed(*Tx, store.Agent) bool { return false }
 
-func (c PutAccessSettings) apply(tx *Tx) (Result, error) {
+func (c PutAccessSettings) apply(tx *Tx) (store.Result, error) {
 	tx.Settings.RestrictSupervisors = *c.RestrictSupervisors
-	return Result{}, nil
+	return store.Result{}, nil
 }

@@ -1,19 +1,23 @@
 package fsm
 
-import "testing"
+import (
+	"testing"
+
+	"github.com/rondohq/rondo/fsm/store"
+)
 
 func companyInboxWith(absent string) PutInbox {
-	return PutInbox{ID: "i", Name: "I", Assignment: InboxAssignment{Mode: "rotation", Team: "t", SetOwner: "first_assignee", WhenOwnerAbsent: absent, SameCompany: &SameCompany{}}}
+	return PutInbox{ID: "i", Name: "I", Assignment: InboxAssignment{Mode: "rotation", Team: "t", SetOwner: "first_assignee", WhenOwnerAbsent: absent, SameCompany: &store.SameCompany{}}}
 }
 
 // absentOwnerLab is companyLab in which agent 2 owns acme.example through the contact "kim", and is away.
 func absentOwnerLab(t *testing.T, absent string) *lab {
-	l := companyLab(t, SameCompany{})
+	l := companyLab(t, store.SameCompany{})
 	l.accept(companyInboxWith(absent), PutContact{ID: "kim", Addresses: []string{"kim@acme.example"}, Owner: agentID(2)}, PutPresence{Agent: agentID(2), Status: "away"})
 	return l
 }
 
-func (l *lab) wantUnassigned(id ConversationID, cause Cause, reserved AgentID) {
+func (l *lab) wantUnassigned(id store.ConversationID, cause store.Cause, reserved store.AgentID) {
 	l.t.Helper()
 	if at := l.conversation(id).Assignment; at.Assignee != 0 || at.Cause != cause || l.state.Agents.IDOf(at.For) != reserved {
 		l.t.Errorf("%s is %+v, want it to wait as %s for %q", id, at, cause, reserved)
@@ -22,17 +26,17 @@ func (l *lab) wantUnassigned(id ConversationID, cause Cause, reserved AgentID) {
 
 func TestWhenAccountOwnerAbsent(t *testing.T) {
 	const lou = "lou@acme.example"
-	absentOwnerLab(t, "reassign").wantRoute(lou, 0, DecidedRotation, AccountOwnerSkipped)
+	absentOwnerLab(t, "reassign").wantRoute(lou, 0, store.DecidedRotation, store.AccountOwnerSkipped)
 
 	l := absentOwnerLab(t, "keep")
 	l.accept(l.limited(2, 1))
-	l.wantRoute(lou, 2, DecidedAccountOwner, AssigneeAbsent)
+	l.wantRoute(lou, 2, store.DecidedAccountOwner, store.AssigneeAbsent)
 	l.writes("max@acme.example")
-	l.wantUnassigned("max@acme.example", CauseAccountOwnerAbsent, agentID(2))
+	l.wantUnassigned("max@acme.example", store.CauseAccountOwnerAbsent, agentID(2))
 
 	l = absentOwnerLab(t, "wait")
-	l.accept(OpenConversation{ID: "c", Inbox: "i", From: &Sender{Address: lou}, MintedContact: "lou", Requires: &Requirement{Not: []AgentID{agentID(2)}}})
-	l.wantDecision("c", 0, DecidedRotation, AccountOwnerSkipped)
+	l.accept(OpenConversation{ID: "c", Inbox: "i", From: &store.Sender{Address: lou}, MintedContact: "lou", Requires: &store.Requirement{Not: []store.AgentID{agentID(2)}}})
+	l.wantDecision("c", 0, store.DecidedRotation, store.AccountOwnerSkipped)
 }
 
 func TestWaitForAccountOwnerEnds(t *testing.T) {
@@ -40,23 +44,23 @@ func TestWaitForAccountOwnerEnds(t *testing.T) {
 	for name, c := range map[string]struct {
 		change Command
 		agent  int
-		kind   DecisionKind
+		kind   store.DecisionKind
 	}{
-		"the owner returns":     {available(2), 2, DecidedAccountOwner},
-		"the owner is removed":  {DeleteAgent{ID: agentID(2)}, 0, DecidedRotation},
-		"the owner's successor": {RedistributeAgent{Agent: agentID(2), ToAgent: agentID(1)}, 1, DecidedAccountOwner},
-		"a saved account":       {PutAccount{ID: "acme", Domains: []string{"acme.example"}, Owner: agentID(1)}, 1, DecidedAccountOwner},
-		"colleague reassigned":  {PutContactOwner{Contact: "kim", Agent: agentID(1)}, 1, DecidedAccountOwner},
-		"colleague erased":      {EraseContact{"kim"}, 0, DecidedRotation},
-		"an owner of their own": {PutContact{ID: lou, Addresses: []string{lou}, Owner: agentID(1), Conversations: "none"}, 1, DecidedOwner},
-		"another employer":      {PutContact{ID: lou, Addresses: []string{"lou@other.example"}}, 0, DecidedRotation},
-		"free mail":             {PutAccountSettings{Free: []string{"acme.example"}}, 0, DecidedRotation},
-		"the setting is off":    {PutInbox{ID: "i", Name: "I", Assignment: InboxAssignment{Mode: "rotation", Team: "t"}}, 0, DecidedRotation},
+		"the owner returns":     {available(2), 2, store.DecidedAccountOwner},
+		"the owner is removed":  {DeleteAgent{ID: agentID(2)}, 0, store.DecidedRotation},
+		"the owner's successor": {RedistributeAgent{Agent: agentID(2), ToAgent: agentID(1)}, 1, store.DecidedAccountOwner},
+		"a saved account":       {PutAccount{ID: "acme", Domains: []string{"acme.example"}, Owner: agentID(1)}, 1, store.DecidedAccountOwner},
+		"colleague reassigned":  {PutContactOwner{Contact: "kim", Agent: agentID(1)}, 1, store.DecidedAccountOwner},
+		"colleague erased":      {EraseContact{"kim"}, 0, store.DecidedRotation},
+		"an owner of their own": {PutContact{ID: lou, Addresses: []string{lou}, Owner: agentID(1), Conversations: "none"}, 1, store.DecidedOwner},
+		"another employer":      {PutContact{ID: lou, Addresses: []string{"lou@other.example"}}, 0, store.DecidedRotation},
+		"free mail":             {PutAccountSettings{Free: []string{"acme.example"}}, 0, store.DecidedRotation},
+		"the setting is off":    {PutInbox{ID: "i", Name: "I", Assignment: InboxAssignment{Mode: "rotation", Team: "t"}}, 0, store.DecidedRotation},
 	} {
 		t.Run(name, func(t *testing.T) {
 			l := absentOwnerLab(t, "wait")
 			l.writes(lou)
-			l.wantUnassigned(lou, CauseAccountOwnerAbsent, agentID(2))
+			l.wantUnassigned(lou, store.CauseAccountOwnerAbsent, agentID(2))
 			l.accept(c.change)
 			l.passSeconds(1)
 			l.wantDecision(lou, c.agent, c.kind)
@@ -65,28 +69,28 @@ func TestWaitForAccountOwnerEnds(t *testing.T) {
 }
 
 func TestColleagueWaitsForWrapUp(t *testing.T) {
-	l := companyLab(t, SameCompany{})
+	l := companyLab(t, store.SameCompany{})
 	l.accept(PutTeam{ID: "t", Name: "T", WrapUpSeconds: 60, Members: []TeamMember{{Agent: agentID(0)}, {Agent: agentID(1)}}})
 	l.writes("kim@acme.example")
 	l.accept(CloseConversation{"kim@acme.example"})
 	l.writes("lou@acme.example")
-	l.wantUnassigned("lou@acme.example", CauseOwnerWrapUp, agentID(0))
+	l.wantUnassigned("lou@acme.example", store.CauseOwnerWrapUp, agentID(0))
 	l.passSeconds(61)
-	l.wantDecision("lou@acme.example", 0, DecidedAccountOwner)
+	l.wantDecision("lou@acme.example", 0, store.DecidedAccountOwner)
 }
 
 func TestLeadWaitsForAnAbsentOwner(t *testing.T) {
 	for name, c := range map[string]struct {
-		owner    AgentID
+		owner    store.AgentID
 		keepOpen bool
-		cause    Cause
+		cause    store.Cause
 	}{
-		"of the account": {"", true, CauseAccountOwnerAbsent}, "closing": {"", false, CauseAccountOwnerAbsent}, "of the contact": {agentID(2), true, CauseOwnerAbsent},
+		"of the account": {"", true, store.CauseAccountOwnerAbsent}, "closing": {"", false, store.CauseAccountOwnerAbsent}, "of the contact": {agentID(2), true, store.CauseOwnerAbsent},
 	} {
 		t.Run(name, func(t *testing.T) {
 			l := absentOwnerLab(t, "wait")
 			l.accept(PutContact{ID: "p", Addresses: []string{"p@example.com"}, Owner: c.owner}, PutAccount{ID: "e", Domains: []string{"example.com"}, Owner: agentID(2)})
-			l.publishRule("r", OnFormSubmitted, Step{Assign: &AssignStep{Team: "t", KeepOpen: c.keepOpen}})
+			l.publishRule("r", store.OnFormSubmitted, store.Step{Assign: &store.AssignStep{Team: "t", KeepOpen: c.keepOpen}})
 			l.submit()
 			lead := l.submit()[0].ID
 			l.wantUnassigned(lead, c.cause, agentID(2))

@@ -1,23 +1,10 @@
 package fsm
 
 import (
-	"cmp"
 	"strconv"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
-
-// defaultCompanyField is the contact field that names the company, unless the settings name another.
-const defaultCompanyField = "company"
-
-// AccountSettings determine which contacts form an account.
-type AccountSettings struct {
-	Field    string   `cbor:"1,keyasint,omitempty"` // "": defaultCompanyField
-	Free     []string `cbor:"2,keyasint,omitempty"` // copy on write
-	Business []string `cbor:"3,keyasint,omitempty"` // copy on write
-	Revision uint64   `cbor:"4,keyasint,omitempty"` // Seq of the last change; 0: never
-}
-
-// CompanyField returns the name of the contact field that names the company.
-func (a AccountSettings) CompanyField() string { return cmp.Or(a.Field, defaultCompanyField) }
 
 // PutAccountSettings sets which contacts form an account. It applies to all contacts immediately.
 type PutAccountSettings struct {
@@ -33,39 +20,39 @@ type PutAccountSettings struct {
 
 // Check implements Command.
 func (c PutAccountSettings) Check() error {
-	var check checker
+	var check store.Checker
 	if c.Field != "" {
-		check.id("/field", c.Field)
+		check.ID("/field", c.Field)
 	}
-	checkDomains(&check, "/free_domains", c.Free, MaxListedDomains)
-	checkDomains(&check, "/business_domains", c.Business, MaxListedDomains)
-	if len(check.fields) > 0 {
-		return check.err()
+	store.CheckDomains(&check, "/free_domains", c.Free, store.MaxListedDomains)
+	store.CheckDomains(&check, "/business_domains", c.Business, store.MaxListedDomains)
+	if len(check.Fields) > 0 {
+		return check.Err()
 	}
 	for i, domain := range c.Business {
-		if free := listedParent(c.Free, domain); free != "" {
-			check.add("/business_domains/"+strconv.Itoa(i), "ambiguous", "free_domains has %q; remove the domain from one of the lists", free)
+		if free := store.ListedParent(c.Free, domain); free != "" {
+			check.Add("/business_domains/"+strconv.Itoa(i), "ambiguous", "free_domains has %q; remove the domain from one of the lists", free)
 		}
 	}
-	return check.err()
+	return check.Err()
 }
 
-func (PutAccountSettings) allowed(*Tx, Agent) bool { return false }
+func (PutAccountSettings) allowed(*Tx, store.Agent) bool { return false }
 
-func (PutAccountSettings) target(s *State) Target {
+func (PutAccountSettings) target(s *store.State) Target {
 	return Target{"account settings", "field", s.Settings.Accounts.Revision > 0, s.Settings.Accounts.Revision, true}
 }
 
-func (c PutAccountSettings) apply(tx *Tx) (Result, error) {
+func (c PutAccountSettings) apply(tx *Tx) (store.Result, error) {
 	old := tx.Settings.Accounts
-	next := AccountSettings{c.Field, orNil(c.Free), orNil(c.Business), old.Revision}
-	if next.Field == defaultCompanyField {
+	next := store.AccountSettings{c.Field, store.OrNil(c.Free), store.OrNil(c.Business), old.Revision}
+	if next.Field == store.DefaultCompanyField {
 		next.Field = ""
 	}
-	if !same(next, old) {
+	if !store.SameRow(next, old) {
 		next.Revision = tx.Seq
 		tx.Settings.Accounts = next
 		reviewReservations(tx)
 	}
-	return Result{Created: old.Revision == 0 && tx.Settings.Accounts.Revision != 0}, nil
+	return store.Result{Created: old.Revision == 0 && tx.Settings.Accounts.Revision != 0}, nil
 }

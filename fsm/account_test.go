@@ -6,30 +6,32 @@ import (
 	"maps"
 	"slices"
 	"testing"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 func init() {
 	samples = append(samples, PutAccount{"acme", "Acme", []string{"acme.example"}, "chris", []string{"key"}}, DeleteAccount{"acme"},
 		PutAccountSettings{"firm", []string{"a.example"}, []string{"b.example"}})
 	maps.Copy(laterSamples, map[string]Command{
-		"entry with inbox.put, same company": PutInbox{ID: "wa", Name: "WhatsApp", Assignment: InboxAssignment{SameCompany: &SameCompany{"both", []string{"a.example"}}}},
-		"entry with criteria.put, any case":  PutCriteria{&Condition{Field: "contact.region", Op: OpIs, Value: "eu", AnyCase: true}},
+		"entry with inbox.put, same company": PutInbox{ID: "wa", Name: "WhatsApp", Assignment: InboxAssignment{SameCompany: &store.SameCompany{"both", []string{"a.example"}}}},
+		"entry with criteria.put, any case":  PutCriteria{&store.Condition{Field: "contact.region", Op: store.OpIs, Value: "eu", AnyCase: true}},
 	})
 	maps.Copy(laterRows, map[string]any{
-		"accounts":                       Account{3, "acme", "Acme", []string{"acme.example"}, 4, []string{"key"}, 5, true},
-		"account settings":               AccountSettings{"firm", []string{"a.example"}, []string{"b.example"}, 5},
-		"contacts, owned since":          Contact{Handle: 7, ID: "p1", Owner: 3, OwnedSeq: 9},
-		"records, an owner":              Record{ID: RecordID{8, 0}, Owner: 3},
-		"decisions, an account's owner":  Decision{Kind: DecidedAccountOwner, Account: 4, Colleague: 5},
-		"inboxes, same company":          Inbox{Handle: 4, ID: "sms", SameCompany: &SameCompany{By: "domain"}},
-		"conversations, awaits an owner": Conversation{Handle: 1, ID: "c1", AwaitsAccount: 4},
+		"accounts":                       store.Account{3, "acme", "Acme", []string{"acme.example"}, 4, []string{"key"}, 5, true},
+		"account settings":               store.AccountSettings{"firm", []string{"a.example"}, []string{"b.example"}, 5},
+		"contacts, owned since":          store.Contact{Handle: 7, ID: "p1", Owner: 3, OwnedSeq: 9},
+		"records, an owner":              store.Record{ID: store.RecordID{8, 0}, Owner: 3},
+		"decisions, an account's owner":  store.Decision{Kind: store.DecidedAccountOwner, Account: 4, Colleague: 5},
+		"inboxes, same company":          store.Inbox{Handle: 4, ID: "sms", SameCompany: &store.SameCompany{By: "domain"}},
+		"conversations, awaits an owner": store.Conversation{Handle: 1, ID: "c1", AwaitsAccount: 4},
 	})
 }
 
 // companyLab has three available agents in team t, whose inbox i routes by account.
-func companyLab(t *testing.T, how SameCompany) *lab {
+func companyLab(t *testing.T, how store.SameCompany) *lab {
 	l := newLab(t)
-	l.staff(3, RotationSettings{})
+	l.staff(3, store.RotationSettings{})
 	l.accept(available(0), available(1), available(2),
 		PutInbox{ID: "i", Name: "I", Assignment: InboxAssignment{Mode: "rotation", Team: "t", SetOwner: "first_assignee", SameCompany: &how}})
 	return l
@@ -37,52 +39,52 @@ func companyLab(t *testing.T, how SameCompany) *lab {
 
 // writes opens a conversation for a new contact. Both get the address as their id.
 func (l *lab) writes(address string) {
-	l.accept(OpenConversation{ID: ConversationID(address), Inbox: "i", From: &Sender{Address: address}, MintedContact: ContactID(address)})
+	l.accept(OpenConversation{ID: store.ConversationID(address), Inbox: "i", From: &store.Sender{Address: address}, MintedContact: store.ContactID(address)})
 }
 
 // wantDecision checks the assignee of a conversation and its latest decision.
-func (l *lab) wantDecision(id string, agent int, kind DecisionKind, notes ...Note) {
+func (l *lab) wantDecision(id string, agent int, kind store.DecisionKind, notes ...store.Note) {
 	l.t.Helper()
-	c := l.conversation(ConversationID(id))
+	c := l.conversation(store.ConversationID(id))
 	rec, _ := l.state.Records.At(c.Decided)
 	if d := rec.Decision; d.Assignee != l.agent(agent) || d.Kind != kind || !slices.Equal(d.Notes, notes) {
 		l.t.Errorf("%s went to %q by %s %v, want %s by %s %v", id, l.state.Agents.IDOf(d.Assignee), d.Kind, d.Notes, agentID(agent), kind, notes)
 	}
 }
 
-func (l *lab) wantRoute(address string, agent int, kind DecisionKind, notes ...Note) {
+func (l *lab) wantRoute(address string, agent int, kind store.DecisionKind, notes ...store.Note) {
 	l.t.Helper()
 	l.writes(address)
 	l.wantDecision(address, agent, kind, notes...)
 }
 
 func TestColleaguesShareAnOwner(t *testing.T) {
-	l := companyLab(t, SameCompany{Except: []string{"inbox.example"}})
+	l := companyLab(t, store.SameCompany{Except: []string{"inbox.example"}})
 	l.accept(PutAccountSettings{Free: []string{"free.example"}, Business: []string{"web.de"}})
-	l.wantRoute("kim@acme.co.uk", 0, DecidedRotation)
-	l.wantRoute("lou@eu.ACME.co.uk", 0, DecidedAccountOwner)
-	l.wantRoute("max@other.co.uk", 1, DecidedRotation)
+	l.wantRoute("kim@acme.co.uk", 0, store.DecidedRotation)
+	l.wantRoute("lou@eu.ACME.co.uk", 0, store.DecidedAccountOwner)
+	l.wantRoute("max@other.co.uk", 1, store.DecidedRotation)
 	next := 2
 	for _, domain := range []string{"gmail.com", "mx.free.example", "inbox.example"} {
 		for _, name := range []string{"a@", "b@"} {
-			l.wantRoute(name+domain, next%3, DecidedRotation)
+			l.wantRoute(name+domain, next%3, store.DecidedRotation)
 			next++
 		}
 	}
-	l.wantRoute("a@web.de", 2, DecidedRotation)
-	l.wantRoute("b@web.de", 2, DecidedAccountOwner)
+	l.wantRoute("a@web.de", 2, store.DecidedRotation)
+	l.wantRoute("b@web.de", 2, store.DecidedAccountOwner)
 }
 
 func TestStandInDoesNotTakeTheAccount(t *testing.T) {
-	l := companyLab(t, SameCompany{})
+	l := companyLab(t, store.SameCompany{})
 	l.accept(PutContact{ID: "older", Addresses: []string{"old@acme.example"}})
-	l.wantRoute("kim@acme.example", 0, DecidedRotation)
+	l.wantRoute("kim@acme.example", 0, store.DecidedRotation)
 	l.accept(l.limited(0, 1))
-	l.wantRoute("old@acme.example", 1, DecidedRotation, AccountOwnerSkipped)
+	l.wantRoute("old@acme.example", 1, store.DecidedRotation, store.AccountOwnerSkipped)
 	l.accept(l.limited(0, 9), PutPresence{Agent: agentID(0), Status: "away", Deputy: agentID(2)})
-	l.wantRoute("lou@acme.example", 2, DecidedDeputy)
+	l.wantRoute("lou@acme.example", 2, store.DecidedDeputy)
 	l.accept(available(0))
-	l.wantRoute("max@acme.example", 0, DecidedAccountOwner)
+	l.wantRoute("max@acme.example", 0, store.DecidedAccountOwner)
 }
 
 func TestAccountOwnerAfterChanges(t *testing.T) {
@@ -100,7 +102,7 @@ func TestAccountOwnerAfterChanges(t *testing.T) {
 		"subsidiary":     {PutAccount{ID: "eu", Domains: []string{"eu.acme.example"}}, 1},
 	} {
 		t.Run(name, func(t *testing.T) {
-			l := companyLab(t, SameCompany{})
+			l := companyLab(t, store.SameCompany{})
 			l.accept(PutContact{ID: "private", Addresses: []string{"first@gmail.com"}},
 				PutContact{ID: "first", Addresses: []string{"first@eu.acme.example"}, Owner: agentID(2)},
 				PutContact{ID: "second", Addresses: []string{"second@acme.example"}, Owner: agentID(1)}, c.change)
@@ -108,22 +110,22 @@ func TestAccountOwnerAfterChanges(t *testing.T) {
 			if err := l.state.WriteSnapshot(&snapshot); err != nil {
 				t.Fatal(err)
 			}
-			l.state = must(ReadSnapshot(&snapshot))
-			l.wantRoute("new@acme.example", c.owner, DecidedAccountOwner)
+			l.state = store.Must(store.ReadSnapshot(&snapshot))
+			l.wantRoute("new@acme.example", c.owner, store.DecidedAccountOwner)
 		})
 	}
 }
 
 func TestLeadsGoToTheAccountOwner(t *testing.T) {
-	l := companyLab(t, SameCompany{By: ByField})
+	l := companyLab(t, store.SameCompany{By: store.ByField})
 	l.accept(PutAccountSettings{Field: "firm"}, PutContact{ID: "kim", Fields: map[string]string{"firm": "Müller AG"}, Owner: agentID(2)},
 		PutContact{ID: "lou", Fields: map[string]string{"firm": " MÜLLER ag"}}, AssignContact{Contact: "lou", Team: "t", MintedID: "lead"})
-	l.wantDecision("lead", 2, DecidedAccountOwner)
+	l.wantDecision("lead", 2, store.DecidedAccountOwner)
 
 	for i, evenIfOwned := range []bool{false, true} {
-		id := ContactID(fmt.Sprint("form", i))
-		l.accept(PutRule{ID: "r", Name: "R", RuleBody: RuleBody{On: Trigger{On: OnFormSubmitted}, EvenIfOwned: evenIfOwned, Steps: []Step{{Assign: &AssignStep{Team: "t"}}}}}, PublishRule{"r"},
-			SubmitForm{Inbox: "i", ID: string(id), Form: "demo", From: Sender{Address: string(id)}, Fields: map[string]string{"firm": "müller ag"}, MintedContact: id})
+		id := store.ContactID(fmt.Sprint("form", i))
+		l.accept(PutRule{ID: "r", Name: "R", RuleBody: store.RuleBody{On: store.Trigger{On: store.OnFormSubmitted}, EvenIfOwned: evenIfOwned, Steps: []store.Step{{Assign: &store.AssignStep{Team: "t"}}}}}, PublishRule{"r"},
+			SubmitForm{Inbox: "i", ID: string(id), Form: "demo", From: store.Sender{Address: string(id)}, Fields: map[string]string{"firm": "müller ag"}, MintedContact: id})
 		if contact, _ := l.state.Contacts.ByID(id); contact.Owner != l.agent(2-2*i) {
 			t.Errorf("even_if_owned %t: the owner is %q", evenIfOwned, l.state.Agents.IDOf(contact.Owner))
 		}
@@ -131,7 +133,7 @@ func TestLeadsGoToTheAccountOwner(t *testing.T) {
 }
 
 func TestColleaguesWhoWaitTogether(t *testing.T) {
-	l := companyLab(t, SameCompany{})
+	l := companyLab(t, store.SameCompany{})
 	team := PutTeam{ID: "t", Name: "T"}
 	l.accept(team)
 	for _, address := range []string{"kim@acme.example", "lou@acme.example", "max@other.example"} {
@@ -139,21 +141,21 @@ func TestColleaguesWhoWaitTogether(t *testing.T) {
 	}
 	team.Members = []TeamMember{{Agent: agentID(0)}, {Agent: agentID(1)}}
 	l.accept(team)
-	l.wantDecision("kim@acme.example", 0, DecidedRotation)
-	l.wantDecision("lou@acme.example", 0, DecidedAccountOwner)
-	l.wantDecision("max@other.example", 1, DecidedRotation)
+	l.wantDecision("kim@acme.example", 0, store.DecidedRotation)
+	l.wantDecision("lou@acme.example", 0, store.DecidedAccountOwner)
+	l.wantDecision("max@other.example", 1, store.DecidedRotation)
 }
 
 func TestRedistributionKeepsAccountsTogether(t *testing.T) {
-	l := companyLab(t, SameCompany{})
+	l := companyLab(t, store.SameCompany{})
 	l.accept(PutAccount{ID: "acme", Domains: []string{"acme.example"}, Owner: agentID(0)})
 	addresses := []string{"a@acme.example", "b@acme.example", "a@other.example", "b@other.example"}
 	for _, address := range addresses {
-		l.accept(PutContact{ID: ContactID(address), Addresses: []string{address}, Owner: agentID(0)})
+		l.accept(PutContact{ID: store.ContactID(address), Addresses: []string{address}, Owner: agentID(0)})
 	}
 	l.accept(DeleteAgent{ID: agentID(0)}, RedistributeAgent{Agent: agentID(0), ToTeam: "t"})
 	for i, address := range addresses {
-		if contact, _ := l.state.Contacts.ByID(ContactID(address)); contact.Owner != l.agent(1+i/2) {
+		if contact, _ := l.state.Contacts.ByID(store.ContactID(address)); contact.Owner != l.agent(1+i/2) {
 			t.Errorf("%s is owned by %q", address, l.state.Agents.IDOf(contact.Owner))
 		}
 	}
@@ -166,17 +168,17 @@ func TestInvalidAccounts(t *testing.T) {
 	for _, domain := range []string{"", "acme", "@acme.com", "Acme.com", "a..com", "10.0.0.1", "xn--mnchen-3ya.de", "a b.com"} {
 		wantFieldError(t, PutAccount{ID: "a", Domains: []string{domain}}, "/domains/0")
 	}
-	wantFieldError(t, PutAccount{ID: "a", Domains: make([]string, MaxAccountDomains+1)}, "/domains")
-	wantFieldError(t, PutAccountSettings{Free: make([]string, MaxListedDomains+1)}, "/free_domains")
+	wantFieldError(t, PutAccount{ID: "a", Domains: make([]string, store.MaxAccountDomains+1)}, "/domains")
+	wantFieldError(t, PutAccountSettings{Free: make([]string, store.MaxListedDomains+1)}, "/free_domains")
 	wantFieldError(t, PutAccountSettings{Free: []string{"a.com"}, Business: []string{"b.a.com"}}, "/business_domains/0")
 
-	l := companyLab(t, SameCompany{})
+	l := companyLab(t, store.SameCompany{})
 	l.accept(PutAccount{ID: "a", Domains: []string{"a.example"}})
-	l.refuseAs(AddressTaken, PutAccount{ID: "b", Domains: []string{"a.example"}})
-	l.refuseAs(Invalid, PutAccount{ID: "b", Domains: []string{"gmail.com"}})
-	l.refuseAs(Invalid, PutAccount{ID: "b", Domains: []string{"co.uk"}})
-	l.refuseAs(UnknownReference, PutAccount{ID: "b", Owner: "nobody"})
-	if o := l.as(agentID(0), PutAccount{ID: "b"}); o.Rejection == nil || o.Rejection.Reason != NotPermitted {
+	l.refuseAs(store.AddressTaken, PutAccount{ID: "b", Domains: []string{"a.example"}})
+	l.refuseAs(store.Invalid, PutAccount{ID: "b", Domains: []string{"gmail.com"}})
+	l.refuseAs(store.Invalid, PutAccount{ID: "b", Domains: []string{"co.uk"}})
+	l.refuseAs(store.UnknownReference, PutAccount{ID: "b", Owner: "nobody"})
+	if o := l.as(agentID(0), PutAccount{ID: "b"}); o.Rejection == nil || o.Rejection.Reason != store.NotPermitted {
 		t.Errorf("an agent saved an account: %+v", o)
 	}
 	l.accept(DeleteAccount{"a"}, PutAccount{ID: "b", Domains: []string{"a.example"}})
@@ -184,24 +186,24 @@ func TestInvalidAccounts(t *testing.T) {
 
 func TestTotalsCanIgnoreAccountOwners(t *testing.T) {
 	for counted, next := range map[bool]int{true: 1, false: 0} {
-		l := companyLab(t, SameCompany{})
+		l := companyLab(t, store.SameCompany{})
 		l.accept(PutTeam{ID: "t", Name: "T", Members: []TeamMember{{Agent: agentID(0)}, {Agent: agentID(1)}},
-			Rotation: &RotationSettings{Strategy: "fewest_given", CountOwned: &counted}})
-		l.wantRoute("kim@acme.example", 0, DecidedRotation, LowestTotal)
-		l.wantRoute("lou@acme.example", 0, DecidedAccountOwner)
-		l.wantRoute("max@b.example", 1, DecidedRotation, LowestTotal)
-		l.wantRoute("ned@c.example", next, DecidedRotation, LowestTotal)
+			Rotation: &store.RotationSettings{Strategy: "fewest_given", CountOwned: &counted}})
+		l.wantRoute("kim@acme.example", 0, store.DecidedRotation, store.LowestTotal)
+		l.wantRoute("lou@acme.example", 0, store.DecidedAccountOwner)
+		l.wantRoute("max@b.example", 1, store.DecidedRotation, store.LowestTotal)
+		l.wantRoute("ned@c.example", next, store.DecidedRotation, store.LowestTotal)
 	}
 }
 
 func TestPlaceholdersFormNoAccount(t *testing.T) {
-	l := companyLab(t, SameCompany{})
+	l := companyLab(t, store.SameCompany{})
 	l.accept(PutAccount{ID: "nordic", Name: "NO"})
 	for name, want := range map[string]int{"N/A": 0, " - ": 0, "n.a.": 0, "Self-employed": 0, "None Such Ltd": 1, "no": 1} {
-		contact := Contact{Addresses: []string{"kim@tuta.com"}, Traits: Traits{Fields: []Attribute{{Name: "company", Value: name}}}}
+		contact := store.Contact{Addresses: []string{"kim@tuta.com"}, Traits: store.Traits{Fields: []store.Attribute{{Name: "company", Value: name}}}}
 		for level, want := range map[uint32]int{8: 2, 9: want} { // level 9 also lists tuta.com as free mail
-			if l.state.Semantics = level; len(MembershipsOf(l.state, &contact, nil)) != want {
-				t.Errorf("at level %d, %q has the accounts %+v", level, name, MembershipsOf(l.state, &contact, nil))
+			if l.state.Semantics = level; len(store.MembershipsOf(l.state, &contact, nil)) != want {
+				t.Errorf("at level %d, %q has the accounts %+v", level, name, store.MembershipsOf(l.state, &contact, nil))
 			}
 		}
 	}

@@ -1,19 +1,10 @@
 package fsm
 
-// An AddressPass tracks the leader's progress in normalising the addresses of all contacts. The
-// pass restarts when the cluster's phone region or the normalisation rules change. A new leader
-// continues where the previous one stopped.
-type AddressPass struct {
-	Rules  uint32        `cbor:"1,keyasint,omitempty" since:"3"` // version of the normalisation rules; 0: no pass yet
-	Region string        `cbor:"2,keyasint,omitempty" since:"3"` // phone region of this pass
-	Before string        `cbor:"3,keyasint,omitempty" since:"3"` // phone region that was used for the remaining contacts
-	Next   ContactHandle `cbor:"4,keyasint,omitempty" since:"3"` // first contact not yet processed
-	Done   bool          `cbor:"5,keyasint,omitempty" since:"3"` // the pass is complete
-}
+import "github.com/rondohq/rondo/fsm/store"
 
 // unread schedules a contact for normalisation if its addresses arrived without normal forms.
 // That happens when the proposing node had not yet seen feature level 3.
-func unread(tx *Tx, contact ContactHandle, normals []string) {
+func unread(tx *Tx, contact store.ContactHandle, normals []string) {
 	pass := &tx.AddressPass
 	if len(normals) > 0 || tx.Semantics < 3 || !pass.Done && pass.Next <= contact {
 		return
@@ -31,9 +22,9 @@ type ReadAddresses struct {
 	// The version of the normalisation rules.
 	Rules uint32 `json:"rules" cbor:"1,keyasint"`
 	// The phone region of the pass.
-	Region string        `json:"region" cbor:"2,keyasint,omitempty"`
-	From   ContactHandle `json:"from" cbor:"3,keyasint,omitempty"` // position of the pass before this batch; 0 starts a pass
-	Next   ContactHandle `json:"next" cbor:"4,keyasint"`           // position after this batch
+	Region string              `json:"region" cbor:"2,keyasint,omitempty"`
+	From   store.ContactHandle `json:"from" cbor:"3,keyasint,omitempty"` // position of the pass before this batch; 0 starts a pass
+	Next   store.ContactHandle `json:"next" cbor:"4,keyasint"`           // position after this batch
 	// Whether this batch completes the pass.
 	Done bool `json:"done" cbor:"5,keyasint,omitempty"`
 	// The normal forms, for at most 250 contacts.
@@ -43,8 +34,8 @@ type ReadAddresses struct {
 // ContactReadings holds the normal forms of one contact's addresses.
 type ContactReadings struct {
 	// The handle of the contact.
-	Contact  ContactHandle `json:"contact" cbor:"1,keyasint"`
-	Revision uint64        `json:"revision" cbor:"2,keyasint"` // revision that was read; the contact is skipped if it has changed
+	Contact  store.ContactHandle `json:"contact" cbor:"1,keyasint"`
+	Revision uint64              `json:"revision" cbor:"2,keyasint"` // revision that was read; the contact is skipped if it has changed
 	// The normal form of each address, in order.
 	Normals []string `json:"normals" cbor:"3,keyasint"`
 }
@@ -55,37 +46,37 @@ const MaxReadings = 250
 
 // Check implements Command.
 func (c ReadAddresses) Check() error {
-	var check checker
+	var check store.Checker
 	if len(c.Contacts) > MaxReadings {
-		check.add("/contacts", "too_many", "%d items, but at most %d are allowed", len(c.Contacts), MaxReadings)
+		check.Add("/contacts", "too_many", "%d items, but at most %d are allowed", len(c.Contacts), MaxReadings)
 	}
 	checkPhoneRegion(&check, "/region", c.Region)
 	if c.Rules == 0 || c.Next < c.From {
-		check.add("/next", "out_of_range", "rules must be set, and next must not be less than from")
+		check.Add("/next", "out_of_range", "rules must be set, and next must not be less than from")
 	}
-	return check.err()
+	return check.Err()
 }
 
 // allowed rejects every agent: only the cluster itself proposes this command.
-func (ReadAddresses) allowed(*Tx, Agent) bool { return false }
+func (ReadAddresses) allowed(*Tx, store.Agent) bool { return false }
 
-func (c ReadAddresses) apply(tx *Tx) (Result, error) {
+func (c ReadAddresses) apply(tx *Tx) (store.Result, error) {
 	pass := tx.AddressPass
 	if pass.Done || pass.Rules == 0 {
-		pass = AddressPass{Rules: c.Rules, Region: c.Region, Before: pass.Region}
+		pass = store.AddressPass{Rules: c.Rules, Region: c.Region, Before: pass.Region}
 	}
 	if c.From != pass.Next || c.Rules != pass.Rules || c.Region != pass.Region {
-		return Result{}, reject(RevisionMismatch, "the address normalisation pass has moved to another position; read its position again")
+		return store.Result{}, store.Reject(store.RevisionMismatch, "the address normalisation pass has moved to another position; read its position again")
 	}
 	for _, read := range c.Contacts {
 		row, ok := tx.Contacts.Get(read.Contact)
 		if !ok || row.Revision != read.Revision || len(row.Addresses) != len(read.Normals) {
 			continue
 		}
-		row.readAs(read.Normals)
+		row.ReadAs(read.Normals)
 		tx.Contacts.Put(row)
 	}
 	pass.Next, pass.Done = c.Next, c.Done
 	tx.AddressPass = pass
-	return Result{Subject: Subject{Noun: NounContact}}, nil
+	return store.Result{Subject: store.Subject{Noun: store.NounContact}}, nil
 }

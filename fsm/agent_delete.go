@@ -1,5 +1,7 @@
 package fsm
 
+import "github.com/rondohq/rondo/fsm/store"
+
 // DeleteAgent removes an agent, including from all teams, groups and other lists. The agent's
 // open conversations are requeued or stay assigned, as `conversations` specifies. The agent keeps
 // their contacts unless `to_agent` or `to_team` redistributes them.
@@ -8,15 +10,15 @@ package fsm
 // to it.
 type DeleteAgent struct {
 	// The id of the agent.
-	ID AgentID `json:"id" cbor:"1,keyasint"`
+	ID store.AgentID `json:"id" cbor:"1,keyasint"`
 	// What happens to the agent's open conversations: `requeue` (the default) or `keep`. It can
 	// also be given as a query parameter.
 	Conversations string `json:"conversations" cbor:"2,keyasint,omitempty"`
 	// The id of the agent who gets the deleted agent's contacts, and their conversations as far as
 	// limits allow. It can also be given as a query parameter.
-	ToAgent AgentID `json:"to_agent" cbor:"90,keyasint,omitempty" since:"8"`
+	ToAgent store.AgentID `json:"to_agent" cbor:"90,keyasint,omitempty" since:"8"`
 	// Like `to_agent`, but the members of this team share the contacts evenly.
-	ToTeam TeamID `json:"to_team" cbor:"91,keyasint,omitempty" since:"8"`
+	ToTeam store.TeamID `json:"to_team" cbor:"91,keyasint,omitempty" since:"8"`
 }
 
 func (c DeleteAgent) redistribution() RedistributeAgent {
@@ -25,41 +27,41 @@ func (c DeleteAgent) redistribution() RedistributeAgent {
 
 // Check implements Command.
 func (c DeleteAgent) Check() error {
-	var check checker
-	check.id("/id", string(c.ID))
+	var check store.Checker
+	check.ID("/id", string(c.ID))
 	c.redistribution().checkOptions(&check)
-	return check.err()
+	return check.Err()
 }
 
-func (c DeleteAgent) target(s *State) Target { return agentTarget(s, c.ID, false) }
+func (c DeleteAgent) target(s *store.State) Target { return agentTarget(s, c.ID, false) }
 
-func (c DeleteAgent) apply(tx *Tx) (Result, error) {
+func (c DeleteAgent) apply(tx *Tx) (store.Result, error) {
 	agent, ok := tx.Agents.ByID(c.ID)
 	if !ok {
-		return Result{}, reject(NotFound, "there is no agent %q", c.ID)
+		return store.Result{}, store.Reject(store.NotFound, "there is no agent %q", c.ID)
 	}
 	if err := refuseInUse(tx.State, "agent", string(c.ID), agent.Handle, usesOfAgent); err != nil {
-		return Result{}, err
+		return store.Result{}, err
 	}
-	var to Succession
+	var to store.Succession
 	if c.ToAgent != "" || c.ToTeam != "" {
 		var err error
 		if to, err = c.redistribution().succession(tx.State, agent.Handle); err != nil {
-			return Result{}, err
+			return store.Result{}, err
 		}
 	}
 
 	agent.Removed, agent.Email, agent.Fields, agent.Calendar = true, "", nil, nil
 	agent.Revision = tx.Seq
 	tx.Agents.Put(agent)
-	tx.emit(Record{Event: AgentRemoved, Agent: agent.Handle}, nil)
+	tx.emit(store.Record{Event: store.AgentRemoved, Agent: agent.Handle}, nil)
 	for _, depart := range departures {
 		depart(tx, agent)
 	}
-	if to != (Succession{}) {
-		to.begin(tx, agent.Handle)
+	if to != (store.Succession{}) {
+		beginSuccession(tx, to, agent.Handle)
 	} else if c.Conversations != toKeep {
-		Chore{Kind: ChoreRequeue, Agent: agent.Handle, Because: AgentRemoved}.begin(tx)
+		beginChore(tx, store.Chore{Kind: store.ChoreRequeue, Agent: agent.Handle, Because: store.AgentRemoved})
 	}
-	return Result{Subject: Subject{NounAgent, uint64(agent.Handle)}, Warnings: warnOfRules(tx.State, NounAgent, string(agent.ID))}, nil
+	return store.Result{Subject: store.Subject{store.NounAgent, uint64(agent.Handle)}, Warnings: warnOfRules(tx.State, store.NounAgent, string(agent.ID))}, nil
 }

@@ -1,11 +1,13 @@
 package fsm
 
+import "github.com/rondohq/rondo/fsm/store"
+
 // PutPreferences sets which notifications an agent receives, and on which channels. Anything
 // omitted is on, so that no one misses a newly added kind of notification. Slack and e-mail are
 // the exceptions: they are off unless chosen.
 type PutPreferences struct {
 	// The id of the agent.
-	Agent AgentID `json:"agent" cbor:"1,keyasint"`
+	Agent store.AgentID `json:"agent" cbor:"1,keyasint"`
 	// The preferences for each kind of notification.
 	Notifications NoticePreferences `json:"notifications" cbor:"2,keyasint"`
 }
@@ -68,7 +70,7 @@ func (p NoticePreferences) byKind() []*ChannelPreferences {
 func (p NoticePreferences) muted() (set uint64) {
 	for i, of := range p.byKind() {
 		if of != nil {
-			set |= uint64(of.off()) << mutedShift(NoticeKind(i+1))
+			set |= uint64(of.off()) << store.MutedShift(store.NoticeKind(i+1))
 		}
 	}
 	return set
@@ -78,23 +80,23 @@ func (p NoticePreferences) muted() (set uint64) {
 func (p NoticePreferences) optedIn() (set uint64) {
 	for i, of := range p.byKind() {
 		if of != nil {
-			set |= uint64(of.chosen()>>channelsWidth) << optInShift(NoticeKind(i+1))
+			set |= uint64(of.chosen()>>store.ChannelsWidth) << store.OptInShift(store.NoticeKind(i+1))
 		}
 	}
 	return set
 }
 
-func (p ChannelPreferences) chosen() (set Channels) {
+func (p ChannelPreferences) chosen() (set store.Channels) {
 	if p.Slack {
-		set |= ChannelSlack
+		set |= store.ChannelSlack
 	}
 	if p.Email {
-		set |= ChannelEmail
+		set |= store.ChannelEmail
 	}
 	return set
 }
 
-func (p ChannelPreferences) off() (set Channels) {
+func (p ChannelPreferences) off() (set store.Channels) {
 	for i, on := range []*bool{p.List, p.Stream, p.Webhook} {
 		if on != nil && !*on {
 			set |= 1 << i
@@ -116,27 +118,27 @@ func (c PutPreferences) plain() Command {
 
 // Check implements Command.
 func (c PutPreferences) Check() error {
-	var check checker
-	check.id("/agent", string(c.Agent))
-	return check.err()
+	var check store.Checker
+	check.ID("/agent", string(c.Agent))
+	return check.Err()
 }
 
-func (c PutPreferences) apply(tx *Tx) (Result, error) {
+func (c PutPreferences) apply(tx *Tx) (store.Result, error) {
 	row, ok := tx.Agents.ByID(c.Agent)
 	if !ok {
-		return Result{}, reject(NotFound, "there is no agent %q", c.Agent)
+		return store.Result{}, store.Reject(store.NotFound, "there is no agent %q", c.Agent)
 	}
 	if muted, optedIn := c.Notifications.muted(), c.Notifications.optedIn(); muted != row.Muted || optedIn != row.OptedIn {
 		row.Muted, row.OptedIn, row.Revision = muted, optedIn, tx.Seq
 		tx.Agents.Put(row)
-		tx.emit(Record{Event: PreferencesChanged, Agent: row.Handle}, nil)
+		tx.emit(store.Record{Event: store.PreferencesChanged, Agent: row.Handle}, nil)
 	}
-	return Result{Subject: Subject{NounAgent, uint64(row.Handle)}}, nil
+	return store.Result{Subject: store.Subject{store.NounAgent, uint64(row.Handle)}}, nil
 }
 
-func (c PutPreferences) target(s *State) Target { return agentTarget(s, c.Agent, false) }
+func (c PutPreferences) target(s *store.State) Target { return agentTarget(s, c.Agent, false) }
 
 // allowed lets agents set their own preferences, and supervisors set those of any agent.
-func (c PutPreferences) allowed(_ *Tx, by Agent) bool {
-	return c.Agent == by.ID || by.Role == RoleSupervisor
+func (c PutPreferences) allowed(_ *Tx, by store.Agent) bool {
+	return c.Agent == by.ID || by.Role == store.RoleSupervisor
 }

@@ -1,6 +1,9 @@
 package fsm
 
-import "github.com/rondohq/rondo/rotation"
+import (
+	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/rotation"
+)
 
 // Limits of presence settings.
 const (
@@ -20,7 +23,7 @@ const (
 // replaces the agent's plan. For what happens at Until, see afterAbsence.
 type PutPresence struct {
 	// The id of the agent.
-	Agent AgentID `json:"agent" cbor:"1,keyasint"`
+	Agent store.AgentID `json:"agent" cbor:"1,keyasint"`
 	// The new status: `available`, `away`, `unavailable` or `in_break`. Required.
 	Status string `json:"status" cbor:"2,keyasint"`
 	// A free-text reason, at most 200 characters.
@@ -40,66 +43,66 @@ type PutPresence struct {
 	// The id of the agent who, during the absence, receives the conversations that would go to
 	// this agent without a turn: as owner, last assignee or default assignee, or by name from a
 	// rule, fallback or escalation. Not allowed with `available`.
-	Deputy AgentID `json:"deputy" cbor:"7,keyasint,omitempty" since:"3"`
+	Deputy store.AgentID `json:"deputy" cbor:"7,keyasint,omitempty" since:"3"`
 }
 
 // Check implements Command.
 func (c PutPresence) Check() error {
-	var check checker
-	check.id("/agent", string(c.Agent))
-	check.text("/reason", c.Reason, MaxReasonRunes)
+	var check store.Checker
+	check.ID("/agent", string(c.Agent))
+	check.Text("/reason", c.Reason, store.MaxReasonRunes)
 	if c.Status == "" {
-		check.add("/status", "required", "a status is required: available, away, unavailable or in_break")
+		check.Add("/status", "required", "a status is required: available, away, unavailable or in_break")
 	}
-	check.oneOf("/status", c.Status, "available", "away", "unavailable", "in_break")
+	check.OneOf("/status", c.Status, "available", "away", "unavailable", "in_break")
 	checkTime(&check, "/from", c.From)
 	checkTime(&check, "/until", c.Until)
 	if c.Until != "" && c.Status == "available" {
-		check.add("/until", "unexpected", `until sets the end of an absence; to end availability at a given time, send another status with "from"`)
+		check.Add("/until", "unexpected", `until sets the end of an absence; to end availability at a given time, send another status with "from"`)
 	}
 	if c.Deputy != "" {
-		check.id("/deputy", string(c.Deputy))
+		check.ID("/deputy", string(c.Deputy))
 	}
 	if c.Deputy != "" && c.Status == "available" {
-		check.add("/deputy", "unexpected", "only an absent agent can have a deputy; omit the field")
+		check.Add("/deputy", "unexpected", "only an absent agent can have a deputy; omit the field")
 	}
 	if n := c.LeaseSeconds; n != nil && (*n < MinLeaseSeconds || *n > MaxLeaseSeconds) {
-		check.add("/lease_seconds", "out_of_range", "%d is out of range; it must be from %d to %d", *n, MinLeaseSeconds, MaxLeaseSeconds)
+		check.Add("/lease_seconds", "out_of_range", "%d is out of range; it must be from %d to %d", *n, MinLeaseSeconds, MaxLeaseSeconds)
 	}
-	return check.err()
+	return check.Err()
 }
 
-func checkTime(c *checker, pointer, s string) {
+func checkTime(c *store.Checker, pointer, s string) {
 	if ms, err := parseTime(s); err != nil || s != "" && ms <= 0 {
-		c.add(pointer, "format", "invalid time; use RFC 3339, such as 2026-11-21T09:14:02Z")
+		c.Add(pointer, "format", "invalid time; use RFC 3339, such as 2026-11-21T09:14:02Z")
 	}
 }
 
-func (c PutPresence) apply(tx *Tx) (Result, error) {
+func (c PutPresence) apply(tx *Tx) (store.Result, error) {
 	agent, ok := tx.Agents.ByID(c.Agent)
 	if !ok {
-		return Result{}, reject(NotFound, "there is no agent %q", c.Agent)
+		return store.Result{}, store.Reject(store.NotFound, "there is no agent %q", c.Agent)
 	}
 	fromMs, untilMs, err := c.times(tx.NowMs)
 	if err != nil {
-		return Result{}, err
+		return store.Result{}, err
 	}
 
 	deputy, err := deputyNamed(tx.State, agent.Handle, c.Deputy)
 	if err != nil {
-		return Result{}, err
+		return store.Result{}, err
 	}
 
-	result := Result{Subject: Subject{NounAgent, uint64(agent.Handle)}}
+	result := store.Result{Subject: store.Subject{store.NounAgent, uint64(agent.Handle)}}
 	status, _ := rotation.ParseStatus(c.Status)
-	leaseMs := int64(valueOr(c.LeaseSeconds, 0)) * 1000
+	leaseMs := int64(store.ValueOr(c.LeaseSeconds, 0)) * 1000
 	if fromMs > 0 {
-		replan(tx, agent, Plan{Status: status, Reason: c.Reason, FromMs: fromMs, UntilMs: untilMs, LeaseMs: leaseMs, By: tx.actor, Deputy: deputy})
+		replan(tx, agent, store.Plan{Status: status, Reason: c.Reason, FromMs: fromMs, UntilMs: untilMs, LeaseMs: leaseMs, By: tx.actor, Deputy: deputy})
 		return result, nil
 	}
-	next := Presence{Status: status, Reason: c.Reason, By: tx.actor, UntilMs: untilMs, Lease: leaseFrom(tx, leaseMs), Deputy: deputy}
+	next := store.Presence{Status: status, Reason: c.Reason, By: tx.actor, UntilMs: untilMs, Lease: leaseFrom(tx, leaseMs), Deputy: deputy}
 	next.Before = formerly(tx, agent.Presence, next, false)
-	if agent.Presence.same(next) {
+	if agent.Presence.Same(next) {
 		prolong(tx, agent)
 		return result, nil
 	}
@@ -111,78 +114,74 @@ func (c PutPresence) apply(tx *Tx) (Result, error) {
 func (c PutPresence) times(nowMs int64) (fromMs, untilMs int64, err error) {
 	fromMs, _ = parseTime(c.From)
 	untilMs, _ = parseTime(c.Until)
-	var check checker
+	var check store.Checker
 	checkAhead(&check, "/from", fromMs, nowMs, "the time is in the past; omit it to apply the change now")
 	checkAhead(&check, "/until", untilMs, nowMs, "the time is in the past; omit it if the end is unknown")
 	if fromMs > 0 && untilMs > 0 && untilMs <= fromMs {
-		check.add("/until", "order", "must be later than from")
+		check.Add("/until", "order", "must be later than from")
 	}
-	return fromMs, untilMs, check.err()
+	return fromMs, untilMs, check.Err()
 }
 
 // checkAhead rejects a time that is too far in the future or, with the message in format, in the
 // past. An ms of 0 means no time was given.
-func checkAhead(c *checker, pointer string, ms, nowMs int64, format string, args ...any) {
+func checkAhead(c *store.Checker, pointer string, ms, nowMs int64, format string, args ...any) {
 	switch {
 	case ms == 0:
 	case ms <= nowMs:
-		c.add(pointer, "past", format, args...)
+		c.Add(pointer, "past", format, args...)
 	case ms > nowMs+MaxPlanMs:
-		c.add(pointer, "too_far", "the time is more than a year in the future")
+		c.Add(pointer, "too_far", "the time is more than a year in the future")
 	}
 }
 
 // aheadOfNow parses an optional end time and checks that it is in the future.
 func aheadOfNow(tx *Tx, pointer, text string) (ms int64, err error) {
 	ms, _ = parseTime(text)
-	var check checker
+	var check store.Checker
 	checkAhead(&check, pointer, ms, tx.NowMs, "the time is in the past; omit it if the end is unknown")
-	return ms, check.err()
+	return ms, check.Err()
 }
 
 // replan replaces the agent's plan. The zero Plan cancels it.
-func replan(tx *Tx, agent Agent, plan Plan) {
-	event := PresencePlanned
+func replan(tx *Tx, agent store.Agent, plan store.Plan) {
+	event := store.PresencePlanned
 	if plan.FromMs == 0 {
-		event = PlanCancelled
+		event = store.PlanCancelled
 	}
-	tx.Timers.Delete(agent.planTimer())
+	tx.Timers.Delete(agent.PlanTimer())
 	agent.Plan, agent.Revision = plan, tx.Seq
 	if plan.FromMs > 0 {
-		tx.Timers.Put(agent.planTimer())
+		tx.Timers.Put(agent.PlanTimer())
 	}
 	tx.Agents.Put(agent)
-	tx.emit(Record{Event: event, Agent: agent.Handle, Status: plan.Status,
-		Telling: Telling{Reason: plan.Reason, FromMs: plan.FromMs, UntilMs: plan.UntilMs}}, nil)
-}
-
-func (a Agent) planTimer() Timer {
-	return Timer{DueMs: a.Plan.FromMs, Kind: TimerPlan, Agent: a.Handle}
+	tx.emit(store.Record{Event: event, Agent: agent.Handle, Status: plan.Status,
+		Telling: store.Telling{Reason: plan.Reason, FromMs: plan.FromMs, UntilMs: plan.UntilMs}}, nil)
 }
 
 // DeletePlan cancels an agent's planned presence change. The current presence is unaffected.
 type DeletePlan struct {
 	// The id of the agent.
-	Agent AgentID `json:"agent" cbor:"1,keyasint"`
+	Agent store.AgentID `json:"agent" cbor:"1,keyasint"`
 }
 
 // Check implements Command.
 func (c DeletePlan) Check() error {
-	var check checker
-	check.id("/agent", string(c.Agent))
-	return check.err()
+	var check store.Checker
+	check.ID("/agent", string(c.Agent))
+	return check.Err()
 }
 
-func (c DeletePlan) apply(tx *Tx) (Result, error) {
+func (c DeletePlan) apply(tx *Tx) (store.Result, error) {
 	agent, ok := tx.Agents.ByID(c.Agent)
 	switch {
 	case !ok:
-		return Result{}, reject(NotFound, "there is no agent %q", c.Agent)
+		return store.Result{}, store.Reject(store.NotFound, "there is no agent %q", c.Agent)
 	case agent.Plan.FromMs == 0:
-		return Result{}, reject(NotFound, "agent %q has no planned presence change", c.Agent)
+		return store.Result{}, store.Reject(store.NotFound, "agent %q has no planned presence change", c.Agent)
 	}
-	replan(tx, agent, Plan{})
-	return Result{Subject: Subject{NounAgent, uint64(agent.Handle)}}, nil
+	replan(tx, agent, store.Plan{})
+	return store.Result{Subject: store.Subject{store.NounAgent, uint64(agent.Handle)}}, nil
 }
 
-func (c DeletePlan) target(s *State) Target { return agentTarget(s, c.Agent, false) }
+func (c DeletePlan) target(s *store.State) Target { return agentTarget(s, c.Agent, false) }

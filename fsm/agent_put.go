@@ -1,17 +1,16 @@
 package fsm
 
 import (
-	"fmt"
-	"strings"
-
 	"github.com/fxamacker/cbor/v2"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // PutAgent creates or replaces an agent. A new agent is unavailable until their presence is set.
 // Using the id of a removed agent restores that agent, also as unavailable.
 type PutAgent struct {
 	// The id of the agent.
-	ID AgentID `json:"id" cbor:"1,keyasint"`
+	ID store.AgentID `json:"id" cbor:"1,keyasint"`
 	// The display name, at most 200 characters. Rotations ordered by name sort it naturally: case
 	// and accents are ignored, and 2 comes before 10.
 	Name string `json:"name" cbor:"2,keyasint"`
@@ -50,53 +49,22 @@ type PutAgent struct {
 
 // Check implements Command.
 func (c PutAgent) Check() error {
-	var check checker
-	check.id("/id", string(c.ID))
-	check.name("/name", c.Name)
-	check.oneOf("/kind", c.Kind, agentKinds...)
-	check.email("/email", c.Email)
-	check.oneOf("/role", c.Role, agentRoles...)
-	check.abilities("/languages", c.Languages)
-	check.abilities("/regions", c.Regions)
-	check.abilities("/skills", c.Skills)
+	var check store.Checker
+	check.ID("/id", string(c.ID))
+	check.Name("/name", c.Name)
+	check.OneOf("/kind", c.Kind, store.AgentKindNames...)
+	check.Email("/email", c.Email)
+	check.OneOf("/role", c.Role, store.AgentRoleNames...)
+	check.Abilities("/languages", c.Languages)
+	check.Abilities("/regions", c.Regions)
+	check.Abilities("/skills", c.Skills)
 	checkSkillLevels(&check, c.SkillLevels, c.Skills)
 	checkFields(&check, "/fields", c.Fields)
 	c.Limits.check(&check)
-	if len(c.SortKey) > MaxSortKeyBytes {
-		check.add("/name", "too_long", "the sort key of the name is %d bytes, but at most %d are allowed", len(c.SortKey), MaxSortKeyBytes)
+	if len(c.SortKey) > store.MaxSortKeyBytes {
+		check.Add("/name", "too_long", "the sort key of the name is %d bytes, but at most %d are allowed", len(c.SortKey), store.MaxSortKeyBytes)
 	}
-	return check.err()
-}
-
-// email checks only the syntax of an address, not whether it is deliverable.
-func (c *checker) email(pointer, s string) {
-	if s == "" {
-		return
-	}
-	local, domain, _ := strings.Cut(s, "@")
-	switch {
-	case len(s) > MaxEmailBytes:
-		c.add(pointer, "too_long", "%d bytes, but at most %d are allowed", len(s), MaxEmailBytes)
-	case local == "" || domain == "" || strings.ContainsAny(domain, "@") || strings.ContainsAny(s, " \t<>,;\""):
-		c.add(pointer, "email", "invalid e-mail address; use the form ann@example.com")
-	default:
-		c.text(pointer, s, MaxEmailBytes)
-	}
-}
-
-func (c *checker) abilities(pointer string, list []string) {
-	if len(list) > MaxAbilities {
-		c.add(pointer, "too_many", "%d items, but at most %d are allowed", len(list), MaxAbilities)
-		return
-	}
-	seen := make(map[string]bool, len(list))
-	for i, value := range list {
-		at := fmt.Sprintf("%s/%d", pointer, i)
-		if c.id(at, value); seen[value] {
-			c.add(at, "duplicate", "%q is listed twice", clip(value))
-		}
-		seen[value] = true
-	}
+	return check.Err()
 }
 
 func (c PutAgent) withoutMinted() Command {
@@ -104,52 +72,44 @@ func (c PutAgent) withoutMinted() Command {
 	return c
 }
 
-func (c PutAgent) apply(tx *Tx) (Result, error) {
+func (c PutAgent) apply(tx *Tx) (store.Result, error) {
 	if c.Collation != tx.Collation {
-		return Result{}, reject(CollationVersion,
+		return store.Result{}, store.Reject(store.CollationVersion,
 			"the sort key uses collation %d, but the cluster uses %d; send the request to a node that runs another version", c.Collation, tx.Collation)
 	}
 	old, known := tx.Agents.ByID(c.ID)
 	if !known {
 		old, _ = tx.Agents.EverByID(c.ID)
-		if err := refuseMoreAgents(tx.State); err != nil {
-			return Result{}, err
+		if err := store.RefuseMoreAgents(tx.State); err != nil {
+			return store.Result{}, err
 		}
 	}
 	row := c.over(old)
 	if row.Handle == 0 {
-		row.Handle, row.CreatedMs = AgentHandle(tx.mintSmall()), tx.NowMs
-		row.Presence = Presence{SinceMs: tx.NowMs, By: tx.actor}
+		row.Handle, row.CreatedMs = store.AgentHandle(tx.MintSmall()), tx.NowMs
+		row.Presence = store.Presence{SinceMs: tx.NowMs, By: tx.actor}
 	}
 
-	if !same(row, old) {
+	if !store.SameRow(row, old) {
 		row.Revision = tx.Seq
 		tx.Agents.Put(row)
-		tx.emit(Record{Event: AgentChanged, Agent: row.Handle}, nil)
+		tx.emit(store.Record{Event: store.AgentChanged, Agent: row.Handle}, nil)
 		if row.Pending != old.Pending || row.Limits != old.Limits {
-			rejudgeEverywhere(tx, row, AgentChanged)
+			rejudgeEverywhere(tx, row, store.AgentChanged)
 		}
 		attributesChanged(tx, row)
 	}
-	return Result{Created: !known, Subject: Subject{NounAgent, uint64(row.Handle)}}, nil
+	return store.Result{Created: !known, Subject: store.Subject{store.NounAgent, uint64(row.Handle)}}, nil
 }
 
 // over returns old with the command's values applied.
-func (c PutAgent) over(old Agent) Agent {
-	kind, _ := numberOf(agentKinds, c.Kind)
-	role, _ := numberOf(agentRoles, c.Role)
+func (c PutAgent) over(old store.Agent) store.Agent {
+	kind, _ := store.NumberOf(store.AgentKindNames, c.Kind)
+	role, _ := store.NumberOf(store.AgentRoleNames, c.Role)
 	row := old
-	row.ID, row.Name, row.Kind, row.SortKey, row.Removed = c.ID, c.Name, AgentKind(kind), c.SortKey, false
-	row.Email, row.Role, row.Pending = c.Email, Role(role), c.Onboarded != nil && !*c.Onboarded
-	row.Languages, row.Regions, row.Skills = orNil(c.Languages), orNil(c.Regions), orNil(c.Skills)
-	row.SkillLevels, row.Fields, row.Limits = sortedLevels(c.SkillLevels), sortedAttributes(c.Fields), c.Limits.resolve()
+	row.ID, row.Name, row.Kind, row.SortKey, row.Removed = c.ID, c.Name, store.AgentKind(kind), c.SortKey, false
+	row.Email, row.Role, row.Pending = c.Email, store.Role(role), c.Onboarded != nil && !*c.Onboarded
+	row.Languages, row.Regions, row.Skills = store.OrNil(c.Languages), store.OrNil(c.Regions), store.OrNil(c.Skills)
+	row.SkillLevels, row.Fields, row.Limits = sortedLevels(c.SkillLevels), store.SortedAttributes(c.Fields), c.Limits.resolve()
 	return row
-}
-
-// orNil returns nil for an empty list, which is how a snapshot restores it.
-func orNil[T any](list []T) []T {
-	if len(list) == 0 {
-		return nil
-	}
-	return list
 }

@@ -1,6 +1,10 @@
 package fsm
 
-import "iter"
+import (
+	"iter"
+
+	"github.com/rondohq/rondo/fsm/store"
+)
 
 // RedistributeAgent gives an agent's accounts and contacts to a colleague, or shares them evenly among a team,
 // without using turns. Each of the agent's conversations then goes to its contact's owner if the
@@ -8,141 +12,98 @@ import "iter"
 // been deleted. Set exactly one of `to_agent` and `to_team`.
 type RedistributeAgent struct {
 	// The id of the agent whose work is redistributed.
-	Agent AgentID `json:"agent" cbor:"1,keyasint"`
+	Agent store.AgentID `json:"agent" cbor:"1,keyasint"`
 	// The id of the agent who gets all the contacts.
-	ToAgent AgentID `json:"to_agent" cbor:"2,keyasint,omitempty"`
+	ToAgent store.AgentID `json:"to_agent" cbor:"2,keyasint,omitempty"`
 	// The id of the team whose members share the contacts, whatever their presence. Bots and agents
 	// who are not onboarded get none.
-	ToTeam TeamID `json:"to_team" cbor:"3,keyasint,omitempty"`
+	ToTeam store.TeamID `json:"to_team" cbor:"3,keyasint,omitempty"`
 	// What happens to the agent's conversations: `requeue` (the default) reassigns them, and `keep`
 	// leaves them assigned.
 	Conversations string `json:"conversations" cbor:"4,keyasint,omitempty"`
 }
 
-// A Succession is the state of ChoreRedistribute.
-type Succession struct {
-	Agent AgentHandle `cbor:"1,keyasint,omitempty" since:"8"` // the only successor, unless Team is set
-	Team  TeamHandle  `cbor:"2,keyasint,omitempty" since:"8"`
-	Last  AgentHandle `cbor:"3,keyasint,omitempty" since:"8"` // the member who got the previous contact
-	Keep  bool        `cbor:"4,keyasint,omitempty" since:"8"` // conversations stay assigned
-}
-
 // Check implements Command.
 func (c RedistributeAgent) Check() error {
-	var check checker
-	check.id("/agent", string(c.Agent))
+	var check store.Checker
+	check.ID("/agent", string(c.Agent))
 	if c.ToAgent == "" && c.ToTeam == "" {
-		check.add("/to_team", "required", "specify who gets the contacts: to_team or to_agent")
+		check.Add("/to_team", "required", "specify who gets the contacts: to_team or to_agent")
 	}
 	c.checkOptions(&check)
-	return check.err()
+	return check.Err()
 }
 
-func (c RedistributeAgent) checkOptions(check *checker) {
-	check.oneOf("/conversations", c.Conversations, toRequeue, toKeep)
+func (c RedistributeAgent) checkOptions(check *store.Checker) {
+	check.OneOf("/conversations", c.Conversations, toRequeue, toKeep)
 	switch {
 	case c.ToAgent != "" && c.ToTeam != "":
-		check.add("/to_team", "ambiguous", "specify only one of to_team and to_agent")
+		check.Add("/to_team", "ambiguous", "specify only one of to_team and to_agent")
 	case c.ToTeam != "":
-		check.id("/to_team", string(c.ToTeam))
+		check.ID("/to_team", string(c.ToTeam))
 	case c.ToAgent != "":
-		check.id("/to_agent", string(c.ToAgent))
+		check.ID("/to_agent", string(c.ToAgent))
 	}
 }
 
-func (c RedistributeAgent) target(s *State) Target {
+func (c RedistributeAgent) target(s *store.State) Target {
 	row, ok := s.Agents.EverByID(c.Agent)
-	return Target{NounAgent.String(), string(c.Agent), ok, row.Revision, false}
+	return Target{store.NounAgent.String(), string(c.Agent), ok, row.Revision, false}
 }
 
-func (RedistributeAgent) allowed(*Tx, Agent) bool { return false }
+func (RedistributeAgent) allowed(*Tx, store.Agent) bool { return false }
 
-func (c RedistributeAgent) apply(tx *Tx) (Result, error) {
+func (c RedistributeAgent) apply(tx *Tx) (store.Result, error) {
 	agent, ok := tx.Agents.EverByID(c.Agent)
 	if !ok {
-		return Result{}, reject(NotFound, "there is no agent %q", c.Agent)
+		return store.Result{}, store.Reject(store.NotFound, "there is no agent %q", c.Agent)
 	}
 	to, err := c.succession(tx.State, agent.Handle)
 	if err != nil {
-		return Result{}, err
+		return store.Result{}, err
 	}
-	to.begin(tx, agent.Handle)
-	return Result{Subject: Subject{NounAgent, uint64(agent.Handle)}}, nil
+	beginSuccession(tx, to, agent.Handle)
+	return store.Result{Subject: store.Subject{store.NounAgent, uint64(agent.Handle)}}, nil
 }
 
 // succession looks up the successors of leaver, and rejects the command if none can own contacts.
-func (c RedistributeAgent) succession(s *State, leaver AgentHandle) (Succession, error) {
+func (c RedistributeAgent) succession(s *store.State, leaver store.AgentHandle) (store.Succession, error) {
 	agent, isAgent := s.Agents.ByID(c.ToAgent)
 	team, isTeam := s.Teams.ByID(c.ToTeam)
-	to := Succession{Agent: agent.Handle, Team: team.Handle, Keep: c.Conversations == toKeep}
-	var check checker
+	to := store.Succession{Agent: agent.Handle, Team: team.Handle, Keep: c.Conversations == toKeep}
+	var check store.Checker
 	switch {
 	case c.ToAgent != "" && !isAgent:
-		return to, unknown("/to_agent", "agent", string(c.ToAgent))
+		return to, store.RejectUnknown("/to_agent", "agent", string(c.ToAgent))
 	case c.ToTeam != "" && !isTeam:
-		return to, unknown("/to_team", "team", string(c.ToTeam))
-	case to.next(s, leaver) != 0:
+		return to, store.RejectUnknown("/to_team", "team", string(c.ToTeam))
+	case to.Next(s, leaver) != 0:
 	case isTeam:
-		check.add("/to_team", "no_successor", "team %q has no other onboarded member who is not a bot; add one, or choose another team", team.ID)
+		check.Add("/to_team", "no_successor", "team %q has no other onboarded member who is not a bot; add one, or choose another team", team.ID)
 	default:
-		check.add("/to_agent", "no_successor", "agent %q cannot take over; choose another agent who is onboarded and is not a bot", agent.ID)
+		check.Add("/to_agent", "no_successor", "agent %q cannot take over; choose another agent who is onboarded and is not a bot", agent.ID)
 	}
-	return to, check.err()
+	return to, check.Err()
 }
 
-// begin starts the redistribution of leaver's work, replacing one that is under way.
-func (to Succession) begin(tx *Tx, leaver AgentHandle) {
-	tx.emit(Record{Event: AgentRedistributed, Agent: leaver, Team: to.Team}, nil)
-	Chore{Kind: ChoreRedistribute, Agent: leaver, Because: AgentRedistributed, Succession: to}.begin(tx)
-}
-
-// next returns the agent who gets leaver's next contact, or 0 if no one can.
-func (to Succession) next(s *State, leaver AgentHandle) AgentHandle {
-	succeeds := func(handle AgentHandle) bool {
-		agent, ok := s.Agents.shown(handle)
-		return ok && handle != leaver && agent.Kind != Bot && !agent.Pending
-	}
-	if succeeds(to.Agent) {
-		return to.Agent
-	}
-	for _, from := range [...]AgentHandle{to.Last + 1, 0} {
-		for m := range s.Members.From(memberKey{to.Team, from}) {
-			if m.Team != to.Team {
-				break
-			}
-			if succeeds(m.Agent) {
-				return m.Agent
-			}
-		}
-	}
-	return 0
-}
-
-// ofAccount returns the member of the successors' team who owns the contact's account, or 0. Where
-// inboxes route by account, colleagues stay together.
-func (to Succession) ofAccount(s *State, contact *Contact, leaver AgentHandle) AgentHandle {
-	if s.Inboxes.byCompany.Len() == 0 {
-		return 0
-	}
-	owner, _ := AccountOwner(s, MembershipsOf(s, contact, nil))
-	if _, member := s.Members.Of(to.Team, owner); !member {
-		return 0
-	}
-	return Succession{Agent: owner}.next(s, leaver)
+// beginSuccession starts the redistribution of leaver's work, replacing one that is under way.
+func beginSuccession(tx *Tx, to store.Succession, leaver store.AgentHandle) {
+	tx.emit(store.Record{Event: store.AgentRedistributed, Agent: leaver, Team: to.Team}, nil)
+	beginChore(tx, store.Chore{Kind: store.ChoreRedistribute, Agent: leaver, Because: store.AgentRedistributed, Succession: to})
 }
 
 // redistributeOne runs one step of ChoreRedistribute. Accounts and contacts go first, so that each
 // conversation finds its new owner. If every successor has left in the meantime, the remaining
 // accounts and contacts stay.
-func redistributeOne(tx *Tx, chore Chore) (more bool) {
-	saved, ownsAccount := first(tx.Accounts.OwnedBy(chore.Agent))
-	handle, owns := first(ContactsOf(tx.State, chore.Agent))
-	if successor := chore.Succession.next(tx.State, chore.Agent); (owns || ownsAccount) && successor != 0 {
+func redistributeOne(tx *Tx, chore store.Chore) (more bool) {
+	saved, ownsAccount := store.First(tx.Accounts.OwnedBy(chore.Agent))
+	handle, owns := store.First(ContactsOf(tx.State, chore.Agent))
+	if successor := chore.Succession.Next(tx.State, chore.Agent); (owns || ownsAccount) && successor != 0 {
 		if !tx.step() {
 			return false
 		}
 		contact, _ := tx.Contacts.Get(handle)
-		if owner := chore.Succession.ofAccount(tx.State, &contact, chore.Agent); owner != 0 && !ownsAccount {
+		if owner := chore.Succession.OfAccount(tx.State, &contact, chore.Agent); owner != 0 && !ownsAccount {
 			successor = owner
 		} else {
 			chore.Succession.Last = successor
@@ -152,7 +113,7 @@ func redistributeOne(tx *Tx, chore Chore) (more bool) {
 		if ownsAccount {
 			account, _ := tx.Accounts.Get(saved)
 			account.Owner = successor
-			putAccount(tx, account, AccountChanged)
+			putAccount(tx, account, store.AccountChanged)
 			return true
 		}
 		replaceOwner(tx, contact, successor)
@@ -161,23 +122,23 @@ func redistributeOne(tx *Tx, chore Chore) (more bool) {
 	}
 	c, found := nextOfAgent(tx.Conversations, chore.Agent, chore.Resume)
 	found = found && !chore.Succession.Keep
-	if more = chore.goOn(tx, c, found); found && more && c.Assignment.SinceMs <= chore.BegunMs {
+	if more = advanceChore(tx, chore, c, found); found && more && c.Assignment.SinceMs <= chore.BegunMs {
 		passToOwner(tx, chore, c)
 	}
 	return more
 }
 
 // passToOwner gives row to its contact's owner, or requeues it if the owner cannot take it now.
-func passToOwner(tx *Tx, c Chore, row Conversation) {
+func passToOwner(tx *Tx, c store.Chore, row store.Conversation) {
 	actFor(tx, c)
 	tx.subject = row.Handle
-	owner, team := ownerOf(tx.State, customerOf(tx.State, row)), row.Assignment.Team
-	succeeds := owner != 0 && owner != c.Agent && !excludesAgent(tx.State, &row, owner) && row.Status == StatusOpen &&
-		hasAccess(tx.State, servingInbox(tx.State, row), owner)
+	owner, team := ownerOf(tx.State, store.CustomerOf(tx.State, row)), row.Assignment.Team
+	succeeds := owner != 0 && owner != c.Agent && !store.ExcludesAgent(tx.State, &row, owner) && row.Status == store.StatusOpen &&
+		store.AgentHasAccess(tx.State, servingInbox(tx.State, row), owner)
 	switch {
 	case succeeds && pickable(tx, team, owner) && !crowdedInOrder(tx, &row, team, owner):
-		giveOwner(tx, &row, team, owner, ConversationAssigned)
-	case succeeds && holdForWrapUp(tx, &row, Inbox{Team: team}, owner, ConversationUnassigned):
+		giveOwner(tx, &row, team, owner, store.ConversationAssigned)
+	case succeeds && holdForWrapUp(tx, &row, store.Inbox{Team: team}, owner, store.ConversationUnassigned):
 	default:
 		giveUp(tx, &row)
 	}
@@ -186,10 +147,10 @@ func passToOwner(tx *Tx, c Chore, row Conversation) {
 }
 
 // ContactsOf yields the contacts that an agent owns, oldest first. A deleted agent keeps their contacts.
-func ContactsOf(s *State, agent AgentHandle) iter.Seq[ContactHandle] {
-	return func(yield func(ContactHandle) bool) {
-		for key := range s.Contacts.owners.From(owned{owner: agent}) {
-			if key.owner != agent || !yield(key.contact) {
+func ContactsOf(s *store.State, agent store.AgentHandle) iter.Seq[store.ContactHandle] {
+	return func(yield func(store.ContactHandle) bool) {
+		for key := range s.Contacts.Owners.From(store.OwnerKey{Owner: agent}) {
+			if key.Owner != agent || !yield(key.Contact) {
 				return
 			}
 		}
@@ -197,13 +158,13 @@ func ContactsOf(s *State, agent AgentHandle) iter.Seq[ContactHandle] {
 }
 
 // OwnsContacts reports whether an agent owns a contact.
-func OwnsContacts(s *State, agent AgentHandle) bool {
-	_, ok := first(ContactsOf(s, agent))
+func OwnsContacts(s *store.State, agent store.AgentHandle) bool {
+	_, ok := store.First(ContactsOf(s, agent))
 	return ok
 }
 
 // Redistributing reports whether the agent's work is still being passed on.
-func Redistributing(s *State, agent AgentHandle) bool {
-	_, ok := s.Chores.Get(choreKey{kind: ChoreRedistribute, agent: agent})
+func Redistributing(s *store.State, agent store.AgentHandle) bool {
+	_, ok := s.Chores.Get(store.ChoreKey{Kind: store.ChoreRedistribute, Agent: agent})
 	return ok
 }

@@ -4,16 +4,18 @@ import (
 	"fmt"
 	"slices"
 	"testing"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 func TestRedistributeInStepsWithinLimits(t *testing.T) {
 	l := salesLab(t, PutTeam{})
 	const contacts = 2 * StepsPerEntry
 	for i := range contacts {
-		l.accept(PutContact{ID: ContactID(fmt.Sprint("p", i)), Name: "P", Owner: agentID(2)})
+		l.accept(PutContact{ID: store.ContactID(fmt.Sprint("p", i)), Name: "P", Owner: agentID(2)})
 	}
 	for i := range 3 {
-		l.accept(OpenConversation{ID: ConversationID(fmt.Sprint("c", i)), Inbox: "i", Contact: ContactID(fmt.Sprint("p", i))})
+		l.accept(OpenConversation{ID: store.ConversationID(fmt.Sprint("c", i)), Inbox: "i", Contact: store.ContactID(fmt.Sprint("p", i))})
 	}
 	l.accept(OpenConversation{ID: "colleague", Inbox: "i", Contact: "p4"}, AssignConversation{Conversation: "colleague", Agent: agentID(1)}, l.limited(0, 1))
 	leaver := l.agent(2)
@@ -22,41 +24,41 @@ func TestRedistributeInStepsWithinLimits(t *testing.T) {
 		t.Error("one entry did all the work")
 	}
 	l.finishChores()
-	for agent, want := range map[AgentHandle]int{l.agent(0): contacts / 2, l.agent(1): contacts / 2, leaver: 0} {
+	for agent, want := range map[store.AgentHandle]int{l.agent(0): contacts / 2, l.agent(1): contacts / 2, leaver: 0} {
 		if got := len(slices.Collect(ContactsOf(l.state, agent))); got != want {
 			t.Errorf("agent %d owns %d contacts, want %d", agent, got, want)
 		}
 	}
-	l.wantHolder("c0", agentID(0), StatusOpen)
-	l.wantHolder("c1", agentID(1), StatusOpen)
-	l.wantHolder("c2", "", StatusOpen) // its owner is at capacity
-	l.wantHolder("colleague", agentID(1), StatusOpen)
+	l.wantHolder("c0", agentID(0), store.StatusOpen)
+	l.wantHolder("c1", agentID(1), store.StatusOpen)
+	l.wantHolder("c2", "", store.StatusOpen) // its owner is at capacity
+	l.wantHolder("colleague", agentID(1), store.StatusOpen)
 }
 
 func TestRedistributeAfterDeletion(t *testing.T) {
 	l := salesLab(t, PutTeam{})
 	l.accept(PutContactOwner{Contact: "p", Agent: agentID(2)}, openIt("c"))
-	l.refuseAs(Invalid, DeleteAgent{ID: agentID(2), ToTeam: "t"})
-	l.refuseAs(Invalid, DeleteAgent{ID: agentID(2), ToAgent: agentID(2)})
-	l.refuseAs(Invalid, RedistributeAgent{Agent: agentID(2)})
-	l.refuseAs(Invalid, RedistributeAgent{agentID(2), agentID(0), "sales", ""})
-	l.refuseAs(UnknownReference, RedistributeAgent{Agent: agentID(2), ToAgent: "nobody"})
+	l.refuseAs(store.Invalid, DeleteAgent{ID: agentID(2), ToTeam: "t"})
+	l.refuseAs(store.Invalid, DeleteAgent{ID: agentID(2), ToAgent: agentID(2)})
+	l.refuseAs(store.Invalid, RedistributeAgent{Agent: agentID(2)})
+	l.refuseAs(store.Invalid, RedistributeAgent{agentID(2), agentID(0), "sales", ""})
+	l.refuseAs(store.UnknownReference, RedistributeAgent{Agent: agentID(2), ToAgent: "nobody"})
 
 	l.accept(DeleteAgent{ID: agentID(2), Conversations: toKeep})
 	l.accept(RedistributeAgent{Agent: agentID(2), ToAgent: agentID(1), Conversations: toKeep})
 	l.wantOwner("p", agentID(1))
-	l.wantHolder("c", agentID(2), StatusOpen)
+	l.wantHolder("c", agentID(2), store.StatusOpen)
 	l.accept(RedistributeAgent{Agent: agentID(2), ToTeam: "sales"})
-	l.wantHolder("c", agentID(1), StatusOpen)
+	l.wantHolder("c", agentID(1), store.StatusOpen)
 }
 
 // Leaving a group serves the queues of its inboxes while the agent is still in the team.
 func TestAgentTakesNoTurnWhileBeingDeleted(t *testing.T) {
 	l := newLab(t)
-	l.staff(2, RotationSettings{AssignTo: "not_away"})
+	l.staff(2, store.RotationSettings{AssignTo: "not_away"})
 	l.accept(PutPresence{Agent: agentID(0), Status: "away"}, PutPresence{Agent: agentID(1), Status: "away"},
 		PutGroup{ID: "g", Name: "G", Members: []ListedAgent{{Agent: agentID(0)}}},
 		PutInbox{ID: "i", Name: "I", Access: []RosterEntry{{Group: "g"}, {Agent: agentID(0)}}, Assignment: InboxAssignment{Mode: "rotation", Team: "t"}},
 		openIt("c"), DeleteAgent{ID: agentID(0), Conversations: "keep"})
-	l.wantHolder("c", "", StatusOpen)
+	l.wantHolder("c", "", store.StatusOpen)
 }

@@ -1,12 +1,15 @@
 package fsm
 
-import "github.com/rondohq/rondo/rotation"
+import (
+	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/rotation"
+)
 
 // ReleaseAgent takes an agent off duty, for example because of illness. The agent becomes
 // unavailable, and their open conversations are requeued or kept, as `to` specifies.
 type ReleaseAgent struct {
 	// The id of the agent.
-	Agent AgentID `json:"agent" cbor:"1,keyasint"`
+	Agent store.AgentID `json:"agent" cbor:"1,keyasint"`
 	// What happens to the agent's open conversations: `requeue` returns them to the rotation, and
 	// `keep` leaves them assigned. Required.
 	To string `json:"to" cbor:"2,keyasint"`
@@ -19,46 +22,46 @@ type ReleaseAgent struct {
 
 // Check implements Command.
 func (c ReleaseAgent) Check() error {
-	var check checker
-	check.id("/agent", string(c.Agent))
-	check.text("/reason", c.Reason, MaxReasonRunes)
+	var check store.Checker
+	check.ID("/agent", string(c.Agent))
+	check.Text("/reason", c.Reason, store.MaxReasonRunes)
 	if c.To == "" {
-		check.add("/to", "required", "specify what happens to the agent's conversations: requeue or keep")
+		check.Add("/to", "required", "specify what happens to the agent's conversations: requeue or keep")
 	}
-	check.oneOf("/to", c.To, toRequeue, toKeep)
+	check.OneOf("/to", c.To, toRequeue, toKeep)
 	checkTime(&check, "/until", c.Until)
-	return check.err()
+	return check.Err()
 }
 
-func (c ReleaseAgent) target(s *State) Target { return agentTarget(s, c.Agent, false) }
+func (c ReleaseAgent) target(s *store.State) Target { return agentTarget(s, c.Agent, false) }
 
-func (c ReleaseAgent) apply(tx *Tx) (Result, error) {
+func (c ReleaseAgent) apply(tx *Tx) (store.Result, error) {
 	agent, ok := tx.Agents.ByID(c.Agent)
 	if !ok {
-		return Result{}, reject(NotFound, "there is no agent %q", c.Agent)
+		return store.Result{}, store.Reject(store.NotFound, "there is no agent %q", c.Agent)
 	}
 	untilMs, err := aheadOfNow(tx, "/until", c.Until)
 	if err != nil {
-		return Result{}, err
+		return store.Result{}, err
 	}
-	tx.emit(Record{Event: AgentReleased, Agent: agent.Handle}, nil)
-	next := Presence{Status: rotation.StatusUnavailable, Reason: c.Reason, By: tx.actor, UntilMs: untilMs}
+	tx.emit(store.Record{Event: store.AgentReleased, Agent: agent.Handle}, nil)
+	next := store.Presence{Status: rotation.StatusUnavailable, Reason: c.Reason, By: tx.actor, UntilMs: untilMs}
 	next.Before = formerly(tx, agent.Presence, next, false)
-	if !agent.Presence.same(next) {
+	if !agent.Presence.Same(next) {
 		become(tx, agent, next, "")
 	}
 	retract(tx, agent.Handle)
 	if c.To == toRequeue {
-		Chore{Kind: ChoreRequeue, Agent: agent.Handle, Because: AgentReleased}.begin(tx)
+		beginChore(tx, store.Chore{Kind: store.ChoreRequeue, Agent: agent.Handle, Because: store.AgentReleased})
 	}
-	return Result{Subject: Subject{NounAgent, uint64(agent.Handle)}, Warnings: warnOfReleased(tx, agent)}, nil
+	return store.Result{Subject: store.Subject{store.NounAgent, uint64(agent.Handle)}, Warnings: warnOfReleased(tx, agent)}, nil
 }
 
 // warnOfReleased warns if the agent is still eligible in a team that ignores presence.
-func warnOfReleased(tx *Tx, agent Agent) Warnings {
+func warnOfReleased(tx *Tx, agent store.Agent) store.Warnings {
 	for handle := range tx.Members.TeamsOf(agent.Handle) {
 		if m, _ := tx.Members.Of(handle, agent.Handle); m.Verdict == rotation.Eligible {
-			return WarnStillPicked
+			return store.WarnStillPicked
 		}
 	}
 	return 0

@@ -1,5 +1,7 @@
 package fsm
 
+import "github.com/rondohq/rondo/fsm/store"
+
 // An Amendment marks an item whose body a node built by merging a client's change into the
 // current resource, as for a PATCH. Only the node that parses the JSON can merge it, and only
 // Apply can tell whether the resource has changed since.
@@ -9,14 +11,14 @@ package fsm
 // rejected as Outdated and its key is not stored, so the node can merge again and retry under
 // the same key.
 type Amendment struct {
-	Asked    KeyHash `cbor:"1,keyasint"` // hash of the client's request
-	Revision uint64  `cbor:"2,keyasint"` // revision that the body was built on; 0 matches none
+	Asked    store.KeyHash `cbor:"1,keyasint"` // hash of the client's request
+	Revision uint64        `cbor:"2,keyasint"` // revision that the body was built on; 0 matches none
 }
 
 // AmendmentOf returns the Amendment for a request body that changes resource id at the given
 // revision. Bodies are compared byte by byte, so callers must use a canonical encoding.
 func AmendmentOf(id string, body []byte, revision uint64) *Amendment {
-	return &Amendment{hashOf(append(append([]byte(id), 0), body...)), revision}
+	return &Amendment{store.HashOf(append(append([]byte(id), 0), body...)), revision}
 }
 
 // request returns the bytes that, with the kind, distinguish amendments under one idempotency
@@ -25,7 +27,7 @@ func (a *Amendment) request() []byte { return append([]byte("amendment"), a.Aske
 
 // outdated reports whether c's target has changed since the body was built. An amended command
 // without a single target is always outdated.
-func (a *Amendment) outdated(s *State, c Command) bool {
+func (a *Amendment) outdated(s *store.State, c Command) bool {
 	if a == nil {
 		return false
 	}

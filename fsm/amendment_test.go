@@ -3,11 +3,13 @@ package fsm
 import (
 	"reflect"
 	"testing"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // amended is the item of a node that has merged what was asked into the agent as
 // she was at a revision.
-func (l *lab) amended(c PutAgent, asked string, revision uint64, key IdempotencyKey) Item {
+func (l *lab) amended(c PutAgent, asked string, revision uint64, key store.IdempotencyKey) Item {
 	it := l.keyed(c, key)
 	it.Amends = AmendmentOf(string(c.ID), []byte(asked), revision)
 	return it
@@ -19,13 +21,13 @@ func TestAmendments(t *testing.T) {
 	l := newLab(t)
 	l.accept(putAgent(1), putAgent(2))
 	row, _ := l.state.Agents.ByID(agentID(1))
-	key := IdempotencyKey{KeyClient, "agent:a", "k"}
+	key := store.IdempotencyKey{store.KeyClient, "agent:a", "k"}
 	renamed := PutAgent{ID: agentID(1), Name: "Ann", Collation: l.state.Collation}
 
 	rows, chain := l.state.Keys.Len(), l.state.Chain
 	for _, revision := range []uint64{0, row.Revision - 1, row.Revision + 1} {
 		o := l.apply(l.amended(renamed, `{"name":"Ann"}`, revision, key))[0]
-		if o.Rejection == nil || o.Rejection.Reason != Outdated {
+		if o.Rejection == nil || o.Rejection.Reason != store.Outdated {
 			t.Fatalf("made of revision %d: %+v", revision, o)
 		}
 	}
@@ -59,7 +61,7 @@ func TestAmendments(t *testing.T) {
 			return it
 		}(),
 	} {
-		if o := l.apply(it)[0]; o.Rejection == nil || o.Rejection.Reason != KeyReused {
+		if o := l.apply(it)[0]; o.Rejection == nil || o.Rejection.Reason != store.KeyReused {
 			t.Errorf("%s under the key: %+v", what, o)
 		}
 	}
@@ -70,15 +72,15 @@ func TestAmendments(t *testing.T) {
 func TestAmendmentsNeverCreate(t *testing.T) {
 	l := newLab(t)
 	nobody := PutAgent{ID: "nobody", Name: "Nobody", Collation: l.state.Collation}
-	if o := l.apply(l.amended(nobody, `{}`, 0, IdempotencyKey{KeyClient, "agent:a", "k"}))[0]; o.Rejection == nil || o.Rejection.Reason != Outdated {
+	if o := l.apply(l.amended(nobody, `{}`, 0, store.IdempotencyKey{store.KeyClient, "agent:a", "k"}))[0]; o.Rejection == nil || o.Rejection.Reason != store.Outdated {
 		t.Errorf("nobody: %+v", o)
 	}
 	if _, there := l.state.Agents.ByID("nobody"); there {
 		t.Error("nobody is somebody now")
 	}
-	it := l.item(RenewPresence{Agents: []AgentID{"a"}})
+	it := l.item(RenewPresence{Agents: []store.AgentID{"a"}})
 	it.Amends = &Amendment{}
-	if o := l.apply(it)[0]; o.Rejection == nil || o.Rejection.Reason != Outdated {
+	if o := l.apply(it)[0]; o.Rejection == nil || o.Rejection.Reason != store.Outdated {
 		t.Errorf("heartbeats: %+v", o)
 	}
 }
@@ -91,10 +93,10 @@ func TestPreconditionOfAnAmendment(t *testing.T) {
 	row, _ := l.state.Agents.ByID(agentID(1))
 	for _, step := range []struct {
 		madeOf   uint64
-		want     Reason
+		want     store.Reason
 		replayed bool
-	}{{row.Revision - 1, Outdated, false}, {row.Revision, RevisionMismatch, false}, {row.Revision - 1, RevisionMismatch, true}} {
-		it := l.amended(PutAgent{ID: agentID(1), Name: "Ann", Collation: l.state.Collation}, `{}`, step.madeOf, IdempotencyKey{KeyClient, "agent:a", "k"})
+	}{{row.Revision - 1, store.Outdated, false}, {row.Revision, store.RevisionMismatch, false}, {row.Revision - 1, store.RevisionMismatch, true}} {
+		it := l.amended(PutAgent{ID: agentID(1), Name: "Ann", Collation: l.state.Collation}, `{}`, step.madeOf, store.IdempotencyKey{store.KeyClient, "agent:a", "k"})
 		it.If = Precondition{MustHaveRevision, row.Revision + 1}
 		if o := l.apply(it)[0]; o.Rejection == nil || o.Rejection.Reason != step.want || o.Replayed != step.replayed {
 			t.Fatalf("%+v: %+v", step, o)

@@ -3,31 +3,33 @@ package fsm
 import (
 	"maps"
 	"testing"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // as applies one command that an agent sends, and returns its outcome.
-func (l *lab) as(who AgentID, c Command) Outcome {
+func (l *lab) as(who store.AgentID, c Command) store.Outcome {
 	l.t.Helper()
 	it := l.item(c)
 	it.Principal = "agent:" + string(who)
 	return l.apply(it)[0]
 }
 
-func answerIn(c ConversationID, id string) Command {
-	return AddMessage{Conversation: c, ID: id, Direction: "outbound", MintedID: ConversationID("of-" + id)}
+func answerIn(c store.ConversationID, id string) Command {
+	return AddMessage{Conversation: c, ID: id, Direction: "outbound", MintedID: store.ConversationID("of-" + id)}
 }
 
 // holderIn returns the id of who has a conversation, "" for nobody.
-func (l *lab) holderIn(id ConversationID) AgentID {
+func (l *lab) holderIn(id store.ConversationID) store.AgentID {
 	l.t.Helper()
-	agent, _ := l.state.Agents.Get(l.conversation(id).holder())
+	agent, _ := l.state.Agents.Get(l.conversation(id).Holder())
 	return agent.ID
 }
 
 // TestAnsweringTakes: who answers in what nobody has takes it, without a turn, wherever it
 // was: in the queue, in an inbox that is left to people, held, offered to her or to another.
 func TestAnsweringTakes(t *testing.T) {
-	team := func(l *lab, members int, r RotationSettings) {
+	team := func(l *lab, members int, r store.RotationSettings) {
 		l.staff(3, r)
 		c := PutTeam{ID: "t", Name: "T", Rotation: &r}
 		for i := range members {
@@ -38,50 +40,50 @@ func TestAnsweringTakes(t *testing.T) {
 	for _, c := range []struct {
 		name string
 		set  func(l *lab)
-		who  AgentID
-		want AgentID
+		who  store.AgentID
+		want store.AgentID
 	}{
-		{"from the queue", func(l *lab) { l.staff(2, RotationSettings{}); l.accept(openIt("c")) }, agentID(1), agentID(1)},
+		{"from the queue", func(l *lab) { l.staff(2, store.RotationSettings{}); l.accept(openIt("c")) }, agentID(1), agentID(1)},
 		{"unassigned inbox", func(l *lab) {
-			l.staff(2, RotationSettings{})
+			l.staff(2, store.RotationSettings{})
 			l.accept(PutInbox{ID: "i", Name: "I"}, openIt("c"))
 		}, agentID(1), agentID(1)},
 		{"held", func(l *lab) {
-			l.staff(2, RotationSettings{})
+			l.staff(2, store.RotationSettings{})
 			l.accept(openIt("c"), UnassignConversation{Conversation: "c"})
 		}, agentID(0), agentID(0)},
 		{"offered to her", func(l *lab) {
-			l.staff(2, RotationSettings{OfferSeconds: new(uint32(30))})
+			l.staff(2, store.RotationSettings{OfferSeconds: new(uint32(30))})
 			l.accept(available(0), openIt("c"))
 		}, agentID(0), agentID(0)},
 		{"offered to another", func(l *lab) {
-			l.staff(2, RotationSettings{OfferSeconds: new(uint32(30))})
+			l.staff(2, store.RotationSettings{OfferSeconds: new(uint32(30))})
 			l.accept(available(0), openIt("c"))
 		}, agentID(1), agentID(1)},
-		{"somebody has it", func(l *lab) { l.staff(2, RotationSettings{}); l.accept(available(0), openIt("c")) }, agentID(1), agentID(0)},
+		{"somebody has it", func(l *lab) { l.staff(2, store.RotationSettings{}); l.accept(available(0), openIt("c")) }, agentID(1), agentID(0)},
 		{"turned off", func(l *lab) {
-			l.staff(2, RotationSettings{})
+			l.staff(2, store.RotationSettings{})
 			l.accept(PutInbox{ID: "i", Name: "I", Assignment: InboxAssignment{Mode: "rotation", Team: "t", AnsweringTakes: new(false)}}, openIt("c"))
 		}, agentID(1), ""},
 		{"a supervisor who is no member", func(l *lab) {
-			team(l, 2, RotationSettings{})
+			team(l, 2, store.RotationSettings{})
 			l.accept(PutAgent{ID: agentID(2), Name: "boss", Role: "supervisor", SortKey: "boss"}, openIt("c"))
 		}, agentID(2), ""},
 		{"a supervisor who is a member", func(l *lab) {
-			team(l, 3, RotationSettings{})
+			team(l, 3, store.RotationSettings{})
 			l.accept(PutAgent{ID: agentID(2), Name: "boss", Role: "supervisor", SortKey: "boss"}, openIt("c"))
 		}, agentID(2), agentID(2)},
 		{"no access", func(l *lab) {
-			l.staff(2, RotationSettings{})
+			l.staff(2, store.RotationSettings{})
 			l.accept(PutInboxAccess{Inbox: "i", Agent: agentID(0)}, openIt("c"))
 		}, agentID(1), ""},
 		{"a bot", func(l *lab) {
-			l.staff(2, RotationSettings{})
+			l.staff(2, store.RotationSettings{})
 			l.accept(PutAgent{ID: agentID(1), Name: "bot", Kind: "bot", SortKey: "bot"}, openIt("c"))
 		}, agentID(1), ""},
-		{"a program", func(l *lab) { l.staff(2, RotationSettings{}); l.accept(openIt("c")) }, "nobody-known", ""},
+		{"a program", func(l *lab) { l.staff(2, store.RotationSettings{}); l.accept(openIt("c")) }, "nobody-known", ""},
 		{"limits that bind people", func(l *lab) {
-			l.staff(2, RotationSettings{})
+			l.staff(2, store.RotationSettings{})
 			l.accept(PutAgent{ID: agentID(0), Name: "a", SortKey: "a", Limits: &LimitSettings{Open: new(uint32(1)), BindsPeople: true}}, available(0), openIt("b"), openIt("c"))
 		}, agentID(0), ""},
 	} {
@@ -111,10 +113,10 @@ func TestAnsweringTakes(t *testing.T) {
 // it sleeps on.
 func TestAnsweringLeavesTheSnooze(t *testing.T) {
 	l := newLab(t)
-	l.staff(2, RotationSettings{})
+	l.staff(2, store.RotationSettings{})
 	l.accept(openIt("c"), SnoozeConversation{Conversation: "c", Until: timeText(l.nowMs + 60_000)})
 	l.as(agentID(0), answerIn("c", "m1"))
-	if c := l.conversation("c"); c.Status != StatusSnoozed || l.holderIn("c") != agentID(0) {
+	if c := l.conversation("c"); c.Status != store.StatusSnoozed || l.holderIn("c") != agentID(0) {
 		t.Errorf("it is %s, and %q has it", c.Status, l.holderIn("c"))
 	}
 }
@@ -124,7 +126,7 @@ func TestAnsweringLeavesTheSnooze(t *testing.T) {
 func TestAnsweringBefore(t *testing.T) {
 	l := newLab(t)
 	l.state.Semantics = 2
-	l.staff(2, RotationSettings{})
+	l.staff(2, store.RotationSettings{})
 	l.accept(openIt("c"))
 	l.as(agentID(0), answerIn("c", "m1"))
 	if l.holderIn("c") != "" {
@@ -143,8 +145,8 @@ func TestReopenerTakes(t *testing.T) {
 	for _, c := range []struct {
 		name string
 		had  string // presence of who had it
-		who  AgentID
-		want AgentID
+		who  store.AgentID
+		want store.AgentID
 	}{
 		{"the last agent has gone", "unavailable", agentID(2), agentID(2)},
 		{"the last agent is there", "available", agentID(2), agentID(0)},
@@ -153,7 +155,7 @@ func TestReopenerTakes(t *testing.T) {
 		{"by herself", "unavailable", agentID(0), agentID(0)},
 	} {
 		l := newLab(t)
-		l.staff(3, RotationSettings{})
+		l.staff(3, store.RotationSettings{})
 		l.accept(PutAgent{ID: "boss", Name: "boss", SortKey: "boss", Role: "supervisor"}, available(0), available(1), openIt("c"), CloseConversation{"c"},
 			PutPresence{Agent: agentID(0), Status: c.had})
 		l.as(c.who, ReopenConversation{"c"})
@@ -168,22 +170,22 @@ func TestReopenerTakes(t *testing.T) {
 func TestReplyGoesToWriter(t *testing.T) {
 	for _, c := range []struct {
 		name, goesTo, presence string
-		want                   AgentID
+		want                   store.AgentID
 	}{
 		{"to the writer", "writer", "available", agentID(2)},
 		{"as ever", "", "available", agentID(0)},
 		{"she is away", "writer", "away", agentID(0)},
 	} {
 		l := newLab(t)
-		l.staff(3, RotationSettings{})
+		l.staff(3, store.RotationSettings{})
 		l.accept(PutInbox{ID: "i", Name: "I", Assignment: InboxAssignment{Mode: "rotation", Team: "t", ReplyGoesTo: c.goesTo}},
 			PutContact{ID: "p", Name: "P", Addresses: []string{"+1"}}, available(0), available(1), PutPresence{Agent: agentID(2), Status: c.presence})
-		l.as(agentID(2), ReceiveMessage{Inbox: "i", ID: "m1", Direction: "outbound", To: &Sender{Address: "+1"}, MintedContact: "x", MintedID: "c"})
+		l.as(agentID(2), ReceiveMessage{Inbox: "i", ID: "m1", Direction: "outbound", To: &store.Sender{Address: "+1"}, MintedContact: "x", MintedID: "c"})
 		l.as(agentID(1), answerIn("c", "m2"))
 		if l.holderIn("c") != "" {
 			t.Fatalf("%s: somebody has it before there is a reply", c.name)
 		}
-		l.accept(ReceiveMessage{Inbox: "i", ID: "m3", From: Sender{Address: "+1"}, MintedContact: "x", MintedID: "d"})
+		l.accept(ReceiveMessage{Inbox: "i", ID: "m3", From: store.Sender{Address: "+1"}, MintedContact: "x", MintedID: "d"})
 		if got := l.holderIn("c"); got != c.want {
 			t.Errorf("%s: %q got the reply, want %q", c.name, got, c.want)
 		}
@@ -197,15 +199,15 @@ func TestReplyGoesToWriter(t *testing.T) {
 // somebody else may give her more, with a warning.
 func TestLimitsThatBindPeople(t *testing.T) {
 	l := newLab(t)
-	l.staff(2, RotationSettings{})
+	l.staff(2, store.RotationSettings{})
 	l.accept(PutAgent{ID: agentID(0), Name: "a", SortKey: "a", Limits: &LimitSettings{Open: new(uint32(1)), BindsPeople: true}},
 		available(0), openIt("b"), openIt("c"))
 	for _, c := range []Command{ClaimConversation{Conversation: "c", Agent: agentID(0)}, AssignConversation{Conversation: "c", Agent: agentID(0)}} {
-		if o := l.as(agentID(0), c); o.Rejection == nil || o.Rejection.Reason != AtCapacity {
+		if o := l.as(agentID(0), c); o.Rejection == nil || o.Rejection.Reason != store.AtCapacity {
 			t.Errorf("%T beyond the limit: %+v", c, o.Rejection)
 		}
 	}
-	if o := l.as(agentID(1), AssignConversation{Conversation: "c", Agent: agentID(0)}); o.Rejection != nil || o.Warnings&WarnOverCapacity == 0 {
+	if o := l.as(agentID(1), AssignConversation{Conversation: "c", Agent: agentID(0)}); o.Rejection != nil || o.Warnings&store.WarnOverCapacity == 0 {
 		t.Errorf("somebody else gives it to her: %+v, warnings %v", o.Rejection, o.Warnings.Names())
 	}
 	l.accept(CloseConversation{"b"}, CloseConversation{"c"}, openIt("d"), UnassignConversation{Conversation: "d"})
@@ -216,10 +218,10 @@ func TestLimitsThatBindPeople(t *testing.T) {
 
 func init() {
 	maps.Copy(laterRows, map[string]any{
-		"conversations, asleep and written first": Conversation{Handle: 1, ID: "c1", SleepsOn: true, Writer: 2, Talk: Talk{ReplyWait: ReplyWait{SinceMs: 5, AskedBy: []AskedBy{{Clock: 6, Seconds: 7}}}}},
-		"schedules, lived":                        Schedule{Handle: 1, ID: "office", Lived: []Flip{{AtMs: 5, On: 1}}},
-		"inboxes, answering":                      Inbox{Handle: 1, ID: "sms", Rules: InboxRules{Answering: Answering{OnlyAnswers: true, ReplyGoesTo: ReplyToWriter}}},
-		"agents, bound":                           Agent{Handle: 1, ID: "chris", Limits: Limits{Open: 2, BindsPeople: true}},
-		"teams, working hours":                    Team{Handle: 1, ID: "sales", Escalations: []EscalationStep{{AfterMs: 5, Clock: ClockOfInbox}}},
+		"conversations, asleep and written first": store.Conversation{Handle: 1, ID: "c1", SleepsOn: true, Writer: 2, Talk: store.Talk{ReplyWait: store.ReplyWait{SinceMs: 5, AskedBy: []store.AskedBy{{Clock: 6, Seconds: 7}}}}},
+		"schedules, lived":                        store.Schedule{Handle: 1, ID: "office", Lived: []store.Flip{{AtMs: 5, On: 1}}},
+		"inboxes, answering":                      store.Inbox{Handle: 1, ID: "sms", Rules: store.InboxRules{Answering: store.Answering{OnlyAnswers: true, ReplyGoesTo: store.ReplyToWriter}}},
+		"agents, bound":                           store.Agent{Handle: 1, ID: "chris", Limits: store.Limits{Open: 2, BindsPeople: true}},
+		"teams, working hours":                    store.Team{Handle: 1, ID: "sales", Escalations: []store.EscalationStep{{AfterMs: 5, Clock: store.ClockOfInbox}}},
 	})
 }

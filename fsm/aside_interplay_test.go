@@ -3,18 +3,20 @@ package fsm
 import (
 	"testing"
 	"time"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // TestUndoWakesWhatIsSnoozed: a decision that is taken back while the conversation is
 // put off opens it, or it would wait in a queue and be counted there twice.
 func TestUndoWakesWhatIsSnoozed(t *testing.T) {
 	l := newLab(t)
-	l.staff(2, RotationSettings{})
+	l.staff(2, store.RotationSettings{})
 	l.accept(openIt("c"))
 	claim := l.accept(ClaimConversation{Conversation: "c", Agent: agentID(0)})[0].Decision
 	l.accept(SnoozeConversation{Conversation: "c", Until: timeText(l.nowMs + 60_000)})
 	l.accept(UndoDecision{Decision: claim.String()})
-	if c := l.conversation("c"); c.Status != StatusOpen || c.Assignment.State != StateWaiting || c.UntilMs != 0 {
+	if c := l.conversation("c"); c.Status != store.StatusOpen || c.Assignment.State != store.StateWaiting || c.UntilMs != 0 {
 		t.Fatalf("it is %s, %s until %d", c.Status, c.Assignment.State, c.UntilMs)
 	}
 	l.nowMs += 60_000
@@ -31,12 +33,12 @@ func TestUndoWakesWhatIsSnoozed(t *testing.T) {
 // TestUndoOfAReopenKeepsTheHome: what was passed on to a team stays with that.
 func TestUndoOfAReopenKeepsTheHome(t *testing.T) {
 	l := newLab(t)
-	l.staff(1, RotationSettings{})
+	l.staff(1, store.RotationSettings{})
 	l.accept(available(0), PutTeam{ID: "u", Name: "U"}, openIt("c"), TransferConversation{Conversation: "c", Team: "u"}, CloseConversation{"c"})
 	home := l.conversation("c").Home
 	reopened := l.accept(ReopenConversation{"c"})[0].Decision
 	l.accept(UndoDecision{Decision: reopened.String()})
-	if c := l.conversation("c"); home == 0 || c.Home != home || c.Assignment.State != StateHeld {
+	if c := l.conversation("c"); home == 0 || c.Home != home || c.Assignment.State != store.StateHeld {
 		t.Errorf("its home is %d, want %d: %+v", c.Home, home, c.Assignment)
 	}
 }
@@ -46,8 +48,8 @@ func TestUndoOfAReopenKeepsTheHome(t *testing.T) {
 func TestHeldAndPutOff(t *testing.T) {
 	const minute = 60_000
 	alerts := func(l *lab) (n int) {
-		for rec := range l.state.Records.From(RecordID{}) {
-			if rec.Event == HeldAlert {
+		for rec := range l.state.Records.From(store.RecordID{}) {
+			if rec.Event == store.HeldAlert {
 				n++
 			}
 		}

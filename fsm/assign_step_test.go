@@ -3,10 +3,12 @@ package fsm
 import (
 	"fmt"
 	"strings"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // ruled says of a decision which rule made it, and which were asked before.
-func (s *script) ruled(d *Decision) string {
+func (s *script) ruled(d *store.Decision) string {
 	var b strings.Builder
 	if d.Rule != "" {
 		fmt.Fprintf(&b, ", rule %s", d.Rule)

@@ -1,24 +1,26 @@
 package fsm
 
+import "github.com/rondohq/rondo/fsm/store"
+
 // An automatic message is machine-generated, such as an out-of-office reply, a receipt or a
 // bounce. It is recorded and has no other effect: it never opens, wakes or reopens a
 // conversation, does not count as a reply, and needs none.
 
 // addAutomatic records an automatic message in c, whatever c's status.
-func addAutomatic(tx *Tx, c *Conversation, inbound bool) {
-	event := MessageSent
+func addAutomatic(tx *Tx, c *store.Conversation, inbound bool) {
+	event := store.MessageSent
 	if inbound {
-		event = MessageReceived
+		event = store.MessageReceived
 	}
 	tx.subject = c.Handle
 	c.Revision = tx.Seq
-	tx.emit(Record{Event: event, Telling: Telling{Automatic: true}}, c)
+	tx.emit(store.Record{Event: event, Telling: store.Telling{Automatic: true}}, c)
 	tx.Conversations.Put(*c)
 }
 
 // note records an automatic message in the contact's latest conversation in the inbox. If there
 // is none, the message is dropped with a warning.
-func (c ReceiveMessage) note(tx *Tx, inbox Inbox) Result {
+func (c ReceiveMessage) note(tx *Tx, inbox store.Inbox) store.Result {
 	party := c.From
 	if c.To != nil {
 		party = *c.To
@@ -26,7 +28,7 @@ func (c ReceiveMessage) note(tx *Tx, inbox Inbox) Result {
 	contact, _ := tx.Contacts.Writer(party)
 	row, found := tx.Conversations.LatestOf(contact.Handle, inbox.Handle)
 	if contact.Handle == 0 || !found {
-		return Result{Subject: Subject{NounContact, uint64(contact.Handle)}, Warnings: WarnAutomatic}
+		return store.Result{Subject: store.Subject{store.NounContact, uint64(contact.Handle)}, Warnings: store.WarnAutomatic}
 	}
 	addAutomatic(tx, &row, c.To == nil)
 	return tx.accept(false)

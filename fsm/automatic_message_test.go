@@ -3,18 +3,20 @@ package fsm
 import (
 	"slices"
 	"testing"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // TestAutomaticMessages: they open, wake and open again nothing, nobody waits for an answer
 // to them, and they are none.
 func TestAutomaticMessages(t *testing.T) {
 	write := func(id string, automatic bool) ReceiveMessage {
-		return ReceiveMessage{Inbox: "i", ID: id, From: Sender{Address: "+1"}, Automatic: automatic, MintedContact: "x", MintedID: ConversationID("of-" + id)}
+		return ReceiveMessage{Inbox: "i", ID: id, From: store.Sender{Address: "+1"}, Automatic: automatic, MintedContact: "x", MintedID: store.ConversationID("of-" + id)}
 	}
 	l := newLab(t)
-	l.staff(2, RotationSettings{})
+	l.staff(2, store.RotationSettings{})
 	l.accept(available(0))
-	if o := l.accept(write("m0", true))[0]; o.Created || o.Warnings != WarnAutomatic || l.state.Conversations.Len() != 0 || l.state.Contacts.Len() != 1 {
+	if o := l.accept(write("m0", true))[0]; o.Created || o.Warnings != store.WarnAutomatic || l.state.Conversations.Len() != 0 || l.state.Contacts.Len() != 1 {
 		t.Errorf("from a stranger: %+v, %d conversations, %d contacts", o, l.state.Conversations.Len(), l.state.Contacts.Len())
 	}
 	l.accept(write("m1", false), answerIn("of-m1", "a1"))
@@ -24,11 +26,11 @@ func TestAutomaticMessages(t *testing.T) {
 		t.Errorf("it counts as written: %+v", c.Talk)
 	}
 	l.accept(SnoozeConversation{Conversation: "of-m1", Until: timeText(l.nowMs + 60_000)}, write("m3", true))
-	if c := l.conversation("of-m1"); c.Status != StatusSnoozed {
+	if c := l.conversation("of-m1"); c.Status != store.StatusSnoozed {
 		t.Errorf("it woke it: %s", c.Status)
 	}
 	l.accept(CloseConversation{"of-m1"}, write("m4", true))
-	if c := l.conversation("of-m1"); c.Status != StatusClosed || l.state.Conversations.Len() != 1 {
+	if c := l.conversation("of-m1"); c.Status != store.StatusClosed || l.state.Conversations.Len() != 1 {
 		t.Errorf("it opened something: %s, %d conversations", c.Status, l.state.Conversations.Len())
 	}
 	l.accept(write("m5", false), UnassignConversation{Conversation: "of-m1"})
@@ -42,20 +44,20 @@ func TestAutomaticMessages(t *testing.T) {
 // when it wakes.
 func TestSnoozeThatLasts(t *testing.T) {
 	l := newLab(t)
-	l.staff(2, RotationSettings{})
-	l.accept(available(0), ReceiveMessage{Inbox: "i", ID: "m1", From: Sender{Address: "+1"}, MintedContact: "x", MintedID: "c"})
+	l.staff(2, store.RotationSettings{})
+	l.accept(available(0), ReceiveMessage{Inbox: "i", ID: "m1", From: store.Sender{Address: "+1"}, MintedContact: "x", MintedID: "c"})
 	l.accept(SnoozeConversation{Conversation: "c", Until: timeText(l.nowMs + 60_000), WakeOnMessage: new(false)},
-		ReceiveMessage{Inbox: "i", ID: "m2", From: Sender{Address: "+1"}, MintedContact: "x", MintedID: "d"})
-	if c := l.conversation("c"); c.Status != StatusSnoozed || c.Talk.Unread != 2 || l.state.Conversations.Len() != 1 {
+		ReceiveMessage{Inbox: "i", ID: "m2", From: store.Sender{Address: "+1"}, MintedContact: "x", MintedID: "d"})
+	if c := l.conversation("c"); c.Status != store.StatusSnoozed || c.Talk.Unread != 2 || l.state.Conversations.Len() != 1 {
 		t.Errorf("it is %s with %d unread, of %d conversations", c.Status, c.Talk.Unread, l.state.Conversations.Len())
 	}
 	l.runTo(60_000)
-	if c := l.conversation("c"); c.Status != StatusOpen || c.SleepsOn || l.holderIn("c") != agentID(0) {
+	if c := l.conversation("c"); c.Status != store.StatusOpen || c.SleepsOn || l.holderIn("c") != agentID(0) {
 		t.Errorf("at its time it is %s, and %q has it", c.Status, l.holderIn("c"))
 	}
 	l.accept(SnoozeConversation{Conversation: "c", Until: timeText(l.nowMs + 60_000)},
-		ReceiveMessage{Inbox: "i", ID: "m3", From: Sender{Address: "+1"}, MintedContact: "x", MintedID: "d"})
-	if c := l.conversation("c"); c.Status != StatusOpen {
+		ReceiveMessage{Inbox: "i", ID: "m3", From: store.Sender{Address: "+1"}, MintedContact: "x", MintedID: "d"})
+	if c := l.conversation("c"); c.Status != store.StatusOpen {
 		t.Errorf("another snooze is %s after a message", c.Status)
 	}
 }
@@ -64,10 +66,10 @@ func TestSnoozeThatLasts(t *testing.T) {
 // when that wakes.
 func TestReplyWhileAsleep(t *testing.T) {
 	l := newLab(t)
-	l.staff(1, RotationSettings{})
-	l.accept(available(0), ReceiveMessage{Inbox: "i", ID: "m1", Direction: "outbound", To: &Sender{Address: "+1"}, MintedContact: "x", MintedID: "c"},
+	l.staff(1, store.RotationSettings{})
+	l.accept(available(0), ReceiveMessage{Inbox: "i", ID: "m1", Direction: "outbound", To: &store.Sender{Address: "+1"}, MintedContact: "x", MintedID: "c"},
 		SnoozeConversation{Conversation: "c", Until: timeText(l.nowMs + 60_000), WakeOnMessage: new(false)},
-		ReceiveMessage{Inbox: "i", ID: "m2", From: Sender{Address: "+1"}, MintedContact: "x", MintedID: "d"})
+		ReceiveMessage{Inbox: "i", ID: "m2", From: store.Sender{Address: "+1"}, MintedContact: "x", MintedID: "d"})
 	l.runTo(60_000)
 	if got := l.holderIn("c"); got != agentID(0) {
 		t.Errorf("%q has it: %+v", got, l.conversation("c").Assignment)
@@ -78,15 +80,15 @@ func TestReplyWhileAsleep(t *testing.T) {
 // unless she does not want to be, or may not see it.
 func TestToldOfNewWork(t *testing.T) {
 	l := newLab(t)
-	l.staff(4, RotationSettings{})
+	l.staff(4, store.RotationSettings{})
 	l.accept(PutInbox{ID: "i", Name: "I", Assignment: InboxAssignment{Team: "t"}, Access: []RosterEntry{{Agent: agentID(0)}, {Agent: agentID(1)}, {Agent: agentID(2)}}},
 		PutPreferences{Agent: agentID(2), Notifications: NoticePreferences{Work: &ChannelPreferences{List: new(false), Stream: new(false), Webhook: new(false)}}})
 	for _, id := range []string{"m1", "m2"} {
-		l.accept(ReceiveMessage{Inbox: "i", ID: id, From: Sender{Address: "+1"}, MintedContact: "x", MintedID: ConversationID("of-" + id)})
+		l.accept(ReceiveMessage{Inbox: "i", ID: id, From: store.Sender{Address: "+1"}, MintedContact: "x", MintedID: store.ConversationID("of-" + id)})
 	}
 	for i, want := range []int{1, 1, 0, 0} {
 		agent, _ := l.state.Agents.ByID(agentID(i))
-		told := slices.DeleteFunc(slices.Collect(l.state.Notifications.Of(agent.Handle)), func(n Notification) bool { return n.Kind != NoticeWork })
+		told := slices.DeleteFunc(slices.Collect(l.state.Notifications.Of(agent.Handle)), func(n store.Notification) bool { return n.Kind != store.NoticeWork })
 		if len(told) != want {
 			t.Errorf("agent %d was told %d times, want %d", i, len(told), want)
 		}

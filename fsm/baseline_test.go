@@ -5,19 +5,21 @@ import (
 	"fmt"
 	"slices"
 	"testing"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
 
-func (l *lab) baselineParts() []Record {
-	return slices.DeleteFunc(slices.Collect(l.state.Records.From(RecordID{})), func(rec Record) bool { return rec.Baseline == nil })
+func (l *lab) baselineParts() []store.Record {
+	return slices.DeleteFunc(slices.Collect(l.state.Records.From(store.RecordID{})), func(rec store.Record) bool { return rec.Baseline == nil })
 }
 
 func TestBaselineIsWrittenInBoundedParts(t *testing.T) {
 	const conversations = 6000
 	l := newLabAt(t, 6)
-	l.staff(300, RotationSettings{})
+	l.staff(300, store.RotationSettings{})
 	commands := []Command{available(0)}
 	for i := range conversations {
-		commands = append(commands, OpenConversation{ID: ConversationID(fmt.Sprint("c", i)), Inbox: "i", Contact: "p", Tags: []string{"personal"}})
+		commands = append(commands, OpenConversation{ID: store.ConversationID(fmt.Sprint("c", i)), Inbox: "i", Contact: "p", Tags: []string{"personal"}})
 	}
 	l.acceptAll(append(commands, CloseConversation{"c7"}, SnoozeConversation{Conversation: "c8", Until: l.inSeconds(3600)}))
 	l.accept(RaiseSemantics{To: 7})
@@ -25,7 +27,7 @@ func TestBaselineIsWrittenInBoundedParts(t *testing.T) {
 
 	parts, agents, listed, cuts := l.baselineParts(), 0, 0, 0
 	for i, rec := range parts {
-		b, data := rec.Baseline, encode(rec)
+		b, data := rec.Baseline, store.Encode(rec)
 		agents, listed = agents+len(b.Agents), listed+len(b.Conversations)
 		if b.First != (i == 0) || b.Last != (i == len(parts)-1) || i > 0 && rec.ID.Index == parts[i-1].ID.Index {
 			t.Errorf("part %d at %s: first %t, last %t", i, rec.ID, b.First, b.Last)
@@ -37,7 +39,7 @@ func TestBaselineIsWrittenInBoundedParts(t *testing.T) {
 			cuts++
 			size, last := 0, 0
 			for _, c := range b.Conversations {
-				last = len(encode(c))
+				last = len(store.Encode(c))
 				size += last
 			}
 			if size < partBytes || size-last >= partBytes {
@@ -55,7 +57,7 @@ func TestBaselineIsWrittenInBoundedParts(t *testing.T) {
 
 func TestBaselineLeavesOutOversizedTeamState(t *testing.T) {
 	l := newLabAt(t, 6)
-	l.staff(30, RotationSettings{})
+	l.staff(30, store.RotationSettings{})
 	for i := range 30 {
 		m, _ := l.state.Members.Of(l.team("t"), l.agent(i))
 		for range MaxRateLimit {
@@ -71,19 +73,19 @@ func TestBaselineLeavesOutOversizedTeamState(t *testing.T) {
 
 func TestRetentionLeavesBaselines(t *testing.T) {
 	l := newLab(t)
-	l.staff(1, RotationSettings{})
+	l.staff(1, store.RotationSettings{})
 	l.accept(available(0), PutHistoryRetention{Days: MinHistoryDays})
 	for i := range 4 * 24 {
-		l.nowMs += dayMs / 4
+		l.nowMs += store.DayMs / 4
 		l.accept(openIt(fmt.Sprint("c", i)))
 	}
 	if n := len(l.baselineParts()); n < baselinesRetained-1 || n > baselinesRetained+1 {
 		t.Errorf("%d baselines are retained, want about %d", n, baselinesRetained)
 	}
 
-	l.nowMs += 2 * MinHistoryDays * dayMs
+	l.nowMs += 2 * MinHistoryDays * store.DayMs
 	l.accept(openIt("later"))
-	if oldest, _ := first(l.state.Records.From(RecordID{})); oldest.Baseline == nil {
+	if oldest, _ := store.First(l.state.Records.From(store.RecordID{})); oldest.Baseline == nil {
 		t.Errorf("after everything has expired, the history starts with %s", oldest.Event)
 	}
 }

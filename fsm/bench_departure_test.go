@@ -3,6 +3,8 @@ package fsm
 import (
 	"fmt"
 	"testing"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // BenchmarkChangeOfMany measures commands that touch a great deal in one entry, on
@@ -31,44 +33,44 @@ func BenchmarkChangeOfMany(b *testing.B) {
 func largeGroup(l *lab) Command {
 	var commands []Command
 	group := PutGroup{ID: "g", Name: "G"}
-	for i := range MaxMembers {
+	for i := range store.MaxMembers {
 		commands = append(commands, putAgent(i))
 		group.Members = append(group.Members, ListedAgent{agentID(i)})
 	}
-	last := group.Members[MaxMembers-1].Agent
-	group.Members = group.Members[:MaxMembers-1]
+	last := group.Members[store.MaxMembers-1].Agent
+	group.Members = group.Members[:store.MaxMembers-1]
 	l.acceptAll(append(commands, group))
-	for i := range MaxTeamsOfGroup / 10 {
-		l.accept(PutTeam{ID: TeamID(fmt.Sprint("t", i)), Name: "T", Members: []TeamMember{{Group: "g"}}})
+	for i := range store.MaxTeamsOfGroup / 10 {
+		l.accept(PutTeam{ID: store.TeamID(fmt.Sprint("t", i)), Name: "T", Members: []TeamMember{{Group: "g"}}})
 	}
 	return PutGroupMember{"g", last}
 }
 
 func manyCredits(l *lab) Command {
-	l.staff(MaxMembers, RotationSettings{OnReturn: "next"})
+	l.staff(store.MaxMembers, store.RotationSettings{OnReturn: "next"})
 	var commands []Command
 	for _, status := range []string{"available", "away", "available"} {
-		for i := range MaxMembers {
+		for i := range store.MaxMembers {
 			commands = append(commands, PutPresence{Agent: agentID(i), Status: status})
 		}
 	}
 	l.acceptAll(append(commands, PutInbox{ID: "i", Name: "I"}))
-	if n := l.state.Credits.Len(); n != MaxMembers {
+	if n := l.state.Credits.Len(); n != store.MaxMembers {
 		l.t.Fatalf("%d credits", n)
 	}
 	return DeleteTeam{"t"}
 }
 
 func manyInboxes(l *lab) Command {
-	l.staff(3, RotationSettings{})
+	l.staff(3, store.RotationSettings{})
 	var commands []Command
 	for i := range 1000 {
-		commands = append(commands, PutInbox{ID: InboxID(fmt.Sprint("i", i)), Name: "I",
+		commands = append(commands, PutInbox{ID: store.InboxID(fmt.Sprint("i", i)), Name: "I",
 			Access:     []RosterEntry{{Agent: agentID(0)}, {Agent: agentID(1)}},
 			Assignment: InboxAssignment{Mode: "rotation", Team: "t"}})
 	}
 	for i := range 1000 {
-		commands = append(commands, OpenConversation{ID: ConversationID(fmt.Sprint("c", i)), Inbox: InboxID(fmt.Sprint("i", i)), Contact: "p"})
+		commands = append(commands, OpenConversation{ID: store.ConversationID(fmt.Sprint("c", i)), Inbox: store.InboxID(fmt.Sprint("i", i)), Contact: "p"})
 	}
 	l.acceptAll(append(commands, available(2)))
 	return DeleteAgent{ID: agentID(0)}

@@ -3,6 +3,8 @@ package fsm
 import (
 	"fmt"
 	"testing"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // BenchmarkRotation is one decision, in an entry of its own, in a team of 2,000:
@@ -10,15 +12,15 @@ import (
 func BenchmarkRotation(b *testing.B) {
 	for _, strategy := range []string{"round_robin", "least_open"} {
 		for _, order := range []string{"name", "least_recently_assigned"} {
-			for _, there := range []int{MaxMembers, 1} {
-				b.Run(fmt.Sprintf("%s/%s/%d-of-%d", strategy, order, there, MaxMembers), func(b *testing.B) {
+			for _, there := range []int{store.MaxMembers, 1} {
+				b.Run(fmt.Sprintf("%s/%s/%d-of-%d", strategy, order, there, store.MaxMembers), func(b *testing.B) {
 					l := newLab(b)
-					l.staff(MaxMembers, RotationSettings{Strategy: strategy, Order: order})
+					l.staff(store.MaxMembers, store.RotationSettings{Strategy: strategy, Order: order})
 					var arrive []Command
 					for i := range there {
-						arrive = append(arrive, available(MaxMembers-1-i))
+						arrive = append(arrive, available(store.MaxMembers-1-i))
 					}
-					for i := range MaxMembers { // nobody is without anything, which would be the end of the search
+					for i := range store.MaxMembers { // nobody is without anything, which would be the end of the search
 						arrive = append(arrive, openIt(fmt.Sprint("first-", i)))
 					}
 					l.acceptAll(arrive)
@@ -36,14 +38,14 @@ func BenchmarkRotation(b *testing.B) {
 // 10,000 conversations that wait in 65 lines: 64 restrictions, and those without.
 // Nobody meets a restriction.
 func restricted(b *testing.B) *lab {
-	const lines, waiting = MaxRestrictions + 1, 10_000
+	const lines, waiting = store.MaxRestrictions + 1, 10_000
 	l := newLab(b)
-	l.staff(20, RotationSettings{DrainBurst: number(0)})
+	l.staff(20, store.RotationSettings{DrainBurst: number(0)})
 	var batch []Command
 	for i := range waiting {
-		c := OpenConversation{ID: ConversationID(fmt.Sprint("w", i)), Inbox: "i", Contact: "p"}
+		c := OpenConversation{ID: store.ConversationID(fmt.Sprint("w", i)), Inbox: "i", Contact: "p"}
 		if n := i % lines; n > 0 {
-			c.Requires = &Requirement{Language: fmt.Sprint("l", n)}
+			c.Requires = &store.Requirement{Language: fmt.Sprint("l", n)}
 		}
 		batch = append(batch, c)
 	}
@@ -63,11 +65,11 @@ func BenchmarkWaiting(b *testing.B) {
 	b.Run("one-more-waits", func(b *testing.B) {
 		for n := 0; b.Loop(); n++ {
 			l.nowMs++
-			l.apply(l.item(OpenConversation{ID: ConversationID(fmt.Sprint(b.N, "-", l.minted)), Inbox: "i", Contact: "p", Requires: &Requirement{Language: "l7"}}))
+			l.apply(l.item(OpenConversation{ID: store.ConversationID(fmt.Sprint(b.N, "-", l.minted)), Inbox: "i", Contact: "p", Requires: &store.Requirement{Language: "l7"}}))
 		}
 	})
 	b.Run("somebody-comes-and-takes-one", func(b *testing.B) {
-		l.accept(PutTeam{ID: "t", Name: "T", Members: []TeamMember{{Agent: agentID(0)}}, Rotation: &RotationSettings{DrainBurst: number(1)}})
+		l.accept(PutTeam{ID: "t", Name: "T", Members: []TeamMember{{Agent: agentID(0)}}, Rotation: &store.RotationSettings{DrainBurst: number(1)}})
 		for b.Loop() {
 			l.nowMs++
 			l.apply(l.item(available(0)))

@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"runtime"
 	"testing"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // crowd returns a lab with n conversations, a tenth as many contacts, 20 agents in
@@ -13,7 +15,7 @@ import (
 func crowd(b *testing.B, n int) (*lab, float64) {
 	b.Helper()
 	l := newLab(b)
-	l.staff(20, RotationSettings{})
+	l.staff(20, store.RotationSettings{})
 	for i := range 20 {
 		l.accept(available(i))
 	}
@@ -21,11 +23,11 @@ func crowd(b *testing.B, n int) (*lab, float64) {
 	var batch []Command
 	for i := range n {
 		if i < n/10 {
-			batch = append(batch, PutContact{ID: ContactID(fmt.Sprint("contact-", i)), Name: "Ann Example", Addresses: []string{fmt.Sprint("+1555", i)}})
+			batch = append(batch, PutContact{ID: store.ContactID(fmt.Sprint("contact-", i)), Name: "Ann Example", Addresses: []string{fmt.Sprint("+1555", i)}})
 		}
 		batch = append(batch, openOf(i, n/10))
 		if len(batch) > MaxEntryItems-2 {
-			l.nowMs += MintedKeyLifeMs + 1
+			l.nowMs += store.MintedKeyLifeMs + 1
 			l.accept(batch...)
 			batch = batch[:0]
 		}
@@ -41,7 +43,7 @@ func crowd(b *testing.B, n int) (*lab, float64) {
 // openOf opens conversation i for one of so many contacts, under an id of the
 // length of a minted one.
 func openOf(i, contacts int) Command {
-	return OpenConversation{ID: ConversationID(fmt.Sprintf("01KAM8Q4TZ5R0W9%011d", i)), Inbox: "i", Contact: ContactID(fmt.Sprint("contact-", i%contacts))}
+	return OpenConversation{ID: store.ConversationID(fmt.Sprintf("01KAM8Q4TZ5R0W9%011d", i)), Inbox: "i", Contact: store.ContactID(fmt.Sprint("contact-", i%contacts))}
 }
 
 func heap() int64 {
@@ -62,13 +64,13 @@ func BenchmarkOpen(b *testing.B) {
 	for _, every := range []int{0, 64, 1} {
 		b.Run(fmt.Sprint("clone-every-", every), func(b *testing.B) {
 			b.ReportAllocs()
-			var view *State
+			var view *store.State
 			for n := 0; b.Loop(); n++ {
 				l.nowMs++
 				l.apply(l.item(openOf(next, existing/10)))
 				next++
 				if every > 0 && n%every == 0 {
-					view = ViewOf(l.state, view)
+					view = store.ViewOf(l.state, view)
 				}
 			}
 			b.ReportMetric(size, "B/conversation")
@@ -96,7 +98,7 @@ func BenchmarkSnapshot(b *testing.B) {
 	})
 	b.Run("read", func(b *testing.B) {
 		for b.Loop() {
-			if _, err := ReadSnapshot(bytes.NewReader(data)); err != nil {
+			if _, err := store.ReadSnapshot(bytes.NewReader(data)); err != nil {
 				b.Fatal(err)
 			}
 		}

@@ -1,57 +1,59 @@
 package fsm
 
+import "github.com/rondohq/rondo/fsm/store"
+
 // A message from a blocked contact gets a response and its idempotency key is stored, but it has
 // no other effect.
 
 // turnedAway returns the result for a message from, or a request to open a conversation with, a
 // blocked contact. The subject is the contact's unclosed conversation in the inbox, or else the
 // contact.
-func turnedAway(tx *Tx, contact Contact, inbox Inbox) Result {
-	result := Result{Subject: Subject{NounContact, uint64(contact.Handle)}, Warnings: WarnContactBlocked}
-	if row, found := tx.Conversations.LatestOf(contact.Handle, inbox.Handle); found && row.Status != StatusClosed {
-		result.Subject = Subject{NounConversation, uint64(row.Handle)}
+func turnedAway(tx *Tx, contact store.Contact, inbox store.Inbox) store.Result {
+	result := store.Result{Subject: store.Subject{store.NounContact, uint64(contact.Handle)}, Warnings: store.WarnContactBlocked}
+	if row, found := tx.Conversations.LatestOf(contact.Handle, inbox.Handle); found && row.Status != store.StatusClosed {
+		result.Subject = store.Subject{store.NounConversation, uint64(row.Handle)}
 	}
 	return result
 }
 
 // blockedSender returns the sender's contact and whether it is blocked.
-func blockedSender(s *State, from Sender) (Contact, bool) {
+func blockedSender(s *store.State, from store.Sender) (store.Contact, bool) {
 	contact, _ := s.Contacts.Writer(from)
 	return contact, contact.Blocked
 }
 
 // blockFollows closes the waiting conversations of a blocked contact, so that they use no turn.
 // Like Chore.run, it belongs at the end of a command.
-func blockFollows(tx *Tx, contact Contact) {
+func blockFollows(tx *Tx, contact store.Contact) {
 	if tx.Semantics >= 6 && contact.Blocked {
-		Chore{Kind: ChoreBlocked, Because: ContactChanged, OfContact: OfContact{Contact: contact.Handle}}.run(tx)
+		runChore(tx, store.Chore{Kind: store.ChoreBlocked, Because: store.ContactChanged, OfContact: store.OfContact{Contact: contact.Handle}})
 	}
 }
 
 // dismissBlocked closes c if its contact is blocked and it is a lead or would be assigned
 // automatically. A conversation that has an assignee, is on hold or must be claimed stays open.
-func dismissBlocked(tx *Tx, c Conversation) {
+func dismissBlocked(tx *Tx, c store.Conversation) {
 	at := c.Assignment
-	waits := at.queued() || at.For != 0 || at.Cause == CauseOutsideHours || c.leftToRule() || c.aside() && at.Assignee == 0
-	if (waits || c.Lead) && customerOf(tx.State, c).Blocked {
+	waits := at.Queued() || at.For != 0 || at.Cause == store.CauseOutsideHours || c.LeftToRule() || c.Aside() && at.Assignee == 0
+	if (waits || c.Lead) && store.CustomerOf(tx.State, c).Blocked {
 		dismiss(tx, c)
 	}
 }
 
 // closeBlocked closes c, which is being requeued, if its contact is blocked, so that it uses no
 // turn. It reports whether it closed c.
-func closeBlocked(tx *Tx, c *Conversation) bool {
-	if tx.Semantics < 6 || !customerOf(tx.State, *c).Blocked {
+func closeBlocked(tx *Tx, c *store.Conversation) bool {
+	if tx.Semantics < 6 || !store.CustomerOf(tx.State, *c).Blocked {
 		return false
 	}
 	unsnooze(tx, c)
-	c.Status, c.ClosedMs, c.GaveUp = StatusClosed, tx.NowMs, 0
+	c.Status, c.ClosedMs, c.GaveUp = store.StatusClosed, tx.NowMs, 0
 	closeUnassigned(tx, c)
 	return true
 }
 
 // getsNoTurn reports whether c must stay out of the rotation because its contact is blocked. A new
 // conversation needs no lookup, because a blocked contact cannot open one.
-func getsNoTurn(s *State, c *Conversation) bool {
-	return s.Semantics >= 7 && c.Opening != 0 && customerOf(s, *c).Blocked
+func getsNoTurn(s *store.State, c *store.Conversation) bool {
+	return s.Semantics >= 7 && c.Opening != 0 && store.CustomerOf(s, *c).Blocked
 }

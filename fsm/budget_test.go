@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"slices"
 	"testing"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // seconds and other numbers of a RotationSettings.
@@ -36,7 +38,7 @@ func (l *lab) served() []string {
 // meanwhile goes to the end.
 func TestBacklogIsServedInPortions(t *testing.T) {
 	l := newLab(t)
-	l.staff(2, RotationSettings{DrainBurst: number(0)})
+	l.staff(2, store.RotationSettings{DrainBurst: number(0)})
 	l.acceptAll(openMany("c", 1000))
 
 	l.accept(available(0))
@@ -51,7 +53,7 @@ func TestBacklogIsServedInPortions(t *testing.T) {
 		switch round {
 		case 0: // an arrival finds the queue before it
 			l.accept(openIt("late0"))
-			if c := l.conversation("late0"); c.Assignment.State != StateWaiting || c.Assignment.Cause != QueueAhead {
+			if c := l.conversation("late0"); c.Assignment.State != store.StateWaiting || c.Assignment.Cause != store.QueueAhead {
 				t.Fatalf("the late one is %+v", c.Assignment)
 			}
 		case 1: // so does one behind which another agent comes
@@ -78,7 +80,7 @@ func TestBacklogIsServedInPortions(t *testing.T) {
 	if due, _ := l.state.NextDue(); due == 0 {
 		t.Fatal("the next entry is due at once though nothing waits")
 	}
-	turns := map[AgentHandle]int{}
+	turns := map[store.AgentHandle]int{}
 	for c := range l.state.Conversations.All() {
 		turns[c.Assignment.Assignee]++
 	}
@@ -92,7 +94,7 @@ func TestBacklogIsServedInPortions(t *testing.T) {
 func TestOwnCommandsAreNotCounted(t *testing.T) {
 	l := newLab(t)
 	const waiting, own = 50, MaxEntryItems - 1
-	l.staff(3, RotationSettings{DrainBurst: number(0)})
+	l.staff(3, store.RotationSettings{DrainBurst: number(0)})
 	l.accept(openMany("early", waiting)...)
 	l.accept(append([]Command{available(0)}, openMany("c", own)...)...)
 	if n := len(l.served()); n != waiting+own || l.state.Queues.Len() != 0 {
@@ -104,13 +106,13 @@ func TestOwnCommandsAreNotCounted(t *testing.T) {
 // steps for one and a half; the rest of the second comes first in the next.
 func TestStepsAreSharedByTheWholeEntry(t *testing.T) {
 	l := newLab(t)
-	l.staff(1, RotationSettings{DrainBurst: number(0)})
+	l.staff(1, store.RotationSettings{DrainBurst: number(0)})
 	l.accept(putAgent(9),
-		PutTeam{ID: "u", Name: "U", Members: []TeamMember{{Agent: agentID(9)}}, Rotation: &RotationSettings{DrainBurst: number(0)}},
+		PutTeam{ID: "u", Name: "U", Members: []TeamMember{{Agent: agentID(9)}}, Rotation: &store.RotationSettings{DrainBurst: number(0)}},
 		PutInbox{ID: "j", Name: "J", Assignment: InboxAssignment{Mode: "rotation", Team: "u"}})
 	l.accept(openMany("c", 200)...)
 	for i := range 100 {
-		l.accept(OpenConversation{ID: ConversationID(fmt.Sprint("d", i)), Inbox: "j", Contact: "p"})
+		l.accept(OpenConversation{ID: store.ConversationID(fmt.Sprint("d", i)), Inbox: "j", Contact: "p"})
 	}
 	l.accept(available(0), available(9))
 	if n := len(l.served()); n != StepsPerEntry {
@@ -121,7 +123,7 @@ func TestStepsAreSharedByTheWholeEntry(t *testing.T) {
 		t.Fatalf("%d served by the next entry, %d queues left", n, l.state.Queues.Len())
 	}
 	for _, rec := range l.records() {
-		if rec.Actor != "system:timer" || rec.Decision.Trigger != QueueResumed {
+		if rec.Actor != "system:timer" || rec.Decision.Trigger != store.QueueResumed {
 			t.Fatalf("%+v, want it told as a resumed queue", rec)
 		}
 	}
@@ -136,11 +138,11 @@ func TestManyTimersAtOnce(t *testing.T) {
 	l.accept(PutContact{ID: "p", Name: "P"})
 	var commands []Command
 	for i := range teams {
-		team, inbox := TeamID(fmt.Sprint("t", i)), InboxID(fmt.Sprint("i", i))
+		team, inbox := store.TeamID(fmt.Sprint("t", i)), store.InboxID(fmt.Sprint("i", i))
 		commands = append(commands,
-			PutTeam{ID: team, Name: "T", Rotation: &RotationSettings{AlertAfterSeconds: number(10)}},
+			PutTeam{ID: team, Name: "T", Rotation: &store.RotationSettings{AlertAfterSeconds: number(10)}},
 			PutInbox{ID: inbox, Name: "I", Assignment: InboxAssignment{Mode: "rotation", Team: team}},
-			OpenConversation{ID: ConversationID(fmt.Sprint("c", i)), Inbox: inbox, Contact: "p"})
+			OpenConversation{ID: store.ConversationID(fmt.Sprint("c", i)), Inbox: inbox, Contact: "p"})
 	}
 	l.acceptAll(commands)
 	if n := l.state.Timers.Len(); n != teams {
@@ -148,7 +150,7 @@ func TestManyTimersAtOnce(t *testing.T) {
 	}
 
 	l.nowMs += 3_600_000 // the cluster was away for an hour
-	var alerted []TeamHandle
+	var alerted []store.TeamHandle
 	for len(alerted) < teams {
 		if due, ok := l.state.NextDue(); !ok || due > l.nowMs {
 			t.Fatalf("%d have fired and the next entry is due at %d, %v", len(alerted), due, ok)
@@ -160,7 +162,7 @@ func TestManyTimersAtOnce(t *testing.T) {
 			t.Fatalf("%d alerts and %d numbers in an entry, want %d", n, l.state.Seq-seq, want)
 		}
 		for _, rec := range l.records() {
-			if rec.Event != QueueAlert {
+			if rec.Event != store.QueueAlert {
 				t.Fatalf("%+v, want an alert", rec)
 			}
 			alerted = append(alerted, rec.Team)
@@ -176,7 +178,7 @@ func TestManyTimersAtOnce(t *testing.T) {
 func TestManyPortionsAtOnce(t *testing.T) {
 	const agents, backlog = 300, 1500
 	l := newLab(t)
-	l.staff(agents, RotationSettings{DrainBurst: number(1), DrainIntervalSeconds: number(10), AlertAfterSeconds: number(0)})
+	l.staff(agents, store.RotationSettings{DrainBurst: number(1), DrainIntervalSeconds: number(10), AlertAfterSeconds: number(0)})
 	l.acceptAll(openMany("c", backlog))
 	var order []string
 	for i := range agents {
@@ -206,7 +208,7 @@ func TestManyPortionsAtOnce(t *testing.T) {
 	if len(order) != backlog || !slices.IsSorted(order) {
 		t.Fatalf("%d of %d served, in order: %v", len(order), backlog, slices.IsSorted(order))
 	}
-	turns := map[AgentHandle]int{}
+	turns := map[store.AgentHandle]int{}
 	for c := range l.state.Conversations.All() {
 		turns[c.Assignment.Assignee]++
 	}
@@ -221,14 +223,14 @@ func TestManyPortionsAtOnce(t *testing.T) {
 // 256, and one that is not forgotten yet is dead all the same.
 func TestKeysAreForgottenInPortions(t *testing.T) {
 	l := newLab(t)
-	l.staff(1, RotationSettings{})
+	l.staff(1, store.RotationSettings{})
 	l.forgetKeys()
 	l.acceptAll(openMany("c", 1000))
 	last := l.item(openIt("c0999"))
 
-	l.nowMs += MintedKeyLifeMs + 1
+	l.nowMs += store.MintedKeyLifeMs + 1
 	for want := 1000 - StepsPerEntry; want > 0; want -= StepsPerEntry {
-		if due, ok := l.state.NextDue(); !ok || due > l.nowMs+MintedKeyLifeMs {
+		if due, ok := l.state.NextDue(); !ok || due > l.nowMs+store.MintedKeyLifeMs {
 			t.Fatalf("the next entry is due at %d, %v, with %d expired keys", due, ok, l.state.Keys.Len())
 		}
 		l.apply()
@@ -237,12 +239,12 @@ func TestKeysAreForgottenInPortions(t *testing.T) {
 		}
 	}
 	// Of the last ones each is expired; one of them is used again.
-	var dead KeyRow
+	var dead store.KeyRow
 	for row := range l.state.Keys.All() {
 		dead = row
 	}
 	for i := range 1000 {
-		if key := (IdempotencyKey{KeyMinted, "", fmt.Sprint(l.minted - 1 - i)}); key.Hash() == dead.Hash {
+		if key := (store.IdempotencyKey{store.KeyMinted, "", fmt.Sprint(l.minted - 1 - i)}); key.Hash() == dead.Hash {
 			last.Key = key.Bytes()
 		}
 	}

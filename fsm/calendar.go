@@ -1,28 +1,8 @@
 package fsm
 
-import "github.com/rondohq/rondo/rotation"
-
-// A Calendar is an agent's out-of-office feed. The leader polls it, and each event becomes a
-// timed absence, as if the agent had set it.
-type Calendar struct {
-	Address Sealed `cbor:"1,keyasint"` // secret URL of the feed, encrypted
-	Host    string `cbor:"2,keyasint"` // host of the URL, for display
-	Zone    string `cbor:"3,keyasint"` // the agent's time zone
-	SetMs   int64  `cbor:"4,keyasint"`
-	FromMs  int64  `cbor:"5,keyasint,omitempty"` // start of the current absence; 0: none
-	UntilMs int64  `cbor:"6,keyasint,omitempty"`
-
-	Reason   string `cbor:"7,keyasint,omitempty"` // error code if the feed cannot be read, or ""
-	Detail   string `cbor:"8,keyasint,omitempty"`
-	FailedMs int64  `cbor:"9,keyasint,omitempty"` // when reading began to fail
-}
-
-const (
-	// CalendarPrincipal is the actor of absences that come from a calendar.
-	CalendarPrincipal = "system:calendar"
-
-	reasonOutOfOffice = "out of office"
-	maxHostBytes      = 260
+import (
+	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/rotation"
 )
 
 // PutCalendar connects an agent's calendar feed. The agent is away whenever the calendar shows
@@ -31,94 +11,94 @@ const (
 // The proposing node encrypts URL into Address, so the log never holds it in plain text.
 type PutCalendar struct {
 	// The id of the agent.
-	Agent AgentID `json:"agent" cbor:"1,keyasint"`
+	Agent store.AgentID `json:"agent" cbor:"1,keyasint"`
 	// The agent's time zone, such as `Europe/Berlin`, which determines when all-day events start
 	// and end. Required.
 	Zone string `json:"zone" cbor:"2,keyasint"`
 
 	// The secret URL of the iCalendar feed, at most 4000 bytes. Its host must be listed in the
 	// nodes' `webhook_hosts` setting. Required.
-	URL     string `json:"url" cbor:"-"`
-	Host    string `json:"-" cbor:"3,keyasint"`
-	Address Sealed `json:"-" cbor:"4,keyasint"`
+	URL     string       `json:"url" cbor:"-"`
+	Host    string       `json:"-" cbor:"3,keyasint"`
+	Address store.Sealed `json:"-" cbor:"4,keyasint"`
 }
 
 // Check implements Command.
 func (c PutCalendar) Check() error {
-	var check checker
-	check.id("/agent", string(c.Agent))
+	var check store.Checker
+	check.ID("/agent", string(c.Agent))
 	if c.Zone == "" {
-		check.add("/zone", "required", "the agent's time zone is required, such as Europe/Berlin")
+		check.Add("/zone", "required", "the agent's time zone is required, such as Europe/Berlin")
 	}
-	check.text("/zone", c.Zone, MaxIDBytes)
+	check.Text("/zone", c.Zone, store.MaxIDBytes)
 	if c.URL == "" && len(c.Address) == 0 {
-		check.add("/url", "required", "the URL of an iCalendar feed is required, such as https://calendar.example.com/ana.ics")
+		check.Add("/url", "required", "the URL of an iCalendar feed is required, such as https://calendar.example.com/ana.ics")
 	}
-	if len(c.URL) > MaxSecretBytes || len(c.Address) > MaxSealedBytes || len(c.Host) > maxHostBytes {
-		check.add("/url", "too_long", "at most %d bytes are allowed", MaxSecretBytes)
+	if len(c.URL) > store.MaxSecretBytes || len(c.Address) > store.MaxSealedBytes || len(c.Host) > store.MaxHostBytes {
+		check.Add("/url", "too_long", "at most %d bytes are allowed", store.MaxSecretBytes)
 	}
-	return check.err()
+	return check.Err()
 }
 
-func (c PutCalendar) allowed(_ *Tx, by Agent) bool {
-	return c.Agent == by.ID || by.Role == RoleSupervisor
+func (c PutCalendar) allowed(_ *Tx, by store.Agent) bool {
+	return c.Agent == by.ID || by.Role == store.RoleSupervisor
 }
 
-func (c PutCalendar) target(s *State) Target { return agentTarget(s, c.Agent, false) }
+func (c PutCalendar) target(s *store.State) Target { return agentTarget(s, c.Agent, false) }
 
-func (c PutCalendar) apply(tx *Tx) (Result, error) {
+func (c PutCalendar) apply(tx *Tx) (store.Result, error) {
 	agent, ok := tx.Agents.ByID(c.Agent)
 	if !ok {
-		return Result{}, reject(NotFound, "there is no agent %q", c.Agent)
+		return store.Result{}, store.Reject(store.NotFound, "there is no agent %q", c.Agent)
 	}
-	agent.Calendar = &Calendar{Address: c.Address, Host: c.Host, Zone: c.Zone, SetMs: tx.NowMs}
+	agent.Calendar = &store.Calendar{Address: c.Address, Host: c.Host, Zone: c.Zone, SetMs: tx.NowMs}
 	tx.Agents.Put(agent)
-	return Result{Subject: Subject{NounAgent, uint64(agent.Handle)}}, nil
+	return store.Result{Subject: store.Subject{store.NounAgent, uint64(agent.Handle)}}, nil
 }
 
 // DeleteCalendar disconnects an agent's calendar feed and ends any absence that came from it.
 type DeleteCalendar struct {
 	// The id of the agent.
-	Agent AgentID `json:"agent" cbor:"1,keyasint"`
+	Agent store.AgentID `json:"agent" cbor:"1,keyasint"`
 }
 
 // Check implements Command.
 func (c DeleteCalendar) Check() error {
-	var check checker
-	check.id("/agent", string(c.Agent))
-	return check.err()
+	var check store.Checker
+	check.ID("/agent", string(c.Agent))
+	return check.Err()
 }
 
-func (c DeleteCalendar) allowed(_ *Tx, by Agent) bool {
-	return c.Agent == by.ID || by.Role == RoleSupervisor
+func (c DeleteCalendar) allowed(_ *Tx, by store.Agent) bool {
+	return c.Agent == by.ID || by.Role == store.RoleSupervisor
 }
 
-func (c DeleteCalendar) target(s *State) Target { return agentTarget(s, c.Agent, false) }
+func (c DeleteCalendar) target(s *store.State) Target { return agentTarget(s, c.Agent, false) }
 
-func (c DeleteCalendar) apply(tx *Tx) (Result, error) {
+func (c DeleteCalendar) apply(tx *Tx) (store.Result, error) {
 	agent, ok := tx.Agents.ByID(c.Agent)
 	switch {
 	case !ok:
-		return Result{}, reject(NotFound, "there is no agent %q", c.Agent)
+		return store.Result{}, store.Reject(store.NotFound, "there is no agent %q", c.Agent)
 	case agent.Calendar == nil:
-		return Result{}, reject(NotFound, "agent %q has no calendar", c.Agent)
+		return store.Result{}, store.Reject(store.NotFound, "agent %q has no calendar", c.Agent)
 	}
 	agent.Calendar = nil
 	tx.Agents.Put(agent)
-	if agent.Presence.ofCalendar() {
+	if agent.Presence.OfCalendar() {
 		comeBack(tx, agent)
 	}
-	return Result{Subject: Subject{NounAgent, uint64(agent.Handle)}}, nil
+	return store.Result{Subject: store.Subject{store.NounAgent, uint64(agent.Handle)}}, nil
 }
 
 // NoteCalendar reports what the leader read from an agent's calendar.
 type NoteCalendar struct {
 	// The id of the agent.
-	Agent   AgentID `json:"agent" cbor:"1,keyasint"`
-	SetMs   int64   `json:"set_ms" cbor:"2,keyasint"`             // Calendar.SetMs when it was read
-	FromMs  int64   `json:"from_ms" cbor:"3,keyasint,omitempty"`  // start of the current absence; 0: none
-	UntilMs int64   `json:"until_ms" cbor:"4,keyasint,omitempty"` // end of the current absence
-	Unread  bool    `json:"unread" cbor:"5,keyasint,omitempty"`   // the read failed; keep the last known absence
+	Agent   store.AgentID `json:"agent" cbor:"1,keyasint"`
+	SetMs   int64         `json:"set_ms" cbor:"2,keyasint"`             // Calendar.SetMs when it was read
+	FromMs  int64         `json:"from_ms" cbor:"3,keyasint,omitempty"`  // start of the current absence; 0: none
+	UntilMs int64         `json:"until_ms" cbor:"4,keyasint,omitempty"` // end of the current absence
+	Unread  bool          `json:"unread" cbor:"5,keyasint,omitempty"`   // the read failed; keep the last known absence
 	// The error code if the feed cannot be read.
 	Reason string `json:"reason" cbor:"6,keyasint,omitempty"`
 	// The error message.
@@ -127,20 +107,20 @@ type NoteCalendar struct {
 
 // Check implements Command.
 func (c NoteCalendar) Check() error {
-	var check checker
-	check.id("/agent", string(c.Agent))
-	check.text("/reason", c.Reason, MaxIDBytes)
-	check.text("/detail", c.Detail, MaxAttributeRunes)
+	var check store.Checker
+	check.ID("/agent", string(c.Agent))
+	check.Text("/reason", c.Reason, store.MaxIDBytes)
+	check.Text("/detail", c.Detail, store.MaxAttributeRunes)
 	if c.UntilMs < c.FromMs {
-		check.add("/until_ms", "order", "must not be earlier than from_ms")
+		check.Add("/until_ms", "order", "must not be earlier than from_ms")
 	}
-	return check.err()
+	return check.Err()
 }
 
-func (c NoteCalendar) apply(tx *Tx) (Result, error) {
+func (c NoteCalendar) apply(tx *Tx) (store.Result, error) {
 	agent, _ := tx.Agents.ByID(c.Agent)
 	if agent.Calendar == nil || agent.Calendar.SetMs != c.SetMs {
-		return Result{}, reject(Superseded, "the calendar of agent %q was replaced or deleted in the meantime", c.Agent)
+		return store.Result{}, store.Reject(store.Superseded, "the calendar of agent %q was replaced or deleted in the meantime", c.Agent)
 	}
 	was, next := *agent.Calendar, *agent.Calendar
 	next.Reason, next.Detail, next.FailedMs = c.Reason, c.Detail, failingSince(was.FailedMs, c.Reason, tx.NowMs)
@@ -152,25 +132,22 @@ func (c NoteCalendar) apply(tx *Tx) (Result, error) {
 	if next.FromMs != was.FromMs || next.UntilMs != was.UntilMs {
 		followCalendar(tx, agent, was)
 	}
-	return Result{Subject: Subject{NounAgent, uint64(agent.Handle)}}, nil
+	return store.Result{Subject: store.Subject{store.NounAgent, uint64(agent.Handle)}}, nil
 }
 
 // followCalendar sets the agent away when a calendar absence starts, and restores the agent if
 // it is deleted or ends early. A status that the agent sets meanwhile holds until the next
 // absence starts.
-func followCalendar(tx *Tx, agent Agent, was Calendar) {
+func followCalendar(tx *Tx, agent store.Agent, was store.Calendar) {
 	now, p := agent.Calendar, agent.Presence
 	sameOne := was.FromMs < now.UntilMs && now.FromMs < was.UntilMs
 	switch {
-	case now.UntilMs > tx.NowMs && (p.ofCalendar() || !sameOne):
-		next := Presence{Status: rotation.StatusAway, Reason: reasonOutOfOffice, By: CalendarPrincipal, UntilMs: now.UntilMs, Lease: p.Lease}
+	case now.UntilMs > tx.NowMs && (p.OfCalendar() || !sameOne):
+		next := store.Presence{Status: rotation.StatusAway, Reason: store.ReasonOutOfOffice, By: store.CalendarPrincipal, UntilMs: now.UntilMs, Lease: p.Lease}
 		next.Lease.Awaiting = false
-		next.Before = formerly(tx, p, next, !p.ofCalendar())
+		next.Before = formerly(tx, p, next, !p.OfCalendar())
 		become(tx, agent, next, "")
-	case now.UntilMs <= tx.NowMs && p.ofCalendar():
+	case now.UntilMs <= tx.NowMs && p.OfCalendar():
 		comeBack(tx, agent)
 	}
 }
-
-// ofCalendar reports whether p is an absence that came from a calendar.
-func (p Presence) ofCalendar() bool { return p.By == CalendarPrincipal && p.UntilMs != 0 }

@@ -3,12 +3,13 @@ package fsm
 import (
 	"testing"
 
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/rotation"
 )
 
 func init() {
 	samples = append(samples,
-		PutCalendar{Agent: "ann", Zone: "Europe/Berlin", Host: "calendar.example.com", Address: Sealed{1, 2}},
+		PutCalendar{Agent: "ann", Zone: "Europe/Berlin", Host: "calendar.example.com", Address: store.Sealed{1, 2}},
 		DeleteCalendar{"ann"},
 		NoteCalendar{Agent: "ann", SetMs: 3, FromMs: 4, UntilMs: 5, Unread: true, Reason: "status", Detail: "404"},
 	)
@@ -18,7 +19,7 @@ func init() {
 func TestCalendarMakesAbsent(t *testing.T) {
 	l := connectorLab(t)
 	l.accept(PutAgent{ID: "ann", Name: "Ann"}, PutPresence{Agent: "ann", Status: "available"},
-		PutCalendar{Agent: "ann", Zone: "UTC", Host: "calendar.example.com", Address: Sealed{1}})
+		PutCalendar{Agent: "ann", Zone: "UTC", Host: "calendar.example.com", Address: store.Sealed{1}})
 	const hour = 3600_000
 	began := l.nowMs
 	says := func(fromMs, untilMs int64) func() {
@@ -61,7 +62,7 @@ func TestCalendarMakesAbsent(t *testing.T) {
 // TestCalendarLeavesWithAgent: whoever comes under the same id has one of her own.
 func TestCalendarLeavesWithAgent(t *testing.T) {
 	l := connectorLab(t)
-	l.accept(PutAgent{ID: "ann", Name: "Ann"}, PutCalendar{Agent: "ann", Zone: "UTC", Host: "calendar.example.com", Address: Sealed{1}},
+	l.accept(PutAgent{ID: "ann", Name: "Ann"}, PutCalendar{Agent: "ann", Zone: "UTC", Host: "calendar.example.com", Address: store.Sealed{1}},
 		DeleteAgent{ID: "ann"}, PutAgent{ID: "ann", Name: "Another Ann"})
 	if agent, _ := l.state.Agents.ByID("ann"); agent.Calendar != nil {
 		t.Errorf("she has the calendar of who was there before: %+v", agent.Calendar)

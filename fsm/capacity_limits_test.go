@@ -1,13 +1,14 @@
 package fsm
 
 import (
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/rotation"
 )
 
 // capacityLimits are those of limits on open conversations, rates and weights.
 func capacityLimits() []limit {
 	agents := func(n int) *CapacitySettings {
-		s := &CapacitySettings{Agents: map[AgentID]uint32{}}
+		s := &CapacitySettings{Agents: map[store.AgentID]uint32{}}
 		for i := range n {
 			s.Agents[agentID(i)] = 1
 		}
@@ -23,7 +24,7 @@ func capacityLimits() []limit {
 	}
 	open := func(n int) *CapacitySettings { return &CapacitySettings{Open: number(uint32(n))} }
 	one := func(n int) *CapacitySettings {
-		return &CapacitySettings{Agents: map[AgentID]uint32{agentID(0): uint32(n)}}
+		return &CapacitySettings{Agents: map[store.AgentID]uint32{agentID(0): uint32(n)}}
 	}
 	rate := func(limit, window int) Command {
 		return team(PutTeam{Rate: &RateSettings{Limit: uint32(limit), WindowSeconds: uint32(window)}})
@@ -58,7 +59,7 @@ func capacityLimits() []limit {
 			least("capacity of "+name, func(n int) Command { return build(open(n)) }, "/capacity/open", "out_of_range"),
 			sized("her capacity in "+name, MaxOpenLimit, func(n int) Command { return build(one(n)) }, of, "out_of_range"),
 			least("her capacity in "+name, func(n int) Command { return build(one(n)) }, of, "out_of_range"),
-			sized("members with capacity in "+name, MaxMembers, func(n int) Command { return build(agents(n)) }, "/capacity/agents", "too_many"))
+			sized("members with capacity in "+name, store.MaxMembers, func(n int) Command { return build(agents(n)) }, "/capacity/agents", "too_many"))
 	}
 	return list
 }

@@ -8,6 +8,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/rotation"
 )
 
@@ -19,7 +20,7 @@ type throng struct {
 	given map[[2]uint32][]int64 // when automation gave something, by team and agent
 	met   map[string]int
 
-	later []Record // of the same entry: a team without limits may have given her more by then
+	later []store.Record // of the same entry: a team without limits may have given her more by then
 }
 
 // TestAutomationNeverExceedsLimits: whatever people and clocks do, automation gives
@@ -54,14 +55,14 @@ func (w *throng) furnish() {
 	}
 	w.accept(w.teamWith("t", []int{0, 1, 2}), w.teamWith("u", []int{1, 2, 3}))
 	capacity := func() *CapacitySettings {
-		return &CapacitySettings{Open: limitOrNil(pickOne(r, []int{0, 0, 2, 6}, "inbox limit")), Agents: map[AgentID]uint32{agentID(1): 2}}
+		return &CapacitySettings{Open: limitOrNil(pickOne(r, []int{0, 0, 2, 6}, "inbox limit")), Agents: map[store.AgentID]uint32{agentID(1): 2}}
 	}
 	w.accept(
 		PutInbox{ID: "i", Name: "I", Assignment: InboxAssignment{Mode: "rotation", Team: "t", LastAssignee: true}, Capacity: capacity()},
 		PutInbox{ID: "j", Name: "J", Assignment: InboxAssignment{Mode: "rotation", Team: "u", WhenOwnerAbsent: "wait"}, Capacity: capacity()},
 		PutInbox{ID: "k", Name: "K", Assignment: InboxAssignment{Mode: "default_assignee", Team: "t", Agent: agentID(0)}, Capacity: capacity()})
 	for i := range 5 {
-		contact := PutContact{ID: ContactID(fmt.Sprint("p", i)), Name: "P"}
+		contact := PutContact{ID: store.ContactID(fmt.Sprint("p", i)), Name: "P"}
 		if i < 2 {
 			contact.Owner = agentID(i + 1)
 		}
@@ -83,29 +84,29 @@ func (w *throng) agentWith(i, limit int) PutAgent {
 }
 
 // teamWith draws a team. Its rate is the same whenever it is drawn.
-func (w *throng) teamWith(id TeamID, agents []int) PutTeam {
+func (w *throng) teamWith(id store.TeamID, agents []int) PutTeam {
 	c := PutTeam{ID: id, Name: string(id), Rate: &RateSettings{Limit: 2, WindowSeconds: 300},
 		Capacity: &CapacitySettings{Open: limitOrNil(pickOne(w.t, []int{0, 1, 2, 3, 6}, "team limit"))},
-		Rotation: &RotationSettings{Strategy: pickOne(w.t, []string{"round_robin", "least_open", "weighted"}, "strategy")}}
+		Rotation: &store.RotationSettings{Strategy: pickOne(w.t, []string{"round_robin", "least_open", "weighted"}, "strategy")}}
 	for _, i := range agents {
 		c.Members = append(c.Members, TeamMember{Agent: agentID(i), Weight: new(uint32(i + 1))})
 	}
 	if id == "t" {
 		c.Rate = nil
 		c.Rotation.RespectCapacity = new(upTo(w.t, 5, "respected") > 0)
-		c.Rotation.Fallback = &FallbackSettings{To: "agent", Agent: agentID(3), AfterSeconds: new(uint32(30))}
+		c.Rotation.Fallback = &store.FallbackSettings{To: "agent", Agent: agentID(3), AfterSeconds: new(uint32(30))}
 	}
 	return c
 }
 
 func (w *throng) draw(n int) Command {
 	r := w.t
-	some := ConversationID(fmt.Sprint("c", max(0, n-upTo(r, 20, "conversation"))))
+	some := store.ConversationID(fmt.Sprint("c", max(0, n-upTo(r, 20, "conversation"))))
 	agent := upTo(r, 3, "agent")
 	switch upTo(r, 19, "command") {
 	case 0, 1, 2, 3, 4, 5:
-		return OpenConversation{ID: ConversationID(fmt.Sprint("c", n)), Inbox: pickOne(r, []InboxID{"i", "i", "j", "j", "k"}, "inbox"),
-			Contact: ContactID(fmt.Sprint("p", upTo(r, 4, "contact")))}
+		return OpenConversation{ID: store.ConversationID(fmt.Sprint("c", n)), Inbox: pickOne(r, []store.InboxID{"i", "i", "j", "j", "k"}, "inbox"),
+			Contact: store.ContactID(fmt.Sprint("p", upTo(r, 4, "contact")))}
 	case 6, 7:
 		return CloseConversation{some}
 	case 8:
@@ -120,7 +121,7 @@ func (w *throng) draw(n int) Command {
 	case 13:
 		return RequeueConversation{Conversation: some}
 	case 14:
-		return TransferConversation{Conversation: some, Team: pickOne(r, []TeamID{"t", "u"}, "team")}
+		return TransferConversation{Conversation: some, Team: pickOne(r, []store.TeamID{"t", "u"}, "team")}
 	case 15:
 		c, _ := w.state.Conversations.ByID(some)
 		rec, ok := w.state.Records.At(c.Decided)
@@ -145,7 +146,7 @@ func (w *throng) happen(items ...Item) {
 	w.apply(items...)
 	records := w.records()
 	for i, rec := range records {
-		if refunded, ok := w.state.Records.ByID(rec.Refunds); ok && rec.Event == TurnRefunded {
+		if refunded, ok := w.state.Records.ByID(rec.Refunds); ok && rec.Event == store.TurnRefunded {
 			w.refund(refunded)
 		}
 		d := rec.Decision
@@ -161,8 +162,8 @@ func (w *throng) happen(items ...Item) {
 			w.met[note.String()]++
 		}
 		c, _ := w.state.Conversations.Get(rec.Conversation)
-		if d.Assignee == 0 || !slices.Contains([]DecisionKind{DecidedRotation, DecidedLeastOpen, DecidedOwner, DecidedLastAssignee,
-			DecidedDefaultAssignee, DecidedFallback}, d.Kind) {
+		if d.Assignee == 0 || !slices.Contains([]store.DecisionKind{store.DecidedRotation, store.DecidedLeastOpen, store.DecidedOwner, store.DecidedLastAssignee,
+			store.DecidedDefaultAssignee, store.DecidedFallback}, d.Kind) {
 			continue
 		}
 		if d.Assignee != d.Before {
@@ -181,7 +182,7 @@ func (w *throng) happen(items ...Item) {
 }
 
 // refund returns the rate allowance that a refunded turn used.
-func (w *throng) refund(turn Record) {
+func (w *throng) refund(turn store.Record) {
 	key := [2]uint32{uint32(turn.Team), uint32(turn.Decision.Assignee)}
 	if i := slices.Index(w.given[key], turn.TimeMs); i >= 0 && turn.Decision.Assignee != turn.Decision.Before {
 		w.given[key] = slices.Delete(w.given[key], i, i+1)
@@ -190,14 +191,14 @@ func (w *throng) refund(turn Record) {
 
 // exceeded names the limit that an agent is above, had she so many more, and none of
 // what came later; "" if none.
-func (w *throng) exceeded(c Conversation, team TeamHandle, agent AgentHandle, more int) string {
+func (w *throng) exceeded(c store.Conversation, team store.TeamHandle, agent store.AgentHandle, more int) string {
 	t, _ := w.state.Teams.Get(team)
 	if t.Rotation.IgnoreCapacity {
 		return ""
 	}
 	all, inTeam, inInbox := more, more, more
 	for row := range w.state.Conversations.All() {
-		if row.Status == StatusOpen && row.Assignment.Assignee == agent {
+		if row.Status == store.StatusOpen && row.Assignment.Assignee == agent {
 			all++
 			if row.Assignment.Team == team {
 				inTeam++
@@ -233,7 +234,7 @@ func (w *throng) exceeded(c Conversation, team TeamHandle, agent AgentHandle, mo
 	}
 }
 
-func (w *throng) rateOf(team TeamHandle) int {
+func (w *throng) rateOf(team store.TeamHandle) int {
 	if t, _ := w.state.Teams.Get(team); t.Rate.Limit > 0 {
 		return int(t.Rate.Limit)
 	}
@@ -241,7 +242,7 @@ func (w *throng) rateOf(team TeamHandle) int {
 }
 
 // ofLate counts what an agent who is a member was given within the team's window.
-func (w *throng) ofLate(team TeamHandle, agent AgentHandle) (n int) {
+func (w *throng) ofLate(team store.TeamHandle, agent store.AgentHandle) (n int) {
 	t, _ := w.state.Teams.Get(team)
 	if _, member := w.state.Members.Of(team, agent); !member {
 		return 0
@@ -258,12 +259,12 @@ func (w *throng) ofLate(team TeamHandle, agent AgentHandle) (n int) {
 func (w *throng) checkPlaces() {
 	for c := range w.state.Conversations.All() {
 		at := c.Assignment
-		var mayGet []AgentHandle
+		var mayGet []store.AgentHandle
 		switch q, _ := w.state.Queues.Get(at.Team); {
-		case c.Status != StatusOpen:
+		case c.Status != store.StatusOpen:
 		case at.For != 0:
-			mayGet = []AgentHandle{at.For}
-		case at.State == StateWaiting && !q.Unserved:
+			mayGet = []store.AgentHandle{at.For}
+		case at.State == store.StateWaiting && !q.Unserved:
 			for m := range w.state.Members.All() {
 				if m.Team == at.Team {
 					mayGet = append(mayGet, m.Agent)

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"maps" //tidy:ordered its keys are sorted before they are looked at
 	"slices"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // MaxOpenLimit is the largest capacity that can be configured.
@@ -31,29 +33,29 @@ type CapacitySettings struct {
 	// The limit for every agent, from 1 to 100000. Null or omitted means no limit.
 	Open *uint32 `json:"open" cbor:"1,keyasint,omitempty"`
 	// Limits for individual agents, by agent id, that override `open`. Each is from 1 to 100000.
-	Agents map[AgentID]uint32 `json:"agents" cbor:"2,keyasint,omitempty"`
+	Agents map[store.AgentID]uint32 `json:"agents" cbor:"2,keyasint,omitempty"`
 }
 
-func (l *LimitSettings) check(c *checker) {
+func (l *LimitSettings) check(c *store.Checker) {
 	if l != nil {
 		checkLimit(c, "/limits/open", l.Open)
 	}
 }
 
-func (l *LimitSettings) resolve() Limits {
+func (l *LimitSettings) resolve() store.Limits {
 	if l == nil {
-		return Limits{}
+		return store.Limits{}
 	}
-	return Limits{Open: valueOr(l.Open, 0), BindsPeople: l.BindsPeople}
+	return store.Limits{Open: store.ValueOr(l.Open, 0), BindsPeople: l.BindsPeople}
 }
 
-func checkLimit(c *checker, pointer string, n *uint32) {
+func checkLimit(c *store.Checker, pointer string, n *uint32) {
 	if n != nil && (*n < 1 || *n > MaxOpenLimit) {
-		c.add(pointer, "out_of_range", "%d is out of range; it must be from 1 to %d, or null for no limit", *n, MaxOpenLimit)
+		c.Add(pointer, "out_of_range", "%d is out of range; it must be from 1 to %d, or null for no limit", *n, MaxOpenLimit)
 	}
 }
 
-func (s *CapacitySettings) check(c *checker) {
+func (s *CapacitySettings) check(c *store.Checker) {
 	if s == nil {
 		return
 	}
@@ -61,56 +63,56 @@ func (s *CapacitySettings) check(c *checker) {
 	checkAgentLimits(c, "/capacity/agents", s.Agents, MaxOpenLimit)
 }
 
-func checkAgentLimits(c *checker, pointer string, limits map[AgentID]uint32, most uint32) {
-	if limited(c, pointer, len(limits), MaxMembers) {
+func checkAgentLimits(c *store.Checker, pointer string, limits map[store.AgentID]uint32, most uint32) {
+	if store.CheckLimit(c, pointer, len(limits), store.MaxMembers) {
 		return
 	}
 	for _, id := range slices.Sorted(maps.Keys(limits)) {
-		at := pointer + "/" + clip(string(id))
-		c.id(at, string(id))
+		at := pointer + "/" + store.ClipText(string(id))
+		c.ID(at, string(id))
 		if n := limits[id]; n < 1 || n > most {
-			c.add(at, "out_of_range", "%d is out of range; it must be from 1 to %d, or omit the agent to use the default limit", n, most)
+			c.Add(at, "out_of_range", "%d is out of range; it must be from 1 to %d, or omit the agent to use the default limit", n, most)
 		}
 	}
 }
 
 // resolve converts the settings to a Capacity and reports unknown agents to c.
-func (s *CapacitySettings) resolve(state *State, c *checker) (row Capacity) {
+func (s *CapacitySettings) resolve(state *store.State, c *store.Checker) (row store.Capacity) {
 	if s == nil {
 		return row
 	}
-	return Capacity{valueOr(s.Open, 0), resolveAgentLimits(state, c, "/capacity/agents", s.Agents)}
+	return store.Capacity{store.ValueOr(s.Open, 0), resolveAgentLimits(state, c, "/capacity/agents", s.Agents)}
 }
 
-func resolveAgentLimits(s *State, c *checker, pointer string, limits map[AgentID]uint32) (list []AgentLimit) {
+func resolveAgentLimits(s *store.State, c *store.Checker, pointer string, limits map[store.AgentID]uint32) (list []store.AgentLimit) {
 	for _, id := range slices.Sorted(maps.Keys(limits)) {
 		agent, ok := s.Agents.ByID(id)
 		if !ok {
-			c.add(pointer+"/"+string(id), "unknown_agent", "there is no agent %q; create it first", id)
+			c.Add(pointer+"/"+string(id), "unknown_agent", "there is no agent %q; create it first", id)
 		}
-		list = append(list, AgentLimit{Agent: agent.Handle, Open: limits[id]})
+		list = append(list, store.AgentLimit{Agent: agent.Handle, Open: limits[id]})
 	}
-	slices.SortFunc(list, func(a, b AgentLimit) int { return cmp.Compare(a.Agent, b.Agent) })
+	slices.SortFunc(list, func(a, b store.AgentLimit) int { return cmp.Compare(a.Agent, b.Agent) })
 	return list
 }
 
 // leaveLimits removes the agent's overrides from all capacities and rate limits.
-func leaveLimits(tx *Tx, agent Agent) {
-	names := func(c Capacity) bool {
-		return slices.ContainsFunc(c.Agents, func(l AgentLimit) bool { return l.Agent == agent.Handle })
+func leaveLimits(tx *Tx, agent store.Agent) {
+	names := func(c store.Capacity) bool {
+		return slices.ContainsFunc(c.Agents, func(l store.AgentLimit) bool { return l.Agent == agent.Handle })
 	}
 	for _, team := range slices.Collect(tx.Teams.FromID("")) {
-		if rate := (Capacity{Agents: team.Rate.Agents}); names(team.Capacity) || names(rate) {
-			team.Capacity, team.Rate.Agents = team.Capacity.without(agent.Handle), rate.without(agent.Handle).Agents
+		if rate := (store.Capacity{Agents: team.Rate.Agents}); names(team.Capacity) || names(rate) {
+			team.Capacity, team.Rate.Agents = team.Capacity.Without(agent.Handle), rate.Without(agent.Handle).Agents
 			if !team.Rate.Limits() {
-				team.Rate = Rate{}
+				team.Rate = store.Rate{}
 			}
 			changeTeam(tx, team)
 		}
 	}
 	for _, inbox := range slices.Collect(tx.Inboxes.FromID("")) {
 		if names(inbox.Capacity) {
-			inbox.Capacity = inbox.Capacity.without(agent.Handle)
+			inbox.Capacity = inbox.Capacity.Without(agent.Handle)
 			keepInbox(tx, inbox)
 		}
 	}

@@ -7,14 +7,16 @@ import (
 	"math/rand/v2"
 	"slices"
 	"testing"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // chainErrors returns what each reader says of s. A snapshot of s has a valid checksum.
-func chainErrors(t *testing.T, s *State) map[string]error {
+func chainErrors(t *testing.T, s *store.State) map[string]error {
 	t.Helper()
 	data := snapshotIn(t, s)
-	_, read := ReadSnapshot(bytes.NewReader(data))
-	_, _, scan := ScanSnapshot(bytes.NewReader(data))
+	_, read := store.ReadSnapshot(bytes.NewReader(data))
+	_, _, scan := store.ScanSnapshot(bytes.NewReader(data))
 	return map[string]error{"VerifyChain": VerifyChain(s), "ReadSnapshot": read, "ScanSnapshot": scan}
 }
 
@@ -27,23 +29,23 @@ func TestAlteredHistoryIsRejected(t *testing.T) {
 		data[from+random.IntN(len(data)-from)] ^= 1 << random.IntN(8)
 		return data
 	}
-	alterations := map[string]func(s *State){
-		"a bit of the oldest segment": func(s *State) {
-			oldest := &s.Records.full[0]
-			*oldest = compress(segment{first: oldest.first, data: flip(oldest.whole(new([]byte)), SegmentBytes/2)})
+	alterations := map[string]func(s *store.State){
+		"a bit of the oldest segment": func(s *store.State) {
+			oldest := &s.Records.Full[0]
+			*oldest = store.CompressSegment(store.Segment{First: oldest.First, Data: flip(oldest.Whole(new([]byte)), store.SegmentBytes/2)})
 		},
-		"a bit of the newest segment": func(s *State) { s.Records.tail.data = flip(s.Records.tail.data, 0) },
-		"a missing segment":           func(s *State) { s.Records.full = s.Records.full[1:] },
-		"a missing end":               func(s *State) { s.Records.tail = segment{} },
-		"swapped segments":            func(s *State) { slices.Reverse(s.Records.full) },
-		"an extra byte":               func(s *State) { s.Records.tail.data = append(bytes.Clone(s.Records.tail.data), 9) },
-		"the id of a segment":         func(s *State) { s.Records.tail.first.N++ },
-		"the chain":                   func(s *State) { s.Chain[0]++ },
-		"the start of the chain":      func(s *State) { s.Forgotten.Chain[0]++ },
+		"a bit of the newest segment": func(s *store.State) { s.Records.Tail.Data = flip(s.Records.Tail.Data, 0) },
+		"a missing segment":           func(s *store.State) { s.Records.Full = s.Records.Full[1:] },
+		"a missing end":               func(s *store.State) { s.Records.Tail = store.Segment{} },
+		"swapped segments":            func(s *store.State) { slices.Reverse(s.Records.Full) },
+		"an extra byte":               func(s *store.State) { s.Records.Tail.Data = append(bytes.Clone(s.Records.Tail.Data), 9) },
+		"the id of a segment":         func(s *store.State) { s.Records.Tail.First.N++ },
+		"the chain":                   func(s *store.State) { s.Chain[0]++ },
+		"the start of the chain":      func(s *store.State) { s.Forgotten.Chain[0]++ },
 	}
 	l := newLab(t)
-	l.staff(40, RotationSettings{})
-	l.state.Settings.RecordBytes = 3 * SegmentBytes
+	l.staff(40, store.RotationSettings{})
+	l.state.Settings.RecordBytes = 3 * store.SegmentBytes
 	l.fill(5)
 	for _, deleted := range []uint64{0, 2} {
 		if l.state.Forgotten.Segments != deleted {
@@ -56,15 +58,15 @@ func TestAlteredHistoryIsRejected(t *testing.T) {
 		}
 		for _, name := range slices.Sorted(maps.Keys(alterations)) {
 			s := l.state.Clone()
-			s.Records.full = slices.Clone(s.Records.full)
+			s.Records.Full = slices.Clone(s.Records.Full)
 			alterations[name](s)
 			for reader, err := range chainErrors(t, s) {
-				if !errors.Is(err, ErrChain) {
+				if !errors.Is(err, store.ErrChain) {
 					t.Errorf("%d deleted segments, %s: %s: %v", deleted, name, reader, err)
 				}
 			}
 		}
-		l.nowMs += KeyLifeMs + 1
+		l.nowMs += store.KeyLifeMs + 1
 		l.apply()
 	}
 }

@@ -4,6 +4,8 @@ import (
 	"slices"
 
 	"github.com/fxamacker/cbor/v2"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // MaxChanges limits the number of changes in one MakeChanges.
@@ -37,15 +39,15 @@ func ChangesSettings(right Right) bool { return slices.Contains(settings, right)
 
 // Check implements Command.
 func (c MakeChanges) Check() error {
-	var check checker
+	var check store.Checker
 	if len(c.Changes) == 0 || len(c.Changes) > MaxChanges {
-		check.add("/changes", "length", "%d changes, but a request must have 1 to %d", len(c.Changes), MaxChanges)
+		check.Add("/changes", "length", "%d changes, but a request must have 1 to %d", len(c.Changes), MaxChanges)
 	}
-	return check.err()
+	return check.Err()
 }
 
 // outdated reports whether any change was built on a stale revision.
-func (c MakeChanges) outdated(s *State) bool {
+func (c MakeChanges) outdated(s *store.State) bool {
 	return slices.ContainsFunc(c.Changes, func(one Change) bool {
 		command, err := DecodeItem(one.item())
 		return err == nil && one.Amends.outdated(s, command)
@@ -60,36 +62,36 @@ func (c MakeChanges) needs() (need uint32) {
 }
 
 // apply runs the changes on a clone first, so that a rejection leaves the state untouched.
-func (c MakeChanges) apply(tx *Tx) (Result, error) {
+func (c MakeChanges) apply(tx *Tx) (store.Result, error) {
 	scratch := &Tx{State: tx.Clone(), actor: tx.actor, via: tx.via, progress: progress{steps: tx.steps, records: tx.records, seating: tx.seating}}
-	scratch.Conversations.shares.note()
+	scratch.Conversations.Shares.Note()
 	if _, err := c.make(scratch); err != nil {
-		return Result{}, err
+		return store.Result{}, err
 	}
 	return c.make(tx)
 }
 
 // make applies the changes. Each gets its own Seq, as if sent alone, because revisions are named
 // by Seq.
-func (c MakeChanges) make(tx *Tx) (Result, error) {
-	var done Result
+func (c MakeChanges) make(tx *Tx) (store.Result, error) {
+	var done store.Result
 	spent := tx.seating.spent
 	for i, one := range c.Changes {
 		tx.begin()
 		tx.Seq++
 		command, err := DecodeItem(one.item())
 		if err != nil {
-			return Result{}, err
+			return store.Result{}, err
 		}
 		if !ChangesSettings(RightOf(command)) {
-			return Result{}, inChange(i, reject(Invalid, "%s cannot be combined with other changes; send it as a separate request", one.Kind.Name()))
+			return store.Result{}, inChange(i, store.Reject(store.Invalid, "%s cannot be combined with other changes; send it as a separate request", one.Kind.Name()))
 		}
 		result, err := carryOut(tx, command, one.If)
 		if err != nil {
-			return Result{}, inChange(i, err)
+			return store.Result{}, inChange(i, err)
 		}
-		if tx.Semantics >= seatBudgetSince && tx.seating.spent-spent > MaxSeatsOfChanges {
-			return Result{}, inChange(i, reject(LimitReached, "these changes rewrite more than %d team memberships; send them in several requests", MaxSeatsOfChanges))
+		if tx.Semantics >= store.SeatBudgetSince && tx.seating.spent-spent > store.MaxSeatsOfChanges {
+			return store.Result{}, inChange(i, store.Reject(store.LimitReached, "these changes rewrite more than %d team memberships; send them in several requests", store.MaxSeatsOfChanges))
 		}
 		done.Each = append(done.Each, result)
 	}
@@ -99,7 +101,7 @@ func (c MakeChanges) make(tx *Tx) (Result, error) {
 
 // inChange tags a rejection with the number of the change that caused it.
 func inChange(i int, err error) error {
-	r, bug := asRejection(err)
+	r, bug := store.AsRejection(err)
 	if bug != nil {
 		return err
 	}

@@ -3,16 +3,18 @@ package fsm
 import (
 	"fmt"
 	"testing"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 func init() {
 	samples = append(samples, MakeChanges{[]Change{changeOf(PutAgent{ID: "chris", Name: "Chris"})}})
-	laterRows["keys, of several changes"] = KeyRow{Hash: KeyHash{1}, Request: KeyHash{2}, ExpiresMs: 3, Each: []Result{{Created: true, Subject: Subject{NounAgent, 7}}},
-		Rejection: &Rejection{Reason: Invalid, Change: 2}}
-	laterRows["refusals, of one of several changes"] = Rejection{Reason: Invalid, Detail: "no", Change: 2}
+	laterRows["keys, of several changes"] = store.KeyRow{Hash: store.KeyHash{1}, Request: store.KeyHash{2}, ExpiresMs: 3, Each: []store.Result{{Created: true, Subject: store.Subject{store.NounAgent, 7}}},
+		Rejection: &store.Rejection{Reason: store.Invalid, Change: 2}}
+	laterRows["refusals, of one of several changes"] = store.Rejection{Reason: store.Invalid, Detail: "no", Change: 2}
 }
 
-func changeOf(c Command) Change { return NewChange(NewItem(c, "", "", IdempotencyKey{})) }
+func changeOf(c Command) Change { return NewChange(NewItem(c, "", "", store.IdempotencyKey{})) }
 
 // TestSeveralChanges: all are made, each with a revision of its own, or none.
 func TestSeveralChanges(t *testing.T) {
@@ -32,7 +34,7 @@ func TestSeveralChanges(t *testing.T) {
 		})
 	}
 	done := l.accept(MakeChanges{put})[0]
-	if len(done.Each) != len(put) || !done.Each[3].Created || done.Each[3].Subject.Noun != NounInbox {
+	if len(done.Each) != len(put) || !done.Each[3].Created || done.Each[3].Subject.Noun != store.NounInbox {
 		t.Errorf("they did %+v", done.Each)
 	}
 	team, _ := l.state.Teams.ByID("sales")

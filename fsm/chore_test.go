@@ -3,6 +3,8 @@ package fsm
 import (
 	"bytes"
 	"testing"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // TestManyConversationsComeBack: an agent with 1,000 conversations is removed. Each
@@ -12,7 +14,7 @@ import (
 func TestManyConversationsComeBack(t *testing.T) {
 	const many = 1000
 	l := newLab(t)
-	l.staff(2, RotationSettings{DrainBurst: number(0)})
+	l.staff(2, store.RotationSettings{DrainBurst: number(0)})
 	l.accept(available(0))
 	l.acceptAll(openMany("c", many))
 	l.accept(PutPresence{Agent: agentID(0), Status: "away"}, available(1))
@@ -34,7 +36,7 @@ func TestManyConversationsComeBack(t *testing.T) {
 			items = append(items, l.item(AssignConversation{Conversation: "c0000", Agent: agentID(0)}))
 		}
 		l.apply(items...)
-		if _, err := replica.Apply(l.state.Index, Entry{Format: EntryFormat, MinSemantics: 1, TimeMs: l.nowMs, Items: items}); err != nil {
+		if _, err := Apply(replica, l.state.Index, Entry{Format: EntryFormat, MinSemantics: 1, TimeMs: l.nowMs, Items: items}); err != nil {
 			t.Fatal(err)
 		}
 		if !bytes.Equal(snapshotIn(t, l.state), snapshotIn(t, replica)) {
@@ -46,7 +48,7 @@ func TestManyConversationsComeBack(t *testing.T) {
 			}
 		}
 		for _, rec := range l.records() {
-			if rec.Actor != "agent:x" || rec.Decision == nil || rec.Decision.Trigger != AgentReleased && rec.Event != ConversationAssigned {
+			if rec.Actor != "agent:x" || rec.Decision == nil || rec.Decision.Trigger != store.AgentReleased && rec.Event != store.ConversationAssigned {
 				t.Fatalf("%+v, want it told as a release by who asked", rec)
 			}
 		}
@@ -70,14 +72,14 @@ func TestManyConversationsComeBack(t *testing.T) {
 func TestBackAfterRemoval(t *testing.T) {
 	const many = 600
 	l := newLab(t)
-	l.staff(1, RotationSettings{DrainBurst: number(0)})
+	l.staff(1, store.RotationSettings{DrainBurst: number(0)})
 	l.acceptAll(openMany("c", many))
 	l.accept(PutInbox{ID: "i", Name: "I"})
 	l.accept(DeleteTeam{"t"})
 	if n := l.state.Chores.Len(); n != 1 {
 		t.Fatalf("%d chores", n)
 	}
-	l.accept(PutTeam{ID: "t", Name: "T", Members: []TeamMember{{Agent: agentID(0)}}, Rotation: &RotationSettings{DrainBurst: number(0)}})
+	l.accept(PutTeam{ID: "t", Name: "T", Members: []TeamMember{{Agent: agentID(0)}}, Rotation: &store.RotationSettings{DrainBurst: number(0)}})
 	if n, q := l.state.Chores.Len(), l.waiting(); n != 0 || q != many-StepsPerEntry {
 		t.Fatalf("%d chores and %d waiting, want none and %d", n, q, many-StepsPerEntry)
 	}

@@ -3,6 +3,8 @@ package fsm
 import (
 	"cmp"
 	"sort"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // The ranges of the limits that PutLimits sets.
@@ -30,36 +32,33 @@ type PutLimits struct {
 
 // Check implements Command.
 func (c PutLimits) Check() error {
-	var check checker
+	var check store.Checker
 	within := func(pointer string, n, least, most uint64) {
 		if n != 0 && (n < least || n > most) {
-			check.add(pointer, "out_of_range", "%d is out of range; it must be from %d to %d, or omitted for the default", n, least, most)
+			check.Add(pointer, "out_of_range", "%d is out of range; it must be from %d to %d, or omitted for the default", n, least, most)
 		}
 	}
 	within("/idempotency_keys", c.IdempotencyKeys, MinKeyLimit, MaxKeyLimit)
 	within("/history_mib", uint64(c.HistoryMiB), MinHistoryMiB, MaxHistoryMiB)
-	return check.err()
+	return check.Err()
 }
 
-func (PutLimits) allowed(*Tx, Agent) bool { return false }
+func (PutLimits) allowed(*Tx, store.Agent) bool { return false }
 
-func (PutLimits) target(s *State) Target {
+func (PutLimits) target(s *store.State) Target {
 	return Target{"limits", "idempotency_keys", s.Settings.LimitsRevision > 0, s.Settings.LimitsRevision, true}
 }
 
-func (c PutLimits) apply(tx *Tx) (Result, error) {
+func (c PutLimits) apply(tx *Tx) (store.Result, error) {
 	s := &tx.Settings
-	keys, history := cmp.Or(c.IdempotencyKeys, DefaultMaxKeys), cmp.Or(uint64(c.HistoryMiB)<<20, DefaultRecordBytes)
+	keys, history := cmp.Or(c.IdempotencyKeys, store.DefaultMaxKeys), cmp.Or(uint64(c.HistoryMiB)<<20, store.DefaultRecordBytes)
 	if keys == s.MaxKeys && history == s.HistoryLimit() {
-		return Result{}, nil
+		return store.Result{}, nil
 	}
 	created := s.LimitsRevision == 0
 	s.MaxKeys, s.RecordBytes, s.LimitsRevision = keys, history, tx.Seq
-	return Result{Created: created}, nil
+	return store.Result{Created: created}, nil
 }
-
-// HistoryLimit returns the size limit of the event history in bytes.
-func (s *Settings) HistoryLimit() uint64 { return cmp.Or(s.RecordBytes, DefaultRecordBytes) }
 
 // intake marks the commands that bring in a new message or conversation. Only these are rejected
 // at the idempotency key limit. All others are applied and store their keys above the limit, so
@@ -75,17 +74,17 @@ func (ImportConversation) intake()   {}
 
 // refuseNewKey returns the rejection of a command for which there is no room in the key table,
 // or nil.
-func refuseNewKey(tx *Tx, c Command) *Rejection {
+func refuseNewKey(tx *Tx, c Command) *store.Rejection {
 	limit := tx.Settings.MaxKeys
 	if uint64(tx.Keys.Len()) < limit {
 		return nil
 	}
 	if tx.Semantics < limitsSince {
-		return reject(TooManyKeys, "idempotency key limit reached (%d keys); retry after older keys have expired", limit)
+		return store.Reject(store.TooManyKeys, "idempotency key limit reached (%d keys); retry after older keys have expired", limit)
 	}
 	if _, is := c.(intake); is || tx.held {
 		tx.held = true
-		return reject(TooManyKeys, "idempotency key limit reached (%d keys), so new messages are rejected, and so are later lines of their batch; "+
+		return store.Reject(store.TooManyKeys, "idempotency key limit reached (%d keys), so new messages are rejected, and so are later lines of their batch; "+
 			"retry after older keys have expired, or raise the limit with rondo cluster limits", limit)
 	}
 	return nil
@@ -93,16 +92,16 @@ func refuseNewKey(tx *Tx, c Command) *Rejection {
 
 // RecordBytesSince estimates the size of the records that were written after ms, to within a segment,
 // plus the size of their free text.
-func RecordBytesSince(r *Records, ms int64) int {
-	n := segmentCount(r)
-	older := sort.Search(n, func(i int) bool { return r.kept(uint64(i)).firstMs > ms })
+func RecordBytesSince(r *store.Records, ms int64) int {
+	n := store.SegmentCount(r)
+	older := sort.Search(n, func(i int) bool { return r.Kept(uint64(i)).FirstMs > ms })
 	size := 0
 	if older < n {
-		size = (len(r.full)-older)*SegmentBytes + len(r.tail.data)
+		size = (len(r.Full)-older)*store.SegmentBytes + len(r.Tail.Data)
 	}
 	// The text of one segment can be many times its size, so the exact record is needed.
-	if r.texts.Len() > 0 {
-		for rec := range r.From(r.kept(uint64(max(older-1, 0))).first) {
+	if r.Texts.Len() > 0 {
+		for rec := range r.From(r.Kept(uint64(max(older-1, 0))).First) {
 			if rec.TimeMs > ms {
 				return size + textBytesFrom(r, rec.ID)
 			}
@@ -113,17 +112,17 @@ func RecordBytesSince(r *Records, ms int64) int {
 
 // textBytesFrom returns the size of the free text of record from and later ones. It reads about
 // textSample rows at most, and extrapolates over the remaining log entries.
-func textBytesFrom(r *Records, from RecordID) int {
+func textBytesFrom(r *store.Records, from store.RecordID) int {
 	const textSample = 10_000
 	size, rows, last := uint64(0), 0, from.Index
-	for row := range r.texts.From(from) {
+	for row := range r.Texts.From(from) {
 		if rows >= textSample && row.Record.Index > last {
-			return int(min(size*(r.newest.Index-from.Index+1)/(row.Record.Index-from.Index), uint64(*r.texts.bytes)))
+			return int(min(size*(r.NewestID.Index-from.Index+1)/(row.Record.Index-from.Index), uint64(*r.Texts.Bytes)))
 		}
-		size, rows, last = size+uint64(row.size()), rows+1, row.Record.Index
+		size, rows, last = size+uint64(row.Size()), rows+1, row.Record.Index
 	}
 	return int(size)
 }
 
 // OldestRecordMs returns the time of the oldest stored record, or 0.
-func OldestRecordMs(r *Records) int64 { return r.kept(0).firstMs }
+func OldestRecordMs(r *store.Records) int64 { return r.Kept(0).FirstMs }

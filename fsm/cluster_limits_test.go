@@ -5,11 +5,13 @@ import (
 	"math/rand/v2"
 	"reflect"
 	"testing"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 func init() {
 	samples = append(samples, PutLimits{30_000_000, 4096})
-	laterRows["header, with limits"] = snapshotHeader{snapshotMagic, SnapshotFormat, Meta{Index: 1, Settings: Settings{MaxKeys: 1, RecordBytes: 2, LimitsRevision: 3}}}
+	laterRows["header, with limits"] = store.SnapshotHeader{store.SnapshotMagic, store.SnapshotFormat, store.Meta{Index: 1, Settings: store.Settings{MaxKeys: 1, RecordBytes: 2, LimitsRevision: 3}}}
 	laterRows["item that follows"] = Item{Kind: 1, Body: []byte{0xa0}, Follows: true}
 }
 
@@ -23,7 +25,7 @@ func TestPutLimits(t *testing.T) {
 		}
 	}
 	l := newLab(t)
-	if l.accept(PutLimits{DefaultMaxKeys, 0}); l.state.Settings.LimitsRevision != 0 {
+	if l.accept(PutLimits{store.DefaultMaxKeys, 0}); l.state.Settings.LimitsRevision != 0 {
 		t.Error("setting the defaults changed the revision")
 	}
 	created := l.accept(PutLimits{5000, 64})[0].Created
@@ -31,14 +33,14 @@ func TestPutLimits(t *testing.T) {
 		t.Errorf("created %v, %d keys, %d bytes", created, s.MaxKeys, s.HistoryLimit())
 	}
 	created = l.accept(PutLimits{})[0].Created
-	if s := l.state.Settings; created || s.MaxKeys != DefaultMaxKeys || s.HistoryLimit() != DefaultRecordBytes {
+	if s := l.state.Settings; created || s.MaxKeys != store.DefaultMaxKeys || s.HistoryLimit() != store.DefaultRecordBytes {
 		t.Errorf("created %v, %d keys, %d bytes", created, s.MaxKeys, s.HistoryLimit())
 	}
 }
 
 func messageNumbered(n int) ReceiveMessage {
 	id := fmt.Sprint("m", n)
-	return ReceiveMessage{Inbox: "i", ID: id, From: Sender{Address: id}, MintedContact: ContactID(id), MintedID: ConversationID(id)}
+	return ReceiveMessage{Inbox: "i", ID: id, From: store.Sender{Address: id}, MintedContact: store.ContactID(id), MintedID: store.ConversationID(id)}
 }
 
 // TestPastTheKeyLimit sends more messages a day than the limit allows, for two days, and restores
@@ -46,17 +48,17 @@ func messageNumbered(n int) ReceiveMessage {
 // outcome, and messages are accepted again when keys expire.
 func TestPastTheKeyLimit(t *testing.T) {
 	r, l := rand.New(rand.NewPCG(41, 8)), newLab(t)
-	l.staff(2, RotationSettings{})
+	l.staff(2, store.RotationSettings{})
 	l.accept(available(0), available(1), PutLimits{IdempotencyKeys: MinKeyLimit})
 	type sent struct {
 		item  Item
-		first Outcome
+		first store.Outcome
 		atMs  int64
 	}
 	var applied []sent
-	var open []ConversationID
-	send := func(c Command) Outcome {
-		it := l.keyed(c, IdempotencyKey{KeyClient, "agent:x", fmt.Sprint(l.minted)})
+	var open []store.ConversationID
+	send := func(c Command) store.Outcome {
+		it := l.keyed(c, store.IdempotencyKey{store.KeyClient, "agent:x", fmt.Sprint(l.minted)})
 		out := l.apply(it)[0]
 		if out.Rejection == nil {
 			applied = append(applied, sent{it, out, l.nowMs})
@@ -64,11 +66,11 @@ func TestPastTheKeyLimit(t *testing.T) {
 		return out
 	}
 	rejected, recovered := 0, 0
-	for n, endMs := 0, l.nowMs+2*KeyLifeMs; l.nowMs < endMs; n++ {
+	for n, endMs := 0, l.nowMs+2*store.KeyLifeMs; l.nowMs < endMs; n++ {
 		l.nowMs += r.Int64N(140_000)
 		full := l.state.Keys.Len() >= MinKeyLimit
 		switch out := send(messageNumbered(n)); {
-		case full != (out.Rejection != nil) || full && out.Rejection.Reason != TooManyKeys:
+		case full != (out.Rejection != nil) || full && out.Rejection.Reason != store.TooManyKeys:
 			t.Fatalf("message %d with %d keys: %+v", n, l.state.Keys.Len(), out.Rejection)
 		case full:
 			rejected++
@@ -82,7 +84,7 @@ func TestPastTheKeyLimit(t *testing.T) {
 			}
 			open = open[1:]
 		}
-		if again := applied[r.IntN(len(applied))]; l.nowMs-again.atMs <= KeyLifeMs {
+		if again := applied[r.IntN(len(applied))]; l.nowMs-again.atMs <= store.KeyLifeMs {
 			again.first.Replayed = true
 			if out := l.apply(again.item)[0]; !reflect.DeepEqual(out, again.first) {
 				t.Fatalf("a retry got %+v, want %+v", out, again.first)
@@ -101,7 +103,7 @@ func TestPastTheKeyLimit(t *testing.T) {
 // other items of the entry are applied. Raising the limit takes effect at once.
 func TestKeyLimitHoldsASequence(t *testing.T) {
 	l := newLab(t)
-	l.staff(1, RotationSettings{})
+	l.staff(1, store.RotationSettings{})
 	known := l.item(available(0))
 	l.apply(known)
 	l.state.Settings.MaxKeys = 1

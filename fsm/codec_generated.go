@@ -2,3029 +2,696 @@
 
 package fsm
 
-func writeEntry(w *codeWriter, v *Entry) {
-	at, fields := w.begin(), 4
-	w.field(1)
-	writeNumber(w, &v.Format)
-	w.field(2)
-	writeNumber(w, &v.MinSemantics)
-	w.field(3)
-	writeSigned(w, &v.TimeMs)
+import "github.com/rondohq/rondo/fsm/store"
+
+func writeEntry(w *store.CodeWriter, v *Entry) {
+	at, fields := w.Begin(), 4
+	w.Field(1)
+	store.WriteNumber(w, &v.Format)
+	w.Field(2)
+	store.WriteNumber(w, &v.MinSemantics)
+	w.Field(3)
+	store.WriteSigned(w, &v.TimeMs)
 	if v.Reserved != 0 {
 		fields++
-		w.field(4)
-		writeNumber(w, &v.Reserved)
+		w.Field(4)
+		store.WriteNumber(w, &v.Reserved)
 	}
-	w.field(5)
-	writeLength(w, v.Items)
+	w.Field(5)
+	store.WriteLength(w, v.Items)
 	for i := range v.Items {
 		writeItem(w, &v.Items[i])
 	}
-	w.end(at, fields)
+	w.End(at, fields)
 }
 
-func readEntry(r *codeReader, v *Entry) {
-	for f := r.fields(); r.next(&f); {
-		switch f.number {
+func readEntry(r *store.CodeReader, v *Entry) {
+	for f := r.Fields(); r.Next(&f); {
+		switch f.Number {
 		case 1:
-			readNumber(r, &v.Format)
+			store.ReadNumber(r, &v.Format)
 		case 2:
-			readNumber(r, &v.MinSemantics)
+			store.ReadNumber(r, &v.MinSemantics)
 		case 3:
-			readSigned(r, &v.TimeMs)
+			store.ReadSigned(r, &v.TimeMs)
 		case 4:
-			readNumber(r, &v.Reserved)
+			store.ReadNumber(r, &v.Reserved)
 		case 5:
-			readLength(r, &v.Items)
+			store.ReadLength(r, &v.Items)
 			for i := range v.Items {
 				readItem(r, &v.Items[i])
 			}
 		default:
-			r.ok = false
+			r.OK = false
 		}
 	}
 }
 
-func writeItem(w *codeWriter, v *Item) {
-	at, fields := w.begin(), 7
-	w.field(1)
-	writeNumber(w, &v.Kind)
-	w.field(2)
-	writeNumber(w, &v.Workspace)
-	w.field(3)
-	writeText(w, &v.Principal)
-	w.field(4)
-	writeText(w, &v.Via)
-	w.field(5)
-	writeBytes(w, v.Key)
-	w.field(6)
-	writeSigned(w, &v.NotAfterMs)
-	w.field(7)
-	writeRaw(w, &v.Body)
+func writeItem(w *store.CodeWriter, v *Item) {
+	at, fields := w.Begin(), 7
+	w.Field(1)
+	store.WriteNumber(w, &v.Kind)
+	w.Field(2)
+	store.WriteNumber(w, &v.Workspace)
+	w.Field(3)
+	store.WriteText(w, &v.Principal)
+	w.Field(4)
+	store.WriteText(w, &v.Via)
+	w.Field(5)
+	store.WriteBytes(w, v.Key)
+	w.Field(6)
+	store.WriteSigned(w, &v.NotAfterMs)
+	w.Field(7)
+	store.WriteRaw(w, &v.Body)
 	if v.If.Demand != 0 || v.If.Revision != 0 {
 		fields++
-		w.field(8)
+		w.Field(8)
 		writePrecondition(w, &v.If)
 	}
 	if v.Amends != nil {
 		fields++
-		w.field(9)
-		if writeNull(w, v.Amends == nil) {
+		w.Field(9)
+		if store.WriteNull(w, v.Amends == nil) {
 			writeAmendment(w, &(*v.Amends))
 		}
 	}
 	if v.Follows {
 		fields++
-		w.field(140)
-		writeBool(w, &v.Follows)
+		w.Field(140)
+		store.WriteBool(w, &v.Follows)
 	}
-	w.end(at, fields)
+	w.End(at, fields)
 }
 
-func readItem(r *codeReader, v *Item) {
-	for f := r.fields(); r.next(&f); {
-		switch f.number {
+func readItem(r *store.CodeReader, v *Item) {
+	for f := r.Fields(); r.Next(&f); {
+		switch f.Number {
 		case 1:
-			readNumber(r, &v.Kind)
+			store.ReadNumber(r, &v.Kind)
 		case 2:
-			readNumber(r, &v.Workspace)
+			store.ReadNumber(r, &v.Workspace)
 		case 3:
-			readText(r, &v.Principal)
+			store.ReadText(r, &v.Principal)
 		case 4:
-			readText(r, &v.Via)
+			store.ReadText(r, &v.Via)
 		case 5:
-			readBytes(r, &v.Key)
+			store.ReadBytes(r, &v.Key)
 		case 6:
-			readSigned(r, &v.NotAfterMs)
+			store.ReadSigned(r, &v.NotAfterMs)
 		case 7:
-			readRaw(r, &v.Body)
+			store.ReadRaw(r, &v.Body)
 		case 8:
 			readPrecondition(r, &v.If)
 		case 9:
-			if readPointer(r, &v.Amends) {
+			if store.ReadPointer(r, &v.Amends) {
 				readAmendment(r, &(*v.Amends))
 			}
 		case 140:
-			readBool(r, &v.Follows)
+			store.ReadBool(r, &v.Follows)
 		default:
-			r.ok = false
+			r.OK = false
 		}
 	}
 }
 
-func writePrecondition(w *codeWriter, v *Precondition) {
-	at, fields := w.begin(), 1
-	w.field(1)
-	writeNumber(w, &v.Demand)
+func writePrecondition(w *store.CodeWriter, v *Precondition) {
+	at, fields := w.Begin(), 1
+	w.Field(1)
+	store.WriteNumber(w, &v.Demand)
 	if v.Revision != 0 {
 		fields++
-		w.field(2)
-		writeNumber(w, &v.Revision)
+		w.Field(2)
+		store.WriteNumber(w, &v.Revision)
 	}
-	w.end(at, fields)
+	w.End(at, fields)
 }
 
-func readPrecondition(r *codeReader, v *Precondition) {
-	for f := r.fields(); r.next(&f); {
-		switch f.number {
+func readPrecondition(r *store.CodeReader, v *Precondition) {
+	for f := r.Fields(); r.Next(&f); {
+		switch f.Number {
 		case 1:
-			readNumber(r, &v.Demand)
+			store.ReadNumber(r, &v.Demand)
 		case 2:
-			readNumber(r, &v.Revision)
+			store.ReadNumber(r, &v.Revision)
 		default:
-			r.ok = false
+			r.OK = false
 		}
 	}
 }
 
-func writeAmendment(w *codeWriter, v *Amendment) {
-	at, fields := w.begin(), 2
-	w.field(1)
-	writeBytes(w, v.Asked[:])
-	w.field(2)
-	writeNumber(w, &v.Revision)
-	w.end(at, fields)
+func writeAmendment(w *store.CodeWriter, v *Amendment) {
+	at, fields := w.Begin(), 2
+	w.Field(1)
+	store.WriteBytes(w, v.Asked[:])
+	w.Field(2)
+	store.WriteNumber(w, &v.Revision)
+	w.End(at, fields)
 }
 
-func readAmendment(r *codeReader, v *Amendment) {
-	for f := r.fields(); r.next(&f); {
-		switch f.number {
+func readAmendment(r *store.CodeReader, v *Amendment) {
+	for f := r.Fields(); r.Next(&f); {
+		switch f.Number {
 		case 1:
-			readArray(r, v.Asked[:])
+			store.ReadArray(r, v.Asked[:])
 		case 2:
-			readNumber(r, &v.Revision)
+			store.ReadNumber(r, &v.Revision)
 		default:
-			r.ok = false
+			r.OK = false
 		}
 	}
 }
 
-func (v *Entry) write(to []byte) (text []byte, whole bool) {
-	w := codeWriter{text: to}
+func (v *Entry) AppendCBOR(to []byte) (text []byte, whole bool) {
+	w := store.CodeWriter{Bytes: to}
 	writeEntry(&w, v)
-	return w.text, !w.left
+	return w.Bytes, !w.Unsupported
 }
 
-func (v *Entry) read(data []byte) (rest []byte, ok bool) {
-	r := codeReader{data: data, ok: true}
-	if readEntry(&r, v); !r.ok {
+func (v *Entry) ParseCBOR(data []byte) (rest []byte, ok bool) {
+	r := store.CodeReader{Data: data, OK: true}
+	if readEntry(&r, v); !r.OK {
 		*v = Entry{}
 	}
-	return r.data[r.at:], r.ok
+	return r.Data[r.Offset:], r.OK
 }
 
-func writeRecord(w *codeWriter, v *Record) {
-	at, fields := w.begin(), 5
-	w.field(1)
-	writeRecordID(w, &v.ID)
-	w.field(2)
-	writeNumber(w, &v.Seq)
-	w.field(3)
-	writeSigned(w, &v.TimeMs)
-	w.field(4)
-	writeText(w, &v.Actor)
-	if v.Via != "" {
+func writeOpenConversation(w *store.CodeWriter, v *OpenConversation) {
+	at, fields := w.Begin(), 1
+	if v.ID != "" {
 		fields++
-		w.field(5)
-		writeText(w, &v.Via)
+		w.Field(1)
+		store.WriteText(w, &v.ID)
 	}
-	w.field(6)
-	writeNumber(w, &v.Event)
-	if v.Conversation != 0 {
+	w.Field(2)
+	store.WriteText(w, &v.Inbox)
+	if v.Contact != "" {
 		fields++
-		w.field(7)
-		writeNumber(w, &v.Conversation)
+		w.Field(3)
+		store.WriteText(w, &v.Contact)
 	}
-	if v.Contact != 0 {
+	if v.From != nil {
 		fields++
-		w.field(8)
-		writeNumber(w, &v.Contact)
-	}
-	if v.Agent != 0 {
-		fields++
-		w.field(9)
-		writeNumber(w, &v.Agent)
-	}
-	if v.Team != 0 {
-		fields++
-		w.field(10)
-		writeNumber(w, &v.Team)
-	}
-	if v.Inbox != 0 {
-		fields++
-		w.field(11)
-		writeNumber(w, &v.Inbox)
-	}
-	if v.Status != 0 {
-		fields++
-		w.field(12)
-		writeNumber(w, &v.Status)
-	}
-	if v.Decision != nil {
-		fields++
-		w.field(13)
-		if writeNull(w, v.Decision == nil) {
-			writeDecision(w, &(*v.Decision))
+		w.Field(4)
+		if store.WriteNull(w, v.From == nil) {
+			writeSender(w, &(*v.From))
 		}
 	}
-	if v.Previous != 0 {
+	if v.Direction != "" {
 		fields++
-		w.field(14)
-		writeNumber(w, &v.Previous)
+		w.Field(5)
+		store.WriteText(w, &v.Direction)
 	}
-	if v.Node != "" {
+	if len(v.Attributes) > 0 {
 		fields++
-		w.field(15)
-		writeText(w, &v.Node)
+		w.Field(6)
+		store.WriteTexts(w, &v.Attributes)
 	}
-	if v.MessageID != "" {
+	if len(v.Tags) > 0 {
 		fields++
-		w.field(16)
-		writeText(w, &v.MessageID)
-	}
-	if v.SentMs != 0 {
-		fields++
-		w.field(17)
-		writeSigned(w, &v.SentMs)
-	}
-	if v.Group != 0 {
-		fields++
-		w.field(18)
-		writeNumber(w, &v.Group)
-	}
-	if !v.Refunds.IsZero() {
-		fields++
-		w.field(19)
-		writeRecordID(w, &v.Refunds)
-	}
-	if v.Telling.Reason != "" {
-		fields++
-		w.field(20)
-		writeText(w, &v.Telling.Reason)
-	}
-	if v.Telling.FromMs != 0 {
-		fields++
-		w.field(21)
-		writeSigned(w, &v.Telling.FromMs)
-	}
-	if v.Telling.UntilMs != 0 {
-		fields++
-		w.field(22)
-		writeSigned(w, &v.Telling.UntilMs)
-	}
-	if v.Telling.PlannedBy != "" {
-		fields++
-		w.field(23)
-		writeText(w, &v.Telling.PlannedBy)
-	}
-	if v.Telling.Loss != 0 {
-		fields++
-		w.field(24)
-		writeNumber(w, &v.Telling.Loss)
-	}
-	if len(v.Telling.Tags) > 0 {
-		fields++
-		w.field(25)
-		writeLength(w, v.Telling.Tags)
-		for i := range v.Telling.Tags {
-			writeText(w, &v.Telling.Tags[i])
+		w.Field(15)
+		store.WriteLength(w, v.Tags)
+		for i := range v.Tags {
+			store.WriteText(w, &v.Tags[i])
 		}
 	}
-	if len(v.Telling.Notices) > 0 {
+	if v.Requires != nil {
 		fields++
-		w.field(26)
-		writeLength(w, v.Telling.Notices)
-		for i := range v.Telling.Notices {
-			writeNotice(w, &v.Telling.Notices[i])
+		w.Field(16)
+		if store.WriteNull(w, v.Requires == nil) {
+			writeRequirement(w, &(*v.Requires))
 		}
 	}
-	if v.Telling.Other != 0 {
+	if v.RepliesTo != nil {
 		fields++
-		w.field(27)
-		writeNumber(w, &v.Telling.Other)
-	}
-	if v.Telling.Priority != 0 {
-		fields++
-		w.field(28)
-		writeNumber(w, &v.Telling.Priority)
-	}
-	if !v.Telling.Undoes.IsZero() {
-		fields++
-		w.field(29)
-		writeRecordID(w, &v.Telling.Undoes)
-	}
-	if v.Telling.OfThing.View != 0 {
-		fields++
-		w.field(30)
-		writeNumber(w, &v.Telling.OfThing.View)
-	}
-	if v.Telling.OfSchedule.Schedule != 0 {
-		fields++
-		w.field(32)
-		writeNumber(w, &v.Telling.OfSchedule.Schedule)
-	}
-	if v.Telling.OfSchedule.Shift != "" {
-		fields++
-		w.field(33)
-		writeText(w, &v.Telling.OfSchedule.Shift)
-	}
-	if v.Telling.Ruling.Rule != 0 {
-		fields++
-		w.field(34)
-		writeNumber(w, &v.Telling.Ruling.Rule)
-	}
-	if v.Telling.Ruling.Edition != 0 {
-		fields++
-		w.field(35)
-		writeNumber(w, &v.Telling.Ruling.Edition)
-	}
-	if v.Telling.Ruling.Run != 0 {
-		fields++
-		w.field(36)
-		writeNumber(w, &v.Telling.Ruling.Run)
-	}
-	if v.Telling.Ruling.Step != 0 {
-		fields++
-		w.field(37)
-		writeNumber(w, &v.Telling.Ruling.Step)
-	}
-	if v.Telling.Ruling.Outcome != "" {
-		fields++
-		w.field(38)
-		writeText(w, &v.Telling.Ruling.Outcome)
-	}
-	if v.Telling.Ruling.Note != "" {
-		fields++
-		w.field(39)
-		writeText(w, &v.Telling.Ruling.Note)
-	}
-	if v.Telling.Offering.Offer != 0 {
-		fields++
-		w.field(40)
-		writeNumber(w, &v.Telling.Offering.Offer)
-	}
-	if v.Telling.Escalation != 0 {
-		fields++
-		w.field(41)
-		writeNumber(w, &v.Telling.Escalation)
-	}
-	if v.Telling.OfThing.Token != 0 {
-		fields++
-		w.field(42)
-		writeNumber(w, &v.Telling.OfThing.Token)
-	}
-	if v.Telling.Automatic {
-		fields++
-		w.field(43)
-		writeBool(w, &v.Telling.Automatic)
-	}
-	if v.Baseline != nil {
-		fields++
-		w.field(45)
-		if writeNull(w, v.Baseline == nil) {
-			writeBaseline(w, &(*v.Baseline))
+		w.Field(17)
+		if store.WriteNull(w, v.RepliesTo == nil) {
+			writeReplyDesk(w, &(*v.RepliesTo))
 		}
 	}
-	if v.Telling.OfThing.Connector != 0 {
+	if v.Status != "" {
 		fields++
-		w.field(46)
-		writeNumber(w, &v.Telling.OfThing.Connector)
-	}
-	if v.Telling.OfThing.Webhook != 0 {
-		fields++
-		w.field(47)
-		writeNumber(w, &v.Telling.OfThing.Webhook)
-	}
-	if v.Number != 0 {
-		fields++
-		w.field(48)
-		writeNumber(w, &v.Number)
-	}
-	if v.Routing.Status != 0 || v.Routing.State != 0 || v.Routing.Priority != 0 || v.Routing.QueueSeq != 0 || !v.Routing.Requires.IsZero() || v.Routing.Override.AssignTo != 0 || v.Routing.Override.Strategy != 0 || v.Routing.Override.FewerThan != 0 || v.Routing.Override.AnyLoad || v.Routing.Override.Shift != 0 || v.Routing.Desk != 0 || v.Routing.Lead || v.Routing.Refunded != "" || v.Routing.Paused != nil || v.Routing.ChargedMs != 0 || v.Routing.KeepOpen {
-		fields++
-		w.field(49)
-		writeRouting(w, &v.Routing)
-	}
-	if v.Telling.OfThing.Account != 0 {
-		fields++
-		w.field(100)
-		writeNumber(w, &v.Telling.OfThing.Account)
-	}
-	if v.Telling.Turns != 0 {
-		fields++
-		w.field(110)
-		writeNumber(w, &v.Telling.Turns)
-	}
-	if v.Telling.Returned {
-		fields++
-		w.field(155)
-		writeBool(w, &v.Telling.Returned)
-	}
-	if v.Owner != 0 {
-		fields++
-		w.field(162)
-		writeNumber(w, &v.Owner)
-	}
-	w.end(at, fields)
-}
-
-func readRecord(r *codeReader, v *Record) {
-	for f := r.fields(); r.next(&f); {
-		switch f.number {
-		case 1:
-			readRecordID(r, &v.ID)
-		case 2:
-			readNumber(r, &v.Seq)
-		case 3:
-			readSigned(r, &v.TimeMs)
-		case 4:
-			readText(r, &v.Actor)
-		case 5:
-			readText(r, &v.Via)
-		case 6:
-			readNumber(r, &v.Event)
-		case 7:
-			readNumber(r, &v.Conversation)
-		case 8:
-			readNumber(r, &v.Contact)
-		case 9:
-			readNumber(r, &v.Agent)
-		case 10:
-			readNumber(r, &v.Team)
-		case 11:
-			readNumber(r, &v.Inbox)
-		case 12:
-			readNumber(r, &v.Status)
-		case 13:
-			if readPointer(r, &v.Decision) {
-				readDecision(r, &(*v.Decision))
-			}
-		case 14:
-			readNumber(r, &v.Previous)
-		case 15:
-			readText(r, &v.Node)
-		case 16:
-			readText(r, &v.MessageID)
-		case 17:
-			readSigned(r, &v.SentMs)
-		case 18:
-			readNumber(r, &v.Group)
-		case 19:
-			readRecordID(r, &v.Refunds)
-		case 20:
-			readText(r, &v.Telling.Reason)
-		case 21:
-			readSigned(r, &v.Telling.FromMs)
-		case 22:
-			readSigned(r, &v.Telling.UntilMs)
-		case 23:
-			readText(r, &v.Telling.PlannedBy)
-		case 24:
-			readNumber(r, &v.Telling.Loss)
-		case 25:
-			readLength(r, &v.Telling.Tags)
-			for i := range v.Telling.Tags {
-				readText(r, &v.Telling.Tags[i])
-			}
-		case 26:
-			readLength(r, &v.Telling.Notices)
-			for i := range v.Telling.Notices {
-				readNotice(r, &v.Telling.Notices[i])
-			}
-		case 27:
-			readNumber(r, &v.Telling.Other)
-		case 28:
-			readNumber(r, &v.Telling.Priority)
-		case 29:
-			readRecordID(r, &v.Telling.Undoes)
-		case 30:
-			readNumber(r, &v.Telling.OfThing.View)
-		case 32:
-			readNumber(r, &v.Telling.OfSchedule.Schedule)
-		case 33:
-			readText(r, &v.Telling.OfSchedule.Shift)
-		case 34:
-			readNumber(r, &v.Telling.Ruling.Rule)
-		case 35:
-			readNumber(r, &v.Telling.Ruling.Edition)
-		case 36:
-			readNumber(r, &v.Telling.Ruling.Run)
-		case 37:
-			readNumber(r, &v.Telling.Ruling.Step)
-		case 38:
-			readText(r, &v.Telling.Ruling.Outcome)
-		case 39:
-			readText(r, &v.Telling.Ruling.Note)
-		case 40:
-			readNumber(r, &v.Telling.Offering.Offer)
-		case 41:
-			readNumber(r, &v.Telling.Escalation)
-		case 42:
-			readNumber(r, &v.Telling.OfThing.Token)
-		case 43:
-			readBool(r, &v.Telling.Automatic)
-		case 45:
-			if readPointer(r, &v.Baseline) {
-				readBaseline(r, &(*v.Baseline))
-			}
-		case 46:
-			readNumber(r, &v.Telling.OfThing.Connector)
-		case 47:
-			readNumber(r, &v.Telling.OfThing.Webhook)
-		case 48:
-			readNumber(r, &v.Number)
-		case 49:
-			readRouting(r, &v.Routing)
-		case 100:
-			readNumber(r, &v.Telling.OfThing.Account)
-		case 110:
-			readNumber(r, &v.Telling.Turns)
-		case 155:
-			readBool(r, &v.Telling.Returned)
-		case 162:
-			readNumber(r, &v.Owner)
-		default:
-			r.ok = false
-		}
-	}
-}
-
-func writeRecordID(w *codeWriter, v *RecordID) {
-	at, fields := w.begin(), 2
-	w.field(1)
-	writeNumber(w, &v.Index)
-	w.field(2)
-	writeNumber(w, &v.N)
-	w.end(at, fields)
-}
-
-func readRecordID(r *codeReader, v *RecordID) {
-	for f := r.fields(); r.next(&f); {
-		switch f.number {
-		case 1:
-			readNumber(r, &v.Index)
-		case 2:
-			readNumber(r, &v.N)
-		default:
-			r.ok = false
-		}
-	}
-}
-
-func writeDecision(w *codeWriter, v *Decision) {
-	at, fields := w.begin(), 2
-	w.field(1)
-	writeNumber(w, &v.Kind)
-	w.field(2)
-	writeNumber(w, &v.Trigger)
-	if v.Assignee != 0 {
-		fields++
-		w.field(3)
-		writeNumber(w, &v.Assignee)
-	}
-	if v.Before != 0 {
-		fields++
-		w.field(4)
-		writeNumber(w, &v.Before)
-	}
-	if v.CursorBefore != 0 {
-		fields++
-		w.field(5)
-		writeNumber(w, &v.CursorBefore)
-	}
-	if v.CursorAfter != 0 {
-		fields++
-		w.field(6)
-		writeNumber(w, &v.CursorAfter)
-	}
-	if v.Turn {
-		fields++
-		w.field(7)
-		writeBool(w, &v.Turn)
-	}
-	if len(v.Passed) > 0 {
-		fields++
-		w.field(8)
-		writeLength(w, v.Passed)
-		for i := range v.Passed {
-			writePassedOver(w, &v.Passed[i])
-		}
-	}
-	if len(v.Counts) > 0 {
-		fields++
-		w.field(9)
-		writeLength(w, v.Counts)
-		for i := range v.Counts {
-			writeCount(w, &v.Counts[i])
-		}
-	}
-	if len(v.Notes) > 0 {
-		fields++
-		w.field(10)
-		writeBytes(w, v.Notes)
-	}
-	if v.Cause != 0 {
-		fields++
-		w.field(11)
-		writeNumber(w, &v.Cause)
-	}
-	if v.Restriction != "" {
-		fields++
-		w.field(12)
-		writeText(w, &v.Restriction)
-	}
-	if v.Rule != "" {
-		fields++
-		w.field(13)
-		writeText(w, &v.Rule)
-	}
-	if v.RuleRevision != 0 {
-		fields++
-		w.field(14)
-		writeNumber(w, &v.RuleRevision)
-	}
-	if v.FallbackStep != nil {
-		fields++
-		w.field(15)
-		if writeNull(w, v.FallbackStep == nil) {
-			writeNumber(w, &(*v.FallbackStep))
-		}
-	}
-	if v.Former != nil {
-		fields++
-		w.field(20)
-		if writeNull(w, v.Former == nil) {
-			writeFormerState(w, &(*v.Former))
-		}
-	}
-	if len(v.Missed) > 0 {
-		fields++
-		w.field(22)
-		writeLength(w, v.Missed)
-		for i := range v.Missed {
-			writeMissed(w, &v.Missed[i])
-		}
-	}
-	if v.Account != 0 {
-		fields++
-		w.field(160)
-		writeNumber(w, &v.Account)
-	}
-	if v.Colleague != 0 {
-		fields++
-		w.field(161)
-		writeNumber(w, &v.Colleague)
-	}
-	w.end(at, fields)
-}
-
-func readDecision(r *codeReader, v *Decision) {
-	for f := r.fields(); r.next(&f); {
-		switch f.number {
-		case 1:
-			readNumber(r, &v.Kind)
-		case 2:
-			readNumber(r, &v.Trigger)
-		case 3:
-			readNumber(r, &v.Assignee)
-		case 4:
-			readNumber(r, &v.Before)
-		case 5:
-			readNumber(r, &v.CursorBefore)
-		case 6:
-			readNumber(r, &v.CursorAfter)
-		case 7:
-			readBool(r, &v.Turn)
-		case 8:
-			readLength(r, &v.Passed)
-			for i := range v.Passed {
-				readPassedOver(r, &v.Passed[i])
-			}
-		case 9:
-			readLength(r, &v.Counts)
-			for i := range v.Counts {
-				readCount(r, &v.Counts[i])
-			}
-		case 10:
-			readBytes(r, &v.Notes)
-		case 11:
-			readNumber(r, &v.Cause)
-		case 12:
-			readText(r, &v.Restriction)
-		case 13:
-			readText(r, &v.Rule)
-		case 14:
-			readNumber(r, &v.RuleRevision)
-		case 15:
-			if readPointer(r, &v.FallbackStep) {
-				readNumber(r, &(*v.FallbackStep))
-			}
-		case 20:
-			if readPointer(r, &v.Former) {
-				readFormerState(r, &(*v.Former))
-			}
-		case 22:
-			readLength(r, &v.Missed)
-			for i := range v.Missed {
-				readMissed(r, &v.Missed[i])
-			}
-		case 160:
-			readNumber(r, &v.Account)
-		case 161:
-			readNumber(r, &v.Colleague)
-		default:
-			r.ok = false
-		}
-	}
-}
-
-func writePassedOver(w *codeWriter, v *PassedOver) {
-	w.array(2)
-	writeNumber(w, &v.Agent)
-	writeNumber(w, &v.Verdict)
-}
-
-func readPassedOver(r *codeReader, v *PassedOver) {
-	r.array(2)
-	readNumber(r, &v.Agent)
-	readNumber(r, &v.Verdict)
-}
-
-func writeCount(w *codeWriter, v *Count) {
-	w.array(2)
-	writeNumber(w, &v.Verdict)
-	writeNumber(w, &v.N)
-}
-
-func readCount(r *codeReader, v *Count) {
-	r.array(2)
-	readNumber(r, &v.Verdict)
-	readNumber(r, &v.N)
-}
-
-func writeFormerState(w *codeWriter, v *FormerState) {
-	at, fields := w.begin(), 0
-	if v.State != 0 {
-		fields++
-		w.field(1)
-		writeNumber(w, &v.State)
-	}
-	if v.Cause != 0 {
-		fields++
-		w.field(2)
-		writeNumber(w, &v.Cause)
-	}
-	if v.SinceMs != 0 {
-		fields++
-		w.field(3)
-		writeSigned(w, &v.SinceMs)
-	}
-	if v.Team != 0 {
-		fields++
-		w.field(4)
-		writeNumber(w, &v.Team)
-	}
-	if v.QueueSeq != 0 {
-		fields++
-		w.field(5)
-		writeNumber(w, &v.QueueSeq)
-	}
-	if v.For != 0 {
-		fields++
-		w.field(6)
-		writeNumber(w, &v.For)
-	}
-	if v.Individual {
-		fields++
-		w.field(7)
-		writeBool(w, &v.Individual)
-	}
-	if v.Status != 0 {
-		fields++
-		w.field(8)
-		writeNumber(w, &v.Status)
-	}
-	if v.Home != 0 {
-		fields++
-		w.field(9)
-		writeNumber(w, &v.Home)
-	}
-	w.end(at, fields)
-}
-
-func readFormerState(r *codeReader, v *FormerState) {
-	for f := r.fields(); r.next(&f); {
-		switch f.number {
-		case 1:
-			readNumber(r, &v.State)
-		case 2:
-			readNumber(r, &v.Cause)
-		case 3:
-			readSigned(r, &v.SinceMs)
-		case 4:
-			readNumber(r, &v.Team)
-		case 5:
-			readNumber(r, &v.QueueSeq)
-		case 6:
-			readNumber(r, &v.For)
-		case 7:
-			readBool(r, &v.Individual)
-		case 8:
-			readNumber(r, &v.Status)
-		case 9:
-			readNumber(r, &v.Home)
-		default:
-			r.ok = false
-		}
-	}
-}
-
-func writeMissed(w *codeWriter, v *Missed) {
-	w.array(2)
-	writeNumber(w, &v.Rule)
-	writeText(w, &v.Failed)
-}
-
-func readMissed(r *codeReader, v *Missed) {
-	r.array(2)
-	readNumber(r, &v.Rule)
-	readText(r, &v.Failed)
-}
-
-func writeNotice(w *codeWriter, v *Notice) {
-	w.array(3)
-	writeNumber(w, &v.Agent)
-	writeNumber(w, &v.Kind)
-	writeNumber(w, &v.Channels)
-}
-
-func readNotice(r *codeReader, v *Notice) {
-	r.array(3)
-	readNumber(r, &v.Agent)
-	readNumber(r, &v.Kind)
-	readNumber(r, &v.Channels)
-}
-
-func writeBaseline(w *codeWriter, v *Baseline) {
-	at, fields := w.begin(), 0
-	if v.First {
-		fields++
-		w.field(1)
-		writeBool(w, &v.First)
-	}
-	if v.Last {
-		fields++
-		w.field(2)
-		writeBool(w, &v.Last)
-	}
-	if len(v.Groups) > 0 {
-		fields++
-		w.field(3)
-		writeLength(w, v.Groups)
-		for i := range v.Groups {
-			writeNumber(w, &v.Groups[i])
-		}
-	}
-	if len(v.Inboxes) > 0 {
-		fields++
-		w.field(4)
-		writeLength(w, v.Inboxes)
-		for i := range v.Inboxes {
-			writeNumber(w, &v.Inboxes[i])
-		}
-	}
-	if len(v.Agents) > 0 {
-		fields++
-		w.field(5)
-		writeLength(w, v.Agents)
-		for i := range v.Agents {
-			writeBaselineAgent(w, &v.Agents[i])
-		}
-	}
-	if len(v.Conversations) > 0 {
-		fields++
-		w.field(6)
-		writeLength(w, v.Conversations)
-		for i := range v.Conversations {
-			writeBaselineConversation(w, &v.Conversations[i])
-		}
-	}
-	if len(v.Teams) > 0 {
-		fields++
-		w.field(7)
-		writeLength(w, v.Teams)
-		for i := range v.Teams {
-			writeBaselineTeam(w, &v.Teams[i])
-		}
-	}
-	if len(v.WrappingUp) > 0 {
-		fields++
-		w.field(110)
-		writeLength(w, v.WrappingUp)
-		for i := range v.WrappingUp {
-			writeNumber(w, &v.WrappingUp[i])
-		}
-	}
-	if len(v.Totals) > 0 {
-		fields++
-		w.field(111)
-		writeLength(w, v.Totals)
-		for i := range v.Totals {
-			writeBaselineTotal(w, &v.Totals[i])
-		}
-	}
-	w.end(at, fields)
-}
-
-func readBaseline(r *codeReader, v *Baseline) {
-	for f := r.fields(); r.next(&f); {
-		switch f.number {
-		case 1:
-			readBool(r, &v.First)
-		case 2:
-			readBool(r, &v.Last)
-		case 3:
-			readLength(r, &v.Groups)
-			for i := range v.Groups {
-				readNumber(r, &v.Groups[i])
-			}
-		case 4:
-			readLength(r, &v.Inboxes)
-			for i := range v.Inboxes {
-				readNumber(r, &v.Inboxes[i])
-			}
-		case 5:
-			readLength(r, &v.Agents)
-			for i := range v.Agents {
-				readBaselineAgent(r, &v.Agents[i])
-			}
-		case 6:
-			readLength(r, &v.Conversations)
-			for i := range v.Conversations {
-				readBaselineConversation(r, &v.Conversations[i])
-			}
-		case 7:
-			readLength(r, &v.Teams)
-			for i := range v.Teams {
-				readBaselineTeam(r, &v.Teams[i])
-			}
-		case 110:
-			readLength(r, &v.WrappingUp)
-			for i := range v.WrappingUp {
-				readNumber(r, &v.WrappingUp[i])
-			}
-		case 111:
-			readLength(r, &v.Totals)
-			for i := range v.Totals {
-				readBaselineTotal(r, &v.Totals[i])
-			}
-		default:
-			r.ok = false
-		}
-	}
-}
-
-func writeBaselineAgent(w *codeWriter, v *BaselineAgent) {
-	w.array(3)
-	writeNumber(w, &v.Agent)
-	writeNumber(w, &v.Status)
-	writeSigned(w, &v.SinceMs)
-}
-
-func readBaselineAgent(r *codeReader, v *BaselineAgent) {
-	r.array(3)
-	readNumber(r, &v.Agent)
-	readNumber(r, &v.Status)
-	readSigned(r, &v.SinceMs)
-}
-
-func writeBaselineConversation(w *codeWriter, v *BaselineConversation) {
-	w.array(10)
-	writeNumber(w, &v.Conversation)
-	writeNumber(w, &v.Inbox)
-	writeNumber(w, &v.Team)
-	writeRouting(w, &v.Routing)
-	writeNumber(w, &v.Assignee)
-	writeNumber(w, &v.Offered)
-	writeNumber(w, &v.GaveUp)
-	writeLength(w, v.Asked)
-	for i := range v.Asked {
-		writeNumber(w, &v.Asked[i])
-	}
-	writeLength(w, v.Tried)
-	for i := range v.Tried {
-		writeNumber(w, &v.Tried[i])
-	}
-	writeSigned(w, &v.AgainMs)
-}
-
-func readBaselineConversation(r *codeReader, v *BaselineConversation) {
-	r.array(10)
-	readNumber(r, &v.Conversation)
-	readNumber(r, &v.Inbox)
-	readNumber(r, &v.Team)
-	readRouting(r, &v.Routing)
-	readNumber(r, &v.Assignee)
-	readNumber(r, &v.Offered)
-	readNumber(r, &v.GaveUp)
-	readLength(r, &v.Asked)
-	for i := range v.Asked {
-		readNumber(r, &v.Asked[i])
-	}
-	readLength(r, &v.Tried)
-	for i := range v.Tried {
-		readNumber(r, &v.Tried[i])
-	}
-	readSigned(r, &v.AgainMs)
-}
-
-func writeRouting(w *codeWriter, v *Routing) {
-	at, fields := w.begin(), 0
-	if v.Status != 0 {
-		fields++
-		w.field(1)
-		writeNumber(w, &v.Status)
-	}
-	if v.State != 0 {
-		fields++
-		w.field(2)
-		writeNumber(w, &v.State)
+		w.Field(18)
+		store.WriteText(w, &v.Status)
 	}
 	if v.Priority != 0 {
 		fields++
-		w.field(3)
-		writeNumber(w, &v.Priority)
+		w.Field(19)
+		store.WriteNumber(w, &v.Priority)
 	}
-	if v.QueueSeq != 0 {
+	if v.MintedContact != "" {
 		fields++
-		w.field(4)
-		writeNumber(w, &v.QueueSeq)
+		w.Field(20)
+		store.WriteText(w, &v.MintedContact)
 	}
-	if !v.Requires.IsZero() {
+	if v.MintedID != "" {
 		fields++
-		w.field(5)
-		writeRequirement(w, &v.Requires)
+		w.Field(21)
+		store.WriteText(w, &v.MintedID)
 	}
-	if v.Override.AssignTo != 0 || v.Override.Strategy != 0 || v.Override.FewerThan != 0 || v.Override.AnyLoad || v.Override.Shift != 0 {
-		fields++
-		w.field(6)
-		writePolicyOverride(w, &v.Override)
-	}
-	if v.Desk != 0 {
-		fields++
-		w.field(7)
-		writeNumber(w, &v.Desk)
-	}
-	if v.Lead {
-		fields++
-		w.field(8)
-		writeBool(w, &v.Lead)
-	}
-	if v.Refunded != "" {
-		fields++
-		w.field(9)
-		writeText(w, &v.Refunded)
-	}
-	if len(v.Paused) > 0 {
-		fields++
-		w.field(10)
-		writeLength(w, v.Paused)
-		for i := range v.Paused {
-			writeNumber(w, &v.Paused[i])
-		}
-	}
-	if v.ChargedMs != 0 {
-		fields++
-		w.field(11)
-		writeSigned(w, &v.ChargedMs)
-	}
-	if v.KeepOpen {
-		fields++
-		w.field(90)
-		writeBool(w, &v.KeepOpen)
-	}
-	w.end(at, fields)
+	w.End(at, fields)
 }
 
-func readRouting(r *codeReader, v *Routing) {
-	for f := r.fields(); r.next(&f); {
-		switch f.number {
+func readOpenConversation(r *store.CodeReader, v *OpenConversation) {
+	for f := r.Fields(); r.Next(&f); {
+		switch f.Number {
 		case 1:
-			readNumber(r, &v.Status)
+			store.ReadText(r, &v.ID)
 		case 2:
-			readNumber(r, &v.State)
+			store.ReadText(r, &v.Inbox)
 		case 3:
-			readNumber(r, &v.Priority)
+			store.ReadText(r, &v.Contact)
 		case 4:
-			readNumber(r, &v.QueueSeq)
-		case 5:
-			readRequirement(r, &v.Requires)
-		case 6:
-			readPolicyOverride(r, &v.Override)
-		case 7:
-			readNumber(r, &v.Desk)
-		case 8:
-			readBool(r, &v.Lead)
-		case 9:
-			readText(r, &v.Refunded)
-		case 10:
-			readLength(r, &v.Paused)
-			for i := range v.Paused {
-				readNumber(r, &v.Paused[i])
+			if store.ReadPointer(r, &v.From) {
+				readSender(r, &(*v.From))
 			}
-		case 11:
-			readSigned(r, &v.ChargedMs)
-		case 90:
-			readBool(r, &v.KeepOpen)
+		case 5:
+			store.ReadText(r, &v.Direction)
+		case 6:
+			store.ReadTexts(r, &v.Attributes)
+		case 15:
+			store.ReadLength(r, &v.Tags)
+			for i := range v.Tags {
+				store.ReadText(r, &v.Tags[i])
+			}
+		case 16:
+			if store.ReadPointer(r, &v.Requires) {
+				readRequirement(r, &(*v.Requires))
+			}
+		case 17:
+			if store.ReadPointer(r, &v.RepliesTo) {
+				readReplyDesk(r, &(*v.RepliesTo))
+			}
+		case 18:
+			store.ReadText(r, &v.Status)
+		case 19:
+			store.ReadNumber(r, &v.Priority)
+		case 20:
+			store.ReadText(r, &v.MintedContact)
+		case 21:
+			store.ReadText(r, &v.MintedID)
 		default:
-			r.ok = false
+			r.OK = false
 		}
 	}
 }
 
-func writeRequirement(w *codeWriter, v *Requirement) {
-	at, fields := w.begin(), 0
+func writeSender(w *store.CodeWriter, v *store.Sender) {
+	at, fields := w.Begin(), 1
+	w.Field(1)
+	store.WriteText(w, &v.Address)
+	if v.Name != "" {
+		fields++
+		w.Field(2)
+		store.WriteText(w, &v.Name)
+	}
+	if v.Normal != "" {
+		fields++
+		w.Field(3)
+		store.WriteText(w, &v.Normal)
+	}
+	w.End(at, fields)
+}
+
+func readSender(r *store.CodeReader, v *store.Sender) {
+	for f := r.Fields(); r.Next(&f); {
+		switch f.Number {
+		case 1:
+			store.ReadText(r, &v.Address)
+		case 2:
+			store.ReadText(r, &v.Name)
+		case 3:
+			store.ReadText(r, &v.Normal)
+		default:
+			r.OK = false
+		}
+	}
+}
+
+func writeRequirement(w *store.CodeWriter, v *store.Requirement) {
+	at, fields := w.Begin(), 0
 	if v.Language != "" {
 		fields++
-		w.field(1)
-		writeText(w, &v.Language)
+		w.Field(1)
+		store.WriteText(w, &v.Language)
 	}
 	if v.Region != "" {
 		fields++
-		w.field(2)
-		writeText(w, &v.Region)
+		w.Field(2)
+		store.WriteText(w, &v.Region)
 	}
 	if v.Skill != "" {
 		fields++
-		w.field(3)
-		writeText(w, &v.Skill)
+		w.Field(3)
+		store.WriteText(w, &v.Skill)
 	}
 	if len(v.Skills) > 0 {
 		fields++
-		w.field(100)
-		writeLength(w, v.Skills)
+		w.Field(100)
+		store.WriteLength(w, v.Skills)
 		for i := range v.Skills {
 			writeSkillNeed(w, &v.Skills[i])
 		}
 	}
 	if len(v.Not) > 0 {
 		fields++
-		w.field(101)
-		writeLength(w, v.Not)
+		w.Field(101)
+		store.WriteLength(w, v.Not)
 		for i := range v.Not {
-			writeText(w, &v.Not[i])
+			store.WriteText(w, &v.Not[i])
 		}
 	}
-	w.end(at, fields)
+	w.End(at, fields)
 }
 
-func readRequirement(r *codeReader, v *Requirement) {
-	for f := r.fields(); r.next(&f); {
-		switch f.number {
+func readRequirement(r *store.CodeReader, v *store.Requirement) {
+	for f := r.Fields(); r.Next(&f); {
+		switch f.Number {
 		case 1:
-			readText(r, &v.Language)
+			store.ReadText(r, &v.Language)
 		case 2:
-			readText(r, &v.Region)
+			store.ReadText(r, &v.Region)
 		case 3:
-			readText(r, &v.Skill)
+			store.ReadText(r, &v.Skill)
 		case 100:
-			readLength(r, &v.Skills)
+			store.ReadLength(r, &v.Skills)
 			for i := range v.Skills {
 				readSkillNeed(r, &v.Skills[i])
 			}
 		case 101:
-			readLength(r, &v.Not)
+			store.ReadLength(r, &v.Not)
 			for i := range v.Not {
-				readText(r, &v.Not[i])
+				store.ReadText(r, &v.Not[i])
 			}
 		default:
-			r.ok = false
+			r.OK = false
 		}
 	}
 }
 
-func writeSkillNeed(w *codeWriter, v *SkillNeed) {
-	at, fields := w.begin(), 1
-	w.field(1)
-	writeText(w, &v.Skill)
+func writeSkillNeed(w *store.CodeWriter, v *store.SkillNeed) {
+	at, fields := w.Begin(), 1
+	w.Field(1)
+	store.WriteText(w, &v.Skill)
 	if v.Level != 0 {
 		fields++
-		w.field(2)
-		writeNumber(w, &v.Level)
+		w.Field(2)
+		store.WriteNumber(w, &v.Level)
 	}
 	if len(v.Relax) > 0 {
 		fields++
-		w.field(3)
-		writeLength(w, v.Relax)
+		w.Field(3)
+		store.WriteLength(w, v.Relax)
 		for i := range v.Relax {
 			writeRelaxStep(w, &v.Relax[i])
 		}
 	}
-	w.end(at, fields)
+	w.End(at, fields)
 }
 
-func readSkillNeed(r *codeReader, v *SkillNeed) {
-	for f := r.fields(); r.next(&f); {
-		switch f.number {
+func readSkillNeed(r *store.CodeReader, v *store.SkillNeed) {
+	for f := r.Fields(); r.Next(&f); {
+		switch f.Number {
 		case 1:
-			readText(r, &v.Skill)
+			store.ReadText(r, &v.Skill)
 		case 2:
-			readNumber(r, &v.Level)
+			store.ReadNumber(r, &v.Level)
 		case 3:
-			readLength(r, &v.Relax)
+			store.ReadLength(r, &v.Relax)
 			for i := range v.Relax {
 				readRelaxStep(r, &v.Relax[i])
 			}
 		default:
-			r.ok = false
+			r.OK = false
 		}
 	}
 }
 
-func writeRelaxStep(w *codeWriter, v *RelaxStep) {
-	at, fields := w.begin(), 1
-	w.field(1)
-	writeNumber(w, &v.AfterSeconds)
+func writeRelaxStep(w *store.CodeWriter, v *store.RelaxStep) {
+	at, fields := w.Begin(), 1
+	w.Field(1)
+	store.WriteNumber(w, &v.AfterSeconds)
 	if v.Level != 0 {
 		fields++
-		w.field(2)
-		writeNumber(w, &v.Level)
+		w.Field(2)
+		store.WriteNumber(w, &v.Level)
 	}
-	w.end(at, fields)
+	w.End(at, fields)
 }
 
-func readRelaxStep(r *codeReader, v *RelaxStep) {
-	for f := r.fields(); r.next(&f); {
-		switch f.number {
+func readRelaxStep(r *store.CodeReader, v *store.RelaxStep) {
+	for f := r.Fields(); r.Next(&f); {
+		switch f.Number {
 		case 1:
-			readNumber(r, &v.AfterSeconds)
+			store.ReadNumber(r, &v.AfterSeconds)
 		case 2:
-			readNumber(r, &v.Level)
+			store.ReadNumber(r, &v.Level)
 		default:
-			r.ok = false
+			r.OK = false
 		}
 	}
 }
 
-func writePolicyOverride(w *codeWriter, v *PolicyOverride) {
-	at, fields := w.begin(), 0
-	if v.AssignTo != 0 {
-		fields++
-		w.field(1)
-		writeNumber(w, &v.AssignTo)
-	}
-	if v.Strategy != 0 {
-		fields++
-		w.field(2)
-		writeNumber(w, &v.Strategy)
-	}
-	if v.FewerThan != 0 {
-		fields++
-		w.field(3)
-		writeNumber(w, &v.FewerThan)
-	}
-	if v.AnyLoad {
-		fields++
-		w.field(4)
-		writeBool(w, &v.AnyLoad)
-	}
-	if v.Shift != 0 {
-		fields++
-		w.field(5)
-		writeNumber(w, &v.Shift)
-	}
-	w.end(at, fields)
-}
-
-func readPolicyOverride(r *codeReader, v *PolicyOverride) {
-	for f := r.fields(); r.next(&f); {
-		switch f.number {
-		case 1:
-			readNumber(r, &v.AssignTo)
-		case 2:
-			readNumber(r, &v.Strategy)
-		case 3:
-			readNumber(r, &v.FewerThan)
-		case 4:
-			readBool(r, &v.AnyLoad)
-		case 5:
-			readNumber(r, &v.Shift)
-		default:
-			r.ok = false
-		}
-	}
-}
-
-func writeBaselineTeam(w *codeWriter, v *BaselineTeam) {
-	w.array(6)
-	writeNumber(w, &v.Team)
-	writeLength(w, v.Ring)
-	for i := range v.Ring {
-		writeBaselineMember(w, &v.Ring[i])
-	}
-	writeBool(w, &v.Partial)
-	writeBool(w, &v.Restricted)
-	writeLength(w, v.Cursors)
-	for i := range v.Cursors {
-		writeBaselineCursor(w, &v.Cursors[i])
-	}
-	writeLength(w, v.Credits)
-	for i := range v.Credits {
-		writeBaselineCredit(w, &v.Credits[i])
-	}
-}
-
-func readBaselineTeam(r *codeReader, v *BaselineTeam) {
-	r.array(6)
-	readNumber(r, &v.Team)
-	readLength(r, &v.Ring)
-	for i := range v.Ring {
-		readBaselineMember(r, &v.Ring[i])
-	}
-	readBool(r, &v.Partial)
-	readBool(r, &v.Restricted)
-	readLength(r, &v.Cursors)
-	for i := range v.Cursors {
-		readBaselineCursor(r, &v.Cursors[i])
-	}
-	readLength(r, &v.Credits)
-	for i := range v.Credits {
-		readBaselineCredit(r, &v.Credits[i])
-	}
-}
-
-func writeBaselineMember(w *codeWriter, v *BaselineMember) {
-	w.array(9)
-	writeNumber(w, &v.Agent)
-	writeNumber(w, &v.Weight)
-	writeBool(w, &v.Skips)
-	writeBool(w, &v.CouldBefore)
-	writeBool(w, &v.Draining)
-	writeNumber(w, &v.Allowance)
-	writeSigned(w, &v.AllowanceMs)
-	writeRecordID(w, &v.LastTurn)
-	writeLength(w, v.GivenMs)
-	for i := range v.GivenMs {
-		writeSigned(w, &v.GivenMs[i])
-	}
-}
-
-func readBaselineMember(r *codeReader, v *BaselineMember) {
-	r.array(9)
-	readNumber(r, &v.Agent)
-	readNumber(r, &v.Weight)
-	readBool(r, &v.Skips)
-	readBool(r, &v.CouldBefore)
-	readBool(r, &v.Draining)
-	readNumber(r, &v.Allowance)
-	readSigned(r, &v.AllowanceMs)
-	readRecordID(r, &v.LastTurn)
-	readLength(r, &v.GivenMs)
-	for i := range v.GivenMs {
-		readSigned(r, &v.GivenMs[i])
-	}
-}
-
-func writeBaselineCursor(w *codeWriter, v *BaselineCursor) {
-	w.array(8)
-	writeNumber(w, &v.Inbox)
-	writeText(w, &v.Restriction)
-	writeNumber(w, &v.Agent)
-	writeNumber(w, &v.Before)
-	writeBool(w, &v.Seated)
-	writeNumber(w, &v.Slot)
-	writeNumber(w, &v.Slots)
-	writeLength(w, v.Balances)
-	for i := range v.Balances {
-		writeBalance(w, &v.Balances[i])
-	}
-}
-
-func readBaselineCursor(r *codeReader, v *BaselineCursor) {
-	r.array(8)
-	readNumber(r, &v.Inbox)
-	readText(r, &v.Restriction)
-	readNumber(r, &v.Agent)
-	readNumber(r, &v.Before)
-	readBool(r, &v.Seated)
-	readNumber(r, &v.Slot)
-	readNumber(r, &v.Slots)
-	readLength(r, &v.Balances)
-	for i := range v.Balances {
-		readBalance(r, &v.Balances[i])
-	}
-}
-
-func writeBalance(w *codeWriter, v *Balance) {
-	w.array(2)
-	writeNumber(w, &v.Agent)
-	writeSigned(w, &v.Amount)
-}
-
-func readBalance(r *codeReader, v *Balance) {
-	r.array(2)
-	readNumber(r, &v.Agent)
-	readSigned(r, &v.Amount)
-}
-
-func writeBaselineCredit(w *codeWriter, v *BaselineCredit) {
-	w.array(7)
-	writeNumber(w, &v.Agent)
-	writeNumber(w, &v.Seq)
-	writeSigned(w, &v.ExpiresMs)
-	writeBool(w, &v.Refund)
-	writeBool(w, &v.Offered)
-	writeNumber(w, &v.Inbox)
-	writeText(w, &v.Restriction)
-}
-
-func readBaselineCredit(r *codeReader, v *BaselineCredit) {
-	r.array(7)
-	readNumber(r, &v.Agent)
-	readNumber(r, &v.Seq)
-	readSigned(r, &v.ExpiresMs)
-	readBool(r, &v.Refund)
-	readBool(r, &v.Offered)
-	readNumber(r, &v.Inbox)
-	readText(r, &v.Restriction)
-}
-
-func writeBaselineTotal(w *codeWriter, v *BaselineTotal) {
-	w.array(6)
-	writeNumber(w, &v.Team)
-	writeNumber(w, &v.Agent)
-	writeSigned(w, &v.FromMs)
-	writeNumber(w, &v.Level)
-	writeNumber(w, &v.MoreSkips)
-	writeLength(w, v.Granted)
-	for i := range v.Granted {
-		writeNumber(w, &v.Granted[i])
-	}
-}
-
-func readBaselineTotal(r *codeReader, v *BaselineTotal) {
-	r.array(6)
-	readNumber(r, &v.Team)
-	readNumber(r, &v.Agent)
-	readSigned(r, &v.FromMs)
-	readNumber(r, &v.Level)
-	readNumber(r, &v.MoreSkips)
-	readLength(r, &v.Granted)
-	for i := range v.Granted {
-		readNumber(r, &v.Granted[i])
-	}
-}
-
-func (v *Record) write(to []byte) (text []byte, whole bool) {
-	w := codeWriter{text: to}
-	writeRecord(&w, v)
-	return w.text, !w.left
-}
-
-func (v *Record) read(data []byte) (rest []byte, ok bool) {
-	r := codeReader{data: data, ok: true}
-	if readRecord(&r, v); !r.ok {
-		*v = Record{}
-	}
-	return r.data[r.at:], r.ok
-}
-
-func writeConversation(w *codeWriter, v *Conversation) {
-	at, fields := w.begin(), 11
-	w.field(1)
-	writeNumber(w, &v.Handle)
-	w.field(2)
-	writeText(w, &v.ID)
-	w.field(3)
-	writeNumber(w, &v.Inbox)
-	w.field(4)
-	writeNumber(w, &v.Contact)
-	w.field(5)
-	writeNumber(w, &v.Direction)
-	w.field(6)
-	writeNumber(w, &v.Status)
-	if v.Priority != 0 {
-		fields++
-		w.field(7)
-		writeNumber(w, &v.Priority)
-	}
-	w.field(8)
-	writeAssignment(w, &v.Assignment)
-	w.field(9)
-	writeSigned(w, &v.OpenedMs)
-	if v.ClosedMs != 0 {
-		fields++
-		w.field(10)
-		writeSigned(w, &v.ClosedMs)
-	}
-	if len(v.Attributes) > 0 {
-		fields++
-		w.field(11)
-		writeLength(w, v.Attributes)
-		for i := range v.Attributes {
-			writeAttribute(w, &v.Attributes[i])
-		}
-	}
-	w.field(12)
-	writeNumber(w, &v.Opening)
-	w.field(13)
-	writeNumber(w, &v.Latest)
-	w.field(14)
-	writeNumber(w, &v.Revision)
-	if len(v.Tags) > 0 {
-		fields++
-		w.field(15)
-		writeLength(w, v.Tags)
-		for i := range v.Tags {
-			writeText(w, &v.Tags[i])
-		}
-	}
-	if !v.Requires.IsZero() {
-		fields++
-		w.field(16)
-		writeRequirement(w, &v.Requires)
-	}
-	if v.RepliesTo.Team != 0 || v.RepliesTo.Inbox != 0 {
-		fields++
-		w.field(17)
-		writeReplyTarget(w, &v.RepliesTo)
-	}
-	if v.Talk.Unread != 0 || v.Talk.InboundMs != 0 || v.Talk.OutboundMs != 0 || v.Talk.FirstReplyMs != 0 || v.Talk.ReplyWait.SinceMs != 0 || v.Talk.ReplyWait.Asked != 0 || v.Talk.ReplyWait.DueMs != 0 || v.Talk.ReplyWait.AskedBy != nil || v.Talk.ReturnedMs != 0 {
-		fields++
-		w.field(18)
-		writeTalk(w, &v.Talk)
-	}
-	if v.UntilMs != 0 {
-		fields++
-		w.field(19)
-		writeSigned(w, &v.UntilMs)
-	}
-	if v.Lead {
-		fields++
-		w.field(20)
-		writeBool(w, &v.Lead)
-	}
-	if v.Decided != 0 {
-		fields++
-		w.field(24)
-		writeNumber(w, &v.Decided)
-	}
-	if v.Home != 0 {
-		fields++
-		w.field(25)
-		writeNumber(w, &v.Home)
-	}
-	if v.Greeted != 0 {
-		fields++
-		w.field(26)
-		writeNumber(w, &v.Greeted)
-	}
-	if v.Narrowed != nil {
-		fields++
-		w.field(29)
-		if writeNull(w, v.Narrowed == nil) {
-			writeNarrowing(w, &(*v.Narrowed))
-		}
-	}
-	if len(v.Asked) > 0 {
-		fields++
-		w.field(33)
-		writeLength(w, v.Asked)
-		for i := range v.Asked {
-			writeNumber(w, &v.Asked[i])
-		}
-	}
-	if v.Escalated != nil {
-		fields++
-		w.field(34)
-		if writeNull(w, v.Escalated == nil) {
-			writeEscalation(w, &(*v.Escalated))
-		}
-	}
-	if v.Willed.WilledSeq != 0 {
-		fields++
-		w.field(36)
-		writeNumber(w, &v.Willed.WilledSeq)
-	}
-	if v.Willed.RankedSeq != 0 {
-		fields++
-		w.field(37)
-		writeNumber(w, &v.Willed.RankedSeq)
-	}
-	if v.Willed.Rounds != 0 {
-		fields++
-		w.field(38)
-		writeNumber(w, &v.Willed.Rounds)
-	}
-	if v.Writer != 0 {
-		fields++
-		w.field(50)
-		writeNumber(w, &v.Writer)
-	}
-	if v.SleepsOn {
-		fields++
-		w.field(51)
-		writeBool(w, &v.SleepsOn)
-	}
-	if v.GaveUp != 0 {
-		fields++
-		w.field(52)
-		writeNumber(w, &v.GaveUp)
-	}
-	if v.Response.SinceMs != 0 || v.Response.DueMs != 0 || v.Response.EndedMs != 0 || v.Response.Breached || v.Response.Owed || v.Response.Quiet {
-		fields++
-		w.field(55)
-		writeResponse(w, &v.Response)
-	}
-	if v.Deferred != nil {
-		fields++
-		w.field(65)
-		if writeNull(w, v.Deferred == nil) {
-			writeDeferredMessage(w, &(*v.Deferred))
-		}
-	}
-	if v.KeepOpen {
-		fields++
-		w.field(90)
-		writeBool(w, &v.KeepOpen)
-	}
-	if v.OfForm {
-		fields++
-		w.field(91)
-		writeBool(w, &v.OfForm)
-	}
-	if v.ReplacesOwner {
-		fields++
-		w.field(92)
-		writeBool(w, &v.ReplacesOwner)
-	}
-	if v.MadeOwner {
-		fields++
-		w.field(93)
-		writeBool(w, &v.MadeOwner)
-	}
-	if v.Relaxed != nil {
-		fields++
-		w.field(100)
-		if writeNull(w, v.Relaxed == nil) {
-			writeRelaxation(w, &(*v.Relaxed))
-		}
-	}
-	if v.AwaitsAccount != 0 {
-		fields++
-		w.field(101)
-		writeNumber(w, &v.AwaitsAccount)
-	}
-	w.end(at, fields)
-}
-
-func readConversation(r *codeReader, v *Conversation) {
-	for f := r.fields(); r.next(&f); {
-		switch f.number {
-		case 1:
-			readNumber(r, &v.Handle)
-		case 2:
-			readText(r, &v.ID)
-		case 3:
-			readNumber(r, &v.Inbox)
-		case 4:
-			readNumber(r, &v.Contact)
-		case 5:
-			readNumber(r, &v.Direction)
-		case 6:
-			readNumber(r, &v.Status)
-		case 7:
-			readNumber(r, &v.Priority)
-		case 8:
-			readAssignment(r, &v.Assignment)
-		case 9:
-			readSigned(r, &v.OpenedMs)
-		case 10:
-			readSigned(r, &v.ClosedMs)
-		case 11:
-			readLength(r, &v.Attributes)
-			for i := range v.Attributes {
-				readAttribute(r, &v.Attributes[i])
-			}
-		case 12:
-			readNumber(r, &v.Opening)
-		case 13:
-			readNumber(r, &v.Latest)
-		case 14:
-			readNumber(r, &v.Revision)
-		case 15:
-			readLength(r, &v.Tags)
-			for i := range v.Tags {
-				readText(r, &v.Tags[i])
-			}
-		case 16:
-			readRequirement(r, &v.Requires)
-		case 17:
-			readReplyTarget(r, &v.RepliesTo)
-		case 18:
-			readTalk(r, &v.Talk)
-		case 19:
-			readSigned(r, &v.UntilMs)
-		case 20:
-			readBool(r, &v.Lead)
-		case 24:
-			readNumber(r, &v.Decided)
-		case 25:
-			readNumber(r, &v.Home)
-		case 26:
-			readNumber(r, &v.Greeted)
-		case 29:
-			if readPointer(r, &v.Narrowed) {
-				readNarrowing(r, &(*v.Narrowed))
-			}
-		case 33:
-			readLength(r, &v.Asked)
-			for i := range v.Asked {
-				readNumber(r, &v.Asked[i])
-			}
-		case 34:
-			if readPointer(r, &v.Escalated) {
-				readEscalation(r, &(*v.Escalated))
-			}
-		case 36:
-			readNumber(r, &v.Willed.WilledSeq)
-		case 37:
-			readNumber(r, &v.Willed.RankedSeq)
-		case 38:
-			readNumber(r, &v.Willed.Rounds)
-		case 50:
-			readNumber(r, &v.Writer)
-		case 51:
-			readBool(r, &v.SleepsOn)
-		case 52:
-			readNumber(r, &v.GaveUp)
-		case 55:
-			readResponse(r, &v.Response)
-		case 65:
-			if readPointer(r, &v.Deferred) {
-				readDeferredMessage(r, &(*v.Deferred))
-			}
-		case 90:
-			readBool(r, &v.KeepOpen)
-		case 91:
-			readBool(r, &v.OfForm)
-		case 92:
-			readBool(r, &v.ReplacesOwner)
-		case 93:
-			readBool(r, &v.MadeOwner)
-		case 100:
-			if readPointer(r, &v.Relaxed) {
-				readRelaxation(r, &(*v.Relaxed))
-			}
-		case 101:
-			readNumber(r, &v.AwaitsAccount)
-		default:
-			r.ok = false
-		}
-	}
-}
-
-func writeAssignment(w *codeWriter, v *Assignment) {
-	at, fields := w.begin(), 2
-	w.field(1)
-	writeNumber(w, &v.State)
-	if v.Cause != 0 {
-		fields++
-		w.field(2)
-		writeNumber(w, &v.Cause)
-	}
-	w.field(3)
-	writeSigned(w, &v.SinceMs)
-	if v.Team != 0 {
-		fields++
-		w.field(4)
-		writeNumber(w, &v.Team)
-	}
-	if v.Assignee != 0 {
-		fields++
-		w.field(5)
-		writeNumber(w, &v.Assignee)
-	}
-	if v.QueueSeq != 0 {
-		fields++
-		w.field(6)
-		writeNumber(w, &v.QueueSeq)
-	}
-	if v.For != 0 {
-		fields++
-		w.field(17)
-		writeNumber(w, &v.For)
-	}
-	if v.Progress.Chain != 0 {
-		fields++
-		w.field(20)
-		writeNumber(w, &v.Progress.Chain)
-	}
-	if v.Progress.Step != 0 {
-		fields++
-		w.field(21)
-		writeNumber(w, &v.Progress.Step)
-	}
-	if v.Progress.StepMs != 0 {
-		fields++
-		w.field(22)
-		writeSigned(w, &v.Progress.StepMs)
-	}
-	if v.Individual {
-		fields++
-		w.field(23)
-		writeBool(w, &v.Individual)
-	}
-	if v.Offered != 0 {
-		fields++
-		w.field(32)
-		writeNumber(w, &v.Offered)
-	}
-	if v.AgainMs != 0 {
-		fields++
-		w.field(33)
-		writeSigned(w, &v.AgainMs)
-	}
-	w.end(at, fields)
-}
-
-func readAssignment(r *codeReader, v *Assignment) {
-	for f := r.fields(); r.next(&f); {
-		switch f.number {
-		case 1:
-			readNumber(r, &v.State)
-		case 2:
-			readNumber(r, &v.Cause)
-		case 3:
-			readSigned(r, &v.SinceMs)
-		case 4:
-			readNumber(r, &v.Team)
-		case 5:
-			readNumber(r, &v.Assignee)
-		case 6:
-			readNumber(r, &v.QueueSeq)
-		case 17:
-			readNumber(r, &v.For)
-		case 20:
-			readNumber(r, &v.Progress.Chain)
-		case 21:
-			readNumber(r, &v.Progress.Step)
-		case 22:
-			readSigned(r, &v.Progress.StepMs)
-		case 23:
-			readBool(r, &v.Individual)
-		case 32:
-			readNumber(r, &v.Offered)
-		case 33:
-			readSigned(r, &v.AgainMs)
-		default:
-			r.ok = false
-		}
-	}
-}
-
-func writeAttribute(w *codeWriter, v *Attribute) {
-	at, fields := w.begin(), 2
-	w.field(1)
-	writeText(w, &v.Name)
-	w.field(2)
-	writeText(w, &v.Value)
-	w.end(at, fields)
-}
-
-func readAttribute(r *codeReader, v *Attribute) {
-	for f := r.fields(); r.next(&f); {
-		switch f.number {
-		case 1:
-			readText(r, &v.Name)
-		case 2:
-			readText(r, &v.Value)
-		default:
-			r.ok = false
-		}
-	}
-}
-
-func writeReplyTarget(w *codeWriter, v *ReplyTarget) {
-	at, fields := w.begin(), 0
-	if v.Team != 0 {
-		fields++
-		w.field(1)
-		writeNumber(w, &v.Team)
-	}
-	if v.Inbox != 0 {
-		fields++
-		w.field(2)
-		writeNumber(w, &v.Inbox)
-	}
-	w.end(at, fields)
-}
-
-func readReplyTarget(r *codeReader, v *ReplyTarget) {
-	for f := r.fields(); r.next(&f); {
-		switch f.number {
-		case 1:
-			readNumber(r, &v.Team)
-		case 2:
-			readNumber(r, &v.Inbox)
-		default:
-			r.ok = false
-		}
-	}
-}
-
-func writeTalk(w *codeWriter, v *Talk) {
-	at, fields := w.begin(), 0
-	if v.Unread != 0 {
-		fields++
-		w.field(1)
-		writeNumber(w, &v.Unread)
-	}
-	if v.InboundMs != 0 {
-		fields++
-		w.field(2)
-		writeSigned(w, &v.InboundMs)
-	}
-	if v.OutboundMs != 0 {
-		fields++
-		w.field(3)
-		writeSigned(w, &v.OutboundMs)
-	}
-	if v.FirstReplyMs != 0 {
-		fields++
-		w.field(4)
-		writeSigned(w, &v.FirstReplyMs)
-	}
-	if v.ReplyWait.SinceMs != 0 {
-		fields++
-		w.field(5)
-		writeSigned(w, &v.ReplyWait.SinceMs)
-	}
-	if v.ReplyWait.Asked != 0 {
-		fields++
-		w.field(6)
-		writeNumber(w, &v.ReplyWait.Asked)
-	}
-	if v.ReplyWait.DueMs != 0 {
-		fields++
-		w.field(7)
-		writeSigned(w, &v.ReplyWait.DueMs)
-	}
-	if len(v.ReplyWait.AskedBy) > 0 {
-		fields++
-		w.field(8)
-		writeLength(w, v.ReplyWait.AskedBy)
-		for i := range v.ReplyWait.AskedBy {
-			writeAskedBy(w, &v.ReplyWait.AskedBy[i])
-		}
-	}
-	if v.ReturnedMs != 0 {
-		fields++
-		w.field(155)
-		writeSigned(w, &v.ReturnedMs)
-	}
-	w.end(at, fields)
-}
-
-func readTalk(r *codeReader, v *Talk) {
-	for f := r.fields(); r.next(&f); {
-		switch f.number {
-		case 1:
-			readNumber(r, &v.Unread)
-		case 2:
-			readSigned(r, &v.InboundMs)
-		case 3:
-			readSigned(r, &v.OutboundMs)
-		case 4:
-			readSigned(r, &v.FirstReplyMs)
-		case 5:
-			readSigned(r, &v.ReplyWait.SinceMs)
-		case 6:
-			readNumber(r, &v.ReplyWait.Asked)
-		case 7:
-			readSigned(r, &v.ReplyWait.DueMs)
-		case 8:
-			readLength(r, &v.ReplyWait.AskedBy)
-			for i := range v.ReplyWait.AskedBy {
-				readAskedBy(r, &v.ReplyWait.AskedBy[i])
-			}
-		case 155:
-			readSigned(r, &v.ReturnedMs)
-		default:
-			r.ok = false
-		}
-	}
-}
-
-func writeAskedBy(w *codeWriter, v *AskedBy) {
-	w.array(2)
-	writeNumber(w, &v.Clock)
-	writeNumber(w, &v.Seconds)
-}
-
-func readAskedBy(r *codeReader, v *AskedBy) {
-	r.array(2)
-	readNumber(r, &v.Clock)
-	readNumber(r, &v.Seconds)
-}
-
-func writeNarrowing(w *codeWriter, v *Narrowing) {
-	at, fields := w.begin(), 0
-	if v.Team != 0 {
-		fields++
-		w.field(1)
-		writeNumber(w, &v.Team)
-	}
-	if !v.Requires.IsZero() {
-		fields++
-		w.field(2)
-		writeRequirement(w, &v.Requires)
-	}
-	if v.Override.AssignTo != 0 || v.Override.Strategy != 0 || v.Override.FewerThan != 0 || v.Override.AnyLoad || v.Override.Shift != 0 {
-		fields++
-		w.field(3)
-		writePolicyOverride(w, &v.Override)
-	}
-	w.end(at, fields)
-}
-
-func readNarrowing(r *codeReader, v *Narrowing) {
-	for f := r.fields(); r.next(&f); {
-		switch f.number {
-		case 1:
-			readNumber(r, &v.Team)
-		case 2:
-			readRequirement(r, &v.Requires)
-		case 3:
-			readPolicyOverride(r, &v.Override)
-		default:
-			r.ok = false
-		}
-	}
-}
-
-func writeEscalation(w *codeWriter, v *Escalation) {
-	at, fields := w.begin(), 1
-	w.field(1)
-	writeNumber(w, &v.Team)
-	if v.DueMs != 0 {
-		fields++
-		w.field(2)
-		writeSigned(w, &v.DueMs)
-	}
-	if len(v.Done) > 0 {
-		fields++
-		w.field(3)
-		writeLength(w, v.Done)
-		for i := range v.Done {
-			writeDoneEscalation(w, &v.Done[i])
-		}
-	}
-	if len(v.Tried) > 0 {
-		fields++
-		w.field(4)
-		writeLength(w, v.Tried)
-		for i := range v.Tried {
-			writeNumber(w, &v.Tried[i])
-		}
-	}
-	if v.SinceMs != 0 {
-		fields++
-		w.field(5)
-		writeSigned(w, &v.SinceMs)
-	}
-	if v.OfferedMs != 0 {
-		fields++
-		w.field(6)
-		writeSigned(w, &v.OfferedMs)
-	}
-	if v.Seq != 0 {
-		fields++
-		w.field(7)
-		writeNumber(w, &v.Seq)
-	}
-	if v.Given != 0 {
-		fields++
-		w.field(8)
-		writeNumber(w, &v.Given)
-	}
-	if v.Seen {
-		fields++
-		w.field(9)
-		writeBool(w, &v.Seen)
-	}
-	w.end(at, fields)
-}
-
-func readEscalation(r *codeReader, v *Escalation) {
-	for f := r.fields(); r.next(&f); {
-		switch f.number {
-		case 1:
-			readNumber(r, &v.Team)
-		case 2:
-			readSigned(r, &v.DueMs)
-		case 3:
-			readLength(r, &v.Done)
-			for i := range v.Done {
-				readDoneEscalation(r, &v.Done[i])
-			}
-		case 4:
-			readLength(r, &v.Tried)
-			for i := range v.Tried {
-				readNumber(r, &v.Tried[i])
-			}
-		case 5:
-			readSigned(r, &v.SinceMs)
-		case 6:
-			readSigned(r, &v.OfferedMs)
-		case 7:
-			readNumber(r, &v.Seq)
-		case 8:
-			readNumber(r, &v.Given)
-		case 9:
-			readBool(r, &v.Seen)
-		default:
-			r.ok = false
-		}
-	}
-}
-
-func writeDoneEscalation(w *codeWriter, v *DoneEscalation) {
-	at, fields := w.begin(), 4
-	w.field(1)
-	writeNumber(w, &v.Team)
-	w.field(2)
-	writeNumber(w, &v.Number)
-	w.field(3)
-	writeSigned(w, &v.AtMs)
-	w.field(4)
-	writeEscalationStep(w, &v.Step)
-	if v.Outcome != 0 {
-		fields++
-		w.field(5)
-		writeNumber(w, &v.Outcome)
-	}
-	w.end(at, fields)
-}
-
-func readDoneEscalation(r *codeReader, v *DoneEscalation) {
-	for f := r.fields(); r.next(&f); {
-		switch f.number {
-		case 1:
-			readNumber(r, &v.Team)
-		case 2:
-			readNumber(r, &v.Number)
-		case 3:
-			readSigned(r, &v.AtMs)
-		case 4:
-			readEscalationStep(r, &v.Step)
-		case 5:
-			readNumber(r, &v.Outcome)
-		default:
-			r.ok = false
-		}
-	}
-}
-
-func writeEscalationStep(w *codeWriter, v *EscalationStep) {
-	at, fields := w.begin(), 3
-	w.field(1)
-	writeNumber(w, &v.When)
-	w.field(2)
-	writeSigned(w, &v.AfterMs)
-	w.field(3)
-	writeNumber(w, &v.Do)
-	if v.Team != 0 {
-		fields++
-		w.field(4)
-		writeNumber(w, &v.Team)
-	}
-	if v.Agent != 0 {
-		fields++
-		w.field(5)
-		writeNumber(w, &v.Agent)
-	}
-	if v.Priority != 0 {
-		fields++
-		w.field(6)
-		writeNumber(w, &v.Priority)
-	}
-	if v.OnlyFirst {
-		fields++
-		w.field(7)
-		writeBool(w, &v.OnlyFirst)
-	}
-	if v.Clock != 0 {
-		fields++
-		w.field(8)
-		writeNumber(w, &v.Clock)
-	}
-	w.end(at, fields)
-}
-
-func readEscalationStep(r *codeReader, v *EscalationStep) {
-	for f := r.fields(); r.next(&f); {
-		switch f.number {
-		case 1:
-			readNumber(r, &v.When)
-		case 2:
-			readSigned(r, &v.AfterMs)
-		case 3:
-			readNumber(r, &v.Do)
-		case 4:
-			readNumber(r, &v.Team)
-		case 5:
-			readNumber(r, &v.Agent)
-		case 6:
-			readNumber(r, &v.Priority)
-		case 7:
-			readBool(r, &v.OnlyFirst)
-		case 8:
-			readNumber(r, &v.Clock)
-		default:
-			r.ok = false
-		}
-	}
-}
-
-func writeResponse(w *codeWriter, v *Response) {
-	at, fields := w.begin(), 0
-	if v.SinceMs != 0 {
-		fields++
-		w.field(1)
-		writeSigned(w, &v.SinceMs)
-	}
-	if v.DueMs != 0 {
-		fields++
-		w.field(2)
-		writeSigned(w, &v.DueMs)
-	}
-	if v.EndedMs != 0 {
-		fields++
-		w.field(3)
-		writeSigned(w, &v.EndedMs)
-	}
-	if v.Breached {
-		fields++
-		w.field(4)
-		writeBool(w, &v.Breached)
-	}
-	if v.Owed {
-		fields++
-		w.field(5)
-		writeBool(w, &v.Owed)
-	}
-	if v.Quiet {
-		fields++
-		w.field(6)
-		writeBool(w, &v.Quiet)
-	}
-	w.end(at, fields)
-}
-
-func readResponse(r *codeReader, v *Response) {
-	for f := r.fields(); r.next(&f); {
-		switch f.number {
-		case 1:
-			readSigned(r, &v.SinceMs)
-		case 2:
-			readSigned(r, &v.DueMs)
-		case 3:
-			readSigned(r, &v.EndedMs)
-		case 4:
-			readBool(r, &v.Breached)
-		case 5:
-			readBool(r, &v.Owed)
-		case 6:
-			readBool(r, &v.Quiet)
-		default:
-			r.ok = false
-		}
-	}
-}
-
-func writeDeferredMessage(w *codeWriter, v *DeferredMessage) {
-	at, fields := w.begin(), 3
-	w.field(1)
-	writeNumber(w, &v.Rule)
-	w.field(2)
-	writeNumber(w, &v.Edition)
-	w.field(3)
-	writeNumber(w, &v.Run)
-	if v.Step != 0 {
-		fields++
-		w.field(4)
-		writeNumber(w, &v.Step)
-	}
-	w.end(at, fields)
-}
-
-func readDeferredMessage(r *codeReader, v *DeferredMessage) {
-	for f := r.fields(); r.next(&f); {
-		switch f.number {
-		case 1:
-			readNumber(r, &v.Rule)
-		case 2:
-			readNumber(r, &v.Edition)
-		case 3:
-			readNumber(r, &v.Run)
-		case 4:
-			readNumber(r, &v.Step)
-		default:
-			r.ok = false
-		}
-	}
-}
-
-func writeRelaxation(w *codeWriter, v *Relaxation) {
-	at, fields := w.begin(), 0
-	if v.Seconds != 0 {
-		fields++
-		w.field(1)
-		writeNumber(w, &v.Seconds)
-	}
-	if v.DueMs != 0 {
-		fields++
-		w.field(2)
-		writeSigned(w, &v.DueMs)
-	}
-	w.end(at, fields)
-}
-
-func readRelaxation(r *codeReader, v *Relaxation) {
-	for f := r.fields(); r.next(&f); {
-		switch f.number {
-		case 1:
-			readNumber(r, &v.Seconds)
-		case 2:
-			readSigned(r, &v.DueMs)
-		default:
-			r.ok = false
-		}
-	}
-}
-
-func (v *Conversation) write(to []byte) (text []byte, whole bool) {
-	w := codeWriter{text: to}
-	writeConversation(&w, v)
-	return w.text, !w.left
-}
-
-func (v *Conversation) read(data []byte) (rest []byte, ok bool) {
-	r := codeReader{data: data, ok: true}
-	if readConversation(&r, v); !r.ok {
-		*v = Conversation{}
-	}
-	return r.data[r.at:], r.ok
-}
-
-func writeKeyRow(w *codeWriter, v *KeyRow) {
-	at, fields := w.begin(), 6
-	w.field(1)
-	writeBytes(w, v.Hash[:])
-	w.field(2)
-	writeBytes(w, v.Request[:])
-	w.field(3)
-	writeSigned(w, &v.ExpiresMs)
-	if v.Created {
-		fields++
-		w.field(4)
-		writeBool(w, &v.Created)
-	}
-	w.field(5)
-	writeSubject(w, &v.Subject)
-	if !v.Decision.IsZero() {
-		fields++
-		w.field(6)
-		writeRecordID(w, &v.Decision)
-	}
-	w.left = w.left || v.Rejection != nil
-	w.field(8)
-	writeNumber(w, &v.Seq)
-	w.field(9)
-	writeNumber(w, &v.Index)
-	if v.Warnings != 0 {
-		fields++
-		w.field(10)
-		writeNumber(w, &v.Warnings)
-	}
-	w.left = w.left || len(v.Each) > 0
-	w.end(at, fields)
-}
-
-func readKeyRow(r *codeReader, v *KeyRow) {
-	for f := r.fields(); r.next(&f); {
-		switch f.number {
-		case 1:
-			readArray(r, v.Hash[:])
-		case 2:
-			readArray(r, v.Request[:])
-		case 3:
-			readSigned(r, &v.ExpiresMs)
-		case 4:
-			readBool(r, &v.Created)
-		case 5:
-			readSubject(r, &v.Subject)
-		case 6:
-			readRecordID(r, &v.Decision)
-		case 8:
-			readNumber(r, &v.Seq)
-		case 9:
-			readNumber(r, &v.Index)
-		case 10:
-			readNumber(r, &v.Warnings)
-		default:
-			r.ok = false
-		}
-	}
-}
-
-func writeSubject(w *codeWriter, v *Subject) {
-	at, fields := w.begin(), 2
-	w.field(1)
-	writeNumber(w, &v.Noun)
-	w.field(2)
-	writeNumber(w, &v.Handle)
-	w.end(at, fields)
-}
-
-func readSubject(r *codeReader, v *Subject) {
-	for f := r.fields(); r.next(&f); {
-		switch f.number {
-		case 1:
-			readNumber(r, &v.Noun)
-		case 2:
-			readNumber(r, &v.Handle)
-		default:
-			r.ok = false
-		}
-	}
-}
-
-func (v *KeyRow) write(to []byte) (text []byte, whole bool) {
-	w := codeWriter{text: to}
-	writeKeyRow(&w, v)
-	return w.text, !w.left
-}
-
-func (v *KeyRow) read(data []byte) (rest []byte, ok bool) {
-	r := codeReader{data: data, ok: true}
-	if readKeyRow(&r, v); !r.ok {
-		*v = KeyRow{}
-	}
-	return r.data[r.at:], r.ok
-}
-
-func writeContact(w *codeWriter, v *Contact) {
-	at, fields := w.begin(), 7
-	w.field(1)
-	writeNumber(w, &v.Handle)
-	w.field(2)
-	writeText(w, &v.ID)
-	w.field(3)
-	writeText(w, &v.Name)
-	w.field(4)
-	writeLength(w, v.Addresses)
-	for i := range v.Addresses {
-		writeText(w, &v.Addresses[i])
-	}
-	w.field(5)
-	writeBool(w, &v.Known)
-	w.field(6)
-	writeSigned(w, &v.CreatedMs)
-	w.field(7)
-	writeNumber(w, &v.Revision)
-	if v.Owner != 0 {
-		fields++
-		w.field(10)
-		writeNumber(w, &v.Owner)
-	}
-	if len(v.Traits.Tags) > 0 {
-		fields++
-		w.field(11)
-		writeLength(w, v.Traits.Tags)
-		for i := range v.Traits.Tags {
-			writeText(w, &v.Traits.Tags[i])
-		}
-	}
-	if len(v.Traits.Fields) > 0 {
-		fields++
-		w.field(12)
-		writeLength(w, v.Traits.Fields)
-		for i := range v.Traits.Fields {
-			writeAttribute(w, &v.Traits.Fields[i])
-		}
-	}
-	if v.Traits.Language != "" {
-		fields++
-		w.field(13)
-		writeText(w, &v.Traits.Language)
-	}
-	if v.Traits.Region != "" {
-		fields++
-		w.field(14)
-		writeText(w, &v.Traits.Region)
-	}
-	if v.Traits.Blocked {
-		fields++
-		w.field(15)
-		writeBool(w, &v.Traits.Blocked)
-	}
-	if v.End.MergedInto != 0 {
-		fields++
-		w.field(16)
-		writeNumber(w, &v.End.MergedInto)
-	}
-	if v.End.ErasedMs != 0 {
-		fields++
-		w.field(17)
-		writeSigned(w, &v.End.ErasedMs)
-	}
-	if v.QualifiedMs != 0 {
-		fields++
-		w.field(18)
-		writeSigned(w, &v.QualifiedMs)
-	}
-	if len(v.Normals) > 0 {
-		fields++
-		w.field(19)
-		writeLength(w, v.Normals)
-		for i := range v.Normals {
-			writeText(w, &v.Normals[i])
-		}
-	}
-	if v.OwnedSeq != 0 {
-		fields++
-		w.field(100)
-		writeNumber(w, &v.OwnedSeq)
-	}
-	w.end(at, fields)
-}
-
-func readContact(r *codeReader, v *Contact) {
-	for f := r.fields(); r.next(&f); {
-		switch f.number {
-		case 1:
-			readNumber(r, &v.Handle)
-		case 2:
-			readText(r, &v.ID)
-		case 3:
-			readText(r, &v.Name)
-		case 4:
-			readLength(r, &v.Addresses)
-			for i := range v.Addresses {
-				readText(r, &v.Addresses[i])
-			}
-		case 5:
-			readBool(r, &v.Known)
-		case 6:
-			readSigned(r, &v.CreatedMs)
-		case 7:
-			readNumber(r, &v.Revision)
-		case 10:
-			readNumber(r, &v.Owner)
-		case 11:
-			readLength(r, &v.Traits.Tags)
-			for i := range v.Traits.Tags {
-				readText(r, &v.Traits.Tags[i])
-			}
-		case 12:
-			readLength(r, &v.Traits.Fields)
-			for i := range v.Traits.Fields {
-				readAttribute(r, &v.Traits.Fields[i])
-			}
-		case 13:
-			readText(r, &v.Traits.Language)
-		case 14:
-			readText(r, &v.Traits.Region)
-		case 15:
-			readBool(r, &v.Traits.Blocked)
-		case 16:
-			readNumber(r, &v.End.MergedInto)
-		case 17:
-			readSigned(r, &v.End.ErasedMs)
-		case 18:
-			readSigned(r, &v.QualifiedMs)
-		case 19:
-			readLength(r, &v.Normals)
-			for i := range v.Normals {
-				readText(r, &v.Normals[i])
-			}
-		case 100:
-			readNumber(r, &v.OwnedSeq)
-		default:
-			r.ok = false
-		}
-	}
-}
-
-func (v *Contact) write(to []byte) (text []byte, whole bool) {
-	w := codeWriter{text: to}
-	writeContact(&w, v)
-	return w.text, !w.left
-}
-
-func (v *Contact) read(data []byte) (rest []byte, ok bool) {
-	r := codeReader{data: data, ok: true}
-	if readContact(&r, v); !r.ok {
-		*v = Contact{}
-	}
-	return r.data[r.at:], r.ok
-}
-
-func writeOpenConversation(w *codeWriter, v *OpenConversation) {
-	at, fields := w.begin(), 1
-	if v.ID != "" {
-		fields++
-		w.field(1)
-		writeText(w, &v.ID)
-	}
-	w.field(2)
-	writeText(w, &v.Inbox)
-	if v.Contact != "" {
-		fields++
-		w.field(3)
-		writeText(w, &v.Contact)
-	}
-	if v.From != nil {
-		fields++
-		w.field(4)
-		if writeNull(w, v.From == nil) {
-			writeSender(w, &(*v.From))
-		}
-	}
-	if v.Direction != "" {
-		fields++
-		w.field(5)
-		writeText(w, &v.Direction)
-	}
-	if len(v.Attributes) > 0 {
-		fields++
-		w.field(6)
-		writeTexts(w, &v.Attributes)
-	}
-	if len(v.Tags) > 0 {
-		fields++
-		w.field(15)
-		writeLength(w, v.Tags)
-		for i := range v.Tags {
-			writeText(w, &v.Tags[i])
-		}
-	}
-	if v.Requires != nil {
-		fields++
-		w.field(16)
-		if writeNull(w, v.Requires == nil) {
-			writeRequirement(w, &(*v.Requires))
-		}
-	}
-	if v.RepliesTo != nil {
-		fields++
-		w.field(17)
-		if writeNull(w, v.RepliesTo == nil) {
-			writeReplyDesk(w, &(*v.RepliesTo))
-		}
-	}
-	if v.Status != "" {
-		fields++
-		w.field(18)
-		writeText(w, &v.Status)
-	}
-	if v.Priority != 0 {
-		fields++
-		w.field(19)
-		writeNumber(w, &v.Priority)
-	}
-	if v.MintedContact != "" {
-		fields++
-		w.field(20)
-		writeText(w, &v.MintedContact)
-	}
-	if v.MintedID != "" {
-		fields++
-		w.field(21)
-		writeText(w, &v.MintedID)
-	}
-	w.end(at, fields)
-}
-
-func readOpenConversation(r *codeReader, v *OpenConversation) {
-	for f := r.fields(); r.next(&f); {
-		switch f.number {
-		case 1:
-			readText(r, &v.ID)
-		case 2:
-			readText(r, &v.Inbox)
-		case 3:
-			readText(r, &v.Contact)
-		case 4:
-			if readPointer(r, &v.From) {
-				readSender(r, &(*v.From))
-			}
-		case 5:
-			readText(r, &v.Direction)
-		case 6:
-			readTexts(r, &v.Attributes)
-		case 15:
-			readLength(r, &v.Tags)
-			for i := range v.Tags {
-				readText(r, &v.Tags[i])
-			}
-		case 16:
-			if readPointer(r, &v.Requires) {
-				readRequirement(r, &(*v.Requires))
-			}
-		case 17:
-			if readPointer(r, &v.RepliesTo) {
-				readReplyDesk(r, &(*v.RepliesTo))
-			}
-		case 18:
-			readText(r, &v.Status)
-		case 19:
-			readNumber(r, &v.Priority)
-		case 20:
-			readText(r, &v.MintedContact)
-		case 21:
-			readText(r, &v.MintedID)
-		default:
-			r.ok = false
-		}
-	}
-}
-
-func writeSender(w *codeWriter, v *Sender) {
-	at, fields := w.begin(), 1
-	w.field(1)
-	writeText(w, &v.Address)
-	if v.Name != "" {
-		fields++
-		w.field(2)
-		writeText(w, &v.Name)
-	}
-	if v.Normal != "" {
-		fields++
-		w.field(3)
-		writeText(w, &v.Normal)
-	}
-	w.end(at, fields)
-}
-
-func readSender(r *codeReader, v *Sender) {
-	for f := r.fields(); r.next(&f); {
-		switch f.number {
-		case 1:
-			readText(r, &v.Address)
-		case 2:
-			readText(r, &v.Name)
-		case 3:
-			readText(r, &v.Normal)
-		default:
-			r.ok = false
-		}
-	}
-}
-
-func writeReplyDesk(w *codeWriter, v *ReplyDesk) {
-	at, fields := w.begin(), 0
+func writeReplyDesk(w *store.CodeWriter, v *ReplyDesk) {
+	at, fields := w.Begin(), 0
 	if v.Team != "" {
 		fields++
-		w.field(1)
-		writeText(w, &v.Team)
+		w.Field(1)
+		store.WriteText(w, &v.Team)
 	}
 	if v.Inbox != "" {
 		fields++
-		w.field(2)
-		writeText(w, &v.Inbox)
+		w.Field(2)
+		store.WriteText(w, &v.Inbox)
 	}
-	w.end(at, fields)
+	w.End(at, fields)
 }
 
-func readReplyDesk(r *codeReader, v *ReplyDesk) {
-	for f := r.fields(); r.next(&f); {
-		switch f.number {
+func readReplyDesk(r *store.CodeReader, v *ReplyDesk) {
+	for f := r.Fields(); r.Next(&f); {
+		switch f.Number {
 		case 1:
-			readText(r, &v.Team)
+			store.ReadText(r, &v.Team)
 		case 2:
-			readText(r, &v.Inbox)
+			store.ReadText(r, &v.Inbox)
 		default:
-			r.ok = false
+			r.OK = false
 		}
 	}
 }
 
-func (v OpenConversation) write(to []byte) (text []byte, whole bool) {
-	w := codeWriter{text: to}
+func (v OpenConversation) AppendCBOR(to []byte) (text []byte, whole bool) {
+	w := store.CodeWriter{Bytes: to}
 	writeOpenConversation(&w, &v)
-	return w.text, !w.left
+	return w.Bytes, !w.Unsupported
 }
 
-func (v *OpenConversation) read(data []byte) (rest []byte, ok bool) {
-	r := codeReader{data: data, ok: true}
-	if readOpenConversation(&r, v); !r.ok {
+func (v *OpenConversation) ParseCBOR(data []byte) (rest []byte, ok bool) {
+	r := store.CodeReader{Data: data, OK: true}
+	if readOpenConversation(&r, v); !r.OK {
 		*v = OpenConversation{}
 	}
-	return r.data[r.at:], r.ok
+	return r.Data[r.Offset:], r.OK
 }
 
-func writeCloseConversation(w *codeWriter, v *CloseConversation) {
-	at, fields := w.begin(), 1
-	w.field(1)
-	writeText(w, &v.Conversation)
-	w.end(at, fields)
+func writeCloseConversation(w *store.CodeWriter, v *CloseConversation) {
+	at, fields := w.Begin(), 1
+	w.Field(1)
+	store.WriteText(w, &v.Conversation)
+	w.End(at, fields)
 }
 
-func readCloseConversation(r *codeReader, v *CloseConversation) {
-	for f := r.fields(); r.next(&f); {
-		switch f.number {
+func readCloseConversation(r *store.CodeReader, v *CloseConversation) {
+	for f := r.Fields(); r.Next(&f); {
+		switch f.Number {
 		case 1:
-			readText(r, &v.Conversation)
+			store.ReadText(r, &v.Conversation)
 		default:
-			r.ok = false
+			r.OK = false
 		}
 	}
 }
 
-func (v CloseConversation) write(to []byte) (text []byte, whole bool) {
-	w := codeWriter{text: to}
+func (v CloseConversation) AppendCBOR(to []byte) (text []byte, whole bool) {
+	w := store.CodeWriter{Bytes: to}
 	writeCloseConversation(&w, &v)
-	return w.text, !w.left
+	return w.Bytes, !w.Unsupported
 }
 
-func (v *CloseConversation) read(data []byte) (rest []byte, ok bool) {
-	r := codeReader{data: data, ok: true}
-	if readCloseConversation(&r, v); !r.ok {
+func (v *CloseConversation) ParseCBOR(data []byte) (rest []byte, ok bool) {
+	r := store.CodeReader{Data: data, OK: true}
+	if readCloseConversation(&r, v); !r.OK {
 		*v = CloseConversation{}
 	}
-	return r.data[r.at:], r.ok
+	return r.Data[r.Offset:], r.OK
 }
 
-func writeReceiveMessage(w *codeWriter, v *ReceiveMessage) {
-	at, fields := w.begin(), 5
-	w.field(1)
-	writeText(w, &v.Inbox)
-	w.field(2)
-	writeText(w, &v.ID)
+func writeReceiveMessage(w *store.CodeWriter, v *ReceiveMessage) {
+	at, fields := w.Begin(), 5
+	w.Field(1)
+	store.WriteText(w, &v.Inbox)
+	w.Field(2)
+	store.WriteText(w, &v.ID)
 	if v.Direction != "" {
 		fields++
-		w.field(3)
-		writeText(w, &v.Direction)
+		w.Field(3)
+		store.WriteText(w, &v.Direction)
 	}
-	w.field(4)
+	w.Field(4)
 	writeSender(w, &v.From)
 	if v.SentAt != "" {
 		fields++
-		w.field(5)
-		writeText(w, &v.SentAt)
+		w.Field(5)
+		store.WriteText(w, &v.SentAt)
 	}
 	if len(v.Tags) > 0 {
 		fields++
-		w.field(15)
-		writeLength(w, v.Tags)
+		w.Field(15)
+		store.WriteLength(w, v.Tags)
 		for i := range v.Tags {
-			writeText(w, &v.Tags[i])
+			store.WriteText(w, &v.Tags[i])
 		}
 	}
 	if v.Requires != nil {
 		fields++
-		w.field(16)
-		if writeNull(w, v.Requires == nil) {
+		w.Field(16)
+		if store.WriteNull(w, v.Requires == nil) {
 			writeRequirement(w, &(*v.Requires))
 		}
 	}
 	if v.To != nil {
 		fields++
-		w.field(17)
-		if writeNull(w, v.To == nil) {
+		w.Field(17)
+		if store.WriteNull(w, v.To == nil) {
 			writeSender(w, &(*v.To))
 		}
 	}
 	if v.Automatic {
 		fields++
-		w.field(18)
-		writeBool(w, &v.Automatic)
+		w.Field(18)
+		store.WriteBool(w, &v.Automatic)
 	}
 	if len(v.Also) > 0 {
 		fields++
-		w.field(19)
-		writeLength(w, v.Also)
+		w.Field(19)
+		store.WriteLength(w, v.Also)
 		for i := range v.Also {
 			writeSender(w, &v.Also[i])
 		}
 	}
-	w.field(20)
-	writeText(w, &v.MintedContact)
-	w.field(21)
-	writeText(w, &v.MintedID)
+	w.Field(20)
+	store.WriteText(w, &v.MintedContact)
+	w.Field(21)
+	store.WriteText(w, &v.MintedID)
 	if len(v.Attributes) > 0 {
 		fields++
-		w.field(70)
-		writeTexts(w, &v.Attributes)
+		w.Field(70)
+		store.WriteTexts(w, &v.Attributes)
 	}
 	if v.Reply != nil {
 		fields++
-		w.field(85)
-		if writeNull(w, v.Reply == nil) {
+		w.Field(85)
+		if store.WriteNull(w, v.Reply == nil) {
 			writeReplyAddress(w, &(*v.Reply))
 		}
 	}
-	w.end(at, fields)
+	w.End(at, fields)
 }
 
-func readReceiveMessage(r *codeReader, v *ReceiveMessage) {
-	for f := r.fields(); r.next(&f); {
-		switch f.number {
+func readReceiveMessage(r *store.CodeReader, v *ReceiveMessage) {
+	for f := r.Fields(); r.Next(&f); {
+		switch f.Number {
 		case 1:
-			readText(r, &v.Inbox)
+			store.ReadText(r, &v.Inbox)
 		case 2:
-			readText(r, &v.ID)
+			store.ReadText(r, &v.ID)
 		case 3:
-			readText(r, &v.Direction)
+			store.ReadText(r, &v.Direction)
 		case 4:
 			readSender(r, &v.From)
 		case 5:
-			readText(r, &v.SentAt)
+			store.ReadText(r, &v.SentAt)
 		case 15:
-			readLength(r, &v.Tags)
+			store.ReadLength(r, &v.Tags)
 			for i := range v.Tags {
-				readText(r, &v.Tags[i])
+				store.ReadText(r, &v.Tags[i])
 			}
 		case 16:
-			if readPointer(r, &v.Requires) {
+			if store.ReadPointer(r, &v.Requires) {
 				readRequirement(r, &(*v.Requires))
 			}
 		case 17:
-			if readPointer(r, &v.To) {
+			if store.ReadPointer(r, &v.To) {
 				readSender(r, &(*v.To))
 			}
 		case 18:
-			readBool(r, &v.Automatic)
+			store.ReadBool(r, &v.Automatic)
 		case 19:
-			readLength(r, &v.Also)
+			store.ReadLength(r, &v.Also)
 			for i := range v.Also {
 				readSender(r, &v.Also[i])
 			}
 		case 20:
-			readText(r, &v.MintedContact)
+			store.ReadText(r, &v.MintedContact)
 		case 21:
-			readText(r, &v.MintedID)
+			store.ReadText(r, &v.MintedID)
 		case 70:
-			readTexts(r, &v.Attributes)
+			store.ReadTexts(r, &v.Attributes)
 		case 85:
-			if readPointer(r, &v.Reply) {
+			if store.ReadPointer(r, &v.Reply) {
 				readReplyAddress(r, &(*v.Reply))
 			}
 		default:
-			r.ok = false
+			r.OK = false
 		}
 	}
 }
 
-func writeReplyAddress(w *codeWriter, v *ReplyAddress) {
-	at, fields := w.begin(), 2
-	w.field(1)
-	writeText(w, &v.Connector)
+func writeReplyAddress(w *store.CodeWriter, v *store.ReplyAddress) {
+	at, fields := w.Begin(), 2
+	w.Field(1)
+	store.WriteText(w, &v.Connector)
 	if v.From != "" {
 		fields++
-		w.field(2)
-		writeText(w, &v.From)
+		w.Field(2)
+		store.WriteText(w, &v.From)
 	}
-	w.field(3)
-	writeText(w, &v.To)
+	w.Field(3)
+	store.WriteText(w, &v.To)
 	if v.OptedOut {
 		fields++
-		w.field(4)
-		writeBool(w, &v.OptedOut)
+		w.Field(4)
+		store.WriteBool(w, &v.OptedOut)
 	}
-	w.end(at, fields)
+	w.End(at, fields)
 }
 
-func readReplyAddress(r *codeReader, v *ReplyAddress) {
-	for f := r.fields(); r.next(&f); {
-		switch f.number {
+func readReplyAddress(r *store.CodeReader, v *store.ReplyAddress) {
+	for f := r.Fields(); r.Next(&f); {
+		switch f.Number {
 		case 1:
-			readText(r, &v.Connector)
+			store.ReadText(r, &v.Connector)
 		case 2:
-			readText(r, &v.From)
+			store.ReadText(r, &v.From)
 		case 3:
-			readText(r, &v.To)
+			store.ReadText(r, &v.To)
 		case 4:
-			readBool(r, &v.OptedOut)
+			store.ReadBool(r, &v.OptedOut)
 		default:
-			r.ok = false
+			r.OK = false
 		}
 	}
 }
 
-func (v ReceiveMessage) write(to []byte) (text []byte, whole bool) {
-	w := codeWriter{text: to}
+func (v ReceiveMessage) AppendCBOR(to []byte) (text []byte, whole bool) {
+	w := store.CodeWriter{Bytes: to}
 	writeReceiveMessage(&w, &v)
-	return w.text, !w.left
+	return w.Bytes, !w.Unsupported
 }
 
-func (v *ReceiveMessage) read(data []byte) (rest []byte, ok bool) {
-	r := codeReader{data: data, ok: true}
-	if readReceiveMessage(&r, v); !r.ok {
+func (v *ReceiveMessage) ParseCBOR(data []byte) (rest []byte, ok bool) {
+	r := store.CodeReader{Data: data, OK: true}
+	if readReceiveMessage(&r, v); !r.OK {
 		*v = ReceiveMessage{}
 	}
-	return r.data[r.at:], r.ok
+	return r.Data[r.Offset:], r.OK
 }

@@ -7,6 +7,8 @@ import (
 	"slices"
 
 	"github.com/fxamacker/cbor/v2"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // A Kind is a command's number in the log. Numbers and names never change.
@@ -22,7 +24,7 @@ type Command interface {
 
 	// apply makes all checks before any change, and depends only on the command and tx.
 	// Invariant: after a Rejection, tx is unchanged.
-	apply(tx *Tx) (Result, error)
+	apply(tx *Tx) (store.Result, error)
 }
 
 // A Minter is a command with fields that the proposing node generates. They differ between
@@ -33,15 +35,6 @@ type Minter interface{ withoutMinted() Command }
 // clears those fields if they hold their defaults, so that a PATCH that repeats them does not
 // require a feature level that is not yet active.
 type laterDefaults interface{ plain() Command }
-
-// A Result describes the effect of an accepted command.
-type Result struct {
-	Created  bool     `cbor:"1,keyasint,omitempty"` // the subject is new: 201 rather than 200
-	Subject  Subject  `cbor:"2,keyasint"`           // the resource that the command acted on
-	Decision RecordID `cbor:"3,keyasint,omitzero"`  // the decision it led to, if any
-	Warnings Warnings `cbor:"8,keyasint,omitempty"` // keys 4 to 7 belong to Outcome
-	Each     []Result `cbor:"9,keyasint,omitempty"` // for MakeChanges: the result of each change
-}
 
 type registration struct {
 	kind  Kind
@@ -68,7 +61,7 @@ func registered(table []registration) (list []registration) {
 
 // command returns the registration of a command from the first feature level.
 func command(zero Command, name string, right Right) registration {
-	return commandSince(FirstSemantics, zero, name, right)
+	return commandSince(store.FirstSemantics, zero, name, right)
 }
 
 // commandSince returns the registration of a command introduced at feature level since.
@@ -79,8 +72,8 @@ func commandSince(since uint32, zero Command, name string, right Right) registra
 
 func (r *registration) decode(body cbor.RawMessage) (Command, error) {
 	c := reflect.New(r.typ)
-	if err := decode(body, c.Interface()); err != nil {
-		return nil, undecodable(r.name, err)
+	if err := store.Decode(body, c.Interface()); err != nil {
+		return nil, store.NewerVersionError(r.name, err)
 	}
 	return c.Elem().Interface().(Command), nil
 }

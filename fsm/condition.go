@@ -2,120 +2,25 @@ package fsm
 
 import (
 	"slices"
-	"strconv"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
-
-// Limits of conditions; each is tested.
-const (
-	MaxConditionNodes  = 64  // per tree
-	MaxConditionDepth  = 8   // per tree; a single node has depth 1
-	MaxConditionValues = 32  // per node
-	MaxConditionBytes  = 256 // per value
-)
-
-// A Condition is a tree of tests. Each node has exactly one of `all`, `any`, `not` and `field`.
-// A tree has at most 64 nodes and 8 levels.
-//
-// Invariant: the meaning of a field or operator never changes, so old logs replay identically.
-// Read condition.go (evaluation), then condition_fields.go (fields), condition_operators.go
-// and condition_order.go (operators), condition_facts.go (field values), condition_check.go (validation) and
-// rule_trial.go (explaining why a condition is not met).
-type Condition struct {
-	// True if all of these conditions are true.
-	All []Condition `json:"all,omitempty" cbor:"1,keyasint,omitempty"`
-	// True if at least one of these conditions is true.
-	Any []Condition `json:"any,omitempty" cbor:"2,keyasint,omitempty"`
-	// True if this condition is false.
-	Not *Condition `json:"not,omitempty" cbor:"3,keyasint,omitempty"`
-
-	// The field to compare, such as `contact.tags`, `contact.field.plan` or `team.queue_length`.
-	Field string `json:"field,omitempty" cbor:"4,keyasint,omitempty"`
-	// The id of the team, agent or schedule that `field` refers to. Required for schedule fields.
-	Of string `json:"of,omitempty" cbor:"5,keyasint,omitempty"`
-	// The comparison operator, such as `is`, `is_not`, `in`, `has` or `at_least`.
-	Op string `json:"op,omitempty" cbor:"6,keyasint,omitempty"`
-	// The value to compare with, always as a string, such as `"vip"`, `"5"`, `"true"`, `"2026-12-31"`
-	// or `"today+30d"`. At most 256 bytes.
-	Value string `json:"value,omitempty" cbor:"7,keyasint,omitempty"`
-	// The values to compare with, for `in`, `not_in`, `has_any` and `has_all`. At most 32.
-	Values []string `json:"values,omitempty" cbor:"8,keyasint,omitempty"`
-	// If true, text is compared without regard to case. Addresses, domains and accounts always are.
-	AnyCase bool `json:"any_case,omitempty" cbor:"100,keyasint,omitempty" since:"8"`
-}
-
-// facts are the subjects that a condition is evaluated against. Any comparison with a field of a
-// missing subject is false, whatever the operator.
-type facts struct {
-	state        *State
-	conversation *Conversation // nil: none
-	contact      Contact
-	agent        AgentHandle // for presence_changed: the agent whose presence changed
-	form         string
-}
-
-// holds reports whether the condition is met and, if not, returns the JSON pointer of the first
-// failing node, such as /all/1. A nil condition always holds. A failing "any" or "not" is itself
-// the failing node.
-func (c *Condition) holds(f facts) (met bool, failed string) {
-	if c.met(&f) {
-		return true, ""
-	}
-	return false, string(c.failed(&f, nil))
-}
-
-// met is like holds, without the pointer. It allocates only in index searches.
-func (c *Condition) met(f *facts) bool {
-	switch {
-	case c == nil:
-		return true
-	case len(c.All) > 0:
-		for i := range c.All {
-			if !c.All[i].met(f) {
-				return false
-			}
-		}
-		return true
-	case len(c.Any) > 0:
-		for i := range c.Any {
-			if c.Any[i].met(f) {
-				return true
-			}
-		}
-		return false
-	case c.Not != nil:
-		return !c.Not.met(f)
-	default:
-		return c.compares(f)
-	}
-}
-
-// compares evaluates a leaf node. A field or operator that this binary does not know was
-// validated by a newer version, and evaluates to false.
-func (c *Condition) compares(f *facts) bool {
-	field, name := conditionFieldOf(c.Field)
-	if field == nil {
-		return false
-	}
-	found := f.find(field.number, name, c.Of)
-	return found.there && c.accepts(field, &found, f.state.NowMs)
-}
-
-// failed appends the JSON pointer of the first failing node under c, which must not be met.
-func (c *Condition) failed(f *facts, pointer []byte) []byte {
-	for i := range c.All {
-		if !c.All[i].met(f) {
-			pointer = append(pointer, "/all/"...)
-			return c.All[i].failed(f, strconv.AppendInt(pointer, int64(i), 10))
-		}
-	}
-	return pointer
-}
 
 // comparisonNeeds returns the feature level that a node's field and operator need.
-func comparisonNeeds(c *Condition) uint32 {
-	field, _ := conditionFieldOf(c.Field)
-	if field == nil || slices.Contains(operatorsOf[field.Type], c.Op) && field.since() == FirstSemantics {
-		return FirstSemantics
+func comparisonNeeds(c *store.Condition) uint32 {
+	field, _ := store.ConditionFieldOf(c.Field)
+	if field == nil || slices.Contains(store.OperatorsOf[field.Type], c.Op) && field.Since() == store.FirstSemantics {
+		return store.FirstSemantics
 	}
-	return accountsSince
+	return store.AccountsSince
+}
+
+// ConditionFields returns a copy of the list of all condition fields, in display order.
+func ConditionFields() []store.ConditionField { return slices.Clone(store.ConditionFields) }
+
+// Accepts reports whether a comparison of a text field is true at a time if the field has the
+// single value text.
+func Accepts(c store.Condition, text string, nowMs int64) bool {
+	field, _ := store.ConditionFieldOf(c.Field)
+	return field != nil && c.Accepts(field, &store.Fact{Text: text}, nowMs)
 }

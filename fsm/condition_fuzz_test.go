@@ -5,6 +5,8 @@ import (
 	"math/rand/v2"
 	"strings"
 	"testing"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // FuzzConditionJSON: whatever JSON says, check and holds come to an end without a
@@ -16,22 +18,22 @@ func FuzzConditionJSON(f *testing.F) {
 	f.Add([]byte(`{"field":"contact.field.a","of":"b","op":"in","values":["",""]}`))
 	f.Add([]byte(`{"all":[],"any":[{}],"not":{}}`))
 	f.Fuzz(func(t *testing.T, data []byte) {
-		var c Condition
+		var c store.Condition
 		if json.Unmarshal(data, &c) != nil {
 			return
 		}
-		var check checker
-		c.check(&check, "/when")
-		met, failed := c.holds(about)
-		c.at(failed).says(&about)
-		var again Condition
-		if len(check.fields) > 0 {
+		var check store.Checker
+		c.Check(&check, "/when")
+		met, failed := c.Holds(about)
+		c.At(failed).Says(&about)
+		var again store.Condition
+		if len(check.Fields) > 0 {
 			return
 		}
-		if err := decoding.Unmarshal(encode(c), &again); err != nil {
+		if err := store.DecMode.Unmarshal(store.Encode(c), &again); err != nil {
 			t.Fatalf("what was checked cannot be read: %v", err)
 		}
-		if met2, failed2 := again.holds(about); met2 != met || failed2 != failed {
+		if met2, failed2 := again.Holds(about); met2 != met || failed2 != failed {
 			t.Fatalf("%v at %q became %v at %q", met, failed, met2, failed2)
 		}
 	})
@@ -40,50 +42,50 @@ func FuzzConditionJSON(f *testing.F) {
 // FuzzRuleCBOR: no bytes make the decoder of rules panic, nor the checks behind it.
 func FuzzRuleCBOR(f *testing.F) {
 	l := labForRules(f)
-	f.Add(encode(RuleBody{On: Trigger{On: OnOpened}, When: &Condition{Field: "form", Op: "set"}, Steps: []Step{{Assign: &AssignStep{Team: "sales"}}}}))
+	f.Add(store.Encode(store.RuleBody{On: store.Trigger{On: store.OnOpened}, When: &store.Condition{Field: "form", Op: "set"}, Steps: []store.Step{{Assign: &store.AssignStep{Team: "sales"}}}}))
 	f.Add([]byte(strings.Repeat("\xa1\x03", 10_000)))
 	f.Fuzz(func(t *testing.T, data []byte) {
-		var b RuleBody
-		if decoding.Unmarshal(data, &b) != nil {
+		var b store.RuleBody
+		if store.DecMode.Unmarshal(data, &b) != nil {
 			return
 		}
-		var check checker
-		b.check(&check, "")
-		_ = b.refuseUnknown(l.state)
-		b.Try(l.state, RuleTrial{})
+		var check store.Checker
+		b.Check(&check, "")
+		_ = b.RefuseUnknown(l.state)
+		TryRule(b, l.state, RuleTrial{})
 	})
 }
 
 // TestDeepestRuleIsRead: what check lets pass can be read from an entry, and what is
 // far deeper is refused by the decoder.
 func TestDeepestRuleIsRead(t *testing.T) {
-	when := Condition{Field: "contact.language", Op: "in", Values: []string{"es"}}
-	for range MaxConditionDepth - 1 {
-		when = Condition{All: []Condition{when}}
+	when := store.Condition{Field: "contact.language", Op: "in", Values: []string{"es"}}
+	for range store.MaxConditionDepth - 1 {
+		when = store.Condition{All: []store.Condition{when}}
 	}
-	steps := []Step{{Assign: &AssignStep{Team: "t", AssignTeam: AssignTeam{Requires: &Requirement{Skill: "x"}}}}}
-	for range MaxStepDepth - 1 {
-		steps = []Step{{Branch: &BranchStep{If: &when, Then: steps}}}
+	steps := []store.Step{{Assign: &store.AssignStep{Team: "t", AssignTeam: store.AssignTeam{Requires: &store.Requirement{Skill: "x"}}}}}
+	for range store.MaxStepDepth - 1 {
+		steps = []store.Step{{Branch: &store.BranchStep{If: &when, Then: steps}}}
 	}
-	body := RuleBody{On: Trigger{On: OnRule}, When: &when, Steps: steps}
-	var check checker
-	if body.check(&check, ""); len(check.fields) > 0 {
-		t.Fatal(check.fields)
+	body := store.RuleBody{On: store.Trigger{On: store.OnRule}, When: &when, Steps: steps}
+	var check store.Checker
+	if body.Check(&check, ""); len(check.Fields) > 0 {
+		t.Fatal(check.Fields)
 	}
-	entry := Entry{MinSemantics: 1, Items: []Item{{Kind: 170, Body: encode(map[int]any{3: body})}}}
+	entry := Entry{MinSemantics: 1, Items: []Item{{Kind: 170, Body: store.Encode(map[int]any{3: body})}}}
 	if _, err := DecodeEntry(EncodeEntry(entry)); err != nil {
 		t.Error(err)
 	}
 	deep := append([]byte(strings.Repeat("\xa1\x03", 10_000)), 0xa0)
-	var c Condition
-	if err := decoding.Unmarshal(deep, &c); err == nil {
+	var c store.Condition
+	if err := store.DecMode.Unmarshal(deep, &c); err == nil {
 		t.Error("10,000 deep and read")
 	}
 }
 
 // dumbly is holds as one would write it without a thought for cost: node by node,
 // the fields by their names.
-func dumbly(c Condition, fields map[string]any) bool {
+func dumbly(c store.Condition, fields map[string]any) bool {
 	switch {
 	case len(c.All) > 0:
 		n := 0
@@ -94,7 +96,7 @@ func dumbly(c Condition, fields map[string]any) bool {
 		}
 		return n == len(c.All)
 	case len(c.Any) > 0:
-		return !dumbly(Condition{All: denied(c.Any)}, fields)
+		return !dumbly(store.Condition{All: denied(c.Any)}, fields)
 	case c.Not != nil:
 		return !dumbly(*c.Not, fields)
 	}
@@ -116,9 +118,9 @@ func dumbly(c Condition, fields map[string]any) bool {
 	}
 }
 
-func denied(list []Condition) (all []Condition) {
+func denied(list []store.Condition) (all []store.Condition) {
 	for i := range list {
-		all = append(all, Condition{Not: &list[i]})
+		all = append(all, store.Condition{Not: &list[i]})
 	}
 	return all
 }
@@ -132,9 +134,9 @@ func TestConditionsAgreeWithDumbOnes(t *testing.T) {
 	names := []string{"contact.tags", "conversation.tags", "contact.language", "contact.region", "conversation.inbox", "contact.field.plan", "contact.field.none"}
 	words := []string{"gold", "vip", "billing", "es", "US", "US-CA", "sms", "pro", "p", "none"}
 	r := rand.New(rand.NewPCG(1, 2))
-	var draw func(depth int) Condition
-	draw = func(depth int) Condition {
-		list := make([]Condition, 0, 3)
+	var draw func(depth int) store.Condition
+	draw = func(depth int) store.Condition {
+		list := make([]store.Condition, 0, 3)
 		kind := r.IntN(4)
 		for range 1 + r.IntN(3) {
 			if depth > 1 && kind > 0 {
@@ -143,39 +145,39 @@ func TestConditionsAgreeWithDumbOnes(t *testing.T) {
 		}
 		switch {
 		case len(list) == 0:
-			field, _ := conditionFieldOf(names[r.IntN(len(names))])
+			field, _ := store.ConditionFieldOf(names[r.IntN(len(names))])
 			name := field.Name
 			if strings.HasSuffix(name, ".") {
 				name += []string{"plan", "none"}[r.IntN(2)]
 			}
-			c := Condition{Field: name, Op: operatorsOf[field.Type][r.IntN(len(operatorsOf[field.Type]))]}
-			switch operatorTakes(c.Op) {
-			case takesOne:
+			c := store.Condition{Field: name, Op: store.OperatorsOf[field.Type][r.IntN(len(store.OperatorsOf[field.Type]))]}
+			switch store.OperatorTakes(c.Op) {
+			case store.TakesOne:
 				c.Value = words[r.IntN(len(words))]
-			case takesList:
+			case store.TakesList:
 				at := r.IntN(len(words) - 2)
 				c.Values = words[at : at+1+r.IntN(2)]
 			}
 			return c
 		case kind == 1:
-			return Condition{All: list}
+			return store.Condition{All: list}
 		case kind == 2:
-			return Condition{Any: list}
+			return store.Condition{Any: list}
 		default:
-			return Condition{Not: &list[0]}
+			return store.Condition{Not: &list[0]}
 		}
 	}
 	held := 0
 	for range 5000 {
 		c := draw(5)
-		met, failed := c.holds(about)
+		met, failed := c.Holds(about)
 		if met != dumbly(c, fields) {
 			data, _ := json.Marshal(c)
 			t.Fatalf("%s: %v", data, met)
 		}
 		if met {
 			held++
-		} else if node := c.at(failed); dumbly(*node, fields) || len(node.All) > 0 {
+		} else if node := c.At(failed); dumbly(*node, fields) || len(node.All) > 0 {
 			t.Fatalf("%s is not what failed of %+v", failed, c)
 		}
 	}

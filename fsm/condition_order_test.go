@@ -6,6 +6,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 func TestNumbersAndDates(t *testing.T) {
@@ -24,7 +26,7 @@ func TestNumbersAndDates(t *testing.T) {
 		{"after", "now-2h", "2026-03-10T13:00:01Z", "2026-03-10T13:00:00Z|2026-03-10"},
 		{"ends_with", "-eu", "shop-eu", "shop-EU|"},
 	} {
-		when := Condition{Field: "contact.field.x", Op: c.op, Value: c.value}
+		when := store.Condition{Field: "contact.field.x", Op: c.op, Value: c.value}
 		if err := (PutCriteria{&when}).Check(); err != nil {
 			t.Error(err)
 		}
@@ -53,7 +55,7 @@ func TestRandomComparisons(t *testing.T) {
 	}
 	check := func(text, value string, order int, ops ...string) {
 		for i, want := range []bool{order < 0, order <= 0, order >= 0, order > 0} {
-			if Accepts(Condition{Field: "contact.field.x", Op: ops[i], Value: value}, text, 0) != want {
+			if Accepts(store.Condition{Field: "contact.field.x", Op: ops[i], Value: value}, text, 0) != want {
 				t.Fatalf("%s %s %s: want %t", text, ops[i], value, want)
 			}
 		}
@@ -88,18 +90,18 @@ func TestConditionsOnAddressesAndAccounts(t *testing.T) {
 		`"contact.account_tags","op":"has","value":"key"`:                        true,
 	} {
 		when := whenOf(t, `{"field":`+text+`}`)
-		if met, _ := when.holds(l.about("c2")); met != want || (PutCriteria{when}).Check() != nil {
+		if met, _ := when.Holds(l.about("c2")); met != want || (PutCriteria{when}).Check() != nil {
 			t.Errorf("%s: got %t, %v", text, met, PutCriteria{when}.Check())
 		}
-		if newer := !strings.HasSuffix(text, `"Gießen"`); newer != (l.item(PutCriteria{&Condition{Not: when}}).Needs() == 8) {
+		if newer := !strings.HasSuffix(text, `"Gießen"`); newer != (l.item(PutCriteria{&store.Condition{Not: when}}).Needs() == 8) {
 			t.Errorf("%s needs the wrong feature level", text)
 		}
 	}
-	if met, _ := whenOf(t, `{"field":"contact.account","op":"not_set"}`).holds(l.about("c1")); !met {
+	if met, _ := whenOf(t, `{"field":"contact.account","op":"not_set"}`).Holds(l.about("c1")); !met {
 		t.Error("a contact without addresses has an account")
 	}
-	for field, need := range map[string]uint32{"contact.field.n": 8, "conversation.priority": FirstSemantics} {
-		rule := PutRule{ID: "r", RuleBody: RuleBody{Steps: []Step{{Branch: &BranchStep{If: &Condition{Field: field, Op: OpAtLeast, Value: "5"}}}}}}
+	for field, need := range map[string]uint32{"contact.field.n": 8, "conversation.priority": store.FirstSemantics} {
+		rule := PutRule{ID: "r", RuleBody: store.RuleBody{Steps: []store.Step{{Branch: &store.BranchStep{If: &store.Condition{Field: field, Op: store.OpAtLeast, Value: "5"}}}}}}
 		if got := l.item(rule).Needs(); got != need {
 			t.Errorf("at_least on %s needs level %d, want %d", field, got, need)
 		}
@@ -123,7 +125,7 @@ func TestInvalidComparisons(t *testing.T) {
 
 func wantFieldError(t *testing.T, c Command, pointer string) {
 	t.Helper()
-	if r, _ := asRejection(c.Check()); r == nil || r.Fields[0].Pointer != pointer {
+	if r, _ := store.AsRejection(c.Check()); r == nil || r.Fields[0].Pointer != pointer {
 		t.Errorf("%+v: got %v, want an error at %s", c, c.Check(), pointer)
 	}
 }

@@ -8,11 +8,13 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
 
-func whenOf(t testing.TB, text string) *Condition {
+func whenOf(t testing.TB, text string) *store.Condition {
 	t.Helper()
-	var c Condition
+	var c store.Condition
 	if err := json.Unmarshal([]byte(text), &c); err != nil {
 		t.Fatalf("%s: %v", text, err)
 	}
@@ -25,7 +27,7 @@ func labForRules(t testing.TB) *lab {
 	l.accept(
 		PutAgent{ID: "ana", Name: "Ana"}, PutAgent{ID: "ben", Name: "Ben"}, PutPresence{Agent: "ana", Status: "available"},
 		PutTeam{ID: "sales", Name: "Sales", Members: []TeamMember{{Agent: "ana"}}}, PutTeam{ID: "night", Name: "Night", Members: []TeamMember{{Agent: "ben"}}},
-		PutInbox{ID: "sms", Name: "SMS", Channel: Channel{Kind: "sms", Address: "+1"}, Assignment: InboxAssignment{Mode: "rotation", Team: "sales"}},
+		PutInbox{ID: "sms", Name: "SMS", Channel: store.Channel{Kind: "sms", Address: "+1"}, Assignment: InboxAssignment{Mode: "rotation", Team: "sales"}},
 		PutInbox{ID: "late", Name: "Late", Assignment: InboxAssignment{Mode: "rotation", Team: "night"}},
 		PutContact{ID: "p1", Tags: []string{"gold", "vip"}, Fields: map[string]string{"plan": "pro", "note": ""}, Language: "es", Region: "US-CA", Owner: "ben"},
 		PutContact{ID: "p2", Region: "DE"},
@@ -40,7 +42,7 @@ func labForRules(t testing.TB) *lab {
 }
 
 // about returns the facts about a conversation.
-func (l *lab) about(id ConversationID) facts {
+func (l *lab) about(id store.ConversationID) store.Facts {
 	c, _ := l.state.Conversations.ByID(id)
 	return firing{conversation: c.Handle}.facts(l.state)
 }
@@ -94,7 +96,7 @@ func TestConditionsHold(t *testing.T) {
 		{`{"field":"contact.shoe_size","op":"is","value":"43"}`, ""},
 		{`{"field":"contact.tags","op":"resembles","value":"vip"}`, ""},
 	} {
-		met, failed := whenOf(t, test.condition).holds(about)
+		met, failed := whenOf(t, test.condition).Holds(about)
 		if met {
 			failed = "met"
 		}
@@ -102,17 +104,17 @@ func TestConditionsHold(t *testing.T) {
 			t.Errorf("%s: %q, want %q", test.condition, failed, test.failed)
 		}
 	}
-	if met, _ := (*Condition)(nil).holds(facts{}); !met {
+	if met, _ := (*store.Condition)(nil).Holds(store.Facts{}); !met {
 		t.Error("no condition always holds")
 	}
-	if met, _ := whenOf(t, `{"field":"contact.returning","op":"is","value":"true"}`).holds(l.about("w2")); !met {
+	if met, _ := whenOf(t, `{"field":"contact.returning","op":"is","value":"true"}`).Holds(l.about("w2")); !met {
 		t.Error("w2 is not the first conversation of p1")
 	}
 }
 
 // TestConditionFaults: each fault is named at the pointer of its node.
 func TestConditionFaults(t *testing.T) {
-	deep := strings.Repeat(`{"not":`, MaxConditionDepth) + `{"field":"form","op":"set"}` + strings.Repeat("}", MaxConditionDepth)
+	deep := strings.Repeat(`{"not":`, store.MaxConditionDepth) + `{"field":"form","op":"set"}` + strings.Repeat("}", store.MaxConditionDepth)
 	for _, test := range []struct{ condition, fieldErrors string }{
 		{`{}`, " required"},
 		{`{"all":[]}`, "/all required"},
@@ -139,27 +141,27 @@ func TestConditionFaults(t *testing.T) {
 		{`{"field":"conversation.team","of":"x","op":"is","value":"a b"}`, "/of unexpected /value characters"},
 		{`{"field":"schedule.open","op":"is","value":"true"}`, "/of required"},
 		{`{"field":"team.eligible","of":"a b","op":"is","value":"true"}`, "/of characters"},
-		{deep, strings.Repeat("/not", MaxConditionDepth) + " too_deep"},
+		{deep, strings.Repeat("/not", store.MaxConditionDepth) + " too_deep"},
 	} {
-		var check checker
-		whenOf(t, test.condition).check(&check, "")
+		var check store.Checker
+		whenOf(t, test.condition).Check(&check, "")
 		var fieldErrors []string
-		for _, f := range check.fields {
+		for _, f := range check.Fields {
 			fieldErrors = append(fieldErrors, f.Pointer+" "+f.Code)
 		}
 		if got := strings.Join(fieldErrors, " "); got != test.fieldErrors {
 			t.Errorf("%s: %q, want %q", test.condition, got, test.fieldErrors)
 		}
 	}
-	var check checker
-	whenOf(t, `{"field":"contact.tag","op":"has","value":"x"}`).check(&check, "/when")
-	if detail := check.fields[0].Detail; !strings.Contains(detail, `did you mean "contact.tags"?`) {
+	var check store.Checker
+	whenOf(t, `{"field":"contact.tag","op":"has","value":"x"}`).Check(&check, "/when")
+	if detail := check.Fields[0].Detail; !strings.Contains(detail, `did you mean "contact.tags"?`) {
 		t.Errorf("no hint: %s", detail)
 	}
 }
 
 func TestConditionLimits(t *testing.T) {
-	leaf := Condition{Field: "form", Op: "set"}
+	leaf := store.Condition{Field: "form", Op: "set"}
 	list := func(n int) (values []string) {
 		for i := range n {
 			values = append(values, strconv.Itoa(i))
@@ -169,36 +171,38 @@ func TestConditionLimits(t *testing.T) {
 	for _, test := range []struct {
 		name  string
 		limit int
-		of    func(n int) Condition
+		of    func(n int) store.Condition
 	}{
-		{"nodes", MaxConditionNodes, func(n int) Condition { return Condition{All: slices.Repeat([]Condition{leaf}, n-1)} }},
-		{"depth", MaxConditionDepth, func(n int) Condition {
+		{"nodes", store.MaxConditionNodes, func(n int) store.Condition { return store.Condition{All: slices.Repeat([]store.Condition{leaf}, n-1)} }},
+		{"depth", store.MaxConditionDepth, func(n int) store.Condition {
 			c := leaf
 			for range n - 1 {
-				c = Condition{Any: []Condition{c}}
+				c = store.Condition{Any: []store.Condition{c}}
 			}
 			return c
 		}},
-		{"values", MaxConditionValues, func(n int) Condition { return Condition{Field: "contact.language", Op: "in", Values: list(n)} }},
-		{"bytes", MaxConditionBytes, func(n int) Condition {
-			return Condition{Field: "contact.field.a", Op: "is", Value: strings.Repeat("x", n)}
+		{"values", store.MaxConditionValues, func(n int) store.Condition {
+			return store.Condition{Field: "contact.language", Op: "in", Values: list(n)}
+		}},
+		{"bytes", store.MaxConditionBytes, func(n int) store.Condition {
+			return store.Condition{Field: "contact.field.a", Op: "is", Value: strings.Repeat("x", n)}
 		}},
 	} {
 		for n, want := range map[int]int{test.limit: 0, test.limit + 1: 1} {
-			var check checker
+			var check store.Checker
 			c := test.of(n)
-			if c.check(&check, ""); len(check.fields) != want {
-				t.Errorf("%s: %d: %v", test.name, n, check.fields)
+			if c.Check(&check, ""); len(check.Fields) != want {
+				t.Errorf("%s: %d: %v", test.name, n, check.Fields)
 			}
 		}
 	}
 	huge := leaf
 	for range 100_000 {
-		huge = Condition{Not: &[]Condition{huge}[0]}
+		huge = store.Condition{Not: &[]store.Condition{huge}[0]}
 	}
-	var check checker
-	if huge.check(&check, ""); len(check.fields) != 1 {
-		t.Errorf("a tree without end: %v", check.fields)
+	var check store.Checker
+	if huge.Check(&check, ""); len(check.Fields) != 1 {
+		t.Errorf("a tree without end: %v", check.Fields)
 	}
 }
 
@@ -214,13 +218,13 @@ func TestConditionFieldsAreForEver(t *testing.T) {
 	if err != nil || b.String() != string(want) {
 		t.Errorf("the fields differ from %s (%v). Add a new field, operator or value there by hand; never change or remove one:\n%s", golden, err, b.String())
 	}
-	for i := range conditionFields {
-		f := &conditionFields[i]
+	for i := range store.ConditionFields {
+		f := &store.ConditionFields[i]
 		name := f.Name
 		if strings.HasSuffix(name, ".") {
 			name += "x"
 		}
-		if found, _ := conditionFieldOf(name); found != f || f.Says == "" || f.number == fieldNone {
+		if found, _ := store.ConditionFieldOf(name); found != f || f.Says == "" || f.Number == store.FieldNone {
 			t.Errorf("%s: it cannot be found, or says nothing", f.Name)
 		}
 	}
@@ -228,7 +232,7 @@ func TestConditionFieldsAreForEver(t *testing.T) {
 
 // TestQualifiedIsAsked: once a contact knows when it was qualified, conditions must.
 func TestQualifiedIsAsked(t *testing.T) {
-	var c Contact
+	var c store.Contact
 	row := map[string]any{}
 	data, _ := json.Marshal(c)
 	if err := json.Unmarshal(data, &row); err != nil {
@@ -237,7 +241,7 @@ func TestQualifiedIsAsked(t *testing.T) {
 	if _, there := row["QualifiedMs"]; !there {
 		return // nothing says so yet
 	}
-	if err := json.Unmarshal([]byte(`{"QualifiedMs":1}`), &c); err != nil || !isQualified(&c) {
+	if err := json.Unmarshal([]byte(`{"QualifiedMs":1}`), &c); err != nil || !store.IsQualified(&c) {
 		t.Errorf("isQualified does not know it (%v)", err)
 	}
 }
@@ -252,7 +256,7 @@ func BenchmarkCondition(b *testing.B) {
 		{"field":"contact.field.plan","op":"is","value":"pro"},{"field":"contact.new","op":"is","value":"true"}]}`)
 	b.ReportAllocs()
 	for b.Loop() {
-		if met, failed := c.holds(about); !met {
+		if met, failed := c.Holds(about); !met {
 			b.Fatal(failed)
 		}
 	}
@@ -263,17 +267,17 @@ func BenchmarkCondition(b *testing.B) {
 func TestConditionsAllocateNothing(t *testing.T) {
 	l := labForRules(t)
 	about := l.about("c2")
-	for i := range conditionFields {
-		f := conditionFields[i]
-		c := &Condition{Field: f.Name, Op: f.Operators()[0], Value: "1"}
+	for i := range store.ConditionFields {
+		f := store.ConditionFields[i]
+		c := &store.Condition{Field: f.Name, Op: f.Operators()[0], Value: "1"}
 		if f.Of != "" {
 			c.Of = map[string]string{"team": "night", "agent": "ana", "schedule": "hours"}[f.Of]
 		}
 		most := 0.0
-		if f.Of != "" || f.number == contactNew || f.number == contactReturning {
+		if f.Of != "" || f.Number == store.ContactNew || f.Number == store.ContactReturning {
 			most = 16 // a search in an index or two
 		}
-		if n := testing.AllocsPerRun(100, func() { c.met(&about) }); n > most {
+		if n := testing.AllocsPerRun(100, func() { c.Met(&about) }); n > most {
 			t.Errorf("%s: %v allocations", f.Name, n)
 		}
 	}

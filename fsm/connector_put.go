@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // PutConnector creates or replaces a connector. Secrets that the request does not mention are
@@ -12,7 +14,7 @@ import (
 // The proposing node encrypts Secrets into Sealed, so the log never holds them in plain text.
 type PutConnector struct {
 	// The id of the connector.
-	ID ConnectorID `json:"id" cbor:"1,keyasint"`
+	ID store.ConnectorID `json:"id" cbor:"1,keyasint"`
 	// The display name, at most 200 characters.
 	Name string `json:"name" cbor:"2,keyasint"`
 	// The provider. `whatsapp` also covers Messenger and Instagram. `slack` and `smtp` send
@@ -20,7 +22,7 @@ type PutConnector struct {
 	Kind string `json:"kind" cbor:"3,keyasint" since:"imap=7,microsoft365=7,slack=7,smtp=7"`
 	// The id of the inbox that receives the connector's conversations. Required, except for the
 	// kinds `slack` and `smtp`, which have no inbox.
-	Inbox InboxID `json:"inbox" cbor:"4,keyasint"`
+	Inbox store.InboxID `json:"inbox" cbor:"4,keyasint"`
 	// Whether the connector's messages open conversations. The default is true. If false, it only
 	// links conversations that another connector opened for the same customers.
 	Opens *bool `json:"opens" cbor:"5,keyasint,omitempty"`
@@ -35,122 +37,122 @@ type PutConnector struct {
 	Sealed  []NamedSealed     `json:"-" cbor:"7,keyasint,omitempty"`
 
 	// Mapped lists the inboxes that the setting only_inboxes maps to. The proposing node parses it.
-	Mapped []InboxID `json:"-" cbor:"70,keyasint,omitempty" since:"7"`
+	Mapped []store.InboxID `json:"-" cbor:"70,keyasint,omitempty" since:"7"`
 }
 
 // A NamedSealed is an encrypted connector secret. An empty value removes the secret.
 type NamedSealed struct {
-	Name   string `cbor:"1,keyasint"`
-	Sealed Sealed `cbor:"2,keyasint,omitempty"`
+	Name   string       `cbor:"1,keyasint"`
+	Sealed store.Sealed `cbor:"2,keyasint,omitempty"`
 }
 
 // Check implements Command.
 func (c PutConnector) Check() error {
-	var check checker
-	check.id("/id", string(c.ID))
-	check.name("/name", c.Name)
+	var check store.Checker
+	check.ID("/id", string(c.ID))
+	check.Name("/name", c.Name)
 	if c.Kind == "" {
-		check.add("/kind", "required", "the provider kind is required")
+		check.Add("/kind", "required", "the provider kind is required")
 	}
-	check.oneOf("/kind", c.Kind, connectorKinds...)
+	check.OneOf("/kind", c.Kind, connectorKinds...)
 	c.checkInbox(&check)
 	checkSettings(&check, c.Settings)
-	if len(c.Secrets) > MaxConnectorSecrets || len(c.Sealed) > MaxConnectorSecrets {
-		check.add("/secrets", "too_many", "%d items, but at most %d are allowed", max(len(c.Secrets), len(c.Sealed)), MaxConnectorSecrets)
-		return check.err()
+	if len(c.Secrets) > store.MaxConnectorSecrets || len(c.Sealed) > store.MaxConnectorSecrets {
+		check.Add("/secrets", "too_many", "%d items, but at most %d are allowed", max(len(c.Secrets), len(c.Sealed)), store.MaxConnectorSecrets)
+		return check.Err()
 	}
-	for _, s := range sortedAttributes(c.Secrets) {
-		check.id(fieldPointer("/secrets", s.Name), s.Name)
-		if len(s.Value) > MaxSecretBytes {
-			check.add(fieldPointer("/secrets", s.Name), "too_long", "%d bytes, but at most %d are allowed", len(s.Value), MaxSecretBytes)
+	for _, s := range store.SortedAttributes(c.Secrets) {
+		check.ID(store.FieldPointer("/secrets", s.Name), s.Name)
+		if len(s.Value) > store.MaxSecretBytes {
+			check.Add(store.FieldPointer("/secrets", s.Name), "too_long", "%d bytes, but at most %d are allowed", len(s.Value), store.MaxSecretBytes)
 		}
 	}
 	for _, s := range c.Sealed {
-		check.id(fieldPointer("/secrets", s.Name), s.Name)
-		if len(s.Sealed) > MaxSealedBytes {
-			check.add(fieldPointer("/secrets", s.Name), "too_long", "%d bytes, but at most %d are allowed", len(s.Sealed), MaxSealedBytes)
+		check.ID(store.FieldPointer("/secrets", s.Name), s.Name)
+		if len(s.Sealed) > store.MaxSealedBytes {
+			check.Add(store.FieldPointer("/secrets", s.Name), "too_long", "%d bytes, but at most %d are allowed", len(s.Sealed), store.MaxSealedBytes)
 		}
 	}
-	return check.err()
+	return check.Err()
 }
 
-func checkSettings(check *checker, settings map[string]string) {
-	if len(settings) > MaxConnectorSettings {
-		check.add("/settings", "too_many", "%d items, but at most %d are allowed", len(settings), MaxConnectorSettings)
+func checkSettings(check *store.Checker, settings map[string]string) {
+	if len(settings) > store.MaxConnectorSettings {
+		check.Add("/settings", "too_many", "%d items, but at most %d are allowed", len(settings), store.MaxConnectorSettings)
 		return
 	}
-	for _, s := range sortedAttributes(settings) {
-		at := fieldPointer("/settings", s.Name)
-		check.id(at, s.Name)
-		check.text(at, s.Value, MaxSettingRunes)
+	for _, s := range store.SortedAttributes(settings) {
+		at := store.FieldPointer("/settings", s.Name)
+		check.ID(at, s.Name)
+		check.Text(at, s.Value, store.MaxSettingRunes)
 	}
 }
 
-func (c PutConnector) target(s *State) Target { return connectorTarget(s, c.ID, true) }
+func (c PutConnector) target(s *store.State) Target { return connectorTarget(s, c.ID, true) }
 
-func connectorTarget(s *State, id ConnectorID, creates bool) Target {
+func connectorTarget(s *store.State, id store.ConnectorID, creates bool) Target {
 	row, ok := s.Connectors.ByID(id)
-	return Target{NounConnector.String(), string(id), ok, row.Revision, creates}
+	return Target{store.NounConnector.String(), string(id), ok, row.Revision, creates}
 }
 
-func (PutConnector) allowed(*Tx, Agent) bool { return false }
+func (PutConnector) allowed(*Tx, store.Agent) bool { return false }
 
-func (c PutConnector) apply(tx *Tx) (Result, error) {
+func (c PutConnector) apply(tx *Tx) (store.Result, error) {
 	inbox, err := c.inbox(tx.State)
 	if err != nil {
-		return Result{}, err
+		return store.Result{}, err
 	}
 	old, known := tx.Connectors.ByID(c.ID)
 	if !known {
 		gone, _ := tx.Connectors.EverByID(c.ID)
-		old = Connector{Handle: gone.Handle, ID: c.ID}
+		old = store.Connector{Handle: gone.Handle, ID: c.ID}
 	}
 	row := c.over(old, inbox, tx.NowMs)
 	row.Mapped = nil
 	for _, id := range c.Mapped {
 		mapped, exists := tx.Inboxes.ByID(id)
 		if !exists {
-			return Result{}, unknown("/settings/only_inboxes", "inbox", string(id))
+			return store.Result{}, store.RejectUnknown("/settings/only_inboxes", "inbox", string(id))
 		}
 		row.Mapped = append(row.Mapped, mapped.Handle)
 	}
 	switch names := secretNames(row.Secrets); {
-	case !known && tx.Connectors.live() >= MaxConnectors:
-		return Result{}, reject(TooManyConnectors, "connector limit reached (%d); delete a connector first", MaxConnectors)
-	case names > MaxConnectorSecrets:
-		return Result{}, reject(ListFull, "the connector would have %d secrets, but at most %d are allowed; remove one first", names, MaxConnectorSecrets)
+	case !known && tx.Connectors.Live() >= store.MaxConnectors:
+		return store.Result{}, store.Reject(store.TooManyConnectors, "connector limit reached (%d); delete a connector first", store.MaxConnectors)
+	case names > store.MaxConnectorSecrets:
+		return store.Result{}, store.Reject(store.ListFull, "the connector would have %d secrets, but at most %d are allowed; remove one first", names, store.MaxConnectorSecrets)
 	}
 	if row.Handle == 0 {
-		row.Handle = ConnectorHandle(tx.mintSmall())
+		row.Handle = store.ConnectorHandle(tx.MintSmall())
 	}
-	if !known || !same(row, old) {
+	if !known || !store.SameRow(row, old) {
 		row.Revision = tx.Seq
 		tx.Connectors.Put(row)
 		for _, s := range row.Secrets {
 			if s.UntilMs != 0 {
-				tx.Timers.Put(Timer{DueMs: s.UntilMs, Kind: TimerConnector, Ref: uint64(row.Handle)})
+				tx.Timers.Put(store.Timer{DueMs: s.UntilMs, Kind: store.TimerConnector, Ref: uint64(row.Handle)})
 			}
 		}
-		tx.emit(Record{Event: ConnectorChanged, Telling: ofConnector(row)}, nil)
+		tx.emit(store.Record{Event: store.ConnectorChanged, Telling: ofConnector(row)}, nil)
 	}
-	return Result{Created: !known, Subject: Subject{NounConnector, uint64(row.Handle)}}, nil
+	return store.Result{Created: !known, Subject: store.Subject{store.NounConnector, uint64(row.Handle)}}, nil
 }
 
 // over returns old with the command's values applied.
-func (c PutConnector) over(old Connector, inbox Inbox, nowMs int64) Connector {
+func (c PutConnector) over(old store.Connector, inbox store.Inbox, nowMs int64) store.Connector {
 	row := old
 	row.Name, row.Kind, row.Inbox, row.Links = c.Name, c.Kind, inbox.Handle, c.Opens != nil && !*c.Opens
-	row.Settings = sortedAttributes(c.Settings)
+	row.Settings = store.SortedAttributes(c.Settings)
 	for _, s := range c.Sealed {
-		row.Secrets = row.withSecret(s.Name, s.Sealed, nowMs)
+		row.Secrets = row.WithSecret(s.Name, s.Sealed, nowMs)
 	}
 	row.Secrets = slices.Clone(row.Secrets)
-	slices.SortStableFunc(row.Secrets, func(a, b ConnectorSecret) int { return cmp.Compare(a.Name, b.Name) })
+	slices.SortStableFunc(row.Secrets, func(a, b store.ConnectorSecret) int { return cmp.Compare(a.Name, b.Name) })
 	return row
 }
 
 // secretNames counts the distinct names in a sorted list.
-func secretNames(list []ConnectorSecret) (n int) {
+func secretNames(list []store.ConnectorSecret) (n int) {
 	for i, s := range list {
 		if i == 0 || list[i-1].Name != s.Name {
 			n++
@@ -159,43 +161,36 @@ func secretNames(list []ConnectorSecret) (n int) {
 	return n
 }
 
-func (t Connectors) live() (n int) {
-	for range t.Listed() {
-		n++
-	}
-	return n
-}
-
 // DeleteConnector removes a connector. Further deliveries from its provider are rejected. Its
 // conversations are kept.
 type DeleteConnector struct {
 	// The id of the connector.
-	ID ConnectorID `json:"id" cbor:"1,keyasint"`
+	ID store.ConnectorID `json:"id" cbor:"1,keyasint"`
 }
 
 // Check implements Command.
 func (c DeleteConnector) Check() error {
-	var check checker
-	check.id("/id", string(c.ID))
-	return check.err()
+	var check store.Checker
+	check.ID("/id", string(c.ID))
+	return check.Err()
 }
 
-func (c DeleteConnector) target(s *State) Target { return connectorTarget(s, c.ID, false) }
+func (c DeleteConnector) target(s *store.State) Target { return connectorTarget(s, c.ID, false) }
 
-func (DeleteConnector) allowed(*Tx, Agent) bool { return false }
+func (DeleteConnector) allowed(*Tx, store.Agent) bool { return false }
 
-func (c DeleteConnector) apply(tx *Tx) (Result, error) {
+func (c DeleteConnector) apply(tx *Tx) (store.Result, error) {
 	row, ok := tx.Connectors.ByID(c.ID)
 	if !ok {
-		return Result{}, reject(NotFound, "there is no connector %q", c.ID)
+		return store.Result{}, store.Reject(store.NotFound, "there is no connector %q", c.ID)
 	}
-	row.Removed, row.Secrets, row.News, row.Revision = true, nil, ConnectorNews{}, tx.Seq
+	row.Removed, row.Secrets, row.News, row.Revision = true, nil, store.ConnectorNews{}, tx.Seq
 	tx.Connectors.Put(row)
-	tx.Timers.Put(Timer{DueMs: tx.NowMs, Kind: TimerUnlink, Ref: uint64(row.Handle)})
+	tx.Timers.Put(store.Timer{DueMs: tx.NowMs, Kind: store.TimerUnlink, Ref: uint64(row.Handle)})
 	tx.HelpDesks.Delete(row.Handle)
 	deletePollCursors(tx, row.Handle)
-	tx.emit(Record{Event: ConnectorRemoved, Telling: ofConnector(row)}, nil)
-	return Result{Subject: Subject{NounConnector, uint64(row.Handle)}}, nil
+	tx.emit(store.Record{Event: store.ConnectorRemoved, Telling: ofConnector(row)}, nil)
+	return store.Result{Subject: store.Subject{store.NounConnector, uint64(row.Handle)}}, nil
 }
 
 // NoteConnectors reports a node's connector statistics since its last report.
@@ -207,29 +202,29 @@ type NoteConnectors struct {
 // A ConnectorNote is one node's report about one connector.
 type ConnectorNote struct {
 	// The id of the connector.
-	ID      ConnectorID `json:"id" cbor:"1,keyasint"`
-	Event   bool        `json:"event" cbor:"2,keyasint,omitempty"`   // a delivery was accepted
-	Refused uint64      `json:"refused" cbor:"3,keyasint,omitempty"` // number of rejected deliveries
-	Reason  string      `json:"reason" cbor:"4,keyasint,omitempty"`  // error code of the last rejection
+	ID      store.ConnectorID `json:"id" cbor:"1,keyasint"`
+	Event   bool              `json:"event" cbor:"2,keyasint,omitempty"`   // a delivery was accepted
+	Refused uint64            `json:"refused" cbor:"3,keyasint,omitempty"` // number of rejected deliveries
+	Reason  string            `json:"reason" cbor:"4,keyasint,omitempty"`  // error code of the last rejection
 	// The error message of the last rejection.
 	Detail string `json:"detail" cbor:"5,keyasint,omitempty"`
 }
 
 // Check implements Command.
 func (c NoteConnectors) Check() error {
-	var check checker
-	if len(c.Notes) > MaxConnectors {
-		check.add("/notes", "too_many", "%d items, but at most %d are allowed", len(c.Notes), MaxConnectors)
-		return check.err()
+	var check store.Checker
+	if len(c.Notes) > store.MaxConnectors {
+		check.Add("/notes", "too_many", "%d items, but at most %d are allowed", len(c.Notes), store.MaxConnectors)
+		return check.Err()
 	}
 	for i, n := range c.Notes {
-		check.text(fmt.Sprintf("/notes/%d/reason", i), n.Reason, MaxIDBytes)
-		check.text(fmt.Sprintf("/notes/%d/detail", i), n.Detail, MaxAttributeRunes)
+		check.Text(fmt.Sprintf("/notes/%d/reason", i), n.Reason, store.MaxIDBytes)
+		check.Text(fmt.Sprintf("/notes/%d/detail", i), n.Detail, store.MaxAttributeRunes)
 	}
-	return check.err()
+	return check.Err()
 }
 
-func (c NoteConnectors) apply(tx *Tx) (Result, error) {
+func (c NoteConnectors) apply(tx *Tx) (store.Result, error) {
 	for _, n := range c.Notes {
 		row, ok := tx.Connectors.ByID(n.ID)
 		if !ok {
@@ -244,5 +239,5 @@ func (c NoteConnectors) apply(tx *Tx) (Result, error) {
 		}
 		tx.Connectors.Put(row)
 	}
-	return Result{}, nil
+	return store.Result{}, nil
 }

@@ -4,12 +4,14 @@ import (
 	"bytes"
 	"fmt"
 	"testing"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 func init() {
 	samples = append(samples,
 		PutConnector{ID: "wa", Name: "WhatsApp", Kind: "whatsapp", Inbox: "sms", Opens: new(false), Settings: map[string]string{"account": "1055"},
-			Sealed: []NamedSealed{{"app_secret", Sealed{1, 2}}}},
+			Sealed: []NamedSealed{{"app_secret", store.Sealed{1, 2}}}},
 		DeleteConnector{"wa"},
 		NoteConnectors{[]ConnectorNote{{ID: "wa", Event: true, Refused: 2, Reason: "late", Detail: "its clock is wrong"}}},
 	)
@@ -32,21 +34,21 @@ func TestSecretsOfConnectorsChange(t *testing.T) {
 		row, _ := l.state.Connectors.ByID("wa")
 		return fmt.Sprint(row.SecretsAt(name, l.state.NowMs))
 	}
-	put(NamedSealed{"token", Sealed{9}}, NamedSealed{"app_secret", Sealed{1}})
+	put(NamedSealed{"token", store.Sealed{9}}, NamedSealed{"app_secret", store.Sealed{1}})
 	before, _ := l.state.Connectors.ByID("wa")
-	put(NamedSealed{"app_secret", Sealed{1}})
+	put(NamedSealed{"app_secret", store.Sealed{1}})
 	if after, _ := l.state.Connectors.ByID("wa"); after.Revision != before.Revision {
 		t.Error("the same secret again is a change")
 	}
-	put(NamedSealed{"app_secret", Sealed{2}})
+	put(NamedSealed{"app_secret", store.Sealed{2}})
 	if got := good("app_secret") + good("token"); got != "[[2] [1]][[9]]" {
 		t.Errorf("good are %s, not the new one, the one before and what was not named", got)
 	}
-	put(NamedSealed{"app_secret", Sealed{3}})
+	put(NamedSealed{"app_secret", store.Sealed{3}})
 	if got := good("app_secret"); got != "[[3] [2]]" {
 		t.Errorf("good are %s, not two at most", got)
 	}
-	l.nowMs += connectorSecretKeptMs
+	l.nowMs += store.ConnectorSecretKeptMs
 	l.apply()
 	if row, _ := l.state.Connectors.ByID("wa"); len(row.Secrets) != 2 {
 		t.Errorf("after a day it has %d secrets, want 2", len(row.Secrets))
@@ -55,8 +57,8 @@ func TestSecretsOfConnectorsChange(t *testing.T) {
 	if got := good("app_secret") + good("token"); got != "[][[9]]" {
 		t.Errorf("good are %s after one was taken away", got)
 	}
-	for r := range l.state.Revisions.Of(Subject{NounConnector, uint64(before.Handle)}) {
-		if row, err := RowOf[Connector](r); err != nil || len(row.Secrets) > 0 {
+	for r := range l.state.Revisions.Of(store.Subject{store.NounConnector, uint64(before.Handle)}) {
+		if row, err := store.RowOf[store.Connector](r); err != nil || len(row.Secrets) > 0 {
 			t.Errorf("revision %d holds secrets: %v", r.Revision, err)
 		}
 	}
@@ -68,17 +70,17 @@ func TestConnectorsAreLimited(t *testing.T) {
 	for want, change := range map[string]func(c *PutConnector){
 		"/kind":              func(c *PutConnector) { c.Kind = "pigeon" },
 		"/inbox":             func(c *PutConnector) { c.Inbox = "no-such" },
-		"/settings":          func(c *PutConnector) { c.Settings = attributes(MaxConnectorSettings + 1) },
-		"/settings/mapping":  func(c *PutConnector) { c.Settings = map[string]string{"mapping": text(MaxSettingRunes + 1)} },
-		"/secrets/app a":     func(c *PutConnector) { c.Sealed = []NamedSealed{{"app a", Sealed{1}}} },
-		"/secrets/token":     func(c *PutConnector) { c.Sealed = []NamedSealed{{"token", make(Sealed, MaxSealedBytes+1)}} },
-		"/secrets/app_token": func(c *PutConnector) { c.Secrets = map[string]string{"app_token": text(MaxSecretBytes + 1)} },
-		"/secrets":           func(c *PutConnector) { c.Sealed = make([]NamedSealed, MaxConnectorSecrets+1) },
+		"/settings":          func(c *PutConnector) { c.Settings = attributes(store.MaxConnectorSettings + 1) },
+		"/settings/mapping":  func(c *PutConnector) { c.Settings = map[string]string{"mapping": text(store.MaxSettingRunes + 1)} },
+		"/secrets/app a":     func(c *PutConnector) { c.Sealed = []NamedSealed{{"app a", store.Sealed{1}}} },
+		"/secrets/token":     func(c *PutConnector) { c.Sealed = []NamedSealed{{"token", make(store.Sealed, store.MaxSealedBytes+1)}} },
+		"/secrets/app_token": func(c *PutConnector) { c.Secrets = map[string]string{"app_token": text(store.MaxSecretBytes + 1)} },
+		"/secrets":           func(c *PutConnector) { c.Sealed = make([]NamedSealed, store.MaxConnectorSecrets+1) },
 	} {
 		c := put
 		change(&c)
 		if c.Secrets != nil { // they never come into the log
-			if r, _ := asRejection(c.Check()); r == nil || r.Fields[0].Pointer != want {
+			if r, _ := store.AsRejection(c.Check()); r == nil || r.Fields[0].Pointer != want {
 				t.Errorf("%s: %v", want, r)
 			}
 			continue
@@ -87,21 +89,21 @@ func TestConnectorsAreLimited(t *testing.T) {
 			t.Errorf("%s: refused for %+v", want, r.Fields)
 		}
 	}
-	for i := range MaxConnectors {
-		put.ID = ConnectorID(fmt.Sprint("c", i))
+	for i := range store.MaxConnectors {
+		put.ID = store.ConnectorID(fmt.Sprint("c", i))
 		l.accept(put)
 	}
 	put.ID = "one-more"
-	if r := l.refuse(put); r.Reason != TooManyConnectors {
+	if r := l.refuse(put); r.Reason != store.TooManyConnectors {
 		t.Errorf("one more than may be: %s", r.Reason)
 	}
 	put.ID = "c0"
-	for i := range MaxConnectorSecrets {
-		put.Sealed = []NamedSealed{{fmt.Sprint("s", i), Sealed{1}}}
+	for i := range store.MaxConnectorSecrets {
+		put.Sealed = []NamedSealed{{fmt.Sprint("s", i), store.Sealed{1}}}
 		l.accept(put)
 	}
-	put.Sealed = []NamedSealed{{"another", Sealed{1}}}
-	if r := l.refuse(put); r.Reason != ListFull {
+	put.Sealed = []NamedSealed{{"another", store.Sealed{1}}}
+	if r := l.refuse(put); r.Reason != store.ListFull {
 		t.Errorf("one secret more than may be: %s", r.Reason)
 	}
 }
@@ -110,18 +112,18 @@ func TestConnectorsAreLimited(t *testing.T) {
 // is put again, without its secrets.
 func TestConnectorsComeBack(t *testing.T) {
 	l := connectorLab(t)
-	put := PutConnector{ID: "wa", Name: "WhatsApp", Kind: "whatsapp", Inbox: "support", Settings: map[string]string{"b": "2", "a": "1"}, Sealed: []NamedSealed{{"app_secret", Sealed{1}}}}
+	put := PutConnector{ID: "wa", Name: "WhatsApp", Kind: "whatsapp", Inbox: "support", Settings: map[string]string{"b": "2", "a": "1"}, Sealed: []NamedSealed{{"app_secret", store.Sealed{1}}}}
 	l.accept(put, NoteConnectors{[]ConnectorNote{{ID: "wa", Event: true}, {ID: "wa", Refused: 3, Reason: "late", Detail: "x"}, {ID: "no-such", Refused: 1}}})
 	first, _ := l.state.Connectors.ByID("wa")
-	if first.News != (ConnectorNews{l.nowMs, 3, l.nowMs, "late", "x"}) || first.Setting("a") != "1" {
+	if first.News != (store.ConnectorNews{l.nowMs, 3, l.nowMs, "late", "x"}) || first.Setting("a") != "1" {
 		t.Errorf("it is %+v", first)
 	}
 	written := snapshotIn(t, l.state)
-	read, err := ReadSnapshot(bytes.NewReader(written))
+	read, err := store.ReadSnapshot(bytes.NewReader(written))
 	if err != nil {
 		t.Fatal(err)
 	}
-	if again, _ := read.Connectors.ByID("wa"); !same(again, first) || !bytes.Equal(snapshotIn(t, read), written) {
+	if again, _ := read.Connectors.ByID("wa"); !store.SameRow(again, first) || !bytes.Equal(snapshotIn(t, read), written) {
 		t.Errorf("the snapshot gives back %+v", again)
 	}
 	l.accept(DeleteConnector{"wa"})
@@ -130,7 +132,7 @@ func TestConnectorsComeBack(t *testing.T) {
 	}
 	put.Sealed = nil
 	l.accept(put)
-	if again, _ := l.state.Connectors.ByID("wa"); again.Handle != first.Handle || len(again.Secrets) != 0 || again.News != (ConnectorNews{}) {
+	if again, _ := l.state.Connectors.ByID("wa"); again.Handle != first.Handle || len(again.Secrets) != 0 || again.News != (store.ConnectorNews{}) {
 		t.Errorf("put again it is %+v", again)
 	}
 }

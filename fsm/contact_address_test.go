@@ -4,35 +4,37 @@ import (
 	"fmt"
 	"slices"
 	"testing"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // checkAddresses fails if the indexes of addresses are not what the contacts have.
 func checkAddresses(t interface {
 	Helper()
 	Fatalf(format string, args ...any)
-}, s *State,
+}, s *store.State,
 ) {
 	t.Helper()
-	keys, shared := 0, map[string][]ContactHandle{}
+	keys, shared := 0, map[string][]store.ContactHandle{}
 	for c := range s.Contacts.All() {
 		if len(c.Normals) > 0 && (len(c.Normals) != len(c.Addresses) || s.Semantics < 3) {
 			t.Fatalf("%s has the addresses %q and the normal forms %q", c.ID, c.Addresses, c.Normals)
 		}
-		for _, key := range slices.Compact(c.addressKeys()) {
-			if !s.Contacts.addresses.has(key) {
+		for _, key := range slices.Compact(c.AddressKeys()) {
+			if !s.Contacts.Addresses.Has(key) {
 				t.Fatalf("%+v of %s is not in the index", key, c.ID)
 			}
-			if keys++; !key.written {
-				shared[key.address] = append(shared[key.address], c.Handle)
+			if keys++; !key.Written {
+				shared[key.Address] = append(shared[key.Address], c.Handle)
 			}
 		}
 	}
-	if keys < s.Contacts.addresses.Len() {
-		t.Fatalf("the index has %d keys of %d", s.Contacts.addresses.Len(), keys)
+	if keys < s.Contacts.Addresses.Len() {
+		t.Fatalf("the index has %d keys of %d", s.Contacts.Addresses.Len(), keys)
 	}
 	for address, of := range shared {
 		slices.Sort(of)
-		noted := s.Contacts.doubled.has(contactAddress{address: address})
+		noted := s.Contacts.Doubled.Has(store.ContactAddress{Address: address})
 		if several := len(slices.Compact(of)) > 1; several != noted {
 			t.Fatalf("%q of %v: noted as of several: %t", address, of, noted)
 		}
@@ -42,26 +44,26 @@ func checkAddresses(t interface {
 // knowing begins a state in which all nodes know normal forms.
 func knowing(t *testing.T) *lab {
 	l := newLab(t)
-	l.state.Semantics = Semantics
-	l.staff(2, RotationSettings{})
+	l.state.Semantics = store.Semantics
+	l.staff(2, store.RotationSettings{})
 	l.accept(available(0), available(1))
 	return l
 }
 
 func spelled(id, written, normal string) ReceiveMessage {
-	return ReceiveMessage{Inbox: "i", ID: id, From: Sender{Address: written, Normal: normal}, MintedContact: ContactID("of-" + id), MintedID: ConversationID("c-" + id)}
+	return ReceiveMessage{Inbox: "i", ID: id, From: store.Sender{Address: written, Normal: normal}, MintedContact: store.ContactID("of-" + id), MintedID: store.ConversationID("c-" + id)}
 }
 
 // writer returns the contact to whom a message went.
-func (l *lab) writer(m ReceiveMessage) ContactID {
+func (l *lab) writer(m ReceiveMessage) store.ContactID {
 	l.t.Helper()
 	out := l.accept(m)
 	about := out[0].Subject
-	if about.Noun == NounContact {
-		row, _ := l.state.Contacts.Get(ContactHandle(about.Handle))
+	if about.Noun == store.NounContact {
+		row, _ := l.state.Contacts.Get(store.ContactHandle(about.Handle))
 		return row.ID
 	}
-	c, _ := l.state.Conversations.Get(ConversationHandle(about.Handle))
+	c, _ := l.state.Conversations.Get(store.ConversationHandle(about.Handle))
 	row, _ := l.state.Contacts.Get(c.Contact)
 	return row.ID
 }
@@ -84,7 +86,7 @@ func TestOneWriterInManySpellings(t *testing.T) {
 	if !slices.Equal(ann.Addresses, []string{"Ann@Example.com", "+1 (555) 010-0111"}) {
 		t.Errorf("she is shown with %q", ann.Addresses)
 	}
-	if r := l.refuse(PutContact{ID: "eve", Addresses: []string{"aNN@example.com"}, Normals: []string{"ann@example.com"}}); r.Reason != AddressTaken {
+	if r := l.refuse(PutContact{ID: "eve", Addresses: []string{"aNN@example.com"}, Normals: []string{"ann@example.com"}}); r.Reason != store.AddressTaken {
 		t.Errorf("another contact with the address: %s", r.Reason)
 	}
 	l.accept(PutContact{ID: "ann", Name: "Ann", Addresses: []string{"Ann@Example.com"}, Normals: []string{"ann@example.com"}})
@@ -112,16 +114,16 @@ func TestDigitsThatAreNoNumber(t *testing.T) {
 // are found as doubles, and a blocked one counts for all of them.
 func TestDoublesFromBefore(t *testing.T) {
 	l := newLab(t)
-	l.staff(2, RotationSettings{})
+	l.staff(2, store.RotationSettings{})
 	l.accept(PutContact{ID: "ann", Name: "Ann", Addresses: []string{"ann@example.com"}}, PutContact{ID: "ann2", Name: "Ann", Addresses: []string{"Ann@Example.com"}},
 		PutContact{ID: "bob", Name: "Bob", Addresses: []string{"bob@example.com"}})
-	l.state.Semantics = Semantics
-	read := func(from, next ContactHandle, done bool, list ...ContactReadings) ReadAddresses {
+	l.state.Semantics = store.Semantics
+	read := func(from, next store.ContactHandle, done bool, list ...ContactReadings) ReadAddresses {
 		return ReadAddresses{Rules: 1, From: from, Next: next, Done: done, Contacts: list}
 	}
 	ann2, _ := l.state.Contacts.ByID("ann2")
 	l.accept(read(0, ann2.Handle+1, false, ContactReadings{ann2.Handle, ann2.Revision, []string{"ann@example.com"}}))
-	if r := l.refuse(read(0, ann2.Handle+1, false)); r.Reason != RevisionMismatch {
+	if r := l.refuse(read(0, ann2.Handle+1, false)); r.Reason != store.RevisionMismatch {
 		t.Errorf("the same again: %s", r.Reason)
 	}
 	l.accept(read(ann2.Handle+1, ann2.Handle+9, true))
@@ -132,7 +134,7 @@ func TestDoublesFromBefore(t *testing.T) {
 	if len(doubles) != 1 || doubles[0].Address != "ann@example.com" || len(doubles[0].Contacts) != 2 {
 		t.Fatalf("doubles: %+v", doubles)
 	}
-	for written, want := range map[string]ContactID{"Ann@Example.com": "ann2", "ann@example.com": "ann", "ANN@example.com": "ann"} {
+	for written, want := range map[string]store.ContactID{"Ann@Example.com": "ann2", "ann@example.com": "ann", "ANN@example.com": "ann"} {
 		if who := l.writer(spelled("to-"+written, written, "ann@example.com")); who != want {
 			t.Errorf("%s is written by %s, want %s", written, who, want)
 		}
@@ -169,13 +171,13 @@ func TestAddressesOfNodesThatLagBehind(t *testing.T) {
 
 // TestManyDoublesOfOneAddress: nobody looks at more than a few.
 func TestManyDoublesOfOneAddress(t *testing.T) {
-	s := NewState()
-	s.Semantics = Semantics
-	for i := range 3 * maxSharing {
+	s := store.NewState()
+	s.Semantics = store.Semantics
+	for i := range 3 * store.MaxSharing {
 		written := fmt.Sprint("Ann", i)
-		s.Contacts.Put(Contact{Handle: ContactHandle(i + 1), ID: ContactID(written), Addresses: []string{written}, Normals: []string{"ann"}})
+		s.Contacts.Put(store.Contact{Handle: store.ContactHandle(i + 1), ID: store.ContactID(written), Addresses: []string{written}, Normals: []string{"ann"}})
 	}
-	if n := len(slices.Collect(s.Contacts.sharing(contactAddress{address: "ann"}))); n != maxSharing {
+	if n := len(slices.Collect(s.Contacts.Sharing(store.ContactAddress{Address: "ann"}))); n != store.MaxSharing {
 		t.Errorf("%d are looked at", n)
 	}
 	checkAddresses(t, s)

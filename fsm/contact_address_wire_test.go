@@ -1,6 +1,10 @@
 package fsm
 
-import "maps"
+import (
+	"maps"
+
+	"github.com/rondohq/rondo/fsm/store"
+)
 
 func init() {
 	samples = append(samples, PutNumbering{"DE"},
@@ -8,13 +12,13 @@ func init() {
 	maps.Copy(laterSamples, map[string]Command{
 		"entry with contact.put, normal forms": PutContact{ID: "p1", Name: "Ann", Addresses: []string{"Ann@Example.com"}, Normals: []string{"ann@example.com"}},
 		"entry with message.receive, its normal form": ReceiveMessage{Inbox: "sms", ID: "SM1", MintedContact: "p1", MintedID: "c1",
-			From: Sender{Address: "Ann@Example.com", Normal: "ann@example.com"}},
+			From: store.Sender{Address: "Ann@Example.com", Normal: "ann@example.com"}},
 		"entry with inbox.put, phone region": PutInbox{ID: "sms", Name: "SMS", PhoneRegion: "DE"},
 	})
 	maps.Copy(laterRows, map[string]any{
-		"contacts, normal forms": Contact{Handle: 7, ID: "p1", Addresses: []string{"Ann@Example.com"}, Normals: []string{"ann@example.com"}},
-		"inboxes, phone region":  Inbox{Handle: 4, ID: "sms", PhoneRegion: "DE"},
-		"numbering":              Numbering{"DE", 3},
-		"address pass":           AddressPass{Rules: 1, Region: "DE", Before: "AT", Next: 9, Done: true},
+		"contacts, normal forms": store.Contact{Handle: 7, ID: "p1", Addresses: []string{"Ann@Example.com"}, Normals: []string{"ann@example.com"}},
+		"inboxes, phone region":  store.Inbox{Handle: 4, ID: "sms", PhoneRegion: "DE"},
+		"numbering":              store.Numbering{"DE", 3},
+		"address pass":           store.AddressPass{Rules: 1, Region: "DE", Before: "AT", Next: 9, Done: true},
 	})
 }

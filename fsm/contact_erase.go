@@ -1,5 +1,7 @@
 package fsm
 
+import "github.com/rondohq/rondo/fsm/store"
+
 // EraseContact permanently deletes a contact's personal data: name, addresses, tags, fields,
 // language, region, owner, followers and revisions, and the attributes, tags and free text of
 // its conversations.
@@ -8,43 +10,43 @@ package fsm
 // chain still verifies; see Text.
 type EraseContact struct {
 	// The id of the contact.
-	Contact ContactID `json:"contact" cbor:"1,keyasint"`
+	Contact store.ContactID `json:"contact" cbor:"1,keyasint"`
 }
 
 // Check implements Command.
 func (c EraseContact) Check() error {
-	var check checker
-	check.id("/contact", string(c.Contact))
-	return check.err()
+	var check store.Checker
+	check.ID("/contact", string(c.Contact))
+	return check.Err()
 }
 
-func (c EraseContact) apply(tx *Tx) (Result, error) {
+func (c EraseContact) apply(tx *Tx) (store.Result, error) {
 	old, err := findContact(tx.State, c.Contact)
 	if err != nil {
-		return Result{}, err
+		return store.Result{}, err
 	}
-	row := Contact{Handle: old.Handle, ID: old.ID, CreatedMs: old.CreatedMs, Revision: tx.Seq, Known: true, End: End{ErasedMs: tx.NowMs}}
-	tx.Revisions.DeleteOf(Subject{NounContact, uint64(row.Handle)})
+	row := store.Contact{Handle: old.Handle, ID: old.ID, CreatedMs: old.CreatedMs, Revision: tx.Seq, Known: true, End: store.End{ErasedMs: tx.NowMs}}
+	tx.Revisions.DeleteOf(store.Subject{store.NounContact, uint64(row.Handle)})
 	tx.Contacts.Put(row)
 	takeAwaited(tx, old)
 	unfollowAll(tx, row.Handle)
-	tx.LastAssignees.take(row.Handle)
+	tx.LastAssignees.Take(row.Handle)
 	endRunsAbout(tx, 0, row.Handle)
-	tx.emit(Record{Event: ContactErased, Contact: row.Handle}, nil)
+	tx.emit(store.Record{Event: store.ContactErased, Contact: row.Handle}, nil)
 	if old.Owner != 0 {
 		letGo(tx, old.Owner)
 	}
 	beginErasingTexts(tx, row.Handle)
-	Chore{Kind: ChoreErase, Because: ContactErased, OfContact: OfContact{Contact: row.Handle}}.run(tx)
-	return Result{Subject: Subject{NounContact, uint64(row.Handle)}}, nil
+	runChore(tx, store.Chore{Kind: store.ChoreErase, Because: store.ContactErased, OfContact: store.OfContact{Contact: row.Handle}})
+	return store.Result{Subject: store.Subject{store.NounContact, uint64(row.Handle)}}, nil
 }
 
-// blank removes personal data from one conversation, and closes it if it is a lead.
-func (c Chore) blank(tx *Tx, row Conversation) {
-	if row.Lead && row.Status != StatusClosed {
+// eraseConversationData removes personal data from one conversation, and closes it if it is a lead.
+func eraseConversationData(tx *Tx, c store.Chore, row store.Conversation) {
+	if row.Lead && row.Status != store.StatusClosed {
 		team, _ := tx.Teams.Get(row.Assignment.Team)
 		leave(tx, &row, team)
-		row.Assignment, row.Asked = Assignment{SinceMs: tx.NowMs, Team: team.Handle}, nil
+		row.Assignment, row.Asked = store.Assignment{SinceMs: tx.NowMs, Team: team.Handle}, nil
 		closeLead(tx, &row)
 	}
 	if endRunsAbout(tx, row.Handle, 0) {
@@ -62,9 +64,9 @@ func (c Chore) blank(tx *Tx, row Conversation) {
 	}
 }
 
-func (c EraseContact) target(s *State) Target { return contactTarget(s, c.Contact) }
+func (c EraseContact) target(s *store.State) Target { return contactTarget(s, c.Contact) }
 
 // allowed requires a supervisor, because erasing and merging cannot be undone.
 
-func (EraseContact) allowed(_ *Tx, by Agent) bool  { return by.Role == RoleSupervisor }
-func (MergeContacts) allowed(_ *Tx, by Agent) bool { return by.Role == RoleSupervisor }
+func (EraseContact) allowed(_ *Tx, by store.Agent) bool  { return by.Role == store.RoleSupervisor }
+func (MergeContacts) allowed(_ *Tx, by store.Agent) bool { return by.Role == store.RoleSupervisor }

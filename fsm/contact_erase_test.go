@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // marks are what nobody would find by chance.
@@ -26,15 +28,15 @@ func marked(data []byte) (found []string) {
 // and were refused things.
 func (l *lab) person() {
 	l.t.Helper()
-	l.staff(2, RotationSettings{})
+	l.staff(2, store.RotationSettings{})
 	l.accept(available(0),
 		PutContact{ID: "x", Name: "Zyxwvut", Addresses: []string{"+49777123"}, Tags: []string{"tagmark77"},
 			Fields: map[string]string{"fieldname77": "fieldvalue77"}, Language: "zz-lang77", Region: "region77"},
 		PutContact{ID: "y", Name: "secondname77", Addresses: []string{"zyx@vut.example"}},
-		OpenConversation{ID: "c1", Inbox: "i", From: &Sender{Address: "+49777123"}, MintedContact: "m1", Attributes: map[string]string{"order": "attrvalue77"}},
+		OpenConversation{ID: "c1", Inbox: "i", From: &store.Sender{Address: "+49777123"}, MintedContact: "m1", Attributes: map[string]string{"order": "attrvalue77"}},
 		OpenConversation{ID: "c2", Inbox: "i", Contact: "y", Attributes: map[string]string{"order": "attrvalue77"}},
 		CloseConversation{"c2"}, AssignConversation{Conversation: "c1", Agent: agentID(1)},
-		ReceiveMessage{Inbox: "i", ID: "M1", From: Sender{Address: "zyx@vut.example", Name: "Zyxwvut"}, MintedContact: "m2", MintedID: "c9"},
+		ReceiveMessage{Inbox: "i", ID: "M1", From: store.Sender{Address: "zyx@vut.example", Name: "Zyxwvut"}, MintedContact: "m2", MintedID: "c9"},
 		PutContact{ID: "x", Name: "Zyxwvut II", Addresses: []string{"+49777123"}, Tags: []string{"tagmark77"}},
 		PutContactTag{"x", "tagmark77b"}, DeleteContactTag{"x", "tagmark77b"},
 		PutContactOwner{Contact: "y", Agent: agentID(1)}, DeleteContactOwner{Contact: "y"},
@@ -42,7 +44,7 @@ func (l *lab) person() {
 	// What is refused is remembered, too.
 	for _, c := range []Command{
 		PutContact{ID: "p", Name: "P", Addresses: []string{"+49777123"}}, DeleteContactTag{"x", "tagmark77c"},
-		OpenConversation{ID: "c1", Inbox: "i", From: &Sender{Address: "zyx@vut.example", Name: "Zyxwvut"}, MintedContact: "m3", Attributes: map[string]string{"order": "attrvalue77b"}},
+		OpenConversation{ID: "c1", Inbox: "i", From: &store.Sender{Address: "zyx@vut.example", Name: "Zyxwvut"}, MintedContact: "m3", Attributes: map[string]string{"order": "attrvalue77b"}},
 		PutContact{ID: "x", Name: "Zyxwvut", Addresses: []string{"zyx@vut.example"}},
 	} {
 		_ = l.refuse(c)
@@ -59,8 +61,8 @@ func TestNothingOfAnErasedContactIsLeft(t *testing.T) {
 		t.Fatalf("before, only %v are found of %v: the test looks at nothing", found, marks)
 	}
 	var records bytes.Buffer
-	for rec := range l.state.Records.From(RecordID{}) {
-		records.Write(encode(rec))
+	for rec := range l.state.Records.From(store.RecordID{}) {
+		records.Write(store.Encode(rec))
 	}
 	if found := marked(records.Bytes()); found != nil {
 		t.Fatalf("the records hold %v", found)
@@ -72,21 +74,21 @@ func TestNothingOfAnErasedContactIsLeft(t *testing.T) {
 	if found := marked(after); found != nil {
 		t.Errorf("the snapshot still holds %v", found)
 	}
-	for _, s := range []*State{l.state, restore(t, after)} {
+	for _, s := range []*store.State{l.state, restore(t, after)} {
 		contact, _ := s.Contacts.ByID("x")
 		if contact.ErasedMs != l.nowMs || contact.Name != "" {
 			t.Errorf("the row is %+v", contact)
 		}
-		for key := range s.Contacts.addresses.From(contactAddress{}) {
+		for key := range s.Contacts.Addresses.From(store.ContactAddress{}) {
 			t.Errorf("the index still has %v", key)
 		}
-		for key := range s.Contacts.aspects.From(aspect{}) {
-			if row, _ := s.Contacts.Get(key.handle); row.ID != "p" { // somebody else
+		for key := range s.Contacts.Aspects.From(store.ContactPropertyKey{}) {
+			if row, _ := s.Contacts.Get(key.Handle); row.ID != "p" { // somebody else
 				t.Errorf("the index still has %v", key)
 			}
 		}
 	}
-	if l.conversation("lead").Status != StatusClosed {
+	if l.conversation("lead").Status != store.StatusClosed {
 		t.Error("the lead still waits")
 	}
 	if got, want := chainOf(l.state), l.state.Chain; got != want {
@@ -96,13 +98,13 @@ func TestNothingOfAnErasedContactIsLeft(t *testing.T) {
 }
 
 // chainOf computes the chain of hashes from the records alone.
-func chainOf(s *State) (chain [32]byte) {
+func chainOf(s *store.State) (chain [32]byte) {
 	entries, order := map[uint64][]byte{}, []uint64(nil)
-	for _, rec := range packed(&s.Records) {
-		if !slices.Contains(order, rec.id.Index) {
-			order = append(order, rec.id.Index)
+	for _, rec := range store.PackedRecords(&s.Records) {
+		if !slices.Contains(order, rec.ID.Index) {
+			order = append(order, rec.ID.Index)
 		}
-		entries[rec.id.Index] = append(entries[rec.id.Index], rec.framed...)
+		entries[rec.ID.Index] = append(entries[rec.ID.Index], rec.Framed...)
 	}
 	for _, index := range order {
 		chain = sha256.Sum256(append(chain[:], entries[index]...))
@@ -116,11 +118,11 @@ func chainOf(s *State) (chain [32]byte) {
 func TestMoreConversationsThanStepsGoOn(t *testing.T) {
 	const many = 2*StepsPerEntry + 10
 	l := newLab(t)
-	l.staff(1, RotationSettings{})
+	l.staff(1, store.RotationSettings{})
 	l.accept(available(0), putAgent(1), putAgent(2), PutContact{ID: "q", Name: "Q"})
 	var opens []Command
 	for i := range many {
-		opens = append(opens, OpenConversation{ID: ConversationID(fmt.Sprint("c", i)), Inbox: "i", Contact: "p", Attributes: map[string]string{"a": "b"}})
+		opens = append(opens, OpenConversation{ID: store.ConversationID(fmt.Sprint("c", i)), Inbox: "i", Contact: "p", Attributes: map[string]string{"a": "b"}})
 	}
 	l.acceptAll(opens)
 	settle := func() {
@@ -131,11 +133,11 @@ func TestMoreConversationsThanStepsGoOn(t *testing.T) {
 			t.Fatal("it does not come to an end")
 		}
 	}
-	count := func(want string, is func(Conversation) bool) {
+	count := func(want string, is func(store.Conversation) bool) {
 		t.Helper()
 		n := 0
 		for i := range many {
-			if is(l.conversation(ConversationID(fmt.Sprint("c", i)))) {
+			if is(l.conversation(store.ConversationID(fmt.Sprint("c", i)))) {
 				n++
 			}
 		}
@@ -153,9 +155,9 @@ func TestMoreConversationsThanStepsGoOn(t *testing.T) {
 	}
 	l.accept(PutContactOwner{Contact: "p", Agent: agentID(2)}) // who comes later wins
 	settle()
-	count("are the last owner's", func(c Conversation) bool { return c.Assignment.Assignee == handleOf(l, 2) })
-	for rec := range l.state.Records.From(RecordID{}) {
-		if rec.Event == ConversationAssigned && !strings.HasPrefix(rec.Actor, "agent:x") {
+	count("are the last owner's", func(c store.Conversation) bool { return c.Assignment.Assignee == handleOf(l, 2) })
+	for rec := range l.state.Records.From(store.RecordID{}) {
+		if rec.Event == store.ConversationAssigned && !strings.HasPrefix(rec.Actor, "agent:x") {
 			t.Fatalf("%+v was not by who asked", rec)
 		}
 	}
@@ -163,13 +165,13 @@ func TestMoreConversationsThanStepsGoOn(t *testing.T) {
 	l.accept(MergeContacts{"q", "p"})
 	settle()
 	q, _ := l.state.Contacts.ByID("q")
-	count("were moved", func(c Conversation) bool { return c.Contact == q.Handle })
+	count("were moved", func(c store.Conversation) bool { return c.Contact == q.Handle })
 	l.accept(EraseContact{"q"})
 	settle()
-	count("are blank", func(c Conversation) bool { return c.Attributes == nil })
+	count("are blank", func(c store.Conversation) bool { return c.Attributes == nil })
 }
 
-func handleOf(l *lab, i int) AgentHandle {
+func handleOf(l *lab, i int) store.AgentHandle {
 	agent, _ := l.state.Agents.ByID(agentID(i))
 	return agent.Handle
 }
@@ -178,24 +180,24 @@ func handleOf(l *lab, i int) AgentHandle {
 func TestMergeLimits(t *testing.T) {
 	l := newLab(t)
 	full := func(id string) PutContact {
-		c := PutContact{ID: ContactID(id), Fields: map[string]string{}}
-		for i := range MaxAddresses {
+		c := PutContact{ID: store.ContactID(id), Fields: map[string]string{}}
+		for i := range store.MaxAddresses {
 			c.Addresses = append(c.Addresses, fmt.Sprint(id, i))
 		}
 		return c
 	}
 	tags, fields := PutContact{ID: "tags"}, PutContact{ID: "fields", Fields: map[string]string{}}
 	more, other := PutContact{ID: "more", Tags: []string{"x"}}, PutContact{ID: "other", Fields: map[string]string{"x": "y"}}
-	for i := range MaxTags {
+	for i := range store.MaxTags {
 		tags.Tags = append(tags.Tags, fmt.Sprint("t", i))
 	}
-	for i := range MaxAttributes {
+	for i := range store.MaxAttributes {
 		fields.Fields[fmt.Sprint("f", i)] = "v"
 	}
 	l.accept(full("a"), PutContact{ID: "b", Addresses: []string{"one"}}, tags, fields, more, other)
-	for c, want := range map[Command]Reason{
-		MergeContacts{"a", "b"}: ListFull, MergeContacts{"tags", "more"}: TooManyTags, MergeContacts{"other", "fields"}: ListFull,
-		PutContactTag{"tags", "new"}: TooManyTags,
+	for c, want := range map[Command]store.Reason{
+		MergeContacts{"a", "b"}: store.ListFull, MergeContacts{"tags", "more"}: store.TooManyTags, MergeContacts{"other", "fields"}: store.ListFull,
+		PutContactTag{"tags", "new"}: store.TooManyTags,
 	} {
 		if r := l.refuse(c); r.Reason != want {
 			t.Errorf("%+v: %s, want %s", c, r.Reason, want)

@@ -1,33 +1,35 @@
 package fsm
 
+import "github.com/rondohq/rondo/fsm/store"
+
 // perStep is how many texts one step deletes, or how many contacts it examines.
 const perStep = 16
 
 // beginErasingTexts deletes the free text about an erased contact. Readers stop seeing the text
 // at once, however many entries the chore takes.
-func beginErasingTexts(tx *Tx, contact ContactHandle) {
+func beginErasingTexts(tx *Tx, contact store.ContactHandle) {
 	if tx.Semantics >= textsSince {
-		Chore{Kind: ChoreEraseTexts, Because: ContactErased, OfContact: OfContact{Contact: contact}}.begin(tx)
+		beginChore(tx, store.Chore{Kind: store.ChoreEraseTexts, Because: store.ContactErased, OfContact: store.OfContact{Contact: contact}})
 	}
 }
 
 // eraseTexts is one step of ChoreEraseTexts. After the contact's own texts it begins the same
 // chore for each contact that was merged into it; Resume is the next of their handles.
-func eraseTexts(tx *Tx, c Chore) (more bool) {
+func eraseTexts(tx *Tx, c store.Chore) (more bool) {
 	if !tx.step() {
 		return false
 	}
-	if tx.Texts.deleteOf(c.Contact, perStep) {
+	if tx.Texts.DeleteOf(c.Contact, perStep) {
 		return true
 	}
-	next, ok := tx.Contacts.merged.next(mergedContact{c.Contact, ContactHandle(c.Resume)})
-	if !ok || next.into != c.Contact {
+	next, ok := tx.Contacts.Merged.Next(store.MergedContactKey{c.Contact, store.ContactHandle(c.Resume)})
+	if !ok || next.Into != c.Contact {
 		tx.Chores.Delete(c)
 		return true
 	}
-	c.Resume = ConversationHandle(next.from) + 1
+	c.Resume = store.ConversationHandle(next.From) + 1
 	tx.Chores.Put(c)
-	c.Contact, c.Resume = next.from, 0
+	c.Contact, c.Resume = next.From, 0
 	tx.Chores.Put(c)
 	return true
 }
@@ -36,25 +38,25 @@ func eraseTexts(tx *Tx, c Chore) (more bool) {
 // conversations in place.
 func beginReerasing(tx *Tx) {
 	if tx.Contacts.Len() > 0 {
-		Chore{Kind: ChoreReerase, Because: ContactErased}.begin(tx)
+		beginChore(tx, store.Chore{Kind: store.ChoreReerase, Because: store.ContactErased})
 	}
 }
 
 // reerase is one step of ChoreReerase. Resume is the handle of the next contact.
-func reerase(tx *Tx, c Chore) (more bool) {
+func reerase(tx *Tx, c store.Chore) (more bool) {
 	if !tx.step() {
 		return false
 	}
 	looked := 0
-	for row := range tx.Contacts.From(ContactHandle(c.Resume)) {
+	for row := range tx.Contacts.From(store.ContactHandle(c.Resume)) {
 		if looked++; looked > perStep {
-			c.Resume = ConversationHandle(row.Handle)
+			c.Resume = store.ConversationHandle(row.Handle)
 			tx.Chores.Put(c)
 			return true
 		}
 		if row.ErasedMs != 0 {
 			again := c
-			again.Kind, again.Contact, again.Resume = ChoreErase, row.Handle, 0
+			again.Kind, again.Contact, again.Resume = store.ChoreErase, row.Handle, 0
 			tx.Chores.Put(again)
 		}
 	}
@@ -63,9 +65,9 @@ func reerase(tx *Tx, c Chore) (more bool) {
 }
 
 // Erasing reports whether an erasure still has data to delete from the state.
-func Erasing(s *State) bool {
-	for c := range s.Chores.From(choreKey{kind: ChoreErase}) {
-		if c.Kind == ChoreErase || c.Kind == ChoreEraseTexts || c.Kind == ChoreReerase {
+func Erasing(s *store.State) bool {
+	for c := range s.Chores.From(store.ChoreKey{Kind: store.ChoreErase}) {
+		if c.Kind == store.ChoreErase || c.Kind == store.ChoreEraseTexts || c.Kind == store.ChoreReerase {
 			return true
 		}
 	}

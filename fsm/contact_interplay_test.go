@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"slices"
 	"testing"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // many opens more conversations of contact "p" than an entry has steps, and lets
@@ -12,7 +14,7 @@ func (l *lab) many(n int) {
 	l.t.Helper()
 	var opens []Command
 	for i := range n {
-		opens = append(opens, OpenConversation{ID: ConversationID(fmt.Sprint("c", i)), Inbox: "i", Contact: "p", Attributes: map[string]string{"a": "b"}})
+		opens = append(opens, OpenConversation{ID: store.ConversationID(fmt.Sprint("c", i)), Inbox: "i", Contact: "p", Attributes: map[string]string{"a": "b"}})
 	}
 	l.acceptAll(opens)
 }
@@ -33,7 +35,7 @@ func TestMergeUnderWay(t *testing.T) {
 	const many = 2*StepsPerEntry + 10
 	start := func(t *testing.T) *lab {
 		l := newLab(t)
-		l.staff(3, RotationSettings{})
+		l.staff(3, store.RotationSettings{})
 		l.accept(available(0), PutContact{ID: "q", Name: "Q"})
 		l.many(many)
 		l.accept(MergeContacts{"q", "p"})
@@ -42,14 +44,14 @@ func TestMergeUnderWay(t *testing.T) {
 		}
 		return l
 	}
-	last := ConversationID(fmt.Sprint("c", many-1))
+	last := store.ConversationID(fmt.Sprint("c", many-1))
 
 	t.Run("erased", func(t *testing.T) {
 		l := start(t)
 		l.accept(EraseContact{"q"})
 		l.settle()
 		for i := range many {
-			if c := l.conversation(ConversationID(fmt.Sprint("c", i))); c.Attributes != nil {
+			if c := l.conversation(store.ConversationID(fmt.Sprint("c", i))); c.Attributes != nil {
 				t.Fatalf("%s still has %+v", c.ID, c.Attributes)
 			}
 		}
@@ -79,11 +81,11 @@ func TestMergeUnderWay(t *testing.T) {
 		const chain = 20
 		commands := []Command{}
 		for i := range chain {
-			commands = append(commands, PutContact{ID: ContactID(fmt.Sprint("r", i)), Name: "R"})
+			commands = append(commands, PutContact{ID: store.ContactID(fmt.Sprint("r", i)), Name: "R"})
 		}
-		from := ContactID("q")
+		from := store.ContactID("q")
 		for i := range chain {
-			into := ContactID(fmt.Sprint("r", i))
+			into := store.ContactID(fmt.Sprint("r", i))
 			commands = append(commands, MergeContacts{into, from})
 			from = into
 		}
@@ -91,7 +93,7 @@ func TestMergeUnderWay(t *testing.T) {
 		l.settle()
 		survivor, _ := l.state.Contacts.ByID(from)
 		for i := range many {
-			if c := l.conversation(ConversationID(fmt.Sprint("c", i))); c.Contact != survivor.Handle {
+			if c := l.conversation(store.ConversationID(fmt.Sprint("c", i))); c.Contact != survivor.Handle {
 				t.Fatalf("%s is that of contact %d, want %d", c.ID, c.Contact, survivor.Handle)
 			}
 		}
@@ -108,10 +110,10 @@ func TestALeadEndsWhenItsContactHasAnOwner(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			l := newLab(t)
-			l.staff(2, RotationSettings{})
+			l.staff(2, store.RotationSettings{})
 			l.accept(PutInbox{ID: "j", Name: "J", Assignment: InboxAssignment{SetOwner: "first_assignee"}}, AssignContact{Contact: "p", Team: "t", MintedID: "lead"}, openIt("other"))
 			l.accept(own...)
-			if c := l.conversation("lead"); c.Status != StatusClosed || c.Assignment.Assignee != handleOf(l, 1) {
+			if c := l.conversation("lead"); c.Status != store.StatusClosed || c.Assignment.Assignee != handleOf(l, 1) {
 				t.Fatalf("the lead is %s, with %d", c.Status, c.Assignment.Assignee)
 			}
 			l.accept(available(0))
@@ -130,11 +132,11 @@ func TestALeadEndsWhenItsContactHasAnOwner(t *testing.T) {
 // due before names that.
 func TestMergedContactIsAskedForByItsNewName(t *testing.T) {
 	l := newLab(t)
-	l.staff(1, RotationSettings{})
+	l.staff(1, store.RotationSettings{})
 	l.accept(PutTeam{ID: "t", Name: "T", Members: []TeamMember{{Agent: agentID(0)}}, Greeting: "Hello {{contact.name}}"}, available(0),
 		PutContact{ID: "old", Name: "Pi"}, PutContact{ID: "new", Name: "Pia"},
 		OpenConversation{ID: "c", Inbox: "i", Contact: "old"})
-	due := slices.IndexFunc(l.records(), func(rec Record) bool { return rec.Event == AssignmentMessageDue })
+	due := slices.IndexFunc(l.records(), func(rec store.Record) bool { return rec.Event == store.AssignmentMessageDue })
 	if due < 0 {
 		t.Fatal("no message is due")
 	}
@@ -144,7 +146,7 @@ func TestMergedContactIsAskedForByItsNewName(t *testing.T) {
 		t.Errorf("the customer is told %q, %v", text, ok)
 	}
 	for _, c := range []Command{FollowContact{"old", agentID(0)}, UnfollowContact{"old", agentID(0)}} {
-		if r := l.refuse(c); r.Reason != MergedAway || r.Contact != "new" {
+		if r := l.refuse(c); r.Reason != store.MergedAway || r.Contact != "new" {
 			t.Errorf("%T: %s %s", c, r.Reason, r.Detail)
 		}
 	}

@@ -1,6 +1,10 @@
 package fsm
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/rondohq/rondo/fsm/store"
+)
 
 // PutContactOwner makes an agent the owner of a contact and marks the contact as known. By
 // default, the contact's open, pending and snoozed conversations also go to the new owner,
@@ -10,9 +14,9 @@ import "slices"
 // any that do not fit in the entry.
 type PutContactOwner struct {
 	// The id of the contact.
-	Contact ContactID `json:"contact" cbor:"1,keyasint"`
+	Contact store.ContactID `json:"contact" cbor:"1,keyasint"`
 	// The id of the new owner.
-	Agent AgentID `json:"agent" cbor:"2,keyasint"`
+	Agent store.AgentID `json:"agent" cbor:"2,keyasint"`
 
 	// What happens to the contact's open, pending and snoozed conversations if this request
 	// changes the owner. With `all` (the default) they go to the new owner, except those that a
@@ -24,21 +28,21 @@ type PutContactOwner struct {
 
 // Check implements Command.
 func (c PutContactOwner) Check() error {
-	var check checker
-	check.id("/contact", string(c.Contact))
-	check.id("/agent", string(c.Agent))
-	check.oneOf("/conversations", c.Conversations, allOfThem, noneOfThem)
-	return check.err()
+	var check store.Checker
+	check.ID("/contact", string(c.Contact))
+	check.ID("/agent", string(c.Agent))
+	check.OneOf("/conversations", c.Conversations, allOfThem, noneOfThem)
+	return check.Err()
 }
 
-func (c PutContactOwner) apply(tx *Tx) (Result, error) {
+func (c PutContactOwner) apply(tx *Tx) (store.Result, error) {
 	contact, err := findContact(tx.State, c.Contact)
 	if err != nil {
-		return Result{}, err
+		return store.Result{}, err
 	}
 	agent, ok := tx.Agents.ByID(c.Agent)
 	if !ok {
-		return Result{}, unknown("/agent", "agent", string(c.Agent))
+		return store.Result{}, store.RejectUnknown("/agent", "agent", string(c.Agent))
 	}
 	row := contact
 	row.Owner, row.Known = agent.Handle, true
@@ -56,7 +60,7 @@ func (c PutContactOwner) apply(tx *Tx) (Result, error) {
 // contact are requeued, except those that a person assigned individually.
 type DeleteContactOwner struct {
 	// The id of the contact.
-	Contact ContactID `json:"contact" cbor:"1,keyasint"`
+	Contact store.ContactID `json:"contact" cbor:"1,keyasint"`
 
 	// What happens to the owner's open conversations with the contact: `all` (the default)
 	// requeues them, and `none` leaves them assigned.
@@ -65,19 +69,19 @@ type DeleteContactOwner struct {
 
 // Check implements Command.
 func (c DeleteContactOwner) Check() error {
-	var check checker
-	check.id("/contact", string(c.Contact))
-	check.oneOf("/conversations", c.Conversations, allOfThem, noneOfThem)
-	return check.err()
+	var check store.Checker
+	check.ID("/contact", string(c.Contact))
+	check.OneOf("/conversations", c.Conversations, allOfThem, noneOfThem)
+	return check.Err()
 }
 
-func (c DeleteContactOwner) apply(tx *Tx) (Result, error) {
+func (c DeleteContactOwner) apply(tx *Tx) (store.Result, error) {
 	contact, err := findContact(tx.State, c.Contact)
 	switch {
 	case err != nil:
-		return Result{}, err
+		return store.Result{}, err
 	case contact.Owner == 0:
-		return Result{}, reject(NotFound, "contact %q has no owner", contact.ID)
+		return store.Result{}, store.Reject(store.NotFound, "contact %q has no owner", contact.ID)
 	}
 	row := contact
 	row.Owner = 0
@@ -89,22 +93,22 @@ func (c DeleteContactOwner) apply(tx *Tx) (Result, error) {
 }
 
 // putContact stores row if it differs from old.
-func putContact(tx *Tx, row, old Contact) Result {
-	if !row.equal(old) {
-		keepFirst(tx, Subject{NounContact, uint64(row.Handle)}, old.Revision)
+func putContact(tx *Tx, row, old store.Contact) store.Result {
+	if !row.Equal(old) {
+		keepFirst(tx, store.Subject{store.NounContact, uint64(row.Handle)}, old.Revision)
 		row.Revision, row.OwnedSeq = tx.Seq, ownedSeqOf(tx.State, row, old)
 		tx.Contacts.Put(row)
-		tx.emit(Record{Event: ContactChanged, Contact: row.Handle}, nil)
+		tx.emit(store.Record{Event: store.ContactChanged, Contact: row.Handle}, nil)
 		if row.Owner != old.Owner && old.Owner != 0 {
 			letGo(tx, old.Owner)
 		}
 		reviewReservationsOf(tx, row.Handle)
 		contactFires(tx, row, old)
 	}
-	if row.equal(old) && !slices.Equal(row.Normals, old.Normals) {
+	if row.Equal(old) && !slices.Equal(row.Normals, old.Normals) {
 		tx.Contacts.Put(row) // only the normal forms changed, so no new revision
 	}
-	result := Result{Subject: Subject{NounContact, uint64(row.Handle)}}
+	result := store.Result{Subject: store.Subject{store.NounContact, uint64(row.Handle)}}
 	if owner, owned := tx.Agents.Get(row.Owner); owned && row.Owner != old.Owner {
 		result.Warnings = warnOfOwner(owner)
 	}

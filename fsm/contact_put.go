@@ -2,14 +2,17 @@ package fsm
 
 import (
 	"fmt"
+	"iter"
 	"slices"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // PutContact creates or replaces a contact and marks it as known. If the owner changes, the
 // contact's conversations go to the new owner by default.
 type PutContact struct {
-	// The id of the contact.
-	ID ContactID `json:"id" cbor:"1,keyasint"`
+	// The handle of the contact.
+	ID store.ContactID `json:"id" cbor:"1,keyasint"`
 	// The contact's name, at most 200 characters.
 	Name string `json:"name" cbor:"2,keyasint"`
 	// The addresses that the contact writes from, in any spelling. At most 16. An address can
@@ -17,7 +20,7 @@ type PutContact struct {
 	Addresses []string `json:"addresses" cbor:"3,keyasint,omitempty"`
 	// The id of the agent who receives the contact's conversations. Null or omitted means no
 	// owner.
-	Owner AgentID `json:"owner" cbor:"10,keyasint,omitempty"`
+	Owner store.AgentID `json:"owner" cbor:"10,keyasint,omitempty"`
 
 	// The contact's tags, at most 32, in the same format as ids.
 	Tags []string `json:"tags" cbor:"11,keyasint,omitempty"`
@@ -47,36 +50,36 @@ type PutContact struct {
 
 // Check implements Command.
 func (c PutContact) Check() error {
-	var check checker
-	check.id("/id", string(c.ID))
-	check.text("/name", c.Name, MaxNameRunes)
+	var check store.Checker
+	check.ID("/id", string(c.ID))
+	check.Text("/name", c.Name, store.MaxNameRunes)
 	if c.Owner != "" {
-		check.id("/owner", string(c.Owner))
+		check.ID("/owner", string(c.Owner))
 	}
-	checkTags(&check, "/tags", c.Tags)
+	store.CheckTags(&check, "/tags", c.Tags)
 	checkFields(&check, "/fields", c.Fields)
 	if c.Language != "" {
-		check.id("/language", c.Language)
+		check.ID("/language", c.Language)
 	}
 	if c.Region != "" {
-		check.id("/region", c.Region)
+		check.ID("/region", c.Region)
 	}
-	check.oneOf("/conversations", c.Conversations, allOfThem, noneOfThem)
-	if len(c.Addresses) > MaxAddresses {
-		check.add("/addresses", "too_many", "%d items, but at most %d are allowed", len(c.Addresses), MaxAddresses)
-		return check.err()
+	check.OneOf("/conversations", c.Conversations, allOfThem, noneOfThem)
+	if len(c.Addresses) > store.MaxAddresses {
+		check.Add("/addresses", "too_many", "%d items, but at most %d are allowed", len(c.Addresses), store.MaxAddresses)
+		return check.Err()
 	}
 	for i, address := range c.Addresses {
 		pointer := fmt.Sprintf("/addresses/%d", i)
-		check.address(pointer, address)
+		check.Address(pointer, address)
 		if slices.Contains(c.Addresses[:i], address) {
-			check.add(pointer, "duplicate", "this address is listed twice")
+			check.Add(pointer, "duplicate", "this address is listed twice")
 		}
 	}
 	if len(c.Normals) > 0 && len(c.Normals) != len(c.Addresses) {
-		check.add("/addresses", "format", "internal error: the node sent %d addresses with %d normal forms", len(c.Addresses), len(c.Normals))
+		check.Add("/addresses", "format", "internal error: the node sent %d addresses with %d normal forms", len(c.Addresses), len(c.Normals))
 	}
-	return check.err()
+	return check.Err()
 }
 
 func (c PutContact) withoutMinted() Command {
@@ -84,31 +87,31 @@ func (c PutContact) withoutMinted() Command {
 	return c
 }
 
-func (c PutContact) apply(tx *Tx) (Result, error) {
+func (c PutContact) apply(tx *Tx) (store.Result, error) {
 	if old, ever := tx.Contacts.EverByID(c.ID); ever {
 		if err := refuseEnded(tx.State, old); err != nil {
-			return Result{}, err
+			return store.Result{}, err
 		}
 	}
 	old, known := tx.Contacts.ByID(c.ID)
 	if other, at := c.taken(tx.Contacts, old); at >= 0 {
 		// Omit the address, because stored rejections outlive an erasure.
-		return Result{}, reject(AddressTaken, "contact %q already has the address at /addresses/%d", other.ID, at)
+		return store.Result{}, store.Reject(store.AddressTaken, "contact %q already has the address at /addresses/%d", other.ID, at)
 	}
 	owner, ok := tx.Agents.ByID(c.Owner)
 	if c.Owner != "" && !ok {
-		return Result{}, unknown("/owner", "agent", string(c.Owner))
+		return store.Result{}, store.RejectUnknown("/owner", "agent", string(c.Owner))
 	}
 	row := old
 	if !known {
-		row = Contact{Handle: ContactHandle(tx.mint()), ID: c.ID, CreatedMs: tx.NowMs}
+		row = store.Contact{Handle: store.ContactHandle(tx.Mint()), ID: c.ID, CreatedMs: tx.NowMs}
 	}
 	row.Name, row.Known, row.Owner = c.Name, true, owner.Handle
-	row.setAddresses(c.Addresses, c.Normals)
+	row.SetAddresses(c.Addresses, c.Normals)
 	if len(c.Addresses) > 0 {
 		unread(tx, row.Handle, c.Normals)
 	}
-	row.Traits = Traits{sortedTags(c.Tags), sortedAttributes(c.Fields), c.Language, c.Region, c.Blocked}
+	row.Traits = store.Traits{store.SortedTags(c.Tags), store.SortedAttributes(c.Fields), c.Language, c.Region, c.Blocked}
 	result := putContact(tx, row, old)
 	result.Created = !known
 	if !old.Blocked {
@@ -124,18 +127,25 @@ func (c PutContact) apply(tx *Tx) (Result, error) {
 
 // taken returns another contact that has one of the addresses, and the index of that address, or
 // -1. Addresses that old already has are exempt, because duplicates can predate normalisation.
-func (c PutContact) taken(all Contacts, old Contact) (other Contact, at int) {
+func (c PutContact) taken(all store.Contacts, old store.Contact) (other store.Contact, at int) {
 	for i, address := range c.Addresses {
-		from := Sender{Address: address}
+		from := store.Sender{Address: address}
 		if len(c.Normals) > 0 {
 			from.Normal = c.Normals[i]
 		}
-		if slices.Contains(old.Addresses, address) || from.Normal != "" && old.hasNormal(from.Normal) {
+		if slices.Contains(old.Addresses, address) || from.Normal != "" && old.HasNormal(from.Normal) {
 			continue
 		}
 		if other, found := all.Writer(from); found && other.ID != c.ID {
 			return other, i
 		}
 	}
-	return Contact{}, -1
+	return store.Contact{}, -1
+}
+
+// EndedContacts yields the contacts that were merged or erased, in handle order.
+func EndedContacts(t store.Contacts) iter.Seq[store.Contact] {
+	return func(yield func(store.Contact) bool) {
+		t.Ended.Each(0, func(handle store.ContactHandle) bool { return yield(*t.Find(handle)) })
+	}
 }

@@ -1,49 +1,51 @@
 package fsm
 
+import "github.com/rondohq/rondo/fsm/store"
+
 // QualifyContact marks a contact as qualified regardless of the criteria, for example after a
 // bot has asked its questions. Repeating it has no effect.
 type QualifyContact struct {
 	// The id of the contact.
-	Contact ContactID `json:"contact" cbor:"1,keyasint"`
+	Contact store.ContactID `json:"contact" cbor:"1,keyasint"`
 }
 
 // Check implements Command.
 func (c QualifyContact) Check() error {
-	var check checker
-	check.id("/contact", string(c.Contact))
-	return check.err()
+	var check store.Checker
+	check.ID("/contact", string(c.Contact))
+	return check.Err()
 }
 
-func (c QualifyContact) apply(tx *Tx) (Result, error) {
+func (c QualifyContact) apply(tx *Tx) (store.Result, error) {
 	contact, err := findContact(tx.State, c.Contact)
 	if err != nil {
-		return Result{}, err
+		return store.Result{}, err
 	}
 	if contact.QualifiedMs == 0 {
 		becomeQualified(tx, contact)
 	}
-	return Result{Subject: Subject{NounContact, uint64(contact.Handle)}}, nil
+	return store.Result{Subject: store.Subject{store.NounContact, uint64(contact.Handle)}}, nil
 }
 
-func (c QualifyContact) target(s *State) Target { return contactTarget(s, c.Contact) }
+func (c QualifyContact) target(s *store.State) Target { return contactTarget(s, c.Contact) }
 
 // qualify marks the stored contact row as qualified if it meets the criteria for the first time.
-func qualify(tx *Tx, row Contact) {
+func qualify(tx *Tx, row store.Contact) {
 	criteria := tx.Settings.Criteria.Qualified
-	if criteria == nil || row.QualifiedMs != 0 || row.End != (End{}) {
+	if criteria == nil || row.QualifiedMs != 0 || row.End != (store.End{}) {
 		return
 	}
-	if met, _ := criteria.holds(facts{state: tx.State, contact: row}); met {
+	if met, _ := criteria.Holds(store.Facts{State: tx.State, Contact: row}); met {
 		becomeQualified(tx, row)
 	}
 }
 
-func becomeQualified(tx *Tx, row Contact) {
-	keepFirst(tx, Subject{NounContact, uint64(row.Handle)}, row.Revision)
+func becomeQualified(tx *Tx, row store.Contact) {
+	keepFirst(tx, store.Subject{store.NounContact, uint64(row.Handle)}, row.Revision)
 	row.QualifiedMs, row.Revision = tx.NowMs, tx.Seq
 	tx.Contacts.Put(row)
-	tx.emit(Record{Event: ContactQualified, Contact: row.Handle}, nil)
-	f := aboutContact(tx.State, row, ContactQualified)
-	f.on = OnContactQualified
+	tx.emit(store.Record{Event: store.ContactQualified, Contact: row.Handle}, nil)
+	f := aboutContact(tx.State, row, store.ContactQualified)
+	f.on = store.OnContactQualified
 	fire(tx, f)
 }

@@ -1,47 +1,51 @@
 package fsm
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/rondohq/rondo/fsm/store"
+)
 
 // A provider may identify one person by several addresses, such as a telephone number today and
 // only an id tomorrow. They all resolve to one contact.
 
 // personOf returns the contact that has from or one of also, creating one if needed. It adds to
 // that contact any of the addresses that no contact has.
-func personOf(tx *Tx, from Sender, also []Sender, minted ContactID) Contact {
+func personOf(tx *Tx, from store.Sender, also []store.Sender, minted store.ContactID) store.Contact {
 	if len(also) == 0 {
 		return contactOf(tx, from, minted)
 	}
-	all := append([]Sender{from}, also...)
-	known := slices.IndexFunc(all, func(s Sender) bool { _, found := tx.Contacts.Writer(s); return found })
-	contact := contactOf(tx, Sender{all[max(known, 0)].Address, from.Name, all[max(known, 0)].Normal}, minted)
+	all := append([]store.Sender{from}, also...)
+	known := slices.IndexFunc(all, func(s store.Sender) bool { _, found := tx.Contacts.Writer(s); return found })
+	contact := contactOf(tx, store.Sender{all[max(known, 0)].Address, from.Name, all[max(known, 0)].Normal}, minted)
 	row := contact
 	for _, other := range all {
-		if _, taken := tx.Contacts.Writer(other); !taken && len(row.Addresses) < MaxAddresses {
-			var has Contact
-			has.setAddresses([]string{other.Address}, other.normals())
-			row.addAddresses(has)
+		if _, taken := tx.Contacts.Writer(other); !taken && len(row.Addresses) < store.MaxAddresses {
+			var has store.Contact
+			has.SetAddresses([]string{other.Address}, other.Normals())
+			row.AddAddresses(has)
 		}
 	}
 	if len(row.Addresses) == len(contact.Addresses) {
 		return contact
 	}
 	if known >= 0 {
-		keepFirst(tx, Subject{NounContact, uint64(row.Handle)}, contact.Revision)
+		keepFirst(tx, store.Subject{store.NounContact, uint64(row.Handle)}, contact.Revision)
 	}
 	row.Revision = tx.Seq
 	tx.Contacts.Put(row)
 	if known >= 0 {
-		tx.emit(Record{Event: ContactChanged, Contact: row.Handle}, nil)
+		tx.emit(store.Record{Event: store.ContactChanged, Contact: row.Handle}, nil)
 	}
 	return row
 }
 
 // blockedAmong returns a blocked contact that has one of the addresses.
-func blockedAmong(s *State, from Sender, also []Sender) (Contact, bool) {
-	for _, one := range append([]Sender{from}, also...) {
+func blockedAmong(s *store.State, from store.Sender, also []store.Sender) (store.Contact, bool) {
+	for _, one := range append([]store.Sender{from}, also...) {
 		if contact, blocked := blockedSender(s, one); blocked {
 			return contact, true
 		}
 	}
-	return Contact{}, false
+	return store.Contact{}, false
 }

@@ -1,6 +1,10 @@
 package fsm
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/rondohq/rondo/fsm/store"
+)
 
 // PutContactTag adds one tag to a contact, without overwriting concurrent changes to its other
 // tags.
@@ -8,7 +12,7 @@ import "slices"
 // The record omits the tag, which may be personal data.
 type PutContactTag struct {
 	// The id of the contact.
-	Contact ContactID `json:"contact" cbor:"1,keyasint"`
+	Contact store.ContactID `json:"contact" cbor:"1,keyasint"`
 	// The tag to add, in the same format as an id. A contact has at most 32 tags.
 	Tag string `json:"tag" cbor:"2,keyasint"`
 }
@@ -16,21 +20,21 @@ type PutContactTag struct {
 // Check implements Command.
 func (c PutContactTag) Check() error { return checkContactTag(c.Contact, c.Tag) }
 
-func checkContactTag(contact ContactID, tag string) error {
-	var check checker
-	check.id("/contact", string(contact))
-	check.id("/tag", tag)
-	return check.err()
+func checkContactTag(contact store.ContactID, tag string) error {
+	var check store.Checker
+	check.ID("/contact", string(contact))
+	check.ID("/tag", tag)
+	return check.Err()
 }
 
-func (c PutContactTag) apply(tx *Tx) (Result, error) {
+func (c PutContactTag) apply(tx *Tx) (store.Result, error) {
 	contact, err := findContact(tx.State, c.Contact)
 	if err != nil {
-		return Result{}, err
+		return store.Result{}, err
 	}
 	row := contact
-	if row.Tags = sortedTags(append(slices.Clone(contact.Tags), c.Tag)); len(row.Tags) > MaxTags {
-		return Result{}, reject(TooManyTags, "contact %q already has the maximum of %d tags; remove one first", row.ID, MaxTags)
+	if row.Tags = store.SortedTags(append(slices.Clone(contact.Tags), c.Tag)); len(row.Tags) > store.MaxTags {
+		return store.Result{}, store.Reject(store.TooManyTags, "contact %q already has the maximum of %d tags; remove one first", row.ID, store.MaxTags)
 	}
 	result := putContact(tx, row, contact)
 	result.Created = len(row.Tags) > len(contact.Tags)
@@ -40,7 +44,7 @@ func (c PutContactTag) apply(tx *Tx) (Result, error) {
 // DeleteContactTag removes one tag from a contact.
 type DeleteContactTag struct {
 	// The id of the contact.
-	Contact ContactID `json:"contact" cbor:"1,keyasint"`
+	Contact store.ContactID `json:"contact" cbor:"1,keyasint"`
 	// The tag to remove.
 	Tag string `json:"tag" cbor:"2,keyasint"`
 }
@@ -48,19 +52,19 @@ type DeleteContactTag struct {
 // Check implements Command.
 func (c DeleteContactTag) Check() error { return checkContactTag(c.Contact, c.Tag) }
 
-func (c DeleteContactTag) apply(tx *Tx) (Result, error) {
+func (c DeleteContactTag) apply(tx *Tx) (store.Result, error) {
 	contact, err := findContact(tx.State, c.Contact)
 	if err != nil {
-		return Result{}, err
+		return store.Result{}, err
 	}
 	row := contact
-	row.Tags = orNil(slices.DeleteFunc(slices.Clone(contact.Tags), func(tag string) bool { return tag == c.Tag }))
+	row.Tags = store.OrNil(slices.DeleteFunc(slices.Clone(contact.Tags), func(tag string) bool { return tag == c.Tag }))
 	if len(row.Tags) == len(contact.Tags) {
 		// Omit the tag, because stored rejections outlive an erasure.
-		return Result{}, reject(NotFound, "contact %q has no such tag", row.ID)
+		return store.Result{}, store.Reject(store.NotFound, "contact %q has no such tag", row.ID)
 	}
 	return putContact(tx, row, contact), nil
 }
 
-func (c PutContactTag) target(s *State) Target    { return contactTarget(s, c.Contact) }
-func (c DeleteContactTag) target(s *State) Target { return contactTarget(s, c.Contact) }
+func (c PutContactTag) target(s *store.State) Target    { return contactTarget(s, c.Contact) }
+func (c DeleteContactTag) target(s *store.State) Target { return contactTarget(s, c.Contact) }

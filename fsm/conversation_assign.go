@@ -3,15 +3,17 @@ package fsm
 import (
 	"errors"
 	"strconv"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // AssignConversation assigns a conversation to an agent manually, replacing any current
 // assignee. It does not use a turn.
 type AssignConversation struct {
 	// The id of the conversation.
-	Conversation ConversationID `json:"conversation" cbor:"1,keyasint"`
+	Conversation store.ConversationID `json:"conversation" cbor:"1,keyasint"`
 	// The id of the new assignee.
-	Agent AgentID `json:"agent" cbor:"2,keyasint"`
+	Agent store.AgentID `json:"agent" cbor:"2,keyasint"`
 	// Reject the request with `assignee_changed` unless this agent is the current assignee. With
 	// null, the conversation must be unassigned.
 	IfAssignee Expectation `json:"if_assignee" cbor:"3,keyasint"`
@@ -20,7 +22,7 @@ type AssignConversation struct {
 	// about the conversation.
 	IfDecision string `json:"if_decision" cbor:"20,keyasint,omitempty"`
 	// The id of a team to transfer the conversation to at the same time.
-	Team TeamID `json:"team" cbor:"21,keyasint,omitempty"`
+	Team store.TeamID `json:"team" cbor:"21,keyasint,omitempty"`
 	// The reason, shown in the event history. At most 200 characters. Do not include personal data
 	// about the customer.
 	Reason Remark `json:"reason" cbor:"22,keyasint,omitempty"`
@@ -31,7 +33,7 @@ type AssignConversation struct {
 type Expectation struct {
 	_     struct{} `cbor:",toarray"`
 	Set   bool
-	Agent AgentID
+	Agent store.AgentID
 }
 
 // UnmarshalJSON accepts an agent id, or null for unassigned.
@@ -44,44 +46,44 @@ func (e *Expectation) UnmarshalJSON(data []byte) error {
 	if err != nil {
 		return errors.New("must be an agent id, or null for unassigned")
 	}
-	e.Agent = AgentID(id)
+	e.Agent = store.AgentID(id)
 	return nil
 }
 
 // Check implements Command.
 func (c AssignConversation) Check() error {
-	var check checker
-	check.idUpTo("/conversation", string(c.Conversation), MaxLongIDBytes)
-	check.id("/agent", string(c.Agent))
+	var check store.Checker
+	check.IDUpTo("/conversation", string(c.Conversation), store.MaxLongIDBytes)
+	check.ID("/agent", string(c.Agent))
 	checkBeliefs(&check, TeamExpectation{}, c.IfAssignee, c.IfDecision)
 	if c.Team != "" {
-		check.id("/team", string(c.Team))
+		check.ID("/team", string(c.Team))
 	}
 	checkRemark(&check, "/reason", c.Reason)
-	return check.err()
+	return check.Err()
 }
 
-func (c AssignConversation) apply(tx *Tx) (Result, error) {
+func (c AssignConversation) apply(tx *Tx) (store.Result, error) {
 	row, err := findOpen(tx, c.Conversation)
 	if err != nil {
-		return Result{}, err
+		return store.Result{}, err
 	}
 	agent, ok := tx.Agents.ByID(c.Agent)
 	if !ok {
-		return Result{}, unknown("/agent", "agent", string(c.Agent))
+		return store.Result{}, store.RejectUnknown("/agent", "agent", string(c.Agent))
 	}
 	team, ok := tx.Teams.ByID(c.Team)
 	if !ok && c.Team != "" {
-		return Result{}, unknown("/team", "team", string(c.Team))
+		return store.Result{}, store.RejectUnknown("/team", "team", string(c.Team))
 	}
 	moves := c.Team != "" && team.Handle != row.Assignment.Team
 	isAssignee := worksOn(row, agent)
 	if err := refuseMove(tx, row, move{agent, c.IfAssignee, c.IfDecision, isAssignee && !moves}); err != nil {
-		return Result{}, err
+		return store.Result{}, err
 	}
-	if by := callerOf(tx).Agent; by.Handle == agent.Handle && by.Role == RoleAgent && !isAssignee {
+	if by := callerOf(tx).Agent; by.Handle == agent.Handle && by.Role == store.RoleAgent && !isAssignee {
 		if err := refuseBeyond(tx.State, &row, agent); err != nil { // assigning to oneself is a claim
-			return Result{}, err
+			return store.Result{}, err
 		}
 	}
 	tx.subject = row.Handle
@@ -89,12 +91,12 @@ func (c AssignConversation) apply(tx *Tx) (Result, error) {
 	case moves:
 		tx.said = string(c.Reason)
 		row.Home = team.Handle
-		takeInto(tx, &row, agent, DecidedTransfer, team.Handle)
+		takeInto(tx, &row, agent, store.DecidedTransfer, team.Handle)
 	case isAssignee:
-		tx.decided = tx.lastDecision(row)
+		tx.decided = tx.LastDecision(row)
 	default:
 		tx.said = string(c.Reason)
-		take(tx, &row, agent, DecidedManual)
+		take(tx, &row, agent, store.DecidedManual)
 	}
 	result := tx.accept(false)
 	result.Warnings = warnOfAssignee(tx, row, agent)
@@ -102,52 +104,46 @@ func (c AssignConversation) apply(tx *Tx) (Result, error) {
 }
 
 // findOpen returns the conversation with the given id, and rejects a closed one.
-func findOpen(tx *Tx, id ConversationID) (Conversation, error) {
+func findOpen(tx *Tx, id store.ConversationID) (store.Conversation, error) {
 	row, ok := tx.Conversations.ByID(id)
 	switch {
 	case !ok:
 		return row, NoConversation(tx.State, id)
-	case row.Status == StatusClosed:
-		return row, reject(ConversationClosed, "conversation %q is closed; reopen it first", id)
+	case row.Status == store.StatusClosed:
+		return row, store.Reject(store.ConversationClosed, "conversation %q is closed; reopen it first", id)
 	default:
 		return row, nil
 	}
 }
 
 // take assigns a conversation to an agent outside the rotation.
-func take(tx *Tx, row *Conversation, agent Agent, kind DecisionKind) {
+func take(tx *Tx, row *store.Conversation, agent store.Agent, kind store.DecisionKind) {
 	takeInto(tx, row, agent, kind, row.Assignment.Team)
 }
 
 // takeInto is like take, but also moves the conversation to the team to.
-func takeInto(tx *Tx, row *Conversation, agent Agent, kind DecisionKind, to TeamHandle) {
+func takeInto(tx *Tx, row *store.Conversation, agent store.Agent, kind store.DecisionKind, to store.TeamHandle) {
 	team, _ := tx.Teams.Get(row.Assignment.Team)
 	before := row.Assignment.Assignee
 	leave(tx, row, team)
 	bringIn(tx, row, agent)
 	give(tx, row,
-		Assignment{State: StateAssigned, SinceMs: tx.NowMs, Team: to, Assignee: agent.Handle, Individual: true},
-		Decision{Kind: kind, Trigger: ConversationAssigned, Before: before}, ConversationAssigned)
+		store.Assignment{State: store.StateAssigned, SinceMs: tx.NowMs, Team: to, Assignee: agent.Handle, Individual: true},
+		store.Decision{Kind: kind, Trigger: store.ConversationAssigned, Before: before}, store.ConversationAssigned)
 }
 
 // lost returns the rejection for a request that lost a race. It names the current assignee and
 // the latest decision.
-func lost(tx *Tx, row Conversation, reason Reason, format string, args ...any) *Rejection {
+func lost(tx *Tx, row store.Conversation, reason store.Reason, format string, args ...any) *store.Rejection {
 	holder, _ := tx.Agents.Get(row.Assignment.Assignee)
-	r := reject(reason, format, args...)
-	r.Assignee, r.Decision, r.SinceMs = holder.ID, tx.lastDecision(row), row.Assignment.SinceMs
+	r := store.Reject(reason, format, args...)
+	r.Assignee, r.Decision, r.SinceMs = holder.ID, tx.LastDecision(row), row.Assignment.SinceMs
 	return r
 }
 
-// lastDecision returns the newest decision about a conversation.
-func (s *State) lastDecision(row Conversation) RecordID {
-	rec, _ := newestDecision(s, row)
-	return rec.ID
-}
-
-func orNobody(id AgentID) said {
+func orNobody(id store.AgentID) store.Sentence {
 	if id == "" {
-		return saying("nobody")
+		return store.Say("nobody")
 	}
-	return saying("%q", id)
+	return store.Say("%q", id)
 }

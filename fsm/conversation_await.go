@@ -3,6 +3,8 @@ package fsm
 import (
 	"cmp"
 	"encoding/binary"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 const (
@@ -22,30 +24,30 @@ const (
 // next one that they open.
 type AwaitConversation struct {
 	// The id of the connector.
-	Connector ConnectorID `json:"connector" cbor:"1,keyasint"`
+	Connector store.ConnectorID `json:"connector" cbor:"1,keyasint"`
 	// The id of the conversation at the help desk.
 	Remote string `json:"remote" cbor:"2,keyasint"`
 	// The URL of the conversation at the help desk.
-	URL      string   `json:"url" cbor:"3,keyasint,omitempty"`
-	Customer []Sender `json:"customer" cbor:"4,keyasint"` // the customer's addresses
+	URL      string         `json:"url" cbor:"3,keyasint,omitempty"`
+	Customer []store.Sender `json:"customer" cbor:"4,keyasint"` // the customer's addresses
 }
 
 // Check implements Command.
 func (c AwaitConversation) Check() error {
-	var check checker
-	check.id("/connector", string(c.Connector))
-	check.text("/remote", c.Remote, maxRemoteBytes)
-	check.text("/url", c.URL, maxURLRunes)
+	var check store.Checker
+	check.ID("/connector", string(c.Connector))
+	check.Text("/remote", c.Remote, maxRemoteBytes)
+	check.Text("/url", c.URL, maxURLRunes)
 	for _, sender := range c.Customer {
-		check.address("/customer/address", sender.Address)
+		check.Address("/customer/address", sender.Address)
 	}
-	return check.err()
+	return check.Err()
 }
 
-func (c AwaitConversation) apply(tx *Tx) (Result, error) {
+func (c AwaitConversation) apply(tx *Tx) (store.Result, error) {
 	connector, ok := tx.Connectors.ByID(c.Connector)
 	if !ok {
-		return Result{}, reject(NotFound, "there is no connector %q", c.Connector)
+		return store.Result{}, store.Reject(store.NotFound, "there is no connector %q", c.Connector)
 	}
 	for _, sender := range c.Customer {
 		contact, known := tx.Contacts.Writer(sender)
@@ -54,46 +56,23 @@ func (c AwaitConversation) apply(tx *Tx) (Result, error) {
 		}
 	}
 	for _, sender := range c.Customer {
-		row := Awaited{Customer: sumOfAddress(cmp.Or(sender.Normal, sender.Address)), Connector: connector.Handle, Remote: c.Remote, URL: c.URL, UntilMs: tx.NowMs + awaitedMs}
+		row := store.Awaited{Customer: sumOfAddress(cmp.Or(sender.Normal, sender.Address)), Connector: connector.Handle, Remote: c.Remote, URL: c.URL, UntilMs: tx.NowMs + awaitedMs}
 		if _, known := tx.Awaited.Get(row.Customer); known || tx.Awaited.Len() < MaxAwaited {
 			tx.Awaited.Put(row)
-			tx.Timers.Put(Timer{DueMs: row.UntilMs, Kind: TimerAwaited, Ref: row.timer()})
+			tx.Timers.Put(store.Timer{DueMs: row.UntilMs, Kind: store.TimerAwaited, Ref: row.Timer()})
 		}
 	}
-	return Result{}, nil
+	return store.Result{}, nil
 }
 
-// An Awaited is a help desk conversation whose customer has no open conversation in the cluster
-// yet. There is one row per customer address.
-type Awaited struct {
-	Customer  KeyHash         `cbor:"1,keyasint"` // hash of the address, so that the row does not reveal it
-	Connector ConnectorHandle `cbor:"2,keyasint"`
-	Remote    string          `cbor:"3,keyasint"`
-	URL       string          `cbor:"4,keyasint,omitempty"`
-	UntilMs   int64           `cbor:"5,keyasint"`
-}
-
-// timer returns the Timer.Ref of the row's expiry timer.
-func (a Awaited) timer() uint64 { return binary.BigEndian.Uint64(a.Customer[:8]) }
-
-// AwaitedTable is the table of Awaited rows.
-type AwaitedTable struct{ Table[KeyHash, Awaited] }
-
-func newAwaited() AwaitedTable { return AwaitedTable{newTable[Awaited](hashKeys.packing)} }
-
-func (t AwaitedTable) clone() AwaitedTable { return AwaitedTable{cloneTable(t.Table)} }
-
-// Put stores row under its customer.
-func (t AwaitedTable) Put(row Awaited) { t.set(row.Customer, &row) }
-
-func sumOfAddress(normal string) KeyHash { return hashOf([]byte(normal)) }
+func sumOfAddress(normal string) store.KeyHash { return store.HashOf([]byte(normal)) }
 
 // linkAwaited links the conversation that the customer just wrote in to the help desk
 // conversations that await it.
-func linkAwaited(tx *Tx, customer Contact) {
+func linkAwaited(tx *Tx, customer store.Contact) {
 	for _, row := range takeAwaited(tx, customer) {
 		link, _ := tx.Links.At(row.Connector, row.Remote)
-		if known, linked := tx.Conversations.Get(link.Conversation); linked && known.Status != StatusClosed {
+		if known, linked := tx.Conversations.Get(link.Conversation); linked && known.Status != store.StatusClosed {
 			continue // already linked through another address
 		}
 		connector, _ := tx.Connectors.Get(row.Connector)
@@ -104,13 +83,13 @@ func linkAwaited(tx *Tx, customer Contact) {
 }
 
 // takeAwaited removes and returns the customer's Awaited rows.
-func takeAwaited(tx *Tx, customer Contact) (list []Awaited) {
+func takeAwaited(tx *Tx, customer store.Contact) (list []store.Awaited) {
 	if tx.Awaited.Len() == 0 {
 		return nil
 	}
 	for i := range customer.Addresses {
 		if row, ok := tx.Awaited.Get(sumOfAddress(customer.Normal(i))); ok {
-			tx.Awaited.remove(row.Customer)
+			tx.Awaited.Remove(row.Customer)
 			list = append(list, row)
 		}
 	}
@@ -118,28 +97,11 @@ func takeAwaited(tx *Tx, customer Contact) (list []Awaited) {
 }
 
 // forgetAwaited deletes an expired Awaited row.
-func forgetAwaited(tx *Tx, t Timer) {
-	var from KeyHash
+func forgetAwaited(tx *Tx, t store.Timer) {
+	var from store.KeyHash
 	binary.BigEndian.PutUint64(from[:8], t.Ref)
-	row, ok := first(tx.Awaited.From(from))
-	if ok && row.timer() == t.Ref && row.UntilMs <= tx.NowMs {
-		tx.Awaited.remove(row.Customer)
+	row, ok := store.First(tx.Awaited.From(from))
+	if ok && row.Timer() == t.Ref && row.UntilMs <= tx.NowMs {
+		tx.Awaited.Remove(row.Customer)
 	}
-}
-
-// OpenOf returns the contact's newest unclosed conversation, preferring the given inbox.
-func (t Conversations) OpenOf(contact ContactHandle, inbox InboxHandle) (Conversation, bool) {
-	if own, found := t.LatestOf(contact, inbox); found && own.Status != StatusClosed {
-		return own, true
-	}
-	var newest Conversation
-	for key := range t.live.From(thread{contact: contact}) {
-		if key.contact != contact {
-			break
-		}
-		if row, _ := t.Get(key.handle); !row.Lead && row.Handle > newest.Handle {
-			newest = row
-		}
-	}
-	return newest, newest.Handle != 0
 }

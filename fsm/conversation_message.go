@@ -1,5 +1,7 @@
 package fsm
 
+import "github.com/rondohq/rondo/fsm/store"
+
 // AddMessage records an inbound or outbound message, without its text, in a known conversation.
 // An inbound message for a conversation that was closed long ago goes to the contact's unclosed
 // conversation in that inbox, or opens a new one.
@@ -9,7 +11,7 @@ package fsm
 // In other respects it behaves like ReceiveMessage.
 type AddMessage struct {
 	// The id of the conversation.
-	Conversation ConversationID `json:"conversation" cbor:"1,keyasint"`
+	Conversation store.ConversationID `json:"conversation" cbor:"1,keyasint"`
 	// The channel's id of the message, at most 128 bytes. It serves as the idempotency key.
 	ID string `json:"id" cbor:"2,keyasint"`
 	// `inbound` (the default) for a message from the customer, or `outbound` for a message to the
@@ -23,21 +25,21 @@ type AddMessage struct {
 	// does not count as a reply, and needs none.
 	Automatic bool `json:"automatic" cbor:"5,keyasint,omitempty" since:"3"`
 	// Reply is set by a connector that sends assignment messages to the sender.
-	Reply *ReplyAddress `json:"-" cbor:"85,keyasint,omitempty" since:"7"`
+	Reply *store.ReplyAddress `json:"-" cbor:"85,keyasint,omitempty" since:"7"`
 
-	MintedID ConversationID `json:"-" cbor:"21,keyasint"`
+	MintedID store.ConversationID `json:"-" cbor:"21,keyasint"`
 }
 
 // Check implements Command.
 func (c AddMessage) Check() error {
-	var check checker
-	check.idUpTo("/conversation", string(c.Conversation), MaxLongIDBytes)
-	check.idUpTo("/id", c.ID, MaxLongIDBytes)
-	check.idUpTo("/conversation", string(c.MintedID), MaxLongIDBytes)
-	check.oneOf("/direction", c.Direction, directions...)
+	var check store.Checker
+	check.IDUpTo("/conversation", string(c.Conversation), store.MaxLongIDBytes)
+	check.IDUpTo("/id", c.ID, store.MaxLongIDBytes)
+	check.IDUpTo("/conversation", string(c.MintedID), store.MaxLongIDBytes)
+	check.OneOf("/direction", c.Direction, store.DirectionNames...)
 	checkSentAt(&check, c.SentAt)
-	c.Reply.check(&check)
-	return check.err()
+	c.Reply.Check(&check)
+	return check.Err()
 }
 
 func (c AddMessage) withoutMinted() Command {
@@ -45,27 +47,27 @@ func (c AddMessage) withoutMinted() Command {
 	return c
 }
 
-func (c AddMessage) apply(tx *Tx) (Result, error) {
+func (c AddMessage) apply(tx *Tx) (store.Result, error) {
 	row, ok := tx.Conversations.ByID(c.Conversation)
-	inbound := c.Direction != Outbound.String()
+	inbound := c.Direction != store.Outbound.String()
 	if !ok && inbound && !c.Automatic { // a deleted conversation still identifies the contact and inbox
 		row, ok = EverConversationByID(tx.State, c.Conversation)
 	}
 	inbox, _ := tx.Inboxes.Get(row.Inbox)
 	switch {
 	case !ok:
-		return Result{}, NoConversation(tx.State, c.Conversation)
+		return store.Result{}, NoConversation(tx.State, c.Conversation)
 	case row.KeepOpen && !inbound && !c.Automatic:
 		tx.message.id = c.ID
 		tx.message.sentMs, _ = parseTime(c.SentAt)
 		return WorkLead{row.ID}.apply(tx)
 	case row.Lead:
-		return Result{}, refuseLead(row)
+		return store.Result{}, refuseLead(row)
 	case inbound && inbox.Removed:
-		return Result{}, reject(InboxRemoved, "inbox %q was deleted; create it again, or send the message to another inbox", inbox.ID)
+		return store.Result{}, store.Reject(store.InboxRemoved, "inbox %q was deleted; create it again, or send the message to another inbox", inbox.ID)
 	}
 
-	if contact := customerOf(tx.State, row); inbound && contact.Blocked {
+	if contact := store.CustomerOf(tx.State, row); inbound && contact.Blocked {
 		return turnedAway(tx, contact, inbox), nil
 	}
 	sentMs, _ := parseTime(c.SentAt)
@@ -80,18 +82,18 @@ func (c AddMessage) apply(tx *Tx) (Result, error) {
 		result.Warnings = warnings
 		return result, nil
 	}
-	if row.Status == StatusClosed {
-		if latest, found := tx.Conversations.LatestOf(row.Contact, row.Inbox); found && latest.Status != StatusClosed {
+	if row.Status == store.StatusClosed {
+		if latest, found := tx.Conversations.LatestOf(row.Contact, row.Inbox); found && latest.Status != store.StatusClosed {
 			row = latest
 		}
 	}
 	if hear(tx, &row, inbox, nil) {
-		linkAwaited(tx, customerOf(tx.State, row))
+		linkAwaited(tx, store.CustomerOf(tx.State, row))
 		return tx.accept(false), nil
 	}
-	next := openOne(tx, c.MintedID, inbox, customerOf(tx.State, row))
+	next := openOne(tx, c.MintedID, inbox, store.CustomerOf(tx.State, row))
 	hears(tx, &next.Talk)
 	begin(tx, &next, inbox, "")
-	linkAwaited(tx, customerOf(tx.State, next))
+	linkAwaited(tx, store.CustomerOf(tx.State, next))
 	return tx.accept(true), nil
 }

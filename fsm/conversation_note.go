@@ -1,6 +1,10 @@
 package fsm
 
-import "strings"
+import (
+	"strings"
+
+	"github.com/rondohq/rondo/fsm/store"
+)
 
 // MaxNoteRunes limits the text of a note.
 const MaxNoteRunes = 2000
@@ -9,7 +13,7 @@ const MaxNoteRunes = 2000
 // systems that store it themselves.
 type NoteConversation struct {
 	// The id of the conversation.
-	Conversation ConversationID `json:"conversation" cbor:"1,keyasint"`
+	Conversation store.ConversationID `json:"conversation" cbor:"1,keyasint"`
 	// The id of the note, at most 128 bytes.
 	Note string `json:"id" cbor:"2,keyasint"`
 	// The text, at most 2,000 characters. It can have several lines. It appears in the timeline but
@@ -19,23 +23,23 @@ type NoteConversation struct {
 
 // Check implements Command.
 func (c NoteConversation) Check() error {
-	var check checker
-	check.idUpTo("/conversation", string(c.Conversation), MaxLongIDBytes)
-	check.idUpTo("/id", c.Note, MaxLongIDBytes)
-	check.text("/text", strings.ReplaceAll(c.Text, "\n", " "), MaxNoteRunes)
-	return check.err()
+	var check store.Checker
+	check.IDUpTo("/conversation", string(c.Conversation), store.MaxLongIDBytes)
+	check.IDUpTo("/id", c.Note, store.MaxLongIDBytes)
+	check.Text("/text", strings.ReplaceAll(c.Text, "\n", " "), MaxNoteRunes)
+	return check.Err()
 }
 
-func (c NoteConversation) apply(tx *Tx) (Result, error) {
+func (c NoteConversation) apply(tx *Tx) (store.Result, error) {
 	row, ok := tx.Conversations.ByID(c.Conversation)
 	if !ok {
-		return Result{}, NoConversation(tx.State, c.Conversation)
+		return store.Result{}, NoConversation(tx.State, c.Conversation)
 	}
 	tx.subject = row.Handle
-	tx.decided = tx.lastDecision(row)
-	tx.emit(Record{Event: ConversationNoted, Telling: Telling{Reason: c.Text, Ruling: Ruling{Note: c.Note}}}, &row)
+	tx.decided = tx.LastDecision(row)
+	tx.emit(store.Record{Event: store.ConversationNoted, Telling: store.Telling{Reason: c.Text, Ruling: store.Ruling{Note: c.Note}}}, &row)
 	tx.Conversations.Put(row)
 	return tx.accept(false), nil
 }
 
-func (c NoteConversation) target(s *State) Target { return conversationTarget(s, c.Conversation) }
+func (c NoteConversation) target(s *store.State) Target { return conversationTarget(s, c.Conversation) }

@@ -1,28 +1,30 @@
 package fsm
 
+import "github.com/rondohq/rondo/fsm/store"
+
 // ReadConversation marks the customer's messages in a conversation as read.
 type ReadConversation struct {
 	// The id of the conversation.
-	Conversation ConversationID `json:"conversation" cbor:"1,keyasint"`
+	Conversation store.ConversationID `json:"conversation" cbor:"1,keyasint"`
 }
 
 // Check implements Command.
 func (c ReadConversation) Check() error { return checkConversation(c.Conversation) }
 
-func (c ReadConversation) target(s *State) Target { return conversationTarget(s, c.Conversation) }
+func (c ReadConversation) target(s *store.State) Target { return conversationTarget(s, c.Conversation) }
 
-func (c ReadConversation) apply(tx *Tx) (Result, error) {
+func (c ReadConversation) apply(tx *Tx) (store.Result, error) {
 	row, ok := tx.Conversations.ByID(c.Conversation)
 	if !ok {
-		return Result{}, NoConversation(tx.State, c.Conversation)
+		return store.Result{}, NoConversation(tx.State, c.Conversation)
 	}
 	tx.subject = row.Handle
-	tx.decided = tx.lastDecision(row)
+	tx.decided = tx.LastDecision(row)
 	if row.Talk.Unread == 0 && !unseen(tx.State, &row, tx.actor) {
 		return tx.accept(false), nil
 	}
 	row.Talk.Unread, row.Revision = 0, tx.Seq
-	tx.emit(Record{Event: ConversationRead}, &row)
+	tx.emit(store.Record{Event: store.ConversationRead}, &row)
 	tx.Conversations.Put(row)
 	return tx.accept(false), nil
 }

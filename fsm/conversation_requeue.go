@@ -1,10 +1,12 @@
 package fsm
 
+import "github.com/rondohq/rondo/fsm/store"
+
 // RequeueConversation returns an assigned or held conversation to the rotation. The next
 // assignment uses a turn, and goes to the previous assignee only if no one else is eligible.
 type RequeueConversation struct {
 	// The id of the conversation.
-	Conversation ConversationID `json:"conversation" cbor:"1,keyasint"`
+	Conversation store.ConversationID `json:"conversation" cbor:"1,keyasint"`
 	// Reject the request with `assignee_changed` unless this agent is the current assignee. With
 	// null, the conversation must be unassigned.
 	IfAssignee Belief `json:"if_assignee" cbor:"20,keyasint,omitzero"`
@@ -18,39 +20,39 @@ type RequeueConversation struct {
 
 // Check implements Command.
 func (c RequeueConversation) Check() error {
-	var check checker
-	check.idUpTo("/conversation", string(c.Conversation), MaxLongIDBytes)
+	var check store.Checker
+	check.IDUpTo("/conversation", string(c.Conversation), store.MaxLongIDBytes)
 	checkBeliefs(&check, TeamExpectation{}, c.IfAssignee.expectation(), c.IfDecision)
 	checkRemark(&check, "/reason", c.Reason)
-	return check.err()
+	return check.Err()
 }
 
-func (c RequeueConversation) apply(tx *Tx) (Result, error) {
+func (c RequeueConversation) apply(tx *Tx) (store.Result, error) {
 	row, err := findOpen(tx, c.Conversation)
 	if err != nil {
-		return Result{}, err
+		return store.Result{}, err
 	}
-	if row.Status == StatusPending {
-		return Result{}, reject(ConversationPending, "conversation %q is pending and cannot be requeued; hand it off instead", row.ID)
+	if row.Status == store.StatusPending {
+		return store.Result{}, store.Reject(store.ConversationPending, "conversation %q is pending and cannot be requeued; hand it off instead", row.ID)
 	}
 	inbox := servingInbox(tx.State, row)
 	switch _, named := namedTeam(tx.State, row); {
 	case row.Lead && !named:
-		return Result{}, reject(NoRotation, "the team of lead %q was deleted; assign or claim the lead", row.ID)
-	case inbox.Mode != ModeRotation && !named:
-		return Result{}, reject(NoRotation, "inbox %q has no rotation; assign or claim conversation %q instead", inbox.ID, row.ID)
+		return store.Result{}, store.Reject(store.NoRotation, "the team of lead %q was deleted; assign or claim the lead", row.ID)
+	case inbox.Mode != store.ModeRotation && !named:
+		return store.Result{}, store.Reject(store.NoRotation, "inbox %q has no rotation; assign or claim conversation %q instead", inbox.ID, row.ID)
 	}
-	if row.Assignment.State == StateWaiting {
-		return Result{}, reject(AlreadyWaiting, "conversation %q is already queued", row.ID)
+	if row.Assignment.State == store.StateWaiting {
+		return store.Result{}, store.Reject(store.AlreadyWaiting, "conversation %q is already queued", row.ID)
 	}
 	if err := refuseMove(tx, row, move{ifAssignee: c.IfAssignee.expectation(), ifDecision: c.IfDecision}); err != nil {
-		return Result{}, err
+		return store.Result{}, err
 	}
 	unsnooze(tx, &row)
 	avoid(tx.State, &row, row.Assignment.Offered)
-	leave(tx, &row, Team{}) // withdraws any open offer
+	leave(tx, &row, store.Team{}) // withdraws any open offer
 	tx.said = string(c.Reason)
-	sendBack(tx, &row, ConversationRequeued)
+	sendBack(tx, &row, store.ConversationRequeued)
 	result := tx.accept(false)
 	result.Warnings = warnOfTakers(tx, row.Handle)
 	return result, nil
@@ -58,7 +60,7 @@ func (c RequeueConversation) apply(tx *Tx) (Result, error) {
 
 // avoid makes the rotation prefer anyone else to the agent, if not 0, until c is assigned or
 // closed.
-func avoid(s *State, c *Conversation, agent AgentHandle) {
+func avoid(s *store.State, c *store.Conversation, agent store.AgentHandle) {
 	if s.Semantics >= 6 && agent != 0 {
 		c.GaveUp = agent
 	}
@@ -66,16 +68,16 @@ func avoid(s *State, c *Conversation, agent AgentHandle) {
 
 // sendBack routes c again, to its explicit team or inbox if it has one, or else by its inbox's
 // mode. It bypasses the contact's owner and last assignee. If the contact is blocked, it closes c.
-func sendBack(tx *Tx, c *Conversation, event Event) {
+func sendBack(tx *Tx, c *store.Conversation, event store.Event) {
 	tx.subject = c.Handle
 	inbox, had := servingInbox(tx.State, *c), c.Assignment.Assignee
 	avoid(tx.State, c, had)
 	switch {
 	case closeBlocked(tx, c):
 	case toNamed(tx, c, event):
-	case inbox.Mode == ModeDefaultAssignee && (inbox.Rules.DefaultAssignee == had ||
+	case inbox.Mode == store.ModeDefaultAssignee && (inbox.Rules.DefaultAssignee == had ||
 		c.GaveUp != 0 && deputyOf(tx, c, inbox, inbox.Rules.DefaultAssignee) == c.GaveUp):
-		leaveToPeople(tx, c, inbox.Team, CauseMode, event) // otherwise it would go straight back to the same agent
+		leaveToPeople(tx, c, inbox.Team, store.CauseMode, event) // otherwise it would go straight back to the same agent
 	default:
 		routeByMode(tx, c, inbox, event)
 	}

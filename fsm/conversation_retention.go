@@ -1,6 +1,10 @@
 package fsm
 
-import "iter"
+import (
+	"iter"
+
+	"github.com/rondohq/rondo/fsm/store"
+)
 
 // Closed conversations are kept for the period in Settings.Retention and deleted in order of
 // last activity. If they are archived, the leader writes the archive and then proposes the
@@ -20,63 +24,45 @@ const (
 
 	// Bounds on the time between rounds.
 	minRoundMs = 3600 * 1000
-	maxRoundMs = dayMs
+	maxRoundMs = store.DayMs
 )
-
-// Leaving is the progress of a retention round.
-type Leaving struct {
-	Ms     int64              `cbor:"1,keyasint,omitempty" since:"5"` // last activity of the last conversation examined
-	Handle ConversationHandle `cbor:"2,keyasint,omitempty" since:"5"` // 0: the round has not started
-	NextMs int64              `cbor:"3,keyasint,omitempty" since:"5"` // when the round continues or the next one starts
-	Left   uint64             `cbor:"4,keyasint,omitempty" since:"5"` // conversations deleted since the cluster was created
-}
 
 // forgetConversations runs the next batch of a round, if it is due.
 func forgetConversations(tx *Tx) {
-	if due, ok := leavingDue(tx.State); !ok || due > tx.NowMs {
+	if due, ok := store.LeavingDue(tx.State); !ok || due > tx.NowMs {
 		return
 	}
 	lifeMs := tx.Settings.Retention.LifeMs()
 	for range lookedAtOnce {
-		next, ok := tx.Conversations.pulses.next(pulse{ms: tx.Leaving.Ms, handle: tx.Leaving.Handle + 1})
-		ok = ok && next.team == 0 && !next.assigned
-		if !ok || next.ms+lifeMs > tx.NowMs {
+		next, ok := tx.Conversations.Pulses.Next(store.ActivityKey{Ms: tx.Leaving.Ms, Handle: tx.Leaving.Handle + 1})
+		ok = ok && next.Team == 0 && !next.Assigned
+		if !ok || next.Ms+lifeMs > tx.NowMs {
 			due := tx.NowMs + maxRoundMs
 			if ok {
-				due = min(due, next.ms+lifeMs)
+				due = min(due, next.Ms+lifeMs)
 			}
-			tx.Leaving = Leaving{NextMs: max(due, tx.NowMs+minRoundMs), Left: tx.Leaving.Left}
+			tx.Leaving = store.Leaving{NextMs: max(due, tx.NowMs+minRoundMs), Left: tx.Leaving.Left}
 			return
 		}
-		tx.Leaving.Ms, tx.Leaving.Handle = next.ms, next.handle
-		if row, _ := tx.Conversations.Get(next.handle); mayLeave(tx.State, row) {
+		tx.Leaving.Ms, tx.Leaving.Handle = next.Ms, next.Handle
+		if row, _ := tx.Conversations.Get(next.Handle); mayLeave(tx.State, row) {
 			forgetConversation(tx, row)
 		}
 	}
 	tx.Leaving.NextMs = tx.NowMs + lookPauseMs
 }
 
-// leavingDue returns the conversation retention deadline for NextDue.
-func leavingDue(s *State) (ms int64, ok bool) {
-	r := s.Settings.Retention
-	return s.Leaving.NextMs, r.ClosedDays != 0 && !r.Archived
-}
-
-// LifeMs returns how long a closed conversation is kept after its last activity, or 0 if it is
-// kept forever.
-func (r Retention) LifeMs() int64 { return int64(r.ClosedDays) * dayMs }
-
 // Leavers yields the conversations that can be deleted now, least recently active first.
-func Leavers(s *State) iter.Seq[Conversation] {
-	return func(yield func(Conversation) bool) {
+func Leavers(s *store.State) iter.Seq[store.Conversation] {
+	return func(yield func(store.Conversation) bool) {
 		if s.Settings.Retention.ClosedDays == 0 {
 			return
 		}
-		for at := range s.Conversations.pulses.From(pulse{}) {
-			if at.team != 0 || at.assigned || at.ms+s.Settings.Retention.LifeMs() > s.NowMs {
+		for at := range s.Conversations.Pulses.From(store.ActivityKey{}) {
+			if at.Team != 0 || at.Assigned || at.Ms+s.Settings.Retention.LifeMs() > s.NowMs {
 				return
 			}
-			if row, _ := s.Conversations.Get(at.handle); mayLeave(s, row) && !yield(row) {
+			if row, _ := s.Conversations.Get(at.Handle); mayLeave(s, row) && !yield(row) {
 				return
 			}
 		}
@@ -84,18 +70,18 @@ func Leavers(s *State) iter.Seq[Conversation] {
 }
 
 // mayLeave reports whether c is closed and no run refers to it.
-func mayLeave(s *State, c Conversation) bool {
-	run, ok := s.Runs.ofConversation.next(runAbout{conversation: c.Handle})
-	return c.Status == StatusClosed && !(ok && run.conversation == c.Handle)
+func mayLeave(s *store.State, c store.Conversation) bool {
+	run, ok := s.Runs.ByConversation.Next(store.SubjectRunKey{Conversation: c.Handle})
+	return c.Status == store.StatusClosed && !(ok && run.Conversation == c.Handle)
 }
 
 // forgetConversation deletes a closed conversation and its dependent rows. Notifications about
 // it expire separately.
-func forgetConversation(tx *Tx, c Conversation) {
+func forgetConversation(tx *Tx, c store.Conversation) {
 	forgetOffersOf(tx, c.Handle)
 	unlinkConversation(tx, c.Handle)
 	rememberAssignee(tx, c)
 	leaveTombstone(tx, c)
-	tx.Conversations.drop(c)
+	tx.Conversations.Drop(c)
 	tx.Leaving.Left++
 }

@@ -5,15 +5,17 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 func init() {
 	samples = append(samples, PutRetention{90, ArchiveNone}, ForgetArchived{[]ArchivedConversation{{1, 2, 3}}})
-	laterRows["retention"] = Retention{90, 3, false}
-	laterRows["retention, with copies"] = Retention{90, 3, true}
-	laterRows["leaving"] = Leaving{Ms: 1, Handle: 2, NextMs: 3, Left: 4}
-	laterRows["traces"] = Tombstone{Handle: 1, ID: "c1", Inbox: 2, Contact: 3, Team: 4, Assignee: 5, Lead: true, Latest: 6}
-	laterRows["last assignees"] = LastAssignee{1, 2, 3}
+	laterRows["retention"] = store.Retention{90, 3, false}
+	laterRows["retention, with copies"] = store.Retention{90, 3, true}
+	laterRows["leaving"] = store.Leaving{Ms: 1, Handle: 2, NextMs: 3, Left: 4}
+	laterRows["traces"] = store.Tombstone{Handle: 1, ID: "c1", Inbox: 2, Contact: 3, Team: 4, Assignee: 5, Lead: true, Latest: 6}
+	laterRows["last assignees"] = store.LastAssignee{1, 2, 3}
 }
 
 // keepFor says how long closed conversations are kept.
@@ -38,7 +40,7 @@ func (l *lab) round() (entries int) {
 
 // ids returns what there is of some prefix.
 func (l *lab) ids(prefix string) (ids []string) {
-	for c := range l.state.Conversations.FromID(ConversationID(prefix)) {
+	for c := range l.state.Conversations.FromID(store.ConversationID(prefix)) {
 		if strings.HasPrefix(string(c.ID), prefix) {
 			ids = append(ids, string(c.ID))
 		}
@@ -64,7 +66,7 @@ func TestPutRetention(t *testing.T) {
 		t.Errorf("put twice: %+v, and it was %+v", again, put)
 	}
 	l.accept(PutRetention{})
-	if _, due := leavingDue(l.state); due || l.state.Settings.Retention.ClosedDays != 0 {
+	if _, due := store.LeavingDue(l.state); due || l.state.Settings.Retention.ClosedDays != 0 {
 		t.Error("they are kept for ever, and an entry is due for them")
 	}
 }
@@ -73,21 +75,21 @@ func TestPutRetention(t *testing.T) {
 // a few in each entry; what is not closed stays, however old it is.
 func TestClosedConversationsLeave(t *testing.T) {
 	l := newLab(t)
-	l.staff(2, RotationSettings{})
+	l.staff(2, store.RotationSettings{})
 	l.accept(available(0), openIt("open"), openIt("snoozed"), SnoozeConversation{"snoozed", "2027-12-01T00:00:00Z", nil})
 	const many = 3 * lookedAtOnce
 	closeAll := func(prefix string, n int) {
 		l.acceptAll(openMany(prefix, n))
 		for i := range n {
-			l.accept(CloseConversation{ConversationID(fmt.Sprintf("%s%04d", prefix, i))})
+			l.accept(CloseConversation{store.ConversationID(fmt.Sprintf("%s%04d", prefix, i))})
 		}
 	}
 	closeAll("old", many)
-	l.nowMs += dayMs
+	l.nowMs += store.DayMs
 	closeAll("new", 2)
 	l.accept(CloseConversation{"snoozed"}, ReopenConversation{"snoozed"})
 
-	l.nowMs += 7*dayMs - dayMs - 1
+	l.nowMs += 7*store.DayMs - store.DayMs - 1
 	l.keepFor(7)
 	if l.round(); len(l.ids("old")) != many {
 		t.Fatal("some went a moment too early")
@@ -97,7 +99,7 @@ func TestClosedConversationsLeave(t *testing.T) {
 	if left := l.ids("old"); len(left) <= many-lookedAtOnce-1 || len(left) == many || left[len(left)-1] != fmt.Sprintf("old%04d", many-1) {
 		t.Fatalf("one entry left %d of %d", len(left), many)
 	}
-	copied, err := ReadSnapshot(bytes.NewReader(snapshotIn(t, l.state)))
+	copied, err := store.ReadSnapshot(bytes.NewReader(snapshotIn(t, l.state)))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -116,9 +118,9 @@ func TestClosedConversationsLeave(t *testing.T) {
 	}
 }
 
-func restoredOf(t *testing.T, s *State) *State {
+func restoredOf(t *testing.T, s *store.State) *store.State {
 	t.Helper()
-	restored, err := ReadSnapshot(bytes.NewReader(snapshotIn(t, s)))
+	restored, err := store.ReadSnapshot(bytes.NewReader(snapshotIn(t, s)))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -130,22 +132,22 @@ func restoredOf(t *testing.T, s *State) *State {
 // who could never see it.
 func TestAfterForgetting(t *testing.T) {
 	l := newLab(t)
-	l.staff(3, RotationSettings{})
+	l.staff(3, store.RotationSettings{})
 	l.accept(available(0), available(1), available(2),
 		PutInbox{ID: "i", Name: "I", Access: []RosterEntry{{Agent: agentID(0)}, {Agent: agentID(1)}}, Assignment: InboxAssignment{Mode: "rotation", Team: "t", LastAssignee: true}},
 		openIt("c"), AssignConversation{Conversation: "c", Agent: agentID(1)}, CloseConversation{"c"})
 	had := l.conversation("c").Assignment.Assignee
 	decided, _ := l.state.Records.At(l.conversation("c").Decided)
 	l.keepFor(7)
-	l.nowMs += 8 * dayMs
+	l.nowMs += 8 * store.DayMs
 	l.round()
 
-	if row, ever := EverConversation(l.state, decided.Conversation); !ever || row.ID != "c" || row.Assignment.Assignee != had {
+	if row, ever := store.EverConversation(l.state, decided.Conversation); !ever || row.ID != "c" || row.Assignment.Assignee != had {
 		t.Fatalf("what is left of it: %+v", row)
 	}
 	for _, c := range []Command{ReopenConversation{"c"}, UndoDecision{Decision: decided.ID.String()},
 		AddMessage{Conversation: "c", ID: "m0", Direction: "outbound", MintedID: "m0"}, AddMessage{Conversation: "c", ID: "m0", Automatic: true, MintedID: "m0"}} {
-		if r := l.refuse(c); r.Reason != NotFound || !strings.Contains(r.Detail, "deleted under the retention policy") {
+		if r := l.refuse(c); r.Reason != store.NotFound || !strings.Contains(r.Detail, "deleted under the retention policy") {
 			t.Errorf("%+v: %+v", c, r)
 		}
 	}
@@ -158,12 +160,12 @@ func TestAfterForgetting(t *testing.T) {
 		t.Errorf("the next one is with %d, want %d", next.Assignment.Assignee, had)
 	}
 	l.accept(CloseConversation{"next"}, openIt("c")) // the id names a new one now
-	if again := l.conversation("c"); again.Status != StatusOpen || again.Assignment.Assignee != had {
+	if again := l.conversation("c"); again.Status != store.StatusOpen || again.Assignment.Assignee != had {
 		t.Errorf("opened again by its id: %+v", again)
 	}
 	l.accept(PutContact{ID: "q", Name: "Q"}, MergeContacts{Contact: "q", From: "p"})
 	into, _ := l.state.Contacts.ByID("q")
-	if row, kept := l.state.LastAssignees.of(into.Handle, l.conversation("c").Inbox); !kept || row.Agent != had || l.state.LastAssignees.Len() != 1 {
+	if row, kept := l.state.LastAssignees.Of(into.Handle, l.conversation("c").Inbox); !kept || row.Agent != had || l.state.LastAssignees.Len() != 1 {
 		t.Errorf("merged: %+v, %d rows", row, l.state.LastAssignees.Len())
 	}
 	if l.accept(EraseContact{"q"}); l.state.LastAssignees.Len() != 0 {
@@ -174,17 +176,17 @@ func TestAfterForgetting(t *testing.T) {
 // TestTombstonesExpire: a trace goes with the last record that names its conversation.
 func TestTombstonesExpire(t *testing.T) {
 	l := newLab(t)
-	l.staff(1, RotationSettings{})
-	l.state.Settings.RecordBytes = 2 * SegmentBytes
+	l.staff(1, store.RotationSettings{})
+	l.state.Settings.RecordBytes = 2 * store.SegmentBytes
 	l.accept(openIt("c"), CloseConversation{"c"})
 	l.keepFor(7)
-	l.nowMs += 8 * dayMs
+	l.nowMs += 8 * store.DayMs
 	l.round()
 	if l.state.Tombstones.Len() != 1 {
 		t.Fatalf("%d traces", l.state.Tombstones.Len())
 	}
 	l.fill(4)
-	l.nowMs += KeyLifeMs + 1
+	l.nowMs += store.KeyLifeMs + 1
 	l.forgetKeys()
 	if l.state.Forgotten.Segments == 0 || l.state.Tombstones.Len() != 0 {
 		t.Fatalf("%d segments are forgotten, and %d traces are left", l.state.Forgotten.Segments, l.state.Tombstones.Len())

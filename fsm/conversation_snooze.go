@@ -1,5 +1,7 @@
 package fsm
 
+import "github.com/rondohq/rondo/fsm/store"
+
 // MaxSnoozeMs is the longest time that a conversation can be snoozed for.
 const MaxSnoozeMs = 366 * 24 * 3600 * 1000
 
@@ -8,7 +10,7 @@ const MaxSnoozeMs = 366 * 24 * 3600 * 1000
 // not count as open in the meantime. A queued conversation leaves the queue.
 type SnoozeConversation struct {
 	// The id of the conversation.
-	Conversation ConversationID `json:"conversation" cbor:"1,keyasint"`
+	Conversation store.ConversationID `json:"conversation" cbor:"1,keyasint"`
 	// When the conversation wakes, in RFC 3339. It must be in the future, by at most 366 days.
 	// Required.
 	Until string `json:"until" cbor:"2,keyasint"`
@@ -27,47 +29,49 @@ func (c SnoozeConversation) plain() Command {
 
 // Check implements Command.
 func (c SnoozeConversation) Check() error {
-	var check checker
-	check.idUpTo("/conversation", string(c.Conversation), MaxLongIDBytes)
+	var check store.Checker
+	check.IDUpTo("/conversation", string(c.Conversation), store.MaxLongIDBytes)
 	if c.Until == "" {
-		check.add("/until", "required", "the end of the snooze is required, as an RFC 3339 time such as 2026-11-21T09:14:02Z")
+		check.Add("/until", "required", "the end of the snooze is required, as an RFC 3339 time such as 2026-11-21T09:14:02Z")
 	}
 	checkTime(&check, "/until", c.Until)
-	return check.err()
+	return check.Err()
 }
 
-func (c SnoozeConversation) target(s *State) Target { return conversationTarget(s, c.Conversation) }
+func (c SnoozeConversation) target(s *store.State) Target {
+	return conversationTarget(s, c.Conversation)
+}
 
-func (c SnoozeConversation) apply(tx *Tx) (Result, error) {
+func (c SnoozeConversation) apply(tx *Tx) (store.Result, error) {
 	row, err := findOpen(tx, c.Conversation)
 	switch {
 	case err != nil:
-		return Result{}, err
+		return store.Result{}, err
 	case row.Lead:
-		return Result{}, refuseLead(row)
-	case row.Status == StatusPending:
-		return Result{}, reject(ConversationPending, "conversation %q is pending and cannot be snoozed; hand it off first", row.ID)
+		return store.Result{}, refuseLead(row)
+	case row.Status == store.StatusPending:
+		return store.Result{}, store.Reject(store.ConversationPending, "conversation %q is pending and cannot be snoozed; hand it off first", row.ID)
 	}
 	untilMs, err := c.until(tx)
 	if err != nil {
-		return Result{}, err
+		return store.Result{}, err
 	}
 	tx.subject = row.Handle
-	tx.decided = tx.lastDecision(row)
+	tx.decided = tx.LastDecision(row)
 	sleepsOn := c.WakeOnMessage != nil && !*c.WakeOnMessage
-	if row.Status == StatusSnoozed && row.UntilMs == untilMs && row.SleepsOn == sleepsOn {
+	if row.Status == store.StatusSnoozed && row.UntilMs == untilMs && row.SleepsOn == sleepsOn {
 		return tx.accept(false), nil
 	}
 
 	unsnooze(tx, &row)
-	if row.Assignment.queued() {
+	if row.Assignment.Queued() {
 		team, _ := tx.Teams.Get(row.Assignment.Team)
 		leave(tx, &row, team)
-		row.Assignment, row.Asked = Assignment{SinceMs: tx.NowMs, Team: row.Assignment.Team}, nil
+		row.Assignment, row.Asked = store.Assignment{SinceMs: tx.NowMs, Team: row.Assignment.Team}, nil
 	}
-	row.Status, row.UntilMs, row.SleepsOn, row.Revision = StatusSnoozed, untilMs, sleepsOn, tx.Seq
-	tx.Timers.Put(row.wakeTimer())
-	tx.emit(Record{Event: ConversationSnoozed, Telling: Telling{UntilMs: untilMs}}, &row)
+	row.Status, row.UntilMs, row.SleepsOn, row.Revision = store.StatusSnoozed, untilMs, sleepsOn, tx.Seq
+	tx.Timers.Put(row.WakeTimer())
+	tx.emit(store.Record{Event: store.ConversationSnoozed, Telling: store.Telling{UntilMs: untilMs}}, &row)
 	tx.Conversations.Put(row)
 	return tx.accept(false), nil
 }
@@ -75,12 +79,12 @@ func (c SnoozeConversation) apply(tx *Tx) (Result, error) {
 // until parses Until, and rejects a time in the past or too far in the future.
 func (c SnoozeConversation) until(tx *Tx) (ms int64, err error) {
 	ms, _ = parseTime(c.Until)
-	var check checker
+	var check store.Checker
 	switch {
 	case ms <= tx.NowMs:
-		check.add("/until", "past", "the time is in the past; choose a future time, or reopen the conversation")
+		check.Add("/until", "past", "the time is in the past; choose a future time, or reopen the conversation")
 	case ms > tx.NowMs+MaxSnoozeMs:
-		check.add("/until", "too_far", "the time is more than 366 days in the future; close the conversation and reopen it later")
+		check.Add("/until", "too_far", "the time is more than 366 days in the future; close the conversation and reopen it later")
 	}
-	return ms, check.err()
+	return ms, check.Err()
 }

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"errors"
 	"strconv"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // TransferConversation transfers a conversation to a team. An assignee who is a member of that
@@ -12,9 +14,9 @@ import (
 // Later requeues return it to this team.
 type TransferConversation struct {
 	// The id of the conversation.
-	Conversation ConversationID `json:"conversation" cbor:"1,keyasint"`
+	Conversation store.ConversationID `json:"conversation" cbor:"1,keyasint"`
 	// The id of the destination team.
-	Team TeamID `json:"team" cbor:"2,keyasint"`
+	Team store.TeamID `json:"team" cbor:"2,keyasint"`
 	// Reject the request with `team_changed` unless the conversation is in this team. With null,
 	// it must be in no team.
 	IfTeam TeamExpectation `json:"if_team" cbor:"3,keyasint"`
@@ -38,7 +40,7 @@ type TransferConversation struct {
 type TeamExpectation struct {
 	_    struct{} `cbor:",toarray"`
 	Set  bool
-	Team TeamID
+	Team store.TeamID
 }
 
 // UnmarshalJSON accepts a team id, or null for no team.
@@ -51,50 +53,50 @@ func (e *TeamExpectation) UnmarshalJSON(data []byte) error {
 	if err != nil {
 		return errors.New("must be a team id, or null for no team")
 	}
-	e.Team = TeamID(id)
+	e.Team = store.TeamID(id)
 	return nil
 }
 
 // Check implements Command.
 func (c TransferConversation) Check() error {
-	var check checker
-	check.idUpTo("/conversation", string(c.Conversation), MaxLongIDBytes)
-	check.id("/team", string(c.Team))
+	var check store.Checker
+	check.IDUpTo("/conversation", string(c.Conversation), store.MaxLongIDBytes)
+	check.ID("/team", string(c.Team))
 	checkBeliefs(&check, c.IfTeam, c.IfAssignee, c.IfDecision)
 	checkRemark(&check, "/reason", c.Reason)
-	return check.err()
+	return check.Err()
 }
 
-func checkBeliefs(check *checker, team TeamExpectation, assignee Expectation, decision string) {
+func checkBeliefs(check *store.Checker, team TeamExpectation, assignee Expectation, decision string) {
 	if team.Team != "" {
-		check.id("/if_team", string(team.Team))
+		check.ID("/if_team", string(team.Team))
 	}
 	if assignee.Agent != "" {
-		check.id("/if_assignee", string(assignee.Agent))
+		check.ID("/if_assignee", string(assignee.Agent))
 	}
 	checkDecision(check, "/if_decision", decision)
 }
 
-func (c TransferConversation) apply(tx *Tx) (Result, error) {
+func (c TransferConversation) apply(tx *Tx) (store.Result, error) {
 	row, err := findOpen(tx, c.Conversation)
 	if err != nil {
-		return Result{}, err
+		return store.Result{}, err
 	}
 	team, ok := tx.Teams.ByID(c.Team)
 	if !ok {
-		return Result{}, unknown("/team", "team", string(c.Team))
+		return store.Result{}, store.RejectUnknown("/team", "team", string(c.Team))
 	}
 	if err := c.IfTeam.refuse(tx, row); err != nil {
-		return Result{}, err
+		return store.Result{}, err
 	}
 	reassigns := c.Reassign && waitedFor(&row) != 0 && !withBot(tx.State, &row)
 	idle := row.Assignment.Team == team.Handle && !reassigns
 	if err := refuseMove(tx, row, move{ifAssignee: c.IfAssignee, ifDecision: c.IfDecision, idle: idle}); err != nil {
-		return Result{}, err
+		return store.Result{}, err
 	}
 	tx.subject = row.Handle
 	if idle {
-		tx.decided = tx.lastDecision(row)
+		tx.decided = tx.LastDecision(row)
 		return tx.accept(false), nil
 	}
 	tx.said = string(c.Reason)
@@ -104,67 +106,67 @@ func (c TransferConversation) apply(tx *Tx) (Result, error) {
 	return result, nil
 }
 
-func (e TeamExpectation) refuse(tx *Tx, row Conversation) error {
+func (e TeamExpectation) refuse(tx *Tx, row store.Conversation) error {
 	team, _ := tx.Teams.Get(row.Assignment.Team)
 	if !e.Set || e.Team == team.ID {
 		return nil
 	}
-	return lost(tx, row, InAnotherTeam, "the team of conversation %q is now %s, not %s", row.ID, orNone(team.ID), orNone(e.Team))
+	return lost(tx, row, store.InAnotherTeam, "the team of conversation %q is now %s, not %s", row.ID, orNone(team.ID), orNone(e.Team))
 }
 
-func orNone(id TeamID) said {
+func orNone(id store.TeamID) store.Sentence {
 	if id == "" {
-		return saying("none")
+		return store.Say("none")
 	}
-	return saying("%q", id)
+	return store.Say("%q", id)
 }
 
 // withBot reports whether c is pending and assigned to a bot.
-func withBot(s *State, c *Conversation) bool {
+func withBot(s *store.State, c *store.Conversation) bool {
 	assignee, _ := s.Agents.Get(c.Assignment.Assignee)
-	return assignee.Kind == Bot && c.Status == StatusPending
+	return assignee.Kind == store.Bot && c.Status == store.StatusPending
 }
 
 // passTo moves c to a team. A queued conversation keeps its age. With reassign, an assignee who is a
 // member does not keep c.
-func passTo(tx *Tx, c *Conversation, team Team, reassign bool) {
+func passTo(tx *Tx, c *store.Conversation, team store.Team, reassign bool) {
 	was := c.Assignment
 	from, _ := tx.Teams.Get(was.Team)
 	leave(tx, c, from)
 	c.Home = team.Handle
 	_, member := tx.Members.Of(team.Handle, was.Assignee)
 	switch {
-	case was.State == StateOutbound, was.State == StateAssigned && (withBot(tx.State, c) || member && !reassign && !outgrowsInOrder(tx, c, team.Handle)):
+	case was.State == store.StateOutbound, was.State == store.StateAssigned && (withBot(tx.State, c) || member && !reassign && !outgrowsInOrder(tx, c, team.Handle)):
 		was.Team = team.Handle
-		give(tx, c, was, Decision{Kind: DecidedTransfer, Trigger: ConversationTransferred, Before: was.Assignee, Cause: was.Cause}, ConversationTransferred)
-	case team.ByHand, c.Status != StatusOpen:
-		leaveByHand(tx, c, team, decisionContext{trigger: ConversationTransferred, event: ConversationTransferred})
+		give(tx, c, was, store.Decision{Kind: store.DecidedTransfer, Trigger: store.ConversationTransferred, Before: was.Assignee, Cause: was.Cause}, store.ConversationTransferred)
+	case team.ByHand, c.Status != store.StatusOpen:
+		leaveByHand(tx, c, team, decisionContext{trigger: store.ConversationTransferred, event: store.ConversationTransferred})
 	default:
-		at := Assignment{SinceMs: tx.NowMs, Team: team.Handle, Assignee: was.Assignee, QueueSeq: tx.Seq,
-			Progress: Progress{Chain: team.Handle, StepMs: tx.NowMs}}
-		if was.queued() {
+		at := store.Assignment{SinceMs: tx.NowMs, Team: team.Handle, Assignee: was.Assignee, QueueSeq: tx.Seq,
+			Progress: store.Progress{Chain: team.Handle, StepMs: tx.NowMs}}
+		if was.Queued() {
 			at.SinceMs, at.QueueSeq = was.SinceMs, was.QueueSeq
 		}
 		avoid(tx.State, c, cmp.Or(was.Assignee, was.Offered))
-		arrive(tx, c, at, ConversationTransferred)
+		arrive(tx, c, at, store.ConversationTransferred)
 	}
 }
 
 // leaveByHand leaves c, which must not be queued, to be claimed in a team without automatic
 // assignment.
-func leaveByHand(tx *Tx, c *Conversation, team Team, o decisionContext) {
-	d := Decision{Kind: DecidedWaiting, Trigger: o.trigger, Before: c.Assignment.Assignee, Cause: CauseMode, FallbackStep: o.step}
-	if o.event == ConversationTransferred {
-		d.Kind, d.Cause = DecidedTransfer, CauseTransferred
+func leaveByHand(tx *Tx, c *store.Conversation, team store.Team, o decisionContext) {
+	d := store.Decision{Kind: store.DecidedWaiting, Trigger: o.trigger, Before: c.Assignment.Assignee, Cause: store.CauseMode, FallbackStep: o.step}
+	if o.event == store.ConversationTransferred {
+		d.Kind, d.Cause = store.DecidedTransfer, store.CauseTransferred
 	}
-	give(tx, c, Assignment{State: StateManual, Cause: d.Cause, SinceMs: tx.NowMs, Team: team.Handle}, d, o.event)
+	give(tx, c, store.Assignment{State: store.StateManual, Cause: d.Cause, SinceMs: tx.NowMs, Team: team.Handle}, d, o.event)
 }
 
 // RemoveFromTeam removes a conversation from its team. An assignee keeps it. An unassigned
 // conversation waits to be claimed, or to be requeued, after which its inbox routes it.
 type RemoveFromTeam struct {
 	// The id of the conversation.
-	Conversation ConversationID `json:"conversation" cbor:"1,keyasint"`
+	Conversation store.ConversationID `json:"conversation" cbor:"1,keyasint"`
 	// Reject the request with `team_changed` unless the conversation is in this team. With null,
 	// it must be in no team.
 	IfTeam TeamExpectation `json:"if_team" cbor:"2,keyasint"`
@@ -181,27 +183,27 @@ type RemoveFromTeam struct {
 
 // Check implements Command.
 func (c RemoveFromTeam) Check() error {
-	var check checker
-	check.idUpTo("/conversation", string(c.Conversation), MaxLongIDBytes)
+	var check store.Checker
+	check.IDUpTo("/conversation", string(c.Conversation), store.MaxLongIDBytes)
 	checkBeliefs(&check, c.IfTeam, c.IfAssignee, c.IfDecision)
 	checkRemark(&check, "/reason", c.Reason)
-	return check.err()
+	return check.Err()
 }
 
-func (c RemoveFromTeam) apply(tx *Tx) (Result, error) {
+func (c RemoveFromTeam) apply(tx *Tx) (store.Result, error) {
 	row, err := findOpen(tx, c.Conversation)
 	if err != nil {
-		return Result{}, err
+		return store.Result{}, err
 	}
 	if err := c.IfTeam.refuse(tx, row); err != nil {
-		return Result{}, err
+		return store.Result{}, err
 	}
 	if err := refuseMove(tx, row, move{ifAssignee: c.IfAssignee, ifDecision: c.IfDecision, idle: row.Assignment.Team == 0}); err != nil {
-		return Result{}, err
+		return store.Result{}, err
 	}
 	tx.subject = row.Handle
 	if row.Assignment.Team == 0 {
-		tx.decided = tx.lastDecision(row)
+		tx.decided = tx.LastDecision(row)
 		return tx.accept(false), nil
 	}
 	tx.said = string(c.Reason)
@@ -209,12 +211,14 @@ func (c RemoveFromTeam) apply(tx *Tx) (Result, error) {
 	next := row.Assignment
 	leave(tx, &row, team)
 	row.Home, next.Team = 0, 0
-	if next.queued() || next.Cause == CauseExcluded || next.Cause == CauseOwnerAbsent || next.Cause == CauseAccountOwnerAbsent || next.Cause == CauseOwnerWrapUp {
-		next = Assignment{State: StateManual, Cause: CauseTransferred, SinceMs: tx.NowMs}
+	if next.Queued() || next.Cause == store.CauseExcluded || next.Cause == store.CauseOwnerAbsent || next.Cause == store.CauseAccountOwnerAbsent || next.Cause == store.CauseOwnerWrapUp {
+		next = store.Assignment{State: store.StateManual, Cause: store.CauseTransferred, SinceMs: tx.NowMs}
 	}
-	give(tx, &row, next, Decision{Kind: DecidedTransfer, Trigger: ConversationTransferred, Before: row.Assignment.Assignee, Cause: next.Cause}, ConversationTransferred)
+	give(tx, &row, next, store.Decision{Kind: store.DecidedTransfer, Trigger: store.ConversationTransferred, Before: row.Assignment.Assignee, Cause: next.Cause}, store.ConversationTransferred)
 	return tx.accept(false), nil
 }
 
-func (c TransferConversation) target(s *State) Target { return conversationTarget(s, c.Conversation) }
-func (c RemoveFromTeam) target(s *State) Target       { return conversationTarget(s, c.Conversation) }
+func (c TransferConversation) target(s *store.State) Target {
+	return conversationTarget(s, c.Conversation)
+}
+func (c RemoveFromTeam) target(s *store.State) Target { return conversationTarget(s, c.Conversation) }

@@ -1,11 +1,15 @@
 package fsm
 
-import "testing"
+import (
+	"testing"
+
+	"github.com/rondohq/rondo/fsm/store"
+)
 
 func TestTransferReassigns(t *testing.T) {
 	both := []TeamMember{{Agent: agentID(0)}, {Agent: agentID(1)}}
 	for name, c := range map[string]struct {
-		team     TeamID
+		team     store.TeamID
 		reassign bool
 		alone    bool
 		want     int
@@ -17,7 +21,7 @@ func TestTransferReassigns(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			l := newLab(t)
-			l.staff(2, RotationSettings{})
+			l.staff(2, store.RotationSettings{})
 			l.accept(available(0), PutTeam{ID: "u", Name: "U", Members: both}, openIt("c"))
 			if !c.alone {
 				l.accept(available(1))

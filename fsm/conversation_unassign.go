@@ -1,12 +1,16 @@
 package fsm
 
-import "time"
+import (
+	"time"
+
+	"github.com/rondohq/rondo/fsm/store"
+)
 
 // UnassignConversation removes a conversation's assignee and puts it on hold. Automatic
 // assignment ignores it until it is requeued or claimed.
 type UnassignConversation struct {
 	// The id of the conversation.
-	Conversation ConversationID `json:"conversation" cbor:"1,keyasint"`
+	Conversation store.ConversationID `json:"conversation" cbor:"1,keyasint"`
 	// Reject the request with `assignee_changed` unless this agent is the current assignee. With
 	// null, the conversation must be unassigned.
 	IfAssignee Belief `json:"if_assignee" cbor:"20,keyasint,omitzero"`
@@ -20,30 +24,30 @@ type UnassignConversation struct {
 
 // Check implements Command.
 func (c UnassignConversation) Check() error {
-	var check checker
-	check.idUpTo("/conversation", string(c.Conversation), MaxLongIDBytes)
+	var check store.Checker
+	check.IDUpTo("/conversation", string(c.Conversation), store.MaxLongIDBytes)
 	checkBeliefs(&check, TeamExpectation{}, c.IfAssignee.expectation(), c.IfDecision)
 	checkRemark(&check, "/reason", c.Reason)
-	return check.err()
+	return check.Err()
 }
 
-func checkConversation(id ConversationID) error {
-	var check checker
-	check.idUpTo("/conversation", string(id), MaxLongIDBytes)
-	return check.err()
+func checkConversation(id store.ConversationID) error {
+	var check store.Checker
+	check.IDUpTo("/conversation", string(id), store.MaxLongIDBytes)
+	return check.Err()
 }
 
-func (c UnassignConversation) apply(tx *Tx) (Result, error) {
+func (c UnassignConversation) apply(tx *Tx) (store.Result, error) {
 	row, err := findOpen(tx, c.Conversation)
 	if err != nil {
-		return Result{}, err
+		return store.Result{}, err
 	}
-	if err := refuseMove(tx, row, move{ifAssignee: c.IfAssignee.expectation(), ifDecision: c.IfDecision, idle: row.Assignment.State == StateHeld}); err != nil {
-		return Result{}, err
+	if err := refuseMove(tx, row, move{ifAssignee: c.IfAssignee.expectation(), ifDecision: c.IfDecision, idle: row.Assignment.State == store.StateHeld}); err != nil {
+		return store.Result{}, err
 	}
 	tx.subject = row.Handle
-	if row.Assignment.State == StateHeld {
-		tx.decided = tx.lastDecision(row)
+	if row.Assignment.State == store.StateHeld {
+		tx.decided = tx.LastDecision(row)
 		return tx.accept(false), nil
 	}
 	tx.said = string(c.Reason)
@@ -52,9 +56,9 @@ func (c UnassignConversation) apply(tx *Tx) (Result, error) {
 	avoid(tx.State, &row, row.Assignment.Offered)
 	leave(tx, &row, team)
 	give(tx, &row,
-		Assignment{State: StateHeld, Cause: CauseUnassigned, SinceMs: tx.NowMs, Team: row.Assignment.Team, Individual: true},
-		Decision{Kind: DecidedUnassign, Trigger: ConversationUnassigned, Before: before, Cause: CauseUnassigned},
-		ConversationUnassigned)
+		store.Assignment{State: store.StateHeld, Cause: store.CauseUnassigned, SinceMs: tx.NowMs, Team: row.Assignment.Team, Individual: true},
+		store.Decision{Kind: store.DecidedUnassign, Trigger: store.ConversationUnassigned, Before: before, Cause: store.CauseUnassigned},
+		store.ConversationUnassigned)
 	return tx.accept(false), nil
 }
 

@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // corrected runs a transcript at feature levels 5 and 6, and compares the final state of all
@@ -222,11 +224,11 @@ func TestReopenByHandStaysUnassigned(t *testing.T) {
 
 func TestWeightsWithOffersWarn(t *testing.T) {
 	three, seconds := uint32(3), uint32(30)
-	for level, want := range map[uint32]Warnings{5: 0, 6: WarnWeightsWithOffers} {
+	for level, want := range map[uint32]store.Warnings{5: 0, 6: store.WarnWeightsWithOffers} {
 		l := newLab(t)
 		l.state.Semantics = level
 		l.accept(putAgent(0))
-		for _, o := range l.accept(PutTeam{ID: "t", Name: "T", Rotation: &RotationSettings{Strategy: "weighted", OfferSeconds: &seconds}},
+		for _, o := range l.accept(PutTeam{ID: "t", Name: "T", Rotation: &store.RotationSettings{Strategy: "weighted", OfferSeconds: &seconds}},
 			PutMember{Team: "t", Agent: agentID(0), Weight: &three}) {
 			if o.Warnings != want {
 				t.Errorf("level %d: got the warnings %v, want %v", level, o.Warnings.Names(), want.Names())

@@ -3,6 +3,8 @@ package fsm
 import (
 	"runtime"
 	"testing"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // What an assignment may cost in the state: allocations and bytes, in entries of 32 with a
@@ -18,7 +20,7 @@ const (
 func TestCostOfAssignment(t *testing.T) {
 	const existing, entries, batch = 20_000, 100, 32
 	l := newLab(t)
-	l.staff(20, RotationSettings{})
+	l.staff(20, store.RotationSettings{})
 	for i := range 20 {
 		l.accept(available(i))
 	}
@@ -40,12 +42,12 @@ func TestCostOfAssignment(t *testing.T) {
 		made[i] = openings(batch)
 	}
 	var before, after runtime.MemStats
-	var view *State
+	var view *store.State
 	runtime.GC()
 	runtime.ReadMemStats(&before)
 	for _, items := range made {
 		l.apply(items...)
-		view = ViewOf(l.state, view)
+		view = store.ViewOf(l.state, view)
 	}
 	runtime.ReadMemStats(&after)
 	if n := view.Conversations.Len(); n != existing+entries*batch {
@@ -74,9 +76,9 @@ func within(t *testing.T, what string, got, most uint64) {
 // name of its place.
 func TestCostOfAttributes(t *testing.T) {
 	fields := map[string]string{"campaign": "spring", "source": "landing page", "plan": "pro", "seats": "12"}
-	var check checker
+	var check store.Checker
 	const most = 8
-	if got := testing.AllocsPerRun(100, func() { checkFields(&check, "/attributes", fields) }); got > most || check.err() != nil {
-		t.Errorf("%.0f allocations, the limit is %d: %v", got, most, check.err())
+	if got := testing.AllocsPerRun(100, func() { checkFields(&check, "/attributes", fields) }); got > most || check.Err() != nil {
+		t.Errorf("%.0f allocations, the limit is %d: %v", got, most, check.Err())
 	}
 }

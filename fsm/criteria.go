@@ -3,38 +3,34 @@ package fsm
 import (
 	"fmt"
 	"strings"
-)
 
-// Criteria define when a contact is qualified.
-type Criteria struct {
-	Qualified *Condition `cbor:"1,keyasint,omitempty"` // on contact fields; nil: manual qualification only; copy on write
-	Revision  uint64     `cbor:"2,keyasint,omitempty"` // Seq of the last change; 0: never
-}
+	"github.com/rondohq/rondo/fsm/store"
+)
 
 // PutCriteria sets the condition under which a contact is qualified automatically. Contacts that
 // already meet it are qualified at their next change.
 type PutCriteria struct {
 	// The condition that a contact must meet. It can only use `contact.` fields. With null,
 	// contacts are only qualified manually.
-	Qualified *Condition `json:"qualified" cbor:"1,keyasint,omitempty"`
+	Qualified *store.Condition `json:"qualified" cbor:"1,keyasint,omitempty"`
 }
 
 // Check implements Command.
 func (c PutCriteria) Check() error {
-	var check checker
+	var check store.Checker
 	if c.Qualified != nil {
-		c.Qualified.check(&check, "/qualified")
+		c.Qualified.Check(&check, "/qualified")
 		ofContacts(c.Qualified, &check, "/qualified")
 	}
-	if n := len(encode(c.Qualified)); n > MaxRuleBytes {
-		check.add("/qualified", "too_large", "the condition is %d bytes, but at most %d are allowed", n, MaxRuleBytes)
+	if n := len(store.Encode(c.Qualified)); n > MaxRuleBytes {
+		check.Add("/qualified", "too_large", "the condition is %d bytes, but at most %d are allowed", n, MaxRuleBytes)
 	}
-	return check.err()
+	return check.Err()
 }
 
 // ofContacts rejects fields other than contact fields, because the criteria are evaluated
 // without a conversation.
-func ofContacts(c *Condition, check *checker, pointer string) {
+func ofContacts(c *store.Condition, check *store.Checker, pointer string) {
 	if c == nil {
 		return
 	}
@@ -46,21 +42,21 @@ func ofContacts(c *Condition, check *checker, pointer string) {
 	}
 	ofContacts(c.Not, check, pointer+"/not")
 	if c.Field != "" && !strings.HasPrefix(c.Field, "contact.") {
-		check.add(pointer+"/field", "not_here", "%q is not a contact field; qualification criteria can only use contact fields", clip(c.Field))
+		check.Add(pointer+"/field", "not_here", "%q is not a contact field; qualification criteria can only use contact fields", store.ClipText(c.Field))
 	}
 }
 
-func (PutCriteria) allowed(_ *Tx, by Agent) bool { return by.Role == RoleSupervisor }
+func (PutCriteria) allowed(_ *Tx, by store.Agent) bool { return by.Role == store.RoleSupervisor }
 
-func (c PutCriteria) target(s *State) Target {
+func (c PutCriteria) target(s *store.State) Target {
 	return Target{"criteria", "qualified", s.Settings.Criteria.Revision > 0, s.Settings.Criteria.Revision, true}
 }
 
-func (c PutCriteria) apply(tx *Tx) (Result, error) {
+func (c PutCriteria) apply(tx *Tx) (store.Result, error) {
 	old := tx.Settings.Criteria
-	if !same(old.Qualified, c.Qualified) {
-		tx.Settings.Criteria = Criteria{c.Qualified, tx.Seq}
-		tx.emit(Record{Event: CriteriaChanged}, nil)
+	if !store.SameRow(old.Qualified, c.Qualified) {
+		tx.Settings.Criteria = store.Criteria{c.Qualified, tx.Seq}
+		tx.emit(store.Record{Event: store.CriteriaChanged}, nil)
 	}
-	return Result{Created: old.Revision == 0 && tx.Settings.Criteria.Revision != 0}, nil
+	return store.Result{Created: old.Revision == 0 && tx.Settings.Criteria.Revision != 0}, nil
 }

@@ -1,6 +1,9 @@
 package fsm
 
-import "github.com/rondohq/rondo/rotation"
+import (
+	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/rotation"
+)
 
 // RefundDecision refunds the turn that a decision used, for example because the conversation was
 // spam. The agent goes first, once, for the next conversation they are eligible for within 30
@@ -15,38 +18,38 @@ type RefundDecision struct {
 
 // Check implements Command.
 func (c RefundDecision) Check() error {
-	var check checker
-	if _, err := ParseRecordID(c.Decision); err != nil {
-		check.add("/decision", "format", "%q is not a decision id; use the form 1042.0", clip(c.Decision))
+	var check store.Checker
+	if _, err := store.ParseRecordID(c.Decision); err != nil {
+		check.Add("/decision", "format", "%q is not a decision id; use the form 1042.0", store.ClipText(c.Decision))
 	}
-	check.text("/reason", c.Reason, MaxReasonRunes)
-	return check.err()
+	check.Text("/reason", c.Reason, store.MaxReasonRunes)
+	return check.Err()
 }
 
-func (c RefundDecision) apply(tx *Tx) (Result, error) {
-	id, _ := ParseRecordID(c.Decision)
+func (c RefundDecision) apply(tx *Tx) (store.Result, error) {
+	id, _ := store.ParseRecordID(c.Decision)
 	rec, ok := tx.Records.ByID(id)
 	if !ok || rec.Decision == nil {
-		return Result{}, reject(NotFound, "there is no decision %q", c.Decision)
+		return store.Result{}, store.Reject(store.NotFound, "there is no decision %q", c.Decision)
 	}
 	agent, _ := tx.Agents.Get(rec.Decision.Assignee)
 	team, _ := tx.Teams.Get(rec.Team)
-	row, _ := EverConversation(tx.State, rec.Conversation)
+	row, _ := store.EverConversation(tx.State, rec.Conversation)
 	m, seated := tx.Members.Of(rec.Team, agent.Handle)
 	switch {
 	case !rec.Decision.Turn:
-		return Result{}, reject(NoTurn, "decision %s did not use a turn, so there is nothing to refund", id)
+		return store.Result{}, store.Reject(store.NoTurn, "decision %s did not use a turn, so there is nothing to refund", id)
 	case tx.Credits.Refunded(id), tx.Semantics >= longRefundsSince && refundedEarlier(tx.State, row, rec):
-		return Result{}, reject(AlreadyRefunded, "the turn of decision %s was already refunded", id)
+		return store.Result{}, store.Reject(store.AlreadyRefunded, "the turn of decision %s was already refunded", id)
 	case tx.Semantics >= longRefundsSince && tx.NowMs-rec.TimeMs >= RefundLifeMs:
-		return Result{}, reject(RefundTooLate, "decision %s was made at %s; a turn can only be refunded within 30 days", id, clockTime(rec.TimeMs))
+		return store.Result{}, store.Reject(store.RefundTooLate, "decision %s was made at %s; a turn can only be refunded within 30 days", id, clockTime(rec.TimeMs))
 	case tx.Semantics < longRefundsSince && tx.NowMs-rec.TimeMs >= CreditLifeMs: // the credit of an earlier refund may have expired
-		return Result{}, reject(RefundTooLate, "decision %s was made at %s; a turn can only be refunded within 24 hours", id, clockTime(rec.TimeMs))
+		return store.Result{}, store.Reject(store.RefundTooLate, "decision %s was made at %s; a turn can only be refunded within 24 hours", id, clockTime(rec.TimeMs))
 	case !seated:
-		return Result{}, reject(NotAMember, "agent %q is no longer a member of team %q", agent.ID, team.ID)
+		return store.Result{}, store.Reject(store.NotAMember, "agent %q is no longer a member of team %q", agent.ID, team.ID)
 	}
 	if err := refuseRefunds(tx, team.Handle); err != nil {
-		return Result{}, err
+		return store.Result{}, err
 	}
 
 	tx.subject = row.Handle
@@ -54,17 +57,17 @@ func (c RefundDecision) apply(tx *Tx) (Result, error) {
 	tx.decided = id
 	result := tx.accept(false)
 	if now, _ := tx.Members.Of(m.Team, m.Agent); now.Given != m.Given {
-		m.Verdict = verdictOn(tx.State, team, agent, now, PolicyOverride{}) // the refund may have lifted the rate limit
+		m.Verdict = store.VerdictOn(tx.State, team, agent, now, store.PolicyOverride{}) // the refund may have lifted the rate limit
 	}
 	if m.Verdict != rotation.Eligible {
-		result.Warnings = WarnRefundedAbsent
+		result.Warnings = store.WarnRefundedAbsent
 	}
 	return result, nil
 }
 
 // refundedEarlier reports whether c's history has a refund of turn. A refund from before
 // longRefundsSince can outlive its credit. At most 10,000 records are read.
-func refundedEarlier(s *State, c Conversation, turn Record) bool {
+func refundedEarlier(s *store.State, c store.Conversation, turn store.Record) bool {
 	if s.NowMs-turn.TimeMs < CreditLifeMs || s.NowMs-turn.TimeMs >= RefundLifeMs {
 		return false
 	}
@@ -80,10 +83,10 @@ func refundedEarlier(s *State, c Conversation, turn Record) bool {
 
 // refuseRefunds rejects a refund if the team has MaxRefunds unused ones. Up to feature level 6,
 // return credits are counted too, and the limit leaves room for one per member.
-func refuseRefunds(tx *Tx, handle TeamHandle) error {
+func refuseRefunds(tx *Tx, handle store.TeamHandle) error {
 	pending, limit := 0, MaxRefunds
 	if tx.Semantics < 7 {
-		limit += MaxMembers
+		limit += store.MaxMembers
 	}
 	for credit := range tx.Credits.Of(handle) {
 		if tx.Semantics < 7 || !credit.Decision.IsZero() {
@@ -92,21 +95,21 @@ func refuseRefunds(tx *Tx, handle TeamHandle) error {
 	}
 	if pending >= limit {
 		team, _ := tx.Teams.Get(handle)
-		return reject(TooManyRefunds, "team %q already has %d unused refunds; wait until some are used", team.ID, pending)
+		return store.Reject(store.TooManyRefunds, "team %q already has %d unused refunds; wait until some are used", team.ID, pending)
 	}
 	return nil
 }
 
 // giveTurnBack grants m a credit for the turn used by rec, a decision about c. Retention may have
 // reduced c to a tombstone.
-func giveTurnBack(tx *Tx, c *Conversation, m Member, rec Record, reason string) {
+func giveTurnBack(tx *Tx, c *store.Conversation, m store.Member, rec store.Record, reason string) {
 	team, _ := tx.Teams.Get(m.Team)
-	credit := Credit{Team: team.Handle, Agent: m.Agent, Seq: tx.Seq, ExpiresMs: tx.NowMs + CreditLifeMs,
+	credit := store.Credit{Team: team.Handle, Agent: m.Agent, Seq: tx.Seq, ExpiresMs: tx.NowMs + CreditLifeMs,
 		Decision: rec.ID, Restriction: rec.Decision.Restriction}
 	if tx.Semantics < textsSince { // later levels omit it: it is never shown, and an erasure could not find it
 		credit.Reason = reason
 	}
-	refund := Record{Event: TurnRefunded, Agent: m.Agent, Refunds: rec.ID}
+	refund := store.Record{Event: store.TurnRefunded, Agent: m.Agent, Refunds: rec.ID}
 	if tx.Semantics >= longRefundsSince {
 		credit.ExpiresMs = tx.NowMs + RefundLifeMs
 		refund.UntilMs = credit.ExpiresMs
@@ -115,11 +118,11 @@ func giveTurnBack(tx *Tx, c *Conversation, m Member, rec Record, reason string) 
 	if deleted {
 		c.RepliesTo.Inbox = rec.Routing.Desk
 	}
-	if team.Rotation.Per == PerInbox {
+	if team.Rotation.Per == store.PerInbox {
 		credit.Inbox = servingInbox(tx.State, *c).Handle
 	}
 	tx.Credits.Put(credit)
-	tx.Timers.Put(credit.timer())
+	tx.Timers.Put(credit.Timer())
 	if tx.emit(refund, c); deleted {
 		leaveTombstone(tx, *c)
 	} else {

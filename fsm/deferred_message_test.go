@@ -4,21 +4,23 @@ import (
 	"maps"
 	"slices"
 	"testing"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 func init() {
 	maps.Copy(laterRows, map[string]any{
-		"conversations, with a deferred message": Conversation{Handle: 1, ID: "c1", Deferred: &DeferredMessage{Rule: 2, Edition: 3, Run: 4, Step: 5}},
+		"conversations, with a deferred message": store.Conversation{Handle: 1, ID: "c1", Deferred: &store.DeferredMessage{Rule: 2, Edition: 3, Run: 4, Step: 5}},
 	})
 }
 
-func messageRule(template string, before ...Step) PutRule {
-	steps := append(before, Step{Assign: &AssignStep{Team: "t"}}, Step{SendMessage: &MessageStep{Template: template}})
-	return PutRule{ID: "r", Name: "R", RuleBody: RuleBody{On: Trigger{On: OnOpened}, Steps: steps}}
+func messageRule(template string, before ...store.Step) PutRule {
+	steps := append(before, store.Step{Assign: &store.AssignStep{Team: "t"}}, store.Step{SendMessage: &store.MessageStep{Template: template}})
+	return PutRule{ID: "r", Name: "R", RuleBody: store.RuleBody{On: store.Trigger{On: store.OnOpened}, Steps: steps}}
 }
 
-func messagesDue(s *State) (texts []string) {
-	for rec := range s.Records.From(RecordID{}) {
+func messagesDue(s *store.State) (texts []string) {
+	for rec := range s.Records.From(store.RecordID{}) {
 		if text, due := AssignmentMessage(s, rec); due {
 			texts = append(texts, text)
 		}
@@ -30,7 +32,7 @@ func TestDeferredMessage(t *testing.T) {
 	available := PutPresence{Agent: "ann", Status: "available"}
 	team := PutTeam{ID: "t", Name: "T", Members: []TeamMember{{Agent: "ann"}}}
 	greeting, offers := team, team
-	greeting.Greeting, offers.Rotation = "From the team", &RotationSettings{OfferSeconds: new(uint32(30))}
+	greeting.Greeting, offers.Rotation = "From the team", &store.RotationSettings{OfferSeconds: new(uint32(30))}
 	hello := []string{"Hello from Ann"}
 	for name, test := range map[string]struct {
 		level uint32
@@ -44,7 +46,7 @@ func TestDeferredMessage(t *testing.T) {
 		"instead of the team's message": {7, []Command{greeting, available}, hello},
 		"not while it is only offered":  {7, []Command{offers, available}, nil},
 		"after the rule was published again": {7, []Command{
-			messageRule("Welcome", Step{SetPriority: &PriorityStep{Priority: 1}}), PublishRule{"r"}, available}, []string{"Welcome"}},
+			messageRule("Welcome", store.Step{SetPriority: &store.PriorityStep{Priority: 1}}), PublishRule{"r"}, available}, []string{"Welcome"}},
 		"not after the rule was deleted": {7, []Command{DeleteRule{"r"}, available}, nil},
 		"not after closing": {7, []Command{
 			PauseRule{"r"}, CloseConversation{Conversation: "c"}, available, ReopenConversation{Conversation: "c"}}, nil},

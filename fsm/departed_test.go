@@ -2,15 +2,17 @@ package fsm
 
 import (
 	"testing"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // side puts a second team "u" of one agent, with no inbox of its own.
-func (l *lab) side(agent int, rotation RotationSettings) {
+func (l *lab) side(agent int, rotation store.RotationSettings) {
 	l.t.Helper()
 	l.accept(putAgent(agent), PutTeam{ID: "u", Name: "U", Members: []TeamMember{{Agent: agentID(agent)}}, Rotation: &rotation})
 }
 
-func (l *lab) agent(i int) AgentHandle {
+func (l *lab) agent(i int) store.AgentHandle {
 	l.t.Helper()
 	a, ok := l.state.Agents.EverByID(agentID(i))
 	if !ok {
@@ -19,7 +21,7 @@ func (l *lab) agent(i int) AgentHandle {
 	return a.Handle
 }
 
-func (l *lab) team(id TeamID) TeamHandle {
+func (l *lab) team(id store.TeamID) store.TeamHandle {
 	l.t.Helper()
 	team, ok := l.state.Teams.EverByID(id)
 	if !ok {
@@ -33,14 +35,14 @@ func (l *lab) team(id TeamID) TeamHandle {
 // removed as well. It goes on by the chain of the team where it waits.
 func TestChainOfARemovedTeam(t *testing.T) {
 	l := newLab(t)
-	l.staff(1, RotationSettings{})
+	l.staff(1, store.RotationSettings{})
 	l.accept(putAgent(7), putAgent(8))
-	l.side(1, RotationSettings{Fallback: &FallbackSettings{To: "agent", Agent: agentID(8), AfterSeconds: number(900)}})
-	l.accept(PutTeam{ID: "t", Name: "T", Members: []TeamMember{{Agent: agentID(0)}}, Rotation: &RotationSettings{
-		Fallback: &FallbackSettings{To: "team", Team: "u",
-			Then: &FallbackSettings{To: "agent", Agent: agentID(7), AfterSeconds: number(600)}}}})
+	l.side(1, store.RotationSettings{Fallback: &store.FallbackSettings{To: "agent", Agent: agentID(8), AfterSeconds: number(900)}})
+	l.accept(PutTeam{ID: "t", Name: "T", Members: []TeamMember{{Agent: agentID(0)}}, Rotation: &store.RotationSettings{
+		Fallback: &store.FallbackSettings{To: "team", Team: "u",
+			Then: &store.FallbackSettings{To: "agent", Agent: agentID(7), AfterSeconds: number(600)}}}})
 	l.accept(openIt("c"))
-	if at := l.conversation("c").Assignment; at.State != StateWaiting || at.Team != l.team("u") || at.Chain != l.team("t") {
+	if at := l.conversation("c").Assignment; at.State != store.StateWaiting || at.Team != l.team("u") || at.Chain != l.team("t") {
 		t.Fatalf("it is %+v", at)
 	}
 	l.accept(PutInbox{ID: "i", Name: "I"})
@@ -51,7 +53,7 @@ func TestChainOfARemovedTeam(t *testing.T) {
 	}
 	l.nowMs += 600_000
 	l.apply()
-	if at := l.conversation("c").Assignment; at.State != StateWaiting || at.Team != l.team("u") {
+	if at := l.conversation("c").Assignment; at.State != store.StateWaiting || at.Team != l.team("u") {
 		t.Fatalf("after the step of a team that is gone it is %+v", at)
 	}
 	l.nowMs += 300_000
@@ -65,8 +67,8 @@ func TestChainOfARemovedTeam(t *testing.T) {
 // been removed since goes where its inbox says, not to a queue that nobody serves.
 func TestUntaggedInARemovedTeam(t *testing.T) {
 	l := newLab(t)
-	l.staff(1, RotationSettings{ExcludeTags: []string{"spam"}})
-	l.side(1, RotationSettings{})
+	l.staff(1, store.RotationSettings{ExcludeTags: []string{"spam"}})
+	l.side(1, store.RotationSettings{})
 	l.accept(available(1), OpenConversation{ID: "c", Inbox: "i", Contact: "p", Tags: []string{"spam"}})
 	l.accept(PutInbox{ID: "i", Name: "I", Assignment: InboxAssignment{Mode: "rotation", Team: "u"}})
 	l.accept(DeleteTeam{"t"})
@@ -80,16 +82,16 @@ func TestUntaggedInARemovedTeam(t *testing.T) {
 // by whom its own inbox lets, at once, each by its own.
 func TestDeskRemoved(t *testing.T) {
 	l := newLab(t)
-	l.staff(1, RotationSettings{})
+	l.staff(1, store.RotationSettings{})
 	l.accept(putAgent(5), available(0),
 		PutInbox{ID: "own", Name: "Own", Access: []RosterEntry{{Agent: agentID(5)}}},
 		PutInbox{ID: "desk", Name: "Desk", Access: []RosterEntry{{Agent: agentID(5)}},
 			Assignment: InboxAssignment{Mode: "rotation", Team: "t"}})
 	for _, c := range []OpenConversation{{ID: "c0", Inbox: "own"}, {ID: "c1", Inbox: "i"}} {
-		c.From, c.MintedContact = &Sender{Address: "+1" + string(c.ID)}, ContactID("p"+c.ID)
+		c.From, c.MintedContact = &store.Sender{Address: "+1" + string(c.ID)}, store.ContactID("p"+c.ID)
 		c.Direction, c.RepliesTo = "outbound", &ReplyDesk{Inbox: "desk"}
 		l.accept(c, ReceiveMessage{Inbox: c.Inbox, ID: string(c.ID), From: *c.From, MintedID: "x" + c.ID, MintedContact: "x"})
-		if at := l.conversation(c.ID).Assignment; at.State != StateWaiting {
+		if at := l.conversation(c.ID).Assignment; at.State != store.StateWaiting {
 			t.Fatalf("%s is %+v", c.ID, at)
 		}
 	}
@@ -97,7 +99,7 @@ func TestDeskRemoved(t *testing.T) {
 	if at := l.conversation("c1").Assignment; at.Assignee != l.agent(0) {
 		t.Errorf("whom nothing keeps from it did not get it: %+v", at)
 	}
-	if at := l.conversation("c0").Assignment; at.State != StateWaiting {
+	if at := l.conversation("c0").Assignment; at.State != store.StateWaiting {
 		t.Errorf("somebody without access got it: %+v", at)
 	}
 }
@@ -106,11 +108,11 @@ func TestDeskRemoved(t *testing.T) {
 // went to is given back in that ring.
 func TestRefundOfAReply(t *testing.T) {
 	l := newLab(t)
-	l.staff(2, RotationSettings{Per: "inbox"})
+	l.staff(2, store.RotationSettings{Per: "inbox"})
 	l.accept(available(0), available(1),
 		PutInbox{ID: "own", Name: "Own"},
-		OpenConversation{ID: "c", Inbox: "own", From: &Sender{Address: "+1"}, MintedContact: "m", Direction: "outbound", RepliesTo: &ReplyDesk{Inbox: "i"}})
-	decision := l.accept(ReceiveMessage{Inbox: "own", ID: "1", From: Sender{Address: "+1"}, MintedID: "x", MintedContact: "x"})[0].Decision
+		OpenConversation{ID: "c", Inbox: "own", From: &store.Sender{Address: "+1"}, MintedContact: "m", Direction: "outbound", RepliesTo: &ReplyDesk{Inbox: "i"}})
+	decision := l.accept(ReceiveMessage{Inbox: "own", ID: "1", From: store.Sender{Address: "+1"}, MintedID: "x", MintedContact: "x"})[0].Decision
 	if at := l.conversation("c").Assignment; at.Assignee != l.agent(0) {
 		t.Fatalf("it is %+v", at)
 	}
@@ -125,7 +127,7 @@ func TestRefundOfAReply(t *testing.T) {
 // millisecond in which it was taken expires as the turn becomes too old.
 func TestRefundedOnceOnly(t *testing.T) {
 	l := newLab(t)
-	l.staff(1, RotationSettings{})
+	l.staff(1, store.RotationSettings{})
 	l.accept(available(0))
 	decision := l.accept(openIt("c"))[0].Decision.String()
 	l.accept(RefundDecision{Decision: decision})
@@ -138,14 +140,14 @@ func TestRefundedOnceOnly(t *testing.T) {
 // asks for a language that she does not speak.
 func TestLastAssigneeMeetsWhatIsAsked(t *testing.T) {
 	l := newLab(t)
-	l.staff(2, RotationSettings{})
+	l.staff(2, store.RotationSettings{})
 	l.accept(PutInbox{ID: "i", Name: "I", Assignment: InboxAssignment{Mode: "rotation", Team: "t", LastAssignee: true}},
 		PutAgent{ID: agentID(1), Name: string(agentID(1)), SortKey: "b", Languages: []string{"es"}},
 		available(0), available(1), openIt("c"))
 	if at := l.conversation("c").Assignment; at.Assignee != l.agent(0) {
 		t.Fatalf("it is %+v", at)
 	}
-	l.accept(OpenConversation{ID: "d", Inbox: "i", Contact: "p", Requires: &Requirement{Language: "es"}})
+	l.accept(OpenConversation{ID: "d", Inbox: "i", Contact: "p", Requires: &store.Requirement{Language: "es"}})
 	if at := l.conversation("d").Assignment; at.Assignee != l.agent(1) {
 		t.Errorf("it asks for Spanish and is %+v", at)
 	}

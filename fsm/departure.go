@@ -1,13 +1,17 @@
 package fsm
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/rondohq/rondo/fsm/store"
+)
 
 // This file lists the references that block removing an agent, group or team, and the cleanup
 // after removing an agent. A resource that refers to one of them only needs to add a function to
 // these lists.
 
 // usesOfAgent find the references that block removing an agent.
-var usesOfAgent = []func(s *State, agent AgentHandle) saidList{
+var usesOfAgent = []func(s *store.State, agent store.AgentHandle) store.SentenceList{
 	fallbacksTo,
 	defaultsTo,
 	botsOf,
@@ -15,14 +19,14 @@ var usesOfAgent = []func(s *State, agent AgentHandle) saidList{
 }
 
 // usesOfGroup find the references that block removing a group.
-var usesOfGroup = []func(s *State, group GroupHandle) saidList{
+var usesOfGroup = []func(s *store.State, group store.GroupHandle) store.SentenceList{
 	teamsWith,
 	inboxesListing,
 	schedulesListing,
 }
 
 // usesOfTeam find the references that block removing a team.
-var usesOfTeam = []func(s *State, team TeamHandle) saidList{
+var usesOfTeam = []func(s *store.State, team store.TeamHandle) store.SentenceList{
 	inboxesTo,
 	fallbacksToTeam,
 	viewsSharedWith,
@@ -31,7 +35,7 @@ var usesOfTeam = []func(s *State, team TeamHandle) saidList{
 
 // departures remove an agent, whose row is already marked as removed, from everything that lists
 // the agent.
-var departures = []func(tx *Tx, agent Agent){
+var departures = []func(tx *Tx, agent store.Agent){
 	endPresence,
 	leaveGroups,
 	leaveTeams,
@@ -47,8 +51,8 @@ var departures = []func(tx *Tx, agent Agent){
 
 // refuseInUse rejects the removal of a resource that is still referenced, and names the first
 // few references.
-func refuseInUse[H any](s *State, noun, id string, handle H, uses []func(*State, H) saidList) error {
-	var list saidList
+func refuseInUse[H any](s *store.State, noun, id string, handle H, uses []func(*store.State, H) store.SentenceList) error {
+	var list store.SentenceList
 	for _, find := range uses {
 		list = append(list, find(s, handle)...)
 	}
@@ -57,69 +61,69 @@ func refuseInUse[H any](s *State, noun, id string, handle H, uses []func(*State,
 	}
 	const shown = 3
 	if more := len(list) - shown; more > 0 {
-		return reject(InUse, "%s %q is still in use: it is %s and %d more; remove these references first", noun, id, list[:shown], more)
+		return store.Reject(store.InUse, "%s %q is still in use: it is %s and %d more; remove these references first", noun, id, list[:shown], more)
 	}
-	return reject(InUse, "%s %q is still in use: it is %s; remove these references first", noun, id, list)
+	return store.Reject(store.InUse, "%s %q is still in use: it is %s; remove these references first", noun, id, list)
 }
 
-func fallbacksTo(s *State, agent AgentHandle) (list saidList) {
+func fallbacksTo(s *store.State, agent store.AgentHandle) (list store.SentenceList) {
 	for team := range s.Teams.FromID("") {
-		if slices.ContainsFunc(team.Rotation.Steps(), func(f FallbackStep) bool { return f.Agent == agent }) {
-			list = append(list, saying("the fallback of team %q", team.ID))
+		if slices.ContainsFunc(team.Rotation.Steps(), func(f store.FallbackStep) bool { return f.Agent == agent }) {
+			list = append(list, store.Say("the fallback of team %q", team.ID))
 		}
 	}
 	return list
 }
 
-func fallbacksToTeam(s *State, team TeamHandle) (list saidList) {
+func fallbacksToTeam(s *store.State, team store.TeamHandle) (list store.SentenceList) {
 	for other := range s.Teams.FromID("") {
-		if slices.ContainsFunc(other.Rotation.Steps(), func(f FallbackStep) bool { return f.Team == team }) {
-			list = append(list, saying("the fallback of team %q", other.ID))
+		if slices.ContainsFunc(other.Rotation.Steps(), func(f store.FallbackStep) bool { return f.Team == team }) {
+			list = append(list, store.Say("the fallback of team %q", other.ID))
 		}
 	}
 	return list
 }
 
-func defaultsTo(s *State, agent AgentHandle) (list saidList) {
+func defaultsTo(s *store.State, agent store.AgentHandle) (list store.SentenceList) {
 	for inbox := range s.Inboxes.FromID("") {
-		if inbox.Mode == ModeDefaultAssignee && inbox.Rules.DefaultAssignee == agent {
-			list = append(list, saying("the default assignee of inbox %q", inbox.ID))
+		if inbox.Mode == store.ModeDefaultAssignee && inbox.Rules.DefaultAssignee == agent {
+			list = append(list, store.Say("the default assignee of inbox %q", inbox.ID))
 		}
 	}
 	return list
 }
 
-func inboxesListing(s *State, group GroupHandle) (list saidList) {
-	for handle := range s.Inboxes.naming(Participant{Group: group}) {
+func inboxesListing(s *store.State, group store.GroupHandle) (list store.SentenceList) {
+	for handle := range s.Inboxes.Naming(store.Participant{Group: group}) {
 		if inbox, _ := s.Inboxes.Get(handle); !inbox.Removed {
-			list = append(list, saying("in the access or member list of inbox %q", inbox.ID))
+			list = append(list, store.Say("in the access or member list of inbox %q", inbox.ID))
 		}
 	}
 	return list
 }
 
-func teamsWith(s *State, group GroupHandle) (list saidList) {
+func teamsWith(s *store.State, group store.GroupHandle) (list store.SentenceList) {
 	for handle := range s.Teams.OfGroup(group) {
 		team, _ := s.Teams.Get(handle)
-		list = append(list, saying("in team %q", team.ID))
+		list = append(list, store.Say("in team %q", team.ID))
 	}
 	return list
 }
 
-func inboxesTo(s *State, team TeamHandle) (list saidList) {
+func inboxesTo(s *store.State, team store.TeamHandle) (list store.SentenceList) {
 	for inbox := range s.Inboxes.FromID("") {
 		if inbox.Team == team {
-			list = append(list, saying("the team of inbox %q", inbox.ID))
+			list = append(list, store.Say("the team of inbox %q", inbox.ID))
 		}
 	}
 	return list
 }
 
 // endPresence resets a removed agent's presence, plan and timers.
-func endPresence(tx *Tx, agent Agent) {
+func endPresence(tx *Tx, agent store.Agent) {
 	disarm(tx, agent)
-	tx.Timers.Delete(agent.planTimer())
-	agent.Presence, agent.Plan = Presence{SinceMs: tx.NowMs, By: tx.actor}, Plan{}
+	tx.Timers.Delete(agent.PlanTimer())
+	agent.Presence, agent.Plan = store.Presence{SinceMs: tx.NowMs, By: tx.actor}, store.Plan{}
 	tx.Agents.Put(agent)
 	if tx.Semantics < 6 {
 		return
@@ -129,29 +133,29 @@ func endPresence(tx *Tx, agent Agent) {
 	for _, handle := range slices.Collect(tx.Members.TeamsOf(agent.Handle)) {
 		team, _ := tx.Teams.Get(handle)
 		m, _ := tx.Members.Of(handle, agent.Handle)
-		m.Verdict = verdictOn(tx.State, team, agent, m, PolicyOverride{})
+		m.Verdict = store.VerdictOn(tx.State, team, agent, m, store.PolicyOverride{})
 		tx.Members.Put(m)
 	}
 }
 
-func leaveGroups(tx *Tx, agent Agent) {
+func leaveGroups(tx *Tx, agent store.Agent) {
 	for _, handle := range slices.Collect(tx.Groups.OfAgent(agent.Handle)) {
 		group, _ := tx.Groups.Get(handle)
-		changeGroup(tx, group, group.without(agent.Handle))
+		changeGroup(tx, group, group.Without(agent.Handle))
 	}
 }
 
 // leaveTeams removes the agent as a member and supervisor of all teams. The agent must already
 // have left all groups.
-func leaveTeams(tx *Tx, agent Agent) {
+func leaveTeams(tx *Tx, agent store.Agent) {
 	for _, handle := range slices.Collect(tx.Members.TeamsOf(agent.Handle)) {
 		team, _ := tx.Teams.Get(handle)
 		unlist(tx, team, agent.Handle)
 	}
 	for _, team := range slices.Collect(tx.Teams.FromID("")) {
 		if slices.Contains(team.Supervisors, agent.Handle) {
-			team.Supervisors = slices.DeleteFunc(slices.Clone(team.Supervisors), func(h AgentHandle) bool { return h == agent.Handle })
-			team.Supervisors = orNil(team.Supervisors)
+			team.Supervisors = slices.DeleteFunc(slices.Clone(team.Supervisors), func(h store.AgentHandle) bool { return h == agent.Handle })
+			team.Supervisors = store.OrNil(team.Supervisors)
 			changeTeam(tx, team)
 		}
 	}
@@ -159,18 +163,18 @@ func leaveTeams(tx *Tx, agent Agent) {
 
 // leaveInboxes removes the agent from inbox access and member lists. The last entry of a list is
 // kept, because an empty list would allow everyone.
-func leaveInboxes(tx *Tx, agent Agent) {
-	without := func(list Roster) Roster {
+func leaveInboxes(tx *Tx, agent store.Agent) {
+	without := func(list store.Roster) store.Roster {
 		if len(list) < 2 {
 			return list
 		}
-		return slices.DeleteFunc(slices.Clone(list), func(p Participant) bool { return p.Agent == agent.Handle })
+		return slices.DeleteFunc(slices.Clone(list), func(p store.Participant) bool { return p.Agent == agent.Handle })
 	}
-	for _, handle := range slices.Collect(tx.Inboxes.naming(Participant{Agent: agent.Handle})) {
+	for _, handle := range slices.Collect(tx.Inboxes.Naming(store.Participant{Agent: agent.Handle})) {
 		inbox, _ := tx.Inboxes.Get(handle)
 		row := inbox
-		row.People = InboxPeople{without(inbox.People.Access), without(inbox.People.Members)}
-		if !row.People.equal(inbox.People) {
+		row.People = store.InboxPeople{without(inbox.People.Access), without(inbox.People.Members)}
+		if !row.People.Equal(inbox.People) {
 			keepInbox(tx, row) // no one gains access, so no queue needs serving
 		}
 	}
@@ -178,4 +182,4 @@ func leaveInboxes(tx *Tx, agent Agent) {
 
 // leaveContacts reroutes the conversations that are held for the agent as owner. The contacts
 // keep the agent as their owner, so that recreating the agent restores ownership.
-func leaveContacts(tx *Tx, agent Agent) { letGo(tx, agent.Handle) }
+func leaveContacts(tx *Tx, agent store.Agent) { letGo(tx, agent.Handle) }

@@ -3,6 +3,7 @@ package fsm
 import (
 	"slices"
 
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/rotation"
 )
 
@@ -16,7 +17,7 @@ const maxDeputies = 8
 
 // toDeputy assigns c to the absent agent's deputy. It reports false if there is no eligible
 // deputy, and the caller continues routing.
-func toDeputy(tx *Tx, c *Conversation, inbox Inbox, absent AgentHandle, event Event) bool {
+func toDeputy(tx *Tx, c *store.Conversation, inbox store.Inbox, absent store.AgentHandle, event store.Event) bool {
 	deputy := deputyOf(tx, c, inbox, absent)
 	for deputy != 0 && yieldFrom7(tx, inbox.Team, c, deputy) {
 		deputy = deputyOf(tx, c, inbox, absent)
@@ -27,33 +28,33 @@ func toDeputy(tx *Tx, c *Conversation, inbox Inbox, absent AgentHandle, event Ev
 	agent, _ := tx.Agents.Get(absent)
 	verdict := rotation.Judge(agent.Presence.Status, rotation.AssignToAvailable)
 	give(tx, c,
-		Assignment{State: StateAssigned, SinceMs: tx.NowMs, Team: inbox.Team, Assignee: deputy},
-		Decision{Kind: DecidedDeputy, Trigger: event, Before: c.Assignment.Assignee,
-			Passed: []PassedOver{{Agent: absent, Verdict: verdict}}, Counts: []Count{{Verdict: verdict, N: 1}}}, event)
+		store.Assignment{State: store.StateAssigned, SinceMs: tx.NowMs, Team: inbox.Team, Assignee: deputy},
+		store.Decision{Kind: store.DecidedDeputy, Trigger: event, Before: c.Assignment.Assignee,
+			Passed: []store.PassedOver{{Agent: absent, Verdict: verdict}}, Counts: []store.Count{{Verdict: verdict, N: 1}}}, event)
 	return true
 }
 
 // standIn returns the named agent's deputy if the agent is absent and has an eligible one, or
 // else the named agent.
-func standIn(tx *Tx, c *Conversation, named AgentHandle) (agent AgentHandle, notes []Note) {
+func standIn(tx *Tx, c *store.Conversation, named store.AgentHandle) (agent store.AgentHandle, notes []store.Note) {
 	inbox := servingInbox(tx.State, *c)
 	if tx.Semantics >= 6 {
 		inbox.Team = c.Assignment.Team // the deputy gets c in this team, so its limits apply
 	}
 	if deputy := deputyOf(tx, c, inbox, named); deputy != 0 {
-		return deputy, []Note{DeputyInstead}
+		return deputy, []store.Note{store.DeputyInstead}
 	}
 	return named, nil
 }
 
 // deputyOf returns the absent agent's deputy, or 0. If the deputy cannot take c, for example
 // because of absence, capacity or access, the deputy's own deputy is tried.
-func deputyOf(tx *Tx, c *Conversation, inbox Inbox, absent AgentHandle) AgentHandle {
-	agent, _ := tx.Agents.shown(absent)
-	asked := []AgentHandle{absent}
+func deputyOf(tx *Tx, c *store.Conversation, inbox store.Inbox, absent store.AgentHandle) store.AgentHandle {
+	agent, _ := tx.Agents.Shown(absent)
+	asked := []store.AgentHandle{absent}
 	for at := agent.Presence.Deputy; at != 0 && !slices.Contains(asked, at) && len(asked) <= maxDeputies; {
-		deputy, there := tx.Agents.shown(at)
-		if there && hasAccess(tx.State, inbox, at) && pickable(tx, inbox.Team, at) && !crowded(tx.State, c, inbox.Team, at) && demandOf(tx.State, c).allows(at) {
+		deputy, there := tx.Agents.Shown(at)
+		if there && store.AgentHasAccess(tx.State, inbox, at) && pickable(tx, inbox.Team, at) && !store.AtLimit(tx.State, c, inbox.Team, at) && demandOf(tx.State, c).allows(at) {
 			return at
 		}
 		asked, at = append(asked, at), deputy.Presence.Deputy
@@ -62,17 +63,17 @@ func deputyOf(tx *Tx, c *Conversation, inbox Inbox, absent AgentHandle) AgentHan
 }
 
 // deputyNamed resolves and validates the deputy id given for an agent.
-func deputyNamed(s *State, agent AgentHandle, id AgentID) (AgentHandle, error) {
+func deputyNamed(s *store.State, agent store.AgentHandle, id store.AgentID) (store.AgentHandle, error) {
 	if id == "" {
 		return 0, nil
 	}
-	var check checker
+	var check store.Checker
 	deputy, ok := s.Agents.ByID(id)
 	switch {
 	case !ok:
-		check.add("/deputy", "unknown_agent", "there is no agent %q; create it first", id)
+		check.Add("/deputy", "unknown_agent", "there is no agent %q; create it first", id)
 	case deputy.Handle == agent:
-		check.add("/deputy", "ambiguous", "an agent cannot be their own deputy; specify another agent")
+		check.Add("/deputy", "ambiguous", "an agent cannot be their own deputy; specify another agent")
 	}
-	return deputy.Handle, check.as(UnknownReference)
+	return deputy.Handle, check.As(store.UnknownReference)
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/rotation"
 )
 
@@ -14,7 +15,7 @@ import (
 // serveHeldBack serves one held-back conversation that would lose a slot if the agent got c in
 // team. It reports whether there was one, in which case the caller must check the agent's limits
 // again, and whether the agent got it. The caller pays the step.
-func serveHeldBack(tx *Tx, team TeamHandle, c *Conversation, agent AgentHandle, trigger Event) (served, taken bool) {
+func serveHeldBack(tx *Tx, team store.TeamHandle, c *store.Conversation, agent store.AgentHandle, trigger store.Event) (served, taken bool) {
 	handle := heldBack(tx, team, c, agent)
 	if handle == 0 {
 		return false, false
@@ -26,7 +27,7 @@ func serveHeldBack(tx *Tx, team TeamHandle, c *Conversation, agent AgentHandle, 
 	other, _ := tx.Teams.Get(row.Assignment.Team)
 	a, _ := tx.Agents.Get(agent)
 	m, _ := tx.Members.Of(other.Handle, agent)
-	tx.Timers.Delete(m.timer())
+	tx.Timers.Delete(m.Timer())
 	m.Allowance, m.AllowanceMs = 1, 0
 	tx.Members.Put(m)
 	rejudge(tx, other, m, a)
@@ -42,7 +43,7 @@ func serveHeldBack(tx *Tx, team TeamHandle, c *Conversation, agent AgentHandle, 
 
 // swapForHeldBack is serveHeldBack for the queued conversation c. If the agent is draining c's team
 // too, the conversation uses that allowance, so that the agent's queues drain no faster in total.
-func swapForHeldBack(tx *Tx, team Team, c *Conversation, agent AgentHandle, trigger Event) bool {
+func swapForHeldBack(tx *Tx, team store.Team, c *store.Conversation, agent store.AgentHandle, trigger store.Event) bool {
 	served, taken := serveHeldBack(tx, team.Handle, c, agent, trigger)
 	if m, _ := tx.Members.Of(team.Handle, agent); taken && m.Allowance > 0 {
 		spendAllowance(tx, team, agent)
@@ -52,7 +53,7 @@ func swapForHeldBack(tx *Tx, team Team, c *Conversation, agent AgentHandle, trig
 
 // giveReserved assigns the reserved conversation c and returns true, or serves a held-back
 // conversation instead.
-func giveReserved(tx *Tx, c *Conversation, trigger Event) bool {
+func giveReserved(tx *Tx, c *store.Conversation, trigger store.Event) bool {
 	served, _ := serveHeldBack(tx, c.Assignment.Team, c, c.Assignment.For, trigger)
 	if !served {
 		giveLate(tx, c, c.Assignment.For, trigger)
@@ -62,11 +63,11 @@ func giveReserved(tx *Tx, c *Conversation, trigger Event) bool {
 
 // yieldSlots is serveHeldBack for a conversation that is being routed. It serves all conversations
 // that c must not displace, as far as the entry has steps, and reports whether it served any.
-func yieldSlots(tx *Tx, team TeamHandle, c *Conversation, agent AgentHandle) (served bool) {
+func yieldSlots(tx *Tx, team store.TeamHandle, c *store.Conversation, agent store.AgentHandle) (served bool) {
 	was := tx.routing
 	tx.routing = c.Handle
 	for heldBack(tx, team, c, agent) != 0 && tx.step() {
-		serveHeldBack(tx, team, c, agent, QueueResumed)
+		serveHeldBack(tx, team, c, agent, store.QueueResumed)
 		served = true
 	}
 	tx.routing = was
@@ -76,52 +77,52 @@ func yieldSlots(tx *Tx, team TeamHandle, c *Conversation, agent AgentHandle) (se
 // yieldFrom7 is yieldSlots for the routes that ignored held-back conversations up to feature level 6:
 // escalations, fallback agents, deputies, replies to a writer, reopened conversations, and those
 // that follow a new owner or stay with their assignee in another team or inbox.
-func yieldFrom7(tx *Tx, team TeamHandle, c *Conversation, agent AgentHandle) (served bool) {
+func yieldFrom7(tx *Tx, team store.TeamHandle, c *store.Conversation, agent store.AgentHandle) (served bool) {
 	return tx.Semantics >= 7 && yieldSlots(tx, team, c, agent)
 }
 
 // yieldToStandIn calls yieldFrom7 for the agent who would get c in place of the named one.
-func yieldToStandIn(tx *Tx, c *Conversation, named AgentHandle) (served bool) {
+func yieldToStandIn(tx *Tx, c *store.Conversation, named store.AgentHandle) (served bool) {
 	for team := c.Assignment.Team; ; served = true {
-		if agent, _ := standIn(tx, c, named); crowded(tx.State, c, team, agent) || !yieldFrom7(tx, team, c, agent) {
+		if agent, _ := standIn(tx, c, named); store.AtLimit(tx.State, c, team, agent) || !yieldFrom7(tx, team, c, agent) {
 			return served
 		}
 	}
 }
 
 // outgrowsInOrder is like outgrows, but calls yieldFrom7 if c's assignee could keep it.
-func outgrowsInOrder(tx *Tx, c *Conversation, team TeamHandle) bool {
+func outgrowsInOrder(tx *Tx, c *store.Conversation, team store.TeamHandle) bool {
 	return outgrows(tx.State, c, team) ||
-		c.Status == StatusOpen && yieldFrom7(tx, team, c, c.Assignment.Assignee) && outgrows(tx.State, c, team)
+		c.Status == store.StatusOpen && yieldFrom7(tx, team, c, c.Assignment.Assignee) && outgrows(tx.State, c, team)
 }
 
 // chooseInOrder is like choose, but first calls yieldSlots for the chosen member.
-func chooseInOrder(tx *Tx, team Team, c *Conversation) choice {
+func chooseInOrder(tx *Tx, team store.Team, c *store.Conversation) choice {
 	for {
-		if ch := choose(tx.State, team, c); !ch.Found || !yieldSlots(tx, team.Handle, c, AgentHandle(ch.Next.Agent)) {
+		if ch := choose(tx.State, team, c); !ch.Found || !yieldSlots(tx, team.Handle, c, store.AgentHandle(ch.Next.Agent)) {
 			return ch
 		}
 	}
 }
 
 // crowdedInOrder is like crowded, but calls yieldSlots if the agent could take c.
-func crowdedInOrder(tx *Tx, c *Conversation, team TeamHandle, agent AgentHandle) bool {
-	return crowded(tx.State, c, team, agent) || yieldSlots(tx, team, c, agent) && crowded(tx.State, c, team, agent)
+func crowdedInOrder(tx *Tx, c *store.Conversation, team store.TeamHandle, agent store.AgentHandle) bool {
+	return store.AtLimit(tx.State, c, team, agent) || yieldSlots(tx, team, c, agent) && store.AtLimit(tx.State, c, team, agent)
 }
 
 // heldBack returns the first held-back conversation that would lose a slot if the agent got c in
 // team, or 0 if the agent has enough slots for c and all that are ahead of c.
-func heldBack(tx *Tx, team TeamHandle, c *Conversation, agent AgentHandle) ConversationHandle {
-	if !ordersAcross(tx.State) || closesOnAssignment(c) || tx.Queues.Len() == 0 || unlimited(tx.State) {
+func heldBack(tx *Tx, team store.TeamHandle, c *store.Conversation, agent store.AgentHandle) store.ConversationHandle {
+	if !ordersAcross(tx.State) || store.ClosesOnAssignment(c) || tx.Queues.Len() == 0 || store.HasNoLimits(tx.State) {
 		return 0
 	}
 	old, _ := tx.Conversations.Get(c.Handle)
-	has := shareOf(&old)
-	for _, at := range [...]share{{agent: agent}, {agent: agent, team: team}, {agent: agent, inbox: c.Inbox}} {
-		if has.agent == agent && (tx.Semantics < 7 || cmp.Or(at.team, has.team) == has.team && cmp.Or(at.inbox, has.inbox) == has.inbox) {
+	has := store.ShareOf(&old)
+	for _, at := range [...]store.LoadKey{{Agent: agent}, {Agent: agent, Team: team}, {Agent: agent, Inbox: c.Inbox}} {
+		if has.Agent == agent && (tx.Semantics < 7 || cmp.Or(at.Team, has.Team) == has.Team && cmp.Or(at.Inbox, has.Inbox) == has.Inbox) {
 			continue // c already has this slot
 		}
-		if limit, load := limitOn(tx.State, at), loadOf(tx.State, at); load < limit {
+		if limit, load := store.LimitOn(tx.State, at), store.LoadOf(tx.State, at); load < limit {
 			if handle := heldBackIn(tx, at, c, min(limit-load, StepsPerEntry)); handle != 0 {
 				return handle
 			}
@@ -132,25 +133,25 @@ func heldBack(tx *Tx, team TeamHandle, c *Conversation, agent AgentHandle) Conve
 
 // heldBackIn returns the first of the held-back conversations that are ahead of c and would count
 // towards the share at, or 0 if there are fewer than free of them.
-func heldBackIn(tx *Tx, at share, c *Conversation, free uint32) ConversationHandle {
-	var best place
+func heldBackIn(tx *Tx, at store.LoadKey, c *store.Conversation, free uint32) store.ConversationHandle {
+	var best store.QueueKey
 	var n uint32
-	for _, handle := range slices.Collect(tx.Members.TeamsOf(at.agent)) {
-		m, _ := tx.Members.Of(handle, at.agent)
-		if !m.Draining || m.Allowance > 0 || at.team != 0 && at.team != handle {
+	for _, handle := range slices.Collect(tx.Members.TeamsOf(at.Agent)) {
+		m, _ := tx.Members.Of(handle, at.Agent)
+		if !m.Draining || m.Allowance > 0 || at.Team != 0 && at.Team != handle {
 			continue
 		}
-		for head := range tx.Conversations.heads(handle, tx.routing) {
-			if at.inbox != 0 && at.inbox != head.inbox || !onlyDrainHolds(tx.State, m, head.handle) {
+		for head := range tx.Conversations.Heads(handle, tx.routing) {
+			if at.Inbox != 0 && at.Inbox != head.Inbox || !onlyDrainHolds(tx.State, m, head.Handle) {
 				continue
 			}
-			for next := range tx.Conversations.lines.From(head) {
-				row, _ := tx.Conversations.Get(next.handle)
-				if next.team != handle || next.line != head.line || !goesBefore(&row, c) {
+			for next := range tx.Conversations.Lines.From(head) {
+				row, _ := tx.Conversations.Get(next.Handle)
+				if next.Team != handle || next.QueueLine != head.QueueLine || !goesBefore(&row, c) {
 					break
 				}
-				if best.handle == 0 || next.place.precedes(best) {
-					best = next.place
+				if best.Handle == 0 || next.QueueKey.Precedes(best) {
+					best = next.QueueKey
 				}
 				if n++; n >= free {
 					break
@@ -161,27 +162,27 @@ func heldBackIn(tx *Tx, at share, c *Conversation, free uint32) ConversationHand
 	if n < free {
 		return 0
 	}
-	return best.handle
+	return best.Handle
 }
 
 // onlyDrainHolds reports whether a queued conversation needs a slot, and m could take it but for
 // the drain allowance.
-func onlyDrainHolds(s *State, m Member, handle ConversationHandle) bool {
+func onlyDrainHolds(s *store.State, m store.Member, handle store.ConversationHandle) bool {
 	c, _ := s.Conversations.Get(handle)
 	team, _ := s.Teams.Get(m.Team)
-	team, m.Draining = overrideOf(&c).over(team), false
-	return !closesOnAssignment(&c) && !team.ByHand && !team.Rotation.IgnoreCapacity && !wasAsked(&c, m.Agent) &&
-		verdictOver(s, team, &c, m) == rotation.Eligible && demandOf(s, &c).takes(m.Agent)
+	team, m.Draining = store.OverrideOf(&c).Over(team), false
+	return !store.ClosesOnAssignment(&c) && !team.ByHand && !team.Rotation.IgnoreCapacity && !store.WasAsked(&c, m.Agent) &&
+		store.VerdictOver(s, team, &c, m) == rotation.Eligible && demandOf(s, &c).takes(m.Agent)
 }
 
 // goesBefore reports whether the queued conversation row is served before c, which is reserved,
 // has a queue position, or has just arrived.
-func goesBefore(row, c *Conversation) bool {
+func goesBefore(row, c *store.Conversation) bool {
 	switch {
 	case c.Assignment.For != 0:
 		return outranks(row, c)
 	case c.Assignment.QueueSeq != 0:
-		return row.place().precedes(c.place())
+		return row.Place().Precedes(c.Place())
 	default:
 		return row.Priority >= c.Priority
 	}

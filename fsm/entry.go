@@ -7,6 +7,8 @@ import (
 	"hash/crc32"
 
 	"github.com/fxamacker/cbor/v2"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // Invariant: numbers and field keys in the log never change meaning. testdata/wire.golden pins
@@ -25,9 +27,6 @@ const (
 
 // ErrNewer means that a newer version wrote the entry.
 var ErrNewer = errors.New("the entry was written by a newer version: upgrade this binary")
-
-// ErrCorrupt means that an entry's bytes differ from those that were written.
-var ErrCorrupt = errors.New("the entry is corrupt: its checksum does not match")
 
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
@@ -70,7 +69,7 @@ type Item struct {
 const FollowsSince = limitsSince
 
 // NewItem encodes a command as an item. The caller sets NotAfterMs.
-func NewItem(c Command, principal, via string, key IdempotencyKey) Item {
+func NewItem(c Command, principal, via string, key store.IdempotencyKey) Item {
 	if d, ok := c.(laterDefaults); ok {
 		c = d.plain()
 	}
@@ -79,7 +78,7 @@ func NewItem(c Command, principal, via string, key IdempotencyKey) Item {
 		Principal: principal,
 		Via:       via,
 		Key:       key.Bytes(),
-		Body:      encode(c),
+		Body:      store.Encode(c),
 	}
 }
 
@@ -90,14 +89,14 @@ func EncodeEntry(e Entry) []byte {
 	if e.Items == nil {
 		e.Items = []Item{} // nil and empty must encode identically
 	}
-	size := entryHeader + usualBytes/8
+	size := entryHeader + store.UsualBytes/8
 	for i := range e.Items {
 		it := &e.Items[i]
-		size += usualBytes/8 + len(it.Principal) + len(it.Via) + len(it.Key) + len(it.Body)
+		size += store.UsualBytes/8 + len(it.Principal) + len(it.Via) + len(it.Key) + len(it.Body)
 	}
-	data, whole := e.write(make([]byte, entryHeader, size))
+	data, whole := e.AppendCBOR(make([]byte, entryHeader, size))
 	if !whole {
-		data = append(data[:entryHeader], must(encoding.Marshal(e))...)
+		data = append(data[:entryHeader], store.Must(store.EncMode.Marshal(e))...)
 	}
 	data[0] = EntryFormat
 	binary.BigEndian.PutUint32(data[1:], crc32.Checksum(data[entryHeader:], castagnoli))
@@ -108,13 +107,13 @@ func EncodeEntry(e Entry) []byte {
 // log.
 func VerifyEntry(data []byte) error {
 	if len(data) < entryHeader {
-		return fmt.Errorf("%d bytes: %w", len(data), ErrCorrupt)
+		return fmt.Errorf("%d bytes: %w", len(data), store.ErrCorrupt)
 	}
 	if data[0] > EntryFormat {
 		return fmt.Errorf("entry format %d is newer than this binary supports (%d): %w", data[0], EntryFormat, ErrNewer)
 	}
 	if data[0] != EntryFormat || crc32.Checksum(data[entryHeader:], castagnoli) != binary.BigEndian.Uint32(data[1:]) {
-		return ErrCorrupt
+		return store.ErrCorrupt
 	}
 	return nil
 }
@@ -127,12 +126,12 @@ func DecodeEntry(data []byte) (Entry, error) {
 		return Entry{}, err
 	}
 	var e Entry
-	if err := decode(data[entryHeader:], &e); err != nil {
-		return Entry{}, undecodable("entry", err)
+	if err := store.Decode(data[entryHeader:], &e); err != nil {
+		return Entry{}, store.NewerVersionError("entry", err)
 	}
 	switch {
 	case e.Format != EntryFormat:
-		return Entry{}, fmt.Errorf("entry format %d: %w", e.Format, ErrCorrupt)
+		return Entry{}, fmt.Errorf("entry format %d: %w", e.Format, store.ErrCorrupt)
 	case len(e.Items) > MaxEntryItems:
 		return Entry{}, fmt.Errorf("the entry has %d items, but at most %d are allowed", len(e.Items), MaxEntryItems)
 	}

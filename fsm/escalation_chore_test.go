@@ -3,6 +3,8 @@ package fsm
 import (
 	"bytes"
 	"testing"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // TestChangedEscalationsReachWhatIsOpen: new steps come to what waits already, 256 an
@@ -11,7 +13,7 @@ import (
 func TestChangedEscalationsReachWhatIsOpen(t *testing.T) {
 	const many = 600
 	l := newLab(t)
-	l.staff(1, RotationSettings{})
+	l.staff(1, store.RotationSettings{})
 	l.acceptAll(openMany("c", many))
 	timers := l.timers()
 	team := PutTeam{ID: "t", Name: "T", Members: []TeamMember{{Agent: agentID(0)}}}
@@ -22,7 +24,7 @@ func TestChangedEscalationsReachWhatIsOpen(t *testing.T) {
 			replica := restore(t, snapshotIn(t, l.state))
 			l.nowMs++
 			l.apply()
-			if _, err := replica.Apply(l.state.Index, Entry{Format: EntryFormat, MinSemantics: 1, TimeMs: l.nowMs}); err != nil {
+			if _, err := Apply(replica, l.state.Index, Entry{Format: EntryFormat, MinSemantics: 1, TimeMs: l.nowMs}); err != nil {
 				t.Fatal(err)
 			}
 			if !bytes.Equal(snapshotIn(t, l.state), snapshotIn(t, replica)) {

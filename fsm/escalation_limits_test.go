@@ -1,5 +1,7 @@
 package fsm
 
+import "github.com/rondohq/rondo/fsm/store"
+
 // escalationLimits are those of the escalations of a team.
 func escalationLimits() []limit {
 	put := func(list ...EscalationSettings) Command {
@@ -20,8 +22,8 @@ func escalationLimits() []limit {
 	}
 	return []limit{
 		sized("escalations", MaxEscalations, many, "/escalations", "too_many"),
-		sized("escalation seconds", MaxSeconds, after, "/escalations/0/after_seconds", "out_of_range"),
+		sized("escalation seconds", store.MaxSeconds, after, "/escalations/0/after_seconds", "out_of_range"),
 		{"no escalation seconds", after(MinEscalationSeconds), after(MinEscalationSeconds - 1), "/escalations/0/after_seconds", "out_of_range"},
-		sized("escalation priority", MaxPriority, priority, "/escalations/0/priority", "out_of_range"),
+		sized("escalation priority", store.MaxPriority, priority, "/escalations/0/priority", "out_of_range"),
 	}
 }

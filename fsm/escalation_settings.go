@@ -3,6 +3,8 @@ package fsm
 import (
 	"fmt"
 	"strings"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // Limits of escalations. No one could react in less than MinEscalationSeconds. The longest delay
@@ -33,9 +35,9 @@ type EscalationSettings struct {
 	// unless that agent is at capacity. Required.
 	Do string `json:"do" cbor:"3,keyasint"`
 	// The id of another team. Required if `do` is `team`, and not allowed otherwise.
-	Team TeamID `json:"team" cbor:"4,keyasint,omitempty"`
+	Team store.TeamID `json:"team" cbor:"4,keyasint,omitempty"`
 	// The id of an agent. Required if `do` is `agent`, and not allowed otherwise.
-	Agent AgentID `json:"agent" cbor:"5,keyasint,omitempty"`
+	Agent store.AgentID `json:"agent" cbor:"5,keyasint,omitempty"`
 	// The new priority, from 1 to 9. A priority is never lowered. Required if `do` is `priority`,
 	// and not allowed otherwise.
 	Priority *uint8 `json:"priority" cbor:"6,keyasint,omitempty"`
@@ -49,9 +51,9 @@ type EscalationSettings struct {
 	Hours string `json:"hours" cbor:"8,keyasint,omitempty" since:"3"`
 }
 
-func checkEscalations(c *checker, own TeamID, list []EscalationSettings) {
+func checkEscalations(c *store.Checker, own store.TeamID, list []EscalationSettings) {
 	if len(list) > MaxEscalations {
-		c.add("/escalations", "too_many", "%d items, but at most %d are allowed", len(list), MaxEscalations)
+		c.Add("/escalations", "too_many", "%d items, but at most %d are allowed", len(list), MaxEscalations)
 		return
 	}
 	for i, one := range list {
@@ -59,72 +61,72 @@ func checkEscalations(c *checker, own TeamID, list []EscalationSettings) {
 	}
 }
 
-func (f EscalationSettings) check(c *checker, at string, own TeamID) {
-	required(c, at+"/when", f.When, escalationWhens)
-	required(c, at+"/do", f.Do, escalationDos)
-	c.seconds(at+"/after_seconds", &f.AfterSeconds, MinEscalationSeconds)
+func (f EscalationSettings) check(c *store.Checker, at string, own store.TeamID) {
+	required(c, at+"/when", f.When, store.EscalationTriggerNames)
+	required(c, at+"/do", f.Do, store.EscalationActionNames)
+	c.Seconds(at+"/after_seconds", &f.AfterSeconds, MinEscalationSeconds)
 	if f.Hours != "" {
-		c.id(at+"/hours", f.Hours)
+		c.ID(at+"/hours", f.Hours)
 	}
-	waits := f.When == WhenWaiting.String()
-	if waits && f.Do == EscalateNext.String() {
-		c.add(at+"/do", "unexpected", "a queued conversation already goes to the next eligible agent; escalate to a team or an agent, or raise the priority")
+	waits := f.When == store.WhenWaiting.String()
+	if waits && f.Do == store.EscalateNext.String() {
+		c.Add(at+"/do", "unexpected", "a queued conversation already goes to the next eligible agent; escalate to a team or an agent, or raise the priority")
 	}
 	if waits && f.OnlyFirst {
-		c.add(at+"/only_first", "unexpected", `only applies to assigned conversations, so it is not allowed with "when":"waiting"; omit it`)
+		c.Add(at+"/only_first", "unexpected", `only applies to assigned conversations, so it is not allowed with "when":"waiting"; omit it`)
 	}
 	switch {
-	case f.Do == EscalateToTeam.String():
-		c.id(at+"/team", string(f.Team))
+	case f.Do == store.EscalateToTeam.String():
+		c.ID(at+"/team", string(f.Team))
 		if f.Team == own && own != "" {
-			c.add(at+"/team", "same", `a team cannot escalate to itself; specify another team, or use "do":"next"`)
+			c.Add(at+"/team", "same", `a team cannot escalate to itself; specify another team, or use "do":"next"`)
 		}
 	case f.Team != "":
-		c.add(at+"/team", "unexpected", `only allowed with "do":"team"`)
+		c.Add(at+"/team", "unexpected", `only allowed with "do":"team"`)
 	}
 	switch {
-	case f.Do == EscalateToAgent.String():
-		c.id(at+"/agent", string(f.Agent))
+	case f.Do == store.EscalateToAgent.String():
+		c.ID(at+"/agent", string(f.Agent))
 	case f.Agent != "":
-		c.add(at+"/agent", "unexpected", `only allowed with "do":"agent"`)
+		c.Add(at+"/agent", "unexpected", `only allowed with "do":"agent"`)
 	}
 	switch {
-	case f.Do != EscalatePriority.String():
+	case f.Do != store.EscalatePriority.String():
 		if f.Priority != nil {
-			c.add(at+"/priority", "unexpected", `only allowed with "do":"priority"`)
+			c.Add(at+"/priority", "unexpected", `only allowed with "do":"priority"`)
 		}
-	case f.Priority == nil || *f.Priority < 1 || *f.Priority > MaxPriority:
-		c.add(at+"/priority", "out_of_range", "the new priority is required and must be from 1 to %d", MaxPriority)
+	case f.Priority == nil || *f.Priority < 1 || *f.Priority > store.MaxPriority:
+		c.Add(at+"/priority", "out_of_range", "the new priority is required and must be from 1 to %d", store.MaxPriority)
 	}
 }
 
-// required is like oneOf, for a field without a default.
-func required(c *checker, pointer, value string, allowed []string) {
+// required is like OneOf, for a field without a default.
+func required(c *store.Checker, pointer, value string, allowed []string) {
 	if value == "" {
-		c.add(pointer, "required", "one of these values is required: %s", strings.Join(allowed, ", "))
+		c.Add(pointer, "required", "one of these values is required: %s", strings.Join(allowed, ", "))
 		return
 	}
-	c.oneOf(pointer, value, allowed...)
+	c.OneOf(pointer, value, allowed...)
 }
 
-func resolveEscalations(s *State, c *checker, list []EscalationSettings) (rows []EscalationStep) {
+func resolveEscalations(s *store.State, c *store.Checker, list []EscalationSettings) (rows []store.EscalationStep) {
 	for i, one := range list {
 		at := fmt.Sprintf("/escalations/%d", i)
 		agent, ok := s.Agents.ByID(one.Agent)
 		if !ok && one.Agent != "" {
-			c.add(at+"/agent", "unknown_agent", "there is no agent %q; create it first", one.Agent)
+			c.Add(at+"/agent", "unknown_agent", "there is no agent %q; create it first", one.Agent)
 		}
 		team, ok := s.Teams.ByID(one.Team)
 		if !ok && one.Team != "" {
-			c.add(at+"/team", "unknown_team", "there is no team %q; create it first", one.Team)
+			c.Add(at+"/team", "unknown_team", "there is no team %q; create it first", one.Team)
 		}
-		clock, ok := ClockNamed(s, one.Hours)
+		clock, ok := store.ClockNamed(s, one.Hours)
 		if !ok {
-			c.add(at+"/hours", "unknown_schedule", "there is no schedule %q; create it first", one.Hours)
+			c.Add(at+"/hours", "unknown_schedule", "there is no schedule %q; create it first", one.Hours)
 		}
-		when, _ := numberOf(escalationWhens, one.When)
-		do, _ := numberOf(escalationDos, one.Do)
-		row := EscalationStep{EscalationWhen(when), int64(one.AfterSeconds) * 1000, EscalationDo(do), team.Handle, agent.Handle, 0, one.OnlyFirst, clock}
+		when, _ := store.NumberOf(store.EscalationTriggerNames, one.When)
+		do, _ := store.NumberOf(store.EscalationActionNames, one.Do)
+		row := store.EscalationStep{store.EscalationWhen(when), int64(one.AfterSeconds) * 1000, store.EscalationDo(do), team.Handle, agent.Handle, 0, one.OnlyFirst, clock}
 		if one.Priority != nil {
 			row.Priority = *one.Priority
 		}

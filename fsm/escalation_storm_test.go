@@ -5,6 +5,8 @@ import (
 	"testing"
 
 	"pgregory.net/rapid"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // stormEscalations draws the steps of a team, with none of them mostly.
@@ -20,15 +22,15 @@ func stormEscalations(t *rapid.T) []EscalationSettings {
 }
 
 // checkWatched: what must hold of escalations between entries.
-func checkWatched(t *rapid.T, s *State) {
-	armed, anew := map[Timer]bool{}, map[TeamHandle]bool{}
+func checkWatched(t *rapid.T, s *store.State) {
+	armed, anew := map[store.Timer]bool{}, map[store.TeamHandle]bool{}
 	for timer := range s.Timers.All() {
-		if timer.Kind == TimerEscalation {
+		if timer.Kind == store.TimerEscalation {
 			armed[timer] = true
 		}
 	}
 	for chore := range s.Chores.All() {
-		if chore.Kind == ChoreEscalate {
+		if chore.Kind == store.ChoreEscalate {
 			anew[chore.Team] = true // it has not come to all yet
 		}
 	}
@@ -39,7 +41,7 @@ func checkWatched(t *rapid.T, s *State) {
 			if _, _, due, ok := NextEscalation(s, c); ok || due != 0 {
 				t.Fatalf("%s: a step is due at %d of nothing", c.ID, due)
 			}
-			if len(team.Escalations) > 0 && !team.Removed && !anew[team.Handle] && (c.Assignment.queued() || c.Assignment.State == StateAssigned) && c.Status == StatusOpen {
+			if len(team.Escalations) > 0 && !team.Removed && !anew[team.Handle] && (c.Assignment.Queued() || c.Assignment.State == store.StateAssigned) && c.Status == store.StatusOpen {
 				t.Fatalf("%s is %+v, and nobody watches it", c.ID, c.Assignment)
 			}
 			continue
@@ -47,11 +49,11 @@ func checkWatched(t *rapid.T, s *State) {
 		_, _, due, _ := NextEscalation(s, c)
 		timer := escalationTimer(c.Handle, e.DueMs)
 		switch {
-		case c.Status == StatusClosed:
+		case c.Status == store.StatusClosed:
 			t.Fatalf("%s is closed, and escalated: %+v", c.ID, e)
 		case (e.DueMs != 0) != armed[timer]:
 			t.Fatalf("%s is to be escalated at %d, a timer is there: %v", c.ID, e.DueMs, armed[timer])
-		case e.DueMs != 0 && due > e.DueMs && slices.ContainsFunc(team.Escalations, func(f EscalationStep) bool { return f.Clock != 0 }):
+		case e.DueMs != 0 && due > e.DueMs && slices.ContainsFunc(team.Escalations, func(f store.EscalationStep) bool { return f.Clock != 0 }):
 			// its hours are known further ahead now: it is looked at in time
 		case due != e.DueMs && !anew[e.Team] && !team.Removed:
 			t.Fatalf("%s is to be escalated at %d, not %d: %+v, %+v", c.ID, due, e.DueMs, e, c.Assignment)
@@ -65,10 +67,10 @@ func checkWatched(t *rapid.T, s *State) {
 }
 
 // checkDone: no step is done more often than it stands in a list.
-func checkDone(t *rapid.T, c Conversation) {
-	done := map[DoneEscalation]int{}
+func checkDone(t *rapid.T, c store.Conversation) {
+	done := map[store.DoneEscalation]int{}
 	for _, one := range c.Escalated.Done {
-		key := DoneEscalation{Team: one.Team, Step: one.Step}
+		key := store.DoneEscalation{Team: one.Team, Step: one.Step}
 		if done[key]++; done[key] > 2 || len(c.Escalated.Done) > MaxStepsOfEpisode {
 			t.Fatalf("%s did a step once more: %+v", c.ID, c.Escalated.Done)
 		}
@@ -78,10 +80,10 @@ func checkDone(t *rapid.T, c Conversation) {
 // checkClimbs: what an entry has escalated was due before it, and neither held, put off,
 // pending nor closed; and nobody had decided about it, or answered, since too short a
 // time. before is the state in front of the entry.
-func checkClimbs(t *rapid.T, before, s *State, met map[string]int) {
-	seen := map[ConversationHandle]bool{}
-	for rec := range s.Records.From(RecordID{s.Index, 0}) {
-		if rec.Event != ConversationEscalated || rec.ID.Index != s.Index || seen[rec.Conversation] {
+func checkClimbs(t *rapid.T, before, s *store.State, met map[string]int) {
+	seen := map[store.ConversationHandle]bool{}
+	for rec := range s.Records.From(store.RecordID{s.Index, 0}) {
+		if rec.Event != store.ConversationEscalated || rec.ID.Index != s.Index || seen[rec.Conversation] {
 			continue
 		}
 		seen[rec.Conversation] = true
@@ -89,7 +91,7 @@ func checkClimbs(t *rapid.T, before, s *State, met map[string]int) {
 			continue // an offer that has ended in this very entry, say
 		}
 		was, _ := before.Conversations.Get(rec.Conversation)
-		if begins := slices.ContainsFunc(slices.Collect(before.Chores.All()), func(c Chore) bool { return c.Kind == ChoreEscalate }); begins {
+		if begins := slices.ContainsFunc(slices.Collect(before.Chores.All()), func(c store.Chore) bool { return c.Kind == store.ChoreEscalate }); begins {
 			continue // its steps may have come in this very entry
 		}
 		step, number, due, ok := NextEscalation(before, was)
@@ -99,7 +101,7 @@ func checkClimbs(t *rapid.T, before, s *State, met map[string]int) {
 		switch {
 		case !ok || due > s.NowMs || number != rec.Escalation:
 			t.Fatalf("%s was escalated by step %d at %d; due was %d at %d: %+v, %+v", was.ID, rec.Escalation, s.NowMs, number, due, was.Assignment, was.Escalated)
-		case was.Status != StatusOpen || was.Assignment.State != StateWaiting && was.Assignment.State != StateOffered && was.Assignment.State != StateAssigned:
+		case was.Status != store.StatusOpen || was.Assignment.State != store.StateWaiting && was.Assignment.State != store.StateOffered && was.Assignment.State != store.StateAssigned:
 			t.Fatalf("%s was escalated, and was %s and %+v", was.ID, was.Status, was.Assignment)
 		}
 		at := rec.Previous
@@ -109,7 +111,7 @@ func checkClimbs(t *rapid.T, before, s *State, met map[string]int) {
 				break
 			}
 			d := earlier.Decision
-			if d != nil && (d.Kind == DecidedClaim || d.Kind == DecidedManual) || earlier.Event == MessageSent && step.When == WhenNoReply {
+			if d != nil && (d.Kind == store.DecidedClaim || d.Kind == store.DecidedManual) || earlier.Event == store.MessageSent && step.When == store.WhenNoReply {
 				t.Fatalf("%s was escalated at %d, %d ms are needed since %s at %d", was.ID, s.NowMs, step.AfterMs, earlier.Event, earlier.TimeMs)
 			}
 			at = earlier.Previous
@@ -125,9 +127,9 @@ func TestEscalationsStorm(t *testing.T) {
 	missing := notMet(met, "escalated next", "escalated team", "escalated supervisors", "escalated priority", "escalated agent", "escalated after waiting", "escalated after no_acceptance", "escalated after no_first_reply", "escalated after no_reply")
 	checkUntilMet(t, missing, func(t *rapid.T) {
 		w := newStorm(t, met)
-		for _, team := range []TeamID{"v", "u", "t"} {
+		for _, team := range []store.TeamID{"v", "u", "t"} {
 			w.apply(t, []Item{w.item("system:setup", PutTeam{ID: team, Name: "T", Members: []TeamMember{{Agent: "a"}, {Agent: "b"}, {Agent: "c"}}, Escalations: stormEscalations(t),
-				Rotation: &RotationSettings{OfferSeconds: stormOffers(t)}})})
+				Rotation: &store.RotationSettings{OfferSeconds: stormOffers(t)}})})
 		}
 		w.apply(t, []Item{w.item("system:setup", PutInbox{ID: "k", Name: "K", Assignment: InboxAssignment{Mode: "rotation", Team: "v"}}),
 			w.item("system:setup", DeleteRule{"ra"}), w.item("system:setup", DeleteRule{"rb"})})
@@ -143,7 +145,7 @@ func TestEscalationsStorm(t *testing.T) {
 				c := w.drawAroundOffers(t)
 				switch upTo(t, 8, "escalations") {
 				case 0, 1:
-					c = AddMessage{Conversation: w.conversation(t), ID: w.minted(), Direction: pickOne(t, []string{"inbound", "inbound", "outbound"}, "direction"), MintedID: ConversationID(w.minted())}
+					c = AddMessage{Conversation: w.conversation(t), ID: w.minted(), Direction: pickOne(t, []string{"inbound", "inbound", "outbound"}, "direction"), MintedID: store.ConversationID(w.minted())}
 				case 2:
 					c = w.drawLife(t)
 				case 3:

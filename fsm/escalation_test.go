@@ -3,16 +3,18 @@ package fsm
 import (
 	"fmt"
 	"strings"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // describeEscalation says which step a record of a transcript tells of, and what came
 // of it.
-func describeEscalation(b *strings.Builder, rec Record) {
-	if rec.Event == ConversationEscalated {
+func describeEscalation(b *strings.Builder, rec store.Record) {
+	if rec.Event == store.ConversationEscalated {
 		fmt.Fprintf(b, " step %d: %s", rec.Escalation, rec.Outcome)
 	}
 	for _, n := range rec.Notices {
-		if n.Kind == NoticeEscalated {
+		if n.Kind == store.NoticeEscalated {
 			b.WriteString(", supervisors told")
 			return
 		}
@@ -20,7 +22,7 @@ func describeEscalation(b *strings.Builder, rec Record) {
 }
 
 // askEscalation shows how far a conversation has come in the escalations of its team.
-func (s *script) askEscalation(c Conversation) {
+func (s *script) askEscalation(c store.Conversation) {
 	e := c.Escalated
 	if e == nil {
 		fmt.Fprint(&s.out, "  none\n")

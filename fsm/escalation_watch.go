@@ -3,19 +3,21 @@ package fsm
 import (
 	"math"
 	"slices"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
 
-func escalationTimer(c ConversationHandle, dueMs int64) Timer {
-	return Timer{DueMs: dueMs, Kind: TimerEscalation, Ref: uint64(c)}
+func escalationTimer(c store.ConversationHandle, dueMs int64) store.Timer {
+	return store.Timer{DueMs: dueMs, Kind: store.TimerEscalation, Ref: uint64(c)}
 }
 
 // watchEscalation updates c's escalation state from rec, and sets or stops its timer.
 // consequences calls it for each record, before the caller stores c.
-func watchEscalation(tx *Tx, rec *Record, c *Conversation) {
-	if c.Escalated == nil && !tx.Teams.escalates(c.Assignment.Team) {
+func watchEscalation(tx *Tx, rec *store.Record, c *store.Conversation) {
+	if c.Escalated == nil && !tx.Teams.Escalates(c.Assignment.Team) {
 		return
 	}
-	if c.Status == StatusClosed {
+	if c.Status == store.StatusClosed {
 		if e := c.Escalated; e != nil && e.DueMs != 0 {
 			tx.Timers.Delete(escalationTimer(c.Handle, e.DueMs))
 		}
@@ -27,7 +29,7 @@ func watchEscalation(tx *Tx, rec *Record, c *Conversation) {
 }
 
 // heeded returns c's escalation state after rec.
-func heeded(tx *Tx, rec *Record, c *Conversation) *Escalation {
+func heeded(tx *Tx, rec *store.Record, c *store.Conversation) *store.Escalation {
 	e := escalationOf(tx.State, c, rec.Previous)
 	d := rec.Decision
 	if c.Escalated == nil && (rec.Previous == 0 || fromClosed(d)) {
@@ -36,15 +38,15 @@ func heeded(tx *Tx, rec *Record, c *Conversation) *Escalation {
 	if e.Team != c.Assignment.Team {
 		e.Team, e.SinceMs = c.Assignment.Team, tx.NowMs // Seen is kept, because the assignee may be unchanged
 	}
-	byPerson := d != nil && (d.Kind == DecidedClaim || d.Kind == DecidedManual || decidedByPerson(tx.State, *rec))
+	byPerson := d != nil && (d.Kind == store.DecidedClaim || d.Kind == store.DecidedManual || decidedByPerson(tx.State, *rec))
 	if byPerson {
 		e.SinceMs, e.OfferedMs = tx.NowMs, 0
 	}
-	answered := rec.Event == MessageSent && !rec.Automatic
+	answered := rec.Event == store.MessageSent && !rec.Automatic
 	if byPerson || answered {
 		e.Done, e.Tried = nil, nil
 	}
-	if answered || rec.Event == ConversationRead && seesFor(tx.State, c, rec.Actor) {
+	if answered || rec.Event == store.ConversationRead && seesFor(tx.State, c, rec.Actor) {
 		e.Seen = true
 	}
 	if answered { // otherwise finished steps would be due again immediately
@@ -60,11 +62,11 @@ func heeded(tx *Tx, rec *Record, c *Conversation) *Escalation {
 		e.Seen = tookIt(tx.State, rec)
 	}
 	switch c.Assignment.State {
-	case StateOffered:
+	case store.StateOffered:
 		if e.OfferedMs == 0 {
 			e.OfferedMs = tx.NowMs
 		}
-	case StateWaiting, StateNone: // between two offers
+	case store.StateWaiting, store.StateNone: // between two offers
 	default:
 		e.OfferedMs = 0
 	}
@@ -73,11 +75,11 @@ func heeded(tx *Tx, rec *Record, c *Conversation) *Escalation {
 
 // escalationOf returns c's escalation state, creating it if needed. Earlier assignments are
 // counted from the history up to upTo.
-func escalationOf(s *State, c *Conversation, upTo Position) Escalation {
+func escalationOf(s *store.State, c *store.Conversation, upTo store.Position) store.Escalation {
 	if c.Escalated != nil {
 		return *c.Escalated
 	}
-	e := Escalation{Team: c.Assignment.Team, Given: givenBefore(s, upTo),
+	e := store.Escalation{Team: c.Assignment.Team, Given: givenBefore(s, upTo),
 		Seen: c.Talk.Unread == 0 && c.Talk.InboundMs != 0 || c.Talk.OutboundMs != 0 && c.Talk.OutboundMs >= c.Assignment.SinceMs}
 	if offer, open := s.Offers.OpenOf(c.Handle); open {
 		e.OfferedMs = offer.MadeMs
@@ -87,22 +89,22 @@ func escalationOf(s *State, c *Conversation, upTo Position) Escalation {
 
 // seesFor reports whether a read by reader counts as the assignee having seen c: the reader is
 // the assignee, or a program assumed to act for them.
-func seesFor(s *State, c *Conversation, reader string) bool {
+func seesFor(s *store.State, c *store.Conversation, reader string) bool {
 	by, known := actingAgent(s, reader)
 	return !known || by.Handle == c.Assignment.Assignee
 }
 
 // unseen reports whether reader counts as the assignee and has not yet seen c, even if others
 // have read it.
-func unseen(s *State, c *Conversation, reader string) bool {
+func unseen(s *store.State, c *store.Conversation, reader string) bool {
 	e := c.Escalated
-	return e != nil && !e.Seen && c.Assignment.State == StateAssigned && seesFor(s, c, reader)
+	return e != nil && !e.Seen && c.Assignment.State == store.StateAssigned && seesFor(s, c, reader)
 }
 
 // tookIt reports whether the new assignee took the conversation themselves.
-func tookIt(s *State, rec *Record) bool {
+func tookIt(s *store.State, rec *store.Record) bool {
 	d := rec.Decision
-	if d.Kind == DecidedClaim || d.Kind == DecidedOffer && d.Trigger == OfferAccepted {
+	if d.Kind == store.DecidedClaim || d.Kind == store.DecidedOffer && d.Trigger == store.OfferAccepted {
 		return true
 	}
 	by, known := actingAgent(s, rec.Actor)
@@ -111,22 +113,22 @@ func tookIt(s *State, rec *Record) bool {
 
 // gives reports whether rec assigns the conversation, including to its previous assignee on
 // reopening.
-func gives(rec *Record) bool {
+func gives(rec *store.Record) bool {
 	d := rec.Decision
 	return d != nil && d.Assignee != 0 && (d.Assignee != d.Before || fromClosed(d))
 }
 
-func fromClosed(d *Decision) bool {
-	return d != nil && d.Former != nil && d.Former.Status == StatusClosed
+func fromClosed(d *store.Decision) bool {
+	return d != nil && d.Former != nil && d.Former.Status == store.StatusClosed
 }
 
 // givenBefore counts the assignments since the conversation was last opened, up to the record
 // at. It reads at most 64 records.
-func givenBefore(s *State, at Position) (n uint8) {
+func givenBefore(s *store.State, at store.Position) (n uint8) {
 	const enough = 64
 	for range enough {
 		rec, ok := s.Records.At(at)
-		if at == 0 || !ok || rec.Event == ConversationIsClosed {
+		if at == 0 || !ok || rec.Event == store.ConversationIsClosed {
 			return n
 		}
 		if gives(&rec) {
@@ -138,7 +140,7 @@ func givenBefore(s *State, at Position) (n uint8) {
 }
 
 // armEscalation sets c's timer for the next step, or stops it. The caller stores c.
-func armEscalation(tx *Tx, c *Conversation) {
+func armEscalation(tx *Tx, c *store.Conversation) {
 	_, _, due, _ := NextEscalation(tx.State, *c)
 	e := c.Escalated
 	if due == e.DueMs {
@@ -155,16 +157,16 @@ func armEscalation(tx *Tx, c *Conversation) {
 }
 
 // escalateAnew starts ChoreEscalate if the team's escalations have changed.
-func escalateAnew(tx *Tx, old, row Team) {
+func escalateAnew(tx *Tx, old, row store.Team) {
 	if !slices.Equal(old.Escalations, row.Escalations) || old.Removed && len(row.Escalations) > 0 {
-		Chore{Kind: ChoreEscalate, Team: row.Handle, Because: TeamChanged}.begin(tx)
+		beginChore(tx, store.Chore{Kind: store.ChoreEscalate, Team: row.Handle, Because: store.TeamChanged})
 	}
 }
 
 // ofEscalation runs one step of ChoreEscalate. It stores the chore's new position, or deletes
 // the finished chore.
-func ofEscalation(tx *Tx, c Chore) {
-	next, found := nextOpenOn(tx.Conversations.ofTeam, uint32(c.Team), c.Resume)
+func ofEscalation(tx *Tx, c store.Chore) {
+	next, found := store.NextOpenOn(tx.Conversations.ByTeam, uint32(c.Team), c.Resume)
 	if !found {
 		tx.Chores.Delete(c)
 		return
@@ -172,10 +174,10 @@ func ofEscalation(tx *Tx, c Chore) {
 	if !tx.step() {
 		return
 	}
-	c.Resume = ConversationHandle(next) + 1
+	c.Resume = store.ConversationHandle(next) + 1
 	tx.Chores.Put(c)
-	row, _ := tx.Conversations.Get(ConversationHandle(next))
-	if row.Escalated == nil && !tx.Teams.escalates(c.Team) {
+	row, _ := tx.Conversations.Get(store.ConversationHandle(next))
+	if row.Escalated == nil && !tx.Teams.Escalates(c.Team) {
 		return
 	}
 	e := escalationOf(tx.State, &row, row.Latest)

@@ -1,36 +1,38 @@
 package fsm
 
+import "github.com/rondohq/rondo/fsm/store"
+
 // FollowContact makes an agent a follower of a contact. Followers are notified of the contact's
 // messages in the inboxes they have access to.
 type FollowContact struct {
 	// The id of the contact.
-	Contact ContactID `json:"contact" cbor:"1,keyasint"`
+	Contact store.ContactID `json:"contact" cbor:"1,keyasint"`
 	// The id of the agent.
-	Agent AgentID `json:"agent" cbor:"2,keyasint"`
+	Agent store.AgentID `json:"agent" cbor:"2,keyasint"`
 }
 
 // UnfollowContact removes an agent from a contact's followers.
 type UnfollowContact struct {
 	// The id of the contact.
-	Contact ContactID `json:"contact" cbor:"1,keyasint"`
+	Contact store.ContactID `json:"contact" cbor:"1,keyasint"`
 	// The id of the agent.
-	Agent AgentID `json:"agent" cbor:"2,keyasint"`
+	Agent store.AgentID `json:"agent" cbor:"2,keyasint"`
 }
 
 // FollowConversation makes an agent a follower of a conversation's contact.
 type FollowConversation struct {
 	// The id of the conversation.
-	Conversation ConversationID `json:"conversation" cbor:"1,keyasint"`
+	Conversation store.ConversationID `json:"conversation" cbor:"1,keyasint"`
 	// The id of the agent.
-	Agent AgentID `json:"agent" cbor:"2,keyasint"`
+	Agent store.AgentID `json:"agent" cbor:"2,keyasint"`
 }
 
 // UnfollowConversation removes an agent from the followers of a conversation's contact.
 type UnfollowConversation struct {
 	// The id of the conversation.
-	Conversation ConversationID `json:"conversation" cbor:"1,keyasint"`
+	Conversation store.ConversationID `json:"conversation" cbor:"1,keyasint"`
 	// The id of the agent.
-	Agent AgentID `json:"agent" cbor:"2,keyasint"`
+	Agent store.AgentID `json:"agent" cbor:"2,keyasint"`
 }
 
 // Check implements Command.
@@ -45,114 +47,118 @@ func (c FollowConversation) Check() error { return checkFollowThrough(c.Conversa
 // Check implements Command.
 func (c UnfollowConversation) Check() error { return checkFollowThrough(c.Conversation, c.Agent) }
 
-func checkFollow(contact ContactID, agent AgentID) error {
-	var check checker
-	check.id("/contact", string(contact))
-	check.id("/agent", string(agent))
-	return check.err()
+func checkFollow(contact store.ContactID, agent store.AgentID) error {
+	var check store.Checker
+	check.ID("/contact", string(contact))
+	check.ID("/agent", string(agent))
+	return check.Err()
 }
 
-func checkFollowThrough(conversation ConversationID, agent AgentID) error {
-	var check checker
-	check.idUpTo("/conversation", string(conversation), MaxLongIDBytes)
-	check.id("/agent", string(agent))
-	return check.err()
+func checkFollowThrough(conversation store.ConversationID, agent store.AgentID) error {
+	var check store.Checker
+	check.IDUpTo("/conversation", string(conversation), store.MaxLongIDBytes)
+	check.ID("/agent", string(agent))
+	return check.Err()
 }
 
-func (c FollowContact) apply(tx *Tx) (Result, error) {
+func (c FollowContact) apply(tx *Tx) (store.Result, error) {
 	contact, err := findContact(tx.State, c.Contact)
 	if err != nil {
-		return Result{}, err
+		return store.Result{}, err
 	}
 	began, err := follow(tx, contact, c.Agent)
-	return Result{Created: began, Subject: Subject{NounContact, uint64(contact.Handle)}}, err
+	return store.Result{Created: began, Subject: store.Subject{store.NounContact, uint64(contact.Handle)}}, err
 }
 
-func (c UnfollowContact) apply(tx *Tx) (Result, error) {
+func (c UnfollowContact) apply(tx *Tx) (store.Result, error) {
 	contact, err := findContact(tx.State, c.Contact)
 	if err != nil {
-		return Result{}, err
+		return store.Result{}, err
 	}
-	return Result{Subject: Subject{NounContact, uint64(contact.Handle)}}, unfollow(tx, contact, c.Agent)
+	return store.Result{Subject: store.Subject{store.NounContact, uint64(contact.Handle)}}, unfollow(tx, contact, c.Agent)
 }
 
-func (c FollowConversation) apply(tx *Tx) (Result, error) {
+func (c FollowConversation) apply(tx *Tx) (store.Result, error) {
 	row, ok := tx.Conversations.ByID(c.Conversation)
 	if !ok {
-		return Result{}, NoConversation(tx.State, c.Conversation)
+		return store.Result{}, NoConversation(tx.State, c.Conversation)
 	}
-	contact := customerOf(tx.State, row)
-	tx.subject, tx.decided = row.Handle, tx.lastDecision(row)
+	contact := store.CustomerOf(tx.State, row)
+	tx.subject, tx.decided = row.Handle, tx.LastDecision(row)
 	began, err := follow(tx, contact, c.Agent)
 	return tx.accept(began), err
 }
 
-func (c UnfollowConversation) apply(tx *Tx) (Result, error) {
+func (c UnfollowConversation) apply(tx *Tx) (store.Result, error) {
 	row, ok := tx.Conversations.ByID(c.Conversation)
 	if !ok {
-		return Result{}, NoConversation(tx.State, c.Conversation)
+		return store.Result{}, NoConversation(tx.State, c.Conversation)
 	}
-	contact := customerOf(tx.State, row)
-	tx.subject, tx.decided = row.Handle, tx.lastDecision(row)
+	contact := store.CustomerOf(tx.State, row)
+	tx.subject, tx.decided = row.Handle, tx.LastDecision(row)
 	return tx.accept(false), unfollow(tx, contact, c.Agent)
 }
 
 // follow makes the agent a follower of contact and reports whether that is new. Following twice
 // is not an error.
-func follow(tx *Tx, contact Contact, id AgentID) (began bool, err error) {
+func follow(tx *Tx, contact store.Contact, id store.AgentID) (began bool, err error) {
 	agent, ok := tx.Agents.ByID(id)
 	if !ok {
-		return false, unknown("/agent", "agent", string(id))
+		return false, store.RejectUnknown("/agent", "agent", string(id))
 	}
 	if _, already := tx.Followers.Following(contact.Handle, agent.Handle); already {
 		return false, nil
 	}
 	switch {
 	case contact.ErasedMs != 0:
-		return false, reject(NotFound, "contact %q was erased and cannot be followed", contact.ID)
-	case tx.Followers.countOf(contact.Handle) >= MaxFollowers:
-		return false, reject(TooManyFollowers, "contact %q already has the maximum of %d followers; remove one first", contact.ID, MaxFollowers)
-	case tx.Followers.following.Of(agent.Handle) >= MaxFollowing:
-		return false, reject(TooManyFollowers, "agent %q already follows the maximum of %d contacts; unfollow one first", agent.ID, MaxFollowing)
+		return false, store.Reject(store.NotFound, "contact %q was erased and cannot be followed", contact.ID)
+	case tx.Followers.CountOf(contact.Handle) >= store.MaxFollowers:
+		return false, store.Reject(store.TooManyFollowers, "contact %q already has the maximum of %d followers; remove one first", contact.ID, store.MaxFollowers)
+	case tx.Followers.FollowedCounts.Of(agent.Handle) >= store.MaxFollowing:
+		return false, store.Reject(store.TooManyFollowers, "agent %q already follows the maximum of %d contacts; unfollow one first", agent.ID, store.MaxFollowing)
 	}
-	tx.Followers.Put(Follow{contact.Handle, agent.Handle, tx.NowMs})
-	tx.emit(Record{Event: ContactFollowed, Contact: contact.Handle, Agent: agent.Handle}, nil)
+	tx.Followers.Put(store.Follow{contact.Handle, agent.Handle, tx.NowMs})
+	tx.emit(store.Record{Event: store.ContactFollowed, Contact: contact.Handle, Agent: agent.Handle}, nil)
 	return true, nil
 }
 
-func unfollow(tx *Tx, contact Contact, id AgentID) error {
+func unfollow(tx *Tx, contact store.Contact, id store.AgentID) error {
 	agent, _ := tx.Agents.ByID(id)
 	if _, follows := tx.Followers.Following(contact.Handle, agent.Handle); !follows {
-		return reject(NotFound, "agent %q does not follow contact %q", id, contact.ID)
+		return store.Reject(store.NotFound, "agent %q does not follow contact %q", id, contact.ID)
 	}
 	tx.Followers.Delete(contact.Handle, agent.Handle)
-	tx.emit(Record{Event: ContactUnfollowed, Contact: contact.Handle, Agent: agent.Handle}, nil)
+	tx.emit(store.Record{Event: store.ContactUnfollowed, Contact: contact.Handle, Agent: agent.Handle}, nil)
 	return nil
 }
 
 // target uses the revision of the contact or conversation, since followers are read with it.
 
-func (c FollowContact) target(s *State) Target   { return followTarget(s, c.Contact, c.Agent, true) }
-func (c UnfollowContact) target(s *State) Target { return followTarget(s, c.Contact, c.Agent, false) }
+func (c FollowContact) target(s *store.State) Target {
+	return followTarget(s, c.Contact, c.Agent, true)
+}
+func (c UnfollowContact) target(s *store.State) Target {
+	return followTarget(s, c.Contact, c.Agent, false)
+}
 
-func (c FollowConversation) target(s *State) Target {
+func (c FollowConversation) target(s *store.State) Target {
 	return followTargetThrough(s, c.Conversation, c.Agent, true)
 }
 
-func (c UnfollowConversation) target(s *State) Target {
+func (c UnfollowConversation) target(s *store.State) Target {
 	return followTargetThrough(s, c.Conversation, c.Agent, false)
 }
 
-func followTarget(s *State, id ContactID, agent AgentID, creates bool) Target {
+func followTarget(s *store.State, id store.ContactID, agent store.AgentID, creates bool) Target {
 	contact, ok := s.Contacts.ByID(id)
 	a, known := s.Agents.ByID(agent)
 	_, follows := s.Followers.Following(contact.Handle, a.Handle)
 	return Target{"follower", string(agent), ok && known && follows, contact.Revision, creates && ok && known}
 }
 
-func followTargetThrough(s *State, id ConversationID, agent AgentID, creates bool) Target {
+func followTargetThrough(s *store.State, id store.ConversationID, agent store.AgentID, creates bool) Target {
 	row, _ := s.Conversations.ByID(id)
-	contact := customerOf(s, row)
+	contact := store.CustomerOf(s, row)
 	t := followTarget(s, contact.ID, agent, creates)
 	t.Revision = row.Revision
 	return t

@@ -1,6 +1,10 @@
 package fsm
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/rondohq/rondo/fsm/store"
+)
 
 // SubmitForm records a form submission in an inbox. The contact with the sender's address is
 // updated, or a new one is created. Omitted values, and whether the contact is known, are
@@ -9,14 +13,14 @@ import "slices"
 // rule for the form has an `assign` step with `keep_open`.
 type SubmitForm struct {
 	// The id of the inbox.
-	Inbox InboxID `json:"inbox" cbor:"1,keyasint"`
+	Inbox store.InboxID `json:"inbox" cbor:"1,keyasint"`
 	// Your own id for the submission, at most 128 bytes. It serves as the idempotency key: sending
 	// it again changes nothing and returns the original decision.
 	ID string `json:"id" cbor:"2,keyasint"`
 	// The name of the form, in the same format as an id. Rules can match on it.
 	Form string `json:"form" cbor:"3,keyasint"`
 	// The person who submitted the form.
-	From Sender `json:"from" cbor:"4,keyasint"`
+	From store.Sender `json:"from" cbor:"4,keyasint"`
 	// Custom fields to set on the contact, at most 32. An empty value removes the field.
 	Fields map[string]string `json:"fields" cbor:"5,keyasint,omitempty"`
 	// The contact's language. If omitted, it is unchanged.
@@ -26,27 +30,27 @@ type SubmitForm struct {
 	// Tags to add to the contact, which can have at most 32.
 	Tags []string `json:"tags" cbor:"8,keyasint,omitempty"`
 
-	MintedContact ContactID `json:"-" cbor:"20,keyasint"`
+	MintedContact store.ContactID `json:"-" cbor:"20,keyasint"`
 }
 
 // Check implements Command.
 func (c SubmitForm) Check() error {
-	var check checker
-	check.id("/inbox", string(c.Inbox))
-	check.idUpTo("/id", c.ID, MaxLongIDBytes)
-	check.id("/form", c.Form)
-	check.address("/from/address", c.From.Address)
-	check.text("/from/name", c.From.Name, MaxNameRunes)
+	var check store.Checker
+	check.ID("/inbox", string(c.Inbox))
+	check.IDUpTo("/id", c.ID, store.MaxLongIDBytes)
+	check.ID("/form", c.Form)
+	check.Address("/from/address", c.From.Address)
+	check.Text("/from/name", c.From.Name, store.MaxNameRunes)
 	checkFields(&check, "/fields", c.Fields)
 	if c.Language != "" {
-		check.id("/language", c.Language)
+		check.ID("/language", c.Language)
 	}
 	if c.Region != "" {
-		check.id("/region", c.Region)
+		check.ID("/region", c.Region)
 	}
-	checkTags(&check, "/tags", c.Tags)
-	check.id("/from", string(c.MintedContact))
-	return check.err()
+	store.CheckTags(&check, "/tags", c.Tags)
+	check.ID("/from", string(c.MintedContact))
+	return check.Err()
 }
 
 func (c SubmitForm) withoutMinted() Command {
@@ -54,10 +58,10 @@ func (c SubmitForm) withoutMinted() Command {
 	return c
 }
 
-func (c SubmitForm) apply(tx *Tx) (Result, error) {
+func (c SubmitForm) apply(tx *Tx) (store.Result, error) {
 	inbox, ok := tx.Inboxes.ByID(c.Inbox)
 	if !ok {
-		return Result{}, reject(NotFound, "there is no inbox %q", c.Inbox)
+		return store.Result{}, store.Reject(store.NotFound, "there is no inbox %q", c.Inbox)
 	}
 	if contact, blocked := blockedSender(tx.State, c.From); blocked {
 		return turnedAway(tx, contact, inbox), nil
@@ -67,13 +71,13 @@ func (c SubmitForm) apply(tx *Tx) (Result, error) {
 		c = c.onlyAdding(old)
 	}
 	row := old
-	row.Fields = mergedFields(old.Fields, sortedAttributes(c.Fields))
-	row.Tags = sortedTags(append(slices.Clone(old.Tags), c.Tags...))
+	row.Fields = mergedFields(old.Fields, store.SortedAttributes(c.Fields))
+	row.Tags = store.SortedTags(append(slices.Clone(old.Tags), c.Tags...))
 	switch {
-	case len(row.Fields) > MaxAttributes:
-		return Result{}, reject(ListFull, "the contact has %d fields, and the form would take it over the maximum of %d", len(old.Fields), MaxAttributes)
-	case len(row.Tags) > MaxTags:
-		return Result{}, reject(TooManyTags, "the contact has %d tags, and the form would take it over the maximum of %d", len(old.Tags), MaxTags)
+	case len(row.Fields) > store.MaxAttributes:
+		return store.Result{}, store.Reject(store.ListFull, "the contact has %d fields, and the form would take it over the maximum of %d", len(old.Fields), store.MaxAttributes)
+	case len(row.Tags) > store.MaxTags:
+		return store.Result{}, store.Reject(store.TooManyTags, "the contact has %d tags, and the form would take it over the maximum of %d", len(old.Tags), store.MaxTags)
 	}
 
 	if !known {
@@ -90,7 +94,7 @@ func (c SubmitForm) apply(tx *Tx) (Result, error) {
 	if c.Region != "" {
 		row.Region = c.Region
 	}
-	tx.emit(Record{Event: FormSubmitted, Contact: row.Handle, Inbox: inbox.Handle}, nil)
+	tx.emit(store.Record{Event: store.FormSubmitted, Contact: row.Handle, Inbox: inbox.Handle}, nil)
 	result := putContact(tx, row, old)
 	result.Created = !known
 	c.fire(tx, row, inbox)
@@ -98,14 +102,14 @@ func (c SubmitForm) apply(tx *Tx) (Result, error) {
 }
 
 // fire fires form_submitted after the triggers for the form's tags, fields and qualification.
-func (c SubmitForm) fire(tx *Tx, contact Contact, inbox Inbox) {
-	f := aboutContact(tx.State, contact, FormSubmitted)
-	f.on, f.word, f.form, f.inbox = OnFormSubmitted, c.Form, c.Form, inbox.Handle
+func (c SubmitForm) fire(tx *Tx, contact store.Contact, inbox store.Inbox) {
+	f := aboutContact(tx.State, contact, store.FormSubmitted)
+	f.on, f.word, f.form, f.inbox = store.OnFormSubmitted, c.Form, c.Form, inbox.Handle
 	if fire(tx, f); tx.Semantics >= leadsSince {
 		for i := range tx.answers.firings {
 			tx.answers.firings[i].keepToLead(tx.State)
 		}
-		if tx.Semantics >= everyFormSince || tx.Rules.answer(OnFormSubmitted) {
+		if tx.Semantics >= everyFormSince || tx.Rules.Answer(store.OnFormSubmitted) {
 			tx.answers.forms = append(tx.answers.forms, submission{contact.Handle, c.Form, inbox.Handle, tx.Seq})
 		}
 	}
@@ -114,12 +118,12 @@ func (c SubmitForm) fire(tx *Tx, contact Contact, inbox Inbox) {
 // ownsContact reports whether a caller's form may overwrite a contact. Anybody can type any
 // address into a form, so a scoped token may only overwrite a contact that nobody has saved and
 // that has written to no inbox outside the scope.
-func ownsContact(s *State, by Caller, contact Contact) bool {
-	return !by.token.scoped() || !contact.Known && seesInboxesOf(s, by, contact.Handle)
+func ownsContact(s *store.State, by Caller, contact store.Contact) bool {
+	return !by.token.Scoped() || !contact.Known && seesInboxesOf(s, by, contact.Handle)
 }
 
 // onlyAdding returns the form without the values that the contact already has.
-func (c SubmitForm) onlyAdding(to Contact) SubmitForm {
+func (c SubmitForm) onlyAdding(to store.Contact) SubmitForm {
 	if to.Name != "" {
 		c.From.Name = ""
 	}
@@ -130,8 +134,8 @@ func (c SubmitForm) onlyAdding(to Contact) SubmitForm {
 		c.Region = ""
 	}
 	added := map[string]string{}
-	for _, field := range sortedAttributes(c.Fields) {
-		if !slices.ContainsFunc(to.Fields, func(has Attribute) bool { return has.Name == field.Name }) {
+	for _, field := range store.SortedAttributes(c.Fields) {
+		if !slices.ContainsFunc(to.Fields, func(has store.Attribute) bool { return has.Name == field.Name }) {
 			added[field.Name] = field.Value
 		}
 	}
@@ -140,9 +144,9 @@ func (c SubmitForm) onlyAdding(to Contact) SubmitForm {
 }
 
 // mergedFields returns have overlaid with more. An empty value in more removes the field.
-func mergedFields(have, more []Attribute) (list []Attribute) {
+func mergedFields(have, more []store.Attribute) (list []store.Attribute) {
 	for _, field := range have {
-		if !slices.ContainsFunc(more, func(other Attribute) bool { return other.Name == field.Name }) {
+		if !slices.ContainsFunc(more, func(other store.Attribute) bool { return other.Name == field.Name }) {
 			list = append(list, field)
 		}
 	}
@@ -151,6 +155,6 @@ func mergedFields(have, more []Attribute) (list []Attribute) {
 			list = append(list, field)
 		}
 	}
-	sortAttributes(list)
+	store.SortAttributes(list)
 	return list
 }

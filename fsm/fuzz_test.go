@@ -4,6 +4,8 @@ import (
 	"bytes"
 	"reflect"
 	"testing"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // FuzzDecodeEntry: no bytes make the decoder panic, and what it accepts means the
@@ -49,11 +51,11 @@ func normal(e Entry) Entry {
 // state that comes out survives a snapshot.
 func FuzzApply(f *testing.F) {
 	for i, c := range samples {
-		it := NewItem(c, "agent:mallory", "", IdempotencyKey{KeyClient, "agent:mallory", "k"})
-		f.Add(int64(i), int64(60_000), uint16(it.Kind), []byte(it.Body), "agent:mallory", it.Key, uint16(8), encode(samples[7]))
+		it := NewItem(c, "agent:mallory", "", store.IdempotencyKey{store.KeyClient, "agent:mallory", "k"})
+		f.Add(int64(i), int64(60_000), uint16(it.Kind), []byte(it.Body), "agent:mallory", it.Key, uint16(8), store.Encode(samples[7]))
 	}
 	base := newLab(f)
-	base.staff(3, RotationSettings{})
+	base.staff(3, store.RotationSettings{})
 	base.accept(available(0), openIt("c1"))
 	base.accept(PutPresence{Agent: agentID(0), Status: "away"}, openIt("c2"),
 		PutAgent{ID: "chris", Name: "Chris"}, PutAgent{ID: "uk", Name: "UK"}, PutAgent{ID: "boss", Name: "Boss"},
@@ -70,7 +72,7 @@ func FuzzApply(f *testing.F) {
 			return
 		}
 		s := base.state.Clone()
-		outcomes, err := s.Apply(s.Index+1, e)
+		outcomes, err := Apply(s, s.Index+1, e)
 		if err != nil {
 			t.Fatalf("it was decoded and cannot be applied: %v", err)
 		}
@@ -79,11 +81,11 @@ func FuzzApply(f *testing.F) {
 				t.Fatalf("item %d: %+v, %+v", i, o, r)
 			}
 		}
-		if _, err := s.Apply(s.Index+1, Entry{MinSemantics: 1, TimeMs: e.TimeMs}); err != nil {
+		if _, err := Apply(s, s.Index+1, Entry{MinSemantics: 1, TimeMs: e.TimeMs}); err != nil {
 			t.Fatalf("a tick behind it: %v", err)
 		}
 		data := snapshotIn(t, s)
-		restored, err := ReadSnapshot(bytes.NewReader(data))
+		restored, err := store.ReadSnapshot(bytes.NewReader(data))
 		if err != nil {
 			t.Fatalf("its snapshot cannot be read: %v", err)
 		}
@@ -97,7 +99,7 @@ func FuzzApply(f *testing.F) {
 // reads what it wrote before it does.
 func proposed(e Entry) (read Entry, ok bool) {
 	for _, it := range e.Items {
-		if decoding.Wellformed(it.Body) != nil { // bodies come out of a decoder as strict
+		if store.DecMode.Wellformed(it.Body) != nil { // bodies come out of a decoder as strict
 			return read, false
 		}
 	}

@@ -1,57 +1,63 @@
 package fsm
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/rondohq/rondo/fsm/store"
+)
 
 // PutGroupMember adds one agent to a group, without overwriting concurrent changes to its other
 // members.
 type PutGroupMember struct {
 	// The id of the group.
-	Group GroupID `json:"group" cbor:"1,keyasint"`
+	Group store.GroupID `json:"group" cbor:"1,keyasint"`
 	// The id of the agent.
-	Agent AgentID `json:"agent" cbor:"2,keyasint"`
+	Agent store.AgentID `json:"agent" cbor:"2,keyasint"`
 }
 
 // Check implements Command.
 func (c PutGroupMember) Check() error { return checkGroupMember(c.Group, c.Agent) }
 
-func checkGroupMember(group GroupID, agent AgentID) error {
-	var check checker
-	check.id("/group", string(group))
-	check.id("/agent", string(agent))
-	return check.err()
+func checkGroupMember(group store.GroupID, agent store.AgentID) error {
+	var check store.Checker
+	check.ID("/group", string(group))
+	check.ID("/agent", string(agent))
+	return check.Err()
 }
 
-func (c PutGroupMember) target(s *State) Target { return groupSeatTarget(s, c.Group, c.Agent, true) }
-func (c DeleteGroupMember) target(s *State) Target {
+func (c PutGroupMember) target(s *store.State) Target {
+	return groupSeatTarget(s, c.Group, c.Agent, true)
+}
+func (c DeleteGroupMember) target(s *store.State) Target {
 	return groupSeatTarget(s, c.Group, c.Agent, false)
 }
 
 // groupSeatTarget returns the Target of a group membership, which has the group's revision.
-func groupSeatTarget(s *State, group GroupID, agent AgentID, creates bool) Target {
+func groupSeatTarget(s *store.State, group store.GroupID, agent store.AgentID, creates bool) Target {
 	g, ok := s.Groups.ByID(group)
 	a, known := s.Agents.ByID(agent)
-	return Target{"member", string(agent), ok && known && g.has(a.Handle), g.Revision, creates && ok && known}
+	return Target{"member", string(agent), ok && known && g.Has(a.Handle), g.Revision, creates && ok && known}
 }
 
-func (c PutGroupMember) apply(tx *Tx) (Result, error) {
+func (c PutGroupMember) apply(tx *Tx) (store.Result, error) {
 	old, agent, err := groupAndAgent(tx, c.Group, c.Agent)
 	if err != nil {
-		return Result{}, err
+		return store.Result{}, err
 	}
-	result := Result{Subject: Subject{NounGroup, uint64(old.Handle)}}
-	if old.has(agent.Handle) {
+	result := store.Result{Subject: store.Subject{store.NounGroup, uint64(old.Handle)}}
+	if old.Has(agent.Handle) {
 		return result, nil
 	}
-	if len(old.Members) >= MaxMembers {
-		return Result{}, reject(TeamFull, "group %q already has the maximum of %d members", old.ID, len(old.Members))
+	if len(old.Members) >= store.MaxMembers {
+		return store.Result{}, store.Reject(store.TeamFull, "group %q already has the maximum of %d members", old.ID, len(old.Members))
 	}
 	row := old
 	row.Members = append(slices.Clone(old.Members), agent.Handle)
-	if err := refuseMoreGroups(tx, row.Handle, []AgentHandle{agent.Handle}); err != nil {
-		return Result{}, err
+	if err := refuseMoreGroups(tx, row.Handle, []store.AgentHandle{agent.Handle}); err != nil {
+		return store.Result{}, err
 	}
 	if err := refuseRegroup(tx, old, row); err != nil {
-		return Result{}, err
+		return store.Result{}, err
 	}
 	changeGroup(tx, old, row)
 	result.Created = true
@@ -62,22 +68,22 @@ func (c PutGroupMember) apply(tx *Tx) (Result, error) {
 // only through that group. The agent keeps their conversations.
 type DeleteGroupMember struct {
 	// The id of the group.
-	Group GroupID `json:"group" cbor:"1,keyasint"`
+	Group store.GroupID `json:"group" cbor:"1,keyasint"`
 	// The id of the agent.
-	Agent AgentID `json:"agent" cbor:"2,keyasint"`
+	Agent store.AgentID `json:"agent" cbor:"2,keyasint"`
 }
 
 // Check implements Command.
 func (c DeleteGroupMember) Check() error { return checkGroupMember(c.Group, c.Agent) }
 
-func (c DeleteGroupMember) apply(tx *Tx) (Result, error) {
+func (c DeleteGroupMember) apply(tx *Tx) (store.Result, error) {
 	old, agent, err := groupAndAgent(tx, c.Group, c.Agent)
 	if err != nil {
-		return Result{}, err
+		return store.Result{}, err
 	}
-	if !old.has(agent.Handle) {
-		return Result{}, reject(NotFound, "agent %q is not in group %q", agent.ID, old.ID)
+	if !old.Has(agent.Handle) {
+		return store.Result{}, store.Reject(store.NotFound, "agent %q is not in group %q", agent.ID, old.ID)
 	}
-	changeGroup(tx, old, old.without(agent.Handle))
-	return Result{Subject: Subject{NounGroup, uint64(old.Handle)}}, nil
+	changeGroup(tx, old, old.Without(agent.Handle))
+	return store.Result{Subject: store.Subject{store.NounGroup, uint64(old.Handle)}}, nil
 }

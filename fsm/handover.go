@@ -1,25 +1,14 @@
 package fsm
 
-import "strings"
+import (
+	"strings"
 
-// refuseMove decides for every command whether a conversation may be reassigned, so that all
-// ways of taking or assigning one follow the same rules.
-
-// A Reassign determines who may take a conversation from its assignee and choose the new one.
-type Reassign uint8
-
-const (
-	ReassignAnyone      Reassign = iota // anyone who works on conversations
-	ReassignSupervisors                 // others may only claim unassigned conversations and requeue their own
+	"github.com/rondohq/rondo/fsm/store"
 )
-
-var reassigns = []string{"anyone", "supervisors"}
-
-func (r Reassign) String() string { return nameOf(reassigns, int(r)) }
 
 // A move is a requested reassignment with its preconditions.
 type move struct {
-	to         Agent // the new assignee; zero: no specific agent
+	to         store.Agent // the new assignee; zero: no specific agent
 	ifAssignee Expectation
 	ifDecision string // id of the latest decision the caller has seen; "": not given
 	idle       bool   // the request would change nothing
@@ -28,8 +17,8 @@ type move struct {
 // A Belief is an Expectation for commands that gained the field later. Its zero value is omitted
 // from the log.
 type Belief struct {
-	Set   bool    `cbor:"1,keyasint,omitempty"`
-	Agent AgentID `cbor:"2,keyasint,omitempty"`
+	Set   bool          `cbor:"1,keyasint,omitempty"`
+	Agent store.AgentID `cbor:"2,keyasint,omitempty"`
 }
 
 // UnmarshalJSON accepts an agent id, or null for unassigned.
@@ -44,24 +33,24 @@ func (b Belief) expectation() Expectation { return Expectation{Set: b.Set, Agent
 
 // refuseMove rejects a reassignment if the caller lacks permission, a precondition fails, or it
 // would override a person's decision that the caller has not acknowledged.
-func refuseMove(tx *Tx, row Conversation, m move) error {
+func refuseMove(tx *Tx, row store.Conversation, m move) error {
 	if err := refuseMover(tx, row, m.to); err != nil {
 		return err
 	}
 	holder, _ := tx.Agents.Get(row.Assignment.Assignee)
 	if m.ifAssignee.Set && m.ifAssignee.Agent != holder.ID {
-		return lost(tx, row, AssigneeChanged, "%s is now the assignee of conversation %q, not %s",
+		return lost(tx, row, store.AssigneeChanged, "%s is now the assignee of conversation %q, not %s",
 			orNobody(holder.ID), row.ID, orNobody(m.ifAssignee.Agent))
 	}
-	if newest := tx.lastDecision(row); m.ifDecision != "" && m.ifDecision != newest.String() {
-		return lost(tx, row, DecisionChanged, "the latest decision about conversation %q is %s, not %s; review it before you retry",
+	if newest := tx.LastDecision(row); m.ifDecision != "" && m.ifDecision != newest.String() {
+		return lost(tx, row, store.DecisionChanged, "the latest decision about conversation %q is %s, not %s; review it before you retry",
 			row.ID, newest, m.ifDecision)
 	}
 	return refuseUnseen(tx, row, m)
 }
 
 // refuseMover checks the caller's permission. Like permit, it only restricts known agents.
-func refuseMover(tx *Tx, row Conversation, to Agent) error {
+func refuseMover(tx *Tx, row store.Conversation, to store.Agent) error {
 	by := callerOf(tx).Agent
 	if by.Handle == 0 {
 		return nil
@@ -69,42 +58,42 @@ func refuseMover(tx *Tx, row Conversation, to Agent) error {
 	inbox, _ := tx.Inboxes.Get(row.Inbox)
 	team, _ := tx.Teams.Get(row.Assignment.Team)
 	holder, _ := tx.Agents.Get(row.Assignment.Assignee)
-	bot := by.Kind == Bot
-	switch restricted := inbox.Rules.Reassign == ReassignSupervisors; {
-	case bot && !hasAccess(tx.State, inbox, by.Handle):
-		return reject(NoAccess, "bot %q has no access to inbox %q; grant it access, or have someone else reassign conversation %q", by.ID, inbox.ID, row.ID)
-	case by.Role == RoleAdmin || supervises(team, by):
+	bot := by.Kind == store.Bot
+	switch restricted := inbox.Rules.Reassign == store.ReassignSupervisors; {
+	case bot && !store.AgentHasAccess(tx.State, inbox, by.Handle):
+		return store.Reject(store.NoAccess, "bot %q has no access to inbox %q; grant it access, or have someone else reassign conversation %q", by.ID, inbox.ID, row.ID)
+	case by.Role == store.RoleAdmin || store.Supervises(team, by):
 		return nil
-	case holder.Kind == Bot && holder.Handle != by.Handle && to.Handle == by.Handle:
-		return reject(NotPermitted, "bot %q is handling conversation %q; hand the conversation off, or ask a supervisor to reassign it", holder.ID, row.ID)
+	case holder.Kind == store.Bot && holder.Handle != by.Handle && to.Handle == by.Handle:
+		return store.Reject(store.NotPermitted, "bot %q is handling conversation %q; hand the conversation off, or ask a supervisor to reassign it", holder.ID, row.ID)
 	case restricted && holder.Handle != 0 && holder.Handle != by.Handle:
-		return reject(NotPermitted, "%q is the assignee of conversation %q, and inbox %q only lets supervisors reassign it; ask a supervisor", holder.ID, row.ID, inbox.ID)
+		return store.Reject(store.NotPermitted, "%q is the assignee of conversation %q, and inbox %q only lets supervisors reassign it; ask a supervisor", holder.ID, row.ID, inbox.ID)
 	case restricted && !bot && to.Handle != 0 && to.Handle != by.Handle:
-		return reject(NotPermitted, "inbox %q only lets supervisors choose the assignee of conversation %q; claim it, or transfer it to a team", inbox.ID, row.ID)
+		return store.Reject(store.NotPermitted, "inbox %q only lets supervisors choose the assignee of conversation %q; claim it, or transfer it to a team", inbox.ID, row.ID)
 	}
 	return nil
 }
 
 // barred reports whether the inbox's reassign setting forbids the caller to move row to an agent,
 // or to no one if to is 0. It guards requests that move a conversation as a side effect.
-func barred(tx *Tx, row Conversation, to AgentHandle) bool {
+func barred(tx *Tx, row store.Conversation, to store.AgentHandle) bool {
 	inbox, _ := tx.Inboxes.Get(row.Inbox)
 	agent, _ := tx.Agents.Get(to)
-	return tx.Semantics >= 6 && inbox.Rules.Reassign == ReassignSupervisors && refuseMover(tx, row, agent) != nil
+	return tx.Semantics >= 6 && inbox.Rules.Reassign == store.ReassignSupervisors && refuseMover(tx, row, agent) != nil
 }
 
 // refuseUnseen protects a person's decision from automation that may have acted on stale state.
 // A precondition of "unassigned" does not prove that the caller saw the decision, because it may
 // also have been true before.
-func refuseUnseen(tx *Tx, row Conversation, m move) error {
+func refuseUnseen(tx *Tx, row store.Conversation, m move) error {
 	if m.idle || tx.seen || m.ifDecision != "" || m.ifAssignee.Agent != "" || isPerson(tx.State, tx.actor) {
 		return nil
 	}
-	rec, ok := newestDecision(tx.State, row)
+	rec, ok := store.NewestDecision(tx.State, row)
 	if !ok || !decidedByPerson(tx.State, rec) {
 		return nil
 	}
-	r := lost(tx, row, DecidedByPerson, "%s made a decision about conversation %q at %s (decision %s) that this request does not acknowledge; review "+
+	r := lost(tx, row, store.DecidedByPerson, "%s made a decision about conversation %q at %s (decision %s) that this request does not acknowledge; review "+
 		"it, and resend the request with if_decision %q if it still applies", rec.Actor, row.ID, clockTime(rec.TimeMs), rec.ID, rec.ID)
 	r.By = rec.Actor
 	return r
@@ -112,53 +101,36 @@ func refuseUnseen(tx *Tx, row Conversation, m move) error {
 
 // decidedByPerson reports whether a person decided about this specific conversation. Assignments
 // that the rotation made as a side effect of someone's action do not count.
-func decidedByPerson(s *State, rec Record) bool {
+func decidedByPerson(s *store.State, rec store.Record) bool {
 	return rec.Event == rec.Decision.Trigger && isPerson(s, rec.Actor)
 }
 
 // isPerson reports whether the principal is an agent other than a bot.
-func isPerson(s *State, principal string) bool {
+func isPerson(s *store.State, principal string) bool {
 	by, known := actingAgent(s, principal)
-	return strings.HasPrefix(principal, "agent:") && !(known && by.Kind == Bot)
+	return strings.HasPrefix(principal, "agent:") && !(known && by.Kind == store.Bot)
 }
 
 // actingAgent returns the agent for a principal, if it is a known agent.
-func actingAgent(s *State, principal string) (Agent, bool) {
+func actingAgent(s *store.State, principal string) (store.Agent, bool) {
 	id, isAgent := strings.CutPrefix(principal, "agent:")
 	if !isAgent {
-		return Agent{}, false
+		return store.Agent{}, false
 	}
-	return s.Agents.EverByID(AgentID(id))
-}
-
-// newestDecision returns the record of the conversation's latest decision, if it is still
-// retained.
-func newestDecision(s *State, row Conversation) (Record, bool) {
-	at := row.Decided
-	if at == 0 {
-		at = row.Latest // the row predates the Decided field
-	}
-	for at != 0 {
-		rec, ok := s.Records.At(at)
-		if !ok || rec.Decision != nil {
-			return rec, ok
-		}
-		at = rec.Previous
-	}
-	return Record{}, false
+	return s.Agents.EverByID(store.AgentID(id))
 }
 
 // checkDecision validates an optional decision id.
-func checkDecision(check *checker, pointer, id string) {
-	if _, err := ParseRecordID(id); id != "" && err != nil {
-		check.add(pointer, "format", "%q is not a decision id; use the form 1042.0", clip(id))
+func checkDecision(check *store.Checker, pointer, id string) {
+	if _, err := store.ParseRecordID(id); id != "" && err != nil {
+		check.Add(pointer, "format", "%q is not a decision id; use the form 1042.0", store.ClipText(id))
 	}
 }
 
 // allowed lets agents claim for themselves. Only a supervisor of the team can claim for someone
 // else.
-func (c ClaimConversation) allowed(tx *Tx, by Agent) bool {
+func (c ClaimConversation) allowed(tx *Tx, by store.Agent) bool {
 	row, _ := tx.Conversations.ByID(c.Conversation)
 	team, _ := tx.Teams.Get(row.Assignment.Team)
-	return c.Agent == by.ID || supervises(team, by)
+	return c.Agent == by.ID || store.Supervises(team, by)
 }

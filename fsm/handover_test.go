@@ -5,13 +5,15 @@ import (
 	"testing"
 
 	"pgregory.net/rapid"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // checkHeld: what is held has its alert, as long as that is to come.
-func checkHeld(t *rapid.T, s *State) {
+func checkHeld(t *rapid.T, s *store.State) {
 	for c := range s.Conversations.All() {
 		timer, wanted := heldTimer(s, c, c.Assignment.SinceMs)
-		if c.Assignment.State != StateHeld || !wanted || timer.DueMs <= s.NowMs {
+		if c.Assignment.State != store.StateHeld || !wanted || timer.DueMs <= s.NowMs {
 			continue
 		}
 		if _, armed := s.Timers.Get(timer); !armed {
@@ -35,17 +37,17 @@ func TestNobodysDecisionIsOverwritten(t *testing.T) {
 
 // contention is a desk with people, and what each of those who act has seen.
 type contention struct {
-	s     *State
+	s     *store.State
 	index uint64
 	who   []string
 	seen  map[string]sight // by actor and conversation
-	model map[ConversationID]standing
+	model map[store.ConversationID]standing
 }
 
 // A sight is what somebody believes of a conversation.
 type sight struct {
 	decision string
-	assignee AgentID
+	assignee store.AgentID
 }
 
 // A standing is what the model knows of one.
@@ -56,33 +58,33 @@ type standing struct {
 }
 
 func newContention(t *rapid.T) *contention {
-	d := &contention{s: NewState(), who: []string{"agent:a", "agent:b", "agent:c", "system:crm", "connector:wa"},
-		seen: map[string]sight{}, model: map[ConversationID]standing{}}
-	for _, id := range []AgentID{"a", "b", "c"} {
+	d := &contention{s: store.NewState(), who: []string{"agent:a", "agent:b", "agent:c", "system:crm", "connector:wa"},
+		seen: map[string]sight{}, model: map[store.ConversationID]standing{}}
+	for _, id := range []store.AgentID{"a", "b", "c"} {
 		d.must(t, "system:setup", PutAgent{ID: id, Name: string(id)})
 	}
 	d.must(t, "system:setup", PutContact{ID: "p", Name: "P"})
 	d.must(t, "system:setup", PutTeam{ID: "t", Name: "T"})
 	d.must(t, "system:setup", PutInbox{ID: "i", Name: "I", Assignment: InboxAssignment{Team: "t"}})
-	for _, id := range []ConversationID{"c1", "c2"} {
+	for _, id := range []store.ConversationID{"c1", "c2"} {
 		out := d.must(t, "system:setup", OpenConversation{ID: id, Inbox: "i", Contact: "p"})
 		d.model[id] = standing{sight: sight{decision: out.Decision.String()}}
 	}
 	return d
 }
 
-func (d *contention) do(t *rapid.T, actor string, c Command) Outcome {
+func (d *contention) do(t *rapid.T, actor string, c Command) store.Outcome {
 	d.index++
-	it := NewItem(c, actor, "asserted", IdempotencyKey{Source: KeyMinted, Text: fmt.Sprint(d.index)})
+	it := NewItem(c, actor, "asserted", store.IdempotencyKey{Source: store.KeyMinted, Text: fmt.Sprint(d.index)})
 	it.NotAfterMs = 1_800_000_030_000
-	outs, err := d.s.Apply(d.index, Entry{Format: EntryFormat, MinSemantics: 1, TimeMs: 1_800_000_000_000, Items: []Item{it}})
+	outs, err := Apply(d.s, d.index, Entry{Format: EntryFormat, MinSemantics: 1, TimeMs: 1_800_000_000_000, Items: []Item{it}})
 	if err != nil {
 		t.Fatal(err)
 	}
 	return outs[0]
 }
 
-func (d *contention) must(t *rapid.T, actor string, c Command) Outcome {
+func (d *contention) must(t *rapid.T, actor string, c Command) store.Outcome {
 	out := d.do(t, actor, c)
 	if out.Rejection != nil {
 		t.Fatalf("%s: %v", actor, out.Rejection)
@@ -93,10 +95,10 @@ func (d *contention) must(t *rapid.T, actor string, c Command) Outcome {
 // step lets somebody look, or act on what she saw when she last looked.
 func (d *contention) step(t *rapid.T) {
 	actor := rapid.SampledFrom(d.who).Draw(t, "actor")
-	id := rapid.SampledFrom([]ConversationID{"c1", "c2"}).Draw(t, "conversation")
+	id := rapid.SampledFrom([]store.ConversationID{"c1", "c2"}).Draw(t, "conversation")
 	now, believed := d.model[id], d.seen[actor+string(id)]
 	person := actor[0] == 'a'
-	to := rapid.SampledFrom([]AgentID{"a", "b", "c"}).Draw(t, "to")
+	to := rapid.SampledFrom([]store.AgentID{"a", "b", "c"}).Draw(t, "to")
 	var ifDecision string
 	expect := Expectation{}
 	switch rapid.SampledFrom([]string{"decision", "assignee", "nothing"}).Draw(t, "shows") {
@@ -115,7 +117,7 @@ func (d *contention) step(t *rapid.T) {
 		d.seen[actor+string(id)] = now.sight
 		return
 	case "claim":
-		to = AgentID(actor[len("agent:"):])
+		to = store.AgentID(actor[len("agent:"):])
 		if !person {
 			return
 		}
@@ -131,7 +133,7 @@ func (d *contention) step(t *rapid.T) {
 }
 
 // judge compares what became of a command with what the model says.
-func (d *contention) judge(t *rapid.T, id ConversationID, next standing, out Outcome, refused, idle bool) {
+func (d *contention) judge(t *rapid.T, id store.ConversationID, next standing, out store.Outcome, refused, idle bool) {
 	now := d.model[id]
 	if refused != (out.Rejection != nil) {
 		t.Fatalf("%s is %+v: refused %v, want %v", id, now, out.Rejection, refused)
@@ -145,7 +147,7 @@ func (d *contention) judge(t *rapid.T, id ConversationID, next standing, out Out
 	}
 	row, _ := d.s.Conversations.ByID(id)
 	holder, _ := d.s.Agents.Get(row.Assignment.Assignee)
-	if want := d.model[id]; holder.ID != want.assignee || d.s.lastDecision(row).String() != want.decision {
-		t.Fatalf("%q has %s by %s, want %+v", holder.ID, id, d.s.lastDecision(row), want)
+	if want := d.model[id]; holder.ID != want.assignee || d.s.LastDecision(row).String() != want.decision {
+		t.Fatalf("%q has %s by %s, want %+v", holder.ID, id, d.s.LastDecision(row), want)
 	}
 }

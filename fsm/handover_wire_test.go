@@ -1,9 +1,13 @@
 package fsm
 
-import "maps"
+import (
+	"maps"
+
+	"github.com/rondohq/rondo/fsm/store"
+)
 
 // lostRejection has what a lost race tells.
-var lostRejection = Rejection{Reason: DecidedByPerson, Detail: "no", Assignee: "uk", Decision: RecordID{7, 1}, SinceMs: 9, By: "agent:uk"}
+var lostRejection = store.Rejection{Reason: store.DecidedByPerson, Detail: "no", Assignee: "uk", Decision: store.RecordID{7, 1}, SinceMs: 9, By: "agent:uk"}
 
 func init() {
 	samples = append(samples,
@@ -23,8 +27,8 @@ func init() {
 		"entry with team.put, handover":          PutTeam{ID: "sales", Name: "Sales", AutoAssign: new(bool), HeldAlertSeconds: new(uint32(60))},
 		"entry with inbox.put, reassign":         PutInbox{ID: "sms", Name: "SMS", Assignment: InboxAssignment{Mode: "rotation", Team: "sales", Reassign: "supervisors"}},
 	})
-	laterRecords["record of an undo"] = Record{ID: RecordID{7, 1}, Actor: "agent:boss", Event: DecisionUndone, Conversation: 3,
-		Decision: &Decision{Kind: DecidedUndo, Trigger: DecisionUndone, Assignee: 1, Before: 2, Former: &FormerState{State: StateWaiting, Cause: NoOneAvailable,
-			SinceMs: 4, Team: 5, QueueSeq: 6, For: 7, Individual: true, Status: StatusPending, Home: 8}},
-		Telling: Telling{Reason: "mistake", Undoes: RecordID{6, 0}}}
+	laterRecords["record of an undo"] = store.Record{ID: store.RecordID{7, 1}, Actor: "agent:boss", Event: store.DecisionUndone, Conversation: 3,
+		Decision: &store.Decision{Kind: store.DecidedUndo, Trigger: store.DecisionUndone, Assignee: 1, Before: 2, Former: &store.FormerState{State: store.StateWaiting, Cause: store.NoOneAvailable,
+			SinceMs: 4, Team: 5, QueueSeq: 6, For: 7, Individual: true, Status: store.StatusPending, Home: 8}},
+		Telling: store.Telling{Reason: "mistake", Undoes: store.RecordID{6, 0}}}
 }

@@ -1,6 +1,10 @@
 package fsm
 
-import "testing"
+import (
+	"testing"
+
+	"github.com/rondohq/rondo/fsm/store"
+)
 
 // TestHappenedSince finds a rare event behind a record, among many and after some were forgotten,
 // and says what a look at each record says.
@@ -8,29 +12,29 @@ func TestHappenedSince(t *testing.T) {
 	l := newLab(t)
 	l.person()
 	before := l.state.Records.Newest()
-	if HappenedSince(l.state, before, ContactErased) {
+	if store.HappenedSince(l.state, before, store.ContactErased) {
 		t.Error("nobody has been erased yet")
 	}
 	l.accept(EraseContact{"x"})
 	erased := l.state.Records.Newest()
-	for rec := range l.state.Records.From(RecordID{}) {
+	for rec := range l.state.Records.From(store.RecordID{}) {
 		want := false
 		for later := range l.state.Records.From(rec.ID) {
-			want = want || later.ID != rec.ID && later.Event == ContactErased
+			want = want || later.ID != rec.ID && later.Event == store.ContactErased
 		}
-		if got := HappenedSince(l.state, rec.ID, TokenRevoked, ContactErased); got != want {
+		if got := store.HappenedSince(l.state, rec.ID, store.TokenRevoked, store.ContactErased); got != want {
 			t.Errorf("behind %v: %v, want %v", rec.ID, got, want)
 		}
 	}
-	if HappenedSince(l.state, before, TokenRevoked) {
+	if store.HappenedSince(l.state, before, store.TokenRevoked) {
 		t.Error("no token was revoked")
 	}
 	l.fill(3)
-	if !HappenedSince(l.state, before, ContactErased) || HappenedSince(l.state, erased, ContactErased) {
+	if !store.HappenedSince(l.state, before, store.ContactErased) || store.HappenedSince(l.state, erased, store.ContactErased) {
 		t.Error("segments later it is found no more, or twice")
 	}
-	forgetOldest(&l.state.Records, false)
-	if !HappenedSince(l.state, before, TokenRevoked) {
+	store.ForgetOldest(&l.state.Records, false)
+	if !store.HappenedSince(l.state, before, store.TokenRevoked) {
 		t.Error("what was forgotten may have told of anything")
 	}
 }

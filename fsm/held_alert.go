@@ -1,36 +1,12 @@
 package fsm
 
-// DefaultHeldAlertSeconds is how long a conversation can be on hold before supervisors are
-// notified.
-const DefaultHeldAlertSeconds = 1800
-
-// HandoverRules are a team's settings for manually handled conversations.
-type HandoverRules struct {
-	// ByHand is set if auto_assign is off, so the team's conversations wait to be claimed.
-	ByHand bool `cbor:"18,keyasint,omitempty"`
-
-	// HeldAlertMs is how long a conversation can be on hold before supervisors are notified. 0
-	// means DefaultHeldAlertSeconds, and a negative value means never.
-	HeldAlertMs int64 `cbor:"25,keyasint,omitempty"`
-}
-
-// HeldAlertSeconds returns the delay of the held alert, or 0 if it is off.
-func (r HandoverRules) HeldAlertSeconds() int64 {
-	switch {
-	case r.HeldAlertMs < 0:
-		return 0
-	case r.HeldAlertMs == 0:
-		return DefaultHeldAlertSeconds
-	default:
-		return r.HeldAlertMs / 1000
-	}
-}
+import "github.com/rondohq/rondo/fsm/store"
 
 // handoverRules converts the team's settings to HandoverRules.
-func (c PutTeam) handoverRules() (r HandoverRules) {
+func (c PutTeam) handoverRules() (r store.HandoverRules) {
 	r.ByHand = c.AutoAssign != nil && !*c.AutoAssign
-	switch after := valueOr(c.HeldAlertSeconds, DefaultHeldAlertSeconds); after {
-	case DefaultHeldAlertSeconds:
+	switch after := store.ValueOr(c.HeldAlertSeconds, store.DefaultHeldAlertSeconds); after {
+	case store.DefaultHeldAlertSeconds:
 	case 0:
 		r.HeldAlertMs = -1
 	default:
@@ -41,14 +17,14 @@ func (c PutTeam) handoverRules() (r HandoverRules) {
 
 // heldTimer returns the alert timer for a conversation held since sinceMs, and whether its team
 // has the alert on.
-func heldTimer(s *State, c Conversation, sinceMs int64) (Timer, bool) {
+func heldTimer(s *store.State, c store.Conversation, sinceMs int64) (store.Timer, bool) {
 	team, _ := s.Teams.Get(c.Assignment.Team)
 	after := team.HeldAlertSeconds() * 1000
-	return Timer{DueMs: sinceMs + after, Kind: TimerHeld, Ref: uint64(c.Handle)}, after > 0
+	return store.Timer{DueMs: sinceMs + after, Kind: store.TimerHeld, Ref: uint64(c.Handle)}, after > 0
 }
 
 // armHeld sets the alert for a conversation that has just been put on hold.
-func armHeld(tx *Tx, c Conversation) {
+func armHeld(tx *Tx, c store.Conversation) {
 	if t, wanted := heldTimer(tx.State, c, c.Assignment.SinceMs); wanted {
 		tx.Timers.Put(t)
 	}
@@ -56,27 +32,27 @@ func armHeld(tx *Tx, c Conversation) {
 
 // disarmHeld cancels the alert. A timer set under earlier settings still fires, and finds that
 // the hold has ended.
-func disarmHeld(tx *Tx, c Conversation) {
+func disarmHeld(tx *Tx, c store.Conversation) {
 	t, _ := heldTimer(tx.State, c, c.Assignment.SinceMs)
 	tx.Timers.Delete(t)
 }
 
 // endHeld cancels the alert if rec is a decision that ends a hold.
-func endHeld(tx *Tx, rec *Record, about *Conversation) {
-	if d := rec.Decision; d != nil && d.Former != nil && d.Former.State == StateHeld {
+func endHeld(tx *Tx, rec *store.Record, about *store.Conversation) {
+	if d := rec.Decision; d != nil && d.Former != nil && d.Former.State == store.StateHeld {
 		old, _ := tx.Conversations.Get(about.Handle)
 		disarmHeld(tx, old)
 	}
 }
 
 // heldAlert emits HeldAlert, once per hold. For a snoozed conversation it postpones the alert.
-func heldAlert(tx *Tx, handle ConversationHandle) {
+func heldAlert(tx *Tx, handle store.ConversationHandle) {
 	c, _ := tx.Conversations.Get(handle)
-	if c.Assignment.State != StateHeld || c.Status == StatusClosed {
+	if c.Assignment.State != store.StateHeld || c.Status == store.StatusClosed {
 		return
 	}
 	since := c.Assignment.SinceMs
-	if c.Status == StatusSnoozed {
+	if c.Status == store.StatusSnoozed {
 		since = c.UntilMs
 	}
 	t, wanted := heldTimer(tx.State, c, since)
@@ -85,16 +61,16 @@ func heldAlert(tx *Tx, handle ConversationHandle) {
 	case t.DueMs > tx.NowMs: // a new hold, a snooze (see heldWakes) or changed settings
 		tx.Timers.Put(t)
 	default:
-		tx.emit(Record{Event: HeldAlert}, &c)
+		tx.emit(store.Record{Event: store.HeldAlert}, &c)
 		tx.Conversations.Put(c)
 	}
 }
 
 // heldWakes restarts a held conversation's alert from its wake time, if the alert was postponed
 // by the snooze. c.UntilMs must still be set.
-func heldWakes(tx *Tx, c Conversation) {
+func heldWakes(tx *Tx, c store.Conversation) {
 	t, _ := heldTimer(tx.State, c, c.UntilMs)
-	if _, waits := tx.Timers.Get(t); !waits || c.Assignment.State != StateHeld {
+	if _, waits := tx.Timers.Get(t); !waits || c.Assignment.State != store.StateHeld {
 		return
 	}
 	tx.Timers.Delete(t)

@@ -3,6 +3,8 @@ package fsm
 import (
 	"crypto/sha256"
 	"slices"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // Limits of the retention period of the event history, in days. The minimum is well above the 24
@@ -11,15 +13,6 @@ const (
 	MinHistoryDays = 7
 	MaxHistoryDays = 36500
 )
-
-// expiryStepMs batches expiry: records are deleted on the hour, not with every entry.
-const expiryStepMs = 3600 * 1000
-
-// HistoryRetention is how long records are kept: events, decisions and presence history.
-type HistoryRetention struct {
-	Days     uint32 `cbor:"1,keyasint,omitempty" since:"6"` // 0: only Settings.RecordBytes limits them
-	Revision uint64 `cbor:"2,keyasint,omitempty" since:"6"` // Seq of the last change; 0: never
-}
 
 // PutHistoryRetention sets the retention period of the event history.
 type PutHistoryRetention struct {
@@ -31,82 +24,71 @@ type PutHistoryRetention struct {
 
 // Check implements Command.
 func (c PutHistoryRetention) Check() error {
-	var check checker
+	var check store.Checker
 	if c.Days != 0 && (c.Days < MinHistoryDays || c.Days > MaxHistoryDays) {
-		check.add("/days", "out_of_range", "%d is out of range; it must be from %d to %d days, or null for no time limit", c.Days, MinHistoryDays, MaxHistoryDays)
+		check.Add("/days", "out_of_range", "%d is out of range; it must be from %d to %d days, or null for no time limit", c.Days, MinHistoryDays, MaxHistoryDays)
 	}
-	return check.err()
+	return check.Err()
 }
 
-func (PutHistoryRetention) allowed(*Tx, Agent) bool { return false }
+func (PutHistoryRetention) allowed(*Tx, store.Agent) bool { return false }
 
-func (PutHistoryRetention) target(s *State) Target {
+func (PutHistoryRetention) target(s *store.State) Target {
 	return Target{"history retention", "days", s.Settings.History.Revision > 0, s.Settings.History.Revision, true}
 }
 
-func (c PutHistoryRetention) apply(tx *Tx) (Result, error) {
+func (c PutHistoryRetention) apply(tx *Tx) (store.Result, error) {
 	old := tx.Settings.History
 	if old.Days != c.Days {
-		tx.Settings.History = HistoryRetention{c.Days, tx.Seq}
+		tx.Settings.History = store.HistoryRetention{c.Days, tx.Seq}
 	}
-	return Result{Created: old.Revision == 0 && tx.Settings.History.Revision != 0}, nil
-}
-
-// expiresMs returns when a record of the given time is deleted.
-func (h HistoryRetention) expiresMs(recordMs int64) int64 {
-	return (recordMs + int64(h.Days)*dayMs + expiryStepMs - 1) / expiryStepMs * expiryStepMs
-}
-
-// historyDue returns the history retention deadline for NextDue.
-func historyDue(s *State) (ms int64, ok bool) {
-	oldest := s.Records.kept(0)
-	return s.Settings.History.expiresMs(oldest.firstMs), s.Settings.History.Days != 0 && oldest.blockCount() > 0
+	return store.Result{Created: old.Revision == 0 && tx.Settings.History.Revision != 0}, nil
 }
 
 // expireOldest deletes the expired records of the oldest segment, whose first record has expired.
 // A quiet cluster can take years to fill a segment, so a segment may lose only its front.
-func expireOldest(r *Records, expired func(recordMs int64) bool) {
-	if len(r.full) > 0 && expired(r.kept(1).firstMs) {
-		forgetOldest(r, false)
+func expireOldest(r *store.Records, expired func(recordMs int64) bool) {
+	if len(r.Full) > 0 && expired(r.Kept(1).FirstMs) {
+		store.ForgetOldest(r, false)
 		return
 	}
 	// The records of an entry have one time. An entry that continues in the next segment has
 	// therefore not expired, and the cut falls between two entries.
-	stored, f := r.kept(0), r.forgotten
-	oldest := segment{first: stored.first, firstMs: stored.firstMs, data: stored.whole(new([]byte))}
-	for len(oldest.data) > 0 {
-		head, _, err := unpack(oldest.data)
+	stored, f := r.Kept(0), r.Forgotten
+	oldest := store.Segment{First: stored.First, FirstMs: stored.FirstMs, Data: stored.Whole(new([]byte))}
+	for len(oldest.Data) > 0 {
+		head, _, err := store.UnpackRecord(oldest.Data)
 		if err != nil {
 			return // VerifyChain reports it
 		}
 		if !expired(head.TimeMs) {
-			oldest.first, oldest.firstMs = head.ID, head.TimeMs
+			oldest.First, oldest.FirstMs = head.ID, head.TimeMs
 			break
 		}
-		last, size := entryAt(oldest.data, head.ID.Index)
-		if last.Compare(f.Last) > 0 { // otherwise it is the rest of an entry that forgetOldest has hashed
-			f.Last, f.Chain = last, sha256.Sum256(slices.Concat(f.Chain[:], oldest.data[:size]))
+		last, size := entryAt(oldest.Data, head.ID.Index)
+		if last.Compare(f.Last) > 0 { // otherwise it is the rest of an entry that ForgetOldest has hashed
+			f.Last, f.Chain = last, sha256.Sum256(slices.Concat(f.Chain[:], oldest.Data[:size]))
 		}
-		oldest.data, f.Offset = oldest.data[size:], f.Offset+uint32(size)
+		oldest.Data, f.Offset = oldest.Data[size:], f.Offset+uint32(size)
 	}
-	if len(oldest.data) == 0 {
-		oldest, f.Segments, f.Offset = segment{}, f.Segments+1, 0
+	if len(oldest.Data) == 0 {
+		oldest, f.Segments, f.Offset = store.Segment{}, f.Segments+1, 0
 	}
-	r.forgotten = f
+	r.Forgotten = f
 	switch { // clones share the list
-	case len(r.full) == 0:
-		r.tail = oldest
-	case len(oldest.data) == 0:
-		r.full = slices.Clone(r.full[1:])
+	case len(r.Full) == 0:
+		r.Tail = oldest
+	case len(oldest.Data) == 0:
+		r.Full = slices.Clone(r.Full[1:])
 	default:
-		r.full = append([]segment{oldest}, r.full[1:]...)
+		r.Full = append([]store.Segment{oldest}, r.Full[1:]...)
 	}
 }
 
 // entryAt measures the records of one entry at the start of data.
-func entryAt(data []byte, index uint64) (last RecordID, size int) {
+func entryAt(data []byte, index uint64) (last store.RecordID, size int) {
 	for {
-		id, n, ok := nextRecord(data[size:])
+		id, n, ok := store.NextRecord(data[size:])
 		if !ok || id.Index != index {
 			return last, size
 		}

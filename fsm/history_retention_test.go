@@ -6,20 +6,22 @@ import (
 	"math/rand/v2"
 	"slices"
 	"testing"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 func init() {
 	samples = append(samples, PutHistoryRetention{90}, RequestPurge{})
-	laterRows["history retention"] = HistoryRetention{90, 3}
-	laterRows["purge request"] = PurgeRequest{1, 2}
-	laterRows["forgotten, with an offset"] = Forgotten{Segments: 1, Last: RecordID{2, 3}, Chain: [32]byte{4}, Early: 5, Offset: 6}
+	laterRows["history retention"] = store.HistoryRetention{90, 3}
+	laterRows["purge request"] = store.PurgeRequest{1, 2}
+	laterRows["forgotten, with an offset"] = store.Forgotten{Segments: 1, Last: store.RecordID{2, 3}, Chain: [32]byte{4}, Early: 5, Offset: 6}
 }
 
 // catchUpHistory applies entries while the state asks for one.
 func (l *lab) catchUpHistory() {
 	for due, ok := l.state.NextDue(); ok && due <= l.nowMs; due, ok = l.state.NextDue() {
 		before := l.state.Forgotten.Segments
-		if l.apply(); l.state.Forgotten.Segments > before+forgottenAtOnce {
+		if l.apply(); l.state.Forgotten.Segments > before+store.ForgottenAtOnce {
 			l.t.Fatalf("one entry deleted %d segments", l.state.Forgotten.Segments-before)
 		}
 	}
@@ -32,7 +34,7 @@ func TestPutHistoryRetention(t *testing.T) {
 		}
 	}
 	l := newLab(t)
-	l.nowMs += 1000 * dayMs
+	l.nowMs += 1000 * store.DayMs
 	if l.apply(); l.state.Forgotten.Any() {
 		t.Error("history expires by default")
 	}
@@ -43,14 +45,14 @@ func TestPutHistoryRetention(t *testing.T) {
 func TestHistoryExpires(t *testing.T) {
 	isLong(t)
 	rng := rand.New(rand.NewPCG(1, 2))
-	l := newTextLab(t, Semantics)
+	l := newTextLab(t, store.Semantics)
 	l.accept(PutHistoryRetention{7})
-	var written []Record
+	var written []store.Record
 	var emptied, trimmed int
 	for round := range 40 {
-		l.nowMs += rng.Int64N(3 * dayMs)
+		l.nowMs += rng.Int64N(3 * store.DayMs)
 		if round%13 == 12 {
-			l.nowMs += 8 * dayMs
+			l.nowMs += 8 * store.DayMs
 		}
 		twin := &lab{t: t, state: restore(t, snapshotIn(t, l.state)), nowMs: l.nowMs, minted: l.minted}
 		for _, l := range []*lab{l, twin} {
@@ -62,15 +64,15 @@ func TestHistoryExpires(t *testing.T) {
 			if l.state.Records.Newest() != l.state.Forgotten.Last && l.state.Records.Oldest().IsZero() {
 				t.Fatalf("an empty history ends at %s, not at %s", l.state.Records.Newest(), l.state.Forgotten.Last)
 			}
-			l.plant(ConversationID(fmt.Sprint("c", round)), "p", "text")
+			l.plant(store.ConversationID(fmt.Sprint("c", round)), "p", "text")
 			if round%13 == 8 {
-				l.fill(l.state.Forgotten.Segments + uint64(segmentCount(&l.state.Records)) + 1)
+				l.fill(l.state.Forgotten.Segments + uint64(store.SegmentCount(&l.state.Records)) + 1)
 			}
 		}
 		if !bytes.Equal(snapshotIn(t, l.state), snapshotIn(t, twin.state)) {
 			t.Fatalf("round %d: the restarted node differs", round)
 		}
-		trimmed += int(bit(l.state.Forgotten.Offset > 0))
+		trimmed += int(store.BoolToBit(l.state.Forgotten.Offset > 0))
 		written = checkHistory(t, l.state, written)
 	}
 	if emptied == 0 || trimmed == 0 {
@@ -80,18 +82,18 @@ func TestHistoryExpires(t *testing.T) {
 
 // checkHistory compares the history with the records that were written before, and returns those
 // that are kept now.
-func checkHistory(t *testing.T, s *State, written []Record) []Record {
+func checkHistory(t *testing.T, s *store.State, written []store.Record) []store.Record {
 	t.Helper()
 	verifyChain(t, s)
-	kept := slices.Collect(s.Records.From(RecordID{}))
-	want := slices.DeleteFunc(written, func(rec Record) bool { return s.Settings.History.expiresMs(rec.TimeMs) <= s.NowMs })
-	if len(kept) < len(want) || !slices.EqualFunc(kept[:len(want)], want, same) || kept[0].TimeMs < s.NowMs-7*dayMs-expiryStepMs {
+	kept := slices.Collect(s.Records.From(store.RecordID{}))
+	want := slices.DeleteFunc(written, func(rec store.Record) bool { return s.Settings.History.ExpiresMs(rec.TimeMs) <= s.NowMs })
+	if len(kept) < len(want) || !slices.EqualFunc(kept[:len(want)], want, store.SameRow) || kept[0].TimeMs < s.NowMs-7*store.DayMs-store.ExpiryStepMs {
 		t.Fatalf("%d records are kept from %s on, want %d and the new ones", len(kept), kept[0].ID, len(want))
 	}
 	texts, about := 0, 0
 	for _, rec := range kept {
-		texts += int(bit(hasText(&rec)))
-		about += int(bit(rec.Conversation != 0))
+		texts += int(store.BoolToBit(store.HasText(&rec)))
+		about += int(store.BoolToBit(rec.Conversation != 0))
 	}
 	for c := range s.Conversations.All() {
 		for rec := range s.History(c) {
@@ -107,10 +109,10 @@ func checkHistory(t *testing.T, s *State, written []Record) []Record {
 }
 
 func TestExpiredHistoryAtTheBoundary(t *testing.T) {
-	l := newTextLab(t, Semantics)
+	l := newTextLab(t, store.Semantics)
 	l.hook("crm")
 	decision := l.accept(openIt("c"), PutHistoryRetention{7})[0].Decision
-	expiry := l.state.Settings.History.expiresMs(l.nowMs)
+	expiry := l.state.Settings.History.ExpiresMs(l.nowMs)
 	l.nowMs = expiry - 1
 	if l.catchUpHistory(); l.state.Forgotten.Misses(decision) || l.state.Records.Oldest().IsZero() {
 		t.Fatal("the decision expired early")
@@ -118,13 +120,13 @@ func TestExpiredHistoryAtTheBoundary(t *testing.T) {
 	l.nowMs = expiry
 	l.catchUpHistory()
 	l.accept(PutHistoryRetention{7}) // the first command writes a baseline
-	if r := l.refuse(UndoDecision{Decision: decision.String()}); r.Reason != NotFound {
+	if r := l.refuse(UndoDecision{Decision: decision.String()}); r.Reason != store.NotFound {
 		t.Errorf("undo of an expired decision: %+v", r)
 	}
 	if w := l.webhook("crm"); w.Missed == 0 || w.Position != l.state.Forgotten.Last {
 		t.Errorf("the webhook: %+v", w.WebhookCourse)
 	}
-	if !Truncated(l.state, l.conversation("c")) {
+	if !store.Truncated(l.state, l.conversation("c")) {
 		t.Error("the conversation's history does not say that it is truncated")
 	}
 	l.accept(AssignConversation{Conversation: "c", Agent: agentID(1)}, CloseConversation{"c"})

@@ -3,16 +3,18 @@ package fsm
 import (
 	"reflect"
 	"testing"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // keyed is item under a key of the test's own.
-func (l *lab) keyed(c Command, key IdempotencyKey) Item {
+func (l *lab) keyed(c Command, key store.IdempotencyKey) Item {
 	it := l.item(c)
 	it.Key = key.Bytes()
 	return it
 }
 
-func agentExists(s *State, i int) bool {
+func agentExists(s *store.State, i int) bool {
 	_, ok := s.Agents.ByID(agentID(i))
 	return ok
 }
@@ -21,12 +23,12 @@ func agentExists(s *State, i int) bool {
 // they are cut, no other three are.
 func TestKeysNeverCollide(t *testing.T) {
 	texts := []string{"", "a", "b", "aa", "ab", "a:b", "\x01", "\x02", "\x03", "\x01a", "agent:a", "0"}
-	seen := map[KeyHash]IdempotencyKey{}
-	rows := map[string]IdempotencyKey{}
-	for _, source := range []KeySource{KeyMessage, KeyClient, KeyMinted} {
+	seen := map[store.KeyHash]store.IdempotencyKey{}
+	rows := map[string]store.IdempotencyKey{}
+	for _, source := range []store.KeySource{store.KeyMessage, store.KeyClient, store.KeyMinted} {
 		for _, scope := range texts {
 			for _, text := range texts {
-				k := IdempotencyKey{source, scope, text}
+				k := store.IdempotencyKey{source, scope, text}
 				if other, taken := seen[k.Hash()]; taken {
 					t.Errorf("%+v and %+v have one hash", k, other)
 				}
@@ -43,8 +45,8 @@ func TestKeysNeverCollide(t *testing.T) {
 // is another request; in its own it is a repetition.
 func TestSourcesAndScopesAreApart(t *testing.T) {
 	l := newLab(t)
-	keys := []IdempotencyKey{{KeyMessage, "sms", "1"}, {KeyMessage, "web", "1"}, {KeyClient, "sms", "1"}, {KeyClient, "agent:a", "1"},
-		{KeyClient, "agent:b", "1"}, {KeyMinted, "", "1-"}, {KeyMinted, "", "2-"}}
+	keys := []store.IdempotencyKey{{store.KeyMessage, "sms", "1"}, {store.KeyMessage, "web", "1"}, {store.KeyClient, "sms", "1"}, {store.KeyClient, "agent:a", "1"},
+		{store.KeyClient, "agent:b", "1"}, {store.KeyMinted, "", "1-"}, {store.KeyMinted, "", "2-"}}
 	for i, key := range keys {
 		if o := l.apply(l.keyed(putAgent(i), key))[0]; o.Replayed || !o.Created {
 			t.Fatalf("%+v met another key: %+v", key, o)
@@ -55,7 +57,7 @@ func TestSourcesAndScopesAreApart(t *testing.T) {
 			t.Fatalf("%+v was not known again: %+v", key, o)
 		}
 		o := l.apply(l.keyed(putAgent(i+100), key))[0]
-		if o.Rejection == nil || o.Rejection.Reason != KeyReused || o.Replayed || agentExists(l.state, i+100) {
+		if o.Rejection == nil || o.Rejection.Reason != store.KeyReused || o.Replayed || agentExists(l.state, i+100) {
 			t.Fatalf("another request under %+v: %+v", key, o)
 		}
 	}
@@ -65,12 +67,12 @@ func TestSourcesAndScopesAreApart(t *testing.T) {
 // minted one for a minute, to the millisecond; then the key may be used anew.
 func TestKeysLiveAsLongAsTheyMust(t *testing.T) {
 	for _, test := range []struct {
-		key    IdempotencyKey
+		key    store.IdempotencyKey
 		lifeMs int64
 	}{
-		{IdempotencyKey{KeyClient, "agent:a", "k"}, 24 * 60 * 60 * 1000},
-		{IdempotencyKey{KeyMessage, "sms", "k"}, 24 * 60 * 60 * 1000},
-		{IdempotencyKey{KeyMinted, "", "k"}, 60 * 1000},
+		{store.IdempotencyKey{store.KeyClient, "agent:a", "k"}, 24 * 60 * 60 * 1000},
+		{store.IdempotencyKey{store.KeyMessage, "sms", "k"}, 24 * 60 * 60 * 1000},
+		{store.IdempotencyKey{store.KeyMinted, "", "k"}, 60 * 1000},
 	} {
 		l := newLab(t)
 		first := l.apply(l.keyed(putAgent(1), test.key))[0]
@@ -97,20 +99,20 @@ func TestKeysLiveAsLongAsTheyMust(t *testing.T) {
 // TestNoCopyIsAppliedTwice: an item is sent again at every moment until long
 // after it has expired. It is applied once, then answered, then refused.
 func TestNoCopyIsAppliedTwice(t *testing.T) {
-	for _, key := range []IdempotencyKey{{KeyMinted, "", "x"}, {KeyClient, "agent:a", "x"}} {
+	for _, key := range []store.IdempotencyKey{{store.KeyMinted, "", "x"}, {store.KeyClient, "agent:a", "x"}} {
 		l := newLab(t)
-		l.staff(1, RotationSettings{})
+		l.staff(1, store.RotationSettings{})
 		it := l.keyed(openIt("c"), key)
 		l.apply(it)
-		closing := l.keyed(CloseConversation{"c"}, IdempotencyKey{key.Source, key.Scope, "close"})
+		closing := l.keyed(CloseConversation{"c"}, store.IdempotencyKey{key.Source, key.Scope, "close"})
 		l.apply(closing)
-		reopening := l.keyed(ReopenConversation{"c"}, IdempotencyKey{key.Source, key.Scope, "reopen"})
+		reopening := l.keyed(ReopenConversation{"c"}, store.IdempotencyKey{key.Source, key.Scope, "reopen"})
 		l.apply(reopening)
 		revision := l.conversation("c").Revision
 		for _, step := range []int64{0, 1, 59_998, 1, 1, 1, 60_000, 24 * 3_600_000, 1} {
 			l.nowMs += step
 			for _, o := range l.apply(closing, reopening, it) {
-				if !o.Replayed && (o.Rejection == nil || o.Rejection.Reason != Expired) {
+				if !o.Replayed && (o.Rejection == nil || o.Rejection.Reason != store.Expired) {
 					t.Fatalf("%+v after %d ms: %+v", key, l.nowMs-it.NotAfterMs, o)
 				}
 			}
@@ -126,16 +128,16 @@ func TestNoCopyIsAppliedTwice(t *testing.T) {
 // late its copy is.
 func TestNotAfter(t *testing.T) {
 	l := newLab(t)
-	key := IdempotencyKey{KeyClient, "agent:a", "k"}
+	key := store.IdempotencyKey{store.KeyClient, "agent:a", "k"}
 	late := l.keyed(putAgent(1), key)
-	inTime := l.keyed(putAgent(2), IdempotencyKey{KeyClient, "agent:a", "other"})
+	inTime := l.keyed(putAgent(2), store.IdempotencyKey{store.KeyClient, "agent:a", "other"})
 	l.apply(inTime)
 	rows := l.state.Keys.Len()
 
 	l.nowMs = late.NotAfterMs + 1
 	before := l.state.Clone()
 	o := l.apply(late)[0]
-	if o.Rejection == nil || o.Rejection.Reason != Expired || o.Seq != before.Seq+1 {
+	if o.Rejection == nil || o.Rejection.Reason != store.Expired || o.Seq != before.Seq+1 {
 		t.Fatalf("a late item: %+v", o)
 	}
 	if l.state.Keys.Len() > rows || agentExists(l.state, 1) || l.state.Chain != before.Chain {
@@ -155,17 +157,17 @@ func TestNotAfter(t *testing.T) {
 // knows it too.
 func TestRefusalsAreKept(t *testing.T) {
 	l := newLab(t)
-	l.staff(2, RotationSettings{})
+	l.staff(2, store.RotationSettings{})
 	l.accept(available(0), openIt("c"))
-	it := l.keyed(ClaimConversation{Conversation: "c", Agent: agentID(1)}, IdempotencyKey{KeyClient, "agent:a", "k"})
+	it := l.keyed(ClaimConversation{Conversation: "c", Agent: agentID(1)}, store.IdempotencyKey{store.KeyClient, "agent:a", "k"})
 	first := l.apply(it)[0]
-	if first.Rejection == nil || first.Rejection.Reason != AlreadyAssigned || first.Rejection.Assignee != agentID(0) {
+	if first.Rejection == nil || first.Rejection.Reason != store.AlreadyAssigned || first.Rejection.Assignee != agentID(0) {
 		t.Fatalf("the claim: %+v", first)
 	}
 	l.accept(UnassignConversation{Conversation: "c"})
 	first.Replayed = true
-	for _, s := range []*State{l.state, restore(t, snapshotIn(t, l.state))} {
-		outcomes, err := s.Apply(s.Index+1, Entry{MinSemantics: 1, TimeMs: l.nowMs, Items: []Item{it}})
+	for _, s := range []*store.State{l.state, restore(t, snapshotIn(t, l.state))} {
+		outcomes, err := Apply(s, s.Index+1, Entry{MinSemantics: 1, TimeMs: l.nowMs, Items: []Item{it}})
 		if err != nil || !reflect.DeepEqual(outcomes[0], first) {
 			t.Errorf("again: %+v (%v), want %+v", outcomes, err, first)
 		}
@@ -183,12 +185,12 @@ func TestTooManyKeys(t *testing.T) {
 		known = l.item(putAgent(i))
 		l.apply(known)
 	}
-	var hashes []KeyHash
+	var hashes []store.KeyHash
 	for row := range l.state.Keys.All() {
 		hashes = append(hashes, row.Hash)
 	}
 
-	if r := l.refuse(putAgent(99)); r.Reason != TooManyKeys {
+	if r := l.refuse(putAgent(99)); r.Reason != store.TooManyKeys {
 		t.Fatalf("refused for %s", r.Reason)
 	}
 	if agentExists(l.state, 99) || l.state.Keys.Len() != most {
@@ -207,7 +209,7 @@ func TestTooManyKeys(t *testing.T) {
 		t.Errorf("the limit is %d after a restore", restored.Settings.MaxKeys)
 	}
 
-	l.nowMs += MintedKeyLifeMs + 1
+	l.nowMs += store.MintedKeyLifeMs + 1
 	l.apply()
 	if o := l.apply(l.item(putAgent(99)))[0]; o.Rejection != nil {
 		t.Fatalf("there is room again: %s", o.Rejection.Detail)

@@ -1,50 +1,12 @@
 package fsm
 
-// maxIdentityBytes bounds an issuer and a subject. OpenID Connect allows 255 bytes for a
-// subject, but providers that encode a directory name in it exceed that.
-const maxIdentityBytes = 1024
-
-// An Identity names an account at an OpenID Connect provider. Unlike an e-mail address, the
-// pair of issuer and subject is never given to another person.
-//
-// Invariant: an agent is linked to at most one identity, and an identity to at most one agent.
-type Identity struct {
-	// The provider's issuer URL.
-	Issuer string `json:"issuer" cbor:"1,keyasint"`
-	// The provider's id of the account.
-	Subject string `json:"subject" cbor:"2,keyasint"`
-}
-
-func (id Identity) check(check *checker) {
-	if (id.Issuer == "") != (id.Subject == "") {
-		check.add("/identity", "required", "both an issuer and a subject are required")
-	}
-	check.text("/identity/issuer", id.Issuer, maxIdentityBytes)
-	check.text("/identity/subject", id.Subject, maxIdentityBytes)
-}
-
-// linked reports whether the credential has a link that still counts. Once relinkBeforeMs has
-// come, links made before it do not: that is how operators move to another provider.
-func (c Credential) linked(s *State, relinkBeforeMs int64) bool {
-	expired := c.LinkedMs < relinkBeforeMs && relinkBeforeMs <= s.NowMs
-	return c.Identity != Identity{} && !expired
-}
-
-// withIdentity returns the credential that holds id, even if its link no longer counts.
-func (t Credentials) withIdentity(id Identity) (Credential, bool) {
-	for row := range t.All() {
-		if row.Identity == id && id != (Identity{}) {
-			return row, true
-		}
-	}
-	return Credential{}, false
-}
+import "github.com/rondohq/rondo/fsm/store"
 
 // LinkedAgent returns the agent who is linked to id. For relinkBeforeMs, see SignIn.
-func LinkedAgent(s *State, id Identity, relinkBeforeMs int64) (Agent, bool) {
-	row, ok := s.Credentials.withIdentity(id)
-	if !ok || !row.linked(s, relinkBeforeMs) {
-		return Agent{}, false
+func LinkedAgent(s *store.State, id store.Identity, relinkBeforeMs int64) (store.Agent, bool) {
+	row, ok := s.Credentials.WithIdentity(id)
+	if !ok || !row.Linked(s, relinkBeforeMs) {
+		return store.Agent{}, false
 	}
 	return s.Agents.Get(row.Agent)
 }
@@ -52,20 +14,20 @@ func LinkedAgent(s *State, id Identity, relinkBeforeMs int64) (Agent, bool) {
 // linkIdentity links the identity of a single sign-on to the agent, or rejects the sign-in if
 // either is linked elsewhere. Before feature level 6 no command carries an identity and no
 // agent has a link, so older entries are replayed unchanged.
-func linkIdentity(tx *Tx, agent Agent, c SignIn) error {
+func linkIdentity(tx *Tx, agent store.Agent, c SignIn) error {
 	row, _ := tx.Credentials.Get(agent.Handle)
-	if row.linked(tx.State, c.RelinkBeforeMs) {
+	if row.Linked(tx.State, c.RelinkBeforeMs) {
 		if row.Identity != c.Identity {
-			return reject(NotPermitted, "agent %q is linked to another company account; if that account was replaced, run rondo agent identity unlink %s", agent.ID, agent.ID)
+			return store.Reject(store.NotPermitted, "agent %q is linked to another company account; if that account was replaced, run rondo agent identity unlink %s", agent.ID, agent.ID)
 		}
 		return nil
 	}
-	if c.Identity == (Identity{}) {
+	if c.Identity == (store.Identity{}) {
 		return nil
 	}
-	if other, ok := tx.Credentials.withIdentity(c.Identity); ok && other.Agent != agent.Handle {
-		if other.linked(tx.State, c.RelinkBeforeMs) {
-			return reject(NotPermitted, "the company account is linked to another agent; sign in again")
+	if other, ok := tx.Credentials.WithIdentity(c.Identity); ok && other.Agent != agent.Handle {
+		if other.Linked(tx.State, c.RelinkBeforeMs) {
+			return store.Reject(store.NotPermitted, "the company account is linked to another agent; sign in again")
 		}
 		unlinkIdentity(tx, other)
 	}
@@ -74,8 +36,8 @@ func linkIdentity(tx *Tx, agent Agent, c SignIn) error {
 	return nil
 }
 
-func unlinkIdentity(tx *Tx, row Credential) {
-	row.Identity, row.LinkedMs = Identity{}, 0
+func unlinkIdentity(tx *Tx, row store.Credential) {
+	row.Identity, row.LinkedMs = store.Identity{}, 0
 	tx.Credentials.Put(row)
 }
 
@@ -84,28 +46,28 @@ func unlinkIdentity(tx *Tx, row Credential) {
 // sessions, which the unlinked account may have started.
 type UnlinkIdentity struct {
 	// The id of the agent.
-	ID AgentID `json:"id" cbor:"1,keyasint"`
+	ID store.AgentID `json:"id" cbor:"1,keyasint"`
 }
 
 // Check implements Command.
 func (c UnlinkIdentity) Check() error {
-	var check checker
-	check.id("/id", string(c.ID))
-	return check.err()
+	var check store.Checker
+	check.ID("/id", string(c.ID))
+	return check.Err()
 }
 
-func (UnlinkIdentity) allowed(*Tx, Agent) bool { return false } // admins only
+func (UnlinkIdentity) allowed(*Tx, store.Agent) bool { return false } // admins only
 
-func (c UnlinkIdentity) apply(tx *Tx) (Result, error) {
+func (c UnlinkIdentity) apply(tx *Tx) (store.Result, error) {
 	agent, ok := tx.Agents.ByID(c.ID)
 	if !ok {
-		return Result{}, reject(NotFound, "there is no agent %q", c.ID)
+		return store.Result{}, store.Reject(store.NotFound, "there is no agent %q", c.ID)
 	}
-	if row, _ := tx.Credentials.Get(agent.Handle); row.Identity != (Identity{}) {
+	if row, _ := tx.Credentials.Get(agent.Handle); row.Identity != (store.Identity{}) {
 		unlinkIdentity(tx, row)
 		if endSessions(tx, agent.Handle) {
-			tx.emit(Record{Event: SignedOut, Agent: agent.Handle}, nil)
+			tx.emit(store.Record{Event: store.SignedOut, Agent: agent.Handle}, nil)
 		}
 	}
-	return Result{Subject: Subject{NounAgent, uint64(agent.Handle)}}, nil
+	return store.Result{Subject: store.Subject{store.NounAgent, uint64(agent.Handle)}}, nil
 }

@@ -1,24 +1,28 @@
 package fsm
 
-import "testing"
+import (
+	"testing"
+
+	"github.com/rondohq/rondo/fsm/store"
+)
 
 func init() {
-	id := Identity{"https://id.example.com", "248289761001"}
+	id := store.Identity{"https://id.example.com", "248289761001"}
 	samples = append(samples, UnlinkIdentity{"chris"})
-	laterSamples["later entry of session.begin, identity"] = SignIn{ID: "chris", Identity: id, RelinkBeforeMs: 5, Minted: SecretHash{1}}
-	laterRows["credentials, identity"] = Credential{1, "$argon2id$x", 2, SecretHash{3}, 4, []TryMark{5}, id, 6}
+	laterSamples["later entry of session.begin, identity"] = SignIn{ID: "chris", Identity: id, RelinkBeforeMs: 5, Minted: store.SecretHash{1}}
+	laterRows["credentials, identity"] = store.Credential{1, "$argon2id$x", 2, store.SecretHash{3}, 4, []store.TryMark{5}, id, 6}
 }
 
 // TestSignInBeforeIdentities: a single sign-on without an identity, as nodes propose it until
 // feature level 6 is in force, writes nothing that an older node could not read.
 func TestSignInBeforeIdentities(t *testing.T) {
 	l := newLabAt(t, 5)
-	l.accept(PutAgent{ID: "ann", Name: "Ann"}, SignIn{ID: "ann", Role: "admin", Minted: SecretHash{1}})
+	l.accept(PutAgent{ID: "ann", Name: "Ann"}, SignIn{ID: "ann", Role: "admin", Minted: store.SecretHash{1}})
 	keepsTo(t, l.state)
 	if n := l.state.Credentials.Len(); n != 0 {
 		t.Errorf("%d credentials were written, and feature level 5 writes none", n)
 	}
-	for _, c := range []Command{SignIn{ID: "ann", Identity: Identity{"i", "s"}}, SignIn{ID: "ann", RelinkBeforeMs: 1}, UnlinkIdentity{"ann"}} {
+	for _, c := range []Command{SignIn{ID: "ann", Identity: store.Identity{"i", "s"}}, SignIn{ID: "ann", RelinkBeforeMs: 1}, UnlinkIdentity{"ann"}} {
 		if need := l.item(c).Needs(); need != 6 {
 			t.Errorf("%+v needs feature level %d, want 6", c, need)
 		}

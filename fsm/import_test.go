@@ -3,14 +3,16 @@ package fsm
 import (
 	"slices"
 	"testing"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 func init() {
 	samples = append(samples,
 		ImportDesk{Connector: "cw", DryRun: true, ShareOut: true},
 		StopImport{Connector: "cw", Detail: "the page is gone"},
-		NoteImport{Connector: "cw", Run: 3, Page: "0.1", Next: "0.2", Counts: ImportCounts{1, 2, 3, 4, 5}, Shares: []DeskShare{{"7", 9}}, Detail: "why"},
-		ImportConversation{Connector: "cw", Remote: "51", URL: "https://chat.example.com/51", From: Sender{Address: "+1555", Name: "Ann"}, Also: []Sender{{Address: "cw:3:9"}},
+		NoteImport{Connector: "cw", Run: 3, Page: "0.1", Next: "0.2", Counts: store.ImportCounts{1, 2, 3, 4, 5}, Shares: []store.DeskShare{{"7", 9}}, Detail: "why"},
+		ImportConversation{Connector: "cw", Remote: "51", URL: "https://chat.example.com/51", From: store.Sender{Address: "+1555", Name: "Ann"}, Also: []store.Sender{{Address: "cw:3:9"}},
 			There: "7", Agent: "ann", ShareOut: true, MintedContact: "p1", MintedID: "c1"},
 	)
 	laterSamples["later entry of connector.import, new agents"] = ImportDesk{Connector: "cw", DryRun: true, NewAgents: []string{"9"}}
@@ -18,7 +20,7 @@ func init() {
 
 func importLab(t *testing.T, assignments string) *lab {
 	l := connectorLab(t)
-	l.accept(PutConnector{ID: "cw", Name: "Chatwoot", Kind: "chatwoot", Inbox: "support", Settings: map[string]string{AssignmentsSetting: assignments}},
+	l.accept(PutConnector{ID: "cw", Name: "Chatwoot", Kind: "chatwoot", Inbox: "support", Settings: map[string]string{store.AssignmentsSetting: assignments}},
 		PutAgent{ID: "ann", Name: "Ann"}, PutAgent{ID: "bob", Name: "Bob"},
 		PutTeam{ID: "care", Name: "Care", Greeting: "{{agent.name}} is here", Members: []TeamMember{{Agent: "bob"}}},
 		PutInbox{ID: "support", Name: "Support", Assignment: InboxAssignment{Mode: "rotation", Team: "care"}},
@@ -27,8 +29,8 @@ func importLab(t *testing.T, assignments string) *lab {
 }
 
 // brought is conversation 51 of a help desk, which ann has there.
-func brought(id ConversationID) ImportConversation {
-	return ImportConversation{Connector: "cw", Remote: "51", URL: "https://chat.example.com/51", From: Sender{Address: "+1555", Name: "Cara"},
+func brought(id store.ConversationID) ImportConversation {
+	return ImportConversation{Connector: "cw", Remote: "51", URL: "https://chat.example.com/51", From: store.Sender{Address: "+1555", Name: "Cara"},
 		There: "7", Agent: "ann", MintedContact: "p1", MintedID: id}
 }
 
@@ -42,7 +44,7 @@ func (l *lab) brings(c Command) {
 	}
 }
 
-func (l *lab) holds(id ConversationID, want AgentID) {
+func (l *lab) holds(id store.ConversationID, want store.AgentID) {
 	l.t.Helper()
 	if agent := l.holderIn(id); agent != want {
 		l.t.Errorf("%q has conversation %s, want %q", agent, id, want)
@@ -52,20 +54,20 @@ func (l *lab) holds(id ConversationID, want AgentID) {
 // TestImportKeepsWhoHasIt: who has a conversation there has it here, the customer is told
 // nothing, and the next message joins it.
 func TestImportKeepsWhoHasIt(t *testing.T) {
-	l := importLab(t, AssignmentsWrite)
+	l := importLab(t, store.AssignmentsWrite)
 	l.brings(brought("c1"))
 	l.holds("c1", "ann")
 	c := l.conversation("c1")
 	for _, rec := range l.records() {
-		if rec.Event == AssignmentMessageDue {
+		if rec.Event == store.AssignmentMessageDue {
 			t.Error("the customer is to be told who has her conversation")
 		}
 	}
 	connector, _ := l.state.Connectors.ByID("cw")
-	if link, ok := l.state.Links.At(connector.Handle, "51"); !ok || link.Conversation != c.Handle || attributeNamed(c.Attributes, URLAttribute) == "" {
+	if link, ok := l.state.Links.At(connector.Handle, "51"); !ok || link.Conversation != c.Handle || store.AttributeNamed(c.Attributes, URLAttribute) == "" {
 		t.Errorf("it is linked as %+v, with attributes %v", link, c.Attributes)
 	}
-	l.brings(ReceiveMessage{Inbox: "support", ID: "m1", From: Sender{Address: "+1555"}, MintedContact: "p9", MintedID: "c9"})
+	l.brings(ReceiveMessage{Inbox: "support", ID: "m1", From: store.Sender{Address: "+1555"}, MintedContact: "p9", MintedID: "c9"})
 	if l.state.Conversations.Len() != 1 {
 		t.Error("the next message has opened another conversation")
 	}
@@ -74,7 +76,7 @@ func TestImportKeepsWhoHasIt(t *testing.T) {
 
 // TestImportAgain does nothing twice, and leaves alone what a person has decided since.
 func TestImportAgain(t *testing.T) {
-	l := importLab(t, AssignmentsCompare)
+	l := importLab(t, store.AssignmentsCompare)
 	l.brings(brought("c1"))
 	before := l.conversation("c1")
 	l.brings(brought("c2"))
@@ -86,16 +88,16 @@ func TestImportAgain(t *testing.T) {
 	l.holds("c1", "bob")
 	l.accept(CloseConversation{Conversation: "c1"})
 	l.brings(brought("c4"))
-	if c := l.conversation("c1"); c.Status != StatusClosed || l.state.Conversations.Len() != 1 {
+	if c := l.conversation("c1"); c.Status != store.StatusClosed || l.state.Conversations.Len() != 1 {
 		t.Error("what was closed here is open again")
 	}
 }
 
 // TestImportAfterComparing: what the cluster has only tried out gives way to who has it there.
 func TestImportAfterComparing(t *testing.T) {
-	for assignments, want := range map[string]AgentID{AssignmentsCompare: "ann", AssignmentsWrite: "bob"} {
+	for assignments, want := range map[string]store.AgentID{store.AssignmentsCompare: "ann", store.AssignmentsWrite: "bob"} {
 		l := importLab(t, assignments)
-		l.brings(ReceiveMessage{Inbox: "support", ID: "m1", From: Sender{Address: "+1555"}, MintedContact: "p9", MintedID: "c9"})
+		l.brings(ReceiveMessage{Inbox: "support", ID: "m1", From: store.Sender{Address: "+1555"}, MintedContact: "p9", MintedID: "c9"})
 		l.holds("c9", "bob")
 		l.brings(brought("c1"))
 		l.holds("c9", want)
@@ -105,7 +107,7 @@ func TestImportAfterComparing(t *testing.T) {
 // TestImportOfNobodys: what nobody has there is left there, or goes to whoever's turn it is;
 // what a stranger has is nobody's here until she is known.
 func TestImportOfNobodys(t *testing.T) {
-	l := importLab(t, AssignmentsCompare)
+	l := importLab(t, store.AssignmentsCompare)
 	nobodys := brought("c1")
 	nobodys.There, nobodys.Agent = "", ""
 	l.brings(nobodys)
@@ -120,7 +122,7 @@ func TestImportOfNobodys(t *testing.T) {
 	strangers.Remote, strangers.From.Address, strangers.Agent, strangers.MintedContact = "52", "+1556", "", "p2"
 	l.brings(strangers)
 	l.holds("c2", "")
-	l.brings(ReceiveMessage{Inbox: "support", ID: "m1", From: Sender{Address: "+1556"}, MintedContact: "p9", MintedID: "c9"})
+	l.brings(ReceiveMessage{Inbox: "support", ID: "m1", From: store.Sender{Address: "+1556"}, MintedContact: "p9", MintedID: "c9"})
 	l.holds("c2", "")
 	strangers.Agent = "ann"
 	l.brings(strangers)
@@ -129,26 +131,26 @@ func TestImportOfNobodys(t *testing.T) {
 
 // TestImportProgress is told once for each page, and a new run begins anew.
 func TestImportProgress(t *testing.T) {
-	l := importLab(t, AssignmentsCompare)
+	l := importLab(t, store.AssignmentsCompare)
 	connector, _ := l.state.Connectors.ByID("cw")
-	at := func() DeskImport {
+	at := func() store.DeskImport {
 		row, _ := l.state.HelpDesks.Get(connector.Handle)
 		return *row.Import
 	}
 	l.accept(ImportDesk{Connector: "cw"})
-	first := NoteImport{Connector: "cw", Run: at().Run, Next: "0.2", Counts: ImportCounts{Opened: 2}, Shares: []DeskShare{{"7", 1}, {"", 1}}}
+	first := NoteImport{Connector: "cw", Run: at().Run, Next: "0.2", Counts: store.ImportCounts{Opened: 2}, Shares: []store.DeskShare{{"7", 1}, {"", 1}}}
 	l.accept(first)
 	_ = l.refuse(first)
 	l.accept(ImportDesk{Connector: "cw"})
 	if at().Page != "0.2" {
 		t.Error("asked for again, an import that is under way begins anew")
 	}
-	l.accept(NoteImport{Connector: "cw", Run: at().Run, Page: "0.2", Counts: ImportCounts{Opened: 1, Kept: 1}, Shares: []DeskShare{{"7", 2}}})
-	if i := at(); i.EndedMs == 0 || i.Counts != (ImportCounts{Opened: 3, Kept: 1}) || !slices.Equal(i.Shares, []DeskShare{{"", 1}, {"7", 3}}) {
+	l.accept(NoteImport{Connector: "cw", Run: at().Run, Page: "0.2", Counts: store.ImportCounts{Opened: 1, Kept: 1}, Shares: []store.DeskShare{{"7", 2}}})
+	if i := at(); i.EndedMs == 0 || i.Counts != (store.ImportCounts{Opened: 3, Kept: 1}) || !slices.Equal(i.Shares, []store.DeskShare{{"", 1}, {"7", 3}}) {
 		t.Errorf("it ended as %+v", i)
 	}
 	l.accept(ImportDesk{Connector: "cw", DryRun: true}, StopImport{Connector: "cw"})
-	if i := at(); !i.Stopped || i.Counts != (ImportCounts{}) {
+	if i := at(); !i.Stopped || i.Counts != (store.ImportCounts{}) {
 		t.Errorf("stopped at once it is %+v", i)
 	}
 	l.accept(PauseOutgoing{})

@@ -1,27 +1,29 @@
 package fsm
 
+import "github.com/rondohq/rondo/fsm/store"
+
 // checkBot rejects a Bot that does not exist or is not of kind bot.
-func (a InboxAssignment) checkBot(s *State, check *checker) {
+func (a InboxAssignment) checkBot(s *store.State, check *store.Checker) {
 	agent, ok := s.Agents.ByID(a.Bot)
 	switch {
 	case a.Bot == "":
 	case !ok:
-		check.add("/assignment/bot", "unknown_agent", "there is no agent %q; create it first", a.Bot)
-	case agent.Kind != Bot:
-		check.add("/assignment/bot", "not_a_bot", "agent %q is of kind %s; specify an agent of kind bot", a.Bot, agent.Kind)
+		check.Add("/assignment/bot", "unknown_agent", "there is no agent %q; create it first", a.Bot)
+	case agent.Kind != store.Bot:
+		check.Add("/assignment/bot", "not_a_bot", "agent %q is of kind %s; specify an agent of kind bot", a.Bot, agent.Kind)
 	}
 }
 
-func (a InboxAssignment) bot(s *State) AgentHandle {
+func (a InboxAssignment) bot(s *store.State) store.AgentHandle {
 	agent, _ := s.Agents.ByID(a.Bot)
 	return agent.Handle
 }
 
 // botsOf lists the inboxes that use the agent as their bot.
-func botsOf(s *State, agent AgentHandle) (list saidList) {
+func botsOf(s *store.State, agent store.AgentHandle) (list store.SentenceList) {
 	for inbox := range s.Inboxes.FromID("") {
 		if inbox.Rules.Bot == agent {
-			list = append(list, saying("the bot of inbox %q", inbox.ID))
+			list = append(list, store.Say("the bot of inbox %q", inbox.ID))
 		}
 	}
 	return list

@@ -1,15 +1,19 @@
 package fsm
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/rondohq/rondo/fsm/store"
+)
 
 // PutInboxAccess adds one agent to an inbox's access list, without overwriting concurrent
 // changes to the list. If the list was empty, all other agents lose access, and the response has
 // a warning.
 type PutInboxAccess struct {
 	// The id of the inbox.
-	Inbox InboxID `json:"inbox" cbor:"1,keyasint"`
+	Inbox store.InboxID `json:"inbox" cbor:"1,keyasint"`
 	// The id of the agent.
-	Agent AgentID `json:"agent" cbor:"2,keyasint"`
+	Agent store.AgentID `json:"agent" cbor:"2,keyasint"`
 }
 
 // DeleteInboxAccess removes one agent from an inbox's access list, so that the agent is no
@@ -17,9 +21,9 @@ type PutInboxAccess struct {
 // `conversations` specifies.
 type DeleteInboxAccess struct {
 	// The id of the inbox.
-	Inbox InboxID `json:"inbox" cbor:"1,keyasint"`
+	Inbox store.InboxID `json:"inbox" cbor:"1,keyasint"`
 	// The id of the agent.
-	Agent AgentID `json:"agent" cbor:"2,keyasint"`
+	Agent store.AgentID `json:"agent" cbor:"2,keyasint"`
 	// What happens to the agent's open conversations in this inbox: `keep` (the default) or
 	// `requeue`. It can also be given as a query parameter.
 	Conversations string `json:"conversations" cbor:"3,keyasint,omitempty" since:"3,keep=3,requeue=3"`
@@ -29,17 +33,17 @@ type DeleteInboxAccess struct {
 // pick.
 type PutInboxMember struct {
 	// The id of the inbox.
-	Inbox InboxID `json:"inbox" cbor:"1,keyasint"`
+	Inbox store.InboxID `json:"inbox" cbor:"1,keyasint"`
 	// The id of the agent.
-	Agent AgentID `json:"agent" cbor:"2,keyasint"`
+	Agent store.AgentID `json:"agent" cbor:"2,keyasint"`
 }
 
 // DeleteInboxMember removes one agent from an inbox's member list.
 type DeleteInboxMember struct {
 	// The id of the inbox.
-	Inbox InboxID `json:"inbox" cbor:"1,keyasint"`
+	Inbox store.InboxID `json:"inbox" cbor:"1,keyasint"`
 	// The id of the agent.
-	Agent AgentID `json:"agent" cbor:"2,keyasint"`
+	Agent store.AgentID `json:"agent" cbor:"2,keyasint"`
 }
 
 // Check implements Command.
@@ -47,11 +51,11 @@ func (c PutInboxAccess) Check() error { return checkInboxEntry(c.Inbox, c.Agent)
 
 // Check implements Command.
 func (c DeleteInboxAccess) Check() error {
-	var check checker
-	check.id("/inbox", string(c.Inbox))
-	check.id("/agent", string(c.Agent))
-	check.oneOf("/conversations", c.Conversations, toRequeue, toKeep)
-	return check.err()
+	var check store.Checker
+	check.ID("/inbox", string(c.Inbox))
+	check.ID("/agent", string(c.Agent))
+	check.OneOf("/conversations", c.Conversations, toRequeue, toKeep)
+	return check.Err()
 }
 
 // plain implements laterDefaults.
@@ -68,106 +72,92 @@ func (c PutInboxMember) Check() error { return checkInboxEntry(c.Inbox, c.Agent)
 // Check implements Command.
 func (c DeleteInboxMember) Check() error { return checkInboxEntry(c.Inbox, c.Agent) }
 
-func (c PutInboxAccess) apply(tx *Tx) (Result, error) {
-	return putEntry(tx, c.Inbox, c.Agent, listAccess)
+func (c PutInboxAccess) apply(tx *Tx) (store.Result, error) {
+	return putEntry(tx, c.Inbox, c.Agent, store.ListAccess)
 }
 
-func (c DeleteInboxAccess) apply(tx *Tx) (Result, error) {
-	result, err := deleteEntry(tx, c.Inbox, c.Agent, listAccess)
+func (c DeleteInboxAccess) apply(tx *Tx) (store.Result, error) {
+	result, err := deleteEntry(tx, c.Inbox, c.Agent, store.ListAccess)
 	if err != nil || c.Conversations != toRequeue {
 		return result, err
 	}
 	inbox, agent, _ := inboxAndAgent(tx, c.Inbox, c.Agent)
-	if !hasAccess(tx.State, inbox, agent.Handle) { // the agent may still have access through a group
-		Chore{Kind: ChoreRequeue, Agent: agent.Handle, OfContact: OfContact{Inbox: inbox.Handle}, Because: InboxChanged}.begin(tx)
+	if !store.AgentHasAccess(tx.State, inbox, agent.Handle) { // the agent may still have access through a group
+		beginChore(tx, store.Chore{Kind: store.ChoreRequeue, Agent: agent.Handle, OfContact: store.OfContact{Inbox: inbox.Handle}, Because: store.InboxChanged})
 	}
 	return result, nil
 }
 
-func (c PutInboxMember) apply(tx *Tx) (Result, error) {
-	return putEntry(tx, c.Inbox, c.Agent, listMembers)
+func (c PutInboxMember) apply(tx *Tx) (store.Result, error) {
+	return putEntry(tx, c.Inbox, c.Agent, store.ListMembers)
 }
 
-func (c DeleteInboxMember) apply(tx *Tx) (Result, error) {
-	return deleteEntry(tx, c.Inbox, c.Agent, listMembers)
+func (c DeleteInboxMember) apply(tx *Tx) (store.Result, error) {
+	return deleteEntry(tx, c.Inbox, c.Agent, store.ListMembers)
 }
 
-func checkInboxEntry(inbox InboxID, agent AgentID) error {
-	var check checker
-	check.id("/inbox", string(inbox))
-	check.id("/agent", string(agent))
-	return check.err()
+func checkInboxEntry(inbox store.InboxID, agent store.AgentID) error {
+	var check store.Checker
+	check.ID("/inbox", string(inbox))
+	check.ID("/agent", string(agent))
+	return check.Err()
 }
 
-func (l inboxList) String() string {
-	if l == listMembers {
-		return "members"
-	}
-	return "access"
-}
-
-func (p *InboxPeople) roster(list inboxList) *Roster {
-	if list == listMembers {
-		return &p.Members
-	}
-	return &p.Access
-}
-
-func putEntry(tx *Tx, id InboxID, agentID AgentID, list inboxList) (Result, error) {
+func putEntry(tx *Tx, id store.InboxID, agentID store.AgentID, list store.InboxList) (store.Result, error) {
 	inbox, agent, err := inboxAndAgent(tx, id, agentID)
 	if err != nil {
-		return Result{}, err
+		return store.Result{}, err
 	}
-	row, result := inbox, Result{Subject: Subject{NounInbox, uint64(inbox.Handle)}}
-	entries := row.People.roster(list)
-	if !slices.Contains(*entries, Participant{Agent: agent.Handle}) {
-		if len(*entries) >= MaxMembers {
-			return Result{}, reject(ListFull, "the %s list of inbox %q already has the maximum of %d entries; use a group instead", list, inbox.ID, len(*entries))
+	row, result := inbox, store.Result{Subject: store.Subject{store.NounInbox, uint64(inbox.Handle)}}
+	entries := row.People.Roster(list)
+	if !slices.Contains(*entries, store.Participant{Agent: agent.Handle}) {
+		if len(*entries) >= store.MaxMembers {
+			return store.Result{}, store.Reject(store.ListFull, "the %s list of inbox %q already has the maximum of %d entries; use a group instead", list, inbox.ID, len(*entries))
 		}
-		*entries = append(slices.Clip(*entries), Participant{Agent: agent.Handle})
+		*entries = append(slices.Clip(*entries), store.Participant{Agent: agent.Handle})
 		putInbox(tx, row, inbox)
 		result.Created = true
 	}
 	team, _ := tx.Teams.Get(row.Team)
 	result.Warnings = warnOfInbox(tx, row, team)
 	if result.Created && len(*entries) == 1 {
-		result.Warnings |= WarnNarrowed
+		result.Warnings |= store.WarnNarrowed
 	}
 	return result, nil
 }
 
-func deleteEntry(tx *Tx, id InboxID, agentID AgentID, list inboxList) (Result, error) {
+func deleteEntry(tx *Tx, id store.InboxID, agentID store.AgentID, list store.InboxList) (store.Result, error) {
 	inbox, agent, err := inboxAndAgent(tx, id, agentID)
 	if err != nil {
-		return Result{}, err
+		return store.Result{}, err
 	}
 	row := inbox
-	entries := row.People.roster(list)
-	at := slices.Index(*entries, Participant{Agent: agent.Handle})
+	entries := row.People.Roster(list)
+	at := slices.Index(*entries, store.Participant{Agent: agent.Handle})
 	switch {
-	case at < 0 && stands(tx.State, inbox.Handle, list, agent.Handle):
-		return Result{}, reject(NotFound, "agent %q is in the %s list of inbox %q only through a group; remove the agent from the group", agent.ID, list, inbox.ID)
+	case at < 0 && store.IsListed(tx.State, inbox.Handle, list, agent.Handle):
+		return store.Result{}, store.Reject(store.NotFound, "agent %q is in the %s list of inbox %q only through a group; remove the agent from the group", agent.ID, list, inbox.ID)
 	case at < 0:
-		return Result{}, reject(NotFound, "agent %q is not in the %s list of inbox %q", agent.ID, list, inbox.ID)
+		return store.Result{}, store.Reject(store.NotFound, "agent %q is not in the %s list of inbox %q", agent.ID, list, inbox.ID)
 	case len(*entries) == 1:
-		return Result{}, reject(LastEntry,
+		return store.Result{}, store.Reject(store.LastEntry,
 			"agent %q is the last entry in the %s list of inbox %q, and an empty list means no restriction; to lift the "+
 				"restriction, update the inbox with an empty list", agent.ID, list, inbox.ID)
 	}
 	*entries = slices.Delete(slices.Clone(*entries), at, at+1)
 	putInbox(tx, row, inbox)
 	team, _ := tx.Teams.Get(row.Team)
-	return Result{Subject: Subject{NounInbox, uint64(row.Handle)}, Warnings: warnOfInbox(tx, row, team)}, nil
+	return store.Result{Subject: store.Subject{store.NounInbox, uint64(row.Handle)}, Warnings: warnOfInbox(tx, row, team)}, nil
 }
 
-func inboxAndAgent(tx *Tx, inbox InboxID, agent AgentID) (Inbox, Agent, error) {
+func inboxAndAgent(tx *Tx, inbox store.InboxID, agent store.AgentID) (store.Inbox, store.Agent, error) {
 	i, ok := tx.Inboxes.ByID(inbox)
 	if !ok {
-		return i, Agent{}, reject(NotFound, "there is no inbox %q", inbox)
+		return i, store.Agent{}, store.Reject(store.NotFound, "there is no inbox %q", inbox)
 	}
 	a, ok := tx.Agents.ByID(agent)
 	if !ok {
-		return i, a, reject(NotFound, "there is no agent %q", agent)
+		return i, a, store.Reject(store.NotFound, "there is no agent %q", agent)
 	}
 	return i, a, nil
 }

@@ -1,13 +1,15 @@
 package fsm
 
+import "github.com/rondohq/rondo/fsm/store"
+
 // PutInbox creates or replaces an inbox.
 type PutInbox struct {
 	// The id of the inbox.
-	ID InboxID `json:"id" cbor:"1,keyasint"`
+	ID store.InboxID `json:"id" cbor:"1,keyasint"`
 	// The display name, at most 200 characters.
 	Name string `json:"name" cbor:"2,keyasint"`
 	// The channel that customers write to.
-	Channel Channel `json:"channel" cbor:"3,keyasint"`
+	Channel store.Channel `json:"channel" cbor:"3,keyasint"`
 	// How the inbox assigns its conversations.
 	Assignment InboxAssignment `json:"assignment" cbor:"4,keyasint"`
 	// The agents and groups that may read and claim the inbox's conversations, at most 2000. An
@@ -38,10 +40,10 @@ type InboxAssignment struct {
 	Mode string `json:"mode" cbor:"1,keyasint,omitempty"`
 	// The id of the team. Required for `rotation`. In the other modes, it is the team that the
 	// conversations belong to.
-	Team TeamID `json:"team" cbor:"2,keyasint,omitempty"`
+	Team store.TeamID `json:"team" cbor:"2,keyasint,omitempty"`
 	// The id of the default assignee. Required for `default_assignee`. In another mode it is
 	// ignored, with a warning.
-	Agent AgentID `json:"agent" cbor:"3,keyasint,omitempty"`
+	Agent store.AgentID `json:"agent" cbor:"3,keyasint,omitempty"`
 
 	// Whether the rotation assigns conversations from unknown contacts, which no one has saved.
 	// The default is true. If false, they wait to be claimed.
@@ -58,7 +60,7 @@ type InboxAssignment struct {
 	LastAssignee bool `json:"last_assignee" cbor:"7,keyasint,omitempty"`
 	// If set, a contact without an owner goes to the owner of their account before the rotation. This
 	// also applies to leads from the inbox's forms and leads for its team. Null or omitted turns it off.
-	SameCompany *SameCompany `json:"same_company" cbor:"100,keyasint,omitempty" since:"8"`
+	SameCompany *store.SameCompany `json:"same_company" cbor:"100,keyasint,omitempty" since:"8"`
 	// Whether the assignee becomes the owner of a contact that has none: `never` (the default) or
 	// `first_assignee`.
 	SetOwner string `json:"set_owner" cbor:"20,keyasint,omitempty"`
@@ -69,7 +71,7 @@ type InboxAssignment struct {
 
 	// The id of the schedule that defines the inbox's office hours. Null or omitted means that it
 	// assigns at any time.
-	Hours ScheduleID `json:"hours" cbor:"28,keyasint,omitempty"`
+	Hours store.ScheduleID `json:"hours" cbor:"28,keyasint,omitempty"`
 	// What happens to conversations that arrive outside office hours. `assign` (the default)
 	// assigns them as usual, and `team_inbox` leaves them to be claimed. `wait` holds them until
 	// the schedule opens and then routes them in order of arrival; they can be claimed in the
@@ -79,7 +81,7 @@ type InboxAssignment struct {
 	// The id of an agent of kind `bot`. The bot receives every new conversation first, as pending
 	// and without a turn, until it is handed off. If the bot's presence has ever been set, it is
 	// skipped while it is not available.
-	Bot AgentID `json:"bot" cbor:"21,keyasint,omitempty"`
+	Bot store.AgentID `json:"bot" cbor:"21,keyasint,omitempty"`
 
 	// Whether replying to an unassigned conversation assigns it to the agent who replied, without
 	// a turn. The default is true. It does not apply to bots, to supervisors who are not members,
@@ -93,22 +95,22 @@ type InboxAssignment struct {
 
 // Check implements Command.
 func (c PutInbox) Check() error {
-	var check checker
-	check.id("/id", string(c.ID))
-	check.name("/name", c.Name)
+	var check store.Checker
+	check.ID("/id", string(c.ID))
+	check.Name("/name", c.Name)
 	if c.Channel.Kind != "" || c.Channel.Address != "" {
-		check.id("/channel/kind", c.Channel.Kind)
+		check.ID("/channel/kind", c.Channel.Kind)
 		if c.Channel.Address != "" {
-			check.address("/channel/address", c.Channel.Address)
+			check.Address("/channel/address", c.Channel.Address)
 		}
 	}
 	c.Assignment.check(&check)
-	checkRoster(&check, "/access", c.Access, MaxMembers)
-	checkRoster(&check, "/members", c.Members, MaxMembers)
+	checkRoster(&check, "/access", c.Access, store.MaxMembers)
+	checkRoster(&check, "/members", c.Members, store.MaxMembers)
 	c.Capacity.check(&check)
 	c.ServiceLevel.check(&check)
 	checkPhoneRegion(&check, "/phone_region", c.PhoneRegion)
-	return check.err()
+	return check.Err()
 }
 
 // plain implements laterDefaults.
@@ -116,134 +118,129 @@ func (c PutInbox) plain() Command {
 	if a := &c.Assignment; a.AnsweringTakes != nil && *a.AnsweringTakes {
 		a.AnsweringTakes = nil
 	}
-	if c.Assignment.ReplyGoesTo == ReplyToInbox.String() {
+	if c.Assignment.ReplyGoesTo == store.ReplyToInbox.String() {
 		c.Assignment.ReplyGoesTo = ""
 	}
 	return c
 }
 
-func (a InboxAssignment) check(check *checker) {
-	check.oneOf("/assignment/mode", a.Mode, modes...)
-	if a.Mode == ModeRotation.String() || a.Team != "" {
-		check.id("/assignment/team", string(a.Team))
+func (a InboxAssignment) check(check *store.Checker) {
+	check.OneOf("/assignment/mode", a.Mode, store.ModeNames...)
+	if a.Mode == store.ModeRotation.String() || a.Team != "" {
+		check.ID("/assignment/team", string(a.Team))
 	}
 	switch {
-	case a.Mode == ModeDefaultAssignee.String():
-		check.id("/assignment/agent", string(a.Agent))
+	case a.Mode == store.ModeDefaultAssignee.String():
+		check.ID("/assignment/agent", string(a.Agent))
 	case a.Agent != "" && a.Mode == "":
-		check.add("/assignment/mode", "required", `an agent is specified without a mode; set "mode":"default_assignee" to assign every conversation to that agent`)
+		check.Add("/assignment/mode", "required", `an agent is specified without a mode; set "mode":"default_assignee" to assign every conversation to that agent`)
 	case a.Agent != "":
-		check.id("/assignment/agent", string(a.Agent))
+		check.ID("/assignment/agent", string(a.Agent))
 	}
-	check.oneOf("/assignment/known_without_owner", a.KnownWithoutOwner, knownWithoutOwners...)
-	check.oneOf("/assignment/when_owner_absent", a.WhenOwnerAbsent, whenOwnerAbsents...)
-	check.oneOf("/assignment/set_owner", a.SetOwner, setOwners...)
-	check.oneOf("/assignment/reassign", a.Reassign, reassigns...)
-	check.oneOf("/assignment/reply_goes_to", a.ReplyGoesTo, repliesGoTo...)
+	check.OneOf("/assignment/known_without_owner", a.KnownWithoutOwner, store.KnownWithoutOwners...)
+	check.OneOf("/assignment/when_owner_absent", a.WhenOwnerAbsent, store.WhenOwnerAbsentNames...)
+	check.OneOf("/assignment/set_owner", a.SetOwner, store.SetOwners...)
+	check.OneOf("/assignment/reassign", a.Reassign, store.ReassignNames...)
+	check.OneOf("/assignment/reply_goes_to", a.ReplyGoesTo, store.RepliesGoTo...)
 	a.checkHours(check)
-	a.SameCompany.check(check)
+	a.SameCompany.Check(check)
 	if a.Bot != "" {
-		check.id("/assignment/bot", string(a.Bot))
+		check.ID("/assignment/bot", string(a.Bot))
 	}
 }
 
-func (c PutInbox) apply(tx *Tx) (Result, error) {
+func (c PutInbox) apply(tx *Tx) (store.Result, error) {
 	to, people, err := c.resolve(tx)
 	team := to.team
 	if err != nil {
-		return Result{}, err
+		return store.Result{}, err
 	}
 	if other, taken := tx.Inboxes.ByChannel(c.Channel); taken && other.ID != c.ID {
-		return Result{}, reject(AddressTaken, "inbox %q already has this channel address", other.ID)
+		return store.Result{}, store.Reject(store.AddressTaken, "inbox %q already has this channel address", other.ID)
 	}
 
 	old, named := tx.Inboxes.Named.ByID(c.ID)
 	if !named || old.Removed {
-		if err := refuseMoreInboxes(tx.State); err != nil {
-			return Result{}, err
+		if err := store.RefuseMoreInboxes(tx.State); err != nil {
+			return store.Result{}, err
 		}
 	}
 	row := old
 	if !named {
-		row = Inbox{Handle: InboxHandle(tx.mintSmall()), ID: c.ID}
+		row = store.Inbox{Handle: store.InboxHandle(tx.MintSmall()), ID: c.ID}
 	}
 	row.Name, row.Channel, row.Team, row.People, row.Removed = c.Name, c.Channel, team.Handle, people, false
 	row.Mode, row.Rules = c.Assignment.resolve(to.agent.Handle)
 	row.Rules.Bot = c.Assignment.bot(tx.State)
 	row.Rules.OfficeHours = c.Assignment.officeHours(tx.State)
 	row.Rules.Answering = c.Assignment.answering()
-	row.SameCompany = c.Assignment.SameCompany.stored()
+	row.SameCompany = c.Assignment.SameCompany.Stored()
 	row.Capacity, row.PhoneRegion = to.capacity, c.PhoneRegion
 	row.ServiceLevel = c.ServiceLevel.resolve(tx.State)
 	was := old
 	if old.Removed {
-		was = Inbox{}
+		was = store.Inbox{}
 	}
 	created := !named || old.Removed
-	if created || !row.equal(old) {
+	if created || !row.Equal(old) {
 		putInbox(tx, row, was)
-		retarget(tx, was.ServiceLevel, row.ServiceLevel, InboxChanged)
+		retarget(tx, was.ServiceLevel, row.ServiceLevel, store.InboxChanged)
 		if row.Rules.Hours != was.Rules.Hours && !created {
-			clocksMoved(tx, InboxChanged, func(clock ScheduleHandle) bool { return clock == ClockOfInbox })
+			clocksMoved(tx, store.InboxChanged, func(clock store.ScheduleHandle) bool { return clock == store.ClockOfInbox })
 		}
 		if old.Removed {
 			accessChanged(tx) // its lists restrict replies routed to it again
 		}
-		openInbox(tx, row, InboxChanged)
+		openInbox(tx, row, store.InboxChanged)
 	}
-	return Result{
-		Created: created, Subject: Subject{NounInbox, uint64(row.Handle)},
+	return store.Result{
+		Created: created, Subject: store.Subject{store.NounInbox, uint64(row.Handle)},
 		Warnings: warnOfInbox(tx, row, team) | warnOfMode(c.Assignment, was, row),
 	}, nil
 }
 
 // putInbox stores a changed inbox and assigns any conversations that the change unblocks.
-func putInbox(tx *Tx, row, old Inbox) {
+func putInbox(tx *Tx, row, old store.Inbox) {
 	keepInbox(tx, row)
-	if old.Mode == ModeDefaultAssignee && (row.Mode != old.Mode || row.Rules.DefaultAssignee != old.Rules.DefaultAssignee) {
+	if old.Mode == store.ModeDefaultAssignee && (row.Mode != old.Mode || row.Rules.DefaultAssignee != old.Rules.DefaultAssignee) {
 		letGo(tx, old.Rules.DefaultAssignee)
 	}
-	if old.SameCompany != nil && !same(row.SameCompany, old.SameCompany) {
+	if old.SameCompany != nil && !store.SameRow(row.SameCompany, old.SameCompany) {
 		reviewReservations(tx)
 	}
-	if !row.People.equal(old.People) || !row.Capacity.equal(old.Capacity) {
+	if !row.People.Equal(old.People) || !row.Capacity.Equal(old.Capacity) {
 		accessChanged(tx)
 	}
 }
 
 // keepInbox stores a changed inbox and emits InboxChanged.
-func keepInbox(tx *Tx, row Inbox) {
+func keepInbox(tx *Tx, row store.Inbox) {
 	row.Revision = tx.Seq
 	tx.Inboxes.Put(row)
-	tx.emit(Record{Event: InboxChanged, Inbox: row.Handle}, nil)
-}
-
-func (i Inbox) equal(other Inbox) bool {
-	return same(i.SameCompany, other.SameCompany) && i.People.equal(other.People) && i.Capacity.equal(other.Capacity) && i.Handle == other.Handle && i.Name == other.Name && i.Channel == other.Channel && i.Mode == other.Mode &&
-		i.Team == other.Team && i.Rules == other.Rules && i.Removed == other.Removed && i.PhoneRegion == other.PhoneRegion && i.ServiceLevel == other.ServiceLevel
+	tx.emit(store.Record{Event: store.InboxChanged, Inbox: row.Handle}, nil)
 }
 
 // namedByInbox holds the resolved references of an inbox, other than its access and member
 // lists.
 type namedByInbox struct {
-	team     Team
-	agent    Agent // the default assignee
-	capacity Capacity
+	team     store.Team
+	agent    store.Agent // the default assignee
+	capacity store.Capacity
 }
 
 // resolve looks up all references, and reports every unknown one in a single rejection.
-func (c PutInbox) resolve(tx *Tx) (to namedByInbox, people InboxPeople, err error) {
-	var check checker
+func (c PutInbox) resolve(tx *Tx) (to namedByInbox, people store.InboxPeople, err error) {
+	var check store.Checker
 	if id := c.Assignment.Team; id != "" {
 		var ok bool
 		if to.team, ok = tx.Teams.ByID(id); !ok {
-			check.add("/assignment/team", "unknown_team", "there is no team %q; create it first", id)
+			check.Add("/assignment/team", "unknown_team", "there is no team %q; create it first", id)
 		}
 	}
 	if id := c.Assignment.Agent; id != "" {
 		var ok bool
 		if to.agent, ok = tx.Agents.ByID(id); !ok {
-			check.add("/assignment/agent", "unknown_agent", "there is no agent %q; create it first", id)
+			check.Add("/assignment/agent", "unknown_agent", "there is no agent %q; create it first", id)
 		}
 	}
 	c.Assignment.checkBot(tx.State, &check)
@@ -252,33 +249,25 @@ func (c PutInbox) resolve(tx *Tx) (to namedByInbox, people InboxPeople, err erro
 	people.Access = resolveRoster(tx.State, &check, "/access", c.Access)
 	people.Members = resolveRoster(tx.State, &check, "/members", c.Members)
 	to.capacity = c.Capacity.resolve(tx.State, &check)
-	return to, people, check.as(UnknownReference)
+	return to, people, check.As(store.UnknownReference)
 }
 
 // resolve converts the settings to a Mode and InboxRules. It drops agent if the mode does not
 // use it; warnOfMode reports that.
-func (a InboxAssignment) resolve(agent AgentHandle) (Mode, InboxRules) {
-	mode, _ := numberOf(modes, a.Mode)
-	known, _ := numberOf(knownWithoutOwners, a.KnownWithoutOwner)
-	absent, _ := numberOf(whenOwnerAbsents, a.WhenOwnerAbsent)
-	setOwner, _ := numberOf(setOwners, a.SetOwner)
-	reassign, _ := numberOf(reassigns, a.Reassign)
-	rules := InboxRules{
-		SetOwner:          SetOwner(setOwner),
-		Reassign:          Reassign(reassign),
+func (a InboxAssignment) resolve(agent store.AgentHandle) (store.Mode, store.InboxRules) {
+	mode, _ := store.NumberOf(store.ModeNames, a.Mode)
+	known, _ := store.NumberOf(store.KnownWithoutOwners, a.KnownWithoutOwner)
+	absent, _ := store.NumberOf(store.WhenOwnerAbsentNames, a.WhenOwnerAbsent)
+	setOwner, _ := store.NumberOf(store.SetOwners, a.SetOwner)
+	reassign, _ := store.NumberOf(store.ReassignNames, a.Reassign)
+	rules := store.InboxRules{
+		SetOwner:          store.SetOwner(setOwner),
+		Reassign:          store.Reassign(reassign),
 		HoldUnknown:       a.AssignUnknown != nil && !*a.AssignUnknown,
-		KnownWithoutOwner: KnownWithoutOwner(known), WhenOwnerAbsent: WhenOwnerAbsent(absent), LastAssignee: a.LastAssignee,
+		KnownWithoutOwner: store.KnownWithoutOwner(known), WhenOwnerAbsent: store.WhenOwnerAbsent(absent), LastAssignee: a.LastAssignee,
 	}
-	if Mode(mode) == ModeDefaultAssignee {
+	if store.Mode(mode) == store.ModeDefaultAssignee {
 		rules.DefaultAssignee = agent
 	}
-	return Mode(mode), rules
-}
-
-// unknown returns the rejection for a reference to a resource that does not exist.
-func unknown(pointer, noun, id string) *Rejection {
-	var check checker
-	check.add(pointer, "unknown_"+noun, "there is no %s %q; create it first", noun, id)
-	r, _ := asRejection(check.as(UnknownReference))
-	return r
+	return store.Mode(mode), rules
 }

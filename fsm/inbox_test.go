@@ -3,14 +3,16 @@ package fsm
 import (
 	"fmt"
 	"testing"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // group puts a group row as its command would, and tells the inboxes.
-func (l *lab) group(id GroupID, members ...int) {
+func (l *lab) group(id store.GroupID, members ...int) {
 	l.t.Helper()
 	row, known := l.state.Groups.ByID(id)
 	if !known {
-		row = Group{Handle: GroupHandle(l.state.mintSmall()), ID: id, Name: string(id)}
+		row = store.Group{Handle: store.GroupHandle(l.state.MintSmall()), ID: id, Name: string(id)}
 	}
 	row.Members = nil
 	for _, i := range members {
@@ -26,15 +28,15 @@ func (l *lab) group(id GroupID, members ...int) {
 	checkState(l.t, l.state)
 }
 
-func checkState(t testing.TB, s *State) {
+func checkState(t testing.TB, s *store.State) {
 	if real, ok := t.(*testing.T); ok {
 		checkIndexes(real, s)
 	}
 }
 
-func (l *lab) holder(id string) AgentID {
+func (l *lab) holder(id string) store.AgentID {
 	l.t.Helper()
-	agent, _ := l.state.Agents.Get(l.conversation(ConversationID(id)).Assignment.Assignee)
+	agent, _ := l.state.Agents.Get(l.conversation(store.ConversationID(id)).Assignment.Assignee)
 	return agent.ID
 }
 
@@ -43,7 +45,7 @@ func (l *lab) holder(id string) AgentID {
 // through a group is access.
 func TestGroupsOfAnInbox(t *testing.T) {
 	l := newLab(t)
-	l.staff(4, RotationSettings{})
+	l.staff(4, store.RotationSettings{})
 	for i := range 4 {
 		l.accept(available(i))
 	}
@@ -56,7 +58,7 @@ func TestGroupsOfAnInbox(t *testing.T) {
 			t.Fatalf("conversation %d went to %s, want %s", n, got, agentID(want))
 		}
 	}
-	if r := l.refuse(DeleteInboxAccess{Inbox: "i", Agent: agentID(0)}); r.Reason != NotFound {
+	if r := l.refuse(DeleteInboxAccess{Inbox: "i", Agent: agentID(0)}); r.Reason != store.NotFound {
 		t.Errorf("taking out who is there through a group: %+v", r)
 	}
 
@@ -80,7 +82,7 @@ func TestGroupsOfAnInbox(t *testing.T) {
 // on at once, and nothing is given twice.
 func TestOwnerOfMany(t *testing.T) {
 	l := newLab(t)
-	l.staff(1, RotationSettings{})
+	l.staff(1, store.RotationSettings{})
 	l.accept(PutInbox{ID: "i", Name: "I", Assignment: InboxAssignment{Mode: "rotation", Team: "t", WhenOwnerAbsent: "wait"}},
 		PutContact{ID: "p", Name: "P", Owner: agentID(0)})
 	const many = StepsPerEntry + 10
@@ -112,26 +114,26 @@ func TestLimitsOfAnInbox(t *testing.T) {
 	l := newLab(t)
 	var agents []Command
 	var full []RosterEntry
-	for i := range MaxMembers + 1 {
+	for i := range store.MaxMembers + 1 {
 		agents = append(agents, putAgent(i))
 		full = append(full, RosterEntry{Agent: agentID(i)})
 	}
 	l.acceptAll(agents)
-	l.accept(PutInbox{ID: "i", Name: "I", Access: full[:MaxMembers], Members: full[:MaxMembers]})
-	for _, c := range []Command{PutInboxAccess{"i", agentID(MaxMembers)}, PutInboxMember{"i", agentID(MaxMembers)}} {
-		if r := l.refuse(c); r.Reason != ListFull {
+	l.accept(PutInbox{ID: "i", Name: "I", Access: full[:store.MaxMembers], Members: full[:store.MaxMembers]})
+	for _, c := range []Command{PutInboxAccess{"i", agentID(store.MaxMembers)}, PutInboxMember{"i", agentID(store.MaxMembers)}} {
+		if r := l.refuse(c); r.Reason != store.ListFull {
 			t.Errorf("%T: %+v", c, r)
 		}
 	}
 	for _, c := range []Command{PutInbox{ID: "i", Name: "I", Access: full}, PutInbox{ID: "i", Name: "I", Members: full}} {
-		if r := l.refuse(c); r.Reason != Invalid || r.Fields[0].Code != "too_many" {
+		if r := l.refuse(c); r.Reason != store.Invalid || r.Fields[0].Code != "too_many" {
 			t.Errorf("%+v", r)
 		}
 	}
 }
 
 // ownsContacts says whether an agent is the owner of a contact.
-func ownsContacts(s *State, agent AgentHandle) bool {
-	key, ok := first(s.Contacts.owners.From(owned{owner: agent}))
-	return ok && key.owner == agent
+func ownsContacts(s *store.State, agent store.AgentHandle) bool {
+	key, ok := store.First(s.Contacts.Owners.From(store.OwnerKey{Owner: agent}))
+	return ok && key.Owner == agent
 }

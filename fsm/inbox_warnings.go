@@ -1,65 +1,68 @@
 package fsm
 
-import "github.com/rondohq/rondo/rotation"
+import (
+	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/rotation"
+)
 
 // warnOfInbox returns warnings about who will receive the inbox's conversations.
-func warnOfInbox(tx *Tx, inbox Inbox, team Team) (w Warnings) {
+func warnOfInbox(tx *Tx, inbox store.Inbox, team store.Team) (w store.Warnings) {
 	switch inbox.Mode {
-	case ModeRotation:
+	case store.ModeRotation:
 		w = warnOfTurns(tx, team, inbox) | warnOfOnward(tx, team, inbox)
-	case ModeDefaultAssignee:
+	case store.ModeDefaultAssignee:
 		agent, _ := tx.Agents.Get(inbox.Rules.DefaultAssignee)
 		if agent.Presence.Status != rotation.StatusAvailable {
-			w |= WarnDefaultAssigneeAbsent
+			w |= store.WarnDefaultAssigneeAbsent
 		}
-		if !hasAccess(tx.State, inbox, agent.Handle) {
-			w |= WarnDefaultAssigneeNoAccess
+		if !store.AgentHasAccess(tx.State, inbox, agent.Handle) {
+			w |= store.WarnDefaultAssigneeNoAccess
 		}
 	}
 	if len(inbox.People.Access) == 0 {
 		return w
 	}
-	for _, agent := range expand(tx.State, inbox.People.Members) {
-		if !hasAccess(tx.State, inbox, agent.Handle) {
-			return w | WarnMemberNoAccess
+	for _, agent := range store.ExpandRoster(tx.State, inbox.People.Members) {
+		if !store.AgentHasAccess(tx.State, inbox, agent.Handle) {
+			return w | store.WarnMemberNoAccess
 		}
 	}
 	return w
 }
 
 // warnOfTurns warns if no member of the team can take a turn for the inbox.
-func warnOfTurns(tx *Tx, team Team, inbox Inbox) Warnings {
+func warnOfTurns(tx *Tx, team store.Team, inbox store.Inbox) store.Warnings {
 	if team.Members == 0 {
-		return WarnTeamEmpty
+		return store.WarnTeamEmpty
 	}
-	w := WarnInboxNobody
+	w := store.WarnInboxNobody
 	for s := range tx.Members.Ring(team.Handle).After(rotation.Key{}) {
-		if !inboxAllows(tx.State, inbox, AgentHandle(s.Agent)) {
+		if !store.InboxAllowsAgent(tx.State, inbox, store.AgentHandle(s.Agent)) {
 			continue
 		}
 		if s.Verdict == rotation.Eligible || s.Verdict == rotation.DrainAllowance {
 			return 0
 		}
-		w = WarnTeamUnavailable
+		w = store.WarnTeamUnavailable
 	}
 	return w
 }
 
 // warnOfMode warns about settings that the new mode turns off.
-func warnOfMode(a InboxAssignment, old, row Inbox) (w Warnings) {
-	if old.Handle != 0 && old.Mode == ModeRotation && row.Mode != ModeRotation {
-		w |= WarnRotationTurnedOff
+func warnOfMode(a InboxAssignment, old, row store.Inbox) (w store.Warnings) {
+	if old.Handle != 0 && old.Mode == store.ModeRotation && row.Mode != store.ModeRotation {
+		w |= store.WarnRotationTurnedOff
 	}
-	named := a.Agent != "" || old.Handle != 0 && old.Mode == ModeDefaultAssignee
-	if named && row.Mode != ModeDefaultAssignee {
-		w |= WarnDefaultAssigneeTurnedOff
+	named := a.Agent != "" || old.Handle != 0 && old.Mode == store.ModeDefaultAssignee
+	if named && row.Mode != store.ModeDefaultAssignee {
+		w |= store.WarnDefaultAssigneeTurnedOff
 	}
 	return w
 }
 
 // warnOfReplies warns in advance about problems with routing the reply to an outbound
 // conversation.
-func warnOfReplies(tx *Tx, c Conversation) Warnings {
+func warnOfReplies(tx *Tx, c store.Conversation) store.Warnings {
 	if team, named := tx.Teams.Get(c.RepliesTo.Team); named {
 		own, _ := tx.Inboxes.Get(c.Inbox)
 		return warnOfTurns(tx, team, own)
@@ -68,16 +71,16 @@ func warnOfReplies(tx *Tx, c Conversation) Warnings {
 	switch {
 	case !named:
 		return 0
-	case inbox.Mode != ModeRotation:
-		return WarnRepliesNoRotation
+	case inbox.Mode != store.ModeRotation:
+		return store.WarnRepliesNoRotation
 	}
 	team, _ := tx.Teams.Get(inbox.Team)
 	return warnOfTurns(tx, team, inbox)
 }
 
-func warnOfOwner(owner Agent) Warnings {
+func warnOfOwner(owner store.Agent) store.Warnings {
 	if owner.Presence.Status != rotation.StatusAvailable {
-		return WarnOwnerAbsent
+		return store.WarnOwnerAbsent
 	}
 	return 0
 }

@@ -1,6 +1,10 @@
 package fsm
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/rondohq/rondo/fsm/store"
+)
 
 // Limits and defaults of join tokens.
 const (
@@ -10,48 +14,6 @@ const (
 
 	defaultJoinSeconds = 3600
 )
-
-// A JoinToken lets a limited number of new machines obtain a node certificate.
-type JoinToken struct {
-	ID        string     `cbor:"1,keyasint"`
-	Hash      SecretHash `cbor:"2,keyasint"`
-	ExpiresMs int64      `cbor:"3,keyasint"`
-	Uses      uint32     `cbor:"4,keyasint"` // the most nodes that can use it
-	UsedBy    []Joiner   `cbor:"5,keyasint,omitempty"`
-}
-
-// A Joiner is a machine that has used a join token.
-type Joiner struct {
-	Node NodeID   `cbor:"1,keyasint"`
-	Key  [32]byte `cbor:"2,keyasint"` // SHA-256 of its public key
-}
-
-// JoinTokens lists the join tokens, oldest first. Expired ones stay until the next is created.
-//
-// Invariant: clones of a State share this slice and each UsedBy, so they are replaced and never
-// modified.
-type JoinTokens []JoinToken
-
-// ByID returns the join token with the given id.
-func (list JoinTokens) ByID(id string) (JoinToken, bool) {
-	for _, token := range list {
-		if token.ID == id {
-			return token, true
-		}
-	}
-	return JoinToken{}, false
-}
-
-// without returns a copy that lacks the matching tokens. An empty result is nil, as it is after
-// reading a snapshot.
-func (list JoinTokens) without(drop func(JoinToken) bool) (left JoinTokens) {
-	for _, token := range list {
-		if !drop(token) {
-			left = append(left, token)
-		}
-	}
-	return left
-}
 
 // CreateJoinToken creates a token with which new machines can join the cluster.
 type CreateJoinToken struct {
@@ -67,40 +29,40 @@ type CreateJoinToken struct {
 
 // Check implements Command.
 func (c CreateJoinToken) Check() error {
-	var check checker
-	check.id("/id", c.ID)
+	var check store.Checker
+	check.ID("/id", c.ID)
 	if c.Uses > MaxJoinUses {
-		check.add("/uses", "too_many", "a join token can be used at most %d times; create several", MaxJoinUses)
+		check.Add("/uses", "too_many", "a join token can be used at most %d times; create several", MaxJoinUses)
 	}
 	if c.TTLSeconds > MaxJoinSeconds {
-		check.add("/ttl_seconds", "too_long", "a join token can be valid for at most %d seconds (7 days)", MaxJoinSeconds)
+		check.Add("/ttl_seconds", "too_long", "a join token can be valid for at most %d seconds (7 days)", MaxJoinSeconds)
 	}
 	c.check(&check)
-	return check.err()
+	return check.Err()
 }
 
 func (c CreateJoinToken) withoutMinted() Command {
-	c.Minted = SecretHash{}
+	c.Minted = store.SecretHash{}
 	return c
 }
 
-func (CreateJoinToken) allowed(*Tx, Agent) bool { return false } // admins only
+func (CreateJoinToken) allowed(*Tx, store.Agent) bool { return false } // admins only
 
-func (c CreateJoinToken) apply(tx *Tx) (Result, error) {
-	valid := tx.JoinTokens.without(func(t JoinToken) bool { return t.ExpiresMs <= tx.NowMs })
+func (c CreateJoinToken) apply(tx *Tx) (store.Result, error) {
+	valid := tx.JoinTokens.Without(func(t store.JoinToken) bool { return t.ExpiresMs <= tx.NowMs })
 	if _, taken := valid.ByID(c.ID); taken {
-		return Result{}, reject(IDTaken, "join token %q already exists; revoke it, or choose another id", c.ID)
+		return store.Result{}, store.Reject(store.IDTaken, "join token %q already exists; revoke it, or choose another id", c.ID)
 	}
 	if len(valid) >= MaxJoinTokens {
-		return Result{}, reject(TooManyTokens, "the limit of %d join tokens has been reached; revoke one first", MaxJoinTokens)
+		return store.Result{}, store.Reject(store.TooManyTokens, "the limit of %d join tokens has been reached; revoke one first", MaxJoinTokens)
 	}
 	seconds := int64(c.TTLSeconds)
 	if seconds == 0 {
 		seconds = defaultJoinSeconds
 	}
-	valid = append(valid, JoinToken{ID: c.ID, Hash: c.hash(), ExpiresMs: tx.NowMs + seconds*1000, Uses: max(c.Uses, 1)})
+	valid = append(valid, store.JoinToken{ID: c.ID, Hash: c.hash(), ExpiresMs: tx.NowMs + seconds*1000, Uses: max(c.Uses, 1)})
 	tx.JoinTokens = valid
-	return Result{Created: true}, nil
+	return store.Result{Created: true}, nil
 }
 
 // RevokeJoinToken deletes a join token. Nodes that have joined with it are not affected.
@@ -111,19 +73,19 @@ type RevokeJoinToken struct {
 
 // Check implements Command.
 func (c RevokeJoinToken) Check() error {
-	var check checker
-	check.id("/id", c.ID)
-	return check.err()
+	var check store.Checker
+	check.ID("/id", c.ID)
+	return check.Err()
 }
 
-func (RevokeJoinToken) allowed(*Tx, Agent) bool { return false } // admins only
+func (RevokeJoinToken) allowed(*Tx, store.Agent) bool { return false } // admins only
 
-func (c RevokeJoinToken) apply(tx *Tx) (Result, error) {
+func (c RevokeJoinToken) apply(tx *Tx) (store.Result, error) {
 	if _, ok := tx.JoinTokens.ByID(c.ID); !ok {
-		return Result{}, reject(NotFound, "there is no join token %q", c.ID)
+		return store.Result{}, store.Reject(store.NotFound, "there is no join token %q", c.ID)
 	}
-	tx.JoinTokens = tx.JoinTokens.without(func(t JoinToken) bool { return t.ID == c.ID })
-	return Result{}, nil
+	tx.JoinTokens = tx.JoinTokens.Without(func(t store.JoinToken) bool { return t.ID == c.ID })
+	return store.Result{}, nil
 }
 
 // UseJoinToken spends one use of a join token on a machine. A node signs that machine's
@@ -131,59 +93,59 @@ func (c RevokeJoinToken) apply(tx *Tx) (Result, error) {
 // nothing, so a failed join can be retried.
 type UseJoinToken struct {
 	// The id of the new node.
-	Node NodeID `json:"node" cbor:"1,keyasint"`
+	Node store.NodeID `json:"node" cbor:"1,keyasint"`
 
-	Key  [32]byte   `json:"-" cbor:"2,keyasint"` // see Joiner
-	Hash SecretHash `json:"-" cbor:"3,keyasint"`
+	Key  [32]byte         `json:"-" cbor:"2,keyasint"` // see Joiner
+	Hash store.SecretHash `json:"-" cbor:"3,keyasint"`
 }
 
 // Check implements Command.
 func (c UseJoinToken) Check() error {
-	var check checker
-	check.id("/node", string(c.Node))
-	return check.err()
+	var check store.Checker
+	check.ID("/node", string(c.Node))
+	return check.Err()
 }
 
 // Refusal returns why s rejects the command, or nil. Nodes call it before they propose, so that
 // callers without a valid token cannot write to the log.
-func (c UseJoinToken) Refusal(s *State) *Rejection {
+func (c UseJoinToken) Refusal(s *store.State) *store.Rejection {
 	at := c.tokenIn(s)
 	if at < 0 {
-		return reject(NotSignedIn, "the join token has expired, was revoked or belongs to another cluster; create a new one on a node: rondo join-token create")
+		return store.Reject(store.NotSignedIn, "the join token has expired, was revoked or belongs to another cluster; create a new one on a node: rondo join-token create")
 	}
 	token := s.JoinTokens[at]
 	_, member := s.Nodes.Known(c.Node)
 	switch {
 	case s.Nodes.IsForgotten(c.Node):
-		return reject(NodeRemoved, "node %s was removed from the cluster, and its id cannot be used again; choose another with --node-id", c.Node)
-	case slices.Contains(token.UsedBy, Joiner{c.Node, c.Key}):
+		return store.Reject(store.NodeRemoved, "node %s was removed from the cluster, and its id cannot be used again; choose another with --node-id", c.Node)
+	case slices.Contains(token.UsedBy, store.Joiner{c.Node, c.Key}):
 		return nil
 	case len(token.UsedBy) >= int(token.Uses):
-		return reject(NotSignedIn, "the join token has no uses left; create a new one on a node: rondo join-token create")
+		return store.Reject(store.NotSignedIn, "the join token has no uses left; create a new one on a node: rondo join-token create")
 	case member:
-		return reject(IDTaken, "node %s is already a member; choose another id with --node-id, or first remove the old node with rondo cluster remove", c.Node)
+		return store.Reject(store.IDTaken, "node %s is already a member; choose another id with --node-id, or first remove the old node with rondo cluster remove", c.Node)
 	}
 	for _, other := range s.JoinTokens {
-		if other.ExpiresMs > s.NowMs && slices.ContainsFunc(other.UsedBy, func(j Joiner) bool { return j.Node == c.Node && j.Key != c.Key }) {
-			return reject(IDTaken, "another machine is joining as %s with join token %q; choose another id with --node-id", c.Node, other.ID)
+		if other.ExpiresMs > s.NowMs && slices.ContainsFunc(other.UsedBy, func(j store.Joiner) bool { return j.Node == c.Node && j.Key != c.Key }) {
+			return store.Reject(store.IDTaken, "another machine is joining as %s with join token %q; choose another id with --node-id", c.Node, other.ID)
 		}
 	}
 	return nil
 }
 
 // tokenIn returns the position of the command's token, or -1 if it is unknown or has expired.
-func (c UseJoinToken) tokenIn(s *State) int {
-	return slices.IndexFunc(s.JoinTokens, func(t JoinToken) bool { return t.Hash == c.Hash && t.ExpiresMs > s.NowMs })
+func (c UseJoinToken) tokenIn(s *store.State) int {
+	return slices.IndexFunc(s.JoinTokens, func(t store.JoinToken) bool { return t.Hash == c.Hash && t.ExpiresMs > s.NowMs })
 }
 
-func (c UseJoinToken) apply(tx *Tx) (Result, error) {
+func (c UseJoinToken) apply(tx *Tx) (store.Result, error) {
 	if no := c.Refusal(tx.State); no != nil {
-		return Result{}, no
+		return store.Result{}, no
 	}
 	tx.JoinTokens = slices.Clone(tx.JoinTokens)
 	token := &tx.JoinTokens[c.tokenIn(tx.State)]
-	if by := (Joiner{c.Node, c.Key}); !slices.Contains(token.UsedBy, by) {
+	if by := (store.Joiner{c.Node, c.Key}); !slices.Contains(token.UsedBy, by) {
 		token.UsedBy = append(slices.Clone(token.UsedBy), by)
 	}
-	return Result{}, nil
+	return store.Result{}, nil
 }

@@ -3,23 +3,25 @@ package fsm
 import (
 	"fmt"
 	"testing"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 func init() {
-	samples = append(samples, CreateJoinToken{"first", 2, 60, NewSecret{Minted: SecretHash{1}}}, RevokeJoinToken{"first"}, UseJoinToken{"n2", [32]byte{2}, SecretHash{1}})
-	laterRows["join token"] = JoinToken{"first", SecretHash{1}, 2, 3, []Joiner{{"n2", [32]byte{4}}}}
+	samples = append(samples, CreateJoinToken{"first", 2, 60, NewSecret{Minted: store.SecretHash{1}}}, RevokeJoinToken{"first"}, UseJoinToken{"n2", [32]byte{2}, store.SecretHash{1}})
+	laterRows["join token"] = store.JoinToken{"first", store.SecretHash{1}, 2, 3, []store.Joiner{{"n2", [32]byte{4}}}}
 }
 
 func joinToken(id string, uses, seconds uint32) CreateJoinToken {
-	return CreateJoinToken{id, uses, seconds, NewSecret{Minted: SecretHash{id[0]}}}
+	return CreateJoinToken{id, uses, seconds, NewSecret{Minted: store.SecretHash{id[0]}}}
 }
 
-func joining(token string, node NodeID, key byte) UseJoinToken {
-	return UseJoinToken{node, [32]byte{key}, SecretHash{token[0]}}
+func joining(token string, node store.NodeID, key byte) UseJoinToken {
+	return UseJoinToken{node, [32]byte{key}, store.SecretHash{token[0]}}
 }
 
 func TestJoinTokens(t *testing.T) {
-	l := newTextLab(t, Semantics)
+	l := newTextLab(t, store.Semantics)
 	l.accept(AnnounceNode{ID: "n1", HTTP: "a:1", Cluster: "a:2"})
 	l.accept(ForgetNode{"gone"})
 	l.accept(joinToken("a", 2, 60))
@@ -28,32 +30,32 @@ func TestJoinTokens(t *testing.T) {
 	for i, step := range []struct {
 		afterMs int64
 		command Command
-		want    Reason
+		want    store.Reason
 	}{
-		{0, joinToken("a", 1, 60), IDTaken},
-		{0, joinToken("c", MaxJoinUses+1, 60), Invalid},
-		{0, joinToken("c", 1, MaxJoinSeconds+1), Invalid},
-		{0, joining("unknown", "n2", 2), NotSignedIn},
-		{0, joining("a", "n1", 2), IDTaken},
-		{0, joining("a", "gone", 2), NodeRemoved},
+		{0, joinToken("a", 1, 60), store.IDTaken},
+		{0, joinToken("c", MaxJoinUses+1, 60), store.Invalid},
+		{0, joinToken("c", 1, MaxJoinSeconds+1), store.Invalid},
+		{0, joining("unknown", "n2", 2), store.NotSignedIn},
+		{0, joining("a", "n1", 2), store.IDTaken},
+		{0, joining("a", "gone", 2), store.NodeRemoved},
 		{0, joining("a", "n2", 2), ""},
 		{0, joining("a", "n2", 2), ""}, // a retry
-		{0, joining("a", "n2", 9), IDTaken},
-		{0, joining("b", "n2", 9), IDTaken},
+		{0, joining("a", "n2", 9), store.IDTaken},
+		{0, joining("b", "n2", 9), store.IDTaken},
 		{0, joining("a", "n3", 3), ""},
-		{0, joining("a", "n4", 4), NotSignedIn},
+		{0, joining("a", "n4", 4), store.NotSignedIn},
 		{0, joining("a", "n3", 3), ""}, // a retry needs no use
-		{60_000, joining("a", "n3", 3), NotSignedIn},
+		{60_000, joining("a", "n3", 3), store.NotSignedIn},
 		{0, joining("b", "n3", 9), ""}, // n3 never started, and its claim has expired
-		{0, joining("b", "n4", 4), NotSignedIn},
+		{0, joining("b", "n4", 4), store.NotSignedIn},
 		{0, joinToken("a", MaxJoinUses, MaxJoinSeconds), ""},
 		{0, RevokeJoinToken{"a"}, ""},
-		{0, RevokeJoinToken{"a"}, NotFound},
-		{0, joining("a", "n4", 4), NotSignedIn},
+		{0, RevokeJoinToken{"a"}, store.NotFound},
+		{0, joining("a", "n4", 4), store.NotSignedIn},
 	} {
 		l.nowMs += step.afterMs
 		l.state = restore(t, snapshotIn(t, l.state))
-		var got Reason
+		var got store.Reason
 		if no := l.apply(l.item(step.command))[0].Rejection; no != nil {
 			got = no.Reason
 		}
@@ -68,7 +70,7 @@ func TestJoinTokens(t *testing.T) {
 	for i := 1; i < MaxJoinTokens; i++ {
 		l.accept(joinToken(fmt.Sprint("t", i), 1, 60))
 	}
-	if no := l.apply(l.item(joinToken("over", 1, 60)))[0].Rejection; no == nil || no.Reason != TooManyTokens {
+	if no := l.apply(l.item(joinToken("over", 1, 60)))[0].Rejection; no == nil || no.Reason != store.TooManyTokens {
 		t.Errorf("a token beyond the limit: %v", no)
 	}
 	if Refound(l.state, "restored"); len(l.state.JoinTokens) > 0 {

@@ -9,39 +9,41 @@ import (
 	"reflect"
 	"slices"
 	"testing"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // A keyPair is a state and a plain map that must hold the same idempotency keys.
 type keyPair struct {
-	state *State
-	plain map[KeyHash]KeyRow
+	state *store.State
+	plain map[store.KeyHash]store.KeyRow
 }
 
 func (p keyPair) put(r *rand.Rand) {
 	counter := func() uint64 { return r.Uint64N(1<<40 + 1<<35) } // a few are too large for a slot
 	// Few prefixes and few hashes, so that prefixes collide and keys are used again.
-	row := KeyRow{Hash: KeyHash{0: byte(r.IntN(256)), 1: 255, 2: 255, 3: 255, 15: byte(r.IntN(16))}, Request: KeyHash{byte(r.IntN(256))},
-		ExpiresMs: p.state.NowMs + 40, Created: r.IntN(2) == 0, Subject: Subject{NounConversation, counter()}, Seq: counter(), Index: counter()}
+	row := store.KeyRow{Hash: store.KeyHash{0: byte(r.IntN(256)), 1: 255, 2: 255, 3: 255, 15: byte(r.IntN(16))}, Request: store.KeyHash{byte(r.IntN(256))},
+		ExpiresMs: p.state.NowMs + 40, Created: r.IntN(2) == 0, Subject: store.Subject{store.NounConversation, counter()}, Seq: counter(), Index: counter()}
 	switch r.IntN(16) {
 	case 0:
-		row.Rejection = &Rejection{Reason: NotFound}
+		row.Rejection = &store.Rejection{Reason: store.NotFound}
 	case 1:
-		row.Each = []Result{{Created: true}}
+		row.Each = []store.Result{{Created: true}}
 	case 2:
-		row.Decision = RecordID{7, 1}
+		row.Decision = store.RecordID{7, 1}
 	case 3:
-		row.Decision = RecordID{row.Index, math.MaxUint16 - 1 + uint32(r.IntN(3))}
+		row.Decision = store.RecordID{row.Index, math.MaxUint16 - 1 + uint32(r.IntN(3))}
 	case 4:
 		row.ExpiresMs -= 30
 	case 5:
-		row.Decision, row.Warnings = RecordID{row.Index, uint32(r.IntN(3))}, 2
+		row.Decision, row.Warnings = store.RecordID{row.Index, uint32(r.IntN(3))}, 2
 	}
 	p.state.Keys.Put(row)
 	p.plain[row.Hash] = row
 }
 
-func (p keyPair) sorted(byExpiry bool) []KeyRow {
-	return slices.SortedFunc(maps.Values(p.plain), func(a, b KeyRow) int {
+func (p keyPair) sorted(byExpiry bool) []store.KeyRow {
+	return slices.SortedFunc(maps.Values(p.plain), func(a, b store.KeyRow) int {
 		if byExpiry && a.ExpiresMs != b.ExpiresMs {
 			return cmp.Compare(a.ExpiresMs, b.ExpiresMs)
 		}
@@ -79,8 +81,8 @@ func (p keyPair) check(t *testing.T) {
 // that are written to, successors, restores, and slot numbers that wrap around.
 func TestKeysMatchAMap(t *testing.T) {
 	r := rand.New(rand.NewPCG(1, 2))
-	p := keyPair{NewState(), map[KeyHash]KeyRow{}}
-	p.state.Keys.log.base = math.MaxUint32 - 2*chunkSlots
+	p := keyPair{store.NewState(), map[store.KeyHash]store.KeyRow{}}
+	p.state.Keys.Log.Base = math.MaxUint32 - 2*store.ChunkSlots
 	var earlier []keyPair
 	for round := range 240 {
 		for range r.IntN(80) {
@@ -96,7 +98,7 @@ func TestKeysMatchAMap(t *testing.T) {
 		case round%120 == 119:
 			p.state = restore(t, snapshotIn(t, p.state))
 		case round%40 == 19:
-			p.state = Successor(p.state)
+			p.state = store.Successor(p.state)
 		default:
 			left.state = p.state.Clone()
 			left.put(r)
@@ -109,8 +111,8 @@ func TestKeysMatchAMap(t *testing.T) {
 		left.check(t)
 	}
 	p.state.NowMs += 100
-	if p.forget(t, math.MaxInt); len(p.state.Keys.log.full) > 0 {
-		t.Errorf("%d chunks are left after all keys have expired", len(p.state.Keys.log.full))
+	if p.forget(t, math.MaxInt); len(p.state.Keys.Log.Full) > 0 {
+		t.Errorf("%d chunks are left after all keys have expired", len(p.state.Keys.Log.Full))
 	}
 }
 
@@ -118,10 +120,10 @@ func TestKeysMatchAMap(t *testing.T) {
 // the previous view.
 func TestViewsShareUnchangedTables(t *testing.T) {
 	l := everything(t)
-	views, want := []*State{ViewOf(l.state, nil)}, [][]byte{snapshotIn(t, l.state)}
+	views, want := []*store.State{store.ViewOf(l.state, nil)}, [][]byte{snapshotIn(t, l.state)}
 	for _, c := range []Command{putAgent(90), PutContact{ID: "seen", Name: "Seen"}, PutAgent{ID: agentID(90), Name: "Renamed"}, EraseContact{"seen"}} {
 		l.accept(c)
-		view := ViewOf(l.state, views[len(views)-1])
+		view := store.ViewOf(l.state, views[len(views)-1])
 		if derivedOf(view) != derivedOf(l.state) {
 			t.Fatalf("after %T: %s", c, firstDifference(derivedOf(view), derivedOf(l.state)))
 		}

@@ -7,22 +7,24 @@ import (
 	"testing"
 
 	"github.com/fxamacker/cbor/v2"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // A lab is a state with a clock and fresh keys, for tests that say what they mean
 // in commands.
 type lab struct {
 	t      testing.TB
-	state  *State
+	state  *store.State
 	nowMs  int64
 	minted int
 }
 
-func newLab(t testing.TB) *lab { return newLabAt(t, Semantics) }
+func newLab(t testing.TB) *lab { return newLabAt(t, store.Semantics) }
 
 // newLabAt starts a cluster at the given feature level.
 func newLabAt(t testing.TB, level uint32) *lab {
-	l := &lab{t: t, state: NewState(), nowMs: 1_800_000_000_000}
+	l := &lab{t: t, state: store.NewState(), nowMs: 1_800_000_000_000}
 	l.state.Semantics = level
 	l.accept(BeginTerm{Node: "n1", Term: 1, ClusterID: "test"})
 	return l
@@ -31,15 +33,15 @@ func newLabAt(t testing.TB, level uint32) *lab {
 // item packs a command under a key of its own that is good for a minute.
 func (l *lab) item(c Command) Item {
 	l.minted++
-	it := NewItem(c, "agent:x", "", IdempotencyKey{KeyMinted, "", fmt.Sprint(l.minted)})
+	it := NewItem(c, "agent:x", "", store.IdempotencyKey{store.KeyMinted, "", fmt.Sprint(l.minted)})
 	it.NotAfterMs = l.nowMs + 60_000
 	return it
 }
 
 // apply applies one entry, the next one.
-func (l *lab) apply(items ...Item) []Outcome {
+func (l *lab) apply(items ...Item) []store.Outcome {
 	l.t.Helper()
-	outcomes, err := l.state.Apply(l.state.Index+1, Entry{Format: EntryFormat, MinSemantics: 1, TimeMs: l.nowMs, Items: items})
+	outcomes, err := Apply(l.state, l.state.Index+1, Entry{Format: EntryFormat, MinSemantics: 1, TimeMs: l.nowMs, Items: items})
 	if err != nil {
 		l.t.Fatal(err)
 	}
@@ -47,7 +49,7 @@ func (l *lab) apply(items ...Item) []Outcome {
 }
 
 // accept applies one entry and fails if anything in it is refused.
-func (l *lab) accept(commands ...Command) []Outcome {
+func (l *lab) accept(commands ...Command) []store.Outcome {
 	l.t.Helper()
 	var items []Item
 	for _, c := range commands {
@@ -73,7 +75,7 @@ func (l *lab) acceptAll(commands []Command) {
 // forgetKeys lets all minted keys expire and be forgotten.
 func (l *lab) forgetKeys() {
 	l.t.Helper()
-	l.nowMs += MintedKeyLifeMs + 1
+	l.nowMs += store.MintedKeyLifeMs + 1
 	for range l.state.Keys.Len()/StepsPerEntry + 1 {
 		l.apply()
 	}
@@ -84,7 +86,7 @@ func (l *lab) forgetKeys() {
 
 // refuse applies one command that must be refused, and must leave nothing but its
 // number and its key.
-func (l *lab) refuse(c Command) *Rejection {
+func (l *lab) refuse(c Command) *store.Rejection {
 	l.t.Helper()
 	before := l.state.Clone()
 	outcome := l.apply(l.item(c))[0]
@@ -99,7 +101,7 @@ func (l *lab) refuse(c Command) *Rejection {
 	return outcome.Rejection
 }
 
-func snapshotIn(t testing.TB, s *State) []byte {
+func snapshotIn(t testing.TB, s *store.State) []byte {
 	t.Helper()
 	var b bytes.Buffer
 	if err := s.WriteSnapshot(&b); err != nil {
@@ -109,11 +111,11 @@ func snapshotIn(t testing.TB, s *State) []byte {
 }
 
 // records returns what the last entry told.
-func (l *lab) records() []Record {
-	return slices.Collect(l.state.Records.From(RecordID{l.state.Index, 0}))
+func (l *lab) records() []store.Record {
+	return slices.Collect(l.state.Records.From(store.RecordID{l.state.Index, 0}))
 }
 
-func (l *lab) conversation(id ConversationID) Conversation {
+func (l *lab) conversation(id store.ConversationID) store.Conversation {
 	l.t.Helper()
 	c, ok := l.state.Conversations.ByID(id)
 	if !ok {
@@ -123,12 +125,12 @@ func (l *lab) conversation(id ConversationID) Conversation {
 }
 
 // queue returns the queue of team "t".
-func (l *lab) queue() (Queue, bool) {
+func (l *lab) queue() (store.Queue, bool) {
 	team, _ := l.state.Teams.ByID("t")
 	return l.state.Queues.Get(team.Handle)
 }
 
-func agentID(i int) AgentID { return AgentID(fmt.Sprintf("a%04d", i)) }
+func agentID(i int) store.AgentID { return store.AgentID(fmt.Sprintf("a%04d", i)) }
 
 func putAgent(i int) Command {
 	return PutAgent{ID: agentID(i), Name: string(agentID(i)), SortKey: cbor.ByteString(agentID(i))}
@@ -136,7 +138,7 @@ func putAgent(i int) Command {
 
 // staff puts agents a0000 and so on, a team "t" of all of them, an inbox "i" that
 // it serves and a contact "p".
-func (l *lab) staff(n int, rotation RotationSettings) {
+func (l *lab) staff(n int, rotation store.RotationSettings) {
 	l.t.Helper()
 	var commands []Command
 	team := PutTeam{ID: "t", Name: "T", Rotation: &rotation}
@@ -150,7 +152,7 @@ func (l *lab) staff(n int, rotation RotationSettings) {
 }
 
 func openIt(id string) Command {
-	return OpenConversation{ID: ConversationID(id), Inbox: "i", Contact: "p"}
+	return OpenConversation{ID: store.ConversationID(id), Inbox: "i", Contact: "p"}
 }
 
 func available(i int) Command { return PutPresence{Agent: agentID(i), Status: "available"} }
@@ -158,7 +160,7 @@ func available(i int) Command { return PutPresence{Agent: agentID(i), Status: "a
 // timers counts what is due some day, but for what forgets notifications.
 func (l *lab) timers() (n int) {
 	for timer := range l.state.Timers.All() {
-		if timer.Kind != TimerNotices {
+		if timer.Kind != store.TimerNotices {
 			n++
 		}
 	}

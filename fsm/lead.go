@@ -1,5 +1,7 @@
 package fsm
 
+import "github.com/rondohq/rondo/fsm/store"
+
 // A lead is a conversation without an inbox or messages, whose assignee becomes the contact's
 // owner. By default it closes as soon as it is assigned. With KeepOpen it stays open until it is
 // worked, and until then it takes a slot, is escalated and has a deadline like any conversation.
@@ -12,14 +14,10 @@ package fsm
 // and ownership follows an escalation.
 const leadsSince = 8
 
-// closesOnAssignment reports whether c is a lead that is never both open and assigned, and
-// therefore needs no slot.
-func closesOnAssignment(c *Conversation) bool { return c.Lead && !c.KeepOpen }
-
 // newLead returns a lead that is not stored yet. A requeue returns it to team, which may be 0.
-func newLead(tx *Tx, id ConversationID, contact Contact, team TeamHandle, keepOpen bool) Conversation {
-	lead := openOne(tx, id, Inbox{}, contact)
-	lead.Lead, lead.KeepOpen, lead.RepliesTo = true, keepOpen, ReplyTarget{Team: team}
+func newLead(tx *Tx, id store.ConversationID, contact store.Contact, team store.TeamHandle, keepOpen bool) store.Conversation {
+	lead := openOne(tx, id, store.Inbox{}, contact)
+	lead.Lead, lead.KeepOpen, lead.RepliesTo = true, keepOpen, store.ReplyTarget{Team: team}
 	if keepOpen {
 		lead.Talk.SinceMs = tx.NowMs // the contact waits for a reply, so no_reply applies
 	}
@@ -27,28 +25,28 @@ func newLead(tx *Tx, id ConversationID, contact Contact, team TeamHandle, keepOp
 }
 
 // openLeadOf returns the contact's open lead.
-func openLeadOf(s *State, contact ContactHandle) (Conversation, bool) {
-	key, ok := s.Conversations.live.next(thread{contact: contact})
-	if !ok || key.contact != contact || key.inbox != 0 {
-		return Conversation{}, false
+func openLeadOf(s *store.State, contact store.ContactHandle) (store.Conversation, bool) {
+	key, ok := s.Conversations.Live.Next(store.ContactInboxKey{Contact: contact})
+	if !ok || key.Contact != contact || key.Inbox != 0 {
+		return store.Conversation{}, false
 	}
-	return s.Conversations.Get(key.handle)
+	return s.Conversations.Get(key.Handle)
 }
 
 // closeLead closes the lead c and stores it.
-func closeLead(tx *Tx, c *Conversation) {
-	c.Status, c.ClosedMs, c.Revision = StatusClosed, tx.NowMs, tx.Seq
-	tx.emit(Record{Event: ConversationIsClosed}, c)
+func closeLead(tx *Tx, c *store.Conversation) {
+	c.Status, c.ClosedMs, c.Revision = store.StatusClosed, tx.NowMs, tx.Seq
+	tx.emit(store.Record{Event: store.ConversationIsClosed}, c)
 	tx.Conversations.Put(*c)
 }
 
 // refuseLead rejects an operation that does not apply to leads, if c is one.
-func refuseLead(c Conversation) error {
+func refuseLead(c store.Conversation) error {
 	switch {
 	case c.KeepOpen:
-		return reject(NotForLeads, "%q is a lead, which cannot be snoozed, reopened, moved to an inbox or sent customer messages; use a conversation with its contact instead", c.ID)
+		return store.Reject(store.NotForLeads, "%q is a lead, which cannot be snoozed, reopened, moved to an inbox or sent customer messages; use a conversation with its contact instead", c.ID)
 	case c.Lead:
-		return reject(NotForLeads, "%q is a lead: it has no messages and closes when its contact gets an owner", c.ID)
+		return store.Reject(store.NotForLeads, "%q is a lead: it has no messages and closes when its contact gets an owner", c.ID)
 	}
 	return nil
 }

@@ -5,19 +5,21 @@ import (
 	"maps"
 	"slices"
 	"testing"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 func init() {
 	maps.Copy(laterSamples, map[string]Command{
 		"later entry of contact.assign, kept open": AssignContact{"p1", "sales", true, "c9"},
 		"later entry of agent.delete, successors":  DeleteAgent{"chris", "", "mallory", "sales"},
-		"later entry of rule.put, kept open":       PutRule{ID: "r", Name: "R", RuleBody: RuleBody{Steps: []Step{{Assign: &AssignStep{Team: "sales", KeepOpen: true}}}}},
+		"later entry of rule.put, kept open":       PutRule{ID: "r", Name: "R", RuleBody: store.RuleBody{Steps: []store.Step{{Assign: &store.AssignStep{Team: "sales", KeepOpen: true}}}}},
 	})
 	maps.Copy(laterRows, map[string]any{
-		"conversations, open lead": Conversation{Handle: 9, ID: "c1", Lead: true, KeepOpen: true, OfForm: true, ReplacesOwner: true, MadeOwner: true},
-		"runs, of a form":          Run{3, 4, 5, 6, 7, 8, Pending{For: PendingTime}, 9, FormSubmitted, 1, "system:site", "demo", 2, 1, true, 0},
-		"runs, form inbox":         Run{Handle: 3, OfForm: true, FormInbox: 10},
-		"chores, redistribution":   Chore{Kind: ChoreRedistribute, Agent: 1, Succession: Succession{2, 3, 4, true}},
+		"conversations, open lead": store.Conversation{Handle: 9, ID: "c1", Lead: true, KeepOpen: true, OfForm: true, ReplacesOwner: true, MadeOwner: true},
+		"runs, of a form":          store.Run{3, 4, 5, 6, 7, 8, store.Pending{For: store.PendingTime}, 9, store.FormSubmitted, 1, "system:site", "demo", 2, 1, true, 0},
+		"runs, form inbox":         store.Run{Handle: 3, OfForm: true, FormInbox: 10},
+		"chores, redistribution":   store.Chore{Kind: store.ChoreRedistribute, Agent: 1, Succession: store.Succession{2, 3, 4, true}},
 	})
 }
 
@@ -25,56 +27,61 @@ func init() {
 // serves the inbox "i".
 func salesLab(t *testing.T, sales PutTeam) *lab {
 	l := newLab(t)
-	l.staff(3, RotationSettings{})
+	l.staff(3, store.RotationSettings{})
 	sales.ID, sales.Name, sales.Members = "sales", "Sales", []TeamMember{{Agent: agentID(0)}, {Agent: agentID(1)}}
 	l.accept(sales, PutTeam{ID: "t", Name: "T", Members: []TeamMember{{Agent: agentID(2)}}}, available(0), available(1), available(2),
 		PutContact{ID: "p", Name: "P", Addresses: []string{"p@example.com"}})
 	return l
 }
 
-func (l *lab) publishRule(id RuleID, on string, steps ...Step) {
-	l.accept(PutRule{ID: id, Name: "R", RuleBody: RuleBody{On: Trigger{On: on}, Steps: steps}}, PublishRule{ID: id})
+func (l *lab) publishRule(id store.RuleID, on string, steps ...store.Step) {
+	l.accept(PutRule{ID: id, Name: "R", RuleBody: store.RuleBody{On: store.Trigger{On: on}, Steps: steps}}, PublishRule{ID: id})
 }
 
-func toSales(keepOpen bool) Step { return Step{Assign: &AssignStep{Team: "sales", KeepOpen: keepOpen}} }
+func toSales(keepOpen bool) store.Step {
+	return store.Step{Assign: &store.AssignStep{Team: "sales", KeepOpen: keepOpen}}
+}
 
 // submit sends a form for the contact "p" and returns the contact's leads.
-func (l *lab) submit(tags ...string) (leads []Conversation) {
-	l.accept(SubmitForm{Inbox: "i", ID: fmt.Sprint("f", l.state.Seq), Form: "demo", From: Sender{Address: "p@example.com"}, Tags: tags, MintedContact: "new"})
+func (l *lab) submit(tags ...string) (leads []store.Conversation) {
+	l.accept(SubmitForm{Inbox: "i", ID: fmt.Sprint("f", l.state.Seq), Form: "demo", From: store.Sender{Address: "p@example.com"}, Tags: tags, MintedContact: "new"})
 	contact, _ := l.state.Contacts.ByID("p")
-	return slices.DeleteFunc(slices.Collect(l.state.Conversations.OfContact(contact.Handle)), func(c Conversation) bool { return !c.Lead })
+	return slices.DeleteFunc(slices.Collect(l.state.Conversations.OfContact(contact.Handle)), func(c store.Conversation) bool { return !c.Lead })
 }
 
-func (l *lab) openLead(id ConversationID, contact ContactID) {
+func (l *lab) openLead(id store.ConversationID, contact store.ContactID) {
 	l.accept(PutContact{ID: contact, Name: "P"}, AssignContact{contact, "sales", true, id})
 }
 
-func (l *lab) wantOwner(id ContactID, want AgentID) {
+func (l *lab) wantOwner(id store.ContactID, want store.AgentID) {
 	l.t.Helper()
 	if contact, _ := l.state.Contacts.ByID(id); l.state.Agents.IDOf(contact.Owner) != want {
 		l.t.Errorf("the owner of %s is %q, want %q", id, l.state.Agents.IDOf(contact.Owner), want)
 	}
 }
 
-func (l *lab) wantHolder(id ConversationID, want AgentID, status ConversationStatus) {
+func (l *lab) wantHolder(id store.ConversationID, want store.AgentID, status store.ConversationStatus) {
 	l.t.Helper()
-	if c := l.conversation(id); l.state.Agents.IDOf(c.holder()) != want || c.Status != status {
-		l.t.Errorf("%s is %s with %q, want %s with %q", id, c.Status, l.state.Agents.IDOf(c.holder()), status, want)
+	if c := l.conversation(id); l.state.Agents.IDOf(c.Holder()) != want || c.Status != status {
+		l.t.Errorf("%s is %s with %q, want %s with %q", id, c.Status, l.state.Agents.IDOf(c.Holder()), status, want)
 	}
 }
 
 func TestFormLeavesConversationsAlone(t *testing.T) {
-	for name, rules := range map[string]func(*lab, Step){
-		"directly":     func(l *lab, s Step) { l.publishRule("r", OnFormSubmitted, s) },
-		"by its tag":   func(l *lab, s Step) { l.publishRule("r", OnTagApplied, s) },
-		"by two rules": func(l *lab, s Step) { l.publishRule("r", OnFormSubmitted, s); l.publishRule("s", OnTagApplied, s) },
-		"by a triggered rule": func(l *lab, s Step) {
-			l.publishRule("s", OnRule, s)
-			l.publishRule("r", OnFormSubmitted, Step{TriggerRule: &RuleStep{"s"}})
+	for name, rules := range map[string]func(*lab, store.Step){
+		"directly":   func(l *lab, s store.Step) { l.publishRule("r", store.OnFormSubmitted, s) },
+		"by its tag": func(l *lab, s store.Step) { l.publishRule("r", store.OnTagApplied, s) },
+		"by two rules": func(l *lab, s store.Step) {
+			l.publishRule("r", store.OnFormSubmitted, s)
+			l.publishRule("s", store.OnTagApplied, s)
 		},
-		"by a rule's field": func(l *lab, s Step) {
-			l.publishRule("s", OnFieldChanged, s)
-			l.publishRule("r", OnFormSubmitted, Step{SetField: &FieldStep{"plan", "pro"}})
+		"by a triggered rule": func(l *lab, s store.Step) {
+			l.publishRule("s", store.OnRule, s)
+			l.publishRule("r", store.OnFormSubmitted, store.Step{TriggerRule: &store.RuleStep{"s"}})
+		},
+		"by a rule's field": func(l *lab, s store.Step) {
+			l.publishRule("s", store.OnFieldChanged, s)
+			l.publishRule("r", store.OnFormSubmitted, store.Step{SetField: &store.FieldStep{"plan", "pro"}})
 		},
 	} {
 		for _, keepOpen := range []bool{false, true} {
@@ -83,11 +90,11 @@ func TestFormLeavesConversationsAlone(t *testing.T) {
 				rules(l, toSales(keepOpen))
 				l.accept(openIt("ticket"))
 				leads := l.submit("hot")
-				if len(leads) != 1 || (leads[0].Status == StatusOpen) != keepOpen {
+				if len(leads) != 1 || (leads[0].Status == store.StatusOpen) != keepOpen {
 					t.Fatalf("leads: %+v", leads)
 				}
 				l.wantOwner("p", agentID(0))
-				l.wantHolder("ticket", agentID(2), StatusOpen)
+				l.wantHolder("ticket", agentID(2), store.StatusOpen)
 			})
 		}
 	}
@@ -96,56 +103,56 @@ func TestFormLeavesConversationsAlone(t *testing.T) {
 func TestFormBeforeLevel8TakesTheConversation(t *testing.T) {
 	l := salesLab(t, PutTeam{})
 	l.state.Semantics = leadsSince - 1
-	l.publishRule("r", OnFormSubmitted, toSales(false))
+	l.publishRule("r", store.OnFormSubmitted, toSales(false))
 	l.accept(openIt("ticket"))
 	if leads := l.submit(); len(leads) != 0 {
 		t.Errorf("leads: %+v", leads)
 	}
-	l.wantHolder("ticket", agentID(0), StatusOpen)
+	l.wantHolder("ticket", agentID(0), store.StatusOpen)
 }
 
 func TestFormOfAnOwnedContact(t *testing.T) {
 	l := salesLab(t, PutTeam{})
-	l.publishRule("r", OnFormSubmitted, toSales(true))
+	l.publishRule("r", store.OnFormSubmitted, toSales(true))
 	l.accept(PutContactOwner{Contact: "p", Agent: agentID(1)})
 	l.submit()
 	leads := l.submit()
 	if len(leads) != 1 {
 		t.Fatalf("a repeated form made %d leads", len(leads))
 	}
-	l.wantHolder(leads[0].ID, agentID(1), StatusOpen)
+	l.wantHolder(leads[0].ID, agentID(1), store.StatusOpen)
 
 	l.accept(WorkLead{leads[0].ID}, PutPresence{Agent: agentID(1), Status: "away"})
-	l.wantHolder(l.submit()[1].ID, agentID(0), StatusOpen)
+	l.wantHolder(l.submit()[1].ID, agentID(0), store.StatusOpen)
 	l.wantOwner("p", agentID(1))
 }
 
 func TestOpenLeadsTakeSlotsUntilWorked(t *testing.T) {
 	l := salesLab(t, PutTeam{Capacity: &CapacitySettings{Open: new(uint32(1))}, ServiceLevel: &ServiceLevelSettings{WithinSeconds: 60}})
 	for _, id := range []string{"p", "q", "r", "s"} {
-		l.openLead(ConversationID("l"+id), ContactID(id))
+		l.openLead(store.ConversationID("l"+id), store.ContactID(id))
 	}
-	l.wantHolder("lr", "", StatusOpen)
-	if r := l.refuse(WorkLead{"lr"}); r.Reason != NotWorkable {
+	l.wantHolder("lr", "", store.StatusOpen)
+	if r := l.refuse(WorkLead{"lr"}); r.Reason != store.NotWorkable {
 		t.Errorf("an unassigned lead: %v", r)
 	}
 	if !l.conversation("lp").Response.Running() {
 		t.Error("the assignment ended the wait for a response")
 	}
 	l.accept(WorkLead{"lp"})
-	l.wantHolder("lp", agentID(0), StatusClosed)
-	l.wantHolder("lr", agentID(0), StatusOpen)
+	l.wantHolder("lp", agentID(0), store.StatusClosed)
+	l.wantHolder("lr", agentID(0), store.StatusOpen)
 	l.accept(AddMessage{Conversation: "lq", ID: "m", Direction: "outbound", MintedID: "x"})
-	l.wantHolder("ls", agentID(1), StatusOpen)
+	l.wantHolder("ls", agentID(1), store.StatusOpen)
 
 	l.accept(OpenConversation{ID: "mail", Inbox: "i", Contact: "r", Direction: "outbound"})
 	l.as(agentID(2), AddMessage{Conversation: "mail", ID: "m1", Direction: "outbound", MintedID: "x"})
-	l.wantHolder("lr", agentID(0), StatusOpen)
+	l.wantHolder("lr", agentID(0), store.StatusOpen)
 	l.as(agentID(0), AddMessage{Conversation: "mail", ID: "m2", Direction: "outbound", MintedID: "x"})
-	l.wantHolder("lr", agentID(0), StatusClosed)
+	l.wantHolder("lr", agentID(0), store.StatusClosed)
 
 	l.accept(CloseConversation{"ls"})
-	if met := slices.DeleteFunc(slices.Collect(l.state.Records.From(RecordID{})), func(r Record) bool { return r.Event != ServiceLevelMet }); len(met) != 3 {
+	if met := slices.DeleteFunc(slices.Collect(l.state.Records.From(store.RecordID{})), func(r store.Record) bool { return r.Event != store.ServiceLevelMet }); len(met) != 3 {
 		t.Errorf("%d leads met the target, want the 3 that were worked", len(met))
 	}
 }
@@ -156,7 +163,7 @@ func TestOwnershipFollowsAnOpenLead(t *testing.T) {
 		l.openLead("lead", "p")
 		l.wantOwner("p", agentID(0))
 		l.passSeconds(61)
-		l.wantHolder("lead", agentID(1), StatusOpen)
+		l.wantHolder("lead", agentID(1), store.StatusOpen)
 		l.wantOwner("p", agentID(1))
 		l.accept(UnassignConversation{Conversation: "lead"})
 		l.wantOwner("p", "")
@@ -166,7 +173,7 @@ func TestOwnershipFollowsAnOpenLead(t *testing.T) {
 }
 
 func TestOwnershipFollowsAnEscalation(t *testing.T) {
-	reply := func(id ConversationID) Command {
+	reply := func(id store.ConversationID) Command {
 		return AddMessage{Conversation: id, ID: "out", Direction: "outbound", MintedID: "x"}
 	}
 	for name, c := range map[string]struct {
@@ -187,7 +194,7 @@ func TestOwnershipFollowsAnEscalation(t *testing.T) {
 				OpenConversation{ID: "c", Inbox: "web", Contact: "p"})...)
 			l.accept(append(c.after, AddMessage{Conversation: "c", ID: "in", MintedID: "x"})...)
 			l.passSeconds(61)
-			l.wantHolder("c", agentID(1), StatusOpen)
+			l.wantHolder("c", agentID(1), store.StatusOpen)
 			l.wantOwner("p", agentID(c.owner))
 		})
 	}
@@ -204,13 +211,13 @@ func TestRefundWithin30Days(t *testing.T) {
 		t.Fatal("retention has not deleted the lead")
 	}
 	l.accept(RefundDecision{Decision: junk})
-	if _, back := l.state.Conversations.Get(0); back || l.refuse(RefundDecision{Decision: junk}).Reason != AlreadyRefunded {
+	if _, back := l.state.Conversations.Get(0); back || l.refuse(RefundDecision{Decision: junk}).Reason != store.AlreadyRefunded {
 		t.Error("the refund of a deleted lead stored a row, or can be repeated")
 	}
 	l.passSeconds(29 * 24 * 3600)
-	l.refuseAs(RefundTooLate, RefundDecision{Decision: late})
+	l.refuseAs(store.RefundTooLate, RefundDecision{Decision: late})
 	l.openLead("fourth", "s")
-	l.wantHolder("fourth", agentID(0), StatusOpen) // it is agent 1's turn
+	l.wantHolder("fourth", agentID(0), store.StatusOpen) // it is agent 1's turn
 }
 
 func TestRefundAtLevel7IsNotRepeated(t *testing.T) {
@@ -219,7 +226,7 @@ func TestRefundAtLevel7IsNotRepeated(t *testing.T) {
 	refund := RefundDecision{Decision: l.accept(openIt("c"))[0].Decision.String()}
 	l.accept(refund)
 	l.passSeconds(2 * 24 * 3600)
-	l.refuseAs(RefundTooLate, refund)
+	l.refuseAs(store.RefundTooLate, refund)
 	l.state.Semantics = longRefundsSince
-	l.refuseAs(AlreadyRefunded, refund)
+	l.refuseAs(store.AlreadyRefunded, refund)
 }

@@ -1,5 +1,7 @@
 package fsm
 
+import "github.com/rondohq/rondo/fsm/store"
+
 // A submission gets a lead even if no rule assigns one, for example because it is outside every
 // territory. The lead stays open if the form is a lead form: one for which a published rule has an
 // assign step with keep_open. The lead of any other form, such as a newsletter sign-up, only records
@@ -13,18 +15,15 @@ const everyFormSince = 9
 
 // A submission is a form whose rules are running.
 type submission struct {
-	contact ContactHandle
+	contact store.ContactHandle
 	form    string
-	inbox   InboxHandle
+	inbox   store.InboxHandle
 	seq     uint64 // when its rules began
 }
 
-// delaysLead reports whether r is a form's own run, which may still open the form's lead.
-func (r Run) delaysLead() bool { return r.FormInbox != 0 && r.Contact != 0 }
-
 // awaitLead makes runRules check that r's form has a lead. Call it when r stops waiting.
-func (r Run) awaitLead(tx *Tx) {
-	if r.delaysLead() {
+func awaitLead(tx *Tx, r store.Run) {
+	if r.DelaysLead() {
 		tx.answers.forms = append(tx.answers.forms, submission{r.Contact, r.Form, r.FormInbox, r.BegunSeq})
 	}
 }
@@ -36,7 +35,7 @@ func openMissingLeads(tx *Tx) {
 	tx.answers.forms = nil
 	for _, form := range forms {
 		row, ok := tx.Contacts.Get(form.contact)
-		contact := survivorOf(tx.State, row)
+		contact := store.SurvivorOf(tx.State, row)
 		if !ok || contact.ErasedMs != 0 || contact.Blocked || form.served(tx.State, contact.Handle) {
 			continue
 		}
@@ -46,39 +45,39 @@ func openMissingLeads(tx *Tx) {
 		}
 		tx.begin()
 		lead := newLead(tx, leadID(tx.State), contact, team, keepOpen)
-		lead.OfForm, tx.subject, tx.because = keepOpen, lead.Handle, FormSubmitted
+		lead.OfForm, tx.subject, tx.because = keepOpen, lead.Handle, store.FormSubmitted
 		if !keepOpen {
 			recordSubmission(tx, &lead)
-		} else if !leadToOwners(tx, &lead, team, form.inbox, ConversationOpened) {
-			leaveToPeople(tx, &lead, team, CauseNoRule, ConversationOpened)
+		} else if !leadToOwners(tx, &lead, team, form.inbox, store.ConversationOpened) {
+			leaveToPeople(tx, &lead, team, store.CauseNoRule, store.ConversationOpened)
 		}
 	}
 }
 
 // recordSubmission opens and closes a lead that nobody is to work.
-func recordSubmission(tx *Tx, lead *Conversation) {
-	lead.Response = Response{}
-	leaveToPeople(tx, lead, 0, CauseNoRule, ConversationOpened)
-	lead.Assignment = Assignment{Cause: CauseNoRule, SinceMs: tx.NowMs}
+func recordSubmission(tx *Tx, lead *store.Conversation) {
+	lead.Response = store.Response{}
+	leaveToPeople(tx, lead, 0, store.CauseNoRule, store.ConversationOpened)
+	lead.Assignment = store.Assignment{Cause: store.CauseNoRule, SinceMs: tx.NowMs}
 	closeLead(tx, lead)
 }
 
 // recordsSubmission reports whether c is a lead from recordSubmission.
-func recordsSubmission(c *Conversation) bool {
-	return closesOnAssignment(c) && c.Assignment.Cause == CauseNoRule
+func recordsSubmission(c *store.Conversation) bool {
+	return store.ClosesOnAssignment(c) && c.Assignment.Cause == store.CauseNoRule
 }
 
 // LeadSince returns the contact's open lead, or else their newest one if the command seq or a later
 // one changed it.
-func LeadSince(s *State, contact ContactHandle, seq uint64) (Conversation, bool) {
+func LeadSince(s *store.State, contact store.ContactHandle, seq uint64) (store.Conversation, bool) {
 	lead, had := s.Conversations.LatestOf(contact, 0)
-	return lead, had && (lead.Status != StatusClosed || lead.Revision >= seq)
+	return lead, had && (lead.Status != store.StatusClosed || lead.Revision >= seq)
 }
 
 // served reports whether the contact has a lead for the submission, or a waiting run may open one.
-func (f submission) served(s *State, contact ContactHandle) bool {
+func (f submission) served(s *store.State, contact store.ContactHandle) bool {
 	for run := range s.Runs.About(0, contact) {
-		if run.delaysLead() {
+		if run.DelaysLead() {
 			return true
 		}
 	}
@@ -88,14 +87,14 @@ func (f submission) served(s *State, contact ContactHandle) bool {
 
 // leadTeam reports whether the form is a lead form. team is the first team to which one of its
 // rules assigns with keep_open, or 0.
-func (f submission) leadTeam(s *State) (team TeamHandle, wanted bool) {
-	trigger := firing{on: OnFormSubmitted, word: f.form, origin: origin{inbox: f.inbox}}
-	for rule := range s.Rules.On(OnFormSubmitted) {
-		if !rule.Live.On.meets(s, trigger, nil) {
+func (f submission) leadTeam(s *store.State) (team store.TeamHandle, wanted bool) {
+	trigger := firing{on: store.OnFormSubmitted, word: f.form, origin: origin{inbox: f.inbox}}
+	for rule := range s.Rules.On(store.OnFormSubmitted) {
+		if !triggerMatches(rule.Live.On, s, trigger, nil) {
 			continue
 		}
-		for _, in := range newProgram(rule.Live.Steps) {
-			if a := in.step.Assign; a != nil && a.KeepOpen {
+		for _, in := range store.NewProgram(rule.Live.Steps) {
+			if a := in.Step.Assign; a != nil && a.KeepOpen {
 				if row, ok := s.Teams.ByID(a.Team); ok {
 					return row.Handle, true
 				}

@@ -7,6 +7,8 @@ import (
 	"testing"
 
 	"github.com/fxamacker/cbor/v2"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // A limit is a command as large as one may be, the same one size up, and how that
@@ -37,71 +39,71 @@ func attributes(n int) map[string]string {
 }
 
 func idLimits() []limit {
-	from := &Sender{Address: "+1"}
+	from := &store.Sender{Address: "+1"}
 	return []limit{
-		sized("agent id", MaxIDBytes, func(n int) Command { return PutAgent{ID: AgentID(text(n)), Name: "A"} }, "/id", "too_long"),
-		sized("team id", MaxIDBytes, func(n int) Command { return PutTeam{ID: TeamID(text(n)), Name: "T"} }, "/id", "too_long"),
-		sized("inbox id", MaxIDBytes, func(n int) Command { return PutInbox{ID: InboxID(text(n)), Name: "I"} }, "/id", "too_long"),
-		sized("contact id", MaxIDBytes, func(n int) Command { return PutContact{ID: ContactID(text(n))} }, "/id", "too_long"),
-		sized("node id", MaxIDBytes, func(n int) Command { return AnnounceNode{ID: NodeID(text(n)), HTTP: "h", Cluster: "c"} }, "/id", "too_long"),
-		sized("cluster id", MaxIDBytes, func(n int) Command {
+		sized("agent id", store.MaxIDBytes, func(n int) Command { return PutAgent{ID: store.AgentID(text(n)), Name: "A"} }, "/id", "too_long"),
+		sized("team id", store.MaxIDBytes, func(n int) Command { return PutTeam{ID: store.TeamID(text(n)), Name: "T"} }, "/id", "too_long"),
+		sized("inbox id", store.MaxIDBytes, func(n int) Command { return PutInbox{ID: store.InboxID(text(n)), Name: "I"} }, "/id", "too_long"),
+		sized("contact id", store.MaxIDBytes, func(n int) Command { return PutContact{ID: store.ContactID(text(n))} }, "/id", "too_long"),
+		sized("node id", store.MaxIDBytes, func(n int) Command { return AnnounceNode{ID: store.NodeID(text(n)), HTTP: "h", Cluster: "c"} }, "/id", "too_long"),
+		sized("cluster id", store.MaxIDBytes, func(n int) Command {
 			// At the limit it is well formed and still another cluster's: see below.
 			return BeginTerm{Node: "n1", ClusterID: text(n)}
 		}, "/cluster_id", "too_long"),
-		sized("channel kind", MaxIDBytes, func(n int) Command {
-			return PutInbox{ID: "j", Name: "I", Channel: Channel{text(n), "+2"}}
+		sized("channel kind", store.MaxIDBytes, func(n int) Command {
+			return PutInbox{ID: "j", Name: "I", Channel: store.Channel{text(n), "+2"}}
 		}, "/channel/kind", "too_long"),
-		sized("attribute name", MaxIDBytes, func(n int) Command {
+		sized("attribute name", store.MaxIDBytes, func(n int) Command {
 			return OpenConversation{ID: "c-name", Inbox: "i", Contact: "p", Attributes: map[string]string{text(n): "v"}}
-		}, "/attributes/"+clip(text(MaxIDBytes+1)), "too_long"),
-		sized("conversation id", MaxLongIDBytes, func(n int) Command { return openIt(text(n)) }, "/id", "too_long"),
-		sized("minted id", MaxLongIDBytes, func(n int) Command {
-			return OpenConversation{MintedID: ConversationID("y" + text(n-1)), Inbox: "i", Contact: "p"}
+		}, "/attributes/"+store.ClipText(text(store.MaxIDBytes+1)), "too_long"),
+		sized("conversation id", store.MaxLongIDBytes, func(n int) Command { return openIt(text(n)) }, "/id", "too_long"),
+		sized("minted id", store.MaxLongIDBytes, func(n int) Command {
+			return OpenConversation{MintedID: store.ConversationID("y" + text(n-1)), Inbox: "i", Contact: "p"}
 		}, "/id", "too_long"),
-		sized("message id", MaxLongIDBytes, func(n int) Command {
+		sized("message id", store.MaxLongIDBytes, func(n int) Command {
 			return ReceiveMessage{Inbox: "i", ID: text(n), From: *from, MintedContact: "p-m", MintedID: "m"}
 		}, "/id", "too_long"),
-		{"conversation to close", CloseConversation{ConversationID(text(MaxLongIDBytes))}, CloseConversation{ConversationID(text(MaxLongIDBytes + 1))},
+		{"conversation to close", CloseConversation{store.ConversationID(text(store.MaxLongIDBytes))}, CloseConversation{store.ConversationID(text(store.MaxLongIDBytes + 1))},
 			"/conversation", "too_long"},
 	}
 }
 
 func textLimits() []limit {
 	return []limit{
-		sized("agent name", MaxNameRunes, func(n int) Command { return PutAgent{ID: "a-name", Name: runes(n)} }, "/name", "too_long"),
-		sized("team name", MaxNameRunes, func(n int) Command { return PutTeam{ID: "t-name", Name: runes(n)} }, "/name", "too_long"),
-		sized("inbox name", MaxNameRunes, func(n int) Command { return PutInbox{ID: "i-name", Name: runes(n)} }, "/name", "too_long"),
-		sized("contact name", MaxNameRunes, func(n int) Command { return PutContact{ID: "p-name", Name: runes(n)} }, "/name", "too_long"),
-		sized("sender name", MaxNameRunes, func(n int) Command {
-			return OpenConversation{ID: "c-sender", Inbox: "i", From: &Sender{Address: "+3", Name: runes(n)}, MintedContact: "p-sender"}
+		sized("agent name", store.MaxNameRunes, func(n int) Command { return PutAgent{ID: "a-name", Name: runes(n)} }, "/name", "too_long"),
+		sized("team name", store.MaxNameRunes, func(n int) Command { return PutTeam{ID: "t-name", Name: runes(n)} }, "/name", "too_long"),
+		sized("inbox name", store.MaxNameRunes, func(n int) Command { return PutInbox{ID: "i-name", Name: runes(n)} }, "/name", "too_long"),
+		sized("contact name", store.MaxNameRunes, func(n int) Command { return PutContact{ID: "p-name", Name: runes(n)} }, "/name", "too_long"),
+		sized("sender name", store.MaxNameRunes, func(n int) Command {
+			return OpenConversation{ID: "c-sender", Inbox: "i", From: &store.Sender{Address: "+3", Name: runes(n)}, MintedContact: "p-sender"}
 		}, "/from/name", "too_long"),
-		sized("message sender name", MaxNameRunes, func(n int) Command {
-			return ReceiveMessage{Inbox: "i", ID: "m1", From: Sender{Address: "+4", Name: runes(n)}, MintedContact: "p-4", MintedID: "m4"}
+		sized("message sender name", store.MaxNameRunes, func(n int) Command {
+			return ReceiveMessage{Inbox: "i", ID: "m1", From: store.Sender{Address: "+4", Name: runes(n)}, MintedContact: "p-4", MintedID: "m4"}
 		}, "/from/name", "too_long"),
-		sized("reason", MaxReasonRunes, func(n int) Command {
+		sized("reason", store.MaxReasonRunes, func(n int) Command {
 			return PutPresence{Agent: agentID(0), Status: "away", Reason: runes(n)}
 		}, "/reason", "too_long"),
-		sized("contact address", MaxAddressBytes, func(n int) Command { return PutContact{ID: "p-address", Addresses: []string{"+9", text(n)}} },
+		sized("contact address", store.MaxAddressBytes, func(n int) Command { return PutContact{ID: "p-address", Addresses: []string{"+9", text(n)}} },
 			"/addresses/1", "too_long"),
-		sized("channel address", MaxAddressBytes, func(n int) Command {
-			return PutInbox{ID: "i-address", Name: "I", Channel: Channel{"sms", text(n)}}
+		sized("channel address", store.MaxAddressBytes, func(n int) Command {
+			return PutInbox{ID: "i-address", Name: "I", Channel: store.Channel{"sms", text(n)}}
 		}, "/channel/address", "too_long"),
-		sized("sender address", MaxAddressBytes, func(n int) Command {
-			return ReceiveMessage{Inbox: "i", ID: "m2", From: Sender{Address: "y" + text(n-1)}, MintedContact: "p-5", MintedID: "m5"}
+		sized("sender address", store.MaxAddressBytes, func(n int) Command {
+			return ReceiveMessage{Inbox: "i", ID: "m2", From: store.Sender{Address: "y" + text(n-1)}, MintedContact: "p-5", MintedID: "m5"}
 		}, "/from/address", "too_long"),
-		sized("node address", MaxAddressBytes, func(n int) Command { return AnnounceNode{ID: "n2", HTTP: text(n), Cluster: "c"} }, "/http", "too_long"),
-		sized("node zone", MaxNameRunes, func(n int) Command { return AnnounceNode{ID: "n2", HTTP: "h", Cluster: "c", Zone: runes(n)} }, "/zone", "too_long"),
-		sized("sort key", MaxSortKeyBytes, func(n int) Command {
+		sized("node address", store.MaxAddressBytes, func(n int) Command { return AnnounceNode{ID: "n2", HTTP: text(n), Cluster: "c"} }, "/http", "too_long"),
+		sized("node zone", store.MaxNameRunes, func(n int) Command { return AnnounceNode{ID: "n2", HTTP: "h", Cluster: "c", Zone: runes(n)} }, "/zone", "too_long"),
+		sized("sort key", store.MaxSortKeyBytes, func(n int) Command {
 			return PutAgent{ID: "a-key", Name: "A", SortKey: cbor.ByteString(text(n))}
 		}, "/name", "too_long"),
-		sized("attribute value", MaxAttributeRunes, func(n int) Command {
-			return OpenConversation{ID: "c-value", Inbox: "i", Contact: "p", Attributes: map[string]string{text(MaxIDBytes): runes(n)}}
-		}, "/attributes/"+text(MaxIDBytes), "too_long"),
+		sized("attribute value", store.MaxAttributeRunes, func(n int) Command {
+			return OpenConversation{ID: "c-value", Inbox: "i", Contact: "p", Attributes: map[string]string{text(store.MaxIDBytes): runes(n)}}
+		}, "/attributes/"+text(store.MaxIDBytes), "too_long"),
 	}
 }
 
 func numberLimits() []limit {
-	team := func(r RotationSettings) Command { return PutTeam{ID: "t-number", Name: "T", Rotation: &r} }
+	team := func(r store.RotationSettings) Command { return PutTeam{ID: "t-number", Name: "T", Rotation: &r} }
 	members := func(n int) Command {
 		c := PutTeam{ID: "t-full", Name: "T"}
 		for i := range n {
@@ -110,22 +112,22 @@ func numberLimits() []limit {
 		return c
 	}
 	return []limit{
-		sized("addresses", MaxAddresses, func(n int) Command {
+		sized("addresses", store.MaxAddresses, func(n int) Command {
 			c := PutContact{ID: "p-many"}
 			for i := range n {
 				c.Addresses = append(c.Addresses, fmt.Sprint("+5", i))
 			}
 			return c
 		}, "/addresses", "too_many"),
-		sized("attributes", MaxAttributes, func(n int) Command {
+		sized("attributes", store.MaxAttributes, func(n int) Command {
 			return OpenConversation{ID: "c-many", Inbox: "i", Contact: "p", Attributes: attributes(n)}
 		}, "/attributes", "too_many"),
-		sized("members", MaxMembers, members, "/members", "too_many"),
-		sized("drain burst", MaxMembers, func(n int) Command { return team(RotationSettings{DrainBurst: number(uint32(n))}) },
+		sized("members", store.MaxMembers, members, "/members", "too_many"),
+		sized("drain burst", store.MaxMembers, func(n int) Command { return team(store.RotationSettings{DrainBurst: number(uint32(n))}) },
 			"/rotation/drain_burst", "too_large"),
-		sized("drain interval", MaxSeconds, func(n int) Command { return team(RotationSettings{DrainIntervalSeconds: number(uint32(n))}) },
+		sized("drain interval", store.MaxSeconds, func(n int) Command { return team(store.RotationSettings{DrainIntervalSeconds: number(uint32(n))}) },
 			"/rotation/drain_interval_seconds", "out_of_range"),
-		{"no drain interval", team(RotationSettings{DrainIntervalSeconds: number(1)}), team(RotationSettings{DrainIntervalSeconds: number(0)}),
+		{"no drain interval", team(store.RotationSettings{DrainIntervalSeconds: number(1)}), team(store.RotationSettings{DrainIntervalSeconds: number(0)}),
 			"/rotation/drain_interval_seconds", "out_of_range"},
 		sized("lease", MaxLeaseSeconds, func(n int) Command { return leased(0, uint32(n)) }, "/lease_seconds", "out_of_range"),
 		{"short lease", leased(0, MinLeaseSeconds), leased(0, MinLeaseSeconds-1), "/lease_seconds", "out_of_range"},
@@ -138,7 +140,7 @@ func numberLimits() []limit {
 			}
 			return c
 		}, "/agents", "too_many"),
-		sized("alert", MaxSeconds, func(n int) Command { return team(RotationSettings{AlertAfterSeconds: number(uint32(n))}) },
+		sized("alert", store.MaxSeconds, func(n int) Command { return team(store.RotationSettings{AlertAfterSeconds: number(uint32(n))}) },
 			"/rotation/alert_after_seconds", "out_of_range"),
 	}
 }
@@ -147,27 +149,27 @@ func numberLimits() []limit {
 // the pointer of the field, before it is proposed and when it is applied.
 func TestLimits(t *testing.T) {
 	few := newLab(t)
-	few.staff(1, RotationSettings{})
+	few.staff(1, store.RotationSettings{})
 	for _, x := range slices.Concat(idLimits(), textLimits(), numberLimits(), rotationLimits(), capacityLimits(), offerLimits(), escalationLimits()) {
 		t.Run(x.name, func(t *testing.T) {
 			l := few
 			l.t = t
 			if strings.HasPrefix(x.name, "members") {
 				l = newLab(t)
-				l.staff(MaxMembers, RotationSettings{})
+				l.staff(store.MaxMembers, store.RotationSettings{})
 			}
 			if err := x.at.Check(); err != nil {
 				t.Fatalf("at the limit: %v", err)
 			}
 			o := l.apply(l.item(x.at))[0]
-			if _, begins := x.at.(BeginTerm); o.Rejection != nil && !(begins && o.Rejection.Reason == OtherCluster) {
+			if _, begins := x.at.(BeginTerm); o.Rejection != nil && !(begins && o.Rejection.Reason == store.OtherCluster) {
 				t.Errorf("at the limit it was refused: %s", o.Rejection.Detail)
 			}
 			r := l.refuse(x.beyond)
-			if checked, _ := asRejection(x.beyond.Check()); checked == nil || checked.Detail != r.Detail {
+			if checked, _ := store.AsRejection(x.beyond.Check()); checked == nil || checked.Detail != r.Detail {
 				t.Errorf("the edge says %v and the state says %v", checked, r)
 			}
-			if r.Reason != Invalid || len(r.Fields) != 1 || r.Fields[0].Pointer != x.pointer || r.Fields[0].Code != x.code {
+			if r.Reason != store.Invalid || len(r.Fields) != 1 || r.Fields[0].Pointer != x.pointer || r.Fields[0].Code != x.code {
 				t.Errorf("refused by %s %+v, want %s %s", r.Reason, r.Fields, x.pointer, x.code)
 			}
 		})
@@ -178,21 +180,21 @@ func TestLimits(t *testing.T) {
 // one, and that of an agent's teams either way.
 func TestOneMemberTooMany(t *testing.T) {
 	l := newLab(t)
-	l.staff(MaxMembers, RotationSettings{})
-	l.accept(putAgent(MaxMembers))
-	if r := l.refuse(PutMember{Team: "t", Agent: agentID(MaxMembers)}); r.Reason != TeamFull {
+	l.staff(store.MaxMembers, store.RotationSettings{})
+	l.accept(putAgent(store.MaxMembers))
+	if r := l.refuse(PutMember{Team: "t", Agent: agentID(store.MaxMembers)}); r.Reason != store.TeamFull {
 		t.Errorf("refused for %s", r.Reason)
 	}
 	l.accept(DeleteMember{Team: "t", Agent: agentID(7)})
-	l.accept(PutMember{Team: "t", Agent: agentID(MaxMembers)})
+	l.accept(PutMember{Team: "t", Agent: agentID(store.MaxMembers)})
 
 	var teams []Command
-	for i := range MaxTeamsOfAgent - 1 { // she is in "t" already
-		teams = append(teams, PutTeam{ID: TeamID(fmt.Sprint("u", i)), Name: "U", Members: []TeamMember{{Agent: agentID(0)}}})
+	for i := range store.MaxTeamsOfAgent - 1 { // she is in "t" already
+		teams = append(teams, PutTeam{ID: store.TeamID(fmt.Sprint("u", i)), Name: "U", Members: []TeamMember{{Agent: agentID(0)}}})
 	}
 	l.acceptAll(append(teams, PutTeam{ID: "last", Name: "Last"}))
 	for _, c := range []Command{PutMember{Team: "last", Agent: agentID(0)}, PutTeam{ID: "last", Name: "Last", Members: []TeamMember{{Agent: agentID(1)}, {Agent: agentID(0)}}}} {
-		if r := l.refuse(c); r.Reason != TooManyTeams {
+		if r := l.refuse(c); r.Reason != store.TooManyTeams {
 			t.Errorf("%T was refused for %s", c, r.Reason)
 		}
 	}
@@ -204,7 +206,7 @@ func TestOneMemberTooMany(t *testing.T) {
 // TestFaultsAreListedTogether, and not without end.
 func TestFaultsAreListedTogether(t *testing.T) {
 	l := newLab(t)
-	c := PutTeam{ID: "no spaces", Name: "bell\a", Rotation: &RotationSettings{Order: "backwards", Fallback: &FallbackSettings{To: "wait", Agent: "a"}}}
+	c := PutTeam{ID: "no spaces", Name: "bell\a", Rotation: &store.RotationSettings{Order: "backwards", Fallback: &store.FallbackSettings{To: "wait", Agent: "a"}}}
 	var pointers []string
 	for _, f := range l.refuse(c).Fields {
 		pointers = append(pointers, f.Pointer)
@@ -239,20 +241,20 @@ func TestEntriesAreBounded(t *testing.T) {
 		t.Errorf("%d items: %v", len(items), err)
 	}
 
-	team := PutTeam{ID: TeamID(text(MaxIDBytes)), Name: runes(MaxNameRunes), Rotation: samples[3].(PutTeam).Rotation}
-	for i := range MaxMembers {
-		team.Members = append(team.Members, TeamMember{Agent: AgentID(fmt.Sprintf("%064d", i))})
+	team := PutTeam{ID: store.TeamID(text(store.MaxIDBytes)), Name: runes(store.MaxNameRunes), Rotation: samples[3].(PutTeam).Rotation}
+	for i := range store.MaxMembers {
+		team.Members = append(team.Members, TeamMember{Agent: store.AgentID(fmt.Sprintf("%064d", i))})
 	}
-	contact := PutContact{ID: ContactID(text(MaxIDBytes)), Name: runes(MaxNameRunes)}
-	for i := range MaxAddresses {
+	contact := PutContact{ID: store.ContactID(text(store.MaxIDBytes)), Name: runes(store.MaxNameRunes)}
+	for i := range store.MaxAddresses {
 		contact.Addresses = append(contact.Addresses, fmt.Sprintf("%0200d", i))
 	}
 	all := map[string]string{}
-	for i := range MaxAttributes {
-		all[fmt.Sprintf("%064d", i)] = runes(MaxAttributeRunes)
+	for i := range store.MaxAttributes {
+		all[fmt.Sprintf("%064d", i)] = runes(store.MaxAttributeRunes)
 	}
-	open := OpenConversation{ID: ConversationID(text(MaxLongIDBytes)), Inbox: "i", Attributes: all,
-		From: &Sender{Address: text(MaxAddressBytes), Name: runes(MaxNameRunes)}, MintedContact: ContactID(text(MaxIDBytes))}
+	open := OpenConversation{ID: store.ConversationID(text(store.MaxLongIDBytes)), Inbox: "i", Attributes: all,
+		From: &store.Sender{Address: text(store.MaxAddressBytes), Name: runes(store.MaxNameRunes)}, MintedContact: store.ContactID(text(store.MaxIDBytes))}
 	for _, c := range []Command{team, contact, open} {
 		if err := c.Check(); err != nil {
 			t.Errorf("%T: %v", c, err)

@@ -5,17 +5,19 @@ import (
 	"fmt"
 	"slices"
 	"testing"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 func init() {
 	samples = append(samples, LinkConversation{"wa", "512", "https://chat.example.com/512", "c1"})
-	laterSamples["later entry of message.receive, also"] = ReceiveMessage{Inbox: "wa", ID: "m", From: Sender{Address: "+1"}, Also: []Sender{{Address: "US.1"}}}
+	laterSamples["later entry of message.receive, also"] = ReceiveMessage{Inbox: "wa", ID: "m", From: store.Sender{Address: "+1"}, Also: []store.Sender{{Address: "US.1"}}}
 }
 
 func linkLab(t *testing.T) *lab {
 	l := connectorLab(t)
 	l.accept(PutConnector{ID: "desk", Name: "Desk", Kind: "chatwoot", Inbox: "support"},
-		ReceiveMessage{Inbox: "support", ID: "m1", From: Sender{Address: "+4915550000111"}, MintedContact: "p1", MintedID: "c1"})
+		ReceiveMessage{Inbox: "support", ID: "m1", From: store.Sender{Address: "+4915550000111"}, MintedContact: "p1", MintedID: "c1"})
 	return l
 }
 
@@ -33,11 +35,11 @@ func TestLinksAreFoundFromBothSides(t *testing.T) {
 	if _, ok := l.state.Links.At(desk.Handle, "r0"); ok {
 		t.Error("the oldest link did not give way")
 	}
-	if n := len(slices.Collect(l.state.Links.Of(c.Handle))); n != MaxLinksOfConversation || attributeNamed(c.Attributes, URLAttribute) != "https://desk.example.com/1" {
+	if n := len(slices.Collect(l.state.Links.Of(c.Handle))); n != MaxLinksOfConversation || store.AttributeNamed(c.Attributes, URLAttribute) != "https://desk.example.com/1" {
 		t.Errorf("%d links, attributes %v", n, c.Attributes)
 	}
 	written := snapshotIn(t, l.state)
-	if read, err := ReadSnapshot(bytes.NewReader(written)); err != nil || !bytes.Equal(snapshotIn(t, read), written) {
+	if read, err := store.ReadSnapshot(bytes.NewReader(written)); err != nil || !bytes.Equal(snapshotIn(t, read), written) {
 		t.Errorf("a snapshot does not bring links back: %v", err)
 	}
 	removed := l.state.Clone()
@@ -56,11 +58,11 @@ func TestLinksAreFoundFromBothSides(t *testing.T) {
 // TestSeveralAddressesAreOneContact, whichever of them the provider shows.
 func TestSeveralAddressesAreOneContact(t *testing.T) {
 	l := linkLab(t)
-	both := ReceiveMessage{Inbox: "support", ID: "m2", From: Sender{Address: "+4915550000111", Name: "Ann"}, Also: []Sender{{Address: "DE.7"}}, MintedContact: "p2", MintedID: "c2"}
+	both := ReceiveMessage{Inbox: "support", ID: "m2", From: store.Sender{Address: "+4915550000111", Name: "Ann"}, Also: []store.Sender{{Address: "DE.7"}}, MintedContact: "p2", MintedID: "c2"}
 	l.accept(both)
-	l.accept(ReceiveMessage{Inbox: "support", ID: "m3", From: Sender{Address: "DE.7"}, MintedContact: "p3", MintedID: "c3"})
-	l.accept(ReceiveMessage{Inbox: "support", ID: "m4", From: Sender{Address: "ann@example.com"}, Also: []Sender{{Address: "DE.7"}}, MintedContact: "p4", MintedID: "c4"})
-	l.accept(ReceiveMessage{Inbox: "support", ID: "m5", From: Sender{Address: "+49155599"}, Also: []Sender{{Address: "DE.8"}}, MintedContact: "p5", MintedID: "c5"})
+	l.accept(ReceiveMessage{Inbox: "support", ID: "m3", From: store.Sender{Address: "DE.7"}, MintedContact: "p3", MintedID: "c3"})
+	l.accept(ReceiveMessage{Inbox: "support", ID: "m4", From: store.Sender{Address: "ann@example.com"}, Also: []store.Sender{{Address: "DE.7"}}, MintedContact: "p4", MintedID: "c4"})
+	l.accept(ReceiveMessage{Inbox: "support", ID: "m5", From: store.Sender{Address: "+49155599"}, Also: []store.Sender{{Address: "DE.8"}}, MintedContact: "p5", MintedID: "c5"})
 	p1, _ := l.state.Contacts.ByID("p1")
 	if want := []string{"+4915550000111", "DE.7", "ann@example.com"}; !slices.Equal(p1.Addresses, want) || l.state.Conversations.Len() != 2 {
 		t.Errorf("she has %v and there are %d conversations, want %v and 2", p1.Addresses, l.state.Conversations.Len(), want)

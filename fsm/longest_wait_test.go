@@ -1,12 +1,16 @@
 package fsm
 
-import "testing"
+import (
+	"testing"
+
+	"github.com/rondohq/rondo/fsm/store"
+)
 
 // TestWaitingSince: what has waited longest is found among all teams, and where somebody
 // has to be at work, an agent who is full is at work and one who is away is not.
 func TestWaitingSince(t *testing.T) {
 	l := newLab(t)
-	l.staff(2, RotationSettings{})
+	l.staff(2, store.RotationSettings{})
 	want := func(what string, attended bool, sinceMs int64) {
 		t.Helper()
 		if got, ok := WaitingSince(l.state, attended); got != sinceMs || ok != (sinceMs != 0) {

@@ -1,6 +1,10 @@
 package fsm
 
-import "time"
+import (
+	"time"
+
+	"github.com/rondohq/rondo/fsm/store"
+)
 
 // ReceiveMessage records a message from a channel, without its text. An inbound message joins
 // the contact's open or pending conversation in the inbox without using a turn, wakes a snoozed
@@ -12,7 +16,7 @@ import "time"
 // takeByAnswer.
 type ReceiveMessage struct {
 	// The id of the inbox.
-	Inbox InboxID `json:"inbox" cbor:"1,keyasint"`
+	Inbox store.InboxID `json:"inbox" cbor:"1,keyasint"`
 	// The channel's id of the message, at most 128 bytes. It serves as the idempotency key: a
 	// redelivered message changes nothing and gets the original decision.
 	ID string `json:"id" cbor:"2,keyasint"`
@@ -20,13 +24,13 @@ type ReceiveMessage struct {
 	// customer.
 	Direction string `json:"direction" cbor:"3,keyasint,omitempty"`
 	// The sender of an inbound message. Not allowed for an outbound message.
-	From Sender `json:"from" cbor:"4,keyasint"`
+	From store.Sender `json:"from" cbor:"4,keyasint"`
 	// When the channel says the message was sent, in RFC 3339. It is recorded, but never affects a
 	// decision.
 	SentAt string `json:"sent_at" cbor:"5,keyasint,omitempty"`
 	// The recipient of an `outbound` message, in place of `from`. If the contact has no unclosed
 	// conversation in the inbox, the message opens an outbound one.
-	To *Sender `json:"to" cbor:"17,keyasint,omitempty"`
+	To *store.Sender `json:"to" cbor:"17,keyasint,omitempty"`
 
 	// Whether the message was machine-generated, such as an out-of-office reply, a receipt or a
 	// bounce. An automatic message is recorded, but never opens, wakes or reopens a conversation,
@@ -34,63 +38,63 @@ type ReceiveMessage struct {
 	Automatic bool `json:"automatic" cbor:"18,keyasint,omitempty" since:"3"`
 
 	// Also lists other addresses of the customer that a connector knows.
-	Also []Sender `json:"-" cbor:"19,keyasint,omitempty" since:"5"`
+	Also []store.Sender `json:"-" cbor:"19,keyasint,omitempty" since:"5"`
 	// Reply is set by a connector that sends assignment messages to the sender.
-	Reply *ReplyAddress `json:"-" cbor:"85,keyasint,omitempty" since:"7"`
+	Reply *store.ReplyAddress `json:"-" cbor:"85,keyasint,omitempty" since:"7"`
 
 	// Tags to add to the conversation, at most 32, in the same format as ids.
 	Tags []string `json:"tags" cbor:"15,keyasint,omitempty"`
 	// The language, region and skill that the assignee must have, if this message opens a
 	// conversation. An existing conversation keeps its own requirements.
-	Requires *Requirement `json:"requires" cbor:"16,keyasint,omitempty"`
+	Requires *store.Requirement `json:"requires" cbor:"16,keyasint,omitempty"`
 	// Attributes are set by a connector, for the conversation that this message may open.
 	Attributes map[string]string `json:"-" cbor:"70,keyasint,omitempty" since:"7"`
 
-	MintedContact ContactID      `json:"-" cbor:"20,keyasint"`
-	MintedID      ConversationID `json:"-" cbor:"21,keyasint"`
+	MintedContact store.ContactID      `json:"-" cbor:"20,keyasint"`
+	MintedID      store.ConversationID `json:"-" cbor:"21,keyasint"`
 }
 
 // Check implements Command.
 func (c ReceiveMessage) Check() error {
-	var check checker
-	check.id("/inbox", string(c.Inbox))
-	check.idUpTo("/id", c.ID, MaxLongIDBytes)
+	var check store.Checker
+	check.ID("/inbox", string(c.Inbox))
+	check.IDUpTo("/id", c.ID, store.MaxLongIDBytes)
 	c.checkParties(&check)
-	check.id("/from", string(c.MintedContact))
-	check.idUpTo("/from", string(c.MintedID), MaxLongIDBytes)
-	check.oneOf("/direction", c.Direction, directions...)
+	check.ID("/from", string(c.MintedContact))
+	check.IDUpTo("/from", string(c.MintedID), store.MaxLongIDBytes)
+	check.OneOf("/direction", c.Direction, store.DirectionNames...)
 	checkFields(&check, "/attributes", c.Attributes)
-	checkTags(&check, "/tags", c.Tags)
-	c.Requires.check(&check, "/requires")
+	store.CheckTags(&check, "/tags", c.Tags)
+	c.Requires.Check(&check, "/requires")
 	checkSentAt(&check, c.SentAt)
-	c.Reply.check(&check)
+	c.Reply.Check(&check)
 	for _, other := range c.Also {
-		check.address("/from/address", other.Address)
+		check.Address("/from/address", other.Address)
 	}
-	return check.err()
+	return check.Err()
 }
 
 // checkParties validates the customer: From for an inbound message, To for an outbound one.
-func (c ReceiveMessage) checkParties(check *checker) {
-	switch outbound := c.Direction == Outbound.String(); {
-	case outbound && c.From != (Sender{}):
-		check.add("/from", "unexpected", `the sender of an outbound message is the actor; specify the recipient in "to" instead`)
+func (c ReceiveMessage) checkParties(check *store.Checker) {
+	switch outbound := c.Direction == store.Outbound.String(); {
+	case outbound && c.From != (store.Sender{}):
+		check.Add("/from", "unexpected", `the sender of an outbound message is the actor; specify the recipient in "to" instead`)
 	case outbound && c.To == nil:
-		check.add("/to", "required", "the recipient of an outbound message is required")
+		check.Add("/to", "required", "the recipient of an outbound message is required")
 	case outbound:
-		check.address("/to/address", c.To.Address)
-		check.text("/to/name", c.To.Name, MaxNameRunes)
+		check.Address("/to/address", c.To.Address)
+		check.Text("/to/name", c.To.Name, store.MaxNameRunes)
 	case c.To != nil:
-		check.add("/to", "unexpected", `only allowed with "direction":"outbound"; the recipient of an inbound message is the inbox`)
+		check.Add("/to", "unexpected", `only allowed with "direction":"outbound"; the recipient of an inbound message is the inbox`)
 	default:
-		check.address("/from/address", c.From.Address)
-		check.text("/from/name", c.From.Name, MaxNameRunes)
+		check.Address("/from/address", c.From.Address)
+		check.Text("/from/name", c.From.Name, store.MaxNameRunes)
 	}
 }
 
-func checkSentAt(check *checker, text string) {
+func checkSentAt(check *store.Checker, text string) {
 	if _, err := parseTime(text); err != nil {
-		check.add("/sent_at", "format", "invalid time; use RFC 3339, such as 2026-11-21T09:14:02Z")
+		check.Add("/sent_at", "format", "invalid time; use RFC 3339, such as 2026-11-21T09:14:02Z")
 	}
 }
 
@@ -111,16 +115,16 @@ func (c ReceiveMessage) withoutMinted() Command {
 	c.MintedContact, c.MintedID, c.SentAt, c.From.Name, c.From.Normal, c.Also = "", "", "", "", "", nil
 	c.Reply = nil
 	if c.To != nil {
-		c.To = &Sender{Address: c.To.Address}
+		c.To = &store.Sender{Address: c.To.Address}
 	}
 	c.Attributes = nil
 	return c
 }
 
-func (c ReceiveMessage) apply(tx *Tx) (Result, error) {
+func (c ReceiveMessage) apply(tx *Tx) (store.Result, error) {
 	inbox, ok := tx.Inboxes.ByID(c.Inbox)
 	if !ok {
-		return Result{}, reject(NotFound, "there is no inbox %q", c.Inbox)
+		return store.Result{}, store.Reject(store.NotFound, "there is no inbox %q", c.Inbox)
 	}
 
 	if contact, blocked := blockedAmong(tx.State, c.From, c.Also); blocked {
@@ -140,7 +144,7 @@ func (c ReceiveMessage) apply(tx *Tx) (Result, error) {
 		return tx.accept(false), nil
 	}
 	row := openOne(tx, c.MintedID, inbox, contact)
-	row.Tags, row.Requires, row.Attributes = sortedTags(c.Tags), c.Requires.value(), sortedAttributes(c.Attributes)
+	row.Tags, row.Requires, row.Attributes = store.SortedTags(c.Tags), c.Requires.Value(), store.SortedAttributes(c.Attributes)
 	hears(tx, &row.Talk)
 	begin(tx, &row, inbox, "")
 	linkAwaited(tx, contact)
@@ -148,9 +152,9 @@ func (c ReceiveMessage) apply(tx *Tx) (Result, error) {
 }
 
 // send applies an outbound message.
-func (c ReceiveMessage) send(tx *Tx, inbox Inbox) (Result, error) {
+func (c ReceiveMessage) send(tx *Tx, inbox store.Inbox) (store.Result, error) {
 	contact := personOf(tx, *c.To, c.Also, c.MintedContact)
-	if latest, found := tx.Conversations.LatestOf(contact.Handle, inbox.Handle); found && latest.Status != StatusClosed {
+	if latest, found := tx.Conversations.LatestOf(contact.Handle, inbox.Handle); found && latest.Status != store.StatusClosed {
 		latest.Tags = withTags(latest, c.Tags)
 		warnings := say(tx, &latest)
 		result := tx.accept(false)
@@ -158,30 +162,30 @@ func (c ReceiveMessage) send(tx *Tx, inbox Inbox) (Result, error) {
 		return result, nil
 	}
 	row := openOne(tx, c.MintedID, inbox, contact)
-	row.Tags, row.Requires, row.Attributes = sortedTags(c.Tags), c.Requires.value(), sortedAttributes(c.Attributes)
+	row.Tags, row.Requires, row.Attributes = store.SortedTags(c.Tags), c.Requires.Value(), store.SortedAttributes(c.Attributes)
 	sayFirst(tx, &row, tx.message)
 	return tx.accept(true), nil
 }
 
 // appendTo adds a message to an open conversation. The first reply to an outbound conversation
 // routes it. If the assignee is away, the team's when_away may requeue it.
-func appendTo(tx *Tx, c *Conversation, inbox Inbox, tags []string) {
+func appendTo(tx *Tx, c *store.Conversation, inbox store.Inbox, tags []string) {
 	tx.subject = c.Handle
-	if more := withTags(*c, tags); len(more) > len(c.Tags) && c.Assignment.State != StateOutbound {
+	if more := withTags(*c, tags); len(more) > len(c.Tags) && c.Assignment.State != store.StateOutbound {
 		tag(tx, c, more)
 	} else {
 		c.Tags = more
 	}
-	if c.Assignment.State == StateOutbound || returnsNow(tx, *c) {
-		route(tx, c, inbox, MessageReceived)
+	if c.Assignment.State == store.StateOutbound || returnsNow(tx, *c) {
+		route(tx, c, inbox, store.MessageReceived)
 		return
 	}
 	appendPlain(tx, c)
 }
 
 // appendPlain adds a message without changing the assignment.
-func appendPlain(tx *Tx, c *Conversation) {
+func appendPlain(tx *Tx, c *store.Conversation) {
 	c.Revision = tx.Seq
-	tx.emit(Record{Event: MessageReceived}, c)
+	tx.emit(store.Record{Event: store.MessageReceived}, c)
 	tx.Conversations.Put(*c)
 }

@@ -1,6 +1,10 @@
 package fsm
 
-import "cmp"
+import (
+	"cmp"
+
+	"github.com/rondohq/rondo/fsm/store"
+)
 
 // maxDeskIDRunes limits the length of help desk ids.
 const maxDeskIDRunes = 200
@@ -9,51 +13,51 @@ const maxDeskIDRunes = 200
 // cluster already knows is the echo of its own write, and is ignored.
 type LookAtDesk struct {
 	// The id of the connector.
-	Connector ConnectorID `json:"connector" cbor:"1,keyasint"`
-	Remote    string      `json:"remote" cbor:"2,keyasint"`   // conversation id at the help desk
-	Assignee  string      `json:"assignee" cbor:"3,keyasint"` // help desk id; "": unassigned
+	Connector store.ConnectorID `json:"connector" cbor:"1,keyasint"`
+	Remote    string            `json:"remote" cbor:"2,keyasint"`   // conversation id at the help desk
+	Assignee  string            `json:"assignee" cbor:"3,keyasint"` // help desk id; "": unassigned
 }
 
 // Check implements Command.
 func (c LookAtDesk) Check() error {
-	var check checker
-	check.id("/connector", string(c.Connector))
-	check.text("/remote", c.Remote, maxDeskIDRunes)
-	check.text("/assignee", c.Assignee, maxDeskIDRunes)
-	return check.err()
+	var check store.Checker
+	check.ID("/connector", string(c.Connector))
+	check.Text("/remote", c.Remote, maxDeskIDRunes)
+	check.Text("/assignee", c.Assignee, maxDeskIDRunes)
+	return check.Err()
 }
 
-func (LookAtDesk) allowed(*Tx, Agent) bool { return false }
+func (LookAtDesk) allowed(*Tx, store.Agent) bool { return false }
 
-func (c LookAtDesk) apply(tx *Tx) (Result, error) {
+func (c LookAtDesk) apply(tx *Tx) (store.Result, error) {
 	connector, _ := tx.Connectors.ByID(c.Connector)
 	link, ok := tx.Links.At(connector.Handle, c.Remote)
 	if !ok {
-		return Result{}, reject(NotFound, "no conversation is linked to %q at connector %q", c.Remote, c.Connector)
+		return store.Result{}, store.Reject(store.NotFound, "no conversation is linked to %q at connector %q", c.Remote, c.Connector)
 	}
 	conversation, _ := tx.Conversations.Get(link.Conversation)
 	mirrored(tx, connector, c.Remote, conversation)
-	row, ok := tx.Mirrors.Get(mirrorKey{conversation.Handle, connector.Handle})
-	if !ok || row.Looked && row.There == c.Assignee || conversation.Status == StatusClosed || connector.Assignments() == "" {
-		return Result{}, nil
+	row, ok := tx.Mirrors.Get(store.MirrorKey{conversation.Handle, connector.Handle})
+	if !ok || row.Looked && row.There == c.Assignee || conversation.Status == store.StatusClosed || connector.Assignments() == "" {
+		return store.Result{}, nil
 	}
-	row.ask(tx)
+	requestSync(tx, &row)
 	tx.Mirrors.Put(row)
-	return Result{}, nil
+	return store.Result{}, nil
 }
 
 // NoteMirror reports the result of the leader's sync with a help desk.
 type NoteMirror struct {
 	// The id of the connector.
-	Connector ConnectorID `json:"connector" cbor:"1,keyasint"`
+	Connector store.ConnectorID `json:"connector" cbor:"1,keyasint"`
 	// The id of the conversation.
-	Conversation ConversationID `json:"conversation" cbor:"2,keyasint"`
-	Asked        uint64         `json:"asked" cbor:"3,keyasint"` // Mirror.Asked when the sync started
+	Conversation store.ConversationID `json:"conversation" cbor:"2,keyasint"`
+	Asked        uint64               `json:"asked" cbor:"3,keyasint"` // Mirror.Asked when the sync started
 
-	Looked bool    `json:"looked" cbor:"4,keyasint,omitempty"` // the help desk's assignee is known
-	There  string  `json:"there" cbor:"5,keyasint,omitempty"`  // help desk id; "": unassigned
-	Agent  AgentID `json:"agent" cbor:"6,keyasint,omitempty"`  // the cluster's assignee, who matches There or has no help desk account
-	Tried  string  `json:"tried" cbor:"7,keyasint,omitempty"`  // possible help desk assignee, if the response was lost
+	Looked bool          `json:"looked" cbor:"4,keyasint,omitempty"` // the help desk's assignee is known
+	There  string        `json:"there" cbor:"5,keyasint,omitempty"`  // help desk id; "": unassigned
+	Agent  store.AgentID `json:"agent" cbor:"6,keyasint,omitempty"`  // the cluster's assignee, who matches There or has no help desk account
+	Tried  string        `json:"tried" cbor:"7,keyasint,omitempty"`  // possible help desk assignee, if the response was lost
 
 	Reason string `json:"reason" cbor:"8,keyasint,omitempty"` // error code if out of sync
 	// The error message.
@@ -65,38 +69,38 @@ type NoteMirror struct {
 
 // A NotedMessage reports the progress of an assignment message.
 type NotedMessage struct {
-	Sends  Position `json:"sends" cbor:"11,keyasint,omitempty"`   // about to be sent; the leader must not send it if this is rejected
-	Unsent Position `json:"unsent" cbor:"12,keyasint,omitempty"`  // definitely not sent
-	Over   Position `json:"over" cbor:"13,keyasint,omitempty"`    // sent, or the result is unknowable
-	SentAs string   `json:"sent_as" cbor:"14,keyasint,omitempty"` // message id at the help desk; "": unknown
+	Sends  store.Position `json:"sends" cbor:"11,keyasint,omitempty"`   // about to be sent; the leader must not send it if this is rejected
+	Unsent store.Position `json:"unsent" cbor:"12,keyasint,omitempty"`  // definitely not sent
+	Over   store.Position `json:"over" cbor:"13,keyasint,omitempty"`    // sent, or the result is unknowable
+	SentAs string         `json:"sent_as" cbor:"14,keyasint,omitempty"` // message id at the help desk; "": unknown
 }
 
 // Check implements Command.
 func (c NoteMirror) Check() error {
-	var check checker
-	check.id("/connector", string(c.Connector))
-	check.idUpTo("/conversation", string(c.Conversation), MaxLongIDBytes)
-	check.text("/there", c.There, maxDeskIDRunes)
-	check.text("/tried", c.Tried, maxDeskIDRunes)
-	check.text("/sent_as", c.SentAs, maxDeskIDRunes)
-	check.text("/reason", c.Reason, MaxIDBytes)
-	check.text("/detail", c.Detail, MaxAttributeRunes)
-	return check.err()
+	var check store.Checker
+	check.ID("/connector", string(c.Connector))
+	check.IDUpTo("/conversation", string(c.Conversation), store.MaxLongIDBytes)
+	check.Text("/there", c.There, maxDeskIDRunes)
+	check.Text("/tried", c.Tried, maxDeskIDRunes)
+	check.Text("/sent_as", c.SentAs, maxDeskIDRunes)
+	check.Text("/reason", c.Reason, store.MaxIDBytes)
+	check.Text("/detail", c.Detail, store.MaxAttributeRunes)
+	return check.Err()
 }
 
-func (c NoteMirror) apply(tx *Tx) (Result, error) {
+func (c NoteMirror) apply(tx *Tx) (store.Result, error) {
 	connector, _ := tx.Connectors.ByID(c.Connector)
 	conversation, _ := tx.Conversations.ByID(c.Conversation)
-	row, ok := tx.Mirrors.Get(mirrorKey{conversation.Handle, connector.Handle})
+	row, ok := tx.Mirrors.Get(store.MirrorKey{conversation.Handle, connector.Handle})
 	switch {
 	case !ok:
-		return Result{}, reject(NotFound, "conversation %q is not linked to connector %q", c.Conversation, c.Connector)
+		return store.Result{}, store.Reject(store.NotFound, "conversation %q is not linked to connector %q", c.Conversation, c.Connector)
 	case c.Sends != 0 && row.Message != c.Sends:
-		return Result{}, reject(NotFound, "the message was already sent or has been replaced by a newer one")
+		return store.Result{}, store.Reject(store.NotFound, "the message was already sent or has been replaced by a newer one")
 	case c.Sends != 0:
 		row.Sending, row.Message = row.Message, 0
 		tx.Mirrors.Put(row)
-		return Result{}, nil
+		return store.Result{}, nil
 	}
 	c.tell(&row)
 	if c.Looked {
@@ -110,13 +114,13 @@ func (c NoteMirror) apply(tx *Tx) (Result, error) {
 	c.settle(tx, &row, conversation)
 	tx.Mirrors.Put(row)
 	if link, _ := tx.Links.At(connector.Handle, row.Remote); link.Conversation != conversation.Handle {
-		retireMirror(tx, Link{Connector: connector.Handle, Remote: row.Remote, Conversation: conversation.Handle})
+		retireMirror(tx, store.Link{Connector: connector.Handle, Remote: row.Remote, Conversation: conversation.Handle})
 	}
-	return Result{}, nil
+	return store.Result{}, nil
 }
 
 // tell applies the message's progress to row.
-func (c NotedMessage) tell(row *Mirror) {
+func (c NotedMessage) tell(row *store.Mirror) {
 	if c.Unsent != 0 && row.Message == 0 && row.Sending == c.Unsent {
 		row.Message, row.Sending = c.Unsent, 0
 	}
@@ -128,16 +132,16 @@ func (c NotedMessage) tell(row *Mirror) {
 
 // settle schedules the next sync: only after a transient failure, or if something has changed
 // since this sync started.
-func (c NoteMirror) settle(tx *Tx, row *Mirror, conversation Conversation) {
+func (c NoteMirror) settle(tx *Tx, row *store.Mirror, conversation store.Conversation) {
 	row.Reason, row.Detail = c.Reason, c.Detail
 	switch {
-	case c.Again && row.Tries < maxMirrorTries:
+	case c.Again && row.Tries < store.MaxMirrorTries:
 		row.Tries++
-		row.DueMs = tx.NowMs + backOffMs(row.Tries)
-	case c.Asked != row.Asked && (conversation.Status != StatusClosed || tx.Semantics >= TicketLevel):
+		row.DueMs = tx.NowMs + store.BackOffMs(row.Tries)
+	case c.Asked != row.Asked && (conversation.Status != store.StatusClosed || tx.Semantics >= TicketLevel):
 	default:
 		row.DueMs, row.Tries = 0, 0
-		if c.Again || conversation.Status == StatusClosed {
+		if c.Again || conversation.Status == store.StatusClosed {
 			row.Message = 0 // the message is stale
 		}
 	}

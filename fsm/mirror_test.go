@@ -4,6 +4,8 @@ import (
 	"bytes"
 	"slices"
 	"testing"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 func init() {
@@ -11,7 +13,7 @@ func init() {
 		LookAtDesk{Connector: "cw", Remote: "51", Assignee: "7"},
 		NoteMirror{Connector: "cw", Conversation: "c1", Asked: 9, Looked: true, There: "7", Agent: "ann", Tried: "8",
 			Reason: "conflict", Detail: "others change it", Again: true, NotedMessage: NotedMessage{Sends: 3, Unsent: 4}},
-		NoteHelpDesk{Connector: "cw", Listed: true, Agents: []DeskAgent{{"7", "Ann", "ann@example.com"}}, CaughtMs: 5, Reason: "unauthorized", Detail: "enter a new token"},
+		NoteHelpDesk{Connector: "cw", Listed: true, Agents: []store.DeskAgent{{"7", "Ann", "ann@example.com"}}, CaughtMs: 5, Reason: "unauthorized", Detail: "enter a new token"},
 	)
 	laterSamples["later entry of mirror.note, over"] = NoteMirror{Connector: "cw", Conversation: "c1", NotedMessage: NotedMessage{Over: 5, SentAs: "900"}}
 }
@@ -19,33 +21,33 @@ func init() {
 // mirrorLab has a conversation that ann has, and that a help desk has, too.
 func mirrorLab(t *testing.T, assignments string) *lab {
 	l := connectorLab(t)
-	l.accept(PutConnector{ID: "cw", Name: "Chatwoot", Kind: "chatwoot", Inbox: "support", Settings: map[string]string{AssignmentsSetting: assignments}},
+	l.accept(PutConnector{ID: "cw", Name: "Chatwoot", Kind: "chatwoot", Inbox: "support", Settings: map[string]string{store.AssignmentsSetting: assignments}},
 		PutAgent{ID: "ann", Name: "Ann"}, PutAgent{ID: "bob", Name: "Bob"},
-		OpenConversation{ID: "c1", Inbox: "support", From: &Sender{Address: "+1555"}, MintedContact: "p1"},
+		OpenConversation{ID: "c1", Inbox: "support", From: &store.Sender{Address: "+1555"}, MintedContact: "p1"},
 		AssignConversation{Conversation: "c1", Agent: "ann"},
 		LinkConversation{Connector: "cw", Remote: "51", Conversation: "c1"})
 	return l
 }
 
-func (l *lab) mirror() Mirror {
+func (l *lab) mirror() store.Mirror {
 	for row := range l.state.Mirrors.All() {
 		return row
 	}
 	l.t.Fatal("there is no mirror")
-	return Mirror{}
+	return store.Mirror{}
 }
 
 // TestWhenDesksAreDue: what changes hands is, until the leader has made both sides equal, and
 // what changed since it looked stays due.
 func TestWhenDesksAreDue(t *testing.T) {
-	l := mirrorLab(t, AssignmentsWrite)
-	note := func(asked uint64, agent AgentID) {
+	l := mirrorLab(t, store.AssignmentsWrite)
+	note := func(asked uint64, agent store.AgentID) {
 		l.accept(NoteMirror{Connector: "cw", Conversation: "c1", Asked: asked, Looked: true, There: "7", Agent: agent})
 	}
 	due := func(want bool, when string) {
 		t.Helper()
 		n := 0
-		for range DueMirrors(l.state, l.mirror().Connector, l.nowMs) {
+		for range store.DueMirrors(l.state, l.mirror().Connector, l.nowMs) {
 			n++
 		}
 		if n > 0 != want {
@@ -82,25 +84,25 @@ func TestWhenDesksAreDue(t *testing.T) {
 
 // TestDeskFailuresBackOff and end.
 func TestDeskFailuresBackOff(t *testing.T) {
-	l := mirrorLab(t, AssignmentsWrite)
+	l := mirrorLab(t, store.AssignmentsWrite)
 	last := int64(0)
-	for range maxMirrorTries {
+	for range store.MaxMirrorTries {
 		l.accept(NoteMirror{Connector: "cw", Conversation: "c1", Asked: l.mirror().Asked, Reason: "server_error", Again: true})
 		wait := l.mirror().DueMs - l.nowMs
-		if wait < last || wait > mirrorMaxMs {
+		if wait < last || wait > store.MirrorMaxMs {
 			t.Errorf("it waits %d ms after %d ms", wait, last)
 		}
 		last = wait
 	}
 	l.accept(NoteMirror{Connector: "cw", Conversation: "c1", Asked: l.mirror().Asked, Reason: "server_error", Again: true})
-	if m := l.mirror(); last != mirrorMaxMs || m.DueMs != 0 || m.Reason != "server_error" {
+	if m := l.mirror(); last != store.MirrorMaxMs || m.DueMs != 0 || m.Reason != "server_error" {
 		t.Errorf("after the last try it waits %d ms and says %+v", last, m)
 	}
 }
 
 // TestMessagesAreClaimedOnce: of two leaders one sends.
 func TestMessagesAreClaimedOnce(t *testing.T) {
-	l := mirrorLab(t, AssignmentsWrite)
+	l := mirrorLab(t, store.AssignmentsWrite)
 	row := l.mirror()
 	row.Message = 77
 	l.state.Mirrors.Put(row)
@@ -117,7 +119,7 @@ func TestMessagesAreClaimedOnce(t *testing.T) {
 
 // TestFirstTurnsAreKept: whose turn it was first on both sides stays, whoever has it later.
 func TestFirstTurnsAreKept(t *testing.T) {
-	l := mirrorLab(t, AssignmentsCompare)
+	l := mirrorLab(t, store.AssignmentsCompare)
 	there := func(id string) {
 		l.accept(NoteMirror{Connector: "cw", Conversation: "c1", Asked: l.mirror().Asked, Looked: true, There: id, Agent: "ann"})
 	}
@@ -133,15 +135,15 @@ func TestFirstTurnsAreKept(t *testing.T) {
 
 // TestSnapshotsHoldHelpDesks, and what is due there.
 func TestSnapshotsHoldHelpDesks(t *testing.T) {
-	l := mirrorLab(t, AssignmentsWrite)
-	l.accept(NoteHelpDesk{Connector: "cw", Listed: true, Agents: []DeskAgent{{"7", "Ann", "ann@example.com"}}, CaughtMs: 5})
-	back, err := ReadSnapshot(bytes.NewReader(snapshotIn(t, l.state)))
+	l := mirrorLab(t, store.AssignmentsWrite)
+	l.accept(NoteHelpDesk{Connector: "cw", Listed: true, Agents: []store.DeskAgent{{"7", "Ann", "ann@example.com"}}, CaughtMs: 5})
+	back, err := store.ReadSnapshot(bytes.NewReader(snapshotIn(t, l.state)))
 	if err != nil {
 		t.Fatal(err)
 	}
 	row := l.mirror()
 	desk, _ := back.HelpDesks.Get(row.Connector)
-	if at, ok := back.Mirrors.Get(row.key()); !ok || at != row || at.DueMs == 0 || len(desk.Agents) != 1 || desk.CaughtMs != 5 {
+	if at, ok := back.Mirrors.Get(row.Key()); !ok || at != row || at.DueMs == 0 || len(desk.Agents) != 1 || desk.CaughtMs != 5 {
 		t.Errorf("it came back as %+v and %+v", at, desk)
 	}
 	l.accept(DeleteConnector{"cw"})
@@ -154,10 +156,12 @@ func TestSnapshotsHoldHelpDesks(t *testing.T) {
 // TestMirrorsGoWithTheirLinks: an erased customer leaves none, and what is a later conversation
 // there is not written to for the old one.
 func TestMirrorsGoWithTheirLinks(t *testing.T) {
-	l := mirrorLab(t, AssignmentsWrite)
-	l.accept(OpenConversation{ID: "c2", Inbox: "support", From: &Sender{Address: "+1556"}, MintedContact: "p2"},
+	l := mirrorLab(t, store.AssignmentsWrite)
+	l.accept(OpenConversation{ID: "c2", Inbox: "support", From: &store.Sender{Address: "+1556"}, MintedContact: "p2"},
 		LinkConversation{Connector: "cw", Remote: "51", Conversation: "c2"})
-	of := func(id ConversationID) []Mirror { return slices.Collect(l.state.Mirrors.Of(l.conversation(id).Handle)) }
+	of := func(id store.ConversationID) []store.Mirror {
+		return slices.Collect(l.state.Mirrors.Of(l.conversation(id).Handle))
+	}
 	before := of("c1")
 	l.accept(AssignConversation{Conversation: "c1", Agent: "bob"})
 	if !slices.Equal(of("c1"), before) || len(before) != 1 || len(of("c2")) != 1 {
@@ -173,11 +177,11 @@ func TestMirrorsGoWithTheirLinks(t *testing.T) {
 // TestLateLinksStillGreet: the message that was due when the help desk was not known yet is sent
 // there, unless that is long ago.
 func TestLateLinksStillGreet(t *testing.T) {
-	for wait, want := range map[int64]bool{1_000: true, linkGraceMs + 1: false} {
+	for wait, want := range map[int64]bool{1_000: true, store.LinkGraceMs + 1: false} {
 		l := connectorLab(t)
-		l.accept(PutConnector{ID: "cw", Name: "Chatwoot", Kind: "chatwoot", Inbox: "support", Settings: map[string]string{AssignmentsSetting: AssignmentsWrite}},
+		l.accept(PutConnector{ID: "cw", Name: "Chatwoot", Kind: "chatwoot", Inbox: "support", Settings: map[string]string{store.AssignmentsSetting: store.AssignmentsWrite}},
 			PutAgent{ID: "ann", Name: "Ann"}, PutTeam{ID: "sales", Name: "Sales", Greeting: "{{agent.name}} is here"},
-			OpenConversation{ID: "c1", Inbox: "support", From: &Sender{Address: "+1555"}, MintedContact: "p1"},
+			OpenConversation{ID: "c1", Inbox: "support", From: &store.Sender{Address: "+1555"}, MintedContact: "p1"},
 			AssignConversation{Conversation: "c1", Agent: "ann", Team: "sales"},
 			AddMessage{Conversation: "c1", ID: "m2", MintedID: "c9"})
 		l.nowMs += wait

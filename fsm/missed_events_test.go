@@ -3,27 +3,29 @@ package fsm
 import (
 	"slices"
 	"testing"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // TestMissedEvents: records that go before a webhook was sent them are counted, and told once;
 // it goes on behind them.
 func TestMissedEvents(t *testing.T) {
 	l := newLab(t)
-	l.staff(2, RotationSettings{})
+	l.staff(2, store.RotationSettings{})
 	l.hook("crm")
 	began := l.webhook("crm").Position
 	stuck := l.conversationAfter("stuck")
 	opened, _ := l.state.Records.At(stuck.Opening)
 	l.accept(ReportDeliveries{[]DeliveryReport{{Webhook: l.webhook("crm").Handle, Era: l.webhook("crm").Era, From: began, Position: l.state.Records.Newest(),
-		Waiting: []Delivery{{Event: opened.ID, Seq: opened.Seq, Conversation: stuck.Handle, Trials: Trials{Tries: 1, Failure: WebhookStatus, Status: 500}}}}}, l.state.Term})
-	l.state.Settings.RecordBytes = SegmentBytes
+		Waiting: []store.Delivery{{Event: opened.ID, Seq: opened.Seq, Conversation: stuck.Handle, Trials: store.Trials{Tries: 1, Failure: store.WebhookStatus, Status: 500}}}}}, l.state.Term})
+	l.state.Settings.RecordBytes = store.SegmentBytes
 	all := l.state.Clone()
 	l.fill(2)
 	for l.state.Forgotten.Segments == 0 {
 		all = l.state.Clone()
-		l.fill(l.state.Forgotten.Segments + uint64(segmentCount(&l.state.Records)) + 1)
+		l.fill(l.state.Forgotten.Segments + uint64(store.SegmentCount(&l.state.Records)) + 1)
 	}
-	wanted := func(upTo RecordID) (n uint64) {
+	wanted := func(upTo store.RecordID) (n uint64) {
 		w := l.webhook("crm")
 		for rec := range all.Records.From(began.Next()) {
 			if rec.ID.Compare(upTo) <= 0 && w.Wants(&rec) {
@@ -41,8 +43,8 @@ func TestMissedEvents(t *testing.T) {
 	}
 	l.apply()
 	told := 0
-	for rec := range l.state.Records.From(RecordID{}) {
-		if rec.Event == WebhookMissed && rec.Webhook == w.Handle {
+	for rec := range l.state.Records.From(store.RecordID{}) {
+		if rec.Event == store.WebhookMissed && rec.Webhook == w.Handle {
 			told++
 		}
 	}
@@ -55,7 +57,7 @@ func TestMissedEvents(t *testing.T) {
 			waits++
 		}
 	}
-	if b := BacklogOf(l.state, w, 1_000_000); b.Waiting != int(waits) || !b.Exact {
+	if b := store.BacklogOf(l.state, w, 1_000_000); b.Waiting != int(waits) || !b.Exact {
 		t.Errorf("%+v, want %d", b, waits)
 	}
 }
@@ -67,11 +69,11 @@ func TestSurplusLetters(t *testing.T) {
 	w := l.webhook("crm")
 	report := DeliveryReport{Webhook: w.Handle, Era: w.Era, From: w.Position, Position: w.Position}
 	for i := range MaxDeadLetters + 3 {
-		report.Waiting = append(report.Waiting, Delivery{Event: RecordID{1, uint32(i)}, Dead: true})
+		report.Waiting = append(report.Waiting, store.Delivery{Event: store.RecordID{1, uint32(i)}, Dead: true})
 	}
 	l.accept(ReportDeliveries{[]DeliveryReport{report}, l.state.Term})
-	oldest, _ := first(l.state.Deliveries.Of(w.Handle))
-	if b := BacklogOf(l.state, l.webhook("crm"), 10); b.Dead != MaxDeadLetters || l.webhook("crm").Missed != 3 || oldest.Event != (RecordID{1, 3}) {
+	oldest, _ := store.First(l.state.Deliveries.Of(w.Handle))
+	if b := store.BacklogOf(l.state, l.webhook("crm"), 10); b.Dead != MaxDeadLetters || l.webhook("crm").Missed != 3 || oldest.Event != (store.RecordID{1, 3}) {
 		t.Errorf("%+v, missed %d, the oldest is %s", b, l.webhook("crm").Missed, oldest.Event)
 	}
 }
@@ -81,7 +83,7 @@ func TestLateReport(t *testing.T) {
 	l := newLab(t)
 	l.hook("crm")
 	w := l.webhook("crm")
-	late := ReportDeliveries{[]DeliveryReport{{Webhook: w.Handle, Era: w.Era, From: w.Position, Position: RecordID{99, 0}, Waiting: []Delivery{{Event: RecordID{98, 0}}},
+	late := ReportDeliveries{[]DeliveryReport{{Webhook: w.Handle, Era: w.Era, From: w.Position, Position: store.RecordID{99, 0}, Waiting: []store.Delivery{{Event: store.RecordID{98, 0}}},
 		DeliveryNews: DeliveryNews{Delivered: 3}}}, l.state.Term}
 	l.accept(BeginTerm{Node: "n2", Term: l.state.Term + 1, ClusterID: l.state.ClusterID})
 	l.accept(late)
@@ -90,7 +92,7 @@ func TestLateReport(t *testing.T) {
 	}
 	late.Term++
 	l.accept(late)
-	if now := l.webhook("crm"); now.Delivered != 3 || now.Position != (RecordID{99, 0}) || l.state.Deliveries.Len() != 1 {
+	if now := l.webhook("crm"); now.Delivered != 3 || now.Position != (store.RecordID{99, 0}) || l.state.Deliveries.Len() != 1 {
 		t.Errorf("a report in time leaves %+v", now.WebhookCourse)
 	}
 }
@@ -98,17 +100,17 @@ func TestLateReport(t *testing.T) {
 // TestBacklogs: counted together, webhooks wait for what each waits for alone.
 func TestBacklogs(t *testing.T) {
 	l := newLab(t)
-	l.staff(2, RotationSettings{})
-	var all []Webhook
-	for _, id := range []WebhookID{"a", "b", "c", "d"} {
+	l.staff(2, store.RotationSettings{})
+	var all []store.Webhook
+	for _, id := range []store.WebhookID{"a", "b", "c", "d"} {
 		l.hook(id)
-		l.conversationAfter("after-" + ConversationID(id))
+		l.conversationAfter("after-" + store.ConversationID(id))
 		all = append(all, l.webhook(id))
 	}
 	slices.Reverse(all)
 	for _, most := range []int{1, 3, 1000} {
-		for i, b := range BacklogsOf(l.state, all, most) {
-			want := Backlog{Exact: true}
+		for i, b := range store.BacklogsOf(l.state, all, most) {
+			want := store.Backlog{Exact: true}
 			looked := 0
 			for rec := range l.state.Records.From(all[i].Position.Next()) {
 				if looked++; looked > most {
@@ -116,7 +118,7 @@ func TestBacklogs(t *testing.T) {
 					break
 				}
 				if all[i].Wants(&rec) {
-					want.add(l.state, &rec)
+					want.Add(l.state, &rec)
 				}
 			}
 			if b != want {

@@ -1,6 +1,10 @@
 package fsm
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/rondohq/rondo/fsm/store"
+)
 
 // What the dumb model knows of who takes a conversation by what she does with it, and of
 // what nobody in a team could ever take.
@@ -10,7 +14,7 @@ func (d *dumb) answer(id, agent string) string {
 	c, a := d.conversation(id), d.agent(agent)
 	switch {
 	case c == nil:
-		return string(NotFound)
+		return string(store.NotFound)
 	case a == nil, c.closed, c.state == "assigned", c.state == "outbound":
 		return wordOK
 	}
@@ -44,7 +48,7 @@ func (t *dumbTeam) whyNobody(c *dumbConversation) string {
 }
 
 // by lets an agent ask for what is sent.
-func (s sending) by(agent AgentID) sending {
+func (s sending) by(agent store.AgentID) sending {
 	s.item.Principal = "agent:" + string(agent)
 	return s
 }

@@ -9,22 +9,23 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/rotation"
 )
 
 // A witness follows one state through its entries and says what must hold for
 // any state, whatever the commands were.
 type witness struct {
-	clone   *State // of before the entry
-	bytes   []byte // of its snapshot, nil if this entry's copies are not looked at
+	clone   *store.State // of before the entry
+	bytes   []byte       // of its snapshot, nil if this entry's copies are not looked at
 	indexes string
 
-	lastRecord RecordID
-	lines      map[TeamHandle][]ConversationHandle         // who waits, as the records tell
-	aged       map[ConversationHandle]bool                 // who waits, but not behind all others
-	threads    map[ConversationHandle][]RecordID           // all records about it, oldest first
-	fairness   map[string]map[[2]*dumbMember]*turnDistance // by ring
-	links      map[uint64][32]byte                         // the chain after each entry
+	lastRecord store.RecordID
+	lines      map[store.TeamHandle][]store.ConversationHandle // who waits, as the records tell
+	aged       map[store.ConversationHandle]bool               // who waits, but not behind all others
+	threads    map[store.ConversationHandle][]store.RecordID   // all records about it, oldest first
+	fairness   map[string]map[[2]*dumbMember]*turnDistance     // by ring
+	links      map[uint64][32]byte                             // the chain after each entry
 }
 
 // A turnDistance is how far the turns of two have drifted apart since both could
@@ -33,12 +34,12 @@ type turnDistance struct{ now, least, most int }
 
 func newWitness() *witness {
 	return &witness{
-		lines: map[TeamHandle][]ConversationHandle{}, aged: map[ConversationHandle]bool{}, threads: map[ConversationHandle][]RecordID{},
+		lines: map[store.TeamHandle][]store.ConversationHandle{}, aged: map[store.ConversationHandle]bool{}, threads: map[store.ConversationHandle][]store.RecordID{},
 		fairness: map[string]map[[2]*dumbMember]*turnDistance{}, links: map[uint64][32]byte{},
 	}
 }
 
-func (w *witness) before(t *rapid.T, s *State) {
+func (w *witness) before(t *rapid.T, s *store.State) {
 	w.clone = s.Clone()
 	w.bytes, w.indexes = nil, ""
 	if few := 40; s.Conversations.Len() < few || s.Index%4 == 0 { // copies of a large state take their time
@@ -48,7 +49,7 @@ func (w *witness) before(t *rapid.T, s *State) {
 
 // after checks everything once the entry at index has been applied to s. e is
 // that entry and d the model after it.
-func (w *witness) after(t *rapid.T, s *State, index uint64, e Entry, d *dumb) {
+func (w *witness) after(t *rapid.T, s *store.State, index uint64, e Entry, d *dumb) {
 	if w.bytes != nil {
 		w.checkCopies(t, s, index, e)
 	}
@@ -63,7 +64,7 @@ func (w *witness) after(t *rapid.T, s *State, index uint64, e Entry, d *dumb) {
 	w.checkFairness(t, d)
 }
 
-func bytesOf(t *rapid.T, s *State) []byte {
+func bytesOf(t *rapid.T, s *store.State) []byte {
 	var b bytes.Buffer
 	if err := s.WriteSnapshot(&b); err != nil {
 		t.Fatal(err)
@@ -73,18 +74,18 @@ func bytesOf(t *rapid.T, s *State) []byte {
 
 // checkCopies: the clone made before has not moved, and whoever was restored from
 // its snapshot goes the same way, to the byte.
-func (w *witness) checkCopies(t *rapid.T, s *State, index uint64, e Entry) {
+func (w *witness) checkCopies(t *rapid.T, s *store.State, index uint64, e Entry) {
 	if !bytes.Equal(bytesOf(t, w.clone), w.bytes) || derivedOf(w.clone) != w.indexes {
 		t.Fatalf("entry %d changed a clone that was made before it", index)
 	}
-	twin, err := ReadSnapshot(bytes.NewReader(w.bytes))
+	twin, err := store.ReadSnapshot(bytes.NewReader(w.bytes))
 	if err != nil {
 		t.Fatal(err)
 	}
 	if index%8 == 1 && !bytes.Equal(bytesOf(t, twin), w.bytes) {
 		t.Fatalf("a snapshot changed on its way through a state, before entry %d", index)
 	}
-	if _, err := twin.Apply(index, e); err != nil {
+	if _, err := Apply(twin, index, e); err != nil {
 		t.Fatal(err)
 	}
 	if !bytes.Equal(bytesOf(t, twin), bytesOf(t, s)) {
@@ -97,11 +98,11 @@ func (w *witness) checkCopies(t *rapid.T, s *State, index uint64, e Entry) {
 
 // checkRecords: ids rise strictly, nothing overtakes, and each conversation's
 // records name each other back to its opening.
-func (w *witness) checkRecords(t *rapid.T, s *State, index uint64) {
-	touched := map[ConversationHandle]bool{}
+func (w *witness) checkRecords(t *rapid.T, s *store.State, index uint64) {
+	touched := map[store.ConversationHandle]bool{}
 	n := uint32(0)
-	for rec := range s.Records.From(RecordID{index, 0}) {
-		if rec.ID.Compare(w.lastRecord) <= 0 || rec.ID != (RecordID{index, n}) || rec.TimeMs != s.NowMs || rec.Seq > s.Seq {
+	for rec := range s.Records.From(store.RecordID{index, 0}) {
+		if rec.ID.Compare(w.lastRecord) <= 0 || rec.ID != (store.RecordID{index, n}) || rec.TimeMs != s.NowMs || rec.Seq > s.Seq {
 			t.Fatalf("record %s comes after %s: %+v", rec.ID, w.lastRecord, rec)
 		}
 		w.lastRecord = rec.ID
@@ -114,8 +115,8 @@ func (w *witness) checkRecords(t *rapid.T, s *State, index uint64) {
 		w.checkLine(t, s, rec)
 	}
 	for handle := range touched {
-		c, _ := EverConversation(s, handle) // a turn can be refunded after retention has deleted the conversation
-		var ids []RecordID
+		c, _ := store.EverConversation(s, handle) // a turn can be refunded after retention has deleted the conversation
+		var ids []store.RecordID
 		for at := c.Latest; at != 0; {
 			rec, ok := s.Records.At(at)
 			if !ok || rec.Conversation != handle {
@@ -137,13 +138,13 @@ func (w *witness) checkRecords(t *rapid.T, s *State, index uint64) {
 // checkLine follows the queues by their records alone: the rotation takes whoever
 // has waited longest of those that the same agents may take, and who has just come
 // only when none of them waits. People and fallbacks may take anyone out.
-func (w *witness) checkLine(t *rapid.T, s *State, rec Record) {
-	if rec.Decision == nil && rec.Event != ConversationIsClosed {
+func (w *witness) checkLine(t *rapid.T, s *store.State, rec store.Record) {
+	if rec.Decision == nil && rec.Event != store.ConversationIsClosed {
 		return
 	}
 	c, _ := s.Conversations.Get(rec.Conversation)
 	for team, queue := range w.lines {
-		w.lines[team] = slices.DeleteFunc(slices.Clone(queue), func(h ConversationHandle) bool { return h == rec.Conversation })
+		w.lines[team] = slices.DeleteFunc(slices.Clone(queue), func(h store.ConversationHandle) bool { return h == rec.Conversation })
 		at := slices.Index(queue, rec.Conversation)
 		took := rec.Decision != nil && rec.Decision.Turn && rec.Team == team
 		if !took || at < 0 && w.aged[rec.Conversation] {
@@ -154,16 +155,16 @@ func (w *witness) checkLine(t *rapid.T, s *State, rec Record) {
 		}
 		for _, earlier := range queue[:at] {
 			other, _ := s.Conversations.Get(earlier)
-			if rec.Decision.FallbackStep == nil && other.Inbox == c.Inbox && same(other.Requires, c.Requires) && rec.Event != ConversationUntagged {
+			if rec.Decision.FallbackStep == nil && other.Inbox == c.Inbox && store.SameRow(other.Requires, c.Requires) && rec.Event != store.ConversationUntagged {
 				t.Fatalf("record %s overtakes %s: %+v", rec.ID, other.ID, rec)
 			}
 		}
 	}
 	delete(w.aged, rec.Conversation)
-	if d := rec.Decision; d == nil || d.Kind != DecidedWaiting || !slices.Contains(inLine, d.Cause) {
+	if d := rec.Decision; d == nil || d.Kind != store.DecidedWaiting || !slices.Contains(inLine, d.Cause) {
 		return
 	}
-	if rec.Decision.FallbackStep != nil || rec.Event == ConversationUntagged {
+	if rec.Decision.FallbackStep != nil || rec.Event == store.ConversationUntagged {
 		w.aged[rec.Conversation] = true // it stands where its age puts it
 		return
 	}
@@ -171,7 +172,7 @@ func (w *witness) checkLine(t *rapid.T, s *State, rec Record) {
 }
 
 // checkChain computes the chain anew from the packed records alone.
-func (w *witness) checkChain(t *rapid.T, s *State) {
+func (w *witness) checkChain(t *rapid.T, s *store.State) {
 	var link [32]byte
 	sum := sha256.New()
 	open := uint64(0)
@@ -184,11 +185,11 @@ func (w *witness) checkChain(t *rapid.T, s *State) {
 			w.links[open] = link
 		}
 	}
-	for segment := range allSegments(&s.Records) {
+	for segment := range store.AllSegments(&s.Records) {
 		for data := segment.Data; len(data) > 0; {
 			length, n := binary.Uvarint(data)
 			framed := data[:n+int(length)]
-			rec, _, err := unpack(framed)
+			rec, _, err := store.UnpackRecord(framed)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -209,16 +210,16 @@ func (w *witness) checkChain(t *rapid.T, s *State) {
 
 // checkQueues: something waits only where nobody may be picked, or where the
 // entry had no steps left, and it is counted.
-func checkQueues(t *rapid.T, s *State) {
-	waiting := map[TeamHandle]uint32{}
+func checkQueues(t *rapid.T, s *store.State) {
+	waiting := map[store.TeamHandle]uint32{}
 	for c := range s.Conversations.All() {
-		if c.Assignment.State == StateWaiting {
+		if c.Assignment.State == store.StateWaiting {
 			waiting[c.Assignment.Team]++
-			if c.Status == StatusClosed || c.Assignment.Assignee != 0 || c.Assignment.Cause == CauseNone {
+			if c.Status == store.StatusClosed || c.Assignment.Assignee != 0 || c.Assignment.Cause == store.CauseNone {
 				t.Fatalf("%s waits: %+v", c.ID, c)
 			}
 		}
-		if (c.Assignment.State == StateAssigned) != (c.Assignment.Assignee != 0) {
+		if (c.Assignment.State == store.StateAssigned) != (c.Assignment.Assignee != 0) {
 			t.Fatalf("%s has state %s and assignee %d", c.ID, c.Assignment.State, c.Assignment.Assignee)
 		}
 	}
@@ -252,41 +253,41 @@ func checkQueues(t *rapid.T, s *State) {
 
 // checkTimers: there is a timer for each member whose portion is to come and for
 // each queue whose alert is, and no other.
-func checkTimers(t *rapid.T, s *State) {
-	want := map[Timer]bool{}
+func checkTimers(t *rapid.T, s *store.State) {
+	want := map[store.Timer]bool{}
 	for m := range s.Members.All() {
 		_, waits := s.Queues.Get(m.Team)
 		switch {
 		case m.Draining && !waits, !m.Draining && (m.Allowance != 0 || m.AllowanceMs != 0), m.Allowance > 0 && m.AllowanceMs > 0:
 			t.Fatalf("a portion that cannot be: %+v", m)
 		case m.AllowanceMs != 0:
-			want[Timer{DueMs: m.AllowanceMs, Kind: TimerAllowance, Team: m.Team, Agent: m.Agent}] = true
+			want[store.Timer{DueMs: m.AllowanceMs, Kind: store.TimerAllowance, Team: m.Team, Agent: m.Agent}] = true
 		case m.Draining && m.Allowance == 0:
 			t.Fatalf("nothing will ever give a portion to %+v", m)
 		}
 	}
 	for q := range s.Queues.All() {
 		if q.AlertMs != 0 {
-			want[Timer{DueMs: q.AlertMs, Kind: TimerAlert, Team: q.Team}] = true
+			want[store.Timer{DueMs: q.AlertMs, Kind: store.TimerAlert, Team: q.Team}] = true
 		}
 	}
 	for a := range s.Agents.All() {
 		if a.Plan.FromMs != 0 {
-			want[a.planTimer()] = true
+			want[a.PlanTimer()] = true
 		}
 		if a.Presence.UntilMs != 0 {
-			want[Timer{DueMs: a.Presence.UntilMs, Kind: TimerUntil, Agent: a.Handle}] = true
+			want[store.Timer{DueMs: a.Presence.UntilMs, Kind: store.TimerUntil, Agent: a.Handle}] = true
 		}
 		if a.Presence.LeaseExpiresMs(s) != 0 {
-			want[Timer{DueMs: a.Presence.Lease.TimerMs, Kind: TimerLease, Agent: a.Handle}] = true
+			want[store.Timer{DueMs: a.Presence.Lease.TimerMs, Kind: store.TimerLease, Agent: a.Handle}] = true
 		}
 	}
 	for c := range s.Credits.All() {
-		want[c.timer()] = true
+		want[c.Timer()] = true
 	}
 	for team := range s.Teams.All() {
 		if _, ms, ok := fallbackDue(s, team.Handle); ok {
-			want[Timer{DueMs: ms, Kind: TimerFallback, Team: team.Handle}] = true
+			want[store.Timer{DueMs: ms, Kind: store.TimerFallback, Team: team.Handle}] = true
 		}
 	}
 	for m := range s.Members.All() {
@@ -294,13 +295,13 @@ func checkTimers(t *rapid.T, s *State) {
 			t.Fatalf("a dwell that cannot be: %+v", m)
 		}
 		if m.SettledMs != 0 {
-			want[m.settledTimer()] = true
+			want[m.SettledTimer()] = true
 		}
 	}
-	got := map[Timer]bool{}
+	got := map[store.Timer]bool{}
 	for timer := range s.Timers.All() {
 		switch timer.Kind {
-		case TimerGiveBack, TimerHeld, TimerNotices: // see checkHeld
+		case store.TimerGiveBack, store.TimerHeld, store.TimerNotices: // see checkHeld
 			continue // it goes by itself
 		}
 		got[timer] = true
@@ -318,7 +319,7 @@ func checkTimers(t *rapid.T, s *State) {
 
 // checkRevisions: a row that has changed carries the number of what changed it,
 // and no row's number has gone back.
-func (w *witness) checkRevisions(t *rapid.T, s *State) {
+func (w *witness) checkRevisions(t *rapid.T, s *store.State) {
 	judge := func(what any, before, after uint64, same bool) {
 		if after < before || after > s.Seq || !same && (after == before || after <= w.clone.Seq) {
 			t.Fatalf("%v went from revision %d to %d while Seq went from %d to %d (unchanged: %v)", what, before, after, w.clone.Seq, s.Seq, same)
@@ -334,7 +335,7 @@ func (w *witness) checkRevisions(t *rapid.T, s *State) {
 	for row := range s.Agents.All() {
 		old, _ := w.clone.Agents.Get(row.Handle)
 		was, revision := old.Revision, row.Revision
-		for _, a := range []*Agent{&old, &row} { // neither a heartbeat nor a conversation that she loses changes her
+		for _, a := range []*store.Agent{&old, &row} { // neither a heartbeat nor a conversation that she loses changes her
 			a.Revision, a.LatestLoss, a.Presence.Lease.ExpiresMs, a.Presence.Lease.TimerMs = 0, 0, 0, 0
 		}
 		judge(row.ID, was, revision, reflect.DeepEqual(row, old))
@@ -393,9 +394,9 @@ func (w *witness) checkFairness(t *rapid.T, d *dumb) {
 
 // noticeTimers is when lists of notifications are weeded until nowMs, and how often.
 // The model does not know who is told what; that it happens counts as a step.
-func noticeTimers(s *State, nowMs int64) (dueMs []int64) {
+func noticeTimers(s *store.State, nowMs int64) (dueMs []int64) {
 	for timer := range s.Timers.All() {
-		if timer.Kind != TimerNotices || timer.DueMs > nowMs {
+		if timer.Kind != store.TimerNotices || timer.DueMs > nowMs {
 			continue
 		}
 		old := 0
@@ -414,4 +415,4 @@ func noticeTimers(s *State, nowMs int64) (dueMs []int64) {
 }
 
 // inLine are the causes for which something waits in the queue of a team.
-var inLine = []Cause{NoOneAvailable, NoMembers, QueueAhead, CauseNoAccess, CauseNoLanguage, CauseNoRegion, CauseNoSkill}
+var inLine = []store.Cause{store.NoOneAvailable, store.NoMembers, store.QueueAhead, store.CauseNoAccess, store.CauseNoLanguage, store.CauseNoRegion, store.CauseNoSkill}

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // The commands of the dumb model. Each returns what the client would be told:
@@ -44,7 +46,7 @@ func (d *dumb) putPresence(id, status string) string {
 	a := d.agent(id)
 	switch {
 	case a == nil:
-		return string(NotFound)
+		return string(store.NotFound)
 	case a.status == status:
 		return wordOK
 	}
@@ -74,7 +76,7 @@ func (d *dumb) putMember(team, agent string) string {
 	t, a := d.team(team), d.agent(agent)
 	switch {
 	case t == nil, a == nil:
-		return string(NotFound)
+		return string(store.NotFound)
 	case t.member(a) != nil:
 		return wordOK
 	}
@@ -108,7 +110,7 @@ func sortText(name string) string { return strings.ToLower(name) }
 func (d *dumb) deleteMember(team, agent string) string {
 	t, a := d.team(team), d.agent(agent)
 	if t == nil || a == nil || t.member(a) == nil {
-		return string(NotFound)
+		return string(store.NotFound)
 	}
 	t.lose(func(m *dumbMember) bool { return m.agent == a })
 	return wordOK
@@ -126,17 +128,17 @@ func (t *dumbTeam) lose(who func(*dumbMember) bool) {
 func (d *dumb) putTeam(id, name string, members []string, rules dumbRules) string {
 	for _, m := range members {
 		if d.agent(m) == nil {
-			return string(UnknownReference)
+			return string(store.UnknownReference)
 		}
 	}
 	for _, s := range rules.fallback {
 		if s.to == "agent" && d.agent(s.agent) == nil || s.to == "team" && s.team != id && d.team(s.team) == nil {
-			return string(UnknownReference)
+			return string(store.UnknownReference)
 		}
 	}
 	for _, s := range rules.fallback {
 		if s.to == "team" && (s.team == id || d.leadsTo(s.team, id)) {
-			return string(FallbackCycle)
+			return string(store.FallbackCycle)
 		}
 	}
 	word := wordOK
@@ -283,7 +285,7 @@ func (t *dumbTeam) carry(old []dumbMember, order string) {
 func (d *dumb) putInbox(id, mode, team string) string {
 	t := d.team(team)
 	if team != "" && t == nil {
-		return string(UnknownReference)
+		return string(store.UnknownReference)
 	}
 	if i := d.inbox(id); i != nil {
 		i.mode, i.team = mode, t
@@ -296,10 +298,10 @@ func (d *dumb) putInbox(id, mode, team string) string {
 func (d *dumb) putContact(id, address, owner string) string {
 	writes := find(d.contacts, func(c *dumbContact) bool { return c.address == address })
 	if writes != nil && writes.id != id {
-		return string(AddressTaken)
+		return string(store.AddressTaken)
 	}
 	if owner != "" && d.agent(owner) == nil {
-		return string(UnknownReference)
+		return string(store.UnknownReference)
 	}
 	if c := find(d.contacts, func(c *dumbContact) bool { return c.id == id }); c != nil {
 		before := c.owner
@@ -314,13 +316,13 @@ func (d *dumb) putContact(id, address, owner string) string {
 func (d *dumb) open(id, inbox, contact, direction, language, skill string, tags []string) string {
 	i, p := d.inbox(inbox), find(d.contacts, func(c *dumbContact) bool { return c.id == contact })
 	if i == nil || p == nil {
-		return string(UnknownReference)
+		return string(store.UnknownReference)
 	}
 	if c := d.conversation(id); c != nil {
 		if c.inbox == i && c.contact == p && c.direction == direction && c.language == language && c.skill == skill {
 			return wordOK
 		}
-		return string(IDTaken)
+		return string(store.IDTaken)
 	}
 	c := &dumbConversation{id: id, inbox: i, contact: p, direction: direction, language: language, skill: skill, tags: tags}
 	d.conversations = append(d.conversations, c)
@@ -362,7 +364,7 @@ func (d *dumb) routeByMode(c *dumbConversation, event string) {
 func (d *dumb) message(inbox, address, mintedContact, mintedID string) string {
 	i := d.inbox(inbox)
 	if i == nil {
-		return string(NotFound)
+		return string(store.NotFound)
 	}
 	p := find(d.contacts, func(c *dumbContact) bool { return c.address == address })
 	if p == nil {
@@ -420,9 +422,9 @@ func (d *dumb) wake(c *dumbConversation, by *dumbAgent) {
 func (d *dumb) reopen(id, by string) string {
 	switch c := d.conversation(id); {
 	case c == nil:
-		return string(NotFound)
+		return string(store.NotFound)
 	case !c.closed:
-		return string(AlreadyOpen)
+		return string(store.AlreadyOpen)
 	default:
 		d.wake(c, d.agent(by))
 		return wordOK
@@ -433,9 +435,9 @@ func (d *dumb) closeIt(id string) string {
 	c := d.conversation(id)
 	switch {
 	case c == nil:
-		return string(NotFound)
+		return string(store.NotFound)
 	case c.closed:
-		return string(AlreadyClosed)
+		return string(store.AlreadyClosed)
 	}
 	had := c.state == "assigned"
 	d.leave(c)
@@ -450,13 +452,13 @@ func (d *dumb) assign(id, agent string, expected *string) string {
 	c, a := d.conversation(id), d.agent(agent)
 	switch {
 	case c == nil:
-		return string(NotFound)
+		return string(store.NotFound)
 	case c.closed:
-		return string(ConversationClosed)
+		return string(store.ConversationClosed)
 	case a == nil:
-		return string(UnknownReference)
+		return string(store.UnknownReference)
 	case expected != nil && *expected != nameOfAgent(c.assignee):
-		return string(AssigneeChanged)
+		return string(store.AssigneeChanged)
 	case c.state == "assigned" && c.assignee == a:
 		return wordOK
 	}
@@ -470,15 +472,15 @@ func (d *dumb) claim(id, agent string) string {
 	c, a := d.conversation(id), d.agent(agent)
 	switch {
 	case c == nil:
-		return string(NotFound)
+		return string(store.NotFound)
 	case c.closed:
-		return string(ConversationClosed)
+		return string(store.ConversationClosed)
 	case a == nil:
-		return string(UnknownReference)
+		return string(store.UnknownReference)
 	case c.state == "assigned" && c.assignee == a:
 		return wordOK
 	case c.state == "assigned":
-		return string(AlreadyAssigned)
+		return string(store.AlreadyAssigned)
 	}
 	d.leave(c)
 	d.give(c, "assigned", a, dumbDecision{kind: "claim", trigger: "conversation.assigned"})
@@ -490,9 +492,9 @@ func (d *dumb) unassign(id string) string {
 	c := d.conversation(id)
 	switch {
 	case c == nil:
-		return string(NotFound)
+		return string(store.NotFound)
 	case c.closed:
-		return string(ConversationClosed)
+		return string(store.ConversationClosed)
 	case c.state == "held":
 		return wordOK
 	}
@@ -505,7 +507,7 @@ func (d *dumb) unassign(id string) string {
 func (d *dumb) resort(id string) string {
 	t := d.team(id)
 	if t == nil {
-		return string(NotFound)
+		return string(store.NotFound)
 	}
 	if t.rules.order != "name" {
 		return wordOK
@@ -530,7 +532,7 @@ func (d *dumb) putTag(id, tag string) string {
 	c := d.conversation(id)
 	switch {
 	case c == nil:
-		return string(NotFound)
+		return string(store.NotFound)
 	case slices.Contains(c.tags, tag):
 		return wordOK
 	}
@@ -545,7 +547,7 @@ func (d *dumb) putTag(id, tag string) string {
 func (d *dumb) deleteTag(id, tag string) string {
 	c := d.conversation(id)
 	if c == nil || !slices.Contains(c.tags, tag) {
-		return string(NotFound)
+		return string(store.NotFound)
 	}
 	c.tags = slices.DeleteFunc(slices.Clone(c.tags), func(other string) bool { return other == tag })
 	if c.state == "manual" && c.cause == "excluded" && !c.excluded(c.team) {
@@ -572,13 +574,13 @@ func (d *dumb) refund(p dumbPick) string {
 	}
 	switch {
 	case !p.turn:
-		return string(NoTurn)
+		return string(store.NoTurn)
 	case done:
-		return string(AlreadyRefunded)
+		return string(store.AlreadyRefunded)
 	case d.nowMs-p.ms >= 30*24*3600*1000:
-		return string(RefundTooLate)
+		return string(store.RefundTooLate)
 	case t.member(d.agent(p.agent)) == nil:
-		return string(NotAMember)
+		return string(store.NotAMember)
 	}
 	t.credit(&dumbCredit{member: t.member(d.agent(p.agent)), seq: d.seq, expiresMs: d.nowMs + 30*24*3600*1000, decision: p.id, ring: t.ringOf(p.inbox, p.restriction)})
 	return wordOK

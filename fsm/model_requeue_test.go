@@ -1,18 +1,22 @@
 package fsm
 
-import "cmp"
+import (
+	"cmp"
+
+	"github.com/rondohq/rondo/fsm/store"
+)
 
 func (d *dumb) requeue(id string) string {
 	c := d.conversation(id)
 	switch {
 	case c == nil:
-		return string(NotFound)
+		return string(store.NotFound)
 	case c.closed:
-		return string(ConversationClosed)
+		return string(store.ConversationClosed)
 	case c.inbox.mode != "rotation":
-		return string(NoRotation)
+		return string(store.NoRotation)
 	case c.state == "waiting":
-		return string(AlreadyWaiting)
+		return string(store.AlreadyWaiting)
 	}
 	c.gaveUp = cmp.Or(c.assignee, c.gaveUp)
 	d.routeByMode(c, "conversation.requeued")

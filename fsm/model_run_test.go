@@ -9,6 +9,8 @@ import (
 
 	"github.com/fxamacker/cbor/v2"
 	"pgregory.net/rapid"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // TestStateAgainstModel sends random commands to the state machine and to the
@@ -58,12 +60,12 @@ type sending struct {
 type heard struct {
 	request   string
 	expiresMs int64
-	outcome   Outcome
+	outcome   store.Outcome
 }
 
 type world struct {
 	t     *rapid.T
-	state *State
+	state *store.State
 	model *dumb
 	nowMs int64
 	sent  []sending
@@ -75,8 +77,8 @@ type world struct {
 }
 
 func newWorld(t *rapid.T, met map[string]int) *world {
-	w := &world{t: t, met: met, state: NewState(), model: &dumb{}, nowMs: 1_800_000_000_000, keys: map[string]heard{}, seen: newWitness()}
-	w.state.Semantics, w.state.Settings.Retention.ClosedDays = Semantics, MinClosedDays
+	w := &world{t: t, met: met, state: store.NewState(), model: &dumb{}, nowMs: 1_800_000_000_000, keys: map[string]heard{}, seen: newWitness()}
+	w.state.Semantics, w.state.Settings.Retention.ClosedDays = store.Semantics, MinClosedDays
 	begin := w.send(BeginTerm{Node: "n1", Term: 1, ClusterID: "test"}, func(*dumb) string { return wordCreated })
 	entry := []sending{begin}
 	for i, id := range agentPool[:4] {
@@ -89,23 +91,23 @@ func newWorld(t *rapid.T, met map[string]int) *world {
 	for i, id := range contactPool[:3] {
 		entry = append(entry, w.contact(id, fmt.Sprint("+", i), ""))
 	}
-	members := []AgentID{agentPool[2], agentPool[0], agentPool[1]}
+	members := []store.AgentID{agentPool[2], agentPool[0], agentPool[1]}
 	rules := drawRules(t)
 	other := drawRules(t)
 	other.fallback = []dumbStep{{to: "wait"}} // there is no other team yet
 	rules.fallback = pickOne(t, [][]dumbStep{{{to: "wait"}}, {{to: "team", team: "t1", afterMs: pickOne(t, []int64{0, 4000}, "after")}}}, "first fallback")
-	entry = append(entry, w.team("t1", []AgentID{agentPool[3], agentPool[1]}, other), w.team("t0", members, rules),
+	entry = append(entry, w.team("t1", []store.AgentID{agentPool[3], agentPool[1]}, other), w.team("t0", members, rules),
 		w.inbox("i0", "rotation", "t0"), w.inbox("i1", "rotation", "t0"))
 	w.apply(t, 0, entry)
 	return w
 }
 
 var (
-	agentPool    = []AgentID{"a0", "a1", "a2", "a3", "a4"} // there is no a4 at first
+	agentPool    = []store.AgentID{"a0", "a1", "a2", "a3", "a4"} // there is no a4 at first
 	namePool     = []string{"Value 1", "anna", "Bert", "Anna", "carl"}
-	teamPool     = []TeamID{"t0", "t0", "t0", "t1", "t2"}
-	inboxPool    = []InboxID{"i0", "i0", "i1", "i2"}
-	contactPool  = []ContactID{"p0", "p1", "p2", "p3"}
+	teamPool     = []store.TeamID{"t0", "t0", "t0", "t1", "t2"}
+	inboxPool    = []store.InboxID{"i0", "i0", "i1", "i2"}
+	contactPool  = []store.ContactID{"p0", "p1", "p2", "p3"}
 	statusPool   = []string{"available", "available", "away", "unavailable", "in_break"}
 	stepPool     = []int64{-2000, 0, 0, 0, 1, 1, 1000, 1000, 4000, 4000, 10_000, 31_000, 60_000, 60_001, 3_600_000, 24 * 3_600_000, 8 * 24 * 3_600_000}
 	fallbackPool = []string{"wait", "wait", "wait", "wait", "team", "team", "team_inbox", "agent"}
@@ -128,12 +130,12 @@ func upTo(t *rapid.T, most int, label string) int {
 
 func (w *world) send(c Command, expect func(*dumb) string) sending {
 	w.names++
-	key := IdempotencyKey{KeyMinted, "", fmt.Sprint(w.names)}
+	key := store.IdempotencyKey{store.KeyMinted, "", fmt.Sprint(w.names)}
 	switch m, message := c.(ReceiveMessage); {
 	case message:
-		key = IdempotencyKey{KeyMessage, string(m.Inbox), m.ID}
+		key = store.IdempotencyKey{store.KeyMessage, string(m.Inbox), m.ID}
 	case w.names%2 == 0:
-		key = IdempotencyKey{KeyClient, "agent:x", fmt.Sprint(w.names)}
+		key = store.IdempotencyKey{store.KeyClient, "agent:x", fmt.Sprint(w.names)}
 	}
 	request, err := json.Marshal(c) // leaves out what nodes mint
 	if err != nil {
@@ -142,27 +144,27 @@ func (w *world) send(c Command, expect func(*dumb) string) sending {
 	return sending{item: NewItem(c, "agent:x", "asserted", key), request: fmt.Sprintf("%T %s", c, request), expect: expect}
 }
 
-func (w *world) agent(id AgentID, name string, languages, skills []string) sending {
+func (w *world) agent(id store.AgentID, name string, languages, skills []string) sending {
 	return w.send(PutAgent{ID: id, Name: name, SortKey: cbor.ByteString(sortText(name)), Languages: languages, Skills: skills},
 		func(d *dumb) string { return d.putAgent(string(id), name, languages, skills) })
 }
 
-func (w *world) presence(id AgentID, status string) sending {
+func (w *world) presence(id store.AgentID, status string) sending {
 	return w.send(PutPresence{Agent: id, Status: status}, func(d *dumb) string { return d.putPresence(string(id), status) })
 }
 
-func (w *world) contact(id ContactID, address string, owner AgentID) sending {
+func (w *world) contact(id store.ContactID, address string, owner store.AgentID) sending {
 	return w.send(PutContact{ID: id, Name: string(id), Addresses: []string{address}, Owner: owner},
 		func(d *dumb) string { return d.putContact(string(id), address, string(owner)) })
 }
 
-func (w *world) inbox(id InboxID, mode string, team TeamID) sending {
+func (w *world) inbox(id store.InboxID, mode string, team store.TeamID) sending {
 	return w.send(PutInbox{ID: id, Name: string(id), Assignment: InboxAssignment{Mode: mode, Team: team}},
 		func(d *dumb) string { return d.putInbox(string(id), mode, string(team)) })
 }
 
-func (w *world) team(id TeamID, members []AgentID, rules dumbRules) sending {
-	c := PutTeam{ID: id, Name: "team", Rotation: &RotationSettings{
+func (w *world) team(id store.TeamID, members []store.AgentID, rules dumbRules) sending {
+	c := PutTeam{ID: id, Name: "team", Rotation: &store.RotationSettings{
 		Strategy: rules.strategy, Order: rules.order, AssignTo: rules.assignTo, Per: rules.per, OnReturn: rules.onReturn, ExcludeTags: rules.exclude,
 		Fallback:             fallbackOf(rules.fallback),
 		DrainBurst:           new(uint32(rules.burst)),
@@ -178,12 +180,12 @@ func (w *world) team(id TeamID, members []AgentID, rules dumbRules) sending {
 }
 
 // conversation draws mostly one there is.
-func (w *world) conversation(t *rapid.T) ConversationID {
+func (w *world) conversation(t *rapid.T) store.ConversationID {
 	ids := []string{"no-such"}
 	for _, c := range w.model.conversations[max(0, len(w.model.conversations)-12):] {
 		ids = append(ids, c.id)
 	}
-	return ConversationID(pickOne(t, ids, "conversation"))
+	return store.ConversationID(pickOne(t, ids, "conversation"))
 }
 
 // draw returns one random command.
@@ -196,7 +198,7 @@ func (w *world) draw(t *rapid.T) sending {
 func (w *world) drawOpen(t *rapid.T) sending {
 	id := w.conversation(t)
 	if upTo(t, 9, "taken") > 0 {
-		id = ConversationID(fmt.Sprint("c", w.names))
+		id = store.ConversationID(fmt.Sprint("c", w.names))
 	}
 	inbox, contact := pickOne(t, inboxPool, "inbox"), pickOne(t, contactPool, "contact")
 	direction := pickOne(t, []string{"inbound", "inbound", "inbound", "outbound"}, "direction")
@@ -204,7 +206,7 @@ func (w *world) drawOpen(t *rapid.T) sending {
 	var language, skill string
 	if upTo(t, 2, "restricted") == 0 {
 		language, skill = pickOne(t, []string{"es", "es", "de", ""}, "language"), pickOne(t, []string{"", "", "vip"}, "skill")
-		c.Requires = &Requirement{Language: language, Skill: skill}
+		c.Requires = &store.Requirement{Language: language, Skill: skill}
 	}
 	if upTo(t, 4, "tagged") == 0 {
 		c.Tags = []string{pickOne(t, tagPool, "tag")}
@@ -221,10 +223,10 @@ func (w *world) drawMessage(t *rapid.T) sending {
 
 // message is one of a channel. Who sends it again, perhaps through another node,
 // mints anew.
-func (w *world) message(inbox InboxID, address, id string) sending {
+func (w *world) message(inbox store.InboxID, address, id string) sending {
 	minted := fmt.Sprint(id, "-", w.names)
 	s := w.send(
-		ReceiveMessage{Inbox: inbox, ID: id, From: Sender{Address: address}, MintedContact: ContactID("of-" + minted), MintedID: ConversationID(minted)},
+		ReceiveMessage{Inbox: inbox, ID: id, From: store.Sender{Address: address}, MintedContact: store.ContactID("of-" + minted), MintedID: store.ConversationID(minted)},
 		func(d *dumb) string { return d.message(string(inbox), address, "of-"+minted, minted) })
 	s.again = func() sending { return w.message(inbox, address, id) }
 	return s
@@ -247,13 +249,13 @@ func (w *world) drawConfiguration(t *rapid.T) sending {
 		return w.send(DeleteMember{Team: team, Agent: agent}, func(d *dumb) string { return d.deleteMember(string(team), string(agent)) })
 	case 4:
 		if upTo(t, 1, "manual") == 1 {
-			return w.inbox(pickOne(t, inboxPool, "inbox"), "manual", pickOne(t, []TeamID{"", team}, "team"))
+			return w.inbox(pickOne(t, inboxPool, "inbox"), "manual", pickOne(t, []store.TeamID{"", team}, "team"))
 		}
 		return w.inbox(pickOne(t, inboxPool, "inbox"), "rotation", team)
 	case 5:
-		return w.contact(pickOne(t, contactPool, "contact"), fmt.Sprint("+", upTo(t, 4, "address")), pickOne(t, []AgentID{"", agent}, "owner"))
+		return w.contact(pickOne(t, contactPool, "contact"), fmt.Sprint("+", upTo(t, 4, "address")), pickOne(t, []store.AgentID{"", agent}, "owner"))
 	default:
-		members := rapid.SliceOfNDistinct(rapid.SampledFrom(agentPool), 0, 5, rapid.ID[AgentID]).Draw(t, "members")
+		members := rapid.SliceOfNDistinct(rapid.SampledFrom(agentPool), 0, 5, rapid.ID[store.AgentID]).Draw(t, "members")
 		rules := drawRules(t)
 		if old := w.model.team(string(team)); old != nil && upTo(t, 1, "same rules") == 1 {
 			rules = old.rules
@@ -280,7 +282,7 @@ func (w *world) drawHand(t *rapid.T) sending {
 		return w.drawUntag(t, id)
 	case 12, 13:
 		if len(w.picks) == 0 {
-			return w.send(RefundDecision{Decision: "1.0"}, func(*dumb) string { return string(NotFound) })
+			return w.send(RefundDecision{Decision: "1.0"}, func(*dumb) string { return string(store.NotFound) })
 		}
 		p := pickOne(t, w.picks[max(0, len(w.picks)-8):], "refund")
 		return w.send(RefundDecision{Decision: p.id}, func(d *dumb) string { return d.refund(p) })
@@ -366,7 +368,7 @@ func (w *world) backlog(t *rapid.T) {
 		entry = nil
 		for range portion {
 			id, contact := fmt.Sprint("c", w.names), pickOne(t, contactPool[:2], "contact")
-			entry = append(entry, w.send(OpenConversation{ID: ConversationID(id), Inbox: inbox, Contact: contact},
+			entry = append(entry, w.send(OpenConversation{ID: store.ConversationID(id), Inbox: inbox, Contact: contact},
 				func(d *dumb) string { return d.open(id, string(inbox), string(contact), "inbound", "", "", nil) }))
 		}
 		w.apply(t, 0, entry)
@@ -395,7 +397,7 @@ func (w *world) apply(t *rapid.T, stepMs int64, entry []sending) {
 	cursors := slices.Collect(w.state.Cursors.All())
 	index := w.state.Index + 1
 	w.model.weeds = noticeTimers(w.state, max(w.state.NowMs, w.nowMs))
-	outcomes, err := w.state.Apply(index, e)
+	outcomes, err := Apply(w.state, index, e)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -414,15 +416,15 @@ func (w *world) apply(t *rapid.T, stepMs int64, entry []sending) {
 }
 
 // judge compares what became of one item.
-func (w *world) judge(t *rapid.T, s sending, got Outcome) {
+func (w *world) judge(t *rapid.T, s sending, got store.Outcome) {
 	key := string(s.item.Key)
 	if k, known := w.keys[key]; known && k.expiresMs >= w.model.nowMs {
 		want := k.outcome
 		want.Replayed = true
 		w.met["replayed"]++
 		if k.request != s.request {
-			want = Outcome{Seq: w.model.seq, Index: w.state.Index, Rejection: got.Rejection}
-			if got.Rejection == nil || got.Rejection.Reason != KeyReused {
+			want = store.Outcome{Seq: w.model.seq, Index: w.state.Index, Rejection: got.Rejection}
+			if got.Rejection == nil || got.Rejection.Reason != store.KeyReused {
 				t.Fatalf("another request under a key was answered with %+v", got)
 			}
 		}
@@ -431,11 +433,11 @@ func (w *world) judge(t *rapid.T, s sending, got Outcome) {
 		}
 		return
 	}
-	want, seq := string(Expired), w.model.seq
+	want, seq := string(store.Expired), w.model.seq
 	if w.model.nowMs <= s.item.NotAfterMs {
 		want = s.expect(w.model)
 		life := int64(24 * 3600 * 1000)
-		if KeySource(key[0]) == KeyMinted {
+		if store.KeySource(key[0]) == store.KeyMinted {
 			life = 60_000
 		}
 		w.keys[key] = heard{s.request, w.model.nowMs + life, got}
@@ -443,7 +445,7 @@ func (w *world) judge(t *rapid.T, s sending, got Outcome) {
 	if word := wordOf(got); word != want || got.Seq != seq || got.Index != w.state.Index || got.Replayed {
 		t.Fatalf("%s: got %s, %+v, want %s with seq %d", s.request, word, got, want, seq)
 	}
-	if c, ok := w.state.Conversations.Get(ConversationHandle(got.Subject.Handle)); ok && !got.Decision.IsZero() {
+	if c, ok := w.state.Conversations.Get(store.ConversationHandle(got.Subject.Handle)); ok && !got.Decision.IsZero() {
 		rec, found := w.state.Records.ByID(got.Decision)
 		if !found || rec.Decision == nil || rec.Conversation != c.Handle {
 			t.Fatalf("%s: its decision %s is %+v", s.request, got.Decision, rec)
@@ -451,7 +453,7 @@ func (w *world) judge(t *rapid.T, s sending, got Outcome) {
 	}
 }
 
-func wordOf(o Outcome) string {
+func wordOf(o store.Outcome) string {
 	switch {
 	case o.Rejection != nil:
 		return string(o.Rejection.Reason)
@@ -468,7 +470,7 @@ func (w *world) compare(t *rapid.T, index uint64) {
 		t.Skip("a contact has more conversations than an entry has steps")
 	}
 	var decisions []string
-	for rec := range w.state.Records.From(RecordID{index, 0}) {
+	for rec := range w.state.Records.From(store.RecordID{index, 0}) {
 		if rec.Decision != nil {
 			decisions = append(decisions, w.describe(rec))
 		}
@@ -492,9 +494,9 @@ func (w *world) compare(t *rapid.T, index uint64) {
 		t.Fatalf("%d conversations, want %d", got, want)
 	}
 	for _, c := range w.model.conversations {
-		got, _ := w.state.Conversations.ByID(ConversationID(c.id))
+		got, _ := w.state.Conversations.ByID(store.ConversationID(c.id))
 		team, _ := w.state.Teams.Get(got.Assignment.Team)
-		a := fmt.Sprintf("%v %s %s of %q", got.Status == StatusClosed, got.Assignment.State, w.name(got.Assignment.Assignee), team.ID)
+		a := fmt.Sprintf("%v %s %s of %q", got.Status == store.StatusClosed, got.Assignment.State, w.name(got.Assignment.Assignee), team.ID)
 		teamID := ""
 		if c.team != nil {
 			teamID = c.team.id
@@ -512,9 +514,9 @@ func (w *world) compare(t *rapid.T, index uint64) {
 // if that was old enough.
 func (w *world) forgetOld(t *rapid.T) {
 	w.model.conversations = slices.DeleteFunc(w.model.conversations, func(c *dumbConversation) bool {
-		was, _ := w.seen.clone.Conversations.ByID(ConversationID(c.id))
+		was, _ := w.seen.clone.Conversations.ByID(store.ConversationID(c.id))
 		_, kept := w.state.Conversations.Get(was.Handle)
-		if !kept && (!c.closed || c.closedMs+MinClosedDays*dayMs > w.state.NowMs) {
+		if !kept && (!c.closed || c.closedMs+MinClosedDays*store.DayMs > w.state.NowMs) {
 			t.Fatalf("%s was forgotten, closed %v at %d", c.id, c.closed, c.closedMs)
 		}
 		if !kept {
@@ -524,25 +526,25 @@ func (w *world) forgetOld(t *rapid.T) {
 	})
 }
 
-func (w *world) name(h AgentHandle) string {
+func (w *world) name(h store.AgentHandle) string {
 	a, _ := w.state.Agents.Get(h)
 	return string(a.ID)
 }
 
-func (w *world) describe(rec Record) string {
-	c, _ := EverConversation(w.state, rec.Conversation)
+func (w *world) describe(rec store.Record) string {
+	c, _ := store.EverConversation(w.state, rec.Conversation)
 	x := dumbDecision{
 		conversation: string(c.ID), kind: rec.Decision.Kind.String(), trigger: rec.Decision.Trigger.String(),
 		before: w.name(rec.Decision.Before), assignee: w.name(rec.Decision.Assignee), cause: rec.Decision.Cause.String(),
 		cursor: w.name(rec.Decision.CursorBefore), after: w.name(rec.Decision.CursorAfter), turn: rec.Decision.Turn,
-		absent: slices.Contains(rec.Decision.Notes, AssigneeAbsent),
+		absent: slices.Contains(rec.Decision.Notes, store.AssigneeAbsent),
 	}
 	x.restriction = rec.Decision.Restriction
 	if step := rec.Decision.FallbackStep; step != nil {
 		x.step = fmt.Sprint(*step)
 	}
 	for _, n := range rec.Decision.Notes {
-		if n == WentFirstRefunded || n == WentFirstReturned { // the others say which ways were not open: transcripts
+		if n == store.WentFirstRefunded || n == store.WentFirstReturned { // the others say which ways were not open: transcripts
 			x.note = n.String()
 		}
 	}
@@ -553,16 +555,16 @@ func (w *world) describe(rec Record) string {
 }
 
 // tally counts what the entry at index led to.
-func (w *world) tally(index uint64, before []Cursor) {
-	turns := map[AgentHandle]bool{}
-	for rec := range w.state.Records.From(RecordID{index, 0}) {
+func (w *world) tally(index uint64, before []store.Cursor) {
+	turns := map[store.AgentHandle]bool{}
+	for rec := range w.state.Records.From(store.RecordID{index, 0}) {
 		w.met[rec.Event.String()]++
 		if d := rec.Decision; d != nil {
 			w.pickedUp(rec)
 			for _, n := range d.Notes {
 				w.met[n.String()]++
 			}
-			if d.FallbackStep != nil && (d.Turn || d.Kind == DecidedWaiting) {
+			if d.FallbackStep != nil && (d.Turn || d.Kind == store.DecidedWaiting) {
 				w.met["passed on"]++
 			}
 			w.met[d.Kind.String()]++
@@ -575,7 +577,7 @@ func (w *world) tally(index uint64, before []Cursor) {
 		}
 	}
 	for _, old := range before {
-		now, _ := w.state.Cursors.Get(cursorKey{team: old.Team, inbox: old.Inbox})
+		now, _ := w.state.Cursors.Get(store.CursorKey{Team: old.Team, Inbox: old.Inbox})
 		if now.Agent != old.Agent && !turns[now.Agent] {
 			w.met["cursor carried"]++
 		}
@@ -583,7 +585,7 @@ func (w *world) tally(index uint64, before []Cursor) {
 }
 
 // pickedUp remembers who got something, for refunds.
-func (w *world) pickedUp(rec Record) {
+func (w *world) pickedUp(rec store.Record) {
 	d := rec.Decision
 	if d.Assignee == 0 {
 		return

@@ -3,6 +3,8 @@ package fsm
 import (
 	"cmp"
 	"slices"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // A dumbTimer is due at a time; kinds and then the older team and agent first.
@@ -36,7 +38,7 @@ func (d *dumb) timers() []dumbTimer {
 	}
 	for _, c := range d.conversations {
 		if c.state == "held" && !c.closed && c.toldMs != c.sinceMs {
-			list = append(list, dumbTimer{c.sinceMs + DefaultHeldAlertSeconds*1000, 60, 0, nil, nil, c})
+			list = append(list, dumbTimer{c.sinceMs + store.DefaultHeldAlertSeconds*1000, 60, 0, nil, nil, c})
 		}
 	}
 	for _, ms := range d.weeds {

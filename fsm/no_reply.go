@@ -2,77 +2,18 @@ package fsm
 
 import (
 	"cmp"
-	"slices"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
 
-// ReplyWait tracks how long a customer has waited for a reply. The wait starts at the first
-// unanswered message and ends with a reply. After that, Asked and the timer track the customer's
-// silence instead.
-type ReplyWait struct {
-	SinceMs int64  `cbor:"5,keyasint,omitempty"` // 0: no unanswered message
-	Asked   uint32 `cbor:"6,keyasint,omitempty"` // longest wait, in seconds, that rules have been triggered for
-	DueMs   int64  `cbor:"7,keyasint,omitempty"` // of the timer; 0: none is set
-
-	AskedBy []AskedBy `cbor:"8,keyasint,omitempty" since:"3"` // like Asked, for rules that count by a schedule; copy on write
-}
-
-// An AskedBy is the longest wait that has triggered rules counting by Clock.
-type AskedBy struct {
-	_       struct{} `cbor:",toarray"`
-	Clock   ScheduleHandle
-	Seconds uint32
-}
-
-// A replyDeadline is the time at which a wait reaches a rule's threshold.
-type replyDeadline struct {
-	clock   ScheduleHandle
-	seconds uint32
-	dueMs   int64
-}
-
-// waitTriggers are the triggers that fire when one side has not written for some time.
-var waitTriggers = []string{OnNoReply, OnCustomerSilent}
-
-// waitOf returns the trigger for the side that is due to write, and since when. sinceMs is 0 if there
-// are no messages. A new assignment restarts the customer's silence.
-func waitOf(c *Conversation) (on string, sinceMs int64) {
-	if c.Talk.SinceMs != 0 || c.Talk.OutboundMs == 0 {
-		return OnNoReply, c.Talk.SinceMs
-	}
-	return OnCustomerSilent, max(c.Talk.OutboundMs, c.Assignment.SinceMs)
-}
-
-// asked returns the longest wait that has triggered rules counting by clock.
-func (p *ReplyWait) asked(clock ScheduleHandle) uint32 {
-	if clock == 0 {
-		return p.Asked
-	}
-	for _, by := range p.AskedBy {
-		if by.Clock == clock {
-			return by.Seconds
-		}
-	}
-	return 0
-}
-
-// ask records that rules were triggered for a deadline.
-func (p *ReplyWait) ask(end replyDeadline) {
-	if end.clock == 0 {
-		p.Asked = end.seconds
-		return
-	}
-	p.AskedBy = slices.DeleteFunc(slices.Clone(p.AskedBy), func(by AskedBy) bool { return by.Clock == end.clock })
-	p.AskedBy = append(p.AskedBy, AskedBy{Clock: end.clock, Seconds: end.seconds})
-}
-
-// watchReply sets the timer for the next rule with one of waitTriggers, or stops it. It must be called before
+// watchReply sets the timer for the next rule with one of WaitTriggers, or stops it. It must be called before
 // storing c whenever the start of the wait or c's status changes.
-func watchReply(tx *Tx, c *Conversation) {
+func watchReply(tx *Tx, c *store.Conversation) {
 	p := &c.Talk.ReplyWait
 	due := int64(0)
-	if (p.SinceMs != 0 || c.Talk.OutboundMs != 0) && c.Status == StatusOpen {
+	if (p.SinceMs != 0 || c.Talk.OutboundMs != 0) && c.Status == store.StatusOpen {
 		if end, ok := nextReplyDeadline(tx.State, c); ok {
-			due = end.dueMs
+			due = end.DueMs
 		}
 	}
 	if due == p.DueMs {
@@ -86,25 +27,25 @@ func watchReply(tx *Tx, c *Conversation) {
 	}
 }
 
-func replyTimer(c *Conversation) Timer {
-	return Timer{DueMs: c.Talk.DueMs, Kind: TimerNoReply, Ref: uint64(c.Handle)}
+func replyTimer(c *store.Conversation) store.Timer {
+	return store.Timer{DueMs: c.Talk.DueMs, Kind: store.TimerNoReply, Ref: uint64(c.Handle)}
 }
 
 // nextReplyDeadline returns the earliest deadline of a published rule that has not been triggered in
 // c's current wait.
-func nextReplyDeadline(s *State, c *Conversation) (end replyDeadline, ok bool) {
-	on, sinceMs := waitOf(c)
-	if s.Rules.live.Len() == 0 || sinceMs == 0 {
+func nextReplyDeadline(s *store.State, c *store.Conversation) (end store.ReplyDeadline, ok bool) {
+	on, sinceMs := store.WaitOf(c)
+	if s.Rules.Live.Len() == 0 || sinceMs == 0 {
 		return end, false
 	}
 	p := &c.Talk.ReplyWait
 	for rule := range s.Rules.On(on) {
-		one := replyDeadline{clock: rule.Live.On.clock(s), seconds: rule.Live.On.ForSeconds}
-		if one.seconds <= p.asked(one.clock) {
+		one := store.ReplyDeadline{Clock: rule.Live.On.Clock(s), Seconds: rule.Live.On.ForSeconds}
+		if one.Seconds <= p.AskedOn(one.Clock) {
 			continue
 		}
-		one.dueMs = passedBy(s, c, one.clock, sinceMs, int64(one.seconds)*1000)
-		if !ok || cmp.Or(cmp.Compare(one.dueMs, end.dueMs), cmp.Compare(one.seconds, end.seconds), cmp.Compare(one.clock, end.clock)) < 0 {
+		one.DueMs = store.PassedBy(s, c, one.Clock, sinceMs, int64(one.Seconds)*1000)
+		if !ok || cmp.Or(cmp.Compare(one.DueMs, end.DueMs), cmp.Compare(one.Seconds, end.Seconds), cmp.Compare(one.Clock, end.Clock)) < 0 {
 			end, ok = one, true
 		}
 	}
@@ -113,20 +54,20 @@ func nextReplyDeadline(s *State, c *Conversation) (end replyDeadline, ok bool) {
 
 // replyDue triggers the rules for each deadline that has passed. The first matching
 // rule runs, once per threshold and wait.
-func replyDue(tx *Tx, handle ConversationHandle) {
+func replyDue(tx *Tx, handle store.ConversationHandle) {
 	c, ok := tx.Conversations.Get(handle)
 	if !ok {
 		return
 	}
 	c.Talk.DueMs = 0 // the timer has fired
-	on, _ := waitOf(&c)
-	for c.Status == StatusOpen {
+	on, _ := store.WaitOf(&c)
+	for c.Status == store.StatusOpen {
 		end, more := nextReplyDeadline(tx.State, &c)
-		if !more || end.dueMs > tx.NowMs {
+		if !more || end.DueMs > tx.NowMs {
 			break
 		}
-		c.Talk.ask(end)
-		fire(tx, firing{on: on, conversation: c.Handle, contact: c.Contact, replyDeadline: end})
+		c.Talk.Ask(end)
+		fire(tx, firing{on: on, conversation: c.Handle, contact: c.Contact, ReplyDeadline: end})
 	}
 	watchReply(tx, &c)
 	tx.Conversations.Put(c)

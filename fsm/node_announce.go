@@ -1,10 +1,12 @@
 package fsm
 
+import "github.com/rondohq/rondo/fsm/store"
+
 // AnnounceNode publishes a node's addresses and version. A node proposes it on startup and
 // whenever they change.
 type AnnounceNode struct {
 	// The id of the node.
-	ID NodeID `json:"id" cbor:"1,keyasint"`
+	ID store.NodeID `json:"id" cbor:"1,keyasint"`
 	// The host and port of the API.
 	HTTP string `json:"http" cbor:"2,keyasint"`
 	// The host and port for cluster traffic.
@@ -23,28 +25,28 @@ type AnnounceNode struct {
 
 // Check implements Command.
 func (c AnnounceNode) Check() error {
-	var check checker
-	check.id("/id", string(c.ID))
-	check.address("/http", c.HTTP)
-	check.address("/cluster", c.Cluster)
-	check.text("/zone", c.Zone, MaxNameRunes)
-	check.text("/region", c.Region, MaxNameRunes)
-	check.text("/version", c.Version, MaxNameRunes)
-	return check.err()
+	var check store.Checker
+	check.ID("/id", string(c.ID))
+	check.Address("/http", c.HTTP)
+	check.Address("/cluster", c.Cluster)
+	check.Text("/zone", c.Zone, store.MaxNameRunes)
+	check.Text("/region", c.Region, store.MaxNameRunes)
+	check.Text("/version", c.Version, store.MaxNameRunes)
+	return check.Err()
 }
 
-func (c AnnounceNode) apply(tx *Tx) (Result, error) {
+func (c AnnounceNode) apply(tx *Tx) (store.Result, error) {
 	old, known := tx.Nodes.Get(c.ID)
 	if old.Forgotten {
-		return Result{}, reject(NodeRemoved, "node %s was removed from the cluster; start it with an empty data directory and a new node_id", c.ID)
+		return store.Result{}, store.Reject(store.NodeRemoved, "node %s was removed from the cluster; start it with an empty data directory and a new node_id", c.ID)
 	}
-	row := Node{ID: c.ID, HTTP: c.HTTP, Cluster: c.Cluster, Zone: c.Zone, Region: c.Region,
+	row := store.Node{ID: c.ID, HTTP: c.HTTP, Cluster: c.Cluster, Zone: c.Zone, Region: c.Region,
 		Version: c.Version, Semantics: c.Semantics, Revision: old.Revision, ReadReplica: c.ReadReplica}
 	if known && row == old {
-		return Result{Subject: Subject{Noun: NounNode}}, nil
+		return store.Result{Subject: store.Subject{Noun: store.NounNode}}, nil
 	}
 	row.Revision = tx.Seq
 	tx.Nodes.Put(row)
-	tx.emit(Record{Event: NodeAnnounced, Node: c.ID}, nil)
-	return Result{Created: !known, Subject: Subject{Noun: NounNode}}, nil
+	tx.emit(store.Record{Event: store.NodeAnnounced, Node: c.ID}, nil)
+	return store.Result{Created: !known, Subject: store.Subject{Noun: store.NounNode}}, nil
 }

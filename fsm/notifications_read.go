@@ -1,12 +1,16 @@
 package fsm
 
-import "fmt"
+import (
+	"fmt"
+
+	"github.com/rondohq/rondo/fsm/store"
+)
 
 // ReadNotifications marks an agent's notifications as read, either all up to an id or a list of
 // ids. Ids that are no longer in the agent's list are ignored.
 type ReadNotifications struct {
 	// The id of the agent.
-	Agent AgentID `json:"agent" cbor:"1,keyasint"`
+	Agent store.AgentID `json:"agent" cbor:"1,keyasint"`
 	// The id of the newest notification that was read, such as `1042.3`. It and all earlier ones
 	// are marked. Specify either this or `ids`.
 	UpTo string `json:"up_to" cbor:"2,keyasint,omitempty"`
@@ -16,15 +20,15 @@ type ReadNotifications struct {
 
 // Check implements Command.
 func (c ReadNotifications) Check() error {
-	var check checker
-	check.id("/agent", string(c.Agent))
+	var check store.Checker
+	check.ID("/agent", string(c.Agent))
 	switch {
 	case c.UpTo != "" && len(c.IDs) > 0:
-		check.add("/ids", "unexpected", `specify either "up_to" or "ids", not both`)
+		check.Add("/ids", "unexpected", `specify either "up_to" or "ids", not both`)
 	case c.UpTo == "" && len(c.IDs) == 0:
-		check.add("/up_to", "required", `specify "up_to" with the id of the newest notification that was read, or a list of "ids"`)
+		check.Add("/up_to", "required", `specify "up_to" with the id of the newest notification that was read, or a list of "ids"`)
 	case len(c.IDs) > MaxNotifications:
-		check.add("/ids", "too_many", "%d items, but at most %d are allowed", len(c.IDs), MaxNotifications)
+		check.Add("/ids", "too_many", "%d items, but at most %d are allowed", len(c.IDs), MaxNotifications)
 	default:
 		if c.UpTo != "" {
 			checkNotification(&check, "/up_to", c.UpTo)
@@ -33,29 +37,29 @@ func (c ReadNotifications) Check() error {
 			checkNotification(&check, fmt.Sprintf("/ids/%d", i), id)
 		}
 	}
-	return check.err()
+	return check.Err()
 }
 
-func checkNotification(check *checker, pointer, id string) {
-	if _, err := ParseRecordID(id); err != nil {
-		check.add(pointer, "record_id", "invalid notification id; use the form 1042.3")
+func checkNotification(check *store.Checker, pointer, id string) {
+	if _, err := store.ParseRecordID(id); err != nil {
+		check.Add(pointer, "record_id", "invalid notification id; use the form 1042.3")
 	}
 }
 
-func (c ReadNotifications) apply(tx *Tx) (Result, error) {
+func (c ReadNotifications) apply(tx *Tx) (store.Result, error) {
 	agent, ok := tx.Agents.ByID(c.Agent)
 	if !ok {
-		return Result{}, reject(NotFound, "there is no agent %q", c.Agent)
+		return store.Result{}, store.Reject(store.NotFound, "there is no agent %q", c.Agent)
 	}
-	var read []Notification
-	if upTo, err := ParseRecordID(c.UpTo); err == nil {
+	var read []store.Notification
+	if upTo, err := store.ParseRecordID(c.UpTo); err == nil {
 		for row := range tx.Notifications.Back(agent.Handle, upTo) {
 			read = append(read, row)
 		}
 	}
 	for _, text := range c.IDs {
-		id, _ := ParseRecordID(text)
-		if row, there := tx.Notifications.get(agent.Handle, id); there {
+		id, _ := store.ParseRecordID(text)
+		if row, there := tx.Notifications.Get(agent.Handle, id); there {
 			read = append(read, row)
 		}
 	}
@@ -68,15 +72,15 @@ func (c ReadNotifications) apply(tx *Tx) (Result, error) {
 		}
 	}
 	if _, after := tx.Notifications.Counts(agent.Handle); after != before {
-		tx.emit(Record{Event: NotificationsRead, Agent: agent.Handle}, nil)
+		tx.emit(store.Record{Event: store.NotificationsRead, Agent: agent.Handle}, nil)
 	}
-	return Result{Subject: Subject{NounAgent, uint64(agent.Handle)}}, nil
+	return store.Result{Subject: store.Subject{store.NounAgent, uint64(agent.Handle)}}, nil
 }
 
-func (c ReadNotifications) target(s *State) Target { return agentTarget(s, c.Agent, false) }
+func (c ReadNotifications) target(s *store.State) Target { return agentTarget(s, c.Agent, false) }
 
 // allowed admits the agent and supervisors. The same rule governs who may list the
 // notifications.
-func (c ReadNotifications) allowed(_ *Tx, by Agent) bool {
-	return c.Agent == by.ID || by.Role == RoleSupervisor
+func (c ReadNotifications) allowed(_ *Tx, by store.Agent) bool {
+	return c.Agent == by.ID || by.Role == store.RoleSupervisor
 }

@@ -1,10 +1,6 @@
 package fsm
 
-// Numbering determines how telephone numbers without a country code are interpreted.
-type Numbering struct {
-	Region   string `cbor:"1,keyasint,omitempty" since:"3"` // ISO 3166 country code; "": such numbers are left as written
-	Revision uint64 `cbor:"2,keyasint,omitempty" since:"3"` // Seq of the last change; 0: never
-}
+import "github.com/rondohq/rondo/fsm/store"
 
 // PutNumbering sets the default country for telephone numbers without a country code. An inbox
 // can override it. The addresses of all contacts are then normalised again in the background.
@@ -16,30 +12,30 @@ type PutNumbering struct {
 
 // Check implements Command.
 func (c PutNumbering) Check() error {
-	var check checker
+	var check store.Checker
 	checkPhoneRegion(&check, "/phone_region", c.Region)
-	return check.err()
+	return check.Err()
 }
 
 // checkPhoneRegion checks only the syntax. The proposing node checks the code against its
 // numbering tables.
-func checkPhoneRegion(check *checker, pointer, region string) {
+func checkPhoneRegion(check *store.Checker, pointer, region string) {
 	letter := func(b byte) bool { return b >= 'A' && b <= 'Z' }
 	if region != "" && (len(region) != 2 || !letter(region[0]) || !letter(region[1])) {
-		check.add(pointer, "country", "%q is not a country code; use the two upper-case letters of ISO 3166, such as DE", clip(region))
+		check.Add(pointer, "country", "%q is not a country code; use the two upper-case letters of ISO 3166, such as DE", store.ClipText(region))
 	}
 }
 
-func (PutNumbering) allowed(*Tx, Agent) bool { return false }
+func (PutNumbering) allowed(*Tx, store.Agent) bool { return false }
 
-func (c PutNumbering) target(s *State) Target {
+func (c PutNumbering) target(s *store.State) Target {
 	return Target{"numbering", "phone_region", s.Settings.Numbering.Revision > 0, s.Settings.Numbering.Revision, true}
 }
 
-func (c PutNumbering) apply(tx *Tx) (Result, error) {
+func (c PutNumbering) apply(tx *Tx) (store.Result, error) {
 	old := tx.Settings.Numbering
 	if old.Region != c.Region {
-		tx.Settings.Numbering = Numbering{c.Region, tx.Seq}
+		tx.Settings.Numbering = store.Numbering{c.Region, tx.Seq}
 	}
-	return Result{Created: old.Revision == 0 && tx.Settings.Numbering.Revision != 0}, nil
+	return store.Result{Created: old.Revision == 0 && tx.Settings.Numbering.Revision != 0}, nil
 }

@@ -1,35 +1,37 @@
 package fsm
 
+import "github.com/rondohq/rondo/fsm/store"
+
 // AcceptOffer accepts an offer, which assigns the conversation and counts as the agent's turn. A
 // supervisor can accept on the agent's behalf. A response at or after the offer's expiry time is
 // rejected.
 type AcceptOffer struct {
 	// The id of the offer.
-	Offer OfferHandle `json:"offer" cbor:"1,keyasint"`
+	Offer store.OfferHandle `json:"offer" cbor:"1,keyasint"`
 }
 
 // Check implements Command.
 func (c AcceptOffer) Check() error {
-	var check checker
+	var check store.Checker
 	checkOffer(&check, c.Offer)
-	return check.err()
+	return check.Err()
 }
 
-func checkOffer(check *checker, offer OfferHandle) {
+func checkOffer(check *store.Checker, offer store.OfferHandle) {
 	if offer == 0 {
-		check.add("/offer", "required", "an offer id is required; GET /v1/offers lists the open offers")
+		check.Add("/offer", "required", "an offer id is required; GET /v1/offers lists the open offers")
 	}
 }
 
-func (c AcceptOffer) apply(tx *Tx) (Result, error) {
+func (c AcceptOffer) apply(tx *Tx) (store.Result, error) {
 	offer, row, err := openOffer(tx, c.Offer)
 	if err != nil {
-		return Result{}, err
+		return store.Result{}, err
 	}
 	agent, _ := tx.Agents.Get(offer.Agent)
 	tx.subject = row.Handle
-	endOffer(tx, &row, offer, OfferEndAccepted, OfferAccepted)
-	tell(tx, &row, offer, OfferAccepted, "")
+	endOffer(tx, &row, offer, store.OfferEndAccepted, store.OfferAccepted)
+	tell(tx, &row, offer, store.OfferAccepted, "")
 	accepted(tx, &row, offer)
 	result := tx.accept(false)
 	result.Warnings = warnOfAssignee(tx, row, agent)
@@ -38,14 +40,14 @@ func (c AcceptOffer) apply(tx *Tx) (Result, error) {
 
 // accepted assigns c to the agent who accepted the offer. The cursor already moved when the
 // offer was made.
-func accepted(tx *Tx, c *Conversation, offer Offer) {
+func accepted(tx *Tx, c *store.Conversation, offer store.Offer) {
 	team, _ := tx.Teams.Get(offer.Team)
 	cursor := cursorOf(tx.State, team, c)
 	tx.offer = offer.Handle
-	give(tx, c, Assignment{State: StateAssigned, SinceMs: tx.NowMs, Team: offer.Team, Assignee: offer.Agent},
-		Decision{Kind: DecidedOffer, Trigger: OfferAccepted, Turn: true,
+	give(tx, c, store.Assignment{State: store.StateAssigned, SinceMs: tx.NowMs, Team: offer.Team, Assignee: offer.Agent},
+		store.Decision{Kind: store.DecidedOffer, Trigger: store.OfferAccepted, Turn: true,
 			CursorBefore: cursor.Agent, CursorAfter: cursor.Agent, Restriction: cursor.Restriction},
-		ConversationAssigned)
+		store.ConversationAssigned)
 	tx.offer = 0
 }
 
@@ -53,7 +55,7 @@ func accepted(tx *Tx, c *Conversation, offer Offer) {
 // offered to this agent again until all other eligible agents have had an offer.
 type DeclineOffer struct {
 	// The id of the offer.
-	Offer OfferHandle `json:"offer" cbor:"1,keyasint"`
+	Offer store.OfferHandle `json:"offer" cbor:"1,keyasint"`
 	// An optional reason for declining, shown in the event history. At most 200 characters. Do not
 	// include personal data about the customer.
 	Reason Remark `json:"reason" cbor:"2,keyasint,omitempty"`
@@ -61,86 +63,75 @@ type DeclineOffer struct {
 
 // Check implements Command.
 func (c DeclineOffer) Check() error {
-	var check checker
+	var check store.Checker
 	checkOffer(&check, c.Offer)
 	checkRemark(&check, "/reason", c.Reason)
-	return check.err()
+	return check.Err()
 }
 
-func (c DeclineOffer) apply(tx *Tx) (Result, error) {
+func (c DeclineOffer) apply(tx *Tx) (store.Result, error) {
 	offer, row, err := openOffer(tx, c.Offer)
 	if err != nil {
-		return Result{}, err
+		return store.Result{}, err
 	}
 	tx.subject = row.Handle
-	turnedDown(tx, &row, offer, OfferEndDeclined, string(c.Reason))
+	turnedDown(tx, &row, offer, store.OfferEndDeclined, string(c.Reason))
 	return tx.accept(false), nil
 }
 
 // openOffer returns an offer that is still open, and its conversation.
-func openOffer(tx *Tx, handle OfferHandle) (Offer, Conversation, error) {
+func openOffer(tx *Tx, handle store.OfferHandle) (store.Offer, store.Conversation, error) {
 	offer, ok := tx.Offers.Get(handle)
 	if !ok {
-		return offer, Conversation{}, reject(NotFound, "there is no offer %d; it never existed, or it ended and is no longer retained", handle)
+		return offer, store.Conversation{}, store.Reject(store.NotFound, "there is no offer %d; it never existed, or it ended and is no longer retained", handle)
 	}
 	row, _ := tx.Conversations.Get(offer.Conversation)
 	agent, _ := tx.Agents.Get(offer.Agent)
 	switch offer.EndAt(tx.NowMs) {
-	case OfferOpen:
+	case store.OfferOpen:
 		return offer, row, nil
-	case OfferEndAccepted:
+	case store.OfferEndAccepted:
 		return offer, row, ended(tx, offer, row, "agent %q already accepted offer %d for conversation %q at %s", agent.ID, handle, row.ID, clockTime(offer.EndedMs))
-	case OfferEndDeclined:
+	case store.OfferEndDeclined:
 		return offer, row, ended(tx, offer, row, "agent %q already declined offer %d for conversation %q at %s", agent.ID, handle, row.ID, clockTime(offer.EndedMs))
-	case OfferEndTimedOut:
+	case store.OfferEndTimedOut:
 		return offer, row, ended(tx, offer, row, "offer %d for conversation %q expired at %s", handle, row.ID, clockTime(offer.DueMs))
 	default:
 		return offer, row, ended(tx, offer, row, "offer %d for conversation %q to agent %q was withdrawn (reason: %s)", handle, row.ID, agent.ID, offer.Because)
 	}
 }
 
-func ended(tx *Tx, offer Offer, row Conversation, format string, args ...any) *Rejection {
-	r := lost(tx, row, OfferEnded, format, args...)
+func ended(tx *Tx, offer store.Offer, row store.Conversation, format string, args ...any) *store.Rejection {
+	r := lost(tx, row, store.OfferEnded, format, args...)
 	r.SinceMs = offer.EndedMs
-	if offer.End == OfferOpen {
+	if offer.End == store.OfferOpen {
 		r.SinceMs = min(offer.DueMs, tx.NowMs)
 	}
 	return r
 }
 
-// EndAt returns the offer's status at nowMs, even if the expiry or withdrawal has not been
-// applied yet.
-func (o Offer) EndAt(nowMs int64) OfferEnd {
-	switch {
-	case o.End != OfferOpen:
-		return o.End
-	case o.Because != WithdrawnNot:
-		return OfferEndWithdrawn
-	case nowMs >= o.DueMs:
-		return OfferEndTimedOut
-	default:
-		return OfferOpen
-	}
+// allowed admits the offer's recipient and the team's supervisors.
+func (c AcceptOffer) allowed(tx *Tx, by store.Agent) bool  { return mayAnswer(tx, c.Offer, by) }
+func (c DeclineOffer) allowed(tx *Tx, by store.Agent) bool { return mayAnswer(tx, c.Offer, by) }
+
+func (c AcceptOffer) forbids(tx *Tx, by store.Agent) *store.Rejection {
+	return notRecipient(tx, c.Offer, by)
+}
+func (c DeclineOffer) forbids(tx *Tx, by store.Agent) *store.Rejection {
+	return notRecipient(tx, c.Offer, by)
 }
 
-// allowed admits the offer's recipient and the team's supervisors.
-func (c AcceptOffer) allowed(tx *Tx, by Agent) bool  { return mayAnswer(tx, c.Offer, by) }
-func (c DeclineOffer) allowed(tx *Tx, by Agent) bool { return mayAnswer(tx, c.Offer, by) }
-
-func (c AcceptOffer) forbids(tx *Tx, by Agent) *Rejection  { return notRecipient(tx, c.Offer, by) }
-func (c DeclineOffer) forbids(tx *Tx, by Agent) *Rejection { return notRecipient(tx, c.Offer, by) }
-
 // notRecipient returns the rejection for an agent who responds to someone else's offer.
-func notRecipient(tx *Tx, handle OfferHandle, by Agent) *Rejection {
+func notRecipient(tx *Tx, handle store.OfferHandle, by store.Agent) *store.Rejection {
 	offer, _ := tx.Offers.Get(handle)
 	agent, _ := tx.Agents.Get(offer.Agent)
 	team, _ := tx.Teams.Get(offer.Team)
-	return reject(NotPermitted, "agent %q received offer %d, and agent %q cannot respond on their behalf; only the recipient, a supervisor of team %q or an admin can",
+	return store.Reject(store.NotPermitted, "agent %q received offer %d, and agent %q cannot respond on their behalf; only the recipient, a supervisor of team %q or an admin can",
 		agent.ID, handle, by.ID, team.ID)
 }
 
-func mayAnswer(tx *Tx, handle OfferHandle, by Agent) bool {
+func mayAnswer(tx *Tx, handle store.OfferHandle, by store.Agent) bool {
 	offer, known := tx.Offers.Get(handle)
 	team, _ := tx.Teams.Get(offer.Team)
-	return !known || offer.Agent == by.Handle || supervises(team, by) // an unknown offer is reported as not found
+	return !known || offer.Agent == by.Handle || store.Supervises(team, by) // an unknown offer is reported as not found
 }

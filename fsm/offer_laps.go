@@ -2,49 +2,25 @@ package fsm
 
 import (
 	"slices"
-	"strconv"
 
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/rotation"
 )
 
-// A lap offers a conversation to each eligible member once. An agent who does not accept is
-// skipped as declined, for that conversation only, until the lap ends. The team's fallback then
-// applies immediately. If the conversation is still queued, a new lap starts after the team's
-// pause, so that a sole agent who declines does not block it forever.
-
-// wasAsked reports whether c was offered to the agent in this lap.
-func wasAsked(c *Conversation, agent AgentHandle) bool {
-	_, found := slices.BinarySearch(c.Asked, agent)
-	return found
-}
-
 // addAsked adds the agent to c.Asked. If the list exceeds MaxMembers, agents who have left the
 // team are dropped.
-func addAsked(s *State, c *Conversation, agent AgentHandle) {
+func addAsked(s *store.State, c *store.Conversation, agent store.AgentHandle) {
 	at, found := slices.BinarySearch(c.Asked, agent)
 	if found {
 		return
 	}
 	c.Asked = slices.Insert(slices.Clone(c.Asked), at, agent)
-	if len(c.Asked) > MaxMembers {
-		c.Asked = slices.DeleteFunc(c.Asked, func(a AgentHandle) bool {
+	if len(c.Asked) > store.MaxMembers {
+		c.Asked = slices.DeleteFunc(c.Asked, func(a store.AgentHandle) bool {
 			_, seated := s.Members.Of(c.Assignment.Team, a)
 			return !seated && a != agent
 		})
 	}
-}
-
-// askedText encodes list as part of a conversation's line key. Those agents cannot take the
-// conversation, so it must not share a line with conversations that they can take.
-func askedText(list []AgentHandle) string {
-	if len(list) == 0 {
-		return ""
-	}
-	text := []byte{'\x02'}
-	for _, agent := range list {
-		text = append(strconv.AppendUint(text, uint64(agent), 36), ',')
-	}
-	return string(text)
 }
 
 // allDeclined reports whether a turn found no one because every candidate has had an offer in
@@ -61,7 +37,7 @@ func allDeclined(turn rotation.Turn) bool {
 }
 
 // pause schedules the next lap for c, which is queued or about to be. The caller stores c.
-func pause(tx *Tx, c *Conversation, team Team) {
+func pause(tx *Tx, c *store.Conversation, team store.Team) {
 	if len(c.Asked) > 0 && c.Assignment.AgainMs == 0 {
 		c.Assignment.AgainMs = tx.NowMs + team.Rotation.Pause()
 		tx.Timers.Put(againTimer(c))
@@ -69,21 +45,21 @@ func pause(tx *Tx, c *Conversation, team Team) {
 }
 
 // stopPause cancels the next lap when c leaves the queue. The caller stores c.
-func stopPause(tx *Tx, c *Conversation) {
+func stopPause(tx *Tx, c *store.Conversation) {
 	if c.Assignment.AgainMs != 0 {
 		tx.Timers.Delete(againTimer(c))
 		c.Assignment.AgainMs = 0
 	}
 }
 
-func againTimer(c *Conversation) Timer {
-	return Timer{DueMs: c.Assignment.AgainMs, Kind: TimerOfferAgain, Ref: uint64(c.Handle)}
+func againTimer(c *store.Conversation) store.Timer {
+	return store.Timer{DueMs: c.Assignment.AgainMs, Kind: store.TimerOfferAgain, Ref: uint64(c.Handle)}
 }
 
 // askAgain starts a new lap when the pause ends.
-func askAgain(tx *Tx, handle ConversationHandle) {
+func askAgain(tx *Tx, handle store.ConversationHandle) {
 	c, ok := tx.Conversations.Get(handle)
-	if !ok || c.Assignment.State != StateWaiting || c.Assignment.AgainMs == 0 {
+	if !ok || c.Assignment.State != store.StateWaiting || c.Assignment.AgainMs == 0 {
 		return
 	}
 	team, _ := tx.Teams.Get(c.Assignment.Team)
@@ -92,25 +68,25 @@ func askAgain(tx *Tx, handle ConversationHandle) {
 	if q, _ := tx.Queues.Get(team.Handle); q.Unserved || !heads(tx.State, c) {
 		return // it is served with the rest of the queue, in order
 	}
-	o := decisionContext{trigger: QueueResumed, event: ConversationAssigned}
+	o := decisionContext{trigger: store.QueueResumed, event: store.ConversationAssigned}
 	ch := chooseInOrder(tx, team, &c)
 	switch {
-	case ch.Found && team.Rotation.excludes(c):
+	case ch.Found && team.Rotation.Excludes(c):
 		leave(tx, &c, team)
 		exclude(tx, &c, o.trigger, o.event, nil)
 	case ch.Found:
 		leave(tx, &c, team)
 		award(tx, &c, team, ch, o)
-	case c.Assignment.Cause == CauseDeclined:
-		o.event = ConversationRequeued
+	case c.Assignment.Cause == store.CauseDeclined:
+		o.event = store.ConversationRequeued
 		waitOn(tx, &c, team, ch.Turn, o)
 	}
 }
 
 // heads reports whether the queued conversation c is first in its line.
-func heads(s *State, c Conversation) bool {
-	head, ok := s.Conversations.lines.next(stand{lineOf(&c), place{team: c.Assignment.Team}})
-	return ok && head.handle == c.Handle
+func heads(s *store.State, c store.Conversation) bool {
+	head, ok := s.Conversations.Lines.Next(store.LineKey{store.LineOf(&c), store.QueueKey{Team: c.Assignment.Team}})
+	return ok && head.Handle == c.Handle
 }
 
 // maxLapLooks limits the lines examined per team when an offer ends. Further lines wait for the
@@ -124,13 +100,13 @@ func endLaps(tx *Tx, v vacancy) {
 	if tx.Queues.Len() == 0 {
 		return
 	}
-	for _, handle := range slices.Collect(tx.Members.TeamsOf(v.agent)) {
+	for _, handle := range slices.Collect(tx.Members.TeamsOf(v.Agent)) {
 		team, _ := tx.Teams.Get(handle)
-		m, _ := tx.Members.Of(handle, v.agent)
+		m, _ := tx.Members.Of(handle, v.Agent)
 		if team.Rotation.OfferMs == 0 || m.Verdict == rotation.Eligible || m.Verdict == rotation.Offered {
 			continue
 		}
-		for _, conversation := range lapsOver(tx.State, team, v.agent) {
+		for _, conversation := range lapsOver(tx.State, team, v.Agent) {
 			if !tx.step() {
 				return
 			}
@@ -140,11 +116,11 @@ func endLaps(tx *Tx, v vacancy) {
 }
 
 // lapsOver returns the team's queued conversations that have no one left to be offered to.
-func lapsOver(s *State, team Team, agent AgentHandle) (list []ConversationHandle) {
+func lapsOver(s *store.State, team store.Team, agent store.AgentHandle) (list []store.ConversationHandle) {
 	looks := maxLapLooks
-	for head := range s.Conversations.heads(team.Handle, 0) {
-		c, _ := s.Conversations.Get(head.handle)
-		if len(c.Asked) == 0 || wasAsked(&c, agent) || c.Assignment.Cause == CauseDeclined {
+	for head := range s.Conversations.Heads(team.Handle, 0) {
+		c, _ := s.Conversations.Get(head.Handle)
+		if len(c.Asked) == 0 || store.WasAsked(&c, agent) || c.Assignment.Cause == store.CauseDeclined {
 			continue
 		}
 		if looks--; looks < 0 {
@@ -153,25 +129,25 @@ func lapsOver(s *State, team Team, agent AgentHandle) (list []ConversationHandle
 		if ch := choose(s, team, &c); ch.Found || !allDeclined(ch.Turn) {
 			continue
 		}
-		for at := range s.Conversations.lines.From(head) {
-			if at.line != head.line || at.team != head.team || len(list) == StepsPerEntry {
+		for at := range s.Conversations.Lines.From(head) {
+			if at.QueueLine != head.QueueLine || at.Team != head.Team || len(list) == StepsPerEntry {
 				break
 			}
-			list = append(list, at.handle)
+			list = append(list, at.Handle)
 		}
 	}
 	return list
 }
 
-func endLap(tx *Tx, team Team, handle ConversationHandle, because Event) {
+func endLap(tx *Tx, team store.Team, handle store.ConversationHandle, because store.Event) {
 	c, _ := tx.Conversations.Get(handle)
 	ch := choose(tx.State, team, &c)
-	if c.Assignment.State != StateWaiting || c.Assignment.Team != team.Handle || ch.Found || !allDeclined(ch.Turn) {
+	if c.Assignment.State != store.StateWaiting || c.Assignment.Team != team.Handle || ch.Found || !allDeclined(ch.Turn) {
 		return
 	}
-	o := decisionContext{trigger: because, event: ConversationAssigned, allDeclined: true}
+	o := decisionContext{trigger: because, event: store.ConversationAssigned, allDeclined: true}
 	if _, _, falls := nextStep(tx.State, c.Assignment.Progress); !falls {
-		o.cause = CauseDeclined
+		o.cause = store.CauseDeclined
 		waitOn(tx, &c, team, ch.Turn, o) // it stays in the queue
 		return
 	}

@@ -6,10 +6,12 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // offering returns a lab with n agents who are there, in a team that asks.
-func offering(t testing.TB, n int, rotation RotationSettings) *lab {
+func offering(t testing.TB, n int, rotation store.RotationSettings) *lab {
 	l := newLab(t)
 	rotation.OfferSeconds = number(60)
 	l.staff(n, rotation)
@@ -20,20 +22,20 @@ func offering(t testing.TB, n int, rotation RotationSettings) *lab {
 }
 
 // offerOf returns the open offer of agent i.
-func (l *lab) offerOf(i int) Offer {
+func (l *lab) offerOf(i int) store.Offer {
 	l.t.Helper()
 	offer, ok := l.state.Offers.OfAgent(l.agent(i))
-	if !ok || offer.Because != WithdrawnNot {
+	if !ok || offer.Because != store.WithdrawnNot {
 		l.t.Fatalf("%s is not asked: %+v", agentID(i), offer)
 	}
 	return offer
 }
 
 // withdrawnOnly checks that the last entry withdrew an offer to agent 0 for a reason.
-func (l *lab) withdrawnOnly(why Withdrawal) {
+func (l *lab) withdrawnOnly(why store.Withdrawal) {
 	l.t.Helper()
 	for _, rec := range l.records() {
-		if rec.Event == OfferWithdrawn && rec.Agent == l.agent(0) && rec.Reason == why.String() {
+		if rec.Event == store.OfferWithdrawn && rec.Agent == l.agent(0) && rec.Reason == why.String() {
 			return
 		}
 	}
@@ -44,21 +46,21 @@ func (l *lab) withdrawnOnly(why Withdrawal) {
 // withdrawn in the very entry.
 func TestEveryWithdrawal(t *testing.T) {
 	limited := PutAgent{ID: agentID(0), Name: string(agentID(0)), Limits: &LimitSettings{Open: number(1)}}
-	for why, commands := range map[Withdrawal][]Command{
-		WithdrawnDecided:  {CloseConversation{"c"}},
-		WithdrawnPresence: {away(0)},
-		WithdrawnMember:   {DeleteMember{Team: "t", Agent: agentID(0)}},
-		WithdrawnAccess:   {putAgent(7), PutInboxAccess{"i", agentID(7)}},
-		WithdrawnLimits:   {limited, AssignConversation{Conversation: "d", Agent: agentID(0)}},
-		WithdrawnSkills:   {PutAgent{ID: agentID(0), Name: string(agentID(0))}},
+	for why, commands := range map[store.Withdrawal][]Command{
+		store.WithdrawnDecided:  {CloseConversation{"c"}},
+		store.WithdrawnPresence: {away(0)},
+		store.WithdrawnMember:   {DeleteMember{Team: "t", Agent: agentID(0)}},
+		store.WithdrawnAccess:   {putAgent(7), PutInboxAccess{"i", agentID(7)}},
+		store.WithdrawnLimits:   {limited, AssignConversation{Conversation: "d", Agent: agentID(0)}},
+		store.WithdrawnSkills:   {PutAgent{ID: agentID(0), Name: string(agentID(0))}},
 	} {
 		t.Run(why.String(), func(t *testing.T) {
 			l := newLab(t)
-			l.staff(1, RotationSettings{OfferSeconds: number(60)})
+			l.staff(1, store.RotationSettings{OfferSeconds: number(60)})
 			open := OpenConversation{ID: "c", Inbox: "i", Contact: "p"}
-			if why == WithdrawnSkills {
+			if why == store.WithdrawnSkills {
 				l.accept(PutAgent{ID: agentID(0), Name: string(agentID(0)), Languages: []string{"es"}})
-				open.Requires = &Requirement{Language: "es"}
+				open.Requires = &store.Requirement{Language: "es"}
 			}
 			l.accept(available(0), open, openIt("d"))
 			l.offerOf(0)
@@ -72,11 +74,11 @@ func TestEveryWithdrawal(t *testing.T) {
 // not matter.
 func TestAReleaseWithdraws(t *testing.T) {
 	for _, to := range []string{toKeep, toRequeue} {
-		l := offering(t, 2, RotationSettings{AssignTo: "anyone"})
+		l := offering(t, 2, store.RotationSettings{AssignTo: "anyone"})
 		l.accept(openIt("c"))
 		l.offerOf(0)
 		l.accept(ReleaseAgent{Agent: agentID(0), To: to})
-		l.withdrawnOnly(WithdrawnPresence)
+		l.withdrawnOnly(store.WithdrawnPresence)
 		l.offerOf(1)
 	}
 }
@@ -85,7 +87,7 @@ func TestAReleaseWithdraws(t *testing.T) {
 // over, or she is taken out of it, her offer is withdrawn.
 func TestAShiftsEndWithdraws(t *testing.T) {
 	hours := func(l *lab, agents ...RosterEntry) PutSchedule {
-		c := office(horizon(l.nowMs, 3, Flip{AtMs: l.nowMs + 10_000, On: 0}), "late")
+		c := office(horizon(l.nowMs, 3, store.Flip{AtMs: l.nowMs + 10_000, On: 0}), "late")
 		c.Shifts[0].Agents = agents
 		return c
 	}
@@ -96,18 +98,18 @@ func TestAShiftsEndWithdraws(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			l := newLab(t)
-			l.staff(2, RotationSettings{OfferSeconds: number(60)})
+			l.staff(2, store.RotationSettings{OfferSeconds: number(60)})
 			l.accept(PutGroup{ID: "g", Name: "G"}, PutGroupMember{"g", agentID(0)})
 			l.accept(hours(l, RosterEntry{Group: "g"}))
 			l.accept(openIt("c"))
 			c := l.conversation("c")
 			row, _ := l.state.Schedules.ByID("office")
-			c.Home, c.Narrowed = c.Assignment.Team, &Narrowing{Team: c.Assignment.Team, Override: PolicyOverride{Shift: row.Handle}}
+			c.Home, c.Narrowed = c.Assignment.Team, &store.Narrowing{Team: c.Assignment.Team, Override: store.PolicyOverride{Shift: row.Handle}}
 			l.state.Conversations.Put(c)
 			l.accept(available(0))
 			l.offerOf(0)
 			end(l)
-			l.withdrawnOnly(WithdrawnShift)
+			l.withdrawnOnly(store.WithdrawnShift)
 		})
 	}
 }
@@ -116,13 +118,13 @@ func TestAShiftsEndWithdraws(t *testing.T) {
 // another offer. When that makes her full, or she goes, the fallback takes over at once.
 func TestALapEndsWithTheLast(t *testing.T) {
 	for name, last := range map[string]Command{"accepts": AcceptOffer{}, "goes": away(1)} {
-		for _, fallback := range []*FallbackSettings{nil, {To: "team_inbox", AfterSeconds: number(900)}} {
+		for _, fallback := range []*store.FallbackSettings{nil, {To: "team_inbox", AfterSeconds: number(900)}} {
 			t.Run(fmt.Sprint(name, " ", fallback != nil), func(t *testing.T) {
-				l := offering(t, 2, RotationSettings{Fallback: fallback})
+				l := offering(t, 2, store.RotationSettings{Fallback: fallback})
 				l.accept(PutAgent{ID: agentID(1), Name: string(agentID(1)), Limits: &LimitSettings{Open: number(1)}})
 				l.accept(openIt("c"), openIt("d"))
 				l.accept(DeclineOffer{Offer: l.offerOf(0).Handle})
-				if c := l.conversation("c"); c.Assignment.State != StateWaiting || c.Assignment.Cause == CauseDeclined {
+				if c := l.conversation("c"); c.Assignment.State != store.StateWaiting || c.Assignment.Cause == store.CauseDeclined {
 					t.Fatalf("c is %+v", c.Assignment)
 				}
 				if _, ok := last.(AcceptOffer); ok {
@@ -130,7 +132,7 @@ func TestALapEndsWithTheLast(t *testing.T) {
 				}
 				l.accept(last)
 				at := l.conversation("c").Assignment
-				if fallback == nil && (at.State != StateWaiting || at.Cause != CauseDeclined) || fallback != nil && at.State != StateManual {
+				if fallback == nil && (at.State != store.StateWaiting || at.Cause != store.CauseDeclined) || fallback != nil && at.State != store.StateManual {
 					t.Errorf("c is %+v", at)
 				}
 			})
@@ -140,10 +142,10 @@ func TestALapEndsWithTheLast(t *testing.T) {
 
 // TestWhoseOfferItIs: who may not answer is told who may.
 func TestWhoseOfferItIs(t *testing.T) {
-	l := offering(t, 2, RotationSettings{})
+	l := offering(t, 2, store.RotationSettings{})
 	l.accept(PutAgent{ID: "x", Name: "X", Role: "agent"}, openIt("c"))
 	r := l.refuse(AcceptOffer{l.offerOf(0).Handle})
-	if r.Reason != NotPermitted || !strings.Contains(r.Detail, string(agentID(0))) || !strings.Contains(r.Detail, `team "t"`) {
+	if r.Reason != store.NotPermitted || !strings.Contains(r.Detail, string(agentID(0))) || !strings.Contains(r.Detail, `team "t"`) {
 		t.Errorf("refused: %+v", r)
 	}
 }
@@ -152,16 +154,16 @@ func TestWhoseOfferItIs(t *testing.T) {
 func TestNoMoreEndedOffersThanTheLimit(t *testing.T) {
 	l := newLab(t)
 	const more = StepsPerEntry + 10
-	for i := range MaxEndedOffers + more {
-		l.state.Offers.Put(Offer{Handle: OfferHandle(i + 1), End: OfferEndDeclined, EndedMs: l.nowMs + int64(i)/1000})
+	for i := range store.MaxEndedOffers + more {
+		l.state.Offers.Put(store.Offer{Handle: store.OfferHandle(i + 1), End: store.OfferEndDeclined, EndedMs: l.nowMs + int64(i)/1000})
 	}
 	l.apply()
-	if n := l.state.Offers.Len(); n != MaxEndedOffers+10 {
+	if n := l.state.Offers.Len(); n != store.MaxEndedOffers+10 {
 		t.Fatalf("after one entry there are %d", n)
 	}
 	l.apply()
 	l.apply()
-	if _, kept := l.state.Offers.Get(more); kept || l.state.Offers.Len() != MaxEndedOffers {
+	if _, kept := l.state.Offers.Get(more); kept || l.state.Offers.Len() != store.MaxEndedOffers {
 		t.Fatalf("%d are kept", l.state.Offers.Len())
 	}
 }
@@ -172,7 +174,7 @@ func BenchmarkOfferLines(b *testing.B) {
 	for _, n := range []int{1000, 10_000} {
 		b.Run(fmt.Sprint(n), func(b *testing.B) {
 			l := newLab(b)
-			l.staff(500, RotationSettings{OfferSeconds: number(60), OfferPauseSeconds: number(3600)})
+			l.staff(500, store.RotationSettings{OfferSeconds: number(60), OfferPauseSeconds: number(3600)})
 			l.acceptAll(openMany("c", n))
 			draw := rand.New(rand.NewPCG(1, 2))
 			for _, c := range slices.Collect(l.state.Conversations.All()) {

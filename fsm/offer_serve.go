@@ -1,6 +1,11 @@
 package fsm
 
-import "github.com/rondohq/rondo/rotation"
+import (
+	"slices"
+
+	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/rotation"
+)
 
 // maxSoonLooks is how many queued conversations serveSoon examines.
 const maxSoonLooks = 32
@@ -9,18 +14,18 @@ const maxSoonLooks = 32
 // in its own line because different agents declined it. The agent gets only one offer, usually
 // from the front of the queue, so there is no need to scan all lines. It reports whether it
 // served the agent and the agent is now ineligible.
-func serveSoon(tx *Tx, team Team, agent AgentHandle, trigger Event) bool {
+func serveSoon(tx *Tx, team store.Team, agent store.AgentHandle, trigger store.Event) bool {
 	looks := maxSoonLooks
-	for at := range tx.Conversations.queues.From(place{team: team.Handle}) {
-		if looks--; at.team != team.Handle || looks < 0 {
+	for at := range tx.Conversations.Queues.From(store.QueueKey{Team: team.Handle}) {
+		if looks--; at.Team != team.Handle || looks < 0 {
 			return false
 		}
-		c, _ := tx.Conversations.Get(at.handle)
+		c, _ := tx.Conversations.Get(at.Handle)
 		if !mayGet(tx.State, team, &c, agent) {
 			continue
 		}
 		ch := choose(tx.State, team, &c)
-		if !ch.Found || AgentHandle(ch.Next.Agent) != agent || team.Rotation.excludes(c) || !tx.step() {
+		if !ch.Found || store.AgentHandle(ch.Next.Agent) != agent || team.Rotation.Excludes(c) || !tx.step() {
 			return false
 		}
 		serveFirst(tx, team, c, ch, trigger)
@@ -29,3 +34,6 @@ func serveSoon(tx *Tx, team Team, agent AgentHandle, trigger Event) bool {
 	}
 	return false
 }
+
+// OfferEndNames returns the names of all offer statuses, including open.
+func OfferEndNames() []string { return slices.Clone(store.OfferEnds) }

@@ -5,17 +5,19 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/rondohq/rondo/rotation"
 	"pgregory.net/rapid"
+
+	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/rotation"
 )
 
 func stormOffers(t *rapid.T) *uint32 { return limitOrNil(pickOne(t, []int{0, 0, 5, 30}, "offer")) }
 
 // drawOffer answers an offer: mostly an open one, else one that has ended or never was.
 func (w *storm) drawOffer(t *rapid.T) Command {
-	list := []OfferHandle{99_999}
+	list := []store.OfferHandle{99_999}
 	for row := range w.state.Offers.All() {
-		if row.End == OfferOpen {
+		if row.End == store.OfferOpen {
 			list = append(list, row.Handle, row.Handle)
 		}
 		list = append(list, row.Handle)
@@ -32,8 +34,8 @@ func (w *storm) drawOffer(t *rapid.T) Command {
 // hold after every entry.
 func TestOffersStorm(t *testing.T) {
 	isLong(t)
-	ends := map[OfferEnd]int{}
-	why := map[Withdrawal]int{}
+	ends := map[store.OfferEnd]int{}
+	why := map[store.Withdrawal]int{}
 	laps := 0
 	few := func() (list []string) { // that each reason occurs is for TestEveryWithdrawal
 		if len(ends) < 5 || len(why) < 3 || laps == 0 {
@@ -44,8 +46,8 @@ func TestOffersStorm(t *testing.T) {
 	checkUntilMet(t, few, func(t *rapid.T) {
 		w := newStorm(t, map[string]int{})
 		w.apply(t, []Item{
-			w.item("system:setup", PutTeam{ID: "t", Name: "T", Members: []TeamMember{{Agent: "a"}, {Agent: "b"}, {Agent: "c"}}, Rotation: &RotationSettings{OfferSeconds: number(30)}}),
-			w.item("system:setup", PutTeam{ID: "v", Name: "V", Members: []TeamMember{{Agent: "a"}, {Agent: "d"}}, Rotation: &RotationSettings{OfferSeconds: number(60), OfferPauseSeconds: number(5)}}),
+			w.item("system:setup", PutTeam{ID: "t", Name: "T", Members: []TeamMember{{Agent: "a"}, {Agent: "b"}, {Agent: "c"}}, Rotation: &store.RotationSettings{OfferSeconds: number(30)}}),
+			w.item("system:setup", PutTeam{ID: "v", Name: "V", Members: []TeamMember{{Agent: "a"}, {Agent: "d"}}, Rotation: &store.RotationSettings{OfferSeconds: number(60), OfferPauseSeconds: number(5)}}),
 			w.item("system:setup", PutInbox{ID: "k", Name: "K", Assignment: InboxAssignment{Mode: "rotation", Team: "v"}}),
 			w.item("system:setup", DeleteRule{"ra"}), w.item("system:setup", DeleteRule{"rb"}),
 		})
@@ -64,12 +66,12 @@ func TestOffersStorm(t *testing.T) {
 		}
 		for row := range w.state.Offers.All() {
 			ends[row.End]++
-			if row.End == OfferEndWithdrawn {
+			if row.End == store.OfferEndWithdrawn {
 				why[row.Because]++
 			}
 		}
 		for c := range w.state.Conversations.All() {
-			laps += int(bit(c.Assignment.Cause == CauseDeclined))
+			laps += int(store.BoolToBit(c.Assignment.Cause == store.CauseDeclined))
 		}
 		w.calm(t)
 	})
@@ -79,14 +81,14 @@ func TestOffersStorm(t *testing.T) {
 func (w *storm) drawAroundOffers(t *rapid.T) Command {
 	switch upTo(t, 11, "around") {
 	case 0, 1, 2:
-		return OpenConversation{ID: ConversationID(w.minted()), Inbox: pickOne(t, []InboxID{"i", "i", "k"}, "inbox"), Contact: pickOne(t, []ContactID{"p", "q"}, "contact"),
-			Priority: uint8(upTo(t, 1, "priority")), Requires: pickOne(t, []*Requirement{nil, nil, nil, {Language: "es"}}, "requires")}
+		return OpenConversation{ID: store.ConversationID(w.minted()), Inbox: pickOne(t, []store.InboxID{"i", "i", "k"}, "inbox"), Contact: pickOne(t, []store.ContactID{"p", "q"}, "contact"),
+			Priority: uint8(upTo(t, 1, "priority")), Requires: pickOne(t, []*store.Requirement{nil, nil, nil, {Language: "es"}}, "requires")}
 	case 3, 4, 5:
 		return w.drawOffer(t)
 	case 6:
 		return PutPresence{Agent: stormAgent(t), Status: pickOne(t, []string{"available", "available", "away", "in_break", "unavailable"}, "status")}
 	case 7:
-		agent := pickOne(t, []AgentID{"a", "b", "c", "d"}, "agent")
+		agent := pickOne(t, []store.AgentID{"a", "b", "c", "d"}, "agent")
 		return PutAgent{ID: agent, Name: string(agent), SortKey: sortKeyOf(string(agent)), Role: "supervisor", Languages: pickOne(t, [][]string{nil, {"es"}}, "languages"),
 			Limits: &LimitSettings{Open: stormLimit(t)}}
 	case 8:
@@ -100,33 +102,33 @@ func (w *storm) drawAroundOffers(t *rapid.T) Command {
 }
 
 // checkOpenOffers: what must hold of offers between entries.
-func checkOpenOffers(t *rapid.T, s *State) {
-	armed := map[Timer]bool{}
+func checkOpenOffers(t *rapid.T, s *store.State) {
+	armed := map[store.Timer]bool{}
 	for timer := range s.Timers.All() {
-		armed[timer] = timer.Kind == TimerOffer || timer.Kind == TimerOfferAgain
+		armed[timer] = timer.Kind == store.TimerOffer || timer.Kind == store.TimerOfferAgain
 	}
-	ofAgent, ofConversation := map[AgentHandle]bool{}, map[ConversationHandle]bool{}
+	ofAgent, ofConversation := map[store.AgentHandle]bool{}, map[store.ConversationHandle]bool{}
 	for row := range s.Offers.All() {
-		if (row.End == OfferOpen) != (row.EndedMs == 0) || (row.End == OfferEndWithdrawn) && row.Because == WithdrawnNot {
+		if (row.End == store.OfferOpen) != (row.EndedMs == 0) || (row.End == store.OfferEndWithdrawn) && row.Because == store.WithdrawnNot {
 			t.Fatalf("an offer that cannot be: %+v", row)
 		}
-		if row.End != OfferOpen {
+		if row.End != store.OfferOpen {
 			continue
 		}
 		c, _ := s.Conversations.Get(row.Conversation)
 		switch {
 		case ofAgent[row.Agent] || ofConversation[row.Conversation]:
 			t.Fatalf("asked twice at once: %+v", row)
-		case c.Assignment.State != StateOffered || c.Assignment.Offered != row.Agent || c.Assignment.Team != row.Team || c.Status != StatusOpen || c.Assignment.Assignee != 0:
+		case c.Assignment.State != store.StateOffered || c.Assignment.Offered != row.Agent || c.Assignment.Team != row.Team || c.Status != store.StatusOpen || c.Assignment.Assignee != 0:
 			t.Fatalf("offer %+v of %s, which is %+v", row, c.ID, c.Assignment)
-		case wasAsked(&c, row.Agent):
+		case store.WasAsked(&c, row.Agent):
 			t.Fatalf("%s is offered to %d once more in this lap: %v", c.ID, row.Agent, c.Asked)
-		case row.Because == WithdrawnNot && !armed[row.timer()]:
+		case row.Because == store.WithdrawnNot && !armed[row.Timer()]:
 			t.Fatalf("nothing ends offer %+v", row)
-		case row.Because == WithdrawnNot && stale(s, row) != WithdrawnNot:
+		case row.Because == store.WithdrawnNot && stale(s, row) != store.WithdrawnNot:
 			t.Fatalf("offer %+v stands, though %s", row, stale(s, row))
 		}
-		delete(armed, row.timer())
+		delete(armed, row.Timer())
 		ofAgent[row.Agent], ofConversation[row.Conversation] = true, true
 		for team := range s.Members.TeamsOf(row.Agent) {
 			if m, _ := s.Members.Of(team, row.Agent); m.Verdict == rotation.Eligible {
@@ -138,13 +140,13 @@ func checkOpenOffers(t *rapid.T, s *State) {
 }
 
 // checkAsked is checkOpenOffers of conversations.
-func checkAsked(t *rapid.T, s *State, offered map[ConversationHandle]bool, armed map[Timer]bool) {
+func checkAsked(t *rapid.T, s *store.State, offered map[store.ConversationHandle]bool, armed map[store.Timer]bool) {
 	for c := range s.Conversations.All() {
-		waits := c.Assignment.State == StateWaiting
+		waits := c.Assignment.State == store.StateWaiting
 		switch {
-		case (c.Assignment.State == StateOffered) != offered[c.Handle], (c.Assignment.Offered != 0) != offered[c.Handle]:
+		case (c.Assignment.State == store.StateOffered) != offered[c.Handle], (c.Assignment.Offered != 0) != offered[c.Handle]:
 			t.Fatalf("%s is %+v, an offer is open: %v", c.ID, c.Assignment, offered[c.Handle])
-		case !slices.IsSorted(c.Asked), len(c.Asked) > 0 && !c.Assignment.queued():
+		case !slices.IsSorted(c.Asked), len(c.Asked) > 0 && !c.Assignment.Queued():
 			t.Fatalf("%s remembers %v, and is %+v", c.ID, c.Asked, c.Assignment)
 		case (c.Assignment.AgainMs != 0) != (waits && len(c.Asked) > 0), c.Assignment.AgainMs != 0 && !armed[againTimer(&c)]:
 			t.Fatalf("%s is %+v, asked %v: nobody will ever be asked again", c.ID, c.Assignment, c.Asked)
@@ -157,7 +159,7 @@ func checkAsked(t *rapid.T, s *State, offered map[ConversationHandle]bool, armed
 		}
 	}
 	for m := range s.Members.All() {
-		if m.Verdict == rotation.Offered && !hasOffer(s, m.Agent) {
+		if m.Verdict == rotation.Offered && !store.HasOffer(s, m.Agent) {
 			t.Fatalf("agent %d cannot be picked in team %d for an offer that is not there", m.Agent, m.Team)
 		}
 	}

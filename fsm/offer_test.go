@@ -3,10 +3,12 @@ package fsm
 import (
 	"testing"
 	"time"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // openOffers counts the offers that are open.
-func (l *lab) openOffers() int { return l.state.Offers.ofAgent.Len() }
+func (l *lab) openOffers() int { return l.state.Offers.OpenByAgent.Len() }
 
 // TestManyOffersAreWithdrawnInPortions: when a whole team may not have what was offered
 // any more, no entry does more than its share, nothing can be accepted meanwhile, and
@@ -14,7 +16,7 @@ func (l *lab) openOffers() int { return l.state.Offers.ofAgent.Len() }
 func TestManyOffersAreWithdrawnInPortions(t *testing.T) {
 	const n = 600
 	l := newLab(t)
-	l.staff(n, RotationSettings{OfferSeconds: number(60)})
+	l.staff(n, store.RotationSettings{OfferSeconds: number(60)})
 	var come []Command
 	for i := range n {
 		come = append(come, available(i))
@@ -27,11 +29,11 @@ func TestManyOffersAreWithdrawnInPortions(t *testing.T) {
 	l.accept(putAgent(n), PutInboxAccess{"i", agentID(n)})
 	for round := 0; l.openOffers() > 0; round++ {
 		before := l.openOffers()
-		var last OfferHandle
-		for handle := range l.state.Offers.stale.From(0) {
+		var last store.OfferHandle
+		for handle := range l.state.Offers.Stale.From(0) {
 			last = handle
 		}
-		if r := l.apply(l.item(AcceptOffer{last}))[0].Rejection; r == nil || r.Reason != OfferEnded {
+		if r := l.apply(l.item(AcceptOffer{last}))[0].Rejection; r == nil || r.Reason != store.OfferEnded {
 			t.Fatalf("the answer to a stale offer: %+v", r)
 		}
 		if withdrawn := before - l.openOffers(); withdrawn > StepsPerEntry+2 || withdrawn == 0 || round > 5 {
@@ -51,21 +53,21 @@ func TestManyOffersAreWithdrawnInPortions(t *testing.T) {
 // TestEndedOffersAreForgotten: what became of an offer is known for a day.
 func TestEndedOffersAreForgotten(t *testing.T) {
 	l := newLab(t)
-	l.staff(1, RotationSettings{OfferSeconds: number(60)})
+	l.staff(1, store.RotationSettings{OfferSeconds: number(60)})
 	l.accept(available(0), openIt("c"))
 	offer, open := l.state.Offers.OfAgent(l.agent(0))
 	if !open {
 		t.Fatal("nobody was asked")
 	}
 	l.accept(AcceptOffer{offer.Handle})
-	l.nowMs += OfferKeptMs
+	l.nowMs += store.OfferKeptMs
 	l.apply()
-	if r := l.refuse(AcceptOffer{offer.Handle}); r.Reason != OfferEnded {
+	if r := l.refuse(AcceptOffer{offer.Handle}); r.Reason != store.OfferEnded {
 		t.Fatalf("a day later: %+v", r)
 	}
 	l.nowMs += time.Second.Milliseconds()
 	l.apply()
-	if r := l.refuse(AcceptOffer{offer.Handle}); r.Reason != NotFound {
+	if r := l.refuse(AcceptOffer{offer.Handle}); r.Reason != store.NotFound {
 		t.Fatalf("after a day: %+v", r)
 	}
 }
@@ -75,7 +77,7 @@ func TestEndedOffersAreForgotten(t *testing.T) {
 func TestALapAsksEverybodyOnce(t *testing.T) {
 	const n = 5
 	l := newLab(t)
-	l.staff(n, RotationSettings{OfferSeconds: number(5), OfferPauseSeconds: number(3600)})
+	l.staff(n, store.RotationSettings{OfferSeconds: number(5), OfferPauseSeconds: number(3600)})
 	for i := range n {
 		l.accept(available(i))
 	}
@@ -85,12 +87,12 @@ func TestALapAsksEverybodyOnce(t *testing.T) {
 		l.apply()
 	}
 	type ask struct {
-		conversation ConversationHandle
-		agent        AgentHandle
+		conversation store.ConversationHandle
+		agent        store.AgentHandle
 	}
 	asked := map[ask]int{}
-	for rec := range l.state.Records.From(RecordID{}) {
-		if rec.Event == OfferMade {
+	for rec := range l.state.Records.From(store.RecordID{}) {
+		if rec.Event == store.OfferMade {
 			asked[ask{rec.Conversation, rec.Agent}]++
 		}
 	}

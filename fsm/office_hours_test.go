@@ -5,13 +5,14 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/rotation"
 )
 
 // hours puts an inbox that waits for the schedule office, which opens after ms.
 func (l *lab) hours(ms int64) {
 	l.t.Helper()
-	l.accept(office(horizon(l.nowMs, 0, Flip{AtMs: l.nowMs + ms, On: 1})))
+	l.accept(office(horizon(l.nowMs, 0, store.Flip{AtMs: l.nowMs + ms, On: 1})))
 	l.accept(PutInbox{ID: "i", Name: "I", Assignment: InboxAssignment{Mode: "rotation", Team: "t", Hours: "office", OutsideHours: "wait"}})
 }
 
@@ -20,7 +21,7 @@ func (l *lab) hours(ms int64) {
 func TestManyWaitForTheMorning(t *testing.T) {
 	const n = StepsPerEntry + 50
 	l := newLab(t)
-	l.staff(2, RotationSettings{})
+	l.staff(2, store.RotationSettings{})
 	l.accept(available(0), available(1))
 	l.hours(1000)
 	for i := range n {
@@ -30,7 +31,7 @@ func TestManyWaitForTheMorning(t *testing.T) {
 	var order []string
 	look := func() {
 		for _, rec := range l.records() {
-			if rec.Event == ConversationRequeued {
+			if rec.Event == store.ConversationRequeued {
 				c, _ := l.state.Conversations.Get(rec.Conversation)
 				order = append(order, string(c.ID))
 			}
@@ -38,7 +39,7 @@ func TestManyWaitForTheMorning(t *testing.T) {
 	}
 	l.accept(openIt("late"))
 	look()
-	if got := l.conversation("late").Assignment; got.Cause != CauseOutsideHours {
+	if got := l.conversation("late").Assignment; got.Cause != store.CauseOutsideHours {
 		t.Errorf("what came while others waited is %s (%s)", got.State, got.Cause)
 	}
 	for due, ok := l.state.NextDue(); ok && due <= l.nowMs; due, ok = l.state.NextDue() {
@@ -55,8 +56,8 @@ func TestManyWaitForTheMorning(t *testing.T) {
 func TestManyFollowAShift(t *testing.T) {
 	const n = StepsPerEntry + 100
 	l := newLab(t)
-	l.staff(n, RotationSettings{})
-	put := office(horizon(l.nowMs, 0, Flip{AtMs: l.nowMs + 1000, On: 3}, Flip{AtMs: l.nowMs + 2000, On: 0}), "early")
+	l.staff(n, store.RotationSettings{})
+	put := office(horizon(l.nowMs, 0, store.Flip{AtMs: l.nowMs + 1000, On: 3}, store.Flip{AtMs: l.nowMs + 2000, On: 0}), "early")
 	put.Presence = true
 	for i := range n {
 		put.Shifts[0].Agents = append(put.Shifts[0].Agents, RosterEntry{Agent: agentID(i)})
@@ -92,16 +93,16 @@ func TestManyFollowAShift(t *testing.T) {
 // removed schedule is closed.
 func TestAskSchedules(t *testing.T) {
 	l := newLab(t)
-	l.staff(3, RotationSettings{})
+	l.staff(3, store.RotationSettings{})
 	l.group("g", 1)
-	put := office(horizon(l.nowMs, 0, Flip{AtMs: l.nowMs + 1000, On: 3}), "early")
+	put := office(horizon(l.nowMs, 0, store.Flip{AtMs: l.nowMs + 1000, On: 3}), "early")
 	put.Shifts[0].Agents = []RosterEntry{{Agent: agentID(0)}, {Group: "g"}}
 	l.accept(put)
 	row, _ := l.state.Schedules.ByID("office")
 	ask := func() string {
-		said := []string{fmt.Sprint(scheduleOpen(l.state, row.Handle))}
+		said := []string{fmt.Sprint(store.ScheduleOpen(l.state, row.Handle))}
 		for i := range 3 {
-			said = append(said, fmt.Sprint(onShift(l.state, row.Handle, l.agent(i))))
+			said = append(said, fmt.Sprint(store.OnShift(l.state, row.Handle, l.agent(i))))
 		}
 		return strings.Join(said, " ")
 	}

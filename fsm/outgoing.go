@@ -1,21 +1,14 @@
 package fsm
 
-import "slices"
+import (
+	"slices"
 
-// Outgoing records whether calls to other systems are paused. A cluster restored from a backup
-// starts paused, because the original cluster may already have made the pending calls.
-type Outgoing struct {
-	PausedMs   int64  `cbor:"1,keyasint,omitempty" since:"4"` // when the pause began; 0: not paused
-	RestoredMs int64  `cbor:"2,keyasint,omitempty" since:"4"` // time of the restored backup; 0: not restored
-	Restored   uint64 `cbor:"3,keyasint,omitempty" since:"4"` // Seq of the restored backup
-}
+	"github.com/rondohq/rondo/fsm/store"
+)
 
 // HeldBackupsSince is the feature level from which RestoredMs may be set without a pause. It then
 // holds only the backups, until ResumeOutgoing.
 const HeldBackupsSince = 8
-
-// Paused reports whether outgoing requests are paused. Check it before calling another system.
-func (o Outgoing) Paused() bool { return o.PausedMs != 0 }
 
 // PauseOutgoing pauses all calls to other systems. Rules keep running, but a run that reaches a
 // webhook step waits there.
@@ -24,16 +17,16 @@ type PauseOutgoing struct{}
 // Check implements Command.
 func (PauseOutgoing) Check() error { return nil }
 
-func (PauseOutgoing) allowed(*Tx, Agent) bool { return false }
+func (PauseOutgoing) allowed(*Tx, store.Agent) bool { return false }
 
-func (PauseOutgoing) apply(tx *Tx) (Result, error) {
+func (PauseOutgoing) apply(tx *Tx) (store.Result, error) {
 	stopResuming(tx)
 	if tx.Settings.Outgoing.Paused() {
-		return Result{}, nil
+		return store.Result{}, nil
 	}
 	tx.Settings.Outgoing.PausedMs = tx.NowMs
-	tx.emit(Record{Event: OutgoingPaused}, nil)
-	return Result{}, nil
+	tx.emit(store.Record{Event: store.OutgoingPaused}, nil)
+	return store.Result{}, nil
 }
 
 // ResumeOutgoing resumes calls to other systems, including the calls that are waiting.
@@ -47,27 +40,27 @@ type ResumeOutgoing struct {
 // Check implements Command.
 func (ResumeOutgoing) Check() error { return nil }
 
-func (ResumeOutgoing) allowed(*Tx, Agent) bool { return false }
+func (ResumeOutgoing) allowed(*Tx, store.Agent) bool { return false }
 
 // apply starts a chore that ends the pause only after it has processed every call, so that no
 // call is made that should be dropped.
-func (c ResumeOutgoing) apply(tx *Tx) (Result, error) {
+func (c ResumeOutgoing) apply(tx *Tx) (store.Result, error) {
 	if held := tx.Settings.Outgoing; !held.Paused() && held.RestoredMs == 0 {
-		return Result{}, nil
+		return store.Result{}, nil
 	}
 	stopResuming(tx)
-	chore := Chore{Kind: ChoreCalls, Because: OutgoingResumed}
+	chore := store.Chore{Kind: store.ChoreCalls, Because: store.OutgoingResumed}
 	if c.DropRestored {
 		chore.Seq = tx.Settings.Outgoing.Restored
 	}
-	chore.begin(tx)
-	return Result{}, nil
+	beginChore(tx, chore)
+	return store.Result{}, nil
 }
 
 // stopResuming cancels an unfinished ChoreCalls from an earlier command.
 func stopResuming(tx *Tx) {
 	for _, c := range slices.Collect(tx.Chores.All()) {
-		if c.Kind == ChoreCalls {
+		if c.Kind == store.ChoreCalls {
 			tx.Chores.Delete(c)
 		}
 	}
@@ -75,43 +68,43 @@ func stopResuming(tx *Tx) {
 
 // resumeCalls runs one step of ChoreCalls: it releases or drops the webhook call of the next
 // waiting run.
-func resumeCalls(tx *Tx, c Chore) {
-	key, found := tx.Runs.pending.next(runPending{waits: PendingWebhook, run: RunHandle(c.Resume)})
-	if !found || key.waits != PendingWebhook {
+func resumeCalls(tx *Tx, c store.Chore) {
+	key, found := tx.Runs.Pending.Next(store.PendingRunKey{Waits: store.PendingWebhook, Run: store.RunHandle(c.Resume)})
+	if !found || key.Waits != store.PendingWebhook {
 		tx.asTimer()
 		tx.actor, tx.via = c.Actor, c.Via
 		tx.Chores.Delete(c)
 		dropRestoredDeliveries(tx, c.Seq)
-		tx.Settings.Outgoing = Outgoing{}
-		tx.emit(Record{Event: OutgoingResumed}, nil)
+		tx.Settings.Outgoing = store.Outgoing{}
+		tx.emit(store.Record{Event: store.OutgoingResumed}, nil)
 		runRules(tx)
 		return
 	}
 	if !tx.step() {
 		return
 	}
-	c.Resume = ConversationHandle(key.run) + 1
+	c.Resume = store.ConversationHandle(key.Run) + 1
 	tx.Chores.Put(c)
 	tx.asTimer()
 	tx.actor, tx.via = c.Actor, c.Via
-	run, _ := tx.Runs.Get(key.run)
-	step, known := run.webhook(tx.State)
+	run, _ := tx.Runs.Get(key.Run)
+	step, known := run.Webhook(tx.State)
 	switch {
 	case !known: // its rule was removed, and ChoreDisowned ends the run
 	case run.Pending.Call <= c.Seq:
-		webhookFailed(tx, run, step, WebhookDropped, 0)
+		webhookFailed(tx, run, step, store.WebhookDropped, 0)
 	case run.Pending.Held:
-		run.Pending.Held, run.Pending.DueMs = false, tx.NowMs+step.timeoutMs()+WebhookGraceMs
+		run.Pending.Held, run.Pending.DueMs = false, tx.NowMs+step.TimeoutMs()+store.WebhookGraceMs
 		tx.Runs.Put(run)
-		tx.Timers.Put(run.timer())
+		tx.Timers.Put(run.Timer())
 	}
 	tx.rearm()
 	runRules(tx)
 }
 
-// hold suspends a run at its webhook step until calls resume. The pending attempt is made then,
+// holdRun suspends a run at its webhook step until calls resume. The pending attempt is made then,
 // or the next attempt if that one had failed.
-func (r Run) hold(tx *Tx) {
+func holdRun(tx *Tx, r store.Run) {
 	if r.Pending.Paused {
 		r.Pending.Paused = false
 		r.Pending.Tries++
@@ -132,23 +125,23 @@ type HeldCalls struct {
 const heldMost = 10_000
 
 // CallsHeld counts the waiting calls. It only reads view.
-func CallsHeld(view *State) (held HeldCalls) {
+func CallsHeld(view *store.State) (held HeldCalls) {
 	held.Exact = true
 	if !view.Settings.Outgoing.Paused() {
 		return held
 	}
-	for key := range view.Runs.pending.From(runPending{waits: PendingWebhook}) {
-		if key.waits != PendingWebhook {
+	for key := range view.Runs.Pending.From(store.PendingRunKey{Waits: store.PendingWebhook}) {
+		if key.Waits != store.PendingWebhook {
 			break
 		}
-		run, _ := view.Runs.Get(key.run)
+		run, _ := view.Runs.Get(key.Run)
 		held.All++
 		if run.Pending.Call <= view.Settings.Outgoing.Restored {
 			held.Restored++
 		}
 	}
-	on := slices.DeleteFunc(view.Webhooks.live(), func(w Webhook) bool { return w.Off != WebhookIsOn })
-	for _, b := range BacklogsOf(view, on, heldMost) {
+	on := slices.DeleteFunc(view.Webhooks.Live(), func(w store.Webhook) bool { return w.Off != store.WebhookIsOn })
+	for _, b := range store.BacklogsOf(view, on, heldMost) {
 		held.All += b.Waiting
 		held.Events += b.Waiting
 		held.Restored += b.Restored

@@ -1,6 +1,9 @@
 package fsm
 
-import "github.com/rondohq/rondo/rotation"
+import (
+	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/rotation"
+)
 
 // A contact's owner receives the contact's conversations without a turn. If the owner is absent
 // and the inbox is set to wait, the conversation is held in the team inbox, where anyone may
@@ -8,73 +11,73 @@ import "github.com/rondohq/rondo/rotation"
 
 // toOwner assigns c to its contact's owner or the owner's deputy, or holds it for the owner. It
 // reports false if c should be routed as if there were no owner.
-func toOwner(tx *Tx, c *Conversation, inbox Inbox, owner AgentHandle, event Event) bool {
-	if excludesAgent(tx.State, c, owner) {
-		addNote(tx, OwnerExcluded)
+func toOwner(tx *Tx, c *store.Conversation, inbox store.Inbox, owner store.AgentHandle, event store.Event) bool {
+	if store.ExcludesAgent(tx.State, c, owner) {
+		addNote(tx, store.OwnerExcluded)
 		return false
 	}
-	if hasAccess(tx.State, inbox, owner) && pickable(tx, inbox.Team, owner) && !crowded(tx.State, c, inbox.Team, owner) {
+	if store.AgentHasAccess(tx.State, inbox, owner) && pickable(tx, inbox.Team, owner) && !store.AtLimit(tx.State, c, inbox.Team, owner) {
 		yieldSlots(tx, inbox.Team, c, owner)
 	}
-	full := crowded(tx.State, c, inbox.Team, owner)
-	access, there := hasAccess(tx.State, inbox, owner), !full && pickable(tx, inbox.Team, owner)
+	full := store.AtLimit(tx.State, c, inbox.Team, owner)
+	access, there := store.AgentHasAccess(tx.State, inbox, owner), !full && pickable(tx, inbox.Team, owner)
 	rule := inbox.Rules.WhenOwnerAbsent
 	switch {
 	case !pickable(tx, inbox.Team, owner) && toDeputy(tx, c, inbox, owner, event):
 		return true
-	case access && there, access && rule == OwnerKeep && !full && (tx.Semantics < 8 || !crowdedInOrder(tx, c, inbox.Team, owner)):
+	case access && there, access && rule == store.OwnerKeep && !full && (tx.Semantics < 8 || !crowdedInOrder(tx, c, inbox.Team, owner)):
 		giveOwner(tx, c, inbox.Team, owner, event)
 		return true
-	case access && rule == OwnerReassign && holdForWrapUp(tx, c, inbox, owner, event):
+	case access && rule == store.OwnerReassign && holdForWrapUp(tx, c, inbox, owner, event):
 		return true
-	case access && (rule != OwnerReassign || onlyWrapUpHolds(tx, inbox.Team, owner)): // even OwnerKeep does not exceed the owner's capacity
+	case access && (rule != store.OwnerReassign || onlyWrapUpHolds(tx, inbox.Team, owner)): // even OwnerKeep does not exceed the owner's capacity
 		give(tx, c,
-			Assignment{State: StateManual, Cause: CauseOwnerAbsent, SinceMs: tx.NowMs, Team: inbox.Team, For: owner},
-			Decision{Kind: DecidedWaiting, Trigger: event, Before: c.Assignment.Assignee, Cause: CauseOwnerAbsent}, event)
+			store.Assignment{State: store.StateManual, Cause: store.CauseOwnerAbsent, SinceMs: tx.NowMs, Team: inbox.Team, For: owner},
+			store.Decision{Kind: store.DecidedWaiting, Trigger: event, Before: c.Assignment.Assignee, Cause: store.CauseOwnerAbsent}, event)
 		return true
 	case !access:
-		tx.notes = append(tx.notes, OwnerNoAccess)
+		tx.notes = append(tx.notes, store.OwnerNoAccess)
 	default:
-		tx.notes = append(tx.notes, OwnerAbsent)
+		tx.notes = append(tx.notes, store.OwnerAbsent)
 	}
 	return false
 }
 
-func giveOwner(tx *Tx, c *Conversation, team TeamHandle, owner AgentHandle, event Event) {
+func giveOwner(tx *Tx, c *store.Conversation, team store.TeamHandle, owner store.AgentHandle, event store.Event) {
 	give(tx, c,
-		Assignment{State: StateAssigned, SinceMs: tx.NowMs, Team: team, Assignee: owner},
-		Decision{Kind: DecidedOwner, Trigger: event, Before: c.Assignment.Assignee}, event)
+		store.Assignment{State: store.StateAssigned, SinceMs: tx.NowMs, Team: team, Assignee: owner},
+		store.Decision{Kind: store.DecidedOwner, Trigger: event, Before: c.Assignment.Assignee}, event)
 }
 
 // pickable reports whether the agent is available for a team, by the member's verdict or, for a
 // non-member, by presence. A drain allowance is ignored, because a direct assignment uses no
 // turn. Use crowded to check capacity.
-func pickable(tx *Tx, team TeamHandle, handle AgentHandle) bool {
+func pickable(tx *Tx, team store.TeamHandle, handle store.AgentHandle) bool {
 	return pickableIn(tx.State, team, handle)
 }
 
-func pickableIn(s *State, team TeamHandle, handle AgentHandle) bool {
+func pickableIn(s *store.State, team store.TeamHandle, handle store.AgentHandle) bool {
 	if m, member := s.Members.Of(team, handle); member {
 		return m.Verdict == rotation.Eligible || m.Verdict == rotation.DrainAllowance
 	}
-	agent, ok := s.Agents.shown(handle)
+	agent, ok := s.Agents.Shown(handle)
 	return ok && !agent.Pending && agent.Presence.Status == rotation.StatusAvailable
 }
 
 // ownerOf returns the contact's owner, or 0 if there is none or the owner was removed.
-func ownerOf(s *State, contact Contact) AgentHandle {
-	owner, _ := s.Agents.shown(contact.Owner)
+func ownerOf(s *store.State, contact store.Contact) store.AgentHandle {
+	owner, _ := s.Agents.Shown(contact.Owner)
 	return owner.Handle
 }
 
 // giveLate assigns a conversation that was held for an owner or default assignee.
-func giveLate(tx *Tx, c *Conversation, owner AgentHandle, trigger Event) {
-	d := Decision{Kind: DecidedOwner, Trigger: trigger}
+func giveLate(tx *Tx, c *store.Conversation, owner store.AgentHandle, trigger store.Event) {
+	d := store.Decision{Kind: store.DecidedOwner, Trigger: trigger}
 	switch cause := c.Assignment.Cause; {
-	case cause == CauseMode:
-		d.Kind = DecidedDefaultAssignee
-	case (cause == CauseAccountOwnerAbsent || cause == CauseOwnerWrapUp) && customerOf(tx.State, *c).Owner != owner:
+	case cause == store.CauseMode:
+		d.Kind = store.DecidedDefaultAssignee
+	case (cause == store.CauseAccountOwnerAbsent || cause == store.CauseOwnerWrapUp) && store.CustomerOf(tx.State, *c).Owner != owner:
 		d = reservedAccount(tx.State, c).decision(tx.State, trigger, 0)
 	}
-	give(tx, c, Assignment{State: StateAssigned, SinceMs: tx.NowMs, Team: c.Assignment.Team, Assignee: owner}, d, ConversationAssigned)
+	give(tx, c, store.Assignment{State: store.StateAssigned, SinceMs: tx.NowMs, Team: c.Assignment.Team, Assignee: owner}, d, store.ConversationAssigned)
 }

@@ -1,5 +1,7 @@
 package fsm
 
+import "github.com/rondohq/rondo/fsm/store"
+
 // By default, changing a contact's owner also moves the contact's conversations to the new
 // owner.
 
@@ -11,69 +13,69 @@ const (
 
 // ownerFollows moves the conversations of the stored contact row to its owner, if the owner has
 // changed. A command must call it last, because its decisions get their own sequence numbers.
-func ownerFollows(tx *Tx, row, old Contact) {
+func ownerFollows(tx *Tx, row, old store.Contact) {
 	if row.Owner != old.Owner && old.Handle != 0 {
-		handOver(row.Handle, old.Owner).run(tx)
+		runChore(tx, handOver(row.Handle, old.Owner))
 	}
 }
 
 // leadsEnd closes the leads of a contact that now has an owner, and leaves its conversations
 // alone. An open lead would later replace the owner.
-func leadsEnd(tx *Tx, row, old Contact) {
+func leadsEnd(tx *Tx, row, old store.Contact) {
 	if row.Owner != old.Owner && row.Owner != 0 && old.Handle != 0 {
-		endLeads(row.Handle).run(tx)
+		runChore(tx, endLeads(row.Handle))
 	}
 }
 
-func endLeads(contact ContactHandle) Chore {
-	return Chore{Kind: ChoreLeads, Because: ContactChanged, OfContact: OfContact{Contact: contact}}
+func endLeads(contact store.ContactHandle) store.Chore {
+	return store.Chore{Kind: store.ChoreLeads, Because: store.ContactChanged, OfContact: store.OfContact{Contact: contact}}
 }
 
 // handOver returns the chore that moves a contact's conversations. before is the previous owner,
 // whose conversations are requeued if there is no new owner.
-func handOver(contact ContactHandle, before AgentHandle) Chore {
-	return Chore{Kind: ChoreOwner, Agent: before, Because: ContactChanged, OfContact: OfContact{Contact: contact}}
+func handOver(contact store.ContactHandle, before store.AgentHandle) store.Chore {
+	return store.Chore{Kind: store.ChoreOwner, Agent: before, Because: store.ContactChanged, OfContact: store.OfContact{Contact: contact}}
 }
 
 // withinLimits returns the chore for an owner who results from a lead or a merge. Unlike setting
 // the owner, that is not a manual assignment.
-func withinLimits(s *State, c Chore) Chore {
+func withinLimits(s *store.State, c store.Chore) store.Chore {
 	c.WithinLimits = s.Semantics >= 6
 	return c
 }
 
-// handOver moves one conversation after its contact's owner has changed. It leaves alone
+// moveToOwnerForChore moves one conversation after its contact's owner has changed. It leaves alone
 // conversations that a person assigned or unassigned individually, those decided since the change,
 // and those that the caller may not reassign. An outbound conversation goes to the owner when the customer replies.
 // It reports whether it first served queued conversations that row must not displace.
-func (c Chore) handOver(tx *Tx, row Conversation) (served bool) {
+func moveToOwnerForChore(tx *Tx, c store.Chore, row store.Conversation) (served bool) {
 	at := row.Assignment
 	contact, _ := tx.Contacts.Get(c.Contact)
 	owner := ownerOf(tx.State, contact)
 	inbox, _ := tx.Inboxes.Get(row.Inbox)
 	switch {
-	case closesOnAssignment(&row) && owner != 0:
+	case store.ClosesOnAssignment(&row) && owner != 0:
 		giveToOwner(tx, &row, owner)
-	case row.KeepOpen && c.Kind == ChoreLeads: // it will not replace the owner
-	case at.Individual, at.State == StateHeld, at.State == StateOutbound, at.SinceMs > c.BegunMs:
-	case excludesAgent(tx.State, &row, owner):
+	case row.KeepOpen && c.Kind == store.ChoreLeads: // it will not replace the owner
+	case at.Individual, at.State == store.StateHeld, at.State == store.StateOutbound, at.SinceMs > c.BegunMs:
+	case store.ExcludesAgent(tx.State, &row, owner):
 		if at.For != 0 && staleFor(tx.State, &row, at.For) {
 			sendOn(tx, &row)
 		}
 	case c.WithinLimits && servedSinceChange(tx.State, &row, contact):
 	case (at.Assignee != 0 || !c.WithinLimits) && barred(tx, row, owner):
 	case owner == 0:
-		if at.State == StateAssigned && at.Assignee == c.Agent && row.Status == StatusOpen {
-			sendBack(tx, &row, ConversationRequeued)
+		if at.State == store.StateAssigned && at.Assignee == c.Agent && row.Status == store.StatusOpen {
+			sendBack(tx, &row, store.ConversationRequeued)
 		}
-	case c.WithinLimits && exceeds(tx.State, &row, Assignment{Team: at.Team, Assignee: owner}):
+	case c.WithinLimits && exceeds(tx.State, &row, store.Assignment{Team: at.Team, Assignee: owner}):
 		if at.For != 0 && staleFor(tx.State, &row, at.For) {
 			sendOn(tx, &row)
 		}
-	case at.Assignee != owner && at.For != owner && hasAccess(tx.State, inbox, owner):
-		if served = c.WithinLimits && row.Status == StatusOpen && yieldFrom7(tx, at.Team, &row, owner); served {
+	case at.Assignee != owner && at.For != owner && store.AgentHasAccess(tx.State, inbox, owner):
+		if served = c.WithinLimits && row.Status == store.StatusOpen && yieldFrom7(tx, at.Team, &row, owner); served {
 			row, _ = tx.Conversations.Get(row.Handle)
-			c.handOver(tx, row) // the owner may now be at a limit
+			moveToOwnerForChore(tx, c, row) // the owner may now be at a limit
 		} else {
 			giveToOwner(tx, &row, owner)
 		}
@@ -85,30 +87,30 @@ func (c Chore) handOver(tx *Tx, row Conversation) (served bool) {
 // contact. choreFirst then found that c could not go to the owner. That result stands even if the
 // owner has since freed a slot, because moving c would waste the turn. Events are compared instead
 // of times, which are equal throughout an entry.
-func servedSinceChange(s *State, c *Conversation, contact Contact) bool {
+func servedSinceChange(s *store.State, c *store.Conversation, contact store.Contact) bool {
 	turn, ok := s.Records.At(c.Decided)
 	d := turn.Decision
-	if !ok || d == nil || turn.Seq < contact.Revision || d.Former == nil || d.Former.State != StateWaiting ||
-		!d.Turn && turn.Event != OfferMade || d.Rule != "" || d.FallbackStep != nil {
+	if !ok || d == nil || turn.Seq < contact.Revision || d.Former == nil || d.Former.State != store.StateWaiting ||
+		!d.Turn && turn.Event != store.OfferMade || d.Rule != "" || d.FallbackStep != nil {
 		return false
 	}
 	for rec := range s.Records.From(turn.ID) {
 		if rec.Seq != turn.Seq {
 			break
 		}
-		if rec.Contact == contact.Handle && (rec.Event == ContactChanged || rec.Event == ContactMerged) {
+		if rec.Contact == contact.Handle && (rec.Event == store.ContactChanged || rec.Event == store.ContactMerged) {
 			return false // the same command changed the contact after the turn
 		}
 	}
 	return true
 }
 
-func giveToOwner(tx *Tx, c *Conversation, owner AgentHandle) {
+func giveToOwner(tx *Tx, c *store.Conversation, owner store.AgentHandle) {
 	tx.subject = c.Handle
 	team, _ := tx.Teams.Get(c.Assignment.Team)
 	before := c.Assignment.Assignee
 	leave(tx, c, team)
 	give(tx, c,
-		Assignment{State: StateAssigned, SinceMs: tx.NowMs, Team: team.Handle, Assignee: owner},
-		Decision{Kind: DecidedOwner, Trigger: ContactChanged, Before: before}, ConversationAssigned)
+		store.Assignment{State: store.StateAssigned, SinceMs: tx.NowMs, Team: team.Handle, Assignee: owner},
+		store.Decision{Kind: store.DecidedOwner, Trigger: store.ContactChanged, Before: before}, store.ConversationAssigned)
 }

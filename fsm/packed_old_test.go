@@ -5,30 +5,32 @@ import (
 	"fmt"
 	"runtime"
 	"testing"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // TestOldConversationsArePacked: packing changes no result, skips conversations that wait, and
 // also happens when a snapshot is read.
 func TestOldConversationsArePacked(t *testing.T) {
 	l := newLab(t)
-	l.staff(1, RotationSettings{})
+	l.staff(1, store.RotationSettings{})
 	l.accept(available(0), openIt("a"), openIt("b"), UnassignConversation{Conversation: "b"})
 	before := l.conversation("a")
-	l.state.LastHandle += recentHandles
+	l.state.LastHandle += store.RecentHandles
 	l.accept(openIt("c"))
-	for _, s := range []*State{l.state, restore(t, snapshotIn(t, l.state))} {
-		for id, want := range map[ConversationID]bool{"a": true, "b": false, "c": false} {
-			stored, _ := storedRows(s.Conversations.Named).Get(numberKeyOf(l.conversation(id).Handle))
-			if _, packed := stored.(*packedRow); packed != want {
+	for _, s := range []*store.State{l.state, restore(t, snapshotIn(t, l.state))} {
+		for id, want := range map[store.ConversationID]bool{"a": true, "b": false, "c": false} {
+			stored, _ := store.StoredRows(s.Conversations.Named).Get(store.NumberKeyOf(l.conversation(id).Handle))
+			if _, packed := stored.(*store.PackedRow); packed != want {
 				t.Errorf("%s is packed: %v", id, packed)
 			}
 		}
-		if !same(l.conversation("a"), before) || derivedOf(s) != derivedOf(l.state) || !bytes.Equal(snapshotIn(t, s), snapshotIn(t, l.state)) {
+		if !store.SameRow(l.conversation("a"), before) || derivedOf(s) != derivedOf(l.state) || !bytes.Equal(snapshotIn(t, s), snapshotIn(t, l.state)) {
 			t.Error("packing changed the state")
 		}
 	}
 	l.accept(CloseConversation{"a"})
-	if open := l.state.Conversations.load.Of(before.Assignment.Assignee); open != 1 {
+	if open := l.state.Conversations.Load.Of(before.Assignment.Assignee); open != 1 {
 		t.Errorf("the agent has %d open conversations", open)
 	}
 }
@@ -36,9 +38,9 @@ func TestOldConversationsArePacked(t *testing.T) {
 // TestOldContactsArePacked: an old contact costs the garbage collector about one object instead of
 // five, and is still found by its handle, id and address.
 func TestOldContactsArePacked(t *testing.T) {
-	const contacts, gap = 20_000, recentHandles / 100
-	contact := func(i int) Contact {
-		return Contact{Handle: ContactHandle(gap * (i + 1)), ID: ContactID(fmt.Sprintf("customer-%016d", i*997%contacts)),
+	const contacts, gap = 20_000, store.RecentHandles / 100
+	contact := func(i int) store.Contact {
+		return store.Contact{Handle: store.ContactHandle(gap * (i + 1)), ID: store.ContactID(fmt.Sprintf("customer-%016d", i*997%contacts)),
 			Name: fmt.Sprintf("Customer %016d", i), Addresses: []string{fmt.Sprintf("+4917%012d", i)}}
 	}
 	objects := func() int {
@@ -47,7 +49,7 @@ func TestOldContactsArePacked(t *testing.T) {
 		runtime.ReadMemStats(&stats)
 		return int(stats.HeapObjects)
 	}
-	table, before := newContacts(), objects()
+	table, before := store.NewContacts(), objects()
 	for i := range contacts {
 		table.Put(contact(i))
 	}
@@ -58,7 +60,7 @@ func TestOldContactsArePacked(t *testing.T) {
 		want := contact(i)
 		byHandle, _ := table.Get(want.Handle)
 		byID, _ := table.ByID(want.ID)
-		if !same(byHandle, want) || !same(byID, want) || !table.addresses.has(contactAddress{address: want.Addresses[0], handle: want.Handle}) {
+		if !store.SameRow(byHandle, want) || !store.SameRow(byID, want) || !table.Addresses.Has(store.ContactAddress{Address: want.Addresses[0], Handle: want.Handle}) {
 			t.Fatalf("contact %d is %+v by handle and %+v by id", i, byHandle, byID)
 		}
 	}
@@ -68,9 +70,9 @@ func TestOldContactsArePacked(t *testing.T) {
 // segment boundary and for entries older than Records.recent.
 func TestRecordLookupsAgree(t *testing.T) {
 	l := newLab(t)
-	l.staff(1, RotationSettings{})
-	var outcomes []Outcome
-	for i := 0; len(l.state.Records.full) == 0 || len(l.state.Records.tail.data) < SegmentBytes/4; i++ {
+	l.staff(1, store.RotationSettings{})
+	var outcomes []store.Outcome
+	for i := 0; len(l.state.Records.Full) == 0 || len(l.state.Records.Tail.Data) < store.SegmentBytes/4; i++ {
 		items := []Item{l.item(putAgent(0)), l.item(openIt(fmt.Sprint("c", i))), l.item(PutContact{ID: "c", Name: fmt.Sprint(i)})}
 		for k := range items {
 			items[k].Principal = fmt.Sprintf("agent:%02000d", 0)
@@ -78,17 +80,17 @@ func TestRecordLookupsAgree(t *testing.T) {
 		outcomes = append(outcomes, l.apply(items...)...)
 	}
 	r, emitted := &l.state.Records, map[uint64]bool{}
-	for rec := range r.From(RecordID{}) {
+	for rec := range r.From(store.RecordID{}) {
 		emitted[rec.Seq] = true
-		if found, ok := r.ByID(rec.ID); !ok || !same(found, rec) {
+		if found, ok := r.ByID(rec.ID); !ok || !store.SameRow(found, rec) {
 			t.Fatalf("record %v was not found", rec.ID)
 		}
-		if _, ok := r.ByID(RecordID{rec.ID.Index, 99}); ok {
+		if _, ok := r.ByID(store.RecordID{rec.ID.Index, 99}); ok {
 			t.Fatalf("entry %d has a record 99", rec.ID.Index)
 		}
 	}
 	for _, out := range outcomes {
-		if got := Emitted(r, out.Index, out.Seq); got != emitted[out.Seq] {
+		if got := store.Emitted(r, out.Index, out.Seq); got != emitted[out.Seq] {
 			t.Fatalf("item %d emitted a record: %v", out.Seq, got)
 		}
 	}

@@ -6,13 +6,15 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // searched returns what a search finds, a page of `most` records at a time.
-func searched(s *State, q PassedOverSearch) (list []string, pages int) {
+func searched(s *store.State, q store.PassedOverSearch) (list []string, pages int) {
 	for {
 		pages++
-		q.From = q.Each(s, func(rec Record, p PassedOver) { list = append(list, fmt.Sprint(rec.ID, p.Verdict)) })
+		q.From = q.Each(s, func(rec store.Record, p store.PassedOver) { list = append(list, fmt.Sprint(rec.ID, p.Verdict)) })
 		if q.From.IsZero() {
 			return list, pages
 		}
@@ -20,8 +22,8 @@ func searched(s *State, q PassedOverSearch) (list []string, pages int) {
 }
 
 // plainly is the dumb search.
-func plainly(s *State, q PassedOverSearch) (list []string) {
-	for rec := range s.Records.From(RecordID{}) {
+func plainly(s *store.State, q store.PassedOverSearch) (list []string) {
+	for rec := range s.Records.From(store.RecordID{}) {
 		if rec.Decision == nil || rec.TimeMs < q.SinceMs || q.UntilMs > 0 && rec.TimeMs >= q.UntilMs {
 			continue
 		}
@@ -38,7 +40,7 @@ func plainly(s *State, q PassedOverSearch) (list []string) {
 // segments, from and to any moment, in pages of any size, and after a restore.
 func TestPassedOverSearch(t *testing.T) {
 	l := newLab(t)
-	l.staff(4, RotationSettings{DrainBurst: number(0)})
+	l.staff(4, store.RotationSettings{DrainBurst: number(0)})
 	l.accept(available(0), available(1))
 	var moments []int64
 	for i := range 900 {
@@ -48,13 +50,13 @@ func TestPassedOverSearch(t *testing.T) {
 	}
 	l.nowMs++
 	l.accept(available(2))
-	if n := len(l.state.Records.full); n < 1 {
+	if n := len(l.state.Records.Full); n < 1 {
 		t.Fatalf("%d full segments", n)
 	}
 	restored := restore(t, snapshotIn(t, l.state))
 	for i := range 4 {
 		row, _ := l.state.Agents.ByID(agentID(i))
-		for _, q := range []PassedOverSearch{
+		for _, q := range []store.PassedOverSearch{
 			{SinceMs: 0}, {SinceMs: moments[100]}, {SinceMs: moments[100] + 1}, {SinceMs: moments[99], UntilMs: moments[400]},
 			{SinceMs: moments[len(moments)-1]}, {SinceMs: l.nowMs + 1}, {UntilMs: moments[0]},
 		} {
@@ -70,7 +72,7 @@ func TestPassedOverSearch(t *testing.T) {
 			}
 		}
 	}
-	if want := plainly(l.state, PassedOverSearch{Agent: 0}); len(want) > 0 {
+	if want := plainly(l.state, store.PassedOverSearch{Agent: 0}); len(want) > 0 {
 		t.Errorf("nobody was passed over: %v", want)
 	}
 }
@@ -78,26 +80,26 @@ func TestPassedOverSearch(t *testing.T) {
 // TestPeeking: what is peeked at is what is written, for the fullest record there
 // is, and nothing that is cut off is believed.
 func TestPeeking(t *testing.T) {
-	packed := encode(sampleRecord)
-	p, ok := peekRecord(packed)
-	if !ok || p.id != sampleRecord.ID || p.timeMs != sampleRecord.TimeMs {
+	packed := store.Encode(sampleRecord)
+	p, ok := store.PeekRecord(packed)
+	if !ok || p.ID != sampleRecord.ID || p.TimeMs != sampleRecord.TimeMs {
 		t.Fatalf("%+v", p)
 	}
-	var d Decision
-	if err := decoding.Unmarshal(p.decision, &d); err != nil || !reflect.DeepEqual(&d, sampleRecord.Decision) {
+	var d store.Decision
+	if err := store.DecMode.Unmarshal(p.Decision, &d); err != nil || !reflect.DeepEqual(&d, sampleRecord.Decision) {
 		t.Errorf("%+v, %v", d, err)
 	}
-	for agent := range AgentHandle(50) {
-		if named := agent == 9 || agent == 10; p.passes(agent) != named {
+	for agent := range store.AgentHandle(50) {
+		if named := agent == 9 || agent == 10; p.Passes(agent) != named {
 			t.Errorf("agent %d: %v", agent, !named)
 		}
 	}
 	for n := range packed {
-		short, _ := peekRecord(packed[:n])
-		short.passes(9)
+		short, _ := store.PeekRecord(packed[:n])
+		short.Passes(9)
 	}
-	for key, field := range map[int]string{recordTimeKey: "TimeMs", recordDecisionKey: "Decision"} {
-		f, _ := reflect.TypeFor[Record]().FieldByName(field)
+	for key, field := range map[int]string{store.RecordTimeKey: "TimeMs", store.RecordDecisionKey: "Decision"} {
+		f, _ := reflect.TypeFor[store.Record]().FieldByName(field)
 		if !strings.HasPrefix(f.Tag.Get("cbor"), fmt.Sprint(key, ",")) {
 			t.Errorf("Record.%s is not %d", field, key)
 		}

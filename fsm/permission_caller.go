@@ -1,31 +1,25 @@
 package fsm
 
 import (
-	"math"
 	"slices"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
-
-// accessSemantics is the feature level from which Apply authorises commands through Caller.
-const accessSemantics = 6
-
-// noAgent is the handle of the stand-in for a token with the role agent or supervisor that
-// names no agent. The stand-in has that role, is on no list and owns nothing.
-const noAgent AgentHandle = math.MaxUint32
 
 // A Caller is the intersection of a token's role, the acting agent's role and the token's scope.
 // Apply and the HTTP API take every access decision from it. The zero value has no limits.
 type Caller struct {
 	// Agent is the acting agent, with a role no higher than the token's. Its handle is 0 if no
 	// agent's limits apply: for systems, and for admin, operator, auditor and connector tokens.
-	Agent Agent
+	Agent store.Agent
 
-	token      Token // the zero value if none was sent
-	controlled bool  // access control is on and a token was sent, so role applies
-	role       Role  // the token's role
+	token      store.Token // the zero value if none was sent
+	controlled bool        // access control is on and a token was sent, so role applies
+	role       store.Role  // the token's role
 }
 
 // NewCaller returns the caller for a principal and its token, which may be nil.
-func NewCaller(s *State, actor string, token *Token) Caller {
+func NewCaller(s *store.State, actor string, token *store.Token) Caller {
 	var by Caller
 	by.Agent, _ = actingAgent(s, actor)
 	if token == nil {
@@ -35,19 +29,19 @@ func NewCaller(s *State, actor string, token *Token) Caller {
 	if !s.Settings.Access {
 		return by
 	}
-	by.controlled, by.role = true, RoleOf(s, *token)
-	if by.role < RoleAdmin && by.Agent.Handle == 0 {
-		by.Agent = Agent{Handle: noAgent, Role: by.role}
+	by.controlled, by.role = true, store.RoleOf(s, *token)
+	if by.role < store.RoleAdmin && by.Agent.Handle == 0 {
+		by.Agent = store.Agent{Handle: store.NoAgent, Role: by.role}
 	}
 	by.Agent.Role = min(by.Agent.Role, by.role)
 	return by
 }
 
 // callerOf returns the caller of the command being applied. Its token counts only from
-// accessSemantics on, so that older entries keep their meaning.
+// AccessSemantics on, so that older entries keep their meaning.
 func callerOf(tx *Tx) Caller {
-	if tx.Semantics >= accessSemantics && tx.Settings.Access {
-		if token, ok := TokenVia(tx.State, tx.via); ok {
+	if tx.Semantics >= store.AccessSemantics && tx.Settings.Access {
+		if token, ok := store.TokenVia(tx.State, tx.via); ok {
 			return NewCaller(tx.State, tx.actor, &token)
 		}
 	}
@@ -56,19 +50,19 @@ func callerOf(tx *Tx) Caller {
 
 // Unlimited reports whether nothing is hidden from the caller.
 func (by Caller) Unlimited() bool {
-	return !by.token.scoped() && (!by.controlled || by.role == RoleAdmin) &&
-		(by.Agent.Handle == 0 || by.Agent.Role == RoleAdmin && !by.Agent.Removed)
+	return !by.token.Scoped() && (!by.controlled || by.role == store.RoleAdmin) &&
+		(by.Agent.Handle == 0 || by.Agent.Role == store.RoleAdmin && !by.Agent.Removed)
 }
 
 // Lacks returns why the caller does not have a permission, or nil.
-func (by Caller) Lacks(name Right) *Rejection {
+func (by Caller) Lacks(name Right) *store.Rejection {
 	switch right := RowOfRight(name); {
 	case !by.controlled:
 		return nil
 	case !right.Of(by.role):
 		return lacking(right, by.role)
-	case by.token.scoped() && !right.Scopable():
-		return reject(NotPermitted, "token %q is scoped to specific inboxes or teams, but the permission %s is cluster-wide; use an unscoped token", by.token.ID, name)
+	case by.token.Scoped() && !right.Scopable():
+		return store.Reject(store.NotPermitted, "token %q is scoped to specific inboxes or teams, but the permission %s is cluster-wide; use an unscoped token", by.token.ID, name)
 	case by.Agent.Handle != 0 && !right.Of(by.Agent.Role):
 		return lacking(right, by.Agent.Role)
 	}
@@ -77,55 +71,55 @@ func (by Caller) Lacks(name Right) *Rejection {
 
 // onAccessList reports whether an inbox's access list admits the caller. A token that names no
 // agent cannot be on a list; it is admitted to the inboxes that an admin has scoped it to.
-func (by Caller) onAccessList(s *State, inbox Inbox) bool {
+func (by Caller) onAccessList(s *store.State, inbox store.Inbox) bool {
 	switch by.Agent.Handle {
 	case 0:
 		return true
-	case noAgent:
-		return len(inbox.People.Access) == 0 || by.token.hasInbox(inbox) ||
-			by.Agent.Role == RoleSupervisor && !s.Settings.RestrictSupervisors
+	case store.NoAgent:
+		return len(inbox.People.Access) == 0 || by.token.HasInbox(inbox) ||
+			by.Agent.Role == store.RoleSupervisor && !s.Settings.RestrictSupervisors
 	default:
-		return !by.Agent.Removed && (seesAllInboxes(s, by.Agent) || hasAccess(s, inbox, by.Agent.Handle))
+		return !by.Agent.Removed && (store.SeesAllInboxes(s, by.Agent) || store.AgentHasAccess(s, inbox, by.Agent.Handle))
 	}
 }
 
 // SeesInbox reports whether the caller may see what arrives in an inbox.
-func (by Caller) SeesInbox(s *State, inbox Inbox) bool {
-	return by.role != RoleOperator && (!by.token.scoped() || by.token.hasInbox(inbox)) && by.onAccessList(s, inbox)
+func (by Caller) SeesInbox(s *store.State, inbox store.Inbox) bool {
+	return by.role != store.RoleOperator && (!by.token.Scoped() || by.token.HasInbox(inbox)) && by.onAccessList(s, inbox)
 }
 
 // SeesConversation reports whether the caller may see a conversation.
-func (by Caller) SeesConversation(s *State, c Conversation) bool {
+func (by Caller) SeesConversation(s *store.State, c store.Conversation) bool {
 	switch {
-	case by.role == RoleOperator || !by.token.has(c.Inbox, c.Assignment.Team):
+	case by.role == store.RoleOperator || !by.token.Has(c.Inbox, c.Assignment.Team):
 		return false
 	case by.Agent.Handle == 0:
 		return true
-	case by.Agent.Handle == noAgent:
+	case by.Agent.Handle == store.NoAgent:
 		inbox, _ := s.Inboxes.Get(c.Inbox)
 		return by.onAccessList(s, inbox)
 	}
-	return Sees(s, by.Agent, c)
+	return store.Sees(s, by.Agent, c)
 }
 
 // Narrow restricts a query to the conversations that the caller may see.
-func (by Caller) Narrow(s *State, w Where) Where {
-	w = w.And(Where{Inbox: by.token.Inboxes, Team: by.token.Teams})
+func (by Caller) Narrow(s *store.State, w store.Where) store.Where {
+	w = w.And(store.Where{Inbox: by.token.Inboxes, Team: by.token.Teams})
 	switch own := len(w.Assignee) == 1 && w.Assignee[0] == by.Agent.Handle; {
 	case by.Agent.Handle == 0 || own && !by.Agent.Removed:
-	case by.Agent.Handle == noAgent:
-		w.Inbox = w.Inbox.And(inboxesWhere(s, func(inbox Inbox) bool { return by.onAccessList(s, inbox) }))
+	case by.Agent.Handle == store.NoAgent:
+		w.Inbox = w.Inbox.And(store.InboxesWhere(s, func(inbox store.Inbox) bool { return by.onAccessList(s, inbox) }))
 	default:
-		w.Inbox = w.Inbox.And(InboxesSeenBy(s, by.Agent))
+		w.Inbox = w.Inbox.And(store.InboxesSeenBy(s, by.Agent))
 	}
 	return w
 }
 
 // SeesContact reports whether the caller may learn a contact's id: with the right to read contacts,
 // or through an inbox that the contact has written to.
-func (by Caller) SeesContact(s *State, contact ContactHandle) bool {
-	if !by.token.scoped() {
-		return by.role != RoleOperator
+func (by Caller) SeesContact(s *store.State, contact store.ContactHandle) bool {
+	if !by.token.Scoped() {
+		return by.role != store.RoleOperator
 	}
 	for handle := range s.Conversations.InboxesOf(contact) {
 		if inbox, _ := s.Inboxes.Get(handle); by.SeesInbox(s, inbox) {
@@ -136,9 +130,9 @@ func (by Caller) SeesContact(s *State, contact ContactHandle) bool {
 }
 
 // SeesConnector reports whether all of a connector's inboxes are within the caller's scope.
-func (by Caller) SeesConnector(s *State, c Connector) bool {
-	for _, handle := range append([]InboxHandle{c.Inbox}, c.Mapped...) {
-		if inbox, _ := s.Inboxes.Get(handle); by.token.scoped() && !by.token.hasInbox(inbox) {
+func (by Caller) SeesConnector(s *store.State, c store.Connector) bool {
+	for _, handle := range append([]store.InboxHandle{c.Inbox}, c.Mapped...) {
+		if inbox, _ := s.Inboxes.Get(handle); by.token.Scoped() && !by.token.HasInbox(inbox) {
 			return false
 		}
 	}
@@ -146,15 +140,15 @@ func (by Caller) SeesConnector(s *State, c Connector) bool {
 }
 
 // SeesAbsenceReason reports whether the caller is the agent, one of the agent's supervisors, or an admin.
-func (by Caller) SeesAbsenceReason(s *State, agent AgentHandle) bool {
+func (by Caller) SeesAbsenceReason(s *store.State, agent store.AgentHandle) bool {
 	switch {
-	case by.role > RoleAdmin || by.Agent.Removed || !by.reachesAgent(s, agent):
+	case by.role > store.RoleAdmin || by.Agent.Removed || !by.reachesAgent(s, agent):
 		return false
-	case by.Agent.Handle == 0 || by.Agent.Handle == agent || by.Agent.Role >= RoleSupervisor:
+	case by.Agent.Handle == 0 || by.Agent.Handle == agent || by.Agent.Role >= store.RoleSupervisor:
 		return true
 	}
 	for handle := range s.Members.TeamsOf(agent) {
-		if team, _ := s.Teams.Get(handle); supervises(team, by.Agent) {
+		if team, _ := s.Teams.Get(handle); store.Supervises(team, by.Agent) {
 			return true
 		}
 	}
@@ -163,15 +157,15 @@ func (by Caller) SeesAbsenceReason(s *State, agent AgentHandle) bool {
 
 // reachesAgent reports whether an agent is within the caller's scope: the acting agent is, and so
 // are the members of the scope's teams.
-func (by Caller) reachesAgent(s *State, agent AgentHandle) bool {
-	return !by.token.scoped() || agent != 0 && agent == by.Agent.Handle || slices.ContainsFunc(by.token.Teams, func(team TeamHandle) bool {
+func (by Caller) reachesAgent(s *store.State, agent store.AgentHandle) bool {
+	return !by.token.Scoped() || agent != 0 && agent == by.Agent.Handle || slices.ContainsFunc(by.token.Teams, func(team store.TeamHandle) bool {
 		_, member := s.Members.Of(team, agent)
 		return member
 	})
 }
 
 // SeesRecord reports whether the caller may see an event: only if they may read what it is about.
-func (by Caller) SeesRecord(s *State, rec Record) bool {
+func (by Caller) SeesRecord(s *store.State, rec store.Record) bool {
 	switch {
 	case by.Unlimited():
 		return true
@@ -200,25 +194,9 @@ func (by Caller) SeesRecord(s *State, rec Record) bool {
 
 // conversationOf returns the conversation that a record is about. If retention has deleted it, the
 // result has only the inbox and team of the record.
-func conversationOf(s *State, rec Record) Conversation {
-	if row, ok := EverConversation(s, rec.Conversation); ok {
+func conversationOf(s *store.State, rec store.Record) store.Conversation {
+	if row, ok := store.EverConversation(s, rec.Conversation); ok {
 		return row
 	}
-	return Conversation{Inbox: rec.Inbox, Assignment: Assignment{Team: rec.Team}}
-}
-
-// scoped reports whether a token is limited to some inboxes or teams.
-func (t TokenScope) scoped() bool { return len(t.Inboxes)+len(t.Teams) > 0 }
-
-// has reports whether the conversations of an inbox and a team are within the scope.
-func (t TokenScope) has(inbox InboxHandle, team TeamHandle) bool {
-	return (len(t.Inboxes) == 0 || slices.Contains(t.Inboxes, inbox)) && (len(t.Teams) == 0 || slices.Contains(t.Teams, team))
-}
-
-// hasInbox reports whether the scope names an inbox or, if it names none, the inbox's team.
-func (t TokenScope) hasInbox(inbox Inbox) bool {
-	if len(t.Inboxes) > 0 {
-		return slices.Contains(t.Inboxes, inbox.Handle)
-	}
-	return slices.Contains(t.Teams, inbox.Team)
+	return store.Conversation{Inbox: rec.Inbox, Assignment: store.Assignment{Team: rec.Team}}
 }

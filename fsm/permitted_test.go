@@ -1,6 +1,10 @@
 package fsm
 
-import "testing"
+import (
+	"testing"
+
+	"github.com/rondohq/rondo/fsm/store"
+)
 
 // TestWhoMaySendHeartbeats: a view says what Apply says.
 func TestWhoMaySendHeartbeats(t *testing.T) {
@@ -11,16 +15,16 @@ func TestWhoMaySendHeartbeats(t *testing.T) {
 		"agent:" + string(agentID(0)): false, "agent:" + string(agentID(2)): true, "agent:" + string(agentID(3)): false,
 		"agent:unknown": true, "system:heartbeat": true, "connector:gateway": true,
 	} {
-		for _, c := range []Command{RenewPresence{Agents: []AgentID{agentID(0), agentID(1)}}, RenewPresence{Agents: []AgentID{agentID(1)}}} {
+		for _, c := range []Command{RenewPresence{Agents: []store.AgentID{agentID(0), agentID(1)}}, RenewPresence{Agents: []store.AgentID{agentID(1)}}} {
 			it := l.item(c)
 			it.Principal = actor
 			seen := Permitted(l.state, actor, "asserted", c)
-			if o := l.apply(it)[0]; (o.Rejection == nil) != may || (seen == nil) != may || !may && o.Rejection.Reason != NotPermitted {
+			if o := l.apply(it)[0]; (o.Rejection == nil) != may || (seen == nil) != may || !may && o.Rejection.Reason != store.NotPermitted {
 				t.Errorf("%s sends %+v: %+v, and a view says %v", actor, c, o.Rejection, seen)
 			}
 		}
 	}
-	own := l.item(RenewPresence{Agents: []AgentID{agentID(0)}})
+	own := l.item(RenewPresence{Agents: []store.AgentID{agentID(0)}})
 	own.Principal = "agent:" + string(agentID(0))
 	if o := l.apply(own)[0]; o.Rejection != nil {
 		t.Errorf("her own: %v", o.Rejection)

@@ -11,6 +11,8 @@ import (
 	"testing"
 
 	"github.com/fxamacker/cbor/v2"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // placeLog names the file with the log that a process of TestPlaces applies.
@@ -24,7 +26,7 @@ func TestPlaces(t *testing.T) {
 		return
 	}
 	path := filepath.Join(t.TempDir(), "log")
-	if err := os.WriteFile(path, encode(placeEntries()), 0o600); err != nil {
+	if err := os.WriteFile(path, store.Encode(placeEntries()), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	self, err := os.Executable()
@@ -63,9 +65,9 @@ func applyPlaceLog(t *testing.T, path string) {
 	if err := cbor.Unmarshal(data, &entries); err != nil {
 		t.Fatal(err)
 	}
-	s, events := NewState(), map[Event]int{}
+	s, events := store.NewState(), map[store.Event]int{}
 	for i, entry := range entries {
-		out, err := s.Apply(uint64(i+1), entry)
+		out, err := Apply(s, uint64(i+1), entry)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -75,10 +77,10 @@ func applyPlaceLog(t *testing.T, path string) {
 			}
 		}
 	}
-	for rec := range s.Records.From(RecordID{}) {
+	for rec := range s.Records.From(store.RecordID{}) {
 		events[rec.Event]++
 	}
-	if events[ScheduleOpened] < 5 || events[ScheduleClosed] < 5 || events[ShiftBegan] < 3 || events[RuleRan] < 20 || events[RuleWaits] < 20 {
+	if events[store.ScheduleOpened] < 5 || events[store.ScheduleClosed] < 5 || events[store.ShiftBegan] < 3 || events[store.RuleRan] < 20 || events[store.RuleWaits] < 20 {
 		t.Fatalf("void: it tells too little: %v", events)
 	}
 	var b bytes.Buffer
@@ -95,31 +97,31 @@ func placeEntries() (entries []Entry) {
 		e := Entry{Format: EntryFormat, MinSemantics: 1, TimeMs: nowMs}
 		for _, c := range commands {
 			n++
-			it := NewItem(c, "system:test", "asserted", IdempotencyKey{KeyMinted, "", fmt.Sprint(n)})
+			it := NewItem(c, "system:test", "asserted", store.IdempotencyKey{store.KeyMinted, "", fmt.Sprint(n)})
 			it.NotAfterMs = nowMs + 60_000
 			e.Items = append(e.Items, it)
 		}
 		entries = append(entries, e)
 	}
-	ahead := Horizon{Zones: "2026a", FromMs: nowMs, UntilMs: nowMs + 3*dayMs}
+	ahead := store.Horizon{Zones: "2026a", FromMs: nowMs, UntilMs: nowMs + 3*store.DayMs}
 	for i := int64(1); i <= 20; i++ {
-		ahead.Flips = append(ahead.Flips, Flip{AtMs: nowMs + i*3*3_600_000, On: uint32(i % 4)})
+		ahead.Flips = append(ahead.Flips, store.Flip{AtMs: nowMs + i*3*3_600_000, On: uint32(i % 4)})
 	}
 	entry(BeginTerm{Node: "n1", Term: 1, ClusterID: "test"})
 	entry(PutAgent{ID: "a", Name: "İrem"}, PutAgent{ID: "b", Name: "Zoë"}, PutPresence{Agent: "a", Status: "available"},
 		PutGroup{ID: "g", Name: "G", Members: []ListedAgent{{"b"}}}, stormHours("s", "a", true, ahead),
 		PutTeam{ID: "t", Name: "T", Members: []TeamMember{{Agent: "a"}, {Agent: "b"}}},
 		PutInbox{ID: "i", Name: "I", Assignment: InboxAssignment{Mode: "rotation", Team: "t", Hours: "s"}},
-		PutRule{ID: "r", Name: "R", RuleBody: RuleBody{On: Trigger{On: OnOpened, Inbox: "i"}, Steps: []Step{
-			{AddTag: &TagStep{Tag: "i"}}, {Assign: &AssignStep{Team: "t", AssignTeam: AssignTeam{Schedule: "s"}, WithinSeconds: 3600, Otherwise: []Step{{SetPriority: &PriorityStep{3}}}}},
-			{Wait: &WaitStep{Schedule: "s", Until: "closed"}}, {AddComment: &CommentStep{"closed"}}}}},
+		PutRule{ID: "r", Name: "R", RuleBody: store.RuleBody{On: store.Trigger{On: store.OnOpened, Inbox: "i"}, Steps: []store.Step{
+			{AddTag: &store.TagStep{Tag: "i"}}, {Assign: &store.AssignStep{Team: "t", AssignTeam: store.AssignTeam{Schedule: "s"}, WithinSeconds: 3600, Otherwise: []store.Step{{SetPriority: &store.PriorityStep{3}}}}},
+			{Wait: &store.WaitStep{Schedule: "s", Until: "closed"}}, {AddComment: &store.CommentStep{"closed"}}}}},
 		PublishRule{"r"},
-		PutRule{ID: "late", Name: "Late", RuleBody: RuleBody{On: Trigger{On: OnNoReply, ForSeconds: 5400}, Steps: []Step{{AddTag: &TagStep{Tag: "late"}}}}},
+		PutRule{ID: "late", Name: "Late", RuleBody: store.RuleBody{On: store.Trigger{On: store.OnNoReply, ForSeconds: 5400}, Steps: []store.Step{{AddTag: &store.TagStep{Tag: "late"}}}}},
 		PublishRule{"late"})
 	for i := range 60 {
 		nowMs += 47 * 60_000
 		id := fmt.Sprint("c", i)
-		entry(ReceiveMessage{Inbox: "i", ID: id, From: Sender{Address: fmt.Sprint("+", i), Name: "IĞDIR"}, MintedContact: ContactID("p" + id), MintedID: ConversationID(id)})
+		entry(ReceiveMessage{Inbox: "i", ID: id, From: store.Sender{Address: fmt.Sprint("+", i), Name: "IĞDIR"}, MintedContact: store.ContactID("p" + id), MintedID: store.ConversationID(id)})
 	}
 	return entries
 }

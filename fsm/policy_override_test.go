@@ -4,26 +4,27 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/rotation"
 )
 
 // asking returns a lab with two agents, of whom nobody is there, and c1, which waits
 // and asks for something; and what the command then gave.
-func asking(t *testing.T, asks PolicyOverride, before ...Command) *lab {
+func asking(t *testing.T, asks store.PolicyOverride, before ...Command) *lab {
 	l := newLab(t)
-	l.staff(2, RotationSettings{})
+	l.staff(2, store.RotationSettings{})
 	l.accept(before...)
 	l.accept(openIt("c1"))
 	c := l.conversation("c1")
-	if c.Assignment.State != StateWaiting {
+	if c.Assignment.State != store.StateWaiting {
 		t.Fatalf("c1 does not wait: %+v", c.Assignment)
 	}
-	c.Home, c.Narrowed = c.Assignment.Team, &Narrowing{Team: c.Assignment.Team, Override: asks}
+	c.Home, c.Narrowed = c.Assignment.Team, &store.Narrowing{Team: c.Assignment.Team, Override: asks}
 	l.state.Conversations.Put(c)
 	return l
 }
 
-func (l *lab) mustHave(id ConversationID, i int) {
+func (l *lab) mustHave(id store.ConversationID, i int) {
 	l.t.Helper()
 	if at := l.conversation(id).Assignment; at.Assignee != l.agent(i) {
 		l.t.Errorf("%s is %+v", id, at)
@@ -31,9 +32,9 @@ func (l *lab) mustHave(id ConversationID, i int) {
 }
 
 var (
-	notAway = PolicyOverride{AssignTo: 1 + uint8(rotation.AssignToNotAway)}
-	anyone  = PolicyOverride{AssignTo: 1 + uint8(rotation.AssignToAnyone)}
-	present = PolicyOverride{AssignTo: 1 + uint8(rotation.AssignToAvailable)}
+	notAway = store.PolicyOverride{AssignTo: 1 + uint8(rotation.AssignToNotAway)}
+	anyone  = store.PolicyOverride{AssignTo: 1 + uint8(rotation.AssignToAnyone)}
+	present = store.PolicyOverride{AssignTo: 1 + uint8(rotation.AssignToAvailable)}
 )
 
 func away(i int) Command { return PutPresence{Agent: agentID(i), Status: "away"} }
@@ -47,7 +48,7 @@ func TestAsksServe(t *testing.T) {
 		return c
 	}
 	for name, test := range map[string]struct {
-		asks   PolicyOverride
+		asks   store.PolicyOverride
 		before []Command
 		then   Command
 		gets   int
@@ -56,9 +57,9 @@ func TestAsksServe(t *testing.T) {
 		"away":       {anyone, nil, PutPresence{Agent: agentID(1), Status: "away"}, 0},
 		"joins away": {anyone, []Command{asTeam(PutTeam{}), DeleteMember{Team: "t", Agent: agentID(0)}, DeleteMember{Team: "t", Agent: agentID(1)}},
 			PutMember{Team: "t", Agent: agentID(1)}, 1},
-		"full":         {PolicyOverride{AnyLoad: true}, append(slices.Clone(full), away(0)), available(0), 0},
-		"fewer again":  {PolicyOverride{FewerThan: 1}, full, CloseConversation{"c0"}, 0},
-		"by another":   {PolicyOverride{FewerThan: 1}, full, AssignConversation{Conversation: "c0", Agent: agentID(1)}, 0},
+		"full":         {store.PolicyOverride{AnyLoad: true}, append(slices.Clone(full), away(0)), available(0), 0},
+		"fewer again":  {store.PolicyOverride{FewerThan: 1}, full, CloseConversation{"c0"}, 0},
+		"by another":   {store.PolicyOverride{FewerThan: 1}, full, AssignConversation{Conversation: "c0", Agent: agentID(1)}, 0},
 		"there at all": {present, full, CloseConversation{"c0"}, 0},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -73,10 +74,10 @@ func TestAsksServe(t *testing.T) {
 // TestAsksFewerThan: of those who are there, only who has fewer open ones is picked,
 // though no limit is set anywhere; and as soon as she has.
 func TestAsksFewerThan(t *testing.T) {
-	l := asking(t, PolicyOverride{FewerThan: 2})
+	l := asking(t, store.PolicyOverride{FewerThan: 2})
 	l.accept(AssignConversation{Conversation: "c1", Agent: agentID(0)}, available(0), openIt("c2"))
 	c := l.conversation("c1")
-	c.Handle, c.ID, c.Assignment, c.Latest, c.Opening, c.Decided = 900, "c3", Assignment{}, 0, 0, 0
+	c.Handle, c.ID, c.Assignment, c.Latest, c.Opening, c.Decided = 900, "c3", store.Assignment{}, 0, 0, 0
 	team, _ := l.state.Teams.ByID("t")
 	ch := choose(l.state, team, &c)
 	if ch.Found || ch.Passed[1].Verdict != rotation.AtCapacity {
@@ -92,8 +93,8 @@ func TestAsksFewerThan(t *testing.T) {
 // else's; what stands behind it, and asks nothing, is.
 func TestAsksStrictly(t *testing.T) {
 	l := asking(t, present)
-	l.accept(PutTeam{ID: "t", Name: "T", Members: []TeamMember{{Agent: agentID(0)}, {Agent: agentID(1)}}, Rotation: &RotationSettings{AssignTo: "anyone"}}, openIt("c2"))
-	if at := l.conversation("c1").Assignment; at.State != StateWaiting {
+	l.accept(PutTeam{ID: "t", Name: "T", Members: []TeamMember{{Agent: agentID(0)}, {Agent: agentID(1)}}, Rotation: &store.RotationSettings{AssignTo: "anyone"}}, openIt("c2"))
+	if at := l.conversation("c1").Assignment; at.State != store.StateWaiting {
 		t.Fatalf("c1 is %+v", at)
 	}
 	l.mustHave("c2", 0)
@@ -104,17 +105,17 @@ func TestAsksStrictly(t *testing.T) {
 // TestAsksStrategy: each strategy works for one conversation in a team of another, and
 // the cursor moves as by rotation.
 func TestAsksStrategy(t *testing.T) {
-	for strategy, want := range map[Strategy]int{RoundRobin: 0, LeastOpen: 1, Weighted: 0} {
-		for _, of := range strategies {
+	for strategy, want := range map[store.Strategy]int{store.RoundRobin: 0, store.LeastOpen: 1, store.Weighted: 0} {
+		for _, of := range store.StrategyNames {
 			l := newLab(t)
-			l.staff(2, RotationSettings{Strategy: of})
+			l.staff(2, store.RotationSettings{Strategy: of})
 			l.accept(available(1), openIt("c0"), available(0))
 			l.accept(AssignConversation{Conversation: "c0", Agent: agentID(0)})
 			team, _ := l.state.Teams.ByID("t")
 			c := l.conversation("c0")
-			c.Home, c.Narrowed = team.Handle, &Narrowing{Team: team.Handle, Override: PolicyOverride{Strategy: 1 + uint8(strategy)}}
+			c.Home, c.Narrowed = team.Handle, &store.Narrowing{Team: team.Handle, Override: store.PolicyOverride{Strategy: 1 + uint8(strategy)}}
 			ch := choose(l.state, team, &c)
-			if !ch.Found || AgentHandle(ch.Next.Agent) != l.agent(want) || ch.cursor.Agent != l.agent(1) || ch.cursor.Restriction != "" {
+			if !ch.Found || store.AgentHandle(ch.Next.Agent) != l.agent(want) || ch.cursor.Agent != l.agent(1) || ch.cursor.Restriction != "" {
 				t.Errorf("%s in a team of %s chose %+v", strategy, of, ch)
 			}
 		}

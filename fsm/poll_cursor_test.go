@@ -4,14 +4,16 @@ import (
 	"bytes"
 	"fmt"
 	"testing"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 func init() {
 	samples = append(samples, PutPollCursor{"mail", 3, "inbox", 4, "uid 17", "unauthorized", "enter a new password"})
-	laterRows["poll_cursors"] = PollCursor{1, "inbox", 2, "uid 17", 3, "unauthorized", "enter a new password", 4}
+	laterRows["poll_cursors"] = store.PollCursor{1, "inbox", 2, "uid 17", 3, "unauthorized", "enter a new password", 4}
 }
 
-func pollingLab(t *testing.T) (*lab, PutConnector, Connector) {
+func pollingLab(t *testing.T) (*lab, PutConnector, store.Connector) {
 	l := connectorLab(t)
 	put := PutConnector{ID: "sms", Name: "SMS", Kind: "twilio", Inbox: "support"}
 	l.accept(put)
@@ -21,10 +23,10 @@ func pollingLab(t *testing.T) (*lab, PutConnector, Connector) {
 
 func TestPollCursorRejectsStaleWrites(t *testing.T) {
 	l, put, c := pollingLab(t)
-	cursor := func() PollCursor { return l.state.PollCursors.At(c.Handle, "inbox") }
+	cursor := func() store.PollCursor { return l.state.PollCursors.At(c.Handle, "inbox") }
 	first := PutPollCursor{Connector: c.ID, Revision: c.Revision, Stream: "inbox", Position: "1"}
 	l.accept(first)
-	if r := l.refuse(first); r.Reason != Superseded {
+	if r := l.refuse(first); r.Reason != store.Superseded {
 		t.Errorf("a write from an old version: %s", r.Reason)
 	}
 
@@ -34,14 +36,14 @@ func TestPollCursorRejectsStaleWrites(t *testing.T) {
 	if got := cursor(); got.MovedMs != moved || got.FailedMs != l.nowMs || got.Detail != "no route" {
 		t.Errorf("after a failure the cursor is %+v", got)
 	}
-	read, err := ReadSnapshot(bytes.NewReader(snapshotIn(t, l.state)))
+	read, err := store.ReadSnapshot(bytes.NewReader(snapshotIn(t, l.state)))
 	if err != nil || read.PollCursors.At(c.Handle, "inbox") != cursor() {
 		t.Errorf("the snapshot lost the cursor: %v", err)
 	}
 
 	put.Name = "Texts"
 	l.accept(put)
-	if r := l.refuse(PutPollCursor{Connector: c.ID, Revision: c.Revision, Stream: "inbox", Version: cursor().Version}); r.Reason != Superseded {
+	if r := l.refuse(PutPollCursor{Connector: c.ID, Revision: c.Revision, Stream: "inbox", Version: cursor().Version}); r.Reason != store.Superseded {
 		t.Errorf("a write with old settings: %s", r.Reason)
 	}
 	if cursor().Position != "1" {
@@ -50,7 +52,7 @@ func TestPollCursorRejectsStaleWrites(t *testing.T) {
 
 	l.accept(DeleteConnector{c.ID})
 	l.accept(put)
-	if r := l.refuse(first); r.Reason != Superseded || l.state.PollCursors.Len() != 0 {
+	if r := l.refuse(first); r.Reason != store.Superseded || l.state.PollCursors.Len() != 0 {
 		t.Errorf("a recreated connector has %d cursors, and an old write gets %s", l.state.PollCursors.Len(), r.Reason)
 	}
 }
@@ -69,7 +71,7 @@ func TestPollCursorLimits(t *testing.T) {
 	put.Version = l.state.PollCursors.At(c.Handle, put.Stream).Version
 	l.accept(put)
 	put.Stream, put.Version = "one-more", 0
-	if r := l.refuse(put); r.Reason != ListFull {
+	if r := l.refuse(put); r.Reason != store.ListFull {
 		t.Errorf("one stream too many: %s", r.Reason)
 	}
 }

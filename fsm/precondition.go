@@ -1,5 +1,7 @@
 package fsm
 
+import "github.com/rondohq/rondo/fsm/store"
+
 // A Precondition must hold for a command's target, or the command is rejected. It implements the
 // API's If-Match and If-None-Match. The zero value always holds.
 type Precondition struct {
@@ -33,11 +35,11 @@ type Target struct {
 // A Targeted command acts on one row, and can therefore have a precondition.
 type Targeted interface {
 	Command
-	target(s *State) Target
+	target(s *store.State) Target
 }
 
 // TargetOf returns the row that c would act on in s.
-func TargetOf(s *State, c Targeted) Target { return c.target(s) }
+func TargetOf(s *store.State, c Targeted) Target { return c.target(s) }
 
 // refuse checks the precondition. It runs inside Apply, so the check and the change are atomic.
 func (p Precondition) refuse(tx *Tx, c Command) error {
@@ -46,24 +48,24 @@ func (p Precondition) refuse(tx *Tx, c Command) error {
 	}
 	targeted, ok := c.(Targeted)
 	if !ok {
-		return reject(Invalid, "this command does not target a single resource, so it cannot have a precondition; omit the precondition")
+		return store.Reject(store.Invalid, "this command does not target a single resource, so it cannot have a precondition; omit the precondition")
 	}
 	t := targeted.target(tx.State)
 	if !t.Exists && !t.Creates {
 		return nil
 	}
-	var r *Rejection
+	var r *store.Rejection
 	switch {
 	case p.Demand == MustNotExist && t.Exists:
-		r = reject(RevisionMismatch, "%s %q already exists (revision %d)", t.Noun, t.ID, t.Revision)
+		r = store.Reject(store.RevisionMismatch, "%s %q already exists (revision %d)", t.Noun, t.ID, t.Revision)
 	case p.Demand == MustExist && !t.Exists:
-		r = reject(RevisionMismatch, "there is no %s %q", t.Noun, t.ID)
+		r = store.Reject(store.RevisionMismatch, "there is no %s %q", t.Noun, t.ID)
 	case p.Demand == MustHaveRevision && t.Revision == 0:
-		r = reject(RevisionMismatch, "%s %q does not exist, so it cannot match revision %d", t.Noun, t.ID, p.Revision)
+		r = store.Reject(store.RevisionMismatch, "%s %q does not exist, so it cannot match revision %d", t.Noun, t.ID, p.Revision)
 	case p.Demand == MustHaveRevision && t.Revision != p.Revision:
-		r = reject(RevisionMismatch, "%s %q is at revision %d, not %d; read it again before you retry", t.Noun, t.ID, t.Revision, p.Revision)
+		r = store.Reject(store.RevisionMismatch, "%s %q is at revision %d, not %d; read it again before you retry", t.Noun, t.ID, t.Revision, p.Revision)
 	case p.Demand > MustNotExist:
-		return reject(Invalid, "unknown precondition %d", p.Demand)
+		return store.Reject(store.Invalid, "unknown precondition %d", p.Demand)
 	default:
 		return nil
 	}
@@ -71,105 +73,105 @@ func (p Precondition) refuse(tx *Tx, c Command) error {
 	return r
 }
 
-func (c PutAgent) target(s *State) Target    { return agentTarget(s, c.ID, true) }
-func (c PutPresence) target(s *State) Target { return agentTarget(s, c.Agent, false) }
+func (c PutAgent) target(s *store.State) Target    { return agentTarget(s, c.ID, true) }
+func (c PutPresence) target(s *store.State) Target { return agentTarget(s, c.Agent, false) }
 
-func (c PutTeam) target(s *State) Target {
+func (c PutTeam) target(s *store.State) Target {
 	row, ok := s.Teams.ByID(c.ID)
-	return Target{NounTeam.String(), string(c.ID), ok, row.Revision, true}
+	return Target{store.NounTeam.String(), string(c.ID), ok, row.Revision, true}
 }
 
-func (c PutMember) target(s *State) Target    { return seatTarget(s, c.Team, c.Agent, true) }
-func (c DeleteMember) target(s *State) Target { return seatTarget(s, c.Team, c.Agent, false) }
+func (c PutMember) target(s *store.State) Target    { return seatTarget(s, c.Team, c.Agent, true) }
+func (c DeleteMember) target(s *store.State) Target { return seatTarget(s, c.Team, c.Agent, false) }
 
-func (c PutInbox) target(s *State) Target {
+func (c PutInbox) target(s *store.State) Target {
 	row, ok := s.Inboxes.ByID(c.ID)
-	return Target{NounInbox.String(), string(c.ID), ok, row.Revision, true}
+	return Target{store.NounInbox.String(), string(c.ID), ok, row.Revision, true}
 }
 
-func (c PutContact) target(s *State) Target {
+func (c PutContact) target(s *store.State) Target {
 	row, ok := s.Contacts.ByID(c.ID)
-	return Target{NounContact.String(), string(c.ID), ok, row.Revision, true}
+	return Target{store.NounContact.String(), string(c.ID), ok, row.Revision, true}
 }
 
-func (c AssignConversation) target(s *State) Target {
+func (c AssignConversation) target(s *store.State) Target {
 	return conversationTarget(s, c.Conversation)
 }
 
-func (c UnassignConversation) target(s *State) Target {
+func (c UnassignConversation) target(s *store.State) Target {
 	return conversationTarget(s, c.Conversation)
 }
 
-func (c ClaimConversation) target(s *State) Target {
+func (c ClaimConversation) target(s *store.State) Target {
 	return conversationTarget(s, c.Conversation)
 }
 
-func (c RequeueConversation) target(s *State) Target {
+func (c RequeueConversation) target(s *store.State) Target {
 	return conversationTarget(s, c.Conversation)
 }
 
-func (c CloseConversation) target(s *State) Target {
+func (c CloseConversation) target(s *store.State) Target {
 	return conversationTarget(s, c.Conversation)
 }
 
-func (c ReopenConversation) target(s *State) Target {
+func (c ReopenConversation) target(s *store.State) Target {
 	return conversationTarget(s, c.Conversation)
 }
 
-func agentTarget(s *State, id AgentID, creates bool) Target {
+func agentTarget(s *store.State, id store.AgentID, creates bool) Target {
 	row, ok := s.Agents.ByID(id)
-	return Target{NounAgent.String(), string(id), ok, row.Revision, creates}
+	return Target{store.NounAgent.String(), string(id), ok, row.Revision, creates}
 }
 
-func conversationTarget(s *State, id ConversationID) Target {
+func conversationTarget(s *store.State, id store.ConversationID) Target {
 	row, ok := s.Conversations.ByID(id)
-	return Target{NounConversation.String(), string(id), ok, row.Revision, false}
+	return Target{store.NounConversation.String(), string(id), ok, row.Revision, false}
 }
 
 // seatTarget returns the target for a team membership, which has no revision of its own and uses
 // the team's. A membership cannot be created unless both the team and the agent exist.
-func seatTarget(s *State, team TeamID, agent AgentID, creates bool) Target {
+func seatTarget(s *store.State, team store.TeamID, agent store.AgentID, creates bool) Target {
 	t, ok := s.Teams.ByID(team)
 	a, known := s.Agents.ByID(agent)
 	_, seated := s.Members.Of(t.Handle, a.Handle)
 	return Target{"member", string(agent), ok && known && seated, t.Revision, creates && ok && known}
 }
 
-func (c PutInboxAccess) target(s *State) Target {
-	return inboxEntryTarget(s, c.Inbox, c.Agent, listAccess, true)
+func (c PutInboxAccess) target(s *store.State) Target {
+	return inboxEntryTarget(s, c.Inbox, c.Agent, store.ListAccess, true)
 }
 
-func (c DeleteInboxAccess) target(s *State) Target {
-	return inboxEntryTarget(s, c.Inbox, c.Agent, listAccess, false)
+func (c DeleteInboxAccess) target(s *store.State) Target {
+	return inboxEntryTarget(s, c.Inbox, c.Agent, store.ListAccess, false)
 }
 
-func (c PutInboxMember) target(s *State) Target {
-	return inboxEntryTarget(s, c.Inbox, c.Agent, listMembers, true)
+func (c PutInboxMember) target(s *store.State) Target {
+	return inboxEntryTarget(s, c.Inbox, c.Agent, store.ListMembers, true)
 }
 
-func (c DeleteInboxMember) target(s *State) Target {
-	return inboxEntryTarget(s, c.Inbox, c.Agent, listMembers, false)
+func (c DeleteInboxMember) target(s *store.State) Target {
+	return inboxEntryTarget(s, c.Inbox, c.Agent, store.ListMembers, false)
 }
 
 // inboxEntryTarget returns the target for an entry in one of an inbox's lists. It uses the
 // inbox's revision.
-func inboxEntryTarget(s *State, inbox InboxID, agent AgentID, list inboxList, creates bool) Target {
+func inboxEntryTarget(s *store.State, inbox store.InboxID, agent store.AgentID, list store.InboxList, creates bool) Target {
 	i, ok := s.Inboxes.ByID(inbox)
 	a, known := s.Agents.ByID(agent)
-	there := s.Inboxes.has(listing{agent: a.Handle, inbox: i.Handle, list: list})
+	there := s.Inboxes.Has(store.InboxListKey{Agent: a.Handle, Inbox: i.Handle, List: list})
 	return Target{list.String() + " entry", string(agent), ok && known && there, i.Revision, creates && ok && known}
 }
 
-func (c DeleteInbox) target(s *State) Target {
+func (c DeleteInbox) target(s *store.State) Target {
 	row, ok := s.Inboxes.ByID(c.Inbox)
-	return Target{NounInbox.String(), string(c.Inbox), ok, row.Revision, false}
+	return Target{store.NounInbox.String(), string(c.Inbox), ok, row.Revision, false}
 }
 
-func (c PutContactOwner) target(s *State) Target    { return ownerTarget(s, c.Contact, true) }
-func (c DeleteContactOwner) target(s *State) Target { return ownerTarget(s, c.Contact, false) }
+func (c PutContactOwner) target(s *store.State) Target    { return ownerTarget(s, c.Contact, true) }
+func (c DeleteContactOwner) target(s *store.State) Target { return ownerTarget(s, c.Contact, false) }
 
 // ownerTarget returns the target for a contact's owner. It uses the contact's revision.
-func ownerTarget(s *State, contact ContactID, creates bool) Target {
+func ownerTarget(s *store.State, contact store.ContactID, creates bool) Target {
 	row, ok := s.Contacts.ByID(contact)
 	return Target{"owner of contact", string(contact), ok && row.Owner != 0, row.Revision, creates && ok}
 }

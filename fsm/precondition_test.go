@@ -7,11 +7,13 @@ import (
 	"testing"
 
 	"pgregory.net/rapid"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
 
-var sampleRejection = Rejection{
-	Reason: RevisionMismatch, Detail: "x", Fields: []FieldError{{"/a", "b", "c"}},
-	Assignee: "uk", Decision: RecordID{7, 8}, Differs: []string{"inbox"}, Revision: 9,
+var sampleRejection = store.Rejection{
+	Reason: store.RevisionMismatch, Detail: "x", Fields: []store.FieldError{{"/a", "b", "c"}},
+	Assignee: "uk", Decision: store.RecordID{7, 8}, Differs: []string{"inbox"}, Revision: 9,
 }
 
 func conditionalEntry() Entry {
@@ -51,12 +53,12 @@ func TestPreconditionOnTheWire(t *testing.T) {
 
 // TestPreconditionIsPartOfTheRequest: a key is not used for another wish.
 func TestPreconditionIsPartOfTheRequest(t *testing.T) {
-	hash := func(p Precondition) KeyHash {
-		it := NewItem(CloseConversation{"c1"}, "a", "", IdempotencyKey{KeyClient, "a", "k"})
+	hash := func(p Precondition) store.KeyHash {
+		it := NewItem(CloseConversation{"c1"}, "a", "", store.IdempotencyKey{store.KeyClient, "a", "k"})
 		it.If = p
 		return requestHash(it, CloseConversation{"c1"})
 	}
-	seen := map[KeyHash]Precondition{}
+	seen := map[store.KeyHash]Precondition{}
 	for _, p := range []Precondition{{}, {MustHaveRevision, 1}, {MustHaveRevision, 2}, {Demand: MustExist}, {Demand: MustNotExist}} {
 		if other, again := seen[hash(p)]; again {
 			t.Errorf("%+v and %+v are one request", p, other)
@@ -105,7 +107,7 @@ func (w *world) conditional(t *rapid.T) {
 		t.Fatal(err)
 	}
 	targeted, ok := c.(Targeted)
-	if !ok || s.item.Key[0] == byte(KeyMessage) {
+	if !ok || s.item.Key[0] == byte(store.KeyMessage) {
 		return
 	}
 	is := targeted.target(w.state)
@@ -120,7 +122,7 @@ func (w *world) conditional(t *rapid.T) {
 	s.expect = func(d *dumb) string {
 		if !holds && (is.Exists || is.Creates) {
 			w.met["condition failed"]++
-			return string(RevisionMismatch)
+			return string(store.RevisionMismatch)
 		}
 		w.met["condition held"]++
 		return carryOut(d)

@@ -1,6 +1,9 @@
 package fsm
 
-import "github.com/rondohq/rondo/rotation"
+import (
+	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/rotation"
+)
 
 // MaxRenewed limits the agents in one RenewPresence, so that the entry is fast to apply even if
 // all of them become available.
@@ -13,43 +16,43 @@ const MaxRenewed = 256
 // A node batches all its pending heartbeats into one command. A plain renewal emits no event.
 type RenewPresence struct {
 	// The ids of the agents who sent a heartbeat, from 1 to 256.
-	Agents []AgentID `json:"agents" cbor:"1,keyasint"`
+	Agents []store.AgentID `json:"agents" cbor:"1,keyasint"`
 }
 
 // Check implements Command.
 func (c RenewPresence) Check() error {
-	var check checker
+	var check store.Checker
 	switch {
 	case len(c.Agents) == 0:
-		check.add("/agents", "required", "at least one agent is required")
+		check.Add("/agents", "required", "at least one agent is required")
 	case len(c.Agents) > MaxRenewed:
-		check.add("/agents", "too_many", "%d items, but at most %d are allowed", len(c.Agents), MaxRenewed)
-		return check.err()
+		check.Add("/agents", "too_many", "%d items, but at most %d are allowed", len(c.Agents), MaxRenewed)
+		return check.Err()
 	}
 	for _, id := range c.Agents {
-		check.id("/agents", string(id))
+		check.ID("/agents", string(id))
 	}
-	return check.err()
+	return check.Err()
 }
 
-func (c RenewPresence) apply(tx *Tx) (Result, error) {
+func (c RenewPresence) apply(tx *Tx) (store.Result, error) {
 	for _, id := range c.Agents {
 		agent, ok := tx.Agents.ByID(id)
 		lease := agent.Presence.Lease
 		switch {
 		case !ok || lease.PeriodMs == 0:
 		case lease.Awaiting:
-			become(tx, agent, Presence{Status: rotation.StatusAvailable, Reason: ReasonHeartbeat, By: tx.actor, Lease: leaseFrom(tx, lease.PeriodMs)}, "")
+			become(tx, agent, store.Presence{Status: rotation.StatusAvailable, Reason: ReasonHeartbeat, By: tx.actor, Lease: leaseFrom(tx, lease.PeriodMs)}, "")
 		default:
 			prolong(tx, agent)
 		}
 	}
-	return Result{}, nil
+	return store.Result{}, nil
 }
 
 // prolong renews a running lease. It emits no event and keeps the agent's revision, so
 // heartbeats do not invalidate a client's If-Match.
-func prolong(tx *Tx, agent Agent) {
+func prolong(tx *Tx, agent store.Agent) {
 	lease := &agent.Presence.Lease
 	if lease.PeriodMs > 0 && !lease.Awaiting {
 		lease.ExpiresMs = tx.NowMs + lease.PeriodMs

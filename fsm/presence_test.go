@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/rotation"
 )
 
@@ -23,7 +24,7 @@ func (l *lab) status(i int) rotation.Status {
 // in which every lease is long over, gives each a whole period.
 func TestNewTermEndsNoLease(t *testing.T) {
 	l := newLab(t)
-	l.staff(2, RotationSettings{})
+	l.staff(2, store.RotationSettings{})
 	l.accept(leased(0, 10), leased(1, 3600))
 	l.nowMs += 8 * 3600 * 1000
 	l.accept(BeginTerm{Node: "n2", Term: 2, ClusterID: "test"})
@@ -42,13 +43,13 @@ func TestNewTermEndsNoLease(t *testing.T) {
 // TestHeartbeatsCostNoTimers: a renewal changes one row, and says nothing.
 func TestHeartbeatsCostNoTimers(t *testing.T) {
 	l := newLab(t)
-	l.staff(1, RotationSettings{})
+	l.staff(1, store.RotationSettings{})
 	l.accept(leased(0, 30))
 	before, _ := l.state.Agents.ByID(agentID(0))
 	records := l.state.Records.Newest()
 	for range 100 {
 		l.nowMs += 10_000
-		l.accept(RenewPresence{[]AgentID{agentID(0)}})
+		l.accept(RenewPresence{[]store.AgentID{agentID(0)}})
 	}
 	after, _ := l.state.Agents.ByID(agentID(0))
 	switch {
@@ -73,13 +74,13 @@ func TestHeartbeatsCostNoTimers(t *testing.T) {
 func TestManyGoBack(t *testing.T) {
 	const n = StepsPerEntry + 100
 	l := newLab(t)
-	l.staff(2, RotationSettings{})
+	l.staff(2, store.RotationSettings{})
 	l.accept(PutTeam{ID: "t", Name: "T", WhenAway: "at_once", Members: []TeamMember{{Agent: agentID(0)}, {Agent: agentID(1)}}}, available(0))
 	for i := range n {
 		l.accept(openIt(fmt.Sprint("c", i)))
 	}
 	l.accept(available(1), PutPresence{Agent: agentID(0), Status: "away"})
-	agents := [2]Agent{}
+	agents := [2]store.Agent{}
 	for i := range agents {
 		agents[i], _ = l.state.Agents.ByID(agentID(i))
 	}
@@ -96,7 +97,7 @@ func TestManyGoBack(t *testing.T) {
 	}
 	losses := 0
 	gone, _ := l.state.Agents.ByID(agentID(0))
-	for range LossesOf(l.state, gone) {
+	for range store.LossesOf(l.state, gone) {
 		losses++
 	}
 	if losses != n {
@@ -107,7 +108,7 @@ func TestManyGoBack(t *testing.T) {
 // TestOneWhoReturnsKeepsTheRest: what has not gone back yet stays hers.
 func TestOneWhoReturnsKeepsTheRest(t *testing.T) {
 	l := newLab(t)
-	l.staff(2, RotationSettings{})
+	l.staff(2, store.RotationSettings{})
 	l.accept(PutTeam{ID: "t", Name: "T", WhenAway: "at_once", Members: []TeamMember{{Agent: agentID(0)}, {Agent: agentID(1)}}}, available(0))
 	l.accept(openIt("c1"))
 	l.accept(available(1), PutPresence{Agent: agentID(0), Status: "away"}, available(0))
@@ -121,12 +122,12 @@ func TestOneWhoReturnsKeepsTheRest(t *testing.T) {
 // TestPositionOfSomebodyElse: a page token that was made up shows nothing.
 func TestPositionOfSomebodyElse(t *testing.T) {
 	l := newLab(t)
-	l.staff(2, RotationSettings{})
+	l.staff(2, store.RotationSettings{})
 	l.accept(available(0), available(1))
 	a, _ := l.state.Agents.ByID(agentID(0))
 	b, _ := l.state.Agents.ByID(agentID(1))
-	for _, at := range []Position{b.LatestPresence, a.LatestPresence + 1, 1, 1 << 60} {
-		for rec := range PresenceHistory(l.state, a, at) {
+	for _, at := range []store.Position{b.LatestPresence, a.LatestPresence + 1, 1, 1 << 60} {
+		for rec := range store.PresenceHistory(l.state, a, at) {
 			t.Errorf("position %d shows %v", at, rec.ID)
 		}
 	}
@@ -135,7 +136,7 @@ func TestPositionOfSomebodyElse(t *testing.T) {
 // TestPlanLimits: a year is the most, and in the millisecond of now is too late.
 func TestPlanLimits(t *testing.T) {
 	l := newLab(t)
-	l.staff(1, RotationSettings{})
+	l.staff(1, store.RotationSettings{})
 	at := func(ms int64) string { return time.UnixMilli(ms).UTC().Format(time.RFC3339Nano) }
 	for _, field := range []string{"/from", "/until"} {
 		put := func(ms int64) Command {
@@ -145,7 +146,7 @@ func TestPlanLimits(t *testing.T) {
 			return PutPresence{Agent: agentID(0), Status: "away", Until: at(ms)}
 		}
 		for _, ms := range []int64{l.nowMs, l.nowMs + MaxPlanMs + 1} {
-			if r := l.refuse(put(ms)); r.Reason != Invalid || r.Fields[0].Pointer != field {
+			if r := l.refuse(put(ms)); r.Reason != store.Invalid || r.Fields[0].Pointer != field {
 				t.Errorf("%+v", r)
 			}
 		}
@@ -159,7 +160,7 @@ func TestAbsenceBefore(t *testing.T) {
 	for semantics, want := range map[uint32]rotation.Status{2: rotation.StatusAvailable, 3: rotation.StatusUnavailable} {
 		l := newLab(t)
 		l.state.Semantics = semantics
-		l.staff(1, RotationSettings{})
+		l.staff(1, store.RotationSettings{})
 		until := time.UnixMilli(l.nowMs + 10_000).UTC().Format(time.RFC3339Nano)
 		l.accept(PutPresence{Agent: agentID(0), Status: "unavailable"}, PutPresence{Agent: agentID(0), Status: "away", Until: until})
 		l.nowMs += 10_000

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/rotation"
 )
 
@@ -13,25 +14,19 @@ import (
 // reserved for the agent.
 
 // ordersAcross reports whether conversations are served in order across teams.
-func ordersAcross(s *State) bool { return s.Semantics >= 6 }
+func ordersAcross(s *store.State) bool { return s.Semantics >= 6 }
 
 // scarce reports whether an assignment in team can keep the agent from taking a conversation
 // elsewhere. If not, the order across teams does not matter.
-func scarce(s *State, team Team) bool {
-	return ordersAcross(s) && (!unlimited(s) || team.Rotation.OfferMs > 0 || overridesAnywhere(s))
-}
-
-// precedes is like compare, but ignores the teams.
-func (p place) precedes(other place) bool {
-	other.team = p.team
-	return p.compare(other) < 0
+func scarce(s *store.State, team store.Team) bool {
+	return ordersAcross(s) && (!store.HasNoLimits(s) || team.Rotation.OfferMs > 0 || overridesAnywhere(s))
 }
 
 // serveFirst makes one assignment from the queues: c, for which ch is the choice in team, or a
 // conversation that c must not overtake.
-func serveFirst(tx *Tx, team Team, c Conversation, ch choice, trigger Event) {
+func serveFirst(tx *Tx, team store.Team, c store.Conversation, ch choice, trigger store.Event) {
 	for { // ends because each conversation precedes the last
-		earlier, found := aheadOf(tx, team, &c, AgentHandle(ch.Next.Agent))
+		earlier, found := aheadOf(tx, team, &c, store.AgentHandle(ch.Next.Agent))
 		if !found {
 			break
 		}
@@ -39,35 +34,35 @@ func serveFirst(tx *Tx, team Team, c Conversation, ch choice, trigger Event) {
 		team, _ = tx.Teams.Get(c.Assignment.Team)
 		ch = choose(tx.State, team, &c)
 	}
-	if colleagueFirst(tx, &c, AgentHandle(ch.Next.Agent)) {
+	if colleagueFirst(tx, &c, store.AgentHandle(ch.Next.Agent)) {
 		return
 	}
-	if reserved, found := reservedAhead(tx, team, &c, AgentHandle(ch.Next.Agent)); found {
+	if reserved, found := reservedAhead(tx, team, &c, store.AgentHandle(ch.Next.Agent)); found {
 		giveReserved(tx, &reserved, trigger)
 		return
 	}
-	if choreFirst(tx, c) || !team.Rotation.excludes(c) && accountFirst(tx, team, c, trigger) ||
-		swapForHeldBack(tx, team, &c, AgentHandle(ch.Next.Agent), trigger) {
+	if choreFirst(tx, c) || !team.Rotation.Excludes(c) && accountFirst(tx, team, c, trigger) ||
+		swapForHeldBack(tx, team, &c, store.AgentHandle(ch.Next.Agent), trigger) {
 		return
 	}
 	leave(tx, &c, team)
-	if team.Rotation.excludes(c) { // the tag was excluded after c was queued
-		exclude(tx, &c, trigger, ConversationAssigned, nil)
+	if team.Rotation.Excludes(c) { // the tag was excluded after c was queued
+		exclude(tx, &c, trigger, store.ConversationAssigned, nil)
 		return
 	}
-	award(tx, &c, team, ch, decisionContext{trigger: trigger, event: ConversationAssigned})
+	award(tx, &c, team, ch, decisionContext{trigger: trigger, event: store.ConversationAssigned})
 }
 
 // aheadOf returns the first conversation that precedes c, is queued in another team than c's
 // team own, and that the agent can take now.
-func aheadOf(tx *Tx, own Team, c *Conversation, agent AgentHandle) (earlier Conversation, found bool) {
+func aheadOf(tx *Tx, own store.Team, c *store.Conversation, agent store.AgentHandle) (earlier store.Conversation, found bool) {
 	if !ordersAcross(tx.State) {
 		return earlier, false
 	}
-	best := c.place()
+	best := c.Place()
 	for _, handle := range slices.Collect(tx.Members.TeamsOf(agent)) {
-		top, waits := tx.Conversations.queues.next(place{team: handle})
-		if handle == own.Handle || !waits || top.team != handle || !top.precedes(best) {
+		top, waits := tx.Conversations.Queues.Next(store.QueueKey{Team: handle})
+		if handle == own.Handle || !waits || top.Team != handle || !top.Precedes(best) {
 			continue
 		}
 		team, _ := tx.Teams.Get(handle)
@@ -76,20 +71,20 @@ func aheadOf(tx *Tx, own Team, c *Conversation, agent AgentHandle) (earlier Conv
 		if team.ByHand || !eligible && !overridesIn(tx.State, handle) || !scarce(tx.State, own) && !scarce(tx.State, team) {
 			continue
 		}
-		consider := func(at place) {
-			if at.handle == tx.routing || !at.precedes(best) {
+		consider := func(at store.QueueKey) {
+			if at.Handle == tx.routing || !at.Precedes(best) {
 				return
 			}
-			row, _ := tx.Conversations.Get(at.handle)
-			if (eligible || overrideOf(&row) != PolicyOverride{}) && mayGet(tx.State, team, &row, agent) {
+			row, _ := tx.Conversations.Get(at.Handle)
+			if (eligible || store.OverrideOf(&row) != store.PolicyOverride{}) && mayGet(tx.State, team, &row, agent) {
 				earlier, found, best = row, true, at
 			}
 		}
 		if consider(top); best == top {
 			continue // the usual case, which needs no scan of the lines
 		}
-		for head := range tx.Conversations.heads(handle, tx.routing) {
-			consider(head.place)
+		for head := range tx.Conversations.Heads(handle, tx.routing) {
+			consider(head.QueueKey)
 		}
 	}
 	return earlier, found
@@ -97,9 +92,9 @@ func aheadOf(tx *Tx, own Team, c *Conversation, agent AgentHandle) (earlier Conv
 
 // reservedAhead returns a conversation that is reserved for the agent, that the agent can take
 // now, and that has a higher priority than c or has waited longer.
-func reservedAhead(tx *Tx, team Team, c *Conversation, agent AgentHandle) (Conversation, bool) {
+func reservedAhead(tx *Tx, team store.Team, c *store.Conversation, agent store.AgentHandle) (store.Conversation, bool) {
 	if !scarce(tx.State, team) {
-		return Conversation{}, false
+		return store.Conversation{}, false
 	}
 	r, found := nextReserved(tx, agent, nil)
 	return r, found && r.Handle != tx.routing && !staleFor(tx.State, &r, agent) && outranks(&r, c)
@@ -107,26 +102,26 @@ func reservedAhead(tx *Tx, team Team, c *Conversation, agent AgentHandle) (Conve
 
 // outranks reports whether a has a higher priority than b, or the same and has waited longer. It
 // orders a reserved conversation, which has no queue position, against a queued one.
-func outranks(a, b *Conversation) bool {
+func outranks(a, b *store.Conversation) bool {
 	return cmp.Or(cmp.Compare(b.Priority, a.Priority), cmp.Compare(a.Assignment.SinceMs, b.Assignment.SinceMs), cmp.Compare(a.Handle, b.Handle)) < 0
 }
 
 // overtakes reports whether giving the arriving conversation c to the agent would overtake one in
 // another team's unserved queue. Other queues hold nothing that the agent can take.
-func overtakes(tx *Tx, team Team, c Conversation, agent AgentHandle) bool {
+func overtakes(tx *Tx, team store.Team, c store.Conversation, agent store.AgentHandle) bool {
 	earlier, found := aheadOf(tx, team, &c, agent)
 	return found && earlier.Handle != c.Handle
 }
 
 // takesFreedSlot reports whether the arriving conversation c would take a slot that the current
 // command has freed, before the queues are served. Only a policy override sees such a slot.
-func takesFreedSlot(tx *Tx, c *Conversation, agent AgentHandle) bool {
-	return ordersAcross(tx.State) && overrideOf(c) != PolicyOverride{} && tx.Queues.Len() > 0 &&
-		slices.ContainsFunc(tx.vacant, func(v vacancy) bool { return v.agent == agent })
+func takesFreedSlot(tx *Tx, c *store.Conversation, agent store.AgentHandle) bool {
+	return ordersAcross(tx.State) && store.OverrideOf(c) != store.PolicyOverride{} && tx.Queues.Len() > 0 &&
+		slices.ContainsFunc(tx.vacant, func(v vacancy) bool { return v.Agent == agent })
 }
 
 // serveLater marks a team's queue, if it has one, to be served at the end of the entry.
-func serveLater(tx *Tx, team TeamHandle) {
+func serveLater(tx *Tx, team store.TeamHandle) {
 	if q, waiting := tx.Queues.Get(team); waiting {
 		q.Unserved = true
 		tx.Queues.Put(q)
@@ -136,10 +131,10 @@ func serveLater(tx *Tx, team TeamHandle) {
 // serveOnTimer is serveFor after a member's dwell time, rate window or drain interval has ended.
 // It first applies the agent's timers that are also due in other teams, so that the first timer
 // to fire does not decide which team gets the agent's slots.
-func serveOnTimer(tx *Tx, own Team, handle AgentHandle, trigger Event) {
+func serveOnTimer(tx *Tx, own store.Team, handle store.AgentHandle, trigger store.Event) {
 	agent, _ := tx.Agents.Get(handle)
 	due := func(ms int64) bool { return ms != 0 && ms <= tx.NowMs }
-	teams := []Team{own}
+	teams := []store.Team{own}
 	for _, other := range slices.Collect(tx.Members.TeamsOf(handle)) {
 		m, _ := tx.Members.Of(other, handle)
 		if other == own.Handle || !due(m.SettledMs) && !due(m.RateMs) && !due(m.AllowanceMs) {
@@ -150,7 +145,7 @@ func serveOnTimer(tx *Tx, own Team, handle AgentHandle, trigger Event) {
 			continue
 		}
 		if due(m.AllowanceMs) {
-			tx.Timers.Delete(m.timer())
+			tx.Timers.Delete(m.Timer())
 			m.Allowance, m.AllowanceMs = 1, 0
 			tx.Members.Put(m)
 		}

@@ -1,21 +1,23 @@
 package fsm
 
+import "github.com/rondohq/rondo/fsm/store"
+
 // setAlert sets the queue's alert timer to fire when the oldest conversation has waited for the
 // team's alert_after_seconds.
-func setAlert(tx *Tx, q *Queue, team Team, oldestMs int64) {
-	tx.Timers.Delete(Timer{DueMs: q.AlertMs, Kind: TimerAlert, Team: team.Handle})
+func setAlert(tx *Tx, q *store.Queue, team store.Team, oldestMs int64) {
+	tx.Timers.Delete(store.Timer{DueMs: q.AlertMs, Kind: store.TimerAlert, Team: team.Handle})
 	q.AlertMs = 0
 	if team.Rotation.AlertAfterMs > 0 && !q.Alerted {
 		q.AlertMs = oldestMs + team.Rotation.AlertAfterMs
-		tx.Timers.Put(Timer{DueMs: q.AlertMs, Kind: TimerAlert, Team: team.Handle})
+		tx.Timers.Put(store.Timer{DueMs: q.AlertMs, Kind: store.TimerAlert, Team: team.Handle})
 	}
 }
 
 // alert emits queue.alert, at most once until the queue empties. If the conversation that the
 // timer was set for has left, it sets the timer for the current oldest instead.
-func alert(tx *Tx, team Team) {
+func alert(tx *Tx, team store.Team) {
 	q, ok := tx.Queues.Get(team.Handle)
-	oldest, waiting := oldestIn(tx.Conversations, team.Handle)
+	oldest, waiting := store.OldestIn(tx.Conversations, team.Handle)
 	if !ok || !waiting {
 		return
 	}
@@ -24,7 +26,7 @@ func alert(tx *Tx, team Team) {
 		setAlert(tx, &q, team, oldest.Assignment.SinceMs)
 	} else {
 		q.Alerted = true
-		tx.emit(Record{Event: QueueAlert, Team: team.Handle}, nil)
+		tx.emit(store.Record{Event: store.QueueAlert, Team: team.Handle}, nil)
 	}
 	tx.Queues.Put(q)
 }

@@ -3,6 +3,8 @@ package fsm
 import (
 	"slices"
 	"testing"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // TestWaitingIsExplainedByItsOwnRing: where each inbox has a ring, who was passed
@@ -10,7 +12,7 @@ import (
 // another inbox is first in line.
 func TestWaitingIsExplainedByItsOwnRing(t *testing.T) {
 	l := newLab(t)
-	l.staff(3, RotationSettings{Per: "inbox"})
+	l.staff(3, store.RotationSettings{Per: "inbox"})
 	l.accept(PutInbox{ID: "j", Name: "J", Assignment: InboxAssignment{Mode: "rotation", Team: "t"}},
 		available(0), available(1), openIt("c1")) // the cursor of i stands on the first, that of j at the top
 	for i := range 2 {
@@ -19,9 +21,9 @@ func TestWaitingIsExplainedByItsOwnRing(t *testing.T) {
 	l.accept(openIt("c2"))
 	l.accept(OpenConversation{ID: "d1", Inbox: "j", Contact: "p"})
 
-	for id, want := range map[ConversationID][]AgentHandle{"c2": {2, 3, 1}, "d1": {1, 2, 3}} {
+	for id, want := range map[store.ConversationID][]store.AgentHandle{"c2": {2, 3, 1}, "d1": {1, 2, 3}} {
 		rec, _ := l.state.Records.At(l.conversation(id).Opening)
-		var passed []AgentHandle
+		var passed []store.AgentHandle
 		for _, p := range rec.Decision.Passed {
 			passed = append(passed, p.Agent)
 		}
@@ -35,7 +37,7 @@ func TestWaitingIsExplainedByItsOwnRing(t *testing.T) {
 // fit into the handle of an agent; she must not become somebody else by that.
 func TestSmallHandlesLast(t *testing.T) {
 	l := newLab(t)
-	l.staff(1, RotationSettings{})
+	l.staff(1, store.RotationSettings{})
 	l.state.LastHandle = 1 << 32
 	l.accept(putAgent(1), openIt("c"),
 		PutTeam{ID: "u", Name: "U", Members: []TeamMember{{Agent: agentID(1)}}},
@@ -58,7 +60,7 @@ func TestSmallHandlesLast(t *testing.T) {
 // was set for is gone it waits for the next, and it comes once.
 func TestAlertFollowsTheOldest(t *testing.T) {
 	l := newLab(t)
-	l.staff(2, RotationSettings{AlertAfterSeconds: number(10)})
+	l.staff(2, store.RotationSettings{AlertAfterSeconds: number(10)})
 	start := l.nowMs
 	at := func(ms int64, commands ...Command) {
 		l.nowMs = start + ms
@@ -85,7 +87,7 @@ func TestAlertFollowsTheOldest(t *testing.T) {
 	if !slices.Equal(alerts, []int64{14_000}) {
 		t.Errorf("alerts at %v ms, want one at 14000", alerts)
 	}
-	at(40_000, openIt("c3"), PutTeam{ID: "t", Name: "renamed", Members: []TeamMember{{Agent: agentID(0)}}, Rotation: &RotationSettings{AlertAfterSeconds: number(1)}})
+	at(40_000, openIt("c3"), PutTeam{ID: "t", Name: "renamed", Members: []TeamMember{{Agent: agentID(0)}}, Rotation: &store.RotationSettings{AlertAfterSeconds: number(1)}})
 	if n := l.timers(); n != 0 {
 		t.Errorf("%d timers after the alert of this episode", n)
 	}
@@ -95,12 +97,12 @@ func TestAlertFollowsTheOldest(t *testing.T) {
 // is never more than one timer for it.
 func TestAlertIsSetAnew(t *testing.T) {
 	l := newLab(t)
-	l.staff(1, RotationSettings{AlertAfterSeconds: number(10)})
+	l.staff(1, store.RotationSettings{AlertAfterSeconds: number(10)})
 	opened := l.nowMs
 	l.accept(openIt("c1"))
 	l.nowMs += 2000
 	for _, seconds := range []uint32{60, 3, 0, 20} {
-		l.accept(PutTeam{ID: "t", Name: "T", Members: []TeamMember{{Agent: agentID(0)}}, Rotation: &RotationSettings{AlertAfterSeconds: number(seconds)}})
+		l.accept(PutTeam{ID: "t", Name: "T", Members: []TeamMember{{Agent: agentID(0)}}, Rotation: &store.RotationSettings{AlertAfterSeconds: number(seconds)}})
 		var due []int64
 		for timer := range l.state.Timers.All() {
 			due = append(due, timer.DueMs-opened)
@@ -120,7 +122,7 @@ func TestAlertIsSetAnew(t *testing.T) {
 func TestCursorOfWhoLeftIsCarried(t *testing.T) {
 	for took, next := range []int{1, 2, 3, 0} {
 		l := newLab(t)
-		l.staff(4, RotationSettings{})
+		l.staff(4, store.RotationSettings{})
 		for i := range 4 {
 			l.accept(available(i))
 		}
@@ -128,7 +130,7 @@ func TestCursorOfWhoLeftIsCarried(t *testing.T) {
 			l.accept(openIt(string(rune('a' + n))))
 		}
 		l.accept(DeleteMember{Team: "t", Agent: agentID(took)})
-		c := PutTeam{ID: "t", Name: "T", Rotation: &RotationSettings{Order: "list"}}
+		c := PutTeam{ID: "t", Name: "T", Rotation: &store.RotationSettings{Order: "list"}}
 		for i := range 4 {
 			if i != took {
 				c.Members = append(c.Members, TeamMember{Agent: agentID(i)})
@@ -146,16 +148,16 @@ func TestCursorOfWhoLeftIsCarried(t *testing.T) {
 // with entries of their own, and none sees what the others wrote.
 func TestClonesGoTheirOwnWays(t *testing.T) {
 	l := newLab(t)
-	l.staff(2, RotationSettings{})
+	l.staff(2, store.RotationSettings{})
 	l.accept(available(0), openIt("c0"))
-	states := []*State{l.state, l.state.Clone(), l.state.Clone()}
+	states := []*store.State{l.state, l.state.Clone(), l.state.Clone()}
 	states = append(states, states[2].Clone())
 	index := l.state.Index + 1
 	var want [][]byte
 	var indexes []string
 	for i, s := range states {
 		items := []Item{l.item(openIt(string(rune('a' + i)))), l.item(PutContact{ID: "q", Name: "Q", Addresses: []string{string(rune('0' + i))}})}
-		if _, err := s.Apply(index, Entry{MinSemantics: 1, TimeMs: l.nowMs + int64(i), Items: items}); err != nil {
+		if _, err := Apply(s, index, Entry{MinSemantics: 1, TimeMs: l.nowMs + int64(i), Items: items}); err != nil {
 			t.Fatal(err)
 		}
 		want, indexes = append(want, snapshotIn(t, s)), append(indexes, derivedOf(s))
@@ -164,9 +166,9 @@ func TestClonesGoTheirOwnWays(t *testing.T) {
 		if got := snapshotIn(t, s); string(got) != string(want[i]) || derivedOf(s) != indexes[i] {
 			t.Errorf("state %d was changed by another one", i)
 		}
-		rec, _ := s.Records.ByID(RecordID{index, 0})
+		rec, _ := s.Records.ByID(store.RecordID{index, 0})
 		c, _ := s.Conversations.Get(rec.Conversation)
-		if want := ConversationID(rune('a' + i)); c.ID != want {
+		if want := store.ConversationID(rune('a' + i)); c.ID != want {
 			t.Errorf("state %d has %s in its record, want %s", i, c.ID, want)
 		}
 		if p, ok := s.Contacts.ByAddress(string(rune('0' + i))); !ok || p.ID != "q" {
@@ -179,7 +181,7 @@ func TestClonesGoTheirOwnWays(t *testing.T) {
 // TestTimersLeaveWithTheirMember, whichever way she is taken out: a portion that
 // is due for nobody must not keep the cluster awake.
 func TestTimersLeaveWithTheirMember(t *testing.T) {
-	rotation := RotationSettings{DrainBurst: number(1), AlertAfterSeconds: number(0)}
+	rotation := store.RotationSettings{DrainBurst: number(1), AlertAfterSeconds: number(0)}
 	for _, leave := range []Command{
 		DeleteMember{Team: "t", Agent: agentID(0)},
 		PutTeam{ID: "t", Name: "T", Members: []TeamMember{{Agent: agentID(1)}}, Rotation: &rotation},

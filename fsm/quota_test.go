@@ -5,26 +5,28 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // berlin has the offsets of Europe/Berlin in 2027.
-var berlin = []Offset{{Seconds: 3600}, {FromMs: utcMs("2027-03-28 01:00"), Seconds: 7200}, {FromMs: utcMs("2027-10-31 01:00"), Seconds: 3600}}
+var berlin = []store.Offset{{Seconds: 3600}, {FromMs: utcMs("2027-03-28 01:00"), Seconds: 7200}, {FromMs: utcMs("2027-10-31 01:00"), Seconds: 3600}}
 
 func init() {
 	samples = append(samples, CreditTurns{Team: "sales", Agent: "uk", Turns: number(3), Reason: "no-shows"}, CancelCredits{"sales", "uk"}, EndWrapUp{"uk"},
-		RefreshZone{"sales", Zone{"Europe/Berlin", berlin}})
+		RefreshZone{"sales", store.Zone{"Europe/Berlin", berlin}})
 	laterSamples["later entry of team.put, quotas and totals"] = PutTeam{ID: "sales", Name: "Sales", TimeZone: "Europe/Berlin", Offsets: berlin, WrapUpSeconds: 30,
-		Rate:     &RateSettings{Limit: 5, Period: "week", Agents: map[AgentID]uint32{"uk": 2}},
-		Rotation: &RotationSettings{Strategy: "fewest_given", Period: "day", CountManual: new(false), CountOwned: new(false), MaxCatchUp: number(2)}}
+		Rate:     &RateSettings{Limit: 5, Period: "week", Agents: map[store.AgentID]uint32{"uk": 2}},
+		Rotation: &store.RotationSettings{Strategy: "fewest_given", Period: "day", CountManual: new(false), CountOwned: new(false), MaxCatchUp: number(2)}}
 	laterSamples["later entry of rotation.skip, several turns"] = SkipTurn{Team: "sales", Agent: "uk", Turns: number(3)}
-	laterRows["teams, quotas and totals"] = Team{Handle: 1, ID: "sales", Zone: &Zone{"Europe/Berlin", berlin}, WrapUpMs: 2,
-		Rate: Rate{Period: PeriodWeek, Agents: []AgentLimit{{Agent: 3, Open: 4}}}, Rotation: Rotation{Strategy: FewestGiven, Totals: Totals{PeriodDay, true, true, 5}}}
-	laterRows["members, a total and skips"] = Member{Team: 1, Agent: 2, Skips: true, MoreSkips: 3, Total: Total{4, 5, 6}}
-	laterRows["credits, granted"] = Credit{Team: 1, Agent: 2, Seq: 3, Granted: 4}
-	laterRows["agents, in wrap-up"] = Agent{Handle: 1, ID: "uk", WrapUpMs: 2}
+	laterRows["teams, quotas and totals"] = store.Team{Handle: 1, ID: "sales", Zone: &store.Zone{"Europe/Berlin", berlin}, WrapUpMs: 2,
+		Rate: store.Rate{Period: store.PeriodWeek, Agents: []store.AgentLimit{{Agent: 3, Open: 4}}}, Rotation: store.Rotation{Strategy: store.FewestGiven, Totals: store.Totals{store.PeriodDay, true, true, 5}}}
+	laterRows["members, a total and skips"] = store.Member{Team: 1, Agent: 2, Skips: true, MoreSkips: 3, Total: store.Total{4, 5, 6}}
+	laterRows["credits, granted"] = store.Credit{Team: 1, Agent: 2, Seq: 3, Granted: 4}
+	laterRows["agents, in wrap-up"] = store.Agent{Handle: 1, ID: "uk", WrapUpMs: 2}
 }
 
-func utcMs(text string) int64 { return must(time.Parse("2006-01-02 15:04", text)).UnixMilli() }
+func utcMs(text string) int64 { return store.Must(time.Parse("2006-01-02 15:04", text)).UnixMilli() }
 
 // A quotaLab has the agents 0 to 2 in team t, and numbers its conversations.
 type quotaLab struct {
@@ -34,13 +36,13 @@ type quotaLab struct {
 
 func newQuotaLab(t *testing.T, team PutTeam) *quotaLab {
 	l := &quotaLab{lab: newLab(t)}
-	l.staff(3, RotationSettings{})
+	l.staff(3, store.RotationSettings{})
 	team.ID, team.Name, team.Members = "t", "T", []TeamMember{{Agent: agentID(0)}, {Agent: agentID(1)}, {Agent: agentID(2)}}
 	l.accept(team, available(0), available(1), available(2))
 	return l
 }
 
-func (l *quotaLab) id(n int) ConversationID { return ConversationID(fmt.Sprint("c", n)) }
+func (l *quotaLab) id(n int) store.ConversationID { return store.ConversationID(fmt.Sprint("c", n)) }
 
 // holders returns the number of the assignee of each conversation from the first on, or - for none.
 func (l *quotaLab) holders(first int) string {
@@ -80,24 +82,24 @@ func (l *quotaLab) refund(n int) {
 }
 
 func TestPeriodSpans(t *testing.T) {
-	zone := &Zone{Offsets: berlin}
-	midnightJumps := &Zone{Offsets: []Offset{{Seconds: -5 * 3600}, {FromMs: utcMs("2027-03-14 05:00"), Seconds: -4 * 3600}, {FromMs: utcMs("2027-11-07 05:00"), Seconds: -5 * 3600}}}
-	setBackAfterMidnight := &Zone{Offsets: []Offset{{Seconds: 3600}, {FromMs: utcMs("2027-11-06 23:01")}}}
+	zone := &store.Zone{Offsets: berlin}
+	midnightJumps := &store.Zone{Offsets: []store.Offset{{Seconds: -5 * 3600}, {FromMs: utcMs("2027-03-14 05:00"), Seconds: -4 * 3600}, {FromMs: utcMs("2027-11-07 05:00"), Seconds: -5 * 3600}}}
+	setBackAfterMidnight := &store.Zone{Offsets: []store.Offset{{Seconds: 3600}, {FromMs: utcMs("2027-11-06 23:01")}}}
 	for _, test := range []struct {
-		zone            *Zone
-		period          Period
+		zone            *store.Zone
+		period          store.Period
 		at, from, until string
 	}{
-		{nil, PeriodDay, "2027-01-15 00:00", "2027-01-15 00:00", "2027-01-16 00:00"},
-		{nil, PeriodWeek, "2027-01-03 23:59", "2026-12-28 00:00", "2027-01-04 00:00"},
-		{nil, PeriodMonth, "2028-02-29 12:00", "2028-02-01 00:00", "2028-03-01 00:00"},
-		{zone, PeriodDay, "2027-03-28 12:00", "2027-03-27 23:00", "2027-03-28 22:00"},
-		{zone, PeriodDay, "2027-10-31 22:30", "2027-10-30 22:00", "2027-10-31 23:00"},
-		{zone, PeriodWeek, "2027-03-28 22:00", "2027-03-28 22:00", "2027-04-04 22:00"},
-		{zone, PeriodMonth, "2027-02-28 23:00", "2027-02-28 23:00", "2027-03-31 22:00"},
-		{midnightJumps, PeriodDay, "2027-03-14 05:00", "2027-03-14 05:00", "2027-03-15 04:00"},
-		{midnightJumps, PeriodDay, "2027-11-07 05:30", "2027-11-07 04:00", "2027-11-08 05:00"},
-		{setBackAfterMidnight, PeriodDay, "2027-11-06 23:30", "2027-11-06 23:00", "2027-11-08 00:00"},
+		{nil, store.PeriodDay, "2027-01-15 00:00", "2027-01-15 00:00", "2027-01-16 00:00"},
+		{nil, store.PeriodWeek, "2027-01-03 23:59", "2026-12-28 00:00", "2027-01-04 00:00"},
+		{nil, store.PeriodMonth, "2028-02-29 12:00", "2028-02-01 00:00", "2028-03-01 00:00"},
+		{zone, store.PeriodDay, "2027-03-28 12:00", "2027-03-27 23:00", "2027-03-28 22:00"},
+		{zone, store.PeriodDay, "2027-10-31 22:30", "2027-10-30 22:00", "2027-10-31 23:00"},
+		{zone, store.PeriodWeek, "2027-03-28 22:00", "2027-03-28 22:00", "2027-04-04 22:00"},
+		{zone, store.PeriodMonth, "2027-02-28 23:00", "2027-02-28 23:00", "2027-03-31 22:00"},
+		{midnightJumps, store.PeriodDay, "2027-03-14 05:00", "2027-03-14 05:00", "2027-03-15 04:00"},
+		{midnightJumps, store.PeriodDay, "2027-11-07 05:30", "2027-11-07 04:00", "2027-11-08 05:00"},
+		{setBackAfterMidnight, store.PeriodDay, "2027-11-06 23:30", "2027-11-06 23:00", "2027-11-08 00:00"},
 	} {
 		if from, until := test.zone.Span(test.period, utcMs(test.at)); from != utcMs(test.from) || until != utcMs(test.until) {
 			t.Errorf("the %s of %s is %s to %s, want %s to %s", test.period, test.at, clockTime(from), clockTime(until), test.from, test.until)
@@ -106,7 +108,7 @@ func TestPeriodSpans(t *testing.T) {
 }
 
 func TestQuotaRenewsAtLocalMidnight(t *testing.T) {
-	l := newQuotaLab(t, PutTeam{TimeZone: "Europe/Berlin", Offsets: berlin, Rate: &RateSettings{Limit: 2, Period: "day", Agents: map[AgentID]uint32{agentID(1): 1}}})
+	l := newQuotaLab(t, PutTeam{TimeZone: "Europe/Berlin", Offsets: berlin, Rate: &RateSettings{Limit: 2, Period: "day", Agents: map[store.AgentID]uint32{agentID(1): 1}}})
 	l.at(utcMs("2027-03-28 12:00")) // a day of 23 hours
 	l.expect("01202----")
 	l.refund(1)
@@ -120,7 +122,7 @@ func TestQuotaRenewsAtLocalMidnight(t *testing.T) {
 }
 
 func TestQuotaOfOneAgentOnly(t *testing.T) {
-	l := newQuotaLab(t, PutTeam{Rate: &RateSettings{Period: "month", Agents: map[AgentID]uint32{agentID(0): 1}}})
+	l := newQuotaLab(t, PutTeam{Rate: &RateSettings{Period: "month", Agents: map[store.AgentID]uint32{agentID(0): 1}}})
 	l.expect("0121212")
 	l.accept(DeleteAgent{ID: agentID(0)})
 	if team, _ := l.state.Teams.ByID("t"); team.Rate.Limits() || team.Rate.Period != 0 {
@@ -129,7 +131,7 @@ func TestQuotaOfOneAgentOnly(t *testing.T) {
 }
 
 func TestFewestGiven(t *testing.T) {
-	evens := func(r RotationSettings) *quotaLab {
+	evens := func(r store.RotationSettings) *quotaLab {
 		r.Strategy = "fewest_given"
 		return newQuotaLab(t, PutTeam{Rotation: &r})
 	}
@@ -137,26 +139,26 @@ func TestFewestGiven(t *testing.T) {
 		l.expect("012")
 		l.accept(AssignConversation{Conversation: "c1", Agent: agentID(0)}, AssignConversation{Conversation: "c2", Agent: agentID(0)})
 	}
-	l := evens(RotationSettings{})
+	l := evens(store.RotationSettings{})
 	byHand(l)
 	l.expect("1212012")
 
-	l = evens(RotationSettings{CountManual: new(false)})
+	l = evens(store.RotationSettings{CountManual: new(false)})
 	byHand(l)
 	l.expect("012")
 
-	l = evens(RotationSettings{MaxCatchUp: number(2)})
+	l = evens(store.RotationSettings{MaxCatchUp: number(2)})
 	l.accept(PutPresence{Agent: agentID(0), Status: "away"})
 	l.expect("121212121212")
 	l.accept(available(0))
 	l.expect("00120120") // six behind, and two are made up
 
-	l = evens(RotationSettings{Period: "week"})
+	l = evens(store.RotationSettings{Period: "week"})
 	byHand(l)
-	l.at(l.nowMs + 7*dayMs)
+	l.at(l.nowMs + 7*store.DayMs)
 	l.expect("012")
 
-	l = evens(RotationSettings{})
+	l = evens(store.RotationSettings{})
 	l.accept(SkipTurn{Team: "t", Agent: agentID(0), Turns: number(2)}, CreditTurns{Team: "t", Agent: agentID(2), Turns: number(2)})
 	team, _ := l.state.Teams.ByID("t")
 	var forecast strings.Builder
@@ -223,7 +225,7 @@ func TestSilentCustomerFreesTheSlot(t *testing.T) {
 	write(0, "inbound")
 	write(0, "outbound")
 	write(1, "outbound")
-	l.accept(PutRule{ID: "r", Name: "R", RuleBody: RuleBody{On: Trigger{On: OnCustomerSilent, ForSeconds: 60}, Steps: []Step{{Snooze: &SnoozeStep{Seconds: 3600}}}}}, PublishRule{ID: "r"})
+	l.accept(PutRule{ID: "r", Name: "R", RuleBody: store.RuleBody{On: store.Trigger{On: store.OnCustomerSilent, ForSeconds: 60}, Steps: []store.Step{{Snooze: &store.SnoozeStep{Seconds: 3600}}}}}, PublishRule{ID: "r"})
 	l.at(l.nowMs + 59_999)
 	write(1, "inbound")
 	l.holds(3, "-")
@@ -235,7 +237,7 @@ func TestSilentCustomerFreesTheSlot(t *testing.T) {
 	write(0, "outbound")
 	l.at(l.nowMs + 60_000)
 	l.holds(4, "0")
-	if status := l.conversation("c1").Status; status != StatusOpen {
+	if status := l.conversation("c1").Status; status != store.StatusOpen {
 		t.Errorf("a customer who waits for a reply is %s", status)
 	}
 }
@@ -245,12 +247,12 @@ func TestQuotaSettings(t *testing.T) {
 	for pointer, team := range map[string]PutTeam{
 		"/rate/period":           {Rate: &RateSettings{Limit: 1, WindowSeconds: 60, Period: "day"}},
 		"/rate/limit":            {Rate: &RateSettings{Period: "day"}},
-		"/rate/agents/a0000":     {Rate: &RateSettings{Period: "day", Agents: map[AgentID]uint32{agentID(0): MaxRateLimit + 1}}},
-		"/rate/agents/nobody":    {Rate: &RateSettings{Period: "day", Agents: map[AgentID]uint32{"nobody": 1}}},
-		"/rotation/period":       {Rotation: &RotationSettings{Period: "year"}},
-		"/rotation/max_catch_up": {Rotation: &RotationSettings{MaxCatchUp: number(MaxCatchUp + 1)}},
+		"/rate/agents/a0000":     {Rate: &RateSettings{Period: "day", Agents: map[store.AgentID]uint32{agentID(0): MaxRateLimit + 1}}},
+		"/rate/agents/nobody":    {Rate: &RateSettings{Period: "day", Agents: map[store.AgentID]uint32{"nobody": 1}}},
+		"/rotation/period":       {Rotation: &store.RotationSettings{Period: "year"}},
+		"/rotation/max_catch_up": {Rotation: &store.RotationSettings{MaxCatchUp: number(store.MaxCatchUp + 1)}},
 		"/wrap_up_seconds":       {WrapUpSeconds: MaxWrapUpSeconds + 1},
-		"/time_zone":             {TimeZone: "X", Offsets: []Offset{{FromMs: 2}, {FromMs: 1}}},
+		"/time_zone":             {TimeZone: "X", Offsets: []store.Offset{{FromMs: 2}, {FromMs: 1}}},
 	} {
 		team.ID, team.Name = "t", "T"
 		if r := l.refuse(team); len(r.Fields) != 1 || r.Fields[0].Pointer != pointer {
@@ -258,8 +260,8 @@ func TestQuotaSettings(t *testing.T) {
 		}
 	}
 	for want, team := range map[uint32]PutTeam{
-		FirstSemantics: {Rate: &RateSettings{Limit: 1, WindowSeconds: shortWindowSeconds},
-			Rotation: &RotationSettings{Period: "month", CountManual: new(true), CountOwned: new(true), MaxCatchUp: number(DefaultCatchUp)}},
+		store.FirstSemantics: {Rate: &RateSettings{Limit: 1, WindowSeconds: shortWindowSeconds},
+			Rotation: &store.RotationSettings{Period: "month", CountManual: new(true), CountOwned: new(true), MaxCatchUp: number(store.DefaultCatchUp)}},
 		8: {Rate: &RateSettings{Limit: 1, WindowSeconds: shortWindowSeconds + 1}},
 	} {
 		if got := l.item(team).Needs(); got != want {

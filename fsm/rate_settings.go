@@ -1,5 +1,7 @@
 package fsm
 
+import "github.com/rondohq/rondo/fsm/store"
+
 // Bounds of a rate limit.
 const (
 	MaxRateLimit         = 1000
@@ -21,36 +23,36 @@ type RateSettings struct {
 	// `month`.
 	Period string `json:"period" cbor:"110,keyasint,omitempty" since:"8"`
 	// Limits for individual agents, by agent id, that override `limit`. Each is from 1 to 1000.
-	Agents map[AgentID]uint32 `json:"agents" cbor:"111,keyasint,omitempty" since:"8"`
+	Agents map[store.AgentID]uint32 `json:"agents" cbor:"111,keyasint,omitempty" since:"8"`
 
 	// LongWindow makes a window beyond shortWindowSeconds require feature level 8.
 	LongWindow bool `json:"-" cbor:"112,keyasint,omitempty" since:"8"`
 }
 
-func (r *RateSettings) check(c *checker) {
+func (r *RateSettings) check(c *store.Checker) {
 	if r == nil {
 		return
 	}
 	if r.Limit != 0 || len(r.Agents) == 0 {
 		checkAtLeastOne(c, "/rate/limit", r.Limit, MaxRateLimit)
 	}
-	c.oneOf("/rate/period", r.Period, periods[1:]...)
+	c.OneOf("/rate/period", r.Period, store.PeriodNames[1:]...)
 	switch {
 	case r.Period == "":
 		checkAtLeastOne(c, "/rate/window_seconds", r.WindowSeconds, MaxRateWindowSeconds)
 	case r.WindowSeconds != 0:
-		c.add("/rate/period", "ambiguous", "a rate has either a period or a sliding window; set period or window_seconds to null")
+		c.Add("/rate/period", "ambiguous", "a rate has either a period or a sliding window; set period or window_seconds to null")
 	}
 	checkAgentLimits(c, "/rate/agents", r.Agents, MaxRateLimit)
 }
 
 // checkAtLeastOne checks that n is from 1 to most. It reports 0 as a missing field.
-func checkAtLeastOne(c *checker, pointer string, n, most uint32) {
+func checkAtLeastOne(c *store.Checker, pointer string, n, most uint32) {
 	switch {
 	case n == 0:
-		c.add(pointer, "required", "a value from 1 to %d is required; omit rate for no rate limit", most)
+		c.Add(pointer, "required", "a value from 1 to %d is required; omit rate for no rate limit", most)
 	case n > most:
-		c.add(pointer, "out_of_range", "%d is out of range; it must be from 1 to %d", n, most)
+		c.Add(pointer, "out_of_range", "%d is out of range; it must be from 1 to %d", n, most)
 	}
 }
 
@@ -65,10 +67,10 @@ func (r *RateSettings) plain() *RateSettings {
 }
 
 // resolve converts the settings to a Rate and reports unknown agents to c.
-func (r *RateSettings) resolve(s *State, c *checker) Rate {
+func (r *RateSettings) resolve(s *store.State, c *store.Checker) store.Rate {
 	if r == nil {
-		return Rate{}
+		return store.Rate{}
 	}
-	return Rate{Limit: r.Limit, WindowMs: int64(r.WindowSeconds) * 1000, Period: periodNamed(r.Period),
+	return store.Rate{Limit: r.Limit, WindowMs: int64(r.WindowSeconds) * 1000, Period: store.PeriodNamed(r.Period),
 		Agents: resolveAgentLimits(s, c, "/rate/agents", r.Agents)}
 }

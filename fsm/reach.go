@@ -1,6 +1,10 @@
 package fsm
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/rondohq/rondo/fsm/store"
+)
 
 // A reach checks the rows that one command touches against the caller's scope and the inboxes'
 // access lists.
@@ -8,22 +12,22 @@ import "slices"
 // Invariant: a scoped token's command passes only if it touches at least one row within the scope
 // and none outside. A command that this file does not know is therefore rejected.
 type reach struct {
-	state *State
+	state *store.State
 	by    Caller
 
-	inside, outside bool       // a row was found inside, or outside, the scope
-	hidden          *Rejection // set if an access list denies a row
+	inside, outside bool             // a row was found inside, or outside, the scope
+	hidden          *store.Rejection // set if an access list denies a row
 }
 
 // outOfReach returns why a caller may not touch the rows of a command, or nil.
-func outOfReach(s *State, by Caller, c Command) *Rejection {
-	if !by.token.scoped() && (by.Agent.Handle == 0 || seesAllInboxes(s, by.Agent)) {
+func outOfReach(s *store.State, by Caller, c Command) *store.Rejection {
+	if !by.token.Scoped() && (by.Agent.Handle == 0 || store.SeesAllInboxes(s, by.Agent)) {
 		return nil
 	}
 	r := &reach{state: s, by: by}
 	leading := true
 	eachNamed(c, func(id any) {
-		if agent, ok := id.(AgentID); ok && leading { // in a later field an agent is only a value, such as the assignee
+		if agent, ok := id.(store.AgentID); ok && leading { // in a later field an agent is only a value, such as the assignee
 			r.agent(agent)
 		}
 		leading = false
@@ -31,14 +35,14 @@ func outOfReach(s *State, by Caller, c Command) *Rejection {
 	})
 	r.implied(c)
 	r.affected(c)
-	if by.token.scoped() && (r.outside || !r.inside) {
+	if by.token.Scoped() && (r.outside || !r.inside) {
 		return outOfScope(by)
 	}
 	return r.hidden
 }
 
-func outOfScope(by Caller) *Rejection {
-	return reject(NotPermitted, "token %q is scoped to specific inboxes or teams, and this request is outside its scope; ask an admin", by.token.ID)
+func outOfScope(by Caller) *store.Rejection {
+	return store.Reject(store.NotPermitted, "token %q is scoped to specific inboxes or teams, and this request is outside its scope; ask an admin", by.token.ID)
 }
 
 // found notes whether a row is within the scope.
@@ -50,34 +54,34 @@ func (r *reach) found(within bool) {
 func (r *reach) named(id any) {
 	s, scope := r.state, r.by.token.TokenScope
 	switch id := id.(type) {
-	case ConversationID:
+	case store.ConversationID:
 		if row, ok := EverConversationByID(s, id); ok && !r.conversation(row) {
-			r.hidden = reject(NotFound, "there is no conversation %q", id)
+			r.hidden = store.Reject(store.NotFound, "there is no conversation %q", id)
 		}
-	case InboxID:
+	case store.InboxID:
 		if row, ok := s.Inboxes.ByID(id); ok {
-			r.found(scope.hasInbox(row))
+			r.found(scope.HasInbox(row))
 			if !r.by.onAccessList(s, row) {
-				r.hidden = reject(NoAccess, "you are not on the access list of inbox %q; ask an admin to add you", id)
+				r.hidden = store.Reject(store.NoAccess, "you are not on the access list of inbox %q; ask an admin to add you", id)
 			}
 		}
-	case TeamID:
+	case store.TeamID:
 		if row, ok := s.Teams.ByID(id); ok && len(scope.Teams) > 0 {
 			r.found(slices.Contains(scope.Teams, row.Handle))
 		}
-	case ConnectorID:
+	case store.ConnectorID:
 		if row, ok := s.Connectors.ByID(id); ok {
 			r.found(r.by.SeesConnector(s, row))
 		}
-	case WebhookID:
+	case store.WebhookID:
 		if row, ok := s.Webhooks.ByID(id); ok {
-			r.found(scope.has(row.Inbox, row.Team))
+			r.found(scope.Has(row.Inbox, row.Team))
 		}
-	case ViewID:
+	case store.ViewID:
 		if row, ok := s.Views.ByID(id); ok {
 			r.found(row.Owner != 0 && row.Owner == r.by.Agent.Handle || slices.Contains(scope.Teams, row.Team))
 		}
-	case RuleID:
+	case store.RuleID:
 		if row, ok := s.Rules.ByID(id); ok {
 			r.rule(&row.Draft)
 			r.rule(row.Live)
@@ -86,12 +90,12 @@ func (r *reach) named(id any) {
 }
 
 // conversation checks a conversation against the scope, and reports whether the caller sees it.
-func (r *reach) conversation(row Conversation) bool {
-	r.found(r.by.token.has(row.Inbox, row.Assignment.Team))
+func (r *reach) conversation(row store.Conversation) bool {
+	r.found(r.by.token.Has(row.Inbox, row.Assignment.Team))
 	return r.by.SeesConversation(r.state, row)
 }
 
-func (r *reach) agent(id AgentID) {
+func (r *reach) agent(id store.AgentID) {
 	row, _ := r.state.Agents.ByID(id)
 	r.found(r.by.reachesAgent(r.state, row.Handle))
 }
@@ -111,7 +115,7 @@ func (r *reach) implied(c Command) {
 	case EndRun:
 		run, _ := s.Runs.Get(c.Run)
 		if row, ok := s.Conversations.Get(run.Conversation); ok && !r.conversation(row) {
-			r.hidden = reject(NotFound, "there is no %s %q", "run", c.Run.String())
+			r.hidden = store.Reject(store.NotFound, "there is no %s %q", "run", c.Run.String())
 		}
 	case RenewPresence:
 		for _, id := range c.Agents {
@@ -133,7 +137,7 @@ func (r *reach) implied(c Command) {
 	case PutWebhook:
 		inbox, _ := s.Inboxes.ByID(c.Inbox)
 		team, _ := s.Teams.ByID(c.Team)
-		r.found(r.by.token.has(inbox.Handle, team.Handle))
+		r.found(r.by.token.Has(inbox.Handle, team.Handle))
 	case PutView:
 		r.found(c.Owner != "" && c.Owner == r.by.Agent.ID || c.Team != "" && len(r.by.token.Teams) > 0)
 	case PutRule:
@@ -144,16 +148,16 @@ func (r *reach) implied(c Command) {
 }
 
 func (r *reach) decision(text string) {
-	id, _ := ParseRecordID(text)
+	id, _ := store.ParseRecordID(text)
 	if rec, ok := r.state.Records.ByID(id); ok && rec.Decision != nil && !r.conversation(conversationOf(r.state, rec)) {
-		r.hidden = reject(NotFound, "there is no decision %q", text)
+		r.hidden = store.Reject(store.NotFound, "there is no decision %q", text)
 	}
 }
 
-func (r *reach) offer(handle OfferHandle) {
+func (r *reach) offer(handle store.OfferHandle) {
 	offer, _ := r.state.Offers.Get(handle)
-	if row, ok := EverConversation(r.state, offer.Conversation); ok && !r.conversation(row) {
-		r.hidden = reject(NotFound, "there is no %s %q", "offer", handle.String())
+	if row, ok := store.EverConversation(r.state, offer.Conversation); ok && !r.conversation(row) {
+		r.hidden = store.Reject(store.NotFound, "there is no %s %q", "offer", handle.String())
 	}
 }
 
@@ -162,10 +166,10 @@ func (r *reach) affected(c Command) {
 	s, seen := r.state, true
 	switch c := c.(type) {
 	case ReceiveMessage:
-		seen = r.by.role == RoleConnector || seesThread(s, r.by, c) // a customer's message must never be lost
+		seen = r.by.role == store.RoleConnector || seesThread(s, r.by, c) // a customer's message must never be lost
 	case ReleaseAgent:
 		agent, _ := s.Agents.ByID(c.Agent)
-		for row := range OpenConversationsOf(s, agent.Handle) {
+		for row := range store.OpenConversationsOf(s, agent.Handle) {
 			seen = seen && r.by.SeesConversation(s, row)
 		}
 	case PutContact:
@@ -186,37 +190,37 @@ func (r *reach) affected(c Command) {
 		seen = seesInboxesOf(s, r.by, contact.Handle)
 	}
 	if !seen && r.hidden == nil {
-		r.hidden = reject(NoAccess, "this request would change conversations that you do not have access to; ask an admin")
+		r.hidden = store.Reject(store.NoAccess, "this request would change conversations that you do not have access to; ask an admin")
 	}
 }
 
 // seesThread reports whether the caller sees each conversation that a message could be added to.
-func seesThread(s *State, by Caller, m ReceiveMessage) bool {
+func seesThread(s *store.State, by Caller, m ReceiveMessage) bool {
 	inbox, ok := s.Inboxes.ByID(m.Inbox)
 	customer := m.From
 	if m.To != nil {
 		customer = *m.To
 	}
-	return !ok || !slices.ContainsFunc(append([]Sender{customer}, m.Also...), func(sender Sender) bool {
+	return !ok || !slices.ContainsFunc(append([]store.Sender{customer}, m.Also...), func(sender store.Sender) bool {
 		contact, known := s.Contacts.Writer(sender)
 		row, found := s.Conversations.LatestOf(contact.Handle, inbox.Handle)
-		return known && found && (row.Status != StatusClosed || s.NowMs-row.ClosedMs <= ReopenWithinMs) && !by.SeesConversation(s, row)
+		return known && found && (row.Status != store.StatusClosed || s.NowMs-row.ClosedMs <= ReopenWithinMs) && !by.SeesConversation(s, row)
 	})
 }
 
 // mayChangeOwner reports whether the caller sees each conversation that would follow a contact's new owner.
-func mayChangeOwner(s *State, by Caller, id ContactID, owner AgentID, conversations string) bool {
+func mayChangeOwner(s *store.State, by Caller, id store.ContactID, owner store.AgentID, conversations string) bool {
 	contact, ok := s.Contacts.ByID(id)
 	return !ok || conversations == "none" || s.Agents.IDOf(contact.Owner) == owner || seesLiveOf(s, by, contact.Handle)
 }
 
 // seesLiveOf reports whether the caller sees every conversation of a contact that is not closed.
-func seesLiveOf(s *State, by Caller, contact ContactHandle) bool {
-	for key := range s.Conversations.live.From(thread{contact: contact}) {
-		if key.contact != contact {
+func seesLiveOf(s *store.State, by Caller, contact store.ContactHandle) bool {
+	for key := range s.Conversations.Live.From(store.ContactInboxKey{Contact: contact}) {
+		if key.Contact != contact {
 			break
 		}
-		if row, _ := s.Conversations.Get(key.handle); !by.SeesConversation(s, row) {
+		if row, _ := s.Conversations.Get(key.Handle); !by.SeesConversation(s, row) {
 			return false
 		}
 	}
@@ -224,7 +228,7 @@ func seesLiveOf(s *State, by Caller, contact ContactHandle) bool {
 }
 
 // seesInboxesOf reports whether the caller sees every inbox in which a contact has a conversation.
-func seesInboxesOf(s *State, by Caller, contact ContactHandle) bool {
+func seesInboxesOf(s *store.State, by Caller, contact store.ContactHandle) bool {
 	for handle := range s.Conversations.InboxesOf(contact) {
 		if inbox, ok := s.Inboxes.Get(handle); ok && !by.SeesInbox(s, inbox) {
 			return false

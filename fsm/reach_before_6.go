@@ -1,30 +1,34 @@
 package fsm
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/rondohq/rondo/fsm/store"
+)
 
 // Below feature level 6, a command is authorised only by the ids in its own fields. Log entries of
 // those levels must replay with that meaning, so this file never changes. See reach.go.
 
-// reaches returns why a scoped token may not run a command, or nil. The command must name at
+// checkTokenScope returns why a scoped token may not run a command, or nil. The command must name at
 // least one row, and every row that it names must be within the scope.
-func (t Token) reaches(s *State, c Command) *Rejection {
+func checkTokenScope(t store.Token, s *store.State, c Command) *store.Rejection {
 	if len(t.Inboxes) == 0 && len(t.Teams) == 0 {
 		return nil
 	}
 	within, named := true, false
 	eachNamed(c, func(id any) {
 		switch id := id.(type) {
-		case ConversationID:
+		case store.ConversationID:
 			if row, ok := EverConversationByID(s, id); ok {
 				named = true
-				within = within && t.has(row.Inbox, row.Assignment.Team)
+				within = within && t.Has(row.Inbox, row.Assignment.Team)
 			}
-		case InboxID:
+		case store.InboxID:
 			if row, ok := s.Inboxes.ByID(id); ok && len(t.Inboxes) > 0 {
 				named = true
 				within = within && slices.Contains(t.Inboxes, row.Handle)
 			}
-		case TeamID:
+		case store.TeamID:
 			if row, ok := s.Teams.ByID(id); ok && len(t.Teams) > 0 {
 				named = true
 				within = within && slices.Contains(t.Teams, row.Handle)
@@ -34,15 +38,15 @@ func (t Token) reaches(s *State, c Command) *Rejection {
 	if within && named {
 		return nil
 	}
-	return reject(NotPermitted, "token %q is scoped to specific inboxes or teams, and this request is outside its scope; ask an admin", t.ID)
+	return store.Reject(store.NotPermitted, "token %q is scoped to specific inboxes or teams, and this request is outside its scope; ask an admin", t.ID)
 }
 
 // hides rejects, as not found, a command on a conversation that the agent may not see.
-func hides(s *State, by Agent, c Command) (r *Rejection) {
+func hides(s *store.State, by store.Agent, c Command) (r *store.Rejection) {
 	eachNamed(c, func(id any) {
-		if id, ok := id.(ConversationID); ok {
-			if row, known := EverConversationByID(s, id); known && !Sees(s, by, row) {
-				r = reject(NotFound, "there is no conversation %q", id)
+		if id, ok := id.(store.ConversationID); ok {
+			if row, known := EverConversationByID(s, id); known && !store.Sees(s, by, row) {
+				r = store.Reject(store.NotFound, "there is no conversation %q", id)
 			}
 		}
 	})
@@ -50,12 +54,12 @@ func hides(s *State, by Agent, c Command) (r *Rejection) {
 }
 
 // permitBefore6 authorises a command that was sent with a token.
-func permitBefore6(tx *Tx, token Token, c Command) error {
+func permitBefore6(tx *Tx, token store.Token, c Command) error {
 	right := rightOf(c)
-	if role := RoleOf(tx.State, token); !right.Of(role) {
+	if role := store.RoleOf(tx.State, token); !right.Of(role) {
 		return lacking(right, role)
 	}
-	if r := token.reaches(tx.State, c); r != nil {
+	if r := checkTokenScope(token, tx.State, c); r != nil {
 		return r
 	}
 	if r := unknownActor(tx.State, tx.actor); r != nil {

@@ -3,6 +3,8 @@ package fsm
 import (
 	"cmp"
 	"slices"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // A rule cannot do what its publisher could not do by hand. A rule that names an inbox or team
@@ -10,41 +12,41 @@ import (
 // each time it runs, because access lists change after publishing.
 
 // rule checks the inboxes and teams that a rule names. body may be nil.
-func (r *reach) rule(body *RuleBody) {
+func (r *reach) rule(body *store.RuleBody) {
 	if body == nil {
 		return
 	}
 	inbox, _ := r.state.Inboxes.ByID(body.On.Inbox)
 	team, _ := r.state.Teams.ByID(body.On.Team)
-	r.found(r.by.token.hasInbox(inbox) || slices.Contains(r.by.token.Teams, team.Handle))
+	r.found(r.by.token.HasInbox(inbox) || slices.Contains(r.by.token.Teams, team.Handle))
 	r.outside = r.outside || changesContact(body.Steps)
-	body.refer(references{r.state, false, func(name reference) {
-		switch name.noun {
-		case NounInbox.String():
-			r.named(InboxID(name.id))
-		case NounTeam.String():
-			r.named(TeamID(name.id))
+	body.Refer(store.References{r.state, false, func(name store.Reference) {
+		switch name.Noun {
+		case store.NounInbox.String():
+			r.named(store.InboxID(name.ID))
+		case store.NounTeam.String():
+			r.named(store.TeamID(name.ID))
 		}
 	}})
 }
 
 // changesContact reports whether a step writes to the contact, which belongs to no scope.
-func changesContact(steps []Step) bool {
-	return slices.ContainsFunc(steps, func(s Step) bool {
+func changesContact(steps []store.Step) bool {
+	return slices.ContainsFunc(steps, func(s store.Step) bool {
 		tag := cmp.Or(s.AddTag, s.RemoveTag)
-		then, otherwise := s.nested()
-		return s.SetField != nil || tag != nil && tag.Of == ofTheContact || changesContact(then) || changesContact(otherwise)
+		then, otherwise := s.Nested()
+		return s.SetField != nil || tag != nil && tag.Of == store.OfTheContact || changesContact(then) || changesContact(otherwise)
 	})
 }
 
 // draftAt returns the draft of a rule at a revision, or nil if that revision is not kept.
-func draftAt(s *State, id RuleID, revision uint64) *RuleBody {
+func draftAt(s *store.State, id store.RuleID, revision uint64) *store.RuleBody {
 	rule, _ := s.Rules.ByID(id)
-	for kept := range s.Revisions.Of(Subject{NounRule, uint64(rule.Handle)}) {
+	for kept := range s.Revisions.Of(store.Subject{store.NounRule, uint64(rule.Handle)}) {
 		if kept.Revision != revision {
 			continue
 		}
-		if then, err := RowOf[Rule](kept); err == nil {
+		if then, err := store.RowOf[store.Rule](kept); err == nil {
 			return &then.Draft
 		}
 	}
@@ -53,16 +55,16 @@ func draftAt(s *State, id RuleID, revision uint64) *RuleBody {
 
 // publisherOf returns the limits of the current caller, to be stored with an edition; nil if there
 // are none. The scope is copied, so that the rule outlives the token.
-func publisherOf(tx *Tx) *TokenScope {
+func publisherOf(tx *Tx) *store.TokenScope {
 	by := callerOf(tx)
 	if !by.controlled || by.Unlimited() {
 		return nil
 	}
-	publisher := &TokenScope{Role: RoleAdmin, Inboxes: by.token.Inboxes, Teams: by.token.Teams}
+	publisher := &store.TokenScope{Role: store.RoleAdmin, Inboxes: by.token.Inboxes, Teams: by.token.Teams}
 	if by.Agent.Handle != 0 {
 		publisher.Role = by.Agent.Role
 	}
-	if by.Agent.Handle != noAgent {
+	if by.Agent.Handle != store.NoAgent {
 		publisher.Agent = by.Agent.Handle
 	}
 	return publisher
@@ -70,27 +72,27 @@ func publisherOf(tx *Tx) *TokenScope {
 
 // takeOverEdition makes the current caller the publisher of a rule's live edition, even if the
 // rule has not changed. An edition without limits stays so.
-func takeOverEdition(tx *Tx, handle RuleHandle) {
+func takeOverEdition(tx *Tx, handle store.RuleHandle) {
 	rule, _ := tx.Rules.Get(handle)
-	if edition, _ := tx.Editions.Get(editionKey{handle, rule.Edition}); edition.Publisher != nil {
+	if edition, _ := tx.Editions.Get(store.EditionKey{handle, rule.Edition}); edition.Publisher != nil {
 		edition.Publisher = publisherOf(tx)
 		tx.Editions.Put(edition)
 	}
 }
 
 // publisherSees reports whether an edition may run on a conversation, which may be nil.
-func publisherSees(s *State, rule RuleHandle, number uint64, c *Conversation) bool {
+func publisherSees(s *store.State, rule store.RuleHandle, number uint64, c *store.Conversation) bool {
 	if c == nil || !s.Settings.Access {
 		return true
 	}
-	edition, _ := s.Editions.Get(editionKey{rule, number})
+	edition, _ := s.Editions.Get(store.EditionKey{rule, number})
 	p := edition.Publisher
 	if p == nil {
 		return true
 	}
-	by := Caller{token: Token{TokenScope: *p}}
-	if p.Role != RoleAdmin {
-		by.Agent = Agent{Handle: noAgent, Role: p.Role}
+	by := Caller{token: store.Token{TokenScope: *p}}
+	if p.Role != store.RoleAdmin {
+		by.Agent = store.Agent{Handle: store.NoAgent, Role: p.Role}
 		// A removed agent stays on an access list as its last entry, but only to keep the inbox closed.
 		if agent, known := s.Agents.Get(p.Agent); known && !agent.Removed {
 			by.Agent.Handle = p.Agent

@@ -1,10 +1,14 @@
 package fsm
 
-import "testing"
+import (
+	"testing"
+
+	"github.com/rondohq/rondo/fsm/store"
+)
 
 func init() {
 	samples = append(samples, PutAccessSettings{new(true)})
-	laterRows["editions, with a publisher"] = Edition{Rule: 1, Edition: 3, Publisher: &TokenScope{Role: RoleSupervisor, Agent: 2, Inboxes: []InboxHandle{4}, Teams: []TeamHandle{5}}}
+	laterRows["editions, with a publisher"] = store.Edition{Rule: 1, Edition: 3, Publisher: &store.TokenScope{Role: store.RoleSupervisor, Agent: 2, Inboxes: []store.InboxHandle{4}, Teams: []store.TeamHandle{5}}}
 }
 
 // tokenLab is a cluster at a feature level, with access control on and one token called t.
@@ -20,13 +24,13 @@ func tokenLab(t *testing.T, level uint32, token PutToken) *lab {
 // TestScopeDeniesByDefault: every command, also one that is added later, is rejected unless it
 // touches a row within the scope.
 func TestScopeDeniesByDefault(t *testing.T) {
-	l := tokenLab(t, Semantics, PutToken{Role: "admin", Inboxes: []InboxID{"own"}})
+	l := tokenLab(t, store.Semantics, PutToken{Role: "admin", Inboxes: []store.InboxID{"own"}})
 	for _, c := range samples {
-		if _, several := c.(MakeChanges); !several && Permitted(l.state, "system:t", ViaToken("t"), c) == nil {
+		if _, several := c.(MakeChanges); !several && Permitted(l.state, "system:t", store.ViaToken("t"), c) == nil {
 			t.Errorf("%T is permitted", c)
 		}
 	}
-	if r := Permitted(l.state, "system:t", ViaToken("t"), PutInbox{ID: "own"}); r != nil {
+	if r := Permitted(l.state, "system:t", store.ViaToken("t"), PutInbox{ID: "own"}); r != nil {
 		t.Errorf("its own inbox: %v", r)
 	}
 }
@@ -34,7 +38,7 @@ func TestScopeDeniesByDefault(t *testing.T) {
 func TestOldEntriesKeepTheirPermissions(t *testing.T) {
 	for level, want := range map[uint32]bool{5: true, 6: false} {
 		l := tokenLab(t, level, PutToken{Role: "supervisor"})
-		if r := Permitted(l.state, "system:t", ViaToken("t"), PutTeam{ID: "new"}); (r == nil) != want {
+		if r := Permitted(l.state, "system:t", store.ViaToken("t"), PutTeam{ID: "new"}); (r == nil) != want {
 			t.Errorf("level %d: a supervisor token creates a team: %v", level, r)
 		}
 	}
@@ -48,7 +52,7 @@ func TestRemovedAgentsTokenStaysRevoked(t *testing.T) {
 			t.Errorf("level %d: the token is alive: %v", level, alive)
 		}
 		l.accept(RaiseSemantics{To: 6}, putAgent(0))
-		if _, alive := TokenVia(l.state, ViaToken("t")); alive {
+		if _, alive := store.TokenVia(l.state, store.ViaToken("t")); alive {
 			t.Errorf("level %d: the token works for the next agent with that id", level)
 		}
 	}

@@ -6,6 +6,8 @@ import (
 	"io"
 	"sync"
 	"testing"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // TestReadersOfClones: many goroutines read clones, whole and row by row, while
@@ -14,10 +16,10 @@ import (
 func TestReadersOfClones(t *testing.T) {
 	const entries, readers = 120, 3
 	l := newLab(t)
-	l.staff(4, RotationSettings{DrainBurst: number(0)})
+	l.staff(4, store.RotationSettings{DrainBurst: number(0)})
 	l.accept(available(0), available(1))
 
-	views := make(chan *State)
+	views := make(chan *store.State)
 	failures := make(chan string, readers)
 	var reading sync.WaitGroup
 	for range readers {
@@ -45,13 +47,13 @@ func TestReadersOfClones(t *testing.T) {
 	}
 }
 
-func readAll(view *State) error {
+func readAll(view *store.State) error {
 	opened := 0
-	for rec := range view.Records.From(RecordID{}) {
+	for rec := range view.Records.From(store.RecordID{}) {
 		if rec.ID.Index > view.Index {
 			return fmt.Errorf("the view of entry %d holds record %s", view.Index, rec.ID)
 		}
-		if rec.Event != ConversationOpened {
+		if rec.Event != store.ConversationOpened {
 			continue
 		}
 		opened++
@@ -69,13 +71,13 @@ func readAll(view *State) error {
 // that state as it was.
 func TestSuccessor(t *testing.T) {
 	l := newLab(t)
-	l.staff(1, RotationSettings{})
-	for _, left := range []*State{l.state.Clone(), l.state} {
+	l.staff(1, store.RotationSettings{})
+	for _, left := range []*store.State{l.state.Clone(), l.state} {
 		before := snapshotIn(t, left)
 		next := *l
-		next.state = Successor(left)
+		next.state = store.Successor(left)
 		next.accept(openIt("c1"))
-		inPlace := cap(next.state.Records.tail.data) < SegmentBytes // a copy has room for a whole segment
+		inPlace := cap(next.state.Records.Tail.Data) < store.SegmentBytes // a copy has room for a whole segment
 		if inPlace != (left == l.state) || !bytes.Equal(snapshotIn(t, left), before) {
 			t.Errorf("of a clone: %t, in place: %t, or its state has changed", left != l.state, inPlace)
 		}

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/rondohq/rondo/fsm/sentence"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // checkReplays: what is kept of each refusal answers a repeated request as the first
@@ -15,15 +16,15 @@ import (
 func checkReplays(t interface {
 	Helper()
 	Fatalf(format string, args ...any)
-}, s *State, items []Item, outcomes []Outcome,
+}, s *store.State, items []Item, outcomes []store.Outcome,
 ) {
 	t.Helper()
 	for i, o := range outcomes {
-		row, kept := s.Keys.Get(hashOf(items[i].Key))
+		row, kept := s.Keys.Get(store.HashOf(items[i].Key))
 		if o.Rejection == nil || !kept || row.Seq != o.Seq {
 			continue // or it is not kept: the key was used before, say
 		}
-		if again := row.outcome().Rejection; !reflect.DeepEqual(again, o.Rejection) {
+		if again := row.Outcome().Rejection; !reflect.DeepEqual(again, o.Rejection) {
 			t.Fatalf("%s was refused by %+v, and again by %+v", items[i].Kind.Name(), o.Rejection, again)
 		}
 		if o.Rejection.Said != nil || o.Rejection.Detail == "" {
@@ -43,14 +44,14 @@ func TestRefusalsAreReplayed(t *testing.T) {
 		PutAgent{ID: "no id", Email: "x"},                      // by its fields
 		AssignConversation{Conversation: "c", Agent: "nobody"}, // by one of them
 		DeleteTeam{"t"}, // by a list of sentences
-		PutTeam{ID: "t", Name: "T", Rotation: &RotationSettings{Fallback: &FallbackSettings{To: "team", Team: "t"}}}, // by one that stands for both
-		PutRule{ID: "r", Name: "R", RuleBody: RuleBody{On: Trigger{On: "tag_aplied"}, When: &Condition{Field: "contact.tag", Op: "has"}}},
-		RaiseSemantics{To: Semantics + 1},
+		PutTeam{ID: "t", Name: "T", Rotation: &store.RotationSettings{Fallback: &store.FallbackSettings{To: "team", Team: "t"}}}, // by one that stands for both
+		PutRule{ID: "r", Name: "R", RuleBody: store.RuleBody{On: store.Trigger{On: "tag_aplied"}, When: &store.Condition{Field: "contact.tag", Op: "has"}}},
+		RaiseSemantics{To: store.Semantics + 1},
 	}
-	for _, semantics := range []uint32{FirstSemantics, Semantics} {
+	for _, semantics := range []uint32{store.FirstSemantics, store.Semantics} {
 		l := newLab(t)
 		l.state.Semantics = semantics
-		l.staff(1, RotationSettings{})
+		l.staff(1, store.RotationSettings{})
 		l.accept(openIt("c"))
 		var items []Item
 		for _, c := range refused {
@@ -58,7 +59,7 @@ func TestRefusalsAreReplayed(t *testing.T) {
 		}
 		first := l.apply(items...)
 		checkReplays(t, l.state, items, first)
-		l.state.Semantics = Semantics
+		l.state.Semantics = store.Semantics
 		for i, again := range l.apply(items...) {
 			if first[i].Rejection == nil {
 				t.Fatalf("%+v was accepted", refused[i])
@@ -73,21 +74,21 @@ func TestRefusalsAreReplayed(t *testing.T) {
 // TestNewerSentences: one that this version does not know, or not with such arguments,
 // leaves an answer all the same.
 func TestNewerSentences(t *testing.T) {
-	known := saying("there is no conversation %q", "c").Kept
+	known := store.Say("there is no conversation %q", "c").Kept
 	for _, s := range []sentence.Kept{
 		{Number: 65535}, {}, {Number: known.Number}, {Number: known.Number, Args: make([]sentence.Argument, 2)},
 		{Number: known.Number, Args: []sentence.Argument{{Said: []sentence.Kept{{Number: 65535}}}}},
 	} {
-		r := (&Rejection{Reason: NotFound, Said: []sentence.Kept{s}}).told()
+		r := (&store.Rejection{Reason: store.NotFound, Said: []sentence.Kept{s}}).Told()
 		if r.Detail != "not found; a node running a newer version can give details" {
 			t.Errorf("%+v is told as %q", s, r.Detail)
 		}
-		r = (&Rejection{Reason: Invalid, Fields: []FieldError{{Pointer: "/a", Code: "too_odd"}}, Said: []sentence.Kept{{}, s}}).told()
+		r = (&store.Rejection{Reason: store.Invalid, Fields: []store.FieldError{{Pointer: "/a", Code: "too_odd"}}, Said: []sentence.Kept{{}, s}}).Told()
 		if r.Detail != "a: too odd; a node running a newer version can give details" || r.Fields[0].Detail == "" {
 			t.Errorf("%+v of a field is told as %+v", s, r)
 		}
 	}
-	if r := (&Rejection{Reason: NotFound}).told(); r.Detail == "" {
+	if r := (&store.Rejection{Reason: store.NotFound}).Told(); r.Detail == "" {
 		t.Error("a refusal of which nothing was kept says nothing")
 	}
 }
@@ -95,13 +96,13 @@ func TestNewerSentences(t *testing.T) {
 // TestDigestHoldsNoWords: states that differ only in how refusals are worded, or in what
 // is put into the words, have one digest.
 func TestDigestHoldsNoWords(t *testing.T) {
-	for _, semantics := range []uint32{FirstSemantics, Semantics} {
+	for _, semantics := range []uint32{store.FirstSemantics, store.Semantics} {
 		l := newLab(t)
 		l.state.Semantics = semantics
 		refused := l.item(PutAgent{ID: "no id"})
 		l.apply(refused)
 		other := l.state.Clone()
-		row, _ := other.Keys.Get(hashOf(refused.Key))
+		row, _ := other.Keys.Get(store.HashOf(refused.Key))
 		r := *row.Rejection
 		r.Fields = slices.Clone(r.Fields)
 		if semantics < 2 {
@@ -125,7 +126,7 @@ func TestDigestHoldsNoWords(t *testing.T) {
 }
 
 // checkProse: of what nodes compare, only what somebody has written holds a space.
-func checkProse(t testing.TB, s *State, heard []byte) {
+func checkProse(t testing.TB, s *store.State, heard []byte) {
 	t.Helper()
 	look := func(what string, row reflect.Value) {
 		eachTextIn(row, func(text string) {
@@ -147,10 +148,10 @@ func checkProse(t testing.TB, s *State, heard []byte) {
 			look(name, row)
 		}
 	}
-	for row := range wordlessKeys(s.Keys.written()) {
+	for row := range wordlessKeys(s.Keys.Written()) {
 		look("Keys", reflect.ValueOf(row))
 	}
-	for rec := range s.Records.From(RecordID{}) {
+	for rec := range s.Records.From(store.RecordID{}) {
 		look("a record", reflect.ValueOf(rec))
 	}
 }
@@ -186,7 +187,7 @@ func eachTextIn(v reflect.Value, f func(string)) {
 
 // TestFirstLevelKeepsFirstWords: the first release hashes the stored text of a rejection.
 func TestFirstLevelKeepsFirstWords(t *testing.T) {
-	l := newLabAt(t, FirstSemantics)
+	l := newLabAt(t, store.FirstSemantics)
 	if r := l.refuse(PutAgent{Name: "Ann"}); !strings.Contains(r.Detail, "id: an id is needed") {
 		t.Errorf("the rejection is %q", r.Detail)
 	}

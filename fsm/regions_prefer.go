@@ -3,16 +3,12 @@ package fsm
 import (
 	"fmt"
 	"slices"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // MaxPreferredRegions limits the preferred regions. It exceeds the number of nodes in a cluster.
 const MaxPreferredRegions = 16
-
-// PreferredRegions lists the regions in which the leader should run.
-type PreferredRegions struct {
-	Names    []string `cbor:"1,keyasint,omitempty" since:"5"` // most preferred first; empty: any; never modified in place
-	Revision uint64   `cbor:"2,keyasint,omitempty" since:"5"` // Seq of the last change; 0: never
-}
 
 // PreferRegions sets the regions in which the leader should run.
 //
@@ -25,34 +21,34 @@ type PreferRegions struct {
 
 // Check implements Command.
 func (c PreferRegions) Check() error {
-	var check checker
+	var check store.Checker
 	if n := len(c.Regions); n > MaxPreferredRegions {
-		check.add("/preferred", "too_many", "%d regions, but at most %d are allowed", n, MaxPreferredRegions)
+		check.Add("/preferred", "too_many", "%d regions, but at most %d are allowed", n, MaxPreferredRegions)
 	}
 	for i, name := range c.Regions {
 		pointer := fmt.Sprintf("/preferred/%d", i)
 		switch {
 		case name == "":
-			check.add(pointer, "required", "a region name is required; use the value of the nodes' region setting")
+			check.Add(pointer, "required", "a region name is required; use the value of the nodes' region setting")
 		case slices.Contains(c.Regions[:i], name):
-			check.add(pointer, "duplicate", "%q is listed twice", clip(name))
+			check.Add(pointer, "duplicate", "%q is listed twice", store.ClipText(name))
 		default:
-			check.text(pointer, name, MaxNameRunes)
+			check.Text(pointer, name, store.MaxNameRunes)
 		}
 	}
-	return check.err()
+	return check.Err()
 }
 
-func (PreferRegions) allowed(*Tx, Agent) bool { return false }
+func (PreferRegions) allowed(*Tx, store.Agent) bool { return false }
 
-func (c PreferRegions) target(s *State) Target {
+func (c PreferRegions) target(s *store.State) Target {
 	return Target{"regions", "preferred", s.Settings.Regions.Revision > 0, s.Settings.Regions.Revision, true}
 }
 
-func (c PreferRegions) apply(tx *Tx) (Result, error) {
+func (c PreferRegions) apply(tx *Tx) (store.Result, error) {
 	old := tx.Settings.Regions
 	if !slices.Equal(old.Names, c.Regions) {
-		tx.Settings.Regions = PreferredRegions{c.Regions, tx.Seq}
+		tx.Settings.Regions = store.PreferredRegions{c.Regions, tx.Seq}
 	}
-	return Result{Created: old.Revision == 0 && tx.Settings.Regions.Revision != 0}, nil
+	return store.Result{Created: old.Revision == 0 && tx.Settings.Regions.Revision != 0}, nil
 }

@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 func init() {
@@ -13,8 +15,8 @@ func init() {
 		"entry with node.announce, read replica": AnnounceNode{ID: "n4", HTTP: "10.0.0.4:4600", Cluster: "10.0.0.4:4601", Version: "2", Semantics: 5, ReadReplica: true},
 	})
 	maps.Copy(laterRows, map[string]any{
-		"preferred regions":   PreferredRegions{[]string{"eu", "us"}, 3},
-		"nodes, read replica": Node{ID: "n4", HTTP: "10.0.0.4:4600", Cluster: "10.0.0.4:4601", Version: "2", Semantics: 5, Revision: 3, ReadReplica: true},
+		"preferred regions":   store.PreferredRegions{[]string{"eu", "us"}, 3},
+		"nodes, read replica": store.Node{ID: "n4", HTTP: "10.0.0.4:4600", Cluster: "10.0.0.4:4601", Version: "2", Semantics: 5, Revision: 3, ReadReplica: true},
 	})
 }
 

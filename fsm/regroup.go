@@ -1,33 +1,26 @@
 package fsm
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/rondohq/rondo/fsm/store"
+)
 
 // changeGroup stores a changed group, emits the event, and updates the teams and inboxes that
 // list it.
-func changeGroup(tx *Tx, old, row Group) {
+func changeGroup(tx *Tx, old, row store.Group) {
 	row.Revision = tx.Seq
 	tx.Groups.Put(row)
-	tx.emit(Record{Event: GroupChanged, Group: row.Handle}, nil)
+	tx.emit(store.Record{Event: store.GroupChanged, Group: row.Handle}, nil)
 	if !slices.Equal(old.Members, row.Members) {
-		reseatTeamsOf(tx, row.Handle, slices.Concat(missingFrom(old.Members, row.Members), missingFrom(row.Members, old.Members)))
+		reseatTeamsOf(tx, row.Handle, slices.Concat(store.MissingFrom(old.Members, row.Members), store.MissingFrom(row.Members, old.Members)))
 		inboxesFollow(tx, row)
 	}
 }
 
-// missingFrom returns the agents that are not in list.
-func missingFrom(list, agents []AgentHandle) (missing []AgentHandle) {
-	sorted := slices.Sorted(slices.Values(list))
-	for _, agent := range agents {
-		if _, found := slices.BinarySearch(sorted, agent); !found {
-			missing = append(missing, agent)
-		}
-	}
-	return missing
-}
-
 // reseatTeamsOf updates the teams of a group that the agents in moved have joined or left.
-func reseatTeamsOf(tx *Tx, group GroupHandle, moved []AgentHandle) {
-	budgeted := tx.Semantics >= seatBudgetSince
+func reseatTeamsOf(tx *Tx, group store.GroupHandle, moved []store.AgentHandle) {
+	budgeted := tx.Semantics >= store.SeatBudgetSince
 	if budgeted && len(moved) == 0 {
 		return // teams list a group's members by name, whatever their order in the group
 	}
@@ -36,11 +29,11 @@ func reseatTeamsOf(tx *Tx, group GroupHandle, moved []AgentHandle) {
 	for _, handle := range teams {
 		team, _ := tx.Teams.Get(handle)
 		switch {
-		case overSeatBudget(tx) || awaitsReseat(tx.State, handle):
-			reseatChore(handle).begin(tx)
+		case overSeatBudget(tx) || store.AwaitsReseat(tx.State, handle):
+			beginChore(tx, store.ReseatChore(handle))
 		case budgeted && len(moved) == 1 && reseatAgent(tx, team, moved[0]):
 		default:
-			reseatTeam(tx, team, team, team.Roster, expand(tx.State, team.Roster))
+			reseatTeam(tx, team, team, team.Roster, store.ExpandRoster(tx.State, team.Roster))
 		}
 	}
 	tx.seating.several = false
@@ -48,30 +41,30 @@ func reseatTeamsOf(tx *Tx, group GroupHandle, moved []AgentHandle) {
 }
 
 // refuseRegroup rejects a change of a group that would break a limit of teams or seats.
-func refuseRegroup(tx *Tx, old, changed Group) error {
-	teams, joining := slices.Collect(tx.Teams.OfGroup(changed.Handle)), missingFrom(old.Members, changed.Members)
-	budgeted := tx.Semantics >= seatBudgetSince
+func refuseRegroup(tx *Tx, old, changed store.Group) error {
+	teams, joining := slices.Collect(tx.Teams.OfGroup(changed.Handle)), store.MissingFrom(old.Members, changed.Members)
+	budgeted := tx.Semantics >= store.SeatBudgetSince
 	if budgeted && len(joining) == 0 {
 		return nil
 	}
-	exact, more := !seatsFit(tx.State, len(teams)*len(joining)), 0
+	exact, more := !store.SeatsFit(tx.State, len(teams)*len(joining)), 0
 	for _, handle := range teams {
 		team, _ := tx.Teams.Get(handle)
-		roomy := budgeted && int(team.Members)+len(joining) <= MaxMembers && !awaitsReseat(tx.State, handle)
-		if !exact && (roomy || team.Roster.atMost(tx.State, changed) <= MaxMembers) {
+		roomy := budgeted && int(team.Members)+len(joining) <= store.MaxMembers && !store.AwaitsReseat(tx.State, handle)
+		if !exact && (roomy || team.Roster.AtMost(tx.State, changed) <= store.MaxMembers) {
 			continue
 		}
-		n := len(team.Roster.entries(tx.State, &changed))
-		if n > MaxMembers {
-			return reject(TeamFull, "team %q includes group %q and would have %d members; the limit is %d",
-				team.ID, changed.ID, n, MaxMembers)
+		n := len(team.Roster.Entries(tx.State, &changed))
+		if n > store.MaxMembers {
+			return store.Reject(store.TeamFull, "team %q includes group %q and would have %d members; the limit is %d",
+				team.ID, changed.ID, n, store.MaxMembers)
 		}
-		more += n - seatsDue(tx.State, team)
+		more += n - store.SeatsDue(tx.State, team)
 	}
-	waiting := len(awaitingReseat(tx.State)) > 0
+	waiting := len(store.AwaitingReseat(tx.State)) > 0
 	for _, handle := range joining {
 		has, joins := teamsDue(tx.State, handle, waiting), 0
-		if len(has)+len(teams) <= MaxTeamsOfAgent {
+		if len(has)+len(teams) <= store.MaxTeamsOfAgent {
 			continue
 		}
 		for _, team := range teams {
@@ -79,18 +72,18 @@ func refuseRegroup(tx *Tx, old, changed Group) error {
 				joins++
 			}
 		}
-		if joins > 0 && len(has)+joins > MaxTeamsOfAgent {
+		if joins > 0 && len(has)+joins > store.MaxTeamsOfAgent {
 			agent, _ := tx.Agents.Get(handle)
-			return reject(TooManyTeams, "agent %q is already in %d teams and would join %d more through group %q; the limit is %d",
-				agent.ID, len(has), joins, changed.ID, MaxTeamsOfAgent)
+			return store.Reject(store.TooManyTeams, "agent %q is already in %d teams and would join %d more through group %q; the limit is %d",
+				agent.ID, len(has), joins, changed.ID, store.MaxTeamsOfAgent)
 		}
 	}
-	return refuseMoreSeats(tx.State, more)
+	return store.RefuseMoreSeats(tx.State, more)
 }
 
 // teamsDue returns an agent's teams, sorted. If any team is waiting to be reseated, that
 // includes the teams in which the agent is about to get a seat.
-func teamsDue(s *State, agent AgentHandle, waiting bool) []TeamHandle {
+func teamsDue(s *store.State, agent store.AgentHandle, waiting bool) []store.TeamHandle {
 	teams := slices.Collect(s.Members.TeamsOf(agent))
 	if !waiting {
 		return teams
@@ -104,16 +97,16 @@ func teamsDue(s *State, agent AgentHandle, waiting bool) []TeamHandle {
 
 // refuseMoreGroups enforces MaxGroupsOfAgent. The limit bounds the cost of removing an agent,
 // which changes each of their groups.
-func refuseMoreGroups(tx *Tx, group GroupHandle, agents []AgentHandle) error {
+func refuseMoreGroups(tx *Tx, group store.GroupHandle, agents []store.AgentHandle) error {
 	for _, handle := range agents {
 		n, member := 0, false
 		for other := range tx.Groups.OfAgent(handle) {
 			member = member || other == group
 			n++
 		}
-		if !member && n >= MaxGroupsOfAgent {
+		if !member && n >= store.MaxGroupsOfAgent {
 			agent, _ := tx.Agents.Get(handle)
-			return reject(TooManyGroups, "agent %q is already in %d groups, which is the limit; remove the agent from a group first", agent.ID, n)
+			return store.Reject(store.TooManyGroups, "agent %q is already in %d groups, which is the limit; remove the agent from a group first", agent.ID, n)
 		}
 	}
 	return nil

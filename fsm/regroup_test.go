@@ -6,9 +6,11 @@ import (
 	"runtime"
 	"slices"
 	"testing"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
 
-func teamID(i int) TeamID { return TeamID(fmt.Sprint("t", i)) }
+func teamID(i int) store.TeamID { return store.TeamID(fmt.Sprint("t", i)) }
 
 // groupOf returns group "g" with n agents, beginning at from.
 func groupOf(from, n int) PutGroup {
@@ -30,7 +32,7 @@ func groupInTeams(t testing.TB, n, teams int) *lab {
 	commands = append(commands, groupOf(1, n))
 	for i := range teams {
 		commands = append(commands, PutTeam{ID: teamID(i), Name: "T", Members: []TeamMember{{Group: "g"}},
-			Rotation: &RotationSettings{Order: []string{"name", "list", "least_recently_assigned"}[i%3]}})
+			Rotation: &store.RotationSettings{Order: []string{"name", "list", "least_recently_assigned"}[i%3]}})
 	}
 	l.acceptAll(commands)
 	return l
@@ -47,16 +49,16 @@ func (l *lab) finishChores() (entries int) {
 func (l *lab) checkSeats() {
 	l.t.Helper()
 	for team := range l.state.Teams.FromID("") {
-		want, seats := expand(l.state, team.Roster), l.state.MembersOf(team.Handle)
+		want, seats := store.ExpandRoster(l.state, team.Roster), l.state.MembersOf(team.Handle)
 		if len(seats) != len(want) || int(team.Members) != len(want) {
 			l.t.Fatalf("team %s has %d seats and counts %d, want %d", team.ID, len(seats), team.Members, len(want))
 		}
 		position := Positions(l.state, team)
 		for i, m := range seats {
-			if !slices.ContainsFunc(want, func(a Agent) bool { return a.Handle == m.Agent }) || m.Weight != weightOf(l.state, team, m.Agent) {
+			if !slices.ContainsFunc(want, func(a store.Agent) bool { return a.Handle == m.Agent }) || m.Weight != weightOf(l.state, team, m.Agent) {
 				l.t.Fatalf("team %s has the wrong seat %+v", team.ID, m)
 			}
-			if team.Rotation.Order == OrderList && (m.Agent != want[i].Handle || position(m) != uint32(i)) {
+			if team.Rotation.Order == store.OrderList && (m.Agent != want[i].Handle || position(m) != uint32(i)) {
 				l.t.Fatalf("team %s has agent %d with position %d at %d, want agent %d", team.ID, m.Agent, position(m), i, want[i].Handle)
 			}
 		}
@@ -85,7 +87,7 @@ func TestCostOfOneGroupMember(t *testing.T) {
 		}
 		l.checkSeats()
 	}
-	l.state.Semantics = seatBudgetSince - 1
+	l.state.Semantics = store.SeatBudgetSince - 1
 	if n := mallocs(func() { l.accept(PutGroupMember{"g", agentID(0)}) }) / teams; n <= mostPerTeam {
 		t.Errorf("reseating a whole team takes only %d allocations: lower the limit", n)
 	}
@@ -98,11 +100,11 @@ func TestReplacedGroupIsReseatedInPortions(t *testing.T) {
 	for changed := 0; changed < teams; l.apply() {
 		n := 0
 		for _, rec := range l.records() {
-			if rec.Event == TeamChanged && rec.Actor == "agent:x" {
+			if rec.Event == store.TeamChanged && rec.Actor == "agent:x" {
 				n++
 			}
 		}
-		if changed += n; n == 0 || n > seatsPerEntry/size+1 {
+		if changed += n; n == 0 || n > store.SeatsPerEntry/size+1 {
 			t.Fatalf("an entry reseated %d teams of %d members", n, size)
 		}
 	}
@@ -125,13 +127,13 @@ func TestRemovedAgentLosesSeatsAtOnce(t *testing.T) {
 // After the upgrade those teams take single members in the right place.
 func TestReseatingByFeatureLevel(t *testing.T) {
 	l := groupInTeams(t, 500, 12)
-	l.state.Semantics = seatBudgetSince - 1
+	l.state.Semantics = store.SeatBudgetSince - 1
 	l.accept(groupOf(501, 500))
 	if n := l.state.Chores.Len(); n > 0 {
 		t.Fatalf("%d chores", n)
 	}
 	l.checkSeats()
-	l.state.Semantics = seatBudgetSince
+	l.state.Semantics = store.SeatBudgetSince
 	l.accept(PutGroupMember{"g", agentID(0)})
 	l.finishChores()
 	l.checkSeats()
@@ -140,13 +142,13 @@ func TestReseatingByFeatureLevel(t *testing.T) {
 // TestSeatsFollowOverlappingGroups changes rosters at random, with and without budget left.
 func TestSeatsFollowOverlappingGroups(t *testing.T) {
 	const agents = 12
-	r, l := rand.New(rand.NewPCG(1, 2)), groupInTeams(t, MaxMembers/4, 0)
-	groups := []GroupID{"x", "y", "z"}
+	r, l := rand.New(rand.NewPCG(1, 2)), groupInTeams(t, store.MaxMembers/4, 0)
+	groups := []store.GroupID{"x", "y", "z"}
 	for _, id := range groups {
 		l.accept(PutGroup{ID: id, Name: "G"})
 	}
 	for i := range 6 {
-		l.accept(PutTeam{ID: teamID(i), Name: "T", Rotation: &RotationSettings{Order: []string{"list", "name"}[i/3]},
+		l.accept(PutTeam{ID: teamID(i), Name: "T", Rotation: &store.RotationSettings{Order: []string{"list", "name"}[i/3]},
 			Members: []TeamMember{{Group: groups[i%3], Weight: number(2)}, {Agent: agentID(i)}, {Group: groups[(i+1)%3]}}})
 	}
 	large := PutTeam{ID: "large", Name: "L", Members: []TeamMember{{Group: "g"}}}
@@ -170,7 +172,7 @@ func TestSeatsFollowOverlappingGroups(t *testing.T) {
 
 // BenchmarkLargeGroup measures one entry on a group of 1,000 that is in 200 teams.
 func BenchmarkLargeGroup(b *testing.B) {
-	l := groupInTeams(b, 1000, MaxTeamsOfGroup)
+	l := groupInTeams(b, 1000, store.MaxTeamsOfGroup)
 	state := l.state
 	for _, bench := range []struct {
 		name    string

@@ -1,6 +1,10 @@
 package fsm
 
-import "strings"
+import (
+	"strings"
+
+	"github.com/rondohq/rondo/fsm/store"
+)
 
 // A Remark is the reason that a person gives for a decision about a conversation. It is stored
 // as a Text. Before feature level 3 it was one word.
@@ -10,12 +14,12 @@ const sentencesSince = 3
 
 // needs returns the feature level that the remark requires.
 func (r Remark) needs() uint32 {
-	if len(r) > MaxIDBytes || strings.ContainsFunc(string(r), func(letter rune) bool { return !idRune(letter) }) {
+	if len(r) > store.MaxIDBytes || strings.ContainsFunc(string(r), func(letter rune) bool { return !store.IsIDRune(letter) }) {
 		return sentencesSince
 	}
-	return FirstSemantics
+	return store.FirstSemantics
 }
 
-func checkRemark(check *checker, pointer string, r Remark) {
-	check.text(pointer, string(r), MaxReasonRunes)
+func checkRemark(check *store.Checker, pointer string, r Remark) {
+	check.Text(pointer, string(r), store.MaxReasonRunes)
 }

@@ -4,6 +4,8 @@ import (
 	"errors"
 	"strings"
 	"testing"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // A reason in one word may stand in the log of every version, a sentence may not.
@@ -13,7 +15,7 @@ func TestRemarks(t *testing.T) {
 			DeclineOffer{Reason: remark}, RequeueConversation{Reason: remark}, UnassignConversation{Reason: remark}, UndoDecision{Reason: remark},
 			AssignConversation{Reason: remark}, TransferConversation{Reason: remark}, RemoveFromTeam{Reason: remark},
 		} {
-			if got := NewItem(c, "agent:ana", "", IdempotencyKey{}).Needs(); got != need {
+			if got := NewItem(c, "agent:ana", "", store.IdempotencyKey{}).Needs(); got != need {
 				t.Errorf("%T with the reason %q needs semantics %d, not %d", c, remark, got, need)
 			}
 		}
@@ -22,9 +24,9 @@ func TestRemarks(t *testing.T) {
 
 func TestRemarkLimits(t *testing.T) {
 	for remark, code := range map[string]string{
-		strings.Repeat("ä", MaxReasonRunes): "", strings.Repeat("ä", MaxReasonRunes+1): "too_long", "two\nlines": "characters", "\xff": "encoding",
+		strings.Repeat("ä", store.MaxReasonRunes): "", strings.Repeat("ä", store.MaxReasonRunes+1): "too_long", "two\nlines": "characters", "\xff": "encoding",
 	} {
-		var refused *Rejection
+		var refused *store.Rejection
 		if errors.As(DeclineOffer{Offer: 1, Reason: Remark(remark)}.Check(), &refused); code == "" && refused != nil ||
 			code != "" && (refused == nil || refused.Fields[0].Code != code || refused.Fields[0].Pointer != "/reason") {
 			t.Errorf("%q was answered %v, want %q", remark, refused, code)

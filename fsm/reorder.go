@@ -3,6 +3,7 @@ package fsm
 import (
 	"slices"
 
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/rotation"
 )
 
@@ -11,16 +12,16 @@ import (
 // numbering returns a function that gives the number by which an agent is ranked. Normally that
 // is their list position. When a ring switches to least recently assigned, existing members are
 // numbered from the cursor, and new members after them.
-func numbering(tx *Tx, team Team, before Order, old []rotation.Seat) func(Agent, uint32) uint32 {
-	if team.Rotation.Order != OrderLeastRecent || before == OrderLeastRecent {
-		return func(_ Agent, position uint32) uint32 { return position }
+func numbering(tx *Tx, team store.Team, before store.Order, old []rotation.Seat) func(store.Agent, uint32) uint32 {
+	if team.Rotation.Order != store.OrderLeastRecent || before == store.OrderLeastRecent {
+		return func(_ store.Agent, position uint32) uint32 { return position }
 	}
-	cursor := cursorAt(tx.State, cursorKey{team: team.Handle})
+	cursor := store.CursorAt(tx.State, store.CursorKey{Team: team.Handle})
 	waited := make(map[uint32]uint32, len(old))
-	for seat := range rotation.Seats(old).After(cursor.key()) {
+	for seat := range rotation.Seats(old).After(cursor.Key()) {
 		waited[seat.Agent] = uint32(len(waited))
 	}
-	return func(a Agent, position uint32) uint32 {
+	return func(a store.Agent, position uint32) uint32 {
 		if n, stays := waited[uint32(a.Handle)]; stays {
 			return n
 		}
@@ -31,22 +32,22 @@ func numbering(tx *Tx, team Team, before Order, old []rotation.Seat) func(Agent,
 // carryCursors moves each cursor to the new rank of its agent, or of the nearest remaining
 // predecessor in the old ring, so that the member who was next stays next. before is the order
 // of the old ring.
-func carryCursors(tx *Tx, team Team, before Order, old []rotation.Seat) {
+func carryCursors(tx *Tx, team store.Team, before store.Order, old []rotation.Seat) {
 	was := team
 	was.Rotation.Order = before
 	for _, cursor := range slices.Collect(tx.Cursors.OfTeam(team.Handle)) {
 		if cursor.Agent == 0 {
 			continue // the cursor is at the start of the ring
 		}
-		ring, from := old, cursor.key()
-		if before == OrderLeastRecent && !moves(was, cursor) {
+		ring, from := old, cursor.Key()
+		if before == store.OrderLeastRecent && !store.TurnMovesMember(was, cursor) {
 			ring, from = byHandle(old), rotation.Key{Agent: uint32(cursor.Agent)}
 		}
-		row := Cursor{Team: team.Handle, Inbox: cursor.Inbox, Restriction: cursor.Restriction, UsedSeq: cursor.UsedSeq}
+		row := store.Cursor{Team: team.Handle, Inbox: cursor.Inbox, Restriction: cursor.Restriction, UsedSeq: cursor.UsedSeq}
 		if m, stays := lastBefore(tx.State, team, ring, from); stays {
 			row.Rank, row.Agent = m.Rank, m.Agent
 		}
-		if team.Rotation.Order == OrderLeastRecent && !moves(team, cursor) {
+		if team.Rotation.Order == store.OrderLeastRecent && !store.TurnMovesMember(team, cursor) {
 			row.Rank = "" // this cursor walks the members by handle
 		}
 		tx.Cursors.Put(row)
@@ -54,13 +55,13 @@ func carryCursors(tx *Tx, team Team, before Order, old []rotation.Seat) {
 }
 
 // lastBefore returns the last remaining member of ring at or before from, wrapping around.
-func lastBefore(s *State, team Team, ring []rotation.Seat, from rotation.Key) (Member, bool) {
+func lastBefore(s *store.State, team store.Team, ring []rotation.Seat, from rotation.Key) (store.Member, bool) {
 	for _, seat := range slices.Backward(slices.Collect(rotation.Seats(ring).After(from))) {
-		if m, stays := s.Members.Of(team.Handle, AgentHandle(seat.Agent)); stays {
+		if m, stays := s.Members.Of(team.Handle, store.AgentHandle(seat.Agent)); stays {
 			return m, true
 		}
 	}
-	return Member{}, false
+	return store.Member{}, false
 }
 
 func byHandle(seats []rotation.Seat) []rotation.Seat {

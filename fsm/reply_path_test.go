@@ -5,12 +5,14 @@ import (
 	"slices"
 	"testing"
 	"time"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 func init() {
 	samples = append(samples, ClaimReply{"c1", 5, ReleaseReply})
-	laterRows["reply_paths"] = ReplyPath{1, 2, ReplyAddress{"sms", "+2", "+1", true}, 3, 4, 5}
-	laterRows["agents, opted in"] = Agent{Handle: 1, ID: "chris", OptedIn: 2}
+	laterRows["reply_paths"] = store.ReplyPath{1, 2, store.ReplyAddress{"sms", "+2", "+1", true}, 3, 4, 5}
+	laterRows["agents, opted in"] = store.Agent{Handle: 1, ID: "chris", OptedIn: 2}
 }
 
 // replyLab has conversation c1, which came by SMS, was assigned to ann and has a message due.
@@ -19,13 +21,13 @@ func replyLab(t *testing.T) *lab {
 	l.accept(PutAgent{ID: "ann", Name: "Ann"}, PutAgent{ID: "bob", Name: "Bob"}, PutPresence{Agent: "ann", Status: "available"},
 		PutTeam{ID: "help", Name: "Help", Members: []TeamMember{{Agent: "ann"}}, Greeting: "{{agent.name}} is here"},
 		PutInbox{ID: "support", Name: "Support", Assignment: InboxAssignment{Mode: "rotation", Team: "help"}},
-		PutConnector{ID: "sms", Name: "SMS", Kind: "twilio", Inbox: "support", Settings: map[string]string{MessageSetting: MessageOn}},
-		PutConnector{ID: "cw", Name: "Desk", Kind: "chatwoot", Inbox: "support", Settings: map[string]string{AssignmentsSetting: AssignmentsWrite}},
-		ReceiveMessage{Inbox: "support", ID: "m1", From: Sender{Address: "+1555"}, MintedContact: "p1", MintedID: "c1", Reply: &ReplyAddress{Connector: "sms", From: "+100", To: "+1555"}})
+		PutConnector{ID: "sms", Name: "SMS", Kind: "twilio", Inbox: "support", Settings: map[string]string{store.MessageSetting: store.MessageOn}},
+		PutConnector{ID: "cw", Name: "Desk", Kind: "chatwoot", Inbox: "support", Settings: map[string]string{store.AssignmentsSetting: store.AssignmentsWrite}},
+		ReceiveMessage{Inbox: "support", ID: "m1", From: store.Sender{Address: "+1555"}, MintedContact: "p1", MintedID: "c1", Reply: &store.ReplyAddress{Connector: "sms", From: "+100", To: "+1555"}})
 	return l
 }
 
-func replyPathIn(l *lab) ReplyPath {
+func replyPathIn(l *lab) store.ReplyPath {
 	row, _ := l.state.ReplyPaths.Get(l.conversation("c1").Handle)
 	return row
 }
@@ -36,8 +38,8 @@ func TestReplyIsClaimedOnce(t *testing.T) {
 	if text, _, ok := DueReply(l.state, path); !ok || text != "Ann is here" || path.Address.To != "+1555" {
 		t.Fatalf("due is %q, %v on %+v", text, ok, path)
 	}
-	read, err := ReadSnapshot(bytes.NewReader(snapshotIn(t, l.state)))
-	if err != nil || !slices.Equal(slices.Collect(read.ReplyPaths.DueAt(path.Connector)), []ReplyPath{path}) {
+	read, err := store.ReadSnapshot(bytes.NewReader(snapshotIn(t, l.state)))
+	if err != nil || !slices.Equal(slices.Collect(read.ReplyPaths.DueAt(path.Connector)), []store.ReplyPath{path}) {
 		t.Errorf("the snapshot lost the due message: %v", err)
 	}
 	claim := ClaimReply{Conversation: "c1", Message: path.Due}
@@ -76,7 +78,7 @@ func TestObsoleteRepliesAreNotSent(t *testing.T) {
 	for name, command := range map[string]Command{
 		"closed":     CloseConversation{"c1"},
 		"unassigned": UnassignConversation{Conversation: "c1"},
-		"opted out":  AddMessage{Conversation: "c1", ID: "m2", MintedID: "c2", Reply: &ReplyAddress{Connector: "sms", To: "+1555", OptedOut: true}},
+		"opted out":  AddMessage{Conversation: "c1", ID: "m2", MintedID: "c2", Reply: &store.ReplyAddress{Connector: "sms", To: "+1555", OptedOut: true}},
 	} {
 		l := replyLab(t)
 		l.accept(command)
@@ -89,7 +91,7 @@ func TestObsoleteRepliesAreNotSent(t *testing.T) {
 func TestReplyPathFollowsTheNewestMessageAndIsErased(t *testing.T) {
 	l := replyLab(t)
 	write := func(id, from string, sentMs int64) {
-		l.accept(AddMessage{Conversation: "c1", ID: id, MintedID: "c2", SentAt: time.UnixMilli(sentMs).UTC().Format(time.RFC3339), Reply: &ReplyAddress{Connector: "sms", From: from, To: "+1555"}})
+		l.accept(AddMessage{Conversation: "c1", ID: id, MintedID: "c2", SentAt: time.UnixMilli(sentMs).UTC().Format(time.RFC3339), Reply: &store.ReplyAddress{Connector: "sms", From: from, To: "+1555"}})
 	}
 	l.nowMs += 60_000
 	write("ahead", "+200", l.nowMs+3600_000)
@@ -106,18 +108,18 @@ func TestReplyPathFollowsTheNewestMessageAndIsErased(t *testing.T) {
 
 func TestNotifiersHaveNoInboxAndAreUnique(t *testing.T) {
 	l := connectorLab(t)
-	slack := PutConnector{ID: "slack", Name: "Slack", Kind: SlackKind}
+	slack := PutConnector{ID: "slack", Name: "Slack", Kind: store.SlackKind}
 	if need := l.item(slack).Needs(); need != 7 {
 		t.Errorf("a notifier needs feature level %d", need)
 	}
 	l.accept(slack, slack)
-	if r := l.refuse(PutConnector{ID: "second", Name: "Slack", Kind: SlackKind}); r.Reason != TooManyConnectors {
+	if r := l.refuse(PutConnector{ID: "second", Name: "Slack", Kind: store.SlackKind}); r.Reason != store.TooManyConnectors {
 		t.Errorf("a second notifier: %+v", r)
 	}
-	if r := l.refuse(PutConnector{ID: "mail", Name: "Mail", Kind: SMTPKind, Inbox: "support"}); len(r.Fields) != 1 || r.Fields[0].Pointer != "/inbox" {
+	if r := l.refuse(PutConnector{ID: "mail", Name: "Mail", Kind: store.SMTPKind, Inbox: "support"}); len(r.Fields) != 1 || r.Fields[0].Pointer != "/inbox" {
 		t.Errorf("a notifier with an inbox: %+v", r)
 	}
-	if got := NotifierChannels(l.state); got != ChannelSlack {
+	if got := store.NotifierChannels(l.state); got != store.ChannelSlack {
 		t.Errorf("the channels are %v", got.Names())
 	}
 }
@@ -128,11 +130,11 @@ func TestSlackAndEmailAreOptIn(t *testing.T) {
 		Offered: &ChannelPreferences{Slack: true, Stream: new(false)}, Work: &ChannelPreferences{Email: true}, Breached: &ChannelPreferences{Slack: true},
 	}})
 	ann, _ := l.state.Agents.ByID("ann")
-	for _, name := range NoticeKindNames() {
-		kind, _ := ParseNoticeKind(name)
-		want, chosen := map[NoticeKind]Channels{NoticeOffered: ChannelList | ChannelWebhook | ChannelSlack, NoticeWork: allChannels | ChannelEmail, NoticeBreached: allChannels | ChannelSlack}[kind]
+	for _, name := range store.NoticeKindNames() {
+		kind, _ := store.ParseNoticeKind(name)
+		want, chosen := map[store.NoticeKind]store.Channels{store.NoticeOffered: store.ChannelList | store.ChannelWebhook | store.ChannelSlack, store.NoticeWork: store.AllChannels | store.ChannelEmail, store.NoticeBreached: store.AllChannels | store.ChannelSlack}[kind]
 		if !chosen {
-			want = allChannels
+			want = store.AllChannels
 		}
 		if got := ann.ChannelsFor(kind); got != want {
 			t.Errorf("%s goes to %v, want %v", name, got.Names(), want.Names())

@@ -1,10 +1,6 @@
 package fsm
 
-// ReportSettings determine what reports show.
-type ReportSettings struct {
-	HideAgents bool   `cbor:"1,keyasint,omitempty"`
-	Revision   uint64 `cbor:"2,keyasint,omitempty"` // Seq of the last change; 0: never
-}
+import "github.com/rondohq/rondo/fsm/store"
 
 // PutReportSettings sets what reports show, for every caller.
 type PutReportSettings struct {
@@ -15,16 +11,16 @@ type PutReportSettings struct {
 // Check implements Command.
 func (PutReportSettings) Check() error { return nil }
 
-func (PutReportSettings) allowed(*Tx, Agent) bool { return false }
+func (PutReportSettings) allowed(*Tx, store.Agent) bool { return false }
 
-func (PutReportSettings) target(s *State) Target {
+func (PutReportSettings) target(s *store.State) Target {
 	return Target{"report settings", "per_agent", s.Settings.Reports.Revision > 0, s.Settings.Reports.Revision, true}
 }
 
-func (c PutReportSettings) apply(tx *Tx) (Result, error) {
+func (c PutReportSettings) apply(tx *Tx) (store.Result, error) {
 	old := tx.Settings.Reports
 	if hide := c.PerAgent != nil && !*c.PerAgent; hide != old.HideAgents {
-		tx.Settings.Reports = ReportSettings{hide, tx.Seq}
+		tx.Settings.Reports = store.ReportSettings{hide, tx.Seq}
 	}
-	return Result{Created: old.Revision == 0 && tx.Settings.Reports.Revision != 0}, nil
+	return store.Result{Created: old.Revision == 0 && tx.Settings.Reports.Revision != 0}, nil
 }

@@ -1,243 +1,27 @@
 package fsm
 
 import (
-	"cmp"
 	"slices"
-	"strconv"
 	"strings"
 
-	"github.com/rondohq/rondo/rotation"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
-// Limits of requirements; each is tested.
-const (
-	MaxSkillLevel     = 10
-	MaxRequiredSkills = 8
-	MaxRelaxSteps     = 4 // per skill
-	MaxRelaxSeconds   = 30 * 24 * 3600
-	MaxExcluded       = 16
-)
-
-// A Requirement is what an agent must have to be assigned the conversation automatically. Omitted
-// fields are not checked.
-type Requirement struct {
-	// A language that must be in the agent's `languages`.
-	Language string `json:"language" cbor:"1,keyasint,omitempty"`
-	// A region that must be in the agent's `regions`.
-	Region string `json:"region" cbor:"2,keyasint,omitempty"`
-	// A skill that must be in the agent's `skills`, at any level.
-	Skill string `json:"skill" cbor:"3,keyasint,omitempty"`
-	// Further skills that the agent must all have, each with a minimum level. At most 8.
-	Skills []SkillNeed `json:"skills,omitempty" cbor:"100,keyasint,omitempty" since:"8"`
-	// The ids of agents who are never assigned the conversation automatically, even as the
-	// contact's owner or a fallback. At most 16.
-	Not []AgentID `json:"not,omitempty" cbor:"101,keyasint,omitempty" since:"8"`
-}
-
-// A SkillNeed is a required skill and its minimum level.
-type SkillNeed struct {
-	// A skill that must be in the agent's `skills`.
-	Skill string `json:"skill" cbor:"1,keyasint"`
-	// The minimum level in the agent's `skill_levels`, from 1 (the default) to 10.
-	Level uint8 `json:"level,omitempty" cbor:"2,keyasint,omitempty"`
-	// The steps in which the level is lowered while the conversation waits in a queue, in order. At
-	// most 4.
-	Relax []RelaxStep `json:"relax,omitempty" cbor:"3,keyasint,omitempty"`
-}
-
-// A RelaxStep lowers the level of a required skill.
-type RelaxStep struct {
-	// How long the conversation has waited in all, from 1 second to 30 days.
-	AfterSeconds uint32 `json:"after_seconds" cbor:"1,keyasint"`
-	// The minimum level from then on. With 0, the default, the skill is no longer required.
-	Level uint8 `json:"level" cbor:"2,keyasint,omitempty"`
-}
-
-// IsZero reports whether r requires nothing.
-func (r Requirement) IsZero() bool {
-	return r.Language == "" && r.Region == "" && r.Skill == "" && r.Skills == nil && r.Not == nil
-}
-
-// check validates the requirement at a JSON pointer.
-func (r *Requirement) check(c *checker, at string) {
-	if r == nil {
-		return
-	}
-	for _, need := range (Requirement{Language: r.Language, Region: r.Region, Skill: r.Skill}).needs() {
-		c.id(at+"/"+need.name, need.value)
-	}
-	for i, need := range capped(c, at+"/skills", r.Skills, MaxRequiredSkills) {
-		pointer := at + "/skills/" + strconv.Itoa(i)
-		need.check(c, pointer)
-		if need.Skill != "" && need.Skill == r.Skill || slices.ContainsFunc(r.Skills[:i], func(other SkillNeed) bool { return other.Skill == need.Skill }) {
-			c.add(pointer+"/skill", "duplicate", "%q is listed twice", clip(need.Skill))
-		}
-	}
-	for i, id := range capped(c, at+"/not", r.Not, MaxExcluded) {
-		pointer := at + "/not/" + strconv.Itoa(i)
-		if c.id(pointer, string(id)); slices.Contains(r.Not[:i], id) {
-			c.add(pointer, "duplicate", "%q is listed twice", clip(string(id)))
-		}
-	}
-}
-
-// capped returns list, or reports it and returns nil if it has more than limit items.
-func capped[T any](c *checker, pointer string, list []T, limit int) []T {
-	if limited(c, pointer, len(list), limit) {
-		return nil
-	}
-	return list
-}
-
-// check enforces the invariant that each step only admits more agents, so relaxing never withdraws
-// an offer or makes a conversation wait longer.
-func (n SkillNeed) check(c *checker, at string) {
-	c.id(at+"/skill", n.Skill)
-	if n.Level > MaxSkillLevel {
-		c.add(at+"/level", "out_of_range", "a skill level must be from 1 to %d", MaxSkillLevel)
-	}
-	before := RelaxStep{Level: max(n.Level, 1)}
-	for i, step := range capped(c, at+"/relax", n.Relax, MaxRelaxSteps) {
-		pointer := at + "/relax/" + strconv.Itoa(i)
-		if step.AfterSeconds <= before.AfterSeconds || step.AfterSeconds > MaxRelaxSeconds {
-			c.add(pointer+"/after_seconds", "out_of_range", "must be more than %d and at most %d; each step counts from the start of the wait", before.AfterSeconds, MaxRelaxSeconds)
-		}
-		if step.Level >= before.Level {
-			c.add(pointer+"/level", "out_of_range", "each step must lower the level, which is %d before this one; use 0 in the last step to drop the skill", before.Level)
-		}
-		before = step
-	}
-}
-
-// refuseUnknown rejects excluding an agent who never existed, which is most likely a typing error.
-func (r *Requirement) refuseUnknown(s *State) error {
-	for i, id := range r.value().Not {
-		if _, ever := s.Agents.EverByID(id); !ever {
-			return unknown("/requires/not/"+strconv.Itoa(i), "agent", string(id))
-		}
-	}
-	return nil
-}
-
-func (r *Requirement) value() Requirement {
-	if r == nil {
-		return Requirement{}
-	}
-	return Requirement{r.Language, r.Region, r.Skill, orNil(r.Skills), orNil(r.Not)}
-}
-
-// A need is one part of a demand.
-type need struct {
-	name, value string
-	verdict     rotation.Verdict // for an agent who does not meet it
-	met         func(Agent) bool
-}
-
-// needs returns the parts of a requirement, sorted by name and value. It ignores relaxation steps.
-func (r Requirement) needs() (list []need) {
-	add := func(name, value string, met func(Agent) bool) {
-		list = append(list, need{name, value, rotation.Requirement, met})
-	}
-	among := func(name, value string, has func(Agent) []string) {
-		if value != "" {
-			add(name, value, func(a Agent) bool { return slices.Contains(has(a), value) })
-		}
-	}
-	among("language", r.Language, func(a Agent) []string { return a.Languages })
-	among("region", r.Region, func(a Agent) []string { return a.Regions })
-	among("skill", r.Skill, func(a Agent) []string { return a.Skills })
-	for _, n := range r.Skills {
-		add("skill", n.String(), func(a Agent) bool { return SkillLevelOf(a, n.Skill) >= max(n.Level, 1) })
-	}
-	for _, id := range r.Not {
-		add("not", string(id), func(a Agent) bool { return a.ID != id })
-	}
-	sortNeeds(list)
-	return list
-}
-
-func sortNeeds(list []need) {
-	slices.SortFunc(list, func(a, b need) int { return cmp.Or(strings.Compare(a.name, b.name), strings.Compare(a.value, b.value)) })
-}
-
-// String returns the skill and its level as in a restriction, such as billing>=3. Level 1 is
-// omitted, so that it shares a ring with Requirement.Skill.
-func (n SkillNeed) String() string {
-	if n.Level <= 1 {
-		return n.Skill
-	}
-	return n.Skill + ">=" + strconv.Itoa(int(n.Level))
-}
-
-// MetBy reports whether agent meets every part of the requirement.
-func (r Requirement) MetBy(agent Agent) bool {
-	for _, need := range r.needs() {
-		if !need.met(agent) {
-			return false
-		}
-	}
-	return true
-}
-
-// text returns the canonical form: sorted name=value pairs.
-func (r Requirement) text() string {
-	if r.IsZero() {
-		return ""
-	}
-	return textOf(r.needs())
-}
-
-func textOf(needs []need) string {
-	parts := make([]string, 0, len(needs))
-	for _, a := range needs {
-		parts = append(parts, a.name+"="+a.value)
-	}
-	return strings.Join(parts, ";")
-}
-
-// excludesAgent reports whether c must not be assigned to the agent automatically. Unlike other
-// requirements, this also binds the routes that name an agent.
-func excludesAgent(s *State, c *Conversation, agent AgentHandle) bool {
-	if len(c.Requires.Not) == 0 && c.Narrowed == nil {
-		return false
-	}
-	return slices.Contains(statedRequirement(c).Not, s.Agents.IDOf(agent))
-}
-
-// A SkillLevel is an agent's level in one skill.
-type SkillLevel struct {
-	Skill string `cbor:"1,keyasint"`
-	Level uint8  `cbor:"2,keyasint"`
-}
-
-// SkillLevelOf returns the agent's level in a skill, or 0 if they lack the skill.
-func SkillLevelOf(agent Agent, skill string) uint8 {
-	for _, has := range agent.SkillLevels {
-		if has.Skill == skill {
-			return has.Level
-		}
-	}
-	if slices.Contains(agent.Skills, skill) {
-		return 1
-	}
-	return 0
-}
-
-func sortedLevels(levels map[string]uint8) (list []SkillLevel) {
+func sortedLevels(levels map[string]uint8) (list []store.SkillLevel) {
 	for skill, level := range levels { //tidy:ordered sorted below
-		list = append(list, SkillLevel{skill, level})
+		list = append(list, store.SkillLevel{skill, level})
 	}
-	slices.SortFunc(list, func(a, b SkillLevel) int { return strings.Compare(a.Skill, b.Skill) })
+	slices.SortFunc(list, func(a, b store.SkillLevel) int { return strings.Compare(a.Skill, b.Skill) })
 	return list
 }
 
-func checkSkillLevels(c *checker, levels map[string]uint8, skills []string) {
-	for _, has := range capped(c, "/skill_levels", sortedLevels(levels), MaxAbilities) {
-		switch pointer := fieldPointer("/skill_levels", has.Skill); {
+func checkSkillLevels(c *store.Checker, levels map[string]uint8, skills []string) {
+	for _, has := range store.CapList(c, "/skill_levels", sortedLevels(levels), store.MaxAbilities) {
+		switch pointer := store.FieldPointer("/skill_levels", has.Skill); {
 		case !slices.Contains(skills, has.Skill):
-			c.add(pointer, "unknown_value", "%q is not in the agent's skills; add it to skills, or remove its level", clip(printable(has.Skill)))
-		case has.Level < 1 || has.Level > MaxSkillLevel:
-			c.add(pointer, "out_of_range", "a skill level must be from 1 to %d", MaxSkillLevel)
+			c.Add(pointer, "unknown_value", "%q is not in the agent's skills; add it to skills, or remove its level", store.ClipText(store.Printable(has.Skill)))
+		case has.Level < 1 || has.Level > store.MaxSkillLevel:
+			c.Add(pointer, "out_of_range", "a skill level must be from 1 to %d", store.MaxSkillLevel)
 		}
 	}
 }

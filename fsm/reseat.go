@@ -1,23 +1,24 @@
 package fsm
 
 import (
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/rotation"
 )
 
 // reseatTeam replaces the team old with row, and makes agents, the expansion of roster, its
 // members. Remaining members keep their position. If anything changed, it emits the event,
 // re-evaluates all members and serves the queue.
-func reseatTeam(tx *Tx, old, row Team, roster Roster, agents []Agent) Team {
+func reseatTeam(tx *Tx, old, row store.Team, roster store.Roster, agents []store.Agent) store.Team {
 	row.Roster = nil
-	if roster.grouped() {
+	if roster.Grouped() {
 		row.Roster = roster
 	}
 	row.Members = uint32(len(agents))
-	tx.Chores.Delete(reseatChore(row.Handle))
-	if !reseat(tx, row, old.Rotation.Order, agents) && same(row, old) {
+	tx.Chores.Delete(store.ReseatChore(row.Handle))
+	if !reseat(tx, row, old.Rotation.Order, agents) && store.SameRow(row, old) {
 		return row
 	}
-	listing := make([]AgentHandle, len(agents))
+	listing := make([]store.AgentHandle, len(agents))
 	for i, agent := range agents {
 		listing[i] = agent.Handle
 	}
@@ -28,16 +29,16 @@ func reseatTeam(tx *Tx, old, row Team, roster Roster, agents []Agent) Team {
 }
 
 // refuseSeats checks the membership limits for an expanded roster, before any member is added.
-func refuseSeats(tx *Tx, team Team, roster Roster, agents []Agent) error {
-	if len(agents) > MaxMembers {
-		return reject(TeamFull, "team %q would have %d members; the limit is %d", team.ID, len(agents), MaxMembers)
+func refuseSeats(tx *Tx, team store.Team, roster store.Roster, agents []store.Agent) error {
+	if len(agents) > store.MaxMembers {
+		return store.Reject(store.TeamFull, "team %q would have %d members; the limit is %d", team.ID, len(agents), store.MaxMembers)
 	}
 	for _, p := range roster {
 		if err := refuseMoreOfGroup(tx, team.Handle, p.Group); err != nil {
 			return err
 		}
 	}
-	waiting := len(awaitingReseat(tx.State)) > 0
+	waiting := len(store.AwaitingReseat(tx.State)) > 0
 	for _, agent := range agents {
 		if err := refuseMoreTeams(tx, team.Handle, agent, waiting); err != nil {
 			return err
@@ -48,7 +49,7 @@ func refuseSeats(tx *Tx, team Team, roster Roster, agents []Agent) error {
 
 // refuseMoreOfGroup enforces MaxTeamsOfGroup. The limit bounds the cost of changing a group,
 // which updates every team that includes it.
-func refuseMoreOfGroup(tx *Tx, team TeamHandle, group GroupHandle) error {
+func refuseMoreOfGroup(tx *Tx, team store.TeamHandle, group store.GroupHandle) error {
 	if group == 0 {
 		return nil
 	}
@@ -59,17 +60,17 @@ func refuseMoreOfGroup(tx *Tx, team TeamHandle, group GroupHandle) error {
 		}
 		n++
 	}
-	if n >= MaxTeamsOfGroup {
+	if n >= store.MaxTeamsOfGroup {
 		row, _ := tx.Groups.Get(group)
-		return reject(TooManyTeams, "group %q is already in %d teams, which is the limit; remove it from a team first", row.ID, n)
+		return store.Reject(store.TooManyTeams, "group %q is already in %d teams, which is the limit; remove it from a team first", row.ID, n)
 	}
 	return nil
 }
 
 // rejudgeEverywhere re-evaluates an agent in all their teams, and serves the queues of the teams
 // in which they became eligible.
-func rejudgeEverywhere(tx *Tx, agent Agent, trigger Event) {
-	var returned []Team
+func rejudgeEverywhere(tx *Tx, agent store.Agent, trigger store.Event) {
+	var returned []store.Team
 	for handle := range tx.Members.TeamsOf(agent.Handle) {
 		team, _ := tx.Teams.Get(handle)
 		m, _ := tx.Members.Of(handle, agent.Handle)
@@ -87,9 +88,9 @@ func rejudgeEverywhere(tx *Tx, agent Agent, trigger Event) {
 }
 
 // lastPosition returns the position after the last member of a team.
-func lastPosition(tx *Tx, team TeamHandle) (position uint32) {
+func lastPosition(tx *Tx, team store.TeamHandle) (position uint32) {
 	for s := range tx.Members.Ring(team).After(rotation.Key{}) {
-		m, _ := tx.Members.Of(team, AgentHandle(s.Agent))
+		m, _ := tx.Members.Of(team, store.AgentHandle(s.Agent))
 		position = max(position, m.Position+1)
 	}
 	return position

@@ -3,13 +3,15 @@ package fsm
 import (
 	"slices"
 	"testing"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // withOwner returns a lab in which a0000 owns contact "p" and inbox "i" keeps for
 // her what she cannot take.
 func withOwner(t *testing.T, limit int) *lab {
 	l := newLab(t)
-	l.staff(2, RotationSettings{})
+	l.staff(2, store.RotationSettings{})
 	l.accept(
 		PutInbox{ID: "i", Name: "I", Assignment: InboxAssignment{Mode: "rotation", Team: "t", WhenOwnerAbsent: "wait"}},
 		PutContact{ID: "p", Name: "P", Owner: agentID(0)}, l.limited(0, limit))
@@ -68,7 +70,7 @@ func TestOwnerGetsItInPortions(t *testing.T) {
 func TestReservedForWhoIsAtHerLimit(t *testing.T) {
 	l := withOwner(t, 1)
 	l.accept(available(0), available(1), openIt("c1"), openIt("c2"), openIt("c3"))
-	if at := l.conversation("c2").Assignment; at.For == 0 || at.State != StateManual {
+	if at := l.conversation("c2").Assignment; at.For == 0 || at.State != store.StateManual {
 		t.Fatalf("c2 is %+v", at)
 	}
 	l.accept(PutContactOwner{Contact: "p", Agent: agentID(1), Conversations: "none"})
@@ -91,7 +93,7 @@ func TestReservedAgain(t *testing.T) {
 	for i := range 4 {
 		l.settle()
 		for c := range l.state.Conversations.All() {
-			if c.Assignment.State == StateManual && (c.Assignment.For != l.agent(i%2) || c.Assignment.Cause != CauseMode) {
+			if c.Assignment.State == store.StateManual && (c.Assignment.For != l.agent(i%2) || c.Assignment.Cause != store.CauseMode) {
 				t.Fatalf("round %d: %s is %+v", i, c.ID, c.Assignment)
 			}
 		}

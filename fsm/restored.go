@@ -3,17 +3,19 @@ package fsm
 import (
 	"fmt"
 	"slices"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // Removed lists the contacts erased and the secrets revoked after a backup was taken.
 type Removed struct {
-	Contacts []ContactID
+	Contacts []store.ContactID
 	Tokens   []RevokedSecrets
 }
 
 // RevokedSecrets identifies a token's secrets that were created before MadeBeforeMs.
 type RevokedSecrets struct {
-	Token        TokenID
+	Token        store.TokenID
 	MadeBeforeMs int64
 	FromMs       int64 // when they stop being valid; may be in the future
 }
@@ -38,7 +40,7 @@ const (
 //
 // Restore runs offline, never from Apply, and applies entries as a leader would. The caller must
 // have exclusive access to s, and must discard s after an error.
-func Restore(s *State, clusterID string, removed Removed, nowMs int64) (Restoration, error) {
+func Restore(s *store.State, clusterID string, removed Removed, nowMs int64) (Restoration, error) {
 	takenSeq, takenMs := s.Seq, s.NowMs
 	Refound(s, clusterID)
 
@@ -49,9 +51,9 @@ func Restore(s *State, clusterID string, removed Removed, nowMs int64) (Restorat
 	defer func() { s.Settings.Access, s.Settings.MaxKeys = settings.Access, settings.MaxKeys }()
 
 	r := restorer{state: s}
-	r.carryOut(RaiseSemantics{To: Semantics, Founding: true})
+	r.carryOut(RaiseSemantics{To: store.Semantics, Founding: true})
 	r.carryOut(PauseOutgoing{})
-	s.Settings.Outgoing = Outgoing{PausedMs: max(nowMs, 1), RestoredMs: takenMs, Restored: takenSeq}
+	s.Settings.Outgoing = store.Outgoing{PausedMs: max(nowMs, 1), RestoredMs: takenMs, Restored: takenSeq}
 	var done Restoration
 	for batch := range slices.Chunk(erasures(s, removed.Contacts), restoreBatch) {
 		done.Contacts += r.carryOut(batch...)
@@ -71,7 +73,7 @@ func Restore(s *State, clusterID string, removed Removed, nowMs int64) (Restorat
 }
 
 // signOuts returns a SignOut for each agent with a session.
-func signOuts(s *State) (list []Command) {
+func signOuts(s *store.State) (list []Command) {
 	for row := range s.Sessions.All() {
 		agent, _ := s.Agents.Get(row.Agent)
 		if out := Command(SignOut{agent.ID}); !slices.Contains(list, out) {
@@ -82,7 +84,7 @@ func signOuts(s *State) (list []Command) {
 }
 
 // erasures returns an EraseContact for each listed contact that is not erased yet.
-func erasures(s *State, ids []ContactID) (list []Command) {
+func erasures(s *store.State, ids []store.ContactID) (list []Command) {
 	for _, id := range ids {
 		if row, ok := s.Contacts.ByID(id); ok && row.ErasedMs == 0 {
 			list = append(list, EraseContact{id})
@@ -93,7 +95,7 @@ func erasures(s *State, ids []ContactID) (list []Command) {
 
 // revocations expires the revoked secrets, and returns a DeleteToken for each token left without
 // a valid one.
-func revocations(s *State, revoked []RevokedSecrets, nowMs int64) (list []Command) {
+func revocations(s *store.State, revoked []RevokedSecrets, nowMs int64) (list []Command) {
 	for _, r := range revoked {
 		token, ok := s.Tokens.ByID(r.Token)
 		if !ok {
@@ -118,7 +120,7 @@ func revocations(s *State, revoked []RevokedSecrets, nowMs int64) (list []Comman
 
 // A restorer applies commands offline, without a leader.
 type restorer struct {
-	state *State
+	state *store.State
 	count int
 	err   error // the first error
 }
@@ -132,11 +134,11 @@ func (r *restorer) carryOut(commands ...Command) (accepted int) {
 	var items []Item
 	for _, c := range commands {
 		r.count++
-		it := NewItem(c, restorePrincipal, "", IdempotencyKey{Source: KeyMinted, Text: fmt.Sprint(r.state.ClusterID, " ", r.count)})
+		it := NewItem(c, restorePrincipal, "", store.IdempotencyKey{Source: store.KeyMinted, Text: fmt.Sprint(r.state.ClusterID, " ", r.count)})
 		it.NotAfterMs = r.state.NowMs
 		items = append(items, it)
 	}
-	outcomes, err := r.state.Apply(r.state.Index+1, NewEntry(r.state.Semantics, r.state.NowMs, items))
+	outcomes, err := Apply(r.state, r.state.Index+1, NewEntry(r.state.Semantics, r.state.NowMs, items))
 	if err != nil {
 		r.err = fmt.Errorf("reapply erasures and revocations made after the backup: %w", err)
 	}

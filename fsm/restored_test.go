@@ -5,18 +5,20 @@ import (
 	"fmt"
 	"slices"
 	"testing"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 func init() {
 	samples = append(samples, PauseOutgoing{}, ResumeOutgoing{DropRestored: true})
-	laterRows["runs, of a webhook that is held"] = Pending{For: PendingWebhook, DueMs: 1, Schedule: 2, Tries: 1, Left: true, Paused: true, Call: 7, SinceSeq: 7, Held: true}
+	laterRows["runs, of a webhook that is held"] = store.Pending{For: store.PendingWebhook, DueMs: 1, Schedule: 2, Tries: 1, Left: true, Paused: true, Call: 7, SinceSeq: 7, Held: true}
 }
 
 // calling puts a rule in force that calls another system for each new conversation.
 func (l *lab) calling() {
 	l.t.Helper()
-	steps := []Step{{Webhook: &WebhookStep{URL: "https://h.example.com/", Otherwise: []Step{{AddTag: &TagStep{Tag: "failed"}}}}}, {AddTag: &TagStep{Tag: "behind"}}}
-	l.accept(PutRule{ID: "call", Name: "Call", RuleBody: RuleBody{On: Trigger{On: OnOpened}, Steps: steps}}, PublishRule{"call"})
+	steps := []store.Step{{Webhook: &store.WebhookStep{URL: "https://h.example.com/", Otherwise: []store.Step{{AddTag: &store.TagStep{Tag: "failed"}}}}}, {AddTag: &store.TagStep{Tag: "behind"}}}
+	l.accept(PutRule{ID: "call", Name: "Call", RuleBody: store.RuleBody{On: store.Trigger{On: store.OnOpened}, Steps: steps}}, PublishRule{"call"})
 }
 
 // TestRestore: what was erased and revoked after a backup is gone again before the first
@@ -24,16 +26,16 @@ func (l *lab) calling() {
 func TestRestore(t *testing.T) {
 	l := newLab(t)
 	l.person()
-	hash := func(b byte) NewSecret { return NewSecret{Minted: SecretHash{b}} }
+	hash := func(b byte) NewSecret { return NewSecret{Minted: store.SecretHash{b}} }
 	l.accept(StartAccess{NewSecret: hash(1)})
 	l.nowMs += 1000
 	l.acceptAs(ViaOwner, PutToken{ID: "young", Name: "Y", Role: "operator", NewSecret: hash(2)})
 	l.accept(PutAgent{ID: "left", Name: "L"})
 	left, _ := l.state.Agents.ByID("left")
-	l.state.Sessions.Put(Session{Hash: SecretHash{7}, Agent: left.Handle, SinceMs: l.nowMs, UsedMs: l.nowMs})
+	l.state.Sessions.Put(store.Session{Hash: store.SecretHash{7}, Agent: left.Handle, SinceMs: l.nowMs, UsedMs: l.nowMs})
 	backup := l.state.Clone()
 	restored, err := Restore(backup, "another", Removed{
-		Contacts: []ContactID{"x", "y", "m1", "no-such", "x"},
+		Contacts: []store.ContactID{"x", "y", "m1", "no-such", "x"},
 		Tokens:   []RevokedSecrets{{"admin", l.nowMs, l.nowMs}, {"young", l.nowMs, l.nowMs}, {"no-such", l.nowMs, l.nowMs}, {"admin", l.nowMs, l.nowMs}},
 	}, l.nowMs+5000)
 	if err != nil {
@@ -76,8 +78,8 @@ func TestRestoreIsTheSame(t *testing.T) {
 	l := newLab(t)
 	l.person()
 	once, twice := l.state.Clone(), l.state.Clone()
-	for _, s := range []*State{once, twice} {
-		if _, err := Restore(s, "another", Removed{Contacts: []ContactID{"x"}}, 7); err != nil {
+	for _, s := range []*store.State{once, twice} {
+		if _, err := Restore(s, "another", Removed{Contacts: []store.ContactID{"x"}}, 7); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -92,7 +94,7 @@ func TestRestoredCalls(t *testing.T) {
 	const before, behind = 300, 20
 	for _, drop := range []bool{false, true} {
 		l := newLab(t)
-		l.staff(1, RotationSettings{})
+		l.staff(1, store.RotationSettings{})
 		l.calling()
 		for i := range before {
 			l.accept(openIt(fmt.Sprint("old", i)))
@@ -124,7 +126,7 @@ func TestRestoredCalls(t *testing.T) {
 		if drop {
 			want = behind
 		}
-		if due := len(slices.Collect(DueWebhooks(l.state))); due != want || l.state.Settings.Outgoing != (Outgoing{}) {
+		if due := len(slices.Collect(DueWebhooks(l.state))); due != want || l.state.Settings.Outgoing != (store.Outgoing{}) {
 			t.Errorf("drop %v: %d are called, want %d; %+v", drop, due, want, l.state.Settings.Outgoing)
 		}
 		if tags := l.conversation("old0").Tags; drop != (len(tags) == 2) {
@@ -139,7 +141,7 @@ func TestRestoredCalls(t *testing.T) {
 // TestPauseAgain: who pauses while the calls of a long pause are still looked at, pauses.
 func TestPauseAgain(t *testing.T) {
 	l := newLab(t)
-	l.staff(1, RotationSettings{})
+	l.staff(1, store.RotationSettings{})
 	l.calling()
 	l.accept(PauseOutgoing{})
 	for i := range StepsPerEntry + 10 {

@@ -1,63 +1,66 @@
 package fsm
 
-import "github.com/rondohq/rondo/rotation"
+import (
+	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/rotation"
+)
 
 // A demand is everything that a conversation requires of its assignee. The members who meet a
 // demand take turns separately: text identifies their cursor, if they have one (see OwnRings).
 type demand struct {
-	state *State
+	state *store.State
 	text  string
-	needs []need
+	needs []store.Need
 
-	full func(agent AgentHandle) bool // reports whether an agent is at the inbox's capacity; nil if there is no limit
+	full func(agent store.AgentHandle) bool // reports whether an agent is at the inbox's capacity; nil if there is no limit
 }
 
 // demandOf returns the demand of a conversation. All sources of demands are combined here.
-func demandOf(s *State, c *Conversation) demand {
-	serving, requires := servingInbox(s, *c), requirementOf(c)
+func demandOf(s *store.State, c *store.Conversation) demand {
+	serving, requires := servingInbox(s, *c), store.RequirementOf(c)
 	d := demand{state: s, full: fullOf(s, c, serving)}
-	if requires.IsZero() && !serving.demands() {
+	if requires.IsZero() && !serving.Demands() {
 		return d
 	}
-	needs := requires.needs()
-	if serving.demands() {
+	needs := requires.Needs()
+	if serving.Demands() {
 		needs = append(needs, needOfInbox(s, serving))
 	}
-	sortNeeds(needs)
-	d.text, d.needs = textOf(needs), needs
+	store.SortNeeds(needs)
+	d.text, d.needs = store.TextOf(needs), needs
 	return d
 }
 
 // needOfInbox returns the need that the assignee is allowed by the inbox's lists.
-func needOfInbox(s *State, inbox Inbox) need {
-	return need{"inbox", string(inbox.ID), rotation.NoAccess, func(a Agent) bool { return inboxAllows(s, inbox, a.Handle) }}
+func needOfInbox(s *store.State, inbox store.Inbox) store.Need {
+	return store.Need{"inbox", string(inbox.ID), rotation.NoAccess, func(a store.Agent) bool { return store.InboxAllowsAgent(s, inbox, a.Handle) }}
 }
 
 // fullOf returns a function that reports whether an agent is at the capacity of c's inbox, or
 // nil if no limit applies. serving is c's serving inbox.
-func fullOf(s *State, c *Conversation, serving Inbox) func(AgentHandle) bool {
-	if s.Inboxes.limited.Len() == 0 {
+func fullOf(s *store.State, c *store.Conversation, serving store.Inbox) func(store.AgentHandle) bool {
+	if s.Inboxes.Limited.Len() == 0 {
 		return nil
 	}
 	inbox := serving
 	if serving.Handle != c.Inbox {
 		inbox, _ = s.Inboxes.Get(c.Inbox)
 	}
-	if !inbox.Capacity.limits() || ignoresCapacity(s, c.Assignment.Team) {
+	if !inbox.Capacity.Limits() || ignoresCapacity(s, c.Assignment.Team) {
 		return nil
 	}
-	return func(agent AgentHandle) bool { return inboxFull(s, c, agent) }
+	return func(agent store.AgentHandle) bool { return inboxFull(s, c, agent) }
 }
 
 // objection returns the verdict of the first need that the agent does not meet, or Eligible.
-func (d demand) objection(agent AgentHandle) rotation.Verdict {
+func (d demand) objection(agent store.AgentHandle) rotation.Verdict {
 	if len(d.needs) == 0 {
 		return rotation.Eligible
 	}
 	row, _ := d.state.Agents.Get(agent)
 	for _, a := range d.needs {
-		if !a.met(row) {
-			return a.verdict
+		if !a.Met(row) {
+			return a.Verdict
 		}
 	}
 	return rotation.Eligible
@@ -67,17 +70,17 @@ func (d demand) objection(agent AgentHandle) rotation.Verdict {
 func (d demand) narrows() bool { return len(d.needs) > 0 || d.full != nil }
 
 // takes reports whether an agent meets the demand and is below the inbox's capacity.
-func (d demand) takes(agent AgentHandle) bool {
+func (d demand) takes(agent store.AgentHandle) bool {
 	return d.allows(agent) && (d.full == nil || !d.full(agent))
 }
 
-func (d demand) allows(agent AgentHandle) bool { return d.objection(agent) == rotation.Eligible }
+func (d demand) allows(agent store.AgentHandle) bool { return d.objection(agent) == rotation.Eligible }
 
 // attributesChanged serves the queues of an agent's teams after their languages, regions or
 // skills changed.
-func attributesChanged(tx *Tx, agent Agent) {
+func attributesChanged(tx *Tx, agent store.Agent) {
 	reviewOffer(tx, agent.Handle)
-	var teams []Team
+	var teams []store.Team
 	for handle := range tx.Members.TeamsOf(agent.Handle) {
 		team, _ := tx.Teams.Get(handle)
 		m, _ := tx.Members.Of(handle, agent.Handle)
@@ -88,6 +91,6 @@ func attributesChanged(tx *Tx, agent Agent) {
 		}
 	}
 	for _, team := range teams {
-		serveFor(tx, team, agent.Handle, AgentChanged)
+		serveFor(tx, team, agent.Handle, store.AgentChanged)
 	}
 }

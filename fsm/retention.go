@@ -1,167 +1,26 @@
 package fsm
 
-import (
-	"crypto/sha256"
-	"hash"
-	"iter"
-)
-
-// The event history is limited in size. Apply deletes whole segments, oldest first, so every
-// node retains the same records.
-//
-// Above Settings.RecordBytes, only records older than the longest idempotency key lifetime are
-// deleted, because a retried request is answered with its original decision. That alone is not a
-// bound, since a busy day can produce any number of records. Above twice the limit, the oldest
-// segments are therefore deleted regardless of age. Forgotten.Early counts them, and a retried
-// request then gets its outcome without the decision.
-//
-// Records also expire by age if Settings.History is set; see history_retention.go.
-
-// DefaultRecordBytes is the default of Settings.RecordBytes. Records are held in memory and in
-// every snapshot. At about 200 bytes per uncompressed decision, this is room for five million.
-const DefaultRecordBytes = 1 << 30
-
-// forgottenAtOnce limits the segments deleted per entry. Each must be hashed, which takes up to
-// a millisecond.
-const forgottenAtOnce = 4
-
-// Forgotten describes the deleted prefix of the event history.
-//
-// Invariant: the retained records start at an entry boundary.
-type Forgotten struct {
-	Segments uint64   `cbor:"1,keyasint"`           // segments deleted; numbering continues after them
-	Last     RecordID `cbor:"2,keyasint"`           // newest deleted record
-	Chain    [32]byte `cbor:"3,keyasint"`           // chain hash after Last's entry, from which the rest is verified
-	Early    uint64   `cbor:"4,keyasint,omitempty"` // segments deleted before their idempotency keys expired
-
-	Offset uint32 `cbor:"5,keyasint,omitempty" since:"6"` // bytes that have expired at the front of the oldest segment
-}
-
-// Any reports whether any record has been deleted.
-func (f Forgotten) Any() bool { return !f.Last.IsZero() }
-
-// start returns the position of the first byte that is kept.
-func (f Forgotten) start() Position { return Position((f.Segments+1)<<segmentBits | uint64(f.Offset)) }
-
-// Misses reports whether any record after id has been deleted.
-func (f Forgotten) Misses(id RecordID) bool { return id.Compare(f.Last) < 0 }
-
-// Oldest returns the id of the oldest retained record, or the zero id.
-func (r *Records) Oldest() RecordID {
-	rec, _ := first(r.From(RecordID{}))
-	return rec.ID
-}
-
-// Truncated reports whether the start of a conversation's history has been deleted.
-func Truncated(s *State, row Conversation) bool {
-	rec, ok := s.Records.At(row.Opening)
-	for ok && rec.Previous != 0 { // earlier records exist if a rule held the conversation first
-		rec, ok = s.Records.At(rec.Previous)
-	}
-	return !ok
-}
+import "github.com/rondohq/rondo/fsm/store"
 
 // forgetRecords applies the size and age limits. It must run before the entry writes any
 // records, while the chain hash covers all existing ones.
 func (tx *Tx) forgetRecords() {
-	for range forgottenAtOnce {
-		due, early, ok := surplus(tx.State)
+	for range store.ForgottenAtOnce {
+		due, early, ok := store.SurplusRecordsDue(tx.State)
 		tooLarge := ok && (early || due <= tx.NowMs)
-		expiry, expires := historyDue(tx.State)
+		expiry, expires := store.HistoryDue(tx.State)
 		if !tooLarge && (!expires || expiry > tx.NowMs) || !tx.step() {
 			return
 		}
 		before := tx.Records
 		if tooLarge {
-			forgetOldest(&tx.Records, due > tx.NowMs)
+			store.ForgetOldest(&tx.Records, due > tx.NowMs)
 		} else {
-			expireOldest(&tx.Records, func(ms int64) bool { return tx.Settings.History.expiresMs(ms) <= tx.NowMs })
+			expireOldest(&tx.Records, func(ms int64) bool { return tx.Settings.History.ExpiresMs(ms) <= tx.NowMs })
 		}
-		tx.Forgotten = tx.Records.forgotten
+		tx.Forgotten = tx.Records.Forgotten
 		missForgotten(tx, &before, tx.Forgotten.Last)
-		tx.Texts.deleteThrough(tx.Forgotten.Last)
-		tx.Revisions.deleteThrough(tx.Forgotten.Last)
-	}
-}
-
-// surplus reports whether the history is over its size limit (ok), when the oldest segment will
-// have outlived every idempotency key (dueMs), and whether it must be deleted before then
-// (early).
-func surplus(s *State) (dueMs int64, early, ok bool) {
-	limit := s.Settings.HistoryLimit()
-	size := uint64(s.Records.Bytes())
-	if size <= limit || len(s.Records.full) == 0 {
-		return 0, false, false
-	}
-	// No record in a segment is newer than the first record of the next.
-	return s.Records.kept(1).firstMs + KeyLifeMs + 1, size/2 > limit, true
-}
-
-// recordsDue returns when the size limit next requires a deletion. See NextDue.
-func recordsDue(s *State) (ms int64, ok bool) {
-	due, early, ok := surplus(s)
-	if early {
-		return 0, true
-	}
-	return due, ok
-}
-
-// forgetOldest deletes the oldest segment. If its last entry continues in the next segment,
-// those records are hidden too, because a partial entry cannot be verified.
-func forgetOldest(r *Records, early bool) {
-	f := r.forgotten
-	var link hash.Hash
-	seal := func() {
-		if link != nil {
-			link.Sum(f.Chain[:0])
-		}
-	}
-	open := f.Last.Index
-	for place, rec := range packed(r) {
-		if rec.id.Compare(r.forgotten.Last) <= 0 {
-			continue
-		}
-		if rec.id.Index != open {
-			if place > 0 {
-				break
-			}
-			seal()
-			open, link = rec.id.Index, sha256.New()
-			link.Write(f.Chain[:])
-		}
-		link.Write(rec.framed)
-		f.Last = rec.id
-	}
-	seal()
-	f.Segments, f.Offset = f.Segments+1, 0
-	if early {
-		f.Early++
-	}
-	r.forgotten = f
-	r.full = append(make([]segment, 0, len(r.full)), r.full[1:]...) // reslicing would keep the deleted segment in memory
-}
-
-// A packedRecord is a record in its hashed form: length prefix and encoding.
-type packedRecord struct {
-	id     RecordID
-	framed []byte
-}
-
-// packed yields all stored records, each with the index of its segment. A record is valid until
-// the next is yielded.
-func packed(r *Records) iter.Seq2[int, packedRecord] {
-	return func(yield func(int, packedRecord) bool) {
-		var buffer []byte
-		for i := range segmentCount(r) {
-			s := r.kept(uint64(i))
-			for k := range s.blockCount() {
-				if !eachFrameIn(s.block(k, &buffer), func(frame []byte) bool {
-					id, ok := peekID(unframed(frame))
-					return ok && yield(i, packedRecord{id, frame})
-				}) {
-					return
-				}
-			}
-		}
+		tx.Texts.DeleteThrough(tx.Forgotten.Last)
+		tx.Revisions.DeleteThrough(tx.Forgotten.Last)
 	}
 }

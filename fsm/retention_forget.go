@@ -1,5 +1,7 @@
 package fsm
 
+import "github.com/rondohq/rondo/fsm/store"
+
 // MaxArchived limits the conversations in one ForgetArchived, so that its entry is as fast as
 // any other.
 const MaxArchived = lookedAtOnce
@@ -15,30 +17,30 @@ type ForgetArchived struct {
 // An ArchivedConversation identifies the version of a conversation that was archived.
 type ArchivedConversation struct {
 	// The conversation's handle.
-	Conversation ConversationHandle `json:"conversation" cbor:"1,keyasint"`
+	Conversation store.ConversationHandle `json:"conversation" cbor:"1,keyasint"`
 	// The conversation's revision when it was archived.
 	Revision uint64 `json:"revision" cbor:"2,keyasint"`
 	// The position of the conversation's newest record.
-	Latest Position `json:"latest" cbor:"3,keyasint"`
+	Latest store.Position `json:"latest" cbor:"3,keyasint"`
 }
 
 // Archived returns the ArchivedConversation for the current version of c.
-func Archived(c Conversation) ArchivedConversation {
+func Archived(c store.Conversation) ArchivedConversation {
 	return ArchivedConversation{c.Handle, c.Revision, c.Latest}
 }
 
 // Check implements Command.
 func (c ForgetArchived) Check() error {
-	var check checker
+	var check store.Checker
 	if len(c.Conversations) > MaxArchived {
-		check.add("/conversations", "too_many", "%d items, but at most %d are allowed", len(c.Conversations), MaxArchived)
+		check.Add("/conversations", "too_many", "%d items, but at most %d are allowed", len(c.Conversations), MaxArchived)
 	}
-	return check.err()
+	return check.Err()
 }
 
-func (ForgetArchived) allowed(*Tx, Agent) bool { return false }
+func (ForgetArchived) allowed(*Tx, store.Agent) bool { return false }
 
-func (c ForgetArchived) apply(tx *Tx) (Result, error) {
+func (c ForgetArchived) apply(tx *Tx) (store.Result, error) {
 	rule := tx.Settings.Retention
 	for _, copied := range c.Conversations {
 		row, ok := tx.Conversations.Get(copied.Conversation)
@@ -47,5 +49,5 @@ func (c ForgetArchived) apply(tx *Tx) (Result, error) {
 			forgetConversation(tx, row)
 		}
 	}
-	return Result{}, nil
+	return store.Result{}, nil
 }

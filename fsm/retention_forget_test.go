@@ -3,10 +3,12 @@ package fsm
 import (
 	"slices"
 	"testing"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // leaverIDs returns what may be forgotten now, in its order.
-func leaverIDs(s *State) (ids []ConversationID) {
+func leaverIDs(s *store.State) (ids []store.ConversationID) {
 	for c := range Leavers(s) {
 		ids = append(ids, c.ID)
 	}
@@ -17,10 +19,10 @@ func leaverIDs(s *State) (ids []ConversationID) {
 // goes what has not changed since and may still leave.
 func TestForgetArchived(t *testing.T) {
 	l := newLab(t)
-	l.staff(1, RotationSettings{})
-	for _, id := range []ConversationID{"open", "b", "a", "tagged", "noted", "young"} {
+	l.staff(1, store.RotationSettings{})
+	for _, id := range []store.ConversationID{"open", "b", "a", "tagged", "noted", "young"} {
 		if l.nowMs++; id == "young" {
-			l.nowMs += dayMs
+			l.nowMs += store.DayMs
 		}
 		if l.accept(openIt(string(id))); id != "open" {
 			l.accept(CloseConversation{id})
@@ -30,12 +32,12 @@ func TestForgetArchived(t *testing.T) {
 	if kept := l.state.Settings.Retention; !kept.Archived {
 		t.Fatalf("copies are not meant when nothing is said: %+v", kept)
 	}
-	if _, due := leavingDue(l.state); due {
+	if _, due := store.LeavingDue(l.state); due {
 		t.Error("an entry is due for what the leader has to copy first")
 	}
-	l.nowMs += 7*dayMs - 1
+	l.nowMs += 7*store.DayMs - 1
 	l.apply()
-	if ids := leaverIDs(l.state); !slices.Equal(ids, []ConversationID{"b", "a", "tagged", "noted"}) || l.state.Leaving.Left != 0 {
+	if ids := leaverIDs(l.state); !slices.Equal(ids, []store.ConversationID{"b", "a", "tagged", "noted"}) || l.state.Leaving.Left != 0 {
 		t.Fatalf("%q may leave, and %d have left", ids, l.state.Leaving.Left)
 	}
 
@@ -51,7 +53,7 @@ func TestForgetArchived(t *testing.T) {
 		t.Fatal("some were forgotten while all are to be kept for ever")
 	}
 	l.accept(PutRetention{ClosedDays: 7}, before, before)
-	if ids := leaverIDs(l.state); !slices.Equal(ids, []ConversationID{"tagged", "noted"}) || l.state.Leaving.Left != 2 || l.state.Conversations.Len() != 4 {
+	if ids := leaverIDs(l.state); !slices.Equal(ids, []store.ConversationID{"tagged", "noted"}) || l.state.Leaving.Left != 2 || l.state.Conversations.Len() != 4 {
 		t.Fatalf("%q are left that may leave, %d have left, and %d are there", ids, l.state.Leaving.Left, l.state.Conversations.Len())
 	}
 	l.accept(copied())

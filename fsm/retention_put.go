@@ -1,10 +1,12 @@
 package fsm
 
+import "github.com/rondohq/rondo/fsm/store"
+
 // Bounds of the retention period of closed conversations, in days. The minimum covers the week
 // in which a message reopens a conversation (ReopenWithinMs), and the day in which a request can
 // be retried by idempotency key.
 const (
-	MinClosedDays = ReopenWithinMs / dayMs
+	MinClosedDays = ReopenWithinMs / store.DayMs
 	MaxClosedDays = 36500
 )
 
@@ -13,13 +15,6 @@ const (
 	ArchiveBackups = "backups" // at the backup destinations; the default
 	ArchiveNone    = "none"    // not archived
 )
-
-// Retention is the retention policy of closed conversations.
-type Retention struct {
-	ClosedDays uint32 `cbor:"1,keyasint,omitempty" since:"5"` // days after the last activity; 0: forever
-	Revision   uint64 `cbor:"2,keyasint,omitempty" since:"5"` // Seq of the last change; 0: never
-	Archived   bool   `cbor:"3,keyasint,omitempty" since:"5"` // archive at the backup destinations before deleting
-}
 
 // PutRetention sets how long closed conversations are kept. Older ones are deleted.
 //
@@ -35,28 +30,28 @@ type PutRetention struct {
 
 // Check implements Command.
 func (c PutRetention) Check() error {
-	var check checker
+	var check store.Checker
 	if days := c.ClosedDays; days != 0 && (days < MinClosedDays || days > MaxClosedDays) {
-		check.add("/closed_days", "out_of_range", "%d is out of range; it must be from %d to %d days, or null for no time limit", days, MinClosedDays, MaxClosedDays)
+		check.Add("/closed_days", "out_of_range", "%d is out of range; it must be from %d to %d days, or null for no time limit", days, MinClosedDays, MaxClosedDays)
 	}
-	check.oneOf("/archive", c.Archive, ArchiveBackups, ArchiveNone)
-	return check.err()
+	check.OneOf("/archive", c.Archive, ArchiveBackups, ArchiveNone)
+	return check.Err()
 }
 
 // Archives reports whether conversations are archived before deletion.
 func (c PutRetention) Archives() bool { return c.ClosedDays != 0 && c.Archive != ArchiveNone }
 
-func (PutRetention) allowed(*Tx, Agent) bool { return false }
+func (PutRetention) allowed(*Tx, store.Agent) bool { return false }
 
-func (c PutRetention) target(s *State) Target {
+func (c PutRetention) target(s *store.State) Target {
 	return Target{"retention", "closed_days", s.Settings.Retention.Revision > 0, s.Settings.Retention.Revision, true}
 }
 
-func (c PutRetention) apply(tx *Tx) (Result, error) {
+func (c PutRetention) apply(tx *Tx) (store.Result, error) {
 	old := tx.Settings.Retention
 	if old.ClosedDays != c.ClosedDays || old.Archived != c.Archives() {
-		tx.Settings.Retention = Retention{c.ClosedDays, tx.Seq, c.Archives()}
-		tx.Leaving = Leaving{Left: tx.Leaving.Left} // start the next sweep immediately
+		tx.Settings.Retention = store.Retention{c.ClosedDays, tx.Seq, c.Archives()}
+		tx.Leaving = store.Leaving{Left: tx.Leaving.Left} // start the next sweep immediately
 	}
-	return Result{Created: old.Revision == 0 && tx.Settings.Retention.Revision != 0}, nil
+	return store.Result{Created: old.Revision == 0 && tx.Settings.Retention.Revision != 0}, nil
 }

@@ -6,10 +6,12 @@ import (
 	"fmt"
 	"slices"
 	"testing"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // verifyChain recomputes the chain from what is kept.
-func verifyChain(t testing.TB, s *State) {
+func verifyChain(t testing.TB, s *store.State) {
 	t.Helper()
 	link, open := s.Forgotten.Chain, uint64(0)
 	sum := sha256.New()
@@ -18,17 +20,17 @@ func verifyChain(t testing.TB, s *State) {
 			sum.Sum(link[:0])
 		}
 	}
-	for _, rec := range packed(&s.Records) {
-		if rec.id.Compare(s.Forgotten.Last) <= 0 {
+	for _, rec := range store.PackedRecords(&s.Records) {
+		if rec.ID.Compare(s.Forgotten.Last) <= 0 {
 			continue
 		}
-		if rec.id.Index != open {
+		if rec.ID.Index != open {
 			seal()
-			open = rec.id.Index
+			open = rec.ID.Index
 			sum.Reset()
 			sum.Write(link[:])
 		}
-		sum.Write(rec.framed)
+		sum.Write(rec.Framed)
 	}
 	if seal(); link != s.Chain {
 		t.Fatalf("at entry %d: the chain is %x, what is kept behind %s gives %x", s.Index, s.Chain, s.Forgotten.Last, link)
@@ -41,7 +43,7 @@ func verifyChain(t testing.TB, s *State) {
 // fill opens conversations until so many segments have been begun.
 func (l *lab) fill(segments uint64) {
 	l.t.Helper()
-	for l.state.Forgotten.Segments+uint64(segmentCount(&l.state.Records)) < segments {
+	for l.state.Forgotten.Segments+uint64(store.SegmentCount(&l.state.Records)) < segments {
 		l.minted++
 		l.accept(openMany(fmt.Sprint("fill", l.minted, "-"), 60)...)
 	}
@@ -51,21 +53,21 @@ func (l *lab) fill(segments uint64) {
 // nothing younger.
 func TestRecordsAreBounded(t *testing.T) {
 	l := newLab(t)
-	l.staff(40, RotationSettings{})
-	l.state.Settings.RecordBytes = 3 * SegmentBytes
+	l.staff(40, store.RotationSettings{})
+	l.state.Settings.RecordBytes = 3 * store.SegmentBytes
 	first := l.conversationAfter("first")
 	l.fill(5)
 	if f := l.state.Forgotten; f.Segments != 0 {
 		t.Fatalf("%d segments are forgotten on the day they were written", f.Segments)
 	}
 	wrote := l.nowMs
-	if due, ok := recordsDue(l.state); !ok || due != wrote+KeyLifeMs+1 {
-		t.Errorf("records are due at %d, %v, want %d", due, ok, wrote+KeyLifeMs+1)
+	if due, ok := store.RecordsDue(l.state); !ok || due != wrote+store.KeyLifeMs+1 {
+		t.Errorf("records are due at %d, %v, want %d", due, ok, wrote+store.KeyLifeMs+1)
 	}
-	all := slices.Collect(l.state.Records.From(RecordID{}))
+	all := slices.Collect(l.state.Records.From(store.RecordID{}))
 	view := l.state.Clone()
 
-	l.nowMs = wrote + KeyLifeMs
+	l.nowMs = wrote + store.KeyLifeMs
 	l.apply()
 	if f := l.state.Forgotten; f.Segments != 0 {
 		t.Fatalf("%d segments are forgotten while a key of their day may live", f.Segments)
@@ -73,30 +75,30 @@ func TestRecordsAreBounded(t *testing.T) {
 	l.nowMs++
 	l.apply()
 	f := l.state.Forgotten
-	if f.Segments != 2 || f.Early != 0 || l.state.Records.Bytes() > 3*SegmentBytes {
+	if f.Segments != 2 || f.Early != 0 || l.state.Records.Bytes() > 3*store.SegmentBytes {
 		t.Fatalf("%+v, %d bytes are left", f, l.state.Records.Bytes())
 	}
 	verifyChain(t, l.state)
-	kept := slices.DeleteFunc(slices.Collect(l.state.Records.From(RecordID{})), func(r Record) bool { return r.TimeMs > wrote }) // an alert came meanwhile
-	if at := slices.IndexFunc(all, func(r Record) bool { return r.ID == kept[0].ID }); at < 1 || all[at-1].ID != f.Last || len(all)-at != len(kept) {
+	kept := slices.DeleteFunc(slices.Collect(l.state.Records.From(store.RecordID{})), func(r store.Record) bool { return r.TimeMs > wrote }) // an alert came meanwhile
+	if at := slices.IndexFunc(all, func(r store.Record) bool { return r.ID == kept[0].ID }); at < 1 || all[at-1].ID != f.Last || len(all)-at != len(kept) {
 		t.Errorf("%d of %d records are kept, from %s on, number %d; the last forgotten is %s, behind %s", len(kept), len(all), kept[0].ID, at, f.Last, all[max(at, 1)-1].ID)
 	}
-	if kept[0].ID.N != 0 || l.state.Records.Oldest() != kept[0].ID || !f.Misses(RecordID{f.Last.Index, f.Last.N - 1}) || f.Misses(f.Last) {
+	if kept[0].ID.N != 0 || l.state.Records.Oldest() != kept[0].ID || !f.Misses(store.RecordID{f.Last.Index, f.Last.N - 1}) || f.Misses(f.Last) {
 		t.Errorf("what is kept begins with %s, in the middle of an entry", kept[0].ID)
 	}
-	if _, ok := l.state.Records.ByID(f.Last); ok || !Truncated(l.state, first) || Truncated(view, first) {
+	if _, ok := l.state.Records.ByID(f.Last); ok || !store.Truncated(l.state, first) || store.Truncated(view, first) {
 		t.Error("what is forgotten is still found, or a view has lost it")
 	}
-	if got := slices.Collect(view.Records.From(RecordID{})); len(got) != len(all) {
+	if got := slices.Collect(view.Records.From(store.RecordID{})); len(got) != len(all) {
 		t.Errorf("a view made before has %d records, of %d", len(got), len(all))
 	}
-	if _, ok := recordsDue(l.state); ok {
+	if _, ok := store.RecordsDue(l.state); ok {
 		t.Error("something is due though the records are within their limit")
 	}
 }
 
 // conversationAfter opens a conversation and returns it.
-func (l *lab) conversationAfter(id ConversationID) Conversation {
+func (l *lab) conversationAfter(id store.ConversationID) store.Conversation {
 	l.t.Helper()
 	l.accept(openIt(string(id)))
 	return l.conversation(id)
@@ -108,8 +110,8 @@ func (l *lab) conversationAfter(id ConversationID) Conversation {
 func TestRecordsHardBound(t *testing.T) {
 	isLong(t)
 	l := newLab(t)
-	l.staff(40, RotationSettings{})
-	l.state.Settings.RecordBytes = SegmentBytes
+	l.staff(40, store.RotationSettings{})
+	l.state.Settings.RecordBytes = store.SegmentBytes
 	twin := restore(t, snapshotIn(t, l.state))
 	for round := range 24 {
 		l.minted++
@@ -118,7 +120,7 @@ func TestRecordsHardBound(t *testing.T) {
 			items = append(items, l.item(c))
 		}
 		l.apply(items...)
-		if _, err := twin.Apply(twin.Index+1, Entry{MinSemantics: 1, TimeMs: l.nowMs, Items: items}); err != nil {
+		if _, err := Apply(twin, twin.Index+1, Entry{MinSemantics: 1, TimeMs: l.nowMs, Items: items}); err != nil {
 			t.Fatal(err)
 		}
 		data := snapshotIn(t, l.state)
@@ -131,13 +133,13 @@ func TestRecordsHardBound(t *testing.T) {
 		}
 		verifyChain(t, l.state)
 		for c := range twin.Conversations.All() {
-			if rec, ok := twin.Records.At(c.Opening); ok == Truncated(twin, c) || ok && rec.Conversation != c.Handle {
+			if rec, ok := twin.Records.At(c.Opening); ok == store.Truncated(twin, c) || ok && rec.Conversation != c.Handle {
 				t.Fatalf("the opening of %s is %+v, %v", c.ID, rec, ok)
 			}
 		}
 	}
 	f := l.state.Forgotten
-	if f.Early == 0 || f.Early != f.Segments || l.state.Records.Bytes() > 3*SegmentBytes {
+	if f.Early == 0 || f.Early != f.Segments || l.state.Records.Bytes() > 3*store.SegmentBytes {
 		t.Errorf("%+v, %d bytes", f, l.state.Records.Bytes())
 	}
 }
@@ -146,10 +148,10 @@ func TestRecordsHardBound(t *testing.T) {
 // at once until it is done.
 func TestForgottenSteps(t *testing.T) {
 	l := newLab(t)
-	l.staff(40, RotationSettings{})
-	l.fill(2*forgottenAtOnce + 4)
+	l.staff(40, store.RotationSettings{})
+	l.fill(2*store.ForgottenAtOnce + 4)
 	l.state.Settings.RecordBytes = 1
-	for want := uint64(forgottenAtOnce); want <= 2*forgottenAtOnce; want += forgottenAtOnce {
+	for want := uint64(store.ForgottenAtOnce); want <= 2*store.ForgottenAtOnce; want += store.ForgottenAtOnce {
 		if due, ok := l.state.NextDue(); !ok || due != 0 {
 			t.Fatalf("the next entry is due at %d, %v", due, ok)
 		}
@@ -165,7 +167,7 @@ func TestForgottenSteps(t *testing.T) {
 // decision.
 func TestRepeatAfterForgetting(t *testing.T) {
 	l := newLab(t)
-	l.staff(2, RotationSettings{})
+	l.staff(2, store.RotationSettings{})
 	l.accept(available(0))
 	l.state.Settings.RecordBytes = 1
 	it := l.item(openIt("c1"))

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/rotation"
 )
 
@@ -21,18 +22,18 @@ func TestArchivedRevisions(t *testing.T) {
 	}
 	l.acceptAll(append(commands, group, PutTeam{ID: "t", Name: "T", Members: []TeamMember{{Agent: agentID(500)}, {Group: "g"}}}))
 	team, _ := l.state.Teams.ByID("t")
-	thing := Subject{NounTeam, uint64(team.Handle)}
+	thing := store.Subject{store.NounTeam, uint64(team.Handle)}
 
-	var want []Revision
+	var want []store.Revision
 	dice := rand.New(rand.NewPCG(1, 1))
 	for range changes / 2 {
 		agent := agentID([]int{0, members - 1, dice.IntN(500)}[dice.IntN(3)])
 		for _, change := range []Command{DeleteGroupMember{Group: "g", Agent: agent}, PutGroupMember{Group: "g", Agent: agent}} {
 			l.accept(change)
 			r, _ := l.state.Revisions.InForce(thing, l.state.Seq)
-			var ring []AgentHandle
+			var ring []store.AgentHandle
 			for seat := range l.state.Members.Ring(team.Handle).After(rotation.Key{}) {
-				ring = append(ring, AgentHandle(seat.Agent))
+				ring = append(ring, store.AgentHandle(seat.Agent))
 			}
 			if !slices.Equal(r.RingOrder(), ring) {
 				t.Fatalf("after %+v the revision has another ring order than the team", change)
@@ -41,39 +42,39 @@ func TestArchivedRevisions(t *testing.T) {
 		}
 	}
 
-	restored, err := ReadSnapshot(bytes.NewReader(snapshotIn(t, l.state)))
+	restored, err := store.ReadSnapshot(bytes.NewReader(snapshotIn(t, l.state)))
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, s := range []*State{l.state, restored} {
+	for _, s := range []*store.State{l.state, restored} {
 		for _, r := range want {
 			rec, _ := s.Records.ByID(r.Event)
-			if got, ok := s.Revisions.MadeBy(rec); !ok || !bytes.Equal(encode(got), encode(r)) {
+			if got, ok := s.Revisions.MadeBy(rec); !ok || !bytes.Equal(store.Encode(got), store.Encode(r)) {
 				t.Fatalf("revision %d has changed, or is gone", r.Revision)
 			}
 		}
-		if n := len(slices.Collect(s.Revisions.Of(thing))); n != MaxRevisions || *s.Revisions.bytes != *l.state.Revisions.bytes {
-			t.Errorf("%d revisions are listed, and the archive has %d bytes", n, *s.Revisions.bytes)
+		if n := len(slices.Collect(s.Revisions.Of(thing))); n != store.MaxRevisions || *s.Revisions.Bytes != *l.state.Revisions.Bytes {
+			t.Errorf("%d revisions are listed, and the archive has %d bytes", n, *s.Revisions.Bytes)
 		}
 	}
-	if each := *l.state.Revisions.bytes / (changes - MaxRevisions); each > 4000 { // 11,000 in full
+	if each := *l.state.Revisions.Bytes / (changes - store.MaxRevisions); each > 4000 { // 11,000 in full
 		t.Errorf("a change to the group and its team takes %d bytes in the archive", each)
 	}
 
 	l.accept(PutHistoryRetention{Days: MinHistoryDays})
-	l.nowMs += (MinHistoryDays + 1) * dayMs
+	l.nowMs += (MinHistoryDays + 1) * store.DayMs
 	for range 20 {
 		l.apply()
 	}
-	if _, kept := l.state.Revisions.InForce(thing, want[0].Revision); kept || *l.state.Revisions.bytes != 0 {
-		t.Errorf("the events have expired, but the archive has %d bytes", *l.state.Revisions.bytes)
+	if _, kept := l.state.Revisions.InForce(thing, want[0].Revision); kept || *l.state.Revisions.Bytes != 0 {
+		t.Errorf("the events have expired, but the archive has %d bytes", *l.state.Revisions.Bytes)
 	}
 }
 
 // TestOpeningTagsAreErased: the tags on an opening event are free text about the contact.
 func TestOpeningTagsAreErased(t *testing.T) {
 	l := newLab(t)
-	l.staff(1, RotationSettings{})
+	l.staff(1, store.RotationSettings{})
 	l.accept(OpenConversation{ID: "c", Inbox: "i", Contact: "p", Priority: 7, Tags: []string{"diabetes"}})
 	opening := l.records()[0]
 	if opening.Routing.Priority != 7 || len(opening.Tags) != 1 {

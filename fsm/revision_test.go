@@ -8,10 +8,12 @@ import (
 	"testing"
 
 	"github.com/fxamacker/cbor/v2"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // revisionsOf returns the numbers of the revisions of a thing, the oldest first.
-func (l *lab) revisionsOf(thing Subject) []uint64 {
+func (l *lab) revisionsOf(thing store.Subject) []uint64 {
 	var list []uint64
 	for r := range l.state.Revisions.Of(thing) {
 		list = append(list, r.Revision)
@@ -22,59 +24,59 @@ func (l *lab) revisionsOf(thing Subject) []uint64 {
 // checkRevisions fails unless the newest revision of everything that has any is
 // how that thing is configured now. So a command that changes a thing and does
 // not tell of it, or tells of it before it has put the row, is found.
-func checkRevisions(t *testing.T, s *State) {
+func checkRevisions(t *testing.T, s *store.State) {
 	t.Helper()
-	newest := map[Subject]Revision{}
+	newest := map[store.Subject]store.Revision{}
 	for r := range s.Revisions.All() {
-		newest[Subject{r.Noun, r.Handle}] = r
+		newest[store.Subject{r.Noun, r.Handle}] = r
 	}
 	for a := range s.Agents.All() {
-		if _, kept := newest[Subject{NounAgent, uint64(a.Handle)}]; !kept {
+		if _, kept := newest[store.Subject{store.NounAgent, uint64(a.Handle)}]; !kept {
 			t.Errorf("agent %s has no revision", a.ID)
 		}
 	}
 	for team := range s.Teams.All() {
-		if _, kept := newest[Subject{NounTeam, uint64(team.Handle)}]; !kept {
+		if _, kept := newest[store.Subject{store.NounTeam, uint64(team.Handle)}]; !kept {
 			t.Errorf("team %s has no revision", team.ID)
 		}
 	}
 	for inbox := range s.Inboxes.All() {
-		if _, kept := newest[Subject{NounInbox, uint64(inbox.Handle)}]; !kept {
+		if _, kept := newest[store.Subject{store.NounInbox, uint64(inbox.Handle)}]; !kept {
 			t.Errorf("inbox %s has no revision", inbox.ID)
 		}
 	}
 	for thing, r := range newest {
-		now, _ := PresentRevision(s, thing)
-		if thing.Noun == NounAgent { // its number rises with its presence, too
+		now, _ := store.PresentRevision(s, thing)
+		if thing.Noun == store.NounAgent { // its number rises with its presence, too
 			now.Row, r.Row = withoutRevision(t, now), withoutRevision(t, r)
 		}
 		if !bytes.Equal(now.Row, r.Row) || !slices.Equal(now.Seats, r.Seats) {
 			stored, _ := cbor.Diagnose([]byte(r.Row))
 			current, _ := cbor.Diagnose([]byte(now.Row))
 			t.Errorf("%s %q changed without a new revision. If the field that differs (shown by its cbor number) is not configuration, "+
-				"zero it in presentRevision in fsm/revision.go:\nrevision: %s, members %v\ncurrent:  %s, members %v",
+				"zero it in PresentRevisionWith in fsm/store/revision.go:\nrevision: %s, members %v\ncurrent:  %s, members %v",
 				thing.Noun, thing.Name(s), stored, r.Seats, current, now.Seats)
 		}
 	}
 }
 
-func withoutRevision(t *testing.T, r Revision) []byte {
+func withoutRevision(t *testing.T, r store.Revision) []byte {
 	t.Helper()
-	row, err := RowOf[Agent](r)
+	row, err := store.RowOf[store.Agent](r)
 	if err != nil {
 		t.Fatal(err)
 	}
 	row.Revision = 0
-	return encode(row)
+	return store.Encode(row)
 }
 
 // TestRevisionsAreOfTheConfiguration: a change makes one, with who made it and
 // when; presence, and a change to what is there already, make none.
 func TestRevisionsAreOfTheConfiguration(t *testing.T) {
 	l := newLab(t)
-	l.staff(2, RotationSettings{})
+	l.staff(2, store.RotationSettings{})
 	agent, _ := l.state.Agents.ByID(agentID(0))
-	thing := Subject{NounAgent, uint64(agent.Handle)}
+	thing := store.Subject{store.NounAgent, uint64(agent.Handle)}
 	made := l.revisionsOf(thing)
 
 	l.accept(available(0), putAgent(0))
@@ -83,7 +85,7 @@ func TestRevisionsAreOfTheConfiguration(t *testing.T) {
 	}
 	l.nowMs += 5000
 	l.accept(PutAgent{ID: agentID(0), Name: "Ann", SortKey: "ann"})
-	var list []Revision
+	var list []store.Revision
 	for r := range l.state.Revisions.Of(thing) {
 		list = append(list, r)
 	}
@@ -91,8 +93,8 @@ func TestRevisionsAreOfTheConfiguration(t *testing.T) {
 		t.Fatalf("%+v, want a second one of item %d by agent:x", list, l.state.Seq)
 	}
 	for i, want := range []string{string(agentID(0)), "Ann"} {
-		row, err := RowOf[Agent](list[i])
-		if err != nil || row.Name != want || !reflect.DeepEqual(row.Presence, Presence{}) {
+		row, err := store.RowOf[store.Agent](list[i])
+		if err != nil || row.Name != want || !reflect.DeepEqual(row.Presence, store.Presence{}) {
 			t.Errorf("%+v, %v: want the name %s and no presence", row, err, want)
 		}
 	}
@@ -108,14 +110,14 @@ func TestRevisionsAreOfTheConfiguration(t *testing.T) {
 // TestRevisionsOfTeamsKeepTheSeats: however the list is changed.
 func TestRevisionsOfTeamsKeepTheSeats(t *testing.T) {
 	l := newLab(t)
-	l.staff(2, RotationSettings{Order: "list"})
+	l.staff(2, store.RotationSettings{Order: "list"})
 	l.accept(putAgent(7))
 	l.accept(PutMember{Team: "t", Agent: agentID(7)})
 	l.accept(DeleteMember{Team: "t", Agent: agentID(0)})
 	team, _ := l.state.Teams.ByID("t")
 	var counts []int
-	var last Revision
-	for r := range l.state.Revisions.Of(Subject{NounTeam, uint64(team.Handle)}) {
+	var last store.Revision
+	for r := range l.state.Revisions.Of(store.Subject{store.NounTeam, uint64(team.Handle)}) {
 		counts, last = append(counts, len(r.Seats)), r
 	}
 	seven, _ := l.state.Agents.ByID(agentID(7))
@@ -130,12 +132,12 @@ func TestRevisionsOfTeamsKeepTheSeats(t *testing.T) {
 func TestOldRevisionsAreDropped(t *testing.T) {
 	l := newLab(t)
 	l.accept(PutInbox{ID: "h", Name: "H"}, PutInbox{ID: "i", Name: "I"}, PutInbox{ID: "j", Name: "J"})
-	for i := range MaxRevisions + 5 {
+	for i := range store.MaxRevisions + 5 {
 		l.accept(PutInbox{ID: "i", Name: fmt.Sprint("I", i)})
 	}
-	for id, want := range map[InboxID]int{"h": 1, "i": MaxRevisions, "j": 1} {
+	for id, want := range map[store.InboxID]int{"h": 1, "i": store.MaxRevisions, "j": 1} {
 		inbox, _ := l.state.Inboxes.ByID(id)
-		thing := Subject{NounInbox, uint64(inbox.Handle)}
+		thing := store.Subject{store.NounInbox, uint64(inbox.Handle)}
 		got := l.revisionsOf(thing)
 		if len(got) != want {
 			t.Errorf("%d revisions of %s, want %d", len(got), id, want)
@@ -143,8 +145,8 @@ func TestOldRevisionsAreDropped(t *testing.T) {
 		if id != "i" {
 			continue
 		}
-		oldest, _ := first(l.state.Revisions.Of(thing))
-		if row, err := RowOf[Inbox](oldest); err != nil || row.Name != "I5" {
+		oldest, _ := store.First(l.state.Revisions.Of(thing))
+		if row, err := store.RowOf[store.Inbox](oldest); err != nil || row.Name != "I5" {
 			t.Errorf("the oldest is %q, %v; want I5", row.Name, err)
 		}
 	}
@@ -155,17 +157,17 @@ func TestOldRevisionsAreDropped(t *testing.T) {
 // it, and then as it was before, too; erased, it leaves none.
 func TestRevisionsOfContacts(t *testing.T) {
 	l := newLab(t)
-	l.staff(1, RotationSettings{})
-	l.accept(ReceiveMessage{Inbox: "i", ID: "m1", From: Sender{Address: "+1", Name: "Ann"}, MintedContact: "ann", MintedID: "c1"})
+	l.staff(1, store.RotationSettings{})
+	l.accept(ReceiveMessage{Inbox: "i", ID: "m1", From: store.Sender{Address: "+1", Name: "Ann"}, MintedContact: "ann", MintedID: "c1"})
 	contact, _ := l.state.Contacts.ByID("ann")
-	thing := Subject{NounContact, uint64(contact.Handle)}
+	thing := store.Subject{store.NounContact, uint64(contact.Handle)}
 	if got := l.revisionsOf(thing); got != nil {
 		t.Fatalf("a contact that nobody has changed has revisions %v", got)
 	}
 	l.accept(PutContact{ID: "ann", Name: "Ann B", Addresses: []string{"+1", "+2"}})
-	var list []Contact
+	var list []store.Contact
 	for r := range l.state.Revisions.Of(thing) {
-		row, err := RowOf[Contact](r)
+		row, err := store.RowOf[store.Contact](r)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -189,9 +191,9 @@ func TestRevisionsOfContacts(t *testing.T) {
 // TestRevisionsOfGroups are packed as those of everything else.
 func TestRevisionsOfGroups(t *testing.T) {
 	l := newLab(t)
-	l.state.Groups.Put(Group{Handle: 9, ID: "g", Name: "G", Members: []AgentHandle{3, 4}, Revision: 12})
-	r, ok := PresentRevision(l.state, Subject{NounGroup, 9})
-	row, err := RowOf[Group](r)
+	l.state.Groups.Put(store.Group{Handle: 9, ID: "g", Name: "G", Members: []store.AgentHandle{3, 4}, Revision: 12})
+	r, ok := store.PresentRevision(l.state, store.Subject{store.NounGroup, 9})
+	row, err := store.RowOf[store.Group](r)
 	if !ok || err != nil || row.Name != "G" || len(row.Members) != 2 || r.Revision != 12 {
 		t.Fatalf("%+v, %v, %v", row, ok, err)
 	}
@@ -201,11 +203,11 @@ func TestRevisionsOfGroups(t *testing.T) {
 // and the next change keeps one.
 func TestOlderSnapshotsHaveNoRevisions(t *testing.T) {
 	l := newLab(t)
-	l.staff(1, RotationSettings{})
-	l.state.Revisions = newRevisions()
+	l.staff(1, store.RotationSettings{})
+	l.state.Revisions = store.NewRevisions()
 	agent, _ := l.state.Agents.ByID(agentID(0))
-	thing := Subject{NounAgent, uint64(agent.Handle)}
-	if r, ok := PresentRevision(l.state, thing); !ok || r.Revision != agent.Revision || r.Actor != "" {
+	thing := store.Subject{store.NounAgent, uint64(agent.Handle)}
+	if r, ok := store.PresentRevision(l.state, thing); !ok || r.Revision != agent.Revision || r.Actor != "" {
 		t.Fatalf("%+v, %v, want what there is, by nobody known", r, ok)
 	}
 	l.accept(PutAgent{ID: agentID(0), Name: "Ann", SortKey: "ann"})

@@ -3,6 +3,8 @@ package fsm
 import (
 	"slices"
 	"strings"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // A Right is a permission. Every command (see commands.go) and every API route names the one
@@ -17,13 +19,13 @@ const ofNodes Right = "nodes"
 type roleSet uint8
 
 const (
-	agents      roleSet = 1 << RoleAgent
-	supervisors roleSet = 1 << RoleSupervisor
-	admins      roleSet = 1 << RoleAdmin
-	operators   roleSet = 1 << RoleOperator
-	auditors    roleSet = 1 << RoleAuditor
-	connectors  roleSet = 1 << RoleConnector
-	strangers   roleSet = 1 << roleCount // callers without a token
+	agents      roleSet = 1 << store.RoleAgent
+	supervisors roleSet = 1 << store.RoleSupervisor
+	admins      roleSet = 1 << store.RoleAdmin
+	operators   roleSet = 1 << store.RoleOperator
+	auditors    roleSet = 1 << store.RoleAuditor
+	connectors  roleSet = 1 << store.RoleConnector
+	strangers   roleSet = 1 << store.RoleCount // callers without a token
 
 	colleagues = agents | supervisors | admins
 	everybody  = colleagues | operators | auditors | connectors
@@ -113,7 +115,7 @@ func (r RightRow) Scopable() bool { return slices.Contains(scopable, r.Right) }
 func Rights() []RightRow { return rights[:] }
 
 // Of reports whether role has the permission.
-func (r RightRow) Of(role Role) bool { return r.roles&(1<<role) != 0 }
+func (r RightRow) Of(role store.Role) bool { return r.roles&(1<<role) != 0 }
 
 // OfStrangers reports whether callers without a token have the permission.
 func (r RightRow) OfStrangers() bool { return r.roles&strangers != 0 }
@@ -121,7 +123,7 @@ func (r RightRow) OfStrangers() bool { return r.roles&strangers != 0 }
 // Roles returns a comma-separated list of the roles that have the permission.
 func (r RightRow) Roles() string {
 	var names []string
-	for role := range roleCount {
+	for role := range store.RoleCount {
 		if r.Of(role) {
 			names = append(names, role.String())
 		}

@@ -4,71 +4,43 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/rotation"
 )
-
-// Every cursor can leave one member a turn ahead of another, so a cursor for each restriction
-// would make the imbalance grow with the number of restrictions. From feature level 6, only the
-// first OwnRings restrictions get a cursor, which starts with the member who has waited longest.
-//
-// The other restrictions use the shared ring, which has balances instead of a cursor (the carpool
-// algorithm of Fagin and Williams). In each turn, every candidate earns their fraction of the
-// turn, and the member with the highest balance takes it and pays for a whole one.
-//
-// Invariant: two members of equal weight who were always candidates together have earned the same,
-// so their turns in the shared ring differ by at most one.
-const (
-	// OwnRings is the number of restrictions that get their own cursor, per team or per inbox.
-	OwnRings = 7
-
-	// sharedRing is the Restriction of the row that stores the balances. No demand has this text.
-	sharedRing = "*"
-
-	// wholeTurn is one turn in a balance. It is divisible by every number up to 16.
-	wholeTurn = 720720 << 20
-)
-
-// A Balance is a member's fair share of the shared ring minus the turns taken, in units of
-// 1/wholeTurn.
-type Balance struct {
-	_      struct{} `cbor:",toarray"`
-	Agent  AgentHandle
-	Amount int64
-}
 
 // A claimant is a member in a turn that has no cursor.
 type claimant struct {
 	rotation.Seat
 	balance  int64
-	lastTurn RecordID
+	lastTurn store.RecordID
 }
 
 // lacksCursor reports whether a turn has no stored cursor to continue from, and must be picked by
 // chooseByWait.
-func lacksCursor(s *State, cursor Cursor) bool {
+func lacksCursor(s *store.State, cursor store.Cursor) bool {
 	return s.Semantics >= 6 && cursor.Restriction != "" && cursor.UsedSeq == 0
 }
 
 // chooseByWait completes ch for a restriction without a cursor. ring is the unrestricted ring with
 // verdicts for the conversation, and from is its cursor, which breaks ties.
-func (ch *choice) chooseByWait(s *State, team Team, inbox InboxHandle, ring rotation.Ring, from rotation.Key) {
-	if _, some := first(ring.Eligible(from)); !some {
+func (ch *choice) chooseByWait(s *store.State, team store.Team, inbox store.InboxHandle, ring rotation.Ring, from rotation.Key) {
+	if _, some := store.First(ring.Eligible(from)); !some {
 		ch.Turn = rotation.RoundRobin(ring, rotation.Key{}) // lists the skipped members from the top
 		return
 	}
-	ch.shares = !s.Cursors.hasRoom(ch.cursor)
-	byBalance := ch.shares || team.Rotation.Strategy == Weighted // waiting times ignore weights
-	var shared Cursor
+	ch.shares = !s.Cursors.HasRoom(ch.cursor)
+	byBalance := ch.shares || team.Rotation.Strategy == store.Weighted // waiting times ignore weights
+	var shared store.Cursor
 	if byBalance {
-		shared = cursorAt(s, cursorKey{team.Handle, ch.cursor.Inbox, sharedRing})
+		shared = store.CursorAt(s, store.CursorKey{team.Handle, ch.cursor.Inbox, store.SharedRingRestriction})
 	}
 	claimants := make([]claimant, 0, team.Members)
 	for seat := range ring.After(from) {
-		m, _ := s.Members.Of(team.Handle, AgentHandle(seat.Agent))
-		if seat.Weight = 1; team.Rotation.Strategy == Weighted {
+		m, _ := s.Members.Of(team.Handle, store.AgentHandle(seat.Agent))
+		if seat.Weight = 1; team.Rotation.Strategy == store.Weighted {
 			seat.Weight = uint32(max(m.Weight, 1))
 		}
-		claimants = append(claimants, claimant{seat, shared.balanceOf(m.Agent), m.LastTurn})
+		claimants = append(claimants, claimant{seat, shared.BalanceOf(m.Agent), m.LastTurn})
 	}
 	slices.SortStableFunc(claimants, func(a, b claimant) int {
 		return cmp.Or(cmp.Compare(b.balance, a.balance), a.lastTurn.Compare(b.lastTurn))
@@ -78,8 +50,8 @@ func (ch *choice) chooseByWait(s *State, team Team, inbox InboxHandle, ring rota
 		seats[i] = claimants[i].Seat
 	}
 	open := func(uint32) uint32 { return 0 }
-	if team.Rotation.Strategy.picksLowest() {
-		open = scoreBy(s, team, inbox)
+	if team.Rotation.Strategy.PicksLowest() {
+		open = store.ScoreBy(s, team, inbox)
 	}
 	if ch.Turn = rotation.LeastOpen(seats, rotation.Key{}, open); !byBalance {
 		return
@@ -89,19 +61,11 @@ func (ch *choice) chooseByWait(s *State, team Team, inbox InboxHandle, ring rota
 		switch {
 		case seat.Verdict != rotation.Eligible || open(seat.Agent) > least:
 			seats[i].Weight = 0
-		case seat.Key == ch.Next && team.Rotation.Strategy == Weighted:
+		case seat.Key == ch.Next && team.Rotation.Strategy == store.Weighted:
 			ch.Slot = rotation.Slot{Of: seat.Weight}
 		}
 	}
 	ch.among = seats
-}
-
-func (c Cursor) balanceOf(agent AgentHandle) int64 {
-	at, found := slices.BinarySearchFunc(c.Balances, agent, func(b Balance, agent AgentHandle) int { return cmp.Compare(b.Agent, agent) })
-	if !found {
-		return 0
-	}
-	return c.Balances[at].Amount
 }
 
 // settle updates the balances for a turn that was picked by balance, and drops those of agents
@@ -110,20 +74,20 @@ func settle(tx *Tx, ch choice) {
 	if ch.among == nil {
 		return
 	}
-	shared := cursorAt(tx.State, cursorKey{ch.cursor.Team, ch.cursor.Inbox, sharedRing})
+	shared := store.CursorAt(tx.State, store.CursorKey{ch.cursor.Team, ch.cursor.Inbox, store.SharedRingRestriction})
 	var total int64
 	for _, seat := range ch.among {
 		total += int64(seat.Weight)
 	}
-	balances := make([]Balance, len(ch.among))
+	balances := make([]store.Balance, len(ch.among))
 	for i, seat := range ch.among {
-		agent := AgentHandle(seat.Agent)
-		balances[i] = Balance{Agent: agent, Amount: shared.balanceOf(agent) + wholeTurn*int64(seat.Weight)/total}
+		agent := store.AgentHandle(seat.Agent)
+		balances[i] = store.Balance{Agent: agent, Amount: shared.BalanceOf(agent) + store.WholeTurn*int64(seat.Weight)/total}
 		if seat.Key == ch.Next {
-			balances[i].Amount -= wholeTurn
+			balances[i].Amount -= store.WholeTurn
 		}
 	}
-	slices.SortFunc(balances, func(a, b Balance) int { return cmp.Compare(a.Agent, b.Agent) })
+	slices.SortFunc(balances, func(a, b store.Balance) int { return cmp.Compare(a.Agent, b.Agent) })
 	shared.Balances = balances
 	tx.Cursors.Put(shared)
 }
@@ -134,27 +98,13 @@ func noteTurn(tx *Tx, ch choice) {
 	if tx.Semantics < 6 {
 		return
 	}
-	if at := (cursorKey{team: ch.cursor.Team, restriction: sharedRing}); tx.Cursors.find(at) == nil {
+	if at := (store.CursorKey{Team: ch.cursor.Team, Restriction: store.SharedRingRestriction}); tx.Cursors.Find(at) == nil {
 		if ch.cursor.Restriction == "" {
 			return
 		}
-		tx.Cursors.Put(cursorAt(tx.State, at))
+		tx.Cursors.Put(store.CursorAt(tx.State, at))
 	}
-	m, _ := tx.Members.Of(ch.cursor.Team, AgentHandle(ch.Next.Agent))
-	m.LastTurn = RecordID{tx.Index, tx.records}
+	m, _ := tx.Members.Of(ch.cursor.Team, store.AgentHandle(ch.Next.Agent))
+	m.LastTurn = store.RecordID{tx.Index, tx.records}
 	tx.Members.Put(m)
-}
-
-// hasRoom reports whether a new restricted cursor can be stored beside the existing ones.
-func (t Cursors) hasRoom(row Cursor) bool {
-	n := 0
-	for other := range t.From(cursorKey{team: row.Team, inbox: row.Inbox}) {
-		if other.Team != row.Team || other.Inbox != row.Inbox || n == OwnRings {
-			break
-		}
-		if other.Restriction != "" && other.Restriction != sharedRing {
-			n++
-		}
-	}
-	return n < OwnRings
 }

@@ -7,6 +7,8 @@ import (
 	"testing"
 
 	"github.com/fxamacker/cbor/v2"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 func TestNewRingStartsWithLongestWait(t *testing.T) {
@@ -22,7 +24,7 @@ func TestNewRingStartsWithLongestWait(t *testing.T) {
 
 // regionLab returns a lab with a team whose first three members cover 5 languages and 20 regions.
 // Each further member covers a random half of the regions.
-func regionLab(t *testing.T, random *rand.Rand, level uint32, settings RotationSettings, weights ...uint32) *lab {
+func regionLab(t *testing.T, random *rand.Rand, level uint32, settings store.RotationSettings, weights ...uint32) *lab {
 	l := newLab(t)
 	l.state.Semantics = level
 	l.staff(len(weights), settings)
@@ -43,11 +45,11 @@ func regionLab(t *testing.T, random *rand.Rand, level uint32, settings RotationS
 func (l *lab) openInRegions(random *rand.Rand, n int, check func(turns []int)) []int {
 	turns := make([]int, 3)
 	for range n {
-		id := ConversationID(fmt.Sprint("c", l.minted))
+		id := store.ConversationID(fmt.Sprint("c", l.minted))
 		l.accept(OpenConversation{ID: id, Inbox: "i", Contact: "p",
-			Requires: &Requirement{Language: fmt.Sprint("l", random.IntN(5)), Region: fmt.Sprint("r", random.IntN(20))}}, CloseConversation{id})
+			Requires: &store.Requirement{Language: fmt.Sprint("l", random.IntN(5)), Region: fmt.Sprint("r", random.IntN(20))}}, CloseConversation{id})
 		agent, _ := l.state.Agents.Get(l.conversation(id).Assignment.Assignee)
-		if i := slices.Index([]AgentID{agentID(0), agentID(1), agentID(2)}, agent.ID); i >= 0 {
+		if i := slices.Index([]store.AgentID{agentID(0), agentID(1), agentID(2)}, agent.ID); i >= 0 {
 			turns[i]++
 		}
 		check(turns)
@@ -57,12 +59,12 @@ func (l *lab) openInRegions(random *rand.Rand, n int, check func(turns []int)) [
 
 // TestRequirementsDoNotBiasTheRotation checks the bound in GUARANTEES.md after every turn.
 func TestRequirementsDoNotBiasTheRotation(t *testing.T) {
-	all := []RotationSettings{{}, {Order: "least_recently_assigned"}, {Per: "inbox"}, {Strategy: "least_open"}, {Strategy: "weighted"}}
+	all := []store.RotationSettings{{}, {Order: "least_recently_assigned"}, {Per: "inbox"}, {Strategy: "least_open"}, {Strategy: "weighted"}}
 	for seed := range uint64(4 * len(all)) {
 		random, settings := rand.New(rand.NewPCG(seed, 0)), all[int(seed)%len(all)]
 		l := regionLab(t, random, 6, settings, slices.Repeat([]uint32{1}, 3+int(seed)/len(all)*2)...)
 		l.openInRegions(random, 900, func(turns []int) {
-			if slices.Max(turns)-slices.Min(turns) > OwnRings+1 {
+			if slices.Max(turns)-slices.Min(turns) > store.OwnRings+1 {
 				t.Fatalf("seed %d, %+v: the turns are %v", seed, settings, turns)
 			}
 		})
@@ -73,9 +75,9 @@ func TestRequirementsDoNotBiasWeights(t *testing.T) {
 	weights := []uint32{5, 3, 1}
 	for seed := range uint64(4) {
 		random := rand.New(rand.NewPCG(seed, 0))
-		regionLab(t, random, 6, RotationSettings{Strategy: "weighted"}, weights...).openInRegions(random, 900, func(turns []int) {
+		regionLab(t, random, 6, store.RotationSettings{Strategy: "weighted"}, weights...).openInRegions(random, 900, func(turns []int) {
 			for i, w := range weights {
-				if off := 9*turns[i] - int(w)*(turns[0]+turns[1]+turns[2]); max(off, -off) > 9*int(w)*(OwnRings+1) {
+				if off := 9*turns[i] - int(w)*(turns[0]+turns[1]+turns[2]); max(off, -off) > 9*int(w)*(store.OwnRings+1) {
 					t.Fatalf("seed %d: the turns are %v", seed, turns)
 				}
 			}
@@ -85,7 +87,7 @@ func TestRequirementsDoNotBiasWeights(t *testing.T) {
 
 func TestRequirementsBiasLevel5(t *testing.T) {
 	random := rand.New(rand.NewPCG(0, 0))
-	turns := regionLab(t, random, 5, RotationSettings{}, 1, 1, 1).openInRegions(random, 900, func([]int) {})
+	turns := regionLab(t, random, 5, store.RotationSettings{}, 1, 1, 1).openInRegions(random, 900, func([]int) {})
 	if turns[0] < 2*turns[2] {
 		t.Errorf("the turns are %v, but level 5 starts every ring with the first member", turns)
 	}
@@ -93,17 +95,17 @@ func TestRequirementsBiasLevel5(t *testing.T) {
 
 func TestSkipInSharedRing(t *testing.T) {
 	random := rand.New(rand.NewPCG(0, 0))
-	l := regionLab(t, random, 6, RotationSettings{}, 1, 1, 1)
+	l := regionLab(t, random, 6, store.RotationSettings{}, 1, 1, 1)
 	l.openInRegions(random, 20, func([]int) {})
-	turns := map[AgentHandle]int{}
+	turns := map[store.AgentHandle]int{}
 	l.accept(SkipTurn{Team: "t", Agent: agentID(1)})
 	for n := range 299 {
-		id := ConversationID(fmt.Sprint("s", n))
-		l.accept(OpenConversation{ID: id, Inbox: "i", Contact: "p", Requires: &Requirement{Language: "l0"}})
+		id := store.ConversationID(fmt.Sprint("s", n))
+		l.accept(OpenConversation{ID: id, Inbox: "i", Contact: "p", Requires: &store.Requirement{Language: "l0"}})
 		turns[l.conversation(id).Assignment.Assignee]++
 	}
 	skipper, _ := l.state.Agents.ByID(agentID(1))
-	if team, _ := l.state.Teams.ByID("t"); len(slices.Collect(l.state.Cursors.OfTeam(team.Handle))) != OwnRings || turns[skipper.Handle] != 99 {
+	if team, _ := l.state.Teams.ByID("t"); len(slices.Collect(l.state.Cursors.OfTeam(team.Handle))) != store.OwnRings || turns[skipper.Handle] != 99 {
 		t.Errorf("the turns are %v, want 99 for agent %d", turns, skipper.Handle)
 	}
 }

@@ -5,6 +5,8 @@ import (
 	"testing"
 
 	"github.com/fxamacker/cbor/v2"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 func rotationLimits() []limit {
@@ -14,29 +16,29 @@ func rotationLimits() []limit {
 		}
 		return list
 	}
-	chain := func(n int) *FallbackSettings {
-		f := &FallbackSettings{To: "team_inbox"}
+	chain := func(n int) *store.FallbackSettings {
+		f := &store.FallbackSettings{To: "team_inbox"}
 		for range n - 1 {
-			f = &FallbackSettings{To: "wait", AfterSeconds: number(1), Then: f}
+			f = &store.FallbackSettings{To: "wait", AfterSeconds: number(1), Then: f}
 		}
 		return f
 	}
 	beyond := "/rotation/fallback"
-	for range MaxFallbackSteps {
+	for range store.MaxFallbackSteps {
 		beyond += "/then"
 	}
 	return []limit{
-		sized("tags", MaxTags, func(n int) Command {
+		sized("tags", store.MaxTags, func(n int) Command {
 			return OpenConversation{ID: "c-tags", Inbox: "i", Contact: "p", Tags: tags(n)}
 		}, "/tags", "too_many"),
-		sized("message tags", MaxTags, func(n int) Command {
-			return ReceiveMessage{Inbox: "i", ID: "m-tags", From: Sender{Address: "+7"}, MintedContact: "p-7", MintedID: "m7", Tags: tags(n)}
+		sized("message tags", store.MaxTags, func(n int) Command {
+			return ReceiveMessage{Inbox: "i", ID: "m-tags", From: store.Sender{Address: "+7"}, MintedContact: "p-7", MintedID: "m7", Tags: tags(n)}
 		}, "/tags", "too_many"),
-		sized("excluded tags", MaxTags, func(n int) Command {
-			return PutTeam{ID: "t-tags", Name: "T", Rotation: &RotationSettings{ExcludeTags: tags(n)}}
+		sized("excluded tags", store.MaxTags, func(n int) Command {
+			return PutTeam{ID: "t-tags", Name: "T", Rotation: &store.RotationSettings{ExcludeTags: tags(n)}}
 		}, "/rotation/exclude_tags", "too_many"),
-		sized("fallback steps", MaxFallbackSteps, func(n int) Command {
-			return PutTeam{ID: "t-steps", Name: "T", Rotation: &RotationSettings{Fallback: chain(n)}}
+		sized("fallback steps", store.MaxFallbackSteps, func(n int) Command {
+			return PutTeam{ID: "t-steps", Name: "T", Rotation: &store.RotationSettings{Fallback: chain(n)}}
 		}, beyond, "too_many"),
 	}
 }
@@ -45,17 +47,17 @@ func rotationLimits() []limit {
 // with more than there is room for is taken with as many as fit.
 func TestTagsOneByOne(t *testing.T) {
 	l := newLab(t)
-	l.staff(1, RotationSettings{})
-	from := Sender{Address: "+1"}
+	l.staff(1, store.RotationSettings{})
+	from := store.Sender{Address: "+1"}
 	l.accept(ReceiveMessage{Inbox: "i", ID: "m1", From: from, MintedContact: "q", MintedID: "c"})
-	for i := range MaxTags - 1 {
+	for i := range store.MaxTags - 1 {
 		l.accept(PutTag{"c", fmt.Sprint("tag", i)})
 	}
 	l.accept(ReceiveMessage{Inbox: "i", ID: "m2", From: from, MintedContact: "q2", MintedID: "c2", Tags: []string{"x", "tag3", "y"}})
-	if tags := l.conversation("c").Tags; len(tags) != MaxTags || tags[MaxTags-1] != "x" {
+	if tags := l.conversation("c").Tags; len(tags) != store.MaxTags || tags[store.MaxTags-1] != "x" {
 		t.Errorf("it has %d tags: %v", len(tags), tags)
 	}
-	if r := l.refuse(PutTag{"c", "z"}); r.Reason != TooManyTags {
+	if r := l.refuse(PutTag{"c", "z"}); r.Reason != store.TooManyTags {
 		t.Errorf("refused for %s", r.Reason)
 	}
 	l.accept(PutTag{"c", "tag3"}) // it has that
@@ -68,15 +70,15 @@ func TestTagsOneByOne(t *testing.T) {
 func TestRestrictionsOfARing(t *testing.T) {
 	l := newLab(t)
 	l.state.Semantics = 5 // later levels drop no cursor
-	l.staff(1, RotationSettings{})
+	l.staff(1, store.RotationSettings{})
 	var languages, regions []string
 	for n := range 9 {
 		languages, regions = append(languages, fmt.Sprint("l", n)), append(regions, fmt.Sprint("r", n))
 	}
 	l.accept(PutAgent{ID: agentID(0), Name: "A", SortKey: cbor.ByteString("a"), Languages: languages, Regions: regions}, available(0), openIt("free"))
 	use := func(n int) {
-		l.accept(OpenConversation{ID: ConversationID(fmt.Sprint("c", l.minted)), Inbox: "i", Contact: "p",
-			Requires: &Requirement{Language: languages[n/9], Region: regions[n%9]}})
+		l.accept(OpenConversation{ID: store.ConversationID(fmt.Sprint("c", l.minted)), Inbox: "i", Contact: "p",
+			Requires: &store.Requirement{Language: languages[n/9], Region: regions[n%9]}})
 	}
 	kept := func() map[string]bool {
 		team, _ := l.state.Teams.ByID("t")
@@ -86,16 +88,16 @@ func TestRestrictionsOfARing(t *testing.T) {
 		}
 		return known
 	}
-	for n := range MaxRestrictions {
+	for n := range store.MaxRestrictions {
 		use(n)
 	}
-	if known := kept(); len(known) != MaxRestrictions+1 {
+	if known := kept(); len(known) != store.MaxRestrictions+1 {
 		t.Fatalf("%d cursors, want one each and the unrestricted one", len(known))
 	}
 	use(0) // now number 1 was used least recently
-	use(MaxRestrictions)
+	use(store.MaxRestrictions)
 	known := kept()
-	if len(known) != MaxRestrictions+1 || !known[""] || !known["language=l0;region=r0"] || known["language=l0;region=r1"] || !known["language=l7;region=r1"] {
+	if len(known) != store.MaxRestrictions+1 || !known[""] || !known["language=l0;region=r0"] || known["language=l0;region=r1"] || !known["language=l7;region=r1"] {
 		t.Errorf("%d cursors: %v", len(known), known)
 	}
 }
@@ -103,13 +105,13 @@ func TestRestrictionsOfARing(t *testing.T) {
 // TestRefundsToCome: a team owes a bounded number of turns; once one is taken there
 // is room for another.
 func TestRefundsToCome(t *testing.T) {
-	testRefundLimit(t, 6, MaxRefunds+MaxMembers)
+	testRefundLimit(t, 6, MaxRefunds+store.MaxMembers)
 	testRefundLimit(t, 7, MaxRefunds)
 }
 
 func testRefundLimit(t *testing.T, level uint32, limit int) {
 	l := newLabAt(t, level)
-	l.staff(1, RotationSettings{})
+	l.staff(1, store.RotationSettings{})
 	l.accept(available(0))
 	var batch []Command
 	for n := range limit + 1 {
@@ -117,17 +119,17 @@ func testRefundLimit(t *testing.T, level uint32, limit int) {
 	}
 	l.acceptAll(batch)
 	batch = batch[:0]
-	for rec := range l.state.Records.From(RecordID{}) {
+	for rec := range l.state.Records.From(store.RecordID{}) {
 		if rec.Decision != nil {
-			batch = append(batch, RefundDecision{Decision: rec.ID.String(), Reason: runes(MaxReasonRunes)})
+			batch = append(batch, RefundDecision{Decision: rec.ID.String(), Reason: runes(store.MaxReasonRunes)})
 		}
 	}
 	last := batch[len(batch)-1]
 	l.acceptAll(batch[:len(batch)-1])
-	if r := l.refuse(last); r.Reason != TooManyRefunds {
+	if r := l.refuse(last); r.Reason != store.TooManyRefunds {
 		t.Errorf("refused for %s", r.Reason)
 	}
-	if r := l.refuse(RefundDecision{Decision: "1.0", Reason: runes(MaxReasonRunes + 1)}); len(r.Fields) != 1 || r.Fields[0].Pointer != "/reason" {
+	if r := l.refuse(RefundDecision{Decision: "1.0", Reason: runes(store.MaxReasonRunes + 1)}); len(r.Fields) != 1 || r.Fields[0].Pointer != "/reason" {
 		t.Errorf("a long reason is refused for %s %+v", r.Reason, r.Fields)
 	}
 	l.accept(openIt("takes-one"))

@@ -3,6 +3,7 @@ package fsm
 import (
 	"slices"
 
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/rotation"
 )
 
@@ -11,29 +12,29 @@ import (
 // ordered by name.
 type ResortRotation struct {
 	// The id of the team.
-	Team TeamID `json:"team" cbor:"1,keyasint"`
+	Team store.TeamID `json:"team" cbor:"1,keyasint"`
 }
 
 // Check implements Command.
 func (c ResortRotation) Check() error {
-	var check checker
-	check.id("/team", string(c.Team))
-	return check.err()
+	var check store.Checker
+	check.ID("/team", string(c.Team))
+	return check.Err()
 }
 
-func (c ResortRotation) apply(tx *Tx) (Result, error) {
+func (c ResortRotation) apply(tx *Tx) (store.Result, error) {
 	team, ok := tx.Teams.ByID(c.Team)
 	if !ok {
-		return Result{}, reject(NotFound, "there is no team %q", c.Team)
+		return store.Result{}, store.Reject(store.NotFound, "there is no team %q", c.Team)
 	}
-	result := Result{Subject: Subject{NounTeam, uint64(team.Handle)}}
-	if team.Rotation.Order != OrderName {
+	result := store.Result{Subject: store.Subject{store.NounTeam, uint64(team.Handle)}}
+	if team.Rotation.Order != store.OrderName {
 		return result, nil
 	}
 	old := slices.Collect(tx.Members.Ring(team.Handle).After(rotation.Key{}))
 	changed := false
 	for _, seat := range old {
-		m, _ := tx.Members.Of(team.Handle, AgentHandle(seat.Agent))
+		m, _ := tx.Members.Of(team.Handle, store.AgentHandle(seat.Agent))
 		agent, _ := tx.Agents.Get(m.Agent)
 		if m.Rank != agent.SortKey {
 			m.Rank, changed = agent.SortKey, true
@@ -41,15 +42,15 @@ func (c ResortRotation) apply(tx *Tx) (Result, error) {
 		}
 	}
 	if changed {
-		carryCursors(tx, team, OrderName, old)
+		carryCursors(tx, team, store.OrderName, old)
 		team.Revision = tx.Seq
 		tx.Teams.Put(team)
-		tx.emit(Record{Event: RotationResorted, Team: team.Handle}, nil)
+		tx.emit(store.Record{Event: store.RotationResorted, Team: team.Handle}, nil)
 	}
 	return result, nil
 }
 
-func (c ResortRotation) target(s *State) Target {
+func (c ResortRotation) target(s *store.State) Target {
 	row, ok := s.Teams.ByID(c.Team)
-	return Target{NounTeam.String(), string(c.Team), ok, row.Revision, false}
+	return Target{store.NounTeam.String(), string(c.Team), ok, row.Revision, false}
 }

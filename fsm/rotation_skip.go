@@ -1,9 +1,7 @@
 package fsm
 
 import (
-	"iter"
-	"slices"
-
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/rotation"
 )
 
@@ -12,9 +10,9 @@ import (
 // take the conversation, the member gets it anyway and one skip is used up.
 type SkipTurn struct {
 	// The id of the team.
-	Team TeamID `json:"team" cbor:"1,keyasint"`
+	Team store.TeamID `json:"team" cbor:"1,keyasint"`
 	// The id of the agent who skips a turn. They must be a member of the team.
-	Agent AgentID `json:"agent" cbor:"2,keyasint"`
+	Agent store.AgentID `json:"agent" cbor:"2,keyasint"`
 	// Why the turn is skipped, for the event history and the turns report. At most 200 characters.
 	Reason string `json:"reason" cbor:"3,keyasint,omitempty"`
 	// How many turns to add to the member's pending skips, which can total 100. If omitted, the
@@ -25,119 +23,97 @@ type SkipTurn struct {
 // UnskipTurn cancels a member's pending skips.
 type UnskipTurn struct {
 	// The id of the team.
-	Team TeamID `json:"team" cbor:"1,keyasint"`
+	Team store.TeamID `json:"team" cbor:"1,keyasint"`
 	// The id of the agent whose skip is cancelled.
-	Agent AgentID `json:"agent" cbor:"2,keyasint"`
+	Agent store.AgentID `json:"agent" cbor:"2,keyasint"`
 }
 
 // Check implements Command.
 func (c SkipTurn) Check() error {
-	var check checker
-	check.id("/team", string(c.Team))
-	check.id("/agent", string(c.Agent))
-	check.text("/reason", c.Reason, MaxReasonRunes)
+	var check store.Checker
+	check.ID("/team", string(c.Team))
+	check.ID("/agent", string(c.Agent))
+	check.Text("/reason", c.Reason, store.MaxReasonRunes)
 	if n := c.Turns; n != nil && (*n < 1 || *n > MaxPendingTurns) {
-		check.add("/turns", "out_of_range", "%d is out of range; it must be from 1 to %d", *n, MaxPendingTurns)
+		check.Add("/turns", "out_of_range", "%d is out of range; it must be from 1 to %d", *n, MaxPendingTurns)
 	}
-	return check.err()
+	return check.Err()
 }
 
 // Check implements Command.
 func (c UnskipTurn) Check() error { return SkipTurn{Team: c.Team, Agent: c.Agent}.Check() }
 
-func (c SkipTurn) apply(tx *Tx) (Result, error) {
+func (c SkipTurn) apply(tx *Tx) (store.Result, error) {
 	m, err := memberNamed(tx, c.Team, c.Agent)
 	if err != nil {
-		return Result{}, err
+		return store.Result{}, err
 	}
-	more := valueOr(c.Turns, 0)
+	more := store.ValueOr(c.Turns, 0)
 	if err := refuseMoreTurns(m.PendingSkips(), more); err != nil {
-		return Result{}, err
+		return store.Result{}, err
 	}
 	if pending := max(m.PendingSkips()+more, 1); pending != m.PendingSkips() {
-		m.setSkips(pending)
+		m.SetSkips(pending)
 		tx.Members.Put(m)
-		tx.emit(Record{Event: SkipPlanned, Team: m.Team, Agent: m.Agent, Telling: Telling{Reason: c.Reason, Turns: uint8(more)}}, nil)
+		tx.emit(store.Record{Event: store.SkipPlanned, Team: m.Team, Agent: m.Agent, Telling: store.Telling{Reason: c.Reason, Turns: uint8(more)}}, nil)
 	}
-	return Result{Subject: Subject{NounTeam, uint64(m.Team)}}, nil
+	return store.Result{Subject: store.Subject{store.NounTeam, uint64(m.Team)}}, nil
 }
 
-func (c UnskipTurn) apply(tx *Tx) (Result, error) {
+func (c UnskipTurn) apply(tx *Tx) (store.Result, error) {
 	m, err := memberNamed(tx, c.Team, c.Agent)
 	if err != nil {
-		return Result{}, err
+		return store.Result{}, err
 	}
 	if !m.Skips {
-		return Result{}, reject(NotFound, "agent %q has no pending skip in team %q", c.Agent, c.Team)
+		return store.Result{}, store.Reject(store.NotFound, "agent %q has no pending skip in team %q", c.Agent, c.Team)
 	}
-	told := Record{Event: SkipCancelled, Team: m.Team, Agent: m.Agent}
+	told := store.Record{Event: store.SkipCancelled, Team: m.Team, Agent: m.Agent}
 	if m.MoreSkips > 0 {
 		told.Turns = uint8(m.PendingSkips())
 	}
-	m.setSkips(0)
+	m.SetSkips(0)
 	tx.Members.Put(m)
 	tx.emit(told, nil)
-	return Result{Subject: Subject{NounTeam, uint64(m.Team)}}, nil
+	return store.Result{Subject: store.Subject{store.NounTeam, uint64(m.Team)}}, nil
 }
 
-func memberNamed(tx *Tx, teamID TeamID, agentID AgentID) (Member, error) {
+func memberNamed(tx *Tx, teamID store.TeamID, agentID store.AgentID) (store.Member, error) {
 	team, agent, err := teamAndAgent(tx, teamID, agentID)
 	if err != nil {
-		return Member{}, err
+		return store.Member{}, err
 	}
 	m, member := tx.Members.Of(team.Handle, agent.Handle)
 	if !member {
-		return m, reject(NotAMember, "agent %q is not in team %q", agent.ID, team.ID)
+		return m, store.Reject(store.NotAMember, "agent %q is not in team %q", agent.ID, team.ID)
 	}
 	return m, nil
 }
 
-// PendingSkips returns how many turns the member is still to skip.
-func (m Member) PendingSkips() uint32 {
-	if !m.Skips {
-		return 0
-	}
-	return 1 + uint32(m.MoreSkips)
-}
-
-func (m *Member) setSkips(n uint32) { m.Skips, m.MoreSkips = n > 0, uint8(max(n, 1)-1) }
-
 // Only a supervisor of the team can skip a turn.
-func (c SkipTurn) allowed(tx *Tx, by Agent) bool {
+func (c SkipTurn) allowed(tx *Tx, by store.Agent) bool {
 	team, _ := tx.Teams.ByID(c.Team)
-	return supervises(team, by)
+	return store.Supervises(team, by)
 }
 
-func (c UnskipTurn) allowed(tx *Tx, by Agent) bool { return SkipTurn{Team: c.Team}.allowed(tx, by) }
+func (c UnskipTurn) allowed(tx *Tx, by store.Agent) bool {
+	return SkipTurn{Team: c.Team}.allowed(tx, by)
+}
 
-func (c SkipTurn) target(s *State) Target   { return ResortRotation{c.Team}.target(s) }
-func (c UnskipTurn) target(s *State) Target { return ResortRotation{c.Team}.target(s) }
+func (c SkipTurn) target(s *store.State) Target   { return ResortRotation{c.Team}.target(s) }
+func (c UnskipTurn) target(s *store.State) Target { return ResortRotation{c.Team}.target(s) }
 
 // passSkips passes the turn on until it reaches a member who is not skipping. If there is none,
 // the first choice stands.
-func passSkips(s *State, team Team, c *Conversation, excluded AgentHandle, first choice) choice {
+func passSkips(s *store.State, team store.Team, c *store.Conversation, excluded store.AgentHandle, first choice) choice {
 	skips := func(agent uint32) bool {
-		m, _ := s.Members.Of(team.Handle, AgentHandle(agent))
+		m, _ := s.Members.Of(team.Handle, store.AgentHandle(agent))
 		return m.Skips
 	}
-	taken, skipped := sitOut(first, func(ch choice) rotation.Turn { return ch.Turn }, skips,
+	taken, skipped := store.SitOut(first, func(ch choice) rotation.Turn { return ch.Turn }, skips,
 		func(out []uint32) choice { return chooseWithout(s, team, c, excluded, out) })
 	taken.skipped = skipped
 	return taken
-}
-
-// sitOut implements passSkips for any type that holds a turn. without computes the next turn
-// with the given agents left out. sitOut also returns the skipped turns.
-func sitOut[T any](first T, turn func(T) rotation.Turn, skips func(agent uint32) bool, without func(out []uint32) T) (taken T, passed []T) {
-	var out []uint32
-	for at := first; turn(at).Found; at = without(out) {
-		agent := turn(at).Next.Agent
-		if !skips(agent) {
-			return at, passed
-		}
-		out, passed = append(out, agent), append(passed, at)
-	}
-	return first, passed[:min(1, len(passed))]
 }
 
 // skipInVain reports whether the chosen member was due to skip, but no one else could take the
@@ -146,15 +122,15 @@ func (ch choice) skipInVain() bool { return len(ch.skipped) > 0 && ch.skipped[0]
 
 // useSkips clears the skips that ch used up. A skipped turn counts as taken: it spends the
 // member's credit, or raises their level and moves them to the end of a least-recently-assigned ring.
-func useSkips(tx *Tx, team Team, ch choice) {
+func useSkips(tx *Tx, team store.Team, ch choice) {
 	for _, skipped := range ch.skipped {
-		m, _ := tx.Members.Of(team.Handle, AgentHandle(skipped.Next.Agent))
-		m.setSkips(uint32(m.MoreSkips))
-		if !ch.skipInVain() && skipped.credit.Seq == 0 && team.Rotation.Strategy == FewestGiven {
-			m.Total = scoreboardOf(tx.State, team).of(m)
+		m, _ := tx.Members.Of(team.Handle, store.AgentHandle(skipped.Next.Agent))
+		m.SetSkips(uint32(m.MoreSkips))
+		if !ch.skipInVain() && skipped.credit.Seq == 0 && team.Rotation.Strategy == store.FewestGiven {
+			m.Total = store.ScoreboardOf(tx.State, team).Of(m)
 			m.Total.Level++
 		}
-		if !ch.skipInVain() && skipped.credit.Seq == 0 && moves(team, skipped.cursor) {
+		if !ch.skipInVain() && skipped.credit.Seq == 0 && store.TurnMovesMember(team, skipped.cursor) {
 			m.Rank = turnRank(tx.Seq, afterJoins+tx.records)
 		}
 		tx.Members.Put(m)
@@ -163,40 +139,6 @@ func useSkips(tx *Tx, team Team, ch choice) {
 		}
 		if !ch.skipInVain() {
 			settle(tx, skipped)
-		}
-	}
-}
-
-// sparing is a ring in which the agents in out skip this turn.
-type sparing struct {
-	rotation.Ring
-	out      []uint32
-	excluded AgentHandle // the agent in out, if any, whose skip reason is Excluded
-}
-
-// After implements rotation.Ring.
-func (r sparing) After(cursor rotation.Key) iter.Seq[rotation.Seat] {
-	return func(yield func(rotation.Seat) bool) {
-		for seat := range r.Ring.After(cursor) {
-			if seat.Verdict == rotation.Eligible && slices.Contains(r.out, seat.Agent) {
-				if seat.Verdict = rotation.Skipping; AgentHandle(seat.Agent) == r.excluded {
-					seat.Verdict = rotation.Excluded
-				}
-			}
-			if !yield(seat) {
-				return
-			}
-		}
-	}
-}
-
-// Eligible implements rotation.Ring.
-func (r sparing) Eligible(cursor rotation.Key) iter.Seq[rotation.Key] {
-	return func(yield func(rotation.Key) bool) {
-		for key := range r.Ring.Eligible(cursor) {
-			if !slices.Contains(r.out, key.Agent) && !yield(key) {
-				return
-			}
 		}
 	}
 }

@@ -4,17 +4,19 @@ import (
 	"fmt"
 	"slices"
 	"testing"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 func init() {
 	samples = append(samples, SkipTurn{Team: "sales", Agent: "uk", Reason: "a long call"}, UnskipTurn{"sales", "uk"})
-	laterRows["members, a skip"] = Member{Team: 1, Agent: 2, Skips: true}
+	laterRows["members, a skip"] = store.Member{Team: 1, Agent: 2, Skips: true}
 }
 
 // TestSkippedTurns: under every strategy and order whoever skips misses exactly one turn
 // that would have been hers, and the forecast says so beforehand.
 func TestSkippedTurns(t *testing.T) {
-	for name, settings := range map[string]RotationSettings{
+	for name, settings := range map[string]store.RotationSettings{
 		"round robin by name":   {},
 		"round robin as listed": {Order: "list"},
 		"least recent first":    {Order: "least_recently_assigned"},
@@ -25,14 +27,14 @@ func TestSkippedTurns(t *testing.T) {
 			l := newLab(t)
 			l.staff(4, settings)
 			l.accept(available(0), available(1), available(2), available(3))
-			open := func(i int) AgentHandle {
+			open := func(i int) store.AgentHandle {
 				l.accept(openIt(fmt.Sprint("c", i)))
-				return l.conversation(ConversationID(fmt.Sprint("c", i))).Assignment.Assignee
+				return l.conversation(store.ConversationID(fmt.Sprint("c", i))).Assignment.Assignee
 			}
 			open(0)
 			team, _ := l.state.Teams.ByID("t")
 			without := l.state.NextTurns(team, 0, 8)
-			skips := []AgentHandle{without[0], without[2]}
+			skips := []store.AgentHandle{without[0], without[2]}
 			for _, handle := range skips {
 				agent, _ := l.state.Agents.Get(handle)
 				l.accept(SkipTurn{Team: "t", Agent: agent.ID})
@@ -46,7 +48,7 @@ func TestSkippedTurns(t *testing.T) {
 					t.Fatalf("turn %d went to %d, and the forecast was %v", i, got, forecast)
 				}
 			}
-			if left := l.state.Members.skipping.Len(); left != 0 {
+			if left := l.state.Members.Skipping.Len(); left != 0 {
 				t.Errorf("%d skips are left after two laps", left)
 			}
 		})

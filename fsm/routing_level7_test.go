@@ -5,6 +5,8 @@ import (
 	"slices"
 	"testing"
 	"time"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // atLevels6And7 runs a scenario at both levels. Level 6 must still give the result that level 7 corrects.
@@ -27,7 +29,7 @@ func (l *lab) passSeconds(n int64) {
 	l.apply()
 }
 
-func (l *lab) has(agent int, id ConversationID) bool {
+func (l *lab) has(agent int, id store.ConversationID) bool {
 	return l.conversation(id).Assignment.Assignee == l.agent(agent)
 }
 
@@ -48,13 +50,13 @@ func TestSimultaneousReturnSkipsFormerAssignee(t *testing.T) {
 				away(0), away(1), available(0), available(1))
 		},
 		"shift": func(l *lab) {
-			schedule := office(horizon(l.nowMs, 0, Flip{AtMs: l.nowMs + 60_000, On: 3}), "early")
+			schedule := office(horizon(l.nowMs, 0, store.Flip{AtMs: l.nowMs + 60_000, On: 3}), "early")
 			schedule.Presence, schedule.Shifts[0].Agents = true, []RosterEntry{{Agent: agentID(0)}, {Agent: agentID(1)}}
 			l.accept(away(0), away(1), schedule)
 		},
 	} {
 		atLevels6And7(t, name, func(l *lab) bool {
-			l.staff(2, RotationSettings{})
+			l.staff(2, store.RotationSettings{})
 			l.accept(available(0), available(1), openIt("c0"), openIt("c1"))
 			leave(l)
 			l.accept(RequeueConversation{Conversation: "c0"}, RequeueConversation{Conversation: "c1"})
@@ -72,11 +74,11 @@ func (l *lab) holdBack() { l.holdBackBy(&LimitSettings{Open: new(uint32(2))}, ni
 func (l *lab) holdBackInTeam() { l.holdBackBy(nil, &CapacitySettings{Open: new(uint32(2))}) }
 
 func (l *lab) holdBackBy(limits *LimitSettings, capacity *CapacitySettings) {
-	urgent := func(id ConversationID) Command {
+	urgent := func(id store.ConversationID) Command {
 		return OpenConversation{ID: id, Inbox: "u", Contact: "q", Priority: 9}
 	}
 	l.accept(PutAgent{ID: agentID(0), Name: "A", Limits: limits}, PutContact{ID: "q", Name: "Q"},
-		PutTeam{ID: "u", Name: "U", Members: []TeamMember{{Agent: agentID(0)}}, Capacity: capacity, Rotation: &RotationSettings{DrainBurst: new(uint32(1))}},
+		PutTeam{ID: "u", Name: "U", Members: []TeamMember{{Agent: agentID(0)}}, Capacity: capacity, Rotation: &store.RotationSettings{DrainBurst: new(uint32(1))}},
 		PutInbox{ID: "u", Name: "U", Assignment: InboxAssignment{Mode: "rotation", Team: "u"}},
 		PutPresence{Agent: agentID(0), Status: "away"}, urgent("first"), urgent("urgent"), available(0))
 	if !l.has(0, "first") || l.has(0, "urgent") {
@@ -99,7 +101,7 @@ func TestHeldBackKeepsItsSlot(t *testing.T) {
 		"escalation to an agent":       escalated(EscalationSettings{Do: "agent", Agent: agentID(0)}),
 		"fallback agent": func(l *lab) {
 			l.holdBack()
-			l.accept(PutTeam{ID: "t", Name: "T", Rotation: &RotationSettings{Fallback: &FallbackSettings{To: "agent", Agent: agentID(0)}}}, openIt("c"))
+			l.accept(PutTeam{ID: "t", Name: "T", Rotation: &store.RotationSettings{Fallback: &store.FallbackSettings{To: "agent", Agent: agentID(0)}}}, openIt("c"))
 		},
 		"deputy": func(l *lab) {
 			l.holdBack()
@@ -129,7 +131,7 @@ func TestHeldBackKeepsItsSlot(t *testing.T) {
 		"move that keeps the assignee": func(l *lab) {
 			l.accept(available(0), openIt("c"))
 			l.holdBackInTeam()
-			l.accept(PutRule{ID: "r", Name: "R", RuleBody: RuleBody{On: Trigger{On: OnTagApplied, Tag: "x"}, Steps: []Step{{Move: &MoveStep{Inbox: "u"}}}}},
+			l.accept(PutRule{ID: "r", Name: "R", RuleBody: store.RuleBody{On: store.Trigger{On: store.OnTagApplied, Tag: "x"}, Steps: []store.Step{{Move: &store.MoveStep{Inbox: "u"}}}}},
 				PublishRule{ID: "r"}, PutTag{Conversation: "c", Tag: "x"})
 		},
 		"reopen": func(l *lab) {
@@ -139,7 +141,7 @@ func TestHeldBackKeepsItsSlot(t *testing.T) {
 		},
 	} {
 		atLevels6And7(t, name, func(l *lab) bool {
-			l.staff(2, RotationSettings{})
+			l.staff(2, store.RotationSettings{})
 			takeSlot(l)
 			if l.has(0, "urgent") == l.has(0, "c") {
 				l.t.Fatal("exactly one of the conversations must get the last slot")
@@ -151,8 +153,8 @@ func TestHeldBackKeepsItsSlot(t *testing.T) {
 
 // turnsSince counts the turns that were used after an entry.
 func (l *lab) turnsSince(index uint64) int {
-	records := slices.Collect(l.state.Records.From(RecordID{Index: index + 1}))
-	return len(slices.DeleteFunc(records, func(rec Record) bool { return rec.Decision == nil || !rec.Decision.Turn }))
+	records := slices.Collect(l.state.Records.From(store.RecordID{Index: index + 1}))
+	return len(slices.DeleteFunc(records, func(rec store.Record) bool { return rec.Decision == nil || !rec.Decision.Turn }))
 }
 
 func TestBlockedContactUsesNoTurn(t *testing.T) {
@@ -167,29 +169,29 @@ func TestBlockedContactUsesNoTurn(t *testing.T) {
 		"escalation": func(l *lab) { l.passSeconds(30) },
 	} {
 		atLevels6And7(t, name, func(l *lab) bool {
-			l.staff(2, RotationSettings{})
+			l.staff(2, store.RotationSettings{})
 			l.accept(PutTeam{ID: "t", Name: "T", Members: []TeamMember{{Agent: agentID(0)}, {Agent: agentID(1)}},
 				Escalations: []EscalationSettings{{When: "no_first_reply", AfterSeconds: 30, Do: "next"}}},
 				PutTeam{ID: "u", Name: "U", Members: []TeamMember{{Agent: agentID(1)}}}, available(0), available(1),
 				openIt("c"), AddMessage{Conversation: "c", ID: "m", MintedID: "unused"}, PutContact{ID: "p", Name: "P", Blocked: true})
 			blocked := l.state.Index
 			move(l)
-			return l.turnsSince(blocked) == 0 && (l.has(0, "c") || l.conversation("c").Assignment.Cause == CauseBlocked)
+			return l.turnsSince(blocked) == 0 && (l.has(0, "c") || l.conversation("c").Assignment.Cause == store.CauseBlocked)
 		})
 	}
 }
 
 func TestMergedContactsUseOneTurn(t *testing.T) {
-	lead := func(contact ContactID) Command {
-		return AssignContact{Contact: contact, Team: "t", MintedID: ConversationID("lead-" + contact)}
+	lead := func(contact store.ContactID) Command {
+		return AssignContact{Contact: contact, Team: "t", MintedID: store.ConversationID("lead-" + contact)}
 	}
-	chat := func(contact ContactID) Command {
-		return OpenConversation{ID: ConversationID("chat-" + contact), Inbox: "i", Contact: contact}
+	chat := func(contact store.ContactID) Command {
+		return OpenConversation{ID: store.ConversationID("chat-" + contact), Inbox: "i", Contact: contact}
 	}
 	for i, waiting := range [][]Command{{lead("p"), lead("q")}, {lead("p"), chat("q")}, {chat("p"), lead("q")}} {
 		t.Run(fmt.Sprint(i), func(t *testing.T) {
 			l := newLab(t)
-			l.staff(2, RotationSettings{})
+			l.staff(2, store.RotationSettings{})
 			l.accept(PutContact{ID: "q", Name: "Q"},
 				PutInbox{ID: "i", Name: "I", Assignment: InboxAssignment{Mode: "rotation", Team: "t", SetOwner: "first_assignee"}})
 			l.accept(waiting...)

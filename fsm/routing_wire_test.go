@@ -1,12 +1,16 @@
 package fsm
 
-import "maps"
+import (
+	"maps"
+
+	"github.com/rondohq/rondo/fsm/store"
+)
 
 func init() {
 	maps.Copy(laterRows, map[string]any{
-		"cursors, shared ring":   Cursor{Team: 1, Restriction: sharedRing, Balances: []Balance{{Agent: 2, Amount: -3}}},
-		"members, last turn":     Member{Team: 1, Agent: 2, LastTurn: RecordID{3, 4}},
-		"conversations, gave up": Conversation{Handle: 1, ID: "c1", GaveUp: 2},
-		"chores, within limits":  Chore{Kind: ChoreOwner, WithinLimits: true},
+		"cursors, shared ring":   store.Cursor{Team: 1, Restriction: store.SharedRingRestriction, Balances: []store.Balance{{Agent: 2, Amount: -3}}},
+		"members, last turn":     store.Member{Team: 1, Agent: 2, LastTurn: store.RecordID{3, 4}},
+		"conversations, gave up": store.Conversation{Handle: 1, ID: "c1", GaveUp: 2},
+		"chores, within limits":  store.Chore{Kind: store.ChoreOwner, WithinLimits: true},
 	})
 }

@@ -5,18 +5,20 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 func fieldErrorsOf(t testing.TB, body string) string {
 	t.Helper()
-	var b RuleBody
+	var b store.RuleBody
 	if err := json.Unmarshal([]byte(body), &b); err != nil {
 		t.Fatalf("%s: %v", body, err)
 	}
-	var check checker
-	b.check(&check, "")
+	var check store.Checker
+	b.Check(&check, "")
 	var fieldErrors []string
-	for _, f := range check.fields {
+	for _, f := range check.Fields {
 		fieldErrors = append(fieldErrors, f.Pointer+" "+f.Code)
 	}
 	return strings.Join(fieldErrors, " ")
@@ -110,12 +112,12 @@ func TestRuleLimits(t *testing.T) {
 		}
 		return step
 	}
-	for n, want := range map[int]string{MaxStepDepth: "", MaxStepDepth + 1: "/steps/0" + strings.Repeat("/branch/then/0", MaxStepDepth-1) + "/branch/then too_deep"} {
+	for n, want := range map[int]string{store.MaxStepDepth: "", store.MaxStepDepth + 1: "/steps/0" + strings.Repeat("/branch/then/0", store.MaxStepDepth-1) + "/branch/then too_deep"} {
 		if got := fieldErrorsOf(t, `{"on":{"on":"rule"},"steps":[`+nested(n)+`]}`); got != want {
 			t.Errorf("%d deep: %q", n, got)
 		}
 	}
-	for n, want := range map[int]string{MaxSteps: "", MaxSteps + 1: "/steps too_many"} {
+	for n, want := range map[int]string{store.MaxSteps: "", store.MaxSteps + 1: "/steps too_many"} {
 		steps := strings.Repeat(`{"close":{}},`, n-1) + `{"close":{}}`
 		if got := fieldErrorsOf(t, `{"on":{"on":"rule"},"steps":[`+steps+`]}`); got != want {
 			t.Errorf("%d steps: %q", n, got)
@@ -136,13 +138,13 @@ func TestRulesNameWhatIsThere(t *testing.T) {
 			"/steps/0/assign/team unknown_team /steps/0/assign/otherwise/0/follow/agent unknown_agent " +
 			"/steps/1/branch/else/0/move/inbox unknown_inbox /steps/2/trigger_rule/rule unknown_rule",
 	} {
-		var b RuleBody
+		var b store.RuleBody
 		if err := json.Unmarshal(fmt.Appendf(nil, body, arguments[0], arguments[1], arguments[2], arguments[3]), &b); err != nil {
 			t.Fatal(err)
 		}
-		id := RuleID("r" + arguments[0])
+		id := store.RuleID("r" + arguments[0])
 		l.accept(PutRule{ID: id, Name: "R", RuleBody: b})
-		check := struct{ fields []FieldError }{}
+		check := struct{ fields []store.FieldError }{}
 		if want != "" {
 			check.fields = l.refuse(PublishRule{id}).Fields
 		} else {
@@ -177,11 +179,11 @@ func TestRulesAreTried(t *testing.T) {
 		{`{"on":{"on":"conversation_opened"},"when":{"not":{"field":"contact.returning","op":"is","value":"true"}}}`,
 			"/when", "the negated condition is met: contact.returning is true", RuleTrial{Contact: p2.Handle, Inbox: late.Handle}},
 	} {
-		var b RuleBody
+		var b store.RuleBody
 		if err := json.Unmarshal([]byte(test.body), &b); err != nil {
 			t.Fatal(err)
 		}
-		if got := b.Try(l.state, test.q); got != (RuleTrialResult{test.pointer == "", test.pointer, test.says}) {
+		if got := TryRule(b, l.state, test.q); got != (store.RuleTrialResult{test.pointer == "", test.pointer, test.says}) {
 			t.Errorf("%s: %+v", test.body, got)
 		}
 	}

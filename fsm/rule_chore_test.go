@@ -4,6 +4,8 @@ import (
 	"bytes"
 	"fmt"
 	"testing"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // inPortions applies empty entries for as long as there are chores. A replica that
@@ -19,7 +21,7 @@ func (l *lab) inPortions(t *testing.T) (rounds int) {
 		}
 		replica := restore(t, snapshotIn(t, l.state))
 		l.apply()
-		if _, err := replica.Apply(l.state.Index, Entry{Format: EntryFormat, MinSemantics: 1, TimeMs: l.nowMs}); err != nil {
+		if _, err := Apply(replica, l.state.Index, Entry{Format: EntryFormat, MinSemantics: 1, TimeMs: l.nowMs}); err != nil {
 			t.Fatal(err)
 		}
 		if !bytes.Equal(snapshotIn(t, l.state), snapshotIn(t, replica)) {
@@ -31,8 +33,8 @@ func (l *lab) inPortions(t *testing.T) (rounds int) {
 
 // inboundFrom is a customer's message, each from somebody else.
 func inboundFrom(i int) Command {
-	return ReceiveMessage{Inbox: "i", ID: fmt.Sprint("m", i), Direction: "inbound", From: Sender{Address: fmt.Sprint("+", i)},
-		MintedContact: ContactID(fmt.Sprint("p", i)), MintedID: ConversationID(fmt.Sprint("c", i))}
+	return ReceiveMessage{Inbox: "i", ID: fmt.Sprint("m", i), Direction: "inbound", From: store.Sender{Address: fmt.Sprint("+", i)},
+		MintedContact: store.ContactID(fmt.Sprint("p", i)), MintedID: store.ConversationID(fmt.Sprint("c", i))}
 }
 
 // TestReplyWaitIsArmedInPortions: 600 customers wait when a rule about them comes in
@@ -41,7 +43,7 @@ func inboundFrom(i int) Command {
 func TestReplyWaitIsArmedInPortions(t *testing.T) {
 	const many = 600
 	l := newLab(t)
-	l.staff(2, RotationSettings{DrainBurst: number(0)})
+	l.staff(2, store.RotationSettings{DrainBurst: number(0)})
 	var messages []Command
 	for i := range many {
 		messages = append(messages, inboundFrom(i))
@@ -49,7 +51,7 @@ func TestReplyWaitIsArmedInPortions(t *testing.T) {
 	l.acceptAll(messages)
 	late := func(id string, seconds uint32) PutRule {
 		c := ruleCalled(id)
-		c.RuleBody = RuleBody{On: Trigger{On: OnNoReply, ForSeconds: seconds}, Steps: []Step{{AddComment: &CommentStep{Note: id}}}}
+		c.RuleBody = store.RuleBody{On: store.Trigger{On: store.OnNoReply, ForSeconds: seconds}, Steps: []store.Step{{AddComment: &store.CommentStep{Note: id}}}}
 		return c
 	}
 	before := l.timers()
@@ -75,14 +77,14 @@ func TestReplyWaitIsArmedInPortions(t *testing.T) {
 // by no timer more, and the chore ends.
 func TestReplyWaitOfAPausedRule(t *testing.T) {
 	l := newLab(t)
-	l.staff(2, RotationSettings{DrainBurst: number(0)})
+	l.staff(2, store.RotationSettings{DrainBurst: number(0)})
 	var messages []Command
 	for i := range 2 * StepsPerEntry {
 		messages = append(messages, inboundFrom(i))
 	}
 	l.acceptAll(messages)
 	c := ruleCalled("r")
-	c.On = Trigger{On: OnNoReply, ForSeconds: 60}
+	c.On = store.Trigger{On: store.OnNoReply, ForSeconds: 60}
 	before := l.timers()
 	l.accept(c, PublishRule{"r"})
 	set := l.timers() - before

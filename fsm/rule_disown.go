@@ -1,30 +1,32 @@
 package fsm
 
+import "github.com/rondohq/rondo/fsm/store"
+
 // disown deletes all published versions of a rule, which disables its runs immediately, and
 // starts the job that ends them.
-func disown(tx *Tx, rule Rule) {
+func disown(tx *Tx, rule store.Rule) {
 	for {
-		edition, ok := first(tx.Editions.From(editionKey{rule: rule.Handle}))
+		edition, ok := store.First(tx.Editions.From(store.EditionKey{Rule: rule.Handle}))
 		if !ok || edition.Rule != rule.Handle {
 			break
 		}
 		tx.Editions.Delete(edition.Rule, edition.Edition)
 	}
 	if _, waits := nextDisowned(tx.State, rule.Handle); waits {
-		Chore{Kind: ChoreDisowned, Because: RuleRemoved, OfRule: OfRule{Rule: rule.Handle}}.begin(tx)
+		beginChore(tx, store.Chore{Kind: store.ChoreDisowned, Because: store.RuleRemoved, OfRule: store.OfRule{Rule: rule.Handle}})
 	}
 }
 
 // nextDisowned returns a run of the rule whose published version was deleted. Runs of a
 // recreated rule have a later version and sort after it.
-func nextDisowned(s *State, rule RuleHandle) (Run, bool) {
-	run, ok := first(s.Runs.OfRule(rule, 0, 0))
-	return run, ok && !s.Editions.has(rule, run.Edition)
+func nextDisowned(s *store.State, rule store.RuleHandle) (store.Run, bool) {
+	run, ok := store.First(s.Runs.OfRule(rule, 0, 0))
+	return run, ok && !s.Editions.Has(rule, run.Edition)
 }
 
 // endDisowned performs one step of ChoreDisowned. A conversation that was left to the run is
 // routed normally.
-func endDisowned(tx *Tx, c Chore) {
+func endDisowned(tx *Tx, c store.Chore) {
 	run, found := nextDisowned(tx.State, c.Rule)
 	if !found {
 		tx.Chores.Delete(c)
@@ -38,10 +40,4 @@ func endDisowned(tx *Tx, c Chore) {
 	endRun(tx, run, OutcomeRemoved)
 	tx.rearm()
 	runRules(tx)
-}
-
-// has reports whether a published version is still stored.
-func (t Editions) has(rule RuleHandle, edition uint64) bool {
-	_, ok := t.Get(editionKey{rule, edition})
-	return ok
 }

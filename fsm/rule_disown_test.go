@@ -3,6 +3,8 @@ package fsm
 import (
 	"fmt"
 	"testing"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // TestRunsOfARemovedRuleEnd: a rule with more runs than an entry has steps for is
@@ -10,26 +12,26 @@ import (
 // does anything in between, and the rule may be there again before the last has ended.
 func TestRunsOfARemovedRuleEnd(t *testing.T) {
 	l := newRuled(t)
-	rule := inForce(l.state, "r", RuleBody{On: Trigger{On: OnTagApplied}, Steps: []Step{{Wait: &WaitStep{Seconds: 60}}, {SetPriority: &PriorityStep{}}}})
+	rule := inForce(l.state, "r", store.RuleBody{On: store.Trigger{On: store.OnTagApplied}, Steps: []store.Step{{Wait: &store.WaitStep{Seconds: 60}}, {SetPriority: &store.PriorityStep{}}}})
 	const n = 2*StepsPerEntry + 10
-	last := ConversationID("")
+	last := store.ConversationID("")
 	for i := range n {
-		last = ConversationID(fmt.Sprint("x", i))
+		last = store.ConversationID(fmt.Sprint("x", i))
 		l.accept(OpenConversation{ID: last, Inbox: "i", Contact: "p"})
 		c := l.conversation(last)
-		c.Assignment = Assignment{State: StateManual, Cause: CauseRule, SinceMs: l.nowMs}
+		c.Assignment = store.Assignment{State: store.StateManual, Cause: store.CauseRule, SinceMs: l.nowMs}
 		l.state.Conversations.Put(c)
-		run := Run{Handle: RunHandle(l.state.mint()), Rule: rule.Handle, Edition: rule.Edition, Conversation: c.Handle,
-			Pending: Pending{For: PendingTime, Left: true, DueMs: l.nowMs + 60_000}}
+		run := store.Run{Handle: store.RunHandle(l.state.Mint()), Rule: rule.Handle, Edition: rule.Edition, Conversation: c.Handle,
+			Pending: store.Pending{For: store.PendingTime, Left: true, DueMs: l.nowMs + 60_000}}
 		l.state.Runs.Put(run)
-		l.state.Timers.Put(run.timer())
+		l.state.Timers.Put(run.Timer())
 	}
 	l.accept(DeleteRule{"r"})
 	if ended := l.outcomes()[OutcomeRemoved]; ended == 0 || ended > StepsPerEntry || l.state.Editions.Len() != 0 {
 		t.Fatalf("%d of %d runs ended in one entry, want at most %d; %d editions are kept", ended, n, StepsPerEntry, l.state.Editions.Len())
 	}
 	again := ruleCalled("r")
-	again.RuleBody = RuleBody{On: Trigger{On: OnTagApplied}, Steps: []Step{{Wait: &WaitStep{Seconds: 60}}}}
+	again.RuleBody = store.RuleBody{On: store.Trigger{On: store.OnTagApplied}, Steps: []store.Step{{Wait: &store.WaitStep{Seconds: 60}}}}
 	before := l.state.Runs.Len()
 	l.accept(again, PublishRule{"r"}, PutTag{last, "x"})
 	ended := l.outcomes()[OutcomeRemoved]
@@ -43,7 +45,7 @@ func TestRunsOfARemovedRuleEnd(t *testing.T) {
 	if l.state.Runs.Len() != 1 || l.state.Chores.Len() != 0 || l.state.Timers.Len() == 0 {
 		t.Errorf("%d runs wait and %d chores are there, want the run of the new rule alone", l.state.Runs.Len(), l.state.Chores.Len())
 	}
-	if c := l.conversation("x0"); c.leftToRule() || c.Assignment.State != StateAssigned {
+	if c := l.conversation("x0"); c.LeftToRule() || c.Assignment.State != store.StateAssigned {
 		t.Errorf("what was left to a run of the rule: %+v", c.Assignment)
 	}
 }

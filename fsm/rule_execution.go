@@ -1,6 +1,10 @@
 package fsm
 
-import "cmp"
+import (
+	"cmp"
+
+	"github.com/rondohq/rondo/fsm/store"
+)
 
 // Outcomes of a run. They are stored in its rule.ran record.
 const (
@@ -19,12 +23,12 @@ const (
 
 // An execution is the in-memory state of a run while it executes steps, until it waits or ends.
 type execution struct {
-	run     Run
-	rule    Rule
-	by      string   // principal who triggered the run
-	about   firing   // the firing; only partly set after a wait
-	missed  []Missed // rules evaluated before this one; empty after a wait
-	program program
+	run     store.Run
+	rule    store.Rule
+	by      string         // principal who triggered the run
+	about   firing         // the firing; only partly set after a wait
+	missed  []store.Missed // rules evaluated before this one; empty after a wait
+	program store.Program
 
 	runProgress
 	halt
@@ -41,35 +45,35 @@ type runProgress struct {
 
 // A halt is set by a step to stop execution.
 type halt struct {
-	outcome string   // the run ends with this outcome
-	pending *Pending // the run waits for this
+	outcome string         // the run ends with this outcome
+	pending *store.Pending // the run waits for this
 }
 
 // newExecution starts a run of the rule's current published version.
-func newExecution(tx *Tx, rule Rule, f firing) *execution {
+func newExecution(tx *Tx, rule store.Rule, f firing) *execution {
 	co := &execution{
-		run: Run{
-			Handle: RunHandle(tx.mint()), Rule: rule.Handle, Edition: rule.Edition, Conversation: f.conversation,
+		run: store.Run{
+			Handle: store.RunHandle(tx.Mint()), Rule: rule.Handle, Edition: rule.Edition, Conversation: f.conversation,
 			BegunSeq: cmp.Or(f.begunSeq, tx.Seq), Because: f.because, Depth: f.depth, Form: f.form, Agent: f.agent, OfForm: f.ofForm,
 		},
-		rule: rule, program: newProgram(rule.Live.Steps), about: f, runProgress: runProgress{failure: -1},
+		rule: rule, program: store.NewProgram(rule.Live.Steps), about: f, runProgress: runProgress{failure: -1},
 	}
 	if f.ofForm {
 		co.run.FormInbox = f.inbox
 	}
 	if f.conversation == 0 {
 		row, _ := tx.Contacts.Get(f.contact)
-		co.run.Contact = survivorOf(tx.State, row).Handle
+		co.run.Contact = store.SurvivorOf(tx.State, row).Handle
 	}
 	return co
 }
 
 // An action performs a step, and must reject before it changes anything. After a Rejection, the
 // step is skipped and reported in the run's outcome.
-type action func(tx *Tx, co *execution, in instruction) error
+type action func(tx *Tx, co *execution, in store.Instruction) error
 
 // actionOf returns the step's action, or nil.
-func actionOf(s *Step) action {
+func actionOf(s *store.Step) action {
 	switch {
 	case s.Assign != nil:
 		return runAssignStep
@@ -115,7 +119,7 @@ func actionOf(s *Step) action {
 
 // isDecisive reports whether a step changes a conversation's assignment or status. Such a step
 // never overrides a manual hold, or a decision that a person made after the run started.
-func isDecisive(s *Step) bool {
+func isDecisive(s *store.Step) bool {
 	return s.Assign != nil || s.Move != nil || s.Close != nil || s.Reopen != nil || s.Snooze != nil || s.Requeue != nil
 }
 
@@ -134,7 +138,7 @@ func (co *execution) proceed(tx *Tx) {
 		co.steps++
 		tx.answers.steps++
 		in := co.program[co.at]
-		co.number, co.at = in.number, in.next
+		co.number, co.at = in.Number, in.Next
 		co.carryOut(tx, in)
 		switch {
 		case co.outcome != "":
@@ -155,25 +159,25 @@ func (co *execution) proceed(tx *Tx) {
 
 // carryOut executes one step. Rules are exempt from the If-Match check that protects people's
 // decisions; overruled protects them instead.
-func (co *execution) carryOut(tx *Tx, in instruction) {
+func (co *execution) carryOut(tx *Tx, in store.Instruction) {
 	tx.begin()
 	tx.seen = true
-	run := actionOf(in.step)
+	run := actionOf(in.Step)
 	if run == nil {
 		return
 	}
-	if isDecisive(in.step) && co.overruled(tx) {
+	if isDecisive(in.Step) && co.overruled(tx) {
 		co.outcome = OutcomeDecidedByPerson
 		return
 	}
 	if err := run(tx, co, in); err != nil {
-		r, bug := asRejection(err)
+		r, bug := store.AsRejection(err)
 		if bug != nil {
 			tx.answers.bug = bug
 		}
 		if co.failure < 0 {
-			co.failure, co.why = in.number, OutcomeFailed
-			if r != nil && r.Reason == DecidedByPerson {
+			co.failure, co.why = in.Number, OutcomeFailed
+			if r != nil && r.Reason == store.DecidedByPerson {
 				co.why = OutcomeDecidedByPerson
 			}
 		}
@@ -182,18 +186,18 @@ func (co *execution) carryOut(tx *Tx, in instruction) {
 }
 
 // conversation returns the run's current conversation, or false if the run has only a contact.
-func (co *execution) conversation(tx *Tx) (Conversation, bool) {
+func (co *execution) conversation(tx *Tx) (store.Conversation, bool) {
 	return tx.Conversations.Get(co.run.Conversation)
 }
 
 // contact returns the run's current contact, or false if it was erased.
-func (co *execution) contact(tx *Tx) (Contact, bool) {
+func (co *execution) contact(tx *Tx) (store.Contact, bool) {
 	if c, ok := co.conversation(tx); ok {
-		contact := customerOf(tx.State, c)
+		contact := store.CustomerOf(tx.State, c)
 		return contact, contact.ErasedMs == 0
 	}
 	row, ok := tx.Contacts.Get(co.run.Contact)
-	row = survivorOf(tx.State, row)
+	row = store.SurvivorOf(tx.State, row)
 	return row, ok && row.ErasedMs == 0
 }
 
@@ -216,30 +220,30 @@ func (co *execution) wait(tx *Tx) {
 	}
 	c, about := co.conversation(tx)
 	co.run.Pending = *co.pending
-	co.run.Pending.Left = about && c.leftToRule()
+	co.run.Pending.Left = about && c.LeftToRule()
 	co.run.Pending.SinceSeq = tx.Seq
 	co.run.At, co.run.By = uint16(co.at), co.by
 	tx.Runs.Put(co.run)
 	if co.run.Pending.DueMs > 0 {
-		tx.Timers.Put(co.run.timer())
+		tx.Timers.Put(co.run.Timer())
 	}
-	co.tell(tx, RuleWaits, Telling{UntilMs: co.run.Pending.DueMs, Ruling: Ruling{Step: co.run.At}})
+	co.tell(tx, store.RuleWaits, store.Telling{UntilMs: co.run.Pending.DueMs, Ruling: store.Ruling{Step: co.run.At}})
 }
 
 // end records the outcome of a run. The run must not be in the Runs table.
 func (co *execution) end(tx *Tx, outcome string) {
-	co.tell(tx, RuleRan, Telling{Ruling: Ruling{Step: uint16(co.number), Outcome: outcome}})
+	co.tell(tx, store.RuleRan, store.Telling{Ruling: store.Ruling{Step: uint16(co.number), Outcome: outcome}})
 	dropEdition(tx, co.run.Rule, co.run.Edition)
 }
 
 // tell emits an event about the run itself. Steps emit their own events.
-func (co *execution) tell(tx *Tx, event Event, telling Telling) {
+func (co *execution) tell(tx *Tx, event store.Event, telling store.Telling) {
 	tx.begin()
 	telling.Rule, telling.Edition, telling.Run = co.run.Rule, co.run.Edition, co.run.Handle
 	if c, ok := co.conversation(tx); ok {
-		tx.emit(Record{Event: event, Telling: telling}, &c)
+		tx.emit(store.Record{Event: event, Telling: telling}, &c)
 		tx.Conversations.Put(c)
 		return
 	}
-	tx.emit(Record{Event: event, Contact: co.run.Contact, Telling: telling}, nil)
+	tx.emit(store.Record{Event: event, Contact: co.run.Contact, Telling: telling}, nil)
 }

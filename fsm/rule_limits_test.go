@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"slices"
 	"testing"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // newRuled is a lab with an agent, a team, an inbox, a contact and a conversation.
@@ -23,7 +25,7 @@ func newRuled(t *testing.T) *lab {
 func (l *lab) outcomes() map[string]int {
 	ended := map[string]int{}
 	for _, rec := range l.records() {
-		if rec.Event == RuleRan {
+		if rec.Event == store.RuleRan {
 			ended[rec.Outcome]++
 		}
 	}
@@ -33,16 +35,16 @@ func (l *lab) outcomes() map[string]int {
 // TestRunsAtOnceAreBounded: a rule that answers to each of many tags of one command
 // runs for as many as may, and the rest is told once, and dropped.
 func TestRunsAtOnceAreBounded(t *testing.T) {
-	for _, n := range []int{MaxTags, MaxTags + 1} {
+	for _, n := range []int{store.MaxTags, store.MaxTags + 1} {
 		l := newRuled(t)
-		inForce(l.state, "r", RuleBody{On: Trigger{On: OnTagApplied}})
-		inForce(l.state, "f", RuleBody{On: Trigger{On: OnFieldChanged}})
+		inForce(l.state, "r", store.RuleBody{On: store.Trigger{On: store.OnTagApplied}})
+		inForce(l.state, "f", store.RuleBody{On: store.Trigger{On: store.OnFieldChanged}})
 		var tags []string
-		for i := range MaxTags {
+		for i := range store.MaxTags {
 			tags = append(tags, fmt.Sprint("t", i))
 		}
 		fields := map[string]string{}
-		for i := range n - MaxTags {
+		for i := range n - store.MaxTags {
 			fields[fmt.Sprint("f", i)] = "x"
 		}
 		l.accept(PutContact{ID: "p", Name: "P", Tags: tags, Fields: fields})
@@ -56,11 +58,11 @@ func TestRunsAtOnceAreBounded(t *testing.T) {
 // TestStepsAtOnceAreBounded: also when no run by itself does too many.
 func TestStepsAtOnceAreBounded(t *testing.T) {
 	l := newRuled(t)
-	var steps []Step
+	var steps []store.Step
 	for range 50 {
-		steps = append(steps, Step{SetPriority: &PriorityStep{}})
+		steps = append(steps, store.Step{SetPriority: &store.PriorityStep{}})
 	}
-	inForce(l.state, "r", RuleBody{On: Trigger{On: OnTagApplied}, Steps: steps})
+	inForce(l.state, "r", store.RuleBody{On: store.Trigger{On: store.OnTagApplied}, Steps: steps})
 	var tags []string
 	for i := range 12 {
 		tags = append(tags, fmt.Sprint("t", i))
@@ -75,14 +77,14 @@ func TestStepsAtOnceAreBounded(t *testing.T) {
 // one at most waits of a rule for a conversation.
 func TestRunsThatWaitAreBounded(t *testing.T) {
 	l := newRuled(t)
-	rule := inForce(l.state, "r", RuleBody{On: Trigger{On: OnTagApplied}, Steps: []Step{{Wait: &WaitStep{Seconds: 3600}}}})
+	rule := inForce(l.state, "r", store.RuleBody{On: store.Trigger{On: store.OnTagApplied}, Steps: []store.Step{{Wait: &store.WaitStep{Seconds: 3600}}}})
 	l.accept(PutTag{"c", "x"})
 	l.accept(PutTag{"c", "y"})
 	if got := l.outcomes(); got[OutcomeAlreadyRunning] != 1 || l.state.Runs.Len() != 1 {
 		t.Errorf("a second run beside one that waits: %v, %d wait", got, l.state.Runs.Len())
 	}
 	for l.state.Runs.Len() < MaxRuns {
-		l.state.Runs.Put(Run{Handle: RunHandle(l.state.mint()), Rule: rule.Handle, Edition: rule.Edition, Conversation: 1 << 40})
+		l.state.Runs.Put(store.Run{Handle: store.RunHandle(l.state.Mint()), Rule: rule.Handle, Edition: rule.Edition, Conversation: 1 << 40})
 	}
 	l.accept(OpenConversation{ID: "d", Inbox: "i", Contact: "p"}, PutTag{"d", "x"})
 	if got := l.outcomes(); got[OutcomeTooManyRuns] != 1 || l.state.Runs.Len() != MaxRuns {
@@ -94,17 +96,17 @@ func TestRunsThatWaitAreBounded(t *testing.T) {
 // usual way, when its run ends and not before.
 func TestLeftIsNeverDropped(t *testing.T) {
 	l := newRuled(t)
-	rule := inForce(l.state, "r", RuleBody{On: Trigger{On: OnTagApplied}, Steps: []Step{{Wait: &WaitStep{Seconds: 60}}}})
+	rule := inForce(l.state, "r", store.RuleBody{On: store.Trigger{On: store.OnTagApplied}, Steps: []store.Step{{Wait: &store.WaitStep{Seconds: 60}}}})
 	c := l.conversation("c")
-	c.Assignment = Assignment{State: StateManual, Cause: CauseRule, SinceMs: l.nowMs}
+	c.Assignment = store.Assignment{State: store.StateManual, Cause: store.CauseRule, SinceMs: l.nowMs}
 	l.state.Conversations.Put(c)
 	l.accept(PutTag{"c", "x"})
-	if run, _ := first(l.state.Runs.OfRule(rule.Handle, 0, 0)); !run.Pending.Left || l.conversation("c").Assignment.Cause != CauseRule {
+	if run, _ := store.First(l.state.Runs.OfRule(rule.Handle, 0, 0)); !run.Pending.Left || l.conversation("c").Assignment.Cause != store.CauseRule {
 		t.Errorf("it is not left to a run that waits: %+v", run)
 	}
 	l.nowMs += 60_000
 	l.apply()
-	if c := l.conversation("c"); c.Assignment.State != StateAssigned || l.state.Runs.Len() != 0 {
+	if c := l.conversation("c"); c.Assignment.State != store.StateAssigned || l.state.Runs.Len() != 0 {
 		t.Errorf("behind the run it is %s", c.Assignment.State)
 	}
 }
@@ -113,11 +115,11 @@ func TestLeftIsNeverDropped(t *testing.T) {
 // as a run may, do not all do it in one entry. The next ones go on at once.
 func TestStepsOfAnEntryAreBounded(t *testing.T) {
 	l := newRuled(t)
-	inForce(l.state, "r", RuleBody{On: Trigger{On: OnOpened}, Steps: []Step{{Wait: &WaitStep{Seconds: 60}},
-		{Label: "again", SetPriority: &PriorityStep{}}, {Jump: &JumpStep{To: "again"}}}})
+	inForce(l.state, "r", store.RuleBody{On: store.Trigger{On: store.OnOpened}, Steps: []store.Step{{Wait: &store.WaitStep{Seconds: 60}},
+		{Label: "again", SetPriority: &store.PriorityStep{}}, {Jump: &store.JumpStep{To: "again"}}}})
 	const runs = 20
 	for i := range runs {
-		l.accept(OpenConversation{ID: ConversationID(fmt.Sprint("c", i)), Inbox: "i", Contact: "p"})
+		l.accept(OpenConversation{ID: store.ConversationID(fmt.Sprint("c", i)), Inbox: "i", Contact: "p"})
 	}
 	l.nowMs += 60_000
 	entries := 0
@@ -143,8 +145,8 @@ func TestRunsAboutWhatTheyHaveOpened(t *testing.T) {
 		l := newRuled(t)
 		l.state.Semantics = semantics
 		l.accept(PutPresence{Agent: "a", Status: "away"})
-		inForce(l.state, "r", RuleBody{On: Trigger{On: OnTagApplied}, Steps: []Step{
-			{AddTag: &TagStep{Tag: "seen"}}, {Assign: &AssignStep{Team: "t"}}, {Wait: &WaitStep{Seconds: 3600}},
+		inForce(l.state, "r", store.RuleBody{On: store.Trigger{On: store.OnTagApplied}, Steps: []store.Step{
+			{AddTag: &store.TagStep{Tag: "seen"}}, {Assign: &store.AssignStep{Team: "t"}}, {Wait: &store.WaitStep{Seconds: 3600}},
 		}})
 		l.accept(PutContact{ID: "lead", Name: "L", Tags: []string{"x"}})
 		if got := l.state.Runs.Len(); got != want {
@@ -160,7 +162,7 @@ func TestTwoTagsBeginOneRun(t *testing.T) {
 		l := newRuled(t)
 		l.state.Semantics = semantics
 		l.accept(PutPresence{Agent: "a", Status: "away"})
-		inForce(l.state, "r", RuleBody{On: Trigger{On: OnTagApplied}, Steps: []Step{{Assign: &AssignStep{Team: "t"}}, {Wait: &WaitStep{Seconds: 3600}}}})
+		inForce(l.state, "r", store.RuleBody{On: store.Trigger{On: store.OnTagApplied}, Steps: []store.Step{{Assign: &store.AssignStep{Team: "t"}}, {Wait: &store.WaitStep{Seconds: 3600}}}})
 		l.accept(PutContact{ID: "lead", Name: "L", Tags: []string{"x", "y"}})
 		runs := slices.Collect(l.state.Runs.All())
 		if len(runs) != want || want == 2 && (runs[0].Conversation != runs[1].Conversation || runs[1].Depth != 0 || !mayRepeatBeforeLevel4(runs[0], runs[1])) {

@@ -1,17 +1,19 @@
 package fsm
 
+import "github.com/rondohq/rondo/fsm/store"
+
 // ruledOutcome updates a command's result after rules have run. It reports the newest decision
 // about the conversation or, for a contact, the newest decision that a rule made.
-func ruledOutcome(tx *Tx, r *Result) {
+func ruledOutcome(tx *Tx, r *store.Result) {
 	decided := tx.answers.decided
-	tx.answers.decided = RecordID{}
+	tx.answers.decided = store.RecordID{}
 	switch r.Subject.Noun {
-	case NounConversation:
-		row, ok := tx.Conversations.Get(ConversationHandle(r.Subject.Handle))
-		if newest := tx.lastDecision(row); ok && !newest.IsZero() {
+	case store.NounConversation:
+		row, ok := tx.Conversations.Get(store.ConversationHandle(r.Subject.Handle))
+		if newest := tx.LastDecision(row); ok && !newest.IsZero() {
 			r.Decision = newest
 		}
-	case NounContact:
+	case store.NounContact:
 		if !decided.IsZero() {
 			r.Decision = decided
 		}

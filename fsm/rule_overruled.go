@@ -1,26 +1,21 @@
 package fsm
 
-import "strings"
+import (
+	"strings"
 
-// Willed records when people last decided about a conversation, so that running rules do not
-// override them. The newest decision is not enough: a run can wait for days, and other decisions
-// may follow the person's.
-type Willed struct {
-	WilledSeq uint64 `cbor:"36,keyasint,omitempty"` // Seq of a person's last change to the assignment or status
-	RankedSeq uint64 `cbor:"37,keyasint,omitempty"` // Seq of a person's last change to the priority
-	Rounds    uint8  `cbor:"38,keyasint,omitempty"` // consecutive snoozes by rules with no other activity
-}
+	"github.com/rondohq/rondo/fsm/store"
+)
 
 // MaxRounds limits consecutive snoozes by rules. Waking can trigger a rule that snoozes again,
 // and that is the only loop through timers that no other limit ends.
 const MaxRounds = 100
 
 // noteWill updates c.Willed from a record. The caller stores c.
-func noteWill(tx *Tx, rec *Record, c *Conversation) {
+func noteWill(tx *Tx, rec *store.Record, c *store.Conversation) {
 	switch byRule := strings.HasPrefix(rec.Actor, rulePrincipal); {
 	case !byRule && rec.Actor != timerPrincipal:
 		c.Rounds = 0
-	case byRule && rec.Event == ConversationSnoozed:
+	case byRule && rec.Event == store.ConversationSnoozed:
 		c.Rounds++ // the snooze step stops at MaxRounds
 	}
 	switch {
@@ -29,11 +24,11 @@ func noteWill(tx *Tx, rec *Record, c *Conversation) {
 			c.WilledSeq = rec.Seq
 		}
 		return
-	case rec.Event == ConversationSnoozed, rec.Event == ConversationIsClosed, rec.Event == ConversationReopened:
-		if isPerson(tx.State, rec.Actor) || tx.Semantics >= 2 && rec.Event == ConversationSnoozed && fromOutside(rec.Actor) {
+	case rec.Event == store.ConversationSnoozed, rec.Event == store.ConversationIsClosed, rec.Event == store.ConversationReopened:
+		if isPerson(tx.State, rec.Actor) || tx.Semantics >= 2 && rec.Event == store.ConversationSnoozed && fromOutside(rec.Actor) {
 			c.WilledSeq = rec.Seq
 		}
-	case rec.Event == ConversationPrioritized:
+	case rec.Event == store.ConversationPrioritized:
 		if isPerson(tx.State, rec.Actor) {
 			c.RankedSeq = rec.Seq
 		}
@@ -55,8 +50,8 @@ func (co *execution) overruled(tx *Tx) bool {
 	if !ok {
 		return false
 	}
-	if c.Assignment.State == StateHeld {
-		if rec, _ := newestDecision(tx.State, c); !strings.HasPrefix(rec.Actor, rulePrincipal) {
+	if c.Assignment.State == store.StateHeld {
+		if rec, _ := store.NewestDecision(tx.State, c); !strings.HasPrefix(rec.Actor, rulePrincipal) {
 			return true
 		}
 	}

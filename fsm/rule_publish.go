@@ -1,40 +1,44 @@
 package fsm
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/rondohq/rondo/fsm/store"
+)
 
 // PublishRule atomically publishes a rule's draft, which applies to all later events. Publishing
 // a paused rule also resumes it.
 type PublishRule struct {
 	// The id of the rule.
-	ID RuleID `json:"id" cbor:"1,keyasint"`
+	ID store.RuleID `json:"id" cbor:"1,keyasint"`
 }
 
 // PauseRule pauses a rule. It starts no new runs, but existing runs finish.
 type PauseRule struct {
 	// The id of the rule.
-	ID RuleID `json:"id" cbor:"1,keyasint"`
+	ID store.RuleID `json:"id" cbor:"1,keyasint"`
 }
 
 // ResumeRule resumes a paused rule with its last published version, ignoring later changes to
 // the draft.
 type ResumeRule struct {
 	// The id of the rule.
-	ID RuleID `json:"id" cbor:"1,keyasint"`
+	ID store.RuleID `json:"id" cbor:"1,keyasint"`
 }
 
 // RollBackRule atomically restores the draft from an earlier revision and publishes it. The
 // rule's `name` and `place` are unchanged.
 type RollBackRule struct {
 	// The id of the rule.
-	ID RuleID `json:"id" cbor:"1,keyasint"`
+	ID store.RuleID `json:"id" cbor:"1,keyasint"`
 	// The revision to restore. The newest 50 revisions of a rule are kept.
 	Revision uint64 `json:"revision" cbor:"2,keyasint"`
 }
 
-func checkRuleID(id RuleID) error {
-	var check checker
-	check.id("/id", string(id))
-	return check.err()
+func checkRuleID(id store.RuleID) error {
+	var check store.Checker
+	check.ID("/id", string(id))
+	return check.Err()
 }
 
 // Check implements Command.
@@ -48,109 +52,109 @@ func (c ResumeRule) Check() error { return checkRuleID(c.ID) }
 
 // Check implements Command.
 func (c RollBackRule) Check() error {
-	var check checker
-	check.id("/id", string(c.ID))
+	var check store.Checker
+	check.ID("/id", string(c.ID))
 	if c.Revision == 0 {
-		check.add("/revision", "required", "a revision is required; list them with GET /v1/rules/%s/revisions", clip(string(c.ID)))
+		check.Add("/revision", "required", "a revision is required; list them with GET /v1/rules/%s/revisions", store.ClipText(string(c.ID)))
 	}
-	return check.err()
+	return check.Err()
 }
 
-func (c PublishRule) target(s *State) Target  { return ruleTarget(s, c.ID, false) }
-func (c PauseRule) target(s *State) Target    { return ruleTarget(s, c.ID, false) }
-func (c ResumeRule) target(s *State) Target   { return ruleTarget(s, c.ID, false) }
-func (c RollBackRule) target(s *State) Target { return ruleTarget(s, c.ID, false) }
+func (c PublishRule) target(s *store.State) Target  { return ruleTarget(s, c.ID, false) }
+func (c PauseRule) target(s *store.State) Target    { return ruleTarget(s, c.ID, false) }
+func (c ResumeRule) target(s *store.State) Target   { return ruleTarget(s, c.ID, false) }
+func (c RollBackRule) target(s *store.State) Target { return ruleTarget(s, c.ID, false) }
 
-func (PublishRule) allowed(_ *Tx, by Agent) bool  { return by.Role == RoleSupervisor }
-func (PauseRule) allowed(_ *Tx, by Agent) bool    { return by.Role == RoleSupervisor }
-func (ResumeRule) allowed(_ *Tx, by Agent) bool   { return by.Role == RoleSupervisor }
-func (RollBackRule) allowed(_ *Tx, by Agent) bool { return by.Role == RoleSupervisor }
+func (PublishRule) allowed(_ *Tx, by store.Agent) bool  { return by.Role == store.RoleSupervisor }
+func (PauseRule) allowed(_ *Tx, by store.Agent) bool    { return by.Role == store.RoleSupervisor }
+func (ResumeRule) allowed(_ *Tx, by store.Agent) bool   { return by.Role == store.RoleSupervisor }
+func (RollBackRule) allowed(_ *Tx, by store.Agent) bool { return by.Role == store.RoleSupervisor }
 
-func (c PublishRule) apply(tx *Tx) (Result, error) {
+func (c PublishRule) apply(tx *Tx) (store.Result, error) {
 	row, ok := tx.Rules.ByID(c.ID)
 	if !ok {
-		return Result{}, reject(NotFound, "there is no rule %q", c.ID)
+		return store.Result{}, store.Reject(store.NotFound, "there is no rule %q", c.ID)
 	}
 	if err := putInForce(tx, row, row.Draft); err != nil {
-		return Result{}, err
+		return store.Result{}, err
 	}
 	takeOverEdition(tx, row.Handle)
-	return Result{Subject: Subject{NounRule, uint64(row.Handle)}}, nil
+	return store.Result{Subject: store.Subject{store.NounRule, uint64(row.Handle)}}, nil
 }
 
-func (c PauseRule) apply(tx *Tx) (Result, error) {
+func (c PauseRule) apply(tx *Tx) (store.Result, error) {
 	row, err := everPublished(tx, c.ID)
 	if err != nil {
-		return Result{}, err
+		return store.Result{}, err
 	}
-	if row.State == RulePublished {
-		row.State = RulePaused
-		keepRule(tx, row, RuleIsPaused)
+	if row.State == store.RulePublished {
+		row.State = store.RulePaused
+		keepRule(tx, row, store.RuleIsPaused)
 	}
-	return Result{Subject: Subject{NounRule, uint64(row.Handle)}}, nil
+	return store.Result{Subject: store.Subject{store.NounRule, uint64(row.Handle)}}, nil
 }
 
-func (c ResumeRule) apply(tx *Tx) (Result, error) {
+func (c ResumeRule) apply(tx *Tx) (store.Result, error) {
 	row, err := everPublished(tx, c.ID)
 	if err != nil {
-		return Result{}, err
+		return store.Result{}, err
 	}
 	if err := putInForce(tx, row, *row.Live); err != nil {
-		return Result{}, err
+		return store.Result{}, err
 	}
-	return Result{Subject: Subject{NounRule, uint64(row.Handle)}}, nil
+	return store.Result{Subject: store.Subject{store.NounRule, uint64(row.Handle)}}, nil
 }
 
-func (c RollBackRule) apply(tx *Tx) (Result, error) {
+func (c RollBackRule) apply(tx *Tx) (store.Result, error) {
 	row, ok := tx.Rules.ByID(c.ID)
 	if !ok {
-		return Result{}, reject(NotFound, "there is no rule %q", c.ID)
+		return store.Result{}, store.Reject(store.NotFound, "there is no rule %q", c.ID)
 	}
-	kept := slices.Collect(tx.Revisions.Of(Subject{NounRule, uint64(row.Handle)}))
-	at := slices.IndexFunc(kept, func(r Revision) bool { return r.Revision == c.Revision })
+	kept := slices.Collect(tx.Revisions.Of(store.Subject{store.NounRule, uint64(row.Handle)}))
+	at := slices.IndexFunc(kept, func(r store.Revision) bool { return r.Revision == c.Revision })
 	if at < 0 {
-		return Result{}, reject(UnknownRevision, "rule %q has no revision %d; %d revisions are retained, from %d to %d",
+		return store.Result{}, store.Reject(store.UnknownRevision, "rule %q has no revision %d; %d revisions are retained, from %d to %d",
 			c.ID, c.Revision, len(kept), kept[0].Revision, kept[len(kept)-1].Revision)
 	}
-	then, err := RowOf[Rule](kept[at])
+	then, err := store.RowOf[store.Rule](kept[at])
 	if err != nil {
-		return Result{}, err
+		return store.Result{}, err
 	}
 	row.Draft = then.Draft
 	if err := putInForce(tx, row, then.Draft); err != nil {
-		return Result{}, err
+		return store.Result{}, err
 	}
-	return Result{Subject: Subject{NounRule, uint64(row.Handle)}}, nil
+	return store.Result{Subject: store.Subject{store.NounRule, uint64(row.Handle)}}, nil
 }
 
 // everPublished returns a rule, or a rejection if it has never been published.
-func everPublished(tx *Tx, id RuleID) (Rule, error) {
+func everPublished(tx *Tx, id store.RuleID) (store.Rule, error) {
 	row, ok := tx.Rules.ByID(id)
 	if !ok {
-		return row, reject(NotFound, "there is no rule %q", id)
+		return row, store.Reject(store.NotFound, "there is no rule %q", id)
 	}
 	if row.Live == nil {
-		return row, reject(NotPublished, "rule %q is a draft that has never been published; publish it first", id)
+		return row, store.Reject(store.NotPublished, "rule %q is a draft that has never been published; publish it first", id)
 	}
 	return row, nil
 }
 
 // putInForce publishes body. An unchanged body keeps its version number. A body with unknown
 // references is rejected.
-func putInForce(tx *Tx, row Rule, body RuleBody) error {
-	if err := body.refuseUnknown(tx.State); err != nil {
+func putInForce(tx *Tx, row store.Rule, body store.RuleBody) error {
+	if err := body.RefuseUnknown(tx.State); err != nil {
 		return err
 	}
 	before := row.Edition
-	if row.Live == nil || !same(*row.Live, body) {
+	if row.Live == nil || !store.SameRow(*row.Live, body) {
 		row.Live, row.Edition = &body, tx.Seq
-		tx.Editions.Put(Edition{row.Handle, row.Edition, body, publisherOf(tx)})
+		tx.Editions.Put(store.Edition{row.Handle, row.Edition, body, publisherOf(tx)})
 	}
-	row.State = RulePublished
-	if old, _ := tx.Rules.Get(row.Handle); same(row, old) {
+	row.State = store.RulePublished
+	if old, _ := tx.Rules.Get(row.Handle); store.SameRow(row, old) {
 		return nil
 	}
-	keepRule(tx, row, RuleIsPublished)
+	keepRule(tx, row, store.RuleIsPublished)
 	dropEdition(tx, row.Handle, before)
 	return nil
 }

@@ -1,17 +1,21 @@
 package fsm
 
-import "testing"
+import (
+	"testing"
+
+	"github.com/rondohq/rondo/fsm/store"
+)
 
 // rounds lets time pass until a run has ended, or 2,000 timers have fired, and
 // returns how often an event was told and the outcome of the run.
-func (l *lab) rounds(event Event) (told int, outcome string) {
+func (l *lab) rounds(event store.Event) (told int, outcome string) {
 	l.t.Helper()
 	for range 2000 {
 		for _, rec := range l.records() {
 			if rec.Event == event {
 				told++
 			}
-			if rec.Event == RuleRan && rec.Outcome != OutcomeDone {
+			if rec.Event == store.RuleRan && rec.Outcome != OutcomeDone {
 				return told, rec.Outcome
 			}
 		}
@@ -29,17 +33,17 @@ func (l *lab) rounds(event Event) (told int, outcome string) {
 // and says so; whatever is done with the conversation lets it begin anew.
 func TestRoundsAreLimited(t *testing.T) {
 	l := newLab(t)
-	l.staff(2, RotationSettings{})
+	l.staff(2, store.RotationSettings{})
 	c := ruleCalled("r")
-	c.RuleBody = RuleBody{On: Trigger{On: OnReopened}, Steps: []Step{{Snooze: &SnoozeStep{Seconds: 1}}}}
+	c.RuleBody = store.RuleBody{On: store.Trigger{On: store.OnReopened}, Steps: []store.Step{{Snooze: &store.SnoozeStep{Seconds: 1}}}}
 	l.accept(c, PublishRule{"r"})
 	l.accept(openIt("c1"), CloseConversation{"c1"})
 	l.accept(ReopenConversation{"c1"})
 	for range 2 {
-		if told, outcome := l.rounds(ConversationSnoozed); told != MaxRounds || outcome != OutcomeTooManyRounds {
+		if told, outcome := l.rounds(store.ConversationSnoozed); told != MaxRounds || outcome != OutcomeTooManyRounds {
 			t.Fatalf("it was put aside %d times, and ended with %q; want %d times and %s", told, outcome, MaxRounds, OutcomeTooManyRounds)
 		}
-		if now := l.conversation("c1"); now.Status != StatusOpen || now.leftToRule() {
+		if now := l.conversation("c1"); now.Status != store.StatusOpen || now.LeftToRule() {
 			t.Fatalf("%+v, want it routed the usual way", now.Assignment)
 		}
 		l.accept(CloseConversation{"c1"})
@@ -50,12 +54,12 @@ func TestRoundsAreLimited(t *testing.T) {
 // TestWaitsOfARunAreLimited: a run that jumps back to a wait ends in the end.
 func TestWaitsOfARunAreLimited(t *testing.T) {
 	l := newLab(t)
-	l.staff(2, RotationSettings{})
+	l.staff(2, store.RotationSettings{})
 	c := ruleCalled("r")
-	c.Steps = []Step{{Label: "top", Wait: &WaitStep{Seconds: 1}}, {Jump: &JumpStep{To: "top"}}}
+	c.Steps = []store.Step{{Label: "top", Wait: &store.WaitStep{Seconds: 1}}, {Jump: &store.JumpStep{To: "top"}}}
 	l.accept(c, PublishRule{"r"})
 	l.accept(openIt("c1"))
-	if told, outcome := l.rounds(RuleWaits); told != MaxWaitsOfRun || outcome != OutcomeTooManySteps {
+	if told, outcome := l.rounds(store.RuleWaits); told != MaxWaitsOfRun || outcome != OutcomeTooManySteps {
 		t.Fatalf("it waited %d times, and ended with %q; want %d times and %s", told, outcome, MaxWaitsOfRun, OutcomeTooManySteps)
 	}
 }
@@ -66,9 +70,9 @@ func TestWhoWaitsBehindTheTurn(t *testing.T) {
 	l := newLab(t)
 	l.accept(ruleCalled("r"), PublishRule{"r"})
 	rule, _ := l.state.Rules.ByID("r")
-	wait := func(h RunHandle, since uint64) {
-		l.state.Runs.Put(Run{Handle: h, Rule: rule.Handle, Edition: rule.Edition,
-			Pending: Pending{For: PendingOpened, Schedule: 7, SinceSeq: since}})
+	wait := func(h store.RunHandle, since uint64) {
+		l.state.Runs.Put(store.Run{Handle: h, Rule: rule.Handle, Edition: rule.Edition,
+			Pending: store.Pending{For: store.PendingOpened, Schedule: 7, SinceSeq: since}})
 	}
 	wait(1, l.state.Seq)
 	tx := &Tx{State: l.state, progress: progress{steps: StepsPerEntry}}

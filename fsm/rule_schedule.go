@@ -1,26 +1,30 @@
 package fsm
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/rondohq/rondo/fsm/store"
+)
 
 // rulesOnFlip fires the triggers and resumes the runs for a schedule's transition from was to
 // row.
-func rulesOnFlip(tx *Tx, was, row Schedule) {
+func rulesOnFlip(tx *Tx, was, row store.Schedule) {
 	wasOpen, open := was.Ahead.On&1 == 1, row.Ahead.On&1 == 1
 	if wasOpen != open {
 		scheduleFires(tx, row.Handle, open)
 	}
 	reviewOffers(tx)
 	serveShifts(tx, was, row)
-	if !tx.Rules.answer(OnShiftEnded) {
+	if !tx.Rules.Answer(store.OnShiftEnded) {
 		return
 	}
-	on := row.told()
+	on := row.Told()
 	for i, shift := range was.Hours.Shifts {
 		if was.Ahead.On>>(1+i)&1 == 0 || slices.Contains(on, shift.Name) && !handedOver(was, row, shift.Name) {
 			continue
 		}
-		for _, agent := range was.toldDuty(i).Agents.Expand(tx.State) {
-			if !onShift(tx.State, row.Handle, agent.Handle) {
+		for _, agent := range was.ToldDuty(i).Agents.Expand(tx.State) {
+			if !store.OnShift(tx.State, row.Handle, agent.Handle) {
 				shiftFires(tx, row.Handle, shift.Name, agent.Handle)
 			}
 		}
@@ -28,13 +32,13 @@ func rulesOnFlip(tx *Tx, was, row Schedule) {
 }
 
 // serveShifts serves the queues that may be waiting for an on-shift agent, when a shift starts.
-func serveShifts(tx *Tx, was, row Schedule) {
-	changes := func(s ShiftRow) bool { return handedOver(was, row, s.Name) }
+func serveShifts(tx *Tx, was, row store.Schedule) {
+	changes := func(s store.ShiftRow) bool { return handedOver(was, row, s.Name) }
 	if row.Ahead.On>>1&^(was.Ahead.On>>1) == 0 && !slices.ContainsFunc(row.Hours.Shifts, changes) || !overridesAnywhere(tx.State) {
 		return
 	}
-	for _, waits := range tx.Conversations.overriding.keys() {
+	for _, waits := range tx.Conversations.Overriding.Keys() {
 		team, _ := tx.Teams.Get(waits)
-		serve(tx, team, ShiftBegan)
+		serve(tx, team, store.ShiftBegan)
 	}
 }

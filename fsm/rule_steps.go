@@ -4,6 +4,8 @@ import (
 	"errors"
 	"slices"
 	"time"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // A step that has an equivalent command applies that command as the rule, so tagging, closing
@@ -11,9 +13,9 @@ import (
 
 // perform applies a command. Rejections with a reason in already mean that there was nothing to
 // change, and are ignored.
-func perform(tx *Tx, c Command, already ...Reason) error {
+func perform(tx *Tx, c Command, already ...store.Reason) error {
 	_, err := c.apply(tx)
-	var r *Rejection
+	var r *store.Rejection
 	if errors.As(err, &r) && slices.Contains(already, r.Reason) {
 		return nil
 	}
@@ -21,32 +23,32 @@ func perform(tx *Tx, c Command, already ...Reason) error {
 }
 
 // subject returns the run's conversation, or a rejection if it has none.
-func (co *execution) subject(tx *Tx) (Conversation, error) {
+func (co *execution) subject(tx *Tx) (store.Conversation, error) {
 	c, ok := co.conversation(tx)
 	if !ok {
-		return c, reject(NotFound, "this step needs a conversation, but the run has only a contact")
+		return c, store.Reject(store.NotFound, "this step needs a conversation, but the run has only a contact")
 	}
 	return c, nil
 }
 
 // customer returns the run's contact, or a rejection if it was erased.
-func (co *execution) customer(tx *Tx) (Contact, error) {
+func (co *execution) customer(tx *Tx) (store.Contact, error) {
 	contact, ok := co.contact(tx)
 	if !ok {
-		return contact, reject(NotFound, "the contact no longer exists")
+		return contact, store.Reject(store.NotFound, "the contact no longer exists")
 	}
 	return contact, nil
 }
 
-// ofContact reports whether the step tags the contact: either explicitly, or by default because
+// tagsContact reports whether the step tags the contact: either explicitly, or by default because
 // the run has no conversation.
-func (s *TagStep) ofContact(co *execution) bool {
-	return s.Of == ofTheContact || s.Of == "" && co.run.Conversation == 0
+func tagsContact(s *store.TagStep, co *execution) bool {
+	return s.Of == store.OfTheContact || s.Of == "" && co.run.Conversation == 0
 }
 
-func runAddTagStep(tx *Tx, co *execution, in instruction) error {
-	s := in.step.AddTag
-	if s.ofContact(co) {
+func runAddTagStep(tx *Tx, co *execution, in store.Instruction) error {
+	s := in.Step.AddTag
+	if tagsContact(s, co) {
 		contact, err := co.customer(tx)
 		if err != nil {
 			return err
@@ -60,37 +62,37 @@ func runAddTagStep(tx *Tx, co *execution, in instruction) error {
 	return perform(tx, PutTag{c.ID, s.Tag})
 }
 
-func runRemoveTagStep(tx *Tx, co *execution, in instruction) error {
-	s := in.step.RemoveTag
-	if s.ofContact(co) {
+func runRemoveTagStep(tx *Tx, co *execution, in store.Instruction) error {
+	s := in.Step.RemoveTag
+	if tagsContact(s, co) {
 		contact, err := co.customer(tx)
 		if err != nil {
 			return err
 		}
-		return perform(tx, DeleteContactTag{contact.ID, s.Tag}, NotFound)
+		return perform(tx, DeleteContactTag{contact.ID, s.Tag}, store.NotFound)
 	}
 	c, err := co.subject(tx)
 	if err != nil {
 		return err
 	}
-	return perform(tx, DeleteTag{c.ID, s.Tag}, NotFound)
+	return perform(tx, DeleteTag{c.ID, s.Tag}, store.NotFound)
 }
 
-func runSetFieldStep(tx *Tx, co *execution, in instruction) error {
-	s := in.step.SetField
+func runSetFieldStep(tx *Tx, co *execution, in store.Instruction) error {
+	s := in.Step.SetField
 	contact, err := co.customer(tx)
 	if err != nil {
 		return err
 	}
-	return setFields(tx, contact, []Attribute{{s.Field, s.Value}})
+	return setFields(tx, contact, []store.Attribute{{s.Field, s.Value}})
 }
 
 // setFields sets fields of a contact. An empty value removes the field.
-func setFields(tx *Tx, contact Contact, fields []Attribute) error {
+func setFields(tx *Tx, contact store.Contact, fields []store.Attribute) error {
 	row := contact
 	row.Fields = slices.Clone(contact.Fields)
 	for _, field := range fields {
-		at := slices.IndexFunc(row.Fields, func(have Attribute) bool { return have.Name == field.Name })
+		at := slices.IndexFunc(row.Fields, func(have store.Attribute) bool { return have.Name == field.Name })
 		switch {
 		case at >= 0 && field.Value == "":
 			row.Fields = slices.Delete(row.Fields, at, at+1)
@@ -100,29 +102,29 @@ func setFields(tx *Tx, contact Contact, fields []Attribute) error {
 			row.Fields = append(row.Fields, field)
 		}
 	}
-	if len(row.Fields) > MaxAttributes {
-		return reject(ListFull, "contact %q has %d fields, and the limit is %d; remove some first", row.ID, len(contact.Fields), MaxAttributes)
+	if len(row.Fields) > store.MaxAttributes {
+		return store.Reject(store.ListFull, "contact %q has %d fields, and the limit is %d; remove some first", row.ID, len(contact.Fields), store.MaxAttributes)
 	}
-	row.Fields = orNil(row.Fields)
-	sortAttributes(row.Fields)
+	row.Fields = store.OrNil(row.Fields)
+	store.SortAttributes(row.Fields)
 	putContact(tx, row, contact)
 	return nil
 }
 
-func runSetPriorityStep(tx *Tx, co *execution, in instruction) error {
-	s := in.step.SetPriority
+func runSetPriorityStep(tx *Tx, co *execution, in store.Instruction) error {
+	s := in.Step.SetPriority
 	c, err := co.subject(tx)
 	if err != nil {
 		return err
 	}
 	if c.RankedSeq > co.run.BegunSeq && c.Priority != s.Priority {
-		return reject(DecidedByPerson, "a person changed the priority after the run started")
+		return store.Reject(store.DecidedByPerson, "a person changed the priority after the run started")
 	}
 	return perform(tx, PutPriority{c.ID, &s.Priority})
 }
 
-func runFollowStep(tx *Tx, co *execution, in instruction) error {
-	s := in.step.Follow
+func runFollowStep(tx *Tx, co *execution, in store.Instruction) error {
+	s := in.Step.Follow
 	contact, err := co.customer(tx)
 	if err != nil {
 		return err
@@ -130,33 +132,33 @@ func runFollowStep(tx *Tx, co *execution, in instruction) error {
 	return perform(tx, FollowContact{contact.ID, s.Agent})
 }
 
-func runCloseStep(tx *Tx, co *execution, _ instruction) error {
+func runCloseStep(tx *Tx, co *execution, _ store.Instruction) error {
 	c, err := co.subject(tx)
 	if err != nil {
 		return err
 	}
-	return perform(tx, CloseConversation{c.ID}, AlreadyClosed)
+	return perform(tx, CloseConversation{c.ID}, store.AlreadyClosed)
 }
 
-func runReopenStep(tx *Tx, co *execution, _ instruction) error {
+func runReopenStep(tx *Tx, co *execution, _ store.Instruction) error {
 	c, err := co.subject(tx)
 	if err != nil {
 		return err
 	}
-	return perform(tx, ReopenConversation{c.ID}, AlreadyOpen)
+	return perform(tx, ReopenConversation{c.ID}, store.AlreadyOpen)
 }
 
-func runRequeueStep(tx *Tx, co *execution, _ instruction) error {
+func runRequeueStep(tx *Tx, co *execution, _ store.Instruction) error {
 	c, err := co.subject(tx)
 	if err != nil {
 		return err
 	}
 	adoptLead(tx, co, &c)
-	return perform(tx, RequeueConversation{Conversation: c.ID}, AlreadyWaiting)
+	return perform(tx, RequeueConversation{Conversation: c.ID}, store.AlreadyWaiting)
 }
 
-func runSnoozeStep(tx *Tx, co *execution, in instruction) error {
-	s := in.step.Snooze
+func runSnoozeStep(tx *Tx, co *execution, in store.Instruction) error {
+	s := in.Step.Snooze
 	c, err := co.subject(tx)
 	if err != nil {
 		return err
@@ -169,8 +171,8 @@ func runSnoozeStep(tx *Tx, co *execution, in instruction) error {
 	return perform(tx, SnoozeConversation{c.ID, until, s.WakeOnMessage})
 }
 
-func runAddCommentStep(tx *Tx, co *execution, in instruction) error {
-	s := in.step.AddComment
+func runAddCommentStep(tx *Tx, co *execution, in store.Instruction) error {
+	s := in.Step.AddComment
 	c, err := co.subject(tx)
 	if err != nil {
 		return err

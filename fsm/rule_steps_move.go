@@ -1,9 +1,13 @@
 package fsm
 
-import "slices"
+import (
+	"slices"
 
-func runMoveStep(tx *Tx, co *execution, in instruction) error {
-	s := in.step.Move
+	"github.com/rondohq/rondo/fsm/store"
+)
+
+func runMoveStep(tx *Tx, co *execution, in store.Instruction) error {
+	s := in.Step.Move
 	c, err := co.subject(tx)
 	if err != nil {
 		return err
@@ -18,7 +22,7 @@ func runMoveStep(tx *Tx, co *execution, in instruction) error {
 	inbox, ok := tx.Inboxes.ByID(s.Inbox)
 	switch {
 	case !ok:
-		return reject(NotFound, "there is no inbox %q", s.Inbox)
+		return store.Reject(store.NotFound, "there is no inbox %q", s.Inbox)
 	case row.Lead:
 		return refuseLead(row)
 	case row.Inbox != inbox.Handle:
@@ -31,27 +35,27 @@ func runMoveStep(tx *Tx, co *execution, in instruction) error {
 // The assignee keeps it if they have access to the new inbox and capacity there. An unassigned
 // conversation is routed as if it had arrived there, unless it is pending, snoozed, outbound, held
 // or left to a rule.
-func moveInto(tx *Tx, c *Conversation, inbox Inbox) {
+func moveInto(tx *Tx, c *store.Conversation, inbox store.Inbox) {
 	tx.subject = c.Handle
 	was := c.Assignment
 	team, _ := tx.Teams.Get(was.Team)
 	leave(tx, c, team)
-	c.Inbox, c.Home, c.RepliesTo = inbox.Handle, 0, ReplyTarget{}
-	stays := c.Status != StatusOpen || slices.Contains([]AssignmentState{StateOutbound, StateHeld}, was.State) || c.leftToRule()
+	c.Inbox, c.Home, c.RepliesTo = inbox.Handle, 0, store.ReplyTarget{}
+	stays := c.Status != store.StatusOpen || slices.Contains([]store.AssignmentState{store.StateOutbound, store.StateHeld}, was.State) || c.LeftToRule()
 	if was.Assignee != 0 {
-		stays = hasAccess(tx.State, inbox, was.Assignee) && !outgrowsInOrder(tx, c, inbox.Team)
+		stays = store.AgentHasAccess(tx.State, inbox, was.Assignee) && !outgrowsInOrder(tx, c, inbox.Team)
 	}
 	switch {
 	case stays:
 		was.Team = inbox.Team
-		give(tx, c, was, Decision{Kind: DecidedTransfer, Trigger: ConversationMoved, Before: was.Assignee, Cause: was.Cause}, ConversationMoved)
-	case c.Status != StatusOpen:
-		next := Assignment{SinceMs: tx.NowMs, Team: inbox.Team}
-		if c.Status == StatusPending {
-			next.State, next.Cause = StateManual, CausePending
+		give(tx, c, was, store.Decision{Kind: store.DecidedTransfer, Trigger: store.ConversationMoved, Before: was.Assignee, Cause: was.Cause}, store.ConversationMoved)
+	case c.Status != store.StatusOpen:
+		next := store.Assignment{SinceMs: tx.NowMs, Team: inbox.Team}
+		if c.Status == store.StatusPending {
+			next.State, next.Cause = store.StateManual, store.CausePending
 		}
-		give(tx, c, next, Decision{Kind: DecidedTransfer, Trigger: ConversationMoved, Before: was.Assignee, Cause: next.Cause}, ConversationMoved)
+		give(tx, c, next, store.Decision{Kind: store.DecidedTransfer, Trigger: store.ConversationMoved, Before: was.Assignee, Cause: next.Cause}, store.ConversationMoved)
 	default:
-		routeUsual(tx, c, inbox, ConversationMoved)
+		routeUsual(tx, c, inbox, store.ConversationMoved)
 	}
 }

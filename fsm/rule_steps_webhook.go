@@ -1,13 +1,15 @@
 package fsm
 
+import "github.com/rondohq/rondo/fsm/store"
+
 // runWebhookStep starts the first attempt of a webhook step. The leader finds the waiting run and makes the
 // request outside the state machine, so a failover can repeat the request. The run stays at this
 // step until the response arrives as run.answer.
-func runWebhookStep(tx *Tx, co *execution, in instruction) error {
-	s := in.step.Webhook
-	co.at, co.run.At = in.number, uint16(in.number)
+func runWebhookStep(tx *Tx, co *execution, in store.Instruction) error {
+	s := in.Step.Webhook
+	co.at, co.run.At = in.Number, uint16(in.Number)
 	if tx.Runs.Len() < MaxRuns { // otherwise the run is about to end, and no call must be announced
-		s.begin(tx, &co.run)
+		beginWebhookStep(tx, *s, &co.run)
 	}
 	co.pending = &co.run.Pending
 	return nil
@@ -15,5 +17,5 @@ func runWebhookStep(tx *Tx, co *execution, in instruction) error {
 
 // nothingElse reports whether the run's current step has no otherwise steps.
 func nothingElse(co *execution) bool {
-	return co.at >= len(co.program) || co.program[co.at].otherwise == co.program[co.at].next
+	return co.at >= len(co.program) || co.program[co.at].Otherwise == co.program[co.at].Next
 }

@@ -5,36 +5,38 @@ import (
 	"fmt"
 	"strings"
 	"time"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // publish puts a rule in force, as publishing its draft would: "vip {...}".
 func (s *script) publish(line string) {
 	s.t.Helper()
 	id, text, _ := strings.Cut(line, " ")
-	var body RuleBody
+	var body store.RuleBody
 	d := json.NewDecoder(strings.NewReader(text))
 	d.DisallowUnknownFields()
 	if err := d.Decode(&body); err != nil {
 		s.t.Fatalf("rule %s: %v", line, err)
 	}
-	inForce(s.state, RuleID(id), body)
-	inForce(s.replica, RuleID(id), body)
+	inForce(s.state, store.RuleID(id), body)
+	inForce(s.replica, store.RuleID(id), body)
 }
 
 // inForce puts a rule in force behind all others, or in place of its old edition.
-func inForce(s *State, id RuleID, body RuleBody) Rule {
+func inForce(s *store.State, id store.RuleID, body store.RuleBody) store.Rule {
 	row, known := s.Rules.ByID(id)
 	if !known {
-		row = Rule{Handle: RuleHandle(s.mintSmall()), ID: id, Name: string(id), Place: uint32(s.Rules.Count() + 1)}
+		row = store.Rule{Handle: store.RuleHandle(s.MintSmall()), ID: id, Name: string(id), Place: uint32(s.Rules.Count() + 1)}
 	}
 	s.Seq++
-	row.Draft, row.Live, row.State, row.Edition, row.Revision = body, &body, RulePublished, s.Seq, s.Seq
+	row.Draft, row.Live, row.State, row.Edition, row.Revision = body, &body, store.RulePublished, s.Seq, s.Seq
 	s.Rules.Put(row)
-	s.Editions.Put(Edition{Rule: row.Handle, Edition: row.Edition, Body: body})
+	s.Editions.Put(store.Edition{Rule: row.Handle, Edition: row.Edition, Body: body})
 	return row
 }
 
-func (s *script) describeRuling(b *strings.Builder, rec Record) {
+func (s *script) describeRuling(b *strings.Builder, rec store.Record) {
 	if rec.Note != "" {
 		fmt.Fprintf(b, " note %s", rec.Note)
 	}
@@ -43,13 +45,13 @@ func (s *script) describeRuling(b *strings.Builder, rec Record) {
 		return
 	}
 	switch rec.Event {
-	case RuleChanged, RuleRemoved, RuleIsPublished, RuleIsPaused:
+	case store.RuleChanged, store.RuleRemoved, store.RuleIsPublished, store.RuleIsPaused:
 		s.describeRule(b, rec)
-	case RuleRan:
+	case store.RuleRan:
 		fmt.Fprintf(b, " %s: %s at %d", rule.ID, rec.Outcome, rec.Step)
-	case WebhookAnswered:
+	case store.WebhookAnswered:
 		fmt.Fprintf(b, " step %d: %s", rec.Step, rec.Outcome)
-	case RuleWaits:
+	case store.RuleWaits:
 		fmt.Fprintf(b, " %s: at %d", rule.ID, rec.Step)
 	default:
 		fmt.Fprintf(b, " step %d", rec.Step)
@@ -61,7 +63,7 @@ func (s *script) askRuns() {
 	for run := range s.state.Runs.All() {
 		rule, _ := s.state.Rules.Get(run.Rule)
 		fmt.Fprintf(&s.out, "  %s at %d", rule.ID, run.At)
-		if run.Pending.For == PendingWebhook {
+		if run.Pending.For == store.PendingWebhook {
 			fmt.Fprintf(&s.out, ", run %d, call %d, try %d, paused %v", run.Handle, run.Pending.Call, run.Pending.Tries, run.Pending.Paused)
 		}
 		if c, ok := s.state.Conversations.Get(run.Conversation); ok {

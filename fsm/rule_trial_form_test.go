@@ -1,6 +1,10 @@
 package fsm
 
-import "testing"
+import (
+	"testing"
+
+	"github.com/rondohq/rondo/fsm/store"
+)
 
 // TestRulesOfFormsAreTried: a form is about its contact and what is open of it, in the
 // inbox by which it comes, as when it is submitted: not about a conversation that the
@@ -11,11 +15,11 @@ func TestRulesOfFormsAreTried(t *testing.T) {
 	web, _ := l.state.Inboxes.ByID("web")
 	p, _ := l.state.Contacts.ByID("p")
 	q, _ := l.state.Contacts.ByID("q")
-	in := func(inbox InboxID, field, value string) RuleBody {
-		return RuleBody{On: Trigger{On: OnFormSubmitted, Inbox: inbox}, When: &Condition{Field: field, Op: OpIs, Value: value}}
+	in := func(inbox store.InboxID, field, value string) store.RuleBody {
+		return store.RuleBody{On: store.Trigger{On: store.OnFormSubmitted, Inbox: inbox}, When: &store.Condition{Field: field, Op: store.OpIs, Value: value}}
 	}
 	for name, test := range map[string]struct {
-		body    RuleBody
+		body    store.RuleBody
 		q       RuleTrial
 		pointer string
 	}{
@@ -26,7 +30,7 @@ func TestRulesOfFormsAreTried(t *testing.T) {
 		"nothing open": {in("web", "conversation.inbox", "web"), RuleTrial{Contact: q.Handle, Inbox: web.Handle}, "/when"},
 		"of it":        {in("i", "conversation.inbox", "i"), RuleTrial{Conversation: l.conversation("c").Handle}, ""},
 	} {
-		if got := test.body.Try(l.state, test.q); got.Pointer != test.pointer || got.Answers != (test.pointer == "") {
+		if got := TryRule(test.body, l.state, test.q); got.Pointer != test.pointer || got.Answers != (test.pointer == "") {
 			t.Errorf("%s: %+v, want %q", name, got, test.pointer)
 		}
 	}

@@ -6,10 +6,12 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 func ruleCalled(id string) PutRule {
-	return PutRule{ID: RuleID(id), Name: "R", RuleBody: RuleBody{On: Trigger{On: OnOpened}, Steps: []Step{{Close: &PlainStep{}}}}}
+	return PutRule{ID: store.RuleID(id), Name: "R", RuleBody: store.RuleBody{On: store.Trigger{On: store.OnOpened}, Steps: []store.Step{{Close: &store.PlainStep{}}}}}
 }
 
 // TestRulesAreLimited: one more rule than there may be is refused, a draft of one that
@@ -20,7 +22,7 @@ func TestRulesAreLimited(t *testing.T) {
 		l.accept(ruleCalled(fmt.Sprint("r", i)))
 	}
 	beyond := ruleCalled("beyond")
-	if r := l.refuse(beyond); r.Reason != TooManyRules {
+	if r := l.refuse(beyond); r.Reason != store.TooManyRules {
 		t.Errorf("rule %d: %+v", MaxRules+1, r)
 	}
 	l.accept(ruleCalled("r0"), DeleteRule{"r0"}, beyond)
@@ -33,14 +35,14 @@ func TestRuleFormLimits(t *testing.T) {
 	at := func(place uint32) PutRule { c := ruleCalled("r"); c.Place = &place; return c }
 	long := func(n int) PutRule {
 		c := ruleCalled("r")
-		c.Steps = []Step{{SendMessage: &MessageStep{Template: strings.Repeat("x", n)}}}
+		c.Steps = []store.Step{{SendMessage: &store.MessageStep{Template: strings.Repeat("x", n)}}}
 		return c
 	}
-	size := MaxRuleBytes - len(encode(long(1000).RuleBody)) + 1000 // both lengths take two bytes to write
+	size := MaxRuleBytes - len(store.Encode(long(1000).RuleBody)) + 1000 // both lengths take two bytes to write
 	order := func(n int) OrderRules {
 		var c OrderRules
 		for i := range n {
-			c.Rules = append(c.Rules, RuleID(fmt.Sprint("r", i)))
+			c.Rules = append(c.Rules, store.RuleID(fmt.Sprint("r", i)))
 		}
 		return c
 	}
@@ -55,13 +57,13 @@ func TestRuleFormLimits(t *testing.T) {
 		{"bytes beyond", long(size + 1), "/steps", "too_large"},
 		{"order", order(MaxRules), "/rules", ""},
 		{"order beyond", order(MaxRules + 1), "/rules", "too_many"},
-		{"id", ruleCalled(text(MaxIDBytes)), "/id", ""},
-		{"id beyond", ruleCalled(text(MaxIDBytes + 1)), "/id", "too_long"},
+		{"id", ruleCalled(text(store.MaxIDBytes)), "/id", ""},
+		{"id beyond", ruleCalled(text(store.MaxIDBytes + 1)), "/id", "too_long"},
 	} {
-		var r *Rejection
+		var r *store.Rejection
 		got := ""
 		if errors.As(c.command.Check(), &r) {
-			if i := slices.IndexFunc(r.Fields, func(f FieldError) bool { return f.Pointer == c.pointer }); i >= 0 {
+			if i := slices.IndexFunc(r.Fields, func(f store.FieldError) bool { return f.Pointer == c.pointer }); i >= 0 {
 				got = r.Fields[i].Code
 			}
 		}
@@ -77,9 +79,9 @@ func TestEditionsOfRunsAreKept(t *testing.T) {
 	l := newLab(t)
 	l.accept(ruleCalled("r"), PublishRule{"r"})
 	row, _ := l.state.Rules.ByID("r")
-	l.state.Runs.Put(Run{Handle: 1, Rule: row.Handle, Edition: row.Edition})
+	l.state.Runs.Put(store.Run{Handle: 1, Rule: row.Handle, Edition: row.Edition})
 	next := ruleCalled("r")
-	next.Steps = append(next.Steps, Step{Reopen: &PlainStep{}})
+	next.Steps = append(next.Steps, store.Step{Reopen: &store.PlainStep{}})
 	l.accept(next, PublishRule{"r"})
 	if n := l.state.Editions.Len(); n != 2 {
 		t.Fatalf("%d editions while a run of the first is under way, want 2", n)
@@ -89,10 +91,10 @@ func TestEditionsOfRunsAreKept(t *testing.T) {
 	dropEdition(tx, row.Handle, row.Edition)
 	now, _ := l.state.Rules.ByID("r")
 	dropEdition(tx, row.Handle, now.Edition)
-	if _, kept := l.state.Editions.Get(editionKey{row.Handle, now.Edition}); !kept || l.state.Editions.Len() != 1 {
+	if _, kept := l.state.Editions.Get(store.EditionKey{row.Handle, now.Edition}); !kept || l.state.Editions.Len() != 1 {
 		t.Fatalf("%d editions are kept, want only the one in force", l.state.Editions.Len())
 	}
-	l.state.Runs.Put(Run{Handle: 2, Rule: row.Handle, Edition: now.Edition})
+	l.state.Runs.Put(store.Run{Handle: 2, Rule: row.Handle, Edition: now.Edition})
 	l.accept(DeleteRule{"r"})
 	if l.state.Editions.Len() != 0 || l.state.Runs.Len() != 0 {
 		t.Errorf("%d editions and %d runs of a rule that was deleted", l.state.Editions.Len(), l.state.Runs.Len())

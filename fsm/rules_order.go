@@ -1,52 +1,56 @@
 package fsm
 
-import "fmt"
+import (
+	"fmt"
+
+	"github.com/rondohq/rondo/fsm/store"
+)
 
 // OrderRules moves the listed rules to the start of the evaluation order. The other rules follow
 // in their existing order. The change takes effect immediately.
 type OrderRules struct {
 	// The ids of the rules to evaluate first, in order.
-	Rules []RuleID `json:"rules" cbor:"1,keyasint"`
+	Rules []store.RuleID `json:"rules" cbor:"1,keyasint"`
 }
 
 // Check implements Command.
 func (c OrderRules) Check() error {
-	var check checker
+	var check store.Checker
 	switch {
 	case len(c.Rules) == 0:
-		check.add("/rules", "required", "at least one rule is required; list the rules in evaluation order")
+		check.Add("/rules", "required", "at least one rule is required; list the rules in evaluation order")
 	case len(c.Rules) > MaxRules:
-		check.add("/rules", "too_many", "%d rules, but at most %d are allowed", len(c.Rules), MaxRules)
-		return check.err()
+		check.Add("/rules", "too_many", "%d rules, but at most %d are allowed", len(c.Rules), MaxRules)
+		return check.Err()
 	}
-	seen := map[RuleID]int{}
+	seen := map[store.RuleID]int{}
 	for i, id := range c.Rules {
 		at := fmt.Sprintf("/rules/%d", i)
-		check.id(at, string(id))
+		check.ID(at, string(id))
 		if before, twice := seen[id]; twice {
-			check.add(at, "duplicate", "%q is already listed at index %d", clip(string(id)), before)
+			check.Add(at, "duplicate", "%q is already listed at index %d", store.ClipText(string(id)), before)
 		}
 		seen[id] = i
 	}
-	return check.err()
+	return check.Err()
 }
 
-func (OrderRules) allowed(_ *Tx, by Agent) bool { return by.Role == RoleSupervisor }
+func (OrderRules) allowed(_ *Tx, by store.Agent) bool { return by.Role == store.RoleSupervisor }
 
-func (c OrderRules) apply(tx *Tx) (Result, error) {
-	var check checker
-	var order []Rule
-	named := map[RuleHandle]bool{}
+func (c OrderRules) apply(tx *Tx) (store.Result, error) {
+	var check store.Checker
+	var order []store.Rule
+	named := map[store.RuleHandle]bool{}
 	for i, id := range c.Rules {
 		row, ok := tx.Rules.ByID(id)
 		if !ok {
-			check.add(fmt.Sprintf("/rules/%d", i), "unknown_rule", "there is no rule %q", id)
+			check.Add(fmt.Sprintf("/rules/%d", i), "unknown_rule", "there is no rule %q", id)
 		}
 		named[row.Handle] = true
 		order = append(order, row)
 	}
-	if err := check.as(UnknownReference); err != nil {
-		return Result{}, err
+	if err := check.As(store.UnknownReference); err != nil {
+		return store.Result{}, err
 	}
 	for row := range tx.Rules.InOrder() {
 		if !named[row.Handle] {
@@ -58,11 +62,11 @@ func (c OrderRules) apply(tx *Tx) (Result, error) {
 		if place := uint32(i + 1); row.Place != place {
 			row.Place, row.Revision, moved = place, tx.Seq, true
 			tx.Rules.Put(row)
-			tx.revise(Subject{NounRule, uint64(row.Handle)}, RecordID{})
+			tx.revise(store.Subject{store.NounRule, uint64(row.Handle)}, store.RecordID{})
 		}
 	}
 	if moved {
-		tx.emit(Record{Event: RulesOrdered}, nil)
+		tx.emit(store.Record{Event: store.RulesOrdered}, nil)
 	}
-	return Result{}, nil
+	return store.Result{}, nil
 }

@@ -4,10 +4,12 @@ import (
 	"encoding/json"
 	"fmt"
 	"strings"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // describeRule renders what a record tells of a rule.
-func (s *script) describeRule(b *strings.Builder, rec Record) {
+func (s *script) describeRule(b *strings.Builder, rec store.Record) {
 	rule, ok := s.state.Rules.Get(rec.Rule)
 	if !ok {
 		return
@@ -30,7 +32,7 @@ func (s *script) askRules(words []string) {
 		fmt.Fprintf(&s.out, "  editions: %d\n", s.state.Editions.Len())
 		return
 	}
-	row, _ := s.state.Rules.ByID(RuleID(words[1]))
+	row, _ := s.state.Rules.ByID(store.RuleID(words[1]))
 	body := &row.Draft
 	if len(words) > 2 {
 		body = row.Live

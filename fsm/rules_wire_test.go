@@ -1,45 +1,48 @@
 package fsm
 
-import "github.com/rondohq/rondo/fsm/sentence"
+import (
+	"github.com/rondohq/rondo/fsm/sentence"
+	"github.com/rondohq/rondo/fsm/store"
+)
 
 // Samples of the commands of rules, for the golden file and for whoever goes
 // through all commands.
 func init() {
 	samples = append(samples,
 		PutRule{ID: "vip", Name: "VIP", Place: new(uint32(2)), RuleBody: sampleRule},
-		DeleteRule{"vip"}, PublishRule{"vip"}, PauseRule{"vip"}, ResumeRule{"vip"}, RollBackRule{"vip", 70}, OrderRules{[]RuleID{"vip", "night"}},
-		PutCriteria{&Condition{Any: []Condition{{Field: "contact.tags", Op: "has_any", Values: []string{"lead", "demo"}}, {Field: "contact.field.plan", Op: "is", Value: "pro"}}}},
+		DeleteRule{"vip"}, PublishRule{"vip"}, PauseRule{"vip"}, ResumeRule{"vip"}, RollBackRule{"vip", 70}, OrderRules{[]store.RuleID{"vip", "night"}},
+		PutCriteria{&store.Condition{Any: []store.Condition{{Field: "contact.tags", Op: "has_any", Values: []string{"lead", "demo"}}, {Field: "contact.field.plan", Op: "is", Value: "pro"}}}},
 	)
 }
 
 // sampleRule has every member of every step.
-var sampleRule = RuleBody{
-	On: Trigger{On: OnOpened, Inbox: "sms", Team: "sales", Tag: "vip", Field: "plan", Form: "landing", Schedule: "hours", Shift: "late", Status: "away", ForSeconds: 600},
-	When: &Condition{All: []Condition{
+var sampleRule = store.RuleBody{
+	On: store.Trigger{On: store.OnOpened, Inbox: "sms", Team: "sales", Tag: "vip", Field: "plan", Form: "landing", Schedule: "hours", Shift: "late", Status: "away", ForSeconds: 600},
+	When: &store.Condition{All: []store.Condition{
 		{Field: "contact.tags", Op: "has", Value: "vip"},
-		{Not: &Condition{Field: "team.queue_length", Of: "sales", Op: "at_least", Value: "5"}},
-		{Any: []Condition{{Field: "contact.language", Op: "in", Values: []string{"es", "pt"}}}},
+		{Not: &store.Condition{Field: "team.queue_length", Of: "sales", Op: "at_least", Value: "5"}},
+		{Any: []store.Condition{{Field: "contact.language", Op: "in", Values: []string{"es", "pt"}}}},
 	}},
-	Steps: []Step{
-		{Label: "first", Assign: &AssignStep{Agent: "ann", Owner: true, Field: "account_manager", Nobody: true, OnlyAvailable: true, FewerThan: 3, WithinSeconds: 60, Team: "sales",
-			AssignTeam: AssignTeam{Strategy: "least_open", AssignTo: "not_away", Requires: &Requirement{Language: "es", Region: "EU", Skill: "vip"}, Match: []string{"language"}, IgnoreLimit: true, Schedule: "hours"},
-			Otherwise:  []Step{{Requeue: &PlainStep{}}}}},
-		{AddTag: &TagStep{"vip", "contact"}}, {RemoveTag: &TagStep{"new", ""}},
-		{SetField: &FieldStep{"plan", "pro"}}, {SetPriority: &PriorityStep{2}}, {Move: &MoveStep{"sms", "sales"}},
-		{SendMessage: &MessageStep{"Hello"}}, {AddComment: &CommentStep{"n1"}}, {Notify: &NotifyStep{"ann", true, "sales"}}, {Follow: &FollowStep{"ann"}},
-		{Close: &PlainStep{}}, {Reopen: &PlainStep{}}, {Snooze: &SnoozeStep{Seconds: 60}},
-		{Branch: &BranchStep{&Condition{Field: "contact.vip", Op: "is", Value: "true"}, []Step{{Jump: &JumpStep{"first"}}}, []Step{{Wait: &WaitStep{60, "hours", "opened"}}}}},
-		{TriggerRule: &RuleStep{"night"}},
-		{Webhook: &WebhookStep{"https://crm.example/x", 5, 2, map[string]string{"plan": "data.plan"}, []Step{{Close: &PlainStep{}}}}},
+	Steps: []store.Step{
+		{Label: "first", Assign: &store.AssignStep{Agent: "ann", Owner: true, Field: "account_manager", Nobody: true, OnlyAvailable: true, FewerThan: 3, WithinSeconds: 60, Team: "sales",
+			AssignTeam: store.AssignTeam{Strategy: "least_open", AssignTo: "not_away", Requires: &store.Requirement{Language: "es", Region: "EU", Skill: "vip"}, Match: []string{"language"}, IgnoreLimit: true, Schedule: "hours"},
+			Otherwise:  []store.Step{{Requeue: &store.PlainStep{}}}}},
+		{AddTag: &store.TagStep{"vip", "contact"}}, {RemoveTag: &store.TagStep{"new", ""}},
+		{SetField: &store.FieldStep{"plan", "pro"}}, {SetPriority: &store.PriorityStep{2}}, {Move: &store.MoveStep{"sms", "sales"}},
+		{SendMessage: &store.MessageStep{"Hello"}}, {AddComment: &store.CommentStep{"n1"}}, {Notify: &store.NotifyStep{"ann", true, "sales"}}, {Follow: &store.FollowStep{"ann"}},
+		{Close: &store.PlainStep{}}, {Reopen: &store.PlainStep{}}, {Snooze: &store.SnoozeStep{Seconds: 60}},
+		{Branch: &store.BranchStep{&store.Condition{Field: "contact.vip", Op: "is", Value: "true"}, []store.Step{{Jump: &store.JumpStep{"first"}}}, []store.Step{{Wait: &store.WaitStep{60, "hours", "opened"}}}}},
+		{TriggerRule: &store.RuleStep{"night"}},
+		{Webhook: &store.WebhookStep{"https://crm.example/x", 5, 2, map[string]string{"plan": "data.plan"}, []store.Step{{Close: &store.PlainStep{}}}}},
 	},
 	EvenIfOwned: true,
 }
 
 // laterRows are rows of tables that came later.
 var laterRows = map[string]any{
-	"rules":    Rule{1, "vip", "VIP", 2, RulePaused, sampleRule, 3, &sampleRule, 4, true},
-	"editions": Edition{Rule: 1, Edition: 3, Body: sampleRule},
-	"rejections, by numbers": Rejection{Reason: Invalid, Fields: []FieldError{{Pointer: "/a", Code: "b"}},
+	"rules":    store.Rule{1, "vip", "VIP", 2, store.RulePaused, sampleRule, 3, &sampleRule, 4, true},
+	"editions": store.Edition{Rule: 1, Edition: 3, Body: sampleRule},
+	"rejections, by numbers": store.Rejection{Reason: store.Invalid, Fields: []store.FieldError{{Pointer: "/a", Code: "b"}},
 		Said: []sentence.Kept{{}, {Number: 7, Args: []sentence.Argument{{Text: "8"}, {Said: []sentence.Kept{{Number: 9}}}}}}},
-	"criteria": Criteria{&Condition{Field: "contact.vip", Op: "is", Value: "true"}, 3},
+	"criteria": store.Criteria{&store.Condition{Field: "contact.vip", Op: "is", Value: "true"}, 3},
 }

@@ -1,9 +1,13 @@
 package fsm
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/rondohq/rondo/fsm/store"
+)
 
 // MaxWebhookValues limits the values taken from a webhook step's response.
-const MaxWebhookValues = MaxAttributes
+const MaxWebhookValues = store.MaxAttributes
 
 // AnswerRun reports the result of one attempt of a webhook step. Only the pending attempt can be
 // answered; late and duplicate results are rejected.
@@ -11,74 +15,74 @@ const MaxWebhookValues = MaxAttributes
 // The leader proposes it after making the request. The values are personal data, like contact
 // fields: they are stored in the log and in the contact's row, but never in a record.
 type AnswerRun struct {
-	WebhookTry
+	store.WebhookTry
 
 	// Whether the attempt succeeded.
 	OK bool `json:"ok" cbor:"4,keyasint,omitempty"`
 	// The HTTP status, or 0 if there was no response.
 	Status uint16 `json:"status" cbor:"5,keyasint,omitempty"`
 	// Why the attempt failed. Required unless `ok` is true.
-	Failure WebhookFailure `json:"failure" cbor:"6,keyasint,omitempty"`
+	Failure store.WebhookFailure `json:"failure" cbor:"6,keyasint,omitempty"`
 	// The values from the response, by field name.
 	Values map[string]string `json:"values" cbor:"7,keyasint,omitempty"`
 }
 
 // Check implements Command.
 func (c AnswerRun) Check() error {
-	var check checker
+	var check store.Checker
 	if c.Run == 0 {
-		check.add("/run", "required", "a run is required")
+		check.Add("/run", "required", "a run is required")
 	}
 	if c.Call == 0 {
-		check.add("/call", "required", "the number of the run's call is required")
+		check.Add("/call", "required", "the number of the run's call is required")
 	}
-	if c.Try == 0 || c.Try > MaxWebhookRetries+1 {
-		check.add("/try", "out_of_range", "%d is out of range; it must be from 1 to %d", c.Try, MaxWebhookRetries+1)
+	if c.Try == 0 || c.Try > store.MaxWebhookRetries+1 {
+		check.Add("/try", "out_of_range", "%d is out of range; it must be from 1 to %d", c.Try, store.MaxWebhookRetries+1)
 	}
 	if c.Status != 0 && (c.Status < 100 || c.Status > 999) {
-		check.add("/status", "out_of_range", "%d is not an HTTP status; use 0 if there was no response", c.Status)
+		check.Add("/status", "out_of_range", "%d is not an HTTP status; use 0 if there was no response", c.Status)
 	}
 	switch {
 	case c.OK && c.Failure != "":
-		check.add("/failure", "unexpected", "a successful attempt cannot have a failure")
+		check.Add("/failure", "unexpected", "a successful attempt cannot have a failure")
 	case !c.OK && !slices.Contains(WebhookFailures(), c.Failure):
-		check.add("/failure", "unknown_value", "%q is not a known failure reason", clip(string(c.Failure)))
+		check.Add("/failure", "unknown_value", "%q is not a known failure reason", store.ClipText(string(c.Failure)))
 	case !c.OK && len(c.Values) > 0:
-		check.add("/values", "unexpected", "a failed attempt cannot have values")
+		check.Add("/values", "unexpected", "a failed attempt cannot have values")
 	}
 	if len(c.Values) > MaxWebhookValues {
-		check.add("/values", "too_many", "%d items, but at most %d are allowed", len(c.Values), MaxWebhookValues)
-		return check.err()
+		check.Add("/values", "too_many", "%d items, but at most %d are allowed", len(c.Values), MaxWebhookValues)
+		return check.Err()
 	}
-	for _, v := range sortedAttributes(c.Values) {
-		check.text(fieldPointer("/values", v.Name), v.Name, MaxNameRunes)
-		check.text(fieldPointer("/values", v.Name), v.Value, MaxWebhookValueRunes)
+	for _, v := range store.SortedAttributes(c.Values) {
+		check.Text(store.FieldPointer("/values", v.Name), v.Name, store.MaxNameRunes)
+		check.Text(store.FieldPointer("/values", v.Name), v.Value, store.MaxWebhookValueRunes)
 	}
-	return check.err()
+	return check.Err()
 }
 
 // No agent other than an admin can report results.
-func (AnswerRun) allowed(*Tx, Agent) bool { return false }
+func (AnswerRun) allowed(*Tx, store.Agent) bool { return false }
 
-func (c AnswerRun) apply(tx *Tx) (Result, error) {
+func (c AnswerRun) apply(tx *Tx) (store.Result, error) {
 	run, _ := tx.Runs.Get(c.Run)
-	step, ok := run.webhook(tx.State)
+	step, ok := run.Webhook(tx.State)
 	switch p := run.Pending; {
-	case !ok || p.For != PendingWebhook || p.Paused || (WebhookTry{run.Handle, p.Call, p.Tries}) != c.WebhookTry:
-		return Result{}, reject(NotFound, "attempt %d of call %d of run %d is not awaiting a response; it was already answered or has timed out", c.Try, c.Call, c.Run)
+	case !ok || p.For != store.PendingWebhook || p.Paused || (store.WebhookTry{run.Handle, p.Call, p.Tries}) != c.WebhookTry:
+		return store.Result{}, store.Reject(store.NotFound, "attempt %d of call %d of run %d is not awaiting a response; it was already answered or has timed out", c.Try, c.Call, c.Run)
 	case tx.NowMs >= p.DueMs:
-		return Result{}, reject(NotFound, "the response to attempt %d of call %d of run %d arrived too late", c.Try, c.Call, c.Run)
+		return store.Result{}, store.Reject(store.NotFound, "the response to attempt %d of call %d of run %d arrived too late", c.Try, c.Call, c.Run)
 	}
 	if !c.OK {
 		webhookFailed(tx, run, step, c.Failure, c.Status)
-		return Result{Subject: Subject{NounRun, uint64(c.Run)}}, nil
+		return store.Result{Subject: store.Subject{store.NounRun, uint64(c.Run)}}, nil
 	}
-	run.tellWebhook(tx, WebhookAnswered, webhookAnswered)
+	emitWebhookStepEvent(tx, &run, store.WebhookAnswered, webhookAnswered)
 	rule, _ := tx.Rules.Get(run.Rule)
 	by, via := tx.actor, tx.via
 	tx.actor, tx.via = rulePrincipal+string(rule.ID), by
-	step.save(tx, &run, c.Values)
+	saveWebhookValues(tx, step, &run, c.Values)
 	tx.actor, tx.via = by, via
 	webhookOver(tx, run, true, "")
-	return Result{Subject: Subject{NounRun, uint64(c.Run)}}, nil
+	return store.Result{Subject: store.Subject{store.NounRun, uint64(c.Run)}}, nil
 }

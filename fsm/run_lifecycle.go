@@ -1,50 +1,19 @@
 package fsm
 
 import (
-	"iter"
 	"slices"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // MaxRuns limits the waiting runs across all rules.
 const MaxRuns = 10_000
 
-func (r Run) timer() Timer {
-	return Timer{DueMs: r.Pending.DueMs, Kind: TimerRun, Ref: uint64(r.Handle)}
-}
-
-// About yields the runs for a conversation, or for a contact without one, oldest first.
-func (t Runs) About(conversation ConversationHandle, contact ContactHandle) iter.Seq[Run] {
-	return func(yield func(Run) bool) {
-		for key := range t.ofConversation.From(runAbout{conversation, contact, 0}) {
-			if key.conversation != conversation || key.contact != contact {
-				return
-			}
-			if row, ok := t.Get(key.run); ok && !yield(row) {
-				return
-			}
-		}
-	}
-}
-
-// OfRule yields a rule's runs by published version and age, starting after the given run.
-func (t Runs) OfRule(rule RuleHandle, edition uint64, after RunHandle) iter.Seq[Run] {
-	return func(yield func(Run) bool) {
-		for key := range t.ofRule.From(runOf{rule, edition, after + 1}) {
-			if key.rule != rule {
-				return
-			}
-			if row, ok := t.Get(key.run); ok && !yield(row) {
-				return
-			}
-		}
-	}
-}
-
 // underWay reports whether a run of the rule is waiting for the same conversation or contact.
 // Runs from before the rule was deleted do not count.
-func underWay(s *State, rule RuleHandle, conversation ConversationHandle, contact ContactHandle) bool {
+func underWay(s *store.State, rule store.RuleHandle, conversation store.ConversationHandle, contact store.ContactHandle) bool {
 	for run := range s.Runs.About(conversation, contact) {
-		if run.Rule == rule && s.Editions.has(rule, run.Edition) {
+		if run.Rule == rule && s.Editions.Has(rule, run.Edition) {
 			return true
 		}
 	}
@@ -65,11 +34,11 @@ func goOn(tx *Tx, f firing) {
 	if run.Pending.Left {
 		tx.answers.left = append(tx.answers.left, firing{conversation: run.Conversation, origin: origin{because: run.Because}})
 	}
-	run.awaitLead(tx)
+	awaitLead(tx, run)
 	switch {
 	case !known:
 		co.end(tx, OutcomeRemoved)
-	case run.Pending.For == PendingAssignment && about && c.Status == StatusClosed:
+	case run.Pending.For == store.PendingAssignment && about && c.Status == store.StatusClosed:
 		co.end(tx, OutcomeClosed)
 	case f.word != "" && nothingElse(co):
 		co.end(tx, f.word)
@@ -81,49 +50,49 @@ func goOn(tx *Tx, f firing) {
 
 // resume removes a run from the Runs table and returns its execution, with false if its rule was
 // deleted.
-func resume(tx *Tx, run Run) (*execution, bool) {
+func resume(tx *Tx, run store.Run) (*execution, bool) {
 	tx.Runs.Delete(run.Handle)
 	if run.Pending.DueMs > 0 {
-		tx.Timers.Delete(run.timer())
+		tx.Timers.Delete(run.Timer())
 	}
 	rule, _ := tx.Rules.Get(run.Rule)
-	edition, kept := tx.Editions.Get(editionKey{run.Rule, run.Edition})
+	edition, kept := tx.Editions.Get(store.EditionKey{run.Rule, run.Edition})
 	co := &execution{run: run, rule: rule, by: run.By, runProgress: runProgress{at: int(run.At), number: int(run.At), failure: -1}}
-	co.run.Pending = Pending{}
+	co.run.Pending = store.Pending{}
 	co.about.form, co.about.agent, co.about.ofForm, co.about.inbox = run.Form, run.Agent, run.OfForm, run.FormInbox
-	co.program = newProgram(edition.Body.Steps)
+	co.program = store.NewProgram(edition.Body.Steps)
 	return co, kept && !rule.Removed
 }
 
 // pass selects the step that follows a wait. A run that waits for an assignment or a webhook is
 // still at that step, and continues with its otherwise steps unless met is true.
-func (co *execution) pass(waited PendingFor, met bool) {
-	if waited != PendingAssignment && waited != PendingWebhook || co.at >= len(co.program) {
+func (co *execution) pass(waited store.PendingFor, met bool) {
+	if waited != store.PendingAssignment && waited != store.PendingWebhook || co.at >= len(co.program) {
 		return
 	}
 	in := co.program[co.at]
-	co.at = in.next
+	co.at = in.Next
 	if !met {
-		co.at = in.otherwise
+		co.at = in.Otherwise
 	}
 }
 
 // wakeRuns resumes the runs that wait for an assignment, once the conversation is assigned or
 // closed.
-func wakeRuns(tx *Tx, rec *Record, about *Conversation) {
+func wakeRuns(tx *Tx, rec *store.Record, about *store.Conversation) {
 	if tx.Runs.Len() == 0 {
 		return
 	}
-	if !about.leftToRule() || about.Status != StatusOpen {
+	if !about.LeftToRule() || about.Status != store.StatusOpen {
 		noneLeft(tx, about.Handle)
 	}
 	got := rec.Decision != nil && rec.Decision.Assignee != 0
-	if !got && about.Status != StatusClosed {
+	if !got && about.Status != store.StatusClosed {
 		return
 	}
 	c := about.Handle // capturing about in the loop would make every conversation escape to the heap
 	for run := range tx.Runs.About(c, 0) {
-		if run.Pending.For == PendingAssignment {
+		if run.Pending.For == store.PendingAssignment {
 			tx.answers.firings = append(tx.answers.firings, firing{conversation: c, going: going{run.Handle, true}})
 		}
 	}
@@ -131,8 +100,8 @@ func wakeRuns(tx *Tx, rec *Record, about *Conversation) {
 
 // noneLeft clears Pending.Left on a conversation's runs after something else has decided about
 // it. If it is left to a rule again, those runs no longer delay its routing.
-func noneLeft(tx *Tx, c ConversationHandle) {
-	var stale []Run
+func noneLeft(tx *Tx, c store.ConversationHandle) {
+	var stale []store.Run
 	for run := range tx.Runs.About(c, 0) {
 		if run.Pending.Left {
 			stale = append(stale, run)
@@ -145,20 +114,20 @@ func noneLeft(tx *Tx, c ConversationHandle) {
 }
 
 // runIsDue handles a run's timer: it resumes the run, or advances its webhook step.
-func runIsDue(tx *Tx, handle RunHandle) {
+func runIsDue(tx *Tx, handle store.RunHandle) {
 	if !webhookDue(tx, handle) {
 		tx.answers.firings = append(tx.answers.firings, firing{going: going{handle, runDue(tx.State, handle)}})
 	}
 }
 
 // runDue reports whether a run was waiting only for its timer.
-func runDue(s *State, handle RunHandle) bool {
+func runDue(s *store.State, handle store.RunHandle) bool {
 	run, _ := s.Runs.Get(handle)
-	return run.Pending.For == PendingTime
+	return run.Pending.For == store.PendingTime
 }
 
 // endRun ends a waiting run.
-func endRun(tx *Tx, run Run, outcome string) {
+func endRun(tx *Tx, run store.Run, outcome string) {
 	actor, via, was := tx.actor, tx.via, tx.focus
 	co, _ := resume(tx, run)
 	takeUp(tx, co)
@@ -166,7 +135,7 @@ func endRun(tx *Tx, run Run, outcome string) {
 	layDown(tx)
 	tx.actor, tx.via, tx.focus = actor, via, was
 	if tx.Semantics >= everyFormSince {
-		run.awaitLead(tx)
+		awaitLead(tx, run)
 	}
 	if run.Pending.Left {
 		tx.answers.firings = append(tx.answers.firings, firing{conversation: run.Conversation, origin: origin{because: run.Because, left: true}})
@@ -175,7 +144,7 @@ func endRun(tx *Tx, run Run, outcome string) {
 
 // endRunsAbout ends the runs for a conversation, or for a contact without one, during an
 // erasure. It reports whether there were any.
-func endRunsAbout(tx *Tx, conversation ConversationHandle, contact ContactHandle) bool {
+func endRunsAbout(tx *Tx, conversation store.ConversationHandle, contact store.ContactHandle) bool {
 	runs := slices.Collect(tx.Runs.About(conversation, contact))
 	for _, run := range runs {
 		endRun(tx, run, OutcomeEnded)
@@ -185,7 +154,7 @@ func endRunsAbout(tx *Tx, conversation ConversationHandle, contact ContactHandle
 
 // moveRuns moves the runs of the contact from to into after a merge. If into already has a run
 // of the same rule, from's run ends.
-func moveRuns(tx *Tx, from, into ContactHandle) {
+func moveRuns(tx *Tx, from, into store.ContactHandle) {
 	for _, run := range slices.Collect(tx.Runs.About(0, from)) {
 		if underWay(tx.State, run.Rule, 0, into) {
 			endRun(tx, run, OutcomeAlreadyRunning)
@@ -198,10 +167,10 @@ func moveRuns(tx *Tx, from, into ContactHandle) {
 
 // overtaken reports whether the assignment that a run waited for was undone by another step
 // before the run could resume.
-func overtaken(s *State, run Run) bool {
-	if run.Pending.For != PendingAssignment {
+func overtaken(s *store.State, run store.Run) bool {
+	if run.Pending.For != store.PendingAssignment {
 		return false
 	}
 	c, ok := s.Conversations.Get(run.Conversation)
-	return ok && c.Status != StatusClosed && c.holder() == 0
+	return ok && c.Status != store.StatusClosed && c.Holder() == 0
 }

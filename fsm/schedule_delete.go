@@ -1,15 +1,17 @@
 package fsm
 
+import "github.com/rondohq/rondo/fsm/store"
+
 // DeleteSchedule deletes a schedule. It is rejected while an inbox, an escalation or a service
 // level uses the schedule.
 type DeleteSchedule struct {
 	// The id of the schedule.
-	ID ScheduleID `json:"id" cbor:"1,keyasint"`
+	ID store.ScheduleID `json:"id" cbor:"1,keyasint"`
 }
 
 // usesOfSchedule lists the functions that find uses of a schedule. Add one for each new kind of
 // use.
-var usesOfSchedule = []func(s *State, schedule ScheduleHandle) saidList{
+var usesOfSchedule = []func(s *store.State, schedule store.ScheduleHandle) store.SentenceList{
 	inboxesBy,
 	escalationsBy,
 	serviceLevelsBy,
@@ -17,30 +19,30 @@ var usesOfSchedule = []func(s *State, schedule ScheduleHandle) saidList{
 
 // Check implements Command.
 func (c DeleteSchedule) Check() error {
-	var check checker
-	check.id("/id", string(c.ID))
-	return check.err()
+	var check store.Checker
+	check.ID("/id", string(c.ID))
+	return check.Err()
 }
 
-func (c DeleteSchedule) target(s *State) Target { return scheduleTarget(s, c.ID, false) }
+func (c DeleteSchedule) target(s *store.State) Target { return scheduleTarget(s, c.ID, false) }
 
-func (DeleteSchedule) allowed(_ *Tx, by Agent) bool { return by.Role == RoleSupervisor }
+func (DeleteSchedule) allowed(_ *Tx, by store.Agent) bool { return by.Role == store.RoleSupervisor }
 
-func (c DeleteSchedule) apply(tx *Tx) (Result, error) {
+func (c DeleteSchedule) apply(tx *Tx) (store.Result, error) {
 	was, ok := tx.Schedules.ByID(c.ID)
 	if !ok {
-		return Result{}, reject(NotFound, "there is no schedule %q", c.ID)
+		return store.Result{}, store.Reject(store.NotFound, "there is no schedule %q", c.ID)
 	}
 	if err := refuseInUse(tx.State, "schedule", string(c.ID), was.Handle, usesOfSchedule); err != nil {
-		return Result{}, err
+		return store.Result{}, err
 	}
-	clocksMoved(tx, ScheduleRemoved, func(clock ScheduleHandle) bool { return clock == was.Handle })
-	tx.Timers.Delete(was.timer())
+	clocksMoved(tx, store.ScheduleRemoved, func(clock store.ScheduleHandle) bool { return clock == was.Handle })
+	tx.Timers.Delete(was.Timer())
 	row := was
-	row.Removed, row.Revision, row.Hours, row.Ahead, row.Lived = true, tx.Seq, ScheduleHours{}, Horizon{}, nil
+	row.Removed, row.Revision, row.Hours, row.Ahead, row.Lived = true, tx.Seq, store.ScheduleHours{}, store.Horizon{}, nil
 	tx.Schedules.Put(row)
 	tellFlip(tx, was, row, 0)
 	scheduleGone(tx, row.Handle)
-	tx.emit(Record{Event: ScheduleRemoved, Telling: Telling{OfSchedule: OfSchedule{Schedule: row.Handle}}}, nil)
-	return Result{Subject: Subject{NounSchedule, uint64(row.Handle)}, Warnings: warnOfRules(tx.State, NounSchedule, string(row.ID))}, nil
+	tx.emit(store.Record{Event: store.ScheduleRemoved, Telling: store.Telling{OfSchedule: store.OfSchedule{Schedule: row.Handle}}}, nil)
+	return store.Result{Subject: store.Subject{store.NounSchedule, uint64(row.Handle)}, Warnings: warnOfRules(tx.State, store.NounSchedule, string(row.ID))}, nil
 }

@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // PutSchedule creates or replaces a schedule of opening hours and shifts.
@@ -13,7 +15,7 @@ import (
 // data.
 type PutSchedule struct {
 	// The id of the schedule.
-	ID ScheduleID `json:"id" cbor:"1,keyasint"`
+	ID store.ScheduleID `json:"id" cbor:"1,keyasint"`
 	// The display name, at most 200 characters.
 	Name string `json:"name" cbor:"2,keyasint"`
 	// An IANA time zone, such as `Europe/Berlin`.
@@ -32,7 +34,7 @@ type PutSchedule struct {
 	// end time in the future is not interrupted.
 	Presence bool `json:"presence" cbor:"7,keyasint,omitempty"`
 
-	Ahead Horizon `json:"-" cbor:"20,keyasint,omitzero"`
+	Ahead store.Horizon `json:"-" cbor:"20,keyasint,omitzero"`
 }
 
 // WeeklyHours are opening hours on some days of the week.
@@ -100,7 +102,7 @@ type Shift struct {
 func (c PutSchedule) plain() Command {
 	c.Shifts = slices.Clone(c.Shifts)
 	for i := range c.Shifts {
-		if c.Shifts[i].Rotate == rotates[0] {
+		if c.Shifts[i].Rotate == store.RotateNames[0] {
 			c.Shifts[i].Rotate = ""
 		}
 	}
@@ -109,44 +111,37 @@ func (c PutSchedule) plain() Command {
 
 // Check implements Command.
 func (c PutSchedule) Check() error {
-	var check checker
-	check.id("/id", string(c.ID))
-	check.name("/name", c.Name)
+	var check store.Checker
+	check.ID("/id", string(c.ID))
+	check.Name("/name", c.Name)
 	switch {
 	case c.Zone == "":
-		check.add("/zone", "required", "a time zone is required, such as Europe/Berlin")
-	case len(c.Zone) > MaxZoneBytes:
-		check.add("/zone", "too_long", "%d bytes, but at most %d are allowed", len(c.Zone), MaxZoneBytes)
+		check.Add("/zone", "required", "a time zone is required, such as Europe/Berlin")
+	case len(c.Zone) > store.MaxZoneBytes:
+		check.Add("/zone", "too_long", "%d bytes, but at most %d are allowed", len(c.Zone), store.MaxZoneBytes)
 	}
-	if limited(&check, "/weekly", len(c.Weekly), MaxWeekly) {
+	if store.CheckLimit(&check, "/weekly", len(c.Weekly), store.MaxWeekly) {
 		c.Weekly = nil // do not also report errors in the entries
 	}
-	if limited(&check, "/exceptions", len(c.Exceptions), MaxExceptions) {
+	if store.CheckLimit(&check, "/exceptions", len(c.Exceptions), store.MaxExceptions) {
 		c.Exceptions = nil
 	}
-	if limited(&check, "/shifts", len(c.Shifts), MaxShifts) {
+	if store.CheckLimit(&check, "/shifts", len(c.Shifts), store.MaxShifts) {
 		c.Shifts = nil
 	}
 	c.hours(&check)
-	c.Ahead.check(&check, len(c.Shifts))
-	return check.err()
-}
-
-func limited(c *checker, pointer string, n, most int) (beyond bool) {
-	if n > most {
-		c.add(pointer, "too_many", "%d items, but at most %d are allowed", n, most)
-	}
-	return n > most
+	c.Ahead.Check(&check, len(c.Shifts))
+	return check.Err()
 }
 
 // Hours returns the definition as rows, without the agents, for computing the horizon. The
 // command must have passed Check.
-func (c PutSchedule) Hours() ScheduleHours {
-	var check checker
+func (c PutSchedule) Hours() store.ScheduleHours {
+	var check store.Checker
 	return c.hours(&check)
 }
 
-func (c PutSchedule) hours(check *checker) (rows ScheduleHours) {
+func (c PutSchedule) hours(check *store.Checker) (rows store.ScheduleHours) {
 	for i, w := range c.Weekly {
 		rows.Weekly = append(rows.Weekly, hoursRow(check, fmt.Sprintf("/weekly/%d", i), w.Days, w.From, w.To))
 	}
@@ -154,49 +149,36 @@ func (c PutSchedule) hours(check *checker) (rows ScheduleHours) {
 	names := map[string]bool{}
 	for i, s := range c.Shifts {
 		at := fmt.Sprintf("/shifts/%d", i)
-		row := ShiftRow{Name: s.Name, Hours: hoursRow(check, at, s.Days, s.From, s.To)}
+		row := store.ShiftRow{Name: s.Name, Hours: hoursRow(check, at, s.Days, s.From, s.To)}
 		row.Rotate, row.FirstDate = s.rotation(check, at)
 		rows.Shifts = append(rows.Shifts, row)
 		if s.Name == "" {
-			check.add(at+"/name", "required", "a shift name is required, such as early")
+			check.Add(at+"/name", "required", "a shift name is required, such as early")
 		}
-		check.text(at+"/name", s.Name, MaxShiftNameRunes)
+		check.Text(at+"/name", s.Name, store.MaxShiftNameRunes)
 		if names[s.Name] && s.Name != "" {
-			check.add(at+"/name", "duplicate", "shift %q is listed twice; shift names must be unique", clip(s.Name))
+			check.Add(at+"/name", "duplicate", "shift %q is listed twice; shift names must be unique", store.ClipText(s.Name))
 		}
 		names[s.Name] = true
-		checkRoster(check, at+"/agents", s.Agents, MaxShiftAgents)
+		checkRoster(check, at+"/agents", s.Agents, store.MaxShiftAgents)
 	}
 	return rows
 }
 
-var weekdays = []string{"mon", "tue", "wed", "thu", "fri", "sat", "sun"}
-
-// Weekdays returns the names of the row's days, Monday first.
-func (h HoursRow) Weekdays() []string {
-	names := []string{}
-	for i, name := range weekdays {
-		if h.Days>>i&1 == 1 {
-			names = append(names, name)
-		}
-	}
-	return names
-}
-
-func hoursRow(c *checker, pointer string, days []string, from, to string) (row HoursRow) {
+func hoursRow(c *store.Checker, pointer string, days []string, from, to string) (row store.HoursRow) {
 	if len(days) == 0 {
-		c.add(pointer+"/days", "required", `at least one day is required, such as ["mon","tue"]`)
+		c.Add(pointer+"/days", "required", `at least one day is required, such as ["mon","tue"]`)
 	}
 	for i, name := range days {
-		day, at := slices.Index(weekdays, name), fmt.Sprintf("%s/days/%d", pointer, i)
+		day, at := slices.Index(store.WeekdayNames, name), fmt.Sprintf("%s/days/%d", pointer, i)
 		switch {
 		case day < 0:
-			c.add(at, "unknown_value", "%q is not one of %s", clip(name), strings.Join(weekdays, ", "))
-			if i >= len(weekdays) {
+			c.Add(at, "unknown_value", "%q is not one of %s", store.ClipText(name), strings.Join(store.WeekdayNames, ", "))
+			if i >= len(store.WeekdayNames) {
 				return row
 			}
 		case row.Days>>day&1 == 1:
-			c.add(at, "duplicate", "%s is listed twice", name)
+			c.Add(at, "duplicate", "%s is listed twice", name)
 		default:
 			row.Days |= 1 << day
 		}
@@ -205,19 +187,19 @@ func hoursRow(c *checker, pointer string, days []string, from, to string) (row H
 	return row
 }
 
-func timesOfDay(c *checker, pointer, from, to string) (begin, end uint16) {
+func timesOfDay(c *store.Checker, pointer, from, to string) (begin, end uint16) {
 	begin, ok := timeOfDay(from)
 	switch {
 	case from == "":
-		c.add(pointer+"/from", "required", "a start time is required, such as 09:00")
+		c.Add(pointer+"/from", "required", "a start time is required, such as 09:00")
 	case !ok || begin == dayMinutes:
-		c.add(pointer+"/from", "time_of_day", "not a valid time of day; use HH:MM, such as 09:00")
+		c.Add(pointer+"/from", "time_of_day", "not a valid time of day; use HH:MM, such as 09:00")
 	}
 	switch end, ok = timeOfDay(to); {
 	case to == "":
-		c.add(pointer+"/to", "required", "an end time is required, such as 17:30")
+		c.Add(pointer+"/to", "required", "an end time is required, such as 17:30")
 	case !ok:
-		c.add(pointer+"/to", "time_of_day", "not a valid time of day; use HH:MM, such as 17:30, or 24:00 for the end of the day")
+		c.Add(pointer+"/to", "time_of_day", "not a valid time of day; use HH:MM, such as 17:30, or 24:00 for the end of the day")
 	}
 	return begin, end
 }
@@ -239,46 +221,46 @@ func timeOfDay(text string) (minutes uint16, ok bool) {
 }
 
 // rotation parses how the agents of a shift take turns.
-func (s Shift) rotation(c *checker, pointer string) (rotate Rotate, first int32) {
-	c.oneOf(pointer+"/rotate", s.Rotate, rotates...)
-	n, _ := numberOf(rotates, s.Rotate)
+func (s Shift) rotation(c *store.Checker, pointer string) (rotate store.Rotate, first int32) {
+	c.OneOf(pointer+"/rotate", s.Rotate, store.RotateNames...)
+	n, _ := store.NumberOf(store.RotateNames, s.Rotate)
 	if s.RotateFrom == "" {
-		return Rotate(n), 0
+		return store.Rotate(n), 0
 	}
 	first, ok := dateNumber(c, pointer+"/rotate_from", s.RotateFrom)
 	if ok && n == 0 {
-		c.add(pointer+"/rotate_from", "unexpected", "allowed only when rotate is daily or weekly")
+		c.Add(pointer+"/rotate_from", "unexpected", "allowed only when rotate is daily or weekly")
 	}
-	return Rotate(n), first
+	return store.Rotate(n), first
 }
 
 // dateNumber parses a date into days since 1970-01-01.
-func dateNumber(c *checker, pointer, text string) (days int32, ok bool) {
+func dateNumber(c *store.Checker, pointer, text string) (days int32, ok bool) {
 	day, err := time.Parse(time.DateOnly, text)
 	if err != nil || day.Year() < 1970 {
-		c.add(pointer, "date", "not a valid date; use YYYY-MM-DD, such as 2026-12-24")
+		c.Add(pointer, "date", "not a valid date; use YYYY-MM-DD, such as 2026-12-24")
 		return 0, false
 	}
-	return int32(day.Unix() / (dayMs / 1000)), true
+	return int32(day.Unix() / (store.DayMs / 1000)), true
 }
 
 // checkCover validates the agents and the shift of an exception.
-func (c PutSchedule) checkCover(check *checker, at string, e ScheduleException) {
-	checkRoster(check, at+"/agents", e.Agents, MaxShiftAgents)
+func (c PutSchedule) checkCover(check *store.Checker, at string, e ScheduleException) {
+	checkRoster(check, at+"/agents", e.Agents, store.MaxShiftAgents)
 	named := func(s Shift) bool { return s.Name == e.Shift }
 	switch {
 	case len(e.Agents) > 0 && e.Closed:
-		check.add(at+"/agents", "ambiguous", "specify either closed or agents, not both")
+		check.Add(at+"/agents", "ambiguous", "specify either closed or agents, not both")
 	case len(e.Agents) > 0 && len(c.Shifts) == 0:
-		check.add(at, "unexpected", "the schedule has no shift for these agents to cover; add one to shifts")
+		check.Add(at, "unexpected", "the schedule has no shift for these agents to cover; add one to shifts")
 	case e.Shift != "" && len(e.Agents) == 0:
-		check.add(at+"/shift", "unexpected", "allowed only with agents; list the agents who cover this shift")
+		check.Add(at+"/shift", "unexpected", "allowed only with agents; list the agents who cover this shift")
 	case e.Shift != "" && !slices.ContainsFunc(c.Shifts, named):
-		check.add(at+"/shift", "unknown_shift", "this schedule has no shift %q", clip(e.Shift))
+		check.Add(at+"/shift", "unknown_shift", "this schedule has no shift %q", store.ClipText(e.Shift))
 	}
 }
 
-func (c PutSchedule) exceptionRows(check *checker) (rows []ExceptionRow) {
+func (c PutSchedule) exceptionRows(check *store.Checker) (rows []store.ExceptionRow) {
 	seen := map[int32]bool{} // for each date seen, whether it is closed
 	for i, e := range c.Exceptions {
 		at := fmt.Sprintf("/exceptions/%d", i)
@@ -287,72 +269,50 @@ func (c PutSchedule) exceptionRows(check *checker) (rows []ExceptionRow) {
 		if !ok {
 			continue
 		}
-		row := ExceptionRow{Date: date, Closed: e.Closed, Name: e.Name, UID: e.UID, Shift: e.Shift, Covers: len(e.Agents) > 0}
+		row := store.ExceptionRow{Date: date, Closed: e.Closed, Name: e.Name, UID: e.UID, Shift: e.Shift, Covers: len(e.Agents) > 0}
 		switch {
 		case e.Closed && (e.From != "" || e.To != ""):
-			check.add(at, "ambiguous", "specify either closed or from and to, not both")
+			check.Add(at, "ambiguous", "specify either closed or from and to, not both")
 		case len(e.Agents) > 0 && e.From == "" && e.To == "":
 			row.Usual = true
 			rows = append(rows, row)
-			check.text(at+"/name", e.Name, MaxHolidayRunes)
+			check.Text(at+"/name", e.Name, store.MaxHolidayRunes)
 			continue
 		case !e.Closed && e.From == "" && e.To == "":
-			check.add(at, "required", `either "closed":true or from and to is required`)
+			check.Add(at, "required", `either "closed":true or from and to is required`)
 		case !e.Closed:
 			row.From, row.To = timesOfDay(check, at, e.From, e.To)
 		}
 		if closed, twice := seen[row.Date]; twice && (closed || e.Closed) {
-			check.add(at+"/date", "duplicate", "%s is already listed; a closed date can appear only once", e.Date)
+			check.Add(at+"/date", "duplicate", "%s is already listed; a closed date can appear only once", e.Date)
 		}
 		seen[row.Date] = e.Closed
-		check.text(at+"/name", e.Name, MaxHolidayRunes)
-		if check.text(at+"/uid", e.UID, MaxUIDBytes); len(e.UID) > MaxUIDBytes {
-			check.add(at+"/uid", "too_long", "%d bytes, but at most %d are allowed", len(e.UID), MaxUIDBytes)
+		check.Text(at+"/name", e.Name, store.MaxHolidayRunes)
+		if check.Text(at+"/uid", e.UID, store.MaxUIDBytes); len(e.UID) > store.MaxUIDBytes {
+			check.Add(at+"/uid", "too_long", "%d bytes, but at most %d are allowed", len(e.UID), store.MaxUIDBytes)
 		}
 		rows = append(rows, row)
 	}
 	return rows
 }
 
-// check validates a horizon computed by a node.
-func (h Horizon) check(c *checker, shifts int) {
-	if len(h.Flips) > MaxFlips {
-		c.add("/weekly", "too_many", "the schedule and its shifts start or end %d times in the coming weeks; the limit is %d", len(h.Flips), MaxFlips)
-		return
-	}
-	valid := h.FromMs >= 0 && h.UntilMs >= h.FromMs && h.UntilMs-h.FromMs <= MaxHorizonMs && len(h.Zones) <= MaxZoneBytes && h.On>>(1+shifts) == 0
-	last := h.FromMs
-	for _, t := range h.Flips {
-		valid = valid && t.AtMs > last && t.AtMs < h.UntilMs && t.On>>(1+shifts) == 0
-		last = t.AtMs
-	}
-	last = 0
-	for _, s := range h.Stints {
-		valid = valid && s.AtMs >= last && s.AtMs < h.UntilMs && int(s.Shift) < shifts
-		last = s.AtMs
-	}
-	if !valid || len(h.Stints) > MaxStints {
-		c.add("", "horizon", "the transitions that the node computed for this schedule are invalid")
-	}
-}
+func (c PutSchedule) target(s *store.State) Target { return scheduleTarget(s, c.ID, true) }
 
-func (c PutSchedule) target(s *State) Target { return scheduleTarget(s, c.ID, true) }
-
-func scheduleTarget(s *State, id ScheduleID, creates bool) Target {
+func scheduleTarget(s *store.State, id store.ScheduleID, creates bool) Target {
 	row, ok := s.Schedules.ByID(id)
-	return Target{NounSchedule.String(), string(id), ok, row.Revision, creates}
+	return Target{store.NounSchedule.String(), string(id), ok, row.Revision, creates}
 }
 
 // withoutMinted drops the horizon, which depends on the time of the request.
 func (c PutSchedule) withoutMinted() Command {
-	c.Ahead = Horizon{}
+	c.Ahead = store.Horizon{}
 	return c
 }
 
-func (PutSchedule) allowed(_ *Tx, by Agent) bool { return by.Role == RoleSupervisor }
+func (PutSchedule) allowed(_ *Tx, by store.Agent) bool { return by.Role == store.RoleSupervisor }
 
-func (c PutSchedule) apply(tx *Tx) (Result, error) {
-	var check checker
+func (c PutSchedule) apply(tx *Tx) (store.Result, error) {
+	var check store.Checker
 	hours := c.hours(&check)
 	for i, shift := range c.Shifts {
 		hours.Shifts[i].Agents = resolveRoster(tx.State, &check, fmt.Sprintf("/shifts/%d/agents", i), shift.Agents)
@@ -360,12 +320,12 @@ func (c PutSchedule) apply(tx *Tx) (Result, error) {
 	for i, e := range c.Exceptions {
 		hours.Exceptions[i].Agents = resolveRoster(tx.State, &check, fmt.Sprintf("/exceptions/%d/agents", i), e.Agents)
 	}
-	if err := check.as(UnknownReference); err != nil {
-		return Result{}, err
+	if err := check.As(store.UnknownReference); err != nil {
+		return store.Result{}, err
 	}
 	old, known := tx.Schedules.ByID(c.ID)
-	if !known && tx.Schedules.Count() >= MaxSchedules {
-		return Result{}, reject(TooManySchedules, "the limit of %d schedules has been reached; delete one first", MaxSchedules)
+	if !known && tx.Schedules.Count() >= store.MaxSchedules {
+		return store.Result{}, store.Reject(store.TooManySchedules, "the limit of %d schedules has been reached; delete one first", store.MaxSchedules)
 	}
 	if !known {
 		old, _ = tx.Schedules.EverByID(c.ID)
@@ -374,12 +334,12 @@ func (c PutSchedule) apply(tx *Tx) (Result, error) {
 	row := old
 	row.ID, row.Name, row.Zone, row.Hours, row.Presence, row.Removed = c.ID, c.Name, c.Zone, hours, c.Presence, false
 	if row.Handle == 0 {
-		row.Handle = ScheduleHandle(tx.mintSmall())
+		row.Handle = store.ScheduleHandle(tx.MintSmall())
 	}
-	if !same(row, old) {
+	if !store.SameRow(row, old) {
 		changeSchedule(tx, row)
 		row.Revision = tx.Seq
 		foresee(tx, old, row, c.Ahead)
 	}
-	return Result{Created: !known, Subject: Subject{NounSchedule, uint64(row.Handle)}}, nil
+	return store.Result{Created: !known, Subject: store.Subject{store.NounSchedule, uint64(row.Handle)}}, nil
 }

@@ -6,11 +6,13 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // A transcriptHorizon lets transcripts say what a node would compute: from, until, what
 // is on, and turns such as "2026-11-21T10:00:00Z 1".
-type transcriptHorizon Horizon
+type transcriptHorizon store.Horizon
 
 func (h *transcriptHorizon) UnmarshalJSON(data []byte) error {
 	var text struct {
@@ -18,7 +20,7 @@ func (h *transcriptHorizon) UnmarshalJSON(data []byte) error {
 		From, Until time.Time
 		On          uint32
 		Turns       []string
-		Stints      []Stint
+		Stints      []store.Stint
 	}
 	if err := json.Unmarshal(data, &text); err != nil {
 		return err
@@ -30,7 +32,7 @@ func (h *transcriptHorizon) UnmarshalJSON(data []byte) error {
 		if err != nil {
 			return err
 		}
-		turn := Flip{AtMs: moment.UnixMilli()}
+		turn := store.Flip{AtMs: moment.UnixMilli()}
 		if _, err := fmt.Sscan(on, &turn.On); err != nil {
 			return err
 		}
@@ -39,7 +41,7 @@ func (h *transcriptHorizon) UnmarshalJSON(data []byte) error {
 	return nil
 }
 
-func (s *script) describeSchedule(b *strings.Builder, rec Record) {
+func (s *script) describeSchedule(b *strings.Builder, rec store.Record) {
 	if row, ok := s.state.Schedules.Get(rec.Schedule); ok {
 		fmt.Fprintf(b, " %s", row.ID)
 	}
@@ -48,11 +50,11 @@ func (s *script) describeSchedule(b *strings.Builder, rec Record) {
 	}
 }
 
-func horizon(fromMs int64, on uint32, turns ...Flip) Horizon {
-	return Horizon{Zones: "1", FromMs: fromMs, UntilMs: fromMs + 35*dayMs, On: on, Flips: turns}
+func horizon(fromMs int64, on uint32, turns ...store.Flip) store.Horizon {
+	return store.Horizon{Zones: "1", FromMs: fromMs, UntilMs: fromMs + 35*store.DayMs, On: on, Flips: turns}
 }
 
-func office(ahead Horizon, shifts ...string) PutSchedule {
+func office(ahead store.Horizon, shifts ...string) PutSchedule {
 	c := PutSchedule{ID: "office", Name: "Office", Zone: "UTC", Ahead: ahead}
 	for _, name := range shifts {
 		c.Shifts = append(c.Shifts, Shift{Name: name, Days: []string{"mon"}, From: "09:00", To: "17:00"})
@@ -62,7 +64,7 @@ func office(ahead Horizon, shifts ...string) PutSchedule {
 
 // told returns what the last entry told of schedules.
 func (l *lab) told() (list []string) {
-	for rec := range l.state.Records.From(RecordID{l.state.Index, 0}) {
+	for rec := range l.state.Records.From(store.RecordID{l.state.Index, 0}) {
 		list = append(list, strings.TrimSpace(rec.Event.String()+" "+rec.Shift))
 	}
 	return list
@@ -80,7 +82,7 @@ func (l *lab) tells(want ...string) {
 func TestHorizonFromNowOn(t *testing.T) {
 	l := newLab(t)
 	now := l.nowMs
-	l.accept(office(horizon(now-10, 0, Flip{AtMs: now - 5, On: 1}, Flip{AtMs: now, On: 3}, Flip{AtMs: now + 1000, On: 0}), "early"))
+	l.accept(office(horizon(now-10, 0, store.Flip{AtMs: now - 5, On: 1}, store.Flip{AtMs: now, On: 3}, store.Flip{AtMs: now + 1000, On: 0}), "early"))
 	l.tells("schedule.changed", "schedule.opened", "shift.began early")
 	row, _ := l.state.Schedules.ByID("office")
 	if len(row.Ahead.Flips) != 1 || row.Ahead.FromMs != now {
@@ -95,12 +97,12 @@ func TestHorizonFromNowOn(t *testing.T) {
 func TestTurnsAfterStandstill(t *testing.T) {
 	l := newLab(t)
 	now := l.nowMs
-	l.accept(office(horizon(now, 1, Flip{AtMs: now + 1000, On: 0}, Flip{AtMs: now + 2000, On: 1}), "early"))
+	l.accept(office(horizon(now, 1, store.Flip{AtMs: now + 1000, On: 0}, store.Flip{AtMs: now + 2000, On: 1}), "early"))
 	l.nowMs += 10_000
 	l.apply()
 	l.tells("schedule.closed", "schedule.opened")
 	due := []int64{now + 1000, now + 2000}
-	for rec := range l.state.Records.From(RecordID{l.state.Index, 0}) {
+	for rec := range l.state.Records.From(store.RecordID{l.state.Index, 0}) {
 		if rec.FromMs != due[0] || rec.Actor != "system:timer" {
 			t.Errorf("%s was due at %d by %s", rec.Event, rec.FromMs-now, rec.Actor)
 		}
@@ -115,8 +117,8 @@ func TestTurnsAfterStandstill(t *testing.T) {
 // steps.
 func TestOpenWithoutTimers(t *testing.T) {
 	now := int64(1_800_000_000_000)
-	row := Schedule{Hours: ScheduleHours{Shifts: []ShiftRow{{Name: "a"}, {Name: "b"}}},
-		Ahead: horizon(now, 0, Flip{AtMs: now + 10, On: 1 | 4}, Flip{AtMs: now + 20, On: 2})}
+	row := store.Schedule{Hours: store.ScheduleHours{Shifts: []store.ShiftRow{{Name: "a"}, {Name: "b"}}},
+		Ahead: horizon(now, 0, store.Flip{AtMs: now + 10, On: 1 | 4}, store.Flip{AtMs: now + 20, On: 2})}
 	for _, test := range []struct {
 		after  int64
 		open   bool
@@ -153,19 +155,19 @@ func TestShiftsByName(t *testing.T) {
 func TestExtend(t *testing.T) {
 	l := newLab(t)
 	now := l.nowMs
-	l.accept(office(horizon(now, 0, Flip{AtMs: now + 1000, On: 1})))
+	l.accept(office(horizon(now, 0, store.Flip{AtMs: now + 1000, On: 1})))
 	row, _ := l.state.Schedules.ByID("office")
-	other := horizon(now, 0, Flip{AtMs: now + 5000, On: 1})
-	if r := l.refuse(ExtendSchedule{"office", row.Revision + 1, other}); r.Reason != RevisionMismatch || r.Revision != row.Revision {
+	other := horizon(now, 0, store.Flip{AtMs: now + 5000, On: 1})
+	if r := l.refuse(ExtendSchedule{"office", row.Revision + 1, other}); r.Reason != store.RevisionMismatch || r.Revision != row.Revision {
 		t.Errorf("refused for %+v", r)
 	}
-	for name, bad := range map[string]Horizon{
-		"falling": horizon(now, 0, Flip{AtMs: now + 2, On: 1}, Flip{AtMs: now + 1, On: 0}),
-		"before":  horizon(now, 0, Flip{AtMs: now, On: 1}), "behind": horizon(now, 0, Flip{AtMs: now + 35*dayMs, On: 1}),
-		"no such shift": horizon(now, 2), "no such shift later": horizon(now, 0, Flip{AtMs: now + 1, On: 2}),
-		"far": {FromMs: now, UntilMs: now + MaxHorizonMs + 1}, "backwards": {FromMs: now, UntilMs: now - 1},
+	for name, bad := range map[string]store.Horizon{
+		"falling": horizon(now, 0, store.Flip{AtMs: now + 2, On: 1}, store.Flip{AtMs: now + 1, On: 0}),
+		"before":  horizon(now, 0, store.Flip{AtMs: now, On: 1}), "behind": horizon(now, 0, store.Flip{AtMs: now + 35*store.DayMs, On: 1}),
+		"no such shift": horizon(now, 2), "no such shift later": horizon(now, 0, store.Flip{AtMs: now + 1, On: 2}),
+		"far": {FromMs: now, UntilMs: now + store.MaxHorizonMs + 1}, "backwards": {FromMs: now, UntilMs: now - 1},
 	} {
-		if r := l.refuse(ExtendSchedule{"office", row.Revision, bad}); r.Reason != Invalid {
+		if r := l.refuse(ExtendSchedule{"office", row.Revision, bad}); r.Reason != store.Invalid {
 			t.Errorf("%s: %+v", name, r)
 		}
 	}
@@ -199,12 +201,12 @@ func TestScheduleLimits(t *testing.T) {
 		for i := range n {
 			names = append(names, fmt.Sprint(i))
 		}
-		return office(Horizon{}, names...).Shifts
+		return office(store.Horizon{}, names...).Shifts
 	}
-	turns := func(n int) Horizon {
+	turns := func(n int) store.Horizon {
 		h := horizon(l.nowMs, 0)
 		for i := range n {
-			h.Flips = append(h.Flips, Flip{AtMs: h.FromMs + 1 + int64(i), On: 1})
+			h.Flips = append(h.Flips, store.Flip{AtMs: h.FromMs + 1 + int64(i), On: 1})
 		}
 		return h
 	}
@@ -213,28 +215,30 @@ func TestScheduleLimits(t *testing.T) {
 		return c
 	}
 	for pointer, make := range map[string]func(more int) PutSchedule{
-		"/weekly":     func(n int) PutSchedule { return PutSchedule{Weekly: hours(MaxWeekly + n)} },
-		"/exceptions": func(n int) PutSchedule { return PutSchedule{Exceptions: exceptions(MaxExceptions + n)} },
+		"/weekly":     func(n int) PutSchedule { return PutSchedule{Weekly: hours(store.MaxWeekly + n)} },
+		"/exceptions": func(n int) PutSchedule { return PutSchedule{Exceptions: exceptions(store.MaxExceptions + n)} },
 		"/exceptions/0/name": func(n int) PutSchedule {
-			return PutSchedule{Exceptions: []ScheduleException{{Date: "2026-12-25", Closed: true, Name: strings.Repeat("é", MaxHolidayRunes+n)}}}
+			return PutSchedule{Exceptions: []ScheduleException{{Date: "2026-12-25", Closed: true, Name: strings.Repeat("é", store.MaxHolidayRunes+n)}}}
 		},
-		"/shifts":        func(n int) PutSchedule { return PutSchedule{Shifts: shifts(MaxShifts + n)} },
-		"/shifts/0/name": func(n int) PutSchedule { return office(Horizon{}, strings.Repeat("é", MaxShiftNameRunes+n)) },
-		"/zone":          func(n int) PutSchedule { return PutSchedule{Zone: strings.Repeat("z", MaxZoneBytes+n)} },
-		"/weekly ":       func(n int) PutSchedule { return PutSchedule{Ahead: turns(MaxFlips + n)} },
+		"/shifts": func(n int) PutSchedule { return PutSchedule{Shifts: shifts(store.MaxShifts + n)} },
+		"/shifts/0/name": func(n int) PutSchedule {
+			return office(store.Horizon{}, strings.Repeat("é", store.MaxShiftNameRunes+n))
+		},
+		"/zone":    func(n int) PutSchedule { return PutSchedule{Zone: strings.Repeat("z", store.MaxZoneBytes+n)} },
+		"/weekly ": func(n int) PutSchedule { return PutSchedule{Ahead: turns(store.MaxFlips + n)} },
 	} {
 		l.accept(of(make(0)))
-		if r := l.refuse(of(make(1))); r.Reason != Invalid || len(r.Fields) != 1 || r.Fields[0].Pointer != strings.TrimSpace(pointer) {
+		if r := l.refuse(of(make(1))); r.Reason != store.Invalid || len(r.Fields) != 1 || r.Fields[0].Pointer != strings.TrimSpace(pointer) {
 			t.Errorf("%s: %+v", pointer, r)
 		}
 	}
-	for i := range MaxSchedules - 1 {
-		l.accept(PutSchedule{ID: ScheduleID(fmt.Sprint(i)), Name: "N", Zone: "UTC"})
+	for i := range store.MaxSchedules - 1 {
+		l.accept(PutSchedule{ID: store.ScheduleID(fmt.Sprint(i)), Name: "N", Zone: "UTC"})
 	}
-	if r := l.refuse(PutSchedule{ID: "more", Name: "N", Zone: "UTC"}); r.Reason != TooManySchedules {
+	if r := l.refuse(PutSchedule{ID: "more", Name: "N", Zone: "UTC"}); r.Reason != store.TooManySchedules {
 		t.Errorf("refused for %+v", r)
 	}
-	l.accept(office(Horizon{}), DeleteSchedule{"7"}, PutSchedule{ID: "more", Name: "N", Zone: "UTC"})
+	l.accept(office(store.Horizon{}), DeleteSchedule{"7"}, PutSchedule{ID: "more", Name: "N", Zone: "UTC"})
 }
 
 func TestTimesOfDay(t *testing.T) {

@@ -3,27 +3,28 @@ package fsm
 import (
 	"slices"
 
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/rotation"
 )
 
 // reseatAgent updates one agent's seat in a team after they joined or left one of its groups,
 // without visiting the other seats. It returns false, having changed nothing, if the whole team
 // must be reseated instead.
-func reseatAgent(tx *Tx, team Team, handle AgentHandle) (done bool) {
-	byList := team.Rotation.Order == OrderList
-	if seat, some := first(tx.Members.Ring(team.Handle).After(rotation.Key{})); byList && some && len(seat.Rank) == len(positionRank(0)) {
+func reseatAgent(tx *Tx, team store.Team, handle store.AgentHandle) (done bool) {
+	byList := team.Rotation.Order == store.OrderList
+	if seat, some := store.First(tx.Members.Ring(team.Handle).After(rotation.Key{})); byList && some && len(seat.Rank) == len(store.PositionRank(0)) {
 		return false // ranked before feature level 6
 	}
 	agent, _ := tx.Agents.Get(handle)
-	entry := team.Roster.entryOf(tx.State, handle)
+	entry := team.Roster.EntryOf(tx.State, handle)
 	m, seated := tx.Members.Of(team.Handle, handle)
-	tx.seating.spent += costOfTeam
+	tx.seating.spent += store.CostOfTeam
 	switch {
 	case seated && entry < 0:
 		serveChanged(tx, dropSeat(tx, team, handle))
 	case agent.Removed || entry < 0: // a removed agent is about to leave every other list
 	case seated:
-		return m.Weight == weightOf(tx.State, team, handle) && (!byList || m.Rank == rosterRank(entry, agent))
+		return m.Weight == weightOf(tx.State, team, handle) && (!byList || m.Rank == store.RosterRank(entry, agent))
 	default:
 		addSeat(tx, team, agent, entry)
 	}
@@ -31,28 +32,28 @@ func reseatAgent(tx *Tx, team Team, handle AgentHandle) (done bool) {
 }
 
 // addSeat seats an agent whom the given entry of the team's roster includes.
-func addSeat(tx *Tx, team Team, agent Agent, entry int) {
-	listing, rank := listingOf(tx.State, team), rosterRank(entry, agent)
-	at := placeInListing(tx.State, team, listing, spelling{rank, agent.Handle})
-	if team.Rotation.Order != OrderList {
+func addSeat(tx *Tx, team store.Team, agent store.Agent, entry int) {
+	listing, rank := listingOf(tx.State, team), store.RosterRank(entry, agent)
+	at := placeInListing(tx.State, team, listing, store.NameKey{rank, agent.Handle})
+	if team.Rotation.Order != store.OrderList {
 		rank = rankOf(tx, team.Rotation.Order, agent, uint32(at))
 	}
-	m := Member{Team: team.Handle, Agent: agent.Handle, JoinedMs: tx.NowMs,
+	m := store.Member{Team: team.Handle, Agent: agent.Handle, JoinedMs: tx.NowMs,
 		Verdict: rotation.Unavailable, Rank: rank, Weight: weightOf(tx.State, team, agent.Handle)}
 	tx.Members.Put(m)
 	team.Members++
 	tx.seating.moved = agent.Handle
-	changeTeamListing(tx, team, slices.Concat(listing[:at], []AgentHandle{agent.Handle}, listing[at:]))
+	changeTeamListing(tx, team, slices.Concat(listing[:at], []store.AgentHandle{agent.Handle}, listing[at:]))
 	rejudge(tx, team, m, agent)
-	ownerReturns(tx, agent.Handle, TeamChanged)
+	ownerReturns(tx, agent.Handle, store.TeamChanged)
 	serveChanged(tx, team)
 }
 
 // dropSeat removes a seated agent's seat, and stores and returns the team.
-func dropSeat(tx *Tx, team Team, agent AgentHandle) Team {
-	var listing []AgentHandle
-	if tx.Semantics >= seatBudgetSince {
-		listing = slices.DeleteFunc(slices.Clone(listingOf(tx.State, team)), func(h AgentHandle) bool { return h == agent })
+func dropSeat(tx *Tx, team store.Team, agent store.AgentHandle) store.Team {
+	var listing []store.AgentHandle
+	if tx.Semantics >= store.SeatBudgetSince {
+		listing = slices.DeleteFunc(slices.Clone(listingOf(tx.State, team)), func(h store.AgentHandle) bool { return h == agent })
 	}
 	unseat(tx, team.Handle, agent)
 	team.Members--

@@ -7,14 +7,16 @@ import (
 	"math/rand/v2"
 	"slices"
 	"testing"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // uncompressed returns a clone of s whose segments are not compressed.
-func uncompressed(s *State) *State {
+func uncompressed(s *store.State) *store.State {
 	plain := s.Clone()
-	plain.Records.full = nil
-	for _, full := range s.Records.full {
-		plain.Records.full = append(plain.Records.full, segment{first: full.first, firstMs: full.firstMs, data: full.whole(new([]byte))})
+	plain.Records.Full = nil
+	for _, full := range s.Records.Full {
+		plain.Records.Full = append(plain.Records.Full, store.Segment{First: full.First, FirstMs: full.FirstMs, Data: full.Whole(new([]byte))})
 	}
 	return plain
 }
@@ -24,11 +26,11 @@ func uncompressed(s *State) *State {
 func TestCompressedHistoryReadsBack(t *testing.T) {
 	random := rand.New(rand.NewPCG(4, 1))
 	l := newLab(t)
-	l.staff(3, RotationSettings{})
+	l.staff(3, store.RotationSettings{})
 	l.accept(available(0), PutHistoryRetention{Days: 7})
-	written := slices.Collect(l.state.Records.From(RecordID{}))
+	written := slices.Collect(l.state.Records.From(store.RecordID{}))
 	for round := 0; l.state.Forgotten.Segments < 2; round++ {
-		l.nowMs += dayMs / 16
+		l.nowMs += store.DayMs / 16
 		items := make([]Item, 1+random.IntN(80))
 		for k := range items {
 			items[k] = l.item(openIt(fmt.Sprint("c", round, "-", k)))
@@ -42,14 +44,14 @@ func TestCompressedHistoryReadsBack(t *testing.T) {
 			checkReaders(t, l.state, written, random)
 		}
 	}
-	if r := &l.state.Records; len(r.full) < 2 || r.full[1].blocks == nil {
-		t.Fatalf("%d full segments, and the second is not compressed", len(r.full))
+	if r := &l.state.Records; len(r.Full) < 2 || r.Full[1].Blocks == nil {
+		t.Fatalf("%d full segments, and the second is not compressed", len(r.Full))
 	}
 	data := snapshotIn(t, l.state)
 	if !bytes.Equal(data, snapshotIn(t, uncompressed(l.state))) {
 		t.Error("compression changes the snapshot")
 	}
-	restored, err := ReadSnapshot(bytes.NewReader(data))
+	restored, err := store.ReadSnapshot(bytes.NewReader(data))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -57,16 +59,16 @@ func TestCompressedHistoryReadsBack(t *testing.T) {
 	checkReaders(t, restored, written, random)
 }
 
-func checkReaders(t *testing.T, s *State, written []Record, random *rand.Rand) {
+func checkReaders(t *testing.T, s *store.State, written []store.Record, random *rand.Rand) {
 	t.Helper()
 	r := &s.Records
-	gone, _ := slices.BinarySearchFunc(written, s.Forgotten.Last.Next(), func(rec Record, id RecordID) int { return rec.ID.Compare(id) })
+	gone, _ := slices.BinarySearchFunc(written, s.Forgotten.Last.Next(), func(rec store.Record, id store.RecordID) int { return rec.ID.Compare(id) })
 	want := written[gone:]
-	if !slices.EqualFunc(slices.Collect(r.From(RecordID{})), want, same) {
+	if !slices.EqualFunc(slices.Collect(r.From(store.RecordID{})), want, store.SameRow) {
 		t.Fatalf("entry %d: the history differs from the %d records written", s.Index, len(want))
 	}
 	for i, rec := range written {
-		if found, ok := r.ByID(rec.ID); ok != (i >= gone) || ok && !same(found, rec) {
+		if found, ok := r.ByID(rec.ID); ok != (i >= gone) || ok && !store.SameRow(found, rec) {
 			t.Fatalf("entry %d: ByID(%s) returns %s, %t", s.Index, rec.ID, found.ID, ok)
 		}
 	}
@@ -89,9 +91,9 @@ func checkReaders(t *testing.T, s *State, written []Record, random *rand.Rand) {
 	}
 }
 
-func startsWith(records iter.Seq[Record], want []Record) bool {
+func startsWith(records iter.Seq[store.Record], want []store.Record) bool {
 	for rec := range records {
-		if len(want) == 0 || !same(rec, want[0]) {
+		if len(want) == 0 || !store.SameRow(rec, want[0]) {
 			break
 		}
 		want = want[1:]
@@ -101,10 +103,10 @@ func startsWith(records iter.Seq[Record], want []Record) bool {
 
 func TestHistoryIsCompressedToLessThanHalf(t *testing.T) {
 	l := newLab(t)
-	l.staff(20, RotationSettings{})
+	l.staff(20, store.RotationSettings{})
 	l.accept(available(0), available(7))
 	l.fill(3)
-	if full := l.state.Records.full[1]; full.data != nil || cap(full.compressed) > SegmentBytes/2 {
-		t.Errorf("a full segment keeps %d uncompressed and %d compressed bytes", len(full.data), cap(full.compressed))
+	if full := l.state.Records.Full[1]; full.Data != nil || cap(full.Compressed) > store.SegmentBytes/2 {
+		t.Errorf("a full segment keeps %d uncompressed and %d compressed bytes", len(full.Data), cap(full.Compressed))
 	}
 }

@@ -4,44 +4,22 @@ import (
 	"reflect"
 	"strconv"
 	"strings"
-)
 
-// The log and the state outlive the binary that wrote them, and during a rolling upgrade nodes
-// of two releases read each other's entries. New behaviour is therefore gated by a feature
-// level, State.Semantics. The leader raises it with RaiseSemantics once every node supports the
-// new level. Until then, and whenever older entries are replayed, Apply behaves as before and
-// writes nothing that the new level introduced.
-//
-// Give a new feature the level Semantics. If that level has been released (see
-// testdata/semantics), increment Semantics first. Then gate the feature:
-//
-//   - A field of a command, row or record: tag it since:"N", with omitempty or omitzero. Its
-//     zero value must mean the previous behaviour.
-//   - An enum value: tag the field since:"value=N", with commas between several values.
-//   - A command: use commandSince.
-//   - An event or a change of behaviour: check `tx.Semantics >= N`.
-const (
-	// FirstSemantics is the feature level of the first release, and of every state until an
-	// entry raises it.
-	FirstSemantics = 1
-
-	// Semantics is the highest feature level that this binary supports. A node stops before
-	// applying an entry that needs a higher one.
-	Semantics = 9
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 const sinceTag = "since"
 
 var (
 	remarkType    = reflect.TypeFor[Remark]()
-	conditionType = reflect.TypeFor[Condition]()
+	conditionType = reflect.TypeFor[store.Condition]()
 )
 
 // Needs returns the feature level that must be active before the item can be written to the log.
 func (it Item) Needs() uint32 {
 	at, known := searchKind(it.Kind)
 	if !known {
-		return Semantics + 1
+		return store.Semantics + 1
 	}
 	r := registrations[at]
 	if !r.later && r.typ != reflect.TypeFor[MakeChanges]() {
@@ -49,7 +27,7 @@ func (it Item) Needs() uint32 {
 	}
 	command, err := r.decode(it.Body)
 	if err != nil {
-		return Semantics + 1
+		return store.Semantics + 1
 	}
 	need := max(r.since, neededBy(reflect.ValueOf(command)))
 	if several, ok := command.(MakeChanges); ok {
@@ -63,7 +41,7 @@ func (it Item) Needs() uint32 {
 // error before applying it.
 func NewEntry(inForce uint32, timeMs int64, items []Item) Entry {
 	e := Entry{Format: EntryFormat, MinSemantics: inForce, TimeMs: timeMs, Items: items}
-	if inForce >= Semantics {
+	if inForce >= store.Semantics {
 		return e // no item that this binary can read needs more
 	}
 	for _, it := range items {
@@ -74,7 +52,7 @@ func NewEntry(inForce uint32, timeMs int64, items []Item) Entry {
 
 // neededBy returns the highest feature level required by the fields and enum values set in v.
 func neededBy(v reflect.Value) (need uint32) {
-	need = FirstSemantics
+	need = store.FirstSemantics
 	switch v.Kind() {
 	case reflect.String:
 		if v.Type() == remarkType {
@@ -90,7 +68,7 @@ func neededBy(v reflect.Value) (need uint32) {
 		}
 	case reflect.Struct:
 		if v.Type() == conditionType {
-			need = comparisonNeeds(&Condition{Field: v.FieldByName("Field").String(), Op: v.FieldByName("Op").String()})
+			need = comparisonNeeds(&store.Condition{Field: v.FieldByName("Field").String(), Op: v.FieldByName("Op").String()})
 		}
 		for i := range v.NumField() {
 			if field := v.Field(i); !field.IsZero() {
@@ -111,15 +89,15 @@ type coming struct {
 func cameWith(f reflect.StructField) coming {
 	tag := f.Tag.Get(sinceTag)
 	if tag == "" {
-		return coming{field: FirstSemantics}
+		return coming{field: store.FirstSemantics}
 	}
-	c := coming{field: FirstSemantics, words: map[string]uint32{}}
+	c := coming{field: store.FirstSemantics, words: map[string]uint32{}}
 	for part := range strings.SplitSeq(tag, ",") {
 		word, number, ofWord := strings.Cut(part, "=")
 		if !ofWord {
 			number = word
 		}
-		n := uint32(must(strconv.ParseUint(number, 10, 32)))
+		n := uint32(store.Must(strconv.ParseUint(number, 10, 32)))
 		if ofWord {
 			c.words[word] = n
 		} else {

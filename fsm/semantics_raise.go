@@ -1,5 +1,7 @@
 package fsm
 
+import "github.com/rondohq/rondo/fsm/store"
+
 // RaiseSemantics raises the cluster's feature level irreversibly. Later entries can use the new
 // features, and an older binary stops before this entry.
 type RaiseSemantics struct {
@@ -14,26 +16,26 @@ const foundedAtSince = 6 // Meta.FoundedAt
 
 // Check implements Command.
 func (c RaiseSemantics) Check() error {
-	var check checker
-	if c.To < FirstSemantics || c.To > Semantics {
-		check.add("/to", "out_of_range", "%d is out of range; it must be from %d to %d", c.To, FirstSemantics, Semantics)
+	var check store.Checker
+	if c.To < store.FirstSemantics || c.To > store.Semantics {
+		check.Add("/to", "out_of_range", "%d is out of range; it must be from %d to %d", c.To, store.FirstSemantics, store.Semantics)
 	}
-	return check.err()
+	return check.Err()
 }
 
-func (c RaiseSemantics) apply(tx *Tx) (Result, error) {
-	result := Result{Subject: Subject{Noun: NounNode}}
+func (c RaiseSemantics) apply(tx *Tx) (store.Result, error) {
+	result := store.Result{Subject: store.Subject{Noun: store.NounNode}}
 	if c.To <= tx.Semantics {
 		return result, nil
 	}
 	if behind := tx.Nodes.Behind(c.To); len(behind) > 0 {
-		var nodes saidList
+		var nodes store.SentenceList
 		for _, n := range behind {
-			nodes = append(nodes, saying("%s runs %s", n.ID, n.Version))
+			nodes = append(nodes, store.Say("%s runs %s", n.ID, n.Version))
 		}
-		return Result{}, reject(UpgradeUnfinished, "%s: upgrade each listed node first, or remove it if it is permanently gone", nodes)
+		return store.Result{}, store.Reject(store.UpgradeUnfinished, "%s: upgrade each listed node first, or remove it if it is permanently gone", nodes)
 	}
-	if tx.Semantics < accessSemantics && c.To >= accessSemantics {
+	if tx.Semantics < store.AccessSemantics && c.To >= store.AccessSemantics {
 		tx.Settings.RestrictSupervisors = true // earlier levels hid closed inboxes from supervisors too
 		revokeOrphanedTokens(tx)
 	}
@@ -48,18 +50,8 @@ func (c RaiseSemantics) apply(tx *Tx) (Result, error) {
 		tx.FoundedAt = c.To
 	}
 	if !c.Founding {
-		tx.emit(Record{Event: ClusterUpgraded}, nil)
+		tx.emit(store.Record{Event: store.ClusterUpgraded}, nil)
 	}
 	result.Created = true
 	return result, nil
-}
-
-// Behind returns the nodes whose announced release does not support the feature level.
-func (t Nodes) Behind(semantics uint32) (behind []Node) {
-	for row := range t.All() {
-		if !row.Forgotten && row.Semantics < semantics {
-			behind = append(behind, row)
-		}
-	}
-	return behind
 }

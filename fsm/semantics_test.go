@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"github.com/rondohq/rondo/fsm/domains"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/rotation"
 )
 
@@ -118,7 +119,7 @@ var laterTables = map[string]uint32{"accounts": 8, "tokens": 2, "sessions": 2, "
 // beside this one that know exactly them.
 func TestSemantics(t *testing.T) {
 	found := catalogue(t)
-	for n := uint32(FirstSemantics); n <= Semantics; n++ {
+	for n := uint32(store.FirstSemantics); n <= store.Semantics; n++ {
 		var have []string
 		for thing, since := range found {
 			if since == n {
@@ -132,15 +133,15 @@ func TestSemantics(t *testing.T) {
 			err = os.WriteFile(path, []byte(strings.Join(have, "\n")+"\n"), 0o644)
 			data = []byte(strings.Join(have, "\n"))
 		}
-		if os.IsNotExist(err) && n == Semantics {
+		if os.IsNotExist(err) && n == store.Semantics {
 			continue // still open
 		}
 		if err != nil {
 			t.Fatal(err)
 		}
 		released := strings.Split(strings.TrimSpace(string(data)), "\n")
-		next := uint32(Semantics)
-		if n == Semantics {
+		next := uint32(store.Semantics)
+		if n == store.Semantics {
 			next++
 		}
 		for _, thing := range have {
@@ -148,7 +149,7 @@ func TestSemantics(t *testing.T) {
 				t.Errorf("%q is new, but feature level %d is released. Declare it as level %d: "+
 					"for a field, add a since tag; for a command, use commandSince in fsm/commands.go; "+
 					"for an event, cause, note, verdict or warning, add a row to laterWords in fsm/semantics_test.go; "+
-					"for a table, add one to laterTables. If Semantics in fsm/semantics.go is lower, raise it", thing, n, next)
+					"for a table, add one to laterTables. If Semantics in fsm/store/semantics.go is lower, raise it", thing, n, next)
 			}
 		}
 		for _, thing := range released {
@@ -172,49 +173,49 @@ func catalogue(t *testing.T) map[string]uint32 {
 		add("command "+r.name, r.since)
 		fieldsOf(t, r.typ, r.name, r.since, add, nil)
 	}
-	fieldsOf(t, reflect.TypeFor[Entry](), "entry", FirstSemantics, add, nil)
-	fieldsOf(t, reflect.TypeFor[snapshotHeader](), "header", FirstSemantics, add, nil)
-	fieldsOf(t, reflect.TypeFor[Record](), "record", FirstSemantics, add, nil)
-	state := reflect.TypeFor[State]()
+	fieldsOf(t, reflect.TypeFor[Entry](), "entry", store.FirstSemantics, add, nil)
+	fieldsOf(t, reflect.TypeFor[store.SnapshotHeader](), "header", store.FirstSemantics, add, nil)
+	fieldsOf(t, reflect.TypeFor[store.Record](), "record", store.FirstSemantics, add, nil)
+	state := reflect.TypeFor[store.State]()
 	for i := range state.NumField() {
 		if all, ok := state.Field(i).Type.MethodByName("All"); ok {
 			row := all.Type.Out(0).In(0).In(0) // iter.Seq[row]
 			// The table of tombstones was released under the name "traces".
 			name := strings.Replace(strings.ToLower(state.Field(i).Name), "tombstones", "traces", 1)
-			fieldsOf(t, row, "row of "+name, max(FirstSemantics, laterTables[name]), add, nil)
+			fieldsOf(t, row, "row of "+name, max(store.FirstSemantics, laterTables[name]), add, nil)
 		}
 	}
 	for _, right := range rights {
-		for role := range roleCount {
+		for role := range store.RoleCount {
 			if right.Of(role) {
 				add(fmt.Sprintf("right %s of %s", right.Right, role), max(2, laterRights[right.Right])) // Apply judges by them
 			}
 		}
 	}
 	lists := enumerations()
-	lists["warning"] = Warnings(math.MaxUint32).Names()
+	lists["warning"] = store.Warnings(math.MaxUint32).Names()
 	for v := rotation.Eligible; v.String() != "unknown"; v++ {
 		lists["verdict"] = append(lists["verdict"], v.String())
 	}
 	for list, words := range lists {
 		for _, word := range words {
-			add(list+" "+word, max(FirstSemantics, laterWords[list+" "+word]))
+			add(list+" "+word, max(store.FirstSemantics, laterWords[list+" "+word]))
 		}
 	}
 	every := slices.Concat(samples, slices.Collect(maps.Values(laterSamples)))
 	for _, c := range every {
 		wordsOf(c, add)
 	}
-	for _, list := range [][]string{triggerNames(), conditionFieldNames(), greetingNames()} {
+	for _, list := range [][]string{store.TriggerNames(), store.ConditionFieldNames(), store.GreetingNames()} {
 		for _, word := range list {
-			since := max(FirstSemantics, laterWords["word of rules "+word])
-			if field, _ := conditionFieldOf(word); field != nil {
-				since = field.since()
+			since := max(store.FirstSemantics, laterWords["word of rules "+word])
+			if field, _ := store.ConditionFieldOf(word); field != nil {
+				since = field.Since()
 			}
 			add("word of rules "+word, since)
 		}
 	}
-	for level := uint32(domains.FirstLevel); level <= Semantics; level++ {
+	for level := uint32(domains.FirstLevel); level <= store.Semantics; level++ {
 		add(fmt.Sprintf("domain lists of level %d: %s", level, domains.Digest(level)), level)
 	}
 	return found
@@ -268,7 +269,7 @@ func wordsOf(c Command, add func(string, uint32)) {
 		}
 		since := max(since, came.field)
 		set("no such word")
-		r, _ := c.Check().(*Rejection) //nolint:errorlint // Check gives nothing else
+		r, _ := c.Check().(*store.Rejection) //nolint:errorlint // Check gives nothing else
 		set("")
 		if r == nil {
 			return
@@ -276,7 +277,7 @@ func wordsOf(c Command, add func(string, uint32)) {
 		for _, f := range r.Fields {
 			if _, list, ok := strings.Cut(f.Detail, " is not one of "); ok {
 				for word := range strings.SplitSeq(list, ", ") {
-					add(fmt.Sprintf("%s %s takes %s", kindOf(c).Name(), f.Pointer, word), max(FirstSemantics, since, later[word]))
+					add(fmt.Sprintf("%s %s takes %s", kindOf(c).Name(), f.Pointer, word), max(store.FirstSemantics, since, later[word]))
 				}
 			}
 		}
@@ -380,7 +381,7 @@ func TestNeededSemantics(t *testing.T) {
 func keepsTo(t interface {
 	Helper()
 	Fatalf(format string, args ...any)
-}, s *State,
+}, s *store.State,
 ) {
 	t.Helper()
 	if need := neededBy(reflect.ValueOf(s.Meta)); need > s.Semantics {
@@ -398,7 +399,7 @@ func keepsTo(t interface {
 			}
 		}
 	}
-	for rec := range s.Records.From(RecordID{}) {
+	for rec := range s.Records.From(store.RecordID{}) {
 		if need := max(neededBy(reflect.ValueOf(rec)), laterWords["event "+rec.Event.String()]); need > s.Semantics {
 			t.Fatalf("a record needs semantics %d, and %d are in force: %+v", need, s.Semantics, rec)
 		}

@@ -95,7 +95,8 @@ func sentencesInSource(t *testing.T) map[string]string {
 	files := token.NewFileSet()
 	var parsed []*ast.File
 	paths, _ := filepath.Glob("*.go")
-	for _, path := range paths {
+	stored, _ := filepath.Glob("store/*.go")
+	for _, path := range append(paths, stored...) {
 		if strings.HasSuffix(path, "_test.go") {
 			continue
 		}
@@ -119,7 +120,7 @@ func sentencesInSource(t *testing.T) map[string]string {
 			}
 		}
 	}
-	if formatOf["reject"] != 1 || formatOf[".add"] != 2 {
+	if formatOf["Reject"] != 1 || formatOf[".Add"] != 2 {
 		t.Fatalf("what takes a format is not found: %v", formatOf)
 	}
 	found := map[string]string{}
@@ -168,6 +169,9 @@ func calledName(call *ast.CallExpr) string {
 	case *ast.Ident:
 		return f.Name
 	case *ast.SelectorExpr:
+		if pkg, ok := f.X.(*ast.Ident); ok && pkg.Name == "store" {
+			return f.Sel.Name
+		}
 		return "." + f.Sel.Name
 	default:
 		return ""

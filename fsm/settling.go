@@ -1,6 +1,9 @@
 package fsm
 
-import "github.com/rondohq/rondo/rotation"
+import (
+	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/rotation"
+)
 
 // MaxDwellSeconds is the maximum of dwell_seconds.
 const MaxDwellSeconds = 3600
@@ -10,8 +13,8 @@ const MaxDwellSeconds = 3600
 // the team ignores presence, or if the member was already eligible or only at the drain limit.
 //
 // It also maintains the member's timer. The caller stores the row.
-func settling(tx *Tx, team Team, row *Member, agent Agent) bool {
-	tx.Timers.Delete(row.settledTimer())
+func settling(tx *Tx, team store.Team, row *store.Member, agent store.Agent) bool {
+	tx.Timers.Delete(row.SettledTimer())
 	was := row.Verdict
 	row.SettledMs = 0
 	if team.DwellMs == 0 || team.Rotation.AssignTo == rotation.AssignToAnyone ||
@@ -23,20 +26,16 @@ func settling(tx *Tx, team Team, row *Member, agent Agent) bool {
 		return false
 	}
 	row.SettledMs = due
-	tx.Timers.Put(row.settledTimer())
+	tx.Timers.Put(row.SettledTimer())
 	return true
 }
 
-func (m Member) settledTimer() Timer {
-	return Timer{DueMs: m.SettledMs, Kind: TimerSettled, Team: m.Team, Agent: m.Agent}
-}
-
 // hasSettled re-evaluates a member whose dwell time has ended.
-func hasSettled(tx *Tx, agent Agent, handle TeamHandle) {
+func hasSettled(tx *Tx, agent store.Agent, handle store.TeamHandle) {
 	team, _ := tx.Teams.Get(handle)
 	m, ok := tx.Members.Of(handle, agent.Handle)
 	if ok && rejudge(tx, team, m, agent) {
-		serveOnTimer(tx, team, agent.Handle, PresenceChanged)
+		serveOnTimer(tx, team, agent.Handle, store.PresenceChanged)
 	}
-	ownerReturns(tx, agent.Handle, PresenceChanged)
+	ownerReturns(tx, agent.Handle, store.PresenceChanged)
 }

@@ -3,9 +3,11 @@ package fsm
 import (
 	"fmt"
 	"testing"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
 
-func (l *lab) refuseAs(want Reason, c Command) {
+func (l *lab) refuseAs(want store.Reason, c Command) {
 	l.t.Helper()
 	if r := l.apply(l.item(c))[0].Rejection; r == nil || r.Reason != want {
 		l.t.Fatalf("%T: %+v, want %s", c, r, want)
@@ -18,10 +20,10 @@ func TestSizeLimits(t *testing.T) {
 		limit       int
 		put, remove func(i int) Command
 	}{
-		{"agents", MaxAgents, putAgent, func(i int) Command { return DeleteAgent{ID: agentID(i)} }},
-		{"teams", MaxTeams, func(i int) Command { return PutTeam{ID: teamID(i), Name: "T"} }, func(i int) Command { return DeleteTeam{teamID(i)} }},
-		{"groups", MaxGroups, func(i int) Command { return PutGroup{ID: GroupID(teamID(i)), Name: "G"} }, func(i int) Command { return DeleteGroup{GroupID(teamID(i))} }},
-		{"inboxes", MaxInboxes, func(i int) Command { return PutInbox{ID: InboxID(teamID(i)), Name: "I"} }, func(i int) Command { return DeleteInbox{Inbox: InboxID(teamID(i))} }},
+		{"agents", store.MaxAgents, putAgent, func(i int) Command { return DeleteAgent{ID: agentID(i)} }},
+		{"teams", store.MaxTeams, func(i int) Command { return PutTeam{ID: teamID(i), Name: "T"} }, func(i int) Command { return DeleteTeam{teamID(i)} }},
+		{"groups", store.MaxGroups, func(i int) Command { return PutGroup{ID: store.GroupID(teamID(i)), Name: "G"} }, func(i int) Command { return DeleteGroup{store.GroupID(teamID(i))} }},
+		{"inboxes", store.MaxInboxes, func(i int) Command { return PutInbox{ID: store.InboxID(teamID(i)), Name: "I"} }, func(i int) Command { return DeleteInbox{Inbox: store.InboxID(teamID(i))} }},
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			l := newLab(t)
@@ -30,13 +32,13 @@ func TestSizeLimits(t *testing.T) {
 				commands = append(commands, test.put(i))
 			}
 			l.acceptAll(commands)
-			l.refuseAs(LimitReached, test.put(test.limit))
+			l.refuseAs(store.LimitReached, test.put(test.limit))
 
-			l.state.Semantics = sizeLimitsSince - 1
+			l.state.Semantics = store.SizeLimitsSince - 1
 			l.accept(test.put(test.limit))
-			l.state.Semantics = sizeLimitsSince
+			l.state.Semantics = store.SizeLimitsSince
 			l.accept(test.put(0), test.remove(0))
-			l.refuseAs(LimitReached, test.put(0))
+			l.refuseAs(store.LimitReached, test.put(0))
 			l.accept(test.remove(1), test.put(0))
 		})
 	}
@@ -44,7 +46,7 @@ func TestSizeLimits(t *testing.T) {
 
 // paddedSeats is a table of seats that claims to have more rows, since a million real ones take too long.
 type paddedSeats struct {
-	Table[memberKey, Member]
+	store.Table[store.MemberKey, store.Member]
 	more int
 }
 
@@ -54,34 +56,34 @@ func TestSeatLimit(t *testing.T) {
 	l := groupInTeams(t, 10, 3)
 	l.accept(PutTeam{ID: "plain", Name: "P"})
 	seats := l.state.Members.Table
-	leave := func(room int) { l.state.Members.Table = paddedSeats{seats, MaxSeats - seats.Len() - room} }
+	leave := func(room int) { l.state.Members.Table = paddedSeats{seats, store.MaxSeats - seats.Len() - room} }
 
 	leave(2)
-	l.refuseAs(LimitReached, PutGroupMember{"g", agentID(0)})
-	l.refuseAs(LimitReached, PutTeam{ID: "new", Name: "N", Members: []TeamMember{{Group: "g"}}})
+	l.refuseAs(store.LimitReached, PutGroupMember{"g", agentID(0)})
+	l.refuseAs(store.LimitReached, PutTeam{ID: "new", Name: "N", Members: []TeamMember{{Group: "g"}}})
 	leave(3)
 	l.accept(PutGroupMember{"g", agentID(0)})
-	l.refuseAs(LimitReached, PutMember{Team: "plain", Agent: agentID(0)})
+	l.refuseAs(store.LimitReached, PutMember{Team: "plain", Agent: agentID(0)})
 
 	leave(-100)
 	l.accept(groupOf(5, 11), DeleteGroupMember{"g", agentID(5)}, PutTeam{ID: teamID(0), Name: "Renamed", Members: []TeamMember{{Group: "g"}}})
-	l.refuseAs(LimitReached, PutGroupMember{"g", agentID(5)})
+	l.refuseAs(store.LimitReached, PutGroupMember{"g", agentID(5)})
 }
 
 // TestLimitsCountSeatsThatAreDue: requests cannot outrun the chores that add seats.
 func TestLimitsCountSeatsThatAreDue(t *testing.T) {
 	const size = 100
-	l := groupInTeams(t, size, MaxTeamsOfGroup)
+	l := groupInTeams(t, size, store.MaxTeamsOfGroup)
 	commands := []Command{PutGroup{ID: "h", Name: "H"}}
-	for i := range MaxTeamsOfAgent - MaxTeamsOfGroup + 1 {
-		commands = append(commands, PutTeam{ID: TeamID(fmt.Sprint("h", i)), Name: "H", Members: []TeamMember{{Group: "h"}}})
+	for i := range store.MaxTeamsOfAgent - store.MaxTeamsOfGroup + 1 {
+		commands = append(commands, PutTeam{ID: store.TeamID(fmt.Sprint("h", i)), Name: "H", Members: []TeamMember{{Group: "h"}}})
 	}
 	l.acceptAll(commands)
 	seats := l.state.Members.Table
-	l.state.Members.Table = paddedSeats{seats, MaxSeats - seats.Len() - 2*MaxTeamsOfGroup}
+	l.state.Members.Table = paddedSeats{seats, store.MaxSeats - seats.Len() - 2*store.MaxTeamsOfGroup}
 	l.accept(groupOf(1, size+2))
-	l.refuseAs(TooManyTeams, PutGroupMember{"h", agentID(size + 2)})
-	l.refuseAs(LimitReached, PutMember{Team: "h0", Agent: agentID(0)})
+	l.refuseAs(store.TooManyTeams, PutGroupMember{"h", agentID(size + 2)})
+	l.refuseAs(store.LimitReached, PutMember{Team: "h0", Agent: agentID(0)})
 	if l.state.Chores.Len() == 0 {
 		t.Error("no team was waiting")
 	}
@@ -91,10 +93,10 @@ func TestSeatsOfChangesAreBounded(t *testing.T) {
 	const size = 500
 	l := groupInTeams(t, size, 0)
 	var several MakeChanges
-	for i := range MaxSeatsOfChanges/size + 1 {
+	for i := range store.MaxSeatsOfChanges/size + 1 {
 		several.Changes = append(several.Changes, NewChange(l.item(PutTeam{ID: teamID(i), Name: "T", Members: []TeamMember{{Group: "g"}}})))
 	}
-	if r := l.refuse(several); r.Reason != LimitReached {
+	if r := l.refuse(several); r.Reason != store.LimitReached {
 		t.Errorf("%+v", r)
 	}
 	l.accept(MakeChanges{several.Changes[:10]})

@@ -6,50 +6,52 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // TestSketches: a sketch says what the whole record says, of each that reports count, from
 // any record on and over several segments.
 func TestSketches(t *testing.T) {
 	l := newLab(t)
-	l.staff(4, RotationSettings{OfferSeconds: number(30)})
+	l.staff(4, store.RotationSettings{OfferSeconds: number(30)})
 	l.accept(available(0), available(1))
 	for i := range 700 {
-		id := ConversationID(fmt.Sprint("c", i))
+		id := store.ConversationID(fmt.Sprint("c", i))
 		l.accept(openIt(string(id)), PutPresence{Agent: agentID(1), Status: []string{"away", "available"}[i%2], Reason: strings.Repeat("\u20ac", 150)})
-		l.accept(AddMessage{Conversation: id, ID: fmt.Sprint("m", i), MintedID: id + "n", Direction: Outbound.String(), Automatic: i%3 == 0})
+		l.accept(AddMessage{Conversation: id, ID: fmt.Sprint("m", i), MintedID: id + "n", Direction: store.Outbound.String(), Automatic: i%3 == 0})
 		if i%5 == 0 {
 			l.accept(CloseConversation{Conversation: id})
 		}
 		l.nowMs += 20_000
 	}
-	if n := len(l.state.Records.full); n < 1 {
+	if n := len(l.state.Records.Full); n < 1 {
 		t.Fatalf("%d full segments", n)
 	}
-	var want []Record
-	for rec := range l.state.Records.From(RecordID{}) {
-		if rec.Decision == nil && !sketched[rec.Event] {
+	var want []store.Record
+	for rec := range l.state.Records.From(store.RecordID{}) {
+		if rec.Decision == nil && !store.SketchedEvents[rec.Event] {
 			continue
 		}
-		kept := Record{ID: rec.ID, Seq: rec.Seq, TimeMs: rec.TimeMs, Event: rec.Event, Conversation: rec.Conversation, Agent: rec.Agent, Team: rec.Team, Inbox: rec.Inbox}
-		if rec.Automatic = rec.Automatic && rec.Event == MessageSent; rec.Event == MessageSent {
+		kept := store.Record{ID: rec.ID, Seq: rec.Seq, TimeMs: rec.TimeMs, Event: rec.Event, Conversation: rec.Conversation, Agent: rec.Agent, Team: rec.Team, Inbox: rec.Inbox}
+		if rec.Automatic = rec.Automatic && rec.Event == store.MessageSent; rec.Event == store.MessageSent {
 			kept.Actor, kept.Automatic = rec.Actor, rec.Automatic
 		}
 		if kept.Routing.Override.Strategy = rec.Routing.Override.Strategy; rec.MessageID != "" {
-			kept.MessageID = SketchedMessage
+			kept.MessageID = store.SketchedMessage
 		}
 		if d := rec.Decision; d != nil {
-			kept.Decision = &Decision{Kind: d.Kind, Assignee: d.Assignee, Before: d.Before, Turn: d.Turn, Passed: d.Passed, Cause: d.Cause}
+			kept.Decision = &store.Decision{Kind: d.Kind, Assignee: d.Assignee, Before: d.Before, Turn: d.Turn, Passed: d.Passed, Cause: d.Cause}
 		}
 		want = append(want, kept)
 	}
 	for _, from := range []int{0, 1, len(want) / 2, len(want) - 1, len(want)} {
-		after := RecordID{}
+		after := store.RecordID{}
 		if from > 0 {
 			after = want[from-1].ID
 		}
 		i := from
-		for rec := range Sketches(&l.state.Records, after) {
+		for rec := range store.Sketches(&l.state.Records, after) {
 			got := *rec
 			if d := got.Decision; d != nil {
 				one := *d

@@ -1,6 +1,10 @@
 package fsm
 
-import "maps"
+import (
+	"maps"
+
+	"github.com/rondohq/rondo/fsm/store"
+)
 
 func init() {
 	samples = append(samples, PutReportSettings{new(false)})
@@ -10,10 +14,10 @@ func init() {
 		"later entry of inbox.put, service level": PutInbox{ID: "wa", Name: "WhatsApp", ServiceLevel: target},
 	})
 	maps.Copy(laterRows, map[string]any{
-		"teams, service level":          Team{Handle: 2, ID: "sales", ServiceLevel: ServiceLevel{90, 120_000, 3}},
-		"inboxes, service level":        Inbox{Handle: 4, ID: "sms", ServiceLevel: ServiceLevel{80, 30_000, ClockOfInbox}},
-		"conversations, first response": Conversation{Handle: 9, ID: "c1", Response: Response{1, 2, 3, true, true, true}},
-		"queues, served":                Queue{Team: 2, Waiting: 1, Served: []int64{5, 6}},
-		"report settings":               ReportSettings{true, 4},
+		"teams, service level":          store.Team{Handle: 2, ID: "sales", ServiceLevel: store.ServiceLevel{90, 120_000, 3}},
+		"inboxes, service level":        store.Inbox{Handle: 4, ID: "sms", ServiceLevel: store.ServiceLevel{80, 30_000, store.ClockOfInbox}},
+		"conversations, first response": store.Conversation{Handle: 9, ID: "c1", Response: store.Response{1, 2, 3, true, true, true}},
+		"queues, served":                store.Queue{Team: 2, Waiting: 1, Served: []int64{5, 6}},
+		"report settings":               store.ReportSettings{true, 4},
 	})
 }

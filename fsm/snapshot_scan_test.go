@@ -5,6 +5,8 @@ import (
 	"reflect"
 	"slices"
 	"testing"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // TestScanCountsWhatReadRestores, and notices what it notices.
@@ -14,12 +16,12 @@ func TestScanCountsWhatReadRestores(t *testing.T) {
 	if err := s.WriteSnapshot(&whole); err != nil {
 		t.Fatal(err)
 	}
-	meta, sizes, err := ScanSnapshot(bytes.NewReader(whole.Bytes()))
+	meta, sizes, err := store.ScanSnapshot(bytes.NewReader(whole.Bytes()))
 	if err != nil || !reflect.DeepEqual(meta, s.Meta) {
 		t.Fatalf("%+v, %v, want %+v", meta, err, s.Meta)
 	}
 	rows := func(name string) uint64 {
-		at := slices.IndexFunc(sizes, func(t TableSize) bool { return t.Name == name })
+		at := slices.IndexFunc(sizes, func(t store.TableSize) bool { return t.Name == name })
 		if at < 0 || sizes[at].Rows > 0 && sizes[at].Bytes == 0 {
 			t.Errorf("table %s: %+v", name, sizes)
 			return 0
@@ -28,7 +30,7 @@ func TestScanCountsWhatReadRestores(t *testing.T) {
 	}
 	for name, want := range map[string]int{
 		"agents": s.Agents.Len(), "conversations": s.Conversations.Len(), "keys": s.Keys.Len(),
-		"nodes": s.Nodes.Len(), "records": segmentCount(&s.Records),
+		"nodes": s.Nodes.Len(), "records": store.SegmentCount(&s.Records),
 	} {
 		if got := rows(name); want == 0 || got != uint64(want) {
 			t.Errorf("%s: %d rows, want %d and some", name, got, want)
@@ -37,7 +39,7 @@ func TestScanCountsWhatReadRestores(t *testing.T) {
 	for i := range whole.Len() {
 		flipped := bytes.Clone(whole.Bytes())
 		flipped[i] ^= 4
-		if _, _, err := ScanSnapshot(bytes.NewReader(flipped)); err == nil {
+		if _, _, err := store.ScanSnapshot(bytes.NewReader(flipped)); err == nil {
 			t.Fatalf("a flipped bit of byte %d is not noticed", i)
 		}
 	}

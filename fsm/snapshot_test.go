@@ -10,17 +10,19 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // everything is a lab whose state has a row in every table.
 func everything(t *testing.T) *lab {
 	l := newLab(t)
-	l.staff(5, RotationSettings{Per: "inbox", DrainBurst: number(1)})
+	l.staff(5, store.RotationSettings{Per: "inbox", DrainBurst: number(1)})
 	l.accept(available(0), openIt("c1"), openIt("c2"), PutPresence{Agent: agentID(0), Status: "away"}, openIt("c3"), openIt("c4"), openIt("c5"))
 	l.accept(available(1), AnnounceNode{ID: "n1", HTTP: "127.0.0.1:4600", Cluster: "127.0.0.1:4601"},
-		CloseConversation{"c1"}, ReceiveMessage{Inbox: "i", ID: "m1", From: Sender{Address: "+1", Name: "Ann"}, MintedContact: "p-m1", MintedID: "m1"})
+		CloseConversation{"c1"}, ReceiveMessage{Inbox: "i", ID: "m1", From: store.Sender{Address: "+1", Name: "Ann"}, MintedContact: "p-m1", MintedID: "m1"})
 	_ = l.refuse(ClaimConversation{Conversation: "c2", Agent: agentID(3)})
-	l.accept(office(horizon(l.nowMs, 1, Flip{AtMs: l.nowMs + 1000, On: 3}), "early"))
+	l.accept(office(horizon(l.nowMs, 1, store.Flip{AtMs: l.nowMs + 1000, On: 3}), "early"))
 	s := l.state
 	for name, rows := range map[string]int{
 		"agents": s.Agents.Len(), "teams": s.Teams.Len(), "members": s.Members.Len(), "cursors": s.Cursors.Len(), "inboxes": s.Inboxes.Len(),
@@ -37,11 +39,11 @@ func everything(t *testing.T) *lab {
 
 func refused(t *testing.T, data []byte, what string) {
 	t.Helper()
-	s, err := ReadSnapshot(bytes.NewReader(data))
+	s, err := store.ReadSnapshot(bytes.NewReader(data))
 	if err == nil || s != nil {
 		t.Fatalf("a snapshot was accepted with %s", what)
 	}
-	if !errors.Is(err, ErrSnapshot) {
+	if !errors.Is(err, store.ErrSnapshot) {
 		t.Fatalf("%s: %v, want an error that is ErrSnapshot", what, err)
 	}
 }
@@ -66,7 +68,7 @@ func TestDamagedSnapshotsAreRefused(t *testing.T) {
 	refused(t, append(bytes.Clone(data), 0), "a byte behind it")
 	refused(t, append(bytes.Clone(data), data...), "itself behind it")
 	refused(t, nil, "nothing")
-	if _, err := ReadSnapshot(io.MultiReader(bytes.NewReader(data[:100]), failing{})); !errors.Is(err, errDisk) {
+	if _, err := store.ReadSnapshot(io.MultiReader(bytes.NewReader(data[:100]), failing{})); !errors.Is(err, errDisk) {
 		t.Errorf("got %v, want the error of the disk", err)
 	}
 }
@@ -103,15 +105,15 @@ func (d *smallDisk) Write(p []byte) (int, error) {
 }
 
 // resealed replaces the header of a snapshot and makes its checksum right again.
-func resealed(t *testing.T, data []byte, change func(*snapshotHeader)) []byte {
+func resealed(t *testing.T, data []byte, change func(*store.SnapshotHeader)) []byte {
 	t.Helper()
-	var header snapshotHeader
-	rest, err := decoding.UnmarshalFirst(data[:len(data)-sha256.Size], &header)
+	var header store.SnapshotHeader
+	rest, err := store.DecMode.UnmarshalFirst(data[:len(data)-sha256.Size], &header)
 	if err != nil {
 		t.Fatal(err)
 	}
 	change(&header)
-	body := append(encode(header), rest...)
+	body := append(store.Encode(header), rest...)
 	sum := sha256.Sum256(body)
 	return append(body, sum[:]...)
 }
@@ -119,35 +121,35 @@ func resealed(t *testing.T, data []byte, change func(*snapshotHeader)) []byte {
 // TestNewerSnapshotsAreRefused by an error that says what to do.
 func TestNewerSnapshotsAreRefused(t *testing.T) {
 	data := snapshotIn(t, everything(t).state)
-	if same := resealed(t, data, func(*snapshotHeader) {}); !bytes.Equal(same, data) {
+	if same := resealed(t, data, func(*store.SnapshotHeader) {}); !bytes.Equal(same, data) {
 		t.Fatal("the test writes snapshots in another way")
 	}
-	for name, change := range map[string]func(*snapshotHeader){
-		"format":    func(h *snapshotHeader) { h.Format++ },
-		"semantics": func(h *snapshotHeader) { h.Meta.Semantics++ },
+	for name, change := range map[string]func(*store.SnapshotHeader){
+		"format":    func(h *store.SnapshotHeader) { h.Format++ },
+		"semantics": func(h *store.SnapshotHeader) { h.Meta.Semantics++ },
 	} {
 		newer := resealed(t, data, change)
 		refused(t, newer, "a newer "+name)
-		if _, err := ReadSnapshot(bytes.NewReader(newer)); !strings.Contains(err.Error(), "upgrade") {
+		if _, err := store.ReadSnapshot(bytes.NewReader(newer)); !strings.Contains(err.Error(), "upgrade") {
 			t.Errorf("a newer %s: %v, want an error that asks for an upgrade", name, err)
 		}
 	}
-	refused(t, resealed(t, data, func(h *snapshotHeader) { h.Magic = "other" }), "another magic word")
+	refused(t, resealed(t, data, func(h *store.SnapshotHeader) { h.Magic = "other" }), "another magic word")
 
 	type newerHeader struct {
-		snapshotHeader
+		store.SnapshotHeader
 		Tenth uint64 `cbor:"10,keyasint"`
 	}
-	var header snapshotHeader
-	rest, err := decoding.UnmarshalFirst(data[:len(data)-sha256.Size], &header)
+	var header store.SnapshotHeader
+	rest, err := store.DecMode.UnmarshalFirst(data[:len(data)-sha256.Size], &header)
 	if err != nil {
 		t.Fatal(err)
 	}
-	body := append(encode(newerHeader{header, 1}), rest...)
+	body := append(store.Encode(newerHeader{header, 1}), rest...)
 	sum := sha256.Sum256(body)
 	newer := append(body, sum[:]...)
 	refused(t, newer, "a field nobody knows")
-	if _, err := ReadSnapshot(bytes.NewReader(newer)); !strings.Contains(err.Error(), "upgrade") {
+	if _, err := store.ReadSnapshot(bytes.NewReader(newer)); !strings.Contains(err.Error(), "upgrade") {
 		t.Errorf("a newer field: %v, want an error that asks for an upgrade", err)
 	}
 }
@@ -157,8 +159,8 @@ func TestNewerSnapshotsAreRefused(t *testing.T) {
 // then.
 func TestRecordsOverManySegments(t *testing.T) {
 	l := newLab(t)
-	l.staff(40, RotationSettings{}) // all absent: each decision names 32 of them
-	for i := 0; segmentCount(&l.state.Records) < 5; i++ {
+	l.staff(40, store.RotationSettings{}) // all absent: each decision names 32 of them
+	for i := 0; store.SegmentCount(&l.state.Records) < 5; i++ {
 		l.accept(openMany(fmt.Sprint("c", i, "-"), 50)...)
 	}
 	data := snapshotIn(t, l.state)
@@ -167,12 +169,12 @@ func TestRecordsOverManySegments(t *testing.T) {
 		t.Fatal("the snapshot has changed on its way")
 	}
 	view := l.state.Clone()
-	seen := slices.Collect(view.Records.From(RecordID{}))
+	seen := slices.Collect(view.Records.From(store.RecordID{}))
 
 	// Both go on, and the view stays.
 	it := l.item(openIt("later"))
 	l.apply(it)
-	if _, err := twin.Apply(twin.Index+1, Entry{MinSemantics: 1, TimeMs: l.nowMs, Items: []Item{it}}); err != nil {
+	if _, err := Apply(twin, twin.Index+1, Entry{MinSemantics: 1, TimeMs: l.nowMs, Items: []Item{it}}); err != nil {
 		t.Fatal(err)
 	}
 	if !bytes.Equal(snapshotIn(t, twin), snapshotIn(t, l.state)) {
@@ -182,7 +184,7 @@ func TestRecordsOverManySegments(t *testing.T) {
 		t.Fatal("the view has changed")
 	}
 
-	for name, s := range map[string]*State{"grown": l.state, "restored": twin} {
+	for name, s := range map[string]*store.State{"grown": l.state, "restored": twin} {
 		checkRecordsOf(t, name, s, len(seen)+1)
 	}
 }
@@ -191,45 +193,45 @@ func TestRecordsOverManySegments(t *testing.T) {
 // is left to the decoder.
 func TestPeekID(t *testing.T) {
 	for _, n := range []uint64{0, 1, 23, 24, 255, 256, 1<<16 - 1, 1 << 16, 1<<32 - 1, 1 << 32, 1<<64 - 1} {
-		for _, rec := range []Record{{ID: RecordID{n, uint32(n)}}, {ID: RecordID{1, uint32(n)}, Seq: n, Decision: &Decision{}}} {
-			packed := encode(rec)
-			if id, ok := peekID(packed); !ok || id != rec.ID {
+		for _, rec := range []store.Record{{ID: store.RecordID{n, uint32(n)}}, {ID: store.RecordID{1, uint32(n)}, Seq: n, Decision: &store.Decision{}}} {
+			packed := store.Encode(rec)
+			if id, ok := store.PeekID(packed); !ok || id != rec.ID {
 				t.Errorf("%v is seen as %v, %v", rec.ID, id, ok)
 			}
 			for end := range 5 {
-				if id, ok := peekID(packed[:end]); ok {
+				if id, ok := store.PeekID(packed[:end]); ok {
 					t.Errorf("%x is seen as %v", packed[:end], id)
 				}
 			}
 		}
 	}
-	if id, ok := peekID([]byte{0xb8, 24, 1, 0xa2, 1, 5, 2, 6}); !ok || id != (RecordID{5, 6}) {
+	if id, ok := store.PeekID([]byte{0xb8, 24, 1, 0xa2, 1, 5, 2, 6}); !ok || id != (store.RecordID{5, 6}) {
 		t.Errorf("a record of 24 fields is seen as %v, %v", id, ok)
 	}
 	for _, other := range [][]byte{{0x80, 1, 0xa2, 1, 5, 2, 5}, {0xa1, 2, 0xa2, 1, 5, 2, 5}, {0xa1, 1, 0xa3, 1, 5, 2, 5}, {0xa1, 1, 0xa2, 1, 0x25, 2, 5}} {
-		if id, ok := peekID(other); ok {
+		if id, ok := store.PeekID(other); ok {
 			t.Errorf("%x is seen as %v", other, id)
 		}
 	}
 }
 
-func checkRecordsOf(t *testing.T, name string, s *State, count int) {
-	all := slices.Collect(s.Records.From(RecordID{}))
+func checkRecordsOf(t *testing.T, name string, s *store.State, count int) {
+	all := slices.Collect(s.Records.From(store.RecordID{}))
 	if len(all) != count {
 		t.Fatalf("%s: %d records, want %d", name, len(all), count)
 	}
 	// Those on both sides of a segment's border, the last ones, and some between.
 	border := 0
-	chosen := func(i int, id RecordID) bool {
-		if slices.ContainsFunc(s.Records.full, func(s segment) bool { return s.first == id }) {
+	chosen := func(i int, id store.RecordID) bool {
+		if slices.ContainsFunc(s.Records.Full, func(s store.Segment) bool { return s.First == id }) {
 			border++
 			return true
 		}
-		last := i+1 == len(all) || slices.ContainsFunc(s.Records.full, func(s segment) bool { return s.first == all[i+1].ID })
+		last := i+1 == len(all) || slices.ContainsFunc(s.Records.Full, func(s store.Segment) bool { return s.First == all[i+1].ID })
 		return last || i%401 == 0 || i+3 > len(all)
 	}
 	for i, rec := range all {
-		if id, ok := peekID(encode(rec)); !ok || id != rec.ID {
+		if id, ok := store.PeekID(store.Encode(rec)); !ok || id != rec.ID {
 			t.Fatalf("%s: %s is skipped as %v, %v", name, rec.ID, id, ok)
 		}
 		if !chosen(i, rec.ID) {
@@ -255,17 +257,17 @@ func checkRecordsOf(t *testing.T, name string, s *State, count int) {
 		t.Fatalf("%s: only %d borders of segments were met", name, border)
 	}
 	last := all[len(all)-1].ID
-	for _, id := range []RecordID{{}, {last.Index, last.N + 1}, {last.Index + 1, 0}} {
+	for _, id := range []store.RecordID{{}, {last.Index, last.N + 1}, {last.Index + 1, 0}} {
 		if _, ok := s.Records.ByID(id); ok {
 			t.Fatalf("%s: there is a record %v", name, id)
 		}
 	}
 	for c := range s.Conversations.All() {
-		if rec, ok := s.Records.At(c.Opening); !ok || rec.Conversation != c.Handle || rec.Event != ConversationOpened {
+		if rec, ok := s.Records.At(c.Opening); !ok || rec.Conversation != c.Handle || rec.Event != store.ConversationOpened {
 			t.Fatalf("%s: the opening of %s is %+v", name, c.ID, rec)
 		}
 	}
-	if _, ok := s.Records.At(Position(99 << segmentBits)); ok {
+	if _, ok := s.Records.At(store.Position(99 << store.SegmentBits)); ok {
 		t.Fatalf("%s: there is a record in a segment that does not exist", name)
 	}
 }
@@ -275,7 +277,7 @@ func checkRecordsOf(t *testing.T, name string, s *State, count int) {
 func TestTwins(t *testing.T) {
 	random := rand.New(rand.NewPCG(3, 4))
 	l := newLab(t)
-	l.staff(6, RotationSettings{DrainBurst: number(2), DrainIntervalSeconds: number(5), AlertAfterSeconds: number(30)})
+	l.staff(6, store.RotationSettings{DrainBurst: number(2), DrainIntervalSeconds: number(5), AlertAfterSeconds: number(30)})
 	twin := restore(t, snapshotIn(t, l.state))
 	for n := range 500 {
 		var items []Item
@@ -284,12 +286,12 @@ func TestTwins(t *testing.T) {
 		}
 		l.nowMs += random.Int64N(4000)
 		e := Entry{MinSemantics: 1, TimeMs: l.nowMs, Items: items}
-		a, errA := l.state.Apply(l.state.Index+1, e)
-		b, errB := twin.Apply(twin.Index+1, e)
+		a, errA := Apply(l.state, l.state.Index+1, e)
+		b, errB := Apply(twin, twin.Index+1, e)
 		if errA != nil || errB != nil {
 			t.Fatal(errA, errB)
 		}
-		if !bytes.Equal(encode(a), encode(b)) {
+		if !bytes.Equal(store.Encode(a), store.Encode(b)) {
 			t.Fatalf("entry %d: outcomes differ:\n%+v\n%+v", n, a, b)
 		}
 		if n%3 == 0 {
@@ -312,15 +314,15 @@ func TestTwins(t *testing.T) {
 
 func randomCommand(random *rand.Rand, n int) Command {
 	agent := random.IntN(6)
-	some := ConversationID(fmt.Sprint("c", max(0, n-random.IntN(20))))
+	some := store.ConversationID(fmt.Sprint("c", max(0, n-random.IntN(20))))
 	switch random.IntN(12) {
 	case 0, 1, 2, 3:
 		return openIt(fmt.Sprint("c", n))
 	case 4, 5:
 		return PutPresence{Agent: agentID(agent), Status: []string{"available", "away", "in_break"}[random.IntN(3)]}
 	case 6:
-		return ReceiveMessage{Inbox: "i", ID: fmt.Sprint("m", n), From: Sender{Address: fmt.Sprint("+", random.IntN(9))},
-			MintedContact: ContactID(fmt.Sprint("p", n)), MintedID: ConversationID(fmt.Sprint("m", n))}
+		return ReceiveMessage{Inbox: "i", ID: fmt.Sprint("m", n), From: store.Sender{Address: fmt.Sprint("+", random.IntN(9))},
+			MintedContact: store.ContactID(fmt.Sprint("p", n)), MintedID: store.ConversationID(fmt.Sprint("m", n))}
 	case 7:
 		return CloseConversation{some}
 	case 8:
@@ -342,7 +344,7 @@ func randomCommand(random *rand.Rand, n int) Command {
 func TestEqualStatesGiveEqualBytes(t *testing.T) {
 	s := everything(t).state
 	want := snapshotIn(t, s)
-	again := NewState()
+	again := store.NewState()
 	again.Meta = s.Meta
 	for _, row := range slices.Backward(slices.Collect(s.Agents.All())) {
 		again.Agents.Put(row)
@@ -367,22 +369,22 @@ func TestSnapshotOfAnOlderVersion(t *testing.T) {
 	write := func(names ...string) *bytes.Buffer {
 		var file bytes.Buffer
 		sum := sha256.New()
-		out := newSnapshotWriter(io.MultiWriter(&file, sum))
-		out.put(snapshotHeader{snapshotMagic, SnapshotFormat, s.Meta})
+		out := store.NewSnapshotWriter(io.MultiWriter(&file, sum))
+		out.Put(store.SnapshotHeader{store.SnapshotMagic, store.SnapshotFormat, s.Meta})
 		for _, name := range names {
-			writeRows(&out, name, 0, slices.Values([]Agent(nil)))
+			store.WriteRows(&out, name, 0, slices.Values([]store.Agent(nil)))
 		}
-		writeRows(&out, "records", segmentCount(&s.Records), allSegments(&s.Records))
-		if out.err != nil {
-			t.Fatal(out.err)
+		store.WriteRows(&out, "records", store.SegmentCount(&s.Records), store.AllSegments(&s.Records))
+		if out.Err != nil {
+			t.Fatal(out.Err)
 		}
 		file.Write(sum.Sum(nil))
 		return &file
 	}
-	if old, err := ReadSnapshot(write("agents", "teams", "nodes")); err != nil || old.Chain != s.Chain || old.Groups.Len() > 0 {
+	if old, err := store.ReadSnapshot(write("agents", "teams", "nodes")); err != nil || old.Chain != s.Chain || old.Groups.Len() > 0 {
 		t.Errorf("an older snapshot: %v", err)
 	}
-	if _, err := ReadSnapshot(write("agents", "novelties", "nodes")); err == nil {
+	if _, err := store.ReadSnapshot(write("agents", "novelties", "nodes")); err == nil {
 		t.Error("a table of a newer version was skipped in silence")
 	}
 }

@@ -1,6 +1,10 @@
 package fsm
 
-import "pgregory.net/rapid"
+import (
+	"pgregory.net/rapid"
+
+	"github.com/rondohq/rondo/fsm/store"
+)
 
 // Limits, rates and weights of the storm: often none, and else so small that they
 // are reached.
@@ -13,7 +17,7 @@ func stormCapacity(t *rapid.T) *CapacitySettings {
 	if upTo(t, 1, "capacity") == 0 {
 		return nil
 	}
-	return &CapacitySettings{Open: stormLimit(t), Agents: pickOne(t, []map[AgentID]uint32{nil, {"a": 1}, {"b": 2, "c": 1}}, "agents' limits")}
+	return &CapacitySettings{Open: stormLimit(t), Agents: pickOne(t, []map[store.AgentID]uint32{nil, {"a": 1}, {"b": 2, "c": 1}}, "agents' limits")}
 }
 
 func stormRate(t *rapid.T) *RateSettings {

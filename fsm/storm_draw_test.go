@@ -6,6 +6,8 @@ import (
 	"strings"
 
 	"pgregory.net/rapid"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // What the storm is made of. Most of what is drawn is about something that is there,
@@ -23,34 +25,34 @@ func (w *storm) drawChanges(t *rapid.T) Command {
 	for range 1 + upTo(t, 3, "changes") {
 		draw := pickOne(t, []func(*rapid.T) Command{w.drawPerson, w.drawPlaces, w.drawRules, w.drawSchedule}, "change")
 		if c := draw(t); ChangesSettings(RightOf(c)) {
-			several.Changes = append(several.Changes, NewChange(NewItem(c, "", "", IdempotencyKey{})))
+			several.Changes = append(several.Changes, NewChange(NewItem(c, "", "", store.IdempotencyKey{})))
 		}
 	}
 	return several
 }
 
-func stormAgent(t *rapid.T) AgentID {
-	return pickOne(t, []AgentID{"a", "a", "b", "b", "c", "d", "bot", "e", "no-such"}, "agent")
+func stormAgent(t *rapid.T) store.AgentID {
+	return pickOne(t, []store.AgentID{"a", "a", "b", "b", "c", "d", "bot", "e", "no-such"}, "agent")
 }
 
-func stormTeam(t *rapid.T) TeamID {
-	return pickOne(t, []TeamID{"t", "t", "t", "u", "v", "no-such"}, "team")
+func stormTeam(t *rapid.T) store.TeamID {
+	return pickOne(t, []store.TeamID{"t", "t", "t", "u", "v", "no-such"}, "team")
 }
 
-func stormInbox(t *rapid.T) InboxID {
-	return pickOne(t, []InboxID{"i", "i", "i", "j", "k", "no-such"}, "inbox")
+func stormInbox(t *rapid.T) store.InboxID {
+	return pickOne(t, []store.InboxID{"i", "i", "i", "j", "k", "no-such"}, "inbox")
 }
 
-func stormContact(t *rapid.T) ContactID {
-	return pickOne(t, []ContactID{"p", "p", "q", "q", "r", "s", "m1", "m2", "no-such"}, "contact")
+func stormContact(t *rapid.T) store.ContactID {
+	return pickOne(t, []store.ContactID{"p", "p", "q", "q", "r", "s", "m1", "m2", "no-such"}, "contact")
 }
 
 func stormAddress(t *rapid.T) string { return fmt.Sprint(secret, upTo(t, 5, "address")) }
 
 // sender writes from an address in one of two ways, from a node that knows their normal form
 // or from one that does not.
-func (w *storm) sender(t *rapid.T) Sender {
-	from := Sender{Address: stormAddress(t), Name: secret}
+func (w *storm) sender(t *rapid.T) store.Sender {
+	from := store.Sender{Address: stormAddress(t), Name: secret}
 	if w.state.Semantics >= 3 && upTo(t, 3, "read") > 0 {
 		from.Normal = from.Address
 		if upTo(t, 2, "spelled") == 0 {
@@ -60,13 +62,13 @@ func (w *storm) sender(t *rapid.T) Sender {
 	return from
 }
 
-func (w *storm) conversation(t *rapid.T) ConversationID {
-	ids := []ConversationID{"no-such"}
-	if left, ok := first(w.state.Tombstones.All()); ok {
+func (w *storm) conversation(t *rapid.T) store.ConversationID {
+	ids := []store.ConversationID{"no-such"}
+	if left, ok := store.First(w.state.Tombstones.All()); ok {
 		ids = append(ids, left.ID)
 	}
 	n := 0
-	for c := range w.state.Conversations.Back(ConversationHandle(w.state.LastHandle)) {
+	for c := range w.state.Conversations.Back(store.ConversationHandle(w.state.LastHandle)) {
 		if ids = append(ids, c.ID); n == 14 {
 			break
 		}
@@ -85,7 +87,7 @@ func (w *storm) decision(t *rapid.T) string {
 		}
 	}
 	rec, ok := w.state.Records.At(at)
-	if newest := w.state.lastDecision(row); upTo(t, 3, "newest") > 0 {
+	if newest := w.state.LastDecision(row); upTo(t, 3, "newest") > 0 {
 		return newest.String()
 	}
 	if !ok {
@@ -105,11 +107,11 @@ func (w *storm) minted() string { return fmt.Sprint("x", w.n) }
 
 func (w *storm) drawTalk(t *rapid.T) Command {
 	from := w.sender(t)
-	minted := ContactID(pickOne(t, []string{"m1", "m2", w.minted()}, "minted"))
+	minted := store.ContactID(pickOne(t, []string{"m1", "m2", w.minted()}, "minted"))
 	if _, taken := w.state.Contacts.EverByID(minted); taken {
-		minted = ContactID(w.minted())
+		minted = store.ContactID(w.minted())
 	}
-	inbox, id := stormInbox(t), ConversationID(w.minted())
+	inbox, id := stormInbox(t), store.ConversationID(w.minted())
 	var tags []string
 	if upTo(t, 4, "tagged") == 0 {
 		tags = []string{"spam"}
@@ -190,7 +192,7 @@ func (w *storm) drawContact(t *rapid.T) Command {
 	switch upTo(t, 14, "contact") {
 	case 0:
 		from := w.sender(t)
-		return PutContact{ID: id, Name: secret, Addresses: []string{from.Address}, Normals: from.normals(), Owner: pickOne(t, []AgentID{"", agent}, "owner"),
+		return PutContact{ID: id, Name: secret, Addresses: []string{from.Address}, Normals: from.Normals(), Owner: pickOne(t, []store.AgentID{"", agent}, "owner"),
 			Tags: []string{secret}, Fields: map[string]string{"f": secret}, Language: "es", Blocked: upTo(t, 4, "blocked") == 0, Conversations: which}
 	case 1, 2:
 		return PutContactOwner{Contact: id, Agent: agent, Conversations: which}
@@ -206,7 +208,7 @@ func (w *storm) drawContact(t *rapid.T) Command {
 			lead, _ := openLeadOf(w.state, contact.Handle)
 			return WorkLead{cmp.Or(lead.ID, "none")}
 		}
-		return AssignContact{id, stormTeam(t), upTo(t, 1, "keep open") == 0, ConversationID(w.minted())}
+		return AssignContact{id, stormTeam(t), upTo(t, 1, "keep open") == 0, store.ConversationID(w.minted())}
 	case 8, 9:
 		return MergeContacts{id, stormContact(t)}
 	case 10:
@@ -225,7 +227,7 @@ func (w *storm) drawContact(t *rapid.T) Command {
 func (w *storm) drawPerson(t *rapid.T) Command {
 	agent := stormAgent(t)
 	row, _ := w.state.Agents.ByID(agent)
-	newest, some := first(w.state.Notifications.Back(row.Handle, RecordID{1 << 60, 0}))
+	newest, some := store.First(w.state.Notifications.Back(row.Handle, store.RecordID{1 << 60, 0}))
 	switch upTo(t, 9, "person") {
 	case 0, 1, 2:
 		return PutPresence{Agent: agent, Status: pickOne(t, statusPool, "status")}
@@ -249,7 +251,7 @@ func (w *storm) drawPerson(t *rapid.T) Command {
 		return PutAgent{ID: agent, Name: string(agent), SortKey: sortKeyOf(string(agent)), Kind: pickOne(t, []string{"", "bot"}, "kind"),
 			Role: pickOne(t, []string{"", "supervisor", "admin"}, "role"), Limits: &LimitSettings{Open: stormLimit(t), BindsPeople: upTo(t, 3, "binds") == 0}}
 	default:
-		return PutView{ID: ViewID(pickOne(t, []string{"v", "w"}, "view")), Name: "V", Owner: pickOne(t, []AgentID{"", agent}, "owner"), Filter: "status=open"}
+		return PutView{ID: store.ViewID(pickOne(t, []string{"v", "w"}, "view")), Name: "V", Owner: pickOne(t, []store.AgentID{"", agent}, "owner"), Filter: "status=open"}
 	}
 }
 
@@ -257,22 +259,22 @@ func (w *storm) drawPlaces(t *rapid.T) Command {
 	agent, team, inbox := stormAgent(t), stormTeam(t), stormInbox(t)
 	switch upTo(t, 15, "place") {
 	case 0, 1:
-		return PutTeam{ID: team, Name: "T", Members: []TeamMember{{Agent: pickOne(t, []AgentID{"a", "b"}, "member"), Weight: stormWeight(t)}, {Agent: "c"}},
+		return PutTeam{ID: team, Name: "T", Members: []TeamMember{{Agent: pickOne(t, []store.AgentID{"a", "b"}, "member"), Weight: stormWeight(t)}, {Agent: "c"}},
 			Capacity: stormCapacity(t), Rate: stormRate(t), Escalations: stormEscalations(t),
-			Supervisors: []ListedAgent{{pickOne(t, []AgentID{"c", "b"}, "supervisor")}}, AutoAssign: new(upTo(t, 3, "auto") > 0),
-			UnassignOnClose: upTo(t, 1, "on close") == 0, WhenAway: pickOne(t, whenAways, "when away"),
+			Supervisors: []ListedAgent{{pickOne(t, []store.AgentID{"c", "b"}, "supervisor")}}, AutoAssign: new(upTo(t, 3, "auto") > 0),
+			UnassignOnClose: upTo(t, 1, "on close") == 0, WhenAway: pickOne(t, store.WhenAwayNames, "when away"),
 			Greeting: pickOne(t, []string{"", "Hello {{contact.name}}, {{agent.name}}"}, "greeting"),
-			Rotation: &RotationSettings{ExcludeTags: pickOne(t, [][]string{nil, {"spam"}}, "exclude"),
+			Rotation: &store.RotationSettings{ExcludeTags: pickOne(t, [][]string{nil, {"spam"}}, "exclude"),
 				Strategy: pickOne(t, []string{"", "least_open", "weighted"}, "strategy"), Fallback: w.drawFallback(t),
-				LeastOpenBy: pickOne(t, leastOpenBys, "by"), RespectCapacity: new(upTo(t, 4, "respected") > 0), OfferSeconds: stormOffers(t)}}
+				LeastOpenBy: pickOne(t, store.LeastOpenByNames, "by"), RespectCapacity: new(upTo(t, 4, "respected") > 0), OfferSeconds: stormOffers(t)}}
 	case 2:
 		return DeleteTeam{team}
 	case 3, 4:
 		return PutInbox{ID: inbox, Name: "I", Assignment: InboxAssignment{Mode: pickOne(t, []string{"manual", "rotation", "rotation", "default_assignee"}, "mode"),
-			Team: team, Agent: agent, Bot: pickOne(t, []AgentID{"", "", "bot", "a"}, "bot"), LastAssignee: upTo(t, 1, "last") == 0,
-			SetOwner: pickOne(t, setOwners, "set owner"), Reassign: pickOne(t, reassigns, "reassign"),
+			Team: team, Agent: agent, Bot: pickOne(t, []store.AgentID{"", "", "bot", "a"}, "bot"), LastAssignee: upTo(t, 1, "last") == 0,
+			SetOwner: pickOne(t, store.SetOwners, "set owner"), Reassign: pickOne(t, store.ReassignNames, "reassign"),
 			AnsweringTakes: pickOne(t, []*bool{nil, nil, new(false)}, "answering"), ReplyGoesTo: pickOne(t, []string{"", "writer"}, "replies"),
-			WhenOwnerAbsent: pickOne(t, whenOwnerAbsents, "owner absent"), Hours: pickOne(t, []ScheduleID{"", "", "s"}, "hours")}, Capacity: stormCapacity(t), Access: pickOne(t, [][]RosterEntry{nil, nil, {{Agent: "a"}, {Agent: "c"}}}, "access")}
+			WhenOwnerAbsent: pickOne(t, store.WhenOwnerAbsentNames, "owner absent"), Hours: pickOne(t, []store.ScheduleID{"", "", "s"}, "hours")}, Capacity: stormCapacity(t), Access: pickOne(t, [][]RosterEntry{nil, nil, {{Agent: "a"}, {Agent: "c"}}}, "access")}
 	case 5:
 		return DeleteInbox{inbox}
 	case 6:
@@ -284,7 +286,7 @@ func (w *storm) drawPlaces(t *rapid.T) Command {
 	case 9:
 		return DeleteInboxAccess{inbox, agent, pickOne(t, []string{"", "keep", "requeue"}, "what she has")}
 	case 10:
-		return DeleteView{pickOne(t, []ViewID{"v", "w"}, "view")}
+		return DeleteView{pickOne(t, []store.ViewID{"v", "w"}, "view")}
 	case 11:
 		return PutGroupMember{"g", agent}
 	case 12:
@@ -295,11 +297,11 @@ func (w *storm) drawPlaces(t *rapid.T) Command {
 		return pickOne(t, []Command{PutInboxMember{inbox, agent}, DeleteInboxMember{inbox, agent}}, "inbox member")
 	default:
 		return pickOne(t, []Command{ResortRotation{team}, SkipTurn{Team: team, Agent: agent, Reason: "call"}, SkipTurn{Team: team, Agent: agent, Reason: ""}, UnskipTurn{team, agent}, PutView{ID: "tv", Name: "V", Team: team},
-			PutCriteria{&Condition{Field: "contact.tags", Op: "has", Value: "lead"}},
-			PutRule{ID: "r", Name: "R", RuleBody: RuleBody{On: Trigger{On: "conversation_opened"}, Steps: []Step{{Close: &PlainStep{}}}}}, DeleteRule{"r"}}, "sort")
+			PutCriteria{&store.Condition{Field: "contact.tags", Op: "has", Value: "lead"}},
+			PutRule{ID: "r", Name: "R", RuleBody: store.RuleBody{On: store.Trigger{On: "conversation_opened"}, Steps: []store.Step{{Close: &store.PlainStep{}}}}}, DeleteRule{"r"}}, "sort")
 	}
 }
 
-func (w *storm) drawFallback(t *rapid.T) *FallbackSettings {
-	return pickOne(t, []*FallbackSettings{nil, {To: "wait"}, {To: "team_inbox"}, {To: "agent", Agent: "b"}, {To: "team", Team: "u"}}, "fallback")
+func (w *storm) drawFallback(t *rapid.T) *store.FallbackSettings {
+	return pickOne(t, []*store.FallbackSettings{nil, {To: "wait"}, {To: "team_inbox"}, {To: "agent", Agent: "b"}, {To: "team", Team: "u"}}, "fallback")
 }

@@ -2,6 +2,8 @@ package fsm
 
 import (
 	"pgregory.net/rapid"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // checkRules: what rules and schedules leave behind is in order.
@@ -15,7 +17,7 @@ func (w *storm) checkRules(t *rapid.T) {
 	w.checkRuns(t, busy)
 	checkRuleTimers(t, s, busy)
 	for c := range s.Conversations.All() {
-		if c.leftToRule() && c.Status == StatusOpen && !awaited(s, c.Handle) {
+		if c.LeftToRule() && c.Status == store.StatusOpen && !awaited(s, c.Handle) {
 			t.Fatalf("%s is left to a rule, and none is under way that says who gets it", c.ID)
 		}
 	}
@@ -23,23 +25,23 @@ func (w *storm) checkRules(t *rapid.T) {
 
 // checkEditions: each rule in force has what it says, and nothing else is kept but
 // what runs began with.
-func checkEditions(t *rapid.T, s *State) {
-	wanted := map[editionKey]bool{}
+func checkEditions(t *rapid.T, s *store.State) {
+	wanted := map[store.EditionKey]bool{}
 	for rule := range s.Rules.InOrder() {
 		if rule.Live == nil {
 			continue
 		}
-		key := editionKey{rule.Handle, rule.Edition}
-		if kept, ok := s.Editions.Get(key); !ok || !same(kept.Body, *rule.Live) {
+		key := store.EditionKey{rule.Handle, rule.Edition}
+		if kept, ok := s.Editions.Get(key); !ok || !store.SameRow(kept.Body, *rule.Live) {
 			t.Fatalf("what is kept of rule %s as edition %d is not what is in force", rule.ID, rule.Edition)
 		}
 		wanted[key] = true
 	}
 	for run := range s.Runs.All() {
-		wanted[editionKey{run.Rule, run.Edition}] = true
+		wanted[store.EditionKey{run.Rule, run.Edition}] = true
 	}
 	for edition := range s.Editions.All() {
-		if !wanted[editionKey{edition.Rule, edition.Edition}] {
+		if !wanted[store.EditionKey{edition.Rule, edition.Edition}] {
 			t.Fatalf("edition %d of rule %d is kept, and nobody needs it", edition.Edition, edition.Rule)
 		}
 	}
@@ -50,31 +52,31 @@ func checkEditions(t *rapid.T, s *State) {
 func (w *storm) checkRuns(t *rapid.T, busy bool) {
 	s := w.state
 	type about struct {
-		rule         RuleHandle
-		conversation ConversationHandle
-		contact      ContactHandle
+		rule         store.RuleHandle
+		conversation store.ConversationHandle
+		contact      store.ContactHandle
 	}
-	seen := map[about]Run{}
+	seen := map[about]store.Run{}
 	for run := range s.Runs.All() {
 		rule, known := s.Rules.Get(run.Rule)
-		edition, kept := s.Editions.Get(editionKey{run.Rule, run.Edition})
+		edition, kept := s.Editions.Get(store.EditionKey{run.Rule, run.Edition})
 		c, talks := s.Conversations.Get(run.Conversation)
 		contact, _ := s.Contacts.Get(run.Contact)
 		subject := about{run.Rule, run.Conversation, run.Contact}
 		switch other, twice := seen[subject]; {
 		case !known || rule.Removed || !kept:
 			t.Fatalf("run %+v goes on with a rule that is gone", run)
-		case int(run.At) > len(newProgram(edition.Body.Steps)):
+		case int(run.At) > len(store.NewProgram(edition.Body.Steps)):
 			t.Fatalf("run %+v goes on behind the end of its rule", run)
 		case twice && (s.Semantics >= 4 || !mayRepeatBeforeLevel4(other, run)):
 			t.Fatalf("runs %d and %d of rule %s are about the same", other.Handle, run.Handle, rule.ID)
 		case (run.Conversation == 0) == (run.Contact == 0), run.Conversation != 0 && !talks:
 			t.Fatalf("run %+v is about nothing, or two things", run)
-		case run.Pending.For == PendingNothing:
+		case run.Pending.For == store.PendingNothing:
 			t.Fatalf("run %+v waits for nothing", run)
-		case run.Pending.For == PendingAssignment && c.Status == StatusClosed, run.Pending.For == PendingAssignment && c.holder() != 0:
+		case run.Pending.For == store.PendingAssignment && c.Status == store.StatusClosed, run.Pending.For == store.PendingAssignment && c.Holder() != 0:
 			t.Fatalf("run %+v waits for what has come: %+v", run, c.Assignment)
-		case run.Pending.Left && talks && c.Status == StatusOpen && !c.leftToRule() && c.Assignment.Cause == CauseRule:
+		case run.Pending.Left && talks && c.Status == store.StatusOpen && !c.LeftToRule() && c.Assignment.Cause == store.CauseRule:
 			t.Fatalf("%s is left to run %d, and %s", c.ID, run.Handle, c.Assignment.State)
 		case !busy && (contact.MergedInto != 0 || contact.ErasedMs != 0):
 			t.Fatalf("run %+v is about a contact that is none any more", run)
@@ -87,45 +89,45 @@ func (w *storm) checkRuns(t *rapid.T, busy bool) {
 // mayRepeatBeforeLevel4 reports whether older feature levels allow a second run of a rule about
 // the conversation that the first run opened: the second is nested, or one change of a contact
 // triggered both.
-func mayRepeatBeforeLevel4(first, second Run) bool {
-	ofContact := second.Because == ContactChanged || second.Because == ContactQualified || second.Because == FormSubmitted
+func mayRepeatBeforeLevel4(first, second store.Run) bool {
+	ofContact := second.Because == store.ContactChanged || second.Because == store.ContactQualified || second.Because == store.FormSubmitted
 	return second.Depth > 0 || ofContact && second.BegunSeq == first.BegunSeq
 }
 
 var pendingNames = []string{"nothing", "time", "a schedule to open", "a schedule to close", "an assignment", "a webhook"}
 
 // checkRuleTimers: timers, and those who wait for them, match one to one.
-func checkRuleTimers(t *rapid.T, s *State, busy bool) {
-	armed := map[TimerKind]int{}
+func checkRuleTimers(t *rapid.T, s *store.State, busy bool) {
+	armed := map[store.TimerKind]int{}
 	for timer := range s.Timers.All() {
 		armed[timer.Kind]++
 		ok := true
 		switch timer.Kind {
-		case TimerRun:
-			run, there := s.Runs.Get(RunHandle(timer.Ref))
-			ok = there && run.timer() == timer
-		case TimerNoReply:
-			c, there := s.Conversations.Get(ConversationHandle(timer.Ref))
-			ok = there && replyTimer(&c) == timer && c.Status == StatusOpen && c.Talk.SinceMs != 0
-		case TimerSchedule:
-			row, there := s.Schedules.Get(ScheduleHandle(timer.Ref))
-			ok = there && !row.Removed && row.timer() == timer
+		case store.TimerRun:
+			run, there := s.Runs.Get(store.RunHandle(timer.Ref))
+			ok = there && run.Timer() == timer
+		case store.TimerNoReply:
+			c, there := s.Conversations.Get(store.ConversationHandle(timer.Ref))
+			ok = there && replyTimer(&c) == timer && c.Status == store.StatusOpen && c.Talk.SinceMs != 0
+		case store.TimerSchedule:
+			row, there := s.Schedules.Get(store.ScheduleHandle(timer.Ref))
+			ok = there && !row.Removed && row.Timer() == timer
 		}
 		if !ok || !busy && timer.DueMs <= s.NowMs {
 			t.Fatalf("timer %+v is nobody's, or was forgotten at %d", timer, s.NowMs)
 		}
 	}
-	wanted := map[TimerKind]int{}
+	wanted := map[store.TimerKind]int{}
 	for run := range s.Runs.All() {
-		wanted[TimerRun] += int(bit(run.Pending.DueMs > 0))
+		wanted[store.TimerRun] += int(store.BoolToBit(run.Pending.DueMs > 0))
 	}
 	for c := range s.Conversations.All() {
-		wanted[TimerNoReply] += int(bit(c.Talk.DueMs > 0))
+		wanted[store.TimerNoReply] += int(store.BoolToBit(c.Talk.DueMs > 0))
 	}
 	for row := range s.Schedules.FromID("") {
-		wanted[TimerSchedule] += int(bit(len(row.Ahead.Flips) > 0))
+		wanted[store.TimerSchedule] += int(store.BoolToBit(len(row.Ahead.Flips) > 0))
 	}
-	for _, kind := range []TimerKind{TimerRun, TimerNoReply, TimerSchedule} {
+	for _, kind := range []store.TimerKind{store.TimerRun, store.TimerNoReply, store.TimerSchedule} {
 		if armed[kind] != wanted[kind] {
 			t.Fatalf("%d timers of kind %d are set, and %d are waited for", armed[kind], kind, wanted[kind])
 		}
@@ -142,13 +144,13 @@ var ruleFloors = map[string]int{
 
 // followRules counts what the records of an entry tell of rules.
 func (w *storm) followRules(t *rapid.T, index uint64) {
-	for rec := range w.state.Records.From(RecordID{index, 0}) {
+	for rec := range w.state.Records.From(store.RecordID{index, 0}) {
 		switch rec.Event {
-		case RuleRan:
+		case store.RuleRan:
 			w.met["rule ran: "+rec.Outcome]++
-		case ScheduleOpened:
+		case store.ScheduleOpened:
 			w.met["schedule opened"]++
-		case ShiftEnded:
+		case store.ShiftEnded:
 			w.met["shift ended"]++
 		}
 		if d := rec.Decision; d != nil && d.Rule != "" {

@@ -14,6 +14,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/rondohq/rondo/fsm/btree"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // TestStorm throws commands of every kind at states that were reached by others, by
@@ -89,7 +90,7 @@ const (
 const secret = "Zyxwvut"
 
 type storm struct {
-	state, twin *State
+	state, twin *store.State
 	nowMs       int64
 	n           int
 	met         map[string]int
@@ -97,8 +98,8 @@ type storm struct {
 }
 
 func newStorm(t *rapid.T, met map[string]int) *storm {
-	w := &storm{state: NewState(), twin: NewState(), nowMs: 1_800_000_000_000, met: met, told: recount{}}
-	w.state.Semantics = pickOne(t, []uint32{FirstSemantics, Semantics}, "semantics")
+	w := &storm{state: store.NewState(), twin: store.NewState(), nowMs: 1_800_000_000_000, met: met, told: recount{}}
+	w.state.Semantics = pickOne(t, []uint32{store.FirstSemantics, store.Semantics}, "semantics")
 	w.twin.Semantics = w.state.Semantics
 	w.apply(t, []Item{w.item("system:setup", BeginTerm{Node: "n1", Term: 1, ClusterID: "test"})})
 	var items []Item
@@ -125,7 +126,7 @@ func newStorm(t *rapid.T, met map[string]int) *storm {
 
 func (w *storm) item(actor string, c Command) Item {
 	w.n++
-	it := NewItem(c, actor, "asserted", IdempotencyKey{KeyMinted, "", fmt.Sprint(w.n)})
+	it := NewItem(c, actor, "asserted", store.IdempotencyKey{store.KeyMinted, "", fmt.Sprint(w.n)})
 	it.NotAfterMs = w.nowMs + 60_000
 	return it
 }
@@ -151,19 +152,19 @@ func (w *storm) apply(t *rapid.T, items []Item) {
 	was, wasIndexes := bytesOf(t, before), derivedOf(before)
 
 	index := w.state.Index + 1
-	out, err := w.state.Apply(index, entry)
-	other, errToo := w.twin.Apply(index, entry)
+	out, err := Apply(w.state, index, entry)
+	other, errToo := Apply(w.twin, index, entry)
 	if err != nil || errToo != nil {
 		t.Fatal(err, errToo)
 	}
 	is := bytesOf(t, w.state)
-	if !bytes.Equal(encode(out), encode(other)) || !bytes.Equal(is, bytesOf(t, w.twin)) {
+	if !bytes.Equal(store.Encode(out), store.Encode(other)) || !bytes.Equal(is, bytesOf(t, w.twin)) {
 		t.Fatal("replicas differ")
 	}
 	if !bytes.Equal(bytesOf(t, before), was) || derivedOf(before) != wasIndexes {
 		t.Fatal("the copy from before has changed")
 	}
-	rebuilt, err := ReadSnapshot(bytes.NewReader(is))
+	rebuilt, err := store.ReadSnapshot(bytes.NewReader(is))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -194,7 +195,7 @@ func (w *storm) apply(t *rapid.T, items []Item) {
 }
 
 // checkNoTombstone: a refusal leaves its number and its key.
-func (w *storm) checkNoTombstone(t *rapid.T, before *State, o Outcome) {
+func (w *storm) checkNoTombstone(t *rapid.T, before *store.State, o store.Outcome) {
 	after := w.state.Clone()
 	after.Keys, after.Seq, after.Index, after.NowMs = before.Keys, before.Seq, before.Index, before.NowMs
 	if !bytes.Equal(bytesOf(t, before), bytesOf(t, after)) {
@@ -206,42 +207,42 @@ func (w *storm) checkNoTombstone(t *rapid.T, before *State, o Outcome) {
 func (w *storm) checkRows(t *rapid.T) {
 	s := w.state
 	for c := range s.Conversations.All() {
-		waits := c.Assignment.State == StateWaiting
-		_, wakes := s.Timers.Get(c.wakeTimer())
+		waits := c.Assignment.State == store.StateWaiting
+		_, wakes := s.Timers.Get(c.WakeTimer())
 		switch contact, _ := s.Contacts.Get(c.Contact); {
-		case waits && c.Status != StatusOpen:
+		case waits && c.Status != store.StatusOpen:
 			t.Fatalf("%s is %s and waits", c.ID, c.Status)
-		case (c.Status == StatusSnoozed) != wakes || (c.UntilMs != 0) != wakes:
+		case (c.Status == store.StatusSnoozed) != wakes || (c.UntilMs != 0) != wakes:
 			t.Fatalf("%s is %s until %d, a timer wakes it: %v", c.ID, c.Status, c.UntilMs, wakes)
-		case c.Status == StatusClosed && c.Assignment.State != StateNone && c.Assignment.State != StateAssigned:
+		case c.Status == store.StatusClosed && c.Assignment.State != store.StateNone && c.Assignment.State != store.StateAssigned:
 			t.Fatalf("%s is closed and %s", c.ID, c.Assignment.State)
 		case s.Chores.Len() > 0:
 		case contact.MergedInto != 0:
 			t.Fatalf("%s is that of a contact that is part of another one", c.ID)
-		case contact.ErasedMs != 0 && (len(c.Attributes) > 0 || c.Lead && c.Status != StatusClosed):
+		case contact.ErasedMs != 0 && (len(c.Attributes) > 0 || c.Lead && c.Status != store.StatusClosed):
 			t.Fatalf("%s of an erased contact is %+v", c.ID, c)
-		case closesOnAssignment(&c) && c.Status != StatusClosed && ownedBefore(s, contact) && !ruleOpened(s, c):
+		case store.ClosesOnAssignment(&c) && c.Status != store.StatusClosed && ownedBefore(s, contact) && !ruleOpened(s, c):
 			t.Fatalf("lead %s waits though its contact %s has an owner", c.ID, contact.ID)
 		}
 	}
 	checkAddresses(t, s)
 	for c := range s.Contacts.All() {
-		if c.End != (End{}) && (c.Name != "" || len(c.Addresses) > 0 || c.Owner != 0 || len(c.Tags) > 0 || len(c.Fields) > 0 || s.Followers.countOf(c.Handle) > 0) {
-			t.Fatalf("of contact %s, which is none any more, is left %+v, %d followers", c.ID, c, s.Followers.countOf(c.Handle))
+		if c.End != (store.End{}) && (c.Name != "" || len(c.Addresses) > 0 || c.Owner != 0 || len(c.Tags) > 0 || len(c.Fields) > 0 || s.Followers.CountOf(c.Handle) > 0) {
+			t.Fatalf("of contact %s, which is none any more, is left %+v, %d followers", c.ID, c, s.Followers.CountOf(c.Handle))
 		}
 	}
 }
 
 // ownedBefore says whether a contact has an owner who was not put since: one who was
 // removed, and is back, is an owner again of what may be waiting for one meanwhile.
-func ownedBefore(s *State, contact Contact) bool {
-	owner, owned := s.Agents.shown(contact.Owner)
+func ownedBefore(s *store.State, contact store.Contact) bool {
+	owner, owned := s.Agents.Shown(contact.Owner)
 	return owned && owner.Revision <= contact.Revision
 }
 
 // ruleOpened says whether a rule has opened a lead: one that comes before owners
 // (even_if_owned) does so for a contact that has one.
-func ruleOpened(s *State, lead Conversation) bool {
+func ruleOpened(s *store.State, lead store.Conversation) bool {
 	rec, kept := s.Records.At(lead.Opening)
 	return !kept || strings.HasPrefix(rec.Actor, "rule:")
 }
@@ -254,13 +255,13 @@ func (w *storm) calm(t *rapid.T) {
 	if due, ok := w.state.NextDue(); ok && due == 0 {
 		t.Fatal("it does not come to an end")
 	}
-	for rec := range w.state.Records.From(RecordID{}) {
-		if bytes.Contains(encode(rec), []byte(secret)) {
+	for rec := range w.state.Records.From(store.RecordID{}) {
+		if bytes.Contains(store.Encode(rec), []byte(secret)) {
 			t.Fatalf("the record of a %s tells of a person: %+v", rec.Event, rec)
 		}
 	}
 	for row := range w.state.Keys.All() {
-		if bytes.Contains(encode(row), []byte(secret)) {
+		if bytes.Contains(store.Encode(row), []byte(secret)) {
 			t.Fatalf("what is kept with a key tells of a person: %+v", row.Rejection)
 		}
 	}
@@ -268,7 +269,7 @@ func (w *storm) calm(t *rapid.T) {
 
 // derivedOf writes all that is derived from rows: every index and every count that a
 // table has, so that none is forgotten when it is new.
-func derivedOf(s *State) string {
+func derivedOf(s *store.State) string {
 	var out strings.Builder
 	var walk func(path string, v reflect.Value)
 	walk = func(path string, v reflect.Value) {
@@ -276,8 +277,8 @@ func derivedOf(s *State) string {
 			v = v.Elem()
 		}
 		if path == ".Keys" { // which keys are in the log differs between equal states
-			ms, _ := s.Keys.firstExpiry()
-			fmt.Fprintln(&out, path, s.Keys.Len(), ms, s.Keys.Expiring(s.NowMs, s.NowMs+MintedKeyLifeMs/2))
+			ms, _ := s.Keys.FirstExpiry()
+			fmt.Fprintln(&out, path, s.Keys.Len(), ms, s.Keys.Expiring(s.NowMs, s.NowMs+store.MintedKeyLifeMs/2))
 			return
 		}
 		if v.Kind() != reflect.Struct || path == ".Records" || path == ".Meta" || strings.HasPrefix(v.Type().Name(), "table[") {
@@ -298,15 +299,15 @@ func derivedOf(s *State) string {
 // formatMap lists the entries of a *btree.Map.
 func formatMap(m any) string {
 	switch m := m.(type) {
-	case *btree.Map[numbers, struct{}]:
+	case *btree.Map[store.NumberKey, struct{}]:
 		return formatEntries(m)
-	case *btree.Map[numbers, uint64]:
+	case *btree.Map[store.NumberKey, uint64]:
 		return formatEntries(m)
-	case *btree.Map[numbers, told]:
+	case *btree.Map[store.NumberKey, store.NotificationValue]:
 		return formatEntries(m)
-	case *btree.Map[texts, struct{}]:
+	case *btree.Map[store.TextKey, struct{}]:
 		return formatEntries(m)
-	case *btree.Map[texts, uint64]:
+	case *btree.Map[store.TextKey, uint64]:
 		return formatEntries(m)
 	}
 	panic(fmt.Sprintf("add %T to formatMap", m))
@@ -348,22 +349,22 @@ func sortKeyOf(name string) cbor.ByteString { return cbor.ByteString(strings.ToL
 // A recount is what lists of notifications must hold, counted from the records: one
 // for each agent and record that names her on that channel, the newest
 // MaxNotifications, as long as they live.
-type recount map[AgentHandle][]Notification
+type recount map[store.AgentHandle][]store.Notification
 
-func (r recount) follow(t *rapid.T, s *State, index uint64, items []Item, out []Outcome) {
-	for rec := range s.Records.From(RecordID{index, 0}) {
-		if rec.Event == AgentRemoved {
+func (r recount) follow(t *rapid.T, s *store.State, index uint64, items []Item, out []store.Outcome) {
+	for rec := range s.Records.From(store.RecordID{index, 0}) {
+		if rec.Event == store.AgentRemoved {
 			delete(r, rec.Agent)
 		}
-		var told []AgentHandle
+		var told []store.AgentHandle
 		for _, n := range rec.Notices {
 			agent, _ := s.Agents.Get(n.Agent)
 			if slices.Contains(told, n.Agent) || n.Channels == 0 || rec.Actor == "agent:"+string(agent.ID) {
 				t.Fatalf("%s by %s tells %s: %+v", rec.Event, rec.Actor, agent.ID, rec.Notices)
 			}
 			told = append(told, n.Agent)
-			if n.Channels&ChannelList != 0 {
-				r[n.Agent] = append(r[n.Agent], Notification{Agent: n.Agent, Kind: n.Kind, Team: rec.Team, Record: rec.ID, Conversation: rec.Conversation, TimeMs: rec.TimeMs})
+			if n.Channels&store.ChannelList != 0 {
+				r[n.Agent] = append(r[n.Agent], store.Notification{Agent: n.Agent, Kind: n.Kind, Team: rec.Team, Record: rec.ID, Conversation: rec.Conversation, TimeMs: rec.TimeMs})
 			}
 		}
 	}
@@ -372,7 +373,7 @@ func (r recount) follow(t *rapid.T, s *State, index uint64, items []Item, out []
 }
 
 // read marks what an accepted command says was read.
-func (r recount) read(s *State, items []Item, out []Outcome) {
+func (r recount) read(s *store.State, items []Item, out []store.Outcome) {
 	for i, it := range items {
 		command, _ := DecodeItem(it)
 		c, reads := command.(ReadNotifications)
@@ -380,7 +381,7 @@ func (r recount) read(s *State, items []Item, out []Outcome) {
 			continue
 		}
 		agent, _ := s.Agents.EverByID(c.Agent)
-		upTo, err := ParseRecordID(c.UpTo)
+		upTo, err := store.ParseRecordID(c.UpTo)
 		for at := range r[agent.Handle] {
 			row := &r[agent.Handle][at]
 			row.Read = row.Read || err == nil && row.Record.Compare(upTo) <= 0 || slices.Contains(c.IDs, row.Record.String())
@@ -388,7 +389,7 @@ func (r recount) read(s *State, items []Item, out []Outcome) {
 	}
 }
 
-func (r recount) compare(t *rapid.T, s *State) {
+func (r recount) compare(t *rapid.T, s *store.State) {
 	agents := 0
 	for agent, list := range r {
 		list = list[max(0, len(list)-MaxNotifications):]
@@ -405,7 +406,7 @@ func (r recount) compare(t *rapid.T, s *State) {
 		}
 		unread := 0
 		for _, row := range list {
-			unread += int(bit(!row.Read))
+			unread += int(store.BoolToBit(!row.Read))
 		}
 		if kept, n := s.Notifications.Counts(agent); kept != len(list) || n != unread {
 			t.Fatalf("agent %d: %d and %d unread are counted, there are %d and %d", agent, kept, n, len(list), unread)

@@ -1,18 +1,16 @@
 package fsm
 
 import (
-	"fmt"
 	"slices"
-)
 
-// MaxTags limits the tags of a conversation, and the tags that a rotation excludes.
-const MaxTags = 32
+	"github.com/rondohq/rondo/fsm/store"
+)
 
 // PutTag adds a tag to a conversation. If the team's rotation excludes the tag, a queued
 // conversation leaves the queue and must be claimed.
 type PutTag struct {
 	// The id of the conversation.
-	Conversation ConversationID `json:"conversation" cbor:"1,keyasint"`
+	Conversation store.ConversationID `json:"conversation" cbor:"1,keyasint"`
 	// The tag to add. Tags have the same format as ids, and a conversation can have at most 32.
 	Tag string `json:"tag" cbor:"2,keyasint"`
 }
@@ -20,41 +18,41 @@ type PutTag struct {
 // Check implements Command.
 func (c PutTag) Check() error { return checkTag(c.Conversation, c.Tag) }
 
-func checkTag(conversation ConversationID, tag string) error {
-	var check checker
-	check.idUpTo("/conversation", string(conversation), MaxLongIDBytes)
-	check.id("/tag", tag)
-	return check.err()
+func checkTag(conversation store.ConversationID, tag string) error {
+	var check store.Checker
+	check.IDUpTo("/conversation", string(conversation), store.MaxLongIDBytes)
+	check.ID("/tag", tag)
+	return check.Err()
 }
 
-func (c PutTag) apply(tx *Tx) (Result, error) {
+func (c PutTag) apply(tx *Tx) (store.Result, error) {
 	row, ok := tx.Conversations.ByID(c.Conversation)
 	if !ok {
-		return Result{}, NoConversation(tx.State, c.Conversation)
+		return store.Result{}, NoConversation(tx.State, c.Conversation)
 	}
 	tx.subject = row.Handle
-	tx.decided = tx.lastDecision(row)
+	tx.decided = tx.LastDecision(row)
 	if slices.Contains(row.Tags, c.Tag) {
 		return tx.accept(false), nil
 	}
-	if len(row.Tags) >= MaxTags {
-		return Result{}, reject(TooManyTags, "conversation %q already has %d tags, which is the limit; remove one first", row.ID, len(row.Tags))
+	if len(row.Tags) >= store.MaxTags {
+		return store.Result{}, store.Reject(store.TooManyTags, "conversation %q already has %d tags, which is the limit; remove one first", row.ID, len(row.Tags))
 	}
 	tag(tx, &row, []string{c.Tag})
 	return tx.accept(true), nil
 }
 
 // tag adds tags to a stored conversation.
-func tag(tx *Tx, c *Conversation, tags []string) {
-	added := slices.DeleteFunc(sortedTags(tags), func(tag string) bool { return slices.Contains(c.Tags, tag) })
-	c.Tags = sortedTags(append(slices.Clone(c.Tags), tags...))
+func tag(tx *Tx, c *store.Conversation, tags []string) {
+	added := slices.DeleteFunc(store.SortedTags(tags), func(tag string) bool { return slices.Contains(c.Tags, tag) })
+	c.Tags = store.SortedTags(append(slices.Clone(c.Tags), tags...))
 	c.Revision = tx.Seq
-	tx.emit(Record{Event: ConversationTagged, Telling: Telling{Tags: added}}, c)
+	tx.emit(store.Record{Event: store.ConversationTagged, Telling: store.Telling{Tags: added}}, c)
 	tx.Conversations.Put(*c)
 	team, _ := tx.Teams.Get(c.Assignment.Team)
-	if c.Assignment.queued() && team.Rotation.excludes(*c) {
+	if c.Assignment.Queued() && team.Rotation.Excludes(*c) {
 		leave(tx, c, team)
-		exclude(tx, c, ConversationTagged, ConversationTagged, nil)
+		exclude(tx, c, store.ConversationTagged, store.ConversationTagged, nil)
 	}
 }
 
@@ -62,7 +60,7 @@ func tag(tx *Tx, c *Conversation, tags []string) {
 // the rotation, it returns to the queue with its original waiting time.
 type DeleteTag struct {
 	// The id of the conversation.
-	Conversation ConversationID `json:"conversation" cbor:"1,keyasint"`
+	Conversation store.ConversationID `json:"conversation" cbor:"1,keyasint"`
 	// The tag to remove.
 	Tag string `json:"tag" cbor:"2,keyasint"`
 }
@@ -70,82 +68,57 @@ type DeleteTag struct {
 // Check implements Command.
 func (c DeleteTag) Check() error { return checkTag(c.Conversation, c.Tag) }
 
-func (c DeleteTag) apply(tx *Tx) (Result, error) {
+func (c DeleteTag) apply(tx *Tx) (store.Result, error) {
 	row, ok := tx.Conversations.ByID(c.Conversation)
 	if !ok {
-		return Result{}, NoConversation(tx.State, c.Conversation)
+		return store.Result{}, NoConversation(tx.State, c.Conversation)
 	}
 	at := slices.Index(row.Tags, c.Tag)
 	if at < 0 && tx.Semantics >= textsSince { // an idempotency key would keep the tag beyond an erasure
-		return Result{}, reject(NotFound, "conversation %q has no such tag", row.ID)
+		return store.Result{}, store.Reject(store.NotFound, "conversation %q has no such tag", row.ID)
 	}
 	if at < 0 {
-		return Result{}, reject(NotFound, "conversation %q has no tag %q", row.ID, c.Tag)
+		return store.Result{}, store.Reject(store.NotFound, "conversation %q has no tag %q", row.ID, c.Tag)
 	}
 	tx.subject = row.Handle
-	tx.decided = tx.lastDecision(row)
+	tx.decided = tx.LastDecision(row)
 	row.Tags = slices.Delete(slices.Clone(row.Tags), at, at+1)
 	if len(row.Tags) == 0 {
 		row.Tags = nil
 	}
 	row.Revision = tx.Seq
-	tx.emit(Record{Event: ConversationUntagged, Telling: Telling{Tags: []string{c.Tag}}}, &row)
+	tx.emit(store.Record{Event: store.ConversationUntagged, Telling: store.Telling{Tags: []string{c.Tag}}}, &row)
 	tx.Conversations.Put(row)
 	team, _ := tx.Teams.Get(row.Assignment.Team)
 	switch was := row.Assignment; {
-	case row.Status != StatusOpen, was.Cause != CauseExcluded || team.Rotation.excludes(row) && !team.Removed:
+	case row.Status != store.StatusOpen, was.Cause != store.CauseExcluded || team.Rotation.Excludes(row) && !team.Removed:
 	case team.Removed:
-		sendBack(tx, &row, ConversationUntagged)
+		sendBack(tx, &row, store.ConversationUntagged)
 	default:
-		arrive(tx, &row, Assignment{SinceMs: was.SinceMs, Team: was.Team, QueueSeq: was.QueueSeq,
-			Progress: Progress{Chain: was.Team, StepMs: tx.NowMs}}, ConversationUntagged)
+		arrive(tx, &row, store.Assignment{SinceMs: was.SinceMs, Team: was.Team, QueueSeq: was.QueueSeq,
+			Progress: store.Progress{Chain: was.Team, StepMs: tx.NowMs}}, store.ConversationUntagged)
 	}
 	return tx.accept(false), nil
 }
 
-// excludes reports whether c has a tag that the rotation excludes.
-func (r Rotation) excludes(c Conversation) bool {
-	return slices.ContainsFunc(c.Tags, func(tag string) bool { return slices.Contains(r.ExcludeTags, tag) })
-}
-
 // exclude leaves c to be claimed, and preserves its waiting time. c must not be queued.
-func exclude(tx *Tx, c *Conversation, trigger, event Event, step *uint8) {
+func exclude(tx *Tx, c *store.Conversation, trigger, event store.Event, step *uint8) {
 	at := c.Assignment
-	give(tx, c, Assignment{State: StateManual, Cause: CauseExcluded, SinceMs: at.SinceMs, Team: at.Team, QueueSeq: at.QueueSeq},
-		Decision{Kind: DecidedWaiting, Trigger: trigger, Before: at.Assignee, Cause: CauseExcluded, FallbackStep: step}, event)
-}
-
-func checkTags(check *checker, pointer string, tags []string) {
-	if len(tags) > MaxTags {
-		check.add(pointer, "too_many", "%d items, but at most %d are allowed", len(tags), MaxTags)
-		return
-	}
-	for i, tag := range tags {
-		check.id(fmt.Sprintf("%s/%d", pointer, i), tag)
-	}
-}
-
-// sortedTags returns the distinct tags in sorted order, or nil if there are none.
-func sortedTags(tags []string) []string {
-	if len(tags) == 0 {
-		return nil
-	}
-	list := slices.Clone(tags)
-	slices.Sort(list)
-	return slices.Compact(list)
+	give(tx, c, store.Assignment{State: store.StateManual, Cause: store.CauseExcluded, SinceMs: at.SinceMs, Team: at.Team, QueueSeq: at.QueueSeq},
+		store.Decision{Kind: store.DecidedWaiting, Trigger: trigger, Before: at.Assignee, Cause: store.CauseExcluded, FallbackStep: step}, event)
 }
 
 // withTags returns the tags of c plus the given ones, up to MaxTags. Extra tags are dropped, so
 // that a message is never rejected for its tags.
-func withTags(c Conversation, tags []string) []string {
+func withTags(c store.Conversation, tags []string) []string {
 	list := c.Tags
-	for _, tag := range sortedTags(tags) {
-		if len(list) < MaxTags {
-			list = sortedTags(append(slices.Clone(list), tag))
+	for _, tag := range store.SortedTags(tags) {
+		if len(list) < store.MaxTags {
+			list = store.SortedTags(append(slices.Clone(list), tag))
 		}
 	}
 	return list
 }
 
-func (c PutTag) target(s *State) Target    { return conversationTarget(s, c.Conversation) }
-func (c DeleteTag) target(s *State) Target { return conversationTarget(s, c.Conversation) }
+func (c PutTag) target(s *store.State) Target    { return conversationTarget(s, c.Conversation) }
+func (c DeleteTag) target(s *store.State) Target { return conversationTarget(s, c.Conversation) }

@@ -1,6 +1,9 @@
 package fsm
 
-import "github.com/rondohq/rondo/rotation"
+import (
+	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/rotation"
+)
 
 // This file checks whether any member of a team could ever take a conversation, ignoring
 // presence and limits. If none could, waiting is pointless, so Rondo warns both when a
@@ -9,19 +12,19 @@ import "github.com/rondohq/rondo/rotation"
 // noTaker returns why no member of team could ever take c, or CauseNone. It reports the furthest
 // check in lackings at which a member failed. A team that does not assign automatically requires
 // only inbox access.
-func noTaker(s *State, team Team, c Conversation) Cause {
+func noTaker(s *store.State, team store.Team, c store.Conversation) store.Cause {
 	if c.Assignment.Team != team.Handle {
 		c.Assignment.Team, c.Home = team.Handle, team.Handle
 	}
-	reached := NoMembers
-	inbox, needs := servingInbox(s, c), statedRequirement(&c).Loosest()
-	for m := range s.Members.From(memberKey{team: team.Handle}) {
+	reached := store.NoMembers
+	inbox, needs := servingInbox(s, c), store.StatedRequirement(&c).Loosest()
+	for m := range s.Members.From(store.MemberKey{Team: team.Handle}) {
 		if m.Team != team.Handle {
 			break
 		}
 		cause := lacks(s, team, inbox, needs, m.Agent)
-		if cause == CauseNone {
-			return CauseNone
+		if cause == store.CauseNone {
+			return store.CauseNone
 		}
 		if stageOf(cause) > stageOf(reached) {
 			reached = cause
@@ -32,9 +35,9 @@ func noTaker(s *State, team Team, c Conversation) Cause {
 
 // lackings lists the reasons why no member can take a conversation, in the order in which they
 // are checked.
-var lackings = []Cause{NoMembers, CauseNoAccess, CauseNoLanguage, CauseNoRegion, CauseNoSkill, CauseAgentExcluded}
+var lackings = []store.Cause{store.NoMembers, store.CauseNoAccess, store.CauseNoLanguage, store.CauseNoRegion, store.CauseNoSkill, store.CauseAgentExcluded}
 
-func stageOf(cause Cause) int {
+func stageOf(cause store.Cause) int {
 	for i, c := range lackings {
 		if c == cause {
 			return i
@@ -45,60 +48,60 @@ func stageOf(cause Cause) int {
 
 // lacks returns the first reason why a member can never take a conversation with this inbox and
 // requirement, or CauseNone.
-func lacks(s *State, team Team, inbox Inbox, needs Requirement, handle AgentHandle) Cause {
+func lacks(s *store.State, team store.Team, inbox store.Inbox, needs store.Requirement, handle store.AgentHandle) store.Cause {
 	agent, _ := s.Agents.Get(handle)
 	switch {
-	case team.ByHand && hasAccess(s, inbox, handle):
-		return CauseNone
-	case team.ByHand, !inboxAllows(s, inbox, handle):
-		return CauseNoAccess
-	case !(Requirement{Language: needs.Language}).MetBy(agent):
-		return CauseNoLanguage
-	case !(Requirement{Region: needs.Region}).MetBy(agent):
-		return CauseNoRegion
-	case !(Requirement{Skill: needs.Skill, Skills: needs.Skills}).MetBy(agent):
-		return CauseNoSkill
+	case team.ByHand && store.AgentHasAccess(s, inbox, handle):
+		return store.CauseNone
+	case team.ByHand, !store.InboxAllowsAgent(s, inbox, handle):
+		return store.CauseNoAccess
+	case !(store.Requirement{Language: needs.Language}).MetBy(agent):
+		return store.CauseNoLanguage
+	case !(store.Requirement{Region: needs.Region}).MetBy(agent):
+		return store.CauseNoRegion
+	case !(store.Requirement{Skill: needs.Skill, Skills: needs.Skills}).MetBy(agent):
+		return store.CauseNoSkill
 	case !needs.MetBy(agent):
-		return CauseAgentExcluded
+		return store.CauseAgentExcluded
 	default:
-		return CauseNone
+		return store.CauseNone
 	}
 }
 
 // whyNobody returns the cause for a turn that found no one, preferring a permanent cause over
 // NoOneAvailable.
-func whyNobody(s *State, team Team, c *Conversation, turn rotation.Turn) Cause {
+func whyNobody(s *store.State, team store.Team, c *store.Conversation, turn rotation.Turn) store.Cause {
 	if team.Members == 0 {
-		return NoMembers
+		return store.NoMembers
 	}
 	never := s.Semantics >= 3 && len(turn.Counts) > 0
 	for _, n := range turn.Counts {
 		never = never && (n.Verdict == rotation.NoAccess || n.Verdict == rotation.Requirement)
 	}
 	if never {
-		if cause := noTaker(s, team, *c); cause != CauseNone {
+		if cause := noTaker(s, team, *c); cause != store.CauseNone {
 			return cause
 		}
 	}
-	return NoOneAvailable
+	return store.NoOneAvailable
 }
 
 // warnOfTakers warns if no member of the conversation's team can ever take it.
-func warnOfTakers(tx *Tx, handle ConversationHandle) Warnings {
+func warnOfTakers(tx *Tx, handle store.ConversationHandle) store.Warnings {
 	c, _ := tx.Conversations.Get(handle)
 	team, inTeam := tx.Teams.Get(c.Assignment.Team)
-	if tx.Semantics < 3 || !inTeam || c.Assignment.State != StateWaiting && c.Assignment.State != StateManual {
+	if tx.Semantics < 3 || !inTeam || c.Assignment.State != store.StateWaiting && c.Assignment.State != store.StateManual {
 		return 0
 	}
 	switch noTaker(tx.State, team, c) {
-	case NoMembers:
-		return WarnTeamNoMembers
-	case CauseNoAccess:
-		return WarnTeamNoAccess
-	case CauseNoLanguage:
-		return WarnTeamNoLanguage
-	case CauseNoRegion, CauseNoSkill, CauseAgentExcluded:
-		return WarnTeamNoAbility
+	case store.NoMembers:
+		return store.WarnTeamNoMembers
+	case store.CauseNoAccess:
+		return store.WarnTeamNoAccess
+	case store.CauseNoLanguage:
+		return store.WarnTeamNoLanguage
+	case store.CauseNoRegion, store.CauseNoSkill, store.CauseAgentExcluded:
+		return store.WarnTeamNoAbility
 	default:
 		return 0
 	}
@@ -106,11 +109,11 @@ func warnOfTakers(tx *Tx, handle ConversationHandle) Warnings {
 
 // warnOfOnward warns if a team's fallback or escalations lead to a team in which no member can
 // take the inbox's conversations.
-func warnOfOnward(tx *Tx, team Team, inbox Inbox) Warnings {
+func warnOfOnward(tx *Tx, team store.Team, inbox store.Inbox) store.Warnings {
 	if tx.Semantics < 3 {
 		return 0
 	}
-	var onward []TeamHandle
+	var onward []store.TeamHandle
 	for _, step := range team.Rotation.Steps() {
 		onward = append(onward, step.Team)
 	}
@@ -119,17 +122,17 @@ func warnOfOnward(tx *Tx, team Team, inbox Inbox) Warnings {
 	}
 	for _, handle := range onward {
 		next, named := tx.Teams.Get(handle)
-		if named && noTaker(tx.State, next, Conversation{Inbox: inbox.Handle}) != CauseNone {
-			return WarnOnwardNobody
+		if named && noTaker(tx.State, next, store.Conversation{Inbox: inbox.Handle}) != store.CauseNone {
+			return store.WarnOnwardNobody
 		}
 	}
 	return 0
 }
 
 // warnOfOnwards calls warnOfOnward for every inbox that routes to team.
-func warnOfOnwards(tx *Tx, team Team) (w Warnings) {
+func warnOfOnwards(tx *Tx, team store.Team) (w store.Warnings) {
 	for inbox := range tx.Inboxes.FromID("") {
-		if inbox.Team == team.Handle && inbox.Mode == ModeRotation {
+		if inbox.Team == team.Handle && inbox.Mode == store.ModeRotation {
 			w |= warnOfOnward(tx, team, inbox)
 		}
 	}

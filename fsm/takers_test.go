@@ -3,12 +3,14 @@ package fsm
 import (
 	"slices"
 	"testing"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // experts puts a team "u" that cannot take what comes to the inbox "i", for a reason.
 func experts(l *lab, why string) {
 	l.t.Helper()
-	l.staff(2, RotationSettings{})
+	l.staff(2, store.RotationSettings{})
 	l.accept(PutAgent{ID: "zoe", Name: "zoe", SortKey: "zoe", Languages: []string{"de"}}, available(0), PutPresence{Agent: "zoe", Status: "available"})
 	team := PutTeam{ID: "u", Name: "U", Members: []TeamMember{{Agent: "zoe"}}}
 	if why == "no_members" {
@@ -21,7 +23,7 @@ func experts(l *lab, why string) {
 	open := OpenConversation{ID: "c", Inbox: "i", Contact: "p"}
 	if why == "no_language" {
 		l.accept(PutAgent{ID: agentID(0), Name: "a", SortKey: "a", Languages: []string{"es"}})
-		open.Requires = &Requirement{Language: "es"}
+		open.Requires = &store.Requirement{Language: "es"}
 	}
 	l.accept(open)
 }
@@ -29,8 +31,8 @@ func experts(l *lab, why string) {
 // TestPassedOnToNobody: who passes a conversation on to a team where nobody could ever take
 // it is told why, and the conversation says so, too.
 func TestPassedOnToNobody(t *testing.T) {
-	for why, warning := range map[string]Warnings{
-		"no_members": WarnTeamNoMembers, "no_access": WarnTeamNoAccess, "no_language": WarnTeamNoLanguage, "": 0,
+	for why, warning := range map[string]store.Warnings{
+		"no_members": store.WarnTeamNoMembers, "no_access": store.WarnTeamNoAccess, "no_language": store.WarnTeamNoLanguage, "": 0,
 	} {
 		l := newLab(t)
 		experts(l, why)
@@ -47,7 +49,7 @@ func TestReasonBefore(t *testing.T) {
 	l := newLab(t)
 	l.state.Semantics = 2
 	experts(l, "no_access")
-	if o := l.accept(TransferConversation{Conversation: "c", Team: "u"})[0]; o.Warnings != 0 || l.conversation("c").Assignment.Cause != NoOneAvailable {
+	if o := l.accept(TransferConversation{Conversation: "c", Team: "u"})[0]; o.Warnings != 0 || l.conversation("c").Assignment.Cause != store.NoOneAvailable {
 		t.Errorf("warnings %v, cause %s", o.Warnings.Names(), l.conversation("c").Assignment.Cause)
 	}
 }
@@ -61,10 +63,10 @@ func TestEscalatedToNobody(t *testing.T) {
 		experts(l, why)
 		o := l.accept(PutTeam{ID: "t", Name: "T", Members: []TeamMember{{Agent: agentID(0)}, {Agent: agentID(1)}},
 			Escalations: []EscalationSettings{{When: "no_reply", AfterSeconds: 60, Do: "team", Team: "u"}}})[0]
-		if warned := o.Warnings&WarnOnwardNobody != 0; warned != (why == "no_members" || why == "no_access") {
+		if warned := o.Warnings&store.WarnOnwardNobody != 0; warned != (why == "no_members" || why == "no_access") {
 			t.Errorf("%q: set up with the warnings %v", why, o.Warnings.Names())
 		}
-		l.accept(ReceiveMessage{Inbox: "i", ID: "m", From: Sender{Address: "+1"}, MintedContact: "x", MintedID: "d", Requires: l.conversation("c").need()})
+		l.accept(ReceiveMessage{Inbox: "i", ID: "m", From: store.Sender{Address: "+1"}, MintedContact: "x", MintedID: "d", Requires: requirementOfRow(l.conversation("c"))})
 		l.runTo(60_000)
 		d := l.conversation("d")
 		if why == "" {
@@ -77,13 +79,13 @@ func TestEscalatedToNobody(t *testing.T) {
 			t.Errorf("%q: %+v, done %+v", why, d.Assignment, d.Escalated.Done)
 		}
 		boss, _ := l.state.Agents.ByID("boss")
-		if !slices.ContainsFunc(slices.Collect(l.state.Notifications.Of(boss.Handle)), func(n Notification) bool { return n.Kind == NoticeEscalated }) {
+		if !slices.ContainsFunc(slices.Collect(l.state.Notifications.Of(boss.Handle)), func(n store.Notification) bool { return n.Kind == store.NoticeEscalated }) {
 			t.Errorf("%q: nobody was told", why)
 		}
 	}
 }
 
-func (c Conversation) need() *Requirement {
+func requirementOfRow(c store.Conversation) *store.Requirement {
 	if c.Requires.IsZero() {
 		return nil
 	}
@@ -94,10 +96,10 @@ func (c Conversation) need() *Requirement {
 func TestAccessLost(t *testing.T) {
 	for _, c := range []struct {
 		conversations string
-		want          AgentID
+		want          store.AgentID
 	}{{"", agentID(0)}, {"keep", agentID(0)}, {"requeue", agentID(1)}} {
 		l := newLab(t)
-		l.staff(2, RotationSettings{})
+		l.staff(2, store.RotationSettings{})
 		l.accept(PutInbox{ID: "j", Name: "J", Assignment: InboxAssignment{Mode: "rotation", Team: "t"}},
 			PutInboxAccess{Inbox: "i", Agent: agentID(0)}, PutInboxAccess{Inbox: "i", Agent: agentID(1)}, available(0), openIt("c"),
 			OpenConversation{ID: "d", Inbox: "j", Contact: "p"}, available(1))

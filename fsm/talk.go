@@ -1,43 +1,23 @@
 package fsm
 
-import "math"
-
-// heard records an incoming message. Message text is never stored.
-func (t *Talk) heard(nowMs int64) {
-	if t.Unread < math.MaxUint32 {
-		t.Unread++
-	}
-	t.InboundMs = nowMs
-	if t.SinceMs == 0 {
-		t.SinceMs, t.Asked, t.AskedBy = nowMs, 0, nil
-	}
-}
-
-// said records an outgoing message, which also marks the conversation as read.
-func (t *Talk) said(nowMs int64) {
-	t.Unread, t.OutboundMs = 0, nowMs
-	t.SinceMs, t.Asked, t.AskedBy = 0, 0, nil
-	if t.InboundMs != 0 && t.FirstReplyMs == 0 {
-		t.FirstReplyMs = nowMs
-	}
-}
+import "github.com/rondohq/rondo/fsm/store"
 
 // hears calls heard for the current command's message, and notes whether it is the customer's
 // first.
-func hears(tx *Tx, t *Talk) {
+func hears(tx *Tx, t *store.Talk) {
 	tx.firstHeard = t.InboundMs == 0
-	t.heard(tx.NowMs)
+	t.Heard(tx.NowMs)
 }
 
 // hear adds a customer's message to c. If c was closed more than ReopenWithinMs ago, it changes
 // nothing and returns false: the message needs a new conversation.
-func hear(tx *Tx, c *Conversation, inbox Inbox, tags []string) bool {
-	if c.Status == StatusClosed && tx.NowMs-c.ClosedMs > ReopenWithinMs {
+func hear(tx *Tx, c *store.Conversation, inbox store.Inbox, tags []string) bool {
+	if c.Status == store.StatusClosed && tx.NowMs-c.ClosedMs > ReopenWithinMs {
 		return false
 	}
-	if c.Status == StatusClosed {
+	if c.Status == store.StatusClosed {
 		customerReturns(tx, c)
-	} else if c.Direction == Outbound && c.Talk.InboundMs == 0 {
+	} else if c.Direction == store.Outbound && c.Talk.InboundMs == 0 {
 		c.Response = owedResponse(tx.State)
 	}
 	hears(tx, &c.Talk)
@@ -47,14 +27,14 @@ func hear(tx *Tx, c *Conversation, inbox Inbox, tags []string) bool {
 		return true
 	}
 	switch c.Status {
-	case StatusClosed, StatusSnoozed:
+	case store.StatusClosed, store.StatusSnoozed:
 		c.Tags = withTags(*c, tags)
 		reopen(tx, c)
-	case StatusPending:
+	case store.StatusPending:
 		c.Tags = withTags(*c, tags)
 		bot := c.Assignment.Assignee
-		if c.Assignment.State == StateAssigned && !botThere(tx.State, bot) {
-			handOff(tx, c, MessageReceived) // do not make the customer wait for an unavailable bot
+		if c.Assignment.State == store.StateAssigned && !botThere(tx.State, bot) {
+			handOff(tx, c, store.MessageReceived) // do not make the customer wait for an unavailable bot
 			return true
 		}
 		tx.subject = c.Handle
@@ -67,14 +47,14 @@ func hear(tx *Tx, c *Conversation, inbox Inbox, tags []string) bool {
 
 // say adds an outgoing message to c in any status. The message has already been sent, so it is
 // never rejected.
-func say(tx *Tx, c *Conversation) Warnings {
+func say(tx *Tx, c *store.Conversation) store.Warnings {
 	tx.subject = c.Handle
-	if c.Assignment.State == StateOutbound && c.Talk.OutboundMs == 0 {
+	if c.Assignment.State == store.StateOutbound && c.Talk.OutboundMs == 0 {
 		begunBy(tx, c)
 	}
-	c.Talk.said(tx.NowMs)
+	c.Talk.Said(tx.NowMs)
 	c.Revision = tx.Seq
-	tx.emit(Record{Event: MessageSent}, c)
+	tx.emit(store.Record{Event: store.MessageSent}, c)
 	tx.Conversations.Put(*c)
 	warnings := takeByAnswer(tx, c)
 	workByMessage(tx, c)
@@ -83,9 +63,9 @@ func say(tx *Tx, c *Conversation) Warnings {
 
 // sayFirst starts an outbound conversation with a message to the customer. The conversation
 // stays unassigned until there is a reply.
-func sayFirst(tx *Tx, c *Conversation, m message) {
+func sayFirst(tx *Tx, c *store.Conversation, m message) {
 	tx.message = message{} // only the message's own event carries its id
-	c.Direction = Outbound
+	c.Direction = store.Outbound
 	hold(tx, c)
 	tx.message = m
 	say(tx, c)

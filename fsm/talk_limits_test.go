@@ -3,42 +3,44 @@ package fsm
 import (
 	"fmt"
 	"testing"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
 
-func contactID(i int) ContactID { return ContactID(fmt.Sprintf("p%05d", i)) }
+func contactID(i int) store.ContactID { return store.ContactID(fmt.Sprintf("p%05d", i)) }
 
 // TestFollowersAreLimited: a hundred follow a contact, and an agent follows ten
 // thousand; who goes makes room.
 func TestFollowersAreLimited(t *testing.T) {
 	l := newLab(t)
 	var commands []Command
-	for i := range MaxFollowers + 1 {
+	for i := range store.MaxFollowers + 1 {
 		commands = append(commands, putAgent(i))
 	}
-	for i := range MaxFollowing + 1 {
+	for i := range store.MaxFollowing + 1 {
 		commands = append(commands, PutContact{ID: contactID(i), Name: "P"})
 	}
-	for i := range MaxFollowers {
+	for i := range store.MaxFollowers {
 		commands = append(commands, FollowContact{contactID(0), agentID(i)})
 	}
-	for i := 1; i < MaxFollowing; i++ {
+	for i := 1; i < store.MaxFollowing; i++ {
 		commands = append(commands, FollowContact{contactID(i), agentID(0)})
 	}
 	l.acceptAll(commands)
-	if r := l.refuse(FollowContact{contactID(0), agentID(MaxFollowers)}); r.Reason != TooManyFollowers {
+	if r := l.refuse(FollowContact{contactID(0), agentID(store.MaxFollowers)}); r.Reason != store.TooManyFollowers {
 		t.Error(r.Detail)
 	}
-	if r := l.refuse(FollowContact{contactID(MaxFollowing), agentID(0)}); r.Reason != TooManyFollowers {
+	if r := l.refuse(FollowContact{contactID(store.MaxFollowing), agentID(0)}); r.Reason != store.TooManyFollowers {
 		t.Error(r.Detail)
 	}
 	l.accept(UnfollowContact{contactID(0), agentID(0)},
-		FollowContact{contactID(0), agentID(MaxFollowers)}, FollowContact{contactID(MaxFollowing), agentID(0)})
+		FollowContact{contactID(0), agentID(store.MaxFollowers)}, FollowContact{contactID(store.MaxFollowing), agentID(0)})
 }
 
 // TestNotificationsAreLimited: the newest five hundred are kept, for thirty days.
 func TestNotificationsAreLimited(t *testing.T) {
 	l := newLab(t)
-	l.staff(1, RotationSettings{})
+	l.staff(1, store.RotationSettings{})
 	l.accept(available(0))
 	var commands []Command
 	for i := range MaxNotifications + 7 {
@@ -49,7 +51,7 @@ func TestNotificationsAreLimited(t *testing.T) {
 	if kept, unread := l.state.Notifications.Counts(agent); kept != MaxNotifications || unread != MaxNotifications {
 		t.Errorf("%d are kept, %d of them unread", kept, unread)
 	}
-	oldest, _ := first(l.state.Notifications.Of(agent))
+	oldest, _ := store.First(l.state.Notifications.Of(agent))
 	if c := l.conversation("c7"); oldest.Conversation != c.Handle {
 		t.Errorf("the oldest is of conversation %d, want that of c7", oldest.Conversation)
 	}
@@ -73,12 +75,14 @@ func TestNotificationsAreLimited(t *testing.T) {
 // TestViewsAreLimited: each agent, each team and all together have so many.
 func TestViewsAreLimited(t *testing.T) {
 	l := newLab(t)
-	l.staff(1, RotationSettings{})
+	l.staff(1, store.RotationSettings{})
 	var commands []Command
 	whose := map[string]func(i int) PutView{
-		"shared": func(i int) PutView { return PutView{ID: ViewID(fmt.Sprint("s", i)), Name: "S"} },
-		"hers":   func(i int) PutView { return PutView{ID: ViewID(fmt.Sprint("h", i)), Name: "H", Owner: agentID(0)} },
-		"team's": func(i int) PutView { return PutView{ID: ViewID(fmt.Sprint("t", i)), Name: "T", Team: "t"} },
+		"shared": func(i int) PutView { return PutView{ID: store.ViewID(fmt.Sprint("s", i)), Name: "S"} },
+		"hers": func(i int) PutView {
+			return PutView{ID: store.ViewID(fmt.Sprint("h", i)), Name: "H", Owner: agentID(0)}
+		},
+		"team's": func(i int) PutView { return PutView{ID: store.ViewID(fmt.Sprint("t", i)), Name: "T", Team: "t"} },
 	}
 	for _, view := range whose {
 		for i := range MaxViews {
@@ -87,7 +91,7 @@ func TestViewsAreLimited(t *testing.T) {
 	}
 	l.acceptAll(commands)
 	for name, view := range whose {
-		if r := l.refuse(view(MaxViews)); r.Reason != TooManyViews {
+		if r := l.refuse(view(MaxViews)); r.Reason != store.TooManyViews {
 			t.Errorf("%s: %s", name, r.Detail)
 		}
 		l.accept(view(0), DeleteView{view(0).ID}, view(MaxViews))
@@ -97,7 +101,7 @@ func TestViewsAreLimited(t *testing.T) {
 // TestSnoozeIsLimited to a year ahead, and to what is ahead at all.
 func TestSnoozeIsLimited(t *testing.T) {
 	l := newLab(t)
-	l.staff(1, RotationSettings{})
+	l.staff(1, store.RotationSettings{})
 	l.accept(openIt("c"))
 	for _, ms := range []int64{-1, 0, MaxSnoozeMs + 1} {
 		if r := l.refuse(SnoozeConversation{Conversation: "c", Until: timeText(l.nowMs + ms)}); len(r.Fields) != 1 || r.Fields[0].Pointer != "/until" {
@@ -109,7 +113,7 @@ func TestSnoozeIsLimited(t *testing.T) {
 
 // TestPriorityIsLimited: 0 to 9.
 func TestPriorityIsLimited(t *testing.T) {
-	for priority, good := range map[uint8]bool{0: true, MaxPriority: true, MaxPriority + 1: false, 255: false} {
+	for priority, good := range map[uint8]bool{0: true, store.MaxPriority: true, store.MaxPriority + 1: false, 255: false} {
 		if err := (PutPriority{"c", &priority}).Check(); (err == nil) != good {
 			t.Errorf("%d: %v", priority, err)
 		}

@@ -3,6 +3,7 @@ package fsm
 import (
 	"slices"
 
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/rotation"
 )
 
@@ -10,37 +11,37 @@ import (
 // again by their inboxes. Assigned conversations keep their assignee.
 type DeleteTeam struct {
 	// The id of the team.
-	ID TeamID `json:"id" cbor:"1,keyasint"`
+	ID store.TeamID `json:"id" cbor:"1,keyasint"`
 }
 
 // Check implements Command.
 func (c DeleteTeam) Check() error {
-	var check checker
-	check.id("/id", string(c.ID))
-	return check.err()
+	var check store.Checker
+	check.ID("/id", string(c.ID))
+	return check.Err()
 }
 
-func (c DeleteTeam) target(s *State) Target {
+func (c DeleteTeam) target(s *store.State) Target {
 	row, ok := s.Teams.ByID(c.ID)
-	return Target{NounTeam.String(), string(c.ID), ok, row.Revision, false}
+	return Target{store.NounTeam.String(), string(c.ID), ok, row.Revision, false}
 }
 
-func (c DeleteTeam) apply(tx *Tx) (Result, error) {
+func (c DeleteTeam) apply(tx *Tx) (store.Result, error) {
 	team, ok := tx.Teams.ByID(c.ID)
 	if !ok {
-		return Result{}, reject(NotFound, "there is no team %q", c.ID)
+		return store.Result{}, store.Reject(store.NotFound, "there is no team %q", c.ID)
 	}
 	if err := refuseInUse(tx.State, "team", string(c.ID), team.Handle, usesOfTeam); err != nil {
-		return Result{}, err
+		return store.Result{}, err
 	}
 	for _, s := range slices.Collect(tx.Members.Ring(team.Handle).After(rotation.Key{})) {
-		unseat(tx, team.Handle, AgentHandle(s.Agent))
+		unseat(tx, team.Handle, store.AgentHandle(s.Agent))
 	}
 	tx.seating.spent += int(team.Members)
 	team.Removed, team.Members, team.Roster, team.Supervisors, team.Revision = true, 0, nil, nil, tx.Seq
 	team.Deserted = false
 	tx.Teams.Put(team)
-	tx.emit(Record{Event: TeamRemoved, Team: team.Handle}, nil)
-	Chore{Kind: ChoreRehome, Team: team.Handle, Because: TeamRemoved}.begin(tx)
-	return Result{Subject: Subject{NounTeam, uint64(team.Handle)}, Warnings: warnOfRules(tx.State, NounTeam, string(team.ID))}, nil
+	tx.emit(store.Record{Event: store.TeamRemoved, Team: team.Handle}, nil)
+	beginChore(tx, store.Chore{Kind: store.ChoreRehome, Team: team.Handle, Because: store.TeamRemoved})
+	return store.Result{Subject: store.Subject{store.NounTeam, uint64(team.Handle)}, Warnings: warnOfRules(tx.State, store.NounTeam, string(team.ID))}, nil
 }

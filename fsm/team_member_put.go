@@ -5,6 +5,7 @@ import (
 
 	"github.com/fxamacker/cbor/v2"
 
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/rotation"
 )
 
@@ -13,9 +14,9 @@ import (
 // goes last.
 type PutMember struct {
 	// The id of the team.
-	Team TeamID `json:"team" cbor:"1,keyasint"`
+	Team store.TeamID `json:"team" cbor:"1,keyasint"`
 	// The id of the agent.
-	Agent AgentID `json:"agent" cbor:"2,keyasint"`
+	Agent store.AgentID `json:"agent" cbor:"2,keyasint"`
 
 	// The member's turns per lap of a `weighted` rotation, from 1 to 100. While the same members
 	// are eligible, each gets exactly their weight in any sequence of as many turns as the sum of
@@ -25,76 +26,76 @@ type PutMember struct {
 
 // Check implements Command.
 func (c PutMember) Check() error {
-	var check checker
-	check.id("/team", string(c.Team))
-	check.id("/agent", string(c.Agent))
+	var check store.Checker
+	check.ID("/team", string(c.Team))
+	check.ID("/agent", string(c.Agent))
 	checkWeight(&check, "/weight", c.Weight)
-	return check.err()
+	return check.Err()
 }
 
-func (c PutMember) apply(tx *Tx) (Result, error) {
+func (c PutMember) apply(tx *Tx) (store.Result, error) {
 	team, agent, err := teamAndAgent(tx, c.Team, c.Agent)
 	if err != nil {
-		return Result{}, err
+		return store.Result{}, err
 	}
-	result := Result{Subject: Subject{NounTeam, uint64(team.Handle)}}
-	if valueOr(c.Weight, 1) > 1 {
+	result := store.Result{Subject: store.Subject{store.NounTeam, uint64(team.Handle)}}
+	if store.ValueOr(c.Weight, 1) > 1 {
 		result.Warnings = warnOfWeights(tx, team)
 	}
 	_, member := tx.Members.Of(team.Handle, agent.Handle)
-	if member && (team.Roster == nil || team.Roster.lists(agent.Handle)) {
+	if member && (team.Roster == nil || team.Roster.Lists(agent.Handle)) {
 		reweigh(tx, team, agent.Handle, c.Weight)
 		return result, nil
 	}
 	if err := refuseMember(tx, team, agent, member); err != nil {
-		return Result{}, err
+		return store.Result{}, err
 	}
 
 	result.Created = !member
 	was := team
-	team.Weights = team.weighing(agent.Handle, c.Weight)
+	team.Weights = team.Weighing(agent.Handle, c.Weight)
 	if team.Roster != nil {
 		// A direct entry keeps the agent in the team even if they leave its groups.
-		roster := append(slices.Clone(team.Roster), Participant{Agent: agent.Handle})
-		reseatTeam(tx, was, team, roster, expand(tx.State, roster))
+		roster := append(slices.Clone(team.Roster), store.Participant{Agent: agent.Handle})
+		reseatTeam(tx, was, team, roster, store.ExpandRoster(tx.State, roster))
 		return result, nil
 	}
 	position := lastPosition(tx, team.Handle)
-	m := Member{Team: team.Handle, Agent: agent.Handle, JoinedMs: tx.NowMs, Position: position,
+	m := store.Member{Team: team.Handle, Agent: agent.Handle, JoinedMs: tx.NowMs, Position: position,
 		Verdict: rotation.Unavailable, Rank: rankOf(tx, team.Rotation.Order, agent, position), Weight: weightOf(tx.State, team, agent.Handle)}
 	tx.Members.Put(m)
 	team.Members++
 	changeTeam(tx, team)
 	if rejudge(tx, team, m, agent) {
-		serveFor(tx, team, agent.Handle, TeamChanged)
+		serveFor(tx, team, agent.Handle, store.TeamChanged)
 	}
-	ownerReturns(tx, agent.Handle, TeamChanged)
+	ownerReturns(tx, agent.Handle, store.TeamChanged)
 	return result, nil
 }
 
 // refuseMember rejects a new seat that would break a limit.
-func refuseMember(tx *Tx, team Team, agent Agent, seated bool) error {
-	if awaitsReseat(tx.State, team.Handle) {
-		seated = team.Roster.entryOf(tx.State, agent.Handle) >= 0
+func refuseMember(tx *Tx, team store.Team, agent store.Agent, seated bool) error {
+	if store.AwaitsReseat(tx.State, team.Handle) {
+		seated = team.Roster.EntryOf(tx.State, agent.Handle) >= 0
 	}
 	if seated {
 		return nil
 	}
-	if n := seatsDue(tx.State, team); n >= MaxMembers {
-		return reject(TeamFull, "team %q already has %d members, which is the limit", team.ID, n)
+	if n := store.SeatsDue(tx.State, team); n >= store.MaxMembers {
+		return store.Reject(store.TeamFull, "team %q already has %d members, which is the limit", team.ID, n)
 	}
-	if err := refuseMoreTeams(tx, team.Handle, agent, len(awaitingReseat(tx.State)) > 0); err != nil {
+	if err := refuseMoreTeams(tx, team.Handle, agent, len(store.AwaitingReseat(tx.State)) > 0); err != nil {
 		return err
 	}
-	return refuseMoreSeats(tx.State, 1)
+	return store.RefuseMoreSeats(tx.State, 1)
 }
 
 // DeleteMember removes one member from a team. The other members' turns are unaffected.
 type DeleteMember struct {
 	// The id of the team.
-	Team TeamID `json:"team" cbor:"1,keyasint"`
+	Team store.TeamID `json:"team" cbor:"1,keyasint"`
 	// The id of the agent.
-	Agent AgentID `json:"agent" cbor:"2,keyasint"`
+	Agent store.AgentID `json:"agent" cbor:"2,keyasint"`
 	// What happens to the agent's conversations in this team: `keep` (the default) or `requeue`. It
 	// can also be sent as a query parameter.
 	Conversations string `json:"conversations" cbor:"3,keyasint,omitempty"`
@@ -102,84 +103,94 @@ type DeleteMember struct {
 
 // Check implements Command.
 func (c DeleteMember) Check() error {
-	var check checker
-	check.id("/team", string(c.Team))
-	check.id("/agent", string(c.Agent))
-	check.oneOf("/conversations", c.Conversations, toRequeue, toKeep)
-	return check.err()
+	var check store.Checker
+	check.ID("/team", string(c.Team))
+	check.ID("/agent", string(c.Agent))
+	check.OneOf("/conversations", c.Conversations, toRequeue, toKeep)
+	return check.Err()
 }
 
-func (c DeleteMember) apply(tx *Tx) (Result, error) {
+func (c DeleteMember) apply(tx *Tx) (store.Result, error) {
 	team, agent, err := teamAndAgent(tx, c.Team, c.Agent)
 	if err != nil {
-		return Result{}, err
+		return store.Result{}, err
 	}
 	if _, member := tx.Members.Of(team.Handle, agent.Handle); !member {
-		return Result{}, reject(NotFound, "agent %q is not in team %q", agent.ID, team.ID)
+		return store.Result{}, store.Reject(store.NotFound, "agent %q is not in team %q", agent.ID, team.ID)
 	}
 	if group, through := seatingGroup(tx, team, agent.Handle); through {
-		return Result{}, reject(ThroughGroup, "agent %q is in team %q through group %q; remove the agent from the group, or the group from the team",
+		return store.Result{}, store.Reject(store.ThroughGroup, "agent %q is in team %q through group %q; remove the agent from the group, or the group from the team",
 			agent.ID, team.ID, group.ID)
 	}
 	team = unlist(tx, team, agent.Handle)
 	if c.Conversations == toRequeue {
-		Chore{Kind: ChoreRequeue, Agent: agent.Handle, Team: team.Handle, Because: MemberRemoved}.begin(tx)
+		beginChore(tx, store.Chore{Kind: store.ChoreRequeue, Agent: agent.Handle, Team: team.Handle, Because: store.MemberRemoved})
 	}
-	return Result{Subject: Subject{NounTeam, uint64(team.Handle)}, Warnings: warnOfTeam(tx, team)}, nil
+	return store.Result{Subject: store.Subject{store.NounTeam, uint64(team.Handle)}, Warnings: warnOfTeam(tx, team)}, nil
 }
 
 // unlist removes an agent from a team. The agent must not be in any of the team's groups.
-func unlist(tx *Tx, team Team, agent AgentHandle) Team {
+func unlist(tx *Tx, team store.Team, agent store.AgentHandle) store.Team {
 	was := team
-	team.Weights = team.weighing(agent, new(uint32(1)))
+	team.Weights = team.Weighing(agent, new(uint32(1)))
 	if team.Roster != nil {
-		roster := team.Roster.without(agent)
+		roster := team.Roster.Without(agent)
 		if !overSeatBudget(tx) {
-			return reseatTeam(tx, was, team, roster, expand(tx.State, roster))
+			return reseatTeam(tx, was, team, roster, store.ExpandRoster(tx.State, roster))
 		}
 		team.Roster = roster
-		reseatChore(team.Handle).begin(tx) // the seat goes now; the others are ranked again later
+		beginChore(tx, store.ReseatChore(team.Handle)) // the seat goes now; the others are ranked again later
 	}
-	tx.seating.spent += costOfTeam
+	tx.seating.spent += store.CostOfTeam
 	return dropSeat(tx, team, agent)
 }
 
 // seatingGroup returns one of the team's groups that contains the agent.
-func seatingGroup(tx *Tx, team Team, agent AgentHandle) (Group, bool) {
+func seatingGroup(tx *Tx, team store.Team, agent store.AgentHandle) (store.Group, bool) {
 	for _, p := range team.Roster {
-		if group, ok := tx.Groups.Get(p.Group); ok && group.has(agent) {
+		if group, ok := tx.Groups.Get(p.Group); ok && group.Has(agent) {
 			return group, true
 		}
 	}
-	return Group{}, false
+	return store.Group{}, false
 }
 
-func teamAndAgent(tx *Tx, team TeamID, agent AgentID) (Team, Agent, error) {
+func teamAndAgent(tx *Tx, team store.TeamID, agent store.AgentID) (store.Team, store.Agent, error) {
 	t, ok := tx.Teams.ByID(team)
 	if !ok {
-		return t, Agent{}, reject(NotFound, "there is no team %q", team)
+		return t, store.Agent{}, store.Reject(store.NotFound, "there is no team %q", team)
 	}
 	a, ok := tx.Agents.ByID(agent)
 	if !ok {
-		return t, a, reject(NotFound, "there is no agent %q", agent)
+		return t, a, store.Reject(store.NotFound, "there is no agent %q", agent)
 	}
 	return t, a, nil
 }
 
-func changeTeam(tx *Tx, team Team) {
+func changeTeam(tx *Tx, team store.Team) {
 	team.Revision = tx.Seq
 	tx.Teams.Put(team)
-	tx.emit(Record{Event: TeamChanged, Team: team.Handle}, nil)
+	tx.emit(store.Record{Event: store.TeamChanged, Team: team.Handle}, nil)
 }
 
 // rankOf returns a member's rank in a ring of this order.
-func rankOf(tx *Tx, order Order, a Agent, position uint32) cbor.ByteString {
+func rankOf(tx *Tx, order store.Order, a store.Agent, position uint32) cbor.ByteString {
 	switch order {
-	case OrderList:
-		return positionRank(position)
-	case OrderLeastRecent:
+	case store.OrderList:
+		return store.PositionRank(position)
+	case store.OrderLeastRecent:
 		return turnRank(tx.Seq, position) // after all members who have waited longer
 	default:
 		return a.SortKey
 	}
+}
+
+// hasAllowedMember reports whether the team has an eligible member who meets d.
+func hasAllowedMember(t store.Members, team store.TeamHandle, d demand) bool {
+	allowed := false
+	t.Eligible.Each(store.EligibleKey{Team: team}, func(s store.EligibleKey) bool {
+		allowed = s.Team == team && d.takes(store.AgentHandle(s.Agent))
+		return s.Team == team && !allowed
+	})
+	return allowed
 }

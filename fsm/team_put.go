@@ -5,6 +5,7 @@ import (
 
 	"github.com/fxamacker/cbor/v2"
 
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/rotation"
 )
 
@@ -12,7 +13,7 @@ import (
 // their position in the ring, and new members wait for their turn.
 type PutTeam struct {
 	// The id of the team.
-	ID TeamID `json:"id" cbor:"1,keyasint"`
+	ID store.TeamID `json:"id" cbor:"1,keyasint"`
 	// The display name, at most 200 characters.
 	Name string `json:"name" cbor:"2,keyasint"`
 	// The agents and groups in the team, up to 2000 agents in total. If the rotation's `order` is
@@ -20,7 +21,7 @@ type PutTeam struct {
 	Members []TeamMember `json:"members" cbor:"3,keyasint,omitempty"`
 	// How the team distributes conversations. The default is round robin among available members in
 	// name order, with conversations queued when no one is available.
-	Rotation *RotationSettings `json:"rotation" cbor:"4,keyasint,omitempty"`
+	Rotation *store.RotationSettings `json:"rotation" cbor:"4,keyasint,omitempty"`
 
 	// The agents who supervise the team and can change its members and rotation. At most 100.
 	Supervisors []ListedAgent `json:"supervisors" cbor:"5,keyasint,omitempty"`
@@ -65,7 +66,7 @@ type PutTeam struct {
 	// `fewest_given` strategy begin. If null, it is UTC.
 	TimeZone string `json:"time_zone" cbor:"110,keyasint,omitempty" since:"8"`
 	// Offsets are those of TimeZone, listed by the node that receives the request.
-	Offsets []Offset `json:"-" cbor:"112,keyasint,omitempty" since:"8"`
+	Offsets []store.Offset `json:"-" cbor:"112,keyasint,omitempty" since:"8"`
 
 	// The actions to take when a conversation waits too long, at most 10. Their timers are
 	// independent, and escalations that are due together run in list order. Each runs at most once
@@ -79,35 +80,35 @@ type PutTeam struct {
 
 // Check implements Command.
 func (c PutTeam) Check() error {
-	var check checker
-	check.id("/id", string(c.ID))
-	check.name("/name", c.Name)
-	c.Rotation.check(&check)
+	var check store.Checker
+	check.ID("/id", string(c.ID))
+	check.Name("/name", c.Name)
+	c.Rotation.Check(&check)
 	checkTeamMembers(&check, c.Members)
-	checkListed(&check, "/supervisors", c.Supervisors, MaxSupervisors)
-	check.oneOf("/when_away", c.WhenAway, whenAways...)
-	checkGreeting(&check, "/assignment_message", c.Greeting)
+	checkListed(&check, "/supervisors", c.Supervisors, store.MaxSupervisors)
+	check.OneOf("/when_away", c.WhenAway, store.WhenAwayNames...)
+	store.CheckGreeting(&check, "/assignment_message", c.Greeting)
 	if n := c.DwellSeconds; n != nil && *n > MaxDwellSeconds {
-		check.add("/dwell_seconds", "out_of_range", "%d is out of range; it must be from 0 to %d", *n, MaxDwellSeconds)
+		check.Add("/dwell_seconds", "out_of_range", "%d is out of range; it must be from 0 to %d", *n, MaxDwellSeconds)
 	}
-	check.seconds("/held_alert_seconds", c.HeldAlertSeconds, 0)
+	check.Seconds("/held_alert_seconds", c.HeldAlertSeconds, 0)
 	c.Capacity.check(&check)
 	c.Rate.check(&check)
 	if c.WrapUpSeconds > MaxWrapUpSeconds {
-		check.add("/wrap_up_seconds", "out_of_range", "%d is out of range; it must be from 0 to %d", c.WrapUpSeconds, MaxWrapUpSeconds)
+		check.Add("/wrap_up_seconds", "out_of_range", "%d is out of range; it must be from 0 to %d", c.WrapUpSeconds, MaxWrapUpSeconds)
 	}
 	checkZone(&check, c.TimeZone, c.Offsets)
 	c.ServiceLevel.check(&check)
 	checkEscalations(&check, c.ID, c.Escalations)
-	return check.err()
+	return check.Err()
 }
 
 // plain implements laterDefaults.
 func (c PutTeam) plain() Command {
-	c.Rotation, c.Rate = c.Rotation.plain(), c.Rate.plain()
+	c.Rotation, c.Rate = c.Rotation.Plain(), c.Rate.plain()
 	c.Escalations = slices.Clone(c.Escalations)
 	for i := range c.Escalations {
-		if c.Escalations[i].Hours == hoursAlways {
+		if c.Escalations[i].Hours == store.HoursAlways {
 			c.Escalations[i].Hours = ""
 		}
 	}
@@ -120,78 +121,78 @@ func (c PutTeam) withoutMinted() Command {
 	return c
 }
 
-func (c PutTeam) apply(tx *Tx) (Result, error) {
+func (c PutTeam) apply(tx *Tx) (store.Result, error) {
 	old, known := tx.Teams.ByID(c.ID)
 	if !known {
 		old, _ = tx.Teams.EverByID(c.ID)
-		if err := refuseAnotherTeam(tx.State); err != nil {
-			return Result{}, err
+		if err := store.RefuseAnotherTeam(tx.State); err != nil {
+			return store.Result{}, err
 		}
 	}
 	row := old
 	roster, err := c.resolve(tx, &row)
 	if err != nil {
-		return Result{}, err
+		return store.Result{}, err
 	}
-	agents := expand(tx.State, roster)
-	if err := refuseSeats(tx, Team{Handle: old.Handle, ID: c.ID}, roster, agents); err != nil {
-		return Result{}, err
+	agents := store.ExpandRoster(tx.State, roster)
+	if err := refuseSeats(tx, store.Team{Handle: old.Handle, ID: c.ID}, roster, agents); err != nil {
+		return store.Result{}, err
 	}
-	if err := refuseMoreSeats(tx.State, len(agents)-seatsDue(tx.State, old)); err != nil {
-		return Result{}, err
+	if err := store.RefuseMoreSeats(tx.State, len(agents)-store.SeatsDue(tx.State, old)); err != nil {
+		return store.Result{}, err
 	}
 
 	if old.Handle == 0 {
-		row.Handle, row.ID = TeamHandle(tx.mintSmall()), c.ID
+		row.Handle, row.ID = store.TeamHandle(tx.MintSmall()), c.ID
 	}
 	row.Removed = false
-	row.Name, row.Rotation = c.Name, c.Rotation.resolve(tx.State)
+	row.Name, row.Rotation = c.Name, c.Rotation.Resolve(tx.State)
 	row.SelfJoin, row.Greeting = c.SelfJoin, c.Greeting
 	row.UnassignOnClose = c.UnassignOnClose
-	whenAway, _ := numberOf(whenAways, c.WhenAway)
-	row.WhenAway, row.DwellMs = WhenAway(whenAway), int64(valueOr(c.DwellSeconds, 0))*1000
+	whenAway, _ := store.NumberOf(store.WhenAwayNames, c.WhenAway)
+	row.WhenAway, row.DwellMs = store.WhenAway(whenAway), int64(store.ValueOr(c.DwellSeconds, 0))*1000
 	row.HandoverRules = c.handoverRules()
 	row.WrapUpMs, row.Zone = int64(c.WrapUpSeconds)*1000, nil
 	if c.TimeZone != "" {
-		row.Zone = &Zone{c.TimeZone, c.Offsets}
+		row.Zone = &store.Zone{c.TimeZone, c.Offsets}
 	}
 	row.Weights = weightings(tx.State, c.Members)
 	row.ServiceLevel = c.ServiceLevel.resolve(tx.State)
 	row = reseatTeam(tx, old, row, roster, agents)
 	escalateAnew(tx, old, row)
-	retarget(tx, old.ServiceLevel, row.ServiceLevel, TeamChanged)
-	return Result{Created: !known, Subject: Subject{NounTeam, uint64(row.Handle)}, Warnings: warnOfTeam(tx, row)}, nil
+	retarget(tx, old.ServiceLevel, row.ServiceLevel, store.TeamChanged)
+	return store.Result{Created: !known, Subject: store.Subject{store.NounTeam, uint64(row.Handle)}, Warnings: warnOfTeam(tx, row)}, nil
 }
 
 // resolve looks up the command's references and sets them in row. It reports all unknown ones in
 // one rejection.
-func (c PutTeam) resolve(tx *Tx, row *Team) (Roster, error) {
-	var check checker
+func (c PutTeam) resolve(tx *Tx, row *store.Team) (store.Roster, error) {
+	var check store.Checker
 	roster := resolveRoster(tx.State, &check, "/members", entriesOf(c.Members))
 	row.Supervisors = resolveListed(tx.State, &check, "/supervisors", c.Supervisors)
 	row.Capacity, row.Rate = c.Capacity.resolve(tx.State, &check), c.Rate.resolve(tx.State, &check)
 	row.Escalations = resolveEscalations(tx.State, &check, c.Escalations)
 	c.ServiceLevel.refer(tx.State, &check)
 	if c.Rotation != nil {
-		c.Rotation.Fallback.refer(tx.State, c.ID, &check)
+		c.Rotation.Fallback.Refer(tx.State, c.ID, &check)
 	}
-	if err := check.as(UnknownReference); err != nil {
+	if err := check.As(store.UnknownReference); err != nil {
 		return nil, err
 	}
 	if c.Rotation != nil {
-		return roster, c.Rotation.Fallback.refuseCycle(tx.State, c.ID)
+		return roster, c.Rotation.Fallback.RefuseCycle(tx.State, c.ID)
 	}
 	return roster, nil
 }
 
 // refuseMoreTeams enforces MaxTeamsOfAgent. The limit bounds the cost of a presence change,
 // which touches each of the agent's teams. For waiting, see teamsDue.
-func refuseMoreTeams(tx *Tx, team TeamHandle, agent Agent, waiting bool) error {
+func refuseMoreTeams(tx *Tx, team store.TeamHandle, agent store.Agent, waiting bool) error {
 	if _, member := tx.Members.Of(team, agent.Handle); member {
 		return nil
 	}
-	if teams := teamsDue(tx.State, agent.Handle, waiting); len(teams) >= MaxTeamsOfAgent && !slices.Contains(teams, team) {
-		return reject(TooManyTeams, "agent %q is already in %d teams, which is the limit; remove the agent from a team first", agent.ID, len(teams))
+	if teams := teamsDue(tx.State, agent.Handle, waiting); len(teams) >= store.MaxTeamsOfAgent && !slices.Contains(teams, team) {
+		return store.Reject(store.TooManyTeams, "agent %q is already in %d teams, which is the limit; remove the agent from a team first", agent.ID, len(teams))
 	}
 	return nil
 }
@@ -199,27 +200,27 @@ func refuseMoreTeams(tx *Tx, team TeamHandle, agent Agent, waiting bool) error {
 // reseat makes agents the members of team, and reports whether anything changed. Ranks are kept
 // unless the team is ordered by list or its order changes; in those cases the cursors are
 // carried over to the new ranks.
-func reseat(tx *Tx, team Team, before Order, agents []Agent) (changed bool) {
+func reseat(tx *Tx, team store.Team, before store.Order, agents []store.Agent) (changed bool) {
 	ring := slices.Collect(tx.Members.Ring(team.Handle).After(rotation.Key{}))
-	rerank := team.Rotation.Order == OrderList || team.Rotation.Order != before
+	rerank := team.Rotation.Order == store.OrderList || team.Rotation.Order != before
 	number := numbering(tx, team, before, ring)
-	rank := func(a Agent, position uint32) cbor.ByteString {
+	rank := func(a store.Agent, position uint32) cbor.ByteString {
 		return rankOf(tx, team.Rotation.Order, a, number(a, position))
 	}
-	if unnumbered(tx.State, team) && team.Rotation.Order == OrderList {
-		entries := team.Roster.entries(tx.State, nil)
-		rank = func(a Agent, _ uint32) cbor.ByteString { return rosterRank(entries[a.Handle], a) }
+	if store.HasNoPositions(tx.State, team) && team.Rotation.Order == store.OrderList {
+		entries := team.Roster.Entries(tx.State, nil)
+		rank = func(a store.Agent, _ uint32) cbor.ByteString { return store.RosterRank(entries[a.Handle], a) }
 	}
-	tx.seating.spent += costOfTeam + max(len(ring), len(agents))
+	tx.seating.spent += store.CostOfTeam + max(len(ring), len(agents))
 
-	keep := make([]AgentHandle, 0, len(agents))
+	keep := make([]store.AgentHandle, 0, len(agents))
 	for _, a := range agents {
 		keep = append(keep, a.Handle)
 	}
 	slices.Sort(keep)
 	for _, s := range ring {
-		if _, stays := slices.BinarySearch(keep, AgentHandle(s.Agent)); !stays {
-			unseat(tx, team.Handle, AgentHandle(s.Agent))
+		if _, stays := slices.BinarySearch(keep, store.AgentHandle(s.Agent)); !stays {
+			unseat(tx, team.Handle, store.AgentHandle(s.Agent))
 			changed = true
 		}
 	}
@@ -227,10 +228,10 @@ func reseat(tx *Tx, team Team, before Order, agents []Agent) (changed bool) {
 		m, member := tx.Members.Of(team.Handle, a.Handle)
 		row := m
 		if !member {
-			row = Member{Team: team.Handle, Agent: a.Handle, JoinedMs: tx.NowMs, Verdict: rotation.Unavailable}
+			row = store.Member{Team: team.Handle, Agent: a.Handle, JoinedMs: tx.NowMs, Verdict: rotation.Unavailable}
 		}
 		row.Weight = weightOf(tx.State, team, a.Handle)
-		if !unnumbered(tx.State, team) {
+		if !store.HasNoPositions(tx.State, team) {
 			row.Position = uint32(i)
 		}
 		if !member || rerank {
@@ -242,7 +243,7 @@ func reseat(tx *Tx, team Team, before Order, agents []Agent) (changed bool) {
 		}
 	}
 	// Repeating a request must not restart a weighted lap, which no event would report.
-	if rerank && (changed || team.Rotation.Order != before || tx.Semantics < checkableSince) {
+	if rerank && (changed || team.Rotation.Order != before || tx.Semantics < store.CheckableSince) {
 		carryCursors(tx, team, before, ring)
 	}
 	return changed
@@ -250,50 +251,50 @@ func reseat(tx *Tx, team Team, before Order, agents []Agent) (changed bool) {
 
 // unseat removes a member with their timers and credits. A cursor that points at the member
 // stays valid.
-func unseat(tx *Tx, team TeamHandle, agent AgentHandle) {
+func unseat(tx *Tx, team store.TeamHandle, agent store.AgentHandle) {
 	if m, ok := tx.Members.Of(team, agent); ok {
 		loseCredits(tx, m)
-		tx.Timers.Delete(m.timer())
-		tx.Timers.Delete(m.settledTimer())
-		tx.Timers.Delete(m.rateTimer())
+		tx.Timers.Delete(m.Timer())
+		tx.Timers.Delete(m.SettledTimer())
+		tx.Timers.Delete(m.RateTimer())
 		tx.Members.Delete(team, agent)
 		reviewOffer(tx, agent)
 	}
 }
 
 // reconsider re-evaluates every member and serves the queue after a team has changed.
-func reconsider(tx *Tx, team Team) {
-	if !team.Rotation.drains() {
+func reconsider(tx *Tx, team store.Team) {
+	if !team.Rotation.Drains() {
 		endDraining(tx, team)
 	}
 	seats := slices.Collect(tx.Members.Ring(team.Handle).After(rotation.Key{}))
 	inOrder := scarce(tx.State, team) // serving the queue also serves the reservations that precede it
 	for _, s := range seats {
-		m, _ := tx.Members.Of(team.Handle, AgentHandle(s.Agent))
+		m, _ := tx.Members.Of(team.Handle, store.AgentHandle(s.Agent))
 		agent, _ := tx.Agents.Get(m.Agent)
 		if rejudge(tx, team, m, agent); !inOrder {
-			ownerReturns(tx, m.Agent, TeamChanged)
+			ownerReturns(tx, m.Agent, store.TeamChanged)
 		}
 	}
 	if serveChanged(tx, team); inOrder {
 		for _, s := range seats {
-			ownerReturns(tx, AgentHandle(s.Agent), TeamChanged)
+			ownerReturns(tx, store.AgentHandle(s.Agent), store.TeamChanged)
 		}
 	}
 }
 
 // serveChanged serves the queue and the fallbacks of a team that has changed.
-func serveChanged(tx *Tx, team Team) {
+func serveChanged(tx *Tx, team store.Team) {
 	if q, ok := tx.Queues.Get(team.Handle); ok {
-		oldest, _ := oldestIn(tx.Conversations, team.Handle)
+		oldest, _ := store.OldestIn(tx.Conversations, team.Handle)
 		setAlert(tx, &q, team, oldest.Assignment.SinceMs)
 		tx.Queues.Put(q)
 		if tx.seating.several && tx.Queues.Len() > 1 && scarce(tx.State, team) {
 			serveLater(tx, team.Handle)
 		} else {
-			serve(tx, team, TeamChanged)
+			serve(tx, team, store.TeamChanged)
 		}
 	}
-	fallDue(tx, team.Handle, TeamChanged)
+	fallDue(tx, team.Handle, store.TeamChanged)
 	tx.waits = append(tx.waits, team.Handle)
 }

@@ -5,15 +5,17 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 func init() {
-	laterRows["texts"] = Text{Record: RecordID{1, 2}, Contact: 3, Reason: "asked for Ben", Tags: []string{"vip"}, Note: "n1"}
+	laterRows["texts"] = store.Text{Record: store.RecordID{1, 2}, Contact: 3, Reason: "asked for Ben", Tags: []string{"vip"}, Note: "n1"}
 }
 
 // plant writes name into every kind of free text about a new conversation of a contact. Agent 0
 // is available and agent 1 is not.
-func (l *lab) plant(id ConversationID, contact ContactID, name string) {
+func (l *lab) plant(id store.ConversationID, contact store.ContactID, name string) {
 	l.t.Helper()
 	opened := l.accept(OpenConversation{ID: id, Inbox: "i", Contact: contact, Tags: []string{name + "-first"}})[0]
 	l.accept(RefundDecision{opened.Decision.String(), name + " is no spam"},
@@ -23,22 +25,22 @@ func (l *lab) plant(id ConversationID, contact ContactID, name string) {
 }
 
 // textShown returns the free text that each way of reading records shows, which must be the same.
-func textShown(t *testing.T, s *State) string {
+func textShown(t *testing.T, s *store.State) string {
 	t.Helper()
 	var all strings.Builder
-	text := func(rec Record) string { return fmt.Sprint(rec.Reason, rec.Tags, rec.Note) }
-	shown := map[RecordID]string{}
-	for rec := range s.Records.From(RecordID{}) {
+	text := func(rec store.Record) string { return fmt.Sprint(rec.Reason, rec.Tags, rec.Note) }
+	shown := map[store.RecordID]string{}
+	for rec := range s.Records.From(store.RecordID{}) {
 		shown[rec.ID] = text(rec)
 		all.WriteString(text(rec))
 	}
-	compare := func(rec Record) bool {
+	compare := func(rec store.Record) bool {
 		if text(rec) != shown[rec.ID] {
 			t.Errorf("record %s shows %q and %q", rec.ID, text(rec), shown[rec.ID])
 		}
 		return true
 	}
-	s.Records.Back(RecordID{})(compare)
+	s.Records.Back(store.RecordID{})(compare)
 	for c := range s.Conversations.All() {
 		s.History(c)(compare)
 		fmt.Fprint(&all, c.Tags)
@@ -49,7 +51,7 @@ func textShown(t *testing.T, s *State) string {
 func newTextLab(t *testing.T, level uint32) *lab {
 	l := newLab(t)
 	l.state.Semantics = level
-	l.staff(2, RotationSettings{})
+	l.staff(2, store.RotationSettings{})
 	l.accept(available(0), PutContact{ID: "q", Name: "Q"}, PutContact{ID: "r", Name: "R"}, PutContact{ID: "other", Name: "O"})
 	return l
 }
@@ -62,11 +64,11 @@ func (l *lab) finishErasing() (entries int) {
 }
 
 func TestErasureDeletesFreeText(t *testing.T) {
-	l := newTextLab(t, Semantics)
+	l := newTextLab(t, store.Semantics)
 	l.plant("forgotten", "r", "Zyxwvut")
 	l.accept(CloseConversation{"forgotten"})
 	l.keepFor(7)
-	l.nowMs += 8 * dayMs
+	l.nowMs += 8 * store.DayMs
 	l.round()
 	if _, kept := l.state.Conversations.ByID("forgotten"); kept {
 		t.Fatal("the closed conversation is still there")
@@ -83,7 +85,7 @@ func TestErasureDeletesFreeText(t *testing.T) {
 	if at := bytes.Index(snapshot, []byte("Zyxwvut")); at >= 0 {
 		t.Errorf("the snapshot still holds %q", snapshot[at:at+20])
 	}
-	for _, s := range []*State{l.state, restore(t, snapshot)} {
+	for _, s := range []*store.State{l.state, restore(t, snapshot)} {
 		verifyChain(t, s)
 		shown := textShown(t, s)
 		if strings.Contains(shown, "Zyxwvut") {
@@ -98,7 +100,7 @@ func TestErasureDeletesFreeText(t *testing.T) {
 }
 
 func TestErasingTextsIsBounded(t *testing.T) {
-	l := newTextLab(t, Semantics)
+	l := newTextLab(t, store.Semantics)
 	l.accept(openIt("c"))
 	var notes []Command
 	for i := range 2 * StepsPerEntry * perStep {
@@ -112,8 +114,8 @@ func TestErasingTextsIsBounded(t *testing.T) {
 	if strings.Contains(textShown(t, l.state), "Zyxwvut") {
 		t.Error("text is shown until it is deleted")
 	}
-	if l.finishErasing(); l.state.Texts.Len() != 0 || *l.state.Texts.bytes != 0 {
-		t.Errorf("%d texts with %d bytes are left", l.state.Texts.Len(), *l.state.Texts.bytes)
+	if l.finishErasing(); l.state.Texts.Len() != 0 || *l.state.Texts.Bytes != 0 {
+		t.Errorf("%d texts with %d bytes are left", l.state.Texts.Len(), *l.state.Texts.Bytes)
 	}
 }
 
@@ -136,7 +138,7 @@ func TestOlderTextIsHiddenAndExpires(t *testing.T) {
 		t.Fatal("the older text is not in the records, so this test shows nothing")
 	}
 	l.accept(PutHistoryRetention{7})
-	l.nowMs += 8 * dayMs
+	l.nowMs += 8 * store.DayMs
 	l.apply()
 	if bytes.Contains(snapshotIn(t, l.state), []byte("Zyxwvut")) {
 		t.Error("the older text has outlived the retention period")

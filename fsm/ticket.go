@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"slices"
 	"time"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // A ticket is a conversation at a help desk. Invariant: a ticket has one conversation, and a
@@ -31,63 +33,63 @@ const deletedLagMs = 60_000
 // A Ticket is what one webhook or API response says about a ticket.
 type Ticket struct {
 	// The id of the connector.
-	Connector ConnectorID `json:"connector" cbor:"1,keyasint"`
+	Connector store.ConnectorID `json:"connector" cbor:"1,keyasint"`
 	// The ticket's id at the help desk.
 	Remote string `json:"remote" cbor:"2,keyasint"`
 	// The URL of the ticket.
 	URL string `json:"url" cbor:"3,keyasint,omitempty"`
 	// The id of the inbox that the ticket belongs in. If empty, no conversation is opened.
-	Inbox InboxID `json:"inbox" cbor:"4,keyasint,omitempty"`
+	Inbox store.InboxID `json:"inbox" cbor:"4,keyasint,omitempty"`
 	// The ticket's inbox, group, brand or team at the help desk. An empty value removes the attribute.
 	Attributes map[string]string `json:"attributes" cbor:"5,keyasint,omitempty"`
 	// The customer's addresses.
-	Customer []Sender `json:"customer" cbor:"6,keyasint,omitempty"`
+	Customer []store.Sender `json:"customer" cbor:"6,keyasint,omitempty"`
 	// The ticket's status, or empty if it is not reported.
 	Status string `json:"status" cbor:"7,keyasint,omitempty"`
 	// The help desk's id of the assignee, or empty if there is none or it is to be ignored.
 	There string `json:"there" cbor:"8,keyasint,omitempty"`
 	// The id of the agent who matches the assignee, if any.
-	Agent AgentID `json:"agent" cbor:"9,keyasint,omitempty"`
+	Agent store.AgentID `json:"agent" cbor:"9,keyasint,omitempty"`
 	// The help desk's time of the report, or 0. It only orders reports about this ticket.
 	AtMs int64 `json:"at_ms" cbor:"10,keyasint,omitempty"`
 
 	// FirstID is the id of the ticket's first conversation, derived from the ticket's id. It
 	// outlives the link, so a ticket whose contact was erased is not mistaken for a new one.
-	FirstID       ConversationID `json:"-" cbor:"19,keyasint"`
-	MintedContact ContactID      `json:"-" cbor:"20,keyasint"`
-	MintedID      ConversationID `json:"-" cbor:"21,keyasint"`
+	FirstID       store.ConversationID `json:"-" cbor:"19,keyasint"`
+	MintedContact store.ContactID      `json:"-" cbor:"20,keyasint"`
+	MintedID      store.ConversationID `json:"-" cbor:"21,keyasint"`
 }
 
-func (t Ticket) check(check *checker) {
-	check.id("/connector", string(t.Connector))
+func (t Ticket) check(check *store.Checker) {
+	check.ID("/connector", string(t.Connector))
 	if t.Remote == "" {
-		check.add("/remote", "required", "the help desk's id of the conversation is required")
+		check.Add("/remote", "required", "the help desk's id of the conversation is required")
 	}
-	check.text("/remote", t.Remote, maxRemoteBytes)
-	check.text("/url", t.URL, maxURLRunes)
+	check.Text("/remote", t.Remote, maxRemoteBytes)
+	check.Text("/url", t.URL, maxURLRunes)
 	checkFields(check, "/attributes", t.Attributes)
 	for _, sender := range t.Customer {
-		check.address("/customer/address", sender.Address)
-		check.text("/customer/name", sender.Name, MaxNameRunes)
+		check.Address("/customer/address", sender.Address)
+		check.Text("/customer/name", sender.Name, store.MaxNameRunes)
 	}
-	check.oneOf("/status", t.Status, TicketOpen, TicketPending, TicketSnoozed, TicketClosed, TicketDeleted)
-	check.text("/there", t.There, maxDeskIDRunes)
-	check.id("/customer", string(t.MintedContact))
-	check.idUpTo("/remote", string(t.FirstID), MaxLongIDBytes)
-	check.idUpTo("/remote", string(t.MintedID), MaxLongIDBytes)
+	check.OneOf("/status", t.Status, TicketOpen, TicketPending, TicketSnoozed, TicketClosed, TicketDeleted)
+	check.Text("/there", t.There, maxDeskIDRunes)
+	check.ID("/customer", string(t.MintedContact))
+	check.IDUpTo("/remote", string(t.FirstID), store.MaxLongIDBytes)
+	check.IDUpTo("/remote", string(t.MintedID), store.MaxLongIDBytes)
 }
 
 // TicketAt returns a ticket's link and conversation. own is false if there is no link, or if the
 // conversation follows another ticket of the connector: before TicketLevel, and still for
 // link-only connectors, a customer's tickets share a conversation, which follows the newest.
-func TicketAt(s *State, connector ConnectorHandle, remote string) (link Link, row Conversation, own bool) {
+func TicketAt(s *store.State, connector store.ConnectorHandle, remote string) (link store.Link, row store.Conversation, own bool) {
 	link, linked := s.Links.At(connector, remote)
 	if !linked {
 		return link, row, false
 	}
 	row, own = s.Conversations.Get(link.Conversation)
 	link.Status = cmp.Or(link.Status, assumedStatus(row))
-	if m, synced := s.Mirrors.Get(mirrorKey{row.Handle, connector}); synced && m.Remote == remote {
+	if m, synced := s.Mirrors.Get(store.MirrorKey{row.Handle, connector}); synced && m.Remote == remote {
 		return link, row, own
 	} else if other, _ := s.Links.At(connector, m.Remote); synced && other.Conversation == row.Handle {
 		return link, row, false
@@ -99,8 +101,8 @@ func TicketAt(s *State, connector ConnectorHandle, remote string) (link Link, ro
 }
 
 // assumedStatus returns the status to assume for a ticket that has not reported one.
-func assumedStatus(c Conversation) string {
-	if c.Status == StatusClosed {
+func assumedStatus(c store.Conversation) string {
+	if c.Status == store.StatusClosed {
 		return TicketClosed
 	}
 	return TicketOpen
@@ -108,15 +110,15 @@ func assumedStatus(c Conversation) string {
 
 // MergeAttributes returns list with changes applied, and whether that changes it. An empty value
 // removes an attribute, and attributes beyond MaxAttributes are dropped.
-func MergeAttributes(list []Attribute, changes map[string]string) ([]Attribute, bool) {
+func MergeAttributes(list []store.Attribute, changes map[string]string) ([]store.Attribute, bool) {
 	merged := slices.Clone(list)
-	for _, change := range sortedAttributes(changes) {
-		merged = slices.DeleteFunc(merged, func(a Attribute) bool { return a.Name == change.Name })
-		if change.Value != "" && len(merged) < MaxAttributes {
+	for _, change := range store.SortedAttributes(changes) {
+		merged = slices.DeleteFunc(merged, func(a store.Attribute) bool { return a.Name == change.Name })
+		if change.Value != "" && len(merged) < store.MaxAttributes {
 			merged = append(merged, change)
 		}
 	}
-	sortAttributes(merged)
+	store.SortAttributes(merged)
 	if slices.Equal(merged, list) {
 		return list, false
 	}
@@ -127,9 +129,9 @@ func MergeAttributes(list []Attribute, changes map[string]string) ([]Attribute, 
 type ticketTx struct {
 	tx *Tx
 	Ticket
-	connector Connector
-	link      Link
-	row       Conversation
+	connector store.Connector
+	link      store.Link
+	row       store.Conversation
 	own       bool // see TicketAt
 	deleted   bool
 }
@@ -137,7 +139,7 @@ type ticketTx struct {
 func (t Ticket) begin(tx *Tx) (*ticketTx, error) {
 	connector, ok := tx.Connectors.ByID(t.Connector)
 	if !ok {
-		return nil, reject(NotFound, "there is no connector %q", t.Connector)
+		return nil, store.Reject(store.NotFound, "there is no connector %q", t.Connector)
 	}
 	x := &ticketTx{tx: tx, Ticket: t, connector: connector, deleted: t.Status == TicketDeleted}
 	if x.deleted {
@@ -153,8 +155,8 @@ func (x *ticketTx) late() bool { return x.AtMs != 0 && x.AtMs/1000 < x.link.AtMs
 
 // create prepares a new conversation for the ticket. The caller routes and stores it, and then
 // calls attach. ok is false if the ticket cannot have one.
-func (x *ticketTx) create() (inbox Inbox, ok bool) {
-	tx, contact := x.tx, customerOf(x.tx.State, x.row)
+func (x *ticketTx) create() (inbox store.Inbox, ok bool) {
+	tx, contact := x.tx, store.CustomerOf(x.tx.State, x.row)
 	inbox, ok = tx.Inboxes.ByID(x.Inbox)
 	switch {
 	case !ok || x.connector.Links || contact.Blocked, x.row.Handle == 0 && len(x.Customer) == 0:
@@ -178,11 +180,11 @@ func (x *ticketTx) create() (inbox Inbox, ok bool) {
 
 // start makes the first decision about a new conversation. Only an open, unassigned ticket is
 // routed and uses a turn.
-func (x *ticketTx) start(inbox Inbox) {
+func (x *ticketTx) start(inbox store.Inbox) {
 	switch {
 	case x.There != "":
 		x.row.Assignment.Team = inbox.Team
-		x.adopt(ConversationOpened, false)
+		x.adopt(store.ConversationOpened, false)
 	case x.Status == TicketOpen:
 		begin(x.tx, &x.row, inbox, "")
 	default:
@@ -195,7 +197,7 @@ func (x *ticketTx) attach() {
 	if x.link.Conversation != 0 {
 		unlink(x.tx, x.link)
 	}
-	x.link = Link{Connector: x.connector.Handle, Remote: x.Remote, Conversation: x.row.Handle, Seq: x.tx.Seq}
+	x.link = store.Link{Connector: x.connector.Handle, Remote: x.Remote, Conversation: x.row.Handle, Seq: x.tx.Seq}
 	x.store()
 	mirrored(x.tx, x.connector, x.Remote, x.row)
 	if x.There != "" {
@@ -213,21 +215,21 @@ func (x *ticketTx) store() {
 
 // adopt gives the conversation the ticket's assignee, and opens it. If the ticket is unassigned,
 // or its assignee is no agent here, the conversation is put on hold so that routing leaves it alone.
-func (x *ticketTx) adopt(event Event, greets bool) {
+func (x *ticketTx) adopt(event store.Event, greets bool) {
 	tx, c := x.tx, &x.row
 	team, _ := tx.Teams.Get(c.Assignment.Team)
-	next := Assignment{State: StateHeld, Cause: CauseUnassigned, SinceMs: tx.NowMs, Team: c.Assignment.Team, Individual: true}
-	d := Decision{Kind: DecidedUnassign, Trigger: event, Before: c.Assignment.Assignee, Cause: CauseUnassigned}
+	next := store.Assignment{State: store.StateHeld, Cause: store.CauseUnassigned, SinceMs: tx.NowMs, Team: c.Assignment.Team, Individual: true}
+	d := store.Decision{Kind: store.DecidedUnassign, Trigger: event, Before: c.Assignment.Assignee, Cause: store.CauseUnassigned}
 	if agent, known := tx.Agents.ByID(x.Agent); known {
-		next.State, next.Cause, next.Assignee = StateAssigned, CauseNone, agent.Handle
-		d.Kind, d.Cause = DecidedManual, CauseNone
+		next.State, next.Cause, next.Assignee = store.StateAssigned, store.CauseNone, agent.Handle
+		d.Kind, d.Cause = store.DecidedManual, store.CauseNone
 		if !greets {
 			c.Greeted = agent.Handle
 		}
 	}
 	leave(tx, c, team)
 	unsnooze(tx, c)
-	c.Status, c.ClosedMs = StatusOpen, 0
+	c.Status, c.ClosedMs = store.StatusOpen, 0
 	give(tx, c, next, d, event)
 	x.reload()
 	c.WilledSeq = tx.Seq + 1 // also binds the rules that this command triggers
@@ -241,9 +243,9 @@ func (x *ticketTx) reload() { x.row, _ = x.tx.Conversations.Get(x.row.Handle) }
 func (x *ticketTx) setAside() {
 	x.reload()
 	switch { // neither command can be rejected in these statuses
-	case x.Status == TicketClosed && x.row.Status != StatusClosed:
+	case x.Status == TicketClosed && x.row.Status != store.StatusClosed:
 		_, _ = CloseConversation{x.row.ID}.apply(x.tx)
-	case x.Status == TicketSnoozed && x.row.Status == StatusOpen:
+	case x.Status == TicketSnoozed && x.row.Status == store.StatusOpen:
 		until := time.UnixMilli(x.tx.NowMs + MaxSnoozeMs).UTC().Format(time.RFC3339)
 		_, _ = SnoozeConversation{Conversation: x.row.ID, Until: until}.apply(x.tx)
 	}
@@ -252,8 +254,8 @@ func (x *ticketTx) setAside() {
 
 // synced records that the conversation's assignee reflects the ticket's.
 func (x *ticketTx) synced() {
-	if m, ok := x.tx.Mirrors.Get(mirrorKey{x.row.Handle, x.connector.Handle}); ok && x.connector.Assignments() == AssignmentsWrite {
-		m.Looked, m.There, m.Agent, m.Tried, m.FirstThere = true, x.There, x.row.holder(), "", cmp.Or(m.FirstThere, x.There)
+	if m, ok := x.tx.Mirrors.Get(store.MirrorKey{x.row.Handle, x.connector.Handle}); ok && x.connector.Assignments() == store.AssignmentsWrite {
+		m.Looked, m.There, m.Agent, m.Tried, m.FirstThere = true, x.There, x.row.Holder(), "", cmp.Or(m.FirstThere, x.There)
 		x.tx.Mirrors.Put(m)
 	}
 }
@@ -263,11 +265,11 @@ func (x *ticketTx) verify() {
 	if x.connector.Assignments() == "" {
 		return
 	}
-	m, _ := x.tx.Mirrors.Get(mirrorKey{x.row.Handle, x.connector.Handle})
+	m, _ := x.tx.Mirrors.Get(store.MirrorKey{x.row.Handle, x.connector.Handle})
 	if m.Remote != x.Remote {
-		m = Mirror{Conversation: x.row.Handle, Connector: x.connector.Handle, Remote: x.Remote}
+		m = store.Mirror{Conversation: x.row.Handle, Connector: x.connector.Handle, Remote: x.Remote}
 	}
-	m.ask(x.tx)
+	requestSync(x.tx, &m)
 	if x.deleted {
 		m.DueMs += deletedLagMs
 	}

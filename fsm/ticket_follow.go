@@ -1,6 +1,10 @@
 package fsm
 
-import "cmp"
+import (
+	"cmp"
+
+	"github.com/rondohq/rondo/fsm/store"
+)
 
 // FollowTicket applies a ticket's state to its conversation, or opens one for it.
 type FollowTicket struct {
@@ -14,26 +18,26 @@ type FollowTicket struct {
 
 // Check implements Command.
 func (c FollowTicket) Check() error {
-	var check checker
+	var check store.Checker
 	c.check(&check)
-	return check.err()
+	return check.Err()
 }
 
 func (c FollowTicket) withoutMinted() Command {
 	return FollowTicket{Ticket: Ticket{Connector: c.Connector, Remote: c.Remote}}
 }
 
-func (c FollowTicket) apply(tx *Tx) (Result, error) {
+func (c FollowTicket) apply(tx *Tx) (store.Result, error) {
 	x, err := c.begin(tx)
 	if err != nil {
-		return Result{}, err
+		return store.Result{}, err
 	}
 	current := x.Status != "" && (c.Read || !x.late())
 	if !x.own {
 		if current && takeOverTicket(x) {
 			return tx.accept(true), nil
 		}
-		return Result{}, nil
+		return store.Result{}, nil
 	}
 	if current {
 		if relocateTicket(x) {
@@ -103,20 +107,20 @@ func (x *ticketTx) follow(assigns bool) {
 		return
 	}
 	x.link.Kept = 0
-	closed := x.row.Status == StatusClosed
+	closed := x.row.Status == store.StatusClosed
 	switch {
 	case closed && (x.Status == TicketClosed || !mayReopenTicket(x)):
 	case x.Status == TicketPending:
 		leaveToDeskBot(x)
-	case assigns, x.There != "" && x.row.Status == StatusPending && before != TicketOpen, closed && isWithStranger(x):
+	case assigns, x.There != "" && x.row.Status == store.StatusPending && before != TicketOpen, closed && isWithStranger(x):
 		assignTicket(x)
 	case x.Status == TicketClosed:
-	case closed, x.Status == TicketOpen && x.row.Status == StatusSnoozed:
+	case closed, x.Status == TicketOpen && x.row.Status == store.StatusSnoozed:
 		resumeTicket(x)
-	case x.Status == TicketOpen && x.row.Status == StatusPending:
-		handOff(x.tx, &x.row, ConversationHandedOff)
+	case x.Status == TicketOpen && x.row.Status == store.StatusPending:
+		handOff(x.tx, &x.row, store.ConversationHandedOff)
 	}
-	if closed && x.row.Status != StatusClosed && x.tx.Semantics >= returnsSince {
+	if closed && x.row.Status != store.StatusClosed && x.tx.Semantics >= returnsSince {
 		x.link.ReopenedMs = cmp.Or(x.AtMs, x.tx.NowMs)
 	}
 	x.store()
@@ -125,7 +129,7 @@ func (x *ticketTx) follow(assigns bool) {
 
 // isWithStranger reports whether the ticket's assignee is no agent here. Closing ends the hold
 // that protects such a ticket from routing, so reopening must restore it.
-func isWithStranger(x *ticketTx) bool { return x.There != "" && x.Agent == "" && x.row.holder() == 0 }
+func isWithStranger(x *ticketTx) bool { return x.There != "" && x.Agent == "" && x.row.Holder() == 0 }
 
 // mayReopenTicket is false if the inbox is gone, or if the connector only links and the channel has
 // opened a newer conversation for the customer.
@@ -139,12 +143,12 @@ func mayReopenTicket(x *ticketTx) bool {
 func assignTicket(x *ticketTx) {
 	agent, known := x.tx.Agents.ByID(x.Agent)
 	switch {
-	case x.row.Status == StatusClosed:
-		x.adopt(ConversationReopened, x.Status == TicketOpen)
+	case x.row.Status == store.StatusClosed:
+		x.adopt(store.ConversationReopened, x.Status == TicketOpen)
 	case known && !worksOn(x.row, agent):
-		x.adopt(ConversationAssigned, x.Status == TicketOpen)
-	case !known && (x.row.Assignment.State != StateHeld || x.row.Status != StatusOpen):
-		x.adopt(ConversationUnassigned, false)
+		x.adopt(store.ConversationAssigned, x.Status == TicketOpen)
+	case !known && (x.row.Assignment.State != store.StateHeld || x.row.Status != store.StatusOpen):
+		x.adopt(store.ConversationUnassigned, false)
 	}
 	x.synced()
 }
@@ -152,16 +156,16 @@ func assignTicket(x *ticketTx) {
 // leaveToDeskBot makes the conversation pending and unassigned while the help desk's bot has the ticket.
 func leaveToDeskBot(x *ticketTx) {
 	tx, c := x.tx, &x.row
-	if c.Status != StatusPending {
-		event := ConversationUnassigned
-		if c.Status == StatusClosed {
-			event = ConversationReopened
+	if c.Status != store.StatusPending {
+		event := store.ConversationUnassigned
+		if c.Status == store.StatusClosed {
+			event = store.ConversationReopened
 		}
 		inbox, _ := tx.Inboxes.Get(c.Inbox)
 		team, _ := tx.Teams.Get(c.Assignment.Team)
 		leave(tx, c, team)
 		unsnooze(tx, c)
-		c.Status, c.ClosedMs = StatusPending, 0
+		c.Status, c.ClosedMs = store.StatusPending, 0
 		pendWith(tx, c, inbox, 0, event)
 	}
 	x.synced()
@@ -171,16 +175,16 @@ func leaveToDeskBot(x *ticketTx) {
 // at capacity, because a person at the help desk may have reopened the ticket for them.
 func resumeTicket(x *ticketTx) {
 	tx, c := x.tx, &x.row
-	agent, known := tx.Agents.shown(c.holder())
-	if !known || agent.Kind == Bot {
+	agent, known := tx.Agents.Shown(c.Holder())
+	if !known || agent.Kind == store.Bot {
 		reopen(tx, c)
 		return
 	}
 	eligible := mayKeep(tx, *c)
 	unsnooze(tx, c)
 	next := c.Assignment
-	c.Status, c.ClosedMs, next.SinceMs = StatusOpen, 0, tx.NowMs
-	give(tx, c, next, Decision{Kind: DecidedLastAssignee, Trigger: ConversationReopened, Before: next.Assignee, Notes: []Note{ReopenedAtDesk}}, ConversationReopened)
+	c.Status, c.ClosedMs, next.SinceMs = store.StatusOpen, 0, tx.NowMs
+	give(tx, c, next, store.Decision{Kind: store.DecidedLastAssignee, Trigger: store.ConversationReopened, Before: next.Assignee, Notes: []store.Note{store.ReopenedAtDesk}}, store.ConversationReopened)
 	if !eligible {
 		x.link.Kept = c.Decided
 	}

@@ -1,6 +1,10 @@
 package fsm
 
-import "cmp"
+import (
+	"cmp"
+
+	"github.com/rondohq/rondo/fsm/store"
+)
 
 // sameActionMs is how far apart a help desk may date a customer's message and the reopening
 // that it caused.
@@ -20,22 +24,22 @@ type ReceiveTicketMessage struct {
 
 // Check implements Command.
 func (c ReceiveTicketMessage) Check() error {
-	var check checker
+	var check store.Checker
 	c.check(&check)
-	check.idUpTo("/id", c.ID, MaxLongIDBytes)
-	return check.err()
+	check.IDUpTo("/id", c.ID, store.MaxLongIDBytes)
+	return check.Err()
 }
 
 func (c ReceiveTicketMessage) withoutMinted() Command { return ReceiveTicketMessage{ID: c.ID} }
 
-func (c ReceiveTicketMessage) apply(tx *Tx) (Result, error) {
+func (c ReceiveTicketMessage) apply(tx *Tx) (store.Result, error) {
 	x, err := c.begin(tx)
 	if err != nil {
-		return Result{}, err
+		return store.Result{}, err
 	}
 	sent := message{c.ID, c.AtMs}
 	inbox, _ := tx.Inboxes.Get(x.row.Inbox)
-	switch contact := customerOf(tx.State, x.row); {
+	switch contact := store.CustomerOf(tx.State, x.row); {
 	case !x.own || inbox.Removed:
 		return c.open(x, sent), nil
 	case contact.Blocked && !c.Outbound:
@@ -51,10 +55,10 @@ func (c ReceiveTicketMessage) apply(tx *Tx) (Result, error) {
 	return tx.accept(false), nil
 }
 
-func (c ReceiveTicketMessage) open(x *ticketTx, sent message) Result {
+func (c ReceiveTicketMessage) open(x *ticketTx, sent message) store.Result {
 	tx := x.tx
 	if c.Automatic {
-		return Result{}
+		return store.Result{}
 	}
 	inbox, ok := x.create()
 	if !ok {
@@ -68,7 +72,7 @@ func (c ReceiveTicketMessage) open(x *ticketTx, sent message) Result {
 	case x.There == "":
 		sayFirst(tx, &x.row, sent)
 	default:
-		x.row.Direction, x.row.Response = Outbound, Response{} // no customer is waiting
+		x.row.Direction, x.row.Response = store.Outbound, store.Response{} // no customer is waiting
 		x.start(inbox)
 		sayInTicket(x, sent)
 	}
@@ -77,13 +81,13 @@ func (c ReceiveTicketMessage) open(x *ticketTx, sent message) Result {
 }
 
 // refused records the message of a blocked customer.
-func (c ReceiveTicketMessage) refused(tx *Tx, inbox Inbox) Result {
+func (c ReceiveTicketMessage) refused(tx *Tx, inbox store.Inbox) store.Result {
 	if len(c.Customer) > 0 && inbox.Handle != 0 {
 		if contact, blocked := blockedAmong(tx.State, c.Customer[0], c.Customer[1:]); blocked {
 			return turnedAway(tx, contact, inbox)
 		}
 	}
-	return Result{}
+	return store.Result{}
 }
 
 // sayInTicket records an agent's reply. It claims the conversation only if the ticket is unassigned, so
@@ -91,24 +95,24 @@ func (c ReceiveTicketMessage) refused(tx *Tx, inbox Inbox) Result {
 func sayInTicket(x *ticketTx, sent message) {
 	tx, c := x.tx, &x.row
 	tx.message = sent
-	if x.There == "" || x.connector.Assignments() != AssignmentsWrite {
+	if x.There == "" || x.connector.Assignments() != store.AssignmentsWrite {
 		say(tx, c)
 		return
 	}
-	c.Talk.said(tx.NowMs)
+	c.Talk.Said(tx.NowMs)
 	c.Revision = tx.Seq
-	tx.emit(Record{Event: MessageSent}, c)
+	tx.emit(store.Record{Event: store.MessageSent}, c)
 	tx.Conversations.Put(*c)
-	if c.holder() == 0 {
+	if c.Holder() == 0 {
 		x.verify()
 	}
 }
 
 // hearInTicket records a customer's message. It reopens the conversation, however long ago that was
 // closed, unless the bot has the ticket or the message predates the ticket's status.
-func hearInTicket(x *ticketTx, inbox Inbox, sent message) {
+func hearInTicket(x *ticketTx, inbox store.Inbox, sent message) {
 	tx, c := x.tx, &x.row
-	before, kept := x.link.Status, x.link.Kept != 0 && x.link.Kept == c.Decided && c.Status == StatusOpen
+	before, kept := x.link.Status, x.link.Kept != 0 && x.link.Kept == c.Decided && c.Status == store.StatusOpen
 	if x.Status == "" && before == TicketPending || x.Status == TicketPending {
 		x.Status = TicketPending
 	} else {
@@ -119,7 +123,7 @@ func hearInTicket(x *ticketTx, inbox Inbox, sent message) {
 		matchReopening(x)
 		tx.message = sent
 		hears(tx, &c.Talk)
-		route(tx, c, inbox, MessageReceived)
+		route(tx, c, inbox, store.MessageReceived)
 		return
 	case x.late() && before != TicketOpen:
 		tx.message = sent
@@ -128,7 +132,7 @@ func hearInTicket(x *ticketTx, inbox Inbox, sent message) {
 	case x.late():
 		deliverToTicket(x, inbox, sent)
 	default:
-		if x.Status == TicketPending || before != TicketOpen && (c.Status == StatusPending || isWithStranger(x)) {
+		if x.Status == TicketPending || before != TicketOpen && (c.Status == store.StatusPending || isWithStranger(x)) {
 			x.follow(false)
 		}
 		x.store()
@@ -146,7 +150,7 @@ func matchReopening(x *ticketTx) {
 		return
 	}
 	apart := cmp.Or(x.AtMs, x.tx.NowMs) - x.link.ReopenedMs
-	if max(apart, -apart) <= sameActionMs && x.row.Status != StatusClosed {
+	if max(apart, -apart) <= sameActionMs && x.row.Status != store.StatusClosed {
 		if x.tx.returned = true; x.row.Response.Running() { // an unanswered wait resumed with the reopening
 			x.row.Talk.ReturnedMs = x.tx.NowMs
 		} else {
@@ -157,10 +161,10 @@ func matchReopening(x *ticketTx) {
 	x.tx.Links.Put(x.link)
 }
 
-func deliverToTicket(x *ticketTx, inbox Inbox, sent message) {
+func deliverToTicket(x *ticketTx, inbox store.Inbox, sent message) {
 	matchReopening(x)
 	x.tx.message = sent
-	if x.row.Status == StatusClosed {
+	if x.row.Status == store.StatusClosed {
 		x.row.ClosedMs = x.tx.NowMs // within ReopenWithinMs
 	}
 	hear(x.tx, &x.row, inbox, nil)

@@ -4,17 +4,19 @@ import (
 	"fmt"
 	"maps"
 	"testing"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 func init() {
 	ticket := Ticket{
 		Connector: "cw", Remote: "51", URL: "https://chat.example.com/51", Inbox: "support", Attributes: map[string]string{"provider_inbox": "5"},
-		Customer: []Sender{{Address: "+15550111", Name: "Kim"}}, Status: TicketOpen, There: "7", Agent: "ann", AtMs: 5, FirstID: "t51", MintedContact: "p1", MintedID: "c1",
+		Customer: []store.Sender{{Address: "+15550111", Name: "Kim"}}, Status: TicketOpen, There: "7", Agent: "ann", AtMs: 5, FirstID: "t51", MintedContact: "p1", MintedID: "c1",
 	}
 	samples = append(samples, FollowTicket{ticket, true, true}, ReceiveTicketMessage{ticket, "m1", true, true})
 	maps.Copy(laterSamples, map[string]Command{
-		"later entry of connector.put, mapped":       PutConnector{ID: "cw", Name: "Chatwoot", Kind: "chatwoot", Inbox: "support", Mapped: []InboxID{"sales"}},
-		"later entry of message.receive, attributes": ReceiveMessage{Inbox: "wa", ID: "m", From: Sender{Address: "+1"}, Attributes: ticket.Attributes},
+		"later entry of connector.put, mapped":       PutConnector{ID: "cw", Name: "Chatwoot", Kind: "chatwoot", Inbox: "support", Mapped: []store.InboxID{"sales"}},
+		"later entry of message.receive, attributes": ReceiveMessage{Inbox: "wa", ID: "m", From: store.Sender{Address: "+1"}, Attributes: ticket.Attributes},
 		"later entry of conversation.import, mapped": ImportConversation{Connector: "cw", Remote: "51", Inbox: "sales", Attributes: ticket.Attributes},
 	})
 }
@@ -31,7 +33,7 @@ func newTicketLab(t *testing.T) *ticketLab {
 		PutPresence{Agent: "ann", Status: "available"}, PutPresence{Agent: "bob", Status: "available"},
 		PutTeam{ID: "desk", Name: "Desk", Members: []TeamMember{{Agent: "ann"}, {Agent: "bob"}}},
 		PutInbox{ID: "support", Name: "Support", Assignment: InboxAssignment{Mode: "rotation", Team: "desk"}}, PutInbox{ID: "sales", Name: "Sales"},
-		PutConnector{ID: "cw", Name: "Chatwoot", Kind: "chatwoot", Inbox: "support", Settings: map[string]string{AssignmentsSetting: AssignmentsWrite}, Mapped: []InboxID{"support", "sales"}})
+		PutConnector{ID: "cw", Name: "Chatwoot", Kind: "chatwoot", Inbox: "support", Settings: map[string]string{store.AssignmentsSetting: store.AssignmentsWrite}, Mapped: []store.InboxID{"support", "sales"}})
 	return l
 }
 
@@ -39,8 +41,8 @@ func newTicketLab(t *testing.T) *ticketLab {
 func (l *ticketLab) ticket(remote, status string) Ticket {
 	l.reports++
 	return Ticket{
-		Connector: "cw", Remote: remote, Inbox: "support", Customer: []Sender{{Address: "+15550111"}}, Status: status, AtMs: int64(l.reports) * 60_000,
-		FirstID: ConversationID("t" + remote), MintedContact: ContactID(fmt.Sprint("p", l.reports)), MintedID: ConversationID(fmt.Sprint("c", l.reports)),
+		Connector: "cw", Remote: remote, Inbox: "support", Customer: []store.Sender{{Address: "+15550111"}}, Status: status, AtMs: int64(l.reports) * 60_000,
+		FirstID: store.ConversationID("t" + remote), MintedContact: store.ContactID(fmt.Sprint("p", l.reports)), MintedID: store.ConversationID(fmt.Sprint("c", l.reports)),
 	}
 }
 
@@ -50,11 +52,11 @@ func (l *ticketLab) write(t Ticket) {
 
 func (l *ticketLab) follow(t Ticket) { l.accept(FollowTicket{Ticket: t}) }
 
-func (l *ticketLab) want(remote string, status ConversationStatus, agent AgentID) Conversation {
+func (l *ticketLab) want(remote string, status store.ConversationStatus, agent store.AgentID) store.Conversation {
 	l.t.Helper()
 	connector, _ := l.state.Connectors.ByID("cw")
 	_, row, own := TicketAt(l.state, connector.Handle, remote)
-	if holder, _ := l.state.Agents.Get(row.holder()); !own || row.Status != status || holder.ID != agent {
+	if holder, _ := l.state.Agents.Get(row.Holder()); !own || row.Status != status || holder.ID != agent {
 		l.t.Errorf("ticket %s: own %v, %s with %q; want %s with %q", remote, own, row.Status, holder.ID, status, agent)
 	}
 	return row
@@ -63,39 +65,39 @@ func (l *ticketLab) want(remote string, status ConversationStatus, agent AgentID
 func TestTicketStatusesAreFollowed(t *testing.T) {
 	l := newTicketLab(t)
 	l.write(l.ticket("1", TicketPending))
-	l.want("1", StatusPending, "")
+	l.want("1", store.StatusPending, "")
 	l.write(l.ticket("2", TicketOpen))
-	l.want("2", StatusOpen, "ann") // the bot's ticket used no turn
+	l.want("2", store.StatusOpen, "ann") // the bot's ticket used no turn
 	late := l.ticket("1", TicketOpen)
 	for _, step := range []struct {
 		ticket string
-		status ConversationStatus
-		agent  AgentID
+		status store.ConversationStatus
+		agent  store.AgentID
 	}{
-		{TicketOpen, StatusOpen, "bob"}, {TicketSnoozed, StatusSnoozed, "bob"}, {TicketClosed, StatusClosed, "bob"}, {TicketSnoozed, StatusSnoozed, "bob"},
-		{TicketOpen, StatusOpen, "bob"}, {TicketPending, StatusPending, ""}, {TicketOpen, StatusOpen, "ann"}, {TicketDeleted, StatusClosed, "ann"},
+		{TicketOpen, store.StatusOpen, "bob"}, {TicketSnoozed, store.StatusSnoozed, "bob"}, {TicketClosed, store.StatusClosed, "bob"}, {TicketSnoozed, store.StatusSnoozed, "bob"},
+		{TicketOpen, store.StatusOpen, "bob"}, {TicketPending, store.StatusPending, ""}, {TicketOpen, store.StatusOpen, "ann"}, {TicketDeleted, store.StatusClosed, "ann"},
 	} {
 		l.follow(l.ticket("1", step.ticket))
 		l.want("1", step.status, step.agent)
-		l.want("2", StatusOpen, "ann")
+		l.want("2", store.StatusOpen, "ann")
 	}
 	l.follow(late)
 	l.write(late)
-	l.want("1", StatusClosed, "ann")
+	l.want("1", store.StatusClosed, "ann")
 	l.nowMs += 2 * ReopenWithinMs
 	l.write(l.ticket("1", ""))
-	if row := l.want("1", StatusOpen, "ann"); row.ID != "t1" {
+	if row := l.want("1", store.StatusOpen, "ann"); row.ID != "t1" {
 		t.Errorf("the ticket continues in conversation %s, want t1", row.ID)
 	}
 }
 
 func TestTicketKeepsItsAssignee(t *testing.T) {
 	l := newTicketLab(t)
-	for remote, agent := range map[string]AgentID{"1": "bob", "2": ""} {
+	for remote, agent := range map[string]store.AgentID{"1": "bob", "2": ""} {
 		ticket := l.ticket(remote, TicketOpen)
 		ticket.There, ticket.Agent = "8", agent
 		l.write(ticket)
-		if row := l.want(remote, StatusOpen, agent); row.WilledSeq <= l.state.Seq {
+		if row := l.want(remote, store.StatusOpen, agent); row.WilledSeq <= l.state.Seq {
 			t.Errorf("ticket %s is not protected from the rules that its opening triggers", remote)
 		}
 	}
@@ -103,13 +105,13 @@ func TestTicketKeepsItsAssignee(t *testing.T) {
 	l.follow(l.ticket("1", TicketClosed))
 	l.follow(l.ticket("1", TicketOpen))
 	l.write(l.ticket("1", TicketOpen))
-	l.want("1", StatusOpen, "bob") // a person reopened it a minute before the message
+	l.want("1", store.StatusOpen, "bob") // a person reopened it a minute before the message
 
 	l.follow(l.ticket("1", TicketClosed))
 	reopened := l.ticket("1", TicketOpen)
 	l.follow(reopened)
 	l.write(reopened)
-	l.want("1", StatusOpen, "ann") // the message reopened it
+	l.want("1", store.StatusOpen, "ann") // the message reopened it
 }
 
 func TestTicketStartedByAnAgentHasNoDeadline(t *testing.T) {
@@ -118,7 +120,7 @@ func TestTicketStartedByAnAgentHasNoDeadline(t *testing.T) {
 	ticket := l.ticket("1", TicketOpen)
 	ticket.There, ticket.Agent = "7", "ann"
 	l.accept(ReceiveTicketMessage{Ticket: ticket, ID: "m1", Outbound: true})
-	if got := l.want("1", StatusOpen, "ann").Response; got != (Response{}) {
+	if got := l.want("1", store.StatusOpen, "ann").Response; got != (store.Response{}) {
 		t.Errorf("no customer has written, but the response is %+v", got)
 	}
 }
@@ -146,7 +148,7 @@ func TestReturningCustomerHasADeadlineInEitherOrder(t *testing.T) {
 		l.follow(reopened)
 		row, _ := l.state.Conversations.ByID("t1")
 		marked := false
-		for rec := range Sketches(&l.state.Records, RecordID{}) {
+		for rec := range store.Sketches(&l.state.Records, store.RecordID{}) {
 			marked = marked || rec.Returned
 		}
 		if marked != (c.statusFirst && c.laterMs == 0) {
@@ -164,22 +166,22 @@ func TestTicketMovesToAnotherInbox(t *testing.T) {
 	moved := l.ticket("1", TicketOpen)
 	moved.Inbox, moved.Attributes = "sales", map[string]string{"provider_group": "9"}
 	l.follow(moved)
-	row := l.want("1", StatusOpen, "")
-	if inbox, _ := l.state.Inboxes.Get(row.Inbox); inbox.ID != "sales" || attributeNamed(row.Attributes, "provider_group") != "9" || l.conversation("t1").Status != StatusClosed {
+	row := l.want("1", store.StatusOpen, "")
+	if inbox, _ := l.state.Inboxes.Get(row.Inbox); inbox.ID != "sales" || store.AttributeNamed(row.Attributes, "provider_group") != "9" || l.conversation("t1").Status != store.StatusClosed {
 		t.Errorf("after the move: %+v, and before it: %+v", row, l.conversation("t1"))
 	}
 }
 
 func TestSharedConversationOfEarlierReleaseIsSplit(t *testing.T) {
 	l := newTicketLab(t)
-	l.accept(OpenConversation{ID: "old", Inbox: "support", From: &Sender{Address: "+15550111"}, MintedContact: "kim"},
+	l.accept(OpenConversation{ID: "old", Inbox: "support", From: &store.Sender{Address: "+15550111"}, MintedContact: "kim"},
 		LinkConversation{Connector: "cw", Remote: "1", Conversation: "old"}, LinkConversation{Connector: "cw", Remote: "2", Conversation: "old"},
 		LinkConversation{Connector: "cw", Remote: "3", Conversation: "old"})
 	l.follow(l.ticket("1", TicketClosed))
 	older := l.ticket("2", TicketOpen)
 	older.There, older.Agent, older.Customer = "8", "bob", nil
 	l.follow(older)
-	newest, split := l.want("3", StatusOpen, "ann"), l.want("2", StatusOpen, "bob")
+	newest, split := l.want("3", store.StatusOpen, "ann"), l.want("2", store.StatusOpen, "bob")
 	if newest.ID != "old" || split.Contact != newest.Contact || l.state.Conversations.Len() != 2 {
 		t.Errorf("%d conversations: %+v and %+v", l.state.Conversations.Len(), newest, split)
 	}
@@ -191,11 +193,11 @@ func TestTicketOfErasedContact(t *testing.T) {
 	l.accept(EraseContact{"p1"}, LinkConversation{Connector: "cw", Remote: "1", Conversation: "t1"})
 	l.follow(l.ticket("1", TicketOpen))
 	l.follow(l.ticket("1", TicketClosed))
-	if l.state.Links.Len() != 0 || l.state.Contacts.Len() != 1 || l.conversation("t1").Status != StatusClosed {
+	if l.state.Links.Len() != 0 || l.state.Contacts.Len() != 1 || l.conversation("t1").Status != store.StatusClosed {
 		t.Errorf("%d links, %d contacts, and the conversation is %s", l.state.Links.Len(), l.state.Contacts.Len(), l.conversation("t1").Status)
 	}
 	l.write(l.ticket("1", TicketOpen))
-	if row := l.want("1", StatusOpen, "bob"); customerOf(l.state, row).ErasedMs != 0 {
+	if row := l.want("1", store.StatusOpen, "bob"); store.CustomerOf(l.state, row).ErasedMs != 0 {
 		t.Error("the new message belongs to the erased contact")
 	}
 }

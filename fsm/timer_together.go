@@ -3,6 +3,7 @@ package fsm
 import (
 	"slices"
 
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/rotation"
 )
 
@@ -12,11 +13,11 @@ import (
 // instant fire before such a conversation is returned.
 
 // enablingTimers are the kinds that can make an agent eligible.
-var enablingTimers = []TimerKind{TimerAllowance, TimerSettled, TimerPlan, TimerUntil, TimerRate, TimerSchedule, TimerShift, TimerWrapUp}
+var enablingTimers = []store.TimerKind{store.TimerAllowance, store.TimerSettled, store.TimerPlan, store.TimerUntil, store.TimerRate, store.TimerSchedule, store.TimerShift, store.TimerWrapUp}
 
 // colleagueFirst fires one such timer if the agent is about to get back the queued conversation c.
 // It reports whether it did, in which case the caller must choose again. The caller pays the step.
-func colleagueFirst(tx *Tx, c *Conversation, agent AgentHandle) bool {
+func colleagueFirst(tx *Tx, c *store.Conversation, agent store.AgentHandle) bool {
 	if tx.instantMs == 0 || tx.routing != 0 || agent != c.GaveUp {
 		return false
 	}
@@ -40,16 +41,16 @@ func colleagueFirst(tx *Tx, c *Conversation, agent AgentHandle) bool {
 }
 
 // simultaneous returns an enabling timer of the current instant that is not the agent's own.
-func simultaneous(tx *Tx, agent AgentHandle) (Timer, bool) {
+func simultaneous(tx *Tx, agent store.AgentHandle) (store.Timer, bool) {
 	for _, kind := range enablingTimers {
-		for t := range tx.Timers.From(Timer{DueMs: tx.instantMs, Kind: kind}) {
+		for t := range tx.Timers.From(store.Timer{DueMs: tx.instantMs, Kind: kind}) {
 			if t.DueMs != tx.instantMs || t.Kind != kind {
 				break
 			}
-			if t.Agent != agent || kind == TimerShift { // a TimerShift is for the agents after its own
+			if t.Agent != agent || kind == store.TimerShift { // a TimerShift is for the agents after its own
 				return t, true
 			}
 		}
 	}
-	return Timer{}, false
+	return store.Timer{}, false
 }

@@ -4,6 +4,8 @@ import (
 	"encoding/hex"
 	"fmt"
 	"slices"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // A NewSecret is the hash of a token's new secret. Either the client generates the secret and
@@ -12,19 +14,19 @@ type NewSecret struct {
 	// The SHA-256, as 64 hexadecimal digits, of a secret that you generated. The secret must be
 	// `rondo_` followed by 52 base32 characters. If omitted, the node generates a secret and
 	// returns it once.
-	SHA256 string     `json:"secret_sha256" cbor:"19,keyasint,omitempty"`
-	Minted SecretHash `json:"-" cbor:"20,keyasint"`
+	SHA256 string           `json:"secret_sha256" cbor:"19,keyasint,omitempty"`
+	Minted store.SecretHash `json:"-" cbor:"20,keyasint"`
 }
 
-func (n NewSecret) check(check *checker) {
-	if given, err := hex.DecodeString(n.SHA256); n.SHA256 != "" && (err != nil || len(given) != len(SecretHash{})) {
-		check.add("/secret_sha256", "sha256", "must be the SHA-256 of the secret as 64 hexadecimal digits; omit it to have a secret generated")
+func (n NewSecret) check(check *store.Checker) {
+	if given, err := hex.DecodeString(n.SHA256); n.SHA256 != "" && (err != nil || len(given) != len(store.SecretHash{})) {
+		check.Add("/secret_sha256", "sha256", "must be the SHA-256 of the secret as 64 hexadecimal digits; omit it to have a secret generated")
 	}
 }
 
-func (n NewSecret) hash() SecretHash {
-	if given, err := hex.DecodeString(n.SHA256); err == nil && len(given) == len(SecretHash{}) {
-		return SecretHash(given)
+func (n NewSecret) hash() store.SecretHash {
+	if given, err := hex.DecodeString(n.SHA256); err == nil && len(given) == len(store.SecretHash{}) {
+		return store.SecretHash(given)
 	}
 	return n.Minted
 }
@@ -32,7 +34,7 @@ func (n NewSecret) hash() SecretHash {
 // PutToken creates or replaces a token. An existing token keeps its secrets.
 type PutToken struct {
 	// The id of the token.
-	ID TokenID `json:"id" cbor:"1,keyasint"`
+	ID store.TokenID `json:"id" cbor:"1,keyasint"`
 	// The display name, at most 200 characters.
 	Name string `json:"name" cbor:"2,keyasint"`
 	// The role that determines the token's permissions. Required unless `agent` is set. The role
@@ -40,16 +42,16 @@ type PutToken struct {
 	Role string `json:"role" cbor:"3,keyasint,omitempty"`
 	// The id of the agent that the token acts as. The token then has that agent's role, so omit
 	// `role` and `acts_for_others`.
-	Agent AgentID `json:"agent" cbor:"4,keyasint,omitempty"`
+	Agent store.AgentID `json:"agent" cbor:"4,keyasint,omitempty"`
 	// Whether the token can name an actor in the `Rondo-Actor` header. Such a request is also
 	// limited to that actor's permissions. The default is false.
 	ActsFor bool `json:"acts_for_others" cbor:"5,keyasint,omitempty"`
 	// The ids of the inboxes that the token is scoped to, at most 100. If empty, the token is not
 	// limited by inbox.
-	Inboxes []InboxID `json:"inboxes" cbor:"6,keyasint,omitempty"`
+	Inboxes []store.InboxID `json:"inboxes" cbor:"6,keyasint,omitempty"`
 	// The ids of the teams that the token is scoped to, at most 100. If empty, the token is not
 	// limited by team.
-	Teams []TeamID `json:"teams" cbor:"7,keyasint,omitempty"`
+	Teams []store.TeamID `json:"teams" cbor:"7,keyasint,omitempty"`
 	// When the token expires, in RFC 3339 format. If omitted, it never expires.
 	ExpiresAt string `json:"expires_at" cbor:"8,keyasint,omitempty"`
 
@@ -58,124 +60,124 @@ type PutToken struct {
 
 // Check implements Command.
 func (c PutToken) Check() error {
-	var check checker
-	check.id("/id", string(c.ID))
-	check.name("/name", c.Name)
-	check.oneOf("/role", c.Role, roles...)
+	var check store.Checker
+	check.ID("/id", string(c.ID))
+	check.Name("/name", c.Name)
+	check.OneOf("/role", c.Role, store.RoleNames...)
 	switch {
 	case c.Agent != "":
-		check.id("/agent", string(c.Agent))
+		check.ID("/agent", string(c.Agent))
 		if c.Role != "" {
-			check.add("/role", "ambiguous", "a token that acts as an agent has the agent's role; omit role")
+			check.Add("/role", "ambiguous", "a token that acts as an agent has the agent's role; omit role")
 		}
 		if c.ActsFor {
-			check.add("/acts_for_others", "ambiguous", "a token that acts as an agent cannot act for others; omit acts_for_others")
+			check.Add("/acts_for_others", "ambiguous", "a token that acts as an agent cannot act for others; omit acts_for_others")
 		}
 	case c.Role == "":
-		check.add("/role", "required", "a role is required (one of %s), unless you set agent", joinedRoles)
-	case c.Role == roles[RoleAgent] && !c.ActsFor:
-		check.add("/agent", "required", "a token with the role agent needs an agent; set agent, or set acts_for_others if it serves several agents")
+		check.Add("/role", "required", "a role is required (one of %s), unless you set agent", joinedRoles)
+	case c.Role == store.RoleNames[store.RoleAgent] && !c.ActsFor:
+		check.Add("/agent", "required", "a token with the role agent needs an agent; set agent, or set acts_for_others if it serves several agents")
 	}
 	places(&check, "/inboxes", c.Inboxes)
 	places(&check, "/teams", c.Teams)
 	checkTime(&check, "/expires_at", c.ExpiresAt)
 	c.check(&check)
-	return check.err()
+	return check.Err()
 }
 
 // places validates the inboxes or teams of a token's scope.
-func places[ID ~string](check *checker, pointer string, list []ID) {
-	if len(list) > MaxTokenPlaces {
-		check.add(pointer, "too_many", "%d items, but at most %d are allowed", len(list), MaxTokenPlaces)
+func places[ID ~string](check *store.Checker, pointer string, list []ID) {
+	if len(list) > store.MaxTokenPlaces {
+		check.Add(pointer, "too_many", "%d items, but at most %d are allowed", len(list), store.MaxTokenPlaces)
 		return
 	}
 	for i, id := range list {
 		at := fmt.Sprintf("%s/%d", pointer, i)
-		if check.id(at, string(id)); slices.Contains(list[:i], id) {
-			check.add(at, "duplicate", "%q is listed twice", clip(string(id)))
+		if check.ID(at, string(id)); slices.Contains(list[:i], id) {
+			check.Add(at, "duplicate", "%q is listed twice", store.ClipText(string(id)))
 		}
 	}
 }
 
 func (c PutToken) withoutMinted() Command {
-	c.Minted = SecretHash{}
+	c.Minted = store.SecretHash{}
 	return c
 }
 
-func (c PutToken) target(s *State) Target { return tokenTarget(s, c.ID, true) }
+func (c PutToken) target(s *store.State) Target { return tokenTarget(s, c.ID, true) }
 
-func tokenTarget(s *State, id TokenID, creates bool) Target {
+func tokenTarget(s *store.State, id store.TokenID, creates bool) Target {
 	row, ok := s.Tokens.ByID(id)
-	return Target{NounToken.String(), string(id), ok, row.Revision, creates}
+	return Target{store.NounToken.String(), string(id), ok, row.Revision, creates}
 }
 
-func (c PutToken) apply(tx *Tx) (Result, error) {
+func (c PutToken) apply(tx *Tx) (store.Result, error) {
 	old, known := tx.Tokens.ByID(c.ID)
 	if !known {
 		gone, _ := tx.Tokens.EverByID(c.ID)
-		old = Token{Handle: gone.Handle, ID: c.ID}
+		old = store.Token{Handle: gone.Handle, ID: c.ID}
 	}
 	row, err := c.over(tx.State, old)
 	switch {
 	case err != nil:
-		return Result{}, err
-	case !known && tx.Tokens.live() >= MaxTokens:
-		return Result{}, reject(TooManyTokens, "the limit of %d tokens has been reached; revoke one first", MaxTokens)
+		return store.Result{}, err
+	case !known && tx.Tokens.Live() >= store.MaxTokens:
+		return store.Result{}, store.Reject(store.TooManyTokens, "the limit of %d tokens has been reached; revoke one first", store.MaxTokens)
 	}
 	if row.Handle == 0 {
-		row.Handle = TokenHandle(tx.mintSmall())
+		row.Handle = store.TokenHandle(tx.MintSmall())
 	}
 	if !known {
-		row.Secrets = []TokenSecret{{Hash: c.hash(), SinceMs: tx.NowMs}}
+		row.Secrets = []store.TokenSecret{{Hash: c.hash(), SinceMs: tx.NowMs}}
 	}
-	if !same(row, old) {
+	if !store.SameRow(row, old) {
 		row.Revision = tx.Seq
 		tx.Tokens.Put(row)
 		setSecretTimers(tx, row)
-		tx.emit(Record{Event: TokenChanged, Telling: ofToken(row)}, nil)
+		tx.emit(store.Record{Event: store.TokenChanged, Telling: store.OfToken(row)}, nil)
 	}
-	return Result{Created: !known, Subject: Subject{NounToken, uint64(row.Handle)}}, nil
+	return store.Result{Created: !known, Subject: store.Subject{store.NounToken, uint64(row.Handle)}}, nil
 }
 
 // over returns old with the command applied.
-func (c PutToken) over(s *State, old Token) (Token, error) {
-	var check checker
+func (c PutToken) over(s *store.State, old store.Token) (store.Token, error) {
+	var check store.Checker
 	row := old
-	role, _ := numberOf(roles, c.Role)
-	row.Name, row.Role, row.ActsFor = c.Name, Role(role), c.ActsFor
+	role, _ := store.NumberOf(store.RoleNames, c.Role)
+	row.Name, row.Role, row.ActsFor = c.Name, store.Role(role), c.ActsFor
 	row.ExpiresMs, _ = parseTime(c.ExpiresAt) // validated by Check
 	agent, ok := s.Agents.ByID(c.Agent)
 	if c.Agent != "" && !ok {
-		check.add("/agent", "unknown_agent", "there is no agent %q; create it first", c.Agent)
+		check.Add("/agent", "unknown_agent", "there is no agent %q; create it first", c.Agent)
 	}
 	row.Agent, row.Inboxes, row.Teams = agent.Handle, nil, nil
 	for i, id := range c.Inboxes {
 		inbox, ok := s.Inboxes.ByID(id)
 		if !ok {
-			check.add(fmt.Sprintf("/inboxes/%d", i), "unknown_inbox", "there is no inbox %q; create it first", id)
+			check.Add(fmt.Sprintf("/inboxes/%d", i), "unknown_inbox", "there is no inbox %q; create it first", id)
 		}
 		row.Inboxes = append(row.Inboxes, inbox.Handle)
 	}
 	for i, id := range c.Teams {
 		team, ok := s.Teams.ByID(id)
 		if !ok {
-			check.add(fmt.Sprintf("/teams/%d", i), "unknown_team", "there is no team %q; create it first", id)
+			check.Add(fmt.Sprintf("/teams/%d", i), "unknown_team", "there is no team %q; create it first", id)
 		}
 		row.Teams = append(row.Teams, team.Handle)
 	}
 	slices.Sort(row.Inboxes)
 	slices.Sort(row.Teams)
 	if row.ExpiresMs != 0 && row.ExpiresMs <= s.NowMs {
-		check.add("/expires_at", "past", "the expiry time %s is in the past; use a later time", c.ExpiresAt)
+		check.Add("/expires_at", "past", "the expiry time %s is in the past; use a later time", c.ExpiresAt)
 	}
-	return row, check.as(UnknownReference)
+	return row, check.As(store.UnknownReference)
 }
 
 // ExchangeToken rotates a token's secret. The previous secret stays valid for a grace period, so
 // clients can switch without downtime.
 type ExchangeToken struct {
 	// The id of the token.
-	ID TokenID `json:"id" cbor:"1,keyasint"`
+	ID store.TokenID `json:"id" cbor:"1,keyasint"`
 	// How long the previous secret stays valid, up to 30 days. The default is 86400 (one day), and
 	// 0 revokes it immediately.
 	KeepSeconds *uint32 `json:"keep_seconds" cbor:"2,keyasint,omitempty"`
@@ -187,86 +189,86 @@ const defaultKeepSeconds = 24 * 3600
 
 // Check implements Command.
 func (c ExchangeToken) Check() error {
-	var check checker
-	check.id("/id", string(c.ID))
-	if c.KeepSeconds != nil && *c.KeepSeconds > MaxSeconds {
-		check.add("/keep_seconds", "range", "%d is out of range; it must be from 0 to %d", *c.KeepSeconds, MaxSeconds)
+	var check store.Checker
+	check.ID("/id", string(c.ID))
+	if c.KeepSeconds != nil && *c.KeepSeconds > store.MaxSeconds {
+		check.Add("/keep_seconds", "range", "%d is out of range; it must be from 0 to %d", *c.KeepSeconds, store.MaxSeconds)
 	}
 	c.check(&check)
-	return check.err()
+	return check.Err()
 }
 
 func (c ExchangeToken) withoutMinted() Command {
-	c.Minted = SecretHash{}
+	c.Minted = store.SecretHash{}
 	return c
 }
 
-func (c ExchangeToken) target(s *State) Target { return tokenTarget(s, c.ID, false) }
+func (c ExchangeToken) target(s *store.State) Target { return tokenTarget(s, c.ID, false) }
 
-func (c ExchangeToken) apply(tx *Tx) (Result, error) {
+func (c ExchangeToken) apply(tx *Tx) (store.Result, error) {
 	token, ok := tx.Tokens.ByID(c.ID)
 	if !ok {
-		return Result{}, reject(NotFound, "there is no token %q", c.ID)
+		return store.Result{}, store.Reject(store.NotFound, "there is no token %q", c.ID)
 	}
 	keepMs := int64(defaultKeepSeconds) * 1000
 	if c.KeepSeconds != nil {
 		keepMs = int64(*c.KeepSeconds) * 1000
 	}
 	renewSecret(tx, &token, c.hash(), keepMs)
-	return Result{Subject: Subject{NounToken, uint64(token.Handle)}}, nil
+	return store.Result{Subject: store.Subject{store.NounToken, uint64(token.Handle)}}, nil
 }
 
 // renewSecret adds a secret to a token. The previous one stays valid for keepMs, and older ones
 // are dropped.
-func renewSecret(tx *Tx, token *Token, secret SecretHash, keepMs int64) {
-	var secrets []TokenSecret
+func renewSecret(tx *Tx, token *store.Token, secret store.SecretHash, keepMs int64) {
+	var secrets []store.TokenSecret
 	if n := len(token.Secrets); n > 0 && keepMs > 0 {
 		last := token.Secrets[n-1]
 		last.UntilMs = tx.NowMs + keepMs
 		secrets = append(secrets, last)
 	}
-	token.Secrets, token.Revision = append(secrets, TokenSecret{Hash: secret, SinceMs: tx.NowMs}), tx.Seq
+	token.Secrets, token.Revision = append(secrets, store.TokenSecret{Hash: secret, SinceMs: tx.NowMs}), tx.Seq
 	tx.Tokens.Put(*token)
 	setSecretTimers(tx, *token)
-	tx.emit(Record{Event: TokenChanged, Telling: ofToken(*token)}, nil)
+	tx.emit(store.Record{Event: store.TokenChanged, Telling: store.OfToken(*token)}, nil)
 }
 
 // DeleteToken revokes a token and all its secrets.
 type DeleteToken struct {
 	// The id of the token.
-	ID TokenID `json:"id" cbor:"1,keyasint"`
+	ID store.TokenID `json:"id" cbor:"1,keyasint"`
 }
 
 // Check implements Command.
 func (c DeleteToken) Check() error {
-	var check checker
-	check.id("/id", string(c.ID))
-	return check.err()
+	var check store.Checker
+	check.ID("/id", string(c.ID))
+	return check.Err()
 }
 
-func (c DeleteToken) target(s *State) Target { return tokenTarget(s, c.ID, false) }
+func (c DeleteToken) target(s *store.State) Target { return tokenTarget(s, c.ID, false) }
 
-func (c DeleteToken) apply(tx *Tx) (Result, error) {
+func (c DeleteToken) apply(tx *Tx) (store.Result, error) {
 	token, ok := tx.Tokens.ByID(c.ID)
 	switch {
 	case !ok:
-		return Result{}, reject(NotFound, "there is no token %q", c.ID)
+		return store.Result{}, store.Reject(store.NotFound, "there is no token %q", c.ID)
 	case tx.Settings.Access && lastAdmin(tx.State, token):
-		return Result{}, reject(LastEntry, "token %q is the last admin token, and revoking it would lock everyone out; create another one first, or turn off access control", c.ID)
+		return store.Result{}, store.Reject(store.LastEntry, "token %q is the last admin token, and revoking it would lock everyone out; create another one first, or turn off access control", c.ID)
 	}
 	revoke(tx, token)
-	return Result{Subject: Subject{NounToken, uint64(token.Handle)}}, nil
+	return store.Result{Subject: store.Subject{store.NounToken, uint64(token.Handle)}}, nil
 }
 
-func revoke(tx *Tx, token Token) {
+func revoke(tx *Tx, token store.Token) {
 	token.Removed, token.Secrets, token.Revision = true, nil, tx.Seq
 	tx.Tokens.Put(token)
-	tx.emit(Record{Event: TokenRevoked, Telling: ofToken(token)}, nil)
+	tx.emit(store.Record{Event: store.TokenRevoked, Telling: store.OfToken(token)}, nil)
 }
 
 // revokeTokens revokes the tokens of an agent who was just removed.
-func revokeTokens(tx *Tx, _ Agent) {
-	if tx.Semantics >= accessSemantics {
+func revokeTokens(tx *Tx, _ store.Agent) {
+	if tx.Semantics >= store.AccessSemantics {
 		revokeOrphanedTokens(tx)
 	}
 }
@@ -282,15 +284,15 @@ func revokeOrphanedTokens(tx *Tx) {
 }
 
 // lastAdmin reports whether token is the only one that can create tokens.
-func lastAdmin(s *State, token Token) bool {
-	if RoleOf(s, token) != RoleAdmin {
+func lastAdmin(s *store.State, token store.Token) bool {
+	if store.RoleOf(s, token) != store.RoleAdmin {
 		return false
 	}
 	for other := range s.Tokens.Listed() {
-		if other.scoped() && s.Semantics >= accessSemantics {
+		if other.Scoped() && s.Semantics >= store.AccessSemantics {
 			continue // it cannot create tokens
 		}
-		if other.Handle != token.Handle && RoleOf(s, other) == RoleAdmin && len(other.Secrets) > 0 {
+		if other.Handle != token.Handle && store.RoleOf(s, other) == store.RoleAdmin && len(other.Secrets) > 0 {
 			return false
 		}
 	}
@@ -300,24 +302,24 @@ func lastAdmin(s *State, token Token) bool {
 // NoteTokens updates the last-used time of tokens. Nodes propose it periodically.
 type NoteTokens struct {
 	// The ids of the tokens that were used, at most 1000.
-	IDs []TokenID `json:"ids" cbor:"1,keyasint"`
+	IDs []store.TokenID `json:"ids" cbor:"1,keyasint"`
 }
 
 // Check implements Command.
 func (c NoteTokens) Check() error {
-	var check checker
-	if len(c.IDs) > MaxTokens {
-		check.add("/ids", "too_many", "%d items, but at most %d are allowed", len(c.IDs), MaxTokens)
+	var check store.Checker
+	if len(c.IDs) > store.MaxTokens {
+		check.Add("/ids", "too_many", "%d items, but at most %d are allowed", len(c.IDs), store.MaxTokens)
 	}
-	return check.err()
+	return check.Err()
 }
 
-func (c NoteTokens) apply(tx *Tx) (Result, error) {
+func (c NoteTokens) apply(tx *Tx) (store.Result, error) {
 	for _, id := range c.IDs {
 		if token, ok := tx.Tokens.ByID(id); ok {
 			token.UsedMs = tx.NowMs
 			tx.Tokens.Put(token)
 		}
 	}
-	return Result{}, nil
+	return store.Result{}, nil
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/fxamacker/cbor/v2"
 
 	"github.com/rondohq/rondo/fsm/collation"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/rotation"
 )
 
@@ -61,8 +62,8 @@ func TestTranscripts(t *testing.T) {
 type script struct {
 	t       *testing.T
 	out     strings.Builder
-	state   *State // clones and goes through snapshots
-	replica *State // only ever applies
+	state   *store.State // clones and goes through snapshots
+	replica *store.State // only ever applies
 	nowMs   int64
 	minted  int
 	heard   []byte // all that was asked
@@ -70,9 +71,9 @@ type script struct {
 }
 
 func newScript(t *testing.T) *script {
-	s := &script{t: t, state: NewState(), replica: NewState(), nowMs: time.Date(2026, 11, 21, 9, 0, 0, 0, time.UTC).UnixMilli()}
-	s.state.Semantics, s.replica.Semantics = Semantics, Semantics
-	s.apply(NewItem(BeginTerm{Node: "n1", Term: 1, Semantics: Semantics, Collation: collation.Version, ClusterID: "test"}, "system:node", "", IdempotencyKey{KeyMinted, "", "begin"}))
+	s := &script{t: t, state: store.NewState(), replica: store.NewState(), nowMs: time.Date(2026, 11, 21, 9, 0, 0, 0, time.UTC).UnixMilli()}
+	s.state.Semantics, s.replica.Semantics = store.Semantics, store.Semantics
+	s.apply(NewItem(BeginTerm{Node: "n1", Term: 1, Semantics: store.Semantics, Collation: collation.Version, ClusterID: "test"}, "system:node", "", store.IdempotencyKey{store.KeyMinted, "", "begin"}))
 	return s
 }
 
@@ -130,19 +131,19 @@ func (s *script) pass(d string) {
 
 func (s *script) item(line string) Item {
 	s.t.Helper()
-	actor, via, key, condition := "system:anonymous", "", IdempotencyKey{}, Precondition{}
+	actor, via, key, condition := "system:anonymous", "", store.IdempotencyKey{}, Precondition{}
 	for strings.ContainsAny(line[:1], "@~#=") {
 		word, rest, _ := strings.Cut(line, " ")
 		switch word[0] {
 		case '@':
 			actor = word[1:]
 		case '~':
-			via = ViaToken(TokenID(word[1:]))
-			if strings.HasPrefix(word[1:], viaSession) {
+			via = store.ViaToken(store.TokenID(word[1:]))
+			if strings.HasPrefix(word[1:], store.ViaSession) {
 				via = word[1:]
 			}
 		case '#':
-			key = IdempotencyKey{KeyClient, actor, word[1:]}
+			key = store.IdempotencyKey{store.KeyClient, actor, word[1:]}
 		default:
 			condition = conditionOf(s.t, word[1:])
 		}
@@ -167,10 +168,10 @@ func (s *script) item(line string) Item {
 	}
 	s.minted++
 	if m, ok := pointer.(*ReceiveMessage); ok && key.Text == "" {
-		key = IdempotencyKey{KeyMessage, string(m.Inbox), m.ID}
+		key = store.IdempotencyKey{store.KeyMessage, string(m.Inbox), m.ID}
 	}
 	if key.Text == "" {
-		key = IdempotencyKey{KeyMinted, "", fmt.Sprint(s.minted)}
+		key = store.IdempotencyKey{store.KeyMinted, "", fmt.Sprint(s.minted)}
 	}
 	it := NewItem(s.mint(pointer), actor, via, key)
 	it.If = condition
@@ -184,31 +185,31 @@ func (s *script) mint(pointer any) Command {
 		c.SortKey, c.Collation = cbor.ByteString(collation.Key(c.Name)), collation.Version
 	case *OpenConversation:
 		if c.From != nil {
-			c.MintedContact = ContactID(fmt.Sprintf("contact-%d", s.minted))
+			c.MintedContact = store.ContactID(fmt.Sprintf("contact-%d", s.minted))
 		}
 		if c.ID == "" {
-			c.MintedID = ConversationID(fmt.Sprintf("conversation-%d", s.minted))
+			c.MintedID = store.ConversationID(fmt.Sprintf("conversation-%d", s.minted))
 		}
 	case *SubmitForm:
-		c.MintedContact = ContactID(fmt.Sprintf("contact-%d", s.minted))
+		c.MintedContact = store.ContactID(fmt.Sprintf("contact-%d", s.minted))
 	case *AssignContact:
-		c.MintedID = ConversationID(fmt.Sprintf("lead-%d", s.minted))
+		c.MintedID = store.ConversationID(fmt.Sprintf("lead-%d", s.minted))
 	case *PutToken:
-		c.Minted = SecretHash{byte(s.minted)}
+		c.Minted = store.SecretHash{byte(s.minted)}
 	case *ExchangeToken:
-		c.Minted = SecretHash{byte(s.minted)}
+		c.Minted = store.SecretHash{byte(s.minted)}
 	case *StartAccess:
-		c.Minted = SecretHash{byte(s.minted)}
+		c.Minted = store.SecretHash{byte(s.minted)}
 	case *InviteAgent:
-		c.Minted = SecretHash{byte(s.minted)}
+		c.Minted = store.SecretHash{byte(s.minted)}
 	case *SignIn:
-		c.Minted = SecretHash{byte(s.minted)}
+		c.Minted = store.SecretHash{byte(s.minted)}
 	case *SetPassword:
-		c.Minted = SecretHash{byte(s.minted)}
+		c.Minted = store.SecretHash{byte(s.minted)}
 	case *AddMessage:
-		c.MintedID = ConversationID(fmt.Sprintf("conversation-%d", s.minted))
+		c.MintedID = store.ConversationID(fmt.Sprintf("conversation-%d", s.minted))
 	case *ReceiveMessage:
-		c.MintedContact, c.MintedID = ContactID(fmt.Sprintf("contact-%d", s.minted)), ConversationID(fmt.Sprintf("conversation-%d", s.minted))
+		c.MintedContact, c.MintedID = store.ContactID(fmt.Sprintf("contact-%d", s.minted)), store.ConversationID(fmt.Sprintf("conversation-%d", s.minted))
 	}
 	return dereference(pointer)
 }
@@ -231,14 +232,14 @@ func (s *script) apply(items ...Item) {
 	before, was := s.state.Clone(), snapshotOf(s.t, s.state)
 	restored := restore(s.t, was)
 	index := s.state.Index + 1
-	var outcomes []Outcome
-	for _, replica := range []*State{restored, s.state, s.replica} {
-		if outcomes, err = replica.Apply(index, entry); err != nil {
+	var outcomes []store.Outcome
+	for _, replica := range []*store.State{restored, s.state, s.replica} {
+		if outcomes, err = Apply(replica, index, entry); err != nil {
 			s.t.Fatal(err)
 		}
 	}
 	now := snapshotOf(s.t, s.state)
-	for name, replica := range map[string]*State{"restored": restored, "log-only": s.replica} {
+	for name, replica := range map[string]*store.State{"restored": restored, "log-only": s.replica} {
 		if !bytes.Equal(now, snapshotOf(s.t, replica)) {
 			s.t.Fatalf("the %s replica differs after entry %d", name, index)
 		}
@@ -255,7 +256,7 @@ func (s *script) apply(items ...Item) {
 
 // checkRefusals: an entry whose items were all refused leaves nothing behind but
 // their keys and their numbers.
-func (s *script) checkRefusals(before *State, outcomes []Outcome) {
+func (s *script) checkRefusals(before *store.State, outcomes []store.Outcome) {
 	if len(outcomes) == 0 {
 		return
 	}
@@ -271,7 +272,7 @@ func (s *script) checkRefusals(before *State, outcomes []Outcome) {
 	}
 }
 
-func (s *script) print(index uint64, outcomes []Outcome) {
+func (s *script) print(index uint64, outcomes []store.Outcome) {
 	if index == 1 {
 		return
 	}
@@ -302,7 +303,7 @@ func (s *script) print(index uint64, outcomes []Outcome) {
 			if r.Assignee != "" {
 				word += fmt.Sprintf(" (%s by %s)", r.Assignee, r.Decision)
 			}
-			if r.Reason == RevisionMismatch {
+			if r.Reason == store.RevisionMismatch {
 				word += fmt.Sprintf(" (revision %d)", r.Revision)
 			}
 			if r.Differs != nil {
@@ -317,13 +318,13 @@ func (s *script) print(index uint64, outcomes []Outcome) {
 		}
 		fmt.Fprintln(&s.out, word)
 	}
-	for rec := range s.state.Records.From(RecordID{index, 0}) {
+	for rec := range s.state.Records.From(store.RecordID{index, 0}) {
 		fmt.Fprintln(&s.out, "  "+s.describe(rec))
 	}
 }
 
 // describe renders a record in one line.
-func (s *script) describe(rec Record) string {
+func (s *script) describe(rec store.Record) string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "%s %s", rec.ID, rec.Event)
 	if c, ok := s.state.Conversations.Get(rec.Conversation); ok {
@@ -388,8 +389,8 @@ func demanded(restriction string) string {
 	return " [" + restriction + "]"
 }
 
-func describePresence(b *strings.Builder, rec Record) {
-	if rec.Event == PresenceChanged || rec.Event == PresencePlanned {
+func describePresence(b *strings.Builder, rec store.Record) {
+	if rec.Event == store.PresenceChanged || rec.Event == store.PresencePlanned {
 		fmt.Fprintf(b, " %s", rec.Status)
 	}
 	if rec.Reason != "" {
@@ -408,7 +409,7 @@ func describePresence(b *strings.Builder, rec Record) {
 	}
 }
 
-func (s *script) name(h AgentHandle) string {
+func (s *script) name(h store.AgentHandle) string {
 	a, ok := s.state.Agents.Get(h)
 	if !ok {
 		return "-"
@@ -421,13 +422,13 @@ func (s *script) name(h AgentHandle) string {
 func (s *script) ask(words []string) {
 	switch words[0] {
 	case "ring":
-		team, _ := s.state.Teams.ByID(TeamID(words[1]))
+		team, _ := s.state.Teams.ByID(store.TeamID(words[1]))
 		for cursor := range s.state.Cursors.OfTeam(team.Handle) {
 			inbox, _ := s.state.Inboxes.Get(cursor.Inbox)
 			fmt.Fprintf(&s.out, "  cursor %s %s%s\n", inbox.ID, s.name(cursor.Agent), demanded(cursor.Restriction))
 		}
 		for seat := range s.state.Members.Ring(team.Handle).After(rotation.Key{}) {
-			m, _ := s.state.Members.Of(team.Handle, AgentHandle(seat.Agent))
+			m, _ := s.state.Members.Of(team.Handle, store.AgentHandle(seat.Agent))
 			fmt.Fprintf(&s.out, "  %s %s\n", s.name(m.Agent), m.Standing())
 		}
 		for credit := range s.state.Credits.Of(team.Handle) {
@@ -438,25 +439,25 @@ func (s *script) ask(words []string) {
 			fmt.Fprintf(&s.out, "  first: %s, %s%s\n", s.name(credit.Agent), why, demanded(credit.Restriction))
 		}
 	case "conversation":
-		c, _ := s.state.Conversations.ByID(ConversationID(words[1]))
+		c, _ := s.state.Conversations.ByID(store.ConversationID(words[1]))
 		fmt.Fprintf(&s.out, "  %s %s %s %s\n", c.Status, c.Assignment.State, s.name(c.Assignment.Assignee), c.Assignment.Cause)
 	case "escalation":
-		c, _ := s.state.Conversations.ByID(ConversationID(words[1]))
+		c, _ := s.state.Conversations.ByID(store.ConversationID(words[1]))
 		s.askEscalation(c)
 	case "talk":
-		c, _ := s.state.Conversations.ByID(ConversationID(words[1]))
+		c, _ := s.state.Conversations.ByID(store.ConversationID(words[1]))
 		fmt.Fprintf(&s.out, "  unread %d, in %v, out %v, first reply %v\n", c.Talk.Unread, clockOf(c.Talk.InboundMs), clockOf(c.Talk.OutboundMs), clockOf(c.Talk.FirstReplyMs))
 	case "history":
-		agent, _ := s.state.Agents.ByID(AgentID(words[1]))
-		for rec := range PresenceHistory(s.state, agent, 0) {
+		agent, _ := s.state.Agents.ByID(store.AgentID(words[1]))
+		for rec := range store.PresenceHistory(s.state, agent, 0) {
 			fmt.Fprintf(&s.out, "  %s\n", s.describe(rec))
 		}
 	case "lease":
-		agent, _ := s.state.Agents.ByID(AgentID(words[1]))
+		agent, _ := s.state.Agents.ByID(store.AgentID(words[1]))
 		fmt.Fprintf(&s.out, "  %s, its lease ends in %v\n", agent.Presence.Status,
 			time.Duration(agent.Presence.LeaseExpiresMs(s.state)-s.nowMs)*time.Millisecond)
 	case "queue":
-		team, _ := s.state.Teams.ByID(TeamID(words[1]))
+		team, _ := s.state.Teams.ByID(store.TeamID(words[1]))
 		q, _ := s.state.Queues.Get(team.Handle)
 		fmt.Fprintf(&s.out, "  %d waiting:", q.Waiting)
 		for c := range s.state.Conversations.Queue(team.Handle) {
@@ -494,7 +495,7 @@ func clockOf(ms int64) string {
 	return time.UnixMilli(ms).UTC().Format("15:04:05")
 }
 
-func snapshotOf(t *testing.T, s *State) []byte {
+func snapshotOf(t *testing.T, s *store.State) []byte {
 	t.Helper()
 	var b bytes.Buffer
 	if err := s.WriteSnapshot(&b); err != nil {
@@ -503,9 +504,9 @@ func snapshotOf(t *testing.T, s *State) []byte {
 	return b.Bytes()
 }
 
-func restore(t *testing.T, data []byte) *State {
+func restore(t *testing.T, data []byte) *store.State {
 	t.Helper()
-	s, err := ReadSnapshot(bytes.NewReader(data))
+	s, err := store.ReadSnapshot(bytes.NewReader(data))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -514,13 +515,13 @@ func restore(t *testing.T, data []byte) *State {
 }
 
 // checkIndexes compares the indexes that were kept row by row with new ones.
-func checkIndexes(t *testing.T, s *State) {
+func checkIndexes(t *testing.T, s *store.State) {
 	t.Helper()
 	var b bytes.Buffer
 	if err := s.WriteSnapshot(&b); err != nil {
 		t.Fatal(err)
 	}
-	rebuilt, err := ReadSnapshot(&b)
+	rebuilt, err := store.ReadSnapshot(&b)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -1,17 +1,19 @@
 package fsm
 
+import "github.com/rondohq/rondo/fsm/store"
+
 // PutView creates or replaces a saved view. The view is private to `owner`, shared with `team`
 // or, if neither is set, shared with everyone.
 type PutView struct {
 	// The id of the view.
-	ID ViewID `json:"id" cbor:"1,keyasint"`
+	ID store.ViewID `json:"id" cbor:"1,keyasint"`
 	// The display name, at most 200 characters.
 	Name string `json:"name" cbor:"2,keyasint"`
 	// The id of the agent whose private view this is. If omitted, the view is shared.
-	Owner AgentID `json:"owner" cbor:"3,keyasint,omitempty"`
+	Owner store.AgentID `json:"owner" cbor:"3,keyasint,omitempty"`
 	// The id of the team that the view is shared with. If omitted, a shared view is visible to
 	// everyone. Cannot be combined with `owner`.
-	Team TeamID `json:"team" cbor:"4,keyasint,omitempty"`
+	Team store.TeamID `json:"team" cbor:"4,keyasint,omitempty"`
 	// The filter, as a query string for `GET /v1/conversations`, such as
 	// `assignee=ann,bob&status=open`. It is stored with its parameters and values sorted. At most
 	// 2000 characters.
@@ -26,121 +28,121 @@ type PutView struct {
 
 // Check implements Command.
 func (c PutView) Check() error {
-	var check checker
-	check.id("/id", string(c.ID))
-	check.name("/name", c.Name)
+	var check store.Checker
+	check.ID("/id", string(c.ID))
+	check.Name("/name", c.Name)
 	if c.Owner != "" {
-		check.id("/owner", string(c.Owner))
+		check.ID("/owner", string(c.Owner))
 	}
 	if c.Team != "" {
-		check.id("/team", string(c.Team))
+		check.ID("/team", string(c.Team))
 	}
 	if c.Owner != "" && c.Team != "" {
-		check.add("/team", "ambiguous", "a view either has an owner or is shared with a team; omit owner or team")
+		check.Add("/team", "ambiguous", "a view either has an owner or is shared with a team; omit owner or team")
 	}
-	check.text("/filter", c.Filter, MaxFilterRunes)
-	check.text("/sort", c.Sort, MaxIDBytes)
-	return check.err()
+	check.Text("/filter", c.Filter, MaxFilterRunes)
+	check.Text("/sort", c.Sort, store.MaxIDBytes)
+	return check.Err()
 }
 
-func (c PutView) target(s *State) Target { return viewTarget(s, c.ID, true) }
+func (c PutView) target(s *store.State) Target { return viewTarget(s, c.ID, true) }
 
-func viewTarget(s *State, id ViewID, creates bool) Target {
+func viewTarget(s *store.State, id store.ViewID, creates bool) Target {
 	row, ok := s.Views.ByID(id)
-	return Target{NounView.String(), string(id), ok, row.Revision, creates}
+	return Target{store.NounView.String(), string(id), ok, row.Revision, creates}
 }
 
-func (c PutView) allowed(tx *Tx, by Agent) bool {
+func (c PutView) allowed(tx *Tx, by store.Agent) bool {
 	old, known := tx.Views.ByID(c.ID)
 	owner, _ := tx.Agents.ByID(c.Owner)
 	team, _ := tx.Teams.ByID(c.Team)
-	next := View{Owner: owner.Handle, Team: team.Handle}
+	next := store.View{Owner: owner.Handle, Team: team.Handle}
 	if c.Owner != "" && owner.Handle != by.Handle {
 		return false
 	}
-	return (!known || old.mayChange(tx.State, by)) && next.mayChange(tx.State, by)
+	return (!known || old.MayChange(tx.State, by)) && next.MayChange(tx.State, by)
 }
 
-func (c PutView) apply(tx *Tx) (Result, error) {
+func (c PutView) apply(tx *Tx) (store.Result, error) {
 	owner, hasOwner := tx.Agents.ByID(c.Owner)
 	team, hasTeam := tx.Teams.ByID(c.Team)
-	var check checker
+	var check store.Checker
 	if c.Owner != "" && !hasOwner {
-		check.add("/owner", "unknown_agent", "there is no agent %q; create it first", c.Owner)
+		check.Add("/owner", "unknown_agent", "there is no agent %q; create it first", c.Owner)
 	}
 	if c.Team != "" && !hasTeam {
-		check.add("/team", "unknown_team", "there is no team %q; create it first", c.Team)
+		check.Add("/team", "unknown_team", "there is no team %q; create it first", c.Team)
 	}
-	if err := check.as(UnknownReference); err != nil {
-		return Result{}, err
+	if err := check.As(store.UnknownReference); err != nil {
+		return store.Result{}, err
 	}
 	old, known := tx.Views.ByID(c.ID)
-	gone := View{}
+	gone := store.View{}
 	if !known {
 		gone, _ = tx.Views.EverByID(c.ID)
 	}
-	row := View{old.Handle, c.ID, c.Name, owner.Handle, team.Handle, c.Filter, c.Sort, old.Revision, false}
+	row := store.View{old.Handle, c.ID, c.Name, owner.Handle, team.Handle, c.Filter, c.Sort, old.Revision, false}
 	if !known || old.Owner != row.Owner || old.Team != row.Team {
 		n := 0
 		for range tx.Views.Of(row.Owner, row.Team) {
 			n++
 		}
 		if n >= MaxViews {
-			return Result{}, reject(TooManyViews, "the limit of %d views %s has been reached; delete one first", n, c.whose())
+			return store.Result{}, store.Reject(store.TooManyViews, "the limit of %d views %s has been reached; delete one first", n, c.whose())
 		}
 	}
 
 	if row.Handle = max(old.Handle, gone.Handle); row.Handle == 0 {
-		row.Handle = ViewHandle(tx.mintSmall())
+		row.Handle = store.ViewHandle(tx.MintSmall())
 	}
 	if row != old {
-		thing := Subject{NounView, uint64(row.Handle)}
+		thing := store.Subject{store.NounView, uint64(row.Handle)}
 		if row.Owner != max(old.Owner, gone.Owner) {
 			tx.Revisions.DeleteOf(thing) // do not expose the previous owner's private revisions
 		}
 		row.Revision = tx.Seq
 		tx.Views.Put(row)
-		tx.emit(Record{Event: ViewChanged, Telling: Telling{OfThing: OfThing{View: row.Handle}}}, nil)
+		tx.emit(store.Record{Event: store.ViewChanged, Telling: store.Telling{OfThing: store.OfThing{View: row.Handle}}}, nil)
 	}
-	return Result{Created: !known, Subject: Subject{NounView, uint64(row.Handle)}}, nil
+	return store.Result{Created: !known, Subject: store.Subject{store.NounView, uint64(row.Handle)}}, nil
 }
 
-func (c PutView) whose() said {
+func (c PutView) whose() store.Sentence {
 	switch {
 	case c.Owner != "":
-		return saying("owned by agent %s", c.Owner)
+		return store.Say("owned by agent %s", c.Owner)
 	case c.Team != "":
-		return saying("shared with team %s", c.Team)
+		return store.Say("shared with team %s", c.Team)
 	default:
-		return saying("shared with everyone")
+		return store.Say("shared with everyone")
 	}
 }
 
 // DeleteView deletes a saved view. Its conversations are unaffected.
 type DeleteView struct {
 	// The id of the view.
-	ID ViewID `json:"id" cbor:"1,keyasint"`
+	ID store.ViewID `json:"id" cbor:"1,keyasint"`
 }
 
 // Check implements Command.
 func (c DeleteView) Check() error {
-	var check checker
-	check.id("/id", string(c.ID))
-	return check.err()
+	var check store.Checker
+	check.ID("/id", string(c.ID))
+	return check.Err()
 }
 
-func (c DeleteView) target(s *State) Target { return viewTarget(s, c.ID, false) }
+func (c DeleteView) target(s *store.State) Target { return viewTarget(s, c.ID, false) }
 
-func (c DeleteView) allowed(tx *Tx, by Agent) bool {
+func (c DeleteView) allowed(tx *Tx, by store.Agent) bool {
 	view, known := tx.Views.ByID(c.ID)
-	return !known || view.mayChange(tx.State, by)
+	return !known || view.MayChange(tx.State, by)
 }
 
-func (c DeleteView) apply(tx *Tx) (Result, error) {
+func (c DeleteView) apply(tx *Tx) (store.Result, error) {
 	view, ok := tx.Views.ByID(c.ID)
 	if !ok {
-		return Result{}, reject(NotFound, "there is no view %q", c.ID)
+		return store.Result{}, store.Reject(store.NotFound, "there is no view %q", c.ID)
 	}
 	removeView(tx, view)
-	return Result{Subject: Subject{NounView, uint64(view.Handle)}}, nil
+	return store.Result{Subject: store.Subject{store.NounView, uint64(view.Handle)}}, nil
 }

@@ -1,5 +1,7 @@
 package fsm
 
+import "github.com/rondohq/rondo/fsm/store"
+
 // vital marks the commands that are accepted while disks are nearly full: those that the cluster
 // needs to operate, presence changes, and those that finish existing work. All others are
 // rejected until there is space.
@@ -25,8 +27,8 @@ func (DeclineOffer) vital() {}
 
 // Repeated reports whether s knows the item's idempotency key. Applying such an item
 // changes nothing and only returns an outcome.
-func Repeated(s *State, it Item) bool {
-	row, ok := s.Keys.Get(hashOf(it.Key))
+func Repeated(s *store.State, it Item) bool {
+	row, ok := s.Keys.Get(store.HashOf(it.Key))
 	return ok && row.ExpiresMs >= s.NowMs
 }
 

@@ -1,143 +1,45 @@
 package fsm
 
 import (
-	"iter"
-
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/rotation"
 )
 
-// Warnings is a bit set of possibly unexpected effects of a successful command. It is computed
-// when the command is applied and stored with the idempotency key, so a retry gets the same
-// warnings. The bits are stored in snapshots and must never change.
-type Warnings uint32
-
-// The warnings.
-const (
-	WarnAssigneeAbsent           Warnings = 1 << iota // the assignee is not available
-	WarnAssigneeNotMember                             // the assignee is not in the conversation's team
-	WarnFallbackAbsent                                // the team's fallback agent is not available
-	WarnTeamEmpty                                     // an inbox routes to a team without members
-	WarnTeamUnavailable                               // no member of the team is eligible now
-	WarnStillPicked                                   // a team that ignores presence still picks the agent
-	WarnRotationTurnedOff                             // by another mode
-	WarnDefaultAssigneeTurnedOff                      // by another mode
-	WarnDefaultAssigneeAbsent                         // the default assignee is not available
-	WarnDefaultAssigneeNoAccess                       // the default assignee has no access to the inbox
-	WarnAssigneeNoAccess                              // the assignee has no access to the inbox
-	WarnMemberNoAccess                                // an inbox member without access is never picked
-	WarnInboxNobody                                   // no member of the team can take the inbox's conversations
-	WarnNarrowed                                      // a list that allowed everyone is now restricted
-	WarnOwnerAbsent                                   // the new owner is not available
-	WarnRepliesNoRotation                             // the inbox that replies go to has no rotation
-	WarnRefundedAbsent                                // the refunded agent is not eligible now
-	WarnContactBlocked                                // the contact is blocked, so nothing was opened
-	WarnOverCapacity                                  // the assignee is over capacity
-	WarnTurnsByInbox                                  // per-inbox rings do not order by least recent assignment
-	WarnNamedByRules                                  // published rules refer to the deleted resource
-	WarnLimitBinds                                    // the agent who replied is at capacity and was not assigned
-	WarnTeamNoMembers                                 // the conversation's team has no members
-	WarnTeamNoAccess                                  // no member can take conversations from its inbox
-	WarnTeamNoLanguage                                // no member speaks the required language
-	WarnTeamNoAbility                                 // no member has the required region or skill
-	WarnOnwardNobody                                  // a fallback or escalation leads to a team that cannot take the conversations
-	WarnAutomatic                                     // an automatic message opened no conversation
-	WarnWeightsWithOffers                             // offers keep a weighted rotation from reaching its weights
-	warningEnd
-)
-
-// warnings holds the API code and the message of each warning, in bit order. Messages contain no
-// names, because only the bits are stored and the resources may change before a retry.
-var warnings = []struct {
-	bit            Warnings
-	name, sentence string
-}{
-	{WarnAssigneeAbsent, "assignee_absent", "the conversation was assigned although the assignee is not available; it stays assigned until someone moves it"},
-	{WarnAssigneeNotMember, "assignee_not_member", "the assignee is not a member of the conversation's team; the conversation stays in that team"},
-	{WarnFallbackAbsent, "fallback_absent", "the fallback agent is not available but would still be assigned conversations"},
-	{WarnTeamEmpty, "team_empty", "an inbox routes to this team, but the team has no members; new conversations are queued or go to the fallback"},
-	{WarnTeamUnavailable, "team_unavailable", "no one in the team is available; new conversations are queued or go to the fallback"},
-	{WarnStillPicked, "still_picked", "one of the agent's teams ignores presence and will still assign conversations to the agent"},
-	{WarnRotationTurnedOff, "rotation_turned_off", "the inbox no longer assigns by rotation; the new mode does not use turns"},
-	{WarnDefaultAssigneeTurnedOff, "default_assignee_turned_off", "an inbox has only one mode; this mode does not use a default assignee, so the default assignee was cleared"},
-	{WarnDefaultAssigneeAbsent, "default_assignee_absent", "the default assignee is not available but would still be assigned conversations"},
-	{WarnDefaultAssigneeNoAccess, "default_assignee_no_access", "the default assignee has no access to the inbox but would still be assigned conversations"},
-	{WarnAssigneeNoAccess, "assignee_no_access", "the conversation was assigned although the assignee has no access to its inbox"},
-	{WarnMemberNoAccess, "member_no_access", "some members of the inbox have no access to it and will never be picked"},
-	{WarnInboxNobody, "inbox_nobody", "no one in the team can take conversations from this inbox, so they are queued or go to the team's fallback; check the inbox's access list and members"},
-	{WarnNarrowed, "list_narrowed", "the list was empty, which allowed everyone; now only the listed agents and groups are allowed"},
-	{WarnOwnerAbsent, "owner_absent", "the owner is not available; until they are, the inbox's when_owner_absent setting decides who gets the contact's conversations"},
-	{WarnRepliesNoRotation, "replies_no_rotation", "the inbox that receives the replies does not assign by rotation"},
-	{WarnRefundedAbsent, "refunded_absent", "the refunded agent is not available; they go first for the next conversation that they can take before the refund expires"},
-	{WarnContactBlocked, "contact_blocked", "the contact is blocked, so no conversation was opened and no one was notified"},
-	{WarnOverCapacity, "over_capacity", "the assignee is now over capacity and gets no automatic assignments until they are below the limit"},
-	{WarnTurnsByInbox, "turns_by_inbox", "with one ring per inbox, turns do not reorder members, and each ring follows the order in which the agents " +
-		"were created; to use least_recently_assigned, set per to team or give each inbox its own team"},
-	{WarnNamedByRules, "named_by_rules", "published rules still refer to the deleted resource; find the references with GET /v1/rules/{id}/lint?of=live, remove them and publish again"},
-	{WarnLimitBinds, "limit_binds", "the reply was recorded, but the conversation is still unassigned: the agent who replied is at capacity, and their limits also apply to claims"},
-	{WarnTeamNoMembers, "team_no_members", "the conversation's team has no members; it stays queued until someone joins or it is transferred"},
-	{WarnTeamNoAccess, "team_no_access", "no one in the conversation's team can take conversations from this inbox; give the team access to the inbox, or transfer the conversation"},
-	{WarnTeamNoLanguage, "team_no_language", "no one in the conversation's team speaks the required language; it stays queued until someone does or it is transferred"},
-	{WarnTeamNoAbility, "team_no_ability", "no one in the conversation's team has the required region or skill; it stays queued until someone does or it is transferred"},
-	{WarnOnwardNobody, "onward_nobody", "the team's fallback or one of its escalations leads to a team that has no members, or none with access to the inbox"},
-	{WarnAutomatic, "automatic", "the message is marked as automatic and there was no open conversation to add it to, so no conversation was opened"},
-	{WarnWeightsWithOffers, "weights_with_offers", "weights are not guaranteed with offers: an agent with an open offer is skipped, so conversations that " +
-		"arrive together are shared more evenly than the weights say; set offer_seconds to 0 for exact weights"},
-}
-
-// All yields the code and message of each warning, in bit order.
-func (w Warnings) All() iter.Seq2[string, string] {
-	return func(yield func(code, sentence string) bool) {
-		for _, row := range warnings {
-			if w&row.bit != 0 && !yield(row.name, row.sentence) {
-				return
-			}
-		}
-	}
-}
-
-// Names returns the codes of the warnings, in the order of their bits.
-func (w Warnings) Names() (names []string) {
-	for code := range w.All() {
-		names = append(names, code)
-	}
-	return names
-}
-
 // warnOfAssignee returns the warnings for a manual assignment.
-func warnOfAssignee(tx *Tx, row Conversation, agent Agent) (w Warnings) {
+func warnOfAssignee(tx *Tx, row store.Conversation, agent store.Agent) (w store.Warnings) {
 	if agent.Presence.Status != rotation.StatusAvailable {
-		w |= WarnAssigneeAbsent
+		w |= store.WarnAssigneeAbsent
 	}
 	if team := row.Assignment.Team; team != 0 {
 		if _, member := tx.Members.Of(team, agent.Handle); !member {
-			w |= WarnAssigneeNotMember
+			w |= store.WarnAssigneeNotMember
 		}
 	}
 	if overLimit(tx.State, row) {
-		w |= WarnOverCapacity
+		w |= store.WarnOverCapacity
 	}
-	if inbox, _ := tx.Inboxes.Get(row.Inbox); !hasAccess(tx.State, inbox, agent.Handle) {
-		w |= WarnAssigneeNoAccess
+	if inbox, _ := tx.Inboxes.Get(row.Inbox); !store.AgentHasAccess(tx.State, inbox, agent.Handle) {
+		w |= store.WarnAssigneeNoAccess
 	}
 	return w
 }
 
 // warnOfTeam returns the warnings for a changed team. An empty team causes a warning only if an
 // inbox routes to it, so creating one does not.
-func warnOfTeam(tx *Tx, team Team) (w Warnings) {
+func warnOfTeam(tx *Tx, team store.Team) (w store.Warnings) {
 	for _, step := range team.Rotation.Steps() {
 		if agent, ok := tx.Agents.Get(step.Agent); ok && agent.Presence.Status != rotation.StatusAvailable {
-			w |= WarnFallbackAbsent
+			w |= store.WarnFallbackAbsent
 		}
 	}
-	if team.Rotation.Order == OrderLeastRecent && team.Rotation.Per == PerInbox {
-		w |= WarnTurnsByInbox
+	if team.Rotation.Order == store.OrderLeastRecent && team.Rotation.Per == store.PerInbox {
+		w |= store.WarnTurnsByInbox
 	}
 	w |= warnOfOnwards(tx, team) | warnOfWeights(tx, team)
 	if team.Members == 0 {
 		for inbox := range tx.Inboxes.All() {
-			if inbox.Mode == ModeRotation && inbox.Team == team.Handle && !inbox.Removed {
-				return w | WarnTeamEmpty
+			if inbox.Mode == store.ModeRotation && inbox.Team == team.Handle && !inbox.Removed {
+				return w | store.WarnTeamEmpty
 			}
 		}
 	}
@@ -145,9 +47,9 @@ func warnOfTeam(tx *Tx, team Team) (w Warnings) {
 }
 
 // warnOfWeights warns if a team combines weights with offers.
-func warnOfWeights(tx *Tx, team Team) Warnings {
-	if tx.Semantics >= 6 && team.Rotation.Strategy == Weighted && team.Rotation.OfferMs > 0 {
-		return WarnWeightsWithOffers
+func warnOfWeights(tx *Tx, team store.Team) store.Warnings {
+	if tx.Semantics >= 6 && team.Rotation.Strategy == store.Weighted && team.Rotation.OfferMs > 0 {
+		return store.WarnWeightsWithOffers
 	}
 	return 0
 }

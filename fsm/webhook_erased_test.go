@@ -1,16 +1,20 @@
 package fsm
 
-import "testing"
+import (
+	"testing"
+
+	"github.com/rondohq/rondo/fsm/store"
+)
 
 // The runs of an erased contact end one conversation after the other, over many
 // entries. An answer that comes in between brings it no fields back.
 func TestAnswerForErasedContact(t *testing.T) {
-	s := NewState()
-	s.Contacts.Put(Contact{Handle: 7, ID: "p", End: End{ErasedMs: 1}})
-	s.Conversations.Put(Conversation{Handle: 9, ID: "c", Contact: 7})
+	s := store.NewState()
+	s.Contacts.Put(store.Contact{Handle: 7, ID: "p", End: store.End{ErasedMs: 1}})
+	s.Conversations.Put(store.Conversation{Handle: 9, ID: "c", Contact: 7})
 	tx := &Tx{State: s}
-	for _, run := range []Run{{Handle: 1, Conversation: 9}, {Handle: 2, Contact: 7}} {
-		WebhookStep{Save: map[string]string{"plan": "plan"}}.save(tx, &run, map[string]string{"plan": "gold"})
+	for _, run := range []store.Run{{Handle: 1, Conversation: 9}, {Handle: 2, Contact: 7}} {
+		saveWebhookValues(tx, store.WebhookStep{Save: map[string]string{"plan": "plan"}}, &run, map[string]string{"plan": "gold"})
 		if row, _ := s.Contacts.Get(7); len(row.Fields) != 0 {
 			t.Errorf("run %d: an erased contact has the fields %v", run.Handle, row.Fields)
 		}

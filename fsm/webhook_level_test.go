@@ -3,6 +3,8 @@ package fsm
 import (
 	"strings"
 	"testing"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // An older node rejects an event type that it does not know, so a subscription to one must wait
@@ -16,7 +18,7 @@ func TestWebhookTypesNeedTheirFeatureLevel(t *testing.T) {
 		}
 		checked++
 		command := PutWebhook{ID: "w", URL: "https://example.com/hook", Types: []string{"conversation.opened", name}}
-		if got := NewItem(command, "system:test", "", IdempotencyKey{}).Needs(); got != level {
+		if got := NewItem(command, "system:test", "", store.IdempotencyKey{}).Needs(); got != level {
 			t.Errorf("a webhook for %s needs level %d, want %d", name, got, level)
 		}
 	}

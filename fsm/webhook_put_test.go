@@ -6,13 +6,15 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
 
-var sampleDelivery = Delivery{Webhook: 3, Event: RecordID{7, 1}, Seq: 9, Conversation: 4, Trials: Trials{2, 5, 6, 7, WebhookStatus, 500}, Dead: true}
+var sampleDelivery = store.Delivery{Webhook: 3, Event: store.RecordID{7, 1}, Seq: 9, Conversation: 4, Trials: store.Trials{2, 5, 6, 7, store.WebhookStatus, 500}, Dead: true}
 
 func init() {
-	secret := NewWebhookSecret{Given: Sealed("given"), Minted: Sealed("minted")}
-	test := WebhookTest{Seq: 9, AnsweredMs: 10, Failure: WebhookStatus, Status: 500, TookMs: 12}
+	secret := NewWebhookSecret{Given: store.Sealed("given"), Minted: store.Sealed("minted")}
+	test := store.WebhookTest{Seq: 9, AnsweredMs: 10, Failure: store.WebhookStatus, Status: 500, TookMs: 12}
 	samples = append(samples,
 		PutWebhook{"crm", "CRM", "https://crm.example.com/rondo", []string{"conversation.opened"}, "sms", "sales", true, secret},
 		ExchangeWebhookSecret{"crm", new(uint32(60)), secret},
@@ -20,26 +22,26 @@ func init() {
 		ResendDeliveries{"crm", "7.1"},
 		DropDeliveries{"crm", "7.1", true},
 		TestWebhook{"crm"},
-		ReportDeliveries{[]DeliveryReport{{Webhook: 3, Era: 8, From: RecordID{6, 1}, Position: RecordID{7, 2}, Done: []RecordID{{5, 1}}, Waiting: []Delivery{sampleDelivery},
-			DeliveryNews: DeliveryNews{4, 11, 12}, Off: OffSinceGone, Test: test}}, 5},
+		ReportDeliveries{[]DeliveryReport{{Webhook: 3, Era: 8, From: store.RecordID{6, 1}, Position: store.RecordID{7, 2}, Done: []store.RecordID{{5, 1}}, Waiting: []store.Delivery{sampleDelivery},
+			DeliveryNews: DeliveryNews{4, 11, 12}, Off: store.OffSinceGone, Test: test}}, 5},
 	)
 	maps.Copy(laterRows, map[string]any{
-		"webhooks": Webhook{Handle: 3, ID: "crm", Name: "CRM", URL: "https://crm.example.com/", WantedEvents: WantedEvents{[]Event{ConversationOpened}, 1, 2}, Off: OffByPerson,
-			Secrets: []WebhookSecret{{Sealed("s"), 4, 5}}, Revision: 6, Removed: true,
-			WebhookCourse: WebhookCourse{RecordID{7, 1}, 8, 9, 10, 11, 12, 13, test, 14}},
+		"webhooks": store.Webhook{Handle: 3, ID: "crm", Name: "CRM", URL: "https://crm.example.com/", WantedEvents: store.WantedEvents{[]store.Event{store.ConversationOpened}, 1, 2}, Off: store.OffByPerson,
+			Secrets: []store.WebhookSecret{{store.Sealed("s"), 4, 5}}, Revision: 6, Removed: true,
+			WebhookCourse: store.WebhookCourse{store.RecordID{7, 1}, 8, 9, 10, 11, 12, 13, test, 14}},
 		"deliveries": sampleDelivery,
 	})
-	laterRecords["record of a webhook"] = Record{ID: RecordID{8, 1}, Actor: "system:webhook", Event: WebhookStopped, Telling: Telling{OfThing: OfThing{Webhook: 3}}}
+	laterRecords["record of a webhook"] = store.Record{ID: store.RecordID{8, 1}, Actor: "system:webhook", Event: store.WebhookStopped, Telling: store.Telling{OfThing: store.OfThing{Webhook: 3}}}
 }
 
 // hook puts a webhook that wants everything about conversations opened and closed.
-func (l *lab) hook(id WebhookID) {
+func (l *lab) hook(id store.WebhookID) {
 	l.t.Helper()
 	l.accept(PutWebhook{ID: id, Name: "Hook", URL: "https://hooks.example.com/", Types: []string{"conversation.opened", "conversation.closed"},
-		NewWebhookSecret: NewWebhookSecret{Minted: Sealed("first")}})
+		NewWebhookSecret: NewWebhookSecret{Minted: store.Sealed("first")}})
 }
 
-func (l *lab) webhook(id WebhookID) Webhook {
+func (l *lab) webhook(id store.WebhookID) store.Webhook {
 	l.t.Helper()
 	row, ok := l.state.Webhooks.ByID(id)
 	if !ok {
@@ -53,7 +55,7 @@ func (l *lab) webhook(id WebhookID) Webhook {
 func TestWebhookSecrets(t *testing.T) {
 	l := newLab(t)
 	l.hook("crm")
-	put := PutWebhook{ID: "crm", Name: "Hook", URL: "https://hooks.example.com/", NewWebhookSecret: NewWebhookSecret{Minted: Sealed("nobody's")}}
+	put := PutWebhook{ID: "crm", Name: "Hook", URL: "https://hooks.example.com/", NewWebhookSecret: NewWebhookSecret{Minted: store.Sealed("nobody's")}}
 	signs := func() (list []string) {
 		for _, s := range l.webhook("crm").Secrets {
 			list = append(list, string(s.Sealed))
@@ -64,12 +66,12 @@ func TestWebhookSecrets(t *testing.T) {
 	if got := signs(); !slices.Equal(got, []string{"first"}) {
 		t.Errorf("a PUT without a secret has left %v", got)
 	}
-	put.Given = Sealed("second")
+	put.Given = store.Sealed("second")
 	l.accept(put, put)
 	if got := signs(); !slices.Equal(got, []string{"first", "second"}) {
 		t.Errorf("a new secret leaves %v", got)
 	}
-	l.accept(ExchangeWebhookSecret{ID: "crm", NewWebhookSecret: NewWebhookSecret{Minted: Sealed("third")}})
+	l.accept(ExchangeWebhookSecret{ID: "crm", NewWebhookSecret: NewWebhookSecret{Minted: store.Sealed("third")}})
 	if got := signs(); !slices.Equal(got, []string{"second", "third"}) {
 		t.Errorf("one more leaves %v", got)
 	}
@@ -84,10 +86,10 @@ func TestWebhookSecrets(t *testing.T) {
 func TestWebhookLimits(t *testing.T) {
 	l := newLab(t)
 	for i := range MaxWebhooks {
-		l.hook(WebhookID(fmt.Sprint("w", i)))
+		l.hook(store.WebhookID(fmt.Sprint("w", i)))
 	}
-	one := PutWebhook{ID: "more", Name: "More", URL: "https://hooks.example.com/", NewWebhookSecret: NewWebhookSecret{Minted: Sealed("x")}}
-	if r := l.refuse(one); r.Reason != TooManyWebhooks {
+	one := PutWebhook{ID: "more", Name: "More", URL: "https://hooks.example.com/", NewWebhookSecret: NewWebhookSecret{Minted: store.Sealed("x")}}
+	if r := l.refuse(one); r.Reason != store.TooManyWebhooks {
 		t.Errorf("one more: %+v", r)
 	}
 	l.accept(DeleteWebhook{"w1"}, one)

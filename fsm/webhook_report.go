@@ -1,6 +1,10 @@
 package fsm
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/rondohq/rondo/fsm/store"
+)
 
 // ReportDeliveries records the leader's delivery progress. Progress is batched rather than
 // logged per event, so a new leader resends, with the same ids, the events delivered since the
@@ -17,23 +21,23 @@ type ReportDeliveries struct {
 // Invariant: every matching event up to Position has been delivered, is in Waiting, has an
 // existing Deliveries row that is not in Done, or follows such a row in its conversation.
 type DeliveryReport struct {
-	// The webhook's handle.
-	Webhook WebhookHandle `json:"webhook" cbor:"1,keyasint"`
+	// The conversation's handle.
+	Webhook store.WebhookHandle `json:"webhook" cbor:"1,keyasint"`
 	// The webhook's era when the report was made.
 	Era uint64 `json:"era" cbor:"2,keyasint"`
 	// The position at which this report starts.
-	From RecordID `json:"from" cbor:"3,keyasint,omitzero"`
+	From store.RecordID `json:"from" cbor:"3,keyasint,omitzero"`
 	// The position that delivery has reached.
-	Position RecordID `json:"position" cbor:"4,keyasint,omitzero"`
+	Position store.RecordID `json:"position" cbor:"4,keyasint,omitzero"`
 	// The events whose stored deliveries are finished.
-	Done []RecordID `json:"done" cbor:"5,keyasint,omitempty"`
+	Done []store.RecordID `json:"done" cbor:"5,keyasint,omitempty"`
 	// The pending and failed deliveries to store.
-	Waiting []Delivery `json:"waiting" cbor:"6,keyasint,omitempty"`
+	Waiting []store.Delivery `json:"waiting" cbor:"6,keyasint,omitempty"`
 	DeliveryNews
 	// If set, disables the webhook for this reason.
-	Off WebhookOff `json:"off" cbor:"10,keyasint,omitempty"`
+	Off store.WebhookOff `json:"off" cbor:"10,keyasint,omitempty"`
 	// The result of a test delivery.
-	Test WebhookTest `json:"test" cbor:"11,keyasint,omitzero"`
+	Test store.WebhookTest `json:"test" cbor:"11,keyasint,omitzero"`
 }
 
 // DeliveryNews holds a webhook's delivery statistics since the last report.
@@ -48,27 +52,27 @@ type DeliveryNews struct {
 
 // Check implements Command.
 func (c ReportDeliveries) Check() error {
-	var check checker
+	var check store.Checker
 	if len(c.Webhooks) > MaxWebhooks {
-		check.add("/webhooks", "too_many", "%d items, but at most %d are allowed", len(c.Webhooks), MaxWebhooks)
+		check.Add("/webhooks", "too_many", "%d items, but at most %d are allowed", len(c.Webhooks), MaxWebhooks)
 	}
-	return check.err()
+	return check.Err()
 }
 
-func (c ReportDeliveries) apply(tx *Tx) (Result, error) {
+func (c ReportDeliveries) apply(tx *Tx) (store.Result, error) {
 	if c.Term != tx.Term {
-		return Result{}, nil // a late report from a former leader; the new leader resends those events
+		return store.Result{}, nil // a late report from a former leader; the new leader resends those events
 	}
 	for _, report := range c.Webhooks {
-		if row, ok := tx.Webhooks.shown(report.Webhook); ok {
+		if row, ok := tx.Webhooks.Shown(report.Webhook); ok {
 			report.apply(tx, row)
 		}
 	}
-	return Result{}, nil
+	return store.Result{}, nil
 }
 
 // apply records a report, unless the webhook's progress has been reset since it was made.
-func (r DeliveryReport) apply(tx *Tx, row Webhook) {
+func (r DeliveryReport) apply(tx *Tx, row store.Webhook) {
 	if r.Test.Seq != 0 && r.Test.Seq == row.Test.Seq {
 		row.Test = r.Test
 	}
@@ -77,10 +81,10 @@ func (r DeliveryReport) apply(tx *Tx, row Webhook) {
 		return
 	}
 	for _, event := range r.Done {
-		tx.Deliveries.Delete(Delivery{Webhook: row.Handle, Event: event})
+		tx.Deliveries.Delete(store.Delivery{Webhook: row.Handle, Event: event})
 	}
 	for _, d := range r.Waiting {
-		if d.Webhook = row.Handle; !tx.Forgotten.covers(d.Event) {
+		if d.Webhook = row.Handle; !tx.Forgotten.Covers(d.Event) {
 			tx.Deliveries.Put(d)
 		}
 	}
@@ -90,18 +94,18 @@ func (r DeliveryReport) apply(tx *Tx, row Webhook) {
 	row.Delivered += uint64(r.Delivered)
 	row.DeliveredMs, row.FailingMs = max(row.DeliveredMs, r.DeliveredMs), r.FailingMs
 	row.Missed += dropSurplusLetters(tx, row.Handle)
-	if r.Off != WebhookIsOn && row.Off == WebhookIsOn {
+	if r.Off != store.WebhookIsOn && row.Off == store.WebhookIsOn {
 		row.Off, row.Revision = r.Off, tx.Seq
 		tx.Webhooks.Put(row)
-		tx.emit(Record{Event: WebhookStopped, Telling: ofWebhook(row)}, nil)
+		tx.emit(store.Record{Event: store.WebhookStopped, Telling: ofWebhook(row)}, nil)
 		return
 	}
 	tx.Webhooks.Put(row)
 }
 
 // dropSurplusLetters drops the oldest dead letters beyond MaxDeadLetters.
-func dropSurplusLetters(tx *Tx, webhook WebhookHandle) (dropped uint64) {
-	dead := slices.Collect(tx.Deliveries.dead(webhook))
+func dropSurplusLetters(tx *Tx, webhook store.WebhookHandle) (dropped uint64) {
+	dead := slices.Collect(tx.Deliveries.Dead(webhook))
 	for _, d := range dead[:max(0, len(dead)-MaxDeadLetters)] {
 		tx.Deliveries.Delete(d)
 		dropped++
@@ -109,43 +113,40 @@ func dropSurplusLetters(tx *Tx, webhook WebhookHandle) (dropped uint64) {
 	return dropped
 }
 
-// covers reports whether the record with this id has been deleted.
-func (f Forgotten) covers(id RecordID) bool { return id.Compare(f.Last) <= 0 }
-
 // missForgotten counts the undelivered events that each webhook loses when the records up to
 // last are deleted. before is the history before the deletion.
-func missForgotten(tx *Tx, before *Records, last RecordID) {
-	var behind []owed
-	for _, row := range tx.Webhooks.live() {
-		if oldest, waits := first(tx.Deliveries.Of(row.Handle)); row.Position.Compare(last) < 0 || waits && oldest.Event.Compare(last) <= 0 {
-			behind = append(behind, owedTo(tx.State, row))
+func missForgotten(tx *Tx, before *store.Records, last store.RecordID) {
+	var behind []store.UndeliveredEvents
+	for _, row := range tx.Webhooks.Live() {
+		if oldest, waits := store.First(tx.Deliveries.Of(row.Handle)); row.Position.Compare(last) < 0 || waits && oldest.Event.Compare(last) <= 0 {
+			behind = append(behind, store.OwedTo(tx.State, row))
 		}
 	}
 	if len(behind) == 0 {
 		return
 	}
 	missed := make([]uint64, len(behind))
-	for rec := range before.From(RecordID{Index: 1}) {
+	for rec := range before.From(store.RecordID{Index: 1}) {
 		if rec.ID.Compare(last) > 0 {
 			break
 		}
 		for i, o := range behind {
-			if o.has(rec) {
+			if o.Has(rec) {
 				missed[i]++
 			}
 		}
 	}
 	for i, o := range behind {
-		forgetDeliveries(tx, o.webhook, last, missed[i])
+		forgetDeliveries(tx, o.Webhook, last, missed[i])
 	}
 }
 
 // forgetDeliveries advances a webhook past last, and schedules an event if it has missed any.
-func forgetDeliveries(tx *Tx, row Webhook, last RecordID, missed uint64) {
+func forgetDeliveries(tx *Tx, row store.Webhook, last store.RecordID, missed uint64) {
 	for _, d := range slices.Collect(tx.Deliveries.Of(row.Handle)) {
 		if d.Event.Compare(last) <= 0 {
 			tx.Deliveries.Delete(d)
-			row.holdOn(tx, d, last)
+			holdNextDelivery(tx, row, d, last)
 		}
 	}
 	if row.Position.Compare(last) < 0 {
@@ -153,21 +154,21 @@ func forgetDeliveries(tx *Tx, row Webhook, last RecordID, missed uint64) {
 	}
 	if missed > 0 {
 		if row.MissedMs == 0 || tx.NowMs-row.MissedMs >= missedNoticeMs {
-			tx.Timers.Put(Timer{DueMs: tx.NowMs, Kind: TimerWebhookMissed, Ref: uint64(row.Handle)})
+			tx.Timers.Put(store.Timer{DueMs: tx.NowMs, Kind: store.TimerWebhookMissed, Ref: uint64(row.Handle)})
 		}
 		row.Missed, row.MissedMs, row.Era = row.Missed+missed, tx.NowMs, tx.Seq
 	}
 	tx.Webhooks.Put(row)
 }
 
-// holdOn replaces the pending delivery of a deleted event with the conversation's next
+// holdNextDelivery replaces the pending delivery of a deleted event with the conversation's next
 // undelivered event.
-func (w Webhook) holdOn(tx *Tx, d Delivery, last RecordID) {
+func holdNextDelivery(tx *Tx, w store.Webhook, d store.Delivery, last store.RecordID) {
 	if d.Dead || d.Conversation == 0 {
 		return
 	}
 	if next := w.LaterOf(tx.State, d.Conversation, last, w.Position); len(next) > 0 {
-		tx.Deliveries.Put(Delivery{Webhook: w.Handle, Event: next[0].ID, Seq: next[0].Seq, Conversation: d.Conversation})
+		tx.Deliveries.Put(store.Delivery{Webhook: w.Handle, Event: next[0].ID, Seq: next[0].Seq, Conversation: d.Conversation})
 	}
 }
 
@@ -175,8 +176,8 @@ func (w Webhook) holdOn(tx *Tx, d Delivery, last RecordID) {
 // reported.
 const missedNoticeMs = 3600 * 1000
 
-func tellMissed(tx *Tx, handle WebhookHandle) {
-	if row, ok := tx.Webhooks.shown(handle); ok {
-		tx.emit(Record{Event: WebhookMissed, Telling: ofWebhook(row)}, nil)
+func tellMissed(tx *Tx, handle store.WebhookHandle) {
+	if row, ok := tx.Webhooks.Shown(handle); ok {
+		tx.emit(store.Record{Event: store.WebhookMissed, Telling: ofWebhook(row)}, nil)
 	}
 }

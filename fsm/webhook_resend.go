@@ -1,12 +1,16 @@
 package fsm
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/rondohq/rondo/fsm/store"
+)
 
 // ResendDeliveries resends a webhook's failed deliveries, and retries its pending deliveries
 // immediately.
 type ResendDeliveries struct {
 	// The id of the webhook.
-	Webhook WebhookID `json:"webhook" cbor:"1,keyasint"`
+	Webhook store.WebhookID `json:"webhook" cbor:"1,keyasint"`
 	// The id of one event to resend. If omitted, all failed deliveries are resent.
 	Event string `json:"event" cbor:"2,keyasint,omitempty"`
 }
@@ -14,7 +18,7 @@ type ResendDeliveries struct {
 // DropDeliveries discards a webhook's failed deliveries and, optionally, its pending ones.
 type DropDeliveries struct {
 	// The id of the webhook.
-	Webhook WebhookID `json:"webhook" cbor:"1,keyasint"`
+	Webhook store.WebhookID `json:"webhook" cbor:"1,keyasint"`
 	// The id of one event whose failed delivery is dropped. If omitted, all failed deliveries are
 	// dropped. Cannot be combined with `waiting`.
 	Event string `json:"event" cbor:"2,keyasint,omitempty"`
@@ -26,13 +30,13 @@ type DropDeliveries struct {
 // TestWebhook sends a test event now, even if the webhook is disabled.
 type TestWebhook struct {
 	// The id of the webhook.
-	Webhook WebhookID `json:"webhook" cbor:"1,keyasint"`
+	Webhook store.WebhookID `json:"webhook" cbor:"1,keyasint"`
 }
 
-func checkDeliveries(webhook WebhookID, event string) (check checker) {
-	check.id("/webhook", string(webhook))
-	if _, err := ParseRecordID(event); event != "" && err != nil {
-		check.add("/event", "event_id", "%q is not a valid event id, such as 1042.0", clip(event))
+func checkDeliveries(webhook store.WebhookID, event string) (check store.Checker) {
+	check.ID("/webhook", string(webhook))
+	if _, err := store.ParseRecordID(event); event != "" && err != nil {
+		check.Add("/event", "event_id", "%q is not a valid event id, such as 1042.0", store.ClipText(event))
 	}
 	return check
 }
@@ -40,70 +44,70 @@ func checkDeliveries(webhook WebhookID, event string) (check checker) {
 // Check implements Command.
 func (c ResendDeliveries) Check() error {
 	check := checkDeliveries(c.Webhook, c.Event)
-	return check.err()
+	return check.Err()
 }
 
 // Check implements Command.
 func (c DropDeliveries) Check() error {
 	check := checkDeliveries(c.Webhook, c.Event)
 	if c.Event != "" && c.Waiting {
-		check.add("/event", "ambiguous", "specify either event or waiting, not both")
+		check.Add("/event", "ambiguous", "specify either event or waiting, not both")
 	}
-	return check.err()
+	return check.Err()
 }
 
 // Check implements Command.
 func (c TestWebhook) Check() error {
 	check := checkDeliveries(c.Webhook, "")
-	return check.err()
+	return check.Err()
 }
 
-func (ResendDeliveries) allowed(_ *Tx, by Agent) bool { return by.Role == RoleAdmin }
-func (DropDeliveries) allowed(_ *Tx, by Agent) bool   { return by.Role == RoleAdmin }
-func (TestWebhook) allowed(_ *Tx, by Agent) bool      { return by.Role == RoleAdmin }
+func (ResendDeliveries) allowed(_ *Tx, by store.Agent) bool { return by.Role == store.RoleAdmin }
+func (DropDeliveries) allowed(_ *Tx, by store.Agent) bool   { return by.Role == store.RoleAdmin }
+func (TestWebhook) allowed(_ *Tx, by store.Agent) bool      { return by.Role == store.RoleAdmin }
 
 // letters returns a webhook and the delivery of event or, if event is "", all its failed
 // deliveries.
-func letters(tx *Tx, webhook WebhookID, event string) (row Webhook, list []Delivery, err error) {
+func letters(tx *Tx, webhook store.WebhookID, event string) (row store.Webhook, list []store.Delivery, err error) {
 	row, ok := tx.Webhooks.ByID(webhook)
 	if !ok {
 		return row, nil, noWebhook(webhook)
 	}
 	if event == "" {
-		return row, slices.Collect(tx.Deliveries.dead(row.Handle)), nil
+		return row, slices.Collect(tx.Deliveries.Dead(row.Handle)), nil
 	}
-	id, _ := ParseRecordID(event) // validated by Check
-	d, ok := tx.Deliveries.Get(deliveryKey{row.Handle, id})
+	id, _ := store.ParseRecordID(event) // validated by Check
+	d, ok := tx.Deliveries.Get(store.DeliveryKey{row.Handle, id})
 	if !ok {
-		return row, nil, reject(NotFound, "event %s is neither a pending nor a failed delivery of webhook %q", event, webhook)
+		return row, nil, store.Reject(store.NotFound, "event %s is neither a pending nor a failed delivery of webhook %q", event, webhook)
 	}
-	return row, []Delivery{d}, nil
+	return row, []store.Delivery{d}, nil
 }
 
-func (c ResendDeliveries) apply(tx *Tx) (Result, error) {
+func (c ResendDeliveries) apply(tx *Tx) (store.Result, error) {
 	row, list, err := letters(tx, c.Webhook, c.Event)
 	if err != nil {
-		return Result{}, err
+		return store.Result{}, err
 	}
 	for _, d := range list {
 		if d.Dead { // later events of its conversation were not held back for it
 			d.Conversation = 0
 		}
-		d.Dead, d.Trials = false, Trials{}
+		d.Dead, d.Trials = false, store.Trials{}
 		tx.Deliveries.Put(d)
 	}
 	if c.Event == "" {
-		row.resume(tx)
+		resumeWebhook(tx, &row)
 	}
 	row.Era = tx.Seq
 	tx.Webhooks.Put(row)
-	return Result{Subject: Subject{NounWebhook, uint64(row.Handle)}}, nil
+	return store.Result{Subject: store.Subject{store.NounWebhook, uint64(row.Handle)}}, nil
 }
 
-func (c DropDeliveries) apply(tx *Tx) (Result, error) {
+func (c DropDeliveries) apply(tx *Tx) (store.Result, error) {
 	row, list, err := letters(tx, c.Webhook, c.Event)
 	if err != nil {
-		return Result{}, err
+		return store.Result{}, err
 	}
 	if c.Waiting {
 		list = slices.Collect(tx.Deliveries.Of(row.Handle))
@@ -111,26 +115,26 @@ func (c DropDeliveries) apply(tx *Tx) (Result, error) {
 	}
 	for _, d := range list {
 		if !d.Dead && !c.Waiting {
-			return Result{}, reject(StillWaiting, "event %s is still being retried; drop it after its retries are exhausted, or drop all pending deliveries", c.Event)
+			return store.Result{}, store.Reject(store.StillWaiting, "event %s is still being retried; drop it after its retries are exhausted, or drop all pending deliveries", c.Event)
 		}
 		tx.Deliveries.Delete(d)
 	}
 	row.Era = tx.Seq
 	tx.Webhooks.Put(row)
-	return Result{Subject: Subject{NounWebhook, uint64(row.Handle)}}, nil
+	return store.Result{Subject: store.Subject{store.NounWebhook, uint64(row.Handle)}}, nil
 }
 
-func (c TestWebhook) apply(tx *Tx) (Result, error) {
+func (c TestWebhook) apply(tx *Tx) (store.Result, error) {
 	row, ok := tx.Webhooks.ByID(c.Webhook)
 	switch {
 	case !ok:
-		return Result{}, noWebhook(c.Webhook)
+		return store.Result{}, noWebhook(c.Webhook)
 	case tx.Settings.Outgoing.Paused():
-		return Result{}, reject(CallsPaused, "outgoing requests are paused; run rondo resume first")
+		return store.Result{}, store.Reject(store.CallsPaused, "outgoing requests are paused; run rondo resume first")
 	}
-	row.Test = WebhookTest{Seq: tx.Seq}
+	row.Test = store.WebhookTest{Seq: tx.Seq}
 	tx.Webhooks.Put(row)
-	return Result{Subject: Subject{NounWebhook, uint64(row.Handle)}}, nil
+	return store.Result{Subject: store.Subject{store.NounWebhook, uint64(row.Handle)}}, nil
 }
 
 // dropRestoredDeliveries skips the events that were undelivered when the backup was taken, at
@@ -139,7 +143,7 @@ func dropRestoredDeliveries(tx *Tx, seq uint64) {
 	if seq == 0 {
 		return
 	}
-	for _, row := range tx.Webhooks.live() {
+	for _, row := range tx.Webhooks.Live() {
 		for _, d := range slices.Collect(tx.Deliveries.Of(row.Handle)) {
 			if d.Seq <= seq && !d.Dead {
 				tx.Deliveries.Delete(d)

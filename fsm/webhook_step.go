@@ -3,58 +3,14 @@ package fsm
 import (
 	"fmt"
 	"iter"
-	"slices"
-	"time"
-)
 
-// Limits on webhook steps. Each has a test.
-const (
-	DefaultWebhookSeconds = 10  // default timeout per attempt
-	MaxWebhookSeconds     = 60  // maximum timeout per attempt
-	MaxWebhookRetries     = 5   // retries after the first attempt, delayed by 1, 2, 4, 8 and 16 s
-	MaxWebhookValueRunes  = 200 // length of a saved response value; longer ones are ignored
-
-	// WebhookGraceMs is how long the state waits for an attempt's result beyond its timeout. It
-	// covers queueing on the leader and committing the result. After a failover, the new leader
-	// repeats the attempt if enough time is left.
-	WebhookGraceMs = 5000
-
-	firstRetryMs = 1000
-)
-
-// A WebhookTry uniquely identifies one attempt of a webhook step. Each time a run reaches the
-// step, it makes a new call; retries share the call's number.
-type WebhookTry struct {
-	// The number of the run.
-	Run RunHandle `json:"run" cbor:"1,keyasint"`
-	// The number of the call: the Seq of its first attempt.
-	Call uint64 `json:"call" cbor:"2,keyasint"`
-	// The number of the attempt, from 1.
-	Try uint8 `json:"try" cbor:"3,keyasint"`
-}
-
-// A WebhookFailure is the reason why an attempt failed, as used in records and metrics.
-type WebhookFailure string
-
-// The failure reasons. An AnswerRun can report those in WebhookFailures. The state machine
-// itself sets dropped, and timed_out if no result arrives.
-const (
-	WebhookStatus     WebhookFailure = "status"      // neither 2xx nor 3xx; recorded as http_500 and so on
-	WebhookRedirect   WebhookFailure = "redirect"    // redirects are not followed
-	WebhookConnection WebhookFailure = "connection"  // connection refused or reset, or DNS lookup failed
-	WebhookTLS        WebhookFailure = "tls"         // certificate verification failed
-	WebhookTooLarge   WebhookFailure = "too_large"   // the response is too large
-	WebhookNotJSON    WebhookFailure = "not_json"    // values were to be saved, but the response is not JSON
-	WebhookNotAllowed WebhookFailure = "not_allowed" // the host is not in the leader's allowlist; not retried
-	WebhookTimedOut   WebhookFailure = "timed_out"
-	WebhookNoKey      WebhookFailure = "no_key"  // for event deliveries: the leader cannot decrypt the signing secret
-	WebhookDropped    WebhookFailure = "dropped" // pending in a restored backup and dropped; not retried
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // WebhookFailures returns the failures that an AnswerRun can report.
-func WebhookFailures() []WebhookFailure {
-	return []WebhookFailure{WebhookStatus, WebhookRedirect, WebhookConnection, WebhookTLS, WebhookTooLarge, WebhookNotJSON,
-		WebhookNotAllowed, WebhookTimedOut}
+func WebhookFailures() []store.WebhookFailure {
+	return []store.WebhookFailure{store.WebhookStatus, store.WebhookRedirect, store.WebhookConnection, store.WebhookTLS, store.WebhookTooLarge, store.WebhookNotJSON,
+		store.WebhookNotAllowed, store.WebhookTimedOut}
 }
 
 // Outcomes of a run whose webhook step failed and had no otherwise steps.
@@ -66,53 +22,46 @@ const (
 	webhookAnswered = "answered" // outcome of webhook.answered
 )
 
-func (s WebhookStep) timeoutMs() int64 {
-	if s.TimeoutSeconds == 0 {
-		return DefaultWebhookSeconds * 1000
-	}
-	return int64(s.TimeoutSeconds) * 1000
-}
-
-// begin starts the first attempt or a retry. The run then waits for an AnswerRun or for the
+// beginWebhookStep starts the first attempt or a retry. The run then waits for an AnswerRun or for the
 // attempt's deadline. The caller stores the run and sets its timer.
-func (s WebhookStep) begin(tx *Tx, run *Run) {
-	next := Pending{
-		For: PendingWebhook, DueMs: tx.NowMs + s.timeoutMs() + WebhookGraceMs,
+func beginWebhookStep(tx *Tx, s store.WebhookStep, run *store.Run) {
+	next := store.Pending{
+		For: store.PendingWebhook, DueMs: tx.NowMs + s.TimeoutMs() + store.WebhookGraceMs,
 		Tries: 1, Call: tx.Seq, Left: run.Pending.Left,
 	}
 	if before := run.Pending; before.Paused {
 		next.Tries, next.Call = before.Tries+1, before.Call
 	}
 	run.Pending = next
-	run.tellWebhook(tx, WebhookDue, "")
+	emitWebhookStepEvent(tx, run, store.WebhookDue, "")
 }
 
-// fail ends a failed attempt. If again is true, the run waits for a retry, and the caller stores
+// failWebhookStep ends a failed attempt. If again is true, the run waits for a retry, and the caller stores
 // the run and sets its timer. Otherwise the step has failed, and outcome is the run's outcome if
 // the step has no Otherwise.
-func (s WebhookStep) fail(tx *Tx, run *Run, why WebhookFailure, status uint16) (again bool, outcome string) {
+func failWebhookStep(tx *Tx, s store.WebhookStep, run *store.Run, why store.WebhookFailure, status uint16) (again bool, outcome string) {
 	word := string(why)
-	if why == WebhookStatus {
+	if why == store.WebhookStatus {
 		word = fmt.Sprintf("http_%d", status)
 	}
-	run.tellWebhook(tx, WebhookAnswered, word)
+	emitWebhookStepEvent(tx, run, store.WebhookAnswered, word)
 	tries := run.Pending.Tries
 	switch {
-	case why == WebhookNotAllowed:
+	case why == store.WebhookNotAllowed:
 		return false, OutcomeWebhookNotAllowed
-	case why == WebhookDropped:
+	case why == store.WebhookDropped:
 		return false, OutcomeWebhookDropped
-	case tries > min(s.Retries, MaxWebhookRetries):
+	case tries > min(s.Retries, store.MaxWebhookRetries):
 		return false, OutcomeWebhookFailed
 	}
-	run.Pending.Paused, run.Pending.DueMs = true, tx.NowMs+firstRetryMs<<(tries-1)
+	run.Pending.Paused, run.Pending.DueMs = true, tx.NowMs+store.FirstRetryMs<<(tries-1)
 	return true, ""
 }
 
-// tellWebhook emits an event about the run's webhook step.
-func (r *Run) tellWebhook(tx *Tx, event Event, outcome string) {
-	rec := Record{Event: event, Contact: r.Contact,
-		Telling: Telling{Ruling: Ruling{Rule: r.Rule, Edition: r.Edition, Run: r.Handle, Step: r.At, Outcome: outcome}}}
+// emitWebhookStepEvent emits an event about the run's webhook step.
+func emitWebhookStepEvent(tx *Tx, r *store.Run, event store.Event, outcome string) {
+	rec := store.Record{Event: event, Contact: r.Contact,
+		Telling: store.Telling{Ruling: store.Ruling{Rule: r.Rule, Edition: r.Edition, Run: r.Handle, Step: r.At, Outcome: outcome}}}
 	c, ok := tx.Conversations.Get(r.Conversation)
 	if !ok {
 		tx.emit(rec, nil)
@@ -122,10 +71,10 @@ func (r *Run) tellWebhook(tx *Tx, event Event, outcome string) {
 	tx.Conversations.Put(c)
 }
 
-// save copies the response values named in Save to the contact's fields. An empty value removes
+// saveWebhookValues copies the response values named in Save to the contact's fields. An empty value removes
 // the field. Invalid values, and new fields beyond MaxAttributes, are ignored.
-func (s WebhookStep) save(tx *Tx, run *Run, values map[string]string) {
-	contact, ok := run.customer(tx.State)
+func saveWebhookValues(tx *Tx, s store.WebhookStep, run *store.Run, values map[string]string) {
+	contact, ok := run.Customer(tx.State)
 	if !ok {
 		return
 	}
@@ -133,11 +82,11 @@ func (s WebhookStep) save(tx *Tx, run *Run, values map[string]string) {
 	for _, f := range contact.Fields {
 		fields[f.Name] = f.Value
 	}
-	for _, wanted := range sortedAttributes(s.Save) { // Name is the contact field, Value the response field
+	for _, wanted := range store.SortedAttributes(s.Save) { // Name is the contact field, Value the response field
 		value, told := values[wanted.Value]
 		_, had := fields[wanted.Name]
 		switch {
-		case !told || !fitsField(wanted.Name, value) || !had && len(fields) >= MaxAttributes:
+		case !told || !fitsField(wanted.Name, value) || !had && len(fields) >= store.MaxAttributes:
 		case value == "":
 			delete(fields, wanted.Name)
 		default:
@@ -145,97 +94,42 @@ func (s WebhookStep) save(tx *Tx, run *Run, values map[string]string) {
 		}
 	}
 	row := contact
-	row.Fields = sortedAttributes(fields)
+	row.Fields = store.SortedAttributes(fields)
 	putContact(tx, row, contact)
 }
 
 func fitsField(name, value string) bool {
-	var check checker
-	check.id("", name)
-	return check.err() == nil && FitsWebhookValue(value)
+	var check store.Checker
+	check.ID("", name)
+	return check.Err() == nil && FitsWebhookValue(value)
 }
 
 // FitsWebhookValue reports whether a response value can be saved: it has at most
 // MaxWebhookValueRunes characters and no control characters.
 func FitsWebhookValue(value string) bool {
-	var check checker
-	check.text("", value, MaxWebhookValueRunes)
-	return check.err() == nil
-}
-
-// customer returns the run's contact, or false if it was erased.
-func (r Run) customer(s *State) (Contact, bool) {
-	contact, _ := s.Contacts.Get(r.Contact)
-	if c, ok := s.Conversations.Get(r.Conversation); ok {
-		contact = customerOf(s, c)
-	}
-	contact = survivorOf(s, contact)
-	return contact, contact.Handle != 0 && contact.ErasedMs == 0
-}
-
-// A DueWebhook is an attempt that the leader has to make.
-type DueWebhook struct {
-	WebhookTry
-
-	Rule         RuleID
-	Conversation ConversationID // "" if the run has only a contact
-	Contact      ContactID
-	URL          string
-	Members      []string // the response fields to extract, sorted
-	Timeout      time.Duration
-	BegunMs      int64
-	EndMs        int64 // deadline for reporting the result
+	var check store.Checker
+	check.Text("", value, store.MaxWebhookValueRunes)
+	return check.Err() == nil
 }
 
 // DueWebhooks yields the attempts that await a result, oldest run first. It yields nothing while
 // outgoing requests are paused. It is safe for concurrent use on a read view.
-func DueWebhooks(view *State) iter.Seq[DueWebhook] {
-	return func(yield func(DueWebhook) bool) {
+func DueWebhooks(view *store.State) iter.Seq[store.DueWebhook] {
+	return func(yield func(store.DueWebhook) bool) {
 		if view.Settings.Outgoing.Paused() {
 			return
 		}
-		for key := range view.Runs.pending.From(runPending{waits: PendingWebhook}) {
-			if key.waits != PendingWebhook {
+		for key := range view.Runs.Pending.From(store.PendingRunKey{Waits: store.PendingWebhook}) {
+			if key.Waits != store.PendingWebhook {
 				return
 			}
-			run, _ := view.Runs.Get(key.run)
+			run, _ := view.Runs.Get(key.Run)
 			if run.Pending.Paused {
 				continue
 			}
-			if due, ok := run.dueWebhook(view); ok && !yield(due) {
+			if due, ok := run.DueWebhook(view); ok && !yield(due) {
 				return
 			}
 		}
 	}
-}
-
-func (r Run) dueWebhook(view *State) (DueWebhook, bool) {
-	step, ok := r.webhook(view)
-	if !ok {
-		return DueWebhook{}, false
-	}
-	rule, _ := view.Rules.Get(r.Rule)
-	c, _ := view.Conversations.Get(r.Conversation)
-	contact, _ := r.customer(view)
-	members := make([]string, 0, len(step.Save))
-	for _, wanted := range sortedAttributes(step.Save) {
-		members = append(members, wanted.Value)
-	}
-	slices.Sort(members)
-	return DueWebhook{
-		WebhookTry: WebhookTry{r.Handle, r.Pending.Call, r.Pending.Tries},
-		Rule:       rule.ID, Conversation: c.ID, Contact: contact.ID, URL: step.URL, Members: slices.Compact(members),
-		Timeout: time.Duration(step.timeoutMs()) * time.Millisecond,
-		BegunMs: r.Pending.DueMs - step.timeoutMs() - WebhookGraceMs, EndMs: r.Pending.DueMs,
-	}, true
-}
-
-// webhook returns the run's current step, if that is a webhook step.
-func (r Run) webhook(s *State) (WebhookStep, bool) {
-	edition, _ := s.Editions.Get(editionKey{r.Rule, r.Edition})
-	steps := newProgram(edition.Body.Steps)
-	if int(r.At) >= len(steps) || steps[r.At].step.Webhook == nil {
-		return WebhookStep{}, false
-	}
-	return *steps[r.At].step.Webhook, true
 }

@@ -1,7 +1,9 @@
 package fsm
 
+import "github.com/rondohq/rondo/fsm/store"
+
 func init() {
 	samples = append(samples,
-		AnswerRun{WebhookTry: WebhookTry{3, 12, 2}, OK: true, Status: 200, Failure: WebhookStatus, Values: map[string]string{"plan": "gold"}},
+		AnswerRun{WebhookTry: store.WebhookTry{3, 12, 2}, OK: true, Status: 200, Failure: store.WebhookStatus, Values: map[string]string{"plan": "gold"}},
 	)
 }

@@ -1,34 +1,23 @@
 package fsm
 
-import "github.com/rondohq/rondo/rotation"
-
-// WhenAway is a team's policy for the open conversations of a member who becomes away or
-// unavailable. It does not apply to breaks, or to statuses that the team's assign_to accepts.
-type WhenAway uint8
-
-const (
-	KeepWhenAway  WhenAway = iota // the member keeps them
-	AtNextMessage                 // each is requeued when its customer next writes
-	AtOnce                        // all are requeued immediately
+import (
+	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/rotation"
 )
 
-var whenAways = []string{"keep", "next_message", "at_once"}
-
-func (w WhenAway) String() string { return nameOf(whenAways, int(w)) }
-
 // absent reports whether the team's when_away policy applies to the agent's status.
-func absent(team Team, agent Agent) bool {
+func absent(team store.Team, agent store.Agent) bool {
 	status := agent.Presence.Status
 	return status != rotation.StatusInBreak && rotation.Judge(status, team.Rotation.AssignTo) != rotation.Eligible
 }
 
 // returnsNow reports whether a new message requeues c because its assignee is absent.
-func returnsNow(tx *Tx, c Conversation) bool {
-	if c.Assignment.State != StateAssigned || c.Assignment.Team == 0 {
+func returnsNow(tx *Tx, c store.Conversation) bool {
+	if c.Assignment.State != store.StateAssigned || c.Assignment.Team == 0 {
 		return false
 	}
 	team, _ := tx.Teams.Get(c.Assignment.Team)
-	if team.WhenAway == KeepWhenAway {
+	if team.WhenAway == store.KeepWhenAway {
 		return false
 	}
 	agent, _ := tx.Agents.Get(c.Assignment.Assignee)
@@ -38,17 +27,17 @@ func returnsNow(tx *Tx, c Conversation) bool {
 // giveBackLater starts requeueing an absent agent's conversations in a team whose policy is
 // at_once. A timer does the work, so even thousands of conversations stay within each entry's
 // step budget.
-func giveBackLater(tx *Tx, team Team, agent Agent) {
-	if team.WhenAway == AtOnce && absent(team, agent) {
-		tx.Timers.Put(Timer{DueMs: tx.NowMs, Kind: TimerGiveBack, Team: team.Handle, Agent: agent.Handle})
+func giveBackLater(tx *Tx, team store.Team, agent store.Agent) {
+	if team.WhenAway == store.AtOnce && absent(team, agent) {
+		tx.Timers.Put(store.Timer{DueMs: tx.NowMs, Kind: store.TimerGiveBack, Team: team.Handle, Agent: agent.Handle})
 	}
 }
 
 // giveBack requeues one conversation and sets the timer for the next, as long as the agent is
 // absent.
-func giveBack(tx *Tx, agent Agent, t Timer) {
+func giveBack(tx *Tx, agent store.Agent, t store.Timer) {
 	team, _ := tx.Teams.Get(t.Team)
-	if team.WhenAway != AtOnce || !absent(team, agent) {
+	if team.WhenAway != store.AtOnce || !absent(team, agent) {
 		return
 	}
 	c, found := nextOf(tx, t)
@@ -58,27 +47,27 @@ func giveBack(tx *Tx, agent Agent, t Timer) {
 	t.DueMs, t.Resume = tx.NowMs, c.Handle+1
 	tx.Timers.Put(t)
 	if found {
-		sendBack(tx, &c, ConversationReturned)
+		sendBack(tx, &c, store.ConversationReturned)
 	}
 }
 
 // nextOf returns the next conversation of the timer's agent in the timer's team. After 64
 // conversations of other teams, it returns the last of them and false, and the search continues
 // in another step.
-func nextOf(tx *Tx, t Timer) (last Conversation, found bool) {
+func nextOf(tx *Tx, t store.Timer) (last store.Conversation, found bool) {
 	const enough = 64
 	looked := 0
-	for key := range tx.Conversations.openOf.From(assigned{t.Agent, t.Resume}) {
-		if key.agent != t.Agent {
+	for key := range tx.Conversations.OpenByAssignee.From(store.AssigneeKey{t.Agent, t.Resume}) {
+		if key.Agent != t.Agent {
 			break
 		}
-		c, _ := tx.Conversations.Get(key.handle)
-		if c.Assignment.State == StateAssigned && c.Assignment.Team == t.Team {
+		c, _ := tx.Conversations.Get(key.Handle)
+		if c.Assignment.State == store.StateAssigned && c.Assignment.Team == t.Team {
 			return c, true
 		}
 		if looked++; looked == enough {
 			return c, false
 		}
 	}
-	return Conversation{}, false
+	return store.Conversation{}, false
 }

@@ -3,17 +3,19 @@ package fsm
 import (
 	"fmt"
 	"testing"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // mostly fills a state with n conversations of two kinds: the first few are rare, all
 // others common. Each has a contact of its own.
-func mostly(n, few int, rare, common func(*Conversation)) *State {
-	s := NewState()
+func mostly(n, few int, rare, common func(*store.Conversation)) *store.State {
+	s := store.NewState()
 	for i := range n {
-		c := Conversation{Handle: ConversationHandle(s.mint()), Inbox: 1, OpenedMs: int64(1000 + i)}
-		c.Contact = ContactHandle(c.Handle)
-		c.ID = ConversationID(fmt.Sprint("c", c.Handle))
-		p := Contact{Handle: c.Contact, ID: ContactID(fmt.Sprint("p", c.Handle)), Owner: 8}
+		c := store.Conversation{Handle: store.ConversationHandle(s.Mint()), Inbox: 1, OpenedMs: int64(1000 + i)}
+		c.Contact = store.ContactHandle(c.Handle)
+		c.ID = store.ConversationID(fmt.Sprint("c", c.Handle))
+		p := store.Contact{Handle: c.Contact, ID: store.ContactID(fmt.Sprint("p", c.Handle)), Owner: 8}
 		if i < few {
 			p.Owner = 9
 			rare(&c)
@@ -26,59 +28,59 @@ func mostly(n, few int, rare, common func(*Conversation)) *State {
 	return s
 }
 
-func over(c *Conversation) {
-	c.Status, c.ClosedMs, c.Assignment = StatusClosed, c.OpenedMs+5, Assignment{State: StateAssigned, Assignee: 1, Team: 1, SinceMs: c.OpenedMs}
+func over(c *store.Conversation) {
+	c.Status, c.ClosedMs, c.Assignment = store.StatusClosed, c.OpenedMs+5, store.Assignment{State: store.StateAssigned, Assignee: 1, Team: 1, SinceMs: c.OpenedMs}
 }
 
-func current(c *Conversation) {
-	c.Assignment = Assignment{State: StateAssigned, Assignee: 1, Team: 1, SinceMs: c.OpenedMs}
+func current(c *store.Conversation) {
+	c.Assignment = store.Assignment{State: store.StateAssigned, Assignee: 1, Team: 1, SinceMs: c.OpenedMs}
 }
 
-func waits(c *Conversation) {
-	c.Status, c.ClosedMs, c.Assignment = StatusOpen, 0, Assignment{State: StateWaiting, Team: 1, SinceMs: c.OpenedMs, QueueSeq: 1}
+func waits(c *store.Conversation) {
+	c.Status, c.ClosedMs, c.Assignment = store.StatusOpen, 0, store.Assignment{State: store.StateWaiting, Team: 1, SinceMs: c.OpenedMs, QueueSeq: 1}
 }
 
 // rarities are filters, each alone, of which few conversations are asked for, and all
 // those the oldest.
 var rarities = map[string]struct {
-	rare, common func(*Conversation)
-	where        Where
+	rare, common func(*store.Conversation)
+	where        store.Where
 }{
-	"open":       {current, over, Where{Status: OneOf(StatusOpen)}},
-	"closed":     {over, current, Where{Status: OneOf(StatusClosed)}},
-	"not open":   {over, current, Where{Status: OneOf(StatusClosed, StatusPending, StatusSnoozed)}},
-	"snoozed":    {func(c *Conversation) { c.Status = StatusSnoozed }, current, Where{Status: OneOf(StatusSnoozed)}},
-	"waiting":    {waits, over, Where{State: OneOf(StateWaiting)}},
-	"assigned":   {current, waits, Where{State: OneOf(StateAssigned)}},
-	"nobody's":   {waits, over, Where{Assignee: OneOf[AgentHandle](0)}},
-	"somebody's": {func(c *Conversation) { over(c); c.Assignment.Assignee = 2 }, over, Where{Assignee: OneOf[AgentHandle](2)}},
-	"team":       {func(c *Conversation) { over(c); c.Assignment.Team = 2 }, over, Where{Team: OneOf[TeamHandle](2)}},
-	"inbox":      {func(c *Conversation) { c.Inbox = 2 }, over, Where{Inbox: OneOf[InboxHandle](2)}},
-	"contact":    {over, over, Where{Contact: OneOf[ContactHandle](1, 2, 3, 4, 5, 6)}},
-	"owner":      {over, over, Where{Owner: OneOf[AgentHandle](9)}},
-	"tag":        {func(c *Conversation) { c.Tags = []string{"vip"} }, over, Where{Tags: []AnyOf[string]{OneOf("vip")}}},
-	"urgent":     {func(c *Conversation) { c.Priority = 9 }, over, Where{Priority: OneOf[uint8](9)}},
-	"not urgent": {func(c *Conversation) { c.Priority = 0 }, func(c *Conversation) { over(c); c.Priority = 9 }, Where{Priority: OneOf[uint8](0)}},
-	"unread":     {func(c *Conversation) { c.Talk.Unread = 1 }, over, Where{WhereMarked: WhereMarked{Unread: OneOf[uint8](1)}}},
-	"read":       {func(c *Conversation) { c.Talk.Unread = 0 }, func(c *Conversation) { c.Talk.Unread = 2 }, Where{WhereMarked: WhereMarked{Unread: OneOf[uint8](0)}}},
-	"outbound":   {func(c *Conversation) { c.Direction = Outbound }, over, Where{WhereMarked: WhereMarked{Outbound: OneOf[uint8](1)}}},
-	"inbound":    {func(c *Conversation) { c.Direction = Inbound }, func(c *Conversation) { c.Direction = Outbound }, Where{WhereMarked: WhereMarked{Outbound: OneOf[uint8](0)}}},
-	"leads":      {func(c *Conversation) { c.Lead = true }, over, Where{WhereMarked: WhereMarked{Lead: OneOf[uint8](1)}}},
-	"no leads":   {func(c *Conversation) { c.Lead = false }, func(c *Conversation) { c.Lead = true }, Where{WhereMarked: WhereMarked{Lead: OneOf[uint8](0)}}},
-	"old":        {over, over, Where{WhereMarked: WhereMarked{OpenedBeforeMs: 1006}}},
+	"open":       {current, over, store.Where{Status: store.OneOf(store.StatusOpen)}},
+	"closed":     {over, current, store.Where{Status: store.OneOf(store.StatusClosed)}},
+	"not open":   {over, current, store.Where{Status: store.OneOf(store.StatusClosed, store.StatusPending, store.StatusSnoozed)}},
+	"snoozed":    {func(c *store.Conversation) { c.Status = store.StatusSnoozed }, current, store.Where{Status: store.OneOf(store.StatusSnoozed)}},
+	"waiting":    {waits, over, store.Where{State: store.OneOf(store.StateWaiting)}},
+	"assigned":   {current, waits, store.Where{State: store.OneOf(store.StateAssigned)}},
+	"nobody's":   {waits, over, store.Where{Assignee: store.OneOf[store.AgentHandle](0)}},
+	"somebody's": {func(c *store.Conversation) { over(c); c.Assignment.Assignee = 2 }, over, store.Where{Assignee: store.OneOf[store.AgentHandle](2)}},
+	"team":       {func(c *store.Conversation) { over(c); c.Assignment.Team = 2 }, over, store.Where{Team: store.OneOf[store.TeamHandle](2)}},
+	"inbox":      {func(c *store.Conversation) { c.Inbox = 2 }, over, store.Where{Inbox: store.OneOf[store.InboxHandle](2)}},
+	"contact":    {over, over, store.Where{Contact: store.OneOf[store.ContactHandle](1, 2, 3, 4, 5, 6)}},
+	"owner":      {over, over, store.Where{Owner: store.OneOf[store.AgentHandle](9)}},
+	"tag":        {func(c *store.Conversation) { c.Tags = []string{"vip"} }, over, store.Where{Tags: []store.AnyOf[string]{store.OneOf("vip")}}},
+	"urgent":     {func(c *store.Conversation) { c.Priority = 9 }, over, store.Where{Priority: store.OneOf[uint8](9)}},
+	"not urgent": {func(c *store.Conversation) { c.Priority = 0 }, func(c *store.Conversation) { over(c); c.Priority = 9 }, store.Where{Priority: store.OneOf[uint8](0)}},
+	"unread":     {func(c *store.Conversation) { c.Talk.Unread = 1 }, over, store.Where{WhereMarked: store.WhereMarked{Unread: store.OneOf[uint8](1)}}},
+	"read":       {func(c *store.Conversation) { c.Talk.Unread = 0 }, func(c *store.Conversation) { c.Talk.Unread = 2 }, store.Where{WhereMarked: store.WhereMarked{Unread: store.OneOf[uint8](0)}}},
+	"outbound":   {func(c *store.Conversation) { c.Direction = store.Outbound }, over, store.Where{WhereMarked: store.WhereMarked{Outbound: store.OneOf[uint8](1)}}},
+	"inbound":    {func(c *store.Conversation) { c.Direction = store.Inbound }, func(c *store.Conversation) { c.Direction = store.Outbound }, store.Where{WhereMarked: store.WhereMarked{Outbound: store.OneOf[uint8](0)}}},
+	"leads":      {func(c *store.Conversation) { c.Lead = true }, over, store.Where{WhereMarked: store.WhereMarked{Lead: store.OneOf[uint8](1)}}},
+	"no leads":   {func(c *store.Conversation) { c.Lead = false }, func(c *store.Conversation) { c.Lead = true }, store.Where{WhereMarked: store.WhereMarked{Lead: store.OneOf[uint8](0)}}},
+	"old":        {over, over, store.Where{WhereMarked: store.WhereMarked{OpenedBeforeMs: 1006}}},
 
 	// Those of the built-in views that have more than one.
-	"unassigned": {waits, over, Where{Assignee: OneOf[AgentHandle](0), Status: OneOf(StatusOpen), State: OneOf(StateWaiting, StateHeld, StateManual)}},
-	"replies": {func(c *Conversation) { c.Direction, c.Assignment.State = Outbound, StateOutbound }, over,
-		Where{Status: OneOf(StatusOpen), State: OneOf(StateOutbound)}},
-	"held": {func(c *Conversation) { waits(c); c.Assignment.State = StateHeld }, over, Where{Status: OneOf(StatusOpen), State: OneOf(StateHeld)}},
-	"following": {current, current, Where{Contact: OneOf[ContactHandle](1, 2, 3, 4, 5, 6, 7, 8, 9),
-		Status: OneOf(StatusOpen, StatusPending, StatusSnoozed)}},
-	"following much": {current, current, Where{Contact: contactsUpTo(300), Status: OneOf(StatusOpen), WhereMarked: WhereMarked{OpenedBeforeMs: 1006}}},
+	"unassigned": {waits, over, store.Where{Assignee: store.OneOf[store.AgentHandle](0), Status: store.OneOf(store.StatusOpen), State: store.OneOf(store.StateWaiting, store.StateHeld, store.StateManual)}},
+	"replies": {func(c *store.Conversation) { c.Direction, c.Assignment.State = store.Outbound, store.StateOutbound }, over,
+		store.Where{Status: store.OneOf(store.StatusOpen), State: store.OneOf(store.StateOutbound)}},
+	"held": {func(c *store.Conversation) { waits(c); c.Assignment.State = store.StateHeld }, over, store.Where{Status: store.OneOf(store.StatusOpen), State: store.OneOf(store.StateHeld)}},
+	"following": {current, current, store.Where{Contact: store.OneOf[store.ContactHandle](1, 2, 3, 4, 5, 6, 7, 8, 9),
+		Status: store.OneOf(store.StatusOpen, store.StatusPending, store.StatusSnoozed)}},
+	"following much": {current, current, store.Where{Contact: contactsUpTo(300), Status: store.OneOf(store.StatusOpen), WhereMarked: store.WhereMarked{OpenedBeforeMs: 1006}}},
 }
 
-func contactsUpTo(n ContactHandle) AnyOf[ContactHandle] {
-	list := AnyOf[ContactHandle]{}
+func contactsUpTo(n store.ContactHandle) store.AnyOf[store.ContactHandle] {
+	list := store.AnyOf[store.ContactHandle]{}
 	for h := range n {
 		list = append(list, h+1)
 	}
@@ -116,17 +118,17 @@ func TestRareThingsAreFoundAtOnce(t *testing.T) {
 // TestManyOfAFewAreFoundAlongPulses: what nobody has is too much to be sorted, and
 // next to nothing of all there is. By activity a page of it is full all the same.
 func TestManyOfAFewAreFoundAlongPulses(t *testing.T) {
-	s := mostly(30_000, maxCollected+500, waits, over)
+	s := mostly(30_000, store.MaxCollected+500, waits, over)
 	r := rarities["unassigned"]
-	for _, w := range []Where{r.where, {State: r.where.State, Status: r.where.Status}} {
-		x, n := SelectRecent(s, w, LastMoment, true, 10_000), 0
+	for _, w := range []store.Where{r.where, {State: r.where.State, Status: r.where.Status}} {
+		x, n := store.SelectRecent(s, w, store.LastMoment, true, 10_000), 0
 		for n < 200 {
 			if _, ok := x.Next(); !ok {
 				break
 			}
 			n++
 		}
-		if n < 200 || x.collected != nil {
+		if n < 200 || x.Collected != nil {
 			t.Errorf("%d rows after %d steps, cut %v", n, x.Steps(), x.Cut())
 		}
 	}

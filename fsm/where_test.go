@@ -7,6 +7,8 @@ import (
 	"testing"
 
 	"pgregory.net/rapid"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // A drawer draws numbers below n.
@@ -22,13 +24,13 @@ func pseudo(seed uint64) drawer {
 }
 
 // fill puts conversations that commands may not make yet, and contacts with owners.
-func fill(s *State, n int, draw drawer) {
+func fill(s *store.State, n int, draw drawer) {
 	for range 6 {
-		h := ContactHandle(s.mint())
-		s.Contacts.Put(Contact{Handle: h, ID: ContactID(fmt.Sprint("p", h)), Owner: AgentHandle(draw(3))})
+		h := store.ContactHandle(s.Mint())
+		s.Contacts.Put(store.Contact{Handle: h, ID: store.ContactID(fmt.Sprint("p", h)), Owner: store.AgentHandle(draw(3))})
 	}
 	for i := range n {
-		h := ConversationHandle(s.mint())
+		h := store.ConversationHandle(s.Mint())
 		s.Conversations.Put(drawn(s, h, int64(1000+i/3*10), draw))
 		if i%4 == 0 { // it changes, and the indexes with it
 			s.Conversations.Put(drawn(s, h, int64(1000+i/3*10), draw))
@@ -36,18 +38,18 @@ func fill(s *State, n int, draw drawer) {
 	}
 }
 
-func drawn(s *State, h ConversationHandle, openedMs int64, draw drawer) Conversation {
-	c := Conversation{
-		Handle: h, ID: ConversationID(fmt.Sprint("c", h)), Inbox: InboxHandle(draw(4)), Contact: ContactHandle(1 + draw(6)),
-		Direction: Direction(draw(5) / 4), Status: ConversationStatus(draw(4)), OpenedMs: openedMs, Lead: draw(9) == 0,
+func drawn(s *store.State, h store.ConversationHandle, openedMs int64, draw drawer) store.Conversation {
+	c := store.Conversation{
+		Handle: h, ID: store.ConversationID(fmt.Sprint("c", h)), Inbox: store.InboxHandle(draw(4)), Contact: store.ContactHandle(1 + draw(6)),
+		Direction: store.Direction(draw(5) / 4), Status: store.ConversationStatus(draw(4)), OpenedMs: openedMs, Lead: draw(9) == 0,
 	}
-	if c.Assignment = (Assignment{State: AssignmentState(draw(6)), SinceMs: openedMs + int64(draw(50)), Team: TeamHandle(draw(4))}); c.Assignment.State == StateAssigned {
-		c.Assignment.Assignee = AgentHandle(1 + draw(4))
+	if c.Assignment = (store.Assignment{State: store.AssignmentState(draw(6)), SinceMs: openedMs + int64(draw(50)), Team: store.TeamHandle(draw(4))}); c.Assignment.State == store.StateAssigned {
+		c.Assignment.Assignee = store.AgentHandle(1 + draw(4))
 	}
 	if draw(3) == 0 {
 		c.Priority = uint8(draw(4))
 	}
-	c.Talk = Talk{Unread: uint32(draw(3) / 2), InboundMs: openedMs + int64(draw(500))}
+	c.Talk = store.Talk{Unread: uint32(draw(3) / 2), InboundMs: openedMs + int64(draw(500))}
 	for _, tag := range []string{"red", "green", "blue"} {
 		if draw(4) == 0 {
 			c.Tags = append(c.Tags, tag)
@@ -58,37 +60,37 @@ func drawn(s *State, h ConversationHandle, openedMs int64, draw drawer) Conversa
 }
 
 // filters are questions by one field each.
-var filters = map[string]func(w *Where, draw drawer){
-	"assignee": func(w *Where, draw drawer) { w.Assignee = some[AgentHandle](draw, 0, 5) },
-	"nobody":   func(w *Where, _ drawer) { w.Assignee = OneOf[AgentHandle](0) },
-	"team":     func(w *Where, draw drawer) { w.Team = some[TeamHandle](draw, 1, 4) },
-	"inbox":    func(w *Where, draw drawer) { w.Inbox = some[InboxHandle](draw, 0, 4) },
-	"contact":  func(w *Where, draw drawer) { w.Contact = some[ContactHandle](draw, 1, 7) },
-	"owner":    func(w *Where, draw drawer) { w.Owner = some[AgentHandle](draw, 0, 3) },
-	"status":   func(w *Where, draw drawer) { w.Status = some[ConversationStatus](draw, 0, 4) },
-	"state":    func(w *Where, draw drawer) { w.State = some[AssignmentState](draw, 0, 6) },
-	"tag": func(w *Where, draw drawer) {
-		w.Tags = append(w.Tags, OneOf([]string{"red", "green", "blue"}[draw(3):]...))
+var filters = map[string]func(w *store.Where, draw drawer){
+	"assignee": func(w *store.Where, draw drawer) { w.Assignee = some[store.AgentHandle](draw, 0, 5) },
+	"nobody":   func(w *store.Where, _ drawer) { w.Assignee = store.OneOf[store.AgentHandle](0) },
+	"team":     func(w *store.Where, draw drawer) { w.Team = some[store.TeamHandle](draw, 1, 4) },
+	"inbox":    func(w *store.Where, draw drawer) { w.Inbox = some[store.InboxHandle](draw, 0, 4) },
+	"contact":  func(w *store.Where, draw drawer) { w.Contact = some[store.ContactHandle](draw, 1, 7) },
+	"owner":    func(w *store.Where, draw drawer) { w.Owner = some[store.AgentHandle](draw, 0, 3) },
+	"status":   func(w *store.Where, draw drawer) { w.Status = some[store.ConversationStatus](draw, 0, 4) },
+	"state":    func(w *store.Where, draw drawer) { w.State = some[store.AssignmentState](draw, 0, 6) },
+	"tag": func(w *store.Where, draw drawer) {
+		w.Tags = append(w.Tags, store.OneOf([]string{"red", "green", "blue"}[draw(3):]...))
 	},
-	"priority": func(w *Where, draw drawer) { w.Priority = some[uint8](draw, 0, 4) },
-	"unread":   func(w *Where, draw drawer) { w.Unread = OneOf(uint8(draw(2))) },
-	"outbound": func(w *Where, draw drawer) { w.Outbound = OneOf(uint8(draw(2))) },
-	"lead":     func(w *Where, draw drawer) { w.Lead = OneOf(uint8(draw(2))) },
-	"from":     func(w *Where, draw drawer) { w.OpenedFromMs = int64(900 + draw(800)) },
-	"before":   func(w *Where, draw drawer) { w.OpenedBeforeMs = int64(900 + draw(800)) },
+	"priority": func(w *store.Where, draw drawer) { w.Priority = some[uint8](draw, 0, 4) },
+	"unread":   func(w *store.Where, draw drawer) { w.Unread = store.OneOf(uint8(draw(2))) },
+	"outbound": func(w *store.Where, draw drawer) { w.Outbound = store.OneOf(uint8(draw(2))) },
+	"lead":     func(w *store.Where, draw drawer) { w.Lead = store.OneOf(uint8(draw(2))) },
+	"from":     func(w *store.Where, draw drawer) { w.OpenedFromMs = int64(900 + draw(800)) },
+	"before":   func(w *store.Where, draw drawer) { w.OpenedBeforeMs = int64(900 + draw(800)) },
 }
 
-func some[T ~uint8 | ~uint32 | ~uint64](draw drawer, least, beyond int) AnyOf[T] {
+func some[T ~uint8 | ~uint32 | ~uint64](draw drawer, least, beyond int) store.AnyOf[T] {
 	var list []T
 	for range 1 + draw(3) {
 		list = append(list, T(least+draw(beyond-least)))
 	}
-	return OneOf(list...)
+	return store.OneOf(list...)
 }
 
 // dumbRows are all rows that are asked for, found the long way: by fields, without
 // anything that the lists are made of.
-func dumbRows(s *State, w Where) (list []Conversation) {
+func dumbRows(s *store.State, w store.Where) (list []store.Conversation) {
 	has := func(asked bool, found bool) bool { return !asked || found }
 	for c := range s.Conversations.All() {
 		owner, _ := s.Contacts.Get(c.Contact)
@@ -97,7 +99,7 @@ func dumbRows(s *State, w Where) (list []Conversation) {
 			has(w.Owner != nil, slices.Contains(w.Owner, owner.Owner)) && has(w.Status != nil, slices.Contains(w.Status, c.Status)) &&
 			has(w.State != nil, slices.Contains(w.State, c.Assignment.State)) && has(w.Priority != nil, slices.Contains(w.Priority, c.Priority)) &&
 			has(w.Unread != nil, w.Unread != nil && (w.Unread[0] == 1) == (c.Talk.Unread > 0)) &&
-			has(w.Outbound != nil, w.Outbound != nil && (w.Outbound[0] == 1) == (c.Direction == Outbound)) &&
+			has(w.Outbound != nil, w.Outbound != nil && (w.Outbound[0] == 1) == (c.Direction == store.Outbound)) &&
 			has(w.Lead != nil, w.Lead != nil && (w.Lead[0] == 1) == c.Lead) &&
 			c.OpenedMs >= w.OpenedFromMs && has(w.OpenedBeforeMs != 0, c.OpenedMs < w.OpenedBeforeMs)
 		for _, tags := range w.Tags {
@@ -112,14 +114,14 @@ func dumbRows(s *State, w Where) (list []Conversation) {
 
 // A rowReader is what lists have in common.
 type rowReader interface {
-	Next() (Conversation, bool)
+	Next() (store.Conversation, bool)
 	Cut() bool
 	Steps() int
 }
 
 // pages reads a list page by page, each of them beginning where the one before
 // stood, until one is not cut short.
-func pages(t interface{ Fatalf(string, ...any) }, limit int, begin func(last rowReader) rowReader) (ids []ConversationID) {
+func pages(t interface{ Fatalf(string, ...any) }, limit int, begin func(last rowReader) rowReader) (ids []store.ConversationID) {
 	var x rowReader
 	for page := 0; ; page++ {
 		if page > 20_000 {
@@ -142,7 +144,7 @@ func pages(t interface{ Fatalf(string, ...any) }, limit int, begin func(last row
 	}
 }
 
-func idsOf(rows []Conversation, falling bool) (ids []ConversationID) {
+func idsOf(rows []store.Conversation, falling bool) (ids []store.ConversationID) {
 	for _, c := range rows {
 		ids = append(ids, c.ID)
 	}
@@ -152,39 +154,39 @@ func idsOf(rows []Conversation, falling bool) (ids []ConversationID) {
 	return ids
 }
 
-func opened(s *State, w Where, falling bool, steps int) func(rowReader) rowReader {
+func opened(s *store.State, w store.Where, falling bool, steps int) func(rowReader) rowReader {
 	return func(last rowReader) rowReader {
-		at := ConversationHandle(0)
+		at := store.ConversationHandle(0)
 		if falling {
 			at = math.MaxUint64
 		}
 		if last != nil {
-			at = last.(*Selection).At()
+			at = last.(*store.Selection).At()
 		}
-		return Select(s, w, at, falling, steps)
+		return store.Select(s, w, at, falling, steps)
 	}
 }
 
-func recent(s *State, w Where, falling bool, steps int) func(rowReader) rowReader {
+func recent(s *store.State, w store.Where, falling bool, steps int) func(rowReader) rowReader {
 	return func(last rowReader) rowReader {
-		at := FirstMoment
+		at := store.FirstMoment
 		if falling {
-			at = LastMoment
+			at = store.LastMoment
 		}
 		if last != nil {
-			at = last.(*Recent).At()
+			at = last.(*store.Recent).At()
 		}
-		return SelectRecent(s, w, at, falling, steps)
+		return store.SelectRecent(s, w, at, falling, steps)
 	}
 }
 
-func urgent(s *State, w Where, steps int) func(rowReader) rowReader {
+func urgent(s *store.State, w store.Where, steps int) func(rowReader) rowReader {
 	return func(last rowReader) rowReader {
-		priority, at := uint8(math.MaxUint8), ConversationHandle(0)
+		priority, at := uint8(math.MaxUint8), store.ConversationHandle(0)
 		if last != nil {
-			priority, at = last.(*Urgent).At()
+			priority, at = last.(*store.Urgent).At()
 		}
-		return SelectUrgent(s, w, priority, at, steps)
+		return store.SelectUrgent(s, w, priority, at, steps)
 	}
 }
 
@@ -194,11 +196,11 @@ func urgent(s *State, w Where, steps int) func(rowReader) rowReader {
 func TestSelectionsAgreeWithADumbFilter(t *testing.T) {
 	names := sortedNames()
 	rapid.Check(t, func(r *rapid.T) {
-		s := NewState()
+		s := store.NewState()
 		draw := func(n int) int { return rapid.IntRange(0, n-1).Draw(r, "n") }
 		fill(s, 30+draw(60), pseudo(uint64(rapid.Uint32().Draw(r, "seed"))))
 		for range 12 {
-			var w Where
+			var w store.Where
 			for range draw(4) {
 				filters[rapid.SampledFrom(names).Draw(r, "filter")](&w, draw)
 			}
@@ -208,11 +210,11 @@ func TestSelectionsAgreeWithADumbFilter(t *testing.T) {
 			if got := pages(r, limit, opened(s, w, falling, steps)); !slices.Equal(got, idsOf(want, falling)) {
 				r.Fatalf("%+v falling %v\ngot  %v\nwant %v", w, falling, got, idsOf(want, falling))
 			}
-			slices.SortFunc(want, func(a, b Conversation) int { return a.moment().compare(b.moment()) })
+			slices.SortFunc(want, func(a, b store.Conversation) int { return a.Moment().Compare(b.Moment()) })
 			if got := pages(r, limit, recent(s, w, falling, steps)); !slices.Equal(got, idsOf(want, falling)) {
 				r.Fatalf("%+v by activity, falling %v\ngot  %v\nwant %v", w, falling, got, idsOf(want, falling))
 			}
-			slices.SortFunc(want, func(a, b Conversation) int {
+			slices.SortFunc(want, func(a, b store.Conversation) int {
 				if a.Priority != b.Priority {
 					return int(b.Priority) - int(a.Priority)
 				}
@@ -228,14 +230,14 @@ func TestSelectionsAgreeWithADumbFilter(t *testing.T) {
 
 // sameIndexes compares the indexes of conversations with those of a state to which
 // the rows were put once.
-func sameIndexes(r *rapid.T, s *State) {
-	fresh := NewState()
+func sameIndexes(r *rapid.T, s *store.State) {
+	fresh := store.NewState()
 	for c := range s.Conversations.All() {
 		fresh.Conversations.Put(c)
 	}
-	shelves := func(t Conversations) string {
-		only := NewState()
-		only.Conversations.reading, only.Conversations.ofTeam, only.Conversations.ofAssignee = t.reading, t.ofTeam, t.ofAssignee
+	shelves := func(t store.Conversations) string {
+		only := store.NewState()
+		only.Conversations.ListIndexes, only.Conversations.ByTeam, only.Conversations.ByAssignee = t.ListIndexes, t.ByTeam, t.ByAssignee
 		return derivedOf(only)
 	}
 	if got, want := shelves(s.Conversations), shelves(fresh.Conversations); got != want {
@@ -255,13 +257,13 @@ func sortedNames() (names []string) {
 // full after a few hundred looks, where the filters let through what fills it, and
 // no page ever takes more steps than it may, by any order.
 func TestPagesLookAtFewRows(t *testing.T) {
-	s := NewState()
+	s := store.NewState()
 	fill(s, 100_000, pseudo(7))
 	const limit, most, slack = 50, 10_000, 2_000 // slack: to find the ways
 	names := sortedNames()
 	for i, one := range names {
 		for _, other := range names[i:] {
-			var w Where
+			var w store.Where
 			filters[one](&w, pseudo(uint64(i)))
 			filters[other](&w, pseudo(uint64(i)+99))
 			for order, begin := range map[string]func(rowReader) rowReader{"-opened_at": opened(s, w, true, most), "-activity": recent(s, w, true, most), "-priority": urgent(s, w, most)} {
@@ -290,14 +292,14 @@ func TestPagesLookAtFewRows(t *testing.T) {
 // TestPagesOfNothing: two filters that never meet, row for row, are the worst there
 // is. A page of them is cut, and the next one goes on.
 func TestPagesOfNothing(t *testing.T) {
-	s := NewState()
+	s := store.NewState()
 	const n, most = 20_000, 1000
 	for i := range n {
-		c := Conversation{Handle: ConversationHandle(s.mint()), Tags: []string{[]string{"even", "odd"}[i%2]}}
-		c.ID = ConversationID(fmt.Sprint("c", c.Handle))
+		c := store.Conversation{Handle: store.ConversationHandle(s.Mint()), Tags: []string{[]string{"even", "odd"}[i%2]}}
+		c.ID = store.ConversationID(fmt.Sprint("c", c.Handle))
 		s.Conversations.Put(c)
 	}
-	w := Where{Tags: []AnyOf[string]{OneOf("even"), OneOf("odd")}}
+	w := store.Where{Tags: []store.AnyOf[string]{store.OneOf("even"), store.OneOf("odd")}}
 	looked, count := 0, 0
 	begin := opened(s, w, false, most)
 	if got := pages(t, 10, func(last rowReader) rowReader {

@@ -6,6 +6,7 @@ import (
 	"reflect"
 	"testing"
 
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/rotation"
 )
 
@@ -21,10 +22,10 @@ var laterSamples = map[string]Command{
 			KnownWithoutOwner: "team_inbox", WhenOwnerAbsent: "wait", LastAssignee: true}},
 	"entry with contact.put, owner":          PutContact{ID: "p1", Name: "Ann", Owner: "chris"},
 	"entry with conversation.open, its desk": OpenConversation{ID: "c1", Inbox: "sms", Contact: "p1", Direction: "outbound", RepliesTo: &ReplyDesk{Team: "sales", Inbox: "wa"}},
-	"entry with team.put, its rotation": PutTeam{ID: "sales", Name: "Sales", Rotation: &RotationSettings{OnReturn: "next", ExcludeTags: []string{"spam"},
-		Fallback: &FallbackSettings{To: "team", Team: "support", AfterSeconds: new(uint32(60)), Then: &FallbackSettings{To: "agent", Agent: "boss"}}}},
-	"entry with conversation.open, requires": OpenConversation{ID: "c1", Inbox: "sms", Contact: "p1", Tags: []string{"spam"}, Requires: &Requirement{Language: "es", Region: "EU", Skill: "vip"}},
-	"entry with message.receive, requires":   ReceiveMessage{Inbox: "sms", ID: "SM1", From: Sender{Address: "+15550111"}, Tags: []string{"spam"}, Requires: &Requirement{Language: "es"}},
+	"entry with team.put, its rotation": PutTeam{ID: "sales", Name: "Sales", Rotation: &store.RotationSettings{OnReturn: "next", ExcludeTags: []string{"spam"},
+		Fallback: &store.FallbackSettings{To: "team", Team: "support", AfterSeconds: new(uint32(60)), Then: &store.FallbackSettings{To: "agent", Agent: "boss"}}}},
+	"entry with conversation.open, requires": OpenConversation{ID: "c1", Inbox: "sms", Contact: "p1", Tags: []string{"spam"}, Requires: &store.Requirement{Language: "es", Region: "EU", Skill: "vip"}},
+	"entry with message.receive, requires":   ReceiveMessage{Inbox: "sms", ID: "SM1", From: store.Sender{Address: "+15550111"}, Tags: []string{"spam"}, Requires: &store.Requirement{Language: "es"}},
 	"entry with team.put, groups":            PutTeam{ID: "sales", Name: "Sales", Members: []TeamMember{{Group: "uk"}}, Supervisors: []ListedAgent{{"mallory"}}, SelfJoin: true},
 	"later entry of agent.presence, planned": PutPresence{Agent: "chris", Status: "away", Reason: "lunch", From: "2026-11-21T12:00:00Z",
 		Until: "2026-11-21T13:00:00Z", LeaseSeconds: new(uint32(60))},
@@ -34,7 +35,7 @@ var laterSamples = map[string]Command{
 	"entry with contact.owner_delete, none": DeleteContactOwner{"p1", "none"},
 	"entry with inbox.put, office hours":    PutInbox{ID: "wa", Name: "WhatsApp", Assignment: InboxAssignment{Hours: "office", OutsideHours: "wait"}},
 	"entry with agent.presence, deputy":     PutPresence{Agent: "chris", Status: "away", Deputy: "ann"},
-	"entry with schedule.put, duty": PutSchedule{ID: "office", Name: "Office", Zone: "UTC", Ahead: Horizon{Stints: []Stint{{AtMs: 1, Shift: 0, Turn: 2}}},
+	"entry with schedule.put, duty": PutSchedule{ID: "office", Name: "Office", Zone: "UTC", Ahead: store.Horizon{Stints: []store.Stint{{AtMs: 1, Shift: 0, Turn: 2}}},
 		Exceptions: []ScheduleException{{Date: "2026-12-24", Agents: []RosterEntry{{Agent: "ann"}}, Shift: "early"}, {Date: "2026-12-25", Closed: true, UID: "x@example.com"}},
 		Shifts:     []Shift{{Name: "early", Days: []string{"mon"}, From: "06:00", To: "14:00", Rotate: "daily", RotateFrom: "2027-01-04"}}},
 	"entry with schedule.put, presence":           PutSchedule{ID: "office", Name: "Office", Zone: "UTC", Presence: true},
@@ -50,7 +51,7 @@ func init() {
 		"later entry of inbox.put, answering":            PutInbox{ID: "wa", Name: "WhatsApp", Assignment: InboxAssignment{AnsweringTakes: new(false), ReplyGoesTo: "writer"}},
 		"later entry of inbox.access_delete, requeue":    DeleteInboxAccess{"wa", "chris", "requeue"},
 		"later entry of team.put, working hours":         PutTeam{ID: "sales", Name: "Sales", Escalations: []EscalationSettings{{When: "no_reply", AfterSeconds: 300, Do: "next", Hours: "inbox"}}},
-		"later entry of message.receive, automatic":      ReceiveMessage{Inbox: "wa", ID: "m", From: Sender{Address: "+1"}, Automatic: true},
+		"later entry of message.receive, automatic":      ReceiveMessage{Inbox: "wa", ID: "m", From: store.Sender{Address: "+1"}, Automatic: true},
 		"later entry of message.add, automatic":          AddMessage{Conversation: "c1", ID: "m", Automatic: true},
 		"later entry of conversation.snooze, sleeps on":  SnoozeConversation{"c1", "2026-11-22T09:00:00Z", new(false)},
 		"later entry of agent.preferences_put, new work": PutPreferences{Agent: "chris", Notifications: NoticePreferences{Work: &ChannelPreferences{List: new(false)}}},
@@ -58,39 +59,39 @@ func init() {
 		"later entry of view.put, deadlines":             PutView{ID: "late", Name: "Late", Filter: "sla=breached", UsesDeadlines: true},
 		"later entry of conversation.note, text":         NoteConversation{Conversation: "c1", Note: "n1", Text: "Call back"},
 		"later entry of agent.preferences_put, slack":    PutPreferences{Agent: "chris", Notifications: NoticePreferences{Offered: &ChannelPreferences{Slack: true, Email: true}}},
-		"later entry of message.receive, reply":          ReceiveMessage{Inbox: "wa", ID: "m", From: Sender{Address: "+1"}, Reply: &ReplyAddress{"sms", "+2", "+1", true}},
-		"later entry of message.add, reply":              AddMessage{Conversation: "c1", ID: "m", Reply: &ReplyAddress{Connector: "bot", To: "7"}},
+		"later entry of message.receive, reply":          ReceiveMessage{Inbox: "wa", ID: "m", From: store.Sender{Address: "+1"}, Reply: &store.ReplyAddress{"sms", "+2", "+1", true}},
+		"later entry of message.add, reply":              AddMessage{Conversation: "c1", ID: "m", Reply: &store.ReplyAddress{Connector: "bot", To: "7"}},
 		"later entry of team.member_put":                 PutMember{Team: "sales", Agent: "uk", Weight: new(uint32(3))},
-		"later entry of inbox.put, capacity":             PutInbox{ID: "wa", Name: "WhatsApp", Capacity: &CapacitySettings{Open: new(uint32(2)), Agents: map[AgentID]uint32{"chris": 3}}},
+		"later entry of inbox.put, capacity":             PutInbox{ID: "wa", Name: "WhatsApp", Capacity: &CapacitySettings{Open: new(uint32(2)), Agents: map[store.AgentID]uint32{"chris": 3}}},
 		"later entry of team.put, capacity": PutTeam{ID: "sales", Name: "Sales", Members: []TeamMember{{Agent: "chris", Weight: new(uint32(3))}},
-			Capacity: &CapacitySettings{Agents: map[AgentID]uint32{"chris": 3}}, Rate: &RateSettings{Limit: 2, WindowSeconds: 3600},
-			Rotation: &RotationSettings{Strategy: "least_open", LeastOpenBy: "inbox", RespectCapacity: new(bool)}},
+			Capacity: &CapacitySettings{Agents: map[store.AgentID]uint32{"chris": 3}}, Rate: &RateSettings{Limit: 2, WindowSeconds: 3600},
+			Rotation: &store.RotationSettings{Strategy: "least_open", LeastOpenBy: "inbox", RespectCapacity: new(bool)}},
 	})
 }
 
 // laterRecords likewise.
-var laterRecords = map[string]Record{
-	"record with routing inputs": {ID: RecordID{8, 0}, Event: ConversationOpened, Conversation: 9, Number: 12, Routing: Routing{
-		Status: StatusOpen, State: StateAssigned, Priority: 3, QueueSeq: 4, Requires: Requirement{Language: "fi"},
-		Override: PolicyOverride{FewerThan: 5}, Desk: 6, Lead: true, Refunded: "r", Paused: []AgentHandle{7}}},
-	"record of a baseline": {ID: RecordID{8, 0}, Event: RoutingBaseline, Number: 12, Baseline: &Baseline{
-		First: true, Last: true, Groups: []GroupHandle{1}, Inboxes: []InboxHandle{2}, Agents: []BaselineAgent{{Agent: 3, Status: 1, SinceMs: 4}},
-		Conversations: []BaselineConversation{{Conversation: 5, Inbox: 2, Team: 6, Routing: Routing{Priority: 1, ChargedMs: 2},
-			Assignee: 7, Offered: 8, GaveUp: 9, Asked: []AgentHandle{10}, Tried: []AgentHandle{11}, AgainMs: 12}},
-		Teams: []BaselineTeam{{Team: 6, Restricted: true,
-			Ring:    []BaselineMember{{Agent: 3, Weight: 2, Skips: true, Draining: true, Allowance: 1, AllowanceMs: 4, LastTurn: RecordID{5, 6}, GivenMs: []int64{7}}},
-			Cursors: []BaselineCursor{{Inbox: 2, Restriction: "r", Agent: 3, Before: 1, Seated: true, Slot: 1, Slots: 2, Balances: []Balance{{Agent: 3, Amount: -4}}}},
-			Credits: []BaselineCredit{{Agent: 3, Seq: 4, ExpiresMs: 5, Refund: true, Inbox: 2, Restriction: "r"}}}}}},
-	"record of a merge": {ID: RecordID{8, 0}, Actor: "agent:x", Event: ContactMerged, Contact: 7, Telling: Telling{Other: 9}},
-	"record of a rule": {ID: RecordID{8, 2}, Actor: "rule:vip", Via: "system:twilio", Event: RuleRan, Conversation: 9,
-		Decision: &Decision{Kind: DecidedRule, Trigger: ConversationOpened, Assignee: 3, Rule: "vip", RuleRevision: 70, Missed: []Missed{{Rule: 5, Failed: "/all/1"}}},
-		Telling:  Telling{Ruling: Ruling{Rule: 4, Edition: 70, Run: 6, Step: 2, Outcome: "done", Note: "n1"}}},
-	"record of a view":  {ID: RecordID{8, 1}, Actor: "agent:ann", Event: ViewChanged, Telling: Telling{OfThing: OfThing{View: 3}}},
-	"record of a shift": {ID: RecordID{7, 1}, Actor: "system:timer", Event: ShiftBegan, Telling: Telling{FromMs: 1, OfSchedule: OfSchedule{3, "early"}}},
-	"record of a presence": {ID: RecordID{7, 1}, Actor: "system:timer", Event: PresenceChanged, Agent: 3, Status: rotation.StatusAway, Previous: 5,
-		Telling: Telling{Reason: "lunch", FromMs: 1, UntilMs: 2, PlannedBy: "agent:boss", Loss: 4}},
-	"record with notices": {ID: RecordID{7, 2}, Actor: "system:timer", Event: MessageReceived, Conversation: 9,
-		Telling: Telling{Notices: []Notice{{Agent: 3, Kind: NoticeMessage, Channels: ChannelStream}, {Agent: 4, Kind: NoticeFollowed, Channels: allChannels}}}},
+var laterRecords = map[string]store.Record{
+	"record with routing inputs": {ID: store.RecordID{8, 0}, Event: store.ConversationOpened, Conversation: 9, Number: 12, Routing: store.Routing{
+		Status: store.StatusOpen, State: store.StateAssigned, Priority: 3, QueueSeq: 4, Requires: store.Requirement{Language: "fi"},
+		Override: store.PolicyOverride{FewerThan: 5}, Desk: 6, Lead: true, Refunded: "r", Paused: []store.AgentHandle{7}}},
+	"record of a baseline": {ID: store.RecordID{8, 0}, Event: store.RoutingBaseline, Number: 12, Baseline: &store.Baseline{
+		First: true, Last: true, Groups: []store.GroupHandle{1}, Inboxes: []store.InboxHandle{2}, Agents: []store.BaselineAgent{{Agent: 3, Status: 1, SinceMs: 4}},
+		Conversations: []store.BaselineConversation{{Conversation: 5, Inbox: 2, Team: 6, Routing: store.Routing{Priority: 1, ChargedMs: 2},
+			Assignee: 7, Offered: 8, GaveUp: 9, Asked: []store.AgentHandle{10}, Tried: []store.AgentHandle{11}, AgainMs: 12}},
+		Teams: []store.BaselineTeam{{Team: 6, Restricted: true,
+			Ring:    []store.BaselineMember{{Agent: 3, Weight: 2, Skips: true, Draining: true, Allowance: 1, AllowanceMs: 4, LastTurn: store.RecordID{5, 6}, GivenMs: []int64{7}}},
+			Cursors: []store.BaselineCursor{{Inbox: 2, Restriction: "r", Agent: 3, Before: 1, Seated: true, Slot: 1, Slots: 2, Balances: []store.Balance{{Agent: 3, Amount: -4}}}},
+			Credits: []store.BaselineCredit{{Agent: 3, Seq: 4, ExpiresMs: 5, Refund: true, Inbox: 2, Restriction: "r"}}}}}},
+	"record of a merge": {ID: store.RecordID{8, 0}, Actor: "agent:x", Event: store.ContactMerged, Contact: 7, Telling: store.Telling{Other: 9}},
+	"record of a rule": {ID: store.RecordID{8, 2}, Actor: "rule:vip", Via: "system:twilio", Event: store.RuleRan, Conversation: 9,
+		Decision: &store.Decision{Kind: store.DecidedRule, Trigger: store.ConversationOpened, Assignee: 3, Rule: "vip", RuleRevision: 70, Missed: []store.Missed{{Rule: 5, Failed: "/all/1"}}},
+		Telling:  store.Telling{Ruling: store.Ruling{Rule: 4, Edition: 70, Run: 6, Step: 2, Outcome: "done", Note: "n1"}}},
+	"record of a view":  {ID: store.RecordID{8, 1}, Actor: "agent:ann", Event: store.ViewChanged, Telling: store.Telling{OfThing: store.OfThing{View: 3}}},
+	"record of a shift": {ID: store.RecordID{7, 1}, Actor: "system:timer", Event: store.ShiftBegan, Telling: store.Telling{FromMs: 1, OfSchedule: store.OfSchedule{3, "early"}}},
+	"record of a presence": {ID: store.RecordID{7, 1}, Actor: "system:timer", Event: store.PresenceChanged, Agent: 3, Status: rotation.StatusAway, Previous: 5,
+		Telling: store.Telling{Reason: "lunch", FromMs: 1, UntilMs: 2, PlannedBy: "agent:boss", Loss: 4}},
+	"record with notices": {ID: store.RecordID{7, 2}, Actor: "system:timer", Event: store.MessageReceived, Conversation: 9,
+		Telling: store.Telling{Notices: []store.Notice{{Agent: 3, Kind: store.NoticeMessage, Channels: store.ChannelStream}, {Agent: 4, Kind: store.NoticeFollowed, Channels: store.AllChannels}}}},
 }
 
 func checkReads(t *testing.T, name, value string, want Command) {

@@ -1,6 +1,10 @@
 package fsm
 
-import "maps"
+import (
+	"maps"
+
+	"github.com/rondohq/rondo/fsm/store"
+)
 
 // The samples of what happens to a conversation between its opening and its end.
 func init() {
@@ -13,12 +17,12 @@ func init() {
 	)
 	maps.Copy(laterSamples, map[string]Command{
 		"entry with conversation.open, pending": OpenConversation{ID: "c1", Inbox: "sms", Contact: "p1", Status: "pending", Priority: 9},
-		"entry with message.receive, outbound": ReceiveMessage{Inbox: "sms", ID: "SM1", Direction: "outbound", To: &Sender{Address: "+15550111", Name: "Ann"},
+		"entry with message.receive, outbound": ReceiveMessage{Inbox: "sms", ID: "SM1", Direction: "outbound", To: &store.Sender{Address: "+15550111", Name: "Ann"},
 			MintedContact: "p9", MintedID: "c9"},
 		"entry with inbox.put, its bot":            PutInbox{ID: "wa", Name: "WhatsApp", Assignment: InboxAssignment{Mode: "manual", Bot: "helper"}},
 		"entry with team.put, unassigned on close": PutTeam{ID: "sales", Name: "Sales", UnassignOnClose: true},
 	})
-	maps.Copy(laterRecords, map[string]Record{
-		"record of a priority": {ID: RecordID{7, 1}, Actor: "agent:boss", Event: ConversationPrioritized, Conversation: 3, Telling: Telling{Priority: 9}},
+	maps.Copy(laterRecords, map[string]store.Record{
+		"record of a priority": {ID: store.RecordID{7, 1}, Actor: "agent:boss", Event: store.ConversationPrioritized, Conversation: 3, Telling: store.Telling{Priority: 9}},
 	})
 }

@@ -16,6 +16,7 @@ import (
 	"testing"
 
 	"github.com/rondohq/rondo/fsm/sentence"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/rotation"
 )
 
@@ -26,15 +27,15 @@ var samples = []Command{
 	BeginTerm{Node: "n1", Term: 7, Version: "v0.1.0", Semantics: 1, Collation: 1, ClusterID: "cl-1"},
 	PutAgent{ID: "chris", Name: "Chris Brisson", Kind: "person", SortKey: "\x16\x1d\x00", Collation: 1},
 	PutPresence{Agent: "chris", Status: "away", Reason: "lunch"},
-	PutTeam{ID: "sales", Name: "Sales", Members: []TeamMember{{Agent: "chris"}, {Agent: "mallory"}}, Rotation: &RotationSettings{
+	PutTeam{ID: "sales", Name: "Sales", Members: []TeamMember{{Agent: "chris"}, {Agent: "mallory"}}, Rotation: &store.RotationSettings{
 		Strategy: "round_robin", Order: "list", AssignTo: "not_away", Per: "inbox",
-		Fallback:   &FallbackSettings{To: "agent", Agent: "boss"},
+		Fallback:   &store.FallbackSettings{To: "agent", Agent: "boss"},
 		DrainBurst: new(uint32(0)), DrainIntervalSeconds: new(uint32(1)), AlertAfterSeconds: new(uint32(300))}},
-	PutInbox{ID: "sms", Name: "SMS", Channel: Channel{"sms", "+15550100"}, Assignment: InboxAssignment{Mode: "rotation", Team: "sales"}},
+	PutInbox{ID: "sms", Name: "SMS", Channel: store.Channel{"sms", "+15550100"}, Assignment: InboxAssignment{Mode: "rotation", Team: "sales"}},
 	PutContact{ID: "p1", Name: "Ann", Addresses: []string{"+15550111", "ann@example.com"}},
-	OpenConversation{ID: "c1", Inbox: "sms", Contact: "p1", From: &Sender{Address: "+15550111", Name: "Ann"}, Direction: "inbound",
+	OpenConversation{ID: "c1", Inbox: "sms", Contact: "p1", From: &store.Sender{Address: "+15550111", Name: "Ann"}, Direction: "inbound",
 		Attributes: map[string]string{"order": "42", "area": "uk"}, MintedContact: "p9", MintedID: "c9"},
-	ReceiveMessage{Inbox: "sms", ID: "SM1", Direction: "inbound", From: Sender{Address: "+15550111", Name: "Ann"}, SentAt: "2026-11-21T09:14:02Z",
+	ReceiveMessage{Inbox: "sms", ID: "SM1", Direction: "inbound", From: store.Sender{Address: "+15550111", Name: "Ann"}, SentAt: "2026-11-21T09:14:02Z",
 		MintedContact: "p9", MintedID: "c9"},
 	AssignConversation{Conversation: "c1", Agent: "uk", IfAssignee: Expectation{Set: true, Agent: "chris"}},
 	UnassignConversation{Conversation: "c1"},
@@ -52,7 +53,7 @@ var samples = []Command{
 	PutGroup{ID: "uk", Name: "UK", Members: []ListedAgent{{"chris"}}},
 	PutGroupMember{"uk", "chris"},
 	DeleteGroupMember{"uk", "chris"},
-	RenewPresence{[]AgentID{"chris", "mallory"}},
+	RenewPresence{[]store.AgentID{"chris", "mallory"}},
 	DeletePlan{"chris"},
 	DeleteGroup{"uk"},
 	DeleteAgent{ID: "chris", Conversations: "keep"},
@@ -91,23 +92,23 @@ var samples = []Command{
 		Shifts:     []Shift{{Name: "early", Days: []string{"mon"}, From: "06:00", To: "14:00", Agents: []RosterEntry{{Agent: "chris"}, {Group: "uk"}}}}, Ahead: sampleHorizon},
 	DeleteSchedule{"office"},
 	ExtendSchedule{"office", 7, sampleHorizon},
-	StartAccess{"root", NewSecret{Minted: SecretHash{1}}},
+	StartAccess{"root", NewSecret{Minted: store.SecretHash{1}}},
 	StopAccess{},
-	PutToken{"gateway", "Gateway", "connector", "mallory", true, []InboxID{"sms"}, []TeamID{"sales"}, "2027-01-01T00:00:00Z", NewSecret{Minted: SecretHash{1}}},
+	PutToken{"gateway", "Gateway", "connector", "mallory", true, []store.InboxID{"sms"}, []store.TeamID{"sales"}, "2027-01-01T00:00:00Z", NewSecret{Minted: store.SecretHash{1}}},
 	ExchangeToken{"gateway", new(uint32(60)), NewSecret{SHA256: "00"}},
 	DeleteToken{"gateway"},
-	NoteTokens{[]TokenID{"gateway"}},
+	NoteTokens{[]store.TokenID{"gateway"}},
 	TrySignIn{TryMarks{1, 2}},
-	SignIn{ID: "chris", Password: 7, Role: "admin", TryMarks: TryMarks{1, 2}, Minted: SecretHash{1}},
-	SetPassword{SecretHash{1}, "$argon2id$v=19$m=19456,t=2,p=1$c2FsdA$aGFzaA", 2, SecretHash{2}},
-	ChangePassword{SecretHash{1}, 7, "$argon2id$v=19$m=19456,t=2,p=1$c2FsdA$aGFzaA", TryMarks{1, 2}},
-	NoteSessions{[]SessionMark{1}},
-	InviteAgent{"chris", NewSecret{Minted: SecretHash{1}}},
+	SignIn{ID: "chris", Password: 7, Role: "admin", TryMarks: TryMarks{1, 2}, Minted: store.SecretHash{1}},
+	SetPassword{store.SecretHash{1}, "$argon2id$v=19$m=19456,t=2,p=1$c2FsdA$aGFzaA", 2, store.SecretHash{2}},
+	ChangePassword{store.SecretHash{1}, 7, "$argon2id$v=19$m=19456,t=2,p=1$c2FsdA$aGFzaA", TryMarks{1, 2}},
+	NoteSessions{[]store.SessionMark{1}},
+	InviteAgent{"chris", NewSecret{Minted: store.SecretHash{1}}},
 	SignOut{"chris"},
 }
 
 func sampleEntry(c Command) Entry {
-	it := NewItem(c, "agent:mallory", "asserted", IdempotencyKey{KeyClient, "agent:mallory", "key-1"})
+	it := NewItem(c, "agent:mallory", "asserted", store.IdempotencyKey{store.KeyClient, "agent:mallory", "key-1"})
 	it.NotAfterMs = 1_800_000_060_000
 	return Entry{Format: EntryFormat, MinSemantics: 1, TimeMs: 1_800_000_000_000, Items: []Item{it}}
 }
@@ -126,23 +127,23 @@ func goldenLines() (lines [][2]string) {
 		add(name, hex.EncodeToString(EncodeEntry(sampleEntry(laterSamples[name]))))
 	}
 	for _, name := range slices.Sorted(maps.Keys(laterRecords)) {
-		add(name, hex.EncodeToString(encode(laterRecords[name])))
+		add(name, hex.EncodeToString(store.Encode(laterRecords[name])))
 	}
 	add("entry with a precondition", hex.EncodeToString(EncodeEntry(conditionalEntry())))
 	add("entry with an amendment", hex.EncodeToString(EncodeEntry(amendingEntry())))
-	for _, key := range []IdempotencyKey{{KeyMessage, "sms", "SM1"}, {KeyClient, "agent:mallory", "key-1"}, {KeyMinted, "", "01J"}} {
+	for _, key := range []store.IdempotencyKey{{store.KeyMessage, "sms", "SM1"}, {store.KeyClient, "agent:mallory", "key-1"}, {store.KeyMinted, "", "01J"}} {
 		hash := key.Hash()
 		add(fmt.Sprint("key of source ", key.Source), hex.EncodeToString(key.Bytes())+" "+hex.EncodeToString(hash[:]))
 	}
-	add("rejection", hex.EncodeToString(encode(sampleRejection)))
-	add("rejection of a lost race", hex.EncodeToString(encode(lostRejection)))
-	add("record", hex.EncodeToString(encode(sampleRecord)))
-	add("record of a group", hex.EncodeToString(encode(sampleGroupRecord)))
-	add("record without anything", hex.EncodeToString(encode(Record{})))
+	add("rejection", hex.EncodeToString(store.Encode(sampleRejection)))
+	add("rejection of a lost race", hex.EncodeToString(store.Encode(lostRejection)))
+	add("record", hex.EncodeToString(store.Encode(sampleRecord)))
+	add("record of a group", hex.EncodeToString(store.Encode(sampleGroupRecord)))
+	add("record without anything", hex.EncodeToString(store.Encode(store.Record{})))
 	rows := sampleRows()
 	maps.Copy(rows, laterRows)
 	for _, name := range slices.Sorted(maps.Keys(rows)) {
-		add("row of "+name, hex.EncodeToString(encode(rows[name])))
+		add("row of "+name, hex.EncodeToString(store.Encode(rows[name])))
 	}
 	for number, s := range sentence.List() {
 		add(fmt.Sprint("arguments of sentence ", number), cmp.Or(sentence.VerbsOf(s.Text), "none"))
@@ -166,145 +167,145 @@ func goldenLines() (lines [][2]string) {
 // them.
 func enumerations() map[string][]string {
 	return map[string][]string{
-		"set owner": setOwners,
-		"event":     namesOf(events[:]), "decision": decisionKinds, "cause": namesOf(causes[:]), "note": namesOf(notes[:]), "state": assignmentStates, "status": conversationStatuses,
-		"order": orders, "per": pers, "fallback": fallbacks, "mode": modes, "direction": directions, "agent kind": agentKinds, "role": agentRoles,
-		"notice": noticeKinds, "channel": channelNames, "when away": whenAways, "known without owner": knownWithoutOwners, "when owner absent": whenOwnerAbsents,
+		"set owner": store.SetOwners,
+		"event":     store.NamesOf(store.EventWordings[:]), "decision": store.DecisionKinds, "cause": store.NamesOf(store.CauseWordings[:]), "note": store.NamesOf(store.NoteWordings[:]), "state": store.AssignmentStates, "status": store.ConversationStatuses,
+		"order": store.OrderNames, "per": store.PerNames, "fallback": store.FallbackNames, "mode": store.ModeNames, "direction": store.DirectionNames, "agent kind": store.AgentKindNames, "role": store.AgentRoleNames,
+		"notice": store.NoticeKinds, "channel": store.ChannelNames, "when away": store.WhenAwayNames, "known without owner": store.KnownWithoutOwners, "when owner absent": store.WhenOwnerAbsentNames,
 	}
 }
 
-var sampleHorizon = Horizon{Zones: "2025c", FromMs: 1_800_000_000_000, UntilMs: 1_803_000_000_000, On: 3, Flips: []Flip{{AtMs: 1_800_000_000_001, On: 1}, {AtMs: 1_800_000_000_002, On: 0}}}
+var sampleHorizon = store.Horizon{Zones: "2025c", FromMs: 1_800_000_000_000, UntilMs: 1_803_000_000_000, On: 3, Flips: []store.Flip{{AtMs: 1_800_000_000_001, On: 1}, {AtMs: 1_800_000_000_002, On: 0}}}
 
-var sampleRecord = Record{
-	ID: RecordID{1042, 1}, Seq: 77, TimeMs: 1_800_000_000_000, Actor: "agent:mallory", Via: "asserted", Event: ConversationAssigned,
-	Conversation: 11, Contact: 12, Agent: 3, Team: 4, Inbox: 5, Status: rotation.StatusAway, Previous: 1<<segmentBits | 99,
+var sampleRecord = store.Record{
+	ID: store.RecordID{1042, 1}, Seq: 77, TimeMs: 1_800_000_000_000, Actor: "agent:mallory", Via: "asserted", Event: store.ConversationAssigned,
+	Conversation: 11, Contact: 12, Agent: 3, Team: 4, Inbox: 5, Status: rotation.StatusAway, Previous: 1<<store.SegmentBits | 99,
 	Node: "n1", MessageID: "SM1", SentMs: 1_800_000_000_001,
-	Decision: &Decision{
-		Kind: DecidedFallback, Trigger: MessageReceived, Assignee: 3, Before: 6, CursorBefore: 7, CursorAfter: 8, Turn: true,
-		Passed: []PassedOver{{Agent: 9, Verdict: rotation.Away}, {Agent: 10, Verdict: rotation.DrainAllowance}},
-		Counts: []Count{{Verdict: rotation.Away, N: 1}, {Verdict: rotation.DrainAllowance, N: 40}}, Notes: []Note{AssigneeAbsent},
-		Cause: CauseFallback, Restriction: "area=uk", Rule: "r1", RuleRevision: 2, FallbackStep: new(uint8(1)),
+	Decision: &store.Decision{
+		Kind: store.DecidedFallback, Trigger: store.MessageReceived, Assignee: 3, Before: 6, CursorBefore: 7, CursorAfter: 8, Turn: true,
+		Passed: []store.PassedOver{{Agent: 9, Verdict: rotation.Away}, {Agent: 10, Verdict: rotation.DrainAllowance}},
+		Counts: []store.Count{{Verdict: rotation.Away, N: 1}, {Verdict: rotation.DrainAllowance, N: 40}}, Notes: []store.Note{store.AssigneeAbsent},
+		Cause: store.CauseFallback, Restriction: "area=uk", Rule: "r1", RuleRevision: 2, FallbackStep: new(uint8(1)),
 	},
 }
 
-var sampleGroupRecord = Record{ID: RecordID{1043, 0}, Seq: 78, TimeMs: 1_800_000_000_000, Actor: "agent:mallory", Event: GroupChanged, Group: 9}
+var sampleGroupRecord = store.Record{ID: store.RecordID{1043, 0}, Seq: 78, TimeMs: 1_800_000_000_000, Actor: "agent:mallory", Event: store.GroupChanged, Group: 9}
 
 // sampleRows are what snapshots are made of.
 func sampleRows() map[string]any {
 	return map[string]any{
-		"header": snapshotHeader{snapshotMagic, SnapshotFormat, Meta{Index: 1, Seq: 2, NowMs: 3, Chain: [32]byte{4}, ClusterID: "cl-1", Semantics: 1,
-			Collation: 1, Term: 5, Leader: "n1", LastHandle: 6, Settings: Settings{MaxKeys: 7}, LastSmall: 8}},
-		"header, records forgotten": snapshotHeader{snapshotMagic, SnapshotFormat, Meta{Index: 1, Settings: Settings{RecordBytes: 2},
-			Forgotten: Forgotten{Segments: 3, Last: RecordID{4, 5}, Chain: [32]byte{6}, Early: 7}}},
-		"header, checkpoint": snapshotHeader{snapshotMagic, SnapshotFormat, Meta{Index: 1,
-			Checkpoint: Checkpoint{Index: 2, BegunMs: 3, Reports: []CheckpointReport{{"n1", [32]byte{4}}}}}},
-		"table":   snapshotTable{"agents", 3},
-		"segment": snapshotSegment{RecordID{1, 2}, []byte{3}},
-		"agents": Agent{Handle: 1, ID: "chris", Name: "Chris", SortKey: "\x01", Kind: Shared, CreatedMs: 2, Revision: 3,
-			Presence: Presence{Status: rotation.StatusAway, Reason: "lunch", SinceMs: 4, By: "agent:chris"}},
-		"agents, attributes": Agent{Handle: 1, ID: "chris", Abilities: Abilities{Languages: []string{"es"}, Regions: []string{"EU"}, Skills: []string{"vip"}},
-			Email: "chris@example.com", Role: RoleAdmin, Pending: true, Fields: []Attribute{{"desk", "4"}}, Removed: true},
-		"teams, groups": Team{Handle: 1, ID: "sales", Roster: Roster{{Agent: 2}, {Group: 3}}, Supervisors: []AgentHandle{4}, SelfJoin: true, Removed: true},
-		"chores":        Chore{Kind: ChoreRehome, Agent: 1, Team: 2, Because: AgentRemoved, Actor: "agent:boss", Via: "asserted", BegunMs: 3, Resume: 4},
-		"groups":        Group{Handle: 1, ID: "uk", Name: "UK", Members: []AgentHandle{2}, Revision: 3, Removed: true},
-		"agents, planned": Agent{Handle: 1, ID: "chris", Name: "Chris", Presence: Presence{Status: rotation.StatusUnavailable, By: "system:timer", UntilMs: 5,
-			Lease: Lease{PeriodMs: 6, ExpiresMs: 7, Awaiting: true, TimerMs: 8}},
-			Plan: Plan{Status: rotation.StatusAway, Reason: "dentist", FromMs: 9, UntilMs: 10, LeaseMs: 11, By: "agent:boss"}, LeftMs: 12, LatestPresence: 13, LatestLoss: 14},
-		"agents, absent": Agent{Handle: 1, ID: "chris", Presence: Presence{Status: rotation.StatusInBreak, UntilMs: 5,
-			Before: []Former{{rotation.StatusAway, "training", 6, 0, 0}, {rotation.StatusUnavailable, "", 0, 7, 0}}}},
-		"agents, with a deputy": Agent{Handle: 1, ID: "chris", Presence: Presence{Deputy: 2, Before: []Former{{Deputy: 3}}}, Plan: Plan{FromMs: 1, Deputy: 2}},
-		"agents, with a calendar": Agent{Handle: 1, ID: "chris", Calendar: &Calendar{Address: Sealed{1}, Host: "calendar.example.com", Zone: "Europe/Berlin",
+		"header": store.SnapshotHeader{store.SnapshotMagic, store.SnapshotFormat, store.Meta{Index: 1, Seq: 2, NowMs: 3, Chain: [32]byte{4}, ClusterID: "cl-1", Semantics: 1,
+			Collation: 1, Term: 5, Leader: "n1", LastHandle: 6, Settings: store.Settings{MaxKeys: 7}, LastSmall: 8}},
+		"header, records forgotten": store.SnapshotHeader{store.SnapshotMagic, store.SnapshotFormat, store.Meta{Index: 1, Settings: store.Settings{RecordBytes: 2},
+			Forgotten: store.Forgotten{Segments: 3, Last: store.RecordID{4, 5}, Chain: [32]byte{6}, Early: 7}}},
+		"header, checkpoint": store.SnapshotHeader{store.SnapshotMagic, store.SnapshotFormat, store.Meta{Index: 1,
+			Checkpoint: store.Checkpoint{Index: 2, BegunMs: 3, Reports: []store.CheckpointReport{{"n1", [32]byte{4}}}}}},
+		"table":   store.SnapshotTable{"agents", 3},
+		"segment": store.SnapshotSegment{store.RecordID{1, 2}, []byte{3}},
+		"agents": store.Agent{Handle: 1, ID: "chris", Name: "Chris", SortKey: "\x01", Kind: store.Shared, CreatedMs: 2, Revision: 3,
+			Presence: store.Presence{Status: rotation.StatusAway, Reason: "lunch", SinceMs: 4, By: "agent:chris"}},
+		"agents, attributes": store.Agent{Handle: 1, ID: "chris", Abilities: store.Abilities{Languages: []string{"es"}, Regions: []string{"EU"}, Skills: []string{"vip"}},
+			Email: "chris@example.com", Role: store.RoleAdmin, Pending: true, Fields: []store.Attribute{{"desk", "4"}}, Removed: true},
+		"teams, groups": store.Team{Handle: 1, ID: "sales", Roster: store.Roster{{Agent: 2}, {Group: 3}}, Supervisors: []store.AgentHandle{4}, SelfJoin: true, Removed: true},
+		"chores":        store.Chore{Kind: store.ChoreRehome, Agent: 1, Team: 2, Because: store.AgentRemoved, Actor: "agent:boss", Via: "asserted", BegunMs: 3, Resume: 4},
+		"groups":        store.Group{Handle: 1, ID: "uk", Name: "UK", Members: []store.AgentHandle{2}, Revision: 3, Removed: true},
+		"agents, planned": store.Agent{Handle: 1, ID: "chris", Name: "Chris", Presence: store.Presence{Status: rotation.StatusUnavailable, By: "system:timer", UntilMs: 5,
+			Lease: store.Lease{PeriodMs: 6, ExpiresMs: 7, Awaiting: true, TimerMs: 8}},
+			Plan: store.Plan{Status: rotation.StatusAway, Reason: "dentist", FromMs: 9, UntilMs: 10, LeaseMs: 11, By: "agent:boss"}, LeftMs: 12, LatestPresence: 13, LatestLoss: 14},
+		"agents, absent": store.Agent{Handle: 1, ID: "chris", Presence: store.Presence{Status: rotation.StatusInBreak, UntilMs: 5,
+			Before: []store.Former{{rotation.StatusAway, "training", 6, 0, 0}, {rotation.StatusUnavailable, "", 0, 7, 0}}}},
+		"agents, with a deputy": store.Agent{Handle: 1, ID: "chris", Presence: store.Presence{Deputy: 2, Before: []store.Former{{Deputy: 3}}}, Plan: store.Plan{FromMs: 1, Deputy: 2}},
+		"agents, with a calendar": store.Agent{Handle: 1, ID: "chris", Calendar: &store.Calendar{Address: store.Sealed{1}, Host: "calendar.example.com", Zone: "Europe/Berlin",
 			SetMs: 2, FromMs: 3, UntilMs: 4, Reason: "status", Detail: "gone", FailedMs: 5}},
-		"teams, when away":    Team{Handle: 1, ID: "sales", WhenAway: AtOnce, DwellMs: 2},
-		"members, settling":   Member{Team: 1, Agent: 2, Rank: "\x01", Verdict: rotation.Settling, SettledMs: 3},
-		"timers, resumed":     Timer{DueMs: 1, Kind: TimerGiveBack, Team: 2, Agent: 3, Resume: 4},
-		"header, lease grace": snapshotHeader{snapshotMagic, SnapshotFormat, Meta{Index: 1, LeaseGraceMs: 2}},
-		"teams": Team{Handle: 1, ID: "sales", Name: "Sales", Members: 2, Revision: 3, Rotation: Rotation{Order: OrderList, AssignTo: rotation.AssignToAnyone,
-			Per: PerInbox, FallbackChain: FallbackChain{Fallback: FallbackAgent, FallbackAgent: 4}, DrainBurst: 5, DrainIntervalMs: 6, AlertAfterMs: 7}},
-		"teams, by hand":           Team{Handle: 1, ID: "sales", HandoverRules: HandoverRules{ByHand: true, HeldAlertMs: 60_000}},
-		"conversations, passed on": Conversation{Handle: 1, ID: "c1", Decided: 12, Home: 6},
-		"inboxes, of supervisors":  Inbox{Handle: 1, ID: "sms", Rules: InboxRules{Reassign: ReassignSupervisors}},
-		"members":                  Member{Team: 1, Agent: 2, Rank: "\x01", Position: 3, Verdict: rotation.Away, JoinedMs: 4, Draining: true, Allowance: 5, AllowanceMs: 6},
-		"cursors":                  Cursor{Team: 1, Inbox: 2, Restriction: "area=uk", Rank: "\x01", Agent: 3, UsedSeq: 4},
-		"inboxes":                  Inbox{Handle: 1, ID: "sms", Name: "SMS", Channel: Channel{"sms", "+1"}, Mode: ModeRotation, Team: 2, Revision: 3},
-		"inboxes, with people": Inbox{Handle: 1, ID: "sms", Name: "SMS", Mode: ModeDefaultAssignee, Team: 2, Revision: 3, Removed: true,
-			People: InboxPeople{Access: Roster{{Agent: 4}, {Group: 5}}, Members: Roster{{Agent: 6}}},
-			Rules:  InboxRules{DefaultAssignee: 7, HoldUnknown: true, KnownWithoutOwner: KnownToTeamInbox, WhenOwnerAbsent: OwnerWait, LastAssignee: true}},
-		"contacts":                 Contact{Handle: 1, ID: "p1", Name: "Ann", Addresses: []string{"+1"}, Known: true, CreatedMs: 2, Revision: 3},
-		"contacts, with traits":    Contact{Handle: 1, ID: "p1", Traits: Traits{[]string{"vip"}, []Attribute{{"shoe", "44"}}, "es", "EU", true}},
-		"contacts, ended":          Contact{Handle: 1, ID: "p1", End: End{2, 3}},
-		"chores of a contact":      Chore{Kind: ChoreOwner, Agent: 1, Because: ContactChanged, Resume: 4, OfContact: OfContact{5, 6}},
-		"inboxes, set owner":       Inbox{Handle: 1, ID: "sms", Rules: InboxRules{SetOwner: FirstAssigneeOwns}},
-		"contacts, qualified":      Contact{Handle: 1, ID: "p1", Revision: 3, QualifiedMs: 5},
-		"chores of rules":          Chore{Kind: ChoreRule, Because: ScheduleOpened, OfRule: OfRule{"schedule_opened", 7, "early", PendingOpened, 0, 0}},
-		"conversations, in rounds": Conversation{Handle: 1, ID: "c1", Willed: Willed{Rounds: 38}},
-		"chores of rules, whose":   Chore{Kind: ChoreDisowned, Because: RuleRemoved, Actor: "agent:boss", OfRule: OfRule{Rule: 8}},
-		"chores of rules, since":   Chore{Kind: ChoreRule, Because: ScheduleOpened, OfRule: OfRule{Schedule: 7, Waits: PendingOpened, Seq: 24}},
-		"conversations, willed":    Conversation{Handle: 1, ID: "c1", Willed: Willed{36, 37, 0}},
-		"conversations, waited":    Conversation{Handle: 1, ID: "c1", Talk: Talk{ReplyWait: ReplyWait{SinceMs: 5, Asked: 60, DueMs: 7}}},
-		"contacts, owned":          Contact{Handle: 1, ID: "p1", Revision: 3, Owner: 4},
-		"conversations, for an owner, of a desk": Conversation{Handle: 1, ID: "c1", RepliesTo: ReplyTarget{2, 3},
-			Assignment: Assignment{State: StateManual, Cause: CauseOwnerAbsent, SinceMs: 5, For: 7}},
-		"conversations": Conversation{Handle: 1, ID: "c1", Inbox: 2, Contact: 3, Direction: Outbound, Status: StatusClosed, Priority: 4,
-			Assignment: Assignment{State: StateWaiting, Cause: QueueAhead, SinceMs: 5, Team: 6, Assignee: 7, QueueSeq: 8}, OpenedMs: 9, ClosedMs: 10,
-			Attributes: []Attribute{{"area", "uk"}}, Opening: 11, Latest: 12, Revision: 13},
-		"conversations, leads":     Conversation{Handle: 1, ID: "c1", Contact: 3, Lead: true, Assignment: Assignment{State: StateAssigned, Assignee: 7, Individual: true}},
-		"conversations, talked in": Conversation{Handle: 1, ID: "c1", Status: StatusSnoozed, UntilMs: 5, Talk: Talk{Unread: 1, InboundMs: 2, OutboundMs: 3, FirstReplyMs: 4}},
-		"rejections, merged":       Rejection{Reason: MergedAway, Detail: "x", Contact: "p1"},
-		"queues":                   Queue{Team: 1, Waiting: 2, SinceMs: 3, AlertMs: 4, Alerted: true, Unserved: true},
-		"timers":                   Timer{DueMs: 1, Kind: TimerAllowance, Team: 2, Agent: 3},
-		"keys": KeyRow{Hash: KeyHash{1}, Request: KeyHash{2}, ExpiresMs: 3, Created: true, Subject: Subject{NounConversation, 4}, Decision: RecordID{5, 6},
-			Rejection: &Rejection{Reason: AlreadyAssigned, Detail: "x", Fields: []FieldError{{"/a", "b", "c"}}, Assignee: "uk", Decision: RecordID{7, 8}, Differs: []string{"inbox"}},
+		"teams, when away":    store.Team{Handle: 1, ID: "sales", WhenAway: store.AtOnce, DwellMs: 2},
+		"members, settling":   store.Member{Team: 1, Agent: 2, Rank: "\x01", Verdict: rotation.Settling, SettledMs: 3},
+		"timers, resumed":     store.Timer{DueMs: 1, Kind: store.TimerGiveBack, Team: 2, Agent: 3, Resume: 4},
+		"header, lease grace": store.SnapshotHeader{store.SnapshotMagic, store.SnapshotFormat, store.Meta{Index: 1, LeaseGraceMs: 2}},
+		"teams": store.Team{Handle: 1, ID: "sales", Name: "Sales", Members: 2, Revision: 3, Rotation: store.Rotation{Order: store.OrderList, AssignTo: rotation.AssignToAnyone,
+			Per: store.PerInbox, FallbackChain: store.FallbackChain{Fallback: store.FallbackAgent, FallbackAgent: 4}, DrainBurst: 5, DrainIntervalMs: 6, AlertAfterMs: 7}},
+		"teams, by hand":           store.Team{Handle: 1, ID: "sales", HandoverRules: store.HandoverRules{ByHand: true, HeldAlertMs: 60_000}},
+		"conversations, passed on": store.Conversation{Handle: 1, ID: "c1", Decided: 12, Home: 6},
+		"inboxes, of supervisors":  store.Inbox{Handle: 1, ID: "sms", Rules: store.InboxRules{Reassign: store.ReassignSupervisors}},
+		"members":                  store.Member{Team: 1, Agent: 2, Rank: "\x01", Position: 3, Verdict: rotation.Away, JoinedMs: 4, Draining: true, Allowance: 5, AllowanceMs: 6},
+		"cursors":                  store.Cursor{Team: 1, Inbox: 2, Restriction: "area=uk", Rank: "\x01", Agent: 3, UsedSeq: 4},
+		"inboxes":                  store.Inbox{Handle: 1, ID: "sms", Name: "SMS", Channel: store.Channel{"sms", "+1"}, Mode: store.ModeRotation, Team: 2, Revision: 3},
+		"inboxes, with people": store.Inbox{Handle: 1, ID: "sms", Name: "SMS", Mode: store.ModeDefaultAssignee, Team: 2, Revision: 3, Removed: true,
+			People: store.InboxPeople{Access: store.Roster{{Agent: 4}, {Group: 5}}, Members: store.Roster{{Agent: 6}}},
+			Rules:  store.InboxRules{DefaultAssignee: 7, HoldUnknown: true, KnownWithoutOwner: store.KnownToTeamInbox, WhenOwnerAbsent: store.OwnerWait, LastAssignee: true}},
+		"contacts":                 store.Contact{Handle: 1, ID: "p1", Name: "Ann", Addresses: []string{"+1"}, Known: true, CreatedMs: 2, Revision: 3},
+		"contacts, with traits":    store.Contact{Handle: 1, ID: "p1", Traits: store.Traits{[]string{"vip"}, []store.Attribute{{"shoe", "44"}}, "es", "EU", true}},
+		"contacts, ended":          store.Contact{Handle: 1, ID: "p1", End: store.End{2, 3}},
+		"chores of a contact":      store.Chore{Kind: store.ChoreOwner, Agent: 1, Because: store.ContactChanged, Resume: 4, OfContact: store.OfContact{5, 6}},
+		"inboxes, set owner":       store.Inbox{Handle: 1, ID: "sms", Rules: store.InboxRules{SetOwner: store.FirstAssigneeOwns}},
+		"contacts, qualified":      store.Contact{Handle: 1, ID: "p1", Revision: 3, QualifiedMs: 5},
+		"chores of rules":          store.Chore{Kind: store.ChoreRule, Because: store.ScheduleOpened, OfRule: store.OfRule{"schedule_opened", 7, "early", store.PendingOpened, 0, 0}},
+		"conversations, in rounds": store.Conversation{Handle: 1, ID: "c1", Willed: store.Willed{Rounds: 38}},
+		"chores of rules, whose":   store.Chore{Kind: store.ChoreDisowned, Because: store.RuleRemoved, Actor: "agent:boss", OfRule: store.OfRule{Rule: 8}},
+		"chores of rules, since":   store.Chore{Kind: store.ChoreRule, Because: store.ScheduleOpened, OfRule: store.OfRule{Schedule: 7, Waits: store.PendingOpened, Seq: 24}},
+		"conversations, willed":    store.Conversation{Handle: 1, ID: "c1", Willed: store.Willed{36, 37, 0}},
+		"conversations, waited":    store.Conversation{Handle: 1, ID: "c1", Talk: store.Talk{ReplyWait: store.ReplyWait{SinceMs: 5, Asked: 60, DueMs: 7}}},
+		"contacts, owned":          store.Contact{Handle: 1, ID: "p1", Revision: 3, Owner: 4},
+		"conversations, for an owner, of a desk": store.Conversation{Handle: 1, ID: "c1", RepliesTo: store.ReplyTarget{2, 3},
+			Assignment: store.Assignment{State: store.StateManual, Cause: store.CauseOwnerAbsent, SinceMs: 5, For: 7}},
+		"conversations": store.Conversation{Handle: 1, ID: "c1", Inbox: 2, Contact: 3, Direction: store.Outbound, Status: store.StatusClosed, Priority: 4,
+			Assignment: store.Assignment{State: store.StateWaiting, Cause: store.QueueAhead, SinceMs: 5, Team: 6, Assignee: 7, QueueSeq: 8}, OpenedMs: 9, ClosedMs: 10,
+			Attributes: []store.Attribute{{"area", "uk"}}, Opening: 11, Latest: 12, Revision: 13},
+		"conversations, leads":     store.Conversation{Handle: 1, ID: "c1", Contact: 3, Lead: true, Assignment: store.Assignment{State: store.StateAssigned, Assignee: 7, Individual: true}},
+		"conversations, talked in": store.Conversation{Handle: 1, ID: "c1", Status: store.StatusSnoozed, UntilMs: 5, Talk: store.Talk{Unread: 1, InboundMs: 2, OutboundMs: 3, FirstReplyMs: 4}},
+		"rejections, merged":       store.Rejection{Reason: store.MergedAway, Detail: "x", Contact: "p1"},
+		"queues":                   store.Queue{Team: 1, Waiting: 2, SinceMs: 3, AlertMs: 4, Alerted: true, Unserved: true},
+		"timers":                   store.Timer{DueMs: 1, Kind: store.TimerAllowance, Team: 2, Agent: 3},
+		"keys": store.KeyRow{Hash: store.KeyHash{1}, Request: store.KeyHash{2}, ExpiresMs: 3, Created: true, Subject: store.Subject{store.NounConversation, 4}, Decision: store.RecordID{5, 6},
+			Rejection: &store.Rejection{Reason: store.AlreadyAssigned, Detail: "x", Fields: []store.FieldError{{"/a", "b", "c"}}, Assignee: "uk", Decision: store.RecordID{7, 8}, Differs: []string{"inbox"}},
 			Seq:       9, Index: 10},
-		"keys, warned": KeyRow{Hash: KeyHash{1}, Request: KeyHash{2}, ExpiresMs: 3, Subject: Subject{NounTeam, 4}, Seq: 9, Index: 10,
-			Warnings: WarnFallbackAbsent | WarnTeamEmpty},
-		"nodes": Node{ID: "n1", HTTP: "h", Cluster: "c", Zone: "z", Region: "r", Version: "v", Semantics: 1, Revision: 2},
-		"teams, rules": Team{Rotation: Rotation{Strategy: LeastOpen, Order: OrderLeastRecent, OnReturn: GoNext, ExcludeTags: []string{"spam"},
-			FallbackChain: FallbackChain{Fallback: FallbackTeam, FallbackTeam: 2, FallbackAfterMs: 3, Then: []FallbackStep{{FallbackAgent, 4, 5, 6}}}}},
-		"members, returned": Member{Returns: Returns{CouldBefore: true, ReturnSeq: 1}},
-		"credits":           Credit{Team: 1, Agent: 2, Seq: 3, ExpiresMs: 4, Decision: RecordID{5, 6}, Inbox: 7, Restriction: "area=uk", Reason: "spam", Spent: true},
-		"timers, credit":    Timer{DueMs: 1, Kind: TimerCredit, Team: 2, Agent: 3, Ref: 4},
-		"conversations, tagged": Conversation{Tags: []string{"spam"}, Requires: Requirement{Language: "es", Region: "EU", Skill: "vip"},
-			Assignment: Assignment{Progress: Progress{Chain: 1, Step: 2, StepMs: 3}}},
-		"record, refund":            Record{Refunds: RecordID{1, 2}},
-		"agents, muted":             Agent{Handle: 1, ID: "chris", Muted: 2},
-		"teams, assignment message": Team{Handle: 1, ID: "sales", Greeting: "Hello"},
-		"conversations, greeted":    Conversation{Handle: 1, ID: "c1", Greeted: 2},
-		"followers":                 Follow{1, 2, 3},
-		"notifications":             Notification{Agent: 1, Kind: NoticeAssigned, Read: true, Team: 2, Record: RecordID{3, 4}, Conversation: 5, TimeMs: 6},
-		"views":                     View{1, "hers", "Ann's", 2, 3, "assignee=ann&status=open", "-activity", 4, true},
-		"nodes, removed":            Node{ID: "n4", Forgotten: true, Revision: 3},
+		"keys, warned": store.KeyRow{Hash: store.KeyHash{1}, Request: store.KeyHash{2}, ExpiresMs: 3, Subject: store.Subject{store.NounTeam, 4}, Seq: 9, Index: 10,
+			Warnings: store.WarnFallbackAbsent | store.WarnTeamEmpty},
+		"nodes": store.Node{ID: "n1", HTTP: "h", Cluster: "c", Zone: "z", Region: "r", Version: "v", Semantics: 1, Revision: 2},
+		"teams, rules": store.Team{Rotation: store.Rotation{Strategy: store.LeastOpen, Order: store.OrderLeastRecent, OnReturn: store.GoNext, ExcludeTags: []string{"spam"},
+			FallbackChain: store.FallbackChain{Fallback: store.FallbackTeam, FallbackTeam: 2, FallbackAfterMs: 3, Then: []store.FallbackStep{{store.FallbackAgent, 4, 5, 6}}}}},
+		"members, returned": store.Member{Returns: store.Returns{CouldBefore: true, ReturnSeq: 1}},
+		"credits":           store.Credit{Team: 1, Agent: 2, Seq: 3, ExpiresMs: 4, Decision: store.RecordID{5, 6}, Inbox: 7, Restriction: "area=uk", Reason: "spam", Spent: true},
+		"timers, credit":    store.Timer{DueMs: 1, Kind: store.TimerCredit, Team: 2, Agent: 3, Ref: 4},
+		"conversations, tagged": store.Conversation{Tags: []string{"spam"}, Requires: store.Requirement{Language: "es", Region: "EU", Skill: "vip"},
+			Assignment: store.Assignment{Progress: store.Progress{Chain: 1, Step: 2, StepMs: 3}}},
+		"record, refund":            store.Record{Refunds: store.RecordID{1, 2}},
+		"agents, muted":             store.Agent{Handle: 1, ID: "chris", Muted: 2},
+		"teams, assignment message": store.Team{Handle: 1, ID: "sales", Greeting: "Hello"},
+		"conversations, greeted":    store.Conversation{Handle: 1, ID: "c1", Greeted: 2},
+		"followers":                 store.Follow{1, 2, 3},
+		"notifications":             store.Notification{Agent: 1, Kind: store.NoticeAssigned, Read: true, Team: 2, Record: store.RecordID{3, 4}, Conversation: 5, TimeMs: 6},
+		"views":                     store.View{1, "hers", "Ann's", 2, 3, "assignee=ann&status=open", "-activity", 4, true},
+		"nodes, removed":            store.Node{ID: "n4", Forgotten: true, Revision: 3},
 
-		"conversations, snoozed": Conversation{Handle: 1, ID: "c1", Status: StatusSnoozed, UntilMs: 2, Lead: true, Talk: Talk{Unread: 3, InboundMs: 4, OutboundMs: 5, FirstReplyMs: 6}},
-		"teams, on close":        Team{Handle: 1, ID: "sales", UnassignOnClose: true},
-		"teams, deserted":        Team{Handle: 1, ID: "sales", Deserted: true},
-		"inboxes, its bot":       Inbox{Handle: 1, ID: "sms", Rules: InboxRules{Bot: 2}},
-		"timers, snooze":         Timer{DueMs: 1, Kind: TimerWake, Ref: 2},
-		"schedules": Schedule{Handle: 1, ID: "office", Name: "Office", Zone: "Europe/Berlin", Revision: 2, Removed: true, Ahead: sampleHorizon, Hours: ScheduleHours{
-			[]HoursRow{{3, 540, 1050}}, []ExceptionRow{{Date: 20811, Closed: true, From: 1, To: 2, Name: "Christmas"}}, []ShiftRow{{Name: "early", Hours: HoursRow{1, 360, 840}, Agents: Roster{{Agent: 3}, {Group: 4}}}}}},
-		"inboxes, office hours": Inbox{Handle: 1, ID: "sms", Rules: InboxRules{OfficeHours: OfficeHours{2, OutsideWait}}},
-		"schedules, a holiday":  Schedule{Handle: 1, ID: "office", Hours: ScheduleHours{Exceptions: []ExceptionRow{{Date: 20811, Closed: true, UID: "x@example.com"}}}},
-		"schedules, duty": Schedule{Handle: 1, ID: "office", Ahead: Horizon{Stints: []Stint{{AtMs: 1, Shift: 2, Turn: -3, Cover: 4}}}, Hours: ScheduleHours{
-			Exceptions: []ExceptionRow{{Date: 20811, Agents: Roster{{Agent: 2}}, Shift: "early", Covers: true, Usual: true}},
-			Shifts:     []ShiftRow{{Name: "early", Rotate: RotateWeekly, FirstDate: 20811}}}},
-		"schedules, presence": Schedule{Handle: 1, ID: "office", Presence: true},
-		"timers, shift":       Timer{DueMs: 1, Kind: TimerShift, Ref: 2, Agent: 3, Resume: 4<<32 | 8},
-		"timers, hours":       Timer{DueMs: 1, Kind: TimerHours, Ref: 2},
-		"timers, schedule":    Timer{DueMs: 1, Kind: TimerSchedule, Ref: 2},
+		"conversations, snoozed": store.Conversation{Handle: 1, ID: "c1", Status: store.StatusSnoozed, UntilMs: 2, Lead: true, Talk: store.Talk{Unread: 3, InboundMs: 4, OutboundMs: 5, FirstReplyMs: 6}},
+		"teams, on close":        store.Team{Handle: 1, ID: "sales", UnassignOnClose: true},
+		"teams, deserted":        store.Team{Handle: 1, ID: "sales", Deserted: true},
+		"inboxes, its bot":       store.Inbox{Handle: 1, ID: "sms", Rules: store.InboxRules{Bot: 2}},
+		"timers, snooze":         store.Timer{DueMs: 1, Kind: store.TimerWake, Ref: 2},
+		"schedules": store.Schedule{Handle: 1, ID: "office", Name: "Office", Zone: "Europe/Berlin", Revision: 2, Removed: true, Ahead: sampleHorizon, Hours: store.ScheduleHours{
+			[]store.HoursRow{{3, 540, 1050}}, []store.ExceptionRow{{Date: 20811, Closed: true, From: 1, To: 2, Name: "Christmas"}}, []store.ShiftRow{{Name: "early", Hours: store.HoursRow{1, 360, 840}, Agents: store.Roster{{Agent: 3}, {Group: 4}}}}}},
+		"inboxes, office hours": store.Inbox{Handle: 1, ID: "sms", Rules: store.InboxRules{OfficeHours: store.OfficeHours{2, store.OutsideWait}}},
+		"schedules, a holiday":  store.Schedule{Handle: 1, ID: "office", Hours: store.ScheduleHours{Exceptions: []store.ExceptionRow{{Date: 20811, Closed: true, UID: "x@example.com"}}}},
+		"schedules, duty": store.Schedule{Handle: 1, ID: "office", Ahead: store.Horizon{Stints: []store.Stint{{AtMs: 1, Shift: 2, Turn: -3, Cover: 4}}}, Hours: store.ScheduleHours{
+			Exceptions: []store.ExceptionRow{{Date: 20811, Agents: store.Roster{{Agent: 2}}, Shift: "early", Covers: true, Usual: true}},
+			Shifts:     []store.ShiftRow{{Name: "early", Rotate: store.RotateWeekly, FirstDate: 20811}}}},
+		"schedules, presence": store.Schedule{Handle: 1, ID: "office", Presence: true},
+		"timers, shift":       store.Timer{DueMs: 1, Kind: store.TimerShift, Ref: 2, Agent: 3, Resume: 4<<32 | 8},
+		"timers, hours":       store.Timer{DueMs: 1, Kind: store.TimerHours, Ref: 2},
+		"timers, schedule":    store.Timer{DueMs: 1, Kind: store.TimerSchedule, Ref: 2},
 
-		"conversations, offered": Conversation{Handle: 1, ID: "c1", Assignment: Assignment{State: StateOffered, Offered: 4}, Asked: []AgentHandle{2, 3}},
-		"offers":                 Offer{1, 2, 3, 4, 5, 6, 7, OfferEndDeclined, 8, RecordID{9, 1}, 0},
-		"conversations, escalated": Conversation{Handle: 1, ID: "c1", Escalated: &Escalation{2, 3,
-			[]DoneEscalation{{2, 1, 4, EscalationStep{WhenNoReply, 5, EscalateToAgent, 6, 7, 8, true, 0}, EscalationAtCapacity}}, []AgentHandle{9}, 10, 11, 12, 13, true}},
-		"teams, escalations":      Team{Handle: 1, ID: "sales", Escalations: []EscalationStep{{WhenNoReply, 5, EscalateToAgent, 6, 7, 8, true, 0}}},
-		"conversations, narrowed": Conversation{Handle: 1, ID: "c1", Narrowed: &Narrowing{4, Requirement{Language: "de"}, PolicyOverride{3, 2, 5, true, 7}}},
-		"agents, limits":          Agent{Handle: 1, ID: "chris", Limits: Limits{Open: 2}},
-		"teams, limits": Team{Handle: 1, ID: "sales", Capacity: Capacity{2, []AgentLimit{{Agent: 3, Open: 4}}}, Rate: Rate{Limit: 5, WindowMs: 6},
-			Weights: []Weighting{{Participant: Participant{Agent: 3}, Weight: 7}}},
-		"inboxes, capacity": Inbox{Handle: 1, ID: "sms", Capacity: Capacity{Open: 2}},
-		"members, limits":   Member{Team: 1, Agent: 2, Rated: Rated{"\x00\x00\x00\x00\x00\x00\x00\x03", 4}, Weight: 5},
-		"cursors, slot":     Cursor{Team: 1, Agent: 2, Slot: rotation.Slot{N: 3, Of: 4}},
-		"timers, rate":      Timer{DueMs: 1, Kind: TimerRate, Team: 2, Agent: 3},
+		"conversations, offered": store.Conversation{Handle: 1, ID: "c1", Assignment: store.Assignment{State: store.StateOffered, Offered: 4}, Asked: []store.AgentHandle{2, 3}},
+		"offers":                 store.Offer{1, 2, 3, 4, 5, 6, 7, store.OfferEndDeclined, 8, store.RecordID{9, 1}, 0},
+		"conversations, escalated": store.Conversation{Handle: 1, ID: "c1", Escalated: &store.Escalation{2, 3,
+			[]store.DoneEscalation{{2, 1, 4, store.EscalationStep{store.WhenNoReply, 5, store.EscalateToAgent, 6, 7, 8, true, 0}, store.EscalationAtCapacity}}, []store.AgentHandle{9}, 10, 11, 12, 13, true}},
+		"teams, escalations":      store.Team{Handle: 1, ID: "sales", Escalations: []store.EscalationStep{{store.WhenNoReply, 5, store.EscalateToAgent, 6, 7, 8, true, 0}}},
+		"conversations, narrowed": store.Conversation{Handle: 1, ID: "c1", Narrowed: &store.Narrowing{4, store.Requirement{Language: "de"}, store.PolicyOverride{3, 2, 5, true, 7}}},
+		"agents, limits":          store.Agent{Handle: 1, ID: "chris", Limits: store.Limits{Open: 2}},
+		"teams, limits": store.Team{Handle: 1, ID: "sales", Capacity: store.Capacity{2, []store.AgentLimit{{Agent: 3, Open: 4}}}, Rate: store.Rate{Limit: 5, WindowMs: 6},
+			Weights: []store.Weighting{{Participant: store.Participant{Agent: 3}, Weight: 7}}},
+		"inboxes, capacity": store.Inbox{Handle: 1, ID: "sms", Capacity: store.Capacity{Open: 2}},
+		"members, limits":   store.Member{Team: 1, Agent: 2, Rated: store.Rated{"\x00\x00\x00\x00\x00\x00\x00\x03", 4}, Weight: 5},
+		"cursors, slot":     store.Cursor{Team: 1, Agent: 2, Slot: rotation.Slot{N: 3, Of: 4}},
+		"timers, rate":      store.Timer{DueMs: 1, Kind: store.TimerRate, Team: 2, Agent: 3},
 	}
 }
 
@@ -486,22 +487,22 @@ func TestNewerWritersAreRefused(t *testing.T) {
 	entry := sampleEntry(samples[1])
 	unknownKind, unknownField, semantics := sampleEntry(samples[1]), sampleEntry(samples[1]), sampleEntry(samples[1])
 	unknownKind.Items[0].Kind = 9999
-	unknownField.Items[0].Body = encode(newerAgent{samples[1].(PutAgent), 1})
-	semantics.MinSemantics = Semantics + 1
+	unknownField.Items[0].Body = store.Encode(newerAgent{samples[1].(PutAgent), 1})
+	semantics.MinSemantics = store.Semantics + 1
 	format := EncodeEntry(entry)
 	format[0]++
 
 	for name, data := range map[string][]byte{
 		"format": format, "kind": EncodeEntry(unknownKind), "field of a command": EncodeEntry(unknownField),
-		"semantics": EncodeEntry(semantics), "field of an entry": sealed(encode(newerEntry{entry, 1})),
+		"semantics": EncodeEntry(semantics), "field of an entry": sealed(store.Encode(newerEntry{entry, 1})),
 	} {
-		s := NewState()
+		s := store.NewState()
 		before := snapshotIn(t, s)
 		e, err := DecodeEntry(data)
 		if err == nil {
-			_, err = s.Apply(1, e)
+			_, err = Apply(s, 1, e)
 		}
-		if err == nil || !strings.Contains(err.Error(), "upgrade") || errors.Is(err, ErrCorrupt) {
+		if err == nil || !strings.Contains(err.Error(), "upgrade") || errors.Is(err, store.ErrCorrupt) {
 			t.Errorf("a newer %s: %v, want an error that asks for an upgrade", name, err)
 		}
 		if !bytes.Equal(before, snapshotIn(t, s)) {
@@ -517,10 +518,10 @@ func TestOneUnreadableItemStopsTheWholeEntry(t *testing.T) {
 	bad := l.item(putAgent(2))
 	bad.Body = bad.Body[:len(bad.Body)-1]
 	e := Entry{MinSemantics: 1, TimeMs: l.nowMs + 1, Items: []Item{l.item(putAgent(1)), bad}}
-	if _, err := l.state.Apply(2, e); err == nil || !strings.Contains(err.Error(), "item 1") {
+	if _, err := Apply(l.state, 2, e); err == nil || !strings.Contains(err.Error(), "item 1") {
 		t.Errorf("got %v, want an error that names the item", err)
 	}
-	if _, err := l.state.Apply(1, Entry{MinSemantics: 1}); err == nil {
+	if _, err := Apply(l.state, 1, Entry{MinSemantics: 1}); err == nil {
 		t.Error("an entry was applied a second time")
 	}
 	if !bytes.Equal(before, snapshotIn(t, l.state)) {

@@ -2,16 +2,18 @@ package fsm
 
 import (
 	"testing"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 const hourMs = 3_600_000
 
 // hoursOf returns a schedule that opens and closes by turns at the given times, in
 // milliseconds from now, and is open at first.
-func hoursOf(l *lab, id ScheduleID, flips ...int64) PutSchedule {
-	h := Horizon{Zones: "test", FromMs: l.nowMs, UntilMs: l.nowMs + 35*dayMs, On: 1}
+func hoursOf(l *lab, id store.ScheduleID, flips ...int64) PutSchedule {
+	h := store.Horizon{Zones: "test", FromMs: l.nowMs, UntilMs: l.nowMs + 35*store.DayMs, On: 1}
 	for i, at := range flips {
-		h.Flips = append(h.Flips, Flip{AtMs: l.nowMs + at, On: uint32(i % 2)})
+		h.Flips = append(h.Flips, store.Flip{AtMs: l.nowMs + at, On: uint32(i % 2)})
 	}
 	return PutSchedule{ID: id, Name: string(id), Zone: "UTC", Ahead: h,
 		Weekly: []WeeklyHours{{Days: []string{"mon"}, From: "09:00", To: timeText(l.nowMs + int64(len(flips))*60_000)[11:16]}}}
@@ -33,12 +35,12 @@ func (l *lab) runTo(ms int64) {
 }
 
 func waitingCustomer(l *lab, hours string) {
-	l.staff(2, RotationSettings{})
+	l.staff(2, store.RotationSettings{})
 	l.accept(hoursOf(l, "office", hourMs, 16*hourMs, 24*hourMs))
 	l.accept(PutTeam{ID: "t", Name: "T", Members: []TeamMember{{Agent: agentID(0)}, {Agent: agentID(1)}},
 		Escalations: []EscalationSettings{{When: "no_reply", AfterSeconds: 4 * 3600, Do: "next", Hours: hours}}},
 		PutInbox{ID: "i", Name: "I", Assignment: InboxAssignment{Mode: "rotation", Team: "t", Hours: "office"}},
-		available(0), available(1), ReceiveMessage{Inbox: "i", ID: "m", From: Sender{Address: "+1"}, MintedContact: "x", MintedID: "c"})
+		available(0), available(1), ReceiveMessage{Inbox: "i", ID: "m", From: store.Sender{Address: "+1"}, MintedContact: "x", MintedID: "c"})
 }
 
 // TestEscalationInWorkingHours: one hour is left today and three are to come tomorrow, so
@@ -77,7 +79,7 @@ func TestChangedScheduleMovesTheClock(t *testing.T) {
 		l.runTo(2 * hourMs)
 		next := hoursOf(l, "office", c.flips...)
 		if len(c.flips) > 0 {
-			next.Ahead.On, next.Ahead.Flips = 0, []Flip{{AtMs: l.nowMs + c.flips[1], On: 1}}
+			next.Ahead.On, next.Ahead.Flips = 0, []store.Flip{{AtMs: l.nowMs + c.flips[1], On: 1}}
 		}
 		next.Name = c.name
 		l.accept(next)
@@ -111,8 +113,8 @@ func TestInboxTakesOtherHours(t *testing.T) {
 
 // TestOpenFor compares the time that a schedule was open with a count minute by minute.
 func TestOpenFor(t *testing.T) {
-	lived := []Flip{{AtMs: 0, On: 1}, {AtMs: 10, On: 0}, {AtMs: 20, On: 1}}
-	r := Schedule{Lived: lived, Ahead: Horizon{FromMs: 25, UntilMs: 100, On: 3, Flips: []Flip{{AtMs: 27, On: 1}, {AtMs: 30, On: 0}, {AtMs: 50, On: 1}, {AtMs: 60, On: 2}}}}
+	lived := []store.Flip{{AtMs: 0, On: 1}, {AtMs: 10, On: 0}, {AtMs: 20, On: 1}}
+	r := store.Schedule{Lived: lived, Ahead: store.Horizon{FromMs: 25, UntilMs: 100, On: 3, Flips: []store.Flip{{AtMs: 27, On: 1}, {AtMs: 30, On: 0}, {AtMs: 50, On: 1}, {AtMs: 60, On: 2}}}}
 	open := func(ms int64) bool { return ms < 10 || ms >= 20 && ms < 30 || ms >= 50 && ms < 60 || ms >= 100 }
 	for since := int64(0); since < 110; since++ {
 		for length := int64(1); length < 40; length++ {
@@ -123,12 +125,12 @@ func TestOpenFor(t *testing.T) {
 				}
 				want++
 			}
-			if got := r.openFor(since, length); got != want {
+			if got := r.OpenFor(since, length); got != want {
 				t.Fatalf("%d from %d on: %d, want %d", length, since, got, want)
 			}
 		}
 	}
-	if got := (Schedule{}).openFor(5, 7); got != 12 {
+	if got := (store.Schedule{}).OpenFor(5, 7); got != 12 {
 		t.Errorf("of what nothing is known, %d, want 12", got)
 	}
 }
@@ -137,16 +139,16 @@ func TestOpenFor(t *testing.T) {
 // counts all the time answers before it, though it waits for longer.
 func TestRulesInWorkingHours(t *testing.T) {
 	l := newLab(t)
-	l.staff(2, RotationSettings{})
+	l.staff(2, store.RotationSettings{})
 	l.accept(hoursOf(l, "office", hourMs, 16*hourMs, 24*hourMs),
 		PutInbox{ID: "i", Name: "I", Assignment: InboxAssignment{Mode: "rotation", Team: "t", Hours: "office"}}, available(0))
-	for id, on := range map[RuleID]Trigger{
-		"open": {On: OnNoReply, ForSeconds: 4 * 3600, Hours: "inbox"},
-		"all":  {On: OnNoReply, ForSeconds: 5 * 3600},
+	for id, on := range map[store.RuleID]store.Trigger{
+		"open": {On: store.OnNoReply, ForSeconds: 4 * 3600, Hours: "inbox"},
+		"all":  {On: store.OnNoReply, ForSeconds: 5 * 3600},
 	} {
-		l.accept(PutRule{ID: id, Name: string(id), RuleBody: RuleBody{On: on, Steps: []Step{{AddTag: &TagStep{Tag: string(id)}}}}}, PublishRule{id})
+		l.accept(PutRule{ID: id, Name: string(id), RuleBody: store.RuleBody{On: on, Steps: []store.Step{{AddTag: &store.TagStep{Tag: string(id)}}}}}, PublishRule{id})
 	}
-	l.accept(ReceiveMessage{Inbox: "i", ID: "m", From: Sender{Address: "+1"}, MintedContact: "x", MintedID: "c"})
+	l.accept(ReceiveMessage{Inbox: "i", ID: "m", From: store.Sender{Address: "+1"}, MintedContact: "x", MintedID: "c"})
 	for _, c := range []struct {
 		after int64
 		tags  int
@@ -167,10 +169,10 @@ func TestScheduleOfEscalationsStays(t *testing.T) {
 	l := newLab(t)
 	waitingCustomer(l, "office")
 	l.accept(PutInbox{ID: "i", Name: "I", Assignment: InboxAssignment{Mode: "rotation", Team: "t"}})
-	if r := l.refuse(DeleteSchedule{"office"}); r.Reason != InUse {
+	if r := l.refuse(DeleteSchedule{"office"}); r.Reason != store.InUse {
 		t.Errorf("it was refused as %s", r.Reason)
 	}
-	if r := l.refuse(PutTeam{ID: "t", Name: "T", Escalations: []EscalationSettings{{When: "waiting", AfterSeconds: 60, Do: "supervisors", Hours: "no-such"}}}); r.Reason != UnknownReference {
+	if r := l.refuse(PutTeam{ID: "t", Name: "T", Escalations: []EscalationSettings{{When: "waiting", AfterSeconds: 60, Do: "supervisors", Hours: "no-such"}}}); r.Reason != store.UnknownReference {
 		t.Errorf("a schedule that is not there was refused as %s", r.Reason)
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 var accessRoutes = []route{
@@ -18,17 +19,17 @@ var accessRoutes = []route{
 		about: "Turns on access control and creates the first admin token. From then on, requests without credentials are " +
 			"accepted only at `/livez`, `/readyz` and `/servez`. Send this request from a node's own machine, or authenticate with " +
 			"the owner key in the node's data directory. " + secretText,
-		refusals: []fsm.Reason{fsm.AlreadyStarted, fsm.IDTaken, fsm.NotPermitted, fsm.UpgradeUnfinished},
+		refusals: []store.Reason{store.AlreadyStarted, store.IDTaken, store.NotPermitted, store.UpgradeUnfinished},
 	}},
 	{writes, "POST", "/v1/access/stop", "access.write", nil, does[fsm.StopAccess](changedAccess), doc{
 		id: "stopAccess", summary: "Turn off access control",
 		about:    "Anyone who can reach a node has full access again. Existing tokens are kept.",
-		refusals: []fsm.Reason{fsm.NotStarted, fsm.NotPermitted, fsm.UpgradeUnfinished},
+		refusals: []store.Reason{store.NotStarted, store.NotPermitted, store.UpgradeUnfinished},
 	}},
 	{writes, "PUT", "/v1/access/settings", "access.write", nil, does[fsm.PutAccessSettings](changedAccess), doc{
 		id: "putAccessSettings", summary: "Update access settings", tag: "access",
 		about:    "Sets whether inbox access lists apply to supervisors and to the rules that they publish. It is on in a new cluster, and off in one that was upgraded from a release without the setting.",
-		refusals: []fsm.Reason{fsm.NotPermitted, fsm.UpgradeUnfinished},
+		refusals: []store.Reason{store.NotPermitted, store.UpgradeUnfinished},
 		call:     "/v1/access/settings", sent: `{"restrict_supervisors":true}`,
 	}},
 	{reads, "GET", "/v1/self", "self.read", nil, shows[selfView](getSelf), doc{
@@ -114,7 +115,7 @@ func getSelf(a *api, c *call) (answer, error) {
 	}
 	view := selfView{Actor: c.principal.Name, Controlled: v.Settings.Access, Rights: []string{}, Semantics: v.Semantics}
 	if id, isAgent := strings.CutPrefix(view.Actor, "agent:"); isAgent {
-		agent, _ := v.Agents.ByID(fsm.AgentID(id))
+		agent, _ := v.Agents.ByID(store.AgentID(id))
 		view.Name = orNull(agent.Name)
 	}
 	if c.principal.session != nil {
@@ -122,7 +123,7 @@ func getSelf(a *api, c *call) (answer, error) {
 	}
 	if c.principal.token != nil {
 		view.Token = orNull(c.principal.token.ID)
-		view.Role = orNull(fsm.RoleOf(v, *c.principal.token).String())
+		view.Role = orNull(store.RoleOf(v, *c.principal.token).String())
 	}
 	for _, right := range fsm.Rights() {
 		if right.OfStrangers() || c.principal.authorize(v, &route{permission: string(right.Right)}) == nil {

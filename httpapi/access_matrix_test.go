@@ -11,7 +11,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // Markers in the data of team b. Team a has the same rows, with an a for each b.
@@ -26,7 +26,7 @@ const (
 type accessScene struct {
 	guarded
 	t    *testing.T
-	base *fsm.State
+	base *store.State
 	ids  map[string]string // by noun and side, for the rows whose ids the cluster mints
 }
 
@@ -88,7 +88,7 @@ func newAccessScene(t *testing.T) *accessScene {
 	t.Helper()
 	c := &accessScene{t: t, ids: map[string]string{}}
 	c.guarded = newGuardedBy(t, func(m *machine) http.Handler {
-		m.state.Semantics, m.state.Settings.RestrictSupervisors = fsm.Semantics, true
+		m.state.Semantics, m.state.Settings.RestrictSupervisors = store.Semantics, true
 		h, err := New(Options{Cluster: m, Trust: Trust{Keys: oneKey(t)}, WebhookAllowed: func(string) bool { return true }})
 		if err != nil {
 			t.Fatal(err)

@@ -7,12 +7,13 @@ import (
 
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/fold"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
-var accounts = noun[fsm.AccountID, fsm.AccountHandle, fsm.Account, accountView, fsm.PutAccount]{
-	kind:  fsm.NounAccount,
-	rows:  func(v *fsm.State) table[fsm.AccountID, fsm.AccountHandle, fsm.Account] { return v.Accounts },
-	key:   func(row fsm.Account) (fsm.AccountID, fsm.AccountHandle) { return row.ID, row.Handle },
+var accounts = noun[store.AccountID, store.AccountHandle, store.Account, accountView, fsm.PutAccount]{
+	kind:  store.NounAccount,
+	rows:  func(v *store.State) table[store.AccountID, store.AccountHandle, store.Account] { return v.Accounts },
+	key:   func(row store.Account) (store.AccountID, store.AccountHandle) { return row.ID, row.Handle },
 	view:  viewAccount,
 	input: inputOf[fsm.PutAccount](),
 }
@@ -22,13 +23,13 @@ var accountRoutes = slices.Concat([]route{
 		id: "putAccount", summary: "Create or replace an account", answers: okOrCreated,
 		about: "Contacts form accounts by themselves, by email domain or company field. Save an account to give it a fixed " +
 			"owner, several domains or tags. Only supervisors and admins can.",
-		refusals: []fsm.Reason{fsm.UnknownReference, fsm.AddressTaken, fsm.NotPermitted, fsm.UpgradeUnfinished},
+		refusals: []store.Reason{store.UnknownReference, store.AddressTaken, store.NotPermitted, store.UpgradeUnfinished},
 		call:     "/v1/accounts/acme", sent: `{"name":"Acme","domains":["acme.example"],"owner":"mallory"}`,
 	}},
 	{writes, "PATCH", "/v1/accounts/{id}", "contacts.write", nil, accounts.patch(), doc{
 		id: "patchAccount", summary: "Update an account",
 		about:    patchText,
-		refusals: []fsm.Reason{fsm.UnknownReference, fsm.AddressTaken, fsm.Outdated, fsm.NotPermitted},
+		refusals: []store.Reason{store.UnknownReference, store.AddressTaken, store.Outdated, store.NotPermitted},
 		call:     "/v1/accounts/acme", sent: `{"tags":["enterprise"]}`,
 	}},
 	{reads, "GET", "/v1/accounts/{id}", "contacts.read", nil, accounts.get(), doc{
@@ -47,12 +48,12 @@ var accountRoutes = slices.Concat([]route{
 	{writes, "DELETE", "/v1/accounts/{id}", "contacts.write", nil, does[fsm.DeleteAccount](accounts.changed), doc{
 		id: "deleteAccount", summary: "Delete an account",
 		about:    "Deletes the name, domains, owner, tags and revisions. The contacts and their owners are not affected.",
-		refusals: []fsm.Reason{fsm.NotPermitted},
+		refusals: []store.Reason{store.NotPermitted},
 	}},
 	{reads, "GET", "/v1/contacts/{id}/account", "contacts.read", nil, shows[contactAccountView](getContactAccount), doc{
 		id: "getContactAccount", summary: "Get a contact's account",
 		about:    "Returns the account and its owner as an inbox with `same_company.by` set to `both` finds them.",
-		refusals: []fsm.Reason{fsm.MergedAway},
+		refusals: []store.Reason{store.MergedAway},
 		call:     "/v1/contacts/ben/account",
 	}},
 	{reads, "GET", "/v1/account-settings", "inboxes.read", nil, shows[accountSettingsView](getAccountSettings), doc{
@@ -62,24 +63,24 @@ var accountRoutes = slices.Concat([]route{
 	{writes, "PUT", "/v1/account-settings", "inboxes.write", nil, does[fsm.PutAccountSettings](changedAccountSettings), doc{
 		id: "putAccountSettings", summary: "Set the account settings", tag: "accounts", answers: okOrCreated,
 		about:    "Names the company field, and extends or overrides the built-in list of free-mail domains.",
-		refusals: []fsm.Reason{fsm.NotPermitted, fsm.UpgradeUnfinished},
+		refusals: []store.Reason{store.NotPermitted, store.UpgradeUnfinished},
 		call:     "/v1/account-settings", sent: `{"free_domains":["mail.example"]}`,
 	}},
 }, accounts.revisable().routes("acme"))
 
 // An accountView is a saved account: a company whose contacts share an owner.
 type accountView struct {
-	ID       fsm.AccountID `json:"id"`
-	Name     string        `json:"name"`
-	Domains  []string      `json:"domains"`  // The company's email domains. Each includes its subdomains.
-	Owner    *string       `json:"owner"`    // The id of the owner. If it is null or was removed, the owner is derived from the account's contacts.
-	Tags     []string      `json:"tags"`     // The account's tags, sorted.
-	Revision uint64        `json:"revision"` // Increases with every change to this resource.
+	ID       store.AccountID `json:"id"`
+	Name     string          `json:"name"`
+	Domains  []string        `json:"domains"`  // The company's email domains. Each includes its subdomains.
+	Owner    *string         `json:"owner"`    // The id of the owner. If it is null or was removed, the owner is derived from the account's contacts.
+	Tags     []string        `json:"tags"`     // The account's tags, sorted.
+	Revision uint64          `json:"revision"` // Increases with every change to this resource.
 }
 
 func (v accountView) version() uint64 { return v.Revision }
 
-func viewAccount(v *fsm.State, row fsm.Account) accountView {
+func viewAccount(v *store.State, row store.Account) accountView {
 	return accountView{row.ID, row.Name, orEmpty(row.Domains), agentName(v, row.Owner), orEmpty(row.Tags), row.Revision}
 }
 
@@ -89,7 +90,7 @@ func listAccounts(a *api, c *call) (answer, error) {
 		return answer{}, err
 	}
 	owner, part := c.query["owner"], fold.Text(c.query["q"])
-	return accounts.listWhere(c, v, l, func(row fsm.Account) bool {
+	return accounts.listWhere(c, v, l, func(row store.Account) bool {
 		has := func(text string) bool { return strings.Contains(fold.Text(text), part) }
 		return (owner == "" || owner == cmp.Or(string(v.Agents.IDOf(row.Owner)), "none")) &&
 			(part == "" || has(string(row.ID)) || has(row.Name) || slices.ContainsFunc(row.Domains, has))
@@ -114,15 +115,15 @@ func getContactAccount(a *api, c *call) (answer, error) {
 	if err != nil {
 		return answer{}, err
 	}
-	row, ok := v.Contacts.ByID(fsm.ContactID(c.path["id"]))
+	row, ok := v.Contacts.ByID(store.ContactID(c.path["id"]))
 	if !ok {
 		return answer{}, absentContact(v, c.path["id"])
 	}
-	all := fsm.MembershipsOf(v, &row, nil)
+	all := store.MembershipsOf(v, &row, nil)
 	if len(all) == 0 {
 		return show(v, contactAccountView{})
 	}
-	owner, colleague := fsm.AccountOwner(v, all)
+	owner, colleague := store.AccountOwner(v, all)
 	first := all[0]
 	return show(v, contactAccountView{&first.Key, &first.By, first.Saved.Handle != 0, orNull(first.Saved.Name), agentName(v, owner), orNull(v.Contacts.IDOf(colleague))})
 }
@@ -137,7 +138,7 @@ type accountSettingsView struct {
 
 func (v accountSettingsView) version() uint64 { return v.Revision }
 
-func viewAccountSettings(v *fsm.State) accountSettingsView {
+func viewAccountSettings(v *store.State) accountSettingsView {
 	s := v.Settings.Accounts
 	return accountSettingsView{s.CompanyField(), orEmpty(s.Free), orEmpty(s.Business), s.Revision}
 }
@@ -160,7 +161,7 @@ type colleaguesView struct {
 	Except []string `json:"except"` // Domains that form no account in this inbox, in addition to free-mail providers.
 }
 
-func viewSameCompany(how *fsm.SameCompany) *colleaguesView {
+func viewSameCompany(how *store.SameCompany) *colleaguesView {
 	if how == nil {
 		return nil
 	}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/input/address"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // An address can be written in many ways, and package address reduces them to one normal form.
@@ -18,7 +19,7 @@ const normalSemantics = 3
 
 // readingOf returns the address parsing rules of an inbox. If there is no such inbox, it returns
 // the cluster's default, which applies to contacts created through the API.
-func readingOf(v *fsm.State, id fsm.InboxID) address.Reading {
+func readingOf(v *store.State, id store.InboxID) address.Reading {
 	region := v.Settings.Numbering.Region
 	inbox, there := v.Inboxes.ByID(id)
 	if !there {
@@ -28,7 +29,7 @@ func readingOf(v *fsm.State, id fsm.InboxID) address.Reading {
 }
 
 // readingIn is like readingOf, given the inbox and the cluster's default region.
-func readingIn(inbox fsm.Inbox, region string) address.Reading {
+func readingIn(inbox store.Inbox, region string) address.Reading {
 	how := address.OfChannel(inbox.Channel.Kind, region)
 	how.Region = cmp.Or(inbox.PhoneRegion, how.Region)
 	return how
@@ -36,11 +37,11 @@ func readingIn(inbox fsm.Inbox, region string) address.Reading {
 
 // withNormalForms adds the normal forms of its addresses to command, if the feature level
 // allows.
-func withNormalForms(v *fsm.State, command fsm.Command) fsm.Command {
+func withNormalForms(v *store.State, command fsm.Command) fsm.Command {
 	if v.Semantics < normalSemantics {
 		return command
 	}
-	return fsm.NormalForms(command, func(inbox fsm.InboxID, written string) string { return readingOf(v, inbox).Form(written) })
+	return fsm.NormalForms(command, func(inbox store.InboxID, written string) string { return readingOf(v, inbox).Form(written) })
 }
 
 // readAddresses applies withNormalForms to a command before it is proposed.
@@ -57,12 +58,12 @@ func readAddresses(a *api, command fsm.Command) fsm.Command {
 
 // writerOf returns the contact that has the address in any format. A string of digits is also
 // tried as a channel id.
-func writerOf(v *fsm.State, written string) (fsm.Contact, bool) {
-	from := fsm.Sender{Address: written, Normal: readingOf(v, "").Form(written)}
+func writerOf(v *store.State, written string) (store.Contact, bool) {
+	from := store.Sender{Address: written, Normal: readingOf(v, "").Form(written)}
 	if row, found := v.Contacts.Writer(from); found {
 		return row, true
 	}
-	return v.Contacts.Writer(fsm.Sender{Address: written, Normal: address.Reading{}.Form(written)})
+	return v.Contacts.Writer(store.Sender{Address: written, Normal: address.Reading{}.Form(written)})
 }
 
 // unknownRegion returns a validation error if this node has no numbering plan for region.

@@ -9,12 +9,13 @@ import (
 	"time"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // onePerson begins a cluster in which all nodes know normal forms.
 func onePerson(t *testing.T) (*machine, func(method, path, body, want string)) {
 	m := newMachine(t)
-	m.state.Semantics = fsm.Semantics
+	m.state.Semantics = store.Semantics
 	h := newHandler(t, m)
 	setUp(t, h)
 	return m, func(method, path, body, want string) {
@@ -120,7 +121,7 @@ func TestAddressesFromBefore(t *testing.T) {
 	if entries := readAll(t, m); entries != 0 {
 		t.Fatalf("%d entries before all nodes know normal forms", entries)
 	}
-	m.state.Semantics = fsm.Semantics
+	m.state.Semantics = store.Semantics
 	if entries := readAll(t, m); entries < 3 {
 		t.Errorf("all at once: %d entries", entries)
 	}
@@ -148,11 +149,11 @@ func TestAddressesFromBefore(t *testing.T) {
 
 // TestReaderWorksInStints: however many contacts there are, it stops when its time is over.
 func TestReaderWorksInStints(t *testing.T) {
-	s := fsm.NewState()
+	s := store.NewState()
 	for i := range 1000 {
-		s.Contacts.Put(fsm.Contact{Handle: fsm.ContactHandle(i + 1), ID: fsm.ContactID(fmt.Sprint("c", i)), Addresses: []string{"+15550111"}})
+		s.Contacts.Put(store.Contact{Handle: store.ContactHandle(i + 1), ID: store.ContactID(fmt.Sprint("c", i)), Addresses: []string{"+15550111"}})
 	}
-	if command := readSome(s, fsm.AddressPass{Rules: 1}, time.Time{}); command.Done || command.Next == 0 || command.Next > 100 {
+	if command := readSome(s, store.AddressPass{Rules: 1}, time.Time{}); command.Done || command.Next == 0 || command.Next > 100 {
 		t.Errorf("with no time it came to %d, done: %t", command.Next, command.Done)
 	}
 }

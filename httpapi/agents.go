@@ -14,12 +14,13 @@ import (
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/collation"
 	"github.com/rondohq/rondo/fsm/fold"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
-var agents = noun[fsm.AgentID, fsm.AgentHandle, fsm.Agent, agentView, fsm.PutAgent]{
-	kind:     fsm.NounAgent,
-	rows:     func(v *fsm.State) table[fsm.AgentID, fsm.AgentHandle, fsm.Agent] { return v.Agents },
-	key:      func(row fsm.Agent) (fsm.AgentID, fsm.AgentHandle) { return row.ID, row.Handle },
+var agents = noun[store.AgentID, store.AgentHandle, store.Agent, agentView, fsm.PutAgent]{
+	kind:     store.NounAgent,
+	rows:     func(v *store.State) table[store.AgentID, store.AgentHandle, store.Agent] { return v.Agents },
+	key:      func(row store.Agent) (store.AgentID, store.AgentHandle) { return row.ID, row.Handle },
 	view:     viewAgent,
 	input:    inputOf(sortByName),
 	computed: []string{"presence", "groups", "teams", "open"},
@@ -32,7 +33,7 @@ var agentRoutes = append([]route{
 		about: "Sets whether the agent takes conversations, in all their teams at once. The agent or someone acting for them " +
 			"can set it; the `Rondo-Actor` header records who did. When an agent becomes available again, no one else's " +
 			"turn changes, and the agent receives queued conversations in batches.",
-		refusals: []fsm.Reason{fsm.NotPermitted},
+		refusals: []store.Reason{store.NotPermitted},
 		call:     "/v1/agents/mallory/presence", sent: `{"status":"available"}`,
 	}},
 	{beats, "POST", "/v1/agents/{id}/heartbeat", "agents.presence", nil, takes[emptyBody, heartbeatView](beat), doc{
@@ -40,18 +41,18 @@ var agentRoutes = append([]route{
 		about: "Renews the agent's presence lease. Send it to any node, at the interval given in the response. If the agent " +
 			"became unavailable because the lease expired, the heartbeat makes them available again; otherwise it changes " +
 			"nothing. Agents can send their own heartbeats. Supervisors, admins, systems and connectors can send them for any agent.",
-		refusals: []fsm.Reason{fsm.NotPermitted},
+		refusals: []store.Reason{store.NotPermitted},
 		call:     "/v1/agents/mallory/heartbeat",
 	}},
 	{writes, "DELETE", "/v1/agents/{id}/presence/plan", "agents.presence", nil, does[fsm.DeletePlan](agents.changed), doc{
 		id: "deletePresencePlan", summary: "Cancel a planned presence change",
 		about:    "The agent's current presence does not change.",
-		refusals: []fsm.Reason{fsm.NotPermitted},
+		refusals: []store.Reason{store.NotPermitted},
 	}},
 	{writes, "DELETE", "/v1/agents/{id}/wrap-up", "agents.presence", nil, does[fsm.EndWrapUp](agents.changed), doc{
 		id: "endWrapUp", summary: "End an agent's wrap-up time",
 		about:    "The agent can be assigned conversations again immediately. Nothing changes if the agent is not in wrap-up.",
-		refusals: []fsm.Reason{fsm.NotPermitted, fsm.UpgradeUnfinished},
+		refusals: []store.Reason{store.NotPermitted, store.UpgradeUnfinished},
 		call:     "/v1/agents/mallory/wrap-up",
 	}},
 	{reads, "GET", "/v1/agents/{id}/presence/history", "agents.read", []string{"limit", "page_token"}, lists[presenceSpan](listPresence), doc{
@@ -81,13 +82,13 @@ var agentRoutes = append([]route{
 	{writes, "PUT", "/v1/agents/{id}", "agents.write", nil, agents.put(), doc{
 		id: "putAgent", summary: "Create or replace an agent", answers: okOrCreated,
 		about:    "A new agent is unavailable until their presence is set.",
-		refusals: []fsm.Reason{fsm.CollationVersion, fsm.LimitReached, fsm.NotPermitted},
+		refusals: []store.Reason{store.CollationVersion, store.LimitReached, store.NotPermitted},
 		call:     "/v1/agents/mallory", sent: `{"name":"Mallory P"}`,
 	}},
 	{writes, "PATCH", "/v1/agents/{id}", "agents.write", nil, agents.patch(), doc{
 		id: "patchAgent", summary: "Update an agent",
 		about:    patchText,
-		refusals: []fsm.Reason{fsm.CollationVersion, fsm.Outdated, fsm.NotPermitted},
+		refusals: []store.Reason{store.CollationVersion, store.Outdated, store.NotPermitted},
 		call:     "/v1/agents/mallory", sent: `{"skills":["vip"],"fields":{"desk":"4"}}`,
 	}},
 	{reads, "GET", "/v1/agents/{id}", "agents.read", nil, shows[agentView](getAgent), doc{
@@ -104,7 +105,7 @@ var agentRoutes = append([]route{
 		id: "deleteAgent", summary: "Delete an agent",
 		about: "Removes the agent from all teams, groups and lists. Their open conversations are requeued or stay assigned to " +
 			"them. Their contacts are redistributed if you set `to_agent` or `to_team`. If there are many, this finishes shortly after the response. " + removedText,
-		refusals: []fsm.Reason{fsm.InUse, fsm.UnknownReference, fsm.NotPermitted},
+		refusals: []store.Reason{store.InUse, store.UnknownReference, store.NotPermitted},
 		parameters: map[string]parameter{
 			"to_agent": {"The agent who gets the contacts, and their conversations as far as limits allow.", ""},
 			"to_team":  {"The team whose members share the contacts, and their conversations as far as limits allow.", ""},
@@ -114,16 +115,16 @@ var agentRoutes = append([]route{
 		id: "releaseAgent", summary: "Release an agent",
 		about: "Makes the agent unavailable, for example on a sick day, and either requeues their open conversations or " +
 			"leaves them assigned. If there are many, this finishes shortly after the response.",
-		refusals: []fsm.Reason{fsm.NotPermitted},
+		refusals: []store.Reason{store.NotPermitted},
 		call:     "/v1/agents/mallory/release", sent: `{"to":"requeue","reason":"sick"}`,
 	}},
 	{reads, "GET", "/v1/agents/{id}/notifications", "notifications.read", []string{"unread", "kind", "limit", "page_token"}, lists[notificationView](listNotifications), doc{
 		id: "listNotifications", summary: "List an agent's notifications", tag: "notifications",
 		about: "Returns notifications, newest first. `unread` is the total number of unread notifications. The newest 500 are " +
 			"retained for 30 days. A notification has the id of its event, so you can deduplicate it against the event stream. " + ownText,
-		refusals: []fsm.Reason{fsm.NotPermitted},
+		refusals: []store.Reason{store.NotPermitted},
 		parameters: map[string]parameter{
-			"kind":       {"Only notifications of this kind.", oneOf(fsm.NoticeKindNames())},
+			"kind":       {"Only notifications of this kind.", oneOf(store.NoticeKindNames())},
 			"page_token": {"The `next_page_token` of the previous page. Keep the filters the same.", ""},
 			"unread":     {"Only unread (`true`) or only read (`false`) notifications.", `{"type":"string","enum":["true","false"]}`},
 		},
@@ -132,19 +133,19 @@ var agentRoutes = append([]route{
 	{writes, "POST", "/v1/agents/{id}/notifications/read", "notifications.write", nil, does[fsm.ReadNotifications](viewUnread), doc{
 		id: "readNotifications", summary: "Mark notifications as read", tag: "notifications",
 		about:    "Marks the listed notifications as read, or all up to a given one. Notifications that are no longer retained are ignored. " + ownText,
-		refusals: []fsm.Reason{fsm.NotPermitted},
+		refusals: []store.Reason{store.NotPermitted},
 		call:     "/v1/agents/mallory/notifications/read", sent: `{"up_to":"1042.3"}`,
 	}},
 	{reads, "GET", "/v1/agents/{id}/preferences", "notifications.read", nil, shows[preferencesView](getPreferences), doc{
 		id: "getPreferences", summary: "Get notification preferences", tag: "notifications",
 		about:    ownText,
-		refusals: []fsm.Reason{fsm.NotPermitted},
+		refusals: []store.Reason{store.NotPermitted},
 		call:     "/v1/agents/mallory/preferences",
 	}},
 	{writes, "PUT", "/v1/agents/{id}/preferences", "notifications.write", nil, does[fsm.PutPreferences](changedPreferences), doc{
 		id: "putPreferences", summary: "Set notification preferences", tag: "notifications",
 		about:    "Omitted settings default to on, except `slack` and `email`. A notification that is off on every channel is not created. " + ownText,
-		refusals: []fsm.Reason{fsm.NotPermitted},
+		refusals: []store.Reason{store.NotPermitted},
 		call:     "/v1/agents/mallory/preferences", sent: `{"notifications":{"message_received":{"webhook":false}}}`,
 	}},
 }, agents.revisable().routes("mallory")...)
@@ -153,23 +154,23 @@ const ownText = "Agents can access their own notifications and preferences. Supe
 
 // sortByName adds the collation key of the agent's name to the command.
 func sortByName(_ *call, p *fsm.PutAgent) {
-	if utf8.RuneCountInString(p.Name) <= fsm.MaxNameRunes { // a longer name is rejected, so skip the work
+	if utf8.RuneCountInString(p.Name) <= store.MaxNameRunes { // a longer name is rejected, so skip the work
 		p.SortKey, p.Collation = cbor.ByteString(collation.Key(p.Name)), collation.Version
 	}
 }
 
 // An agentView is a person, shared account or bot that takes conversations.
 type agentView struct {
-	ID   fsm.AgentID `json:"id"`
-	Name string      `json:"name"`
-	Kind string      `json:"kind"` // Whether the agent is a person, a shared account or a bot.
+	ID   store.AgentID `json:"id"`
+	Name string        `json:"name"`
+	Kind string        `json:"kind"` // Whether the agent is a person, a shared account or a bot.
 	profileView
-	Limits   limitsView    `json:"limits"` // The agent's capacity across all teams and inboxes.
-	Presence presenceView  `json:"presence"`
-	Groups   []fsm.GroupID `json:"groups"`   // The ids of the agent's groups.
-	Teams    []fsm.TeamID  `json:"teams"`    // The ids of the agent's teams.
-	Open     int           `json:"open"`     // The number of open conversations assigned to the agent.
-	Revision uint64        `json:"revision"` // Increases with every change to this resource.
+	Limits   limitsView      `json:"limits"` // The agent's capacity across all teams and inboxes.
+	Presence presenceView    `json:"presence"`
+	Groups   []store.GroupID `json:"groups"`   // The ids of the agent's groups.
+	Teams    []store.TeamID  `json:"teams"`    // The ids of the agent's teams.
+	Open     int             `json:"open"`     // The number of open conversations assigned to the agent.
+	Revision uint64          `json:"revision"` // Increases with every change to this resource.
 
 	Warnings []warningView `json:"warnings,omitempty"` // Warnings about the change. Omitted if there are none.
 }
@@ -187,7 +188,7 @@ type profileView struct {
 	Fields      map[string]string `json:"fields"` // Custom fields.
 }
 
-func viewProfile(row fsm.Agent) profileView {
+func viewProfile(row store.Agent) profileView {
 	view := profileView{
 		Email: orNull(row.Email), Role: row.Role.String(), Onboarded: !row.Pending,
 		Languages: orEmpty(row.Languages), Regions: orEmpty(row.Regions), Skills: orEmpty(row.Skills), SkillLevels: viewSkillLevels(row),
@@ -199,7 +200,7 @@ func viewProfile(row fsm.Agent) profileView {
 	return view
 }
 
-func viewSkillLevels(row fsm.Agent) map[string]uint8 {
+func viewSkillLevels(row store.Agent) map[string]uint8 {
 	levels := make(map[string]uint8, len(row.SkillLevels))
 	for _, has := range row.SkillLevels {
 		levels[has.Skill] = has.Level
@@ -207,7 +208,7 @@ func viewSkillLevels(row fsm.Agent) map[string]uint8 {
 	return levels
 }
 
-func viewAgent(v *fsm.State, row fsm.Agent) agentView {
+func viewAgent(v *store.State, row store.Agent) agentView {
 	return agentView{
 		ID: row.ID, Name: row.Name, Kind: row.Kind.String(), profileView: viewProfile(row), Groups: groupsOf(v, row.Handle),
 		Limits:   viewLimits(row.Limits),
@@ -216,8 +217,8 @@ func viewAgent(v *fsm.State, row fsm.Agent) agentView {
 	}
 }
 
-func teamsOf(v *fsm.State, agent fsm.AgentHandle) []fsm.TeamID {
-	teams := []fsm.TeamID{}
+func teamsOf(v *store.State, agent store.AgentHandle) []store.TeamID {
+	teams := []store.TeamID{}
 	for h := range v.Members.TeamsOf(agent) {
 		team, _ := v.Teams.Get(h)
 		teams = append(teams, team.ID)
@@ -238,8 +239,8 @@ func listAgents(a *api, c *call) (answer, error) {
 	switch {
 	case err != nil:
 		return answer{}, err
-	case searched && (q == "" || utf8.RuneCountInString(q) > fsm.MaxNameRunes || !utf8.ValidString(q)):
-		return answer{}, invalid(inQuery("q", "out_of_range", "must be a name prefix of 1 to "+strconv.Itoa(fsm.MaxNameRunes)+" characters"))
+	case searched && (q == "" || utf8.RuneCountInString(q) > store.MaxNameRunes || !utf8.ValidString(q)):
+		return answer{}, invalid(inQuery("q", "out_of_range", "must be a name prefix of 1 to "+strconv.Itoa(store.MaxNameRunes)+" characters"))
 	case searched && l.by == sortID:
 		return answer{}, invalid(inQuery("sort", "unexpected", "results for q are sorted by name; omit sort, or use name or -name"))
 	}
@@ -272,13 +273,13 @@ func newSearch(q string) search {
 	return search{prefix: string(collation.Prefix(q))}
 }
 
-func (s search) keep(row fsm.Agent) bool {
+func (s search) keep(row store.Agent) bool {
 	return s.digits == "" || strings.HasPrefix(fold.Text(row.Name), s.digits)
 }
 
 // within stops iterating at the first name without the prefix.
-func (s search) within(rows iter.Seq[fsm.Agent]) iter.Seq[fsm.Agent] {
-	return func(yield func(fsm.Agent) bool) {
+func (s search) within(rows iter.Seq[store.Agent]) iter.Seq[store.Agent] {
+	return func(yield func(store.Agent) bool) {
 		for row := range rows {
 			if !strings.HasPrefix(string(row.SortKey), s.prefix) || !yield(row) {
 				return
@@ -292,8 +293,8 @@ const beyond = "\xff\xff\xff"
 
 // agentsByName iterates over the agents that match s. The page token holds the last agent's sort
 // key and handle, so renaming that agent does not move the position.
-func agentsByName(v *fsm.State, l listQuery, s search) (rowsOf[fsm.Agent], error) {
-	key, handle := s.prefix, fsm.AgentHandle(0)
+func agentsByName(v *store.State, l listQuery, s search) (rowsOf[store.Agent], error) {
+	key, handle := s.prefix, store.AgentHandle(0)
 	if l.falling && s.prefix != "" {
 		key, handle = s.prefix+beyond, 1
 	}
@@ -301,14 +302,14 @@ func agentsByName(v *fsm.State, l listQuery, s search) (rowsOf[fsm.Agent], error
 		text, err := base64.RawURLEncoding.DecodeString(l.after[0])
 		number, errNumber := strconv.ParseUint(l.after[1], 10, 32)
 		if err != nil || errNumber != nil || number == 0 {
-			return rowsOf[fsm.Agent]{}, badToken()
+			return rowsOf[store.Agent]{}, badToken()
 		}
-		key, handle = string(text), fsm.AgentHandle(number)
+		key, handle = string(text), store.AgentHandle(number)
 	}
-	return rowsOf[fsm.Agent]{
+	return rowsOf[store.Agent]{
 		rows: s.within(v.Agents.ByName(key, handle, l.falling)),
 		keep: s.keep,
-		token: func(row fsm.Agent) pageToken {
+		token: func(row store.Agent) pageToken {
 			return l.token(base64.RawURLEncoding.EncodeToString([]byte(row.SortKey)), strconv.FormatUint(uint64(row.Handle), 10))
 		},
 		view: agents.item(v),
@@ -325,9 +326,9 @@ func getAgent(a *api, c *call) (answer, error) {
 	if row, ok := agents.find(c, v, id); ok {
 		return show(v, viewAgent(v, row))
 	}
-	err = absent(v, fsm.NounAgent.String(), id)
+	err = absent(v, store.NounAgent.String(), id)
 	var p *problem
-	if row, _ := fsm.EverAgent(v, fsm.AgentID(id)); row.Removed && errors.As(err, &p) {
+	if row, _ := store.EverAgent(v, store.AgentID(id)); row.Removed && errors.As(err, &p) {
 		p.body.Errors = []fieldError{inQuery("id", "deleted", "the agent was deleted; PUT with this id restores them")}
 	}
 	return answer{}, err

@@ -14,6 +14,7 @@ import (
 
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/query/report"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/auth/keyring"
 	"github.com/rondohq/rondo/httpapi/auth/openid"
 	"github.com/rondohq/rondo/httpapi/egress"
@@ -28,7 +29,7 @@ type Cluster interface {
 	// Read returns an immutable view that is at least as new as minIndex. The read is
 	// linearizable, using a read fence, unless stale is true, in which case it uses this node's
 	// local state.
-	Read(ctx context.Context, stale bool, minIndex uint64) (*fsm.State, error)
+	Read(ctx context.Context, stale bool, minIndex uint64) (*store.State, error)
 
 	// Changed returns a channel that is closed when this node next applies an entry. Call it
 	// before View(0) so that no change is missed.
@@ -59,16 +60,16 @@ type Cluster interface {
 // A Viewer provides this node's local state without contacting other nodes.
 type Viewer interface {
 	// View returns a view at least as new as index, which this node must have applied.
-	View(index uint64) *fsm.State
+	View(index uint64) *store.State
 
 	// Borrow is like View, but the caller calls giveBack exactly once when done. This saves a
 	// lightly loaded node one clone per write. After giveBack the state, its tables and its
 	// iterators may change, but rows already read do not. Never calling giveBack costs one
 	// clone.
-	Borrow(index uint64) (s *fsm.State, giveBack func())
+	Borrow(index uint64) (s *store.State, giveBack func())
 
 	// Copy returns a private, mutable copy of View(0). Changes to it do not affect the cluster.
-	Copy() *fsm.State
+	Copy() *store.State
 }
 
 // A Proposer submits commands to the cluster.
@@ -77,12 +78,12 @@ type Proposer interface {
 	// returns a Raft index that this node has applied and that is at or after the item's entry.
 	// An Unavailable error means that there is no outcome. Propose returns no later than the end
 	// of ctx.
-	Propose(ctx context.Context, it fsm.Item) (fsm.Outcome, uint64, error)
+	Propose(ctx context.Context, it fsm.Item) (store.Outcome, uint64, error)
 
 	// ProposeInOrder proposes several items of one caller, which take effect in order. It calls
 	// told for each item, also in order. A rejection does not stop later items. If an item has
 	// no outcome, later items take effect only if they were sent together with it.
-	ProposeInOrder(ctx context.Context, items []fsm.Item, told func(fsm.Outcome, uint64, error))
+	ProposeInOrder(ctx context.Context, items []fsm.Item, told func(store.Outcome, uint64, error))
 }
 
 // Unavailable is implemented by the errors of Propose and Read.
@@ -198,7 +199,7 @@ type Trust struct {
 type Copies struct {
 	// WriteSnapshot writes a view as a restorable snapshot. It is called for one download at a
 	// time. Default: the route returns 404.
-	WriteSnapshot func(io.Writer, *fsm.State) error
+	WriteSnapshot func(io.Writer, *store.State) error
 
 	Backups Backups // nil: backups are off
 
@@ -322,7 +323,7 @@ func New(o Options) (http.Handler, error) {
 	a.rates = newRates(o.Rates, a.meter)
 	a.neighbourhood = newNeighbourhood(o.Trust)
 	if o.Stopping.Done() != nil { // otherwise the goroutine would leak
-		go a.ledger.Follow(o.Stopping, func() *fsm.State { return o.Cluster.View(0) })
+		go a.ledger.Follow(o.Stopping, func() *store.State { return o.Cluster.View(0) })
 	}
 	routes := a.router()
 	a.open(routes)

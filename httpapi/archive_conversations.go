@@ -13,6 +13,7 @@ import (
 	"github.com/hashicorp/go-hclog"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/leaderloop"
 )
 
@@ -36,7 +37,7 @@ const (
 
 // A KeepCopies durably and atomically stores the output of write, which describes conversations
 // of v. It may call write more than once.
-type KeepCopies func(ctx context.Context, v *fsm.State, write func(io.Writer) error) error
+type KeepCopies func(ctx context.Context, v *store.State, write func(io.Writer) error) error
 
 // ArchiveConversations archives expired closed conversations and then deletes them, if the
 // retention settings ask for archiving. It works only while this node is the leader. If the
@@ -90,7 +91,7 @@ func (a *archivist) look(ctx context.Context) (rest time.Duration) {
 }
 
 // leaversOf returns the conversations for the next archive file, or nil if none is due.
-func leaversOf(v *fsm.State) (list []fsm.ArchivedConversation) {
+func leaversOf(v *store.State) (list []fsm.ArchivedConversation) {
 	if !v.Settings.Retention.Archived {
 		return nil
 	}
@@ -151,8 +152,8 @@ type archivedView struct {
 // leftOut marks a field that is always nil and hides the embedded view's field of the same name.
 type leftOut struct{}
 
-func viewArchived(v *fsm.State, row fsm.Conversation) archivedView {
-	view := archivedView{conversationView: viewConversation(v, row), Decisions: []decisionView{}, Truncated: fsm.Truncated(v, row)}
+func viewArchived(v *store.State, row store.Conversation) archivedView {
+	view := archivedView{conversationView: viewConversation(v, row), Decisions: []decisionView{}, Truncated: store.Truncated(v, row)}
 	for rec := range v.History(row) {
 		if rec.Decision == nil {
 			continue
@@ -166,7 +167,7 @@ func viewArchived(v *fsm.State, row fsm.Conversation) archivedView {
 }
 
 // writeConversations writes one JSON line per conversation, with the id first.
-func writeConversations(w io.Writer, v *fsm.State, list []fsm.ArchivedConversation) error {
+func writeConversations(w io.Writer, v *store.State, list []fsm.ArchivedConversation) error {
 	for _, one := range list {
 		row, ok := v.Conversations.Get(one.Conversation)
 		if !ok {

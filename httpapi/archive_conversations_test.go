@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // An attic keeps copies in memory.
@@ -22,7 +22,7 @@ type attic struct {
 	fail   error
 }
 
-func (a *attic) keep(_ context.Context, _ *fsm.State, write func(io.Writer) error) error {
+func (a *attic) keep(_ context.Context, _ *store.State, write func(io.Writer) error) error {
 	var b bytes.Buffer
 	if err := write(&b); err != nil || a.fail != nil {
 		return errors.Join(err, a.fail)

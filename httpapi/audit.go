@@ -12,7 +12,7 @@ import (
 
 	"github.com/gorilla/mux"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/auth/audit"
 	"github.com/rondohq/rondo/httpapi/auth/openid"
 )
@@ -76,7 +76,7 @@ func (u *auditor) note(header http.Header, r *http.Request, c *call, got answer)
 		e.Index, _ = strconv.ParseUint(header.Get("Rondo-Index"), 10, 64)
 		e.Index = cmp.Or(e.Index, v.Index) // HTML pages have no index
 	}
-	if e.Key = c.key.Text; c.key.Source != fsm.KeyMinted {
+	if e.Key = c.key.Text; c.key.Source != store.KeyMinted {
 		e.Key = audit.Conceal(v.ClusterID, e.Key)
 	}
 	vars := c.path
@@ -116,9 +116,9 @@ func auditOutcome(c *call, got answer) string {
 
 // auditActor returns the actor name to record. Known agents appear verbatim, even if the id is
 // an email address. Other names are chosen by the caller, so they pass through audit.Conceal.
-func auditActor(v *fsm.State, name string) string {
+func auditActor(v *store.State, name string) string {
 	kind, id, _ := strings.Cut(cmp.Or(name, anonymous), ":")
-	if _, known := fsm.EverAgent(v, fsm.AgentID(id)); kind == "agent" && known {
+	if _, known := store.EverAgent(v, store.AgentID(id)); kind == "agent" && known {
 		return name
 	}
 	return kind + ":" + audit.Conceal(v.ClusterID, id)

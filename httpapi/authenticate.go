@@ -13,6 +13,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/auth/openid"
 	"github.com/rondohq/rondo/httpapi/auth/password"
 )
@@ -36,7 +37,7 @@ const (
 type AccessOptions struct {
 	// OwnerKey is the hash of a secret that gives this machine's owner full access, regardless
 	// of access control. Zero means none.
-	OwnerKey fsm.SecretHash
+	OwnerKey store.SecretHash
 
 	// NearbyOnly rejects remote requests without a token while access control is off.
 	NearbyOnly bool
@@ -54,10 +55,10 @@ type AccessOptions struct {
 
 // Monitors lists the tokens that may use the monitoring routes (route.monitors), by the hashes of
 // their secrets. A nil list means that access control is off.
-type Monitors map[fsm.SecretHash]fsm.TokenID
+type Monitors map[store.SecretHash]store.TokenID
 
 // MonitorsOf returns the Monitors of a state.
-func MonitorsOf(v *fsm.State) Monitors {
+func MonitorsOf(v *store.State) Monitors {
 	if !v.Settings.Access {
 		return nil
 	}
@@ -89,7 +90,7 @@ type authState struct {
 
 // A cachedView is the state that requests are authenticated against.
 type cachedView struct {
-	state    *fsm.State
+	state    *store.State
 	recalled Monitors // see Recall; read before state, so that a nil list never comes with an outdated state
 	at       time.Time
 }
@@ -102,7 +103,7 @@ func newAuthState(a *api, o AccessOptions) *authState {
 }
 
 // view returns a state no older than knownFor.
-func (d *authState) view() *fsm.State {
+func (d *authState) view() *store.State {
 	v, _ := d.known()
 	return v
 }
@@ -115,7 +116,7 @@ func (d *authState) controlled() bool {
 }
 
 // known returns the view, and the result of Recall that belongs to it.
-func (d *authState) known() (*fsm.State, Monitors) {
+func (d *authState) known() (*store.State, Monitors) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if now := time.Now(); d.state == nil || now.Sub(d.at) > knownFor {
@@ -132,7 +133,7 @@ func (d *authState) known() (*fsm.State, Monitors) {
 }
 
 // newest returns the current local state.
-func (d *authState) newest() *fsm.State {
+func (d *authState) newest() *store.State {
 	d.forget()
 	return d.view()
 }
@@ -140,13 +141,13 @@ func (d *authState) newest() *fsm.State {
 // certain returns a state that includes every acknowledged write, so that a client who signed in
 // on one node can call another immediately. If the other nodes do not respond, it falls back to
 // the local state.
-func (d *authState) certain() *fsm.State {
+func (d *authState) certain() *store.State {
 	v, _ := d.confirmed(touchTimeout)
 	return v
 }
 
 // confirmed is like certain, but also returns an error if the other nodes did not respond.
-func (d *authState) confirmed(within time.Duration) (*fsm.State, error) {
+func (d *authState) confirmed(within time.Duration) (*store.State, error) {
 	ctx, cancel := context.WithTimeout(d.api.stopping, within)
 	defer cancel()
 	_, err := d.api.cluster.Read(ctx, false, 0)
@@ -161,11 +162,11 @@ func (d *authState) forget() {
 }
 
 // noteUse periodically records in the cluster that a token or session is in use.
-func (d *authState) noteUse(v *fsm.State, p Principal) {
+func (d *authState) noteUse(v *store.State, p Principal) {
 	usedMs, often := p.token.UsedMs, useNoted
-	var note fsm.Command = fsm.NoteTokens{IDs: []fsm.TokenID{p.token.ID}}
+	var note fsm.Command = fsm.NoteTokens{IDs: []store.TokenID{p.token.ID}}
 	if p.session != nil {
-		usedMs, often, note = p.session.UsedMs, sessionNoted, fsm.NoteSessions{Marks: []fsm.SessionMark{fsm.MarkOf(p.hash)}}
+		usedMs, often, note = p.session.UsedMs, sessionNoted, fsm.NoteSessions{Marks: []store.SessionMark{store.MarkOf(p.hash)}}
 	}
 	if v.NowMs-usedMs < often.Milliseconds() {
 		return
@@ -192,7 +193,7 @@ const nodePrincipal = "system:node"
 // ofNode wraps a command that originates on this node in an item with a generated idempotency
 // key.
 func ofNode(c fsm.Command, principal string) fsm.Item {
-	return fsm.NewItem(c, principal, "", fsm.IdempotencyKey{Source: fsm.KeyMinted, Text: mintedPrefix + uuid.NewString()})
+	return fsm.NewItem(c, principal, "", store.IdempotencyKey{Source: store.KeyMinted, Text: mintedPrefix + uuid.NewString()})
 }
 
 // noteStranger records a caller without a token, so that an admin can see who access control

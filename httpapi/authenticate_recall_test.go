@@ -6,13 +6,13 @@ import (
 	"net/http"
 	"testing"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // A quorumless is a node whose linearizable reads fail.
 type quorumless struct{ *machine }
 
-func (q *quorumless) Read(ctx context.Context, stale bool, index uint64) (*fsm.State, error) {
+func (q *quorumless) Read(ctx context.Context, stale bool, index uint64) (*store.State, error) {
 	if !stale {
 		return nil, errors.New("no quorum")
 	}

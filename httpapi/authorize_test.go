@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/auth/secret"
 )
 
@@ -29,7 +29,7 @@ func (c *accessScene) expect(by, request string, status int, texts ...string) {
 
 // A carelessView is the response of a route whose author has not thought about access.
 type carelessView struct {
-	IDs      []fsm.ConversationID        `json:"ids"`
+	IDs      []store.ConversationID      `json:"ids"`
 	ByID     map[string]conversationView `json:"by_id"`
 	Rows     []any                       `json:"rows"`
 	Agent    agentView                   `json:"agent"`
@@ -48,7 +48,7 @@ func careless(a *api, c *call) (answer, error) {
 	view.Customer = &struct {
 		Contact string `json:"contact"`
 	}{personOfB}
-	for _, id := range []fsm.ConversationID{"zq-talk-a", talkOfB} {
+	for _, id := range []store.ConversationID{"zq-talk-a", talkOfB} {
 		row, _ := v.Conversations.ByID(id)
 		view.IDs, view.ByID[string(id)] = append(view.IDs, id), viewConversation(v, row)
 		view.Rows = append(view.Rows, struct {
@@ -230,7 +230,7 @@ func TestWaitingReadLosesAccess(t *testing.T) {
 // leaderless is a node that cannot reach the leader.
 type leaderless struct{ *machine }
 
-func (l leaderless) Read(ctx context.Context, stale bool, minIndex uint64) (*fsm.State, error) {
+func (l leaderless) Read(ctx context.Context, stale bool, minIndex uint64) (*store.State, error) {
 	if !stale {
 		return nil, trouble{"no_leader", outcomeRejected, 0}
 	}

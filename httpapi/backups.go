@@ -6,7 +6,7 @@ import (
 	"net/http"
 	"time"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 var backupRoutes = []route{
@@ -21,7 +21,7 @@ var backupRoutes = []route{
 		about: "Starts a backup on the responding node and returns immediately. The backup contains every write acknowledged " +
 			"before the request, and goes to every destination in that node's configuration. Get the backup by name to " +
 			"follow its progress.",
-		refusals: []fsm.Reason{"no_backups", "backup_busy", "backups_held"}, call: "/v1/backups", answers: []int{http.StatusAccepted},
+		refusals: []store.Reason{"no_backups", "backup_busy", "backups_held"}, call: "/v1/backups", answers: []int{http.StatusAccepted},
 	}},
 	{operates, "GET", "/v1/backups/{name}", "backups.read", nil, shows[BackupRun](getBackupRun), doc{
 		id: "getBackupRun", summary: "Get backup progress", tag: "cluster",
@@ -32,7 +32,7 @@ var backupRoutes = []route{
 		id: "verifyBackup", summary: "Verify a backup", tag: "cluster",
 		about: "Starts reading the backup back from every destination that has it, and returns immediately. For an encrypted " +
 			"backup only the checksum is compared, because the node does not have the decryption key.",
-		refusals: []fsm.Reason{"no_backups", "backup_busy", "place_failed"}, answers: []int{http.StatusAccepted},
+		refusals: []store.Reason{"no_backups", "backup_busy", "place_failed"}, answers: []int{http.StatusAccepted},
 		call: "/v1/backups/rondo-20261223T030000Z-4f2a91c3-123456.snapshot/verify",
 	}},
 }
@@ -155,7 +155,7 @@ func getBackupRun(a *api, c *call) (answer, error) {
 	}
 	run, ok := b.Run(c.path["name"])
 	if !ok {
-		return answer{}, newProblem(http.StatusNotFound, string(fsm.NotFound), refusals[fsm.NotFound].title,
+		return answer{}, newProblem(http.StatusNotFound, string(store.NotFound), refusals[store.NotFound].title,
 			"this node has not created or verified a backup with this name since it started; use GET /v1/backups to list stored backups")
 	}
 	return answer{status: http.StatusOK, body: run}, nil

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 var batchRoutes = []route{
@@ -155,7 +155,7 @@ func mayStandInBatch(rt *route) bool { return rt.kind == writes || rt.kind == me
 
 // A proposed is the result of proposing a line's item.
 type proposed struct {
-	outcome fsm.Outcome
+	outcome store.Outcome
 	index   uint64
 	err     error
 }

@@ -3,7 +3,7 @@ package httpapi
 import (
 	"time"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 const (
@@ -36,7 +36,7 @@ func (c *company) present(a *api) bool {
 }
 
 // note must be called with the outcome of each batch command, in order.
-func (c *company) note(out fsm.Outcome) {
+func (c *company) note(out store.Outcome) {
 	if out.Replayed { // a replay carries the original sequence number
 		c.loseTrack()
 		return

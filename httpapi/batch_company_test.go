@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // callUnderWay is a cluster in which a single call takes as long as the test wants.
@@ -21,7 +22,7 @@ type callUnderWay struct {
 	sequences  []int // how many commands were proposed at once
 }
 
-func (c *callUnderWay) ProposeInOrder(ctx context.Context, items []fsm.Item, told func(fsm.Outcome, uint64, error)) {
+func (c *callUnderWay) ProposeInOrder(ctx context.Context, items []fsm.Item, told func(store.Outcome, uint64, error)) {
 	c.sequences = append(c.sequences, len(items))
 	if c.elsewhere {
 		c.apply(ofNode(fsm.PutContact{ID: "elsewhere", Name: "E"}, "system:other"))
@@ -29,7 +30,7 @@ func (c *callUnderWay) ProposeInOrder(ctx context.Context, items []fsm.Item, tol
 	c.machine.ProposeInOrder(ctx, items, told)
 }
 
-func (c *callUnderWay) Propose(ctx context.Context, it fsm.Item) (fsm.Outcome, uint64, error) {
+func (c *callUnderWay) Propose(ctx context.Context, it fsm.Item) (store.Outcome, uint64, error) {
 	close(c.begun)
 	<-c.end
 	return c.machine.Propose(ctx, it)

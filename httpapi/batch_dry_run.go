@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // A dry run is a batch whose lines run through their usual handlers and Apply, but on a private
@@ -89,40 +90,42 @@ func (s *batchStream) endDryRun() { s.api.dryRuns.Add(-1) }
 // A scratchCluster applies proposals to a private state. It is not safe for concurrent use.
 type scratchCluster struct {
 	Cluster // for the node's health and membership only
-	state   *fsm.State
+	state   *store.State
 	writes  int
 }
 
 // Propose implements Proposer.
-func (c *scratchCluster) Propose(_ context.Context, it fsm.Item) (fsm.Outcome, uint64, error) {
+func (c *scratchCluster) Propose(_ context.Context, it fsm.Item) (store.Outcome, uint64, error) {
 	if c.writes++; c.writes > maxDryRunWrites {
-		return fsm.Outcome{}, 0, tooLarge(fmt.Sprintf("a dry run is limited to %d writes; split the input", maxDryRunWrites))
+		return store.Outcome{}, 0, tooLarge(fmt.Sprintf("a dry run is limited to %d writes; split the input", maxDryRunWrites))
 	}
 	outcomes, err := fsm.Rehearse(c.state, it)
 	if err != nil {
-		return fsm.Outcome{}, 0, fmt.Errorf("dry-run command: %w", err)
+		return store.Outcome{}, 0, fmt.Errorf("dry-run command: %w", err)
 	}
 	return outcomes[0], c.state.Index, nil
 }
 
 // ProposeInOrder implements Proposer.
-func (c *scratchCluster) ProposeInOrder(ctx context.Context, items []fsm.Item, told func(fsm.Outcome, uint64, error)) {
+func (c *scratchCluster) ProposeInOrder(ctx context.Context, items []fsm.Item, told func(store.Outcome, uint64, error)) {
 	for _, it := range items {
 		told(c.Propose(ctx, it))
 	}
 }
 
 // Read implements Cluster.
-func (c *scratchCluster) Read(context.Context, bool, uint64) (*fsm.State, error) { return c.state, nil }
+func (c *scratchCluster) Read(context.Context, bool, uint64) (*store.State, error) {
+	return c.state, nil
+}
 
 // Applied implements Cluster.
 func (c *scratchCluster) Applied() uint64 { return c.state.Index }
 
 // View implements Viewer.
-func (c *scratchCluster) View(uint64) *fsm.State { return c.state }
+func (c *scratchCluster) View(uint64) *store.State { return c.state }
 
 // Borrow implements Viewer.
-func (c *scratchCluster) Borrow(uint64) (*fsm.State, func()) { return c.state, func() {} }
+func (c *scratchCluster) Borrow(uint64) (*store.State, func()) { return c.state, func() {} }
 
 // Copy implements Viewer.
-func (c *scratchCluster) Copy() *fsm.State { return c.state.Clone() }
+func (c *scratchCluster) Copy() *store.State { return c.state.Clone() }

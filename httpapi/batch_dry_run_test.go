@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 func TestDryRunSeesItsOwnWritesAndChangesNothing(t *testing.T) {
@@ -50,8 +51,8 @@ func TestDryRunWithoutAValueIsNoRealRun(t *testing.T) {
 }
 
 func TestDryRunWriteLimit(t *testing.T) {
-	c := &scratchCluster{state: fsm.NewState(), writes: maxDryRunWrites - 1}
-	item := fsm.NewItem(fsm.DeleteAgent{ID: "ann"}, "system:test", "", fsm.IdempotencyKey{Source: fsm.KeyMinted, Text: "k"})
+	c := &scratchCluster{state: store.NewState(), writes: maxDryRunWrites - 1}
+	item := fsm.NewItem(fsm.DeleteAgent{ID: "ann"}, "system:test", "", store.IdempotencyKey{Source: store.KeyMinted, Text: "k"})
 	if _, _, err := c.Propose(t.Context(), item); err != nil {
 		t.Fatalf("the last write within the limit: %v", err)
 	}

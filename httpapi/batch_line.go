@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // A batchCall is one line of a batch: a write request, as it would be sent on its own.
@@ -124,19 +125,19 @@ func (l *batchLine) aim(asked batchCall) error {
 
 // keyOf returns the line's idempotency key: its own, one derived from the batch's key, or a
 // generated one.
-func (l *batchLine) keyOf(own string) (fsm.IdempotencyKey, error) {
+func (l *batchLine) keyOf(own string) (store.IdempotencyKey, error) {
 	c, s := l.call, l.stream
 	switch {
 	case c.route.kind == messages && own != "":
-		return fsm.IdempotencyKey{}, invalid(inBody("/key", "unexpected", "messages are deduplicated by their id; omit the key"))
+		return store.IdempotencyKey{}, invalid(inBody("/key", "unexpected", "messages are deduplicated by their id; omit the key"))
 	case c.route.kind == messages:
-		return fsm.IdempotencyKey{}, nil
+		return store.IdempotencyKey{}, nil
 	case own == "" && s.key == "":
 		return keyFrom(nil, c.principal, time.Now())
 	case own == "":
 		own = fmt.Sprintf("%s.%d", s.key, l.number)
 	case !isKey(own):
-		return fsm.IdempotencyKey{}, invalid(inBody("/key", "format", fmt.Sprintf("must be 1 to %d visible ASCII characters, such as a UUID", maxKeyBytes)))
+		return store.IdempotencyKey{}, invalid(inBody("/key", "format", fmt.Sprintf("must be 1 to %d visible ASCII characters, such as a UUID", maxKeyBytes)))
 	}
 	return keyFrom([]string{own}, c.principal, time.Now())
 }
@@ -196,10 +197,10 @@ func (l *batchLine) look() error {
 }
 
 // carry proposes an item, preserving the order of the lines.
-func (l *batchLine) carry(ctx context.Context, item fsm.Item) (fsm.Outcome, uint64, error) {
+func (l *batchLine) carry(ctx context.Context, item fsm.Item) (store.Outcome, uint64, error) {
 	var p proposed
 	if l.alone {
-		l.stream.api.cluster.ProposeInOrder(ctx, []fsm.Item{item}, func(out fsm.Outcome, index uint64, err error) { p = proposed{out, index, err} })
+		l.stream.api.cluster.ProposeInOrder(ctx, []fsm.Item{item}, func(out store.Outcome, index uint64, err error) { p = proposed{out, index, err} })
 	} else {
 		l.asks <- &item
 		p = <-l.told

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // A batchStream is a batch in progress.
@@ -283,7 +284,7 @@ func (t *batchSequence) carry(ctx context.Context, a *api) (failed error) {
 	ctx, cancel := context.WithTimeout(ctx, a.timeout)
 	defer cancel()
 	at := 0
-	a.cluster.ProposeInOrder(ctx, t.items, func(out fsm.Outcome, index uint64, err error) {
+	a.cluster.ProposeInOrder(ctx, t.items, func(out store.Outcome, index uint64, err error) {
 		var u Unavailable
 		if err != nil && (!errors.As(err, &u) || u.Code() != codeTooLarge) {
 			failed = err

@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/limit/ratelimit"
 	"github.com/rondohq/rondo/httpapi/pipehttp"
 )
@@ -66,7 +67,7 @@ func TestBatchKeepsOrder(t *testing.T) {
 	const rounds = 100
 	numbers := map[string]int{} // of lines, by their keys as the log has them
 	for line := range 6*rounds + 1 {
-		key := fsm.IdempotencyKey{Source: fsm.KeyClient, Scope: anonymous, Text: fmt.Sprint("k.", line)}
+		key := store.IdempotencyKey{Source: store.KeyClient, Scope: anonymous, Text: fmt.Sprint("k.", line)}
 		numbers[string(fsm.NewItem(fsm.PutGroup{}, "", "", key).Key)] = line
 	}
 	for i := range rounds {

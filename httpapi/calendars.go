@@ -8,6 +8,7 @@ import (
 
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/input/hours"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/auth/keyring"
 )
 
@@ -20,7 +21,7 @@ var calendarRoutes = []route{
 		about: "Subscribes to an iCalendar feed, as published by Google, Outlook and others. During an out-of-office event, " +
 			"the agent is `away` until the event ends. A presence that the agent sets during the event takes precedence. " +
 			"The leader polls the feed every 15 minutes.",
-		refusals: []fsm.Reason{fsm.NotPermitted, fsm.UpgradeUnfinished},
+		refusals: []store.Reason{store.NotPermitted, store.UpgradeUnfinished},
 		call:     "/v1/agents/mallory/calendar", sent: `{"url":"https://calendar.example.com/private-1f3a/basic.ics","zone":"Europe/Berlin"}`,
 	}},
 	{reads, "GET", "/v1/agents/{id}/calendar", "agents.read", nil, shows[calendarView](getCalendar), doc{
@@ -31,25 +32,25 @@ var calendarRoutes = []route{
 	{writes, "DELETE", "/v1/agents/{id}/calendar", "agents.presence", nil, does[fsm.DeleteCalendar](changedCalendar), doc{
 		id: "deleteCalendar", summary: "Delete an agent's calendar", tag: "agents",
 		about:    "Also ends any absence that came from the calendar.",
-		refusals: []fsm.Reason{fsm.NotPermitted, fsm.UpgradeUnfinished},
+		refusals: []store.Reason{store.NotPermitted, store.UpgradeUnfinished},
 		call:     "/v1/agents/mallory/calendar",
 	}},
 }
 
 // A calendarView is the status of an agent's calendar.
 type calendarView struct {
-	Agent   fsm.AgentID `json:"agent"`     // The agent's id.
-	Host    *string     `json:"host"`      // The feed's host; null if the agent has no calendar.
-	Zone    *string     `json:"zone"`      // The time zone for all-day events.
-	SetMs   moment      `json:"set_at"`    // When the calendar was set.
-	FromMs  moment      `json:"out_since"` // When the current absence began; null if there is none.
-	UntilMs moment      `json:"out_until"` // When the current absence ends.
-	Reason  *string     `json:"reason"`    // The error code if the feed cannot be read; null if it can, or has not been polled yet.
-	Detail  *string     `json:"detail"`    // A human-readable description of the error, and what to do.
-	Failed  moment      `json:"failed_at"` // When reading began to fail.
+	Agent   store.AgentID `json:"agent"`     // The agent's id.
+	Host    *string       `json:"host"`      // The feed's host; null if the agent has no calendar.
+	Zone    *string       `json:"zone"`      // The time zone for all-day events.
+	SetMs   moment        `json:"set_at"`    // When the calendar was set.
+	FromMs  moment        `json:"out_since"` // When the current absence began; null if there is none.
+	UntilMs moment        `json:"out_until"` // When the current absence ends.
+	Reason  *string       `json:"reason"`    // The error code if the feed cannot be read; null if it can, or has not been polled yet.
+	Detail  *string       `json:"detail"`    // A human-readable description of the error, and what to do.
+	Failed  moment        `json:"failed_at"` // When reading began to fail.
 }
 
-func viewCalendar(agent fsm.Agent) calendarView {
+func viewCalendar(agent store.Agent) calendarView {
 	if agent.Calendar == nil {
 		return calendarView{Agent: agent.ID}
 	}
@@ -66,7 +67,7 @@ func getCalendar(a *api, c *call) (answer, error) {
 }
 
 func changedCalendar(d done) (calendarView, error) {
-	agent, _ := d.view.Agents.Get(fsm.AgentHandle(d.Subject.Handle))
+	agent, _ := d.view.Agents.Get(store.AgentHandle(d.Subject.Handle))
 	return viewCalendar(agent), nil
 }
 
@@ -110,10 +111,10 @@ func sealCalendar(a *api, c fsm.PutCalendar) (fsm.PutCalendar, error) {
 }
 
 // calendarPlace returns the context that the encrypted URL is bound to. It decrypts in no other.
-func calendarPlace(agent fsm.AgentID) string { return "agent/" + string(agent) + "/calendar" }
+func calendarPlace(agent store.AgentID) string { return "agent/" + string(agent) + "/calendar" }
 
 // CalendarAddress decrypts the URL of an agent's calendar.
-func CalendarAddress(keys *keyring.Keys, agent fsm.Agent) (string, error) {
+func CalendarAddress(keys *keyring.Keys, agent store.Agent) (string, error) {
 	text, err := keys.Open(calendarPlace(agent.ID), agent.Calendar.Address)
 	if err != nil {
 		return "", fmt.Errorf("decrypt calendar URL of agent %s: %w", agent.ID, err)

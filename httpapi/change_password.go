@@ -6,6 +6,7 @@ import (
 	"net/http"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/auth/password"
 )
 
@@ -17,7 +18,7 @@ type passwordChangeBody struct {
 
 // A passwordChangedView is the confirmation of a password change.
 type passwordChangedView struct {
-	Agent fsm.AgentID `json:"agent"` // The id of the agent whose password was changed.
+	Agent store.AgentID `json:"agent"` // The id of the agent whose password was changed.
 }
 
 var passwordChangeShape = shapeOf[passwordChangeBody]()

@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 var changeRoutes = []route{
@@ -68,7 +69,7 @@ var changeSetShape = shapeOf[changeSet]()
 // A part is one change in a change set. Its handler runs twice: first to collect its command,
 // then to render the outcome.
 type part struct {
-	scratch *fsm.State // the state the handler reads, with the earlier changes applied
+	scratch *store.State // the state the handler reads, with the earlier changes applied
 	change  *fsm.Change
 	done    *done
 }
@@ -84,7 +85,7 @@ func (p *part) propose(a *api, c *call, command fsm.Command) (done, error) {
 	if !fsm.ChangesSettings(fsm.RightOf(command)) {
 		return done{}, errNoPart(c.route)
 	}
-	item, err := c.conditional(fsm.NewItem(readAddresses(a, command), "", "", fsm.IdempotencyKey{}), command)
+	item, err := c.conditional(fsm.NewItem(readAddresses(a, command), "", "", store.IdempotencyKey{}), command)
 	if err != nil {
 		return done{}, err
 	}
@@ -189,7 +190,7 @@ func (s changeSet) attempt(a *api, c *call) (answer, error) {
 }
 
 // call converts the change to a request that reads from scratch.
-func (one changeCall) call(c *call, scratch *fsm.State) (*call, error) {
+func (one changeCall) call(c *call, scratch *store.State) (*call, error) {
 	address, err := url.Parse(one.Path)
 	if err != nil || address.Host != "" {
 		return nil, invalid(inQuery("path", "format", "must be an API path, such as /v1/teams/sales"))
@@ -245,7 +246,7 @@ func (one changeCall) condition() (fsm.Precondition, error) {
 func tellPart(a *api, c *call, all done, i int) madeChangeView {
 	result := all.Each[i]
 	c.part.scratch = all.view
-	c.part.done = &done{Outcome: fsm.Outcome{Result: result, Seq: all.Seq, Index: all.Index, Replayed: all.Replayed}, view: all.view}
+	c.part.done = &done{Outcome: store.Outcome{Result: result, Seq: all.Seq, Index: all.Index, Replayed: all.Replayed}, view: all.view}
 	view := madeChangeView{Status: statusOf(c.part.done.Outcome)}
 	if got, err := c.route.handle(a, c); err == nil {
 		view.Status, view.Body = got.status, got.body

@@ -5,6 +5,7 @@ import (
 
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/query/usage"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 var limitRoutes = []route{
@@ -16,7 +17,7 @@ var limitRoutes = []route{
 		id: "putClusterLimits", summary: "Set the limits on idempotency keys and event history", tag: "cluster", answers: okOrCreated,
 		about: "A limit that is omitted or 0 returns to its default. Every node holds the keys and the history in memory. Lowering `history_mib` below the " +
 			"current size deletes the oldest events, which cannot be undone. Lowering `idempotency_keys` deletes no key.",
-		refusals: []fsm.Reason{fsm.NotPermitted, fsm.UpgradeUnfinished},
+		refusals: []store.Reason{store.NotPermitted, store.UpgradeUnfinished},
 		call:     "/v1/cluster/limits", sent: `{"idempotency_keys":30000000,"history_mib":4096}`,
 	}},
 }
@@ -47,12 +48,12 @@ type limitWarningView struct {
 
 func (v clusterLimitsView) version() uint64 { return v.Revision }
 
-func viewClusterLimits(v *fsm.State) clusterLimitsView {
+func viewClusterLimits(v *store.State) clusterLimitsView {
 	used := limitUsageView{uint64(v.Keys.Len()), uint64(v.Records.Bytes() >> 20)}
 	return clusterLimitsView{v.Settings.MaxKeys, v.Settings.HistoryLimit() >> 20, used, v.Settings.LimitsRevision}
 }
 
-func limitWarnings(v *fsm.State) []limitWarningView {
+func limitWarnings(v *store.State) []limitWarningView {
 	list := []limitWarningView{}
 	for _, w := range usage.Warnings(v) {
 		list = append(list, limitWarningView{w.Limit, w.Used, w.Max, int64(w.In / time.Second), w.Suggested, w.Says()})

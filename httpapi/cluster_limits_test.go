@@ -4,14 +4,14 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // TestClusterLimits: at the key limit only messages are rejected, the health response says what
 // to set, and raising the limit admits the same message.
 func TestClusterLimits(t *testing.T) {
 	m := newMachine(t)
-	m.state.Semantics = fsm.Semantics
+	m.state.Semantics = store.Semantics
 	desk(t, m)
 	h := newHandler(t, m)
 	want := func(status int, part, method, path, body string) {

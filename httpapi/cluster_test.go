@@ -13,14 +13,15 @@ import (
 
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/collation"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/auth/keyring"
 )
 
 // A machine is a Cluster of one: the real state, and a clock that a test turns.
 type machine struct {
-	view  *fsm.State // the last that somebody asked for
+	view  *store.State // the last that somebody asked for
 	mu    sync.Mutex
-	state *fsm.State
+	state *store.State
 	nowMs int64
 
 	lendsItself bool // as a quiet node does; for one caller at a time
@@ -45,11 +46,11 @@ type machine struct {
 
 func newMachine(t testing.TB) *machine {
 	t.Helper()
-	m := &machine{state: fsm.NewState(), changed: make(chan struct{}), nowMs: time.Date(2026, 11, 21, 9, 0, 0, 0, time.UTC).UnixMilli()}
-	begin := fsm.BeginTerm{Node: "n1", Term: 1, Semantics: fsm.Semantics, Collation: collation.Version, ClusterID: "test"}
-	m.apply(fsm.NewItem(begin, "system:node", "", fsm.IdempotencyKey{Source: fsm.KeyMinted, Text: "begin"}))
+	m := &machine{state: store.NewState(), changed: make(chan struct{}), nowMs: time.Date(2026, 11, 21, 9, 0, 0, 0, time.UTC).UnixMilli()}
+	begin := fsm.BeginTerm{Node: "n1", Term: 1, Semantics: store.Semantics, Collation: collation.Version, ClusterID: "test"}
+	m.apply(fsm.NewItem(begin, "system:node", "", store.IdempotencyKey{Source: store.KeyMinted, Text: "begin"}))
 	m.apply(fsm.NewItem(fsm.AnnounceNode{ID: "n1", HTTP: "127.0.0.1:4600", Cluster: "127.0.0.1:4601", Version: "test", Semantics: 1},
-		"system:node", "", fsm.IdempotencyKey{Source: fsm.KeyMinted, Text: "announce"}))
+		"system:node", "", store.IdempotencyKey{Source: store.KeyMinted, Text: "announce"}))
 	return m
 }
 
@@ -61,14 +62,14 @@ func (m *machine) Now() time.Time {
 }
 
 // apply writes an entry, a hundredth of a second after the one before.
-func (m *machine) apply(items ...fsm.Item) []fsm.Outcome {
+func (m *machine) apply(items ...fsm.Item) []store.Outcome {
 	m.nowMs += 10
 	return m.applyNow(items...)
 }
 
-func (m *machine) applyNow(items ...fsm.Item) []fsm.Outcome {
+func (m *machine) applyNow(items ...fsm.Item) []store.Outcome {
 	for i := range items {
-		items[i].NotAfterMs = m.nowMs + fsm.MintedKeyLifeMs
+		items[i].NotAfterMs = m.nowMs + store.MintedKeyLifeMs
 	}
 	entry, err := fsm.DecodeEntry(fsm.EncodeEntry(fsm.Entry{MinSemantics: 1, TimeMs: m.nowMs, Items: items}))
 	if err != nil {
@@ -77,7 +78,7 @@ func (m *machine) applyNow(items ...fsm.Item) []fsm.Outcome {
 	if m.note != nil {
 		m.note(entry)
 	}
-	outcomes, err := m.state.Apply(m.state.Index+1, entry)
+	outcomes, err := fsm.Apply(m.state, m.state.Index+1, entry)
 	if err != nil {
 		panic(err)
 	}
@@ -119,35 +120,35 @@ func (m *machine) held(ctx context.Context) error {
 	}
 }
 
-func (m *machine) Propose(ctx context.Context, it fsm.Item) (fsm.Outcome, uint64, error) {
+func (m *machine) Propose(ctx context.Context, it fsm.Item) (store.Outcome, uint64, error) {
 	if m.hold != nil {
 		if err := m.held(ctx); err != nil {
-			return fsm.Outcome{}, 0, err
+			return store.Outcome{}, 0, err
 		}
 	}
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if err := m.failure(); err != nil {
-		return fsm.Outcome{}, 0, err
+		return store.Outcome{}, 0, err
 	}
 	out := m.apply(it)[0]
 	if m.lose {
 		m.lose = false
-		return fsm.Outcome{}, 0, trouble{"deadline", outcomeUnknown, 0}
+		return store.Outcome{}, 0, trouble{"deadline", outcomeUnknown, 0}
 	}
 	return out, m.state.Index, nil
 }
 
 // ProposeInOrder writes one entry, as a leader does with a sequence.
-func (m *machine) ProposeInOrder(ctx context.Context, items []fsm.Item, told func(fsm.Outcome, uint64, error)) {
+func (m *machine) ProposeInOrder(ctx context.Context, items []fsm.Item, told func(store.Outcome, uint64, error)) {
 	outcomes, index, err := m.proposeAll(ctx, items)
 	for _, out := range outcomes {
 		told(out, index, err)
 	}
 }
 
-func (m *machine) proposeAll(ctx context.Context, items []fsm.Item) ([]fsm.Outcome, uint64, error) {
-	none := make([]fsm.Outcome, len(items))
+func (m *machine) proposeAll(ctx context.Context, items []fsm.Item) ([]store.Outcome, uint64, error) {
+	none := make([]store.Outcome, len(items))
 	if m.hold != nil {
 		if err := m.held(ctx); err != nil {
 			return none, 0, err
@@ -166,7 +167,7 @@ func (m *machine) proposeAll(ctx context.Context, items []fsm.Item) ([]fsm.Outco
 	return outcomes, m.state.Index, nil
 }
 
-func (m *machine) Read(ctx context.Context, stale bool, minIndex uint64) (*fsm.State, error) {
+func (m *machine) Read(ctx context.Context, stale bool, minIndex uint64) (*store.State, error) {
 	if m.holdReads {
 		if err := m.held(ctx); err != nil {
 			return nil, err
@@ -218,7 +219,7 @@ func (m *machine) Await(ctx context.Context, index uint64) error {
 func (m *machine) Age() time.Duration { return m.age }
 
 // View returns the view that was made last, if it is new enough, as a node does.
-func (m *machine) View(index uint64) *fsm.State {
+func (m *machine) View(index uint64) *store.State {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if index > m.state.Index {
@@ -232,7 +233,7 @@ func (m *machine) View(index uint64) *fsm.State {
 
 // Borrow spoils a state that is given back, so that whoever still looks at it fails. A table that
 // was taken out of it before is not spoiled.
-func (m *machine) Borrow(index uint64) (*fsm.State, func()) {
+func (m *machine) Borrow(index uint64) (*store.State, func()) {
 	if m.lendsItself {
 		return m.state, func() {}
 	}
@@ -245,7 +246,7 @@ func (m *machine) Borrow(index uint64) (*fsm.State, func()) {
 	return lent, func() { reflect.ValueOf(lent).Elem().SetZero() }
 }
 
-func (m *machine) Copy() *fsm.State {
+func (m *machine) Copy() *store.State {
 	if m.hold != nil {
 		m.waiting <- struct{}{}
 		<-m.hold
@@ -264,7 +265,7 @@ func (m *machine) Changed() <-chan struct{} {
 func (m *machine) Nodes(context.Context) ([]NodeStatus, error) { return m.nodes, nil }
 func (m *machine) Health() []Check                             { return m.checks }
 func (m *machine) Alive() error                                { return m.dead }
-func (m *machine) Upgrade() Upgrade                            { return UpgradeOf(true, fsm.Semantics, "", 0) }
+func (m *machine) Upgrade() Upgrade                            { return UpgradeOf(true, store.Semantics, "", 0) }
 
 // trouble is an Unavailable.
 type trouble struct {

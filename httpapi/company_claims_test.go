@@ -18,7 +18,7 @@ import (
 	"github.com/coreos/go-oidc/v3/oidc"
 	"github.com/coreos/go-oidc/v3/oidc/oidctest"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/auth/openid"
 )
 
@@ -45,7 +45,7 @@ func newSSOLab(t *testing.T) *ssoLab {
 		t.Fatal(err)
 	}
 	l := &ssoLab{t: t, cluster: newMachine(t), key: key}
-	l.cluster.state.Semantics = fsm.Semantics
+	l.cluster.state.Semantics = store.Semantics
 	l.useNewIssuer()
 	l.send("PUT", "/v1/agents/sam", `{"name":"Sam","email":"sam@example.com","role":"admin"}`)
 	l.send("PUT", "/v1/agents/eve", `{"name":"Eve","email":"eve@example.com"}`)
@@ -252,7 +252,7 @@ func TestCompanyMalformedRoleClaim(t *testing.T) {
 	for _, claim := range []any{false, 7, claimSet{"a": 1}, []any{claimSet{"name": "it"}}} {
 		l.want(fmt.Sprint(claim), claimSet{"groups": claim}, "problem=failed")
 	}
-	if sam, _ := l.cluster.state.Agents.WithEmail("sam@example.com"); sam.Role != fsm.RoleAdmin {
+	if sam, _ := l.cluster.state.Agents.WithEmail("sam@example.com"); sam.Role != store.RoleAdmin {
 		t.Errorf("sam is now %s", sam.Role)
 	}
 }

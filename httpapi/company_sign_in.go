@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/auth/openid"
 	"github.com/rondohq/rondo/httpapi/auth/secret"
 )
@@ -105,7 +106,7 @@ func fromCompany(a *api, c *call) (answer, error) {
 	}
 	made := secret.New()
 	command.Minted = secret.Hash(made)
-	if _, err := letIn(a, c, command, fsm.Agent{ID: command.ID}, made, true); err != nil {
+	if _, err := letIn(a, c, command, store.Agent{ID: command.ID}, made, true); err != nil {
 		return companyFailure(a, c, err), nil
 	}
 	return sendTo(consolePage, c.principal.cookieOf(made).String(), c.principal.wayCookieOf(companyPrefix(a, c), "", -time.Second)), nil
@@ -130,7 +131,7 @@ func companyFailure(a *api, c *call, err error) answer {
 		return failedAs(companyOverage)
 	case errors.Is(err, errNoRole):
 		return failedAs(companyNoRole)
-	case errors.As(err, &rejected) && rejected.body.Code == string(fsm.NotPermitted):
+	case errors.As(err, &rejected) && rejected.body.Code == string(store.NotPermitted):
 		return failedAs(companyLinked)
 	}
 	return failedAs(companyFailed)
@@ -149,7 +150,7 @@ func signInOf(a *api, c *call, person openid.Person) (fsm.SignIn, error) {
 		return command, fmt.Errorf("look up the agent: %w", err)
 	}
 	if v.Semantics >= identitySemantics {
-		command.Identity = fsm.Identity{Issuer: company.Issuer, Subject: person.Subject}
+		command.Identity = store.Identity{Issuer: company.Issuer, Subject: person.Subject}
 		if !company.RelinkBefore.IsZero() {
 			command.RelinkBeforeMs = company.RelinkBefore.UnixMilli()
 		}
@@ -162,7 +163,7 @@ func signInOf(a *api, c *call, person openid.Person) (fsm.SignIn, error) {
 	switch {
 	case !known:
 		command.ID, err = createAgent(a, c, v, person)
-	case person.RoleMissing && agent.Role != fsm.RoleAgent:
+	case person.RoleMissing && agent.Role != store.RoleAgent:
 		// Keeping the role would ignore a removal from the last group, and lowering it would let
 		// a missing scope demote every admin.
 		err = fmt.Errorf("%w (%q) for agent %q, who has the role %s: add its scope to oidc.scopes or have the issuer include it; if the person has left all groups, set their role to agent",
@@ -173,17 +174,17 @@ func signInOf(a *api, c *call, person openid.Person) (fsm.SignIn, error) {
 
 // createAgent creates an agent for a person if the settings allow it. An agent who was removed
 // is not created again.
-func createAgent(a *api, c *call, v *fsm.State, person openid.Person) (fsm.AgentID, error) {
+func createAgent(a *api, c *call, v *store.State, person openid.Person) (store.AgentID, error) {
 	id := strings.ToLower(person.Email)
 	for other := range v.Agents.FromID("") {
-		if fsm.SameEmail(other.Email, person.Email) {
+		if store.SameEmail(other.Email, person.Email) {
 			return "", errNoAgent // several agents have the address
 		}
 	}
-	if _, ever := fsm.EverAgent(v, fsm.AgentID(id)); ever || !a.authState.company.Creates || !isID(id) || !fsm.SameEmail(id, person.Email) {
+	if _, ever := store.EverAgent(v, store.AgentID(id)); ever || !a.authState.company.Creates || !isID(id) || !store.SameEmail(id, person.Email) {
 		return "", errNoAgent
 	}
-	command := fsm.PutAgent{ID: fsm.AgentID(id), Name: person.Name, Email: person.Email, Role: person.Role}
+	command := fsm.PutAgent{ID: store.AgentID(id), Name: person.Name, Email: person.Email, Role: person.Role}
 	if command.Name == "" {
 		command.Name = id
 	}

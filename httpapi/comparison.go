@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/query/explain"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // A comparison shows whether this cluster and a help desk assign conversations to the same
@@ -23,13 +23,13 @@ const (
 
 // A comparisonView is a comparison of assignments in Rondo and in a help desk.
 type comparisonView struct {
-	Connector fsm.ConnectorID  `json:"connector"`   // The id of the help desk's connector.
-	Calls     string           `json:"assignments"` // The connector's assignment mode: `write`, `compare` or `off`.
-	Compared  int              `json:"compared"`    // The number of conversations that were assigned in either system.
-	Same      int              `json:"same"`        // The number of those assigned to the same person in both.
-	Unknown   int              `json:"unknown"`     // The number of conversations not yet assigned, or not yet checked in the help desk.
-	Turns     []turnsView      `json:"turns"`       // The distribution per person, largest total first.
-	Items     []differenceView `json:"items"`       // The 100 newest differences.
+	Connector store.ConnectorID `json:"connector"`   // The id of the help desk's connector.
+	Calls     string            `json:"assignments"` // The connector's assignment mode: `write`, `compare` or `off`.
+	Compared  int               `json:"compared"`    // The number of conversations that were assigned in either system.
+	Same      int               `json:"same"`        // The number of those assigned to the same person in both.
+	Unknown   int               `json:"unknown"`     // The number of conversations not yet assigned, or not yet checked in the help desk.
+	Turns     []turnsView       `json:"turns"`       // The distribution per person, largest total first.
+	Items     []differenceView  `json:"items"`       // The 100 newest differences.
 }
 
 // turnsView is the number of compared conversations that one person received in each system.
@@ -42,24 +42,24 @@ type turnsView struct {
 
 // A differenceView is a conversation that has a different assignee in the help desk.
 type differenceView struct {
-	Conversation fsm.ConversationID `json:"conversation"` // The conversation's id in Rondo.
-	Remote       string             `json:"remote_id"`    // The conversation's id in the help desk.
-	Here         *string            `json:"here"`         // The assignee in Rondo; null if unassigned.
-	There        *string            `json:"there"`        // The email address or id of the assignee in the help desk; null if unassigned.
-	Why          *string            `json:"why"`          // An explanation of Rondo's decision; null if there is no decision or it is no longer retained.
-	Reason       *string            `json:"reason"`       // The error code if the sync failed; null if no sync is needed or one is pending.
-	Detail       *string            `json:"detail"`       // A human-readable description of the error.
+	Conversation store.ConversationID `json:"conversation"` // The conversation's id in Rondo.
+	Remote       string               `json:"remote_id"`    // The conversation's id in the help desk.
+	Here         *string              `json:"here"`         // The assignee in Rondo; null if unassigned.
+	There        *string              `json:"there"`        // The email address or id of the assignee in the help desk; null if unassigned.
+	Why          *string              `json:"why"`          // An explanation of Rondo's decision; null if there is no decision or it is no longer retained.
+	Reason       *string              `json:"reason"`       // The error code if the sync failed; null if no sync is needed or one is pending.
+	Detail       *string              `json:"detail"`       // A human-readable description of the error.
 }
 
 // sides holds a conversation's assignee in Rondo and in the help desk.
 type sides struct {
-	here  fsm.Agent
-	there fsm.DeskAgent
-	why   fsm.Position
+	here  store.Agent
+	there store.DeskAgent
+	why   store.Position
 }
 
 func (s sides) same() bool {
-	return s.here.Email != "" && fsm.SameEmail(s.here.Email, s.there.Email) || s.here.Handle == 0 && s.there.ID == ""
+	return s.here.Email != "" && store.SameEmail(s.here.Email, s.there.Email) || s.here.Handle == 0 && s.there.ID == ""
 }
 
 // account returns the assignee's email address or id in the help desk.
@@ -94,17 +94,17 @@ func getComparison(a *api, c *call) (answer, error) {
 }
 
 // comparing returns a function that looks up both assignees of a conversation.
-func comparing(v *fsm.State, connector fsm.Connector) func(fsm.Mirror) sides {
+func comparing(v *store.State, connector store.Connector) func(store.Mirror) sides {
 	desk, _ := v.HelpDesks.Get(connector.Handle)
-	there := map[string]fsm.DeskAgent{}
+	there := map[string]store.DeskAgent{}
 	for _, one := range desk.Agents {
 		there[one.ID] = one
 	}
-	return func(m fsm.Mirror) (s sides) {
+	return func(m store.Mirror) (s sides) {
 		row, _ := v.Conversations.Get(m.Conversation)
 		agent, account := row.Assignment.Assignee, m.There
 		s.why = row.Decided
-		if connector.Assignments() == fsm.AssignmentsCompare {
+		if connector.Assignments() == store.AssignmentsCompare {
 			agent, account, s.why = m.First, m.FirstThere, cmp.Or(m.FirstAt, row.Decided)
 		}
 		s.here, _ = v.Agents.Get(agent)
@@ -156,7 +156,7 @@ func textOr(text *string, otherwise string) string {
 	return *text
 }
 
-func viewDifference(v *fsm.State, m fsm.Mirror, s sides) differenceView {
+func viewDifference(v *store.State, m store.Mirror, s sides) differenceView {
 	row, _ := v.Conversations.Get(m.Conversation)
 	view := differenceView{
 		Conversation: row.ID, Remote: m.Remote, Here: orNull(string(s.here.ID)), There: orNull(s.account()),

@@ -4,7 +4,7 @@ import (
 	"net/http"
 	"strings"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/auth/openid"
 	"github.com/rondohq/rondo/httpapi/connectors/ingest"
 )
@@ -29,7 +29,7 @@ type connectorAddressView struct {
 
 // publicAddress returns the webhook URL to enter at the provider, and its source. setting is the
 // URL in the connector's settings, if any.
-func publicAddress(a *api, id fsm.ConnectorID, setting string, r *http.Request) (address, from string) {
+func publicAddress(a *api, id store.ConnectorID, setting string, r *http.Request) (address, from string) {
 	if setting != "" {
 		return setting, addressOfSetting
 	}
@@ -46,7 +46,7 @@ func publicAddress(a *api, id fsm.ConnectorID, setting string, r *http.Request) 
 }
 
 // deliveriesOf returns a connector's webhook path.
-func deliveriesOf(id fsm.ConnectorID) string {
+func deliveriesOf(id store.ConnectorID) string {
 	return strings.Replace(deliveriesPath, "{id}", string(id), 1)
 }
 

@@ -3,7 +3,7 @@ package httpapi
 import (
 	"time"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/connectors"
 	"github.com/rondohq/rondo/httpapi/connectors/mailbox"
 	"github.com/rondohq/rondo/httpapi/connectors/setupguide"
@@ -18,7 +18,7 @@ type pollingView struct {
 	Folders  []string `json:"folders"`   // The folders that are read, with the sent folder last if there is one.
 }
 
-func viewPolling(v *fsm.State, c fsm.Connector) *pollingView {
+func viewPolling(v *store.State, c store.Connector) *pollingView {
 	if !mailbox.Polled(c.Kind) || c.Removed {
 		return nil
 	}

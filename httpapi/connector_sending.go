@@ -5,7 +5,7 @@ import (
 	"net/http"
 	"time"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/connectors/outbound"
 	"github.com/rondohq/rondo/httpapi/connectors/setupguide"
 	"github.com/rondohq/rondo/httpapi/egress"
@@ -32,9 +32,9 @@ type sendFailureView struct {
 	Since  moment `json:"since"`  // When sending began to fail.
 }
 
-func viewSendFailure(v *fsm.State, c fsm.Connector) *sendFailureView {
+func viewSendFailure(v *store.State, c store.Connector) *sendFailureView {
 	status := v.PollCursors.At(c.Handle, outbound.StatusStream)
-	if status.Reason == "" || !c.SendsReplies() && fsm.NotifierChannel(c.Kind) == 0 {
+	if status.Reason == "" || !c.SendsReplies() && store.NotifierChannel(c.Kind) == 0 {
 		return nil
 	}
 	return &sendFailureView{status.Reason, status.Detail, momentOf(status.FailedMs)}
@@ -47,12 +47,12 @@ func checkSending(t trial) {
 		t.miss(codeRelayFailed, "relay_url", "%s", why)
 	}
 	if why := outbound.CannotSend(t.connector, time.Now().UnixMilli(), t.egress.hosts().Allow); why != "" && t.connector.SendsReplies() {
-		t.miss("not_set_up", fsm.MessageSetting, "to send assignment messages, the connector %s", why)
+		t.miss("not_set_up", store.MessageSetting, "to send assignment messages, the connector %s", why)
 	}
 }
 
 // tryNotifier checks a notifier's settings and, if an agent is named, sends a test message.
-func tryNotifier(t trial, v *fsm.State, to fsm.AgentID) error {
+func tryNotifier(t trial, v *store.State, to store.AgentID) error {
 	agent, known := v.Agents.ByID(to)
 	if to != "" && !known {
 		return invalid(inBody("/agent", "unknown_reference", fmt.Sprintf("there is no agent %q", clip(string(to)))))
@@ -79,7 +79,7 @@ func tryNotifier(t trial, v *fsm.State, to fsm.AgentID) error {
 		t.view.Explanation = "The settings are complete. Name an agent to send a test message."
 		return nil
 	}
-	network := outbound.Network{Client: t.egress.client, Hosts: t.egress.hosts, Open: func(c fsm.Connector, name string) (string, error) {
+	network := outbound.Network{Client: t.egress.client, Hosts: t.egress.hosts, Open: func(c store.Connector, name string) (string, error) {
 		return ConnectorSecret(t.keys, c, name, nowMs)
 	}}
 	if f := network.SendTest(t.call.ctx, t.connector, agent); f != nil {

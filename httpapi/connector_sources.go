@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/connectors"
 	"github.com/rondohq/rondo/httpapi/connectors/helpdesk"
 )
@@ -25,10 +26,10 @@ var connectorSourcesRoute = route{reads, "GET", "/v1/connectors/{id}/sources", "
 
 // A sourcesView is the list of the parts into which a provider divides an account.
 type sourcesView struct {
-	Connector fsm.ConnectorID `json:"connector"` // The connector's id.
-	Items     []sourceView    `json:"items"`     // The sources, in the provider's order.
-	Reason    *string         `json:"reason"`    // The error code if the provider could not be asked, such as `not_set_up` or `unauthorized`; otherwise null.
-	Detail    *string         `json:"detail"`    // A human-readable description of the error, and what to do.
+	Connector store.ConnectorID `json:"connector"` // The connector's id.
+	Items     []sourceView      `json:"items"`     // The sources, in the provider's order.
+	Reason    *string           `json:"reason"`    // The error code if the provider could not be asked, such as `not_set_up` or `unauthorized`; otherwise null.
+	Detail    *string           `json:"detail"`    // A human-readable description of the error, and what to do.
 }
 
 // A sourceView is an inbox, group, brand, team or number at a provider.
@@ -51,7 +52,7 @@ func getSources(a *api, c *call) (answer, error) {
 	mapping, _ := connectors.ParseInboxMap(connector.Kind, connector.Setting(connectors.InboxMapSetting)) // checked when it was set
 	own, _ := v.Inboxes.Get(connector.Inbox)
 	for _, s := range sources {
-		item := sourceView{Source: fsm.Fitting(s.Kind+":"+s.ID, fsm.MaxNameRunes), Name: fsm.Fitting(s.Name, fsm.MaxNameRunes)}
+		item := sourceView{Source: fsm.Fitting(s.Kind+":"+s.ID, store.MaxNameRunes), Name: fsm.Fitting(s.Name, store.MaxNameRunes)}
 		if inbox, taken := mapping.InboxOf(s.Kind, s.ID); taken {
 			item.Inbox = orNull(string(cmp.Or(inbox, own.ID)))
 		}
@@ -60,7 +61,7 @@ func getSources(a *api, c *call) (answer, error) {
 	return answer{status: http.StatusOK, body: view, index: v.Index}, nil
 }
 
-func fetchSources(ctx context.Context, a *api, v *fsm.State, connector fsm.Connector) (list []helpdesk.Source, reason string, err error) {
+func fetchSources(ctx context.Context, a *api, v *store.State, connector store.Connector) (list []helpdesk.Source, reason string, err error) {
 	if v.Settings.Outgoing.Paused() {
 		return nil, "paused", errors.New("outgoing requests are paused; resume them first")
 	}

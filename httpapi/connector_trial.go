@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/auth/keyring"
 	"github.com/rondohq/rondo/httpapi/auth/secret"
 	"github.com/rondohq/rondo/httpapi/connectors"
@@ -37,18 +38,18 @@ type connectorTrial struct {
 	// a message from an unknown customer.
 	Sample string `json:"sample"`
 	// For the kinds `slack` and `smtp`: the id of the agent who receives a test message.
-	Agent fsm.AgentID `json:"agent"`
+	Agent store.AgentID `json:"agent"`
 }
 
 var connectorTrialShape = shapeOf[connectorTrial]()
 
 // A connectorTrialView is the result of a connector test.
 type connectorTrialView struct {
-	Connector   fsm.ConnectorID `json:"connector"`   // The connector's id.
-	Missing     []missingView   `json:"missing"`     // The steps that remain before messages reach an agent, in order. Empty if there are none.
-	Events      []toldView      `json:"events"`      // The events in the sample. Empty if it has none or could not be parsed.
-	Preview     *previewView    `json:"preview"`     // The conversation that would be opened; null if none.
-	Explanation string          `json:"explanation"` // A human-readable description of the result.
+	Connector   store.ConnectorID `json:"connector"`   // The connector's id.
+	Missing     []missingView     `json:"missing"`     // The steps that remain before messages reach an agent, in order. Empty if there are none.
+	Events      []toldView        `json:"events"`      // The events in the sample. Empty if it has none or could not be parsed.
+	Preview     *previewView      `json:"preview"`     // The conversation that would be opened; null if none.
+	Explanation string            `json:"explanation"` // A human-readable description of the result.
 }
 
 // A missingView is a problem that keeps messages from arriving or from being assigned.
@@ -85,7 +86,7 @@ func tryConnector(a *api, c *call) (answer, error) {
 	address, _ := publicAddress(a, connector.ID, connector.Setting(ingest.AddressSetting), c.request)
 	t := trial{api: a, call: c, connector: connector, view: &view}
 	switch {
-	case fsm.NotifierChannel(connector.Kind) != 0:
+	case store.NotifierChannel(connector.Kind) != 0:
 		err = tryNotifier(t, v, asked.Agent)
 	case asked.Agent != "":
 		err = invalid(inBody("/agent", "unexpected", "only slack and smtp connectors send a test message to an agent; omit it"))
@@ -104,7 +105,7 @@ func tryConnector(a *api, c *call) (answer, error) {
 type trial struct {
 	*api
 	call      *call
-	connector fsm.Connector
+	connector store.Connector
 	view      *connectorTrialView
 }
 
@@ -150,7 +151,7 @@ func (t trial) run(address, sample string) error {
 }
 
 // checkMapping reports mapped inboxes that have been deleted.
-func checkMapping(t trial, v *fsm.State) {
+func checkMapping(t trial, v *store.State) {
 	mapping, _ := connectors.ParseInboxMap(t.connector.Kind, t.connector.Setting(connectors.InboxMapSetting))
 	own, _ := v.Inboxes.Get(t.connector.Inbox)
 	for _, id := range mapping.Inboxes(own.ID) {
@@ -163,17 +164,17 @@ func checkMapping(t trial, v *fsm.State) {
 
 // unmapped returns c without its mapping, and with the inbox of the mapping's first entry. The
 // default sample comes from none of the provider's real inboxes.
-func unmapped(v *fsm.State, c fsm.Connector) fsm.Connector {
+func unmapped(v *store.State, c store.Connector) store.Connector {
 	if mapping, _ := connectors.ParseInboxMap(c.Kind, c.Setting(connectors.InboxMapSetting)); len(mapping) > 0 {
 		if inbox, named := v.Inboxes.ByID(mapping[0].Inbox); named {
 			c.Inbox = inbox.Handle
 		}
-		c.Settings = slices.DeleteFunc(slices.Clone(c.Settings), func(s fsm.Attribute) bool { return s.Name == connectors.InboxMapSetting })
+		c.Settings = slices.DeleteFunc(slices.Clone(c.Settings), func(s store.Attribute) bool { return s.Name == connectors.InboxMapSetting })
 	}
 	return c
 }
 
-func viewTold(c fsm.Connector, e connectors.Event) toldView {
+func viewTold(c store.Connector, e connectors.Event) toldView {
 	told := toldView{Kind: string(e.Kind), Type: orNull(e.Type), Channel: orNull(e.Channel)}
 	if known := e.Addresses(string(c.ID)); len(known) > 0 {
 		told.Customer = &known[0]
@@ -231,7 +232,7 @@ func (t trial) take(events []connectors.Event) error {
 	return nil
 }
 
-func (t trial) nothingOpened(v *fsm.State, events []connectors.Event) string {
+func (t trial) nothingOpened(v *store.State, events []connectors.Event) string {
 	switch {
 	case len(events) > 0 && events[0].Kind != connectors.Unknown && ingest.Excluded(v, t.connector, events[0]):
 		return "The delivery would be ignored, because the connector's setting only_inboxes does not include its source."
@@ -247,27 +248,27 @@ func (t trial) nothingOpened(v *fsm.State, events []connectors.Event) string {
 // A rehearsal is the dry-run cluster of a trial. It implements ingest.Cluster.
 type rehearsal struct {
 	trial   trial
-	scratch *fsm.State
-	known   *fsm.State // the state before the trial
+	scratch *store.State
+	known   *store.State // the state before the trial
 }
 
 // View implements ingest.Cluster.
-func (r *rehearsal) View(uint64) *fsm.State { return r.scratch }
+func (r *rehearsal) View(uint64) *store.State { return r.scratch }
 
 // Propose implements ingest.Cluster.
-func (r *rehearsal) Propose(_ context.Context, it fsm.Item) (fsm.Outcome, uint64, error) {
+func (r *rehearsal) Propose(_ context.Context, it fsm.Item) (store.Outcome, uint64, error) {
 	outcomes, err := fsm.Rehearse(r.scratch, it)
 	if err != nil {
-		return fsm.Outcome{}, 0, fmt.Errorf("dry-run provider event: %w", err)
+		return store.Outcome{}, 0, fmt.Errorf("dry-run provider event: %w", err)
 	}
 	if err := r.note(outcomes[0]); err != nil {
-		return fsm.Outcome{}, 0, err
+		return store.Outcome{}, 0, err
 	}
 	return outcomes[0], r.scratch.Index, nil
 }
 
 // note records the first conversation that was opened or received a message.
-func (r *rehearsal) note(out fsm.Outcome) error {
+func (r *rehearsal) note(out store.Outcome) error {
 	view := r.trial.view
 	switch {
 	case view.Explanation != "":
@@ -278,7 +279,7 @@ func (r *rehearsal) note(out fsm.Outcome) error {
 	case out.Replayed:
 		view.Explanation = "This message was already received. A duplicate changes nothing."
 		return nil
-	case out.Subject.Noun != fsm.NounConversation:
+	case out.Subject.Noun != store.NounConversation:
 		return nil
 	}
 	d := done{Outcome: out, view: r.scratch}
@@ -295,24 +296,24 @@ func (r *rehearsal) note(out fsm.Outcome) error {
 		shown.Conversation.Contact = notReal
 	}
 	view.Preview, view.Explanation = &shown, shown.Explanation
-	row, _ := r.scratch.Conversations.Get(fsm.ConversationHandle(out.Subject.Handle))
-	if row.Assignment.State != fsm.StateAssigned && row.Assignment.State != fsm.StateOffered {
+	row, _ := r.scratch.Conversations.Get(store.ConversationHandle(out.Subject.Handle))
+	if row.Assignment.State != store.StateAssigned && row.Assignment.State != store.StateOffered {
 		r.trial.miss(codeNobody, "", "%s", nobodyBecause(r.scratch, row))
 	}
 	return nil
 }
 
 // nobodyBecause explains why a conversation would stay unassigned, and what to do.
-func nobodyBecause(v *fsm.State, row fsm.Conversation) string {
+func nobodyBecause(v *store.State, row store.Conversation) string {
 	inbox, _ := v.Inboxes.Get(row.Inbox)
 	team, _ := v.Teams.Get(row.Assignment.Team)
 	switch row.Assignment.Cause {
-	case fsm.CauseMode:
+	case store.CauseMode:
 		return fmt.Sprintf("inbox %[1]s does not assign conversations, so an agent must claim them; to assign automatically, run rondo "+
 			"inbox set %[1]s --mode rotation --team TEAM", inbox.ID)
-	case fsm.NoMembers:
+	case store.NoMembers:
 		return fmt.Sprintf("team %[1]s has no members; run rondo team members add %[1]s AGENT", team.ID)
-	case fsm.NoOneAvailable:
+	case store.NoOneAvailable:
 		return fmt.Sprintf("no member of team %[1]s is available; run rondo team rotation %[1]s to see why", team.ID)
 	default:
 		return "the conversation would stay unassigned: " + strings.ReplaceAll(row.Assignment.Cause.String(), "_", " ")

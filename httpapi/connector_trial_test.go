@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/auth/keyring"
 )
 
@@ -57,7 +58,7 @@ func (p providing) try(t *testing.T, connector, sample string) (view triedConnec
 // TestConnectorsAreTried: a sample of each provider goes the whole way, and nothing is left of it.
 func TestConnectorsAreTried(t *testing.T) {
 	for _, kind := range fsm.ConnectorKinds() {
-		if fsm.NotifierChannel(kind) != 0 {
+		if store.NotifierChannel(kind) != 0 {
 			continue // see TestNotifierSendsATestMessage
 		}
 		if kind == fsm.IMAPKind || kind == fsm.Microsoft365Kind {
@@ -73,7 +74,7 @@ func TestConnectorsAreTried(t *testing.T) {
 				}
 			}
 			v := p.View(0)
-			row, _ := v.Connectors.ByID(fsm.ConnectorID(kind))
+			row, _ := v.Connectors.ByID(store.ConnectorID(kind))
 			if v.Conversations.Len() != 0 || v.Contacts.Len() != 0 || row.News.EventMs != 0 {
 				t.Errorf("something is left: %d conversations, %d contacts, %+v", v.Conversations.Len(), v.Contacts.Len(), row.News)
 			}

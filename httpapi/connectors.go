@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/connectors"
 	"github.com/rondohq/rondo/httpapi/connectors/ingest"
 	"github.com/rondohq/rondo/httpapi/connectors/setupguide"
@@ -17,10 +18,12 @@ import (
 
 // A connector is an account at a messaging provider. Its secrets are write-only.
 
-var providers = noun[fsm.ConnectorID, fsm.ConnectorHandle, fsm.Connector, connectorView, fsm.PutConnector]{
-	kind: fsm.NounConnector,
-	rows: func(v *fsm.State) table[fsm.ConnectorID, fsm.ConnectorHandle, fsm.Connector] { return v.Connectors },
-	key:  func(row fsm.Connector) (fsm.ConnectorID, fsm.ConnectorHandle) { return row.ID, row.Handle },
+var providers = noun[store.ConnectorID, store.ConnectorHandle, store.Connector, connectorView, fsm.PutConnector]{
+	kind: store.NounConnector,
+	rows: func(v *store.State) table[store.ConnectorID, store.ConnectorHandle, store.Connector] {
+		return v.Connectors
+	},
+	key:  func(row store.Connector) (store.ConnectorID, store.ConnectorHandle) { return row.ID, row.Handle },
 	view: viewConnector,
 
 	input:    inputOf(refuseWrongValues),
@@ -34,13 +37,13 @@ var connectorRoutes = append([]route{
 		id: "putConnector", summary: "Create or replace a connector", answers: okOrCreated,
 		about: "Routes messages from a provider to an inbox. At the provider, set the webhook URL to " +
 			"`/v1/connectors/{id}/deliveries`. `secrets` are write-only, and omitted secrets are kept.",
-		refusals: []fsm.Reason{fsm.UnknownReference, fsm.ListFull, fsm.TooManyConnectors, fsm.NotPermitted, fsm.UpgradeUnfinished},
+		refusals: []store.Reason{store.UnknownReference, store.ListFull, store.TooManyConnectors, store.NotPermitted, store.UpgradeUnfinished},
 		call:     "/v1/connectors/whatsapp", sent: `{"name":"WhatsApp","kind":"whatsapp","inbox":"sms"}`,
 	}},
 	{writes, "PATCH", "/v1/connectors/{id}", "connectors.write", nil, addressed(providers.patch()), doc{
 		id: "patchConnector", summary: "Update a connector",
 		about:    patchText + " When you change a secret, the old value stays valid for one day so that you can update the provider. An empty string deletes a secret.",
-		refusals: []fsm.Reason{fsm.UnknownReference, fsm.ListFull, fsm.Outdated, fsm.NotPermitted, fsm.UpgradeUnfinished},
+		refusals: []store.Reason{store.UnknownReference, store.ListFull, store.Outdated, store.NotPermitted, store.UpgradeUnfinished},
 		call:     "/v1/connectors/whatsapp", sent: `{"name":"WhatsApp, sales"}`,
 	}},
 	{reads, "GET", "/v1/connectors/{id}", "connectors.read", nil, addressed(providers.get()), doc{
@@ -56,13 +59,13 @@ var connectorRoutes = append([]route{
 	{writes, "DELETE", "/v1/connectors/{id}", "connectors.write", nil, addressed(does[fsm.DeleteConnector](providers.changed)), doc{
 		id: "deleteConnector", summary: "Delete a connector",
 		about:    "Further deliveries from the provider are rejected. Existing conversations are kept. Returns the deleted connector.",
-		refusals: []fsm.Reason{fsm.NotPermitted, fsm.UpgradeUnfinished},
+		refusals: []store.Reason{store.NotPermitted, store.UpgradeUnfinished},
 	}},
 }, slices.Concat(connectorTrialRoutes, providers.revisable().routes("whatsapp"))...)
 
 // A connectorView is an account at a messaging provider.
 type connectorView struct {
-	ID       fsm.ConnectorID   `json:"id"`
+	ID       store.ConnectorID `json:"id"`
 	Name     string            `json:"name"`
 	Kind     string            `json:"kind"`        // The provider. `whatsapp` also covers Messenger and Instagram.
 	Inbox    *string           `json:"inbox"`       // The id of the inbox that receives the conversations; null for `slack` and `smtp`.
@@ -102,7 +105,7 @@ type connectorRefusalsView struct {
 
 func (v connectorView) version() uint64 { return v.Revision }
 
-func viewConnector(v *fsm.State, row fsm.Connector) connectorView {
+func viewConnector(v *store.State, row store.Connector) connectorView {
 	view := connectorView{
 		ID: row.ID, Name: row.Name, Kind: row.Kind, Inbox: inboxName(v, row.Inbox), Opens: !row.Links, Settings: map[string]string{}, Set: []setSecretView{},
 		connectorNewsView:    connectorNewsView{momentOf(row.News.EventMs), connectorRefusalsView{row.News.Refused, momentOf(row.News.RefusedMs), orNull(row.News.Reason), orNull(row.News.Detail)}, viewSendFailure(v, row)},
@@ -166,7 +169,7 @@ func sealConnector(a *api, c *fsm.PutConnector) error {
 
 // connectorPlace returns the context that an encrypted secret is bound to. It decrypts in no
 // other.
-func connectorPlace(id fsm.ConnectorID, name string) string {
+func connectorPlace(id store.ConnectorID, name string) string {
 	return "connector/" + string(id) + "/" + name
 }
 

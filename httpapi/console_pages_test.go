@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/console"
 )
 
@@ -28,7 +29,7 @@ func startPages(t *testing.T) http.Handler {
 	t.Helper()
 	m := newMachine(t)
 	m.apply(fsm.NewItem(fsm.AnnounceNode{ID: "n2", HTTP: "127.0.0.1:4610", Cluster: "127.0.0.1:4611", Version: "test", Semantics: 1},
-		"system:node", "", fsm.IdempotencyKey{Source: fsm.KeyMinted, Text: "rondo-announce-n2"}))
+		"system:node", "", store.IdempotencyKey{Source: store.KeyMinted, Text: "rondo-announce-n2"}))
 	h, err := New(Options{Cluster: m})
 	if err != nil {
 		t.Fatal(err)

@@ -5,25 +5,25 @@ import (
 	"testing"
 	"time"
 
-	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/input/address"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // BenchmarkMillionContacts measures what is done with contacts where there are a million.
 func BenchmarkMillionContacts(b *testing.B) {
 	const many = 1_000_000
-	s := fsm.NewState()
-	s.Semantics = fsm.Semantics
+	s := store.NewState()
+	s.Semantics = store.Semantics
 	for i := range many {
-		s.Contacts.Put(fsm.Contact{
-			Handle: fsm.ContactHandle(i + 1), ID: fsm.ContactID(fmt.Sprint("c", i)), Name: fmt.Sprintf("Ann%d Example%d", i%5000, i),
+		s.Contacts.Put(store.Contact{
+			Handle: store.ContactHandle(i + 1), ID: store.ContactID(fmt.Sprint("c", i)), Name: fmt.Sprintf("Ann%d Example%d", i%5000, i),
 			Addresses: []string{fmt.Sprintf("+49151%08d", i), fmt.Sprintf("Ann%d@Example.com", i)}, Normals: []string{fmt.Sprintf("+49151%08d", i), fmt.Sprintf("ann%d@example.com", i)},
 		})
 	}
 	b.Run("sender", func(b *testing.B) {
 		for i := 0; b.Loop(); i++ {
 			written := fmt.Sprintf("ANN%d@example.com", i*7919%many)
-			if _, found := s.Contacts.Writer(fsm.Sender{Address: written, Normal: address.Reading{}.Form(written)}); !found {
+			if _, found := s.Contacts.Writer(store.Sender{Address: written, Normal: address.Reading{}.Form(written)}); !found {
 				b.Fatal(written)
 			}
 		}
@@ -32,13 +32,13 @@ func BenchmarkMillionContacts(b *testing.B) {
 		b.Run("search "+name, func(b *testing.B) {
 			for b.Loop() {
 				sought := searchFor(s, text)
-				rows := s.Contacts.Walk(fsm.ContactsWhere{}, 0, false)
+				rows := s.Contacts.Walk(store.ContactsWhere{}, 0, false)
 				if found, few := sought.candidates(s); few {
 					rows = rowsFound(s, found, 0, false)
 				}
-				got := page(defaultLimit, rowsOf[fsm.Contact]{
-					rows: rows, keep: sought.finds, view: func(row fsm.Contact) (any, int) { return row, 0 },
-					token: func(fsm.Contact) pageToken { return pageToken{} },
+				got := page(defaultLimit, rowsOf[store.Contact]{
+					rows: rows, keep: sought.finds, view: func(row store.Contact) (any, int) { return row, 0 },
+					token: func(store.Contact) pageToken { return pageToken{} },
 				})
 				if len(got.Items) != defaultLimit {
 					b.Fatalf("%d found", len(got.Items))
@@ -48,7 +48,7 @@ func BenchmarkMillionContacts(b *testing.B) {
 	}
 	b.Run("entry of the reader", func(b *testing.B) {
 		for b.Loop() {
-			readSome(s, fsm.AddressPass{Rules: 1, Next: 5000}, time.Now().Add(readStint))
+			readSome(s, store.AddressPass{Rules: 1, Next: 5000}, time.Now().Add(readStint))
 		}
 	})
 }

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/fold"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // maxFound limits the candidates that a search sorts. With more matches, scanning all contacts
@@ -19,7 +19,7 @@ type contactSearch struct {
 	addresses []string // possible prefixes of a normalised address
 }
 
-func searchFor(v *fsm.State, text string) contactSearch {
+func searchFor(v *store.State, text string) contactSearch {
 	how := readingOf(v, "")
 	s := contactSearch{fold.Text(strings.TrimSpace(text)), append([]string{how.Form(text)}, how.Beginnings(text)...)}
 	if s.text != s.addresses[0] {
@@ -30,7 +30,7 @@ func searchFor(v *fsm.State, text string) contactSearch {
 
 // finds reports whether the query is a prefix of a word in the contact's name, of its id, or of
 // one of its addresses in any format.
-func (s contactSearch) finds(row fsm.Contact) bool {
+func (s contactSearch) finds(row store.Contact) bool {
 	if s.text == "" {
 		return true
 	}
@@ -50,7 +50,7 @@ func (s contactSearch) finds(row fsm.Contact) bool {
 
 // candidates returns the contacts that may match, in creation order. few is false if there are
 // more than maxFound.
-func (s contactSearch) candidates(v *fsm.State) (found []fsm.ContactHandle, few bool) {
+func (s contactSearch) candidates(v *store.State) (found []store.ContactHandle, few bool) {
 	word, _, _ := strings.Cut(s.text, " ")
 	looked := 0
 	for handle := range v.Contacts.Beginning(word, s.addresses) {
@@ -64,8 +64,8 @@ func (s contactSearch) candidates(v *fsm.State) (found []fsm.ContactHandle, few 
 }
 
 // rowsFound yields the candidates that follow after, or precede it if falling.
-func rowsFound(v *fsm.State, found []fsm.ContactHandle, after fsm.ContactHandle, falling bool) iter.Seq[fsm.Contact] {
-	return func(yield func(fsm.Contact) bool) {
+func rowsFound(v *store.State, found []store.ContactHandle, after store.ContactHandle, falling bool) iter.Seq[store.Contact] {
+	return func(yield func(store.Contact) bool) {
 		at, there := slices.BinarySearch(found, after)
 		rest := found[at:]
 		switch {

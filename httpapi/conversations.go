@@ -9,6 +9,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 var conversationRoutes = []route{
@@ -17,13 +18,13 @@ var conversationRoutes = []route{
 		about: "Opens a conversation and immediately assigns it to the agent whose turn it is. The decision in the response " +
 			"explains why. If no agent is eligible, the conversation is queued or goes to the team's fallback. The id " +
 			"`count` is reserved.",
-		refusals: []fsm.Reason{fsm.UnknownReference, fsm.IDTaken, fsm.MergedAway, fsm.ErasedContact},
+		refusals: []store.Reason{store.UnknownReference, store.IDTaken, store.MergedAway, store.ErasedContact},
 		call:     "/v1/conversations", sent: `{"id":"c1","inbox":"sms","contact":"ben","attributes":{"campaign":"autumn"}}`,
 	}},
 	{writes, "POST", "/v1/conversations/{id}/close", "conversations.close", nil, does[fsm.CloseConversation](changedConversation), doc{
 		id: "closeConversation", summary: "Close a conversation",
 		about:    "The assignee is kept in case the conversation is reopened.",
-		refusals: []fsm.Reason{fsm.AlreadyClosed},
+		refusals: []store.Reason{store.AlreadyClosed},
 		call:     "/v1/conversations/c1/close",
 	}},
 	{reads, "GET", "/v1/conversations/count", "conversations.read", append(conversationParameters(), "up_to", "group_by"), shows[countView](countConversations), doc{
@@ -44,54 +45,54 @@ var conversationRoutes = []route{
 		id: "claimConversation", summary: "Claim a conversation",
 		about: "Assigns an unassigned conversation. If several agents claim it at once, exactly one succeeds, and the others " +
 			"get an error that names the assignee. `agent` defaults to the agent in the `Rondo-Actor` header.",
-		refusals: []fsm.Reason{fsm.UnknownReference, fsm.AtCapacity, fsm.AlreadyAssigned, fsm.ConversationClosed, fsm.NoAccess, fsm.NotPermitted, fsm.DecisionChanged, fsm.ConversationPending},
+		refusals: []store.Reason{store.UnknownReference, store.AtCapacity, store.AlreadyAssigned, store.ConversationClosed, store.NoAccess, store.NotPermitted, store.DecisionChanged, store.ConversationPending},
 	}},
 	{writes, "PUT", "/v1/conversations/{id}/assignee", "conversations.assign", nil, does[fsm.AssignConversation](changedConversation), doc{
 		id: "assignConversation", summary: "Assign a conversation",
 		about:    "Manually assigns the conversation to an agent, replacing the current assignee. No turn is used. " + believeText,
-		refusals: []fsm.Reason{fsm.UnknownReference, fsm.AtCapacity, fsm.AssigneeChanged, fsm.ConversationClosed, fsm.DecisionChanged, fsm.DecidedByPerson, fsm.NotPermitted, fsm.NoAccess},
+		refusals: []store.Reason{store.UnknownReference, store.AtCapacity, store.AssigneeChanged, store.ConversationClosed, store.DecisionChanged, store.DecidedByPerson, store.NotPermitted, store.NoAccess},
 		call:     "/v1/conversations/c1/assignee", sent: `{"agent":"mallory"}`,
 	}},
 	{writes, "DELETE", "/v1/conversations/{id}/assignee", "conversations.assign", []string{"if_assignee", "if_decision"}, does[fsm.UnassignConversation](changedConversation), doc{
 		id: "unassignConversation", summary: "Unassign a conversation",
 		about:    "The conversation is held: it stays unassigned until it is claimed, assigned or requeued. " + believeText,
-		refusals: []fsm.Reason{fsm.AssigneeChanged, fsm.DecisionChanged, fsm.DecidedByPerson, fsm.NotPermitted, fsm.NoAccess, fsm.ConversationClosed},
+		refusals: []store.Reason{store.AssigneeChanged, store.DecisionChanged, store.DecidedByPerson, store.NotPermitted, store.NoAccess, store.ConversationClosed},
 		call:     "/v1/conversations/c1/assignee",
 	}},
 	{writes, "PUT", "/v1/conversations/{id}/team", "conversations.assign", nil, does[fsm.TransferConversation](changedConversation), doc{
 		id: "transferConversation", summary: "Transfer a conversation to a team",
 		about: "The assignee keeps the conversation if they are a member of that team, unless `reassign` is set. Otherwise the team's rotation assigns " +
 			"or queues it; without `auto_assign`, it waits for manual assignment. Later requeues go to this team. " + believeText,
-		refusals: []fsm.Reason{fsm.AssigneeChanged, fsm.DecisionChanged, fsm.DecidedByPerson, fsm.NotPermitted, fsm.NoAccess, fsm.ConversationClosed, fsm.InAnotherTeam, fsm.UnknownReference},
+		refusals: []store.Reason{store.AssigneeChanged, store.DecisionChanged, store.DecidedByPerson, store.NotPermitted, store.NoAccess, store.ConversationClosed, store.InAnotherTeam, store.UnknownReference},
 		call:     "/v1/conversations/c1/team", sent: `{"team":"sales","reason":"billing"}`,
 	}},
 	{writes, "DELETE", "/v1/conversations/{id}/team", "conversations.assign", []string{"if_team", "if_decision"}, does[fsm.RemoveFromTeam](changedConversation), doc{
 		id: "removeConversationFromTeam", summary: "Remove a conversation from its team",
 		about:    "An assigned conversation keeps its assignee. A queued one is left for manual assignment until it is requeued, when its inbox routes it again. " + believeText,
-		refusals: []fsm.Reason{fsm.AssigneeChanged, fsm.DecisionChanged, fsm.DecidedByPerson, fsm.NotPermitted, fsm.NoAccess, fsm.ConversationClosed, fsm.InAnotherTeam},
+		refusals: []store.Reason{store.AssigneeChanged, store.DecisionChanged, store.DecidedByPerson, store.NotPermitted, store.NoAccess, store.ConversationClosed, store.InAnotherTeam},
 		call:     "/v1/conversations/c1/team",
 	}},
 	{writes, "POST", "/v1/conversations/{id}/requeue", "conversations.assign", nil, does[fsm.RequeueConversation](changedConversation), doc{
 		id: "requeueConversation", summary: "Requeue a conversation",
 		about:    "Returns the conversation to the rotation of the team it was transferred to, or else routes it by its inbox's settings. " + believeText,
-		refusals: []fsm.Reason{fsm.AssigneeChanged, fsm.DecisionChanged, fsm.DecidedByPerson, fsm.NotPermitted, fsm.NoAccess, fsm.ConversationClosed, fsm.AlreadyWaiting, fsm.NoRotation, fsm.ConversationPending},
+		refusals: []store.Reason{store.AssigneeChanged, store.DecisionChanged, store.DecidedByPerson, store.NotPermitted, store.NoAccess, store.ConversationClosed, store.AlreadyWaiting, store.NoRotation, store.ConversationPending},
 		call:     "/v1/conversations/c1/requeue",
 	}},
 	{writes, "POST", "/v1/conversations/{id}/worked", "conversations.close", nil, does[fsm.WorkLead](changedConversation), doc{
 		id: "workLead", summary: "Mark a lead as worked",
 		about: "Records the first response to an assigned lead that was opened with `keep_open`, and closes the lead. To discard a " +
 			"lead without a response, close it instead.",
-		refusals: []fsm.Reason{fsm.NotWorkable, fsm.AlreadyClosed, fsm.UpgradeUnfinished},
+		refusals: []store.Reason{store.NotWorkable, store.AlreadyClosed, store.UpgradeUnfinished},
 	}},
 	{writes, "POST", "/v1/conversations/{id}/reopen", "conversations.close", nil, does[fsm.ReopenConversation](changedConversation), doc{
 		id: "reopenConversation", summary: "Reopen a conversation",
-		refusals: []fsm.Reason{fsm.AlreadyOpen, fsm.InboxRemoved, fsm.NotForLeads},
+		refusals: []store.Reason{store.AlreadyOpen, store.InboxRemoved, store.NotForLeads},
 		call:     "/v1/conversations/c1/reopen",
 	}},
 	{writes, "PUT", "/v1/conversations/{id}/tags/{tag}", "conversations.tag", nil, does[fsm.PutTag](changedConversation), doc{
 		id: "putTag", summary: "Tag a conversation", answers: okOrCreated,
 		about:    "If the conversation is queued and its team's rotation excludes the tag, it leaves the queue and must be claimed.",
-		refusals: []fsm.Reason{fsm.TooManyTags},
+		refusals: []store.Reason{store.TooManyTags},
 		call:     "/v1/conversations/c1/tags/vip",
 	}},
 	{writes, "DELETE", "/v1/conversations/{id}/tags/{tag}", "conversations.tag", nil, does[fsm.DeleteTag](changedConversation), doc{
@@ -102,19 +103,19 @@ var conversationRoutes = []route{
 	{writes, "POST", "/v1/conversations/{id}/handoff", "conversations.assign", nil, does[fsm.HandOffConversation](changedConversation), doc{
 		id: "handOffConversation", summary: "Hand off a conversation from a bot",
 		about:    "Sent by or for the bot that holds a pending conversation. The conversation is routed as a new one would be without the bot, and uses a turn now.",
-		refusals: []fsm.Reason{fsm.NotPending, fsm.ConversationClosed},
+		refusals: []store.Reason{store.NotPending, store.ConversationClosed},
 	}},
 	{writes, "POST", "/v1/conversations/{id}/snooze", "conversations.close", nil, does[fsm.SnoozeConversation](changedConversation), doc{
 		id: "snoozeConversation", summary: "Snooze a conversation",
 		about: "The conversation reopens at `until`, or earlier if the customer writes, unless `wake_on_message` is false. " +
 			"The assignee keeps it unless they are absent at that time. A snoozed conversation does not count as open.",
-		refusals: []fsm.Reason{fsm.ConversationClosed, fsm.ConversationPending, fsm.NotForLeads},
+		refusals: []store.Reason{store.ConversationClosed, store.ConversationPending, store.NotForLeads},
 		call:     "/v1/conversations/c1/snooze", sent: `{"until":"2026-11-28T09:00:00Z"}`,
 	}},
 	{writes, "PUT", "/v1/conversations/{id}/priority", "conversations.assign", nil, does[fsm.PutPriority](changedConversation), doc{
 		id: "putPriority", summary: "Set a conversation's priority",
 		about:    "A team's queue is served highest priority first, then oldest first.",
-		refusals: []fsm.Reason{fsm.ConversationClosed},
+		refusals: []store.Reason{store.ConversationClosed},
 		call:     "/v1/conversations/c1/priority", sent: `{"priority":5}`,
 	}},
 	{writes, "POST", "/v1/conversations/{id}/read", "conversations.note", nil, does[fsm.ReadConversation](changedConversation), doc{
@@ -127,7 +128,7 @@ var conversationRoutes = []route{
 		about: "Records an inbound message from the customer or an outbound message from the actor. An inbound message to a " +
 			"conversation that was closed long ago opens a new one. Messages are deduplicated by id within the " +
 			"conversation, so `Idempotency-Key` is rejected.",
-		refusals: []fsm.Reason{fsm.InboxRemoved, fsm.NotForLeads, fsm.NotWorkable, fsm.AlreadyClosed},
+		refusals: []store.Reason{store.InboxRemoved, store.NotForLeads, store.NotWorkable, store.AlreadyClosed},
 		call:     "/v1/conversations/c1/messages", sent: `{"id":"SM82","direction":"outbound","sent_at":"2026-11-21T09:10:00Z"}`,
 	}},
 	{writes, "POST", "/v1/conversations/{id}/notes", "conversations.note", nil, does[fsm.NoteConversation](changedConversation), doc{
@@ -162,7 +163,7 @@ var conversationRoutes = []route{
 	{writes, "PUT", "/v1/conversations/{id}/followers/{agent}", "contacts.follow", nil, does[fsm.FollowConversation](changedConversation), doc{
 		id: "followConversation", summary: "Follow a conversation's contact", answers: okOrCreated,
 		about:    "Follows the contact, and therefore all its current and future conversations.",
-		refusals: []fsm.Reason{fsm.TooManyFollowers},
+		refusals: []store.Reason{store.TooManyFollowers},
 		call:     "/v1/conversations/c1/followers/mallory",
 	}},
 	{writes, "DELETE", "/v1/conversations/{id}/followers/{agent}", "contacts.follow", nil, does[fsm.UnfollowConversation](changedConversation), doc{
@@ -187,7 +188,7 @@ var (
 
 // mint generates time-ordered ids for a conversation and a contact, for use if the client names
 // no conversation or no contact has the address.
-func mint() (conversation fsm.ConversationID, contact fsm.ContactID, err error) {
+func mint() (conversation store.ConversationID, contact store.ContactID, err error) {
 	c, err := uuid.NewV7()
 	if err != nil {
 		return "", "", fmt.Errorf("generate id: %w", err)
@@ -196,7 +197,7 @@ func mint() (conversation fsm.ConversationID, contact fsm.ContactID, err error) 
 	if err != nil {
 		return "", "", fmt.Errorf("generate id: %w", err)
 	}
-	return fsm.ConversationID(c.String()), fsm.ContactID(p.String()), nil
+	return store.ConversationID(c.String()), store.ContactID(p.String()), nil
 }
 
 func openConversation(a *api, c *call) (answer, error) {
@@ -235,14 +236,14 @@ func receiveMessage(a *api, c *call) (answer, error) {
 	if err != nil {
 		return answer{}, err
 	}
-	c.key = fsm.IdempotencyKey{Source: fsm.KeyMessage, Scope: string(command.Inbox), Text: command.ID}
+	c.key = store.IdempotencyKey{Source: store.KeyMessage, Scope: string(command.Inbox), Text: command.ID}
 	return receiveAs(a, c, command, func(d done) []warningView { return cameElsewhere(d, command) })
 }
 
 // claimant defaults the claiming agent to the request's actor.
 func claimant(c *call, p *fsm.ClaimConversation) {
 	if id, ok := strings.CutPrefix(c.principal.Name, "agent:"); ok && p.Agent == "" {
-		p.Agent = fsm.AgentID(id)
+		p.Agent = store.AgentID(id)
 	}
 }
 
@@ -264,7 +265,7 @@ func addMessage(a *api, c *call) (answer, error) {
 		return answer{}, err
 	}
 	// Inbox ids contain no slash, so this scope cannot collide with an inbox's.
-	c.key = fsm.IdempotencyKey{Source: fsm.KeyMessage, Scope: conversationScope + string(command.Conversation), Text: command.ID}
+	c.key = store.IdempotencyKey{Source: store.KeyMessage, Scope: conversationScope + string(command.Conversation), Text: command.ID}
 	return receiveAs(a, c, command, nil)
 }
 
@@ -291,7 +292,7 @@ func receiveAs(a *api, c *call, command fsm.Command, warn func(done) []warningVi
 	if err != nil {
 		return answer{}, err
 	}
-	received := receivedView{Opened: d.Created, Reopened: decided.Event == fsm.ConversationReopened, Blocked: blocked(d), actionView: what}
+	received := receivedView{Opened: d.Created, Reopened: decided.Event == store.ConversationReopened, Blocked: blocked(d), actionView: what}
 	if warn != nil {
 		received.Warnings = append(received.Warnings, warn(d)...)
 	}
@@ -304,8 +305,8 @@ func receiveAs(a *api, c *call, command fsm.Command, warn func(done) []warningVi
 // cameElsewhere warns if the same message id already arrived for this contact in another inbox.
 // The usual cause is a channel that delivers to two inboxes.
 func cameElsewhere(d done, m fsm.ReceiveMessage) []warningView {
-	row, ok := d.view.Conversations.Get(fsm.ConversationHandle(d.Subject.Handle))
-	if !ok || d.Subject.Noun != fsm.NounConversation {
+	row, ok := d.view.Conversations.Get(store.ConversationHandle(d.Subject.Handle))
+	if !ok || d.Subject.Noun != store.NounConversation {
 		return nil
 	}
 	for handle := range d.view.Conversations.InboxesOf(row.Contact) {
@@ -313,7 +314,7 @@ func cameElsewhere(d done, m fsm.ReceiveMessage) []warningView {
 		if inbox.ID == m.Inbox {
 			continue
 		}
-		key := fsm.IdempotencyKey{Source: fsm.KeyMessage, Scope: string(inbox.ID), Text: m.ID}
+		key := store.IdempotencyKey{Source: store.KeyMessage, Scope: string(inbox.ID), Text: m.ID}
 		if op, known := d.view.Keys.Operation(key, d.view.NowMs); known && op.Seq < d.Seq {
 			return []warningView{{"message_in_other_inbox", fmt.Sprintf("message %q already arrived in inbox %q, so the contact also has a conversation there; check whether one channel delivers to both inboxes", clip(m.ID), inbox.ID)}}
 		}

@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // The allocation budget of a request that opens a conversation, with an in-memory log. It does
@@ -78,7 +79,7 @@ func TestCostOfPage(t *testing.T) {
 	desk(t, m)
 	for i := range 200 {
 		id := fmt.Sprint("c", i)
-		m.call(t, opening(id), fsm.CloseConversation{Conversation: fsm.ConversationID(id)})
+		m.call(t, opening(id), fsm.CloseConversation{Conversation: store.ConversationID(id)})
 	}
 	h, w := newHandler(t, m), &sink{header: http.Header{}}
 	r := httptest.NewRequestWithContext(t.Context(), "GET", "/v1/conversations?limit=200", nil)

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/input/filter"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // Limits for counting.
@@ -35,7 +35,7 @@ type groupCountView struct {
 var groupings = []string{filter.Assignee, filter.Inbox, filter.Team}
 
 // groupOf returns the id of the group that a conversation is counted in, or "" for none.
-func groupOf(v *fsm.State, by string, row *fsm.Conversation) string {
+func groupOf(v *store.State, by string, row *store.Conversation) string {
 	switch by {
 	case filter.Assignee:
 		return string(v.Agents.IDOf(row.Assignment.Assignee))
@@ -46,7 +46,7 @@ func groupOf(v *fsm.State, by string, row *fsm.Conversation) string {
 	}
 }
 
-func countThose(c *call, v *fsm.State, list conversationList) (countView, error) {
+func countThose(c *call, v *store.State, list conversationList) (countView, error) {
 	upTo, err := c.query.number("up_to", 1, maxUpTo, maxCounted)
 	if err != nil {
 		return countView{}, err
@@ -62,7 +62,7 @@ func countThose(c *call, v *fsm.State, list conversationList) (countView, error)
 	if err != nil {
 		return countView{}, err
 	}
-	rows := fsm.Select(v, where, 0, false, stepsPerCount*max(int(upTo), maxCounted))
+	rows := store.Select(v, where, 0, false, stepsPerCount*max(int(upTo), maxCounted))
 	count, groups := countView{}, map[string]int{}
 	row, more := rows.Next()
 	for ; more && count.Count < int(upTo); row, more = rows.Next() {

@@ -1,6 +1,9 @@
 package httpapi
 
-import "github.com/rondohq/rondo/fsm"
+import (
+	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
+)
 
 var criteriaRoutes = []route{
 	{reads, "GET", "/v1/criteria", "rules.read", nil, shows[criteriaView](getCriteria), doc{
@@ -10,20 +13,20 @@ var criteriaRoutes = []route{
 	{writes, "PUT", "/v1/criteria", "rules.write", nil, does[fsm.PutCriteria](changedCriteria), doc{
 		id: "putCriteria", summary: "Set the qualification criteria", tag: "rules", answers: okOrCreated,
 		about:    "The criteria apply from now on. A contact that already meets them is qualified the next time it changes.",
-		refusals: []fsm.Reason{fsm.NotPermitted},
+		refusals: []store.Reason{store.NotPermitted},
 		call:     "/v1/criteria", sent: `{"qualified":{"field":"contact.tags","op":"has","value":"lead"}}`,
 	}},
 }
 
 // A criteriaView is the criteria for qualifying a contact.
 type criteriaView struct {
-	Qualified *fsm.Condition `json:"qualified"` // The condition that a contact must meet; null if contacts are only qualified manually.
-	Revision  uint64         `json:"revision"`  // Increases with every change to this resource.
+	Qualified *store.Condition `json:"qualified"` // The condition that a contact must meet; null if contacts are only qualified manually.
+	Revision  uint64           `json:"revision"`  // Increases with every change to this resource.
 }
 
 func (v criteriaView) version() uint64 { return v.Revision }
 
-func viewCriteria(v *fsm.State) criteriaView {
+func viewCriteria(v *store.State) criteriaView {
 	return criteriaView{v.Settings.Criteria.Qualified, v.Settings.Criteria.Revision}
 }
 

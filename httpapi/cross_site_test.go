@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/auth/secret"
 )
 
@@ -76,11 +77,11 @@ func TestHostNames(t *testing.T) {
 	const local, remote, foreign = "127.0.0.1:5000", "192.0.2.1:5000", "http://other.example:4600/v1/contacts"
 	private := Hosts{Private: true, Own: []string{"n1.internal:4600"}, IsProxy: func(a netip.Addr) bool { return a.String() == "127.0.0.2" }}
 	listed := Hosts{Allowed: []string{"Desk.example:8080"}}
-	created := func(s *fsm.State) { s.FoundedAt = fsm.Semantics }
-	upgraded := func(s *fsm.State) { s.FoundedAt = 0; s.Nodes.Put(fsm.Node{ID: "n1"}) }
+	created := func(s *store.State) { s.FoundedAt = store.Semantics }
+	upgraded := func(s *store.State) { s.FoundedAt = 0; s.Nodes.Put(store.Node{ID: "n1"}) }
 	for _, test := range []struct {
 		hosts        Hosts
-		state        func(*fsm.State)
+		state        func(*store.State)
 		peer, target string
 		want         int
 	}{
@@ -95,8 +96,8 @@ func TestHostNames(t *testing.T) {
 		{private, created, local, "http://tunnel.example/v1/connectors/x/deliveries", 404},
 		{private, created, "127.0.0.2:5000", foreign, 200},
 		{private, upgraded, local, foreign, 200},
-		{private, func(s *fsm.State) { created(s); s.Settings.Access = true }, local, foreign, 401},
-		{private, func(s *fsm.State) { s.FoundedAt = 0; fsm.Refound(s, "restored") }, local, foreign, 503},
+		{private, func(s *store.State) { created(s); s.Settings.Access = true }, local, foreign, 401},
+		{private, func(s *store.State) { s.FoundedAt = 0; fsm.Refound(s, "restored") }, local, foreign, 503},
 		{Hosts{}, created, local, foreign, 200},
 		{listed, upgraded, local, foreign, 403},
 		{listed, created, remote, foreign, 403},

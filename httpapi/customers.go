@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // maxCustomers limits the conversations per request to one page of a list.
@@ -24,10 +24,10 @@ var customerRoutes = []route{
 
 // A customerView is the contact of a conversation.
 type customerView struct {
-	Conversation fsm.ConversationID `json:"conversation"`
-	Contact      fsm.ContactID      `json:"contact"` // The contact's id.
-	Name         *string            `json:"name"`    // The contact's name; null if unknown.
-	Address      *string            `json:"address"` // The contact's first address.
+	Conversation store.ConversationID `json:"conversation"`
+	Contact      store.ContactID      `json:"contact"` // The contact's id.
+	Name         *string              `json:"name"`    // The contact's name; null if unknown.
+	Address      *string              `json:"address"` // The contact's first address.
 }
 
 func listCustomers(a *api, c *call) (answer, error) {

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 var decisionRoutes = []route{
@@ -16,7 +17,7 @@ var decisionRoutes = []route{
 			"The previous assignee gets the conversation back. A conversation that was queued returns to the queue at its " +
 			"original age. It is held instead if the queue would immediately assign it to the same agent, or if it was " +
 			"unassigned before. Any turn that was used is refunded.",
-		refusals: []fsm.Reason{fsm.NotPermitted, fsm.Superseded, fsm.UndoTooLate, fsm.NothingToUndo, fsm.ConversationClosed, fsm.TooManyRefunds},
+		refusals: []store.Reason{store.NotPermitted, store.Superseded, store.UndoTooLate, store.NothingToUndo, store.ConversationClosed, store.TooManyRefunds},
 	}},
 	{reads, "GET", "/v1/decisions", "decisions.read", listing("conversation", "team", "agent", "explain"), lists[decisionView](listDecisions), doc{
 		id: "listDecisions", summary: "List decisions",
@@ -36,13 +37,13 @@ var decisionRoutes = []route{
 		about: "Use this for spam and mistakes. The agent who used the turn goes first, once, at the next assignment they are " +
 			"eligible for within 30 days. The conversation and other agents' turns do not change. A decision can be " +
 			"refunded once, within 30 days, if the event history still has it. `conversation` is null if retention has deleted it.",
-		refusals: []fsm.Reason{fsm.NoTurn, fsm.AlreadyRefunded, fsm.RefundTooLate, fsm.NotAMember, fsm.TooManyRefunds},
+		refusals: []store.Reason{store.NoTurn, store.AlreadyRefunded, store.RefundTooLate, store.NotAMember, store.TooManyRefunds},
 	}},
 }
 
 // refundedConversation renders the result of a refund, which can outlive its conversation.
 func refundedConversation(d done) (actionView, error) {
-	if _, deleted := d.view.Tombstones.Get(fsm.ConversationHandle(d.Subject.Handle)); deleted {
+	if _, deleted := d.view.Tombstones.Get(store.ConversationHandle(d.Subject.Handle)); deleted {
 		return actionView{Warnings: viewWarnings(d.Warnings)}, nil
 	}
 	return changedConversation(d)
@@ -52,12 +53,12 @@ const boundedText = "Each page scans at most 10,000 rows, so a page can be short
 
 // A decisionFilter holds the filters of a decision list. Zero values match everything.
 type decisionFilter struct {
-	conversation *fsm.Conversation
-	team         fsm.TeamHandle
-	agent        fsm.AgentHandle
+	conversation *store.Conversation
+	team         store.TeamHandle
+	agent        store.AgentHandle
 }
 
-func (f decisionFilter) keep(rec fsm.Record) bool {
+func (f decisionFilter) keep(rec store.Record) bool {
 	return rec.Decision != nil && (f.team == 0 || rec.Team == f.team) && (f.agent == 0 || rec.Decision.Assignee == f.agent) &&
 		(f.conversation == nil || rec.Conversation == f.conversation.Handle)
 }
@@ -69,13 +70,13 @@ func listDecisions(a *api, c *call) (answer, error) {
 	}
 	var f decisionFilter
 	if id, given := c.query["team"]; given {
-		row, ok := v.Teams.ByID(fsm.TeamID(id))
+		row, ok := v.Teams.ByID(store.TeamID(id))
 		if f.team = row.Handle; !ok {
 			return answer{}, unknownFilter(v, "team", "team", id)
 		}
 	}
 	if id, given := c.query["agent"]; given {
-		row, ok := v.Agents.ByID(fsm.AgentID(id))
+		row, ok := v.Agents.ByID(store.AgentID(id))
 		if f.agent = row.Handle; !ok {
 			return answer{}, unknownFilter(v, "agent", "agent", id)
 		}
@@ -102,26 +103,26 @@ func listDecisionsOf(a *api, c *call) (answer, error) {
 }
 
 // decisionsPage lists decisions in the order they were made, or in reverse.
-func decisionsPage(c *call, v *fsm.State, l listQuery, f decisionFilter) (answer, error) {
+func decisionsPage(c *call, v *store.State, l listQuery, f decisionFilter) (answer, error) {
 	view, err := c.explainer(v)
 	if err != nil {
 		return answer{}, err
 	}
-	var at fsm.RecordID // last decision of the previous page
+	var at store.RecordID // last decision of the previous page
 	if l.after != nil {
-		if at, err = fsm.ParseRecordID(l.after[0]); err != nil || at.IsZero() {
+		if at, err = store.ParseRecordID(l.after[0]); err != nil || at.IsZero() {
 			return answer{}, badToken()
 		}
 	}
 	list := decisionList{Truncated: v.Forgotten.Any()}
 	if f.conversation != nil {
-		list.Truncated = fsm.Truncated(v, *f.conversation)
+		list.Truncated = store.Truncated(v, *f.conversation)
 	}
-	list.listView = page(l.limit, rowsOf[fsm.Record]{
+	list.listView = page(l.limit, rowsOf[store.Record]{
 		rows:  f.walk(v, at, l.falling),
-		keep:  func(rec fsm.Record) bool { return f.keep(rec) && seesDecision(c, v, rec) },
-		token: func(rec fsm.Record) pageToken { return l.token(rec.ID.String()) },
-		view:  func(rec fsm.Record) (any, int) { return view(rec), 0 },
+		keep:  func(rec store.Record) bool { return f.keep(rec) && seesDecision(c, v, rec) },
+		token: func(rec store.Record) pageToken { return l.token(rec.ID.String()) },
+		view:  func(rec store.Record) (any, int) { return view(rec), 0 },
 	})
 	return show(v, list)
 }
@@ -134,7 +135,7 @@ type decisionList struct {
 }
 
 // walk yields the records after at, or before it if falling.
-func (f decisionFilter) walk(v *fsm.State, at fsm.RecordID, falling bool) iter.Seq[fsm.Record] {
+func (f decisionFilter) walk(v *store.State, at store.RecordID, falling bool) iter.Seq[store.Record] {
 	start := at
 	if !at.IsZero() {
 		start.N++
@@ -153,8 +154,8 @@ func (f decisionFilter) walk(v *fsm.State, at fsm.RecordID, falling bool) iter.S
 
 // historyBefore yields a conversation's records before at, newest first. The history has no
 // index, so newer records are skipped one by one.
-func historyBefore(v *fsm.State, of fsm.Conversation, at fsm.RecordID) iter.Seq[fsm.Record] {
-	return func(yield func(fsm.Record) bool) {
+func historyBefore(v *store.State, of store.Conversation, at store.RecordID) iter.Seq[store.Record] {
+	return func(yield func(store.Record) bool) {
 		for rec := range v.History(of) {
 			if (at.IsZero() || rec.ID.Compare(at) < 0) && !yield(rec) {
 				return
@@ -166,8 +167,8 @@ func historyBefore(v *fsm.State, of fsm.Conversation, at fsm.RecordID) iter.Seq[
 // historyFrom yields a conversation's records from start, oldest first. Records link backwards.
 // If the chain is too long, it yields the whole event history from start instead, and the page
 // filters it.
-func historyFrom(v *fsm.State, of fsm.Conversation, start fsm.RecordID) iter.Seq[fsm.Record] {
-	var list []fsm.Record
+func historyFrom(v *store.State, of store.Conversation, start store.RecordID) iter.Seq[store.Record] {
+	var list []store.Record
 	for rec := range v.History(of) {
 		if rec.ID.Compare(start) < 0 {
 			break
@@ -181,9 +182,9 @@ func historyFrom(v *fsm.State, of fsm.Conversation, start fsm.RecordID) iter.Seq
 }
 
 func getDecision(a *api, c *call) (answer, error) {
-	id, err := fsm.ParseRecordID(c.path["id"])
+	id, err := store.ParseRecordID(c.path["id"])
 	if err != nil {
-		p := newProblem(http.StatusNotFound, string(fsm.NotFound), refusals[fsm.NotFound].title,
+		p := newProblem(http.StatusNotFound, string(store.NotFound), refusals[store.NotFound].title,
 			fmt.Sprintf("%q is not a decision id; ids look like 1042.0", clip(c.path["id"])))
 		return answer{}, p
 	}

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 const (
@@ -91,7 +92,7 @@ func decodeInto(c *call, s *shape, command any, fill func()) error {
 			c.fieldErrors = append(c.fieldErrors, inBody("", "malformed", clip(err.Error())))
 		}
 		fill()
-		var r *fsm.Rejection
+		var r *store.Rejection
 		if err := command.(fsm.Command).Check(); errors.As(err, &r) {
 			for _, f := range r.Fields {
 				c.add(f)
@@ -108,7 +109,7 @@ func decodeInto(c *call, s *shape, command any, fill func()) error {
 
 // add records a validation error, unless the field or a parent already has one. A field of the
 // wrong type is thus not also reported as missing.
-func (c *call) add(f fsm.FieldError) {
+func (c *call) add(f store.FieldError) {
 	for _, known := range c.fieldErrors {
 		if f.Pointer == *known.Pointer || strings.HasPrefix(f.Pointer, *known.Pointer+"/") {
 			return

@@ -13,6 +13,7 @@ import (
 	"github.com/gorilla/mux"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/connectors"
 	"github.com/rondohq/rondo/httpapi/connectors/ingest"
 )
@@ -89,7 +90,7 @@ func deliver(a *api, w http.ResponseWriter, r *http.Request) (status int, refuse
 			a.meter.delivered(connector, "busy")
 		} else {
 			a.meter.delivered(connector, refused.reason)
-			a.heard.note(a, fsm.ConnectorNote{ID: connector.ID, Refused: 1, Reason: refused.reason, Detail: fsm.Fitting(refused.detail, fsm.MaxAttributeRunes)})
+			a.heard.note(a, fsm.ConnectorNote{ID: connector.ID, Refused: 1, Reason: refused.reason, Detail: fsm.Fitting(refused.detail, store.MaxAttributeRunes)})
 		}
 	}
 	if response != nil {
@@ -115,7 +116,7 @@ func sendPlain(w http.ResponseWriter, status int, contentType, text string) int 
 // newerConnector looks for a revision of the connector other than known, where 0 means none is
 // known. It returns an error if this node cannot tell yet, for example just after starting. That
 // distinction matters because a provider may never retry a permanent rejection.
-func newerConnector(a *api, id fsm.ConnectorID, known uint64) (c fsm.Connector, found bool, err error) {
+func newerConnector(a *api, id store.ConnectorID, known uint64) (c store.Connector, found bool, err error) {
 	if c, found = a.authState.newest().Connectors.ByID(id); found && c.Revision != known {
 		return c, true, nil
 	}
@@ -123,7 +124,7 @@ func newerConnector(a *api, id fsm.ConnectorID, known uint64) (c fsm.Connector, 
 	if c, found = v.Connectors.ByID(id); found && c.Revision != known {
 		return c, true, nil
 	}
-	return fsm.Connector{}, false, err
+	return store.Connector{}, false, err
 }
 
 // notNow converts err to a retryable rejection.
@@ -133,7 +134,7 @@ func notNow(err error) *deliveryRefusal {
 }
 
 // arrive looks up the connector and reads the body, if this node has capacity.
-func arrive(a *api, w http.ResponseWriter, r *http.Request) (c fsm.Connector, body []byte, refused *deliveryRefusal) {
+func arrive(a *api, w http.ResponseWriter, r *http.Request) (c store.Connector, body []byte, refused *deliveryRefusal) {
 	if refused = refuseCrossSiteDelivery(r); refused != nil {
 		return c, nil, refused
 	}
@@ -145,7 +146,7 @@ func arrive(a *api, w http.ResponseWriter, r *http.Request) (c fsm.Connector, bo
 			return c, nil, notNow(late)
 		}
 	}
-	id := fsm.ConnectorID(mux.Vars(r)["id"])
+	id := store.ConnectorID(mux.Vars(r)["id"])
 	c, known := a.cluster.View(0).Connectors.ByID(id) // not the cached view, which would miss a relay that was just set
 	if !known {
 		var err error
@@ -156,8 +157,8 @@ func arrive(a *api, w http.ResponseWriter, r *http.Request) (c fsm.Connector, bo
 			return c, nil, &deliveryRefusal{http.StatusNotFound, "not_found", "connector not found; use the URL printed by rondo connector show"}
 		}
 	}
-	if fsm.NotifierChannel(c.Kind) != 0 {
-		return fsm.Connector{}, nil, &deliveryRefusal{http.StatusNotFound, "not_found", "this connector only sends notifications, and has no webhook URL"}
+	if store.NotifierChannel(c.Kind) != 0 {
+		return store.Connector{}, nil, &deliveryRefusal{http.StatusNotFound, "not_found", "this connector only sends notifications, and has no webhook URL"}
 	}
 	if r.ContentLength < 0 || r.ContentLength > smallBodyBytes {
 		leave, err := a.lanes.enterLarge()
@@ -180,7 +181,7 @@ func arrive(a *api, w http.ResponseWriter, r *http.Request) (c fsm.Connector, bo
 	return c, body, refused
 }
 
-func readDelivery(w http.ResponseWriter, r *http.Request, c fsm.Connector, limit int, until time.Time) ([]byte, *deliveryRefusal) {
+func readDelivery(w http.ResponseWriter, r *http.Request, c store.Connector, limit int, until time.Time) ([]byte, *deliveryRefusal) {
 	deadlines := http.NewResponseController(w)
 	watched := deadlines.SetReadDeadline(until) == nil
 	body, err := io.ReadAll(io.LimitReader(r.Body, int64(limit)+1))
@@ -203,7 +204,7 @@ func readDelivery(w http.ResponseWriter, r *http.Request, c fsm.Connector, limit
 
 // takeDelivery verifies, relays, parses and applies a delivery. If it returns both a response
 // and a refusal, the provider gets the response and the refusal is only recorded.
-func takeDelivery(a *api, r *http.Request, c fsm.Connector, body []byte) (*providerResponse, *deliveryRefusal) {
+func takeDelivery(a *api, r *http.Request, c store.Connector, body []byte) (*providerResponse, *deliveryRefusal) {
 	channel, err := ingest.ChannelOf(c)
 	if err != nil {
 		return nil, &deliveryRefusal{http.StatusServiceUnavailable, string(connectors.NotSetUp), "the connector is not set up: " + err.Error()}
@@ -241,7 +242,7 @@ func takeDelivery(a *api, r *http.Request, c fsm.Connector, body []byte) (*provi
 
 // commitEvents returns nil once all events are committed, or a rejection that makes the provider
 // retry.
-func commitEvents(a *api, r *http.Request, c fsm.Connector, events []connectors.Event) *deliveryRefusal {
+func commitEvents(a *api, r *http.Request, c store.Connector, events []connectors.Event) *deliveryRefusal {
 	// The events must be applied even if the provider disconnects first.
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(r.Context()), a.timeout)
 	defer cancel()
@@ -263,7 +264,7 @@ func commitEvents(a *api, r *http.Request, c fsm.Connector, events []connectors.
 func takerOf(a *api) ingest.Taker { return ingest.Taker{Cluster: a.cluster, Read: withNormalForms} }
 
 // openSecrets decrypts the currently valid secret values.
-func openSecrets(a *api, c fsm.Connector, settings []connectors.Setting) (connectors.Secrets, error) {
+func openSecrets(a *api, c store.Connector, settings []connectors.Setting) (connectors.Secrets, error) {
 	secrets, now := connectors.Secrets{}, time.Now().UnixMilli()
 	for _, s := range settings {
 		for _, sealed := range c.SecretsAt(s.Name, now) {

@@ -13,7 +13,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/auth/keyring"
 	"github.com/rondohq/rondo/httpapi/connectors"
 	"github.com/rondohq/rondo/httpapi/connectors/ingest"
@@ -87,7 +87,7 @@ func (p providing) connect(t *testing.T, kind, more string) {
 func (p providing) send(t *testing.T, kind, body string, at time.Time) *httptest.ResponseRecorder {
 	t.Helper()
 	r := httptest.NewRequest("POST", "https://rondo.example/v1/connectors/"+kind+"/deliveries", strings.NewReader(body))
-	row, _ := p.View(0).Connectors.ByID(fsm.ConnectorID(kind))
+	row, _ := p.View(0).Connectors.ByID(store.ConnectorID(kind))
 	channel, err := ingest.ChannelOf(row)
 	if err != nil {
 		t.Fatal(err)
@@ -242,19 +242,19 @@ func TestNoLeader(t *testing.T) {
 // others.
 type lateStarter struct {
 	*machine
-	old   *fsm.State
+	old   *store.State
 	asked atomic.Bool // nobody answers the first time
 	heard atomic.Bool
 }
 
-func (l *lateStarter) View(index uint64) *fsm.State {
+func (l *lateStarter) View(index uint64) *store.State {
 	if !l.heard.Load() {
 		return l.old
 	}
 	return l.machine.View(index)
 }
 
-func (l *lateStarter) Read(ctx context.Context, stale bool, index uint64) (*fsm.State, error) {
+func (l *lateStarter) Read(ctx context.Context, stale bool, index uint64) (*store.State, error) {
 	if !stale && !l.asked.Swap(true) {
 		return nil, trouble{"no_leader", outcomeRejected, time.Second}
 	}
@@ -273,7 +273,7 @@ func TestDeliveryToLateStarter(t *testing.T) {
 	p.must(t, "/v1/connectors/chatwoot", `{"name":"X","kind":"chatwoot","inbox":"support","settings":{"site":"https://desk.example.com"},"secrets":{"webhook_secret":"old-secret"}}`)
 	otherSecret := p.Copy()
 	p.connect(t, "chatwoot", "")
-	for what, old := range map[string]*fsm.State{"no connector": unknown, "another secret": otherSecret} {
+	for what, old := range map[string]*store.State{"no connector": unknown, "another secret": otherSecret} {
 		node := &lateStarter{machine: p.machine, old: old}
 		h, err := New(Options{Cluster: node, Version: "test", Trust: Trust{Keys: p.keys}})
 		if err != nil {

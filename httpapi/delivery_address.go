@@ -5,14 +5,14 @@ import (
 	"net/http"
 	"strings"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/connectors/ingest"
 )
 
 // deliveryAddress returns the connector's webhook URL. If none is configured, others lists the
 // URLs the provider may have called, based on proxy headers. Some providers sign the URL. The
 // headers need not be trusted, because the signature is still verified.
-func deliveryAddress(a *api, c fsm.Connector, r *http.Request) (address string, others []string) {
+func deliveryAddress(a *api, c store.Connector, r *http.Request) (address string, others []string) {
 	address, from := publicAddress(a, c.ID, c.Setting(ingest.AddressSetting), r)
 	if from == addressOfSetting {
 		return address, nil

@@ -7,14 +7,14 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // newProvidingTickets returns a cluster at the feature level that has tickets and mappings.
 func newProvidingTickets(t *testing.T) providing {
 	t.Helper()
 	p := newProviding(t)
-	p.state.Semantics = fsm.Semantics
+	p.state.Semantics = store.Semantics
 	return p
 }
 
@@ -24,7 +24,7 @@ func (p providing) placed(attribute string) string {
 	v := p.View(0)
 	for row := range v.Conversations.All() {
 		inbox, _ := v.Inboxes.Get(row.Inbox)
-		at := slices.IndexFunc(row.Attributes, func(a fsm.Attribute) bool { return a.Name == attribute })
+		at := slices.IndexFunc(row.Attributes, func(a store.Attribute) bool { return a.Name == attribute })
 		list = append(list, fmt.Sprint(inbox.ID, " ", row.Status, " ", row.Attributes[max(at, 0):at+1]))
 	}
 	slices.Sort(list)
@@ -121,7 +121,7 @@ func TestMappingWithScopedToken(t *testing.T) {
 
 func TestTrialReportsDeletedInbox(t *testing.T) {
 	p := newTeamed(t)
-	p.state.Semantics = fsm.Semantics
+	p.state.Semantics = store.Semantics
 	p.must(t, "/v1/inboxes/sales", `{"name":"Sales"}`)
 	p.connect(t, "chatwoot", "")
 	p.mapInboxes("chatwoot", "1, 2=sales")

@@ -5,7 +5,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/connectors"
 )
 
@@ -47,14 +47,14 @@ func newDeliveryMeter() deliveryMeter {
 }
 
 // delivered counts a delivery.
-func (m *meter) delivered(c fsm.Connector, result string) {
+func (m *meter) delivered(c store.Connector, result string) {
 	if m != nil {
 		m.deliveries.WithLabelValues(string(c.ID), c.Kind, result).Inc()
 	}
 }
 
 // told counts an event of a delivery.
-func (m *meter) told(c fsm.Connector, e connectors.Event) {
+func (m *meter) told(c store.Connector, e connectors.Event) {
 	if m == nil {
 		return
 	}

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/connectors"
 	"github.com/rondohq/rondo/httpapi/egress"
 )
@@ -56,7 +56,7 @@ func (p *providerResponse) send(w http.ResponseWriter) int {
 
 // relayDelivery passes a delivery on. The response is nil if the connector does not relay, if
 // the delivery is not authentic, or if the other system did not respond.
-func relayDelivery(ctx context.Context, a *api, c fsm.Connector, channel connectors.Channel, d connectors.Delivery, secrets connectors.Secrets) (*providerResponse, *deliveryRefusal) {
+func relayDelivery(ctx context.Context, a *api, c store.Connector, channel connectors.Channel, d connectors.Delivery, secrets connectors.Secrets) (*providerResponse, *deliveryRefusal) {
 	target, err := ConnectorSecret(a.keys, c, connectors.RelaySecret, d.At.UnixMilli())
 	switch {
 	case err != nil:
@@ -116,7 +116,7 @@ func postRelayed(ctx context.Context, client *http.Client, d connectors.Delivery
 }
 
 // relayObstacle returns what keeps a connector's relay from working on this node, or "".
-func relayObstacle(a *api, c fsm.Connector) string {
+func relayObstacle(a *api, c store.Connector) string {
 	target, err := ConnectorSecret(a.keys, c, connectors.RelaySecret, time.Now().UnixMilli())
 	if err != nil || target == "" {
 		return ""

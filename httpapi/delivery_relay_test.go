@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/connectors"
 	"github.com/rondohq/rondo/httpapi/egress"
 )
@@ -169,23 +169,23 @@ func TestDeliveriesCarryTheReplyAddress(t *testing.T) {
 	const meta = `{"object":"whatsapp_business_account","entry":[{"changes":[{"field":"messages","value":{"metadata":{"phone_number_id":"1055"},"messages":[{"id":"w1","type":"text",%s}]}}]}]}`
 	for _, c := range []struct {
 		kind, body string
-		want       fsm.ReplyAddress
+		want       store.ReplyAddress
 	}{
-		{"twilio", "MessageSid=SM1&From=%2B15550111&To=%2B15550100&Body=Stop+calling", fsm.ReplyAddress{From: "+15550100", To: "+15550111"}},
-		{"twilio", "MessageSid=SM1&From=whatsapp:%2B15550111&To=whatsapp:%2B15550100&Body=+stop", fsm.ReplyAddress{From: "whatsapp:+15550100", To: "whatsapp:+15550111", OptedOut: true}},
-		{"twilio", "MessageSid=SM1&From=%2B15550111&To=%2B15550100&Body=ARRET&OptOutType=STOP", fsm.ReplyAddress{From: "+15550100", To: "+15550111", OptedOut: true}},
-		{"whatsapp", fmt.Sprintf(meta, `"from":"15550111","text":{"body":"STOP"}`), fsm.ReplyAddress{From: "1055", To: "+15550111", OptedOut: true}},
-		{"whatsapp", fmt.Sprintf(meta, `"from_user_id":"US.13"`), fsm.ReplyAddress{From: "1055", To: "US.13"}},
-		{"whatsapp", fmt.Sprintf(meta, `"from":"15550111","group_id":"g1"`), fsm.ReplyAddress{}},
-		{"whatsapp", deliverySample(t, "instagram.json"), fsm.ReplyAddress{}},
-		{"telegram", `{"message":{"message_id":1,"text":"Hi","from":{"id":7},"chat":{"id":-9}}}`, fsm.ReplyAddress{To: "-9"}},
+		{"twilio", "MessageSid=SM1&From=%2B15550111&To=%2B15550100&Body=Stop+calling", store.ReplyAddress{From: "+15550100", To: "+15550111"}},
+		{"twilio", "MessageSid=SM1&From=whatsapp:%2B15550111&To=whatsapp:%2B15550100&Body=+stop", store.ReplyAddress{From: "whatsapp:+15550100", To: "whatsapp:+15550111", OptedOut: true}},
+		{"twilio", "MessageSid=SM1&From=%2B15550111&To=%2B15550100&Body=ARRET&OptOutType=STOP", store.ReplyAddress{From: "+15550100", To: "+15550111", OptedOut: true}},
+		{"whatsapp", fmt.Sprintf(meta, `"from":"15550111","text":{"body":"STOP"}`), store.ReplyAddress{From: "1055", To: "+15550111", OptedOut: true}},
+		{"whatsapp", fmt.Sprintf(meta, `"from_user_id":"US.13"`), store.ReplyAddress{From: "1055", To: "US.13"}},
+		{"whatsapp", fmt.Sprintf(meta, `"from":"15550111","group_id":"g1"`), store.ReplyAddress{}},
+		{"whatsapp", deliverySample(t, "instagram.json"), store.ReplyAddress{}},
+		{"telegram", `{"message":{"message_id":1,"text":"Hi","from":{"id":7},"chat":{"id":-9}}}`, store.ReplyAddress{To: "-9"}},
 	} {
 		p := newTeamed(t)
-		p.state.Semantics = fsm.Semantics
+		p.state.Semantics = store.Semantics
 		p.connect(t, c.kind, "")
 		patchConnector(t, p, c.kind, `{"settings":{"assignment_message":"on"}}`)
 		p.want(t, c.kind, c.body, 200)
-		var got fsm.ReplyAddress
+		var got store.ReplyAddress
 		for path := range p.View(0).ReplyPaths.All() {
 			got, got.Connector = path.Address, ""
 		}

@@ -14,6 +14,7 @@ import (
 	"github.com/hashicorp/go-hclog"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/connectors"
 	"github.com/rondohq/rondo/httpapi/connectors/ingest"
 )
@@ -71,7 +72,7 @@ func TestSamplesInAnyOrder(t *testing.T) {
 // written returns the ids of what customers have written in samples.
 func (p providing) written(t *testing.T, kind string, bodies []string) (ids []string) {
 	t.Helper()
-	row, _ := p.View(0).Connectors.ByID(fsm.ConnectorID(kind))
+	row, _ := p.View(0).Connectors.ByID(store.ConnectorID(kind))
 	channel, err := ingest.ChannelOf(row)
 	if err != nil {
 		t.Fatal(err)
@@ -96,7 +97,7 @@ func (p providing) written(t *testing.T, kind string, bodies []string) (ids []st
 func (p providing) wantToldOnce(t *testing.T, written []string) {
 	t.Helper()
 	v, told := p.View(0), map[string][]string{}
-	for rec := range v.Records.From(fsm.RecordID{}) {
+	for rec := range v.Records.From(store.RecordID{}) {
 		if rec.MessageID != "" {
 			told[rec.MessageID] = append(told[rec.MessageID], fmt.Sprint(rec.Event, " in ", rec.Conversation))
 		}
@@ -112,7 +113,7 @@ func (p providing) wantToldOnce(t *testing.T, written []string) {
 		}
 	}
 	for row := range v.Conversations.All() {
-		if row.Status != fsm.StatusClosed && row.Assignment.State == 0 {
+		if row.Status != store.StatusClosed && row.Assignment.State == 0 {
 			t.Errorf("conversation %s is neither assigned nor waiting: %+v", row.ID, row.Assignment)
 		}
 	}
@@ -144,7 +145,7 @@ func TestNoTextIsKept(t *testing.T) {
 	if err := v.WriteSnapshot(&state); err != nil {
 		t.Fatal(err)
 	}
-	for rec := range v.Records.From(fsm.RecordID{}) {
+	for rec := range v.Records.From(store.RecordID{}) {
 		events += fmt.Sprintf("%s\n", jsonOf(viewEvent(v, rec)))
 	}
 	for where, held := range map[string]string{

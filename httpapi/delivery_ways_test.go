@@ -11,7 +11,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/auth/keyring"
 	"github.com/rondohq/rondo/httpapi/connectors"
 )
@@ -64,8 +64,8 @@ func TestNodeWithoutKey(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	s := &street{nodes: map[fsm.NodeID]*house{"n1": {}, "n2": {}, "n3": {}}, down: map[fsm.NodeID]bool{"n3": true}}
-	for id, trust := range map[fsm.NodeID]Trust{"n1": {Keys: keys}, "n2": {Keys: oneKey(t)}} {
+	s := &street{nodes: map[store.NodeID]*house{"n1": {}, "n2": {}, "n3": {}}, down: map[store.NodeID]bool{"n3": true}}
+	for id, trust := range map[store.NodeID]Trust{"n1": {Keys: keys}, "n2": {Keys: oneKey(t)}} {
 		trust.Neighbours = neighbour{s, id}
 		h, err := New(Options{Cluster: p.machine, Version: "test", Trust: trust})
 		if err != nil {

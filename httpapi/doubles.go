@@ -5,7 +5,7 @@ import (
 	"net/url"
 	"slices"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 var doubleRoutes = []route{
@@ -37,10 +37,10 @@ func listDoubles(a *api, c *call) (answer, error) {
 			return answer{}, badToken()
 		}
 	}
-	return show(v, page(l.limit, rowsOf[fsm.Double]{
+	return show(v, page(l.limit, rowsOf[store.Double]{
 		rows:  v.Contacts.Doubles(after),
-		token: func(d fsm.Double) pageToken { return l.token(url.PathEscape(d.Address)) },
-		view: func(d fsm.Double) (any, int) {
+		token: func(d store.Double) pageToken { return l.token(url.PathEscape(d.Address)) },
+		view: func(d store.Double) (any, int) {
 			view := doubleView{Address: d.Address, Keep: string(bestOf(d.Contacts).ID)}
 			for _, row := range d.Contacts {
 				view.Contacts = append(view.Contacts, viewContact(v, row))
@@ -52,8 +52,8 @@ func listDoubles(a *api, c *call) (answer, error) {
 
 // bestOf returns the best merge target. It prefers a known contact, then one with an owner, then
 // the oldest.
-func bestOf(contacts []fsm.Contact) fsm.Contact {
-	worth := func(c fsm.Contact) int {
+func bestOf(contacts []store.Contact) store.Contact {
+	worth := func(c store.Contact) int {
 		n := 0
 		if c.Known {
 			n += 2
@@ -63,7 +63,7 @@ func bestOf(contacts []fsm.Contact) fsm.Contact {
 		}
 		return n
 	}
-	return slices.MaxFunc(contacts, func(a, b fsm.Contact) int {
+	return slices.MaxFunc(contacts, func(a, b store.Contact) int {
 		return cmp.Or(cmp.Compare(worth(a), worth(b)), cmp.Compare(b.Handle, a.Handle))
 	})
 }

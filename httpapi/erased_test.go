@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // secrets are values that stand nowhere else, of one contact.
@@ -21,7 +21,7 @@ var secrets = []string{"Zyxwvut", "+15550987654", "zyx@secret.example", "frobnic
 // addresses, tags, fields, nor the attributes, tags, notes and reasons of its conversations.
 func TestNothingOfAnErasedContactIsShown(t *testing.T) {
 	m := newMachine(t)
-	m.state.Semantics = fsm.Semantics
+	m.state.Semantics = store.Semantics
 	h := newHandler(t, m)
 	setUp(t, h)
 	ok := func(method, path, body string) {
@@ -78,7 +78,7 @@ func everythingShown(t *testing.T, h http.Handler, m *machine) string {
 	for c := range v.Conversations.All() {
 		ids["conversations"] = append(ids["conversations"], string(c.ID))
 	}
-	for rec := range v.Records.From(fsm.RecordID{}) {
+	for rec := range v.Records.From(store.RecordID{}) {
 		if rec.Decision != nil {
 			ids["decisions"] = append(ids["decisions"], rec.ID.String())
 		}

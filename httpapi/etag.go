@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // A resource's ETag is its revision, which identifies a version of its configuration or of a
@@ -133,8 +134,8 @@ func settle(a *api, c *call, command fsm.Command) (demands []fsm.Precondition, e
 	}
 	now := fsm.TargetOf(v, about)
 	if _, known := v.Keys.Operation(c.key, v.NowMs); !known && now.Exists && slices.Contains(c.none, now.Revision) {
-		return nil, refused(&fsm.Rejection{
-			Reason: fsm.RevisionMismatch, Revision: now.Revision, Detail: fmt.Sprintf("%s %q has revision %d, which matches If-None-Match", now.Noun, now.ID, now.Revision),
+		return nil, refused(&store.Rejection{
+			Reason: store.RevisionMismatch, Revision: now.Revision, Detail: fmt.Sprintf("%s %q has revision %d, which matches If-None-Match", now.Noun, now.ID, now.Revision),
 		}, c.key)
 	}
 	if len(c.match) == 0 {

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 var eventRoutes = []route{
@@ -19,7 +20,7 @@ var eventRoutes = []route{
 			"events are sent, in the same order and with the same ids on every node. The stream starts now by default. To " +
 			"resume after an event, on any node, send `after` or the `Last-Event-ID` header. Filters can be combined. " +
 			"Heartbeats are sent as comments. A `reset` event means that events were permanently missed, so reload your data.",
-		refusals: []fsm.Reason{fsm.UnknownReference, fsm.NotPermitted},
+		refusals: []store.Reason{store.UnknownReference, store.NotPermitted},
 		parameters: map[string]parameter{
 			"agent": {"Only events about this agent, or about conversations assigned to or taken from them.", ""},
 			"inbox": {"Only events of this inbox.", ""},
@@ -140,9 +141,9 @@ type stream struct {
 	by       Principal
 	wire     *eventWire
 	filter   eventFilter
-	position fsm.RecordID // last record scanned
-	told     fsm.RecordID // last id sent
-	lost     *reset       // reset to send first, or nil
+	position store.RecordID // last record scanned
+	told     store.RecordID // last id sent
+	lost     *reset         // reset to send first, or nil
 }
 
 // begin validates the request and determines where the stream starts.
@@ -206,7 +207,7 @@ func stoppingProblem() *problem {
 
 // startOf returns the position to resume from. Last-Event-ID overrides the after parameter,
 // because a reconnecting browser repeats its original URL.
-func startOf(r *http.Request, q query) (after fsm.RecordID, given bool, err error) {
+func startOf(r *http.Request, q query) (after store.RecordID, given bool, err error) {
 	const form = "must be the id of the last event received, such as 1042.0; use 1042 to start after all events of entry 1042, or 0 to start from the beginning"
 	text, given := q["after"]
 	where := inQuery("after", "format", form)
@@ -285,13 +286,13 @@ func (s *stream) run(ctx context.Context) (why string) {
 
 // An audience is a stream's caller and the state that decides what they may see.
 type audience struct {
-	view *fsm.State
+	view *store.State
 	by   fsm.Caller
 }
 
 // reauthorize checks the stream's principal against the newer of the feed's state and the one that
 // admits requests. The feed's state alone can be older than the principal's token.
-func (s *stream) reauthorize(feed *fsm.State) (audience, error) {
+func (s *stream) reauthorize(feed *store.State) (audience, error) {
 	v := s.events.api.authState.view()
 	if feed.Index > v.Index {
 		v = feed

@@ -1,6 +1,6 @@
 package httpapi
 
-import "github.com/rondohq/rondo/fsm"
+import "github.com/rondohq/rondo/fsm/store"
 
 // A baselineView is one part of a baseline: the state of routing, from which later decisions can be
 // recomputed. The parts list the groups, inboxes, agents, unclosed conversations and teams, in that
@@ -14,17 +14,17 @@ type baselineView struct {
 	Conversations []baselineConversation `json:"conversations,omitempty"` // The conversations in this part.
 	Teams         []baselineTeam         `json:"teams,omitempty"`         // The teams in this part.
 
-	WrappingUp []fsm.AgentID   `json:"wrapping_up,omitempty"` // The agents in this part who are in wrap-up.
+	WrappingUp []store.AgentID `json:"wrapping_up,omitempty"` // The agents in this part who are in wrap-up.
 	Totals     []baselineTotal `json:"totals,omitempty"`      // The totals and pending corrections of these teams' members.
 }
 
 // A baselineTotal is a member's level under `fewest_given`, and their pending corrections.
 type baselineTotal struct {
-	Team      fsm.TeamID  `json:"team"`                 // The team's id.
-	Agent     fsm.AgentID `json:"agent"`                // The agent's id.
-	FromMs    int64       `json:"from_ms,omitempty"`    // The start of the period that `level` belongs to.
-	Level     uint32      `json:"level,omitempty"`      // The member's level, before `max_catch_up` is applied.
-	MoreSkips uint8       `json:"more_skips,omitempty"` // The planned skips after the first.
+	Team      store.TeamID  `json:"team"`                 // The team's id.
+	Agent     store.AgentID `json:"agent"`                // The agent's id.
+	FromMs    int64         `json:"from_ms,omitempty"`    // The start of the period that `level` belongs to.
+	Level     uint32        `json:"level,omitempty"`      // The member's level, before `max_catch_up` is applied.
+	MoreSkips uint8         `json:"more_skips,omitempty"` // The planned skips after the first.
 	// For each of the member's `credits`, the turns left if a supervisor credited them, and otherwise 0.
 	Credited []uint32 `json:"credited,omitempty"`
 }
@@ -48,12 +48,12 @@ type baselineConversation struct {
 	Inbox *string `json:"inbox,omitempty"` // The id of its inbox.
 	Team  *string `json:"team,omitempty"`  // The id of its team.
 	eventRouting
-	Assignee  fsm.AgentID   `json:"assignee,omitempty"`    // The id of its assignee.
-	OfferedTo fsm.AgentID   `json:"offered_to,omitempty"`  // The recipient of its open offer.
-	TakenFrom fsm.AgentID   `json:"taken_from,omitempty"`  // The agent who gets it only if no one else is eligible.
-	Declined  []fsm.AgentID `json:"declined,omitempty"`    // The agents who did not accept it in this lap of offers.
-	Tried     []fsm.AgentID `json:"tried,omitempty"`       // The agents from whom an escalation took it.
-	NextLapMs int64         `json:"next_lap_ms,omitempty"` // When the next lap of offers starts.
+	Assignee  store.AgentID   `json:"assignee,omitempty"`    // The id of its assignee.
+	OfferedTo store.AgentID   `json:"offered_to,omitempty"`  // The recipient of its open offer.
+	TakenFrom store.AgentID   `json:"taken_from,omitempty"`  // The agent who gets it only if no one else is eligible.
+	Declined  []store.AgentID `json:"declined,omitempty"`    // The agents who did not accept it in this lap of offers.
+	Tried     []store.AgentID `json:"tried,omitempty"`       // The agents from whom an escalation took it.
+	NextLapMs int64           `json:"next_lap_ms,omitempty"` // When the next lap of offers starts.
 }
 
 // A baselineTeam is a team's configuration and the state of its rotation.
@@ -68,46 +68,46 @@ type baselineTeam struct {
 
 // A baselineMember is the state of a member of a team.
 type baselineMember struct {
-	Agent      fsm.AgentID `json:"agent"`                 // The agent's id.
-	Skips      bool        `json:"skips,omitempty"`       // Whether the member has a planned skip.
-	WasPresent bool        `json:"was_present,omitempty"` // Whether becoming available counts as a return.
-	Draining   bool        `json:"draining,omitempty"`    // Whether the drain limit applies.
-	Allowance  uint32      `json:"allowance,omitempty"`   // How many queued conversations the drain limit still allows.
-	RefillMs   int64       `json:"refill_ms,omitempty"`   // When the drain limit allows one more.
-	LastTurn   string      `json:"last_turn,omitempty"`   // An event id that orders members by their latest turn.
-	ChargedMs  []int64     `json:"charged_ms,omitempty"`  // The times of the assignments that count towards the rate limit.
+	Agent      store.AgentID `json:"agent"`                 // The agent's id.
+	Skips      bool          `json:"skips,omitempty"`       // Whether the member has a planned skip.
+	WasPresent bool          `json:"was_present,omitempty"` // Whether becoming available counts as a return.
+	Draining   bool          `json:"draining,omitempty"`    // Whether the drain limit applies.
+	Allowance  uint32        `json:"allowance,omitempty"`   // How many queued conversations the drain limit still allows.
+	RefillMs   int64         `json:"refill_ms,omitempty"`   // When the drain limit allows one more.
+	LastTurn   string        `json:"last_turn,omitempty"`   // An event id that orders members by their latest turn.
+	ChargedMs  []int64       `json:"charged_ms,omitempty"`  // The times of the assignments that count towards the rate limit.
 }
 
 // A baselineCursor is the position of the last turn in a ring, or the balances of a shared ring.
 type baselineCursor struct {
-	Inbox       *string               `json:"inbox,omitempty"`       // The id of the inbox, if the team has a ring per inbox.
-	Restriction string                `json:"restriction,omitempty"` // The ring's restriction, or `*` for the shared ring.
-	Agent       fsm.AgentID           `json:"agent,omitempty"`       // The agent who took the last turn.
-	Before      uint32                `json:"before,omitempty"`      // The number of members before the cursor.
-	Seated      bool                  `json:"seated,omitempty"`      // Whether the agent is still at that place.
-	Slot        uint32                `json:"slot,omitempty"`        // In a weighted ring, which of the agent's turns it was, from 0.
-	Slots       uint32                `json:"slots,omitempty"`       // In a weighted ring, the agent's weight at that turn.
-	Balances    map[fsm.AgentID]int64 `json:"balances,omitempty"`    // In the shared ring, each agent's balance. A turn costs 720720 * 2^20.
+	Inbox       *string                 `json:"inbox,omitempty"`       // The id of the inbox, if the team has a ring per inbox.
+	Restriction string                  `json:"restriction,omitempty"` // The ring's restriction, or `*` for the shared ring.
+	Agent       store.AgentID           `json:"agent,omitempty"`       // The agent who took the last turn.
+	Before      uint32                  `json:"before,omitempty"`      // The number of members before the cursor.
+	Seated      bool                    `json:"seated,omitempty"`      // Whether the agent is still at that place.
+	Slot        uint32                  `json:"slot,omitempty"`        // In a weighted ring, which of the agent's turns it was, from 0.
+	Slots       uint32                  `json:"slots,omitempty"`       // In a weighted ring, the agent's weight at that turn.
+	Balances    map[store.AgentID]int64 `json:"balances,omitempty"`    // In the shared ring, each agent's balance. A turn costs 720720 * 2^20.
 }
 
 // A baselineCredit lets a member go first once.
 type baselineCredit struct {
-	Agent       fsm.AgentID `json:"agent"`                 // The agent's id.
-	Seq         uint64      `json:"seq"`                   // The `seq` at which it was earned.
-	ExpiresMs   int64       `json:"expires_ms"`            // When it expires.
-	Refund      bool        `json:"refund,omitempty"`      // Whether it is a refunded turn, which applies in one ring.
-	Offered     bool        `json:"offered,omitempty"`     // Whether the agent's open offer was made on it.
-	Inbox       *string     `json:"inbox,omitempty"`       // The inbox of that ring.
-	Restriction string      `json:"restriction,omitempty"` // The restriction of that ring.
+	Agent       store.AgentID `json:"agent"`                 // The agent's id.
+	Seq         uint64        `json:"seq"`                   // The `seq` at which it was earned.
+	ExpiresMs   int64         `json:"expires_ms"`            // When it expires.
+	Refund      bool          `json:"refund,omitempty"`      // Whether it is a refunded turn, which applies in one ring.
+	Offered     bool          `json:"offered,omitempty"`     // Whether the agent's open offer was made on it.
+	Inbox       *string       `json:"inbox,omitempty"`       // The inbox of that ring.
+	Restriction string        `json:"restriction,omitempty"` // The restriction of that ring.
 }
 
-func viewBaseline(v *fsm.State, rec fsm.Record) *baselineView {
+func viewBaseline(v *store.State, rec store.Record) *baselineView {
 	b := rec.Baseline
 	if b == nil {
 		return nil
 	}
-	resource := func(noun fsm.Noun, handle uint32, id string) baselineResource {
-		r, _ := v.Revisions.InForce(fsm.Subject{Noun: noun, Handle: uint64(handle)}, rec.Seq)
+	resource := func(noun store.Noun, handle uint32, id string) baselineResource {
+		r, _ := v.Revisions.InForce(store.Subject{Noun: noun, Handle: uint64(handle)}, rec.Seq)
 		return baselineResource{id, viewRevised(v, r)}
 	}
 	shown := &baselineView{First: b.First, Last: b.Last, WrappingUp: agentIDs(v, b.WrappingUp)}
@@ -115,13 +115,13 @@ func viewBaseline(v *fsm.State, rec fsm.Record) *baselineView {
 		shown.Totals = append(shown.Totals, baselineTotal{v.Teams.IDOf(a.Team), v.Agents.IDOf(a.Agent), a.FromMs, a.Level, a.MoreSkips, a.Granted})
 	}
 	for _, group := range b.Groups {
-		shown.Groups = append(shown.Groups, resource(fsm.NounGroup, uint32(group), string(v.Groups.IDOf(group))))
+		shown.Groups = append(shown.Groups, resource(store.NounGroup, uint32(group), string(v.Groups.IDOf(group))))
 	}
 	for _, inbox := range b.Inboxes {
-		shown.Inboxes = append(shown.Inboxes, resource(fsm.NounInbox, uint32(inbox), string(v.Inboxes.IDOf(inbox))))
+		shown.Inboxes = append(shown.Inboxes, resource(store.NounInbox, uint32(inbox), string(v.Inboxes.IDOf(inbox))))
 	}
 	for _, a := range b.Agents {
-		shown.Agents = append(shown.Agents, baselineAgent{resource(fsm.NounAgent, uint32(a.Agent), string(v.Agents.IDOf(a.Agent))), a.Status.String(), a.SinceMs})
+		shown.Agents = append(shown.Agents, baselineAgent{resource(store.NounAgent, uint32(a.Agent), string(v.Agents.IDOf(a.Agent))), a.Status.String(), a.SinceMs})
 	}
 	for _, c := range b.Conversations {
 		shown.Conversations = append(shown.Conversations, baselineConversation{
@@ -129,16 +129,16 @@ func viewBaseline(v *fsm.State, rec fsm.Record) *baselineView {
 			v.Agents.IDOf(c.Assignee), v.Agents.IDOf(c.Offered), v.Agents.IDOf(c.GaveUp), agentIDs(v, c.Asked), agentIDs(v, c.Tried), c.AgainMs})
 	}
 	for _, t := range b.Teams {
-		shown.Teams = append(shown.Teams, viewBaselineTeam(v, t, resource(fsm.NounTeam, uint32(t.Team), string(v.Teams.IDOf(t.Team)))))
+		shown.Teams = append(shown.Teams, viewBaselineTeam(v, t, resource(store.NounTeam, uint32(t.Team), string(v.Teams.IDOf(t.Team)))))
 	}
 	return shown
 }
 
 // viewBaselineTeam replaces the ring and weights in the team's configuration, which turns and changes
 // to groups have outdated.
-func viewBaselineTeam(v *fsm.State, t fsm.BaselineTeam, team baselineResource) baselineTeam {
+func viewBaselineTeam(v *store.State, t store.BaselineTeam, team baselineResource) baselineTeam {
 	shown := baselineTeam{baselineResource: team, Partial: t.Partial, Restricted: t.Restricted}
-	ring, weights := []fsm.AgentID{}, map[fsm.AgentID]uint32{}
+	ring, weights := []store.AgentID{}, map[store.AgentID]uint32{}
 	for _, m := range t.Ring {
 		member := baselineMember{v.Agents.IDOf(m.Agent), m.Skips, m.CouldBefore, m.Draining, m.Allowance, m.AllowanceMs, "", m.GivenMs}
 		if !m.LastTurn.IsZero() {
@@ -153,7 +153,7 @@ func viewBaselineTeam(v *fsm.State, t fsm.BaselineTeam, team baselineResource) b
 		c.Team.Ring, c.Team.Weights = ring, weights
 	}
 	for _, c := range t.Cursors {
-		balances := map[fsm.AgentID]int64{}
+		balances := map[store.AgentID]int64{}
 		for _, b := range c.Balances {
 			balances[v.Agents.IDOf(b.Agent)] = b.Amount
 		}

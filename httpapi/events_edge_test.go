@@ -15,6 +15,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // TestEventsRefusals: what cannot be a stream is a problem like any other.
@@ -120,7 +121,7 @@ func forgetSome(t *testing.T, m *machine) (id string) {
 	for i := 0; m.View(0).Forgotten.Segments == 0; i++ {
 		id = fmt.Sprintf("many-%d", i)
 		m.call(t, opening(id))
-		m.call(t, fsm.CloseConversation{Conversation: fsm.ConversationID(id)})
+		m.call(t, fsm.CloseConversation{Conversation: store.ConversationID(id)})
 	}
 	return id
 }
@@ -142,7 +143,7 @@ func TestEventsForMany(t *testing.T) {
 		m.call(t, opening(fmt.Sprintf("many-%d", i)))
 	}
 	for i := range openings {
-		m.call(t, fsm.CloseConversation{Conversation: fsm.ConversationID(fmt.Sprintf("many-%d", i))})
+		m.call(t, fsm.CloseConversation{Conversation: store.ConversationID(fmt.Sprintf("many-%d", i))})
 	}
 	now := m.View(0)
 	want := make([][]string, len(filters))

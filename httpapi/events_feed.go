@@ -7,7 +7,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 const (
@@ -40,8 +40,8 @@ type eventFeed struct {
 	mu      sync.Mutex
 	streams int
 	groups  []*listeners
-	screens map[fsm.AgentHandle]int // number of streams following each agent
-	newest  *news                   // nil while there is no stream
+	screens map[store.AgentHandle]int // number of streams following each agent
+	newest  *news                     // nil while there is no stream
 	stop    context.CancelFunc
 }
 
@@ -55,11 +55,11 @@ type listeners struct {
 // A news is the immutable result of one poll: a view and its new events. A stream holds it only
 // while copying from it, so a slow client does not pin old views.
 type news struct {
-	view   *fsm.State
-	after  fsm.RecordID              // events start after this record
-	last   fsm.RecordID              // and end with this one, the view's newest
-	events []*event                  // nil: too many, so read from the view
-	about  map[fsm.AgentHandle][]int // indexes into events, by agent
+	view   *store.State
+	after  store.RecordID              // events start after this record
+	last   store.RecordID              // and end with this one, the view's newest
+	events []*event                    // nil: too many, so read from the view
+	about  map[store.AgentHandle][]int // indexes into events, by agent
 }
 
 // of yields the events that may match f. Most streams follow one agent and can skip the events
@@ -84,7 +84,7 @@ func (n *news) of(f *eventFilter) iter.Seq[*event] {
 }
 
 // add appends a record's event and indexes it.
-func (n *news) add(rec fsm.Record) {
+func (n *news) add(rec store.Record) {
 	at := len(n.events)
 	n.events = append(n.events, newEvent(n.view, rec))
 	for agent := range agentsNamed(rec) {
@@ -96,7 +96,7 @@ func (n *news) add(rec fsm.Record) {
 
 // join registers a stream that follows agent, or 0 for none. Call it before now, and call leave
 // with the same agent afterwards.
-func (f *eventFeed) join(agent fsm.AgentHandle) *listeners {
+func (f *eventFeed) join(agent store.AgentHandle) *listeners {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.streams++
@@ -104,7 +104,7 @@ func (f *eventFeed) join(agent fsm.AgentHandle) *listeners {
 		ctx, cancel := context.WithCancel(context.Background())
 		v := f.cluster.View(0)
 		f.newest, f.groups, f.stop = &news{view: v, after: v.Records.Newest(), last: v.Records.Newest()}, nil, cancel
-		f.screens = map[fsm.AgentHandle]int{}
+		f.screens = map[store.AgentHandle]int{}
 		go f.run(ctx)
 	}
 	f.screens[agent]++
@@ -119,7 +119,7 @@ func (f *eventFeed) join(agent fsm.AgentHandle) *listeners {
 	return c
 }
 
-func (f *eventFeed) leave(c *listeners, agent fsm.AgentHandle) {
+func (f *eventFeed) leave(c *listeners, agent store.AgentHandle) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	c.streams--
@@ -157,7 +157,7 @@ func (f *eventFeed) run(ctx context.Context) {
 }
 
 // look publishes any new events, and reports whether to continue.
-func (f *eventFeed) look(ctx context.Context, v *fsm.State) bool {
+func (f *eventFeed) look(ctx context.Context, v *store.State) bool {
 	f.mu.Lock()
 	before := f.newest
 	f.mu.Unlock()
@@ -168,7 +168,7 @@ func (f *eventFeed) look(ctx context.Context, v *fsm.State) bool {
 	if newest.Compare(before.last) <= 0 {
 		return true
 	}
-	n := &news{view: v, after: before.last, last: newest, about: map[fsm.AgentHandle][]int{}}
+	n := &news{view: v, after: before.last, last: newest, about: map[store.AgentHandle][]int{}}
 	for rec := range v.Records.From(behind(before.last)) {
 		if len(n.events) == sharedMost {
 			n.events = nil

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // TestPausesBetweenListeners: only a busy cluster has its screens wait longer, and never so that
@@ -29,9 +29,9 @@ func TestPausesBetweenListeners(t *testing.T) {
 // TestOnlyFollowedEventsAreMadeAhead, in their order, and no longer when the last screen has gone.
 func TestOnlyFollowedEventsAreMadeAhead(t *testing.T) {
 	feed := &eventFeed{cluster: newMachine(t)}
-	n := &news{about: map[fsm.AgentHandle][]int{}}
-	for _, agent := range []fsm.AgentHandle{2, 0, 1, 3, 2} {
-		n.add(fsm.Record{Agent: agent})
+	n := &news{about: map[store.AgentHandle][]int{}}
+	for _, agent := range []store.AgentHandle{2, 0, 1, 3, 2} {
+		n.add(store.Record{Agent: agent})
 	}
 	want := func(places ...int) {
 		t.Helper()
@@ -50,7 +50,7 @@ func TestOnlyFollowedEventsAreMadeAhead(t *testing.T) {
 
 // TestEventThatCannotBeShown panics in the stream that shows it, and not in the feed.
 func TestEventThatCannotBeShown(t *testing.T) {
-	e := newEvent(nil, fsm.Record{Conversation: 1}) // without a state
+	e := newEvent(nil, store.Record{Conversation: 1}) // without a state
 	e.prepare()
 	defer func() {
 		if recover() == nil {

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // eventParameters are the query parameters of GET /v1/events.
@@ -18,45 +19,45 @@ var eventParameters = []string{"after", "types", "team", "inbox", "conversation"
 // An eventFilter selects the events a client wants. Zero fields match everything.
 type eventFilter struct {
 	types        []string
-	team         fsm.TeamHandle
-	inbox        fsm.InboxHandle
-	conversation fsm.ConversationHandle
-	agent        fsm.AgentHandle
-	notify       fsm.AgentHandle // only this agent's stream notifications
+	team         store.TeamHandle
+	inbox        store.InboxHandle
+	conversation store.ConversationHandle
+	agent        store.AgentHandle
+	notify       store.AgentHandle // only this agent's stream notifications
 }
 
 // newFilter parses the filters. It rejects unknown ids, because an empty stream would hide the
 // mistake, and resources that p may not see.
-func newFilter(v *fsm.State, p Principal, q query) (f eventFilter, err error) {
+func newFilter(v *store.State, p Principal, q query) (f eventFilter, err error) {
 	if f.types, err = typesOf(q); err != nil {
 		return f, err
 	}
 	if id, given := q["team"]; given {
-		row, ok := v.Teams.ByID(fsm.TeamID(id))
+		row, ok := v.Teams.ByID(store.TeamID(id))
 		if f.team = row.Handle; !ok {
 			return f, unknownFilter(v, "team", "team", id)
 		}
 	}
 	if id, given := q["inbox"]; given {
-		row, ok := v.Inboxes.ByID(fsm.InboxID(id))
+		row, ok := v.Inboxes.ByID(store.InboxID(id))
 		if f.inbox = row.Handle; !ok {
 			return f, unknownFilter(v, "inbox", "inbox", id)
 		}
 	}
 	if id, given := q["conversation"]; given {
-		row, ok := fsm.EverConversationByID(v, fsm.ConversationID(id))
+		row, ok := fsm.EverConversationByID(v, store.ConversationID(id))
 		if f.conversation = row.Handle; !ok || p.token != nil && !p.caller(v).SeesConversation(v, row) {
 			return f, unknownFilter(v, "conversation", "conversation", id)
 		}
 	}
 	if id, given := q["agent"]; given {
-		row, ok := v.Agents.ByID(fsm.AgentID(id))
+		row, ok := v.Agents.ByID(store.AgentID(id))
 		if f.agent = row.Handle; !ok {
 			return f, unknownFilter(v, "agent", "agent", id)
 		}
 	}
 	if id, given := q["notify"]; given {
-		row, ok := v.Agents.ByID(fsm.AgentID(id))
+		row, ok := v.Agents.ByID(store.AgentID(id))
 		if f.notify = row.Handle; !ok {
 			return f, unknownFilter(v, "notify", "agent", id)
 		}
@@ -71,7 +72,7 @@ func typesOf(q query) ([]string, error) {
 	if !given {
 		return nil, nil
 	}
-	known := fsm.EventNames()
+	known := store.EventNames()
 	list := strings.Split(text, ",")
 	for _, name := range list {
 		if !slices.Contains(known, name) {
@@ -84,24 +85,24 @@ func typesOf(q query) ([]string, error) {
 
 // wants reports whether a record matches. The agent filter matches records about the agent, and
 // decisions that assign to or from the agent.
-func (f *eventFilter) wants(rec fsm.Record) bool {
+func (f *eventFilter) wants(rec store.Record) bool {
 	return (f.types == nil || slices.Contains(f.types, rec.Event.String())) &&
 		(f.team == 0 || rec.Team == f.team) &&
 		(f.inbox == 0 || rec.Inbox == f.inbox) &&
 		(f.conversation == 0 || rec.Conversation == f.conversation) &&
-		(f.notify == 0 || slices.ContainsFunc(rec.Notices, func(n fsm.Notice) bool {
-			return n.Agent == f.notify && n.Channels&fsm.ChannelStream != 0
+		(f.notify == 0 || slices.ContainsFunc(rec.Notices, func(n store.Notice) bool {
+			return n.Agent == f.notify && n.Channels&store.ChannelStream != 0
 		})) &&
 		(f.agent == 0 || rec.Agent == f.agent ||
 			rec.Decision != nil && (rec.Decision.Assignee == f.agent || rec.Decision.Before == f.agent))
 }
 
 // follows returns the agent that every matching record names, or 0.
-func (f *eventFilter) follows() fsm.AgentHandle { return cmp.Or(f.agent, f.notify) }
+func (f *eventFilter) follows() store.AgentHandle { return cmp.Or(f.agent, f.notify) }
 
 // agentsNamed yields the agents whose filters may match rec, possibly with duplicates.
-func agentsNamed(rec fsm.Record) iter.Seq[fsm.AgentHandle] {
-	return func(yield func(fsm.AgentHandle) bool) {
+func agentsNamed(rec store.Record) iter.Seq[store.AgentHandle] {
+	return func(yield func(store.AgentHandle) bool) {
 		if !yield(rec.Agent) {
 			return
 		}
@@ -117,16 +118,16 @@ func agentsNamed(rec fsm.Record) iter.Seq[fsm.AgentHandle] {
 }
 
 // behind returns the first id that can follow a position.
-func behind(position fsm.RecordID) fsm.RecordID {
+func behind(position store.RecordID) store.RecordID {
 	if position.N == math.MaxUint32 {
-		return fsm.RecordID{Index: position.Index + 1}
+		return store.RecordID{Index: position.Index + 1}
 	}
 	position.N++
 	return position
 }
 
 // showPosition is the inverse of parsePosition. The start of the history is "0.0".
-func showPosition(id fsm.RecordID) string {
+func showPosition(id store.RecordID) string {
 	switch {
 	case id.IsZero():
 		return "0.0"
@@ -139,27 +140,27 @@ func showPosition(id fsm.RecordID) string {
 
 // parsePosition parses "1042.0", or "1042" for the end of entry 1042. The short form lets a
 // client resume from the index of a list response.
-func parsePosition(text string) (fsm.RecordID, error) {
+func parsePosition(text string) (store.RecordID, error) {
 	if strings.Contains(text, ".") {
-		id, err := fsm.ParseRecordID(text)
+		id, err := store.ParseRecordID(text)
 		if err == nil && id.Index == math.MaxUint64 {
-			err = fsm.ErrRecordID
+			err = store.ErrRecordID
 		}
 		return id, err
 	}
 	index, err := strconv.ParseUint(text, 10, 64)
 	if err != nil || index == math.MaxUint64 {
-		return fsm.RecordID{}, fsm.ErrRecordID
+		return store.RecordID{}, store.ErrRecordID
 	}
 	if index == 0 {
-		return fsm.RecordID{}, nil
+		return store.RecordID{}, nil
 	}
-	return fsm.RecordID{Index: index, N: math.MaxUint32}, nil
+	return store.RecordID{Index: index, N: math.MaxUint32}, nil
 }
 
 // A reset tells a client that it has permanently missed events, and where the stream continues.
 type reset struct {
-	position fsm.RecordID
+	position store.RecordID
 	view     resetView
 }
 
@@ -176,7 +177,7 @@ type resetView struct {
 const resetAdvice = "reload your data (GET /v1/conversations, /v1/agents, ...); this stream continues "
 
 // resetTooOld returns nil if all events after position are retained.
-func resetTooOld(v *fsm.State, position fsm.RecordID) *reset {
+func resetTooOld(v *store.State, position store.RecordID) *reset {
 	if position.IsZero() || !v.Forgotten.Misses(position) {
 		return nil
 	}
@@ -189,7 +190,7 @@ func resetTooOld(v *fsm.State, position fsm.RecordID) *reset {
 }
 
 // resetUnknown returns the reset for an id that this cluster cannot have issued.
-func resetUnknown(v *fsm.State, asked fsm.RecordID) *reset {
+func resetUnknown(v *store.State, asked store.RecordID) *reset {
 	return &reset{v.Records.Newest(), resetView{"unknown", showPosition(asked), orNull(v.Records.Oldest().String()),
 		"this cluster has never reached " + showPosition(asked) + " (is it another cluster, or was it restored from a snapshot?): " + resetAdvice + "with new events"}}
 }

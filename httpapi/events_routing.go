@@ -4,13 +4,14 @@ import (
 	"slices"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // eventRouting is what routing knew about a conversation. It is present, from feature level 6,
 // in decisions and in the events that open, close, snooze or reprioritise a conversation, or relax its skills.
 type eventRouting struct {
-	Requires *fsm.Requirement `json:"requires,omitempty"` // What the assignee must have, including a rule's requirements. Omitted if nothing.
-	Routing  *routingView     `json:"routing,omitempty"`  // The conversation's other routing inputs after the event.
+	Requires *store.Requirement `json:"requires,omitempty"` // What the assignee must have, including a rule's requirements. Omitted if nothing.
+	Routing  *routingView       `json:"routing,omitempty"`  // The conversation's other routing inputs after the event.
 }
 
 // A routingView is the state of a conversation after an event, as far as routing depends on it.
@@ -28,7 +29,7 @@ type routingView struct {
 	// In a turn without `cursor_before`, the members who were ineligible for a reason that begins
 	// or ends without an event, such as `drain_allowance`. In other turns, those of them who have a
 	// planned skip.
-	Paused []fsm.AgentID `json:"paused,omitempty"`
+	Paused []store.AgentID `json:"paused,omitempty"`
 	// In `turn.refunded`, when the refunded turn counted towards the team's rate limit, in Unix milliseconds.
 	ChargedMs int64 `json:"charged_at_ms,omitempty"`
 }
@@ -42,14 +43,14 @@ type overrideView struct {
 	Schedule    *string `json:"on_shift,omitempty"`      // Only agents on a shift of this schedule are eligible.
 }
 
-func viewEventRouting(v *fsm.State, rec fsm.Record) (shown eventRouting) {
+func viewEventRouting(v *store.State, rec store.Record) (shown eventRouting) {
 	if !rec.HasRouting() {
 		return shown
 	}
 	return viewRouting(v, rec.Routing)
 }
 
-func viewRouting(v *fsm.State, r fsm.Routing) (shown eventRouting) {
+func viewRouting(v *store.State, r store.Routing) (shown eventRouting) {
 	shown.Routing = &routingView{
 		Status: r.Status.String(), State: r.State.String(), Priority: r.Priority, QueuedAt: r.QueueSeq,
 		Lead: r.Lead, KeepOpen: r.KeepOpen, ReplyInbox: inboxName(v, r.Desk), Refunded: r.Refunded, Paused: agentIDs(v, r.Paused), ChargedMs: r.ChargedMs,
@@ -57,7 +58,7 @@ func viewRouting(v *fsm.State, r fsm.Routing) (shown eventRouting) {
 	if !r.Requires.IsZero() {
 		shown.Requires = new(r.Requires)
 	}
-	if o := r.Override; o != (fsm.PolicyOverride{}) {
+	if o := r.Override; o != (store.PolicyOverride{}) {
 		strategy, assignTo := o.Names()
 		shown.Routing.Override = &overrideView{strategy, assignTo, o.FewerThan, o.AnyLoad, orNull(v.Schedules.IDOf(o.Shift))}
 	}
@@ -77,18 +78,18 @@ type eventProof struct {
 	FoundedAt uint32 `json:"founded_at_level,omitempty"`
 	// From feature level 9, the owner after `contact.changed`, `contact.merged` or `account.changed`. Omitted if there is none,
 	// or the contact is blocked.
-	Owner fsm.AgentID `json:"owner,omitempty"`
+	Owner store.AgentID `json:"owner,omitempty"`
 	// From feature level 9, what made the assignee the owner in a decision of the kind `account_owner`.
 	OwnerFrom *ownerSource `json:"owner_from,omitempty"`
 }
 
 // An ownerSource is what makes an agent the owner of an account.
 type ownerSource struct {
-	Account   fsm.AccountID `json:"account,omitempty"`   // The id of the saved account. Omitted if the account is not saved.
-	Colleague fsm.ContactID `json:"colleague,omitempty"` // The id of the contact from whom the owner is derived. Omitted if the saved account names the owner.
+	Account   store.AccountID `json:"account,omitempty"`   // The id of the saved account. Omitted if the account is not saved.
+	Colleague store.ContactID `json:"colleague,omitempty"` // The id of the contact from whom the owner is derived. Omitted if the saved account names the owner.
 }
 
-func viewProof(v *fsm.State, rec fsm.Record) eventProof {
+func viewProof(v *store.State, rec store.Record) eventProof {
 	shown := eventProof{Number: rec.Number, Configuration: viewConfiguration(v, rec), Baseline: viewBaseline(v, rec), Owner: v.Agents.IDOf(rec.Owner)}
 	if d := rec.Decision; d != nil && (d.Account != 0 || d.Colleague != 0) {
 		shown.OwnerFrom = &ownerSource{v.Accounts.IDOf(d.Account), v.Contacts.IDOf(d.Colleague)}
@@ -121,9 +122,9 @@ type eventConfiguration struct {
 
 // A teamRouting is a team's routing configuration.
 type teamRouting struct {
-	Ring     []fsm.AgentID          `json:"ring"`    // The members, with groups expanded, in the order of the ring.
-	Weights  map[fsm.AgentID]uint32 `json:"weights"` // The weights other than 1, by agent id.
-	Rotation rotationConfig         `json:"rotation"`
+	Ring     []store.AgentID          `json:"ring"`    // The members, with groups expanded, in the order of the ring.
+	Weights  map[store.AgentID]uint32 `json:"weights"` // The weights other than 1, by agent id.
+	Rotation rotationConfig           `json:"rotation"`
 	teamRules
 	teamLimits
 	Offsets []utcOffset `json:"utc_offsets,omitempty"` // The offsets of `time_zone` that the cluster uses, in order.
@@ -157,11 +158,11 @@ type inboxRouting struct {
 
 // A groupRouting is a group's routing configuration.
 type groupRouting struct {
-	Members []fsm.AgentID `json:"members"` // The ids of the group's agents.
+	Members []store.AgentID `json:"members"` // The ids of the group's agents.
 }
 
 // viewConfiguration renders the revision that rec reports, so records need no copy of it.
-func viewConfiguration(v *fsm.State, rec fsm.Record) *eventConfiguration {
+func viewConfiguration(v *store.State, rec store.Record) *eventConfiguration {
 	r, ok := v.Revisions.MadeBy(rec)
 	if !ok {
 		return nil
@@ -173,24 +174,24 @@ func viewConfiguration(v *fsm.State, rec fsm.Record) *eventConfiguration {
 	return shown
 }
 
-func viewRevised(v *fsm.State, r fsm.Revision) *eventConfiguration {
+func viewRevised(v *store.State, r store.Revision) *eventConfiguration {
 	switch r.Noun {
-	case fsm.NounTeam:
-		return configurationOf(r, func(row fsm.Team) eventConfiguration {
+	case store.NounTeam:
+		return configurationOf(r, func(row store.Team) eventConfiguration {
 			return eventConfiguration{Removed: row.Removed, Team: viewTeamRouting(v, row, r)}
 		})
-	case fsm.NounAgent:
-		return configurationOf(r, func(row fsm.Agent) eventConfiguration {
+	case store.NounAgent:
+		return configurationOf(r, func(row store.Agent) eventConfiguration {
 			return eventConfiguration{Removed: row.Removed, Agent: &agentRouting{
 				!row.Pending, orEmpty(row.Languages), orEmpty(row.Regions), orEmpty(row.Skills), viewLimits(row.Limits), viewSkillLevels(row)}}
 		})
-	case fsm.NounInbox:
-		return configurationOf(r, func(row fsm.Inbox) eventConfiguration {
+	case store.NounInbox:
+		return configurationOf(r, func(row store.Inbox) eventConfiguration {
 			return eventConfiguration{Removed: row.Removed, Inbox: &inboxRouting{row.Mode.String(), teamName(v, row.Team),
 				viewRoster(v, row.People.Access), viewRoster(v, row.People.Members), viewCapacity(v, row.Capacity)}}
 		})
-	case fsm.NounGroup:
-		return configurationOf(r, func(row fsm.Group) eventConfiguration {
+	case store.NounGroup:
+		return configurationOf(r, func(row store.Group) eventConfiguration {
 			return eventConfiguration{Removed: row.Removed, Group: &groupRouting{agentIDs(v, row.Members)}}
 		})
 	default:
@@ -198,17 +199,17 @@ func viewRevised(v *fsm.State, r fsm.Revision) *eventConfiguration {
 	}
 }
 
-func configurationOf[V any](r fsm.Revision, view func(V) eventConfiguration) *eventConfiguration {
-	row, err := fsm.RowOf[V](r)
+func configurationOf[V any](r store.Revision, view func(V) eventConfiguration) *eventConfiguration {
+	row, err := store.RowOf[V](r)
 	if err != nil {
 		return nil // written by a newer release
 	}
 	return new(view(row))
 }
 
-func viewTeamRouting(v *fsm.State, row fsm.Team, r fsm.Revision) *teamRouting {
-	team, weights := viewTeamOf(v, row, nil), fsm.WeightsThen(v, row, r)
-	shown := &teamRouting{agentIDs(v, r.RingOrder()), map[fsm.AgentID]uint32{}, team.Rotation, team.teamRules, team.teamLimits, nil}
+func viewTeamRouting(v *store.State, row store.Team, r store.Revision) *teamRouting {
+	team, weights := viewTeamOf(v, row, nil), store.WeightsThen(v, row, r)
+	shown := &teamRouting{agentIDs(v, r.RingOrder()), map[store.AgentID]uint32{}, team.Rotation, team.teamRules, team.teamLimits, nil}
 	if row.Zone != nil {
 		for _, o := range row.Zone.Offsets {
 			shown.Offsets = append(shown.Offsets, utcOffset{o.FromMs, int64(o.Seconds)})
@@ -222,8 +223,8 @@ func viewTeamRouting(v *fsm.State, row fsm.Team, r fsm.Revision) *teamRouting {
 	return shown
 }
 
-func agentIDs(v *fsm.State, agents []fsm.AgentHandle) []fsm.AgentID {
-	ids := make([]fsm.AgentID, len(agents))
+func agentIDs(v *store.State, agents []store.AgentHandle) []store.AgentID {
+	ids := make([]store.AgentID, len(agents))
 	for i, agent := range agents {
 		ids[i] = v.Agents.IDOf(agent)
 	}

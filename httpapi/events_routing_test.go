@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // TestEventProofByRole: only callers who see every event get numbers and configuration, so that a
@@ -29,7 +29,7 @@ func TestEventProofByRole(t *testing.T) {
 func TestArchivedRevisionIsServed(t *testing.T) {
 	g := newGuardedBy(t, func(m *machine) http.Handler { return atNewestLevel(t, m) })
 	var second uint64
-	for i := range fsm.MaxRevisions + 5 {
+	for i := range store.MaxRevisions + 5 {
 		g.must(t, "admin", "PUT", "/v1/teams/t", fmt.Sprintf(`{"name":"T%d"}`, i))
 		if i == 1 {
 			second = g.View(0).Seq
@@ -46,6 +46,6 @@ func TestArchivedRevisionIsServed(t *testing.T) {
 
 func atNewestLevel(t *testing.T, m *machine) http.Handler {
 	t.Helper()
-	m.state.Semantics = fsm.Semantics
+	m.state.Semantics = store.Semantics
 	return newHandler(t, m)
 }

@@ -19,6 +19,7 @@ import (
 
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/collation"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // eventTimeout bounds every wait of these tests.
@@ -136,7 +137,7 @@ func (m *machine) call(t testing.TB, commands ...fsm.Command) {
 	defer m.mu.Unlock()
 	var items []fsm.Item
 	for i, c := range commands {
-		items = append(items, fsm.NewItem(c, "agent:mallory", asserted, fsm.IdempotencyKey{Source: fsm.KeyMinted, Text: fmt.Sprint(m.state.Index, i)}))
+		items = append(items, fsm.NewItem(c, "agent:mallory", asserted, store.IdempotencyKey{Source: store.KeyMinted, Text: fmt.Sprint(m.state.Index, i)}))
 	}
 	for _, out := range m.apply(items...) {
 		if out.Rejection != nil {
@@ -154,7 +155,7 @@ func (m *machine) newest() string {
 // desk is an inbox with a team of two.
 func desk(t testing.TB, m *machine) {
 	t.Helper()
-	for _, id := range []fsm.AgentID{"chris", "uk"} {
+	for _, id := range []store.AgentID{"chris", "uk"} {
 		m.call(t, fsm.PutAgent{ID: id, Name: string(id), SortKey: cbor.ByteString(id), Collation: collation.Version}, fsm.PutPresence{Agent: id, Status: "available"})
 	}
 	m.call(t, fsm.PutTeam{ID: "sales", Name: "Sales", Members: []fsm.TeamMember{{Agent: "chris"}, {Agent: "uk"}}},
@@ -163,7 +164,7 @@ func desk(t testing.TB, m *machine) {
 }
 
 func opening(id string) fsm.Command {
-	return fsm.OpenConversation{ID: fsm.ConversationID(id), Inbox: "sms", Contact: "ann"}
+	return fsm.OpenConversation{ID: store.ConversationID(id), Inbox: "sms", Contact: "ann"}
 }
 
 // TestEventsGolden: the stream, byte for byte.
@@ -173,7 +174,7 @@ func TestEventsGolden(t *testing.T) {
 		desk(t, m)
 		w := watch(t, serve(t, m, EventOptions{}).URL+"/v1/events?after=3.1", "Accept", accept)
 		m.call(t, fsm.ReceiveMessage{Inbox: "sms", ID: "SM1", SentAt: "2026-11-21T08:59:59Z",
-			From: fsm.Sender{Address: "+1555", Name: "Personal"}, MintedID: "c1", MintedContact: "p1"})
+			From: store.Sender{Address: "+1555", Name: "Personal"}, MintedID: "c1", MintedContact: "p1"})
 		m.call(t, fsm.CloseConversation{Conversation: "c1"})
 		for line := ""; !strings.Contains(line, `"conversation.closed"`); {
 			var err error
@@ -227,7 +228,7 @@ type lagging struct {
 }
 
 // Read implements Cluster.
-func (l *lagging) Read(ctx context.Context, stale bool, minIndex uint64) (*fsm.State, error) {
+func (l *lagging) Read(ctx context.Context, stale bool, minIndex uint64) (*store.State, error) {
 	if !stale {
 		l.follow(len(l.fleet.log))
 	}
@@ -242,7 +243,7 @@ func (l *lagging) follow(n int) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	for l.state.Index < uint64(n) {
-		if _, err := l.state.Apply(l.state.Index+1, l.fleet.log[l.state.Index]); err != nil {
+		if _, err := fsm.Apply(l.state, l.state.Index+1, l.fleet.log[l.state.Index]); err != nil {
 			panic(err)
 		}
 	}
@@ -254,14 +255,14 @@ func (l *lagging) follow(n int) {
 // know nothing of it yet.
 func newFleet(t *testing.T, random *rand.Rand) *fleet {
 	t.Helper()
-	f := &fleet{source: &machine{state: fsm.NewState(), changed: make(chan struct{}), nowMs: 1}}
+	f := &fleet{source: &machine{state: store.NewState(), changed: make(chan struct{}), nowMs: 1}}
 	f.source.note = func(e fsm.Entry) { f.log = append(f.log, e) }
-	f.source.call(t, fsm.BeginTerm{Node: "n1", Term: 1, Semantics: fsm.Semantics, Collation: collation.Version, ClusterID: "test"})
+	f.source.call(t, fsm.BeginTerm{Node: "n1", Term: 1, Semantics: store.Semantics, Collation: collation.Version, ClusterID: "test"})
 	desk(t, f.source)
 	for i := range 300 {
 		commands := []fsm.Command{opening(fmt.Sprintf("c%d", i))}
 		if random.IntN(2) == 0 {
-			commands = append(commands, fsm.CloseConversation{Conversation: fsm.ConversationID(fmt.Sprintf("c%d", i))})
+			commands = append(commands, fsm.CloseConversation{Conversation: store.ConversationID(fmt.Sprintf("c%d", i))})
 		}
 		if random.IntN(3) == 0 {
 			commands = nil // a fence
@@ -269,7 +270,7 @@ func newFleet(t *testing.T, random *rand.Rand) *fleet {
 		f.source.call(t, commands...)
 	}
 	for range 3 {
-		f.nodes = append(f.nodes, &lagging{&machine{state: fsm.NewState(), changed: make(chan struct{})}, f})
+		f.nodes = append(f.nodes, &lagging{&machine{state: store.NewState(), changed: make(chan struct{})}, f})
 	}
 	return f
 }
@@ -305,8 +306,8 @@ func TestEventsResume(t *testing.T) {
 		if seed%2 == 1 {
 			types = "&types=conversation.closed"
 		}
-		for rec := range f.source.state.Records.From(fsm.RecordID{}) {
-			if types == "" || rec.Event == fsm.ConversationIsClosed {
+		for rec := range f.source.state.Records.From(store.RecordID{}) {
+			if types == "" || rec.Event == store.ConversationIsClosed {
 				want = append(want, rec.ID.String())
 			}
 		}

@@ -6,11 +6,12 @@ import (
 	"sync"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // An event is a record as clients see it. Streams share it, and the first to send it renders it.
 type event struct {
-	record fsm.Record
+	record store.Record
 	text   func() sentEvent
 	brief  func() sentEvent // without eventProof, for callers who cannot see every event
 }
@@ -23,7 +24,7 @@ type sentEvent struct {
 
 // newEvent returns the event for rec. Names are resolved in v, which must be at least as new as
 // rec.
-func newEvent(v *fsm.State, rec fsm.Record) *event {
+func newEvent(v *store.State, rec store.Record) *event {
 	e := &event{record: rec}
 	e.text = sync.OnceValue(func() sentEvent { return newSentEvent(viewEvent(v, e.record)) })
 	e.brief = sync.OnceValue(func() sentEvent { return newSentEvent(viewBriefEvent(v, e.record)) })
@@ -113,12 +114,12 @@ type eventTelling struct {
 	AssignmentMessage *string `json:"assignment_message"`
 }
 
-func viewTelling(v *fsm.State, rec fsm.Record) eventTelling {
+func viewTelling(v *store.State, rec store.Record) eventTelling {
 	told := eventTelling{Tags: append([]string{}, rec.Tags...), From: momentOf(rec.FromMs), Until: momentOf(rec.UntilMs), PlannedBy: orNull(rec.PlannedBy), Merged: orNull(v.Contacts.IDOf(rec.Other)), Shift: orNull(rec.Shift), Turns: rec.Turns, eventRun: viewEventRun(rec)}
-	if rec.Event == fsm.ConversationPrioritized {
+	if rec.Event == store.ConversationPrioritized {
 		told.Priority = new(rec.Priority)
 	}
-	if rec.Event == fsm.ConversationOpened && rec.HasRouting() {
+	if rec.Event == store.ConversationOpened && rec.HasRouting() {
 		told.Priority = new(rec.Routing.Priority)
 	}
 	if !rec.Refunds.IsZero() {
@@ -137,23 +138,23 @@ type messageView struct {
 }
 
 // sourceOf returns the CloudEvents source of this cluster.
-func sourceOf(v *fsm.State) string { return "/clusters/" + url.PathEscape(v.ClusterID) }
+func sourceOf(v *store.State) string { return "/clusters/" + url.PathEscape(v.ClusterID) }
 
-func viewEvent(v *fsm.State, rec fsm.Record) eventView {
+func viewEvent(v *store.State, rec store.Record) eventView {
 	shown := viewBriefEvent(v, rec)
 	shown.Data.eventProof = viewProof(v, rec)
 	return shown
 }
 
 // viewBriefEvent is viewEvent without eventProof.
-func viewBriefEvent(v *fsm.State, rec fsm.Record) eventView {
+func viewBriefEvent(v *store.State, rec store.Record) eventView {
 	things := eventThings{
 		Conversation: conversationName(v, rec.Conversation), Contact: orNull(v.Contacts.IDOf(rec.Contact)), Inbox: inboxName(v, rec.Inbox),
 		Team: teamName(v, rec.Team), Agent: agentName(v, rec.Agent), Node: orNull(rec.Node), Group: orNull(v.Groups.IDOf(rec.Group)),
 		View: viewName(v, rec.View), Account: orNull(v.Accounts.IDOf(rec.Account)),
 		Schedule: orNull(v.Schedules.IDOf(rec.Schedule)), Rule: ruleName(v, rec.Rule), Webhook: webhookName(v, rec.Webhook),
 	}
-	if rec.Event == fsm.PresenceChanged || rec.Event == fsm.PresencePlanned {
+	if rec.Event == store.PresenceChanged || rec.Event == store.PresencePlanned {
 		things.Status = orNull(rec.Status.String())
 	}
 	shown := eventView{

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 const (
@@ -66,7 +66,7 @@ type positionLine struct {
 }
 
 // id sends the stream's position without an event.
-func (w *eventWire) id(position fsm.RecordID) {
+func (w *eventWire) id(position store.RecordID) {
 	if w.lines {
 		w.line(positionLine{Type: "stream.position", ID: showPosition(position)})
 		return

@@ -3,8 +3,8 @@ package httpapi
 import (
 	"fmt"
 
-	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/query/explain"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // With explain=text, a decision or revision diff includes a plain-language explanation. It is an
@@ -23,12 +23,12 @@ func (c *call) explained() (bool, error) {
 }
 
 // explainer returns a function that renders decisions, with explanations if requested.
-func (c *call) explainer(v *fsm.State) (func(fsm.Record) decisionView, error) {
+func (c *call) explainer(v *store.State) (func(store.Record) decisionView, error) {
 	explained, err := c.explained()
 	if err != nil {
 		return nil, err
 	}
-	return func(rec fsm.Record) decisionView {
+	return func(rec store.Record) decisionView {
 		view := viewDecision(v, rec)
 		if explained {
 			view.Explanation = explain.Decision(v, rec)

@@ -11,6 +11,7 @@ import (
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/input/horizon"
 	"github.com/rondohq/rondo/fsm/input/hours"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/leaderloop"
 )
 
@@ -39,11 +40,11 @@ type extender struct {
 	cluster Cluster
 	log     hclog.Logger
 	timeout time.Duration
-	stuck   map[fsm.ScheduleID]uint64 // revisions with an unknown time zone, so that each is logged once
+	stuck   map[store.ScheduleID]uint64 // revisions with an unknown time zone, so that each is logged once
 }
 
 func newExtender(o Options) *extender {
-	k := &extender{cluster: o.Cluster, log: o.Logger, timeout: o.Timeout, stuck: map[fsm.ScheduleID]uint64{}}
+	k := &extender{cluster: o.Cluster, log: o.Logger, timeout: o.Timeout, stuck: map[store.ScheduleID]uint64{}}
 	if k.log == nil {
 		k.log = hclog.NewNullLogger()
 	}
@@ -62,7 +63,7 @@ func (k *extender) look(ctx context.Context) (rest time.Duration) {
 }
 
 // topUp proposes the extensions due in v, and reports whether all were accepted.
-func (k *extender) topUp(ctx context.Context, v *fsm.State) bool {
+func (k *extender) topUp(ctx context.Context, v *store.State) bool {
 	for row := range v.Schedules.FromID("") {
 		if !dueForTopUp(row, v.NowMs) {
 			continue
@@ -92,7 +93,7 @@ func (k *extender) topUp(ctx context.Context, v *fsm.State) bool {
 // dueForTopUp reports whether a schedule's horizon needs extending. A horizon truncated at
 // fsm.MaxFlips is due only after half its transitions have passed, or it would always be due. A
 // node with older time zone data avoids overwriting a horizon computed with newer data.
-func dueForTopUp(row fsm.Schedule, nowMs int64) bool {
+func dueForTopUp(row store.Schedule, nowMs int64) bool {
 	ahead := row.Ahead
 	switch {
 	case ahead.Zones < hours.Version:
@@ -100,7 +101,7 @@ func dueForTopUp(row fsm.Schedule, nowMs int64) bool {
 	case ahead.Zones > hours.Version && ahead.UntilMs > nowMs+horizon.LengthMs/2:
 		return false
 	default:
-		return ahead.UntilMs < nowMs+horizon.LengthMs-topUpMs && len(ahead.Flips) <= fsm.MaxFlips/2
+		return ahead.UntilMs < nowMs+horizon.LengthMs-topUpMs && len(ahead.Flips) <= store.MaxFlips/2
 	}
 }
 
@@ -111,7 +112,7 @@ func (k *extender) extend(ctx context.Context, command fsm.Command) error {
 	}
 	ctx, cancel := context.WithTimeout(context.WithValue(ctx, operatorKey{}, true), k.timeout)
 	defer cancel()
-	item := fsm.NewItem(command, extenderName, "", fsm.IdempotencyKey{Source: fsm.KeyMinted, Text: mintedPrefix + key.String()})
+	item := fsm.NewItem(command, extenderName, "", store.IdempotencyKey{Source: store.KeyMinted, Text: mintedPrefix + key.String()})
 	out, _, err := k.cluster.Propose(ctx, item)
 	if err != nil {
 		return fmt.Errorf("propose schedule extension: %w", err)

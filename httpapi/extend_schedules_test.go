@@ -10,6 +10,7 @@ import (
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/input/horizon"
 	"github.com/rondohq/rondo/fsm/input/hours"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // A kept is a schedule of which nothing is known yet, and an extender.
@@ -22,11 +23,11 @@ type kept struct {
 func newKept(t *testing.T) *kept {
 	m := newMachine(t)
 	put := fsm.PutSchedule{ID: "office", Name: "Office", Zone: "Europe/Berlin", Weekly: []fsm.WeeklyHours{{Days: []string{"mon", "sat"}, From: "09:00", To: "17:00"}}}
-	m.apply(fsm.NewItem(put, "system:test", "", fsm.IdempotencyKey{Source: fsm.KeyMinted, Text: "put"}))
+	m.apply(fsm.NewItem(put, "system:test", "", store.IdempotencyKey{Source: store.KeyMinted, Text: "put"}))
 	return &kept{m, t, newExtender(Options{Cluster: m})}
 }
 
-func (k *kept) row() fsm.Schedule {
+func (k *kept) row() store.Schedule {
 	k.t.Helper()
 	row, ok := k.View(0).Schedules.ByID("office")
 	if !ok {
@@ -82,7 +83,7 @@ func TestExtenderAfterAFailover(t *testing.T) {
 		t.Fatal("what failed was not proposed again")
 	}
 	k.nowMs += (40 * 24 * time.Hour).Milliseconds()
-	k.apply(fsm.NewItem(fsm.BeginTerm{Node: "n2", Term: 2, Semantics: fsm.Semantics, ClusterID: "test"}, "system:node", "", fsm.IdempotencyKey{Source: fsm.KeyMinted, Text: "term"}))
+	k.apply(fsm.NewItem(fsm.BeginTerm{Node: "n2", Term: 2, Semantics: store.Semantics, ClusterID: "test"}, "system:node", "", store.IdempotencyKey{Source: store.KeyMinted, Text: "term"}))
 	k.looks()
 	if k.ahead() < wholeHorizon-time.Minute {
 		t.Errorf("%v ahead are known after the first look of a new leader", k.ahead())

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // A startingNode is at feature level 1 until it first reaches its leader, as in a new cluster.
@@ -16,15 +17,15 @@ type startingNode struct{ *machine }
 func (n startingNode) reachLeader() {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	n.age, n.state.Semantics = 0, fsm.Semantics
+	n.age, n.state.Semantics = 0, store.Semantics
 }
 
-func (n startingNode) Read(ctx context.Context, stale bool, minIndex uint64) (*fsm.State, error) {
+func (n startingNode) Read(ctx context.Context, stale bool, minIndex uint64) (*store.State, error) {
 	n.reachLeader()
 	return n.machine.Read(ctx, stale, minIndex)
 }
 
-func (n startingNode) Propose(ctx context.Context, it fsm.Item) (fsm.Outcome, uint64, error) {
+func (n startingNode) Propose(ctx context.Context, it fsm.Item) (store.Outcome, uint64, error) {
 	n.reachLeader()
 	return n.machine.Propose(ctx, it)
 }

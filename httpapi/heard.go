@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // heardNoted is the interval at which a node records connector activity in the cluster. The
@@ -19,10 +20,10 @@ const heardNoted = time.Minute
 // heard buffers connector activity that this node has not recorded yet.
 type heard struct {
 	mu      sync.Mutex
-	notes   map[fsm.ConnectorID]fsm.ConnectorNote
+	notes   map[store.ConnectorID]fsm.ConnectorNote
 	toldAt  time.Time
-	pending bool                     // a flush is scheduled
-	working map[fsm.ConnectorID]bool // connectors that have had an event on this node
+	pending bool                       // a flush is scheduled
+	working map[store.ConnectorID]bool // connectors that have had an event on this node
 }
 
 // note buffers n and schedules a flush.
@@ -30,7 +31,7 @@ func (h *heard) note(a *api, n fsm.ConnectorNote) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	if h.notes == nil {
-		h.notes = map[fsm.ConnectorID]fsm.ConnectorNote{}
+		h.notes = map[store.ConnectorID]fsm.ConnectorNote{}
 	}
 	known := h.notes[n.ID]
 	known.ID, known.Event, known.Refused = n.ID, known.Event || n.Event, known.Refused+n.Refused
@@ -40,7 +41,7 @@ func (h *heard) note(a *api, n fsm.ConnectorNote) {
 	h.notes[n.ID] = known
 	if n.Event && !h.working[n.ID] {
 		if h.working == nil {
-			h.working = map[fsm.ConnectorID]bool{}
+			h.working = map[store.ConnectorID]bool{}
 		}
 		h.working[n.ID], h.toldAt = true, time.Now()
 		delete(h.notes, n.ID)

@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 func TestEachConnectorShowsItsFirstEventAtOnce(t *testing.T) {
@@ -16,7 +16,7 @@ func TestEachConnectorShowsItsFirstEventAtOnce(t *testing.T) {
 		p.connect(t, kind, "")
 		p.want(t, kind, body, 200)
 		for deadline := time.Now().Add(heardNoted / 2); ; time.Sleep(time.Millisecond) { //tidy:sleep polls for the note
-			if c, _ := p.View(0).Connectors.ByID(fsm.ConnectorID(kind)); c.News.EventMs != 0 {
+			if c, _ := p.View(0).Connectors.ByID(store.ConnectorID(kind)); c.News.EventMs != 0 {
 				break
 			}
 			if time.Now().After(deadline) {

@@ -6,13 +6,14 @@ import (
 	"time"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 var heartbeatRoutes = []route{
 	{beats, "POST", "/v1/heartbeats", "agents.presence", nil, takes[heartbeatsBody, heartbeatsView](beatAll), doc{
 		id: "heartbeats", summary: "Send heartbeats for many agents", tag: "agents",
 		about:    "For gateways that hold agents' connections. Accepts up to 1,000 agents per request. Unknown agents are returned with a null `presence`.",
-		refusals: []fsm.Reason{fsm.NotPermitted},
+		refusals: []store.Reason{store.NotPermitted},
 		call:     "/v1/heartbeats", sent: `{"agents":["mallory"]}`,
 	}},
 }
@@ -26,14 +27,14 @@ const maxHeartbeats = 1000
 
 // heartbeatsBody is the agents whose clients are connected.
 type heartbeatsBody struct {
-	Agents []fsm.AgentID `json:"agents"` // Up to 1,000 agent ids.
+	Agents []store.AgentID `json:"agents"` // Up to 1,000 agent ids.
 }
 
 var heartbeatsShape = shapeOf[heartbeatsBody]()
 
 // A heartbeatView is an agent's presence after a heartbeat.
 type heartbeatView struct {
-	Agent            fsm.AgentID   `json:"agent"`             // The agent's id.
+	Agent            store.AgentID `json:"agent"`             // The agent's id.
 	Presence         *presenceView `json:"presence"`          // Null if the agent does not exist.
 	HeartbeatSeconds *int64        `json:"heartbeat_seconds"` // The interval for heartbeats; null if the agent has no lease and needs none.
 }
@@ -48,8 +49,8 @@ func beat(a *api, c *call) (answer, error) {
 	if _, err := read[emptyBody](c, emptyShape); err != nil {
 		return answer{}, err
 	}
-	id := fsm.AgentID(c.path["id"])
-	v, err := hear(a, c, []fsm.AgentID{id})
+	id := store.AgentID(c.path["id"])
+	v, err := hear(a, c, []store.AgentID{id})
 	if err != nil {
 		return answer{}, err
 	}
@@ -86,7 +87,7 @@ func beatAll(a *api, c *call) (answer, error) {
 // hear records heartbeats and returns a view for the response. The local state suffices if it
 // shows a lease for every agent. Otherwise it may be out of date, so hear performs a regular
 // read.
-func hear(a *api, c *call, ids []fsm.AgentID) (*fsm.State, error) {
+func hear(a *api, c *call, ids []store.AgentID) (*store.State, error) {
 	v := a.cluster.View(0)
 	for _, id := range ids {
 		if row, _ := v.Agents.ByID(id); row.Presence.Lease.PeriodMs == 0 {
@@ -100,7 +101,7 @@ func hear(a *api, c *call, ids []fsm.AgentID) (*fsm.State, error) {
 	if err := mayBeat(a, c, v, ids); err != nil {
 		return nil, err
 	}
-	var awaited []fsm.AgentID
+	var awaited []store.AgentID
 	for _, id := range ids {
 		row, _ := v.Agents.ByID(id)
 		lease := row.Presence.Lease
@@ -127,7 +128,7 @@ func hear(a *api, c *call, ids []fsm.AgentID) (*fsm.State, error) {
 
 // mayBeat authorizes heartbeats. Most never reach the log, so Apply cannot do it. Before
 // rejecting, it checks again with a fresh read, in case the local state is out of date.
-func mayBeat(a *api, c *call, v *fsm.State, ids []fsm.AgentID) error {
+func mayBeat(a *api, c *call, v *store.State, ids []store.AgentID) error {
 	command := fsm.RenewPresence{Agents: ids}
 	if fsm.Permitted(v, c.principal.Name, c.principal.Via, command) == nil {
 		return nil
@@ -152,7 +153,7 @@ func tooManyHeld() *problem {
 	return p
 }
 
-func viewHeartbeat(v *fsm.State, id fsm.AgentID) heartbeatView {
+func viewHeartbeat(v *store.State, id store.AgentID) heartbeatView {
 	row, ok := v.Agents.ByID(id)
 	if !ok {
 		return heartbeatView{Agent: id}

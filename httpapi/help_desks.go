@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/auth/keyring"
 	"github.com/rondohq/rondo/httpapi/connectors"
 	"github.com/rondohq/rondo/httpapi/connectors/desksync"
@@ -34,23 +34,23 @@ var helpDeskRoutes = []route{
 
 // A helpDeskView is a help desk's status and agents.
 type helpDeskView struct {
-	Connector fsm.ConnectorID `json:"connector"`    // The id of the help desk's connector.
-	Calls     string          `json:"assignments"`  // The connector's assignment mode: `write`, `compare` or `off`.
-	Reason    *string         `json:"reason"`       // The error code if requests to the help desk fail; null if they succeed or none was made.
-	Detail    *string         `json:"detail"`       // A human-readable description of the error, and what to do.
-	FailedAt  moment          `json:"failed_at"`    // When requests began to fail.
-	CaughtAt  moment          `json:"caught_up_at"` // The time up to which missed webhook deliveries have been fetched; null if the provider retries deliveries itself, or none were fetched yet.
-	ListedAt  moment          `json:"listed_at"`    // When the list of accounts last changed; null if it has not been fetched yet.
-	Matched   []matchView     `json:"matched"`      // People who exist in both systems.
-	OnlyThere []deskAgentView `json:"only_there"`   // Help desk accounts without a matching agent.
-	OnlyHere  []fsm.AgentID   `json:"only_here"`    // Agents without a help desk account or without an email address.
+	Connector store.ConnectorID `json:"connector"`    // The id of the help desk's connector.
+	Calls     string            `json:"assignments"`  // The connector's assignment mode: `write`, `compare` or `off`.
+	Reason    *string           `json:"reason"`       // The error code if requests to the help desk fail; null if they succeed or none was made.
+	Detail    *string           `json:"detail"`       // A human-readable description of the error, and what to do.
+	FailedAt  moment            `json:"failed_at"`    // When requests began to fail.
+	CaughtAt  moment            `json:"caught_up_at"` // The time up to which missed webhook deliveries have been fetched; null if the provider retries deliveries itself, or none were fetched yet.
+	ListedAt  moment            `json:"listed_at"`    // When the list of accounts last changed; null if it has not been fetched yet.
+	Matched   []matchView       `json:"matched"`      // People who exist in both systems.
+	OnlyThere []deskAgentView   `json:"only_there"`   // Help desk accounts without a matching agent.
+	OnlyHere  []store.AgentID   `json:"only_here"`    // Agents without a help desk account or without an email address.
 }
 
 // A matchView is an agent matched to a help desk account.
 type matchView struct {
-	Agent fsm.AgentID `json:"agent"` // The agent's id in Rondo.
-	ID    string      `json:"id"`    // The account's id in the help desk.
-	Email string      `json:"email"` // The email address that both share.
+	Agent store.AgentID `json:"agent"` // The agent's id in Rondo.
+	ID    string        `json:"id"`    // The account's id in the help desk.
+	Email string        `json:"email"` // The email address that both share.
 }
 
 // A deskAgentView is an account at a help desk.
@@ -60,12 +60,12 @@ type deskAgentView struct {
 	Email *string `json:"email"` // The email address used for matching; null if the account has none.
 }
 
-func connectorOf(a *api, c *call) (*fsm.State, fsm.Connector, error) {
+func connectorOf(a *api, c *call) (*store.State, store.Connector, error) {
 	v, err := a.view(c)
 	if err != nil {
-		return nil, fsm.Connector{}, err
+		return nil, store.Connector{}, err
 	}
-	row, ok := v.Connectors.ByID(fsm.ConnectorID(c.path["id"]))
+	row, ok := v.Connectors.ByID(store.ConnectorID(c.path["id"]))
 	if !ok || !seesConnector(c, v, row) {
 		return nil, row, absent(v, "connector", c.path["id"])
 	}
@@ -80,12 +80,12 @@ func getHelpDesk(a *api, c *call) (answer, error) {
 	desk, _ := v.HelpDesks.Get(connector.Handle)
 	view := helpDeskView{
 		Connector: connector.ID, Calls: "off", Reason: orNull(desk.Reason), Detail: orNull(desk.Detail), FailedAt: momentOf(desk.FailedMs), ListedAt: momentOf(desk.HeardMs), CaughtAt: momentOf(desksync.CaughtUpMs(v, connector.Handle)),
-		Matched: []matchView{}, OnlyThere: []deskAgentView{}, OnlyHere: []fsm.AgentID{},
+		Matched: []matchView{}, OnlyThere: []deskAgentView{}, OnlyHere: []store.AgentID{},
 	}
 	if does := connector.Assignments(); does != "" {
 		view.Calls = does
 	}
-	there := map[string]fsm.DeskAgent{}
+	there := map[string]store.DeskAgent{}
 	for _, one := range desk.Agents {
 		there[strings.ToLower(one.Email)] = one
 	}
@@ -110,7 +110,7 @@ func getHelpDesk(a *api, c *call) (answer, error) {
 
 // ConnectorSecret decrypts the value of a connector's secret that is valid at nowMs. It returns
 // "" if there is none.
-func ConnectorSecret(keys *keyring.Keys, connector fsm.Connector, name string, nowMs int64) (string, error) {
+func ConnectorSecret(keys *keyring.Keys, connector store.Connector, name string, nowMs int64) (string, error) {
 	list := connector.SecretsAt(name, nowMs)
 	if len(list) == 0 {
 		return "", nil
@@ -124,9 +124,9 @@ func ConnectorSecret(keys *keyring.Keys, connector fsm.Connector, name string, n
 
 // Missed returns a function that applies a missed delivery, fetched from the provider's API, in
 // the same way as one that arrived.
-func Missed(cluster ingest.Cluster) func(context.Context, fsm.Connector, []byte) error {
+func Missed(cluster ingest.Cluster) func(context.Context, store.Connector, []byte) error {
 	taker := ingest.Taker{Cluster: cluster, Read: withNormalForms}
-	return func(ctx context.Context, c fsm.Connector, body []byte) error {
+	return func(ctx context.Context, c store.Connector, body []byte) error {
 		channel, err := ingest.ChannelOf(c)
 		if err != nil {
 			return fmt.Errorf("parse missed delivery of connector %s: %w", c.ID, err)

@@ -1,6 +1,9 @@
 package httpapi
 
-import "github.com/rondohq/rondo/fsm"
+import (
+	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
+)
 
 var historyRetentionRoutes = []route{
 	{reads, "GET", "/v1/cluster/history-retention", "cluster.read", nil, shows[historyRetentionView](getHistoryRetention), doc{
@@ -10,7 +13,7 @@ var historyRetentionRoutes = []route{
 	{writes, "PUT", "/v1/cluster/history-retention", "cluster.write", nil, does[fsm.PutHistoryRetention](changedHistoryRetention), doc{
 		id: "putHistoryRetention", summary: "Set the retention period of the event history", tag: "cluster", answers: okOrCreated,
 		about:    "Events, decisions and presence history are deleted within an hour of reaching this age. That cannot be undone. Reports cover only the history that is kept.",
-		refusals: []fsm.Reason{fsm.NotPermitted, fsm.UpgradeUnfinished},
+		refusals: []store.Reason{store.NotPermitted, store.UpgradeUnfinished},
 		call:     "/v1/cluster/history-retention", sent: `{"days":365}`,
 	}},
 }
@@ -24,7 +27,7 @@ type historyRetentionView struct {
 
 func (v historyRetentionView) version() uint64 { return v.Revision }
 
-func viewHistoryRetention(v *fsm.State) historyRetentionView {
+func viewHistoryRetention(v *store.State) historyRetentionView {
 	h := v.Settings.History
 	oldest, _ := v.Records.ByID(v.Records.Oldest())
 	view := historyRetentionView{OldestAt: momentOf(oldest.TimeMs), Revision: h.Revision}

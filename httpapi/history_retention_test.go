@@ -5,13 +5,13 @@ import (
 	"testing"
 	"time"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // The whole history of an idle cluster expires, and every reader says so.
 func TestExpiredHistory(t *testing.T) {
 	m := newMachine(t)
-	m.state.Semantics = fsm.Semantics
+	m.state.Semantics = store.Semantics
 	h := newHandler(t, m)
 	setUp(t, h)
 	do(h, "POST", "/v1/conversations", `{"id":"e1","inbox":"i","contact":"p"}`)
@@ -34,7 +34,7 @@ func TestExpiredHistory(t *testing.T) {
 		}
 	}
 	v := m.View(0)
-	if reset := resetTooOld(v, fsm.RecordID{Index: opening.ID.Index - 1}); reset == nil {
+	if reset := resetTooOld(v, store.RecordID{Index: opening.ID.Index - 1}); reset == nil {
 		t.Error("a stream resumes at an expired event")
 	}
 	if reset := resetTooOld(v, v.Records.Newest()); reset != nil {

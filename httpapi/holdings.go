@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 var holdingsRoutes = []route{
@@ -18,13 +19,13 @@ var holdingsRoutes = []route{
 		about: "Gives the agent's accounts and contacts to a colleague or shares them among a team. Each conversation then goes to its " +
 			"contact's owner, or is requeued if the owner is unavailable or at a limit. It also works after the agent was deleted. " +
 			"If there is much to move, this finishes after the response; see `redistributing` in `GET /v1/agents/{id}/holdings`.",
-		refusals: []fsm.Reason{fsm.UnknownReference, fsm.NotPermitted, fsm.UpgradeUnfinished},
+		refusals: []store.Reason{store.UnknownReference, store.NotPermitted, store.UpgradeUnfinished},
 	}},
 }
 
 // A holdingsView is what an agent owns, and the settings that refer to the agent.
 type holdingsView struct {
-	Agent          fsm.AgentID     `json:"agent"`          // The agent's id.
+	Agent          store.AgentID   `json:"agent"`          // The agent's id.
 	Deleted        bool            `json:"deleted"`        // Whether the agent was deleted.
 	Contacts       int             `json:"contacts"`       // The number of contacts that the agent owns.
 	Accounts       int             `json:"accounts"`       // The number of saved accounts that name the agent as their owner.
@@ -49,9 +50,9 @@ func getHoldings(a *api, c *call) (answer, error) {
 	if err != nil {
 		return answer{}, err
 	}
-	agent, ok := fsm.EverAgent(v, fsm.AgentID(c.path["id"]))
+	agent, ok := store.EverAgent(v, store.AgentID(c.path["id"]))
 	if !ok {
-		return answer{}, absent(v, fsm.NounAgent.String(), c.path["id"])
+		return answer{}, absent(v, store.NounAgent.String(), c.path["id"])
 	}
 	by := c.principal.caller(v)
 	view := holdingsView{Agent: agent.ID, Deleted: agent.Removed, Redistributing: fsm.Redistributing(v, agent.Handle), References: referencesTo(v, by, agent)}
@@ -65,8 +66,8 @@ func getHoldings(a *api, c *call) (answer, error) {
 			break
 		}
 	}
-	unclosed := fsm.Where{Assignee: fsm.OneOf(agent.Handle), Status: fsm.OneOf(fsm.StatusOpen, fsm.StatusPending, fsm.StatusSnoozed)}
-	rows := fsm.Select(v, by.Narrow(v, unclosed), 0, false, stepsPerCount*maxUpTo)
+	unclosed := store.Where{Assignee: store.OneOf(agent.Handle), Status: store.OneOf(store.StatusOpen, store.StatusPending, store.StatusSnoozed)}
+	rows := store.Select(v, by.Narrow(v, unclosed), 0, false, stepsPerCount*maxUpTo)
 	row, more := rows.Next()
 	for ; more && view.Conversations+view.Leads < maxUpTo; row, more = rows.Next() {
 		if row.Lead {
@@ -80,23 +81,23 @@ func getHoldings(a *api, c *call) (answer, error) {
 }
 
 // referencesTo lists the settings that refer to an agent, as far as the caller may read them.
-func referencesTo(v *fsm.State, by fsm.Caller, agent fsm.Agent) []referenceView {
+func referencesTo(v *store.State, by fsm.Caller, agent store.Agent) []referenceView {
 	list, handle := []referenceView{}, agent.Handle
 	add := func(refers bool, kind, id string, blocks bool) {
 		if refers {
 			list = append(list, referenceView{kind, id, blocks})
 		}
 	}
-	for _, rule := range fsm.RulesNaming(v, fsm.NounAgent, string(agent.ID)) {
+	for _, rule := range fsm.RulesNaming(v, store.NounAgent, string(agent.ID)) {
 		add(by.Lacks("rules.read") == nil, "rule", string(rule), false)
 	}
 	for team := range v.Teams.FromID("") {
-		add(slices.ContainsFunc(team.Rotation.Steps(), func(f fsm.FallbackStep) bool { return f.Agent == handle }), "team_fallback", string(team.ID), true)
-		add(slices.ContainsFunc(team.Escalations, func(e fsm.EscalationStep) bool { return e.Agent == handle }), "team_escalation", string(team.ID), true)
+		add(slices.ContainsFunc(team.Rotation.Steps(), func(f store.FallbackStep) bool { return f.Agent == handle }), "team_fallback", string(team.ID), true)
+		add(slices.ContainsFunc(team.Escalations, func(e store.EscalationStep) bool { return e.Agent == handle }), "team_escalation", string(team.ID), true)
 		add(slices.Contains(team.Supervisors, handle), "team_supervisor", string(team.ID), false)
 	}
 	for inbox := range v.Inboxes.FromID("") {
-		add(inbox.Mode == fsm.ModeDefaultAssignee && inbox.Rules.DefaultAssignee == handle, "inbox_default_assignee", string(inbox.ID), true)
+		add(inbox.Mode == store.ModeDefaultAssignee && inbox.Rules.DefaultAssignee == handle, "inbox_default_assignee", string(inbox.ID), true)
 		add(inbox.Rules.Bot == handle, "inbox_bot", string(inbox.ID), true)
 	}
 	for other := range v.Agents.FromID("") {
@@ -111,7 +112,7 @@ func referencesTo(v *fsm.State, by fsm.Caller, agent fsm.Agent) []referenceView 
 // deletedAgent renders a deleted agent, and warns if no one is taking over their contacts.
 func deletedAgent(d done) (agentView, error) {
 	view, err := agents.changed(d)
-	handle := fsm.AgentHandle(d.Subject.Handle)
+	handle := store.AgentHandle(d.Subject.Handle)
 	if fsm.OwnsContacts(d.view, handle) && !fsm.Redistributing(d.view, handle) {
 		view.Warnings = append(view.Warnings, warningView{"owns_contacts", "the deleted agent still owns contacts, which are routed as if they had no owner; " +
 			"list them with GET /v1/contacts?owner=" + string(view.ID) + ", and pass them on with POST /v1/agents/" + string(view.ID) + "/redistribute"})

@@ -12,6 +12,7 @@ import (
 
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/input/hours"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // holidayDays is how far ahead holidays are imported. Two years is enough for a yearly import.
@@ -71,7 +72,7 @@ func importHolidays(a *api, c *call) (answer, error) {
 	for attempt := 1; ; attempt++ {
 		got, err := takeHolidays(a, c, body)
 		var p *problem
-		if attempt == maxAttempts || !errors.As(err, &p) || p.body.Code != string(fsm.Outdated) {
+		if attempt == maxAttempts || !errors.As(err, &p) || p.body.Code != string(store.Outdated) {
 			return got, err
 		}
 	}
@@ -126,7 +127,7 @@ func takeHolidays(a *api, c *call, body holidaysBody) (answer, error) {
 	if err != nil {
 		return answer{}, err
 	}
-	now, ok := d.view.Schedules.Get(fsm.ScheduleHandle(d.Subject.Handle))
+	now, ok := d.view.Schedules.Get(store.ScheduleHandle(d.Subject.Handle))
 	if !ok {
 		return answer{}, errLost(d.Subject)
 	}
@@ -185,7 +186,7 @@ const uidsSince = 3
 // storedUID returns the stored form of an event's UID, which is a hash if the UID is too long or
 // has control characters.
 func storedUID(uid string) string {
-	if len(uid) > fsm.MaxUIDBytes || strings.ContainsFunc(uid, unicode.IsControl) {
+	if len(uid) > store.MaxUIDBytes || strings.ContainsFunc(uid, unicode.IsControl) {
 		return fmt.Sprintf("sha256:%x", sha256.Sum256([]byte(uid)))
 	}
 	return uid
@@ -205,9 +206,9 @@ func (e exceptionView) written() fsm.ScheduleException {
 func writtenRoster(shown []participantView) (roster []fsm.RosterEntry) {
 	for _, p := range shown {
 		if p.Agent != nil {
-			roster = append(roster, fsm.RosterEntry{Agent: fsm.AgentID(*p.Agent)})
+			roster = append(roster, fsm.RosterEntry{Agent: store.AgentID(*p.Agent)})
 		} else if p.Group != nil {
-			roster = append(roster, fsm.RosterEntry{Group: fsm.GroupID(*p.Group)})
+			roster = append(roster, fsm.RosterEntry{Group: store.GroupID(*p.Group)})
 		}
 	}
 	return roster

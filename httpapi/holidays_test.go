@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // A takenFile is what the tests look at of an answer.
@@ -45,11 +45,11 @@ func eventText(uid, date, name string) string {
 // wrote and what other files brought stays.
 func TestHolidaysTakenAgain(t *testing.T) {
 	m := newMachine(t)
-	m.state.Semantics = fsm.Semantics
+	m.state.Semantics = store.Semantics
 	if r := do(newHandler(t, m), "PUT", "/v1/schedules/office", `{"name":"Office","zone":"UTC","exceptions":[{"date":"2027-01-02","closed":true,"name":"ours"},{"date":"2027-05-01","from":"09:00","to":"12:00"}]}`); r.status != 201 {
 		t.Fatal(r.body)
 	}
-	long := strings.Repeat("x", 2*fsm.MaxUIDBytes)
+	long := strings.Repeat("x", 2*store.MaxUIDBytes)
 	file := func(events ...string) string {
 		return "BEGIN:VCALENDAR\n" + strings.Join(events, "") + "END:VCALENDAR\n"
 	}

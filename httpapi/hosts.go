@@ -9,7 +9,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // With DNS rebinding, a page points its own host name at the node's address. The browser then
@@ -31,7 +31,7 @@ type Hosts struct {
 
 // AcceptsAnyHost reports whether a node that has no http.allowed_hosts serves every name only
 // because its cluster predates the check, and may already be called by another name.
-func AcceptsAnyHost(v *fsm.State) bool {
+func AcceptsAnyHost(v *store.State) bool {
 	return !v.Settings.Access && v.FoundedAt == 0 && v.Nodes.Len() > 0
 }
 
@@ -81,7 +81,7 @@ func (g *hostGuard) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 // refuse decides on an unknown name by the cluster's state.
 func (g *hostGuard) refuse(r *http.Request) *problem {
 	authState, name := g.api.authState, clip(plainHost(r.Host))
-	lenient := func(v *fsm.State) bool { return len(authState.Hosts.Allowed) == 0 && AcceptsAnyHost(v) }
+	lenient := func(v *store.State) bool { return len(authState.Hosts.Allowed) == 0 && AcceptsAnyHost(v) }
 	v := authState.view()
 	if !authState.controlled() && !lenient(v) {
 		v = authState.certain() // a node that is catching up may not have seen access control start

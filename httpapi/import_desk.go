@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // An import copies a help desk's open conversations when Rondo takes over assignment. The leader
@@ -15,7 +16,7 @@ var importRoutes = []route{
 		about: "Imports the help desk's open conversations with their assignees, who are matched by email address. Nothing is " +
 			"written to the help desk, no customer is notified, and no turn is used. Returns immediately; use GET to " +
 			"follow the progress. A repeated import adds new conversations and leaves the rest unchanged.",
-		refusals: []fsm.Reason{fsm.CallsPaused, fsm.NotPermitted, fsm.UpgradeUnfinished},
+		refusals: []store.Reason{store.CallsPaused, store.NotPermitted, store.UpgradeUnfinished},
 	}},
 	{reads, "GET", "/v1/connectors/{id}/import", "connectors.read", nil, shows[importView](getImport), doc{
 		id: "getHelpDeskImport", summary: "Get help desk import progress", tag: "connectors",
@@ -25,13 +26,13 @@ var importRoutes = []route{
 	{writes, "DELETE", "/v1/connectors/{id}/import", "connectors.write", nil, does[fsm.StopImport](changedImport), doc{
 		id: "stopHelpDeskImport", summary: "Stop a help desk import", tag: "connectors",
 		about:    "Conversations that were already imported are kept. The next import adds the rest.",
-		refusals: []fsm.Reason{fsm.NotPermitted, fsm.UpgradeUnfinished},
+		refusals: []store.Reason{store.NotPermitted, store.UpgradeUnfinished},
 	}},
 }
 
 // An importView is an import from a help desk.
 type importView struct {
-	Connector fsm.ConnectorID `json:"connector"` // The id of the help desk's connector.
+	Connector store.ConnectorID `json:"connector"` // The id of the help desk's connector.
 	importRun
 	Found   uint64        `json:"found"`      // The number of open conversations found so far.
 	Counts  importCounts  `json:"counts"`     // The number of conversations per result. In a dry run, the expected results.
@@ -61,11 +62,11 @@ type importCounts struct {
 
 // An importShare is the number of open conversations of one help desk account.
 type importShare struct {
-	ID            *string      `json:"id"`    // The account's id in the help desk; null for unassigned conversations.
-	Agent         *fsm.AgentID `json:"agent"` // The matching agent; null if no agent has the email address.
-	Name          *string      `json:"name"`
-	Email         *string      `json:"email"`         // The account's email address.
-	Conversations uint32       `json:"conversations"` // The number of open conversations.
+	ID            *string        `json:"id"`    // The account's id in the help desk; null for unassigned conversations.
+	Agent         *store.AgentID `json:"agent"` // The matching agent; null if no agent has the email address.
+	Name          *string        `json:"name"`
+	Email         *string        `json:"email"`         // The account's email address.
+	Conversations uint32         `json:"conversations"` // The number of open conversations.
 }
 
 func getImport(a *api, c *call) (answer, error) {
@@ -77,11 +78,11 @@ func getImport(a *api, c *call) (answer, error) {
 }
 
 func changedImport(d done) (importView, error) {
-	connector, _ := d.view.Connectors.Get(fsm.ConnectorHandle(d.Subject.Handle))
+	connector, _ := d.view.Connectors.Get(store.ConnectorHandle(d.Subject.Handle))
 	return viewImport(d.view, connector), nil
 }
 
-func viewImport(v *fsm.State, connector fsm.Connector) importView {
+func viewImport(v *store.State, connector store.Connector) importView {
 	desk, _ := v.HelpDesks.Get(connector.Handle)
 	view := importView{Connector: connector.ID, Shares: []importShare{}}
 	if desk.Import == nil {
@@ -94,7 +95,7 @@ func viewImport(v *fsm.State, connector fsm.Connector) importView {
 	if view.Running {
 		view.Failure = orNull(desk.Detail)
 	}
-	here := map[string]fsm.AgentID{}
+	here := map[string]store.AgentID{}
 	for agent := range v.Agents.FromID("") {
 		here[strings.ToLower(agent.Email)] = agent.ID
 	}
@@ -112,6 +113,6 @@ func viewImport(v *fsm.State, connector fsm.Connector) importView {
 }
 
 // ReadAddresses adds the normal forms of its addresses to command.
-func ReadAddresses(v *fsm.State, command fsm.Command) fsm.Command {
+func ReadAddresses(v *store.State, command fsm.Command) fsm.Command {
 	return withNormalForms(v, command)
 }

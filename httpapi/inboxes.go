@@ -4,12 +4,13 @@ import (
 	"unicode/utf8"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
-var inboxes = noun[fsm.InboxID, fsm.InboxHandle, fsm.Inbox, inboxView, fsm.PutInbox]{
-	kind:  fsm.NounInbox,
-	rows:  func(v *fsm.State) table[fsm.InboxID, fsm.InboxHandle, fsm.Inbox] { return v.Inboxes },
-	key:   func(row fsm.Inbox) (fsm.InboxID, fsm.InboxHandle) { return row.ID, row.Handle },
+var inboxes = noun[store.InboxID, store.InboxHandle, store.Inbox, inboxView, fsm.PutInbox]{
+	kind:  store.NounInbox,
+	rows:  func(v *store.State) table[store.InboxID, store.InboxHandle, store.Inbox] { return v.Inboxes },
+	key:   func(row store.Inbox) (store.InboxID, store.InboxHandle) { return row.ID, row.Handle },
 	view:  viewInbox,
 	input: inputOf[fsm.PutInbox](),
 	warn:  func(view *inboxView, warnings []warningView) { view.Warnings = warnings },
@@ -31,13 +32,13 @@ var inboxRoutes = append([]route{
 	{writes, "PUT", "/v1/inboxes/{id}", "inboxes.write", nil, inboxes.put(), doc{
 		id: "putInbox", summary: "Create or replace an inbox", answers: okOrCreated,
 		about:    "An inbox has exactly one assignment mode. Setting a mode clears the settings of the others, with a warning.",
-		refusals: []fsm.Reason{fsm.UnknownReference, fsm.AddressTaken, fsm.LimitReached, fsm.NotPermitted},
+		refusals: []store.Reason{store.UnknownReference, store.AddressTaken, store.LimitReached, store.NotPermitted},
 		call:     "/v1/inboxes/sms", sent: `{"name":"SMS","channel":{"kind":"sms","address":"+15550100"},"assignment":{"mode":"rotation","team":"sales"}}`,
 	}},
 	{writes, "PATCH", "/v1/inboxes/{id}", "inboxes.write", nil, inboxes.patch(), doc{
 		id: "patchInbox", summary: "Update an inbox",
 		about:    patchText,
-		refusals: []fsm.Reason{fsm.UnknownReference, fsm.AddressTaken, fsm.Outdated, fsm.NotPermitted},
+		refusals: []store.Reason{store.UnknownReference, store.AddressTaken, store.Outdated, store.NotPermitted},
 		call:     "/v1/inboxes/sms", sent: `{"name":"Text messages"}`,
 	}},
 	{reads, "GET", "/v1/inboxes/{id}", "inboxes.read", nil, inboxes.get(), doc{
@@ -50,7 +51,7 @@ var inboxRoutes = append([]route{
 			"Nothing is changed, and the result holds only for the current state. The contact can be an existing one or a " +
 			"new sender. Resources that do not exist yet have the id `preview`. If a message from the contact would go to " +
 			"an existing conversation, the response has the warning `would_append`.",
-		refusals: []fsm.Reason{fsm.UnknownReference, fsm.BlockedContact, fsm.MergedAway, fsm.ErasedContact},
+		refusals: []store.Reason{store.UnknownReference, store.BlockedContact, store.MergedAway, store.ErasedContact},
 		call:     "/v1/inboxes/sms/preview", sent: `{"from":{"address":"+15550119"}}`,
 	}},
 	{messages, "POST", "/v1/inboxes/{id}/forms", "messages.receive", nil, takes[fsm.SubmitForm, submittedView](submitForm), doc{
@@ -59,7 +60,7 @@ var inboxRoutes = append([]route{
 			"the contact's `known` flag do not change. The contact gets a lead, and rules triggered by " +
 			"`form_submitted` decide who is assigned. As with messages, the id is the idempotency key. To look up the " +
 			"outcome, use `GET /v1/operations/{key}?form_inbox=`.",
-		refusals: []fsm.Reason{fsm.ListFull, fsm.TooManyTags},
+		refusals: []store.Reason{store.ListFull, store.TooManyTags},
 		call:     "/v1/inboxes/sms/forms", sent: `{"id":"f1","form":"landing-1","from":{"address":"+15550177","name":"Dee"},"fields":{"plan":"gold"},"language":"es"}`,
 	}},
 	{reads, "GET", "/v1/inboxes", "inboxes.read", listing("channel", "address", "team"), lists[inboxView](listInboxes), doc{
@@ -75,30 +76,30 @@ var inboxRoutes = append([]route{
 		id: "deleteInbox", summary: "Delete an inbox",
 		about: "Fails while the inbox has open conversations. Its channel address is released, and its closed conversations " +
 			"are kept. Creating an inbox with the same id restores it.",
-		refusals: []fsm.Reason{fsm.InUse, fsm.NotPermitted},
+		refusals: []store.Reason{store.InUse, store.NotPermitted},
 	}},
 	{writes, "PUT", "/v1/inboxes/{id}/access/{agent}", "inboxes.write", nil, does[fsm.PutInboxAccess](inboxes.changed), doc{
 		id: "putInboxAccess", summary: "Give an agent access to an inbox", answers: okOrCreated,
 		about: "Adds one agent without replacing the list, so concurrent edits do not overwrite each other. Queued " +
 			"conversations may be assigned to the agent immediately.",
-		refusals: []fsm.Reason{fsm.ListFull, fsm.NotPermitted},
+		refusals: []store.Reason{store.ListFull, store.NotPermitted},
 		call:     "/v1/inboxes/sms/access/mallory",
 	}},
 	{writes, "DELETE", "/v1/inboxes/{id}/access/{agent}", "inboxes.write", []string{"conversations"}, does[fsm.DeleteInboxAccess](inboxes.changed), doc{
 		id: "deleteInboxAccess", summary: "Revoke an agent's access to an inbox",
 		about: "The rotation no longer picks the agent for this inbox. Their conversations in it stay assigned (`keep`) or " +
 			"are requeued (`requeue`). You cannot remove the last entry, because an empty list gives everyone access.",
-		refusals: []fsm.Reason{fsm.LastEntry, fsm.NotPermitted},
+		refusals: []store.Reason{store.LastEntry, store.NotPermitted},
 	}},
 	{writes, "PUT", "/v1/inboxes/{id}/members/{agent}", "inboxes.write", nil, does[fsm.PutInboxMember](inboxes.changed), doc{
 		id: "putInboxMember", summary: "Add an agent to an inbox's rotation", answers: okOrCreated,
-		refusals: []fsm.Reason{fsm.ListFull, fsm.NotPermitted},
+		refusals: []store.Reason{store.ListFull, store.NotPermitted},
 		call:     "/v1/inboxes/sms/members/mallory",
 	}},
 	{writes, "DELETE", "/v1/inboxes/{id}/members/{agent}", "inboxes.write", nil, does[fsm.DeleteInboxMember](inboxes.changed), doc{
 		id: "deleteInboxMember", summary: "Remove an agent from an inbox's rotation",
 		about:    "You cannot remove the last entry, because an empty list means everyone with access.",
-		refusals: []fsm.Reason{fsm.LastEntry, fsm.NotPermitted},
+		refusals: []store.Reason{store.LastEntry, store.NotPermitted},
 	}},
 }, inboxes.revisable().routes("sms")...)
 
@@ -106,7 +107,7 @@ func (v inboxView) looked() int { return len(v.Access) + len(v.Members) }
 
 // An inboxView is a channel address and its assignment settings.
 type inboxView struct {
-	ID         fsm.InboxID       `json:"id"`
+	ID         store.InboxID     `json:"id"`
 	Name       string            `json:"name"`
 	Channel    channelView       `json:"channel"`
 	Assignment assigningView     `json:"assignment"`
@@ -184,7 +185,7 @@ type inboxBesides struct {
 	ReplyGoesTo string `json:"reply_goes_to"`
 }
 
-func viewInbox(v *fsm.State, row fsm.Inbox) inboxView {
+func viewInbox(v *store.State, row store.Inbox) inboxView {
 	return inboxView{
 		ID: row.ID, Name: row.Name,
 		Channel: channelView{orNull(row.Channel.Kind), orNull(row.Channel.Address)},
@@ -207,9 +208,9 @@ type replyTargetView struct {
 	Inbox *string `json:"inbox,omitempty"`
 }
 
-func viewReplyTarget(v *fsm.State, row fsm.Conversation) *replyTargetView {
+func viewReplyTarget(v *store.State, row store.Conversation) *replyTargetView {
 	desk := row.RepliesTo
-	if desk == (fsm.ReplyTarget{}) || row.Lead {
+	if desk == (store.ReplyTarget{}) || row.Lead {
 		return nil
 	}
 	return &replyTargetView{teamName(v, desk.Team), inboxName(v, desk.Inbox)}
@@ -222,7 +223,7 @@ func listInboxes(a *api, c *call) (answer, error) {
 		return answer{}, err
 	}
 	for _, name := range []string{"channel", "address"} {
-		if text, given := c.query[name]; given && (text == "" || len(text) > fsm.MaxAddressBytes || !utf8.ValidString(text)) {
+		if text, given := c.query[name]; given && (text == "" || len(text) > store.MaxAddressBytes || !utf8.ValidString(text)) {
 			return answer{}, invalid(inQuery(name, "out_of_range", "must be the inbox's exact value; omit the parameter to list all inboxes"))
 		}
 	}
@@ -230,17 +231,17 @@ func listInboxes(a *api, c *call) (answer, error) {
 	if err != nil {
 		return answer{}, err
 	}
-	team := fsm.Team{}
+	team := store.Team{}
 	id, ofTeam := c.query["team"]
 	if ofTeam {
 		var ok bool
-		if team, ok = v.Teams.ByID(fsm.TeamID(id)); !ok {
+		if team, ok = v.Teams.ByID(store.TeamID(id)); !ok {
 			return answer{}, unknownFilter(v, "team", "team", id)
 		}
 	}
 	kind, ofKind := c.query["channel"]
 	address, ofAddress := c.query["address"]
-	return inboxes.listWhere(c, v, l, func(row fsm.Inbox) bool {
+	return inboxes.listWhere(c, v, l, func(row store.Inbox) bool {
 		return (!ofTeam || row.Team == team.Handle) && (!ofKind || row.Channel.Kind == kind) && (!ofAddress || row.Channel.Address == address)
 	})
 }

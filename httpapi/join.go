@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/auth/secret"
 )
 
@@ -19,7 +20,7 @@ var joinRoutes = []route{
 		about: "A join token lets new machines become nodes with `rondo join`, and so gives access to all data. `token` is returned only once. " +
 			"The cluster must have been created with `rondo init`, or have `cluster.tls_ca_key` set; otherwise the response is 409 `no_authority`. " +
 			"While cluster time waits for `rondo cluster accept-time`, the response is 409 `time_behind`.",
-		refusals: []fsm.Reason{fsm.IDTaken, fsm.TooManyTokens, fsm.NotPermitted, fsm.UpgradeUnfinished},
+		refusals: []store.Reason{store.IDTaken, store.TooManyTokens, store.NotPermitted, store.UpgradeUnfinished},
 	}},
 	{reads, "GET", "/v1/cluster/join-tokens", "access.read", nil, lists[joinTokenView](listJoinTokens), doc{
 		id: "listJoinTokens", summary: "List join tokens", tag: "cluster",
@@ -29,13 +30,13 @@ var joinRoutes = []route{
 	{writes, "DELETE", "/v1/cluster/join-tokens/{id}", "access.write", nil, takes[fsm.RevokeJoinToken, revokedJoinTokenView](revokeJoinToken), doc{
 		id: "revokeJoinToken", summary: "Revoke a join token", tag: "cluster",
 		about:    "The token stops working at once. Nodes that have joined with it are not affected.",
-		refusals: []fsm.Reason{fsm.NotPermitted, fsm.UpgradeUnfinished},
+		refusals: []store.Reason{store.NotPermitted, store.UpgradeUnfinished},
 	}},
 	{enters, "POST", "/v1/cluster/join", "sessions.begin", nil, takes[joinBody, JoinCredentials](joinCluster), doc{
 		id: "joinCluster", summary: "Obtain a new node's credentials", tag: "cluster",
 		about: "Used by `rondo join`. Spends one use of a join token and signs the new node's certificate. A repeat with the same " +
 			"node id and key spends nothing. HTTPS is required.",
-		refusals: []fsm.Reason{fsm.IDTaken, fsm.NodeRemoved, fsm.NotPermitted, fsm.UpgradeUnfinished},
+		refusals: []store.Reason{store.IDTaken, store.NodeRemoved, store.NotPermitted, store.UpgradeUnfinished},
 	}},
 }
 
@@ -77,10 +78,10 @@ type JoinGossip struct {
 
 // A joinTokenView is a join token.
 type joinTokenView struct {
-	ID        string       `json:"id"`
-	Uses      uint32       `json:"uses"`       // The number of machines that can join with the token, including those that have.
-	UsedBy    []fsm.NodeID `json:"used_by"`    // The ids of the nodes that have used the token.
-	ExpiresAt moment       `json:"expires_at"` // When the token expires.
+	ID        string         `json:"id"`
+	Uses      uint32         `json:"uses"`       // The number of machines that can join with the token, including those that have.
+	UsedBy    []store.NodeID `json:"used_by"`    // The ids of the nodes that have used the token.
+	ExpiresAt moment         `json:"expires_at"` // When the token expires.
 }
 
 // A newJoinTokenView is a join token that was just created.
@@ -101,8 +102,8 @@ var (
 	revokeJoinTokenInput = inputOf[fsm.RevokeJoinToken]()
 )
 
-func viewJoinToken(row fsm.JoinToken) joinTokenView {
-	view := joinTokenView{ID: row.ID, Uses: row.Uses, UsedBy: []fsm.NodeID{}, ExpiresAt: momentOf(row.ExpiresMs)}
+func viewJoinToken(row store.JoinToken) joinTokenView {
+	view := joinTokenView{ID: row.ID, Uses: row.Uses, UsedBy: []store.NodeID{}, ExpiresAt: momentOf(row.ExpiresMs)}
 	for _, by := range row.UsedBy {
 		view.UsedBy = append(view.UsedBy, by.Node)
 	}
@@ -183,7 +184,7 @@ func joinCluster(a *api, c *call) (answer, error) {
 	case a.authority == nil:
 		return answer{}, noAuthority()
 	}
-	command := fsm.UseJoinToken{Node: fsm.NodeID(request.Subject.CommonName), Key: sha256.Sum256(request.RawSubjectPublicKeyInfo), Hash: secret.Hash(body.Secret)}
+	command := fsm.UseJoinToken{Node: store.NodeID(request.Subject.CommonName), Key: sha256.Sum256(request.RawSubjectPublicKeyInfo), Hash: secret.Hash(body.Secret)}
 	v, err := a.cluster.Read(c.ctx, false, 0)
 	if err != nil {
 		return answer{}, fmt.Errorf("look up the join token: %w", err)
@@ -193,7 +194,7 @@ func joinCluster(a *api, c *call) (answer, error) {
 		if err := a.rates.wrongToken(c.principal.address); err != nil {
 			return answer{}, err
 		}
-		return answer{}, refused(no, fsm.IdempotencyKey{})
+		return answer{}, refused(no, store.IdempotencyKey{})
 	}
 	// Sign first, so that a failure spends no use. Nothing is sent unless the cluster accepts.
 	credentials, err := a.authority.Admit(request)
@@ -209,10 +210,10 @@ func joinCluster(a *api, c *call) (answer, error) {
 
 // joinRefusal returns why a join is rejected, or nil. A join token expires by the nodes' clocks as
 // well as by cluster time, which does not count a long shutdown until an operator confirms it.
-func joinRefusal(command fsm.UseJoinToken, v *fsm.State, now time.Time) *fsm.Rejection {
+func joinRefusal(command fsm.UseJoinToken, v *store.State, now time.Time) *store.Rejection {
 	for _, token := range v.JoinTokens {
 		if token.Hash == command.Hash && token.ExpiresMs <= now.UnixMilli() {
-			command.Hash = fsm.SecretHash{} // rejected like any other expired token
+			command.Hash = store.SecretHash{} // rejected like any other expired token
 		}
 	}
 	return command.Refusal(v)

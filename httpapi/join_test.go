@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/auth/secret"
 )
 
@@ -38,7 +39,7 @@ type joinCounter struct {
 	uses int
 }
 
-func (c *joinCounter) Propose(ctx context.Context, it fsm.Item) (fsm.Outcome, uint64, error) {
+func (c *joinCounter) Propose(ctx context.Context, it fsm.Item) (store.Outcome, uint64, error) {
 	if it.Kind.Name() == "join_token.use" {
 		c.uses++
 	}

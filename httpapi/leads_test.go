@@ -6,11 +6,11 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 func TestLeadTemplatesFitTheFeatureLevel(t *testing.T) {
-	for level, keepsOpen := range map[uint32]bool{7: false, fsm.Semantics: true} {
+	for level, keepsOpen := range map[uint32]bool{7: false, store.Semantics: true} {
 		m := newMachine(t)
 		m.state.Semantics = level
 		h := newHandler(t, m)
@@ -24,7 +24,7 @@ func TestLeadTemplatesFitTheFeatureLevel(t *testing.T) {
 
 func TestSpeedToLead(t *testing.T) {
 	m := newMachine(t)
-	m.state.Semantics = fsm.Semantics
+	m.state.Semantics = store.Semantics
 	h := newHandler(t, m)
 	setUp(t, h)
 	lead := func(contact string, keepOpen bool) string {

@@ -19,6 +19,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 type reply struct {
@@ -162,7 +163,9 @@ func TestOwnFault(t *testing.T) {
 // panicking is a cluster with a mistake.
 type panicking struct{ *machine }
 
-func (panicking) Propose(context.Context, fsm.Item) (fsm.Outcome, uint64, error) { panic("a mistake") }
+func (panicking) Propose(context.Context, fsm.Item) (store.Outcome, uint64, error) {
+	panic("a mistake")
+}
 
 // TestPanic: a mistake of ours costs one request, and the log says where it is.
 func TestPanic(t *testing.T) {
@@ -188,7 +191,7 @@ func TestPanic(t *testing.T) {
 func TestKeys(t *testing.T) {
 	p := Principal{Name: "agent:a"}
 	now := time.Now()
-	read := func(values ...string) (fsm.IdempotencyKey, error) {
+	read := func(values ...string) (store.IdempotencyKey, error) {
 		r := httptest.NewRequest("POST", "/", nil)
 		if values != nil {
 			r.Header[keyHeader] = values
@@ -196,7 +199,7 @@ func TestKeys(t *testing.T) {
 		return keyOf(r, p, now)
 	}
 	minted, err := read()
-	if err != nil || minted.Source != fsm.KeyMinted || minted.Scope != "" {
+	if err != nil || minted.Source != store.KeyMinted || minted.Scope != "" {
 		t.Fatalf("%+v %v", minted, err)
 	}
 	if again, err := read(minted.Text); err != nil || again != minted {
@@ -205,7 +208,7 @@ func TestKeys(t *testing.T) {
 	if other, _ := read(); other == minted {
 		t.Error("two calls have one key")
 	}
-	if k, err := read(strings.Repeat("~", maxKeyBytes)); err != nil || k != (fsm.IdempotencyKey{Source: fsm.KeyClient, Scope: "agent:a", Text: strings.Repeat("~", maxKeyBytes)}) {
+	if k, err := read(strings.Repeat("~", maxKeyBytes)); err != nil || k != (store.IdempotencyKey{Source: store.KeyClient, Scope: "agent:a", Text: strings.Repeat("~", maxKeyBytes)}) {
 		t.Errorf("%+v %v", k, err)
 	}
 	for _, bad := range [][]string{{""}, {"a b"}, {"a\tb"}, {"ä"}, {"a\x7f"}, {strings.Repeat("a", maxKeyBytes+1)}, {"a", "b"}, {"minted-"}, {"minted-x"}} {

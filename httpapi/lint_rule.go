@@ -6,6 +6,7 @@ import (
 
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/query/rulelint"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/connectors/outbound"
 )
 
@@ -14,16 +15,16 @@ const codeLint = "lint"
 
 // A findingView is a problem found in a rule, and how to fix it.
 type findingView struct {
-	Severity string     `json:"severity"` // The severity. An error prevents publishing.
-	Code     string     `json:"code"`     // The kind of problem, such as `nobody_eligible`.
-	Rule     fsm.RuleID `json:"rule"`     // The rule's id; empty if the rule is not saved yet.
-	Pointer  string     `json:"pointer"`  // A JSON pointer to the step or condition.
-	Detail   string     `json:"detail"`   // A human-readable description.
+	Severity string       `json:"severity"` // The severity. An error prevents publishing.
+	Code     string       `json:"code"`     // The kind of problem, such as `nobody_eligible`.
+	Rule     store.RuleID `json:"rule"`     // The rule's id; empty if the rule is not saved yet.
+	Pointer  string       `json:"pointer"`  // A JSON pointer to the step or condition.
+	Detail   string       `json:"detail"`   // A human-readable description.
 }
 
 // A lintView is the result of linting a rule.
 type lintView struct {
-	Rule        fsm.RuleID    `json:"rule"`        // The rule's id.
+	Rule        store.RuleID  `json:"rule"`        // The rule's id.
 	Of          string        `json:"of"`          // The version that was linted: `draft` or `live`.
 	Revision    uint64        `json:"revision"`    // The rule's revision.
 	Publishable bool          `json:"publishable"` // Whether there are no errors.
@@ -39,8 +40,8 @@ func viewFindings(found []rulelint.Finding) []findingView {
 }
 
 // worldOf returns the inputs that lint needs in addition to the state.
-func worldOf(a *api, v *fsm.State) rulelint.World {
-	return rulelint.World{Schedule: schedulesOf(v), WebhookAllowed: a.webhookAllowed, CannotSend: func(c fsm.Connector) string {
+func worldOf(a *api, v *store.State) rulelint.World {
+	return rulelint.World{Schedule: schedulesOf(v), WebhookAllowed: a.webhookAllowed, CannotSend: func(c store.Connector) string {
 		return outbound.CannotSend(c, v.NowMs, a.webhookAllowed)
 	}}
 }
@@ -62,7 +63,7 @@ func lintRule(a *api, c *call) (answer, error) {
 	if err != nil {
 		return answer{}, err
 	}
-	row, ok := v.Rules.ByID(fsm.RuleID(c.path["id"]))
+	row, ok := v.Rules.ByID(store.RuleID(c.path["id"]))
 	if !ok {
 		return answer{}, absent(v, "rule", c.path["id"])
 	}
@@ -71,7 +72,7 @@ func lintRule(a *api, c *call) (answer, error) {
 		body = row.Live
 	}
 	if body == nil {
-		p := newProblem(http.StatusNotFound, string(fsm.NotFound), refusals[fsm.NotFound].title,
+		p := newProblem(http.StatusNotFound, string(store.NotFound), refusals[store.NotFound].title,
 			fmt.Sprintf("rule %q has no live version because it was never published; use of=draft", row.ID))
 		p.index = v.Index
 		return answer{}, p
@@ -83,12 +84,12 @@ func lintRule(a *api, c *call) (answer, error) {
 // lintedDraft lints a rule's draft before publishing. Errors reject the request, and warnings go
 // into the response. Missing rules and replayed requests are left to the command.
 func lintedDraft(a *api, c *call, command fsm.PublishRule) ([]warningView, error) {
-	return linted(a, c, command.ID, func(row fsm.Rule) *fsm.RuleBody { return &row.Draft })
+	return linted(a, c, command.ID, func(row store.Rule) *store.RuleBody { return &row.Draft })
 }
 
 // lintedLive is like lintedDraft, for the published version of a paused rule.
 func lintedLive(a *api, c *call, command fsm.ResumeRule) ([]warningView, error) {
-	return linted(a, c, command.ID, func(row fsm.Rule) *fsm.RuleBody { return row.Live })
+	return linted(a, c, command.ID, func(row store.Rule) *store.RuleBody { return row.Live })
 }
 
 // lintedRevision is like lintedDraft, for a past revision.
@@ -98,20 +99,20 @@ func lintedRevision(a *api, c *call, command fsm.RollBackRule) ([]warningView, e
 		return nil, err
 	}
 	row, _ := v.Rules.ByID(command.ID)
-	for kept := range v.Revisions.Of(fsm.Subject{Noun: fsm.NounRule, Handle: uint64(row.Handle)}) {
+	for kept := range v.Revisions.Of(store.Subject{Noun: store.NounRule, Handle: uint64(row.Handle)}) {
 		if kept.Revision != command.Revision {
 			continue
 		}
-		was, err := fsm.RowOf[fsm.Rule](kept)
+		was, err := store.RowOf[store.Rule](kept)
 		if err != nil {
 			return nil, err
 		}
-		return linted(a, c, command.ID, func(fsm.Rule) *fsm.RuleBody { return &was.Draft })
+		return linted(a, c, command.ID, func(store.Rule) *store.RuleBody { return &was.Draft })
 	}
 	return nil, nil // the command reports the unknown revision
 }
 
-func linted(a *api, c *call, id fsm.RuleID, of func(fsm.Rule) *fsm.RuleBody) ([]warningView, error) {
+func linted(a *api, c *call, id store.RuleID, of func(store.Rule) *store.RuleBody) ([]warningView, error) {
 	v, err := a.view(c)
 	if err != nil {
 		return nil, err
@@ -128,7 +129,7 @@ func linted(a *api, c *call, id fsm.RuleID, of func(fsm.Rule) *fsm.RuleBody) ([]
 }
 
 // judged converts findings to a problem or to warnings.
-func judged(v *fsm.State, found []rulelint.Finding) (warnings []warningView, err error) {
+func judged(v *store.State, found []rulelint.Finding) (warnings []warningView, err error) {
 	var fieldErrors []fieldError
 	for _, f := range found {
 		if f.Severity == rulelint.Error {

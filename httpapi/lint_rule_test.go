@@ -12,6 +12,7 @@ import (
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/collation"
 	"github.com/rondohq/rondo/fsm/query/rulelint"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // lintMachine has rule r: its draft names a team without members and a webhook, what
@@ -19,13 +20,13 @@ import (
 func lintMachine(t *testing.T) *machine {
 	t.Helper()
 	m := newMachine(t)
-	m.apply(fsm.NewItem(fsm.PutTeam{ID: "empty", Name: "Empty"}, "system:test", "", fsm.IdempotencyKey{Source: fsm.KeyMinted, Text: "team"}))
-	m.apply(fsm.NewItem(fsm.PutAgent{ID: "ana", Name: "Ana", SortKey: cbor.ByteString(collation.Key("Ana")), Collation: collation.Version}, "system:test", "", fsm.IdempotencyKey{Source: fsm.KeyMinted, Text: "agent"}))
-	draft := fsm.RuleBody{On: fsm.Trigger{On: fsm.OnOpened}, Steps: []fsm.Step{
-		{Assign: &fsm.AssignStep{Team: "empty"}}, {Webhook: &fsm.WebhookStep{URL: "https://crm.example/"}}}}
-	live := fsm.RuleBody{On: fsm.Trigger{On: fsm.OnOpened}, Steps: []fsm.Step{{Assign: &fsm.AssignStep{Agent: "ana"}}}}
-	m.state.Rules.Put(fsm.Rule{Handle: 900, ID: "r", Place: 2, State: fsm.RulePublished, Draft: draft, Live: &live, Edition: 7, Revision: 8})
-	m.state.Rules.Put(fsm.Rule{Handle: 901, ID: "d", Place: 1, Draft: live, Revision: 9})
+	m.apply(fsm.NewItem(fsm.PutTeam{ID: "empty", Name: "Empty"}, "system:test", "", store.IdempotencyKey{Source: store.KeyMinted, Text: "team"}))
+	m.apply(fsm.NewItem(fsm.PutAgent{ID: "ana", Name: "Ana", SortKey: cbor.ByteString(collation.Key("Ana")), Collation: collation.Version}, "system:test", "", store.IdempotencyKey{Source: store.KeyMinted, Text: "agent"}))
+	draft := store.RuleBody{On: store.Trigger{On: store.OnOpened}, Steps: []store.Step{
+		{Assign: &store.AssignStep{Team: "empty"}}, {Webhook: &store.WebhookStep{URL: "https://crm.example/"}}}}
+	live := store.RuleBody{On: store.Trigger{On: store.OnOpened}, Steps: []store.Step{{Assign: &store.AssignStep{Agent: "ana"}}}}
+	m.state.Rules.Put(store.Rule{Handle: 900, ID: "r", Place: 2, State: store.RulePublished, Draft: draft, Live: &live, Edition: 7, Revision: 8})
+	m.state.Rules.Put(store.Rule{Handle: 901, ID: "d", Place: 1, Draft: live, Revision: 9})
 	return m
 }
 
@@ -67,7 +68,7 @@ func TestLintRoute(t *testing.T) {
 func TestLintBeforePublishing(t *testing.T) {
 	m := lintMachine(t)
 	a := &api{cluster: m, timeout: DefaultTimeout}
-	c := &call{ctx: t.Context(), route: &route{kind: writes}, key: fsm.IdempotencyKey{Source: fsm.KeyMinted, Text: "publish"}}
+	c := &call{ctx: t.Context(), route: &route{kind: writes}, key: store.IdempotencyKey{Source: store.KeyMinted, Text: "publish"}}
 	var p *problem
 	if _, err := lintedDraft(a, c, fsm.PublishRule{ID: "r"}); !errors.As(err, &p) || p.body.Status != http.StatusUnprocessableEntity || p.body.Code != codeLint ||
 		len(p.body.Errors) != 1 || *p.body.Errors[0].Pointer != "/steps/0/assign/team" || p.body.Errors[0].Code != string(rulelint.TeamEmpty) {
@@ -79,11 +80,11 @@ func TestLintBeforePublishing(t *testing.T) {
 	if warnings, err := lintedDraft(a, c, fsm.PublishRule{ID: "nothing"}); err != nil || warnings != nil {
 		t.Errorf("nothing: %+v, %v", warnings, err)
 	}
-	m.apply(fsm.NewItem(fsm.PutTeam{ID: "empty", Name: "Empty", Members: []fsm.TeamMember{{Agent: "ana"}}}, "system:test", "", fsm.IdempotencyKey{Source: fsm.KeyMinted, Text: "again"}))
+	m.apply(fsm.NewItem(fsm.PutTeam{ID: "empty", Name: "Empty", Members: []fsm.TeamMember{{Agent: "ana"}}}, "system:test", "", store.IdempotencyKey{Source: store.KeyMinted, Text: "again"}))
 	if warnings, err := lintedDraft(a, c, fsm.PublishRule{ID: "r"}); err != nil || len(warnings) != 1 || !strings.HasPrefix(warnings[0].Detail, "steps/1/webhook/url: ") {
 		t.Errorf("warned of %+v, %v", warnings, err)
 	}
-	known := &call{ctx: t.Context(), route: &route{kind: writes}, key: fsm.IdempotencyKey{Source: fsm.KeyMinted, Text: "again"}}
+	known := &call{ctx: t.Context(), route: &route{kind: writes}, key: store.IdempotencyKey{Source: store.KeyMinted, Text: "again"}}
 	if warnings, err := lintedDraft(a, known, fsm.PublishRule{ID: "r"}); err != nil || warnings != nil {
 		t.Errorf("a known key was judged again: %+v, %v", warnings, err)
 	}

@@ -1,9 +1,9 @@
 package httpapi
 
 import (
-	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/input/hours"
 	"github.com/rondohq/rondo/fsm/query/rulelint"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // lintMs is how far ahead lint looks for uncovered hours. Four weeks distinguishes weekly gaps
@@ -13,9 +13,9 @@ const lintMs = 28 * 24 * 3600 * 1000
 // schedulesOf returns a schedule lookup for lint. It uses the horizons stored in v, because
 // those are what the cluster acts on. The function caches its results and is not safe for
 // concurrent use.
-func schedulesOf(v *fsm.State) func(fsm.ScheduleID) (rulelint.Schedule, bool) {
-	known := map[fsm.ScheduleID]rulelint.Schedule{}
-	return func(id fsm.ScheduleID) (rulelint.Schedule, bool) {
+func schedulesOf(v *store.State) func(store.ScheduleID) (rulelint.Schedule, bool) {
+	known := map[store.ScheduleID]rulelint.Schedule{}
+	return func(id store.ScheduleID) (rulelint.Schedule, bool) {
 		if s, ok := known[id]; ok {
 			return s, true
 		}
@@ -28,7 +28,7 @@ func schedulesOf(v *fsm.State) func(fsm.ScheduleID) (rulelint.Schedule, bool) {
 	}
 }
 
-func lintSchedule(v *fsm.State, row fsm.Schedule) rulelint.Schedule {
+func lintSchedule(v *store.State, row store.Schedule) rulelint.Schedule {
 	s := rulelint.Schedule{Name: row.Zone, Open: rulelint.Span{FromMs: v.NowMs, ToMs: v.NowMs + lintMs}}
 	if zone, err := hours.Load(row.Zone); err == nil { // an unknown zone becomes a finding
 		s.Zone = zone
@@ -49,7 +49,7 @@ func lintSchedule(v *fsm.State, row fsm.Schedule) rulelint.Schedule {
 
 // spansOf returns the spans in which a bit of the horizon is set. window must lie within the
 // horizon.
-func spansOf(ahead fsm.Horizon, bit int, window rulelint.Span) (list []rulelint.Span) {
+func spansOf(ahead store.Horizon, bit int, window rulelint.Span) (list []rulelint.Span) {
 	fromMs, on := window.FromMs, ahead.At(window.FromMs)
 	until := func(ms int64) {
 		if on>>bit&1 == 0 || fromMs >= ms {

@@ -7,9 +7,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/input/hours"
 	"github.com/rondohq/rondo/fsm/query/rulelint"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // coveredDesk has ana in team sales by way of group day, ben in no team, schedule office,
@@ -88,7 +88,7 @@ func TestLintSchedule(t *testing.T) {
 		t.Errorf("shift hole is %v", hole)
 	}
 	ana, _ := v.Agents.ByID("ana")
-	if got := s.Shifts[0].Agents; !slices.Equal(got, []fsm.AgentHandle{ana.Handle}) {
+	if got := s.Shifts[0].Agents; !slices.Equal(got, []store.AgentHandle{ana.Handle}) {
 		t.Errorf("on shift week are %v", got)
 	}
 	if _, ok := told("nothing"); ok {

@@ -3,7 +3,7 @@ package httpapi
 import (
 	"iter"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // maxScanned limits the rows scanned per page. A page that reaches the limit is short, and the
@@ -52,7 +52,7 @@ func page[V any](limit int, l rowsOf[V]) listView {
 
 // byPair lists rows ordered by the two numbers that at returns. rows yields the first page, and
 // behind resumes after a previous page.
-func byPair[V any](v *fsm.State, l listQuery, rows rowsOf[V], at func(V) (uint64, uint64), behind func(uint64, uint64) iter.Seq[V]) (answer, error) {
+func byPair[V any](v *store.State, l listQuery, rows rowsOf[V], at func(V) (uint64, uint64), behind func(uint64, uint64) iter.Seq[V]) (answer, error) {
 	after, err := l.afterNumbers()
 	if err != nil {
 		return answer{}, err
@@ -69,7 +69,7 @@ func byPair[V any](v *fsm.State, l listQuery, rows rowsOf[V], at func(V) (uint64
 
 // listed parses the common list parameters and reads the state. tokens is the number of parts in
 // the list's page token.
-func listed(a *api, c *call, tokens int) (listQuery, *fsm.State, error) {
+func listed(a *api, c *call, tokens int) (listQuery, *store.State, error) {
 	l, err := c.list(tokens)
 	if err != nil {
 		return l, nil, err

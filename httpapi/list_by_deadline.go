@@ -5,7 +5,7 @@ import (
 	"math"
 	"slices"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // maxDeadlineSteps limits the scan for one page that filters or sorts by deadline. Deadlines have no
@@ -18,7 +18,7 @@ const noDeadline = math.MaxUint64
 // A deadlinePlace is a position in the order by deadline.
 type deadlinePlace struct {
 	dueMs  uint64
-	handle fsm.ConversationHandle
+	handle store.ConversationHandle
 }
 
 func (p deadlinePlace) compare(other deadlinePlace) int {
@@ -28,31 +28,31 @@ func (p deadlinePlace) compare(other deadlinePlace) int {
 // A deadlineReader yields the conversations that await a first reply by deadline, and then the
 // others in opening order.
 type deadlineReader struct {
-	v       *fsm.State
+	v       *store.State
 	waiting []deadlinePlace // sorted; all after at
-	others  *fsm.Selection
+	others  *store.Selection
 	at      deadlinePlace
 }
 
-func selectByDeadline(v *fsm.State, w fsm.Where, after []uint64) (*deadlineReader, error) {
+func selectByDeadline(v *store.State, w store.Where, after []uint64) (*deadlineReader, error) {
 	r := &deadlineReader{v: v}
 	if after != nil {
-		r.at = deadlinePlace{after[0], fsm.ConversationHandle(after[1])}
+		r.at = deadlinePlace{after[0], store.ConversationHandle(after[1])}
 	}
 	others := w
-	others.Deadline = w.Deadline.And(fsm.OneOf(0, fsm.DeadlineMissed, fsm.DeadlineMet))
+	others.Deadline = w.Deadline.And(store.OneOf(0, store.DeadlineMissed, store.DeadlineMet))
 	if len(others.Deadline) == 0 {
-		others.Assignee = fsm.OneOf[fsm.AgentHandle]() // also matches nothing, but needs no scan
+		others.Assignee = store.OneOf[store.AgentHandle]() // also matches nothing, but needs no scan
 	}
 	if r.at.dueMs == noDeadline {
-		r.others = fsm.Select(v, others, r.at.handle, false, maxDeadlineSteps)
+		r.others = store.Select(v, others, r.at.handle, false, maxDeadlineSteps)
 		return r, nil
 	}
-	r.others = fsm.Select(v, others, 0, false, maxDeadlineSteps)
+	r.others = store.Select(v, others, 0, false, maxDeadlineSteps)
 
-	w.Deadline = w.Deadline.And(fsm.OneOf(fsm.DeadlineDue, fsm.DeadlineBreached))
-	w.Status = w.Status.And(fsm.OneOf(fsm.StatusOpen, fsm.StatusSnoozed)) // the clock runs in no other status
-	rows := fsm.Select(v, w, 0, false, maxDeadlineSteps)
+	w.Deadline = w.Deadline.And(store.OneOf(store.DeadlineDue, store.DeadlineBreached))
+	w.Status = w.Status.And(store.OneOf(store.StatusOpen, store.StatusSnoozed)) // the clock runs in no other status
+	rows := store.Select(v, w, 0, false, maxDeadlineSteps)
 	for row, ok := rows.Next(); ok; row, ok = rows.Next() {
 		if at := (deadlinePlace{uint64(row.Response.DueMs), row.Handle}); at.compare(r.at) > 0 {
 			r.waiting = append(r.waiting, at)
@@ -66,7 +66,7 @@ func selectByDeadline(v *fsm.State, w fsm.Where, after []uint64) (*deadlineReade
 }
 
 // Next implements conversationReader.
-func (r *deadlineReader) Next() (fsm.Conversation, bool) {
+func (r *deadlineReader) Next() (store.Conversation, bool) {
 	if len(r.waiting) > 0 {
 		r.at, r.waiting = r.waiting[0], r.waiting[1:]
 		return r.v.Conversations.Get(r.at.handle)

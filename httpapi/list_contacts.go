@@ -8,18 +8,18 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/input/filter"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // A contactFilter adds the conditions that the contact indexes do not cover.
 type contactFilter struct {
-	fsm.ContactsWhere
-	unownedIn *fsm.State // if set, only contacts that have no owner, or one who is deleted in this state
-	followed  fsm.AnyOf[fsm.ContactHandle]
+	store.ContactsWhere
+	unownedIn *store.State // if set, only contacts that have no owner, or one who is deleted in this state
+	followed  store.AnyOf[store.ContactHandle]
 }
 
-func (w contactFilter) matches(row fsm.Contact) bool {
+func (w contactFilter) matches(row store.Contact) bool {
 	if w.unownedIn != nil {
 		if owner, owned := w.unownedIn.Agents.Get(row.Owner); owned && !owner.Removed {
 			return false
@@ -29,7 +29,7 @@ func (w contactFilter) matches(row fsm.Contact) bool {
 }
 
 // readContactFilter parses the contact list filters, except address and q.
-func readContactFilter(v *fsm.State, q query) (w contactFilter, filtered bool, err error) {
+func readContactFilter(v *store.State, q query) (w contactFilter, filtered bool, err error) {
 	var fieldErrors []fieldError
 	flag := func(name string) *bool {
 		text, given := q[name]
@@ -51,12 +51,12 @@ func readContactFilter(v *fsm.State, q query) (w contactFilter, filtered bool, e
 		}
 		return text
 	}
-	w.ContactsWhere = fsm.ContactsWhere{Known: flag("known"), Blocked: flag("blocked"), Tag: word("tag"), Language: word("language"), Region: word("region")}
+	w.ContactsWhere = store.ContactsWhere{Known: flag("known"), Blocked: flag("blocked"), Tag: word("tag"), Language: word("language"), Region: word("region")}
 	if len(fieldErrors) > 0 {
 		return w, filtered, invalid(fieldErrors...)
 	}
 	if id, given := q["owner"]; given {
-		switch row, ok := fsm.EverAgent(v, fsm.AgentID(id)); {
+		switch row, ok := store.EverAgent(v, store.AgentID(id)); {
 		case id == filter.None && (!ok || row.Removed):
 			w.unownedIn = v
 		case !ok:
@@ -67,11 +67,11 @@ func readContactFilter(v *fsm.State, q query) (w contactFilter, filtered bool, e
 		filtered = true
 	}
 	if id, given := q["follower"]; given {
-		row, ok := v.Agents.ByID(fsm.AgentID(id))
+		row, ok := v.Agents.ByID(store.AgentID(id))
 		if !ok {
 			return w, true, unknownFilter(v, "follower", "agent", id)
 		}
-		w.followed, filtered = fsm.OneOf(slices.Collect(v.Followers.FollowedBy(row.Handle, 0))...), true
+		w.followed, filtered = store.OneOf(slices.Collect(v.Followers.FollowedBy(row.Handle, 0))...), true
 	}
 	return w, filtered, nil
 }
@@ -97,8 +97,8 @@ func listContacts(a *api, c *call) (answer, error) {
 		return show(v, list)
 	}
 	q, searched := c.query["q"]
-	if searched && (strings.TrimSpace(q) == "" || utf8.RuneCountInString(q) > fsm.MaxNameRunes || !utf8.ValidString(q)) {
-		return answer{}, invalid(inQuery("q", "out_of_range", "must be a name, address or id prefix of 1 to "+strconv.Itoa(fsm.MaxNameRunes)+" characters"))
+	if searched && (strings.TrimSpace(q) == "" || utf8.RuneCountInString(q) > store.MaxNameRunes || !utf8.ValidString(q)) {
+		return answer{}, invalid(inQuery("q", "out_of_range", "must be a name, address or id prefix of 1 to "+strconv.Itoa(store.MaxNameRunes)+" characters"))
 	}
 	filtered = filtered || searched
 	switch {
@@ -111,12 +111,12 @@ func listContacts(a *api, c *call) (answer, error) {
 	if err != nil {
 		return answer{}, err
 	}
-	start := fsm.ContactHandle(0)
+	start := store.ContactHandle(0)
 	if l.falling {
 		start = math.MaxUint64
 	}
 	if after != nil {
-		start = fsm.ContactHandle(after[0])
+		start = store.ContactHandle(after[0])
 	}
 	sought, rows := searchFor(v, q), v.Contacts.Walk(where.ContactsWhere, start, l.falling)
 	if where.followed != nil {
@@ -126,8 +126,8 @@ func listContacts(a *api, c *call) (answer, error) {
 			rows = rowsFound(v, found, start, l.falling)
 		}
 	}
-	return show(v, page(l.limit, rowsOf[fsm.Contact]{
-		rows: rows, keep: func(row fsm.Contact) bool { return where.matches(row) && sought.finds(row) },
-		token: func(row fsm.Contact) pageToken { return l.numbers(uint64(row.Handle)) }, view: contacts.item(v),
+	return show(v, page(l.limit, rowsOf[store.Contact]{
+		rows: rows, keep: func(row store.Contact) bool { return where.matches(row) && sought.finds(row) },
+		token: func(row store.Contact) pageToken { return l.numbers(uint64(row.Handle)) }, view: contacts.item(v),
 	}))
 }

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/input/filter"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // conversationParameters returns the parameters of every conversation list: the filters, and
@@ -41,7 +41,7 @@ func (l conversationList) queued() bool {
 	team, waiting := false, false
 	for _, f := range l.filters {
 		team = team || len(f[filter.Team]) == 1
-		waiting = waiting || slices.Equal(f[filter.State], []string{fsm.StateWaiting.String()})
+		waiting = waiting || slices.Equal(f[filter.State], []string{store.StateWaiting.String()})
 	}
 	return team && waiting
 }
@@ -62,12 +62,12 @@ func listConversations(a *api, c *call) (answer, error) {
 }
 
 // listCalled lists the conversations whose ids start with q, sorted by id.
-func listCalled(c *call, v *fsm.State, q string, list conversationList) (answer, error) {
+func listCalled(c *call, v *store.State, q string, list conversationList) (answer, error) {
 	if _, given := c.query["sort"]; given {
 		return answer{}, invalid(inQuery("sort", "unexpected", "results for q are sorted by id; omit sort"))
 	}
-	if q == "" || len(q) > fsm.MaxLongIDBytes {
-		return answer{}, invalid(inQuery("q", "out_of_range", fmt.Sprintf("must be an id prefix of 1 to %d characters", fsm.MaxLongIDBytes)))
+	if q == "" || len(q) > store.MaxLongIDBytes {
+		return answer{}, invalid(inQuery("q", "out_of_range", fmt.Sprintf("must be an id prefix of 1 to %d characters", store.MaxLongIDBytes)))
 	}
 	where, err := c.where(v, list)
 	if err != nil {
@@ -77,26 +77,26 @@ func listCalled(c *call, v *fsm.State, q string, list conversationList) (answer,
 	if err != nil {
 		return answer{}, err
 	}
-	from := fsm.ConversationID(q)
+	from := store.ConversationID(q)
 	if l.after != nil {
-		from = fsm.ConversationID(l.after[0] + "\x00") // the smallest id after it
+		from = store.ConversationID(l.after[0] + "\x00") // the smallest id after it
 	}
-	called := func(yield func(fsm.Conversation) bool) {
+	called := func(yield func(store.Conversation) bool) {
 		for row := range v.Conversations.FromID(from) {
 			if !strings.HasPrefix(string(row.ID), q) || !yield(row) {
 				return
 			}
 		}
 	}
-	return show(v, page(l.limit, rowsOf[fsm.Conversation]{
-		rows: called, keep: func(row fsm.Conversation) bool { return where.Keeps(v, &row) },
-		token: func(row fsm.Conversation) pageToken { return l.token(string(row.ID)) },
-		view:  func(row fsm.Conversation) (any, int) { return viewConversation(v, row), 0 },
+	return show(v, page(l.limit, rowsOf[store.Conversation]{
+		rows: called, keep: func(row store.Conversation) bool { return where.Keeps(v, &row) },
+		token: func(row store.Conversation) pageToken { return l.token(string(row.ID)) },
+		view:  func(row store.Conversation) (any, int) { return viewConversation(v, row), 0 },
 	}))
 }
 
 // listThose returns one page of a list.
-func listThose(c *call, v *fsm.State, list conversationList) (answer, error) {
+func listThose(c *call, v *store.State, list conversationList) (answer, error) {
 	sort := c.query["sort"]
 	if sort == "" {
 		sort = list.sort
@@ -121,12 +121,12 @@ func listThose(c *call, v *fsm.State, list conversationList) (answer, error) {
 		return answer{}, err
 	}
 	if sort == sortQueue {
-		return show(v, page(l.limit, rowsOf[fsm.Conversation]{
-			rows: queueRows(v, where.Team, after), keep: func(row fsm.Conversation) bool { return where.Keeps(v, &row) },
-			token: func(row fsm.Conversation) pageToken {
+		return show(v, page(l.limit, rowsOf[store.Conversation]{
+			rows: queueRows(v, where.Team, after), keep: func(row store.Conversation) bool { return where.Keeps(v, &row) },
+			token: func(row store.Conversation) pageToken {
 				return l.numbers(uint64(row.Priority), row.Assignment.QueueSeq, uint64(row.Handle))
 			},
-			view: func(row fsm.Conversation) (any, int) { return viewConversation(v, row), 0 },
+			view: func(row store.Conversation) (any, int) { return viewConversation(v, row), 0 },
 		}))
 	}
 	if sort == sortDeadline {
@@ -142,13 +142,13 @@ func listThose(c *call, v *fsm.State, list conversationList) (answer, error) {
 
 // A conversationReader is a conversation cursor from package fsm.
 type conversationReader interface {
-	Next() (fsm.Conversation, bool)
+	Next() (store.Conversation, bool)
 	Cut() bool
 }
 
 // readerOf returns a cursor in the given order that starts after a position, and a function that
 // returns the cursor's position.
-func readerOf(v *fsm.State, w fsm.Where, sort string, after []uint64) (conversationReader, func() []uint64) {
+func readerOf(v *store.State, w store.Where, sort string, after []uint64) (conversationReader, func() []uint64) {
 	falling := sort != "" && sort[0] == '-'
 	steps := maxScanned
 	if w.Deadline != nil || w.Replied != nil || w.ReturnedFromMs != 0 {
@@ -156,41 +156,41 @@ func readerOf(v *fsm.State, w fsm.Where, sort string, after []uint64) (conversat
 	}
 	switch sort {
 	case sortActivity, "-" + sortActivity:
-		at := fsm.FirstMoment
+		at := store.FirstMoment
 		if falling {
-			at = fsm.LastMoment
+			at = store.LastMoment
 		}
 		if after != nil {
-			at = fsm.Moment{Ms: int64(after[0]), Handle: fsm.ConversationHandle(after[1])}
+			at = store.Moment{Ms: int64(after[0]), Handle: store.ConversationHandle(after[1])}
 		}
-		rows := fsm.SelectRecent(v, w, at, falling, steps)
+		rows := store.SelectRecent(v, w, at, falling, steps)
 		return rows, func() []uint64 { return []uint64{uint64(rows.At().Ms), uint64(rows.At().Handle)} }
 	case "-" + sortPriority:
-		priority, at := uint8(math.MaxUint8), fsm.ConversationHandle(0)
+		priority, at := uint8(math.MaxUint8), store.ConversationHandle(0)
 		if after != nil {
-			priority, at = uint8(min(after[0], math.MaxUint8)), fsm.ConversationHandle(after[1])
+			priority, at = uint8(min(after[0], math.MaxUint8)), store.ConversationHandle(after[1])
 		}
-		rows := fsm.SelectUrgent(v, w, priority, at, steps)
+		rows := store.SelectUrgent(v, w, priority, at, steps)
 		return rows, func() []uint64 {
 			priority, handle := rows.At()
 			return []uint64{uint64(priority), uint64(handle)}
 		}
 	default:
-		at := fsm.ConversationHandle(0)
+		at := store.ConversationHandle(0)
 		if falling {
 			at = math.MaxUint64
 		}
 		if after != nil {
-			at = fsm.ConversationHandle(after[0])
+			at = store.ConversationHandle(after[0])
 		}
-		rows := fsm.Select(v, w, at, falling, steps)
+		rows := store.Select(v, w, at, falling, steps)
 		return rows, func() []uint64 { return []uint64{uint64(rows.At())} }
 	}
 }
 
 // pageRead collects one page. It sets a next page token unless it is certain that nothing
 // follows.
-func pageRead(v *fsm.State, l listQuery, rows conversationReader, place func() []uint64) *encodedList {
+func pageRead(v *store.State, l listQuery, rows conversationReader, place func() []uint64) *encodedList {
 	list, shown := newEncodedList(), new(conversationView)
 	end := func(at []uint64) {
 		token := l.numbers(at...).String()
@@ -218,13 +218,13 @@ func pageRead(v *fsm.State, l listQuery, rows conversationReader, place func() [
 	}
 }
 
-func queueRows(v *fsm.State, teams fsm.AnyOf[fsm.TeamHandle], after []uint64) func(func(fsm.Conversation) bool) {
+func queueRows(v *store.State, teams store.AnyOf[store.TeamHandle], after []uint64) func(func(store.Conversation) bool) {
 	if len(teams) == 0 {
-		return func(func(fsm.Conversation) bool) {}
+		return func(func(store.Conversation) bool) {}
 	}
-	from := fsm.FirstPlace
+	from := store.FirstPlace
 	if after != nil {
-		from = fsm.QueuePlace{Priority: uint8(after[0]), QueueSeq: after[1], Handle: fsm.ConversationHandle(after[2]) + 1}
+		from = store.QueuePlace{Priority: uint8(after[0]), QueueSeq: after[1], Handle: store.ConversationHandle(after[2]) + 1}
 	}
 	return v.Conversations.QueueFrom(teams[0], from)
 }

@@ -12,6 +12,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // A town is a state with enough in it to list.
@@ -205,7 +206,7 @@ func TestBackOverSegments(t *testing.T) {
 	setUp(t, h)
 	const rows = 6000 // some segments
 	fill(m, rows, func(i int) fsm.Command {
-		return fsm.OpenConversation{ID: fsm.ConversationID(fmt.Sprintf("c%05d", i)), Inbox: "m", Contact: "p"}
+		return fsm.OpenConversation{ID: store.ConversationID(fmt.Sprintf("c%05d", i)), Inbox: "m", Contact: "p"}
 	})
 	rising := slices.Concat(pages(t, h, "/v1/decisions?limit=200")...)
 	falling := slices.Concat(pages(t, h, "/v1/decisions?sort=-id&limit=200")...)

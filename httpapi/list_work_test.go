@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // withQueues has the conversations w1 and w2 waiting in team "empty", and c1 assigned in team t.
@@ -74,7 +74,7 @@ func TestGroupedCounts(t *testing.T) {
 
 func TestListsByDeadline(t *testing.T) {
 	m := newMachine(t)
-	m.state.Semantics = fsm.Semantics
+	m.state.Semantics = store.Semantics
 	h := newHandler(t, m)
 	setUp(t, h)
 	send := func(method, path, body string) {

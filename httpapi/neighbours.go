@@ -5,16 +5,16 @@ import (
 	"errors"
 	"net/http"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/auth/keyring"
 )
 
 // Neighbours lets this node's API call the other nodes over the cluster port, which only nodes
 // can reach. It must be safe for concurrent use.
 type Neighbours interface {
-	Self() fsm.NodeID
-	Others() []fsm.NodeID
-	Ask(ctx context.Context, node fsm.NodeID, question []byte) ([]byte, error)
+	Self() store.NodeID
+	Others() []store.NodeID
+	Ask(ctx context.Context, node store.NodeID, question []byte) ([]byte, error)
 
 	// Answer sets the handler for requests from other nodes.
 	Answer(by func(ctx context.Context, question []byte) ([]byte, error))
@@ -55,7 +55,7 @@ func (n *neighbourhood) answer(ctx context.Context, question []byte) ([]byte, er
 	case askForKeys:
 		return n.keys.Pack(string(rest))
 	case askToFetch:
-		return nil, n.fetch(ctx, fsm.NodeID(rest))
+		return nil, n.fetch(ctx, store.NodeID(rest))
 	case askToServe:
 		return n.serveFor(ctx, rest)
 	}
@@ -65,10 +65,10 @@ func (n *neighbourhood) answer(ctx context.Context, question []byte) ([]byte, er
 // lonely implements Neighbours for a node that has none.
 type lonely struct{}
 
-func (lonely) Self() fsm.NodeID     { return "" }
-func (lonely) Others() []fsm.NodeID { return nil }
+func (lonely) Self() store.NodeID     { return "" }
+func (lonely) Others() []store.NodeID { return nil }
 
-func (lonely) Ask(context.Context, fsm.NodeID, []byte) ([]byte, error) {
+func (lonely) Ask(context.Context, store.NodeID, []byte) ([]byte, error) {
 	return nil, errors.New("there is no other node")
 }
 

@@ -10,14 +10,14 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/auth/keyring"
 )
 
 // A street has nodes that reach each other, but for those that are down.
 type street struct {
-	nodes map[fsm.NodeID]*house
-	down  map[fsm.NodeID]bool
+	nodes map[store.NodeID]*house
+	down  map[store.NodeID]bool
 }
 
 type house struct {
@@ -27,13 +27,13 @@ type house struct {
 
 type neighbour struct {
 	street *street
-	self   fsm.NodeID
+	self   store.NodeID
 }
 
-func (n neighbour) Self() fsm.NodeID { return n.self }
+func (n neighbour) Self() store.NodeID { return n.self }
 
-func (n neighbour) Others() (ids []fsm.NodeID) {
-	for _, id := range []fsm.NodeID{"n1", "n2", "n3"} {
+func (n neighbour) Others() (ids []store.NodeID) {
+	for _, id := range []store.NodeID{"n1", "n2", "n3"} {
 		if id != n.self {
 			ids = append(ids, id)
 		}
@@ -41,7 +41,7 @@ func (n neighbour) Others() (ids []fsm.NodeID) {
 	return ids
 }
 
-func (n neighbour) Ask(ctx context.Context, node fsm.NodeID, question []byte) ([]byte, error) {
+func (n neighbour) Ask(ctx context.Context, node store.NodeID, question []byte) ([]byte, error) {
 	if n.street.down[node] {
 		return nil, errors.New("it does not answer")
 	}
@@ -54,8 +54,8 @@ func (n neighbour) Answer(by func(context.Context, []byte) ([]byte, error)) {
 
 func newStreet(t *testing.T) *street {
 	t.Helper()
-	s := &street{nodes: map[fsm.NodeID]*house{}, down: map[fsm.NodeID]bool{}}
-	for _, id := range []fsm.NodeID{"n1", "n2", "n3"} {
+	s := &street{nodes: map[store.NodeID]*house{}, down: map[store.NodeID]bool{}}
+	for _, id := range []store.NodeID{"n1", "n2", "n3"} {
 		keys, err := keyring.Read(filepath.Join(t.TempDir(), "secrets.key"))
 		if err != nil {
 			t.Fatal(err)
@@ -71,7 +71,7 @@ func newStreet(t *testing.T) *street {
 	return s
 }
 
-func (s *street) states(t *testing.T, by fsm.NodeID) string {
+func (s *street) states(t *testing.T, by store.NodeID) string {
 	t.Helper()
 	var states []string
 	for _, h := range s.nodes[by].holders(t.Context()) {

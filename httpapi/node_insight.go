@@ -10,7 +10,7 @@ import (
 	"runtime/pprof"
 	"time"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // An Insight provides a node's diagnostics. It must be safe for concurrent use.
@@ -103,7 +103,7 @@ func getNodeProfile(a *api, c *call) (answer, error) {
 	case "goroutine":
 		err = pprof.Lookup(name).WriteTo(&made, 1) // text format, which pprof also reads
 	default:
-		return answer{}, newProblem(http.StatusNotFound, string(fsm.NotFound), refusals[fsm.NotFound].title, fmt.Sprintf("there is no profile %q; valid profiles are %v", clip(name), profiles))
+		return answer{}, newProblem(http.StatusNotFound, string(store.NotFound), refusals[store.NotFound].title, fmt.Sprintf("there is no profile %q; valid profiles are %v", clip(name), profiles))
 	}
 	if err != nil {
 		return answer{}, err
@@ -160,7 +160,7 @@ func withoutPeople(text []byte, machines map[netip.Addr]bool) []byte {
 }
 
 // machinesOf returns the nodes' IP addresses.
-func machinesOf(v *fsm.State) map[netip.Addr]bool {
+func machinesOf(v *store.State) map[netip.Addr]bool {
 	known := map[netip.Addr]bool{}
 	for node := range v.Nodes.All() {
 		for _, at := range []string{node.HTTP, node.Cluster} {

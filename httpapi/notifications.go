@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // A noticeView is an agent who is notified of an event.
@@ -17,7 +18,7 @@ type noticeView struct {
 	Channels []string `json:"channels"` // The agent's chosen channels: `list`, `stream`, `webhook`, `slack` or `email`.
 }
 
-func viewNotices(v *fsm.State, rec fsm.Record) []noticeView {
+func viewNotices(v *store.State, rec store.Record) []noticeView {
 	list := make([]noticeView, 0, len(rec.Notices))
 	for _, n := range rec.Notices {
 		list = append(list, noticeView{agentName(v, n.Agent), n.Kind.String(), n.Channels.Names()})
@@ -47,9 +48,9 @@ type notificationList struct {
 }
 
 // mayLookAt returns a problem if p may not see the agent's notifications.
-func mayLookAt(v *fsm.State, p Principal, agent fsm.Agent) error {
+func mayLookAt(v *store.State, p Principal, agent store.Agent) error {
 	if r := fsm.PermittedNotifications(v, p.caller(v), agent); r != nil {
-		p := refused(r, fsm.IdempotencyKey{})
+		p := refused(r, store.IdempotencyKey{})
 		p.index = v.Index
 		return p
 	}
@@ -57,7 +58,7 @@ func mayLookAt(v *fsm.State, p Principal, agent fsm.Agent) error {
 }
 
 // ownAgent returns the agent in the path, if the caller may see their notifications.
-func ownAgent(a *api, c *call) (*fsm.State, fsm.Agent, error) {
+func ownAgent(a *api, c *call) (*store.State, store.Agent, error) {
 	v, row, err := agentOf(a, c)
 	if err != nil {
 		return nil, row, err
@@ -80,9 +81,9 @@ func listNotifications(a *api, c *call) (answer, error) {
 	if err != nil {
 		return answer{}, err
 	}
-	from := fsm.RecordID{Index: math.MaxUint64, N: math.MaxUint32}
+	from := store.RecordID{Index: math.MaxUint64, N: math.MaxUint32}
 	if after != nil {
-		if from, err = fsm.ParseRecordID(after[0]); err != nil {
+		if from, err = store.ParseRecordID(after[0]); err != nil {
 			return answer{}, badToken()
 		}
 	}
@@ -93,12 +94,12 @@ func listNotifications(a *api, c *call) (answer, error) {
 	_, unread := v.Notifications.Counts(agent.Handle)
 	rows := v.Notifications.Back(agent.Handle, from)
 	if after != nil {
-		rows = behindFirst(rows, func(row fsm.Notification) bool { return row.Record == from })
+		rows = behindFirst(rows, func(row store.Notification) bool { return row.Record == from })
 	}
-	return show(v, notificationList{page(limit, rowsOf[fsm.Notification]{
+	return show(v, notificationList{page(limit, rowsOf[store.Notification]{
 		rows: rows, keep: keep,
-		token: func(row fsm.Notification) pageToken { return pageToken{mark, []string{row.Record.String()}} },
-		view:  func(row fsm.Notification) (any, int) { return viewNotification(v, c.principal.caller(v), row), 0 },
+		token: func(row store.Notification) pageToken { return pageToken{mark, []string{row.Record.String()}} },
+		view:  func(row store.Notification) (any, int) { return viewNotification(v, c.principal.caller(v), row), 0 },
 	}), unread})
 }
 
@@ -116,29 +117,29 @@ func behindFirst[V any](rows iter.Seq[V], shown func(V) bool) iter.Seq[V] {
 }
 
 // notificationFilter parses the list's filters.
-func notificationFilter(c *call) (keep func(fsm.Notification) bool, err error) {
-	var kind fsm.NoticeKind
+func notificationFilter(c *call) (keep func(store.Notification) bool, err error) {
+	var kind store.NoticeKind
 	if name, given := c.query["kind"]; given {
 		var ok bool
-		if kind, ok = fsm.ParseNoticeKind(name); !ok {
+		if kind, ok = store.ParseNoticeKind(name); !ok {
 			return nil, invalid(inQuery("kind", "unknown_value",
-				fmt.Sprintf("%q is not one of %s", clip(name), strings.Join(fsm.NoticeKindNames(), ", "))))
+				fmt.Sprintf("%q is not one of %s", clip(name), strings.Join(store.NoticeKindNames(), ", "))))
 		}
 	}
 	unread, given := c.query["unread"]
 	if given && !slices.Contains([]string{"true", "false"}, unread) {
 		return nil, invalid(inQuery("unread", "unknown_value", fmt.Sprintf("must be true or false, not %q", clip(unread))))
 	}
-	return func(row fsm.Notification) bool {
-		return (kind == fsm.NoticeNone || row.Kind == kind) && (!given || row.Read == (unread == "false"))
+	return func(row store.Notification) bool {
+		return (kind == store.NoticeNone || row.Kind == kind) && (!given || row.Read == (unread == "false"))
 	}, nil
 }
 
 // viewNotification keeps a notification about a hidden conversation, so that it can be marked as
 // read, but does not name the conversation.
-func viewNotification(v *fsm.State, by fsm.Caller, row fsm.Notification) notificationView {
+func viewNotification(v *store.State, by fsm.Caller, row store.Notification) notificationView {
 	view := notificationView{ID: row.Record.String(), Kind: row.Kind.String(), At: momentOf(row.TimeMs), Read: row.Read, Team: teamName(v, row.Team)}
-	if c, ok := fsm.EverConversation(v, row.Conversation); ok && by.SeesConversation(v, c) {
+	if c, ok := store.EverConversation(v, row.Conversation); ok && by.SeesConversation(v, c) {
 		contact, _ := v.Contacts.Get(c.Contact)
 		view.Conversation, view.Contact, view.Inbox = orNull(c.ID), orNull(contact.ID), inboxName(v, c.Inbox)
 	}
@@ -150,8 +151,8 @@ func viewNotification(v *fsm.State, by fsm.Caller, row fsm.Notification) notific
 
 // An unreadView is an agent's number of unread notifications.
 type unreadView struct {
-	Agent  fsm.AgentID `json:"agent"`
-	Unread int         `json:"unread"` // The total number of unread notifications.
+	Agent  store.AgentID `json:"agent"`
+	Unread int           `json:"unread"` // The total number of unread notifications.
 }
 
 func viewUnread(d done) (unreadView, error) {
@@ -161,8 +162,8 @@ func viewUnread(d done) (unreadView, error) {
 }
 
 // subjectAgent returns the agent that a command affected.
-func subjectAgent(d done) (fsm.Agent, error) {
-	row, ok := d.view.Agents.Get(fsm.AgentHandle(d.Subject.Handle))
+func subjectAgent(d done) (store.Agent, error) {
+	row, ok := d.view.Agents.Get(store.AgentHandle(d.Subject.Handle))
 	if !ok {
 		return row, errLost(d.Subject)
 	}
@@ -171,7 +172,7 @@ func subjectAgent(d done) (fsm.Agent, error) {
 
 // A preferencesView is an agent's notification preferences.
 type preferencesView struct {
-	Agent         fsm.AgentID       `json:"agent"`
+	Agent         store.AgentID     `json:"agent"`
 	Connected     []string          `json:"connected"`     // Those of the channels `slack` and `email` for which a connector exists.
 	Notifications noticePreferences `json:"notifications"` // The preferences for each kind of notification.
 	Revision      uint64            `json:"revision"`      // The agent's revision.
@@ -214,14 +215,14 @@ type channelPreferences struct {
 	Email   bool `json:"email"`   // Whether it is sent by e-mail.
 }
 
-func viewPreferences(v *fsm.State, row fsm.Agent) preferencesView {
-	of := func(kind fsm.NoticeKind) channelPreferences {
+func viewPreferences(v *store.State, row store.Agent) preferencesView {
+	of := func(kind store.NoticeKind) channelPreferences {
 		on := row.ChannelsFor(kind)
-		return channelPreferences{on&fsm.ChannelList != 0, on&fsm.ChannelStream != 0, on&fsm.ChannelWebhook != 0, on&fsm.ChannelSlack != 0, on&fsm.ChannelEmail != 0}
+		return channelPreferences{on&store.ChannelList != 0, on&store.ChannelStream != 0, on&store.ChannelWebhook != 0, on&store.ChannelSlack != 0, on&store.ChannelEmail != 0}
 	}
-	return preferencesView{row.ID, fsm.NotifierChannels(v).Names(), noticePreferences{
-		of(fsm.NoticeAssigned), of(fsm.NoticeReassigned), of(fsm.NoticeUnassigned), of(fsm.NoticeMessage), of(fsm.NoticeFollowed),
-		of(fsm.NoticeWaiting), of(fsm.NoticeHeld), of(fsm.NoticeOffered), of(fsm.NoticeEscalated), besidesPreferences{of(fsm.NoticeRule), of(fsm.NoticeWork), of(fsm.NoticeBreached)}}, row.Revision}
+	return preferencesView{row.ID, store.NotifierChannels(v).Names(), noticePreferences{
+		of(store.NoticeAssigned), of(store.NoticeReassigned), of(store.NoticeUnassigned), of(store.NoticeMessage), of(store.NoticeFollowed),
+		of(store.NoticeWaiting), of(store.NoticeHeld), of(store.NoticeOffered), of(store.NoticeEscalated), besidesPreferences{of(store.NoticeRule), of(store.NoticeWork), of(store.NoticeBreached)}}, row.Revision}
 }
 
 func getPreferences(a *api, c *call) (answer, error) {

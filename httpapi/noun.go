@@ -6,22 +6,23 @@ import (
 	"reflect"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // A noun describes a configurable resource, and provides its GET, list, PUT, PATCH and revision
 // routes. R is the row type, V the view type, and P the command that creates or replaces it.
 type noun[ID ~string, H ~uint32 | ~uint64, R any, V versioned, P fsm.Command] struct {
-	kind fsm.Noun
-	rows func(*fsm.State) table[ID, H, R]
+	kind store.Noun
+	rows func(*store.State) table[ID, H, R]
 	key  func(R) (ID, H)
-	view func(*fsm.State, R) V
+	view func(*store.State, R) V
 	input[P]
 
-	computed []string                            // read-only fields of the view
-	usable   func(*call, *fsm.State, R) bool     // whether the caller sees the row; nil: everyone does
-	warn     func(*V, []warningView)             // adds warnings to the view; nil: it has none
-	prepare  func(*api, *P) error                // completes the command on this node; may be nil
-	viewPast func(*fsm.State, R, fsm.Revision) V // renders a revision; nil: use view
+	computed []string                                // read-only fields of the view
+	usable   func(*call, *store.State, R) bool       // whether the caller sees the row; nil: everyone does
+	warn     func(*V, []warningView)                 // adds warnings to the view; nil: it has none
+	prepare  func(*api, *P) error                    // completes the command on this node; may be nil
+	viewPast func(*store.State, R, store.Revision) V // renders a revision; nil: use view
 }
 
 // A table holds the rows of a noun.
@@ -33,7 +34,7 @@ type table[ID, H, R any] interface {
 }
 
 // find returns the row with the given id, if the caller may see it.
-func (n *noun[ID, H, R, V, P]) find(c *call, v *fsm.State, id string) (R, bool) {
+func (n *noun[ID, H, R, V, P]) find(c *call, v *store.State, id string) (R, bool) {
 	row, ok := n.rows(v).ByID(ID(id))
 	return row, ok && (n.usable == nil || n.usable(c, v, row))
 }
@@ -63,7 +64,7 @@ func (n *noun[ID, H, R, V, P]) list() action {
 }
 
 // listWhere lists the rows that match keep, by ascending or descending id.
-func (n *noun[ID, H, R, V, P]) listWhere(c *call, v *fsm.State, l listQuery, keep func(R) bool) (answer, error) {
+func (n *noun[ID, H, R, V, P]) listWhere(c *call, v *store.State, l listQuery, keep func(R) bool) (answer, error) {
 	after := ID("")
 	if l.after != nil {
 		after = ID(l.after[0])
@@ -90,7 +91,7 @@ func (n *noun[ID, H, R, V, P]) listWhere(c *call, v *fsm.State, l listQuery, kee
 }
 
 // item returns a function that renders a list row and reports how many other rows it read.
-func (n *noun[ID, H, R, V, P]) item(v *fsm.State) func(R) (body any, looked int) {
+func (n *noun[ID, H, R, V, P]) item(v *store.State) func(R) (body any, looked int) {
 	return func(row R) (any, int) {
 		view := n.view(v, row)
 		if far, ok := any(view).(interface{ looked() int }); ok {
@@ -151,7 +152,7 @@ func (n *noun[ID, H, R, V, P]) patch() action { return takes[P, V](n.patchable()
 func (n *noun[ID, H, R, V, P]) patchable() patchable {
 	return patchable{
 		noun: n.kind, of: n.shape,
-		view: func(v *fsm.State, id string) (versioned, bool) {
+		view: func(v *store.State, id string) (versioned, bool) {
 			row, ok := n.rows(v).ByID(ID(id))
 			return n.view(v, row), ok
 		},
@@ -174,13 +175,13 @@ func (n *noun[ID, H, R, V, P]) patchable() patchable {
 func (n *noun[ID, H, R, V, P]) revisable() revisable {
 	return revisable{
 		noun: n.kind, drop: n.computed,
-		find: func(c *call, v *fsm.State, id string) (uint64, bool) {
+		find: func(c *call, v *store.State, id string) (uint64, bool) {
 			row, ok := n.find(c, v, id)
 			_, handle := n.key(row)
 			return uint64(handle), ok
 		},
-		view: func(v *fsm.State, r fsm.Revision) (any, error) {
-			row, err := fsm.RowOf[R](r)
+		view: func(v *store.State, r store.Revision) (any, error) {
+			row, err := store.RowOf[R](r)
 			if err != nil {
 				return nil, fmt.Errorf("render revision: %w", err)
 			}

@@ -1,6 +1,9 @@
 package httpapi
 
-import "github.com/rondohq/rondo/fsm"
+import (
+	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
+)
 
 var numberingRoutes = []route{
 	{reads, "GET", "/v1/numbering", "inboxes.read", nil, shows[numberingView](getNumbering), doc{
@@ -12,7 +15,7 @@ var numberingRoutes = []route{
 		about: "Sets the country for phone numbers without a country code. An inbox can override it with its own " +
 			"`phone_region`. The leader normalises existing contacts again in the background, which takes a while for " +
 			"millions of contacts.",
-		refusals: []fsm.Reason{fsm.NotPermitted, fsm.UpgradeUnfinished},
+		refusals: []store.Reason{store.NotPermitted, store.UpgradeUnfinished},
 		call:     "/v1/numbering", sent: `{"phone_region":"DE"}`,
 	}},
 }
@@ -26,7 +29,7 @@ type numberingView struct {
 
 func (v numberingView) version() uint64 { return v.Revision }
 
-func viewNumbering(v *fsm.State) numberingView {
+func viewNumbering(v *store.State) numberingView {
 	return numberingView{orNull(v.Settings.Numbering.Region), v.Settings.Numbering.Revision}
 }
 

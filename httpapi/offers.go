@@ -7,19 +7,20 @@ import (
 	"strconv"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 var offerRoutes = []route{
 	{writes, "POST", "/v1/offers/{id}/accept", "conversations.claim", nil, takes[fsm.AcceptOffer, answeredView](acceptOffer), doc{
 		id: "acceptOffer", summary: "Accept an offer",
 		about:    "Assigns the conversation to the agent and uses their turn. The agent can accept, or a supervisor of the team or an admin can accept for them. " + lateText,
-		refusals: []fsm.Reason{fsm.OfferEnded, fsm.NotPermitted},
+		refusals: []store.Reason{store.OfferEnded, store.NotPermitted},
 	}},
 	{writes, "POST", "/v1/offers/{id}/decline", "conversations.claim", nil, takes[fsm.DeclineOffer, answeredView](declineOffer), doc{
 		id: "declineOffer", summary: "Decline an offer",
 		about: "The conversation keeps its age and is immediately offered to the next agent who has not had an offer for it. " +
 			"The declining agent gets no second offer until all others have had one. After that, the team's fallback applies. " + lateText,
-		refusals: []fsm.Reason{fsm.OfferEnded, fsm.NotPermitted},
+		refusals: []store.Reason{store.OfferEnded, store.NotPermitted},
 	}},
 	{reads, "GET", "/v1/offers/{id}", "conversations.read", nil, shows[offerView](getOffer), doc{
 		id: "getOffer", summary: "Get an offer",
@@ -73,19 +74,19 @@ type offerView struct {
 }
 
 // secondsLeft rounds up, so that 0 always means too late.
-func secondsLeft(v *fsm.State, row fsm.Offer) int64 {
+func secondsLeft(v *store.State, row store.Offer) int64 {
 	const msPerSecond = 1000
-	if row.EndAt(v.NowMs) != fsm.OfferOpen {
+	if row.EndAt(v.NowMs) != store.OfferOpen {
 		return 0
 	}
 	return (max(row.DueMs-v.NowMs, 0) + msPerSecond - 1) / msPerSecond
 }
 
-func viewTerms(v *fsm.State, row fsm.Offer) offerTerms {
+func viewTerms(v *store.State, row store.Offer) offerTerms {
 	return offerTerms{row.Handle.String(), agentName(v, row.Agent), momentOf(row.MadeMs), momentOf(row.DueMs), secondsLeft(v, row)}
 }
 
-func viewOffer(v *fsm.State, row fsm.Offer) offerView {
+func viewOffer(v *store.State, row store.Offer) offerView {
 	view := offerView{
 		offerTerms:   viewTerms(v, row),
 		Conversation: conversationName(v, row.Conversation), Team: teamName(v, row.Team),
@@ -102,10 +103,10 @@ func viewOffer(v *fsm.State, row fsm.Offer) offerView {
 const maxOfferLooks = 1000
 
 // endOf returns the record that ended an offer.
-func endOf(v *fsm.State, row fsm.Offer) (fsm.Record, bool) {
+func endOf(v *store.State, row store.Offer) (store.Record, bool) {
 	conversation, ok := v.Conversations.Get(row.Conversation)
-	if !ok || row.End == fsm.OfferOpen {
-		return fsm.Record{}, false
+	if !ok || row.End == store.OfferOpen {
+		return store.Record{}, false
 	}
 	looks := maxOfferLooks
 	for rec := range v.History(conversation) {
@@ -116,12 +117,12 @@ func endOf(v *fsm.State, row fsm.Offer) (fsm.Record, bool) {
 			return rec, true
 		}
 	}
-	return fsm.Record{}, false
+	return store.Record{}, false
 }
 
 // viewOpenOffer returns a conversation's open offer, or nil.
-func viewOpenOffer(v *fsm.State, row fsm.Conversation) *offerTerms {
-	if row.Assignment.State != fsm.StateOffered {
+func viewOpenOffer(v *store.State, row store.Conversation) *offerTerms {
+	if row.Assignment.State != store.StateOffered {
 		return nil
 	}
 	offer, ok := v.Offers.OpenOf(row.Handle)
@@ -133,7 +134,7 @@ func viewOpenOffer(v *fsm.State, row fsm.Conversation) *offerTerms {
 }
 
 // agentNames returns the ids of the agents, omitting handles that no longer have one.
-func agentNames(v *fsm.State, list []fsm.AgentHandle) []string {
+func agentNames(v *store.State, list []store.AgentHandle) []string {
 	names := make([]string, 0, len(list))
 	for _, h := range list {
 		if name := agentName(v, h); name != nil {
@@ -144,7 +145,7 @@ func agentNames(v *fsm.State, list []fsm.AgentHandle) []string {
 }
 
 // seesOffer reports whether the offer is to the caller, or the caller may see its conversation.
-func seesOffer(c *call, v *fsm.State, row fsm.Offer) bool {
+func seesOffer(c *call, v *store.State, row store.Offer) bool {
 	if actor := actingAgent(c, v); actor.Handle != 0 && actor.Handle == row.Agent {
 		return true
 	}
@@ -153,9 +154,9 @@ func seesOffer(c *call, v *fsm.State, row fsm.Offer) bool {
 }
 
 // offerOf parses the offer id in the path.
-func offerOf(c *call) (fsm.OfferHandle, bool) {
+func offerOf(c *call) (store.OfferHandle, bool) {
 	n, err := strconv.ParseUint(c.path["id"], 10, 64)
-	return fsm.OfferHandle(n), err == nil && n != 0
+	return store.OfferHandle(n), err == nil && n != 0
 }
 
 func getOffer(a *api, c *call) (answer, error) {
@@ -185,32 +186,32 @@ func listOffers(a *api, c *call) (answer, error) {
 	if err != nil {
 		return answer{}, err
 	}
-	from := fsm.OfferHandle(1)
+	from := store.OfferHandle(1)
 	if after != nil {
-		from = fsm.OfferHandle(after[0]) + 1
+		from = store.OfferHandle(after[0]) + 1
 	}
 	where, err := offersAsked(c, v)
 	if err != nil {
 		return answer{}, err
 	}
-	return show(v, page(l.limit, rowsOf[fsm.Offer]{
+	return show(v, page(l.limit, rowsOf[store.Offer]{
 		rows:  v.Offers.OpenWhere(where, from),
-		keep:  func(row fsm.Offer) bool { return seesOffer(c, v, row) },
-		token: func(row fsm.Offer) pageToken { return l.numbers(uint64(row.Handle)) },
-		view:  func(row fsm.Offer) (any, int) { return viewOffer(v, row), 0 },
+		keep:  func(row store.Offer) bool { return seesOffer(c, v, row) },
+		token: func(row store.Offer) pageToken { return l.numbers(uint64(row.Handle)) },
+		view:  func(row store.Offer) (any, int) { return viewOffer(v, row), 0 },
 	}))
 }
 
 // offersAsked parses the list's filters.
-func offersAsked(c *call, v *fsm.State) (where fsm.OffersWhere, err error) {
+func offersAsked(c *call, v *store.State) (where store.OffersWhere, err error) {
 	if id, given := c.query["agent"]; given {
-		row, ok := v.Agents.ByID(fsm.AgentID(id))
+		row, ok := v.Agents.ByID(store.AgentID(id))
 		if where.Agent = row.Handle; !ok {
 			return where, unknownFilter(v, "agent", "agent", id)
 		}
 	}
 	if id, given := c.query["team"]; given {
-		row, ok := v.Teams.ByID(fsm.TeamID(id))
+		row, ok := v.Teams.ByID(store.TeamID(id))
 		if where.Team = row.Handle; !ok {
 			return where, unknownFilter(v, "team", "team", id)
 		}
@@ -247,7 +248,7 @@ func declineOffer(a *api, c *call) (answer, error) {
 }
 
 // pathOffer sets the offer from the path. The body may repeat the same value.
-func pathOffer(c *call, field *fsm.OfferHandle) {
+func pathOffer(c *call, field *store.OfferHandle) {
 	handle, named := offerOf(c)
 	if *field != 0 && *field != handle {
 		c.fieldErrors = append(c.fieldErrors, inBody("/offer", "differs", fmt.Sprintf("is %s in the body but %q in the path; omit it from the body", *field, clip(c.path["id"]))))
@@ -261,12 +262,12 @@ func pathOffer(c *call, field *fsm.OfferHandle) {
 func answerOffer(a *api, c *call, command fsm.Command) (answer, error) {
 	handle, named := offerOf(c)
 	if !named {
-		return answer{}, newProblem(http.StatusNotFound, string(fsm.NotFound), refusals[fsm.NotFound].title,
+		return answer{}, newProblem(http.StatusNotFound, string(store.NotFound), refusals[store.NotFound].title,
 			fmt.Sprintf("%q is not an offer id; ids are numbers, such as 42", clip(c.path["id"])))
 	}
 	d, err := a.propose(c, command)
 	var p *problem
-	if errors.As(err, &p) && p.body.Code == string(fsm.OfferEnded) {
+	if errors.As(err, &p) && p.body.Code == string(store.OfferEnded) {
 		v := a.cluster.View(p.index)
 		if row, ok := v.Offers.Get(handle); ok && seesOffer(c, v, row) {
 			ended := viewOffer(v, row)

@@ -4,7 +4,7 @@ import (
 	_ "embed"
 	"net/http"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // openAPI is the OpenAPI document. It is generated from the route table, the request and
@@ -21,7 +21,7 @@ type doc struct {
 
 	tag        string               // "": derived from the path
 	answers    []int                // success statuses; nil: 200
-	refusals   []fsm.Reason         // in addition to those of the route's kind
+	refusals   []store.Reason       // in addition to those of the route's kind
 	parameters map[string]parameter // overrides of the shared parameter descriptions
 
 	// call and sent are the path and optional body of the example. The generator executes it and

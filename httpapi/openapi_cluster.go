@@ -14,6 +14,7 @@ import (
 
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/collation"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/auth/keyring"
 )
 
@@ -31,12 +32,12 @@ func exampleAPI(tempDir string) (http.Handler, error) {
 	if _, err := keys.Add(keyring.Prefix + strings.Repeat("a", 52)); err != nil {
 		return nil, err
 	}
-	c := &exampleCluster{exampleViewer{fsm.NewState()}, time.Date(2026, 11, 21, 9, 0, 0, 0, time.UTC).UnixMilli(), nil}
+	c := &exampleCluster{exampleViewer{store.NewState()}, time.Date(2026, 11, 21, 9, 0, 0, 0, time.UTC).UnixMilli(), nil}
 	item := func(key string, command fsm.Command) fsm.Item {
-		return fsm.NewItem(command, "system:node", "", fsm.IdempotencyKey{Source: fsm.KeyMinted, Text: key})
+		return fsm.NewItem(command, "system:node", "", store.IdempotencyKey{Source: store.KeyMinted, Text: key})
 	}
 	for _, it := range []fsm.Item{
-		item("begin", fsm.BeginTerm{Node: "n1", Term: 1, Semantics: fsm.Semantics, Collation: collation.Version, ClusterID: "test"}),
+		item("begin", fsm.BeginTerm{Node: "n1", Term: 1, Semantics: store.Semantics, Collation: collation.Version, ClusterID: "test"}),
 		item("announce", fsm.AnnounceNode{ID: "n1", HTTP: "127.0.0.1:4600", Cluster: "127.0.0.1:4601", Version: "test", Semantics: 1}),
 	} {
 		if _, err := c.apply(it); err != nil {
@@ -76,39 +77,39 @@ type exampleCluster struct {
 }
 
 // apply applies one log entry. An entry with items advances the clock by 10 ms.
-func (c *exampleCluster) apply(items ...fsm.Item) ([]fsm.Outcome, error) {
+func (c *exampleCluster) apply(items ...fsm.Item) ([]store.Outcome, error) {
 	if len(items) > 0 {
 		c.nowMs += 10
 	}
 	for i := range items {
-		items[i].NotAfterMs = c.nowMs + fsm.MintedKeyLifeMs
+		items[i].NotAfterMs = c.nowMs + store.MintedKeyLifeMs
 	}
 	entry, err := fsm.DecodeEntry(fsm.EncodeEntry(fsm.Entry{MinSemantics: 1, TimeMs: c.nowMs, Items: items}))
 	if err != nil {
 		return nil, err
 	}
-	return c.state.Apply(c.state.Index+1, entry)
+	return fsm.Apply(c.state, c.state.Index+1, entry)
 }
 
-func (c *exampleCluster) Propose(_ context.Context, it fsm.Item) (fsm.Outcome, uint64, error) {
+func (c *exampleCluster) Propose(_ context.Context, it fsm.Item) (store.Outcome, uint64, error) {
 	outcomes, err := c.apply(it)
 	if err != nil {
-		return fsm.Outcome{}, 0, err
+		return store.Outcome{}, 0, err
 	}
 	return outcomes[0], c.state.Index, nil
 }
 
-func (c *exampleCluster) ProposeInOrder(_ context.Context, items []fsm.Item, done func(fsm.Outcome, uint64, error)) {
+func (c *exampleCluster) ProposeInOrder(_ context.Context, items []fsm.Item, done func(store.Outcome, uint64, error)) {
 	outcomes, err := c.apply(items...)
 	if err != nil {
-		outcomes = make([]fsm.Outcome, len(items))
+		outcomes = make([]store.Outcome, len(items))
 	}
 	for _, out := range outcomes {
 		done(out, c.state.Index, err)
 	}
 }
 
-func (c *exampleCluster) Read(context.Context, bool, uint64) (*fsm.State, error) {
+func (c *exampleCluster) Read(context.Context, bool, uint64) (*store.State, error) {
 	_, err := c.apply() // a linearizable read appends an empty entry
 	return c.Copy(), err
 }
@@ -120,16 +121,16 @@ func (*exampleCluster) Changed() <-chan struct{}                      { return n
 func (*exampleCluster) Age() time.Duration                            { return 0 }
 func (*exampleCluster) Health() []Check                               { return nil }
 func (*exampleCluster) Alive() error                                  { return nil }
-func (*exampleCluster) Upgrade() Upgrade                              { return UpgradeOf(true, fsm.Semantics, "", 0) }
+func (*exampleCluster) Upgrade() Upgrade                              { return UpgradeOf(true, store.Semantics, "", 0) }
 
-type exampleViewer struct{ state *fsm.State }
+type exampleViewer struct{ state *store.State }
 
 // Now implements virtualClock, so that the examples do not depend on when they are generated.
 func (v exampleViewer) Now() time.Time { return time.UnixMilli(v.state.NowMs) }
 
-func (v exampleViewer) Copy() *fsm.State                   { return v.state.Clone() }
-func (v exampleViewer) View(uint64) *fsm.State             { return v.Copy() }
-func (v exampleViewer) Borrow(uint64) (*fsm.State, func()) { return v.Copy(), func() {} }
+func (v exampleViewer) Copy() *store.State                   { return v.state.Clone() }
+func (v exampleViewer) View(uint64) *store.State             { return v.Copy() }
+func (v exampleViewer) Borrow(uint64) (*store.State, func()) { return v.Copy(), func() {} }
 
 // exampleOperator accepts every membership change.
 type exampleOperator struct{}

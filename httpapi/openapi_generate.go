@@ -17,7 +17,7 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // A generator builds the OpenAPI document.
@@ -158,10 +158,10 @@ func idSchema(path, name string, schema *yaml.Node) {
 	case strings.HasPrefix(path, "/v1/decisions"):
 		set(schema, "pattern", `^[0-9]+\.[0-9]+$`)
 	case strings.HasPrefix(path, "/v1/conversations"):
-		set(schema, "maxLength", fsm.MaxLongIDBytes)
+		set(schema, "maxLength", store.MaxLongIDBytes)
 		set(schema, "pattern", "^[A-Za-z0-9+.:@_-]+$")
 	default:
-		set(schema, "maxLength", fsm.MaxIDBytes)
+		set(schema, "maxLength", store.MaxIDBytes)
 		set(schema, "pattern", "^[A-Za-z0-9+.:@_-]+$")
 	}
 }
@@ -290,7 +290,7 @@ func (g *generator) page(row reflect.Type) *yaml.Node {
 func statusText(status int) string { return strconv.Itoa(status) }
 
 // reasonsBy groups a route's error codes by HTTP status.
-func reasonsBy(rt *route, list []fsm.Reason) map[int][]string {
+func reasonsBy(rt *route, list []store.Reason) map[int][]string {
 	by := map[int][]string{}
 	for _, r := range list {
 		status := refusals[r].status

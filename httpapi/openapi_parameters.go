@@ -11,6 +11,7 @@ import (
 
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/input/filter"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 var pathParameter = regexp.MustCompile(`\{(\w+)\}`)
@@ -85,7 +86,7 @@ func (g *generator) parameter(rt *route, in, name, key string) *yaml.Node {
 	if name == "types" {
 		set(n, "style", "form")
 		set(n, "explode", false)
-		set(n, "schema", obj("type", "array", "minItems", 1, "items", obj("type", "string", "enum", fsm.EventNames())))
+		set(n, "schema", obj("type", "array", "minItems", 1, "items", obj("type", "string", "enum", store.EventNames())))
 	}
 	if in == "path" {
 		idSchema(rt.path, name, schema)
@@ -122,6 +123,6 @@ func sharedParameters() *yaml.Node {
 		"schema", ofJSON(positionSchema)))
 	set(all, actorHeader, obj("name", actorHeader, "in", "header",
 		"description", "The actor to record in decisions and events: `agent:ID`, `system:NAME` or `connector:NAME`. While access control is off, the actor is not verified and is marked as asserted.",
-		"schema", obj("type", "string", "pattern", fmt.Sprintf(`^(agent|system|connector):[A-Za-z0-9._:@+-]{1,%d}$`, fsm.MaxIDBytes)), "example", "agent:mallory"))
+		"schema", obj("type", "string", "pattern", fmt.Sprintf(`^(agent|system|connector):[A-Za-z0-9._:@+-]{1,%d}$`, store.MaxIDBytes)), "example", "agent:mallory"))
 	return all
 }

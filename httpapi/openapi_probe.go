@@ -13,8 +13,8 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
-	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/input/filter"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // A prober derives a route's request schema by sending it trial bodies. The validation errors
@@ -216,7 +216,7 @@ func (p *prober) most(limit int, taken func(int) bool) (int, bool) {
 
 // dependentRanges holds, by the end of their pointer, the ranges that probing cannot find because
 // they depend on a field in an enclosing object.
-var dependentRanges = map[string][2]int{"/skill_levels/%": {1, fsm.MaxSkillLevel}, "/relax/*/level": {0, fsm.MaxSkillLevel - 1}}
+var dependentRanges = map[string][2]int{"/skill_levels/%": {1, store.MaxSkillLevel}, "/relax/*/level": {0, store.MaxSkillLevel - 1}}
 
 // number adds an integer field's range to schema.
 func (p *prober) number(pointer string, bits int, schema *yaml.Node) {
@@ -375,9 +375,9 @@ func (p *prober) timeOfDay(pointer string, schema *yaml.Node) {
 func probedElsewhere(path string) map[string]bool {
 	switch {
 	case strings.HasPrefix(path, "/v1/rules"):
-		return map[string]bool{"fsm.Requirement": true}
+		return map[string]bool{"store.Requirement": true}
 	case path == "/v1/criteria":
-		return map[string]bool{"fsm.Condition": true}
+		return map[string]bool{"store.Condition": true}
 	default:
 		return map[string]bool{}
 	}

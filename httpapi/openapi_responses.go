@@ -11,7 +11,7 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/auth/audit"
 )
 
@@ -107,9 +107,9 @@ func (g *generator) errorCodes(rt *route) map[int][]string {
 	case rt.kind == resolves:
 		add(http.StatusNotFound, codeOperationUnknown)
 	case strings.Contains(rt.path, "{") && !creates:
-		add(http.StatusNotFound, string(fsm.NotFound))
+		add(http.StatusNotFound, string(store.NotFound))
 	}
-	if late := string(fsm.UpgradeUnfinished); rt.kind == writes && !slices.Contains(by[http.StatusConflict], late) {
+	if late := string(store.UpgradeUnfinished); rt.kind == writes && !slices.Contains(by[http.StatusConflict], late) {
 		add(http.StatusConflict, late) // any write may have a field from a later feature level
 	}
 	switch rt.path {
@@ -133,19 +133,19 @@ func (g *generator) errorCodes(rt *route) map[int][]string {
 	case "/v1/rules/{id}/publish", "/v1/rules/{id}/resume", "/v1/rules/{id}/rollback":
 		add(http.StatusUnprocessableEntity, codeLint)
 	case "/v1/teams/{id}/rotation":
-		add(http.StatusUnprocessableEntity, string(fsm.UnknownReference))
+		add(http.StatusUnprocessableEntity, string(store.UnknownReference))
 	}
 	if (rt.lists || isTable(rt)) && rt.kind == reads && slices.ContainsFunc(rt.query, namesThings) {
-		add(http.StatusUnprocessableEntity, string(fsm.UnknownReference))
+		add(http.StatusUnprocessableEntity, string(store.UnknownReference))
 	}
 	if conditional(rt) {
-		add(http.StatusPreconditionFailed, string(fsm.RevisionMismatch))
+		add(http.StatusPreconditionFailed, string(store.RevisionMismatch))
 	}
 	switch rt.kind {
 	case writes:
-		add(http.StatusUnprocessableEntity, string(fsm.KeyReused), codeKeyExpired)
+		add(http.StatusUnprocessableEntity, string(store.KeyReused), codeKeyExpired)
 	case messages:
-		add(http.StatusUnprocessableEntity, string(fsm.KeyReused))
+		add(http.StatusUnprocessableEntity, string(store.KeyReused))
 	case administers:
 		add(http.StatusUnprocessableEntity, codeKeyExpired)
 		add(http.StatusNotFound, "no_operator")
@@ -272,7 +272,7 @@ var otherTitles = map[string]string{
 func (g *generator) refusal(status int, codes []string) *yaml.Node {
 	lines := make([]string, 0, len(codes))
 	for _, code := range codes {
-		title := cmp.Or(refusals[fsm.Reason(code)].title, memberRefusalTitles[code], otherTitles[code])
+		title := cmp.Or(refusals[store.Reason(code)].title, memberRefusalTitles[code], otherTitles[code])
 		if title == "" {
 			g.errorf("the error code %s has no title; add it to the table in httpapi/refusals.go", code)
 		}
@@ -293,8 +293,8 @@ func problemNode(about string, codes []string, carried ...string) *yaml.Node {
 
 // sharedResponses returns the error responses that do not depend on the route.
 func (g *generator) sharedResponses() *yaml.Node {
-	busy := []string{codeRateLimited, codeTooBusy, string(fsm.TooManyKeys), string(fsm.TooManyTries)}
-	down := []string{string(fsm.Expired), string(fsm.OtherCluster), codeIndexNotReached}
+	busy := []string{codeRateLimited, codeTooBusy, string(store.TooManyKeys), string(store.TooManyTries)}
+	down := []string{string(store.Expired), string(store.OtherCluster), codeIndexNotReached}
 	for code := range unavailableTitles {
 		if code != codeTooBusy && code != codeTooLarge {
 			down = append(down, code)
@@ -302,9 +302,9 @@ func (g *generator) sharedResponses() *yaml.Node {
 	}
 	slices.Sort(down)
 	all := obj(
-		"Invalid", problemNode("The request is invalid. `errors` lists every validation error.", []string{string(fsm.Invalid)}, "Rondo-Index"),
-		"NotSignedIn", problemNode("Access control is on, and the request has no valid token.", []string{string(fsm.NotSignedIn)}, "Rondo-Index"),
-		"NotPermitted", problemNode("The token, or the agent that it acts for, lacks a permission. `detail` names the permission and the roles that have it.", []string{string(fsm.NotPermitted)}, "Rondo-Index"),
+		"Invalid", problemNode("The request is invalid. `errors` lists every validation error.", []string{string(store.Invalid)}, "Rondo-Index"),
+		"NotSignedIn", problemNode("Access control is on, and the request has no valid token.", []string{string(store.NotSignedIn)}, "Rondo-Index"),
+		"NotPermitted", problemNode("The token, or the agent that it acts for, lacks a permission. `detail` names the permission and the roles that have it.", []string{string(store.NotPermitted)}, "Rondo-Index"),
 		"BodyIncomplete", problemNode("The request body did not arrive in time. Retry the request.", []string{"body_incomplete"}, "Rondo-Index"),
 		"TooLarge", problemNode("The request body exceeds 131072 bytes, or the command does not fit into one Raft log entry.", []string{"body_too_large", codeTooLarge}, "Rondo-Index"),
 		"NotJSON", problemNode("Unsupported content type. Send UTF-8 JSON with `Content-Type: application/json`.", []string{"content_type"}, "Rondo-Index"),

@@ -23,7 +23,7 @@ func TestOpenAPI(t *testing.T) {
 	}
 	// go test cannot see what a subprocess reads. Listing the generator's sources makes a change
 	// to any of them invalidate the cached result.
-	for _, dir := range []string{".", "auth/audit", "simulate", "../fsm", "../scripts/openapi"} {
+	for _, dir := range []string{".", "auth/audit", "simulate", "../fsm", "../fsm/store", "../scripts/openapi"} {
 		if _, err := os.ReadDir(dir); err != nil {
 			t.Fatal(err)
 		}

@@ -47,7 +47,7 @@ func (s source) of(typ string) (string, map[string]fieldComment) {
 // readSource reads the comments of the packages whose types appear in the API.
 func readSource() (source, error) {
 	s := source{}
-	for pkg, dir := range map[string]string{"httpapi": "httpapi", "fsm": "fsm", "audit": "httpapi/auth/audit", "simulate": "httpapi/simulate"} {
+	for pkg, dir := range map[string]string{"httpapi": "httpapi", "fsm": "fsm", "store": "fsm/store", "audit": "httpapi/auth/audit", "simulate": "httpapi/simulate"} {
 		paths, err := filepath.Glob(filepath.Join(dir, "*.go"))
 		if err != nil || len(paths) == 0 {
 			return nil, fmt.Errorf("no Go files in %s; run the generator from the repository root", dir)
@@ -81,7 +81,7 @@ func (s source) read(pkg, file string, decl *ast.GenDecl) {
 		c := typeComment{text: aboutType(typ.Name.Name, doc.Text()), fields: map[string]fieldComment{}}
 		if structure, ok := typ.Type.(*ast.StructType); ok {
 			for _, f := range structure.Fields.List {
-				if len(f.Names) == 0 && (pkg == "fsm" || typeName(pkg, f.Type) == "httpapi.peopleSettings") {
+				if len(f.Names) == 0 && (pkg == "fsm" || pkg == "store" || typeName(pkg, f.Type) == "httpapi.peopleSettings") {
 					c.embeds = append(c.embeds, typeName(pkg, f.Type))
 				}
 				if f.Tag == nil || len(f.Names) == 0 {
@@ -249,4 +249,4 @@ func wordsOf[E ~uint8](name func(E) string) []string {
 }
 
 // sentAndShown lists the types that have one schema for both requests and responses.
-var sentAndShown = map[string]bool{"fsm.Trigger": true, "fsm.Condition": true, "fsm.Step": true}
+var sentAndShown = map[string]bool{"store.Trigger": true, "store.Condition": true, "store.Step": true}

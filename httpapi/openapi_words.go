@@ -14,6 +14,7 @@ import (
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/query/report"
 	"github.com/rondohq/rondo/fsm/query/usage"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/auth/audit"
 	"github.com/rondohq/rondo/httpapi/clusterhealth"
 	"github.com/rondohq/rondo/httpapi/simulate"
@@ -32,51 +33,51 @@ var vocabulary = map[string][]string{
 	"httpapi.limitWarningView.limit":            usage.Limits,
 	"httpapi.deedView.do":                       clusterhealth.Deeds,
 	"httpapi.healthView.state":                  clusterhealth.States,
-	"httpapi.absenceRules.when_away":            wordsOf(fsm.WhenAway.String),
-	"httpapi.agentView.kind":                    wordsOf(fsm.AgentKind.String),
-	"httpapi.assigningView.known_without_owner": wordsOf(fsm.KnownWithoutOwner.String),
-	"httpapi.colleaguesView.by":                 {fsm.ByDomain, fsm.ByField, "both"},
-	"httpapi.contactAccountView.by":             {fsm.ByDomain, fsm.ByField},
-	"httpapi.assigningView.mode":                wordsOf(fsm.Mode.String),
-	"httpapi.assigningView.reassign":            wordsOf(fsm.Reassign.String),
-	"httpapi.assigningView.when_owner_absent":   wordsOf(fsm.WhenOwnerAbsent.String),
-	"httpapi.assignmentView.reason":             wordsOf(fsm.Cause.String),
-	"httpapi.assignmentView.state":              wordsOf(fsm.AssignmentState.String),
+	"httpapi.absenceRules.when_away":            wordsOf(store.WhenAway.String),
+	"httpapi.agentView.kind":                    wordsOf(store.AgentKind.String),
+	"httpapi.assigningView.known_without_owner": wordsOf(store.KnownWithoutOwner.String),
+	"httpapi.colleaguesView.by":                 {store.ByDomain, store.ByField, "both"},
+	"httpapi.contactAccountView.by":             {store.ByDomain, store.ByField},
+	"httpapi.assigningView.mode":                wordsOf(store.Mode.String),
+	"httpapi.assigningView.reassign":            wordsOf(store.Reassign.String),
+	"httpapi.assigningView.when_owner_absent":   wordsOf(store.WhenOwnerAbsent.String),
+	"httpapi.assignmentView.reason":             wordsOf(store.Cause.String),
+	"httpapi.assignmentView.state":              wordsOf(store.AssignmentState.String),
 	"httpapi.conversationLife.kind":             {kindConversation, kindLead},
-	"httpapi.conversationProgress.direction":    wordsOf(fsm.Direction.String),
-	"httpapi.conversationProgress.status":       wordsOf(fsm.ConversationStatus.String),
+	"httpapi.conversationProgress.direction":    wordsOf(store.Direction.String),
+	"httpapi.conversationProgress.status":       wordsOf(store.ConversationStatus.String),
 	"httpapi.creditView.reason":                 {creditRefund, creditReturned, creditGranted},
 	"httpapi.rateView.period":                   {"day", "week", "month"},
 	"httpapi.totalsConfig.period":               {"day", "week", "month"},
 	"httpapi.turnAdjustment.kind":               report.AdjustmentKinds,
-	"httpapi.decisionSubject.event":             wordsOf(fsm.Event.String),
-	"httpapi.decisionSubject.kind":              wordsOf(fsm.DecisionKind.String),
-	"httpapi.decisionSubject.reason":            wordsOf(fsm.Cause.String),
-	"httpapi.decisionSubject.trigger":           wordsOf(fsm.Event.String),
-	"httpapi.decisionView.notes":                wordsOf(fsm.Note.String),
-	"httpapi.doneEscalationView.do":             wordsOf(fsm.EscalationDo.String),
-	"httpapi.doneEscalationView.outcome":        wordsOf(fsm.EscalationOutcome.String),
-	"httpapi.doneEscalationView.when":           wordsOf(fsm.EscalationWhen.String),
-	"httpapi.escalationView.do":                 wordsOf(fsm.EscalationDo.String),
-	"httpapi.escalationView.when":               wordsOf(fsm.EscalationWhen.String),
+	"httpapi.decisionSubject.event":             wordsOf(store.Event.String),
+	"httpapi.decisionSubject.kind":              wordsOf(store.DecisionKind.String),
+	"httpapi.decisionSubject.reason":            wordsOf(store.Cause.String),
+	"httpapi.decisionSubject.trigger":           wordsOf(store.Event.String),
+	"httpapi.decisionView.notes":                wordsOf(store.Note.String),
+	"httpapi.doneEscalationView.do":             wordsOf(store.EscalationDo.String),
+	"httpapi.doneEscalationView.outcome":        wordsOf(store.EscalationOutcome.String),
+	"httpapi.doneEscalationView.when":           wordsOf(store.EscalationWhen.String),
+	"httpapi.escalationView.do":                 wordsOf(store.EscalationDo.String),
+	"httpapi.escalationView.when":               wordsOf(store.EscalationWhen.String),
 	"httpapi.referenceView.kind":                referenceKinds,
-	"httpapi.routingView.status":                wordsOf(fsm.ConversationStatus.String),
-	"httpapi.routingView.state":                 wordsOf(fsm.AssignmentState.String),
-	"httpapi.inboxRouting.mode":                 wordsOf(fsm.Mode.String),
-	"httpapi.eventEscalation.outcome":           wordsOf(fsm.EscalationOutcome.String),
+	"httpapi.routingView.status":                wordsOf(store.ConversationStatus.String),
+	"httpapi.routingView.state":                 wordsOf(store.AssignmentState.String),
+	"httpapi.inboxRouting.mode":                 wordsOf(store.Mode.String),
+	"httpapi.eventEscalation.outcome":           wordsOf(store.EscalationOutcome.String),
 	"httpapi.eventThings.status":                wordsOf(rotation.Status.String),
-	"httpapi.eventView.type":                    fsm.EventNames(),
-	"httpapi.fallbackView.to":                   wordsOf(fsm.FallbackTo.String),
+	"httpapi.eventView.type":                    store.EventNames(),
+	"httpapi.fallbackView.to":                   wordsOf(store.FallbackTo.String),
 	"httpapi.findingView.severity":              {"error", "warning"},
 	"httpapi.hourWaiting.day":                   {"mon", "tue", "wed", "thu", "fri", "sat", "sun"},
-	"httpapi.inboxBesides.outside_hours":        wordsOf(fsm.OutsideHours.String),
+	"httpapi.inboxBesides.outside_hours":        wordsOf(store.OutsideHours.String),
 	"httpapi.lintView.of":                       {ofDraft, ofLive},
 	"httpapi.lostTurns.reason":                  wordsOf(rotation.Verdict.String)[1:],
-	"httpapi.momentView.event":                  fsm.EventNames(),
-	"httpapi.nextEscalationView.do":             wordsOf(fsm.EscalationDo.String),
-	"httpapi.nextEscalationView.when":           wordsOf(fsm.EscalationWhen.String),
-	"httpapi.noticeView.kind":                   fsm.NoticeKindNames(),
-	"httpapi.notificationView.kind":             fsm.NoticeKindNames(),
+	"httpapi.momentView.event":                  store.EventNames(),
+	"httpapi.nextEscalationView.do":             wordsOf(store.EscalationDo.String),
+	"httpapi.nextEscalationView.when":           wordsOf(store.EscalationWhen.String),
+	"httpapi.noticeView.kind":                   store.NoticeKindNames(),
+	"httpapi.notificationView.kind":             store.NoticeKindNames(),
 	"httpapi.offerView.state":                   fsm.OfferEndNames(),
 	"httpapi.operationView.outcome":             {outcomeCommitted, outcomeRejected, outcomePending},
 	"httpapi.passedDecision.reason":             wordsOf(rotation.Verdict.String)[1:],
@@ -86,25 +87,25 @@ var vocabulary = map[string][]string{
 	"httpapi.presenceSpan.status":               wordsOf(rotation.Status.String),
 	"httpapi.plannedChange.method":              {"PUT", "PATCH", "POST", "DELETE"},
 	"httpapi.presenceView.status":               wordsOf(rotation.Status.String),
-	"httpapi.profileView.role":                  wordsOf(fsm.Role.String),
+	"httpapi.profileView.role":                  wordsOf(store.Role.String),
 	"httpapi.resetView.reason":                  {"too_old", "unknown"},
 	"httpapi.retrial.outcome":                   {outcomeCommitted, outcomeRejected, outcomeUnknown},
 	"httpapi.ringView.reason":                   wordsOf(rotation.Verdict.String)[1:],
 	"httpapi.rotationConfig.assign_to":          wordsOf(rotation.Policy.String),
-	"httpapi.rotationConfig.least_open_by":      wordsOf(fsm.LeastOpenBy.String),
-	"httpapi.rotationConfig.on_return":          wordsOf(fsm.OnReturn.String),
-	"httpapi.rotationConfig.order":              wordsOf(fsm.Order.String),
-	"httpapi.rotationConfig.per":                wordsOf(fsm.Per.String),
-	"httpapi.rotationConfig.strategy":           wordsOf(fsm.Strategy.String),
-	"httpapi.rotationView.order":                wordsOf(fsm.Order.String),
-	"httpapi.rotationView.per":                  wordsOf(fsm.Per.String),
-	"httpapi.rotationView.strategy":             wordsOf(fsm.Strategy.String),
-	"httpapi.ruleFieldView.type":                {string(fsm.FieldText), string(fsm.FieldSet), string(fsm.FieldNumber), string(fsm.FieldYesNo)},
-	"httpapi.ruleTrialView.state":               wordsOf(fsm.RuleState.String),
+	"httpapi.rotationConfig.least_open_by":      wordsOf(store.LeastOpenBy.String),
+	"httpapi.rotationConfig.on_return":          wordsOf(store.OnReturn.String),
+	"httpapi.rotationConfig.order":              wordsOf(store.Order.String),
+	"httpapi.rotationConfig.per":                wordsOf(store.Per.String),
+	"httpapi.rotationConfig.strategy":           wordsOf(store.Strategy.String),
+	"httpapi.rotationView.order":                wordsOf(store.Order.String),
+	"httpapi.rotationView.per":                  wordsOf(store.Per.String),
+	"httpapi.rotationView.strategy":             wordsOf(store.Strategy.String),
+	"httpapi.ruleFieldView.type":                {string(store.FieldText), string(store.FieldSet), string(store.FieldNumber), string(store.FieldYesNo)},
+	"httpapi.ruleTrialView.state":               wordsOf(store.RuleState.String),
 	"httpapi.ruleView.state":                    fsm.RuleStateNames(),
 	"httpapi.runEndView.outcome":                {fsm.OutcomeEnded},
-	"httpapi.runSubject.because":                fsm.EventNames(),
-	"httpapi.runWaits.waits_for":                wordsOf(fsm.PendingFor.String),
+	"httpapi.runSubject.because":                store.EventNames(),
+	"httpapi.runWaits.waits_for":                wordsOf(store.PendingFor.String),
 	"httpapi.seatView.reason":                   wordsOf(rotation.Verdict.String)[1:],
 	"httpapi.pollingView.state":                 {"starting", "ok", "failing", "paused"},
 	"httpapi.connectorView.kind":                fsm.ConnectorKinds(),
@@ -112,7 +113,7 @@ var vocabulary = map[string][]string{
 	"httpapi.toldView.kind":                     {"message", "answer", "assignment", "status", "availability", "unknown"},
 	"httpapi.subjectView.noun":                  slices.Sorted(maps.Keys(plurals)),
 	"httpapi.webhookTroubleView.trouble":        {"gone", "failing", "late", "missed"},
-	"httpapi.takenView.event":                   wordsOf(fsm.Event.String),
+	"httpapi.takenView.event":                   wordsOf(store.Event.String),
 	"httpapi.teamOverview.trouble":              report.Troubles,
 }
 
@@ -160,10 +161,10 @@ var always = map[string]bool{
 var componentNames = map[string]string{
 	"audit.Entry":              "AuditEntry",
 	"fsm.CapacitySettings":     "CapacityInput",
-	"fsm.Channel":              "InboxChannelInput",
+	"store.Channel":            "InboxChannelInput",
 	"fsm.ChannelPreferences":   "ChannelPreferencesInput",
 	"fsm.EscalationSettings":   "EscalationInput",
-	"fsm.FallbackSettings":     "FallbackSettingsInput",
+	"store.FallbackSettings":   "FallbackSettingsInput",
 	"fsm.InboxAssignment":      "InboxAssignmentInput",
 	"fsm.LimitSettings":        "LimitsInput",
 	"fsm.ListedAgent":          "ListedAgentInput",
@@ -171,7 +172,7 @@ var componentNames = map[string]string{
 	"fsm.RateSettings":         "RateInput",
 	"fsm.ReplyDesk":            "ReplyDeskInput",
 	"fsm.RosterEntry":          "ParticipantInput",
-	"fsm.RotationSettings":     "RotationSettingsInput",
+	"store.RotationSettings":   "RotationSettingsInput",
 	"fsm.ServiceLevelSettings": "ServiceLevelInput",
 	"fsm.Shift":                "ShiftInput",
 	"fsm.TeamMember":           "TeamMemberInput",
@@ -292,18 +293,18 @@ func (g *generator) inputName(typ string) string {
 	if name, ok := componentNames[typ]; ok {
 		return name
 	}
-	return strings.TrimPrefix(typ, "fsm.")
+	return strings.TrimPrefix(strings.TrimPrefix(typ, "fsm."), "store.")
 }
 
 // describeField sets a field's description from the comment on the Go field. A missing comment
-// fails generation. Outside package fsm, an obvious name or a described schema is enough.
+// fails generation. Outside fsm and store, an obvious name or a described schema is enough.
 func (g *generator) describeField(schema *yaml.Node, typ, name string) {
 	if get(schema, "$ref") != nil {
 		return // OpenAPI 3.0 ignores the siblings of a $ref
 	}
 	_, fields := g.comments.of(typ)
 	text := cmp.Or(overrides[typ+"."+name], fields[name].text)
-	explained := !strings.HasPrefix(typ, "fsm.") && (obvious[name] || get(schema, "allOf") != nil)
+	explained := !strings.HasPrefix(typ, "fsm.") && !strings.HasPrefix(typ, "store.") && (obvious[name] || get(schema, "allOf") != nil)
 	if text == "" && !explained {
 		g.errorf("%s: the field %q of %s has no description; add a comment to it", fields[name].file, name, typ)
 	}

@@ -3,7 +3,7 @@ package httpapi
 import (
 	"net/http"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 var clusterRoutes = []route{
@@ -32,25 +32,25 @@ var clusterRoutes = []route{
 	{administers, "POST", "/v1/cluster/nodes", "cluster.write", nil, takes[addNodeBody, nodeChangeView](addNode), doc{
 		id: "addNode", summary: "Add a node",
 		about:    "The node must be running with an empty data directory. It becomes a voter after it has been healthy for a while. " + repeatText,
-		refusals: []fsm.Reason{"address_taken", "id_taken", "membership_moved", "node_has_state", "node_removed", "node_unreachable", "node_wiped", "not_member", "other_cluster", "too_many_nodes"},
+		refusals: []store.Reason{"address_taken", "id_taken", "membership_moved", "node_has_state", "node_removed", "node_unreachable", "node_wiped", "not_member", "other_cluster", "too_many_nodes"},
 		call:     "/v1/cluster/nodes", sent: `{"address":"10.0.0.4:4601","id":"n4"}`,
 	}},
 	{administers, "DELETE", "/v1/cluster/nodes/{id}", "cluster.write", nil, takes[emptyBody, nodeChangeView](removeNode), doc{
 		id: "removeNode", summary: "Remove a node",
 		about:    "Removes the node permanently; its id cannot be reused. Fails if too few healthy voters would remain. " + repeatText,
-		refusals: []fsm.Reason{"last_voter", "membership_moved", "no_quorum", "no_successor", "not_member"},
+		refusals: []store.Reason{"last_voter", "membership_moved", "no_quorum", "no_successor", "not_member"},
 		call:     "/v1/cluster/nodes/n4",
 	}},
 	{administers, "POST", "/v1/cluster/leave", "cluster.write", nil, takes[emptyBody, nodeChangeView](leaveCluster), doc{
 		id: "leaveCluster", summary: "Leave the cluster",
 		about:    "The responding node transfers leadership if it is the leader, is removed permanently, responds and stops. " + repeatText,
-		refusals: []fsm.Reason{"last_voter", "membership_moved", "no_quorum", "no_successor", "not_found", "not_member"},
+		refusals: []store.Reason{"last_voter", "membership_moved", "no_quorum", "no_successor", "not_found", "not_member"},
 		call:     "/v1/cluster/leave",
 	}},
 	{administers, "POST", "/v1/cluster/transfer", "cluster.write", nil, takes[transferBody, transferView](transferLeadership), doc{
 		id: "transferLeadership", summary: "Transfer leadership",
 		about:    "Transfers leadership to the given node, or to the best candidate. Responds when that node is the leader.",
-		refusals: []fsm.Reason{"membership_moved", "no_successor", "not_found", "not_member"},
+		refusals: []store.Reason{"membership_moved", "no_successor", "not_found", "not_member"},
 		call:     "/v1/cluster/transfer", sent: `{"to":"n2"}`,
 	}},
 	{administers, "POST", "/v1/cluster/finish-upgrade", "cluster.write", nil, takes[emptyBody, Upgrade](finishUpgrade), doc{
@@ -58,14 +58,14 @@ var clusterRoutes = []route{
 		about: "Enables the new version's features. Afterwards you cannot downgrade, and nodes of older versions cannot take " +
 			"part. This happens automatically one day after the last node is upgraded. Fails while any node runs an older " +
 			"version or does not respond. " + repeatText,
-		refusals: []fsm.Reason{"not_member", "upgrade_unfinished"},
+		refusals: []store.Reason{"not_member", "upgrade_unfinished"},
 		call:     "/v1/cluster/finish-upgrade",
 	}},
 	{administers, "POST", "/v1/cluster/accept-time", "cluster.write", nil, takes[emptyBody, acceptedTimeView](acceptTime), doc{
 		id: "acceptTime", summary: "Accept a leap in time",
 		about: "Advances cluster time to the nodes' clocks after a leap of more than `cluster.max_leap_days`, for example " +
 			"after a long shutdown. This cannot be undone: tokens expire, and data past its retention is deleted. " + repeatText,
-		refusals: []fsm.Reason{"not_member", "time_ahead"},
+		refusals: []store.Reason{"not_member", "time_ahead"},
 		call:     "/v1/cluster/accept-time",
 	}},
 	{operates, "GET", "/metrics", "metrics.read", anyParameter, shows[string](nil), doc{

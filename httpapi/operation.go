@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 var operationRoutes = []route{
@@ -66,7 +67,7 @@ func getOperation(a *api, c *call) (answer, error) {
 		return answer{}, err
 	}
 	view := operationView{Key: key.Text}
-	if noun, id := messagePlace(key); key.Source == fsm.KeyMessage && noun != "conversation" {
+	if noun, id := messagePlace(key); key.Source == store.KeyMessage && noun != "conversation" {
 		view.Inbox = &id
 	}
 	op, known := v.Keys.Operation(key, v.NowMs)
@@ -75,10 +76,10 @@ func getOperation(a *api, c *call) (answer, error) {
 		return answer{}, unseen(v, key)
 	case known:
 		if !seesSubject(v, by, op.Subject) {
-			op.Subject = fsm.Subject{}
+			op.Subject = store.Subject{}
 		}
 		if rec, kept := v.Records.ByID(op.Decision); kept && !by.SeesRecord(v, rec) {
-			op.Decision = fsm.RecordID{}
+			op.Decision = store.RecordID{}
 		}
 		view.complete(v, op, key)
 		return show(v, view)
@@ -92,67 +93,67 @@ func getOperation(a *api, c *call) (answer, error) {
 
 // seesKey reports whether the caller may look up a key. A message id belongs to an inbox or a
 // conversation, not to its sender, so the caller must see that inbox or conversation.
-func seesKey(v *fsm.State, by fsm.Caller, key fsm.IdempotencyKey) bool {
-	if key.Source != fsm.KeyMessage || by.Unlimited() {
+func seesKey(v *store.State, by fsm.Caller, key store.IdempotencyKey) bool {
+	if key.Source != store.KeyMessage || by.Unlimited() {
 		return true
 	}
 	place, id := messagePlace(key)
 	if place == "conversation" {
-		row, _ := fsm.EverConversationByID(v, fsm.ConversationID(id))
+		row, _ := fsm.EverConversationByID(v, store.ConversationID(id))
 		return by.SeesConversation(v, row)
 	}
-	inbox, _ := v.Inboxes.ByID(fsm.InboxID(id))
+	inbox, _ := v.Inboxes.ByID(store.InboxID(id))
 	return by.SeesInbox(v, inbox)
 }
 
 // seesSubject reports whether the caller may learn what an operation was about.
-func seesSubject(v *fsm.State, by fsm.Caller, subject fsm.Subject) bool {
+func seesSubject(v *store.State, by fsm.Caller, subject store.Subject) bool {
 	switch subject.Noun {
-	case fsm.NounConversation:
-		row, _ := fsm.EverConversation(v, fsm.ConversationHandle(subject.Handle))
+	case store.NounConversation:
+		row, _ := store.EverConversation(v, store.ConversationHandle(subject.Handle))
 		return by.SeesConversation(v, row)
-	case fsm.NounContact:
-		return by.SeesContact(v, fsm.ContactHandle(subject.Handle))
+	case store.NounContact:
+		return by.SeesContact(v, store.ContactHandle(subject.Handle))
 	default:
 		return true
 	}
 }
 
 // askedKey builds the idempotency key that the original request would have had.
-func (c *call) askedKey() (fsm.IdempotencyKey, error) {
+func (c *call) askedKey() (store.IdempotencyKey, error) {
 	text := c.path["key"]
 	inbox, isMessage := c.query["inbox"]
 	conversation, isIn := c.query["conversation"]
 	formInbox, isForm := c.query["form_inbox"]
 	switch {
 	case isForm && (isMessage || isIn):
-		return fsm.IdempotencyKey{}, invalid(inQuery("form_inbox", "unexpected", "set only one of inbox, conversation and form_inbox: the one that the message or form was sent to"))
+		return store.IdempotencyKey{}, invalid(inQuery("form_inbox", "unexpected", "set only one of inbox, conversation and form_inbox: the one that the message or form was sent to"))
 	case isForm && !isID(formInbox):
-		return fsm.IdempotencyKey{}, invalid(inQuery("form_inbox", "format", fmt.Sprintf("%q is not a valid inbox id", clip(formInbox))))
+		return store.IdempotencyKey{}, invalid(inQuery("form_inbox", "format", fmt.Sprintf("%q is not a valid inbox id", clip(formInbox))))
 	case isMessage && isIn:
-		return fsm.IdempotencyKey{}, invalid(inQuery("conversation", "unexpected", "set either inbox or conversation: the one that the message was sent to"))
-	case isIn && (conversation == "" || len(conversation) > fsm.MaxLongIDBytes):
-		return fsm.IdempotencyKey{}, invalid(inQuery("conversation", "format", fmt.Sprintf("%q is not a valid conversation id", clip(conversation))))
+		return store.IdempotencyKey{}, invalid(inQuery("conversation", "unexpected", "set either inbox or conversation: the one that the message was sent to"))
+	case isIn && (conversation == "" || len(conversation) > store.MaxLongIDBytes):
+		return store.IdempotencyKey{}, invalid(inQuery("conversation", "format", fmt.Sprintf("%q is not a valid conversation id", clip(conversation))))
 	case isMessage && !isID(inbox):
-		return fsm.IdempotencyKey{}, invalid(inQuery("inbox", "format", fmt.Sprintf("%q is not a valid inbox id", clip(inbox))))
+		return store.IdempotencyKey{}, invalid(inQuery("inbox", "format", fmt.Sprintf("%q is not a valid inbox id", clip(inbox))))
 	case !isKey(text):
-		return fsm.IdempotencyKey{}, newProblem(http.StatusNotFound, codeOperationUnknown, "Operation not found",
+		return store.IdempotencyKey{}, newProblem(http.StatusNotFound, codeOperationUnknown, "Operation not found",
 			fmt.Sprintf("%q is not a valid idempotency key; keys have 1 to %d visible ASCII characters", clip(text), maxKeyBytes))
 	case isForm:
-		return fsm.IdempotencyKey{Source: fsm.KeyMessage, Scope: formScope + formInbox, Text: text}, nil
+		return store.IdempotencyKey{Source: store.KeyMessage, Scope: formScope + formInbox, Text: text}, nil
 	case isIn:
-		return fsm.IdempotencyKey{Source: fsm.KeyMessage, Scope: conversationScope + conversation, Text: text}, nil
+		return store.IdempotencyKey{Source: store.KeyMessage, Scope: conversationScope + conversation, Text: text}, nil
 	case isMessage:
-		return fsm.IdempotencyKey{Source: fsm.KeyMessage, Scope: inbox, Text: text}, nil
+		return store.IdempotencyKey{Source: store.KeyMessage, Scope: inbox, Text: text}, nil
 	case strings.HasPrefix(text, mintedPrefix):
-		return fsm.IdempotencyKey{Source: fsm.KeyMinted, Text: text}, nil
+		return store.IdempotencyKey{Source: store.KeyMinted, Text: text}, nil
 	default:
-		return fsm.IdempotencyKey{Source: fsm.KeyClient, Scope: c.principal.Name, Text: text}, nil
+		return store.IdempotencyKey{Source: store.KeyClient, Scope: c.principal.Name, Text: text}, nil
 	}
 }
 
 // complete fills in the stored outcome.
-func (o *operationView) complete(v *fsm.State, op fsm.Operation, key fsm.IdempotencyKey) {
+func (o *operationView) complete(v *store.State, op store.Operation, key store.IdempotencyKey) {
 	o.At, o.ExpiresAt, o.Index = momentOf(op.AtMs), momentOf(op.ExpiresMs), &op.Index
 	o.Decision = orNull(op.Decision.String())
 	if op.Rejection != nil {
@@ -180,17 +181,17 @@ const codeOperationUnknown = "operation_unknown"
 
 // unseen returns the problem for an unknown key. Its wording must not suggest that the request
 // will never be applied.
-func unseen(v *fsm.State, key fsm.IdempotencyKey) *problem {
+func unseen(v *store.State, key store.IdempotencyKey) *problem {
 	detail := fmt.Sprintf("no request with idempotency key %q was found, but it may still arrive; resend it with the same key", clip(key.Text))
 	place, scope := messagePlace(key)
 	switch key.Source {
-	case fsm.KeyMessage:
+	case store.KeyMessage:
 		if place == "form_inbox" {
 			detail = fmt.Sprintf("no form %q was found in inbox %q, but it may still arrive; send it again", clip(key.Text), clip(scope))
 			break
 		}
 		detail = fmt.Sprintf("no message %q was found in %s %q, but it may still arrive; send it again", clip(key.Text), place, clip(scope))
-	case fsm.KeyMinted:
+	case store.KeyMinted:
 		detail += fmt.Sprintf("; a generated key is valid for only %s, so check the resource itself if the request is older", maxMintedAge)
 	default:
 		detail += "; keys are scoped to the actor, so send the same " + actorHeader + " header as the original request"
@@ -201,9 +202,9 @@ func unseen(v *fsm.State, key fsm.IdempotencyKey) *problem {
 }
 
 // operationPath returns the path for looking up a request's outcome.
-func operationPath(key fsm.IdempotencyKey) string {
+func operationPath(key store.IdempotencyKey) string {
 	path := "/v1/operations/" + url.PathEscape(key.Text)
-	if key.Source == fsm.KeyMessage {
+	if key.Source == store.KeyMessage {
 		place, scope := messagePlace(key)
 		path += "?" + place + "=" + url.QueryEscape(scope)
 	}
@@ -212,7 +213,7 @@ func operationPath(key fsm.IdempotencyKey) string {
 
 // messagePlace returns the query parameter and id that identify where a message or form was
 // sent, given its key.
-func messagePlace(key fsm.IdempotencyKey) (noun, id string) {
+func messagePlace(key store.IdempotencyKey) (noun, id string) {
 	if id, in := strings.CutPrefix(key.Scope, conversationScope); in {
 		return "conversation", id
 	}
@@ -226,16 +227,16 @@ func messagePlace(key fsm.IdempotencyKey) (noun, id string) {
 // use.
 type underWay struct {
 	mu    sync.Mutex
-	calls map[fsm.KeyHash]int
+	calls map[store.KeyHash]int
 }
 
 // enter registers a request. The caller must call leave when it ends.
-func (u *underWay) enter(key fsm.IdempotencyKey) (leave func()) {
+func (u *underWay) enter(key store.IdempotencyKey) (leave func()) {
 	hash := key.Hash()
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	if u.calls == nil {
-		u.calls = map[fsm.KeyHash]int{}
+		u.calls = map[store.KeyHash]int{}
 	}
 	u.calls[hash]++
 	return func() {
@@ -247,7 +248,7 @@ func (u *underWay) enter(key fsm.IdempotencyKey) (leave func()) {
 	}
 }
 
-func (u *underWay) has(key fsm.IdempotencyKey) bool {
+func (u *underWay) has(key store.IdempotencyKey) bool {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	return u.calls[key.Hash()] > 0

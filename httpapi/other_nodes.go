@@ -8,7 +8,7 @@ import (
 	"net/url"
 	"strings"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // The console fails over to another node when its own node dies. To a browser that is another
@@ -100,7 +100,7 @@ func answeringNodePages(a *api, next http.Handler) http.Handler {
 }
 
 // isNodePage reports whether origin belongs to a node of the cluster.
-func isNodePage(v *fsm.State, r *http.Request, origin string) bool {
+func isNodePage(v *store.State, r *http.Request, origin string) bool {
 	address, ok := strings.CutPrefix(origin, schemeOf(r)+"://")
 	if !ok {
 		return false

@@ -1,6 +1,9 @@
 package httpapi
 
-import "github.com/rondohq/rondo/fsm"
+import (
+	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
+)
 
 // After a restore, outgoing requests are paused until an operator resumes them.
 
@@ -8,14 +11,14 @@ var outgoingRoutes = []route{
 	{writes, "POST", "/v1/cluster/pause", "cluster.write", nil, does[fsm.PauseOutgoing](changedOutgoing), doc{
 		id: "pauseOutgoing", summary: "Pause outgoing requests",
 		about:    "Pauses requests to other systems. Rules keep running, and wait at webhook steps. Requests already in flight complete. " + repeatText,
-		refusals: []fsm.Reason{fsm.NotPermitted, fsm.UpgradeUnfinished},
+		refusals: []store.Reason{store.NotPermitted, store.UpgradeUnfinished},
 		call:     "/v1/cluster/pause",
 	}},
 	{writes, "POST", "/v1/cluster/resume", "cluster.write", nil, does[fsm.ResumeOutgoing](changedOutgoing), doc{
 		id: "resumeOutgoing", summary: "Resume outgoing requests",
 		about: "Resumes requests to other systems. A cluster restored from a backup starts paused, because the original " +
 			"cluster may already have sent the pending requests. `GET /v1/cluster/health` shows what is pending. " + repeatText,
-		refusals: []fsm.Reason{fsm.NotPermitted, fsm.UpgradeUnfinished},
+		refusals: []store.Reason{store.NotPermitted, store.UpgradeUnfinished},
 		call:     "/v1/cluster/resume", sent: `{"drop_restored":true}`,
 	}},
 }
@@ -31,7 +34,7 @@ type outgoingView struct {
 	Restored int    `json:"from_backup"`   // The number of requests that were already pending in the backup, and may have been sent since.
 }
 
-func viewOutgoing(v *fsm.State) outgoingView {
+func viewOutgoing(v *store.State) outgoingView {
 	o, held := v.Settings.Outgoing, fsm.CallsHeld(v)
 	return outgoingView{o.Paused(), momentOf(o.PausedMs), momentOf(o.RestoredMs), held.All, held.Exact, held.Events, held.Restored}
 }

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 type pageOf struct {
@@ -49,7 +50,7 @@ func fill(m *machine, n int, command func(int) fsm.Command) {
 	for done := 0; done < n; {
 		var items []fsm.Item
 		for range min(n-done, fsm.MaxEntryItems) {
-			items = append(items, fsm.NewItem(command(done), "system:test", "", fsm.IdempotencyKey{Source: fsm.KeyMinted, Text: fmt.Sprintf("%d-%d", m.state.Index, done)}))
+			items = append(items, fsm.NewItem(command(done), "system:test", "", store.IdempotencyKey{Source: store.KeyMinted, Text: fmt.Sprintf("%d-%d", m.state.Index, done)}))
 			done++
 		}
 		m.apply(items...)
@@ -65,7 +66,7 @@ func TestPagesAreBounded(t *testing.T) {
 	setUp(t, h)
 	const rows = 2*maxScanned + 500
 	fill(m, rows, func(i int) fsm.Command {
-		return fsm.OpenConversation{ID: fsm.ConversationID(fmt.Sprintf("c%05d", i)), Inbox: "m", Contact: "p"}
+		return fsm.OpenConversation{ID: store.ConversationID(fmt.Sprintf("c%05d", i)), Inbox: "m", Contact: "p"}
 	})
 	for _, id := range []string{"c00003", "c20400"} {
 		if r := do(h, "POST", "/v1/conversations/"+id+"/close", ""); r.status != 200 {
@@ -92,7 +93,7 @@ func TestPagesAreBounded(t *testing.T) {
 
 	// An agent's load is a stored count, so a high load does not shorten a page of agents.
 	fill(m, maxScanned+1, func(i int) fsm.Command {
-		return fsm.ClaimConversation{Conversation: fsm.ConversationID(fmt.Sprintf("c%05d", i+4)), Agent: "a"}
+		return fsm.ClaimConversation{Conversation: store.ConversationID(fmt.Sprintf("c%05d", i+4)), Agent: "a"}
 	})
 	if got := pages(t, h, "/v1/agents?limit=10"); len(got) != 1 || !slices.Equal(slices.Concat(got...), []string{"a", "b"}) {
 		t.Errorf("%v", got)
@@ -107,8 +108,8 @@ func TestLongHistory(t *testing.T) {
 	setUp(t, h)
 	message := func(from string) func(int) fsm.Command {
 		return func(i int) fsm.Command {
-			return fsm.ReceiveMessage{Inbox: "i", ID: fmt.Sprintf("M%s%d", from, i), From: fsm.Sender{Address: from},
-				MintedContact: fsm.ContactID("p" + from), MintedID: fsm.ConversationID("c" + from)}
+			return fsm.ReceiveMessage{Inbox: "i", ID: fmt.Sprintf("M%s%d", from, i), From: store.Sender{Address: from},
+				MintedContact: store.ContactID("p" + from), MintedID: store.ConversationID("c" + from)}
 		}
 	}
 	fill(m, 1, message("1"))
@@ -122,10 +123,10 @@ func TestLongHistory(t *testing.T) {
 		t.Errorf("through the log: %v", got)
 	}
 	v := m.View(0)
-	for id, linked := range map[fsm.ConversationID]bool{"c1": false, "c2": true} {
+	for id, linked := range map[store.ConversationID]bool{"c1": false, "c2": true} {
 		row, _ := v.Conversations.ByID(id)
 		own := true
-		for rec := range historyFrom(v, row, fsm.RecordID{}) {
+		for rec := range historyFrom(v, row, store.RecordID{}) {
 			own = own && rec.Conversation == row.Handle
 		}
 		if own != linked {
@@ -169,8 +170,8 @@ func BenchmarkApply(b *testing.B) {
 	setUp(b, newHandler(b, m))
 	b.ReportAllocs()
 	for i := 0; b.Loop(); i++ {
-		m.apply(fsm.NewItem(fsm.OpenConversation{ID: fsm.ConversationID(fmt.Sprintf("c%d", i)), Inbox: "i", Contact: "p", Direction: "inbound"},
-			"system:anonymous", "", fsm.IdempotencyKey{Source: fsm.KeyMinted, Text: fmt.Sprint(i)}))
+		m.apply(fsm.NewItem(fsm.OpenConversation{ID: store.ConversationID(fmt.Sprintf("c%d", i)), Inbox: "i", Contact: "p", Direction: "inbound"},
+			"system:anonymous", "", store.IdempotencyKey{Source: store.KeyMinted, Text: fmt.Sprint(i)}))
 		m.View(0)
 	}
 }

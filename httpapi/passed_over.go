@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 const (
@@ -20,9 +20,9 @@ const (
 //
 // A decision names only the first 32 skipped agents, so later ones are not counted.
 type passedOverView struct {
-	Agent fsm.AgentID `json:"agent"`
-	Since moment      `json:"since"` // The requested start; null for the oldest retained decision.
-	Until moment      `json:"until"` // The requested end; null for now.
+	Agent store.AgentID `json:"agent"`
+	Since moment        `json:"since"` // The requested start; null for the oldest retained decision.
+	Until moment        `json:"until"` // The requested end; null for now.
 	passedTally
 	Items         []passedDecision `json:"items"`           // The last 20 decisions that skipped the agent, newest first.
 	Complete      bool             `json:"complete"`        // Whether the whole period was scanned.
@@ -64,10 +64,10 @@ func getPassedOver(a *api, c *call) (answer, error) {
 	view := passedOverView{Agent: row.ID, Since: momentOf(search.SinceMs), Until: momentOf(search.UntilMs), Items: []passedDecision{},
 		passedTally: passedTally{ByReason: map[string]int{}, ByTeam: map[string]int{}}}
 	var last []passedDecision // ring buffer
-	next := search.Each(v, func(rec fsm.Record, p fsm.PassedOver) {
+	next := search.Each(v, func(rec store.Record, p store.PassedOver) {
 		team := teamName(v, rec.Team)
 		view.count(rec, p, team)
-		conversation, _ := fsm.EverConversation(v, rec.Conversation)
+		conversation, _ := store.EverConversation(v, rec.Conversation)
 		shown := passedDecision{rec.ID.String(), momentOf(rec.TimeMs), p.Verdict.String(), orNull(conversation.ID), team,
 			inboxName(v, rec.Inbox), agentName(v, rec.Decision.Assignee)}
 		if at := (view.Total - 1) % maxPassedItems; at < len(last) {
@@ -87,7 +87,7 @@ func getPassedOver(a *api, c *call) (answer, error) {
 	return show(v, view)
 }
 
-func (t *passedTally) count(rec fsm.Record, p fsm.PassedOver, team *string) {
+func (t *passedTally) count(rec store.Record, p store.PassedOver, team *string) {
 	t.Total++
 	t.ByReason[p.Verdict.String()]++
 	if team != nil {
@@ -102,8 +102,8 @@ func (t *passedTally) count(rec fsm.Record, p fsm.PassedOver, team *string) {
 const passedMark = "passed"
 
 // passedSearch parses the search parameters.
-func (c *call) passedSearch() (fsm.PassedOverSearch, error) {
-	search := fsm.PassedOverSearch{Most: maxPassedLooks}
+func (c *call) passedSearch() (store.PassedOverSearch, error) {
+	search := store.PassedOverSearch{Most: maxPassedLooks}
 	var err error
 	if search.SinceMs, err = c.query.time("since"); err != nil {
 		return search, err
@@ -115,7 +115,7 @@ func (c *call) passedSearch() (fsm.PassedOverSearch, error) {
 	if err != nil || after == nil {
 		return search, err
 	}
-	if search.From, err = fsm.ParseRecordID(after[0]); err != nil {
+	if search.From, err = store.ParseRecordID(after[0]); err != nil {
 		return search, badToken()
 	}
 	return search, nil
@@ -135,11 +135,11 @@ func (q query) time(name string) (int64, error) {
 }
 
 // forgotSince reports whether records at or after ms may have expired.
-func forgotSince(v *fsm.State, ms int64) bool {
+func forgotSince(v *store.State, ms int64) bool {
 	if !v.Forgotten.Any() {
 		return false
 	}
-	for oldest := range v.Records.From(fsm.RecordID{}) {
+	for oldest := range v.Records.From(store.RecordID{}) {
 		return oldest.TimeMs >= ms
 	}
 	return true

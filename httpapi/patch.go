@@ -9,6 +9,7 @@ import (
 	"net/http"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // A PATCH (RFC 7396) is implemented as a PUT of the GET view with the changes merged in. The PUT
@@ -24,10 +25,10 @@ const maxAttempts = 5
 
 // A patchable is a noun that supports PATCH.
 type patchable struct {
-	noun fsm.Noun
+	noun store.Noun
 	of   *shape // shape of the PUT body
 
-	view  func(v *fsm.State, id string) (versioned, bool)
+	view  func(v *store.State, id string) (versioned, bool)
 	put   handler // applies the merged body
 	again handler // replays a known idempotency key, ignoring the body
 }
@@ -50,7 +51,7 @@ func untilCurrent(attempt func() (answer, error)) (answer, error) {
 	for n := 1; ; n++ {
 		got, err := attempt()
 		var p *problem
-		if n == maxAttempts || !errors.As(err, &p) || p.body.Code != string(fsm.Outdated) {
+		if n == maxAttempts || !errors.As(err, &p) || p.body.Code != string(store.Outdated) {
 			return got, err
 		}
 	}

@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 var patchables = []patchable{agents.patchable(), groups.patchable(), teams.patchable(), inboxes.patchable(), contacts.patchable()}
@@ -22,7 +23,7 @@ type rival struct {
 	made  int
 }
 
-func (r *rival) Propose(ctx context.Context, it fsm.Item) (fsm.Outcome, uint64, error) {
+func (r *rival) Propose(ctx context.Context, it fsm.Item) (store.Outcome, uint64, error) {
 	r.mu.Lock()
 	if r.times > 0 {
 		r.times--
@@ -30,7 +31,7 @@ func (r *rival) Propose(ctx context.Context, it fsm.Item) (fsm.Outcome, uint64, 
 		r.machine.mu.Lock()
 		row, _ := r.machine.state.Agents.ByID("a")
 		r.machine.apply(fsm.NewItem(fsm.PutAgent{ID: "a", Name: row.Name, SortKey: row.SortKey, Collation: r.machine.state.Collation, Email: fmt.Sprint("a@", r.made)},
-			"system:rival", "", fsm.IdempotencyKey{Source: fsm.KeyMinted, Text: fmt.Sprint("rival-", r.made)}))
+			"system:rival", "", store.IdempotencyKey{Source: store.KeyMinted, Text: fmt.Sprint("rival-", r.made)}))
 		r.machine.mu.Unlock()
 	}
 	r.mu.Unlock()
@@ -88,7 +89,7 @@ func TestPatchGivesUp(t *testing.T) {
 	r.times = maxAttempts
 	got := do(h, "PATCH", "/v1/agents/a", `{"name":"Anna"}`, "Idempotency-Key", "k")
 	var p struct{ Code string }
-	if err := json.Unmarshal([]byte(got.body), &p); err != nil || got.status != http.StatusServiceUnavailable || p.Code != string(fsm.Outdated) ||
+	if err := json.Unmarshal([]byte(got.body), &p); err != nil || got.status != http.StatusServiceUnavailable || p.Code != string(store.Outdated) ||
 		got.header.Get("Retry-After") == "" || got.header.Get("Rondo-Outcome") != outcomeRejected {
 		t.Fatal(got.status, got.header, got.body, err)
 	}
@@ -113,7 +114,7 @@ func TestPatchesAtOnce(t *testing.T) {
 					if got.status == http.StatusOK {
 						break
 					}
-					if got.status != http.StatusServiceUnavailable || !strings.Contains(got.body, string(fsm.Outdated)) {
+					if got.status != http.StatusServiceUnavailable || !strings.Contains(got.body, string(store.Outdated)) {
 						t.Errorf("%d %s", got.status, got.body)
 						return
 					}

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/auth/openid"
 	"github.com/rondohq/rondo/httpapi/client"
 )
@@ -108,7 +108,7 @@ func TestWebhookURLUnderPrefix(t *testing.T) {
 	const want = "http://example.com/rondo/v1/connectors/sms/deliveries"
 	Mount("/rondo", http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
 		a := &api{parts: parts{admission: admission{authState: &authState{}}}}
-		if address, others := deliveryAddress(a, fsm.Connector{ID: "sms"}, r); address != want || !slices.Contains(others, "https"+want[len("http"):]) {
+		if address, others := deliveryAddress(a, store.Connector{ID: "sms"}, r); address != want || !slices.Contains(others, "https"+want[len("http"):]) {
 			t.Errorf("the URL is %s or one of %v", address, others)
 		}
 	})).ServeHTTP(httptest.NewRecorder(), httptest.NewRequest(http.MethodPost, want, nil))

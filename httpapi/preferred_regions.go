@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 var regionRoutes = []route{
@@ -14,7 +15,7 @@ var regionRoutes = []route{
 	{writes, "PUT", "/v1/cluster/regions", "cluster.write", nil, does[fsm.PreferRegions](changedRegions), doc{
 		id: "putRegions", summary: "Set the preferred leader regions", tag: "cluster", answers: okOrCreated,
 		about:    "Leadership moves to the most preferred region that has a voter that has been healthy for a while. The response warns about regions without nodes.",
-		refusals: []fsm.Reason{fsm.NotPermitted, fsm.UpgradeUnfinished},
+		refusals: []store.Reason{store.NotPermitted, store.UpgradeUnfinished},
 		call:     "/v1/cluster/regions", sent: `{"preferred":["eu","us"]}`,
 	}},
 }
@@ -29,7 +30,7 @@ type regionsView struct {
 
 func (v regionsView) version() uint64 { return v.Revision }
 
-func viewRegions(v *fsm.State) regionsView {
+func viewRegions(v *store.State) regionsView {
 	stand := map[string]bool{}
 	for node := range v.Nodes.All() {
 		stand[node.Region] = stand[node.Region] || !node.Forgotten
@@ -45,7 +46,9 @@ func viewRegions(v *fsm.State) regionsView {
 }
 
 // preferredRegions never returns nil.
-func preferredRegions(v *fsm.State) []string { return append([]string{}, v.Settings.Regions.Names...) }
+func preferredRegions(v *store.State) []string {
+	return append([]string{}, v.Settings.Regions.Names...)
+}
 
 func getRegions(a *api, c *call) (answer, error) {
 	v, err := a.view(c)

@@ -5,14 +5,15 @@ import (
 	"testing"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // TestPreferredRegions: a region in which no node stands may be preferred, and the answer
 // says so; names that cannot be meant are refused with the field.
 func TestPreferredRegions(t *testing.T) {
 	m := newMachine(t)
-	m.apply(fsm.NewItem(fsm.AnnounceNode{ID: "n2", HTTP: "127.0.0.1:4610", Cluster: "127.0.0.1:4611", Region: "eu", Version: "test", Semantics: fsm.Semantics},
-		"system:node", "", fsm.IdempotencyKey{Source: fsm.KeyMinted, Text: "announce n2"}))
+	m.apply(fsm.NewItem(fsm.AnnounceNode{ID: "n2", HTTP: "127.0.0.1:4610", Cluster: "127.0.0.1:4611", Region: "eu", Version: "test", Semantics: store.Semantics},
+		"system:node", "", store.IdempotencyKey{Source: store.KeyMinted, Text: "announce n2"}))
 	h := newHandler(t, m)
 	for _, c := range []struct {
 		method, body string

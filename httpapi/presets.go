@@ -4,8 +4,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/input/ruletemplate"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 var presetRoutes = []route{
@@ -143,25 +143,25 @@ func getPreset(a *api, c *call) (answer, error) {
 }
 
 // changes returns the requests that bring the resource from state v to its desired state.
-func (t PresetThing) changes(v *fsm.State) []plannedChange {
+func (t PresetThing) changes(v *store.State) []plannedChange {
 	path := "/v1/" + t.Noun + "s/" + t.ID
 	switch t.Noun {
 	case "rule":
-		rule, there := v.Rules.ByID(fsm.RuleID(t.ID))
+		rule, there := v.Rules.ByID(store.RuleID(t.ID))
 		switch {
 		case t.Doc != nil:
 			return []plannedChange{{"PUT", path, t.Doc}, {"POST", path + "/publish", map[string]any{}}}
-		case there && rule.State == fsm.RulePublished:
+		case there && rule.State == store.RulePublished:
 			return []plannedChange{{"POST", path + "/pause", map[string]any{}}}
 		}
 		return nil
 	case "team":
-		if _, there := v.Teams.ByID(fsm.TeamID(t.ID)); there {
+		if _, there := v.Teams.ByID(store.TeamID(t.ID)); there {
 			return []plannedChange{{"PATCH", path, t.Doc}}
 		}
 	case "inbox":
 		path = "/v1/inboxes/" + t.ID
-		if _, there := v.Inboxes.ByID(fsm.InboxID(t.ID)); there {
+		if _, there := v.Inboxes.ByID(store.InboxID(t.ID)); there {
 			return []plannedChange{{"PATCH", path, t.Doc}}
 		}
 	}

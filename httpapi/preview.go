@@ -7,6 +7,7 @@ import (
 
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/query/explain"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // A preview applies the real open command to a copy of the state, so it cannot differ from what
@@ -74,7 +75,7 @@ func previewInbox(a *api, c *call) (answer, error) {
 }
 
 // scratchOf returns a copy of the state for a dry run, unless maxPreviews is reached.
-func scratchOf(a *api) (copied *fsm.State, leave func(), err error) {
+func scratchOf(a *api) (copied *store.State, leave func(), err error) {
 	select {
 	case a.previews <- struct{}{}:
 		return a.cluster.Copy(), func() { <-a.previews }, nil
@@ -84,15 +85,15 @@ func scratchOf(a *api) (copied *fsm.State, leave func(), err error) {
 }
 
 // rehearse applies a command to scratch as the next entry, without advancing time.
-func rehearse(scratch *fsm.State, c *call, command fsm.Command) (done, error) {
-	item := fsm.NewItem(command, c.principal.Name, c.principal.Via, fsm.IdempotencyKey{Source: fsm.KeyMinted, Text: fmt.Sprint("rehearsal ", scratch.Index)})
+func rehearse(scratch *store.State, c *call, command fsm.Command) (done, error) {
+	item := fsm.NewItem(command, c.principal.Name, c.principal.Via, store.IdempotencyKey{Source: store.KeyMinted, Text: fmt.Sprint("rehearsal ", scratch.Index)})
 	item.If = c.precondition
 	outcomes, err := fsm.Rehearse(scratch, item)
 	if err != nil {
 		return done{}, fmt.Errorf("dry-run command: %w", err)
 	}
 	if r := outcomes[0].Rejection; r != nil {
-		p := refused(r, fsm.IdempotencyKey{})
+		p := refused(r, store.IdempotencyKey{})
 		p.body.retrial, p.index = nil, scratch.Index-1
 		return done{}, p
 	}
@@ -107,7 +108,7 @@ func (d done) preview(named bool, hint string) (answer, error) {
 		return answer{}, err
 	}
 	if blocked(d) {
-		p := newProblem(http.StatusConflict, string(fsm.BlockedContact), refusals[fsm.BlockedContact].title,
+		p := newProblem(http.StatusConflict, string(store.BlockedContact), refusals[store.BlockedContact].title,
 			"the contact is blocked, so its messages open no conversation and there is nothing to preview")
 		p.index = d.view.Index - 1
 		return answer{}, p
@@ -127,13 +128,13 @@ func (d done) preview(named bool, hint string) (answer, error) {
 }
 
 // tried renders the conversation that a dry run opened, with placeholder ids.
-func (d done) tried(action actionView, rec fsm.Record) previewView {
+func (d done) tried(action actionView, rec store.Record) previewView {
 	view := previewView{
 		Index: d.view.Index - 1, At: momentOf(d.view.NowMs), Conversation: *action.Conversation, Decision: *action.Decision,
 		Rules: runsOf(d.view), Explanation: explain.Preview(d.view, rec), Warnings: action.Warnings,
 	}
 	name := notReal
-	view.Conversation.ID, view.Conversation.Revision = fsm.ConversationID(name), 0
+	view.Conversation.ID, view.Conversation.Revision = store.ConversationID(name), 0
 	view.Decision.ID, view.Decision.Conversation = name, &name
 	if offer := view.Conversation.Assignment.Offer; offer != nil {
 		offer.ID, view.Decision.Offer = name, &name
@@ -157,14 +158,14 @@ type ruleRunView struct {
 }
 
 // runsOf returns the rule runs that the newest entry started.
-func runsOf(v *fsm.State) []ruleRunView {
+func runsOf(v *store.State) []ruleRunView {
 	runs := []ruleRunView{}
-	for rec := range v.Records.From(fsm.RecordID{Index: v.Index}) {
+	for rec := range v.Records.From(store.RecordID{Index: v.Index}) {
 		rule, _ := v.Rules.Get(rec.Rule)
 		switch rec.Event {
-		case fsm.RuleRan:
+		case store.RuleRan:
 			runs = append(runs, ruleRunView{orNull(rule.ID), rec.Edition, rec.Outcome})
-		case fsm.RuleWaits:
+		case store.RuleWaits:
 			runs = append(runs, ruleRunView{orNull(rule.ID), rec.Edition, "waits"})
 		default:
 		}
@@ -173,28 +174,28 @@ func runsOf(v *fsm.State) []ruleRunView {
 }
 
 // writerOfPreview returns the existing contact that a preview is about, or the zero value.
-func writerOfPreview(v *fsm.State, command fsm.OpenConversation) fsm.Contact {
+func writerOfPreview(v *store.State, command fsm.OpenConversation) store.Contact {
 	contact, known := v.Contacts.ByID(command.Contact)
 	if command.From != nil {
 		contact, known = v.Contacts.Writer(*command.From)
 	}
 	if !known {
-		return fsm.Contact{}
+		return store.Contact{}
 	}
 	return contact
 }
 
 // appended returns a hint if a message from the contact would go to an existing conversation,
 // because a preview always opens a new one.
-func appended(v *fsm.State, by fsm.Caller, to fsm.InboxID, contact fsm.Contact) string {
+func appended(v *store.State, by fsm.Caller, to store.InboxID, contact store.Contact) string {
 	inbox, _ := v.Inboxes.ByID(to)
 	latest, found := v.Conversations.LatestOf(contact.Handle, inbox.Handle)
 	switch {
 	case !found || !by.SeesConversation(v, latest):
 		return ""
-	case latest.Status == fsm.StatusOpen, latest.Status == fsm.StatusPending:
+	case latest.Status == store.StatusOpen, latest.Status == store.StatusPending:
 		return fmt.Sprintf("A message from contact %s would not open a new conversation. It would be added to conversation %s.", contact.ID, latest.ID)
-	case latest.Status == fsm.StatusSnoozed, v.NowMs-latest.ClosedMs <= fsm.ReopenWithinMs:
+	case latest.Status == store.StatusSnoozed, v.NowMs-latest.ClosedMs <= fsm.ReopenWithinMs:
 		return fmt.Sprintf("A message from contact %s would not open a new conversation. It would reopen conversation %s.", contact.ID, latest.ID)
 	default:
 		return ""

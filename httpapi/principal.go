@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/auth/secret"
 )
 
@@ -23,9 +24,9 @@ type Principal struct {
 	Name string // agent:mallory, system:anonymous, connector:twilio
 	Via  string // the credential: token:ID or owner; "asserted": unauthenticated; "": no actor was given
 
-	token   *fsm.Token   // the token presented, as last looked up; nil: none
-	session *fsm.Session // the session presented; token then has the same permissions
-	hash    fsm.SecretHash
+	token   *store.Token   // the token presented, as last looked up; nil: none
+	session *store.Session // the session presented; token then has the same permissions
+	hash    store.SecretHash
 	said    string // value of Rondo-Actor
 	asOf    uint64 // Raft index of the state in which it was last authorised
 	visit
@@ -89,7 +90,7 @@ func (a *api) identify(r *http.Request, rt *route) (Principal, error) {
 func (a *api) holder(p Principal, rt *route) (Principal, error) {
 	v, recalled := a.authState.known()
 	if id, ok := recalled[p.hash]; ok && rt.monitors() {
-		p.token, p.Via = &fsm.Token{ID: id, TokenScope: fsm.TokenScope{Role: fsm.RoleOperator}}, fsm.ViaToken(id)
+		p.token, p.Via = &store.Token{ID: id, TokenScope: store.TokenScope{Role: store.RoleOperator}}, store.ViaToken(id)
 		err := p.name(v)
 		return p, err
 	}
@@ -120,7 +121,7 @@ func (a *api) holder(p Principal, rt *route) (Principal, error) {
 	}
 	a.authState.noteUse(v, p)
 	if id, isAgent := strings.CutPrefix(p.Name, "agent:"); isAgent && v.Settings.Access {
-		if _, known := v.Agents.ByID(fsm.AgentID(id)); !known { // the agent may also be newer than the view
+		if _, known := v.Agents.ByID(store.AgentID(id)); !known { // the agent may also be newer than the view
 			v = a.authState.certain()
 		}
 	}
@@ -129,12 +130,12 @@ func (a *api) holder(p Principal, rt *route) (Principal, error) {
 }
 
 // name sets the principal's name from its token and the Rondo-Actor header.
-func (p *Principal) name(v *fsm.State) error {
+func (p *Principal) name(v *store.State) error {
 	token := p.token
 	switch {
 	case token.Agent != 0:
 		p.Name = "agent:" + string(v.Agents.IDOf(token.Agent))
-	case token.Role == fsm.RoleConnector:
+	case token.Role == store.RoleConnector:
 		p.Name = "connector:" + string(token.ID)
 	default:
 		p.Name = "system:" + string(token.ID)
@@ -149,15 +150,15 @@ func (p *Principal) name(v *fsm.State) error {
 }
 
 // shows looks up the token or session for the presented secret.
-func (p *Principal) shows(v *fsm.State) bool {
+func (p *Principal) shows(v *store.State) bool {
 	if token, ok := v.Tokens.BySecret(p.hash); ok {
-		p.token, p.Via = &token, fsm.ViaToken(token.ID)
+		p.token, p.Via = &token, store.ViaToken(token.ID)
 		return true
 	}
 	session, ok := v.Sessions.BySecret(p.hash)
 	if ok {
 		p.session, p.Via = &session, fsm.ViaSession(p.hash)
-		token, _ := fsm.TokenVia(v, p.Via)
+		token, _ := store.TokenVia(v, p.Via)
 		p.token = &token
 	}
 	return ok
@@ -165,7 +166,7 @@ func (p *Principal) shows(v *fsm.State) bool {
 
 // signedIn returns the principal for a session cookie. It returns false if the session has
 // ended, because browsers keep sending stale cookies.
-func signedIn(a *api, r *http.Request, v *fsm.State, p Principal, cookie string, rt *route) (Principal, bool, error) {
+func signedIn(a *api, r *http.Request, v *store.State, p Principal, cookie string, rt *route) (Principal, bool, error) {
 	p.hash = secret.Hash(cookie)
 	if _, known := v.Sessions.BySecret(p.hash); !known {
 		if a.rates.wrongToken(p.address) != nil {
@@ -185,12 +186,12 @@ func signedIn(a *api, r *http.Request, v *fsm.State, p Principal, cookie string,
 
 // authorize rejects a route whose permission the principal lacks. Apply checks each command
 // again, against the state at that point of the log.
-func (p Principal) authorize(v *fsm.State, rt *route) error {
+func (p Principal) authorize(v *store.State, rt *route) error {
 	switch right := rt.right(); {
 	case !v.Settings.Access || p.Via == fsm.ViaOwner:
 	case p.token != nil:
 		if r := fsm.PermittedRight(v, p.Name, *p.token, right.Right); r != nil {
-			return refused(r, fsm.IdempotencyKey{})
+			return refused(r, store.IdempotencyKey{})
 		}
 	case !right.OfStrangers():
 		return notSignedIn("access control has started; send the request again with a token")
@@ -203,7 +204,7 @@ func (p Principal) authorize(v *fsm.State, rt *route) error {
 //
 // Invariant: a principal is never checked against a state older than the one that admitted it,
 // in which a new token would look revoked.
-func (p *Principal) reauthorize(v *fsm.State, rt *route) error {
+func (p *Principal) reauthorize(v *store.State, rt *route) error {
 	if v.Index <= p.asOf {
 		return nil
 	}
@@ -223,7 +224,7 @@ func (p *Principal) reauthorize(v *fsm.State, rt *route) error {
 }
 
 // caller returns what the principal may see and do in a state.
-func (p Principal) caller(v *fsm.State) fsm.Caller { return fsm.NewCaller(v, p.Name, p.token) }
+func (p Principal) caller(v *store.State) fsm.Caller { return fsm.NewCaller(v, p.Name, p.token) }
 
 // proven reports whether the caller is authenticated.
 func (p Principal) proven() bool { return p.token != nil || p.Via == fsm.ViaOwner }
@@ -266,7 +267,7 @@ func secretOf(r *http.Request, controlled bool) (string, error) {
 
 // isID reports whether s is a syntactically valid agent id.
 func isID(s string) bool {
-	if s == "" || len(s) > fsm.MaxIDBytes {
+	if s == "" || len(s) > store.MaxIDBytes {
 		return false
 	}
 	for i := range len(s) {
@@ -280,11 +281,11 @@ func isID(s string) bool {
 }
 
 func notSignedIn(detail string) *problem {
-	return newProblem(http.StatusUnauthorized, string(fsm.NotSignedIn), refusals[fsm.NotSignedIn].title, detail)
+	return newProblem(http.StatusUnauthorized, string(store.NotSignedIn), refusals[store.NotSignedIn].title, detail)
 }
 
 func forbidden(detail string) *problem {
-	return newProblem(http.StatusForbidden, string(fsm.NotPermitted), refusals[fsm.NotPermitted].title, detail)
+	return newProblem(http.StatusForbidden, string(store.NotPermitted), refusals[store.NotPermitted].title, detail)
 }
 
 func outOfTouch(age time.Duration) *problem {

@@ -6,7 +6,7 @@ import (
 	"net/http"
 	"time"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // A problem is an error response (RFC 9457). Handlers return it as their error, and serve.go
@@ -52,14 +52,14 @@ func (b problemBody) MarshalJSON() ([]byte, error) {
 
 // A contest is the details of a conflict.
 type contest struct {
-	Assignee fsm.AgentID `json:"assignee,omitempty"`   // The conversation's current assignee.
-	Decision string      `json:"decision,omitempty"`   // The decision that made the current assignment.
-	Differs  []string    `json:"differs,omitempty"`    // With `id_taken`, the fields that differ.
-	Revision uint64      `json:"revision,omitempty"`   // The resource's current revision.
-	Since    moment      `json:"since,omitzero"`       // When the conflicting state began.
-	By       string      `json:"decided_by,omitempty"` // With `decided_by_person`, the person who decided.
+	Assignee store.AgentID `json:"assignee,omitempty"`   // The conversation's current assignee.
+	Decision string        `json:"decision,omitempty"`   // The decision that made the current assignment.
+	Differs  []string      `json:"differs,omitempty"`    // With `id_taken`, the fields that differ.
+	Revision uint64        `json:"revision,omitempty"`   // The resource's current revision.
+	Since    moment        `json:"since,omitzero"`       // When the conflicting state began.
+	By       string        `json:"decided_by,omitempty"` // With `decided_by_person`, the person who decided.
 
-	Contact fsm.ContactID `json:"contact,omitempty"` // With `merged`, the id of the surviving contact.
+	Contact store.ContactID `json:"contact,omitempty"` // With `merged`, the id of the surviving contact.
 }
 
 // A retrial is the outcome of a failed request, and how to retry it or look it up.
@@ -107,7 +107,7 @@ func invalid(fieldErrors ...fieldError) *problem {
 		}
 		detail += f.String()
 	}
-	p := newProblem(http.StatusBadRequest, string(fsm.Invalid), refusals[fsm.Invalid].title, detail)
+	p := newProblem(http.StatusBadRequest, string(store.Invalid), refusals[store.Invalid].title, detail)
 	p.body.Errors = fieldErrors
 	return p
 }

@@ -1,12 +1,15 @@
 package httpapi
 
-import "github.com/rondohq/rondo/fsm"
+import (
+	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
+)
 
 var purgeRoutes = []route{
 	{writes, "POST", "/v1/cluster/purge", "cluster.write", nil, does[fsm.RequestPurge](requestedPurge), doc{
 		id: "purgeDisks", summary: "Purge deleted data from disk", tag: "cluster",
 		about:    "Each node takes two snapshots, deletes the older snapshots and the log before them, and overwrites the freed space in its files. A node that is down does so when it returns. The response does not wait: a node has finished when its `purged.index` in `GET /v1/cluster/nodes` has reached `index`. Without a request, nodes purge within `raft.purge_days`.",
-		refusals: []fsm.Reason{fsm.NotPermitted, fsm.UpgradeUnfinished},
+		refusals: []store.Reason{store.NotPermitted, store.UpgradeUnfinished},
 		call:     "/v1/cluster/purge",
 	}},
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/input/address"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/leaderloop"
 )
 
@@ -75,21 +76,21 @@ func (r *reader) look(ctx context.Context) (rest time.Duration) {
 
 // passOf returns the current or next pass, and whether it is due. A pass started by a newer
 // version is left to that version.
-func passOf(v *fsm.State) (pass fsm.AddressPass, due bool) {
+func passOf(v *store.State) (pass store.AddressPass, due bool) {
 	pass = v.AddressPass
 	region := v.Settings.Numbering.Region
 	switch {
 	case v.Semantics < normalSemantics || pass.Rules > address.Version:
 		return pass, false
 	case pass.Rules == 0 || pass.Done && (pass.Rules < address.Version || pass.Region != region):
-		return fsm.AddressPass{Rules: address.Version, Region: region, Before: pass.Region}, true
+		return store.AddressPass{Rules: address.Version, Region: region, Before: pass.Region}, true
 	default:
 		return pass, !pass.Done
 	}
 }
 
 // readSome normalises addresses until the deadline, or until the command is full.
-func readSome(v *fsm.State, pass fsm.AddressPass, until time.Time) fsm.ReadAddresses {
+func readSome(v *store.State, pass store.AddressPass, until time.Time) fsm.ReadAddresses {
 	command := fsm.ReadAddresses{Rules: pass.Rules, Region: pass.Region, From: pass.Next, Next: pass.Next, Done: true}
 	looked, bytes := 0, 0
 	for row := range v.Contacts.From(pass.Next) {
@@ -112,7 +113,7 @@ func readSome(v *fsm.State, pass fsm.AddressPass, until time.Time) fsm.ReadAddre
 }
 
 // readAgain returns the normal forms of a contact's addresses, and whether any has changed.
-func readAgain(v *fsm.State, row fsm.Contact, pass fsm.AddressPass) (read fsm.ContactReadings, other bool) {
+func readAgain(v *store.State, row store.Contact, pass store.AddressPass) (read fsm.ContactReadings, other bool) {
 	read = fsm.ContactReadings{Contact: row.Handle, Revision: row.Revision}
 	for i, written := range row.Addresses {
 		known := row.Normal(i)
@@ -128,7 +129,7 @@ func readAgain(v *fsm.State, row fsm.Contact, pass fsm.AddressPass) (read fsm.Co
 
 // readingWhereItWrote returns the parsing rules for a contact created by a message. They depend
 // on its inbox, because digits may be a channel id.
-func readingWhereItWrote(v *fsm.State, row fsm.Contact, pass fsm.AddressPass) address.Reading {
+func readingWhereItWrote(v *store.State, row store.Contact, pass store.AddressPass) address.Reading {
 	for handle := range v.Conversations.InboxesOf(row.Handle) {
 		if inbox, there := v.Inboxes.Get(handle); there {
 			return readingIn(inbox, pass.Region)

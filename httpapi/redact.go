@@ -8,6 +8,7 @@ import (
 	"sync"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // Every JSON response passes through respond, which removes what the caller may not see. It goes by
@@ -45,7 +46,7 @@ func respond(a *api, c *call) (answer, error) {
 	case c.route.changes(): // it was committed, and must not look rejected
 		body = struct{}{}
 	default:
-		return answer{}, newProblem(http.StatusNotFound, string(fsm.NotFound), refusals[fsm.NotFound].title, "there is nothing at this path that you have access to")
+		return answer{}, newProblem(http.StatusNotFound, string(store.NotFound), refusals[store.NotFound].title, "there is nothing at this path that you have access to")
 	}
 	got.body = body
 	return got, nil
@@ -53,7 +54,7 @@ func respond(a *api, c *call) (answer, error) {
 
 // A redaction removes from one response what its caller may not see.
 type redaction struct {
-	view *fsm.State
+	view *store.State
 	by   fsm.Caller
 
 	allConversations bool // none is hidden
@@ -67,7 +68,7 @@ func (r *redaction) readsContacts() bool { return r.by.Lacks("contacts.read") ==
 
 func (v *contactView) redact(r *redaction) {
 	if !r.readsContacts() {
-		*v = contactView{ID: v.ID, Addresses: []string{}, Followers: []string{}, contactTraits: viewTraits(fsm.Contact{}), Warnings: v.Warnings}
+		*v = contactView{ID: v.ID, Addresses: []string{}, Followers: []string{}, contactTraits: viewTraits(store.Contact{}), Warnings: v.Warnings}
 	}
 }
 
@@ -85,7 +86,7 @@ func (v *ruleAnswerView) redact(r *redaction) {
 func (r *redaction) keep(v reflect.Value) bool {
 	switch v.Kind() {
 	case reflect.String:
-		return v.Type() != of[fsm.ConversationID]() || r.seesConversation(v.String())
+		return v.Type() != of[store.ConversationID]() || r.seesConversation(v.String())
 	case reflect.Interface:
 		if v.IsNil() || v.Elem().IsZero() || !redactionPlanOf(v.Elem().Type()).sensitive {
 			return true
@@ -171,7 +172,7 @@ func (r *redaction) seesConversation(id string) bool {
 	if r.allConversations || r.preview && id == notReal {
 		return true
 	}
-	row, known := fsm.EverConversationByID(r.view, fsm.ConversationID(id))
+	row, known := fsm.EverConversationByID(r.view, store.ConversationID(id))
 	return !known || r.by.SeesConversation(r.view, row)
 }
 
@@ -211,9 +212,9 @@ func newRedactionPlan(t reflect.Type) *redactionPlan {
 	}
 	for _, f := range encodedFields(t) {
 		switch topic := topicOf(f); {
-		case topic == fsm.NounConversation:
+		case topic == store.NounConversation:
 			plan.conversation = f.Index
-		case topic == fsm.NounContact:
+		case topic == store.NounContact:
 			plan.contact = f.Index
 		case isSensitive(f.Type, map[reflect.Type]bool{}):
 			plan.inner = append(plan.inner, f.Index)
@@ -236,10 +237,10 @@ func isSensitive(t reflect.Type, seen map[reflect.Type]bool) bool {
 		return isSensitive(t.Key(), seen) || isSensitive(t.Elem(), seen)
 	case reflect.Struct:
 		return reflect.PointerTo(t).Implements(of[redactor]()) || slices.ContainsFunc(encodedFields(t), func(f reflect.StructField) bool {
-			return topicOf(f) != fsm.NounNone || isSensitive(f.Type, seen)
+			return topicOf(f) != store.NounNone || isSensitive(f.Type, seen)
 		})
 	default:
-		return t.Kind() == reflect.Interface || t == of[fsm.ConversationID]()
+		return t.Kind() == reflect.Interface || t == of[store.ConversationID]()
 	}
 }
 
@@ -251,15 +252,15 @@ func encodedFields(t reflect.Type) []reflect.StructField {
 }
 
 // topicOf returns the noun whose id a field holds, if that says what its object is about.
-func topicOf(f reflect.StructField) fsm.Noun {
+func topicOf(f reflect.StructField) store.Noun {
 	name, _, _ := strings.Cut(f.Tag.Get("json"), ",")
 	text := f.Type.Kind() == reflect.String || f.Type.Kind() == reflect.Pointer && f.Type.Elem().Kind() == reflect.String
 	switch {
-	case text && (name == "conversation" || name == "id" && f.Type == of[fsm.ConversationID]()):
-		return fsm.NounConversation
+	case text && (name == "conversation" || name == "id" && f.Type == of[store.ConversationID]()):
+		return store.NounConversation
 	case text && name == "contact":
-		return fsm.NounContact
+		return store.NounContact
 	default:
-		return fsm.NounNone
+		return store.NounNone
 	}
 }

@@ -7,7 +7,7 @@ import (
 	"net/http"
 	"time"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // A refusal is the HTTP form of a rejection reason.
@@ -18,104 +18,104 @@ type refusal struct {
 }
 
 // refusals maps every reason of package fsm; a test fails if one is missing.
-var refusals = map[fsm.Reason]refusal{
-	fsm.Invalid: {http.StatusBadRequest, "Invalid request", 0},
+var refusals = map[store.Reason]refusal{
+	store.Invalid: {http.StatusBadRequest, "Invalid request", 0},
 
-	fsm.NotSignedIn: {http.StatusUnauthorized, "Not signed in", 0},
+	store.NotSignedIn: {http.StatusUnauthorized, "Not signed in", 0},
 
-	fsm.NotPermitted: {http.StatusForbidden, "Permission denied", 0},
-	fsm.NoAccess:     {http.StatusForbidden, "No access to the inbox", 0},
+	store.NotPermitted: {http.StatusForbidden, "Permission denied", 0},
+	store.NoAccess:     {http.StatusForbidden, "No access to the inbox", 0},
 
-	fsm.NotFound:   {http.StatusNotFound, "Not found", 0},
-	fsm.MergedAway: {http.StatusNotFound, "Contact was merged", 0},
+	store.NotFound:   {http.StatusNotFound, "Not found", 0},
+	store.MergedAway: {http.StatusNotFound, "Contact was merged", 0},
 
-	fsm.OfferEnded:         {http.StatusConflict, "Offer has ended", 0},
-	fsm.AlreadyAssigned:    {http.StatusConflict, "Already assigned", 0},
-	fsm.AssigneeChanged:    {http.StatusConflict, "Assignee has changed", 0},
-	fsm.IDTaken:            {http.StatusConflict, "Id already in use", 0},
-	fsm.AddressTaken:       {http.StatusConflict, "Address already in use", 0},
-	fsm.ConversationClosed: {http.StatusConflict, "Conversation is closed", 0},
-	fsm.AlreadyClosed:      {http.StatusConflict, "Already closed", 0},
-	fsm.AlreadyOpen:        {http.StatusConflict, "Already open", 0},
-	fsm.AlreadyWaiting:     {http.StatusConflict, "Already queued", 0},
-	fsm.NoRotation:         {http.StatusConflict, "No rotation configured", 0},
-	fsm.NodeRemoved:        {http.StatusConflict, "Node was removed", 0},
-	fsm.InUse:              {http.StatusConflict, "Resource in use", 0},
-	fsm.ThroughGroup:       {http.StatusConflict, "Member through a group", 0},
-	fsm.InboxRemoved:       {http.StatusConflict, "Inbox was deleted", 0},
-	fsm.LastEntry:          {http.StatusConflict, "Cannot remove the last entry", 0},
-	fsm.NoTurn:             {http.StatusConflict, "Decision used no turn", 0},
-	fsm.AlreadyRefunded:    {http.StatusConflict, "Turn already refunded", 0},
-	fsm.RefundTooLate:      {http.StatusConflict, "Too late to refund", 0},
-	fsm.NotAMember:         {http.StatusConflict, "No longer a team member", 0},
-	fsm.AlreadyOwned:       {http.StatusConflict, "Contact already has an owner", 0},
-	fsm.ErasedContact:      {http.StatusConflict, "Contact was erased", 0},
-	fsm.BlockedContact:     {http.StatusConflict, "Contact is blocked", 0},
-	fsm.AtCapacity:         {http.StatusConflict, "Agent is at capacity", 0},
-	fsm.NotForLeads:        {http.StatusConflict, "Not supported for leads", 0},
-	fsm.NotWorkable:        {http.StatusConflict, "Cannot be marked as worked", 0},
-	fsm.InAnotherTeam:      {http.StatusConflict, "Team has changed", 0},
-	fsm.DecisionChanged:    {http.StatusConflict, "Decision has changed", 0},
-	fsm.DecidedByPerson:    {http.StatusConflict, "Decided by a person", 0},
-	fsm.Superseded:         {http.StatusConflict, "Decision was superseded", 0},
-	fsm.UndoTooLate:        {http.StatusConflict, "Too late to undo", 0},
-	fsm.NothingToUndo:      {http.StatusConflict, "Nothing to undo", 0},
+	store.OfferEnded:         {http.StatusConflict, "Offer has ended", 0},
+	store.AlreadyAssigned:    {http.StatusConflict, "Already assigned", 0},
+	store.AssigneeChanged:    {http.StatusConflict, "Assignee has changed", 0},
+	store.IDTaken:            {http.StatusConflict, "Id already in use", 0},
+	store.AddressTaken:       {http.StatusConflict, "Address already in use", 0},
+	store.ConversationClosed: {http.StatusConflict, "Conversation is closed", 0},
+	store.AlreadyClosed:      {http.StatusConflict, "Already closed", 0},
+	store.AlreadyOpen:        {http.StatusConflict, "Already open", 0},
+	store.AlreadyWaiting:     {http.StatusConflict, "Already queued", 0},
+	store.NoRotation:         {http.StatusConflict, "No rotation configured", 0},
+	store.NodeRemoved:        {http.StatusConflict, "Node was removed", 0},
+	store.InUse:              {http.StatusConflict, "Resource in use", 0},
+	store.ThroughGroup:       {http.StatusConflict, "Member through a group", 0},
+	store.InboxRemoved:       {http.StatusConflict, "Inbox was deleted", 0},
+	store.LastEntry:          {http.StatusConflict, "Cannot remove the last entry", 0},
+	store.NoTurn:             {http.StatusConflict, "Decision used no turn", 0},
+	store.AlreadyRefunded:    {http.StatusConflict, "Turn already refunded", 0},
+	store.RefundTooLate:      {http.StatusConflict, "Too late to refund", 0},
+	store.NotAMember:         {http.StatusConflict, "No longer a team member", 0},
+	store.AlreadyOwned:       {http.StatusConflict, "Contact already has an owner", 0},
+	store.ErasedContact:      {http.StatusConflict, "Contact was erased", 0},
+	store.BlockedContact:     {http.StatusConflict, "Contact is blocked", 0},
+	store.AtCapacity:         {http.StatusConflict, "Agent is at capacity", 0},
+	store.NotForLeads:        {http.StatusConflict, "Not supported for leads", 0},
+	store.NotWorkable:        {http.StatusConflict, "Cannot be marked as worked", 0},
+	store.InAnotherTeam:      {http.StatusConflict, "Team has changed", 0},
+	store.DecisionChanged:    {http.StatusConflict, "Decision has changed", 0},
+	store.DecidedByPerson:    {http.StatusConflict, "Decided by a person", 0},
+	store.Superseded:         {http.StatusConflict, "Decision was superseded", 0},
+	store.UndoTooLate:        {http.StatusConflict, "Too late to undo", 0},
+	store.NothingToUndo:      {http.StatusConflict, "Nothing to undo", 0},
 
-	fsm.ConversationPending: {http.StatusConflict, "Conversation is pending", 0},
-	fsm.NotPending:          {http.StatusConflict, "Conversation is not pending", 0},
+	store.ConversationPending: {http.StatusConflict, "Conversation is pending", 0},
+	store.NotPending:          {http.StatusConflict, "Conversation is not pending", 0},
 
-	fsm.AlreadyStarted: {http.StatusConflict, "Access control is already on", 0},
-	fsm.NotStarted:     {http.StatusConflict, "Access control is off", 0},
-	fsm.LinkUsed:       {http.StatusConflict, "Link is no longer valid", 0},
+	store.AlreadyStarted: {http.StatusConflict, "Access control is already on", 0},
+	store.NotStarted:     {http.StatusConflict, "Access control is off", 0},
+	store.LinkUsed:       {http.StatusConflict, "Link is no longer valid", 0},
 
-	fsm.NotPublished: {http.StatusConflict, "Rule is not published", 0},
+	store.NotPublished: {http.StatusConflict, "Rule is not published", 0},
 
-	fsm.UpgradeUnfinished: {http.StatusConflict, "Upgrade not finished", 0},
+	store.UpgradeUnfinished: {http.StatusConflict, "Upgrade not finished", 0},
 
-	fsm.CallsPaused:  {http.StatusConflict, "Outgoing requests are paused", 0},
-	fsm.StillWaiting: {http.StatusConflict, "Delivery is still being retried", 0},
+	store.CallsPaused:  {http.StatusConflict, "Outgoing requests are paused", 0},
+	store.StillWaiting: {http.StatusConflict, "Delivery is still being retried", 0},
 
-	fsm.Outdated: {http.StatusServiceUnavailable, "Concurrent modification", time.Second},
+	store.Outdated: {http.StatusServiceUnavailable, "Concurrent modification", time.Second},
 
-	fsm.RevisionMismatch: {http.StatusPreconditionFailed, "Revision mismatch", 0},
+	store.RevisionMismatch: {http.StatusPreconditionFailed, "Revision mismatch", 0},
 
-	fsm.UnknownReference:  {http.StatusUnprocessableEntity, "Referenced resource not found", 0},
-	fsm.KeyReused:         {http.StatusUnprocessableEntity, "Idempotency key reused", 0},
-	fsm.CollationVersion:  {http.StatusUnprocessableEntity, "Collation version mismatch", 0},
-	fsm.TooManyTeams:      {http.StatusUnprocessableEntity, "Member of too many teams", 0},
-	fsm.TeamFull:          {http.StatusUnprocessableEntity, "Team is full", 0},
-	fsm.TooManyGroups:     {http.StatusUnprocessableEntity, "Member of too many groups", 0},
-	fsm.ListFull:          {http.StatusUnprocessableEntity, "List is full", 0},
-	fsm.FallbackCycle:     {http.StatusUnprocessableEntity, "Fallback cycle", 0},
-	fsm.TooManyTags:       {http.StatusUnprocessableEntity, "Too many tags", 0},
-	fsm.TooManyRules:      {http.StatusUnprocessableEntity, "Too many rules", 0},
-	fsm.UnknownRevision:   {http.StatusUnprocessableEntity, "Unknown revision", 0},
-	fsm.TooManyViews:      {http.StatusUnprocessableEntity, "Too many views", 0},
-	fsm.TooManyRefunds:    {http.StatusUnprocessableEntity, "Too many pending refunds", 0},
-	fsm.TooManyFollowers:  {http.StatusUnprocessableEntity, "Too many followers", 0},
-	fsm.TooManyWebhooks:   {http.StatusUnprocessableEntity, "Too many webhooks", 0},
-	fsm.TooManyTokens:     {http.StatusUnprocessableEntity, "Too many tokens", 0},
-	fsm.TooManyConnectors: {http.StatusUnprocessableEntity, "Too many connectors", 0},
-	fsm.LimitReached:      {http.StatusUnprocessableEntity, "Limit reached", 0},
-	fsm.TooManySchedules:  {http.StatusUnprocessableEntity, "Too many schedules", 0},
+	store.UnknownReference:  {http.StatusUnprocessableEntity, "Referenced resource not found", 0},
+	store.KeyReused:         {http.StatusUnprocessableEntity, "Idempotency key reused", 0},
+	store.CollationVersion:  {http.StatusUnprocessableEntity, "Collation version mismatch", 0},
+	store.TooManyTeams:      {http.StatusUnprocessableEntity, "Member of too many teams", 0},
+	store.TeamFull:          {http.StatusUnprocessableEntity, "Team is full", 0},
+	store.TooManyGroups:     {http.StatusUnprocessableEntity, "Member of too many groups", 0},
+	store.ListFull:          {http.StatusUnprocessableEntity, "List is full", 0},
+	store.FallbackCycle:     {http.StatusUnprocessableEntity, "Fallback cycle", 0},
+	store.TooManyTags:       {http.StatusUnprocessableEntity, "Too many tags", 0},
+	store.TooManyRules:      {http.StatusUnprocessableEntity, "Too many rules", 0},
+	store.UnknownRevision:   {http.StatusUnprocessableEntity, "Unknown revision", 0},
+	store.TooManyViews:      {http.StatusUnprocessableEntity, "Too many views", 0},
+	store.TooManyRefunds:    {http.StatusUnprocessableEntity, "Too many pending refunds", 0},
+	store.TooManyFollowers:  {http.StatusUnprocessableEntity, "Too many followers", 0},
+	store.TooManyWebhooks:   {http.StatusUnprocessableEntity, "Too many webhooks", 0},
+	store.TooManyTokens:     {http.StatusUnprocessableEntity, "Too many tokens", 0},
+	store.TooManyConnectors: {http.StatusUnprocessableEntity, "Too many connectors", 0},
+	store.LimitReached:      {http.StatusUnprocessableEntity, "Limit reached", 0},
+	store.TooManySchedules:  {http.StatusUnprocessableEntity, "Too many schedules", 0},
 
-	fsm.TooManyTries: {http.StatusTooManyRequests, "Too many failed sign-in attempts", 30 * time.Second},
+	store.TooManyTries: {http.StatusTooManyRequests, "Too many failed sign-in attempts", 30 * time.Second},
 
-	fsm.TooManyKeys: {http.StatusTooManyRequests, "Idempotency key limit reached", time.Minute},
+	store.TooManyKeys: {http.StatusTooManyRequests, "Idempotency key limit reached", time.Minute},
 
-	fsm.Expired:      {http.StatusServiceUnavailable, "Request expired", time.Second},
-	fsm.OtherCluster: {http.StatusServiceUnavailable, "Wrong cluster", time.Second},
+	store.Expired:      {http.StatusServiceUnavailable, "Request expired", time.Second},
+	store.OtherCluster: {http.StatusServiceUnavailable, "Wrong cluster", time.Second},
 }
 
 // refused converts a rejection to a problem. An unknown reason from a newer version becomes a
 // 409, so that the client checks before it continues.
-func refused(r *fsm.Rejection, key fsm.IdempotencyKey) *problem {
+func refused(r *store.Rejection, key store.IdempotencyKey) *problem {
 	as, known := refusals[r.Reason]
 	if !known {
 		as = refusal{http.StatusConflict, "Request rejected", 0}
 	}
 	detail := r.Detail
-	if r.Reason == fsm.KeyReused && key.Source == fsm.KeyMessage {
+	if r.Reason == store.KeyReused && key.Source == store.KeyMessage {
 		detail = fmt.Sprintf("message %q was already received with different content; give each message a unique id", key.Text)
 	}
 	p := newProblem(as.status, string(r.Reason), as.title, detail)
@@ -217,7 +217,7 @@ func undecided(status int, code, detail string, c *call) *problem {
 		outcome = outcomeUnknown
 		detail += "; the request may or may not have been applied"
 		switch c.key.Source {
-		case fsm.KeyMessage:
+		case store.KeyMessage:
 			detail += ": send the same message again"
 		default:
 			detail += ": retry with Idempotency-Key " + c.key.Text

@@ -3,7 +3,7 @@ package httpapi
 import (
 	"time"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // Views are the API's JSON types. They use ids instead of handles, and null or [] instead of
@@ -38,15 +38,15 @@ func orNull[T ~string](s T) *string {
 
 // These functions map handles to ids. Handle 0 becomes null.
 
-func agentName(v *fsm.State, h fsm.AgentHandle) *string {
+func agentName(v *store.State, h store.AgentHandle) *string {
 	return orNull(v.Agents.IDOf(h))
 }
 
-func teamName(v *fsm.State, h fsm.TeamHandle) *string {
+func teamName(v *store.State, h store.TeamHandle) *string {
 	return orNull(v.Teams.IDOf(h))
 }
 
-func inboxName(v *fsm.State, h fsm.InboxHandle) *string {
+func inboxName(v *store.State, h store.InboxHandle) *string {
 	return orNull(v.Inboxes.IDOf(h))
 }
 

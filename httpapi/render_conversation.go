@@ -4,13 +4,14 @@ import (
 	"fmt"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // A conversationView is a customer conversation or lead, the unit of assignment.
 type conversationView struct {
-	ID      fsm.ConversationID `json:"id"`
-	Inbox   *string            `json:"inbox"`
-	Contact fsm.ContactID      `json:"contact"` // The contact's id.
+	ID      store.ConversationID `json:"id"`
+	Inbox   *string              `json:"inbox"`
+	Contact store.ContactID      `json:"contact"` // The contact's id.
 	conversationProgress
 	conversationContent
 	conversationLife
@@ -65,7 +66,7 @@ const (
 	kindLead         = "lead"
 )
 
-func viewLife(row fsm.Conversation) conversationLife {
+func viewLife(row store.Conversation) conversationLife {
 	kind := kindConversation
 	if row.Lead {
 		kind = kindLead
@@ -87,7 +88,7 @@ type assignmentView struct {
 	Asked []string `json:"asked"`
 }
 
-func viewConversation(v *fsm.State, row fsm.Conversation) conversationView {
+func viewConversation(v *store.State, row store.Conversation) conversationView {
 	attributes := make(map[string]string, len(row.Attributes))
 	for _, a := range row.Attributes {
 		attributes[a.Name] = a.Value
@@ -130,27 +131,27 @@ type receivedView struct {
 
 // viewAction renders the conversation and the decision that a command produced, and returns the
 // decision's record.
-func viewAction(d done) (actionView, fsm.Record, error) {
-	if d.Subject.Noun == fsm.NounContact { // blocked contact or automatic message
-		return actionView{Warnings: viewWarnings(d.Warnings)}, fsm.Record{}, nil
+func viewAction(d done) (actionView, store.Record, error) {
+	if d.Subject.Noun == store.NounContact { // blocked contact or automatic message
+		return actionView{Warnings: viewWarnings(d.Warnings)}, store.Record{}, nil
 	}
-	row, ok := d.view.Conversations.Get(fsm.ConversationHandle(d.Subject.Handle))
+	row, ok := d.view.Conversations.Get(store.ConversationHandle(d.Subject.Handle))
 	if !ok {
-		if left, ever := fsm.EverConversation(d.view, fsm.ConversationHandle(d.Subject.Handle)); ever {
-			return actionView{}, fsm.Record{}, refused(fsm.NoConversation(d.view, left.ID), fsm.IdempotencyKey{}) // replayed after the conversation was deleted
+		if left, ever := store.EverConversation(d.view, store.ConversationHandle(d.Subject.Handle)); ever {
+			return actionView{}, store.Record{}, refused(fsm.NoConversation(d.view, left.ID), store.IdempotencyKey{}) // replayed after the conversation was deleted
 		}
-		return actionView{}, fsm.Record{}, errLost(d.Subject)
+		return actionView{}, store.Record{}, errLost(d.Subject)
 	}
 	shown := viewConversation(d.view, row)
 	action := actionView{Conversation: &shown}
 	if d.Decision.IsZero() {
 		action.Warnings = viewWarnings(d.Warnings)
-		return action, fsm.Record{}, nil
+		return action, store.Record{}, nil
 	}
 	if !d.view.Forgotten.Last.IsZero() && d.Decision.Compare(d.view.Forgotten.Last) <= 0 {
 		action.Warnings = viewWarnings(d.Warnings, warningView{"decision_forgotten",
 			fmt.Sprintf("decision %s was made but is no longer retained", d.Decision)})
-		return action, fsm.Record{}, nil
+		return action, store.Record{}, nil
 	}
 	rec, ok := d.view.RecordOf(row, d.Decision)
 	if !ok || rec.Decision == nil {
@@ -159,7 +160,7 @@ func viewAction(d done) (actionView, fsm.Record, error) {
 	decision := viewDecision(d.view, rec)
 	action.Decision = &decision
 	for _, note := range rec.Decision.Notes {
-		if note == fsm.AssigneeAbsent {
+		if note == store.AssigneeAbsent {
 			assignee, _ := d.view.Agents.Get(rec.Decision.Assignee)
 			action.Warnings = append(action.Warnings, warningView{note.String(),
 				fmt.Sprintf("%q was assigned the conversation but is not available", assignee.ID)})

@@ -1,6 +1,6 @@
 package httpapi
 
-import "github.com/rondohq/rondo/fsm"
+import "github.com/rondohq/rondo/fsm/store"
 
 // A decisionView is an assignment decision: who got a conversation, if anyone, and why.
 type decisionView struct {
@@ -48,7 +48,7 @@ type missedView struct {
 	Failed string `json:"failed"`
 }
 
-func viewMissed(v *fsm.State, missed []fsm.Missed) []missedView {
+func viewMissed(v *store.State, missed []store.Missed) []missedView {
 	list := make([]missedView, 0, len(missed))
 	for _, m := range missed {
 		row, _ := v.Rules.Get(m.Rule)
@@ -81,7 +81,7 @@ type passedView struct {
 }
 
 // viewDecision renders the decision in rec.
-func viewDecision(v *fsm.State, rec fsm.Record) decisionView {
+func viewDecision(v *store.State, rec store.Record) decisionView {
 	d := rec.Decision
 	view := decisionView{
 		ID: rec.ID.String(), At: momentOf(rec.TimeMs), Actor: rec.Actor, Asserted: rec.Via == asserted,
@@ -105,7 +105,7 @@ func viewDecision(v *fsm.State, rec fsm.Record) decisionView {
 		},
 		Notes: make([]string, 0, len(d.Notes)),
 	}
-	if rec.Event == fsm.OfferMade {
+	if rec.Event == store.OfferMade {
 		view.OfferedTo = agentName(v, rec.Agent)
 	}
 	if d.RuleRevision != 0 {
@@ -123,10 +123,10 @@ func viewDecision(v *fsm.State, rec fsm.Record) decisionView {
 	return view
 }
 
-func conversationName(v *fsm.State, h fsm.ConversationHandle) *string {
+func conversationName(v *store.State, h store.ConversationHandle) *string {
 	if id := v.Conversations.IDOf(h); id != "" {
 		return orNull(id)
 	}
-	row, _ := fsm.EverConversation(v, h)
+	row, _ := store.EverConversation(v, h)
 	return orNull(row.ID)
 }

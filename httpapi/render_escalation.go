@@ -1,6 +1,9 @@
 package httpapi
 
-import "github.com/rondohq/rondo/fsm"
+import (
+	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
+)
 
 // An escalationView is an action that a team takes when a conversation waits too long.
 type escalationView struct {
@@ -67,12 +70,12 @@ type eventEscalation struct {
 	Outcome string `json:"outcome"`
 }
 
-func viewEscalations(v *fsm.State, steps []fsm.EscalationStep) []escalationView {
+func viewEscalations(v *store.State, steps []store.EscalationStep) []escalationView {
 	list := make([]escalationView, 0, len(steps))
 	for _, step := range steps {
 		view := escalationView{When: step.When.String(), AfterSeconds: step.AfterMs / 1000, Do: step.Do.String(),
 			Team: teamName(v, step.Team), Agent: agentName(v, step.Agent), OnlyFirst: step.OnlyFirst, Hours: fsm.ClockName(v, step.Clock)}
-		if step.Do == fsm.EscalatePriority {
+		if step.Do == store.EscalatePriority {
 			view.Priority = &step.Priority
 		}
 		list = append(list, view)
@@ -81,7 +84,7 @@ func viewEscalations(v *fsm.State, steps []fsm.EscalationStep) []escalationView 
 }
 
 // viewEscalated returns nil if no step has run and none is due.
-func viewEscalated(v *fsm.State, row fsm.Conversation) *escalatedView {
+func viewEscalated(v *store.State, row store.Conversation) *escalatedView {
 	if row.Escalated == nil {
 		return nil
 	}
@@ -99,8 +102,8 @@ func viewEscalated(v *fsm.State, row fsm.Conversation) *escalatedView {
 	return &view
 }
 
-func viewEventEscalation(rec fsm.Record) *eventEscalation {
-	if rec.Event != fsm.ConversationEscalated {
+func viewEventEscalation(rec store.Record) *eventEscalation {
+	if rec.Event != store.ConversationEscalated {
 		return nil
 	}
 	return &eventEscalation{rec.Escalation, rec.Outcome}

@@ -1,6 +1,6 @@
 package httpapi
 
-import "github.com/rondohq/rondo/fsm"
+import "github.com/rondohq/rondo/fsm/store"
 
 // A limitsView is an agent's capacity limits.
 type limitsView struct {
@@ -49,7 +49,7 @@ type teamMemberView struct {
 	Weight uint32 `json:"weight"`
 }
 
-func viewLimits(l fsm.Limits) limitsView { return limitsView{limitOrNull(l.Open), l.BindsPeople} }
+func viewLimits(l store.Limits) limitsView { return limitsView{limitOrNull(l.Open), l.BindsPeople} }
 
 func limitOrNull(n uint32) *uint32 {
 	if n == 0 {
@@ -58,7 +58,7 @@ func limitOrNull(n uint32) *uint32 {
 	return &n
 }
 
-func viewCapacity(v *fsm.State, c fsm.Capacity) capacityView {
+func viewCapacity(v *store.State, c store.Capacity) capacityView {
 	view := capacityView{Open: limitOrNull(c.Open), Agents: map[string]uint32{}}
 	for _, l := range c.Agents {
 		if name := agentName(v, l.Agent); name != nil {
@@ -68,10 +68,10 @@ func viewCapacity(v *fsm.State, c fsm.Capacity) capacityView {
 	return view
 }
 
-func viewTeamLimits(v *fsm.State, row fsm.Team) teamLimits {
+func viewTeamLimits(v *store.State, row store.Team) teamLimits {
 	view := teamLimits{Capacity: viewCapacity(v, row.Capacity), WrapUpSeconds: row.WrapUpMs / 1000}
 	if r := row.Rate; r.Limits() {
-		view.Rate = &rateView{r.Limit, r.WindowMs / 1000, r.Period.String(), viewCapacity(v, fsm.Capacity{Agents: r.Agents}).Agents}
+		view.Rate = &rateView{r.Limit, r.WindowMs / 1000, r.Period.String(), viewCapacity(v, store.Capacity{Agents: r.Agents}).Agents}
 	}
 	if row.Zone != nil {
 		view.TimeZone = &row.Zone.Name
@@ -79,7 +79,7 @@ func viewTeamLimits(v *fsm.State, row fsm.Team) teamLimits {
 	return view
 }
 
-func viewTeamMembers(v *fsm.State, row fsm.Team, roster fsm.Roster) []teamMemberView {
+func viewTeamMembers(v *store.State, row store.Team, roster store.Roster) []teamMemberView {
 	list := make([]teamMemberView, 0, len(roster))
 	for i, p := range viewRoster(v, roster) {
 		list = append(list, teamMemberView{p.Agent, p.Group, row.WeightOf(roster[i])})

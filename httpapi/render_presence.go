@@ -1,6 +1,9 @@
 package httpapi
 
-import "github.com/rondohq/rondo/fsm"
+import (
+	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
+)
 
 // A presenceView is an agent's availability. It applies to all their teams.
 type presenceView struct {
@@ -18,7 +21,7 @@ type presenceView struct {
 	// When the agent's wrap-up time ends; null unless the agent is in wrap-up.
 	WrapUpUntil moment `json:"wrap_up_until"`
 
-	of fsm.AgentHandle
+	of store.AgentHandle
 }
 
 func (p *presenceView) redact(r *redaction) {
@@ -52,7 +55,7 @@ type planView struct {
 	Deputy       *string `json:"deputy"`        // The deputy for that period.
 }
 
-func viewPresence(v *fsm.State, row fsm.Agent) presenceView {
+func viewPresence(v *store.State, row store.Agent) presenceView {
 	p := row.Presence
 	view := presenceView{
 		Status: p.Status.String(), Reason: orNull(p.Reason), Since: momentOf(p.SinceMs), By: p.By, Until: momentOf(p.UntilMs),
@@ -85,7 +88,7 @@ type presenceSpan struct {
 	By        string  `json:"by"`         // The actor who set the status; `system:timer` for a scheduled change.
 	PlannedBy *string `json:"planned_by"` // The actor who scheduled the change.
 
-	of fsm.AgentHandle
+	of store.AgentHandle
 }
 
 func (p *presenceSpan) redact(r *redaction) {
@@ -96,7 +99,7 @@ func (p *presenceSpan) redact(r *redaction) {
 
 // A pastPresence is a presence record and the time its period ended, or 0 if it is current.
 type pastPresence struct {
-	fsm.Record
+	store.Record
 	toMs int64
 }
 

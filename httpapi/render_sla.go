@@ -1,6 +1,9 @@
 package httpapi
 
-import "github.com/rondohq/rondo/fsm"
+import (
+	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
+)
 
 // A serviceLevelView is a target for the first reply, such as "80% within 120 seconds".
 type serviceLevelView struct {
@@ -10,8 +13,8 @@ type serviceLevelView struct {
 	Hours string `json:"hours"`
 }
 
-func viewServiceLevel(v *fsm.State, target fsm.ServiceLevel) *serviceLevelView {
-	if target == (fsm.ServiceLevel{}) {
+func viewServiceLevel(v *store.State, target store.ServiceLevel) *serviceLevelView {
+	if target == (store.ServiceLevel{}) {
 		return nil
 	}
 	return &serviceLevelView{target.Percent, target.WithinMs / 1000, fsm.ClockName(v, target.Clock)}
@@ -41,13 +44,13 @@ type deadlineView struct {
 	EndedAt moment `json:"ended_at"`
 }
 
-func viewWait(v *fsm.State, row *fsm.Conversation) (wait conversationWait) {
+func viewWait(v *store.State, row *store.Conversation) (wait conversationWait) {
 	if r := row.Response; r.DueMs != 0 {
 		wait.ServiceLevel = &deadlineView{momentOf(r.DueMs), r.Breached, momentOf(r.EndedMs)}
 	}
-	if position := fsm.QueuePosition(v, row); position > 0 {
+	if position := store.QueuePosition(v, row); position > 0 {
 		wait.QueuePosition = new(position)
-		if ms, known := fsm.EstimatedWaitMs(v, row.Assignment.Team, position); known {
+		if ms, known := store.EstimatedWaitMs(v, row.Assignment.Team, position); known {
 			wait.EstimatedWaitSeconds = new((ms + 999) / 1000)
 		}
 	}

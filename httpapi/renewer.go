@@ -10,6 +10,7 @@ import (
 	"github.com/hashicorp/go-hclog"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 const (
@@ -34,7 +35,7 @@ type renewer struct {
 	sooner   chan struct{} // signals that a lease period has changed
 
 	mu      sync.Mutex
-	held    map[fsm.AgentID]*holding
+	held    map[store.AgentID]*holding
 	running bool
 	renewed time.Time // time of the last renewal
 }
@@ -48,12 +49,12 @@ type holding struct {
 
 func newRenewer(o Options) *renewer {
 	return &renewer{cluster: o.Cluster, log: o.Logger, stopping: o.Stopping, timeout: o.Timeout,
-		sooner: make(chan struct{}, 1), held: map[fsm.AgentID]*holding{}}
+		sooner: make(chan struct{}, 1), held: map[store.AgentID]*holding{}}
 }
 
 // note buffers a heartbeat, and returns false if maxHeld is reached. It is safe for concurrent
 // use.
-func (r *renewer) note(id fsm.AgentID, period time.Duration) bool {
+func (r *renewer) note(id store.AgentID, period time.Duration) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	h := r.held[id]
@@ -128,7 +129,7 @@ func (r *renewer) wait(retry bool) (wait time.Duration, ok bool) {
 // succeeded. On failure they stay fresh.
 func (r *renewer) renewAll() bool {
 	r.mu.Lock()
-	var list []fsm.AgentID
+	var list []store.AgentID
 	for id, h := range r.held {
 		if h.fresh {
 			list = append(list, id)
@@ -151,7 +152,7 @@ func (r *renewer) renewAll() bool {
 	return true
 }
 
-func (r *renewer) again(list []fsm.AgentID) {
+func (r *renewer) again(list []store.AgentID) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for _, id := range list {
@@ -166,13 +167,13 @@ const renewerName = "system:heartbeat"
 
 // renew proposes the renewal of the agents' leases. It returns an index that includes the
 // renewal, or 0 if it failed or the outcome is unknown.
-func (r *renewer) renew(ctx context.Context, agents []fsm.AgentID, by Principal) uint64 {
+func (r *renewer) renew(ctx context.Context, agents []store.AgentID, by Principal) uint64 {
 	key, err := uuid.NewV7()
 	if err != nil {
 		r.log.Warn("cannot renew presence leases", "error", err)
 		return 0
 	}
-	item := fsm.NewItem(fsm.RenewPresence{Agents: agents}, by.Name, by.Via, fsm.IdempotencyKey{Source: fsm.KeyMinted, Text: mintedPrefix + key.String()})
+	item := fsm.NewItem(fsm.RenewPresence{Agents: agents}, by.Name, by.Via, store.IdempotencyKey{Source: store.KeyMinted, Text: mintedPrefix + key.String()})
 	out, index, err := r.cluster.Propose(ctx, item)
 	if err == nil && out.Rejection != nil {
 		err = out.Rejection

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/rotation"
 )
 
@@ -22,9 +23,9 @@ type flaky struct {
 	renewal atomic.Int64 // commands that renewed
 }
 
-func (f *flaky) Propose(ctx context.Context, it fsm.Item) (fsm.Outcome, uint64, error) {
+func (f *flaky) Propose(ctx context.Context, it fsm.Item) (store.Outcome, uint64, error) {
 	if f.down.Load() {
-		return fsm.Outcome{}, 0, trouble{"no_leader", outcomeRejected, time.Second}
+		return store.Outcome{}, 0, trouble{"no_leader", outcomeRejected, time.Second}
 	}
 	if it.Kind.Name() == "presence.renew" {
 		f.renewal.Add(1)
@@ -88,7 +89,7 @@ func (x *callCentre) pass(seconds int) {
 func (x *callCentre) gone() (list []string) {
 	v := x.cluster.View(0)
 	for _, id := range x.agents {
-		if row, _ := v.Agents.ByID(fsm.AgentID(id)); row.Presence.Status != rotation.StatusAvailable {
+		if row, _ := v.Agents.ByID(store.AgentID(id)); row.Presence.Status != rotation.StatusAvailable {
 			list = append(list, id)
 		}
 	}
@@ -177,7 +178,7 @@ func TestTooManyHeld(t *testing.T) {
 		r := newRenewer(Options{Cluster: x.cluster, Stopping: t.Context()})
 		r.running = true // nobody is to forget them
 		for i := range maxHeld {
-			if !r.note(fsm.AgentID(fmt.Sprint(i)), time.Hour) {
+			if !r.note(store.AgentID(fmt.Sprint(i)), time.Hour) {
 				t.Fatalf("the %d. was not held", i)
 			}
 		}

@@ -1,6 +1,9 @@
 package httpapi
 
-import "github.com/rondohq/rondo/fsm"
+import (
+	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
+)
 
 var reportSettingsRoutes = []route{
 	{reads, "GET", "/v1/reports/settings", "reports.read", nil, shows[reportSettingsView](getReportSettings), doc{
@@ -10,7 +13,7 @@ var reportSettingsRoutes = []route{
 	{writes, "PUT", "/v1/reports/settings", "cluster.write", nil, does[fsm.PutReportSettings](changedReportSettings), doc{
 		id: "putReportSettings", summary: "Set the report settings", answers: okOrCreated,
 		about:    "With `per_agent` off, no report lists figures for individual agents, for any role. The event history is unchanged.",
-		refusals: []fsm.Reason{fsm.NotPermitted, fsm.UpgradeUnfinished},
+		refusals: []store.Reason{store.NotPermitted, store.UpgradeUnfinished},
 		call:     "/v1/reports/settings", sent: `{"per_agent":true}`,
 	}},
 }
@@ -23,7 +26,7 @@ type reportSettingsView struct {
 
 func (v reportSettingsView) version() uint64 { return v.Revision }
 
-func viewReportSettings(v *fsm.State) reportSettingsView {
+func viewReportSettings(v *store.State) reportSettingsView {
 	return reportSettingsView{!v.Settings.Reports.HideAgents, v.Settings.Reports.Revision}
 }
 

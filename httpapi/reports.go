@@ -8,10 +8,10 @@ import (
 	"strings"
 	"time"
 
-	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/input/filter"
 	"github.com/rondohq/rondo/fsm/input/hours"
 	"github.com/rondohq/rondo/fsm/query/report"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 var reportRoutes = []route{
@@ -69,11 +69,11 @@ type reportPeriod struct {
 
 // An askedReport is a parsed report request and the state to compute it from.
 type askedReport struct {
-	view  *fsm.State
+	view  *store.State
 	about report.Period
 	zone  *time.Location
 	shown reportPeriod
-	teams fsm.AnyOf[fsm.TeamHandle] // the teams that were asked for and that the caller may see
+	teams store.AnyOf[store.TeamHandle] // the teams that were asked for and that the caller may see
 	nowMs int64
 }
 
@@ -100,7 +100,7 @@ func reportOf(a *api, c *call) (r askedReport, err error) {
 		return r, err
 	}
 	r.teams, r.nowMs = where.Team, currentMs(a.cluster, r.view)
-	r.about.Counts = func(inbox fsm.InboxHandle, team fsm.TeamHandle) bool {
+	r.about.Counts = func(inbox store.InboxHandle, team store.TeamHandle) bool {
 		return where.Inbox.Has(inbox) && where.Team.Has(team)
 	}
 	if r.zone, err = reportZone(c, r.view, where); err != nil {
@@ -136,7 +136,7 @@ func (r askedReport) periodOf(fromMs, toMs int64) reportPeriod {
 type virtualClock interface{ Now() time.Time }
 
 // currentMs returns the end of ongoing waits. The state's own clock stands still between entries.
-func currentMs(cluster Cluster, v *fsm.State) int64 {
+func currentMs(cluster Cluster, v *store.State) int64 {
 	now := time.Now
 	if virtual, ok := cluster.(virtualClock); ok {
 		now = virtual.Now
@@ -145,7 +145,7 @@ func currentMs(cluster Cluster, v *fsm.State) int64 {
 }
 
 // reportZone returns the requested time zone, or else the default.
-func reportZone(c *call, v *fsm.State, where fsm.Where) (*time.Location, error) {
+func reportZone(c *call, v *store.State, where store.Where) (*time.Location, error) {
 	if name, given := c.query["zone"]; given {
 		zone, err := hours.Load(name)
 		if err != nil {
@@ -158,7 +158,7 @@ func reportZone(c *call, v *fsm.State, where fsm.Where) (*time.Location, error) 
 
 // defaultZone returns the zone that the matching inboxes share, or else UTC. An inbox without office
 // hours has the zone of its team.
-func defaultZone(v *fsm.State, where fsm.Where) *time.Location {
+func defaultZone(v *store.State, where store.Where) *time.Location {
 	name := ""
 	for inbox := range v.Inboxes.All() {
 		schedule, _ := v.Schedules.Get(inbox.Rules.Hours)
@@ -200,7 +200,7 @@ func (q query) dayOrTime(name string, now time.Time, later int) (int64, error) {
 type tabular interface{ table() report.Table }
 
 // showReport responds with a report, as JSON or CSV.
-func showReport(c *call, v *fsm.State, name string, view tabular) (answer, error) {
+func showReport(c *call, v *store.State, name string, view tabular) (answer, error) {
 	asked, given := c.query["format"]
 	if given && asked != "csv" || !given && !strings.Contains(c.request.Header.Get("Accept"), contentCSV) {
 		return show(v, view)

@@ -5,8 +5,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/query/report"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // An overviewReport is the current state of every team.
@@ -59,7 +59,7 @@ func getOverviewReport(a *api, c *call) (answer, error) {
 
 // overviewOf computes the overview for the report and the metrics. It also returns today's service
 // level of each inbox.
-func overviewOf(a *api, r askedReport) (overviewReport, map[fsm.InboxHandle]report.Level) {
+func overviewOf(a *api, r askedReport) (overviewReport, map[store.InboxHandle]report.Level) {
 	year, month, day := time.UnixMilli(r.nowMs).In(r.zone).Date()
 	r.about.FromMs, r.about.ToMs = time.Date(year, month, day, 0, 0, 0, 0, r.zone).UnixMilli(), math.MaxInt64
 	o := a.ledger.Overview(r.view, r.teams, r.about, r.nowMs)

@@ -14,8 +14,8 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/input/hours"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // TestReportsAgreeWithTheEvents plays random days at a help desk. Every figure of the waiting
@@ -65,7 +65,7 @@ func TestReportsAgreeWithTheEvents(t *testing.T) {
 func setUpHelpDesk(t *testing.T, h http.Handler, seed uint64, workingHours bool) {
 	t.Helper()
 	setUp(t, h)
-	level := func(inbox fsm.InboxID) string {
+	level := func(inbox store.InboxID) string {
 		target := targetOf(inbox)
 		if !workingHours {
 			target.hours = "always"
@@ -120,7 +120,7 @@ func playStep(h http.Handler, m *machine, random *rand.Rand, i int) {
 	case n < 54:
 		do(h, "POST", recent+"/messages", fmt.Sprintf(`{"id":"M%d","direction":"outbound","automatic":%t}`, i, n == 53), actorHeader, "agent:"+one(agent, agent, agent, "bot"))
 	case n < 58:
-		if row, _ := m.state.Conversations.ByID(fsm.ConversationID(strings.TrimPrefix(recent, "/v1/conversations/"))); row.Status != fsm.StatusClosed {
+		if row, _ := m.state.Conversations.ByID(store.ConversationID(strings.TrimPrefix(recent, "/v1/conversations/"))); row.Status != store.StatusClosed {
 			do(h, "POST", recent+"/messages", fmt.Sprintf(`{"id":"M%d","direction":"outbound"}`, i))
 		}
 	case n < 80:
@@ -180,7 +180,7 @@ func compareWithRecount(t *testing.T, h http.Handler, m *machine, fromMs int64, 
 
 func sameFigures(t *testing.T, what string, got, want map[string]float64) {
 	t.Helper()
-	names := fsm.OneOf(slices.Concat(slices.Collect(maps.Keys(got)), slices.Collect(maps.Keys(want)))...)
+	names := store.OneOf(slices.Concat(slices.Collect(maps.Keys(got)), slices.Collect(maps.Keys(want)))...)
 	for _, name := range names {
 		if got[name] != want[name] {
 			t.Errorf("%s: %s is %v, want %v", what, name, got[name], want[name])
@@ -249,11 +249,11 @@ func compareOverview(t *testing.T, h http.Handler, m *machine, registry *prometh
 	want := wantedStaffFigures(t, h)
 	for c := range m.state.Conversations.All() {
 		team := "team " + orEmptyText(teamName(m.state, c.Assignment.Team))
-		if c.Status == fsm.StatusOpen && c.Assignment.Assignee == 0 && c.Assignment.State != fsm.StateOutbound {
+		if c.Status == store.StatusOpen && c.Assignment.Assignee == 0 && c.Assignment.State != store.StateOutbound {
 			want[team+"/waiting"]++
 			want[team+"/longest_wait_seconds"] = max(want[team+"/longest_wait_seconds"], float64((m.nowMs-c.Assignment.SinceMs)/1000))
 		}
-		if c.Status == fsm.StatusOpen && !c.Lead && (c.Assignment.Assignee != 0 || c.Assignment.Offered != 0) {
+		if c.Status == store.StatusOpen && !c.Lead && (c.Assignment.Assignee != 0 || c.Assignment.Offered != 0) {
 			want[team+"/open"]++
 		}
 		if level := viewWait(m.state, &c).ServiceLevel; level != nil && level.EndedAt == (momentOf(0)) {

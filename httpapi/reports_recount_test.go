@@ -9,18 +9,18 @@ import (
 	"strings"
 	"time"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // A recount derives the waiting time report from the definitions in REPORTS.md. It shares no
 // code with the ledger: it reads whole records, one conversation at a time, and searches them.
 type recount struct {
-	s            *fsm.State
+	s            *store.State
 	fromMs, toMs int64
 	nowMs        int64
 	zone         *time.Location
 	hours        recountHours
-	inbox        fsm.InboxID        // of the request being counted
+	inbox        store.InboxID      // of the request being counted
 	counts       map[string]int     // by group and figure, such as "team t/came"
 	waits        map[string][]int64 // milliseconds, likewise
 	targets      map[string][]int   // the target percentage of each outcome, by group
@@ -29,9 +29,9 @@ type recount struct {
 
 // A stateAfter is a record with the conversation's state after it.
 type stateAfter struct {
-	fsm.Record
+	store.Record
 	pending, closed bool
-	person          fsm.AgentHandle // the assignee, unless that is a bot
+	person          store.AgentHandle // the assignee, unless that is a bot
 	personMs        int64
 }
 
@@ -44,7 +44,7 @@ type deskTarget struct {
 	hours    string
 }
 
-func targetOf(inbox fsm.InboxID) deskTarget {
+func targetOf(inbox store.InboxID) deskTarget {
 	if inbox == "chat" {
 		return deskTarget{90, 45_000, "inbox"}
 	}
@@ -87,10 +87,10 @@ func (r *recount) elapsedMs(hours string, fromMs, toMs int64) (ms int64) {
 }
 
 func (r *recount) all() {
-	histories := map[fsm.ConversationHandle][]fsm.Record{}
-	for rec := range r.s.Records.From(fsm.RecordID{}) {
+	histories := map[store.ConversationHandle][]store.Record{}
+	for rec := range r.s.Records.From(store.RecordID{}) {
 		switch {
-		case rec.Event == fsm.ServiceLevelMet || rec.Event == fsm.ServiceLevelBreached:
+		case rec.Event == store.ServiceLevelMet || rec.Event == store.ServiceLevelBreached:
 			outcome := strings.TrimPrefix(rec.Event.String(), "conversation.service_level_")
 			r.outcomes[fmt.Sprint(rec.Conversation, outcome)]--
 			groups := append(r.groups(rec.TimeMs, rec.Inbox, rec.Team), r.agent(rec.TimeMs, rec.Agent)...)
@@ -109,27 +109,27 @@ func (r *recount) all() {
 	}
 }
 
-func fromCustomer(rec fsm.Record) bool {
-	return !rec.Automatic && (rec.Event == fsm.MessageReceived || rec.Event == fsm.ConversationReopened && rec.MessageID != "")
+func fromCustomer(rec store.Record) bool {
+	return !rec.Automatic && (rec.Event == store.MessageReceived || rec.Event == store.ConversationReopened && rec.MessageID != "")
 }
 
 // requests splits a conversation's history where a customer comes with a request.
-func (r *recount) requests(history []fsm.Record) (list [][]stateAfter) {
+func (r *recount) requests(history []store.Record) (list [][]stateAfter) {
 	var at stateAfter
 	for i, rec := range history {
-		starts := i == 0 && rec.Routing.State != fsm.StateOutbound || fromCustomer(rec) && (at.closed || len(list) == 0)
+		starts := i == 0 && rec.Routing.State != store.StateOutbound || fromCustomer(rec) && (at.closed || len(list) == 0)
 		before := at
-		if at.Record = rec; starts || at.closed && rec.Event == fsm.ConversationReopened {
+		if at.Record = rec; starts || at.closed && rec.Event == store.ConversationReopened {
 			at.person, at.personMs = 0, rec.TimeMs
 		}
 		if rec.HasRouting() {
-			if at.closed = rec.Routing.Status == fsm.StatusClosed; !at.closed {
-				at.pending = rec.Routing.Status == fsm.StatusPending
+			if at.closed = rec.Routing.Status == store.StatusClosed; !at.closed {
+				at.pending = rec.Routing.Status == store.StatusPending
 			}
 		}
 		if d := rec.Decision; d != nil && !at.closed {
 			agent, _ := r.s.Agents.Get(d.Assignee)
-			if agent.Kind == fsm.Bot {
+			if agent.Kind == store.Bot {
 				agent.Handle = 0
 			}
 			if agent.Handle != at.person || before.pending && !at.pending {
@@ -147,13 +147,13 @@ func (r *recount) requests(history []fsm.Record) (list [][]stateAfter) {
 }
 
 // replier returns the person who replied in a step.
-func (r *recount) replier(at stateAfter) (fsm.AgentHandle, bool) {
-	if at.Event != fsm.MessageSent || at.Automatic {
+func (r *recount) replier(at stateAfter) (store.AgentHandle, bool) {
+	if at.Event != store.MessageSent || at.Automatic {
 		return 0, false
 	}
 	if id, ok := strings.CutPrefix(at.Actor, "agent:"); ok {
-		agent, _ := r.s.Agents.ByID(fsm.AgentID(id))
-		return agent.Handle, agent.Kind != fsm.Bot
+		agent, _ := r.s.Agents.ByID(store.AgentID(id))
+		return agent.Handle, agent.Kind != store.Bot
 	}
 	return at.person, !at.pending
 }
@@ -188,7 +188,7 @@ func (r *recount) request(steps []stateAfter) {
 	}
 	groups := r.groups(first.TimeMs, first.Inbox, team)
 	for figure, is := range map[string]bool{"came": true, "leads": first.Inbox == 0, "pending": last.pending && assigned < 0,
-		"returning": first.Event == fsm.ConversationReopened && r.wasClosed(first.Record)} {
+		"returning": first.Event == store.ConversationReopened && r.wasClosed(first.Record)} {
 		if is {
 			r.count(groups, figure)
 		}
@@ -209,7 +209,7 @@ func (r *recount) request(steps []stateAfter) {
 	if last.closed && first.Inbox != 0 {
 		closed := last
 		for _, at := range steps {
-			if at.Event == fsm.ConversationIsClosed {
+			if at.Event == store.ConversationIsClosed {
 				closed = at
 			}
 		}
@@ -219,9 +219,9 @@ func (r *recount) request(steps []stateAfter) {
 }
 
 // wasClosed reports whether the conversation was closed before a reopening, and had had a request.
-func (r *recount) wasClosed(rec fsm.Record) bool {
+func (r *recount) wasClosed(rec store.Record) bool {
 	for at := rec.Previous; at != 0; at = rec.Previous {
-		if rec, _ = r.s.Records.At(at); fromCustomer(rec) || rec.Event == fsm.ConversationOpened && rec.Routing.State != fsm.StateOutbound {
+		if rec, _ = r.s.Records.At(at); fromCustomer(rec) || rec.Event == store.ConversationOpened && rec.Routing.State != store.StateOutbound {
 			return true
 		}
 	}
@@ -301,12 +301,12 @@ func (r *recount) expectOutcome(steps []stateAfter, answered int) {
 			startMs = 0
 		}
 	}
-	if row, _ := r.s.Conversations.Get(steps[0].Conversation); row.Status != fsm.StatusClosed && late(r.nowMs) {
+	if row, _ := r.s.Conversations.Get(steps[0].Conversation); row.Status != store.StatusClosed && late(r.nowMs) {
 		expect("breached")
 	}
 }
 
-func (r *recount) reply(groups []string, figure string, countedMs, fromMs int64, at stateAfter, by fsm.AgentHandle, toMs int64) {
+func (r *recount) reply(groups []string, figure string, countedMs, fromMs int64, at stateAfter, by store.AgentHandle, toMs int64) {
 	if r.wait(groups, figure, fromMs, toMs); by == at.person {
 		fromMs = max(fromMs, at.personMs)
 	}
@@ -334,7 +334,7 @@ func (r *recount) count(groups []string, figure string) {
 	}
 }
 
-func (r *recount) groups(ms int64, inbox fsm.InboxHandle, team fsm.TeamHandle) []string {
+func (r *recount) groups(ms int64, inbox store.InboxHandle, team store.TeamHandle) []string {
 	if ms < r.fromMs || ms >= r.toMs {
 		return nil
 	}
@@ -346,7 +346,7 @@ func (r *recount) groups(ms int64, inbox fsm.InboxHandle, team fsm.TeamHandle) [
 	return groups
 }
 
-func (r *recount) agent(ms int64, agent fsm.AgentHandle) []string {
+func (r *recount) agent(ms int64, agent store.AgentHandle) []string {
 	if agent == 0 || ms < r.fromMs || ms >= r.toMs {
 		return nil
 	}

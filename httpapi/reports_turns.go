@@ -3,8 +3,8 @@ package httpapi
 import (
 	"fmt"
 
-	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/query/report"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // A turnsReport is the distribution of turns among agents.
@@ -37,13 +37,13 @@ type requirementTurns struct {
 
 // A turnAdjustment is a supervisor's correction of a member's turns.
 type turnAdjustment struct {
-	At     moment      `json:"at"`     // When the correction was made.
-	Team   fsm.TeamID  `json:"team"`   // The team's id.
-	Agent  fsm.AgentID `json:"agent"`  // The agent's id.
-	Kind   string      `json:"kind"`   // Whether turns were credited or skipped, or pending ones were cancelled.
-	Turns  int         `json:"turns"`  // The turns that the agent gains, or loses if negative.
-	Reason *string     `json:"reason"` // The reason given.
-	Actor  string      `json:"actor"`  // The actor who made the correction.
+	At     moment        `json:"at"`     // When the correction was made.
+	Team   store.TeamID  `json:"team"`   // The team's id.
+	Agent  store.AgentID `json:"agent"`  // The agent's id.
+	Kind   string        `json:"kind"`   // Whether turns were credited or skipped, or pending ones were cancelled.
+	Turns  int           `json:"turns"`  // The turns that the agent gains, or loses if negative.
+	Reason *string       `json:"reason"` // The reason given.
+	Actor  string        `json:"actor"`  // The actor who made the correction.
 }
 
 // An agentTurns is one agent's share of the turns.
@@ -83,7 +83,7 @@ func getTurnsReport(a *api, c *call) (answer, error) {
 	if !view.PerAgent {
 		shares.Agents, shares.Adjustments = nil, nil
 	}
-	phrases := map[fsm.AgentHandle]string{}
+	phrases := map[store.AgentHandle]string{}
 	for _, one := range shares.Adjustments {
 		phrases[one.Agent] += "; " + one.Phrase()
 		view.Adjustments = append(view.Adjustments, turnAdjustment{momentOf(one.Ms), r.view.Teams.IDOf(one.Team), r.view.Agents.IDOf(one.Agent),
@@ -97,7 +97,7 @@ func getTurnsReport(a *api, c *call) (answer, error) {
 	return showReport(c, r.view, "turns", view)
 }
 
-func viewShare(v *fsm.State, share report.Share) agentTurns {
+func viewShare(v *store.State, share report.Share) agentTurns {
 	agent, _ := v.Agents.Get(share.Agent)
 	view := agentTurns{
 		Agent: string(agent.ID), Name: agent.Name, Turns: share.Turns, FairShare: turnsOf(share.Fair), Difference: turnsOf(100*share.Turns - share.Fair),
@@ -116,7 +116,7 @@ func turnsOf(hundredths int) float64 { return float64(hundredths) / 100 }
 
 // table has a column for every skip reason, so that tables for different periods line up.
 func (r turnsReport) table() report.Table {
-	reasons := fsm.PassedOverReasons()
+	reasons := store.PassedOverReasons()
 	t := report.Table{Columns: []string{"agent", "name", "turns", "fair_share", "difference", "taken_over"}}
 	for _, reason := range reasons {
 		t.Columns = append(t.Columns, "lost_"+reason)

@@ -13,7 +13,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // A roster changes the teams' members, weights and strategies at random, and refunds turns. It
@@ -24,12 +24,12 @@ type roster struct {
 	m       *machine
 	random  *rand.Rand
 	lineups map[string][]lineup // by team, oldest first
-	latest  fsm.RecordID        // the newest turn seen so far
+	latest  store.RecordID      // the newest turn seen so far
 }
 
 // A lineup is a team's settings for the records that follow after.
 type lineup struct {
-	after    fsm.RecordID
+	after    store.RecordID
 	weights  map[string]float64
 	weighted bool
 }
@@ -115,7 +115,7 @@ func (c turnRecount) end() map[string]float64 {
 	for _, agent := range []string{"a", "b", "c"} {
 		difference := c.figures[agent+"/turns"] - c.figures[agent+"/fair_share"]
 		c.figures[agent+"/difference"], c.figures[agent+"/taken_over"] = difference, difference
-		for _, reason := range fsm.PassedOverReasons() {
+		for _, reason := range store.PassedOverReasons() {
 			c.figures[agent+"/taken_over"] += c.figures[agent+"/lost_"+reason]
 		}
 	}
@@ -123,18 +123,18 @@ func (c turnRecount) end() map[string]float64 {
 }
 
 func (r *roster) recount(fromMs int64, exercised map[string]bool) map[string]float64 {
-	s, refunded := r.m.state, map[fsm.RecordID]bool{}
-	for rec := range s.Records.From(fsm.RecordID{}) {
+	s, refunded := r.m.state, map[store.RecordID]bool{}
+	for rec := range s.Records.From(store.RecordID{}) {
 		refunded[rec.Refunds] = true
 	}
 	c := turnRecount{map[string]float64{}, map[[2]string]float64{}, map[[2]string]string{}}
-	for rec := range s.Records.From(fsm.RecordID{}) {
+	for rec := range s.Records.From(store.RecordID{}) {
 		team, d := string(s.Teams.IDOf(rec.Team)), rec.Decision
 		switch {
 		case rec.TimeMs < fromMs:
-		case rec.Event == fsm.OfferDeclined || rec.Event == fsm.OfferTimedOut:
+		case rec.Event == store.OfferDeclined || rec.Event == store.OfferTimedOut:
 			c.skip(team, string(s.Agents.IDOf(rec.Agent)), "declined")
-		case d != nil && (d.Turn || rec.Event == fsm.OfferMade):
+		case d != nil && (d.Turn || rec.Event == store.OfferMade):
 			for _, passed := range d.Passed {
 				c.skip(team, string(s.Agents.IDOf(passed.Agent)), passed.Verdict.String())
 			}
@@ -149,7 +149,7 @@ func (r *roster) recount(fromMs int64, exercised map[string]bool) map[string]flo
 }
 
 // lineupOf returns the settings that applied to a turn.
-func (r *roster) lineupOf(team string, rec fsm.Record, exercised map[string]bool) (then lineup) {
+func (r *roster) lineupOf(team string, rec store.Record, exercised map[string]bool) (then lineup) {
 	for _, one := range r.lineups[team] {
 		if one.after.Compare(rec.ID) < 0 {
 			then = one
@@ -182,7 +182,7 @@ func (r *roster) compareTurns(fromMs int64, exercised map[string]bool) {
 		}
 	}
 	want := r.recount(fromMs, exercised)
-	for _, name := range fsm.OneOf(slices.Concat(slices.Collect(maps.Keys(got)), slices.Collect(maps.Keys(want)))...) {
+	for _, name := range store.OneOf(slices.Concat(slices.Collect(maps.Keys(got)), slices.Collect(maps.Keys(want)))...) {
 		tolerance := 0.0051 // figures are rounded to hundredths
 		if strings.HasSuffix(name, "/taken_over") {
 			tolerance *= 6 // the sum of the rounded fair share and the rounded losses

@@ -7,8 +7,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/query/report"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // A waitingReport is a report of volume, waiting times and service levels.
@@ -159,13 +159,13 @@ func getWaitingReport(a *api, c *call) (answer, error) {
 // question parses the parameters that only the waiting time report has.
 func (r askedReport) question(c *call) (q report.Question, compare bool, err error) {
 	q = report.Question{Period: r.about, Zone: r.zone, NowMs: r.nowMs, PerAgent: !r.view.Settings.Reports.HideAgents}
-	within, err := c.query.number("within_seconds", 1, fsm.MaxSeconds, 0)
+	within, err := c.query.number("within_seconds", 1, store.MaxSeconds, 0)
 	if err != nil {
 		return q, false, err
 	}
 	q.WithinMs = int64(within) * 1000
 	var known bool
-	if q.Clock, known = fsm.ClockNamed(r.view, c.query["hours"]); !known {
+	if q.Clock, known = store.ClockNamed(r.view, c.query["hours"]); !known {
 		return q, false, invalid(inQuery("hours", "unknown_schedule", fmt.Sprintf("there is no schedule %q; use always, inbox or a schedule's id", clip(c.query["hours"]))))
 	}
 	with, compare := c.query["compare"]
@@ -180,7 +180,7 @@ func (r askedReport) question(c *call) (q report.Question, compare bool, err err
 
 // A waitingViewer renders the figures of one request.
 type waitingViewer struct {
-	v      *fsm.State
+	v      *store.State
 	within bool // within_seconds was given
 }
 

@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 var retentionRoutes = []route{
@@ -16,7 +17,7 @@ var retentionRoutes = []route{
 		about: "Closed conversations with no activity for longer than this period are deleted, oldest first. By default each " +
 			"is first archived to the backup destinations. Deletion cannot be undone. Events keep the conversation's id, " +
 			"and an inbox that uses `last_assignee` still routes the customer's next message to the same agent.",
-		refusals: []fsm.Reason{fsm.NotPermitted, fsm.UpgradeUnfinished},
+		refusals: []store.Reason{store.NotPermitted, store.UpgradeUnfinished},
 		call:     "/v1/cluster/retention", sent: `{"closed_days":365}`,
 	}},
 }
@@ -37,7 +38,7 @@ func (v retentionView) version() uint64 { return v.Revision }
 // maxDue caps the count of conversations due for deletion.
 const maxDue = 10_000
 
-func viewRetention(v *fsm.State) retentionView {
+func viewRetention(v *store.State) retentionView {
 	r := v.Settings.Retention
 	view := retentionView{Revision: r.Revision, Forgotten: v.Leaving.Left}
 	if r.ClosedDays == 0 {

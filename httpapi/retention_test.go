@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // TestRetention: what cannot be meant is refused with the field, and changes nothing.
@@ -35,7 +35,7 @@ func TestRetention(t *testing.T) {
 // two ways out; what is repeated is not judged anew.
 func TestRetentionNeedsBackups(t *testing.T) {
 	m := newMachine(t)
-	m.state.Semantics = fsm.Semantics
+	m.state.Semantics = store.Semantics
 	h := newHandler(t, m)
 	node := func(id string, replica bool, every int64) NodeStatus {
 		return NodeStatus{ID: id, Reachable: true, NodeCondition: NodeCondition{NodePlace: NodePlace{ReadReplica: replica}, NodeProcess: NodeProcess{}.WithBackups(every, 0, "", "")}}

@@ -9,8 +9,8 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/query/explain"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // Every configuration change creates a revision with its actor, its time and the resulting
@@ -52,9 +52,9 @@ type changeView struct {
 
 // A revisable is a noun whose resources have revisions.
 type revisable struct {
-	noun fsm.Noun
-	find func(c *call, v *fsm.State, id string) (handle uint64, ok bool)
-	view func(v *fsm.State, r fsm.Revision) (any, error)
+	noun store.Noun
+	find func(c *call, v *store.State, id string) (handle uint64, ok bool)
+	view func(v *store.State, r store.Revision) (any, error)
 	drop []string // computed fields to omit
 }
 
@@ -67,7 +67,7 @@ func (n revisable) routes(example string) []route {
 		a = "an " + name
 	}
 	path, may := "/v1/"+all+"/{id}/revisions", all+".read"
-	if n.noun == fsm.NounAccount {
+	if n.noun == store.NounAccount {
 		may = "contacts.read" // accounts have no permissions of their own
 	}
 	return []route{
@@ -87,7 +87,7 @@ func (n revisable) routes(example string) []route {
 }
 
 // configuration renders a revision through its JSON view, so that the fields match GET exactly.
-func (n revisable) configuration(v *fsm.State, r fsm.Revision) (configuration, error) {
+func (n revisable) configuration(v *store.State, r store.Revision) (configuration, error) {
 	view, err := n.view(v, r)
 	if err != nil {
 		return nil, err
@@ -107,13 +107,13 @@ func (n revisable) configuration(v *fsm.State, r fsm.Revision) (configuration, e
 	return shown, nil
 }
 
-func viewRevision(r fsm.Revision) revisionView {
+func viewRevision(r store.Revision) revisionView {
 	return revisionView{r.Revision, momentOf(r.TimeMs), orNull(r.Actor), r.Via == asserted}
 }
 
 // all returns the revisions of the resource in the path, oldest first. If none is stored, it
 // returns the current state as the only one.
-func (n revisable) all(a *api, c *call) (*fsm.State, []fsm.Revision, error) {
+func (n revisable) all(a *api, c *call) (*store.State, []store.Revision, error) {
 	v, err := a.view(c)
 	if err != nil {
 		return nil, nil, err
@@ -122,20 +122,20 @@ func (n revisable) all(a *api, c *call) (*fsm.State, []fsm.Revision, error) {
 	if !ok {
 		return nil, nil, absent(v, n.noun.String(), c.path["id"])
 	}
-	thing := fsm.Subject{Noun: n.noun, Handle: handle}
-	var list []fsm.Revision
+	thing := store.Subject{Noun: n.noun, Handle: handle}
+	var list []store.Revision
 	for r := range v.Revisions.Of(thing) {
 		list = append(list, r)
 	}
 	if len(list) == 0 {
-		now, _ := fsm.PresentRevision(v, thing)
+		now, _ := store.PresentRevision(v, thing)
 		list = append(list, now)
 	}
 	number, _ := strconv.ParseUint(c.path["revision"], 10, 64) // choose reports a bad number
 	against, _ := strconv.ParseUint(c.query["against"], 10, 64)
 	for _, seq := range []uint64{number, max(number, 1) - 1, against} { // these may be archived
 		r, kept := v.Revisions.InForce(thing, seq)
-		at, listed := slices.BinarySearchFunc(list, r.Revision, func(r fsm.Revision, n uint64) int { return cmp.Compare(r.Revision, n) })
+		at, listed := slices.BinarySearchFunc(list, r.Revision, func(r store.Revision, n uint64) int { return cmp.Compare(r.Revision, n) })
 		if kept && !listed {
 			list = slices.Insert(list, at, r)
 		}
@@ -174,7 +174,7 @@ func (n revisable) getRevision(a *api, c *call) (answer, error) {
 
 // choose returns the index of the revision with the given number, or a problem that names the
 // retained range.
-func (n revisable) choose(v *fsm.State, c *call, all []fsm.Revision, text string) (int, error) {
+func (n revisable) choose(v *store.State, c *call, all []store.Revision, text string) (int, error) {
 	number, err := strconv.ParseUint(text, 10, 64)
 	inForce := ""
 	for i := len(all) - 1; i >= 0 && err == nil; i-- {
@@ -186,7 +186,7 @@ func (n revisable) choose(v *fsm.State, c *call, all []fsm.Revision, text string
 			break
 		}
 	}
-	p := newProblem(http.StatusNotFound, string(fsm.NotFound), refusals[fsm.NotFound].title,
+	p := newProblem(http.StatusNotFound, string(store.NotFound), refusals[store.NotFound].title,
 		fmt.Sprintf("%s %q has no revision %q%s; retained revisions: %d, from %d to %d", n.noun, clip(c.path["id"]), clip(text), inForce,
 			len(all), all[0].Revision, all[len(all)-1].Revision))
 	p.index = v.Index
@@ -223,7 +223,7 @@ func (n revisable) getDiff(a *api, c *call) (answer, error) {
 	}
 	view := diffView{Revision: all[at].Revision, Against: all[against].Revision, Changes: []changeView{}}
 	compare := explain.Compare
-	if n.noun == fsm.NounRule {
+	if n.noun == store.NounRule {
 		compare = explain.CompareDeep
 	}
 	changes := compare(map[string]any(before), map[string]any(after))

@@ -1,6 +1,9 @@
 package httpapi
 
-import "github.com/rondohq/rondo/fsm"
+import (
+	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
+)
 
 // rotationTurns is a team's past and upcoming turns.
 type rotationTurns struct {
@@ -40,7 +43,7 @@ const (
 // upcomingTurns is the number of future turns shown.
 const upcomingTurns = 10
 
-func viewTurns(v *fsm.State, row fsm.Team, inbox fsm.InboxHandle) rotationTurns {
+func viewTurns(v *store.State, row store.Team, inbox store.InboxHandle) rotationTurns {
 	view := rotationTurns{Cursors: []cursorView{}, Credits: []creditView{}, Next: []*string{}}
 	for cursor := range v.Cursors.OfTeam(row.Handle) {
 		view.Cursors = append(view.Cursors, cursorView{inboxName(v, cursor.Inbox), orNull(cursor.Restriction), agentName(v, cursor.Agent)})
@@ -57,7 +60,7 @@ func viewTurns(v *fsm.State, row fsm.Team, inbox fsm.InboxHandle) rotationTurns 
 		}
 		view.Credits = append(view.Credits, shown)
 	}
-	if inbox != 0 || row.Rotation.Per == fsm.PerTeam {
+	if inbox != 0 || row.Rotation.Per == store.PerTeam {
 		for _, h := range v.NextTurns(row, inbox, upcomingTurns) {
 			view.Next = append(view.Next, agentName(v, h))
 		}
@@ -78,7 +81,7 @@ type fallbackView struct {
 }
 
 // viewFallback renders a chain of steps, which must not be empty.
-func viewFallback(v *fsm.State, steps []fsm.FallbackStep) fallbackView {
+func viewFallback(v *store.State, steps []store.FallbackStep) fallbackView {
 	const msPerSecond = 1000
 	step := steps[0]
 	view := fallbackView{To: step.To.String(), Agent: agentName(v, step.Agent), Team: teamName(v, step.Team), AfterSeconds: step.AfterMs / msPerSecond}
@@ -95,7 +98,7 @@ type requiresView struct {
 	Skill    *string `json:"skill"`    // A skill that the agent must have.
 	// Further skills that the agent must have, before any relaxation. Omitted if there are none.
 	Skills []requiredSkillView `json:"skills,omitempty"`
-	Not    []fsm.AgentID       `json:"not,omitempty"` // The agents who are excluded. Omitted if there are none.
+	Not    []store.AgentID     `json:"not,omitempty"` // The agents who are excluded. Omitted if there are none.
 	// The steps of relaxation up to this wait have been applied. Omitted if none has.
 	RelaxedSeconds uint32 `json:"relaxed_seconds,omitempty"`
 }
@@ -113,7 +116,7 @@ type relaxationView struct {
 	Level        uint8  `json:"level"`         // The minimum level from then on; 0 if the skill is no longer required.
 }
 
-func viewRequires(r fsm.Requirement, relaxed *fsm.Relaxation) requiresView {
+func viewRequires(r store.Requirement, relaxed *store.Relaxation) requiresView {
 	view := requiresView{Language: orNull(r.Language), Region: orNull(r.Region), Skill: orNull(r.Skill), Not: r.Not}
 	for _, need := range r.Skills {
 		shown := requiredSkillView{Skill: need.Skill, Level: max(need.Level, 1)}
@@ -131,11 +134,11 @@ func viewRequires(r fsm.Requirement, relaxed *fsm.Relaxation) requiresView {
 // A rotationView is the state of a team's rotation: who is next, and why other members are
 // skipped.
 type rotationView struct {
-	Team       fsm.TeamID `json:"team"`
-	Strategy   string     `json:"strategy"`    // How the next agent is chosen.
-	Order      string     `json:"order"`       // How the ring is ordered.
-	Per        string     `json:"per"`         // Whether there is one ring per team or per inbox.
-	OrderStale bool       `json:"order_stale"` // Whether a rename has left the ring out of name order.
+	Team       store.TeamID `json:"team"`
+	Strategy   string       `json:"strategy"`    // How the next agent is chosen.
+	Order      string       `json:"order"`       // How the ring is ordered.
+	Per        string       `json:"per"`         // Whether there is one ring per team or per inbox.
+	OrderStale bool         `json:"order_stale"` // Whether a rename has left the ring out of name order.
 	rotationTurns
 	Members []seatView  `json:"members"` // The members, in turn order.
 	Waiting waitingView `json:"waiting"`
@@ -173,12 +176,12 @@ type rateUse struct {
 	ResumeAt moment `json:"resume_at"` // When the limit allows another assignment; null if it does now.
 }
 
-func viewSeatBalance(v *fsm.State, team fsm.Team, m fsm.Member) seatBalance {
+func viewSeatBalance(v *store.State, team store.Team, m store.Member) seatBalance {
 	view := seatBalance{Skips: m.PendingSkips(), Credited: fsm.CreditedTurns(v, m)}
 	if limit := team.Rate.Of(m.Agent); limit > 0 {
-		view.Rate = &rateUse{fsm.RateUsed(v, team, m), limit, momentOf(m.RateMs)}
+		view.Rate = &rateUse{store.RateUsed(v, team, m), limit, momentOf(m.RateMs)}
 	}
-	if total, kept := fsm.PeriodTotal(v, team, m); kept {
+	if total, kept := store.PeriodTotal(v, team, m); kept {
 		view.Total = &total
 	}
 	return view
@@ -193,23 +196,23 @@ type waitingView struct {
 
 // viewRotation renders a team's rotation, with the next turns of the ring that serves inbox. A
 // team with one ring per inbox has no next turns if inbox is 0.
-func viewRotation(v *fsm.State, row fsm.Team, inbox fsm.InboxHandle) rotationView {
+func viewRotation(v *store.State, row store.Team, inbox store.InboxHandle) rotationView {
 	view := rotationView{
 		Team: row.ID, Strategy: row.Rotation.Strategy.String(), Order: row.Rotation.Order.String(), Per: row.Rotation.Per.String(),
 		rotationTurns: viewTurns(v, row, inbox), Members: []seatView{}, Waiting: viewWaiting(v, row.Handle),
 	}
-	var before fsm.Agent
+	var before store.Agent
 	position := fsm.Positions(v, row)
 	for _, m := range v.MembersOf(row.Handle) {
 		agent, _ := v.Agents.Get(m.Agent)
-		view.OrderStale = view.OrderStale || row.Rotation.Order == fsm.OrderName && before.SortKey > agent.SortKey
+		view.OrderStale = view.OrderStale || row.Rotation.Order == store.OrderName && before.SortKey > agent.SortKey
 		before = agent
 		view.Members = append(view.Members, viewSeat(v, row, agent, m, position(m)))
 	}
 	return view
 }
 
-func viewSeat(v *fsm.State, team fsm.Team, agent fsm.Agent, m fsm.Member, position uint32) seatView {
+func viewSeat(v *store.State, team store.Team, agent store.Agent, m store.Member, position uint32) seatView {
 	view := seatView{
 		Agent: orNull(agent.ID), Eligible: m.Eligible(), Position: position,
 		Draining: m.Draining, NextAllowanceAt: momentOf(m.AllowanceMs), seatBalance: viewSeatBalance(v, team, m),
@@ -225,7 +228,7 @@ func viewSeat(v *fsm.State, team fsm.Team, agent fsm.Agent, m fsm.Member, positi
 	return view
 }
 
-func viewWaiting(v *fsm.State, team fsm.TeamHandle) waitingView {
+func viewWaiting(v *store.State, team store.TeamHandle) waitingView {
 	queue, ok := v.Queues.Get(team)
 	if !ok {
 		return waitingView{}
@@ -243,10 +246,10 @@ func getRotation(a *api, c *call) (answer, error) {
 	if err != nil {
 		return answer{}, err
 	}
-	var inbox fsm.Inbox
+	var inbox store.Inbox
 	if id, given := c.query["inbox"]; given {
 		var ok bool
-		if inbox, ok = v.Inboxes.ByID(fsm.InboxID(id)); !ok || inbox.Team != row.Handle {
+		if inbox, ok = v.Inboxes.ByID(store.InboxID(id)); !ok || inbox.Team != row.Handle {
 			return answer{}, unknownFilter(v, "inbox", "inbox", id)
 		}
 	}
@@ -258,7 +261,7 @@ func getMember(a *api, c *call) (answer, error) {
 	if err != nil {
 		return answer{}, err
 	}
-	agent, ok := v.Agents.ByID(fsm.AgentID(c.path["agent"]))
+	agent, ok := v.Agents.ByID(store.AgentID(c.path["agent"]))
 	if !ok {
 		return answer{}, absent(v, "agent", c.path["agent"])
 	}

@@ -1,6 +1,6 @@
 package httpapi
 
-import "github.com/rondohq/rondo/fsm"
+import "github.com/rondohq/rondo/fsm/store"
 
 var rotationsRoutes = []route{
 	{reads, "GET", "/v1/rotations", "teams.read", listing(), lists[rotationView](listRotations), doc{
@@ -17,9 +17,9 @@ func listRotations(a *api, c *call) (answer, error) {
 	if err != nil {
 		return answer{}, err
 	}
-	after := fsm.TeamID("")
+	after := store.TeamID("")
 	if l.after != nil {
-		after = fsm.TeamID(l.after[0])
+		after = store.TeamID(l.after[0])
 	}
 	rows := v.Teams.BackID(after)
 	if !l.falling {
@@ -28,10 +28,10 @@ func listRotations(a *api, c *call) (answer, error) {
 		}
 		rows = v.Teams.FromID(after)
 	}
-	return show(v, page(l.limit, rowsOf[fsm.Team]{
+	return show(v, page(l.limit, rowsOf[store.Team]{
 		rows:  rows,
-		token: func(row fsm.Team) pageToken { return l.token(string(row.ID)) },
-		view: func(row fsm.Team) (any, int) {
+		token: func(row store.Team) pageToken { return l.token(string(row.ID)) },
+		view: func(row store.Team) (any, int) {
 			view := viewRotation(v, row, 0)
 			return view, len(view.Members)
 		},

@@ -13,6 +13,7 @@ import (
 	"testing"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 var pathVariable = regexp.MustCompile(`\{(\w+)\}`)
@@ -91,11 +92,11 @@ func TestPathsFillCommands(t *testing.T) {
 // TestEveryReasonHasAStatus reads the reasons from the source of package fsm, so
 // that a new one cannot be forgotten here.
 func TestEveryReasonHasAStatus(t *testing.T) {
-	file, err := parser.ParseFile(token.NewFileSet(), "../fsm/refusal.go", nil, 0)
+	file, err := parser.ParseFile(token.NewFileSet(), "../fsm/store/refusal.go", nil, 0)
 	if err != nil {
 		t.Fatal(err)
 	}
-	found := map[fsm.Reason]bool{}
+	found := map[store.Reason]bool{}
 	ast.Inspect(file, func(n ast.Node) bool {
 		spec, ok := n.(*ast.ValueSpec)
 		if !ok {
@@ -109,7 +110,7 @@ func TestEveryReasonHasAStatus(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			found[fsm.Reason(text)] = true
+			found[store.Reason(text)] = true
 		}
 		return true
 	})
@@ -134,7 +135,7 @@ func TestEveryReasonHasAStatus(t *testing.T) {
 // TestUnknownReason: a state of a newer version may refuse for reasons that this
 // binary has no words for.
 func TestUnknownReason(t *testing.T) {
-	p := refused(&fsm.Rejection{Reason: "moon_phase", Detail: "the moon is full"}, fsm.IdempotencyKey{})
+	p := refused(&store.Rejection{Reason: "moon_phase", Detail: "the moon is full"}, store.IdempotencyKey{})
 	if p.body.Status != http.StatusConflict || p.body.Code != "moon_phase" || p.body.Detail != "the moon is full" {
 		t.Errorf("%+v", p.body)
 	}
@@ -148,7 +149,7 @@ func TestLater(t *testing.T) {
 	if r.status != 429 || r.header.Get("Retry-After") != "60" || r.code(t) != "too_many_keys" || !strings.Contains(r.body, `"outcome":"rejected","key":"k"`) {
 		t.Errorf("%d %v %s", r.status, r.header, r.body)
 	}
-	p := refused(&fsm.Rejection{Reason: fsm.Expired}, fsm.IdempotencyKey{Source: fsm.KeyClient, Text: "k"})
+	p := refused(&store.Rejection{Reason: store.Expired}, store.IdempotencyKey{Source: store.KeyClient, Text: "k"})
 	if p.body.Status != 503 || p.retryAfter == 0 || p.body.retrial == nil || *p.body.retrial != (retrial{Outcome: outcomeRejected, Key: "k"}) {
 		t.Errorf("%+v", p)
 	}

@@ -3,7 +3,7 @@ package httpapi
 import (
 	"sync"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // Each node counts rule runs from the event history. The count is incremental, so a repeated
@@ -28,9 +28,9 @@ type ruleActivityView struct {
 
 // A ruleRanView is the run count of one rule.
 type ruleRanView struct {
-	Rule   fsm.RuleID `json:"rule"`    // The rule's id.
-	Ran    uint64     `json:"ran"`     // The number of runs.
-	LastAt moment     `json:"last_at"` // When the latest run ended.
+	Rule   store.RuleID `json:"rule"`    // The rule's id.
+	Ran    uint64       `json:"ran"`     // The number of runs.
+	LastAt moment       `json:"last_at"` // When the latest run ended.
 }
 
 func getRuleActivity(a *api, c *call) (answer, error) {
@@ -45,8 +45,8 @@ func getRuleActivity(a *api, c *call) (answer, error) {
 type ruleActivity struct {
 	mu      sync.Mutex
 	sinceMs int64
-	next    fsm.RecordID // first record not yet counted
-	ran     map[fsm.RuleHandle]ruleTally
+	next    store.RecordID // first record not yet counted
+	ran     map[store.RuleHandle]ruleTally
 }
 
 type ruleTally struct {
@@ -54,13 +54,13 @@ type ruleTally struct {
 	lastMs int64
 }
 
-func (r *ruleActivity) upTo(v *fsm.State) ruleActivityView {
+func (r *ruleActivity) upTo(v *store.State) ruleActivityView {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	newest := v.Records.Newest()
 	if r.ran == nil || newest.Index > r.next.Index+maxActivityEntries {
-		r.ran, r.sinceMs = map[fsm.RuleHandle]ruleTally{}, 0
-		r.next = fsm.RecordID{Index: newest.Index - min(newest.Index, maxActivityEntries)}
+		r.ran, r.sinceMs = map[store.RuleHandle]ruleTally{}, 0
+		r.next = store.RecordID{Index: newest.Index - min(newest.Index, maxActivityEntries)}
 	}
 	for rec := range v.Records.From(r.next) {
 		r.count(rec)
@@ -74,12 +74,12 @@ func (r *ruleActivity) upTo(v *fsm.State) ruleActivityView {
 	return view
 }
 
-func (r *ruleActivity) count(rec fsm.Record) {
+func (r *ruleActivity) count(rec store.Record) {
 	if r.sinceMs == 0 {
 		r.sinceMs = rec.TimeMs
 	}
-	r.next = fsm.RecordID{Index: rec.ID.Index, N: rec.ID.N + 1}
-	if rec.Event == fsm.RuleRan {
+	r.next = store.RecordID{Index: rec.ID.Index, N: rec.ID.N + 1}
+	if rec.Event == store.RuleRan {
 		r.ran[rec.Rule] = ruleTally{r.ran[rec.Rule].count + 1, rec.TimeMs}
 	}
 }

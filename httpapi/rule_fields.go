@@ -4,6 +4,7 @@ import (
 	"net/http"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // The catalogue of condition fields, for rule authors and editors.
@@ -15,8 +16,8 @@ type ruleFieldsView struct {
 
 // A ruleFieldView is a field that a condition can test.
 type ruleFieldView struct {
-	Name string        `json:"name"`
-	Type fsm.FieldType `json:"type"` // The type of its values. `set` is a list of strings, and `yes_no` is a boolean.
+	Name string          `json:"name"`
+	Type store.FieldType `json:"type"` // The type of its values. `set` is a list of strings, and `yes_no` is a boolean.
 	// The kind of id that `of` takes: a team, agent or schedule. Null if the field has no `of`.
 	Of *string `json:"of"`
 	// Whether `of` is required. If it is optional, it defaults to the conversation's team or
@@ -50,10 +51,10 @@ func listRuleFields(a *api, c *call) (answer, error) {
 type ruleTrial struct {
 	// The conversation to test with. Alternatively, set `contact` and `inbox` to test a new
 	// conversation.
-	Conversation fsm.ConversationID `json:"conversation"`
-	Inbox        fsm.InboxID        `json:"inbox"`   // The inbox that the contact would write to.
-	Contact      fsm.ContactID      `json:"contact"` // The contact who would write.
-	Form         string             `json:"form"`    // The form to treat as submitted.
+	Conversation store.ConversationID `json:"conversation"`
+	Inbox        store.InboxID        `json:"inbox"`   // The inbox that the contact would write to.
+	Contact      store.ContactID      `json:"contact"` // The contact who would write.
+	Form         string               `json:"form"`    // The form to treat as submitted.
 }
 
 var ruleTrialShape = shapeOf[ruleTrial]()
@@ -61,7 +62,7 @@ var ruleTrialShape = shapeOf[ruleTrial]()
 // A ruleTrialView is the result of a rule test: whether the rule would match if its trigger
 // fired now.
 type ruleTrialView struct {
-	Rule  fsm.RuleID      `json:"rule"`  // The rule's id.
+	Rule  store.RuleID    `json:"rule"`  // The rule's id.
 	State string          `json:"state"` // The rule's state.
 	Index uint64          `json:"index"` // The Raft index of the state used for the test.
 	Draft ruleAnswerView  `json:"draft"` // The result for the draft.
@@ -86,7 +87,7 @@ func tryRule(a *api, c *call) (answer, error) {
 	if err != nil {
 		return answer{}, err
 	}
-	rule, ok := v.Rules.ByID(fsm.RuleID(c.path["id"]))
+	rule, ok := v.Rules.ByID(store.RuleID(c.path["id"]))
 	if !ok {
 		return answer{}, absent(v, "rule", c.path["id"])
 	}
@@ -94,20 +95,20 @@ func tryRule(a *api, c *call) (answer, error) {
 	if err != nil {
 		return answer{}, err
 	}
-	view := ruleTrialView{Rule: rule.ID, State: rule.State.String(), Index: v.Index, Draft: viewRuleAnswer(rule.Draft, rule.Draft.Try(v, question))}
+	view := ruleTrialView{Rule: rule.ID, State: rule.State.String(), Index: v.Index, Draft: viewRuleAnswer(rule.Draft, fsm.TryRule(rule.Draft, v, question))}
 	if rule.Live != nil {
-		live := viewRuleAnswer(*rule.Live, rule.Live.Try(v, question))
+		live := viewRuleAnswer(*rule.Live, fsm.TryRule(*rule.Live, v, question))
 		view.Live = &live
 	}
 	return answer{status: http.StatusOK, body: view, index: v.Index}, nil
 }
 
-func viewRuleAnswer(b fsm.RuleBody, r fsm.RuleTrialResult) ruleAnswerView {
+func viewRuleAnswer(b store.RuleBody, r store.RuleTrialResult) ruleAnswerView {
 	return ruleAnswerView{On: b.On.On, Answers: r.Answers, Pointer: orNull(r.Pointer), Because: orNull(r.Says)}
 }
 
 // question resolves the ids in the test. Anything that the caller may not see is not found.
-func (t ruleTrial) question(c *call, v *fsm.State) (q fsm.RuleTrial, err error) {
+func (t ruleTrial) question(c *call, v *store.State) (q fsm.RuleTrial, err error) {
 	q.Form = t.Form
 	switch byHand := t.Inbox != "" || t.Contact != ""; {
 	case t.Conversation != "" && byHand:
@@ -126,7 +127,7 @@ func (t ruleTrial) question(c *call, v *fsm.State) (q fsm.RuleTrial, err error) 
 		return q, invalid(inBody("/contact", "required", "is required with inbox"))
 	}
 	if r := c.principal.caller(v).Lacks("contacts.read"); r != nil {
-		return q, refused(r, fsm.IdempotencyKey{})
+		return q, refused(r, store.IdempotencyKey{})
 	}
 	contact, ok := v.Contacts.ByID(t.Contact)
 	if !ok {

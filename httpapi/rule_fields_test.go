@@ -4,21 +4,21 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // deepBody is the body of rules, to be read as a command's part is.
 type deepBody struct {
-	fsm.RuleBody
+	store.RuleBody
 }
 
 // TestDeepRules: the deepest rule can be read, and none is deep enough to hurt.
 func TestDeepRules(t *testing.T) {
 	s := shapeOf[deepBody]()
 	leaf := `{"field":"contact.language","op":"in","values":["es"]}`
-	when := strings.Repeat(`{"all":[`, fsm.MaxConditionDepth-1) + leaf + strings.Repeat("]}", fsm.MaxConditionDepth-1)
+	when := strings.Repeat(`{"all":[`, store.MaxConditionDepth-1) + leaf + strings.Repeat("]}", store.MaxConditionDepth-1)
 	steps := `[{"branch":{"if":` + when + `,"then":[{"assign":{"team":"t","strategy":"least_open"}}]}}]`
-	for range fsm.MaxStepDepth - 2 {
+	for range store.MaxStepDepth - 2 {
 		steps = `[{"branch":{"if":` + when + `,"then":` + steps + `}}]`
 	}
 	for body, wanted := range map[string]string{

@@ -5,9 +5,9 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/input/ruletemplate"
 	"github.com/rondohq/rondo/fsm/query/rulelint"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // A templateView is a rule template with parameters.
@@ -125,6 +125,6 @@ func getTemplate(a *api, c *call) (answer, error) {
 		ruletemplate.WithoutKeepOpen(filled.Document)
 	}
 	view.Rule = filled.Document
-	view.Findings = viewFindings(rulelint.Rule(v, fsm.RuleID(""), filled.RuleBody, worldOf(a, v)))
+	view.Findings = viewFindings(rulelint.Rule(v, store.RuleID(""), filled.RuleBody, worldOf(a, v)))
 	return show(v, view)
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/query/rulelint"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // These routes lint and test a rule before it is saved. They take the body of PUT /v1/rules/{id}
@@ -52,7 +53,7 @@ func lintWritten(a *api, c *call) (answer, error) {
 	return answer{status: http.StatusOK, body: writtenLintView{rulelint.Errors(found) == 0, viewFindings(found), viewChanges(changes)}, index: v.Index}, nil
 }
 
-func readWritten(a *api, c *call) (written fsm.PutRule, v *fsm.State, err error) {
+func readWritten(a *api, c *call) (written fsm.PutRule, v *store.State, err error) {
 	if written, err = writtenRule.read(c); err != nil {
 		return written, nil, err
 	}
@@ -68,7 +69,7 @@ type ruleTriedView struct {
 
 // A triedConversationView is what a rule would do with one conversation.
 type triedConversationView struct {
-	Conversation fsm.ConversationID `json:"conversation"` // The conversation's id.
+	Conversation store.ConversationID `json:"conversation"` // The conversation's id.
 	ruleAnswerView
 	// JSON pointers to the steps that would run, up to the first wait or jump. Branches are
 	// evaluated against the current state, before any step runs.
@@ -85,10 +86,10 @@ func tryWritten(a *api, c *call) (answer, error) {
 		return answer{}, err
 	}
 	view := ruleTriedView{Index: v.Index, Items: []triedConversationView{}}
-	rows := fsm.Select(v, where, math.MaxUint64, true, maxScanned)
+	rows := store.Select(v, where, math.MaxUint64, true, maxScanned)
 	for row, ok := rows.Next(); ok && len(view.Items) < maxTried; row, ok = rows.Next() {
 		question := fsm.RuleTrial{Conversation: row.Handle, Form: written.On.Form}
-		tried := triedConversationView{row.ID, viewRuleAnswer(written.RuleBody, written.Try(v, question)), []string{}}
+		tried := triedConversationView{row.ID, viewRuleAnswer(written.RuleBody, fsm.TryRule(written.RuleBody, v, question)), []string{}}
 		if tried.Answers {
 			way := stepsTaken{state: v, question: question, on: written.On.On, taken: []string{}}
 			way.follow(written.Steps, "/steps")
@@ -101,7 +102,7 @@ func tryWritten(a *api, c *call) (answer, error) {
 
 // stepsTaken traces the path through a rule's steps.
 type stepsTaken struct {
-	state    *fsm.State
+	state    *store.State
 	question fsm.RuleTrial
 	on       string
 	taken    []string
@@ -109,7 +110,7 @@ type stepsTaken struct {
 
 // follow records the steps taken, and reports whether execution continues past them without a
 // wait or jump.
-func (w *stepsTaken) follow(steps []fsm.Step, pointer string) bool {
+func (w *stepsTaken) follow(steps []store.Step, pointer string) bool {
 	for i, step := range steps {
 		at := pointer + "/" + strconv.Itoa(i)
 		if step.Branch == nil {
@@ -120,7 +121,7 @@ func (w *stepsTaken) follow(steps []fsm.Step, pointer string) bool {
 			continue
 		}
 		next, way := step.Branch.Else, "/branch/else"
-		if (fsm.RuleBody{On: fsm.Trigger{On: w.on}, When: step.Branch.If}).Try(w.state, w.question).Answers {
+		if fsm.TryRule((store.RuleBody{On: store.Trigger{On: w.on}, When: step.Branch.If}), w.state, w.question).Answers {
 			next, way = step.Branch.Then, "/branch/then"
 		}
 		if !w.follow(next, at+way) {

@@ -9,14 +9,15 @@ import (
 
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/query/explain"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // A rule starts as a draft and has no effect until it is published.
 
-var rules = noun[fsm.RuleID, fsm.RuleHandle, fsm.Rule, ruleView, fsm.PutRule]{
-	kind:     fsm.NounRule,
-	rows:     func(v *fsm.State) table[fsm.RuleID, fsm.RuleHandle, fsm.Rule] { return v.Rules },
-	key:      func(row fsm.Rule) (fsm.RuleID, fsm.RuleHandle) { return row.ID, row.Handle },
+var rules = noun[store.RuleID, store.RuleHandle, store.Rule, ruleView, fsm.PutRule]{
+	kind:     store.NounRule,
+	rows:     func(v *store.State) table[store.RuleID, store.RuleHandle, store.Rule] { return v.Rules },
+	key:      func(row store.Rule) (store.RuleID, store.RuleHandle) { return row.ID, row.Handle },
 	view:     viewRule,
 	input:    inputOf(refuseReserved),
 	computed: []string{"edition", "changed"},
@@ -58,7 +59,7 @@ var ruleRoutes = append([]route{
 		id: "orderRules", summary: "Set the rule order",
 		about: "Moves the listed rules to the front, in the given order. The other rules follow in their current order. " +
 			"Places are renumbered from 1. The change takes effect immediately.",
-		refusals: []fsm.Reason{fsm.UnknownReference, fsm.NotPermitted},
+		refusals: []store.Reason{store.UnknownReference, store.NotPermitted},
 		call:     "/v1/rules/order", sent: `{"rules":["vip"]}`,
 	}},
 	{writes, "PUT", "/v1/rules/{id}", "rules.write", nil, rules.put(), doc{
@@ -67,13 +68,13 @@ var ruleRoutes = append([]route{
 			"order of `place`, and the first match for a trigger runs. This request saves a draft: the published version " +
 			"stays in effect until you publish again. Only `name` and `place` take effect immediately. The ids `order`, " +
 			"`templates` and `fields` are reserved.",
-		refusals: []fsm.Reason{fsm.TooManyRules, fsm.NotPermitted},
+		refusals: []store.Reason{store.TooManyRules, store.NotPermitted},
 		call:     "/v1/rules/vip", sent: `{"name":"VIP","on":{"on":"conversation_opened"},"when":{"field":"contact.tags","op":"has","value":"vip"},"steps":[{"assign":{"agent":"mallory"}}]}`,
 	}},
 	{writes, "PATCH", "/v1/rules/{id}", "rules.write", nil, rules.patch(), doc{
 		id: "patchRule", summary: "Update a rule's draft",
 		about:    patchText,
-		refusals: []fsm.Reason{fsm.Outdated, fsm.NotPermitted},
+		refusals: []store.Reason{store.Outdated, store.NotPermitted},
 		call:     "/v1/rules/vip", sent: `{"name":"VIPs"}`,
 	}},
 	{reads, "GET", "/v1/rules/{id}", "rules.read", nil, rules.get(), doc{
@@ -83,7 +84,7 @@ var ruleRoutes = append([]route{
 	{writes, "DELETE", "/v1/rules/{id}", "rules.write", nil, does[fsm.DeleteRule](rules.changed), doc{
 		id: "deleteRule", summary: "Delete a rule",
 		about:    "Deletes the rule, whether or not it is published, and ends its runs. Rules that trigger it skip that step.",
-		refusals: []fsm.Reason{fsm.NotPermitted},
+		refusals: []store.Reason{store.NotPermitted},
 	}},
 	{reads, "GET", "/v1/rules", "rules.read", listing("state", "on"), lists[ruleView](listRules), doc{
 		id: "listRules", summary: "List rules",
@@ -98,26 +99,26 @@ var ruleRoutes = append([]route{
 		id: "publishRule", summary: "Publish a rule",
 		about: "Atomically makes the draft the published version. Runs in progress finish on the version they started with. " +
 			"To publish exactly what you reviewed, call `GET /v1/rules/{id}/diff` and send its revision as `If-Match`.",
-		refusals: []fsm.Reason{fsm.UnknownReference, fsm.NotPermitted},
+		refusals: []store.Reason{store.UnknownReference, store.NotPermitted},
 		call:     "/v1/rules/vip/publish",
 	}},
 	{writes, "POST", "/v1/rules/{id}/pause", "rules.write", nil, does[fsm.PauseRule](rules.changed), doc{
 		id: "pauseRule", summary: "Pause a rule",
 		about:    "The rule starts no new runs. Runs in progress continue.",
-		refusals: []fsm.Reason{fsm.NotPublished, fsm.NotPermitted},
+		refusals: []store.Reason{store.NotPublished, store.NotPermitted},
 		call:     "/v1/rules/vip/pause",
 	}},
 	{writes, "POST", "/v1/rules/{id}/resume", "rules.write", nil, judges(lintedLive), doc{
 		id: "resumeRule", summary: "Resume a rule",
 		about:    "Reactivates the version that was published when the rule was paused, regardless of later changes to the draft.",
-		refusals: []fsm.Reason{fsm.UnknownReference, fsm.NotPublished, fsm.NotPermitted},
+		refusals: []store.Reason{store.UnknownReference, store.NotPublished, store.NotPermitted},
 		call:     "/v1/rules/vip/resume",
 	}},
 	{writes, "POST", "/v1/rules/{id}/rollback", "rules.write", nil, judges(lintedRevision), doc{
 		id: "rollBackRule", summary: "Roll back a rule",
 		about: "Atomically restores a revision as both the draft and the published version. `name` and `place` do not change. " +
 			"`GET /v1/rules/{id}/revisions` lists the retained revisions.",
-		refusals: []fsm.Reason{fsm.UnknownReference, fsm.UnknownRevision, fsm.NotPermitted},
+		refusals: []store.Reason{store.UnknownReference, store.UnknownRevision, store.NotPermitted},
 	}},
 	{reads, "GET", "/v1/rules/{id}/diff", "rules.read", []string{"explain"}, shows[diffView](diffRule), doc{
 		id: "diffRule", summary: "Compare a rule's draft with its published version",
@@ -136,12 +137,12 @@ var reservedRules = []string{"order", "templates", "fields"}
 
 // A ruleView is a rule, with its draft and its published version.
 type ruleView struct {
-	ID      fsm.RuleID `json:"id"`
-	Name    string     `json:"name"`
-	Place   uint32     `json:"place"`   // The position in the evaluation order. Lower places are evaluated first.
-	State   string     `json:"state"`   // `draft`, `published` or `paused`.
-	Edition *uint64    `json:"edition"` // The revision of the published version, even if paused; null if the rule was never published.
-	Changed bool       `json:"changed"` // Whether the draft differs from the published version.
+	ID      store.RuleID `json:"id"`
+	Name    string       `json:"name"`
+	Place   uint32       `json:"place"`   // The position in the evaluation order. Lower places are evaluated first.
+	State   string       `json:"state"`   // `draft`, `published` or `paused`.
+	Edition *uint64      `json:"edition"` // The revision of the published version, even if paused; null if the rule was never published.
+	Changed bool         `json:"changed"` // Whether the draft differs from the published version.
 	ruleBodyView
 	Live     *ruleBodyView `json:"live"`               // The published version, which is in effect unless paused; null if the rule was never published.
 	Revision uint64        `json:"revision"`           // Increases with every change to this resource.
@@ -150,15 +151,15 @@ type ruleView struct {
 
 // A ruleBodyView is the definition of a rule.
 type ruleBodyView struct {
-	On          fsm.Trigger    `json:"on"`            // The trigger.
-	EvenIfOwned bool           `json:"even_if_owned"` // Whether the rule's first assignment takes precedence over the contact's owner.
-	When        *fsm.Condition `json:"when"`          // The condition; null if the rule always matches.
-	Steps       []fsm.Step     `json:"steps"`         // The steps, in order.
+	On          store.Trigger    `json:"on"`            // The trigger.
+	EvenIfOwned bool             `json:"even_if_owned"` // Whether the rule's first assignment takes precedence over the contact's owner.
+	When        *store.Condition `json:"when"`          // The condition; null if the rule always matches.
+	Steps       []store.Step     `json:"steps"`         // The steps, in order.
 }
 
 func (v ruleView) version() uint64 { return v.Revision }
 
-func viewRule(_ *fsm.State, row fsm.Rule) ruleView {
+func viewRule(_ *store.State, row store.Rule) ruleView {
 	view := ruleView{ID: row.ID, Name: row.Name, Place: row.Place, State: row.State.String(), ruleBodyView: viewRuleBody(row.Draft), Revision: row.Revision}
 	if row.Live != nil {
 		live := viewRuleBody(*row.Live)
@@ -168,8 +169,8 @@ func viewRule(_ *fsm.State, row fsm.Rule) ruleView {
 	return view
 }
 
-func viewRuleBody(b fsm.RuleBody) ruleBodyView {
-	return ruleBodyView{On: b.On, EvenIfOwned: b.EvenIfOwned, When: b.When, Steps: append([]fsm.Step{}, b.Steps...)}
+func viewRuleBody(b store.RuleBody) ruleBodyView {
+	return ruleBodyView{On: b.On, EvenIfOwned: b.EvenIfOwned, When: b.When, Steps: append([]store.Step{}, b.Steps...)}
 }
 
 func refuseReserved(c *call, p *fsm.PutRule) {
@@ -217,26 +218,26 @@ func listRules(a *api, c *call) (answer, error) {
 	if triggers := fsm.Triggers(); ofTrigger && !slices.Contains(triggers, on) {
 		return answer{}, invalid(inQuery("on", "unknown_value", fmt.Sprintf("%q is not one of %s", clip(on), strings.Join(triggers, ", "))))
 	}
-	keep := func(row fsm.Rule) bool {
+	keep := func(row store.Rule) bool {
 		return (!ofState || row.State.String() == state) && (!ofTrigger || row.Draft.On.On == on || row.Live != nil && row.Live.On.On == on)
 	}
 	if l.by == sortID {
 		return rules.listWhere(c, v, l, keep)
 	}
-	return byPair(v, l, rowsOf[fsm.Rule]{rows: v.Rules.InOrder(), keep: keep, view: rules.item(v)},
-		func(row fsm.Rule) (uint64, uint64) { return uint64(row.Place), uint64(row.Handle) },
-		func(place, handle uint64) iter.Seq[fsm.Rule] {
-			return v.Rules.Behind(uint32(min(place, fsm.MaxRulePlace)), fsm.RuleHandle(handle)) //nolint:gosec // a token of ours; any number is a place in the order
+	return byPair(v, l, rowsOf[store.Rule]{rows: v.Rules.InOrder(), keep: keep, view: rules.item(v)},
+		func(row store.Rule) (uint64, uint64) { return uint64(row.Place), uint64(row.Handle) },
+		func(place, handle uint64) iter.Seq[store.Rule] {
+			return v.Rules.Behind(uint32(min(place, fsm.MaxRulePlace)), store.RuleHandle(handle)) //nolint:gosec // a token of ours; any number is a place in the order
 		})
 }
 
 // A ruleOrderView is the evaluation order of all rules.
 type ruleOrderView struct {
-	Rules []fsm.RuleID `json:"rules"` // The rule ids, in evaluation order.
+	Rules []store.RuleID `json:"rules"` // The rule ids, in evaluation order.
 }
 
 func viewRuleOrder(d done) (ruleOrderView, error) {
-	order := ruleOrderView{Rules: []fsm.RuleID{}}
+	order := ruleOrderView{Rules: []store.RuleID{}}
 	for row := range d.view.Rules.InOrder() {
 		order.Rules = append(order.Rules, row.ID)
 	}
@@ -253,7 +254,7 @@ func diffRule(a *api, c *call) (answer, error) {
 	if err != nil {
 		return answer{}, err
 	}
-	row, ok := v.Rules.ByID(fsm.RuleID(c.path["id"]))
+	row, ok := v.Rules.ByID(store.RuleID(c.path["id"]))
 	if !ok {
 		return answer{}, absent(v, "rule", c.path["id"])
 	}
@@ -302,6 +303,6 @@ func objectOf(view any) (map[string]any, error) {
 	return shown, nil
 }
 
-func ruleName(v *fsm.State, h fsm.RuleHandle) *string {
+func ruleName(v *store.State, h store.RuleHandle) *string {
 	return orNull(v.Rules.IDOf(h))
 }

@@ -7,6 +7,7 @@ import (
 	"strconv"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 var runRoutes = []route{
@@ -17,7 +18,7 @@ var runRoutes = []route{
 	{writes, "DELETE", "/v1/runs/{id}", "rules.write", nil, takes[fsm.EndRun, runEndView](deleteRun), doc{
 		id: "endRun", summary: "End a rule run", tag: "rules",
 		about:    "The remaining steps do not run. A conversation that was left to the run is routed by its inbox's settings.",
-		refusals: []fsm.Reason{fsm.NotPermitted},
+		refusals: []store.Reason{store.NotPermitted},
 	}},
 }
 
@@ -54,7 +55,7 @@ type runWaits struct {
 	Left     bool    `json:"left"`      // Whether the conversation's assignment is left to this run. Anyone can claim it meanwhile.
 }
 
-func viewRun(v *fsm.State, row fsm.Run) runView {
+func viewRun(v *store.State, row store.Run) runView {
 	contact := row.Contact
 	if c, ok := v.Conversations.Get(row.Conversation); ok {
 		contact = c.Contact
@@ -70,22 +71,22 @@ func viewRun(v *fsm.State, row fsm.Run) runView {
 	if place, _ := fsm.StepPlace(v, row.Rule, row.Edition, row.At); place != "" {
 		view.Place = &place
 	}
-	if row.Pending.For == fsm.PendingWebhook {
+	if row.Pending.For == store.PendingWebhook {
 		view.Tries = &row.Pending.Tries
 	}
 	return view
 }
 
 // seesRun reports whether the caller may see the run's conversation, if it has one.
-func seesRun(c *call, v *fsm.State, row fsm.Run) bool {
+func seesRun(c *call, v *store.State, row store.Run) bool {
 	conversation, ok := v.Conversations.Get(row.Conversation)
 	return !ok || sees(c, v, conversation)
 }
 
 // runOf parses the run id in the path.
-func runOf(c *call) (fsm.RunHandle, bool) {
+func runOf(c *call) (store.RunHandle, bool) {
 	n, err := strconv.ParseUint(c.path["id"], 10, 64)
-	return fsm.RunHandle(n), err == nil && n != 0
+	return store.RunHandle(n), err == nil && n != 0
 }
 
 func getRun(a *api, c *call) (answer, error) {
@@ -107,16 +108,16 @@ func listRuns(a *api, c *call) (answer, error) {
 	if err != nil {
 		return answer{}, err
 	}
-	rule, ok := v.Rules.ByID(fsm.RuleID(c.path["id"]))
+	rule, ok := v.Rules.ByID(store.RuleID(c.path["id"]))
 	if !ok {
 		return answer{}, absent(v, "rule", c.path["id"])
 	}
-	return byPair(v, l, rowsOf[fsm.Run]{
-		rows: v.Runs.OfRule(rule.Handle, 0, 0), keep: func(row fsm.Run) bool { return seesRun(c, v, row) },
-		view: func(row fsm.Run) (any, int) { return viewRun(v, row), 0 },
-	}, func(row fsm.Run) (uint64, uint64) { return row.Edition, uint64(row.Handle) },
-		func(edition, handle uint64) iter.Seq[fsm.Run] {
-			return v.Runs.OfRule(rule.Handle, edition, fsm.RunHandle(handle))
+	return byPair(v, l, rowsOf[store.Run]{
+		rows: v.Runs.OfRule(rule.Handle, 0, 0), keep: func(row store.Run) bool { return seesRun(c, v, row) },
+		view: func(row store.Run) (any, int) { return viewRun(v, row), 0 },
+	}, func(row store.Run) (uint64, uint64) { return row.Edition, uint64(row.Handle) },
+		func(edition, handle uint64) iter.Seq[store.Run] {
+			return v.Runs.OfRule(rule.Handle, edition, store.RunHandle(handle))
 		})
 }
 
@@ -129,7 +130,7 @@ type runEndView struct {
 func deleteRun(a *api, c *call) (answer, error) {
 	handle, named := runOf(c)
 	if !named {
-		return answer{}, newProblem(http.StatusNotFound, string(fsm.NotFound), refusals[fsm.NotFound].title,
+		return answer{}, newProblem(http.StatusNotFound, string(store.NotFound), refusals[store.NotFound].title,
 			fmt.Sprintf("%q is not a run id; ids are numbers, such as 42", clip(c.path["id"])))
 	}
 	command, err := decode(c, endRunShape, func(p *fsm.EndRun) {
@@ -159,9 +160,9 @@ type eventRun struct {
 	Escalation *eventEscalation `json:"escalation"` // In `conversation.escalated`, the escalation step.
 }
 
-func viewEventRun(rec fsm.Record) eventRun {
+func viewEventRun(rec store.Record) eventRun {
 	shown := eventRun{Run: orNull(rec.Run.String()), Outcome: orNull(rec.Outcome), Note: orNull(rec.Note), Offer: orNull(rec.Offer.String()), Escalation: viewEventEscalation(rec)}
-	if rec.Event == fsm.RuleWaits || rec.Event == fsm.RuleRan {
+	if rec.Event == store.RuleWaits || rec.Event == store.RuleRan {
 		shown.Step = new(rec.Step)
 	}
 	return shown

@@ -5,9 +5,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/input/horizon"
 	"github.com/rondohq/rondo/fsm/input/hours"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 const (
@@ -20,7 +20,7 @@ const (
 
 // A scheduleStateView is the state of a schedule at a point in time.
 type scheduleStateView struct {
-	Schedule    fsm.ScheduleID   `json:"schedule"`    // The schedule's id.
+	Schedule    store.ScheduleID `json:"schedule"`    // The schedule's id.
 	At          moment           `json:"at"`          // The point in time.
 	Open        bool             `json:"open"`        // Whether the schedule is open at that time.
 	Shifts      []onShiftView    `json:"shifts"`      // The shifts that are active at that time.
@@ -30,8 +30,8 @@ type scheduleStateView struct {
 
 // An onShiftView is an active shift.
 type onShiftView struct {
-	Name   string        `json:"name"`
-	Agents []fsm.AgentID `json:"agents"` // The ids of the agents on the shift, with groups expanded.
+	Name   string          `json:"name"`
+	Agents []store.AgentID `json:"agents"` // The ids of the agents on the shift, with groups expanded.
 }
 
 // A transitionView is a change in a schedule's state.
@@ -45,7 +45,7 @@ type transitionView struct {
 
 // peopleFrom returns row with a horizon that covers ms. It keeps the stored horizon if that
 // does.
-func peopleFrom(row fsm.Schedule, ms int64) (fsm.Schedule, error) {
+func peopleFrom(row store.Schedule, ms int64) (store.Schedule, error) {
 	if row.Ahead.FromMs <= ms && ms < row.Ahead.UntilMs {
 		return row, nil
 	}
@@ -120,7 +120,7 @@ func askedMoment(c *call) (ms int64, err error) {
 // turnsFrom returns the state at ms and the next transitions. It uses the stored horizon as far
 // as that reaches, because the cluster acts on it, and computes the rest from the current
 // definition.
-func turnsFrom(row fsm.Schedule, ms int64) (on uint32, turns []fsm.Flip, err error) {
+func turnsFrom(row store.Schedule, ms int64) (on uint32, turns []store.Flip, err error) {
 	zone, err := hours.Load(row.Zone)
 	if err != nil {
 		return 0, nil, fmt.Errorf("evaluate schedule: %w", err)
@@ -143,7 +143,7 @@ func turnsFrom(row fsm.Schedule, ms int64) (on uint32, turns []fsm.Flip, err err
 		ahead := horizon.Of(zone, row.Hours, from)
 		until = ahead.UntilMs
 		if ahead.On != last { // a transition exactly at the boundary
-			turns = append(turns, fsm.Flip{AtMs: from, On: ahead.On})
+			turns = append(turns, store.Flip{AtMs: from, On: ahead.On})
 		}
 		turns = append(turns, ahead.Flips...)
 		last = ahead.At(until)
@@ -152,9 +152,9 @@ func turnsFrom(row fsm.Schedule, ms int64) (on uint32, turns []fsm.Flip, err err
 }
 
 // agentsOf expands a roster to sorted agent ids.
-func agentsOf(v *fsm.State, roster fsm.Roster) []fsm.AgentID {
-	list := []fsm.AgentID{}
-	add := func(h fsm.AgentHandle) {
+func agentsOf(v *store.State, roster store.Roster) []store.AgentID {
+	list := []store.AgentID{}
+	add := func(h store.AgentHandle) {
 		if agent, ok := v.Agents.Get(h); ok && !agent.Removed {
 			list = append(list, agent.ID)
 		}

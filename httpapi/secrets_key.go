@@ -9,7 +9,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/auth/keyring"
 )
 
@@ -37,7 +37,7 @@ var secretsKeyShape = shapeOf[secretsKeyBody]()
 
 // A KeyHolder is a node and its ability to decrypt the cluster's secrets.
 type KeyHolder struct {
-	Node fsm.NodeID `json:"node"` // The node's id.
+	Node store.NodeID `json:"node"` // The node's id.
 	// `holds`: the node can decrypt all secrets, if there are any. `lacks`: it cannot, and
 	// forwards requests that need them to another node. `unreachable`: it does not respond, or
 	// runs an older version.
@@ -75,7 +75,7 @@ func listKeyHolders(a *api, c *call) (answer, error) {
 }
 
 // keepsSecrets reports whether any connector or webhook has an encrypted secret.
-func keepsSecrets(v *fsm.State) bool {
+func keepsSecrets(v *store.State) bool {
 	for c := range v.Connectors.Listed() {
 		if len(c.Secrets) > 0 {
 			return true
@@ -104,13 +104,13 @@ func spreadSecretsKey(a *api, c *call) (answer, error) {
 }
 
 // seal encrypts an external system's secret. The cluster's first secret triggers key generation.
-func (n *neighbourhood) seal(ctx context.Context, place, text string) (fsm.Sealed, error) {
+func (n *neighbourhood) seal(ctx context.Context, place, text string) (store.Sealed, error) {
 	sealed, err := n.keys.Seal(place, text)
 	if !errors.Is(err, keyring.ErrNoKey) {
 		return sealed, err
 	}
 	if n.dry { // nothing decrypts a secret in a dry run, so any unique bytes will do
-		return fsm.Sealed(keyring.New()), nil
+		return store.Sealed(keyring.New()), nil
 	}
 	if err := n.spread(ctx); err != nil {
 		return nil, err
@@ -121,7 +121,7 @@ func (n *neighbourhood) seal(ctx context.Context, place, text string) (fsm.Seale
 // spread copies every node's encryption keys to all reachable nodes, generating one if there is
 // none. If two nodes generate keys concurrently, the next call gives both to every node.
 func (n *neighbourhood) spread(ctx context.Context) error {
-	each(ctx, n.Others(), func(ctx context.Context, _ int, node fsm.NodeID) {
+	each(ctx, n.Others(), func(ctx context.Context, _ int, node store.NodeID) {
 		_ = n.fetch(ctx, node) // unreachable nodes show up in the list of holders
 	})
 	if len(n.keys.IDs()) == 0 {
@@ -129,14 +129,14 @@ func (n *neighbourhood) spread(ctx context.Context) error {
 			return err
 		}
 	}
-	each(ctx, n.Others(), func(ctx context.Context, _ int, node fsm.NodeID) {
+	each(ctx, n.Others(), func(ctx context.Context, _ int, node store.NodeID) {
 		_, _ = n.Ask(ctx, node, append([]byte{askToFetch}, n.Self()...)) // likewise
 	})
 	return nil
 }
 
 // fetch copies another node's encryption keys.
-func (n *neighbourhood) fetch(ctx context.Context, from fsm.NodeID) error {
+func (n *neighbourhood) fetch(ctx context.Context, from store.NodeID) error {
 	box, err := keyring.NewTraveller()
 	if err != nil {
 		return err
@@ -154,7 +154,7 @@ func (n *neighbourhood) holders(ctx context.Context) []KeyHolder {
 	others := n.Others()
 	held := make([][]keyring.ID, len(others))
 	list := make([]KeyHolder, len(others))
-	each(ctx, others, func(ctx context.Context, i int, node fsm.NodeID) {
+	each(ctx, others, func(ctx context.Context, i int, node store.NodeID) {
 		list[i] = KeyHolder{Node: node, State: unreachable}
 		ids, err := n.whichKeys(ctx, node)
 		if err == nil {
@@ -182,7 +182,7 @@ func (n *neighbourhood) holders(ctx context.Context) []KeyHolder {
 }
 
 // whichKeys returns the ids of another node's encryption keys.
-func (n *neighbourhood) whichKeys(ctx context.Context, node fsm.NodeID) (ids []keyring.ID, err error) {
+func (n *neighbourhood) whichKeys(ctx context.Context, node store.NodeID) (ids []keyring.ID, err error) {
 	names, err := n.Ask(ctx, node, []byte{askWhichKeys})
 	for name := range slices.Chunk(names, len(keyring.ID{})) {
 		if len(name) == len(keyring.ID{}) {
@@ -193,7 +193,7 @@ func (n *neighbourhood) whichKeys(ctx context.Context, node fsm.NodeID) (ids []k
 }
 
 // each calls do for all nodes concurrently, within neighbourTimeout.
-func each(ctx context.Context, nodes []fsm.NodeID, do func(ctx context.Context, i int, node fsm.NodeID)) {
+func each(ctx context.Context, nodes []store.NodeID, do func(ctx context.Context, i int, node store.NodeID)) {
 	ctx, cancel := context.WithTimeout(ctx, neighbourTimeout)
 	defer cancel()
 	var asked sync.WaitGroup

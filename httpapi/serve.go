@@ -16,6 +16,7 @@ import (
 	"github.com/hashicorp/go-hclog"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // A call is a parsed request, ready for its handler.
@@ -25,9 +26,9 @@ type call struct {
 	path        map[string]string // path variables
 	query       query
 	principal   Principal
-	key         fsm.IdempotencyKey // set for writes
-	body        []byte             // set for writes and previews; valid until the handler returns
-	fieldErrors []fieldError       // found in the body so far
+	key         store.IdempotencyKey // set for writes
+	body        []byte               // set for writes and previews; valid until the handler returns
+	fieldErrors []fieldError         // found in the body so far
 
 	conditions
 	reading

@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // A shape describes the JSON that decodes into a Go type. It is built once per command, so that
@@ -119,7 +119,7 @@ func (s *shape) nearest(name string) string {
 		return ""
 	}
 	for _, known := range s.known() {
-		if d := fsm.LettersApart(strings.ToLower(name), known); d < bestDistance && d < len(known) {
+		if d := store.LettersApart(strings.ToLower(name), known); d < bestDistance && d < len(known) {
 			best, bestDistance = known, d
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/auth/password"
 	"github.com/rondohq/rondo/httpapi/auth/secret"
 )
@@ -21,17 +22,17 @@ var signInRoutes = []route{
 		id: "signIn", summary: "Sign in with a password", tag: "access",
 		about: cookieText + "A session expires after 12 hours of inactivity, or 7 days at most. An unknown name and a wrong password get " +
 			"the same error, and repeated failures are rate limited.",
-		refusals: []fsm.Reason{fsm.NotPermitted, fsm.UpgradeUnfinished},
+		refusals: []store.Reason{store.NotPermitted, store.UpgradeUnfinished},
 	}},
 	{enters, "POST", "/v1/password", "sessions.begin", nil, takes[passwordBody, sessionView](setPassword), doc{
 		id: "setPassword", summary: "Set a password from an invitation", tag: "access",
 		about:    "Sets the agent's password, ends all their sessions and starts a new one. " + cookieText,
-		refusals: []fsm.Reason{fsm.LinkUsed, fsm.NotPermitted, fsm.UpgradeUnfinished},
+		refusals: []store.Reason{store.LinkUsed, store.NotPermitted, store.UpgradeUnfinished},
 	}},
 	{enters, "POST", "/v1/password/change", "sessions.end", nil, takes[passwordChangeBody, passwordChangedView](changePassword), doc{
 		id: "changePassword", summary: "Change your own password", tag: "access",
 		about:    "Needs a session, not a token, and the current password. Ends your other sessions and voids an open invitation; this session continues. Wrong passwords count towards the same limits as at sign-in.",
-		refusals: []fsm.Reason{fsm.NotPermitted, fsm.UpgradeUnfinished},
+		refusals: []store.Reason{store.NotPermitted, store.UpgradeUnfinished},
 	}},
 	{enters, "POST", "/v1/sign-out", "sessions.begin", nil, takes[emptyBody, signedOutView](signOut), doc{
 		id: "signOut", summary: "Sign out on all devices", tag: "access",
@@ -42,13 +43,13 @@ var signInRoutes = []route{
 		id: "inviteAgent", summary: "Invite an agent to set a password",
 		about: "Returns the path of a page, including a secret. Send the link to the agent. It works once, expires after " +
 			"three days and invalidates any earlier link. An existing password stays valid until the agent sets a new one.",
-		refusals: []fsm.Reason{fsm.NotPermitted, fsm.UpgradeUnfinished},
+		refusals: []store.Reason{store.NotPermitted, store.UpgradeUnfinished},
 		call:     "/v1/agents/mallory/invite", sent: `{"secret_sha256":"9f86d081884c7d659a2feaa0c55ad015a3bf4f1b2b0b822cd15d6c15b0f00a08"}`,
 	}},
 	{writes, "DELETE", "/v1/agents/{id}/sessions", "sessions.end", nil, does[fsm.SignOut](agents.changed), doc{
 		id: "signOutAgent", summary: "Sign an agent out on all devices",
 		about:    "Agents can end their own sessions, and admins can end anyone's.",
-		refusals: []fsm.Reason{fsm.NotPermitted, fsm.UpgradeUnfinished},
+		refusals: []store.Reason{store.NotPermitted, store.UpgradeUnfinished},
 	}},
 }
 
@@ -68,9 +69,9 @@ type passwordBody struct {
 
 // A sessionView is a new session.
 type sessionView struct {
-	Agent  fsm.AgentID `json:"agent"`
-	Name   string      `json:"name"`
-	Secret *string     `json:"secret"` // The session's secret, returned only once; null if it is in the cookie.
+	Agent  store.AgentID `json:"agent"`
+	Name   string        `json:"name"`
+	Secret *string       `json:"secret"` // The session's secret, returned only once; null if it is in the cookie.
 }
 
 // A signedOutView is the result of signing out.
@@ -80,9 +81,9 @@ type signedOutView struct {
 
 // An invitationView is an invitation link for an agent.
 type invitationView struct {
-	Agent     fsm.AgentID `json:"agent"`
-	Path      *string     `json:"path"`       // The path of the page for setting a password, to append to Rondo's base URL. It is returned only once; null if you supplied the secret's hash.
-	ExpiresAt moment      `json:"expires_at"` // When the link expires.
+	Agent     store.AgentID `json:"agent"`
+	Path      *string       `json:"path"`       // The path of the page for setting a password, to append to Rondo's base URL. It is returned only once; null if you supplied the secret's hash.
+	ExpiresAt moment        `json:"expires_at"` // When the link expires.
 }
 
 var (
@@ -96,7 +97,7 @@ func signIn(a *api, c *call) (answer, error) {
 	switch {
 	case err != nil:
 		return answer{}, err
-	case body.Name == "" || len(body.Name) > fsm.MaxEmailBytes:
+	case body.Name == "" || len(body.Name) > store.MaxEmailBytes:
 		return answer{}, invalid(inBody("/name", "required", "enter your agent id or email address"))
 	case body.Password == "" || len(body.Password) > password.MaxBytes:
 		return answer{}, invalid(inBody("/password", "required", "enter your password"))
@@ -123,7 +124,7 @@ func signIn(a *api, c *call) (answer, error) {
 
 // tryPassword compares a password with a hash. The attempt is first counted cluster-wide, and is
 // rejected if its marks are being throttled.
-func tryPassword(ctx context.Context, a *api, v *fsm.State, marks fsm.TryMarks, hash, typed string) (right bool, err error) {
+func tryPassword(ctx context.Context, a *api, v *store.State, marks fsm.TryMarks, hash, typed string) (right bool, err error) {
 	if pause := marks.PauseMs(v); pause > 0 {
 		return false, slowDown(pause)
 	}
@@ -145,8 +146,8 @@ func wrongPassword(detail string) *problem {
 
 // agentCalled returns the agent with the given id or email address, or the zero value. An
 // address shared by several agents matches none.
-func agentCalled(v *fsm.State, name string) (found fsm.Agent) {
-	if row, ok := v.Agents.ByID(fsm.AgentID(name)); ok {
+func agentCalled(v *store.State, name string) (found store.Agent) {
+	if row, ok := v.Agents.ByID(store.AgentID(name)); ok {
 		return row
 	}
 	found, _ = v.Agents.WithEmail(name)
@@ -183,7 +184,7 @@ func setPassword(a *api, c *call) (answer, error) {
 	case err != nil:
 		return answer{}, fmt.Errorf("hash password: %w", err)
 	case !good:
-		return answer{}, refused(fsm.LinkIsUsed(), fsm.IdempotencyKey{})
+		return answer{}, refused(fsm.LinkIsUsed(), store.IdempotencyKey{})
 	}
 	agent, _ := v.Agents.Get(row.Agent)
 	command := fsm.SetPassword{Link: link, Password: hash, Address: fsm.MarksOf(v, "", 0, c.principal.address).Address, Minted: secret.Hash(made)}
@@ -192,7 +193,7 @@ func setPassword(a *api, c *call) (answer, error) {
 
 // letIn proposes a command that starts a session, and returns the session's secret to the
 // client.
-func letIn(a *api, c *call, command fsm.Command, agent fsm.Agent, made string, cookie bool) (answer, error) {
+func letIn(a *api, c *call, command fsm.Command, agent store.Agent, made string, cookie bool) (answer, error) {
 	v, err := settled(c.ctx, a, command, "agent:"+string(agent.ID))
 	if err != nil {
 		return answer{}, err
@@ -209,13 +210,13 @@ func letIn(a *api, c *call, command fsm.Command, agent fsm.Agent, made string, c
 
 // settled proposes a command that this node has verified, as the given principal, and returns
 // the resulting state.
-func settled(ctx context.Context, a *api, command fsm.Command, principal string) (*fsm.State, error) {
+func settled(ctx context.Context, a *api, command fsm.Command, principal string) (*store.State, error) {
 	out, index, err := a.cluster.Propose(ctx, ofNode(command, principal))
 	switch {
 	case err != nil:
 		return nil, fmt.Errorf("propose authentication command: %w", err)
 	case out.Rejection != nil:
-		return nil, refused(out.Rejection, fsm.IdempotencyKey{})
+		return nil, refused(out.Rejection, store.IdempotencyKey{})
 	}
 	return a.cluster.View(index), nil
 }
@@ -229,7 +230,7 @@ func signOut(a *api, c *call) (answer, error) {
 		return got, nil
 	}
 	id := strings.TrimPrefix(c.principal.Name, "agent:")
-	v, err := settled(c.ctx, a, fsm.SignOut{ID: fsm.AgentID(id)}, c.principal.Name)
+	v, err := settled(c.ctx, a, fsm.SignOut{ID: store.AgentID(id)}, c.principal.Name)
 	if err != nil {
 		return answer{}, err
 	}
@@ -245,7 +246,7 @@ func inviteAgent(a *api, c *call) (answer, error) {
 	}
 	made := mintSecret(&command.NewSecret)
 	return carryOut(a, c, command, func(d done) (invitationView, error) {
-		agent, ok := d.view.Agents.Get(fsm.AgentHandle(d.Subject.Handle))
+		agent, ok := d.view.Agents.Get(store.AgentHandle(d.Subject.Handle))
 		if !ok {
 			return invitationView{}, errLost(d.Subject)
 		}
@@ -266,7 +267,7 @@ func httpsNeeded() *problem {
 
 func slowDown(pauseMs int64) *problem {
 	wait := (time.Duration(pauseMs)*time.Millisecond + time.Second - 1).Truncate(time.Second)
-	p := newProblem(http.StatusTooManyRequests, string(fsm.TooManyTries), refusals[fsm.TooManyTries].title, fmt.Sprintf("too many failed sign-in attempts; try again in %s", wait))
+	p := newProblem(http.StatusTooManyRequests, string(store.TooManyTries), refusals[store.TooManyTries].title, fmt.Sprintf("too many failed sign-in attempts; try again in %s", wait))
 	p.retryAfter = wait
 	p.body.retrial = &retrial{Outcome: outcomeRejected}
 	return p

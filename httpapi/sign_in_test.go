@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/auth/secret"
 )
 
@@ -276,7 +277,7 @@ func TestSessionEnds(t *testing.T) {
 				lasted[b.cookie] = at + 6*time.Hour
 			}
 		}
-		g.apply(ofNode(fsm.NoteSessions{Marks: []fsm.SessionMark{fsm.MarkOf(secret.Hash(busy.cookie))}}, nodePrincipal))
+		g.apply(ofNode(fsm.NoteSessions{Marks: []store.SessionMark{store.MarkOf(secret.Hash(busy.cookie))}}, nodePrincipal))
 		g.pass(6 * time.Hour)
 	}
 	if lasted[idle.cookie] != 12*time.Hour || lasted[busy.cookie] != 7*24*time.Hour {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/input/hours"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/simulate"
 )
 
@@ -17,19 +18,19 @@ import (
 
 // A replayable converts the revisions of a noun.
 type replayable struct {
-	body    func(v *fsm.State, r fsm.Revision) (map[string]any, error) // the body of a PUT
+	body    func(v *store.State, r store.Revision) (map[string]any, error) // the body of a PUT
 	command func(body []byte) (fsm.Command, error)
 }
 
-var replayables = map[fsm.Noun]replayable{
-	fsm.NounAgent: replayableOf(&agents), fsm.NounGroup: replayableOf(&groups), fsm.NounTeam: replayableOf(&teams),
-	fsm.NounInbox: replayableOf(&inboxes), fsm.NounSchedule: replayableOf(&schedules), fsm.NounContact: replayableOf(&contacts),
-	fsm.NounAccount: replayableOf(&accounts),
+var replayables = map[store.Noun]replayable{
+	store.NounAgent: replayableOf(&agents), store.NounGroup: replayableOf(&groups), store.NounTeam: replayableOf(&teams),
+	store.NounInbox: replayableOf(&inboxes), store.NounSchedule: replayableOf(&schedules), store.NounContact: replayableOf(&contacts),
+	store.NounAccount: replayableOf(&accounts),
 }
 
 func replayableOf[ID ~string, H ~uint32 | ~uint64, R any, V versioned, P fsm.Command](n *noun[ID, H, R, V, P]) replayable {
 	return replayable{
-		body: func(v *fsm.State, r fsm.Revision) (map[string]any, error) {
+		body: func(v *store.State, r store.Revision) (map[string]any, error) {
 			view, err := n.revisable().view(v, r)
 			if err != nil {
 				return nil, err
@@ -52,14 +53,14 @@ func replayableOf[ID ~string, H ~uint32 | ~uint64, R any, V versioned, P fsm.Com
 }
 
 // translator converts the revisions of v, with a merge patch for some resources.
-func translator(v *fsm.State, patches map[fsm.Subject]map[string]any) simulate.Translate {
-	return func(r fsm.Revision) (fsm.Command, error) {
+func translator(v *store.State, patches map[store.Subject]map[string]any) simulate.Translate {
+	return func(r store.Revision) (fsm.Command, error) {
 		n := replayables[r.Noun]
 		body, err := n.body(v, r)
 		if err != nil {
 			return nil, err
 		}
-		command, err := n.command(jsonOf(merge(body, patches[fsm.Subject{Noun: r.Noun, Handle: r.Handle}])))
+		command, err := n.command(jsonOf(merge(body, patches[store.Subject{Noun: r.Noun, Handle: r.Handle}])))
 		if put, isTeam := command.(fsm.PutTeam); isTeam && put.TimeZone != "" {
 			return withOffsets(put, r, v.NowMs)
 		}
@@ -69,8 +70,8 @@ func translator(v *fsm.State, patches map[fsm.Subject]map[string]any) simulate.T
 
 // withOffsets adds the UTC offsets, which no view shows. Those of the revision come first, because the
 // cluster decided by them, whatever this binary's time zone data says.
-func withOffsets(put fsm.PutTeam, r fsm.Revision, nowMs int64) (fsm.Command, error) {
-	if row, err := fsm.RowOf[fsm.Team](r); err == nil && row.Zone != nil && row.Zone.Name == put.TimeZone {
+func withOffsets(put fsm.PutTeam, r store.Revision, nowMs int64) (fsm.Command, error) {
+	if row, err := store.RowOf[store.Team](r); err == nil && row.Zone != nil && row.Zone.Name == put.TimeZone {
 		put.Offsets = row.Zone.Offsets
 		return put, nil
 	}
@@ -86,7 +87,7 @@ func withOffsets(put fsm.PutTeam, r fsm.Revision, nowMs int64) (fsm.Command, err
 var draftRights = []string{"agents.write", "groups.write", "teams.write", "inboxes.write", "schedules.write", "rules.write"}
 
 // draftOf makes the changes on a copy of the state, as the caller. It returns nil if there are none.
-func draftOf(a *api, c *call, current *fsm.State, changes []changeCall) (*simulate.Draft, error) {
+func draftOf(a *api, c *call, current *store.State, changes []changeCall) (*simulate.Draft, error) {
 	if len(changes) == 0 {
 		return nil, nil
 	}
@@ -106,8 +107,8 @@ func draftOf(a *api, c *call, current *fsm.State, changes []changeCall) (*simula
 			return nil, inChange(i, err)
 		}
 	}
-	patches := map[fsm.Subject]map[string]any{}
-	for rec := range d.State.Records.From(fsm.RecordID{Index: current.Index + 1}) {
+	patches := map[store.Subject]map[string]any{}
+	for rec := range d.State.Records.From(store.RecordID{Index: current.Index + 1}) {
 		thing, changed := simulate.ChangedBy(&rec)
 		if !changed || slices.Contains(d.Changed, thing) {
 			continue
@@ -123,13 +124,13 @@ func draftOf(a *api, c *call, current *fsm.State, changes []changeCall) (*simula
 }
 
 // patchOf returns the merge patch from a resource's configuration in one state to that in another.
-func patchOf(before, after *fsm.State, thing fsm.Subject) (map[string]any, error) {
+func patchOf(before, after *store.State, thing store.Subject) (map[string]any, error) {
 	n, hasFields := replayables[thing.Noun]
-	old, existed := fsm.PresentRevision(before, thing)
+	old, existed := store.PresentRevision(before, thing)
 	if !hasFields || !existed {
 		return nil, nil
 	}
-	drafted, _ := fsm.PresentRevision(after, thing)
+	drafted, _ := store.PresentRevision(after, thing)
 	was, err := n.body(before, old)
 	if err != nil {
 		return nil, err

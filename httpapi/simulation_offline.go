@@ -8,13 +8,14 @@ import (
 	"time"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/simulate"
 )
 
 // Offline is a history that is in no cluster: a backup, or the log of another product.
 type Offline struct {
-	State  *fsm.State        // a backup
-	Backup *fsm.State        // optional: an older backup to start simulations from
+	State  *store.State      // a backup
+	Backup *store.State      // optional: an older backup to start simulations from
 	Log    *simulate.History // instead of both
 }
 
@@ -41,7 +42,7 @@ func (o *Offline) history(source simulate.Source, pace simulate.Pace) (*simulate
 }
 
 // demand returns a team's demand. o is nil on a node.
-func (o *Offline) demand(v *fsm.State, team fsm.Team, counts func(fsm.InboxHandle) bool, pace simulate.Pace) (*simulate.Demand, error) {
+func (o *Offline) demand(v *store.State, team store.Team, counts func(store.InboxHandle) bool, pace simulate.Pace) (*simulate.Demand, error) {
 	if o != nil && o.Log != nil {
 		return o.Log.Demand(), nil
 	}
@@ -54,33 +55,33 @@ var errOffline = errors.New("a backup or a log cannot be changed")
 type stillCluster struct {
 	stillNode
 
-	state   *fsm.State
+	state   *store.State
 	cloning sync.Mutex
 }
 
 // Propose implements Proposer.
-func (stillNode) Propose(context.Context, fsm.Item) (fsm.Outcome, uint64, error) {
-	return fsm.Outcome{}, 0, errOffline
+func (stillNode) Propose(context.Context, fsm.Item) (store.Outcome, uint64, error) {
+	return store.Outcome{}, 0, errOffline
 }
 
 // ProposeInOrder implements Proposer.
-func (stillNode) ProposeInOrder(_ context.Context, items []fsm.Item, told func(fsm.Outcome, uint64, error)) {
+func (stillNode) ProposeInOrder(_ context.Context, items []fsm.Item, told func(store.Outcome, uint64, error)) {
 	for range items {
-		told(fsm.Outcome{}, 0, errOffline)
+		told(store.Outcome{}, 0, errOffline)
 	}
 }
 
 // Read implements Cluster.
-func (c *stillCluster) Read(context.Context, bool, uint64) (*fsm.State, error) { return c.state, nil }
+func (c *stillCluster) Read(context.Context, bool, uint64) (*store.State, error) { return c.state, nil }
 
 // View implements Viewer.
-func (c *stillCluster) View(uint64) *fsm.State { return c.state }
+func (c *stillCluster) View(uint64) *store.State { return c.state }
 
 // Borrow implements Viewer.
-func (c *stillCluster) Borrow(uint64) (*fsm.State, func()) { return c.state, func() {} }
+func (c *stillCluster) Borrow(uint64) (*store.State, func()) { return c.state, func() {} }
 
 // Copy implements Viewer.
-func (c *stillCluster) Copy() *fsm.State {
+func (c *stillCluster) Copy() *store.State {
 	c.cloning.Lock()
 	defer c.cloning.Unlock()
 	return c.state.Clone()

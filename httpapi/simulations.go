@@ -12,6 +12,7 @@ import (
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/input/filter"
 	"github.com/rondohq/rondo/fsm/input/hours"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/simulate"
 )
 
@@ -55,9 +56,9 @@ type simulationRequest struct {
 	Until   string       `json:"until"`   // The end of the period, in the same form. The default is now.
 	Changes []changeCall `json:"changes"` // Up to 1000 changes to agents, groups, teams, inboxes, schedules and rules, as in `POST /v1/changes`.
 	// For each agent whom the changes create without a shift, the id of an agent whose presence they get.
-	Like          map[fsm.AgentID]fsm.AgentID `json:"like"`
-	Team          fsm.TeamID                  `json:"team"`           // Counts only the conversations that this team gets.
-	WithinSeconds *uint32                     `json:"within_seconds"` // The wait that counts as in time, up to 86400. The default is 120.
+	Like          map[store.AgentID]store.AgentID `json:"like"`
+	Team          store.TeamID                    `json:"team"`           // Counts only the conversations that this team gets.
+	WithinSeconds *uint32                         `json:"within_seconds"` // The wait that counts as in time, up to 86400. The default is 120.
 	// Closes each conversation when it really closed, instead of letting it last as long after its assignment.
 	FixedClosing bool `json:"fixed_closing"`
 
@@ -73,9 +74,9 @@ type simulationView struct {
 
 // A staffingRequest is a team and its goal.
 type staffingRequest struct {
-	Team          fsm.TeamID `json:"team"`           // The id of the team.
-	Percent       *uint32    `json:"percent"`        // The share of conversations to assign in time, from 1 to 99. The default is 80.
-	WithinSeconds *uint32    `json:"within_seconds"` // The wait that counts as in time, up to 86400. The default is 120.
+	Team          store.TeamID `json:"team"`           // The id of the team.
+	Percent       *uint32      `json:"percent"`        // The share of conversations to assign in time, from 1 to 99. The default is 80.
+	WithinSeconds *uint32      `json:"within_seconds"` // The wait that counts as in time, up to 86400. The default is 120.
 	// The work per conversation, up to 86400, for agents who do one at a time. If omitted, a conversation is work
 	// for as long as it is open, which requires a capacity.
 	WorkSeconds uint32 `json:"work_seconds"`
@@ -124,7 +125,7 @@ func (d *durations) instant(name, text string, nowMs int64) int64 {
 }
 
 // freshCopy returns a private state with every acknowledged write.
-func freshCopy(a *api, c *call) (*fsm.State, error) {
+func freshCopy(a *api, c *call) (*store.State, error) {
 	if _, err := a.view(c); err != nil {
 		return nil, err
 	}
@@ -146,7 +147,7 @@ func postSimulation(a *api, c *call) (answer, error) {
 		comparison = new(*comparison)
 		comparison.Differences.Examples = slices.DeleteFunc(slices.Clone(comparison.Differences.Examples), func(d simulate.Difference) bool {
 			row, _ := fsm.EverConversationByID(v, d.Conversation)
-			return fsm.IsErased(&v.Contacts, row.Contact)
+			return store.IsErased(&v.Contacts, row.Contact)
 		})
 	}
 	return show(v, simulationView{progress, comparison})
@@ -184,7 +185,7 @@ func prepareSimulation(a *api, c *call, asked simulationRequest) (work, error) {
 		return nil, invalid(inBody("/team", "unknown_team", fmt.Sprintf("there is no team %q", clip(string(asked.Team)))))
 	}
 	if by := c.principal.caller(v); !by.Unlimited() {
-		q.Sees = func(id fsm.ConversationID) bool {
+		q.Sees = func(id store.ConversationID) bool {
 			row, known := fsm.EverConversationByID(v, id)
 			return known && by.SeesConversation(v, row)
 		}
@@ -218,11 +219,11 @@ func prepareStaffing(a *api, c *call, asked staffingRequest) (work, error) {
 		return nil, err
 	}
 	team, known := v.Teams.ByID(asked.Team)
-	where := c.principal.caller(v).Narrow(v, fsm.Where{})
+	where := c.principal.caller(v).Narrow(v, store.Where{})
 	if !known || !where.Team.Has(team.Handle) {
 		return nil, invalid(inBody("/team", "unknown_team", fmt.Sprintf("there is no team %q that you can see", clip(string(asked.Team)))))
 	}
-	q, err := asked.question(defaultZone(v, fsm.Where{Team: fsm.OneOf(team.Handle)}))
+	q, err := asked.question(defaultZone(v, store.Where{Team: store.OneOf(team.Handle)}))
 	if err != nil {
 		return nil, err
 	}

@@ -11,13 +11,13 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/simulate"
 )
 
 func TestSimulationCoversWhatTheCallerSees(t *testing.T) {
 	m := newMachine(t)
-	m.state.Semantics = fsm.Semantics
+	m.state.Semantics = store.Semantics
 	h := newHandler(t, m)
 	setUp(t, h)
 	do(h, "PUT", "/v1/inboxes/private", `{"name":"Private","access":[{"agent":"a"}],"assignment":{"mode":"rotation","team":"t"}}`)

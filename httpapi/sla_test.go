@@ -7,13 +7,13 @@ import (
 	"testing"
 	"time"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // newestMachine returns a machine at the highest feature level.
 func newestMachine(t *testing.T) *machine {
 	m := newMachine(t)
-	m.state.Semantics = fsm.Semantics
+	m.state.Semantics = store.Semantics
 	return m
 }
 

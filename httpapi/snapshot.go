@@ -9,7 +9,7 @@ import (
 
 	"github.com/hashicorp/go-hclog"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // downloadStall is the timeout for each write of a download. There is no overall timeout.
@@ -18,18 +18,18 @@ const downloadStall = 30 * time.Second
 // An exporter allows one snapshot download at a time, because each uses a CPU core and pins a
 // view.
 type exporter struct {
-	write func(io.Writer, *fsm.State) error
+	write func(io.Writer, *store.State) error
 	slot  chan struct{}
 }
 
-func newExporter(write func(io.Writer, *fsm.State) error) *exporter {
+func newExporter(write func(io.Writer, *store.State) error) *exporter {
 	return &exporter{write, make(chan struct{}, 1)}
 }
 
 // A download is a streamed snapshot response.
 type download struct {
 	name  string
-	state *fsm.State
+	state *store.State
 	from  *exporter
 }
 

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // TestSnapshotDownload: the view that was read, one at a time, and 404 on a node
@@ -15,7 +15,7 @@ import (
 func TestSnapshotDownload(t *testing.T) {
 	m := newMachine(t)
 	entered, leave := make(chan struct{}), make(chan struct{})
-	handler, err := New(Options{Cluster: m, Copies: Copies{WriteSnapshot: func(w io.Writer, s *fsm.State) error {
+	handler, err := New(Options{Cluster: m, Copies: Copies{WriteSnapshot: func(w io.Writer, s *store.State) error {
 		if _, err := io.WriteString(w, "snapshot of "+s.ClusterID); err != nil {
 			return err
 		}

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/query/explain"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // A story is a conversation's timeline: everything that happened to it, in order and in plain
@@ -18,9 +18,9 @@ const maxMoments = 500
 
 // A storyView is a conversation's timeline.
 type storyView struct {
-	Conversation fsm.ConversationID `json:"conversation"`
-	Moments      []momentView       `json:"moments"`             // The entries, oldest first.
-	Truncated    bool               `json:"truncated,omitempty"` // Whether older entries were omitted or are no longer retained.
+	Conversation store.ConversationID `json:"conversation"`
+	Moments      []momentView         `json:"moments"`             // The entries, oldest first.
+	Truncated    bool                 `json:"truncated,omitempty"` // Whether older entries were omitted or are no longer retained.
 }
 
 // A momentView is one entry in a timeline.
@@ -75,8 +75,8 @@ func wantsText(c *call) (bool, error) {
 	return given, nil
 }
 
-func tellStory(v *fsm.State, row fsm.Conversation) storyView {
-	story := storyView{Conversation: row.ID, Moments: []momentView{}, Truncated: fsm.Truncated(v, row)}
+func tellStory(v *store.State, row store.Conversation) storyView {
+	story := storyView{Conversation: row.ID, Moments: []momentView{}, Truncated: store.Truncated(v, row)}
 	for rec := range v.History(row) {
 		if len(story.Moments) == maxMoments {
 			story.Truncated = true
@@ -88,12 +88,12 @@ func tellStory(v *fsm.State, row fsm.Conversation) storyView {
 	return story
 }
 
-func viewMoment(v *fsm.State, rec fsm.Record) momentView {
+func viewMoment(v *store.State, rec store.Record) momentView {
 	m := momentView{
 		ID: rec.ID.String(), At: momentOf(rec.TimeMs), atMs: rec.TimeMs, Event: rec.Event.String(), Actor: rec.Actor,
 		Sentence: explain.Moment(v, rec), Outcome: orNull(rec.Outcome),
 	}
-	if rec.Event == fsm.ConversationNoted {
+	if rec.Event == store.ConversationNoted {
 		m.Note = orNull(cmp.Or(rec.Reason, rec.Note))
 	}
 	if rule, ok := v.Rules.Get(rec.Rule); ok {

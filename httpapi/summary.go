@@ -1,6 +1,9 @@
 package httpapi
 
-import "github.com/rondohq/rondo/fsm"
+import (
+	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
+)
 
 // These limits keep a summary fast however much work an agent has. A section that reaches one
 // sets Cut.
@@ -12,21 +15,21 @@ const (
 
 // A summaryView is a summary of what an agent missed.
 type summaryView struct {
-	Agent fsm.AgentID  `json:"agent"` // The agent's id.
-	Since moment       `json:"since"` // The start of the period.
-	Now   moment       `json:"now"`   // The cluster time.
-	Offer *offerView   `json:"offer"` // The agent's open offer, if any.
-	Yours yoursSummary `json:"yours"`
-	Taken takenSummary `json:"taken"`
-	Wrote wroteSummary `json:"wrote"`
-	Rings ringsSummary `json:"rings"`
+	Agent store.AgentID `json:"agent"` // The agent's id.
+	Since moment        `json:"since"` // The start of the period.
+	Now   moment        `json:"now"`   // The cluster time.
+	Offer *offerView    `json:"offer"` // The agent's open offer, if any.
+	Yours yoursSummary  `json:"yours"`
+	Taken takenSummary  `json:"taken"`
+	Wrote wroteSummary  `json:"wrote"`
+	Rings ringsSummary  `json:"rings"`
 }
 
 // A yoursSummary is the open conversations assigned to the agent.
 type yoursSummary struct {
-	Count int                  `json:"count"` // The number of conversations, capped at 5,000.
-	Items []fsm.ConversationID `json:"items"`
-	Cut   bool                 `json:"cut"` // Whether there are more than are listed.
+	Count int                    `json:"count"` // The number of conversations, capped at 5,000.
+	Items []store.ConversationID `json:"items"`
+	Cut   bool                   `json:"cut"` // Whether there are more than are listed.
 }
 
 // A takenSummary is the conversations taken from the agent, newest first.
@@ -54,10 +57,10 @@ type wroteSummary struct {
 
 // A wroteView is one of the agent's conversations with new messages.
 type wroteView struct {
-	Conversation fsm.ConversationID `json:"conversation"`
-	Contact      *string            `json:"contact"`  // The contact's id.
-	At           moment             `json:"at"`       // The time of the latest message.
-	Messages     int                `json:"messages"` // The number of new messages.
+	Conversation store.ConversationID `json:"conversation"`
+	Contact      *string              `json:"contact"`  // The contact's id.
+	At           moment               `json:"at"`       // The time of the latest message.
+	Messages     int                  `json:"messages"` // The number of new messages.
 }
 
 // A ringsSummary is the agent's position in each of their teams' rings.
@@ -68,11 +71,11 @@ type ringsSummary struct {
 
 // A ringView is the agent's position in one ring.
 type ringView struct {
-	Team     fsm.TeamID `json:"team"`
-	Inbox    *string    `json:"inbox"`    // The inbox, if the team has one ring per inbox.
-	Reason   *string    `json:"reason"`   // The skip reason, if the agent is not eligible.
-	Ahead    *int       `json:"ahead"`    // The number of eligible agents ahead of this one; null if this agent is not eligible.
-	Eligible int        `json:"eligible"` // The number of eligible agents.
+	Team     store.TeamID `json:"team"`
+	Inbox    *string      `json:"inbox"`    // The inbox, if the team has one ring per inbox.
+	Reason   *string      `json:"reason"`   // The skip reason, if the agent is not eligible.
+	Ahead    *int         `json:"ahead"`    // The number of eligible agents ahead of this one; null if this agent is not eligible.
+	Eligible int          `json:"eligible"` // The number of eligible agents.
 }
 
 // getSummary reports what happened since the agent last left, or since a given time.
@@ -98,10 +101,10 @@ func getSummary(a *api, c *call) (answer, error) {
 }
 
 // yoursSince returns the agent's open conversations, and those with messages since sinceMs.
-func yoursSince(v *fsm.State, by fsm.Caller, agent fsm.Agent, sinceMs int64) (yours yoursSummary, wrote wroteSummary) {
-	yours.Items, wrote.Items = []fsm.ConversationID{}, []wroteView{}
+func yoursSince(v *store.State, by fsm.Caller, agent store.Agent, sinceMs int64) (yours yoursSummary, wrote wroteSummary) {
+	yours.Items, wrote.Items = []store.ConversationID{}, []wroteView{}
 	looks := maxSummaryLooks
-	for row := range fsm.OpenConversationsOf(v, agent.Handle) {
+	for row := range store.OpenConversationsOf(v, agent.Handle) {
 		if yours.Count == maxSummaryLooks {
 			yours.Cut, wrote.Cut = true, true
 			break
@@ -138,11 +141,11 @@ func yoursSince(v *fsm.State, by fsm.Caller, agent fsm.Agent, sinceMs int64) (yo
 
 // takenSince returns the conversations taken from the agent, newest first and once each. It
 // omits those that the agent gave away.
-func takenSince(v *fsm.State, by fsm.Caller, agent fsm.Agent, sinceMs int64) takenSummary {
+func takenSince(v *store.State, by fsm.Caller, agent store.Agent, sinceMs int64) takenSummary {
 	taken := takenSummary{Items: []takenView{}}
-	seen := map[fsm.ConversationHandle]bool{}
+	seen := map[store.ConversationHandle]bool{}
 	looks := 0
-	for rec := range fsm.LossesOf(v, agent) {
+	for rec := range store.LossesOf(v, agent) {
 		if rec.TimeMs < sinceMs {
 			break
 		}
@@ -150,7 +153,7 @@ func takenSince(v *fsm.State, by fsm.Caller, agent fsm.Agent, sinceMs int64) tak
 			taken.Cut = true
 			break
 		}
-		row, ok := fsm.EverConversation(v, rec.Conversation)
+		row, ok := store.EverConversation(v, rec.Conversation)
 		if !ok || !by.SeesConversation(v, row) || seen[row.Handle] || row.Assignment.Assignee == agent.Handle || rec.Actor == "agent:"+string(agent.ID) {
 			continue
 		}
@@ -165,14 +168,14 @@ func takenSince(v *fsm.State, by fsm.Caller, agent fsm.Agent, sinceMs int64) tak
 }
 
 // ringsOf returns the agent's position in each of their teams.
-func ringsOf(v *fsm.State, agent fsm.Agent) ringsSummary {
+func ringsOf(v *store.State, agent store.Agent) ringsSummary {
 	rings := ringsSummary{Items: []ringView{}}
 	budget := maxSummarySeats
 	for handle := range v.Members.TeamsOf(agent.Handle) {
 		team, _ := v.Teams.Get(handle)
 		seat, _ := v.Members.Of(handle, agent.Handle)
-		var places []fsm.RingPlace
-		places, budget = fsm.RingPlacesOf(v, team, agent.Handle, budget)
+		var places []store.RingPlace
+		places, budget = store.RingPlacesOf(v, team, agent.Handle, budget)
 		for _, p := range places {
 			if len(rings.Items) == maxSummaryItems {
 				rings.Cut = true

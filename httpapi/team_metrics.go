@@ -7,7 +7,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // teamMetrics exports the overview report. It reads the node's own state, so it also works
@@ -46,8 +46,8 @@ func (teamMetrics) Describe(to chan<- *prometheus.Desc) {
 // Collect implements prometheus.Collector.
 func (m teamMetrics) Collect(to chan<- prometheus.Metric) {
 	v := m.api.cluster.View(0)
-	r := askedReport{view: v, zone: defaultZone(v, fsm.Where{}), nowMs: currentMs(m.api.cluster, v)}
-	r.about.Counts = func(fsm.InboxHandle, fsm.TeamHandle) bool { return true }
+	r := askedReport{view: v, zone: defaultZone(v, store.Where{}), nowMs: currentMs(m.api.cluster, v)}
+	r.about.Counts = func(store.InboxHandle, store.TeamHandle) bool { return true }
 	overview, ofInboxes := overviewOf(m.api, r)
 	gauge := func(desc *prometheus.Desc, value float64, labels ...string) {
 		to <- prometheus.MustNewConstMetric(desc, prometheus.GaugeValue, value, labels...)

@@ -3,30 +3,31 @@ package httpapi
 import (
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/input/hours"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
-var teams = noun[fsm.TeamID, fsm.TeamHandle, fsm.Team, teamView, fsm.PutTeam]{
-	kind:     fsm.NounTeam,
-	rows:     func(v *fsm.State) table[fsm.TeamID, fsm.TeamHandle, fsm.Team] { return v.Teams },
-	key:      func(row fsm.Team) (fsm.TeamID, fsm.TeamHandle) { return row.ID, row.Handle },
+var teams = noun[store.TeamID, store.TeamHandle, store.Team, teamView, fsm.PutTeam]{
+	kind:     store.NounTeam,
+	rows:     func(v *store.State) table[store.TeamID, store.TeamHandle, store.Team] { return v.Teams },
+	key:      func(row store.Team) (store.TeamID, store.TeamHandle) { return row.ID, row.Handle },
 	view:     viewTeam,
 	input:    inputOf[fsm.PutTeam](),
 	warn:     func(view *teamView, warnings []warningView) { view.Warnings = warnings },
 	prepare:  listOffsets,
-	viewPast: func(v *fsm.State, row fsm.Team, r fsm.Revision) teamView { return viewTeamOf(v, row, r.Seats) },
+	viewPast: func(v *store.State, row store.Team, r store.Revision) teamView { return viewTeamOf(v, row, r.Seats) },
 }
 
 var teamRoutes = append([]route{
 	{writes, "PUT", "/v1/teams/{id}", "teams.write", nil, teams.put(), doc{
 		id: "putTeam", summary: "Create or replace a team", answers: okOrCreated,
 		about:    "However the member list changes, existing members keep their position in the ring, and new members wait for their turn.",
-		refusals: []fsm.Reason{fsm.UnknownReference, fsm.TooManyTeams, fsm.FallbackCycle, fsm.LimitReached, fsm.NotPermitted},
+		refusals: []store.Reason{store.UnknownReference, store.TooManyTeams, store.FallbackCycle, store.LimitReached, store.NotPermitted},
 		call:     "/v1/teams/sales", sent: `{"name":"Sales","members":[{"agent":"mallory"}],"rotation":{"fallback":{"to":"wait"}}}`,
 	}},
 	{writes, "PATCH", "/v1/teams/{id}", "teams.write", nil, teams.patch(), doc{
 		id: "patchTeam", summary: "Update a team",
 		about:    patchText,
-		refusals: []fsm.Reason{fsm.UnknownReference, fsm.TooManyTeams, fsm.Outdated, fsm.LimitReached, fsm.NotPermitted},
+		refusals: []store.Reason{store.UnknownReference, store.TooManyTeams, store.Outdated, store.LimitReached, store.NotPermitted},
 		call:     "/v1/teams/sales", sent: `{"rotation":{"alert_after_seconds":600}}`,
 	}},
 	{reads, "GET", "/v1/teams/{id}", "teams.read", nil, teams.get(), doc{
@@ -56,23 +57,23 @@ var teamRoutes = append([]route{
 		id: "skipTurn", summary: "Skip a member's next turns",
 		about: "The member's next turn, or as many as `turns`, goes to the following agent. Until then, the rotation shows them as `skipping`. A " +
 			"skip stays pending while they are away. If no one else is eligible, they get the conversation anyway.",
-		refusals: []fsm.Reason{fsm.NotAMember, fsm.NotPermitted, fsm.UpgradeUnfinished},
+		refusals: []store.Reason{store.NotAMember, store.NotPermitted, store.UpgradeUnfinished},
 		call:     "/v1/teams/sales/rotation/skip", sent: `{"agent":"mallory","reason":"a long call"}`,
 	}},
 	{writes, "DELETE", "/v1/teams/{id}/rotation/skip/{agent}", "teams.write", nil, does[fsm.UnskipTurn](ringAfter), doc{
 		id: "unskipTurn", summary: "Cancel a member's pending skips",
-		refusals: []fsm.Reason{fsm.NotAMember, fsm.NotPermitted, fsm.UpgradeUnfinished},
+		refusals: []store.Reason{store.NotAMember, store.NotPermitted, store.UpgradeUnfinished},
 	}},
 	{writes, "POST", "/v1/teams/{id}/rotation/credit", "teams.write", nil, does[fsm.CreditTurns](ringAfter), doc{
 		id: "creditTurns", summary: "Credit extra turns to a member",
 		about: "The member goes first for that many conversations that they are eligible for, within 31 days. Limits and quotas " +
 			"still apply. The turns report lists the credit with its reason.",
-		refusals: []fsm.Reason{fsm.NotAMember, fsm.NotPermitted, fsm.UpgradeUnfinished},
+		refusals: []store.Reason{store.NotAMember, store.NotPermitted, store.UpgradeUnfinished},
 		call:     "/v1/teams/sales/rotation/credit", sent: `{"agent":"mallory","turns":2,"reason":"two no-shows"}`,
 	}},
 	{writes, "DELETE", "/v1/teams/{id}/rotation/credit/{agent}", "teams.write", nil, does[fsm.CancelCredits](ringAfter), doc{
 		id: "cancelCredits", summary: "Cancel a member's credited turns",
-		refusals: []fsm.Reason{fsm.NotAMember, fsm.NotPermitted, fsm.UpgradeUnfinished},
+		refusals: []store.Reason{store.NotAMember, store.NotPermitted, store.UpgradeUnfinished},
 	}},
 	{reads, "GET", "/v1/teams/{id}/members/{agent}", "teams.read", nil, shows[seatView](getMember), doc{
 		id: "getMember", summary: "Get a team member",
@@ -81,18 +82,18 @@ var teamRoutes = append([]route{
 	{writes, "PUT", "/v1/teams/{id}/members/{agent}", "teams.write", nil, does[fsm.PutMember](teams.changed), doc{
 		id: "putMember", summary: "Add a member to a team", answers: okOrCreated,
 		about:    "Adds one member without replacing the list, so concurrent edits do not overwrite each other. In a ring ordered by list, the member goes last.",
-		refusals: []fsm.Reason{fsm.TeamFull, fsm.TooManyTeams, fsm.LimitReached, fsm.NotPermitted},
+		refusals: []store.Reason{store.TeamFull, store.TooManyTeams, store.LimitReached, store.NotPermitted},
 		call:     "/v1/teams/sales/members/mallory",
 	}},
 	{writes, "DELETE", "/v1/teams/{id}/members/{agent}", "teams.write", []string{"conversations"}, does[fsm.DeleteMember](teams.changed), doc{
 		id: "deleteMember", summary: "Remove a member from a team",
 		about:    "By default the agent keeps their conversations. Other members' turns do not change.",
-		refusals: []fsm.Reason{fsm.ThroughGroup, fsm.NotPermitted},
+		refusals: []store.Reason{store.ThroughGroup, store.NotPermitted},
 	}},
 	{writes, "DELETE", "/v1/teams/{id}", "teams.write", nil, does[fsm.DeleteTeam](teams.changed), doc{
 		id: "deleteTeam", summary: "Delete a team",
 		about:    "Fails while anything routes to the team. Its queued conversations are routed again by their inboxes, and assigned conversations keep their assignee. " + removedText,
-		refusals: []fsm.Reason{fsm.InUse, fsm.NotPermitted},
+		refusals: []store.Reason{store.InUse, store.NotPermitted},
 	}},
 }, teams.revisable().routes("sales")...)
 
@@ -111,7 +112,7 @@ func listOffsets(a *api, put *fsm.PutTeam) error {
 
 // ringAfter renders the rotation of the team that a command changed.
 func ringAfter(d done) (rotationView, error) {
-	row, ok := d.view.Teams.Get(fsm.TeamHandle(d.Subject.Handle))
+	row, ok := d.view.Teams.Get(store.TeamHandle(d.Subject.Handle))
 	if !ok {
 		return rotationView{}, errLost(d.Subject)
 	}
@@ -124,7 +125,7 @@ func (v teamView) looked() int { return len(v.Seats) }
 
 // A teamView is a team and its assignment settings.
 type teamView struct {
-	ID      fsm.TeamID       `json:"id"`
+	ID      store.TeamID     `json:"id"`
 	Name    string           `json:"name"`
 	Members []teamMemberView `json:"members"` // The agents and groups, in the order listed.
 	Seats   []*string        `json:"seats"`   // The ids of all agents in the team, with groups expanded and duplicates removed.
@@ -206,18 +207,18 @@ type offerConfig struct {
 	OfferPauseSeconds int64 `json:"offer_pause_seconds"`
 }
 
-func viewTeam(v *fsm.State, row fsm.Team) teamView {
-	now, _ := fsm.PresentRevision(v, fsm.Subject{Noun: fsm.NounTeam, Handle: uint64(row.Handle)})
+func viewTeam(v *store.State, row store.Team) teamView {
+	now, _ := store.PresentRevision(v, store.Subject{Noun: store.NounTeam, Handle: uint64(row.Handle)})
 	return viewTeamOf(v, row, now.Seats)
 }
 
 // viewTeamOf renders a team with the given agents, in list order.
-func viewTeamOf(v *fsm.State, row fsm.Team, seats []fsm.AgentHandle) teamView {
+func viewTeamOf(v *store.State, row store.Team, seats []store.AgentHandle) teamView {
 	names := make([]*string, 0, len(seats))
-	var roster fsm.Roster
+	var roster store.Roster
 	for _, agent := range seats {
 		names = append(names, agentName(v, agent))
-		roster = append(roster, fsm.Participant{Agent: agent})
+		roster = append(roster, store.Participant{Agent: agent})
 	}
 	if row.Roster != nil {
 		roster = row.Roster
@@ -233,7 +234,7 @@ func viewTeamOf(v *fsm.State, row fsm.Team, seats []fsm.AgentHandle) teamView {
 		Rotation:   viewRotationConfig(v, row.Rotation), Revision: row.Revision}
 }
 
-func viewRotationConfig(v *fsm.State, r fsm.Rotation) rotationConfig {
+func viewRotationConfig(v *store.State, r store.Rotation) rotationConfig {
 	const msPerSecond = 1000
 	return rotationConfig{
 		Strategy: r.Strategy.String(), Order: r.Order.String(), AssignTo: r.AssignTo.String(), Per: r.Per.String(),
@@ -246,12 +247,12 @@ func viewRotationConfig(v *fsm.State, r fsm.Rotation) rotationConfig {
 }
 
 // team returns the team named in the path.
-func (a *api) team(c *call) (*fsm.State, fsm.Team, error) {
+func (a *api) team(c *call) (*store.State, store.Team, error) {
 	v, err := a.view(c)
 	if err != nil {
-		return nil, fsm.Team{}, err
+		return nil, store.Team{}, err
 	}
-	row, ok := v.Teams.ByID(fsm.TeamID(c.path["id"]))
+	row, ok := v.Teams.ByID(store.TeamID(c.path["id"]))
 	if !ok {
 		return nil, row, absent(v, "team", c.path["id"])
 	}

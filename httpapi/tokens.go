@@ -2,13 +2,14 @@ package httpapi
 
 import (
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/auth/secret"
 )
 
-var tokens = noun[fsm.TokenID, fsm.TokenHandle, fsm.Token, tokenView, fsm.PutToken]{
-	kind:     fsm.NounToken,
-	rows:     func(v *fsm.State) table[fsm.TokenID, fsm.TokenHandle, fsm.Token] { return v.Tokens },
-	key:      func(row fsm.Token) (fsm.TokenID, fsm.TokenHandle) { return row.ID, row.Handle },
+var tokens = noun[store.TokenID, store.TokenHandle, store.Token, tokenView, fsm.PutToken]{
+	kind:     store.NounToken,
+	rows:     func(v *store.State) table[store.TokenID, store.TokenHandle, store.Token] { return v.Tokens },
+	key:      func(row store.Token) (store.TokenID, store.TokenHandle) { return row.ID, row.Handle },
 	view:     viewToken,
 	input:    inputOf[fsm.PutToken](),
 	computed: []string{"secret", "secrets", "last_used_at"},
@@ -20,13 +21,13 @@ var tokenRoutes = []route{
 	{writes, "PUT", "/v1/tokens/{id}", "access.write", nil, takes[fsm.PutToken, tokenView](putToken), doc{
 		id: "putToken", summary: "Create or replace a token", answers: okOrCreated,
 		about:    "A token gives a program the permissions of its role, within its inboxes and teams. " + secretText + " Replacing an existing token keeps its secret.",
-		refusals: []fsm.Reason{fsm.UnknownReference, fsm.TooManyTokens, fsm.NotPermitted, fsm.UpgradeUnfinished},
+		refusals: []store.Reason{store.UnknownReference, store.TooManyTokens, store.NotPermitted, store.UpgradeUnfinished},
 		call:     "/v1/tokens/gateway", sent: `{"name":"WhatsApp gateway","role":"connector","secret_sha256":"9f86d081884c7d659a2feaa0c55ad015a3bf4f1b2b0b822cd15d6c15b0f00a08"}`,
 	}},
 	{writes, "PATCH", "/v1/tokens/{id}", "access.write", nil, tokens.patch(), doc{
 		id: "patchToken", summary: "Update a token",
 		about:    patchText,
-		refusals: []fsm.Reason{fsm.UnknownReference, fsm.Outdated, fsm.NotPermitted, fsm.UpgradeUnfinished},
+		refusals: []store.Reason{store.UnknownReference, store.Outdated, store.NotPermitted, store.UpgradeUnfinished},
 		call:     "/v1/tokens/gateway", sent: `{"name":"The gateway"}`,
 	}},
 	{reads, "GET", "/v1/tokens/{id}", "access.read", nil, tokens.get(), doc{
@@ -42,20 +43,20 @@ var tokenRoutes = []route{
 	{writes, "POST", "/v1/tokens/{id}/exchange", "access.write", nil, takes[fsm.ExchangeToken, tokenView](exchangeToken), doc{
 		id: "exchangeToken", summary: "Rotate a token's secret",
 		about:    "The old secret stays valid for one day, or for `keep_seconds`, so that you can switch a running program to the new one. " + secretText,
-		refusals: []fsm.Reason{fsm.NotPermitted, fsm.UpgradeUnfinished},
+		refusals: []store.Reason{store.NotPermitted, store.UpgradeUnfinished},
 		call:     "/v1/tokens/gateway/exchange", sent: `{"secret_sha256":"2c26b46b68ffc68ff99b453c1d30413413422d706483bfa0f98a5e886266e7ae"}`,
 	}},
 	{writes, "DELETE", "/v1/tokens/{id}", "access.write", nil, does[fsm.DeleteToken](tokens.changed), doc{
 		id: "revokeToken", summary: "Revoke a token",
 		about:    "The token stops working within a second on every node that is in contact with the leader. A partitioned node accepts it for at most one minute.",
-		refusals: []fsm.Reason{fsm.LastEntry, fsm.NotPermitted, fsm.UpgradeUnfinished},
+		refusals: []store.Reason{store.LastEntry, store.NotPermitted, store.UpgradeUnfinished},
 	}},
 }
 
 // A tokenView is an API token.
 type tokenView struct {
-	ID   fsm.TokenID `json:"id"`
-	Name string      `json:"name"`
+	ID   store.TokenID `json:"id"`
+	Name string        `json:"name"`
 	tokenScope
 	ExpiresAt  moment           `json:"expires_at"`   // When the token expires; null if never.
 	Secrets    []tokenTimesView `json:"secrets"`      // The validity periods of the token's secrets. There are two during a rotation, and none after the token expires.
@@ -81,7 +82,7 @@ type tokenTimesView struct {
 
 func (v tokenView) version() uint64 { return v.Revision }
 
-func viewToken(v *fsm.State, row fsm.Token) tokenView {
+func viewToken(v *store.State, row store.Token) tokenView {
 	view := tokenView{ID: row.ID, Name: row.Name, tokenScope: tokenScope{Agent: agentName(v, row.Agent), ActsFor: row.ActsFor, Inboxes: []string{}, Teams: []string{}},
 		ExpiresAt: momentOf(row.ExpiresMs), Secrets: []tokenTimesView{}, LastUsedAt: momentOf(row.UsedMs), Revision: row.Revision}
 	if row.Agent == 0 {

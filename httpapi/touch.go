@@ -5,7 +5,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 const (
@@ -34,7 +34,7 @@ type touch struct {
 
 // renewed returns a view that is fresh enough for authentication: v, or else one confirmed by a
 // linearizable read.
-func (t *touch) renewed(a *api, v *fsm.State) (*fsm.State, error) {
+func (t *touch) renewed(a *api, v *store.State) (*store.State, error) {
 	if a.cluster.Age() <= maxTokenAge {
 		return v, nil
 	}

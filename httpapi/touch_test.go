@@ -6,7 +6,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // A quietCluster knows how new its view is from the reads that pass through it.
@@ -18,7 +18,7 @@ type quietCluster struct {
 
 func (q *quietCluster) Age() time.Duration { return time.Since(q.read) }
 
-func (q *quietCluster) Read(ctx context.Context, stale bool, minIndex uint64) (*fsm.State, error) {
+func (q *quietCluster) Read(ctx context.Context, stale bool, minIndex uint64) (*store.State, error) {
 	v, err := q.machine.Read(ctx, stale, minIndex)
 	if !stale {
 		q.asked++

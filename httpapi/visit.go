@@ -6,7 +6,7 @@ import (
 	"net/netip"
 	"time"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/auth/secret"
 )
 
@@ -72,7 +72,7 @@ const sessionCookie = "rondo_session"
 // cookieOf returns the session cookie for a secret. An empty secret deletes the cookie.
 func (v visit) cookieOf(text string) *http.Cookie {
 	c := &http.Cookie{Name: sessionCookie, Value: text, Path: v.prefix + "/", HttpOnly: true, SameSite: http.SameSiteLaxMode, Secure: v.encrypted,
-		MaxAge: int((fsm.SessionMaxMs * time.Millisecond).Seconds())}
+		MaxAge: int((store.SessionMaxMs * time.Millisecond).Seconds())}
 	if text == "" {
 		c.MaxAge = -1
 	}

@@ -8,7 +8,7 @@ import (
 	"net/http"
 	"time"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // A read can block in two ways: min_index waits until this node has applied an index, and wait
@@ -40,9 +40,9 @@ type reading struct {
 	lanes   lanes
 	request *http.Request // for content negotiation
 	fresh   freshness
-	seen    *fsm.State // the last view read
-	shown   *fsm.State // the view that the response is rendered from
-	applied uint64     // this node's applied index at the last repeated poll
+	seen    *store.State // the last view read
+	shown   *store.State // the view that the response is rendered from
+	applied uint64       // this node's applied index at the last repeated poll
 	loans   loans
 }
 
@@ -159,7 +159,7 @@ func isNews(c *call, got answer, err error) bool {
 // view returns the state for a read. The read is linearizable unless consistency=stale, and
 // never older than min_index. Later polls of a long poll use local state, which is at least as
 // new as the first.
-func (a *api) view(c *call) (*fsm.State, error) {
+func (a *api) view(c *call) (*store.State, error) {
 	if c.part != nil {
 		return c.part.scratch, nil
 	}

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // A warningView is a warning about a request that succeeded.
@@ -17,8 +18,8 @@ type warningView struct {
 // namedByRules returns the warning that published rules refer to a deleted resource, with the
 // ids of the rules that still do. A replay may find other rules, or none, in which case the
 // generic warning is used.
-func namedByRules(d done, noun fsm.Noun, id string) []warningView {
-	if d.Warnings&fsm.WarnNamedByRules == 0 {
+func namedByRules(d done, noun store.Noun, id string) []warningView {
+	if d.Warnings&store.WarnNamedByRules == 0 {
 		return nil
 	}
 	rules := fsm.RulesNaming(d.view, noun, id)
@@ -39,7 +40,7 @@ func namedByRules(d done, noun fsm.Noun, id string) []warningView {
 
 // viewWarnings appends a command's warnings to known, skipping duplicate codes. It returns nil
 // if there are none.
-func viewWarnings(w fsm.Warnings, known ...warningView) []warningView {
+func viewWarnings(w store.Warnings, known ...warningView) []warningView {
 	for code, sentence := range w.All() {
 		if !slices.ContainsFunc(known, func(v warningView) bool { return v.Code == code }) {
 			known = append(known, warningView{code, sentence})

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/webhook"
 )
 
@@ -45,7 +46,7 @@ type failureView struct {
 	Status *uint16 `json:"status"` // The HTTP status; null if there was no response.
 }
 
-func viewFailure(why fsm.WebhookFailure, status uint16) failureView {
+func viewFailure(why store.WebhookFailure, status uint16) failureView {
 	view := failureView{Reason: orNull(string(why))}
 	if status != 0 {
 		view.Status = &status
@@ -53,7 +54,7 @@ func viewFailure(why fsm.WebhookFailure, status uint16) failureView {
 	return view
 }
 
-func deliveryState(d fsm.Delivery) string {
+func deliveryState(d store.Delivery) string {
 	switch {
 	case d.Dead:
 		return deliveryGivenUp
@@ -63,7 +64,7 @@ func deliveryState(d fsm.Delivery) string {
 	return deliverySending
 }
 
-func viewDelivery(v *fsm.State, d fsm.Delivery) deliveryView {
+func viewDelivery(v *store.State, d store.Delivery) deliveryView {
 	rec, _ := v.Records.ByID(d.Event)
 	view := deliveryView{Event: d.Event.String(), Type: rec.Event.String(), At: momentOf(rec.TimeMs), Conversation: conversationName(v, rec.Conversation),
 		State: deliveryState(d), Tries: d.Tries, FirstTriedAt: momentOf(d.FirstMs), LastTriedAt: momentOf(d.LastMs), failureView: viewFailure(d.Failure, d.Status)}
@@ -82,16 +83,16 @@ func listDeliveries(a *api, c *call) (answer, error) {
 	if given && !slices.Contains(deliveryStates, state) {
 		return answer{}, invalid(inQuery("state", "unknown_value", strconv.Quote(clip(state))+" is not one of sending, retrying, given_up"))
 	}
-	row, ok := v.Webhooks.ByID(fsm.WebhookID(c.path["id"]))
+	row, ok := v.Webhooks.ByID(store.WebhookID(c.path["id"]))
 	if !ok {
 		return answer{}, absent(v, "webhook", c.path["id"])
 	}
-	return byPair(v, l, rowsOf[fsm.Delivery]{
-		rows: v.Deliveries.Of(row.Handle), keep: func(d fsm.Delivery) bool { return !given || deliveryState(d) == state },
-		view: func(d fsm.Delivery) (any, int) { return viewDelivery(v, d), 1 },
-	}, func(d fsm.Delivery) (uint64, uint64) { return d.Event.Index, uint64(d.Event.N) },
-		func(index, n uint64) iter.Seq[fsm.Delivery] {
-			return v.Deliveries.Behind(row.Handle, fsm.RecordID{Index: index, N: uint32(n)}) //nolint:gosec // from a token of ours
+	return byPair(v, l, rowsOf[store.Delivery]{
+		rows: v.Deliveries.Of(row.Handle), keep: func(d store.Delivery) bool { return !given || deliveryState(d) == state },
+		view: func(d store.Delivery) (any, int) { return viewDelivery(v, d), 1 },
+	}, func(d store.Delivery) (uint64, uint64) { return d.Event.Index, uint64(d.Event.N) },
+		func(index, n uint64) iter.Seq[store.Delivery] {
+			return v.Deliveries.Behind(row.Handle, store.RecordID{Index: index, N: uint32(n)}) //nolint:gosec // from a token of ours
 		})
 }
 
@@ -119,8 +120,8 @@ func testWebhook(a *api, c *call) (answer, error) {
 	ctx, cancel := context.WithTimeout(c.ctx, testTimeout)
 	defer cancel()
 	d.view = awaitTest(ctx, a, d)
-	test := fsm.WebhookTest{}
-	if row, ok := d.view.Webhooks.Get(fsm.WebhookHandle(d.Subject.Handle)); ok && row.Test.Seq == d.Seq { //nolint:gosec // it was one
+	test := store.WebhookTest{}
+	if row, ok := d.view.Webhooks.Get(store.WebhookHandle(d.Subject.Handle)); ok && row.Test.Seq == d.Seq { //nolint:gosec // it was one
 		test = row.Test
 	}
 	return d.answer(webhookTestView{ID: webhook.TestID(d.Seq), Taken: test.AnsweredMs != 0 && test.Failure == "", At: momentOf(test.AnsweredMs), TookMs: test.TookMs,
@@ -132,12 +133,12 @@ const testTimeout = webhook.TestTimeout + 2*time.Second
 
 // awaitTest returns a view in which the test has finished or was superseded. On timeout it
 // returns the newest view.
-func awaitTest(ctx context.Context, a *api, d done) *fsm.State {
+func awaitTest(ctx context.Context, a *api, d done) *store.State {
 	for {
 		changed := a.cluster.Changed()
 		// Use the newest view: a cached one at d's index may predate the result.
 		view := a.cluster.View(0)
-		row, ok := view.Webhooks.Get(fsm.WebhookHandle(d.Subject.Handle)) //nolint:gosec // it was one
+		row, ok := view.Webhooks.Get(store.WebhookHandle(d.Subject.Handle)) //nolint:gosec // it was one
 		if !ok || row.Test.Seq != d.Seq || row.Test.AnsweredMs != 0 || !waitFor(ctx, changed) {
 			return view
 		}

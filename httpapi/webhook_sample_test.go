@@ -6,30 +6,31 @@ import (
 	"time"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // TestAnswerToASampleIsSeen, also on a cluster where nothing else happens: no other call has a
 // newer view made.
 func TestAnswerToASampleIsSeen(t *testing.T) {
 	m := newMachine(t)
-	tell := func(command fsm.Command, key string) fsm.Outcome {
+	tell := func(command fsm.Command, key string) store.Outcome {
 		t.Helper()
-		out, _, err := m.Propose(t.Context(), fsm.NewItem(command, "system:node", "", fsm.IdempotencyKey{Source: fsm.KeyMinted, Text: key}))
+		out, _, err := m.Propose(t.Context(), fsm.NewItem(command, "system:node", "", store.IdempotencyKey{Source: store.KeyMinted, Text: key}))
 		if err != nil || out.Rejection != nil {
 			t.Fatal(err, out.Rejection)
 		}
 		return out
 	}
-	tell(fsm.PutWebhook{ID: "crm", Name: "CRM", URL: "https://crm.example.com/", Types: []string{"agent.changed"}, NewWebhookSecret: fsm.NewWebhookSecret{Given: fsm.Sealed("sealed")}}, "put")
+	tell(fsm.PutWebhook{ID: "crm", Name: "CRM", URL: "https://crm.example.com/", Types: []string{"agent.changed"}, NewWebhookSecret: fsm.NewWebhookSecret{Given: store.Sealed("sealed")}}, "put")
 	asked := tell(fsm.TestWebhook{Webhook: "crm"}, "test")
 	d := done{Outcome: asked, view: m.View(asked.Index)}
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
-	seen := make(chan *fsm.State)
+	seen := make(chan *store.State)
 	go func() { seen <- awaitTest(ctx, &api{cluster: m}, d) }()
 	row, _ := d.view.Webhooks.ByID("crm")
 	tell(fsm.ReportDeliveries{Term: d.view.Term, Webhooks: []fsm.DeliveryReport{{
-		Webhook: row.Handle, Era: row.Era, Position: row.Position, Test: fsm.WebhookTest{Seq: asked.Seq, AnsweredMs: 1, Status: 204},
+		Webhook: row.Handle, Era: row.Era, Position: row.Position, Test: store.WebhookTest{Seq: asked.Seq, AnsweredMs: 1, Status: 204},
 	}}}, "report")
 	if row, _ := (<-seen).Webhooks.ByID("crm"); row.Test.Status != 204 {
 		t.Errorf("the call ends with %+v", row.Test)

@@ -3,7 +3,7 @@ package httpapi
 import (
 	"time"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 const (
@@ -16,7 +16,7 @@ const (
 
 // A webhookTroubleView is a webhook that needs attention.
 type webhookTroubleView struct {
-	Webhook fsm.WebhookID `json:"webhook"` // The webhook's id.
+	Webhook store.WebhookID `json:"webhook"` // The webhook's id.
 	// `gone`: disabled because its server responded with 410. `failing`: disabled because
 	// deliveries failed for three days. `late`: deliveries have failed for more than ten
 	// minutes. `missed`: within the last day, events expired before they could be delivered.
@@ -25,12 +25,12 @@ type webhookTroubleView struct {
 }
 
 // troubledWebhooks returns the webhooks that need attention, sorted by id.
-func troubledWebhooks(v *fsm.State) []webhookTroubleView {
+func troubledWebhooks(v *store.State) []webhookTroubleView {
 	list := []webhookTroubleView{}
 	for row := range v.Webhooks.FromID("") {
 		switch {
-		case row.Off == fsm.OffByPerson:
-		case row.Off != fsm.WebhookIsOn:
+		case row.Off == store.OffByPerson:
+		case row.Off != store.WebhookIsOn:
 			list = append(list, webhookTroubleView{row.ID, row.Off.String(), momentOf(row.FailingMs)})
 		case row.FailingMs != 0 && v.NowMs-row.FailingMs >= lateMs:
 			list = append(list, webhookTroubleView{row.ID, "late", momentOf(row.FailingMs)})

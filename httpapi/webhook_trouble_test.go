@@ -5,26 +5,26 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // TestTroubledWebhooks: the health of the cluster names webhooks that somebody should look at,
 // and no others.
 func TestTroubledWebhooks(t *testing.T) {
 	const now = int64(1_800_000_000_000)
-	v := fsm.NewState()
+	v := store.NewState()
 	v.NowMs = now
-	for i, row := range []fsm.Webhook{
+	for i, row := range []store.Webhook{
 		{ID: "a-well"},
-		{ID: "b-gone", Off: fsm.OffSinceGone, WebhookCourse: fsm.WebhookCourse{FailingMs: now - 1000}},
-		{ID: "c-failing", Off: fsm.OffSinceFailed, WebhookCourse: fsm.WebhookCourse{FailingMs: now - 1000}},
-		{ID: "d-by-hand", Off: fsm.OffByPerson, WebhookCourse: fsm.WebhookCourse{FailingMs: now - lateMs, MissedMs: now}},
-		{ID: "e-late", WebhookCourse: fsm.WebhookCourse{FailingMs: now - lateMs}},
-		{ID: "f-just-now", WebhookCourse: fsm.WebhookCourse{FailingMs: now - lateMs + 1}},
-		{ID: "g-missed", WebhookCourse: fsm.WebhookCourse{Missed: 3, MissedMs: now - missedMs + 1}},
-		{ID: "h-missed-long-ago", WebhookCourse: fsm.WebhookCourse{Missed: 3, MissedMs: now - missedMs}},
+		{ID: "b-gone", Off: store.OffSinceGone, WebhookCourse: store.WebhookCourse{FailingMs: now - 1000}},
+		{ID: "c-failing", Off: store.OffSinceFailed, WebhookCourse: store.WebhookCourse{FailingMs: now - 1000}},
+		{ID: "d-by-hand", Off: store.OffByPerson, WebhookCourse: store.WebhookCourse{FailingMs: now - lateMs, MissedMs: now}},
+		{ID: "e-late", WebhookCourse: store.WebhookCourse{FailingMs: now - lateMs}},
+		{ID: "f-just-now", WebhookCourse: store.WebhookCourse{FailingMs: now - lateMs + 1}},
+		{ID: "g-missed", WebhookCourse: store.WebhookCourse{Missed: 3, MissedMs: now - missedMs + 1}},
+		{ID: "h-missed-long-ago", WebhookCourse: store.WebhookCourse{Missed: 3, MissedMs: now - missedMs}},
 	} {
-		row.Handle = fsm.WebhookHandle(i + 1)
+		row.Handle = store.WebhookHandle(i + 1)
 		v.Webhooks.Put(row)
 	}
 	var got []string

@@ -6,16 +6,17 @@ import (
 	"fmt"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/webhook"
 )
 
 // A webhook sends events to another system. These routes configure webhooks and manage
 // undelivered events. The leader does the sending.
 
-var webhooks = noun[fsm.WebhookID, fsm.WebhookHandle, fsm.Webhook, webhookView, fsm.PutWebhook]{
-	kind:     fsm.NounWebhook,
-	rows:     func(v *fsm.State) table[fsm.WebhookID, fsm.WebhookHandle, fsm.Webhook] { return v.Webhooks },
-	key:      func(row fsm.Webhook) (fsm.WebhookID, fsm.WebhookHandle) { return row.ID, row.Handle },
+var webhooks = noun[store.WebhookID, store.WebhookHandle, store.Webhook, webhookView, fsm.PutWebhook]{
+	kind:     store.NounWebhook,
+	rows:     func(v *store.State) table[store.WebhookID, store.WebhookHandle, store.Webhook] { return v.Webhooks },
+	key:      func(row store.Webhook) (store.WebhookID, store.WebhookHandle) { return row.ID, row.Handle },
 	view:     viewWebhook,
 	input:    inputOf[fsm.PutWebhook](),
 	computed: []string{"secret", "secrets", "off_because", "deliveries", "warnings"},
@@ -30,13 +31,13 @@ var webhookRoutes = []route{
 		id: "putWebhook", summary: "Create or replace a webhook", answers: okOrCreated,
 		about: "Sends future events, as in `GET /v1/events`, to another system with one POST per event. " + webhookSecretText + " Replacing an existing webhook keeps its delivery position and its secret. If you send a new secret, both " +
 			"sign for one day. A host that the nodes may not call is rejected, unless the webhook is `off`.",
-		refusals: []fsm.Reason{fsm.UnknownReference, fsm.TooManyWebhooks, fsm.NotPermitted, fsm.UpgradeUnfinished},
+		refusals: []store.Reason{store.UnknownReference, store.TooManyWebhooks, store.NotPermitted, store.UpgradeUnfinished},
 		call:     "/v1/webhooks/crm", sent: `{"name":"The CRM","url":"https://hooks.example.com/rondo","types":["conversation.opened","conversation.assigned","conversation.closed"],"inbox":"sms","secret":"whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw"}`,
 	}},
 	{writes, "PATCH", "/v1/webhooks/{id}", "webhooks.write", nil, cautioned(webhooks.patch()), doc{
 		id: "patchWebhook", summary: "Update a webhook",
 		about:    patchText + " Use `off` to disable or enable the webhook.",
-		refusals: []fsm.Reason{fsm.UnknownReference, fsm.Outdated, fsm.NotPermitted, fsm.UpgradeUnfinished},
+		refusals: []store.Reason{store.UnknownReference, store.Outdated, store.NotPermitted, store.UpgradeUnfinished},
 		call:     "/v1/webhooks/crm", sent: `{"off":false}`,
 	}},
 	{reads, "GET", "/v1/webhooks/{id}", "webhooks.read", nil, cautioned(webhooks.get()), doc{
@@ -52,18 +53,18 @@ var webhookRoutes = []route{
 	{writes, "DELETE", "/v1/webhooks/{id}", "webhooks.write", nil, does[fsm.DeleteWebhook](webhooks.changed), doc{
 		id: "deleteWebhook", summary: "Delete a webhook",
 		about:    "Pending events are not sent. Returns the deleted webhook.",
-		refusals: []fsm.Reason{fsm.NotPermitted, fsm.UpgradeUnfinished},
+		refusals: []store.Reason{store.NotPermitted, store.UpgradeUnfinished},
 	}},
 	{writes, "POST", "/v1/webhooks/{id}/exchange", "webhooks.write", nil, takes[fsm.ExchangeWebhookSecret, webhookView](exchangeWebhook), doc{
 		id: "exchangeWebhookSecret", summary: "Rotate a webhook's secret",
 		about:    "Requests are also signed with the old secret for one day, or for `keep_seconds`. " + webhookSecretText,
-		refusals: []fsm.Reason{fsm.NotPermitted, fsm.UpgradeUnfinished},
+		refusals: []store.Reason{store.NotPermitted, store.UpgradeUnfinished},
 		call:     "/v1/webhooks/crm/exchange", sent: `{"secret":"whsec_C2FVsBQIhrscChlQIMV+b5sSYspob7oD"}`,
 	}},
 	{writes, "POST", "/v1/webhooks/{id}/test", "webhooks.write", nil, takes[fsm.TestWebhook, webhookTestView](testWebhook), doc{
 		id: "testWebhook", summary: "Send a test event",
 		about:    "Sends a signed `webhook.test` event, even if the webhook is off, and returns the result.",
-		refusals: []fsm.Reason{fsm.CallsPaused, fsm.NotPermitted, fsm.UpgradeUnfinished},
+		refusals: []store.Reason{store.CallsPaused, store.NotPermitted, store.UpgradeUnfinished},
 	}},
 	{reads, "GET", "/v1/webhooks/{id}/deliveries", "webhooks.read", listing("state"), lists[deliveryView](listDeliveries), doc{
 		id: "listDeliveries", summary: "List a webhook's undelivered events",
@@ -77,22 +78,22 @@ var webhookRoutes = []route{
 	{writes, "POST", "/v1/webhooks/{id}/resend", "webhooks.write", nil, does[fsm.ResendDeliveries](webhooks.changed), doc{
 		id: "resendDeliveries", summary: "Resend failed deliveries",
 		about:    "Resends one event or all events that were given up. Deliveries awaiting a retry are also attempted now.",
-		refusals: []fsm.Reason{fsm.NotPermitted, fsm.UpgradeUnfinished},
+		refusals: []store.Reason{store.NotPermitted, store.UpgradeUnfinished},
 		call:     "/v1/webhooks/crm/resend",
 	}},
 	{writes, "POST", "/v1/webhooks/{id}/drop", "webhooks.write", nil, does[fsm.DropDeliveries](webhooks.changed), doc{
 		id: "dropDeliveries", summary: "Drop failed deliveries",
 		about:    "Drops one event or all events that were given up. With `waiting`, also drops all pending events, so that the webhook continues with new ones.",
-		refusals: []fsm.Reason{fsm.StillWaiting, fsm.NotPermitted, fsm.UpgradeUnfinished},
+		refusals: []store.Reason{store.StillWaiting, store.NotPermitted, store.UpgradeUnfinished},
 		call:     "/v1/webhooks/crm/drop", sent: `{"waiting":true}`,
 	}},
 }
 
 // A webhookView is a subscription that sends events to a URL.
 type webhookView struct {
-	ID   fsm.WebhookID `json:"id"`
-	Name string        `json:"name"`
-	URL  string        `json:"url"` // The URL that receives the events.
+	ID   store.WebhookID `json:"id"`
+	Name string          `json:"name"`
+	URL  string          `json:"url"` // The URL that receives the events.
 	wantedView
 	Off        bool    `json:"off"`         // Whether the webhook is disabled.
 	OffBecause *string `json:"off_because"` // Why it is disabled: `by_hand`, `gone` (its server responded with 410) or `failing` (deliveries failed for three days).
@@ -136,9 +137,9 @@ const countedMost = 10_000
 // looked estimates the rows read to build the view.
 func (v webhookView) looked() int { return 10 + v.Deliveries.Waiting + v.Deliveries.GivenUp }
 
-func viewWebhook(v *fsm.State, row fsm.Webhook) webhookView {
+func viewWebhook(v *store.State, row store.Webhook) webhookView {
 	view := webhookView{ID: row.ID, Name: row.Name, URL: row.URL, wantedView: wantedView{[]string{}, inboxName(v, row.Inbox), teamName(v, row.Team)},
-		Off: row.Off != fsm.WebhookIsOn, OffBecause: orNull(row.Off.String()), webhookSecretView: webhookSecretView{Secrets: []tokenTimesView{}}, Warnings: []warningView{}, Revision: row.Revision}
+		Off: row.Off != store.WebhookIsOn, OffBecause: orNull(row.Off.String()), webhookSecretView: webhookSecretView{Secrets: []tokenTimesView{}}, Warnings: []warningView{}, Revision: row.Revision}
 	for _, event := range row.Types {
 		view.Types = append(view.Types, event.String())
 	}
@@ -148,14 +149,14 @@ func viewWebhook(v *fsm.State, row fsm.Webhook) webhookView {
 	if row.Removed {
 		return view
 	}
-	waits := fsm.BacklogOf(v, row, countedMost)
+	waits := store.BacklogOf(v, row, countedMost)
 	view.Deliveries = webhookProgressView{row.Delivered, momentOf(row.DeliveredMs), waits.Waiting, waits.Exact, momentOf(waits.OldestMs), waits.Dead,
 		momentOf(row.FailingMs), row.Missed, momentOf(row.MissedMs)}
 	return view
 }
 
 // sealWebhook encrypts the client's secret. If there is none, it generates one and returns it.
-func sealWebhook(ctx context.Context, a *api, id fsm.WebhookID, n *fsm.NewWebhookSecret) (made string, err error) {
+func sealWebhook(ctx context.Context, a *api, id store.WebhookID, n *fsm.NewWebhookSecret) (made string, err error) {
 	if n.Text == "" {
 		made = webhook.NewSecret()
 		n.Minted, err = a.seal(ctx, webhook.Place(id), made)
@@ -179,7 +180,7 @@ func mayCall(a *api, c fsm.PutWebhook) error {
 	if c.Off || c.Check() != nil || a.webhookAllowed != nil && a.webhookAllowed(c.URL) {
 		return nil // other validation errors are reported on proposal
 	}
-	if row, ok := a.cluster.View(0).Webhooks.ByID(c.ID); ok && row.Off == fsm.WebhookIsOn && row.URL == c.URL {
+	if row, ok := a.cluster.View(0).Webhooks.ByID(c.ID); ok && row.Off == store.WebhookIsOn && row.URL == c.URL {
 		return nil
 	}
 	return invalid(inBody("/url", "host_not_allowed", hostNotAllowed))
@@ -266,15 +267,15 @@ func (v webhookView) cautioned(a *api) webhookView {
 	return v
 }
 
-func webhookName(v *fsm.State, h fsm.WebhookHandle) *string {
+func webhookName(v *store.State, h store.WebhookHandle) *string {
 	return orNull(v.Webhooks.IDOf(h))
 }
 
 // RenderEvent encodes a record as GET /v1/events does. view must be at least as new as rec.
-func RenderEvent(view *fsm.State, rec fsm.Record) []byte { return jsonOf(viewEvent(view, rec)) }
+func RenderEvent(view *store.State, rec store.Record) []byte { return jsonOf(viewEvent(view, rec)) }
 
 // RenderSample encodes a webhook.test event.
-func RenderSample(view *fsm.State, row fsm.Webhook, id string, nowMs int64) []byte {
+func RenderSample(view *store.State, row store.Webhook, id string, nowMs int64) []byte {
 	things := eventThings{Webhook: orNull(row.ID)}
 	return jsonOf(eventView{
 		SpecVersion: "1.0", ID: id, Source: sourceOf(view), Type: "webhook.test", Time: momentOf(nowMs), Subject: things.subject(),

@@ -8,16 +8,17 @@ import (
 
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/input/filter"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // where resolves a list's filters and narrows them to what the caller may see. An agent sees the
 // inboxes they can access and, if they ask only for those, their own conversations.
-func (c *call) where(v *fsm.State, list conversationList) (fsm.Where, error) {
+func (c *call) where(v *store.State, list conversationList) (store.Where, error) {
 	r, err := c.resolver(v)
 	if err != nil {
-		return fsm.Where{}, err
+		return store.Where{}, err
 	}
-	where := fsm.Where{}
+	where := store.Where{}
 	for i, f := range list.filters {
 		r.lenient = list.saved && i == len(list.filters)-1
 		one, err := r.where(f)
@@ -31,15 +32,15 @@ func (c *call) where(v *fsm.State, list conversationList) (fsm.Where, error) {
 
 // A resolver converts the ids in a filter to handles.
 type resolver struct {
-	v       *fsm.State
-	me      fsm.Agent // the agent that `me` refers to; zero: none
-	lenient bool      // an unknown id matches nothing instead of failing
+	v       *store.State
+	me      store.Agent // the agent that `me` refers to; zero: none
+	lenient bool        // an unknown id matches nothing instead of failing
 }
 
-func (c *call) resolver(v *fsm.State) (*resolver, error) {
+func (c *call) resolver(v *store.State) (*resolver, error) {
 	r := &resolver{v: v, me: actingAgent(c, v)}
 	if id, given := c.query["as"]; given {
-		row, ok := v.Agents.ByID(fsm.AgentID(id))
+		row, ok := v.Agents.ByID(store.AgentID(id))
 		if r.me = row; !ok {
 			return nil, unknownFilter(v, "as", "agent", id)
 		}
@@ -48,11 +49,11 @@ func (c *call) resolver(v *fsm.State) (*resolver, error) {
 }
 
 // actingAgent returns the calling agent, or the zero value if the caller is not a known agent.
-func actingAgent(c *call, v *fsm.State) fsm.Agent {
+func actingAgent(c *call, v *store.State) store.Agent {
 	return fsm.NewCaller(v, c.principal.Name, nil).Agent
 }
 
-func (r *resolver) where(f filter.Filter) (w fsm.Where, err error) {
+func (r *resolver) where(f filter.Filter) (w store.Where, err error) {
 	for _, field := range filter.Fields() {
 		values, given := f[field]
 		if !given {
@@ -66,7 +67,7 @@ func (r *resolver) where(f filter.Filter) (w fsm.Where, err error) {
 }
 
 // field adds one filter field to w.
-func (r *resolver) field(w *fsm.Where, field string, values []string) (err error) {
+func (r *resolver) field(w *store.Where, field string, values []string) (err error) {
 	v := r.v
 	switch field {
 	case filter.Assignee:
@@ -76,28 +77,28 @@ func (r *resolver) field(w *fsm.Where, field string, values []string) (err error
 	case filter.Follower:
 		err = r.followed(w, values)
 	case filter.Team:
-		w.Team, err = handles(r, field, "team", values, func(id string) (fsm.TeamHandle, bool) {
-			row, ok := v.Teams.ByID(fsm.TeamID(id))
+		w.Team, err = handles(r, field, "team", values, func(id string) (store.TeamHandle, bool) {
+			row, ok := v.Teams.ByID(store.TeamID(id))
 			return row.Handle, ok || id == filter.None // a team with that id takes precedence
 		})
 	case filter.Inbox:
-		var inboxes fsm.AnyOf[fsm.InboxHandle]
-		inboxes, err = handles(r, field, "inbox", values, func(id string) (fsm.InboxHandle, bool) {
-			row, ok := v.Inboxes.ByID(fsm.InboxID(id))
+		var inboxes store.AnyOf[store.InboxHandle]
+		inboxes, err = handles(r, field, "inbox", values, func(id string) (store.InboxHandle, bool) {
+			row, ok := v.Inboxes.ByID(store.InboxID(id))
 			return row.Handle, ok
 		})
 		w.Inbox = w.Inbox.And(inboxes)
 	case filter.Contact:
-		var contacts fsm.AnyOf[fsm.ContactHandle]
-		contacts, err = handles(r, field, "contact", values, func(id string) (fsm.ContactHandle, bool) {
-			row, ok := v.Contacts.ByID(fsm.ContactID(id))
+		var contacts store.AnyOf[store.ContactHandle]
+		contacts, err = handles(r, field, "contact", values, func(id string) (store.ContactHandle, bool) {
+			row, ok := v.Contacts.ByID(store.ContactID(id))
 			return row.Handle, ok
 		})
 		w.Contact = w.Contact.And(contacts)
 	case filter.Source:
 		w.Inbox = w.Inbox.And(inboxesOfKind(v, values))
 	case filter.Tag:
-		w.Tags = append(w.Tags, fsm.OneOf(values...))
+		w.Tags = append(w.Tags, store.OneOf(values...))
 	case filter.OpenedAfter, filter.OpenedBefore, filter.ReturnedAfter:
 		err = r.age(w, field, values[0])
 	default:
@@ -108,86 +109,86 @@ func (r *resolver) field(w *fsm.Where, field string, values []string) (err error
 
 // plainly adds a field with enum or numeric values, which the filter parser has already
 // validated.
-func plainly(w *fsm.Where, field string, values []string) {
-	yes := func(word string) fsm.AnyOf[uint8] {
+func plainly(w *store.Where, field string, values []string) {
+	yes := func(word string) store.AnyOf[uint8] {
 		var list []uint8
 		for _, value := range values {
 			list = append(list, map[bool]uint8{true: 1}[value == word])
 		}
-		return fsm.OneOf(list...)
+		return store.OneOf(list...)
 	}
 	switch field {
 	case filter.Status:
-		w.Status = fsm.AnyOf[fsm.ConversationStatus]{}
+		w.Status = store.AnyOf[store.ConversationStatus]{}
 		for _, value := range values {
-			status, _ := fsm.ParseConversationStatus(value)
+			status, _ := store.ParseConversationStatus(value)
 			w.Status = append(w.Status, status)
 		}
 		slices.Sort(w.Status)
 	case filter.State:
-		w.State = fsm.AnyOf[fsm.AssignmentState]{}
+		w.State = store.AnyOf[store.AssignmentState]{}
 		for _, value := range values {
-			state, _ := fsm.ParseAssignmentState(value)
+			state, _ := store.ParseAssignmentState(value)
 			w.State = append(w.State, state)
 		}
 		slices.Sort(w.State)
 	case filter.Priority:
-		w.Priority = fsm.AnyOf[uint8]{}
+		w.Priority = store.AnyOf[uint8]{}
 		for _, value := range values {
 			w.Priority = append(w.Priority, value[0]-'0')
 		}
 	case filter.SLA:
-		states := map[string]fsm.DeadlineState{"due": fsm.DeadlineDue, "breached": fsm.DeadlineBreached, "missed": fsm.DeadlineMissed, "met": fsm.DeadlineMet}
+		states := map[string]store.DeadlineState{"due": store.DeadlineDue, "breached": store.DeadlineBreached, "missed": store.DeadlineMissed, "met": store.DeadlineMet}
 		for _, value := range values {
-			w.Deadline = fsm.OneOf(append(w.Deadline, states[value])...)
+			w.Deadline = store.OneOf(append(w.Deadline, states[value])...)
 		}
 	case filter.Replied:
 		w.Replied = yes("true")
 	case filter.Unread:
 		w.Unread = yes("true")
 	case filter.Direction:
-		w.Outbound = yes(fsm.Outbound.String())
+		w.Outbound = yes(store.Outbound.String())
 	case filter.Kind:
 		w.Lead = yes("lead")
 	}
 }
 
 // agents resolves agent ids and `me`. It also accepts `none` if nobody is true.
-func (r *resolver) agents(field string, values []string, nobody bool) (fsm.AnyOf[fsm.AgentHandle], error) {
+func (r *resolver) agents(field string, values []string, nobody bool) (store.AnyOf[store.AgentHandle], error) {
 	if slices.Contains(values, filter.Me) && r.me.Handle == 0 {
 		return nil, invalid(inQuery(field, "unexpected", "`me` needs an agent; send the header Rondo-Actor: agent:ID, or set as=ID"))
 	}
 	if slices.Contains(values, filter.None) && !nobody {
 		return nil, invalid(inQuery(field, "unexpected", "`none` is not allowed here; use agent ids or `me`"))
 	}
-	return handles(r, field, "agent", values, func(id string) (fsm.AgentHandle, bool) {
+	return handles(r, field, "agent", values, func(id string) (store.AgentHandle, bool) {
 		switch id {
 		case filter.Me:
 			return r.me.Handle, true
 		case filter.None:
 			return 0, true
 		}
-		row, ok := fsm.EverAgent(r.v, fsm.AgentID(id)) // a deleted agent can still have conversations
+		row, ok := store.EverAgent(r.v, store.AgentID(id)) // a deleted agent can still have conversations
 		return row.Handle, ok
 	})
 }
 
 // followed restricts w to the contacts that the given agents follow.
-func (r *resolver) followed(w *fsm.Where, values []string) error {
+func (r *resolver) followed(w *store.Where, values []string) error {
 	agents, err := r.agents(filter.Follower, values, false)
 	if err != nil {
 		return err
 	}
-	var contacts []fsm.ContactHandle
+	var contacts []store.ContactHandle
 	for _, agent := range agents {
 		contacts = slices.AppendSeq(contacts, r.v.Followers.FollowedBy(agent, 0))
 	}
-	w.Contact = w.Contact.And(fsm.OneOf(contacts...))
+	w.Contact = w.Contact.And(store.OneOf(contacts...))
 	return nil
 }
 
 // age adds a bound on a time. Relative ages use the state's clock.
-func (r *resolver) age(w *fsm.Where, field, value string) error {
+func (r *resolver) age(w *store.Where, field, value string) error {
 	at, err := filter.Time(value, time.UnixMilli(r.v.NowMs))
 	if err != nil {
 		return invalid(inQuery(field, "format", err.Error()))
@@ -205,7 +206,7 @@ func (r *resolver) age(w *fsm.Where, field, value string) error {
 }
 
 // handles resolves ids to handles.
-func handles[H cmp.Ordered](r *resolver, field, noun string, values []string, find func(id string) (H, bool)) (fsm.AnyOf[H], error) {
+func handles[H cmp.Ordered](r *resolver, field, noun string, values []string, find func(id string) (H, bool)) (store.AnyOf[H], error) {
 	var list []H
 	for _, id := range values {
 		handle, ok := find(id)
@@ -216,19 +217,19 @@ func handles[H cmp.Ordered](r *resolver, field, noun string, values []string, fi
 			return nil, unknownFilter(r.v, field, noun, id)
 		}
 	}
-	return fsm.OneOf(list...), nil
+	return store.OneOf(list...), nil
 }
 
 // inboxesOfKind returns the inboxes with the given channel kinds. It includes deleted inboxes,
 // whose conversations remain.
-func inboxesOfKind(v *fsm.State, kinds []string) fsm.AnyOf[fsm.InboxHandle] {
-	var list []fsm.InboxHandle
+func inboxesOfKind(v *store.State, kinds []string) store.AnyOf[store.InboxHandle] {
+	var list []store.InboxHandle
 	for inbox := range v.Inboxes.All() {
 		if slices.Contains(kinds, inbox.Channel.Kind) {
 			list = append(list, inbox.Handle)
 		}
 	}
-	return fsm.OneOf(list...)
+	return store.OneOf(list...)
 }
 
 // A builtIn is a built-in view, which has no row in the state.
@@ -248,7 +249,7 @@ var builtIns = map[string]builtIn{
 // builtInTeam returns the team filter of the built-in team view: the team in the query, or else
 // the teams that `me` belongs to or is a named supervisor of. A supervisor or admin who has no such
 // team is responsible for all of them.
-func builtInTeam(c *call, v *fsm.State) (filter.Filter, error) {
+func builtInTeam(c *call, v *store.State) (filter.Filter, error) {
 	if _, given := c.query[filter.Team]; given {
 		return filter.Filter{}, nil // the query's own filter already applies it
 	}
@@ -269,7 +270,7 @@ func builtInTeam(c *call, v *fsm.State) (filter.Filter, error) {
 			teams = append(teams, string(team.ID))
 		}
 	}
-	if teams == nil && (r.me.Role == fsm.RoleSupervisor || r.me.Role == fsm.RoleAdmin) {
+	if teams == nil && (r.me.Role == store.RoleSupervisor || r.me.Role == store.RoleAdmin) {
 		return filter.Filter{}, nil
 	}
 	return filter.Filter{filter.Team: teams}, nil

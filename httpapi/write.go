@@ -7,13 +7,14 @@ import (
 	"slices"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // A done is a command that was applied, either now or, for a replay, earlier.
 type done struct {
-	fsm.Outcome
-	view      *fsm.State // at least as new as the outcome; borrowed until the response is sent
-	eventless bool       // the command is known to have emitted no event
+	store.Outcome
+	view      *store.State // at least as new as the outcome; borrowed until the response is sent
+	eventless bool         // the command is known to have emitted no event
 }
 
 // propose submits a command to the cluster. Any result other than success is an error, usually a
@@ -35,7 +36,7 @@ func (a *api) propose(c *call, command fsm.Command) (done, error) {
 		return done{}, err
 	}
 	defer a.underWay.enter(c.key)()
-	var out fsm.Outcome
+	var out store.Outcome
 	var index uint64
 	for _, item.If = range demands {
 		if c.line != nil {
@@ -46,7 +47,7 @@ func (a *api) propose(c *call, command fsm.Command) (done, error) {
 		if err != nil {
 			return done{}, fmt.Errorf("propose command: %w", err)
 		}
-		if out.Rejection == nil || out.Rejection.Reason != fsm.KeyReused {
+		if out.Rejection == nil || out.Rejection.Reason != store.KeyReused {
 			break
 		}
 	}
@@ -77,7 +78,7 @@ func catchUp(a *api, c *call) error {
 // loans holds the giveBack functions of the states that a request has borrowed.
 type loans []func()
 
-func (l *loans) borrow(from Viewer, index uint64) *fsm.State {
+func (l *loans) borrow(from Viewer, index uint64) *store.State {
 	v, giveBack := from.Borrow(index)
 	*l = append(*l, giveBack)
 	return v
@@ -97,7 +98,7 @@ func (d done) answer(body any) answer {
 }
 
 // statusOf returns the status of a successful outcome.
-func statusOf(out fsm.Outcome) int {
+func statusOf(out store.Outcome) int {
 	if out.Created {
 		return http.StatusCreated
 	}
@@ -110,14 +111,14 @@ func (d done) answerAs(status int, body any) answer {
 
 // causedNoEvent reports whether the history proves that a command emitted no event. The most
 // frequent writes create something or make a decision, and need no lookup.
-func causedNoEvent(v *fsm.State, out fsm.Outcome) bool {
-	if out.Created || out.Decision != (fsm.RecordID{}) || len(out.Each) > 0 || out.Replayed && v.Records.Oldest().Index > out.Index {
+func causedNoEvent(v *store.State, out store.Outcome) bool {
+	if out.Created || out.Decision != (store.RecordID{}) || len(out.Each) > 0 || out.Replayed && v.Records.Oldest().Index > out.Index {
 		return false
 	}
-	return !fsm.Emitted(&v.Records, out.Index, out.Seq)
+	return !store.Emitted(&v.Records, out.Index, out.Seq)
 }
 
 // errLost reports a command's subject that is missing from the view, which is a bug.
-func errLost(s fsm.Subject) error {
+func errLost(s store.Subject) error {
 	return fmt.Errorf("command subject (noun %d, handle %d) is missing from the view", s.Noun, s.Handle)
 }

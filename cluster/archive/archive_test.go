@@ -11,18 +11,19 @@ import (
 	"github.com/klauspost/compress/zstd"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // stateOf returns a state with so many contacts.
-func stateOf(t *testing.T, contacts int) *fsm.State {
+func stateOf(t *testing.T, contacts int) *store.State {
 	t.Helper()
-	s := fsm.NewState()
+	s := store.NewState()
 	s.ClusterID = "cluster"
 	for i := range contacts {
 		id := fmt.Sprintf("p%d", i)
-		it := fsm.NewItem(fsm.PutContact{ID: fsm.ContactID(id), Name: strings.Repeat("N", i%90)}, "system:test", "", fsm.IdempotencyKey{Source: fsm.KeyMinted, Text: id})
+		it := fsm.NewItem(fsm.PutContact{ID: store.ContactID(id), Name: strings.Repeat("N", i%90)}, "system:test", "", store.IdempotencyKey{Source: store.KeyMinted, Text: id})
 		it.NotAfterMs = 1 << 40
-		outcomes, err := s.Apply(uint64(i+1), fsm.Entry{MinSemantics: fsm.Semantics, TimeMs: int64(i), Items: []fsm.Item{it}})
+		outcomes, err := fsm.Apply(s, uint64(i+1), fsm.Entry{MinSemantics: store.Semantics, TimeMs: int64(i), Items: []fsm.Item{it}})
 		if err != nil || outcomes[0].Rejection != nil {
 			t.Fatal(err, outcomes)
 		}
@@ -30,7 +31,7 @@ func stateOf(t *testing.T, contacts int) *fsm.State {
 	return s
 }
 
-func bare(t *testing.T, s *fsm.State) []byte {
+func bare(t *testing.T, s *store.State) []byte {
 	t.Helper()
 	var b bytes.Buffer
 	if err := s.WriteSnapshot(&b); err != nil {
@@ -39,7 +40,7 @@ func bare(t *testing.T, s *fsm.State) []byte {
 	return b.Bytes()
 }
 
-func written(t *testing.T, s *fsm.State) []byte {
+func written(t *testing.T, s *store.State) []byte {
 	t.Helper()
 	var b bytes.Buffer
 	if err := Write(&b, s); err != nil {
@@ -109,10 +110,10 @@ func TestEveryFlippedBitIsNoticed(t *testing.T) {
 func TestChainIsVerified(t *testing.T) {
 	intact, altered := stateOf(t, 3), stateOf(t, 3)
 	altered.Chain[0]++
-	if err := Write(io.Discard, altered); !errors.Is(err, fsm.ErrChain) {
+	if err := Write(io.Discard, altered); !errors.Is(err, store.ErrChain) {
 		t.Errorf("writing a broken chain: %v", err)
 	}
-	for want, s := range map[error]*fsm.State{fsm.ErrChain: altered, ErrDamaged: intact} {
+	for want, s := range map[error]*store.State{store.ErrChain: altered, ErrDamaged: intact} {
 		var stream bytes.Buffer
 		if err := write(&stream, HeaderOf(altered), s); err != nil {
 			t.Fatal(err)
@@ -129,8 +130,8 @@ func TestChainIsVerified(t *testing.T) {
 func TestNewerIsNamed(t *testing.T) {
 	for name, h := range map[string]Header{
 		"format":       {Format: Format + 1},
-		"state format": {Format: Format, StateFormat: fsm.SnapshotFormat + 1},
-		"semantics":    {Format: Format, Semantics: fsm.Semantics + 1},
+		"state format": {Format: Format, StateFormat: store.SnapshotFormat + 1},
+		"semantics":    {Format: Format, Semantics: store.Semantics + 1},
 	} {
 		if err := h.check(); !errors.Is(err, ErrNewer) || !strings.Contains(err.Error(), "a newer version wrote the snapshot: upgrade this binary") {
 			t.Errorf("%s: %v", name, err)

@@ -7,7 +7,7 @@ import (
 
 	"github.com/fxamacker/cbor/v2"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 const (
@@ -44,10 +44,10 @@ type Header struct {
 }
 
 // HeaderOf describes s.
-func HeaderOf(s *fsm.State) Header {
+func HeaderOf(s *store.State) Header {
 	return Header{
 		Format: Format, ClusterID: s.ClusterID, Index: s.Index, Term: s.Term, Seq: s.Seq, TimeMs: s.NowMs,
-		Semantics: s.Semantics, Chain: s.Chain, StateFormat: fsm.SnapshotFormat, Conversations: uint64(s.Conversations.Len()),
+		Semantics: s.Semantics, Chain: s.Chain, StateFormat: store.SnapshotFormat, Conversations: uint64(s.Conversations.Len()),
 	}
 }
 
@@ -56,7 +56,7 @@ func (h Header) ChainText() string { return hex.EncodeToString(h.Chain[:]) }
 
 // describes verifies the header against the state that follows it. Operators see the header's
 // chain, while the records are verified against the state's.
-func (h Header) describes(m fsm.Meta) error {
+func (h Header) describes(m store.Meta) error {
 	if h.Format > 0 && (h.Chain != m.Chain || h.Index != m.Index || h.ClusterID != m.ClusterID) {
 		return fmt.Errorf("its header and its state differ in cluster, index or hash chain: %w", ErrDamaged)
 	}
@@ -68,10 +68,10 @@ func (h Header) check() error {
 	switch {
 	case h.Format > Format:
 		return fmt.Errorf("its format is %d, and this binary supports %d: %w", h.Format, Format, ErrNewer)
-	case h.StateFormat > fsm.SnapshotFormat:
-		return fmt.Errorf("its state has format %d, and this binary supports %d: %w", h.StateFormat, fsm.SnapshotFormat, ErrNewer)
-	case h.Semantics > fsm.Semantics:
-		return fmt.Errorf("it requires feature level %d, and this binary supports %d: %w", h.Semantics, fsm.Semantics, ErrNewer)
+	case h.StateFormat > store.SnapshotFormat:
+		return fmt.Errorf("its state has format %d, and this binary supports %d: %w", h.StateFormat, store.SnapshotFormat, ErrNewer)
+	case h.Semantics > store.Semantics:
+		return fmt.Errorf("it requires feature level %d, and this binary supports %d: %w", h.Semantics, store.Semantics, ErrNewer)
 	case h.Format == 0:
 		return fmt.Errorf("its header has no format: %w", ErrDamaged)
 	}

@@ -12,14 +12,14 @@ import (
 
 	"github.com/klauspost/compress/zstd"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // Read restores a stream into a new state, and verifies both checksums and the hash chain
 // before it returns it. It never returns a partial state. Snapshots from before this package,
 // compressed or not, are read too. Errors are ErrDamaged, ErrNewer, fsm.ErrSnapshot
 // or those of r.
-func Read(r io.Reader) (*fsm.State, error) {
+func Read(r io.Reader) (*store.State, error) {
 	in := bufio.NewReaderSize(r, chunkBytes)
 	body, h, err := open(in)
 	if err != nil {
@@ -32,7 +32,7 @@ func Read(r io.Reader) (*fsm.State, error) {
 	defer z.Close()
 	aside, finish := inOrder()
 	defer finish()
-	s, err := fsm.ReadSnapshotAside(z, aside, finish)
+	s, err := store.ReadSnapshotAside(z, aside, finish)
 	if err != nil {
 		return nil, cause(body, err)
 	}
@@ -49,7 +49,7 @@ func Read(r io.Reader) (*fsm.State, error) {
 // inOrder starts a worker goroutine. aside queues a function to run on it, in order, and finish
 // waits for all of them.
 func inOrder() (aside func(func()), finish func()) {
-	given, done := make(chan func(), fsm.MaxAside), make(chan struct{})
+	given, done := make(chan func(), store.MaxAside), make(chan struct{})
 	go func() {
 		defer close(done)
 		for do := range given {
@@ -62,7 +62,7 @@ func inOrder() (aside func(func()), finish func()) {
 // Check verifies a stream's checksums and hash chain without building the state, and returns its
 // header and table sizes. It holds one row in memory at a time. For a legacy snapshot the header
 // is derived from the state, and Format is 0.
-func Check(r io.Reader) (Header, []fsm.TableSize, error) {
+func Check(r io.Reader) (Header, []store.TableSize, error) {
 	in := bufio.NewReaderSize(r, chunkBytes)
 	body, h, err := open(in)
 	if err != nil {
@@ -73,7 +73,7 @@ func Check(r io.Reader) (Header, []fsm.TableSize, error) {
 		return h, nil, err
 	}
 	defer z.Close()
-	meta, sizes, err := fsm.ScanSnapshot(z)
+	meta, sizes, err := store.ScanSnapshot(z)
 	if err != nil {
 		return h, sizes, cause(body, err)
 	}

@@ -8,6 +8,7 @@ import (
 	"github.com/klauspost/compress/zstd"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // Write writes s as a stream, using less than a megabyte of memory. It may run concurrently with
@@ -15,14 +16,14 @@ import (
 //
 // It rejects a state with a broken hash chain, so that an unreadable snapshot never replaces a
 // good one.
-func Write(w io.Writer, s *fsm.State) error {
+func Write(w io.Writer, s *store.State) error {
 	if err := fsm.VerifyChain(s); err != nil {
 		return fmt.Errorf("write snapshot: %w", err)
 	}
 	return write(w, HeaderOf(s), s)
 }
 
-func write(w io.Writer, h Header, s *fsm.State) error {
+func write(w io.Writer, h Header, s *store.State) error {
 	if err := codecReady(); err != nil {
 		return err
 	}

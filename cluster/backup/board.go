@@ -5,7 +5,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // keptRuns is the number of recent runs kept for status queries.
@@ -44,7 +44,7 @@ func (b *board) isDue(p *Place, c Cluster) bool {
 	at := *b.standing(p)
 	b.Unlock()
 	now := time.Now()
-	return !now.Before(at.next) || !now.Before(at.rested) && fsm.HappenedSince(c.Latest(), at.noted, removalEvents...)
+	return !now.Before(at.next) || !now.Before(at.rested) && store.HappenedSince(c.Latest(), at.noted, removalEvents...)
 }
 
 func (b *board) remember(r *Run) *Run {

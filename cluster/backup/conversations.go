@@ -11,7 +11,7 @@ import (
 	"filippo.io/age"
 	"github.com/klauspost/compress/zstd"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // Conversations deleted by retention are archived next to the backups as JSON Lines, each line
@@ -28,7 +28,7 @@ const (
 var conversationsPattern = regexp.MustCompile(`^rondo-conversations-\d{8}T\d{6}Z-[0-9A-Za-z]+-\d+\.ndjson\.zst(\.age)?$`)
 
 // conversationsName returns the name of a file with conversations of s. Names sort by time.
-func conversationsName(at time.Time, s *fsm.State, encrypted bool) string {
+func conversationsName(at time.Time, s *store.State, encrypted bool) string {
 	name := fmt.Sprintf("%s%s-%s-%d%s", conversationsStart, at.UTC().Format(nameTime), shortCluster(s.ClusterID), s.Index, conversationsEnd)
 	if encrypted {
 		name += encryptedEnd
@@ -38,7 +38,7 @@ func conversationsName(at time.Time, s *fsm.State, encrypted bool) string {
 
 // KeepConversations writes an archive file of conversations from s to every destination, calling
 // write once for each. After an error the conversations must not be deleted.
-func (k *Keeper) KeepConversations(ctx context.Context, s *fsm.State, write func(io.Writer) error) error {
+func (k *Keeper) KeepConversations(ctx context.Context, s *store.State, write func(io.Writer) error) error {
 	plan := k.plan.Load()
 	err := ErrNoPlaces
 	if len(plan.Places) > 0 {
@@ -55,7 +55,7 @@ func (k *Keeper) KeepConversations(ctx context.Context, s *fsm.State, write func
 
 // keepConversations finishes the files only when all destinations have one, so that retries for
 // a failing destination do not fill the others with duplicates.
-func (p *Plan) keepConversations(ctx context.Context, s *fsm.State, write func(io.Writer) error) error {
+func (p *Plan) keepConversations(ctx context.Context, s *store.State, write func(io.Writer) error) error {
 	name := conversationsName(time.Now(), s, len(p.Recipients) > 0)
 	var files []*filing
 	defer func() {
@@ -106,7 +106,7 @@ func pack(w io.Writer, to []age.Recipient, write func(io.Writer) error) error {
 // or would fail if it were the leader.
 func Unkept(k *Keeper) error {
 	s := k.cluster.Latest()
-	if self, _ := s.Nodes.Known(fsm.NodeID(k.node)); self.ReadReplica || !s.Settings.Retention.Archived {
+	if self, _ := s.Nodes.Known(store.NodeID(k.node)); self.ReadReplica || !s.Settings.Retention.Archived {
 		return nil // the node is never the leader, or archiving is off
 	}
 	if len(k.plan.Load().Places) == 0 {

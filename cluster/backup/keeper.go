@@ -9,7 +9,7 @@ import (
 
 	"github.com/hashicorp/go-hclog"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 const (
@@ -24,10 +24,10 @@ const (
 // A Cluster is a Keeper's view of its node. It must be safe for concurrent use.
 type Cluster interface {
 	// Read returns a state with everything that was acknowledged before the call.
-	Read(ctx context.Context) (*fsm.State, error)
+	Read(ctx context.Context) (*store.State, error)
 
 	// Latest returns this node's newest state.
-	Latest() *fsm.State
+	Latest() *store.State
 
 	// Held returns why this node must not write to the destinations now, or "".
 	Held() string

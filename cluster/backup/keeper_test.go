@@ -11,13 +11,13 @@ import (
 
 	"github.com/hashicorp/go-hclog"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // Read and Latest make a history a Cluster.
-func (h *history) Read(context.Context) (*fsm.State, error) { return h.Clone(), nil }
-func (h *history) Held() string                             { return "" }
-func (h *history) Latest() *fsm.State                       { return h.Clone() }
+func (h *history) Read(context.Context) (*store.State, error) { return h.Clone(), nil }
+func (h *history) Held() string                               { return "" }
+func (h *history) Latest() *store.State                       { return h.Clone() }
 
 func keeperOf(t *testing.T, c Cluster, folders ...string) *Keeper {
 	t.Helper()

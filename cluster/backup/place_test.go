@@ -12,13 +12,13 @@ import (
 	"filippo.io/age"
 
 	"github.com/rondohq/rondo/cluster/archive"
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // snapshotOf returns the snapshot of a small state.
 func snapshotOf(t *testing.T, index uint64) []byte {
 	t.Helper()
-	s := fsm.NewState()
+	s := store.NewState()
 	s.ClusterID, s.Index = "0b5c9d1e-77aa", index
 	var b bytes.Buffer
 	if err := archive.Write(&b, s); err != nil {

@@ -8,10 +8,11 @@ import (
 	"time"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // removalEvents are the events that can make the removal list stale.
-var removalEvents = []fsm.Event{fsm.ContactErased, fsm.TokenRevoked, fsm.TokenChanged, fsm.SecretExpired}
+var removalEvents = []store.Event{store.ContactErased, store.TokenRevoked, store.TokenChanged, store.SecretExpired}
 
 // clocksDiffer is the allowance for clock skew: the leader timestamps changes, but another node
 // may have named the backup.
@@ -19,7 +20,7 @@ const clocksDiffer = time.Minute
 
 // NoteRemoved updates node's removal list from s and returns the backups. It depends only on the
 // state, so it also covers changes made while the destination was unavailable.
-func (p *Place) NoteRemoved(ctx context.Context, s *fsm.State, node string) ([]Entry, error) {
+func (p *Place) NoteRemoved(ctx context.Context, s *store.State, node string) ([]Entry, error) {
 	backups, err := p.List(ctx)
 	if err != nil {
 		return nil, err
@@ -44,7 +45,7 @@ func (p *Place) NoteRemoved(ctx context.Context, s *fsm.State, node string) ([]E
 	}
 	for name := range lists {
 		id := strings.TrimSuffix(strings.TrimPrefix(name, removedStart), removedEnd)
-		if _, member := s.Nodes.Known(fsm.NodeID(id)); member || name == own {
+		if _, member := s.Nodes.Known(store.NodeID(id)); member || name == own {
 			continue
 		}
 		if err := p.files.remove(ctx, name); err != nil { // its content is now in this node's list
@@ -69,7 +70,7 @@ func (r Removed) needed(since time.Time) Removed {
 
 // erased lists the contacts erased since the given time, including contacts merged into them,
 // which older backups still contain.
-func erased(s *fsm.State, since time.Time) (r Removed) {
+func erased(s *store.State, since time.Time) (r Removed) {
 	for row := range fsm.EndedContacts(s.Contacts) {
 		end := row
 		for end.MergedInto != 0 {
@@ -83,7 +84,7 @@ func erased(s *fsm.State, since time.Time) (r Removed) {
 }
 
 // revoked lists the token secrets that are invalid or about to expire, except those in known.
-func revoked(s *fsm.State, since time.Time, known Removed) (r Removed) {
+func revoked(s *store.State, since time.Time, known Removed) (r Removed) {
 	noted := map[RevokedSecrets]bool{}
 	for _, t := range known.Tokens {
 		noted[t.key()] = true

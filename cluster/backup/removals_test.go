@@ -8,27 +8,28 @@ import (
 	"time"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // A history is a state to which things happen, one second after the other.
 type history struct {
-	*fsm.State
+	*store.State
 	t *testing.T
 }
 
 func newHistory(t *testing.T, at time.Time) *history {
-	s := fsm.NewState()
-	s.ClusterID, s.NowMs, s.Semantics = "0b5c9d1e-77aa", at.UnixMilli(), fsm.Semantics
+	s := store.NewState()
+	s.ClusterID, s.NowMs, s.Semantics = "0b5c9d1e-77aa", at.UnixMilli(), store.Semantics
 	return &history{s, t}
 }
 
 func (h *history) do(commands ...fsm.Command) {
 	h.t.Helper()
 	for _, c := range commands {
-		key := fsm.IdempotencyKey{Source: fsm.KeyMinted, Text: fmt.Sprint(h.Index)}
+		key := store.IdempotencyKey{Source: store.KeyMinted, Text: fmt.Sprint(h.Index)}
 		it := fsm.NewItem(c, "system:test", "", key)
 		it.NotAfterMs = h.NowMs + 10_000
-		outcomes, err := h.Apply(h.Index+1, fsm.Entry{MinSemantics: fsm.Semantics, TimeMs: h.NowMs + 1000, Items: []fsm.Item{it}})
+		outcomes, err := fsm.Apply(h.State, h.Index+1, fsm.Entry{MinSemantics: store.Semantics, TimeMs: h.NowMs + 1000, Items: []fsm.Item{it}})
 		if err != nil || outcomes[0].Rejection != nil {
 			h.t.Fatalf("%T: %v, %+v", c, err, outcomes)
 		}
@@ -56,7 +57,7 @@ func TestNoteRemoved(t *testing.T) {
 	h := newHistory(t, time.Date(2026, 12, 23, 9, 0, 0, 0, time.UTC))
 	keep := uint32(3600)
 	secret := func(letter string) fsm.NewSecret { return fsm.NewSecret{SHA256: strings.Repeat(letter, 64)} }
-	h.do(fsm.AnnounceNode{ID: "n1", HTTP: "a:1", Cluster: "a:2", Version: "1", Semantics: fsm.Semantics},
+	h.do(fsm.AnnounceNode{ID: "n1", HTTP: "a:1", Cluster: "a:2", Version: "1", Semantics: store.Semantics},
 		fsm.PutContact{ID: "ann", Name: "Ann"}, fsm.PutContact{ID: "ann2", Name: "Ann"}, fsm.PutContact{ID: "bob", Name: "Bob"},
 		fsm.PutToken{ID: "crm", Name: "CRM", Role: "admin", NewSecret: secret("a")}, fsm.PutToken{ID: "old", Name: "Old", Role: "admin", NewSecret: secret("b")})
 	note := func(node, want string) Removed {

@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // A Standing is this node's status of one destination.
@@ -16,9 +16,9 @@ type Standing struct {
 	Problem  string    // error of the last backup attempt, or ""
 	Unnoted  string    // why the removal list may be stale, or ""
 
-	noted  fsm.RecordID // the removal list is complete up to this event
-	rested time.Time    // earliest time of the next check
-	next   time.Time    // latest time of the next check
+	noted  store.RecordID // the removal list is complete up to this event
+	rested time.Time      // earliest time of the next check
+	next   time.Time      // latest time of the next check
 }
 
 // Late reports whether a backup was missed and the following one is due.

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // abandonedAfter is the age at which an incomplete file is deleted. It is generous because the
@@ -15,7 +15,7 @@ import (
 const abandonedAfter = 2 * day
 
 // Thin deletes the backups that rule does not keep, and the remains of interrupted backups.
-func (p *Place) Thin(ctx context.Context, s *fsm.State, rule Rule) ([]Entry, error) {
+func (p *Place) Thin(ctx context.Context, s *store.State, rule Rule) ([]Entry, error) {
 	files, err := p.files.list(ctx)
 	if err != nil {
 		return nil, fmt.Errorf("list %s: %w", p, err)

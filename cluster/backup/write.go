@@ -14,7 +14,7 @@ import (
 	"filippo.io/age"
 
 	"github.com/rondohq/rondo/cluster/archive"
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // ErrDamaged means that a backup differs from what was written.
@@ -31,8 +31,8 @@ const (
 
 // A Draft is a backup that is to be written.
 type Draft struct {
-	State      *fsm.State // must not change during the backup
-	At         time.Time  // not after the state was taken
+	State      *store.State // must not change during the backup
+	At         time.Time    // not after the state was taken
 	Recipients []age.Recipient
 
 	// Moved, if not nil, receives the bytes processed in each step.

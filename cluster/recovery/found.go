@@ -7,6 +7,7 @@ import (
 	"github.com/rondohq/rondo/cluster/archive"
 	"github.com/rondohq/rondo/cluster/storage"
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // ErrMoved means that a node has run in the data directory since it was read.
@@ -15,7 +16,7 @@ var ErrMoved = errors.New("the node has run since its data directory was read: s
 // Found turns s's data directory into that of the first node of a new cluster with s's state.
 // The node keeps its id, and address is its advertised cluster address. The old content is moved
 // to the subdirectory kept. The nodes in removed stay removed. s must not be used afterwards.
-func (s *Survivor) Found(clusterID, address string, removed ...fsm.Node) (kept string, err error) {
+func (s *Survivor) Found(clusterID, address string, removed ...store.Node) (kept string, err error) {
 	fsm.Refound(s.State, clusterID)
 	for _, row := range removed {
 		s.State.Nodes.Put(row)

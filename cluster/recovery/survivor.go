@@ -12,6 +12,7 @@ import (
 	"github.com/rondohq/rondo/cluster/archive"
 	"github.com/rondohq/rondo/cluster/storage"
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // ErrNothing means that a data directory holds no cluster state.
@@ -25,7 +26,7 @@ var ErrNothing = errors.New("there is nothing to recover")
 // not that it failed.
 type Survivor struct {
 	NodeID string
-	State  *fsm.State
+	State  *store.State
 	Term   uint64 // of the last entry
 	Last   uint64 // its index, which may be beyond the state's: some entries change no state
 	Tail   uint64 // entries that came after the newest snapshot
@@ -58,7 +59,7 @@ func Read(dir string) (s *Survivor, err error) {
 	if err != nil {
 		return nil, err
 	}
-	s = &Survivor{NodeID: id, State: fsm.NewState(), Doubt: disk.Doubt(), Quarantine: storage.CheckQuarantine(dir), dir: dir}
+	s = &Survivor{NodeID: id, State: store.NewState(), Doubt: disk.Doubt(), Quarantine: storage.CheckQuarantine(dir), dir: dir}
 	if err := errors.Join(s.read(disk), disk.Close(), storage.KeepOwner(dir)); err != nil {
 		return nil, err
 	}
@@ -95,7 +96,7 @@ func (s *Survivor) readSnapshot(snapshots raft.SnapshotStore) (members raft.Conf
 	for _, found := range list {
 		meta, body, err := snapshots.Open(found.ID)
 		if err == nil {
-			var state *fsm.State
+			var state *store.State
 			state, err = archive.Read(body)
 			if err = errors.Join(err, body.Close()); err == nil {
 				s.State, s.Last, s.Term = state, meta.Index, meta.Term
@@ -126,7 +127,7 @@ func (s *Survivor) replay(logs raft.LogStore, members raft.Configuration) (raft.
 		case raft.LogCommand:
 			decoded, err := fsm.DecodeEntry(entry.Data)
 			if err == nil {
-				_, err = s.State.Apply(index, decoded)
+				_, err = fsm.Apply(s.State, index, decoded)
 			}
 			if err != nil {
 				return members, fmt.Errorf("apply entry %d of the log: %w", index, err)

@@ -24,6 +24,7 @@ import (
 	"time"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // said are the alerts whose fault cannot be caused within a test. Prometheus reads the
@@ -385,7 +386,7 @@ func (w *watched) leader(t *testing.T, stopped *host) (leader *host) {
 func (w *watched) oldNode(t *testing.T) {
 	s := w.hosts[2]
 	eventually(t, "RondoUpgradeUnfinished fires", func() error {
-		proposeAsNode(t, w.hosts, fsm.AnnounceNode{ID: "n3", HTTP: strings.TrimPrefix(s.url, "http://"), Cluster: s.cluster, Version: "v0.1.0", Semantics: fsm.Semantics - 1})
+		proposeAsNode(t, w.hosts, fsm.AnnounceNode{ID: "n3", HTTP: strings.TrimPrefix(s.url, "http://"), Cluster: s.cluster, Version: "v0.1.0", Semantics: store.Semantics - 1})
 		if !w.fires(t, "RondoUpgradeUnfinished") {
 			return errorText("it does not")
 		}

@@ -15,6 +15,7 @@ import (
 
 	"github.com/rondohq/rondo/cluster/wire"
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // proposeAsNode sends commands to the leader that only nodes send, as another node
@@ -35,8 +36,8 @@ func proposeAsNodeAt(t *testing.T, all []*host, now time.Time, commands ...fsm.C
 	defer pool.Close()
 	var items []fsm.Item
 	for _, c := range commands {
-		it := fsm.NewItem(c, "system:node", "", fsm.IdempotencyKey{Source: fsm.KeyMinted, Text: uuid.NewString()})
-		it.NotAfterMs = now.UnixMilli() + fsm.MintedKeyLifeMs/2 // its clock may be behind ours
+		it := fsm.NewItem(c, "system:node", "", store.IdempotencyKey{Source: store.KeyMinted, Text: uuid.NewString()})
+		it.NotAfterMs = now.UnixMilli() + store.MintedKeyLifeMs/2 // its clock may be behind ours
 		items = append(items, it)
 	}
 	payload, err := cbor.Marshal(map[int]any{1: items})
@@ -63,13 +64,13 @@ func proposeAsNodeAt(t *testing.T, all []*host, now time.Time, commands ...fsm.C
 func wantAccepted(t *testing.T, payload []byte, commands []fsm.Command) {
 	t.Helper()
 	var answer struct {
-		Outcomes []fsm.Outcome `cbor:"1,keyasint"`
+		Outcomes []store.Outcome `cbor:"1,keyasint"`
 	}
 	if err := cbor.Unmarshal(payload, &answer); err != nil {
 		t.Fatal(err)
 	}
 	for i, o := range answer.Outcomes {
-		if o.Rejection != nil && o.Rejection.Reason != fsm.Superseded {
+		if o.Rejection != nil && o.Rejection.Reason != store.Superseded {
 			t.Fatalf("%+v: %s: %s", commands[i], o.Rejection.Reason, o.Rejection.Detail)
 		}
 	}
@@ -84,22 +85,22 @@ type logged struct {
 // readLog returns the entries of package fsm in the log of a node that has ended.
 func readLog(t *testing.T, data string) []logged {
 	t.Helper()
-	store, err := raftboltdb.New(raftboltdb.Options{
+	logStore, err := raftboltdb.New(raftboltdb.Options{
 		Path: filepath.Join(data, "groups", "0", "raft.db"), BoltOptions: &bbolt.Options{ReadOnly: true},
 	})
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer store.Close()
-	first, errFirst := store.FirstIndex()
-	last, errLast := store.LastIndex()
+	defer logStore.Close()
+	first, errFirst := logStore.FirstIndex()
+	last, errLast := logStore.LastIndex()
 	if err := errors.Join(errFirst, errLast); err != nil {
 		t.Fatal(err)
 	}
 	var log []logged
 	for index := first; index <= last; index++ {
 		var l raft.Log
-		if err := store.GetLog(index, &l); err != nil {
+		if err := logStore.GetLog(index, &l); err != nil {
 			t.Fatal(err)
 		}
 		if l.Type != raft.LogCommand {

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/connectors/helpdesk/deskmock"
 )
 
@@ -85,7 +86,7 @@ func (s idleSetup) body(kind string, at *idleProvider) string {
 		secrets[name] = deskmock.Token
 	}
 	body := map[string]any{"name": kind, "kind": kind, "settings": settings, "secrets": secrets}
-	if fsm.NotifierChannel(kind) == 0 {
+	if store.NotifierChannel(kind) == 0 {
 		body["inbox"] = "support"
 	}
 	text, _ := json.Marshal(body) // strings always encode
@@ -115,7 +116,7 @@ func TestIdleConnectorsAreQuiet(t *testing.T) {
 	providers, hosts := map[string]*idleProvider{}, []string{}
 	for kind := range idleSetups {
 		for id, status := range map[string]int{kind: http.StatusOK, kind + "-failing": http.StatusInternalServerError} {
-			if id == kind || fsm.NotifierChannel(kind) == 0 { // a cluster has one notifier of a kind
+			if id == kind || store.NotifierChannel(kind) == 0 { // a cluster has one notifier of a kind
 				providers[id] = newIdleProvider(t, kind, status)
 				hosts = append(hosts, fmt.Sprintf("%q", providers[id].Listener.Addr()))
 			}

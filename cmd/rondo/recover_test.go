@@ -11,7 +11,7 @@ import (
 	"testing"
 
 	"github.com/rondohq/rondo/cluster/wire"
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 var lastEntry = regexp.MustCompile(`(?m)^last entry +(\d+) of term`)
@@ -113,7 +113,7 @@ func (w *writer) soFar() []ack {
 // entryOf returns the entry of the log that decided about a conversation.
 func entryOf(t *testing.T, a ack) uint64 {
 	t.Helper()
-	id, err := fsm.ParseRecordID(a.decision)
+	id, err := store.ParseRecordID(a.decision)
 	if err != nil {
 		t.Fatalf("%s was decided by %q: %v", a.conversation, a.decision, err)
 	}

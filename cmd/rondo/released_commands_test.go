@@ -8,6 +8,7 @@ import (
 
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/input/hours"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // commandsOfNodes are those that no client can send, about what a lap has left.
@@ -24,11 +25,11 @@ func commandsOfNodes(t *testing.T, n node, suffix string) []fsm.Command {
 	nowMs := time.Now().UnixMilli()
 	return []fsm.Command{
 		fsm.ExtendSchedule{
-			ID: fsm.ScheduleID("never" + suffix), Revision: uint64(revision),
-			Ahead: fsm.Horizon{Zones: hours.Version, FromMs: nowMs, UntilMs: nowMs + fsm.MaxHorizonMs},
+			ID: store.ScheduleID("never" + suffix), Revision: uint64(revision),
+			Ahead: store.Horizon{Zones: hours.Version, FromMs: nowMs, UntilMs: nowMs + store.MaxHorizonMs},
 		},
-		fsm.ForgetNode{ID: fsm.NodeID("gone" + suffix)},
-		fsm.RenewPresence{Agents: []fsm.AgentID{fsm.AgentID("ben" + suffix)}},
+		fsm.ForgetNode{ID: store.NodeID("gone" + suffix)},
+		fsm.RenewPresence{Agents: []store.AgentID{store.AgentID("ben" + suffix)}},
 		fsm.BeginCheckpoint{},
 	}
 }
@@ -43,7 +44,7 @@ func wantAllKinds(t *testing.T, log []logged, semantics int) {
 		}
 	}
 	// A purge deletes the log that this check reads. TestErasedNameLeavesEveryDisk sends one.
-	seen[fsm.NewItem(fsm.RequestPurge{}, "", "", fsm.IdempotencyKey{}).Kind] = true
+	seen[fsm.NewItem(fsm.RequestPurge{}, "", "", store.IdempotencyKey{}).Kind] = true
 	const kinds = 1 << 16
 	for kind := range fsm.Kind(kinds - 1) {
 		empty, known := fsm.ZeroCommand(kind.Name())
@@ -51,7 +52,7 @@ func wantAllKinds(t *testing.T, log []logged, semantics int) {
 			continue
 		}
 		command := reflect.ValueOf(empty).Elem().Interface().(fsm.Command)
-		if it := fsm.NewItem(command, "", "", fsm.IdempotencyKey{}); it.Needs() <= uint32(semantics) {
+		if it := fsm.NewItem(command, "", "", store.IdempotencyKey{}); it.Needs() <= uint32(semantics) {
 			t.Errorf("no %s was in the log: add a call that makes one to the program", kind.Name())
 		}
 	}

@@ -15,7 +15,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/scripts/released"
 )
 
@@ -126,7 +126,7 @@ func addLaterEvent(t *testing.T, n node) {
 
 // wantSameAnswers compares the responses of nodes with those of the release. saved is the state in
 // which both began. Timers may still be firing, so a node is asked again.
-func wantSameAnswers(t *testing.T, saved *fsm.State, want responses, nodes []node) {
+func wantSameAnswers(t *testing.T, saved *store.State, want responses, nodes []node) {
 	t.Helper()
 	if len(want.ByPath) < 100 || len(want.Events) == 0 {
 		t.Fatalf("only %d responses and %d events are compared", len(want.ByPath), len(want.Events))
@@ -207,7 +207,7 @@ type beginning struct {
 	started time.Time // when the nodes started from that state, by their clocks
 }
 
-func beginningOf(saved *fsm.State, started time.Time) beginning {
+func beginningOf(saved *store.State, started time.Time) beginning {
 	return beginning{saved.Index, saved.Seq, time.UnixMilli(saved.NowMs), started}
 }
 

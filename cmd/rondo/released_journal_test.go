@@ -14,6 +14,7 @@ import (
 	"go.etcd.io/bbolt"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/scripts/released"
 )
 
@@ -125,7 +126,7 @@ func wantNumberedContacts(t *testing.T, s *host, prefix string, count int) {
 // need nothing newer than the release.
 func wantLogReadableBy(t *testing.T, r released.Release, s *host) {
 	t.Helper()
-	state := fsm.NewState()
+	state := store.NewState()
 	for _, l := range readLog(t, s.data()) {
 		if int(l.entry.Format) != r.Entry {
 			t.Fatalf("entry %d has format %d, but the release reads %d", l.index, l.entry.Format, r.Entry)
@@ -135,7 +136,7 @@ func wantLogReadableBy(t *testing.T, r released.Release, s *host) {
 				t.Errorf("%s in entry %d needs feature level %d, but the release has %d", it.Kind.Name(), l.index, it.Needs(), r.Semantics)
 			}
 		}
-		if _, err := state.Apply(l.index, l.entry); err != nil {
+		if _, err := fsm.Apply(state, l.index, l.entry); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -153,17 +154,17 @@ type logTail struct {
 
 func readLogTail(t *testing.T, s *host) logTail {
 	t.Helper()
-	store, err := raftboltdb.New(raftboltdb.Options{
+	logStore, err := raftboltdb.New(raftboltdb.Options{
 		Path: filepath.Join(s.data(), "groups", "0", "raft.db"), BoltOptions: &bbolt.Options{ReadOnly: true},
 	})
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer store.Close()
+	defer logStore.Close()
 	var l raft.Log
-	last, err := store.LastIndex()
+	last, err := logStore.LastIndex()
 	if err == nil {
-		err = store.GetLog(last, &l)
+		err = logStore.GetLog(last, &l)
 	}
 	if err != nil || len(l.Data) == 0 {
 		t.Fatalf("the last entry, %d, has %d bytes (%v)", last, len(l.Data), err)

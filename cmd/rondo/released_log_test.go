@@ -15,6 +15,7 @@ import (
 
 	"github.com/rondohq/rondo/cluster/archive"
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/scripts/released"
 )
 
@@ -49,7 +50,7 @@ func unpackReleased(t *testing.T, r released.Release, dir string) {
 }
 
 // releasedState returns the state that a release has saved.
-func releasedState(t *testing.T, r released.Release) *fsm.State {
+func releasedState(t *testing.T, r released.Release) *store.State {
 	t.Helper()
 	f, err := os.Open(releasedFile(r, ".snapshot"))
 	if err != nil {
@@ -74,12 +75,12 @@ func TestReleasedLog(t *testing.T) {
 			dir, want := t.TempDir(), releasedState(t, r)
 			unpackReleased(t, r, dir)
 			wantReservedPorts(t, filepath.Join(dir, "data"))
-			got := fsm.NewState()
+			got := store.NewState()
 			for _, l := range readLog(t, filepath.Join(dir, "data")) {
 				if l.index > want.Index {
 					break
 				}
-				if _, err := got.Apply(l.index, l.entry); err != nil {
+				if _, err := fsm.Apply(got, l.index, l.entry); err != nil {
 					t.Fatal(err)
 				}
 			}
@@ -92,13 +93,13 @@ func TestReleasedLog(t *testing.T) {
 }
 
 // wantSameTables compares all rows as they are written, but for sentences.
-func wantSameTables(t *testing.T, got, want *fsm.State) {
+func wantSameTables(t *testing.T, got, want *store.State) {
 	t.Helper()
 	if diff := cmp.Diff(written(t, want.Meta), written(t, got.Meta)); diff != "" {
 		t.Errorf("what the state knows of itself differs (- was, + is):\n%s", diff)
 	}
-	for i := range reflect.TypeFor[fsm.State]().NumField() {
-		name := reflect.TypeFor[fsm.State]().Field(i).Name
+	for i := range reflect.TypeFor[store.State]().NumField() {
+		name := reflect.TypeFor[store.State]().Field(i).Name
 		all := reflect.ValueOf(got).Elem().Field(i).MethodByName("All")
 		if !all.IsValid() || name == "Records" {
 			continue // records are in the chain
@@ -109,11 +110,11 @@ func wantSameTables(t *testing.T, got, want *fsm.State) {
 	}
 }
 
-func rows(t *testing.T, s *fsm.State, field int) (list []any) {
+func rows(t *testing.T, s *store.State, field int) (list []any) {
 	t.Helper()
 	for row := range reflect.ValueOf(s).Elem().Field(field).MethodByName("All").Call(nil)[0].Seq() {
 		value := row.Interface()
-		if key, ok := value.(fsm.KeyRow); ok {
+		if key, ok := value.(store.KeyRow); ok {
 			value = withoutSentences(key)
 		}
 		list = append(list, written(t, value))
@@ -134,12 +135,12 @@ func written(t *testing.T, row any) (found any) {
 	return found
 }
 
-func withoutSentences(row fsm.KeyRow) fsm.KeyRow {
+func withoutSentences(row store.KeyRow) store.KeyRow {
 	if row.Rejection != nil {
 		r := *row.Rejection
 		r.Detail, r.Fields = "", nil
 		for _, f := range row.Rejection.Fields {
-			r.Fields = append(r.Fields, fsm.FieldError{Pointer: f.Pointer, Code: f.Code})
+			r.Fields = append(r.Fields, store.FieldError{Pointer: f.Pointer, Code: f.Code})
 		}
 		row.Rejection = &r
 	}

@@ -19,7 +19,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/scripts/released"
 )
 
@@ -90,7 +90,7 @@ func recordResponses(t *testing.T, r released.Release, binary string) {
 }
 
 // settledResponses starts a node, and returns its responses once the overdue timers have fired.
-func settledResponses(t *testing.T, state *fsm.State, s *host) responses {
+func settledResponses(t *testing.T, state *store.State, s *host) responses {
 	got := responses{Started: time.Now().UTC()}
 	s.start(t)
 	s.awaitReady(t)

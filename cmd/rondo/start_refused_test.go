@@ -17,6 +17,7 @@ import (
 	"github.com/rondohq/rondo/cluster/archive"
 	"github.com/rondohq/rondo/cluster/storage"
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // A ruin is the data directory of a stopped node, to be damaged.
@@ -81,13 +82,13 @@ func (s *host) change(t *testing.T, contact string) {
 // addSnapshot adds one of term 2, which is then the newest.
 func (r ruin) addSnapshot(t *testing.T, index uint64, content []byte) {
 	t.Helper()
-	store, err := raft.NewFileSnapshotStoreWithLogger(filepath.Join(r.data, "groups", "0"), storage.SnapshotsRetained, hclog.NewNullLogger())
+	logStore, err := raft.NewFileSnapshotStoreWithLogger(filepath.Join(r.data, "groups", "0"), storage.SnapshotsRetained, hclog.NewNullLogger())
 	if err != nil {
 		t.Fatal(err)
 	}
 	_, transport := raft.NewInmemTransport(raft.ServerAddress(r.address))
 	voters := raft.Configuration{Servers: []raft.Server{{Suffrage: raft.Voter, ID: "n1", Address: raft.ServerAddress(r.address)}}}
-	sink, err := store.Create(raft.SnapshotVersionMax, index, 2, voters, 1, transport)
+	sink, err := logStore.Create(raft.SnapshotVersionMax, index, 2, voters, 1, transport)
 	if err == nil {
 		_, err = sink.Write(content)
 	}
@@ -189,7 +190,7 @@ func TestStartRefused(t *testing.T) {
 		}, nil, 1, []string{"DIR", "format 9", fsm.ErrNewer.Error()}},
 		{"entry that needs newer semantics", func(t *testing.T, r ruin) {
 			r.rewrite(t, func([]byte) []byte { return fsm.EncodeEntry(fsm.Entry{MinSemantics: 99}) })
-		}, nil, 3, []string{"level 99", fmt.Sprint(" ", fsm.Semantics, ":")}},
+		}, nil, 3, []string{"level 99", fmt.Sprint(" ", store.Semantics, ":")}},
 		{"bit flipped in the log", func(t *testing.T, r ruin) {
 			r.rewrite(t, func(data []byte) []byte { data[len(data)-1] ^= 1; return data })
 		}, nil, 1, []string{"DIR", storage.ErrCorrupt.Error()}},

@@ -14,22 +14,23 @@ import (
 	"github.com/rondohq/rondo/cluster/storage"
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/collation"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // bigState takes a moment to load: so many contacts.
-func bigState(t *testing.T, contacts int) *fsm.State {
+func bigState(t *testing.T, contacts int) *store.State {
 	t.Helper()
-	s := fsm.NewState()
+	s := store.NewState()
 	nowMs := time.Now().Add(-time.Hour).UnixMilli()
 	apply := func(commands ...fsm.Command) {
 		t.Helper()
 		var items []fsm.Item
 		for i, c := range commands {
-			it := fsm.NewItem(c, "system:test", "", fsm.IdempotencyKey{Source: fsm.KeyMinted, Text: fmt.Sprint(s.Index, ".", i)})
+			it := fsm.NewItem(c, "system:test", "", store.IdempotencyKey{Source: store.KeyMinted, Text: fmt.Sprint(s.Index, ".", i)})
 			it.NotAfterMs = nowMs
 			items = append(items, it)
 		}
-		outcomes, err := s.Apply(s.Index+1, fsm.Entry{MinSemantics: fsm.Semantics, TimeMs: nowMs, Items: items})
+		outcomes, err := fsm.Apply(s, s.Index+1, fsm.Entry{MinSemantics: store.Semantics, TimeMs: nowMs, Items: items})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -39,11 +40,11 @@ func bigState(t *testing.T, contacts int) *fsm.State {
 			}
 		}
 	}
-	apply(fsm.BeginTerm{Node: "n1", Term: 1, Semantics: fsm.Semantics, Collation: collation.Version, ClusterID: "big"})
+	apply(fsm.BeginTerm{Node: "n1", Term: 1, Semantics: store.Semantics, Collation: collation.Version, ClusterID: "big"})
 	for at := 0; at < contacts; {
 		var batch []fsm.Command
 		for range min(250, contacts-at) {
-			batch = append(batch, fsm.PutContact{ID: fsm.ContactID(fmt.Sprint("p", at)), Name: "Ann", Addresses: []string{fmt.Sprintf("+1555%08d", at)}})
+			batch = append(batch, fsm.PutContact{ID: store.ContactID(fmt.Sprint("p", at)), Name: "Ann", Addresses: []string{fmt.Sprintf("+1555%08d", at)}})
 			at++
 		}
 		apply(batch...)

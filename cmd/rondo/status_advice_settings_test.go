@@ -16,6 +16,7 @@ import (
 
 	"github.com/rondohq/rondo/cluster/archive"
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/scripts/released"
 )
 
@@ -210,7 +211,7 @@ func TestAdviceOnUpgrade(t *testing.T) {
 	a.get(t, "/v1/cluster").want(t, http.StatusOK, `{"upgrade":{"finished":false,"way_back_closes":null}}`)
 	a.operate(t, 0, "finish-upgrade")
 	a.awaitNoAdvice(t, "upgrade")
-	a.get(t, "/v1/cluster").want(t, http.StatusOK, fmt.Sprintf(`{"upgrade":{"finished":true,"semantics":%d}}`, fsm.Semantics))
+	a.get(t, "/v1/cluster").want(t, http.StatusOK, fmt.Sprintf(`{"upgrade":{"finished":true,"semantics":%d}}`, store.Semantics))
 }
 
 // TestAdviceOnWebhooks lets a webhook's endpoint fail for longer and longer.
@@ -273,13 +274,13 @@ func TestAdviceOnWebhooks(t *testing.T) {
 }
 
 // giveUpOn reports what the leader reports after three days of failed deliveries.
-func (s *host) giveUpOn(t *testing.T, id fsm.WebhookID) {
+func (s *host) giveUpOn(t *testing.T, id store.WebhookID) {
 	t.Helper()
 	state, err := archive.Read(strings.NewReader(mustRun(t, "snapshot", "save", "-", "--server", s.url)))
 	if err != nil {
 		t.Fatal(err)
 	}
 	row, _ := state.Webhooks.ByID(id)
-	report := fsm.DeliveryReport{Webhook: row.Handle, Era: row.Era, From: row.Position, Position: row.Position, Off: fsm.OffSinceFailed}
+	report := fsm.DeliveryReport{Webhook: row.Handle, Era: row.Era, From: row.Position, Position: row.Position, Off: store.OffSinceFailed}
 	proposeAsNodeAt(t, []*host{s}, time.UnixMilli(state.NowMs), fsm.ReportDeliveries{Term: state.Term, Webhooks: []fsm.DeliveryReport{report}})
 }

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // admitAMachine creates, uses and revokes a join token. These nodes have no CA, so the first two
@@ -16,7 +17,7 @@ func admitAMachine(t *testing.T, hosts []*host, status int) {
 		hosts[0].do(t, http.MethodDelete, path, "").want(t, status, tooEarly)
 		return
 	}
-	hash := fsm.SecretHash{1}
+	hash := store.SecretHash{1}
 	proposeAsNode(t, hosts, fsm.CreateJoinToken{ID: "news", NewSecret: fsm.NewSecret{Minted: hash}}, fsm.UseJoinToken{Node: "news", Hash: hash})
 	hosts[0].do(t, http.MethodDelete, path, "").want(t, status, `{"id":"news"}`)
 }

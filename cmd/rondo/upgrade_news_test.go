@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/auth/secret"
 )
 
@@ -233,7 +234,7 @@ func creditTurnsAndWrapUp(t *testing.T, hosts []*host, status int) {
 	credited.want(t, status, `{"team":"news"}`)
 	hosts[0].do(t, http.MethodDelete, "/v1/teams/news/rotation/credit/news", "").want(t, status, `{"team":"news"}`)
 	hosts[0].do(t, http.MethodDelete, "/v1/agents/news/wrap-up", "").want(t, status, `{"id":"news"}`)
-	proposeAsNode(t, hosts, fsm.RefreshZone{Team: "news", Zone: fsm.Zone{Name: "UTC"}})
+	proposeAsNode(t, hosts, fsm.RefreshZone{Team: "news", Zone: store.Zone{Name: "UTC"}})
 }
 
 func letAProgramIn(t *testing.T, hosts []*host, status int) {
@@ -247,7 +248,7 @@ func letAProgramIn(t *testing.T, hosts []*host, status int) {
 	}
 	token.want(t, http.StatusCreated, `{"id":"news"}`)
 	n.do(t, http.MethodPost, "/v1/tokens/news/exchange", "").want(t, status, `{"id":"news"}`)
-	proposeAsNode(t, hosts, fsm.NoteTokens{IDs: []fsm.TokenID{"news"}})
+	proposeAsNode(t, hosts, fsm.NoteTokens{IDs: []store.TokenID{"news"}})
 	n.do(t, http.MethodDelete, "/v1/tokens/news", "").want(t, status, `{"id":"news"}`)
 }
 
@@ -371,16 +372,16 @@ func importFromADesk(t *testing.T, hosts []*host, status int) {
 	}
 	made.want(t, http.StatusCreated, `{"id":"newsdesk"}`)
 	n.do(t, http.MethodPost, "/v1/connectors/newsdesk/import", `{"dry_run":true}`).want(t, status, `{"running":true}`)
-	proposeAsNode(t, hosts, fsm.ImportConversation{Connector: "newsdesk", Remote: "51", From: fsm.Sender{Address: "+15550151"}, There: "7", Agent: "news", MintedContact: "newsdesk-51", MintedID: "newsdesk-51"},
+	proposeAsNode(t, hosts, fsm.ImportConversation{Connector: "newsdesk", Remote: "51", From: store.Sender{Address: "+15550151"}, There: "7", Agent: "news", MintedContact: "newsdesk-51", MintedID: "newsdesk-51"},
 		fsm.NoteImport{Connector: "newsdesk"},
 		fsm.LinkConversation{Connector: "newsdesk", Remote: "52", Conversation: "newsdesk-51"},
-		fsm.AwaitConversation{Connector: "newsdesk", Remote: "53", Customer: []fsm.Sender{{Address: "+15550153"}}},
+		fsm.AwaitConversation{Connector: "newsdesk", Remote: "53", Customer: []store.Sender{{Address: "+15550153"}}},
 		fsm.LookAtDesk{Connector: "newsdesk", Remote: "52", Assignee: "7"},
 		fsm.NoteMirror{Connector: "newsdesk", Conversation: "newsdesk-51", Looked: true, There: "7", Agent: "news"},
 		fsm.NoteHelpDesk{Connector: "newsdesk", Listed: true},
 		fsm.FollowAvailability{Connector: "newsdesk", There: "7", Agent: "news", Status: "away"},
 		fsm.FollowAvailability{Connector: "newsdesk", There: "7", Agent: "news", Status: "available"},
-		fsm.PutCalendar{Agent: "news", Zone: "Europe/Berlin", Host: "calendar.example.com", Address: fsm.Sealed("none")},
+		fsm.PutCalendar{Agent: "news", Zone: "Europe/Berlin", Host: "calendar.example.com", Address: store.Sealed("none")},
 		fsm.NoteCalendar{Agent: "news"})
 	n.do(t, http.MethodDelete, "/v1/agents/news/calendar", "").want(t, status, `{"host":null}`)
 	n.do(t, http.MethodDelete, "/v1/connectors/newsdesk/import", "").want(t, status, `{"stopped":true}`)

@@ -13,7 +13,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/scripts/released"
 )
 
@@ -144,7 +144,7 @@ func pausesCalls(s step) bool {
 
 // bringsNews says whether today's binary knows more than the release. It does not from a
 // release until the next semantics begin.
-func (u *upgrade) bringsNews() bool { return u.from.Semantics < fsm.Semantics }
+func (u *upgrade) bringsNews() bool { return u.from.Semantics < store.Semantics }
 
 // flags make leaders patient: who leads is what the test says, however busy the machine.
 // Snapshots are frequent, so that each version starts from those of the other.
@@ -363,7 +363,7 @@ func (u *upgrade) finish(t *testing.T) {
 	t.Logf("%d conversations and %d laps of edits; the longest gap was %v", len(acks), u.laps, longestGap(acks))
 	u.writer.wantKept(t, nodesOf(u.hosts), acks, false)
 	stopAll(t, u.hosts)
-	wantAllKinds(t, readLog(t, u.hosts[0].data()), fsm.Semantics)
+	wantAllKinds(t, readLog(t, u.hosts[0].data()), store.Semantics)
 }
 
 func (w *writer) count() int {

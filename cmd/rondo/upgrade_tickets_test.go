@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // followATicket maps a help desk's inbox, and opens and closes one of its tickets.
@@ -19,7 +20,7 @@ func followATicket(t *testing.T, hosts []*host, status int) {
 	}
 	made.want(t, http.StatusCreated, `{"id":"newstickets"}`)
 	ticket := fsm.Ticket{
-		Connector: "newstickets", Remote: "61", Inbox: "news", Customer: []fsm.Sender{{Address: "+15550161"}}, Status: fsm.TicketClosed,
+		Connector: "newstickets", Remote: "61", Inbox: "news", Customer: []store.Sender{{Address: "+15550161"}}, Status: fsm.TicketClosed,
 		FirstID: "newstickets-61", MintedContact: "newstickets-61", MintedID: "newstickets-61b",
 	}
 	proposeAsNode(t, hosts, fsm.ReceiveTicketMessage{Ticket: ticket, ID: "m61"}, fsm.FollowTicket{Ticket: ticket})

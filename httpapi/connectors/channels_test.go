@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // channels are set up as a company would have them. Samples in testdata begin with their names.
@@ -252,7 +253,7 @@ func fitsTheCluster(t *testing.T, e Event) {
 	}
 	for _, address := range e.Addresses("desk") {
 		command := fsm.ReceiveMessage{
-			Inbox: "support", ID: e.Key("desk"), Direction: "inbound", From: fsm.Sender{Address: address, Name: e.Customer.Name},
+			Inbox: "support", ID: e.Key("desk"), Direction: "inbound", From: store.Sender{Address: address, Name: e.Customer.Name},
 			Automatic: e.Automatic, MintedContact: "p1", MintedID: "c1",
 		}
 		if !e.At.IsZero() {

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // A Kind is the type of an Event.
@@ -143,7 +144,7 @@ func (e Event) missing() string {
 
 // settle drops invalid addresses.
 func (p *Person) settle() {
-	p.Name = fsm.Fitting(p.Name, fsm.MaxNameRunes)
+	p.Name = fsm.Fitting(p.Name, store.MaxNameRunes)
 	if !fits(p.Email) {
 		p.Email = ""
 	}

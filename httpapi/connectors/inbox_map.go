@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // InboxMapSetting is the connector setting that holds an InboxMap.
@@ -57,7 +58,7 @@ func (p Place) source(kind string) string {
 func (p Place) Attributes(connectorKind string) map[string]string {
 	attributes := map[string]string{}
 	for _, kind := range sourceKinds[connectorKind] {
-		attributes["provider_"+kind] = fsm.Fitting(p.source(kind), fsm.MaxNameRunes)
+		attributes["provider_"+kind] = fsm.Fitting(p.source(kind), store.MaxNameRunes)
 	}
 	return attributes
 }
@@ -69,7 +70,7 @@ type InboxMap []InboxMapEntry
 // An InboxMapEntry is written [KIND:]ID[=INBOX], such as brand:12=sales.
 type InboxMapEntry struct {
 	Kind, ID string
-	Inbox    fsm.InboxID // "": the connector's inbox
+	Inbox    store.InboxID // "": the connector's inbox
 }
 
 var (
@@ -112,7 +113,7 @@ func parseInboxMapEntry(kinds []string, written string) (InboxMapEntry, error) {
 	if len(kinds) == 0 {
 		return InboxMapEntry{}, errors.New("this provider has no inboxes to map; omit the setting")
 	}
-	e := InboxMapEntry{kinds[0], strings.TrimSpace(source), fsm.InboxID(strings.TrimSpace(inbox))}
+	e := InboxMapEntry{kinds[0], strings.TrimSpace(source), store.InboxID(strings.TrimSpace(inbox))}
 	if kind, id, found := strings.Cut(e.ID, ":"); found && slices.Contains(kinds, kind) {
 		e.Kind, e.ID = kind, strings.TrimSpace(id)
 	}
@@ -127,7 +128,7 @@ func parseInboxMapEntry(kinds []string, written string) (InboxMapEntry, error) {
 }
 
 // Inbox returns the inbox for an event. ok is false if the connector must leave the event alone.
-func (m InboxMap) Inbox(e Event) (inbox fsm.InboxID, ok bool) {
+func (m InboxMap) Inbox(e Event) (inbox store.InboxID, ok bool) {
 	for _, entry := range m {
 		id := e.source(entry.Kind)
 		if entry.ID == AnySource || strings.EqualFold(entry.ID, id) || entry.ID == NoSource && id == "" && e.Ticket.Status != "" {
@@ -138,7 +139,7 @@ func (m InboxMap) Inbox(e Event) (inbox fsm.InboxID, ok bool) {
 }
 
 // InboxOf returns the inbox for one source, whatever other sources its conversations have.
-func (m InboxMap) InboxOf(kind, id string) (inbox fsm.InboxID, ok bool) {
+func (m InboxMap) InboxOf(kind, id string) (inbox store.InboxID, ok bool) {
 	for _, entry := range m {
 		if entry.ID == AnySource || entry.Kind == kind && entry.ID == id {
 			return entry.Inbox, true
@@ -148,7 +149,7 @@ func (m InboxMap) InboxOf(kind, id string) (inbox fsm.InboxID, ok bool) {
 }
 
 // Inboxes returns the inboxes that m uses, sorted. own is the connector's inbox.
-func (m InboxMap) Inboxes(own fsm.InboxID) (list []fsm.InboxID) {
+func (m InboxMap) Inboxes(own store.InboxID) (list []store.InboxID) {
 	for _, entry := range m {
 		list = append(list, cmp.Or(entry.Inbox, own))
 	}

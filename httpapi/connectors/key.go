@@ -7,7 +7,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // Key returns the event's deduplication key, which is a valid message id (fsm.ReceiveMessage).
@@ -75,7 +75,7 @@ func (e Event) addressOfID(connector string) string {
 }
 
 func fits(address string) bool {
-	return address != "" && len(address) <= fsm.MaxAddressBytes && utf8.ValidString(address) &&
+	return address != "" && len(address) <= store.MaxAddressBytes && utf8.ValidString(address) &&
 		!strings.ContainsFunc(address, unicode.IsControl)
 }
 

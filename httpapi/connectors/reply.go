@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // OptOut is the Type of a customer's message that asks for no more messages, such as STOP.
@@ -24,8 +25,8 @@ func IsOptOut(message string) bool {
 // ReplyAddress returns the address for a reply to a customer's message, in the format of the
 // connector's API. It returns nil if Rondo cannot send there: on Messenger and Instagram through
 // Meta, and in WhatsApp groups.
-func (e Event) ReplyAddress(c fsm.Connector) *fsm.ReplyAddress {
-	a := fsm.ReplyAddress{Connector: c.ID, OptedOut: e.Type == OptOut}
+func (e Event) ReplyAddress(c store.Connector) *store.ReplyAddress {
+	a := store.ReplyAddress{Connector: c.ID, OptedOut: e.Type == OptOut}
 	customer := cmp.Or(e.Customer.Phone, e.Customer.ID)
 	switch {
 	case c.Kind == "twilio" && e.Channel == "sms":
@@ -38,7 +39,7 @@ func (e Event) ReplyAddress(c fsm.Connector) *fsm.ReplyAddress {
 		a.From, a.To = e.Account, customer
 	}
 	clean := func(address string) bool {
-		return address == "" || fits(address) && fsm.Fitting(address, fsm.MaxAddressBytes) == address
+		return address == "" || fits(address) && fsm.Fitting(address, store.MaxAddressBytes) == address
 	}
 	if a.To == "" || !clean(a.To) || !clean(a.From) {
 		return nil

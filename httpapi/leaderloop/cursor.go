@@ -7,6 +7,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // CursorLevel is the feature level that polling cursors need.
@@ -29,13 +30,13 @@ var (
 // Invariant: callers commit what they have read before they call Advance. A crash in between
 // repeats items and never skips one.
 type Cursor struct {
-	fsm.PollCursor
+	store.PollCursor
 	cluster   Cluster
-	connector fsm.Connector
+	connector store.Connector
 }
 
 // OpenCursor returns the cursor of a stream. Its Position is "" if the stream was never polled.
-func OpenCursor(cluster Cluster, connector fsm.Connector, stream string) *Cursor {
+func OpenCursor(cluster Cluster, connector store.Connector, stream string) *Cursor {
 	return &Cursor{cluster.Latest().PollCursors.At(connector.Handle, stream), cluster, connector}
 }
 
@@ -51,7 +52,7 @@ func (c *Cursor) Fail(ctx context.Context, reason, detail string) error {
 
 // Put stores a position together with a failure. An empty reason means success.
 func (c *Cursor) Put(ctx context.Context, position, reason, detail string) error {
-	detail = fsm.Fitting(detail, fsm.MaxAttributeRunes)
+	detail = fsm.Fitting(detail, store.MaxAttributeRunes)
 	if position == c.Position && reason == c.Reason && detail == c.Detail {
 		return nil
 	}
@@ -62,12 +63,12 @@ func (c *Cursor) Put(ctx context.Context, position, reason, detail string) error
 		Connector: c.connector.ID, Revision: c.connector.Revision, Stream: c.Stream, Version: c.Version,
 		Position: position, Reason: reason, Detail: detail,
 	}
-	rejection, err := Tell(ctx, c.cluster, fsm.NewItem(command, "system:poll", "", fsm.IdempotencyKey{Source: fsm.KeyMinted, Text: uuid.NewString()}))
+	rejection, err := Tell(ctx, c.cluster, fsm.NewItem(command, "system:poll", "", store.IdempotencyKey{Source: store.KeyMinted, Text: uuid.NewString()}))
 	switch {
 	case err != nil:
 		return err
 	case rejection == nil:
-	case rejection.Reason == fsm.Superseded || rejection.Reason == fsm.NotFound:
+	case rejection.Reason == store.Superseded || rejection.Reason == store.NotFound:
 		return ErrCursorMoved
 	default:
 		return errors.New(rejection.Detail)

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 const (
@@ -22,16 +23,16 @@ type Cluster interface {
 	Node
 
 	// Latest returns this node's newest state, which is immutable.
-	Latest() *fsm.State
+	Latest() *store.State
 
 	// Propose commits an item through the current leader and returns its outcome. It sets
 	// NotAfterMs.
-	Propose(ctx context.Context, it fsm.Item) (fsm.Outcome, uint64, error)
+	Propose(ctx context.Context, it fsm.Item) (store.Outcome, uint64, error)
 }
 
 // Tell commits an item, retrying under the same idempotency key while the outcome is unknown. It
 // returns context.Canceled if ctx ends.
-func Tell(ctx context.Context, cluster Cluster, it fsm.Item) (*fsm.Rejection, error) {
+func Tell(ctx context.Context, cluster Cluster, it fsm.Item) (*store.Rejection, error) {
 	ctx, cancel := context.WithTimeout(ctx, answerTimeout)
 	defer cancel()
 	for {

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 const maxExamples = 20
@@ -19,9 +19,9 @@ type Question struct {
 	Translate Translate
 	Model     Model
 	WithinMs  int64
-	Team      fsm.TeamID // only conversations that this team gets in any column; "": all
+	Team      store.TeamID // only conversations that this team gets in any column; "": all
 	// Sees reports whether a conversation may be counted; nil: all may.
-	Sees func(fsm.ConversationID) bool
+	Sees func(store.ConversationID) bool
 }
 
 // Compare replays the history unchanged and with the draft.
@@ -169,7 +169,7 @@ func (m measure) figures(r *result) Figures {
 	f := Figures{Conversations: len(m.counted), Distribution: make([]int, len(distributionMs)+2)}
 	var waits []int64
 	var totalMs int64
-	within, levels := 0, map[fsm.Event]int{}
+	within, levels := 0, map[store.Event]int{}
 	for _, i := range m.counted {
 		o := &r.outcomes[i]
 		if levels[o.level]++; o.fellBack {
@@ -189,7 +189,7 @@ func (m measure) figures(r *result) Figures {
 	slices.Sort(waits)
 	f.Distribution[len(f.Distribution)-1], f.Waited, f.WithinPercent = f.Unassigned, len(waits)-f.Distribution[0], percent(within, f.Conversations)
 	f.Wait = Waits{totalMs / secondMs / int64(max(len(waits), 1)), percentile(waits, 50), percentile(waits, 95), percentile(waits, 100)}
-	if met, breached := levels[fsm.ServiceLevelMet], levels[fsm.ServiceLevelBreached]; met+breached > 0 {
+	if met, breached := levels[store.ServiceLevelMet], levels[store.ServiceLevelBreached]; met+breached > 0 {
 		f.ServiceLevelPercent = new(percent(met, met+breached))
 	}
 	return f
@@ -214,7 +214,7 @@ func (m measure) shares(unchanged, drafted *result) []AgentShare {
 	if d := m.question.Draft; d != nil {
 		names = d.State
 	}
-	counts := map[fsm.AgentID][3]int{}
+	counts := map[store.AgentID][3]int{}
 	for column, r := range []*result{m.actual, unchanged, drafted} {
 		for _, i := range m.counted {
 			if r != nil && r.outcomes[i].agent != "" {
@@ -225,7 +225,7 @@ func (m measure) shares(unchanged, drafted *result) []AgentShare {
 		}
 	}
 	for _, id := range sortedKeys(counts) {
-		agent, _ := fsm.EverAgent(names, id)
+		agent, _ := store.EverAgent(names, id)
 		list = append(list, AgentShare{id, agent.Name, counts[id][0], counts[id][1], counts[id][2]})
 	}
 	return list

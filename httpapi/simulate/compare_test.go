@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi"
 	"github.com/rondohq/rondo/httpapi/simulate"
 )
@@ -66,7 +67,7 @@ func TestDrafts(t *testing.T) {
 		}
 		return c
 	}
-	share := func(c *simulate.Comparison, id fsm.AgentID) (a simulate.AgentShare) {
+	share := func(c *simulate.Comparison, id store.AgentID) (a simulate.AgentShare) {
 		if i := slices.IndexFunc(c.Agents, func(a simulate.AgentShare) bool { return a.Agent == id }); i >= 0 {
 			a = c.Agents[i]
 		}

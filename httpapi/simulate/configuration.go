@@ -8,46 +8,47 @@ import (
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/input/horizon"
 	"github.com/rondohq/rondo/fsm/input/hours"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // A Translate returns the command that gives a resource the configuration of a revision. The API
 // provides it from its views, so a new field needs no code here.
-type Translate func(fsm.Revision) (fsm.Command, error)
+type Translate func(store.Revision) (fsm.Command, error)
 
 // ChangedBy returns the resource that a record reports as changed, if it affects routing.
-func ChangedBy(rec *fsm.Record) (fsm.Subject, bool) {
+func ChangedBy(rec *store.Record) (store.Subject, bool) {
 	switch rec.Event {
-	case fsm.AgentChanged, fsm.AgentRemoved:
-		return fsm.Subject{Noun: fsm.NounAgent, Handle: uint64(rec.Agent)}, rec.Conversation == 0
-	case fsm.GroupChanged, fsm.GroupRemoved:
-		return fsm.Subject{Noun: fsm.NounGroup, Handle: uint64(rec.Group)}, rec.Conversation == 0
-	case fsm.TeamChanged, fsm.TeamRemoved:
-		return fsm.Subject{Noun: fsm.NounTeam, Handle: uint64(rec.Team)}, rec.Conversation == 0
-	case fsm.InboxChanged:
-		return fsm.Subject{Noun: fsm.NounInbox, Handle: uint64(rec.Inbox)}, rec.Conversation == 0
-	case fsm.AccountChanged, fsm.AccountRemoved:
-		return fsm.Subject{Noun: fsm.NounAccount, Handle: uint64(rec.Account)}, true
-	case fsm.ScheduleChanged, fsm.ScheduleRemoved:
-		return fsm.Subject{Noun: fsm.NounSchedule, Handle: uint64(rec.Schedule)}, true
-	case fsm.RuleChanged, fsm.RuleRemoved, fsm.RuleIsPublished, fsm.RuleIsPaused:
-		return fsm.Subject{Noun: fsm.NounRule, Handle: uint64(rec.Rule)}, true
+	case store.AgentChanged, store.AgentRemoved:
+		return store.Subject{Noun: store.NounAgent, Handle: uint64(rec.Agent)}, rec.Conversation == 0
+	case store.GroupChanged, store.GroupRemoved:
+		return store.Subject{Noun: store.NounGroup, Handle: uint64(rec.Group)}, rec.Conversation == 0
+	case store.TeamChanged, store.TeamRemoved:
+		return store.Subject{Noun: store.NounTeam, Handle: uint64(rec.Team)}, rec.Conversation == 0
+	case store.InboxChanged:
+		return store.Subject{Noun: store.NounInbox, Handle: uint64(rec.Inbox)}, rec.Conversation == 0
+	case store.AccountChanged, store.AccountRemoved:
+		return store.Subject{Noun: store.NounAccount, Handle: uint64(rec.Account)}, true
+	case store.ScheduleChanged, store.ScheduleRemoved:
+		return store.Subject{Noun: store.NounSchedule, Handle: uint64(rec.Schedule)}, true
+	case store.RuleChanged, store.RuleRemoved, store.RuleIsPublished, store.RuleIsPaused:
+		return store.Subject{Noun: store.NounRule, Handle: uint64(rec.Rule)}, true
 	default:
-		return fsm.Subject{}, false
+		return store.Subject{}, false
 	}
 }
 
 // revisionAt returns the revision of a resource that was in force after seq. With orOldest, a resource
 // that has none gets its oldest one.
-func revisionAt(s *fsm.State, thing fsm.Subject, seq uint64, orOldest bool) (fsm.Revision, bool) {
+func revisionAt(s *store.State, thing store.Subject, seq uint64, orOldest bool) (store.Revision, bool) {
 	if r, ok := s.Revisions.InForce(thing, seq); ok {
 		return r, true
 	}
 	kept := slices.Collect(s.Revisions.Of(thing))
 	if len(kept) == 0 {
-		return fsm.PresentRevision(s, thing)
+		return store.PresentRevision(s, thing)
 	}
 	// Only rules, accounts and contacts lose revisions while their events are retained.
-	return kept[0], orOldest || (thing.Noun == fsm.NounRule || thing.Noun == fsm.NounAccount) && len(kept) == fsm.MaxRevisions
+	return kept[0], orOldest || (thing.Noun == store.NounRule || thing.Noun == store.NounAccount) && len(kept) == store.MaxRevisions
 }
 
 // A resource is what all configuration rows have in common.
@@ -57,42 +58,42 @@ type resource struct {
 	remove  fsm.Command
 }
 
-func resourceOf(r fsm.Revision) resource {
+func resourceOf(r store.Revision) resource {
 	switch r.Noun {
-	case fsm.NounAgent:
-		row, _ := fsm.RowOf[fsm.Agent](r)
+	case store.NounAgent:
+		row, _ := store.RowOf[store.Agent](r)
 		return resource{string(row.ID), row.Removed, fsm.DeleteAgent{ID: row.ID}}
-	case fsm.NounGroup:
-		row, _ := fsm.RowOf[fsm.Group](r)
+	case store.NounGroup:
+		row, _ := store.RowOf[store.Group](r)
 		return resource{string(row.ID), row.Removed, fsm.DeleteGroup{ID: row.ID}}
-	case fsm.NounTeam:
-		row, _ := fsm.RowOf[fsm.Team](r)
+	case store.NounTeam:
+		row, _ := store.RowOf[store.Team](r)
 		return resource{string(row.ID), row.Removed, fsm.DeleteTeam{ID: row.ID}}
-	case fsm.NounInbox:
-		row, _ := fsm.RowOf[fsm.Inbox](r)
+	case store.NounInbox:
+		row, _ := store.RowOf[store.Inbox](r)
 		return resource{string(row.ID), row.Removed, fsm.DeleteInbox{Inbox: row.ID}}
-	case fsm.NounAccount:
-		row, _ := fsm.RowOf[fsm.Account](r)
+	case store.NounAccount:
+		row, _ := store.RowOf[store.Account](r)
 		return resource{string(row.ID), row.Removed, fsm.DeleteAccount{ID: row.ID}}
-	case fsm.NounSchedule:
-		row, _ := fsm.RowOf[fsm.Schedule](r)
+	case store.NounSchedule:
+		row, _ := store.RowOf[store.Schedule](r)
 		return resource{string(row.ID), row.Removed, fsm.DeleteSchedule{ID: row.ID}}
 	default:
-		row, _ := fsm.RowOf[fsm.Rule](r)
+		row, _ := store.RowOf[store.Rule](r)
 		return resource{string(row.ID), row.Removed, fsm.DeleteRule{ID: row.ID}}
 	}
 }
 
 // configurationInput returns the input for a recorded change of configuration, or nil.
-func configurationInput(read *reader, rec *fsm.Record) func(*run) {
+func configurationInput(read *reader, rec *store.Record) func(*run) {
 	now := read.now
-	var revisions []fsm.Revision
+	var revisions []store.Revision
 	if thing, changed := ChangedBy(rec); changed {
 		r, _ := revisionAt(now, thing, rec.Seq, true)
 		revisions = append(revisions, r)
-	} else if rec.Event == fsm.RulesOrdered {
+	} else if rec.Event == store.RulesOrdered {
 		for rule := range now.Rules.All() {
-			if r, ok := now.Revisions.InForce(fsm.Subject{Noun: fsm.NounRule, Handle: uint64(rule.Handle)}, rec.Seq); ok && r.Revision == rec.Seq {
+			if r, ok := now.Revisions.InForce(store.Subject{Noun: store.NounRule, Handle: uint64(rule.Handle)}, rec.Seq); ok && r.Revision == rec.Seq {
 				revisions = append(revisions, r)
 			}
 		}
@@ -101,7 +102,7 @@ func configurationInput(read *reader, rec *fsm.Record) func(*run) {
 		return nil
 	}
 	var special fsm.Command // the request, if a revision does not say enough
-	if rec.Event == fsm.AgentRemoved {
+	if rec.Event == store.AgentRemoved {
 		special = removalOf(read, rec)
 	}
 	return func(r *run) {
@@ -117,7 +118,7 @@ func configurationInput(read *reader, rec *fsm.Record) func(*run) {
 	}
 }
 
-func (r *run) translated(revision fsm.Revision) fsm.Command {
+func (r *run) translated(revision store.Revision) fsm.Command {
 	c, err := r.translate(revision)
 	if err != nil {
 		r.Fail(fmt.Errorf("replay revision %d of a %s: %w", revision.Revision, revision.Noun, err))
@@ -126,14 +127,14 @@ func (r *run) translated(revision fsm.Revision) fsm.Command {
 }
 
 // configure gives a resource the configuration of a revision.
-func (r *run) configure(revision fsm.Revision) *fsm.Rejection {
+func (r *run) configure(revision store.Revision) *store.Rejection {
 	var commands []fsm.Command
 	switch of := resourceOf(revision); {
 	case of.removed:
-		if rejection := r.Apply(system, of.remove).Rejection; rejection != nil && rejection.Reason != fsm.NotFound {
+		if rejection := r.Apply(system, of.remove).Rejection; rejection != nil && rejection.Reason != store.NotFound {
 			return rejection
 		}
-	case revision.Noun == fsm.NounRule:
+	case revision.Noun == store.NounRule:
 		commands = ruleCommands(revision)
 	default:
 		commands = append(commands, r.translated(revision))
@@ -153,13 +154,13 @@ func (r *run) configure(revision fsm.Revision) *fsm.Rejection {
 	return nil
 }
 
-func ruleCommands(revision fsm.Revision) []fsm.Command {
-	rule, _ := fsm.RowOf[fsm.Rule](revision)
+func ruleCommands(revision store.Revision) []fsm.Command {
+	rule, _ := store.RowOf[store.Rule](revision)
 	commands := []fsm.Command{fsm.PutRule{ID: rule.ID, Name: rule.Name, Place: &rule.Place, RuleBody: *cmp.Or(rule.Live, &rule.Draft)}}
 	if rule.Live != nil {
 		commands = append(commands, fsm.PublishRule{ID: rule.ID})
 	}
-	if rule.State == fsm.RulePaused {
+	if rule.State == store.RulePaused {
 		commands = append(commands, fsm.PauseRule{ID: rule.ID})
 	}
 	return commands
@@ -167,10 +168,10 @@ func ruleCommands(revision fsm.Revision) []fsm.Command {
 
 // horizonAt expands a schedule's hours from nowMs on. With an unknown zone the schedule stays closed,
 // as it does in a cluster.
-func horizonAt(zoneName string, h fsm.ScheduleHours, nowMs int64) fsm.Horizon {
+func horizonAt(zoneName string, h store.ScheduleHours, nowMs int64) store.Horizon {
 	zone, err := hours.Load(zoneName)
 	if err != nil {
-		return fsm.Horizon{}
+		return store.Horizon{}
 	}
 	return horizon.Of(zone, h, nowMs)
 }

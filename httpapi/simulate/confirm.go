@@ -6,6 +6,7 @@ import (
 	"math/rand/v2"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/simulate/timeline"
 )
 
@@ -48,7 +49,7 @@ func (p *plan) confirm(ctx context.Context, hour, estimate int, pace Pace) (*Con
 	switch c.Runs = min(runsPerCount, int(conversationsPerCount/max(expected, 1))); {
 	case estimate == 0:
 		return nil, errorf("at", "too_little_history", "no conversation has arrived on %s between %02d:00 and %02d:00; choose another hour", c.Day, c.Hour, c.Hour+1)
-	case c.Runs < minRuns || estimate >= fsm.MaxMembers:
+	case c.Runs < minRuns || estimate >= store.MaxMembers:
 		return nil, errorf("at", "too_much_history", "the hour is too busy to simulate (%.0f conversations in three hours); use the estimate, which is reliable at this size", expected)
 	}
 	const counts = 3
@@ -80,7 +81,7 @@ func (p *plan) confirm(ctx context.Context, hour, estimate int, pace Pace) (*Con
 const deskEpochMs = 1_700_000_000_000
 
 // staffedDesk returns a team of identical agents who are all available.
-func staffedDesk(n, slots int) (*fsm.State, error) {
+func staffedDesk(n, slots int) (*store.State, error) {
 	agents := make([]LogAgent, n)
 	for i := range agents {
 		agents[i] = LogAgent{ID: fmt.Sprint("agent-", i), Name: fmt.Sprint("Agent ", i)}
@@ -91,7 +92,7 @@ func staffedDesk(n, slots int) (*fsm.State, error) {
 	}
 	t := &timeline.Timeline{State: s, NowMs: s.NowMs}
 	for _, a := range agents {
-		t.Must(system, fsm.PutPresence{Agent: fsm.AgentID(a.ID), Status: "available"})
+		t.Must(system, fsm.PutPresence{Agent: store.AgentID(a.ID), Status: "available"})
 	}
 	t.Must(system, fsm.PutContact{ID: "customer"})
 	return s, t.Err()
@@ -129,7 +130,7 @@ func (p *plan) callers(hour int, seed uint64) (list []caller) {
 const minWeeksToResample = 4
 
 // tryOnce returns how many of the last hour's callers were assigned in time, and how many there were.
-func (p *plan) tryOnce(ctx context.Context, desk *fsm.State, callers []caller) (inTime, arrived int, err error) {
+func (p *plan) tryOnce(ctx context.Context, desk *store.State, callers []caller) (inTime, arrived int, err error) {
 	const fromMs = deskEpochMs + warmUpHours*hourMs
 	waits, err := serve(ctx, desk, callers, fromMs+hourMs+p.Goal.WithinSeconds*secondMs)
 	for i, wait := range waits {
@@ -143,10 +144,10 @@ func (p *plan) tryOnce(ctx context.Context, desk *fsm.State, callers []caller) (
 }
 
 // serve plays callers against a desk until endMs, and returns each one's wait, or -1 for no assignment.
-func serve(ctx context.Context, desk *fsm.State, callers []caller, endMs int64) ([]int64, error) {
+func serve(ctx context.Context, desk *store.State, callers []caller, endMs int64) ([]int64, error) {
 	t := &timeline.Timeline{State: desk, NowMs: desk.NowMs}
-	waits, index := make([]int64, len(callers)), map[fsm.ConversationID]int{}
-	t.Observe = func(rec *fsm.Record) {
+	waits, index := make([]int64, len(callers)), map[store.ConversationID]int{}
+	t.Observe = func(rec *store.Record) {
 		if rec.Decision != nil && rec.Decision.Assignee != 0 {
 			id := desk.Conversations.IDOf(rec.Conversation)
 			i := index[id]
@@ -155,7 +156,7 @@ func serve(ctx context.Context, desk *fsm.State, callers []caller, endMs int64) 
 		}
 	}
 	for i, c := range callers {
-		id := fsm.ConversationID(fmt.Sprint("call-", i))
+		id := store.ConversationID(fmt.Sprint("call-", i))
 		waits[i], index[id] = -1, i
 		t.At(c.atMs, 1, func() { t.Must(system, fsm.OpenConversation{ID: id, Inbox: LogTeam, Contact: "customer"}) })
 		if c.patienceMs > 0 {

@@ -4,16 +4,17 @@ import (
 	"slices"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // contactAt returns a contact as it was after seq, as far as its revisions reach. An erased contact
 // becomes an anonymous one, because its conversations still took up agents' time.
-func contactAt(now *fsm.State, handle fsm.ContactHandle, seq uint64) fsm.Contact {
+func contactAt(now *store.State, handle store.ContactHandle, seq uint64) store.Contact {
 	row, _ := now.Contacts.Get(handle)
-	thing := fsm.Subject{Noun: fsm.NounContact, Handle: uint64(handle)}
+	thing := store.Subject{Noun: store.NounContact, Handle: uint64(handle)}
 	if _, revised := now.Revisions.InForce(thing, now.Seq); revised && row.Revision > seq {
 		r, _ := revisionAt(now, thing, seq, true)
-		if then, err := fsm.RowOf[fsm.Contact](r); err == nil {
+		if then, err := store.RowOf[store.Contact](r); err == nil {
 			if slices.Equal(then.Addresses, row.Addresses) {
 				then.Normals = row.Normals
 			}
@@ -23,10 +24,10 @@ func contactAt(now *fsm.State, handle fsm.ContactHandle, seq uint64) fsm.Contact
 			row.Owner, row.OwnedSeq = 0, 0
 		}
 	}
-	if fsm.IsErased(&now.Contacts, handle) {
-		row = fsm.Contact{Handle: handle, ID: row.ID, CreatedMs: row.CreatedMs}
+	if store.IsErased(&now.Contacts, handle) {
+		row = store.Contact{Handle: handle, ID: row.ID, CreatedMs: row.CreatedMs}
 	}
-	row.End = fsm.End{}
+	row.End = store.End{}
 	if len(row.Addresses) == 0 {
 		row.Addresses, row.Normals = []string{"contact:" + string(row.ID)}, nil
 	}
@@ -34,7 +35,7 @@ func contactAt(now *fsm.State, handle fsm.ContactHandle, seq uint64) fsm.Contact
 }
 
 // contact returns the simulated contact for a real one, and creates it if this is its first mention.
-func (r *run) contact(real fsm.ContactHandle, seq uint64) fsm.Contact {
+func (r *run) contact(real store.ContactHandle, seq uint64) store.Contact {
 	s, now := r.State, r.history.Current
 	if row, ok := s.Contacts.ByID(now.Contacts.IDOf(real)); ok && len(row.Addresses) > 0 {
 		return row
@@ -43,12 +44,12 @@ func (r *run) contact(real fsm.ContactHandle, seq uint64) fsm.Contact {
 }
 
 // overwrite stores a real contact's row without an event.
-func (r *run) overwrite(row fsm.Contact) fsm.Contact {
+func (r *run) overwrite(row store.Contact) store.Contact {
 	s := r.State
 	old, exists := s.Contacts.ByID(row.ID)
 	if row.Handle = old.Handle; !exists {
 		s.LastHandle++
-		row.Handle = fsm.ContactHandle(s.LastHandle)
+		row.Handle = store.ContactHandle(s.LastHandle)
 	}
 	owner, _ := s.Agents.ByID(r.history.Current.Agents.IDOf(row.Owner))
 	if row.Owner = owner.Handle; row.Owner == old.Owner {
@@ -59,19 +60,19 @@ func (r *run) overwrite(row fsm.Contact) fsm.Contact {
 }
 
 // contactInput returns the input for a request that changed a contact.
-func contactInput(r *reader, rec fsm.Record) func(*run) {
+func contactInput(r *reader, rec store.Record) func(*run) {
 	now := r.now
 	before, after := contactAt(now, rec.Contact, rec.Seq-1), contactAt(now, rec.Contact, rec.Seq)
 	switch {
-	case fsm.IsErased(&now.Contacts, rec.Contact) && rec.Event != fsm.FormSubmitted:
+	case store.IsErased(&now.Contacts, rec.Contact) && rec.Event != store.FormSubmitted:
 		return nil
-	case rec.Event == fsm.FormSubmitted:
+	case rec.Event == store.FormSubmitted:
 		return formInput(r, rec, before, after)
-	case rec.Event == fsm.ContactQualified:
+	case rec.Event == store.ContactQualified:
 		return func(run *run) {
 			run.attempt(rec.Actor, fsm.QualifyContact{Contact: run.contact(rec.Contact, rec.Seq-1).ID})
 		}
-	case rec.Event == fsm.ContactMerged:
+	case rec.Event == store.ContactMerged:
 		r.contacts[rec.Other] = true
 		return func(run *run) {
 			run.attempt(system, fsm.MergeContacts{Contact: run.contact(rec.Contact, rec.Seq-1).ID, From: run.contact(rec.Other, rec.Seq-1).ID})
@@ -90,7 +91,7 @@ func contactInput(r *reader, rec fsm.Record) func(*run) {
 			}
 			return
 		}
-		revision, _ := revisionAt(now, fsm.Subject{Noun: fsm.NounContact, Handle: uint64(rec.Contact)}, rec.Seq, true)
+		revision, _ := revisionAt(now, store.Subject{Noun: store.NounContact, Handle: uint64(rec.Contact)}, rec.Seq, true)
 		put, ok := run.translated(revision).(fsm.PutContact)
 		if !ok {
 			return
@@ -106,7 +107,7 @@ func contactInput(r *reader, rec fsm.Record) func(*run) {
 }
 
 // movedWithOwner returns which of a contact's conversations followed a change of the contact: all or none.
-func movedWithOwner(now *fsm.State, change fsm.Record) string {
+func movedWithOwner(now *store.State, change store.Record) string {
 	for rec := range now.Records.From(change.ID) {
 		if rec.ID.Index != change.ID.Index {
 			break
@@ -120,12 +121,12 @@ func movedWithOwner(now *fsm.State, change fsm.Record) string {
 
 // formInput returns the input for a form. Its name has no record, so it is taken from a rule that it
 // triggered.
-func formInput(r *reader, rec fsm.Record, before, after fsm.Contact) func(*run) {
+func formInput(r *reader, rec store.Record, before, after store.Contact) func(*run) {
 	form := fsm.SubmitForm{Inbox: r.now.Inboxes.IDOf(rec.Inbox), Form: "form", Fields: fieldMap(after.Fields),
 		Language: after.Language, Region: after.Region, Tags: after.Tags, MintedContact: after.ID}
 	for _, other := range r.group {
-		revision, _ := revisionAt(r.now, fsm.Subject{Noun: fsm.NounRule, Handle: uint64(other.Rule)}, rec.Seq, true)
-		if rule, err := fsm.RowOf[fsm.Rule](revision); other.Rule != 0 && err == nil && rule.Live != nil && rule.Live.On.Form != "" {
+		revision, _ := revisionAt(r.now, store.Subject{Noun: store.NounRule, Handle: uint64(other.Rule)}, rec.Seq, true)
+		if rule, err := store.RowOf[store.Rule](revision); other.Rule != 0 && err == nil && rule.Live != nil && rule.Live.On.Form != "" {
 			form.Form = rule.Live.On.Form
 			break
 		}

@@ -6,26 +6,27 @@ import (
 	"slices"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // A Draft is a change of configuration that applies throughout a simulation.
 type Draft struct {
-	State   *fsm.State    // History.Current with the draft applied
-	Changed []fsm.Subject // in State, in the order of the changes
+	State   *store.State    // History.Current with the draft applied
+	Changed []store.Subject // in State, in the order of the changes
 	// Translate adds the draft's changes to a recorded revision, whose other fields keep their history.
 	Translate Translate
 	// Like gives new agents the presence of existing ones.
-	Like map[fsm.AgentID]fsm.AgentID
+	Like map[store.AgentID]store.AgentID
 }
 
 // replaces reports whether the draft overrides a recorded revision entirely.
-func (d *Draft) replaces(r fsm.Revision) bool {
-	thing := fsm.Subject{Noun: r.Noun, Handle: r.Handle}
+func (d *Draft) replaces(r store.Revision) bool {
+	thing := store.Subject{Noun: r.Noun, Handle: r.Handle}
 	if d == nil || !slices.Contains(d.Changed, thing) {
 		return false
 	}
-	drafted, _ := fsm.PresentRevision(d.State, thing)
-	return r.Noun == fsm.NounRule || resourceOf(drafted).removed || resourceOf(r).removed
+	drafted, _ := store.PresentRevision(d.State, thing)
+	return r.Noun == store.NounRule || resourceOf(drafted).removed || resourceOf(r).removed
 }
 
 // applyDraft changes the configuration at the start of the period. If the draft refers to resources
@@ -33,16 +34,16 @@ func (d *Draft) replaces(r fsm.Revision) bool {
 func (r *run) applyDraft(d *Draft) {
 	before := r.State.Clone()
 	r.draft, r.translate = d, d.Translate
-	var wanted []fsm.Revision
+	var wanted []store.Revision
 	for _, thing := range d.Changed {
-		revision, _ := fsm.PresentRevision(d.State, thing)
+		revision, _ := store.PresentRevision(d.State, thing)
 		if then, ok := r.history.revisionThen(thing); ok && !d.replaces(then) {
 			revision = then
 		}
 		wanted = append(wanted, revision)
 	}
 	wanted, rejection := r.configureAll(wanted)
-	for _, nouns := range [][]fsm.Noun{{fsm.NounAgent, fsm.NounGroup}, {fsm.NounSchedule, fsm.NounTeam, fsm.NounInbox}} {
+	for _, nouns := range [][]store.Noun{{store.NounAgent, store.NounGroup}, {store.NounSchedule, store.NounTeam, store.NounInbox}} {
 		if len(wanted) > 0 {
 			_, _ = r.configureAll(missing(r.State, d.State, nouns)) // only a rejection of wanted matters
 			wanted, rejection = r.configureAll(wanted)
@@ -61,10 +62,10 @@ func (r *run) applyDraft(d *Draft) {
 
 // configureAll applies revisions in an order that satisfies their references, and returns those that
 // are left.
-func (r *run) configureAll(wanted []fsm.Revision) (left []fsm.Revision, last *fsm.Rejection) {
+func (r *run) configureAll(wanted []store.Revision) (left []store.Revision, last *store.Rejection) {
 	for n := -1; n != len(wanted); {
 		n = len(wanted)
-		wanted = slices.DeleteFunc(wanted, func(revision fsm.Revision) bool {
+		wanted = slices.DeleteFunc(wanted, func(revision store.Revision) bool {
 			rejection := r.configure(revision)
 			last = cmp.Or(rejection, last)
 			return rejection == nil
@@ -74,8 +75,8 @@ func (r *run) configureAll(wanted []fsm.Revision) (left []fsm.Revision, last *fs
 }
 
 // revisionThen returns a resource's configuration at the start of the period.
-func (h *History) revisionThen(thing fsm.Subject) (fsm.Revision, bool) {
-	r, ok := fsm.PresentRevision(h.Current, thing)
+func (h *History) revisionThen(thing store.Subject) (store.Revision, bool) {
+	r, ok := store.PresentRevision(h.Current, thing)
 	if _, kept := h.Current.Revisions.InForce(thing, r.Revision); !ok || !kept {
 		return r, ok
 	}
@@ -86,7 +87,7 @@ func (h *History) revisionThen(thing fsm.Subject) (fsm.Revision, bool) {
 }
 
 // missing returns the resources of all that s does not have.
-func missing(s, all *fsm.State, nouns []fsm.Noun) (list []fsm.Revision) {
+func missing(s, all *store.State, nouns []store.Noun) (list []store.Revision) {
 	have := map[string]bool{}
 	for _, r := range resources(s) {
 		have[r.Noun.String()+" "+resourceOf(r).id] = !resourceOf(r).removed
@@ -100,10 +101,10 @@ func missing(s, all *fsm.State, nouns []fsm.Noun) (list []fsm.Revision) {
 }
 
 // resources returns the present configuration of s, including removed resources.
-func resources(s *fsm.State) (list []fsm.Revision) {
+func resources(s *store.State) (list []store.Revision) {
 	for handle := range uint64(s.LastSmall) {
-		for _, noun := range []fsm.Noun{fsm.NounAgent, fsm.NounGroup, fsm.NounSchedule, fsm.NounTeam, fsm.NounInbox, fsm.NounRule, fsm.NounAccount} {
-			if r, ok := fsm.PresentRevision(s, fsm.Subject{Noun: noun, Handle: handle + 1}); ok {
+		for _, noun := range []store.Noun{store.NounAgent, store.NounGroup, store.NounSchedule, store.NounTeam, store.NounInbox, store.NounRule, store.NounAccount} {
+			if r, ok := store.PresentRevision(s, store.Subject{Noun: noun, Handle: handle + 1}); ok {
 				list = append(list, r)
 			}
 		}
@@ -112,9 +113,9 @@ func resources(s *fsm.State) (list []fsm.Revision) {
 }
 
 // rescheduled returns the agents whose presence follows different shifts in the two states.
-func rescheduled(before, after *fsm.State) map[fsm.AgentID]bool {
+func rescheduled(before, after *store.State) map[store.AgentID]bool {
 	was, is := shiftsByAgent(before), shiftsByAgent(after)
-	changed := map[fsm.AgentID]bool{}
+	changed := map[store.AgentID]bool{}
 	for agent := range after.Agents.FromID("") {
 		if was[agent.ID] != is[agent.ID] && is[agent.ID] != "" {
 			changed[agent.ID] = true
@@ -124,8 +125,8 @@ func rescheduled(before, after *fsm.State) map[fsm.AgentID]bool {
 }
 
 // shiftsByAgent describes the shifts that each agent's presence follows.
-func shiftsByAgent(s *fsm.State) map[fsm.AgentID]string {
-	shifts := map[fsm.AgentID]string{}
+func shiftsByAgent(s *store.State) map[store.AgentID]string {
+	shifts := map[store.AgentID]string{}
 	for row := range s.Schedules.FromID("") {
 		for _, shift := range row.Hours.Shifts {
 			for _, agent := range shift.Agents.Expand(s) {
@@ -140,8 +141,8 @@ func shiftsByAgent(s *fsm.State) map[fsm.AgentID]string {
 
 // onShift returns the agents who are on a shift at ms. With presence, it only looks at schedules that
 // control presence.
-func onShift(s *fsm.State, ms int64, presence bool) map[fsm.AgentID]bool {
-	agents := map[fsm.AgentID]bool{}
+func onShift(s *store.State, ms int64, presence bool) map[store.AgentID]bool {
+	agents := map[store.AgentID]bool{}
 	for row := range s.Schedules.FromID("") {
 		for shift := range row.OnShift(ms) {
 			for _, agent := range shift.Agents.Expand(s) {
@@ -153,7 +154,7 @@ func onShift(s *fsm.State, ms int64, presence bool) map[fsm.AgentID]bool {
 }
 
 // check returns an error if the draft has an agent who would never be at work.
-func (d *Draft) check(current *fsm.State) error {
+func (d *Draft) check(current *store.State) error {
 	for id, model := range d.Like {
 		if _, ok := d.State.Agents.ByID(id); !ok {
 			return errorf("like", "unknown_agent", "there is no agent %q; add the agent to the draft", id)

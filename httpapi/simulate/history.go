@@ -17,6 +17,7 @@ import (
 	"fmt"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 const (
@@ -54,11 +55,11 @@ func errorf(field, code, format string, args ...any) error {
 // change it.
 type History struct {
 	// Current is the newest state. Drafts are written against it.
-	Current      *fsm.State
+	Current      *store.State
 	FromMs, ToMs int64
 
-	origin string     // one of the Start constants
-	start  *fsm.State // at or before FromMs; the time in between is a warm-up
+	origin string       // one of the Start constants
+	start  *store.State // at or before FromMs; the time in between is a warm-up
 	tracks []*track
 	inputs []input // in order
 	ticks  []int64 // when timers fired
@@ -75,12 +76,12 @@ type input struct {
 
 // A track is the part that people played in one conversation.
 type track struct {
-	id      fsm.ConversationID
-	leadOf  fsm.ContactID // for a lead that a rule or form opened; its id differs between runs
-	opening *input        // nil if it was open at the start, or a rule opens it
-	early   []step        // before anyone worked on it; each keeps its time
-	steps   []step        // each follows the previous one
-	answers []answer      // to its offers, in order
+	id      store.ConversationID
+	leadOf  store.ContactID // for a lead that a rule or form opened; its id differs between runs
+	opening *input          // nil if it was open at the start, or a rule opens it
+	early   []step          // before anyone worked on it; each keeps its time
+	steps   []step          // each follows the previous one
+	answers []answer        // to its offers, in order
 	actual  outcome
 	erased  bool // its id must not be shown
 }
@@ -105,14 +106,14 @@ type step struct {
 	work     bool   // it needs an assignee, and follows the assignment
 	after    tenure // for work: the real assignments since the previous step
 	// command returns nil if the step makes no sense in the simulated conversation.
-	command func(*run, fsm.Conversation) fsm.Command
+	command func(*run, store.Conversation) fsm.Command
 }
 
 // A tenure describes the assignments of a conversation since its previous step.
 type tenure struct {
-	holder  fsm.AgentID // "": unassigned
-	firstMs int64       // the first time with an assignee; 0: none yet
-	lastMs  int64       // when the latest assignee got it
+	holder  store.AgentID // "": unassigned
+	firstMs int64         // the first time with an assignee; 0: none yet
+	lastMs  int64         // when the latest assignee got it
 	count   int
 }
 
@@ -125,7 +126,7 @@ func (t *tenure) restart(nowMs int64) {
 }
 
 // pass notes the assignee after a decision, and reports whether it changed.
-func (t *tenure) pass(to fsm.AgentID, nowMs int64) bool {
+func (t *tenure) pass(to store.AgentID, nowMs int64) bool {
 	switch {
 	case to == t.holder:
 		return false
@@ -145,12 +146,12 @@ func (t *tenure) pass(to fsm.AgentID, nowMs int64) bool {
 type answer struct {
 	delayMs int64
 	order   int
-	end     fsm.OfferEnd // open or withdrawn: the agent would have taken longer than delayMs
+	end     store.OfferEnd // open or withdrawn: the agent would have taken longer than delayMs
 }
 
 type webhookCall struct {
-	rule    fsm.RuleID
-	contact fsm.ContactID
+	rule    store.RuleID
+	contact store.ContactID
 }
 
 // A webhookAnswer is the recorded result of one attempt of a rule's webhook step.
@@ -158,8 +159,8 @@ type webhookAnswer struct {
 	delayMs int64
 	order   int
 	ok      bool
-	silent  bool            // it timed out
-	fields  []fsm.Attribute // the contact's fields afterwards; nil: unchanged
+	silent  bool              // it timed out
+	fields  []store.Attribute // the contact's fields afterwards; nil: unchanged
 }
 
 // add appends a step to the track.
@@ -172,17 +173,17 @@ func (t *track) add(s step) (early bool) {
 	return true
 }
 
-func closeCommand(_ *run, c fsm.Conversation) fsm.Command {
-	if c.Status == fsm.StatusClosed {
+func closeCommand(_ *run, c store.Conversation) fsm.Command {
+	if c.Status == store.StatusClosed {
 		return nil
 	}
 	return fsm.CloseConversation{Conversation: c.ID}
 }
 
-func messageCommand(direction fsm.Direction, automatic bool) func(*run, fsm.Conversation) fsm.Command {
-	return func(r *run, c fsm.Conversation) fsm.Command {
+func messageCommand(direction store.Direction, automatic bool) func(*run, store.Conversation) fsm.Command {
+	return func(r *run, c store.Conversation) fsm.Command {
 		id := r.mint()
-		return fsm.AddMessage{Conversation: c.ID, ID: id, Direction: direction.String(), Automatic: automatic, MintedID: fsm.ConversationID(id)}
+		return fsm.AddMessage{Conversation: c.ID, ID: id, Direction: direction.String(), Automatic: automatic, MintedID: store.ConversationID(id)}
 	}
 }
 

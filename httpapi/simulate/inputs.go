@@ -4,12 +4,13 @@ import (
 	"slices"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // The history holds events, not requests. This file infers the request from the records that it wrote.
 
 // openingOf returns the input that opens a conversation. row is the conversation as it is today.
-func openingOf(now *fsm.State, rec fsm.Record, row fsm.Conversation, id fsm.ConversationID) func(*run) {
+func openingOf(now *store.State, rec store.Record, row store.Conversation, id store.ConversationID) func(*run) {
 	inbox, _ := now.Inboxes.Get(rec.Inbox)
 	open := fsm.OpenConversation{ID: id, Inbox: inbox.ID, Priority: rec.Routing.Priority, Tags: rec.Tags, Attributes: fieldMap(row.Attributes)}
 	if requires := rec.Routing.Requires; !requires.IsZero() {
@@ -17,15 +18,15 @@ func openingOf(now *fsm.State, rec fsm.Record, row fsm.Conversation, id fsm.Conv
 		open.Requires = &requires
 	}
 	switch {
-	case rec.Routing.State == fsm.StateOutbound:
-		open.Direction = fsm.Outbound.String()
-		if to := row.RepliesTo; to != (fsm.ReplyTarget{}) {
+	case rec.Routing.State == store.StateOutbound:
+		open.Direction = store.Outbound.String()
+		if to := row.RepliesTo; to != (store.ReplyTarget{}) {
 			open.RepliesTo = &fsm.ReplyDesk{Team: now.Teams.IDOf(to.Team), Inbox: now.Inboxes.IDOf(to.Inbox)}
 		}
-	case rec.Routing.Status == fsm.StatusPending && (rec.Decision == nil || rec.Decision.Kind != fsm.DecidedBot):
-		open.Status = fsm.StatusPending.String()
-	case rec.Routing.Status == fsm.StatusOpen && inbox.Rules.Bot != 0 && rec.MessageID == "":
-		open.Status = fsm.StatusOpen.String()
+	case rec.Routing.Status == store.StatusPending && (rec.Decision == nil || rec.Decision.Kind != store.DecidedBot):
+		open.Status = store.StatusPending.String()
+	case rec.Routing.Status == store.StatusOpen && inbox.Rules.Bot != 0 && rec.MessageID == "":
+		open.Status = store.StatusOpen.String()
 	}
 	contact, seq, actor, written, lead, team := rec.Contact, rec.Seq, rec.Actor, rec.MessageID != "", rec.Routing.Lead, now.Teams.IDOf(rec.Team)
 	keepOpen := row.KeepOpen
@@ -45,11 +46,11 @@ func openingOf(now *fsm.State, rec fsm.Record, row fsm.Conversation, id fsm.Conv
 }
 
 // openByMessage opens a conversation with the customer's message.
-func openByMessage(r *run, actor string, open fsm.OpenConversation, customer fsm.Contact) {
+func openByMessage(r *run, actor string, open fsm.OpenConversation, customer store.Contact) {
 	s := r.State
 	inbox, _ := s.Inboxes.ByID(open.Inbox)
 	latest, found := s.Conversations.LatestOf(customer.Handle, inbox.Handle)
-	if !found || latest.Status == fsm.StatusClosed && r.NowMs-latest.ClosedMs > fsm.ReopenWithinMs {
+	if !found || latest.Status == store.StatusClosed && r.NowMs-latest.ClosedMs > fsm.ReopenWithinMs {
 		r.apply(actor, fsm.ReceiveMessage{Inbox: open.Inbox, ID: r.mint(), From: senderOf(customer), Tags: open.Tags, Requires: open.Requires,
 			Attributes: open.Attributes, MintedContact: customer.ID, MintedID: open.ID})
 		return
@@ -57,19 +58,19 @@ func openByMessage(r *run, actor string, open fsm.OpenConversation, customer fsm
 	// The message would join an earlier conversation that lasts longer here. Both keep their own work.
 	r.apply(actor, open)
 	if c, opened := s.Conversations.ByID(open.ID); opened {
-		r.apply(actor, messageCommand(fsm.Inbound, false)(r, c))
+		r.apply(actor, messageCommand(store.Inbound, false)(r, c))
 	}
 }
 
-func senderOf(c fsm.Contact) fsm.Sender {
-	from := fsm.Sender{Address: c.Addresses[0], Normal: c.Addresses[0]}
+func senderOf(c store.Contact) store.Sender {
+	from := store.Sender{Address: c.Addresses[0], Normal: c.Addresses[0]}
 	if len(c.Normals) > 0 {
 		from.Normal = c.Normals[0]
 	}
 	return from
 }
 
-func fieldMap(list []fsm.Attribute) map[string]string {
+func fieldMap(list []store.Attribute) map[string]string {
 	if len(list) == 0 {
 		return nil
 	}
@@ -81,13 +82,13 @@ func fieldMap(list []fsm.Attribute) map[string]string {
 }
 
 // on returns a step that sends a command about the conversation.
-func on(work bool, command func(fsm.ConversationID) fsm.Command) step {
-	return step{work: work, command: func(_ *run, c fsm.Conversation) fsm.Command { return command(c.ID) }}
+func on(work bool, command func(store.ConversationID) fsm.Command) step {
+	return step{work: work, command: func(_ *run, c store.Conversation) fsm.Command { return command(c.ID) }}
 }
 
 // when returns a step of work that only applies to a conversation in one of the statuses.
-func when(command func(*run, fsm.ConversationID) fsm.Command, statuses ...fsm.ConversationStatus) []step {
-	return []step{{work: true, command: func(r *run, c fsm.Conversation) fsm.Command {
+func when(command func(*run, store.ConversationID) fsm.Command, statuses ...store.ConversationStatus) []step {
+	return []step{{work: true, command: func(r *run, c store.Conversation) fsm.Command {
 		if !slices.Contains(statuses, c.Status) {
 			return nil
 		}
@@ -97,43 +98,43 @@ func when(command func(*run, fsm.ConversationID) fsm.Command, statuses ...fsm.Co
 
 // stepsOf returns the requests that a record about a conversation reports. Most records are
 // consequences, and report none.
-func stepsOf(r *reader, rec *fsm.Record) []step {
+func stepsOf(r *reader, rec *store.Record) []step {
 	switch event := rec.Event; {
-	case event == fsm.MessageReceived, rec.MessageID != "" && event == fsm.ConversationReopened:
-		return []step{{kind: stepMessage, command: messageCommand(fsm.Inbound, rec.Automatic)}}
-	case event == fsm.MessageSent:
-		return []step{{kind: stepReply, work: !rec.Automatic, command: messageCommand(fsm.Outbound, rec.Automatic)}}
-	case event == fsm.ConversationIsClosed:
+	case event == store.MessageReceived, rec.MessageID != "" && event == store.ConversationReopened:
+		return []step{{kind: stepMessage, command: messageCommand(store.Inbound, rec.Automatic)}}
+	case event == store.MessageSent:
+		return []step{{kind: stepReply, work: !rec.Automatic, command: messageCommand(store.Outbound, rec.Automatic)}}
+	case event == store.ConversationIsClosed:
 		return []step{{kind: stepClose, work: true, command: closeCommand}}
-	case event == fsm.ConversationReopened:
-		return when(func(_ *run, id fsm.ConversationID) fsm.Command { return fsm.ReopenConversation{Conversation: id} }, fsm.StatusClosed, fsm.StatusSnoozed)
-	case event == fsm.ConversationHandedOff:
-		return when(func(_ *run, id fsm.ConversationID) fsm.Command { return fsm.HandOffConversation{Conversation: id} }, fsm.StatusPending)
-	case event == fsm.ConversationSnoozed:
+	case event == store.ConversationReopened:
+		return when(func(_ *run, id store.ConversationID) fsm.Command { return fsm.ReopenConversation{Conversation: id} }, store.StatusClosed, store.StatusSnoozed)
+	case event == store.ConversationHandedOff:
+		return when(func(_ *run, id store.ConversationID) fsm.Command { return fsm.HandOffConversation{Conversation: id} }, store.StatusPending)
+	case event == store.ConversationSnoozed:
 		lastsMs := rec.UntilMs - rec.TimeMs
-		return when(func(r *run, id fsm.ConversationID) fsm.Command {
+		return when(func(r *run, id store.ConversationID) fsm.Command {
 			return fsm.SnoozeConversation{Conversation: id, Until: timeText(r.NowMs + lastsMs)}
-		}, fsm.StatusOpen, fsm.StatusSnoozed)
-	case event == fsm.LeadWorked:
-		return when(func(_ *run, id fsm.ConversationID) fsm.Command { return fsm.WorkLead{Conversation: id} }, fsm.StatusOpen)
-	case event == fsm.ConversationRead:
-		return []step{on(true, func(id fsm.ConversationID) fsm.Command { return fsm.ReadConversation{Conversation: id} })}
-	case event == fsm.ConversationPrioritized:
+		}, store.StatusOpen, store.StatusSnoozed)
+	case event == store.LeadWorked:
+		return when(func(_ *run, id store.ConversationID) fsm.Command { return fsm.WorkLead{Conversation: id} }, store.StatusOpen)
+	case event == store.ConversationRead:
+		return []step{on(true, func(id store.ConversationID) fsm.Command { return fsm.ReadConversation{Conversation: id} })}
+	case event == store.ConversationPrioritized:
 		priority := rec.Priority
-		return when(func(_ *run, id fsm.ConversationID) fsm.Command {
+		return when(func(_ *run, id store.ConversationID) fsm.Command {
 			return fsm.PutPriority{Conversation: id, Priority: &priority}
-		}, fsm.StatusOpen, fsm.StatusPending, fsm.StatusSnoozed)
-	case event == fsm.ConversationTagged, event == fsm.ConversationUntagged:
+		}, store.StatusOpen, store.StatusPending, store.StatusSnoozed)
+	case event == store.ConversationTagged, event == store.ConversationUntagged:
 		return tagSteps(rec)
 	default:
 		return decisionSteps(r, rec)
 	}
 }
 
-func tagSteps(rec *fsm.Record) (steps []step) {
-	added := rec.Event == fsm.ConversationTagged
+func tagSteps(rec *store.Record) (steps []step) {
+	added := rec.Event == store.ConversationTagged
 	for _, tag := range rec.Tags {
-		steps = append(steps, step{command: func(_ *run, c fsm.Conversation) fsm.Command {
+		steps = append(steps, step{command: func(_ *run, c store.Conversation) fsm.Command {
 			switch {
 			case added == slices.Contains(c.Tags, tag):
 				return nil
@@ -150,47 +151,47 @@ func tagSteps(rec *fsm.Record) (steps []step) {
 // decisionSteps returns the step for a person's decision. A transfer is about the conversation's
 // subject, so it is always made. The others respond to one assignee, and are only made while the
 // conversation has the same one.
-func decisionSteps(r *reader, rec *fsm.Record) []step {
-	holder, refund := r.open[rec.Conversation].tenure.holder, rec.Event == fsm.TurnRefunded
+func decisionSteps(r *reader, rec *store.Record) []step {
+	holder, refund := r.open[rec.Conversation].tenure.holder, rec.Event == store.TurnRefunded
 	command, always := decisionCommand(r.now, rec)
 	if command == nil {
 		return nil
 	}
-	return []step{{kind: stepDecision, work: true, command: func(run *run, c fsm.Conversation) fsm.Command {
-		if c.Status == fsm.StatusClosed && !refund || !always && run.State.Agents.IDOf(c.Assignment.Assignee) != holder {
+	return []step{{kind: stepDecision, work: true, command: func(run *run, c store.Conversation) fsm.Command {
+		if c.Status == store.StatusClosed && !refund || !always && run.State.Agents.IDOf(c.Assignment.Assignee) != holder {
 			return nil
 		}
 		return command(run, c)
 	}}}
 }
 
-func decisionCommand(now *fsm.State, rec *fsm.Record) (command func(*run, fsm.Conversation) fsm.Command, always bool) {
+func decisionCommand(now *store.State, rec *store.Record) (command func(*run, store.Conversation) fsm.Command, always bool) {
 	d := rec.Decision
 	if d == nil {
-		d = &fsm.Decision{Trigger: rec.Event} // the decision is an offer, with a record of its own
+		d = &store.Decision{Trigger: rec.Event} // the decision is an offer, with a record of its own
 	}
 	agent, team := now.Agents.IDOf(d.Assignee), now.Teams.IDOf(rec.Team)
 	switch {
-	case rec.Event == fsm.ConversationAssigned && !slices.Contains(d.Notes, fsm.HasAnswered) &&
-		(d.Kind == fsm.DecidedClaim || d.Kind == fsm.DecidedManual || d.Kind == fsm.DecidedTransfer):
+	case rec.Event == store.ConversationAssigned && !slices.Contains(d.Notes, store.HasAnswered) &&
+		(d.Kind == store.DecidedClaim || d.Kind == store.DecidedManual || d.Kind == store.DecidedTransfer):
 		return assignCommand(d.Kind, agent, team), false
-	case rec.Event == fsm.ConversationUnassigned && d.Kind == fsm.DecidedUnassign:
-		return func(_ *run, c fsm.Conversation) fsm.Command { return fsm.UnassignConversation{Conversation: c.ID} }, false
-	case rec.Event == fsm.ConversationRequeued && d.Trigger == fsm.ConversationRequeued:
-		return func(_ *run, c fsm.Conversation) fsm.Command { return fsm.RequeueConversation{Conversation: c.ID} }, false
-	case rec.Event == fsm.ConversationTransferred && team == "":
-		return func(_ *run, c fsm.Conversation) fsm.Command { return fsm.RemoveFromTeam{Conversation: c.ID} }, true
-	case rec.Event == fsm.ConversationTransferred:
+	case rec.Event == store.ConversationUnassigned && d.Kind == store.DecidedUnassign:
+		return func(_ *run, c store.Conversation) fsm.Command { return fsm.UnassignConversation{Conversation: c.ID} }, false
+	case rec.Event == store.ConversationRequeued && d.Trigger == store.ConversationRequeued:
+		return func(_ *run, c store.Conversation) fsm.Command { return fsm.RequeueConversation{Conversation: c.ID} }, false
+	case rec.Event == store.ConversationTransferred && team == "":
+		return func(_ *run, c store.Conversation) fsm.Command { return fsm.RemoveFromTeam{Conversation: c.ID} }, true
+	case rec.Event == store.ConversationTransferred:
 		reassign := d.Assignee == 0 || d.Assignee != d.Before
-		return func(_ *run, c fsm.Conversation) fsm.Command {
+		return func(_ *run, c store.Conversation) fsm.Command {
 			return fsm.TransferConversation{Conversation: c.ID, Team: team, Reassign: reassign}
 		}, true
-	case rec.Event == fsm.DecisionUndone:
-		return func(r *run, c fsm.Conversation) fsm.Command {
+	case rec.Event == store.DecisionUndone:
+		return func(r *run, c store.Conversation) fsm.Command {
 			return fsm.UndoDecision{Decision: newestDecision(r.State, c, false)}
 		}, false
-	case rec.Event == fsm.TurnRefunded:
-		return func(r *run, c fsm.Conversation) fsm.Command {
+	case rec.Event == store.TurnRefunded:
+		return func(r *run, c store.Conversation) fsm.Command {
 			return fsm.RefundDecision{Decision: newestDecision(r.State, c, true), Reason: "spam"}
 		}, true
 	default:
@@ -198,15 +199,15 @@ func decisionCommand(now *fsm.State, rec *fsm.Record) (command func(*run, fsm.Co
 	}
 }
 
-func assignCommand(kind fsm.DecisionKind, agent fsm.AgentID, team fsm.TeamID) func(*run, fsm.Conversation) fsm.Command {
-	if kind != fsm.DecidedTransfer {
+func assignCommand(kind store.DecisionKind, agent store.AgentID, team store.TeamID) func(*run, store.Conversation) fsm.Command {
+	if kind != store.DecidedTransfer {
 		team = ""
 	}
-	return func(r *run, c fsm.Conversation) fsm.Command {
+	return func(r *run, c store.Conversation) fsm.Command {
 		switch _, exists := r.State.Agents.ByID(agent); {
 		case !exists:
 			return nil
-		case kind == fsm.DecidedClaim:
+		case kind == store.DecidedClaim:
 			return fsm.ClaimConversation{Conversation: c.ID, Agent: agent}
 		default:
 			return fsm.AssignConversation{Conversation: c.ID, Agent: agent, Team: team}
@@ -215,7 +216,7 @@ func assignCommand(kind fsm.DecisionKind, agent fsm.AgentID, team fsm.TeamID) fu
 }
 
 // newestDecision returns the id of a conversation's newest decision, or of the newest that used a turn.
-func newestDecision(s *fsm.State, c fsm.Conversation, turn bool) string {
+func newestDecision(s *store.State, c store.Conversation, turn bool) string {
 	for rec := range s.History(c) {
 		if rec.Decision != nil && (rec.Decision.Turn || !turn) {
 			return rec.ID.String()
@@ -226,34 +227,34 @@ func newestDecision(s *fsm.State, c fsm.Conversation, turn bool) string {
 
 // generalInput returns the input for a record about no conversation, or nil. first means that it is
 // the first record of its request.
-func generalInput(r *reader, rec *fsm.Record, first bool) func(*run) {
+func generalInput(r *reader, rec *store.Record, first bool) func(*run) {
 	now := r.now
 	agent, team := now.Agents.IDOf(rec.Agent), now.Teams.IDOf(rec.Team)
 	send := func(c fsm.Command) func(*run) { return func(run *run) { run.attempt(system, c) } }
 	switch rec.Event {
-	case fsm.SkipPlanned:
+	case store.SkipPlanned:
 		skip := fsm.SkipTurn{Team: team, Agent: agent}
 		if rec.Turns > 0 {
 			skip.Turns = new(uint32(rec.Turns))
 		}
 		return send(skip)
-	case fsm.TurnsCredited:
+	case store.TurnsCredited:
 		return send(fsm.CreditTurns{Team: team, Agent: agent, Turns: new(uint32(rec.Turns))})
-	case fsm.CreditCancelled:
+	case store.CreditCancelled:
 		return send(fsm.CancelCredits{Team: team, Agent: agent})
-	case fsm.WrapUpEnded:
+	case store.WrapUpEnded:
 		return send(fsm.EndWrapUp{Agent: agent})
-	case fsm.AgentRedistributed:
+	case store.AgentRedistributed:
 		return send(redistributionOf(r, rec))
-	case fsm.SkipCancelled:
+	case store.SkipCancelled:
 		return send(fsm.UnskipTurn{Team: team, Agent: agent})
-	case fsm.RotationResorted:
+	case store.RotationResorted:
 		return send(fsm.ResortRotation{Team: team})
-	case fsm.ClusterUpgraded:
+	case store.ClusterUpgraded:
 		return send(fsm.RaiseSemantics{To: now.Semantics})
-	case fsm.AgentReleased:
-		return send(fsm.ReleaseAgent{Agent: agent, To: handedBack(now, rec, fsm.AgentReleased)})
-	case fsm.FormSubmitted, fsm.ContactChanged, fsm.ContactMerged, fsm.ContactQualified:
+	case store.AgentReleased:
+		return send(fsm.ReleaseAgent{Agent: agent, To: handedBack(now, rec, store.AgentReleased)})
+	case store.FormSubmitted, store.ContactChanged, store.ContactMerged, store.ContactQualified:
 		if !first {
 			return nil
 		}
@@ -264,7 +265,7 @@ func generalInput(r *reader, rec *fsm.Record, first bool) func(*run) {
 }
 
 // handedBack returns what a request did with an agent's conversations: requeue or keep.
-func handedBack(now *fsm.State, request *fsm.Record, trigger fsm.Event) string {
+func handedBack(now *store.State, request *store.Record, trigger store.Event) string {
 	for rec := range now.Records.From(request.ID) {
 		if rec.ID.Index != request.ID.Index {
 			break

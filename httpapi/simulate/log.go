@@ -11,6 +11,7 @@ import (
 
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/collation"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/simulate/timeline"
 )
 
@@ -65,7 +66,7 @@ func (l *Log) History(gapMs int64) (*History, error) {
 	for i, agent := range l.agents(gapMs) {
 		for _, span := range agent.Present {
 			for j, at := range []input{{atMs: span.FromMs, order: orderAvailable + i}, {atMs: span.ToMs, order: orderUnavailable + i}} {
-				put := fsm.PutPresence{Agent: fsm.AgentID(agent.ID), Status: [...]string{"available", "unavailable"}[j]}
+				put := fsm.PutPresence{Agent: store.AgentID(agent.ID), Status: [...]string{"available", "unavailable"}[j]}
 				at.play = func(r *run) { r.setPresence(put, false) }
 				h.inputs = append(h.inputs, at)
 			}
@@ -93,17 +94,17 @@ func (l *Log) History(gapMs int64) (*History, error) {
 }
 
 // newDesk returns a state with one team and one inbox. A capacity of 0 means no limit.
-func newDesk(agents []LogAgent, capacity uint32, strategy string, nowMs int64) (*fsm.State, error) {
-	t := &timeline.Timeline{State: fsm.NewState(), NowMs: nowMs}
-	t.Must(system, fsm.BeginTerm{Node: "simulation", Term: 1, Semantics: fsm.Semantics, Collation: collation.Version, ClusterID: "simulation"})
-	t.Must(system, fsm.RaiseSemantics{To: fsm.Semantics, Founding: true})
-	team := fsm.PutTeam{ID: LogTeam, Name: "Support", Rotation: &fsm.RotationSettings{Strategy: strategy, DrainBurst: new(uint32(0))}}
+func newDesk(agents []LogAgent, capacity uint32, strategy string, nowMs int64) (*store.State, error) {
+	t := &timeline.Timeline{State: store.NewState(), NowMs: nowMs}
+	t.Must(system, fsm.BeginTerm{Node: "simulation", Term: 1, Semantics: store.Semantics, Collation: collation.Version, ClusterID: "simulation"})
+	t.Must(system, fsm.RaiseSemantics{To: store.Semantics, Founding: true})
+	team := fsm.PutTeam{ID: LogTeam, Name: "Support", Rotation: &store.RotationSettings{Strategy: strategy, DrainBurst: new(uint32(0))}}
 	if capacity > 0 {
 		team.Capacity = &fsm.CapacitySettings{Open: &capacity}
 	}
 	for _, a := range agents {
-		t.Must(system, fsm.PutAgent{ID: fsm.AgentID(a.ID), Name: a.Name, SortKey: cbor.ByteString(collation.Key(a.Name)), Collation: collation.Version})
-		team.Members = append(team.Members, fsm.TeamMember{Agent: fsm.AgentID(a.ID)})
+		t.Must(system, fsm.PutAgent{ID: store.AgentID(a.ID), Name: a.Name, SortKey: cbor.ByteString(collation.Key(a.Name)), Collation: collation.Version})
+		team.Members = append(team.Members, fsm.TeamMember{Agent: store.AgentID(a.ID)})
 	}
 	t.Must(system, team)
 	t.Must(system, fsm.PutInbox{ID: LogTeam, Name: "Support", Assignment: fsm.InboxAssignment{Mode: "rotation", Team: LogTeam}})
@@ -114,14 +115,14 @@ func newDesk(agents []LogAgent, capacity uint32, strategy string, nowMs int64) (
 }
 
 func (l *Log) track(i int, c Case) *track {
-	t := &track{id: fsm.ConversationID(c.ID), actual: outcome{arrivedMs: c.ArrivedMs, closedMs: c.ClosedMs, team: LogTeam}}
+	t := &track{id: store.ConversationID(c.ID), actual: outcome{arrivedMs: c.ArrivedMs, closedMs: c.ClosedMs, team: LogTeam}}
 	t.opening = &input{c.ArrivedMs, orderArrival + i, func(r *run) {
 		contact := fmt.Sprint("customer-", i)
 		r.apply(system, fsm.OpenConversation{ID: t.id, Inbox: LogTeam, Priority: c.Priority, Attributes: c.Attributes,
-			From: &fsm.Sender{Address: contact, Normal: contact}, MintedContact: fsm.ContactID(contact)})
+			From: &store.Sender{Address: contact, Normal: contact}, MintedContact: store.ContactID(contact)})
 	}}
 	if c.TakenMs != 0 {
-		t.actual.assignedMs, t.actual.agent = c.TakenMs, fsm.AgentID(c.Agent)
+		t.actual.assignedMs, t.actual.agent = c.TakenMs, store.AgentID(c.Agent)
 		t.actual.decisions = []decision{{atMs: c.TakenMs, agent: t.actual.agent}}
 	}
 	if c.ClosedMs != 0 {

@@ -1,40 +1,38 @@
 package simulate
 
-import (
-	"github.com/rondohq/rondo/fsm"
-)
+import "github.com/rondohq/rondo/fsm/store"
 
 // An outcome is what became of one conversation, in reality or in a run.
 type outcome struct {
 	arrivedMs  int64 // when it first needed a person; 0: never
 	assignedMs int64 // when it first got one; 0: never
 	closedMs   int64 // when it was first closed after its arrival
-	agent      fsm.AgentID
-	team       fsm.TeamID // of the first assignment, or else the latest
+	agent      store.AgentID
+	team       store.TeamID // of the first assignment, or else the latest
 	fellBack   bool
-	level      fsm.Event // ServiceLevelMet or ServiceLevelBreached, for its first reply
+	level      store.Event // ServiceLevelMet or ServiceLevelBreached, for its first reply
 	decisions  []decision
 }
 
 // A decision is an assignment or offer that the router made.
 type decision struct {
 	atMs  int64
-	agent fsm.AgentID
+	agent store.AgentID
 	offer bool
 }
 
 // note updates the outcome from one of the conversation's records in s.
-func (o *outcome) note(s *fsm.State, rec *fsm.Record) {
-	if rec.Event == fsm.ConversationOpened && o.arrivedMs == 0 {
+func (o *outcome) note(s *store.State, rec *store.Record) {
+	if rec.Event == store.ConversationOpened && o.arrivedMs == 0 {
 		o.arrivedMs = notYet
 	}
-	if o.arrivedMs == notYet && rec.HasRouting() && rec.Routing.Status == fsm.StatusOpen && rec.Routing.State != fsm.StateOutbound {
+	if o.arrivedMs == notYet && rec.HasRouting() && rec.Routing.Status == store.StatusOpen && rec.Routing.State != store.StateOutbound {
 		o.arrivedMs = rec.TimeMs
 	}
 	switch {
-	case rec.Event == fsm.ConversationIsClosed && o.closedMs == 0 && o.arrivedMs > 0:
+	case rec.Event == store.ConversationIsClosed && o.closedMs == 0 && o.arrivedMs > 0:
 		o.closedMs = rec.TimeMs
-	case o.level == fsm.EventNone && (rec.Event == fsm.ServiceLevelMet || rec.Event == fsm.ServiceLevelBreached):
+	case o.level == store.EventNone && (rec.Event == store.ServiceLevelMet || rec.Event == store.ServiceLevelBreached):
 		o.level = rec.Event
 	}
 	d := rec.Decision
@@ -42,13 +40,13 @@ func (o *outcome) note(s *fsm.State, rec *fsm.Record) {
 		return
 	}
 	if o.assignedMs == 0 && o.closedMs == 0 {
-		o.team, o.fellBack = s.Teams.IDOf(rec.Team), o.fellBack || d.FallbackStep != nil || d.Kind == fsm.DecidedFallback
+		o.team, o.fellBack = s.Teams.IDOf(rec.Team), o.fellBack || d.FallbackStep != nil || d.Kind == store.DecidedFallback
 		if d.Assignee != 0 && o.arrivedMs > 0 {
 			o.assignedMs, o.agent = rec.TimeMs, s.Agents.IDOf(d.Assignee)
 		}
 	}
 	switch {
-	case rec.Event == fsm.OfferMade:
+	case rec.Event == store.OfferMade:
 		o.decisions = append(o.decisions, decision{rec.TimeMs, s.Agents.IDOf(rec.Agent), true})
 	case d.Assignee != 0 && !replayedAsInput(d.Kind):
 		o.decisions = append(o.decisions, decision{rec.TimeMs, s.Agents.IDOf(d.Assignee), false})
@@ -60,9 +58,9 @@ const notYet = -1
 
 // replayedAsInput reports whether a person chose the assignee. A simulation copies such decisions, so
 // they do not count as reproduced.
-func replayedAsInput(kind fsm.DecisionKind) bool {
+func replayedAsInput(kind store.DecisionKind) bool {
 	switch kind {
-	case fsm.DecidedOffer, fsm.DecidedClaim, fsm.DecidedManual, fsm.DecidedTransfer, fsm.DecidedUndo:
+	case store.DecidedOffer, store.DecidedClaim, store.DecidedManual, store.DecidedTransfer, store.DecidedUndo:
 		return true
 	default:
 		return false

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // The model of people:
@@ -58,7 +59,7 @@ func habitsOf(h *History) habits {
 	for _, t := range h.tracks {
 		outcomes = append(outcomes, &t.actual)
 		for _, a := range t.answers {
-			if a.end == fsm.OfferEndAccepted {
+			if a.end == store.OfferEndAccepted {
 				accepts = append(accepts, a.delayMs)
 			}
 		}
@@ -89,16 +90,16 @@ func sortedKeys[K cmp.Ordered, V any](m map[K]V) []K { return slices.Sorted(maps
 // A cast matches a run's conversations to tracks. It goes by id, because handles shift with a draft.
 type cast struct {
 	all      []*player
-	byID     map[fsm.ConversationID]*player
-	leads    map[fsm.ContactID][]*player
-	byHandle map[fsm.ConversationHandle]*player
+	byID     map[store.ConversationID]*player
+	leads    map[store.ContactID][]*player
+	byHandle map[store.ConversationHandle]*player
 }
 
 // A player plays one track in one run.
 type player struct {
 	run     *run
 	track   *track
-	handle  fsm.ConversationHandle // 0: not opened yet
+	handle  store.ConversationHandle // 0: not opened yet
 	outcome outcome
 	steps   []step // those still to come
 	tenure  tenure
@@ -109,7 +110,7 @@ type player struct {
 }
 
 func newCast(r *run) cast {
-	c := cast{byID: map[fsm.ConversationID]*player{}, leads: map[fsm.ContactID][]*player{}, byHandle: map[fsm.ConversationHandle]*player{}}
+	c := cast{byID: map[store.ConversationID]*player{}, leads: map[store.ContactID][]*player{}, byHandle: map[store.ConversationHandle]*player{}}
 	handled := func(t *track) bool { return t.actual.assignedMs != 0 && t.actual.closedMs != 0 && len(t.steps) > 0 }
 	var spare *track
 	if i := slices.IndexFunc(r.history.tracks, handled); i >= 0 {
@@ -142,7 +143,7 @@ func newCast(r *run) cast {
 }
 
 // of returns the player of a record's conversation, or nil.
-func (c cast) of(s *fsm.State, rec *fsm.Record) *player {
+func (c cast) of(s *store.State, rec *store.Record) *player {
 	p, known := c.byHandle[rec.Conversation]
 	if known || rec.Previous != 0 {
 		return p
@@ -159,7 +160,7 @@ func (c cast) of(s *fsm.State, rec *fsm.Record) *player {
 }
 
 // begin schedules what keeps its time, once the conversation exists.
-func (p *player) begin(handle fsm.ConversationHandle) {
+func (p *player) begin(handle store.ConversationHandle) {
 	r := p.run
 	p.handle = handle
 	for _, s := range p.track.early {
@@ -191,10 +192,10 @@ func (p *player) begin(handle fsm.ConversationHandle) {
 	p.schedule()
 }
 
-func (p *player) observe(rec *fsm.Record) {
+func (p *player) observe(rec *store.Record) {
 	r := p.run
 	p.outcome.note(r.State, rec)
-	if rec.Event == fsm.OfferMade {
+	if rec.Event == store.OfferMade {
 		p.answerOffer(rec.Offer)
 	}
 	if rec.Decision == nil {
@@ -259,7 +260,7 @@ func (p *player) schedule() {
 
 func (p *player) closed() bool {
 	c, _ := p.run.State.Conversations.Get(p.handle)
-	return c.Status == fsm.StatusClosed
+	return c.Status == store.StatusClosed
 }
 
 // step performs the next step.
@@ -293,25 +294,25 @@ func (p *player) perform(s step) {
 
 // answerOffer responds to the conversation's nth offer as its nth real offer was answered. Further
 // offers are accepted after the usual time.
-func (p *player) answerOffer(handle fsm.OfferHandle) {
+func (p *player) answerOffer(handle store.OfferHandle) {
 	r := p.run
-	a := answer{delayMs: r.history.habits.acceptMs, end: fsm.OfferEndAccepted}
+	a := answer{delayMs: r.history.habits.acceptMs, end: store.OfferEndAccepted}
 	if p.offers < len(p.track.answers) {
 		a = p.track.answers[p.offers]
 	}
 	p.offers++
 	var response fsm.Command = fsm.AcceptOffer{Offer: handle}
 	switch a.end {
-	case fsm.OfferEndTimedOut:
+	case store.OfferEndTimedOut:
 		return
-	case fsm.OfferEndDeclined:
+	case store.OfferEndDeclined:
 		response = fsm.DeclineOffer{Offer: handle}
-	case fsm.OfferOpen, fsm.OfferEndWithdrawn:
+	case store.OfferOpen, store.OfferEndWithdrawn:
 		a.delayMs = max(a.delayMs+1, r.history.habits.acceptMs)
 	default:
 	}
 	r.At(r.NowMs+a.delayMs, a.order, func() {
-		if offer, ok := r.State.Offers.Get(handle); ok && offer.EndAt(r.NowMs) == fsm.OfferOpen {
+		if offer, ok := r.State.Offers.Get(handle); ok && offer.EndAt(r.NowMs) == store.OfferOpen {
 			r.apply(agentActor(r.State.Agents.IDOf(offer.Agent)), response)
 		}
 	})

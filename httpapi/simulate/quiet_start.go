@@ -5,15 +5,15 @@ import (
 	"math"
 	"slices"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // quietStart returns where to begin a replay that is measured from fromMs: the entry in the day before
 // with the least work in flight, because queues, offers and timers cannot be rebuilt exactly.
-func quietStart(s *fsm.State, fromMs int64, pace Pace) (fsm.RecordID, error) {
-	var scan fsm.RecordID
+func quietStart(s *store.State, fromMs int64, pace Pace) (store.RecordID, error) {
+	var scan store.RecordID
 	n := 0
-	for rec := range s.Records.Back(fsm.RecordID{}) {
+	for rec := range s.Records.Back(store.RecordID{}) {
 		if n++; n%recordsPerPace == 0 {
 			if err := pace(float64(s.NowMs-rec.TimeMs) / float64(s.NowMs-fromMs+2*dayMs)); err != nil {
 				return scan, err
@@ -24,7 +24,7 @@ func quietStart(s *fsm.State, fromMs int64, pace Pace) (fsm.RecordID, error) {
 		}
 	}
 	busy, least := inFlight{}, math.MaxInt
-	best, index := fsm.RecordID{Index: s.Index + 1}, uint64(0)
+	best, index := store.RecordID{Index: s.Index + 1}, uint64(0)
 	for rec := range s.Records.From(scan) {
 		if rec.ID.Index != index && rec.TimeMs >= fromMs-dayMs && len(busy) <= least {
 			best, least = rec.ID, len(busy)
@@ -46,12 +46,12 @@ func quietStart(s *fsm.State, fromMs int64, pace Pace) (fsm.RecordID, error) {
 type inFlight map[flight]bool
 
 type flight struct {
-	what   fsm.Event
+	what   store.Event
 	handle uint64
 }
 
-func (f inFlight) note(rec *fsm.Record) {
-	set := func(what fsm.Event, handle uint64, on bool) {
+func (f inFlight) note(rec *store.Record) {
+	set := func(what store.Event, handle uint64, on bool) {
 		if on {
 			f[flight{what, handle}] = true
 		} else {
@@ -60,20 +60,20 @@ func (f inFlight) note(rec *fsm.Record) {
 	}
 	c := uint64(rec.Conversation)
 	if rec.HasRouting() {
-		set(fsm.QueueWaiting, c, rec.Routing.State == fsm.StateWaiting || rec.Routing.State == fsm.StateOffered)
+		set(store.QueueWaiting, c, rec.Routing.State == store.StateWaiting || rec.Routing.State == store.StateOffered)
 	}
 	switch rec.Event {
-	case fsm.ConversationOpened, fsm.MessageReceived, fsm.ConversationReopened:
-		set(fsm.MessageSent, c, true)
-	case fsm.MessageSent, fsm.ConversationIsClosed:
-		set(fsm.MessageSent, c, false)
-	case fsm.RuleWaits, fsm.RuleRan:
-		set(fsm.RuleRan, uint64(rec.Run), rec.Event == fsm.RuleWaits)
-	case fsm.TurnRefunded:
-		set(fsm.TurnRefunded, uint64(rec.Agent), true)
+	case store.ConversationOpened, store.MessageReceived, store.ConversationReopened:
+		set(store.MessageSent, c, true)
+	case store.MessageSent, store.ConversationIsClosed:
+		set(store.MessageSent, c, false)
+	case store.RuleWaits, store.RuleRan:
+		set(store.RuleRan, uint64(rec.Run), rec.Event == store.RuleWaits)
+	case store.TurnRefunded:
+		set(store.TurnRefunded, uint64(rec.Agent), true)
 	default:
 	}
-	if d := rec.Decision; d != nil && slices.Contains(d.Notes, fsm.WentFirstRefunded) {
-		set(fsm.TurnRefunded, uint64(cmp.Or(d.Assignee, rec.Agent)), false)
+	if d := rec.Decision; d != nil && slices.Contains(d.Notes, store.WentFirstRefunded) {
+		set(store.TurnRefunded, uint64(cmp.Or(d.Assignee, rec.Agent)), false)
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/rotation"
 )
 
@@ -29,8 +30,8 @@ const recordsPerPace = 1024
 
 // A Source selects a period of a cluster's history.
 type Source struct {
-	State        *fsm.State // private to the caller, because it is cloned
-	Backup       *fsm.State // an older state of the same cluster to start from; nil: rebuild it
+	State        *store.State // private to the caller, because it is cloned
+	Backup       *store.State // an older state of the same cluster to start from; nil: rebuild it
 	FromMs, ToMs int64
 	// MaxRecords limits the events in the period; 0: no limit.
 	MaxRecords int
@@ -41,23 +42,23 @@ type Source struct {
 type reader struct {
 	*History
 
-	now      *fsm.State
+	now      *store.State
 	order    int // of the current record
-	open     map[fsm.ConversationHandle]*reading
-	contacts map[fsm.ContactHandle]bool // that the period mentions
-	asked    map[fsm.RunHandle]int64    // when a webhook was due
-	absences map[fsm.AgentHandle]int64  // when the agent's presence ends
-	group    []fsm.Record               // the records of one command or timer
+	open     map[store.ConversationHandle]*reading
+	contacts map[store.ContactHandle]bool // that the period mentions
+	asked    map[store.RunHandle]int64    // when a webhook was due
+	absences map[store.AgentHandle]int64  // when the agent's presence ends
+	group    []store.Record               // the records of one command or timer
 
-	effects map[fsm.RecordID]bool // written by a redistribution, in the name of its actor
+	effects map[store.RecordID]bool // written by a redistribution, in the name of its actor
 
 	standIns
 }
 
 // standIns is what a reader knows about deputies.
 type standIns struct {
-	presences map[fsm.AgentHandle]*fsm.PutPresence // each agent's latest in the period
-	deputies  map[fsm.AgentHandle]fsm.AgentHandle  // of the absences that began before the period
+	presences map[store.AgentHandle]*fsm.PutPresence  // each agent's latest in the period
+	deputies  map[store.AgentHandle]store.AgentHandle // of the absences that began before the period
 }
 
 // reading is a track that is being read.
@@ -77,9 +78,9 @@ func Recorded(src Source, pace Pace) (*History, error) {
 	if err != nil {
 		return nil, err
 	}
-	r := &reader{History: h, now: s, open: map[fsm.ConversationHandle]*reading{}, contacts: map[fsm.ContactHandle]bool{},
-		asked: map[fsm.RunHandle]int64{}, absences: map[fsm.AgentHandle]int64{},
-		standIns: standIns{map[fsm.AgentHandle]*fsm.PutPresence{}, map[fsm.AgentHandle]fsm.AgentHandle{}}, effects: map[fsm.RecordID]bool{}}
+	r := &reader{History: h, now: s, open: map[store.ConversationHandle]*reading{}, contacts: map[store.ContactHandle]bool{},
+		asked: map[store.RunHandle]int64{}, absences: map[store.AgentHandle]int64{},
+		standIns: standIns{map[store.AgentHandle]*fsm.PutPresence{}, map[store.AgentHandle]store.AgentHandle{}}, effects: map[store.RecordID]bool{}}
 	if err := r.read(first, src.MaxRecords, pace.Part(0.3, 0.8)); err != nil {
 		return nil, err
 	}
@@ -96,8 +97,8 @@ func Recorded(src Source, pace Pace) (*History, error) {
 }
 
 // begin returns the first record to replay, and narrows the period to the history that exists.
-func (h *History) begin(src Source, pace Pace) (first fsm.Record, err error) {
-	var from fsm.RecordID
+func (h *History) begin(src Source, pace Pace) (first store.Record, err error) {
+	var from store.RecordID
 	s := src.State
 	if b := src.Backup; b != nil {
 		switch {
@@ -108,7 +109,7 @@ func (h *History) begin(src Source, pace Pace) (first fsm.Record, err error) {
 		case s.Forgotten.Last.Index > b.Index:
 			return first, errorf("start", "too_little_history", "retention has deleted events that follow the older backup; start from a later backup")
 		}
-		h.origin, h.FromMs, from = StartBackup, max(h.FromMs, b.NowMs), fsm.RecordID{Index: b.Index + 1}
+		h.origin, h.FromMs, from = StartBackup, max(h.FromMs, b.NowMs), store.RecordID{Index: b.Index + 1}
 	} else if from, err = quietStart(s, h.FromMs, pace); err != nil {
 		return first, err
 	}
@@ -121,7 +122,7 @@ func (h *History) begin(src Source, pace Pace) (first fsm.Record, err error) {
 	return first, tooFew(0)
 }
 
-func (r *reader) read(first fsm.Record, limit int, pace Pace) error {
+func (r *reader) read(first store.Record, limit int, pace Pace) error {
 	n := 0
 	for rec := range r.now.Records.From(first.ID) {
 		if rec.TimeMs > r.ToMs {
@@ -166,7 +167,7 @@ func (r *reader) readGroup() {
 		switch {
 		case rec.Conversation != 0:
 			r.readConversation(rec)
-		case rec.Event == fsm.PresenceChanged:
+		case rec.Event == store.PresenceChanged:
 			r.readPresence(rec)
 		case r.effects[rec.ID]:
 		case fromOutside(rec) && !configured: // later changes in the group are consequences
@@ -179,11 +180,11 @@ func (r *reader) readGroup() {
 }
 
 // fromOutside reports whether a request wrote the record. What timers and rules do is output.
-func fromOutside(rec *fsm.Record) bool {
+func fromOutside(rec *store.Record) bool {
 	return rec.Actor != timer && !strings.HasPrefix(rec.Actor, "rule:")
 }
 
-func (r *reader) readConversation(rec *fsm.Record) {
+func (r *reader) readConversation(rec *store.Record) {
 	c := r.open[rec.Conversation]
 	if c == nil {
 		c = r.newTrack(rec)
@@ -199,7 +200,7 @@ func (r *reader) readConversation(rec *fsm.Record) {
 		}
 	}
 	switch end, ends := offerEnds[rec.Event]; {
-	case rec.Event == fsm.OfferMade:
+	case rec.Event == store.OfferMade:
 		c.offerMs = rec.TimeMs
 	case ends:
 		c.answers = append(c.answers, answer{rec.TimeMs - cmp.Or(c.offerMs, r.group[0].TimeMs), r.order, end})
@@ -212,17 +213,17 @@ func (r *reader) readConversation(rec *fsm.Record) {
 	c.actual.note(r.now, rec)
 }
 
-var offerEnds = map[fsm.Event]fsm.OfferEnd{
-	fsm.OfferAccepted: fsm.OfferEndAccepted, fsm.OfferDeclined: fsm.OfferEndDeclined,
-	fsm.OfferTimedOut: fsm.OfferEndTimedOut, fsm.OfferWithdrawn: fsm.OfferEndWithdrawn,
+var offerEnds = map[store.Event]store.OfferEnd{
+	store.OfferAccepted: store.OfferEndAccepted, store.OfferDeclined: store.OfferEndDeclined,
+	store.OfferTimedOut: store.OfferEndTimedOut, store.OfferWithdrawn: store.OfferEndWithdrawn,
 }
 
 // newTrack begins the track of a conversation at its first record in the period.
-func (r *reader) newTrack(rec *fsm.Record) *reading {
-	row, _ := fsm.EverConversation(r.now, rec.Conversation)
-	c := &reading{track: &track{id: row.ID, erased: fsm.IsErased(&r.now.Contacts, rec.Contact)}}
+func (r *reader) newTrack(rec *store.Record) *reading {
+	row, _ := store.EverConversation(r.now, rec.Conversation)
+	c := &reading{track: &track{id: row.ID, erased: store.IsErased(&r.now.Contacts, rec.Contact)}}
 	if c.id == "" {
-		c.id = fsm.ConversationID("deleted-" + rec.ID.String())
+		c.id = store.ConversationID("deleted-" + rec.ID.String())
 	}
 	r.open[rec.Conversation], r.tracks = c, append(r.tracks, c.track)
 	switch {
@@ -230,7 +231,7 @@ func (r *reader) newTrack(rec *fsm.Record) *reading {
 		c.tenure.holder = r.now.Agents.IDOf(holderAt(r.now, rec.Previous, rec, row))
 		c.tenure.restart(rec.TimeMs) // so that its next step keeps its time
 		c.tenure.count = carriedOver
-	case rec.Decision != nil && rec.Decision.Trigger == fsm.FormSubmitted: // playing the form opens it again
+	case rec.Decision != nil && rec.Decision.Trigger == store.FormSubmitted: // playing the form opens it again
 		c.leadOf, c.formSeq = r.now.Contacts.IDOf(rec.Contact), rec.Seq
 	case fromOutside(rec):
 		c.opening = &input{rec.TimeMs, r.order, openingOf(r.now, *rec, row, c.id)}
@@ -244,7 +245,7 @@ func (r *reader) newTrack(rec *fsm.Record) *reading {
 const carriedOver = 1 << 20
 
 // holderAt returns a conversation's assignee after the record at p. next is the record that follows.
-func holderAt(s *fsm.State, p fsm.Position, next *fsm.Record, row fsm.Conversation) fsm.AgentHandle {
+func holderAt(s *store.State, p store.Position, next *store.Record, row store.Conversation) store.AgentHandle {
 	for rec, ok := s.Records.At(p); ok; rec, ok = s.Records.At(rec.Previous) {
 		if rec.Decision != nil {
 			return rec.Decision.Assignee
@@ -258,7 +259,7 @@ func holderAt(s *fsm.State, p fsm.Position, next *fsm.Record, row fsm.Conversati
 
 // readPresence makes an input of a presence change. Heartbeats have no record, so a lease is played
 // as the changes that it caused.
-func (r *reader) readPresence(rec *fsm.Record) {
+func (r *reader) readPresence(rec *store.Record) {
 	agent, untilMs := r.now.Agents.IDOf(rec.Agent), r.absences[rec.Agent]
 	r.absences[rec.Agent] = rec.UntilMs
 	put := fsm.PutPresence{Agent: agent, Status: rec.Status.String(), Reason: rec.Reason, Until: timeText(rec.UntilMs)}
@@ -273,9 +274,9 @@ func (r *reader) readPresence(rec *fsm.Record) {
 }
 
 // readDeputy completes an absence with its deputy. Only the decisions that went to a deputy name them.
-func (r *reader) readDeputy(rec *fsm.Record) {
+func (r *reader) readDeputy(rec *store.Record) {
 	d := rec.Decision
-	if d.Kind != fsm.DecidedDeputy || len(d.Passed) == 0 {
+	if d.Kind != store.DecidedDeputy || len(d.Passed) == 0 {
 		return
 	}
 	absent := d.Passed[0].Agent
@@ -298,13 +299,13 @@ func (r *reader) readDeputy(rec *fsm.Record) {
 }
 
 // readWebhook keeps the results of rules' webhook steps, because a simulation never calls out.
-func (r *reader) readWebhook(rec *fsm.Record) {
+func (r *reader) readWebhook(rec *store.Record) {
 	switch rec.Event {
-	case fsm.WebhookDue:
+	case store.WebhookDue:
 		r.asked[rec.Run] = rec.TimeMs
-	case fsm.WebhookAnswered:
+	case store.WebhookAnswered:
 		a := webhookAnswer{delayMs: rec.TimeMs - cmp.Or(r.asked[rec.Run], rec.TimeMs), order: r.order, ok: rec.Outcome == "answered", silent: rec.Actor == timer}
-		if slices.ContainsFunc(r.group, func(other fsm.Record) bool { return other.Event == fsm.ContactChanged }) {
+		if slices.ContainsFunc(r.group, func(other store.Record) bool { return other.Event == store.ContactChanged }) {
 			a.fields = contactAt(r.now, rec.Contact, rec.Seq).Fields
 		}
 		call := webhookCall{r.now.Rules.IDOf(rec.Rule), r.now.Contacts.IDOf(rec.Contact)}
@@ -313,7 +314,7 @@ func (r *reader) readWebhook(rec *fsm.Record) {
 	}
 }
 
-func agentActor(id fsm.AgentID) string { return "agent:" + string(id) }
+func agentActor(id store.AgentID) string { return "agent:" + string(id) }
 
 // timeText formats a time for a command, or returns "" for 0.
 func timeText(ms int64) string {

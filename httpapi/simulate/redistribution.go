@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // choreGapMs is the longest pause between two steps of a redistribution. A leader continues one at once,
@@ -12,20 +13,20 @@ import (
 const choreGapMs = 10 * secondMs
 
 // removalOf returns the request that removed an agent.
-func removalOf(r *reader, rec *fsm.Record) fsm.Command {
-	if i := slices.IndexFunc(r.group, func(other fsm.Record) bool { return other.Event == fsm.AgentRedistributed }); i >= 0 {
+func removalOf(r *reader, rec *store.Record) fsm.Command {
+	if i := slices.IndexFunc(r.group, func(other store.Record) bool { return other.Event == store.AgentRedistributed }); i >= 0 {
 		c := redistributionOf(r, &r.group[i])
 		return fsm.DeleteAgent{ID: c.Agent, Conversations: c.Conversations, ToAgent: c.ToAgent, ToTeam: c.ToTeam}
 	}
-	return fsm.DeleteAgent{ID: r.now.Agents.IDOf(rec.Agent), Conversations: handedBack(r.now, rec, fsm.AgentRemoved)}
+	return fsm.DeleteAgent{ID: r.now.Agents.IDOf(rec.Agent), Conversations: handedBack(r.now, rec, store.AgentRemoved)}
 }
 
 // redistributionOf returns the request that passed on an agent's work. The record names only a team, so
 // the other options are inferred from the effects, which are marked so that they are not replayed as requests.
-func redistributionOf(r *reader, request *fsm.Record) fsm.RedistributeAgent {
+func redistributionOf(r *reader, request *store.Record) fsm.RedistributeAgent {
 	now, leaver, lastMs := r.now, request.Agent, request.TimeMs
 	c := fsm.RedistributeAgent{Agent: now.Agents.IDOf(leaver), ToTeam: now.Teams.IDOf(request.Team), Conversations: "keep"}
-	var successor fsm.AgentHandle
+	var successor store.AgentHandle
 	for rec := range now.Records.From(request.ID) {
 		if rec.TimeMs > lastMs+choreGapMs {
 			break
@@ -49,14 +50,14 @@ func redistributionOf(r *reader, request *fsm.Record) fsm.RedistributeAgent {
 }
 
 // ownersAround returns the owner of a contact or account before and after the record that changed it.
-func ownersAround(now *fsm.State, rec *fsm.Record) (was, is fsm.AgentHandle) {
+func ownersAround(now *store.State, rec *store.Record) (was, is store.AgentHandle) {
 	switch rec.Event {
-	case fsm.ContactChanged:
+	case store.ContactChanged:
 		return contactAt(now, rec.Contact, rec.Seq-1).Owner, contactAt(now, rec.Contact, rec.Seq).Owner
-	case fsm.AccountChanged:
-		ownerAt := func(seq uint64) fsm.AgentHandle {
-			r, _ := revisionAt(now, fsm.Subject{Noun: fsm.NounAccount, Handle: uint64(rec.Account)}, seq, true)
-			row, _ := fsm.RowOf[fsm.Account](r)
+	case store.AccountChanged:
+		ownerAt := func(seq uint64) store.AgentHandle {
+			r, _ := revisionAt(now, store.Subject{Noun: store.NounAccount, Handle: uint64(rec.Account)}, seq, true)
+			row, _ := store.RowOf[store.Account](r)
 			return row.Owner
 		}
 		return ownerAt(rec.Seq - 1), ownerAt(rec.Seq)
@@ -67,9 +68,9 @@ func ownersAround(now *fsm.State, rec *fsm.Record) (was, is fsm.AgentHandle) {
 
 // colleagueOf returns the longest-serving other agent. They stand in for the successor of an agent who
 // owned nothing, whom no record names.
-func colleagueOf(now *fsm.State, leaver fsm.AgentHandle) fsm.AgentHandle {
+func colleagueOf(now *store.State, leaver store.AgentHandle) store.AgentHandle {
 	for agent := range now.Agents.All() {
-		if agent.Handle != leaver && !agent.Removed && !agent.Pending && agent.Kind != fsm.Bot {
+		if agent.Handle != leaver && !agent.Removed && !agent.Pending && agent.Kind != store.Bot {
 			return agent.Handle
 		}
 	}

@@ -1,6 +1,6 @@
 package simulate
 
-import "github.com/rondohq/rondo/fsm"
+import "github.com/rondohq/rondo/fsm/store"
 
 // A Comparison is the result of a simulation: what happened, the unchanged simulation and the draft.
 type Comparison struct {
@@ -75,11 +75,11 @@ type Waits struct {
 
 // An AgentShare is the number of conversations that went to an agent first.
 type AgentShare struct {
-	Agent     fsm.AgentID `json:"agent"`     // The agent's id.
-	Name      string      `json:"name"`      // The agent's name.
-	Actual    int         `json:"actual"`    // In reality.
-	Unchanged int         `json:"unchanged"` // In the unchanged simulation.
-	Draft     int         `json:"draft"`     // With the draft.
+	Agent     store.AgentID `json:"agent"`     // The agent's id.
+	Name      string        `json:"name"`      // The agent's name.
+	Actual    int           `json:"actual"`    // In reality.
+	Unchanged int           `json:"unchanged"` // In the unchanged simulation.
+	Draft     int           `json:"draft"`     // With the draft.
 }
 
 // Differences are the conversations that the draft assigns to another agent or at another time than the
@@ -91,16 +91,16 @@ type Differences struct {
 
 // A Difference is one conversation that the draft treats differently.
 type Difference struct {
-	Conversation fsm.ConversationID `json:"conversation"` // The conversation's id.
-	Arrived      string             `json:"arrived"`      // When it arrived, in RFC 3339.
-	Unchanged    Fate               `json:"unchanged"`
-	Draft        Fate               `json:"draft"`
+	Conversation store.ConversationID `json:"conversation"` // The conversation's id.
+	Arrived      string               `json:"arrived"`      // When it arrived, in RFC 3339.
+	Unchanged    Fate                 `json:"unchanged"`
+	Draft        Fate                 `json:"draft"`
 }
 
 // A Fate is the first assignment of a conversation in a simulation.
 type Fate struct {
-	Agent       *fsm.AgentID `json:"agent"`        // The assignee's id; null if it was never assigned, or figures per agent are switched off.
-	WaitSeconds *int64       `json:"wait_seconds"` // The wait; null if it was never assigned.
+	Agent       *store.AgentID `json:"agent"`        // The assignee's id; null if it was never assigned, or figures per agent are switched off.
+	WaitSeconds *int64         `json:"wait_seconds"` // The wait; null if it was never assigned.
 }
 
 // An Assumption is something that the history does not settle.

@@ -7,15 +7,16 @@ import (
 	"slices"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/simulate/timeline"
 	"github.com/rondohq/rondo/rotation"
 )
 
 // isolate removes from a state what would delete history, deny requests or prepare calls to other
 // systems.
-func isolate(s *fsm.State) *fsm.State {
-	empty := fsm.NewState()
-	s.Settings.Access, s.Settings.Outgoing, s.Settings.Retention, s.Settings.History = false, fsm.Outgoing{}, fsm.Retention{}, fsm.HistoryRetention{}
+func isolate(s *store.State) *store.State {
+	empty := store.NewState()
+	s.Settings.Access, s.Settings.Outgoing, s.Settings.Retention, s.Settings.History = false, store.Outgoing{}, store.Retention{}, store.HistoryRetention{}
 	s.Keys, s.Webhooks, s.Deliveries, s.Links, s.Mirrors, s.Awaited = empty.Keys, empty.Webhooks, empty.Deliveries, empty.Links, empty.Mirrors, empty.Awaited
 	return s
 }
@@ -25,32 +26,32 @@ func isolate(s *fsm.State) *fsm.State {
 type rewinder struct {
 	*timeline.Timeline
 
-	now       *fsm.State
-	first     fsm.Record // the first record that has not happened yet
+	now       *store.State
+	first     store.Record // the first record that has not happened yet
 	translate Translate
-	deputies  map[fsm.AgentHandle]fsm.AgentHandle
-	queued    []fsm.Conversation
-	unclosed  []fsm.ConversationHandle
+	deputies  map[store.AgentHandle]store.AgentHandle
+	queued    []store.Conversation
+	unclosed  []store.ConversationHandle
 }
 
 // rewind returns the state before first. period lists what the replay refers to.
-func rewind(now *fsm.State, first fsm.Record, period *reader, translate Translate, pace Pace) (*fsm.State, error) {
-	s, empty := isolate(now.Clone()), fsm.NewState()
+func rewind(now *store.State, first store.Record, period *reader, translate Translate, pace Pace) (*store.State, error) {
+	s, empty := isolate(now.Clone()), store.NewState()
 	s.Members, s.Cursors, s.Credits, s.Queues, s.Offers, s.Runs = empty.Members, empty.Cursors, empty.Credits, empty.Queues, empty.Offers, empty.Runs
 	s.Contacts, s.Conversations, s.Tombstones, s.Rules, s.Accounts = empty.Contacts, empty.Conversations, empty.Tombstones, empty.Rules, empty.Accounts
 	s.Timers, s.Chores, s.Notifications, s.Followers, s.ReplyPaths = empty.Timers, empty.Chores, empty.Notifications, empty.Followers, empty.ReplyPaths
-	s.NowMs, s.Leaving = first.TimeMs-1, fsm.Leaving{}
+	s.NowMs, s.Leaving = first.TimeMs-1, store.Leaving{}
 	w := &rewinder{Timeline: &timeline.Timeline{State: s, NowMs: s.NowMs}, now: now, first: first, translate: translate, deputies: period.deputies}
-	var teams, rules []fsm.Revision
+	var teams, rules []store.Revision
 	for _, present := range resources(now) {
-		r, existed := revisionAt(now, fsm.Subject{Noun: present.Noun, Handle: present.Handle}, first.Seq-1, false)
+		r, existed := revisionAt(now, store.Subject{Noun: present.Noun, Handle: present.Handle}, first.Seq-1, false)
 		switch err := w.putResource(r, existed); {
 		case err != nil:
 			return nil, fmt.Errorf("rebuild the configuration: %w", err)
 		case !existed || resourceOf(r).removed:
-		case r.Noun == fsm.NounTeam:
+		case r.Noun == store.NounTeam:
 			teams = append(teams, r)
-		case r.Noun == fsm.NounRule:
+		case r.Noun == store.NounRule:
 			rules = append(rules, r)
 		}
 	}
@@ -63,21 +64,21 @@ func rewind(now *fsm.State, first fsm.Record, period *reader, translate Translat
 	if err := seatTeams(w, teams, pace.Part(0.5, 1)); err != nil {
 		return nil, err
 	}
-	slices.SortFunc(w.queued, func(a, b fsm.Conversation) int { return cmp.Compare(a.Assignment.QueueSeq, b.Assignment.QueueSeq) })
+	slices.SortFunc(w.queued, func(a, b store.Conversation) int { return cmp.Compare(a.Assignment.QueueSeq, b.Assignment.QueueSeq) })
 	for _, c := range w.queued {
 		w.Apply(system, fsm.RequeueConversation{Conversation: c.ID})
 	}
 	for _, r := range rules { // last, so that rebuilding triggers none
-		rule, _ := fsm.RowOf[fsm.Rule](r)
+		rule, _ := store.RowOf[store.Rule](r)
 		if s.Rules.Put(rule); rule.Live != nil && !hasEdition(s, rule) {
-			s.Editions.Put(fsm.Edition{Rule: rule.Handle, Edition: rule.Edition, Body: *rule.Live})
+			s.Editions.Put(store.Edition{Rule: rule.Handle, Edition: rule.Edition, Body: *rule.Live})
 		}
 	}
 	watchSilences(w)
 	return s, w.Err()
 }
 
-func hasEdition(s *fsm.State, rule fsm.Rule) bool {
+func hasEdition(s *store.State, rule store.Rule) bool {
 	for e := range s.Editions.All() {
 		if e.Rule == rule.Handle && e.Edition == rule.Edition {
 			return true
@@ -88,81 +89,81 @@ func hasEdition(s *fsm.State, rule fsm.Rule) bool {
 
 // putResource stores the row of a revision. A resource that did not exist yet is stored as removed, so
 // that it gets its real handle when it is created.
-func (w *rewinder) putResource(r fsm.Revision, existed bool) error {
+func (w *rewinder) putResource(r store.Revision, existed bool) error {
 	s := w.State
 	switch r.Noun {
-	case fsm.NounAgent:
-		return withRow(r, func(row fsm.Agent) {
+	case store.NounAgent:
+		return withRow(r, func(row store.Agent) {
 			row.Removed, row.Calendar = row.Removed || !existed, nil
 			s.Agents.Put(w.withPresence(row))
 		})
-	case fsm.NounGroup:
-		return withRow(r, func(row fsm.Group) {
+	case store.NounGroup:
+		return withRow(r, func(row store.Group) {
 			if !existed {
-				row = fsm.Group{Handle: row.Handle, ID: row.ID, Removed: true}
+				row = store.Group{Handle: row.Handle, ID: row.ID, Removed: true}
 			}
 			s.Groups.Put(row)
 		})
-	case fsm.NounTeam:
-		return withRow(r, func(row fsm.Team) {
+	case store.NounTeam:
+		return withRow(r, func(row store.Team) {
 			if !existed {
-				row = fsm.Team{Handle: row.Handle, ID: row.ID, Removed: true}
+				row = store.Team{Handle: row.Handle, ID: row.ID, Removed: true}
 			}
 			row.Members = 0
 			s.Teams.Put(row)
 		})
-	case fsm.NounInbox:
-		return withRow(r, func(row fsm.Inbox) {
+	case store.NounInbox:
+		return withRow(r, func(row store.Inbox) {
 			if !existed {
-				row = fsm.Inbox{Handle: row.Handle, ID: row.ID, Removed: true}
+				row = store.Inbox{Handle: row.Handle, ID: row.ID, Removed: true}
 			}
 			s.Inboxes.Put(row)
 		})
-	case fsm.NounAccount:
-		return withRow(r, func(row fsm.Account) {
+	case store.NounAccount:
+		return withRow(r, func(row store.Account) {
 			if !existed {
-				row = fsm.Account{Handle: row.Handle, ID: row.ID, Removed: true}
+				row = store.Account{Handle: row.Handle, ID: row.ID, Removed: true}
 			}
 			s.Accounts.Put(row)
 		})
-	case fsm.NounSchedule:
-		return withRow(r, func(row fsm.Schedule) { w.putSchedule(row, existed) })
+	case store.NounSchedule:
+		return withRow(r, func(row store.Schedule) { w.putSchedule(row, existed) })
 	default:
-		return withRow(r, func(row fsm.Rule) { s.Rules.Put(fsm.Rule{Handle: row.Handle, ID: row.ID, Removed: true}) })
+		return withRow(r, func(row store.Rule) { s.Rules.Put(store.Rule{Handle: row.Handle, ID: row.ID, Removed: true}) })
 	}
 }
 
-func withRow[R any](r fsm.Revision, use func(R)) error {
-	row, err := fsm.RowOf[R](r)
+func withRow[R any](r store.Revision, use func(R)) error {
+	row, err := store.RowOf[R](r)
 	if err == nil {
 		use(row)
 	}
 	return err
 }
 
-func (w *rewinder) putSchedule(row fsm.Schedule, existed bool) {
+func (w *rewinder) putSchedule(row store.Schedule, existed bool) {
 	if row.Removed || !existed {
-		w.State.Schedules.Put(fsm.Schedule{Handle: row.Handle, ID: row.ID, Removed: true})
+		w.State.Schedules.Put(store.Schedule{Handle: row.Handle, ID: row.ID, Removed: true})
 		return
 	}
 	today, _ := w.now.Schedules.Get(row.Handle)
-	row.Lived = slices.DeleteFunc(slices.Clone(today.Lived), func(f fsm.Flip) bool { return f.AtMs > w.NowMs })
+	row.Lived = slices.DeleteFunc(slices.Clone(today.Lived), func(f store.Flip) bool { return f.AtMs > w.NowMs })
 	// A transition that the first record reports was due a little before it.
 	row.Ahead = horizonAt(row.Zone, row.Hours, w.NowMs-secondMs)
 	w.State.Schedules.Put(row)
 	if len(row.Ahead.Flips) > 0 {
-		w.State.Timers.Put(fsm.Timer{DueMs: row.Ahead.Flips[0].AtMs, Kind: fsm.TimerSchedule, Ref: uint64(row.Handle)})
+		w.State.Timers.Put(store.Timer{DueMs: row.Ahead.Flips[0].AtMs, Kind: store.TimerSchedule, Ref: uint64(row.Handle)})
 	}
 }
 
 // withPresence adds an agent's presence to the row of a revision.
-func (w *rewinder) withPresence(row fsm.Agent) fsm.Agent {
+func (w *rewinder) withPresence(row store.Agent) store.Agent {
 	today, _ := w.now.Agents.Get(row.Handle)
-	p, found := fsm.Presence{}, false
+	p, found := store.Presence{}, false
 	if today.Presence.SinceMs < w.first.TimeMs { // retention may have deleted its record
-		p = fsm.Presence{Status: today.Presence.Status, SinceMs: today.Presence.SinceMs, Deputy: today.Presence.Deputy}
+		p = store.Presence{Status: today.Presence.Status, SinceMs: today.Presence.SinceMs, Deputy: today.Presence.Deputy}
 	}
-	for rec := range fsm.PresenceHistory(w.now, today, 0) {
+	for rec := range store.PresenceHistory(w.now, today, 0) {
 		if rec.ID.Compare(w.first.ID) >= 0 {
 			continue
 		}
@@ -178,7 +179,7 @@ func (w *rewinder) withPresence(row fsm.Agent) fsm.Agent {
 		row.LeftMs, row.Presence.Deputy = p.SinceMs, cmp.Or(p.Deputy, w.deputies[row.Handle])
 	}
 	if p.UntilMs != 0 && !row.Removed {
-		w.State.Timers.Put(fsm.Timer{DueMs: p.UntilMs, Kind: fsm.TimerUntil, Agent: row.Handle})
+		w.State.Timers.Put(store.Timer{DueMs: p.UntilMs, Kind: store.TimerUntil, Agent: row.Handle})
 	}
 	return row
 }
@@ -186,7 +187,7 @@ func (w *rewinder) withPresence(row fsm.Agent) fsm.Agent {
 // putConversations copies the conversations that were open, and the earlier ones of the period's
 // contacts, which decide who their last assignee is.
 func (w *rewinder) putConversations(period *reader, pace Pace) error {
-	wanted := map[fsm.ConversationHandle]bool{}
+	wanted := map[store.ConversationHandle]bool{}
 	for handle := range period.open {
 		wanted[handle] = true
 	}
@@ -200,7 +201,7 @@ func (w *rewinder) putConversations(period *reader, pace Pace) error {
 				return err
 			}
 		}
-		if c.Status != fsm.StatusClosed || c.ClosedMs >= w.first.TimeMs || period.contacts[c.Contact] {
+		if c.Status != store.StatusClosed || c.ClosedMs >= w.first.TimeMs || period.contacts[c.Contact] {
 			wanted[c.Handle] = true
 		}
 	}
@@ -219,35 +220,35 @@ func (w *rewinder) putConversations(period *reader, pace Pace) error {
 	return nil
 }
 
-func (w *rewinder) putConversation(c fsm.Conversation) {
+func (w *rewinder) putConversation(c store.Conversation) {
 	s, at := w.State, &c.Assignment
 	if _, copied := s.Contacts.Get(c.Contact); !copied {
 		s.Contacts.Put(contactAt(w.now, c.Contact, w.first.Seq-1))
 	}
-	c.Response, c.Talk.DueMs, c.Asked, c.Relaxed = fsm.Response{}, 0, nil, nil
+	c.Response, c.Talk.DueMs, c.Asked, c.Relaxed = store.Response{}, 0, nil, nil
 	if c.Escalated != nil {
 		c.Escalated = new(*c.Escalated)
 		c.Escalated.DueMs = 0 // seating the team sets the timer
 	}
-	if at.State == fsm.StateWaiting || at.State == fsm.StateOffered {
+	if at.State == store.StateWaiting || at.State == store.StateOffered {
 		w.queued = append(w.queued, c)
-		if inbox, _ := s.Inboxes.Get(c.Inbox); inbox.Team != at.Team || inbox.Mode != fsm.ModeRotation {
+		if inbox, _ := s.Inboxes.Get(c.Inbox); inbox.Team != at.Team || inbox.Mode != store.ModeRotation {
 			c.Home = at.Team
 		}
-		*at = fsm.Assignment{State: fsm.StateManual, Cause: fsm.CauseMode, SinceMs: at.SinceMs, Team: at.Team}
+		*at = store.Assignment{State: store.StateManual, Cause: store.CauseMode, SinceMs: at.SinceMs, Team: at.Team}
 	}
-	if c.Status == fsm.StatusSnoozed {
-		s.Timers.Put(fsm.Timer{DueMs: c.UntilMs, Kind: fsm.TimerWake, Ref: uint64(c.Handle)})
+	if c.Status == store.StatusSnoozed {
+		s.Timers.Put(store.Timer{DueMs: c.UntilMs, Kind: store.TimerWake, Ref: uint64(c.Handle)})
 	}
-	if s.Conversations.Put(c); c.Status == fsm.StatusOpen {
+	if s.Conversations.Put(c); c.Status == store.StatusOpen {
 		w.unclosed = append(w.unclosed, c.Handle)
 	}
 }
 
 // conversationBefore returns a conversation as it was before a record, or false if it did not exist.
-func conversationBefore(now *fsm.State, c fsm.Conversation, id fsm.RecordID) (fsm.Conversation, bool) {
-	var later *fsm.Record
-	var earlier []fsm.Record
+func conversationBefore(now *store.State, c store.Conversation, id store.RecordID) (store.Conversation, bool) {
+	var later *store.Record
+	var earlier []store.Record
 	for rec := range now.History(c) {
 		switch {
 		case rec.ID.Compare(id) >= 0:
@@ -262,9 +263,9 @@ func conversationBefore(now *fsm.State, c fsm.Conversation, id fsm.RecordID) (fs
 	if later == nil {
 		return c, true
 	}
-	c.Talk, c.Escalated, c.GaveUp, c.Willed, c.Decided, c.ClosedMs = fsm.Talk{}, nil, 0, fsm.Willed{}, 0, 0
-	c.Status, c.Home, c.Narrowed, c.MadeOwner = fsm.StatusOpen, 0, nil, false
-	c.Assignment = fsm.Assignment{State: fsm.StateAssigned, SinceMs: c.OpenedMs, Team: later.Team, Assignee: holderAt(now, 0, later, c)}
+	c.Talk, c.Escalated, c.GaveUp, c.Willed, c.Decided, c.ClosedMs = store.Talk{}, nil, 0, store.Willed{}, 0, 0
+	c.Status, c.Home, c.Narrowed, c.MadeOwner = store.StatusOpen, 0, nil, false
+	c.Assignment = store.Assignment{State: store.StateAssigned, SinceMs: c.OpenedMs, Team: later.Team, Assignee: holderAt(now, 0, later, c)}
 	for i, rec := range slices.Backward(earlier) {
 		replayOnto(&c, &rec)
 		if d := rec.Decision; d != nil {
@@ -276,17 +277,17 @@ func conversationBefore(now *fsm.State, c fsm.Conversation, id fsm.RecordID) (fs
 			}
 		}
 	}
-	if c.Assignment.State == fsm.StateAssigned && c.Assignment.Assignee == 0 {
-		c.Assignment.State = fsm.StateManual
+	if c.Assignment.State == store.StateAssigned && c.Assignment.Assignee == 0 {
+		c.Assignment.State = store.StateManual
 	}
 	return c, later.Previous != 0
 }
 
-func tagsBefore(tags []string, rec *fsm.Record) []string {
+func tagsBefore(tags []string, rec *store.Record) []string {
 	switch rec.Event {
-	case fsm.ConversationTagged:
+	case store.ConversationTagged:
 		return slices.DeleteFunc(slices.Clone(tags), func(tag string) bool { return slices.Contains(rec.Tags, tag) })
-	case fsm.ConversationUntagged:
+	case store.ConversationUntagged:
 		return slices.Compact(slices.Sorted(slices.Values(slices.Concat(tags, rec.Tags))))
 	default:
 		return tags
@@ -294,16 +295,16 @@ func tagsBefore(tags []string, rec *fsm.Record) []string {
 }
 
 // replayOnto updates a conversation's row from one of its records.
-func replayOnto(c *fsm.Conversation, rec *fsm.Record) {
+func replayOnto(c *store.Conversation, rec *store.Record) {
 	c.Contact, c.Inbox = rec.Contact, rec.Inbox
 	if d := rec.Decision; d != nil {
-		c.Assignment = fsm.Assignment{Cause: d.Cause, SinceMs: rec.TimeMs, Team: rec.Team, Assignee: d.Assignee,
-			Individual: d.Kind == fsm.DecidedClaim || d.Kind == fsm.DecidedManual}
-		if d.Rule != "" && (d.Turn || rec.Routing.State == fsm.StateWaiting || rec.Event == fsm.OfferMade) && !slices.Contains(d.Notes, fsm.RuleGaveNobody) {
-			c.Home, c.Narrowed = rec.Team, &fsm.Narrowing{Team: rec.Team, Requires: rec.Routing.Requires, Override: rec.Routing.Override}
+		c.Assignment = store.Assignment{Cause: d.Cause, SinceMs: rec.TimeMs, Team: rec.Team, Assignee: d.Assignee,
+			Individual: d.Kind == store.DecidedClaim || d.Kind == store.DecidedManual}
+		if d.Rule != "" && (d.Turn || rec.Routing.State == store.StateWaiting || rec.Event == store.OfferMade) && !slices.Contains(d.Notes, store.RuleGaveNobody) {
+			c.Home, c.Narrowed = rec.Team, &store.Narrowing{Team: rec.Team, Requires: rec.Routing.Requires, Override: rec.Routing.Override}
 		}
 	}
-	if rec.Event == fsm.ConversationTransferred || rec.Decision != nil && rec.Decision.Kind == fsm.DecidedTransfer {
+	if rec.Event == store.ConversationTransferred || rec.Decision != nil && rec.Decision.Kind == store.DecidedTransfer {
 		c.Home = rec.Team
 	}
 	if r := rec.Routing; rec.HasRouting() {
@@ -311,21 +312,21 @@ func replayOnto(c *fsm.Conversation, rec *fsm.Record) {
 	}
 	talk := &c.Talk
 	switch {
-	case rec.Event == fsm.ConversationIsClosed:
+	case rec.Event == store.ConversationIsClosed:
 		c.ClosedMs = rec.TimeMs
-	case rec.Event == fsm.ConversationSnoozed:
+	case rec.Event == store.ConversationSnoozed:
 		if c.UntilMs = rec.UntilMs; !fromOutside(rec) && talk.SinceMs == 0 && talk.OutboundMs != 0 {
 			talk.Asked = uint32((rec.TimeMs - talk.OutboundMs) / secondMs) // a customer_silent rule fires once per reply
 		}
-	case rec.Event == fsm.ConversationRead:
+	case rec.Event == store.ConversationRead:
 		talk.Unread = 0
 	case rec.Previous == 0 && c.KeepOpen:
 		talk.SinceMs = rec.TimeMs
 	case rec.Automatic || rec.MessageID == "":
-	case rec.Event == fsm.MessageSent:
+	case rec.Event == store.MessageSent:
 		talk.Asked = 0
 		talk.Unread, talk.SinceMs, talk.OutboundMs, talk.FirstReplyMs = 0, 0, rec.TimeMs, cmp.Or(talk.FirstReplyMs, rec.TimeMs)
-	case rec.Event == fsm.MessageReceived, rec.Event == fsm.ConversationOpened, rec.Event == fsm.ConversationReopened:
+	case rec.Event == store.MessageReceived, rec.Event == store.ConversationOpened, rec.Event == store.ConversationReopened:
 		talk.Asked = 0
 		talk.Unread, talk.SinceMs, talk.InboundMs = talk.Unread+1, cmp.Or(talk.SinceMs, rec.TimeMs), rec.TimeMs
 	}

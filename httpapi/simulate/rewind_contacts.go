@@ -1,8 +1,6 @@
 package simulate
 
-import (
-	"github.com/rondohq/rondo/fsm"
-)
+import "github.com/rondohq/rondo/fsm/store"
 
 // putContacts copies the period's contacts, and all that had an owner: those decide who owns an account,
 // and how a redistribution shares the others.
@@ -30,7 +28,7 @@ func putContacts(w *rewinder, period *reader, pace Pace) error {
 func watchSilences(w *rewinder) {
 	s, watched := w.State, false
 	for rule := range s.Rules.All() {
-		watched = watched || rule.Live != nil && (rule.Live.On.On == fsm.OnNoReply || rule.Live.On.On == fsm.OnCustomerSilent)
+		watched = watched || rule.Live != nil && (rule.Live.On.On == store.OnNoReply || rule.Live.On.On == store.OnCustomerSilent)
 	}
 	for _, handle := range w.unclosed {
 		c, _ := s.Conversations.Get(handle)
@@ -44,9 +42,9 @@ func watchSilences(w *rewinder) {
 		}
 		talk.Asked, talk.AskedBy, talk.DueMs = max(talk.Asked, uint32(max(w.NowMs-sinceMs, 0)/secondMs)), nil, w.NowMs
 		for schedule := range s.Schedules.FromID("") {
-			talk.AskedBy = append(talk.AskedBy, fsm.AskedBy{Clock: schedule.Handle, Seconds: talk.Asked})
+			talk.AskedBy = append(talk.AskedBy, store.AskedBy{Clock: schedule.Handle, Seconds: talk.Asked})
 		}
 		s.Conversations.Put(c)
-		s.Timers.Put(fsm.Timer{DueMs: w.NowMs, Kind: fsm.TimerNoReply, Ref: uint64(handle)})
+		s.Timers.Put(store.Timer{DueMs: w.NowMs, Kind: store.TimerNoReply, Ref: uint64(handle)})
 	}
 }

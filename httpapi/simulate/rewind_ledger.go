@@ -8,6 +8,7 @@ import (
 	"github.com/fxamacker/cbor/v2"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/rotation"
 )
 
@@ -15,9 +16,9 @@ import (
 // and quotas, totals, skips, credits and wrap-up.
 type ledger struct {
 	fromMs  int64 // the earliest time that a rate limit or total counts from
-	teams   map[fsm.TeamHandle]*teamLedger
+	teams   map[store.TeamHandle]*teamLedger
 	entries []entry // newest first
-	wrapUps map[fsm.AgentHandle]bool
+	wrapUps map[store.AgentHandle]bool
 	shares  map[seatKey]*share
 }
 
@@ -26,47 +27,47 @@ type entry struct {
 	seatKey
 
 	timeMs, chargedMs int64
-	event             fsm.Event
+	event             store.Event
 	turns             uint8
-	credit            *fsm.Credit // that the record granted
+	credit            *store.Credit // that the record granted
 
 	taken
 }
 
 // taken is what an assignment or an offer used up.
 type taken struct {
-	passed           []fsm.PassedOver // and those known to have been ineligible
-	turn             bool             // the rotation chose the agent
-	first            fsm.Note         // why the agent went first, if they did
-	charged, counted bool             // towards the rate limit, and the total
+	passed           []store.PassedOver // and those known to have been ineligible
+	turn             bool               // the rotation chose the agent
+	first            store.Note         // why the agent went first, if they did
+	charged, counted bool               // towards the rate limit, and the total
 }
 
 type teamLedger struct {
-	fsm.Team
+	store.Team
 
-	rateFromMs, totalFromMs int64             // after the start if the team keeps no such count
-	highest                 uint32            // level
-	skippers                []fsm.AgentHandle // the members who have had a skip
+	rateFromMs, totalFromMs int64               // after the start if the team keeps no such count
+	highest                 uint32              // level
+	skippers                []store.AgentHandle // the members who have had a skip
 }
 
 type share struct {
 	givenMs []int64
-	total   fsm.Total
+	total   store.Total
 	skips   uint32
-	credits []fsm.Credit // unspent, oldest first
+	credits []store.Credit // unspent, oldest first
 }
 
 func newLedger(w *rewinder) *ledger {
-	l := &ledger{fromMs: w.NowMs, teams: map[fsm.TeamHandle]*teamLedger{}, wrapUps: map[fsm.AgentHandle]bool{}, shares: map[seatKey]*share{}}
+	l := &ledger{fromMs: w.NowMs, teams: map[store.TeamHandle]*teamLedger{}, wrapUps: map[store.AgentHandle]bool{}, shares: map[seatKey]*share{}}
 	for team := range w.State.Teams.FromID("") {
 		t := &teamLedger{Team: team, rateFromMs: w.NowMs + 2, totalFromMs: w.NowMs + 2}
-		if limits := func(row fsm.Team) bool { return row.Rate.Limits() }; limits(team) {
+		if limits := func(row store.Team) bool { return row.Rate.Limits() }; limits(team) {
 			if t.rateFromMs = w.NowMs - team.Rate.WindowMs + 1; team.Rate.Period != 0 {
 				t.rateFromMs, _ = team.Zone.Span(team.Rate.Period, w.NowMs)
 			}
 			t.rateFromMs = trueSince(w, team, t.rateFromMs, limits)
 		}
-		if evens := func(row fsm.Team) bool { return row.Rotation.Strategy == fsm.FewestGiven }; evens(team) {
+		if evens := func(row store.Team) bool { return row.Rotation.Strategy == store.FewestGiven }; evens(team) {
 			t.totalFromMs, _ = team.Zone.Span(team.Rotation.Totals.Period(), w.NowMs)
 			t.totalFromMs = trueSince(w, team, t.totalFromMs, evens)
 		}
@@ -76,10 +77,10 @@ func newLedger(w *rewinder) *ledger {
 }
 
 // trueSince returns since when a condition has held for a team's configuration, but not before fromMs.
-func trueSince(w *rewinder, team fsm.Team, fromMs int64, holds func(fsm.Team) bool) int64 {
-	thing, sinceMs := fsm.Subject{Noun: fsm.NounTeam, Handle: uint64(team.Handle)}, w.NowMs
+func trueSince(w *rewinder, team store.Team, fromMs int64, holds func(store.Team) bool) int64 {
+	thing, sinceMs := store.Subject{Noun: store.NounTeam, Handle: uint64(team.Handle)}, w.NowMs
 	for r, ok := w.now.Revisions.InForce(thing, w.first.Seq-1); ok && sinceMs > fromMs; r, ok = w.now.Revisions.InForce(thing, r.Revision-1) {
-		if row, err := fsm.RowOf[fsm.Team](r); err == nil && !holds(row) {
+		if row, err := store.RowOf[store.Team](r); err == nil && !holds(row) {
 			return sinceMs
 		}
 		sinceMs = r.TimeMs
@@ -89,37 +90,37 @@ func trueSince(w *rewinder, team fsm.Team, fromMs int64, holds func(fsm.Team) bo
 
 // collect takes the records before the start, newest first. It keeps only what settle needs, because a
 // quota can reach back a month.
-func (l *ledger) collect(w *rewinder, rec *fsm.Record) {
+func (l *ledger) collect(w *rewinder, rec *store.Record) {
 	t, d := l.teams[rec.Team], rec.Decision
 	switch rec.Event {
-	case fsm.WrapUpStarted, fsm.WrapUpEnded:
+	case store.WrapUpStarted, store.WrapUpEnded:
 		if agent, _ := w.State.Agents.Get(rec.Agent); !l.wrapUps[rec.Agent] && rec.UntilMs > w.NowMs {
 			agent.WrapUpMs = rec.UntilMs
 			w.State.Agents.Put(agent)
-			w.State.Timers.Put(fsm.Timer{DueMs: rec.UntilMs, Kind: fsm.TimerWrapUp, Agent: rec.Agent})
+			w.State.Timers.Put(store.Timer{DueMs: rec.UntilMs, Kind: store.TimerWrapUp, Agent: rec.Agent})
 		}
 		l.wrapUps[rec.Agent] = true
-	case fsm.SkipPlanned, fsm.SkipCancelled, fsm.TurnsCredited, fsm.CreditCancelled, fsm.TurnRefunded:
+	case store.SkipPlanned, store.SkipCancelled, store.TurnsCredited, store.CreditCancelled, store.TurnRefunded:
 		if t != nil {
 			l.entries = append(l.entries, entry{seatKey: seatKey{rec.Team, rec.Agent}, timeMs: rec.TimeMs, chargedMs: rec.Routing.ChargedMs,
 				event: rec.Event, turns: rec.Turns, credit: creditOf(t.Team, rec)})
 		}
 	default:
-		if d != nil && t != nil && (d.Assignee != 0 || rec.Event == fsm.OfferMade) {
+		if d != nil && t != nil && (d.Assignee != 0 || rec.Event == store.OfferMade) {
 			l.entries = append(l.entries, entryOf(t.Rotation.Totals, rec))
 		}
 	}
 }
 
 // creditOf returns the credit that a record granted, or nil.
-func creditOf(team fsm.Team, rec *fsm.Record) *fsm.Credit {
-	c := fsm.Credit{Team: rec.Team, Agent: rec.Agent, Seq: rec.Seq}
+func creditOf(team store.Team, rec *store.Record) *store.Credit {
+	c := store.Credit{Team: rec.Team, Agent: rec.Agent, Seq: rec.Seq}
 	switch rec.Event {
-	case fsm.TurnsCredited:
+	case store.TurnsCredited:
 		c.Granted, c.ExpiresMs = uint32(rec.Turns), rec.TimeMs+fsm.GrantLifeMs
-	case fsm.TurnRefunded:
+	case store.TurnRefunded:
 		c.Decision, c.Restriction, c.ExpiresMs = rec.Refunds, rec.Routing.Refunded, cmp.Or(rec.UntilMs, rec.TimeMs+fsm.CreditLifeMs)
-		if team.Rotation.Per == fsm.PerInbox {
+		if team.Rotation.Per == store.PerInbox {
 			c.Inbox = cmp.Or(rec.Routing.Desk, rec.Inbox)
 		}
 	default:
@@ -129,18 +130,18 @@ func creditOf(team fsm.Team, rec *fsm.Record) *fsm.Credit {
 }
 
 // entryOf returns the entry for an assignment or an offer.
-func entryOf(totals fsm.Totals, rec *fsm.Record) entry {
+func entryOf(totals store.Totals, rec *store.Record) entry {
 	d := rec.Decision
 	e := entry{seatKey: seatKey{rec.Team, cmp.Or(d.Assignee, rec.Agent)}, timeMs: rec.TimeMs}
-	if e.turn = rec.Event == fsm.OfferMade || d.Turn && d.Kind != fsm.DecidedOffer; e.turn {
+	if e.turn = rec.Event == store.OfferMade || d.Turn && d.Kind != store.DecidedOffer; e.turn {
 		e.passed = slices.Clip(d.Passed)
 		for _, agent := range append(slices.Clip(rec.Routing.Paused), d.Before) {
 			if agent != 0 {
-				e.passed = append(e.passed, fsm.PassedOver{Agent: agent, Verdict: rotation.Excluded})
+				e.passed = append(e.passed, store.PassedOver{Agent: agent, Verdict: rotation.Excluded})
 			}
 		}
 	}
-	for _, note := range []fsm.Note{fsm.WentFirstRefunded, fsm.WentFirstCredited, fsm.WentFirstReturned} {
+	for _, note := range []store.Note{store.WentFirstRefunded, store.WentFirstCredited, store.WentFirstReturned} {
 		if slices.Contains(d.Notes, note) {
 			e.first = note
 		}
@@ -163,25 +164,25 @@ func (l *ledger) of(seat seatKey) *share {
 func (l *ledger) settle() {
 	for _, e := range slices.Backward(l.entries) {
 		m := l.of(e.seatKey)
-		m.credits = slices.DeleteFunc(m.credits, func(c fsm.Credit) bool {
-			return c.ExpiresMs < e.timeMs || e.event == fsm.CreditCancelled && c.Granted > 0
+		m.credits = slices.DeleteFunc(m.credits, func(c store.Credit) bool {
+			return c.ExpiresMs < e.timeMs || e.event == store.CreditCancelled && c.Granted > 0
 		})
 		if e.credit != nil {
 			m.credits = append(m.credits, *e.credit)
 		}
 		switch e.event {
-		case fsm.SkipPlanned:
+		case store.SkipPlanned:
 			m.skips = min(max(m.skips+uint32(e.turns), 1), fsm.MaxPendingTurns)
 			if t := l.teams[e.team]; !slices.Contains(t.skippers, e.agent) {
 				t.skippers = append(t.skippers, e.agent)
 			}
-		case fsm.SkipCancelled:
+		case store.SkipCancelled:
 			m.skips = 0
-		case fsm.TurnRefunded:
+		case store.TurnRefunded:
 			if i := slices.Index(m.givenMs, e.chargedMs); i >= 0 {
 				m.givenMs = slices.Delete(m.givenMs, i, i+1)
 			}
-		case fsm.EventNone:
+		case store.EventNone:
 			l.settleDecision(e, m)
 		default:
 		}
@@ -246,9 +247,9 @@ func (t *teamLedger) raise(m *share, atMs int64) {
 }
 
 // spend uses one turn of the oldest credit of the kind that a note names.
-func (m *share) spend(first fsm.Note) {
-	m.spendAt(slices.IndexFunc(m.credits, func(c fsm.Credit) bool {
-		return first == fsm.WentFirstCredited && c.Granted > 0 || first == fsm.WentFirstRefunded && c.Granted == 0
+func (m *share) spend(first store.Note) {
+	m.spendAt(slices.IndexFunc(m.credits, func(c store.Credit) bool {
+		return first == store.WentFirstCredited && c.Granted > 0 || first == store.WentFirstRefunded && c.Granted == 0
 	}))
 }
 
@@ -263,7 +264,7 @@ func (m *share) spendAt(i int) {
 }
 
 // restoreLimits gives a member what their verdict depends on.
-func (l *ledger) restoreLimits(m *fsm.Member) {
+func (l *ledger) restoreLimits(m *store.Member) {
 	past := l.of(seatKey{m.Team, m.Agent})
 	var given []byte
 	for _, ms := range past.givenMs {
@@ -273,7 +274,7 @@ func (l *ledger) restoreLimits(m *fsm.Member) {
 }
 
 // restoreShares gives a team's members their totals and credits.
-func (l *ledger) restoreShares(w *rewinder, team fsm.Team) {
+func (l *ledger) restoreShares(w *rewinder, team store.Team) {
 	s := w.State
 	for _, m := range s.MembersOf(team.Handle) {
 		past := l.of(seatKey{m.Team, m.Agent})
@@ -284,7 +285,7 @@ func (l *ledger) restoreShares(w *rewinder, team fsm.Team) {
 		for _, c := range past.credits {
 			if c.ExpiresMs > w.NowMs {
 				s.Credits.Put(c)
-				s.Timers.Put(fsm.Timer{DueMs: c.ExpiresMs, Kind: fsm.TimerCredit, Team: c.Team, Agent: c.Agent, Ref: c.Seq})
+				s.Timers.Put(store.Timer{DueMs: c.ExpiresMs, Kind: store.TimerCredit, Team: c.Team, Agent: c.Agent, Ref: c.Seq})
 			}
 		}
 	}

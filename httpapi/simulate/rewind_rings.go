@@ -7,7 +7,7 @@ import (
 
 	"github.com/fxamacker/cbor/v2"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/rotation"
 )
 
@@ -15,25 +15,25 @@ import (
 const lookBack = 200_000
 
 type ringKey struct {
-	team        fsm.TeamHandle
-	inbox       fsm.InboxHandle
+	team        store.TeamHandle
+	inbox       store.InboxHandle
 	restriction string
 }
 
 type seatKey struct {
-	team  fsm.TeamHandle
-	agent fsm.AgentHandle
+	team  store.TeamHandle
+	agent store.AgentHandle
 }
 
 // pastTurns is what the records before the start say about the rotations.
 type pastTurns struct {
-	cursors  map[ringKey]fsm.Cursor
-	lastTurn map[seatKey]fsm.Record
+	cursors  map[ringKey]store.Cursor
+	lastTurn map[seatKey]store.Record
 	ledger   *ledger
 }
 
 // seatTeams gives the teams their members and the state of their rotations.
-func seatTeams(w *rewinder, teams []fsm.Revision, pace Pace) error {
+func seatTeams(w *rewinder, teams []store.Revision, pace Pace) error {
 	past, err := turnsBefore(w, pace)
 	if err != nil {
 		return err
@@ -43,7 +43,7 @@ func seatTeams(w *rewinder, teams []fsm.Revision, pace Pace) error {
 		if err != nil {
 			return fmt.Errorf("rebuild a team: %w", err)
 		}
-		handle := fsm.TeamHandle(r.Handle)
+		handle := store.TeamHandle(r.Handle)
 		// Creating a team seats its members, judges each of them and sets the timers of escalations.
 		create := func() {
 			team, _ := w.State.Teams.Get(handle)
@@ -62,20 +62,20 @@ func seatTeams(w *rewinder, teams []fsm.Revision, pace Pace) error {
 }
 
 // ringOf returns the ring in which a record took a regular turn.
-func ringOf(s *fsm.State, rec *fsm.Record) (ringKey, bool) {
+func ringOf(s *store.State, rec *store.Record) (ringKey, bool) {
 	d := rec.Decision
-	if d == nil || rec.Event != fsm.OfferMade && (!d.Turn || d.Kind == fsm.DecidedOffer) || d.WentFirst() {
+	if d == nil || rec.Event != store.OfferMade && (!d.Turn || d.Kind == store.DecidedOffer) || d.WentFirst() {
 		return ringKey{}, false
 	}
 	key := ringKey{team: rec.Team, restriction: d.Restriction}
-	if team, _ := s.Teams.Get(rec.Team); team.Rotation.Per == fsm.PerInbox {
+	if team, _ := s.Teams.Get(rec.Team); team.Rotation.Per == store.PerInbox {
 		key.inbox = cmp.Or(rec.Routing.Desk, rec.Inbox)
 	}
 	return key, true
 }
 
 func turnsBefore(w *rewinder, pace Pace) (pastTurns, error) {
-	past := pastTurns{map[ringKey]fsm.Cursor{}, map[seatKey]fsm.Record{}, newLedger(w)}
+	past := pastTurns{map[ringKey]store.Cursor{}, map[seatKey]store.Record{}, newLedger(w)}
 	n := 0
 	for rec := range w.now.Records.Back(w.first.ID) {
 		if n++; n > lookBack && rec.TimeMs < past.ledger.fromMs {
@@ -93,8 +93,8 @@ func turnsBefore(w *rewinder, pace Pace) (pastTurns, error) {
 		}
 		seat := seatKey{rec.Team, cmp.Or(d.Assignee, rec.Agent)}
 		if ring, turn := ringOf(w.State, &rec); turn {
-			if _, known := past.cursors[ring]; !known && !slices.Contains(d.Notes, fsm.SharedRing) {
-				past.cursors[ring] = fsm.Cursor{Team: ring.team, Inbox: ring.inbox, Restriction: ring.restriction, Agent: d.CursorAfter, UsedSeq: rec.Seq}
+			if _, known := past.cursors[ring]; !known && !slices.Contains(d.Notes, store.SharedRing) {
+				past.cursors[ring] = store.Cursor{Team: ring.team, Inbox: ring.inbox, Restriction: ring.restriction, Agent: d.CursorAfter, UsedSeq: rec.Seq}
 			}
 			if _, known := past.lastTurn[seat]; !known {
 				past.lastTurn[seat] = rec
@@ -105,21 +105,21 @@ func turnsBefore(w *rewinder, pace Pace) (pastTurns, error) {
 	return past, nil
 }
 
-func (p pastTurns) restoreMembers(w *rewinder, team fsm.Team, r fsm.Revision) {
+func (p pastTurns) restoreMembers(w *rewinder, team store.Team, r store.Revision) {
 	members := w.State.MembersOf(team.Handle)
 	today, _ := w.now.Teams.Get(team.Handle)
 	var ranks []cbor.ByteString
 	for _, m := range members {
 		ranks = append(ranks, m.Rank)
 	}
-	waited := func(m fsm.Member) (seq uint64, place int) {
+	waited := func(m store.Member) (seq uint64, place int) {
 		if turn := p.lastTurn[seatKey{m.Team, m.Agent}]; turn.Seq > r.Revision {
 			return turn.Seq, int(turn.ID.N)
 		}
 		return 0, slices.Index(r.RingOrder(), m.Agent)
 	}
-	if team.Rotation.Order == fsm.OrderLeastRecent {
-		slices.SortStableFunc(members, func(a, b fsm.Member) int {
+	if team.Rotation.Order == store.OrderLeastRecent {
+		slices.SortStableFunc(members, func(a, b store.Member) int {
 			seqA, placeA := waited(a)
 			seqB, placeB := waited(b)
 			return cmp.Or(cmp.Compare(seqA, seqB), cmp.Compare(placeA, placeB))
@@ -131,7 +131,7 @@ func (p pastTurns) restoreMembers(w *rewinder, team fsm.Team, r fsm.Revision) {
 		p.ledger.restoreLimits(&m)
 		m.CouldBefore = m.CouldBefore || !m.LastTurn.IsZero()
 		if still, ok := w.now.Members.Of(m.Team, m.Agent); ok && still.JoinedMs <= w.NowMs {
-			if m.JoinedMs = still.JoinedMs; team.Rotation.Order == fsm.OrderName && today.Rotation.Order == fsm.OrderName {
+			if m.JoinedMs = still.JoinedMs; team.Rotation.Order == store.OrderName && today.Rotation.Order == store.OrderName {
 				m.Rank = still.Rank // a rename does not move a member
 			}
 		}
@@ -139,7 +139,7 @@ func (p pastTurns) restoreMembers(w *rewinder, team fsm.Team, r fsm.Revision) {
 	}
 }
 
-func (p pastTurns) restoreCursors(w *rewinder, team fsm.Team) {
+func (p pastTurns) restoreCursors(w *rewinder, team store.Team) {
 	restricted := false
 	for today := range w.now.Cursors.OfTeam(team.Handle) {
 		if today.UsedSeq < w.first.Seq { // it has not moved since, perhaps for longer than the history
@@ -154,10 +154,10 @@ func (p pastTurns) restoreCursors(w *rewinder, team fsm.Team) {
 		switch agent, _ := w.State.Agents.Get(cursor.Agent); {
 		case seated:
 			cursor.Rank = m.Rank
-		case team.Rotation.Order == fsm.OrderName:
+		case team.Rotation.Order == store.OrderName:
 			cursor.Rank = agent.SortKey
 		}
-		if team.Rotation.Strategy == fsm.Weighted && cursor.Slot == (rotation.Slot{}) && m.Weight > 1 {
+		if team.Rotation.Strategy == store.Weighted && cursor.Slot == (rotation.Slot{}) && m.Weight > 1 {
 			cursor.Slot = inferSlot(w, ring, cursor, uint32(m.Weight))
 		}
 		w.State.Cursors.Put(cursor)
@@ -176,9 +176,9 @@ const sharedRing = "*"
 
 // inferSlot finds which of the agent's turns in a weighted lap was the last. No record says so, but
 // only one of them leads to the turns that followed.
-func inferSlot(w *rewinder, ring ringKey, cursor fsm.Cursor, weight uint32) (best rotation.Slot) {
+func inferSlot(w *rewinder, ring ringKey, cursor store.Cursor, weight uint32) (best rotation.Slot) {
 	const compared = 64
-	var next []*fsm.Decision
+	var next []*store.Decision
 	n := 0
 	for rec := range w.now.Records.From(w.first.ID) {
 		if key, turn := ringOf(w.State, &rec); turn && key == ring {
@@ -196,7 +196,7 @@ func inferSlot(w *rewinder, ring ringKey, cursor fsm.Cursor, weight uint32) (bes
 			if turn.Next.Agent != uint32(d.CursorAfter) {
 				break
 			}
-			if same += 2; slices.EqualFunc(turn.Passed, d.Passed, func(a rotation.Seat, b fsm.PassedOver) bool { return a.Agent == uint32(b.Agent) }) {
+			if same += 2; slices.EqualFunc(turn.Passed, d.Passed, func(a rotation.Seat, b store.PassedOver) bool { return a.Agent == uint32(b.Agent) }) {
 				same++
 			}
 			at, slot = turn.Next, turn.Slot
@@ -209,7 +209,7 @@ func inferSlot(w *rewinder, ring ringKey, cursor fsm.Cursor, weight uint32) (bes
 }
 
 // judged makes all seats eligible, except those that a decision skipped.
-func judged(seats rotation.Seats, d *fsm.Decision) rotation.Seats {
+func judged(seats rotation.Seats, d *store.Decision) rotation.Seats {
 	for i := range seats {
 		seats[i].Verdict = rotation.Eligible
 		for _, passed := range d.Passed {

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/simulate/timeline"
 	"github.com/rondohq/rondo/rotation"
 )
@@ -18,7 +19,7 @@ type run struct {
 	model       Model
 	draft       *Draft // nil until it applies
 	translate   Translate
-	rescheduled map[fsm.AgentID]bool // agents whose shifts the draft changes
+	rescheduled map[store.AgentID]bool // agents whose shifts the draft changes
 	cast        cast
 	calls       map[webhookCall]int // answers used
 	counts      counts
@@ -83,7 +84,7 @@ func (r *run) apply(actor string, c fsm.Command) {
 // attempt applies a command that a draft may have made pointless, and reports whether it succeeded.
 func (r *run) attempt(actor string, c fsm.Command) bool {
 	if id, isAgent := strings.CutPrefix(actor, "agent:"); isAgent {
-		if _, exists := r.State.Agents.ByID(fsm.AgentID(id)); !exists {
+		if _, exists := r.State.Agents.ByID(store.AgentID(id)); !exists {
 			actor = system
 		}
 	}
@@ -107,11 +108,11 @@ func (r *run) setPresence(put fsm.PutPresence, derived bool) {
 }
 
 // observe lets the simulated people react to a record.
-func (r *run) observe(rec *fsm.Record) {
+func (r *run) observe(rec *store.Record) {
 	switch {
-	case rec.Event == fsm.WebhookDue:
+	case rec.Event == store.WebhookDue:
 		answerWebhook(r, rec)
-	case rec.Event == fsm.PresenceChanged && r.draft != nil:
+	case rec.Event == store.PresenceChanged && r.draft != nil:
 		imitate(r, r.State.Agents.IDOf(rec.Agent), rec.Status)
 	case rec.Conversation != 0:
 		if p := r.cast.of(r.State, rec); p != nil {
@@ -121,7 +122,7 @@ func (r *run) observe(rec *fsm.Record) {
 }
 
 // imitate gives a presence to the new agents who work like model.
-func imitate(r *run, model fsm.AgentID, status rotation.Status) {
+func imitate(r *run, model store.AgentID, status rotation.Status) {
 	for _, id := range sortedKeys(r.draft.Like) {
 		if r.draft.Like[id] == model && id != model {
 			r.At(r.NowMs, 0, func() { r.attempt(system, fsm.PutPresence{Agent: id, Status: status.String()}) })
@@ -131,7 +132,7 @@ func imitate(r *run, model fsm.AgentID, status rotation.Status) {
 
 // answerWebhook gives a rule's webhook step the response that it really got. Without one, the step
 // times out.
-func answerWebhook(r *run, rec *fsm.Record) {
+func answerWebhook(r *run, rec *store.Record) {
 	call := webhookCall{r.State.Rules.IDOf(rec.Rule), r.State.Contacts.IDOf(rec.Contact)}
 	recorded, handle := r.history.calls[call], rec.Run
 	if len(recorded) == 0 {
@@ -151,7 +152,7 @@ func answerWebhook(r *run, rec *fsm.Record) {
 			if due.Run == handle {
 				response := fsm.AnswerRun{WebhookTry: due.WebhookTry, OK: a.ok}
 				if !a.ok {
-					response.Failure = fsm.WebhookConnection
+					response.Failure = store.WebhookConnection
 				}
 				r.attempt(system, response)
 				return

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 const salesTeam = `{"id":"sales","name":"Sales","members":[{"agent":"ida"},{"agent":"jon"},{"agent":"kai"},{"agent":"lea"}],"time_zone":"America/Chicago",
@@ -52,11 +53,11 @@ func (w *world) every(meanMs int64, do func()) {
 	w.soon(meanMs, func() { do(); w.every(meanMs, do) })
 }
 
-func (w *world) oneOf(ids []string) fsm.AgentID { return fsm.AgentID(ids[w.random.IntN(len(ids))]) }
+func (w *world) oneOf(ids []string) store.AgentID { return store.AgentID(ids[w.random.IntN(len(ids))]) }
 
 // prospectID returns one of the three contacts of one of 150 firms. It is also the contact's address.
-func (w *world) prospectID() fsm.ContactID {
-	return fsm.ContactID(fmt.Sprintf("buyer%d@firm%d.com", w.random.IntN(3), w.random.IntN(1+w.random.IntN(150))))
+func (w *world) prospectID() store.ContactID {
+	return store.ContactID(fmt.Sprintf("buyer%d@firm%d.com", w.random.IntN(3), w.random.IntN(1+w.random.IntN(150))))
 }
 
 // prospect sends a form or a message, during the day.
@@ -66,8 +67,8 @@ func (w *world) prospect() {
 	}
 	w.opened++
 	contact, id := w.prospectID(), fmt.Sprint("p", w.opened)
-	from := fsm.Sender{Address: string(contact), Normal: string(contact)}
-	message := fsm.ReceiveMessage{Inbox: "web", ID: id, From: from, MintedContact: contact, MintedID: fsm.ConversationID(id)}
+	from := store.Sender{Address: string(contact), Normal: string(contact)}
+	message := fsm.ReceiveMessage{Inbox: "web", ID: id, From: from, MintedContact: contact, MintedID: store.ConversationID(id)}
 	switch n := w.random.IntN(10); {
 	case n < 5:
 		w.Must("connector:site", fsm.SubmitForm{Inbox: "site", ID: id, Form: "demo", From: from, Fields: map[string]string{"plan": fmt.Sprint(n)}, MintedContact: contact})
@@ -75,7 +76,7 @@ func (w *world) prospect() {
 	case n == 9: // no rule assigns its lead
 		w.Must("connector:site", fsm.SubmitForm{Inbox: "web", ID: id, Form: "newsletter", From: from, MintedContact: contact})
 	case n < 7:
-		message.Requires = &fsm.Requirement{Skills: []fsm.SkillNeed{{Skill: "billing", Level: 9, Relax: []fsm.RelaxStep{{AfterSeconds: 60, Level: 7}, {AfterSeconds: 300}}}}}
+		message.Requires = &store.Requirement{Skills: []store.SkillNeed{{Skill: "billing", Level: 9, Relax: []store.RelaxStep{{AfterSeconds: 60, Level: 7}, {AfterSeconds: 300}}}}}
 	}
 	w.Must("connector:web", message)
 }
@@ -92,7 +93,7 @@ func (w *world) leaveToDeputy() {
 }
 
 // workLead works a lead, ignores it, or closes it as junk. n is a random number below 40.
-func (w *world) workLead(c fsm.Conversation, by string, n int) {
+func (w *world) workLead(c store.Conversation, by string, n int) {
 	switch {
 	case n < 5:
 		w.Must(by, fsm.CloseConversation{Conversation: c.ID})
@@ -108,10 +109,10 @@ func (w *world) workLead(c fsm.Conversation, by string, n int) {
 }
 
 // wantSalesFeatures fails unless the features that every company uses have occurred since fromMs.
-func wantSalesFeatures(t *testing.T, s *fsm.State, fromMs int64) {
+func wantSalesFeatures(t *testing.T, s *store.State, fromMs int64) {
 	t.Helper()
 	seen := map[string]bool{}
-	for rec := range s.Records.From(fsm.RecordID{}) {
+	for rec := range s.Records.From(store.RecordID{}) {
 		if rec.TimeMs >= fromMs {
 			if seen[rec.Event.String()] = true; rec.Decision != nil {
 				seen[rec.Decision.Kind.String()] = true

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/rotation"
 )
 
@@ -22,7 +23,7 @@ var Weekdays = []string{"mon", "tue", "wed", "thu", "fri", "sat", "sun"}
 
 // A Staffing is the number of agents that a team needs in each hour of the week.
 type Staffing struct {
-	Team     fsm.TeamID     `json:"team"` // The team's id.
+	Team     store.TeamID   `json:"team"` // The team's id.
 	Zone     string         `json:"zone"` // The time zone of the hours.
 	Goal     Goal           `json:"goal"`
 	Workload Workload       `json:"workload"`
@@ -60,19 +61,19 @@ type StaffingHour struct {
 
 // A Demand is the work that reached one team.
 type Demand struct {
-	state        *fsm.State
-	team         fsm.Team
+	state        *store.State
+	team         store.Team
 	fromMs, toMs int64
 	outcomes     []*outcome
-	present      map[fsm.AgentID][]Span // when the members were available
+	present      map[store.AgentID][]Span // when the members were available
 }
 
 // RecordedDemand reads a team's demand from a cluster's history. counts selects the conversations.
-func RecordedDemand(s *fsm.State, team fsm.Team, fromMs int64, counts func(fsm.InboxHandle) bool, pace Pace) (*Demand, error) {
-	d := &Demand{state: s, team: team, fromMs: s.NowMs, toMs: s.NowMs, present: map[fsm.AgentID][]Span{}}
-	records := map[fsm.ConversationHandle][]fsm.Record{} // newest first, until the opening is found
+func RecordedDemand(s *store.State, team store.Team, fromMs int64, counts func(store.InboxHandle) bool, pace Pace) (*Demand, error) {
+	d := &Demand{state: s, team: team, fromMs: s.NowMs, toMs: s.NowMs, present: map[store.AgentID][]Span{}}
+	records := map[store.ConversationHandle][]store.Record{} // newest first, until the opening is found
 	n := 0
-	for rec := range s.Records.Back(fsm.RecordID{}) {
+	for rec := range s.Records.Back(store.RecordID{}) {
 		if rec.TimeMs < fromMs {
 			d.fromMs = fromMs
 			break
@@ -86,7 +87,7 @@ func RecordedDemand(s *fsm.State, team fsm.Team, fromMs int64, counts func(fsm.I
 			continue
 		}
 		records[rec.Conversation] = append(records[rec.Conversation], rec)
-		if rec.Event == fsm.ConversationOpened {
+		if rec.Event == store.ConversationOpened {
 			o := &outcome{}
 			for _, rec := range slices.Backward(records[rec.Conversation]) {
 				o.note(s, &rec)
@@ -104,9 +105,9 @@ func RecordedDemand(s *fsm.State, team fsm.Team, fromMs int64, counts func(fsm.I
 }
 
 // availability returns when an agent was available, back to fromMs.
-func availability(s *fsm.State, agent fsm.Agent, fromMs int64) (spans []Span) {
+func availability(s *store.State, agent store.Agent, fromMs int64) (spans []Span) {
 	untilMs := s.NowMs
-	for rec := range fsm.PresenceHistory(s, agent, 0) {
+	for rec := range store.PresenceHistory(s, agent, 0) {
 		if rec.Status == rotation.StatusAvailable {
 			spans = append(spans, Span{rec.TimeMs, untilMs})
 		}

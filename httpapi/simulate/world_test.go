@@ -18,6 +18,7 @@ import (
 	"github.com/rondohq/rondo/fsm/collation"
 	"github.com/rondohq/rondo/fsm/input/horizon"
 	"github.com/rondohq/rondo/fsm/input/hours"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi"
 	"github.com/rondohq/rondo/httpapi/simulate"
 	"github.com/rondohq/rondo/httpapi/simulate/timeline"
@@ -44,9 +45,9 @@ type world struct {
 
 func newWorld(t *testing.T, seed uint64) *world {
 	w := &world{t: t, random: rand.New(rand.NewPCG(seed, 7))}
-	w.State, w.NowMs = fsm.NewState(), monday
-	w.Must("system:test", fsm.BeginTerm{Node: "n1", Term: 1, Semantics: fsm.Semantics, Collation: collation.Version, ClusterID: "test"})
-	w.Must("system:test", fsm.RaiseSemantics{To: fsm.Semantics, Founding: true})
+	w.State, w.NowMs = store.NewState(), monday
+	w.Must("system:test", fsm.BeginTerm{Node: "n1", Term: 1, Semantics: store.Semantics, Collation: collation.Version, ClusterID: "test"})
+	w.Must("system:test", fsm.RaiseSemantics{To: store.Semantics, Founding: true})
 	return w
 }
 
@@ -94,7 +95,7 @@ func company(t *testing.T, seed uint64) *world {
 	w := newWorld(t, seed)
 	for _, id := range strings.Fields("ana ben cho dev eli fay gus hal") {
 		w.do("agent.put", `{"id":%q,"name":%q,"languages":["en",%q]}`, id, strings.ToUpper(id), []string{"de", "fr"}[id[0]%2])
-		w.soon(4*hour, func() { w.takeBreak(fsm.AgentID(id)) })
+		w.soon(4*hour, func() { w.takeBreak(store.AgentID(id)) })
 	}
 	w.do("group.put", `{"id":"seniors","name":"Seniors","members":[{"agent":"gus"},{"agent":"hal"},{"agent":"ana"}]}`)
 	w.do("team.put", `{"id":"mail","name":"Mail","members":[{"agent":"eli","weight":3},{"agent":"fay","weight":2},{"agent":"gus"}],"rotation":{"strategy":"weighted"},"when_away":"next_message"}`)
@@ -124,7 +125,7 @@ func shift(name, from, to string, agents ...string) string {
 		name, from, to, strings.Join(agents, `"},{"agent":"`))
 }
 
-func (w *world) takeBreak(id fsm.AgentID) {
+func (w *world) takeBreak(id store.AgentID) {
 	if agent, _ := w.State.Agents.ByID(id); agent.Presence.Status.String() == "available" {
 		w.Must("agent:"+string(id), fsm.PutPresence{Agent: id, Status: "in_break", Until: time.UnixMilli(w.NowMs + 20*minute).UTC().Format(time.RFC3339)})
 	}
@@ -138,21 +139,21 @@ func (w *world) arrive() {
 	}
 	w.opened++
 	customer := fmt.Sprint("customer-", w.random.IntN(400))
-	message := fsm.ReceiveMessage{Inbox: []fsm.InboxID{"chat", "chat", "mail"}[w.random.IntN(3)], ID: fmt.Sprint("m", w.opened), From: fsm.Sender{Address: customer, Normal: customer},
-		MintedContact: fsm.ContactID(customer), MintedID: fsm.ConversationID(fmt.Sprint("c", w.opened))}
+	message := fsm.ReceiveMessage{Inbox: []store.InboxID{"chat", "chat", "mail"}[w.random.IntN(3)], ID: fmt.Sprint("m", w.opened), From: store.Sender{Address: customer, Normal: customer},
+		MintedContact: store.ContactID(customer), MintedID: store.ConversationID(fmt.Sprint("c", w.opened))}
 	switch w.random.IntN(10) {
 	case 0:
 		message.Tags = []string{"vip"}
 	case 1:
-		message.Requires = &fsm.Requirement{Language: "de"}
+		message.Requires = &store.Requirement{Language: "de"}
 	}
 	w.Must("connector:web", message)
 }
 
 // react makes agents answer offers and work on what they are assigned.
-func (w *world) react(rec *fsm.Record) {
+func (w *world) react(rec *store.Record) {
 	offer, handle := rec.Offer, rec.Conversation
-	if by := "agent:" + string(w.State.Agents.IDOf(rec.Agent)); rec.Event == fsm.OfferMade {
+	if by := "agent:" + string(w.State.Agents.IDOf(rec.Agent)); rec.Event == store.OfferMade {
 		w.soon(12*second, func() {
 			if w.random.IntN(8) == 0 {
 				w.Apply(by, fsm.DeclineOffer{Offer: offer})
@@ -165,9 +166,9 @@ func (w *world) react(rec *fsm.Record) {
 	}
 }
 
-func (w *world) work(handle fsm.ConversationHandle, agent fsm.AgentHandle) {
+func (w *world) work(handle store.ConversationHandle, agent store.AgentHandle) {
 	c, _ := w.State.Conversations.Get(handle)
-	if c.Assignment.Assignee != agent || c.Status != fsm.StatusOpen {
+	if c.Assignment.Assignee != agent || c.Status != store.StatusOpen {
 		return
 	}
 	by, id := "agent:"+string(w.State.Agents.IDOf(agent)), fmt.Sprint("r", w.State.Index)
@@ -183,9 +184,9 @@ func (w *world) work(handle fsm.ConversationHandle, agent fsm.AgentHandle) {
 	case n == 3:
 		w.Must(by, fsm.SnoozeConversation{Conversation: c.ID, Until: time.UnixMilli(w.NowMs + hour).UTC().Format(time.RFC3339)})
 	case n < 9:
-		w.Must("connector:web", fsm.AddMessage{Conversation: c.ID, ID: id, MintedID: fsm.ConversationID(id)})
+		w.Must("connector:web", fsm.AddMessage{Conversation: c.ID, ID: id, MintedID: store.ConversationID(id)})
 	case c.Talk.SinceMs != 0:
-		w.Must(by, fsm.AddMessage{Conversation: c.ID, ID: id, Direction: "outbound", MintedID: fsm.ConversationID(id)})
+		w.Must(by, fsm.AddMessage{Conversation: c.ID, ID: id, Direction: "outbound", MintedID: store.ConversationID(id)})
 	default:
 		w.Must(by, fsm.CloseConversation{Conversation: c.ID})
 	}

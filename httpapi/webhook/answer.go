@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // MaxAnswerBytes limits the size of a response body.
@@ -17,35 +18,35 @@ const MaxAnswerBytes = 64 << 10
 
 // An attemptError is a failed attempt: a reason for the state, and an error for this node's log.
 type attemptError struct {
-	why fsm.WebhookFailure
+	why store.WebhookFailure
 	err error
 }
 
 func (f *attemptError) Error() string { return string(f.why) + ": " + f.err.Error() }
 func (f *attemptError) Unwrap() error { return f.err }
 
-func failed(why fsm.WebhookFailure, err error) *attemptError { return &attemptError{why, err} }
+func failed(why store.WebhookFailure, err error) *attemptError { return &attemptError{why, err} }
 
 // readAnswer returns the response fields that a step saves. If members is empty, the body is not
 // parsed.
 func readAnswer(response *http.Response, members []string) (map[string]string, error) {
 	switch status := response.StatusCode; {
 	case status >= 300 && status < 400:
-		return nil, failed(fsm.WebhookRedirect, fmt.Errorf("status %d: redirects are not followed; use the final URL in the rule", status))
+		return nil, failed(store.WebhookRedirect, fmt.Errorf("status %d: redirects are not followed; use the final URL in the rule", status))
 	case status < 200 || status >= 400:
-		return nil, failed(fsm.WebhookStatus, fmt.Errorf("status %d", status))
+		return nil, failed(store.WebhookStatus, fmt.Errorf("status %d", status))
 	}
 	body, err := io.ReadAll(io.LimitReader(response.Body, MaxAnswerBytes+1))
 	switch {
 	case err != nil:
 		return nil, fmt.Errorf("read the response: %w", err)
 	case len(body) > MaxAnswerBytes:
-		return nil, failed(fsm.WebhookTooLarge, fmt.Errorf("the response exceeds %d bytes", MaxAnswerBytes))
+		return nil, failed(store.WebhookTooLarge, fmt.Errorf("the response exceeds %d bytes", MaxAnswerBytes))
 	case len(body) == 0 || len(members) == 0:
 		return nil, nil
 	}
 	if !isJSON(response.Header.Get("Content-Type")) {
-		return nil, failed(fsm.WebhookNotJSON, errors.New("the response's content type is not application/json"))
+		return nil, failed(store.WebhookNotJSON, errors.New("the response's content type is not application/json"))
 	}
 	return pickMembers(body, members)
 }
@@ -61,7 +62,7 @@ func isJSON(contentType string) bool {
 func pickMembers(body []byte, members []string) (map[string]string, error) {
 	var object map[string]json.RawMessage
 	if err := json.Unmarshal(body, &object); err != nil || object == nil {
-		return nil, failed(fsm.WebhookNotJSON, errors.New("the response is not a JSON object"))
+		return nil, failed(store.WebhookNotJSON, errors.New("the response is not a JSON object"))
 	}
 	values := map[string]string{}
 	for _, name := range members {

@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // Whatever a server says, its answer is one that the cluster takes: one that is
@@ -14,7 +15,7 @@ func TestAnswerIsTaken(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	answer := fsm.AnswerRun{WebhookTry: fsm.WebhookTry{Run: 1, Call: 1, Try: 1}, OK: true, Status: 200, Values: values}
+	answer := fsm.AnswerRun{WebhookTry: store.WebhookTry{Run: 1, Call: 1, Try: 1}, OK: true, Status: 200, Values: values}
 	if err := answer.Check(); err != nil {
 		t.Error(err)
 	}

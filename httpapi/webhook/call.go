@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/egress"
 )
 
@@ -21,17 +22,17 @@ const (
 
 // A body is the request payload. It contains ids and no personal data.
 type body struct {
-	Rule         fsm.RuleID          `json:"rule"`
-	Run          string              `json:"run"`
-	Conversation *fsm.ConversationID `json:"conversation"`
-	Contact      *fsm.ContactID      `json:"contact"`
-	Try          uint8               `json:"try"`
-	At           string              `json:"at"` // start of the attempt, by the cluster's clock
+	Rule         store.RuleID          `json:"rule"`
+	Run          string                `json:"run"`
+	Conversation *store.ConversationID `json:"conversation"`
+	Contact      *store.ContactID      `json:"contact"`
+	Try          uint8                 `json:"try"`
+	At           string                `json:"at"` // start of the attempt, by the cluster's clock
 }
 
 // call makes one attempt and returns the command that records its result. The error never
 // includes the response body.
-func (c *Caller) call(ctx context.Context, due fsm.DueWebhook) (fsm.AnswerRun, error) {
+func (c *Caller) call(ctx context.Context, due store.DueWebhook) (fsm.AnswerRun, error) {
 	answer := fsm.AnswerRun{WebhookTry: due.WebhookTry}
 	status, values, err := c.post(ctx, due)
 	answer.Status = status
@@ -43,13 +44,13 @@ func (c *Caller) call(ctx context.Context, due fsm.DueWebhook) (fsm.AnswerRun, e
 	return answer, nil
 }
 
-func (c *Caller) post(ctx context.Context, due fsm.DueWebhook) (status uint16, values map[string]string, err error) {
+func (c *Caller) post(ctx context.Context, due store.DueWebhook) (status uint16, values map[string]string, err error) {
 	if _, err := c.terms.Load().hosts.Target(due.URL); err != nil {
-		return 0, nil, failed(fsm.WebhookNotAllowed, err)
+		return 0, nil, failed(store.WebhookNotAllowed, err)
 	}
 	request, err := c.request(ctx, due)
 	if err != nil {
-		return 0, nil, failed(fsm.WebhookNotAllowed, err)
+		return 0, nil, failed(store.WebhookNotAllowed, err)
 	}
 	response, err := c.client.Do(request)
 	if err != nil {
@@ -60,7 +61,7 @@ func (c *Caller) post(ctx context.Context, due fsm.DueWebhook) (status uint16, v
 	return uint16(response.StatusCode), values, err //nolint:gosec // net/http reads three digits
 }
 
-func (c *Caller) request(ctx context.Context, due fsm.DueWebhook) (*http.Request, error) {
+func (c *Caller) request(ctx context.Context, due store.DueWebhook) (*http.Request, error) {
 	b := body{Rule: due.Rule, Run: strconv.FormatUint(uint64(due.Run), 10), Try: due.Try, At: time.UnixMilli(due.BegunMs).UTC().Format("2006-01-02T15:04:05.000Z")}
 	if due.Conversation != "" {
 		b.Conversation = &due.Conversation
@@ -78,10 +79,10 @@ func (c *Caller) request(ctx context.Context, due fsm.DueWebhook) (*http.Request
 
 // ID returns the webhook-id of an attempt. As Standard Webhooks requires, it is the same for all
 // attempts of a step, on any node. It changes each time a run reaches a step.
-func ID(try fsm.WebhookTry) string { return fmt.Sprintf("run-%d-%d", try.Run, try.Call) }
+func ID(try store.WebhookTry) string { return fmt.Sprintf("run-%d-%d", try.Run, try.Call) }
 
 // why classifies an error.
-func why(err error) fsm.WebhookFailure {
+func why(err error) store.WebhookFailure {
 	var f *attemptError
 	var verification *tls.CertificateVerificationError
 	var alert tls.AlertError
@@ -91,11 +92,11 @@ func why(err error) fsm.WebhookFailure {
 	case errors.As(err, &f):
 		return f.why
 	case egress.NotAllowed(err):
-		return fsm.WebhookNotAllowed
+		return store.WebhookNotAllowed
 	case errors.Is(err, context.DeadlineExceeded), errors.As(err, &timeout) && timeout.Timeout():
-		return fsm.WebhookTimedOut
+		return store.WebhookTimedOut
 	case errors.As(err, &verification), errors.As(err, &alert), errors.As(err, &header), errors.Is(err, http.ErrSchemeMismatch):
-		return fsm.WebhookTLS
+		return store.WebhookTLS
 	}
-	return fsm.WebhookConnection
+	return store.WebhookConnection
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/egress"
 	"github.com/rondohq/rondo/httpapi/leaderloop"
 )
@@ -55,7 +56,7 @@ type Caller struct {
 	ended chan struct{} // signals that a request has finished
 
 	mu       sync.Mutex
-	underWay map[fsm.WebhookTry]string // host:port
+	underWay map[store.WebhookTry]string // host:port
 }
 
 // terms holds the reloadable settings.
@@ -84,7 +85,7 @@ func New(o Options) (*Caller, error) {
 	}
 	c := &Caller{
 		cluster: o.Cluster, logger: o.Logger, causeOf: o.CauseOf,
-		ended: make(chan struct{}, 1), underWay: map[fsm.WebhookTry]string{},
+		ended: make(chan struct{}, 1), underWay: map[store.WebhookTry]string{},
 	}
 	c.SetTerms(o.Hosts, o.Secret)
 	c.client = egress.NewClient(func() egress.Hosts { return c.terms.Load().hosts }, o.TLS)
@@ -135,7 +136,7 @@ func (c *Caller) room() int {
 }
 
 // begin marks an attempt as in flight, unless it already is or its host is at the limit.
-func (c *Caller) begin(due fsm.DueWebhook) bool {
+func (c *Caller) begin(due store.DueWebhook) bool {
 	at, err := c.terms.Load().hosts.Target(due.URL)
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -155,7 +156,7 @@ func (c *Caller) begin(due fsm.DueWebhook) bool {
 	return true
 }
 
-func (c *Caller) end(try fsm.WebhookTry) {
+func (c *Caller) end(try store.WebhookTry) {
 	c.mu.Lock()
 	delete(c.underWay, try)
 	c.mu.Unlock()
@@ -166,7 +167,7 @@ func (c *Caller) end(try fsm.WebhookTry) {
 }
 
 // carry makes an attempt and commits its result.
-func (c *Caller) carry(ctx context.Context, due fsm.DueWebhook, because Cause, left time.Duration) {
+func (c *Caller) carry(ctx context.Context, due store.DueWebhook, because Cause, left time.Duration) {
 	began := time.Now()
 	callCtx, cancel := context.WithTimeout(ctx, left)
 	answer, err := c.call(withCause(callCtx, because), due)
@@ -178,7 +179,7 @@ func (c *Caller) carry(ctx context.Context, due fsm.DueWebhook, because Cause, l
 	if err != nil {
 		c.logger.With(because.fields()...).Warn("a webhook failed", "rule", due.Rule, "run", due.Run, "try", due.Try, "reason", string(answer.Failure), "error", err)
 	}
-	tell(ctx, c, fsm.NewItem(answer, principal, "", fsm.IdempotencyKey{Source: fsm.KeyMinted, Text: uuid.NewString()}))
+	tell(ctx, c, fsm.NewItem(answer, principal, "", store.IdempotencyKey{Source: store.KeyMinted, Text: uuid.NewString()}))
 }
 
 // tell commits a result.

@@ -16,6 +16,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/egress"
 )
 
@@ -26,7 +27,7 @@ const timeout = time.Minute
 // and what is answered.
 type fixture struct {
 	mu      sync.Mutex
-	state   *fsm.State
+	state   *store.State
 	changed chan struct{}
 	leads   bool
 	refuse  []error // what Propose says first, one after another
@@ -35,28 +36,28 @@ type fixture struct {
 }
 
 func newFixture() *fixture {
-	s := fsm.NewState()
+	s := store.NewState()
 	s.NowMs = 1_795_305_600_000
-	s.Contacts.Put(fsm.Contact{Handle: 7, ID: "p1"})
-	s.Conversations.Put(fsm.Conversation{Handle: 9, ID: "c1", Contact: 7})
-	s.Rules.Put(fsm.Rule{Handle: 3, ID: "vip", Edition: 1})
+	s.Contacts.Put(store.Contact{Handle: 7, ID: "p1"})
+	s.Conversations.Put(store.Conversation{Handle: 9, ID: "c1", Contact: 7})
+	s.Rules.Put(store.Rule{Handle: 3, ID: "vip", Edition: 1})
 	return &fixture{state: s, changed: make(chan struct{}), leads: true, answers: make(chan fsm.AnswerRun, 1000)}
 }
 
 // wants has a step called by run.
-func (d *fixture) wants(run fsm.RunHandle, step fsm.WebhookStep) {
+func (d *fixture) wants(run store.RunHandle, step store.WebhookStep) {
 	timeout := int64(step.TimeoutSeconds)
 	if timeout == 0 {
-		timeout = fsm.DefaultWebhookSeconds
+		timeout = store.DefaultWebhookSeconds
 	}
-	d.change(func(s *fsm.State) {
-		s.Editions.Put(fsm.Edition{Rule: 3, Edition: uint64(run), Body: fsm.RuleBody{Steps: []fsm.Step{{Webhook: &step}}}})
-		s.Runs.Put(fsm.Run{Handle: run, Rule: 3, Edition: uint64(run), Conversation: 9,
-			Pending: fsm.Pending{For: fsm.PendingWebhook, DueMs: s.NowMs + timeout*1000 + fsm.WebhookGraceMs, Tries: 1, Call: 70}})
+	d.change(func(s *store.State) {
+		s.Editions.Put(store.Edition{Rule: 3, Edition: uint64(run), Body: store.RuleBody{Steps: []store.Step{{Webhook: &step}}}})
+		s.Runs.Put(store.Run{Handle: run, Rule: 3, Edition: uint64(run), Conversation: 9,
+			Pending: store.Pending{For: store.PendingWebhook, DueMs: s.NowMs + timeout*1000 + store.WebhookGraceMs, Tries: 1, Call: 70}})
 	})
 }
 
-func (d *fixture) change(how func(s *fsm.State)) {
+func (d *fixture) change(how func(s *store.State)) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	how(d.state)
@@ -70,7 +71,7 @@ func (d *fixture) Leads() bool {
 	return d.leads
 }
 
-func (d *fixture) Latest() *fsm.State {
+func (d *fixture) Latest() *store.State {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	return d.state.Clone()
@@ -82,26 +83,26 @@ func (d *fixture) Changed() <-chan struct{} {
 	return d.changed
 }
 
-func (d *fixture) Propose(_ context.Context, it fsm.Item) (fsm.Outcome, uint64, error) {
+func (d *fixture) Propose(_ context.Context, it fsm.Item) (store.Outcome, uint64, error) {
 	command, err := fsm.DecodeItem(it)
 	if err != nil {
-		return fsm.Outcome{}, 0, err
+		return store.Outcome{}, 0, err
 	}
 	answer, ok := command.(fsm.AnswerRun)
 	if err := command.Check(); err != nil || !ok {
-		return fsm.Outcome{}, 0, errors.Join(err, errors.New("not a good answer"))
+		return store.Outcome{}, 0, errors.Join(err, errors.New("not a good answer"))
 	}
 	d.mu.Lock()
 	d.keys = append(d.keys, string(it.Key))
 	if len(d.refuse) > 0 {
 		err, d.refuse = d.refuse[0], d.refuse[1:]
 		d.mu.Unlock()
-		return fsm.Outcome{}, 0, err
+		return store.Outcome{}, 0, err
 	}
 	d.mu.Unlock()
-	d.change(func(s *fsm.State) { s.Runs.Delete(answer.Run) })
+	d.change(func(s *store.State) { s.Runs.Delete(answer.Run) })
 	d.answers <- answer
-	return fsm.Outcome{}, 1, nil
+	return store.Outcome{}, 1, nil
 }
 
 // answer returns the next one that is told.
@@ -176,7 +177,7 @@ func TestCallIsAnswered(t *testing.T) {
 	}
 	d, registry := newFixture(), prometheus.NewRegistry()
 	run(t, Options{Cluster: d, Hosts: hosts, Secret: secret, Registry: registry})
-	d.wants(42, fsm.WebhookStep{URL: at + "/hook?x=1", Save: map[string]string{
+	d.wants(42, store.WebhookStep{URL: at + "/hook?x=1", Save: map[string]string{
 		"plan": "plan", "seats": "seats", "vip": "vip", "note": "note", "more": "more", "list": "list", "long": "long", "gone": "gone"}})
 
 	answer := d.answer(t)
@@ -184,7 +185,7 @@ func TestCallIsAnswered(t *testing.T) {
 	if got, _ := json.Marshal(answer.Values); !answer.OK || answer.Status != 200 || string(got) != `{"plan":"gold","seats":"12","vip":"true"}` {
 		t.Errorf("got %+v, want %v", answer, want)
 	}
-	if (answer.WebhookTry != fsm.WebhookTry{Run: 42, Call: 70, Try: 1}) {
+	if (answer.WebhookTry != store.WebhookTry{Run: 42, Call: 70, Try: 1}) {
 		t.Errorf("the answer is for %+v", answer.WebhookTry)
 	}
 	r := <-requests
@@ -282,27 +283,27 @@ func TestCallFails(t *testing.T) {
 	for i, c := range []struct {
 		url    string
 		status uint16
-		want   fsm.WebhookFailure
+		want   store.WebhookFailure
 	}{
-		{at + "/slow", 0, fsm.WebhookTimedOut},
-		{at + "/closing", 0, fsm.WebhookConnection},
-		{at + "/half", 200, fsm.WebhookConnection},
-		{at + "/huge", 200, fsm.WebhookTooLarge},
-		{at + "/redirect", 307, fsm.WebhookRedirect},
-		{at + "/type", 200, fsm.WebhookNotJSON},
-		{at + "/list", 200, fsm.WebhookNotJSON},
-		{at + "/broken", 503, fsm.WebhookStatus},
-		{gone.URL, 0, fsm.WebhookConnection},
-		{strings.Replace(at, "http://", "https://", 1) + "/good", 0, fsm.WebhookTLS},
-		{"http://elsewhere.example/", 0, fsm.WebhookNotAllowed},
-		{"file:///etc/passwd", 0, fsm.WebhookNotAllowed},
-		{strings.Replace(at, "http://", "http://a:b@", 1) + "/good", 0, fsm.WebhookNotAllowed},
+		{at + "/slow", 0, store.WebhookTimedOut},
+		{at + "/closing", 0, store.WebhookConnection},
+		{at + "/half", 200, store.WebhookConnection},
+		{at + "/huge", 200, store.WebhookTooLarge},
+		{at + "/redirect", 307, store.WebhookRedirect},
+		{at + "/type", 200, store.WebhookNotJSON},
+		{at + "/list", 200, store.WebhookNotJSON},
+		{at + "/broken", 503, store.WebhookStatus},
+		{gone.URL, 0, store.WebhookConnection},
+		{strings.Replace(at, "http://", "https://", 1) + "/good", 0, store.WebhookTLS},
+		{"http://elsewhere.example/", 0, store.WebhookNotAllowed},
+		{"file:///etc/passwd", 0, store.WebhookNotAllowed},
+		{strings.Replace(at, "http://", "http://a:b@", 1) + "/good", 0, store.WebhookNotAllowed},
 		{at + "/good", 204, ""},
 	} {
-		d.wants(fsm.RunHandle(100+i), fsm.WebhookStep{URL: c.url, TimeoutSeconds: 1, Save: map[string]string{"plan": "plan"}})
+		d.wants(store.RunHandle(100+i), store.WebhookStep{URL: c.url, TimeoutSeconds: 1, Save: map[string]string{"plan": "plan"}})
 		if got := d.answer(t); got.OK != (c.want == "") || got.Failure != c.want || got.Status != c.status || len(got.Values) > 0 {
 			// A busy machine may not get an answer within a second.
-			if got.Failure != fsm.WebhookTimedOut {
+			if got.Failure != store.WebhookTimedOut {
 				t.Errorf("%s: got %+v, want %q", c.url, got, c.want)
 			}
 		}
@@ -316,14 +317,14 @@ func TestCertificateIsVerified(t *testing.T) {
 	hosts := hostsOf(t, strings.TrimPrefix(server.URL, "https://"))
 	d := newFixture()
 	stop := run(t, Options{Cluster: d, Hosts: hosts})
-	d.wants(1, fsm.WebhookStep{URL: server.URL, TimeoutSeconds: 60})
-	if got := d.answer(t); got.Failure != fsm.WebhookTLS {
+	d.wants(1, store.WebhookStep{URL: server.URL, TimeoutSeconds: 60})
+	if got := d.answer(t); got.Failure != store.WebhookTLS {
 		t.Errorf("of an unknown issuer: %+v", got)
 	}
 	stop()
 	trusting := &tls.Config{RootCAs: server.Client().Transport.(*http.Transport).TLSClientConfig.RootCAs, MinVersion: tls.VersionTLS12} //nolint:forcetypeassert // what httptest makes
 	run(t, Options{Cluster: d, Hosts: hosts, TLS: trusting})
-	d.wants(2, fsm.WebhookStep{URL: server.URL, TimeoutSeconds: 60})
+	d.wants(2, store.WebhookStep{URL: server.URL, TimeoutSeconds: 60})
 	if got := d.answer(t); !got.OK {
 		t.Errorf("of a known issuer: %+v", got)
 	}

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // TestTraceGoesOn: a server that a rule calls because of a call is in the same trace, with a span
@@ -16,8 +16,8 @@ func TestTraceGoesOn(t *testing.T) {
 		told := make(chan []string, 1)
 		at, hosts := serve(t, func(_ http.ResponseWriter, r *http.Request) { told <- r.Header["Traceparent"] })
 		d := newFixture()
-		d.wants(1, fsm.WebhookStep{URL: at})
-		d.change(func(s *fsm.State) {
+		d.wants(1, store.WebhookStep{URL: at})
+		d.change(func(s *store.State) {
 			run, _ := s.Runs.Get(1)
 			run.BegunSeq = 42
 			s.Runs.Put(run)

@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/egress"
 )
 
@@ -22,8 +22,8 @@ func TestRebindingIsNotDialled(t *testing.T) {
 	hosts := hostsOf(t, "*.test.localhost:"+port)
 	d := newFixture()
 	run(t, Options{Cluster: d, Hosts: hosts})
-	d.wants(1, fsm.WebhookStep{URL: "http://a.test.localhost:" + port})
-	if got := d.answer(t); got.OK || got.Failure != fsm.WebhookNotAllowed && got.Failure != fsm.WebhookConnection {
+	d.wants(1, store.WebhookStep{URL: "http://a.test.localhost:" + port})
+	if got := d.answer(t); got.OK || got.Failure != store.WebhookNotAllowed && got.Failure != store.WebhookConnection {
 		t.Errorf("got %+v", got) // connection: this machine does not know the name at all
 	}
 }
@@ -50,7 +50,7 @@ func TestCallsAtOnce(t *testing.T) {
 		at, _ := serve(t, handler)
 		listed = append(listed, strings.TrimPrefix(at, "http://"))
 		for j := range each {
-			d.wants(fsm.RunHandle(1+i*each+j), fsm.WebhookStep{URL: at, TimeoutSeconds: 60})
+			d.wants(store.RunHandle(1+i*each+j), store.WebhookStep{URL: at, TimeoutSeconds: 60})
 		}
 	}
 	run(t, Options{Cluster: d, Hosts: hostsOf(t, listed...)})
@@ -62,7 +62,7 @@ func TestCallsAtOnce(t *testing.T) {
 		}
 	}
 	close(release)
-	answered := map[fsm.RunHandle]bool{}
+	answered := map[store.RunHandle]bool{}
 	for range servers * each {
 		answered[d.answer(t).Run] = true
 	}
@@ -79,14 +79,14 @@ func TestCallsOfOneHost(t *testing.T) {
 	}
 	begun := 0
 	for i := range MaxCalls {
-		if c.begin(fsm.DueWebhook{URL: at, WebhookTry: fsm.WebhookTry{Run: fsm.RunHandle(i), Call: 1, Try: 1}}) {
+		if c.begin(store.DueWebhook{URL: at, WebhookTry: store.WebhookTry{Run: store.RunHandle(i), Call: 1, Try: 1}}) {
 			begun++
 		}
 	}
 	if begun != MaxCallsOfHost {
 		t.Errorf("%d calls to one host at once, want %d", begun, MaxCallsOfHost)
 	}
-	if c.begin(fsm.DueWebhook{URL: at, WebhookTry: fsm.WebhookTry{Run: 0, Call: 1, Try: 1}}) {
+	if c.begin(store.DueWebhook{URL: at, WebhookTry: store.WebhookTry{Run: 0, Call: 1, Try: 1}}) {
 		t.Error("a try is begun twice")
 	}
 }
@@ -110,15 +110,15 @@ func TestNextLeaderCallsAgain(t *testing.T) {
 	})
 	d := newFixture()
 	stop := run(t, Options{Cluster: d, Hosts: hosts})
-	d.wants(5, fsm.WebhookStep{URL: at, TimeoutSeconds: 60})
+	d.wants(5, store.WebhookStep{URL: at, TimeoutSeconds: 60})
 	before := <-ids
 	stop()
 	if len(d.answers) != 0 {
 		t.Fatal("a call that was cut short was answered")
 	}
-	d.change(func(*fsm.State) { d.leads = false })
+	d.change(func(*store.State) { d.leads = false })
 	run(t, Options{Cluster: d, Hosts: hosts})
-	d.change(func(s *fsm.State) { d.leads = true })
+	d.change(func(s *store.State) { d.leads = true })
 	if got := d.answer(t); !got.OK || got.Try != 1 {
 		t.Errorf("got %+v", got)
 	}
@@ -133,7 +133,7 @@ func TestAnswerIsToldAgain(t *testing.T) {
 	d := newFixture()
 	d.refuse = []error{errors.New("no leader"), context.DeadlineExceeded}
 	run(t, Options{Cluster: d, Hosts: hosts})
-	d.wants(5, fsm.WebhookStep{URL: at, TimeoutSeconds: 60})
+	d.wants(5, store.WebhookStep{URL: at, TimeoutSeconds: 60})
 	if got := d.answer(t); !got.OK {
 		t.Errorf("got %+v", got)
 	}
@@ -153,13 +153,13 @@ func TestNextTry(t *testing.T) {
 	})
 	d := newFixture()
 	run(t, Options{Cluster: d, Hosts: hosts})
-	step := fsm.WebhookStep{URL: at, TimeoutSeconds: 60}
+	step := store.WebhookStep{URL: at, TimeoutSeconds: 60}
 	d.wants(5, step)
-	if got := d.answer(t); got.OK || got.Failure != fsm.WebhookStatus || got.Status != 500 {
+	if got := d.answer(t); got.OK || got.Failure != store.WebhookStatus || got.Status != 500 {
 		t.Errorf("first try: %+v", got)
 	}
-	d.change(func(s *fsm.State) {
-		s.Runs.Put(fsm.Run{Handle: 5, Rule: 3, Edition: 5, Conversation: 9, Pending: fsm.Pending{For: fsm.PendingWebhook, DueMs: s.NowMs + 65_000, Tries: 2, Call: 70}})
+	d.change(func(s *store.State) {
+		s.Runs.Put(store.Run{Handle: 5, Rule: 3, Edition: 5, Conversation: 9, Pending: store.Pending{For: store.PendingWebhook, DueMs: s.NowMs + 65_000, Tries: 2, Call: 70}})
 	})
 	if got := d.answer(t); !got.OK || got.Try != 2 {
 		t.Errorf("second try: %+v", got)
@@ -177,7 +177,7 @@ func TestSetTerms(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	due := fsm.DueWebhook{URL: at, WebhookTry: fsm.WebhookTry{Run: 1, Call: 1, Try: 1}}
+	due := store.DueWebhook{URL: at, WebhookTry: store.WebhookTry{Run: 1, Call: 1, Try: 1}}
 	for _, k := range []struct {
 		hosts egress.Hosts
 		ok    bool

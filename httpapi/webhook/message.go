@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // A Message is an outgoing request in the Standard Webhooks format.
@@ -50,4 +50,4 @@ func (m Message) Request(ctx context.Context) (*http.Request, error) {
 }
 
 // Why classifies the error of a failed request.
-func Why(err error) fsm.WebhookFailure { return why(err) }
+func Why(err error) store.WebhookFailure { return why(err) }

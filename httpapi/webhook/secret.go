@@ -8,7 +8,7 @@ import (
 	"errors"
 	"strings"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // A Secret signs requests, so that the receiver can authenticate them. The zero Secret does not
@@ -44,7 +44,7 @@ func NewSecret() string {
 }
 
 // Place returns the keyring place to which a webhook's secrets are bound.
-func Place(id fsm.WebhookID) string { return "webhook/" + string(id) }
+func Place(id store.WebhookID) string { return "webhook/" + string(id) }
 
 // sign returns the webhook-signature value, or "" for the zero Secret.
 func (s Secret) sign(id, timestamp string, body []byte) string {

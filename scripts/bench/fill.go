@@ -11,6 +11,7 @@ import (
 
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/collation"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 const (
@@ -24,12 +25,12 @@ const (
 	tellEvery = 30 * time.Second
 
 	// oneDay is slightly shorter than the lifetime of an idempotency key, so that none expires.
-	oneDay = (fsm.KeyLifeMs - 3600_000) * time.Millisecond
+	oneDay = (store.KeyLifeMs - 3600_000) * time.Millisecond
 )
 
 // A filler applies entries directly to a state, without a log or a cluster.
 type filler struct {
-	state *fsm.State
+	state *store.State
 	nowMs int64
 	next  int // number of the next idempotency key
 }
@@ -37,7 +38,7 @@ type filler struct {
 // fill returns a state with n assigned conversations, all opened within the last day. All but
 // the last open ones are closed. Opening uses a client's idempotency key, and closing does not.
 func fill(ctx context.Context, n, open int) (*filler, error) {
-	f := &filler{state: fsm.NewState(), nowMs: time.Now().Add(-oneDay).UnixMilli()}
+	f := &filler{state: store.NewState(), nowMs: time.Now().Add(-oneDay).UnixMilli()}
 	if err := f.staff(20); err != nil {
 		return nil, err
 	}
@@ -78,26 +79,26 @@ func fill(ctx context.Context, n, open int) (*filler, error) {
 	return f, nil
 }
 
-func contactOf(conversation int) fsm.ContactID {
-	return fsm.ContactID(fmt.Sprint("contact-", conversation/contactShare))
+func contactOf(conversation int) store.ContactID {
+	return store.ContactID(fmt.Sprint("contact-", conversation/contactShare))
 }
 
 // idOf returns an id for conversation i, with the length of a generated id.
-func idOf(i int) fsm.ConversationID {
-	return fsm.ConversationID(fmt.Sprintf("01KAM8Q4TZ5R0W9%011d", i))
+func idOf(i int) store.ConversationID {
+	return store.ConversationID(fmt.Sprintf("01KAM8Q4TZ5R0W9%011d", i))
 }
 
-func openOf(i int, contact fsm.ContactID) fsm.Command {
+func openOf(i int, contact store.ContactID) fsm.Command {
 	return fsm.OpenConversation{ID: idOf(i), Inbox: "bench", Contact: contact}
 }
 
 func (f *filler) staff(agents int) error {
-	if err := f.apply(fsm.BeginTerm{Node: "scale", Term: 1, Semantics: fsm.Semantics, Collation: collation.Version, ClusterID: "scale"}); err != nil {
+	if err := f.apply(fsm.BeginTerm{Node: "scale", Term: 1, Semantics: store.Semantics, Collation: collation.Version, ClusterID: "scale"}); err != nil {
 		return err
 	}
 	team := fsm.PutTeam{ID: "bench", Name: "Bench"}
 	for i := range agents {
-		id := fsm.AgentID(fmt.Sprintf("bench-%02d", i))
+		id := store.AgentID(fmt.Sprintf("bench-%02d", i))
 		team.Members = append(team.Members, fsm.TeamMember{Agent: id})
 		err := f.apply(
 			fsm.PutAgent{ID: id, Name: string(id), SortKey: cbor.ByteString(collation.Key(string(id))), Collation: collation.Version},
@@ -114,16 +115,16 @@ func (f *filler) staff(agents int) error {
 func (f *filler) apply(commands ...fsm.Command) error {
 	items := make([]fsm.Item, 0, len(commands))
 	for _, c := range commands {
-		key := fsm.IdempotencyKey{Source: fsm.KeyClient, Scope: "system:bench", Text: fmt.Sprintf("scale-%012d", f.next)}
+		key := store.IdempotencyKey{Source: store.KeyClient, Scope: "system:bench", Text: fmt.Sprintf("scale-%012d", f.next)}
 		if _, closes := c.(fsm.CloseConversation); closes {
-			key = fsm.IdempotencyKey{Source: fsm.KeyMinted, Text: key.Text}
+			key = store.IdempotencyKey{Source: store.KeyMinted, Text: key.Text}
 		}
 		it := fsm.NewItem(c, "system:bench", "", key)
-		it.NotAfterMs = f.nowMs + fsm.MintedKeyLifeMs
+		it.NotAfterMs = f.nowMs + store.MintedKeyLifeMs
 		items = append(items, it)
 		f.next++
 	}
-	outcomes, err := f.state.Apply(f.state.Index+1, fsm.Entry{Format: fsm.EntryFormat, MinSemantics: fsm.Semantics, TimeMs: f.nowMs, Items: items})
+	outcomes, err := fsm.Apply(f.state, f.state.Index+1, fsm.Entry{Format: fsm.EntryFormat, MinSemantics: store.Semantics, TimeMs: f.nowMs, Items: items})
 	if err != nil {
 		return err
 	}
@@ -137,7 +138,7 @@ func (f *filler) apply(commands ...fsm.Command) error {
 
 // forgetKeys advances time by a day, ticking until the idempotency keys have expired.
 func (f *filler) forgetKeys() error {
-	f.nowMs += fsm.KeyLifeMs + 1
+	f.nowMs += store.KeyLifeMs + 1
 	for f.state.Keys.Len() > 0 {
 		before := f.state.Keys.Len()
 		if err := f.apply(); err != nil {

@@ -12,6 +12,7 @@ import (
 
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/query/report"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // reports measures the duration of a report over one year, and whether it delays decisions.
@@ -32,16 +33,16 @@ func reports(ctx context.Context, arguments []string) error {
 	fmt.Printf("%d CPUs, %s, %s/%s. %d conversations in a year, each assigned, answered and closed: %.0f MiB of events.\n\n",
 		runtime.NumCPU(), runtime.Version(), runtime.GOOS, runtime.GOARCH, *n, float64(f.state.Records.Bytes())/(1<<20))
 	out := tabwriter.NewWriter(os.Stdout, 0, 0, 3, ' ', 0)
-	all := report.Period{ToMs: math.MaxInt64, Counts: func(fsm.InboxHandle, fsm.TeamHandle) bool { return true }}
+	all := report.Period{ToMs: math.MaxInt64, Counts: func(store.InboxHandle, store.TeamHandle) bool { return true }}
 	ledger := new(report.Ledger)
 	var quiet, busy time.Duration
 	for _, step := range []struct {
 		name string
-		do   func(s *fsm.State) int
+		do   func(s *store.State) int
 	}{
-		{"the first report, which reads the event history", func(s *fsm.State) int { return ledger.Turns(s, all).Turns }},
-		{"turns", func(s *fsm.State) int { return ledger.Turns(s, all).Turns }},
-		{"waiting times", func(s *fsm.State) int {
+		{"the first report, which reads the event history", func(s *store.State) int { return ledger.Turns(s, all).Turns }},
+		{"turns", func(s *store.State) int { return ledger.Turns(s, all).Turns }},
+		{"waiting times", func(s *store.State) int {
 			return ledger.Waiting(s, report.Question{Period: all, Zone: time.UTC, NowMs: s.NowMs, PerAgent: true}).All.Came
 		}},
 	} {
@@ -77,7 +78,7 @@ func reports(ctx context.Context, arguments []string) error {
 // answered and closed.
 func fillYear(ctx context.Context, n int) (*filler, error) {
 	const year = 365 * 24 * time.Hour
-	f := &filler{state: fsm.NewState(), nowMs: time.Now().Add(-year).UnixMilli()}
+	f := &filler{state: store.NewState(), nowMs: time.Now().Add(-year).UnixMilli()}
 	if err := f.staff(20); err != nil {
 		return nil, err
 	}
@@ -93,7 +94,7 @@ func fillYear(ctx context.Context, n int) (*filler, error) {
 			}
 			open := openOf(i, contactOf(i)).(fsm.OpenConversation)
 			opens = append(opens, open)
-			answers = append(answers, fsm.AddMessage{Conversation: open.ID, ID: fmt.Sprint("m", i), Direction: fsm.Outbound.String(), MintedID: open.ID + "-next"})
+			answers = append(answers, fsm.AddMessage{Conversation: open.ID, ID: fmt.Sprint("m", i), Direction: store.Outbound.String(), MintedID: open.ID + "-next"})
 			closes = append(closes, fsm.CloseConversation{Conversation: open.ID})
 		}
 		for _, commands := range [][]fsm.Command{opens, answers, closes} {

@@ -14,8 +14,8 @@ import (
 	"time"
 
 	"github.com/rondohq/rondo/cluster/archive"
-	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/query/report"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // scale measures the memory, snapshot time and start-up time of a large state.
@@ -143,7 +143,7 @@ func at(sorted []time.Duration, q float64) time.Duration {
 	return sorted[min(int(q*float64(len(sorted))), len(sorted)-1)]
 }
 
-func writeSnapshot(path string, s *fsm.State) error {
+func writeSnapshot(path string, s *store.State) error {
 	file, err := os.Create(path)
 	if err != nil {
 		return err

@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/client"
 )
 
@@ -75,7 +76,7 @@ func sustainedOptions(arguments []string) (o sustaining, err error) {
 	case o.step < 1 || o.messages < o.step || o.messages%o.step != 0:
 		err = fmt.Errorf("--messages: %d is not a positive multiple of --step (%d)", o.messages, o.step)
 	case o.keyLimit == 0: // setting up takes a few keys too
-		o.keyLimit = max(o.messages+fsm.MinKeyLimit, fsm.DefaultMaxKeys)
+		o.keyLimit = max(o.messages+fsm.MinKeyLimit, store.DefaultMaxKeys)
 	}
 	return o, err
 }

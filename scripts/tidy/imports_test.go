@@ -17,7 +17,8 @@ type importRow struct {
 // longest matching directory applies.
 var importTable = map[string]importRow{
 	"rotation":          {},
-	"fsm":               {code: []string{"rotation", "fsm/btree", "fsm/casefold", "fsm/domains", "fsm/fold", "fsm/peek", "fsm/sentence"}, tests: []string{"fsm/..."}},
+	"fsm":               {code: []string{"rotation", "fsm/store", "fsm/btree", "fsm/casefold", "fsm/domains", "fsm/fold", "fsm/peek", "fsm/sentence"}, tests: []string{"fsm/..."}},
+	"fsm/store":         {code: []string{"rotation", "fsm/btree", "fsm/casefold", "fsm/domains", "fsm/fold", "fsm/peek", "fsm/sentence"}},
 	"fsm/btree":         {},
 	"fsm/casefold":      {},
 	"fsm/domains":       {},
@@ -25,14 +26,14 @@ var importTable = map[string]importRow{
 	"fsm/fold":          {},
 	"fsm/peek":          {},
 	"fsm/sentence":      {},
-	"fsm/input":         {code: []string{"fsm"}, tests: []string{"fsm/..."}},
-	"fsm/input/horizon": {code: []string{"fsm", "fsm/input/hours"}},
-	"fsm/query":         {code: []string{"fsm", "fsm/casefold"}, tests: []string{"fsm/...", "rotation"}},
+	"fsm/input":         {code: []string{"fsm", "fsm/store"}, tests: []string{"fsm/..."}},
+	"fsm/input/horizon": {code: []string{"fsm", "fsm/store", "fsm/input/hours"}},
+	"fsm/query":         {code: []string{"fsm", "fsm/store", "fsm/casefold"}, tests: []string{"fsm/...", "rotation"}},
 
-	"cluster":           {code: []string{"fsm", "fsm/collation", "cluster/archive", "cluster/storage", "cluster/wire", "cluster/gossip", "cluster/stopwatch"}, tests: []string{"cluster/...", "rotation"}},
-	"cluster/archive":   {code: []string{"fsm"}},
-	"cluster/backup":    {code: []string{"fsm", "cluster/archive"}, tests: []string{"fsm/..."}},
-	"cluster/recovery":  {code: []string{"fsm", "cluster/archive", "cluster/storage"}, tests: []string{"cluster/...", "fsm/..."}},
+	"cluster":           {code: []string{"fsm", "fsm/store", "fsm/collation", "cluster/archive", "cluster/storage", "cluster/wire", "cluster/gossip", "cluster/stopwatch"}, tests: []string{"cluster/...", "rotation"}},
+	"cluster/archive":   {code: []string{"fsm", "fsm/store"}},
+	"cluster/backup":    {code: []string{"fsm", "fsm/store", "cluster/archive"}, tests: []string{"fsm/..."}},
+	"cluster/recovery":  {code: []string{"fsm", "fsm/store", "cluster/archive", "cluster/storage"}, tests: []string{"cluster/...", "fsm/..."}},
 	"cluster/storage":   {code: []string{"cluster/stopwatch"}},
 	"cluster/wire":      {tests: []string{"cluster/sim"}},
 	"cluster/gossip":    {},
@@ -40,9 +41,9 @@ var importTable = map[string]importRow{
 	"cluster/sim":       {tests: []string{"cluster/...", "fsm/...", "rotation"}},
 
 	// Tests of httpapi may use a local state machine, but never package cluster.
-	"httpapi":            {code: []string{"fsm", "fsm/collation", "fsm/fold", "fsm/input/...", "fsm/query/...", "httpapi/..."}, tests: []string{"fsm/...", "rotation"}},
-	"httpapi/connectors": {code: []string{"fsm", "fsm/collation", "fsm/input/...", "httpapi/connectors/...", "httpapi/egress", "httpapi/leaderloop"}, tests: []string{"httpapi/..."}},
-	"httpapi/simulate":   {code: []string{"fsm", "fsm/collation", "fsm/input/...", "rotation", "httpapi/simulate/..."}, tests: []string{"httpapi/..."}},
+	"httpapi":            {code: []string{"fsm", "fsm/store", "fsm/collation", "fsm/fold", "fsm/input/...", "fsm/query/...", "httpapi/..."}, tests: []string{"fsm/...", "rotation"}},
+	"httpapi/connectors": {code: []string{"fsm", "fsm/store", "fsm/collation", "fsm/input/...", "httpapi/connectors/...", "httpapi/egress", "httpapi/leaderloop"}, tests: []string{"httpapi/..."}},
+	"httpapi/simulate":   {code: []string{"fsm", "fsm/store", "fsm/collation", "fsm/input/...", "rotation", "httpapi/simulate/..."}, tests: []string{"httpapi/..."}},
 	"httpapi/egress":     {},
 	"httpapi/console":    {},
 	// Users compile the client into their own programs, together with everything it imports.

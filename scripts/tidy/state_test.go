@@ -8,13 +8,13 @@ import (
 )
 
 const (
-	statePackage = modulePath + "/fsm"
+	statePackage = modulePath + "/fsm/store"
 	stateName    = "State"
 	cloneName    = "Clone"
-	cloneInstead = "shares the trees, so a write to one copy changes the other: use *fsm.State, and Clone to copy it"
+	cloneInstead = "shares the trees, so a write to one copy changes the other: use *store.State, and Clone to copy it"
 )
 
-// checkStateCopies reports by-value copies of fsm.State, or of a type that contains one, outside
+// checkStateCopies reports by-value copies of store.State, or of a type that contains one, outside
 // State.Clone. Tests are checked too, because a fixture that shares its trees proves nothing.
 func checkStateCopies(t *tree) []finding {
 	var found []finding
@@ -35,9 +35,9 @@ func checkStateCopies(t *tree) []finding {
 	return found
 }
 
-// mayKnowState reports whether a package can refer to fsm.State. Skipping the others saves time.
+// mayKnowState reports whether a package can refer to store.State. Skipping the others saves time.
 func mayKnowState(dir string, files []*file) bool {
-	if dir == "fsm" {
+	if dir == "fsm/store" {
 		return true
 	}
 	for _, f := range files {
@@ -216,31 +216,31 @@ func manyStates(typ types.Type) bool {
 }
 
 func TestStateCopiesBreaks(t *testing.T) {
-	state := "package fsm\n\ntype State struct{ N int }\n\nfunc (s *State) Clone() *State {\n\tc := *s\n\treturn &c\n}\n"
+	state := "package store\n\ntype State struct{ N int }\n\nfunc (s *State) Clone() *State {\n\tc := *s\n\treturn &c\n}\n"
 	source := func(statements string) map[string]string {
 		return map[string]string{
-			"fsm/state.go": state,
-			"cluster/a.go": "package cluster\n\nimport \"" + statePackage + "\"\n\ntype box struct{ state fsm.State }\n\nfunc take(...any) {}\n\nfunc use(s *fsm.State, b *box) {\n\t" + statements + "\n}\n",
+			"fsm/store/state.go": state,
+			"cluster/a.go":       "package cluster\n\nimport \"" + statePackage + "\"\n\ntype box struct{ state store.State }\n\nfunc take(...any) {}\n\nfunc use(s *store.State, b *box) {\n\t" + statements + "\n}\n",
 		}
 	}
 	breaks(t, checkStateCopies, []sample{
 		{"assignment", source("c := *s\n\ttake(&c)"), "cluster/a.go:10: copying the state by value shares the trees"},
-		{"declaration", source("var c fsm.State = *s\n\ttake(&c)"), "copying the state by value"},
+		{"declaration", source("var c store.State = *s\n\ttake(&c)"), "copying the state by value"},
 		{"argument", source("take((*s))"), "copying the state by value"},
 		{"overwriting with another", source("*s = b.state"), "copying the state by value"},
 		{"composite", source("take(&box{state: *s})"), "copying the state by value"},
 		{"holder", source("c := *b\n\ttake(&c)"), "copying the state by value"},
-		{"conversion", source("type other fsm.State\n\tc := other(*s)\n\ttake(&c)"), "copying the state by value"},
-		{"parameter", source("take(func(fsm.State) {})"), "passing the state by value"},
-		{"collection", source("take(map[string]fsm.State{})"), "a collection of states"},
+		{"conversion", source("type other store.State\n\tc := other(*s)\n\ttake(&c)"), "copying the state by value"},
+		{"parameter", source("take(func(store.State) {})"), "passing the state by value"},
+		{"collection", source("take(map[string]store.State{})"), "a collection of states"},
 		{"broken source", source("nothing()"), "does not type-check"},
-		{"in a test", map[string]string{"fsm/state.go": state, "fsm/a_test.go": "package fsm\n\nfunc f(s *State) any { return *s }\n"}, "fsm/a_test.go:3: copying"},
-		{"in an external test", map[string]string{"fsm/state.go": state,
-			"fsm/a_test.go": "package fsm_test\n\nimport \"" + statePackage + "\"\n\nfunc f(s *fsm.State) any { return *s }\n"}, "fsm/a_test.go:5: copying"},
-		{"value receiver", one("fsm/state.go", state+"\nfunc (s State) Size() int { return s.N }\n"), "a method on the state's value"},
-		{"another Clone", one("fsm/state.go", state+"\ntype T struct{ s *State }\n\nfunc (t *T) Clone() { c := *t.s; _ = &c }\n"), "copying the state by value"},
+		{"in a test", map[string]string{"fsm/store/state.go": state, "fsm/store/a_test.go": "package store\n\nfunc f(s *State) any { return *s }\n"}, "fsm/store/a_test.go:3: copying"},
+		{"in an external test", map[string]string{"fsm/store/state.go": state,
+			"fsm/store/a_test.go": "package store_test\n\nimport \"" + statePackage + "\"\n\nfunc f(s *store.State) any { return *s }\n"}, "fsm/store/a_test.go:5: copying"},
+		{"value receiver", one("fsm/store/state.go", state+"\nfunc (s State) Size() int { return s.N }\n"), "a method on the state's value"},
+		{"another Clone", one("fsm/store/state.go", state+"\ntype T struct{ s *State }\n\nfunc (t *T) Clone() { c := *t.s; _ = &c }\n"), "copying the state by value"},
 
-		{"the right ways", source("c := s.Clone()\n\tc.N = (*s).N + b.state.N\n\t*s = fsm.State{}\n\ttake(c, &b.state, &box{}, []*fsm.State{s})"), ""},
+		{"the right ways", source("c := s.Clone()\n\tc.N = (*s).N + b.state.N\n\t*s = store.State{}\n\ttake(c, &b.state, &box{}, []*store.State{s})"), ""},
 		{"no fsm yet", one("cluster/a.go", "package cluster\n"), ""},
 	})
 }

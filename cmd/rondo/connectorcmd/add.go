@@ -15,6 +15,7 @@ import (
 
 	"github.com/rondohq/rondo/cmd/rondo/cli"
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/client"
 	"github.com/rondohq/rondo/httpapi/connectors/ingest"
 	"github.com/rondohq/rondo/httpapi/connectors/mailbox"
@@ -56,7 +57,7 @@ type connector struct {
 
 func (c connector) path() string { return "/v1/connectors/" + url.PathEscape(c.id) }
 
-func (c connector) notifies() bool { return fsm.NotifierChannel(c.Kind) != 0 }
+func (c connector) notifies() bool { return store.NotifierChannel(c.Kind) != 0 }
 
 func addCommand(o *cli.Options) *cobra.Command {
 	a := &adding{o: o, made: map[string]string{}}

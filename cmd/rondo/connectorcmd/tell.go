@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/rondohq/rondo/cmd/rondo/cli"
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/client"
 	"github.com/rondohq/rondo/httpapi/connectors/setupguide"
 )
@@ -44,7 +44,7 @@ func tellNotifier(a *adding, p *cli.Printer) error {
 	fmt.Fprintf(&b, "connector %s sends notifications to agents\n\nAt %s:\n", a.id, a.guide.Provider)
 	writeSteps(&b, a.guide.Steps)
 	host, channel := "slack.com", "slack"
-	if a.Kind == fsm.SMTPKind {
+	if a.Kind == store.SMTPKind {
 		host, channel = a.Settings["server"], "email"
 	}
 	fmt.Fprintf(&b, "\nNext: add %s to webhook_hosts on every node, then run:\n  rondo connector test %s --agent AGENT\n"+

@@ -16,6 +16,7 @@ import (
 	"github.com/rondohq/rondo/cmd/rondo/manifest"
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/collation"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi"
 	"github.com/rondohq/rondo/httpapi/auth/keyring"
 )
@@ -30,7 +31,7 @@ type node struct {
 	api   http.Handler
 	notes strings.Builder // the standard error of all commands
 	mu    sync.Mutex
-	state *fsm.State
+	state *store.State
 }
 
 func startNode(t *testing.T) *node {
@@ -40,10 +41,10 @@ func startNode(t *testing.T) *node {
 	if err != nil {
 		t.Fatal(err)
 	}
-	n := &node{t: t, keys: keys, state: fsm.NewState()}
+	n := &node{t: t, keys: keys, state: store.NewState()}
 	n.state.NowMs = time.Now().UnixMilli()
-	begin := fsm.BeginTerm{Node: "n1", Term: 1, Semantics: fsm.Semantics, Collation: collation.Version, ClusterID: "test"}
-	if out, _, err := n.Propose(t.Context(), fsm.NewItem(begin, "system:node", "", fsm.IdempotencyKey{Source: fsm.KeyMinted, Text: "begin"})); err != nil || out.Rejection != nil {
+	begin := fsm.BeginTerm{Node: "n1", Term: 1, Semantics: store.Semantics, Collation: collation.Version, ClusterID: "test"}
+	if out, _, err := n.Propose(t.Context(), fsm.NewItem(begin, "system:node", "", store.IdempotencyKey{Source: store.KeyMinted, Text: "begin"})); err != nil || out.Rejection != nil {
 		t.Fatal(out.Rejection, err)
 	}
 	handler, err := httpapi.New(httpapi.Options{Cluster: n, Trust: httpapi.Trust{Keys: keys}, WebhookAllowed: func(string) bool { return true }})
@@ -56,33 +57,33 @@ func startNode(t *testing.T) *node {
 	return n
 }
 
-func (n *node) Propose(_ context.Context, it fsm.Item) (fsm.Outcome, uint64, error) {
+func (n *node) Propose(_ context.Context, it fsm.Item) (store.Outcome, uint64, error) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	outcomes, err := fsm.Rehearse(n.state, it)
 	if err != nil {
-		return fsm.Outcome{}, 0, err
+		return store.Outcome{}, 0, err
 	}
 	return outcomes[0], n.state.Index, nil
 }
 
-func (n *node) ProposeInOrder(ctx context.Context, items []fsm.Item, told func(fsm.Outcome, uint64, error)) {
+func (n *node) ProposeInOrder(ctx context.Context, items []fsm.Item, told func(store.Outcome, uint64, error)) {
 	for _, it := range items {
 		told(n.Propose(ctx, it))
 	}
 }
 
-func (n *node) Copy() *fsm.State {
+func (n *node) Copy() *store.State {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	return n.state.Clone()
 }
 
-func (n *node) Read(context.Context, bool, uint64) (*fsm.State, error) { return n.Copy(), nil }
-func (n *node) View(uint64) *fsm.State                                 { return n.Copy() }
-func (n *node) Borrow(uint64) (*fsm.State, func())                     { return n.Copy(), func() {} }
-func (n *node) Applied() uint64                                        { return n.Copy().Index }
-func (*node) Age() time.Duration                                       { return 0 }
+func (n *node) Read(context.Context, bool, uint64) (*store.State, error) { return n.Copy(), nil }
+func (n *node) View(uint64) *store.State                                 { return n.Copy() }
+func (n *node) Borrow(uint64) (*store.State, func())                     { return n.Copy(), func() {} }
+func (n *node) Applied() uint64                                          { return n.Copy().Index }
+func (*node) Age() time.Duration                                         { return 0 }
 
 // intercept sends later commands to a server that serves the patterns itself, and passes all other
 // requests to the node.

@@ -23,7 +23,7 @@ import (
 	"github.com/rondohq/rondo/cmd/rondo/cli"
 	"github.com/rondohq/rondo/cmd/rondo/pki"
 	"github.com/rondohq/rondo/cmd/rondo/tlsfiles"
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi"
 	"github.com/rondohq/rondo/httpapi/client"
 )
@@ -273,8 +273,8 @@ func (o *joinOptions) ask(ctx context.Context, trust *tls.Config, key crypto.Sig
 		}
 		return err
 	}
-	if err = request(); client.CodeOf(err) == string(fsm.NodeRemoved) && !o.named {
-		o.id = o.id[:min(len(o.id), fsm.MaxIDBytes-5)] + "-" + suffix(key)
+	if err = request(); client.CodeOf(err) == string(store.NodeRemoved) && !o.named {
+		o.id = o.id[:min(len(o.id), store.MaxIDBytes-5)] + "-" + suffix(key)
 		err = request()
 	}
 	if problem := (*client.Problem)(nil); errors.As(err, &problem) && problem.Status < http.StatusInternalServerError {

@@ -9,6 +9,7 @@ import (
 	"github.com/rondohq/rondo/cmd/rondo/cli"
 	"github.com/rondohq/rondo/cmd/rondo/noun"
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/connectors/ingest"
 	"github.com/rondohq/rondo/httpapi/connectors/setupguide"
 )
@@ -41,7 +42,7 @@ func (p *Plan) judge(s Step) error {
 	if err != nil {
 		return fmt.Errorf("validate the fields: %w", err)
 	}
-	var no *fsm.Rejection
+	var no *store.Rejection
 	if errors.As(put.Check(), &no) {
 		for _, f := range no.Fields {
 			p.slip(s.thing, f.Pointer, f.Detail)

@@ -18,7 +18,7 @@ import (
 
 	"github.com/rondohq/rondo/cmd/rondo/cli"
 	"github.com/rondohq/rondo/cmd/rondo/noun"
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/client"
 )
 
@@ -82,8 +82,8 @@ func (a bulkAction) command(o *cli.Options) *cobra.Command {
 	cmd.Flags().StringVar(&o.Key, "key", "", "idempotency key of an interrupted run, to resume it")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		arg := strings.Join(args, "")
-		if n, err := strconv.Atoi(arg); a.field == "priority" && (err != nil || n < 0 || n > fsm.MaxPriority) {
-			return cli.Usage("the priority is %q: use a number from 0 to %d", arg, fsm.MaxPriority)
+		if n, err := strconv.Atoi(arg); a.field == "priority" && (err != nil || n < 0 || n > store.MaxPriority) {
+			return cli.Usage("the priority is %q: use a number from 0 to %d", arg, store.MaxPriority)
 		}
 		if name, empty := emptyFlag(cmd); empty {
 			return cli.Usage("--%s is empty: give it a value, or leave it out", name)
@@ -191,7 +191,7 @@ func bulkResultOf(result client.Result) bulkResult {
 	}
 	_ = json.Unmarshal(result.Body, &answer) // the status decides if the body has another form
 	switch err := result.Err(); {
-	case answer.Code == string(fsm.AlreadyClosed), answer.Code == string(fsm.AlreadyWaiting), err == nil && answer.Conversation.equal(before):
+	case answer.Code == string(store.AlreadyClosed), answer.Code == string(store.AlreadyWaiting), err == nil && answer.Conversation.equal(before):
 		return bulkResult{before.ID, bulkUnchanged, ""}
 	case err != nil:
 		return bulkResult{before.ID, bulkRejected, err.Error()}

@@ -9,8 +9,8 @@ import (
 	"github.com/rondohq/rondo/cmd/rondo/cli"
 	"github.com/rondohq/rondo/cmd/rondo/manifest"
 	"github.com/rondohq/rondo/cmd/rondo/noun"
-	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/input/ruletemplate"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // States of the rules of presets.
@@ -72,8 +72,8 @@ func (r Ruling) of(names Names) (rules []Rule, err error) {
 		if err != nil {
 			return nil, err
 		}
-		if len(named.id) > fsm.MaxIDBytes {
-			return nil, cli.Usage("rule id %s would have %d characters, but the limit is %d: use shorter team and inbox ids", named.id, len(named.id), fsm.MaxIDBytes)
+		if len(named.id) > store.MaxIDBytes {
+			return nil, cli.Usage("rule id %s would have %d characters, but the limit is %d: use shorter team and inbox ids", named.id, len(named.id), store.MaxIDBytes)
 		}
 		doc["state"] = statePublished
 		rules = append(rules, Rule{ID: named.id, Sentence: template.Sentence, doc: doc})

@@ -9,7 +9,7 @@ import (
 
 	"github.com/rondohq/rondo/cluster/backup"
 	"github.com/rondohq/rondo/cluster/recovery"
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 func TestChoosingACluster(t *testing.T) {
@@ -40,7 +40,7 @@ func TestChoosingACluster(t *testing.T) {
 }
 
 func TestFutureBackupSaysWhatToDo(t *testing.T) {
-	state := fsm.NewState()
+	state := store.NewState()
 	state.NowMs = time.Now().AddDate(1, 0, 0).UnixMilli()
 	const want = "ahead of this machine's clock (use --backup NAME"
 	if err := notFuture(backupState{"b", state}); err == nil || !strings.Contains(err.Error(), want) {

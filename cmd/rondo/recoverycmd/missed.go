@@ -7,7 +7,7 @@ import (
 
 	"github.com/rondohq/rondo/cluster/recovery"
 	"github.com/rondohq/rondo/cmd/rondo/cli"
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // listMissed prints an old node's events after a log index. If after is the last entry of the
@@ -15,12 +15,12 @@ import (
 func listMissed(out io.Writer, s *recovery.Survivor, after uint64) error {
 	table := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
 	missed := 0
-	for r := range s.State.Records.From(fsm.RecordID{Index: after + 1}) {
+	for r := range s.State.Records.From(store.RecordID{Index: after + 1}) {
 		if missed == 0 {
 			fmt.Fprintln(table, "TIME\tEVENT\tCONVERSATION\tCONTACT\tAGENT")
 		}
 		missed++
-		conversation, _ := fsm.EverConversation(s.State, r.Conversation)
+		conversation, _ := store.EverConversation(s.State, r.Conversation)
 		contact, _ := s.State.Contacts.Get(r.Contact)
 		of := r.Agent
 		if r.Decision != nil {

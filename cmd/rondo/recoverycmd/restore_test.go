@@ -9,11 +9,11 @@ import (
 
 	"github.com/rondohq/rondo/cluster/archive"
 	"github.com/rondohq/rondo/cluster/recovery"
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // rowsOf returns the rows of each table of a state.
-func rowsOf(s *fsm.State) map[string][]any {
+func rowsOf(s *store.State) map[string][]any {
 	tables, state := map[string][]any{}, reflect.ValueOf(s).Elem()
 	for i := range state.NumField() {
 		all := state.Field(i).MethodByName("All")

@@ -17,6 +17,7 @@ import (
 	"github.com/rondohq/rondo/cmd/rondo/server"
 	"github.com/rondohq/rondo/cmd/rondo/snapshot"
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // A source is where the backup comes from.
@@ -34,7 +35,7 @@ type source struct {
 // A backupState is a backup that was read.
 type backupState struct {
 	name  string
-	state *fsm.State
+	state *store.State
 }
 
 // open determines whether s.from is a file or a backup location.
@@ -188,10 +189,10 @@ func (o *restoreOptions) removed(ctx context.Context, taken backupState) (remova
 	r := removals{known: true, upTo: list.UpToDate}
 	list = list.Since(time.UnixMilli(taken.state.NowMs))
 	for _, c := range list.Contacts {
-		r.list.Contacts = append(r.list.Contacts, fsm.ContactID(c.ID))
+		r.list.Contacts = append(r.list.Contacts, store.ContactID(c.ID))
 	}
 	for _, t := range list.Tokens {
-		r.list.Tokens = append(r.list.Tokens, fsm.RevokedSecrets{Token: fsm.TokenID(t.Token), MadeBeforeMs: t.MadeBefore.UnixMilli(), FromMs: t.Time.UnixMilli()})
+		r.list.Tokens = append(r.list.Tokens, fsm.RevokedSecrets{Token: store.TokenID(t.Token), MadeBeforeMs: t.MadeBefore.UnixMilli(), FromMs: t.Time.UnixMilli()})
 	}
 	return r, nil
 }

@@ -16,7 +16,7 @@ import (
 
 	"github.com/rondohq/rondo/cluster"
 	"github.com/rondohq/rondo/cmd/rondo/pki"
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi"
 )
 
@@ -59,8 +59,8 @@ func openAccessRecord(dataDir string, group *cluster.Group, logger hclog.Logger)
 	text, _ := os.ReadFile(r.path) // an unreadable file admits no token
 	for line := range strings.Lines(string(text)) {
 		digits, id, _ := strings.Cut(strings.TrimSpace(line), " ")
-		if hash, err := hex.DecodeString(digits); err == nil && len(hash) == len(fsm.SecretHash{}) && r.stored != nil {
-			r.stored[fsm.SecretHash(hash)] = fsm.TokenID(id)
+		if hash, err := hex.DecodeString(digits); err == nil && len(hash) == len(store.SecretHash{}) && r.stored != nil {
+			r.stored[store.SecretHash(hash)] = store.TokenID(id)
 		}
 	}
 	r.previous = r.stored

@@ -18,7 +18,7 @@ import (
 	"github.com/rondohq/rondo/cluster"
 	"github.com/rondohq/rondo/cluster/wire"
 	"github.com/rondohq/rondo/cmd/rondo/pki"
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi"
 )
 
@@ -127,7 +127,7 @@ func keepRenewed(ctx context.Context, c *Config, standing func() error, logger h
 // StillRemoved returns the removed nodes of s that a cluster restored or recovered from s must keep
 // out: their certificates stay valid, and rondo join chooses new ids. In a manual setup there are
 // none, because its operator may reuse ids after a recovery.
-func StillRemoved(c Config, s *fsm.State) (removed []fsm.Node) {
+func StillRemoved(c Config, s *store.State) (removed []store.Node) {
 	for row := range s.Nodes.All() {
 		if row.Forgotten && c.Cluster.CAKey != "" && string(row.ID) != c.NodeID {
 			removed = append(removed, row)

@@ -8,6 +8,7 @@ import (
 
 	"github.com/rondohq/rondo/cluster"
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi"
 )
 
@@ -29,17 +30,17 @@ var (
 type proposer struct{ group *cluster.Group }
 
 // Propose implements httpapi.Proposer.
-func (p proposer) Propose(ctx context.Context, it fsm.Item) (fsm.Outcome, uint64, error) {
+func (p proposer) Propose(ctx context.Context, it fsm.Item) (store.Outcome, uint64, error) {
 	return p.group.Propose(lane(ctx), it)
 }
 
 // ProposeInOrder implements httpapi.Proposer.
-func (p proposer) ProposeInOrder(ctx context.Context, items []fsm.Item, told func(fsm.Outcome, uint64, error)) {
+func (p proposer) ProposeInOrder(ctx context.Context, items []fsm.Item, told func(store.Outcome, uint64, error)) {
 	cluster.ProposeInOrder(lane(ctx), p.group, items, told)
 }
 
 // Read implements httpapi.Cluster.
-func (b *backend) Read(ctx context.Context, stale bool, minIndex uint64) (*fsm.State, error) {
+func (b *backend) Read(ctx context.Context, stale bool, minIndex uint64) (*store.State, error) {
 	index := minIndex
 	if !stale {
 		fence, err := b.group.Fence(lane(ctx))
@@ -100,7 +101,7 @@ func (notReady) RetryAfter() time.Duration { return time.Second }
 
 // View implements httpapi.Cluster. Index 0 returns the node's latest state, because on an idle
 // node the cached view may be hours old.
-func (b *backend) View(index uint64) *fsm.State {
+func (b *backend) View(index uint64) *store.State {
 	if index == 0 {
 		return b.group.Latest()
 	}
@@ -108,10 +109,10 @@ func (b *backend) View(index uint64) *fsm.State {
 }
 
 // Borrow implements httpapi.Cluster.
-func (b *backend) Borrow(index uint64) (*fsm.State, func()) { return cluster.Borrow(b.group, index) }
+func (b *backend) Borrow(index uint64) (*store.State, func()) { return cluster.Borrow(b.group, index) }
 
 // Copy implements httpapi.Cluster.
-func (b *backend) Copy() *fsm.State { return cluster.Copy(b.group) }
+func (b *backend) Copy() *store.State { return cluster.Copy(b.group) }
 
 // Changed implements httpapi.Cluster.
 func (b *backend) Changed() <-chan struct{} { return b.group.Changed() }

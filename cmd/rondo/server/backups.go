@@ -12,7 +12,7 @@ import (
 
 	"github.com/rondohq/rondo/cluster"
 	"github.com/rondohq/rondo/cluster/backup"
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi"
 	"github.com/rondohq/rondo/httpapi/leaderloop"
 )
@@ -31,10 +31,12 @@ var _ httpapi.Backups = (*backups)(nil)
 type stateOf struct{ *backend }
 
 // Read implements backup.Cluster.
-func (s stateOf) Read(ctx context.Context) (*fsm.State, error) { return s.backend.Read(ctx, false, 0) }
+func (s stateOf) Read(ctx context.Context) (*store.State, error) {
+	return s.backend.Read(ctx, false, 0)
+}
 
 // Latest implements backup.Cluster.
-func (s stateOf) Latest() *fsm.State { return s.group.Latest() }
+func (s stateOf) Latest() *store.State { return s.group.Latest() }
 
 // Held implements backup.Cluster. A rehearsed restore or a cloned machine has production's
 // destinations in its configuration, and a wrong clock would date a backup ahead of all later ones.

@@ -7,6 +7,7 @@ import (
 
 	"github.com/rondohq/rondo/cluster"
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // healthFigures collects the metrics that alerts use: node and disk health, and the leader's
@@ -96,7 +97,7 @@ func gaugeMembers(g cluster.Prospects, gauge func(d *prometheus.Desc, value floa
 
 // sinceCompared returns the time since the last checkpoint, or since process start if there was
 // none. It returns 0 if there is nothing new to compare or the nodes run different versions.
-func (f *healthFigures) sinceCompared(v *fsm.State, nowMs int64) time.Duration {
+func (f *healthFigures) sinceCompared(v *store.State, nowMs int64) time.Duration {
 	switch {
 	case !fsm.Comparable(v) || v.Records.Newest().Index <= v.Checkpoint.Index:
 		return 0

@@ -4,7 +4,7 @@ import (
 	"github.com/hashicorp/go-hclog"
 
 	"github.com/rondohq/rondo/cluster"
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi"
 	"github.com/rondohq/rondo/httpapi/auth/keyring"
 	"github.com/rondohq/rondo/httpapi/connectors/desksync"
@@ -13,12 +13,12 @@ import (
 
 // newHelpDesks returns the job that syncs help desks while this node is the leader.
 func newHelpDesks(c Config, hosts egress.Hosts, group *cluster.Group, keys *keyring.Keys, logger hclog.Logger) *desksync.Keeper {
-	at := leaderAdapter{group, fsm.NodeID(c.NodeID)}
+	at := leaderAdapter{group, store.NodeID(c.NodeID)}
 	missed := httpapi.Missed(&backend{proposer: proposer{group}})
 	return desksync.New(desksync.Options{
 		Cluster: at, Hosts: hosts, Logger: logger.Named("help-desks"),
 		Read: httpapi.ReadAddresses,
-		Open: func(connector fsm.Connector, name string) (string, error) {
+		Open: func(connector store.Connector, name string) (string, error) {
 			return httpapi.ConnectorSecret(keys, connector, name, at.Latest().NowMs)
 		},
 		Receive: missed,

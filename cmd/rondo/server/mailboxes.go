@@ -5,7 +5,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/rondohq/rondo/cluster"
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi"
 	"github.com/rondohq/rondo/httpapi/auth/keyring"
 	"github.com/rondohq/rondo/httpapi/connectors/ingest"
@@ -15,11 +15,11 @@ import (
 
 // newMailboxes returns the job that polls mailboxes while this node is the leader.
 func newMailboxes(c Config, hosts func() egress.Hosts, group *cluster.Group, keys *keyring.Keys, registry *prometheus.Registry, logger hclog.Logger) *mailbox.Keeper {
-	at := leaderAdapter{group, fsm.NodeID(c.NodeID)}
+	at := leaderAdapter{group, store.NodeID(c.NodeID)}
 	keeper := mailbox.New(mailbox.Options{
 		Cluster: at, Hosts: hosts, Logger: logger.Named("mailboxes"),
 		Taker: ingest.Taker{Cluster: &backend{proposer: proposer{group}}, Read: httpapi.ReadAddresses},
-		Open: func(connector fsm.Connector, name string) (string, error) {
+		Open: func(connector store.Connector, name string) (string, error) {
 			return httpapi.ConnectorSecret(keys, connector, name, at.Latest().NowMs)
 		},
 	})

@@ -6,7 +6,7 @@ import (
 	"path/filepath"
 
 	"github.com/rondohq/rondo/cluster"
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi"
 	"github.com/rondohq/rondo/httpapi/auth/keyring"
 	"github.com/rondohq/rondo/httpapi/egress"
@@ -29,26 +29,26 @@ func openTrust(c Config) (t trust, err error) {
 // among adds the other nodes as peers.
 func (t trust) among(node *cluster.Node, config *reloader, hosts func() egress.Hosts) httpapi.Trust {
 	t.Hosts, t.Authority = hosts, authorityOf(config, node)
-	t.Neighbours = neighbours{node.Group(), fsm.NodeID(config.began.NodeID)}
+	t.Neighbours = neighbours{node.Group(), store.NodeID(config.began.NodeID)}
 	return t.Trust
 }
 
 // neighbours gives the API access to the other nodes.
 type neighbours struct {
 	group *cluster.Group
-	self  fsm.NodeID
+	self  store.NodeID
 }
 
 var _ httpapi.Neighbours = neighbours{}
 
 // Self implements httpapi.Neighbours.
-func (n neighbours) Self() fsm.NodeID { return n.self }
+func (n neighbours) Self() store.NodeID { return n.self }
 
 // Others implements httpapi.Neighbours.
-func (n neighbours) Others() []fsm.NodeID { return cluster.OtherNodes(n.group) }
+func (n neighbours) Others() []store.NodeID { return cluster.OtherNodes(n.group) }
 
 // Ask implements httpapi.Neighbours.
-func (n neighbours) Ask(ctx context.Context, node fsm.NodeID, question []byte) ([]byte, error) {
+func (n neighbours) Ask(ctx context.Context, node store.NodeID, question []byte) ([]byte, error) {
 	return cluster.Ask(ctx, n.group, node, question)
 }
 

@@ -4,7 +4,7 @@ import (
 	"github.com/hashicorp/go-hclog"
 
 	"github.com/rondohq/rondo/cluster"
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi"
 	"github.com/rondohq/rondo/httpapi/auth/keyring"
 	"github.com/rondohq/rondo/httpapi/connectors/outbound"
@@ -14,10 +14,10 @@ import (
 // newOutbound returns the job that sends assignment messages and notifications while this node
 // is the leader.
 func newOutbound(c Config, hosts func() egress.Hosts, group *cluster.Group, keys *keyring.Keys, logger hclog.Logger) *outbound.Sender {
-	at := leaderAdapter{group, fsm.NodeID(c.NodeID)}
+	at := leaderAdapter{group, store.NodeID(c.NodeID)}
 	return outbound.New(outbound.Options{Cluster: at, Logger: logger.Named("outbound"), Network: outbound.Network{
 		Client: egress.NewClient(hosts, nil), Hosts: hosts,
-		Open: func(connector fsm.Connector, name string) (string, error) {
+		Open: func(connector store.Connector, name string) (string, error) {
 			return httpapi.ConnectorSecret(keys, connector, name, at.Latest().NowMs)
 		},
 	}})

@@ -7,7 +7,7 @@ import (
 
 	"github.com/hashicorp/go-hclog"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi"
 	"github.com/rondohq/rondo/httpapi/auth/secret"
 )
@@ -28,7 +28,7 @@ func accessOptions(c Config, record *accessRecord, logger hclog.Logger) httpapi.
 
 // ownerKey writes a new owner key and returns its hash. Failure is only logged: a full disk must
 // not prevent startup.
-func ownerKey(dataDir string, logger hclog.Logger) fsm.SecretHash {
+func ownerKey(dataDir string, logger hclog.Logger) store.SecretHash {
 	hash, err := writeOwnerKey(dataDir)
 	if err != nil {
 		logger.Warn("failed to write owner.key; local owner access is unavailable until the next start", "error", err)
@@ -36,16 +36,16 @@ func ownerKey(dataDir string, logger hclog.Logger) fsm.SecretHash {
 	return hash
 }
 
-func writeOwnerKey(dataDir string) (fsm.SecretHash, error) {
+func writeOwnerKey(dataDir string) (store.SecretHash, error) {
 	key := secret.New()
 	path := filepath.Join(dataDir, ownerKeyFile)
 	fresh := path + ".new"
 	_ = os.Remove(fresh) // a leftover file may have other permissions
 	if err := os.WriteFile(fresh, []byte(key+"\n"), 0o600); err != nil {
-		return fsm.SecretHash{}, fmt.Errorf("write owner.key: %w", err)
+		return store.SecretHash{}, fmt.Errorf("write owner.key: %w", err)
 	}
 	if err := os.Rename(fresh, path); err != nil {
-		return fsm.SecretHash{}, fmt.Errorf("write owner.key: %w", err)
+		return store.SecretHash{}, fmt.Errorf("write owner.key: %w", err)
 	}
 	return secret.Hash(key), nil
 }

@@ -19,6 +19,7 @@ import (
 	"github.com/rondohq/rondo/cmd/rondo/preset"
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/collation"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi"
 )
 
@@ -133,7 +134,7 @@ func openPort(c Config, secured encryption, handler http.Handler, logger hclog.L
 // schedules, normalises contact addresses, applies conversation retention and sends webhook
 // requests and events. Every node reloads its configuration on request.
 func runBesides(stopping context.Context, b *backend, hooks *hooks, reload *reloader, sup Supervision) {
-	leader := leaderAdapter{b.group, fsm.NodeID(reload.began.NodeID)}
+	leader := leaderAdapter{b.group, store.NodeID(reload.began.NodeID)}
 	go httpapi.KeepSchedules(stopping, httpapi.Options{Cluster: b, Logger: reload.logger.Named("schedules")}, leader)
 	go httpapi.KeepAddresses(stopping, httpapi.Options{Cluster: b, Logger: reload.logger.Named("contacts")}, leader)
 	go httpapi.ArchiveConversations(stopping, httpapi.Options{Cluster: b, Logger: reload.logger.Named("retention")}, leader, reload.backups.keeper.KeepConversations)
@@ -202,7 +203,7 @@ func nodeOptions(c Config, version string, logger hclog.Logger) cluster.NodeOpti
 	o := cluster.NodeOptions{
 		Self: cluster.Identity{
 			AnnounceNode: fsm.AnnounceNode{
-				ID: fsm.NodeID(c.NodeID), HTTP: or(c.HTTP.Advertise, c.HTTP.Listen),
+				ID: store.NodeID(c.NodeID), HTTP: or(c.HTTP.Advertise, c.HTTP.Listen),
 				Cluster: or(c.Cluster.Advertise, c.Cluster.Listen),
 				Zone:    c.Zone, Region: c.Region, Version: version, Semantics: cluster.Semantics,
 				ReadReplica: c.ReadReplica,

@@ -4,8 +4,8 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/rondohq/rondo/cluster"
-	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/query/usage"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // maxTeamSeries bounds the series with a team's id; further teams are added up
@@ -95,7 +95,7 @@ func (f *figures) Collect(ch chan<- prometheus.Metric) {
 }
 
 // gaugeQueues exports the queue metrics, with separate series for at most maxTeamSeries teams.
-func gaugeQueues(v *fsm.State, gauge func(d *prometheus.Desc, value float64, labels ...string)) {
+func gaugeQueues(v *store.State, gauge func(d *prometheus.Desc, value float64, labels ...string)) {
 	count, others := 0, uint64(0)
 	for q := range v.Queues.All() {
 		if count++; count > maxTeamSeries {

@@ -8,34 +8,35 @@ import (
 
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/collation"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // waitingIn200And returns a state in which a conversation waits in so many teams
 // more than have a series.
-func waitingIn200And(t *testing.T, more int) *fsm.State {
+func waitingIn200And(t *testing.T, more int) *store.State {
 	t.Helper()
-	s, nowMs := fsm.NewState(), int64(1_000_000)
+	s, nowMs := store.NewState(), int64(1_000_000)
 	apply := func(c fsm.Command) {
 		t.Helper()
 		nowMs++
-		it := fsm.NewItem(c, "system:test", "", fsm.IdempotencyKey{Source: fsm.KeyMinted, Text: fmt.Sprint(nowMs)})
-		it.NotAfterMs = nowMs + fsm.MintedKeyLifeMs
+		it := fsm.NewItem(c, "system:test", "", store.IdempotencyKey{Source: store.KeyMinted, Text: fmt.Sprint(nowMs)})
+		it.NotAfterMs = nowMs + store.MintedKeyLifeMs
 		entry, err := fsm.DecodeEntry(fsm.EncodeEntry(fsm.Entry{MinSemantics: 1, TimeMs: nowMs, Items: []fsm.Item{it}}))
 		if err != nil {
 			t.Fatal(err)
 		}
-		outcomes, err := s.Apply(s.Index+1, entry)
+		outcomes, err := fsm.Apply(s, s.Index+1, entry)
 		if err != nil || outcomes[0].Rejection != nil {
 			t.Fatalf("%T: %v %v", c, err, outcomes)
 		}
 	}
-	apply(fsm.BeginTerm{Node: "n1", Term: 1, Semantics: fsm.Semantics, Collation: collation.Version, ClusterID: "test"})
+	apply(fsm.BeginTerm{Node: "n1", Term: 1, Semantics: store.Semantics, Collation: collation.Version, ClusterID: "test"})
 	apply(fsm.PutContact{ID: "ann", Name: "Ann"})
 	for i := range maxTeamSeries + more {
-		team := fsm.TeamID(fmt.Sprintf("t%03d", i))
+		team := store.TeamID(fmt.Sprintf("t%03d", i))
 		apply(fsm.PutTeam{ID: team, Name: "T"})
 		apply(fsm.PutInbox{ID: "sms", Name: "SMS", Assignment: fsm.InboxAssignment{Mode: "rotation", Team: team}})
-		apply(fsm.OpenConversation{ID: fsm.ConversationID("c" + team), Inbox: "sms", Contact: "ann"})
+		apply(fsm.OpenConversation{ID: store.ConversationID("c" + team), Inbox: "sms", Contact: "ann"})
 	}
 	return s
 }

@@ -9,7 +9,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/rondohq/rondo/cluster"
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi"
 	"github.com/rondohq/rondo/httpapi/auth/keyring"
 	"github.com/rondohq/rondo/httpapi/connectors/calendar"
@@ -63,7 +63,7 @@ func (w Webhooks) parse() (hosts egress.Hosts, secret webhook.Secret, err error)
 // leaderAdapter adapts the node for the leader's background jobs.
 type leaderAdapter struct {
 	*cluster.Group
-	self fsm.NodeID
+	self store.NodeID
 }
 
 var _ leaderloop.Cluster = leaderAdapter{}
@@ -92,14 +92,14 @@ func newWebhooks(c Config, group *cluster.Group, keys *keyring.Keys, registry *p
 		return nil, err
 	}
 	calls, err := webhook.New(webhook.Options{
-		Cluster: leaderAdapter{group, fsm.NodeID(c.NodeID)}, Hosts: hosts, Secret: secret, Registry: registry, Logger: logger.Named("webhook"),
+		Cluster: leaderAdapter{group, store.NodeID(c.NodeID)}, Hosts: hosts, Secret: secret, Registry: registry, Logger: logger.Named("webhook"),
 		CauseOf: func(seq uint64) webhook.Cause { return webhook.Cause(cluster.MarkOf(group, seq)) },
 	})
 	if err != nil {
 		return nil, fmt.Errorf("prepare webhooks: %w", err)
 	}
 	sender, err := deliver.New(deliver.Options{
-		Cluster: leaderAdapter{group, fsm.NodeID(c.NodeID)}, Client: egress.NewClient(calls.Hosts, nil), Hosts: calls.Hosts, Open: keys.Open,
+		Cluster: leaderAdapter{group, store.NodeID(c.NodeID)}, Client: egress.NewClient(calls.Hosts, nil), Hosts: calls.Hosts, Open: keys.Open,
 		Render: httpapi.RenderEvent, Sample: httpapi.RenderSample, Registry: registry, Logger: logger.Named("webhook"),
 	})
 	if err != nil {

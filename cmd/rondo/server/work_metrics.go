@@ -6,7 +6,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/rondohq/rondo/cluster"
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // workFigures derives counters from the event history. It reads new events only when scraped.
@@ -16,7 +16,7 @@ type workFigures struct {
 
 	mu       sync.Mutex
 	begun    bool
-	after    fsm.RecordID
+	after    store.RecordID
 	opened   float64
 	assigned float64
 }
@@ -45,18 +45,18 @@ func (f *workFigures) Collect(ch chan<- prometheus.Metric) {
 }
 
 // read counts the events since the previous call. The first call counts none.
-func (f *workFigures) read(v *fsm.State) {
+func (f *workFigures) read(v *store.State) {
 	newest := v.Records.Newest()
 	if f.begun && newest != f.after {
-		for rec := range fsm.Sketches(&v.Records, f.after) {
+		for rec := range store.Sketches(&v.Records, f.after) {
 			f.count(rec)
 		}
 	}
 	f.begun, f.after = true, newest
 }
 
-func (f *workFigures) count(rec *fsm.Record) {
-	if rec.Event == fsm.ConversationOpened {
+func (f *workFigures) count(rec *store.Record) {
+	if rec.Event == store.ConversationOpened {
 		f.opened++
 	}
 	if d := rec.Decision; d != nil && d.Assignee != 0 && d.Assignee != d.Before {

@@ -20,6 +20,7 @@ import (
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/input/filter"
 	"github.com/rondohq/rondo/fsm/input/hours"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/simulate"
 )
 
@@ -187,7 +188,7 @@ func readCalls(rows *sheet.Reader, zone *time.Location) (*simulate.Log, error) {
 
 // agentID returns the name if it is a valid id, so that a draft can refer to it.
 func agentID(name string, n int) string {
-	if (fsm.DeleteAgent{ID: fsm.AgentID(name)}).Check() == nil {
+	if (fsm.DeleteAgent{ID: store.AgentID(name)}).Check() == nil {
 		return name
 	}
 	return "agent." + strconv.Itoa(n+1)
@@ -208,7 +209,7 @@ func callOf(cell func(column int) string, zone *time.Location) (c simulate.Case,
 		return c, errors.New("handle_seconds is empty, but the call has an agent: state how long it lasted")
 	}
 	var numbers [5]float64
-	for column, most := range []float64{1: 24 * 3600, 2: 24 * 3600, 4: fsm.MaxPriority} {
+	for column, most := range []float64{1: 24 * 3600, 2: 24 * 3600, 4: store.MaxPriority} {
 		if most == 0 {
 			continue
 		}

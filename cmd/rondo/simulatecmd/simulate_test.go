@@ -20,6 +20,7 @@ import (
 	"github.com/rondohq/rondo/cluster/archive"
 	"github.com/rondohq/rondo/cmd/rondo/dev/company"
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/simulate"
 	"github.com/rondohq/rondo/httpapi/simulate/timeline"
 )
@@ -128,7 +129,7 @@ func TestErrors(t *testing.T) {
 	}
 }
 
-func backupOf(t testing.TB, s *fsm.State) string {
+func backupOf(t testing.TB, s *store.State) string {
 	t.Helper()
 	var b bytes.Buffer
 	path := filepath.Join(t.TempDir(), "backup")
@@ -248,7 +249,7 @@ func BenchmarkWeek(b *testing.B) {
 	t := &timeline.Timeline{State: s, NowMs: s.NowMs}
 	team := fsm.PutTeam{ID: "support", Name: "Support", Capacity: &fsm.CapacitySettings{Open: new(uint32(3))}}
 	for i := range 100 {
-		id := fsm.AgentID(fmt.Sprint("agent-", i))
+		id := store.AgentID(fmt.Sprint("agent-", i))
 		t.Must(actor, fsm.PutAgent{ID: id, Name: string(id), Collation: s.Collation})
 		t.Must(actor, fsm.PutPresence{Agent: id, Status: "available"})
 		team.Members = append(team.Members, fsm.TeamMember{Agent: id})
@@ -257,9 +258,9 @@ func BenchmarkWeek(b *testing.B) {
 	t.Must(actor, fsm.PutInbox{ID: "chat", Name: "Chat", Assignment: fsm.InboxAssignment{Mode: "rotation", Team: "support"}})
 	n := int64(max(b.N, simulate.MinConversations+1))
 	for i := range n {
-		id, atMs := fsm.ConversationID(fmt.Sprint("c", i)), t.NowMs+1000+i*(week-3600_000)/n
+		id, atMs := store.ConversationID(fmt.Sprint("c", i)), t.NowMs+1000+i*(week-3600_000)/n
 		t.At(atMs, 0, func() {
-			t.Must(actor, fsm.ReceiveMessage{Inbox: "chat", ID: string(id), From: fsm.Sender{Address: string(id), Normal: string(id)}, MintedContact: fsm.ContactID(id), MintedID: id})
+			t.Must(actor, fsm.ReceiveMessage{Inbox: "chat", ID: string(id), From: store.Sender{Address: string(id), Normal: string(id)}, MintedContact: store.ContactID(id), MintedID: id})
 		})
 		t.At(atMs+40_000, 0, func() {
 			t.Must(actor, fsm.AddMessage{Conversation: id, ID: "reply", Direction: "outbound", MintedID: id})

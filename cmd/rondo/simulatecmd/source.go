@@ -21,7 +21,7 @@ import (
 	"github.com/rondohq/rondo/cluster/archive"
 	"github.com/rondohq/rondo/cmd/rondo/cli"
 	"github.com/rondohq/rondo/cmd/rondo/replay"
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi"
 	"github.com/rondohq/rondo/httpapi/client"
 )
@@ -115,7 +115,7 @@ func (s *source) check(p *people) error {
 	return s.Check()
 }
 
-func (s *source) readBackup(path string) (*fsm.State, error) {
+func (s *source) readBackup(path string) (*store.State, error) {
 	f, err := os.Open(path)
 	if err != nil {
 		return nil, &cli.UsageError{Err: err}

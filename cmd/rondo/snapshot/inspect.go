@@ -10,7 +10,7 @@ import (
 
 	"github.com/rondohq/rondo/cluster/archive"
 	"github.com/rondohq/rondo/cmd/rondo/cli"
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 type inspectOptions struct {
@@ -83,7 +83,7 @@ func inspect(path string, o inspectOptions, out io.Writer) error {
 	return err
 }
 
-func writeJSON(out io.Writer, path string, bytes int64, h archive.Header, sizes []fsm.TableSize, restored bool) error {
+func writeJSON(out io.Writer, path string, bytes int64, h archive.Header, sizes []store.TableSize, restored bool) error {
 	d := description{
 		File: path, Bytes: bytes, Format: h.Format, ClusterID: h.ClusterID, Semantics: h.Semantics,
 		Chain: h.ChainText(), Tables: []tableDescription{}, Restored: restored,
@@ -102,7 +102,7 @@ func timeOf(h archive.Header) string {
 }
 
 // describe prints a snapshot's header and table sizes.
-func describe(out io.Writer, h archive.Header, sizes []fsm.TableSize, bytes int64) {
+func describe(out io.Writer, h archive.Header, sizes []store.TableSize, bytes int64) {
 	format := fmt.Sprint(h.Format)
 	if h.Format == 0 {
 		format = "0 (legacy snapshot without a header)"

@@ -14,11 +14,12 @@ import (
 	"github.com/rondohq/rondo/cmd/rondo/cli"
 	"github.com/rondohq/rondo/cmd/rondo/server"
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // holdBackups stops s's backups until rondo resume, and returns the line for the report. Outgoing
 // requests continue, because scripts that restore production rely on them.
-func holdBackups(s *fsm.State) string {
+func holdBackups(s *store.State) string {
 	if s.Semantics < fsm.HeldBackupsSince {
 		return "start at once, because the snapshot is from an earlier release"
 	}
@@ -78,7 +79,7 @@ Next:
 	return err
 }
 
-func load(path string) (*fsm.State, error) {
+func load(path string) (*store.State, error) {
 	f, err := os.Open(path)
 	if err != nil {
 		return nil, fmt.Errorf("open snapshot: %w", err)
@@ -88,7 +89,7 @@ func load(path string) (*fsm.State, error) {
 
 // Read reads a snapshot from body, closes body, and checks that a cluster can be created from
 // the state. name is used in error messages.
-func Read(name string, body io.ReadCloser) (*fsm.State, error) {
+func Read(name string, body io.ReadCloser) (*store.State, error) {
 	s, err := archive.Read(body)
 	switch err = errors.Join(err, body.Close()); {
 	case err != nil:

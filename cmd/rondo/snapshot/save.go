@@ -20,7 +20,7 @@ import (
 	"github.com/rondohq/rondo/cluster/archive"
 	"github.com/rondohq/rondo/cmd/rondo/cli"
 	"github.com/rondohq/rondo/cmd/rondo/credentials"
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 const (
@@ -92,7 +92,7 @@ func saveFrom(ctx context.Context, server string, o saveOptions, out, progress i
 	stop := m.report(progress)
 	defer stop()
 	var h archive.Header
-	var sizes []fsm.TableSize
+	var sizes []store.TableSize
 	download := func(to io.Writer) error {
 		h, sizes, err = archive.Check(io.TeeReader(m, to))
 		return err

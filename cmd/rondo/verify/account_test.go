@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // accountStory has three decisions for account owners: lou and max go to ana, who owns their colleague
@@ -12,21 +13,21 @@ import (
 func accountStory(t *testing.T, level uint32) *cluster {
 	c := newCluster(t, level)
 	c.staff(fsm.PutTeam{ID: "t"}, "ana", "ben")
-	c.must(fsm.PutInbox{ID: "t", Name: "I", Assignment: fsm.InboxAssignment{Mode: "rotation", Team: "t", SameCompany: &fsm.SameCompany{}}},
+	c.must(fsm.PutInbox{ID: "t", Name: "I", Assignment: fsm.InboxAssignment{Mode: "rotation", Team: "t", SameCompany: &store.SameCompany{}}},
 		fsm.PutAccount{ID: "saved", Domains: []string{"saved.example"}, Owner: "ben"})
 	for _, address := range []string{"kim@acme.example", "lou@acme.example", "max@acme.example", "sam@saved.example"} {
 		id, _, _ := strings.Cut(address, "@")
-		c.must(fsm.PutContact{ID: fsm.ContactID(id), Addresses: []string{address}})
+		c.must(fsm.PutContact{ID: store.ContactID(id), Addresses: []string{address}})
 	}
 	c.must(fsm.PutContactOwner{Contact: "kim", Agent: "ana"}, fsm.PutContact{ID: "spare"})
 	for _, id := range []string{"lou", "max", "sam"} {
-		c.must(fsm.OpenConversation{ID: fsm.ConversationID(id), Inbox: "t", Contact: fsm.ContactID(id)})
+		c.must(fsm.OpenConversation{ID: store.ConversationID(id), Inbox: "t", Contact: store.ContactID(id)})
 	}
 	return c
 }
 
 func TestWrongAccountOwners(t *testing.T) {
-	c := accountStory(t, fsm.Semantics)
+	c := accountStory(t, store.Semantics)
 	if r := check(c.events()); !r.OK || r.Checked != 3 {
 		t.Fatalf("the story itself fails:\n%s", r)
 	}
@@ -65,7 +66,7 @@ func TestAccountOwnersWithoutTheirHistory(t *testing.T) {
 	if r := check(accountStory(t, 8).events()); !r.OK || r.NotCheckable != 3 || r.Because[0].Code != string(accountOwner) {
 		t.Errorf("at feature level 8: %s", r)
 	}
-	h := history(accountStory(t, fsm.Semantics).events())
+	h := history(accountStory(t, store.Semantics).events())
 	h = h[len(h)-3:]
 	if r := check(h); !r.OK || r.Check(CheckTurns).Checked != 1 {
 		t.Errorf("only the second decision for a colleague is checkable: %s", r)

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 func fromBaseline(t *testing.T, events []*Event) []*Event {
@@ -25,7 +26,7 @@ func TestBaseline(t *testing.T) {
 		l := newLoadAt(t, seed, 5+uint32(seed/8%2)).run(oracleEntries / 3)
 		if seed%8 == 0 { // commands then run between the parts
 			for i := range 600 {
-				l.apply(putAgent(fsm.AgentID(fmt.Sprint("extra", i))))
+				l.apply(putAgent(store.AgentID(fmt.Sprint("extra", i))))
 			}
 		}
 		l.must(fsm.RaiseSemantics{To: 7})

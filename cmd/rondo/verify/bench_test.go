@@ -11,31 +11,32 @@ import (
 	"time"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // BenchmarkVerify decodes and verifies b.N events of a steady load on three teams of 20, and
 // reports the memory that the verifier holds afterwards. It counts the CPU time of Read, because the
 // benchmark spends most of its time making the events.
 func BenchmarkVerify(b *testing.B) {
-	c := newCluster(b, fsm.Semantics)
+	c := newCluster(b, store.Semantics)
 	c.must(fsm.PutContact{ID: "p", Name: "P"})
 	teams := []string{"round_robin", "least_open", "weighted"}
 	for _, strategy := range teams {
-		var agents []fsm.AgentID
+		var agents []store.AgentID
 		for i := range 20 {
-			agents = append(agents, fsm.AgentID(fmt.Sprint(strategy, i)))
+			agents = append(agents, store.AgentID(fmt.Sprint(strategy, i)))
 		}
-		c.staff(fsm.PutTeam{ID: fsm.TeamID(strategy), Rotation: &fsm.RotationSettings{Strategy: strategy},
+		c.staff(fsm.PutTeam{ID: store.TeamID(strategy), Rotation: &store.RotationSettings{Strategy: strategy},
 			Capacity: &fsm.CapacitySettings{Open: new(uint32(5))}, Rate: &fsm.RateSettings{Limit: 100, WindowSeconds: 600}}, agents...)
 	}
 	v, opened := New(), 0
-	var next fsm.RecordID
+	var next store.RecordID
 	var spent time.Duration
 	for v.report.Events < b.N {
 		for range 1000 {
-			c.open(uint8(opened%2), fsm.ConversationID(fmt.Sprint(teams[opened%3], opened)))
+			c.open(uint8(opened%2), store.ConversationID(fmt.Sprint(teams[opened%3], opened)))
 			if old := opened - 330; old >= 0 { // 300 slots, so there is always a queue
-				c.must(fsm.CloseConversation{Conversation: fsm.ConversationID(fmt.Sprint(teams[old%3], old))})
+				c.must(fsm.CloseConversation{Conversation: store.ConversationID(fmt.Sprint(teams[old%3], old))})
 			}
 			opened++
 		}

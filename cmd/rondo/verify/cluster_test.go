@@ -8,19 +8,20 @@ import (
 	"github.com/fxamacker/cbor/v2"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi"
 )
 
 // A cluster is the real state machine on a virtual clock, without Raft or HTTP.
 type cluster struct {
 	t     testing.TB
-	state *fsm.State
+	state *store.State
 	nowMs int64
 	keys  int
 }
 
 func newCluster(t testing.TB, level uint32) *cluster {
-	c := &cluster{t: t, state: fsm.NewState(), nowMs: 1_800_000_000_000}
+	c := &cluster{t: t, state: store.NewState(), nowMs: 1_800_000_000_000}
 	c.must(fsm.BeginTerm{Node: "n1", Term: 1, ClusterID: "test"}, fsm.RaiseSemantics{To: level, Founding: true})
 	return c
 }
@@ -28,11 +29,11 @@ func newCluster(t testing.TB, level uint32) *cluster {
 // A byAgent is a command that an agent sends.
 type byAgent struct {
 	fsm.Command
-	agent fsm.AgentID
+	agent store.AgentID
 }
 
 // apply applies the commands as one entry. Some may be rejected.
-func (c *cluster) apply(commands ...fsm.Command) []fsm.Outcome {
+func (c *cluster) apply(commands ...fsm.Command) []store.Outcome {
 	c.t.Helper()
 	var items []fsm.Item
 	for _, command := range commands {
@@ -41,11 +42,11 @@ func (c *cluster) apply(commands ...fsm.Command) []fsm.Outcome {
 		if by, ok := command.(byAgent); ok {
 			command, actor = by.Command, "agent:"+string(by.agent)
 		}
-		item := fsm.NewItem(command, actor, "", fsm.IdempotencyKey{Source: fsm.KeyMinted, Text: fmt.Sprint(c.keys)})
+		item := fsm.NewItem(command, actor, "", store.IdempotencyKey{Source: store.KeyMinted, Text: fmt.Sprint(c.keys)})
 		item.NotAfterMs = c.nowMs
 		items = append(items, item)
 	}
-	outcomes, err := c.state.Apply(c.state.Index+1, fsm.NewEntry(c.state.Semantics, c.nowMs, items))
+	outcomes, err := fsm.Apply(c.state, c.state.Index+1, fsm.NewEntry(c.state.Semantics, c.nowMs, items))
 	if err != nil {
 		c.t.Fatal(err)
 	}
@@ -63,9 +64,9 @@ func (c *cluster) must(commands ...fsm.Command) {
 }
 
 // lines returns the event history as GET /v1/events sends it.
-func (c *cluster) lines() []byte { return c.linesFrom(fsm.RecordID{}) }
+func (c *cluster) lines() []byte { return c.linesFrom(store.RecordID{}) }
 
-func (c *cluster) linesFrom(first fsm.RecordID) []byte {
+func (c *cluster) linesFrom(first store.RecordID) []byte {
 	var b bytes.Buffer
 	for rec := range c.state.Records.From(first) {
 		b.Write(httpapi.RenderEvent(c.state, rec))
@@ -90,6 +91,6 @@ func check(events []*Event) *Report {
 	return v.Report(true)
 }
 
-func putAgent(id fsm.AgentID) fsm.PutAgent {
+func putAgent(id store.AgentID) fsm.PutAgent {
 	return fsm.PutAgent{ID: id, Name: string(id), SortKey: cbor.ByteString(id)}
 }

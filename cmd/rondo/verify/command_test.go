@@ -13,7 +13,7 @@ import (
 	"testing"
 
 	"github.com/rondohq/rondo/cmd/rondo/cli"
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 func run(t *testing.T, args ...string) (output string, exit int) {
@@ -38,7 +38,7 @@ func gzipped(text string) string {
 }
 
 func TestFiles(t *testing.T) {
-	all := string(story(t, fsm.Semantics).lines())
+	all := string(story(t, store.Semantics).lines())
 	lines := strings.SplitAfter(all, "\n")
 	early, late := strings.Join(lines[:15], ""), strings.Join(lines[15:], "")
 	const reset = `{"id":"9.0","type":"reset","data":{"reason":"too_old"}}` + "\n"
@@ -84,7 +84,7 @@ func TestFiles(t *testing.T) {
 // TestLive: the command stops at the newest decision although the stream stays open, and gives up
 // on a stream that does not get there.
 func TestLive(t *testing.T) {
-	events := story(t, fsm.Semantics).events()
+	events := story(t, store.Semantics).events()
 	for newest, want := range map[string]int{history(events).opened("rr8").ID: cli.ExitDone, "9999.0": cli.ExitUnanswered} {
 		node := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 			if r.URL.Path == "/v1/decisions" {

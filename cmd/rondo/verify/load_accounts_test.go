@@ -6,12 +6,13 @@ import (
 	"slices"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // The parts of a load with accounts, skill levels and exclusions. They draw no random numbers
 // unless load.accounts is set, so the other seeds are unaffected.
 
-func (l *load) withSkills(r *fsm.Requirement) *fsm.Requirement {
+func (l *load) withSkills(r *store.Requirement) *store.Requirement {
 	if !l.accounts {
 		return r
 	}
@@ -19,10 +20,10 @@ func (l *load) withSkills(r *fsm.Requirement) *fsm.Requirement {
 		r.Language, r.Region = "", ""
 	}
 	for _, skill := range l.some("law", "sql") {
-		steps := []fsm.RelaxStep{{AfterSeconds: oneOf[uint32](l, 5, 20), Level: 1}, {AfterSeconds: oneOf[uint32](l, 30, 90)}}
-		r.Skills = append(r.Skills, fsm.SkillNeed{Skill: skill, Level: uint8(2 + l.IntN(3)), Relax: steps[:l.IntN(3)]})
+		steps := []store.RelaxStep{{AfterSeconds: oneOf[uint32](l, 5, 20), Level: 1}, {AfterSeconds: oneOf[uint32](l, 30, 90)}}
+		r.Skills = append(r.Skills, store.SkillNeed{Skill: skill, Level: uint8(2 + l.IntN(3)), Relax: steps[:l.IntN(3)]})
 	}
-	r.Not = slices.Compact(oneOf(l, nil, []fsm.AgentID{l.agent()}, []fsm.AgentID{l.agent(), l.agent()}))
+	r.Not = slices.Compact(oneOf(l, nil, []store.AgentID{l.agent()}, []store.AgentID{l.agent(), l.agent()}))
 	return r
 }
 
@@ -38,7 +39,7 @@ func (l *load) withLevels(a fsm.PutAgent) fsm.PutAgent {
 
 func (l *load) withAccounts(in fsm.PutInbox) fsm.PutInbox {
 	if l.accounts && l.IntN(4) > 0 {
-		in.Assignment.SameCompany = &fsm.SameCompany{By: oneOf(l, "domain", "field", "both"), Except: seldom(l, []string{"d0.example"})}
+		in.Assignment.SameCompany = &store.SameCompany{By: oneOf(l, "domain", "field", "both"), Except: seldom(l, []string{"d0.example"})}
 		in.Assignment.SetOwner = oneOf(l, "first_assignee", "first_assignee", "never")
 	}
 	return in
@@ -50,13 +51,13 @@ func (l *load) accountCommands() []fsm.Command {
 	id, inbox := l.contact(), l.inbox()
 	writes := func() fsm.Command {
 		c := l.fresh()
-		return fsm.OpenConversation{ID: c, Inbox: inbox, From: &fsm.Sender{Address: fmt.Sprintf("%s@new%d.example", c, l.opened/4)}, MintedContact: fsm.ContactID(c)}
+		return fsm.OpenConversation{ID: c, Inbox: inbox, From: &store.Sender{Address: fmt.Sprintf("%s@new%d.example", c, l.opened/4)}, MintedContact: store.ContactID(c)}
 	}
 	switch l.IntN(10) {
 	case 0:
-		return []fsm.Command{fsm.PutAccount{ID: fsm.AccountID(l.id("k", 3)), Name: l.id("Firm", 4), Domains: []string{domain}, Owner: maybe(l, l.agent())}}
+		return []fsm.Command{fsm.PutAccount{ID: store.AccountID(l.id("k", 3)), Name: l.id("Firm", 4), Domains: []string{domain}, Owner: maybe(l, l.agent())}}
 	case 1:
-		return []fsm.Command{oneOf[fsm.Command](l, fsm.DeleteAccount{ID: fsm.AccountID(l.id("k", 3))}, fsm.PutAccountSettings{Free: maybe(l, []string{domain})})}
+		return []fsm.Command{oneOf[fsm.Command](l, fsm.DeleteAccount{ID: store.AccountID(l.id("k", 3))}, fsm.PutAccountSettings{Free: maybe(l, []string{domain})})}
 	case 2, 3:
 		return []fsm.Command{writes(), writes()}
 	default:
@@ -68,22 +69,22 @@ func (l *load) accountCommands() []fsm.Command {
 func (l *load) auditAccount() string {
 	s := l.state
 	contact, _ := s.Contacts.ByID(l.contact())
-	for _, account := range fsm.MembershipsOf(s, &contact, nil) {
-		present := func(handle fsm.AgentHandle) bool {
+	for _, account := range store.MembershipsOf(s, &contact, nil) {
+		present := func(handle store.AgentHandle) bool {
 			agent, ok := s.Agents.Get(handle)
 			return ok && !agent.Removed
 		}
-		same := func(m fsm.Membership) bool { return m.Key == account.Key }
-		var first fsm.Contact
+		same := func(m store.Membership) bool { return m.Key == account.Key }
+		var first store.Contact
 		for row := range s.Contacts.All() {
-			if present(row.Owner) && !row.Blocked && (first.Handle == 0 || row.OwnedSeq < first.OwnedSeq) && slices.ContainsFunc(fsm.MembershipsOf(s, &row, nil), same) {
+			if present(row.Owner) && !row.Blocked && (first.Handle == 0 || row.OwnedSeq < first.OwnedSeq) && slices.ContainsFunc(store.MembershipsOf(s, &row, nil), same) {
 				first = row
 			}
 		}
 		if !present(account.Saved.Owner) {
 			account.Saved.Owner = 0
 		}
-		if got, _ := fsm.AccountOwner(s, []fsm.Membership{account}); got != cmp.Or(account.Saved.Owner, first.Owner) {
+		if got, _ := store.AccountOwner(s, []store.Membership{account}); got != cmp.Or(account.Saved.Owner, first.Owner) {
 			return fmt.Sprintf("entry %d: account %s has owner %d, but a scan finds %d", s.Index, account.Key, got, first.Owner)
 		}
 	}

@@ -3,6 +3,7 @@ package verify
 import (
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/input/hours"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // addPeriods gives a team quotas, even totals and wrap-up time. The last two zones change to and from
@@ -17,7 +18,7 @@ func (l *load) addPeriods(t *fsm.PutTeam) {
 	}
 	period := func() string { return oneOf(l, "day", "day", "week", "month") }
 	if l.IntN(2) == 0 {
-		t.Rate = &fsm.RateSettings{Limit: oneOf[uint32](l, 0, 2, 5), Period: period(), Agents: map[fsm.AgentID]uint32{l.agent(): *l.upTo(4)}}
+		t.Rate = &fsm.RateSettings{Limit: oneOf[uint32](l, 0, 2, 5), Period: period(), Agents: map[store.AgentID]uint32{l.agent(): *l.upTo(4)}}
 	}
 	if r := t.Rotation; l.IntN(2) == 0 {
 		r.Strategy, r.Period, r.MaxCatchUp = "fewest_given", period(), oneOf(l, nil, l.upTo(3))
@@ -30,7 +31,7 @@ func (l *load) addPeriods(t *fsm.PutTeam) {
 // a team's period.
 func (l *load) periodCommands() []fsm.Command {
 	if team, ok := l.state.Teams.ByID(l.team()); ok && l.IntN(60) == 0 {
-		_, untilMs := team.Zone.Span(oneOf(l, fsm.PeriodDay, fsm.PeriodDay, fsm.PeriodWeek, fsm.PeriodMonth), l.nowMs)
+		_, untilMs := team.Zone.Span(oneOf(l, store.PeriodDay, store.PeriodDay, store.PeriodWeek, store.PeriodMonth), l.nowMs)
 		l.nowMs = max(l.nowMs, untilMs-oneOf[int64](l, 0, 1, 5000))
 	}
 	if l.IntN(10) > 0 {

@@ -10,6 +10,7 @@ import (
 	"github.com/fxamacker/cbor/v2"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // A load drives a cluster with random commands that combine every routing feature.
@@ -22,10 +23,10 @@ type load struct {
 	accounts bool // accounts, skill levels and exclusions; see load_accounts_test.go
 	periodic bool // quotas, totals, corrections and wrap-up are used; see load_periods_test.go
 	opened   int
-	lastTeam fsm.Command                // repeated, as `rondo apply` does
-	blocked  map[fsm.ContactHandle]bool // as audit last saw them
-	broken   string                     // the first finding of audit
-	watch    *watch                     // see oracle_invariants_test.go
+	lastTeam fsm.Command                  // repeated, as `rondo apply` does
+	blocked  map[store.ContactHandle]bool // as audit last saw them
+	broken   string                       // the first finding of audit
+	watch    *watch                       // see oracle_invariants_test.go
 }
 
 const (
@@ -37,29 +38,29 @@ const (
 	loadRules    = 5
 )
 
-func newLoad(t testing.TB, seed uint64) *load { return newLoadAt(t, seed, fsm.Semantics) }
+func newLoad(t testing.TB, seed uint64) *load { return newLoadAt(t, seed, store.Semantics) }
 
 func newLoadAt(t testing.TB, seed uint64, level uint32) *load {
-	l := &load{cluster: newCluster(t, level), timed: seed%8 == 3, periodic: level >= 8 && seed%3 == 1, Rand: rand.New(rand.NewPCG(seed, 0)), blocked: map[fsm.ContactHandle]bool{}, sales: seed%8 == 7 || seed%8 == 5, rarity: 2 + int(seed%4)}
+	l := &load{cluster: newCluster(t, level), timed: seed%8 == 3, periodic: level >= 8 && seed%3 == 1, Rand: rand.New(rand.NewPCG(seed, 0)), blocked: map[store.ContactHandle]bool{}, sales: seed%8 == 7 || seed%8 == 5, rarity: 2 + int(seed%4)}
 	l.accounts = level >= 8 && (seed%8 == 1 || seed%8 == 4 || seed%16 == 7)
 	for i := range loadAgents {
-		l.must(l.putAgent(fsm.AgentID(fmt.Sprint("a", i))), fsm.PutPresence{Agent: fsm.AgentID(fmt.Sprint("a", i)), Status: "available"})
+		l.must(l.putAgent(store.AgentID(fmt.Sprint("a", i))), fsm.PutPresence{Agent: store.AgentID(fmt.Sprint("a", i)), Status: "available"})
 	}
 	for i := range loadGroups {
-		l.must(fsm.PutGroup{ID: fsm.GroupID(fmt.Sprint("g", i)), Name: "G", Members: []fsm.ListedAgent{{Agent: l.agent()}}})
+		l.must(fsm.PutGroup{ID: store.GroupID(fmt.Sprint("g", i)), Name: "G", Members: []fsm.ListedAgent{{Agent: l.agent()}}})
 	}
 	for i := range loadTeams {
-		l.must(fsm.PutTeam{ID: fsm.TeamID(fmt.Sprint("t", i)), Name: "T"})
+		l.must(fsm.PutTeam{ID: store.TeamID(fmt.Sprint("t", i)), Name: "T"})
 	}
 	for i := range loadTeams {
-		l.lastTeam = l.putTeam(fsm.TeamID(fmt.Sprint("t", i)))
+		l.lastTeam = l.putTeam(store.TeamID(fmt.Sprint("t", i)))
 		l.apply(l.lastTeam)
 	}
 	for i := range loadInboxes {
-		l.apply(l.putInbox(fsm.InboxID(fmt.Sprint("i", i))))
+		l.apply(l.putInbox(store.InboxID(fmt.Sprint("i", i))))
 	}
 	for i := range loadContacts {
-		l.must(fsm.PutContact{ID: fsm.ContactID(fmt.Sprint("p", i)), Name: "P"})
+		l.must(fsm.PutContact{ID: store.ContactID(fmt.Sprint("p", i)), Name: "P"})
 	}
 	for range loadRules {
 		l.putRule()
@@ -80,36 +81,36 @@ func maybe[T any](l *load, value T) (zero T) {
 func seldom[T any](l *load, value T) T { return maybe(l, maybe(l, value)) }
 
 func (l *load) id(prefix string, n int) string { return fmt.Sprint(prefix, l.IntN(n)) }
-func (l *load) agent() fsm.AgentID             { return fsm.AgentID(l.id("a", loadAgents)) }
-func (l *load) team() fsm.TeamID               { return fsm.TeamID(l.id("t", loadTeams)) }
-func (l *load) inbox() fsm.InboxID             { return fsm.InboxID(l.id("i", loadInboxes)) }
-func (l *load) group() fsm.GroupID             { return fsm.GroupID(l.id("g", loadGroups)) }
-func (l *load) contact() fsm.ContactID         { return fsm.ContactID(l.id("p", loadContacts)) }
+func (l *load) agent() store.AgentID           { return store.AgentID(l.id("a", loadAgents)) }
+func (l *load) team() store.TeamID             { return store.TeamID(l.id("t", loadTeams)) }
+func (l *load) inbox() store.InboxID           { return store.InboxID(l.id("i", loadInboxes)) }
+func (l *load) group() store.GroupID           { return store.GroupID(l.id("g", loadGroups)) }
+func (l *load) contact() store.ContactID       { return store.ContactID(l.id("p", loadContacts)) }
 func (l *load) upTo(n uint32) *uint32          { return new(1 + l.Uint32N(n)) }
 
-func (l *load) fresh() fsm.ConversationID {
+func (l *load) fresh() store.ConversationID {
 	l.opened++
-	return fsm.ConversationID(fmt.Sprint("c", l.opened))
+	return store.ConversationID(fmt.Sprint("c", l.opened))
 }
 
 // conversation returns a recent conversation, or one that an agent has open.
-func (l *load) conversation() fsm.ConversationID {
+func (l *load) conversation() store.ConversationID {
 	if l.IntN(2) == 0 {
 		agent, _ := l.state.Agents.ByID(l.agent())
-		open := fsm.Where{Assignee: fsm.AnyOf[fsm.AgentHandle]{agent.Handle}, Status: fsm.AnyOf[fsm.ConversationStatus]{fsm.StatusOpen}}
-		if c, found := fsm.Select(l.state, open, 0, false, 1000).Next(); found {
+		open := store.Where{Assignee: store.AnyOf[store.AgentHandle]{agent.Handle}, Status: store.AnyOf[store.ConversationStatus]{store.StatusOpen}}
+		if c, found := store.Select(l.state, open, 0, false, 1000).Next(); found {
 			return c.ID
 		}
 	}
-	return fsm.ConversationID(fmt.Sprint("c", l.opened-l.IntN(20)))
+	return store.ConversationID(fmt.Sprint("c", l.opened-l.IntN(20)))
 }
 
 // waitingLead returns a contact who has an open lead, if it finds one.
-func (l *load) waitingLead() (id fsm.ContactID) {
+func (l *load) waitingLead() (id store.ContactID) {
 	for range loadContacts {
 		id = l.contact()
 		contact, _ := l.state.Contacts.ByID(id)
-		if lead, ok := l.state.Conversations.LatestOf(contact.Handle, 0); ok && lead.Status == fsm.StatusOpen {
+		if lead, ok := l.state.Conversations.LatestOf(contact.Handle, 0); ok && lead.Status == store.StatusOpen {
 			break
 		}
 	}
@@ -120,11 +121,11 @@ func (l *load) some(values ...string) []string {
 	return slices.DeleteFunc(values, func(string) bool { return l.IntN(5) == 0 })
 }
 
-func (l *load) requirement() *fsm.Requirement {
-	return l.withSkills(&fsm.Requirement{Language: oneOf(l, "", "de", "en", "fr"), Region: oneOf(l, "", "n", "s", "e", "w"), Skill: seldom(l, "tax")})
+func (l *load) requirement() *store.Requirement {
+	return l.withSkills(&store.Requirement{Language: oneOf(l, "", "de", "en", "fr"), Region: oneOf(l, "", "n", "s", "e", "w"), Skill: seldom(l, "tax")})
 }
 
-func (l *load) putAgent(id fsm.AgentID) fsm.Command {
+func (l *load) putAgent(id store.AgentID) fsm.Command {
 	a := putAgent(id)
 	a.SortKey = cbor.ByteString(l.id("", 10)) // the order of names is not that of ids
 	a.Languages, a.Regions, a.Skills = l.some("de", "en", "fr"), l.some("n", "s", "e", "w"), l.some("tax")
@@ -134,17 +135,17 @@ func (l *load) putAgent(id fsm.AgentID) fsm.Command {
 	return l.withLevels(a)
 }
 
-func (l *load) putTeam(id fsm.TeamID) fsm.Command {
-	t := fsm.PutTeam{ID: id, Name: "T", WhenAway: seldom(l, "at_once"), UnassignOnClose: maybe(l, true), Rotation: &fsm.RotationSettings{
+func (l *load) putTeam(id store.TeamID) fsm.Command {
+	t := fsm.PutTeam{ID: id, Name: "T", WhenAway: seldom(l, "at_once"), UnassignOnClose: maybe(l, true), Rotation: &store.RotationSettings{
 		Strategy: oneOf(l, "round_robin", "least_open", "weighted"), Order: maybe(l, oneOf(l, "list", "least_recently_assigned")),
 		AssignTo: seldom(l, oneOf(l, "not_away", "anyone")), Per: maybe(l, "inbox"), LeastOpenBy: maybe(l, oneOf(l, "team", "inbox")),
 		DrainBurst: oneOf(l, nil, new(uint32(0)), new(uint32(1))), OfferSeconds: maybe(l, new(uint32(30))), RespectCapacity: seldom(l, new(false)),
 		ExcludeTags: seldom(l, []string{"x"}),
-		Fallback: seldom(l, oneOf(l, &fsm.FallbackSettings{To: "agent", Agent: l.agent(), AfterSeconds: l.upTo(90)},
-			&fsm.FallbackSettings{To: "team", Team: l.team(), AfterSeconds: l.upTo(90)}, &fsm.FallbackSettings{To: "agent", Agent: l.agent()})),
+		Fallback: seldom(l, oneOf(l, &store.FallbackSettings{To: "agent", Agent: l.agent(), AfterSeconds: l.upTo(90)},
+			&store.FallbackSettings{To: "team", Team: l.team(), AfterSeconds: l.upTo(90)}, &store.FallbackSettings{To: "agent", Agent: l.agent()})),
 	}}
 	if l.sales && l.IntN(2) == 0 {
-		t.Rotation.Fallback = &fsm.FallbackSettings{To: "agent", Agent: l.agent()}
+		t.Rotation.Fallback = &store.FallbackSettings{To: "agent", Agent: l.agent()}
 	}
 	if t.Rotation.Strategy == "weighted" && t.Rotation.Order != "list" {
 		t.Rotation.Order = ""
@@ -153,10 +154,10 @@ func (l *load) putTeam(id fsm.TeamID) fsm.Command {
 		t.DwellSeconds = seldom(l, l.upTo(20))
 	}
 	for _, i := range l.Perm(loadAgents)[:2+l.IntN(4)] {
-		t.Members = append(t.Members, fsm.TeamMember{Agent: fsm.AgentID(fmt.Sprint("a", i)), Weight: l.upTo(3)})
+		t.Members = append(t.Members, fsm.TeamMember{Agent: store.AgentID(fmt.Sprint("a", i)), Weight: l.upTo(3)})
 	}
 	t.Members = append(t.Members, maybe(l, []fsm.TeamMember{{Group: l.group(), Weight: l.upTo(3)}})...)
-	t.Capacity = maybe(l, &fsm.CapacitySettings{Open: l.upTo(3), Agents: maybe(l, map[fsm.AgentID]uint32{l.agent(): 1})})
+	t.Capacity = maybe(l, &fsm.CapacitySettings{Open: l.upTo(3), Agents: maybe(l, map[store.AgentID]uint32{l.agent(): 1})})
 	t.Rate = maybe(l, &fsm.RateSettings{Limit: *l.upTo(3), WindowSeconds: oneOf[uint32](l, 60, 200)})
 	if l.sales && t.Rotation.Fallback != nil {
 		t.Rate = &fsm.RateSettings{Limit: 1, WindowSeconds: 200}
@@ -173,10 +174,10 @@ func (l *load) putTeam(id fsm.TeamID) fsm.Command {
 	return t
 }
 
-func (l *load) putInbox(id fsm.InboxID) fsm.Command {
+func (l *load) putInbox(id store.InboxID) fsm.Command {
 	list := []fsm.RosterEntry{{Group: l.group()}}
 	for _, i := range l.Perm(loadAgents)[:5] {
-		list = append(list, fsm.RosterEntry{Agent: fsm.AgentID(fmt.Sprint("a", i))})
+		list = append(list, fsm.RosterEntry{Agent: store.AgentID(fmt.Sprint("a", i))})
 	}
 	in := fsm.PutInbox{ID: id, Name: "I", Access: maybe(l, list), Members: seldom(l, list[:5]), Capacity: seldom(l, &fsm.CapacitySettings{Open: l.upTo(2)}),
 		Assignment: fsm.InboxAssignment{Mode: "rotation", Team: l.team(), LastAssignee: maybe(l, true), SetOwner: seldom(l, "first_assignee"),
@@ -191,12 +192,12 @@ func (l *load) putInbox(id fsm.InboxID) fsm.Command {
 }
 
 func (l *load) putRule() {
-	assign := oneOf(l, fsm.AssignStep{Agent: l.agent()}, fsm.AssignStep{Owner: true}, fsm.AssignStep{Team: l.team()},
-		fsm.AssignStep{Team: l.team(), FewerThan: maybe[uint32](l, 2), AssignTeam: fsm.AssignTeam{Requires: maybe(l, l.requirement()), Strategy: maybe(l, "least_open"),
+	assign := oneOf(l, store.AssignStep{Agent: l.agent()}, store.AssignStep{Owner: true}, store.AssignStep{Team: l.team()},
+		store.AssignStep{Team: l.team(), FewerThan: maybe[uint32](l, 2), AssignTeam: store.AssignTeam{Requires: maybe(l, l.requirement()), Strategy: maybe(l, "least_open"),
 			AssignTo: maybe(l, "anyone"), IgnoreLimit: seldom(l, true)}})
-	step := oneOf(l, fsm.Step{Assign: &assign}, fsm.Step{Assign: &assign}, fsm.Step{Assign: &assign}, fsm.Step{Move: &fsm.MoveStep{Inbox: l.inbox()}})
-	on := oneOf(l, fsm.Trigger{On: fsm.OnOpened, Inbox: l.inbox()}, fsm.Trigger{On: fsm.OnTagApplied, Tag: l.id("r", 3)}, fsm.Trigger{On: fsm.OnTagApplied, Tag: l.id("r", 3)})
-	rule := fsm.PutRule{ID: fsm.RuleID(l.id("r", loadRules)), Name: "R", RuleBody: fsm.RuleBody{On: on, Steps: []fsm.Step{step}, EvenIfOwned: maybe(l, true)}}
+	step := oneOf(l, store.Step{Assign: &assign}, store.Step{Assign: &assign}, store.Step{Assign: &assign}, store.Step{Move: &store.MoveStep{Inbox: l.inbox()}})
+	on := oneOf(l, store.Trigger{On: store.OnOpened, Inbox: l.inbox()}, store.Trigger{On: store.OnTagApplied, Tag: l.id("r", 3)}, store.Trigger{On: store.OnTagApplied, Tag: l.id("r", 3)})
+	rule := fsm.PutRule{ID: store.RuleID(l.id("r", loadRules)), Name: "R", RuleBody: store.RuleBody{On: on, Steps: []store.Step{step}, EvenIfOwned: maybe(l, true)}}
 	l.apply(rule, fsm.PublishRule{ID: rule.ID})
 }
 
@@ -253,7 +254,7 @@ func (l *load) salesCommands() (commands []fsm.Command) {
 // comebackCommands sends all agents away until the same instant, and requeues some conversations.
 func (l *load) comebackCommands() (commands []fsm.Command) {
 	for i := range loadAgents {
-		commands = append(commands, fsm.PutPresence{Agent: fsm.AgentID(fmt.Sprint("a", i)), Status: "in_break", Until: l.inAMinute()})
+		commands = append(commands, fsm.PutPresence{Agent: store.AgentID(fmt.Sprint("a", i)), Status: "in_break", Until: l.inAMinute()})
 	}
 	for range loadAgents {
 		commands = append(commands, fsm.RequeueConversation{Conversation: l.conversation()})

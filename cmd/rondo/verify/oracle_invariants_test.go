@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // The verifier checks whom the cluster picks. This file checks what it cannot see in events: what
@@ -26,25 +27,25 @@ const silenceMs = 20_000
 
 // A watch follows a load's records.
 type watch struct {
-	next    fsm.RecordID
-	replied map[fsm.ConversationHandle]int64 // when, unless the customer has written or the rule has run since
+	next    store.RecordID
+	replied map[store.ConversationHandle]int64 // when, unless the customer has written or the rule has run since
 }
 
 // probe checks the invariants that hold between entries, and sometimes one command's effect.
 func (l *load) probe(seen tally) {
 	if l.watch == nil {
-		l.watch = &watch{replied: map[fsm.ConversationHandle]int64{}}
-		l.must(fsm.PutRule{ID: "silent", Name: "Silent", RuleBody: fsm.RuleBody{On: fsm.Trigger{On: fsm.OnCustomerSilent, ForSeconds: silenceMs / 1000},
-			Steps: []fsm.Step{{Snooze: &fsm.SnoozeStep{Seconds: 600}}}}}, fsm.PublishRule{ID: "silent"})
+		l.watch = &watch{replied: map[store.ConversationHandle]int64{}}
+		l.must(fsm.PutRule{ID: "silent", Name: "Silent", RuleBody: store.RuleBody{On: store.Trigger{On: store.OnCustomerSilent, ForSeconds: silenceMs / 1000},
+			Steps: []store.Step{{Snooze: &store.SnoozeStep{Seconds: 600}}}}}, fsm.PublishRule{ID: "silent"})
 	}
 	l.apply() // so that no timer is due
 	for rec := range l.state.Records.From(l.watch.next) {
-		l.watch.next = fsm.RecordID{Index: rec.ID.Index + 1}
+		l.watch.next = store.RecordID{Index: rec.ID.Index + 1}
 		l.watchSilence(rec, seen)
 		seen.count(l.state, rec)
 	}
 	for c := range l.state.Conversations.All() {
-		if c.Status == fsm.StatusOpen {
+		if c.Status == store.StatusOpen {
 			l.auditTimers(c)
 		}
 	}
@@ -55,7 +56,7 @@ func (l *load) probe(seen tally) {
 	}
 }
 
-func (seen tally) count(s *fsm.State, rec fsm.Record) {
+func (seen tally) count(s *store.State, rec store.Record) {
 	seen[rec.Event.String()]++
 	d := rec.Decision
 	if d == nil {
@@ -81,34 +82,34 @@ func (l *load) fail(format string, args ...any) {
 	l.broken = cmp.Or(l.broken, fmt.Sprintf("entry %d: %s", l.state.Index, fmt.Sprintf(format, args...)))
 }
 
-func (l *load) watchSilence(rec fsm.Record, seen tally) {
+func (l *load) watchSilence(rec store.Record, seen tally) {
 	repliedMs, silent := l.watch.replied[rec.Conversation]
 	switch {
-	case rec.Event == fsm.ConversationSnoozed && rec.Actor == "rule:silent":
+	case rec.Event == store.ConversationSnoozed && rec.Actor == "rule:silent":
 		if seen["silent customer"]++; !silent || rec.TimeMs-repliedMs < silenceMs {
 			l.fail("event %s freed the slot of a customer who was not silent for long enough", rec.ID)
 		}
 		delete(l.watch.replied, rec.Conversation)
 	case rec.Actor == "rule:silent" && rec.Outcome == fsm.OutcomeDecidedByPerson: // a person has put it on hold
 		delete(l.watch.replied, rec.Conversation)
-	case rec.Event == fsm.MessageSent:
+	case rec.Event == store.MessageSent:
 		l.watch.replied[rec.Conversation] = rec.TimeMs
-	case rec.Event == fsm.MessageReceived, rec.Event == fsm.ConversationReopened && rec.MessageID != "":
+	case rec.Event == store.MessageReceived, rec.Event == store.ConversationReopened && rec.MessageID != "":
 		delete(l.watch.replied, rec.Conversation)
 	}
 }
 
 // auditTimers checks that no timer about an open conversation is overdue, and that its skills are
 // relaxed no further than its wait allows.
-func (l *load) auditTimers(c fsm.Conversation) {
+func (l *load) auditTimers(c store.Conversation) {
 	at := c.Assignment
 	if repliedMs, silent := l.watch.replied[c.Handle]; silent && l.nowMs-max(repliedMs, at.SinceMs) >= silenceMs {
 		l.fail("%s is still open, although its customer is silent", c.ID)
 	}
-	if owner, _ := l.state.Agents.Get(at.For); at.Cause == fsm.CauseOwnerWrapUp && owner.WrapUpMs <= l.nowMs {
+	if owner, _ := l.state.Agents.Get(at.For); at.Cause == store.CauseOwnerWrapUp && owner.WrapUpMs <= l.nowMs {
 		l.fail("%s waits for a wrap-up time that has ended", c.ID)
 	}
-	if at.State != fsm.StateWaiting || c.Narrowed != nil {
+	if at.State != store.StateWaiting || c.Narrowed != nil {
 		return
 	}
 	var relaxed uint32
@@ -134,7 +135,7 @@ func (l *load) probeForm(seen tally) {
 		return
 	}
 	before, form := slices.Collect(l.state.Conversations.OfContact(contact.Handle)), oneOf(l, "demo", "newsletter")
-	submit := fsm.SubmitForm{Inbox: l.inbox(), ID: string(l.fresh()), Form: form, From: fsm.Sender{Address: contact.Addresses[0]},
+	submit := fsm.SubmitForm{Inbox: l.inbox(), ID: string(l.fresh()), Form: form, From: store.Sender{Address: contact.Addresses[0]},
 		Tags: maybe(l, []string{l.id("r", 3)}), MintedContact: "unused"}
 	outcome := l.apply(submit)[0]
 	if outcome.Rejection != nil {
@@ -142,7 +143,7 @@ func (l *load) probeForm(seen tally) {
 	}
 	led := false
 	for c := range l.state.Conversations.OfContact(contact.Handle) {
-		led = led || c.Lead && (c.Status == fsm.StatusOpen || c.Revision >= outcome.Seq)
+		led = led || c.Lead && (c.Status == store.StatusOpen || c.Revision >= outcome.Seq)
 	}
 	if !led {
 		l.fail("the form of %s has no lead", contact.ID)
@@ -151,7 +152,7 @@ func (l *load) probeForm(seen tally) {
 		seen["form without a rule"]++
 	}
 	for _, was := range before {
-		if now, _ := l.state.Conversations.Get(was.Handle); !was.Lead && was.Status == fsm.StatusOpen && was.Assignment.Assignee != 0 {
+		if now, _ := l.state.Conversations.Get(was.Handle); !was.Lead && was.Status == store.StatusOpen && was.Assignment.Assignee != 0 {
 			if seen["form beside a conversation"]++; now.Assignment != was.Assignment || now.Status != was.Status || now.Inbox != was.Inbox {
 				l.fail("a form changed %s", was.ID)
 			}
@@ -169,7 +170,7 @@ func (l *load) probeRequeue(seen tally) {
 	seen["requeued lead"]++
 	contact, _ = l.state.Contacts.Get(contact.Handle)
 	for c := range l.state.Conversations.OfContact(contact.Handle) {
-		if c.Status == fsm.StatusOpen && c.Assignment.Assignee == contact.Owner && (c.Lead || c.MadeOwner) {
+		if c.Status == store.StatusOpen && c.Assignment.Assignee == contact.Owner && (c.Lead || c.MadeOwner) {
 			return
 		}
 	}
@@ -181,7 +182,7 @@ func (l *load) probeClose(seen tally) {
 	c, _ := l.state.Conversations.ByID(l.conversation())
 	team, _ := l.state.Teams.Get(c.Assignment.Team)
 	was, assigned := l.state.Agents.Get(c.Assignment.Assignee)
-	if !assigned || was.Removed || c.Status != fsm.StatusOpen || team.WrapUpMs == 0 || !l.accepts(fsm.CloseConversation{Conversation: c.ID}) {
+	if !assigned || was.Removed || c.Status != store.StatusOpen || team.WrapUpMs == 0 || !l.accepts(fsm.CloseConversation{Conversation: c.ID}) {
 		return
 	}
 	seen["started wrap-up"]++
@@ -222,7 +223,7 @@ func (l *load) probeLeaver(seen tally) {
 		l.fail("%s still owns account %d", leaver.ID, account)
 	}
 	for c := range l.state.Conversations.All() {
-		if c.Status == fsm.StatusOpen && c.Assignment.Assignee == leaver.Handle {
+		if c.Status == store.StatusOpen && c.Assignment.Assignee == leaver.Handle {
 			l.fail("%s still has %s", leaver.ID, c.ID)
 		}
 	}

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // TestOracleWithLeads adds forms, leads that stay open, late refunds, redistributions and silent
@@ -33,15 +34,15 @@ func (l *load) leadCommands() []fsm.Command {
 	_, routesForms := l.state.Rules.ByID("form")
 	switch roll := l.IntN(100); {
 	case !routesForms || roll < 3:
-		step := oneOf(l, fsm.AssignStep{Team: l.team()}, fsm.AssignStep{Team: l.team()}, fsm.AssignStep{Agent: l.agent()}, fsm.AssignStep{Owner: true})
+		step := oneOf(l, store.AssignStep{Team: l.team()}, store.AssignStep{Team: l.team()}, store.AssignStep{Agent: l.agent()}, store.AssignStep{Owner: true})
 		step.KeepOpen = l.IntN(4) > 0
-		body := fsm.RuleBody{On: fsm.Trigger{On: fsm.OnFormSubmitted, Form: "demo"}, Steps: []fsm.Step{{Assign: &step}}, EvenIfOwned: maybe(l, true)}
+		body := store.RuleBody{On: store.Trigger{On: store.OnFormSubmitted, Form: "demo"}, Steps: []store.Step{{Assign: &step}}, EvenIfOwned: maybe(l, true)}
 		return []fsm.Command{fsm.PutRule{ID: "form", Name: "Form", RuleBody: body}, fsm.PublishRule{ID: "form"}}
 	case roll < 30:
 		id := l.contact()
-		from := fsm.Sender{Address: string(id) + "@example.com"}
+		from := store.Sender{Address: string(id) + "@example.com"}
 		return []fsm.Command{fsm.PutContact{ID: id, Name: "P", Addresses: []string{from.Address}, Owner: oneOf(l, "", l.agent()), Conversations: "none"},
-			fsm.SubmitForm{Inbox: l.inbox(), ID: string(l.fresh()), Form: "demo", From: from, Tags: maybe(l, []string{l.id("r", 3)}), MintedContact: fsm.ContactID(fmt.Sprint("new", l.opened))}}
+			fsm.SubmitForm{Inbox: l.inbox(), ID: string(l.fresh()), Form: "demo", From: from, Tags: maybe(l, []string{l.id("r", 3)}), MintedContact: store.ContactID(fmt.Sprint("new", l.opened))}}
 	case roll < 50:
 		id := l.contact()
 		return []fsm.Command{fsm.DeleteContactOwner{Contact: id}, fsm.AssignContact{Contact: id, Team: l.team(), KeepOpen: true, MintedID: l.fresh()}}
@@ -61,9 +62,9 @@ func (l *load) leadCommands() []fsm.Command {
 
 // auditLeads checks the invariants of leads, which events do not reveal.
 func (l *load) auditLeads() {
-	var open []fsm.ContactHandle
+	var open []store.ContactHandle
 	for c := range l.state.Conversations.All() {
-		if !c.Lead || c.Status == fsm.StatusClosed {
+		if !c.Lead || c.Status == store.StatusClosed {
 			continue
 		}
 		if slices.Contains(open, c.Contact) || !c.KeepOpen && c.Assignment.Assignee != 0 {

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // runMixed runs the first seeds with commands from extra between those of the load. It returns how many
@@ -42,8 +43,8 @@ func TestOracleWithTickets(t *testing.T) {
 
 func (l *load) deskCommands() []fsm.Command {
 	if _, connected := l.state.Connectors.ByID("desk"); !connected {
-		return []fsm.Command{fsm.PutConnector{ID: "desk", Name: "Desk", Kind: "chatwoot", Inbox: "i0", Mapped: []fsm.InboxID{"i0", "i1"},
-			Settings: map[string]string{fsm.AssignmentsSetting: fsm.AssignmentsWrite}}}
+		return []fsm.Command{fsm.PutConnector{ID: "desk", Name: "Desk", Kind: "chatwoot", Inbox: "i0", Mapped: []store.InboxID{"i0", "i1"},
+			Settings: map[string]string{store.AssignmentsSetting: store.AssignmentsWrite}}}
 	}
 	if l.IntN(40) == 0 {
 		team := l.putTeam(l.team()).(fsm.PutTeam)
@@ -51,11 +52,11 @@ func (l *load) deskCommands() []fsm.Command {
 		return []fsm.Command{team}
 	}
 	remote := l.id("", 12)
-	ticket := fsm.Ticket{Connector: "desk", Remote: remote, Inbox: "i0", Customer: []fsm.Sender{{Address: l.id("+1555011", 9)}}, AtMs: l.nowMs,
+	ticket := fsm.Ticket{Connector: "desk", Remote: remote, Inbox: "i0", Customer: []store.Sender{{Address: l.id("+1555011", 9)}}, AtMs: l.nowMs,
 		Status:  oneOf(l, fsm.TicketOpen, fsm.TicketOpen, fsm.TicketOpen, fsm.TicketClosed, fsm.TicketSnoozed, fsm.TicketPending),
-		FirstID: fsm.ConversationID("t" + remote), MintedContact: fsm.ContactID(fmt.Sprint("customer", l.keys)), MintedID: l.fresh()}
+		FirstID: store.ConversationID("t" + remote), MintedContact: store.ContactID(fmt.Sprint("customer", l.keys)), MintedID: l.fresh()}
 	if l.IntN(10) == 0 {
-		ticket.Inbox = fsm.InboxID(l.id("i", 2))
+		ticket.Inbox = store.InboxID(l.id("i", 2))
 		ticket.Attributes = map[string]string{"provider_inbox": string(ticket.Inbox)}
 	}
 	if l.IntN(4) == 0 {

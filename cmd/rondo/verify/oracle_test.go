@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 var (
@@ -109,8 +109,8 @@ func TestAnyStart(t *testing.T) {
 // those, so the verifier cannot. It returns what is wrong, or "".
 func (l *load) audit() string {
 	s := l.state
-	records := slices.Collect(s.Records.From(fsm.RecordID{Index: s.Index}))
-	if !slices.ContainsFunc(records, func(rec fsm.Record) bool { return rec.Event == fsm.InboxChanged || rec.Event == fsm.TeamChanged }) {
+	records := slices.Collect(s.Records.From(store.RecordID{Index: s.Index}))
+	if !slices.ContainsFunc(records, func(rec store.Record) bool { return rec.Event == store.InboxChanged || rec.Event == store.TeamChanged }) {
 		for i, rec := range records {
 			if wrong := l.auditDecision(rec, records[:i]); wrong != "" {
 				return fmt.Sprintf("event %s: %s", rec.ID, wrong)
@@ -118,20 +118,20 @@ func (l *load) audit() string {
 		}
 	}
 	for _, rec := range records {
-		if rec.Event != fsm.ContactChanged && rec.Event != fsm.ContactMerged {
+		if rec.Event != store.ContactChanged && rec.Event != store.ContactMerged {
 			continue
 		}
 		contact, _ := s.Contacts.Get(rec.Contact)
 		leads, blocked := 0, contact.Blocked && !l.blocked[contact.Handle] && contact.Revision == rec.Seq
 		l.blocked[contact.Handle] = contact.Blocked
 		for c := range s.Conversations.OfContact(rec.Contact) {
-			if c.Lead && c.Status == fsm.StatusOpen {
+			if c.Lead && c.Status == store.StatusOpen {
 				leads++
 			}
 			if leads > 1 {
 				return fmt.Sprintf("event %s: contact %s has two open leads", rec.ID, contact.ID)
 			}
-			if blocked && c.Assignment.State == fsm.StateWaiting && c.Assignment.QueueSeq < rec.Seq {
+			if blocked && c.Assignment.State == store.StateWaiting && c.Assignment.QueueSeq < rec.Seq {
 				return fmt.Sprintf("event %s: %s of a blocked contact is still queued", rec.ID, c.ID)
 			}
 		}
@@ -139,7 +139,7 @@ func (l *load) audit() string {
 	return ""
 }
 
-func (l *load) auditDecision(rec fsm.Record, earlier []fsm.Record) string {
+func (l *load) auditDecision(rec store.Record, earlier []store.Record) string {
 	d := rec.Decision
 	if d == nil {
 		return ""
@@ -147,17 +147,17 @@ func (l *load) auditDecision(rec fsm.Record, earlier []fsm.Record) string {
 	inbox, _ := l.state.Inboxes.Get(rec.Inbox)
 	team, _ := l.state.Teams.Get(rec.Team)
 	id, byAgent := strings.CutPrefix(rec.Actor, "agent:")
-	actor, _ := l.state.Agents.ByID(fsm.AgentID(id))
-	takes := d.Kind == fsm.DecidedClaim || d.Kind == fsm.DecidedOwner && d.Trigger == fsm.ContactChanged
+	actor, _ := l.state.Agents.ByID(store.AgentID(id))
+	takes := d.Kind == store.DecidedClaim || d.Kind == store.DecidedOwner && d.Trigger == store.ContactChanged
 	contact, _ := l.state.Contacts.Get(rec.Contact)
 	switch {
-	case l.state.Semantics >= 7 && (d.Turn || rec.Event == fsm.OfferMade) && contact.Blocked && contact.Revision < rec.Seq:
+	case l.state.Semantics >= 7 && (d.Turn || rec.Event == store.OfferMade) && contact.Blocked && contact.Revision < rec.Seq:
 		return "the conversation of a blocked contact used a turn"
-	case byAgent && takes && inbox.Rules.Reassign == fsm.ReassignSupervisors && d.Before != 0 && d.Before != actor.Handle:
+	case byAgent && takes && inbox.Rules.Reassign == store.ReassignSupervisors && d.Before != 0 && d.Before != actor.Handle:
 		return "an agent took a colleague's conversation in an inbox where only supervisors may"
-	case slices.Contains(d.Notes, fsm.HasReopened) && team.UnassignOnClose && inbox.Mode == fsm.ModeManual && d.Former.Home == 0:
+	case slices.Contains(d.Notes, store.HasReopened) && team.UnassignOnClose && inbox.Mode == store.ModeManual && d.Former.Home == 0:
 		return "reopening claimed a conversation although the team unassigns on close"
-	case d.Kind == fsm.DecidedOwner && d.Trigger == fsm.ContactChanged && wastedTurn(rec, earlier):
+	case d.Kind == store.DecidedOwner && d.Trigger == store.ContactChanged && wastedTurn(rec, earlier):
 		return "it used a turn from the queue after its contact got an owner, and then moved to the owner"
 	}
 	return ""
@@ -165,15 +165,15 @@ func (l *load) auditDecision(rec fsm.Record, earlier []fsm.Record) string {
 
 // wastedTurn reports whether the conversation of rec was served from a queue after the last change
 // to its contact, and a lead made that change.
-func wastedTurn(rec fsm.Record, earlier []fsm.Record) bool {
+func wastedTurn(rec store.Record, earlier []store.Record) bool {
 	served := false
 	for i, before := range slices.Backward(earlier) {
-		if before.Event == fsm.ContactChanged && before.Contact == rec.Contact {
-			return served && slices.ContainsFunc(earlier[:i], func(r fsm.Record) bool { return r.Seq == before.Seq && r.Routing.Lead })
+		if before.Event == store.ContactChanged && before.Contact == rec.Contact {
+			return served && slices.ContainsFunc(earlier[:i], func(r store.Record) bool { return r.Seq == before.Seq && r.Routing.Lead })
 		}
 		if d := before.Decision; before.Conversation == rec.Conversation && d != nil {
-			served = d.Turn && d.Kind != fsm.DecidedOffer && before.Event == fsm.ConversationAssigned && d.Rule == "" &&
-				d.Former.State == fsm.StateWaiting && d.FallbackStep == nil
+			served = d.Turn && d.Kind != store.DecidedOffer && before.Event == store.ConversationAssigned && d.Rule == "" &&
+				d.Former.State == store.StateWaiting && d.FallbackStep == nil
 		}
 	}
 	return false

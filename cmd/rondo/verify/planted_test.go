@@ -6,10 +6,11 @@ import (
 	"testing"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // staff creates available agents, and a team of them with an inbox of the same id.
-func (c *cluster) staff(team fsm.PutTeam, agents ...fsm.AgentID) {
+func (c *cluster) staff(team fsm.PutTeam, agents ...store.AgentID) {
 	c.t.Helper()
 	for _, id := range agents {
 		if _, exists := c.state.Agents.ByID(id); !exists {
@@ -18,15 +19,15 @@ func (c *cluster) staff(team fsm.PutTeam, agents ...fsm.AgentID) {
 		team.Members = append(team.Members, fsm.TeamMember{Agent: id})
 	}
 	team.Name = string(team.ID)
-	c.must(team, fsm.PutInbox{ID: fsm.InboxID(team.ID), Name: "I", Assignment: fsm.InboxAssignment{Mode: "rotation", Team: team.ID}})
+	c.must(team, fsm.PutInbox{ID: store.InboxID(team.ID), Name: "I", Assignment: fsm.InboxAssignment{Mode: "rotation", Team: team.ID}})
 }
 
 // open opens each conversation, two seconds apart, in the inbox that its id begins with.
-func (c *cluster) open(priority uint8, ids ...fsm.ConversationID) {
+func (c *cluster) open(priority uint8, ids ...store.ConversationID) {
 	c.t.Helper()
 	for _, id := range ids {
 		c.nowMs += 2000
-		c.must(fsm.OpenConversation{ID: id, Inbox: fsm.InboxID(strings.TrimRight(string(id), "0123456789")), Contact: "p", Priority: priority})
+		c.must(fsm.OpenConversation{ID: id, Inbox: store.InboxID(strings.TrimRight(string(id), "0123456789")), Contact: "p", Priority: priority})
 	}
 }
 
@@ -40,12 +41,12 @@ func story(t testing.TB, level uint32) *cluster {
 	c.must(fsm.RequeueConversation{Conversation: "rr1"}, fsm.CloseConversation{Conversation: "rr2"})
 	c.open(0, "rr5")
 
-	c.staff(fsm.PutTeam{ID: "least", Rotation: &fsm.RotationSettings{Strategy: "least_open"}}, "dev", "eli")
+	c.staff(fsm.PutTeam{ID: "least", Rotation: &store.RotationSettings{Strategy: "least_open"}}, "dev", "eli")
 	c.open(0, "least1", "least2")
 	c.must(fsm.CloseConversation{Conversation: "least2"})
 	c.open(0, "least3") // eli again
 
-	c.staff(fsm.PutTeam{ID: "weighted", Rotation: &fsm.RotationSettings{Strategy: "weighted"}}, "fay", "gus")
+	c.staff(fsm.PutTeam{ID: "weighted", Rotation: &store.RotationSettings{Strategy: "weighted"}}, "fay", "gus")
 	c.must(fsm.PutMember{Team: "weighted", Agent: "fay", Weight: new(uint32(3))})
 	c.open(0, "weighted1", "weighted2", "weighted3") // fay, fay, fay
 
@@ -60,7 +61,7 @@ func story(t testing.TB, level uint32) *cluster {
 	c.staff(fsm.PutTeam{ID: "rated", Rate: &fsm.RateSettings{Limit: 2, WindowSeconds: 600}}, "ida")
 	c.open(0, "rated1", "rated2")
 
-	c.staff(fsm.PutTeam{ID: "offer", Rotation: &fsm.RotationSettings{OfferSeconds: new(uint32(60))}}, "jon", "kim")
+	c.staff(fsm.PutTeam{ID: "offer", Rotation: &store.RotationSettings{OfferSeconds: new(uint32(60))}}, "jon", "kim")
 	c.open(0, "offer1")
 	jon, _ := c.state.Agents.ByID("jon")
 	offer, _ := c.state.Offers.OfAgent(jon.Handle)
@@ -71,8 +72,8 @@ func story(t testing.TB, level uint32) *cluster {
 
 // storyWithTotals adds a team that evens out totals, which needs feature level 8.
 func storyWithTotals(t *testing.T) *cluster {
-	c := story(t, fsm.Semantics)
-	c.staff(fsm.PutTeam{ID: "even", Rotation: &fsm.RotationSettings{Strategy: "fewest_given"}}, "lea", "max")
+	c := story(t, store.Semantics)
+	c.staff(fsm.PutTeam{ID: "even", Rotation: &store.RotationSettings{Strategy: "fewest_given"}}, "lea", "max")
 	c.open(0, "even1", "even2")
 	c.must(fsm.AssignConversation{Conversation: "even2", Agent: "lea"})
 	c.open(0, "even3") // max again

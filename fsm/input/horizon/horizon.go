@@ -9,8 +9,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/input/hours"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // LengthMs is how far ahead a schedule's transitions are precomputed.
@@ -18,22 +18,22 @@ const LengthMs = 35 * 24 * 3600 * 1000
 
 // Of expands the hours starting at fromMs. With more than fsm.MaxFlips transitions the
 // horizon is shortened, but never below ten days.
-func Of(zone *time.Location, h fsm.ScheduleHours, fromMs int64) fsm.Horizon {
-	ahead := fsm.Horizon{Zones: hours.Version, FromMs: fromMs, UntilMs: fromMs + LengthMs}
+func Of(zone *time.Location, h store.ScheduleHours, fromMs int64) store.Horizon {
+	ahead := store.Horizon{Zones: hours.Version, FromMs: fromMs, UntilMs: fromMs + LengthMs}
 	on, turns := planOf(h).Expand(zone, ahead.FromMs, ahead.UntilMs)
 	ahead.On = on
-	if len(turns) > fsm.MaxFlips {
-		ahead.UntilMs, turns = turns[fsm.MaxFlips].AtMs, turns[:fsm.MaxFlips]
+	if len(turns) > store.MaxFlips {
+		ahead.UntilMs, turns = turns[store.MaxFlips].AtMs, turns[:store.MaxFlips]
 	}
 	for _, t := range turns {
-		ahead.Flips = append(ahead.Flips, fsm.Flip{AtMs: t.AtMs, On: t.On})
+		ahead.Flips = append(ahead.Flips, store.Flip{AtMs: t.AtMs, On: t.On})
 	}
 	return withStints(ahead, zone, h)
 }
 
 // withStints adds the staffing of shifts whose agents vary, and a transition wherever only the
 // agents change.
-func withStints(ahead fsm.Horizon, zone *time.Location, h fsm.ScheduleHours) fsm.Horizon {
+func withStints(ahead store.Horizon, zone *time.Location, h store.ScheduleHours) store.Horizon {
 	changes := make([]bool, len(h.Shifts))
 	for i := range h.Shifts {
 		changes[i] = h.Changes(i)
@@ -42,7 +42,7 @@ func withStints(ahead fsm.Horizon, zone *time.Location, h fsm.ScheduleHours) fsm
 		return ahead
 	}
 	own := ownHours(h)
-	last := map[uint8]fsm.Stint{}
+	last := map[uint8]store.Stint{}
 	for _, s := range planOf(h).Stints(zone, ahead.FromMs, ahead.UntilMs) {
 		if !changes[s.Shift] {
 			continue
@@ -51,12 +51,12 @@ func withStints(ahead fsm.Horizon, zone *time.Location, h fsm.ScheduleHours) fsm
 		if s.Exception >= 0 {
 			by = own[s.Exception]
 		}
-		next := fsm.Stint{Shift: uint8(s.Shift), Turn: int32(h.Shifts[s.Shift].TurnOn(s.Date)), Cover: uint16(h.CoverOf(s.Shift, s.Date, by))}
+		next := store.Stint{Shift: uint8(s.Shift), Turn: int32(h.Shifts[s.Shift].TurnOn(s.Date)), Cover: uint16(h.CoverOf(s.Shift, s.Date, by))}
 		if before, known := last[next.Shift]; known && before == next {
 			continue
 		}
 		last[next.Shift] = next
-		if next.AtMs = s.AtMs; len(ahead.Stints) == fsm.MaxStints {
+		if next.AtMs = s.AtMs; len(ahead.Stints) == store.MaxStints {
 			ahead.UntilMs = s.AtMs
 			break
 		}
@@ -66,19 +66,19 @@ func withStints(ahead fsm.Horizon, zone *time.Location, h fsm.ScheduleHours) fsm
 }
 
 // withHandovers adds transitions at which only the agents change.
-func withHandovers(ahead fsm.Horizon) fsm.Horizon {
+func withHandovers(ahead store.Horizon) store.Horizon {
 	flips := ahead.Flips
 	for _, s := range ahead.Stints {
 		if s.AtMs > ahead.FromMs {
-			flips = append(flips, fsm.Flip{AtMs: s.AtMs, On: ahead.At(s.AtMs)})
+			flips = append(flips, store.Flip{AtMs: s.AtMs, On: ahead.At(s.AtMs)})
 		}
 	}
-	flips = slices.DeleteFunc(flips, func(f fsm.Flip) bool { return f.AtMs >= ahead.UntilMs })
-	slices.SortFunc(flips, func(a, b fsm.Flip) int { return cmp.Compare(a.AtMs, b.AtMs) })
-	flips = slices.CompactFunc(flips, func(a, b fsm.Flip) bool { return a.AtMs == b.AtMs })
-	if len(flips) > fsm.MaxFlips {
-		ahead.UntilMs, flips = flips[fsm.MaxFlips].AtMs, flips[:fsm.MaxFlips]
-		ahead.Stints = slices.DeleteFunc(ahead.Stints, func(s fsm.Stint) bool { return s.AtMs >= ahead.UntilMs })
+	flips = slices.DeleteFunc(flips, func(f store.Flip) bool { return f.AtMs >= ahead.UntilMs })
+	slices.SortFunc(flips, func(a, b store.Flip) int { return cmp.Compare(a.AtMs, b.AtMs) })
+	flips = slices.CompactFunc(flips, func(a, b store.Flip) bool { return a.AtMs == b.AtMs })
+	if len(flips) > store.MaxFlips {
+		ahead.UntilMs, flips = flips[store.MaxFlips].AtMs, flips[:store.MaxFlips]
+		ahead.Stints = slices.DeleteFunc(ahead.Stints, func(s store.Stint) bool { return s.AtMs >= ahead.UntilMs })
 	}
 	ahead.Flips = flips
 	return ahead
@@ -86,7 +86,7 @@ func withHandovers(ahead fsm.Horizon) fsm.Horizon {
 
 // ownHours returns the indexes of the exceptions that override hours. The others only override
 // staffing.
-func ownHours(h fsm.ScheduleHours) (list []int) {
+func ownHours(h store.ScheduleHours) (list []int) {
 	for i, row := range h.Exceptions {
 		if !row.Usual {
 			list = append(list, i)
@@ -95,8 +95,8 @@ func ownHours(h fsm.ScheduleHours) (list []int) {
 	return list
 }
 
-func planOf(h fsm.ScheduleHours) (p hours.Plan) {
-	window := func(row fsm.HoursRow) hours.Window {
+func planOf(h store.ScheduleHours) (p hours.Plan) {
+	window := func(row store.HoursRow) hours.Window {
 		return hours.Window{Days: row.Days, From: int(row.From), To: int(row.To)}
 	}
 	for _, row := range h.Weekly {

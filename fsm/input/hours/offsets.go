@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // offsetYears is how far ahead Offsets looks.
@@ -12,11 +13,11 @@ const offsetYears = 40
 
 // Offsets lists a zone's UTC offsets for fsm.Zone. The list starts in the year before nowMs, so it
 // covers the current week, and it is the same all year, so saving a team again changes nothing.
-func Offsets(zone *time.Location, nowMs int64) (list []fsm.Offset) {
+func Offsets(zone *time.Location, nowMs int64) (list []store.Offset) {
 	at := time.Date(time.UnixMilli(nowMs).UTC().Year()-1, time.December, 1, 0, 0, 0, 0, time.UTC).In(zone)
 	for end := at.AddDate(offsetYears, 0, 0); at.Before(end) && len(list) < fsm.MaxOffsets; {
 		if _, seconds := at.Zone(); len(list) == 0 || list[len(list)-1].Seconds != int32(seconds) {
-			list = append(list, fsm.Offset{FromMs: at.UnixMilli(), Seconds: int32(seconds)})
+			list = append(list, store.Offset{FromMs: at.UnixMilli(), Seconds: int32(seconds)})
 		}
 		_, next := at.ZoneBounds()
 		switch {
@@ -33,9 +34,9 @@ func Offsets(zone *time.Location, nowMs int64) (list []fsm.Offset) {
 
 // ZoneRefreshes returns a command for each team whose stored offsets for the next ten years differ
 // from this binary's time zone data.
-func ZoneRefreshes(s *fsm.State) (due []fsm.RefreshZone) {
+func ZoneRefreshes(s *store.State) (due []fsm.RefreshZone) {
 	untilMs := time.UnixMilli(s.NowMs).AddDate(10, 0, 0).UnixMilli()
-	fresh := map[string]*fsm.Zone{}
+	fresh := map[string]*store.Zone{}
 	for team := range s.Teams.FromID("") {
 		if team.Zone == nil {
 			continue
@@ -46,7 +47,7 @@ func ZoneRefreshes(s *fsm.State) (due []fsm.RefreshZone) {
 			if err != nil {
 				continue // a newer release knows it
 			}
-			fresh[name] = &fsm.Zone{Name: name, Offsets: Offsets(zone, s.NowMs)}
+			fresh[name] = &store.Zone{Name: name, Offsets: Offsets(zone, s.NowMs)}
 		}
 		if !slices.Equal(team.Zone.Between(s.NowMs, untilMs), fresh[name].Between(s.NowMs, untilMs)) {
 			due = append(due, fsm.RefreshZone{Team: team.ID, Zone: *fresh[name]})

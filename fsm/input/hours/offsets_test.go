@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // TestOffsetsGiveLocalDays compares every day of 39 years with package time.
@@ -16,11 +17,11 @@ func TestOffsetsGiveLocalDays(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		zone := &fsm.Zone{Offsets: Offsets(location, start.UnixMilli())}
+		zone := &store.Zone{Offsets: Offsets(location, start.UnixMilli())}
 		date := func(ms int64) int { return time.UnixMilli(ms).In(location).YearDay() }
 		for at := start; at.Year() < 2066; at = at.AddDate(0, 0, 1) {
 			today := date(at.UnixMilli())
-			if from, until := zone.Span(fsm.PeriodDay, at.UnixMilli()); date(from-1) == today || date(from) != today || date(until-1) != today || date(until) == today {
+			if from, until := zone.Span(store.PeriodDay, at.UnixMilli()); date(from-1) == today || date(from) != today || date(until-1) != today || date(until) == today {
 				t.Fatalf("%s: the day of %s is %d to %d", name, at, from, until)
 			}
 		}
@@ -28,17 +29,17 @@ func TestOffsetsGiveLocalDays(t *testing.T) {
 }
 
 func TestZoneRefreshes(t *testing.T) {
-	s, nowMs := fsm.NewState(), int64(1_800_000_000_000)
-	s.Semantics = fsm.Semantics
+	s, nowMs := store.NewState(), int64(1_800_000_000_000)
+	s.Semantics = store.Semantics
 	apply := func(c fsm.Command) {
-		item := fsm.NewItem(c, "system:test", "", fsm.IdempotencyKey{Source: fsm.KeyMinted, Text: fmt.Sprint(s.Index)})
+		item := fsm.NewItem(c, "system:test", "", store.IdempotencyKey{Source: store.KeyMinted, Text: fmt.Sprint(s.Index)})
 		item.NotAfterMs = nowMs
-		if out, err := s.Apply(s.Index+1, fsm.NewEntry(s.Semantics, nowMs, []fsm.Item{item})); err != nil || out[0].Rejection != nil {
+		if out, err := fsm.Apply(s, s.Index+1, fsm.NewEntry(s.Semantics, nowMs, []fsm.Item{item})); err != nil || out[0].Rejection != nil {
 			t.Fatal(err, out)
 		}
 	}
-	apply(fsm.PutTeam{ID: "outdated", Name: "T", TimeZone: "Europe/Berlin", Offsets: []fsm.Offset{{Seconds: 3600}}})
-	apply(fsm.PutTeam{ID: "current", Name: "T", TimeZone: "Asia/Tokyo", Offsets: []fsm.Offset{{Seconds: 9 * 3600}}})
+	apply(fsm.PutTeam{ID: "outdated", Name: "T", TimeZone: "Europe/Berlin", Offsets: []store.Offset{{Seconds: 3600}}})
+	apply(fsm.PutTeam{ID: "current", Name: "T", TimeZone: "Asia/Tokyo", Offsets: []store.Offset{{Seconds: 9 * 3600}}})
 	due := ZoneRefreshes(s)
 	if len(due) != 1 || due[0].Team != "outdated" {
 		t.Fatalf("due: %+v", due)

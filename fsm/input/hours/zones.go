@@ -13,7 +13,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // Version is the version of the embedded IANA time zone database. Versions are compared as
@@ -132,7 +132,7 @@ func suggest(files *zip.Reader, name string) []string {
 			continue
 		}
 		city := plain(f.Name[strings.LastIndexByte(f.Name, '/')+1:])
-		off := fsm.LettersApart(asked, city)
+		off := store.LettersApart(asked, city)
 		if len(asked) >= 4 && strings.Contains(city, asked) {
 			off = min(off, 1)
 		}

@@ -5,12 +5,13 @@ import (
 	"testing"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // A fixture is a state in which a template is in force, and time goes on.
 type fixture struct {
 	t     *testing.T
-	state *fsm.State
+	state *store.State
 	nowMs int64
 	n     int
 }
@@ -22,7 +23,7 @@ const second = 1000
 func begin(t *testing.T, name string, values map[string]string) *fixture {
 	filled, _ := fill(t, name, values)
 	d := &fixture{t: t, state: newState(t), nowMs: second}
-	roster := func(id fsm.AgentID) []fsm.RosterEntry { return []fsm.RosterEntry{{Agent: id}} }
+	roster := func(id store.AgentID) []fsm.RosterEntry { return []fsm.RosterEntry{{Agent: id}} }
 	days := []string{"mon"}
 	d.do(
 		fsm.PutPresence{Agent: "ana", Status: "available"}, fsm.PutPresence{Agent: "ben", Status: "available"},
@@ -30,7 +31,7 @@ func begin(t *testing.T, name string, values map[string]string) *fixture {
 		fsm.PutSchedule{ID: "office", Name: "Office", Zone: "Europe/Berlin", Weekly: []fsm.WeeklyHours{{Days: days, From: "09:00", To: "17:00"}},
 			Shifts: []fsm.Shift{{Name: "early", Days: days, From: "06:00", To: "14:00", Agents: roster("ana")},
 				{Name: "late", Days: days, From: "14:00", To: "22:00", Agents: roster("ben")}},
-			Ahead: fsm.Horizon{Zones: "test", FromMs: second, UntilMs: 1_000_000 * second, On: 0b010, Flips: []fsm.Flip{{AtMs: 11 * second, On: 0b101}}}},
+			Ahead: store.Horizon{Zones: "test", FromMs: second, UntilMs: 1_000_000 * second, On: 0b010, Flips: []store.Flip{{AtMs: 11 * second, On: 0b101}}}},
 		fsm.PutRule{ID: "new", Name: name, RuleBody: filled.RuleBody}, fsm.PublishRule{ID: "new"})
 	return d
 }
@@ -39,7 +40,7 @@ func (d *fixture) do(commands ...fsm.Command) {
 	d.t.Helper()
 	for _, c := range commands {
 		d.n++
-		it := fsm.NewItem(c, "system:test", "", fsm.IdempotencyKey{Source: fsm.KeyMinted, Text: fmt.Sprint("do", d.n)})
+		it := fsm.NewItem(c, "system:test", "", store.IdempotencyKey{Source: store.KeyMinted, Text: fmt.Sprint("do", d.n)})
 		it.NotAfterMs = d.nowMs + 60*second
 		d.apply(it)
 	}
@@ -47,7 +48,7 @@ func (d *fixture) do(commands ...fsm.Command) {
 
 func (d *fixture) apply(items ...fsm.Item) {
 	d.t.Helper()
-	outcomes, err := d.state.Apply(d.state.Index+1, fsm.Entry{Format: fsm.EntryFormat, MinSemantics: 1, TimeMs: d.nowMs, Items: items})
+	outcomes, err := fsm.Apply(d.state, d.state.Index+1, fsm.Entry{Format: fsm.EntryFormat, MinSemantics: 1, TimeMs: d.nowMs, Items: items})
 	if err != nil || len(outcomes) > 0 && outcomes[0].Rejection != nil {
 		d.t.Fatalf("%v, %+v", err, outcomes)
 	}
@@ -62,7 +63,7 @@ func (d *fixture) pass(seconds int64) {
 }
 
 // has checks who has a conversation; "" is nobody.
-func (d *fixture) has(when string, id fsm.ConversationID, agent fsm.AgentID) fsm.Conversation {
+func (d *fixture) has(when string, id store.ConversationID, agent store.AgentID) store.Conversation {
 	d.t.Helper()
 	c, _ := d.state.Conversations.ByID(id)
 	row, _ := d.state.Agents.Get(c.Assignment.Assignee)
@@ -72,7 +73,7 @@ func (d *fixture) has(when string, id fsm.ConversationID, agent fsm.AgentID) fsm
 	return c
 }
 
-func opened(id fsm.ConversationID) fsm.Command {
+func opened(id store.ConversationID) fsm.Command {
 	return fsm.OpenConversation{ID: id, Inbox: "wa", Contact: "p"}
 }
 
@@ -102,7 +103,7 @@ func TestTemplatesOfSchedulesRun(t *testing.T) {
 
 // TestTemplatesOfRepliesRun: prompt-transfer and escalate, and what a reply spares.
 func TestTemplatesOfRepliesRun(t *testing.T) {
-	heard := fsm.ReceiveMessage{Inbox: "wa", ID: "m1", From: fsm.Sender{Address: "+1"}, MintedContact: "q", MintedID: "c1"}
+	heard := fsm.ReceiveMessage{Inbox: "wa", ID: "m1", From: store.Sender{Address: "+1"}, MintedContact: "q", MintedID: "c1"}
 	said := fsm.AddMessage{Conversation: "c1", ID: "m2", Direction: "outbound", MintedID: "c9"}
 	for _, answered := range []bool{false, true} {
 		d := begin(t, "prompt-transfer", map[string]string{"team": "sales", "seconds": "60"})
@@ -114,9 +115,9 @@ func TestTemplatesOfRepliesRun(t *testing.T) {
 		d.pass(59)
 		d.has("in time", "c1", "ana")
 		d.pass(2)
-		d.has("too late", "c1", map[bool]fsm.AgentID{false: "ben", true: "ana"}[answered])
+		d.has("too late", "c1", map[bool]store.AgentID{false: "ben", true: "ana"}[answered])
 		d.pass(300)
-		d.has("once", "c1", map[bool]fsm.AgentID{false: "ben", true: "ana"}[answered])
+		d.has("once", "c1", map[bool]store.AgentID{false: "ben", true: "ana"}[answered])
 
 		d = begin(t, "escalate", map[string]string{"team": "sales", "to": "vip", "seconds": "60"})
 		d.do(fsm.PutPresence{Agent: "ana", Status: "away"}, heard)
@@ -126,7 +127,7 @@ func TestTemplatesOfRepliesRun(t *testing.T) {
 		}
 		d.do(fsm.PutPresence{Agent: "ana", Status: "available"})
 		d.pass(61)
-		c := d.has("escalated", "c1", map[bool]fsm.AgentID{false: "ana", true: "ben"}[answered])
+		c := d.has("escalated", "c1", map[bool]store.AgentID{false: "ana", true: "ben"}[answered])
 		if want := map[bool]uint8{false: 3, true: 0}[answered]; c.Priority != want {
 			t.Errorf("answered %t: priority %d, want %d", answered, c.Priority, want)
 		}

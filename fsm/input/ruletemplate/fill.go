@@ -9,7 +9,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // Limits on parameter values.
@@ -27,7 +27,7 @@ type FieldError struct {
 // A Filled is a rule built from a template, ready to be saved.
 type Filled struct {
 	Document map[string]any // the rule as decoded JSON
-	fsm.RuleBody
+	store.RuleBody
 }
 
 // KeepOpenSince is the feature level that the option keep_open needs.
@@ -136,15 +136,15 @@ func (p Parameter) parse(text string) (value any, code, detail string) {
 	case KindText, KindShift:
 		return text, "", ""
 	case KindSeconds:
-		return number(text, 1, fsm.MaxSeconds)
+		return number(text, 1, store.MaxSeconds)
 	case KindPriority:
-		return number(text, 0, fsm.MaxPriority)
+		return number(text, 0, store.MaxPriority)
 	case KindNumber:
 		return number(text, 0, MaxNumber)
 	case KindTeams:
 		return pairsOf(text)
 	default:
-		return text, badID(text), fmt.Sprintf("%q is not a valid id: use at most %d letters, digits and . _ : @ + -", clip(text), fsm.MaxIDBytes)
+		return text, badID(text), fmt.Sprintf("%q is not a valid id: use at most %d letters, digits and . _ : @ + -", clip(text), store.MaxIDBytes)
 	}
 }
 
@@ -180,7 +180,7 @@ func pairsOf(text string) (value any, code, detail string) {
 
 // badID returns the error code for an invalid id, or "" for a valid one.
 func badID(id string) string {
-	if id == "" || len(id) > fsm.MaxIDBytes || strings.ContainsFunc(id, func(r rune) bool {
+	if id == "" || len(id) > store.MaxIDBytes || strings.ContainsFunc(id, func(r rune) bool {
 		return (r < 'a' || r > 'z') && (r < 'A' || r > 'Z') && (r < '0' || r > '9') && !strings.ContainsRune("._:@+-", r)
 	}) {
 		return "characters"

@@ -5,14 +5,15 @@ import (
 	"testing"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // carryOut applies one command that must be accepted.
-func carryOut(t *testing.T, s *fsm.State, n int, c fsm.Command) fsm.Result {
+func carryOut(t *testing.T, s *store.State, n int, c fsm.Command) store.Result {
 	t.Helper()
-	it := fsm.NewItem(c, "system:test", "", fsm.IdempotencyKey{Source: fsm.KeyMinted, Text: fmt.Sprint("run", n)})
+	it := fsm.NewItem(c, "system:test", "", store.IdempotencyKey{Source: store.KeyMinted, Text: fmt.Sprint("run", n)})
 	it.NotAfterMs = 60_000
-	outcomes, err := s.Apply(s.Index+1, fsm.Entry{Format: fsm.EntryFormat, MinSemantics: 1, TimeMs: 1000, Items: []fsm.Item{it}})
+	outcomes, err := fsm.Apply(s, s.Index+1, fsm.Entry{Format: fsm.EntryFormat, MinSemantics: 1, TimeMs: 1000, Items: []fsm.Item{it}})
 	if err != nil || outcomes[0].Rejection != nil {
 		t.Fatalf("%+v: %v, %+v", c, err, outcomes)
 	}
@@ -53,7 +54,7 @@ func TestTemplatesRun(t *testing.T) {
 // TestLeadTemplatesRun: forms and qualified contacts become leads, and who had what
 // is closed is let go.
 func TestLeadTemplatesRun(t *testing.T) {
-	begun := func(name string) *fsm.State {
+	begun := func(name string) *store.State {
 		values := map[string]string{"team": "sales"}
 		if name == "form-leads" {
 			values["form"] = "landing"
@@ -66,18 +67,18 @@ func TestLeadTemplatesRun(t *testing.T) {
 		carryOut(t, s, 4, fsm.PublishRule{ID: "new"})
 		return s
 	}
-	given := func(s *fsm.State, contact fsm.ContactHandle) bool {
+	given := func(s *store.State, contact store.ContactHandle) bool {
 		row, _ := s.Contacts.Get(contact)
 		return row.Owner != 0
 	}
 	s := begun("form-leads")
-	r := carryOut(t, s, 5, fsm.SubmitForm{Inbox: "wa", ID: "f", Form: "landing", From: fsm.Sender{Address: "+1"}, MintedContact: "q"})
-	if !given(s, fsm.ContactHandle(r.Subject.Handle)) {
+	r := carryOut(t, s, 5, fsm.SubmitForm{Inbox: "wa", ID: "f", Form: "landing", From: store.Sender{Address: "+1"}, MintedContact: "q"})
+	if !given(s, store.ContactHandle(r.Subject.Handle)) {
 		t.Error("a form became nobody's lead")
 	}
 	s = begun("qualified-leads")
 	r = carryOut(t, s, 5, fsm.QualifyContact{Contact: "p"})
-	if !given(s, fsm.ContactHandle(r.Subject.Handle)) {
+	if !given(s, store.ContactHandle(r.Subject.Handle)) {
 		t.Error("a qualified contact became nobody's lead")
 	}
 	for _, paused := range []bool{true, false} {
@@ -87,7 +88,7 @@ func TestLeadTemplatesRun(t *testing.T) {
 		}
 		carryOut(t, s, 6, fsm.OpenConversation{ID: "c", Inbox: "wa", Contact: "p"})
 		carryOut(t, s, 7, fsm.CloseConversation{Conversation: "c"})
-		if row, _ := s.Conversations.ByID("c"); (row.Assignment.Assignee != 0) != paused || row.Status != fsm.StatusClosed {
+		if row, _ := s.Conversations.ByID("c"); (row.Assignment.Assignee != 0) != paused || row.Status != store.StatusClosed {
 			t.Errorf("closed, with the rule paused: %v, it is %+v", paused, row.Assignment)
 		}
 	}

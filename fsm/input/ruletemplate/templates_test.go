@@ -11,6 +11,7 @@ import (
 
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/query/rulelint"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // wanted are the templates that the product promises.
@@ -27,19 +28,19 @@ var fitting = map[string]string{
 	"languages": "de=sales, fr=vip", "regions": "US-TX=sales,US-NY=vip", "sources": "ads=sales,news=vip",
 }
 
-func newState(t *testing.T) *fsm.State {
-	s := fsm.NewState()
+func newState(t *testing.T) *store.State {
+	s := store.NewState()
 	for i, c := range []fsm.Command{
-		fsm.BeginTerm{Node: "n1", Term: 1, Semantics: fsm.Semantics, ClusterID: "test"},
+		fsm.BeginTerm{Node: "n1", Term: 1, Semantics: store.Semantics, ClusterID: "test"},
 		fsm.PutAgent{ID: "ana", Name: "Ana", Languages: []string{"de"}, Regions: []string{"US-TX"}},
 		fsm.PutAgent{ID: "ben", Name: "Ben", Languages: []string{"fr"}},
 		fsm.PutTeam{ID: "sales", Name: "Sales", Members: team("ana", "ben")},
 		fsm.PutTeam{ID: "vip", Name: "VIP", Members: team("ana")},
 		fsm.PutInbox{ID: "wa", Name: "WhatsApp", Assignment: fsm.InboxAssignment{Mode: "rotation", Team: "sales"}},
 	} {
-		it := fsm.NewItem(c, "system:test", "", fsm.IdempotencyKey{Source: fsm.KeyMinted, Text: fmt.Sprint(i)})
+		it := fsm.NewItem(c, "system:test", "", store.IdempotencyKey{Source: store.KeyMinted, Text: fmt.Sprint(i)})
 		it.NotAfterMs = 60_000
-		outcomes, err := s.Apply(s.Index+1, fsm.Entry{Format: fsm.EntryFormat, MinSemantics: 1, TimeMs: 1000, Items: []fsm.Item{it}})
+		outcomes, err := fsm.Apply(s, s.Index+1, fsm.Entry{Format: fsm.EntryFormat, MinSemantics: 1, TimeMs: 1000, Items: []fsm.Item{it}})
 		if err != nil || outcomes[0].Rejection != nil {
 			t.Fatalf("%+v: %v, %+v", c, err, outcomes)
 		}
@@ -48,12 +49,12 @@ func newState(t *testing.T) *fsm.State {
 }
 
 // office is a schedule on which ana is on shift at all times.
-func office(s *fsm.State) rulelint.World {
+func office(s *store.State) rulelint.World {
 	ana, _ := s.Agents.ByID("ana")
 	all := rulelint.Span{FromMs: 1000, ToMs: time.Hour.Milliseconds()}
 	row := rulelint.Schedule{Zone: time.UTC, Name: "UTC", Open: all, Hours: []rulelint.Span{all},
-		Shifts: []rulelint.Shift{{Name: "day", Agents: []fsm.AgentHandle{ana.Handle}, Hours: []rulelint.Span{all}}}}
-	return rulelint.World{Schedule: func(id fsm.ScheduleID) (rulelint.Schedule, bool) { return row, id == "office" }}
+		Shifts: []rulelint.Shift{{Name: "day", Agents: []store.AgentHandle{ana.Handle}, Hours: []rulelint.Span{all}}}}
+	return rulelint.World{Schedule: func(id store.ScheduleID) (rulelint.Schedule, bool) { return row, id == "office" }}
 }
 
 // Every template gives a rule without faults where its set-up fits, with and without
@@ -166,13 +167,13 @@ func TestFaults(t *testing.T) {
 	}{
 		{"vip", nil, "team required"},
 		{"vip", map[string]string{"team": "a b"}, "team characters"},
-		{"vip", map[string]string{"team": strings.Repeat("a", fsm.MaxIDBytes+1)}, "team characters"},
+		{"vip", map[string]string{"team": strings.Repeat("a", store.MaxIDBytes+1)}, "team characters"},
 		{"vip", map[string]string{"team": "a", "color": "red"}, "color unknown_parameter"},
 		{"vip", map[string]string{"team": "a", "priority": "high"}, "priority out_of_range"},
-		{"vip", map[string]string{"team": "a", "priority": fmt.Sprint(fsm.MaxPriority + 1)}, "priority out_of_range"},
+		{"vip", map[string]string{"team": "a", "priority": fmt.Sprint(store.MaxPriority + 1)}, "priority out_of_range"},
 		{"least-open", map[string]string{"team": "a", "fewer_than": fmt.Sprint(MaxNumber + 1)}, "fewer_than out_of_range"},
 		{"prompt-transfer", map[string]string{"team": "a", "seconds": "0"}, "seconds out_of_range"},
-		{"prompt-transfer", map[string]string{"team": "a", "seconds": fmt.Sprint(fsm.MaxSeconds + 1)}, "seconds out_of_range"},
+		{"prompt-transfer", map[string]string{"team": "a", "seconds": fmt.Sprint(store.MaxSeconds + 1)}, "seconds out_of_range"},
 		{"round-robin", map[string]string{"team": "a", "message": strings.Repeat("a", MaxValueBytes+1)}, "message too_long"},
 		{"by-region", map[string]string{"team": "a", "regions": "x"}, "regions format"},
 		{"by-region", map[string]string{"team": "a", "regions": "x=a,=b"}, "regions format"},
@@ -204,7 +205,7 @@ func TestParse(t *testing.T) {
 }
 
 // team are members of a team.
-func team(ids ...fsm.AgentID) (list []fsm.TeamMember) {
+func team(ids ...store.AgentID) (list []fsm.TeamMember) {
 	for _, id := range ids {
 		list = append(list, fsm.TeamMember{Agent: id})
 	}

@@ -5,43 +5,43 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // A story holds everything needed to describe one event.
 type story struct {
-	state    *fsm.State
-	rec      fsm.Record
-	decision *fsm.Decision
-	team     fsm.Team // as configured at the time of the event, if that revision is retained
+	state    *store.State
+	rec      store.Record
+	decision *store.Decision
+	team     store.Team // as configured at the time of the event, if that revision is retained
 	preview  bool
 }
 
 // Decision returns the full explanation of rec, which must hold a decision. Names are the
 // current ones in state.
-func Decision(state *fsm.State, rec fsm.Record) string {
+func Decision(state *store.State, rec store.Record) string {
 	return moment(rec.TimeMs) + ". " + newStory(state, rec).tell()
 }
 
 // Preview explains the decision of a dry run. rec comes from a copy of the state.
-func Preview(state *fsm.State, rec fsm.Record) string {
+func Preview(state *store.State, rec store.Record) string {
 	s := newStory(state, rec)
 	s.preview = true
 	return "Preview for " + moment(rec.TimeMs) + "; nothing was changed. " + s.tell()
 }
 
-func newStory(state *fsm.State, rec fsm.Record) story {
+func newStory(state *store.State, rec store.Record) story {
 	return story{state: state, rec: rec, decision: rec.Decision, team: teamThen(state, rec.Team, rec.Seq)}
 }
 
 // teamThen returns a team as it was configured when item seq was applied.
-func teamThen(state *fsm.State, h fsm.TeamHandle, seq uint64) fsm.Team {
+func teamThen(state *store.State, h store.TeamHandle, seq uint64) store.Team {
 	now, _ := state.Teams.Get(h)
-	kept, ok := state.Revisions.InForce(fsm.Subject{Noun: fsm.NounTeam, Handle: uint64(h)}, seq)
+	kept, ok := state.Revisions.InForce(store.Subject{Noun: store.NounTeam, Handle: uint64(h)}, seq)
 	if !ok {
 		return now
 	}
-	then, err := fsm.RowOf[fsm.Team](kept)
+	then, err := store.RowOf[store.Team](kept)
 	if err != nil {
 		return now // encoded by a newer version
 	}

@@ -8,7 +8,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // A Change is one difference between two JSON values. Before is nil for an addition and After is
@@ -133,7 +133,7 @@ func printed(list []any) []string {
 }
 
 // Changes describes a revision: when it was made, by whom, and what changed.
-func Changes(state *fsm.State, r fsm.Revision, changes []Change) string {
+func Changes(state *store.State, r store.Revision, changes []Change) string {
 	head := "Time and author unknown. "
 	if r.TimeMs != 0 {
 		head = fmt.Sprintf("%s, by %s. ", moment(r.TimeMs), Actor(state, r.Actor, false))

@@ -3,7 +3,7 @@ package explain
 import (
 	"fmt"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // tooLong describes each escalation condition, keyed by its API name. A duration follows.
@@ -54,12 +54,12 @@ func escalated(s story) string {
 }
 
 // escalationThen returns the escalation step that the record refers to.
-func escalationThen(s story) (fsm.EscalationStep, bool) {
+func escalationThen(s story) (store.EscalationStep, bool) {
 	list := teamThen(s.state, s.rec.Team, s.rec.Seq).Escalations
 	if i := int(s.rec.Escalation) - 1; i >= 0 && i < len(list) {
 		return list[i], true
 	}
-	return fsm.EscalationStep{}, false
+	return store.EscalationStep{}, false
 }
 
 // escalating explains an assignment made by an escalation, through the rotation or to a named

@@ -16,7 +16,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // Times are in UTC, as everywhere in the API. Seconds are shown so that decisions can be
@@ -53,7 +53,7 @@ func list(parts []string) string {
 }
 
 // agent returns an agent's name, followed by the id if another agent has the same name.
-func agent(v *fsm.State, h fsm.AgentHandle) string {
+func agent(v *store.State, h store.AgentHandle) string {
 	row, ok := v.Agents.Get(h)
 	if !ok {
 		return "nobody"
@@ -71,17 +71,17 @@ func agent(v *fsm.State, h fsm.AgentHandle) string {
 
 // Actor returns the display name of a principal. If begins is true, the result is capitalised to
 // start a sentence; an agent's name is never altered.
-func Actor(v *fsm.State, principal string, begins bool) string {
+func Actor(v *store.State, principal string, begins bool) string {
 	kind, name, _ := strings.Cut(principal, ":")
 	said := kind + " " + name
 	switch {
 	case kind == "agent":
-		if row, ok := v.Agents.ByID(fsm.AgentID(name)); ok {
+		if row, ok := v.Agents.ByID(store.AgentID(name)); ok {
 			return agent(v, row.Handle)
 		}
 		said = "agent " + name
 	case kind == "rule":
-		said = ruleName(v, fsm.RuleID(name))
+		said = ruleName(v, store.RuleID(name))
 	case principal == "system:anonymous":
 		said = "an anonymous caller"
 	case principal == "system:timer":

@@ -11,6 +11,7 @@ import (
 	"github.com/fxamacker/cbor/v2"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/rotation"
 )
 
@@ -19,7 +20,7 @@ var update = flag.Bool("update", false, "rewrite the generated files; scripts/ge
 // A fixture is a cluster of one whose decisions are told.
 type fixture struct {
 	t     *testing.T
-	state *fsm.State
+	state *store.State
 	nowMs int64
 	keys  int
 	out   strings.Builder
@@ -28,7 +29,7 @@ type fixture struct {
 }
 
 func newFixture(t *testing.T) *fixture {
-	d := &fixture{t: t, state: fsm.NewState(), nowMs: time.Date(2026, 11, 21, 9, 0, 0, 0, time.UTC).UnixMilli()}
+	d := &fixture{t: t, state: store.NewState(), nowMs: time.Date(2026, 11, 21, 9, 0, 0, 0, time.UTC).UnixMilli()}
 	d.do("system:node", fsm.BeginTerm{Node: "n1", Term: 1, ClusterID: "test"})
 	return d
 }
@@ -41,11 +42,11 @@ func (d *fixture) do(actor string, commands ...fsm.Command) {
 	var items []fsm.Item
 	for _, c := range commands {
 		d.keys++
-		it := fsm.NewItem(c, actor, "", fsm.IdempotencyKey{Source: fsm.KeyMinted, Text: fmt.Sprint(d.keys)})
-		it.NotAfterMs = d.nowMs + fsm.MintedKeyLifeMs
+		it := fsm.NewItem(c, actor, "", store.IdempotencyKey{Source: store.KeyMinted, Text: fmt.Sprint(d.keys)})
+		it.NotAfterMs = d.nowMs + store.MintedKeyLifeMs
 		items = append(items, it)
 	}
-	outcomes, err := d.state.Apply(d.state.Index+1, fsm.Entry{MinSemantics: 1, TimeMs: d.nowMs, Items: items})
+	outcomes, err := fsm.Apply(d.state, d.state.Index+1, fsm.Entry{MinSemantics: 1, TimeMs: d.nowMs, Items: items})
 	if err != nil {
 		d.t.Fatal(err)
 	}
@@ -54,7 +55,7 @@ func (d *fixture) do(actor string, commands ...fsm.Command) {
 			d.t.Fatalf("%+v was refused: %s", commands[i], o.Rejection.Detail)
 		}
 	}
-	for rec := range d.state.Records.From(fsm.RecordID{Index: d.state.Index}) {
+	for rec := range d.state.Records.From(store.RecordID{Index: d.state.Index}) {
 		if rec.Decision != nil {
 			fmt.Fprintln(&d.out, Decision(d.state, rec))
 		}
@@ -67,15 +68,15 @@ func (d *fixture) do(actor string, commands ...fsm.Command) {
 func (d *fixture) title(text string) { fmt.Fprintf(&d.out, "\n# %s\n", text) }
 
 func putAgent(id, name string) fsm.Command {
-	return fsm.PutAgent{ID: fsm.AgentID(id), Name: name, SortKey: cbor.ByteString(strings.ToLower(name))}
+	return fsm.PutAgent{ID: store.AgentID(id), Name: name, SortKey: cbor.ByteString(strings.ToLower(name))}
 }
 
 func putPresence(id, status string) fsm.Command {
-	return fsm.PutPresence{Agent: fsm.AgentID(id), Status: status}
+	return fsm.PutPresence{Agent: store.AgentID(id), Status: status}
 }
 
-func putTeam(id, name string, settings fsm.RotationSettings, members ...fsm.AgentID) fsm.Command {
-	t := fsm.PutTeam{ID: fsm.TeamID(id), Name: name, Rotation: &settings}
+func putTeam(id, name string, settings store.RotationSettings, members ...store.AgentID) fsm.Command {
+	t := fsm.PutTeam{ID: store.TeamID(id), Name: name, Rotation: &settings}
 	for _, m := range members {
 		t.Members = append(t.Members, fsm.TeamMember{Agent: m})
 	}
@@ -87,11 +88,11 @@ func putInbox(id, name, team string) fsm.Command {
 	if team == "" {
 		mode = "manual"
 	}
-	return fsm.PutInbox{ID: fsm.InboxID(id), Name: name, Assignment: fsm.InboxAssignment{Mode: mode, Team: fsm.TeamID(team)}}
+	return fsm.PutInbox{ID: store.InboxID(id), Name: name, Assignment: fsm.InboxAssignment{Mode: mode, Team: store.TeamID(team)}}
 }
 
 func opened(id, inbox string) fsm.Command {
-	return fsm.OpenConversation{ID: fsm.ConversationID(id), Inbox: fsm.InboxID(inbox), Contact: "ben"}
+	return fsm.OpenConversation{ID: store.ConversationID(id), Inbox: store.InboxID(inbox), Contact: "ben"}
 }
 
 func (d *fixture) golden(path string) {
@@ -122,12 +123,12 @@ func (d *fixture) compare(path, got string) {
 func TestDecisionsInWords(t *testing.T) {
 	d := newFixture(t)
 	d.do("system:anonymous", fsm.PutAgent{ID: "ann", Name: "Ann", SortKey: cbor.ByteString("ann"), Role: "supervisor"}, putAgent("bob", "Bob"), putAgent("cleo", "Cleo"), putAgent("dan", "Dan"), putAgent("dan2", "Dan"),
-		fsm.PutContact{ID: "ben", Name: "Ben"}, putTeam("sales", "Sales", fsm.RotationSettings{}, "ann", "bob", "cleo"), putInbox("support", "Support", "sales"))
+		fsm.PutContact{ID: "ben", Name: "Ben"}, putTeam("sales", "Sales", store.RotationSettings{}, "ann", "bob", "cleo"), putInbox("support", "Support", "sales"))
 	d.do("agent:ann", putPresence("ann", "available"), putPresence("bob", "available"), putPresence("cleo", "available"))
 	d.title("a rotation")
 	d.do("system:anonymous", opened("c1", "support"))
 	d.do("agent:bob", putPresence("bob", "away"))
-	d.do("connector:twilio", fsm.ReceiveMessage{Inbox: "support", ID: "m1", From: fsm.Sender{Address: "+1", Name: "Eve"}, MintedContact: "eve", MintedID: "c2"})
+	d.do("connector:twilio", fsm.ReceiveMessage{Inbox: "support", ID: "m1", From: store.Sender{Address: "+1", Name: "Eve"}, MintedContact: "eve", MintedID: "c2"})
 	d.title("people decide")
 	d.do("agent:ann", fsm.AssignConversation{Conversation: "c2", Agent: "bob"})
 	d.do("agent:ann", fsm.UnassignConversation{Conversation: "c2"})
@@ -144,19 +145,19 @@ func TestDecisionsInWords(t *testing.T) {
 	d.nowMs += 60_000
 	d.do("system:anonymous")
 	d.title("fallbacks and other inboxes")
-	d.do("system:anonymous", putTeam("late", "Late", fsm.RotationSettings{Per: "inbox", Order: "list", Fallback: &fsm.FallbackSettings{To: "agent", Agent: "dan"}}, "dan2", "bob"),
-		putInbox("night", "Night", "late"), putInbox("post", "Post", ""), putTeam("empty", "Empty", fsm.RotationSettings{}), putInbox("lost", "Lost", "empty"))
+	d.do("system:anonymous", putTeam("late", "Late", store.RotationSettings{Per: "inbox", Order: "list", Fallback: &store.FallbackSettings{To: "agent", Agent: "dan"}}, "dan2", "bob"),
+		putInbox("night", "Night", "late"), putInbox("post", "Post", ""), putTeam("empty", "Empty", store.RotationSettings{}), putInbox("lost", "Lost", "empty"))
 	d.do("system:anonymous", opened("n1", "night"))
 	d.do("agent:dan2", putPresence("dan2", "available"))
 	d.do("system:anonymous", opened("n2", "night"))
 	d.do("system:anonymous", opened("n3", "night"))
 	d.do("system:anonymous", opened("p1", "post"), opened("l1", "lost"))
 	d.do("agent:ann", fsm.OpenConversation{ID: "o1", Inbox: "support", Contact: "ben", Direction: "outbound"})
-	d.do("system:anonymous", putTeam("late", "Late", fsm.RotationSettings{Fallback: &fsm.FallbackSettings{To: "team_inbox"}}, "bob"))
+	d.do("system:anonymous", putTeam("late", "Late", store.RotationSettings{Fallback: &store.FallbackSettings{To: "team_inbox"}}, "bob"))
 	d.do("system:anonymous", opened("n4", "night"))
 	d.title("and as that looked later")
-	d.do("system:anonymous", putTeam("late", "Early", fsm.RotationSettings{Order: "name"}, "bob"), putPresence("bob", "available"))
-	for rec := range d.state.Records.From(fsm.RecordID{}) {
+	d.do("system:anonymous", putTeam("late", "Early", store.RotationSettings{Order: "name"}, "bob"), putPresence("bob", "available"))
+	for rec := range d.state.Records.From(store.RecordID{}) {
 		if row, _ := d.state.Conversations.Get(rec.Conversation); rec.Decision != nil && (row.ID == "n2" || row.ID == "c2") {
 			fmt.Fprintln(&d.out, Decision(d.state, rec))
 		}
@@ -167,13 +168,13 @@ func TestDecisionsInWords(t *testing.T) {
 // TestManyPassedOver: those beyond the ones that a record names are counted.
 func TestManyPassedOver(t *testing.T) {
 	d := newFixture(t)
-	var members []fsm.AgentID
+	var members []store.AgentID
 	for i := range 41 {
 		id := fmt.Sprintf("a%02d", i)
 		d.do("system:anonymous", putAgent(id, id))
-		members = append(members, fsm.AgentID(id))
+		members = append(members, store.AgentID(id))
 	}
-	d.do("system:anonymous", fsm.PutContact{ID: "ben", Name: "Ben"}, putTeam("t", "T", fsm.RotationSettings{}, members...), putInbox("i", "I", "t"))
+	d.do("system:anonymous", fsm.PutContact{ID: "ben", Name: "Ben"}, putTeam("t", "T", store.RotationSettings{}, members...), putInbox("i", "I", "t"))
 	for i, m := range members {
 		d.do("agent:"+string(m), putPresence(string(m), []string{"away", "in_break"}[i%2]))
 	}
@@ -199,12 +200,15 @@ func TestEveryWordHasASentence(t *testing.T) {
 	}
 	sentence := func(s string, _ bool) string { return s }
 	seen := map[string]bool{}
-	everyWord(fsm.Event.String, func(e fsm.Event, w string) { missing("fsm/event.go", w, sentence(e.Sentence())); seen[w] = true })
-	everyWord(fsm.Cause.String, func(c fsm.Cause, w string) { missing("fsm/cause.go", w, sentence(c.Sentence())) })
-	everyWord(fsm.Note.String, func(n fsm.Note, w string) { missing("fsm/cause.go", w, sentence(n.Sentence())) })
+	everyWord(store.Event.String, func(e store.Event, w string) {
+		missing("fsm/store/event.go", w, sentence(e.Sentence()))
+		seen[w] = true
+	})
+	everyWord(store.Cause.String, func(c store.Cause, w string) { missing("fsm/store/cause.go", w, sentence(c.Sentence())) })
+	everyWord(store.Note.String, func(n store.Note, w string) { missing("fsm/store/cause.go", w, sentence(n.Sentence())) })
 	everyWord(rotation.Verdict.String, func(v rotation.Verdict, w string) { missing("rotation/verdict.go", w, v.Phrase()) })
-	everyWord(fsm.Order.String, func(_ fsm.Order, w string) { missing("sentences.go", w, orders[w]) })
-	everyWord(fsm.DecisionKind.String, func(_ fsm.DecisionKind, w string) {
+	everyWord(store.Order.String, func(_ store.Order, w string) { missing("sentences.go", w, orders[w]) })
+	everyWord(store.DecisionKind.String, func(_ store.DecisionKind, w string) {
 		if _, known := kinds[w]; !known {
 			t.Errorf("there is nothing to say of %q: add a sentence in sentences.go", w)
 		}
@@ -220,25 +224,25 @@ func TestEveryWordHasASentence(t *testing.T) {
 // words of a newer version are said as they are.
 func TestEverySentenceIsWhole(t *testing.T) {
 	d := newFixture(t)
-	d.do("system:anonymous", putAgent("ann", "{team}"), putTeam("t", "T", fsm.RotationSettings{}, "ann"), putInbox("i", "I", "t"))
-	whole := func(dec fsm.Decision) {
+	d.do("system:anonymous", putAgent("ann", "{team}"), putTeam("t", "T", store.RotationSettings{}, "ann"), putInbox("i", "I", "t"))
+	whole := func(dec store.Decision) {
 		t.Helper()
 		dec.Rule, dec.RuleRevision, dec.Restriction = "vip", 3, "inbox=i;language=es"
-		text := Decision(d.state, fsm.Record{ID: fsm.RecordID{Index: 1}, TimeMs: d.nowMs, Seq: 1, Actor: "agent:nobody", Decision: &dec})
+		text := Decision(d.state, store.Record{ID: store.RecordID{Index: 1}, TimeMs: d.nowMs, Seq: 1, Actor: "agent:nobody", Decision: &dec})
 		if strings.ContainsAny(text, "{}") || strings.Contains(text, "  ") || strings.Contains(text, "..") || !strings.HasSuffix(text, ".") {
 			t.Errorf("%+v: %q", dec, text)
 		}
 	}
-	everyWord(fsm.DecisionKind.String, func(k fsm.DecisionKind, _ string) {
-		everyWord(fsm.Event.String, func(e fsm.Event, _ string) { whole(fsm.Decision{Kind: k, Trigger: e}) })
-		everyWord(fsm.Cause.String, func(c fsm.Cause, _ string) { whole(fsm.Decision{Kind: k, Cause: c, FallbackStep: new(uint8)}) })
+	everyWord(store.DecisionKind.String, func(k store.DecisionKind, _ string) {
+		everyWord(store.Event.String, func(e store.Event, _ string) { whole(store.Decision{Kind: k, Trigger: e}) })
+		everyWord(store.Cause.String, func(c store.Cause, _ string) { whole(store.Decision{Kind: k, Cause: c, FallbackStep: new(uint8)}) })
 		everyWord(rotation.Verdict.String, func(v rotation.Verdict, _ string) {
-			whole(fsm.Decision{Kind: k, Counts: []fsm.Count{{Verdict: v, N: 2}}})
+			whole(store.Decision{Kind: k, Counts: []store.Count{{Verdict: v, N: 2}}})
 		})
 	})
-	whole(fsm.Decision{Kind: 200, Trigger: 200, Cause: 200, Notes: []fsm.Note{200}, Counts: []fsm.Count{{Verdict: 200, N: 1}}})
+	whole(store.Decision{Kind: 200, Trigger: 200, Cause: 200, Notes: []store.Note{200}, Counts: []store.Count{{Verdict: 200, N: 1}}})
 	ann, _ := d.state.Agents.ByID("ann")
-	text := Decision(d.state, fsm.Record{Decision: &fsm.Decision{Kind: fsm.DecidedOwner, Assignee: ann.Handle}})
+	text := Decision(d.state, store.Record{Decision: &store.Decision{Kind: store.DecidedOwner, Assignee: ann.Handle}})
 	if !strings.Contains(text, "{team}") {
 		t.Errorf("a name was taken for a part to fill in: %q", text)
 	}

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // stepOf names the fallback step that led to the decision, and its delay.
@@ -21,7 +22,7 @@ func stepOf(s story) string {
 			after = ", due after " + length(ms)
 		}
 	}
-	if found && step.To == fsm.FallbackTeam {
+	if found && step.To == store.FallbackTeam {
 		return fmt.Sprintf("No agent in team %s was available. Step %d of %s%s, transferred the conversation to %s.", isolate(home.Name), number+1, whose, after, teamName(s))
 	}
 	return fmt.Sprintf("This is step %d of %s%s.", number+1, whose, after)
@@ -30,39 +31,39 @@ func stepOf(s story) string {
 // stepThen finds the team whose fallback step led to the decision. The record does not name that
 // team, so the candidates are the conversation's previous team, its current team and the inbox's
 // team.
-func stepThen(s story, number int) (fsm.Team, fsm.FallbackStep, bool) {
+func stepThen(s story, number int) (store.Team, store.FallbackStep, bool) {
 	inbox, _ := s.state.Inboxes.Get(s.rec.Inbox)
 	before, _ := decisionBefore(s)
-	for _, handle := range []fsm.TeamHandle{before.Team, s.rec.Team, inbox.Team} {
+	for _, handle := range []store.TeamHandle{before.Team, s.rec.Team, inbox.Team} {
 		team := teamThen(s.state, handle, s.rec.Seq)
 		if steps := team.Rotation.Steps(); handle != 0 && number < len(steps) && leads(s, steps[number]) {
 			return team, steps[number], true
 		}
 	}
-	return fsm.Team{}, fsm.FallbackStep{}, false
+	return store.Team{}, store.FallbackStep{}, false
 }
 
-func leads(s story, step fsm.FallbackStep) bool {
+func leads(s story, step store.FallbackStep) bool {
 	switch step.To {
-	case fsm.FallbackTeam:
-		return s.decision.Kind != fsm.DecidedFallback && step.Team == s.rec.Team
-	case fsm.FallbackAgent:
-		return s.decision.Kind == fsm.DecidedFallback && step.Agent == s.decision.Assignee
-	case fsm.FallbackTeamInbox:
-		return s.decision.Kind == fsm.DecidedFallback && s.decision.Assignee == 0
+	case store.FallbackTeam:
+		return s.decision.Kind != store.DecidedFallback && step.Team == s.rec.Team
+	case store.FallbackAgent:
+		return s.decision.Kind == store.DecidedFallback && step.Agent == s.decision.Assignee
+	case store.FallbackTeamInbox:
+		return s.decision.Kind == store.DecidedFallback && s.decision.Assignee == 0
 	default:
 		return false
 	}
 }
 
 // waitOf returns the delay of fallback step number, including any wait steps directly before it.
-func waitOf(team fsm.Team, number int) int64 {
+func waitOf(team store.Team, number int) int64 {
 	ms := int64(0)
 	for i, step := range team.Rotation.Steps() {
 		if ms += step.AfterMs; i == number {
 			break
 		}
-		if step.To != fsm.FallbackWait {
+		if step.To != store.FallbackWait {
 			ms = 0
 		}
 	}
@@ -73,7 +74,7 @@ func waitOf(team fsm.Team, number int) int64 {
 // decision.
 func later(s story) string {
 	row, ok := s.state.Conversations.Get(s.rec.Conversation)
-	if !ok || row.Assignment.State != fsm.StateWaiting || !isLatest(s, row) {
+	if !ok || row.Assignment.State != store.StateWaiting || !isLatest(s, row) {
 		return ""
 	}
 	step, dueMs, ok := fsm.NextFallback(s.state, row)
@@ -82,9 +83,9 @@ func later(s story) string {
 	}
 	to := "to the team inbox"
 	switch step.To {
-	case fsm.FallbackAgent:
+	case store.FallbackAgent:
 		to = "to " + agent(s.state, step.Agent)
-	case fsm.FallbackTeam:
+	case store.FallbackTeam:
 		team, _ := s.state.Teams.Get(step.Team)
 		to = "to team " + isolate(team.Name)
 	}

@@ -3,7 +3,7 @@ package explain
 import (
 	"strings"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // Explanations of manual actions: transfer, unassign and undo. Each names the actor.
@@ -13,11 +13,11 @@ func passing(s story) string {
 	switch d := s.decision; {
 	case s.rec.Team == 0 && d.Assignee != 0:
 		return "{Actor} removed {conversation} from {earlier}. It stays assigned to {assignee}."
-	case s.rec.Team == 0 && d.Cause == fsm.CauseTransferred:
+	case s.rec.Team == 0 && d.Cause == store.CauseTransferred:
 		return "{Actor} removed {conversation} from {earlier}. It stays unassigned until an agent claims it."
 	case s.rec.Team == 0:
 		return "{Actor} removed {conversation} from {earlier}. {cause}"
-	case s.rec.Event == fsm.ConversationAssigned:
+	case s.rec.Event == store.ConversationAssigned:
 		return "{Actor} transferred {conversation} to {team} and assigned it to {assignee}. No turn was used."
 	case d.Assignee != 0:
 		return "{Actor} transferred {conversation} to {team}. It stays assigned to {assignee}. No turn was used."
@@ -28,7 +28,7 @@ func passing(s story) string {
 
 // isLead reports whether the record is about a lead, which has no inbox.
 func isLead(s story) bool {
-	row, _ := fsm.EverConversation(s.state, s.rec.Conversation)
+	row, _ := store.EverConversation(s.state, s.rec.Conversation)
 	return row.Lead && s.rec.Inbox == 0
 }
 
@@ -39,7 +39,7 @@ func leadOutcome(s story) string {
 	case s.decision.Assignee == 0:
 	case s.rec.Routing.KeepOpen:
 		return "The lead stays open until it is worked."
-	case isLead(s) && s.decision.Kind != fsm.DecidedOwner:
+	case isLead(s) && s.decision.Kind != store.DecidedOwner:
 		return "{Assignee} is now the contact's owner."
 	}
 	return ""
@@ -50,15 +50,15 @@ var nowhere = strings.NewReplacer(", in {inbox},", "", ", in {inbox}", "", " in 
 
 // trigger returns the template that describes what triggered the decision.
 func trigger(s story) string {
-	changed := s.decision.Trigger == fsm.ContactChanged
+	changed := s.decision.Trigger == store.ContactChanged
 	switch {
-	case isLead(s) && s.decision.Trigger == fsm.ConversationOpened:
+	case isLead(s) && s.decision.Trigger == store.ConversationOpened:
 		return "{Actor} asked {team} to assign an owner to a contact ({conversation})."
 	case pauseOver(s):
 		return "A new round of offers started for {conversation}."
-	case changed && s.decision.Kind == fsm.DecidedOwner:
+	case changed && s.decision.Kind == store.DecidedOwner:
 		return "{Actor} made {assignee} the owner of the contact."
-	case changed && s.decision.Before != 0 && s.decision.Kind != fsm.DecidedOwner:
+	case changed && s.decision.Before != 0 && s.decision.Kind != store.DecidedOwner:
 		return "{Actor} changed the contact, which {had} no longer owns."
 	}
 	said, known := s.decision.Trigger.Sentence()
@@ -70,7 +70,7 @@ func trigger(s story) string {
 
 // owning explains an assignment to the contact's owner.
 func owning(s story) string {
-	if s.decision.Trigger == fsm.ContactChanged {
+	if s.decision.Trigger == store.ContactChanged {
 		return "It was assigned to the owner. No turn was used."
 	}
 	return "It was assigned to {assignee}, the contact's owner. No turn was used."

@@ -7,6 +7,7 @@ import (
 	"github.com/fxamacker/cbor/v2"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // TestHandoversInWords tells what people do with conversations besides answering
@@ -17,7 +18,7 @@ func TestHandoversInWords(t *testing.T) {
 	bot := putAgent("robo", "Robo").(fsm.PutAgent)
 	bot.Kind = "bot"
 	d.do("system:anonymous", fsm.PutAgent{ID: "ann", Name: "Ann", SortKey: cbor.ByteString("ann"), Role: "supervisor"}, putAgent("bob", "Bob"), putAgent("cleo", "Cleo"), bot, fsm.PutContact{ID: "ben", Name: "Ben"}, fsm.PutContact{ID: "eve", Name: "Eve"}, fsm.PutContact{ID: "fay", Name: "Fay"},
-		putTeam("sales", "Sales", fsm.RotationSettings{}, "ann", "bob"), putTeam("care", "Care", fsm.RotationSettings{}, "cleo"), putInbox("support", "Support", "sales"))
+		putTeam("sales", "Sales", store.RotationSettings{}, "ann", "bob"), putTeam("care", "Care", store.RotationSettings{}, "cleo"), putInbox("support", "Support", "sales"))
 	d.title("leads")
 	d.do("agent:ann", fsm.AssignContact{Contact: "eve", Team: "sales", MintedID: "l1"})
 	d.do("agent:ann", putPresence("ann", "available"), putPresence("bob", "available"), putPresence("cleo", "available"), putPresence("robo", "available"))
@@ -73,8 +74,8 @@ func TestHandoversInWords(t *testing.T) {
 
 // undo takes the newest decision back.
 func (d *fixture) undo(actor string) {
-	id := fsm.RecordID{}
-	for rec := range d.state.Records.Back(fsm.RecordID{}) {
+	id := store.RecordID{}
+	for rec := range d.state.Records.Back(store.RecordID{}) {
 		if rec.Decision != nil {
 			id = rec.ID
 			break

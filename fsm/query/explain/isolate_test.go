@@ -5,12 +5,13 @@ import (
 	"testing"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 func TestNamesCannotReorderATimeline(t *testing.T) {
 	d := newFixture(t)
 	d.do("system:anonymous", putAgent("ann", "\u2069\u202eAnn"), putAgent("lea", "לאה"), putPresence("ann", "available"),
-		putTeam("sales", "\u202eSales", fsm.RotationSettings{}, "ann"), putInbox("sms", "\u202eSMS", "sales"), fsm.PutContact{ID: "ben", Name: "Ben"})
+		putTeam("sales", "\u202eSales", store.RotationSettings{}, "ann"), putInbox("sms", "\u202eSMS", "sales"), fsm.PutContact{ID: "ben", Name: "Ben"})
 	d.do("agent:ann", opened("c1", "sms"))
 	d.do("agent:lea", fsm.NoteConversation{Conversation: "c1", Note: "n1", Text: "\u202eCall\nback"})
 	d.out.Reset()

@@ -6,13 +6,14 @@ import (
 	"strings"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // Moment returns the timeline entry of a record about a conversation, without its time.
 // Names are the current ones in state.
 //
 // Invariant: the entry is a single line, whatever a name, note or reason contains.
-func Moment(state *fsm.State, rec fsm.Record) string {
+func Moment(state *store.State, rec store.Record) string {
 	return strings.Join(strings.Fields(entry(newStory(state, rec))), " ")
 }
 
@@ -21,7 +22,7 @@ func entry(s story) string {
 		return s.line()
 	}
 	event := s.rec.Event
-	s.decision = &fsm.Decision{Trigger: event}
+	s.decision = &store.Decision{Trigger: event}
 	if how, known := moments[event.String()]; known {
 		return how(s)
 	}

@@ -6,11 +6,12 @@ import (
 	"testing"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // tellAll writes the story of a conversation.
 func (d *fixture) tellAll(id string) {
-	row, _ := d.state.Conversations.ByID(fsm.ConversationID(id))
+	row, _ := d.state.Conversations.ByID(store.ConversationID(id))
 	history := slices.Collect(d.state.History(row))
 	slices.Reverse(history)
 	for _, rec := range history {
@@ -19,20 +20,20 @@ func (d *fixture) tellAll(id string) {
 }
 
 // putRule writes a rule and publishes it.
-func putRule(id, name string, body fsm.RuleBody) []fsm.Command {
-	return []fsm.Command{fsm.PutRule{ID: fsm.RuleID(id), Name: name, RuleBody: body}, fsm.PublishRule{ID: fsm.RuleID(id)}}
+func putRule(id, name string, body store.RuleBody) []fsm.Command {
+	return []fsm.Command{fsm.PutRule{ID: store.RuleID(id), Name: name, RuleBody: body}, fsm.PublishRule{ID: store.RuleID(id)}}
 }
 
 func TestStory(t *testing.T) {
 	d := newFixture(t)
 	d.do("system:anonymous", putAgent("ann", "Ann"), putAgent("bob", "Bob"), putAgent("odd", "{Actor}"), putPresence("ann", "available"), putPresence("bob", "away"),
-		putTeam("sales", "Sales", fsm.RotationSettings{Order: "list"}, "bob", "ann"), putInbox("sms", "SMS", ""),
+		putTeam("sales", "Sales", store.RotationSettings{Order: "list"}, "bob", "ann"), putInbox("sms", "SMS", ""),
 		fsm.PutContact{ID: "ben", Name: "Ben"})
-	on := fsm.Trigger{On: fsm.OnOpened}
-	spanish := &fsm.Condition{All: []fsm.Condition{{Field: "conversation.inbox", Op: "is", Value: "sms"}, {Field: "contact.language", Op: "is", Value: "es"}}}
-	assign := fsm.Step{Assign: &fsm.AssignStep{Team: "sales"}}
-	d.do("system:anonymous", append(putRule("es", "Spanish", fsm.RuleBody{On: on, When: spanish, Steps: []fsm.Step{assign}}),
-		putRule("vip", "VIP", fsm.RuleBody{On: on, Steps: []fsm.Step{{AddTag: &fsm.TagStep{Tag: "vip"}}, assign}})...)...)
+	on := store.Trigger{On: store.OnOpened}
+	spanish := &store.Condition{All: []store.Condition{{Field: "conversation.inbox", Op: "is", Value: "sms"}, {Field: "contact.language", Op: "is", Value: "es"}}}
+	assign := store.Step{Assign: &store.AssignStep{Team: "sales"}}
+	d.do("system:anonymous", append(putRule("es", "Spanish", store.RuleBody{On: on, When: spanish, Steps: []store.Step{assign}}),
+		putRule("vip", "VIP", store.RuleBody{On: on, Steps: []store.Step{{AddTag: &store.TagStep{Tag: "vip"}}, assign}})...)...)
 	d.out.Reset()
 
 	d.title("A rule answers; the one before it did not.")
@@ -45,7 +46,7 @@ func TestStory(t *testing.T) {
 
 	d.title("A rule that waits, and one that gives it to nobody.")
 	d.do("system:anonymous", putAgent("zoe", "Zoe"))
-	d.do("system:anonymous", putRule("vip", "VIP", fsm.RuleBody{On: on, Steps: []fsm.Step{{Wait: &fsm.WaitStep{Seconds: 5}}, {Assign: &fsm.AssignStep{Agent: "zoe"}}}})...)
+	d.do("system:anonymous", putRule("vip", "VIP", store.RuleBody{On: on, Steps: []store.Step{{Wait: &store.WaitStep{Seconds: 5}}, {Assign: &store.AssignStep{Agent: "zoe"}}}})...)
 	d.do("system:anonymous", fsm.DeleteAgent{ID: "zoe"})
 	d.do("agent:bob", opened("c2", "sms"))
 	d.do("system:anonymous")

@@ -3,15 +3,15 @@ package explain
 import (
 	"slices"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // A decision's record names the actor. The agent that the trigger concerned is in a separate
 // record of the same command.
 
 // occasion returns the trigger's own record, if the command wrote one.
-func occasion(s story) (fsm.Record, bool) {
-	for rec := range s.state.Records.From(fsm.RecordID{Index: s.rec.ID.Index}) {
+func occasion(s story) (store.Record, bool) {
+	for rec := range s.state.Records.From(store.RecordID{Index: s.rec.ID.Index}) {
 		if rec.Seq > s.rec.Seq || rec.ID == s.rec.ID {
 			break
 		}
@@ -19,7 +19,7 @@ func occasion(s story) (fsm.Record, bool) {
 			return rec, true
 		}
 	}
-	return fsm.Record{}, false
+	return store.Record{}, false
 }
 
 // about names the agent that the trigger concerned.
@@ -73,7 +73,7 @@ func had(s story) string {
 // lastHad names what the last assignee handled: this conversation, if it was reopened, or else
 // the contact.
 func lastHad(s story) string {
-	if s.decision.Trigger == fsm.ConversationReopened && s.decision.Before == s.decision.Assignee {
+	if s.decision.Trigger == store.ConversationReopened && s.decision.Before == s.decision.Assignee {
 		return "it"
 	}
 	return "this contact"
@@ -101,7 +101,7 @@ func excludedTag(s story) string {
 }
 
 // decisionBefore returns the conversation's previous decision.
-func decisionBefore(s story) (fsm.Record, bool) {
+func decisionBefore(s story) (store.Record, bool) {
 	for at := s.rec.Previous; at != 0; {
 		earlier, ok := s.state.Records.At(at)
 		if !ok {
@@ -111,7 +111,7 @@ func decisionBefore(s story) (fsm.Record, bool) {
 			return earlier, true
 		}
 	}
-	return fsm.Record{}, false
+	return store.Record{}, false
 }
 
 // until describes the conversation's state before the trigger. named is true if the previous
@@ -127,11 +127,11 @@ func until(s story, named bool) string {
 		return "It had been unassigned."
 	case ok && queued[earlier.Decision.Cause]:
 		return "{Conversation} had been queued in {earlier} since " + since(earlier.TimeMs, s.rec.TimeMs) + "."
-	case ok && earlier.Decision.Cause == fsm.CauseOwnerAbsent:
+	case ok && earlier.Decision.Cause == store.CauseOwnerAbsent:
 		return "{Conversation} in {inbox} had been waiting for the contact's owner since " + since(earlier.TimeMs, s.rec.TimeMs) + "."
-	case ok && earlier.Decision.Cause == fsm.CauseAccountOwnerAbsent:
+	case ok && earlier.Decision.Cause == store.CauseAccountOwnerAbsent:
 		return "{Conversation} in {inbox} had been waiting for the account's owner since " + since(earlier.TimeMs, s.rec.TimeMs) + "."
-	case ok && earlier.Decision.Cause == fsm.CauseOwnerWrapUp:
+	case ok && earlier.Decision.Cause == store.CauseOwnerWrapUp:
 		return "{Conversation} in {inbox} had been waiting for the owner to finish wrap-up since " + since(earlier.TimeMs, s.rec.TimeMs) + "."
 	case s.decision.Before != 0:
 		return "{Conversation} in {inbox} had been assigned to {before}."

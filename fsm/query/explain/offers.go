@@ -1,8 +1,6 @@
 package explain
 
-import (
-	"github.com/rondohq/rondo/fsm"
-)
+import "github.com/rondohq/rondo/fsm/store"
 
 // Explanations of offers and their outcomes.
 
@@ -12,18 +10,18 @@ const kindAccepted = "offer accepted"
 
 // kind returns the decision's key in the template tables.
 func (s story) kind() string {
-	if s.decision.Kind == fsm.DecidedOffer && s.rec.Event != fsm.OfferMade {
+	if s.decision.Kind == store.DecidedOffer && s.rec.Event != store.OfferMade {
 		return kindAccepted
 	}
-	if s.decision.Kind == fsm.DecidedRotation && byTotals(s) {
+	if s.decision.Kind == store.DecidedRotation && byTotals(s) {
 		return kindFewestGiven
 	}
 	return s.decision.Kind.String()
 }
 
 // chosenOne returns the agent who was assigned or offered the conversation.
-func chosenOne(s story) fsm.AgentHandle {
-	if s.rec.Event == fsm.OfferMade {
+func chosenOne(s story) store.AgentHandle {
+	if s.rec.Event == store.OfferMade {
 		return s.rec.Agent
 	}
 	return s.decision.Assignee
@@ -40,7 +38,7 @@ func asks(s story) string {
 	if byTotals(s) {
 		return capital(teamName(s)) + " offers to the agent with the fewest assignments and breaks ties by round robin " + orderOf(s) + ringOf(s) + "."
 	}
-	if s.team.Rotation.Strategy == fsm.LeastOpen {
+	if s.team.Rotation.Strategy == store.LeastOpen {
 		return capital(teamName(s)) + " offers to the agent with the fewest open conversations and breaks ties by round robin " + orderOf(s) + ringOf(s) + "."
 	}
 	return capital(teamName(s)) + " uses round robin " + orderOf(s) + ringOf(s) + ", and requires acceptance."
@@ -69,13 +67,13 @@ func answerOf(s story) string {
 		behalf = Actor(s.state, s.rec.Actor, false) + " on behalf of "
 	}
 	switch s.rec.Event {
-	case fsm.OfferAccepted:
+	case store.OfferAccepted:
 		return "Offer accepted by " + behalf + who + "."
-	case fsm.OfferDeclined:
+	case store.OfferDeclined:
 		return "Offer declined by " + behalf + who + "." + reasonGiven(s)
-	case fsm.OfferTimedOut:
+	case store.OfferTimedOut:
 		return "Offer to " + who + " expired after " + answerTime(s) + "."
-	case fsm.OfferWithdrawn:
+	case store.OfferWithdrawn:
 		return "Offer to " + who + " withdrawn: " + withdrawal(s) + "."
 	default: // the offer's own record is no longer retained
 		return "An offer ended."
@@ -83,17 +81,17 @@ func answerOf(s story) string {
 }
 
 // withdrawals describes each reason for withdrawing an offer.
-var withdrawals = map[fsm.Withdrawal]string{
-	fsm.WithdrawnPresence: "no longer available",
-	fsm.WithdrawnMember:   "no longer a team member",
-	fsm.WithdrawnAccess:   "no longer has access to the inbox",
-	fsm.WithdrawnLimits:   "at capacity or rate limit",
-	fsm.WithdrawnSkills:   "no longer meets the requirements",
-	fsm.WithdrawnShift:    "off shift",
+var withdrawals = map[store.Withdrawal]string{
+	store.WithdrawnPresence: "no longer available",
+	store.WithdrawnMember:   "no longer a team member",
+	store.WithdrawnAccess:   "no longer has access to the inbox",
+	store.WithdrawnLimits:   "at capacity or rate limit",
+	store.WithdrawnSkills:   "no longer meets the requirements",
+	store.WithdrawnShift:    "off shift",
 }
 
 func withdrawal(s story) string {
-	if s.rec.Reason == fsm.WithdrawnDecided.String() {
+	if s.rec.Reason == store.WithdrawnDecided.String() {
 		return "superseded by another decision"
 	}
 	for why, said := range withdrawals {
@@ -106,7 +104,7 @@ func withdrawal(s story) string {
 
 // fallingBack explains why no agent was found and what the fallback did.
 func fallingBack(s story) string {
-	if s.decision.Cause != fsm.CauseDeclined {
+	if s.decision.Cause != store.CauseDeclined {
 		return "No agent in {team} was available. {Only} {Absent} {Step} {cause} {Given}"
 	}
 	if s.decision.Assignee == 0 {
@@ -118,11 +116,11 @@ func fallingBack(s story) string {
 // pauseOver reports whether the decision starts a new round of offers after the pause between
 // rounds.
 func pauseOver(s story) bool {
-	if s.decision.Trigger != fsm.QueueResumed || s.rec.Event != fsm.OfferMade {
+	if s.decision.Trigger != store.QueueResumed || s.rec.Event != store.OfferMade {
 		return false
 	}
 	before, ok := decisionBefore(s)
-	return ok && before.Decision.Cause == fsm.CauseDeclined && before.TimeMs+s.team.Rotation.Pause() <= s.rec.TimeMs
+	return ok && before.Decision.Cause == store.CauseDeclined && before.TimeMs+s.team.Rotation.Pause() <= s.rec.TimeMs
 }
 
 // asksAgain gives the time of the next round of offers, while the conversation is waiting for

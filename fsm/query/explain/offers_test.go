@@ -7,6 +7,7 @@ import (
 	"github.com/fxamacker/cbor/v2"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // TestOffersInWords tells what becomes of offers, each decision by itself and then
@@ -14,12 +15,12 @@ import (
 func TestOffersInWords(t *testing.T) {
 	d := newFixture(t)
 	seconds := uint32(60)
-	asks := fsm.RotationSettings{Order: "list", OfferSeconds: &seconds}
+	asks := store.RotationSettings{Order: "list", OfferSeconds: &seconds}
 	d.do("system:anonymous", putAgent("ann", "Ann"), putAgent("bob", "Bob"), putAgent("cleo", "Cleo"), fsm.PutAgent{ID: "sue", Name: "Sue", SortKey: cbor.ByteString("sue"), Role: "supervisor"},
 		fsm.PutContact{ID: "ben", Name: "Ben"}, putTeam("sales", "Sales", asks, "ann", "bob", "cleo"), putInbox("support", "Support", "sales"))
 	d.do("agent:sue", putPresence("ann", "available"), putPresence("bob", "available"))
 	d.title("offered, declined, accepted by a supervisor for her")
-	d.do("connector:twilio", fsm.ReceiveMessage{Inbox: "support", ID: "m1", From: fsm.Sender{Address: "+1", Name: "Eve"}, MintedContact: "eve", MintedID: "c1"})
+	d.do("connector:twilio", fsm.ReceiveMessage{Inbox: "support", ID: "m1", From: store.Sender{Address: "+1", Name: "Eve"}, MintedContact: "eve", MintedID: "c1"})
 	d.do("agent:ann", fsm.DeclineOffer{Offer: d.offer("c1"), Reason: "phone"})
 	d.do("agent:sue", fsm.AcceptOffer{Offer: d.offer("c1")})
 	d.title("withdrawn: she goes away; nobody answers in time; all were asked")
@@ -33,11 +34,11 @@ func TestOffersInWords(t *testing.T) {
 	d.do("system:anonymous")
 	d.do("agent:sue", fsm.ClaimConversation{Conversation: "c2", Agent: "sue"})
 	d.title("all were asked, and the fallback takes over")
-	asks.Fallback = &fsm.FallbackSettings{To: "agent", Agent: "sue"}
+	asks.Fallback = &store.FallbackSettings{To: "agent", Agent: "sue"}
 	d.do("system:anonymous", putTeam("sales", "Sales", asks, "ann"))
 	d.do("system:anonymous", opened("c3", "support"))
 	d.do("agent:ann", fsm.DeclineOffer{Offer: d.offer("c3")})
-	asks.Fallback = &fsm.FallbackSettings{To: "team_inbox"}
+	asks.Fallback = &store.FallbackSettings{To: "team_inbox"}
 	d.do("system:anonymous", putTeam("sales", "Sales", asks, "ann"))
 	d.do("system:anonymous", opened("c4", "support"))
 	d.do("agent:ann", fsm.DeclineOffer{Offer: d.offer("c4"), Reason: "lunch"})
@@ -45,7 +46,7 @@ func TestOffersInWords(t *testing.T) {
 	asks.Fallback, asks.Strategy = nil, "least_open"
 	d.do("system:anonymous", putTeam("sales", "Sales", asks, "ann", "bob"))
 	d.do("system:anonymous", opened("c5", "support"))
-	for _, id := range []fsm.ConversationID{"c1", "c2", "c3", "c4"} {
+	for _, id := range []store.ConversationID{"c1", "c2", "c3", "c4"} {
 		d.title("the story of " + string(id))
 		d.story(id)
 	}
@@ -53,7 +54,7 @@ func TestOffersInWords(t *testing.T) {
 }
 
 // offer is the open offer of a conversation.
-func (d *fixture) offer(conversation fsm.ConversationID) fsm.OfferHandle {
+func (d *fixture) offer(conversation store.ConversationID) store.OfferHandle {
 	d.t.Helper()
 	row, _ := d.state.Conversations.ByID(conversation)
 	offer, open := d.state.Offers.OpenOf(row.Handle)
@@ -64,8 +65,8 @@ func (d *fixture) offer(conversation fsm.ConversationID) fsm.OfferHandle {
 }
 
 // story tells a conversation from its beginning.
-func (d *fixture) story(conversation fsm.ConversationID) {
-	for rec := range d.state.Records.From(fsm.RecordID{}) {
+func (d *fixture) story(conversation store.ConversationID) {
+	for rec := range d.state.Records.From(store.RecordID{}) {
 		if row, _ := d.state.Conversations.Get(rec.Conversation); row.ID == conversation {
 			fmt.Fprintln(&d.out, Moment(d.state, rec))
 		}

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"fmt"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // maxPlace bounds the scan for a queue position.
@@ -46,7 +46,7 @@ func conversationName(s story) string {
 	if s.preview {
 		return "the conversation"
 	}
-	row, ok := fsm.EverConversation(s.state, s.rec.Conversation)
+	row, ok := store.EverConversation(s.state, s.rec.Conversation)
 	if !ok {
 		return "a conversation"
 	}
@@ -106,8 +106,8 @@ func asked(s story) string {
 }
 
 // queued is the set of causes that put a conversation in a queue.
-var queued = map[fsm.Cause]bool{fsm.NoOneAvailable: true, fsm.NoMembers: true, fsm.QueueAhead: true, fsm.CauseDeclined: true,
-	fsm.CauseNoAccess: true, fsm.CauseNoLanguage: true, fsm.CauseNoRegion: true, fsm.CauseNoSkill: true, fsm.CauseAgentExcluded: true}
+var queued = map[store.Cause]bool{store.NoOneAvailable: true, store.NoMembers: true, store.QueueAhead: true, store.CauseDeclined: true,
+	store.CauseNoAccess: true, store.CauseNoLanguage: true, store.CauseNoRegion: true, store.CauseNoSkill: true, store.CauseAgentExcluded: true}
 
 func orderOf(s story) string {
 	word := s.team.Rotation.Order.String()
@@ -118,7 +118,7 @@ func orderOf(s story) string {
 }
 
 func ringOf(s story) string {
-	if s.team.Rotation.Per == fsm.PerInbox {
+	if s.team.Rotation.Per == store.PerInbox {
 		return ", with a separate rotation for each inbox"
 	}
 	return ""
@@ -143,11 +143,11 @@ func given(s story) string {
 // decision.
 func placeOf(s story) string {
 	row, ok := s.state.Conversations.Get(s.rec.Conversation)
-	if !ok || row.Assignment.State != fsm.StateWaiting || row.Assignment.Team != s.rec.Team || !isLatest(s, row) {
+	if !ok || row.Assignment.State != store.StateWaiting || row.Assignment.Team != s.rec.Team || !isLatest(s, row) {
 		return ""
 	}
 	number := 0
-	for c := range s.state.Conversations.QueueFrom(row.Assignment.Team, fsm.FirstPlace) {
+	for c := range s.state.Conversations.QueueFrom(row.Assignment.Team, store.FirstPlace) {
 		if number++; c.Handle == row.Handle {
 			break
 		}
@@ -163,7 +163,7 @@ func placeOf(s story) string {
 	return fmt.Sprintf("It is %sat position %d of %d in the queue.", now, number, max(queue.Waiting, uint32(number)))
 }
 
-func isLatest(s story, row fsm.Conversation) bool {
+func isLatest(s story, row store.Conversation) bool {
 	for rec := range s.state.History(row) {
 		if rec.Decision != nil {
 			return rec.ID == s.rec.ID

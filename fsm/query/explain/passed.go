@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // skipped lists the skipped agents in a sentence, or returns "" if there are none.
@@ -19,9 +19,9 @@ func skipped(s story) string {
 // missing lists the skipped agents with their skip reasons and returns how many there are.
 // Agents that the record does not name are counted by reason.
 func missing(s story) (who string, n uint32) {
-	var rest []fsm.Count // counts by reason, in the record's order
+	var rest []store.Count // counts by reason, in the record's order
 	for _, c := range s.decision.Counts {
-		if at := slices.IndexFunc(rest, func(r fsm.Count) bool { return r.Verdict == c.Verdict }); at >= 0 {
+		if at := slices.IndexFunc(rest, func(r store.Count) bool { return r.Verdict == c.Verdict }); at >= 0 {
 			rest[at].N += c.N
 		} else {
 			rest = append(rest, c)
@@ -31,7 +31,7 @@ func missing(s story) (who string, n uint32) {
 	var parts []string
 	for _, p := range s.decision.Passed {
 		parts = append(parts, fmt.Sprintf("%s (%s)", agent(s.state, p.Agent), reasonOf(s, p)))
-		if at := slices.IndexFunc(rest, func(r fsm.Count) bool { return r.Verdict == p.Verdict && r.N > 0 }); at >= 0 {
+		if at := slices.IndexFunc(rest, func(r store.Count) bool { return r.Verdict == p.Verdict && r.N > 0 }); at >= 0 {
 			rest[at].N--
 		}
 	}
@@ -51,7 +51,7 @@ func missing(s story) (who string, n uint32) {
 
 // reasonOf returns the skip reason. For a status that has not changed since, it adds when that
 // status began.
-func reasonOf(s story, p fsm.PassedOver) string {
+func reasonOf(s story, p store.PassedOver) string {
 	word, said := p.Verdict.String(), p.Verdict.Phrase()
 	row, ok := s.state.Agents.Get(p.Agent)
 	if lacks := unmet(s, row); word == "requirement" && lacks != "" {

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // The part that rules played in a decision: which rule matched, and at which condition each
@@ -14,7 +14,7 @@ import (
 const rulePrincipal = "rule:"
 
 // Ruled describes which rule matched and which did not. It returns "" if no rule was evaluated.
-func Ruled(v *fsm.State, d *fsm.Decision) string {
+func Ruled(v *store.State, d *store.Decision) string {
 	var missed []string
 	for _, m := range d.Missed {
 		row, _ := v.Rules.Get(m.Rule)
@@ -33,11 +33,11 @@ func Ruled(v *fsm.State, d *fsm.Decision) string {
 }
 
 // edition names the decision's rule and its published version.
-func edition(v *fsm.State, d *fsm.Decision) string {
-	return fmt.Sprintf("%s (version %d)", ruleName(v, fsm.RuleID(d.Rule)), d.RuleRevision)
+func edition(v *store.State, d *store.Decision) string {
+	return fmt.Sprintf("%s (version %d)", ruleName(v, store.RuleID(d.Rule)), d.RuleRevision)
 }
 
-func ruleName(v *fsm.State, id fsm.RuleID) string {
+func ruleName(v *store.State, id store.RuleID) string {
 	if row, ok := v.Rules.ByID(id); ok && row.Name != "" {
 		return "rule " + isolate(row.Name)
 	}
@@ -61,7 +61,7 @@ func (s story) setOff() story {
 	if strings.HasPrefix(s.rec.Actor, rulePrincipal) {
 		s.rec.Actor = s.rec.Via
 	}
-	if was := s.decision.Former; was == nil || was.Cause != fsm.CauseRule {
+	if was := s.decision.Former; was == nil || was.Cause != store.CauseRule {
 		return s
 	}
 	const near = 64 // how many of the conversation's records to search
@@ -84,5 +84,5 @@ func (s story) setOff() story {
 // when the conversation was passed to a rule.
 func (s story) goesOn() bool {
 	was := s.decision.Former
-	return was != nil && was.Cause == fsm.CauseRule && s.decision.Trigger != s.rec.Event
+	return was != nil && was.Cause == store.CauseRule && s.decision.Trigger != s.rec.Event
 }

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // maxListed is how many skipped agents or unmatched rules a timeline entry names. The
@@ -42,7 +42,7 @@ func (s story) briefTrigger() string {
 	}
 	s = s.setOff()
 	switch s.decision.Trigger {
-	case fsm.FallbackDue, fsm.QueueResumed, fsm.AllowanceDue, fsm.WindowPassed:
+	case store.FallbackDue, store.QueueResumed, store.AllowanceDue, store.WindowPassed:
 		return "" // a timer, which adds nothing to the outcome
 	}
 	if said, known := briefEvent(s, s.decision.Trigger); known {
@@ -52,23 +52,23 @@ func (s story) briefTrigger() string {
 }
 
 // briefEvent describes an event that concerns the conversation itself.
-func briefEvent(s story, event fsm.Event) (string, bool) {
+func briefEvent(s story, event store.Event) (string, bool) {
 	switch {
-	case event == fsm.ConversationOpened && isLead(s):
+	case event == store.ConversationOpened && isLead(s):
 		return "Lead created" + by(s) + ".", true
-	case event == fsm.ConversationOpened && s.rec.MessageID != "":
+	case event == store.ConversationOpened && s.rec.MessageID != "":
 		return "Received in " + inboxName(s) + ".", true
-	case event == fsm.ConversationOpened:
+	case event == store.ConversationOpened:
 		return "Opened in " + inboxName(s) + by(s) + ".", true
-	case event == fsm.ConversationReopened:
+	case event == store.ConversationReopened:
 		return "Reopened " + again(s) + ".", true
-	case event == fsm.ConversationReturned:
+	case event == store.ConversationReturned:
 		return "Assignee no longer available.", true
-	case event == fsm.ConversationTransferred && s.rec.Team != 0:
+	case event == store.ConversationTransferred && s.rec.Team != 0:
 		return "Transferred to " + teamName(s) + by(s) + ".", true
-	case event == fsm.HeldAlert:
+	case event == store.HeldAlert:
 		return "Alert: the conversation is still unassigned.", true
-	case event == fsm.MessageReceived:
+	case event == store.MessageReceived:
 		return "Message received.", true
 	}
 	said, known := briefEvents[event]
@@ -79,8 +79,8 @@ func briefEvent(s story, event fsm.Event) (string, bool) {
 func (s story) briefOutcome() string {
 	d := s.decision
 	switch {
-	case s.rec.Event == fsm.OfferMade:
-		return "Offered to " + assigneeName(s) + briefStrategy(s, s.team.Rotation.Strategy == fsm.LeastOpen)
+	case s.rec.Event == store.OfferMade:
+		return "Offered to " + assigneeName(s) + briefStrategy(s, s.team.Rotation.Strategy == store.LeastOpen)
 	case s.kind() == kindAccepted:
 		return s.assigned() + " (offer accepted)"
 	}
@@ -110,7 +110,7 @@ func (s story) briefOutcome() string {
 		return s.briefState() + s.briefDetails()
 	}
 	if s.kind() == "rule" && d.Rule != "" {
-		return s.assigned() + " by " + ruleName(s.state, fsm.RuleID(d.Rule))
+		return s.assigned() + " by " + ruleName(s.state, store.RuleID(d.Rule))
 	}
 	how, known := briefKinds[s.kind()]
 	if !known {
@@ -137,10 +137,10 @@ func (s story) briefState() string {
 		return s.assigned()
 	}
 	if s.kind() == "fallback" {
-		return s.fill(briefCauses[fsm.CauseFallback])
+		return s.fill(briefCauses[store.CauseFallback])
 	}
-	if d.Cause == fsm.CauseRule && d.Rule != "" {
-		return "Passed to " + ruleName(s.state, fsm.RuleID(d.Rule))
+	if d.Cause == store.CauseRule && d.Rule != "" {
+		return "Passed to " + ruleName(s.state, store.RuleID(d.Rule))
 	}
 	if said, known := briefCauses[d.Cause]; known {
 		return s.fill(said)
@@ -175,8 +175,8 @@ func (s story) briefDetails(details ...string) string {
 	if d.FallbackStep != nil {
 		details = append(details, fmt.Sprintf("fallback step %d", int(*d.FallbackStep)+1))
 	}
-	if d.Rule != "" && d.Cause != fsm.CauseRule {
-		details = append(details, ruleName(s.state, fsm.RuleID(d.Rule)))
+	if d.Rule != "" && d.Cause != store.CauseRule {
+		details = append(details, ruleName(s.state, store.RuleID(d.Rule)))
 	}
 	if details = slices.DeleteFunc(details, func(t string) bool { return t == "" }); len(details) == 0 {
 		return ""
@@ -207,7 +207,7 @@ func briefSkipped(s story) string {
 }
 
 // briefReason is the skip reason, which tells exclusions and quotas from the others of their verdict.
-func briefReason(s story, p fsm.PassedOver) string {
+func briefReason(s story, p store.PassedOver) string {
 	switch word := p.Verdict.String(); {
 	case word == "requirement" && slices.Contains(demands(s), demand{"not", string(s.state.Agents.IDOf(p.Agent))}):
 		return "excluded"

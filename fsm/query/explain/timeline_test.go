@@ -6,7 +6,7 @@ import (
 	"testing"
 	"unicode/utf8"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // maxEntry is the longest timeline entry allowed with the short names of the tests.
@@ -14,39 +14,39 @@ const maxEntry = 180
 
 // checkEntry checks that the timeline entry of rec is one short line. The fixture calls
 // it for every event about a conversation, in every test.
-func (d *fixture) checkEntry(rec fsm.Record) {
+func (d *fixture) checkEntry(rec store.Record) {
 	d.t.Helper()
 	text := Moment(d.state, rec)
 	if n := utf8.RuneCountInString(text); n > maxEntry || strings.ContainsAny(text, "\r\n") || !strings.HasSuffix(text, ".") {
 		d.t.Errorf("want one line of at most %d characters that ends in a full stop, got %d: %q", maxEntry, n, text)
 	}
-	row, _ := fsm.EverConversation(d.state, rec.Conversation)
+	row, _ := store.EverConversation(d.state, rec.Conversation)
 	fmt.Fprintf(&d.timeline, "%s  %s\n", row.ID, text)
 }
 
 // TestTimelineCoversEveryValue checks that every cause, note, kind and event has a
 // timeline text, and that a line break in a reason does not split the entry.
 func TestTimelineCoversEveryValue(t *testing.T) {
-	everyWord(fsm.Cause.String, func(c fsm.Cause, word string) {
+	everyWord(store.Cause.String, func(c store.Cause, word string) {
 		if briefCauses[c] == "" {
 			t.Errorf("cause %q has no timeline text: add it to briefCauses in timeline_texts.go", word)
 		}
 	})
-	everyWord(fsm.Note.String, func(n fsm.Note, word string) {
+	everyWord(store.Note.String, func(n store.Note, word string) {
 		if word != "" && briefNotes[n] == "" {
 			t.Errorf("note %q has no timeline text: add it to briefNotes in timeline_texts.go", word)
 		}
 	})
 	d := newFixture(t)
-	everyWord(fsm.Event.String, func(e fsm.Event, word string) {
+	everyWord(store.Event.String, func(e store.Event, word string) {
 		if word == "" {
 			return
 		}
-		rec := fsm.Record{Event: e, Actor: "agent:ann"}
+		rec := store.Record{Event: e, Actor: "agent:ann"}
 		rec.Reason = "two\nlines"
 		d.checkEntry(rec)
-		everyWord(fsm.DecisionKind.String, func(k fsm.DecisionKind, _ string) {
-			rec.Decision = &fsm.Decision{Kind: k, Trigger: e}
+		everyWord(store.DecisionKind.String, func(k store.DecisionKind, _ string) {
+			rec.Decision = &store.Decision{Kind: k, Trigger: e}
 			d.checkEntry(rec)
 		})
 	})

@@ -5,7 +5,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // demands returns the conversation's requirements, as recorded in the decision.
@@ -22,29 +22,29 @@ type demand struct{ name, value string }
 
 // texts returns how agents who meet the demand are described, and one who does not. ok is false if
 // the demand is not about the agent's attributes.
-func (d demand) texts(s story) (met, unmet string, requires fsm.Requirement, ok bool) {
+func (d demand) texts(s story) (met, unmet string, requires store.Requirement, ok bool) {
 	switch d.name {
 	case "language":
-		return "speak " + d.value, "does not speak " + d.value, fsm.Requirement{Language: d.value}, true
+		return "speak " + d.value, "does not speak " + d.value, store.Requirement{Language: d.value}, true
 	case "region":
-		return "work in " + d.value, "does not work in " + d.value, fsm.Requirement{Region: d.value}, true
+		return "work in " + d.value, "does not work in " + d.value, store.Requirement{Region: d.value}, true
 	case "skill":
 		skill, level, _ := strings.Cut(d.value, ">=")
 		n, _ := strconv.ParseUint(level, 10, 8) // 0 without a level
-		need := fsm.SkillNeed{Skill: skill, Level: uint8(n)}
-		return "have skill " + skillText(need), "does not have skill " + skillText(need), fsm.Requirement{Skills: []fsm.SkillNeed{need}}, true
+		need := store.SkillNeed{Skill: skill, Level: uint8(n)}
+		return "have skill " + skillText(need), "does not have skill " + skillText(need), store.Requirement{Skills: []store.SkillNeed{need}}, true
 	case "not":
 		name := d.value
-		if row, there := s.state.Agents.ByID(fsm.AgentID(d.value)); there {
+		if row, there := s.state.Agents.ByID(store.AgentID(d.value)); there {
 			name = agent(s.state, row.Handle)
 		}
-		return "are not " + name, "excluded from this conversation", fsm.Requirement{Not: []fsm.AgentID{fsm.AgentID(d.value)}}, true
+		return "are not " + name, "excluded from this conversation", store.Requirement{Not: []store.AgentID{store.AgentID(d.value)}}, true
 	default:
 		return "", "", requires, false
 	}
 }
 
-func skillText(need fsm.SkillNeed) string {
+func skillText(need store.SkillNeed) string {
 	if need.Level <= 1 {
 		return need.Skill
 	}
@@ -71,7 +71,7 @@ func onlyThose(s story) string {
 	var parts []string
 	for _, d := range demands(s) {
 		met, _, _, known := d.texts(s)
-		switch inbox, there := s.state.Inboxes.ByID(fsm.InboxID(d.value)); {
+		switch inbox, there := s.state.Inboxes.ByID(store.InboxID(d.value)); {
 		case known:
 			parts = append(parts, met)
 		case d.name == "inbox" && there:
@@ -87,7 +87,7 @@ func onlyThose(s story) string {
 }
 
 // unmet lists the requirements that agent does not meet, judged by the agent's current settings.
-func unmet(s story, agent fsm.Agent) string {
+func unmet(s story, agent store.Agent) string {
 	var parts []string
 	for _, d := range demands(s) {
 		if _, lacks, requires, known := d.texts(s); known && !requires.MetBy(agent) {
@@ -100,9 +100,9 @@ func unmet(s story, agent fsm.Agent) string {
 // lastTurn describes the cursor before the decision. In a team that requires acceptance, every
 // offer moves the cursor, even a declined one.
 func lastTurn(s story) string {
-	asked := s.decision.Kind == fsm.DecidedOffer
+	asked := s.decision.Kind == store.DecidedOffer
 	switch {
-	case slices.Contains(s.decision.Notes, fsm.SharedRing):
+	case slices.Contains(s.decision.Notes, store.SharedRing):
 		return "" // the shared ring has no cursor, and the note explains the choice
 	case s.decision.CursorBefore == 0 && asked:
 		return "This was the rotation's first offer."
@@ -122,7 +122,7 @@ func byCredit(s story) bool { return s.decision.WentFirst() }
 const kindFewestGiven = "fewest_given"
 
 func byTotals(s story) bool {
-	return slices.Contains(s.decision.Notes, fsm.LowestTotal) || byCredit(s) && s.team.Rotation.Strategy == fsm.FewestGiven
+	return slices.Contains(s.decision.Notes, store.LowestTotal) || byCredit(s) && s.team.Rotation.Strategy == store.FewestGiven
 }
 
 // nextTurn describes how the turn reached the chosen agent.

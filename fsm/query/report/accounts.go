@@ -4,14 +4,14 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // An accountAssignment is a conversation or lead that went to the owner of its contact's account.
 type accountAssignment struct {
 	ms int64
 	source
-	agent fsm.AgentHandle
+	agent store.AgentHandle
 }
 
 // addAccounts counts the period's assignments to account owners. An owner need not be in any
@@ -21,7 +21,7 @@ func (s *Shares) addAccounts(list []accountAssignment, period Period) {
 		if one.ms < period.FromMs || one.ms >= period.ToMs || !period.Counts(one.inbox, one.team) {
 			continue
 		}
-		i, listed := slices.BinarySearchFunc(s.Agents, one.agent, func(share Share, agent fsm.AgentHandle) int { return cmp.Compare(share.Agent, agent) })
+		i, listed := slices.BinarySearchFunc(s.Agents, one.agent, func(share Share, agent store.AgentHandle) int { return cmp.Compare(share.Agent, agent) })
 		if !listed {
 			s.Agents = slices.Insert(s.Agents, i, Share{Agent: one.agent})
 		}

@@ -3,14 +3,14 @@ package report
 import (
 	"fmt"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // An Adjustment is a supervisor's correction of a member's turns.
 type Adjustment struct {
 	Ms     int64
-	Team   fsm.TeamHandle
-	Agent  fsm.AgentHandle
+	Team   store.TeamHandle
+	Agent  store.AgentHandle
 	Kind   string // one of AdjustmentKinds
 	Turns  int    // positive if the member gains turns
 	Reason string
@@ -20,16 +20,16 @@ type Adjustment struct {
 // AdjustmentKinds lists the values of Adjustment.Kind.
 var AdjustmentKinds = []string{"credit", "skip", "credit_cancelled", "skip_cancelled"}
 
-var adjusting = map[fsm.Event]struct {
+var adjusting = map[store.Event]struct {
 	kind string
 	sign int
 }{
-	fsm.TurnsCredited: {"credit", 1}, fsm.SkipPlanned: {"skip", -1},
-	fsm.CreditCancelled: {"credit_cancelled", -1}, fsm.SkipCancelled: {"skip_cancelled", 1},
+	store.TurnsCredited: {"credit", 1}, store.SkipPlanned: {"skip", -1},
+	store.CreditCancelled: {"credit_cancelled", -1}, store.SkipCancelled: {"skip_cancelled", 1},
 }
 
 // adjust adds the record with the given id, which is one of the events in adjusting.
-func (l *Ledger) adjust(s *fsm.State, id fsm.RecordID) {
+func (l *Ledger) adjust(s *store.State, id store.RecordID) {
 	rec, _ := s.Records.ByID(id)
 	how := adjusting[rec.Event]
 	l.adjustments = append(l.adjustments, Adjustment{rec.TimeMs, rec.Team, rec.Agent, how.kind, how.sign * int(max(rec.Turns, 1)), rec.Reason, rec.Actor})

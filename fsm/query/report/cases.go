@@ -5,7 +5,7 @@ import (
 	"slices"
 	"sort"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // A case is one customer request. It starts with an inbound conversation or a lead, with the
@@ -28,15 +28,15 @@ type cases struct {
 
 // A thread links a conversation to its latest case.
 type thread struct {
-	handle  fsm.ConversationHandle
+	handle  store.ConversationHandle
 	sinceMs int64
 	number  int // 0: an outbound conversation without a reply
 }
 
 // A source is the inbox and team that a figure counts for.
 type source struct {
-	inbox fsm.InboxHandle // 0: a lead
-	team  fsm.TeamHandle
+	inbox store.InboxHandle // 0: a lead
+	team  store.TeamHandle
 }
 
 // A stretch is a period. toMs is 0 while it is open.
@@ -47,13 +47,13 @@ func (s stretch) over() bool { return s.toMs != 0 }
 // An answer is a wait for a reply.
 type answer struct {
 	stretch
-	by       fsm.AgentHandle // who replied; 0: unknown, or no one has yet
-	byFromMs int64           // when the wait became that agent's
+	by       store.AgentHandle // who replied; 0: unknown, or no one has yet
+	byFromMs int64             // when the wait became that agent's
 }
 
 // An aCase holds the times of one case.
 type aCase struct {
-	handle   fsm.ConversationHandle
+	handle   store.ConversationHandle
 	cameMs   int64
 	first    source  // the inbox of arrival, and the team up to the first assignment
 	now      source  // the current inbox and team
@@ -74,11 +74,11 @@ type recurrence struct {
 
 // A holder says who has a case.
 type holder struct {
-	assignee   fsm.AgentHandle // the person who has it, or had it when it was closed
-	assigneeMs int64           // when assignee last changed
-	pending    bool            // assigned to a bot, or awaiting handoff
-	withBot    bool            // assigned to a bot, whatever its status
-	keptOpen   bool            // a lead that its assignee answers by working it, not by getting it
+	assignee   store.AgentHandle // the person who has it, or had it when it was closed
+	assigneeMs int64             // when assignee last changed
+	pending    bool              // assigned to a bot, or awaiting handoff
+	withBot    bool              // assigned to a bot, whatever its status
+	keptOpen   bool              // a lead that its assignee answers by working it, not by getting it
 }
 
 // A later is a wait for a reply after the first.
@@ -93,7 +93,7 @@ type later struct {
 type outcome struct {
 	ms int64
 	source
-	agent fsm.AgentHandle
+	agent store.AgentHandle
 	met   bool
 }
 
@@ -119,7 +119,7 @@ func (c *aCase) begin(ms int64) {
 
 // credited returns the wait as it counts for an agent: from when they got the conversation, if
 // they are its assignee and that was after the customer wrote.
-func (c *aCase) credited(wait stretch, agent fsm.AgentHandle) answer {
+func (c *aCase) credited(wait stretch, agent store.AgentHandle) answer {
 	if agent == c.assignee {
 		return answer{wait, agent, max(wait.fromMs, c.assigneeMs)}
 	}
@@ -127,13 +127,13 @@ func (c *aCase) credited(wait stretch, agent fsm.AgentHandle) answer {
 }
 
 // note updates the cases from rec.
-func (l *cases) note(rec *fsm.Record, staff staff) {
+func (l *cases) note(rec *store.Record, staff staff) {
 	if rec.Conversation == 0 {
 		return
 	}
 	from := source{rec.Inbox, rec.Team}
-	if rec.Event == fsm.ServiceLevelMet || rec.Event == fsm.ServiceLevelBreached {
-		l.outcomes = push(l.outcomes, outcome{rec.TimeMs, from, rec.Agent, rec.Event == fsm.ServiceLevelMet})
+	if rec.Event == store.ServiceLevelMet || rec.Event == store.ServiceLevelBreached {
+		l.outcomes = push(l.outcomes, outcome{rec.TimeMs, from, rec.Agent, rec.Event == store.ServiceLevelMet})
 		return
 	}
 	l.correct(rec)
@@ -145,13 +145,13 @@ func (l *cases) note(rec *fsm.Record, staff staff) {
 		c.first.team = cmp.Or(rec.Team, c.first.team)
 	}
 	switch {
-	case rec.Event == fsm.ConversationIsClosed:
+	case rec.Event == store.ConversationIsClosed:
 		l.close(c, rec.TimeMs)
 		return // an unassignment on closing does not change who resolved it
-	case rec.Event == fsm.ConversationReopened && c.closed():
+	case rec.Event == store.ConversationReopened && c.closed():
 		c.closedMs, c.resolved.toMs, c.assignee, c.assigneeMs = c.resolved.toMs, 0, 0, rec.TimeMs
 		c.begin(rec.TimeMs)
-	case rec.Event == fsm.MessageSent && !rec.Automatic, rec.Event == fsm.LeadWorked:
+	case rec.Event == store.MessageSent && !rec.Automatic, rec.Event == store.LeadWorked:
 		l.reply(c, rec, staff)
 	}
 	if rec.Decision != nil {
@@ -164,12 +164,12 @@ func (l *cases) note(rec *fsm.Record, staff staff) {
 }
 
 // correct revises a case when a help desk's message shows what its previous record meant.
-func (l *cases) correct(rec *fsm.Record) {
-	if rec.Event == fsm.ConversationOpened && rec.MessageID == "" {
+func (l *cases) correct(rec *store.Record) {
+	if rec.Event == store.ConversationOpened && rec.MessageID == "" {
 		l.silentSeq = rec.Seq
 	}
 	last := len(l.list) - 1
-	if rec.Event == fsm.MessageSent && rec.Seq == l.silentSeq && last >= 0 && l.list[last].handle == rec.Conversation {
+	if rec.Event == store.MessageSent && rec.Seq == l.silentSeq && last >= 0 && l.list[last].handle == rec.Conversation {
 		at, _ := l.threadAt(rec.Conversation)
 		l.list, l.threads[at].number = l.list[:last], 0 // an agent started the ticket, so no customer waits
 	}
@@ -183,24 +183,24 @@ func (l *cases) correct(rec *fsm.Record) {
 	}
 }
 
-func (l *cases) threadAt(handle fsm.ConversationHandle) (at int, known bool) {
+func (l *cases) threadAt(handle store.ConversationHandle) (at int, known bool) {
 	if at = len(l.threads); at == 0 || l.threads[at-1].handle < handle {
 		return at, false
 	}
-	return slices.BinarySearchFunc(l.threads, handle, func(t thread, h fsm.ConversationHandle) int { return cmp.Compare(t.handle, h) })
+	return slices.BinarySearchFunc(l.threads, handle, func(t thread, h store.ConversationHandle) int { return cmp.Compare(t.handle, h) })
 }
 
 // customerWrote reports whether rec is a customer's message in an existing conversation.
-func customerWrote(rec *fsm.Record) bool {
-	return rec.Event == fsm.MessageReceived && !rec.Automatic || rec.Event == fsm.ConversationReopened && rec.MessageID != ""
+func customerWrote(rec *store.Record) bool {
+	return rec.Event == store.MessageReceived && !rec.Automatic || rec.Event == store.ConversationReopened && rec.MessageID != ""
 }
 
 // caseOf returns the case that rec belongs to and its number, after starting one if rec does. It
 // returns nil if there is none.
-func (l *cases) caseOf(rec *fsm.Record) (*aCase, int) {
+func (l *cases) caseOf(rec *store.Record) (*aCase, int) {
 	at, known := l.threadAt(rec.Conversation)
-	opens := rec.Event == fsm.ConversationOpened
-	returns := rec.Event == fsm.ConversationReopened && customerWrote(rec) || rec.Returned
+	opens := rec.Event == store.ConversationOpened
+	returns := rec.Event == store.ConversationReopened && customerWrote(rec) || rec.Returned
 	if !known {
 		if !opens && !returns {
 			return nil, 0 // its opening has been forgotten
@@ -214,7 +214,7 @@ func (l *cases) caseOf(rec *fsm.Record) (*aCase, int) {
 	switch {
 	case c != nil && (!returns || !c.closed()):
 		return c, t.number
-	case opens && rec.Decision != nil && rec.Decision.Cause == fsm.CauseOutbound, !opens && !customerWrote(rec):
+	case opens && rec.Decision != nil && rec.Decision.Cause == store.CauseOutbound, !opens && !customerWrote(rec):
 		return nil, 0
 	}
 	start := stretch{fromMs: rec.TimeMs}
@@ -251,7 +251,7 @@ func (l *cases) close(c *aCase, ms int64) {
 
 // reply ends the open wait for a reply, unless a bot wrote. As in fsm, a program is assumed to
 // write for the assignee, or for the bot while the conversation is pending.
-func (l *cases) reply(c *aCase, rec *fsm.Record, staff staff) {
+func (l *cases) reply(c *aCase, rec *store.Record, staff staff) {
 	by, known := staff.named[rec.Actor]
 	switch {
 	case staff.bots[by], !known && c.pending:
@@ -269,10 +269,10 @@ func (l *cases) reply(c *aCase, rec *fsm.Record, staff staff) {
 	}
 }
 
-func (c *aCase) decided(rec *fsm.Record, staff staff) {
+func (c *aCase) decided(rec *store.Record, staff staff) {
 	d, was := rec.Decision, c.pending
 	c.withBot = staff.bots[d.Assignee]
-	c.pending = d.Kind == fsm.DecidedBot || d.Cause == fsm.CausePending || was && c.withBot
+	c.pending = d.Kind == store.DecidedBot || d.Cause == store.CausePending || was && c.withBot
 	if was && !c.pending {
 		if c.assigneeMs = rec.TimeMs; !c.waited.over() {
 			c.resolved.fromMs = rec.TimeMs
@@ -326,15 +326,15 @@ func during[T timed](list []T, p Period) []T {
 
 // staff identifies agents by their principal, and the bots among them.
 type staff struct {
-	named map[string]fsm.AgentHandle
-	bots  map[fsm.AgentHandle]bool
+	named map[string]store.AgentHandle
+	bots  map[store.AgentHandle]bool
 }
 
-func staffOf(s *fsm.State) staff {
-	all := staff{map[string]fsm.AgentHandle{}, map[fsm.AgentHandle]bool{}}
+func staffOf(s *store.State) staff {
+	all := staff{map[string]store.AgentHandle{}, map[store.AgentHandle]bool{}}
 	for agent := range s.Agents.All() {
 		all.named["agent:"+string(agent.ID)] = agent.Handle
-		if agent.Kind == fsm.Bot {
+		if agent.Kind == store.Bot {
 			all.bots[agent.Handle] = true
 		}
 	}

@@ -3,15 +3,15 @@ package report
 import (
 	"sort"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // A clock measures periods, either in full or only while a schedule is open.
 type clock struct {
-	state  *fsm.State
-	handle fsm.ScheduleHandle // 0, fsm.ClockOfInbox or a schedule
-	nowMs  int64              // the end of open periods
-	hours  map[fsm.InboxHandle]openings
+	state  *store.State
+	handle store.ScheduleHandle // 0, fsm.ClockOfInbox or a schedule
+	nowMs  int64                // the end of open periods
+	hours  map[store.InboxHandle]openings
 }
 
 // openings lists a schedule's changes in time order. It is empty if all time counts.
@@ -24,14 +24,14 @@ type opening struct {
 }
 
 // elapsedMs returns the time that counts in a period of a conversation in the inbox.
-func (c *clock) elapsedMs(inbox fsm.InboxHandle, s stretch) int64 {
+func (c *clock) elapsedMs(inbox store.InboxHandle, s stretch) int64 {
 	if !s.over() {
 		s.toMs = max(c.nowMs, s.fromMs)
 	}
 	if c.handle == 0 {
 		return s.toMs - s.fromMs
 	}
-	if c.handle != fsm.ClockOfInbox {
+	if c.handle != store.ClockOfInbox {
 		inbox = 0 // all inboxes share one schedule
 	}
 	hours, known := c.hours[inbox]
@@ -42,9 +42,9 @@ func (c *clock) elapsedMs(inbox fsm.InboxHandle, s stretch) int64 {
 	return hours.until(s.toMs) - hours.until(s.fromMs)
 }
 
-func (c *clock) openingsOf(handle fsm.InboxHandle) (list openings) {
+func (c *clock) openingsOf(handle store.InboxHandle) (list openings) {
 	of := c.handle
-	if of == fsm.ClockOfInbox {
+	if of == store.ClockOfInbox {
 		inbox, _ := c.state.Inboxes.Get(handle)
 		of = inbox.Rules.Hours
 	}

@@ -8,14 +8,14 @@ import (
 	"sync"
 	"time"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // A Ledger is a node's summary of the event history. It is safe for concurrent use.
 type Ledger struct {
 	mu    sync.RWMutex
-	read  fsm.RecordID // the last record read
-	index uint64       // Raft index of the state last read
+	read  store.RecordID // the last record read
+	index uint64         // Raft index of the state last read
 	slots []slot
 	cases cases
 
@@ -29,15 +29,15 @@ type Ledger struct {
 // Invariant: slots are in record order, so their times never decrease.
 type slot struct {
 	ms    int64
-	team  fsm.TeamHandle
-	inbox fsm.InboxHandle
-	fsm.Slot
+	team  store.TeamHandle
+	inbox store.InboxHandle
+	store.Slot
 	strategy uint8 // a rule's strategy; see fsm.PolicyOverride
 	refunded bool  // the turn was taken and later refunded
 }
 
 // Follow reads new records periodically until ctx ends, so that report requests do not have to.
-func (l *Ledger) Follow(ctx context.Context, view func() *fsm.State) {
+func (l *Ledger) Follow(ctx context.Context, view func() *store.State) {
 	const pause = 20 * time.Second
 	soon := time.NewTicker(pause)
 	defer soon.Stop()
@@ -52,7 +52,7 @@ func (l *Ledger) Follow(ctx context.Context, view func() *fsm.State) {
 }
 
 // catchUp reads the records of s that the ledger has not seen.
-func (l *Ledger) catchUp(s *fsm.State) {
+func (l *Ledger) catchUp(s *store.State) {
 	newest := s.Records.Newest()
 	l.mu.RLock()
 	done := newest.Compare(l.read) <= 0 && s.Index <= l.index
@@ -66,10 +66,10 @@ func (l *Ledger) catchUp(s *fsm.State) {
 		return // another goroutine has caught up
 	}
 	if _, there := s.Records.ByID(l.read); !there && !l.read.IsZero() && !s.Forgotten.Misses(l.read) && l.read != s.Forgotten.Last {
-		l.read, l.slots, l.cases, l.adjustments, l.accounts, l.demands = fsm.RecordID{}, nil, cases{}, nil, nil, nil // the cluster was restored from a snapshot
+		l.read, l.slots, l.cases, l.adjustments, l.accounts, l.demands = store.RecordID{}, nil, cases{}, nil, nil, nil // the cluster was restored from a snapshot
 	}
 	staff := staffOf(s)
-	for rec := range fsm.Sketches(&s.Records, l.read) {
+	for rec := range store.Sketches(&s.Records, l.read) {
 		l.note(s, rec, staff)
 	}
 	l.read, l.index = newest, s.Index
@@ -92,20 +92,20 @@ func (l *Ledger) forget(beforeMs int64) {
 }
 
 // note adds a record to the ledger.
-func (l *Ledger) note(s *fsm.State, rec *fsm.Record, staff staff) {
+func (l *Ledger) note(s *store.State, rec *store.Record, staff staff) {
 	for at := range rec.Slots {
 		l.slots = push(l.slots, slot{rec.TimeMs, rec.Team, rec.Inbox, at, rec.Routing.Override.Strategy, false})
 	}
-	if d := rec.Decision; d != nil && d.Kind == fsm.DecidedAccountOwner {
+	if d := rec.Decision; d != nil && d.Kind == store.DecidedAccountOwner {
 		l.accounts = push(l.accounts, accountAssignment{rec.TimeMs, source{rec.Inbox, rec.Team}, d.Assignee})
 	}
 	l.noteDemand(rec)
 	switch rec.Event {
-	case fsm.RequirementRelaxed:
+	case store.RequirementRelaxed:
 		return
-	case fsm.TurnRefunded:
+	case store.TurnRefunded:
 		l.refund(s, rec)
-	case fsm.TurnsCredited, fsm.CreditCancelled, fsm.SkipPlanned, fsm.SkipCancelled:
+	case store.TurnsCredited, store.CreditCancelled, store.SkipPlanned, store.SkipCancelled:
 		l.adjust(s, rec.ID)
 		return
 	default:
@@ -114,7 +114,7 @@ func (l *Ledger) note(s *fsm.State, rec *fsm.Record, staff staff) {
 }
 
 // refund marks a turn as refunded.
-func (l *Ledger) refund(s *fsm.State, refund *fsm.Record) {
+func (l *Ledger) refund(s *store.State, refund *store.Record) {
 	rec, _ := s.Records.ByID(refund.Refunds)
 	for i := l.slotsFrom(rec.TimeMs); i < len(l.slots) && l.slots[i].ms == rec.TimeMs; i++ {
 		if at := &l.slots[i]; at.Took && !at.refunded && at.Agent == refund.Agent && at.team == rec.Team {
@@ -135,7 +135,7 @@ type Period struct {
 	ToMs   int64 // exclusive
 
 	// Counts reports whether to include conversations of this inbox and team.
-	Counts func(inbox fsm.InboxHandle, team fsm.TeamHandle) bool
+	Counts func(inbox store.InboxHandle, team store.TeamHandle) bool
 }
 
 // Previous returns the period of the same length that ends where p begins. A period that begins at
@@ -166,18 +166,18 @@ func (p Period) during(fromMs, toMs int64) Period {
 
 // KeptSince returns the time from which the event history is complete, or 0 if nothing has been
 // deleted.
-func KeptSince(s *fsm.State) int64 {
+func KeptSince(s *store.State) int64 {
 	if !s.Forgotten.Any() {
 		return 0
 	}
-	for oldest := range s.Records.From(fsm.RecordID{}) {
+	for oldest := range s.Records.From(store.RecordID{}) {
 		return oldest.TimeMs + 1 // other records with that time may have been deleted
 	}
 	return s.NowMs
 }
 
 // kept clips p to the retained history.
-func (p Period) kept(s *fsm.State) Period {
+func (p Period) kept(s *store.State) Period {
 	p.FromMs = max(p.FromMs, KeptSince(s))
 	return p
 }

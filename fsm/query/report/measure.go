@@ -7,7 +7,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // A measure sums waits by team, inbox, agent, hour of the week and day. Groups are indexes into
@@ -27,9 +27,9 @@ type measure struct {
 
 // subjects holds the groups of teams, inboxes and agents.
 type subjects struct {
-	teams   map[fsm.TeamHandle]uint32
-	inboxes map[fsm.InboxHandle]uint32
-	agents  map[fsm.AgentHandle]uint32 // the number of each agent's place
+	teams   map[store.TeamHandle]uint32
+	inboxes map[store.InboxHandle]uint32
+	agents  map[store.AgentHandle]uint32 // the number of each agent's place
 }
 
 // A place lists the groups that a wait counts for. noGroup ends the list early.
@@ -66,11 +66,11 @@ func (f *Figures) span(which int) *Span {
 	return [spanCount]*Span{&f.Waited, &f.Replied, &f.RepliedLater, &f.Resolved, &f.ToLead}[which]
 }
 
-func newMeasure(s *fsm.State, q Question) *measure {
+func newMeasure(s *store.State, q Question) *measure {
 	return &measure{
-		Question: q, clock: clock{s, q.Clock, q.NowMs, map[fsm.InboxHandle]openings{}}, targets: targets{s, map[source]int{}},
+		Question: q, clock: clock{s, q.Clock, q.NowMs, map[store.InboxHandle]openings{}}, targets: targets{s, map[source]int{}},
 		groups:   make([]Figures, hoursAt+weekHours),
-		subjects: subjects{map[fsm.TeamHandle]uint32{}, map[fsm.InboxHandle]uint32{}, map[fsm.AgentHandle]uint32{}},
+		subjects: subjects{map[store.TeamHandle]uint32{}, map[store.InboxHandle]uint32{}, map[store.AgentHandle]uint32{}},
 		calendar: calendar{quarter: -1, days: map[time.Time]uint32{}},
 	}
 }
@@ -111,7 +111,7 @@ func (m *measure) placeOf(from source, ms int64) uint32 {
 
 // placeOfAgent returns the number of an agent's place, or false if there is no agent or figures
 // per agent are off.
-func (m *measure) placeOfAgent(agent fsm.AgentHandle) (uint32, bool) {
+func (m *measure) placeOfAgent(agent store.AgentHandle) (uint32, bool) {
 	if agent == 0 || !m.PerAgent {
 		return 0, false
 	}
@@ -134,7 +134,7 @@ func (m *measure) each(at uint32, do func(*Figures)) {
 }
 
 // sample adds a period to a span. An open period counts with its length so far.
-func (m *measure) sample(which int, at uint32, inbox fsm.InboxHandle, s stretch) {
+func (m *measure) sample(which int, at uint32, inbox store.InboxHandle, s stretch) {
 	ms := m.clock.elapsedMs(inbox, s)
 	seconds := min(ms/1000, math.MaxUint32)
 	m.samples[which] = append(m.samples[which], uint64(seconds)<<32|uint64(at))

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // Reasons for which a team needs attention, most serious first.
@@ -30,7 +31,7 @@ type Live struct {
 
 // A TeamLive is one team's row in the overview.
 type TeamLive struct {
-	Team fsm.Team // zero for conversations without a team
+	Team store.Team // zero for conversations without a team
 	Live
 
 	// The slots of the available members and how many of them are in use. Both are 0 if one of
@@ -44,23 +45,23 @@ type TeamLive struct {
 type Overview struct {
 	All     Live       // counts each agent once
 	Teams   []TeamLive // teams in trouble first, then by longest wait and name
-	Inboxes map[fsm.InboxHandle]Level
+	Inboxes map[store.InboxHandle]Level
 }
 
 // Overview returns the state of the given teams at nowMs, with the service levels of the period.
 // It visits no conversations.
-func (l *Ledger) Overview(s *fsm.State, teams fsm.AnyOf[fsm.TeamHandle], period Period, nowMs int64) Overview {
+func (l *Ledger) Overview(s *store.State, teams store.AnyOf[store.TeamHandle], period Period, nowMs int64) Overview {
 	levels := l.Levels(s, period)
 	o := Overview{All: Live{Level: levels.All}, Inboxes: levels.Inboxes}
-	backlogs := map[fsm.TeamHandle]Live{}
-	for b := range fsm.CustomerBacklogs(s) {
+	backlogs := map[store.TeamHandle]Live{}
+	for b := range store.CustomerBacklogs(s) {
 		if period.Counts(b.Inbox, b.Team) {
 			backlogs[b.Team] = backlogs[b.Team].with(b)
 			o.All = o.All.with(b)
 		}
 	}
-	counted := map[fsm.AgentHandle]bool{}
-	add := func(team fsm.Team) {
+	counted := map[store.AgentHandle]bool{}
+	add := func(team store.Team) {
 		row := TeamLive{Team: team, Live: backlogs[team.Handle]}
 		row.Level = levels.Teams[team.Handle]
 		row.staff(s, &o.All, counted)
@@ -73,7 +74,7 @@ func (l *Ledger) Overview(s *fsm.State, teams fsm.AnyOf[fsm.TeamHandle], period 
 		}
 	}
 	if _, busy := backlogs[0]; busy || levels.Teams[0] != (Level{}) {
-		add(fsm.Team{})
+		add(store.Team{})
 	}
 	slices.SortFunc(o.Teams, func(a, b TeamLive) int {
 		return cmp.Or(cmp.Compare(a.severity(), b.severity()), cmp.Compare(cmp.Or(a.SinceMs, nowMs), cmp.Or(b.SinceMs, nowMs)),
@@ -82,7 +83,7 @@ func (l *Ledger) Overview(s *fsm.State, teams fsm.AnyOf[fsm.TeamHandle], period 
 	return o
 }
 
-func (l Live) with(b fsm.CustomerBacklog) Live {
+func (l Live) with(b store.CustomerBacklog) Live {
 	l.Waiting, l.Due, l.Overdue, l.Open = l.Waiting+b.Unassigned, l.Due+b.Running, l.Overdue+b.Overdue, l.Open+b.Open
 	if l.SinceMs == 0 || b.SinceMs != 0 && b.SinceMs < l.SinceMs {
 		l.SinceMs = b.SinceMs
@@ -91,7 +92,7 @@ func (l Live) with(b fsm.CustomerBacklog) Live {
 }
 
 // staff counts the team's members and their slots, and adds to all those not counted yet.
-func (t *TeamLive) staff(s *fsm.State, all *Live, counted map[fsm.AgentHandle]bool) {
+func (t *TeamLive) staff(s *store.State, all *Live, counted map[store.AgentHandle]bool) {
 	limited := true
 	for _, m := range s.MembersOf(t.Team.Handle) {
 		agent, _ := s.Agents.Get(m.Agent)

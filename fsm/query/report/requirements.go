@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // A Demand counts the decisions that required the same language, region and skills.
@@ -28,7 +28,7 @@ type demanding struct {
 	ms int64
 	source
 	restriction  string
-	relaxed      fsm.ConversationHandle // 0 for a decision
+	relaxed      store.ConversationHandle // 0 for a decision
 	skipped      uint32
 	took, queued bool
 }
@@ -36,21 +36,21 @@ type demanding struct {
 func (d demanding) timeMs() int64 { return d.ms }
 
 // noteDemand adds rec to the ledger if it is a step of relaxation or a restricted decision.
-func (l *Ledger) noteDemand(rec *fsm.Record) {
+func (l *Ledger) noteDemand(rec *store.Record) {
 	entry, d := demanding{ms: rec.TimeMs, source: source{rec.Inbox, rec.Team}}, rec.Decision
 	switch {
-	case rec.Event == fsm.RequirementRelaxed:
+	case rec.Event == store.RequirementRelaxed:
 		entry.relaxed = rec.Conversation
 	case d == nil || !strings.Contains(d.Restriction, "skill=") && !strings.Contains(d.Restriction, "language=") && !strings.Contains(d.Restriction, "region="):
 		return
-	case d.Turn || rec.Event == fsm.OfferMade:
+	case d.Turn || rec.Event == store.OfferMade:
 		entry.restriction, entry.took = d.Restriction, d.Turn
 		for _, count := range d.Counts {
 			if count.Verdict.String() == "requirement" {
 				entry.skipped += count.N
 			}
 		}
-	case d.Kind == fsm.DecidedWaiting:
+	case d.Kind == store.DecidedWaiting:
 		entry.restriction, entry.queued = d.Restriction, true
 	default:
 		return
@@ -60,7 +60,7 @@ func (l *Ledger) noteDemand(rec *fsm.Record) {
 
 // requirementsOf sums the entries of a period.
 func requirementsOf(entries []demanding, period Period) (all Requirements) {
-	rows, relaxed := map[string]*Demand{}, map[fsm.ConversationHandle]bool{}
+	rows, relaxed := map[string]*Demand{}, map[store.ConversationHandle]bool{}
 	requirements := map[string]string{} // by restriction
 	for _, entry := range during(entries, period) {
 		if !period.Counts(entry.inbox, entry.team) {

@@ -5,23 +5,23 @@ import (
 	"testing"
 	"time"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // BenchmarkYear measures reports over a year of a million conversations, once they were read.
 func BenchmarkYear(b *testing.B) {
 	const many = 1_000_000
 	var l Ledger
-	s := fsm.NewState()
+	s := store.NewState()
 	for i := range many {
 		ms := int64(i) * 365 * 24 * 4 * quarterMs / many
-		from, agent := source{fsm.InboxHandle(i%7 + 1), fsm.TeamHandle(i%5 + 1)}, fsm.AgentHandle(i%100+1)
+		from, agent := source{store.InboxHandle(i%7 + 1), store.TeamHandle(i%5 + 1)}, store.AgentHandle(i%100+1)
 		after := func(seconds int) stretch { return stretch{ms, ms + 1 + int64(seconds)*1000} }
-		l.cases.list = append(l.cases.list, aCase{handle: fsm.ConversationHandle(i + 1), cameMs: ms, first: from, now: from, holder: holder{assignee: agent},
+		l.cases.list = append(l.cases.list, aCase{handle: store.ConversationHandle(i + 1), cameMs: ms, first: from, now: from, holder: holder{assignee: agent},
 			waited: after(i * 7919 % 3600), replied: answer{after(i * 104729 % 86400), agent, ms}, resolved: after(i * 7919 % 86400)})
-		l.slots = append(l.slots, slot{ms: ms, team: fsm.TeamHandle(i%5 + 1), inbox: 1, Slot: fsm.Slot{PassedOver: fsm.PassedOver{Agent: fsm.AgentHandle(i%100 + 1)}, Took: true}})
+		l.slots = append(l.slots, slot{ms: ms, team: store.TeamHandle(i%5 + 1), inbox: 1, Slot: store.Slot{PassedOver: store.PassedOver{Agent: store.AgentHandle(i%100 + 1)}, Took: true}})
 	}
-	all := Period{ToMs: math.MaxInt64, Counts: func(fsm.InboxHandle, fsm.TeamHandle) bool { return true }}
+	all := Period{ToMs: math.MaxInt64, Counts: func(store.InboxHandle, store.TeamHandle) bool { return true }}
 	b.Run("turns", func(b *testing.B) {
 		for b.Loop() {
 			if got := l.Turns(s, all); got.Turns != many {

@@ -1,6 +1,9 @@
 package report
 
-import "github.com/rondohq/rondo/fsm"
+import (
+	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
+)
 
 // A Level counts the waits that met or breached their service level target.
 type Level struct {
@@ -37,7 +40,7 @@ func tenths(sum, n int) (float64, bool) {
 
 // targets caches the current target percentage of each inbox and team.
 type targets struct {
-	state   *fsm.State
+	state   *store.State
 	percent map[source]int
 }
 
@@ -53,17 +56,17 @@ func (t targets) of(from source) int {
 // Levels holds the service levels of a period.
 type Levels struct {
 	All     Level
-	Teams   map[fsm.TeamHandle]Level  // handle 0 means no team
-	Inboxes map[fsm.InboxHandle]Level // handle 0 means leads
+	Teams   map[store.TeamHandle]Level  // handle 0 means no team
+	Inboxes map[store.InboxHandle]Level // handle 0 means leads
 }
 
 // Levels returns the same service levels as Waiting, at a fraction of its cost.
-func (l *Ledger) Levels(s *fsm.State, period Period) Levels {
+func (l *Ledger) Levels(s *store.State, period Period) Levels {
 	l.catchUp(s)
 	period = period.kept(s)
 	l.mu.RLock()
 	defer l.mu.RUnlock()
-	levels := Levels{Teams: map[fsm.TeamHandle]Level{}, Inboxes: map[fsm.InboxHandle]Level{}}
+	levels := Levels{Teams: map[store.TeamHandle]Level{}, Inboxes: map[store.InboxHandle]Level{}}
 	current := targets{s, map[source]int{}}
 	for _, o := range during(l.cases.outcomes, period) {
 		if period.Counts(o.inbox, o.team) {

@@ -5,14 +5,14 @@ import (
 	"math"
 	"slices"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // A Share is one agent's turns in a period. Fair, Lost and Gained are in hundredths of a turn.
 //
 // Invariant: 100 * Turns = Fair - sum of Lost + Gained.
 type Share struct {
-	Agent  fsm.AgentHandle
+	Agent  store.AgentHandle
 	Turns  int
 	Fair   int    // the agent's weighted share of the turns taken while they were a member
 	Lost   []Loss // turns lost by being skipped, largest first
@@ -50,12 +50,12 @@ type Shares struct {
 // one proportional to their weight. When the rotation reaches a member, they either take a turn
 // or lose their accumulated credit to the skip reason, and the credit resets. The totals
 // therefore add up under any strategy.
-func (l *Ledger) Turns(s *fsm.State, period Period) Shares {
+func (l *Ledger) Turns(s *store.State, period Period) Shares {
 	l.catchUp(s)
 	period = period.kept(s)
 	l.mu.RLock()
 	defer l.mu.RUnlock()
-	count := tally{state: s, teams: map[fsm.TeamHandle]*lap{}}
+	count := tally{state: s, teams: map[store.TeamHandle]*lap{}}
 	for _, at := range l.slots[l.slotsFrom(period.FromMs):] {
 		if at.ms >= period.ToMs {
 			break
@@ -77,19 +77,19 @@ func (l *Ledger) Turns(s *fsm.State, period Period) Shares {
 
 // A tally counts turns.
 type tally struct {
-	state          *fsm.State
-	teams          map[fsm.TeamHandle]*lap
+	state          *store.State
+	teams          map[store.TeamHandle]*lap
 	membersSinceMs int64
 }
 
 // A lap is the running account of one team.
 type lap struct {
-	rings   []fsm.RingThen // the current membership, followed by later ones
-	members float64        // number of current members
-	weight  float64        // their total weight
+	rings   []store.RingThen // the current membership, followed by later ones
+	members float64          // number of current members
+	weight  float64          // their total weight
 	due     due
 	turns   int
-	at      map[fsm.AgentHandle]*standing
+	at      map[store.AgentHandle]*standing
 }
 
 // A due is the turns due so far to one member. A rule can choose the strategy for each
@@ -111,18 +111,18 @@ type standing struct {
 }
 
 type loss struct {
-	fsm.PassedOver
+	store.PassedOver
 	times int
 	turns float64
 }
 
 // lap returns a team's lap, with the membership at ms.
-func (t *tally) lap(team fsm.TeamHandle, ms int64) *lap {
+func (t *tally) lap(team store.TeamHandle, ms int64) *lap {
 	l := t.teams[team]
 	if l == nil {
-		l = &lap{at: map[fsm.AgentHandle]*standing{}}
+		l = &lap{at: map[store.AgentHandle]*standing{}}
 		var whole bool
-		if l.rings, whole = fsm.RingsThen(t.state, team); !whole && l.rings[0].SinceMs > ms {
+		if l.rings, whole = store.RingsThen(t.state, team); !whole && l.rings[0].SinceMs > ms {
 			t.membersSinceMs = max(t.membersSinceMs, l.rings[0].SinceMs)
 		}
 		if len(l.rings) > 0 {
@@ -138,7 +138,7 @@ func (t *tally) lap(team fsm.TeamHandle, ms int64) *lap {
 }
 
 // seat replaces the team's members.
-func (l *lap) seat(ring fsm.RingThen) {
+func (l *lap) seat(ring store.RingThen) {
 	for _, m := range l.at {
 		m.settle(l.due)
 		m.weight = 0
@@ -150,7 +150,7 @@ func (l *lap) seat(ring fsm.RingThen) {
 	}
 }
 
-func (l *lap) of(agent fsm.AgentHandle) *standing {
+func (l *lap) of(agent store.AgentHandle) *standing {
 	m := l.at[agent]
 	if m == nil {
 		m = &standing{seen: l.due, lost: map[string]*loss{}}
@@ -196,7 +196,7 @@ func (l *lap) come(at slot) {
 	m.open = 0
 }
 
-func (m *standing) lossOf(p fsm.PassedOver) *loss {
+func (m *standing) lossOf(p store.PassedOver) *loss {
 	reason := p.Verdict.String()
 	if m.lost[reason] == nil {
 		m.lost[reason] = &loss{PassedOver: p}
@@ -218,7 +218,7 @@ func (m *standing) end(now due) {
 // shares sums each agent's accounts across teams.
 func (t *tally) shares() Shares {
 	result := Shares{MembersSinceMs: t.membersSinceMs}
-	all := map[fsm.AgentHandle]*standing{}
+	all := map[store.AgentHandle]*standing{}
 	for _, l := range t.teams {
 		result.Turns += l.turns
 		for agent, m := range l.at {
@@ -246,7 +246,7 @@ func (t *tally) shares() Shares {
 	return result
 }
 
-func (m *standing) share(agent fsm.AgentHandle) Share {
+func (m *standing) share(agent store.AgentHandle) Share {
 	share := Share{Agent: agent, Turns: m.taken, Fair: hundredths(m.fair)}
 	share.Gained = 100*share.Turns - share.Fair
 	for reason, lost := range m.lost {

@@ -3,7 +3,7 @@ package report
 import (
 	"time"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // A Span summarises durations in seconds. Sum and the percentiles include the ongoing ones, with
@@ -52,19 +52,19 @@ type Times struct {
 // TeamTimes holds the figures of the team that first assigned a conversation, or in which it is
 // queued.
 type TeamTimes struct {
-	Team fsm.TeamHandle
+	Team store.TeamHandle
 	Figures
 }
 
 // InboxTimes holds the figures of the inbox in which a conversation arrived.
 type InboxTimes struct {
-	Inbox fsm.InboxHandle
+	Inbox store.InboxHandle
 	Figures
 }
 
 // AgentTimes holds the figures of one agent: Came, the replies, Resolved and Level.
 type AgentTimes struct {
-	Agent fsm.AgentHandle
+	Agent store.AgentHandle
 	Figures
 }
 
@@ -83,7 +83,7 @@ type DayTimes struct {
 
 // A Waiting is a conversation that needs an assignee.
 type Waiting struct {
-	Conversation fsm.ConversationHandle
+	Conversation store.ConversationHandle
 	SinceMs      int64
 }
 
@@ -93,15 +93,15 @@ const mostWaiting = 20
 // A Question selects the cases of a waiting-time report, and how they are measured.
 type Question struct {
 	Period
-	Zone     *time.Location     // for hours and days
-	NowMs    int64              // the end of ongoing waits
-	Clock    fsm.ScheduleHandle // which time counts; see fsm.ClockOfInbox
+	Zone     *time.Location       // for hours and days
+	NowMs    int64                // the end of ongoing waits
+	Clock    store.ScheduleHandle // which time counts; see fsm.ClockOfInbox
 	WithinMs int64
 	PerAgent bool
 }
 
 // Waiting computes the waiting-time report.
-func (l *Ledger) Waiting(s *fsm.State, q Question) Times {
+func (l *Ledger) Waiting(s *store.State, q Question) Times {
 	l.catchUp(s)
 	keptMs := KeptSince(s)
 	q.Period = q.kept(s)

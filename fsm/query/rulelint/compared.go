@@ -6,23 +6,24 @@ import (
 
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/casefold"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // Comparisons that ignore case, read text as a number or date, or test a field with several values
 // cannot be judged by their operands alone. For those, one comparison is evaluated on the other's
 // operands, with the state machine's own code.
 
-var textFields = func() map[string]fsm.ConditionField {
-	byName := map[string]fsm.ConditionField{}
+var textFields = func() map[string]store.ConditionField {
+	byName := map[string]store.ConditionField{}
 	for _, field := range fsm.ConditionFields() {
-		if field.Type == fsm.FieldText {
+		if field.Type == store.FieldText {
 			byName[field.Name] = field
 		}
 	}
 	return byName
 }()
 
-func textField(c *fsm.Condition) (fsm.ConditionField, bool) {
+func textField(c *store.Condition) (store.ConditionField, bool) {
 	name := c.Field
 	if noun, kind, own := cutField(name); own != "" {
 		name = noun + "." + kind + "."
@@ -31,7 +32,7 @@ func textField(c *fsm.Condition) (fsm.ConditionField, bool) {
 	return field, ok
 }
 
-func several(c *fsm.Condition) bool {
+func several(c *store.Condition) bool {
 	field, _ := textField(c)
 	return field.Several()
 }
@@ -40,45 +41,45 @@ func several(c *fsm.Condition) bool {
 type bound struct{ date, lower bool }
 
 var bounds = map[string]bound{
-	fsm.OpAtLeast: {false, true}, fsm.OpMoreThan: {false, true}, fsm.OpAtMost: {false, false}, fsm.OpLessThan: {false, false},
-	fsm.OpOnOrAfter: {true, true}, fsm.OpAfter: {true, true}, fsm.OpOnOrBefore: {true, false}, fsm.OpBefore: {true, false},
+	store.OpAtLeast: {false, true}, store.OpMoreThan: {false, true}, store.OpAtMost: {false, false}, store.OpLessThan: {false, false},
+	store.OpOnOrAfter: {true, true}, store.OpAfter: {true, true}, store.OpOnOrBefore: {true, false}, store.OpBefore: {true, false},
 }
 
 // evaluated reports whether c must be judged by evaluation.
-func evaluated(c *fsm.Condition) bool {
+func evaluated(c *store.Condition) bool {
 	_, text := textField(c)
 	_, ordered := bounds[c.Op]
 	return c.AnyCase || text && ordered || several(c)
 }
 
 // fixed reports whether c is a comparison of text whose result does not depend on the time.
-func fixed(c *fsm.Condition) bool {
+func fixed(c *store.Condition) bool {
 	_, text := textField(c)
 	return text && (!bounds[c.Op].date || !strings.HasPrefix(c.Value, "now") && !strings.HasPrefix(c.Value, "today"))
 }
 
 // decides reports whether evaluating other on the operands of c covers every text that c accepts.
-func decides(c, other *fsm.Condition) bool {
+func decides(c, other *store.Condition) bool {
 	return isOneOf(c.Op) && fixed(other) && (!c.AnyCase || other.AnyCase || several(c))
 }
 
 // boundsOf returns the bounds of two comparisons, if both order numbers or both order whole days.
-func boundsOf(x, y *fsm.Condition) (bx, by bound, ok bool) {
+func boundsOf(x, y *store.Condition) (bx, by bound, ok bool) {
 	bx, okX := bounds[x.Op]
 	by, okY := bounds[y.Op]
 	const day = len("2026-12-31")
 	return bx, by, okX && okY && bx.date == by.date && fixed(x) && fixed(y) && (!bx.date || len(x.Value) == day && len(y.Value) == day)
 }
 
-func acceptedBy(c *fsm.Condition) func(string) bool {
+func acceptedBy(c *store.Condition) func(string) bool {
 	return func(text string) bool { return fsm.Accepts(*c, text, 0) }
 }
 
-func negative(c *fsm.Condition) bool { return c.Op == fsm.OpIsNot || c.Op == fsm.OpNotIn }
+func negative(c *store.Condition) bool { return c.Op == store.OpIsNot || c.Op == store.OpNotIn }
 
 // evaluatedImplies is leafImplies for two comparisons of one field.
-func evaluatedImplies(b, a *fsm.Condition) bool {
-	if a.Op == b.Op && a.AnyCase == b.AnyCase && slices.Equal(values(a), values(b)) || a.Op == fsm.OpSet && presupposes(b) {
+func evaluatedImplies(b, a *store.Condition) bool {
+	if a.Op == b.Op && a.AnyCase == b.AnyCase && slices.Equal(values(a), values(b)) || a.Op == store.OpSet && presupposes(b) {
 		return true
 	}
 	if ofA, ofB, ok := boundsOf(a, b); ok {
@@ -88,8 +89,8 @@ func evaluatedImplies(b, a *fsm.Condition) bool {
 }
 
 // evaluatedContradict is leafContradict for two comparisons of one field.
-func evaluatedContradict(x, y *fsm.Condition) bool {
-	if y.Op == fsm.OpNotSet {
+func evaluatedContradict(x, y *store.Condition) bool {
+	if y.Op == store.OpNotSet {
 		return presupposes(x)
 	}
 	if ofX, ofY, ok := boundsOf(x, y); ok {
@@ -100,13 +101,13 @@ func evaluatedContradict(x, y *fsm.Condition) bool {
 
 // freeMail finds comparisons of the account with a domain that never forms one.
 func freeMail(j *judge) {
-	j.trees(func(c *fsm.Condition, pointer string) {
-		leaves(c, pointer, func(c *fsm.Condition, pointer string) {
+	j.trees(func(c *store.Condition, pointer string) {
+		leaves(c, pointer, func(c *store.Condition, pointer string) {
 			if c.Field != "contact.account" || !isOneOf(c.Op) {
 				return
 			}
 			for _, value := range values(c) {
-				_, saved := j.state.Accounts.ByID(fsm.AccountID(value))
+				_, saved := j.state.Accounts.ByID(store.AccountID(value))
 				if !saved && fsm.IsFreeDomain(j.state, casefold.Text(value)) {
 					j.warn(ValueUnknown, pointer, "%q is a free-mail domain or a public suffix, so it is never an account: test contact.domain instead", value)
 				}

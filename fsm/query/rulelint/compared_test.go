@@ -6,13 +6,14 @@ import (
 	"testing"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // compared reads "op value", with a trailing ~ on the operator for any_case.
-func compared(field, text string) *fsm.Condition {
+func compared(field, text string) *store.Condition {
 	op, value, _ := strings.Cut(text, " ")
 	op, anyCase := strings.CutSuffix(op, "~")
-	return &fsm.Condition{Field: field, Op: op, Value: value, AnyCase: anyCase}
+	return &store.Condition{Field: field, Op: op, Value: value, AnyCase: anyCase}
 }
 
 func TestEvaluatedComparisons(t *testing.T) {
@@ -45,7 +46,7 @@ func TestEvaluatedComparisons(t *testing.T) {
 // TestEvaluatedComparisonsAreSound checks every claim about two comparisons against sample values.
 func TestEvaluatedComparisonsAreSound(t *testing.T) {
 	texts := []string{"", "5", "5.0", "5.5", "6", "7", "a", "A", "ab", "2026-01-01", "2026-01-01T12:00Z", "2026-01-02", "2026-01-03"}
-	var all []*fsm.Condition
+	var all []*store.Condition
 	for _, op := range []string{"is", "is~", "is_not", "is_not~", "starts_with", "ends_with~", "at_least", "more_than", "at_most", "less_than", "before", "after", "on_or_before", "on_or_after"} {
 		for _, value := range texts[1:] {
 			if c := compared("contact.field.x", op+" "+value); (fsm.PutCriteria{Qualified: c}).Check() == nil {

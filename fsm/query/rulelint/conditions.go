@@ -3,7 +3,7 @@ package rulelint
 import (
 	"strconv"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // conditions finds conditions that can never be true. That is an error for the rule's own
@@ -17,7 +17,7 @@ func conditions(j *judge) {
 			choices(j, j.body.When, "/when", given)
 		}
 	}
-	j.steps(func(s fsm.Step, at place) {
+	j.steps(func(s store.Step, at place) {
 		if s.Branch == nil || s.Branch.If == nil {
 			return
 		}
@@ -31,11 +31,11 @@ func conditions(j *judge) {
 
 // A part is one of several conditions that must all be true.
 type part struct {
-	*fsm.Condition
+	*store.Condition
 	pointer string
 }
 
-func partsOf(c *fsm.Condition, pointer string) (list []part) {
+func partsOf(c *store.Condition, pointer string) (list []part) {
 	if len(c.All) == 0 {
 		return []part{{c, pointer}}
 	}
@@ -47,7 +47,7 @@ func partsOf(c *fsm.Condition, pointer string) (list []part) {
 
 // impossible reports whether c can never be true when given is, and returns the pointer of the
 // node that fails.
-func impossible(c *fsm.Condition, pointer string, given []fsm.Condition) (at string, never bool) {
+func impossible(c *store.Condition, pointer string, given []store.Condition) (at string, never bool) {
 	parts := partsOf(c, pointer)
 	for i, p := range parts {
 		for k := range given {
@@ -78,8 +78,8 @@ func impossible(c *fsm.Condition, pointer string, given []fsm.Condition) (at str
 }
 
 // beside returns given plus every part except part i.
-func beside(parts []part, i int, given []fsm.Condition) []fsm.Condition {
-	list := append([]fsm.Condition{}, given...)
+func beside(parts []part, i int, given []store.Condition) []store.Condition {
+	list := append([]store.Condition{}, given...)
 	for k, p := range parts {
 		if k != i {
 			list = append(list, *p.Condition)
@@ -89,7 +89,7 @@ func beside(parts []part, i int, given []fsm.Condition) []fsm.Condition {
 }
 
 // choices finds alternatives that are never true within a satisfiable condition.
-func choices(j *judge, c *fsm.Condition, pointer string, given []fsm.Condition) {
+func choices(j *judge, c *store.Condition, pointer string, given []store.Condition) {
 	parts := partsOf(c, pointer)
 	for i, p := range parts {
 		for k := range p.Any {

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // A Schedule is a schedule's hours and shifts for some weeks from the state's current time.
@@ -22,7 +22,7 @@ type Schedule struct {
 // A Shift holds the agents and periods of one shift.
 type Shift struct {
 	Name   string
-	Agents []fsm.AgentHandle
+	Agents []store.AgentHandle
 	Hours  []Span
 }
 
@@ -36,13 +36,13 @@ func (r Schedule) has(shift string) bool {
 // zones finds schedules whose time zone this node does not know. Their hours come from other
 // nodes and cannot be checked here.
 func zones(j *judge) {
-	judgeZone := func(pointer string, id fsm.ScheduleID) {
+	judgeZone := func(pointer string, id store.ScheduleID) {
 		if row, ok := j.scheduleOf(id); ok && row.Zone == nil {
 			j.err(UnknownZone, pointer, "schedule %q uses time zone %q, which this node does not know: use an IANA time zone such as Europe/Berlin", id, row.Name)
 		}
 	}
 	judgeZone("/on/schedule", j.body.On.Schedule)
-	j.steps(func(s fsm.Step, at place) {
+	j.steps(func(s store.Step, at place) {
 		switch {
 		case s.Assign != nil:
 			judgeZone(at.pointer+"/assign/on_shift", s.Assign.Schedule)
@@ -50,10 +50,10 @@ func zones(j *judge) {
 			judgeZone(at.pointer+"/wait/schedule", s.Wait.Schedule)
 		}
 	})
-	j.trees(func(c *fsm.Condition, pointer string) {
-		leaves(c, pointer, func(c *fsm.Condition, pointer string) {
+	j.trees(func(c *store.Condition, pointer string) {
+		leaves(c, pointer, func(c *store.Condition, pointer string) {
 			if noun, _, _ := cutField(c.Field); noun == "schedule" {
-				judgeZone(pointer+"/of", fsm.ScheduleID(c.Of))
+				judgeZone(pointer+"/of", store.ScheduleID(c.Of))
 			}
 		})
 	})
@@ -63,7 +63,7 @@ func zones(j *judge) {
 // then wait for the next shift. That may be intended, so it is a warning.
 func cover(rule *judge) {
 	j := people{rule}
-	j.steps(func(s fsm.Step, at place) {
+	j.steps(func(s store.Step, at place) {
 		if s.Assign == nil || s.Assign.Schedule == "" || s.Assign.Team == "" {
 			return
 		}
@@ -97,8 +97,8 @@ func (j people) called() string {
 // restricts them.
 func (j people) asked(at place, all Span) []Span {
 	for _, c := range at.given {
-		row, ok := j.scheduleOf(fsm.ScheduleID(c.Of))
-		if c.Field != fieldOpen || c.Op != fsm.OpIs || !ok || row.Open == (Span{}) {
+		row, ok := j.scheduleOf(store.ScheduleID(c.Of))
+		if c.Field != fieldOpen || c.Op != store.OpIs || !ok || row.Open == (Span{}) {
 			continue
 		}
 		if c.Value == yes {
@@ -111,7 +111,7 @@ func (j people) asked(at place, all Span) []Span {
 
 // covered returns the periods in which an eligible agent is on shift for step. all is true if
 // schedules impose no gaps.
-func (j people) covered(at place, step fsm.AssignStep, window Span) (list []Span, all bool) {
+func (j people) covered(at place, step store.AssignStep, window Span) (list []Span, all bool) {
 	if step.Team == "" || step.Schedule == "" {
 		return nil, !step.Nobody
 	}
@@ -122,7 +122,7 @@ func (j people) covered(at place, step fsm.AssignStep, window Span) (list []Span
 	team, _ := j.state.Teams.ByID(step.Team)
 	inbox := j.inboxAt(at)
 	for _, shift := range row.Shifts {
-		if slices.ContainsFunc(shift.Agents, func(agent fsm.AgentHandle) bool {
+		if slices.ContainsFunc(shift.Agents, func(agent store.AgentHandle) bool {
 			_, member := j.state.Members.Of(team.Handle, agent)
 			return member && j.mayTake(at, step, inbox, agent)
 		}) {

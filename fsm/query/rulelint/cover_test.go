@@ -5,12 +5,12 @@ import (
 	"testing"
 	"time"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
-type schedules map[fsm.ScheduleID]Schedule
+type schedules map[store.ScheduleID]Schedule
 
-func (s schedules) get(id fsm.ScheduleID) (Schedule, bool) {
+func (s schedules) get(id store.ScheduleID) (Schedule, bool) {
 	row, ok := s[id]
 	return row, ok
 }
@@ -40,7 +40,7 @@ func each(from, to int) (list []Span) {
 
 const sunday = 6 * 24
 
-func (l *lab) on(s Shift, ids ...fsm.AgentID) Shift {
+func (l *lab) on(s Shift, ids ...store.AgentID) Shift {
 	for _, id := range ids {
 		row, ok := l.state.Agents.ByID(id)
 		if !ok {

@@ -5,13 +5,13 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // fallbackCycles finds otherwise steps that assign to a team whose fallback leads back to the
 // first team. Cycles among team fallbacks alone are rejected when a team is saved.
 func fallbackCycles(j *judge) {
-	j.steps(func(s fsm.Step, at place) {
+	j.steps(func(s store.Step, at place) {
 		if s.Assign == nil || s.Assign.Team == "" {
 			return
 		}
@@ -19,7 +19,7 @@ func fallbackCycles(j *judge) {
 		if !ok {
 			return
 		}
-		walk(s.Assign.Otherwise, place{pointer: at.pointer + "/assign/otherwise"}, func(below fsm.Step, at place) {
+		walk(s.Assign.Otherwise, place{pointer: at.pointer + "/assign/otherwise"}, func(below store.Step, at place) {
 			if below.Assign == nil || below.Assign.Team == "" {
 				return
 			}
@@ -36,7 +36,7 @@ func fallbackCycles(j *judge) {
 }
 
 // wayTo returns the chain of fallback teams between from and to.
-func wayTo(s *fsm.State, from fsm.Team, to fsm.TeamHandle, seen []fsm.TeamHandle) []string {
+func wayTo(s *store.State, from store.Team, to store.TeamHandle, seen []store.TeamHandle) []string {
 	if from.Handle == to {
 		return []string{string(from.ID)}
 	}
@@ -45,7 +45,7 @@ func wayTo(s *fsm.State, from fsm.Team, to fsm.TeamHandle, seen []fsm.TeamHandle
 	}
 	seen = append(seen, from.Handle)
 	for _, step := range from.Rotation.Steps() {
-		if step.To != fsm.FallbackTeam {
+		if step.To != store.FallbackTeam {
 			continue
 		}
 		next, _ := s.Teams.Get(step.Team)
@@ -58,7 +58,7 @@ func wayTo(s *fsm.State, from fsm.Team, to fsm.TeamHandle, seen []fsm.TeamHandle
 
 // ruleCycles finds steps that trigger a chain of rules leading back to this rule without a wait.
 func ruleCycles(j *judge) {
-	seen := map[fsm.RuleID]bool{}
+	seen := map[store.RuleID]bool{}
 	var search func(at reference) (path []string, sure bool)
 	search = func(at reference) (path []string, sure bool) {
 		if at.id == j.id {
@@ -95,15 +95,15 @@ func ruleCycles(j *judge) {
 // A reference is a step that triggers a rule. sure is true if the step always runs.
 type reference struct {
 	pointer string
-	id      fsm.RuleID
+	id      store.RuleID
 	sure    bool
 }
 
 // setOff returns the rules that body triggers with no earlier wait in the step's own list or an
 // enclosing one.
-func setOff(body fsm.RuleBody) (list []reference) {
-	var search func(steps []fsm.Step, pointer string, sure bool)
-	search = func(steps []fsm.Step, pointer string, sure bool) {
+func setOff(body store.RuleBody) (list []reference) {
+	var search func(steps []store.Step, pointer string, sure bool)
+	search = func(steps []store.Step, pointer string, sure bool) {
 		for i, s := range steps {
 			at := pointer + "/" + strconv.Itoa(i)
 			if s.TriggerRule != nil {

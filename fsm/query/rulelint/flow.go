@@ -4,12 +4,12 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // A node is a step in the rule's control-flow graph.
 type node struct {
-	step    fsm.Step
+	step    store.Step
 	pointer string
 	within  *node   // the enclosing step; nil at the top level
 	before  *node   // the previous step in the same list
@@ -25,7 +25,7 @@ type graph struct {
 	labels map[string]*node
 }
 
-func graphOf(steps []fsm.Step) (g graph, first *node) {
+func graphOf(steps []store.Step) (g graph, first *node) {
 	g.labels = map[string]*node{}
 	first = g.list(steps, "/steps", nil, nil)
 	for _, n := range g.all {
@@ -38,7 +38,7 @@ func graphOf(steps []fsm.Step) (g graph, first *node) {
 
 // list adds steps, which are followed by after. It returns the first step, or after if steps is
 // empty.
-func (g *graph) list(steps []fsm.Step, pointer string, within, after *node) *node {
+func (g *graph) list(steps []store.Step, pointer string, within, after *node) *node {
 	nodes := make([]*node, len(steps)+1)
 	nodes[len(steps)] = after
 	for i, s := range steps {

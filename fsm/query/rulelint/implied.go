@@ -6,7 +6,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // Implication and contradiction between conditions. Both return true only when it is certain.
@@ -17,21 +17,21 @@ const maxSteps = 10_000
 type logic struct{ steps int }
 
 // implies reports whether a is true whenever b is. A nil condition is always true.
-func implies(b, a *fsm.Condition) bool { return (&logic{}).implies(b, a) }
+func implies(b, a *store.Condition) bool { return (&logic{}).implies(b, a) }
 
 // contradict reports whether x and y can never both be true.
-func contradict(x, y *fsm.Condition) bool { return (&logic{}).contradict(x, y) }
+func contradict(x, y *store.Condition) bool { return (&logic{}).contradict(x, y) }
 
-func (l *logic) implies(b, a *fsm.Condition) bool {
+func (l *logic) implies(b, a *store.Condition) bool {
 	if l.steps++; l.steps > maxSteps || a == nil || b == nil {
 		return l.steps <= maxSteps && a == nil
 	}
-	from := func(c *fsm.Condition) func(fsm.Condition) bool {
-		return func(b fsm.Condition) bool { return l.implies(&b, c) }
+	from := func(c *store.Condition) func(store.Condition) bool {
+		return func(b store.Condition) bool { return l.implies(&b, c) }
 	}
-	to := func(a fsm.Condition) bool { return l.implies(b, &a) }
-	not := func(f func(fsm.Condition) bool) func(fsm.Condition) bool {
-		return func(c fsm.Condition) bool { return !f(c) }
+	to := func(a store.Condition) bool { return l.implies(b, &a) }
+	not := func(f func(store.Condition) bool) func(store.Condition) bool {
+		return func(c store.Condition) bool { return !f(c) }
 	}
 	switch {
 	case len(a.All) > 0:
@@ -49,15 +49,15 @@ func (l *logic) implies(b, a *fsm.Condition) bool {
 	}
 }
 
-func (l *logic) contradict(x, y *fsm.Condition) bool {
+func (l *logic) contradict(x, y *store.Condition) bool {
 	if l.steps++; l.steps > maxSteps || x == nil || y == nil {
 		return false
 	}
-	with := func(other *fsm.Condition) func(fsm.Condition) bool {
-		return func(c fsm.Condition) bool { return l.contradict(&c, other) }
+	with := func(other *store.Condition) func(store.Condition) bool {
+		return func(c store.Condition) bool { return l.contradict(&c, other) }
 	}
-	without := func(other *fsm.Condition) func(fsm.Condition) bool {
-		return func(c fsm.Condition) bool { return !l.contradict(&c, other) }
+	without := func(other *store.Condition) func(store.Condition) bool {
+		return func(c store.Condition) bool { return !l.contradict(&c, other) }
 	}
 	switch {
 	case slices.ContainsFunc(x.All, with(y)), slices.ContainsFunc(y.All, with(x)):
@@ -75,23 +75,25 @@ func (l *logic) contradict(x, y *fsm.Condition) bool {
 	}
 }
 
-func sameField(b, a *fsm.Condition) bool { return a.Field != "" && a.Field == b.Field && a.Of == b.Of }
+func sameField(b, a *store.Condition) bool {
+	return a.Field != "" && a.Field == b.Field && a.Of == b.Of
+}
 
 // values returns the operands of a comparison.
-func values(c *fsm.Condition) []string {
+func values(c *store.Condition) []string {
 	if c.Value == "" {
 		return c.Values
 	}
 	return append([]string{c.Value}, c.Values...)
 }
 
-func isOneOf(op string) bool { return op == fsm.OpIs || op == fsm.OpIn }
+func isOneOf(op string) bool { return op == store.OpIs || op == store.OpIn }
 
 // presupposes reports whether a comparison can be true only if the field is set.
-func presupposes(c *fsm.Condition) bool {
+func presupposes(c *store.Condition) bool {
 	switch c.Op {
-	case fsm.OpSet, fsm.OpStartsWith, fsm.OpContains, fsm.OpHas, fsm.OpHasAny, fsm.OpHasAll, fsm.OpAtLeast, fsm.OpMoreThan, fsm.OpAtMost, fsm.OpLessThan,
-		fsm.OpEndsWith, fsm.OpBefore, fsm.OpAfter, fsm.OpOnOrBefore, fsm.OpOnOrAfter:
+	case store.OpSet, store.OpStartsWith, store.OpContains, store.OpHas, store.OpHasAny, store.OpHasAll, store.OpAtLeast, store.OpMoreThan, store.OpAtMost, store.OpLessThan,
+		store.OpEndsWith, store.OpBefore, store.OpAfter, store.OpOnOrBefore, store.OpOnOrAfter:
 		return true
 	default:
 		return isOneOf(c.Op) && len(values(c)) > 0
@@ -99,14 +101,14 @@ func presupposes(c *fsm.Condition) bool {
 }
 
 // plain expands shorthand field names in a comparison.
-func plain(c *fsm.Condition) *fsm.Condition {
+func plain(c *store.Condition) *store.Condition {
 	as := *c
 	switch c.Field {
 	case "contact.vip":
-		if c.Op == fsm.OpIs {
-			as.Field, as.Op, as.Value = "contact.tags", fsm.OpHasNot, "vip"
+		if c.Op == store.OpIs {
+			as.Field, as.Op, as.Value = "contact.tags", store.OpHasNot, "vip"
 			if c.Value == yes {
-				as.Op = fsm.OpHas
+				as.Op = store.OpHas
 			}
 		}
 	case "conversation.source", "conversation.ad", "conversation.landing_page":
@@ -115,7 +117,7 @@ func plain(c *fsm.Condition) *fsm.Condition {
 	return &as
 }
 
-func leafImplies(b, a *fsm.Condition) bool {
+func leafImplies(b, a *store.Condition) bool {
 	a, b = plain(a), plain(b)
 	if !sameField(b, a) {
 		return false
@@ -131,19 +133,19 @@ func leafImplies(b, a *fsm.Condition) bool {
 		return func(v string) bool { return slices.Contains(list, v) }
 	}
 	switch {
-	case a.Op == fsm.OpSet:
+	case a.Op == store.OpSet:
 		return presupposes(b)
 	case isOneOf(a.Op) && isOneOf(b.Op):
 		return within(vb, in(va))
-	case (a.Op == fsm.OpIsNot || a.Op == fsm.OpNotIn) && isOneOf(b.Op):
+	case (a.Op == store.OpIsNot || a.Op == store.OpNotIn) && isOneOf(b.Op):
 		return len(vb) > 0 && apart(vb, va)
-	case a.Op == fsm.OpIsNot && b.Op == fsm.OpNotIn, a.Op == fsm.OpNotIn && b.Op == fsm.OpNotIn:
+	case a.Op == store.OpIsNot && b.Op == store.OpNotIn, a.Op == store.OpNotIn && b.Op == store.OpNotIn:
 		return within(va, in(vb))
-	case (a.Op == fsm.OpHas || a.Op == fsm.OpHasAny) && (b.Op == fsm.OpHas || b.Op == fsm.OpHasAny):
+	case (a.Op == store.OpHas || a.Op == store.OpHasAny) && (b.Op == store.OpHas || b.Op == store.OpHasAny):
 		return within(vb, in(va))
-	case (a.Op == fsm.OpHas || a.Op == fsm.OpHasAny) && b.Op == fsm.OpHasAll:
+	case (a.Op == store.OpHas || a.Op == store.OpHasAny) && b.Op == store.OpHasAll:
 		return slices.ContainsFunc(vb, in(va))
-	case a.Op == fsm.OpHasAll && (b.Op == fsm.OpHasAll || b.Op == fsm.OpHas):
+	case a.Op == store.OpHasAll && (b.Op == store.OpHasAll || b.Op == store.OpHas):
 		return len(va) > 0 && within(va, in(vb))
 	}
 	lowA, highA, okA := span(a)
@@ -171,7 +173,7 @@ func apart(x, y []string) bool {
 }
 
 // leafContradict is asymmetric; callers try both orders.
-func leafContradict(x, y *fsm.Condition) bool {
+func leafContradict(x, y *store.Condition) bool {
 	x, y = plain(x), plain(y)
 	if !sameField(x, y) {
 		return onlyOneOf(x, y)
@@ -184,13 +186,13 @@ func leafContradict(x, y *fsm.Condition) bool {
 	switch {
 	case isOneOf(x.Op) && isOneOf(y.Op):
 		return len(vx) > 0 && len(vy) > 0 && apart(vx, vy)
-	case isOneOf(x.Op) && (y.Op == fsm.OpIsNot || y.Op == fsm.OpNotIn):
+	case isOneOf(x.Op) && (y.Op == store.OpIsNot || y.Op == store.OpNotIn):
 		return within(vx, in)
-	case y.Op == fsm.OpNotSet:
+	case y.Op == store.OpNotSet:
 		return presupposes(x)
-	case x.Op == fsm.OpHas && y.Op == fsm.OpHasNot, x.Op == fsm.OpHasAll && y.Op == fsm.OpHasNot:
+	case x.Op == store.OpHas && y.Op == store.OpHasNot, x.Op == store.OpHasAll && y.Op == store.OpHasNot:
 		return slices.ContainsFunc(vx, in)
-	case isOneOf(x.Op) && y.Op == fsm.OpStartsWith:
+	case isOneOf(x.Op) && y.Op == store.OpStartsWith:
 		return within(vx, func(v string) bool { return !strings.HasPrefix(strings.ToLower(v), strings.ToLower(y.Value)) })
 	}
 	lowX, highX, okX := span(x)
@@ -199,27 +201,27 @@ func leafContradict(x, y *fsm.Condition) bool {
 }
 
 // onlyOneOf reports whether x and y test two mutually exclusive fields.
-func onlyOneOf(x, y *fsm.Condition) bool {
-	return x.Field == fieldNew && y.Field == fieldReturning && x.Op == fsm.OpIs && y.Op == fsm.OpIs && x.Value == yes && y.Value == yes
+func onlyOneOf(x, y *store.Condition) bool {
+	return x.Field == fieldNew && y.Field == fieldReturning && x.Op == store.OpIs && y.Op == store.OpIs && x.Value == yes && y.Value == yes
 }
 
 // span returns the range of integers that satisfy a comparison.
-func span(c *fsm.Condition) (low, high int64, ok bool) {
+func span(c *store.Condition) (low, high int64, ok bool) {
 	n, err := strconv.ParseInt(c.Value, 10, 64)
 	low, high = math.MinInt64, math.MaxInt64
 	if err != nil || len(c.Values) > 0 || n == low || n == high {
 		return 0, 0, false
 	}
 	switch c.Op {
-	case fsm.OpIs:
+	case store.OpIs:
 		return n, n, true
-	case fsm.OpAtLeast:
+	case store.OpAtLeast:
 		return n, high, true
-	case fsm.OpMoreThan:
+	case store.OpMoreThan:
 		return n + 1, high, true
-	case fsm.OpAtMost:
+	case store.OpAtMost:
 		return low, n, true
-	case fsm.OpLessThan:
+	case store.OpLessThan:
 		return low, n - 1, true
 	default:
 		return 0, 0, false

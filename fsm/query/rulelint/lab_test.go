@@ -8,12 +8,13 @@ import (
 	"time"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // A lab is a state with teams, and rules in force, that a rule is judged by.
 type lab struct {
 	t      *testing.T
-	state  *fsm.State
+	state  *store.State
 	world  World
 	minted int
 }
@@ -25,8 +26,8 @@ var start = time.Date(2026, 11, 21, 9, 0, 0, 0, time.UTC) // a Saturday
 // inboxes wa (rotation to sales), mail (manual, of vip) and vault (only ana may see
 // it, rotation to sales).
 func newLab(t *testing.T) *lab {
-	l := &lab{t: t, state: fsm.NewState()}
-	l.apply(fsm.BeginTerm{Node: "n1", Term: 1, Semantics: fsm.Semantics, ClusterID: "test"})
+	l := &lab{t: t, state: store.NewState()}
+	l.apply(fsm.BeginTerm{Node: "n1", Term: 1, Semantics: store.Semantics, ClusterID: "test"})
 	off := false
 	for _, c := range []fsm.Command{
 		fsm.PutAgent{ID: "ana", Name: "Ana", Languages: []string{"de"}, Skills: []string{"support"}},
@@ -46,7 +47,7 @@ func newLab(t *testing.T) *lab {
 	return l
 }
 
-func entries(ids ...fsm.AgentID) (list []fsm.RosterEntry) {
+func entries(ids ...store.AgentID) (list []fsm.RosterEntry) {
 	for _, id := range ids {
 		list = append(list, fsm.RosterEntry{Agent: id})
 	}
@@ -56,16 +57,16 @@ func entries(ids ...fsm.AgentID) (list []fsm.RosterEntry) {
 func (l *lab) apply(c fsm.Command) {
 	l.t.Helper()
 	l.minted++
-	it := fsm.NewItem(c, "system:test", "", fsm.IdempotencyKey{Source: fsm.KeyMinted, Text: fmt.Sprint(l.minted)})
+	it := fsm.NewItem(c, "system:test", "", store.IdempotencyKey{Source: store.KeyMinted, Text: fmt.Sprint(l.minted)})
 	now := start.UnixMilli()
 	it.NotAfterMs = now + 60_000
-	outcomes, err := l.state.Apply(l.state.Index+1, fsm.Entry{Format: fsm.EntryFormat, MinSemantics: 1, TimeMs: now, Items: []fsm.Item{it}})
+	outcomes, err := fsm.Apply(l.state, l.state.Index+1, fsm.Entry{Format: fsm.EntryFormat, MinSemantics: 1, TimeMs: now, Items: []fsm.Item{it}})
 	if err != nil || outcomes[0].Rejection != nil {
 		l.t.Fatalf("%+v: %v, %+v", c, err, outcomes)
 	}
 }
 
-func body(t *testing.T, text string) (b fsm.RuleBody) {
+func body(t *testing.T, text string) (b store.RuleBody) {
 	t.Helper()
 	d := json.NewDecoder(strings.NewReader(text))
 	d.DisallowUnknownFields()
@@ -76,23 +77,23 @@ func body(t *testing.T, text string) (b fsm.RuleBody) {
 }
 
 // publish puts a rule in force behind all others, as publishing does.
-func (l *lab) publish(id fsm.RuleID, text string) {
+func (l *lab) publish(id store.RuleID, text string) {
 	b := body(l.t, text)
-	l.put(id, fsm.Rule{State: fsm.RulePublished, Draft: b, Live: &b, Edition: 1})
+	l.put(id, store.Rule{State: store.RulePublished, Draft: b, Live: &b, Edition: 1})
 }
 
-func (l *lab) draft(id fsm.RuleID, text string) {
-	l.put(id, fsm.Rule{Draft: body(l.t, text)})
+func (l *lab) draft(id store.RuleID, text string) {
+	l.put(id, store.Rule{Draft: body(l.t, text)})
 }
 
-func (l *lab) put(id fsm.RuleID, row fsm.Rule) {
+func (l *lab) put(id store.RuleID, row store.Rule) {
 	l.minted++
-	row.ID, row.Name, row.Handle, row.Place = id, strings.ToUpper(string(id)), fsm.RuleHandle(l.minted), uint32(l.minted)
+	row.ID, row.Name, row.Handle, row.Place = id, strings.ToUpper(string(id)), store.RuleHandle(l.minted), uint32(l.minted)
 	l.state.Rules.Put(row)
 }
 
 // told returns what is found about a rule, each as "severity code pointer".
-func (l *lab) told(id fsm.RuleID, text string) (list []string) {
+func (l *lab) told(id store.RuleID, text string) (list []string) {
 	for _, f := range Rule(l.state, id, body(l.t, text), l.world) {
 		list = append(list, strings.TrimSpace(fmt.Sprintf("%s %s %s", f.Severity, f.Code, f.Pointer)))
 	}
@@ -119,7 +120,7 @@ func when(condition string) string {
 func assign(team string) string { return `{"assign":{"team":"` + team + `"}}` }
 
 // team are members of a team.
-func team(ids ...fsm.AgentID) (list []fsm.TeamMember) {
+func team(ids ...store.AgentID) (list []fsm.TeamMember) {
 	for _, id := range ids {
 		list = append(list, fsm.TeamMember{Agent: id})
 	}

@@ -17,7 +17,7 @@ import (
 	"math"
 	"slices"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // MaxFindings is the most findings returned for one rule. Errors come first.
@@ -35,42 +35,42 @@ const (
 
 // A Finding describes one problem and how to fix it.
 type Finding struct {
-	Severity Severity   `json:"severity"`
-	Code     Code       `json:"code"`
-	Rule     fsm.RuleID `json:"rule"`
-	Pointer  string     `json:"pointer"` // JSON pointer into the rule, such as /steps/0/assign/team
-	Detail   string     `json:"detail"`
+	Severity Severity     `json:"severity"`
+	Code     Code         `json:"code"`
+	Rule     store.RuleID `json:"rule"`
+	Pointer  string       `json:"pointer"` // JSON pointer into the rule, such as /steps/0/assign/team
+	Detail   string       `json:"detail"`
 }
 
 // A World supplies the node-local information that the checks need.
 type World struct {
 	// Schedule returns a schedule's hours for the coming weeks. If it is nil, every schedule is
 	// unknown.
-	Schedule func(fsm.ScheduleID) (Schedule, bool)
+	Schedule func(store.ScheduleID) (Schedule, bool)
 
 	// WebhookAllowed reports whether the node may call a URL. If it is nil, no URL is allowed.
 	WebhookAllowed func(url string) bool
 
 	// CannotSend returns why a connector cannot send assignment messages and how to fix that, or
 	// "" if it can. If it is nil, assignment messages are not checked.
-	CannotSend func(fsm.Connector) string
+	CannotSend func(store.Connector) string
 }
 
 // A judge collects the findings for one rule.
 type judge struct {
-	state  *fsm.State
+	state  *store.State
 	world  World
-	id     fsm.RuleID
-	handle fsm.RuleHandle // 0 if the rule is not in the state yet
+	id     store.RuleID
+	handle store.RuleHandle // 0 if the rule is not in the state yet
 	place  uint32
-	body   fsm.RuleBody
+	body   store.RuleBody
 	found  []Finding
 }
 
 // Rule returns the findings for body as if it were published under id, at the rule's current
 // position or, for a new rule, last. body must be well-formed. Rule is safe for concurrent use
 // on an immutable state.
-func Rule(s *fsm.State, id fsm.RuleID, body fsm.RuleBody, world World) []Finding {
+func Rule(s *store.State, id store.RuleID, body store.RuleBody, world World) []Finding {
 	j := &judge{state: s, world: world, id: id, place: math.MaxUint32, body: body}
 	if row, ok := s.Rules.ByID(id); ok && !row.Removed {
 		j.handle, j.place = row.Handle, row.Place

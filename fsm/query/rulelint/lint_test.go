@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 func TestNothingToSay(t *testing.T) {
@@ -52,10 +53,10 @@ func TestTeams(t *testing.T) {
 	l := newLab(t)
 	off := false
 	l.apply(fsm.PutTeam{ID: "hand", Name: "By hand", Members: team("ana"), AutoAssign: &off})
-	l.apply(fsm.PutTeam{ID: "spare", Name: "Spare", Rotation: &fsm.RotationSettings{Fallback: &fsm.FallbackSettings{To: "team", Team: "sales"}}})
-	l.apply(fsm.PutTeam{ID: "last", Name: "Last", Rotation: &fsm.RotationSettings{Fallback: &fsm.FallbackSettings{To: "agent", Agent: "ana"}}})
-	l.apply(fsm.PutTeam{ID: "claim", Name: "Claim", Rotation: &fsm.RotationSettings{Fallback: &fsm.FallbackSettings{To: "team_inbox"}}})
-	l.apply(fsm.PutTeam{ID: "nowhere", Name: "Nowhere", Rotation: &fsm.RotationSettings{Fallback: &fsm.FallbackSettings{To: "team", Team: "empty"}}})
+	l.apply(fsm.PutTeam{ID: "spare", Name: "Spare", Rotation: &store.RotationSettings{Fallback: &store.FallbackSettings{To: "team", Team: "sales"}}})
+	l.apply(fsm.PutTeam{ID: "last", Name: "Last", Rotation: &store.RotationSettings{Fallback: &store.FallbackSettings{To: "agent", Agent: "ana"}}})
+	l.apply(fsm.PutTeam{ID: "claim", Name: "Claim", Rotation: &store.RotationSettings{Fallback: &store.FallbackSettings{To: "team_inbox"}}})
+	l.apply(fsm.PutTeam{ID: "nowhere", Name: "Nowhere", Rotation: &store.RotationSettings{Fallback: &store.FallbackSettings{To: "team", Team: "empty"}}})
 	l.judge(opened(assign("empty")), "error team_empty /steps/0/assign/team")
 	l.judge(opened(`{"move":{"team":"empty"}}`), "error team_empty /steps/0/move/team")
 	l.judge(opened(assign("nowhere")), "error team_empty /steps/0/assign/team")
@@ -71,7 +72,7 @@ func TestTeams(t *testing.T) {
 func TestWeightsWithOffers(t *testing.T) {
 	l := newLab(t)
 	seconds := uint32(30)
-	l.apply(fsm.PutTeam{ID: "asks", Name: "Asks", Members: team("ana"), Rotation: &fsm.RotationSettings{OfferSeconds: &seconds}})
+	l.apply(fsm.PutTeam{ID: "asks", Name: "Asks", Members: team("ana"), Rotation: &store.RotationSettings{OfferSeconds: &seconds}})
 	l.judge(opened(`{"assign":{"team":"asks","strategy":"weighted"}}`), "warning weights_with_offers /steps/0/assign/strategy")
 	l.judge(opened(`{"assign":{"team":"asks","strategy":"least_open"}}`))
 	l.judge(opened(`{"assign":{"team":"sales","strategy":"weighted"}}`))
@@ -88,7 +89,7 @@ func TestNobodyEligible(t *testing.T) {
 	l.judge(step(`,"match":["region"]`), "warning nobody_eligible /steps/0/assign") // contacts without a region are taken
 	l.judge(step(`,"requires":{"region":"eu"},"otherwise":[{"close":{}}]`), "warning nobody_eligible /steps/0/assign")
 	l.judge(opened(assign("night")), want)
-	l.apply(fsm.PutTeam{ID: "night", Name: "Night", Members: team("dora"), Rotation: &fsm.RotationSettings{Fallback: &fsm.FallbackSettings{To: "team_inbox"}}})
+	l.apply(fsm.PutTeam{ID: "night", Name: "Night", Members: team("dora"), Rotation: &store.RotationSettings{Fallback: &store.FallbackSettings{To: "team_inbox"}}})
 	l.judge(opened(assign("night")), "warning nobody_eligible /steps/0/assign")
 
 	// What the rule knows of the contact and the inbox counts.
@@ -135,8 +136,8 @@ func TestAgents(t *testing.T) {
 
 func TestFallbackCycle(t *testing.T) {
 	l := newLab(t)
-	l.apply(fsm.PutTeam{ID: "third", Name: "Third", Members: team("cleo"), Rotation: &fsm.RotationSettings{Fallback: &fsm.FallbackSettings{To: "team", Team: "sales"}}})
-	l.apply(fsm.PutTeam{ID: "second", Name: "Second", Members: team("cleo"), Rotation: &fsm.RotationSettings{Fallback: &fsm.FallbackSettings{To: "team", Team: "third"}}})
+	l.apply(fsm.PutTeam{ID: "third", Name: "Third", Members: team("cleo"), Rotation: &store.RotationSettings{Fallback: &store.FallbackSettings{To: "team", Team: "sales"}}})
+	l.apply(fsm.PutTeam{ID: "second", Name: "Second", Members: team("cleo"), Rotation: &store.RotationSettings{Fallback: &store.FallbackSettings{To: "team", Team: "third"}}})
 	step := func(first, then string) string {
 		return opened(`{"assign":{"team":"` + first + `","within_seconds":60,"otherwise":[` + assign(then) + `]}}`)
 	}

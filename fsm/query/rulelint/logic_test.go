@@ -6,13 +6,13 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // cond reads "field op value,value".
 func cond(text string) string {
 	words := strings.SplitN(text, " ", 3)
-	c := fsm.Condition{Field: words[0], Op: words[1]}
+	c := store.Condition{Field: words[0], Op: words[1]}
 	if len(words) == 3 {
 		if list := strings.Split(words[2], ","); len(list) > 1 {
 			c.Values = list
@@ -46,9 +46,9 @@ func tree(text string) string {
 	return cond(text)
 }
 
-func parse(t *testing.T, text string) *fsm.Condition {
+func parse(t *testing.T, text string) *store.Condition {
 	t.Helper()
-	var c fsm.Condition
+	var c store.Condition
 	if err := json.Unmarshal([]byte(tree(text)), &c); err != nil {
 		t.Fatal(err)
 	}

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // maxObstacles limits the connectors named in one finding.
@@ -16,13 +16,13 @@ func messages(j *judge) {
 	if j.world.CannotSend == nil {
 		return
 	}
-	j.steps(func(s fsm.Step, at place) {
+	j.steps(func(s store.Step, at place) {
 		if s.SendMessage == nil {
 			return
 		}
 		inbox, _ := at.givenValue(fieldInbox)
 		const otherwise = "unless your application sends it for the event assignment.message_due"
-		switch obstacles, sends := obstaclesIn(j, fsm.InboxID(inbox)); {
+		switch obstacles, sends := obstaclesIn(j, store.InboxID(inbox)); {
 		case len(obstacles) > 0:
 			j.warn(MessageNotSent, at.pointer+"/send_assignment_message", "the message will not reach every customer %s: %s", otherwise, strings.Join(obstacles, "; "))
 		case !sends:
@@ -34,8 +34,8 @@ func messages(j *judge) {
 // obstaclesIn lists why the connectors of an inbox, or of all inboxes if only is "", cannot send
 // assignment messages, and reports whether any connector can. A help desk that only links
 // conversations sends on behalf of the other connectors of its inbox.
-func obstaclesIn(j *judge, only fsm.InboxID) (obstacles []string, sends bool) {
-	covered := map[fsm.InboxHandle]bool{}
+func obstaclesIn(j *judge, only store.InboxID) (obstacles []string, sends bool) {
+	covered := map[store.InboxHandle]bool{}
 	for c := range j.state.Connectors.Listed() {
 		for _, inbox := range inboxesOf(c) {
 			covered[inbox] = covered[inbox] || c.Links && j.world.CannotSend(c) == ""
@@ -58,9 +58,9 @@ func obstaclesIn(j *judge, only fsm.InboxID) (obstacles []string, sends bool) {
 
 // inboxesOf returns the inboxes that a connector delivers to. A mapping need not use the
 // connector's own inbox.
-func inboxesOf(c fsm.Connector) []fsm.InboxHandle {
+func inboxesOf(c store.Connector) []store.InboxHandle {
 	if len(c.Mapped) > 0 {
 		return c.Mapped
 	}
-	return []fsm.InboxHandle{c.Inbox}
+	return []store.InboxHandle{c.Inbox}
 }

@@ -5,15 +5,16 @@ import (
 	"testing"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 func TestMessagesThatNoConnectorSends(t *testing.T) {
 	l := newLab(t)
-	world := World{CannotSend: func(c fsm.Connector) string { return c.Setting("obstacle") }}
+	world := World{CannotSend: func(c store.Connector) string { return c.Setting("obstacle") }}
 	want := func(inbox, detail string) {
 		t.Helper()
 		rule := body(t, opened(`{"send_assignment_message":{"template":"Hello"}}`))
-		rule.On.Inbox = fsm.InboxID(inbox)
+		rule.On.Inbox = store.InboxID(inbox)
 		got := ""
 		for _, f := range Rule(l.state, "new", rule, world) {
 			if f.Code == MessageNotSent && f.Severity == Warning && f.Pointer == "/steps/0/send_assignment_message" {
@@ -34,13 +35,13 @@ func TestMessagesThatNoConnectorSends(t *testing.T) {
 	l.apply(fsm.PutConnector{ID: "desk", Name: "Desk", Kind: "chatwoot", Inbox: "mail", Opens: new(false)})
 	want("", "")
 
-	l.apply(fsm.PutConnector{ID: "meta", Name: "Meta", Kind: "whatsapp", Inbox: "wa", Mapped: []fsm.InboxID{"vault"}})
+	l.apply(fsm.PutConnector{ID: "meta", Name: "Meta", Kind: "whatsapp", Inbox: "wa", Mapped: []store.InboxID{"vault"}})
 	want("vault", "")
 	want("wa", "connect a channel or a help desk")
-	l.apply(fsm.PutConnector{ID: "post", Name: "Post", Kind: "email", Inbox: "mail", Mapped: []fsm.InboxID{"mail", "wa"}, Settings: map[string]string{"obstacle": "cannot send"}})
+	l.apply(fsm.PutConnector{ID: "post", Name: "Post", Kind: "email", Inbox: "mail", Mapped: []store.InboxID{"mail", "wa"}, Settings: map[string]string{"obstacle": "cannot send"}})
 	want("mail", "")
 	want("wa", "connector post of inbox wa cannot send")
-	l.apply(fsm.PutConnector{ID: "desk", Name: "Desk", Kind: "chatwoot", Inbox: "mail", Mapped: []fsm.InboxID{"wa"}, Opens: new(false)})
+	l.apply(fsm.PutConnector{ID: "desk", Name: "Desk", Kind: "chatwoot", Inbox: "mail", Mapped: []store.InboxID{"wa"}, Opens: new(false)})
 	want("wa", "")
 	want("", "connector post of inbox mail cannot send")
 }

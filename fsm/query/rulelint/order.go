@@ -3,7 +3,7 @@ package rulelint
 import (
 	"cmp"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // order finds shadowed rules: this rule if an earlier one always matches first, and later rules
@@ -30,15 +30,15 @@ func order(j *judge) {
 // inOrder reports whether only the first matching rule runs for a trigger. That does not apply
 // to rules triggered by name, or to no_reply rules, which each have their own timer.
 func inOrder(on string) bool {
-	return on != fsm.OnRule && on != fsm.OnNoReply && on != fsm.OnCustomerSilent
+	return on != store.OnRule && on != store.OnNoReply && on != store.OnCustomerSilent
 }
 
 // hides reports whether first matches whenever second would.
-func hides(first, second fsm.RuleBody) bool {
+func hides(first, second store.RuleBody) bool {
 	if !covers(first.On, second.On) {
 		return false
 	}
-	holds := fsm.Condition{All: triggerFacts(second.On)}
+	holds := store.Condition{All: triggerFacts(second.On)}
 	if second.When != nil {
 		holds.All = append(holds.All, *second.When)
 	}
@@ -49,7 +49,7 @@ func hides(first, second fsm.RuleBody) bool {
 }
 
 // covers reports whether trigger a fires whenever b does.
-func covers(a, b fsm.Trigger) bool {
+func covers(a, b store.Trigger) bool {
 	return a.On == b.On &&
 		wider(a.Inbox, b.Inbox) && wider(a.Team, b.Team) && wider(a.Tag, b.Tag) && wider(a.Field, b.Field) &&
 		wider(a.Form, b.Form) && wider(a.Schedule, b.Schedule) && wider(a.Shift, b.Shift) && wider(a.Status, b.Status)

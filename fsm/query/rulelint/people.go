@@ -5,13 +5,13 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // targets checks that each team the rule assigns to has a member who could be assigned.
 func targets(rule *judge) {
 	j := people{rule}
-	j.steps(func(s fsm.Step, at place) {
+	j.steps(func(s store.Step, at place) {
 		switch {
 		case s.Assign != nil && s.Assign.Team != "":
 			if j.turns(at.pointer+"/assign/team", s.Assign.Team) {
@@ -20,7 +20,7 @@ func targets(rule *judge) {
 			}
 		case s.Move != nil && s.Move.Team != "":
 			if j.turns(at.pointer+"/move/team", s.Move.Team) {
-				j.eligible(at, at.pointer+"/move/team", fsm.AssignStep{Team: s.Move.Team})
+				j.eligible(at, at.pointer+"/move/team", store.AssignStep{Team: s.Move.Team})
 			}
 		}
 	})
@@ -30,7 +30,7 @@ func targets(rule *judge) {
 type people struct{ *judge }
 
 // turns checks a team's rotation and reports whether the team has members.
-func (j people) turns(pointer string, id fsm.TeamID) (members bool) {
+func (j people) turns(pointer string, id store.TeamID) (members bool) {
 	team, ok := j.state.Teams.ByID(id)
 	if !ok {
 		return false // reported by references
@@ -54,7 +54,7 @@ func (j people) turns(pointer string, id fsm.TeamID) (members bool) {
 
 // weights warns about a step that sets the weighted strategy in a team that uses offers. The
 // team's own warning covers only the team's strategy.
-func (j people) weights(pointer string, step fsm.AssignStep) {
+func (j people) weights(pointer string, step store.AssignStep) {
 	if team, _ := j.state.Teams.ByID(step.Team); step.Strategy == "weighted" && team.Rotation.OfferMs > 0 {
 		j.warn(WeightsWithOffers, pointer, "team %q uses offers and skips an agent with an open offer, so weights are not guaranteed: set the team's offer_seconds to 0, or choose another strategy", team.ID)
 	}
@@ -62,11 +62,11 @@ func (j people) weights(pointer string, step fsm.AssignStep) {
 
 // idleInboxes returns a team's inboxes if none of them is in rotation mode. A team without
 // inboxes is normal: only rules assign to it.
-func (j people) idleInboxes(team fsm.Team) (ids []string) {
+func (j people) idleInboxes(team store.Team) (ids []string) {
 	for inbox := range j.state.Inboxes.FromID("") {
 		switch {
 		case inbox.Team != team.Handle:
-		case inbox.Mode == fsm.ModeRotation:
+		case inbox.Mode == store.ModeRotation:
 			return nil
 		default:
 			ids = append(ids, string(inbox.ID)+": "+inbox.Mode.String())
@@ -76,16 +76,16 @@ func (j people) idleInboxes(team fsm.Team) (ids []string) {
 }
 
 // wayOut describes the target of a team's fallback, or returns "" if there is none.
-func (j people) wayOut(team fsm.Team) string {
+func (j people) wayOut(team store.Team) string {
 	for _, step := range team.Rotation.Steps() {
 		switch step.To {
-		case fsm.FallbackTeamInbox:
+		case store.FallbackTeamInbox:
 			return "the team inbox"
-		case fsm.FallbackAgent:
+		case store.FallbackAgent:
 			if agent, ok := j.state.Agents.Get(step.Agent); ok && !agent.Removed {
 				return fmt.Sprintf("agent %q", agent.ID)
 			}
-		case fsm.FallbackTeam:
+		case store.FallbackTeam:
 			if next, ok := j.state.Teams.Get(step.Team); ok && !next.Removed && next.Members > 0 {
 				return fmt.Sprintf("team %q", next.ID)
 			}
@@ -95,7 +95,7 @@ func (j people) wayOut(team fsm.Team) string {
 }
 
 // eligible checks whether any member of the team could ever be assigned by step.
-func (j people) eligible(at place, pointer string, step fsm.AssignStep) {
+func (j people) eligible(at place, pointer string, step store.AssignStep) {
 	team, _ := j.state.Teams.ByID(step.Team)
 	inbox := j.inboxAt(at)
 	if anybodyMayTake(j, at, step, inbox, team) {
@@ -123,7 +123,7 @@ func (j people) eligible(at place, pointer string, step fsm.AssignStep) {
 
 // reached warns about inboxes in which no member of the team takes turns, when the rule does not
 // name an inbox.
-func reached(j people, at place, pointer string, step fsm.AssignStep, inbox fsm.Inbox, team fsm.Team) {
+func reached(j people, at place, pointer string, step store.AssignStep, inbox store.Inbox, team store.Team) {
 	if inbox.Handle != 0 {
 		return
 	}
@@ -146,33 +146,33 @@ func reached(j people, at place, pointer string, step fsm.AssignStep, inbox fsm.
 }
 
 // limitsInboxes reports whether a condition may keep some inboxes' conversations from a step.
-func limitsInboxes(c fsm.Condition) bool {
+func limitsInboxes(c store.Condition) bool {
 	return c.Field == fieldInbox || c.Field == "conversation.channel" || c.Not != nil && limitsInboxes(*c.Not) ||
 		slices.ContainsFunc(c.All, limitsInboxes) || slices.ContainsFunc(c.Any, limitsInboxes)
 }
 
 // certain returns the entries of match whose value the rule fixes for every contact.
-func certain(match []string, known fsm.Requirement) []string {
+func certain(match []string, known store.Requirement) []string {
 	return slices.DeleteFunc(slices.Clone(match), func(name string) bool {
 		return name == "language" && known.Language == "" || name == "region" && known.Region == ""
 	})
 }
 
 // anybodyMayTake reports whether step could assign to some member of team.
-func anybodyMayTake(j people, at place, step fsm.AssignStep, inbox fsm.Inbox, team fsm.Team) bool {
-	return slices.ContainsFunc(j.state.MembersOf(team.Handle), func(m fsm.Member) bool { return j.mayTake(at, step, inbox, m.Agent) })
+func anybodyMayTake(j people, at place, step store.AssignStep, inbox store.Inbox, team store.Team) bool {
+	return slices.ContainsFunc(j.state.MembersOf(team.Handle), func(m store.Member) bool { return j.mayTake(at, step, inbox, m.Agent) })
 }
 
 // inboxAt returns the inbox of the conversations that reach a step, if the rule fixes it.
-func (j people) inboxAt(at place) fsm.Inbox {
+func (j people) inboxAt(at place) store.Inbox {
 	id, _ := at.givenValue(fieldInbox)
-	inbox, _ := j.state.Inboxes.ByID(fsm.InboxID(id))
+	inbox, _ := j.state.Inboxes.ByID(store.InboxID(id))
 	return inbox
 }
 
-func (j people) mayTake(at place, step fsm.AssignStep, inbox fsm.Inbox, handle fsm.AgentHandle) bool {
+func (j people) mayTake(at place, step store.AssignStep, inbox store.Inbox, handle store.AgentHandle) bool {
 	agent, ok := j.state.Agents.Get(handle)
-	if !ok || agent.Pending || !fsm.InboxAllows(j.state, inbox, handle) {
+	if !ok || agent.Pending || !store.InboxAllows(j.state, inbox, handle) {
 		return false
 	}
 	required := requiredAt(at, step)
@@ -185,7 +185,7 @@ func (j people) mayTake(at place, step fsm.AssignStep, inbox fsm.Inbox, handle f
 
 // requiredAt returns the requirements that always apply at a step: its own, and the matched
 // attributes whose value is known there.
-func requiredAt(at place, step fsm.AssignStep) (r fsm.Requirement) {
+func requiredAt(at place, step store.AssignStep) (r store.Requirement) {
 	if step.Requires != nil {
 		r = step.Requires.Loosest()
 	}
@@ -199,7 +199,7 @@ func requiredAt(at place, step fsm.AssignStep) (r fsm.Requirement) {
 }
 
 // wants describes the requirements that no member meets.
-func (j people) wants(at place, step fsm.AssignStep, inbox fsm.Inbox) string {
+func (j people) wants(at place, step store.AssignStep, inbox store.Inbox) string {
 	var parts []string
 	r := requiredAt(at, step)
 	for _, part := range []struct{ name, value string }{{"language", r.Language}, {"region", r.Region}, {"skill", r.Skill}} {
@@ -234,7 +234,7 @@ func (j people) wants(at place, step fsm.AssignStep, inbox fsm.Inbox) string {
 // agents checks that the agents named in a rule are onboarded and have access to the inbox.
 func agents(rule *judge) {
 	j := people{rule}
-	j.steps(func(s fsm.Step, at place) {
+	j.steps(func(s store.Step, at place) {
 		switch {
 		case s.Assign != nil && s.Assign.Agent != "":
 			agent, ok := j.state.Agents.ByID(s.Assign.Agent)
@@ -252,20 +252,20 @@ func agents(rule *judge) {
 
 // access checks that an agent has access to the inbox. If the rule names no inbox, the finding
 // is a warning.
-func (j people) access(severity Severity, at place, pointer string, id fsm.AgentID) {
+func (j people) access(severity Severity, at place, pointer string, id store.AgentID) {
 	agent, ok := j.state.Agents.ByID(id)
 	if !ok {
 		return
 	}
 	if inbox := j.inboxAt(at); inbox.Handle != 0 {
-		if !fsm.HasAccess(j.state, inbox, agent) {
+		if !store.HasAccess(j.state, inbox, agent) {
 			j.add(severity, AgentNoAccess, pointer, "agent %q has no access to inbox %q and cannot see its conversations: grant access, or choose another agent", id, inbox.ID)
 		}
 		return
 	}
 	var closed []string
 	for inbox := range j.state.Inboxes.FromID("") {
-		if !fsm.HasAccess(j.state, inbox, agent) {
+		if !store.HasAccess(j.state, inbox, agent) {
 			closed = append(closed, string(inbox.ID))
 		}
 	}

@@ -1,8 +1,6 @@
 package rulelint
 
-import (
-	"github.com/rondohq/rondo/fsm"
-)
+import "github.com/rondohq/rondo/fsm/store"
 
 // references finds ids that do not exist.
 func references(rule *judge) {
@@ -11,14 +9,14 @@ func references(rule *judge) {
 	j.team("/on/team", j.body.On.Team)
 	j.schedule("/on/schedule", j.body.On.Schedule)
 	j.shift("/on/shift", j.body.On.Schedule, j.body.On.Shift)
-	j.steps(func(s fsm.Step, at place) { j.named(s, at.pointer) })
-	j.trees(func(c *fsm.Condition, pointer string) { leaves(c, pointer, j.compared) })
+	j.steps(func(s store.Step, at place) { j.named(s, at.pointer) })
+	j.trees(func(c *store.Condition, pointer string) { leaves(c, pointer, j.compared) })
 }
 
 // naming checks the ids that a rule refers to.
 type naming struct{ *judge }
 
-func (j naming) named(s fsm.Step, at string) {
+func (j naming) named(s store.Step, at string) {
 	switch {
 	case s.Assign != nil:
 		j.agent(at+"/assign/agent", s.Assign.Agent)
@@ -39,45 +37,45 @@ func (j naming) named(s fsm.Step, at string) {
 	}
 }
 
-func (j naming) team(pointer string, id fsm.TeamID) {
+func (j naming) team(pointer string, id store.TeamID) {
 	if _, ok := j.state.Teams.ByID(id); id != "" && !ok {
 		j.err(UnknownTeam, pointer, "team %q does not exist: create it, or choose another team", id)
 	}
 }
 
-func (j naming) agent(pointer string, id fsm.AgentID) {
+func (j naming) agent(pointer string, id store.AgentID) {
 	if _, ok := j.state.Agents.ByID(id); id != "" && !ok {
 		j.err(UnknownAgent, pointer, "agent %q does not exist: create the agent, or choose another one", id)
 	}
 }
 
-func (j naming) inbox(pointer string, id fsm.InboxID) {
+func (j naming) inbox(pointer string, id store.InboxID) {
 	if _, ok := j.state.Inboxes.ByID(id); id != "" && !ok {
 		j.err(UnknownInbox, pointer, "inbox %q does not exist: create it, or choose another inbox", id)
 	}
 }
 
-func (j *judge) scheduleOf(id fsm.ScheduleID) (Schedule, bool) {
+func (j *judge) scheduleOf(id store.ScheduleID) (Schedule, bool) {
 	if j.world.Schedule == nil || id == "" {
 		return Schedule{}, false
 	}
 	return j.world.Schedule(id)
 }
 
-func (j naming) schedule(pointer string, id fsm.ScheduleID) {
+func (j naming) schedule(pointer string, id store.ScheduleID) {
 	if _, ok := j.scheduleOf(id); id != "" && !ok {
 		j.err(UnknownSchedule, pointer, "schedule %q does not exist: create it, or choose another schedule", id)
 	}
 }
 
-func (j naming) shift(pointer string, of fsm.ScheduleID, name string) {
+func (j naming) shift(pointer string, of store.ScheduleID, name string) {
 	if row, ok := j.scheduleOf(of); ok && name != "" && !row.has(name) {
 		j.err(UnknownShift, pointer, "schedule %q has no shift %q: choose one of its shifts", of, name)
 	}
 }
 
 // triggered checks a rule that this rule triggers.
-func (j naming) triggered(pointer string, id fsm.RuleID) {
+func (j naming) triggered(pointer string, id store.RuleID) {
 	row, ok := j.state.Rules.ByID(id)
 	if id == j.id {
 		return // reported by ruleCycles
@@ -87,31 +85,31 @@ func (j naming) triggered(pointer string, id fsm.RuleID) {
 		j.err(UnknownRule, pointer, "rule %q does not exist: create it, or choose another rule", id)
 	case body == nil:
 		j.warn(NotPublished, pointer, "rule %q is %s, so this step has no effect: publish that rule", id, row.State)
-		if row.Draft.On.On != fsm.OnRule {
-			j.err(NotOnRule, pointer, "rule %q runs on %s, so another rule cannot trigger it: set its trigger to %q", id, row.Draft.On.On, fsm.OnRule)
+		if row.Draft.On.On != store.OnRule {
+			j.err(NotOnRule, pointer, "rule %q runs on %s, so another rule cannot trigger it: set its trigger to %q", id, row.Draft.On.On, store.OnRule)
 		}
-	case body.On.On != fsm.OnRule:
-		j.err(NotOnRule, pointer, "rule %q runs on %s, so another rule cannot trigger it: set its trigger to %q", id, body.On.On, fsm.OnRule)
+	case body.On.On != store.OnRule:
+		j.err(NotOnRule, pointer, "rule %q runs on %s, so another rule cannot trigger it: set its trigger to %q", id, body.On.On, store.OnRule)
 	}
 }
 
 // bodyInForce returns the rule's active body, or nil if it has none.
-func bodyInForce(row fsm.Rule) *fsm.RuleBody {
-	if row.Removed || row.State != fsm.RulePublished {
+func bodyInForce(row store.Rule) *store.RuleBody {
+	if row.Removed || row.State != store.RulePublished {
 		return nil
 	}
 	return row.Live
 }
 
 // compared checks the subject and the values of a comparison.
-func (j naming) compared(c *fsm.Condition, pointer string) {
+func (j naming) compared(c *store.Condition, pointer string) {
 	switch noun, _, _ := cutField(c.Field); noun {
 	case "team":
-		j.team(pointer+"/of", fsm.TeamID(c.Of))
+		j.team(pointer+"/of", store.TeamID(c.Of))
 	case "agent":
-		j.agent(pointer+"/of", fsm.AgentID(c.Of))
+		j.agent(pointer+"/of", store.AgentID(c.Of))
 	case "schedule":
-		j.schedule(pointer+"/of", fsm.ScheduleID(c.Of))
+		j.schedule(pointer+"/of", store.ScheduleID(c.Of))
 	}
 	for _, v := range values(c) {
 		if noun, gone := j.gone(c, v); gone {
@@ -121,21 +119,21 @@ func (j naming) compared(c *fsm.Condition, pointer string) {
 }
 
 // gone reports whether value is an id that does not exist.
-func (j naming) gone(c *fsm.Condition, value string) (noun string, gone bool) {
+func (j naming) gone(c *store.Condition, value string) (noun string, gone bool) {
 	ok := true
 	switch c.Field {
 	case fieldInbox:
 		noun = "inbox"
-		_, ok = j.state.Inboxes.ByID(fsm.InboxID(value))
+		_, ok = j.state.Inboxes.ByID(store.InboxID(value))
 	case fieldTeam:
 		noun = "team"
-		_, ok = j.state.Teams.ByID(fsm.TeamID(value))
+		_, ok = j.state.Teams.ByID(store.TeamID(value))
 	case fieldOwner, fieldAssignee:
 		noun = "agent"
-		_, ok = j.state.Agents.ByID(fsm.AgentID(value))
+		_, ok = j.state.Agents.ByID(store.AgentID(value))
 	case fieldShift:
 		noun = "shift"
-		row, known := j.scheduleOf(fsm.ScheduleID(c.Of))
+		row, known := j.scheduleOf(store.ScheduleID(c.Of))
 		ok = !known || row.has(value)
 	}
 	return noun, !ok

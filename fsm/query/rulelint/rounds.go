@@ -1,17 +1,20 @@
 package rulelint
 
-import "github.com/rondohq/rondo/fsm"
+import (
+	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
+)
 
 // rounds finds rules that cause their own trigger, by snoozing a conversation whose snooze just
 // ended or by closing and reopening one. At run time such loops are stopped and reported.
 func rounds(j *judge) {
-	if j.body.On.On != fsm.OnReopened && j.body.On.On != fsm.OnClosed {
+	if j.body.On.On != store.OnReopened && j.body.On.On != store.OnClosed {
 		return
 	}
 	var closes, reopens string
-	j.steps(func(s fsm.Step, at place) {
+	j.steps(func(s store.Step, at place) {
 		switch {
-		case s.Snooze != nil && s.Snooze.Seconds > 0 && j.body.On.On == fsm.OnReopened:
+		case s.Snooze != nil && s.Snooze.Seconds > 0 && j.body.On.On == store.OnReopened:
 			j.warn(GoesRound, at.pointer+"/snooze", "this rule runs when a snooze ends and snoozes the conversation again, up to %d times before it stops with %s: "+
 				"add a condition that ends the loop, or use another trigger", fsm.MaxRounds, fsm.OutcomeTooManyRounds)
 		case s.Close != nil:
@@ -21,7 +24,7 @@ func rounds(j *judge) {
 		}
 	})
 	again, other := closes, reopens
-	if j.body.On.On == fsm.OnReopened {
+	if j.body.On.On == store.OnReopened {
 		again, other = reopens, closes
 	}
 	if again != "" && other != "" {

@@ -3,13 +3,13 @@ package rulelint
 import (
 	"strconv"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // snoozes finds waits that outlast the preceding snooze.
 func snoozes(j *judge) { snoozed(j, j.body.Steps, "/steps") }
 
-func snoozed(j *judge, steps []fsm.Step, pointer string) {
+func snoozed(j *judge, steps []store.Step, pointer string) {
 	left := uint32(0) // seconds left of the last snooze; 0 if none
 	for i, s := range steps {
 		at := pointer + "/" + strconv.Itoa(i)
@@ -32,7 +32,7 @@ func snoozed(j *judge, steps []fsm.Step, pointer string) {
 
 // webhooks finds URLs that this node is not allowed to call.
 func webhooks(j *judge) {
-	j.steps(func(s fsm.Step, at place) {
+	j.steps(func(s store.Step, at place) {
 		if s.Webhook == nil || j.world.WebhookAllowed != nil && j.world.WebhookAllowed(s.Webhook.URL) {
 			return
 		}
@@ -46,7 +46,7 @@ func owned(j *judge) {
 		return
 	}
 	assigns := false
-	j.steps(func(s fsm.Step, _ place) { assigns = assigns || s.Assign != nil })
+	j.steps(func(s store.Step, _ place) { assigns = assigns || s.Assign != nil })
 	if !assigns {
 		j.warn(NoAssignStep, "/even_if_owned", "even_if_owned applies to the first assign step, but the rule has none: add one, or remove even_if_owned")
 	}

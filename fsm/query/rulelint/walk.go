@@ -4,33 +4,33 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // A place is a step's location in a rule.
 type place struct {
 	pointer string
-	given   []fsm.Condition // conditions known to be true when the step starts
+	given   []store.Condition // conditions known to be true when the step starts
 }
 
 // steps calls visit for every step, in source order.
-func (j *judge) steps(visit func(fsm.Step, place)) {
+func (j *judge) steps(visit func(store.Step, place)) {
 	given := append(triggerFacts(j.body.On), conjuncts(j.body.When)...)
 	if j.moves() {
-		given = slices.DeleteFunc(given, func(c fsm.Condition) bool { return c.Field == fieldInbox })
+		given = slices.DeleteFunc(given, func(c store.Condition) bool { return c.Field == fieldInbox })
 	}
 	walk(j.body.Steps, place{"/steps", given}, visit)
 }
 
 // moves reports whether any step moves conversations to another inbox.
 func (j *judge) moves() (does bool) {
-	walk(j.body.Steps, place{}, func(s fsm.Step, _ place) {
+	walk(j.body.Steps, place{}, func(s store.Step, _ place) {
 		does = does || s.Move != nil && s.Move.Inbox != ""
 	})
 	return does
 }
 
-func walk(steps []fsm.Step, list place, visit func(fsm.Step, place)) {
+func walk(steps []store.Step, list place, visit func(store.Step, place)) {
 	for i, s := range steps {
 		at := place{list.pointer + "/" + strconv.Itoa(i), list.given}
 		visit(s, at)
@@ -47,11 +47,11 @@ func walk(steps []fsm.Step, list place, visit func(fsm.Step, place)) {
 // A sublist is a list of steps nested in a step.
 type sublist struct {
 	pointer string
-	steps   []fsm.Step
-	when    *fsm.Condition // true whenever these steps run; nil if unknown
+	steps   []store.Step
+	when    *store.Condition // true whenever these steps run; nil if unknown
 }
 
-func lists(s fsm.Step) []sublist {
+func lists(s store.Step) []sublist {
 	switch {
 	case s.Branch != nil:
 		return []sublist{{"/branch/then", s.Branch.Then, s.Branch.If}, {"/branch/else", s.Branch.Else, nil}}
@@ -65,11 +65,11 @@ func lists(s fsm.Step) []sublist {
 }
 
 // trees calls visit for every condition tree in the rule.
-func (j *judge) trees(visit func(c *fsm.Condition, pointer string)) {
+func (j *judge) trees(visit func(c *store.Condition, pointer string)) {
 	if j.body.When != nil {
 		visit(j.body.When, "/when")
 	}
-	j.steps(func(s fsm.Step, at place) {
+	j.steps(func(s store.Step, at place) {
 		if s.Branch != nil && s.Branch.If != nil {
 			visit(s.Branch.If, at.pointer+"/branch/if")
 		}
@@ -77,7 +77,7 @@ func (j *judge) trees(visit func(c *fsm.Condition, pointer string)) {
 }
 
 // leaves calls visit for every comparison in c.
-func leaves(c *fsm.Condition, pointer string, visit func(c *fsm.Condition, pointer string)) {
+func leaves(c *store.Condition, pointer string, visit func(c *store.Condition, pointer string)) {
 	for i := range c.All {
 		leaves(&c.All[i], pointer+"/all/"+strconv.Itoa(i), visit)
 	}
@@ -93,12 +93,12 @@ func leaves(c *fsm.Condition, pointer string, visit func(c *fsm.Condition, point
 }
 
 // conjuncts returns the parts of c that must all be true.
-func conjuncts(c *fsm.Condition) (list []fsm.Condition) {
+func conjuncts(c *store.Condition) (list []store.Condition) {
 	if c == nil {
 		return nil
 	}
 	if len(c.All) == 0 {
-		return []fsm.Condition{*c}
+		return []store.Condition{*c}
 	}
 	for i := range c.All {
 		list = append(list, conjuncts(&c.All[i])...)
@@ -125,15 +125,15 @@ const (
 const yes = "true"
 
 // triggerFacts returns the conditions that a trigger implies.
-func triggerFacts(t fsm.Trigger) (list []fsm.Condition) {
+func triggerFacts(t store.Trigger) (list []store.Condition) {
 	if t.Inbox != "" {
-		list = append(list, fsm.Condition{Field: fieldInbox, Op: fsm.OpIs, Value: string(t.Inbox)})
+		list = append(list, store.Condition{Field: fieldInbox, Op: store.OpIs, Value: string(t.Inbox)})
 	}
 	if t.Form != "" {
-		list = append(list, fsm.Condition{Field: fieldForm, Op: fsm.OpIs, Value: t.Form})
+		list = append(list, store.Condition{Field: fieldForm, Op: store.OpIs, Value: t.Form})
 	}
-	if t.On == fsm.OnReply {
-		list = append(list, fsm.Condition{Field: fieldDirection, Op: fsm.OpIs, Value: fsm.Outbound.String()})
+	if t.On == store.OnReply {
+		list = append(list, store.Condition{Field: fieldDirection, Op: store.OpIs, Value: store.Outbound.String()})
 	}
 	return list
 }
@@ -141,7 +141,7 @@ func triggerFacts(t fsm.Trigger) (list []fsm.Condition) {
 // givenValue returns the value that field is known to have at this step.
 func (at place) givenValue(field string) (string, bool) {
 	for _, c := range at.given {
-		if c.Field == field && c.Op == fsm.OpIs && !c.AnyCase {
+		if c.Field == field && c.Op == store.OpIs && !c.AnyCase {
 			return c.Value, true
 		}
 	}

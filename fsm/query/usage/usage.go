@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // The limits, named as in fsm.PutLimits.
@@ -44,8 +45,8 @@ type Warning struct {
 }
 
 // Warnings returns a warning for each limit that needs attention.
-func Warnings(s *fsm.State) (list []Warning) {
-	for _, forecast := range []func(*fsm.State) (Warning, bool){keys, history} {
+func Warnings(s *store.State) (list []Warning) {
+	for _, forecast := range []func(*store.State) (Warning, bool){keys, history} {
 		if w, due := forecast(s); due {
 			list = append(list, w)
 		}
@@ -60,8 +61,8 @@ func perHour(since func(ms int64) int, nowMs int64) int64 {
 
 // keys adds new keys at the current rate and subtracts the stored keys as they expire, so a daily
 // peak that repeats yesterday's causes no warning.
-func keys(s *fsm.State) (Warning, bool) {
-	rate := perHour(func(ms int64) int { return s.Keys.Expiring(ms+fsm.KeyLifeMs, s.NowMs+fsm.KeyLifeMs) }, s.NowMs)
+func keys(s *store.State) (Warning, bool) {
+	rate := perHour(func(ms int64) int { return s.Keys.Expiring(ms+store.KeyLifeMs, s.NowMs+store.KeyLifeMs) }, s.NowMs)
 	used, limit := int64(s.Keys.Len()), int64(s.Settings.MaxKeys)
 	w := Warning{Limit: Keys, Used: uint64(used), Max: uint64(limit),
 		Suggested: min(roundUp(max(2*limit, used+used/4, 30*rate)), fsm.MaxKeyLimit)}
@@ -70,7 +71,7 @@ func keys(s *fsm.State) (Warning, bool) {
 	}
 	for ms := int64(0); ms < horizonMs; ms += quarterMs {
 		// Generated keys expire within a minute, but others replace them.
-		growth := rate/4 - int64(s.Keys.Expiring(s.NowMs+max(ms, fsm.MintedKeyLifeMs), s.NowMs+ms+quarterMs))
+		growth := rate/4 - int64(s.Keys.Expiring(s.NowMs+max(ms, store.MintedKeyLifeMs), s.NowMs+ms+quarterMs))
 		if used+growth >= limit {
 			w.In = after(ms + quarterMs*(limit-used)/growth)
 			return w, true
@@ -83,7 +84,7 @@ func keys(s *fsm.State) (Warning, bool) {
 // history warns before the size limit first deletes events, while it deletes events within the
 // retention period, and before it deletes events of the last 24 hours. A history that stays at
 // its limit and loses only older events, with no period set, is working as configured.
-func history(s *fsm.State) (Warning, bool) {
+func history(s *store.State) (Warning, bool) {
 	rate := perHour(func(ms int64) int { return fsm.RecordBytesSince(&s.Records, ms) }, s.NowMs)
 	used, limit := int64(s.Records.Bytes()), int64(s.Settings.HistoryLimit())
 	keptMs, periodMs := s.NowMs-fsm.OldestRecordMs(&s.Records), int64(s.Settings.History.Days)*dayMs
@@ -93,7 +94,7 @@ func history(s *fsm.State) (Warning, bool) {
 	}
 	w := Warning{Limit: History, Used: uint64(used >> 20), Max: uint64(limit >> 20), Suggested: min(roundUp(needed>>20), fsm.MaxHistoryMiB)}
 	until := func(size int64) int64 { // ms until the history has this size, up to whole segments
-		if size -= 2 * fsm.SegmentBytes; used >= size {
+		if size -= 2 * store.SegmentBytes; used >= size {
 			return 0
 		}
 		return min((size-used)*60/max(rate, 1), horizonMs) * 60_000

@@ -7,18 +7,19 @@ import (
 	"time"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // A world applies one entry every ten minutes of virtual time.
 type world struct {
 	t *testing.T
-	*fsm.State
+	*store.State
 	sent, padding int
 }
 
 func newWorld(t *testing.T) *world {
-	w := &world{t: t, State: fsm.NewState()}
-	w.Semantics, w.NowMs = fsm.Semantics, 1_800_000_000_000
+	w := &world{t: t, State: store.NewState()}
+	w.Semantics, w.NowMs = store.Semantics, 1_800_000_000_000
 	return w
 }
 
@@ -40,11 +41,11 @@ func (w *world) apply(afterMs int64, commands ...fsm.Command) {
 	nowMs, items := w.NowMs+afterMs, make([]fsm.Item, len(commands))
 	for i, command := range commands {
 		w.sent++
-		key := fsm.IdempotencyKey{Source: fsm.KeyClient, Text: fmt.Sprint(w.sent)}
+		key := store.IdempotencyKey{Source: store.KeyClient, Text: fmt.Sprint(w.sent)}
 		items[i] = fsm.NewItem(command, "system:"+strings.Repeat("x", w.padding), "", key)
 		items[i].NotAfterMs = nowMs
 	}
-	if _, err := w.Apply(w.Index+1, fsm.NewEntry(w.Semantics, nowMs, items)); err != nil {
+	if _, err := fsm.Apply(w.State, w.Index+1, fsm.NewEntry(w.Semantics, nowMs, items)); err != nil {
 		w.t.Fatal(err)
 	}
 }
@@ -110,7 +111,7 @@ func TestHistoryForecastCountsNotes(t *testing.T) {
 	w := newWorld(t)
 	w.Settings.RecordBytes = 16 << 20
 	w.apply(1, fsm.PutInbox{ID: "in", Name: "In"})
-	w.apply(1, fsm.OpenConversation{ID: "c", Inbox: "in", From: &fsm.Sender{Address: "+15550100"}, MintedContact: "k"})
+	w.apply(1, fsm.OpenConversation{ID: "c", Inbox: "in", From: &store.Sender{Address: "+15550100"}, MintedContact: "k"})
 	notes := func(n int, text string) {
 		list := make([]fsm.Command, n)
 		for i := range list {

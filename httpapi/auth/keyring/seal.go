@@ -8,7 +8,7 @@ import (
 
 	"golang.org/x/crypto/chacha20poly1305"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // version is the first byte of a ciphertext: XChaCha20-Poly1305 with a nonce derived from the
@@ -27,7 +27,7 @@ var (
 )
 
 // Seal encrypts a secret and binds it to a place, such as webhook/erp.
-func (k *Keys) Seal(place, text string) (fsm.Sealed, error) {
+func (k *Keys) Seal(place, text string) (store.Sealed, error) {
 	keys := k.all()
 	if len(keys) == 0 {
 		return nil, ErrNoKey
@@ -45,7 +45,7 @@ func (k *Keys) Seal(place, text string) (fsm.Sealed, error) {
 }
 
 // Open decrypts a secret that was sealed for place.
-func (k *Keys) Open(place string, sealed fsm.Sealed) (string, error) {
+func (k *Keys) Open(place string, sealed store.Sealed) (string, error) {
 	if len(sealed) < headBytes+chacha20poly1305.NonceSizeX+chacha20poly1305.Overhead || sealed[0] != version {
 		return "", ErrDamaged
 	}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/input/hours"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/egress"
 )
 
@@ -22,7 +23,7 @@ const (
 
 // A feed is an agent's calendar as last fetched.
 type feed struct {
-	agent    fsm.Agent
+	agent    store.Agent
 	setMs    int64
 	next     time.Time // next fetch
 	read     time.Time // last fetch; zero if never

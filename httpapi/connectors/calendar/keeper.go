@@ -10,6 +10,7 @@ import (
 	"github.com/hashicorp/go-hclog"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/leaderloop"
 )
 
@@ -29,7 +30,7 @@ type Options struct {
 	Logger  hclog.Logger
 
 	// Open decrypts an agent's calendar URL.
-	Open func(agent fsm.Agent) (string, error)
+	Open func(agent store.Agent) (string, error)
 
 	LookEvery time.Duration // how often to check whether an absence has started; 0 means 10 s
 }
@@ -37,7 +38,7 @@ type Options struct {
 // A Keeper follows calendars while its node is the leader. Call Run only once.
 type Keeper struct {
 	Options
-	feeds map[fsm.AgentHandle]*feed
+	feeds map[store.AgentHandle]*feed
 }
 
 // New returns a Keeper.
@@ -48,7 +49,7 @@ func New(o Options) *Keeper {
 	if o.LookEvery == 0 {
 		o.LookEvery = lookEvery
 	}
-	return &Keeper{o, map[fsm.AgentHandle]*feed{}}
+	return &Keeper{o, map[store.AgentHandle]*feed{}}
 }
 
 // Run follows calendars until ctx ends.
@@ -62,7 +63,7 @@ func (k *Keeper) look(ctx context.Context) (rest time.Duration) {
 	if view.Settings.Outgoing.Paused() {
 		return k.LookEvery
 	}
-	listed := map[fsm.AgentHandle]*feed{}
+	listed := map[store.AgentHandle]*feed{}
 	for agent := range view.Agents.FromID("") {
 		if agent.Calendar == nil {
 			continue
@@ -111,7 +112,7 @@ func (k *Keeper) tell(ctx context.Context, f *feed) {
 	if ctx.Err() != nil || note.FromMs == known.FromMs && note.UntilMs == known.UntilMs && note.Reason == known.Reason && note.Detail == known.Detail {
 		return
 	}
-	item := fsm.NewItem(note, fsm.CalendarPrincipal, "", fsm.IdempotencyKey{Source: fsm.KeyMinted, Text: uuid.NewString()})
+	item := fsm.NewItem(note, store.CalendarPrincipal, "", store.IdempotencyKey{Source: store.KeyMinted, Text: uuid.NewString()})
 	if _, err := leaderloop.Tell(ctx, k.Cluster, item); err != nil {
 		k.Logger.Debug("could not commit a calendar update; will retry", "agent", f.agent.ID, "error", err)
 	}

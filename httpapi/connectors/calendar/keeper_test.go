@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/egress"
 	"github.com/rondohq/rondo/httpapi/leaderloop/onenode"
 	"github.com/rondohq/rondo/httpapi/pipehttp"
@@ -30,7 +31,7 @@ func (c *cluster) do(commands ...fsm.Command) {
 	}
 }
 
-func (c *cluster) until(what string, so func(fsm.Agent) bool) {
+func (c *cluster) until(what string, so func(store.Agent) bool) {
 	c.t.Helper()
 	for end := time.Now().Add(30 * time.Second); time.Now().Before(end); time.Sleep(5 * time.Millisecond) { //tidy:sleep virtual time
 		if agent, _ := c.Latest().Agents.ByID("ana"); so(agent) {
@@ -64,26 +65,26 @@ func TestCalendar(t *testing.T) {
 		c := &cluster{onenode.New(), t}
 		c.do(fsm.BeginTerm{Node: "n1", Term: 1, ClusterID: "test"}, fsm.PutAgent{ID: "ana", Name: "Ana"}, fsm.PutPresence{Agent: "ana", Status: "available"})
 		set := func(address string) {
-			c.do(fsm.PutCalendar{Agent: "ana", Zone: "UTC", Host: "calendar.example.com", Address: fsm.Sealed(address)})
+			c.do(fsm.PutCalendar{Agent: "ana", Zone: "UTC", Host: "calendar.example.com", Address: store.Sealed(address)})
 		}
 		set(server.URL + "/private-123.ics")
 		client := egress.NewClient(func() egress.Hosts { return hosts }, nil)
 		client.Transport = pipehttp.Transport{Servers: []*httptest.Server{server}, Next: client.Transport}
 		keeper := New(Options{Cluster: c, Client: client, LookEvery: 20 * time.Millisecond,
-			Open: func(agent fsm.Agent) (string, error) { return string(agent.Calendar.Address), nil }})
+			Open: func(agent store.Agent) (string, error) { return string(agent.Calendar.Address), nil }})
 		ctx, cancel := context.WithCancel(t.Context())
 		done := make(chan struct{})
 		go func() { keeper.Run(ctx); close(done) }()
 		defer func() { cancel(); <-done }()
 
-		c.until("she is away", func(a fsm.Agent) bool {
-			return a.Presence.By == fsm.CalendarPrincipal && a.Presence.Status.String() == "away"
+		c.until("she is away", func(a store.Agent) bool {
+			return a.Presence.By == store.CalendarPrincipal && a.Presence.Status.String() == "away"
 		})
 		c.do(fsm.PutPresence{Agent: "ana", Status: "available"})
 		for path, reason := range map[string]string{server.URL + "/private-123.ics": "status", unlisted.URL + "/private-123.ics": "not_allowed"} {
 			status.Store(http.StatusNotFound)
 			set(path)
-			c.until("it says "+reason, func(a fsm.Agent) bool { return a.Calendar.Reason == reason })
+			c.until("it says "+reason, func(a store.Agent) bool { return a.Calendar.Reason == reason })
 			if agent, _ := c.Latest().Agents.ByID("ana"); strings.Contains(agent.Calendar.Detail, "private-123") || agent.Presence.Status.String() != "available" {
 				t.Errorf("she is %s, and the reason is %q", agent.Presence.Status, agent.Calendar.Detail)
 			}

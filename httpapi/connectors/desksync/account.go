@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/connectors/helpdesk"
 )
 
@@ -18,7 +19,7 @@ const (
 
 // An account is the API client for a connector's current configuration.
 type account struct {
-	connector fsm.Connector
+	connector store.Connector
 	desk      helpdesk.Desk
 	err       error            // why there is no client
 	sealed    bool             // a secret could not be decrypted
@@ -46,7 +47,7 @@ type progress struct {
 
 // account returns a connector's account. A changed connector is retried immediately. One whose
 // secrets could not be decrypted is reopened after its backoff, in case the key has arrived.
-func (k *Keeper) account(connector fsm.Connector) *account {
+func (k *Keeper) account(connector store.Connector) *account {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	known := k.accounts[connector.Handle]

@@ -4,15 +4,15 @@ import (
 	"errors"
 	"testing"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // An account holds the timers that space out requests, so it is replaced only if that can help.
 func TestAccountIsReopenedOnlyForItsKey(t *testing.T) {
 	t.Parallel()
 	var keyErr error
-	k := New(Options{Open: func(fsm.Connector, string) (string, error) { return "tok", keyErr }})
-	twilio := fsm.Connector{Handle: 1, Kind: "twilio", Revision: 1, Settings: []fsm.Attribute{{Name: "account", Value: "AC1"}, {Name: "numbers", Value: "+15550100"}}}
+	k := New(Options{Open: func(store.Connector, string) (string, error) { return "tok", keyErr }})
+	twilio := store.Connector{Handle: 1, Kind: "twilio", Revision: 1, Settings: []store.Attribute{{Name: "account", Value: "AC1"}, {Name: "numbers", Value: "+15550100"}}}
 	k.account(twilio).fetchAfter(fetchRest)
 	if k.account(twilio).unfetched() {
 		t.Error("a provider that is not a help desk is polled again at once")

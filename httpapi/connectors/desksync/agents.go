@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/connectors/helpdesk"
 )
 
@@ -24,11 +25,11 @@ func (k *Keeper) listAgents(ctx context.Context, a *account) {
 		k.deskFailed(ctx, a, string(f.Reason), f.Error(), f.After)
 		return
 	}
-	list := make([]fsm.DeskAgent, 0, len(told))
+	list := make([]store.DeskAgent, 0, len(told))
 	for _, t := range told[:min(len(told), fsm.MaxDeskAgents)] {
-		list = append(list, fsm.DeskAgent{ID: t.ID, Name: fsm.Fitting(t.Name, fsm.MaxNameRunes), Email: fsm.Fitting(t.Email, fsm.MaxAddressBytes/4)})
+		list = append(list, store.DeskAgent{ID: t.ID, Name: fsm.Fitting(t.Name, store.MaxNameRunes), Email: fsm.Fitting(t.Email, store.MaxAddressBytes/4)})
 	}
-	slices.SortFunc(list, func(a, b fsm.DeskAgent) int { return strings.Compare(a.ID, b.ID) })
+	slices.SortFunc(list, func(a, b store.DeskAgent) int { return strings.Compare(a.ID, b.ID) })
 	known, _ := k.Cluster.Latest().HelpDesks.Get(a.connector.Handle)
 	if known.HeardMs == 0 || known.Reason != "" || !slices.Equal(known.Agents, list) {
 		if _, done := k.propose(ctx, fsm.NoteHelpDesk{Connector: a.connector.ID, Listed: true, Agents: list}, principal); !done {
@@ -53,8 +54,8 @@ func adopt(ctx context.Context, k *Keeper, a *account) {
 	view := k.Cluster.Latest()
 	for link := range view.Links.By(a.connector.Handle) {
 		row, _ := view.Conversations.Get(link.Conversation)
-		m, known := fsm.MirrorAt(view, link.Connector, link.Remote)
-		if row.Status == fsm.StatusClosed || known && !leftApart(view, a.connector, m, row) {
+		m, known := store.MirrorAt(view, link.Connector, link.Remote)
+		if row.Status == store.StatusClosed || known && !leftApart(view, a.connector, m, row) {
 			continue
 		}
 		look := fsm.LookAtDesk{Connector: a.connector.ID, Remote: link.Remote}
@@ -70,13 +71,13 @@ func adopt(ctx context.Context, k *Keeper, a *account) {
 
 // leftApart reports whether a connector that writes assignments has a conversation whose assignee
 // is not the ticket's, with no sync due and no failure to explain it.
-func leftApart(view *fsm.State, c fsm.Connector, m fsm.Mirror, row fsm.Conversation) bool {
-	if view.Semantics < fsm.TicketLevel || c.Assignments() != fsm.AssignmentsWrite || !m.Looked || m.DueMs != 0 || m.Reason != "" {
+func leftApart(view *store.State, c store.Connector, m store.Mirror, row store.Conversation) bool {
+	if view.Semantics < fsm.TicketLevel || c.Assignments() != store.AssignmentsWrite || !m.Looked || m.DueMs != 0 || m.Reason != "" {
 		return false
 	}
 	desk, _ := view.HelpDesks.Get(c.Handle)
-	if row.Assignment.State != fsm.StateAssigned {
-		return m.There != "" && row.Assignment.State != fsm.StateHeld
+	if row.Assignment.State != store.StateAssigned {
+		return m.There != "" && row.Assignment.State != store.StateHeld
 	}
 	agent, _ := view.Agents.Get(row.Assignment.Assignee)
 	wanted, hasAccount := desk.CounterpartOf(agent)

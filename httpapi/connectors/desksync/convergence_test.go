@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/connectors"
 	"github.com/rondohq/rondo/httpapi/connectors/helpdesk/deskmock"
 	"github.com/rondohq/rondo/httpapi/connectors/ingest"
@@ -37,25 +38,25 @@ type choices struct {
 }
 
 var (
-	accounts = map[fsm.AgentID]string{"chris": "7", "dana": "8"}
-	inboxes  = map[int]fsm.InboxID{1: "site", 2: "sales"}
+	accounts = map[store.AgentID]string{"chris": "7", "dana": "8"}
+	inboxes  = map[int]store.InboxID{1: "site", 2: "sales"}
 )
 
 // View implements ingest.Cluster.
-func (s *simulation) View(uint64) *fsm.State { return s.Latest() }
+func (s *simulation) View(uint64) *store.State { return s.Latest() }
 
 // A mortal is a node that can propose nothing once it has been killed.
 type mortal struct{ *onenode.Cluster }
 
-func (m mortal) Propose(ctx context.Context, it fsm.Item) (fsm.Outcome, uint64, error) {
+func (m mortal) Propose(ctx context.Context, it fsm.Item) (store.Outcome, uint64, error) {
 	if err := ctx.Err(); err != nil {
-		return fsm.Outcome{}, 0, err
+		return store.Outcome{}, 0, err
 	}
 	return m.Cluster.Propose(ctx, it)
 }
 
 func simulatedConnector(kind, mode string) fsm.PutConnector {
-	return fsm.PutConnector{ID: "desk", Name: "Desk", Kind: kind, Inbox: "site", Mapped: []fsm.InboxID{"sales", "site"}, Settings: map[string]string{
+	return fsm.PutConnector{ID: "desk", Name: "Desk", Kind: kind, Inbox: "site", Mapped: []store.InboxID{"sales", "site"}, Settings: map[string]string{
 		"site": "https://desk.example", "api": "https://desk.example", "account": "3", "assignments": mode, connectors.InboxMapSetting: "1, 2=sales",
 	}}
 }
@@ -75,7 +76,7 @@ func simulate(t *testing.T, kind string, seed uint64) *simulation {
 		fsm.PutPresence{Agent: "chris", Status: "available"}, fsm.PutPresence{Agent: "dana", Status: "available"},
 		fsm.PutTeam{ID: "sales", Name: "Sales", Members: []fsm.TeamMember{{Agent: "chris"}, {Agent: "dana"}}},
 		fsm.PutInbox{ID: "site", Name: "Site", Assignment: rotation}, fsm.PutInbox{ID: "sales", Name: "Sales", Assignment: rotation},
-		simulatedConnector(kind, fsm.AssignmentsWrite))
+		simulatedConnector(kind, store.AssignmentsWrite))
 	s.elect()
 	t.Cleanup(func() {
 		if s.stop(); t.Failed() {
@@ -93,7 +94,7 @@ func (s *simulation) elect() {
 	}
 	ctx, cancel := context.WithCancel(context.Background())
 	done := make(chan struct{})
-	keeper := New(Options{Cluster: mortal{s.Cluster}, Transport: s.desk, Open: func(fsm.Connector, string) (string, error) { return "tok", nil }})
+	keeper := New(Options{Cluster: mortal{s.Cluster}, Transport: s.desk, Open: func(store.Connector, string) (string, error) { return "tok", nil }})
 	go func() { keeper.Run(ctx); close(done) }()
 	s.stop = func() { cancel(); <-done }
 }
@@ -105,11 +106,11 @@ func (s *simulation) note(format string, args ...any) {
 
 func pick[T any](s *simulation, of ...T) T { return of[s.random.IntN(len(of))] }
 
-func (s *simulation) conversation(ticket *deskmock.Ticket) (row fsm.Conversation, account string, own bool) {
+func (s *simulation) conversation(ticket *deskmock.Ticket) (row store.Conversation, account string, own bool) {
 	view := s.Latest()
 	connector, _ := view.Connectors.ByID("desk")
 	_, row, own = fsm.TicketAt(view, connector.Handle, fmt.Sprint(ticket.ID))
-	if agent, _ := view.Agents.Get(row.Assignment.Assignee); row.Assignment.State == fsm.StateAssigned {
+	if agent, _ := view.Agents.Get(row.Assignment.Assignee); row.Assignment.State == store.StateAssigned {
 		account = accounts[agent.ID]
 	}
 	return row, account, own
@@ -141,7 +142,7 @@ func (s *simulation) receive(body []byte) {
 	channel, _ := ingest.ChannelOf(connector)
 	events, err := connectors.Fetched(channel, body, time.Now())
 	if err == nil {
-		err = ingest.Taker{Cluster: s, Read: func(_ *fsm.State, c fsm.Command) fsm.Command { return c }}.Take(context.Background(), connector, events)
+		err = ingest.Taker{Cluster: s, Read: func(_ *store.State, c fsm.Command) fsm.Command { return c }}.Take(context.Background(), connector, events)
 	}
 	if err != nil || len(events) == 0 || events[0].Kind == connectors.Unknown {
 		s.t.Errorf("%s: %+v, %v", body, events, err)
@@ -200,10 +201,10 @@ func (s *simulation) act() {
 
 func (s *simulation) assignHere(ticket *deskmock.Ticket, c *choices) {
 	row, _, own := s.conversation(ticket)
-	if !own || row.Status != fsm.StatusOpen {
+	if !own || row.Status != store.StatusOpen {
 		return
 	}
-	agent := pick[fsm.AgentID](s, "chris", "dana")
+	agent := pick[store.AgentID](s, "chris", "dana")
 	if s.Do("agent:boss", fsm.AssignConversation{Conversation: row.ID, Agent: agent}) != nil {
 		return // the leader has just closed it
 	}
@@ -225,18 +226,18 @@ func unlessEmpty(assignee string) []string {
 
 // check compares both sides, and starts the next round. The caller holds the desk's lock.
 func (s *simulation) check() {
-	statuses := map[string]fsm.ConversationStatus{"open": fsm.StatusOpen, "pending": fsm.StatusSnoozed, "hold": fsm.StatusSnoozed, "snoozed": fsm.StatusSnoozed}
+	statuses := map[string]store.ConversationStatus{"open": store.StatusOpen, "pending": store.StatusSnoozed, "hold": store.StatusSnoozed, "snoozed": store.StatusSnoozed}
 	view, unresolved := s.Latest(), 0
 	for _, ticket := range s.desk.Tickets {
 		row, account, own := s.conversation(ticket)
 		inbox, _ := view.Inboxes.Get(row.Inbox)
 		want, live := statuses[ticket.Status]
 		c := s.round[ticket.ID]
-		if ticket.Assignee == "" && want == fsm.StatusSnoozed && (row.Status == fsm.StatusPending || s.desk.Kind == "chatwoot" && ticket.Status == "pending") {
-			want = fsm.StatusPending
+		if ticket.Assignee == "" && want == store.StatusSnoozed && (row.Status == store.StatusPending || s.desk.Kind == "chatwoot" && ticket.Status == "pending") {
+			want = store.StatusPending
 		}
 		switch live = live && inboxes[ticket.Source] != ""; {
-		case !live && own && row.Status != fsm.StatusClosed:
+		case !live && own && row.Status != store.StatusClosed:
 			s.t.Errorf("ticket %+v is %s in Rondo", *ticket, row.Status)
 		case live && (!own || row.Status != want || inbox.ID != inboxes[ticket.Source] || account != strings.TrimPrefix(ticket.Assignee, "9")):
 			s.t.Errorf("ticket %+v: own %v, %s in %q with %q", *ticket, own, row.Status, inbox.ID, account)
@@ -251,7 +252,7 @@ func (s *simulation) check() {
 		}
 	}
 	for row := range view.Conversations.All() {
-		if row.Status != fsm.StatusClosed {
+		if row.Status != store.StatusClosed {
 			unresolved--
 		}
 	}

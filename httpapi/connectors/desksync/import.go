@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/connectors"
 	"github.com/rondohq/rondo/httpapi/connectors/helpdesk"
 	"github.com/rondohq/rondo/httpapi/connectors/ingest"
@@ -46,12 +47,12 @@ func (k *Keeper) importPage(ctx context.Context, a *account) {
 }
 
 // pageFailed schedules a retry of the page, unless the help desk no longer recognises it.
-func pageFailed(ctx context.Context, k *Keeper, a *account, under *fsm.DeskImport, err error) {
+func pageFailed(ctx context.Context, k *Keeper, a *account, under *store.DeskImport, err error) {
 	var f *helpdesk.Failure
 	switch {
 	case ctx.Err() != nil || !errors.As(err, &f):
 	case under.Page != "" && (f.Reason == helpdesk.NotFound || f.Reason == helpdesk.Refused):
-		detail := fsm.Fitting("the help desk no longer recognises the next page; restart the import: "+f.Error(), fsm.MaxAttributeRunes)
+		detail := fsm.Fitting("the help desk no longer recognises the next page; restart the import: "+f.Error(), store.MaxAttributeRunes)
 		_, _ = k.propose(ctx, fsm.StopImport{Connector: a.connector.ID, Detail: detail}, importer)
 	default:
 		k.deskFailed(ctx, a, string(f.Reason), f.Error(), f.After)
@@ -61,8 +62,8 @@ func pageFailed(ctx context.Context, k *Keeper, a *account, under *fsm.DeskImpor
 // An importedPage tracks the import of one page.
 type importedPage struct {
 	*Keeper
-	connector fsm.Connector
-	desk      fsm.HelpDesk
+	connector store.Connector
+	desk      store.HelpDesk
 	note      fsm.NoteImport
 	shares    map[string]uint32 // conversations per help desk assignee
 }
@@ -86,7 +87,7 @@ func (p *importedPage) take(ctx context.Context, there helpdesk.Conversation, e 
 	if slices.Contains(p.desk.Import.NewAgents, there.Assignee) {
 		fate = command.FateWithNewAgent(view)
 	}
-	if !p.desk.Import.Preview && fate != fsm.ImportLeaves && fate != fsm.ImportRefuses {
+	if !p.desk.Import.Preview && fate != store.ImportLeaves && fate != store.ImportRefuses {
 		refused, done := p.propose(ctx, command, importer)
 		switch {
 		case refused != nil:
@@ -104,14 +105,14 @@ func (p *importedPage) take(ctx context.Context, there helpdesk.Conversation, e 
 }
 
 func (p *importedPage) refuse(why string) {
-	p.note.Counts.Count(fsm.ImportRefuses)
-	p.note.Detail = fsm.Fitting(why, fsm.MaxAttributeRunes)
+	p.note.Counts.Count(store.ImportRefuses)
+	p.note.Detail = fsm.Fitting(why, store.MaxAttributeRunes)
 }
 
 func (p *importedPage) told() fsm.NoteImport {
 	for agent, n := range p.shares {
-		p.note.Shares = append(p.note.Shares, fsm.DeskShare{Agent: agent, Conversations: n})
+		p.note.Shares = append(p.note.Shares, store.DeskShare{Agent: agent, Conversations: n})
 	}
-	slices.SortFunc(p.note.Shares, func(a, b fsm.DeskShare) int { return strings.Compare(a.Agent, b.Agent) })
+	slices.SortFunc(p.note.Shares, func(a, b store.DeskShare) int { return strings.Compare(a.Agent, b.Agent) })
 	return p.note
 }

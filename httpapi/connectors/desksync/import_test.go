@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/connectors/helpdesk/deskmock"
 	"github.com/rondohq/rondo/httpapi/egress"
 	"github.com/rondohq/rondo/httpapi/leaderloop/onenode"
@@ -36,7 +37,7 @@ func importing(t *testing.T, desk *deskmock.Desk) (c *cluster, run func() (stop 
 		fsm.PutAgent{ID: "chris", Name: "Chris", Email: "Chris@example.com"},
 		fsm.PutTeam{ID: "sales", Name: "Sales", Greeting: "{{agent.name}} is here"},
 		fsm.PutInbox{ID: "site", Name: "Site", Assignment: fsm.InboxAssignment{Mode: "rotation", Team: "sales"}},
-		fsm.PutConnector{ID: "cw", Name: "Chatwoot", Kind: "chatwoot", Inbox: "site", Settings: map[string]string{"site": server.URL, "account": "3", "assignments": fsm.AssignmentsWrite}})
+		fsm.PutConnector{ID: "cw", Name: "Chatwoot", Kind: "chatwoot", Inbox: "site", Settings: map[string]string{"site": server.URL, "account": "3", "assignments": store.AssignmentsWrite}})
 	hosts, err := egress.ParseHosts([]string{strings.TrimPrefix(server.URL, "http://")})
 	if err != nil {
 		t.Fatal(err)
@@ -44,14 +45,14 @@ func importing(t *testing.T, desk *deskmock.Desk) (c *cluster, run func() (stop 
 	return c, func() func() {
 		ctx, cancel := context.WithCancel(t.Context())
 		done := make(chan struct{})
-		keeper := New(Options{Cluster: c, Hosts: hosts, Transport: server.Client().Transport, Open: func(fsm.Connector, string) (string, error) { return "tok", nil }})
+		keeper := New(Options{Cluster: c, Hosts: hosts, Transport: server.Client().Transport, Open: func(store.Connector, string) (string, error) { return "tok", nil }})
 		go func() { keeper.Run(ctx); close(done) }()
 		return func() { cancel(); <-done }
 	}
 }
 
 // until waits for an import to be as far as wanted.
-func (c *cluster) until(what string, reached func(fsm.DeskImport) bool) fsm.DeskImport {
+func (c *cluster) until(what string, reached func(store.DeskImport) bool) store.DeskImport {
 	c.t.Helper()
 	for end := time.Now().Add(timeout); time.Now().Before(end); time.Sleep(5 * time.Millisecond) { //tidy:sleep virtual time
 		for desk := range c.Latest().HelpDesks.All() {
@@ -61,10 +62,10 @@ func (c *cluster) until(what string, reached func(fsm.DeskImport) bool) fsm.Desk
 		}
 	}
 	c.t.Fatalf("the import is not %s in time", what)
-	return fsm.DeskImport{}
+	return store.DeskImport{}
 }
 
-func ended(i fsm.DeskImport) bool { return i.EndedMs != 0 }
+func ended(i store.DeskImport) bool { return i.EndedMs != 0 }
 
 // TestImport: first it is tried, then done, through a change of the leader, and then there is
 // nothing left to do. The help desk is only read, and fails now and then.
@@ -76,15 +77,15 @@ func TestImport(t *testing.T) {
 		stop := run()
 		c.do(fsm.ImportDesk{Connector: "cw", DryRun: true})
 		tried := c.until("tried", ended)
-		if want := (fsm.ImportCounts{Opened: 40, Left: 20}); tried.Counts != want || c.Latest().Conversations.Len() != 0 {
+		if want := (store.ImportCounts{Opened: 40, Left: 20}); tried.Counts != want || c.Latest().Conversations.Len() != 0 {
 			t.Errorf("it would be %+v, want %+v; %d conversations are here", tried.Counts, want, c.Latest().Conversations.Len())
 		}
 		c.do(fsm.ImportDesk{Connector: "cw"})
-		c.until("under way", func(i fsm.DeskImport) bool { return !i.Preview && (i.Page != "" || ended(i)) })
+		c.until("under way", func(i store.DeskImport) bool { return !i.Preview && (i.Page != "" || ended(i)) })
 		stop()
 		desk.Do(func() { desk.Faults = []deskmock.Fault{{Status: http.StatusServiceUnavailable, RetryAfter: "1"}} })
 		defer run()()
-		done := c.until("done", func(i fsm.DeskImport) bool { return !i.Preview && ended(i) })
+		done := c.until("done", func(i store.DeskImport) bool { return !i.Preview && ended(i) })
 		chris := 0
 		for row := range c.Latest().Conversations.All() {
 			if agent, _ := c.Latest().Agents.Get(row.Assignment.Assignee); agent.ID == "chris" {
@@ -95,13 +96,13 @@ func TestImport(t *testing.T) {
 			t.Errorf("shares are %v; Chris has %d of %d", done.Shares, chris, c.Latest().Conversations.Len())
 		}
 		c.do(fsm.ImportDesk{Connector: "cw"})
-		if again := c.until("done again", func(i fsm.DeskImport) bool { return i.Run != done.Run && ended(i) }); again.Counts.Kept != 40 || again.Counts.Opened != 0 {
+		if again := c.until("done again", func(i store.DeskImport) bool { return i.Run != done.Run && ended(i) }); again.Counts.Kept != 40 || again.Counts.Opened != 0 {
 			t.Errorf("done again it is %+v", again.Counts)
 		}
 		c.do(fsm.ImportDesk{Connector: "cw", DryRun: true, NewAgents: []string{"9"}})
-		predicted := c.until("predicted", func(i fsm.DeskImport) bool { return i.Preview && ended(i) })
+		predicted := c.until("predicted", func(i store.DeskImport) bool { return i.Preview && ended(i) })
 		c.do(fsm.PutAgent{ID: "eve", Name: "Eve", Email: "eve@example.com"}, fsm.ImportDesk{Connector: "cw"})
-		if got := c.until("done with Eve", func(i fsm.DeskImport) bool { return !i.Preview && ended(i) }); got.Counts != predicted.Counts || got.Counts.Given != 20 {
+		if got := c.until("done with Eve", func(i store.DeskImport) bool { return !i.Preview && ended(i) }); got.Counts != predicted.Counts || got.Counts.Given != 20 {
 			t.Errorf("with a new agent the dry run counted %+v, and the import %+v", predicted.Counts, got.Counts)
 		}
 		desk.Do(func() {

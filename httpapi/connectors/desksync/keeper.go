@@ -11,6 +11,7 @@ import (
 	"github.com/hashicorp/go-hclog"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/egress"
 	"github.com/rondohq/rondo/httpapi/leaderloop"
 )
@@ -28,15 +29,15 @@ type Options struct {
 	Logger  hclog.Logger
 
 	// Open decrypts a connector's secret.
-	Open func(connector fsm.Connector, name string) (string, error)
+	Open func(connector store.Connector, name string) (string, error)
 
 	// Receive processes the body of a missed webhook and returns once it is committed. If it is
 	// nil, missed messages are not fetched.
-	Receive func(ctx context.Context, connector fsm.Connector, body []byte) error
+	Receive func(ctx context.Context, connector store.Connector, body []byte) error
 
 	// Read adds the normal forms of a command's addresses. If it is nil, addresses are not
 	// normalised.
-	Read func(*fsm.State, fsm.Command) fsm.Command
+	Read func(*store.State, fsm.Command) fsm.Command
 
 	// TLS is for tests. If it is nil, the system's root certificates are used.
 	TLS *tls.Config
@@ -55,15 +56,15 @@ type Keeper struct {
 	ended chan struct{} // signals that a task has finished
 
 	mu       sync.Mutex
-	accounts map[fsm.ConnectorHandle]*account
+	accounts map[store.ConnectorHandle]*account
 	underWay map[place]bool
 }
 
 // A place identifies a task: syncing one conversation, listing agents, fetching missed messages,
 // importing or reconciling.
 type place struct {
-	connector    fsm.ConnectorHandle
-	conversation fsm.ConversationHandle
+	connector    store.ConnectorHandle
+	conversation store.ConversationHandle
 	missed       bool
 	imported     bool
 	reconciled   bool
@@ -75,11 +76,11 @@ func New(o Options) *Keeper {
 		o.Logger = hclog.NewNullLogger()
 	}
 	if o.Read == nil {
-		o.Read = func(_ *fsm.State, command fsm.Command) fsm.Command { return command }
+		o.Read = func(_ *store.State, command fsm.Command) fsm.Command { return command }
 	}
 	k := &Keeper{
 		Options: o,
-		ended:   make(chan struct{}, 1), accounts: map[fsm.ConnectorHandle]*account{}, underWay: map[place]bool{},
+		ended:   make(chan struct{}, 1), accounts: map[store.ConnectorHandle]*account{}, underWay: map[place]bool{},
 	}
 	k.SetHosts(o.Hosts)
 	k.client = egress.NewClient(func() egress.Hosts { return *k.hosts.Load() }, o.TLS)
@@ -128,7 +129,7 @@ func (k *Keeper) look(ctx context.Context) (rest time.Duration) {
 		if view.Semantics >= fsm.TicketLevel && a.unreconciled() {
 			k.begin(place{connector: connector.Handle, reconciled: true}, func() { reconcile(ctx, k, a) })
 		}
-		for m := range fsm.DueMirrors(view, connector.Handle, nowMs) {
+		for m := range store.DueMirrors(view, connector.Handle, nowMs) {
 			if !k.begin(place{connector: connector.Handle, conversation: m.Conversation}, func() { k.visit(ctx, a, m) }) {
 				break
 			}

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/connectors/helpdesk/deskmock"
 	"github.com/rondohq/rondo/httpapi/egress"
 	"github.com/rondohq/rondo/httpapi/leaderloop/onenode"
@@ -61,7 +62,7 @@ func connected(t *testing.T, assignments string) (*cluster, *chatwoot) {
 		fsm.PutTeam{ID: "sales", Name: "Sales", Greeting: "{{agent.name}} is here"},
 		fsm.PutInbox{ID: "site", Name: "Site", Assignment: fsm.InboxAssignment{Mode: "rotation", Team: "sales"}},
 		fsm.PutConnector{ID: "cw", Name: "Chatwoot", Kind: "chatwoot", Inbox: "site", Settings: map[string]string{"site": server.URL, "account": "3", "assignments": assignments}},
-		fsm.OpenConversation{ID: "c1", Inbox: "site", From: &fsm.Sender{Address: "+15550111", Name: "Ann"}, MintedContact: "p1"},
+		fsm.OpenConversation{ID: "c1", Inbox: "site", From: &store.Sender{Address: "+15550111", Name: "Ann"}, MintedContact: "p1"},
 		fsm.LinkConversation{Connector: "cw", Remote: "51", Conversation: "c1"},
 	)
 	hosts, err := egress.ParseHosts([]string{strings.TrimPrefix(server.URL, "http://")})
@@ -70,25 +71,25 @@ func connected(t *testing.T, assignments string) (*cluster, *chatwoot) {
 	}
 	ctx, cancel := context.WithCancel(t.Context())
 	done := make(chan struct{})
-	keeper := New(Options{Cluster: c, Hosts: hosts, Transport: desk.transport, Open: func(fsm.Connector, string) (string, error) { return "tok", nil }})
+	keeper := New(Options{Cluster: c, Hosts: hosts, Transport: desk.transport, Open: func(store.Connector, string) (string, error) { return "tok", nil }})
 	go func() { keeper.Run(ctx); close(done) }()
 	t.Cleanup(func() { cancel(); <-done })
 	return c, desk
 }
 
 // mirror waits until nothing is due or something has failed, and returns how the two stand.
-func (c *cluster) mirror() fsm.Mirror {
+func (c *cluster) mirror() store.Mirror {
 	c.t.Helper()
-	return c.await(func(m fsm.Mirror) bool { return m.DueMs == 0 || m.Reason != "" })
+	return c.await(func(m store.Mirror) bool { return m.DueMs == 0 || m.Reason != "" })
 }
 
 // settled waits until nothing is due.
-func (c *cluster) settled() fsm.Mirror {
+func (c *cluster) settled() store.Mirror {
 	c.t.Helper()
-	return c.await(func(m fsm.Mirror) bool { return m.DueMs == 0 })
+	return c.await(func(m store.Mirror) bool { return m.DueMs == 0 })
 }
 
-func (c *cluster) await(done func(fsm.Mirror) bool) fsm.Mirror {
+func (c *cluster) await(done func(store.Mirror) bool) store.Mirror {
 	c.t.Helper()
 	for end := time.Now().Add(timeout); time.Now().Before(end); time.Sleep(5 * time.Millisecond) { //tidy:sleep virtual time
 		view := c.Latest()
@@ -99,17 +100,17 @@ func (c *cluster) await(done func(fsm.Mirror) bool) fsm.Mirror {
 		}
 	}
 	c.t.Fatal("it was not made equal in time")
-	return fsm.Mirror{}
+	return store.Mirror{}
 }
 
-func (c *cluster) holder() fsm.AgentID {
+func (c *cluster) holder() store.AgentID {
 	view := c.Latest()
 	row, _ := view.Conversations.ByID("c1")
 	agent, _ := view.Agents.Get(row.Assignment.Assignee)
 	return agent.ID
 }
 
-func assign(agent fsm.AgentID) fsm.Command {
+func assign(agent store.AgentID) fsm.Command {
 	return fsm.AssignConversation{Conversation: "c1", Agent: agent}
 }
 
@@ -117,7 +118,7 @@ var errWrong = errors.New("wrong")
 
 // expect fails unless both sides say who has the conversation, and the desk was written to that
 // often.
-func expect(t *testing.T, c *cluster, desk *chatwoot, here fsm.AgentID, there string, writes int) {
+func expect(t *testing.T, c *cluster, desk *chatwoot, here store.AgentID, there string, writes int) {
 	t.Helper()
 	m := c.mirror()
 	desk.Do(func() {
@@ -131,7 +132,7 @@ func expect(t *testing.T, c *cluster, desk *chatwoot, here fsm.AgentID, there st
 func TestAssignmentsAreWritten(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		c, desk := connected(t, fsm.AssignmentsWrite)
+		c, desk := connected(t, store.AssignmentsWrite)
 		c.do(assign("chris"))
 		expect(t, c, desk, "chris", "7", 1)
 		c.do(assign("dana"))
@@ -151,7 +152,7 @@ func TestAssignmentsAreWritten(t *testing.T) {
 func TestPeopleAreFollowed(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		c, desk := connected(t, fsm.AssignmentsWrite)
+		c, desk := connected(t, store.AssignmentsWrite)
 		c.do(assign("chris"))
 		expect(t, c, desk, "chris", "7", 1)
 		desk.assign("8")
@@ -173,7 +174,7 @@ func TestPeopleAreFollowed(t *testing.T) {
 func TestEchoesAreNoNews(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		c, desk := connected(t, fsm.AssignmentsWrite)
+		c, desk := connected(t, store.AssignmentsWrite)
 		c.do(assign("chris"))
 		expect(t, c, desk, "chris", "7", 1)
 		c.do(assign("dana"))
@@ -188,7 +189,7 @@ func TestEchoesAreNoNews(t *testing.T) {
 func TestDeskThatFails(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		c, desk := connected(t, fsm.AssignmentsWrite)
+		c, desk := connected(t, store.AssignmentsWrite)
 		c.do(assign("chris"))
 		expect(t, c, desk, "chris", "7", 1)
 		desk.fail(deskmock.Fault{Status: http.StatusUnauthorized, Lasting: true})
@@ -231,7 +232,7 @@ func settingsOf(c *cluster) map[string]string {
 func TestLostAnswers(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		c, desk := connected(t, fsm.AssignmentsWrite)
+		c, desk := connected(t, store.AssignmentsWrite)
 		c.do(assign("chris"))
 		expect(t, c, desk, "chris", "7", 1)
 		desk.fail(lostWrite, lostWrite) // of the assignment, and of the message
@@ -269,7 +270,7 @@ func TestLostAnswers(t *testing.T) {
 func TestUnsureMessageStaysKnown(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		c, desk := connected(t, fsm.AssignmentsWrite)
+		c, desk := connected(t, store.AssignmentsWrite)
 		c.mirror()
 		desk.assign("7")
 		desk.fail(lostWrite) // only the message is written
@@ -292,7 +293,7 @@ func TestUnsureMessageStaysKnown(t *testing.T) {
 func TestNobodyToTell(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		c, desk := connected(t, fsm.AssignmentsWrite)
+		c, desk := connected(t, store.AssignmentsWrite)
 		c.do(assign("fay"))
 		if m := c.mirror(); m.Reason != NoAccountThere {
 			t.Errorf("it says %q, %q", m.Reason, m.Detail)
@@ -305,7 +306,7 @@ func TestNobodyToTell(t *testing.T) {
 func TestComparing(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		c, desk := connected(t, fsm.AssignmentsCompare)
+		c, desk := connected(t, store.AssignmentsCompare)
 		desk.assign("8")
 		c.do(assign("chris"))
 		expect(t, c, desk, "chris", "8", 0)
@@ -319,7 +320,7 @@ func TestComparing(t *testing.T) {
 func TestPausedCalls(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		c, desk := connected(t, fsm.AssignmentsWrite)
+		c, desk := connected(t, store.AssignmentsWrite)
 		c.do(assign("chris"))
 		expect(t, c, desk, "chris", "7", 1)
 		c.do(fsm.PauseOutgoing{}, assign("dana"))
@@ -339,7 +340,7 @@ func TestPausedCalls(t *testing.T) {
 func TestMissedMessages(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		c, desk := connected(t, fsm.AssignmentsWrite)
+		c, desk := connected(t, store.AssignmentsWrite)
 		c.mirror()
 		c.do(fsm.NoteConnectors{Notes: []fsm.ConnectorNote{{ID: "cw", Event: true}}})
 		desk.Do(func() {
@@ -351,8 +352,8 @@ func TestMissedMessages(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		k := New(Options{Cluster: c, Hosts: hosts, Transport: desk.transport, Open: func(fsm.Connector, string) (string, error) { return "tok", nil },
-			Receive: func(_ context.Context, _ fsm.Connector, body []byte) error { got <- string(body); return nil }})
+		k := New(Options{Cluster: c, Hosts: hosts, Transport: desk.transport, Open: func(store.Connector, string) (string, error) { return "tok", nil },
+			Receive: func(_ context.Context, _ store.Connector, body []byte) error { got <- string(body); return nil }})
 		connector, _ := view.Connectors.ByID("cw")
 		k.fetchMissed(t.Context(), k.account(connector))
 		if body := <-got; !strings.Contains(body, `"id":"77"`) || len(got) != 1 || !strings.Contains(<-got, "conversation_updated") {
@@ -370,7 +371,7 @@ func TestMissedMessages(t *testing.T) {
 func TestMessageOfOverruledAssignment(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		c, desk := connected(t, fsm.AssignmentsWrite)
+		c, desk := connected(t, store.AssignmentsWrite)
 		c.settled()
 		desk.assign("9")
 		c.do(assign("chris"))

@@ -7,6 +7,7 @@ import (
 	"fmt"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/connectors/helpdesk"
 )
 
@@ -22,15 +23,15 @@ const (
 type visit struct {
 	*Keeper
 	*account
-	fsm.Mirror
-	view         *fsm.State
-	conversation fsm.Conversation
-	agent        fsm.Agent // the assignee in Rondo; zero if unassigned
-	team         fsm.HelpDesk
+	store.Mirror
+	view         *store.State
+	conversation store.Conversation
+	agent        store.Agent // the assignee in Rondo; zero if unassigned
+	team         store.HelpDesk
 }
 
 // visit syncs a conversation and sends the assignment message if one is due.
-func (k *Keeper) visit(ctx context.Context, a *account, m fsm.Mirror) {
+func (k *Keeper) visit(ctx context.Context, a *account, m store.Mirror) {
 	v := visit{Keeper: k, account: a, Mirror: m}
 	if !v.load() || v.DueMs == 0 {
 		return // the previous visit already synced it
@@ -55,7 +56,7 @@ func (k *Keeper) visit(ctx context.Context, a *account, m fsm.Mirror) {
 	} else {
 		a.worked()
 	}
-	note.Detail = fsm.Fitting(note.Detail, fsm.MaxAttributeRunes)
+	note.Detail = fsm.Fitting(note.Detail, store.MaxAttributeRunes)
 	_, _ = k.propose(ctx, note, principal)
 }
 
@@ -63,14 +64,14 @@ func (k *Keeper) visit(ctx context.Context, a *account, m fsm.Mirror) {
 // to that conversation.
 func (v *visit) load() bool {
 	view := v.Cluster.Latest()
-	m, linked := fsm.MirrorAt(view, v.Connector, v.Remote)
+	m, linked := store.MirrorAt(view, v.Connector, v.Remote)
 	if !linked || m.Conversation != v.Conversation || m.Remote != v.Remote {
 		return false
 	}
-	v.view, v.Mirror, v.agent = view, m, fsm.Agent{}
+	v.view, v.Mirror, v.agent = view, m, store.Agent{}
 	v.conversation, _ = view.Conversations.Get(m.Conversation)
 	v.team, _ = view.HelpDesks.Get(m.Connector)
-	if v.conversation.Assignment.State == fsm.StateAssigned {
+	if v.conversation.Assignment.State == store.StateAssigned {
 		v.agent, _ = view.Agents.Get(v.conversation.Assignment.Assignee)
 	}
 	return true
@@ -78,7 +79,7 @@ func (v *visit) load() bool {
 
 // counterpart returns the help desk account of the conversation's assignee. An unassigned
 // conversation has the zero account.
-func (v visit) counterpart() (wanted fsm.DeskAgent, hasAccount bool) {
+func (v visit) counterpart() (wanted store.DeskAgent, hasAccount bool) {
 	if v.agent.Handle == 0 {
 		return wanted, true
 	}
@@ -86,7 +87,7 @@ func (v visit) counterpart() (wanted fsm.DeskAgent, hasAccount bool) {
 }
 
 // agentFor returns the agent who has the help desk account there.
-func (v visit) agentFor(there string) (fsm.Agent, bool) {
+func (v visit) agentFor(there string) (store.Agent, bool) {
 	colleague, _ := v.team.Named(there)
 	return v.view.Agents.WithEmail(colleague.Email)
 }
@@ -107,11 +108,11 @@ func (v *visit) equalise(ctx context.Context, note *fsm.NoteMirror) error {
 	_, known := v.agentFor(there)
 	equal := func() { note.Looked, note.There, note.Agent = true, there, v.agent.ID }
 	switch {
-	case v.connector.Assignments() == fsm.AssignmentsCompare, hasAccount && there == wanted.ID:
+	case v.connector.Assignments() == store.AssignmentsCompare, hasAccount && there == wanted.ID:
 		equal()
 		return nil
 	case tickets && v.chosenThere(there, false):
-		note.Again = v.conversation.Status != fsm.StatusClosed // this node's view lacks the command that followed it
+		note.Again = v.conversation.Status != store.StatusClosed // this node's view lacks the command that followed it
 		return nil
 	case tickets && there != "" && !known && v.agent.Handle == 0 && v.Agent == 0:
 		equal()

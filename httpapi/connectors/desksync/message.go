@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/connectors/helpdesk"
 )
 
@@ -21,7 +22,7 @@ func (v visit) greet(ctx context.Context, note *fsm.NoteMirror) error {
 	case v.Reason == MessageUnsure && note.Reason == "" && note.Agent == v.agent.ID && v.Agent == v.agent.Handle:
 		note.Reason, note.Detail = v.Reason, v.Detail // a further sync does not resolve the uncertainty
 	}
-	if v.Message == 0 || v.connector.Assignments() != fsm.AssignmentsWrite || note.Agent != v.agent.ID {
+	if v.Message == 0 || v.connector.Assignments() != store.AssignmentsWrite || note.Agent != v.agent.ID {
 		return nil // the new assignee gets a new message
 	}
 	claim := fsm.NoteMirror{Connector: note.Connector, Conversation: note.Conversation, NotedMessage: fsm.NotedMessage{Sends: v.Message}}
@@ -54,7 +55,7 @@ func (v visit) greet(ctx context.Context, note *fsm.NoteMirror) error {
 
 // unsure abandons a message that may have been sent. A duplicate is worse than a missing
 // message.
-func (v visit) unsure(note *fsm.NoteMirror, message fsm.Position, why string) {
+func (v visit) unsure(note *fsm.NoteMirror, message store.Position, why string) {
 	note.Over = message
 	note.Reason, note.Detail = MessageUnsure, "the assignment message may not have reached the customer and will not be resent: "+why
 	if v.warns() {

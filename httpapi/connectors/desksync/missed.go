@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/connectors/helpdesk"
 	"github.com/rondohq/rondo/httpapi/leaderloop"
 )
@@ -30,7 +31,7 @@ const (
 )
 
 // CaughtUpMs returns the time up to which a connector's missed messages have been fetched, or 0.
-func CaughtUpMs(view *fsm.State, connector fsm.ConnectorHandle) int64 {
+func CaughtUpMs(view *store.State, connector store.ConnectorHandle) int64 {
 	desk, _ := view.HelpDesks.Get(connector)
 	ms, _ := strconv.ParseInt(view.PollCursors.At(connector, missedStream).Position, 10, 64) // 0 without a cursor
 	return max(ms, desk.CaughtMs)

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/connectors/helpdesk/deskmock"
 	"github.com/rondohq/rondo/httpapi/egress"
 	"github.com/rondohq/rondo/httpapi/leaderloop/onenode"
@@ -38,8 +39,8 @@ func TestTwilioResumesFromItsCursor(t *testing.T) {
 		pollAsNewLeader := func(wantRequests, wantReceived int32, wantEntries uint64) {
 			t.Helper()
 			k := New(Options{
-				Cluster: c, Hosts: hosts, Transport: server.Client().Transport, Open: func(fsm.Connector, string) (string, error) { return "tok", nil },
-				Receive: func(context.Context, fsm.Connector, []byte) error { received.Add(1); return nil },
+				Cluster: c, Hosts: hosts, Transport: server.Client().Transport, Open: func(store.Connector, string) (string, error) { return "tok", nil },
+				Receive: func(context.Context, store.Connector, []byte) error { received.Add(1); return nil },
 			})
 			before := c.Latest().Index
 			k.fetchMissed(t.Context(), k.account(connector))

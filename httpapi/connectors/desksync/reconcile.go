@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/connectors/helpdesk"
 	"github.com/rondohq/rondo/httpapi/connectors/ingest"
 	"github.com/rondohq/rondo/httpapi/leaderloop"
@@ -87,7 +88,7 @@ func audit(ctx context.Context, k *Keeper, a *account) {
 			continue
 		}
 		_, row, own := fsm.TicketAt(view, link.Connector, link.Remote)
-		if row.Status == fsm.StatusClosed || !own && (link.Status == fsm.TicketClosed || a.connector.Links) {
+		if row.Status == store.StatusClosed || !own && (link.Status == fsm.TicketClosed || a.connector.Links) {
 			continue
 		}
 		if read++; read > MaxAudited {
@@ -141,8 +142,8 @@ func compare(ctx context.Context, k *Keeper, a *account, there helpdesk.Conversa
 
 // drifted reports whether a ticket has changed since its conversation followed it, or whether
 // its unknown assignee has become an agent since.
-func drifted(view *fsm.State, link fsm.Link, row fsm.Conversation, ticket fsm.Ticket, assignee string) bool {
-	m, _ := fsm.MirrorAt(view, link.Connector, link.Remote)
+func drifted(view *store.State, link store.Link, row store.Conversation, ticket fsm.Ticket, assignee string) bool {
+	m, _ := store.MirrorAt(view, link.Connector, link.Remote)
 	_, moved := fsm.MergeAttributes(row.Attributes, ticket.Attributes)
 	switch {
 	case ticket.Status == "":
@@ -152,20 +153,20 @@ func drifted(view *fsm.State, link fsm.Link, row fsm.Conversation, ticket fsm.Ti
 	case ticket.Status == fsm.TicketClosed || m.DueMs != 0:
 		return false
 	default:
-		return moved || m.There != assignee || ticket.Agent != "" && m.Agent == 0 && row.Status != fsm.StatusClosed
+		return moved || m.There != assignee || ticket.Agent != "" && m.Agent == 0 && row.Status != store.StatusClosed
 	}
 }
 
 // lacksConversation reports whether a ticket without a conversation of its own needs a command:
 // its creation was missed, it shares a conversation from an earlier release, or it was closed
 // after its contact was erased.
-func lacksConversation(view *fsm.State, ticket fsm.Ticket, c fsm.Connector, recent bool) bool {
+func lacksConversation(view *store.State, ticket fsm.Ticket, c store.Connector, recent bool) bool {
 	closed := ticket.Status == fsm.TicketClosed
 	if link, shared := view.Links.At(c.Handle, ticket.Remote); shared {
 		return !closed || link.Status != fsm.TicketClosed
 	}
 	if first, had := fsm.EverConversationByID(view, ticket.FirstID); had {
-		return closed && first.Status != fsm.StatusClosed
+		return closed && first.Status != store.StatusClosed
 	}
 	return recent && !closed && len(ticket.Customer) > 0
 }

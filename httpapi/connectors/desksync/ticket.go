@@ -6,6 +6,7 @@ import (
 	"errors"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/connectors"
 	"github.com/rondohq/rondo/httpapi/connectors/helpdesk"
 	"github.com/rondohq/rondo/httpapi/connectors/ingest"
@@ -24,7 +25,7 @@ func (a *account) event(there helpdesk.Conversation) connectors.Event {
 
 // learnNumber finds a Zendesk account's id in its customers' addresses, because only webhooks
 // name it. A contact from an earlier release has no address without it, so one search suffices.
-func learnNumber(a *account, view *fsm.State) {
+func learnNumber(a *account, view *store.State) {
 	a.mu.Lock()
 	searched := a.adopted
 	a.mu.Unlock()
@@ -79,10 +80,10 @@ func (v *visit) followTicket(ctx context.Context, note *fsm.NoteMirror, there he
 			return false
 		}
 	}
-	if v.connector.Assignments() == fsm.AssignmentsCompare {
+	if v.connector.Assignments() == store.AssignmentsCompare {
 		return there.Status != fsm.TicketDeleted
 	}
-	return !closed && (v.conversation.Status != fsm.StatusClosed || v.agent.Handle != 0)
+	return !closed && (v.conversation.Status != store.StatusClosed || v.agent.Handle != 0)
 }
 
 // chosenThere reports whether the ticket's assignee must replace the conversation's. Rondo
@@ -90,9 +91,9 @@ func (v *visit) followTicket(ctx context.Context, note *fsm.NoteMirror, there he
 func (v visit) chosenThere(there string, closed bool) bool {
 	wanted, hasAccount := v.counterpart()
 	switch {
-	case v.connector.Assignments() != fsm.AssignmentsWrite, hasAccount && there == wanted.ID:
+	case v.connector.Assignments() != store.AssignmentsWrite, hasAccount && there == wanted.ID:
 		return false
-	case closed && v.conversation.Status == fsm.StatusClosed:
+	case closed && v.conversation.Status == store.StatusClosed:
 		return false // a reassignment is followed when the ticket is reopened
 	case !v.Looked:
 		return there != ""
@@ -106,7 +107,7 @@ func (v visit) chosenThere(there string, closed bool) bool {
 	}
 	_, known := v.agentFor(there) // they differed before, in compare mode or for lack of an agent
 	if !known && v.agent.Handle != 0 && !v.conversation.Assignment.Individual {
-		return v.conversation.Status != fsm.StatusClosed // routing never takes a ticket from someone it does not know
+		return v.conversation.Status != store.StatusClosed // routing never takes a ticket from someone it does not know
 	}
-	return (closed || v.Agent == v.agent.Handle) && (known || v.agent.Handle != 0) && v.conversation.Status != fsm.StatusClosed
+	return (closed || v.Agent == v.agent.Handle) && (known || v.agent.Handle != 0) && v.conversation.Status != store.StatusClosed
 }

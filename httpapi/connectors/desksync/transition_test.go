@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // TestContactFromEarlierRelease checks that a missed Zendesk ticket goes to a contact whose only
@@ -17,7 +18,7 @@ func TestContactFromEarlierRelease(t *testing.T) {
 		s := simulate(t, "zendesk", 0)
 		s.desk.Do(func() { s.desk.create(70, 1, "") })
 		s.do(fsm.FollowTicket{Read: true, Ticket: fsm.Ticket{
-			Connector: "desk", Remote: "1", Inbox: "site", Status: fsm.TicketOpen, Customer: []fsm.Sender{{Address: "desk:1:70"}},
+			Connector: "desk", Remote: "1", Inbox: "site", Status: fsm.TicketOpen, Customer: []store.Sender{{Address: "desk:1:70"}},
 			FirstID: "first", MintedID: "minted", MintedContact: "kim",
 		}})
 		s.elect()
@@ -38,13 +39,13 @@ func TestSharedConversationIsSplit(t *testing.T) {
 		s.stop()
 		s.desk.create(70, 1, "7")
 		s.desk.create(70, 1, "7")
-		s.do(fsm.ImportConversation{Connector: "desk", Remote: "1", URL: tickets + "1", From: fsm.Sender{Address: "desk:1:70"}, There: "7", Agent: "chris", MintedContact: "kim", MintedID: "shared"},
+		s.do(fsm.ImportConversation{Connector: "desk", Remote: "1", URL: tickets + "1", From: store.Sender{Address: "desk:1:70"}, There: "7", Agent: "chris", MintedContact: "kim", MintedID: "shared"},
 			fsm.LinkConversation{Connector: "desk", Remote: "2", URL: tickets + "2", Conversation: "shared"})
 		s.elect()
 		time.Sleep(3 * reconcileRest) //tidy:sleep virtual time
 		for _, ticket := range s.desk.Tickets {
 			row, _, own := s.conversation(ticket)
-			if !own || !slices.Contains(row.Attributes, fsm.Attribute{Name: fsm.URLAttribute, Value: fmt.Sprint(tickets, ticket.ID)}) {
+			if !own || !slices.Contains(row.Attributes, store.Attribute{Name: fsm.URLAttribute, Value: fmt.Sprint(tickets, ticket.ID)}) {
 				t.Errorf("ticket %d: own %v, attributes %v", ticket.ID, own, row.Attributes)
 			}
 		}
@@ -57,7 +58,7 @@ func TestSwitchFromCompareToWrite(t *testing.T) {
 	for _, kind := range []string{"zendesk", "chatwoot", "intercom"} {
 		synctest.Test(t, func(t *testing.T) {
 			s := simulate(t, kind, 0)
-			s.do(simulatedConnector(kind, fsm.AssignmentsCompare))
+			s.do(simulatedConnector(kind, store.AssignmentsCompare))
 			assignees := []string{"8", "7", "", "9"} // the rotation starts with 7
 			s.desk.Do(func() {
 				for _, assignee := range assignees {
@@ -65,7 +66,7 @@ func TestSwitchFromCompareToWrite(t *testing.T) {
 				}
 			})
 			time.Sleep(2 * reconcileRest) //tidy:sleep virtual time
-			s.do(simulatedConnector(kind, fsm.AssignmentsWrite))
+			s.do(simulatedConnector(kind, store.AssignmentsWrite))
 			time.Sleep(time.Minute) //tidy:sleep virtual time
 			s.desk.Do(s.check)
 			time.Sleep(reconcileRest) //tidy:sleep virtual time
@@ -115,7 +116,7 @@ func TestConnectorAddedAgain(t *testing.T) {
 			s.desk.Do(func() { s.desk.create(70, 1, "") })
 			deliverAll(s)
 			s.do(fsm.DeleteConnector{ID: "desk"})
-			s.do(simulatedConnector(kind, fsm.AssignmentsWrite))
+			s.do(simulatedConnector(kind, store.AssignmentsWrite))
 			s.desk.Do(func() { s.desk.Write(s.desk.Ticket(1)) })
 			deliverAll(s)
 			s.desk.Do(func() {

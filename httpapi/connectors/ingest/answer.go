@@ -6,18 +6,19 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/connectors"
 )
 
 // answer records an agent's reply. If the customer has no open conversation, it opens an
 // outbound one.
-func (t Taker) answer(ctx context.Context, c fsm.Connector, e connectors.Event) error {
+func (t Taker) answer(ctx context.Context, c store.Connector, e connectors.Event) error {
 	v := t.View(0)
 	by := doer(v, c, e.Colleague)
 	row, known := t.find(v, c, e)
 	if known {
 		_, after, err := t.propose(ctx, c, e, by, fsm.AddMessage{
-			Conversation: row.ID, ID: e.Key(string(c.ID)), Direction: "outbound", SentAt: sentAt(e), Automatic: e.Automatic, MintedID: fsm.ConversationID(uuid.NewString()),
+			Conversation: row.ID, ID: e.Key(string(c.ID)), Direction: "outbound", SentAt: sentAt(e), Automatic: e.Automatic, MintedID: store.ConversationID(uuid.NewString()),
 		})
 		if err != nil {
 			return err
@@ -31,7 +32,7 @@ func (t Taker) answer(ctx context.Context, c fsm.Connector, e connectors.Event) 
 	inbox, _ := v.Inboxes.Get(c.Inbox)
 	_, _, err := t.propose(ctx, c, e, by, fsm.ReceiveMessage{
 		Inbox: inbox.ID, ID: e.Key(string(c.ID)), Direction: "outbound", To: &to[0], Also: to[1:], SentAt: sentAt(e), Attributes: sourceOf(v, c, e),
-		MintedContact: fsm.ContactID(uuid.NewString()), MintedID: fsm.ConversationID(uuid.NewString()),
+		MintedContact: store.ContactID(uuid.NewString()), MintedID: store.ConversationID(uuid.NewString()),
 	})
 	return err
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/connectors"
 )
 
@@ -19,7 +20,7 @@ const (
 )
 
 // ChannelOf returns the channel that parses a connector's deliveries.
-func ChannelOf(c fsm.Connector) (connectors.Channel, error) {
+func ChannelOf(c store.Connector) (connectors.Channel, error) {
 	return Channel(c.Kind, c.Setting)
 }
 

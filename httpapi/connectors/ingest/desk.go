@@ -6,17 +6,18 @@ import (
 	"time"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/connectors"
 )
 
 // assignment handles a reassignment below fsm.TicketLevel. Events may be late, out of order or echoes
 // of Rondo's own writes, so if the connector has API access, the leader reads the assignee from
 // the help desk instead. Otherwise the event is applied as is.
-func (t Taker) assignment(ctx context.Context, c fsm.Connector, e connectors.Event) error {
+func (t Taker) assignment(ctx context.Context, c store.Connector, e connectors.Event) error {
 	if c.Assignments() == "" {
 		return believe(ctx, t, c, e)
 	}
-	known, looked := fsm.MirrorAt(t.View(0), c.Handle, e.Remote())
+	known, looked := store.MirrorAt(t.View(0), c.Handle, e.Remote())
 	if e.Remote() == "" || looked && known.Looked && known.There == e.Assignee.ID {
 		return nil
 	}
@@ -26,11 +27,11 @@ func (t Taker) assignment(ctx context.Context, c fsm.Connector, e connectors.Eve
 
 // believe assigns the conversation to the agent that an assignment event names, if the connector
 // cannot ask the help desk.
-func believe(ctx context.Context, t Taker, c fsm.Connector, e connectors.Event) error {
+func believe(ctx context.Context, t Taker, c store.Connector, e connectors.Event) error {
 	v := t.View(0)
 	_, row, own := fsm.TicketAt(v, c.Handle, e.Remote())
 	follows := own || row.Handle != 0 && v.Semantics < fsm.TicketLevel
-	if e.Kind != connectors.AssignmentChanged || c.Assignments() != "" || !follows || row.Status == fsm.StatusClosed || e.Ticket.Status == fsm.TicketPending {
+	if e.Kind != connectors.AssignmentChanged || c.Assignments() != "" || !follows || row.Status == store.StatusClosed || e.Ticket.Status == fsm.TicketPending {
 		return nil
 	}
 	next, known := v.Agents.WithEmail(e.Assignee.Email)
@@ -52,7 +53,7 @@ const ownTimeout = 2 * time.Second
 
 // isOwn reports whether e is Rondo's own assignment message, which does not count as an agent's
 // reply.
-func isOwn(ctx context.Context, t Taker, c fsm.Connector, e connectors.Event) bool {
+func isOwn(ctx context.Context, t Taker, c store.Connector, e connectors.Event) bool {
 	if e.Remote() == "" || c.Assignments() == "" {
 		return false
 	}
@@ -61,7 +62,7 @@ func isOwn(ctx context.Context, t Taker, c fsm.Connector, e connectors.Event) bo
 	defer again.Stop()
 	defer late.Stop()
 	for {
-		known, _ := fsm.MirrorAt(t.View(0), c.Handle, e.Remote())
+		known, _ := store.MirrorAt(t.View(0), c.Handle, e.Remote())
 		if known.Sending == 0 || known.Sent == e.ID {
 			return known.Sent != "" && known.Sent == e.ID
 		}
@@ -76,10 +77,10 @@ func isOwn(ctx context.Context, t Taker, c fsm.Connector, e connectors.Event) bo
 }
 
 // status closes a conversation that was closed at the help desk, below fsm.TicketLevel.
-func (t Taker) status(ctx context.Context, c fsm.Connector, e connectors.Event) error {
+func (t Taker) status(ctx context.Context, c store.Connector, e connectors.Event) error {
 	v := t.View(0)
 	row, found := linkedTo(v, c, e)
-	if !found || e.Status != fsm.TicketClosed && e.Status != fsm.TicketDeleted || row.Status == fsm.StatusClosed {
+	if !found || e.Status != fsm.TicketClosed && e.Status != fsm.TicketDeleted || row.Status == store.StatusClosed {
 		return nil
 	}
 	_, _, err := t.propose(ctx, c, e, doer(v, c, e.Colleague), fsm.CloseConversation{Conversation: row.ID})
@@ -88,7 +89,7 @@ func (t Taker) status(ctx context.Context, c fsm.Connector, e connectors.Event) 
 
 // availability applies an agent's status change at the help desk. A status set in Rondo takes
 // precedence (fsm.FollowAvailability). Zendesk's availability for phone calls is ignored.
-func (t Taker) availability(ctx context.Context, c fsm.Connector, e connectors.Event) error {
+func (t Taker) availability(ctx context.Context, c store.Connector, e connectors.Event) error {
 	const calls = "talk"
 	v := t.View(0)
 	agent, known := agentOf(v, c, e.Colleague)

@@ -4,26 +4,27 @@ import (
 	"context"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/connectors"
 )
 
 // linkedTo returns the conversation linked to the event's conversation id.
-func linkedTo(v *fsm.State, c fsm.Connector, e connectors.Event) (fsm.Conversation, bool) {
+func linkedTo(v *store.State, c store.Connector, e connectors.Event) (store.Conversation, bool) {
 	if e.Conversation.ID == "" {
-		return fsm.Conversation{}, false
+		return store.Conversation{}, false
 	}
 	link, ok := v.Links.At(c.Handle, e.Remote())
 	if !ok {
-		return fsm.Conversation{}, false
+		return store.Conversation{}, false
 	}
 	return v.Conversations.Get(link.Conversation)
 }
 
 // find returns the event's conversation: the linked one or, if that is closed or missing, an
 // open conversation of the customer, preferably in the connector's inbox.
-func (t Taker) find(v *fsm.State, c fsm.Connector, e connectors.Event) (fsm.Conversation, bool) {
+func (t Taker) find(v *store.State, c store.Connector, e connectors.Event) (store.Conversation, bool) {
 	row, linked := linkedTo(v, c, e)
-	if linked && row.Status != fsm.StatusClosed {
+	if linked && row.Status != store.StatusClosed {
 		return row, true
 	}
 	contact, known := customer(t, v, c, e)
@@ -40,28 +41,28 @@ func (t Taker) find(v *fsm.State, c fsm.Connector, e connectors.Event) (fsm.Conv
 }
 
 // customer returns the contact that has one of the event's addresses.
-func customer(t Taker, v *fsm.State, c fsm.Connector, e connectors.Event) (fsm.Contact, bool) {
+func customer(t Taker, v *store.State, c store.Connector, e connectors.Event) (store.Contact, bool) {
 	for _, sender := range addressesOf(t, v, c, e) {
 		if contact, found := v.Contacts.Writer(sender); found {
 			return contact, true
 		}
 	}
-	return fsm.Contact{}, false
+	return store.Contact{}, false
 }
 
 // addressesOf returns the customer's addresses with their normal forms.
-func addressesOf(t Taker, v *fsm.State, c fsm.Connector, e connectors.Event) []fsm.Sender {
+func addressesOf(t Taker, v *store.State, c store.Connector, e connectors.Event) []store.Sender {
 	list := senders(c, e)
 	if len(list) == 0 {
 		return nil
 	}
 	inbox, _ := v.Inboxes.Get(c.Inbox)
 	m, _ := t.Read(v, fsm.ReceiveMessage{Inbox: inbox.ID, From: list[0], Also: list[1:]}).(fsm.ReceiveMessage)
-	return append([]fsm.Sender{m.From}, m.Also...)
+	return append([]store.Sender{m.From}, m.Also...)
 }
 
 // link records the provider's id for a conversation, unless it is already linked.
-func (t Taker) link(ctx context.Context, v *fsm.State, c fsm.Connector, e connectors.Event, row fsm.Conversation) error {
+func (t Taker) link(ctx context.Context, v *store.State, c store.Connector, e connectors.Event, row store.Conversation) error {
 	if e.Conversation.ID == "" && e.Conversation.URL == "" || row.Handle == 0 {
 		return nil
 	}
@@ -75,12 +76,12 @@ func (t Taker) link(ctx context.Context, v *fsm.State, c fsm.Connector, e connec
 
 // linkNext links a help desk conversation to the customer's open conversation or, if the
 // channel's message has not arrived yet, to the one it will open.
-func (t Taker) linkNext(ctx context.Context, c fsm.Connector, e connectors.Event) error {
+func (t Taker) linkNext(ctx context.Context, c store.Connector, e connectors.Event) error {
 	if e.Conversation == (connectors.Conversation{}) {
 		return nil
 	}
 	v := t.View(0)
-	if row, found := t.find(v, c, e); found && row.Status != fsm.StatusClosed {
+	if row, found := t.find(v, c, e); found && row.Status != store.StatusClosed {
 		return t.link(ctx, v, c, e, row)
 	}
 	_, _, err := t.proposeAs(ctx, principal(c), mintedKey(), fsm.AwaitConversation{Connector: c.ID, Remote: e.Remote(), URL: e.Conversation.URL, Customer: addressesOf(t, v, c, e)})

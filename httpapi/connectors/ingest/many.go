@@ -6,7 +6,7 @@ import (
 	"errors"
 	"sync"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/connectors"
 )
 
@@ -16,7 +16,7 @@ const atOnce = 32
 
 // TakeMany is t.Take for large batches. It processes customers concurrently and keeps each
 // customer's messages in order. The cluster of t must be safe for concurrent use.
-func TakeMany(ctx context.Context, t Taker, c fsm.Connector, events []connectors.Event) error {
+func TakeMany(ctx context.Context, t Taker, c store.Connector, events []connectors.Event) error {
 	customers := perCustomer(events)
 	failures := make([]error, len(customers))
 	places := make(chan struct{}, atOnce)

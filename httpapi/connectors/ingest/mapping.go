@@ -4,13 +4,14 @@ import (
 	"maps"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/connectors"
 )
 
 // mapped returns c with the inbox that its mapping selects for e. inside is false if the mapping
 // excludes e. An event that does not say where it is from, such as a reply in a known thread,
 // belongs to its linked conversation.
-func mapped(v *fsm.State, c fsm.Connector, e connectors.Event) (aimed fsm.Connector, inside bool) {
+func mapped(v *store.State, c store.Connector, e connectors.Event) (aimed store.Connector, inside bool) {
 	m, err := connectors.ParseInboxMap(c.Kind, c.Setting(connectors.InboxMapSetting))
 	if err != nil {
 		return c, false // the API rejects such a setting
@@ -30,20 +31,20 @@ func mapped(v *fsm.State, c fsm.Connector, e connectors.Event) (aimed fsm.Connec
 }
 
 // Excluded reports whether the connector's mapping makes it ignore e.
-func Excluded(v *fsm.State, c fsm.Connector, e connectors.Event) bool {
+func Excluded(v *store.State, c store.Connector, e connectors.Event) bool {
 	_, inside := mapped(v, c, e)
 	return !inside
 }
 
 // attributesOf returns the attributes for a conversation that e opens.
-func attributesOf(c fsm.Connector, e connectors.Event) map[string]string {
+func attributesOf(c store.Connector, e connectors.Event) map[string]string {
 	attributes := e.Attributes(c.Kind)
 	maps.DeleteFunc(attributes, func(_, value string) bool { return value == "" })
 	return attributes
 }
 
 // sourceOf is attributesOf for a command, which can carry attributes only from fsm.TicketLevel.
-func sourceOf(v *fsm.State, c fsm.Connector, e connectors.Event) map[string]string {
+func sourceOf(v *store.State, c store.Connector, e connectors.Event) map[string]string {
 	if attributes := attributesOf(c, e); len(attributes) > 0 && v.Semantics >= fsm.TicketLevel {
 		return attributes
 	}

@@ -7,11 +7,12 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/connectors"
 )
 
 // message adds a customer's message to their conversation, or opens one.
-func (t Taker) message(ctx context.Context, c fsm.Connector, e connectors.Event) error {
+func (t Taker) message(ctx context.Context, c store.Connector, e connectors.Event) error {
 	v := t.View(0)
 	inbox, _ := v.Inboxes.Get(c.Inbox)
 	if inbox.Removed || inbox.Handle == 0 { // a rejection would be replayed for a day
@@ -20,24 +21,24 @@ func (t Taker) message(ctx context.Context, c fsm.Connector, e connectors.Event)
 	from := senders(c, e)
 	var command fsm.Command = fsm.ReceiveMessage{
 		Inbox: inbox.ID, ID: e.Key(string(c.ID)), From: from[0], Also: from[1:], SentAt: sentAt(e), Automatic: e.Automatic, Attributes: sourceOf(v, c, e),
-		MintedContact: fsm.ContactID(uuid.NewString()), MintedID: fsm.ConversationID(uuid.NewString()),
+		MintedContact: store.ContactID(uuid.NewString()), MintedID: store.ConversationID(uuid.NewString()),
 	}
 	if row, known := linkedTo(v, c, e); known && row.Inbox == c.Inbox {
-		command = fsm.AddMessage{Conversation: row.ID, ID: e.Key(string(c.ID)), SentAt: sentAt(e), Automatic: e.Automatic, MintedID: fsm.ConversationID(uuid.NewString())}
+		command = fsm.AddMessage{Conversation: row.ID, ID: e.Key(string(c.ID)), SentAt: sentAt(e), Automatic: e.Automatic, MintedID: store.ConversationID(uuid.NewString())}
 	}
 	out, after, err := t.propose(ctx, c, e, principal(c), command)
 	if err != nil {
 		return err
 	}
 	if r := out.Rejection; r != nil {
-		if r.Reason == fsm.KeyReused {
+		if r.Reason == store.KeyReused {
 			return nil // already received before the link existed
 		}
 		return fmt.Errorf("%w: %s", ErrLater, r.Detail)
 	}
-	if out.Subject.Noun != fsm.NounConversation {
+	if out.Subject.Noun != store.NounConversation {
 		return nil // the sender is blocked
 	}
-	row, _ := after.Conversations.Get(fsm.ConversationHandle(out.Subject.Handle))
+	row, _ := after.Conversations.Get(store.ConversationHandle(out.Subject.Handle))
 	return t.link(ctx, after, c, e, row)
 }

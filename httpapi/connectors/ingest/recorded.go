@@ -5,16 +5,16 @@ import (
 	"strings"
 	"time"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/connectors"
 )
 
 // Recorded reports whether the event history since the given time contains the event's message.
 // Unlike an idempotency key, this still works after a day, so a poller can safely read a message
 // again after a long outage.
-func Recorded(t Taker, c fsm.Connector, e connectors.Event, since time.Time) bool {
+func Recorded(t Taker, c store.Connector, e connectors.Event, since time.Time) bool {
 	v, key := t.View(0), e.Key(string(c.ID))
-	var rows []fsm.Conversation
+	var rows []store.Conversation
 	if row, linked := linkedTo(v, c, e); linked {
 		rows = append(rows, row)
 	}
@@ -23,7 +23,7 @@ func Recorded(t Taker, c fsm.Connector, e connectors.Event, since time.Time) boo
 			rows = slices.AppendSeq(rows, v.Conversations.OfContact(contact.Handle))
 		}
 	}
-	visited := map[fsm.ConversationHandle]bool{}
+	visited := map[store.ConversationHandle]bool{}
 	for _, row := range rows {
 		if visited[row.Handle] {
 			continue
@@ -40,9 +40,9 @@ func Recorded(t Taker, c fsm.Connector, e connectors.Event, since time.Time) boo
 
 // RecordedKeys returns the keys of the connector's messages since the given time. Unlike Recorded,
 // it finds those of erased contacts and deleted conversations, at the cost of reading all events.
-func RecordedKeys(v *fsm.State, c fsm.Connector, since time.Time) map[string]bool {
+func RecordedKeys(v *store.State, c store.Connector, since time.Time) map[string]bool {
 	keys, prefix := map[string]bool{}, string(c.ID)+":"
-	for rec := range v.Records.Back(fsm.RecordID{}) {
+	for rec := range v.Records.Back(store.RecordID{}) {
 		if rec.TimeMs < since.UnixMilli() {
 			break
 		}

@@ -2,6 +2,7 @@ package ingest
 
 import (
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/connectors"
 )
 
@@ -11,7 +12,7 @@ const replyLevel = 7
 // withReplyAddress adds the sender's address to a customer's message, if the connector sends
 // assignment messages. It travels in the same command, so the message that the assignment causes
 // cannot become due without it.
-func withReplyAddress(v *fsm.State, c fsm.Connector, e connectors.Event, command fsm.Command) fsm.Command {
+func withReplyAddress(v *store.State, c store.Connector, e connectors.Event, command fsm.Command) fsm.Command {
 	if e.Kind != connectors.Message || e.Automatic || !c.SendsReplies() || v.Semantics < replyLevel {
 		return command
 	}

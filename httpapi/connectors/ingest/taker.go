@@ -10,13 +10,14 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/connectors"
 )
 
 // A Cluster is the part of a node that a Taker uses. httpapi.Cluster implements it.
 type Cluster interface {
-	Propose(ctx context.Context, it fsm.Item) (fsm.Outcome, uint64, error)
-	View(index uint64) *fsm.State
+	Propose(ctx context.Context, it fsm.Item) (store.Outcome, uint64, error)
+	View(index uint64) *store.State
 }
 
 // A Taker applies provider events to the cluster. It is safe for concurrent use.
@@ -24,7 +25,7 @@ type Taker struct {
 	Cluster
 
 	// Read adds the normal forms of a command's addresses.
-	Read func(*fsm.State, fsm.Command) fsm.Command
+	Read func(*store.State, fsm.Command) fsm.Command
 }
 
 // ErrLater means that the cluster cannot accept an event now and the provider should retry.
@@ -32,7 +33,7 @@ var ErrLater = errors.New("the cluster cannot accept the event now")
 
 // Take applies events in order and returns once all are committed. An event that does not apply,
 // such as a reply in an unknown conversation, is not an error.
-func (t Taker) Take(ctx context.Context, c fsm.Connector, events []connectors.Event) error {
+func (t Taker) Take(ctx context.Context, c store.Connector, events []connectors.Event) error {
 	for _, e := range events {
 		if err := t.take(ctx, c, branched(t, c, e)); err != nil {
 			return err
@@ -41,7 +42,7 @@ func (t Taker) Take(ctx context.Context, c fsm.Connector, events []connectors.Ev
 	return nil
 }
 
-func (t Taker) take(ctx context.Context, c fsm.Connector, e connectors.Event) error {
+func (t Taker) take(ctx context.Context, c store.Connector, e connectors.Event) error {
 	if v := t.View(0); e.Kind != connectors.Unknown && e.Kind != connectors.AvailabilityChanged {
 		if isTicket(v, c, e) {
 			return takeTicket(ctx, t, c, e)
@@ -73,12 +74,12 @@ func (t Taker) take(ctx context.Context, c fsm.Connector, e connectors.Event) er
 
 // propose submits command on behalf of by, under the event's idempotency key. A duplicate
 // succeeds whatever its first outcome was. The returned state includes the outcome.
-func (t Taker) propose(ctx context.Context, c fsm.Connector, e connectors.Event, by string, command fsm.Command) (fsm.Outcome, *fsm.State, error) {
-	key := fsm.IdempotencyKey{Source: fsm.KeyMessage, Scope: "connector/" + string(c.ID), Text: e.Key(string(c.ID))}
+func (t Taker) propose(ctx context.Context, c store.Connector, e connectors.Event, by string, command fsm.Command) (store.Outcome, *store.State, error) {
+	key := store.IdempotencyKey{Source: store.KeyMessage, Scope: "connector/" + string(c.ID), Text: e.Key(string(c.ID))}
 	return t.proposeAs(ctx, by, key, withReplyAddress(t.View(0), c, e, command))
 }
 
-func (t Taker) proposeAs(ctx context.Context, by string, key fsm.IdempotencyKey, command fsm.Command) (fsm.Outcome, *fsm.State, error) {
+func (t Taker) proposeAs(ctx context.Context, by string, key store.IdempotencyKey, command fsm.Command) (store.Outcome, *store.State, error) {
 	out, index, err := t.Propose(ctx, fsm.NewItem(t.Read(t.View(0), command), by, "", key))
 	if err != nil {
 		return out, nil, fmt.Errorf("propose the provider's event: %w", err)
@@ -88,7 +89,7 @@ func (t Taker) proposeAs(ctx context.Context, by string, key fsm.IdempotencyKey,
 		return out, view, nil
 	}
 	switch out.Rejection.Reason {
-	case fsm.Expired, fsm.TooManyKeys, fsm.OtherCluster, fsm.Outdated:
+	case store.Expired, store.TooManyKeys, store.OtherCluster, store.Outdated:
 		return out, view, fmt.Errorf("%w: %s", ErrLater, out.Rejection.Detail)
 	default:
 		return out, view, nil
@@ -96,10 +97,10 @@ func (t Taker) proposeAs(ctx context.Context, by string, key fsm.IdempotencyKey,
 }
 
 // principal returns the actor for a connector's commands.
-func principal(c fsm.Connector) string { return "connector:" + string(c.ID) }
+func principal(c store.Connector) string { return "connector:" + string(c.ID) }
 
 // doer returns the actor for an action that p took at the provider.
-func doer(v *fsm.State, c fsm.Connector, p connectors.Person) string {
+func doer(v *store.State, c store.Connector, p connectors.Person) string {
 	if agent, known := agentOf(v, c, p); known {
 		return "agent:" + string(agent.ID)
 	}
@@ -107,10 +108,10 @@ func doer(v *fsm.State, c fsm.Connector, p connectors.Person) string {
 }
 
 // senders returns the customer's addresses. The first carries the name.
-func senders(c fsm.Connector, e connectors.Event) []fsm.Sender {
-	var list []fsm.Sender
+func senders(c store.Connector, e connectors.Event) []store.Sender {
+	var list []store.Sender
 	for _, address := range e.Addresses(string(c.ID)) {
-		list = append(list, fsm.Sender{Address: address})
+		list = append(list, store.Sender{Address: address})
 	}
 	if len(list) > 0 {
 		list[0].Name = e.Customer.Name
@@ -125,6 +126,6 @@ func sentAt(e connectors.Event) string {
 	return e.At.UTC().Format(time.RFC3339)
 }
 
-func mintedKey() fsm.IdempotencyKey {
-	return fsm.IdempotencyKey{Source: fsm.KeyMinted, Text: uuid.NewString()}
+func mintedKey() store.IdempotencyKey {
+	return store.IdempotencyKey{Source: store.KeyMinted, Text: uuid.NewString()}
 }

@@ -3,14 +3,14 @@ package ingest
 import (
 	"slices"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/connectors"
 )
 
 // branched gives an email its own branch of the thread, unless the thread's customer is one of
 // its senders or recipients. Otherwise all replies to one mailing would join the conversation of
 // the first customer who replied.
-func branched(t Taker, c fsm.Connector, e connectors.Event) connectors.Event {
+func branched(t Taker, c store.Connector, e connectors.Event) connectors.Event {
 	if len(e.Parties) == 0 {
 		return e
 	}

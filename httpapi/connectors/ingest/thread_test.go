@@ -6,13 +6,14 @@ import (
 	"testing"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/connectors"
 	"github.com/rondohq/rondo/httpapi/leaderloop/onenode"
 )
 
 type mailCluster struct{ *onenode.Cluster }
 
-func (c mailCluster) View(uint64) *fsm.State { return c.Latest() }
+func (c mailCluster) View(uint64) *store.State { return c.Latest() }
 
 func TestThreadJoinsOnlyItsParties(t *testing.T) {
 	cluster := mailCluster{onenode.New()}
@@ -20,7 +21,7 @@ func TestThreadJoinsOnlyItsParties(t *testing.T) {
 		t.Fatal(err)
 	}
 	connector, _ := cluster.Latest().Connectors.ByID("mail")
-	taker := Taker{Cluster: cluster, Read: func(_ *fsm.State, c fsm.Command) fsm.Command { return c }}
+	taker := Taker{Cluster: cluster, Read: func(_ *store.State, c fsm.Command) fsm.Command { return c }}
 	for i, step := range []struct {
 		head string
 		want []int // messages per conversation, oldest first
@@ -44,10 +45,10 @@ func TestThreadJoinsOnlyItsParties(t *testing.T) {
 	}
 }
 
-func messagesPerConversation(v *fsm.State) (counts []int) {
+func messagesPerConversation(v *store.State) (counts []int) {
 	for row := range v.Conversations.All() {
 		ids := map[string]bool{"": true}
-		for rec := range v.Records.From(fsm.RecordID{}) {
+		for rec := range v.Records.From(store.RecordID{}) {
 			if rec.Conversation == row.Handle {
 				ids[rec.MessageID] = true
 			}

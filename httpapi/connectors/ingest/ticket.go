@@ -10,12 +10,13 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/connectors"
 )
 
 // isTicket reports whether e is about a help desk ticket that the state machine follows. The
 // messages of a link-only connector belong to the channel's conversation instead.
-func isTicket(v *fsm.State, c fsm.Connector, e connectors.Event) bool {
+func isTicket(v *store.State, c store.Connector, e connectors.Event) bool {
 	if v.Semantics < fsm.TicketLevel || e.Remote() == "" || c.Kind != "chatwoot" && c.Kind != "intercom" && c.Kind != "zendesk" {
 		return false
 	}
@@ -24,17 +25,17 @@ func isTicket(v *fsm.State, c fsm.Connector, e connectors.Event) bool {
 
 // firstID returns the id of a ticket's first conversation. It does not contain the ticket's id,
 // because it is kept when the contact is erased.
-func firstID(c fsm.Connector, remote string) fsm.ConversationID {
-	return fsm.ConversationID(uuid.NewSHA1(uuid.NameSpaceURL, []byte("rondo:connectors/"+string(c.ID)+"/"+remote)).String())
+func firstID(c store.Connector, remote string) store.ConversationID {
+	return store.ConversationID(uuid.NewSHA1(uuid.NameSpaceURL, []byte("rondo:connectors/"+string(c.ID)+"/"+remote)).String())
 }
 
 // ticketOf returns what e says about its ticket. A ticket outside the connector's mapping counts
 // as closed, so that its conversation, if it has one, frees its agent.
-func ticketOf(t Taker, v *fsm.State, c fsm.Connector, e connectors.Event) (ticket fsm.Ticket, inside bool) {
+func ticketOf(t Taker, v *store.State, c store.Connector, e connectors.Event) (ticket fsm.Ticket, inside bool) {
 	c, inside = mapped(v, c, e)
 	ticket = fsm.Ticket{
 		Connector: c.ID, Remote: e.Remote(), URL: e.Conversation.URL, Status: e.Ticket.Status,
-		FirstID: firstID(c, e.Remote()), MintedContact: fsm.ContactID(uuid.NewString()), MintedID: fsm.ConversationID(uuid.NewString()),
+		FirstID: firstID(c, e.Remote()), MintedContact: store.ContactID(uuid.NewString()), MintedID: store.ConversationID(uuid.NewString()),
 	}
 	if !e.At.IsZero() {
 		ticket.AtMs = e.At.UnixMilli()
@@ -57,7 +58,7 @@ func ticketOf(t Taker, v *fsm.State, c fsm.Connector, e connectors.Event) (ticke
 	}
 	// Without write access, routing cannot overrule anyone, so an unknown assignee is ignored.
 	agent, known := agentOf(v, c, e.Ticket.Assignee)
-	if mode := c.Assignments(); mode == fsm.AssignmentsWrite || mode == "" && known {
+	if mode := c.Assignments(); mode == store.AssignmentsWrite || mode == "" && known {
 		ticket.There, ticket.Agent = e.Ticket.Assignee.ID, agent.ID
 	}
 	return ticket, true
@@ -65,23 +66,23 @@ func ticketOf(t Taker, v *fsm.State, c fsm.Connector, e connectors.Event) (ticke
 
 // linksToSibling reports whether the ticket's conversation has the URL of another ticket. One
 // that was shared below fsm.TicketLevel has the oldest ticket's URL, but follows the newest.
-func linksToSibling(v *fsm.State, c fsm.Connector, ticket fsm.Ticket) bool {
+func linksToSibling(v *store.State, c store.Connector, ticket fsm.Ticket) bool {
 	_, row, own := fsm.TicketAt(v, c.Handle, ticket.Remote)
 	base, known := strings.CutSuffix(ticket.URL, "/"+ticket.Remote)
-	return own && known && slices.ContainsFunc(row.Attributes, func(a fsm.Attribute) bool {
+	return own && known && slices.ContainsFunc(row.Attributes, func(a store.Attribute) bool {
 		return a.Name == fsm.URLAttribute && a.Value != ticket.URL && strings.HasPrefix(a.Value, base+"/")
 	})
 }
 
 // relink restores the link to a ticket's unresolved conversation after its connector was removed
 // and added again. The customer must match, because the new connector may be for another account.
-func relink(ctx context.Context, t Taker, c fsm.Connector, e connectors.Event) error {
+func relink(ctx context.Context, t Taker, c store.Connector, e connectors.Event) error {
 	v := t.View(0)
 	if _, linked := v.Links.At(c.Handle, e.Remote()); linked {
 		return nil
 	}
 	row, found := v.Conversations.ByID(firstID(c, e.Remote()))
-	if !found || row.Status == fsm.StatusClosed {
+	if !found || row.Status == store.StatusClosed {
 		return nil
 	}
 	if contact, known := customer(t, v, c, e); !known || contact.Handle != row.Contact {
@@ -91,7 +92,7 @@ func relink(ctx context.Context, t Taker, c fsm.Connector, e connectors.Event) e
 }
 
 // takeTicket applies an event to its ticket's conversation.
-func takeTicket(ctx context.Context, t Taker, c fsm.Connector, e connectors.Event) error {
+func takeTicket(ctx context.Context, t Taker, c store.Connector, e connectors.Event) error {
 	if err := relink(ctx, t, c, e); err != nil {
 		return err
 	}
@@ -123,7 +124,7 @@ func takeTicket(ctx context.Context, t Taker, c fsm.Connector, e connectors.Even
 // isNews reports whether a change at the help desk is worth a log entry. Echoes of Rondo's own
 // writes are not, and neither are changes to tickets that predate the connector, unless they
 // reopen the ticket or may have moved it into the connector's mapping.
-func isNews(v *fsm.State, c fsm.Connector, e connectors.Event, ticket fsm.Ticket) bool {
+func isNews(v *store.State, c store.Connector, e connectors.Event, ticket fsm.Ticket) bool {
 	link, row, own := fsm.TicketAt(v, c.Handle, ticket.Remote)
 	changesStatus := e.Kind == connectors.StatusChanged
 	switch {
@@ -135,13 +136,13 @@ func isNews(v *fsm.State, c fsm.Connector, e connectors.Event, ticket fsm.Ticket
 	case !own || changesStatus:
 		return true
 	}
-	m, _ := fsm.MirrorAt(v, c.Handle, ticket.Remote)
+	m, _ := store.MirrorAt(v, c.Handle, ticket.Remote)
 	_, moved := fsm.MergeAttributes(row.Attributes, ticket.Attributes)
 	reassigned := c.Assignments() != "" && (!m.Looked || m.There != e.Assignee.ID || m.DueMs != 0)
 	return moved || reassigned || ticket.Status != "" && ticket.Status != link.Status
 }
 
-func takeTicketMessage(ctx context.Context, t Taker, c fsm.Connector, e connectors.Event, ticket fsm.Ticket) error {
+func takeTicketMessage(ctx context.Context, t Taker, c store.Connector, e connectors.Event, ticket fsm.Ticket) error {
 	v, by, outbound := t.View(0), principal(c), e.Kind == connectors.Answer
 	link, _ := v.Links.At(c.Handle, ticket.Remote)
 	switch {
@@ -154,7 +155,7 @@ func takeTicketMessage(ctx context.Context, t Taker, c fsm.Connector, e connecto
 		return nil
 	}
 	out, _, err := t.propose(ctx, c, e, by, fsm.ReceiveTicketMessage{Ticket: ticket, ID: e.Key(string(c.ID)), Outbound: outbound, Automatic: e.Automatic})
-	if r := out.Rejection; err == nil && r != nil && r.Reason != fsm.KeyReused {
+	if r := out.Rejection; err == nil && r != nil && r.Reason != store.KeyReused {
 		return fmt.Errorf("%w: %s", ErrLater, r.Detail)
 	}
 	return err
@@ -162,7 +163,7 @@ func takeTicketMessage(ctx context.Context, t Taker, c fsm.Connector, e connecto
 
 // agentOf returns the agent that a person at the provider is. Zendesk's events carry only ids,
 // which the help desk's agent list resolves.
-func agentOf(v *fsm.State, c fsm.Connector, p connectors.Person) (fsm.Agent, bool) {
+func agentOf(v *store.State, c store.Connector, p connectors.Person) (store.Agent, bool) {
 	desk, _ := v.HelpDesks.Get(c.Handle)
 	listed, _ := desk.Named(p.ID)
 	return v.Agents.WithEmail(cmp.Or(p.Email, listed.Email))

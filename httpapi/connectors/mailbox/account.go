@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/connectors"
 )
 
@@ -106,7 +107,7 @@ func FolderNames(setting string) (names []string) {
 	return names
 }
 
-func foldersOf(c fsm.Connector) (list []folder) {
+func foldersOf(c store.Connector) (list []folder) {
 	for _, name := range FolderNames(c.Setting("folders")) {
 		list = append(list, folder{name: name})
 	}
@@ -119,13 +120,13 @@ func foldersOf(c fsm.Connector) (list []folder) {
 	return list
 }
 
-func intervalOf(c fsm.Connector) time.Duration {
+func intervalOf(c store.Connector) time.Duration {
 	seconds, _ := strconv.Atoi(c.Setting("poll_seconds")) // validated when it was set
 	return time.Duration(max(cmp.Or(seconds, DefaultPollSeconds), MinPollSeconds)) * time.Second
 }
 
 // open returns the source for a connector, without connecting to it.
-func (k *Keeper) open(c fsm.Connector) (source, error) {
+func (k *Keeper) open(c store.Connector) (source, error) {
 	settings, names := Required(c.Kind, c.Setting)
 	for _, name := range settings {
 		if c.Setting(name) == "" {

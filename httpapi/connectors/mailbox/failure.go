@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/connectors/oauth"
 	"github.com/rondohq/rondo/httpapi/egress"
 )
@@ -43,7 +44,7 @@ type failure struct {
 }
 
 func fail(reason, format string, args ...any) *failure {
-	return &failure{reason: reason, message: fsm.Fitting(fmt.Sprintf(format, args...), fsm.MaxAttributeRunes)}
+	return &failure{reason: reason, message: fsm.Fitting(fmt.Sprintf(format, args...), store.MaxAttributeRunes)}
 }
 
 func (f *failure) because(cause string) *failure {

@@ -14,6 +14,7 @@ import (
 	"github.com/hashicorp/go-hclog"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/connectors/ingest"
 	"github.com/rondohq/rondo/httpapi/egress"
 )
@@ -30,19 +31,19 @@ type fixture struct {
 	hosts   egress.Hosts
 
 	mu      sync.Mutex
-	state   *fsm.State
+	state   *store.State
 	ahead   time.Duration // of the cluster's clock
 	entries int           // until the leader crashes; negative: never
 	crash   context.CancelFunc
 }
 
 func newFixture(t *testing.T, kind string, settings, secrets map[string]string, roots *tls.Config) *fixture {
-	f := &fixture{t: t, state: fsm.NewState(), entries: -1, secrets: secrets, put: fsm.PutConnector{ID: "mail", Name: "Mail", Kind: kind, Inbox: "mail", Settings: settings}}
-	f.state.Semantics = fsm.Semantics
+	f := &fixture{t: t, state: store.NewState(), entries: -1, secrets: secrets, put: fsm.PutConnector{ID: "mail", Name: "Mail", Kind: kind, Inbox: "mail", Settings: settings}}
+	f.state.Semantics = store.Semantics
 	f.keeper = New(Options{
 		Cluster: f, Logger: hclog.NewNullLogger(), TLS: roots, Hosts: func() egress.Hosts { return f.hosts },
-		Taker: ingest.Taker{Cluster: f, Read: func(_ *fsm.State, c fsm.Command) fsm.Command { return c }},
-		Open:  func(_ fsm.Connector, name string) (string, error) { return f.secrets[name], nil },
+		Taker: ingest.Taker{Cluster: f, Read: func(_ *store.State, c fsm.Command) fsm.Command { return c }},
+		Open:  func(_ store.Connector, name string) (string, error) { return f.secrets[name], nil },
 	})
 	f.do(fsm.PutInbox{ID: "mail", Name: "Mail"}, fsm.PutAgent{ID: "ana", Name: "Ana", Email: "ana@acme.example"}, f.put)
 	f.failOver()
@@ -52,27 +53,27 @@ func newFixture(t *testing.T, kind string, settings, secrets map[string]string, 
 
 func (f *fixture) Leads() bool              { return true }
 func (f *fixture) Changed() <-chan struct{} { return nil }
-func (f *fixture) View(uint64) *fsm.State   { return f.Latest() }
+func (f *fixture) View(uint64) *store.State { return f.Latest() }
 
-func (f *fixture) Latest() *fsm.State {
+func (f *fixture) Latest() *store.State {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	return f.state.Clone()
 }
 
-func (f *fixture) Propose(_ context.Context, it fsm.Item) (fsm.Outcome, uint64, error) {
+func (f *fixture) Propose(_ context.Context, it fsm.Item) (store.Outcome, uint64, error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if f.entries == 0 {
 		f.crash()
-		return fsm.Outcome{}, 0, errors.New("the leader has crashed")
+		return store.Outcome{}, 0, errors.New("the leader has crashed")
 	}
 	f.entries--
 	now := time.Now().Add(f.ahead)
 	it.NotAfterMs = now.Add(time.Minute).UnixMilli()
-	outcomes, err := f.state.Apply(f.state.Index+1, fsm.Entry{Format: fsm.EntryFormat, MinSemantics: 1, TimeMs: now.UnixMilli(), Items: []fsm.Item{it}})
+	outcomes, err := fsm.Apply(f.state, f.state.Index+1, fsm.Entry{Format: fsm.EntryFormat, MinSemantics: 1, TimeMs: now.UnixMilli(), Items: []fsm.Item{it}})
 	if err != nil {
-		return fsm.Outcome{}, 0, err
+		return store.Outcome{}, 0, err
 	}
 	return outcomes[0], f.state.Index, nil
 }
@@ -80,14 +81,14 @@ func (f *fixture) Propose(_ context.Context, it fsm.Item) (fsm.Outcome, uint64, 
 func (f *fixture) do(commands ...fsm.Command) {
 	f.t.Helper()
 	for _, c := range commands {
-		out, _, err := f.Propose(f.t.Context(), fsm.NewItem(c, "system:test", "", fsm.IdempotencyKey{Source: fsm.KeyMinted, Text: fmt.Sprint(f.Latest().Index)}))
+		out, _, err := f.Propose(f.t.Context(), fsm.NewItem(c, "system:test", "", store.IdempotencyKey{Source: store.KeyMinted, Text: fmt.Sprint(f.Latest().Index)}))
 		if err != nil || out.Rejection != nil {
 			f.t.Fatalf("%+v: %v, %v", c, err, out.Rejection)
 		}
 	}
 }
 
-func (f *fixture) connector() fsm.Connector {
+func (f *fixture) connector() store.Connector {
 	c, _ := f.Latest().Connectors.ByID("mail")
 	return c
 }
@@ -144,7 +145,7 @@ func (f *fixture) wantFailure(reason, advice string) {
 func (f *fixture) messages() (list []string) {
 	v := f.Latest()
 	var last uint64
-	for rec := range v.Records.From(fsm.RecordID{}) {
+	for rec := range v.Records.From(store.RecordID{}) {
 		if rec.MessageID == "" || rec.Seq == last {
 			continue
 		}
@@ -153,7 +154,7 @@ func (f *fixture) messages() (list []string) {
 		switch name := contact.Name; {
 		case rec.Automatic:
 			list = append(list, "("+name+")")
-		case rec.Event == fsm.MessageSent:
+		case rec.Event == store.MessageSent:
 			list = append(list, "to "+name)
 		default:
 			list = append(list, name)

@@ -12,7 +12,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/connectors/oauth"
 	"github.com/rondohq/rondo/httpapi/egress"
 )
@@ -36,7 +36,7 @@ type graph struct {
 	tokenHost string
 }
 
-func newGraph(client *http.Client, c fsm.Connector, secrets map[string]string) *graph {
+func newGraph(client *http.Client, c store.Connector, secrets map[string]string) *graph {
 	api := strings.TrimRight(cmp.Or(c.Setting("api"), graphAPI), "/")
 	application := oauth.Client{
 		TokenURL: cmp.Or(c.Setting("token_url"), graphLogin+"/"+url.PathEscape(c.Setting("tenant"))+"/oauth2/v2.0/token"),

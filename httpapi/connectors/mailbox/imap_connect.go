@@ -12,7 +12,7 @@ import (
 	"github.com/emersion/go-imap/v2"
 	"github.com/emersion/go-imap/v2/imapclient"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/connectors/oauth"
 )
 
@@ -43,7 +43,7 @@ type imapOAuth struct {
 	grant     string // the values to check if no token is issued
 }
 
-func newIMAP(k *Keeper, c fsm.Connector, secrets map[string]string) (source, error) {
+func newIMAP(k *Keeper, c store.Connector, secrets map[string]string) (source, error) {
 	s := &imapSource{keeper: k, server: c.Setting("server"), startTLS: c.Setting("tls") == StartTLS, username: c.Setting("username"), password: secrets["password"]}
 	if _, _, err := net.SplitHostPort(s.server); err != nil {
 		s.server = net.JoinHostPort(s.server, map[bool]string{false: "993", true: "143"}[s.startTLS])

@@ -10,7 +10,7 @@ import (
 	"github.com/hashicorp/go-hclog"
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/connectors/ingest"
 	"github.com/rondohq/rondo/httpapi/egress"
 	"github.com/rondohq/rondo/httpapi/leaderloop"
@@ -24,7 +24,7 @@ type Options struct {
 	Logger  hclog.Logger
 
 	// Open decrypts a connector's secret. It returns "" if the secret is not set.
-	Open func(connector fsm.Connector, name string) (string, error)
+	Open func(connector store.Connector, name string) (string, error)
 
 	// TLS is for tests. If it is nil, the system's root certificates are used.
 	TLS *tls.Config
@@ -35,7 +35,7 @@ type Keeper struct {
 	Options
 	client  *http.Client
 	work    sync.WaitGroup
-	running map[fsm.ConnectorHandle]task
+	running map[store.ConnectorHandle]task
 }
 
 // A task is the goroutine that polls one revision of a connector.
@@ -47,7 +47,7 @@ type task struct {
 
 // New returns a Keeper.
 func New(o Options) *Keeper {
-	return &Keeper{Options: o, client: egress.NewClient(o.Hosts, o.TLS), running: map[fsm.ConnectorHandle]task{}}
+	return &Keeper{Options: o, client: egress.NewClient(o.Hosts, o.TLS), running: map[store.ConnectorHandle]task{}}
 }
 
 // Run polls until ctx ends, then waits for the polls in flight.

@@ -10,6 +10,7 @@ import (
 	"github.com/emersion/go-imap/v2/imapclient"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/leaderloop"
 )
 
@@ -22,8 +23,8 @@ type migration struct {
 
 func newMigration(t *testing.T, d *dovecot, username string) migration {
 	m := migration{newIMAPFixture(t, d, username), d.signIn(t, username), time.Now()}
-	m.state, m.ahead = fsm.NewState(), -241*time.Hour // the history must reach back to the start
-	m.state.Semantics = fsm.Semantics
+	m.state, m.ahead = store.NewState(), -241*time.Hour // the history must reach back to the start
+	m.state.Semantics = store.Semantics
 	m.do(fsm.PutInbox{ID: "mail", Name: "Mail"})
 	m.ahead = 0
 	must(t, m.client.Create("Support", nil).Wait())

@@ -12,6 +12,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/connectors"
 	"github.com/rondohq/rondo/httpapi/connectors/ingest"
 	"github.com/rondohq/rondo/httpapi/leaderloop"
@@ -22,7 +23,7 @@ const commitTimeout = 15 * time.Second
 // A poller polls one revision of a connector.
 type poller struct {
 	*Keeper
-	connector  fsm.Connector
+	connector  store.Connector
 	configured time.Time // when the revision was made
 	channel    connectors.Mailbox
 	source     source // nil until the credentials are complete
@@ -34,8 +35,8 @@ type poller struct {
 	version uint64
 }
 
-func (k *Keeper) newPoller(v *fsm.State, c fsm.Connector) *poller {
-	revision, _ := v.Revisions.InForce(fsm.Subject{Noun: fsm.NounConnector, Handle: uint64(c.Handle)}, c.Revision)
+func (k *Keeper) newPoller(v *store.State, c store.Connector) *poller {
+	revision, _ := v.Revisions.InForce(store.Subject{Noun: store.NounConnector, Handle: uint64(c.Handle)}, c.Revision)
 	return &poller{Keeper: k, connector: c, configured: time.UnixMilli(revision.TimeMs), channel: ingest.MailboxOf(c.Setting)}
 }
 
@@ -275,6 +276,6 @@ func (p *poller) noteActivity(ctx context.Context) {
 		return
 	}
 	note := fsm.NoteConnectors{Notes: []fsm.ConnectorNote{{ID: p.connector.ID, Event: true}}}
-	key := fsm.IdempotencyKey{Source: fsm.KeyMinted, Text: uuid.NewString()}
+	key := store.IdempotencyKey{Source: store.KeyMinted, Text: uuid.NewString()}
 	_, _ = leaderloop.Tell(ctx, p.Cluster, fsm.NewItem(note, "system:poll", "", key)) // only a statistic
 }

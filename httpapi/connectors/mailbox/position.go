@@ -10,7 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/connectors"
 )
 
@@ -89,12 +89,12 @@ func (p position) String() string {
 	return strings.TrimSpace(text.String())
 }
 
-func mailboxOf(c fsm.Connector) string {
+func mailboxOf(c store.Connector) string {
 	return shortHash(c.Kind + " " + strings.ToLower(c.Setting("mailbox")+c.Setting("username")))
 }
 
 // resume returns the position for a poll of c, which was last changed at configured.
-func (p position) resume(c fsm.Connector, configured, now time.Time) position {
+func (p position) resume(c store.Connector, configured, now time.Time) position {
 	if len(p.Folders) == 0 {
 		if p.Mailbox != mailboxOf(c) {
 			p = position{Mailbox: mailboxOf(c), Start: configured.Unix()}
@@ -222,7 +222,7 @@ type Status struct {
 }
 
 // StatusOf returns the status of a connector that reads a mailbox.
-func StatusOf(v *fsm.State, c fsm.Connector) Status {
+func StatusOf(v *store.State, c store.Connector) Status {
 	cursor := v.PollCursors.At(c.Handle, stream)
 	p := parsePosition(cursor.Position)
 	s := Status{State: Healthy, Folders: []string{}}

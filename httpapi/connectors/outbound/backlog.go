@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 const (
@@ -22,11 +23,11 @@ const (
 
 // A backlog holds the notices that a notifier has read from the event history and not yet sent.
 type backlog struct {
-	channel    fsm.Channels
-	read       fsm.RecordID // the last record that was read
-	unsaved    int          // records read since the position was stored
-	changed    bool         // notices were added or removed since then
-	recipients map[fsm.AgentHandle]*recipient
+	channel    store.Channels
+	read       store.RecordID // the last record that was read
+	unsaved    int            // records read since the position was stored
+	changed    bool           // notices were added or removed since then
+	recipients map[store.AgentHandle]*recipient
 }
 
 // A recipient is an agent's part of a backlog.
@@ -40,25 +41,25 @@ type recipient struct {
 
 // A notice is one notification of one agent.
 type notice struct {
-	fsm.Notice
-	rec *fsm.Record
+	store.Notice
+	rec *store.Record
 }
 
 // A position is the stored form of a backlog. Every notice up to Read is done, except that each
 // agent in Behind still waits for the notices from the given record on. One agent's full mailbox
 // therefore neither delays the others nor makes a new leader repeat their messages.
 type position struct {
-	Read   fsm.RecordID                     `json:"read"`
-	Behind map[fsm.AgentHandle]fsm.RecordID `json:"behind,omitempty"`
+	Read   store.RecordID                       `json:"read"`
+	Behind map[store.AgentHandle]store.RecordID `json:"behind,omitempty"`
 }
 
 // loadBacklog resumes from a stored position. Without one, it starts at the connector's last
 // change.
-func loadBacklog(view *fsm.State, c fsm.Connector, stored string, now time.Time) *backlog {
-	b := &backlog{channel: fsm.NotifierChannel(c.Kind), recipients: map[fsm.AgentHandle]*recipient{}}
+func loadBacklog(view *store.State, c store.Connector, stored string, now time.Time) *backlog {
+	b := &backlog{channel: store.NotifierChannel(c.Kind), recipients: map[store.AgentHandle]*recipient{}}
 	var p position
 	if json.Unmarshal([]byte(stored), &p) != nil {
-		for rec := range view.Records.Back(fsm.RecordID{}) {
+		for rec := range view.Records.Back(store.RecordID{}) {
 			if rec.Seq <= c.Revision || isExpired(&rec, now) {
 				b.read = rec.ID
 				break
@@ -71,7 +72,7 @@ func loadBacklog(view *fsm.State, c fsm.Connector, stored string, now time.Time)
 		if rec.ID.Compare(p.Read) > 0 {
 			break
 		}
-		b.add(rec, now, func(agent fsm.AgentHandle) bool {
+		b.add(rec, now, func(agent store.AgentHandle) bool {
 			from, behind := p.Behind[agent]
 			return behind && rec.ID.Compare(from) >= 0
 		})
@@ -79,7 +80,7 @@ func loadBacklog(view *fsm.State, c fsm.Connector, stored string, now time.Time)
 	return b
 }
 
-func (p position) oldest() fsm.RecordID {
+func (p position) oldest() store.RecordID {
 	oldest := p.Read
 	for _, id := range p.Behind {
 		if id.Compare(oldest) < 0 {
@@ -92,35 +93,35 @@ func (p position) oldest() fsm.RecordID {
 // position returns the text to store. If too many agents are behind, it falls back to before the
 // oldest waiting notice, so that a new leader repeats notices instead of losing them.
 func (b *backlog) position() string {
-	p := position{b.read, map[fsm.AgentHandle]fsm.RecordID{}}
+	p := position{b.read, map[store.AgentHandle]store.RecordID{}}
 	for agent, r := range b.recipients {
 		if len(r.waiting) > 0 {
 			p.Behind[agent] = r.waiting[0].rec.ID
 		}
 	}
 	if len(p.Behind) > maxBehind {
-		p = position{Read: fsm.RecordID{Index: p.oldest().Index - 1, N: ^uint32(0)}}
+		p = position{Read: store.RecordID{Index: p.oldest().Index - 1, N: ^uint32(0)}}
 	}
 	text, _ := json.Marshal(p) // numbers always encode
 	return string(text)
 }
 
-func isExpired(rec *fsm.Record, now time.Time) bool {
+func isExpired(rec *store.Record, now time.Time) bool {
 	return now.Sub(time.UnixMilli(rec.TimeMs)) > messageLife
 }
 
 // catchUp reads the new records.
-func (b *backlog) catchUp(view *fsm.State, now time.Time) {
+func (b *backlog) catchUp(view *store.State, now time.Time) {
 	for rec := range view.Records.From(b.read) {
 		if rec.ID != b.read {
 			b.unsaved++
-			b.add(rec, now, func(fsm.AgentHandle) bool { return true })
+			b.add(rec, now, func(store.AgentHandle) bool { return true })
 		}
 	}
 	b.read = view.Records.Newest()
 }
 
-func (b *backlog) add(rec fsm.Record, now time.Time, wanted func(fsm.AgentHandle) bool) {
+func (b *backlog) add(rec store.Record, now time.Time, wanted func(store.AgentHandle) bool) {
 	for _, n := range rec.Notices {
 		if n.Channels&b.channel == 0 || !wanted(n.Agent) || isExpired(&rec, now) {
 			continue
@@ -140,22 +141,22 @@ func (b *backlog) add(rec fsm.Record, now time.Time, wanted func(fsm.AgentHandle
 }
 
 // due reports whether a round has anything to read or to send.
-func (b *backlog) due(view *fsm.State, now time.Time) bool {
+func (b *backlog) due(view *store.State, now time.Time) bool {
 	return b == nil || b.read != view.Records.Newest() || len(b.dueAgents(now)) > 0
 }
 
 // dueAgents returns the agents whose next message may be sent, longest waiting first.
-func (b *backlog) dueAgents(now time.Time) (due []fsm.AgentHandle) {
+func (b *backlog) dueAgents(now time.Time) (due []store.AgentHandle) {
 	for agent, r := range b.recipients {
 		gap := r.gap
-		if slices.ContainsFunc(r.waiting, func(n notice) bool { return n.Kind == fsm.NoticeOffered }) {
+		if slices.ContainsFunc(r.waiting, func(n notice) bool { return n.Kind == store.NoticeOffered }) {
 			gap = time.Second // an offer can expire within seconds
 		}
 		if len(r.waiting) > 0 && !now.Before(r.retryAt) && now.Sub(r.sentAt) >= gap {
 			due = append(due, agent)
 		}
 	}
-	slices.SortFunc(due, func(x, y fsm.AgentHandle) int {
+	slices.SortFunc(due, func(x, y store.AgentHandle) int {
 		return b.recipients[x].waiting[0].rec.ID.Compare(b.recipients[y].waiting[0].rec.ID)
 	})
 	return due

@@ -11,7 +11,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/connectors/helpdesk"
 	"github.com/rondohq/rondo/httpapi/egress"
 )
@@ -89,7 +89,7 @@ func unreachable(err error) *helpdesk.Failure {
 }
 
 // secret returns a secret that must be set.
-func (n Network) secret(c fsm.Connector, name string) (string, *helpdesk.Failure) {
+func (n Network) secret(c store.Connector, name string) (string, *helpdesk.Failure) {
 	switch text, err := n.Open(c, name); {
 	case err != nil:
 		return "", &helpdesk.Failure{Reason: notSetUp, Detail: "cannot decrypt " + name + "; run rondo connector key"}

@@ -14,6 +14,7 @@ import (
 	"unicode/utf16"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/connectors/helpdesk"
 )
 
@@ -28,37 +29,37 @@ type channel struct {
 	maxUnits int      // longest text, in UTF-16 code units
 
 	// windowed reports whether free text is allowed only for a day after the customer wrote.
-	windowed func(fsm.ReplyAddress) bool
+	windowed func(store.ReplyAddress) bool
 	send     func(context.Context, Network, reply) *helpdesk.Failure
 }
 
 // A reply is one text to one customer.
 type reply struct {
-	fsm.ReplyAddress
+	store.ReplyAddress
 	text         string
 	api, account string
 	secret       string
 }
 
 var channels = map[string]channel{
-	"whatsapp": {"https://graph.facebook.com/v23.0", "access_token", nil, 4096, func(fsm.ReplyAddress) bool { return true }, sendWhatsApp},
+	"whatsapp": {"https://graph.facebook.com/v23.0", "access_token", nil, 4096, func(store.ReplyAddress) bool { return true }, sendWhatsApp},
 	"twilio":   {"https://api.twilio.com", "auth_token", []string{"account"}, 1600, isTwilioChat, sendTwilio},
-	"telegram": {"https://api.telegram.org", "bot_token", nil, 4096, func(a fsm.ReplyAddress) bool { return a.From != "" }, sendTelegram},
+	"telegram": {"https://api.telegram.org", "bot_token", nil, 4096, func(a store.ReplyAddress) bool { return a.From != "" }, sendTelegram},
 }
 
-func apiOf(c fsm.Connector, usual string) string {
+func apiOf(c store.Connector, usual string) string {
 	return strings.TrimRight(cmp.Or(c.Setting(APISetting), usual), "/")
 }
 
 // CannotSend returns why a connector cannot send assignment messages and how to fix that, or ""
 // if it can. The text continues a sentence that names the connector. allowed reports whether the
 // node may call a URL.
-func CannotSend(c fsm.Connector, nowMs int64, allowed func(url string) bool) string {
+func CannotSend(c store.Connector, nowMs int64, allowed func(url string) bool) string {
 	ch, isChannel := channels[c.Kind]
 	switch {
 	case c.SendsThroughDesk():
 		return ""
-	case c.Setting(fsm.MessageSetting) == fsm.MessageOff:
+	case c.Setting(store.MessageSetting) == store.MessageOff:
 		return "has assignment_message=off"
 	case !isChannel && helpdesk.Needs(c.Kind) != nil:
 		return "sends it only with the setting assignments=write"
@@ -129,7 +130,7 @@ func sendWhatsApp(ctx context.Context, n Network, r reply) *helpdesk.Failure {
 // twilioOptedOut is Twilio's error code for a recipient who has sent STOP.
 const twilioOptedOut = 21610
 
-func isTwilioChat(a fsm.ReplyAddress) bool {
+func isTwilioChat(a store.ReplyAddress) bool {
 	return strings.HasPrefix(a.To, "whatsapp:") || strings.HasPrefix(a.To, "messenger:")
 }
 
@@ -169,7 +170,7 @@ func sendTelegram(ctx context.Context, n Network, r reply) *helpdesk.Failure {
 		f.Reason, f.Detail = helpdesk.Unauthorized, "Telegram rejected bot_token; enter a new one"
 	case f.Status != 0:
 		f.After = max(f.After, time.Duration(response.Parameters.RetryAfter)*time.Second)
-		f.Detail = fsm.Fitting(response.Description, fsm.MaxNameRunes)
+		f.Detail = fsm.Fitting(response.Description, store.MaxNameRunes)
 	}
 	return f
 }

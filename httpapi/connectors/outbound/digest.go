@@ -8,7 +8,7 @@ import (
 	"strings"
 	"unicode"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // Settings of every notifier.
@@ -63,7 +63,7 @@ var wordings = map[string]wording{
 	},
 }
 
-func wordingOf(c fsm.Connector) wording {
+func wordingOf(c store.Connector) wording {
 	if w, ok := wordings[c.Setting(LanguageSetting)]; ok {
 		return w
 	}
@@ -71,7 +71,7 @@ func wordingOf(c fsm.Connector) wording {
 }
 
 // consoleLink returns the URL of a screen of the console.
-func consoleLink(c fsm.Connector, route ...string) string {
+func consoleLink(c store.Connector, route ...string) string {
 	base, err := url.Parse(c.Setting(ConsoleSetting))
 	if err != nil || base.Host == "" {
 		return ""
@@ -84,18 +84,18 @@ func consoleLink(c fsm.Connector, route ...string) string {
 	return strings.TrimRight(base.String(), "/") + "/#/" + strings.Join(parts, "/")
 }
 
-func testDigest(c fsm.Connector) digest {
+func testDigest(c store.Connector) digest {
 	w := wordingOf(c)
 	return digest{w.test, []line{{w.test, consoleLink(c, "inbox")}}, w.open}
 }
 
 // digestOf lists offers first, because they expire, and then the newest notices.
-func digestOf(view *fsm.State, c fsm.Connector, notices []notice) digest {
+func digestOf(view *store.State, c store.Connector, notices []notice) digest {
 	w := wordingOf(c)
 	notices = slices.Clone(notices)
 	slices.Reverse(notices)
 	rank := func(n notice) int {
-		if n.Kind == fsm.NoticeOffered {
+		if n.Kind == store.NoticeOffered {
 			return 0
 		}
 		return 1
@@ -114,16 +114,16 @@ func digestOf(view *fsm.State, c fsm.Connector, notices []notice) digest {
 	return d
 }
 
-func (w wording) lineOf(view *fsm.State, c fsm.Connector, n notice) line {
+func (w wording) lineOf(view *store.State, c store.Connector, n notice) line {
 	l := line{cmp.Or(w.kinds[n.Kind.String()], w.other), consoleLink(c, "inbox")}
 	conversation, about := view.Conversations.Get(n.rec.Conversation)
 	team, ofTeam := view.Teams.Get(n.rec.Team)
 	switch {
 	case about:
 		inbox, _ := view.Inboxes.Get(conversation.Inbox)
-		name := cmp.Or(fsm.CustomerName(view, conversation), w.unnamed+" "+string(conversation.ID))
+		name := cmp.Or(store.CustomerName(view, conversation), w.unnamed+" "+string(conversation.ID))
 		l.text += ": " + plain(name) + " (" + plain(cmp.Or(inbox.Name, string(inbox.ID))) + ")"
-		if n.Kind != fsm.NoticeOffered { // offers are accepted in the inbox
+		if n.Kind != store.NoticeOffered { // offers are accepted in the inbox
 			l.link = consoleLink(c, "story", string(conversation.ID))
 		}
 	case ofTeam:

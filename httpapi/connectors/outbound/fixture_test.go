@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/egress"
 	"github.com/rondohq/rondo/httpapi/leaderloop/onenode"
 )
@@ -50,7 +51,7 @@ func newFixture(t *testing.T, otherHosts ...string) *fixture {
 		t.Fatal(err)
 	}
 	allowed := func() egress.Hosts { return hosts }
-	f.api, f.network = server.URL, Network{Client: egress.NewClient(allowed, nil), Hosts: allowed, Open: func(fsm.Connector, string) (string, error) { return "secret", nil }}
+	f.api, f.network = server.URL, Network{Client: egress.NewClient(allowed, nil), Hosts: allowed, Open: func(store.Connector, string) (string, error) { return "secret", nil }}
 	f.respondWith(http.StatusOK, `{}`)
 	f.newLeader()
 	f.do(fsm.BeginTerm{Node: "n1", Term: 1, ClusterID: "test"},
@@ -99,16 +100,16 @@ func (f *fixture) after(wait time.Duration) []request {
 }
 
 // write is a customer's first message, which opens the conversation id.
-func (f *fixture) write(id, name string, reply *fsm.ReplyAddress) {
+func (f *fixture) write(id, name string, reply *store.ReplyAddress) {
 	f.t.Helper()
 	f.do(fsm.ReceiveMessage{
-		Inbox: "support", ID: id, From: fsm.Sender{Address: id + "@customer.example", Name: name}, Reply: reply,
-		MintedContact: fsm.ContactID(id), MintedID: fsm.ConversationID(id),
+		Inbox: "support", ID: id, From: store.Sender{Address: id + "@customer.example", Name: name}, Reply: reply,
+		MintedContact: store.ContactID(id), MintedID: store.ConversationID(id),
 	})
 }
 
 // failure returns the stored status of the connector out.
-func (f *fixture) failure() fsm.PollCursor {
+func (f *fixture) failure() store.PollCursor {
 	view := f.Latest()
 	c, _ := view.Connectors.ByID("out")
 	return view.PollCursors.At(c.Handle, StatusStream)

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/connectors/helpdesk"
 	"github.com/rondohq/rondo/httpapi/leaderloop"
 )
@@ -16,22 +16,22 @@ const maxTries = 9
 
 // A notifier sends a digest to the owner of an e-mail address. It is safe for concurrent use.
 type notifier interface {
-	send(ctx context.Context, to fsm.Agent, d digest) *helpdesk.Failure
+	send(ctx context.Context, to store.Agent, d digest) *helpdesk.Failure
 
 	// gap is the least time between two messages to one agent. Notices that arrive meanwhile
 	// share the next message.
 	gap() time.Duration
 }
 
-func (n Network) notifierOf(c fsm.Connector) notifier {
-	if c.Kind == fsm.SlackKind {
+func (n Network) notifierOf(c store.Connector) notifier {
+	if c.Kind == store.SlackKind {
 		return &slack{Network: n, connector: c}
 	}
 	return mailer{n, c}
 }
 
 // deliver sends a digest, unless the agent has no address.
-func deliver(ctx context.Context, via notifier, to fsm.Agent, d digest) *helpdesk.Failure {
+func deliver(ctx context.Context, via notifier, to store.Agent, d digest) *helpdesk.Failure {
 	if to.Email == "" {
 		return &helpdesk.Failure{Reason: helpdesk.NotFound, Detail: "agent " + string(to.ID) + " has no e-mail address; set one"}
 	}
@@ -39,7 +39,7 @@ func deliver(ctx context.Context, via notifier, to fsm.Agent, d digest) *helpdes
 }
 
 // SendTest sends a test message from a notifier to an agent, whatever the agent's preferences.
-func (n Network) SendTest(ctx context.Context, c fsm.Connector, to fsm.Agent) *helpdesk.Failure {
+func (n Network) SendTest(ctx context.Context, c store.Connector, to store.Agent) *helpdesk.Failure {
 	return deliver(ctx, n.notifierOf(c), to, testDigest(c))
 }
 
@@ -64,13 +64,13 @@ func (s *Sender) notify(ctx context.Context, o *outlet) {
 }
 
 // notifyAgent sends an agent's waiting notices as one message.
-func (s *Sender) notifyAgent(ctx context.Context, o *outlet, handle fsm.AgentHandle) (tried bool, f *helpdesk.Failure) {
+func (s *Sender) notifyAgent(ctx context.Context, o *outlet, handle store.AgentHandle) (tried bool, f *helpdesk.Failure) {
 	view, now, r := s.Cluster.Latest(), s.Now(), o.backlog.recipients[handle]
 	if !s.Cluster.Leads() || view.Term != o.term || view.Settings.Outgoing.Paused() {
 		return false, nil
 	}
 	r.waiting = slices.DeleteFunc(r.waiting, func(n notice) bool {
-		return isExpired(n.rec, now) || !fsm.StillCurrent(view, *n.rec, n.Notice, o.backlog.channel, now.UnixMilli())
+		return isExpired(n.rec, now) || !store.StillCurrent(view, *n.rec, n.Notice, o.backlog.channel, now.UnixMilli())
 	})
 	if len(r.waiting) == 0 {
 		r.tries = 0

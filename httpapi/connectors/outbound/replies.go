@@ -7,6 +7,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/connectors/helpdesk"
 	"github.com/rondohq/rondo/httpapi/leaderloop"
 )
@@ -21,7 +22,7 @@ const (
 	expired      helpdesk.Reason = "expired"
 )
 
-func dueReplies(view *fsm.State, c fsm.Connector, limit int) (due []fsm.ReplyPath) {
+func dueReplies(view *store.State, c store.Connector, limit int) (due []store.ReplyPath) {
 	for path := range view.ReplyPaths.DueAt(c.Handle) {
 		if due = append(due, path); len(due) == limit {
 			break
@@ -37,7 +38,7 @@ func (s *Sender) reply(ctx context.Context, o *outlet) {
 }
 
 // replyIn sends or drops the message that is due in a conversation.
-func (s *Sender) replyIn(ctx context.Context, c fsm.Connector, handle fsm.ConversationHandle) (tried bool, f *helpdesk.Failure) {
+func (s *Sender) replyIn(ctx context.Context, c store.Connector, handle store.ConversationHandle) (tried bool, f *helpdesk.Failure) {
 	view := s.Cluster.Latest()
 	path, _ := view.ReplyPaths.Get(handle)
 	if path.Due == 0 || path.Connector != c.Handle || view.Settings.Outgoing.Paused() {
@@ -46,7 +47,7 @@ func (s *Sender) replyIn(ctx context.Context, c fsm.Connector, handle fsm.Conver
 	conversation, _ := view.Conversations.Get(handle)
 	claim := func(do string) bool {
 		command := fsm.ClaimReply{Conversation: conversation.ID, Message: path.Due, Do: do}
-		rejection, err := leaderloop.Tell(ctx, s.Cluster, fsm.NewItem(command, "system:outbound", "", fsm.IdempotencyKey{Source: fsm.KeyMinted, Text: uuid.NewString()}))
+		rejection, err := leaderloop.Tell(ctx, s.Cluster, fsm.NewItem(command, "system:outbound", "", store.IdempotencyKey{Source: store.KeyMinted, Text: uuid.NewString()}))
 		return err == nil && rejection == nil
 	}
 	ch, known := channels[c.Kind]
@@ -78,7 +79,7 @@ func (s *Sender) replyIn(ctx context.Context, c fsm.Connector, handle fsm.Conver
 	return true, f
 }
 
-func tooLate(now time.Time, dueMs int64, path fsm.ReplyPath, ch channel) *helpdesk.Failure {
+func tooLate(now time.Time, dueMs int64, path store.ReplyPath, ch channel) *helpdesk.Failure {
 	switch {
 	case now.Sub(time.UnixMilli(dueMs)) > messageLife:
 		return &helpdesk.Failure{Reason: expired, Detail: "an assignment message was dropped because it could not be sent within an hour"}

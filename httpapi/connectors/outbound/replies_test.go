@@ -8,6 +8,7 @@ import (
 	"unicode/utf16"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // withChannel returns a fixture whose connector out has a message to send in conversation c1.
@@ -15,11 +16,11 @@ func withChannel(t *testing.T, kind, from, to string) *fixture {
 	t.Helper()
 	f := newFixture(t)
 	f.do(fsm.PutConnector{
-		ID: "out", Name: "Out", Kind: kind, Inbox: "support", Sealed: []fsm.NamedSealed{{Name: channels[kind].secret, Sealed: fsm.Sealed{1}}},
-		Settings: map[string]string{APISetting: f.api, "account": "AC1", fsm.MessageSetting: fsm.MessageOn},
+		ID: "out", Name: "Out", Kind: kind, Inbox: "support", Sealed: []fsm.NamedSealed{{Name: channels[kind].secret, Sealed: store.Sealed{1}}},
+		Settings: map[string]string{APISetting: f.api, "account": "AC1", store.MessageSetting: store.MessageOn},
 	})
 	f.accept(kind)
-	f.write("c1", "Kim", &fsm.ReplyAddress{Connector: "out", From: from, To: to})
+	f.write("c1", "Kim", &store.ReplyAddress{Connector: "out", From: from, To: to})
 	return f
 }
 
@@ -116,7 +117,7 @@ func TestLeaderFailsWhileSending(t *testing.T) {
 	}
 }
 
-func connectorOut(f *fixture) fsm.Connector {
+func connectorOut(f *fixture) store.Connector {
 	c, _ := f.Latest().Connectors.ByID("out")
 	return c
 }
@@ -133,8 +134,8 @@ func TestReplyWindow(t *testing.T) {
 		f := withChannel(t, c.kind, c.from, c.to)
 		f.after(0)
 		f.do(fsm.ReceiveMessage{
-			Inbox: "support", ID: "late", From: fsm.Sender{Address: "+15550122"}, MintedContact: "p2", MintedID: "c2",
-			SentAt: time.Now().Add(-25 * time.Hour).Format(time.RFC3339), Reply: &fsm.ReplyAddress{Connector: "out", From: c.from, To: c.to},
+			Inbox: "support", ID: "late", From: store.Sender{Address: "+15550122"}, MintedContact: "p2", MintedID: "c2",
+			SentAt: time.Now().Add(-25 * time.Hour).Format(time.RFC3339), Reply: &store.ReplyAddress{Connector: "out", From: c.from, To: c.to},
 		})
 		if got := f.after(0); (len(got) == 0) != c.windowed || (f.failure().Reason == string(windowClosed)) != c.windowed {
 			t.Errorf("%+v: %d requests a day after the customer wrote; the status is %q", c, len(got), f.failure().Reason)
@@ -165,16 +166,16 @@ func TestLongMessagesAreShortened(t *testing.T) {
 
 func TestCannotSendNamesTheFix(t *testing.T) {
 	t.Parallel()
-	on := fsm.Attribute{Name: fsm.MessageSetting, Value: fsm.MessageOn}
-	token := func(name string) []fsm.ConnectorSecret { return []fsm.ConnectorSecret{{Name: name}} }
-	for want, c := range map[string]fsm.Connector{
-		"":                      {Kind: "telegram", Settings: []fsm.Attribute{on}, Secrets: token("bot_token")},
+	on := store.Attribute{Name: store.MessageSetting, Value: store.MessageOn}
+	token := func(name string) []store.ConnectorSecret { return []store.ConnectorSecret{{Name: name}} }
+	for want, c := range map[string]store.Connector{
+		"":                      {Kind: "telegram", Settings: []store.Attribute{on}, Secrets: token("bot_token")},
 		"cannot send":           {Kind: "generic"},
 		"assignments=write":     {Kind: "chatwoot"},
 		"assignment_message=on": {Kind: "whatsapp", Secrets: token("access_token")},
-		"secret access_token":   {Kind: "whatsapp", Settings: []fsm.Attribute{on}},
-		"setting account":       {Kind: "twilio", Settings: []fsm.Attribute{on}, Secrets: token("auth_token")},
-		"graph.facebook.com in": {Kind: "whatsapp", Settings: []fsm.Attribute{on}, Secrets: token("access_token")},
+		"secret access_token":   {Kind: "whatsapp", Settings: []store.Attribute{on}},
+		"setting account":       {Kind: "twilio", Settings: []store.Attribute{on}, Secrets: token("auth_token")},
+		"graph.facebook.com in": {Kind: "whatsapp", Settings: []store.Attribute{on}, Secrets: token("access_token")},
 	} {
 		got := CannotSend(c, 0, func(url string) bool { return strings.Contains(url, "telegram") })
 		if !strings.Contains(got, want) || want == "" && got != "" {

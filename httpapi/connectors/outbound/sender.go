@@ -11,7 +11,7 @@ import (
 	"github.com/hashicorp/go-hclog"
 	"golang.org/x/time/rate"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/connectors/helpdesk"
 	"github.com/rondohq/rondo/httpapi/egress"
 	"github.com/rondohq/rondo/httpapi/leaderloop"
@@ -42,7 +42,7 @@ type Network struct {
 	TLS    *tls.Config // for SMTP in tests; nil: the system's root certificates
 
 	// Open decrypts a connector's secret. It returns "" if the secret is not set.
-	Open func(connector fsm.Connector, name string) (string, error)
+	Open func(connector store.Connector, name string) (string, error)
 }
 
 // Options configures a Sender. Cluster and Network are required.
@@ -60,14 +60,14 @@ type Sender struct {
 	wake   chan struct{}
 
 	mu      sync.Mutex
-	outlets map[fsm.ConnectorHandle]*outlet
+	outlets map[store.ConnectorHandle]*outlet
 }
 
 // An outlet is the leader's state of one connector. While busy is set, only the running round
 // touches the other fields.
 type outlet struct {
 	busy      bool // guarded by Sender.mu
-	connector fsm.Connector
+	connector store.Connector
 	term      uint64
 	pace      *rate.Limiter
 	failures  int       // consecutive rounds in which the provider failed as a whole
@@ -85,7 +85,7 @@ func New(o Options) *Sender {
 	if o.Now == nil {
 		o.Now = time.Now
 	}
-	return &Sender{Options: o, wake: make(chan struct{}, 1), outlets: map[fsm.ConnectorHandle]*outlet{}}
+	return &Sender{Options: o, wake: make(chan struct{}, 1), outlets: map[store.ConnectorHandle]*outlet{}}
 }
 
 // Run sends until ctx ends, then waits for requests in flight.
@@ -103,12 +103,12 @@ func (s *Sender) look(ctx context.Context) (rest time.Duration) {
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	maps.DeleteFunc(s.outlets, func(h fsm.ConnectorHandle, o *outlet) bool {
+	maps.DeleteFunc(s.outlets, func(h store.ConnectorHandle, o *outlet) bool {
 		c, _ := view.Connectors.Get(h)
 		return c.Removed && !o.busy
 	})
 	for c := range view.Connectors.Listed() {
-		notifies := fsm.NotifierChannel(c.Kind) != 0
+		notifies := store.NotifierChannel(c.Kind) != 0
 		if !notifies && !c.SendsReplies() {
 			continue
 		}
@@ -124,7 +124,7 @@ func (s *Sender) look(ctx context.Context) (rest time.Duration) {
 }
 
 // outletOf returns a connector's outlet. A changed connector is retried immediately.
-func (s *Sender) outletOf(c fsm.Connector, term uint64) *outlet {
+func (s *Sender) outletOf(c store.Connector, term uint64) *outlet {
 	o := s.outlets[c.Handle]
 	switch {
 	case o != nil && o.busy:

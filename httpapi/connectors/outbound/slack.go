@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/connectors/helpdesk"
 )
 
@@ -21,7 +22,7 @@ const slackAPI = "https://slack.com/api"
 // slack sends direct messages through Slack's Web API.
 type slack struct {
 	Network
-	connector fsm.Connector
+	connector store.Connector
 	users     sync.Map // user ids by e-mail address, because lookups are limited to about 50 a minute
 }
 
@@ -30,7 +31,7 @@ func (*slack) gap() time.Duration { return 5 * time.Second }
 // slackEscapes keeps text from becoming a mention or a link.
 var slackEscapes = strings.NewReplacer("&", "&amp;", "<", "&lt;", ">", "&gt;")
 
-func (s *slack) send(ctx context.Context, to fsm.Agent, d digest) *helpdesk.Failure {
+func (s *slack) send(ctx context.Context, to store.Agent, d digest) *helpdesk.Failure {
 	user, known := s.users.Load(to.Email)
 	if !known {
 		found, f := s.call(ctx, to, call{method: http.MethodGet, url: "users.lookupByEmail?" + url.Values{"email": {to.Email}}.Encode()})
@@ -72,7 +73,7 @@ func slackBlocks(d digest) string {
 
 // call calls the API method in c.url, and returns the id of the user in the response, if any.
 // Slack reports most errors with status 200.
-func (s *slack) call(ctx context.Context, to fsm.Agent, c call) (user string, f *helpdesk.Failure) {
+func (s *slack) call(ctx context.Context, to store.Agent, c call) (user string, f *helpdesk.Failure) {
 	token, f := s.secret(s.connector, SlackToken)
 	if f != nil {
 		return "", f
@@ -86,7 +87,7 @@ func (s *slack) call(ctx context.Context, to fsm.Agent, c call) (user string, f 
 	if f = s.do(ctx, c, &response); f != nil || response.OK {
 		return response.User.ID, f
 	}
-	switch code := fsm.Fitting(response.Error, fsm.MaxIDBytes); code {
+	switch code := fsm.Fitting(response.Error, store.MaxIDBytes); code {
 	case "ratelimited", "rate_limited":
 		return "", &helpdesk.Failure{Reason: helpdesk.Limited}
 	case "not_authed", "invalid_auth", "account_inactive", "token_revoked", "token_expired":

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // mockSlack gives every address at example.com the user id U and its local part in capitals.
@@ -33,7 +34,7 @@ func mockSlack(w http.ResponseWriter, r request) {
 }
 
 // choose opts an agent in to notifications of assignments and offers.
-func choose(agent fsm.AgentID, on fsm.ChannelPreferences) fsm.Command {
+func choose(agent store.AgentID, on fsm.ChannelPreferences) fsm.Command {
 	return fsm.PutPreferences{Agent: agent, Notifications: fsm.NoticePreferences{Assigned: &on, Offered: &on}}
 }
 
@@ -43,7 +44,7 @@ func withSlack(t *testing.T) *fixture {
 	f.handle(mockSlack)
 	f.do(choose("ana", fsm.ChannelPreferences{Slack: true}))
 	f.write("old", "Before the connector", nil)
-	f.do(fsm.PutConnector{ID: "out", Name: "Slack", Kind: fsm.SlackKind, Settings: map[string]string{APISetting: f.api, ConsoleSetting: "https://rondo.example.com/"}})
+	f.do(fsm.PutConnector{ID: "out", Name: "Slack", Kind: store.SlackKind, Settings: map[string]string{APISetting: f.api, ConsoleSetting: "https://rondo.example.com/"}})
 	return f
 }
 
@@ -177,7 +178,7 @@ func TestOnlyOpenOffersAreSent(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			f := withSlack(t)
-			f.do(fsm.PutTeam{ID: "help", Name: "Help", Members: []fsm.TeamMember{{Agent: "ana"}}, Rotation: &fsm.RotationSettings{OfferSeconds: new(uint32(30))}})
+			f.do(fsm.PutTeam{ID: "help", Name: "Help", Members: []fsm.TeamMember{{Agent: "ana"}}, Rotation: &store.RotationSettings{OfferSeconds: new(uint32(30))}})
 			f.write("c1", "Kim", nil)
 			f.do(c.then...)
 			wantPosts(t, f.after(c.wait), c.want...)
@@ -188,12 +189,12 @@ func TestOnlyOpenOffersAreSent(t *testing.T) {
 func TestPositionOfManyAgentsFitsTheCursor(t *testing.T) {
 	t.Parallel()
 	const huge = 1 << 40
-	b := &backlog{read: fsm.RecordID{Index: 2 * huge}, recipients: map[fsm.AgentHandle]*recipient{}}
-	for i := range fsm.AgentHandle(maxBehind + 1) {
+	b := &backlog{read: store.RecordID{Index: 2 * huge}, recipients: map[store.AgentHandle]*recipient{}}
+	for i := range store.AgentHandle(maxBehind + 1) {
 		if size := len(b.position()); size > fsm.MaxPollPositionRunes {
 			t.Fatalf("the position of %d agents has %d characters", i, size)
 		}
-		b.recipients[1<<30+i] = &recipient{waiting: []notice{{rec: &fsm.Record{ID: fsm.RecordID{Index: huge, N: 9999}}}}}
+		b.recipients[1<<30+i] = &recipient{waiting: []notice{{rec: &store.Record{ID: store.RecordID{Index: huge, N: 9999}}}}}
 	}
 	var p position
 	if err := json.Unmarshal([]byte(b.position()), &p); err != nil || p.Read.Index != huge-1 || p.Behind != nil {
@@ -204,7 +205,7 @@ func TestPositionOfManyAgentsFitsTheCursor(t *testing.T) {
 func TestEveryKindOfNoticeHasAText(t *testing.T) {
 	t.Parallel()
 	for language, w := range wordings {
-		for _, kind := range fsm.NoticeKindNames() {
+		for _, kind := range store.NoticeKindNames() {
 			if w.kinds[kind] == "" {
 				t.Errorf("add %q to the wording %q in digest.go", kind, language)
 			}

@@ -21,6 +21,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/connectors/helpdesk"
 )
 
@@ -45,12 +46,12 @@ const (
 // Invariant: the password is sent only over TLS with a verified certificate.
 type mailer struct {
 	Network
-	connector fsm.Connector
+	connector store.Connector
 }
 
 func (mailer) gap() time.Duration { return time.Minute }
 
-func (m mailer) send(ctx context.Context, to fsm.Agent, d digest) *helpdesk.Failure {
+func (m mailer) send(ctx context.Context, to store.Agent, d digest) *helpdesk.Failure {
 	from, err := mail.ParseAddress(m.connector.Setting(FromSetting))
 	if err != nil || m.connector.Setting(ServerSetting) == "" {
 		return &helpdesk.Failure{Reason: notSetUp, Detail: "set the settings server and from"}
@@ -171,7 +172,7 @@ func smtpFailure(err error, permanent, transient helpdesk.Reason, what string) *
 	if !errors.As(err, &reply) {
 		return unreachable(err)
 	}
-	f := &helpdesk.Failure{Reason: transient, Status: reply.Code, Detail: what + " (" + fsm.Fitting(plain(reply.Msg), fsm.MaxNameRunes) + ")"}
+	f := &helpdesk.Failure{Reason: transient, Status: reply.Code, Detail: what + " (" + fsm.Fitting(plain(reply.Msg), store.MaxNameRunes) + ")"}
 	if reply.Code >= 500 {
 		f.Reason = permanent
 	}

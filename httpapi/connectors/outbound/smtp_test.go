@@ -20,6 +20,7 @@ import (
 	"github.com/emersion/go-smtp"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // A mailServer is the back end of a go-smtp server that accepts rondo with the password secret.
@@ -138,7 +139,7 @@ func withMail(t *testing.T, security, mechanism string, settings map[string]stri
 		ServerSetting: listener.Addr().String(), SecuritySetting: security, FromSetting: "Rondo <rondo@example.com>", UserSetting: "rondo", ConsoleSetting: "https://rondo.example.com",
 	}
 	maps.Copy(all, settings)
-	f.do(fsm.PutConnector{ID: "out", Name: "Mail", Kind: fsm.SMTPKind, Settings: all}, choose("ana", fsm.ChannelPreferences{Email: true}), choose("ben", fsm.ChannelPreferences{Email: true}))
+	f.do(fsm.PutConnector{ID: "out", Name: "Mail", Kind: store.SMTPKind, Settings: all}, choose("ana", fsm.ChannelPreferences{Email: true}), choose("ben", fsm.ChannelPreferences{Email: true}))
 	return f, backend
 }
 
@@ -183,13 +184,13 @@ func TestPasswordIsSentOnlyOverVerifiedTLS(t *testing.T) {
 	} {
 		f, server := withMail(t, c.server, sasl.Plain, map[string]string{SecuritySetting: c.client})
 		c.change(&f.network)
-		failure := f.network.SendTest(t.Context(), connectorOut(f), fsm.Agent{ID: "ana", Email: "ana@example.com"})
+		failure := f.network.SendTest(t.Context(), connectorOut(f), store.Agent{ID: "ana", Email: "ana@example.com"})
 		if sent := server.take(); failure == nil || !strings.Contains(failure.Error(), c.want) || server.logins != 0 || len(sent) != 0 {
 			t.Errorf("want %q, got %v after %d logins", c.want, failure, server.logins)
 		}
 	}
 	f, _ := withMail(t, StartTLS, sasl.Plain, map[string]string{UserSetting: "stranger"})
-	if failure := f.network.SendTest(t.Context(), connectorOut(f), fsm.Agent{Email: "ana@example.com"}); failure == nil || failure.Reason != "unauthorized" {
+	if failure := f.network.SendTest(t.Context(), connectorOut(f), store.Agent{Email: "ana@example.com"}); failure == nil || failure.Reason != "unauthorized" {
 		t.Errorf("a wrong user name: %v", failure)
 	}
 }

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/connectors/ingest"
 	"github.com/rondohq/rondo/httpapi/connectors/mailbox"
 )
@@ -73,7 +73,7 @@ func To(kind string) (Guide, bool) {
 	if mailbox.Polled(kind) {
 		return g.forMailbox(nil), true
 	}
-	if fsm.NotifierChannel(kind) == 0 {
+	if store.NotifierChannel(kind) == 0 {
 		g.Values = slices.Concat(g.Values, everywhere, inboxMap(kind))
 	}
 	return g, true

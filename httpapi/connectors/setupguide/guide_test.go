@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/connectors/ingest"
 	"github.com/rondohq/rondo/httpapi/connectors/mailbox"
 )
@@ -23,7 +24,7 @@ func TestEveryKindHasGuide(t *testing.T) {
 				t.Errorf("%s: nobody learns what %s is", kind, v.Name)
 			}
 		}
-		if fsm.NotifierChannel(kind) != 0 {
+		if store.NotifierChannel(kind) != 0 {
 			continue // it receives no deliveries
 		}
 		channel, err := ingest.Channel(kind, func(string) string { return `{"where":{"id":"/id","phone":"/from"}}` })

@@ -3,7 +3,7 @@ package setupguide
 import (
 	"slices"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/connectors"
 	"github.com/rondohq/rondo/httpapi/connectors/helpdesk"
 	"github.com/rondohq/rondo/httpapi/connectors/ingest"
@@ -146,8 +146,8 @@ var api = Value{Name: "api", Where: "the base URL of the provider's API, if it i
 
 // desk lists the settings common to help desks.
 var desk = []Value{
-	{Name: fsm.AssignmentsSetting, Where: "compare to only compare assignments with the help desk, or write to sync them in both directions", wrong: noneOf(fsm.AssignmentsCompare, fsm.AssignmentsWrite)},
-	{Name: fsm.MessageSetting, Where: "off if another system sends the assignment message to customers", wrong: noneOf(fsm.MessageOff)},
+	{Name: store.AssignmentsSetting, Where: "compare to only compare assignments with the help desk, or write to sync them in both directions", wrong: noneOf(store.AssignmentsCompare, store.AssignmentsWrite)},
+	{Name: store.MessageSetting, Where: "off if another system sends the assignment message to customers", wrong: noneOf(store.MessageOff)},
 }
 
 // signs returns a secret that verifies incoming deliveries.

@@ -5,7 +5,7 @@ import (
 	"net/mail"
 	"strconv"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/connectors"
 	"github.com/rondohq/rondo/httpapi/connectors/outbound"
 )
@@ -14,7 +14,7 @@ import (
 var relay = Value{Name: connectors.RelaySecret, Secret: true, Where: "the webhook URL of the system that must keep receiving the messages", wrong: noRelay}
 
 // replies makes a channel send assignment messages.
-var replies = Value{Name: fsm.MessageSetting, Where: "on to send the assignment message to customers", wrong: noneOf(fsm.MessageOn, fsm.MessageOff)}
+var replies = Value{Name: store.MessageSetting, Where: "on to send the assignment message to customers", wrong: noneOf(store.MessageOn, store.MessageOff)}
 
 var (
 	whatsAppToken = Value{Name: "access_token", Secret: true, Where: "a system user's access token with the permission whatsapp_business_messaging, from Meta Business settings"}
@@ -25,7 +25,7 @@ var (
 )
 
 var slackGuide = Guide{
-	Kind: fsm.SlackKind, Provider: "Slack",
+	Kind: store.SlackKind, Provider: "Slack",
 	Values: []Value{
 		{Name: outbound.SlackToken, Secret: true, Use: Needed, Where: "the Bot User OAuth Token, shown at api.slack.com/apps under your app's OAuth & Permissions"},
 		console, language, api,
@@ -37,7 +37,7 @@ var slackGuide = Guide{
 }
 
 var smtpGuide = Guide{
-	Kind: fsm.SMTPKind, Provider: "your mail server",
+	Kind: store.SMTPKind, Provider: "your mail server",
 	Values: []Value{
 		{Name: outbound.ServerSetting, Use: Needed, Where: "the SMTP server's host and port, such as smtp.example.com:587", wrong: noSMTPServer},
 		{Name: outbound.FromSetting, Use: Needed, Where: "the sender, such as Rondo <rondo@example.com>", wrong: noSender},

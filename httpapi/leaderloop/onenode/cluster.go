@@ -14,20 +14,21 @@ import (
 	"time"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // A Cluster is a single-node cluster. It is safe for concurrent use.
 type Cluster struct {
 	mu      sync.Mutex
-	state   *fsm.State
+	state   *store.State
 	changed chan struct{}
 	minted  int
 }
 
 // New returns an empty cluster.
 func New() *Cluster {
-	c := &Cluster{state: fsm.NewState(), changed: make(chan struct{})}
-	c.state.Semantics = fsm.Semantics
+	c := &Cluster{state: store.NewState(), changed: make(chan struct{})}
+	c.state.Semantics = store.Semantics
 	return c
 }
 
@@ -42,21 +43,21 @@ func (c *Cluster) Changed() <-chan struct{} {
 }
 
 // Latest returns the current state.
-func (c *Cluster) Latest() *fsm.State {
+func (c *Cluster) Latest() *store.State {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.state.Clone()
 }
 
 // Propose applies an item.
-func (c *Cluster) Propose(_ context.Context, it fsm.Item) (fsm.Outcome, uint64, error) {
+func (c *Cluster) Propose(_ context.Context, it fsm.Item) (store.Outcome, uint64, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	now := time.Now()
 	it.NotAfterMs = now.Add(time.Minute).UnixMilli()
-	outcomes, err := c.state.Apply(c.state.Index+1, fsm.Entry{Format: fsm.EntryFormat, MinSemantics: 1, TimeMs: now.UnixMilli(), Items: []fsm.Item{it}})
+	outcomes, err := fsm.Apply(c.state, c.state.Index+1, fsm.Entry{Format: fsm.EntryFormat, MinSemantics: 1, TimeMs: now.UnixMilli(), Items: []fsm.Item{it}})
 	if err != nil {
-		return fsm.Outcome{}, 0, fmt.Errorf("apply: %w", err)
+		return store.Outcome{}, 0, fmt.Errorf("apply: %w", err)
 	}
 	close(c.changed)
 	c.changed = make(chan struct{})
@@ -68,7 +69,7 @@ func (c *Cluster) Do(by string, commands ...fsm.Command) error {
 	for _, command := range commands {
 		c.mu.Lock()
 		c.minted++
-		key := fsm.IdempotencyKey{Source: fsm.KeyMinted, Text: fmt.Sprint("do", c.minted)}
+		key := store.IdempotencyKey{Source: store.KeyMinted, Text: fmt.Sprint("do", c.minted)}
 		c.mu.Unlock()
 		out, _, err := c.Propose(context.Background(), fsm.NewItem(command, by, "", key))
 		if err != nil {

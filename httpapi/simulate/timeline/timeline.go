@@ -12,6 +12,7 @@ import (
 	"strconv"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // maxTickDelayMs is how late a timer may be fired to match one of Timeline.Ticks.
@@ -19,13 +20,13 @@ const maxTickDelayMs = 1000
 
 // A Timeline drives one state. It is not safe for concurrent use.
 type Timeline struct {
-	State *fsm.State
+	State *store.State
 	NowMs int64
 	// Ticks are the sorted times at which a real leader fired timers, which is always a little after
 	// they were due. A timer waits for the next of them, so that it sees what it saw in reality.
 	Ticks []int64
 	// Observe, if set, is called for each new record. It may schedule actions, but not apply commands.
-	Observe func(*fsm.Record)
+	Observe func(*store.Record)
 
 	planned actions
 	added   int
@@ -82,14 +83,14 @@ func (t *Timeline) nextTick() (ms int64, ok bool) {
 }
 
 // Apply applies a command now, and returns its outcome.
-func (t *Timeline) Apply(actor string, c fsm.Command) fsm.Outcome {
+func (t *Timeline) Apply(actor string, c fsm.Command) store.Outcome {
 	// Generated keys expire within a minute, so they never fill the table.
-	item := fsm.NewItem(c, actor, "asserted", fsm.IdempotencyKey{Source: fsm.KeyMinted, Text: strconv.FormatUint(t.State.Index, 10)})
+	item := fsm.NewItem(c, actor, "asserted", store.IdempotencyKey{Source: store.KeyMinted, Text: strconv.FormatUint(t.State.Index, 10)})
 	item.NotAfterMs = t.NowMs
 	if outcomes := t.applyEntry(item); len(outcomes) > 0 {
 		return outcomes[0]
 	}
-	return fsm.Outcome{}
+	return store.Outcome{}
 }
 
 // Must is like Apply, but a rejection ends the run.
@@ -102,18 +103,18 @@ func (t *Timeline) Must(actor string, c fsm.Command) {
 // Err returns the failure that ends the run, or nil.
 func (t *Timeline) Err() error { return t.err }
 
-func (t *Timeline) applyEntry(items ...fsm.Item) []fsm.Outcome {
+func (t *Timeline) applyEntry(items ...fsm.Item) []store.Outcome {
 	if t.err != nil {
 		return nil
 	}
 	s := t.State
-	outcomes, err := s.Apply(s.Index+1, fsm.NewEntry(s.Semantics, t.NowMs, items))
+	outcomes, err := fsm.Apply(s, s.Index+1, fsm.NewEntry(s.Semantics, t.NowMs, items))
 	if err != nil {
 		t.Fail(fmt.Errorf("apply an entry: %w", err))
 		return nil
 	}
 	if t.Observe != nil && s.Records.Newest().Index == s.Index {
-		for rec := range s.Records.From(fsm.RecordID{Index: s.Index}) {
+		for rec := range s.Records.From(store.RecordID{Index: s.Index}) {
 			t.Observe(&rec)
 		}
 	}

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // BenchmarkRecord is what a record costs the leader that webhooks do not want: reading it is
@@ -15,8 +16,8 @@ func BenchmarkRecord(b *testing.B) {
 		b.Run(fmt.Sprint(webhooks, " webhooks"), func(b *testing.B) {
 			d := newFixture(b)
 			for i := range webhooks {
-				d.accept(fsm.PutWebhook{ID: fsm.WebhookID(fmt.Sprint("w", i)), Name: "W", URL: "https://hooks.example.com/", Types: []string{"rule.ran"},
-					NewWebhookSecret: fsm.NewWebhookSecret{Given: fsm.Sealed(firstSecret)}})
+				d.accept(fsm.PutWebhook{ID: store.WebhookID(fmt.Sprint("w", i)), Name: "W", URL: "https://hooks.example.com/", Types: []string{"rule.ran"},
+					NewWebhookSecret: fsm.NewWebhookSecret{Given: store.Sealed(firstSecret)}})
 			}
 			s, err := New(d.options())
 			if err != nil {

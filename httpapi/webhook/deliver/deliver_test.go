@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // TestOrder: an event that is not taken holds up what comes later in its conversation, and
@@ -47,7 +48,7 @@ func TestOrder(t *testing.T) {
 		d.until("the rest follows", r.took("bad", "opened", "taggeda", "taggedb"))
 		d.untilReported("nothing waits", func() bool {
 			w := d.webhook("crm")
-			return w.Delivered == 6 && fsm.BacklogOf(d.Latest(), w, 100).Waiting == 0
+			return w.Delivered == 6 && store.BacklogOf(d.Latest(), w, 100).Waiting == 0
 		})
 	})
 }
@@ -84,23 +85,23 @@ func TestBackOff(t *testing.T) {
 		d.open("other")
 		d.until("others get through", r.took("other", "opened"))
 		for i, wait := range waits {
-			letter := func() fsm.Delivery {
+			letter := func() store.Delivery {
 				for row := range d.Latest().Deliveries.Of(d.webhook("crm").Handle) {
 					return row
 				}
-				return fsm.Delivery{}
+				return store.Delivery{}
 			}
 			d.untilReported("the state knows of the try", func() bool { return int(letter().Tries) == i+1 })
-			if got := letter(); got.Failure != fsm.WebhookStatus || got.Status != http.StatusBadRequest || time.Duration(got.DueMs-got.LastMs)*time.Millisecond != wait {
+			if got := letter(); got.Failure != store.WebhookStatus || got.Status != http.StatusBadRequest || time.Duration(got.DueMs-got.LastMs)*time.Millisecond != wait {
 				t.Errorf("after try %d: %+v, want the next after %s", i+1, got, wait)
 			}
 			d.pass(wait)
 			d.until("the next try", func() bool { return tries() == i+2 })
 		}
 		d.until("what comes later is sent", r.took("bad", "taggedlater"))
-		dead := func() int { return fsm.BacklogOf(d.Latest(), d.webhook("crm"), 100).Dead }
+		dead := func() int { return store.BacklogOf(d.Latest(), d.webhook("crm"), 100).Dead }
 		d.untilReported("it is given up", func() bool { return dead() == 1 })
-		if d.webhook("crm").Off != fsm.WebhookIsOn {
+		if d.webhook("crm").Off != store.WebhookIsOn {
 			t.Error("the webhook is off, and others got through")
 		}
 		broken.Store(false)
@@ -135,7 +136,7 @@ func TestNothingGetsThrough(t *testing.T) {
 		under := func() int { return len(slices.Collect(d.Latest().Deliveries.Of(d.webhook("crm").Handle))) }
 		d.untilReported("the state knows", func() bool { return under() == fsm.MaxDeliveries })
 		hours := 0
-		for ; hours < 300 && d.webhook("crm").Off == fsm.WebhookIsOn; hours++ {
+		for ; hours < 300 && d.webhook("crm").Off == store.WebhookIsOn; hours++ {
 			d.pass(time.Hour)
 			for had := -1; had != r.tried(); settle() {
 				had = r.tried()
@@ -144,11 +145,11 @@ func TestNothingGetsThrough(t *testing.T) {
 		if hours < 70 {
 			t.Errorf("it was switched off after %d hours", hours)
 		}
-		d.until("it is off", func() bool { return d.webhook("crm").Off == fsm.OffSinceFailed })
+		d.until("it is off", func() bool { return d.webhook("crm").Off == store.OffSinceFailed })
 		if rec := d.record("webhook.stopped"); rec.Webhook != d.webhook("crm").Handle {
 			t.Errorf("disabling the webhook caused no notification: %+v", rec)
 		}
-		if b := fsm.BacklogOf(d.Latest(), d.webhook("crm"), 1000); b.Waiting != many || b.Dead != 0 {
+		if b := store.BacklogOf(d.Latest(), d.webhook("crm"), 1000); b.Waiting != many || b.Dead != 0 {
 			t.Errorf("%+v wait, want %d", b, many)
 		}
 		up.Store(true)
@@ -183,7 +184,7 @@ func TestServerComesBack(t *testing.T) {
 		allFailed := func(times int) func() bool {
 			return func() bool {
 				rows := slices.Collect(d.Latest().Deliveries.Of(d.webhook("crm").Handle))
-				return len(rows) == 3 && !slices.ContainsFunc(rows, func(row fsm.Delivery) bool { return int(row.Tries) != times })
+				return len(rows) == 3 && !slices.ContainsFunc(rows, func(row store.Delivery) bool { return int(row.Tries) != times })
 			}
 		}
 		for i, wait := range waits[:4] {
@@ -246,15 +247,15 @@ func TestNotTaken(t *testing.T) {
 		d.hook("stranger", stranger.URL)
 		d.sender(gone, moved)
 		d.open("a")
-		d.until("410 switches off", func() bool { return d.webhook("gone").Off == fsm.OffSinceGone })
-		failure := func(id string) (why fsm.WebhookFailure) {
+		d.until("410 switches off", func() bool { return d.webhook("gone").Off == store.OffSinceGone })
+		failure := func(id string) (why store.WebhookFailure) {
 			for row := range d.Latest().Deliveries.Of(d.webhook(id).Handle) {
 				why = row.Failure
 			}
 			return why
 		}
-		d.untilReported("the redirect has failed", func() bool { return failure("moved") == fsm.WebhookRedirect })
-		d.untilReported("the stranger is not called", func() bool { return failure("stranger") == fsm.WebhookNotAllowed })
+		d.untilReported("the redirect has failed", func() bool { return failure("moved") == store.WebhookRedirect })
+		d.untilReported("the stranger is not called", func() bool { return failure("stranger") == store.WebhookNotAllowed })
 		if moved.tried() != 1 || stranger.tried() != 0 {
 			t.Errorf("%d calls, and %d of a host that is not listed", moved.tried(), stranger.tried())
 		}
@@ -268,7 +269,7 @@ func TestSignatures(t *testing.T) {
 		r := newReceiver(t, nil)
 		d := newFixture(t)
 		d.hook("crm", r.URL)
-		d.accept(fsm.ExchangeWebhookSecret{ID: "crm", NewWebhookSecret: fsm.NewWebhookSecret{Given: fsm.Sealed(secondSecret)}})
+		d.accept(fsm.ExchangeWebhookSecret{ID: "crm", NewWebhookSecret: fsm.NewWebhookSecret{Given: store.Sealed(secondSecret)}})
 		d.sender(r)
 		d.open("a")
 		d.until("it is sent", r.took("a", "opened"))
@@ -293,9 +294,9 @@ func TestSignatures(t *testing.T) {
 }
 
 // record returns the newest of a type.
-func (d *fixture) record(event string) (found fsm.Record) {
+func (d *fixture) record(event string) (found store.Record) {
 	view := d.Latest()
-	for rec := range view.Records.From(fsm.RecordID{Index: 1}) {
+	for rec := range view.Records.From(store.RecordID{Index: 1}) {
 		if rec.Event.String() == event {
 			found = rec
 		}
@@ -367,7 +368,7 @@ func TestAnotherLeader(t *testing.T) {
 				}
 			}
 			stop() // in the middle
-			d.accept(fsm.BeginTerm{Node: "n1", Term: uint64(round) + 2, Semantics: fsm.Semantics, ClusterID: "test"})
+			d.accept(fsm.BeginTerm{Node: "n1", Term: uint64(round) + 2, Semantics: store.Semantics, ClusterID: "test"})
 		}
 		d.sender(r)
 		for _, id := range ids {
@@ -376,7 +377,7 @@ func TestAnotherLeader(t *testing.T) {
 				return len(got) >= 2 && got[0] == "opened" && got[len(got)-1] == "taggedx"
 			})
 		}
-		d.untilReported("the state knows", func() bool { return fsm.BacklogOf(d.Latest(), d.webhook("crm"), 1000).Waiting == 0 })
+		d.untilReported("the state knows", func() bool { return store.BacklogOf(d.Latest(), d.webhook("crm"), 1000).Waiting == 0 })
 		if d.reports > 60 {
 			t.Errorf("%d entries for 200 events", d.reports)
 		}
@@ -397,7 +398,7 @@ func TestPaused(t *testing.T) {
 			t.Fatal(err)
 		}
 		d.state = backup
-		d.accept(fsm.BeginTerm{Node: "n1", Term: 2, Semantics: fsm.Semantics, ClusterID: "another"})
+		d.accept(fsm.BeginTerm{Node: "n1", Term: 2, Semantics: store.Semantics, ClusterID: "another"})
 		d.sender(r)
 		d.open("after")
 		d.pass(time.Minute)
@@ -451,11 +452,11 @@ func TestRetryAfter(t *testing.T) {
 		d.sender(r)
 		d.open("a")
 		d.until("it is tried", func() bool { return r.tried() == 1 })
-		waits := func() fsm.Delivery {
+		waits := func() store.Delivery {
 			for row := range d.Latest().Deliveries.Of(d.webhook("crm").Handle) {
 				return row
 			}
-			return fsm.Delivery{}
+			return store.Delivery{}
 		}
 		d.untilReported("the state knows", func() bool { return waits().Status == http.StatusTooManyRequests })
 		if w := waits(); w.DueMs-w.LastMs != 120_000 || w.Tries != 0 {
@@ -502,6 +503,6 @@ func TestLongLine(t *testing.T) {
 		}
 		d.tag("bad", "b")
 		d.until("the others are sent", func() bool { return len(r.of("bad")) == MaxFollowing+1 })
-		d.untilReported("it is given up", func() bool { return fsm.BacklogOf(d.Latest(), d.webhook("crm"), 100).Dead == 1 })
+		d.untilReported("it is given up", func() bool { return store.BacklogOf(d.Latest(), d.webhook("crm"), 100).Dead == 1 })
 	})
 }

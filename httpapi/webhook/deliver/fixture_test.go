@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/egress"
 	"github.com/rondohq/rondo/httpapi/pipehttp"
 )
@@ -31,7 +32,7 @@ const (
 type fixture struct {
 	t       testing.TB
 	mu      sync.Mutex
-	state   *fsm.State
+	state   *store.State
 	nowMs   int64
 	changed chan struct{}
 	n       int
@@ -40,8 +41,8 @@ type fixture struct {
 }
 
 func newFixture(t testing.TB) *fixture {
-	d := &fixture{t: t, state: fsm.NewState(), nowMs: 1_800_000_000_000, changed: make(chan struct{})}
-	d.accept(fsm.BeginTerm{Node: "n1", Term: 1, Semantics: fsm.Semantics, ClusterID: "test"})
+	d := &fixture{t: t, state: store.NewState(), nowMs: 1_800_000_000_000, changed: make(chan struct{})}
+	d.accept(fsm.BeginTerm{Node: "n1", Term: 1, Semantics: store.Semantics, ClusterID: "test"})
 	d.accept(fsm.PutInbox{ID: "sms", Name: "SMS"}, fsm.PutContact{ID: "p", Name: "P"})
 	return d
 }
@@ -53,7 +54,7 @@ func (d *fixture) accept(commands ...fsm.Command) {
 	for _, c := range commands {
 		d.mu.Lock()
 		d.n++
-		items = append(items, fsm.NewItem(c, "system:test", "", fsm.IdempotencyKey{Source: fsm.KeyMinted, Text: fmt.Sprint("test", d.n)}))
+		items = append(items, fsm.NewItem(c, "system:test", "", store.IdempotencyKey{Source: store.KeyMinted, Text: fmt.Sprint("test", d.n)}))
 		d.mu.Unlock()
 	}
 	for i, out := range d.apply(items...) {
@@ -63,17 +64,17 @@ func (d *fixture) accept(commands ...fsm.Command) {
 	}
 }
 
-func (d *fixture) apply(items ...fsm.Item) []fsm.Outcome {
+func (d *fixture) apply(items ...fsm.Item) []store.Outcome {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	for i := range items {
-		items[i].NotAfterMs = d.nowMs + fsm.MintedKeyLifeMs
+		items[i].NotAfterMs = d.nowMs + store.MintedKeyLifeMs
 	}
 	entry, err := fsm.DecodeEntry(fsm.EncodeEntry(fsm.Entry{MinSemantics: 1, TimeMs: d.nowMs, Items: items}))
 	if err != nil {
 		panic(err)
 	}
-	outcomes, err := d.state.Apply(d.state.Index+1, entry)
+	outcomes, err := fsm.Apply(d.state, d.state.Index+1, entry)
 	if err != nil {
 		panic(err)
 	}
@@ -90,13 +91,13 @@ func (d *fixture) Changed() <-chan struct{} {
 	return d.changed
 }
 
-func (d *fixture) Latest() *fsm.State {
+func (d *fixture) Latest() *store.State {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	return d.state.Clone()
 }
 
-func (d *fixture) Propose(_ context.Context, it fsm.Item) (fsm.Outcome, uint64, error) {
+func (d *fixture) Propose(_ context.Context, it fsm.Item) (store.Outcome, uint64, error) {
 	d.mu.Lock()
 	d.reports++
 	d.mu.Unlock()
@@ -120,12 +121,12 @@ func (d *fixture) pass(by time.Duration) {
 // hook puts a webhook.
 func (d *fixture) hook(id, url string) {
 	d.t.Helper()
-	d.accept(fsm.PutWebhook{ID: fsm.WebhookID(id), Name: id, URL: url, Types: []string{"conversation.opened", "conversation.closed", "conversation.tagged"},
-		NewWebhookSecret: fsm.NewWebhookSecret{Given: fsm.Sealed(firstSecret)}})
+	d.accept(fsm.PutWebhook{ID: store.WebhookID(id), Name: id, URL: url, Types: []string{"conversation.opened", "conversation.closed", "conversation.tagged"},
+		NewWebhookSecret: fsm.NewWebhookSecret{Given: store.Sealed(firstSecret)}})
 }
 
-func (d *fixture) webhook(id string) fsm.Webhook {
-	row, _ := d.Latest().Webhooks.ByID(fsm.WebhookID(id))
+func (d *fixture) webhook(id string) store.Webhook {
+	row, _ := d.Latest().Webhooks.ByID(store.WebhookID(id))
 	return row
 }
 
@@ -133,14 +134,14 @@ func (d *fixture) webhook(id string) fsm.Webhook {
 func (d *fixture) open(ids ...string) {
 	d.t.Helper()
 	for _, id := range ids {
-		d.accept(fsm.OpenConversation{ID: fsm.ConversationID(id), Inbox: "sms", Contact: "p"})
+		d.accept(fsm.OpenConversation{ID: store.ConversationID(id), Inbox: "sms", Contact: "p"})
 	}
 }
 
 func (d *fixture) tag(id string, tags ...string) {
 	d.t.Helper()
 	for _, tag := range tags {
-		d.accept(fsm.PutTag{Conversation: fsm.ConversationID(id), Tag: tag})
+		d.accept(fsm.PutTag{Conversation: store.ConversationID(id), Tag: tag})
 	}
 }
 
@@ -197,9 +198,9 @@ func (d *fixture) options(allowed ...*receiver) Options {
 	client.Transport = transport
 	return Options{
 		Cluster: d, Client: client, Hosts: list, Now: d.now,
-		Open:   func(_ string, sealed fsm.Sealed) (string, error) { return string(sealed), nil },
+		Open:   func(_ string, sealed store.Sealed) (string, error) { return string(sealed), nil },
 		Render: render,
-		Sample: func(_ *fsm.State, row fsm.Webhook, id string, _ int64) []byte {
+		Sample: func(_ *store.State, row store.Webhook, id string, _ int64) []byte {
 			return []byte(id + " for " + string(row.ID))
 		},
 	}
@@ -233,7 +234,7 @@ func (d *fixture) sender(allowed ...*receiver) (stop func()) {
 
 type shown struct{ ID, Type, Conversation, Tag string }
 
-func render(view *fsm.State, rec fsm.Record) []byte {
+func render(view *store.State, rec store.Record) []byte {
 	c, _ := view.Conversations.Get(rec.Conversation)
 	data, _ := json.Marshal(shown{rec.ID.String(), rec.Event.String(), string(c.ID), strings.Join(rec.Tags, ",")})
 	return data

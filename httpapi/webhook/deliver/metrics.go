@@ -7,6 +7,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // measuredMost limits the records scanned to measure a webhook's backlog.
@@ -19,7 +20,7 @@ type meter struct {
 	failures  *prometheus.CounterVec
 }
 
-var reasons = append(fsm.WebhookFailures(), fsm.WebhookNoKey)
+var reasons = append(fsm.WebhookFailures(), store.WebhookNoKey)
 
 // newMeter registers the metrics, unless registry is nil.
 func newMeter(registry *prometheus.Registry, backlog func() (waiting int, oldestMs int64)) (*meter, error) {

@@ -3,7 +3,7 @@ package deliver
 import (
 	"net/http"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // delivered completes a letter and releases the next event of its conversation. If the receiver
@@ -67,8 +67,8 @@ func (c *sendState) failed(l *letter, got answer, nowMs int64) {
 	}
 	switch {
 	case got.status == http.StatusGone:
-		c.off = fsm.OffSinceGone
-	case got.why == fsm.WebhookNoKey:
+		c.off = store.OffSinceGone
+	case got.why == store.WebhookNoKey:
 		l.DueMs = nowMs + noKeyMs
 	case got.after > 0 && nowMs-l.FirstMs < allWaits.Milliseconds():
 		// Retry-After applies to all events of the webhook.
@@ -81,7 +81,7 @@ func (c *sendState) failed(l *letter, got answer, nowMs int64) {
 		l.DueMs = nowMs + waits[l.Tries].Milliseconds()
 		l.Tries++
 	case c.deliveredMs < l.FirstMs:
-		c.off = fsm.OffSinceFailed
+		c.off = store.OffSinceFailed
 	default:
 		l.Tries++
 		c.giveUp(l)

@@ -9,6 +9,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/leaderloop"
 )
 
@@ -25,19 +26,19 @@ const (
 
 // pending is a webhook's progress since the last report.
 type pending struct {
-	from       fsm.RecordID          // the position stored in the state
-	known      map[fsm.RecordID]bool // letters that have a row in the state
-	touched    map[fsm.RecordID]bool // letters whose row is out of date
-	done       []fsm.RecordID        // rows to delete
-	dead       []fsm.Delivery
+	from       store.RecordID          // the position stored in the state
+	known      map[store.RecordID]bool // letters that have a row in the state
+	touched    map[store.RecordID]bool // letters whose row is out of date
+	done       []store.RecordID        // rows to delete
+	dead       []store.Delivery
 	news       fsm.DeliveryNews
 	reportedMs int64
 	passed     int // records scanned
 	reporting  bool
 }
 
-func newPending(from fsm.RecordID, nowMs int64) pending {
-	return pending{from: from, known: map[fsm.RecordID]bool{}, touched: map[fsm.RecordID]bool{}, reportedMs: nowMs}
+func newPending(from store.RecordID, nowMs int64) pending {
+	return pending{from: from, known: map[store.RecordID]bool{}, touched: map[store.RecordID]bool{}, reportedMs: nowMs}
 }
 
 // report commits the progress of the webhooks that are due. It does not wait; later progress
@@ -57,7 +58,7 @@ func (s *Sender) report(ctx context.Context) {
 		return
 	}
 	slices.SortFunc(command.Webhooks, func(a, b fsm.DeliveryReport) int { return int(a.Webhook) - int(b.Webhook) })
-	it := fsm.NewItem(command, principal, "", fsm.IdempotencyKey{Source: fsm.KeyMinted, Text: uuid.NewString()})
+	it := fsm.NewItem(command, principal, "", store.IdempotencyKey{Source: store.KeyMinted, Text: uuid.NewString()})
 	s.calls.Go(func() {
 		rejection, err := leaderloop.Tell(ctx, s.Cluster, it)
 		s.mu.Lock()
@@ -75,7 +76,7 @@ func (s *Sender) report(ctx context.Context) {
 }
 
 func (c *sendState) worthTelling(nowMs int64) bool {
-	urgent := !c.standing.told && (c.off != fsm.WebhookIsOn || c.tested.AnsweredMs != 0)
+	urgent := !c.standing.told && (c.off != store.WebhookIsOn || c.tested.AnsweredMs != 0)
 	news := c.passed > idleMost || c.news.Delivered > 0 || len(c.done)+len(c.dead)+len(c.touched) > 0
 	age := time.Duration(nowMs-c.reportedMs) * time.Millisecond
 	return urgent || news && age >= reportPause || c.head != c.from && age >= idlePause

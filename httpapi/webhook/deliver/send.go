@@ -10,7 +10,7 @@ import (
 
 	"github.com/hashicorp/go-hclog"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/auth/keyring"
 	"github.com/rondohq/rondo/httpapi/egress"
 	"github.com/rondohq/rondo/httpapi/webhook"
@@ -33,20 +33,20 @@ const (
 // A destination is the target of a request.
 type destination struct {
 	flight
-	row fsm.Webhook
+	row store.Webhook
 }
 
 // An answer is the result of a request.
 type answer struct {
 	err    error // nil on success
-	why    fsm.WebhookFailure
+	why    store.WebhookFailure
 	status uint16
 	after  time.Duration // Retry-After; 0 if absent
 	took   time.Duration
 }
 
 // sendEvent makes one attempt and records the result.
-func (s *Sender) sendEvent(ctx context.Context, view *fsm.State, to destination, what *event) {
+func (s *Sender) sendEvent(ctx context.Context, view *store.State, to destination, what *event) {
 	got := s.post(ctx, view, to, what.ID.String(), what.text(view, s.Render), timeout)
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -65,7 +65,7 @@ func (s *Sender) sendEvent(ctx context.Context, view *fsm.State, to destination,
 		c.failed(l, got, nowMs)
 	}
 	switch {
-	case c.off != fsm.WebhookIsOn:
+	case c.off != store.WebhookIsOn:
 		c.standing.told = false
 		s.Logger.Warn("disabled a webhook: its receiver is gone or keeps failing", "webhook", to.row.ID, "reason", c.off.String())
 	case s.Now().Sub(c.lookedAt) < freshness:
@@ -74,7 +74,7 @@ func (s *Sender) sendEvent(ctx context.Context, view *fsm.State, to destination,
 }
 
 // complain logs a failure, as a warning if it is the first in a row.
-func complain(log hclog.Logger, row fsm.Webhook, c *sendState, event fsm.RecordID, got answer) {
+func complain(log hclog.Logger, row store.Webhook, c *sendState, event store.RecordID, got answer) {
 	log = log.With("webhook", row.ID, "event", event.String(), "reason", string(got.why), "error", got.err)
 	if c.failingMs == 0 {
 		log.Warn("webhook delivery failed")
@@ -84,23 +84,23 @@ func complain(log hclog.Logger, row fsm.Webhook, c *sendState, event fsm.RecordI
 }
 
 // sendSample sends a requested test delivery.
-func (s *Sender) sendSample(ctx context.Context, view *fsm.State, to destination, seq uint64) {
+func (s *Sender) sendSample(ctx context.Context, view *store.State, to destination, seq uint64) {
 	id := webhook.TestID(seq)
 	got := s.post(ctx, view, to, id, s.Sample(view, to.row, id, s.nowMs(view)), webhook.TestTimeout)
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.landed(to.flight)
 	if c := s.sendStates[to.webhook]; c != nil && ctx.Err() == nil {
-		if got.err == nil && to.row.Off == fsm.WebhookIsOn {
+		if got.err == nil && to.row.Off == store.WebhookIsOn {
 			testDelivered(c, s.nowMs(view))
 		}
 		c.standing.told = false
-		c.tested = fsm.WebhookTest{Seq: seq, AnsweredMs: s.nowMs(view), Failure: got.why, Status: got.status, TookMs: uint32(got.took.Milliseconds())} //nolint:gosec // at most seconds
+		c.tested = store.WebhookTest{Seq: seq, AnsweredMs: s.nowMs(view), Failure: got.why, Status: got.status, TookMs: uint32(got.took.Milliseconds())} //nolint:gosec // at most seconds
 	}
 }
 
 // post makes one request. Only the response's status is used.
-func (s *Sender) post(ctx context.Context, view *fsm.State, to destination, id string, body []byte, timeout time.Duration) (got answer) {
+func (s *Sender) post(ctx context.Context, view *store.State, to destination, id string, body []byte, timeout time.Duration) (got answer) {
 	began := time.Now()
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
@@ -121,20 +121,20 @@ type statusError struct {
 
 func (e statusError) Error() string { return fmt.Sprintf("status %d", e.status) }
 
-func failureOf(err error) (why fsm.WebhookFailure, after time.Duration) {
+func failureOf(err error) (why store.WebhookFailure, after time.Duration) {
 	var answered statusError
 	switch {
 	case errors.As(err, &answered) && answered.status >= 300 && answered.status < 400:
-		return fsm.WebhookRedirect, 0
+		return store.WebhookRedirect, 0
 	case errors.As(err, &answered):
-		return fsm.WebhookStatus, answered.after
+		return store.WebhookStatus, answered.after
 	case errors.Is(err, keyring.ErrNoKey), errors.Is(err, keyring.ErrDamaged):
-		return fsm.WebhookNoKey, 0
+		return store.WebhookNoKey, 0
 	}
 	return webhook.Why(err), 0
 }
 
-func try(ctx context.Context, s *Sender, view *fsm.State, row fsm.Webhook, id string, body []byte) (status uint16, err error) {
+func try(ctx context.Context, s *Sender, view *store.State, row store.Webhook, id string, body []byte) (status uint16, err error) {
 	message := webhook.Message{URL: row.URL, ID: id, ContentType: contentType, Body: body}
 	for _, sealed := range row.Secrets {
 		if sealed.UntilMs != 0 && sealed.UntilMs <= s.nowMs(view) {

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // waits is the retry schedule of Standard Webhooks, about three days in total.
@@ -41,12 +42,12 @@ const (
 // A sendState is the leader's in-memory state for one webhook: requests in flight, pending
 // retries and unreported progress.
 type sendState struct {
-	webhook fsm.WebhookHandle
+	webhook store.WebhookHandle
 	era     uint64
 
-	head    fsm.RecordID // Invariant: every event up to head is delivered, is a letter, or follows one.
-	letters map[fsm.RecordID]*letter
-	lanes   map[fsm.ConversationHandle]*letter // the letter that blocks each conversation
+	head    store.RecordID // Invariant: every event up to head is delivered, is a letter, or follows one.
+	letters map[store.RecordID]*letter
+	lanes   map[store.ConversationHandle]*letter // the letter that blocks each conversation
 	sending int
 
 	lookedAt  time.Time // last comparison with a fresh view
@@ -59,15 +60,15 @@ type sendState struct {
 type standing struct {
 	failingMs   int64 // start of the current outage; 0 if healthy
 	deliveredMs int64
-	restMs      int64          // no request before this time (Retry-After)
-	off         fsm.WebhookOff // why the webhook is disabled
-	tested      fsm.WebhookTest
+	restMs      int64            // no request before this time (Retry-After)
+	off         store.WebhookOff // why the webhook is disabled
+	tested      store.WebhookTest
 	told        bool // off and tested are committed, or about to be
 }
 
 // A letter is an event being delivered.
 type letter struct {
-	fsm.Delivery
+	store.Delivery
 	sending   bool
 	probing   bool // this attempt is a probe and does not count
 	dueAgain  int64
@@ -75,14 +76,14 @@ type letter struct {
 }
 
 type follower struct {
-	event fsm.RecordID
+	event store.RecordID
 	seq   uint64
 }
 
 // newSendState resumes from the position stored in the state.
-func newSendState(view *fsm.State, row fsm.Webhook, nowMs int64) *sendState {
+func newSendState(view *store.State, row store.Webhook, nowMs int64) *sendState {
 	c := &sendState{
-		webhook: row.Handle, era: row.Era, head: row.Position, letters: map[fsm.RecordID]*letter{}, lanes: map[fsm.ConversationHandle]*letter{},
+		webhook: row.Handle, era: row.Era, head: row.Position, letters: map[store.RecordID]*letter{}, lanes: map[store.ConversationHandle]*letter{},
 		standing: standing{failingMs: row.FailingMs, deliveredMs: row.DeliveredMs},
 		pending:  newPending(row.Position, nowMs),
 	}
@@ -120,7 +121,7 @@ func (c *sendState) due(nowMs int64) *letter {
 
 // advance finds the next subscribed event that is not blocked. more reports that records remain
 // to be scanned.
-func (c *sendState) advance(read *window, view *fsm.State, row fsm.Webhook) (found, more bool) {
+func (c *sendState) advance(read *window, view *store.State, row store.Webhook) (found, more bool) {
 	if len(c.letters) >= fsm.MaxDeliveries && !makeRoom(c) {
 		return false, false
 	}
@@ -147,8 +148,8 @@ func (c *sendState) advance(read *window, view *fsm.State, row fsm.Webhook) (fou
 }
 
 // add schedules an event for immediate delivery.
-func (c *sendState) add(f follower, conversation fsm.ConversationHandle) *letter {
-	l := &letter{Delivery: fsm.Delivery{Webhook: c.webhook, Event: f.event, Seq: f.seq, Conversation: conversation}}
+func (c *sendState) add(f follower, conversation store.ConversationHandle) *letter {
+	l := &letter{Delivery: store.Delivery{Webhook: c.webhook, Event: f.event, Seq: f.seq, Conversation: conversation}}
 	c.letters[f.event] = l
 	if conversation != 0 {
 		c.lanes[conversation] = l

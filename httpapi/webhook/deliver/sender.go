@@ -11,7 +11,7 @@ import (
 	"github.com/hashicorp/go-hclog"
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/egress"
 	"github.com/rondohq/rondo/httpapi/leaderloop"
 )
@@ -32,13 +32,13 @@ type Options struct {
 	Hosts   func() egress.Hosts
 
 	// Open decrypts a secret that was sealed for place.
-	Open func(place string, sealed fsm.Sealed) (string, error)
+	Open func(place string, sealed store.Sealed) (string, error)
 
 	// Render encodes an event for clients. view includes the record.
-	Render func(view *fsm.State, rec fsm.Record) []byte
+	Render func(view *store.State, rec store.Record) []byte
 
 	// Sample returns the body of a test delivery.
-	Sample func(view *fsm.State, row fsm.Webhook, id string, nowMs int64) []byte
+	Sample func(view *store.State, row store.Webhook, id string, nowMs int64) []byte
 
 	Registry *prometheus.Registry
 	Logger   hclog.Logger
@@ -56,7 +56,7 @@ type Sender struct {
 
 	mu         sync.Mutex
 	term       uint64 // the Raft term in which the send states were created
-	sendStates map[fsm.WebhookHandle]*sendState
+	sendStates map[store.WebhookHandle]*sendState
 	read       window
 	flying     map[flight]string // host:port of each request in flight
 }
@@ -64,8 +64,8 @@ type Sender struct {
 // A flight identifies a request in flight, by its event or by the Seq of the command that
 // requested a test.
 type flight struct {
-	webhook fsm.WebhookHandle
-	event   fsm.RecordID
+	webhook store.WebhookHandle
+	event   store.RecordID
 	test    uint64
 }
 
@@ -77,7 +77,7 @@ func New(o Options) (*Sender, error) {
 	if o.Now == nil {
 		o.Now = time.Now
 	}
-	s := &Sender{Options: o, wake: make(chan struct{}, 1), sendStates: map[fsm.WebhookHandle]*sendState{}, flying: map[flight]string{}}
+	s := &Sender{Options: o, wake: make(chan struct{}, 1), sendStates: map[store.WebhookHandle]*sendState{}, flying: map[flight]string{}}
 	var err error
 	s.meter, err = newMeter(o.Registry, func() (int, int64) { return backlogOf(s) })
 	return s, err
@@ -97,23 +97,23 @@ func (s *Sender) look(ctx context.Context) (rest time.Duration) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if view.Term != s.term {
-		s.term, s.sendStates, s.read = view.Term, map[fsm.WebhookHandle]*sendState{}, window{} // another node may have led meanwhile
+		s.term, s.sendStates, s.read = view.Term, map[store.WebhookHandle]*sendState{}, window{} // another node may have led meanwhile
 	}
 	if view.Settings.Outgoing.Paused() {
 		return 0
 	}
-	there := map[fsm.WebhookHandle]bool{}
+	there := map[store.WebhookHandle]bool{}
 	for row := range view.Webhooks.FromID("") {
 		there[row.Handle] = true
 		s.attend(ctx, view, row)
 	}
-	maps.DeleteFunc(s.sendStates, func(h fsm.WebhookHandle, _ *sendState) bool { return !there[h] })
+	maps.DeleteFunc(s.sendStates, func(h store.WebhookHandle, _ *sendState) bool { return !there[h] })
 	s.report(ctx)
 	return 0
 }
 
 // attend services one webhook.
-func (s *Sender) attend(ctx context.Context, view *fsm.State, row fsm.Webhook) {
+func (s *Sender) attend(ctx context.Context, view *store.State, row store.Webhook) {
 	c := s.sendStates[row.Handle]
 	if c == nil || c.era != row.Era {
 		c = newSendState(view, row, s.nowMs(view))
@@ -123,13 +123,13 @@ func (s *Sender) attend(ctx context.Context, view *fsm.State, row fsm.Webhook) {
 	if test := row.Test; test.Seq != 0 && test.AnsweredMs == 0 && c.tested.Seq != test.Seq {
 		s.fly(flight{webhook: row.Handle, test: test.Seq}, row, func(to destination) { s.sendSample(ctx, view, to, test.Seq) })
 	}
-	if row.Off == fsm.WebhookIsOn && c.off == fsm.WebhookIsOn {
+	if row.Off == store.WebhookIsOn && c.off == store.WebhookIsOn {
 		s.fill(ctx, view, row, c)
 	}
 }
 
 // fill starts a webhook's due requests, up to the limits.
-func (s *Sender) fill(ctx context.Context, view *fsm.State, row fsm.Webhook, c *sendState) {
+func (s *Sender) fill(ctx context.Context, view *store.State, row store.Webhook, c *sendState) {
 	nowMs := s.nowMs(view)
 	if nowMs < c.restMs {
 		return
@@ -165,7 +165,7 @@ func (s *Sender) fill(ctx context.Context, view *fsm.State, row fsm.Webhook, c *
 
 // fly starts a request unless its host is at the limit. An identical request that is still in
 // flight from before the webhook's position was reset is used instead.
-func (s *Sender) fly(f flight, row fsm.Webhook, send func(destination)) bool {
+func (s *Sender) fly(f flight, row store.Webhook, send func(destination)) bool {
 	at, err := s.Hosts().Target(row.URL)
 	if err != nil {
 		at = "" // the request will fail with its own error
@@ -203,7 +203,7 @@ func (s *Sender) nudge() {
 
 // nowMs returns the later of the local clock and the cluster's clock, which does not advance
 // while the cluster is idle.
-func (s *Sender) nowMs(view *fsm.State) int64 { return max(view.NowMs, s.Now().UnixMilli()) }
+func (s *Sender) nowMs(view *store.State) int64 { return max(view.NowMs, s.Now().UnixMilli()) }
 
 // backlogOf returns the backlog of all webhooks not disabled manually, if this node is the
 // leader.
@@ -212,8 +212,8 @@ func backlogOf(s *Sender) (waiting int, oldestMs int64) {
 		return 0, 0
 	}
 	view := s.Cluster.Latest()
-	wanted := slices.DeleteFunc(slices.Collect(view.Webhooks.FromID("")), func(row fsm.Webhook) bool { return row.Off == fsm.OffByPerson })
-	for _, b := range fsm.BacklogsOf(view, wanted, measuredMost) {
+	wanted := slices.DeleteFunc(slices.Collect(view.Webhooks.FromID("")), func(row store.Webhook) bool { return row.Off == store.OffByPerson })
+	for _, b := range store.BacklogsOf(view, wanted, measuredMost) {
 		waiting += b.Waiting
 		if b.OldestMs != 0 && (oldestMs == 0 || b.OldestMs < oldestMs) {
 			oldestMs = b.OldestMs

@@ -18,6 +18,7 @@ import (
 
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/collation"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/simulate/timeline"
 )
 
@@ -72,11 +73,11 @@ type company struct {
 // Build returns the state of a company after four weeks of work that end at now. agents must be a
 // multiple of TeamSize, up to MaxAgents. Shifts follow the time zone of now. The same arguments
 // always give the same state.
-func Build(ctx context.Context, agents int, now time.Time) (*fsm.State, error) {
+func Build(ctx context.Context, agents int, now time.Time) (*store.State, error) {
 	c := &company{random: rand.New(rand.NewPCG(1, 2)), end: now}
-	c.State, c.NowMs = fsm.NewState(), now.Add(-history).UnixMilli()
-	c.Must(system, fsm.BeginTerm{Node: "n1", Term: 1, Semantics: fsm.Semantics, Collation: collation.Version, ClusterID: "demo"})
-	c.Must(system, fsm.RaiseSemantics{To: fsm.Semantics, Founding: true})
+	c.State, c.NowMs = store.NewState(), now.Add(-history).UnixMilli()
+	c.Must(system, fsm.BeginTerm{Node: "n1", Term: 1, Semantics: store.Semantics, Collation: collation.Version, ClusterID: "demo"})
+	c.Must(system, fsm.RaiseSemantics{To: store.Semantics, Founding: true})
 	for k := range agents / TeamSize {
 		c.addTeam(k)
 	}
@@ -92,13 +93,13 @@ func Build(ctx context.Context, agents int, now time.Time) (*fsm.State, error) {
 func (c *company) addTeam(k int) {
 	name := departments[k%len(departments)] + " " + regions[k/len(departments)]
 	t := &team{
-		put:       fsm.PutTeam{ID: fsm.TeamID(idOf(name)), Name: name, SelfJoin: k%3 == 2, Capacity: &fsm.CapacitySettings{Open: new(uint32(capacity))}},
+		put:       fsm.PutTeam{ID: store.TeamID(idOf(name)), Name: name, SelfJoin: k%3 == 2, Capacity: &fsm.CapacitySettings{Open: new(uint32(capacity))}},
 		replyTime: time.Duration(60+c.random.IntN(100)) * time.Second,
 	}
 	t.put.ServiceLevel = &fsm.ServiceLevelSettings{WithinSeconds: 300}
 	for i := range TeamSize {
 		person := personName(k*TeamSize + i)
-		id := fsm.AgentID(idOf(person))
+		id := store.AgentID(idOf(person))
 		c.Must(system, fsm.PutAgent{
 			ID: id, Name: person, Email: string(id) + "@example.com", SortKey: cbor.ByteString(collation.Key(person)), Collation: collation.Version,
 		})
@@ -106,7 +107,7 @@ func (c *company) addTeam(k int) {
 	}
 	c.Must(system, t.put)
 	c.Must(system, fsm.PutInbox{
-		ID: fsm.InboxID(t.put.ID), Name: name + " mail", Channel: fsm.Channel{Kind: "email", Address: string(t.put.ID) + "@example.com"},
+		ID: store.InboxID(t.put.ID), Name: name + " mail", Channel: store.Channel{Kind: "email", Address: string(t.put.ID) + "@example.com"},
 		Assignment: fsm.InboxAssignment{Mode: "rotation", Team: t.put.ID},
 	})
 	c.teams = append(c.teams, t)

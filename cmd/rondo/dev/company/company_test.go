@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 var monday = time.Date(2026, time.March, 2, 10, 0, 0, 0, time.FixedZone("", 5*3600+1800))
@@ -24,7 +24,7 @@ func TestBuild(t *testing.T) {
 	oldest := monday.UnixMilli()
 	for c := range s.Conversations.All() {
 		oldest = min(oldest, c.OpenedMs)
-		if c.Status != fsm.StatusClosed {
+		if c.Status != store.StatusClosed {
 			open++
 		}
 		if c.Assignment.Assignee == 0 {

@@ -3,12 +3,12 @@ package company
 import (
 	"time"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 const system = "system:dev"
 
-func agent(id fsm.AgentID) string { return "agent:" + string(id) }
+func agent(id store.AgentID) string { return "agent:" + string(id) }
 
 // now returns the virtual time, in the company's time zone.
 func (c *company) now() time.Time { return time.UnixMilli(c.NowMs).In(c.end.Location()) }

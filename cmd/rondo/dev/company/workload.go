@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 var topics = []string{"invoice", "refund", "delivery", "login", "bug", "contract"}
@@ -51,8 +52,8 @@ func (c *company) arrive(t *team) {
 	name := personName(customer * 7)
 	address := fmt.Sprintf("%s%d@example.org", idOf(name), customer)
 	open := fsm.OpenConversation{
-		ID: fsm.ConversationID("t" + strconv.Itoa(c.opened)), Inbox: fsm.InboxID(t.put.ID), Tags: []string{topics[c.random.IntN(len(topics))]},
-		From: &fsm.Sender{Address: address, Normal: address, Name: name}, MintedContact: fsm.ContactID("c" + strconv.Itoa(customer)),
+		ID: store.ConversationID("t" + strconv.Itoa(c.opened)), Inbox: store.InboxID(t.put.ID), Tags: []string{topics[c.random.IntN(len(topics))]},
+		From: &store.Sender{Address: address, Normal: address, Name: name}, MintedContact: store.ContactID("c" + strconv.Itoa(customer)),
 	}
 	if c.random.Float64() < vipShare {
 		open.Priority, open.Tags = 8, append(open.Tags, "vip")
@@ -63,7 +64,7 @@ func (c *company) arrive(t *team) {
 }
 
 // awaitAssignee schedules the first reply once the conversation is assigned.
-func (c *company) awaitAssignee(t *team, id fsm.ConversationID) {
+func (c *company) awaitAssignee(t *team, id store.ConversationID) {
 	conversation, _ := c.State.Conversations.ByID(id)
 	if assignee, ok := c.State.Agents.Get(conversation.Assignment.Assignee); ok {
 		c.after(c.around(t.replyTime), func() { c.reply(t, id, assignee.ID) })
@@ -74,7 +75,7 @@ func (c *company) awaitAssignee(t *team, id fsm.ConversationID) {
 
 // reply sends the agent's reply and schedules what follows. The more recent a conversation is,
 // the more likely it is left open, waiting for the customer.
-func (c *company) reply(t *team, id fsm.ConversationID, assignee fsm.AgentID) {
+func (c *company) reply(t *team, id store.ConversationID, assignee store.AgentID) {
 	c.message(agent(assignee), id, "outbound")
 	switch {
 	case c.random.Float64() < followUpShare:
@@ -87,9 +88,9 @@ func (c *company) reply(t *team, id fsm.ConversationID, assignee fsm.AgentID) {
 	}
 }
 
-func (c *company) message(actor string, id fsm.ConversationID, direction string) {
+func (c *company) message(actor string, id store.ConversationID, direction string) {
 	message := "m" + strconv.FormatUint(c.State.Index, 10)
-	c.Must(actor, fsm.AddMessage{Conversation: id, ID: message, Direction: direction, MintedID: fsm.ConversationID(message)})
+	c.Must(actor, fsm.AddMessage{Conversation: id, ID: message, Direction: direction, MintedID: store.ConversationID(message)})
 }
 
 // around returns a log-normally distributed duration with the given median.

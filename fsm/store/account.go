@@ -1,0 +1,311 @@
+package store
+
+import (
+	"cmp"
+	"iter"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/rondohq/rondo/fsm/casefold"
+	"github.com/rondohq/rondo/fsm/domains"
+)
+
+// An account is the contacts of one company. Membership is never stored: it follows from a
+// contact's addresses or company field. An account needs a row only to have a name, tags, several
+// domains or a fixed owner. Otherwise its owner is derived from the owners of its contacts
+// (account_colleagues.go), so erasing or merging a contact leaves nothing to clean up.
+//
+// Read account_route.go for routing, and account_put.go and account_settings.go for the commands.
+
+// AccountsSince is the feature level that introduced accounts.
+const AccountsSince = 8
+
+// AccountID and AccountHandle identify a saved account.
+type (
+	AccountID     string
+	AccountHandle uint32
+)
+
+// An Account is a saved account.
+type Account struct {
+	Handle   AccountHandle `cbor:"1,keyasint"`
+	ID       AccountID     `cbor:"2,keyasint"`
+	Name     string        `cbor:"3,keyasint,omitempty"`
+	Domains  []string      `cbor:"4,keyasint,omitempty"`
+	Owner    AgentHandle   `cbor:"5,keyasint,omitempty"` // 0: derived from its contacts
+	Tags     []string      `cbor:"6,keyasint,omitempty"` // sorted
+	Revision uint64        `cbor:"7,keyasint"`           // Seq of the last change
+	Removed  bool          `cbor:"8,keyasint,omitempty"` // the row stays, so that records can name it
+}
+
+// Accounts is the table of saved accounts.
+type Accounts struct {
+	Named[AccountID, AccountHandle, Account]
+	aliases Index[accountAlias, Account]
+	owners  Index[pair, Account] // owner and account
+}
+
+// An accountAlias is a domain of an account with the prefix "@", or its folded id or name with
+// the prefix "=".
+type accountAlias = called[string, AccountHandle]
+
+func newAccounts() Accounts {
+	return Accounts{
+		newNamedUnless(func(a *Account) (AccountID, AccountHandle) { return a.ID, a.Handle }, func(a *Account) bool { return a.Removed }),
+		newManyIndex[Account](calledKeys[string, AccountHandle]()), // maintained by Put
+		newIndex(numberKeys[pair](), func(a *Account) (pair, bool) { return pair(pairOf(uint32(a.Owner), uint32(a.Handle))), a.Owner != 0 }),
+	}
+}
+
+func (t Accounts) clone() Accounts {
+	return Accounts{cloneNamed(t.Named), cloneIndex(t.aliases), cloneIndex(t.owners)}
+}
+
+// Put stores row under its handle.
+func (t Accounts) Put(row Account) {
+	old := t.put(row.Handle, &row)
+	moveAll(t.aliases, old.aliases(), row.aliases())
+	t.owners.move(old, &row)
+}
+
+// OwnedBy yields the accounts that name an agent as their owner, even if the agent was removed.
+func (t Accounts) OwnedBy(agent AgentHandle) iter.Seq[AccountHandle] {
+	return func(yield func(AccountHandle) bool) {
+		for key := range t.owners.From(pair(pairOf(uint32(agent), 0))) {
+			if highOf[AgentHandle](uint64(key)) != agent || !yield(lowOf[AccountHandle](uint64(key))) {
+				return
+			}
+		}
+	}
+}
+
+func (a *Account) aliases() (keys []accountAlias) {
+	if a == nil || a.Removed {
+		return nil
+	}
+	for _, domain := range a.Domains {
+		keys = append(keys, accountAlias{"@" + domain, a.Handle})
+	}
+	for _, name := range []string{string(a.ID), a.Name} {
+		keys = append(keys, accountAlias{"=" + companyName(name), a.Handle})
+	}
+	return keys
+}
+
+// ByAlias returns the oldest account that has an alias.
+func (t Accounts) ByAlias(alias string) (Account, bool) {
+	if key, ok := t.aliases.Next(accountAlias{id: alias}); ok && key.id == alias {
+		return t.Get(key.handle)
+	}
+	return Account{}, false
+}
+
+// companyName returns the form in which company names are compared.
+func companyName(text string) string { return casefold.Text(strings.Trim(text, " ")) }
+
+// placeholders are what people without a company enter when a form requires one.
+var placeholders = []string{"", "n/a", "n.a", "na", "no", "no company", "none", "null", "unknown", "private", "personal", "self", "self-employed",
+	"self employed", "freelance", "freelancer", "student", "k.a", "keine", "privat"}
+
+// isPlaceholder reports whether a folded company name stands for no company.
+func isPlaceholder(name string) bool {
+	return slices.Contains(placeholders, strings.Trim(name, " -–—_./?*"))
+}
+
+// emailDomain returns the folded domain of a normalised address, or "" if it is no email address.
+func emailDomain(address string) string {
+	at := strings.LastIndexByte(address, '@')
+	if at <= 0 || !IsDomain(address[at+1:]) {
+		return ""
+	}
+	return casefold.Text(address[at+1:])
+}
+
+// IsDomain reports whether text has several labels and is not an IP address.
+func IsDomain(text string) bool {
+	dot := strings.LastIndexByte(text, '.')
+	return dot > 0 && text[0] != '.' && !strings.Contains(text, "..") && strings.Trim(text[dot+1:], "0123456789") != "" &&
+		!strings.ContainsFunc(text, func(r rune) bool { return r < 0x80 && (!IsIDRune(r) || r == '@' || r == ':' || r == '+') })
+}
+
+// The ways in which a contact belongs to an account.
+const (
+	ByDomain = "domain"
+	ByField  = "field"
+	byBoth   = "both"
+)
+
+// A Membership is the account that a contact belongs to in one way.
+type Membership struct {
+	By    string  // ByDomain or ByField
+	Key   string  // the saved account's id, or else the company's domain or folded name; "": no account
+	Saved Account // zero if the account has no row
+}
+
+func (a Account) membership(by string) Membership { return Membership{by, string(a.ID), a} }
+
+// membershipOf returns the contact's account by one way. Domains in except form no account.
+func membershipOf(s *State, contact *Contact, by string, except []string) Membership {
+	if by == ByField {
+		name := companyName(AttributeNamed(contact.Fields, s.Settings.Accounts.CompanyField()))
+		if saved, ok := s.Accounts.ByAlias("=" + name); ok && name != "" {
+			return saved.membership(by)
+		}
+		if s.Semantics >= 9 && isPlaceholder(name) {
+			name = ""
+		}
+		return Membership{By: by, Key: name}
+	}
+	for i := range contact.Addresses {
+		if domain := emailDomain(contact.Normal(i)); domain != "" && ListedParent(except, domain) == "" {
+			if m := MembershipAt(s, domain); m.Key != "" {
+				return m
+			}
+		}
+	}
+	return Membership{}
+}
+
+// MembershipAt returns the account of an email domain. The most specific saved domain wins.
+func MembershipAt(s *State, domain string) Membership {
+	if ListedParent(s.Settings.Accounts.Free, domain) != "" {
+		return Membership{}
+	}
+	company := cmp.Or(ListedParent(s.Settings.Accounts.Business, domain), domains.Company(domain, s.Semantics))
+	for name := range domains.Parents(domain) {
+		if company == "" || len(name) < len(company) {
+			break
+		}
+		if saved, ok := s.Accounts.ByAlias("@" + name); ok {
+			return saved.membership(ByDomain)
+		}
+	}
+	return Membership{By: ByDomain, Key: company}
+}
+
+// ListedParent returns the most specific entry of list that is domain or above it, or "".
+func ListedParent(list []string, domain string) string {
+	for name := range domains.Parents(domain) {
+		if slices.Contains(list, name) {
+			return name
+		}
+	}
+	return ""
+}
+
+// MembershipsOf returns the contact's accounts under an inbox's setting, or by both ways if how is
+// nil. Saved accounts come first, and then the field before the domain.
+func MembershipsOf(s *State, contact *Contact, how *SameCompany) (list []Membership) {
+	if how == nil {
+		how = &SameCompany{By: byBoth}
+	}
+	for _, by := range [...]string{ByField, ByDomain} {
+		if how.By != by && how.By != byBoth {
+			continue
+		}
+		if m := membershipOf(s, contact, by, how.Except); m.Key != "" {
+			list = append(list, m)
+		}
+	}
+	if len(list) == 2 && list[0].Saved.Handle == 0 && list[1].Saved.Handle != 0 {
+		slices.Reverse(list)
+	}
+	return list
+}
+
+// AccountOwner returns the owner of the first of the accounts that has one, or 0. colleague is the
+// contact from whom the owner is derived, or 0 if a saved account names the owner.
+func AccountOwner(s *State, accounts []Membership) (owner AgentHandle, colleague ContactHandle) {
+	for _, m := range accounts {
+		if agent, ok := s.Agents.Shown(m.Saved.Owner); ok {
+			return agent.Handle, 0
+		}
+		if first := firstOwned(s, m); first.contact != 0 {
+			return first.owner, first.contact
+		}
+	}
+	return 0, 0
+}
+
+// Limits of accounts; each is tested.
+const (
+	MaxAccountDomains = 32   // per account
+	MaxListedDomains  = 1000 // per list in a setting
+)
+
+// CheckDomains requires domains in the form in which addresses are compared.
+func CheckDomains(check *Checker, pointer string, list []string, limit int) {
+	for i, domain := range CapList(check, pointer, list, limit) {
+		switch at := pointer + "/" + strconv.Itoa(i); {
+		case len(domain) > MaxAddressBytes:
+			check.Add(at, "too_long", "%d bytes, but at most %d are allowed", len(domain), MaxAddressBytes)
+		case !IsDomain(domain) || Printable(domain) != domain:
+			check.Add(at, "domain", "%q is not an email domain; use the part after the @, such as example.com", ClipText(Printable(domain)))
+		case casefold.Text(domain) != domain:
+			check.Add(at, "domain", "write the domain in lower case, as %q", ClipText(casefold.Text(domain)))
+		case strings.Contains("."+domain, ".xn--"):
+			check.Add(at, "domain", "write an international domain with its own letters, not in the xn-- form")
+		case slices.Contains(list[:i], domain):
+			check.Add(at, "duplicate", "%q is listed twice", ClipText(domain))
+		}
+	}
+}
+
+// DefaultCompanyField is the contact field that names the company, unless the settings name another.
+const DefaultCompanyField = "company"
+
+// AccountSettings determine which contacts form an account.
+type AccountSettings struct {
+	Field    string   `cbor:"1,keyasint,omitempty"` // "": DefaultCompanyField
+	Free     []string `cbor:"2,keyasint,omitempty"` // copy on write
+	Business []string `cbor:"3,keyasint,omitempty"` // copy on write
+	Revision uint64   `cbor:"4,keyasint,omitempty"` // Seq of the last change; 0: never
+}
+
+// CompanyField returns the name of the contact field that names the company.
+func (a AccountSettings) CompanyField() string { return cmp.Or(a.Field, DefaultCompanyField) }
+
+// SameCompany sends a contact who has no owner to the owner of their account, without a turn. If
+// that agent is absent or at a limit, `when_owner_absent` applies. If they do not meet the
+// conversation's requirements, it is routed as usual.
+type SameCompany struct {
+	// How colleagues are recognised: by email `domain` (the default), by the contact's company
+	// `field`, or by `both`.
+	By string `json:"by" cbor:"1,keyasint,omitempty" since:"8,domain=8,field=8,both=8"`
+	// Domains that form no account in this inbox, in addition to free-mail providers. Each includes
+	// its subdomains. At most 1000.
+	Except []string `json:"except,omitempty" cbor:"2,keyasint,omitempty"`
+}
+
+// Check adds the validation errors of the value to the checker.
+func (c *SameCompany) Check(check *Checker) {
+	if c != nil {
+		check.OneOf("/assignment/same_company/by", c.By, ByDomain, ByField, byBoth)
+		CheckDomains(check, "/assignment/same_company/except", c.Except, MaxListedDomains)
+	}
+}
+
+// Stored returns the setting with its default filled in.
+func (c *SameCompany) Stored() *SameCompany {
+	if c == nil {
+		return nil
+	}
+	return &SameCompany{cmp.Or(c.By, ByDomain), OrNil(c.Except)}
+}
+
+// A CompanyInbox is a key in the index of inboxes that route by account.
+type CompanyInbox struct {
+	Team  TeamHandle
+	Inbox InboxHandle
+}
+
+var companyInboxKeys = packNumbers(
+	func(k CompanyInbox) NumberKey { return NumberKey{uint64(k.Team), uint64(k.Inbox), 0} },
+	func(n NumberKey) CompanyInbox { return CompanyInbox{TeamHandle(n.a), InboxHandle(n.b)} })
+
+func newCompanyInboxes() Index[CompanyInbox, Inbox] {
+	return newIndex(companyInboxKeys, func(i *Inbox) (CompanyInbox, bool) {
+		return CompanyInbox{i.Team, i.Handle}, i.SameCompany != nil && !i.Removed
+	})
+}

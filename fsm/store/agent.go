@@ -1,0 +1,282 @@
+package store
+
+import (
+	"cmp"
+	"fmt"
+	"iter"
+	"strings"
+
+	"github.com/fxamacker/cbor/v2"
+)
+
+// An Agent is a person, shared account or bot that conversations are assigned to.
+type Agent struct {
+	Handle    AgentHandle     `cbor:"1,keyasint"`
+	ID        AgentID         `cbor:"2,keyasint"`
+	Name      string          `cbor:"3,keyasint"`
+	SortKey   cbor.ByteString `cbor:"4,keyasint"` // collation key of Name, computed by the proposing node
+	Kind      AgentKind       `cbor:"5,keyasint"`
+	Presence  Presence        `cbor:"6,keyasint"`
+	CreatedMs int64           `cbor:"7,keyasint"`
+	Revision  uint64          `cbor:"8,keyasint"` // Seq of the last change
+
+	Abilities // 10 to 12
+
+	Email   string      `cbor:"13,keyasint,omitempty"`
+	Role    Role        `cbor:"14,keyasint,omitempty"`
+	Pending bool        `cbor:"15,keyasint,omitempty"` // not onboarded yet, so takes no turns
+	Fields  []Attribute `cbor:"16,keyasint,omitempty"` // custom fields, sorted by name
+	Removed bool        `cbor:"17,keyasint,omitempty"` // the row is kept so that records can refer to it
+
+	Plan   Plan  `cbor:"20,keyasint,omitzero"`
+	LeftMs int64 `cbor:"21,keyasint,omitempty"` // when the agent last stopped being available
+
+	// The newest presence record, and the newest record that took a conversation from the agent.
+	// Each record links to the previous one.
+	LatestPresence Position `cbor:"22,keyasint,omitempty"`
+	LatestLoss     Position `cbor:"23,keyasint,omitempty"`
+
+	Muted   uint64 `cbor:"24,keyasint,omitempty"`           // muted notifications; see ChannelsFor
+	OptedIn uint64 `cbor:"85,keyasint,omitempty" since:"7"` // notifications by Slack and e-mail; see ChannelsFor
+	Limits  Limits `cbor:"25,keyasint,omitzero"`
+
+	WrapUpMs int64 `cbor:"110,keyasint,omitempty" since:"8"` // when wrap-up time ends; 0: not in wrap-up
+
+	Calendar *Calendar `cbor:"26,keyasint,omitempty" since:"5"` // nil: none; copy on write
+}
+
+// Abilities are the agent attributes that a conversation can require, in the order given.
+type Abilities struct {
+	Languages []string `cbor:"10,keyasint,omitempty"`
+	Regions   []string `cbor:"11,keyasint,omitempty"`
+	Skills    []string `cbor:"12,keyasint,omitempty"`
+
+	SkillLevels []SkillLevel `cbor:"100,keyasint,omitempty" since:"8"` // sorted by skill
+
+}
+
+// Agents is the table of agents.
+type Agents struct {
+	Named[AgentID, AgentHandle, Agent]
+	names   Index[NameKey, Agent]
+	leaders Index[AgentHandle, Agent] // supervisors and admins
+	limited Index[AgentHandle, Agent] // agents with their own limits, or in wrap-up
+}
+
+func newAgents() Agents {
+	return Agents{
+		newNamedUnless(func(a *Agent) (AgentID, AgentHandle) { return a.ID, a.Handle }, func(a *Agent) bool { return a.Removed }),
+		newIndex(spellingKeys, func(a *Agent) (NameKey, bool) { return NameKey{a.SortKey, a.Handle}, !a.Removed }),
+		newIndex(numberKeys[AgentHandle](), func(a *Agent) (AgentHandle, bool) { return a.Handle, a.Role >= RoleSupervisor && !a.Removed }),
+		newIndex(numberKeys[AgentHandle](), func(a *Agent) (AgentHandle, bool) { return a.Handle, a.Limits != Limits{} || a.WrapUpMs != 0 }),
+	}
+}
+
+func (t Agents) clone() Agents {
+	return Agents{cloneNamed(t.Named), cloneIndex(t.names), cloneIndex(t.leaders), cloneIndex(t.limited)}
+}
+
+// Put stores row under its handle.
+func (t Agents) Put(row Agent) {
+	old := t.put(row.Handle, &row)
+	t.names.move(old, &row)
+	t.leaders.move(old, &row)
+	t.limited.move(old, &row)
+}
+
+// WithEmail returns the agent with the given e-mail address. It reports false if several agents
+// share the address.
+func (t Agents) WithEmail(address string) (found Agent, ok bool) {
+	if address == "" {
+		return found, false
+	}
+	for row := range t.FromID("") {
+		if !SameEmail(row.Email, address) {
+			continue
+		}
+		if ok {
+			return Agent{}, false
+		}
+		found, ok = row, true
+	}
+	return found, ok
+}
+
+// SameEmail reports whether two e-mail addresses differ at most in the case of ASCII letters.
+// Unicode case folding would let the owner of one mailbox pass for the owner of another: it
+// equates U+017F with s, and the Kelvin sign with k.
+func SameEmail(a, b string) bool {
+	if len(a) != len(b) {
+		return false
+	}
+	for i := range len(a) {
+		if lowerASCII(a[i]) != lowerASCII(b[i]) {
+			return false
+		}
+	}
+	return true
+}
+
+func lowerASCII(b byte) byte {
+	if 'A' <= b && b <= 'Z' {
+		return b + 'a' - 'A'
+	}
+	return b
+}
+
+// A NameKey is a key in the index of agents by collated name.
+type NameKey struct {
+	Key    cbor.ByteString
+	Handle AgentHandle
+}
+
+// Compare orders keys by name, then by handle.
+func (s NameKey) Compare(other NameKey) int {
+	return cmp.Or(cmp.Compare(s.Key, other.Key), cmp.Compare(s.Handle, other.Handle))
+}
+
+// ByName yields agents ordered by sort key and then handle (descending if falling is set),
+// starting after the given key and handle. An empty key starts at the beginning of that order.
+func (t Agents) ByName(key string, handle AgentHandle, falling bool) iter.Seq[Agent] {
+	return func(yield func(Agent) bool) {
+		each := func(k NameKey) bool {
+			row, ok := t.Get(k.Handle)
+			return !ok || yield(row)
+		}
+		at := NameKey{cbor.ByteString(key), handle}
+		switch {
+		case falling && key == "" && handle == 0:
+			t.names.FromEnd()(each)
+		case falling && handle > 0:
+			at.Handle--
+			t.names.Back(at)(each)
+		case !falling:
+			at.Handle++
+			t.names.From(at)(each)
+		}
+	}
+}
+
+// Email checks only the syntax of an address, not whether it is deliverable.
+func (c *Checker) Email(pointer, s string) {
+	if s == "" {
+		return
+	}
+	local, domain, _ := strings.Cut(s, "@")
+	switch {
+	case len(s) > MaxEmailBytes:
+		c.Add(pointer, "too_long", "%d bytes, but at most %d are allowed", len(s), MaxEmailBytes)
+	case local == "" || domain == "" || strings.ContainsAny(domain, "@") || strings.ContainsAny(s, " \t<>,;\""):
+		c.Add(pointer, "email", "invalid e-mail address; use the form ann@example.com")
+	default:
+		c.Text(pointer, s, MaxEmailBytes)
+	}
+}
+
+// Abilities validates a list of abilities.
+func (c *Checker) Abilities(pointer string, list []string) {
+	if len(list) > MaxAbilities {
+		c.Add(pointer, "too_many", "%d items, but at most %d are allowed", len(list), MaxAbilities)
+		return
+	}
+	seen := make(map[string]bool, len(list))
+	for i, value := range list {
+		at := fmt.Sprintf("%s/%d", pointer, i)
+		if c.ID(at, value); seen[value] {
+			c.Add(at, "duplicate", "%q is listed twice", ClipText(value))
+		}
+		seen[value] = true
+	}
+}
+
+// OrNil returns nil for an empty list, which is how a snapshot restores it.
+func OrNil[T any](list []T) []T {
+	if len(list) == 0 {
+		return nil
+	}
+	return list
+}
+
+// A Succession is the state of ChoreRedistribute.
+type Succession struct {
+	Agent AgentHandle `cbor:"1,keyasint,omitempty" since:"8"` // the only successor, unless Team is set
+	Team  TeamHandle  `cbor:"2,keyasint,omitempty" since:"8"`
+	Last  AgentHandle `cbor:"3,keyasint,omitempty" since:"8"` // the member who got the previous contact
+	Keep  bool        `cbor:"4,keyasint,omitempty" since:"8"` // conversations stay assigned
+}
+
+// Next returns the agent who gets leaver's next contact, or 0 if no one can.
+func (to Succession) Next(s *State, leaver AgentHandle) AgentHandle {
+	succeeds := func(handle AgentHandle) bool {
+		agent, ok := s.Agents.Shown(handle)
+		return ok && handle != leaver && agent.Kind != Bot && !agent.Pending
+	}
+	if succeeds(to.Agent) {
+		return to.Agent
+	}
+	for _, from := range [...]AgentHandle{to.Last + 1, 0} {
+		for m := range s.Members.From(MemberKey{to.Team, from}) {
+			if m.Team != to.Team {
+				break
+			}
+			if succeeds(m.Agent) {
+				return m.Agent
+			}
+		}
+	}
+	return 0
+}
+
+// OfAccount returns the member of the successors' team who owns the contact's account, or 0. Where
+// inboxes route by account, colleagues stay together.
+func (to Succession) OfAccount(s *State, contact *Contact, leaver AgentHandle) AgentHandle {
+	if s.Inboxes.ByCompany.Len() == 0 {
+		return 0
+	}
+	owner, _ := AccountOwner(s, MembershipsOf(s, contact, nil))
+	if _, member := s.Members.Of(to.Team, owner); !member {
+		return 0
+	}
+	return Succession{Agent: owner}.Next(s, leaver)
+}
+
+// maxIdentityBytes bounds an issuer and a subject. OpenID Connect allows 255 bytes for a
+// subject, but providers that encode a directory name in it exceed that.
+const maxIdentityBytes = 1024
+
+// An Identity names an account at an OpenID Connect provider. Unlike an e-mail address, the
+// pair of issuer and subject is never given to another person.
+//
+// Invariant: an agent is linked to at most one identity, and an identity to at most one agent.
+type Identity struct {
+	// The provider's issuer URL.
+	Issuer string `json:"issuer" cbor:"1,keyasint"`
+	// The provider's id of the account.
+	Subject string `json:"subject" cbor:"2,keyasint"`
+}
+
+// Check adds the validation errors of the value to the checker.
+func (id Identity) Check(check *Checker) {
+	if (id.Issuer == "") != (id.Subject == "") {
+		check.Add("/identity", "required", "both an issuer and a subject are required")
+	}
+	check.Text("/identity/issuer", id.Issuer, maxIdentityBytes)
+	check.Text("/identity/subject", id.Subject, maxIdentityBytes)
+}
+
+// Linked reports whether the credential has a link that still counts. Once relinkBeforeMs has
+// come, links made before it do not: that is how operators move to another provider.
+func (c Credential) Linked(s *State, relinkBeforeMs int64) bool {
+	expired := c.LinkedMs < relinkBeforeMs && relinkBeforeMs <= s.NowMs
+	return c.Identity != Identity{} && !expired
+}
+
+// WithIdentity returns the credential that holds id, even if its link no longer counts.
+func (t Credentials) WithIdentity(id Identity) (Credential, bool) {
+	for row := range t.All() {
+		if row.Identity == id && id != (Identity{}) {
+			return row, true
+		}
+	}
+	return Credential{}, false
+}

@@ -1,0 +1,312 @@
+package store
+
+import (
+	"cmp"
+	"encoding/binary"
+	"slices"
+
+	"github.com/fxamacker/cbor/v2"
+
+	"github.com/rondohq/rondo/rotation"
+)
+
+// Capacity limits an agent's open conversations overall, per team and per inbox. Invariant:
+// automatic assignment never exceeds any of these limits. An agent at a limit is skipped as
+// at_capacity, and queued conversations are assigned as soon as a slot is free. A person can
+// exceed a limit, and gets a warning.
+//
+// Agent and team limits are part of the member's stored verdict. An inbox limit depends on the
+// conversation, so it filters the ring as a demand does, but has no cursor of its own.
+
+// Limits is an agent's overall capacity. 0 means no limit.
+type Limits struct {
+	Open        uint32 `cbor:"1,keyasint,omitempty"`
+	BindsPeople bool   `cbor:"2,keyasint,omitempty" since:"3"` // the agent cannot claim beyond any limit that applies to them
+}
+
+// A Capacity limits the open conversations per agent in one team or inbox.
+type Capacity struct {
+	Open   uint32       `cbor:"1,keyasint,omitempty"` // default for all agents; 0: no limit
+	Agents []AgentLimit `cbor:"2,keyasint,omitempty"` // overrides of Open, sorted by agent; copy on write
+}
+
+// An AgentLimit is one agent's own limit.
+type AgentLimit struct {
+	_     struct{} `cbor:",toarray"`
+	Agent AgentHandle
+	Open  uint32
+}
+
+// Of returns the agent's limit, or 0 for no limit.
+func (c Capacity) Of(agent AgentHandle) uint32 {
+	at, own := slices.BinarySearchFunc(c.Agents, agent, func(l AgentLimit, agent AgentHandle) int { return cmp.Compare(l.Agent, agent) })
+	if own {
+		return c.Agents[at].Open
+	}
+	return c.Open
+}
+
+// Limits reports whether any limit is set.
+func (c Capacity) Limits() bool { return c.Open > 0 || len(c.Agents) > 0 }
+
+// Equal reports whether both values are the same.
+func (c Capacity) Equal(other Capacity) bool {
+	return c.Open == other.Open && slices.Equal(c.Agents, other.Agents)
+}
+
+// Without returns the capacity without the agent's own limit.
+func (c Capacity) Without(agent AgentHandle) Capacity {
+	c.Agents = OrNil(slices.DeleteFunc(slices.Clone(c.Agents), func(l AgentLimit) bool { return l.Agent == agent }))
+	return c
+}
+
+// HasNoLimits reports whether no agent, team or inbox has a limit, which lets callers skip all
+// capacity checks.
+func HasNoLimits(s *State) bool {
+	return s.Agents.limited.Len() == 0 && s.Teams.Limited.Len() == 0 && s.Inboxes.Limited.Len() == 0
+}
+
+// LimitOn returns the limit on a share, or 0 for no limit. It reads no row if no row of that
+// kind has a limit.
+func LimitOn(s *State, at LoadKey) uint32 {
+	switch {
+	case at.Inbox != 0:
+		if s.Inboxes.Limited.Len() == 0 {
+			return 0
+		}
+		inbox, _ := s.Inboxes.Get(at.Inbox)
+		return inbox.Capacity.Of(at.Agent)
+	case at.Team != 0:
+		if s.Teams.Limited.Len() == 0 {
+			return 0
+		}
+		team, _ := s.Teams.Get(at.Team)
+		return team.Capacity.Of(at.Agent)
+	case s.Agents.limited.Len() == 0:
+		return 0
+	default:
+		agent, _ := s.Agents.Get(at.Agent)
+		return agent.Limits.Open
+	}
+}
+
+// IsLimitReached reports whether the load under the key has reached its limit.
+func IsLimitReached(s *State, at LoadKey) bool {
+	limit := LimitOn(s, at)
+	return limit > 0 && LoadOf(s, at) >= limit
+}
+
+// full reports whether the agent has reached their own limit or the team's, and the team's
+// rotation respects capacity.
+func full(s *State, team Team, agent AgentHandle) bool {
+	return !team.Rotation.IgnoreCapacity && (IsLimitReached(s, LoadKey{Agent: agent}) ||
+		team.Handle != 0 && IsLimitReached(s, LoadKey{Agent: agent, Team: team.Handle}))
+}
+
+// AtLimit reports whether a limit or wrap-up time prevents assigning c automatically, in team,
+// to an agent who does not have it yet.
+func AtLimit(s *State, c *Conversation, team TeamHandle, agent AgentHandle) bool {
+	if HasNoLimits(s) {
+		return false
+	}
+	m, member := s.Members.Of(team, agent)
+	return member && AtRate(s, m) || LimitReachedBy(s, c, team, agent) || InWrapUp(s, agent)
+}
+
+// AtRate reports whether the rate limit prevents another assignment to a member. The stored
+// verdict is not enough, because it may name another reason, such as being away.
+func AtRate(s *State, m Member) bool {
+	team, _ := s.Teams.Get(m.Team)
+	return m.Verdict == rotation.RateLimited || ratedByOffer(s, m) || s.Semantics >= 6 && m.HasRateLimit(s, team)
+}
+
+// LimitReachedBy is like crowded, but ignores the rate limit and wrap-up time.
+func LimitReachedBy(s *State, c *Conversation, handle TeamHandle, agent AgentHandle) bool {
+	team, _ := s.Teams.Get(handle)
+	team = OverrideOf(c).Over(team)
+	return full(s, team, agent) ||
+		c.Inbox != 0 && !team.Rotation.IgnoreCapacity && IsLimitReached(s, LoadKey{Agent: agent, Inbox: c.Inbox})
+}
+
+// The rest of this file counts agents' open conversations and detects when they reach a limit. An open
+// conversation counts for its assignee or the recipient of its offer, in its team and its inbox.
+// Closed, snoozed and pending conversations do not count, nor do leads that close on assignment.
+//
+// Verdicts are recomputed only when a count crosses a limit, so agents below their limits cost
+// nothing, however many teams they are in.
+
+// A LoadKey is the agent, team and inbox that a conversation counts for. The zero value means that
+// it does not count.
+type LoadKey struct {
+	Agent AgentHandle
+	Team  TeamHandle
+	Inbox InboxHandle
+}
+
+// ShareOf returns the key that c counts towards, or the zero key if it does not count.
+func ShareOf(c *Conversation) LoadKey {
+	if c == nil || c.Status != StatusOpen || ClosesOnAssignment(c) {
+		return LoadKey{}
+	}
+	agent := cmp.Or(c.Assignment.Assignee, c.Assignment.Offered)
+	if agent == 0 {
+		return LoadKey{}
+	}
+	return LoadKey{agent, c.Assignment.Team, c.Inbox}
+}
+
+// A pair is an agent and a team, or an agent and an inbox.
+type pair uint64
+
+// InTeam returns the tally key of the agent's load in the team.
+func (s LoadKey) InTeam() pair { return pair(s.Agent)<<32 | pair(s.Team) }
+
+// InInbox returns the tally key of the agent's load in the inbox.
+func (s LoadKey) InInbox() pair { return pair(s.Agent)<<32 | pair(s.Inbox) }
+
+// shares counts agents' open conversations by team and by inbox, and tracks changes.
+type shares struct {
+	team    Tally[pair, Conversation]
+	inbox   Tally[pair, Conversation]
+	Changes *changes
+}
+
+// changes lists the shares gained and lost since the last watchLimits. It is only recorded while
+// an entry is applied.
+type changes struct {
+	noted bool
+	List  []LoadChange
+}
+
+// A LoadChange is one conversation more or less under a key.
+type LoadChange struct {
+	LoadKey
+	N int32 // 1 or -1
+}
+
+func newShares() shares {
+	return shares{
+		newTally(func(c *Conversation) (pair, bool) {
+			s := ShareOf(c)
+			return s.InTeam(), s.Agent != 0 && s.Team != 0
+		}),
+		newTally(func(c *Conversation) (pair, bool) {
+			s := ShareOf(c)
+			return s.InInbox(), s.Agent != 0
+		}),
+		&changes{},
+	}
+}
+
+func (s shares) clone() shares { return shares{cloneTally(s.team), cloneTally(s.inbox), &changes{}} }
+
+func (s shares) move(old, row *Conversation) {
+	s.team.move(old, row)
+	s.inbox.move(old, row)
+	lost, won := ShareOf(old), ShareOf(row)
+	if lost == won || !s.Changes.noted {
+		return
+	}
+	if lost.Agent != 0 {
+		s.Changes.List = append(s.Changes.List, LoadChange{lost, -1})
+	}
+	if won.Agent != 0 {
+		s.Changes.List = append(s.Changes.List, LoadChange{won, 1})
+	}
+}
+
+// Note starts recording changes, and stop ends it. Apply calls both.
+func (s shares) Note() { s.Changes.noted, s.Changes.List = true, s.Changes.List[:0] }
+func (s shares) Stop() { s.Changes.noted, s.Changes.List = false, s.Changes.List[:0] }
+
+// LoadOf returns the agent's open conversations in the share's inbox or team, or overall if it
+// has neither.
+func LoadOf(s *State, at LoadKey) uint32 {
+	switch {
+	case at.Inbox != 0:
+		return s.Conversations.Shares.inbox.Of(at.InInbox())
+	case at.Team != 0:
+		return s.Conversations.Shares.team.Of(at.InTeam())
+	default:
+		return s.Conversations.Load.Of(at.Agent)
+	}
+}
+
+// A Rate limits the automatic assignments to each member of a team, within a sliding window or, as
+// a quota, per calendar period. The zero value means no limit.
+type Rate struct {
+	Limit    uint32       `cbor:"1,keyasint,omitempty"` // default for all members; 0: no limit
+	WindowMs int64        `cbor:"2,keyasint,omitempty"`
+	Period   Period       `cbor:"110,keyasint,omitempty" since:"8"` // replaces WindowMs
+	Agents   []AgentLimit `cbor:"111,keyasint,omitempty" since:"8"` // overrides of Limit, as in Capacity
+}
+
+// Of returns the agent's limit, or 0 for no limit.
+func (r Rate) Of(agent AgentHandle) uint32 {
+	if len(r.Agents) == 0 {
+		return r.Limit
+	}
+	return Capacity{r.Limit, r.Agents}.Of(agent)
+}
+
+// Limits reports whether any member has a limit.
+func (r Rate) Limits() bool { return r.Limit > 0 || len(r.Agents) > 0 }
+
+// Charged returns the times of m's assignments that count towards the team's rate limit now.
+func (m Member) Charged(s *State, team Team) AssignmentTimes {
+	if team.Rate.Period == 0 {
+		return givenSince(m.Given, s.NowMs-team.Rate.WindowMs)
+	}
+	fromMs, _ := team.Zone.Span(team.Rate.Period, s.NowMs)
+	return givenSince(m.Given, fromMs-1)
+}
+
+// RateUsed returns how many of m's assignments count towards the team's rate limit now.
+func RateUsed(s *State, team Team, m Member) uint32 {
+	return uint32(len(m.Charged(s, team)) / GivenBytes)
+}
+
+// AssignmentTimes holds the times of a member's automatic assignments within the rate window, 8 bytes
+// each, oldest first. It is a string so that rows are comparable.
+type AssignmentTimes = cbor.ByteString
+
+// GivenBytes is the size of one time in AssignmentTimes.
+const GivenBytes = 8
+
+// GivenAt returns the i-th time of g.
+func GivenAt(g AssignmentTimes, i int) (ms int64) {
+	return int64(binary.BigEndian.Uint64([]byte(g[i*GivenBytes : (i+1)*GivenBytes])))
+}
+
+// givenSince returns the times after ms.
+func givenSince(g AssignmentTimes, ms int64) AssignmentTimes {
+	for len(g) > 0 && GivenAt(g, 0) <= ms {
+		g = g[GivenBytes:]
+	}
+	return g
+}
+
+// HasRateLimit reports whether the member has reached the team's rate limit.
+func (m Member) HasRateLimit(s *State, team Team) bool {
+	limit := team.Rate.Of(m.Agent)
+	return limit > 0 && RateUsed(s, team, m) >= limit
+}
+
+// RateTimer returns the timer at which the member's rate limit is evaluated again.
+func (m Member) RateTimer() Timer {
+	return Timer{DueMs: m.RateMs, Kind: TimerRate, Team: m.Team, Agent: m.Agent}
+}
+
+// Automatic reports whether a decision counts as an automatic assignment. Assignments to a bot,
+// and those caused by changing a contact's owner, do not.
+func (d Decision) Automatic() bool {
+	switch d.Kind {
+	case DecidedRotation, DecidedLeastOpen, DecidedLastAssignee, DecidedDefaultAssignee, DecidedRule, DecidedFallback, DecidedOffer, DecidedEscalation, DecidedWriter, DecidedDeputy,
+		DecidedAccountOwner:
+		return true
+	case DecidedOwner:
+		return d.Trigger != ContactChanged
+	default:
+		return false
+	}
+}

@@ -1,0 +1,76 @@
+package store
+
+import (
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"hash"
+)
+
+// The hash chain links the event history. Each entry that writes records sets Meta.Chain to
+// SHA-256(Meta.Chain, the entry's records with their length prefixes). Forgotten.Chain is the
+// value after the newest deleted entry, so verification starts there.
+
+// ErrChain means that the event history was changed after it was written.
+var ErrChain = errors.New("the event history does not match its hash chain")
+
+// A chainVerifier recomputes the chain from segments that it is given in order.
+type chainVerifier struct {
+	want    [32]byte
+	deleted RecordID  // records up to this one may remain in a segment, but nobody reads them
+	last    RecordID  // of the previous record
+	link    [32]byte  // the chain before the current entry
+	entry   hash.Hash // of the current entry; nil before the first
+	err     error     // the first
+}
+
+// NewChainVerifier returns a verifier that recomputes the hash chain from the retained records.
+func NewChainVerifier(m Meta) *chainVerifier {
+	return &chainVerifier{want: m.Chain, deleted: m.Forgotten.Last, link: m.Forgotten.Chain}
+}
+
+func (v *chainVerifier) Add(s SnapshotSegment) {
+	for data := s.Data; len(data) > 0 && v.err == nil; {
+		id, size, ok := NextRecord(data)
+		if !ok || id.Compare(v.last) <= 0 || len(data) == len(s.Data) && id != s.First {
+			v.err = fmt.Errorf("%w: the record after %s is unreadable or out of order", ErrChain, v.last)
+			return
+		}
+		if id.Compare(v.deleted) > 0 {
+			if v.entry == nil || id.Index != v.last.Index {
+				v.seal()
+				v.entry = sha256.New()
+				v.entry.Write(v.link[:])
+			}
+			v.entry.Write(data[:size])
+		}
+		v.last, data = id, data[size:]
+	}
+}
+
+func (v *chainVerifier) seal() {
+	if v.entry != nil {
+		v.entry.Sum(v.link[:0])
+	}
+}
+
+func (v *chainVerifier) Finish() error {
+	if v.seal(); v.err == nil && v.link != v.want {
+		return fmt.Errorf("%w: the records hash to %x, but the stored chain is %x", ErrChain, v.link[:8], v.want[:8])
+	}
+	return v.err
+}
+
+// NextRecord returns the id of the record at the start of data, and its size including the
+// length prefix.
+func NextRecord(data []byte) (id RecordID, size int, ok bool) {
+	frame, ok := firstFrame(data)
+	if !ok {
+		return id, 0, false
+	}
+	if id, ok = PeekID(unframed(frame)); ok {
+		return id, len(frame), true
+	}
+	record, _, err := UnpackRecord(frame) // not in the deterministic encoding
+	return record.ID, len(frame), err == nil
+}

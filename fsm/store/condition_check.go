@@ -1,0 +1,313 @@
+package store
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+	"unicode"
+	"unicode/utf8"
+)
+
+// Check validates the condition without the state, and reports each error at its node's JSON
+// pointer. References are checked by refer.
+func (c *Condition) Check(check *Checker, pointer string) {
+	if c != nil {
+		walk := conditionWalk{check: check, root: pointer}
+		walk.node(c, pointer, 1)
+	}
+}
+
+// A conditionWalk is one traversal of a tree of unchecked size.
+type conditionWalk struct {
+	check *Checker
+	root  string
+	nodes int
+	full  bool // the node limit has been reported
+}
+
+func (w *conditionWalk) node(c *Condition, pointer string, depth int) {
+	if w.nodes++; w.nodes > MaxConditionNodes {
+		if !w.full {
+			w.check.Add(w.root, "too_many", "the condition has more than %d nodes; split it into two rules, or use in, has_any or has_all to compare many values", MaxConditionNodes)
+		}
+		w.full = true
+		return
+	}
+	if depth > MaxConditionDepth {
+		w.check.Add(pointer, "too_deep", "conditions are nested more than %d levels deep; flatten an all inside an all, or an any inside an any, into one list", MaxConditionDepth)
+		return
+	}
+	if !w.oneKind(c, pointer) {
+		return
+	}
+	switch {
+	case c.All != nil:
+		w.list(c.All, pointer+"/all", depth)
+	case c.Any != nil:
+		w.list(c.Any, pointer+"/any", depth)
+	case c.Not != nil:
+		w.node(c.Not, pointer+"/not", depth+1)
+	default:
+		c.checkComparison(w.check, pointer)
+	}
+}
+
+func (w *conditionWalk) list(nodes []Condition, pointer string, depth int) {
+	if len(nodes) == 0 {
+		w.check.Add(pointer, "required", "the list is empty; add a condition or omit the list")
+	}
+	for i := range nodes {
+		if w.full {
+			return
+		}
+		w.node(&nodes[i], pointer+"/"+strconv.Itoa(i), depth+1)
+	}
+}
+
+// oneKind rejects a node that does not have exactly one of all, any, not and field.
+func (w *conditionWalk) oneKind(c *Condition, pointer string) bool {
+	kinds := make([]string, 0, 4)
+	for _, kind := range []struct {
+		name string
+		is   bool
+	}{{"all", c.All != nil}, {"any", c.Any != nil}, {"not", c.Not != nil}, {"field", c.Field != ""}} {
+		if kind.is {
+			kinds = append(kinds, kind.name)
+		}
+	}
+	compared := c.Op != "" || c.Of != "" || c.Value != "" || c.Values != nil
+	if c.AnyCase && c.Field == "" && len(kinds) == 1 {
+		w.check.Add(pointer+"/any_case", "unexpected", "any_case applies to one comparison; set it next to each field")
+	}
+	switch {
+	case len(kinds) > 1:
+		w.check.Add(pointer, "ambiguous", "a condition must have exactly one of all, any, not and field, but this one has %s; combine them in an all", strings.Join(kinds, " and "))
+	case len(kinds) == 0 && compared:
+		w.check.Add(pointer+"/field", "required", "a field to compare is required, such as contact.tags")
+	case len(kinds) == 0:
+		w.check.Add(pointer, "required", "a condition must have exactly one of all, any, not and field")
+	case c.Field == "" && compared:
+		w.check.Add(pointer, "ambiguous", "op, of, value and values are only allowed with field, not with %s", kinds[0])
+	default:
+		return true
+	}
+	return false
+}
+
+// checkComparison validates a leaf node.
+func (c *Condition) checkComparison(check *Checker, pointer string) {
+	field, own := ConditionFieldOf(c.Field)
+	if field == nil {
+		check.Add(pointer+"/field", "unknown_field", "unknown field %q; %s", ClipText(c.Field), meant(c.Field, ConditionFieldNames()))
+		return
+	}
+	if strings.HasSuffix(field.Name, ".") {
+		check.ID(pointer+"/field", own)
+	}
+	field.checkOf(check, pointer+"/of", c.Of)
+	if !field.checkOperator(check, pointer+"/op", c.Op) {
+		return
+	}
+	field.checkAnyCase(check, pointer+"/any_case", c)
+	one, list := pointer+"/value", pointer+"/values"
+	takes := OperatorTakes(c.Op)
+	switch {
+	case takes == takesNone && c.Value != "":
+		check.Add(one, "unexpected", `operator %q takes no value; omit "value"`, c.Op)
+	case takes != TakesOne && c.Value != "":
+		check.Add(one, "unexpected", `operator %q takes a list; use "values"`, c.Op)
+	case takes == TakesOne && c.Value == "":
+		check.Add(one, "required", "a value to compare with is required%s", field.example())
+	case takes == TakesOne:
+		field.checkValue(check, one, c.Op, c.Value)
+	}
+	switch {
+	case takes == takesNone && c.Values != nil:
+		check.Add(list, "unexpected", `operator %q takes no values; omit "values"`, c.Op)
+	case takes == TakesOne && c.Values != nil:
+		check.Add(list, "unexpected", `operator %q takes a single value; use "value"`, c.Op)
+	case takes == TakesList && len(c.Values) == 0:
+		check.Add(list, "required", "a list of values to compare with is required")
+	case takes == TakesList && len(c.Values) > MaxConditionValues:
+		check.Add(list, "too_many", "%d items, but at most %d are allowed", len(c.Values), MaxConditionValues)
+	case takes == TakesList:
+		for i, value := range c.Values {
+			at := list + "/" + strconv.Itoa(i)
+			if field.checkValue(check, at, c.Op, value); slices.Contains(c.Values[:i], value) {
+				check.Add(at, "duplicate", "%q is listed twice", ClipText(value))
+			}
+		}
+	}
+}
+
+// ConditionFieldNames returns the field names that a condition may use.
+func ConditionFieldNames() []string {
+	names := make([]string, 0, len(ConditionFields))
+	for i := range ConditionFields {
+		name := ConditionFields[i].Name
+		if strings.HasSuffix(name, ".") {
+			name += "NAME"
+		}
+		names = append(names, name)
+	}
+	return names
+}
+
+func (f *ConditionField) checkOf(check *Checker, pointer, of string) {
+	switch {
+	case f.Of == "" && of != "":
+		check.Add(pointer, "unexpected", `%s always refers to the subject of the rule; omit "of"`, f.Name)
+	case f.OfNeed && of == "":
+		check.Add(pointer, "required", "specify the id of the %s that %s refers to", f.Of, f.Name)
+	case of != "":
+		check.ID(pointer, of)
+	}
+}
+
+func (f *ConditionField) checkOperator(check *Checker, pointer, op string) bool {
+	allowed := f.Operators()
+	switch {
+	case op == "":
+		check.Add(pointer, "required", "an operator is required: %s supports %s", f.Name, strings.Join(allowed, ", "))
+	case slices.Contains(allowed, op):
+		return true
+	case slices.ContainsFunc(ConditionFields, func(other ConditionField) bool { return slices.Contains(other.Operators(), op) }):
+		check.Add(pointer, "operator", "%s is a %s field and does not support %q; use one of %s", f.Name, f.Type.word(), op, strings.Join(allowed, ", "))
+	default:
+		check.Add(pointer, "unknown_value", "unknown operator %q; %s", ClipText(op), meant(op, allowed))
+	}
+	return false
+}
+
+func (f *ConditionField) checkAnyCase(check *Checker, pointer string, c *Condition) {
+	if c.AnyCase && (!f.MayIgnoreCase() || slices.Contains(numberOperators, c.Op) || slices.Contains(dateOperators, c.Op)) {
+		check.Add(pointer, "unexpected", `case does not matter for %s with operator %q; omit "any_case"`, f.Name, c.Op)
+	}
+}
+
+// checkOrdered validates the number or date that a custom field or attribute is compared with.
+func checkOrdered(check *Checker, pointer, op, value string) {
+	if _, ok := parseDecimal(value); !ok && slices.Contains(numberOperators, op) {
+		check.Add(pointer, "type", `operator %q needs a number such as "500" or "19.99", not %q; for dates, use before or after`, op, ClipText(Printable(value)))
+	}
+	if _, ok := parseDateValue(value, 0); !ok && slices.Contains(dateOperators, op) {
+		check.Add(pointer, "type", `operator %q needs a date such as "2026-12-31", "2026-12-31T09:30:00Z", "today+30d" or "now-2h", not %q`, op, ClipText(Printable(value)))
+	}
+}
+
+func (t FieldType) word() string {
+	switch t {
+	case FieldSet:
+		return "list"
+	case FieldYesNo:
+		return "yes or no"
+	default:
+		return string(t)
+	}
+}
+
+// example returns a hint about valid values, to append to a validation error.
+func (f *ConditionField) example() Sentence {
+	switch {
+	case f.Type == FieldYesNo:
+		return Say(`: "true" or "false"`)
+	case f.Type == FieldNumber:
+		return Say(`: a whole number, such as "5"`)
+	case f.Values != nil:
+		return Say(": one of %s", strings.Join(f.Values, ", "))
+	default:
+		return Say(`; to test for an empty value, use "set" or "not_set"`)
+	}
+}
+
+// checkValue rejects a value that the field can never have.
+func (f *ConditionField) checkValue(check *Checker, pointer, op, value string) {
+	part := op == OpStartsWith || op == OpEndsWith || op == OpContains
+	switch {
+	case value == "":
+		check.Add(pointer, "required", "the value is empty%s", f.example())
+	case f.Type == FieldNumber:
+		f.checkNumber(check, pointer, value)
+	case f.Type == FieldYesNo:
+		if value != yesOrNo(true) && value != yesOrNo(false) {
+			check.Add(pointer, "type", `%s must be "true" or "false", not %q`, f.Name, ClipText(value))
+		}
+	case f.Values != nil && !part:
+		if !slices.Contains(f.Values, value) {
+			check.Add(pointer, "unknown_value", "%s cannot be %q; %s", f.Name, ClipText(value), meant(value, f.Values))
+		}
+	case len(value) > MaxConditionBytes:
+		check.Add(pointer, "too_long", "%d bytes, but at most %d are allowed", len(value), MaxConditionBytes)
+	case f.form == formDomain && (strings.ContainsAny(value, "@ *") || !part && !IsDomain(value)):
+		check.Add(pointer, "impossible", "%q is not an email domain; use the part after the @, such as example.com", ClipText(Printable(value)))
+	case f.form == formFree || f.form == formDomain:
+		check.Text(pointer, value, MaxConditionBytes)
+		checkOrdered(check, pointer, op, value)
+	case f.form == formCountry && strings.Contains(value, "-"):
+		check.Add(pointer, "impossible", `a country is the part of a region before the "-", such as US; to compare with %q, use contact.region`, ClipText(value))
+	default:
+		check.ID(pointer, value)
+	}
+}
+
+func (f *ConditionField) checkNumber(check *Checker, pointer, value string) {
+	number, err := strconv.ParseUint(value, 10, 53)
+	switch {
+	case err != nil || strconv.FormatUint(number, 10) != value:
+		check.Add(pointer, "type", "%s must be a whole number, not %q", f.Name, ClipText(Printable(value)))
+	case f.Max > 0 && number > f.Max:
+		check.Add(pointer, "out_of_range", "%s must be from 0 to %d, not %s", f.Name, f.Max, value)
+	}
+}
+
+// Printable replaces control characters and invalid UTF-8 in s, for use in a message.
+func Printable(s string) string {
+	if utf8.ValidString(s) && strings.IndexFunc(s, unicode.IsControl) < 0 {
+		return s
+	}
+	return strings.Map(func(r rune) rune {
+		if r == utf8.RuneError || unicode.IsControl(r) {
+			return '?'
+		}
+		return r
+	}, s)
+}
+
+// refer passes to refs every resource that the condition reads or compares with.
+func (c *Condition) refer(refs References, pointer string) {
+	switch {
+	case c == nil:
+	case c.Field != "":
+		c.referComparison(refs, pointer)
+	default:
+		for i := range c.All {
+			c.All[i].refer(refs, pointer+"/all/"+strconv.Itoa(i))
+		}
+		for i := range c.Any {
+			c.Any[i].refer(refs, pointer+"/any/"+strconv.Itoa(i))
+		}
+		c.Not.refer(refs, pointer+"/not")
+	}
+}
+
+func (c *Condition) referComparison(refs References, pointer string) {
+	field, _ := ConditionFieldOf(c.Field)
+	if field == nil {
+		return
+	}
+	switch field.Of {
+	case "team":
+		refs.team(pointer+"/of", TeamID(c.Of))
+	case "agent":
+		refs.agent(pointer+"/of", AgentID(c.Of))
+	case "schedule":
+		refs.schedule(pointer+"/of", ScheduleID(c.Of))
+	}
+	if !refs.Compared || c.Op == OpStartsWith || c.Op == OpContains {
+		return
+	}
+	refs.named(field.names, pointer+"/value", c.Value)
+	for i, value := range c.Values {
+		refs.named(field.names, pointer+"/values/"+strconv.Itoa(i), value)
+	}
+}

@@ -1,0 +1,244 @@
+package store
+
+import (
+	"slices"
+	"strings"
+)
+
+// find returns the current value of a field. Each value is a row read or an index lookup, never
+// a scan.
+//
+// It uses a switch instead of a table of functions to avoid allocations.
+func (f *Facts) find(field fieldNumber, name, of string) Fact {
+	switch {
+	case field < contactAddressField:
+		return f.ofContact(field, name)
+	case field < conversationInbox:
+		return f.ofCompany(field)
+	case field < teamEligible:
+		return f.ofConversation(field, name)
+	case field < agentStatus:
+		return f.ofTeam(field, of)
+	case field < scheduleOpenField:
+		return f.ofAgent(field, of)
+	case field < formField:
+		return f.ofSchedule(field, of)
+	default:
+		return Fact{there: f.Form != "", Text: f.Form}
+	}
+}
+
+func (f *Facts) ofContact(field fieldNumber, name string) (found Fact) {
+	c := &f.Contact
+	found.there = c.Handle != 0
+	switch field {
+	case contactKnown:
+		found.yes = c.Known
+	case ContactNew:
+		found.yes = !f.returning()
+	case ContactReturning:
+		found.yes = f.returning()
+	case contactOwnerField:
+		found.Text = agentIDOf(f.State, c.Owner)
+	case contactTagsField:
+		found.set = c.Tags
+	case contactLanguage:
+		found.Text = c.Language
+	case contactRegion:
+		found.Text = c.Region
+	case contactCountry:
+		found.Text, _, _ = strings.Cut(c.Region, "-")
+	case contactQualifiedField:
+		found.yes = IsQualified(c)
+	case contactVIP:
+		found.yes = slices.Contains(c.Tags, vipTag)
+	case contactFieldNamed:
+		found.Text = AttributeNamed(c.Fields, name)
+	default:
+		found.there = false
+	}
+	return found
+}
+
+// ofCompany returns a field that follows from the contact's addresses or company field.
+func (f *Facts) ofCompany(field fieldNumber) (found Fact) {
+	c := f.Contact
+	found.there = c.Handle != 0
+	switch field {
+	case contactAddressField, contactDomain:
+		for i := range c.Addresses {
+			if field == contactAddressField {
+				found.set = append(found.set, c.Normal(i))
+			} else if domain := emailDomain(c.Normal(i)); domain != "" {
+				found.set = append(found.set, domain)
+			}
+		}
+	case contactAccountOwner:
+		owner, _ := AccountOwner(f.State, MembershipsOf(f.State, &c, nil))
+		found.Text = agentIDOf(f.State, owner)
+	default:
+		for _, m := range MembershipsOf(f.State, &c, nil) {
+			if field == contactAccount {
+				found.set = append(found.set, m.Key)
+			} else {
+				found.set = append(found.set, m.Saved.Tags...)
+			}
+		}
+	}
+	return found
+}
+
+func (f *Facts) ofConversation(field fieldNumber, name string) (found Fact) {
+	c := f.Conversation
+	if c == nil {
+		return found
+	}
+	found.there = true
+	switch field {
+	case conversationInbox, conversationChannel:
+		inbox, _ := f.State.Inboxes.Get(c.Inbox)
+		if found.Text = string(inbox.ID); field == conversationChannel {
+			found.Text = inbox.Channel.Kind
+		}
+	case conversationDirection:
+		found.Text = c.Direction.String()
+	case conversationPriority:
+		found.number = uint64(c.Priority)
+	case conversationTagsField:
+		found.set = c.Tags
+	case conversationAge:
+		found.number = secondsSince(f.State, c.OpenedMs)
+	case conversationStatusField:
+		found.Text = c.Status.String()
+	case conversationState:
+		found.Text = c.Assignment.State.String()
+	case conversationTeam:
+		team, _ := f.State.Teams.Get(c.Assignment.Team)
+		found.Text = string(team.ID)
+	case conversationAssignee:
+		found.Text = agentIDOf(f.State, c.Assignment.Assignee)
+	case conversationUnread:
+		found.number = uint64(c.Talk.Unread)
+	case conversationAttribute:
+		found.Text = AttributeNamed(c.Attributes, name)
+	case conversationSource:
+		found.Text = AttributeNamed(c.Attributes, "source")
+	case conversationAd:
+		found.Text = AttributeNamed(c.Attributes, "ad")
+	case conversationLandingPage:
+		found.Text = AttributeNamed(c.Attributes, "landing_page")
+	default:
+		found.there = false
+	}
+	return found
+}
+
+// ofTeam returns a field of the team named by of, or else of the conversation's team.
+func (f *Facts) ofTeam(field fieldNumber, of string) (found Fact) {
+	team, ok := f.State.Teams.ByID(TeamID(of))
+	if of == "" && f.Conversation != nil {
+		team, ok = f.State.Teams.Shown(f.Conversation.Assignment.Team)
+	}
+	if !ok {
+		return found
+	}
+	found.there = true
+	switch field {
+	case teamEligible:
+		found.yes = !team.ByHand && f.State.Members.AnyEligible(team.Handle)
+	case teamQueueLength:
+		queue, _ := f.State.Queues.Get(team.Handle)
+		found.number = uint64(queue.Waiting)
+	case teamLongestWait:
+		if oldest, waits := OldestIn(f.State.Conversations, team.Handle); waits {
+			found.number = secondsSince(f.State, oldest.Assignment.SinceMs)
+		}
+	default:
+		found.there = false
+	}
+	return found
+}
+
+// ofAgent returns a field of the agent named by of, or else of the agent whose presence changed,
+// or else of the assignee.
+func (f *Facts) ofAgent(field fieldNumber, of string) (found Fact) {
+	agent, ok := f.State.Agents.ByID(AgentID(of))
+	switch {
+	case of != "":
+	case f.Agent != 0:
+		agent, ok = f.State.Agents.Shown(f.Agent)
+	case f.Conversation != nil:
+		agent, ok = f.State.Agents.Shown(f.Conversation.Assignment.Assignee)
+	}
+	if !ok {
+		return found
+	}
+	found.there = true
+	switch field {
+	case agentStatus:
+		found.Text = agent.Presence.Status.String()
+	case agentOpen:
+		found.number = uint64(f.State.Conversations.Load.Of(agent.Handle))
+	default:
+		found.there = false
+	}
+	return found
+}
+
+func (f *Facts) ofSchedule(field fieldNumber, of string) (found Fact) {
+	schedule, ok := ScheduleNamed(f.State, ScheduleID(of))
+	if !ok {
+		return found
+	}
+	found.there = true
+	if field == scheduleOpenField {
+		found.yes = ScheduleOpen(f.State, schedule)
+	} else {
+		found.set = shiftsOn(f.State, schedule)
+	}
+	return found
+}
+
+// returning reports whether the contact has a conversation older than the current one, excluding
+// leads. It makes one lookup per inbox that the contact has written to since, so usually just
+// one.
+func (f *Facts) returning() bool {
+	index := f.State.Conversations.ByContact
+	from := ContactInboxKey{Contact: f.Contact.Handle, Inbox: 1} // leads have inbox 0
+	for {
+		key, ok := index.Next(from)
+		switch {
+		case !ok || key.Contact != f.Contact.Handle:
+			return false
+		case f.Conversation == nil || key.Handle < f.Conversation.Handle:
+			return true
+		case key.Inbox+1 == 0:
+			return false
+		}
+		from.Inbox = key.Inbox + 1
+	}
+}
+
+// agentIDOf returns the agent's id, or "" if there is no such agent or the agent was removed.
+func agentIDOf(s *State, handle AgentHandle) string {
+	if handle == 0 {
+		return ""
+	}
+	row, _ := s.Agents.Shown(handle)
+	return string(row.ID)
+}
+
+// AttributeNamed returns the value of the named attribute, or "".
+func AttributeNamed(list []Attribute, name string) string {
+	for i := range list {
+		if list[i].Name == name {
+			return list[i].Value
+		}
+	}
+	return ""
+}
+
+func secondsSince(s *State, ms int64) uint64 { return uint64(max(s.NowMs-ms, 0) / 1000) }
+
+// IsQualified reports whether the contact is qualified.
+func IsQualified(c *Contact) bool { return c.QualifiedMs != 0 }

@@ -1,0 +1,203 @@
+package store
+
+import (
+	"slices"
+	"strings"
+)
+
+// A fieldNumber identifies a field within this binary. The log stores the field's name.
+type fieldNumber uint8
+
+const (
+	FieldNone fieldNumber = iota
+	contactKnown
+	ContactNew
+	ContactReturning
+	contactOwnerField
+	contactTagsField
+	contactLanguage
+	contactRegion
+	contactCountry
+	contactQualifiedField
+	contactVIP
+	contactFieldNamed
+	contactAddressField
+	contactDomain
+	contactAccount
+	contactAccountOwner
+	contactAccountTags
+	conversationInbox
+	conversationChannel
+	conversationDirection
+	conversationPriority
+	conversationTagsField
+	conversationAge
+	conversationStatusField
+	conversationState
+	conversationTeam
+	conversationAssignee
+	conversationUnread
+	conversationAttribute
+	conversationSource
+	conversationAd
+	conversationLandingPage
+	teamEligible
+	teamQueueLength
+	teamLongestWait
+	agentStatus
+	agentOpen
+	scheduleOpenField
+	scheduleShift
+	formField
+)
+
+// A FieldType is the type of a field's values, which determines its operators.
+type FieldType string
+
+// The types of fields.
+const (
+	FieldText   FieldType = "text"
+	FieldSet    FieldType = "set" // a set of strings
+	FieldNumber FieldType = "number"
+	FieldYesNo  FieldType = "yes_no"
+)
+
+// A fieldForm is the required format of a field's values.
+type fieldForm uint8
+
+const (
+	formID      fieldForm = iota // an id
+	formLong                     // a long id
+	formFree                     // any text
+	formCountry                  // an id without a dash
+	formDomain                   // all or part of an email domain
+)
+
+// A ConditionField describes a field that a condition can test. Names and their meanings never
+// change.
+type ConditionField struct {
+	Name   string    // a name ending in a dot is a prefix for custom names
+	Type   FieldType // determines the operators
+	Of     string    // what "of" names: team, agent or schedule; "": not allowed
+	OfNeed bool      // "of" is required
+	Values []string  // allowed values; nil: any
+	Max    uint64    // largest allowed number; 0: no limit
+	Says   string    // one-sentence description
+
+	Number fieldNumber
+	form   fieldForm
+	names  Noun // the kind of resource that a value is the id of
+}
+
+const (
+	vipTag           = "vip"
+	fieldPrefix      = "contact.field."
+	attributePrefix  = "conversation.attribute."
+	maxConditionTime = 10 * 365 * 24 * 3600 // seconds
+)
+
+// ConditionFields lists all fields in display order.
+var ConditionFields = []ConditionField{
+	yesNo(contactKnown, "contact.known", "Whether the contact was saved explicitly, rather than created by a first message."),
+	yesNo(ContactNew, "contact.new", "Whether this is the contact's first conversation."),
+	yesNo(ContactReturning, "contact.returning", "Whether the contact has an earlier conversation."),
+	{Name: "contact.owner", Type: FieldText, Number: contactOwnerField, names: NounAgent, Says: "The id of the agent who owns the contact."},
+	{Name: "contact.tags", Type: FieldSet, Number: contactTagsField, Says: "The tags of the contact."},
+	yesNo(contactVIP, "contact.vip", `Whether the contact has the tag "vip".`),
+	yesNo(contactQualifiedField, "contact.qualified", "Whether the contact is qualified."),
+	{Name: "contact.language", Type: FieldText, Number: contactLanguage, Says: "The contact's language, as entered."},
+	{Name: "contact.region", Type: FieldText, Number: contactRegion, Says: "The contact's region, as entered."},
+	{Name: "contact.country", Type: FieldText, Number: contactCountry, form: formCountry, Says: `The part of the contact's region before the first "-".`},
+	{Name: "contact.address", Type: FieldText, Number: contactAddressField, form: formFree, Says: "Any of the contact's addresses, in normal form, such as kim@example.com or +15550100."},
+	{Name: "contact.domain", Type: FieldText, Number: contactDomain, form: formDomain, Says: "The part after the @ in any of the contact's email addresses."},
+	{Name: "contact.account", Type: FieldText, Number: contactAccount, form: formFree, Says: "The contact's account: the id of a saved account, or else the company's domain or name."},
+	{Name: "contact.account_owner", Type: FieldText, Number: contactAccountOwner, names: NounAgent, Says: "The id of the agent who owns the contact's account."},
+	{Name: "contact.account_tags", Type: FieldSet, Number: contactAccountTags, Says: "The tags of the contact's saved account."},
+	{Name: fieldPrefix, Type: FieldText, Number: contactFieldNamed, form: formFree, Says: "A custom field of the contact, by name."},
+
+	{Name: "conversation.inbox", Type: FieldText, Number: conversationInbox, names: NounInbox, Says: "The id of the conversation's inbox."},
+	{Name: "conversation.channel", Type: FieldText, Number: conversationChannel, Says: "The channel kind of the conversation's inbox."},
+	{Name: "conversation.direction", Type: FieldText, Number: conversationDirection, Values: DirectionNames, Says: "Whether the conversation is inbound or outbound."},
+	{Name: "conversation.priority", Type: FieldNumber, Number: conversationPriority, Max: MaxPriority, Says: "The priority of the conversation; 0 is normal."},
+	{Name: "conversation.tags", Type: FieldSet, Number: conversationTagsField, Says: "The tags of the conversation."},
+	{Name: "conversation.age_seconds", Type: FieldNumber, Number: conversationAge, Max: maxConditionTime, Says: "Seconds since the conversation was opened."},
+	{Name: "conversation.status", Type: FieldText, Number: conversationStatusField, Values: ConversationStatuses, Says: "The status of the conversation."},
+	{Name: "conversation.state", Type: FieldText, Number: conversationState,
+		Values: AssignmentStates[StateAssigned : StateOutbound+1], Says: "The assignment state of the conversation."},
+	{Name: "conversation.team", Type: FieldText, Number: conversationTeam, names: NounTeam, Says: "The id of the conversation's team."},
+	{Name: "conversation.assignee", Type: FieldText, Number: conversationAssignee, names: NounAgent, Says: "The id of the conversation's assignee."},
+	{Name: "conversation.unread", Type: FieldNumber, Number: conversationUnread, Says: "The number of customer messages that no one has read or replied to."},
+	{Name: attributePrefix, Type: FieldText, Number: conversationAttribute, form: formFree, Says: "A custom attribute of the conversation, by name."},
+	{Name: "conversation.source", Type: FieldText, Number: conversationSource, form: formFree, Says: "The source attribute: where the customer came from."},
+	{Name: "conversation.ad", Type: FieldText, Number: conversationAd, form: formFree, Says: "The ad attribute: the advertisement that brought the customer."},
+	{Name: "conversation.landing_page", Type: FieldText, Number: conversationLandingPage, form: formFree, Says: "The landing_page attribute: the page where the customer started."},
+
+	ofTeam(FieldYesNo, teamEligible, "team.eligible", "Whether any member of the team is eligible for a turn now."),
+	ofTeam(FieldNumber, teamQueueLength, "team.queue_length", "The number of conversations in the team's queue."),
+	ofTeam(FieldNumber, teamLongestWait, "team.longest_wait_seconds", "Seconds that the oldest conversation in the team's queue has waited; 0 if the queue is empty."),
+	{Name: "agent.status", Type: FieldText, Of: "agent", Number: agentStatus, Values: presenceStatuses, Says: "The agent's presence status."},
+	{Name: "agent.open", Type: FieldNumber, Of: "agent", Number: agentOpen, Says: "The number of open conversations that the agent has."},
+	{Name: "schedule.open", Type: FieldYesNo, Of: "schedule", OfNeed: true, Number: scheduleOpenField, Says: "Whether the schedule is open now."},
+	{Name: "schedule.shift", Type: FieldSet, Of: "schedule", OfNeed: true, Number: scheduleShift, form: formFree, Says: "The schedule's shifts that are active now."},
+	{Name: "form", Type: FieldText, Number: formField, Says: "The form that was submitted, in a rule on form_submitted."},
+}
+
+var presenceStatuses = []string{"available", "away", "unavailable", "in_break"}
+
+func yesNo(number fieldNumber, name, says string) ConditionField {
+	return ConditionField{Name: name, Type: FieldYesNo, Number: number, Says: says}
+}
+
+func ofTeam(is FieldType, number fieldNumber, name, says string) ConditionField {
+	return ConditionField{Name: name, Type: is, Of: "team", Number: number, Says: says}
+}
+
+// Operators returns the operators that the field supports.
+func (f ConditionField) Operators() []string {
+	switch list := OperatorsOf[f.Type]; {
+	case strings.HasSuffix(f.Name, "."):
+		return slices.Concat(list, []string{OpEndsWith}, numberOperators, dateOperators)
+	case f.Type == FieldText && f.MayIgnoreCase():
+		return append(slices.Clone(list), OpEndsWith)
+	default:
+		return slices.Clone(list)
+	}
+}
+
+// MayIgnoreCase reports whether the field supports AnyCase. Ids and fixed values have one spelling.
+func (f ConditionField) MayIgnoreCase() bool {
+	return (f.Type == FieldText || f.Type == FieldSet) && f.Values == nil && f.names == NounNone
+}
+
+// Several reports whether a text field can have several values, which are compared without regard
+// to case. is_not and not_in must then hold for all of them, and any other operator for one.
+func (f ConditionField) Several() bool {
+	return f.Number >= contactAddressField && f.Number <= contactAccount
+}
+
+// Since returns the feature level that introduced the field.
+func (f ConditionField) Since() uint32 {
+	if f.Number >= contactAddressField && f.Number <= contactAccountTags {
+		return AccountsSince
+	}
+	return FirstSemantics
+}
+
+var conditionFieldsByName = func() map[string]*ConditionField {
+	byName := make(map[string]*ConditionField, len(ConditionFields))
+	for i := range ConditionFields {
+		byName[ConditionFields[i].Name] = &ConditionFields[i]
+	}
+	return byName
+}()
+
+// ConditionFieldOf returns the field with the given name, or nil. For a custom field or
+// attribute, own is the name after the prefix.
+func ConditionFieldOf(name string) (field *ConditionField, own string) {
+	for _, prefix := range [...]string{fieldPrefix, attributePrefix} {
+		if strings.HasPrefix(name, prefix) {
+			return conditionFieldsByName[prefix], name[len(prefix):]
+		}
+	}
+	return conditionFieldsByName[name], ""
+}

@@ -1,0 +1,178 @@
+package store
+
+import (
+	"cmp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/rondohq/rondo/fsm/casefold"
+)
+
+// The operators. An operator's meaning never changes; a new meaning needs a new name.
+// Comparisons are case-sensitive unless the condition sets AnyCase.
+const (
+	OpIs         = "is"
+	OpIsNot      = "is_not"
+	OpIn         = "in"
+	OpNotIn      = "not_in"
+	OpStartsWith = "starts_with"
+	OpContains   = "contains"
+	OpSet        = "set"     // present and not empty
+	OpNotSet     = "not_set" // missing or empty
+	OpHas        = "has"
+	OpHasNot     = "has_not"
+	OpHasAny     = "has_any"
+	OpHasAll     = "has_all"
+	OpAtLeast    = "at_least"
+	OpAtMost     = "at_most"
+	OpMoreThan   = "more_than"
+	OpLessThan   = "less_than"
+
+	OpEndsWith   = "ends_with"
+	OpBefore     = "before"
+	OpAfter      = "after"
+	OpOnOrBefore = "on_or_before"
+	OpOnOrAfter  = "on_or_after"
+)
+
+// The operators that read a custom field or attribute as a number or a date.
+var (
+	numberOperators = []string{OpAtLeast, OpAtMost, OpMoreThan, OpLessThan}
+	dateOperators   = []string{OpBefore, OpAfter, OpOnOrBefore, OpOnOrAfter}
+)
+
+// OperatorsOf lists the operators of the first feature level. For all, see ConditionField.Operators.
+var OperatorsOf = map[FieldType][]string{
+	FieldText:   {OpIs, OpIsNot, OpIn, OpNotIn, OpStartsWith, OpContains, OpSet, OpNotSet},
+	FieldSet:    {OpHas, OpHasNot, OpHasAny, OpHasAll, OpSet, OpNotSet},
+	FieldNumber: {OpIs, OpAtLeast, OpAtMost, OpMoreThan, OpLessThan},
+	FieldYesNo:  {OpIs},
+}
+
+// takes is the operand that an operator needs: none, one value or a list.
+type takes uint8
+
+const (
+	TakesOne takes = iota
+	takesNone
+	TakesList
+)
+
+// OperatorTakes returns the kind of operand that the operator needs.
+func OperatorTakes(op string) takes {
+	switch op {
+	case OpSet, OpNotSet:
+		return takesNone
+	case OpIn, OpNotIn, OpHasAny, OpHasAll:
+		return TakesList
+	default:
+		return TakesOne
+	}
+}
+
+// A Fact is the current value of a field. The field's type determines which member is used.
+type Fact struct {
+	there  bool // the field's subject exists
+	yes    bool
+	number uint64
+	Text   string   // "": it is not set
+	set    []string // also the values of a text field that can have several
+}
+
+// Accepts compares a fact with the node's operator and value.
+func (c *Condition) Accepts(field *ConditionField, found *Fact, nowMs int64) bool {
+	if c.AnyCase || field.Several() {
+		c = &Condition{Op: c.Op, Value: casefold.Text(c.Value), Values: foldAll(c.Values)}
+		found = &Fact{Text: casefold.Text(found.Text), set: foldAll(found.set)}
+	}
+	switch {
+	case field.Several() && len(found.set) > 0:
+		if c.Op == OpIsNot || c.Op == OpNotIn {
+			return !slices.ContainsFunc(found.set, func(text string) bool { return !acceptsText(c, text, nowMs) })
+		}
+		return slices.ContainsFunc(found.set, func(text string) bool { return acceptsText(c, text, nowMs) })
+	case field.Type == FieldText:
+		return acceptsText(c, found.Text, nowMs)
+	case field.Type == FieldSet:
+		return acceptsSet(c, found.set)
+	case field.Type == FieldNumber:
+		wanted, err := strconv.ParseUint(c.Value, 10, 64)
+		return err == nil && acceptsOrder(c.Op, cmp.Compare(found.number, wanted))
+	default:
+		return field.Type == FieldYesNo && c.Op == OpIs && c.Value == yesOrNo(found.yes)
+	}
+}
+
+func foldAll(list []string) []string {
+	folded := make([]string, len(list))
+	for i, text := range list {
+		folded[i] = casefold.Text(text)
+	}
+	return folded
+}
+
+func yesOrNo(yes bool) string {
+	if yes {
+		return "true"
+	}
+	return "false"
+}
+
+func acceptsText(c *Condition, text string, nowMs int64) bool {
+	switch c.Op {
+	case OpIs:
+		return text == c.Value
+	case OpIsNot:
+		return text != c.Value
+	case OpIn:
+		return slices.Contains(c.Values, text)
+	case OpNotIn:
+		return !slices.Contains(c.Values, text)
+	case OpStartsWith:
+		return strings.HasPrefix(text, c.Value)
+	case OpEndsWith:
+		return strings.HasSuffix(text, c.Value)
+	case OpAtLeast, OpAtMost, OpMoreThan, OpLessThan:
+		return acceptsDecimal(c, text)
+	case OpBefore, OpAfter, OpOnOrBefore, OpOnOrAfter:
+		return acceptsDate(c, text, nowMs)
+	case OpContains:
+		return strings.Contains(text, c.Value)
+	case OpSet:
+		return text != ""
+	case OpNotSet:
+		return text == ""
+	default:
+		return false
+	}
+}
+
+func acceptsSet(c *Condition, set []string) bool {
+	switch c.Op {
+	case OpHas:
+		return slices.Contains(set, c.Value)
+	case OpHasNot:
+		return !slices.Contains(set, c.Value)
+	case OpHasAny:
+		for _, value := range c.Values {
+			if slices.Contains(set, value) {
+				return true
+			}
+		}
+		return false
+	case OpHasAll:
+		for _, value := range c.Values {
+			if !slices.Contains(set, value) {
+				return false
+			}
+		}
+		return true
+	case OpSet:
+		return len(set) > 0
+	case OpNotSet:
+		return len(set) == 0
+	default:
+		return false
+	}
+}

@@ -1,0 +1,270 @@
+package store
+
+import (
+	"iter"
+	"slices"
+)
+
+// ConnectorID and ConnectorHandle identify a connector.
+type (
+	ConnectorID     string
+	ConnectorHandle uint32
+)
+
+// Limits of connectors.
+const (
+	MaxConnectors         = 200
+	MaxConnectorSettings  = 32
+	MaxConnectorSecrets   = 8    // distinct names; each has at most two values
+	MaxSecretBytes        = 4000 // per secret
+	MaxSettingRunes       = 8000 // per setting; a whole mapping is one setting
+	ConnectorSecretKeptMs = 24 * 3600 * 1000
+)
+
+// A Connector is an account at a messaging provider that delivers customer messages to the
+// cluster.
+type Connector struct {
+	Handle ConnectorHandle `cbor:"1,keyasint"`
+	ID     ConnectorID     `cbor:"2,keyasint"`
+	Name   string          `cbor:"3,keyasint"`
+	Kind   string          `cbor:"4,keyasint"`
+	ConnectorAim
+	Settings []Attribute       `cbor:"7,keyasint,omitempty"` // sorted by name
+	Secrets  []ConnectorSecret `cbor:"8,keyasint,omitempty"` // sorted by name, then oldest first
+	News     ConnectorNews     `cbor:"9,keyasint,omitzero"`
+	Revision uint64            `cbor:"10,keyasint"`
+	Removed  bool              `cbor:"11,keyasint,omitempty"` // the row is kept so that records can refer to it
+}
+
+// A ConnectorAim is the destination of a connector's messages.
+type ConnectorAim struct {
+	Inbox InboxHandle `cbor:"5,keyasint"`           // inbox of its conversations
+	Links bool        `cbor:"6,keyasint,omitempty"` // only links conversations that other connectors opened
+
+	// Mapped lists the inboxes that the connector's mapping names. It is empty without a mapping.
+	Mapped []InboxHandle `cbor:"70,keyasint,omitempty" since:"7"`
+}
+
+// A ConnectorSecret is a signing secret or API credential of the provider.
+type ConnectorSecret struct {
+	Name    string `cbor:"1,keyasint"`
+	Sealed  Sealed `cbor:"2,keyasint"`
+	SinceMs int64  `cbor:"3,keyasint"`
+	UntilMs int64  `cbor:"4,keyasint,omitempty"` // expiry of a replaced value; 0 for the current value
+}
+
+// ConnectorNews holds a connector's incoming delivery statistics. Nodes report them
+// periodically, not per delivery.
+type ConnectorNews struct {
+	EventMs   int64  `cbor:"1,keyasint,omitempty"` // last accepted delivery; 0: never
+	Refused   uint64 `cbor:"2,keyasint,omitempty"` // deliveries rejected since the connector was created
+	RefusedMs int64  `cbor:"3,keyasint,omitempty"` // last rejected delivery; 0: never
+	Reason    string `cbor:"4,keyasint,omitempty"` // error code of the last rejection
+	Detail    string `cbor:"5,keyasint,omitempty"` // error message of the last rejection
+}
+
+// Connectors is the table of connectors.
+type Connectors struct {
+	Named[ConnectorID, ConnectorHandle, Connector]
+}
+
+func newConnectors() Connectors {
+	return Connectors{newNamedUnless(func(c *Connector) (ConnectorID, ConnectorHandle) { return c.ID, c.Handle }, func(c *Connector) bool { return c.Removed })}
+}
+
+func (t Connectors) clone() Connectors { return Connectors{cloneNamed(t.Named)} }
+
+// Put stores row under its handle.
+func (t Connectors) Put(row Connector) { t.put(row.Handle, &row) }
+
+// Listed yields the connectors that are not removed, in the order of their ids.
+func (t Connectors) Listed() iter.Seq[Connector] { return t.FromID("") }
+
+// Setting returns the value of a setting, or "".
+func (c Connector) Setting(name string) string { return AttributeNamed(c.Settings, name) }
+
+// SecretsAt returns the values of the named secret that are valid at nowMs, newest first.
+func (c Connector) SecretsAt(name string, nowMs int64) (list []Sealed) {
+	for _, s := range slices.Backward(c.Secrets) {
+		if s.Name == name && (s.UntilMs == 0 || s.UntilMs > nowMs) {
+			list = append(list, s.Sealed)
+		}
+	}
+	return list
+}
+
+// WithSecret returns the secrets with name set to value. The previous value stays valid for a
+// day. An empty value removes the secret.
+func (c Connector) WithSecret(name string, value Sealed, nowMs int64) []ConnectorSecret {
+	current := c.SecretsAt(name, nowMs)
+	if len(current) > 0 && slices.Equal(current[0], value) {
+		return c.Secrets
+	}
+	var list []ConnectorSecret
+	for _, s := range c.Secrets {
+		if s.Name != name {
+			list = append(list, s)
+		}
+	}
+	if len(value) == 0 {
+		return list
+	}
+	for _, s := range c.Secrets {
+		if s.Name == name && s.UntilMs == 0 {
+			s.UntilMs = nowMs + ConnectorSecretKeptMs
+			list = append(list, s)
+		}
+	}
+	return append(list, ConnectorSecret{Name: name, Sealed: value, SinceMs: nowMs})
+}
+
+// Live returns the number of connectors that are not removed.
+func (t Connectors) Live() (n int) {
+	for range t.Listed() {
+		n++
+	}
+	return n
+}
+
+// MaxSealedBytes limits the size of an encrypted secret.
+const MaxSealedBytes = 4 << 10
+
+// Sealed is an encrypted secret that is shared with another system. Rondo needs its plaintext,
+// so it cannot be stored as a hash. A node encrypts it before proposing it, so Apply, the log,
+// snapshots and backups see only ciphertext. See package sealing.
+type Sealed []byte
+
+// Check validates a required secret.
+func (s Sealed) Check(check *Checker, pointer string) {
+	switch {
+	case len(s) == 0:
+		check.Add(pointer, "required", "a secret is required")
+	case len(s) > MaxSealedBytes:
+		check.Add(pointer, "too_long", "the secret is too long: it is %d bytes when encrypted, and the limit is %d", len(s), MaxSealedBytes)
+	}
+}
+
+// A Link maps a provider's conversation to a conversation in the cluster.
+type Link struct {
+	Connector    ConnectorHandle    `cbor:"1,keyasint"`
+	Remote       string             `cbor:"2,keyasint"` // conversation id at the provider
+	Conversation ConversationHandle `cbor:"3,keyasint"`
+	Seq          uint64             `cbor:"4,keyasint"` // of the command that made it
+
+	Status string   `cbor:"70,keyasint,omitempty" since:"7"` // the ticket status that was last followed; see TicketAt
+	AtMs   int64    `cbor:"71,keyasint,omitempty" since:"7"` // the help desk's time of that status
+	Kept   Position `cbor:"72,keyasint,omitempty" since:"7"` // the decision that reopened it for an ineligible assignee
+
+	ReopenedMs int64 `cbor:"155,keyasint,omitempty" since:"8"` // the help desk's time of a reopening that no message has followed yet
+}
+
+// Links is the table of links, indexed in both directions.
+type Links struct {
+	Table[RemoteKey, Link]
+	ofConversation Index[linked, Link]
+}
+
+// A RemoteKey identifies a provider's conversation.
+type RemoteKey struct {
+	Connector ConnectorHandle
+	Remote    string
+}
+
+type linked struct {
+	conversation ConversationHandle
+	RemoteKey
+}
+
+func newLinks() Links {
+	return Links{
+		newTable[Link](remoteKeys),
+		newIndex(linkedKeys, func(l *Link) (linked, bool) { return linked{l.Conversation, l.key()}, true }),
+	}
+}
+
+func (t Links) clone() Links { return Links{cloneTable(t.Table), cloneIndex(t.ofConversation)} }
+
+func (l Link) key() RemoteKey { return RemoteKey{l.Connector, l.Remote} }
+
+// Put stores row under its connector and remote id.
+func (t Links) Put(row Link) { t.ofConversation.move(t.set(row.key(), &row), &row) }
+
+// Delete removes a row and its index entries.
+func (t Links) Delete(row Link) { t.ofConversation.move(t.Remove(row.key()), nil) }
+
+// At returns the link for a provider's conversation id.
+func (t Links) At(connector ConnectorHandle, remote string) (Link, bool) {
+	return t.Get(RemoteKey{connector, remote})
+}
+
+// By yields a connector's links.
+func (t Links) By(connector ConnectorHandle) iter.Seq[Link] {
+	return func(yield func(Link) bool) {
+		for row := range t.From(RemoteKey{Connector: connector}) {
+			if row.Connector != connector || !yield(row) {
+				return
+			}
+		}
+	}
+}
+
+// Of yields the links of a conversation.
+func (t Links) Of(conversation ConversationHandle) iter.Seq[Link] {
+	return func(yield func(Link) bool) {
+		for key := range t.ofConversation.From(linked{conversation: conversation}) {
+			if key.conversation != conversation {
+				return
+			}
+			if row, ok := t.Get(key.RemoteKey); ok && !yield(row) {
+				return
+			}
+		}
+	}
+}
+
+// A PollCursor is how far the leader has read one stream of a connector's provider, such as a
+// mail folder. A new leader resumes from it.
+type PollCursor struct {
+	Connector ConnectorHandle `cbor:"1,keyasint"`
+	Stream    string          `cbor:"2,keyasint"`
+	Version   uint64          `cbor:"3,keyasint"` // Seq of the last change
+
+	// Position is opaque to the state machine. It is stored in plain text and is not erased with
+	// a contact, so it must hold neither secrets nor personal data.
+	Position string `cbor:"4,keyasint,omitempty"`
+	MovedMs  int64  `cbor:"5,keyasint,omitempty"` // when Position last changed
+
+	Reason   string `cbor:"6,keyasint,omitempty"` // error code if the stream cannot be read, or ""
+	Detail   string `cbor:"7,keyasint,omitempty"`
+	FailedMs int64  `cbor:"8,keyasint,omitempty"` // when polling began to fail
+}
+
+// PollCursors is the table of polling cursors, by connector and stream.
+type PollCursors struct {
+	Table[RemoteKey, PollCursor]
+}
+
+func newPollCursors() PollCursors { return PollCursors{newTable[PollCursor](remoteKeys)} }
+
+func (t PollCursors) clone() PollCursors { return PollCursors{cloneTable(t.Table)} }
+
+// Put stores row under its connector and stream.
+func (t PollCursors) Put(row PollCursor) { t.set(RemoteKey{row.Connector, row.Stream}, &row) }
+
+// At returns the cursor of a stream. Its Version is 0 if the stream has none yet.
+func (t PollCursors) At(connector ConnectorHandle, stream string) PollCursor {
+	row, _ := t.Get(RemoteKey{connector, stream})
+	row.Connector, row.Stream = connector, stream
+	return row
+}
+
+// Of yields a connector's cursors in the order of their streams.
+func (t PollCursors) Of(connector ConnectorHandle) iter.Seq[PollCursor] {
+	return func(yield func(PollCursor) bool) {
+		for row := range t.From(RemoteKey{Connector: connector}) {
+			if row.Connector != connector || !yield(row) {
+				return
+			}
+		}
+	}
+}

@@ -1,0 +1,207 @@
+package store
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+)
+
+// A Contact is a customer. Personal data lives in this row; records, idempotency keys and hashes
+// refer to it by handle.
+type Contact struct {
+	Handle    ContactHandle `cbor:"1,keyasint"`
+	ID        ContactID     `cbor:"2,keyasint"`
+	Name      string        `cbor:"3,keyasint"`
+	Addresses []string      `cbor:"4,keyasint"` // as entered
+	Known     bool          `cbor:"5,keyasint"` // saved explicitly, not created by a message
+	CreatedMs int64         `cbor:"6,keyasint"`
+	Revision  uint64        `cbor:"7,keyasint"`            // Seq of the last change
+	Owner     AgentHandle   `cbor:"10,keyasint,omitempty"` // receives the contact's conversations; 0: none
+
+	Traits // 11 to 15
+	End    // 16 and 17
+
+	QualifiedMs int64 `cbor:"18,keyasint,omitempty"` // when it was first qualified; 0: not yet
+
+	// Normals holds the normal form of each address, or is nil if all addresses are already in
+	// normal form. See contact_address.go.
+	Normals []string `cbor:"19,keyasint,omitempty" since:"3"`
+
+	OwnedSeq uint64 `cbor:"100,keyasint,omitempty" since:"8"` // Seq since which it has had an owner; see ownedSeqOf
+}
+
+// An End records that a contact was merged or erased.
+type End struct {
+	MergedInto ContactHandle `cbor:"16,keyasint,omitempty"` // the surviving contact
+	ErasedMs   int64         `cbor:"17,keyasint,omitempty"` // when its personal data was erased
+}
+
+// Traits are a contact's attributes other than name and addresses.
+type Traits struct {
+	Tags     []string    `cbor:"11,keyasint,omitempty"` // sorted
+	Fields   []Attribute `cbor:"12,keyasint,omitempty"` // sorted by name
+	Language string      `cbor:"13,keyasint,omitempty"`
+	Region   string      `cbor:"14,keyasint,omitempty"`
+	Blocked  bool        `cbor:"15,keyasint,omitempty"` // the contact's messages are ignored
+}
+
+// Contacts is the table of contacts.
+type Contacts struct {
+	Named[ContactID, ContactHandle, Contact]
+	Addresses Index[ContactAddress, Contact]
+	Doubled   Index[ContactAddress, Contact] // normal forms shared by several contacts
+	Owners    Index[OwnerKey, Contact]
+	Aspects   Index[ContactPropertyKey, Contact] // see contact_list.go
+	Merged    Index[MergedContactKey, Contact]
+	Ended     Index[ContactHandle, Contact] // merged or erased
+
+	colleagues Index[colleague, Contact] // see account_colleagues.go
+}
+
+// A MergedContactKey is a key in the index of merged contacts by surviving contact.
+type MergedContactKey struct{ Into, From ContactHandle }
+
+// An OwnerKey is a key in the index of contacts by owner.
+type OwnerKey struct {
+	Owner   AgentHandle
+	Contact ContactHandle
+}
+
+// NewContacts returns an empty table.
+func NewContacts() Contacts {
+	return Contacts{
+		nameRows(newPackedTable[Contact, ContactHandle](func(*Contact) bool { return false }),
+			func(c *Contact) (ContactID, ContactHandle) { return c.ID, c.Handle }, func(c *Contact) bool { return c.MergedInto != 0 }),
+		newManyIndex[Contact](addressKeys), // both are maintained by Put
+		newManyIndex[Contact](addressKeys),
+		newIndex(ownedKeys, func(c *Contact) (OwnerKey, bool) { return OwnerKey{c.Owner, c.Handle}, c.Owner != 0 }),
+		newManyIndex[Contact](aspectKeys), // maintained by Put
+		newIndex(mergedKeys, func(c *Contact) (MergedContactKey, bool) {
+			return MergedContactKey{c.MergedInto, c.Handle}, c.MergedInto != 0
+		}),
+		newIndex(numberKeys[ContactHandle](), func(c *Contact) (ContactHandle, bool) { return c.Handle, c.End != End{} }),
+		newManyIndex[Contact](colleagueKeys), // maintained by Put
+	}
+}
+
+func (t Contacts) clone() Contacts {
+	return Contacts{cloneNamed(t.Named), cloneIndex(t.Addresses), cloneIndex(t.Doubled), cloneIndex(t.Owners), cloneIndex(t.Aspects), cloneIndex(t.Merged),
+		cloneIndex(t.Ended), cloneIndex(t.colleagues)}
+}
+
+// Put stores row under its handle.
+func (t Contacts) Put(row Contact) {
+	old := t.put(row.Handle, &row)
+	t.Owners.move(old, &row)
+	t.Merged.move(old, &row)
+	t.Ended.move(old, &row)
+	t.moveAspects(old, &row)
+	t.moveAddresses(old, &row)
+	moveAll(t.colleagues, old.colleagueKeys(), row.colleagueKeys())
+	if old == nil {
+		packOld(t.Named, row.Handle, func(*Contact) bool { return true })
+	}
+}
+
+// Equal reports whether both values are the same.
+func (c Contact) Equal(other Contact) bool {
+	return c.Handle == other.Handle && c.Name == other.Name && c.Known == other.Known && c.Owner == other.Owner &&
+		slices.Equal(c.Addresses, other.Addresses) && c.Traits.equal(other.Traits)
+}
+
+func (t Traits) equal(other Traits) bool {
+	return slices.Equal(t.Tags, other.Tags) && slices.Equal(t.Fields, other.Fields) &&
+		t.Language == other.Language && t.Region == other.Region && t.Blocked == other.Blocked
+}
+
+// SurvivorOf follows merges from row to the surviving contact. It stops after 16, so the result
+// may itself have been merged.
+func SurvivorOf(s *State, row Contact) Contact {
+	const enough = 16
+	for range enough {
+		next, ok := s.Contacts.Get(row.MergedInto)
+		if !ok {
+			break
+		}
+		row = next
+	}
+	return row
+}
+
+// CustomerOf returns c's contact. If a merge has not reached c yet, it returns the surviving
+// contact.
+func CustomerOf(s *State, c Conversation) Contact {
+	row, _ := s.Contacts.Get(c.Contact)
+	return SurvivorOf(s, row)
+}
+
+// With returns c with the data of from added. owner is c's owner, or 0 if there is none or the
+// owner was removed.
+func (c Contact) With(from Contact, owner AgentHandle) Contact {
+	c.Name = cmp.Or(c.Name, from.Name)
+	c.AddAddresses(from)
+	c.Known = c.Known || from.Known
+	if owner == 0 {
+		c.Owner = cmp.Or(from.Owner, c.Owner)
+	}
+	c.Tags = SortedTags(append(slices.Clone(c.Tags), from.Tags...))
+	c.Fields = slices.Clone(c.Fields)
+	for _, field := range from.Fields {
+		if !slices.ContainsFunc(c.Fields, func(own Attribute) bool { return own.Name == field.Name }) {
+			c.Fields = append(c.Fields, field)
+		}
+	}
+	slices.SortFunc(c.Fields, func(a, b Attribute) int { return cmp.Compare(a.Name, b.Name) })
+	c.QualifiedMs = cmp.Or(c.QualifiedMs, from.QualifiedMs)
+	c.Language, c.Region = cmp.Or(c.Language, from.Language), cmp.Or(c.Region, from.Region)
+	return c
+}
+
+// ClosesOnAssignment reports whether c is a lead that is never both open and assigned, and
+// therefore needs no slot.
+func ClosesOnAssignment(c *Conversation) bool { return c.Lead && !c.KeepOpen }
+
+// DelaysLead reports whether r is a form's own run, which may still open the form's lead.
+func (r Run) DelaysLead() bool { return r.FormInbox != 0 && r.Contact != 0 }
+
+// A SetOwner determines whether a conversation's assignee becomes the contact's owner.
+type SetOwner uint8
+
+const (
+	NeverSetOwner     SetOwner = iota
+	FirstAssigneeOwns          // the assignee becomes the owner if the contact has none
+)
+
+// SetOwners holds the values of the setting that says when a contact gets an owner.
+var SetOwners = []string{"never", "first_assignee"}
+
+func (o SetOwner) String() string { return nameOf(SetOwners, int(o)) }
+
+// MaxTags limits the tags of a conversation, and the tags that a rotation excludes.
+const MaxTags = 32
+
+// Excludes reports whether c has a tag that the rotation excludes.
+func (r Rotation) Excludes(c Conversation) bool {
+	return slices.ContainsFunc(c.Tags, func(tag string) bool { return slices.Contains(r.ExcludeTags, tag) })
+}
+
+// CheckTags validates a list of tags.
+func CheckTags(check *Checker, pointer string, tags []string) {
+	if len(tags) > MaxTags {
+		check.Add(pointer, "too_many", "%d items, but at most %d are allowed", len(tags), MaxTags)
+		return
+	}
+	for i, tag := range tags {
+		check.ID(fmt.Sprintf("%s/%d", pointer, i), tag)
+	}
+}
+
+// SortedTags returns the distinct tags in sorted order, or nil if there are none.
+func SortedTags(tags []string) []string {
+	if len(tags) == 0 {
+		return nil
+	}
+	list := slices.Clone(tags)
+	slices.Sort(list)
+	return slices.Compact(list)
+}

@@ -1,0 +1,240 @@
+package store
+
+import (
+	"cmp"
+	"iter"
+	"slices"
+)
+
+// An address can be spelled in many ways that share one normal form. The proposing node computes
+// the normal form and sends it with the original spelling. Invariant: Apply never computes a
+// normal form, because the normalisation tables change between versions. Contacts are looked up
+// by normal form and displayed with the original spelling.
+
+// A ContactAddress is a key in the address index.
+type ContactAddress struct {
+	Address string // the normal form or, if written is set, a spelling that differs from it
+	Handle  ContactHandle
+	Written bool
+}
+
+// MaxSharing limits how many contacts with the same normal form are examined. Such duplicates
+// predate normalisation and have not been merged.
+const MaxSharing = 64
+
+// Normal returns the normal form of address i, or the address itself if none is known.
+func (c Contact) Normal(i int) string {
+	if i < len(c.Normals) {
+		return c.Normals[i]
+	}
+	return c.Addresses[i]
+}
+
+// HasNormal reports whether one of the contact's addresses has the given normal form.
+func (c Contact) HasNormal(normal string) bool {
+	for i := range c.Addresses {
+		if c.Normal(i) == normal {
+			return true
+		}
+	}
+	return false
+}
+
+// SetAddresses sets the contact's addresses and their normal forms. If normals is nil, the
+// leader computes them later.
+func (c *Contact) SetAddresses(addresses, normals []string) {
+	was := *c
+	c.Addresses, c.Normals = slices.Clone(addresses), nil
+	forms := make([]string, len(addresses))
+	for i, address := range addresses {
+		forms[i] = address
+		if len(normals) > 0 {
+			forms[i] = normals[i]
+		}
+		// Keep the normal form of an existing address: it was computed with more context, such
+		// as the inbox's phone region. The leader recomputes it when needed.
+		if at := slices.Index(was.Addresses, address); at >= 0 {
+			forms[i] = was.Normal(at)
+		}
+	}
+	c.ReadAs(forms)
+}
+
+// ReadAs sets the normal form of each address.
+func (c *Contact) ReadAs(normals []string) {
+	c.Normals = nil
+	if !slices.Equal(normals, c.Addresses) {
+		c.Normals = slices.Clone(normals)
+	}
+}
+
+// AddAddresses adds the addresses of from that c does not have in any spelling.
+func (c *Contact) AddAddresses(from Contact) {
+	addresses, normals := slices.Clone(c.Addresses), make([]string, 0, len(c.Addresses)+len(from.Addresses))
+	for i := range c.Addresses {
+		normals = append(normals, c.Normal(i))
+	}
+	for i, address := range from.Addresses {
+		if !slices.Contains(normals, from.Normal(i)) {
+			addresses, normals = append(addresses, address), append(normals, from.Normal(i))
+		}
+	}
+	c.SetAddresses(addresses, normals)
+}
+
+// AddressKeys returns the contact's keys in the address index.
+func (c *Contact) AddressKeys() (keys []ContactAddress) {
+	if c == nil {
+		return nil
+	}
+	for i, address := range c.Addresses {
+		normal := c.Normal(i)
+		keys = append(keys, ContactAddress{Address: normal, Handle: c.Handle})
+		if normal != address {
+			keys = append(keys, ContactAddress{Address: address, Handle: c.Handle, Written: true})
+		}
+	}
+	return keys
+}
+
+// moveAddresses updates the address indexes after old was replaced by row.
+func (t Contacts) moveAddresses(old, row *Contact) {
+	if old != nil && slices.Equal(old.Addresses, row.Addresses) && slices.Equal(old.Normals, row.Normals) {
+		return
+	}
+	before, after := old.AddressKeys(), row.AddressKeys()
+	for _, key := range before {
+		if !slices.Contains(after, key) {
+			t.Addresses.Remove(key)
+			noteDoubled(t, key)
+		}
+	}
+	for _, key := range after {
+		if !slices.Contains(before, key) {
+			t.Addresses.Add(key)
+			noteDoubled(t, key)
+		}
+	}
+}
+
+// noteDoubled updates the index of duplicates after a contact gained or lost key.
+func noteDoubled(t Contacts, key ContactAddress) {
+	if key.Written {
+		return
+	}
+	form := ContactAddress{Address: key.Address}
+	shared := 0
+	eachSharing(t, form, func(ContactHandle) bool { shared++; return shared < 2 })
+	if shared > 1 {
+		t.Doubled.Add(form)
+		return
+	}
+	if t.Doubled.Len() > 0 {
+		t.Doubled.Remove(form)
+	}
+}
+
+// Sharing yields the contacts that have key, oldest first.
+func (t Contacts) Sharing(key ContactAddress) iter.Seq[Contact] {
+	return func(yield func(Contact) bool) {
+		eachSharing(t, key, func(handle ContactHandle) bool { return yield(*t.Find(handle)) })
+	}
+}
+
+// eachSharing is sharing for the path of every message: it neither allocates nor copies rows.
+func eachSharing(t Contacts, key ContactAddress, do func(ContactHandle) bool) {
+	for range MaxSharing {
+		next, ok := t.Addresses.Next(key)
+		if !ok || next.Address != key.Address || next.Written != key.Written || !do(next.Handle) {
+			return
+		}
+		key.Handle = next.Handle + 1
+	}
+}
+
+// Writer returns the contact that has the sender's address. Among unmerged duplicates it prefers
+// a blocked contact, then one with the exact spelling, then a known contact, then the oldest.
+func (t Contacts) Writer(from Sender) (Contact, bool) {
+	keys := []ContactAddress{
+		{Address: cmp.Or(from.Normal, from.Address)},
+		{Address: from.Address}, // a contact that has not been normalised yet
+		{Address: from.Address, Written: true},
+	}
+	if from.Normal == from.Address || from.Normal == "" {
+		keys = slices.Delete(keys, 1, 2)
+	} else {
+		keys = keys[:2] // the same spelling may be another number in another country
+	}
+	for _, key := range keys {
+		if row, found := likeliestWriter(t, key, from.Address); found {
+			return row, true
+		}
+	}
+	return Contact{}, false
+}
+
+func likeliestWriter(t Contacts, key ContactAddress, written string) (best Contact, found bool) {
+	rank := func(c Contact) int {
+		switch {
+		case c.Blocked:
+			return 3
+		case slices.Contains(c.Addresses, written):
+			return 2
+		case c.Known:
+			return 1
+		default:
+			return 0
+		}
+	}
+	eachSharing(t, key, func(handle ContactHandle) bool {
+		if row := t.Find(handle); !found || rank(*row) > rank(best) {
+			best, found = *row, true
+		}
+		return true
+	})
+	return best, found
+}
+
+// Normals returns the sender's normal form as a one-element list, or nil.
+func (s Sender) Normals() []string {
+	if s.Normal == "" {
+		return nil
+	}
+	return []string{s.Normal}
+}
+
+// ByAddress returns the contact with the given address, as entered or in normal form.
+func (t Contacts) ByAddress(address string) (Contact, bool) {
+	return t.Writer(Sender{Address: address})
+}
+
+// A Double is a set of duplicate contacts that share a normalised address.
+type Double struct {
+	Address  string
+	Contacts []Contact // oldest first; at most 64
+}
+
+// Doubles yields the duplicate contacts in address order, starting after the given address.
+func (t Contacts) Doubles(after string) iter.Seq[Double] {
+	return func(yield func(Double) bool) {
+		for key := range t.Doubled.From(ContactAddress{Address: after}) {
+			if key.Address == after {
+				continue
+			}
+			if !yield(Double{key.Address, slices.Collect(t.Sharing(key))}) {
+				return
+			}
+		}
+	}
+}
+
+// An AddressPass tracks the leader's progress in normalising the addresses of all contacts. The
+// pass restarts when the cluster's phone region or the normalisation rules change. A new leader
+// continues where the previous one stopped.
+type AddressPass struct {
+	Rules  uint32        `cbor:"1,keyasint,omitempty" since:"3"` // version of the normalisation rules; 0: no pass yet
+	Region string        `cbor:"2,keyasint,omitempty" since:"3"` // phone region of this pass
+	Before string        `cbor:"3,keyasint,omitempty" since:"3"` // phone region that was used for the remaining contacts
+	Next   ContactHandle `cbor:"4,keyasint,omitempty" since:"3"` // first contact not yet processed
+	Done   bool          `cbor:"5,keyasint,omitempty" since:"3"` // the pass is complete
+}

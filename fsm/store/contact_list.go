@@ -1,0 +1,246 @@
+package store
+
+import (
+	"iter"
+	"math"
+	"slices"
+	"strings"
+
+	"github.com/rondohq/rondo/fsm/fold"
+)
+
+// A ContactPropertyKey is a key in the index that contacts are filtered by. A contact has one for each
+// searchable property, ordered by kind and value.
+type ContactPropertyKey struct {
+	kind   aspectKind
+	value  string
+	Handle ContactHandle
+}
+
+type aspectKind uint8
+
+const (
+	aspectTag aspectKind = iota
+	aspectLanguage
+	aspectRegion
+	aspectBlocked // only blocked contacts, which are few
+	aspectStranger
+	aspectWord // see contact_search.go
+)
+
+// aspects yields the contact's index keys. A merged or erased contact has none.
+func (c *Contact) aspects() iter.Seq[ContactPropertyKey] {
+	return func(yield func(ContactPropertyKey) bool) {
+		if c == nil || c.End != (End{}) {
+			return
+		}
+		for _, tag := range c.Tags {
+			if !yield(ContactPropertyKey{aspectTag, tag, c.Handle}) {
+				return
+			}
+		}
+		for _, a := range []struct {
+			kind  aspectKind
+			value string
+			has   bool
+		}{
+			{aspectLanguage, c.Language, c.Language != ""},
+			{aspectRegion, c.Region, c.Region != ""},
+			{aspectBlocked, "", c.Blocked},
+			{aspectStranger, "", !c.Known},
+		} {
+			if a.has && !yield(ContactPropertyKey{a.kind, a.value, c.Handle}) {
+				return
+			}
+		}
+		for word := range c.searchWords() {
+			if !yield(ContactPropertyKey{aspectWord, word, c.Handle}) {
+				return
+			}
+		}
+	}
+}
+
+func (t Contacts) moveAspects(old, row *Contact) {
+	if old != nil && old.End == row.End && old.Known == row.Known && old.Name == row.Name && old.Traits.equal(row.Traits) &&
+		slices.Equal(old.Addresses, row.Addresses) && slices.Equal(old.Normals, row.Normals) {
+		return
+	}
+	for key := range old.aspects() {
+		t.Aspects.Remove(key)
+	}
+	for key := range row.aspects() {
+		t.Aspects.Add(key)
+	}
+}
+
+// A ContactsWhere is a filter on contacts. Zero-valued fields do not filter.
+type ContactsWhere struct {
+	Owner            AgentHandle
+	Tag              string
+	Language, Region string
+	Known, Blocked   *bool
+}
+
+// Matches reports whether c passes the filter.
+func (w ContactsWhere) Matches(c Contact) bool {
+	return (w.Owner == 0 || c.Owner == w.Owner) && (w.Language == "" || c.Language == w.Language) &&
+		(w.Region == "" || c.Region == w.Region) && (w.Known == nil || c.Known == *w.Known) &&
+		(w.Blocked == nil || c.Blocked == *w.Blocked) && (w.Tag == "" || slices.Contains(c.Tags, w.Tag)) && c.MergedInto == 0
+}
+
+// A contactPostingList returns the first matching contact at or after handle, or at or before it
+// if falling is set.
+type contactPostingList func(handle ContactHandle, falling bool) (ContactHandle, bool)
+
+// Walk yields candidates for w in creation order, or newest first if falling is set, starting
+// after the given handle. To start at the beginning, pass 0, or math.MaxUint64 if falling. It
+// leapfrogs through the indexes of w's filters and yields every contact it lands on, matching or
+// not, so that the caller can limit the work. The caller must check each with
+// ContactsWhere.Matches.
+func (t Contacts) Walk(w ContactsWhere, after ContactHandle, falling bool) iter.Seq[Contact] {
+	lists := t.postings(w)
+	return func(yield func(Contact) bool) {
+		for at := after; ; {
+			if falling && at == 0 || !falling && at == math.MaxUint64 {
+				return
+			}
+			at = step(at, falling)
+			for _, next := range lists {
+				var ok bool
+				if at, ok = next(at, falling); !ok {
+					return
+				}
+			}
+			if row, ok := t.Get(at); ok && !yield(row) {
+				return
+			}
+		}
+	}
+}
+
+func step(at ContactHandle, falling bool) ContactHandle {
+	if falling {
+		return at - 1
+	}
+	return at + 1
+}
+
+func (t Contacts) postings(w ContactsWhere) []contactPostingList {
+	var lists []contactPostingList
+	along := func(kind aspectKind, value string) {
+		lists = append(lists, func(h ContactHandle, falling bool) (ContactHandle, bool) {
+			k, ok := nearest(t.Aspects, ContactPropertyKey{kind, value, h}, falling)
+			return k.Handle, ok && k.kind == kind && k.value == value
+		})
+	}
+	if w.Owner != 0 {
+		lists = append(lists, func(h ContactHandle, falling bool) (ContactHandle, bool) {
+			k, ok := nearest(t.Owners, OwnerKey{w.Owner, h}, falling)
+			return k.Contact, ok && k.Owner == w.Owner
+		})
+	}
+	if w.Tag != "" {
+		along(aspectTag, w.Tag)
+	}
+	if w.Language != "" {
+		along(aspectLanguage, w.Language)
+	}
+	if w.Region != "" {
+		along(aspectRegion, w.Region)
+	}
+	if w.Blocked != nil && *w.Blocked {
+		along(aspectBlocked, "")
+	}
+	if w.Known != nil && !*w.Known {
+		along(aspectStranger, "")
+	}
+	if len(lists) == 0 { // no indexed filter: scan all contacts
+		lists = append(lists, func(h ContactHandle, falling bool) (ContactHandle, bool) {
+			seq := t.From(h)
+			if falling {
+				seq = t.Back(h)
+			}
+			row, ok := First(seq)
+			return row.Handle, ok
+		})
+	}
+	return lists
+}
+
+func nearest[K comparable](x Index[K, Contact], key K, falling bool) (K, bool) {
+	if falling {
+		return First(x.Back(key))
+	}
+	return x.Next(key)
+}
+
+// Contacts are searched by the prefix of a word in the name, of the id or of an address. Because
+// there may be millions of contacts, the words are kept in the aspect index, folded by
+// fold.Text.
+
+const (
+	maxSearchWords    = 16 // per name
+	maxSearchedLetter = 32 // bytes per word
+)
+
+// searchWords yields the contact's search words: the words of its name, and its folded id and
+// addresses where folding changes them. Otherwise the id and address indexes serve the search.
+func (c *Contact) searchWords() iter.Seq[string] {
+	return func(yield func(string) bool) {
+		words := strings.Fields(fold.Text(c.Name))
+		words = words[:min(len(words), maxSearchWords)]
+		for i, word := range words {
+			if !slices.Contains(words[:i], word) && !yield(clipWord(word)) {
+				return
+			}
+		}
+		if folded := fold.Text(string(c.ID)); folded != string(c.ID) && !yield(clipWord(folded)) {
+			return
+		}
+		for i := range c.Addresses {
+			if folded := fold.Text(c.Normal(i)); folded != c.Normal(i) && !yield(clipWord(folded)) {
+				return
+			}
+		}
+	}
+}
+
+func clipWord(word string) string { return word[:min(len(word), maxSearchedLetter)] }
+
+// Beginning yields candidates that have a word or id starting with word, which must be folded,
+// or an address starting with one of addresses. It may yield a contact more than once, and may
+// yield false matches because only the first 32 bytes of a word are indexed.
+func (t Contacts) Beginning(word string, addresses []string) iter.Seq[ContactHandle] {
+	word = clipWord(word)
+	return func(yield func(ContactHandle) bool) {
+		for key := range t.Aspects.From(ContactPropertyKey{kind: aspectWord, value: word}) {
+			if key.kind != aspectWord || !strings.HasPrefix(key.value, word) {
+				break
+			}
+			if !yield(key.Handle) {
+				return
+			}
+		}
+		for row := range t.FromID(ContactID(word)) {
+			if !strings.HasPrefix(string(row.ID), word) {
+				break
+			}
+			if !yield(row.Handle) {
+				return
+			}
+		}
+		for _, address := range addresses {
+			for _, written := range []bool{false, true} {
+				for key := range t.Addresses.From(ContactAddress{Address: address, Written: written}) {
+					if key.Written != written || !strings.HasPrefix(key.Address, address) {
+						break
+					}
+					if !yield(key.Handle) {
+						return
+					}
+				}
+			}
+		}
+	}
+}

@@ -1,0 +1,346 @@
+package store
+
+import (
+	"cmp"
+	"iter"
+	"math"
+	"slices"
+	"strings"
+)
+
+// A Conversation is the unit of assignment: an exchange with a contact in an inbox, or a lead.
+type Conversation struct {
+	Handle        ConversationHandle `cbor:"1,keyasint"`
+	ID            ConversationID     `cbor:"2,keyasint"`
+	Inbox         InboxHandle        `cbor:"3,keyasint"`
+	Contact       ContactHandle      `cbor:"4,keyasint"`
+	Direction     Direction          `cbor:"5,keyasint"`
+	Status        ConversationStatus `cbor:"6,keyasint"`
+	Priority      uint8              `cbor:"7,keyasint,omitempty"` // 0 to MaxPriority: higher is served first
+	Assignment    Assignment         `cbor:"8,keyasint"`
+	OpenedMs      int64              `cbor:"9,keyasint"`
+	ClosedMs      int64              `cbor:"10,keyasint,omitempty"`
+	Attributes    []Attribute        `cbor:"11,keyasint,omitempty"` // sorted by name
+	Opening       Position           `cbor:"12,keyasint"`           // record that opened it
+	Latest        Position           `cbor:"13,keyasint"`           // newest record; each links to the previous one
+	Revision      uint64             `cbor:"14,keyasint"`           // Seq of the last change
+	Tags          []string           `cbor:"15,keyasint,omitempty"` // sorted
+	Requires      Requirement        `cbor:"16,keyasint,omitzero"`
+	RepliesTo     ReplyTarget        `cbor:"17,keyasint,omitzero"` // if outbound: where the reply is routed
+	Talk          Talk               `cbor:"18,keyasint,omitzero"`
+	UntilMs       int64              `cbor:"19,keyasint,omitempty"`           // if snoozed: when it wakes
+	Lead          bool               `cbor:"20,keyasint,omitempty"`           // a request for an owner of the contact; has no messages
+	KeepOpen      bool               `cbor:"90,keyasint,omitempty" since:"8"` // of a lead: it stays open until it is worked; see lead.go
+	OfForm        bool               `cbor:"91,keyasint,omitempty" since:"8"` // of a lead: a form caused or routed it
+	ReplacesOwner bool               `cbor:"92,keyasint,omitempty" since:"8"` // of an open lead: its first assignee replaces the contact's owner
+	GaveUp        AgentHandle        `cbor:"52,keyasint,omitempty" since:"6"` // agent it was taken from, picked only if no one else is eligible
+	Decided       Position           `cbor:"24,keyasint,omitempty"`           // newest record with a decision; 0 in rows that predate the field
+	Home          TeamHandle         `cbor:"25,keyasint,omitempty"`           // team that it was transferred to, and is requeued to
+	Greeted       AgentHandle        `cbor:"26,keyasint,omitempty"`           // last assignee announced to the customer
+	Narrowed      *Narrowing         `cbor:"29,keyasint,omitempty"`           // a rule's constraints on the assignee; copy on write
+	Asked         []AgentHandle      `cbor:"33,keyasint,omitempty"`           // agents who did not accept it in this lap, sorted; copy on write
+	Escalated     *Escalation        `cbor:"34,keyasint,omitempty"`           // nil unless its team has escalations; copy on write
+
+	Deferred *DeferredMessage `cbor:"65,keyasint,omitempty" since:"7"` // a rule's assignment message, until there is an assignee
+
+	Willed // 36 and 37; see rule_overruled.go
+
+	SleepsOn bool `cbor:"51,keyasint,omitempty" since:"3"` // if snoozed: customer messages do not wake it
+
+	MadeOwner bool `cbor:"93,keyasint,omitempty" since:"8"` // the assignee owns the contact because of this assignment; see noteOwner
+
+	Writer AgentHandle `cbor:"50,keyasint,omitempty" since:"3"` // first writer of an outbound conversation, until it is assigned
+
+	Response Response `cbor:"55,keyasint,omitzero" since:"7"` // see sla.go
+
+	Relaxed       *Relaxation `cbor:"100,keyasint,omitempty" since:"8"` // nil unless its skills relax; copy on write
+	AwaitsAccount InboxHandle `cbor:"101,keyasint,omitempty" since:"8"` // the inbox under whose setting its account had no owner, or one to wait for; see accountFirst
+}
+
+// A Talk holds metadata about a conversation's messages, never their text.
+type Talk struct {
+	Unread       uint32 `cbor:"1,keyasint,omitempty"` // customer messages since the last read or reply
+	InboundMs    int64  `cbor:"2,keyasint,omitempty"` // last message from the customer
+	OutboundMs   int64  `cbor:"3,keyasint,omitempty"` // last message to the customer
+	FirstReplyMs int64  `cbor:"4,keyasint,omitempty"` // first reply to a customer message
+
+	ReplyWait // 5 to 7; see no_reply.go
+
+	ReturnedMs int64 `cbor:"155,keyasint,omitempty" since:"8"` // last message from the customer that reopened it
+}
+
+// An Assignment is a conversation's assignment state and when that began.
+type Assignment struct {
+	State    AssignmentState `cbor:"1,keyasint"`
+	Cause    Cause           `cbor:"2,keyasint,omitempty"`
+	SinceMs  int64           `cbor:"3,keyasint"`
+	Team     TeamHandle      `cbor:"4,keyasint,omitempty"`
+	Assignee AgentHandle     `cbor:"5,keyasint,omitempty"`
+	QueueSeq uint64          `cbor:"6,keyasint,omitempty"`  // queue position, while waiting or excluded
+	For      AgentHandle     `cbor:"17,keyasint,omitempty"` // the owner that it is held for
+	Offered  AgentHandle     `cbor:"32,keyasint,omitempty"` // recipient of the open offer
+	AgainMs  int64           `cbor:"33,keyasint,omitempty"` // while waiting: when the next lap of offers starts
+
+	// Individual is set if a person assigned or unassigned this specific conversation. A change
+	// of the contact's owner then leaves it alone.
+	Individual bool `cbor:"23,keyasint,omitempty"`
+
+	Progress // 20 to 22: while waiting
+}
+
+// Queued reports whether the conversation has a position in its team's queue, either waiting or
+// offered.
+func (a Assignment) Queued() bool { return a.State == StateWaiting || a.State == StateOffered }
+
+// A ReplyTarget is where the reply to an outbound conversation goes: a team or an inbox,
+// never both.
+type ReplyTarget struct {
+	Team  TeamHandle  `cbor:"1,keyasint,omitempty"`
+	Inbox InboxHandle `cbor:"2,keyasint,omitempty"`
+}
+
+// An Attribute is a client-defined name and value. The cluster stores it without interpreting
+// it.
+type Attribute struct {
+	Name  string `cbor:"1,keyasint"`
+	Value string `cbor:"2,keyasint"`
+}
+
+// Conversations is the table of conversations.
+type Conversations struct {
+	Named[ConversationID, ConversationHandle, Conversation]
+	waiting                                         // queued conversations, in three orders
+	threads                                         // by contact
+	ListIndexes                                     // see phase.go
+	Load           Tally[AgentHandle, Conversation] // open conversations per agent
+	ByAssignee     Index[PhaseKey, Conversation]
+	OpenByAssignee Index[AssigneeKey, Conversation] // only the open ones
+	ByTeam         Index[PhaseKey, Conversation]
+	ByInbox        Index[PhaseKey, Conversation]
+	unqueued       // pending, snoozed, or held for an owner
+	Shares         shares
+	backlog        backlog
+}
+
+// A QueueKey is a position in a team's queue: highest priority first, then oldest.
+type QueueKey struct {
+	Team    TeamHandle
+	urgency uint8 // 255 - priority
+	seq     uint64
+	Handle  ConversationHandle
+}
+
+// Compare orders keys by team, then in queue order.
+func (p QueueKey) Compare(other QueueKey) int {
+	return cmp.Or(cmp.Compare(p.Team, other.Team), cmp.Compare(p.urgency, other.urgency),
+		cmp.Compare(p.seq, other.seq), cmp.Compare(p.Handle, other.Handle))
+}
+
+// Place returns the conversation's position in its team's queue.
+func (c Conversation) Place() QueueKey {
+	return QueueKey{c.Assignment.Team, math.MaxUint8 - c.Priority, c.Assignment.QueueSeq, c.Handle}
+}
+
+// A ContactInboxKey is a key in the index of conversations by contact and inbox.
+type ContactInboxKey struct {
+	Contact ContactHandle
+	Inbox   InboxHandle
+	Handle  ConversationHandle
+}
+
+// An AssigneeKey is a key in the indexes of conversations by assignee.
+type AssigneeKey struct {
+	Agent  AgentHandle
+	Handle ConversationHandle
+}
+
+func newConversations() Conversations {
+	rows := newPackedTable[Conversation, ConversationHandle](func(c *Conversation) bool { return c.Status == StatusClosed })
+	return Conversations{
+		nameRows(rows,
+			func(c *Conversation) (ConversationID, ConversationHandle) { return c.ID, c.Handle },
+			func(*Conversation) bool { return false }),
+		newWaiting(),
+		newThreads(),
+		newReading(),
+		newTally(func(c *Conversation) (AgentHandle, bool) {
+			agent := ShareOf(c).Agent
+			return agent, agent != 0
+		}),
+		newIndex(shelfKeys, func(c *Conversation) (PhaseKey, bool) {
+			return PhaseKey{uint32(c.Assignment.Assignee), c.phase(), c.Handle}, c.Assignment.Assignee != 0
+		}),
+		newIndex(assignedKeys,
+			func(c *Conversation) (AssigneeKey, bool) {
+				return AssigneeKey{c.Assignment.Assignee, c.Handle}, c.Assignment.Assignee != 0 && c.Status == StatusOpen
+			}),
+		newIndex(shelfKeys, func(c *Conversation) (PhaseKey, bool) {
+			return PhaseKey{uint32(c.Assignment.Team), c.phase(), c.Handle}, c.Assignment.Team != 0
+		}),
+		newIndex(shelfKeys, func(c *Conversation) (PhaseKey, bool) {
+			return PhaseKey{uint32(c.Inbox), c.phase(), c.Handle}, true
+		}),
+		newUnqueued(),
+		newShares(),
+		newBacklog(),
+	}
+}
+
+func (t Conversations) clone() Conversations {
+	return Conversations{cloneNamed(t.Named), t.waiting.clone(), t.threads.clone(), t.ListIndexes.clone(), cloneTally(t.Load), cloneIndex(t.ByAssignee), cloneIndex(t.OpenByAssignee),
+		cloneIndex(t.ByTeam), cloneIndex(t.ByInbox), t.unqueued.clone(), t.Shares.clone(), t.backlog.clone()}
+}
+
+// Put stores row under its handle.
+func (t Conversations) Put(row Conversation) {
+	old := t.put(row.Handle, &row)
+	t.move(old, &row)
+	if old == nil {
+		packOld(t.Named, row.Handle, isAssigned)
+	}
+}
+
+// restored loads snapshot rows, which arrive in handle order. It bulk-loads the indexes that
+// have a key for nearly every row.
+func (t Conversations) restored(rows []writtenRow[Conversation], newest ConversationHandle) {
+	restoreRows(t.Named, rows, func(c *Conversation) ConversationHandle { return c.Handle })
+	packRestored(t, rows, newest)
+	common := []interface{ gather(on bool) }{
+		t.ByContact, t.Marks, t.Pulses, t.ByAssignee, t.ByTeam, t.ByInbox,
+	}
+	for _, index := range common {
+		index.gather(true)
+	}
+	for i := range rows {
+		t.move(nil, &rows[i].row)
+	}
+	for _, index := range common {
+		index.gather(false)
+	}
+}
+
+// Drop deletes a conversation.
+func (t Conversations) Drop(row Conversation) {
+	t.move(t.Named.drop(row.Handle), nil)
+}
+
+// move updates the indexes after old was replaced by row. Either may be nil.
+func (t Conversations) move(old, row *Conversation) {
+	t.waiting.move(old, row)
+	t.threads.move(old, row)
+	t.ListIndexes.move(old, row)
+	t.Load.move(old, row)
+	t.ByAssignee.move(old, row)
+	t.OpenByAssignee.move(old, row)
+	t.ByTeam.move(old, row)
+	t.ByInbox.move(old, row)
+	t.unqueued.move(old, row)
+	t.Shares.move(old, row)
+	t.backlog.move(old, row)
+}
+
+// LatestOf returns the conversation that a new message from the contact in the inbox belongs to:
+// the newest that is not closed, or else the newest.
+func (t Conversations) LatestOf(contact ContactHandle, inbox InboxHandle) (Conversation, bool) {
+	for _, index := range []Index[ContactInboxKey, Conversation]{t.Live, t.ByContact} {
+		key, ok := First(index.Back(ContactInboxKey{contact, inbox, math.MaxUint64}))
+		if ok && key.Contact == contact && key.Inbox == inbox {
+			return t.Get(key.Handle)
+		}
+	}
+	return Conversation{}, false
+}
+
+// Queue yields a team's queued conversations in the order they will be served.
+func (t Conversations) Queue(team TeamHandle) iter.Seq[Conversation] {
+	return func(yield func(Conversation) bool) {
+		for key := range t.Queues.From(QueueKey{Team: team}) {
+			if key.Team != team {
+				return
+			}
+			if row, ok := t.Get(key.Handle); ok && !yield(row) {
+				return
+			}
+		}
+	}
+}
+
+// OfContact yields the conversations of a contact by inbox and age.
+func (t Conversations) OfContact(contact ContactHandle) iter.Seq[Conversation] {
+	return func(yield func(Conversation) bool) {
+		for key := range t.ByContact.From(ContactInboxKey{Contact: contact}) {
+			if key.Contact != contact {
+				return
+			}
+			if row, ok := t.Get(key.Handle); ok && !yield(row) {
+				return
+			}
+		}
+	}
+}
+
+// LastDecision returns the newest decision about a conversation.
+func (s *State) LastDecision(row Conversation) RecordID {
+	rec, _ := NewestDecision(s, row)
+	return rec.ID
+}
+
+// FieldPointer returns the JSON pointer of a named field below pointer.
+func FieldPointer(pointer, name string) string {
+	if len(name) > MaxIDBytes {
+		name = ClipText(name)
+	}
+	return pointer + "/" + strings.ReplaceAll(strings.ReplaceAll(name, "~", "~0"), "/", "~1") // RFC 6901
+}
+
+// SortedAttributes converts a map to a list that is sorted by name.
+func SortedAttributes(attributes map[string]string) []Attribute {
+	var list []Attribute
+	for name, value := range attributes { //tidy:ordered sorted below
+		list = append(list, Attribute{name, value})
+	}
+	SortAttributes(list)
+	return list
+}
+
+// SortAttributes sorts list by name.
+func SortAttributes(list []Attribute) {
+	slices.SortFunc(list, func(a, b Attribute) int { return cmp.Compare(a.Name, b.Name) })
+}
+
+// MaxPriority is the highest priority. 0 is normal.
+const MaxPriority = 9
+
+// A QueueAgeKey is a key in the index of a team's queue by waiting time. With priorities, the first in
+// the queue is not always the oldest.
+type QueueAgeKey struct {
+	Team    TeamHandle
+	SinceMs int64
+	handle  ConversationHandle
+}
+
+// OldestIn returns the conversation that has waited longest in the team's queue.
+func OldestIn(t Conversations, team TeamHandle) (Conversation, bool) {
+	key, ok := t.Ages.Next(QueueAgeKey{Team: team})
+	if !ok || key.Team != team {
+		return Conversation{}, false
+	}
+	return t.Get(key.handle)
+}
+
+// WakeTimer returns the timer that ends the snooze of c.
+func (c *Conversation) WakeTimer() Timer {
+	return Timer{DueMs: c.UntilMs, Kind: TimerWake, Ref: uint64(c.Handle)}
+}
+
+// An ImportFate is the outcome of importing a conversation.
+type ImportFate uint8
+
+// Import outcomes.
+const (
+	ImportOpens   ImportFate = iota // new to the cluster
+	ImportGives                     // exists, and goes to its help desk assignee
+	ImportKeeps                     // exists, and is unchanged
+	ImportLeaves                    // unassigned at the help desk: skipped until the customer writes
+	ImportRefuses                   // the customer is blocked
+)

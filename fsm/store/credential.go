@@ -1,0 +1,226 @@
+package store
+
+import (
+	"encoding/binary"
+	"iter"
+	"slices"
+	"strconv"
+	"strings"
+)
+
+// LinkLifeMs is how long an invitation link is valid. MaxPlacesKnown is how many of an agent's
+// sign-in addresses are remembered; these are exempt from throttling caused by other people's
+// attempts.
+const (
+	LinkLifeMs     = 3 * 24 * 3600 * 1000
+	MaxPlacesKnown = 8
+)
+
+// A Credential holds what an agent signs in with.
+type Credential struct {
+	Agent       AgentHandle `cbor:"1,keyasint"`
+	Password    string      `cbor:"2,keyasint,omitempty"` // hash as a PHC string; "": no password yet
+	Revision    uint64      `cbor:"3,keyasint,omitempty"` // Seq of the item that set the password
+	Link        SecretHash  `cbor:"4,keyasint,omitzero"`  // hash of the latest invitation; zero: none, or used
+	LinkUntilMs int64       `cbor:"5,keyasint,omitempty"`
+	Places      []TryMark   `cbor:"6,keyasint,omitempty"` // addresses of past sign-ins, newest last
+
+	Identity Identity `cbor:"7,keyasint,omitzero" since:"6"` // the linked company account; zero: none
+	LinkedMs int64    `cbor:"8,keyasint,omitempty" since:"6"`
+}
+
+// Credentials is the table of credentials.
+type Credentials struct {
+	Table[AgentHandle, Credential]
+	Links Index[InvitationKey, Credential]
+}
+
+// An InvitationKey is a key in the index of invitation links by hash.
+type InvitationKey struct {
+	Hash  SecretHash
+	Agent AgentHandle
+}
+
+func newCredentials() Credentials {
+	return Credentials{
+		newTable[Credential](numberKeys[AgentHandle]().packing),
+		newIndex(linkKeys, func(c *Credential) (InvitationKey, bool) {
+			return InvitationKey{c.Link, c.Agent}, c.Link != SecretHash{}
+		}),
+	}
+}
+
+func (t Credentials) clone() Credentials {
+	return Credentials{cloneTable(t.Table), cloneIndex(t.Links)}
+}
+
+// Put stores row under its agent.
+func (t Credentials) Put(row Credential) { t.Links.move(t.set(row.Agent, &row), &row) }
+
+// Delete removes a row and its index entries.
+func (t Credentials) Delete(agent AgentHandle) { t.Links.move(t.Remove(agent), nil) }
+
+// Knows reports whether the agent has signed in from place before.
+func (c Credential) Knows(place TryMark) bool { return slices.Contains(c.Places, place) }
+
+// Came returns c with a sign-in from place recorded.
+func (c Credential) Came(place TryMark) Credential {
+	if place == 0 || c.Knows(place) {
+		return c
+	}
+	c.Places = append(slices.Clone(c.Places), place)
+	c.Places = c.Places[max(0, len(c.Places)-MaxPlacesKnown):]
+	return c
+}
+
+// Session limits and formats.
+const (
+	SessionIdleMs   = 12 * 3600 * 1000     // idle timeout
+	SessionMaxMs    = 7 * 24 * 3600 * 1000 // maximum lifetime
+	MaxSessions     = 20                   // per agent; a new session ends the oldest
+	ViaSession      = "session:"           // prefix of the Via of a session's requests; its mark follows
+	MarkHexadecimal = 16                   // hexadecimal digits in a mark
+)
+
+// A SessionMark is the first 64 bits of the hash of a session's secret. It identifies the
+// session in records and timers, and cannot be used to authenticate.
+type SessionMark uint64
+
+// A Session authenticates a signed-in agent. Its row is deleted when it ends.
+type Session struct {
+	Hash    SecretHash  `cbor:"1,keyasint"`
+	Agent   AgentHandle `cbor:"2,keyasint"`
+	SinceMs int64       `cbor:"3,keyasint"`
+	UsedMs  int64       `cbor:"4,keyasint"` // approximate time of last use
+}
+
+// MarkOf returns the mark of the session with this secret.
+func MarkOf(secret SecretHash) SessionMark { return SessionMark(binary.BigEndian.Uint64(secret[:8])) }
+
+// EndMs returns when a session ends if it is not used again.
+func (s Session) EndMs() int64 { return min(s.UsedMs+SessionIdleMs, s.SinceMs+SessionMaxMs) }
+
+// asToken returns a token with the session's authority, which is that of its agent.
+func (s Session) asToken() Token { return Token{TokenScope: TokenScope{Agent: s.Agent}} }
+
+// Sessions is the table of sessions.
+type Sessions struct {
+	Table[SessionMark, Session]
+	agents Index[sessionOf, Session]
+}
+
+type sessionOf struct {
+	agent AgentHandle
+	mark  SessionMark
+}
+
+func newSessions() Sessions {
+	return Sessions{
+		newTable[Session](numberKeys[SessionMark]().packing),
+		newIndex(sessionKeys, func(s *Session) (sessionOf, bool) { return sessionOf{s.Agent, MarkOf(s.Hash)}, true }),
+	}
+}
+
+func (t Sessions) clone() Sessions { return Sessions{cloneTable(t.Table), cloneIndex(t.agents)} }
+
+// Put stores row under the hash of its secret.
+func (t Sessions) Put(row Session) { t.agents.move(t.set(MarkOf(row.Hash), &row), &row) }
+
+// Delete removes a row and its index entries.
+func (t Sessions) Delete(mark SessionMark) { t.agents.move(t.Remove(mark), nil) }
+
+// BySecret returns the session that a secret belongs to.
+func (t Sessions) BySecret(hash SecretHash) (Session, bool) {
+	row, ok := t.Get(MarkOf(hash))
+	return row, ok && row.Hash == hash
+}
+
+// Of yields the sessions of an agent.
+func (t Sessions) Of(agent AgentHandle) iter.Seq[Session] {
+	return func(yield func(Session) bool) {
+		for key := range t.agents.From(sessionOf{agent: agent}) {
+			if key.agent != agent {
+				return
+			}
+			if row, ok := t.Get(key.mark); ok && !yield(row) {
+				return
+			}
+		}
+	}
+}
+
+// SessionVia returns the session that via names, if it has not ended.
+func SessionVia(s *State, via string) (Session, bool) {
+	digits, ok := strings.CutPrefix(via, ViaSession)
+	mark, err := strconv.ParseUint(digits, 16, 64)
+	if !ok || err != nil {
+		return Session{}, false
+	}
+	return s.Sessions.Get(SessionMark(mark))
+}
+
+// Sign-in attempts are throttled by name and by client address. There is no lockout: the longest
+// delay is short, and attempts from elsewhere do not delay an agent at an address from which
+// they have signed in before.
+
+// A TryMark is a 64-bit hash of a name or address, so the state stores neither in plain text.
+type TryMark uint64
+
+// A Try counts the failed sign-in attempts for one mark.
+type Try struct {
+	Mark   TryMark `cbor:"1,keyasint"`
+	Count  uint32  `cbor:"2,keyasint"`
+	LastMs int64   `cbor:"3,keyasint"`
+}
+
+// Tries is the table of failed sign-in attempts.
+type Tries struct{ Table[TryMark, Try] }
+
+func newTries() Tries { return Tries{newTable[Try](numberKeys[TryMark]().packing)} }
+
+func (t Tries) clone() Tries { return Tries{cloneTable(t.Table)} }
+
+// Put stores row under its mark.
+func (t Tries) Put(row Try) { t.set(row.Mark, &row) }
+
+// A JoinToken lets a limited number of new machines obtain a node certificate.
+type JoinToken struct {
+	ID        string     `cbor:"1,keyasint"`
+	Hash      SecretHash `cbor:"2,keyasint"`
+	ExpiresMs int64      `cbor:"3,keyasint"`
+	Uses      uint32     `cbor:"4,keyasint"` // the most nodes that can use it
+	UsedBy    []Joiner   `cbor:"5,keyasint,omitempty"`
+}
+
+// A Joiner is a machine that has used a join token.
+type Joiner struct {
+	Node NodeID   `cbor:"1,keyasint"`
+	Key  [32]byte `cbor:"2,keyasint"` // SHA-256 of its public key
+}
+
+// JoinTokens lists the join tokens, oldest first. Expired ones stay until the next is created.
+//
+// Invariant: clones of a State share this slice and each UsedBy, so they are replaced and never
+// modified.
+type JoinTokens []JoinToken
+
+// ByID returns the join token with the given id.
+func (list JoinTokens) ByID(id string) (JoinToken, bool) {
+	for _, token := range list {
+		if token.ID == id {
+			return token, true
+		}
+	}
+	return JoinToken{}, false
+}
+
+// Without returns a copy that lacks the matching tokens. An empty result is nil, as it is after
+// reading a snapshot.
+func (list JoinTokens) Without(drop func(JoinToken) bool) (left JoinTokens) {
+	for _, token := range list {
+		if !drop(token) {
+			left = append(left, token)
+		}
+	}
+	return left
+}

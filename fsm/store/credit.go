@@ -1,0 +1,117 @@
+package store
+
+import (
+	"cmp"
+	"iter"
+)
+
+// A Credit lets a member go first, once, for the next conversation they are eligible for. It
+// comes from a refunded turn, from returning to a team whose on_return is next, or from a
+// supervisor, who can grant several turns in one credit. The oldest credit is used first. The
+// cursor does not move, so no one else's turn changes.
+//
+// A refund applies only in the ring where the turn was taken, which keeps that ring fair. It is
+// kept until it expires, even if spent, so that no turn is refunded twice.
+type Credit struct {
+	Team        TeamHandle  `cbor:"1,keyasint"`
+	Agent       AgentHandle `cbor:"2,keyasint"`
+	Seq         uint64      `cbor:"3,keyasint"` // when it was earned
+	ExpiresMs   int64       `cbor:"4,keyasint"`
+	Decision    RecordID    `cbor:"5,keyasint,omitzero"` // the refunded decision; zero unless it is a refund
+	Inbox       InboxHandle `cbor:"6,keyasint,omitempty"`
+	Restriction string      `cbor:"7,keyasint,omitempty"`
+	Reason      string      `cbor:"8,keyasint,omitempty"` // reason for the refund; only set up to feature level 5
+	Spent       bool        `cbor:"9,keyasint,omitempty"`
+
+	Granted uint32 `cbor:"110,keyasint,omitempty" since:"8"` // the turns left, if a supervisor granted it
+}
+
+// Key returns the row's key in its table.
+func (c Credit) Key() CreditKey { return CreditKey{c.Team, c.Seq, c.Agent} }
+
+// Timer returns the timer at which the credit expires.
+func (c Credit) Timer() Timer {
+	return Timer{DueMs: c.ExpiresMs, Kind: TimerCredit, Team: c.Team, Agent: c.Agent, Ref: c.Seq}
+}
+
+// Serves reports whether the credit applies in the cursor's ring.
+func (c Credit) Serves(cursor Cursor) bool {
+	return c.Decision.IsZero() || c.Inbox == cursor.Inbox && c.Restriction == cursor.Restriction
+}
+
+// Credits is the table of credits.
+type Credits struct {
+	Table[CreditKey, Credit]
+	Pending    Index[CreditKey, Credit]
+	ByMember   Index[MemberCreditKey, Credit] // unspent credits
+	ofDecision Index[refunded, Credit]
+}
+
+// A CreditKey identifies a credit.
+type CreditKey struct {
+	Team  TeamHandle
+	Seq   uint64
+	Agent AgentHandle
+}
+
+// MemberCreditKey is a key in the index of unspent credits by member.
+type MemberCreditKey struct {
+	Team  TeamHandle
+	Agent AgentHandle
+	Seq   uint64
+}
+
+type refunded struct {
+	decision RecordID
+	by       CreditKey
+}
+
+func newCredits() Credits {
+	return Credits{
+		newTable[Credit](creditKeys.packing),
+		newIndex(creditKeys, func(c *Credit) (CreditKey, bool) { return c.Key(), !c.Spent }),
+		newIndex(earnedKeys, func(c *Credit) (MemberCreditKey, bool) { return MemberCreditKey{c.Team, c.Agent, c.Seq}, !c.Spent }),
+		newIndex(refundedKeys,
+			func(c *Credit) (refunded, bool) { return refunded{c.Decision, c.Key()}, !c.Decision.IsZero() }),
+	}
+}
+
+func (t Credits) clone() Credits {
+	return Credits{cloneTable(t.Table), cloneIndex(t.Pending), cloneIndex(t.ByMember), cloneIndex(t.ofDecision)}
+}
+
+// Put stores row.
+func (t Credits) Put(row Credit) { t.move(t.set(row.Key(), &row), &row) }
+
+// Delete removes a credit.
+func (t Credits) Delete(key CreditKey) { t.move(t.Remove(key), nil) }
+
+func (t Credits) move(old, row *Credit) {
+	t.Pending.move(old, row)
+	t.ByMember.move(old, row)
+	t.ofDecision.move(old, row)
+}
+
+// Of yields a team's unspent credits, oldest first.
+func (t Credits) Of(team TeamHandle) iter.Seq[Credit] {
+	return func(yield func(Credit) bool) {
+		for key := range t.Pending.From(CreditKey{Team: team}) {
+			if key.Team != team {
+				return
+			}
+			if row, ok := t.Get(key); ok && !yield(row) {
+				return
+			}
+		}
+	}
+}
+
+// Refunded reports whether the decision's turn was refunded. The result is only reliable within
+// the refund period.
+func (t Credits) Refunded(decision RecordID) bool {
+	found, ok := t.ofDecision.Next(refunded{decision: decision})
+	return ok && found.decision == decision
+}
+
+// Turns returns how many times the credit still lets its member go first.
+func (c Credit) Turns() uint32 { return cmp.Or(c.Granted, 1) }

@@ -1,0 +1,180 @@
+package store
+
+import (
+	"math"
+	"math/bits"
+	"slices"
+	"sort"
+)
+
+// Rotate selects how the agents of a shift alternate.
+type Rotate uint8
+
+// Shift rotation modes.
+const (
+	RotateNone   Rotate = iota // all agents work every shift
+	RotateDaily                // one after another, each for one day of the shift
+	RotateWeekly               // one after another, each for one week
+)
+
+// RotateNames holds the intervals at which a shift's agents rotate.
+var RotateNames = []string{"none", "daily", "weekly"}
+
+func (r Rotate) String() string { return nameOf(RotateNames, int(r)) }
+
+// A Stint says who works a shift from AtMs on, for shifts whose agents vary. The node that
+// extends the schedule computes the dates, because this package has no time zone data.
+type Stint struct {
+	_     struct{} `cbor:",toarray"`
+	AtMs  int64
+	Shift uint8
+	Turn  int32  // turn number in a rotating shift; may be negative
+	Cover uint16 // if not 0, the 1-based exception whose agents work instead
+}
+
+// FirstMonday is the default date that shift turns are counted from, in days since 1970-01-01.
+const FirstMonday = 4
+
+// TurnOn returns the turn number of a shift that starts on date. Weeks start on the weekday of
+// the date that turns are counted from. Days on which the shift does not run do not count.
+func (r ShiftRow) TurnOn(date int) int {
+	first := FirstMonday
+	if r.FirstDate != 0 {
+		first = int(r.FirstDate)
+	}
+	days := date - first
+	week := (days - ((days%7)+7)%7) / 7
+	if r.Rotate != RotateDaily {
+		return week
+	}
+	turn := week * bits.OnesCount8(r.Hours.Days)
+	for day := first + 7*week; day < date; day++ {
+		if r.Hours.Days>>(((day+3)%7+7)%7)&1 == 1 { // 1970-01-01 was a Thursday
+			turn++
+		}
+	}
+	return turn
+}
+
+// duty returns shift i with the agents of its latest stint that has started by ms.
+func (r Schedule) duty(i int, ms int64) ShiftRow { return r.dutyBack(i, ms, 0) }
+
+// dutyBack is like duty, but goes back the given number of stints.
+func (r Schedule) dutyBack(i int, ms int64, back int) ShiftRow {
+	shift := r.Hours.Shifts[i]
+	for _, s := range slices.Backward(r.Ahead.Stints) {
+		if int(s.Shift) != i || s.AtMs > ms {
+			continue
+		}
+		if back--; back >= 0 {
+			continue
+		}
+		switch n := len(shift.Agents); {
+		case s.Cover > 0 && int(s.Cover) <= len(r.Hours.Exceptions) && len(r.Hours.Exceptions[s.Cover-1].Agents) > 0:
+			shift.Agents = r.Hours.Exceptions[s.Cover-1].Agents
+		case shift.Rotate != RotateNone && n > 0:
+			at := (int(s.Turn)%n + n) % n
+			shift.Agents = shift.Agents[at : at+1]
+		}
+		break
+	}
+	return shift
+}
+
+// ToldDuty is duty as of the schedule's last announced change.
+func (r Schedule) ToldDuty(i int) ShiftRow { return r.duty(i, r.Ahead.FromMs) }
+
+// ClockOfInbox is the clock that follows the schedule of the conversation's inbox. Clock 0 never
+// stops, and any other clock is a schedule's handle.
+const ClockOfInbox ScheduleHandle = math.MaxUint32
+
+// API names of the clocks that are not schedules.
+const (
+	HoursAlways = "always"
+	HoursInbox  = "inbox"
+)
+
+// ClockNamed returns the clock with an API name, or false if there is no such schedule.
+func ClockNamed(s *State, name string) (ScheduleHandle, bool) {
+	switch name {
+	case "", HoursAlways:
+		return 0, true
+	case HoursInbox:
+		return ClockOfInbox, true
+	default:
+		return ScheduleNamed(s, ScheduleID(name))
+	}
+}
+
+// PassedBy returns when lengthMs will have elapsed on a clock since sinceMs.
+func PassedBy(s *State, c *Conversation, clock ScheduleHandle, sinceMs, lengthMs int64) (dueMs int64) {
+	if clock == ClockOfInbox {
+		inbox, _ := s.Inboxes.Get(c.Inbox)
+		clock = inbox.Rules.Hours
+	}
+	if clock == 0 {
+		return sinceMs + lengthMs
+	}
+	row, _ := s.Schedules.Get(clock)
+	return row.OpenFor(sinceMs, lengthMs)
+}
+
+// OpenFor returns when the schedule will have been open for lengthMs since sinceMs. Time beyond
+// the horizon counts as open, so the result can be early, and is then recomputed, but never
+// late.
+func (r Schedule) OpenFor(sinceMs, lengthMs int64) (dueMs int64) {
+	begin := sort.Search(len(r.Lived), func(i int) bool { return r.Lived[i].AtMs > sinceMs })
+	flips := r.Lived[begin:]
+	if r.Ahead.UntilMs > 0 {
+		flips = slices.Concat(flips, []Flip{{AtMs: r.Ahead.FromMs, On: r.Ahead.On}}, r.Ahead.Flips, []Flip{{AtMs: r.Ahead.UntilMs, On: 1}})
+	}
+	open := len(flips) == 0 || flips[0].On&1 == 1
+	if begin > 0 {
+		open = r.Lived[begin-1].On&1 == 1
+	}
+	atMs, leftMs := sinceMs, lengthMs
+	for _, f := range flips {
+		switch {
+		case f.AtMs <= atMs:
+		case open && f.AtMs-atMs >= leftMs:
+			return atMs + leftMs
+		case open:
+			leftMs -= f.AtMs - atMs
+			atMs = f.AtMs
+		default:
+			atMs = f.AtMs
+		}
+		open = f.On&1 == 1
+	}
+	return atMs + leftMs
+}
+
+// Openings returns the schedule's past and future openings and closings, in order. As in OpenFor,
+// earlier times have the state of the first, and time beyond the horizon counts as open.
+func (r Schedule) Openings() []Flip {
+	if r.Ahead.UntilMs == 0 {
+		return r.Lived
+	}
+	return slices.Concat(r.Lived, []Flip{{AtMs: r.Ahead.FromMs, On: r.Ahead.On}}, r.Ahead.Flips, []Flip{{AtMs: r.Ahead.UntilMs, On: 1}})
+}
+
+// Opening returns the schedule's state at fromMs, followed by its openings and closings up to
+// the end of the shorter horizon of r and other.
+func (r Schedule) Opening(fromMs int64, other Schedule) (list []Flip) {
+	now := r.Ahead.At(fromMs) & 1
+	list = append(list, Flip{On: now})
+	for _, f := range r.Ahead.Flips {
+		if f.AtMs > fromMs && f.AtMs < min(r.Ahead.UntilMs, other.Ahead.UntilMs) && f.On&1 != now {
+			now = f.On & 1
+			list = append(list, Flip{AtMs: f.AtMs, On: now})
+		}
+	}
+	return list
+}
+
+// Clock returns the clock that measures ForSeconds. If the schedule was deleted, all time
+// counts.
+func (t Trigger) Clock(s *State) ScheduleHandle {
+	clock, _ := ClockNamed(s, t.Hours)
+	return clock
+}

@@ -1,0 +1,35 @@
+package store
+
+import (
+	"reflect"
+	"strings"
+	"testing"
+)
+
+// TestStateNamesNoGenericStructs: each package that knows the state would compile their
+// methods anew, some hundred of them for a second or more. See Index.
+func TestStateNamesNoGenericStructs(t *testing.T) {
+	generic, seen := 0, map[reflect.Type]bool{}
+	var walk func(path string, typ reflect.Type)
+	walk = func(path string, typ reflect.Type) {
+		if strings.Contains(typ.Name(), "[") {
+			generic++
+			if typ.Kind() != reflect.Interface {
+				t.Errorf("%s is of the generic type %v: make it an interface", path, typ)
+			}
+		}
+		if typ.Kind() == reflect.Pointer && !seen[typ] {
+			seen[typ] = true
+			walk(path, typ.Elem())
+		}
+		if typ.Kind() == reflect.Struct && strings.HasSuffix(typ.PkgPath(), "/fsm/store") {
+			for i := range typ.NumField() {
+				walk(path+"."+typ.Field(i).Name, typ.Field(i).Type)
+			}
+		}
+	}
+	walk("State", reflect.TypeFor[State]())
+	if generic < 60 {
+		t.Errorf("only %d generic types were found", generic)
+	}
+}

@@ -1,0 +1,312 @@
+package store
+
+import (
+	"iter"
+	"math"
+)
+
+// A HelpDesk holds what the leader has learned from the API of a connector's provider.
+type HelpDesk struct {
+	Connector ConnectorHandle `cbor:"1,keyasint"`
+	Agents    []DeskAgent     `cbor:"2,keyasint,omitempty"` // copy on write
+	HeardMs   int64           `cbor:"3,keyasint,omitempty"` // when Agents was last fetched
+
+	// CaughtMs is the time up to which messages that the webhook may have missed have been
+	// fetched.
+	CaughtMs int64 `cbor:"4,keyasint,omitempty"`
+
+	Reason   string `cbor:"5,keyasint,omitempty"` // error code if the API cannot be called, or ""
+	Detail   string `cbor:"6,keyasint,omitempty"`
+	FailedMs int64  `cbor:"7,keyasint,omitempty"` // when calls began to fail
+
+	Import *DeskImport `cbor:"8,keyasint,omitempty"` // nil: never started; copy on write
+
+	Availabilities []DeskAvailability `cbor:"9,keyasint,omitempty"` // sorted by agent; copy on write
+}
+
+// A DeskAgent is an agent account at a help desk. It is matched to an Agent by e-mail address.
+type DeskAgent struct {
+	// The agent's id at the help desk.
+	ID string `json:"id" cbor:"1,keyasint"`
+	// The agent's name at the help desk.
+	Name string `json:"name" cbor:"2,keyasint,omitempty"`
+	// The agent's e-mail address at the help desk.
+	Email string `json:"email" cbor:"3,keyasint,omitempty"`
+}
+
+// HelpDesks is the table of help desks, by connector.
+type HelpDesks struct {
+	Table[ConnectorHandle, HelpDesk]
+}
+
+func newHelpDesks() HelpDesks {
+	return HelpDesks{newTable[HelpDesk](numberKeys[ConnectorHandle]().packing)}
+}
+
+func (t HelpDesks) clone() HelpDesks { return HelpDesks{cloneTable(t.Table)} }
+
+// Put stores row under its connector.
+func (t HelpDesks) Put(row HelpDesk) { t.set(row.Connector, &row) }
+
+// Delete removes a help desk's row, if it exists.
+func (t HelpDesks) Delete(connector ConnectorHandle) { t.Remove(connector) }
+
+// Named returns the help desk agent with the given id.
+func (d HelpDesk) Named(id string) (DeskAgent, bool) {
+	for _, a := range d.Agents {
+		if a.ID == id {
+			return a, true
+		}
+	}
+	return DeskAgent{}, false
+}
+
+// CounterpartOf returns the help desk account of an agent.
+func (d HelpDesk) CounterpartOf(agent Agent) (DeskAgent, bool) {
+	for _, a := range d.Agents {
+		if a.Email != "" && SameEmail(a.Email, agent.Email) {
+			return a, true
+		}
+	}
+	return DeskAgent{}, false
+}
+
+// A DeskImport is the running or latest import of a help desk's open conversations. The leader
+// reads them page by page, and a new leader resumes at Page.
+type DeskImport struct {
+	Run      uint64 `cbor:"1,keyasint"`           // Seq of the command that started it
+	Preview  bool   `cbor:"2,keyasint,omitempty"` // a dry run that only counts
+	ShareOut bool   `cbor:"3,keyasint,omitempty"` // route conversations that are unassigned at the help desk
+	BeganMs  int64  `cbor:"4,keyasint"`
+	EndedMs  int64  `cbor:"5,keyasint,omitempty"` // 0: still running
+	Stopped  bool   `cbor:"6,keyasint,omitempty"` // stopped early
+	Page     string `cbor:"7,keyasint,omitempty"` // the help desk's page token; "": the first page
+
+	Counts ImportCounts `cbor:"8,keyasint,omitzero"`
+	Shares []DeskShare  `cbor:"9,keyasint,omitempty"`  // sorted by agent; copy on write
+	Detail string       `cbor:"10,keyasint,omitempty"` // why the last conversation was rejected, or why the import stopped
+
+	NewAgents []string `cbor:"155,keyasint,omitempty" since:"8"` // see ImportDesk
+}
+
+// ImportCounts counts conversations by ImportFate.
+type ImportCounts struct {
+	// Conversations that were new to the cluster.
+	Opened uint32 `json:"opened" cbor:"1,keyasint,omitempty"`
+	// Existing conversations that went to their help desk assignee.
+	Given uint32 `json:"given" cbor:"2,keyasint,omitempty"`
+	// Existing conversations that were left unchanged.
+	Kept uint32 `json:"kept" cbor:"3,keyasint,omitempty"`
+	// Unassigned conversations that were skipped until the customer writes.
+	Left uint32 `json:"left" cbor:"4,keyasint,omitempty"`
+	// Conversations that were rejected, for example because the customer is blocked.
+	Refused uint32 `json:"refused" cbor:"5,keyasint,omitempty"`
+}
+
+// Count adds one conversation with the given outcome.
+func (c *ImportCounts) Count(fate ImportFate) {
+	switch fate {
+	case ImportOpens:
+		c.Opened++
+	case ImportGives:
+		c.Given++
+	case ImportKeeps:
+		c.Kept++
+	case ImportLeaves:
+		c.Left++
+	case ImportRefuses:
+		c.Refused++
+	}
+}
+
+// Plus returns the sum of both counts.
+func (c ImportCounts) Plus(more ImportCounts) ImportCounts {
+	return ImportCounts{c.Opened + more.Opened, c.Given + more.Given, c.Kept + more.Kept, c.Left + more.Left, c.Refused + more.Refused}
+}
+
+// A DeskShare is how many conversations an agent has at a help desk.
+type DeskShare struct {
+	Agent string `json:"agent" cbor:"1,keyasint"` // id at the help desk; "": unassigned
+	// The number of the agent's conversations.
+	Conversations uint32 `json:"conversations" cbor:"2,keyasint"`
+}
+
+// Importing reports whether an import is running.
+func (d HelpDesk) Importing() bool { return d.Import != nil && d.Import.EndedMs == 0 }
+
+// A Mirror is the sync state of a conversation that also exists at a help desk: the assignee on
+// each side when they were last in sync. The leader reads the help desk and reconciles the two
+// (package httpapi/connectors/desksync). Because it compares state instead of queueing updates,
+// only the latest assignment matters and a new leader can resume at any point.
+type Mirror struct {
+	Conversation ConversationHandle `cbor:"1,keyasint"`
+	Connector    ConnectorHandle    `cbor:"2,keyasint"`
+	Remote       string             `cbor:"3,keyasint"`           // conversation id at the help desk
+	Looked       bool               `cbor:"4,keyasint,omitempty"` // There and Agent are known
+	There        string             `cbor:"5,keyasint,omitempty"` // help desk id of the assignee; "": unassigned
+	Agent        AgentHandle        `cbor:"6,keyasint,omitempty"` // the cluster's assignee at that time; 0: unassigned
+	Tried        string             `cbor:"7,keyasint,omitempty"` // possible help desk assignee, after a write whose response was lost
+
+	DueMs int64  `cbor:"8,keyasint,omitempty"` // when the leader should sync; 0: nothing has changed
+	Asked uint64 `cbor:"9,keyasint,omitempty"` // Seq of the latest sync request
+	Tries uint8  `cbor:"10,keyasint,omitempty"`
+
+	Reason string `cbor:"11,keyasint,omitempty"` // error code if out of sync; "": in sync, or a sync is due
+	Detail string `cbor:"12,keyasint,omitempty"`
+
+	MirrorMessage
+	MirrorTurn
+}
+
+// A MirrorMessage is the delivery state of a conversation's assignment message. Sending is a
+// message that the leader has started to send, with an unknown result. Invariant: a message is
+// sent at most once.
+type MirrorMessage struct {
+	Message   Position `cbor:"13,keyasint,omitempty"` // the assignment.message_due record to send
+	MessageMs int64    `cbor:"14,keyasint,omitempty"` // when it became due
+	Sending   Position `cbor:"15,keyasint,omitempty"`
+	Sent      string   `cbor:"16,keyasint,omitempty"` // help desk id of the last message sent
+}
+
+// A MirrorTurn records the conversation's first assignee on each side, for comparison.
+type MirrorTurn struct {
+	First      AgentHandle `cbor:"17,keyasint,omitempty"` // first assignee or offer recipient in the cluster
+	FirstAt    Position    `cbor:"18,keyasint,omitempty"` // record of that decision
+	FirstThere string      `cbor:"19,keyasint,omitempty"` // help desk id of the first assignee there
+}
+
+// Connector settings for syncing assignments with a help desk. Without AssignmentsSetting,
+// nothing is synced.
+const (
+	AssignmentsSetting = "assignments"
+	AssignmentsCompare = "compare" // read only; changes neither side
+	AssignmentsWrite   = "write"   // keeps both sides in sync
+
+	// MessageSetting is set to MessageOff if another system sends assignment messages.
+	MessageSetting = "assignment_message"
+	MessageOff     = "off"
+)
+
+const (
+	MaxMirrorTries = 14 // the last retries are an hour apart
+	mirrorFirstMs  = 5_000
+	MirrorMaxMs    = 3600_000 // the longest wait between two attempts to sync
+)
+
+// Mirrors is the table of sync states.
+type Mirrors struct {
+	Table[MirrorKey, Mirror]
+	due         Index[mirrorDue, Mirror]
+	ofConnector Index[mirrorOf, Mirror]
+}
+
+// A MirrorKey identifies a mirror.
+type MirrorKey struct {
+	Conversation ConversationHandle
+	Connector    ConnectorHandle
+}
+
+type mirrorDue struct {
+	connector    ConnectorHandle
+	ms           int64
+	conversation ConversationHandle
+}
+
+type mirrorOf struct {
+	connector    ConnectorHandle
+	conversation ConversationHandle
+}
+
+func newMirrors() Mirrors {
+	return Mirrors{
+		newTable[Mirror](mirrorKeys),
+		newIndex(mirrorDueKeys, func(m *Mirror) (mirrorDue, bool) {
+			return mirrorDue{m.Connector, m.DueMs, m.Conversation}, m.DueMs != 0
+		}),
+		newIndex(mirrorOfKeys, func(m *Mirror) (mirrorOf, bool) { return mirrorOf{m.Connector, m.Conversation}, true }),
+	}
+}
+
+func (t Mirrors) clone() Mirrors {
+	return Mirrors{cloneTable(t.Table), cloneIndex(t.due), cloneIndex(t.ofConnector)}
+}
+
+// Key returns the row's key in its table.
+func (m Mirror) Key() MirrorKey { return MirrorKey{m.Conversation, m.Connector} }
+
+// Put stores row under its conversation and connector.
+func (t Mirrors) Put(row Mirror) { t.move(t.set(row.Key(), &row), &row) }
+
+// Delete removes a row and its index entries.
+func (t Mirrors) Delete(key MirrorKey) { t.move(t.Remove(key), nil) }
+
+func (t Mirrors) move(old, row *Mirror) {
+	t.due.move(old, row)
+	t.ofConnector.move(old, row)
+}
+
+// Of yields a conversation's sync states.
+func (t Mirrors) Of(conversation ConversationHandle) iter.Seq[Mirror] {
+	return func(yield func(Mirror) bool) {
+		for row := range t.From(MirrorKey{Conversation: conversation}) {
+			if row.Conversation != conversation || !yield(row) {
+				return
+			}
+		}
+	}
+}
+
+// NewestOf yields a connector's sync states, newest conversation first.
+func (t Mirrors) NewestOf(connector ConnectorHandle) iter.Seq[Mirror] {
+	return func(yield func(Mirror) bool) {
+		for key := range t.ofConnector.Back(mirrorOf{connector, math.MaxUint64}) {
+			if key.connector != connector {
+				return
+			}
+			if row, _ := t.Get(MirrorKey{key.conversation, connector}); !yield(row) {
+				return
+			}
+		}
+	}
+}
+
+// MirrorAt returns the sync state for a help desk's conversation id.
+func MirrorAt(s *State, connector ConnectorHandle, remote string) (Mirror, bool) {
+	link, _ := s.Links.At(connector, remote)
+	return s.Mirrors.Get(MirrorKey{link.Conversation, connector})
+}
+
+// DueMirrors yields the connector's syncs that are due by nowMs, oldest first. It yields nothing
+// while outgoing requests are paused.
+func DueMirrors(s *State, connector ConnectorHandle, nowMs int64) iter.Seq[Mirror] {
+	return func(yield func(Mirror) bool) {
+		if s.Settings.Outgoing.Paused() {
+			return
+		}
+		for key := range s.Mirrors.due.From(mirrorDue{connector: connector}) {
+			if key.connector != connector || key.ms > nowMs {
+				return
+			}
+			if row, _ := s.Mirrors.Get(MirrorKey{key.conversation, connector}); !yield(row) {
+				return
+			}
+		}
+	}
+}
+
+// Assignments returns the connector's sync mode, or "" if sync is off.
+func (c Connector) Assignments() string {
+	if c.Removed {
+		return ""
+	}
+	return c.Setting(AssignmentsSetting)
+}
+
+// LinkGraceMs is how long after an assignment the help desk link may arrive for the assignment
+// message still to be sent.
+const LinkGraceMs = 60_000
+
+// BackOffMs returns the retry delay after the given number of failures.
+func BackOffMs(tries uint8) int64 {
+	return min(int64(mirrorFirstMs)<<min(max(tries, 1)-1, 20), MirrorMaxMs)
+}

@@ -1,0 +1,286 @@
+package store
+
+import (
+	"iter"
+	"slices"
+)
+
+// An Inbox is a channel address together with its assignment settings.
+type Inbox struct {
+	Handle   InboxHandle `cbor:"1,keyasint"`
+	ID       InboxID     `cbor:"2,keyasint"`
+	Name     string      `cbor:"3,keyasint"`
+	Channel  Channel     `cbor:"4,keyasint"`
+	Mode     Mode        `cbor:"5,keyasint"`
+	Team     TeamHandle  `cbor:"6,keyasint,omitempty"` // 0: none
+	Revision uint64      `cbor:"7,keyasint"`           // Seq of the last change
+	People   InboxPeople `cbor:"10,keyasint,omitzero"`
+	Rules    InboxRules  `cbor:"11,keyasint,omitzero"`
+	Removed  bool        `cbor:"12,keyasint,omitempty"` // the row is kept so that records can refer to it
+	Capacity Capacity    `cbor:"24,keyasint,omitzero"`
+
+	PhoneRegion string `cbor:"41,keyasint,omitempty" since:"3"` // country of numbers without a country code; "": the cluster's
+
+	ServiceLevel ServiceLevel `cbor:"55,keyasint,omitzero" since:"7"`
+
+	SameCompany *SameCompany `cbor:"100,keyasint,omitempty" since:"8"` // nil: off; copy on write
+}
+
+// A Channel is the medium and address that customers write to.
+type Channel struct {
+	// The type of channel, such as `sms` or `email`. Required if `address` is set.
+	Kind string `json:"kind" cbor:"1,keyasint,omitempty"`
+	// The address that customers write to. Optional. No two inboxes can have the same kind and
+	// address.
+	Address string `json:"address" cbor:"2,keyasint,omitempty"`
+}
+
+// InboxPeople holds an inbox's access and member lists, which are copied on write. An empty
+// Access allows everyone, and an empty Members allows everyone with access.
+type InboxPeople struct {
+	Access  Roster `cbor:"1,keyasint,omitempty"` // who may read and claim
+	Members Roster `cbor:"2,keyasint,omitempty"` // who, among those with access, the rotation may pick
+}
+
+// Equal reports whether both values are the same.
+func (p InboxPeople) Equal(other InboxPeople) bool {
+	return slices.Equal(p.Access, other.Access) && slices.Equal(p.Members, other.Members)
+}
+
+// InboxRules are an inbox's routing settings other than its mode and team.
+type InboxRules struct {
+	DefaultAssignee   AgentHandle       `cbor:"1,keyasint,omitempty"` // only in ModeDefaultAssignee
+	HoldUnknown       bool              `cbor:"2,keyasint,omitempty"` // assign_unknown is off
+	KnownWithoutOwner KnownWithoutOwner `cbor:"3,keyasint,omitempty"`
+	WhenOwnerAbsent   WhenOwnerAbsent   `cbor:"4,keyasint,omitempty"`
+	LastAssignee      bool              `cbor:"5,keyasint,omitempty"` // prefer the contact's last assignee
+	SetOwner          SetOwner          `cbor:"20,keyasint,omitempty"`
+	Reassign          Reassign          `cbor:"23,keyasint,omitempty"`
+
+	OfficeHours // 28 and 29
+	Answering   // 30 and 31
+
+	Bot AgentHandle `cbor:"21,keyasint,omitempty"` // receives new conversations before any person
+}
+
+// Inboxes is the table of inboxes. A removed inbox can only be found by handle.
+type Inboxes struct {
+	Named[InboxID, InboxHandle, Inbox]
+	channels Index[inboxChannel, Inbox]
+	listed   Index[InboxListKey, Inbox]
+	Hours    Index[InboxScheduleKey, Inbox]
+	Limited  Index[InboxHandle, Inbox] // with a capacity
+
+	ByCompany Index[CompanyInbox, Inbox]
+}
+
+type inboxChannel struct {
+	Channel
+	handle InboxHandle
+}
+
+// An InboxListKey is an entry in an inbox's access or member list.
+type InboxListKey struct {
+	Agent AgentHandle
+	group GroupHandle
+	Inbox InboxHandle
+	List  InboxList
+}
+
+// An InboxList selects one of an inbox's two lists of people.
+type InboxList uint8
+
+const (
+	ListAccess  InboxList = iota // selects the access list
+	ListMembers                  // selects the member list
+)
+
+func newInboxes() Inboxes {
+	return Inboxes{
+		newNamed(func(i *Inbox) (InboxID, InboxHandle) { return i.ID, i.Handle }),
+		newIndex(channelKeys,
+			func(i *Inbox) (inboxChannel, bool) {
+				return inboxChannel{i.Channel, i.Handle}, i.Channel.Address != "" && !i.Removed
+			}),
+		newManyIndex[Inbox](listingKeys), // maintained by Put
+		newInboxHours(),
+		newIndex(numberKeys[InboxHandle](), func(i *Inbox) (InboxHandle, bool) { return i.Handle, i.Capacity.Limits() }),
+		newCompanyInboxes(),
+	}
+}
+
+func (t Inboxes) clone() Inboxes {
+	return Inboxes{cloneNamed(t.Named), cloneIndex(t.channels), cloneIndex(t.listed), cloneIndex(t.Hours), cloneIndex(t.Limited), cloneIndex(t.ByCompany)}
+}
+
+// Put stores row under its handle.
+func (t Inboxes) Put(row Inbox) {
+	old := t.put(row.Handle, &row)
+	t.channels.move(old, &row)
+	t.Hours.move(old, &row)
+	t.Limited.move(old, &row)
+	t.ByCompany.move(old, &row)
+	if old != nil && old.Removed == row.Removed && old.People.Equal(row.People) {
+		return
+	}
+	if old != nil {
+		for key := range old.listings() {
+			t.listed.Remove(key)
+		}
+	}
+	for key := range row.listings() {
+		t.listed.Add(key)
+	}
+}
+
+// listings yields the inbox's index keys. A removed inbox has none.
+func (i *Inbox) listings() iter.Seq[InboxListKey] {
+	return func(yield func(InboxListKey) bool) {
+		if i.Removed {
+			return
+		}
+		for _, p := range i.People.Access {
+			if !yield(InboxListKey{p.Agent, p.Group, i.Handle, ListAccess}) {
+				return
+			}
+		}
+		for _, p := range i.People.Members {
+			if !yield(InboxListKey{p.Agent, p.Group, i.Handle, ListMembers}) {
+				return
+			}
+		}
+	}
+}
+
+// ByID returns the inbox with the given id, unless it was removed.
+func (t Inboxes) ByID(id InboxID) (Inbox, bool) {
+	row, ok := t.Named.ByID(id)
+	if !ok || row.Removed {
+		return Inbox{}, false
+	}
+	return row, true
+}
+
+// FromID yields the inboxes that are not removed, in id order, starting at id.
+func (t Inboxes) FromID(id InboxID) iter.Seq[Inbox] { return unremoved(t.Named.FromID(id)) }
+
+// BackID is like FromID in descending order, starting before id, or at the end if id is "".
+func (t Inboxes) BackID(id InboxID) iter.Seq[Inbox] { return unremoved(t.Named.BackID(id)) }
+
+func unremoved(rows iter.Seq[Inbox]) iter.Seq[Inbox] {
+	return func(yield func(Inbox) bool) {
+		for row := range rows {
+			if !row.Removed && !yield(row) {
+				return
+			}
+		}
+	}
+}
+
+// ByChannel returns the inbox that has a channel address.
+func (t Inboxes) ByChannel(c Channel) (Inbox, bool) {
+	key, ok := t.channels.Next(inboxChannel{Channel: c})
+	if !ok || key.Channel != c {
+		return Inbox{}, false
+	}
+	return t.Get(key.handle)
+}
+
+// Has reports whether an inbox's list contains the entry.
+func (t Inboxes) Has(key InboxListKey) bool {
+	ok := t.listed.Has(key)
+	return ok
+}
+
+// Naming yields each inbox whose access or member list contains p, once.
+func (t Inboxes) Naming(p Participant) iter.Seq[InboxHandle] {
+	return func(yield func(InboxHandle) bool) {
+		last := InboxHandle(0)
+		for key := range t.listed.From(InboxListKey{Agent: p.Agent, group: p.Group}) {
+			if key.Agent != p.Agent || key.group != p.Group {
+				return
+			}
+			if key.Inbox != last && !yield(key.Inbox) {
+				return
+			}
+			last = key.Inbox
+		}
+	}
+}
+
+func (l InboxList) String() string {
+	if l == ListMembers {
+		return "members"
+	}
+	return "access"
+}
+
+// Roster returns the selected list.
+func (p *InboxPeople) Roster(list InboxList) *Roster {
+	if list == ListMembers {
+		return &p.Members
+	}
+	return &p.Access
+}
+
+// Equal reports whether both values are the same.
+func (i Inbox) Equal(other Inbox) bool {
+	return SameRow(i.SameCompany, other.SameCompany) && i.People.Equal(other.People) && i.Capacity.Equal(other.Capacity) && i.Handle == other.Handle && i.Name == other.Name && i.Channel == other.Channel && i.Mode == other.Mode &&
+		i.Team == other.Team && i.Rules == other.Rules && i.Removed == other.Removed && i.PhoneRegion == other.PhoneRegion && i.ServiceLevel == other.ServiceLevel
+}
+
+// RejectUnknown returns the rejection for a reference to a resource that does not exist.
+func RejectUnknown(pointer, noun, id string) *Rejection {
+	var check Checker
+	check.Add(pointer, "unknown_"+noun, "there is no %s %q; create it first", noun, id)
+	r, _ := AsRejection(check.As(UnknownReference))
+	return r
+}
+
+// OutsideHours determines what happens to conversations that arrive while an inbox's schedule is
+// closed.
+type OutsideHours uint8
+
+// Actions outside office hours.
+const (
+	OutsideAssign    OutsideHours = iota // assign as usual
+	OutsideTeamInbox                     // leave to be claimed
+	OutsideWait                          // hold until the schedule opens
+)
+
+// OutsideHoursNames holds the API names of the values, indexed by their stored numbers.
+var OutsideHoursNames = []string{"assign", "team_inbox", "wait"}
+
+func (o OutsideHours) String() string { return nameOf(OutsideHoursNames, int(o)) }
+
+// OfficeHours are an inbox's schedule and its action outside that schedule.
+type OfficeHours struct {
+	Hours   ScheduleHandle `cbor:"28,keyasint,omitempty"` // 0: always open
+	Outside OutsideHours   `cbor:"29,keyasint,omitempty"`
+}
+
+// An OfficeHoursKey is a key in the index of conversations held for office hours.
+type OfficeHoursKey struct {
+	Inbox   InboxHandle
+	sinceMs int64
+	Handle  ConversationHandle
+}
+
+func newOutsiders() Index[OfficeHoursKey, Conversation] {
+	return newIndex(outsiderKeys, func(c *Conversation) (OfficeHoursKey, bool) {
+		at := c.Assignment
+		return OfficeHoursKey{c.Inbox, at.SinceMs, c.Handle}, at.Cause == CauseOutsideHours && at.State == StateManual && c.Status == StatusOpen
+	})
+}
+
+// An InboxScheduleKey is a key in the index of inboxes by schedule.
+type InboxScheduleKey struct {
+	Schedule ScheduleHandle
+	Inbox    InboxHandle
+}
+
+func newInboxHours() Index[InboxScheduleKey, Inbox] {
+	return newIndex(inboxHoursKeys, func(i *Inbox) (InboxScheduleKey, bool) {
+		return InboxScheduleKey{i.Rules.Hours, i.Handle}, i.Rules.Hours != 0 && !i.Removed
+	})
+}

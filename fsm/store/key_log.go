@@ -1,0 +1,246 @@
+package store
+
+import (
+	"bytes"
+	"encoding/binary"
+	"slices"
+	"sort"
+
+	"github.com/rondohq/rondo/fsm/btree"
+)
+
+// A keyLog stores idempotency keys in order of expiry, in append-only chunks without pointers.
+// The garbage collector does not scan the chunks, and clones share them.
+//
+// Invariants: expiry times never decrease from one slot to the next; a slot is live only while
+// the index refers to it; the oldest slot is live.
+type keyLog struct {
+	Full []*keyChunk
+	tail []keySlot // clipped in a clone, so that an append copies it
+
+	// Slots are numbered consecutively, and the numbers wrap around. base is the number of the
+	// first slot of the oldest chunk, and skip counts the deleted slots at the front of that chunk.
+	Base uint32
+	Skip int
+
+	index slotIndex
+}
+
+// A slotIndex is a *btree.Map. State names no generic struct; see Index.
+type slotIndex interface {
+	Len() int
+	Get(r slotRef) (_ struct{}, ok bool)
+	Next(from slotRef) (slotRef, struct{}, bool)
+	Ascend(from slotRef, bounded bool, each func(slotRef, struct{}) bool)
+	Set(r slotRef, _ struct{}) (_ struct{}, replaced bool)
+	Delete(r slotRef) (_ struct{}, removed bool)
+}
+
+// ChunkSlots is the number of slots in one chunk of a keyLog.
+const ChunkSlots = 1024
+
+type keyChunk [ChunkSlots]keySlot
+
+// A keySlot is a KeyRow without the parts that need pointers. It fills one cache line.
+type keySlot struct {
+	hash, request      KeyHash
+	ExpiresMs          int64
+	warnings           Warnings
+	decision           uint16 // 1 + the decision's number within its entry; 0: no decision
+	seq, index, handle uint40
+	noun               Noun
+	created            bool
+}
+
+// A uint40 holds a counter below a million million, which takes years to reach at full speed.
+type uint40 [5]byte
+
+func uint40Of(n uint64) uint40 {
+	return uint40{byte(n), byte(n >> 8), byte(n >> 16), byte(n >> 24), byte(n >> 32)}
+}
+
+func (n uint40) value() uint64 { return uint64(binary.LittleEndian.Uint32(n[:])) | uint64(n[4])<<32 }
+
+// slotOf converts a row, and reports whether a slot can hold all of it.
+func slotOf(k *KeyRow) (keySlot, bool) {
+	slot := keySlot{k.Hash, k.Request, k.ExpiresMs, k.Warnings, 0, uint40Of(k.Seq), uint40Of(k.Index), uint40Of(k.Subject.Handle), k.Subject.Noun, k.Created}
+	if !k.Decision.IsZero() {
+		slot.decision = uint16(k.Decision.N + 1)
+	}
+	return slot, k.Rejection == nil && len(k.Each) == 0 && (k.Seq|k.Index|k.Subject.Handle)>>40 == 0 && slot.decisionID() == k.Decision
+}
+
+func (s *keySlot) decisionID() RecordID {
+	if s.decision == 0 {
+		return RecordID{}
+	}
+	return RecordID{s.index.value(), uint32(s.decision - 1)}
+}
+
+func (s *keySlot) Row() KeyRow {
+	return KeyRow{Hash: s.hash, Request: s.request, ExpiresMs: s.ExpiresMs, Created: s.created, Subject: Subject{s.noun, s.handle.value()},
+		Decision: s.decisionID(), Seq: s.seq.value(), Index: s.index.value(), Warnings: s.warnings}
+}
+
+// A slotRef is an index entry: the first 32 bits of a key's hash, then the number of its slot.
+type slotRef uint64
+
+func refOf(hash KeyHash, number uint32) slotRef {
+	return slotRef(pairOf(binary.BigEndian.Uint32(hash[:]), number))
+}
+
+func (r slotRef) prefix() uint32 { return highOf[uint32](uint64(r)) }
+
+var slotRefOrder = &btree.Order[slotRef]{Find: findSlotRef, Before: func(a, b slotRef) bool { return a < b }}
+
+// findSlotRef counts the smaller keys, for the reason given at findNumbers.
+func findSlotRef(keys []slotRef, key slotRef) (at int, found bool) {
+	for _, other := range keys {
+		if other < key {
+			at++
+		}
+	}
+	return at, at < len(keys) && keys[at] == key
+}
+
+func newKeyLog() *keyLog {
+	return &keyLog{index: new(btree.NewMap[slotRef, struct{}](slotRefOrder, nil))}
+}
+
+func (l *keyLog) clone() *keyLog {
+	index := l.index.(*btree.Map[slotRef, struct{}]).Copy()
+	return &keyLog{slices.Clip(l.Full), slices.Clip(l.tail), l.Base, l.Skip, &index}
+}
+
+// end returns the offset after the newest slot. Offsets count from the start of the oldest chunk.
+func (l *keyLog) end() int { return len(l.Full)*ChunkSlots + len(l.tail) }
+
+func (l *keyLog) at(offset int) *keySlot {
+	if chunk := offset / ChunkSlots; chunk < len(l.Full) {
+		return &l.Full[chunk][offset%ChunkSlots]
+	}
+	return &l.tail[offset%ChunkSlots]
+}
+
+func (l *keyLog) slot(r slotRef) *keySlot { return l.at(int(uint32(r) - l.Base)) }
+func (l *keyLog) Ref(offset int) slotRef  { return refOf(l.at(offset).hash, l.Base+uint32(offset)) }
+
+// After returns the offset of the first slot that expires after ms.
+func (l *keyLog) After(ms int64) int {
+	return l.Skip + sort.Search(l.end()-l.Skip, func(i int) bool { return l.at(l.Skip+i).ExpiresMs > ms })
+}
+
+// Oldest returns the slot that expires first, or nil.
+func (l *keyLog) Oldest() *keySlot {
+	if l.index.Len() == 0 {
+		return nil
+	}
+	return l.at(l.Skip)
+}
+
+func (l *keyLog) find(hash KeyHash) (slotRef, bool) {
+	from := refOf(hash, 0)
+	for r, _, ok := l.index.Next(from); ok && r.prefix() == from.prefix(); r, _, ok = l.index.Next(r + 1) {
+		if l.slot(r).hash == hash {
+			return r, true
+		}
+		if r+1 == 0 {
+			break
+		}
+	}
+	return 0, false
+}
+
+// add stores a row whose hash is not in the log. It reports false if the row does not fit a
+// slot, or expires before the newest one.
+func (l *keyLog) add(row *KeyRow) bool {
+	slot, fits := slotOf(row)
+	if !fits || l.index.Len() > 0 && row.ExpiresMs < l.at(l.end()-1).ExpiresMs {
+		return false
+	}
+	l.push(slot)
+	l.index.Set(l.Ref(l.end()-1), struct{}{})
+	return true
+}
+
+// push appends a slot without indexing it. A new log grows gradually, because most states in dry
+// runs and tests hold only a few keys.
+func (l *keyLog) push(slot keySlot) {
+	if len(l.tail) == ChunkSlots {
+		l.Full, l.tail = append(l.Full, (*keyChunk)(l.tail)), make([]keySlot, 0, ChunkSlots)
+	}
+	if len(l.tail) == cap(l.tail) {
+		l.tail = append(make([]keySlot, 0, min(max(2*len(l.tail), 16), ChunkSlots)), l.tail...)
+	}
+	l.tail = append(l.tail, slot)
+}
+
+// Remove deletes a key, and frees the chunks that precede the oldest live slot.
+func (l *keyLog) Remove(r slotRef) {
+	l.index.Delete(r)
+	for l.Skip < l.end() {
+		if _, live := l.index.Get(l.Ref(l.Skip)); live {
+			break
+		}
+		l.Skip++
+	}
+	if n := min(l.Skip/ChunkSlots, len(l.Full)); n > 0 {
+		l.Full = slices.Clone(l.Full[n:]) // reslicing would keep the chunks in memory
+		l.Base, l.Skip = l.Base+uint32(n*ChunkSlots), l.Skip-n*ChunkSlots
+	}
+}
+
+// scan calls each for every key in hash order, until each returns false.
+func (l *keyLog) scan(each func(*keySlot) bool) {
+	// Slots are read in batches, so that the CPU can wait for their cache lines in parallel.
+	const batch = 64
+	refs, slots := make([]slotRef, 0, batch), make([]keySlot, 0, batch)
+	more := true
+	flush := func() {
+		slots = slots[:0]
+		for _, r := range refs {
+			slots = append(slots, *l.slot(r))
+		}
+		refs = refs[:0]
+		for i := 1; i < len(slots); i++ { // only slots with an equal prefix can be out of order
+			for k := i; k > 0 && bytes.Compare(slots[k].hash[:], slots[k-1].hash[:]) < 0; k-- {
+				slots[k], slots[k-1] = slots[k-1], slots[k]
+			}
+		}
+		for i := 0; more && i < len(slots); i++ {
+			more = each(&slots[i])
+		}
+	}
+	l.index.Ascend(0, false, func(r slotRef, _ struct{}) bool {
+		if len(refs) >= batch && r.prefix() != refs[len(refs)-1].prefix() {
+			flush()
+		}
+		refs = append(refs, r)
+		return more
+	})
+	flush()
+}
+
+// arrangeKeys finishes a new log whose slots were pushed in hash order: it sorts them by expiry and
+// builds the index. Their expiry times must lie within 2^32 ms after fromMs.
+func arrangeKeys(l *keyLog, fromMs int64) {
+	order := make([]uint64, l.end())
+	for i := range order {
+		order[i] = pairOf(uint32(l.at(i).ExpiresMs-fromMs), uint32(i))
+	}
+	slices.Sort(order)
+	target := make([]uint32, len(order))
+	for to, pair := range order {
+		target[uint32(pair)] = uint32(to)
+	}
+	for i, to := range target {
+		l.index.Set(refOf(l.at(i).hash, to), struct{}{})
+	}
+	for i := range target {
+		for to := target[i]; int(to) != i; to = target[i] {
+			here, there := l.at(i), l.at(int(to))
+			*here, *there = *there, *here
+			target[i], target[to] = target[to], to
+		}
+	}
+}

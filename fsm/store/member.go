@@ -1,0 +1,314 @@
+package store
+
+import (
+	"encoding/binary"
+	"iter"
+
+	"github.com/fxamacker/cbor/v2"
+
+	"github.com/rondohq/rondo/fsm/btree"
+	"github.com/rondohq/rondo/rotation"
+)
+
+// A Member is an agent's membership of a team.
+type Member struct {
+	Team     TeamHandle       `cbor:"1,keyasint"`
+	Agent    AgentHandle      `cbor:"2,keyasint"`
+	Rank     cbor.ByteString  `cbor:"3,keyasint"` // fixed on joining, so that a rename does not reorder the ring
+	Position uint32           `cbor:"4,keyasint"` // position in the list; read it through Positions
+	Verdict  rotation.Verdict `cbor:"5,keyasint"`
+	JoinedMs int64            `cbor:"6,keyasint"`
+
+	// An agent who returns to a non-empty queue is Draining: they take Allowance more
+	// conversations, then one per drain interval.
+	Draining    bool   `cbor:"7,keyasint,omitempty"`
+	Allowance   uint32 `cbor:"8,keyasint,omitempty"`
+	AllowanceMs int64  `cbor:"9,keyasint,omitempty"` // when the timer refills it; 0: no timer
+
+	SettledMs int64 `cbor:"15,keyasint,omitempty"` // end of the dwell time; 0: not settling
+	Returns         // 20, 21
+	Rated           // 30, 31
+
+	Weight uint8 `cbor:"32,keyasint,omitempty"` // turns per lap in a weighted rotation; 0 means 1
+
+	Skips     bool  `cbor:"33,keyasint,omitempty" since:"2"`  // skips the next turn
+	MoreSkips uint8 `cbor:"110,keyasint,omitempty" since:"8"` // turns to skip after that one
+
+	Total Total `cbor:"111,keyasint,omitzero" since:"8"` // see totals.go
+
+	LastTurn RecordID `cbor:"34,keyasint,omitzero" since:"6"` // orders members by how long they have waited; see noteTurn
+}
+
+// Returns is the member state for teams whose on_return is next.
+type Returns struct {
+	CouldBefore bool   `cbor:"20,keyasint,omitempty"` // has been eligible before; the first time is not a return
+	ReturnSeq   uint64 `cbor:"21,keyasint,omitempty"` // Seq of the return Credit; 0: none
+}
+
+// Rated is the member state for the team's rate limit.
+type Rated struct {
+	Given  cbor.ByteString `cbor:"30,keyasint,omitempty"`
+	RateMs int64           `cbor:"31,keyasint,omitempty"` // when the rate limit lifts; 0: not limited
+}
+
+// Key returns the member's position in the ring.
+func (m Member) Key() rotation.Key {
+	return rotation.Key{Rank: string(m.Rank), Agent: uint32(m.Agent)}
+}
+
+// PositionRank ranks members as they are listed.
+func PositionRank(position uint32) cbor.ByteString {
+	return cbor.ByteString(binary.BigEndian.AppendUint32(nil, position))
+}
+
+// Members is the table of members.
+type Members struct {
+	Table[MemberKey, Member]
+	seats    Index[seat, Member]
+	Eligible Index[EligibleKey, Member]
+	ofAgent  Index[membership, Member]
+	draining Index[MemberKey, Member]
+	Skipping Index[MemberKey, Member]
+}
+
+// A MemberKey identifies a member.
+type MemberKey struct {
+	Team  TeamHandle
+	agent AgentHandle
+}
+
+// A seat is a ring index key that includes the verdict, so that the next turn and the skip
+// reasons can be read from the index alone.
+type seat struct {
+	team TeamHandle
+	rotation.Seat
+}
+
+// An EligibleKey is a key in the index of eligible members, which finds the next one without visiting
+// the others.
+type EligibleKey struct {
+	Team TeamHandle
+	rotation.Key
+}
+
+type membership struct {
+	agent AgentHandle
+	team  TeamHandle
+}
+
+func newMembers() Members {
+	return Members{
+		newTable[Member](memberKeys.packing),
+		newSeats(),
+		newIndex(spotKeys, func(m *Member) (EligibleKey, bool) {
+			return EligibleKey{m.Team, m.Key()}, m.Verdict == rotation.Eligible
+		}),
+		newIndex(membershipKeys,
+			func(m *Member) (membership, bool) { return membership{m.Agent, m.Team}, true }),
+		newIndex(memberKeys,
+			func(m *Member) (MemberKey, bool) { return MemberKey{m.Team, m.Agent}, m.Draining }),
+		newIndex(memberKeys,
+			func(m *Member) (MemberKey, bool) { return MemberKey{m.Team, m.Agent}, m.Skips }),
+	}
+}
+
+// newSeats returns an index keyed by team and ring key, with the verdict and weight as the
+// value.
+func newSeats() Index[seat, Member] {
+	return &index[seat, TextKey, uint64, Member]{
+		btree.NewMap[TextKey, uint64](textsOrder, nil),
+		func(s seat) (TextKey, uint64) {
+			return TextKey{uint64(s.team), s.Rank, uint64(s.Agent)}, pairOf(uint32(s.Verdict), s.Weight)
+		},
+		func(key TextKey, rest uint64) seat {
+			return seat{TeamHandle(key.head), rotation.Seat{
+				Key:     rotation.Key{Rank: key.text, Agent: uint32(key.tail)},
+				Verdict: highOf[rotation.Verdict](rest), Weight: lowOf[uint32](rest),
+			}}
+		},
+		func(m *Member) (seat, bool) {
+			return seat{m.Team, rotation.Seat{Key: m.Key(), Verdict: m.Verdict, Weight: uint32(m.Weight)}}, true
+		},
+	}
+}
+
+func (t Members) clone() Members {
+	return Members{cloneTable(t.Table), cloneIndex(t.seats), cloneIndex(t.Eligible), cloneIndex(t.ofAgent), cloneIndex(t.draining), cloneIndex(t.Skipping)}
+}
+
+// Put stores row under its team and agent.
+func (t Members) Put(row Member) { t.move(t.set(MemberKey{row.Team, row.Agent}, &row), &row) }
+
+// Delete removes the agent from the team.
+func (t Members) Delete(team TeamHandle, agent AgentHandle) {
+	t.move(t.Remove(MemberKey{team, agent}), nil)
+}
+
+func (t Members) move(old, row *Member) {
+	t.seats.move(old, row)
+	t.Eligible.move(old, row)
+	t.ofAgent.move(old, row)
+	t.draining.move(old, row)
+	t.Skipping.move(old, row)
+}
+
+// Of returns the agent's membership of the team.
+func (t Members) Of(team TeamHandle, agent AgentHandle) (Member, bool) {
+	return t.Get(MemberKey{team, agent})
+}
+
+// TeamsOf yields the teams of an agent.
+func (t Members) TeamsOf(agent AgentHandle) iter.Seq[TeamHandle] {
+	return func(yield func(TeamHandle) bool) {
+		for key := range t.ofAgent.From(membership{agent: agent}) {
+			if key.agent != agent || !yield(key.team) {
+				return
+			}
+		}
+	}
+}
+
+// DrainingIn yields the team's draining members.
+func (t Members) DrainingIn(team TeamHandle) iter.Seq[AgentHandle] {
+	return func(yield func(AgentHandle) bool) {
+		for key := range t.draining.From(MemberKey{Team: team}) {
+			if key.Team != team || !yield(key.agent) {
+				return
+			}
+		}
+	}
+}
+
+// skippingIn yields the team's members who skip their next turn.
+func (t Members) skippingIn(team TeamHandle) iter.Seq[AgentHandle] {
+	return func(yield func(AgentHandle) bool) {
+		for key := range t.Skipping.From(MemberKey{Team: team}) {
+			if key.Team != team || !yield(key.agent) {
+				return
+			}
+		}
+	}
+}
+
+// AnyEligible reports whether the team has an eligible member.
+func (t Members) AnyEligible(team TeamHandle) bool {
+	s, ok := t.Eligible.Next(EligibleKey{Team: team})
+	return ok && s.Team == team
+}
+
+// Ring returns the members of a team in the order of their turns.
+func (t Members) Ring(team TeamHandle) rotation.Ring { return ring{t.seats, t.Eligible, team} }
+
+type ring struct {
+	seats    Index[seat, Member]
+	eligible Index[EligibleKey, Member]
+	team     TeamHandle
+}
+
+// Eligible implements rotation.Ring.
+func (r ring) Eligible(cursor rotation.Key) iter.Seq[rotation.Key] {
+	return func(yield func(rotation.Key) bool) {
+		more := true
+		r.eligible.Each(EligibleKey{r.team, cursor}, func(s EligibleKey) bool {
+			if s.Team != r.team {
+				return false
+			}
+			more = s.Key == cursor || yield(s.Key)
+			return more
+		})
+		if more {
+			r.eligible.Each(EligibleKey{Team: r.team}, func(s EligibleKey) bool {
+				return s.Team == r.team && s.Key.Compare(cursor) <= 0 && yield(s.Key)
+			})
+		}
+	}
+}
+
+// After implements rotation.Ring.
+func (r ring) After(cursor rotation.Key) iter.Seq[rotation.Seat] {
+	return func(yield func(rotation.Seat) bool) {
+		more := true
+		r.seats.Each(seat{r.team, rotation.Seat{Key: cursor}}, func(s seat) bool {
+			if s.team != r.team {
+				return false
+			}
+			more = s.Key == cursor || yield(s.Seat)
+			return more
+		})
+		if more {
+			r.seats.Each(seat{team: r.team}, func(s seat) bool {
+				return s.team == r.team && s.Compare(cursor) <= 0 && yield(s.Seat)
+			})
+		}
+	}
+}
+
+// The rest of this file determines whether a member is eligible and, if not, the skip reason. The first
+// reason that applies wins:
+//
+//	requirement, no_access       the agent can never take this conversation
+//	not_onboarded                the agent's account is not set up yet
+//	away, in_break, unavailable  the policy does not admit the agent's status
+//	off_shift                    only if the conversation requires a shift
+//	settling                     the agent has only just returned
+//	offered                      the agent has an open offer
+//	at_capacity                  the agent's own limit or the team's is reached
+//	rate_limited                 the team's rate limit or quota is reached
+//	wrap_up                      the agent has just closed a conversation
+//	drain_allowance              the agent has used their share of the queue for now
+//	at_capacity                  the inbox's limit is reached
+//	declined                     already offered in this lap; also overrides offered
+//	excluded                     it was taken from the agent, and someone else is eligible
+//	skipping                     the agent skips this turn
+//
+// Package rotation adds busier, for the least_open strategy. For fewest_given it becomes ahead.
+//
+// Most reasons do not depend on the conversation. VerdictOn computes them and rejudge stores the
+// verdict with the member, so that a turn does not have to evaluate every member. The type
+// judged computes the other reasons when a turn is taken, and all reasons for a conversation
+// with a policy override.
+
+// VerdictOn returns a member's verdict under the team's policy and override.
+func VerdictOn(s *State, team Team, agent Agent, m Member, override PolicyOverride) rotation.Verdict {
+	presence := rotation.Judge(agent.Presence.Status, team.Rotation.AssignTo)
+	switch {
+	case agent.Pending:
+		return rotation.NotOnboarded
+	case presence != rotation.Eligible:
+		return presence
+	case agent.Removed && s.Semantics >= 9: // queues are served while the agent is being removed from teams
+		return rotation.Unavailable
+	case override.Shift != 0 && !OnShift(s, override.Shift, m.Agent):
+		return rotation.OffShift
+	case m.SettledMs != 0 && team.Rotation.AssignTo != rotation.AssignToAnyone:
+		return rotation.Settling
+	case HasOffer(s, m.Agent):
+		return rotation.Offered
+	case full(s, team, m.Agent), override.FewerThan > 0 && LoadOf(s, LoadKey{Agent: m.Agent}) >= override.FewerThan:
+		return rotation.AtCapacity
+	case m.HasRateLimit(s, team):
+		return rotation.RateLimited
+	case agent.WrapUpMs != 0:
+		return rotation.WrapUp
+	case m.Draining && m.Allowance == 0:
+		return rotation.DrainAllowance
+	default:
+		return rotation.Eligible
+	}
+}
+
+// Standing returns the verdict to display: an eligible member with a planned skip is shown as
+// skipping.
+func (m Member) Standing() rotation.Verdict {
+	if m.Skips && m.Verdict == rotation.Eligible {
+		return rotation.Skipping
+	}
+	return m.Verdict
+}
+
+// VerdictOver is VerdictOn for a conversation with a policy override. team must already have the
+// override applied.
+func VerdictOver(s *State, team Team, c *Conversation, m Member) rotation.Verdict {
+	agent, _ := s.Agents.Get(m.Agent)
+	return VerdictOn(s, team, agent, m, OverrideOf(c))
+}

@@ -1,0 +1,150 @@
+package store
+
+import "iter"
+
+// A Named table holds rows that clients identify by id and the state by handle. Invariant: a row
+// is not deleted while a record refers to its handle, except that a conversation leaves a
+// tombstone instead.
+type Named[ID ~string, H numeric, V any] interface {
+	// The methods of Table are repeated, because every importer would compile an embedded generic
+	// interface again.
+	Len() int
+	Get(handle H) (row V, ok bool)
+	All() iter.Seq[V]
+	From(handle H) iter.Seq[V]
+	Back(handle H) iter.Seq[V]
+	Find(handle H) *V
+	version() any
+
+	// ByID returns the row with the given id, unless it is marked as removed.
+	ByID(id ID) (row V, ok bool)
+
+	// IDOf returns the id of the row under a handle, or "". Unlike Get it copies no row, but it
+	// decodes a packed one.
+	IDOf(handle H) ID
+
+	// FromID yields the rows in id order, starting at the first id that is >= id.
+	FromID(id ID) iter.Seq[V]
+
+	// BackID yields the rows in descending id order, starting before id, or at the end if id is
+	// "".
+	BackID(id ID) iter.Seq[V]
+
+	// Shown returns the row under a handle, unless it was removed.
+	Shown(handle H) (row V, ok bool)
+
+	// EverByID is like ByID, but also returns removed rows.
+	EverByID(id ID) (row V, ok bool)
+
+	// put stores row and returns the one it replaced, or nil.
+	put(handle H, row *V) (old *V)
+
+	// drop deletes a row that no record refers to, and returns it or nil.
+	drop(handle H) *V
+}
+
+type named[ID ~string, H numeric, V any] struct {
+	table[H, V, NumberKey]
+	ids  index[called[ID, H], TextKey, struct{}, V]
+	gone func(*V) bool // reports a removed row, which is kept but not found by id
+}
+
+type called[ID ~string, H numeric] struct {
+	id     ID
+	handle H
+}
+
+// newNamed returns a table whose rows are never marked as removed.
+func newNamed[ID ~string, H numeric, V any](of func(*V) (ID, H)) Named[ID, H, V] {
+	return newNamedUnless(of, func(*V) bool { return false })
+}
+
+// newNamedUnless returns a table in which gone identifies removed rows. They keep their handles,
+// for old records and in case the id is created again.
+func newNamedUnless[ID ~string, H numeric, V any](of func(*V) (ID, H), gone func(*V) bool) Named[ID, H, V] {
+	return nameRows(newTable[V](numberKeys[H]().packing), of, gone)
+}
+
+// nameRows adds an id index to an empty table.
+func nameRows[ID ~string, H numeric, V any](rows Table[H, V], of func(*V) (ID, H), gone func(*V) bool) Named[ID, H, V] {
+	ids := newIndex(calledKeys[ID, H](), func(row *V) (called[ID, H], bool) {
+		id, handle := of(row)
+		return called[ID, H]{id, handle}, true
+	})
+	return &named[ID, H, V]{*rows.(*table[H, V, NumberKey]), *ids.(*index[called[ID, H], TextKey, struct{}, V]), gone}
+}
+
+func cloneNamed[ID ~string, H numeric, V any](t Named[ID, H, V]) Named[ID, H, V] {
+	source := t.(*named[ID, H, V])
+	clone := *source
+	clone.rows, clone.ids.keys = source.rows.Copy(), source.ids.keys.Copy()
+	return &clone
+}
+
+func (t *named[ID, H, V]) put(handle H, row *V) (old *V) {
+	old = t.set(handle, row)
+	t.ids.move(old, row)
+	return old
+}
+
+func (t *named[ID, H, V]) drop(handle H) *V {
+	old := t.Remove(handle)
+	t.ids.move(old, nil)
+	return old
+}
+
+func (t *named[ID, H, V]) ByID(id ID) (row V, ok bool) {
+	if key, found := t.ids.Next(called[ID, H]{id: id}); found && key.id == id {
+		return t.Shown(key.handle)
+	}
+	return row, false
+}
+
+func (t *named[ID, H, V]) IDOf(handle H) ID {
+	if handle == 0 {
+		return ""
+	}
+	row := t.Find(handle)
+	if row == nil {
+		return ""
+	}
+	key, _ := t.ids.of(row)
+	return key.id
+}
+
+func (t *named[ID, H, V]) EverByID(id ID) (row V, ok bool) {
+	if key, found := t.ids.Next(called[ID, H]{id: id}); found && key.id == id {
+		return t.Get(key.handle)
+	}
+	return row, false
+}
+
+func (t *named[ID, H, V]) Shown(handle H) (row V, ok bool) {
+	if found := t.Find(handle); found != nil && !t.gone(found) {
+		return *found, true
+	}
+	return row, false
+}
+
+func (t *named[ID, H, V]) FromID(id ID) iter.Seq[V] {
+	return t.each(t.ids.From(called[ID, H]{id: id}))
+}
+
+func (t *named[ID, H, V]) BackID(id ID) iter.Seq[V] {
+	if id == "" {
+		return t.each(t.ids.FromEnd())
+	}
+	// A handle is never 0, so this key sorts before the key of id itself.
+	return t.each(t.ids.Back(called[ID, H]{id: id}))
+}
+
+// each yields the rows for keys, skipping removed rows.
+func (t *named[ID, H, V]) each(keys iter.Seq[called[ID, H]]) iter.Seq[V] {
+	return func(yield func(V) bool) {
+		for key := range keys {
+			if row, ok := t.Shown(key.handle); ok && !yield(row) {
+				return
+			}
+		}
+	}
+}

@@ -1,0 +1,319 @@
+package store
+
+import (
+	"slices"
+	"strings"
+)
+
+// A Notice says that an agent is to be notified of a record, with the kind of notification and
+// the agent's channels. It is stored in the record, so it is decided once, is the same on every
+// node, and can be delivered without reading other state.
+type Notice struct {
+	_        struct{} `cbor:",toarray"`
+	Agent    AgentHandle
+	Kind     NoticeKind
+	Channels Channels
+}
+
+// A NoticeKind is the reason for a notification. The numbers are stored in records and
+// preferences, and never change.
+type NoticeKind uint8
+
+// Notification kinds, most specific first. An agent whom a record concerns in several ways gets
+// only the first kind.
+const (
+	NoticeNone       NoticeKind = iota
+	NoticeAssigned              // assigned to the agent, or reopened
+	NoticeReassigned            // reassigned from the agent to someone else
+	NoticeUnassigned            // unassigned from the agent
+	NoticeMessage               // the customer wrote in the agent's conversation
+	NoticeFollowed              // a followed contact wrote
+	NoticeWaiting               // supervisors: a queue is filling or slow, or the fallback agent is absent
+	NoticeHeld                  // supervisors: on hold for too long
+	NoticeOffered               // offered to the agent
+	NoticeEscalated             // supervisors: escalated
+	NoticeRule                  // sent by a rule
+	NoticeWork                  // a new conversation can be claimed
+	NoticeBreached              // the assignee, or else supervisors: the service level deadline passed
+)
+
+// NoticeKinds holds the API names of the values, indexed by their stored numbers.
+var NoticeKinds = []string{
+	NoticeNone:       "",
+	NoticeAssigned:   "assigned",
+	NoticeReassigned: "reassigned",
+	NoticeUnassigned: "unassigned",
+	NoticeMessage:    "message_received",
+	NoticeFollowed:   "followed_message",
+	NoticeWaiting:    "waiting",
+	NoticeHeld:       "held",
+	NoticeOffered:    "offered",
+	NoticeEscalated:  "escalated",
+	NoticeRule:       "rule",
+	NoticeWork:       "new_work",
+	NoticeBreached:   "service_level_breached",
+}
+
+func (k NoticeKind) String() string { return nameOf(NoticeKinds, int(k)) }
+
+// ParseNoticeKind is the inverse of String.
+func ParseNoticeKind(name string) (NoticeKind, bool) {
+	i, ok := NumberOf(NoticeKinds, name)
+	return NoticeKind(i), ok && i > 0
+}
+
+// NoticeKindNames returns the names of all kinds.
+func NoticeKindNames() []string { return slices.Clone(NoticeKinds[1:]) }
+
+// Channels is a set of notification channels.
+type Channels uint8
+
+// Notification channels.
+const (
+	ChannelList    Channels = 1 << iota // the agent's notification list
+	ChannelStream                       // GET /v1/events?notify=
+	ChannelWebhook                      // pushed by an external sender
+	ChannelSlack                        // a direct message from the Slack connector
+	ChannelEmail                        // an e-mail from the SMTP connector
+
+	AllChannels   = ChannelList | ChannelStream | ChannelWebhook // on unless muted
+	ChannelsWidth = 3                                            // bits of AllChannels
+
+	optInChannels = ChannelSlack | ChannelEmail // off unless chosen
+	optInWidth    = 2
+)
+
+// ChannelNames holds the API names of the values, indexed by their stored numbers.
+var ChannelNames = []string{"list", "stream", "webhook", "slack", "email"}
+
+// Names returns the names of the channels in a set.
+func (c Channels) Names() []string {
+	names := []string{}
+	for i, name := range ChannelNames {
+		if c&(1<<i) != 0 {
+			names = append(names, name)
+		}
+	}
+	return names
+}
+
+// ChannelsFor returns the channels on which an agent wants notices of a kind.
+func (a Agent) ChannelsFor(kind NoticeKind) Channels {
+	chosen := Channels(a.OptedIn>>OptInShift(kind)<<ChannelsWidth) & optInChannels
+	return AllChannels&^Channels(a.Muted>>MutedShift(kind)) | chosen
+}
+
+// OptInShift returns the bit offset of a notice kind in the opt-in preferences.
+func OptInShift(kind NoticeKind) int { return optInWidth * (int(kind) - 1) }
+
+// MutedShift returns the bit offset of a notice kind in the muted channels.
+func MutedShift(kind NoticeKind) int { return ChannelsWidth * (int(kind) - 1) }
+
+// MaxLeadersTold limits the supervisors and admins who are notified when a team has no
+// supervisor of its own.
+const MaxLeadersTold = 100
+
+// NoticesOf returns the notices to store with rec. about is the record's conversation, or nil.
+// It never includes the actor, a duplicate, or a follower or supervisor without access to the
+// inbox. It depends only on its arguments.
+func NoticesOf(s *State, rec *Record, about *Conversation) []Notice {
+	n := notices{state: s, rec: noticed{rec.Event, rec.Actor, rec.Conversation, rec.Agent, rec.Team, rec.Inbox, rec.Decision, rec.Escalation, rec.Outcome}}
+	switch rec.Event {
+	case QueueWaiting, QueueAlert:
+		n.leaders(rec.Team, NoticeWaiting, nil)
+	case HeldAlert:
+		inbox, _ := s.Inboxes.Get(rec.Inbox)
+		n.leaders(rec.Team, NoticeHeld, &inbox)
+	case ConversationEscalated:
+		n.escalated()
+	case ServiceLevelBreached:
+		n.breached(about)
+	case RuleNotified:
+		n.notified()
+	case OfferMade:
+		n.add(rec.Agent, NoticeOffered)
+	}
+	if about == nil {
+		return n.list
+	}
+	wrote := customerWrote(rec, about)
+	n.decided(about, wrote)
+	n.deserted(about)
+	n.work(about)
+	if wrote {
+		n.add(about.Holder(), NoticeMessage)
+		n.followers(about)
+	}
+	return n.list
+}
+
+// customerWrote reports whether rec represents a message from the customer.
+func customerWrote(rec *Record, about *Conversation) bool {
+	switch rec.Event {
+	case MessageReceived:
+		return !rec.Automatic
+	case ConversationOpened:
+		return about.Direction == Inbound && !about.Lead
+	case ConversationReopened:
+		return rec.MessageID != ""
+	default:
+		return false
+	}
+}
+
+// Holder returns c's assignee if c is in StateAssigned, or else 0.
+func (c Conversation) Holder() AgentHandle {
+	if c.Assignment.State != StateAssigned {
+		return 0
+	}
+	return c.Assignment.Assignee
+}
+
+// notices collects the notices for one record.
+type notices struct {
+	state *State
+	rec   noticed
+	list  []Notice
+}
+
+// noticed holds the fields of a Record that notices depend on. A pointer to the record would move
+// every emitted record to the heap.
+type noticed struct {
+	Event        Event
+	Actor        string
+	Conversation ConversationHandle
+	Agent        AgentHandle
+	Team         TeamHandle
+	Inbox        InboxHandle
+	Decision     *Decision
+	Escalation   uint8
+	Outcome      string
+}
+
+// decided notifies the new and the previous assignee.
+func (n *notices) decided(about *Conversation, customerWrote bool) {
+	d := n.rec.Decision
+	if d == nil || d.Cause == CauseRule {
+		return // notify once the rule has decided
+	}
+	again := n.rec.Event == ConversationReopened && !customerWrote
+	switch before := hadBefore(n.state, d, about); {
+	case d.Assignee != before || d.Assignee != d.Before:
+		n.add(d.Assignee, NoticeAssigned)
+		if d.Assignee != 0 {
+			n.add(before, NoticeReassigned)
+		} else {
+			n.add(before, NoticeUnassigned)
+		}
+	case again:
+		n.add(d.Assignee, NoticeAssigned)
+	}
+}
+
+// add adds a notice, unless the agent is unknown, removed, the actor, already
+// listed or has muted the kind. The linear search is cheap, because a record has few recipients.
+func (n *notices) add(agent AgentHandle, kind NoticeKind) {
+	if agent == 0 || slices.ContainsFunc(n.list, func(have Notice) bool { return have.Agent == agent }) {
+		return
+	}
+	row, there := n.state.Agents.Get(agent)
+	if !there || row.Removed || n.isActor(row.ID) {
+		return
+	}
+	if channels := row.ChannelsFor(kind); channels != 0 {
+		n.list = append(n.list, Notice{Agent: agent, Kind: kind, Channels: channels})
+	}
+}
+
+func (n *notices) isActor(agent AgentID) bool {
+	id, isAgent := strings.CutPrefix(n.rec.Actor, "agent:")
+	return isAgent && id == string(agent)
+}
+
+func (n *notices) followers(about *Conversation) {
+	if n.state.Followers.Len() == 0 {
+		return
+	}
+	inbox, _ := n.state.Inboxes.Get(about.Inbox)
+	for agent := range n.state.Followers.Of(CustomerOf(n.state, *about).Handle) {
+		if MayFollowIn(n.state, inbox, agent) {
+			n.add(agent, NoticeFollowed)
+		}
+	}
+}
+
+// MayFollowIn reports whether the agent may be notified of other agents' conversations in the
+// inbox: the agent has access or is an admin.
+func MayFollowIn(s *State, inbox Inbox, agent AgentHandle) bool {
+	if AgentHasAccess(s, inbox, agent) {
+		return true
+	}
+	row, _ := s.Agents.Get(agent)
+	return row.Role == RoleAdmin
+}
+
+// leaders notifies the team's supervisors who have access to inbox. If there are none, it
+// notifies all supervisors and admins with access, so that nothing goes unnoticed. A nil inbox
+// skips the access check.
+func (n *notices) leaders(handle TeamHandle, kind NoticeKind, inbox *Inbox) {
+	team, _ := n.state.Teams.Get(handle)
+	found := false
+	for _, agent := range team.Supervisors {
+		if inbox == nil || MayFollowIn(n.state, *inbox, agent) {
+			n.add(agent, kind)
+			found = true
+		}
+	}
+	if found {
+		return
+	}
+	asked := 0
+	for agent := range n.state.Agents.leaders.From(0) {
+		if asked++; asked > MaxLeadersTold {
+			return
+		}
+		if inbox == nil || MayFollowIn(n.state, *inbox, agent) {
+			n.add(agent, kind)
+		}
+	}
+}
+
+// MaxToldOfWork limits the agents notified of a new conversation to claim.
+const MaxToldOfWork = 100
+
+// work notifies agents of a conversation that has arrived for manual assignment. The recipients
+// are the team's members or, without a team, the agents that the inbox lists, if the inbox
+// allows them to take it. If there is no team and the inbox lists no one, no one is notified.
+func (n *notices) work(about *Conversation) {
+	at, d := about.Assignment, n.rec.Decision
+	came := d != nil && at.State == StateManual && at.For == 0 && (at.Cause == CauseMode || at.Cause == CauseTransferred || at.Cause == CauseNoRule)
+	if n.state.Semantics < 3 || !came || about.Status != StatusOpen || ClosesOnAssignment(about) {
+		return
+	}
+	inbox, _ := n.state.Inboxes.Get(about.Inbox)
+	told := 0
+	tell := func(agent AgentHandle) (more bool) {
+		if InboxAllowsAgent(n.state, inbox, agent) {
+			n.add(agent, NoticeWork)
+			told++
+		}
+		return told < MaxToldOfWork
+	}
+	if at.Team != 0 {
+		for m := range n.state.Members.From(MemberKey{Team: at.Team}) {
+			if m.Team != at.Team || !tell(m.Agent) {
+				return
+			}
+		}
+		return
+	}
+	list := inbox.People.Members
+	if len(list) == 0 {
+		list = inbox.People.Access
+	}
+	for _, agent := range ExpandRoster(n.state, list) {
+		if !tell(agent.Handle) {
+			return
+		}
+	}
+}

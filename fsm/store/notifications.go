@@ -1,0 +1,199 @@
+package store
+
+import (
+	"iter"
+
+	"github.com/rondohq/rondo/fsm/btree"
+)
+
+// A Notification is an entry in an agent's notification list.
+type Notification struct {
+	Agent        AgentHandle        `cbor:"1,keyasint"`
+	Kind         NoticeKind         `cbor:"2,keyasint"`
+	Read         bool               `cbor:"3,keyasint,omitempty"`
+	Team         TeamHandle         `cbor:"4,keyasint,omitempty"`
+	Record       RecordID           `cbor:"5,keyasint"` // also its id: an agent has at most one per record
+	Conversation ConversationHandle `cbor:"6,keyasint,omitempty"`
+	TimeMs       int64              `cbor:"7,keyasint"`
+}
+
+// Notifications is the table of notifications. Rows are small and numerous, so the tree stores
+// them inline. The rules of Table apply.
+type Notifications struct {
+	rows   btree.Tree[Notification]
+	counts btree.Tree[notified] // derived
+}
+
+// notified holds an agent's notification counts.
+type notified struct {
+	agent        AgentHandle
+	kept, unread uint32
+}
+
+// NotificationValue is the value stored under a notification's key, which is its agent and record.
+type NotificationValue struct {
+	kind         NoticeKind
+	read         bool
+	team         TeamHandle
+	conversation ConversationHandle
+	timeMs       int64
+}
+
+func newNotifications() Notifications {
+	return Notifications{
+		btree.New(numbersOrder,
+			func(n Notification) (NumberKey, NotificationValue) {
+				return NumberKey{uint64(n.Agent), n.Record.Index, uint64(n.Record.N)}, NotificationValue{n.Kind, n.Read, n.Team, n.Conversation, n.TimeMs}
+			},
+			func(key NumberKey, t NotificationValue) Notification {
+				return Notification{Agent: AgentHandle(key.a), Kind: t.kind, Read: t.read, Team: t.team,
+					Record: RecordID{key.b, uint32(key.c)}, Conversation: t.conversation, TimeMs: t.timeMs}
+			}),
+		btree.New(numbersOrder,
+			func(n notified) (NumberKey, uint64) { return NumberKey{a: uint64(n.agent)}, pairOf(n.kept, n.unread) },
+			func(key NumberKey, counts uint64) notified {
+				return notified{AgentHandle(key.a), highOf[uint32](counts), lowOf[uint32](counts)}
+			}),
+	}
+}
+
+func (t Notifications) clone() Notifications {
+	return Notifications{btree.Copy(t.rows), btree.Copy(t.counts)}
+}
+
+// Len returns the number of rows.
+func (t Notifications) Len() int { return t.rows.Len() }
+
+// All yields the rows by agent and age.
+func (t Notifications) All() iter.Seq[Notification] {
+	return func(yield func(Notification) bool) { t.rows.Scan(yield) }
+}
+
+// Put stores row under its agent and record.
+func (t Notifications) Put(row Notification) {
+	old, replaced := t.rows.Set(row)
+	t.count(row.Agent, int(BoolToBit(!replaced)), int(BoolToBit(!row.Read))-int(BoolToBit(replaced && !old.Read)))
+}
+
+// Delete drops a row.
+func (t Notifications) Delete(row Notification) {
+	old, there := t.rows.Delete(row)
+	if !there {
+		return
+	}
+	t.count(row.Agent, -1, -int(BoolToBit(!old.Read)))
+}
+
+// count adjusts an agent's counts by the given deltas.
+func (t Notifications) count(agent AgentHandle, kept, unread int) {
+	n, _ := t.counts.Get(notified{agent: agent})
+	n = notified{agent, uint32(int(n.kept) + kept), uint32(int(n.unread) + unread)}
+	switch {
+	case kept == 0 && unread == 0:
+	case n.kept == 0:
+		t.counts.Delete(n)
+	default:
+		t.counts.Set(n)
+	}
+}
+
+// Counts returns an agent's total and unread notifications, without scanning them.
+func (t Notifications) Counts(agent AgentHandle) (kept, unread int) {
+	n, _ := t.counts.Get(notified{agent: agent})
+	return int(n.kept), int(n.unread)
+}
+
+// Of yields the notifications of an agent, the oldest first.
+func (t Notifications) Of(agent AgentHandle) iter.Seq[Notification] {
+	return func(yield func(Notification) bool) {
+		t.rows.Ascend(Notification{Agent: agent}, func(row Notification) bool { return row.Agent == agent && yield(row) })
+	}
+}
+
+// Oldest returns the agent's oldest notification.
+func (t Notifications) Oldest(agent AgentHandle) (Notification, bool) {
+	row, ok := t.rows.Next(Notification{Agent: agent})
+	return row, ok && row.Agent == agent
+}
+
+// Back yields an agent's notifications newest first, starting at the last whose id is <= id.
+func (t Notifications) Back(agent AgentHandle, id RecordID) iter.Seq[Notification] {
+	return func(yield func(Notification) bool) {
+		t.rows.Descend(Notification{Agent: agent, Record: id}, func(row Notification) bool { return row.Agent == agent && yield(row) })
+	}
+}
+
+// Get returns the notification of an agent about a record.
+func (t Notifications) Get(agent AgentHandle, id RecordID) (Notification, bool) {
+	return t.rows.Get(Notification{Agent: agent, Record: id})
+}
+
+// A notifier is a connector that sends notifications to agents instead of receiving customers'
+// messages. It has no inbox. The leader reads the notices of new records and sends them (package
+// httpapi/connectors/outbound).
+
+// The kinds of notifier.
+const (
+	SlackKind = "slack"
+	SMTPKind  = "smtp"
+)
+
+// NotifierChannel returns the notification channel that a kind of connector serves, or 0 if the
+// kind is not a notifier.
+func NotifierChannel(kind string) Channels {
+	switch kind {
+	case SlackKind:
+		return ChannelSlack
+	case SMTPKind:
+		return ChannelEmail
+	default:
+		return 0
+	}
+}
+
+// NotifierChannels returns the channels for which a notifier exists.
+func NotifierChannels(s *State) (set Channels) {
+	for c := range s.Connectors.Listed() {
+		set |= NotifierChannel(c.Kind)
+	}
+	return set
+}
+
+// StillCurrent reports whether a notice is still worth sending at nowMs. It is not if the agent
+// has read it, has turned the channel off or has lost access, if the conversation was closed, or
+// if the offer or assignment that it announces has ended.
+func StillCurrent(s *State, rec Record, n Notice, channel Channels, nowMs int64) bool {
+	agent, _ := s.Agents.Get(n.Agent)
+	listed, _ := s.Notifications.Get(n.Agent, rec.ID)
+	if agent.Removed || listed.Read || agent.ChannelsFor(n.Kind)&channel == 0 {
+		return false
+	}
+	if rec.Conversation == 0 {
+		return true
+	}
+	c, ok := s.Conversations.Get(rec.Conversation)
+	inbox, _ := s.Inboxes.Get(c.Inbox)
+	switch {
+	case !ok || c.Status == StatusClosed || CustomerOf(s, c).ErasedMs != 0:
+		return false
+	case n.Kind == NoticeOffered:
+		offer, ok := s.Offers.Get(rec.Offer)
+		return ok && offer.End == OfferOpen && offer.Because == WithdrawnNot && offer.DueMs > nowMs
+	case n.Kind == NoticeAssigned || n.Kind == NoticeMessage:
+		return c.Holder() == n.Agent
+	case (n.Kind == NoticeWork || n.Kind == NoticeHeld) && c.Holder() != 0:
+		return false
+	default:
+		return c.Holder() == n.Agent || MayFollowIn(s, inbox, n.Agent)
+	}
+}
+
+// CustomerName returns the name of a conversation's contact or, failing that, an address. It
+// returns "" if the contact has neither.
+func CustomerName(s *State, c Conversation) string {
+	contact := CustomerOf(s, c)
+	if contact.Name == "" && len(contact.Addresses) > 0 {
+		return contact.Addresses[0]
+	}
+	return contact.Name
+}

@@ -1,0 +1,340 @@
+package store
+
+import (
+	"iter"
+	"slices"
+	"strconv"
+
+	"github.com/rondohq/rondo/rotation"
+)
+
+// An Offer asks one agent to accept a conversation. It is open until the agent responds, it
+// expires, or it is withdrawn. The row is then kept for a while, so that a late response can be
+// told the outcome.
+type Offer struct {
+	Handle       OfferHandle        `cbor:"1,keyasint"`
+	Conversation ConversationHandle `cbor:"2,keyasint"`
+	Team         TeamHandle         `cbor:"3,keyasint"`
+	Agent        AgentHandle        `cbor:"4,keyasint"`
+	MadeMs       int64              `cbor:"5,keyasint"`
+	DueMs        int64              `cbor:"6,keyasint"`           // when it expires
+	Credit       uint64             `cbor:"7,keyasint,omitempty"` // Seq of the credit that let the agent go first; 0: a normal turn
+	End          OfferEnd           `cbor:"8,keyasint,omitempty"`
+	EndedMs      int64              `cbor:"9,keyasint,omitempty"`
+	Made         RecordID           `cbor:"10,keyasint"`           // the decision that made it, with the skipped members
+	Because      Withdrawal         `cbor:"11,keyasint,omitempty"` // reason for withdrawal; on an open offer, a pending withdrawal
+}
+
+// An OfferEnd is the status of an offer.
+type OfferEnd uint8
+
+const (
+	OfferOpen OfferEnd = iota
+	OfferEndAccepted
+	OfferEndDeclined
+	OfferEndTimedOut
+	OfferEndWithdrawn
+)
+
+// OfferEnds holds the API names of the values, indexed by their stored numbers.
+var OfferEnds = []string{
+	OfferOpen:         "open",
+	OfferEndAccepted:  "accepted",
+	OfferEndDeclined:  "declined",
+	OfferEndTimedOut:  "timed_out",
+	OfferEndWithdrawn: "withdrawn",
+}
+
+func (e OfferEnd) String() string { return nameOf(OfferEnds, int(e)) }
+
+// Offers is the table of offers. Invariant: each agent and each conversation has at most one
+// open offer.
+type Offers struct {
+	Table[OfferHandle, Offer]
+	OpenByAgent    Index[OfferKey, Offer]    // open ones
+	ofTeam         Index[OfferKey, Offer]    // open ones
+	ByConversation Index[OfferKey, Offer]    // all
+	Ended          Index[OfferKey, Offer]    // by end time
+	Stale          Index[OfferHandle, Offer] // open offers awaiting withdrawal
+	open           Index[OfferHandle, Offer]
+}
+
+// An OfferKey is an index key. owner is an agent, team, conversation or time.
+type OfferKey struct {
+	Owner uint64
+	Offer OfferHandle
+}
+
+func newOffers() Offers {
+	return Offers{
+		newTable[Offer](numberKeys[OfferHandle]().packing),
+		newIndex(offerKeys, func(o *Offer) (OfferKey, bool) { return OfferKey{uint64(o.Agent), o.Handle}, o.End == OfferOpen }),
+		newIndex(offerKeys, func(o *Offer) (OfferKey, bool) { return OfferKey{uint64(o.Team), o.Handle}, o.End == OfferOpen }),
+		newIndex(offerKeys, func(o *Offer) (OfferKey, bool) { return OfferKey{uint64(o.Conversation), o.Handle}, true }),
+		newIndex(offerKeys, func(o *Offer) (OfferKey, bool) { return OfferKey{uint64(o.EndedMs), o.Handle}, o.End != OfferOpen }),
+		newIndex(numberKeys[OfferHandle](), func(o *Offer) (OfferHandle, bool) { return o.Handle, o.End == OfferOpen && o.Because != WithdrawnNot }),
+		newIndex(numberKeys[OfferHandle](), func(o *Offer) (OfferHandle, bool) { return o.Handle, o.End == OfferOpen }),
+	}
+}
+
+func (t Offers) clone() Offers {
+	return Offers{cloneTable(t.Table), cloneIndex(t.OpenByAgent), cloneIndex(t.ofTeam), cloneIndex(t.ByConversation), cloneIndex(t.Ended), cloneIndex(t.Stale), cloneIndex(t.open)}
+}
+
+// Put stores row under its handle.
+func (t Offers) Put(row Offer) { t.move(t.set(row.Handle, &row), &row) }
+
+// Delete removes an offer.
+func (t Offers) Delete(handle OfferHandle) { t.move(t.Remove(handle), nil) }
+
+func (t Offers) move(old, row *Offer) {
+	t.OpenByAgent.move(old, row)
+	t.ofTeam.move(old, row)
+	t.ByConversation.move(old, row)
+	t.Ended.move(old, row)
+	t.Stale.move(old, row)
+	t.open.move(old, row)
+}
+
+// OfAgent returns the open offer of an agent.
+func (t Offers) OfAgent(agent AgentHandle) (Offer, bool) {
+	at, ok := t.OpenByAgent.Next(OfferKey{Owner: uint64(agent)})
+	if !ok || at.Owner != uint64(agent) {
+		return Offer{}, false
+	}
+	return t.Get(at.Offer)
+}
+
+// OpenOf returns the open offer of a conversation.
+func (t Offers) OpenOf(conversation ConversationHandle) (Offer, bool) {
+	at, ok := First(t.ByConversation.Back(OfferKey{uint64(conversation), ^OfferHandle(0)}))
+	if !ok || at.Owner != uint64(conversation) {
+		return Offer{}, false
+	}
+	row, _ := t.Get(at.Offer)
+	return row, row.End == OfferOpen
+}
+
+// EndsOffer reports whether e ends an open offer.
+func (e Event) EndsOffer() bool { return e >= OfferAccepted && e <= OfferWithdrawn }
+
+// Limits of offers.
+const (
+	MinOfferSeconds          = 5
+	MaxOfferSeconds          = 3600
+	DefaultOfferPauseSeconds = 60
+)
+
+// checkOffers validates the offer timeout and the pause between laps.
+func checkOffers(c *Checker, r *RotationSettings) {
+	if n := ValueOr(r.OfferSeconds, 0); n != 0 && (n < MinOfferSeconds || n > MaxOfferSeconds) {
+		c.Add("/rotation/offer_seconds", "out_of_range", "%d is out of range; it must be from %d to %d, or 0 to assign without an offer", n, MinOfferSeconds, MaxOfferSeconds)
+	}
+	c.Seconds("/rotation/offer_pause_seconds", r.OfferPauseSeconds, 1)
+}
+
+// offerPauseMs returns the pause to store. The default is stored as 0, so that the encoding of
+// teams without offer settings does not change.
+func (r *RotationSettings) offerPauseMs() int64 {
+	n := ValueOr(r.OfferPauseSeconds, DefaultOfferPauseSeconds)
+	if n == DefaultOfferPauseSeconds {
+		return 0
+	}
+	return int64(n) * 1000
+}
+
+// Pause returns the pause between laps of offers, in milliseconds.
+func (r Rotation) Pause() int64 {
+	if r.OfferPauseMs == 0 {
+		return DefaultOfferPauseSeconds * 1000
+	}
+	return r.OfferPauseMs
+}
+
+// EndAt returns the offer's status at nowMs, even if the expiry or withdrawal has not been
+// applied yet.
+func (o Offer) EndAt(nowMs int64) OfferEnd {
+	switch {
+	case o.End != OfferOpen:
+		return o.End
+	case o.Because != WithdrawnNot:
+		return OfferEndWithdrawn
+	case nowMs >= o.DueMs:
+		return OfferEndTimedOut
+	default:
+		return OfferOpen
+	}
+}
+
+// An ended offer is kept for a while to answer late responses. After that, only the
+// conversation's event history shows it.
+const (
+	OfferKeptMs    = 24 * 3600 * 1000 // after it ends
+	MaxEndedOffers = 100_000          // beyond this, the oldest are deleted
+)
+
+// offersDue returns when an entry is needed to delete an expired offer. It adds a delay, because
+// an idle cluster need not be exact.
+func offersDue(s *State) (ms int64, ok bool) {
+	oldest, ok := s.Offers.Ended.Next(OfferKey{})
+	return int64(oldest.Owner) + OfferKeptMs + MintedKeyLifeMs, ok
+}
+
+// A lap offers a conversation to each eligible member once. An agent who does not accept is
+// skipped as declined, for that conversation only, until the lap ends. The team's fallback then
+// applies immediately. If the conversation is still queued, a new lap starts after the team's
+// pause, so that a sole agent who declines does not block it forever.
+
+// WasAsked reports whether c was offered to the agent in this lap.
+func WasAsked(c *Conversation, agent AgentHandle) bool {
+	_, found := slices.BinarySearch(c.Asked, agent)
+	return found
+}
+
+// askedText encodes list as part of a conversation's line key. Those agents cannot take the
+// conversation, so it must not share a line with conversations that they can take.
+func askedText(list []AgentHandle) string {
+	if len(list) == 0 {
+		return ""
+	}
+	text := []byte{'\x02'}
+	for _, agent := range list {
+		text = append(strconv.AppendUint(text, uint64(agent), 36), ',')
+	}
+	return string(text)
+}
+
+// A team with rotation.offer_seconds set offers conversations instead of assigning them. The
+// agent that the rotation picks becomes the assignee on accepting. Assignments that use no turn
+// are still direct: by a fallback, to an owner, by a rule that names an agent, or by a person.
+//
+// The cursor moves when the offer is made, so that the next conversation goes to the next
+// member, but the turn counts only on acceptance. An agent with an open offer is ineligible in
+// all teams, and the offer counts as one of their open conversations.
+
+// HasOffer reports whether the agent has an open offer. It returns immediately if there are no
+// open offers.
+func HasOffer(s *State, agent AgentHandle) bool {
+	if s.Offers.OpenByAgent.Len() == 0 {
+		return false
+	}
+	_, open := s.Offers.OfAgent(agent)
+	return open
+}
+
+// ratedByOffer reports whether the member would be at the team's rate limit after accepting
+// their open offer.
+func ratedByOffer(s *State, m Member) bool {
+	if m.Verdict != rotation.Offered {
+		return false
+	}
+	offer, _ := s.Offers.OfAgent(m.Agent)
+	team, _ := s.Teams.Get(m.Team)
+	n, limit := RateUsed(s, team, m), team.Rate.Of(m.Agent)
+	return limit > 0 && (n >= limit || offer.Team == m.Team && n+1 >= limit)
+}
+
+// Timer returns the timer at which the offer expires.
+func (o Offer) Timer() Timer { return Timer{DueMs: o.DueMs, Kind: TimerOffer, Ref: uint64(o.Handle)} }
+
+// String returns the offer's id, which is its handle in decimal, or "" for 0.
+func (h OfferHandle) String() string {
+	if h == 0 {
+		return ""
+	}
+	return strconv.FormatUint(uint64(h), 10)
+}
+
+// OpenFrom yields the open offers in order of creation, starting at from.
+func (t Offers) OpenFrom(from OfferHandle) iter.Seq[Offer] { return t.rowsOf(t.open.From(from)) }
+
+// OpenOfTeam is OpenFrom for the offers of one team.
+func (t Offers) OpenOfTeam(team TeamHandle, from OfferHandle) iter.Seq[Offer] {
+	return t.rowsOf(func(yield func(OfferHandle) bool) {
+		for at := range t.ofTeam.From(OfferKey{uint64(team), from}) {
+			if at.Owner != uint64(team) || !yield(at.Offer) {
+				return
+			}
+		}
+	})
+}
+
+func (t Offers) rowsOf(handles iter.Seq[OfferHandle]) iter.Seq[Offer] {
+	return func(yield func(Offer) bool) {
+		for handle := range handles {
+			if row, ok := t.Get(handle); ok && !yield(row) {
+				return
+			}
+		}
+	}
+}
+
+// OffersWhere is a filter on open offers. Zero-valued fields do not filter.
+type OffersWhere struct {
+	Agent        AgentHandle
+	Team         TeamHandle
+	Conversation ConversationHandle
+}
+
+func (w OffersWhere) keeps(o Offer) bool {
+	return (w.Agent == 0 || o.Agent == w.Agent) && (w.Team == 0 || o.Team == w.Team) && (w.Conversation == 0 || o.Conversation == w.Conversation)
+}
+
+// OpenWhere yields the open offers that match w in order of creation, starting at from. It
+// examines few others, because an agent or a conversation has at most one.
+func (t Offers) OpenWhere(w OffersWhere, from OfferHandle) iter.Seq[Offer] {
+	switch {
+	case w.Agent != 0:
+		return w.only(from, func() (Offer, bool) { return t.OfAgent(w.Agent) })
+	case w.Conversation != 0:
+		return w.only(from, func() (Offer, bool) { return t.OpenOf(w.Conversation) })
+	case w.Team != 0:
+		return t.OpenOfTeam(w.Team, from)
+	default:
+		return t.OpenFrom(from)
+	}
+}
+
+// only yields the offer that find returns, if it matches.
+func (w OffersWhere) only(from OfferHandle, find func() (Offer, bool)) iter.Seq[Offer] {
+	return func(yield func(Offer) bool) {
+		if row, ok := find(); ok && row.Handle >= from && w.keeps(row) {
+			yield(row)
+		}
+	}
+}
+
+// An offer is withdrawn when it can no longer be accepted: another decision was made about its
+// conversation (see leave), or the agent may no longer take it. The agent does not count as
+// having declined, and the conversation moves to the next agent in the same entry.
+//
+// reviewOffer is called in the middle of other changes, so it only marks the offer, which
+// prevents acceptance. rearm withdraws marked offers at the end of the command. If there are
+// many, each costs a step and later entries finish the rest.
+
+// A Withdrawal is the reason that an offer was withdrawn.
+type Withdrawal uint8
+
+const (
+	WithdrawnNot      Withdrawal = iota
+	WithdrawnDecided             // a person or rule made another decision about the conversation
+	WithdrawnPresence            // the team's policy no longer admits the agent's status
+	WithdrawnMember              // the agent left the team
+	WithdrawnAccess              // the inbox no longer allows the agent
+	WithdrawnLimits              // it would exceed the agent's capacity
+	WithdrawnSkills              // the agent no longer meets the conversation's requirements
+	WithdrawnShift               // the agent is no longer on the shift that a rule requires
+)
+
+var withdrawals = []string{
+	WithdrawnNot:      "",
+	WithdrawnDecided:  "decided",
+	WithdrawnPresence: "presence",
+	WithdrawnMember:   "member",
+	WithdrawnAccess:   "access",
+	WithdrawnLimits:   "limits",
+	WithdrawnSkills:   "requirement",
+	WithdrawnShift:    "shift",
+}
+
+func (w Withdrawal) String() string { return nameOf(withdrawals, int(w)) }

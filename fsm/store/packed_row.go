@@ -1,0 +1,142 @@
+package store
+
+import (
+	"iter"
+
+	"github.com/rondohq/rondo/fsm/btree"
+)
+
+// A PackedRow is a row in its snapshot encoding. It takes a third of the memory and has no
+// pointers for the garbage collector to follow, but each read costs a few microseconds. It suits
+// numerous, rarely read rows.
+type PackedRow string
+
+func packRow(row any) *PackedRow { return new(PackedRow(Encode(row))) }
+
+// unpackRow decodes a stored *PackedRow into row.
+func unpackRow(stored, row any) {
+	Must(row, Decode([]byte(*stored.(*PackedRow)), row)) // cannot fail: this process encoded it
+}
+
+// newPackedTable returns a table that stores a row in encoded form if rests reports true for it.
+func newPackedTable[V any, H numeric](rests func(*V) bool) Table[H, V] {
+	return &table[H, V, NumberKey]{btree.NewMap(numbersOrder, rowCompactor), numberKeys[H]().pack, rests}
+}
+
+// StoredRows returns the map behind a named table.
+func StoredRows[ID ~string, H numeric, V any](t Named[ID, H, V]) *btree.Map[NumberKey, any] {
+	return &t.(*named[ID, H, V]).rows
+}
+
+// A writtenRow is a decoded row together with its encoding.
+type writtenRow[V any] struct {
+	row     V
+	written PackedRow
+}
+
+// restoreRows inserts rows that are new to a packed table. A packed row keeps its encoding and any
+// other row is copied, so the caller can reuse the slice.
+func restoreRows[ID ~string, H numeric, V any](into Named[ID, H, V], rows []writtenRow[V], key func(*V) H) {
+	t := into.(*named[ID, H, V])
+	t.rows.Gather(true)
+	t.ids.gather(true)
+	for i := range rows {
+		r := &rows[i]
+		if t.rests(&r.row) {
+			t.rows.Set(t.pack(key(&r.row)), new(r.written))
+		} else {
+			t.rows.Set(t.pack(key(&r.row)), new(r.row))
+		}
+		t.ids.move(nil, &r.row)
+	}
+	t.rows.Gather(false)
+	t.ids.gather(false)
+}
+
+// nearestConversation returns the first handle >= handle or, if falling, the last one <= handle.
+func nearestConversation(t Conversations, handle ConversationHandle, falling bool) (ConversationHandle, bool) {
+	rows, from := StoredRows(t.Named), NumberKeyOf(handle)
+	if !falling {
+		key, _, ok := rows.Next(from)
+		return ConversationHandle(key.a), ok
+	}
+	key, ok := First(func(yield func(NumberKey) bool) {
+		rows.Descend(from, true, func(key NumberKey, _ any) bool { return yield(key) })
+	})
+	return ConversationHandle(key.a), ok
+}
+
+// writtenRows yields a table's rows for snapshotWriter.put, leaving packed rows encoded.
+func writtenRows(rows *btree.Map[NumberKey, any]) iter.Seq[any] {
+	return func(yield func(any) bool) {
+		rows.Ascend(NumberKey{}, false, func(_ NumberKey, stored any) bool {
+			if packed, ok := stored.(*PackedRow); ok {
+				return yield(*packed)
+			}
+			return yield(stored)
+		})
+	}
+}
+
+// Closed conversations are always packed. Assigned ones and contacts are packed as new rows of
+// their table leave them RecentHandles behind, until they next change: a cluster whose clients
+// never close conversations would otherwise spend most of its memory on them.
+const RecentHandles = 1 << 17
+
+func isOld(c *Conversation, newest ConversationHandle) bool {
+	return c.Handle+RecentHandles <= newest && isAssigned(c)
+}
+
+func isAssigned(c *Conversation) bool { return c.Assignment.Assignee != 0 }
+
+// packOld packs the rows that became old when newest was added, if rests reports true for them.
+// It looks at a few, because other tables take handles too.
+func packOld[ID ~string, H numeric, V any](t Named[ID, H, V], newest H, rests func(*V) bool) {
+	if newest <= RecentHandles {
+		return
+	}
+	rows := StoredRows(t)
+	var found [4]struct {
+		key    NumberKey
+		stored any
+	}
+	n := 0
+	rows.Descend(NumberKeyOf(newest-RecentHandles), true, func(key NumberKey, stored any) bool {
+		found[n].key, found[n].stored, n = key, stored, n+1
+		return n < len(found)
+	})
+	for _, f := range found {
+		if row, ok := f.stored.(*V); ok && rests(row) {
+			rows.Set(f.key, packRow(row))
+		}
+	}
+}
+
+// packRestored is packOld for rows that were just read from a snapshot.
+func packRestored(t Conversations, restored []writtenRow[Conversation], newest ConversationHandle) {
+	rows := StoredRows(t.Named)
+	rows.Gather(true)
+	for i := range restored {
+		if r := &restored[i]; r.row.Status != StatusClosed && isOld(&r.row, newest) {
+			rows.Set(NumberKeyOf(r.row.Handle), new(r.written))
+		}
+	}
+	rows.Gather(false)
+}
+
+// An unpacker decodes conversations one at a time, reusing its memory.
+type unpacker struct {
+	row  Conversation
+	text []byte
+}
+
+// find returns a conversation, or nil. The result is valid until the next call.
+func (u *unpacker) find(t Conversations, handle ConversationHandle) *Conversation {
+	stored, _ := StoredRows(t.Named).Get(NumberKeyOf(handle))
+	packed, ok := stored.(*PackedRow)
+	if !ok {
+		return storedRow[Conversation](stored)
+	}
+	u.row, u.text = Conversation{}, append(u.text[:0], *packed...)
+	return Must(&u.row, Decode(u.text, &u.row)) // cannot fail: this process encoded it
+}

@@ -1,0 +1,224 @@
+package store
+
+import (
+	"slices"
+
+	"github.com/rondohq/rondo/rotation"
+)
+
+// A Record is the stored form of an event, including the decision if the event assigned a
+// conversation or failed to. The API's events and decisions are views of records. Records hold
+// handles and no free text (see Text), so a contact can be erased without breaking the hash
+// chain.
+type Record struct {
+	ID           RecordID           `cbor:"1,keyasint"`
+	Seq          uint64             `cbor:"2,keyasint"`
+	TimeMs       int64              `cbor:"3,keyasint"`
+	Actor        string             `cbor:"4,keyasint"`           // principal of the item, or "system:timer"
+	Via          string             `cbor:"5,keyasint,omitempty"` // as in Item
+	Event        Event              `cbor:"6,keyasint"`
+	Conversation ConversationHandle `cbor:"7,keyasint,omitempty"`
+	Contact      ContactHandle      `cbor:"8,keyasint,omitempty"`
+	Agent        AgentHandle        `cbor:"9,keyasint,omitempty"` // the subject of agent events
+	Team         TeamHandle         `cbor:"10,keyasint,omitempty"`
+	Inbox        InboxHandle        `cbor:"11,keyasint,omitempty"`
+	Status       rotation.Status    `cbor:"12,keyasint,omitempty"` // for agent.presence_changed
+	Decision     *Decision          `cbor:"13,keyasint,omitempty"`
+	Previous     Position           `cbor:"14,keyasint,omitempty"` // previous record of the conversation, or of the agent's presence
+	Node         NodeID             `cbor:"15,keyasint,omitempty"`
+	MessageID    string             `cbor:"16,keyasint,omitempty"`
+	SentMs       int64              `cbor:"17,keyasint,omitempty"` // as reported by the channel; never used in decisions
+	Group        GroupHandle        `cbor:"18,keyasint,omitempty"`
+	Refunds      RecordID           `cbor:"19,keyasint,omitzero"` // for turn.refunded: the decision that used the turn
+	Telling
+
+	Number  uint64  `cbor:"48,keyasint,omitempty" since:"6"` // counts records without gaps, from 1
+	Routing Routing `cbor:"49,keyasint,omitzero" since:"6"`  // see HasRouting
+
+	Baseline *Baseline `cbor:"45,keyasint,omitempty" since:"7"` // for routing.baseline
+
+	Owner AgentHandle `cbor:"162,keyasint,omitempty" since:"9"` // see describeOwner
+}
+
+// A Telling holds the event-specific fields of a Record.
+type Telling struct {
+	Reason    string   `cbor:"20,keyasint,omitempty"` // the reason for a decision or an absence, or the text of a note
+	FromMs    int64    `cbor:"21,keyasint,omitempty"` // for agent.presence_planned
+	UntilMs   int64    `cbor:"22,keyasint,omitempty"`
+	PlannedBy string   `cbor:"23,keyasint,omitempty"` // principal who scheduled the presence
+	Loss      Position `cbor:"24,keyasint,omitempty"` // previous record that took a conversation from the same agent
+	Tags      []string `cbor:"25,keyasint,omitempty"` // for conversation.opened, tagged and untagged
+	Notices   []Notice `cbor:"26,keyasint,omitempty"` // the agents to notify
+	Priority  uint8    `cbor:"28,keyasint,omitempty"` // for conversation.priority_changed: the new priority
+	Undoes    RecordID `cbor:"29,keyasint,omitzero"`  // for decision.undone: the undone decision
+	OfThing
+
+	Ruling
+
+	Escalation uint8 `cbor:"41,keyasint,omitempty"` // for conversation.escalated: position of the step in the team's list, from 1
+
+	Automatic bool `cbor:"43,keyasint,omitempty" since:"3"`  // for messages: not written by a person
+	Returned  bool `cbor:"155,keyasint,omitempty" since:"8"` // for message.received: it caused a reopening that the help desk reported first
+
+	Turns uint8 `cbor:"110,keyasint,omitempty" since:"8"` // the turns that were skipped, credited or cancelled; 0: one skip that does not add up
+
+	Other ContactHandle `cbor:"27,keyasint,omitempty"` // for contact.merged: the contact that was merged away
+	OfSchedule
+	Offering
+}
+
+// OfThing identifies the subject of an event about a view, token, connector, webhook or account.
+type OfThing struct {
+	View  ViewHandle  `cbor:"30,keyasint,omitempty"`
+	Token TokenHandle `cbor:"42,keyasint,omitempty" since:"2"`
+
+	Connector ConnectorHandle `cbor:"46,keyasint,omitempty" since:"5"`
+	Webhook   WebhookHandle   `cbor:"47,keyasint,omitempty" since:"5"`
+	Account   AccountHandle   `cbor:"100,keyasint,omitempty" since:"8"`
+}
+
+// Offering holds the fields of offer events. Record.Agent is the offer's recipient.
+type Offering struct {
+	Offer OfferHandle `cbor:"40,keyasint,omitempty"` // also set on the assignment that follows acceptance
+}
+
+// OfSchedule holds the fields of schedule events. Telling.FromMs is when the transition was due.
+type OfSchedule struct {
+	Schedule ScheduleHandle `cbor:"32,keyasint,omitempty"`
+	Shift    string         `cbor:"33,keyasint,omitempty"` // for shift.began and shift.ended: the shift's name
+}
+
+// Ruling holds the fields of events about rules and runs. On a conversation event, it identifies
+// the rule that caused the event.
+type Ruling struct {
+	Rule    RuleHandle `cbor:"34,keyasint,omitempty"`
+	Edition uint64     `cbor:"35,keyasint,omitempty"`
+	Run     RunHandle  `cbor:"36,keyasint,omitempty"`
+	Step    uint16     `cbor:"37,keyasint,omitempty"` // the step at which the run resumes or ended
+	Outcome string     `cbor:"38,keyasint,omitempty"` // for rule.ran: how the run ended; for conversation.escalated: the result
+	Note    string     `cbor:"39,keyasint,omitempty"` // for conversation.noted: the note's id
+}
+
+// A Decision records who was assigned a conversation, if anyone, and why.
+type Decision struct {
+	Kind         DecisionKind `cbor:"1,keyasint"`
+	Trigger      Event        `cbor:"2,keyasint"`
+	Assignee     AgentHandle  `cbor:"3,keyasint,omitempty"` // 0: nobody
+	Before       AgentHandle  `cbor:"4,keyasint,omitempty"` // the previous assignee
+	CursorBefore AgentHandle  `cbor:"5,keyasint,omitempty"`
+	CursorAfter  AgentHandle  `cbor:"6,keyasint,omitempty"`
+	Turn         bool         `cbor:"7,keyasint,omitempty"` // a turn was consumed
+	Passed       []PassedOver `cbor:"8,keyasint,omitempty"` // the first 32 skipped members
+	Counts       []Count      `cbor:"9,keyasint,omitempty"` // all skipped members, by reason
+	Notes        []Note       `cbor:"10,keyasint,omitempty"`
+	Cause        Cause        `cbor:"11,keyasint,omitempty"` // why no one was assigned
+	Restriction  string       `cbor:"12,keyasint,omitempty"`
+	Rule         string       `cbor:"13,keyasint,omitempty"` // id of the rule that decided
+	RuleRevision uint64       `cbor:"14,keyasint,omitempty"` // the rule's published version
+	FallbackStep *uint8       `cbor:"15,keyasint,omitempty"` // the fallback step that applied
+	Former       *FormerState `cbor:"20,keyasint,omitempty"` // the conversation's previous state; nil if it is new
+	Missed       []Missed     `cbor:"22,keyasint,omitempty"` // rules that were evaluated first and did not match
+
+	// For DecidedAccountOwner: the saved account, if there is one, and the contact from whom the
+	// owner is derived, unless the account names the owner.
+	Account   AccountHandle `cbor:"160,keyasint,omitempty" since:"9"`
+	Colleague ContactHandle `cbor:"161,keyasint,omitempty" since:"9"`
+}
+
+// A PassedOver is a skipped member and the skip reason.
+type PassedOver struct {
+	_       struct{} `cbor:",toarray"`
+	Agent   AgentHandle
+	Verdict rotation.Verdict
+}
+
+// A Count is the number of members skipped for one reason.
+type Count struct {
+	_       struct{} `cbor:",toarray"`
+	Verdict rotation.Verdict
+	N       uint32
+}
+
+// CheckableSince is the feature level from which the event history holds every input of a turn,
+// so that `rondo verify` can recompute it.
+const CheckableSince = 6
+
+// OwnersCheckableSince is the feature level from which it also shows who owns an account.
+const OwnersCheckableSince = 9
+
+// Routing holds the inputs of routing that a conversation had after an event.
+type Routing struct {
+	Status   ConversationStatus `cbor:"1,keyasint,omitempty" since:"6"`
+	State    AssignmentState    `cbor:"2,keyasint,omitempty" since:"6"`
+	Priority uint8              `cbor:"3,keyasint,omitempty" since:"6"`
+	QueueSeq uint64             `cbor:"4,keyasint,omitempty" since:"6"` // as in Assignment
+	Requires Requirement        `cbor:"5,keyasint,omitzero" since:"6"`  // including a rule's requirements
+	Override PolicyOverride     `cbor:"6,keyasint,omitzero" since:"6"`
+	Desk     InboxHandle        `cbor:"7,keyasint,omitempty" since:"6"` // the inbox named for replies
+	Lead     bool               `cbor:"8,keyasint,omitempty" since:"6"`
+	Refunded string             `cbor:"9,keyasint,omitempty" since:"6"`  // for turn.refunded: the restriction of the turn
+	Paused   []AgentHandle      `cbor:"10,keyasint,omitempty" since:"6"` // see withPaused
+
+	ChargedMs int64 `cbor:"11,keyasint,omitempty" since:"7"` // for turn.refunded: when the turn counted towards a rate limit
+
+	KeepOpen bool `cbor:"90,keyasint,omitempty" since:"8"`
+}
+
+// HasRouting reports whether rec.Routing is set. It is set on decisions, and on the other events
+// that can change it.
+func (rec *Record) HasRouting() bool {
+	switch rec.Event {
+	case ConversationOpened, ConversationIsClosed, ConversationReopened, ConversationSnoozed, ConversationHandedOff,
+		ConversationPrioritized, RequirementRelaxed, TurnRefunded:
+		return rec.Number != 0
+	default:
+		return rec.Number != 0 && rec.Decision != nil
+	}
+}
+
+// RoutingOf returns the routing state of c that a record stores.
+func RoutingOf(c *Conversation) Routing {
+	return Routing{
+		Status: c.Status, State: c.Assignment.State, Priority: c.Priority, QueueSeq: c.Assignment.QueueSeq,
+		Requires: RequirementOf(c), Override: OverrideOf(c), Desk: c.RepliesTo.Inbox, Lead: c.Lead, KeepOpen: c.KeepOpen,
+	}
+}
+
+// PausedMembers returns the team's members that a record lists as paused for c.
+func PausedMembers(s *State, team Team, c *Conversation, everyone bool) []AgentHandle {
+	var members []AgentHandle
+	if everyone {
+		for seat := range s.Members.Ring(team.Handle).After(rotation.Key{}) {
+			members = append(members, AgentHandle(seat.Agent))
+		}
+	} else {
+		members = slices.Collect(s.Members.skippingIn(team.Handle))
+	}
+	stored := OverrideOf(c) == PolicyOverride{} // the turn goes by the stored verdicts
+	return OrNil(slices.DeleteFunc(members, func(agent AgentHandle) bool {
+		m, _ := s.Members.Of(team.Handle, agent)
+		if WasAsked(c, agent) || stored && m.Verdict == rotation.Eligible {
+			return !WasAsked(c, agent)
+		}
+		switch VerdictOver(s, team, c, m) {
+		case rotation.DrainAllowance, rotation.Settling, rotation.OffShift, rotation.RateLimited:
+			return false
+		case rotation.Eligible: // a stored verdict is only updated at the end of the command
+			return !stored
+		default:
+			return true
+		}
+	}))
+}
+
+// Names returns the API names of the override's strategy and policy, or "" for the team's own.
+func (a PolicyOverride) Names() (strategy, assignTo string) {
+	replaced := a.Over(Team{}).Rotation
+	if a.Strategy > 0 {
+		strategy = replaced.Strategy.String()
+	}
+	if a.AssignTo > 0 {
+		assignTo = replaced.AssignTo.String()
+	}
+	return strategy, assignTo
+}

@@ -1,0 +1,270 @@
+package store
+
+import (
+	"fmt"
+	"iter"
+	"math"
+	"slices"
+
+	"github.com/fxamacker/cbor/v2"
+)
+
+// MaxRevisions is the number of revisions kept per resource regardless of their age. Older ones
+// are archived or dropped; see revision_archive.go.
+const MaxRevisions = 50
+
+// A Revision is one version of a resource's configuration, with who changed it and when. Runtime
+// state, such as an agent's presence, is left out.
+type Revision struct {
+	Noun     Noun   `cbor:"1,keyasint"`
+	Handle   uint64 `cbor:"2,keyasint"`
+	Revision uint64 `cbor:"3,keyasint"`           // Seq of the change, as in the row
+	TimeMs   int64  `cbor:"4,keyasint,omitempty"` // time of the change; 0 if it predates revisions or a message created the row
+	Actor    string `cbor:"5,keyasint,omitempty"` // "" if TimeMs is 0
+	Via      string `cbor:"6,keyasint,omitempty"` // as in Item
+
+	Row   cbor.RawMessage `cbor:"7,keyasint"`           // see RowOf
+	Seats []AgentHandle   `cbor:"8,keyasint,omitempty"` // for a team: its members, in list order
+
+	Ring  []AgentHandle `cbor:"9,keyasint,omitempty" since:"6"` // see RingOrder; empty if equal to Seats
+	Event RecordID      `cbor:"10,keyasint,omitzero" since:"6"` // the event that reported the change
+
+	Archived Archival `cbor:"11,keyasint,omitzero" since:"6"`
+	Middle   []byte   `cbor:"12,keyasint,omitempty" since:"6"` // replaces Row in a spliced revision
+}
+
+// Revisions is the table of revisions. It holds contacts' names and addresses, so erasing a
+// contact must call DeleteOf.
+type Revisions struct {
+	Table[revisionKey, Revision]
+	expiry Table[RecordID, revisionExpiry] // of the archived rows; derived
+	Bytes  *int                            // of the archived rows; derived
+}
+
+type revisionKey struct {
+	noun     Noun
+	handle   uint64
+	revision uint64
+}
+
+type revisionExpiry struct {
+	until RecordID
+	key   revisionKey
+}
+
+func (r Revision) key() revisionKey { return revisionKey{r.Noun, r.Handle, r.Revision} }
+
+// NewRevisions returns an empty table.
+func NewRevisions() Revisions {
+	return Revisions{newTable[Revision](revisionKeys), newTable[revisionExpiry](recordKeys), new(int)}
+}
+
+func (t Revisions) clone() Revisions {
+	return Revisions{cloneTable(t.Table), cloneTable(t.expiry), new(*t.Bytes)}
+}
+
+// Put stores row, and archives or drops the resource's revision that is then beyond MaxRevisions.
+func (t Revisions) Put(row Revision) {
+	t.restore(row)
+	switch of := t.newest(Subject{row.Noun, row.Handle}); {
+	case len(of) <= MaxRevisions:
+	case !row.Event.IsZero() && AffectsRouting(row.Noun):
+		t.archive(of[0], of[1], row.Event)
+	default:
+		t.Remove(of[0].key())
+	}
+}
+
+// restore stores a row as it is.
+func (t Revisions) restore(row Revision) {
+	t.set(row.key(), &row)
+	if row.archived() {
+		t.expiry.set(row.Archived.Until, &revisionExpiry{row.Archived.Until, row.key()})
+		*t.Bytes += row.archivedBytes()
+	}
+}
+
+// Of yields the revisions of a resource that are not archived, oldest first.
+func (t Revisions) Of(thing Subject) iter.Seq[Revision] { return slices.Values(t.newest(thing)) }
+
+func (t Revisions) newest(thing Subject) (list []Revision) {
+	for row := range t.Back(revisionKey{thing.Noun, thing.Handle, math.MaxUint64}) {
+		if row.Noun != thing.Noun || row.Handle != thing.Handle || row.archived() {
+			break
+		}
+		list = append(list, row)
+	}
+	slices.Reverse(list)
+	return list
+}
+
+// InForce returns the revision of a resource that was current at seq, if it is still kept.
+func (t Revisions) InForce(thing Subject, seq uint64) (Revision, bool) {
+	row, ok := t.stored(thing, seq)
+	return wholeRevision(t, row), ok
+}
+
+// stored is like InForce, but returns an archived revision as it is stored.
+func (t Revisions) stored(thing Subject, seq uint64) (Revision, bool) {
+	if row, ok := First(t.Back(revisionKey{thing.Noun, thing.Handle, seq})); ok && row.Noun == thing.Noun && row.Handle == thing.Handle {
+		return row, true
+	}
+	return Revision{}, false
+}
+
+// MadeBy returns the revision that a change event reports. There is none if the event predates
+// feature level 6, or if the same command changed the resource again.
+func (t Revisions) MadeBy(rec Record) (Revision, bool) {
+	thing, changed := rec.Revised()
+	if !changed {
+		return Revision{}, false
+	}
+	row, _ := t.InForce(thing, rec.Seq)
+	return row, row.Event == rec.ID
+}
+
+// IsFirst reports whether r created its resource. It is reliable while r.Event is retained,
+// because the predecessor is retained at least as long.
+func (t Revisions) IsFirst(r Revision) bool {
+	_, earlier := t.stored(Subject{r.Noun, r.Handle}, r.Revision-1)
+	return !earlier
+}
+
+// DeleteOf deletes all revisions of a resource whose revisions are never archived.
+func (t Revisions) DeleteOf(thing Subject) {
+	for _, row := range t.newest(thing) {
+		t.Remove(row.key())
+	}
+}
+
+// RowOf decodes the row in a revision. V must be the row type of the revision's Noun.
+func RowOf[V any](r Revision) (V, error) {
+	var row V
+	if err := DecMode.Unmarshal(r.Row, &row); err != nil {
+		return row, NewerVersionError(fmt.Sprintf("revision %d of a %s", r.Revision, r.Noun), err)
+	}
+	return row, nil
+}
+
+// Revised returns the resource whose configuration the record reports as changed, if any.
+func (rec Record) Revised() (Subject, bool) {
+	switch rec.Event {
+	case AgentChanged, AgentRemoved:
+		return Subject{NounAgent, uint64(rec.Agent)}, true
+	case GroupChanged, GroupRemoved:
+		return Subject{NounGroup, uint64(rec.Group)}, true
+	case TeamChanged, TeamRemoved, RotationResorted:
+		return Subject{NounTeam, uint64(rec.Team)}, true
+	case InboxChanged:
+		return Subject{NounInbox, uint64(rec.Inbox)}, true
+	case AccountChanged, AccountRemoved:
+		return Subject{NounAccount, uint64(rec.Account)}, true
+	case ViewChanged, ViewRemoved:
+		return Subject{NounView, uint64(rec.View)}, true
+	case RuleChanged, RuleRemoved, RuleIsPublished, RuleIsPaused:
+		return Subject{NounRule, uint64(rec.Rule)}, true
+	case ConnectorChanged, ConnectorRemoved:
+		return Subject{NounConnector, uint64(rec.Connector)}, true
+	case ContactChanged, ContactMerged, ContactQualified:
+		return Subject{NounContact, uint64(rec.Contact)}, true
+	case ScheduleChanged, ScheduleRemoved:
+		return Subject{NounSchedule, uint64(rec.Schedule)}, true
+	default:
+		return Subject{}, false
+	}
+}
+
+// PresentRevision returns a resource's current configuration as a revision without an author or
+// time. It stands in for the history of a resource that has no stored revisions.
+func PresentRevision(s *State, thing Subject) (Revision, bool) {
+	return PresentRevisionWith(s, thing, nil)
+}
+
+// PresentRevisionWith takes the listing of a team's seats, or nil to compute it.
+func PresentRevisionWith(s *State, thing Subject, listing []AgentHandle) (Revision, bool) {
+	kept := Revision{Noun: thing.Noun, Handle: thing.Handle}
+	switch thing.Noun {
+	case NounAgent:
+		row, ok := s.Agents.Get(AgentHandle(thing.Handle))
+		row.Presence, row.Plan, row.LeftMs, row.WrapUpMs = Presence{}, Plan{}, 0, 0 // presence has its own history
+		row.LatestPresence, row.LatestLoss, row.Muted, row.OptedIn = 0, 0, 0, 0
+		return kept.holding(row, row.Revision), ok
+	case NounGroup:
+		row, ok := s.Groups.Get(GroupHandle(thing.Handle))
+		return kept.holding(row, row.Revision), ok
+	case NounTeam:
+		row, ok := s.Teams.Get(TeamHandle(thing.Handle))
+		row.Deserted = false // runtime state
+		if kept.Seats = listing; listing == nil {
+			kept.Seats = SeatsOf(s, row)
+		}
+		return kept.holding(row, row.Revision), ok
+	case NounInbox:
+		row, ok := s.Inboxes.Get(InboxHandle(thing.Handle))
+		return kept.holding(row, row.Revision), ok
+	case NounAccount:
+		row, ok := s.Accounts.Get(AccountHandle(thing.Handle))
+		return kept.holding(row, row.Revision), ok
+	case NounView:
+		row, ok := s.Views.Get(ViewHandle(thing.Handle))
+		return kept.holding(row, row.Revision), ok
+	case NounRule:
+		row, ok := s.Rules.Get(RuleHandle(thing.Handle))
+		return kept.holding(row, row.Revision), ok
+	case NounConnector:
+		row, ok := s.Connectors.Get(ConnectorHandle(thing.Handle))
+		row.Secrets, row.News = nil, ConnectorNews{} // secrets must not outlive their validity
+		return kept.holding(row, row.Revision), ok
+	case NounContact:
+		row, ok := s.Contacts.Get(ContactHandle(thing.Handle))
+		row.Normals = nil // derived
+		return kept.holding(row, row.Revision), ok
+	case NounSchedule:
+		row, ok := s.Schedules.Get(ScheduleHandle(thing.Handle))
+		row.Ahead, row.Lived = Horizon{}, nil // runtime state
+		return kept.holding(row, row.Revision), ok
+	default:
+		return kept, false
+	}
+}
+
+func (r Revision) holding(row any, revision uint64) Revision {
+	r.Row, r.Revision = Encode(row), revision
+	return r
+}
+
+// RingOrder returns the members of a team's revision in the order of its ring. It is only known
+// if r.Event is set.
+func (r Revision) RingOrder() []AgentHandle {
+	if len(r.Ring) == 0 {
+		return r.Seats
+	}
+	return r.Ring
+}
+
+// WeightsThen returns the weights of a team's members as of a revision. Members who are missing
+// from the map have weight 1.
+func WeightsThen(s *State, team Team, at Revision) map[AgentHandle]uint32 {
+	weights := map[AgentHandle]uint32{}
+	if len(team.Weights) == 0 {
+		return weights
+	}
+	for _, p := range slices.Backward(team.Roster) { // the first group that lists an agent wins
+		kept, _ := s.Revisions.InForce(Subject{NounGroup, uint64(p.Group)}, at.Revision)
+		if group, err := RowOf[Group](kept); p.Group != 0 && err == nil {
+			weight := team.WeightOf(p)
+			for _, agent := range group.Members {
+				weights[agent] = weight
+			}
+		}
+	}
+	for _, p := range team.Roster { // an agent's own entry wins over groups
+		delete(weights, p.Agent)
+	}
+	for _, w := range team.Weights {
+		if w.Agent != 0 {
+			weights[w.Agent] = uint32(w.Weight)
+		}
+	}
+	return weights
+}

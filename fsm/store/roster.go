@@ -1,0 +1,190 @@
+package store
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/fxamacker/cbor/v2"
+)
+
+// A Roster is a list of agents and groups, as configured. Groups are expanded on use, so a
+// roster follows later changes to them.
+type Roster []Participant
+
+// A Participant is an agent or a group, never both.
+type Participant struct {
+	_     struct{} `cbor:",toarray"`
+	Agent AgentHandle
+	Group GroupHandle
+}
+
+// ExpandRoster returns the agents of a roster in order, each at their first occurrence. The members of
+// a group are sorted by name.
+func ExpandRoster(s *State, roster Roster) []Agent {
+	var list []Agent
+	seen := make(map[AgentHandle]bool, len(roster))
+	for _, p := range roster {
+		unseen := slices.DeleteFunc(slices.Clone(p.agents(s, nil)), func(h AgentHandle) bool { return seen[h] })
+		for _, handle := range byName(s, unseen) {
+			if agent, ok := s.Agents.Shown(handle); ok {
+				seen[handle] = true
+				list = append(list, agent)
+			}
+		}
+	}
+	return list
+}
+
+// Expand returns the distinct agents of the roster, with groups expanded.
+func (r Roster) Expand(s *State) []Agent { return ExpandRoster(s, r) }
+
+// agents returns the agents that a participant stands for. If changed is not nil, it replaces
+// the stored row of its group.
+func (p Participant) agents(s *State, changed *Group) []AgentHandle {
+	switch {
+	case p.Group == 0:
+		return []AgentHandle{p.Agent}
+	case changed != nil && changed.Handle == p.Group:
+		return changed.Members
+	}
+	group, _ := s.Groups.Get(p.Group)
+	return group.Members
+}
+
+// Entries maps each agent of a roster to the index of the first entry that includes them. For
+// changed, see Participant.agents.
+func (r Roster) Entries(s *State, changed *Group) map[AgentHandle]int {
+	entries := map[AgentHandle]int{}
+	for i, p := range slices.Backward(r) {
+		if _, shown := s.Agents.Shown(p.Agent); shown || p.Group != 0 { // groups hold no removed agents
+			for _, agent := range p.agents(s, changed) {
+				entries[agent] = i
+			}
+		}
+	}
+	return entries
+}
+
+// EntryOf returns the index of the first entry that includes an agent, or -1.
+func (r Roster) EntryOf(s *State, agent AgentHandle) int {
+	groups := slices.Collect(s.Groups.OfAgent(agent))
+	return slices.IndexFunc(r, func(p Participant) bool {
+		_, through := slices.BinarySearch(groups, p.Group)
+		return through || p.Agent == agent
+	})
+}
+
+// AtMost is an upper bound of the number of agents in a roster once a group has changed.
+func (r Roster) AtMost(s *State, changed Group) (n int) {
+	for _, p := range r {
+		n += len(p.agents(s, &changed))
+	}
+	return n
+}
+
+// byName returns agents sorted by the collation keys of their names.
+func byName(s *State, agents []AgentHandle) []AgentHandle {
+	list := make([]NameKey, 0, len(agents))
+	for _, handle := range agents {
+		agent, _ := s.Agents.Get(handle)
+		list = append(list, NameKey{agent.SortKey, handle})
+	}
+	slices.SortFunc(list, NameKey.Compare)
+	sorted := make([]AgentHandle, 0, len(list))
+	for _, at := range list {
+		sorted = append(sorted, at.Handle)
+	}
+	return sorted
+}
+
+// Grouped reports whether the roster includes a group.
+func (r Roster) Grouped() bool {
+	return slices.ContainsFunc(r, func(p Participant) bool { return p.Group != 0 })
+}
+
+// Lists reports whether the roster names agent directly, rather than through a group.
+func (r Roster) Lists(agent AgentHandle) bool { return slices.Contains(r, Participant{Agent: agent}) }
+
+// Without returns a copy of the roster without the direct entry for agent.
+func (r Roster) Without(agent AgentHandle) Roster {
+	return slices.DeleteFunc(slices.Clone(r), func(p Participant) bool { return p == Participant{Agent: agent} })
+}
+
+// A group can be in many large teams, so one change of it can touch hundreds of thousands of
+// seats. From feature level 6 an entry reseats teams only until its budget is spent, and
+// leaves a ChoreReseat for each remaining team.
+//
+// Invariant: a team's seats are those of its expanded roster, unless it has a ChoreReseat.
+
+const (
+	SeatBudgetSince = 6 // the feature level from which teams can be reseated in the background
+
+	// SeatsPerEntry is the budget, in seats visited. The team that exhausts it is finished.
+	SeatsPerEntry = 2048
+
+	// CostOfTeam is the fixed cost of changing a team, in seats. One agent can join or leave
+	// all of their teams within the budget.
+	CostOfTeam = SeatsPerEntry / MaxTeamsOfAgent
+
+	// MaxSeatsOfChanges bounds the seats that one MakeChanges rewrites. Its changes are atomic,
+	// so they cannot be spread over entries.
+	MaxSeatsOfChanges = 20_000
+)
+
+// ReseatChore returns the chore that brings a team's members up to date with its groups.
+func ReseatChore(team TeamHandle) Chore {
+	return Chore{Kind: ChoreReseat, Team: team, Because: GroupChanged}
+}
+
+// AwaitsReseat reports whether the team has a pending ReseatChore.
+func AwaitsReseat(s *State, team TeamHandle) bool {
+	_, ok := s.Chores.Get(ReseatChore(team).Key())
+	return ok
+}
+
+// AwaitingReseat returns the teams that have a ChoreReseat.
+func AwaitingReseat(s *State) (teams []TeamHandle) {
+	for c := range s.Chores.From(ChoreKey{Kind: ChoreReseat}) {
+		if c.Kind != ChoreReseat {
+			break
+		}
+		teams = append(teams, c.Team)
+	}
+	return teams
+}
+
+// The seats of a team are listed in the order of its roster, and the members of a group by name.
+// Numbering them would make one new member of a group renumber everybody behind them. So from
+// feature level 6 a team with groups does not maintain Member.Position: its newest revision
+// holds the order, and its ranks do not depend on other members.
+
+// HasNoPositions reports whether Member.Position is meaningless in a team.
+func HasNoPositions(s *State, team Team) bool {
+	return s.Semantics >= SeatBudgetSince && team.Roster != nil
+}
+
+// SeatsOf computes the listing of a team from its seats.
+func SeatsOf(s *State, team Team) []AgentHandle {
+	seats := s.MembersOf(team.Handle)
+	list := make([]AgentHandle, 0, len(seats))
+	if !HasNoPositions(s, team) {
+		slices.SortStableFunc(seats, func(a, b Member) int { return cmp.Compare(a.Position, b.Position) })
+		for _, m := range seats {
+			list = append(list, m.Agent)
+		}
+		return list
+	}
+	entries, ranks := team.Roster.Entries(s, nil), make(map[AgentHandle]NameKey, len(seats))
+	for _, m := range seats {
+		agent, _ := s.Agents.Get(m.Agent)
+		list, ranks[m.Agent] = append(list, m.Agent), NameKey{RosterRank(entries[m.Agent], agent), m.Agent}
+	}
+	slices.SortFunc(list, func(a, b AgentHandle) int { return ranks[a].Compare(ranks[b]) })
+	return list
+}
+
+// RosterRank sorts an agent by the index of the roster entry that seats them, then by name. It
+// is always longer than a PositionRank.
+func RosterRank(entry int, agent Agent) cbor.ByteString {
+	return PositionRank(uint32(entry)) + "/" + agent.SortKey
+}

@@ -1,0 +1,166 @@
+package store
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+)
+
+// Limits on a rule's steps. Each has a test.
+const (
+	MaxSteps             = 50 // per rule, including nested steps
+	MaxStepDepth         = 5  // nesting depth; top-level steps have depth 1
+	MaxFewerThan         = 10_000
+	MaxWebhookURLBytes   = 2000
+	MaxWebhookSaved      = 32  // response fields saved per step
+	MaxAnswerMemberBytes = 128 // length of a response field's name
+)
+
+// Check validates a rule without consulting the state; RefuseUnknown checks its references. A
+// rule without steps is valid: it only stops later rules from matching.
+func (b RuleBody) Check(check *Checker, pointer string) {
+	b.On.check(check, pointer+"/on")
+	b.When.Check(check, pointer+"/when")
+	walk := stepWalk{check: check, root: pointer + "/steps", labels: map[string]string{}}
+	walk.steps(b.Steps, walk.root, 1)
+	walk.checkJumps()
+}
+
+// A stepWalk validates a tree of steps, whose size and depth are not yet known to be bounded.
+type stepWalk struct {
+	check  *Checker
+	root   string
+	count  int
+	full   bool              // the step limit has been reported
+	labels map[string]string // JSON pointer of each label
+	jumps  []jumpAt
+}
+
+type jumpAt struct{ pointer, to string }
+
+func (w *stepWalk) steps(steps []Step, pointer string, depth int) {
+	if depth > MaxStepDepth && len(steps) > 0 {
+		w.check.Add(pointer, "too_deep", "steps are nested more than %d levels deep; use jump to continue at a label, or move steps to another rule and call it with trigger_rule", MaxStepDepth)
+		return
+	}
+	for i := range steps {
+		if w.count++; w.count > MaxSteps {
+			if !w.full {
+				w.check.Add(w.root, "too_many", "the rule has more than %d steps; move some to another rule and call it with trigger_rule", MaxSteps)
+			}
+			w.full = true
+			return
+		}
+		w.step(&steps[i], pointer+"/"+strconv.Itoa(i), depth)
+	}
+}
+
+func (w *stepWalk) step(s *Step, pointer string, depth int) {
+	if s.Label != "" {
+		w.check.ID(pointer+"/label", s.Label)
+		if other, taken := w.labels[s.Label]; taken {
+			w.check.Add(pointer+"/label", "duplicate", "the step at %s already has the label %q; labels must be unique", other, ClipText(s.Label))
+		} else {
+			w.labels[s.Label] = pointer
+		}
+	}
+	kinds := s.kinds()
+	switch len(kinds) {
+	case 0:
+		w.check.Add(pointer, "required", "an action is required: one of %s", strings.Join(stepNames(), ", "))
+	case 1:
+		kinds[0].check(w, pointer+"/"+kinds[0].name, depth)
+	default:
+		w.check.Add(pointer+"/"+kinds[1].name, "ambiguous", "a step can have only one action, but this one has %s and %s; split it into two steps", kinds[0].name, kinds[1].name)
+	}
+}
+
+// checkJumps reports jumps to unknown labels. Call it after the walk has collected all labels.
+func (w *stepWalk) checkJumps() {
+	if w.full {
+		return // the label may be on a step that was not visited
+	}
+	names := make([]string, 0, len(w.labels))
+	for name := range w.labels { //tidy:ordered sorted below
+		names = append(names, name)
+	}
+	slices.Sort(names)
+	for _, jump := range w.jumps {
+		switch _, there := w.labels[jump.to]; {
+		case there:
+		case len(names) == 0:
+			w.check.Add(jump.pointer, "unknown_label", `no step has a label; add "label":%q to the step to jump to`, ClipText(jump.to))
+		default:
+			w.check.Add(jump.pointer, "unknown_label", "no step has the label %q; %s", ClipText(jump.to), meant(jump.to, names))
+		}
+	}
+}
+
+// A stepKind is an action that a step can perform.
+type stepKind struct {
+	name  string
+	check func(w *stepWalk, pointer string, depth int)
+}
+
+// kinds returns the actions set on a step. A valid step has exactly one.
+func (s *Step) kinds() (set []stepKind) {
+	for _, kind := range stepKinds {
+		if check := kind.of(s); check != nil {
+			set = append(set, stepKind{kind.name, check})
+		}
+	}
+	return set
+}
+
+func stepNames() []string {
+	names := make([]string, 0, len(stepKinds))
+	for _, kind := range stepKinds {
+		names = append(names, kind.name)
+	}
+	return names
+}
+
+// A checkedStep is an action that can validate its parameters.
+type checkedStep interface {
+	checkStep(w *stepWalk, pointer string, depth int)
+}
+
+// stepIs returns a function that gives the validator of one field of Step, or nil if that field
+// is not set.
+func stepIs[T any, P interface {
+	*T
+	checkedStep
+}](member func(*Step) *T) func(*Step) func(*stepWalk, string, int) {
+	return func(s *Step) func(*stepWalk, string, int) {
+		if m := member(s); m != nil {
+			return P(m).checkStep
+		}
+		return nil
+	}
+}
+
+// stepKinds lists the action fields of Step, in the order of their CBOR keys.
+var stepKinds = []struct {
+	name string
+	of   func(*Step) func(*stepWalk, string, int)
+}{
+	{"assign", stepIs(func(s *Step) *AssignStep { return s.Assign })},
+	{"add_tag", stepIs(func(s *Step) *TagStep { return s.AddTag })},
+	{"remove_tag", stepIs(func(s *Step) *TagStep { return s.RemoveTag })},
+	{"set_field", stepIs(func(s *Step) *FieldStep { return s.SetField })},
+	{"set_priority", stepIs(func(s *Step) *PriorityStep { return s.SetPriority })},
+	{"move", stepIs(func(s *Step) *MoveStep { return s.Move })},
+	{"send_assignment_message", stepIs(func(s *Step) *MessageStep { return s.SendMessage })},
+	{"add_comment", stepIs(func(s *Step) *CommentStep { return s.AddComment })},
+	{"notify", stepIs(func(s *Step) *NotifyStep { return s.Notify })},
+	{"follow", stepIs(func(s *Step) *FollowStep { return s.Follow })},
+	{"close", stepIs(func(s *Step) *PlainStep { return s.Close })},
+	{"reopen", stepIs(func(s *Step) *PlainStep { return s.Reopen })},
+	{"snooze", stepIs(func(s *Step) *SnoozeStep { return s.Snooze })},
+	{"branch", stepIs(func(s *Step) *BranchStep { return s.Branch })},
+	{"wait", stepIs(func(s *Step) *WaitStep { return s.Wait })},
+	{"jump", stepIs(func(s *Step) *JumpStep { return s.Jump })},
+	{"trigger_rule", stepIs(func(s *Step) *RuleStep { return s.TriggerRule })},
+	{"webhook", stepIs(func(s *Step) *WebhookStep { return s.Webhook })},
+	{"requeue", stepIs(func(s *Step) *PlainStep { return s.Requeue })},
+}

@@ -1,0 +1,109 @@
+package store
+
+import (
+	"fmt"
+	"strconv"
+	"strings"
+)
+
+// A RuleTrialResult reports whether a rule would match if its trigger fired now.
+type RuleTrialResult struct {
+	Answers bool
+	Pointer string // JSON pointer of the first filter or condition that failed, such as /on/inbox or /when/all/1
+	Says    string // why it failed; may include the contact's data
+}
+
+// TryWhen evaluates the body's condition for a trial.
+func (b RuleBody) TryWhen(about *Facts) RuleTrialResult {
+	if b.When.Met(about) {
+		return RuleTrialResult{Answers: true}
+	}
+	pointer := string(b.When.Failed(about, nil))
+	return RuleTrialResult{Pointer: "/when" + pointer, Says: b.When.At(pointer).Says(about)}
+}
+
+// At returns the node at a pointer that Condition.failed returned.
+func (c *Condition) At(pointer string) *Condition {
+	for rest, found := strings.CutPrefix(pointer, "/all/"); found; rest, found = strings.CutPrefix(rest, "/all/") {
+		number, after, more := strings.Cut(rest, "/")
+		i, err := strconv.Atoi(number)
+		if err != nil || i >= len(c.All) {
+			return c
+		}
+		if c, rest = &c.All[i], ""; more {
+			rest = "/" + after
+		}
+	}
+	return c
+}
+
+// Says explains why a condition is not met.
+func (c *Condition) Says(f *Facts) string {
+	switch {
+	case len(c.Any) > 0:
+		reasons := make([]string, 0, len(c.Any))
+		for i := range c.Any {
+			node := &c.Any[i]
+			reasons = append(reasons, node.At(string(node.Failed(f, nil))).Says(f))
+		}
+		return "none of the conditions is met: " + strings.Join(reasons, "; ")
+	case c.Not != nil:
+		return "the negated condition is met: " + holding(c.Not, f)
+	case c.Field != "":
+		return fmt.Sprintf("%s (condition: %s)", f.Found(c.Field, c.Of), comparison(c))
+	default:
+		return "the condition is met"
+	}
+}
+
+// holding explains why a condition is met.
+func holding(c *Condition, f *Facts) string {
+	if c.Field != "" {
+		return f.Found(c.Field, c.Of)
+	}
+	return "its nested conditions are met as a whole"
+}
+
+// comparison describes a condition's operator and values.
+func comparison(c *Condition) string {
+	op := strings.ReplaceAll(c.Op, "_", " ")
+	if c.AnyCase {
+		op += ", in any case,"
+	}
+	switch OperatorTakes(c.Op) {
+	case takesNone:
+		return op
+	case TakesList:
+		return op + " " + strings.Join(c.Values, ", ")
+	default:
+		return op + " " + c.Value
+	}
+}
+
+// Found describes the actual value of a condition field.
+func (f *Facts) Found(name, of string) string {
+	field, own := ConditionFieldOf(name)
+	if field == nil {
+		return name + " is not a known field"
+	}
+	fact := f.find(field.Number, own, of)
+	if of != "" {
+		name += " of " + of
+	}
+	switch {
+	case !fact.there:
+		return name + " refers to something that does not exist"
+	case field.Type == FieldYesNo && fact.yes:
+		return name + " is true"
+	case field.Type == FieldYesNo:
+		return name + " is false"
+	case field.Type == FieldNumber:
+		return name + " is " + strconv.FormatUint(fact.number, 10)
+	case len(fact.set) > 0:
+		return name + " is " + strings.Join(fact.set, ", ")
+	case field.Type == FieldText && fact.Text != "":
+		return name + " is " + fact.Text
+	default:
+		return name + " is empty"
+	}
+}

@@ -1,0 +1,35 @@
+package store
+
+// The log and the state outlive the binary that wrote them, and during a rolling upgrade nodes
+// of two releases read each other's entries. New behaviour is therefore gated by a feature
+// level, State.Semantics. The leader raises it with RaiseSemantics once every node supports the
+// new level. Until then, and whenever older entries are replayed, Apply behaves as before and
+// writes nothing that the new level introduced.
+//
+// Give a new feature the level Semantics. If that level has been released (see
+// testdata/semantics), increment Semantics first. Then gate the feature:
+//
+//   - A field of a command, row or record: tag it since:"N", with omitempty or omitzero. Its
+//     zero value must mean the previous behaviour.
+//   - An enum value: tag the field since:"value=N", with commas between several values.
+//   - A command: use commandSince.
+//   - An event or a change of behaviour: check `tx.Semantics >= N`.
+const (
+	// FirstSemantics is the feature level of the first release, and of every state until an
+	// entry raises it.
+	FirstSemantics = 1
+
+	// Semantics is the highest feature level that this binary supports. A node stops before
+	// applying an entry that needs a higher one.
+	Semantics = 9
+)
+
+// Behind returns the nodes whose announced release does not support the feature level.
+func (t Nodes) Behind(semantics uint32) (behind []Node) {
+	for row := range t.All() {
+		if !row.Forgotten && row.Semantics < semantics {
+			behind = append(behind, row)
+		}
+	}
+	return behind
+}

@@ -1,0 +1,90 @@
+package store
+
+import "cmp"
+
+// HistoryLimit returns the size limit of the event history in bytes.
+func (s *Settings) HistoryLimit() uint64 { return cmp.Or(s.RecordBytes, DefaultRecordBytes) }
+
+// A PurgeRequest asks every node to remove from its disk whatever had been deleted from the state
+// at Index. It is part of the state so that a node which is down finds it when it returns.
+type PurgeRequest struct {
+	Index uint64 `cbor:"1,keyasint,omitempty" since:"6"` // of the entry; 0: never requested
+	AtMs  int64  `cbor:"2,keyasint,omitempty" since:"6"`
+}
+
+// Criteria define when a contact is qualified.
+type Criteria struct {
+	Qualified *Condition `cbor:"1,keyasint,omitempty"` // on contact fields; nil: manual qualification only; copy on write
+	Revision  uint64     `cbor:"2,keyasint,omitempty"` // Seq of the last change; 0: never
+}
+
+// Numbering determines how telephone numbers without a country code are interpreted.
+type Numbering struct {
+	Region   string `cbor:"1,keyasint,omitempty" since:"3"` // ISO 3166 country code; "": such numbers are left as written
+	Revision uint64 `cbor:"2,keyasint,omitempty" since:"3"` // Seq of the last change; 0: never
+}
+
+// Outgoing records whether calls to other systems are paused. A cluster restored from a backup
+// starts paused, because the original cluster may already have made the pending calls.
+type Outgoing struct {
+	PausedMs   int64  `cbor:"1,keyasint,omitempty" since:"4"` // when the pause began; 0: not paused
+	RestoredMs int64  `cbor:"2,keyasint,omitempty" since:"4"` // time of the restored backup; 0: not restored
+	Restored   uint64 `cbor:"3,keyasint,omitempty" since:"4"` // Seq of the restored backup
+}
+
+// Paused reports whether outgoing requests are paused. Check it before calling another system.
+func (o Outgoing) Paused() bool { return o.PausedMs != 0 }
+
+// PreferredRegions lists the regions in which the leader should run.
+type PreferredRegions struct {
+	Names    []string `cbor:"1,keyasint,omitempty" since:"5"` // most preferred first; empty: any; never modified in place
+	Revision uint64   `cbor:"2,keyasint,omitempty" since:"5"` // Seq of the last change; 0: never
+}
+
+// ReportSettings determine what reports show.
+type ReportSettings struct {
+	HideAgents bool   `cbor:"1,keyasint,omitempty"`
+	Revision   uint64 `cbor:"2,keyasint,omitempty"` // Seq of the last change; 0: never
+}
+
+// Retention is the retention policy of closed conversations.
+type Retention struct {
+	ClosedDays uint32 `cbor:"1,keyasint,omitempty" since:"5"` // days after the last activity; 0: forever
+	Revision   uint64 `cbor:"2,keyasint,omitempty" since:"5"` // Seq of the last change; 0: never
+	Archived   bool   `cbor:"3,keyasint,omitempty" since:"5"` // archive at the backup destinations before deleting
+}
+
+// ExpiryStepMs batches expiry: records are deleted on the hour, not with every entry.
+const ExpiryStepMs = 3600 * 1000
+
+// HistoryRetention is how long records are kept: events, decisions and presence history.
+type HistoryRetention struct {
+	Days     uint32 `cbor:"1,keyasint,omitempty" since:"6"` // 0: only Settings.RecordBytes limits them
+	Revision uint64 `cbor:"2,keyasint,omitempty" since:"6"` // Seq of the last change; 0: never
+}
+
+// ExpiresMs returns when a record of the given time is deleted.
+func (h HistoryRetention) ExpiresMs(recordMs int64) int64 {
+	return (recordMs + int64(h.Days)*DayMs + ExpiryStepMs - 1) / ExpiryStepMs * ExpiryStepMs
+}
+
+// HistoryDue returns the history retention deadline for NextDue.
+func HistoryDue(s *State) (ms int64, ok bool) {
+	oldest := s.Records.Kept(0)
+	return s.Settings.History.ExpiresMs(oldest.FirstMs), s.Settings.History.Days != 0 && oldest.blockCount() > 0
+}
+
+// A Checkpoint lets nodes compare their states: each hashes its state as of the entry at Index
+// and reports the hash. A node that disagrees with the majority has diverged, through a memory
+// error, a disk error or a bug, and package cluster stops it.
+type Checkpoint struct {
+	Index   uint64             `cbor:"1,keyasint"`
+	BegunMs int64              `cbor:"2,keyasint"`
+	Reports []CheckpointReport `cbor:"3,keyasint,omitempty"` // sorted by node; copy on write
+}
+
+// A CheckpointReport is the hash of one node; see Digest.
+type CheckpointReport struct {
+	Node NodeID   `cbor:"1,keyasint"`
+	Hash [32]byte `cbor:"2,keyasint"`
+}

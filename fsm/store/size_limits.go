@@ -1,0 +1,82 @@
+package store
+
+import "iter"
+
+// Limits of a cluster's configuration, from feature level 6. They bound the commands that visit
+// every row of a table. Only growth is rejected: a cluster that is already beyond a limit can
+// still edit and remove what it has. Removed rows do not count.
+const (
+	MaxAgents  = 50_000
+	MaxTeams   = 10_000
+	MaxInboxes = 10_000
+	MaxGroups  = 10_000
+	MaxSeats   = 1_000_000 // members of all teams together, with groups expanded
+
+	SizeLimitsSince = 6
+)
+
+// refuseOneMore rejects a new row in a table that is at its limit. stored includes removed rows.
+func refuseOneMore[V any](s *State, plural string, limit, stored int, rows iter.Seq[V], removed func(V) bool) error {
+	if s.Semantics < SizeLimitsSince || stored < limit {
+		return nil
+	}
+	n := 0
+	for row := range rows {
+		if !removed(row) {
+			n++
+		}
+	}
+	if n < limit {
+		return nil
+	}
+	return Reject(LimitReached, "the cluster has %d %s, and the limit is %d; remove some that are no longer needed", n, plural, limit)
+}
+
+// RefuseMoreAgents returns a rejection if the cluster has MaxAgents agents.
+func RefuseMoreAgents(s *State) error {
+	return refuseOneMore(s, "agents", MaxAgents, s.Agents.Len(), s.Agents.All(), func(a Agent) bool { return a.Removed })
+}
+
+// RefuseAnotherTeam returns a rejection if the cluster has MaxTeams teams.
+func RefuseAnotherTeam(s *State) error {
+	return refuseOneMore(s, "teams", MaxTeams, s.Teams.Len(), s.Teams.All(), func(t Team) bool { return t.Removed })
+}
+
+// RefuseMoreInboxes returns a rejection if the cluster has MaxInboxes inboxes.
+func RefuseMoreInboxes(s *State) error {
+	return refuseOneMore(s, "inboxes", MaxInboxes, s.Inboxes.Len(), s.Inboxes.All(), func(i Inbox) bool { return i.Removed })
+}
+
+// RefuseAnotherGroup returns a rejection if the cluster has MaxGroups groups.
+func RefuseAnotherGroup(s *State) error {
+	return refuseOneMore(s, "groups", MaxGroups, s.Groups.Len(), s.Groups.All(), func(g Group) bool { return g.Removed })
+}
+
+// SeatsFit is a cheap test that more seats certainly stay within MaxSeats.
+func SeatsFit(s *State, more int) bool {
+	return s.Members.Len()+len(AwaitingReseat(s))*MaxMembers+more <= MaxSeats
+}
+
+// SeatsDue returns how many seats a team has once it is reseated.
+func SeatsDue(s *State, team Team) int {
+	if AwaitsReseat(s, team.Handle) {
+		return len(team.Roster.Entries(s, nil))
+	}
+	return int(team.Members)
+}
+
+// RefuseMoreSeats rejects growth beyond MaxSeats. Seats that chores have yet to add count.
+func RefuseMoreSeats(s *State, more int) error {
+	if s.Semantics < SizeLimitsSince || more <= 0 || SeatsFit(s, more) {
+		return nil
+	}
+	total := s.Members.Len() + more
+	for _, handle := range AwaitingReseat(s) {
+		team, _ := s.Teams.Get(handle)
+		total += SeatsDue(s, team) - int(team.Members)
+	}
+	if total <= MaxSeats {
+		return nil
+	}
+	return Reject(LimitReached, "all teams together would have %d members, and the limit is %d; remove members or teams that are no longer needed", total, MaxSeats)
+}

@@ -1,0 +1,221 @@
+package store
+
+import (
+	"iter"
+
+	"github.com/rondohq/rondo/fsm/peek"
+	"github.com/rondohq/rondo/rotation"
+)
+
+// Sketches yields partial records after id for reports: decisions, and the events in sketched.
+// Only the fields that reports use are set, which is ten times faster than full decoding. Each
+// record is valid until the next one is yielded.
+func Sketches(r *Records, id RecordID) iter.Seq[*Record] {
+	return func(yield func(*Record) bool) {
+		var s sketch
+		eachFrame(r, id, func(frame []byte) bool {
+			return !s.read(unframed(frame)) || s.rec.ID.Compare(id) <= 0 || yield(&s.rec)
+		})
+	}
+}
+
+// A sketch partially decodes records one at a time, reusing its memory.
+type sketch struct {
+	rec      Record
+	decision Decision
+	actor    []byte
+
+	restrictions map[string]string // interned, because few distinct ones occur
+}
+
+// CBOR keys of the fields that a sketch reads, in addition to those of PeekRecord. A test
+// compares sketches with fully decoded records.
+const (
+	recordSeqKey          = 2
+	recordActorKey        = 4
+	recordEventKey        = 6
+	recordConversationKey = 7
+	recordAgentKey        = 9
+	recordTeamKey         = 10
+	recordInboxKey        = 11
+	recordMessageKey      = 16
+	recordAutomaticKey    = 43
+	recordRoutingKey      = 49
+	recordReturnedKey     = 155
+
+	routingOverrideKey  = 6
+	routingKeepOpenKey  = 90
+	overrideStrategyKey = 2
+
+	decisionKindKey     = 1
+	decisionAssigneeKey = 3
+	decisionBeforeKey   = 4
+	decisionTurnKey     = 7
+	decisionCountsKey   = 9
+	decisionCauseKey    = 11
+	decisionDemandKey   = 12
+
+	cborTrue = 0xf5
+)
+
+// SketchedMessage replaces every message id in a sketch, which saves copying the id.
+const SketchedMessage = "message"
+
+// SketchedEvents marks the events that reports count even without a decision.
+var SketchedEvents = [EventCount]bool{
+	ConversationOpened: true, ConversationIsClosed: true, ConversationReopened: true, MessageSent: true,
+	OfferDeclined: true, OfferTimedOut: true, TurnRefunded: true, MessageReceived: true,
+	ServiceLevelMet: true, ServiceLevelBreached: true, LeadWorked: true,
+	SkipPlanned: true, SkipCancelled: true, TurnsCredited: true, CreditCancelled: true, RequirementRelaxed: true,
+}
+
+// read partially decodes a record, and reports whether reports count it.
+func (s *sketch) read(packed []byte) bool {
+	id, ok := PeekID(packed)
+	if !ok {
+		return false
+	}
+	rec := &s.rec
+	if rec.Event == TurnRefunded { // the previous record was fully decoded
+		*rec = Record{}
+	}
+	rec.ID, rec.Event, rec.Conversation, rec.Agent, rec.Team, rec.Inbox = id, EventNone, 0, 0, 0, 0
+	rec.Decision, rec.Automatic, rec.Actor, rec.MessageID, rec.Routing, s.actor = nil, false, "", "", Routing{}, nil
+	rec.Returned = false
+	peek.Fields(packed, func(key uint64, value []byte) bool {
+		switch key {
+		case recordSeqKey:
+			rec.Seq = uintOf[uint64](value)
+		case recordReturnedKey:
+			rec.Returned = value[0] == cborTrue
+		case recordActorKey:
+			if _, n, text, ok := peek.Head(value); ok && n <= uint64(len(text)) {
+				s.actor = text[:n]
+			}
+		case RecordTimeKey:
+			rec.TimeMs = uintOf[int64](value)
+		case recordEventKey:
+			rec.Event = uintOf[Event](value)
+		case recordConversationKey:
+			rec.Conversation = uintOf[ConversationHandle](value)
+		case recordAgentKey:
+			rec.Agent = uintOf[AgentHandle](value)
+		case recordTeamKey:
+			rec.Team = uintOf[TeamHandle](value)
+		case recordInboxKey:
+			rec.Inbox = uintOf[InboxHandle](value)
+		case RecordDecisionKey:
+			rec.Decision = s.decide(value)
+		case recordAutomaticKey:
+			rec.Automatic = value[0] == cborTrue
+		case recordMessageKey:
+			rec.MessageID = SketchedMessage
+		case recordRoutingKey:
+			s.route(value)
+		}
+		return key < RecordDecisionKey || rec.Decision != nil || rec.Event < EventCount && SketchedEvents[rec.Event]
+	})
+	switch rec.Event {
+	case MessageSent, LeadWorked:
+		rec.Actor = string(s.actor)
+	case TurnRefunded:
+		return Decode(packed, rec) == nil // refunds are rare
+	}
+	return rec.Decision != nil || rec.Event < EventCount && SketchedEvents[rec.Event]
+}
+
+func uintOf[N ~uint8 | ~uint32 | ~uint64 | ~int64](value []byte) N {
+	n, _, _ := peek.Uint(value)
+	return N(n)
+}
+
+// decide partially decodes a decision. It sets Counts only if there is a restriction.
+func (s *sketch) decide(packed []byte) *Decision {
+	d := &s.decision
+	*d = Decision{Passed: d.Passed[:0], Counts: d.Counts[:0]}
+	var counts []byte
+	peek.Fields(packed, func(key uint64, value []byte) bool {
+		switch key {
+		case decisionKindKey:
+			d.Kind = uintOf[DecisionKind](value)
+		case decisionAssigneeKey:
+			d.Assignee = uintOf[AgentHandle](value)
+		case decisionBeforeKey:
+			d.Before = uintOf[AgentHandle](value)
+		case decisionTurnKey:
+			d.Turn = value[0] == cborTrue
+		case decisionPassedKey:
+			d.Passed = appendPassed(d.Passed, value)
+		case decisionCauseKey:
+			d.Cause = uintOf[Cause](value)
+		case decisionCountsKey:
+			counts = value
+		case decisionDemandKey:
+			d.Restriction = s.restriction(value)
+			eachPair(counts, func(verdict, n uint64) {
+				d.Counts = append(d.Counts, Count{Verdict: rotation.Verdict(verdict), N: uint32(n)})
+			})
+		}
+		return key < decisionDemandKey
+	})
+	return d
+}
+
+func (s *sketch) restriction(value []byte) string {
+	_, n, text, ok := peek.Head(value)
+	if !ok || n > uint64(len(text)) {
+		return ""
+	}
+	restriction, known := s.restrictions[string(text[:n])]
+	if !known {
+		if s.restrictions == nil {
+			s.restrictions = map[string]string{}
+		}
+		restriction = string(text[:n])
+		s.restrictions[restriction] = restriction
+	}
+	return restriction
+}
+
+// route reads a rule's strategy, and whether a lead is kept open, from the routing inputs.
+func (s *sketch) route(packed []byte) {
+	peek.Fields(packed, func(key uint64, value []byte) bool {
+		if key == routingOverrideKey {
+			peek.Fields(value, func(key uint64, value []byte) bool {
+				if key == overrideStrategyKey {
+					s.rec.Routing.Override.Strategy = uintOf[uint8](value)
+				}
+				return key < overrideStrategyKey
+			})
+		}
+		if key == routingKeepOpenKey {
+			s.rec.Routing.KeepOpen = value[0] == cborTrue
+		}
+		return key < routingOverrideKey || s.rec.Inbox == 0 // only leads have no inbox
+	})
+}
+
+// appendPassed decodes a list of skipped members, encoded as (agent, verdict) pairs.
+func appendPassed(into []PassedOver, list []byte) []PassedOver {
+	eachPair(list, func(agent, verdict uint64) {
+		into = append(into, PassedOver{Agent: AgentHandle(agent), Verdict: rotation.Verdict(verdict)})
+	})
+	return into
+}
+
+// eachPair decodes a list of pairs of integers.
+func eachPair(list []byte, use func(a, b uint64)) {
+	_, n, rest, ok := peek.Head(list)
+	for ; ok && n > 0; n-- {
+		var a, b uint64
+		if _, _, rest, ok = peek.Head(rest); ok {
+			a, rest, ok = peek.Uint(rest)
+		}
+		if ok {
+			b, rest, ok = peek.Uint(rest)
+		}
+		if ok {
+			use(a, b)
+		}
+	}
+}

@@ -1,0 +1,279 @@
+// Package store holds the replicated state: rows, tables and indexes, the records of the event
+// history, read-only queries, and the codec and snapshot formats. Like package fsm, it is
+// deterministic.
+//
+// Invariant: only package fsm modifies a State, inside Apply. Everything else reads clones.
+//
+// Start with state.go and table.go. Then read record.go for the event history, and snapshot.go
+// for the snapshot format. Numbered things are registered in tables, where a new one takes an
+// unused number: event.go, cause.go (causes and notes), outcome.go (warnings) and enums.go.
+package store
+
+// State is the replicated state.
+//
+// Copy a State only with Clone. Plain assignment shares the trees, so the copy would see later
+// writes. Snapshots, read views and test fixtures are all clones.
+type State struct {
+	Meta
+
+	Agents        Agents
+	Groups        Groups
+	Teams         Teams
+	Members       Members
+	Cursors       Cursors
+	Credits       Credits
+	Inboxes       Inboxes
+	Contacts      Contacts
+	Accounts      Accounts
+	Conversations Conversations
+	Queues        Queues
+	Timers        Timers
+	Chores        Chores
+	Keys          Keys
+	Nodes         Nodes
+	Revisions     Revisions
+	Followers     Followers
+	Notifications Notifications
+	Views         Views
+	Schedules     Schedules
+	Rules         Rules
+	Editions      Editions
+	Runs          Runs
+	Offers        Offers
+	Tokens        Tokens
+	Sessions      Sessions
+	Credentials   Credentials
+	Tries         Tries
+	Connectors    Connectors
+	Links         Links
+	Awaited       AwaitedTable
+	Webhooks      Webhooks
+	Deliveries    Deliveries
+	Mirrors       Mirrors
+	HelpDesks     HelpDesks
+	PollCursors   PollCursors
+	Tombstones    Tombstones
+	ReplyPaths    ReplyPaths
+	LastAssignees LastAssignees
+	Texts         Texts
+	Records       Records
+}
+
+// Meta holds the state's counters, settings and other values that are not in a table.
+type Meta struct {
+	Index uint64 `cbor:"1,keyasint"` // Raft index of the last entry applied
+	Seq   uint64 `cbor:"2,keyasint"` // counts items, timers fired and queues resumed
+	NowMs int64  `cbor:"3,keyasint"` // the cluster's clock; never decreases
+
+	// Chain is H(n) = SHA-256(H(n-1), packed records of entry n). Entries without
+	// records leave it as it was, so it can be recomputed from the records alone.
+	Chain [32]byte `cbor:"4,keyasint"`
+
+	ClusterID  string   `cbor:"5,keyasint"`
+	Semantics  uint32   `cbor:"6,keyasint"` // the active feature level; see semantics.go
+	Collation  uint32   `cbor:"7,keyasint"` // version of the sort keys in use
+	Term       uint64   `cbor:"8,keyasint"` // Raft term of the last term.begin
+	Leader     NodeID   `cbor:"9,keyasint"` // leader of that term
+	LastHandle uint64   `cbor:"10,keyasint"`
+	Settings   Settings `cbor:"11,keyasint"`
+
+	// LastSmall is the last handle given to a configuration resource, such as an agent, team or
+	// inbox. These handles have 32 bits, which conversations and contacts would exhaust within
+	// months on a busy cluster.
+	LastSmall uint32 `cbor:"12,keyasint"`
+
+	Forgotten Forgotten `cbor:"13,keyasint,omitzero"` // the deleted prefix of the event history
+
+	Checkpoint Checkpoint `cbor:"14,keyasint,omitzero"` // the newest
+
+	LeaseGraceMs int64 `cbor:"15,keyasint,omitempty"` // start of the current term; every lease runs at least one period from then
+
+	AddressPass AddressPass `cbor:"20,keyasint,omitzero" since:"3"`
+
+	Leaving Leaving `cbor:"21,keyasint,omitzero" since:"5"` // progress of conversation retention
+
+	Purge PurgeRequest `cbor:"24,keyasint,omitzero" since:"6"` // the newest
+
+	JoinTokens JoinTokens `cbor:"130,keyasint,omitempty" since:"8"`
+
+	// FoundedAt is the feature level at which the cluster was created; 0: below 6. A restore
+	// keeps it.
+	FoundedAt uint32 `cbor:"28,keyasint,omitempty" since:"6"`
+
+	Events uint64 `cbor:"40,keyasint,omitempty" since:"6"` // Number of the newest record
+
+	Baseline BaselineProgress `cbor:"47,keyasint,omitzero" since:"7"`
+}
+
+// Settings are cluster-wide settings. They are replicated because they affect outcomes.
+type Settings struct {
+	MaxKeys     uint64 `cbor:"1,keyasint"`
+	RecordBytes uint64 `cbor:"2,keyasint,omitempty"` // 0: DefaultRecordBytes; see forgetRecords
+
+	LimitsRevision uint64 `cbor:"140,keyasint,omitempty" since:"8"` // Seq of the last change of these two limits; 0: never
+
+	Criteria Criteria `cbor:"15,keyasint,omitzero"`
+
+	Access bool `cbor:"16,keyasint,omitempty" since:"2"` // access control is on
+
+	Numbering Numbering `cbor:"17,keyasint,omitzero" since:"3"`
+
+	Accounts AccountSettings `cbor:"100,keyasint,omitzero" since:"8"`
+
+	Outgoing Outgoing `cbor:"30,keyasint,omitzero" since:"4"`
+
+	Regions PreferredRegions `cbor:"31,keyasint,omitzero" since:"5"`
+
+	Retention Retention `cbor:"32,keyasint,omitzero" since:"5"`
+
+	Reports ReportSettings `cbor:"55,keyasint,omitzero" since:"7"`
+
+	RestrictSupervisors bool             `cbor:"33,keyasint,omitempty" since:"6"` // inbox access lists apply to supervisors
+	History             HistoryRetention `cbor:"35,keyasint,omitzero" since:"6"`
+}
+
+// NewState returns the state before the first entry.
+func NewState() *State {
+	return linkRecords(&State{
+		Meta:          Meta{Semantics: FirstSemantics, Settings: Settings{MaxKeys: DefaultMaxKeys}},
+		Agents:        newAgents(),
+		Groups:        newGroups(),
+		Teams:         newTeams(),
+		Members:       newMembers(),
+		Cursors:       newCursors(),
+		Credits:       newCredits(),
+		Inboxes:       newInboxes(),
+		Contacts:      NewContacts(),
+		Accounts:      newAccounts(),
+		Conversations: newConversations(),
+		Queues:        newQueues(),
+		Timers:        newTimers(),
+		Chores:        newChores(),
+		Keys:          newKeys(),
+		Nodes:         NewNodes(),
+		Revisions:     NewRevisions(),
+		Followers:     newFollowers(),
+		Notifications: newNotifications(),
+		Views:         newViews(),
+		Schedules:     newSchedules(),
+		Rules:         newRules(),
+		Editions:      newEditions(),
+		Runs:          newRuns(),
+		Offers:        newOffers(),
+		Tokens:        newTokens(),
+		Sessions:      newSessions(),
+		Credentials:   newCredentials(),
+		Tries:         newTries(),
+		Connectors:    newConnectors(),
+		Links:         newLinks(),
+		Awaited:       newAwaited(),
+		Webhooks:      newWebhooks(),
+		Deliveries:    newDeliveries(),
+		Mirrors:       newMirrors(),
+		HelpDesks:     newHelpDesks(),
+		PollCursors:   newPollCursors(),
+		Tombstones:    newTombstones(),
+		ReplyPaths:    newReplyPaths(),
+		LastAssignees: newLastAssignees(),
+		Texts:         newTexts(),
+		Records:       newRecords(),
+	})
+}
+
+// linkRecords gives the records of s the tables that they are read with.
+func linkRecords(s *State) *State {
+	s.Records.Texts, s.Records.contacts, s.Records.archived = &s.Texts, &s.Contacts, s.Revisions.Bytes
+	return s
+}
+
+// Clone returns a copy that is isolated from later changes to s. It takes microseconds,
+// regardless of size. It modifies s, so the caller needs the same exclusive write access as for
+// Apply, but concurrent readers of s are unaffected. The copy is safe for concurrent reads.
+func (s *State) Clone() *State { return copyState(s, s, false) }
+
+// ViewOf is a cheaper Clone for readers: the result shares each table that has not changed with
+// last, an earlier view. It must never be modified or cloned. last may be nil.
+func ViewOf(s, last *State) *State {
+	if last == nil {
+		return s.Clone()
+	}
+	return copyState(s, last, true)
+}
+
+// copyOf returns a clone of now or, if share is set and the rows are the same, last. Indexes need
+// no comparison, because they are derived from the rows.
+func copyOf[T interface{ version() any }](share bool, now, last T, clone func(T) T) T {
+	if share && now.version() == last.version() {
+		return last
+	}
+	return clone(now)
+}
+
+func copyState(s, last *State, share bool) *State {
+	return linkRecords(&State{
+		Meta:          s.Meta,
+		Agents:        copyOf(share, s.Agents, last.Agents, Agents.clone),
+		Groups:        copyOf(share, s.Groups, last.Groups, Groups.clone),
+		Teams:         copyOf(share, s.Teams, last.Teams, Teams.clone),
+		Members:       copyOf(share, s.Members, last.Members, Members.clone),
+		Cursors:       copyOf(share, s.Cursors, last.Cursors, Cursors.clone),
+		Credits:       copyOf(share, s.Credits, last.Credits, Credits.clone),
+		Inboxes:       copyOf(share, s.Inboxes, last.Inboxes, Inboxes.clone),
+		Contacts:      copyOf(share, s.Contacts, last.Contacts, Contacts.clone),
+		Accounts:      copyOf(share, s.Accounts, last.Accounts, Accounts.clone),
+		Conversations: copyOf(share, s.Conversations, last.Conversations, Conversations.clone),
+		Queues:        copyOf(share, s.Queues, last.Queues, Queues.clone),
+		Timers:        copyOf(share, s.Timers, last.Timers, Timers.clone),
+		Chores:        copyOf(share, s.Chores, last.Chores, Chores.clone),
+		Keys:          s.Keys.clone(),
+		Nodes:         copyOf(share, s.Nodes, last.Nodes, Nodes.clone),
+		Revisions:     s.Revisions.clone(),
+		Followers:     copyOf(share, s.Followers, last.Followers, Followers.clone),
+		Notifications: s.Notifications.clone(),
+		Views:         copyOf(share, s.Views, last.Views, Views.clone),
+		Schedules:     copyOf(share, s.Schedules, last.Schedules, Schedules.clone),
+		Rules:         copyOf(share, s.Rules, last.Rules, Rules.clone),
+		Editions:      copyOf(share, s.Editions, last.Editions, Editions.clone),
+		Runs:          copyOf(share, s.Runs, last.Runs, Runs.clone),
+		Offers:        copyOf(share, s.Offers, last.Offers, Offers.clone),
+		Tokens:        copyOf(share, s.Tokens, last.Tokens, Tokens.clone),
+		Sessions:      copyOf(share, s.Sessions, last.Sessions, Sessions.clone),
+		Credentials:   copyOf(share, s.Credentials, last.Credentials, Credentials.clone),
+		Tries:         copyOf(share, s.Tries, last.Tries, Tries.clone),
+		Connectors:    copyOf(share, s.Connectors, last.Connectors, Connectors.clone),
+		Links:         copyOf(share, s.Links, last.Links, Links.clone),
+		Awaited:       copyOf(share, s.Awaited, last.Awaited, AwaitedTable.clone),
+		Webhooks:      copyOf(share, s.Webhooks, last.Webhooks, Webhooks.clone),
+		Deliveries:    copyOf(share, s.Deliveries, last.Deliveries, Deliveries.clone),
+		Mirrors:       copyOf(share, s.Mirrors, last.Mirrors, Mirrors.clone),
+		HelpDesks:     copyOf(share, s.HelpDesks, last.HelpDesks, HelpDesks.clone),
+		PollCursors:   copyOf(share, s.PollCursors, last.PollCursors, PollCursors.clone),
+		Tombstones:    copyOf(share, s.Tombstones, last.Tombstones, Tombstones.clone),
+		ReplyPaths:    copyOf(share, s.ReplyPaths, last.ReplyPaths, ReplyPaths.clone),
+		LastAssignees: s.LastAssignees.clone(),
+		Texts:         copyOf(share, s.Texts, last.Texts, Texts.clone),
+		Records:       s.Records.clone(),
+	})
+}
+
+// Successor returns a clone that replaces s as the writable state. s must only be read from then
+// on. Unlike a plain clone, the successor can append records and idempotency keys without first
+// copying the newest ones.
+func Successor(s *State) *State {
+	next := s.Clone()
+	next.Records.borrowed = s.Records.borrowed
+	next.Keys.Log.Full, next.Keys.Log.tail = s.Keys.Log.Full, s.Keys.Log.tail
+	return next
+}
+
+// Mint returns a new handle for a conversation, contact or other high-volume row.
+func (s *State) Mint() uint64 {
+	s.LastHandle++
+	return s.LastHandle
+}
+
+// MintSmall returns a new 32-bit handle for a configuration resource.
+func (s *State) MintSmall() uint32 {
+	s.LastSmall++
+	return s.LastSmall
+}

@@ -1,0 +1,83 @@
+package store
+
+import "github.com/rondohq/rondo/fsm/btree"
+
+// A Tally counts a table's rows by a key that a pure function derives from each row. Like an
+// Index, it is derived and never stored.
+type Tally[K numeric, V any] interface {
+	// Of returns how many rows have the key.
+	Of(key K) uint32
+
+	// Len returns the number of distinct keys.
+	Len() int
+
+	// Keys returns the distinct keys in order.
+	Keys() []K
+
+	// sum returns how many rows have a key that is at least from and less than before.
+	sum(from, before K) uint32
+
+	// move updates the counts after old was replaced by row. Either may be nil.
+	move(old, row *V)
+}
+
+type tally[K numeric, V any] struct {
+	counts btree.Map[NumberKey, uint64]
+	of     func(*V) (K, bool) // false: the row is not counted
+}
+
+func newTally[K numeric, V any](of func(*V) (K, bool)) Tally[K, V] {
+	return &tally[K, V]{btree.NewMap[NumberKey, uint64](numbersOrder, nil), of}
+}
+
+func cloneTally[K numeric, V any](t Tally[K, V]) Tally[K, V] {
+	source := t.(*tally[K, V])
+	return &tally[K, V]{source.counts.Copy(), source.of}
+}
+
+func (t *tally[K, V]) Of(key K) uint32 {
+	n, _ := t.counts.Get(NumberKeyOf(key))
+	return uint32(n)
+}
+
+func (t *tally[K, V]) Len() int { return t.counts.Len() }
+
+func (t *tally[K, V]) Keys() []K {
+	keys := make([]K, 0, t.Len())
+	t.counts.Ascend(NumberKey{}, false, func(key NumberKey, _ uint64) bool { keys = append(keys, K(key.a)); return true })
+	return keys
+}
+
+func (t *tally[K, V]) sum(from, before K) (n uint32) {
+	t.counts.Ascend(NumberKeyOf(from), true, func(key NumberKey, count uint64) bool {
+		if K(key.a) < before {
+			n += uint32(count)
+		}
+		return K(key.a) < before
+	})
+	return n
+}
+
+func (t *tally[K, V]) move(old, row *V) {
+	var before, after K
+	var had, has bool
+	if old != nil {
+		before, had = t.of(old)
+	}
+	if row != nil {
+		after, has = t.of(row)
+	}
+	if had && has && before == after {
+		return
+	}
+	if had {
+		if n := t.Of(before) - 1; n > 0 {
+			t.counts.Set(NumberKeyOf(before), uint64(n))
+		} else {
+			t.counts.Delete(NumberKeyOf(before))
+		}
+	}
+	if has {
+		t.counts.Set(NumberKeyOf(after), uint64(t.Of(after)+1))
+	}
+}

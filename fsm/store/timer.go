@@ -1,0 +1,140 @@
+package store
+
+import "math"
+
+// A TimerKind identifies what a timer does. The numbers are stored in snapshots.
+type TimerKind uint8
+
+// The timer kinds. A new kind needs an unused number and a row in timers. Code checks deadlines
+// against the state's time, not against timers; a timer only triggers side effects that no
+// command would.
+const (
+	TimerAllowance  TimerKind = 1   // a draining member's allowance is refilled
+	TimerAlert      TimerKind = 2   // the oldest queued conversation may have waited too long
+	TimerSettled    TimerKind = 20  // a member's dwell time ends
+	TimerPlan       TimerKind = 21  // a scheduled presence starts
+	TimerUntil      TimerKind = 22  // a presence ends
+	TimerLease      TimerKind = 23  // a lease may have expired
+	TimerGiveBack   TimerKind = 24  // requeue the next conversation of an absent agent
+	TimerFallback   TimerKind = 30  // the next step of a team's fallback chain is due
+	TimerCredit     TimerKind = 31  // a credit expires
+	TimerOwner      TimerKind = 40  // continue assigning an agent's reserved conversations
+	TimerWake       TimerKind = 55  // a snooze ends
+	TimerHeld       TimerKind = 60  // a conversation has been held for the team's held_alert_seconds
+	TimerNotices    TimerKind = 65  // an agent's oldest notification expires
+	TimerUnfollow   TimerKind = 66  // continue unfollowing the contacts of a removed agent
+	TimerRate       TimerKind = 70  // an assignment leaves a member's rate window
+	TimerOffer      TimerKind = 72  // an offer expires
+	TimerEscalation TimerKind = 73  // a conversation's next escalation is due
+	TimerOfferAgain TimerKind = 74  // a new round of offers can start
+	TimerSchedule   TimerKind = 80  // a schedule's next transition is due
+	TimerShift      TimerKind = 81  // continue updating presence after a shift transition
+	TimerHours      TimerKind = 82  // continue routing conversations that arrived outside office hours
+	TimerRun        TimerKind = 90  // a run's wait ends or times out
+	TimerNoReply    TimerKind = 91  // a no_reply or customer_silent deadline is reached
+	TimerToken      TimerKind = 95  // a token's secret expires
+	TimerSession    TimerKind = 96  // a session expires, unless it was used
+	TimerTries      TimerKind = 97  // a count of failed sign-ins expires
+	TimerConnector  TimerKind = 98  // a connector's secret expires
+	TimerUnlink     TimerKind = 99  // continue deleting the links of a removed connector
+	TimerAwaited    TimerKind = 100 // a help desk conversation has waited too long for the channel's conversation
+
+	TimerWebhookSecret TimerKind = 110 // a webhook's secret expires
+	TimerWebhookMissed TimerKind = 111 // due immediately: report that a webhook missed events
+
+	TimerDeadline TimerKind = 130 // the deadline for a first response has passed
+
+	TimerRelax  TimerKind = 136 // a queued conversation's next step of relaxation is due
+	TimerWrapUp TimerKind = 141 // an agent's wrap-up time ends
+)
+
+// A Timer schedules work at a time on the cluster's clock.
+type Timer struct {
+	DueMs int64       `cbor:"1,keyasint"`
+	Kind  TimerKind   `cbor:"2,keyasint"`
+	Team  TeamHandle  `cbor:"3,keyasint"`
+	Agent AgentHandle `cbor:"4,keyasint,omitempty"`
+
+	// Resume is where TimerGiveBack and TimerUnfollow continue, and the ShiftFlip of TimerShift.
+	// It is not part of the timer's key.
+	Resume ConversationHandle `cbor:"5,keyasint,omitempty"`
+
+	// Ref is the handle of the timer's subject, such as a conversation, offer, schedule, inbox
+	// or run. For TimerCredit it is the credit's Seq, and for TimerUnfollow it marks when the
+	// agent was removed.
+	Ref uint64 `cbor:"6,keyasint,omitempty"`
+}
+
+// Timers is the table of timers, ordered by due time.
+type Timers struct {
+	Table[Timer, Timer]
+	fallbacks Index[teamTimer, Timer]
+}
+
+type teamTimer struct {
+	team  TeamHandle
+	dueMs int64
+}
+
+func newTimers() Timers {
+	return Timers{
+		newTable[Timer](timerKeys),
+		newIndex(teamTimerKeys,
+			func(t *Timer) (teamTimer, bool) { return teamTimer{t.Team, t.DueMs}, t.Kind == TimerFallback }),
+	}
+}
+
+func (t Timers) clone() Timers { return Timers{cloneTable(t.Table), cloneIndex(t.fallbacks)} }
+
+// Earliest returns the timer that is due first. Every entry calls it, so it avoids the allocations
+// of an iterator.
+func (t Timers) Earliest() (Timer, bool) {
+	found := nextRow[TextKey](t.Table, Timer{DueMs: math.MinInt64})
+	if found == nil {
+		return Timer{}, false
+	}
+	return *found, true
+}
+
+// Put sets a timer.
+func (t Timers) Put(row Timer) { t.fallbacks.move(t.set(row, &row), &row) }
+
+// Delete cancels a timer. It does nothing if the timer is not set.
+func (t Timers) Delete(row Timer) { t.fallbacks.move(t.Remove(row), nil) }
+
+// OfFallback returns the timer of a team's fallback chain.
+func (t Timers) OfFallback(team TeamHandle) (Timer, bool) {
+	at, ok := t.fallbacks.Next(teamTimer{team: team})
+	return Timer{DueMs: at.dueMs, Kind: TimerFallback, Team: team}, ok && at.team == team
+}
+
+// NextDue returns when the state next has work that no command triggers. The leader then
+// proposes an empty entry. 0 means immediately.
+func (s *State) NextDue() (ms int64, ok bool) {
+	if s.Queues.Unserved.Len() > 0 || s.Chores.Len() > 0 || s.Offers.Stale.Len() > 0 {
+		return 0, true
+	}
+	if t, found := s.Timers.Earliest(); found {
+		ms, ok = t.DueMs, true
+	}
+	// Regular entries delete expired idempotency keys. Only an idle cluster needs an extra
+	// entry, and that is not urgent.
+	if oldest, found := s.Keys.FirstExpiry(); found {
+		if due := oldest + MintedKeyLifeMs; !ok || due < ms {
+			ms, ok = due, true
+		}
+	}
+	if due, found := offersDue(s); found && (!ok || due < ms) {
+		ms, ok = due, true
+	}
+	if due, found := RecordsDue(s); found && (!ok || due < ms) {
+		ms, ok = due, true
+	}
+	if due, found := HistoryDue(s); found && (!ok || due < ms) {
+		ms, ok = due, true
+	}
+	if due, found := LeavingDue(s); found && (!ok || due < ms) {
+		ms, ok = due, true
+	}
+	return ms, ok
+}

@@ -1,0 +1,149 @@
+package store
+
+import (
+	"iter"
+	"strings"
+)
+
+// TokenID and TokenHandle identify a token.
+type (
+	TokenID     string
+	TokenHandle uint32
+)
+
+// Limits on tokens.
+const (
+	MaxTokens       = 1000
+	MaxTokenPlaces  = 100 // inboxes, and teams, in one token's scope
+	MaxTokenSecrets = 2   // valid secrets per token during a rotation
+)
+
+// A SecretHash is the SHA-256 of a secret. Secrets have 256 random bits, so a fast hash is
+// sufficient. The log, the state and snapshots hold only the hash.
+type SecretHash [32]byte
+
+// A Token authenticates an API client. Its secrets grant the permissions of its role, within its
+// scope.
+type Token struct {
+	Handle TokenHandle `cbor:"1,keyasint"`
+	ID     TokenID     `cbor:"2,keyasint"`
+	Name   string      `cbor:"3,keyasint"`
+	TokenScope
+	ExpiresMs int64         `cbor:"9,keyasint,omitempty"` // 0: never
+	Secrets   []TokenSecret `cbor:"10,keyasint,omitempty"`
+	UsedMs    int64         `cbor:"11,keyasint,omitempty"` // approximate time of last use; 0: never
+	Revision  uint64        `cbor:"12,keyasint"`
+	Removed   bool          `cbor:"13,keyasint,omitempty"` // the row stays, so that records can name it
+}
+
+// A TokenScope defines what a token may do.
+type TokenScope struct {
+	Role    Role          `cbor:"4,keyasint,omitempty"`
+	Agent   AgentHandle   `cbor:"5,keyasint,omitempty"` // the agent that it acts as, whose role then applies
+	ActsFor bool          `cbor:"6,keyasint,omitempty"` // it may name the actor in Rondo-Actor
+	Inboxes []InboxHandle `cbor:"7,keyasint,omitempty"` // the inboxes in scope; empty: all
+	Teams   []TeamHandle  `cbor:"8,keyasint,omitempty"` // the teams in scope; empty: all
+}
+
+// A TokenSecret is one valid secret of a token. Token.Secrets lists the newest last.
+type TokenSecret struct {
+	Hash    SecretHash `cbor:"1,keyasint"`
+	SinceMs int64      `cbor:"2,keyasint"`
+	UntilMs int64      `cbor:"3,keyasint,omitempty"` // expiry of a replaced secret; 0: expires with the token
+}
+
+// Tokens is the table of tokens.
+type Tokens struct {
+	Named[TokenID, TokenHandle, Token]
+	secrets Index[secretOf, Token]
+}
+
+type secretOf struct {
+	hash   SecretHash
+	handle TokenHandle
+}
+
+func newTokens() Tokens {
+	return Tokens{
+		newNamedUnless(func(t *Token) (TokenID, TokenHandle) { return t.ID, t.Handle }, func(t *Token) bool { return t.Removed }),
+		newManyIndex[Token](secretKeys),
+	}
+}
+
+func (t Tokens) clone() Tokens { return Tokens{cloneNamed(t.Named), cloneIndex(t.secrets)} }
+
+// Put stores row under its handle.
+func (t Tokens) Put(row Token) {
+	var had []secretOf
+	if old := t.put(row.Handle, &row); old != nil {
+		had = old.secretKeys()
+	}
+	moveAll(t.secrets, had, row.secretKeys())
+}
+
+func (t *Token) secretKeys() (keys []secretOf) {
+	for _, s := range t.Secrets {
+		keys = append(keys, secretOf{s.Hash, t.Handle})
+	}
+	return keys
+}
+
+// BySecret returns the token that a secret belongs to. Expired secrets are not found, because a
+// timer deletes them.
+func (t Tokens) BySecret(hash SecretHash) (row Token, ok bool) {
+	if key, found := t.secrets.Next(secretOf{hash: hash}); found && key.hash == hash {
+		return t.Shown(key.handle)
+	}
+	return row, false
+}
+
+// Live returns the number of tokens that are not revoked.
+func (t Tokens) Live() (n int) {
+	for range t.FromID("") {
+		n++
+	}
+	return n
+}
+
+// Listed yields the tokens that are not revoked, in the order of their ids.
+func (t Tokens) Listed() iter.Seq[Token] { return t.FromID("") }
+
+// viaToken is the prefix of the Via of requests made with a token. The token's id follows it.
+const viaToken = "token:"
+
+// ViaToken returns the Via of requests made with a token.
+func ViaToken(id TokenID) string { return viaToken + string(id) }
+
+// TokenVia returns the token that via names, if it is still valid. For a session, it returns an
+// equivalent token that acts as the agent.
+func TokenVia(s *State, via string) (Token, bool) {
+	if session, ok := SessionVia(s, via); ok {
+		return session.asToken(), true
+	}
+	id, ok := strings.CutPrefix(via, viaToken)
+	if !ok {
+		return Token{}, false
+	}
+	row, ok := s.Tokens.ByID(TokenID(id))
+	return row, ok && len(row.Secrets) > 0
+}
+
+// RoleOf returns a token's effective role: its agent's current role, or else its own.
+func RoleOf(s *State, t Token) Role {
+	if t.Agent == 0 {
+		return t.Role
+	}
+	agent, _ := s.Agents.Get(t.Agent)
+	return agent.Role
+}
+
+// EndOf returns when a secret expires, or 0 if it never does.
+func (t Token) EndOf(s TokenSecret) int64 {
+	if s.UntilMs == 0 || t.ExpiresMs != 0 && t.ExpiresMs < s.UntilMs {
+		return t.ExpiresMs
+	}
+	return s.UntilMs
+}
+
+// OfToken returns the details of a record about the token.
+func OfToken(token Token) Telling { return Telling{OfThing: OfThing{Token: token.Handle}} }

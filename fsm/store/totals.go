@@ -1,0 +1,231 @@
+package store
+
+import (
+	"cmp"
+	"math"
+	"slices"
+	"time"
+)
+
+// The fewest_given strategy evens out members' totals over a calendar period. Each member has a
+// level, which rises with every assignment that counts and with every skipped turn. The eligible
+// member with the lowest level is next, and the ring breaks ties. A turn taken on a credit leaves
+// the level alone, or the strategy would take the credit back.
+//
+// Invariant: no member's level is more than the team's catch-up limit below the highest. A member
+// who was absent or has just joined is therefore owed at most that many turns.
+
+// Bounds and default of max_catch_up.
+const (
+	DefaultCatchUp = 5
+	MaxCatchUp     = 1000
+)
+
+// Totals holds the settings of the fewest_given strategy. The zero value is the default.
+type Totals struct {
+	Per          Period `cbor:"1,keyasint,omitempty"` // 0: a month
+	IgnoreManual bool   `cbor:"2,keyasint,omitempty"`
+	IgnoreOwned  bool   `cbor:"3,keyasint,omitempty"`
+	CatchUp      uint16 `cbor:"4,keyasint,omitempty"` // 0: DefaultCatchUp
+}
+
+// Period returns the period over which totals are evened out.
+func (t Totals) Period() Period { return cmp.Or(t.Per, PeriodMonth) }
+
+// MaxCatchUp returns how many turns a member can be owed.
+func (t Totals) MaxCatchUp() uint32 { return uint32(cmp.Or(t.CatchUp, DefaultCatchUp)) }
+
+// Counts reports whether a decision that gives a conversation a new assignee adds to their total.
+func (t Totals) Counts(d *Decision) bool {
+	switch d.Kind {
+	case DecidedOwner, DecidedAccountOwner, DecidedLastAssignee:
+		return !t.IgnoreOwned
+	case DecidedManual, DecidedClaim, DecidedTransfer:
+		return !t.IgnoreManual
+	default:
+		return d.Automatic()
+	}
+}
+
+func (r *RotationSettings) checkTotals(c *Checker) {
+	c.OneOf("/rotation/period", r.Period, PeriodNames[1:]...)
+	if n := r.MaxCatchUp; n != nil && (*n < 1 || *n > MaxCatchUp) {
+		c.Add("/rotation/max_catch_up", "out_of_range", "%d is out of range; it must be from 1 to %d", *n, MaxCatchUp)
+	}
+}
+
+// Plain returns the settings without the fields of fewest_given that hold their defaults.
+func (r *RotationSettings) Plain() *RotationSettings {
+	if r == nil {
+		return nil
+	}
+	p := *r
+	if p.Period == PeriodMonth.String() {
+		p.Period = ""
+	}
+	if p.CountManual != nil && *p.CountManual {
+		p.CountManual = nil
+	}
+	if p.CountOwned != nil && *p.CountOwned {
+		p.CountOwned = nil
+	}
+	if ValueOr(p.MaxCatchUp, 0) == DefaultCatchUp {
+		p.MaxCatchUp = nil
+	}
+	return &p
+}
+
+func (r *RotationSettings) totals() Totals {
+	p := r.Plain()
+	return Totals{PeriodNamed(p.Period), p.CountManual != nil, p.CountOwned != nil, uint16(ValueOr(p.MaxCatchUp, 0))}
+}
+
+// A Total is a member's count for the period that starts at FromMs. It is void in any other period.
+type Total struct {
+	FromMs int64  `cbor:"1,keyasint"`
+	Count  uint32 `cbor:"2,keyasint,omitempty"` // assignments that count, less refunds; for display
+	Level  uint32 `cbor:"3,keyasint,omitempty"` // before the catch-up limit is applied
+}
+
+// A scoreboard reads the totals of a team's members in the current period.
+type scoreboard struct {
+	fromMs int64
+	floor  uint32 // the lowest level that the catch-up limit allows
+}
+
+// ScoreboardOf returns the totals of the team's members in the current period.
+func ScoreboardOf(s *State, team Team) (b scoreboard) {
+	b.fromMs, _ = team.Zone.Span(team.Rotation.Totals.Period(), s.NowMs)
+	limit := team.Rotation.Totals.MaxCatchUp()
+	for m := range s.Members.From(MemberKey{Team: team.Handle}) {
+		if m.Team != team.Handle {
+			break
+		}
+		if m.Total.FromMs == b.fromMs && m.Total.Level > limit {
+			b.floor = max(b.floor, m.Total.Level-limit)
+		}
+	}
+	return b
+}
+
+func (b scoreboard) Of(m Member) Total {
+	if m.Total.FromMs != b.fromMs {
+		m.Total = Total{FromMs: b.fromMs}
+	}
+	m.Total.Level = max(m.Total.Level, b.floor)
+	return m.Total
+}
+
+// levelsOf returns a function that gives a member's level.
+func levelsOf(s *State, team Team) func(agent uint32) uint32 {
+	board, handle := ScoreboardOf(s, team), team.Handle
+	return func(agent uint32) uint32 {
+		m, _ := s.Members.Of(handle, AgentHandle(agent))
+		return board.Of(m).Level
+	}
+}
+
+// PeriodTotal returns the assignments that count towards m's total in the current period. It
+// reports false unless the team uses fewest_given.
+func PeriodTotal(s *State, team Team, m Member) (uint32, bool) {
+	if team.Rotation.Strategy != FewestGiven {
+		return 0, false
+	}
+	fromMs, _ := team.Zone.Span(team.Rotation.Totals.Period(), s.NowMs)
+	return scoreboard{fromMs: fromMs}.Of(m).Count, true
+}
+
+// WentFirst reports whether the turn was taken on a credit, out of ring order.
+func (d *Decision) WentFirst() bool {
+	return slices.ContainsFunc(d.Notes, func(n Note) bool {
+		return n == WentFirstRefunded || n == WentFirstReturned || n == WentFirstCredited
+	})
+}
+
+// A Period is a calendar day, week or month. The zero value means none.
+type Period uint8
+
+const (
+	PeriodDay  Period = iota + 1
+	PeriodWeek        // from Monday
+	PeriodMonth
+)
+
+// PeriodNames holds the API names of the values, indexed by their stored numbers.
+var PeriodNames = []string{"", "day", "week", "month"}
+
+func (p Period) String() string { return nameOf(PeriodNames, int(p)) }
+
+// PeriodNamed returns the period with the given API name, or the zero Period.
+func PeriodNamed(name string) Period {
+	n, _ := NumberOf(PeriodNames, name)
+	return Period(n)
+}
+
+// A Zone is a team's time zone. Apply never reads time zone data: the node that receives the
+// request lists the zone's UTC offsets for the coming decades, and the leader keeps them current with
+// RefreshZone. A nil Zone is UTC.
+type Zone struct {
+	Name    string   `cbor:"1,keyasint"`
+	Offsets []Offset `cbor:"2,keyasint,omitempty"` // in order; the first also applies before its FromMs
+}
+
+// An Offset is the difference between local time and UTC from an instant on.
+type Offset struct {
+	_       struct{} `cbor:",toarray"`
+	FromMs  int64
+	Seconds int32
+}
+
+var utc = []Offset{{}}
+
+// around returns the offsets from the one in force at ms on.
+func (z *Zone) around(ms int64) []Offset {
+	if z == nil || len(z.Offsets) == 0 {
+		return utc
+	}
+	later, _ := slices.BinarySearchFunc(z.Offsets, ms+1, func(o Offset, ms int64) int { return cmp.Compare(o.FromMs, ms) })
+	return z.Offsets[max(later-1, 0):]
+}
+
+// Between returns the offsets that apply from fromMs until untilMs. The first starts at fromMs.
+func (z *Zone) Between(fromMs, untilMs int64) []Offset {
+	list := slices.Clone(z.around(fromMs))
+	list[0].FromMs = fromMs
+	return slices.DeleteFunc(list, func(o Offset) bool { return o.FromMs >= untilMs })
+}
+
+// instant returns the first instant at which the local clock shows wall or later. A midnight that
+// daylight saving skips thus takes effect at the jump, and a repeated one at its first occurrence.
+func (z *Zone) instant(wall time.Time) int64 {
+	offsets, fromMs := z.around(wall.UnixMilli()-DayMs), int64(math.MinInt64)
+	for {
+		ms := max(wall.UnixMilli()-int64(offsets[0].Seconds)*1000, fromMs)
+		if offsets = offsets[1:]; len(offsets) == 0 || ms < offsets[0].FromMs {
+			return ms
+		}
+		fromMs = offsets[0].FromMs
+	}
+}
+
+// Span returns the start and the exclusive end of the period that contains ms.
+func (z *Zone) Span(p Period, ms int64) (fromMs, untilMs int64) {
+	wall := time.UnixMilli(ms + int64(z.around(ms)[0].Seconds)*1000).UTC()
+	year, month, day := wall.Date()
+	months, days := 0, 1
+	switch p {
+	case PeriodWeek:
+		day, days = day-(int(wall.Weekday())+6)%7, 7
+	case PeriodMonth:
+		day, months, days = 1, 1, 0
+	default:
+	}
+	start := time.Date(year, month, day, 0, 0, 0, 0, time.UTC)
+	for { // repeats only if the clock was set back across the end of the period
+		end := start.AddDate(0, months, days)
+		if untilMs = z.instant(end); untilMs > ms {
+			return z.instant(start), untilMs
+		}
+		start = end
+	}
+}

@@ -1,0 +1,85 @@
+package store
+
+import "iter"
+
+// ViewID and ViewHandle identify a view.
+type (
+	ViewID     string
+	ViewHandle uint32
+)
+
+// A View is a saved conversation filter. The state stores the filter as text. The proposing node
+// validates it, so parsing need not be identical across nodes.
+type View struct {
+	Handle   ViewHandle  `cbor:"1,keyasint"`
+	ID       ViewID      `cbor:"2,keyasint"`
+	Name     string      `cbor:"3,keyasint"`
+	Owner    AgentHandle `cbor:"4,keyasint,omitempty"` // owner of a private view; 0: shared
+	Team     TeamHandle  `cbor:"5,keyasint,omitempty"` // team of a shared view; 0: everyone
+	Filter   string      `cbor:"6,keyasint,omitempty"`
+	Sort     string      `cbor:"7,keyasint,omitempty"`
+	Revision uint64      `cbor:"8,keyasint"`           // Seq of the last change
+	Removed  bool        `cbor:"9,keyasint,omitempty"` // the row stays, so that records can name it
+}
+
+// Views is the table of views.
+type Views struct {
+	Named[ViewID, ViewHandle, View]
+	drawers Index[viewPlace, View]
+}
+
+// A viewPlace is an index key that groups views by owner or team.
+type viewPlace struct {
+	owner  AgentHandle
+	team   TeamHandle
+	handle ViewHandle
+}
+
+func newViews() Views {
+	return Views{
+		newNamedUnless(func(v *View) (ViewID, ViewHandle) { return v.ID, v.Handle }, func(v *View) bool { return v.Removed }),
+		newIndex(viewPlaceKeys, func(v *View) (viewPlace, bool) { return viewPlace{v.Owner, v.Team, v.Handle}, !v.Removed }),
+	}
+}
+
+func (t Views) clone() Views { return Views{cloneNamed(t.Named), cloneIndex(t.drawers)} }
+
+// Put stores row under its handle.
+func (t Views) Put(row View) { t.drawers.move(t.put(row.Handle, &row), &row) }
+
+// Of yields an owner's private views. If owner is 0, it yields the views shared with team or, if
+// that is 0 too, with everyone.
+func (t Views) Of(owner AgentHandle, team TeamHandle) iter.Seq[View] {
+	return func(yield func(View) bool) {
+		for key := range t.drawers.From(viewPlace{owner: owner, team: team}) {
+			if key.owner != owner || key.team != team {
+				return
+			}
+			if row, ok := t.Get(key.handle); ok && !yield(row) {
+				return
+			}
+		}
+	}
+}
+
+// MayUse reports whether an agent can use a view: their own, one shared with everyone, or one
+// shared with a team that they belong to or supervise. Admins can use every view, so that they
+// can clean up.
+func (v View) MayUse(s *State, by Agent) bool {
+	if by.Role == RoleAdmin || v.Owner != 0 || v.Team == 0 {
+		return by.Role == RoleAdmin || v.Owner == 0 || v.Owner == by.Handle
+	}
+	team, _ := s.Teams.Get(v.Team)
+	_, member := s.Members.Of(v.Team, by.Handle)
+	return member || Supervises(team, by)
+}
+
+// MayChange reports whether an agent can save or delete a view: their own or, as a supervisor, a
+// shared one.
+func (v View) MayChange(s *State, by Agent) bool {
+	if v.Owner != 0 {
+		return v.Owner == by.Handle
+	}
+	team, _ := s.Teams.Get(v.Team)
+	return Supervises(team, by)
+}

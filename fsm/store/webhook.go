@@ -1,0 +1,316 @@
+package store
+
+import (
+	"iter"
+	"slices"
+)
+
+// WebhookID and WebhookHandle identify a webhook.
+type (
+	WebhookID     string
+	WebhookHandle uint32
+)
+
+// A Webhook subscribes another system to events. Its retrying and failed deliveries are in
+// Deliveries.
+//
+// It is unrelated to a rule's WebhookStep, which calls another system for a response.
+type Webhook struct {
+	Handle WebhookHandle `cbor:"1,keyasint"`
+	ID     WebhookID     `cbor:"2,keyasint"`
+	Name   string        `cbor:"3,keyasint"`
+	URL    string        `cbor:"4,keyasint"`
+	WantedEvents
+	Off      WebhookOff      `cbor:"8,keyasint,omitempty"` // why the webhook is disabled; 0: enabled
+	Secrets  []WebhookSecret `cbor:"9,keyasint"`           // newest last
+	Revision uint64          `cbor:"10,keyasint"`
+	Removed  bool            `cbor:"11,keyasint,omitempty"` // the row stays, so that records can name it
+	WebhookCourse
+}
+
+// WantedEvents is a webhook's event filter. It works like the filters of GET /v1/events.
+type WantedEvents struct {
+	Types []Event     `cbor:"5,keyasint,omitempty"` // sorted; empty: all
+	Inbox InboxHandle `cbor:"6,keyasint,omitempty"` // 0: no filter
+	Team  TeamHandle  `cbor:"7,keyasint,omitempty"`
+}
+
+// A WebhookSecret signs deliveries. During a rotation, two secrets sign each one.
+type WebhookSecret struct {
+	Sealed  Sealed `cbor:"1,keyasint"`
+	SinceMs int64  `cbor:"2,keyasint"`
+	UntilMs int64  `cbor:"3,keyasint,omitempty"` // expiry of a replaced secret; 0: never
+}
+
+// A WebhookCourse is a webhook's delivery progress. The leader reports it periodically with
+// ReportDeliveries, so a new leader resends the events delivered since the last report.
+type WebhookCourse struct {
+	// Invariant: every matching event up to Position has been delivered, has a row in
+	// Deliveries, or follows such a row in its conversation.
+	Position RecordID `cbor:"20,keyasint,omitzero"`
+
+	Era         uint64      `cbor:"21,keyasint"`           // Seq of the last reset of the progress; reports from an earlier era are ignored
+	Delivered   uint64      `cbor:"22,keyasint,omitempty"` // number of events delivered
+	DeliveredMs int64       `cbor:"23,keyasint,omitempty"` // time of the last delivery; 0: none yet
+	FailingMs   int64       `cbor:"24,keyasint,omitempty"` // when deliveries started failing; 0: not failing
+	Missed      uint64      `cbor:"25,keyasint,omitempty"` // number of matching events that will never be sent
+	MissedMs    int64       `cbor:"26,keyasint,omitempty"` // when an event was last missed
+	Test        WebhookTest `cbor:"27,keyasint,omitzero"`
+	Skip        uint64      `cbor:"28,keyasint,omitempty"` // events up to this Seq are skipped, because they were dropped after a restore
+}
+
+// A WebhookTest is a test delivery and its result.
+type WebhookTest struct {
+	Seq        uint64         `cbor:"1,keyasint"`           // Seq of the TestWebhook command
+	AnsweredMs int64          `cbor:"2,keyasint,omitempty"` // 0: in progress
+	Failure    WebhookFailure `cbor:"3,keyasint,omitempty"` // "": succeeded
+	Status     uint16         `cbor:"4,keyasint,omitempty"` // HTTP status; 0: no response
+	TookMs     uint32         `cbor:"5,keyasint,omitempty"`
+}
+
+// WebhookOff is the reason why a webhook is disabled.
+type WebhookOff uint8
+
+// The reasons.
+const (
+	WebhookIsOn    WebhookOff = iota
+	OffByPerson               // disabled manually
+	OffSinceGone              // the endpoint responded with 410
+	OffSinceFailed            // deliveries failed for about three days
+	webhookOffCount
+)
+
+var webhookOffs = []string{"", "by_hand", "gone", "failing"}
+
+func (o WebhookOff) String() string { return nameOf(webhookOffs, int(o)) }
+
+// Webhooks is the table of webhooks.
+type Webhooks struct {
+	Named[WebhookID, WebhookHandle, Webhook]
+}
+
+func newWebhooks() Webhooks {
+	return Webhooks{newNamedUnless(func(w *Webhook) (WebhookID, WebhookHandle) { return w.ID, w.Handle }, func(w *Webhook) bool { return w.Removed })}
+}
+
+func (t Webhooks) clone() Webhooks { return Webhooks{cloneNamed(t.Named)} }
+
+// Put stores row under its handle.
+func (t Webhooks) Put(row Webhook) { t.put(row.Handle, &row) }
+
+// Live returns the webhooks that are not removed.
+func (t Webhooks) Live() []Webhook { return slices.Collect(t.FromID("")) }
+
+// Wants reports whether an event matches the webhook's filter.
+func (w *Webhook) Wants(rec *Record) bool {
+	return rec.Seq > w.Skip && (len(w.Types) == 0 || slices.Contains(w.Types, rec.Event)) &&
+		(w.Inbox == 0 || rec.Inbox == w.Inbox) &&
+		(w.Team == 0 || rec.Team == w.Team)
+}
+
+// Covers reports whether the record with this id has been deleted.
+func (f Forgotten) Covers(id RecordID) bool { return id.Compare(f.Last) <= 0 }
+
+// A Delivery is an event that a webhook has not accepted yet: in flight, awaiting a retry, or a
+// dead letter. Delivered events have no row.
+type Delivery struct {
+	Webhook WebhookHandle `cbor:"1,keyasint"`
+	Event   RecordID      `cbor:"2,keyasint"`
+	Seq     uint64        `cbor:"3,keyasint"` // of its record
+
+	// Conversation is the conversation whose later events wait for this one, or 0.
+	Conversation ConversationHandle `cbor:"4,keyasint,omitempty"`
+
+	Trials
+	Dead bool `cbor:"11,keyasint,omitempty"` // retries are exhausted
+}
+
+// Trials records the failed attempts to deliver an event.
+type Trials struct {
+	Tries   uint8          `cbor:"5,keyasint,omitempty"` // failed attempts
+	FirstMs int64          `cbor:"6,keyasint,omitempty"` // first attempt
+	LastMs  int64          `cbor:"7,keyasint,omitempty"` // last failed attempt
+	DueMs   int64          `cbor:"8,keyasint,omitempty"` // next attempt
+	Failure WebhookFailure `cbor:"9,keyasint,omitempty"`
+	Status  uint16         `cbor:"10,keyasint,omitempty"`
+}
+
+// Deliveries is the table of deliveries.
+type Deliveries struct{ Table[DeliveryKey, Delivery] }
+
+// A DeliveryKey identifies a delivery.
+type DeliveryKey struct {
+	Webhook WebhookHandle
+	Event   RecordID
+}
+
+func (d Delivery) key() DeliveryKey { return DeliveryKey{d.Webhook, d.Event} }
+
+func newDeliveries() Deliveries { return Deliveries{newTable[Delivery](deliveryKeys)} }
+
+func (t Deliveries) clone() Deliveries { return Deliveries{cloneTable(t.Table)} }
+
+// Put stores row under its webhook and event.
+func (t Deliveries) Put(row Delivery) { t.set(row.key(), &row) }
+
+// Delete removes a delivery.
+func (t Deliveries) Delete(row Delivery) { t.Remove(row.key()) }
+
+// Of yields a webhook's deliveries, oldest event first.
+func (t Deliveries) Of(webhook WebhookHandle) iter.Seq[Delivery] {
+	return t.Behind(webhook, RecordID{})
+}
+
+// Behind is like Of, but starts after the given event.
+func (t Deliveries) Behind(webhook WebhookHandle, event RecordID) iter.Seq[Delivery] {
+	return func(yield func(Delivery) bool) {
+		for row := range t.From(DeliveryKey{webhook, event}) {
+			if row.Webhook != webhook || row.Event != event && !yield(row) {
+				return
+			}
+		}
+	}
+}
+
+// LaterOf returns the conversation's events that the webhook subscribes to, with ids in the
+// range (after, upTo], oldest first.
+func (w Webhook) LaterOf(s *State, conversation ConversationHandle, after, upTo RecordID) (list []Record) {
+	c, _ := EverConversation(s, conversation)
+	for rec, ok := s.Records.At(c.Latest); ok && rec.ID.Compare(after) > 0; rec, ok = s.Records.At(rec.Previous) {
+		if rec.ID.Compare(upTo) <= 0 && w.Wants(&rec) {
+			list = append(list, rec)
+		}
+	}
+	slices.Reverse(list)
+	return list
+}
+
+// The rest of this file computes a webhook's backlog: the events that it subscribes to and, as far as the
+// state knows, has not received.
+
+// UndeliveredEvents is the set of one webhook's undelivered events.
+type UndeliveredEvents struct {
+	Webhook Webhook
+	single  map[RecordID]bool               // events with a Delivery row
+	behind  map[ConversationHandle]RecordID // per conversation, the event that blocks later ones
+}
+
+// OwedTo returns the events that the webhook has yet to deliver.
+func OwedTo(s *State, w Webhook) UndeliveredEvents {
+	o := UndeliveredEvents{w, map[RecordID]bool{}, map[ConversationHandle]RecordID{}}
+	for d := range s.Deliveries.Of(w.Handle) {
+		o.single[d.Event] = true
+		if !d.Dead && d.Conversation != 0 {
+			o.behind[d.Conversation] = d.Event
+		}
+	}
+	return o
+}
+
+// Has reports whether rec is in the set.
+func (o UndeliveredEvents) Has(rec Record) bool {
+	if o.single[rec.ID] {
+		return true
+	}
+	first, held := o.behind[rec.Conversation]
+	return (rec.ID.Compare(o.Webhook.Position) > 0 || held && rec.ID.Compare(first) > 0) && o.Webhook.Wants(&rec)
+}
+
+// Dead yields a webhook's dead letters.
+func (t Deliveries) Dead(webhook WebhookHandle) iter.Seq[Delivery] {
+	return func(yield func(Delivery) bool) {
+		for d := range t.Of(webhook) {
+			if d.Dead && !yield(d) {
+				return
+			}
+		}
+	}
+}
+
+// A Backlog summarises a webhook's undelivered events.
+type Backlog struct {
+	Waiting  int   // undelivered events among those examined
+	Exact    bool  // all events were examined
+	Restored int   // of Waiting, those that a restored cluster may drop
+	Dead     int   // dead letters
+	OldestMs int64 // time of the oldest waiting event; 0: none
+}
+
+// BacklogOf returns a webhook's backlog, examining at most the given number of records after its
+// position. It only reads view.
+func BacklogOf(view *State, w Webhook, most int) Backlog {
+	return BacklogsOf(view, []Webhook{w}, most)[0]
+}
+
+// BacklogsOf is like BacklogOf for several webhooks, and reads each record only once.
+func BacklogsOf(view *State, webhooks []Webhook, most int) []Backlog {
+	list := make([]Backlog, len(webhooks))
+	for i := range webhooks {
+		list[i] = begunBacklog(view, &webhooks[i])
+	}
+	order := make([]int, len(webhooks)) // furthest behind first
+	for i := range order {
+		order[i] = i
+	}
+	slices.SortFunc(order, func(a, b int) int { return webhooks[a].Position.Compare(webhooks[b].Position) })
+	looked := make([]int, len(webhooks))
+	for len(order) > 0 {
+		began := 0 // the first began webhooks in order have not reached rec
+		for rec := range view.Records.From(webhooks[order[0]].Position.Next()) {
+			for began < len(order) && webhooks[order[began]].Position.Compare(rec.ID) < 0 {
+				began++
+			}
+			counting := false
+			for _, i := range order[:began] {
+				if looked[i] == most {
+					list[i].Exact = false
+					continue
+				}
+				looked[i]++
+				counting = true
+				if webhooks[i].Wants(&rec) {
+					list[i].Add(view, &rec)
+				}
+			}
+			if !counting {
+				break
+			}
+		}
+		order = order[max(began, 1):] // the rest are far ahead or have no backlog
+	}
+	return list
+}
+
+// begunBacklog counts the webhook's Delivery rows and the events that they block.
+func begunBacklog(view *State, w *Webhook) Backlog {
+	b := Backlog{Exact: true}
+	for d := range view.Deliveries.Of(w.Handle) {
+		if d.Dead {
+			b.Dead++
+			continue
+		}
+		if rec, ok := view.Records.ByID(d.Event); ok {
+			b.Add(view, &rec)
+		}
+		if d.Conversation != 0 {
+			for _, rec := range w.LaterOf(view, d.Conversation, d.Event, w.Position) {
+				b.Add(view, &rec)
+			}
+		}
+	}
+	return b
+}
+
+// Add counts an undelivered record.
+func (b *Backlog) Add(view *State, rec *Record) {
+	b.Waiting++
+	if rec.Seq <= view.Settings.Outgoing.Restored {
+		b.Restored++
+	}
+	if b.OldestMs == 0 || rec.TimeMs < b.OldestMs {
+		b.OldestMs = rec.TimeMs
+	}
+}
+
+// Next returns the smallest id greater than id.
+func (id RecordID) Next() RecordID { return RecordID{id.Index, id.N + 1} }
