@@ -137,7 +137,7 @@ func TestIdleClusterProposesNothing(t *testing.T) {
 			t.Errorf("%d entries while keys expired", quiet-began)
 		}
 		night := 3 * time.Hour
-		if testing.Short() {
+		if raceEnabled {
 			night = 30 * time.Minute
 		}
 		sleep(ctx, night)

@@ -121,6 +121,7 @@ done
 
 work=$(mktemp -d)
 say "building rondo"
+. scripts/env
 go build -buildvcs=false -o "$work/rondo" ./cmd/rondo
 mkfifo "$work/dev.out" "$work/replay.err"
 
