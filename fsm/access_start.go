@@ -57,7 +57,7 @@ func (c StartAccess) apply(tx *Tx) (store.Result, error) {
 	renewSecret(tx, &token, c.hash(), 0)
 	tx.Settings.Access = true
 	tx.emit(store.Record{Event: store.AccessStarted, Telling: store.OfToken(token)}, nil)
-	return store.Result{Created: !known, Subject: store.Subject{store.NounToken, uint64(token.Handle)}}, nil
+	return store.Result{Created: !known, Subject: store.Subject{Noun: store.NounToken, Handle: uint64(token.Handle)}}, nil
 }
 
 // StopAccess turns off access control, so that anyone who can reach a node can do everything.

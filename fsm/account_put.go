@@ -70,14 +70,14 @@ func (c PutAccount) apply(tx *Tx) (store.Result, error) {
 		return store.Result{}, err
 	}
 
-	row := store.Account{old.Handle, c.ID, c.Name, store.OrNil(c.Domains), owner.Handle, store.SortedTags(c.Tags), old.Revision, false}
+	row := store.Account{Handle: old.Handle, ID: c.ID, Name: c.Name, Domains: store.OrNil(c.Domains), Owner: owner.Handle, Tags: store.SortedTags(c.Tags), Revision: old.Revision, Removed: false}
 	if !ever {
 		row.Handle = store.AccountHandle(tx.MintSmall())
 	}
 	if !store.SameRow(row, old) {
 		putAccount(tx, row, store.AccountChanged)
 	}
-	return store.Result{Created: !ever || old.Removed, Subject: store.Subject{store.NounAccount, uint64(row.Handle)}}, nil
+	return store.Result{Created: !ever || old.Removed, Subject: store.Subject{Noun: store.NounAccount, Handle: uint64(row.Handle)}}, nil
 }
 
 func putAccount(tx *Tx, row store.Account, event store.Event) {
@@ -106,7 +106,7 @@ func (c DeleteAccount) apply(tx *Tx) (store.Result, error) {
 	if !ok {
 		return store.Result{}, store.Reject(store.NotFound, "there is no %s %q", "account", c.ID)
 	}
-	thing := store.Subject{store.NounAccount, uint64(old.Handle)}
+	thing := store.Subject{Noun: store.NounAccount, Handle: uint64(old.Handle)}
 	tx.Revisions.DeleteOf(thing) // a sole trader's name and domain are personal data
 	putAccount(tx, store.Account{Handle: old.Handle, ID: old.ID, Removed: true}, store.AccountRemoved)
 	return store.Result{Subject: thing}, nil

@@ -45,7 +45,7 @@ func (PutAccountSettings) target(s *store.State) Target {
 
 func (c PutAccountSettings) apply(tx *Tx) (store.Result, error) {
 	old := tx.Settings.Accounts
-	next := store.AccountSettings{c.Field, store.OrNil(c.Free), store.OrNil(c.Business), old.Revision}
+	next := store.AccountSettings{Field: c.Field, Free: store.OrNil(c.Free), Business: store.OrNil(c.Business), Revision: old.Revision}
 	if next.Field == store.DefaultCompanyField {
 		next.Field = ""
 	}

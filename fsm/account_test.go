@@ -14,14 +14,14 @@ func init() {
 	samples = append(samples, PutAccount{"acme", "Acme", []string{"acme.example"}, "chris", []string{"key"}}, DeleteAccount{"acme"},
 		PutAccountSettings{"firm", []string{"a.example"}, []string{"b.example"}})
 	maps.Copy(laterSamples, map[string]Command{
-		"entry with inbox.put, same company": PutInbox{ID: "wa", Name: "WhatsApp", Assignment: InboxAssignment{SameCompany: &store.SameCompany{"both", []string{"a.example"}}}},
+		"entry with inbox.put, same company": PutInbox{ID: "wa", Name: "WhatsApp", Assignment: InboxAssignment{SameCompany: &store.SameCompany{By: "both", Except: []string{"a.example"}}}},
 		"entry with criteria.put, any case":  PutCriteria{&store.Condition{Field: "contact.region", Op: store.OpIs, Value: "eu", AnyCase: true}},
 	})
 	maps.Copy(laterRows, map[string]any{
-		"accounts":                       store.Account{3, "acme", "Acme", []string{"acme.example"}, 4, []string{"key"}, 5, true},
-		"account settings":               store.AccountSettings{"firm", []string{"a.example"}, []string{"b.example"}, 5},
+		"accounts":                       store.Account{Handle: 3, ID: "acme", Name: "Acme", Domains: []string{"acme.example"}, Owner: 4, Tags: []string{"key"}, Revision: 5, Removed: true},
+		"account settings":               store.AccountSettings{Field: "firm", Free: []string{"a.example"}, Business: []string{"b.example"}, Revision: 5},
 		"contacts, owned since":          store.Contact{Handle: 7, ID: "p1", Owner: 3, OwnedSeq: 9},
-		"records, an owner":              store.Record{ID: store.RecordID{8, 0}, Owner: 3},
+		"records, an owner":              store.Record{ID: store.RecordID{Index: 8, N: 0}, Owner: 3},
 		"decisions, an account's owner":  store.Decision{Kind: store.DecidedAccountOwner, Account: 4, Colleague: 5},
 		"inboxes, same company":          store.Inbox{Handle: 4, ID: "sms", SameCompany: &store.SameCompany{By: "domain"}},
 		"conversations, awaits an owner": store.Conversation{Handle: 1, ID: "c1", AwaitsAccount: 4},

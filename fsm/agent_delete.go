@@ -63,5 +63,5 @@ func (c DeleteAgent) apply(tx *Tx) (store.Result, error) {
 	} else if c.Conversations != toKeep {
 		beginChore(tx, store.Chore{Kind: store.ChoreRequeue, Agent: agent.Handle, Because: store.AgentRemoved})
 	}
-	return store.Result{Subject: store.Subject{store.NounAgent, uint64(agent.Handle)}, Warnings: warnOfRules(tx.State, store.NounAgent, string(agent.ID))}, nil
+	return store.Result{Subject: store.Subject{Noun: store.NounAgent, Handle: uint64(agent.Handle)}, Warnings: warnOfRules(tx.State, store.NounAgent, string(agent.ID))}, nil
 }

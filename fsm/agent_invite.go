@@ -36,7 +36,7 @@ func (c InviteAgent) apply(tx *Tx) (store.Result, error) {
 	row.Agent, row.Link, row.LinkUntilMs = agent.Handle, c.hash(), tx.NowMs+store.LinkLifeMs
 	tx.Credentials.Put(row)
 	tx.emit(store.Record{Event: store.AgentInvited, Agent: agent.Handle}, nil)
-	return store.Result{Subject: store.Subject{store.NounAgent, uint64(agent.Handle)}}, nil
+	return store.Result{Subject: store.Subject{Noun: store.NounAgent, Handle: uint64(agent.Handle)}}, nil
 }
 
 // SignOut ends all sessions of an agent, on every device.
@@ -67,5 +67,5 @@ func (c SignOut) apply(tx *Tx) (store.Result, error) {
 	if endSessions(tx, agent.Handle) {
 		tx.emit(store.Record{Event: store.SignedOut, Agent: agent.Handle}, nil)
 	}
-	return store.Result{Subject: store.Subject{store.NounAgent, uint64(agent.Handle)}}, nil
+	return store.Result{Subject: store.Subject{Noun: store.NounAgent, Handle: uint64(agent.Handle)}}, nil
 }

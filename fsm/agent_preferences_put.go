@@ -133,7 +133,7 @@ func (c PutPreferences) apply(tx *Tx) (store.Result, error) {
 		tx.Agents.Put(row)
 		tx.emit(store.Record{Event: store.PreferencesChanged, Agent: row.Handle}, nil)
 	}
-	return store.Result{Subject: store.Subject{store.NounAgent, uint64(row.Handle)}}, nil
+	return store.Result{Subject: store.Subject{Noun: store.NounAgent, Handle: uint64(row.Handle)}}, nil
 }
 
 func (c PutPreferences) target(s *store.State) Target { return agentTarget(s, c.Agent, false) }

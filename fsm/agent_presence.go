@@ -93,7 +93,7 @@ func (c PutPresence) apply(tx *Tx) (store.Result, error) {
 		return store.Result{}, err
 	}
 
-	result := store.Result{Subject: store.Subject{store.NounAgent, uint64(agent.Handle)}}
+	result := store.Result{Subject: store.Subject{Noun: store.NounAgent, Handle: uint64(agent.Handle)}}
 	status, _ := rotation.ParseStatus(c.Status)
 	leaseMs := int64(store.ValueOr(c.LeaseSeconds, 0)) * 1000
 	if fromMs > 0 {
@@ -181,7 +181,7 @@ func (c DeletePlan) apply(tx *Tx) (store.Result, error) {
 		return store.Result{}, store.Reject(store.NotFound, "agent %q has no planned presence change", c.Agent)
 	}
 	replan(tx, agent, store.Plan{})
-	return store.Result{Subject: store.Subject{store.NounAgent, uint64(agent.Handle)}}, nil
+	return store.Result{Subject: store.Subject{Noun: store.NounAgent, Handle: uint64(agent.Handle)}}, nil
 }
 
 func (c DeletePlan) target(s *store.State) Target { return agentTarget(s, c.Agent, false) }

@@ -99,7 +99,7 @@ func (c PutAgent) apply(tx *Tx) (store.Result, error) {
 		}
 		attributesChanged(tx, row)
 	}
-	return store.Result{Created: !known, Subject: store.Subject{store.NounAgent, uint64(row.Handle)}}, nil
+	return store.Result{Created: !known, Subject: store.Subject{Noun: store.NounAgent, Handle: uint64(row.Handle)}}, nil
 }
 
 // over returns old with the command's values applied.

@@ -63,7 +63,7 @@ func (c RedistributeAgent) apply(tx *Tx) (store.Result, error) {
 		return store.Result{}, err
 	}
 	beginSuccession(tx, to, agent.Handle)
-	return store.Result{Subject: store.Subject{store.NounAgent, uint64(agent.Handle)}}, nil
+	return store.Result{Subject: store.Subject{Noun: store.NounAgent, Handle: uint64(agent.Handle)}}, nil
 }
 
 // succession looks up the successors of leaver, and rejects the command if none can own contacts.

@@ -54,7 +54,7 @@ func (c ReleaseAgent) apply(tx *Tx) (store.Result, error) {
 	if c.To == toRequeue {
 		beginChore(tx, store.Chore{Kind: store.ChoreRequeue, Agent: agent.Handle, Because: store.AgentReleased})
 	}
-	return store.Result{Subject: store.Subject{store.NounAgent, uint64(agent.Handle)}, Warnings: warnOfReleased(tx, agent)}, nil
+	return store.Result{Subject: store.Subject{Noun: store.NounAgent, Handle: uint64(agent.Handle)}, Warnings: warnOfReleased(tx, agent)}, nil
 }
 
 // warnOfReleased warns if the agent is still eligible in a team that ignores presence.

@@ -21,7 +21,7 @@ func TestAmendments(t *testing.T) {
 	l := newLab(t)
 	l.accept(putAgent(1), putAgent(2))
 	row, _ := l.state.Agents.ByID(agentID(1))
-	key := store.IdempotencyKey{store.KeyClient, "agent:a", "k"}
+	key := store.IdempotencyKey{Source: store.KeyClient, Scope: "agent:a", Text: "k"}
 	renamed := PutAgent{ID: agentID(1), Name: "Ann", Collation: l.state.Collation}
 
 	rows, chain := l.state.Keys.Len(), l.state.Chain
@@ -72,7 +72,7 @@ func TestAmendments(t *testing.T) {
 func TestAmendmentsNeverCreate(t *testing.T) {
 	l := newLab(t)
 	nobody := PutAgent{ID: "nobody", Name: "Nobody", Collation: l.state.Collation}
-	if o := l.apply(l.amended(nobody, `{}`, 0, store.IdempotencyKey{store.KeyClient, "agent:a", "k"}))[0]; o.Rejection == nil || o.Rejection.Reason != store.Outdated {
+	if o := l.apply(l.amended(nobody, `{}`, 0, store.IdempotencyKey{Source: store.KeyClient, Scope: "agent:a", Text: "k"}))[0]; o.Rejection == nil || o.Rejection.Reason != store.Outdated {
 		t.Errorf("nobody: %+v", o)
 	}
 	if _, there := l.state.Agents.ByID("nobody"); there {
@@ -96,7 +96,7 @@ func TestPreconditionOfAnAmendment(t *testing.T) {
 		want     store.Reason
 		replayed bool
 	}{{row.Revision - 1, store.Outdated, false}, {row.Revision, store.RevisionMismatch, false}, {row.Revision - 1, store.RevisionMismatch, true}} {
-		it := l.amended(PutAgent{ID: agentID(1), Name: "Ann", Collation: l.state.Collation}, `{}`, step.madeOf, store.IdempotencyKey{store.KeyClient, "agent:a", "k"})
+		it := l.amended(PutAgent{ID: agentID(1), Name: "Ann", Collation: l.state.Collation}, `{}`, step.madeOf, store.IdempotencyKey{Source: store.KeyClient, Scope: "agent:a", Text: "k"})
 		it.If = Precondition{MustHaveRevision, row.Revision + 1}
 		if o := l.apply(it)[0]; o.Rejection == nil || o.Rejection.Reason != step.want || o.Replayed != step.replayed {
 			t.Fatalf("%+v: %+v", step, o)

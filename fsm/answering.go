@@ -8,7 +8,7 @@ import (
 
 func (a InboxAssignment) answering() store.Answering {
 	to, _ := store.NumberOf(store.RepliesGoTo, a.ReplyGoesTo)
-	return store.Answering{a.AnsweringTakes != nil && !*a.AnsweringTakes, store.ReplyGoesTo(to)}
+	return store.Answering{OnlyAnswers: a.AnsweringTakes != nil && !*a.AnsweringTakes, ReplyGoesTo: store.ReplyGoesTo(to)}
 }
 
 // takeByAnswer assigns c to the agent who just replied, if c is unassigned. A snoozed

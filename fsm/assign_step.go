@@ -52,7 +52,7 @@ func otherwise(co *execution, in store.Instruction, format string, args ...any) 
 
 // evenIfOwned reports whether the run's assignments take precedence over the contact's owner.
 func evenIfOwned(s *store.State, co *execution) bool {
-	if edition, kept := s.Editions.Get(store.EditionKey{co.run.Rule, co.run.Edition}); kept {
+	if edition, kept := s.Editions.Get(store.EditionKey{Rule: co.run.Rule, Edition: co.run.Edition}); kept {
 		return edition.Body.EvenIfOwned
 	}
 	return co.rule.Live != nil && co.rule.Live.EvenIfOwned

@@ -28,7 +28,7 @@ func (c ReceiveMessage) note(tx *Tx, inbox store.Inbox) store.Result {
 	contact, _ := tx.Contacts.Writer(party)
 	row, found := tx.Conversations.LatestOf(contact.Handle, inbox.Handle)
 	if contact.Handle == 0 || !found {
-		return store.Result{Subject: store.Subject{store.NounContact, uint64(contact.Handle)}, Warnings: store.WarnAutomatic}
+		return store.Result{Subject: store.Subject{Noun: store.NounContact, Handle: uint64(contact.Handle)}, Warnings: store.WarnAutomatic}
 	}
 	addAutomatic(tx, &row, c.To == nil)
 	return tx.accept(false)

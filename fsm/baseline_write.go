@@ -56,7 +56,7 @@ func listGroup(tx *Tx, b *store.Baseline, from uint64, _ int) (next uint64, size
 	if !ok {
 		return 0, 0
 	}
-	keepFirst(tx, store.Subject{store.NounGroup, uint64(row.Handle)}, row.Revision)
+	keepFirst(tx, store.Subject{Noun: store.NounGroup, Handle: uint64(row.Handle)}, row.Revision)
 	b.Groups = append(b.Groups, row.Handle)
 	return uint64(row.Handle) + 1, configurationBytes + listedBytes*len(row.Members)
 }
@@ -66,7 +66,7 @@ func listInbox(tx *Tx, b *store.Baseline, from uint64, _ int) (next uint64, size
 	if !ok {
 		return 0, 0
 	}
-	keepFirst(tx, store.Subject{store.NounInbox, uint64(row.Handle)}, row.Revision)
+	keepFirst(tx, store.Subject{Noun: store.NounInbox, Handle: uint64(row.Handle)}, row.Revision)
 	b.Inboxes = append(b.Inboxes, row.Handle)
 	return uint64(row.Handle) + 1, configurationBytes + listedBytes*(len(row.People.Access)+len(row.People.Members)+len(row.Capacity.Agents))
 }
@@ -76,7 +76,7 @@ func listAgent(tx *Tx, b *store.Baseline, from uint64, _ int) (next uint64, size
 	if !ok {
 		return 0, 0
 	}
-	keepFirst(tx, store.Subject{store.NounAgent, uint64(row.Handle)}, row.Revision)
+	keepFirst(tx, store.Subject{Noun: store.NounAgent, Handle: uint64(row.Handle)}, row.Revision)
 	b.Agents = append(b.Agents, store.BaselineAgent{Agent: row.Handle, Status: row.Presence.Status, SinceMs: row.Presence.SinceMs})
 	if row.WrapUpMs != 0 {
 		b.WrappingUp = append(b.WrappingUp, row.Handle)
@@ -117,7 +117,7 @@ func listTeam(tx *Tx, b *store.Baseline, from uint64, _ int) (next uint64, size 
 	if !ok {
 		return 0, 0
 	}
-	keepFirst(tx, store.Subject{store.NounTeam, uint64(team.Handle)}, team.Revision)
+	keepFirst(tx, store.Subject{Noun: store.NounTeam, Handle: uint64(team.Handle)}, team.Revision)
 	item := store.BaselineTeam{Team: team.Handle, Restricted: tx.Cursors.Find(store.CursorKey{Team: team.Handle, Restriction: store.SharedRingRestriction}) != nil}
 	var members []store.Member
 	for seat := range tx.Members.Ring(team.Handle).After(rotation.Key{}) {

@@ -9,9 +9,9 @@ import "github.com/rondohq/rondo/fsm/store"
 // blocked contact. The subject is the contact's unclosed conversation in the inbox, or else the
 // contact.
 func turnedAway(tx *Tx, contact store.Contact, inbox store.Inbox) store.Result {
-	result := store.Result{Subject: store.Subject{store.NounContact, uint64(contact.Handle)}, Warnings: store.WarnContactBlocked}
+	result := store.Result{Subject: store.Subject{Noun: store.NounContact, Handle: uint64(contact.Handle)}, Warnings: store.WarnContactBlocked}
 	if row, found := tx.Conversations.LatestOf(contact.Handle, inbox.Handle); found && row.Status != store.StatusClosed {
-		result.Subject = store.Subject{store.NounConversation, uint64(row.Handle)}
+		result.Subject = store.Subject{Noun: store.NounConversation, Handle: uint64(row.Handle)}
 	}
 	return result
 }

@@ -244,7 +244,7 @@ func TestKeysAreForgottenInPortions(t *testing.T) {
 		dead = row
 	}
 	for i := range 1000 {
-		if key := (store.IdempotencyKey{store.KeyMinted, "", fmt.Sprint(l.minted - 1 - i)}); key.Hash() == dead.Hash {
+		if key := (store.IdempotencyKey{Source: store.KeyMinted, Scope: "", Text: fmt.Sprint(l.minted - 1 - i)}); key.Hash() == dead.Hash {
 			last.Key = key.Bytes()
 		}
 	}

@@ -53,7 +53,7 @@ func (c PutCalendar) apply(tx *Tx) (store.Result, error) {
 	}
 	agent.Calendar = &store.Calendar{Address: c.Address, Host: c.Host, Zone: c.Zone, SetMs: tx.NowMs}
 	tx.Agents.Put(agent)
-	return store.Result{Subject: store.Subject{store.NounAgent, uint64(agent.Handle)}}, nil
+	return store.Result{Subject: store.Subject{Noun: store.NounAgent, Handle: uint64(agent.Handle)}}, nil
 }
 
 // DeleteCalendar disconnects an agent's calendar feed and ends any absence that came from it.
@@ -88,7 +88,7 @@ func (c DeleteCalendar) apply(tx *Tx) (store.Result, error) {
 	if agent.Presence.OfCalendar() {
 		comeBack(tx, agent)
 	}
-	return store.Result{Subject: store.Subject{store.NounAgent, uint64(agent.Handle)}}, nil
+	return store.Result{Subject: store.Subject{Noun: store.NounAgent, Handle: uint64(agent.Handle)}}, nil
 }
 
 // NoteCalendar reports what the leader read from an agent's calendar.
@@ -132,7 +132,7 @@ func (c NoteCalendar) apply(tx *Tx) (store.Result, error) {
 	if next.FromMs != was.FromMs || next.UntilMs != was.UntilMs {
 		followCalendar(tx, agent, was)
 	}
-	return store.Result{Subject: store.Subject{store.NounAgent, uint64(agent.Handle)}}, nil
+	return store.Result{Subject: store.Subject{Noun: store.NounAgent, Handle: uint64(agent.Handle)}}, nil
 }
 
 // followCalendar sets the agent away when a calendar absence starts, and restores the agent if

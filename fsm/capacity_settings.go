@@ -81,7 +81,7 @@ func (s *CapacitySettings) resolve(state *store.State, c *store.Checker) (row st
 	if s == nil {
 		return row
 	}
-	return store.Capacity{store.ValueOr(s.Open, 0), resolveAgentLimits(state, c, "/capacity/agents", s.Agents)}
+	return store.Capacity{Open: store.ValueOr(s.Open, 0), Agents: resolveAgentLimits(state, c, "/capacity/agents", s.Agents)}
 }
 
 func resolveAgentLimits(s *store.State, c *store.Checker, pointer string, limits map[store.AgentID]uint32) (list []store.AgentLimit) {

@@ -9,7 +9,7 @@ import (
 
 func init() {
 	samples = append(samples, MakeChanges{[]Change{changeOf(PutAgent{ID: "chris", Name: "Chris"})}})
-	laterRows["keys, of several changes"] = store.KeyRow{Hash: store.KeyHash{1}, Request: store.KeyHash{2}, ExpiresMs: 3, Each: []store.Result{{Created: true, Subject: store.Subject{store.NounAgent, 7}}},
+	laterRows["keys, of several changes"] = store.KeyRow{Hash: store.KeyHash{1}, Request: store.KeyHash{2}, ExpiresMs: 3, Each: []store.Result{{Created: true, Subject: store.Subject{Noun: store.NounAgent, Handle: 7}}},
 		Rejection: &store.Rejection{Reason: store.Invalid, Change: 2}}
 	laterRows["refusals, of one of several changes"] = store.Rejection{Reason: store.Invalid, Detail: "no", Change: 2}
 }

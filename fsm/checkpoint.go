@@ -55,7 +55,7 @@ func (c ReportCheckpoint) apply(tx *Tx) (store.Result, error) {
 	if known {
 		list[at].Hash = c.Hash
 	} else {
-		list = slices.Insert(list, at, store.CheckpointReport{c.Node, c.Hash})
+		list = slices.Insert(list, at, store.CheckpointReport{Node: c.Node, Hash: c.Hash})
 	}
 	tx.Checkpoint.Reports = list
 	result.Created = !known

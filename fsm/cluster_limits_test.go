@@ -11,7 +11,7 @@ import (
 
 func init() {
 	samples = append(samples, PutLimits{30_000_000, 4096})
-	laterRows["header, with limits"] = store.SnapshotHeader{store.SnapshotMagic, store.SnapshotFormat, store.Meta{Index: 1, Settings: store.Settings{MaxKeys: 1, RecordBytes: 2, LimitsRevision: 3}}}
+	laterRows["header, with limits"] = store.SnapshotHeader{Magic: store.SnapshotMagic, Format: store.SnapshotFormat, Meta: store.Meta{Index: 1, Settings: store.Settings{MaxKeys: 1, RecordBytes: 2, LimitsRevision: 3}}}
 	laterRows["item that follows"] = Item{Kind: 1, Body: []byte{0xa0}, Follows: true}
 }
 
@@ -58,7 +58,7 @@ func TestPastTheKeyLimit(t *testing.T) {
 	var applied []sent
 	var open []store.ConversationID
 	send := func(c Command) store.Outcome {
-		it := l.keyed(c, store.IdempotencyKey{store.KeyClient, "agent:x", fmt.Sprint(l.minted)})
+		it := l.keyed(c, store.IdempotencyKey{Source: store.KeyClient, Scope: "agent:x", Text: fmt.Sprint(l.minted)})
 		out := l.apply(it)[0]
 		if out.Rejection == nil {
 			applied = append(applied, sent{it, out, l.nowMs})

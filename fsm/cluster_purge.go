@@ -13,6 +13,6 @@ func (RequestPurge) Check() error { return nil }
 func (RequestPurge) allowed(*Tx, store.Agent) bool { return false }
 
 func (RequestPurge) apply(tx *Tx) (store.Result, error) {
-	tx.Purge = store.PurgeRequest{tx.Index, tx.NowMs}
+	tx.Purge = store.PurgeRequest{Index: tx.Index, AtMs: tx.NowMs}
 	return store.Result{}, nil
 }

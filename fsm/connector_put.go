@@ -135,7 +135,7 @@ func (c PutConnector) apply(tx *Tx) (store.Result, error) {
 		}
 		tx.emit(store.Record{Event: store.ConnectorChanged, Telling: ofConnector(row)}, nil)
 	}
-	return store.Result{Created: !known, Subject: store.Subject{store.NounConnector, uint64(row.Handle)}}, nil
+	return store.Result{Created: !known, Subject: store.Subject{Noun: store.NounConnector, Handle: uint64(row.Handle)}}, nil
 }
 
 // over returns old with the command's values applied.
@@ -190,7 +190,7 @@ func (c DeleteConnector) apply(tx *Tx) (store.Result, error) {
 	tx.HelpDesks.Delete(row.Handle)
 	deletePollCursors(tx, row.Handle)
 	tx.emit(store.Record{Event: store.ConnectorRemoved, Telling: ofConnector(row)}, nil)
-	return store.Result{Subject: store.Subject{store.NounConnector, uint64(row.Handle)}}, nil
+	return store.Result{Subject: store.Subject{Noun: store.NounConnector, Handle: uint64(row.Handle)}}, nil
 }
 
 // NoteConnectors reports a node's connector statistics since its last report.

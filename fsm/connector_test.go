@@ -57,7 +57,7 @@ func TestSecretsOfConnectorsChange(t *testing.T) {
 	if got := good("app_secret") + good("token"); got != "[][[9]]" {
 		t.Errorf("good are %s after one was taken away", got)
 	}
-	for r := range l.state.Revisions.Of(store.Subject{store.NounConnector, uint64(before.Handle)}) {
+	for r := range l.state.Revisions.Of(store.Subject{Noun: store.NounConnector, Handle: uint64(before.Handle)}) {
 		if row, err := store.RowOf[store.Connector](r); err != nil || len(row.Secrets) > 0 {
 			t.Errorf("revision %d holds secrets: %v", r.Revision, err)
 		}
@@ -115,7 +115,7 @@ func TestConnectorsComeBack(t *testing.T) {
 	put := PutConnector{ID: "wa", Name: "WhatsApp", Kind: "whatsapp", Inbox: "support", Settings: map[string]string{"b": "2", "a": "1"}, Sealed: []NamedSealed{{"app_secret", store.Sealed{1}}}}
 	l.accept(put, NoteConnectors{[]ConnectorNote{{ID: "wa", Event: true}, {ID: "wa", Refused: 3, Reason: "late", Detail: "x"}, {ID: "no-such", Refused: 1}}})
 	first, _ := l.state.Connectors.ByID("wa")
-	if first.News != (store.ConnectorNews{l.nowMs, 3, l.nowMs, "late", "x"}) || first.Setting("a") != "1" {
+	if first.News != (store.ConnectorNews{EventMs: l.nowMs, Refused: 3, RefusedMs: l.nowMs, Reason: "late", Detail: "x"}) || first.Setting("a") != "1" {
 		t.Errorf("it is %+v", first)
 	}
 	written := snapshotIn(t, l.state)

@@ -17,7 +17,7 @@ func NormalForms(c Command, read AddressReader) Command {
 	case ReceiveMessage:
 		c.From.Normal = read.of(c.Inbox, c.From)
 		if c.To != nil {
-			c.To = &store.Sender{c.To.Address, c.To.Name, read.of(c.Inbox, *c.To)}
+			c.To = &store.Sender{Address: c.To.Address, Name: c.To.Name, Normal: read.of(c.Inbox, *c.To)}
 		}
 		c.Also = slices.Clone(c.Also)
 		for i, other := range c.Also {
@@ -26,7 +26,7 @@ func NormalForms(c Command, read AddressReader) Command {
 		return c
 	case OpenConversation:
 		if c.From != nil {
-			c.From = &store.Sender{c.From.Address, c.From.Name, read.of(c.Inbox, *c.From)}
+			c.From = &store.Sender{Address: c.From.Address, Name: c.From.Name, Normal: read.of(c.Inbox, *c.From)}
 		}
 		return c
 	case SubmitForm:

@@ -18,7 +18,7 @@ func init() {
 	maps.Copy(laterRows, map[string]any{
 		"contacts, normal forms": store.Contact{Handle: 7, ID: "p1", Addresses: []string{"Ann@Example.com"}, Normals: []string{"ann@example.com"}},
 		"inboxes, phone region":  store.Inbox{Handle: 4, ID: "sms", PhoneRegion: "DE"},
-		"numbering":              store.Numbering{"DE", 3},
+		"numbering":              store.Numbering{Region: "DE", Revision: 3},
 		"address pass":           store.AddressPass{Rules: 1, Region: "DE", Before: "AT", Next: 9, Done: true},
 	})
 }

@@ -26,7 +26,7 @@ func (c EraseContact) apply(tx *Tx) (store.Result, error) {
 		return store.Result{}, err
 	}
 	row := store.Contact{Handle: old.Handle, ID: old.ID, CreatedMs: old.CreatedMs, Revision: tx.Seq, Known: true, End: store.End{ErasedMs: tx.NowMs}}
-	tx.Revisions.DeleteOf(store.Subject{store.NounContact, uint64(row.Handle)})
+	tx.Revisions.DeleteOf(store.Subject{Noun: store.NounContact, Handle: uint64(row.Handle)})
 	tx.Contacts.Put(row)
 	takeAwaited(tx, old)
 	unfollowAll(tx, row.Handle)
@@ -38,7 +38,7 @@ func (c EraseContact) apply(tx *Tx) (store.Result, error) {
 	}
 	beginErasingTexts(tx, row.Handle)
 	runChore(tx, store.Chore{Kind: store.ChoreErase, Because: store.ContactErased, OfContact: store.OfContact{Contact: row.Handle}})
-	return store.Result{Subject: store.Subject{store.NounContact, uint64(row.Handle)}}, nil
+	return store.Result{Subject: store.Subject{Noun: store.NounContact, Handle: uint64(row.Handle)}}, nil
 }
 
 // eraseConversationData removes personal data from one conversation, and closes it if it is a lead.

@@ -22,7 +22,7 @@ func eraseTexts(tx *Tx, c store.Chore) (more bool) {
 	if tx.Texts.DeleteOf(c.Contact, perStep) {
 		return true
 	}
-	next, ok := tx.Contacts.Merged.Next(store.MergedContactKey{c.Contact, store.ContactHandle(c.Resume)})
+	next, ok := tx.Contacts.Merged.Next(store.MergedContactKey{Into: c.Contact, From: store.ContactHandle(c.Resume)})
 	if !ok || next.Into != c.Contact {
 		tx.Chores.Delete(c)
 		return true

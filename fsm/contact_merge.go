@@ -53,8 +53,8 @@ func (c MergeContacts) apply(tx *Tx) (store.Result, error) {
 		return store.Result{}, store.Reject(store.TooManyTags, "the merged contact would have %d tags, but at most %d are allowed; remove some first", len(row.Tags), store.MaxTags)
 	}
 
-	keepFirst(tx, store.Subject{store.NounContact, uint64(into.Handle)}, into.Revision)
-	tx.Revisions.DeleteOf(store.Subject{store.NounContact, uint64(from.Handle)})
+	keepFirst(tx, store.Subject{Noun: store.NounContact, Handle: uint64(into.Handle)}, into.Revision)
+	tx.Revisions.DeleteOf(store.Subject{Noun: store.NounContact, Handle: uint64(from.Handle)})
 	tx.Contacts.Put(store.Contact{Handle: from.Handle, ID: from.ID, CreatedMs: from.CreatedMs, Revision: tx.Seq, End: store.End{MergedInto: into.Handle}})
 	row.Revision, row.OwnedSeq = tx.Seq, mergedOwnedSeq(row, into, from)
 	tx.Contacts.Put(row)
@@ -74,7 +74,7 @@ func (c MergeContacts) apply(tx *Tx) (store.Result, error) {
 	if row.Owner != 0 && (row.Owner != from.Owner || row.Owner != into.Owner) {
 		runChore(tx, withinLimits(tx.State, handOver(row.Handle, 0)))
 	}
-	return store.Result{Subject: store.Subject{store.NounContact, uint64(row.Handle)}}, nil
+	return store.Result{Subject: store.Subject{Noun: store.NounContact, Handle: uint64(row.Handle)}}, nil
 }
 
 // moveToSurvivor moves a conversation from a merged contact to the surviving contact.

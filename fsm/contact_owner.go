@@ -95,7 +95,7 @@ func (c DeleteContactOwner) apply(tx *Tx) (store.Result, error) {
 // putContact stores row if it differs from old.
 func putContact(tx *Tx, row, old store.Contact) store.Result {
 	if !row.Equal(old) {
-		keepFirst(tx, store.Subject{store.NounContact, uint64(row.Handle)}, old.Revision)
+		keepFirst(tx, store.Subject{Noun: store.NounContact, Handle: uint64(row.Handle)}, old.Revision)
 		row.Revision, row.OwnedSeq = tx.Seq, ownedSeqOf(tx.State, row, old)
 		tx.Contacts.Put(row)
 		tx.emit(store.Record{Event: store.ContactChanged, Contact: row.Handle}, nil)
@@ -108,7 +108,7 @@ func putContact(tx *Tx, row, old store.Contact) store.Result {
 	if row.Equal(old) && !slices.Equal(row.Normals, old.Normals) {
 		tx.Contacts.Put(row) // only the normal forms changed, so no new revision
 	}
-	result := store.Result{Subject: store.Subject{store.NounContact, uint64(row.Handle)}}
+	result := store.Result{Subject: store.Subject{Noun: store.NounContact, Handle: uint64(row.Handle)}}
 	if owner, owned := tx.Agents.Get(row.Owner); owned && row.Owner != old.Owner {
 		result.Warnings = warnOfOwner(owner)
 	}

@@ -111,7 +111,7 @@ func (c PutContact) apply(tx *Tx) (store.Result, error) {
 	if len(c.Addresses) > 0 {
 		unread(tx, row.Handle, c.Normals)
 	}
-	row.Traits = store.Traits{store.SortedTags(c.Tags), store.SortedAttributes(c.Fields), c.Language, c.Region, c.Blocked}
+	row.Traits = store.Traits{Tags: store.SortedTags(c.Tags), Fields: store.SortedAttributes(c.Fields), Language: c.Language, Region: c.Region, Blocked: c.Blocked}
 	result := putContact(tx, row, old)
 	result.Created = !known
 	if !old.Blocked {

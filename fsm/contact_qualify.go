@@ -24,7 +24,7 @@ func (c QualifyContact) apply(tx *Tx) (store.Result, error) {
 	if contact.QualifiedMs == 0 {
 		becomeQualified(tx, contact)
 	}
-	return store.Result{Subject: store.Subject{store.NounContact, uint64(contact.Handle)}}, nil
+	return store.Result{Subject: store.Subject{Noun: store.NounContact, Handle: uint64(contact.Handle)}}, nil
 }
 
 func (c QualifyContact) target(s *store.State) Target { return contactTarget(s, c.Contact) }
@@ -41,7 +41,7 @@ func qualify(tx *Tx, row store.Contact) {
 }
 
 func becomeQualified(tx *Tx, row store.Contact) {
-	keepFirst(tx, store.Subject{store.NounContact, uint64(row.Handle)}, row.Revision)
+	keepFirst(tx, store.Subject{Noun: store.NounContact, Handle: uint64(row.Handle)}, row.Revision)
 	row.QualifiedMs, row.Revision = tx.NowMs, tx.Seq
 	tx.Contacts.Put(row)
 	tx.emit(store.Record{Event: store.ContactQualified, Contact: row.Handle}, nil)

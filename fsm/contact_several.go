@@ -17,7 +17,7 @@ func personOf(tx *Tx, from store.Sender, also []store.Sender, minted store.Conta
 	}
 	all := append([]store.Sender{from}, also...)
 	known := slices.IndexFunc(all, func(s store.Sender) bool { _, found := tx.Contacts.Writer(s); return found })
-	contact := contactOf(tx, store.Sender{all[max(known, 0)].Address, from.Name, all[max(known, 0)].Normal}, minted)
+	contact := contactOf(tx, store.Sender{Address: all[max(known, 0)].Address, Name: from.Name, Normal: all[max(known, 0)].Normal}, minted)
 	row := contact
 	for _, other := range all {
 		if _, taken := tx.Contacts.Writer(other); !taken && len(row.Addresses) < store.MaxAddresses {
@@ -30,7 +30,7 @@ func personOf(tx *Tx, from store.Sender, also []store.Sender, minted store.Conta
 		return contact
 	}
 	if known >= 0 {
-		keepFirst(tx, store.Subject{store.NounContact, uint64(row.Handle)}, contact.Revision)
+		keepFirst(tx, store.Subject{Noun: store.NounContact, Handle: uint64(row.Handle)}, contact.Revision)
 	}
 	row.Revision = tx.Seq
 	tx.Contacts.Put(row)

@@ -179,7 +179,7 @@ func (c ImportConversation) open(tx *Tx, inbox store.Inbox) store.Conversation {
 
 // equal marks both sides as in sync, so that nothing is written to the help desk.
 func (c ImportConversation) equal(tx *Tx, connector store.Connector, row store.Conversation) {
-	if m, ok := tx.Mirrors.Get(store.MirrorKey{row.Handle, connector.Handle}); ok {
+	if m, ok := tx.Mirrors.Get(store.MirrorKey{Conversation: row.Handle, Connector: connector.Handle}); ok {
 		m.Looked, m.There, m.Agent, m.Tried, m.DueMs, m.Message = true, c.There, row.Holder(), "", 0, 0
 		tx.Mirrors.Put(m)
 	}

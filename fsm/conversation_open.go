@@ -83,7 +83,7 @@ func (d *ReplyDesk) resolve(tx *Tx) (store.ReplyTarget, error) {
 	case d.Inbox == "" && !isTeam:
 		return store.ReplyTarget{}, store.RejectUnknown("/replies_to/team", "team", string(d.Team))
 	default:
-		return store.ReplyTarget{team.Handle, inbox.Handle}, nil
+		return store.ReplyTarget{Team: team.Handle, Inbox: inbox.Handle}, nil
 	}
 }
 
@@ -224,7 +224,7 @@ func (c OpenConversation) repeat(tx *Tx, old store.Conversation, desk store.Repl
 		r.Differs = differs
 		return store.Result{}, r
 	}
-	return store.Result{Subject: store.Subject{store.NounConversation, uint64(old.Handle)}, Decision: opening.ID}, nil
+	return store.Result{Subject: store.Subject{Noun: store.NounConversation, Handle: uint64(old.Handle)}, Decision: opening.ID}, nil
 }
 
 // beganPending reports whether the conversation was opened as pending.

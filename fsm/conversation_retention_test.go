@@ -11,11 +11,11 @@ import (
 
 func init() {
 	samples = append(samples, PutRetention{90, ArchiveNone}, ForgetArchived{[]ArchivedConversation{{1, 2, 3}}})
-	laterRows["retention"] = store.Retention{90, 3, false}
-	laterRows["retention, with copies"] = store.Retention{90, 3, true}
+	laterRows["retention"] = store.Retention{ClosedDays: 90, Revision: 3, Archived: false}
+	laterRows["retention, with copies"] = store.Retention{ClosedDays: 90, Revision: 3, Archived: true}
 	laterRows["leaving"] = store.Leaving{Ms: 1, Handle: 2, NextMs: 3, Left: 4}
 	laterRows["traces"] = store.Tombstone{Handle: 1, ID: "c1", Inbox: 2, Contact: 3, Team: 4, Assignee: 5, Lead: true, Latest: 6}
-	laterRows["last assignees"] = store.LastAssignee{1, 2, 3}
+	laterRows["last assignees"] = store.LastAssignee{Contact: 1, Inbox: 2, Agent: 3}
 }
 
 // keepFor says how long closed conversations are kept.

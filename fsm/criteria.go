@@ -55,7 +55,7 @@ func (c PutCriteria) target(s *store.State) Target {
 func (c PutCriteria) apply(tx *Tx) (store.Result, error) {
 	old := tx.Settings.Criteria
 	if !store.SameRow(old.Qualified, c.Qualified) {
-		tx.Settings.Criteria = store.Criteria{c.Qualified, tx.Seq}
+		tx.Settings.Criteria = store.Criteria{Qualified: c.Qualified, Revision: tx.Seq}
 		tx.emit(store.Record{Event: store.CriteriaChanged}, nil)
 	}
 	return store.Result{Created: old.Revision == 0 && tx.Settings.Criteria.Revision != 0}, nil

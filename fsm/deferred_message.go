@@ -11,7 +11,7 @@ func awaitsAssignee(tx *Tx, c store.Conversation) bool {
 // needs no entry, because greet sends the team's message with every new assignee.
 func deferStepMessage(tx *Tx, s *store.MessageStep, co *execution, c store.Conversation) {
 	if s.Template != "" {
-		c.Deferred = &store.DeferredMessage{co.run.Rule, co.run.Edition, co.run.Handle, uint16(co.number)}
+		c.Deferred = &store.DeferredMessage{Rule: co.run.Rule, Edition: co.run.Edition, Run: co.run.Handle, Step: uint16(co.number)}
 		tx.Conversations.Put(c)
 	}
 }

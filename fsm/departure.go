@@ -173,7 +173,7 @@ func leaveInboxes(tx *Tx, agent store.Agent) {
 	for _, handle := range slices.Collect(tx.Inboxes.Naming(store.Participant{Agent: agent.Handle})) {
 		inbox, _ := tx.Inboxes.Get(handle)
 		row := inbox
-		row.People = store.InboxPeople{without(inbox.People.Access), without(inbox.People.Members)}
+		row.People = store.InboxPeople{Access: without(inbox.People.Access), Members: without(inbox.People.Members)}
 		if !row.People.Equal(inbox.People) {
 			keepInbox(tx, row) // no one gains access, so no queue needs serving
 		}

@@ -42,7 +42,7 @@ func escalateDue(tx *Tx, handle store.ConversationHandle) {
 		return
 	}
 	plan := planClimb(tx, &c, climb{EscalationStep: step, number: number, team: team})
-	e.Done = append(slices.Clip(e.Done), store.DoneEscalation{team.Handle, number, tx.NowMs, step, plan.outcome})
+	e.Done = append(slices.Clip(e.Done), store.DoneEscalation{Team: team.Handle, Number: number, AtMs: tx.NowMs, Step: step, Outcome: plan.outcome})
 	if step.Do == store.EscalateNext {
 		e.Tried = plan.tried
 	}

@@ -126,7 +126,7 @@ func resolveEscalations(s *store.State, c *store.Checker, list []EscalationSetti
 		}
 		when, _ := store.NumberOf(store.EscalationTriggerNames, one.When)
 		do, _ := store.NumberOf(store.EscalationActionNames, one.Do)
-		row := store.EscalationStep{store.EscalationWhen(when), int64(one.AfterSeconds) * 1000, store.EscalationDo(do), team.Handle, agent.Handle, 0, one.OnlyFirst, clock}
+		row := store.EscalationStep{When: store.EscalationWhen(when), AfterMs: int64(one.AfterSeconds) * 1000, Do: store.EscalationDo(do), Team: team.Handle, Agent: agent.Handle, Priority: 0, OnlyFirst: one.OnlyFirst, Clock: clock}
 		if one.Priority != nil {
 			row.Priority = *one.Priority
 		}

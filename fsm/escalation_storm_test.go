@@ -82,7 +82,7 @@ func checkDone(t *rapid.T, c store.Conversation) {
 // time. before is the state in front of the entry.
 func checkClimbs(t *rapid.T, before, s *store.State, met map[string]int) {
 	seen := map[store.ConversationHandle]bool{}
-	for rec := range s.Records.From(store.RecordID{s.Index, 0}) {
+	for rec := range s.Records.From(store.RecordID{Index: s.Index, N: 0}) {
 		if rec.Event != store.ConversationEscalated || rec.ID.Index != s.Index || seen[rec.Conversation] {
 			continue
 		}

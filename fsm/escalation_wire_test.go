@@ -13,7 +13,7 @@ func init() {
 			{When: "no_acceptance", AfterSeconds: 30, Do: "agent", Agent: "boss"}, {When: "no_first_reply", AfterSeconds: 30, Do: "priority", Priority: new(uint8(3))}}},
 	})
 	maps.Copy(laterRecords, map[string]store.Record{
-		"record of an escalation": {ID: store.RecordID{8, 3}, Actor: "system:timer", Event: store.ConversationEscalated, Conversation: 9, Agent: 3,
+		"record of an escalation": {ID: store.RecordID{Index: 8, N: 3}, Actor: "system:timer", Event: store.ConversationEscalated, Conversation: 9, Agent: 3,
 			Telling: store.Telling{Escalation: 2, Ruling: store.Ruling{Outcome: "nobody_else"}}},
 	})
 }

@@ -67,7 +67,7 @@ func (c FollowContact) apply(tx *Tx) (store.Result, error) {
 		return store.Result{}, err
 	}
 	began, err := follow(tx, contact, c.Agent)
-	return store.Result{Created: began, Subject: store.Subject{store.NounContact, uint64(contact.Handle)}}, err
+	return store.Result{Created: began, Subject: store.Subject{Noun: store.NounContact, Handle: uint64(contact.Handle)}}, err
 }
 
 func (c UnfollowContact) apply(tx *Tx) (store.Result, error) {
@@ -75,7 +75,7 @@ func (c UnfollowContact) apply(tx *Tx) (store.Result, error) {
 	if err != nil {
 		return store.Result{}, err
 	}
-	return store.Result{Subject: store.Subject{store.NounContact, uint64(contact.Handle)}}, unfollow(tx, contact, c.Agent)
+	return store.Result{Subject: store.Subject{Noun: store.NounContact, Handle: uint64(contact.Handle)}}, unfollow(tx, contact, c.Agent)
 }
 
 func (c FollowConversation) apply(tx *Tx) (store.Result, error) {
@@ -117,7 +117,7 @@ func follow(tx *Tx, contact store.Contact, id store.AgentID) (began bool, err er
 	case tx.Followers.FollowedCounts.Of(agent.Handle) >= store.MaxFollowing:
 		return false, store.Reject(store.TooManyFollowers, "agent %q already follows the maximum of %d contacts; unfollow one first", agent.ID, store.MaxFollowing)
 	}
-	tx.Followers.Put(store.Follow{contact.Handle, agent.Handle, tx.NowMs})
+	tx.Followers.Put(store.Follow{Contact: contact.Handle, Agent: agent.Handle, SinceMs: tx.NowMs})
 	tx.emit(store.Record{Event: store.ContactFollowed, Contact: contact.Handle, Agent: agent.Handle}, nil)
 	return true, nil
 }

@@ -51,7 +51,7 @@ func normal(e Entry) Entry {
 // state that comes out survives a snapshot.
 func FuzzApply(f *testing.F) {
 	for i, c := range samples {
-		it := NewItem(c, "agent:mallory", "", store.IdempotencyKey{store.KeyClient, "agent:mallory", "k"})
+		it := NewItem(c, "agent:mallory", "", store.IdempotencyKey{Source: store.KeyClient, Scope: "agent:mallory", Text: "k"})
 		f.Add(int64(i), int64(60_000), uint16(it.Kind), []byte(it.Body), "agent:mallory", it.Key, uint16(8), store.Encode(samples[7]))
 	}
 	base := newLab(f)

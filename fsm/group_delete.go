@@ -31,5 +31,5 @@ func (c DeleteGroup) apply(tx *Tx) (store.Result, error) {
 	group.Removed, group.Members, group.Revision = true, nil, tx.Seq
 	tx.Groups.Put(group)
 	tx.emit(store.Record{Event: store.GroupRemoved, Group: group.Handle}, nil)
-	return store.Result{Subject: store.Subject{store.NounGroup, uint64(group.Handle)}}, nil
+	return store.Result{Subject: store.Subject{Noun: store.NounGroup, Handle: uint64(group.Handle)}}, nil
 }

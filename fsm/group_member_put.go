@@ -44,7 +44,7 @@ func (c PutGroupMember) apply(tx *Tx) (store.Result, error) {
 	if err != nil {
 		return store.Result{}, err
 	}
-	result := store.Result{Subject: store.Subject{store.NounGroup, uint64(old.Handle)}}
+	result := store.Result{Subject: store.Subject{Noun: store.NounGroup, Handle: uint64(old.Handle)}}
 	if old.Has(agent.Handle) {
 		return result, nil
 	}
@@ -85,5 +85,5 @@ func (c DeleteGroupMember) apply(tx *Tx) (store.Result, error) {
 		return store.Result{}, store.Reject(store.NotFound, "agent %q is not in group %q", agent.ID, old.ID)
 	}
 	changeGroup(tx, old, old.Without(agent.Handle))
-	return store.Result{Subject: store.Subject{store.NounGroup, uint64(old.Handle)}}, nil
+	return store.Result{Subject: store.Subject{Noun: store.NounGroup, Handle: uint64(old.Handle)}}, nil
 }

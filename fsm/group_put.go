@@ -57,7 +57,7 @@ func (c PutGroup) apply(tx *Tx) (store.Result, error) {
 	if !store.SameRow(row, old) {
 		changeGroup(tx, old, row)
 	}
-	return store.Result{Created: !known, Subject: store.Subject{store.NounGroup, uint64(row.Handle)}}, nil
+	return store.Result{Created: !known, Subject: store.Subject{Noun: store.NounGroup, Handle: uint64(row.Handle)}}, nil
 }
 
 // groupAndAgent looks up a group and an agent.

@@ -7,7 +7,7 @@ import (
 )
 
 // lostRejection has what a lost race tells.
-var lostRejection = store.Rejection{Reason: store.DecidedByPerson, Detail: "no", Assignee: "uk", Decision: store.RecordID{7, 1}, SinceMs: 9, By: "agent:uk"}
+var lostRejection = store.Rejection{Reason: store.DecidedByPerson, Detail: "no", Assignee: "uk", Decision: store.RecordID{Index: 7, N: 1}, SinceMs: 9, By: "agent:uk"}
 
 func init() {
 	samples = append(samples,
@@ -27,8 +27,8 @@ func init() {
 		"entry with team.put, handover":          PutTeam{ID: "sales", Name: "Sales", AutoAssign: new(bool), HeldAlertSeconds: new(uint32(60))},
 		"entry with inbox.put, reassign":         PutInbox{ID: "sms", Name: "SMS", Assignment: InboxAssignment{Mode: "rotation", Team: "sales", Reassign: "supervisors"}},
 	})
-	laterRecords["record of an undo"] = store.Record{ID: store.RecordID{7, 1}, Actor: "agent:boss", Event: store.DecisionUndone, Conversation: 3,
+	laterRecords["record of an undo"] = store.Record{ID: store.RecordID{Index: 7, N: 1}, Actor: "agent:boss", Event: store.DecisionUndone, Conversation: 3,
 		Decision: &store.Decision{Kind: store.DecidedUndo, Trigger: store.DecisionUndone, Assignee: 1, Before: 2, Former: &store.FormerState{State: store.StateWaiting, Cause: store.NoOneAvailable,
 			SinceMs: 4, Team: 5, QueueSeq: 6, For: 7, Individual: true, Status: store.StatusPending, Home: 8}},
-		Telling: store.Telling{Reason: "mistake", Undoes: store.RecordID{6, 0}}}
+		Telling: store.Telling{Reason: "mistake", Undoes: store.RecordID{Index: 6, N: 0}}}
 }

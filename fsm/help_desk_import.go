@@ -58,7 +58,7 @@ func (c ImportDesk) apply(tx *Tx) (store.Result, error) {
 		row.Import = &store.DeskImport{Run: tx.Seq, Preview: c.DryRun, ShareOut: c.ShareOut, BeganMs: tx.NowMs, NewAgents: c.NewAgents}
 		tx.HelpDesks.Put(row)
 	}
-	return store.Result{Subject: store.Subject{store.NounConnector, uint64(connector.Handle)}}, nil
+	return store.Result{Subject: store.Subject{Noun: store.NounConnector, Handle: uint64(connector.Handle)}}, nil
 }
 
 // helpDeskKinds are the connector kinds that can list conversations.
@@ -92,7 +92,7 @@ func (c StopImport) apply(tx *Tx) (store.Result, error) {
 		row.Import = &next
 		tx.HelpDesks.Put(row)
 	}
-	return store.Result{Subject: store.Subject{store.NounConnector, uint64(connector.Handle)}}, nil
+	return store.Result{Subject: store.Subject{Noun: store.NounConnector, Handle: uint64(connector.Handle)}}, nil
 }
 
 // NoteImport reports the result of one page of an import, and the next page.

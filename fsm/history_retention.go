@@ -40,7 +40,7 @@ func (PutHistoryRetention) target(s *store.State) Target {
 func (c PutHistoryRetention) apply(tx *Tx) (store.Result, error) {
 	old := tx.Settings.History
 	if old.Days != c.Days {
-		tx.Settings.History = store.HistoryRetention{c.Days, tx.Seq}
+		tx.Settings.History = store.HistoryRetention{Days: c.Days, Revision: tx.Seq}
 	}
 	return store.Result{Created: old.Revision == 0 && tx.Settings.History.Revision != 0}, nil
 }

@@ -12,9 +12,9 @@ import (
 
 func init() {
 	samples = append(samples, PutHistoryRetention{90}, RequestPurge{})
-	laterRows["history retention"] = store.HistoryRetention{90, 3}
-	laterRows["purge request"] = store.PurgeRequest{1, 2}
-	laterRows["forgotten, with an offset"] = store.Forgotten{Segments: 1, Last: store.RecordID{2, 3}, Chain: [32]byte{4}, Early: 5, Offset: 6}
+	laterRows["history retention"] = store.HistoryRetention{Days: 90, Revision: 3}
+	laterRows["purge request"] = store.PurgeRequest{Index: 1, AtMs: 2}
+	laterRows["forgotten, with an offset"] = store.Forgotten{Segments: 1, Last: store.RecordID{Index: 2, N: 3}, Chain: [32]byte{4}, Early: 5, Offset: 6}
 }
 
 // catchUpHistory applies entries while the state asks for one.

@@ -28,7 +28,7 @@ func TestKeysNeverCollide(t *testing.T) {
 	for _, source := range []store.KeySource{store.KeyMessage, store.KeyClient, store.KeyMinted} {
 		for _, scope := range texts {
 			for _, text := range texts {
-				k := store.IdempotencyKey{source, scope, text}
+				k := store.IdempotencyKey{Source: source, Scope: scope, Text: text}
 				if other, taken := seen[k.Hash()]; taken {
 					t.Errorf("%+v and %+v have one hash", k, other)
 				}
@@ -45,8 +45,8 @@ func TestKeysNeverCollide(t *testing.T) {
 // is another request; in its own it is a repetition.
 func TestSourcesAndScopesAreApart(t *testing.T) {
 	l := newLab(t)
-	keys := []store.IdempotencyKey{{store.KeyMessage, "sms", "1"}, {store.KeyMessage, "web", "1"}, {store.KeyClient, "sms", "1"}, {store.KeyClient, "agent:a", "1"},
-		{store.KeyClient, "agent:b", "1"}, {store.KeyMinted, "", "1-"}, {store.KeyMinted, "", "2-"}}
+	keys := []store.IdempotencyKey{{Source: store.KeyMessage, Scope: "sms", Text: "1"}, {Source: store.KeyMessage, Scope: "web", Text: "1"}, {Source: store.KeyClient, Scope: "sms", Text: "1"}, {Source: store.KeyClient, Scope: "agent:a", Text: "1"},
+		{Source: store.KeyClient, Scope: "agent:b", Text: "1"}, {Source: store.KeyMinted, Scope: "", Text: "1-"}, {Source: store.KeyMinted, Scope: "", Text: "2-"}}
 	for i, key := range keys {
 		if o := l.apply(l.keyed(putAgent(i), key))[0]; o.Replayed || !o.Created {
 			t.Fatalf("%+v met another key: %+v", key, o)
@@ -70,9 +70,9 @@ func TestKeysLiveAsLongAsTheyMust(t *testing.T) {
 		key    store.IdempotencyKey
 		lifeMs int64
 	}{
-		{store.IdempotencyKey{store.KeyClient, "agent:a", "k"}, 24 * 60 * 60 * 1000},
-		{store.IdempotencyKey{store.KeyMessage, "sms", "k"}, 24 * 60 * 60 * 1000},
-		{store.IdempotencyKey{store.KeyMinted, "", "k"}, 60 * 1000},
+		{store.IdempotencyKey{Source: store.KeyClient, Scope: "agent:a", Text: "k"}, 24 * 60 * 60 * 1000},
+		{store.IdempotencyKey{Source: store.KeyMessage, Scope: "sms", Text: "k"}, 24 * 60 * 60 * 1000},
+		{store.IdempotencyKey{Source: store.KeyMinted, Scope: "", Text: "k"}, 60 * 1000},
 	} {
 		l := newLab(t)
 		first := l.apply(l.keyed(putAgent(1), test.key))[0]
@@ -99,14 +99,14 @@ func TestKeysLiveAsLongAsTheyMust(t *testing.T) {
 // TestNoCopyIsAppliedTwice: an item is sent again at every moment until long
 // after it has expired. It is applied once, then answered, then refused.
 func TestNoCopyIsAppliedTwice(t *testing.T) {
-	for _, key := range []store.IdempotencyKey{{store.KeyMinted, "", "x"}, {store.KeyClient, "agent:a", "x"}} {
+	for _, key := range []store.IdempotencyKey{{Source: store.KeyMinted, Scope: "", Text: "x"}, {Source: store.KeyClient, Scope: "agent:a", Text: "x"}} {
 		l := newLab(t)
 		l.staff(1, store.RotationSettings{})
 		it := l.keyed(openIt("c"), key)
 		l.apply(it)
-		closing := l.keyed(CloseConversation{"c"}, store.IdempotencyKey{key.Source, key.Scope, "close"})
+		closing := l.keyed(CloseConversation{"c"}, store.IdempotencyKey{Source: key.Source, Scope: key.Scope, Text: "close"})
 		l.apply(closing)
-		reopening := l.keyed(ReopenConversation{"c"}, store.IdempotencyKey{key.Source, key.Scope, "reopen"})
+		reopening := l.keyed(ReopenConversation{"c"}, store.IdempotencyKey{Source: key.Source, Scope: key.Scope, Text: "reopen"})
 		l.apply(reopening)
 		revision := l.conversation("c").Revision
 		for _, step := range []int64{0, 1, 59_998, 1, 1, 1, 60_000, 24 * 3_600_000, 1} {
@@ -128,9 +128,9 @@ func TestNoCopyIsAppliedTwice(t *testing.T) {
 // late its copy is.
 func TestNotAfter(t *testing.T) {
 	l := newLab(t)
-	key := store.IdempotencyKey{store.KeyClient, "agent:a", "k"}
+	key := store.IdempotencyKey{Source: store.KeyClient, Scope: "agent:a", Text: "k"}
 	late := l.keyed(putAgent(1), key)
-	inTime := l.keyed(putAgent(2), store.IdempotencyKey{store.KeyClient, "agent:a", "other"})
+	inTime := l.keyed(putAgent(2), store.IdempotencyKey{Source: store.KeyClient, Scope: "agent:a", Text: "other"})
 	l.apply(inTime)
 	rows := l.state.Keys.Len()
 
@@ -159,7 +159,7 @@ func TestRefusalsAreKept(t *testing.T) {
 	l := newLab(t)
 	l.staff(2, store.RotationSettings{})
 	l.accept(available(0), openIt("c"))
-	it := l.keyed(ClaimConversation{Conversation: "c", Agent: agentID(1)}, store.IdempotencyKey{store.KeyClient, "agent:a", "k"})
+	it := l.keyed(ClaimConversation{Conversation: "c", Agent: agentID(1)}, store.IdempotencyKey{Source: store.KeyClient, Scope: "agent:a", Text: "k"})
 	first := l.apply(it)[0]
 	if first.Rejection == nil || first.Rejection.Reason != store.AlreadyAssigned || first.Rejection.Assignee != agentID(0) {
 		t.Fatalf("the claim: %+v", first)

@@ -69,5 +69,5 @@ func (c UnlinkIdentity) apply(tx *Tx) (store.Result, error) {
 			tx.emit(store.Record{Event: store.SignedOut, Agent: agent.Handle}, nil)
 		}
 	}
-	return store.Result{Subject: store.Subject{store.NounAgent, uint64(agent.Handle)}}, nil
+	return store.Result{Subject: store.Subject{Noun: store.NounAgent, Handle: uint64(agent.Handle)}}, nil
 }

@@ -7,10 +7,10 @@ import (
 )
 
 func init() {
-	id := store.Identity{"https://id.example.com", "248289761001"}
+	id := store.Identity{Issuer: "https://id.example.com", Subject: "248289761001"}
 	samples = append(samples, UnlinkIdentity{"chris"})
 	laterSamples["later entry of session.begin, identity"] = SignIn{ID: "chris", Identity: id, RelinkBeforeMs: 5, Minted: store.SecretHash{1}}
-	laterRows["credentials, identity"] = store.Credential{1, "$argon2id$x", 2, store.SecretHash{3}, 4, []store.TryMark{5}, id, 6}
+	laterRows["credentials, identity"] = store.Credential{Agent: 1, Password: "$argon2id$x", Revision: 2, Link: store.SecretHash{3}, LinkUntilMs: 4, Places: []store.TryMark{5}, Identity: id, LinkedMs: 6}
 }
 
 // TestSignInBeforeIdentities: a single sign-on without an identity, as nodes propose it until
@@ -22,7 +22,7 @@ func TestSignInBeforeIdentities(t *testing.T) {
 	if n := l.state.Credentials.Len(); n != 0 {
 		t.Errorf("%d credentials were written, and feature level 5 writes none", n)
 	}
-	for _, c := range []Command{SignIn{ID: "ann", Identity: store.Identity{"i", "s"}}, SignIn{ID: "ann", RelinkBeforeMs: 1}, UnlinkIdentity{"ann"}} {
+	for _, c := range []Command{SignIn{ID: "ann", Identity: store.Identity{Issuer: "i", Subject: "s"}}, SignIn{ID: "ann", RelinkBeforeMs: 1}, UnlinkIdentity{"ann"}} {
 		if need := l.item(c).Needs(); need != 6 {
 			t.Errorf("%+v needs feature level %d, want 6", c, need)
 		}

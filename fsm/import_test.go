@@ -11,7 +11,7 @@ func init() {
 	samples = append(samples,
 		ImportDesk{Connector: "cw", DryRun: true, ShareOut: true},
 		StopImport{Connector: "cw", Detail: "the page is gone"},
-		NoteImport{Connector: "cw", Run: 3, Page: "0.1", Next: "0.2", Counts: store.ImportCounts{1, 2, 3, 4, 5}, Shares: []store.DeskShare{{"7", 9}}, Detail: "why"},
+		NoteImport{Connector: "cw", Run: 3, Page: "0.1", Next: "0.2", Counts: store.ImportCounts{Opened: 1, Given: 2, Kept: 3, Left: 4, Refused: 5}, Shares: []store.DeskShare{{Agent: "7", Conversations: 9}}, Detail: "why"},
 		ImportConversation{Connector: "cw", Remote: "51", URL: "https://chat.example.com/51", From: store.Sender{Address: "+1555", Name: "Ann"}, Also: []store.Sender{{Address: "cw:3:9"}},
 			There: "7", Agent: "ann", ShareOut: true, MintedContact: "p1", MintedID: "c1"},
 	)
@@ -138,15 +138,15 @@ func TestImportProgress(t *testing.T) {
 		return *row.Import
 	}
 	l.accept(ImportDesk{Connector: "cw"})
-	first := NoteImport{Connector: "cw", Run: at().Run, Next: "0.2", Counts: store.ImportCounts{Opened: 2}, Shares: []store.DeskShare{{"7", 1}, {"", 1}}}
+	first := NoteImport{Connector: "cw", Run: at().Run, Next: "0.2", Counts: store.ImportCounts{Opened: 2}, Shares: []store.DeskShare{{Agent: "7", Conversations: 1}, {Agent: "", Conversations: 1}}}
 	l.accept(first)
 	_ = l.refuse(first)
 	l.accept(ImportDesk{Connector: "cw"})
 	if at().Page != "0.2" {
 		t.Error("asked for again, an import that is under way begins anew")
 	}
-	l.accept(NoteImport{Connector: "cw", Run: at().Run, Page: "0.2", Counts: store.ImportCounts{Opened: 1, Kept: 1}, Shares: []store.DeskShare{{"7", 2}}})
-	if i := at(); i.EndedMs == 0 || i.Counts != (store.ImportCounts{Opened: 3, Kept: 1}) || !slices.Equal(i.Shares, []store.DeskShare{{"", 1}, {"7", 3}}) {
+	l.accept(NoteImport{Connector: "cw", Run: at().Run, Page: "0.2", Counts: store.ImportCounts{Opened: 1, Kept: 1}, Shares: []store.DeskShare{{Agent: "7", Conversations: 2}}})
+	if i := at(); i.EndedMs == 0 || i.Counts != (store.ImportCounts{Opened: 3, Kept: 1}) || !slices.Equal(i.Shares, []store.DeskShare{{Agent: "", Conversations: 1}, {Agent: "7", Conversations: 3}}) {
 		t.Errorf("it ended as %+v", i)
 	}
 	l.accept(ImportDesk{Connector: "cw", DryRun: true}, StopImport{Connector: "cw"})

@@ -33,5 +33,5 @@ func (c DeleteInbox) apply(tx *Tx) (store.Result, error) {
 	if row.Demands() {
 		accessChanged(tx) // its lists no longer restrict queued replies that were routed to it
 	}
-	return store.Result{Subject: store.Subject{store.NounInbox, uint64(row.Handle)}, Warnings: warnOfRules(tx.State, store.NounInbox, string(row.ID))}, nil
+	return store.Result{Subject: store.Subject{Noun: store.NounInbox, Handle: uint64(row.Handle)}, Warnings: warnOfRules(tx.State, store.NounInbox, string(row.ID))}, nil
 }

@@ -108,7 +108,7 @@ func putEntry(tx *Tx, id store.InboxID, agentID store.AgentID, list store.InboxL
 	if err != nil {
 		return store.Result{}, err
 	}
-	row, result := inbox, store.Result{Subject: store.Subject{store.NounInbox, uint64(inbox.Handle)}}
+	row, result := inbox, store.Result{Subject: store.Subject{Noun: store.NounInbox, Handle: uint64(inbox.Handle)}}
 	entries := row.People.Roster(list)
 	if !slices.Contains(*entries, store.Participant{Agent: agent.Handle}) {
 		if len(*entries) >= store.MaxMembers {
@@ -147,7 +147,7 @@ func deleteEntry(tx *Tx, id store.InboxID, agentID store.AgentID, list store.Inb
 	*entries = slices.Delete(slices.Clone(*entries), at, at+1)
 	putInbox(tx, row, inbox)
 	team, _ := tx.Teams.Get(row.Team)
-	return store.Result{Subject: store.Subject{store.NounInbox, uint64(row.Handle)}, Warnings: warnOfInbox(tx, row, team)}, nil
+	return store.Result{Subject: store.Subject{Noun: store.NounInbox, Handle: uint64(row.Handle)}, Warnings: warnOfInbox(tx, row, team)}, nil
 }
 
 func inboxAndAgent(tx *Tx, inbox store.InboxID, agent store.AgentID) (store.Inbox, store.Agent, error) {

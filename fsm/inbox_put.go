@@ -194,7 +194,7 @@ func (c PutInbox) apply(tx *Tx) (store.Result, error) {
 		openInbox(tx, row, store.InboxChanged)
 	}
 	return store.Result{
-		Created: created, Subject: store.Subject{store.NounInbox, uint64(row.Handle)},
+		Created: created, Subject: store.Subject{Noun: store.NounInbox, Handle: uint64(row.Handle)},
 		Warnings: warnOfInbox(tx, row, team) | warnOfMode(c.Assignment, was, row),
 	}, nil
 }

@@ -118,7 +118,7 @@ func (c UseJoinToken) Refusal(s *store.State) *store.Rejection {
 	switch {
 	case s.Nodes.IsForgotten(c.Node):
 		return store.Reject(store.NodeRemoved, "node %s was removed from the cluster, and its id cannot be used again; choose another with --node-id", c.Node)
-	case slices.Contains(token.UsedBy, store.Joiner{c.Node, c.Key}):
+	case slices.Contains(token.UsedBy, store.Joiner{Node: c.Node, Key: c.Key}):
 		return nil
 	case len(token.UsedBy) >= int(token.Uses):
 		return store.Reject(store.NotSignedIn, "the join token has no uses left; create a new one on a node: rondo join-token create")
@@ -144,7 +144,7 @@ func (c UseJoinToken) apply(tx *Tx) (store.Result, error) {
 	}
 	tx.JoinTokens = slices.Clone(tx.JoinTokens)
 	token := &tx.JoinTokens[c.tokenIn(tx.State)]
-	if by := (store.Joiner{c.Node, c.Key}); !slices.Contains(token.UsedBy, by) {
+	if by := (store.Joiner{Node: c.Node, Key: c.Key}); !slices.Contains(token.UsedBy, by) {
 		token.UsedBy = append(slices.Clone(token.UsedBy), by)
 	}
 	return store.Result{}, nil

@@ -9,7 +9,7 @@ import (
 
 func init() {
 	samples = append(samples, CreateJoinToken{"first", 2, 60, NewSecret{Minted: store.SecretHash{1}}}, RevokeJoinToken{"first"}, UseJoinToken{"n2", [32]byte{2}, store.SecretHash{1}})
-	laterRows["join token"] = store.JoinToken{"first", store.SecretHash{1}, 2, 3, []store.Joiner{{"n2", [32]byte{4}}}}
+	laterRows["join token"] = store.JoinToken{ID: "first", Hash: store.SecretHash{1}, ExpiresMs: 2, Uses: 3, UsedBy: []store.Joiner{{Node: "n2", Key: [32]byte{4}}}}
 }
 
 func joinToken(id string, uses, seconds uint32) CreateJoinToken {

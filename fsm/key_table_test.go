@@ -23,20 +23,20 @@ func (p keyPair) put(r *rand.Rand) {
 	counter := func() uint64 { return r.Uint64N(1<<40 + 1<<35) } // a few are too large for a slot
 	// Few prefixes and few hashes, so that prefixes collide and keys are used again.
 	row := store.KeyRow{Hash: store.KeyHash{0: byte(r.IntN(256)), 1: 255, 2: 255, 3: 255, 15: byte(r.IntN(16))}, Request: store.KeyHash{byte(r.IntN(256))},
-		ExpiresMs: p.state.NowMs + 40, Created: r.IntN(2) == 0, Subject: store.Subject{store.NounConversation, counter()}, Seq: counter(), Index: counter()}
+		ExpiresMs: p.state.NowMs + 40, Created: r.IntN(2) == 0, Subject: store.Subject{Noun: store.NounConversation, Handle: counter()}, Seq: counter(), Index: counter()}
 	switch r.IntN(16) {
 	case 0:
 		row.Rejection = &store.Rejection{Reason: store.NotFound}
 	case 1:
 		row.Each = []store.Result{{Created: true}}
 	case 2:
-		row.Decision = store.RecordID{7, 1}
+		row.Decision = store.RecordID{Index: 7, N: 1}
 	case 3:
-		row.Decision = store.RecordID{row.Index, math.MaxUint16 - 1 + uint32(r.IntN(3))}
+		row.Decision = store.RecordID{Index: row.Index, N: math.MaxUint16 - 1 + uint32(r.IntN(3))}
 	case 4:
 		row.ExpiresMs -= 30
 	case 5:
-		row.Decision, row.Warnings = store.RecordID{row.Index, uint32(r.IntN(3))}, 2
+		row.Decision, row.Warnings = store.RecordID{Index: row.Index, N: uint32(r.IntN(3))}, 2
 	}
 	p.state.Keys.Put(row)
 	p.plain[row.Hash] = row

@@ -33,7 +33,7 @@ func newLabAt(t testing.TB, level uint32) *lab {
 // item packs a command under a key of its own that is good for a minute.
 func (l *lab) item(c Command) Item {
 	l.minted++
-	it := NewItem(c, "agent:x", "", store.IdempotencyKey{store.KeyMinted, "", fmt.Sprint(l.minted)})
+	it := NewItem(c, "agent:x", "", store.IdempotencyKey{Source: store.KeyMinted, Scope: "", Text: fmt.Sprint(l.minted)})
 	it.NotAfterMs = l.nowMs + 60_000
 	return it
 }
@@ -112,7 +112,7 @@ func snapshotIn(t testing.TB, s *store.State) []byte {
 
 // records returns what the last entry told.
 func (l *lab) records() []store.Record {
-	return slices.Collect(l.state.Records.From(store.RecordID{l.state.Index, 0}))
+	return slices.Collect(l.state.Records.From(store.RecordID{Index: l.state.Index, N: 0}))
 }
 
 func (l *lab) conversation(id store.ConversationID) store.Conversation {

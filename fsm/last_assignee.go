@@ -7,7 +7,7 @@ import "github.com/rondohq/rondo/fsm/store"
 func rememberAssignee(tx *Tx, c store.Conversation) {
 	inbox, _ := tx.Inboxes.Get(c.Inbox)
 	if had := c.Assignment.Assignee; c.Inbox != 0 && had != 0 && had != inbox.Rules.Bot {
-		tx.LastAssignees.Put(store.LastAssignee{c.Contact, c.Inbox, had})
+		tx.LastAssignees.Put(store.LastAssignee{Contact: c.Contact, Inbox: c.Inbox, Agent: had})
 	}
 }
 

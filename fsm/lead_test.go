@@ -17,9 +17,9 @@ func init() {
 	})
 	maps.Copy(laterRows, map[string]any{
 		"conversations, open lead": store.Conversation{Handle: 9, ID: "c1", Lead: true, KeepOpen: true, OfForm: true, ReplacesOwner: true, MadeOwner: true},
-		"runs, of a form":          store.Run{3, 4, 5, 6, 7, 8, store.Pending{For: store.PendingTime}, 9, store.FormSubmitted, 1, "system:site", "demo", 2, 1, true, 0},
+		"runs, of a form":          store.Run{Handle: 3, Rule: 4, Edition: 5, Conversation: 6, Contact: 7, At: 8, Pending: store.Pending{For: store.PendingTime}, BegunSeq: 9, Because: store.FormSubmitted, Depth: 1, By: "system:site", Form: "demo", Agent: 2, Waits: 1, OfForm: true, FormInbox: 0},
 		"runs, form inbox":         store.Run{Handle: 3, OfForm: true, FormInbox: 10},
-		"chores, redistribution":   store.Chore{Kind: store.ChoreRedistribute, Agent: 1, Succession: store.Succession{2, 3, 4, true}},
+		"chores, redistribution":   store.Chore{Kind: store.ChoreRedistribute, Agent: 1, Succession: store.Succession{Agent: 2, Team: 3, Last: 4, Keep: true}},
 	})
 }
 
@@ -77,11 +77,11 @@ func TestFormLeavesConversationsAlone(t *testing.T) {
 		},
 		"by a triggered rule": func(l *lab, s store.Step) {
 			l.publishRule("s", store.OnRule, s)
-			l.publishRule("r", store.OnFormSubmitted, store.Step{TriggerRule: &store.RuleStep{"s"}})
+			l.publishRule("r", store.OnFormSubmitted, store.Step{TriggerRule: &store.RuleStep{Rule: "s"}})
 		},
 		"by a rule's field": func(l *lab, s store.Step) {
 			l.publishRule("s", store.OnFieldChanged, s)
-			l.publishRule("r", store.OnFormSubmitted, store.Step{SetField: &store.FieldStep{"plan", "pro"}})
+			l.publishRule("r", store.OnFormSubmitted, store.Step{SetField: &store.FieldStep{Field: "plan", Value: "pro"}})
 		},
 	} {
 		for _, keepOpen := range []bool{false, true} {

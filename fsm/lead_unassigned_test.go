@@ -45,14 +45,14 @@ func TestEveryFormGetsALead(t *testing.T) {
 		"without keep_open":   func(l *lab) { l.onlyForPros("demo", toSales(false)) },
 		"another form's rule": func(l *lab) { l.onlyForPros("another", toSales(true)) },
 		"a rule that tags": func(l *lab) {
-			l.publishRule("r", store.OnFormSubmitted, store.Step{SetField: &store.FieldStep{"plan", "pro"}})
+			l.publishRule("r", store.OnFormSubmitted, store.Step{SetField: &store.FieldStep{Field: "plan", Value: "pro"}})
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			l := salesLab(t, PutTeam{})
 			rules(l)
-			l.publishRule("opened", store.OnOpened, store.Step{SetField: &store.FieldStep{"seen", "yes"}})
-			l.publishRule("closed", store.OnClosed, store.Step{SetField: &store.FieldStep{"seen", "yes"}})
+			l.publishRule("opened", store.OnOpened, store.Step{SetField: &store.FieldStep{Field: "seen", Value: "yes"}})
+			l.publishRule("closed", store.OnClosed, store.Step{SetField: &store.FieldStep{Field: "seen", Value: "yes"}})
 			l.submit()
 			leads := l.submit()
 			if len(leads) != 2 || leads[1].Assignment.Cause != store.CauseNoRule {

@@ -51,7 +51,7 @@ func idLimits() []limit {
 			return BeginTerm{Node: "n1", ClusterID: text(n)}
 		}, "/cluster_id", "too_long"),
 		sized("channel kind", store.MaxIDBytes, func(n int) Command {
-			return PutInbox{ID: "j", Name: "I", Channel: store.Channel{text(n), "+2"}}
+			return PutInbox{ID: "j", Name: "I", Channel: store.Channel{Kind: text(n), Address: "+2"}}
 		}, "/channel/kind", "too_long"),
 		sized("attribute name", store.MaxIDBytes, func(n int) Command {
 			return OpenConversation{ID: "c-name", Inbox: "i", Contact: "p", Attributes: map[string]string{text(n): "v"}}
@@ -86,7 +86,7 @@ func textLimits() []limit {
 		sized("contact address", store.MaxAddressBytes, func(n int) Command { return PutContact{ID: "p-address", Addresses: []string{"+9", text(n)}} },
 			"/addresses/1", "too_long"),
 		sized("channel address", store.MaxAddressBytes, func(n int) Command {
-			return PutInbox{ID: "i-address", Name: "I", Channel: store.Channel{"sms", text(n)}}
+			return PutInbox{ID: "i-address", Name: "I", Channel: store.Channel{Kind: "sms", Address: text(n)}}
 		}, "/channel/address", "too_long"),
 		sized("sender address", store.MaxAddressBytes, func(n int) Command {
 			return ReceiveMessage{Inbox: "i", ID: "m2", From: store.Sender{Address: "y" + text(n-1)}, MintedContact: "p-5", MintedID: "m5"}

@@ -24,7 +24,7 @@ const URLAttribute = "url"
 // unlink deletes a link and its sync state.
 func unlink(tx *Tx, row store.Link) {
 	tx.Links.Delete(row)
-	key := store.MirrorKey{row.Conversation, row.Connector}
+	key := store.MirrorKey{Conversation: row.Conversation, Connector: row.Connector}
 	if m, ok := tx.Mirrors.Get(key); ok && m.Remote == row.Remote {
 		tx.Mirrors.Delete(key)
 	}
@@ -105,7 +105,7 @@ func (c LinkConversation) apply(tx *Tx) (store.Result, error) {
 		return store.Result{}, NoConversation(tx.State, c.Conversation)
 	}
 	if tx.Semantics >= TicketLevel && store.CustomerOf(tx.State, row).ErasedMs != 0 {
-		return store.Result{Subject: store.Subject{store.NounConversation, uint64(row.Handle)}}, nil // a link would undo the erasure
+		return store.Result{Subject: store.Subject{Noun: store.NounConversation, Handle: uint64(row.Handle)}}, nil // a link would undo the erasure
 	}
 	if known, _ := tx.Links.At(connector.Handle, c.Remote); c.Remote != "" && known.Conversation != row.Handle {
 		retireMirror(tx, known)
@@ -114,12 +114,12 @@ func (c LinkConversation) apply(tx *Tx) (store.Result, error) {
 	}
 	mirrored(tx, connector, c.Remote, row)
 	if c.URL != "" && store.AttributeNamed(row.Attributes, URLAttribute) == "" && len(row.Attributes) < store.MaxAttributes {
-		row.Attributes = append(slices.Clone(row.Attributes), store.Attribute{URLAttribute, c.URL})
+		row.Attributes = append(slices.Clone(row.Attributes), store.Attribute{Name: URLAttribute, Value: c.URL})
 		store.SortAttributes(row.Attributes)
 		row.Revision = tx.Seq
 		tx.Conversations.Put(row)
 	}
-	return store.Result{Subject: store.Subject{store.NounConversation, uint64(row.Handle)}}, nil
+	return store.Result{Subject: store.Subject{Noun: store.NounConversation, Handle: uint64(row.Handle)}}, nil
 }
 
 func dropOldestLink(tx *Tx, conversation store.ConversationHandle) {

@@ -9,7 +9,7 @@ import (
 // mirrored starts syncing a conversation with the help desk conversation remote. An existing row
 // for the same remote id is kept.
 func mirrored(tx *Tx, connector store.Connector, remote string, about store.Conversation) {
-	row, known := tx.Mirrors.Get(store.MirrorKey{about.Handle, connector.Handle})
+	row, known := tx.Mirrors.Get(store.MirrorKey{Conversation: about.Handle, Connector: connector.Handle})
 	if remote == "" || connector.Assignments() == "" || about.Lead || about.Status == store.StatusClosed || known && row.Remote == remote {
 		return
 	}
@@ -42,7 +42,7 @@ func justGreeted(tx *Tx, about store.Conversation) (store.Position, bool) {
 
 // retireMirror stops syncing a conversation whose link has moved to another conversation.
 func retireMirror(tx *Tx, old store.Link) {
-	if row, ok := tx.Mirrors.Get(store.MirrorKey{old.Conversation, old.Connector}); ok && row.Remote == old.Remote {
+	if row, ok := tx.Mirrors.Get(store.MirrorKey{Conversation: old.Conversation, Connector: old.Connector}); ok && row.Remote == old.Remote {
 		row.DueMs, row.Message = 0, 0
 		tx.Mirrors.Put(row)
 	}

@@ -37,7 +37,7 @@ func (c LookAtDesk) apply(tx *Tx) (store.Result, error) {
 	}
 	conversation, _ := tx.Conversations.Get(link.Conversation)
 	mirrored(tx, connector, c.Remote, conversation)
-	row, ok := tx.Mirrors.Get(store.MirrorKey{conversation.Handle, connector.Handle})
+	row, ok := tx.Mirrors.Get(store.MirrorKey{Conversation: conversation.Handle, Connector: connector.Handle})
 	if !ok || row.Looked && row.There == c.Assignee || conversation.Status == store.StatusClosed || connector.Assignments() == "" {
 		return store.Result{}, nil
 	}
@@ -91,7 +91,7 @@ func (c NoteMirror) Check() error {
 func (c NoteMirror) apply(tx *Tx) (store.Result, error) {
 	connector, _ := tx.Connectors.ByID(c.Connector)
 	conversation, _ := tx.Conversations.ByID(c.Conversation)
-	row, ok := tx.Mirrors.Get(store.MirrorKey{conversation.Handle, connector.Handle})
+	row, ok := tx.Mirrors.Get(store.MirrorKey{Conversation: conversation.Handle, Connector: connector.Handle})
 	switch {
 	case !ok:
 		return store.Result{}, store.Reject(store.NotFound, "conversation %q is not linked to connector %q", c.Conversation, c.Connector)

@@ -13,7 +13,7 @@ func init() {
 		LookAtDesk{Connector: "cw", Remote: "51", Assignee: "7"},
 		NoteMirror{Connector: "cw", Conversation: "c1", Asked: 9, Looked: true, There: "7", Agent: "ann", Tried: "8",
 			Reason: "conflict", Detail: "others change it", Again: true, NotedMessage: NotedMessage{Sends: 3, Unsent: 4}},
-		NoteHelpDesk{Connector: "cw", Listed: true, Agents: []store.DeskAgent{{"7", "Ann", "ann@example.com"}}, CaughtMs: 5, Reason: "unauthorized", Detail: "enter a new token"},
+		NoteHelpDesk{Connector: "cw", Listed: true, Agents: []store.DeskAgent{{ID: "7", Name: "Ann", Email: "ann@example.com"}}, CaughtMs: 5, Reason: "unauthorized", Detail: "enter a new token"},
 	)
 	laterSamples["later entry of mirror.note, over"] = NoteMirror{Connector: "cw", Conversation: "c1", NotedMessage: NotedMessage{Over: 5, SentAs: "900"}}
 }
@@ -136,7 +136,7 @@ func TestFirstTurnsAreKept(t *testing.T) {
 // TestSnapshotsHoldHelpDesks, and what is due there.
 func TestSnapshotsHoldHelpDesks(t *testing.T) {
 	l := mirrorLab(t, store.AssignmentsWrite)
-	l.accept(NoteHelpDesk{Connector: "cw", Listed: true, Agents: []store.DeskAgent{{"7", "Ann", "ann@example.com"}}, CaughtMs: 5})
+	l.accept(NoteHelpDesk{Connector: "cw", Listed: true, Agents: []store.DeskAgent{{ID: "7", Name: "Ann", Email: "ann@example.com"}}, CaughtMs: 5})
 	back, err := store.ReadSnapshot(bytes.NewReader(snapshotIn(t, l.state)))
 	if err != nil {
 		t.Fatal(err)

@@ -69,11 +69,11 @@ func TestSurplusLetters(t *testing.T) {
 	w := l.webhook("crm")
 	report := DeliveryReport{Webhook: w.Handle, Era: w.Era, From: w.Position, Position: w.Position}
 	for i := range MaxDeadLetters + 3 {
-		report.Waiting = append(report.Waiting, store.Delivery{Event: store.RecordID{1, uint32(i)}, Dead: true})
+		report.Waiting = append(report.Waiting, store.Delivery{Event: store.RecordID{Index: 1, N: uint32(i)}, Dead: true})
 	}
 	l.accept(ReportDeliveries{[]DeliveryReport{report}, l.state.Term})
 	oldest, _ := store.First(l.state.Deliveries.Of(w.Handle))
-	if b := store.BacklogOf(l.state, l.webhook("crm"), 10); b.Dead != MaxDeadLetters || l.webhook("crm").Missed != 3 || oldest.Event != (store.RecordID{1, 3}) {
+	if b := store.BacklogOf(l.state, l.webhook("crm"), 10); b.Dead != MaxDeadLetters || l.webhook("crm").Missed != 3 || oldest.Event != (store.RecordID{Index: 1, N: 3}) {
 		t.Errorf("%+v, missed %d, the oldest is %s", b, l.webhook("crm").Missed, oldest.Event)
 	}
 }
@@ -83,7 +83,7 @@ func TestLateReport(t *testing.T) {
 	l := newLab(t)
 	l.hook("crm")
 	w := l.webhook("crm")
-	late := ReportDeliveries{[]DeliveryReport{{Webhook: w.Handle, Era: w.Era, From: w.Position, Position: store.RecordID{99, 0}, Waiting: []store.Delivery{{Event: store.RecordID{98, 0}}},
+	late := ReportDeliveries{[]DeliveryReport{{Webhook: w.Handle, Era: w.Era, From: w.Position, Position: store.RecordID{Index: 99, N: 0}, Waiting: []store.Delivery{{Event: store.RecordID{Index: 98, N: 0}}},
 		DeliveryNews: DeliveryNews{Delivered: 3}}}, l.state.Term}
 	l.accept(BeginTerm{Node: "n2", Term: l.state.Term + 1, ClusterID: l.state.ClusterID})
 	l.accept(late)
@@ -92,7 +92,7 @@ func TestLateReport(t *testing.T) {
 	}
 	late.Term++
 	l.accept(late)
-	if now := l.webhook("crm"); now.Delivered != 3 || now.Position != (store.RecordID{99, 0}) || l.state.Deliveries.Len() != 1 {
+	if now := l.webhook("crm"); now.Delivered != 3 || now.Position != (store.RecordID{Index: 99, N: 0}) || l.state.Deliveries.Len() != 1 {
 		t.Errorf("a report in time leaves %+v", now.WebhookCourse)
 	}
 }

@@ -101,8 +101,8 @@ func (w *witness) checkCopies(t *rapid.T, s *store.State, index uint64, e Entry)
 func (w *witness) checkRecords(t *rapid.T, s *store.State, index uint64) {
 	touched := map[store.ConversationHandle]bool{}
 	n := uint32(0)
-	for rec := range s.Records.From(store.RecordID{index, 0}) {
-		if rec.ID.Compare(w.lastRecord) <= 0 || rec.ID != (store.RecordID{index, n}) || rec.TimeMs != s.NowMs || rec.Seq > s.Seq {
+	for rec := range s.Records.From(store.RecordID{Index: index, N: 0}) {
+		if rec.ID.Compare(w.lastRecord) <= 0 || rec.ID != (store.RecordID{Index: index, N: n}) || rec.TimeMs != s.NowMs || rec.Seq > s.Seq {
 			t.Fatalf("record %s comes after %s: %+v", rec.ID, w.lastRecord, rec)
 		}
 		w.lastRecord = rec.ID

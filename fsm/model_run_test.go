@@ -130,12 +130,12 @@ func upTo(t *rapid.T, most int, label string) int {
 
 func (w *world) send(c Command, expect func(*dumb) string) sending {
 	w.names++
-	key := store.IdempotencyKey{store.KeyMinted, "", fmt.Sprint(w.names)}
+	key := store.IdempotencyKey{Source: store.KeyMinted, Scope: "", Text: fmt.Sprint(w.names)}
 	switch m, message := c.(ReceiveMessage); {
 	case message:
-		key = store.IdempotencyKey{store.KeyMessage, string(m.Inbox), m.ID}
+		key = store.IdempotencyKey{Source: store.KeyMessage, Scope: string(m.Inbox), Text: m.ID}
 	case w.names%2 == 0:
-		key = store.IdempotencyKey{store.KeyClient, "agent:x", fmt.Sprint(w.names)}
+		key = store.IdempotencyKey{Source: store.KeyClient, Scope: "agent:x", Text: fmt.Sprint(w.names)}
 	}
 	request, err := json.Marshal(c) // leaves out what nodes mint
 	if err != nil {
@@ -470,7 +470,7 @@ func (w *world) compare(t *rapid.T, index uint64) {
 		t.Skip("a contact has more conversations than an entry has steps")
 	}
 	var decisions []string
-	for rec := range w.state.Records.From(store.RecordID{index, 0}) {
+	for rec := range w.state.Records.From(store.RecordID{Index: index, N: 0}) {
 		if rec.Decision != nil {
 			decisions = append(decisions, w.describe(rec))
 		}
@@ -557,7 +557,7 @@ func (w *world) describe(rec store.Record) string {
 // tally counts what the entry at index led to.
 func (w *world) tally(index uint64, before []store.Cursor) {
 	turns := map[store.AgentHandle]bool{}
-	for rec := range w.state.Records.From(store.RecordID{index, 0}) {
+	for rec := range w.state.Records.From(store.RecordID{Index: index, N: 0}) {
 		w.met[rec.Event.String()]++
 		if d := rec.Decision; d != nil {
 			w.pickedUp(rec)

@@ -20,6 +20,6 @@ func narrow(s *store.State, c *store.Conversation, step *store.AssignStep, team 
 		override.Shift, _ = store.ScheduleNamed(s, step.Schedule)
 	}
 	c.Home = team.Handle
-	next := store.Narrowing{team.Handle, step.Required(store.CustomerOf(s, *c)), override}
+	next := store.Narrowing{Team: team.Handle, Requires: step.Required(store.CustomerOf(s, *c)), Override: override}
 	c.Narrowed = &next
 }

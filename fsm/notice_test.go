@@ -20,7 +20,7 @@ func (s *script) askNotices(words []string) {
 		fmt.Fprintln(&s.out)
 		return
 	}
-	for rec := range s.state.Records.From(store.RecordID{s.state.Index, 0}) {
+	for rec := range s.state.Records.From(store.RecordID{Index: s.state.Index, N: 0}) {
 		for _, n := range rec.Notices {
 			fmt.Fprintf(&s.out, "  %s tells %s %s by %s\n", rec.ID, s.name(n.Agent), n.Kind, strings.Join(n.Channels.Names(), ", "))
 		}

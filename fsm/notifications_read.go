@@ -74,7 +74,7 @@ func (c ReadNotifications) apply(tx *Tx) (store.Result, error) {
 	if _, after := tx.Notifications.Counts(agent.Handle); after != before {
 		tx.emit(store.Record{Event: store.NotificationsRead, Agent: agent.Handle}, nil)
 	}
-	return store.Result{Subject: store.Subject{store.NounAgent, uint64(agent.Handle)}}, nil
+	return store.Result{Subject: store.Subject{Noun: store.NounAgent, Handle: uint64(agent.Handle)}}, nil
 }
 
 func (c ReadNotifications) target(s *store.State) Target { return agentTarget(s, c.Agent, false) }

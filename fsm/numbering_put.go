@@ -35,7 +35,7 @@ func (c PutNumbering) target(s *store.State) Target {
 func (c PutNumbering) apply(tx *Tx) (store.Result, error) {
 	old := tx.Settings.Numbering
 	if old.Region != c.Region {
-		tx.Settings.Numbering = store.Numbering{c.Region, tx.Seq}
+		tx.Settings.Numbering = store.Numbering{Region: c.Region, Revision: tx.Seq}
 	}
 	return store.Result{Created: old.Revision == 0 && tx.Settings.Numbering.Revision != 0}, nil
 }

@@ -85,7 +85,7 @@ func askAgain(tx *Tx, handle store.ConversationHandle) {
 
 // heads reports whether the queued conversation c is first in its line.
 func heads(s *store.State, c store.Conversation) bool {
-	head, ok := s.Conversations.Lines.Next(store.LineKey{store.LineOf(&c), store.QueueKey{Team: c.Assignment.Team}})
+	head, ok := s.Conversations.Lines.Next(store.LineKey{QueueLine: store.LineOf(&c), QueueKey: store.QueueKey{Team: c.Assignment.Team}})
 	return ok && head.Handle == c.Handle
 }
 

@@ -19,9 +19,9 @@ func makeOffer(tx *Tx, c *store.Conversation, team store.Team, ch choice, o deci
 	}
 	offer := store.Offer{
 		Handle: store.OfferHandle(tx.Mint()), Conversation: c.Handle, Team: team.Handle, Agent: agent,
-		MadeMs: tx.NowMs, DueMs: tx.NowMs + team.Rotation.OfferMs, Credit: ch.credit.Seq, Made: store.RecordID{tx.Index, tx.records},
+		MadeMs: tx.NowMs, DueMs: tx.NowMs + team.Rotation.OfferMs, Credit: ch.credit.Seq, Made: store.RecordID{Index: tx.Index, N: tx.records},
 	}
-	tx.emit(store.Record{Event: store.OfferMade, Agent: agent, Decision: &d, Telling: store.Telling{Offering: store.Offering{offer.Handle}}}, c)
+	tx.emit(store.Record{Event: store.OfferMade, Agent: agent, Decision: &d, Telling: store.Telling{Offering: store.Offering{Offer: offer.Handle}}}, c)
 	tx.Conversations.Put(*c)
 	tx.Offers.Put(offer)
 	tx.Timers.Put(offer.Timer())
@@ -42,7 +42,7 @@ func endOffer(tx *Tx, c *store.Conversation, offer store.Offer, end store.OfferE
 	offer.End, offer.EndedMs = end, tx.NowMs
 	tx.Offers.Put(offer)
 	if offer.Credit != 0 && end != store.OfferEndWithdrawn {
-		if credit, ok := tx.Credits.Get(store.CreditKey{offer.Team, offer.Credit, offer.Agent}); ok && !credit.Spent {
+		if credit, ok := tx.Credits.Get(store.CreditKey{Team: offer.Team, Seq: offer.Credit, Agent: offer.Agent}); ok && !credit.Spent {
 			spendCredit(tx, credit)
 		}
 	}
@@ -66,7 +66,7 @@ func turnedDown(tx *Tx, c *store.Conversation, offer store.Offer, end store.Offe
 // tell emits the record of an offer's outcome.
 func tell(tx *Tx, c *store.Conversation, offer store.Offer, what store.Event, reason string) {
 	c.Revision = tx.Seq
-	tx.emit(store.Record{Event: what, Agent: offer.Agent, Telling: store.Telling{Reason: reason, Offering: store.Offering{offer.Handle}}}, c)
+	tx.emit(store.Record{Event: what, Agent: offer.Agent, Telling: store.Telling{Reason: reason, Offering: store.Offering{Offer: offer.Handle}}}, c)
 }
 
 // offerDue expires an offer when its timer fires.

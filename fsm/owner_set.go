@@ -116,7 +116,7 @@ func replaceOwner(tx *Tx, contact store.Contact, owner store.AgentHandle) {
 
 // own sets a contact's owner as the result of an assignment.
 func own(tx *Tx, contact store.Contact, owner store.AgentHandle) {
-	keepFirst(tx, store.Subject{store.NounContact, uint64(contact.Handle)}, contact.Revision)
+	keepFirst(tx, store.Subject{Noun: store.NounContact, Handle: uint64(contact.Handle)}, contact.Revision)
 	contact.OwnedSeq = ownedSeqOf(tx.State, store.Contact{Owner: owner}, contact)
 	contact.Owner, contact.Revision = owner, tx.Seq
 	tx.Contacts.Put(contact)

@@ -85,7 +85,7 @@ func TestRecordLookupsAgree(t *testing.T) {
 		if found, ok := r.ByID(rec.ID); !ok || !store.SameRow(found, rec) {
 			t.Fatalf("record %v was not found", rec.ID)
 		}
-		if _, ok := r.ByID(store.RecordID{rec.ID.Index, 99}); ok {
+		if _, ok := r.ByID(store.RecordID{Index: rec.ID.Index, N: 99}); ok {
 			t.Fatalf("entry %d has a record 99", rec.ID.Index)
 		}
 	}

@@ -36,5 +36,5 @@ func (c ChangePassword) apply(tx *Tx) (store.Result, error) {
 			tx.Sessions.Delete(store.MarkOf(other.Hash))
 		}
 	}
-	return store.Result{Subject: store.Subject{store.NounAgent, uint64(row.Agent)}}, nil
+	return store.Result{Subject: store.Subject{Noun: store.NounAgent, Handle: uint64(row.Agent)}}, nil
 }

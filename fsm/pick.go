@@ -71,7 +71,7 @@ func chooseWithout(s *store.State, team store.Team, c *store.Conversation, exclu
 	ring, from := store.RingOf(s, team, start)
 	ring = judgedFor(s, team, c, demand, ring)
 	if len(out) > 0 {
-		ring = store.SkippingRing{ring, out, excluded}
+		ring = store.SkippingRing{Ring: ring, Out: out, Excluded: excluded}
 	}
 	switch {
 	case byWait:

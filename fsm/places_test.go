@@ -97,7 +97,7 @@ func placeEntries() (entries []Entry) {
 		e := Entry{Format: EntryFormat, MinSemantics: 1, TimeMs: nowMs}
 		for _, c := range commands {
 			n++
-			it := NewItem(c, "system:test", "asserted", store.IdempotencyKey{store.KeyMinted, "", fmt.Sprint(n)})
+			it := NewItem(c, "system:test", "asserted", store.IdempotencyKey{Source: store.KeyMinted, Scope: "", Text: fmt.Sprint(n)})
 			it.NotAfterMs = nowMs + 60_000
 			e.Items = append(e.Items, it)
 		}
@@ -113,8 +113,8 @@ func placeEntries() (entries []Entry) {
 		PutTeam{ID: "t", Name: "T", Members: []TeamMember{{Agent: "a"}, {Agent: "b"}}},
 		PutInbox{ID: "i", Name: "I", Assignment: InboxAssignment{Mode: "rotation", Team: "t", Hours: "s"}},
 		PutRule{ID: "r", Name: "R", RuleBody: store.RuleBody{On: store.Trigger{On: store.OnOpened, Inbox: "i"}, Steps: []store.Step{
-			{AddTag: &store.TagStep{Tag: "i"}}, {Assign: &store.AssignStep{Team: "t", AssignTeam: store.AssignTeam{Schedule: "s"}, WithinSeconds: 3600, Otherwise: []store.Step{{SetPriority: &store.PriorityStep{3}}}}},
-			{Wait: &store.WaitStep{Schedule: "s", Until: "closed"}}, {AddComment: &store.CommentStep{"closed"}}}}},
+			{AddTag: &store.TagStep{Tag: "i"}}, {Assign: &store.AssignStep{Team: "t", AssignTeam: store.AssignTeam{Schedule: "s"}, WithinSeconds: 3600, Otherwise: []store.Step{{SetPriority: &store.PriorityStep{Priority: 3}}}}},
+			{Wait: &store.WaitStep{Schedule: "s", Until: "closed"}}, {AddComment: &store.CommentStep{Note: "closed"}}}}},
 		PublishRule{"r"},
 		PutRule{ID: "late", Name: "Late", RuleBody: store.RuleBody{On: store.Trigger{On: store.OnNoReply, ForSeconds: 5400}, Steps: []store.Step{{AddTag: &store.TagStep{Tag: "late"}}}}},
 		PublishRule{"late"})

@@ -14,7 +14,7 @@ const (
 
 func deletePollCursors(tx *Tx, connector store.ConnectorHandle) {
 	for _, row := range slices.Collect(tx.PollCursors.Of(connector)) {
-		tx.PollCursors.Remove(store.RemoteKey{connector, row.Stream})
+		tx.PollCursors.Remove(store.RemoteKey{Connector: connector, Remote: row.Stream})
 	}
 }
 

@@ -10,7 +10,7 @@ import (
 
 func init() {
 	samples = append(samples, PutPollCursor{"mail", 3, "inbox", 4, "uid 17", "unauthorized", "enter a new password"})
-	laterRows["poll_cursors"] = store.PollCursor{1, "inbox", 2, "uid 17", 3, "unauthorized", "enter a new password", 4}
+	laterRows["poll_cursors"] = store.PollCursor{Connector: 1, Stream: "inbox", Version: 2, Position: "uid 17", MovedMs: 3, Reason: "unauthorized", Detail: "enter a new password", FailedMs: 4}
 }
 
 func pollingLab(t *testing.T) (*lab, PutConnector, store.Connector) {

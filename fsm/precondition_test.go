@@ -12,8 +12,8 @@ import (
 )
 
 var sampleRejection = store.Rejection{
-	Reason: store.RevisionMismatch, Detail: "x", Fields: []store.FieldError{{"/a", "b", "c"}},
-	Assignee: "uk", Decision: store.RecordID{7, 8}, Differs: []string{"inbox"}, Revision: 9,
+	Reason: store.RevisionMismatch, Detail: "x", Fields: []store.FieldError{{Pointer: "/a", Code: "b", Detail: "c"}},
+	Assignee: "uk", Decision: store.RecordID{Index: 7, N: 8}, Differs: []string{"inbox"}, Revision: 9,
 }
 
 func conditionalEntry() Entry {
@@ -54,7 +54,7 @@ func TestPreconditionOnTheWire(t *testing.T) {
 // TestPreconditionIsPartOfTheRequest: a key is not used for another wish.
 func TestPreconditionIsPartOfTheRequest(t *testing.T) {
 	hash := func(p Precondition) store.KeyHash {
-		it := NewItem(CloseConversation{"c1"}, "a", "", store.IdempotencyKey{store.KeyClient, "a", "k"})
+		it := NewItem(CloseConversation{"c1"}, "a", "", store.IdempotencyKey{Source: store.KeyClient, Scope: "a", Text: "k"})
 		it.If = p
 		return requestHash(it, CloseConversation{"c1"})
 	}

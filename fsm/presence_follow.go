@@ -48,14 +48,14 @@ func (c FollowAvailability) apply(tx *Tx) (store.Result, error) {
 	case !known:
 		return store.Result{}, store.Reject(store.NotFound, "there is no agent %q", c.Agent)
 	}
-	result := store.Result{Subject: store.Subject{store.NounAgent, uint64(agent.Handle)}}
+	result := store.Result{Subject: store.Subject{Noun: store.NounAgent, Handle: uint64(agent.Handle)}}
 	desk, _ := tx.HelpDesks.Get(connector.Handle)
 	before := desk.Said(c.There)
 	if before == c.Status {
 		return result, nil
 	}
 	desk.Connector = connector.Handle
-	desk.Availabilities = withAvailability(desk.Availabilities, store.DeskAvailability{c.There, c.Status})
+	desk.Availabilities = withAvailability(desk.Availabilities, store.DeskAvailability{Agent: c.There, Status: c.Status})
 	tx.HelpDesks.Put(desk)
 	silent := agent.LatestPresence == 0 // the agent has never had a presence in Rondo
 	if before == "" && c.Found && !silent {

@@ -166,7 +166,7 @@ func TestClonesGoTheirOwnWays(t *testing.T) {
 		if got := snapshotIn(t, s); string(got) != string(want[i]) || derivedOf(s) != indexes[i] {
 			t.Errorf("state %d was changed by another one", i)
 		}
-		rec, _ := s.Records.ByID(store.RecordID{index, 0})
+		rec, _ := s.Records.ByID(store.RecordID{Index: index, N: 0})
 		c, _ := s.Conversations.Get(rec.Conversation)
 		if want := store.ConversationID(rune('a' + i)); c.ID != want {
 			t.Errorf("state %d has %s in its record, want %s", i, c.ID, want)

@@ -14,14 +14,14 @@ var berlin = []store.Offset{{Seconds: 3600}, {FromMs: utcMs("2027-03-28 01:00"),
 
 func init() {
 	samples = append(samples, CreditTurns{Team: "sales", Agent: "uk", Turns: number(3), Reason: "no-shows"}, CancelCredits{"sales", "uk"}, EndWrapUp{"uk"},
-		RefreshZone{"sales", store.Zone{"Europe/Berlin", berlin}})
+		RefreshZone{"sales", store.Zone{Name: "Europe/Berlin", Offsets: berlin}})
 	laterSamples["later entry of team.put, quotas and totals"] = PutTeam{ID: "sales", Name: "Sales", TimeZone: "Europe/Berlin", Offsets: berlin, WrapUpSeconds: 30,
 		Rate:     &RateSettings{Limit: 5, Period: "week", Agents: map[store.AgentID]uint32{"uk": 2}},
 		Rotation: &store.RotationSettings{Strategy: "fewest_given", Period: "day", CountManual: new(false), CountOwned: new(false), MaxCatchUp: number(2)}}
 	laterSamples["later entry of rotation.skip, several turns"] = SkipTurn{Team: "sales", Agent: "uk", Turns: number(3)}
-	laterRows["teams, quotas and totals"] = store.Team{Handle: 1, ID: "sales", Zone: &store.Zone{"Europe/Berlin", berlin}, WrapUpMs: 2,
-		Rate: store.Rate{Period: store.PeriodWeek, Agents: []store.AgentLimit{{Agent: 3, Open: 4}}}, Rotation: store.Rotation{Strategy: store.FewestGiven, Totals: store.Totals{store.PeriodDay, true, true, 5}}}
-	laterRows["members, a total and skips"] = store.Member{Team: 1, Agent: 2, Skips: true, MoreSkips: 3, Total: store.Total{4, 5, 6}}
+	laterRows["teams, quotas and totals"] = store.Team{Handle: 1, ID: "sales", Zone: &store.Zone{Name: "Europe/Berlin", Offsets: berlin}, WrapUpMs: 2,
+		Rate: store.Rate{Period: store.PeriodWeek, Agents: []store.AgentLimit{{Agent: 3, Open: 4}}}, Rotation: store.Rotation{Strategy: store.FewestGiven, Totals: store.Totals{Per: store.PeriodDay, IgnoreManual: true, IgnoreOwned: true, CatchUp: 5}}}
+	laterRows["members, a total and skips"] = store.Member{Team: 1, Agent: 2, Skips: true, MoreSkips: 3, Total: store.Total{FromMs: 4, Count: 5, Level: 6}}
 	laterRows["credits, granted"] = store.Credit{Team: 1, Agent: 2, Seq: 3, Granted: 4}
 	laterRows["agents, in wrap-up"] = store.Agent{Handle: 1, ID: "uk", WrapUpMs: 2}
 }

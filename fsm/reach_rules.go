@@ -20,7 +20,7 @@ func (r *reach) rule(body *store.RuleBody) {
 	team, _ := r.state.Teams.ByID(body.On.Team)
 	r.found(r.by.token.HasInbox(inbox) || slices.Contains(r.by.token.Teams, team.Handle))
 	r.outside = r.outside || changesContact(body.Steps)
-	body.Refer(store.References{r.state, false, func(name store.Reference) {
+	body.Refer(store.References{State: r.state, Compared: false, Found: func(name store.Reference) {
 		switch name.Noun {
 		case store.NounInbox.String():
 			r.named(store.InboxID(name.ID))
@@ -42,7 +42,7 @@ func changesContact(steps []store.Step) bool {
 // draftAt returns the draft of a rule at a revision, or nil if that revision is not kept.
 func draftAt(s *store.State, id store.RuleID, revision uint64) *store.RuleBody {
 	rule, _ := s.Rules.ByID(id)
-	for kept := range s.Revisions.Of(store.Subject{store.NounRule, uint64(rule.Handle)}) {
+	for kept := range s.Revisions.Of(store.Subject{Noun: store.NounRule, Handle: uint64(rule.Handle)}) {
 		if kept.Revision != revision {
 			continue
 		}
@@ -74,7 +74,7 @@ func publisherOf(tx *Tx) *store.TokenScope {
 // rule has not changed. An edition without limits stays so.
 func takeOverEdition(tx *Tx, handle store.RuleHandle) {
 	rule, _ := tx.Rules.Get(handle)
-	if edition, _ := tx.Editions.Get(store.EditionKey{handle, rule.Edition}); edition.Publisher != nil {
+	if edition, _ := tx.Editions.Get(store.EditionKey{Rule: handle, Edition: rule.Edition}); edition.Publisher != nil {
 		edition.Publisher = publisherOf(tx)
 		tx.Editions.Put(edition)
 	}
@@ -85,7 +85,7 @@ func publisherSees(s *store.State, rule store.RuleHandle, number uint64, c *stor
 	if c == nil || !s.Settings.Access {
 		return true
 	}
-	edition, _ := s.Editions.Get(store.EditionKey{rule, number})
+	edition, _ := s.Editions.Get(store.EditionKey{Rule: rule, Edition: number})
 	p := edition.Publisher
 	if p == nil {
 		return true

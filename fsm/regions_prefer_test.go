@@ -15,7 +15,7 @@ func init() {
 		"entry with node.announce, read replica": AnnounceNode{ID: "n4", HTTP: "10.0.0.4:4600", Cluster: "10.0.0.4:4601", Version: "2", Semantics: 5, ReadReplica: true},
 	})
 	maps.Copy(laterRows, map[string]any{
-		"preferred regions":   store.PreferredRegions{[]string{"eu", "us"}, 3},
+		"preferred regions":   store.PreferredRegions{Names: []string{"eu", "us"}, Revision: 3},
 		"nodes, read replica": store.Node{ID: "n4", HTTP: "10.0.0.4:4600", Cluster: "10.0.0.4:4601", Version: "2", Semantics: 5, Revision: 3, ReadReplica: true},
 	})
 }

@@ -11,7 +11,7 @@ import (
 
 func init() {
 	samples = append(samples, ClaimReply{"c1", 5, ReleaseReply})
-	laterRows["reply_paths"] = store.ReplyPath{1, 2, store.ReplyAddress{"sms", "+2", "+1", true}, 3, 4, 5}
+	laterRows["reply_paths"] = store.ReplyPath{Conversation: 1, Connector: 2, Address: store.ReplyAddress{Connector: "sms", From: "+2", To: "+1", OptedOut: true}, WroteMs: 3, Due: 4, Claimed: 5}
 	laterRows["agents, opted in"] = store.Agent{Handle: 1, ID: "chris", OptedIn: 2}
 }
 

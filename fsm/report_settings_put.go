@@ -20,7 +20,7 @@ func (PutReportSettings) target(s *store.State) Target {
 func (c PutReportSettings) apply(tx *Tx) (store.Result, error) {
 	old := tx.Settings.Reports
 	if hide := c.PerAgent != nil && !*c.PerAgent; hide != old.HideAgents {
-		tx.Settings.Reports = store.ReportSettings{hide, tx.Seq}
+		tx.Settings.Reports = store.ReportSettings{HideAgents: hide, Revision: tx.Seq}
 	}
 	return store.Result{Created: old.Revision == 0 && tx.Settings.Reports.Revision != 0}, nil
 }

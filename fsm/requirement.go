@@ -9,7 +9,7 @@ import (
 
 func sortedLevels(levels map[string]uint8) (list []store.SkillLevel) {
 	for skill, level := range levels { //tidy:ordered sorted below
-		list = append(list, store.SkillLevel{skill, level})
+		list = append(list, store.SkillLevel{Skill: skill, Level: level})
 	}
 	slices.SortFunc(list, func(a, b store.SkillLevel) int { return strings.Compare(a.Skill, b.Skill) })
 	return list

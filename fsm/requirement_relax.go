@@ -17,7 +17,7 @@ func nextRelaxStep(c *store.Conversation) (seconds uint32) {
 // setRelaxed sets the wait up to which c's steps apply. The caller stores c.
 func setRelaxed(c *store.Conversation, seconds uint32) {
 	if c.Relaxed != nil {
-		c.Relaxed = &store.Relaxation{seconds, c.Relaxed.DueMs}
+		c.Relaxed = &store.Relaxation{Seconds: seconds, DueMs: c.Relaxed.DueMs}
 	}
 }
 

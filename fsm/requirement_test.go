@@ -9,14 +9,14 @@ import (
 )
 
 func init() {
-	requires := store.Requirement{Skills: []store.SkillNeed{{"tax", 4, []store.RelaxStep{{60, 2}, {300, 0}}}}, Not: []store.AgentID{"chris"}}
+	requires := store.Requirement{Skills: []store.SkillNeed{{Skill: "tax", Level: 4, Relax: []store.RelaxStep{{AfterSeconds: 60, Level: 2}, {AfterSeconds: 300, Level: 0}}}}, Not: []store.AgentID{"chris"}}
 	maps.Copy(laterSamples, map[string]Command{
 		"entry with conversation.open, skills": OpenConversation{ID: "c1", Inbox: "sms", Contact: "p1", Requires: &requires},
 		"entry with agent.put, skill levels":   PutAgent{ID: "chris", Name: "Chris", Skills: []string{"tax"}, SkillLevels: map[string]uint8{"tax": 3}, Collation: 1},
 	})
 	maps.Copy(laterRows, map[string]any{
-		"conversations, relaxed": store.Conversation{Handle: 1, ID: "c1", Requires: requires, Relaxed: &store.Relaxation{60, 9}},
-		"agents, skill levels":   store.Agent{Handle: 3, ID: "chris", Abilities: store.Abilities{Skills: []string{"tax"}, SkillLevels: []store.SkillLevel{{"tax", 3}}}},
+		"conversations, relaxed": store.Conversation{Handle: 1, ID: "c1", Requires: requires, Relaxed: &store.Relaxation{Seconds: 60, DueMs: 9}},
+		"agents, skill levels":   store.Agent{Handle: 3, ID: "chris", Abilities: store.Abilities{Skills: []string{"tax"}, SkillLevels: []store.SkillLevel{{Skill: "tax", Level: 3}}}},
 	})
 }
 
@@ -36,7 +36,7 @@ func skilledLab(t *testing.T, levels ...uint8) *lab {
 
 func needsTax(id store.ConversationID, priority uint8) OpenConversation {
 	return OpenConversation{ID: id, Inbox: "i", Contact: "p", Priority: priority,
-		Requires: &store.Requirement{Skills: []store.SkillNeed{{Skill: "law"}, {"tax", 4, []store.RelaxStep{{60, 2}, {300, 0}}}}}}
+		Requires: &store.Requirement{Skills: []store.SkillNeed{{Skill: "law"}, {Skill: "tax", Level: 4, Relax: []store.RelaxStep{{AfterSeconds: 60, Level: 2}, {AfterSeconds: 300, Level: 0}}}}}}
 }
 
 func (l *lab) wantWaiting(ids ...store.ConversationID) {
@@ -123,10 +123,10 @@ func TestInvalidRequirements(t *testing.T) {
 		"/skills":                         {Skills: make([]store.SkillNeed, store.MaxRequiredSkills+1)},
 		"/skills/0/skill":                 {Skill: "a", Skills: []store.SkillNeed{{Skill: "a"}}},
 		"/skills/0/level":                 {Skills: []store.SkillNeed{{Skill: "a", Level: store.MaxSkillLevel + 1}}},
-		"/skills/0/relax":                 {Skills: []store.SkillNeed{{"a", 9, make([]store.RelaxStep, store.MaxRelaxSteps+1)}}},
-		"/skills/0/relax/0/level":         {Skills: []store.SkillNeed{{"a", 2, []store.RelaxStep{{5, 2}}}}},
-		"/skills/0/relax/0/after_seconds": {Skills: []store.SkillNeed{{"a", 2, []store.RelaxStep{{store.MaxRelaxSeconds + 1, 1}}}}},
-		"/skills/0/relax/1/after_seconds": {Skills: []store.SkillNeed{{"a", 2, []store.RelaxStep{{5, 1}, {5, 0}}}}},
+		"/skills/0/relax":                 {Skills: []store.SkillNeed{{Skill: "a", Level: 9, Relax: make([]store.RelaxStep, store.MaxRelaxSteps+1)}}},
+		"/skills/0/relax/0/level":         {Skills: []store.SkillNeed{{Skill: "a", Level: 2, Relax: []store.RelaxStep{{AfterSeconds: 5, Level: 2}}}}},
+		"/skills/0/relax/0/after_seconds": {Skills: []store.SkillNeed{{Skill: "a", Level: 2, Relax: []store.RelaxStep{{AfterSeconds: store.MaxRelaxSeconds + 1, Level: 1}}}}},
+		"/skills/0/relax/1/after_seconds": {Skills: []store.SkillNeed{{Skill: "a", Level: 2, Relax: []store.RelaxStep{{AfterSeconds: 5, Level: 1}, {AfterSeconds: 5, Level: 0}}}}},
 		"/not":                            {Not: make([]store.AgentID, store.MaxExcluded+1)},
 		"/not/1":                          {Not: []store.AgentID{"a", "a"}},
 	} {

@@ -33,7 +33,7 @@ func demandOf(s *store.State, c *store.Conversation) demand {
 
 // needOfInbox returns the need that the assignee is allowed by the inbox's lists.
 func needOfInbox(s *store.State, inbox store.Inbox) store.Need {
-	return store.Need{"inbox", string(inbox.ID), rotation.NoAccess, func(a store.Agent) bool { return store.InboxAllowsAgent(s, inbox, a.Handle) }}
+	return store.Need{Name: "inbox", Value: string(inbox.ID), Verdict: rotation.NoAccess, Met: func(a store.Agent) bool { return store.InboxAllowsAgent(s, inbox, a.Handle) }}
 }
 
 // fullOf returns a function that reports whether an agent is at the capacity of c's inbox, or

@@ -50,7 +50,7 @@ func (c PutRetention) target(s *store.State) Target {
 func (c PutRetention) apply(tx *Tx) (store.Result, error) {
 	old := tx.Settings.Retention
 	if old.ClosedDays != c.ClosedDays || old.Archived != c.Archives() {
-		tx.Settings.Retention = store.Retention{c.ClosedDays, tx.Seq, c.Archives()}
+		tx.Settings.Retention = store.Retention{ClosedDays: c.ClosedDays, Revision: tx.Seq, Archived: c.Archives()}
 		tx.Leaving = store.Leaving{Left: tx.Leaving.Left} // start the next sweep immediately
 	}
 	return store.Result{Created: old.Revision == 0 && tx.Settings.Retention.Revision != 0}, nil

@@ -83,7 +83,7 @@ func TestRecordsAreBounded(t *testing.T) {
 	if at := slices.IndexFunc(all, func(r store.Record) bool { return r.ID == kept[0].ID }); at < 1 || all[at-1].ID != f.Last || len(all)-at != len(kept) {
 		t.Errorf("%d of %d records are kept, from %s on, number %d; the last forgotten is %s, behind %s", len(kept), len(all), kept[0].ID, at, f.Last, all[max(at, 1)-1].ID)
 	}
-	if kept[0].ID.N != 0 || l.state.Records.Oldest() != kept[0].ID || !f.Misses(store.RecordID{f.Last.Index, f.Last.N - 1}) || f.Misses(f.Last) {
+	if kept[0].ID.N != 0 || l.state.Records.Oldest() != kept[0].ID || !f.Misses(store.RecordID{Index: f.Last.Index, N: f.Last.N - 1}) || f.Misses(f.Last) {
 		t.Errorf("what is kept begins with %s, in the middle of an entry", kept[0].ID)
 	}
 	if _, ok := l.state.Records.ByID(f.Last); ok || !store.Truncated(l.state, first) || store.Truncated(view, first) {

@@ -22,7 +22,7 @@ func TestArchivedRevisions(t *testing.T) {
 	}
 	l.acceptAll(append(commands, group, PutTeam{ID: "t", Name: "T", Members: []TeamMember{{Agent: agentID(500)}, {Group: "g"}}}))
 	team, _ := l.state.Teams.ByID("t")
-	thing := store.Subject{store.NounTeam, uint64(team.Handle)}
+	thing := store.Subject{Noun: store.NounTeam, Handle: uint64(team.Handle)}
 
 	var want []store.Revision
 	dice := rand.New(rand.NewPCG(1, 1))

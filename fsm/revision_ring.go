@@ -12,7 +12,7 @@ import (
 func ringOrder(tx *Tx, handle store.TeamHandle) []store.AgentHandle {
 	team, _ := tx.Teams.Get(handle)
 	ring, moved := tx.Members.Ring(handle), tx.seating.moved
-	before, _ := tx.Revisions.InForce(store.Subject{store.NounTeam, uint64(handle)}, tx.Seq)
+	before, _ := tx.Revisions.InForce(store.Subject{Noun: store.NounTeam, Handle: uint64(handle)}, tx.Seq)
 	list := make([]store.AgentHandle, 0, team.Members+1)
 	if moved == 0 || before.Event.IsZero() || team.Rotation.Order == store.OrderLeastRecent {
 		for seat := range ring.After(rotation.Key{}) {

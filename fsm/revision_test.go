@@ -28,20 +28,20 @@ func checkRevisions(t *testing.T, s *store.State) {
 	t.Helper()
 	newest := map[store.Subject]store.Revision{}
 	for r := range s.Revisions.All() {
-		newest[store.Subject{r.Noun, r.Handle}] = r
+		newest[store.Subject{Noun: r.Noun, Handle: r.Handle}] = r
 	}
 	for a := range s.Agents.All() {
-		if _, kept := newest[store.Subject{store.NounAgent, uint64(a.Handle)}]; !kept {
+		if _, kept := newest[store.Subject{Noun: store.NounAgent, Handle: uint64(a.Handle)}]; !kept {
 			t.Errorf("agent %s has no revision", a.ID)
 		}
 	}
 	for team := range s.Teams.All() {
-		if _, kept := newest[store.Subject{store.NounTeam, uint64(team.Handle)}]; !kept {
+		if _, kept := newest[store.Subject{Noun: store.NounTeam, Handle: uint64(team.Handle)}]; !kept {
 			t.Errorf("team %s has no revision", team.ID)
 		}
 	}
 	for inbox := range s.Inboxes.All() {
-		if _, kept := newest[store.Subject{store.NounInbox, uint64(inbox.Handle)}]; !kept {
+		if _, kept := newest[store.Subject{Noun: store.NounInbox, Handle: uint64(inbox.Handle)}]; !kept {
 			t.Errorf("inbox %s has no revision", inbox.ID)
 		}
 	}
@@ -76,7 +76,7 @@ func TestRevisionsAreOfTheConfiguration(t *testing.T) {
 	l := newLab(t)
 	l.staff(2, store.RotationSettings{})
 	agent, _ := l.state.Agents.ByID(agentID(0))
-	thing := store.Subject{store.NounAgent, uint64(agent.Handle)}
+	thing := store.Subject{Noun: store.NounAgent, Handle: uint64(agent.Handle)}
 	made := l.revisionsOf(thing)
 
 	l.accept(available(0), putAgent(0))
@@ -117,7 +117,7 @@ func TestRevisionsOfTeamsKeepTheSeats(t *testing.T) {
 	team, _ := l.state.Teams.ByID("t")
 	var counts []int
 	var last store.Revision
-	for r := range l.state.Revisions.Of(store.Subject{store.NounTeam, uint64(team.Handle)}) {
+	for r := range l.state.Revisions.Of(store.Subject{Noun: store.NounTeam, Handle: uint64(team.Handle)}) {
 		counts, last = append(counts, len(r.Seats)), r
 	}
 	seven, _ := l.state.Agents.ByID(agentID(7))
@@ -137,7 +137,7 @@ func TestOldRevisionsAreDropped(t *testing.T) {
 	}
 	for id, want := range map[store.InboxID]int{"h": 1, "i": store.MaxRevisions, "j": 1} {
 		inbox, _ := l.state.Inboxes.ByID(id)
-		thing := store.Subject{store.NounInbox, uint64(inbox.Handle)}
+		thing := store.Subject{Noun: store.NounInbox, Handle: uint64(inbox.Handle)}
 		got := l.revisionsOf(thing)
 		if len(got) != want {
 			t.Errorf("%d revisions of %s, want %d", len(got), id, want)
@@ -160,7 +160,7 @@ func TestRevisionsOfContacts(t *testing.T) {
 	l.staff(1, store.RotationSettings{})
 	l.accept(ReceiveMessage{Inbox: "i", ID: "m1", From: store.Sender{Address: "+1", Name: "Ann"}, MintedContact: "ann", MintedID: "c1"})
 	contact, _ := l.state.Contacts.ByID("ann")
-	thing := store.Subject{store.NounContact, uint64(contact.Handle)}
+	thing := store.Subject{Noun: store.NounContact, Handle: uint64(contact.Handle)}
 	if got := l.revisionsOf(thing); got != nil {
 		t.Fatalf("a contact that nobody has changed has revisions %v", got)
 	}
@@ -192,7 +192,7 @@ func TestRevisionsOfContacts(t *testing.T) {
 func TestRevisionsOfGroups(t *testing.T) {
 	l := newLab(t)
 	l.state.Groups.Put(store.Group{Handle: 9, ID: "g", Name: "G", Members: []store.AgentHandle{3, 4}, Revision: 12})
-	r, ok := store.PresentRevision(l.state, store.Subject{store.NounGroup, 9})
+	r, ok := store.PresentRevision(l.state, store.Subject{Noun: store.NounGroup, Handle: 9})
 	row, err := store.RowOf[store.Group](r)
 	if !ok || err != nil || row.Name != "G" || len(row.Members) != 2 || r.Revision != 12 {
 		t.Fatalf("%+v, %v, %v", row, ok, err)
@@ -206,7 +206,7 @@ func TestOlderSnapshotsHaveNoRevisions(t *testing.T) {
 	l.staff(1, store.RotationSettings{})
 	l.state.Revisions = store.NewRevisions()
 	agent, _ := l.state.Agents.ByID(agentID(0))
-	thing := store.Subject{store.NounAgent, uint64(agent.Handle)}
+	thing := store.Subject{Noun: store.NounAgent, Handle: uint64(agent.Handle)}
 	if r, ok := store.PresentRevision(l.state, thing); !ok || r.Revision != agent.Revision || r.Actor != "" {
 		t.Fatalf("%+v, %v, want what there is, by nobody known", r, ok)
 	}

@@ -32,7 +32,7 @@ func (ch *choice) chooseByWait(s *store.State, team store.Team, inbox store.Inbo
 	byBalance := ch.shares || team.Rotation.Strategy == store.Weighted // waiting times ignore weights
 	var shared store.Cursor
 	if byBalance {
-		shared = store.CursorAt(s, store.CursorKey{team.Handle, ch.cursor.Inbox, store.SharedRingRestriction})
+		shared = store.CursorAt(s, store.CursorKey{Team: team.Handle, Inbox: ch.cursor.Inbox, Restriction: store.SharedRingRestriction})
 	}
 	claimants := make([]claimant, 0, team.Members)
 	for seat := range ring.After(from) {
@@ -74,7 +74,7 @@ func settle(tx *Tx, ch choice) {
 	if ch.among == nil {
 		return
 	}
-	shared := store.CursorAt(tx.State, store.CursorKey{ch.cursor.Team, ch.cursor.Inbox, store.SharedRingRestriction})
+	shared := store.CursorAt(tx.State, store.CursorKey{Team: ch.cursor.Team, Inbox: ch.cursor.Inbox, Restriction: store.SharedRingRestriction})
 	var total int64
 	for _, seat := range ch.among {
 		total += int64(seat.Weight)
@@ -105,6 +105,6 @@ func noteTurn(tx *Tx, ch choice) {
 		tx.Cursors.Put(store.CursorAt(tx.State, at))
 	}
 	m, _ := tx.Members.Of(ch.cursor.Team, store.AgentHandle(ch.Next.Agent))
-	m.LastTurn = store.RecordID{tx.Index, tx.records}
+	m.LastTurn = store.RecordID{Index: tx.Index, N: tx.records}
 	tx.Members.Put(m)
 }

@@ -54,7 +54,7 @@ func (c CreditTurns) apply(tx *Tx) (store.Result, error) {
 	tx.Credits.Put(credit)
 	tx.Timers.Put(credit.Timer())
 	tx.emit(store.Record{Event: store.TurnsCredited, Team: m.Team, Agent: m.Agent, Telling: store.Telling{Reason: c.Reason, Turns: uint8(turns)}}, nil)
-	return store.Result{Subject: store.Subject{store.NounTeam, uint64(m.Team)}}, nil
+	return store.Result{Subject: store.Subject{Noun: store.NounTeam, Handle: uint64(m.Team)}}, nil
 }
 
 func (c CancelCredits) apply(tx *Tx) (store.Result, error) {
@@ -70,7 +70,7 @@ func (c CancelCredits) apply(tx *Tx) (store.Result, error) {
 		dropCredit(tx, credit)
 	}
 	tx.emit(store.Record{Event: store.CreditCancelled, Team: m.Team, Agent: m.Agent, Telling: store.Telling{Turns: uint8(turns)}}, nil)
-	return store.Result{Subject: store.Subject{store.NounTeam, uint64(m.Team)}}, nil
+	return store.Result{Subject: store.Subject{Noun: store.NounTeam, Handle: uint64(m.Team)}}, nil
 }
 
 func (c CreditTurns) allowed(tx *Tx, by store.Agent) bool {
@@ -98,7 +98,7 @@ func grantsOf(s *store.State, m store.Member) (grants []store.Credit) {
 		if at.Team != m.Team || at.Agent != m.Agent {
 			break
 		}
-		if credit, _ := s.Credits.Get(store.CreditKey{at.Team, at.Seq, at.Agent}); credit.Granted > 0 {
+		if credit, _ := s.Credits.Get(store.CreditKey{Team: at.Team, Seq: at.Seq, Agent: at.Agent}); credit.Granted > 0 {
 			grants = append(grants, credit)
 		}
 	}

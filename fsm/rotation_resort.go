@@ -27,7 +27,7 @@ func (c ResortRotation) apply(tx *Tx) (store.Result, error) {
 	if !ok {
 		return store.Result{}, store.Reject(store.NotFound, "there is no team %q", c.Team)
 	}
-	result := store.Result{Subject: store.Subject{store.NounTeam, uint64(team.Handle)}}
+	result := store.Result{Subject: store.Subject{Noun: store.NounTeam, Handle: uint64(team.Handle)}}
 	if team.Rotation.Order != store.OrderName {
 		return result, nil
 	}

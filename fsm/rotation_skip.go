@@ -57,7 +57,7 @@ func (c SkipTurn) apply(tx *Tx) (store.Result, error) {
 		tx.Members.Put(m)
 		tx.emit(store.Record{Event: store.SkipPlanned, Team: m.Team, Agent: m.Agent, Telling: store.Telling{Reason: c.Reason, Turns: uint8(more)}}, nil)
 	}
-	return store.Result{Subject: store.Subject{store.NounTeam, uint64(m.Team)}}, nil
+	return store.Result{Subject: store.Subject{Noun: store.NounTeam, Handle: uint64(m.Team)}}, nil
 }
 
 func (c UnskipTurn) apply(tx *Tx) (store.Result, error) {
@@ -75,7 +75,7 @@ func (c UnskipTurn) apply(tx *Tx) (store.Result, error) {
 	m.SetSkips(0)
 	tx.Members.Put(m)
 	tx.emit(told, nil)
-	return store.Result{Subject: store.Subject{store.NounTeam, uint64(m.Team)}}, nil
+	return store.Result{Subject: store.Subject{Noun: store.NounTeam, Handle: uint64(m.Team)}}, nil
 }
 
 func memberNamed(tx *Tx, teamID store.TeamID, agentID store.AgentID) (store.Member, error) {

@@ -182,7 +182,7 @@ func lastAssignee(tx *Tx, c store.Conversation) (store.AgentHandle, bool) {
 	looked := 0
 	inbox, _ := tx.Inboxes.Get(c.Inbox)
 	bot := inbox.Rules.Bot // the bot hands conversations off and does not count
-	for key := range tx.Conversations.ByContact.Back(store.ContactInboxKey{c.Contact, c.Inbox, c.Handle}) {
+	for key := range tx.Conversations.ByContact.Back(store.ContactInboxKey{Contact: c.Contact, Inbox: c.Inbox, Handle: c.Handle}) {
 		if looked++; key.Contact != c.Contact || key.Inbox != c.Inbox || looked > enough {
 			break
 		}

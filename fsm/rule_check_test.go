@@ -183,7 +183,7 @@ func TestRulesAreTried(t *testing.T) {
 		if err := json.Unmarshal([]byte(test.body), &b); err != nil {
 			t.Fatal(err)
 		}
-		if got := TryRule(b, l.state, test.q); got != (store.RuleTrialResult{test.pointer == "", test.pointer, test.says}) {
+		if got := TryRule(b, l.state, test.q); got != (store.RuleTrialResult{Answers: test.pointer == "", Pointer: test.pointer, Says: test.says}) {
 			t.Errorf("%s: %+v", test.body, got)
 		}
 	}

@@ -79,7 +79,7 @@ func (c PublishRule) apply(tx *Tx) (store.Result, error) {
 		return store.Result{}, err
 	}
 	takeOverEdition(tx, row.Handle)
-	return store.Result{Subject: store.Subject{store.NounRule, uint64(row.Handle)}}, nil
+	return store.Result{Subject: store.Subject{Noun: store.NounRule, Handle: uint64(row.Handle)}}, nil
 }
 
 func (c PauseRule) apply(tx *Tx) (store.Result, error) {
@@ -91,7 +91,7 @@ func (c PauseRule) apply(tx *Tx) (store.Result, error) {
 		row.State = store.RulePaused
 		keepRule(tx, row, store.RuleIsPaused)
 	}
-	return store.Result{Subject: store.Subject{store.NounRule, uint64(row.Handle)}}, nil
+	return store.Result{Subject: store.Subject{Noun: store.NounRule, Handle: uint64(row.Handle)}}, nil
 }
 
 func (c ResumeRule) apply(tx *Tx) (store.Result, error) {
@@ -102,7 +102,7 @@ func (c ResumeRule) apply(tx *Tx) (store.Result, error) {
 	if err := putInForce(tx, row, *row.Live); err != nil {
 		return store.Result{}, err
 	}
-	return store.Result{Subject: store.Subject{store.NounRule, uint64(row.Handle)}}, nil
+	return store.Result{Subject: store.Subject{Noun: store.NounRule, Handle: uint64(row.Handle)}}, nil
 }
 
 func (c RollBackRule) apply(tx *Tx) (store.Result, error) {
@@ -110,7 +110,7 @@ func (c RollBackRule) apply(tx *Tx) (store.Result, error) {
 	if !ok {
 		return store.Result{}, store.Reject(store.NotFound, "there is no rule %q", c.ID)
 	}
-	kept := slices.Collect(tx.Revisions.Of(store.Subject{store.NounRule, uint64(row.Handle)}))
+	kept := slices.Collect(tx.Revisions.Of(store.Subject{Noun: store.NounRule, Handle: uint64(row.Handle)}))
 	at := slices.IndexFunc(kept, func(r store.Revision) bool { return r.Revision == c.Revision })
 	if at < 0 {
 		return store.Result{}, store.Reject(store.UnknownRevision, "rule %q has no revision %d; %d revisions are retained, from %d to %d",
@@ -124,7 +124,7 @@ func (c RollBackRule) apply(tx *Tx) (store.Result, error) {
 	if err := putInForce(tx, row, then.Draft); err != nil {
 		return store.Result{}, err
 	}
-	return store.Result{Subject: store.Subject{store.NounRule, uint64(row.Handle)}}, nil
+	return store.Result{Subject: store.Subject{Noun: store.NounRule, Handle: uint64(row.Handle)}}, nil
 }
 
 // everPublished returns a rule, or a rejection if it has never been published.
@@ -148,7 +148,7 @@ func putInForce(tx *Tx, row store.Rule, body store.RuleBody) error {
 	before := row.Edition
 	if row.Live == nil || !store.SameRow(*row.Live, body) {
 		row.Live, row.Edition = &body, tx.Seq
-		tx.Editions.Put(store.Edition{row.Handle, row.Edition, body, publisherOf(tx)})
+		tx.Editions.Put(store.Edition{Rule: row.Handle, Edition: row.Edition, Body: body, Publisher: publisherOf(tx)})
 	}
 	row.State = store.RulePublished
 	if old, _ := tx.Rules.Get(row.Handle); store.SameRow(row, old) {

@@ -72,7 +72,7 @@ func (c PutRule) apply(tx *Tx) (store.Result, error) {
 	if !known || !store.SameRow(row, old) {
 		keepRule(tx, row, store.RuleChanged)
 	}
-	return store.Result{Created: !known, Subject: store.Subject{store.NounRule, uint64(row.Handle)}}, nil
+	return store.Result{Created: !known, Subject: store.Subject{Noun: store.NounRule, Handle: uint64(row.Handle)}}, nil
 }
 
 // lastPlace returns the place after the last rule.
@@ -118,7 +118,7 @@ func (c DeleteRule) apply(tx *Tx) (store.Result, error) {
 	row.Removed = true
 	keepRule(tx, row, store.RuleRemoved)
 	disown(tx, row)
-	return store.Result{Subject: store.Subject{store.NounRule, uint64(row.Handle)}}, nil
+	return store.Result{Subject: store.Subject{Noun: store.NounRule, Handle: uint64(row.Handle)}}, nil
 }
 
 // Limits on rules. Each has a test.

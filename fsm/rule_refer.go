@@ -10,7 +10,7 @@ func RulesNaming(s *store.State, noun store.Noun, id string) (list []store.RuleI
 			continue
 		}
 		names := false
-		row.Live.Refer(store.References{s, true, func(name store.Reference) {
+		row.Live.Refer(store.References{State: s, Compared: true, Found: func(name store.Reference) {
 			names = names || name.Noun == noun.String() && name.ID == id
 		}})
 		if names {

@@ -84,7 +84,7 @@ func runSetFieldStep(tx *Tx, co *execution, in store.Instruction) error {
 	if err != nil {
 		return err
 	}
-	return setFields(tx, contact, []store.Attribute{{s.Field, s.Value}})
+	return setFields(tx, contact, []store.Attribute{{Name: s.Field, Value: s.Value}})
 }
 
 // setFields sets fields of a contact. An empty value removes the field.

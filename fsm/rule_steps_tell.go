@@ -71,7 +71,7 @@ func runSendMessageStep(tx *Tx, co *execution, in store.Instruction) error {
 // templateOf returns the template of an assignment message: that of the rule step that requested
 // it, if that published version is still stored, otherwise the team's.
 func templateOf(s *store.State, rec store.Record, team store.Team) string {
-	if edition, ok := s.Editions.Get(store.EditionKey{rec.Rule, rec.Edition}); ok && rec.Rule != 0 {
+	if edition, ok := s.Editions.Get(store.EditionKey{Rule: rec.Rule, Edition: rec.Edition}); ok && rec.Rule != 0 {
 		p := store.NewProgram(edition.Body.Steps)
 		if at := int(rec.Step); at < len(p) && p[at].Step.SendMessage != nil && p[at].Step.SendMessage.Template != "" {
 			return p[at].Step.SendMessage.Template

@@ -91,7 +91,7 @@ func TestEditionsOfRunsAreKept(t *testing.T) {
 	dropEdition(tx, row.Handle, row.Edition)
 	now, _ := l.state.Rules.ByID("r")
 	dropEdition(tx, row.Handle, now.Edition)
-	if _, kept := l.state.Editions.Get(store.EditionKey{row.Handle, now.Edition}); !kept || l.state.Editions.Len() != 1 {
+	if _, kept := l.state.Editions.Get(store.EditionKey{Rule: row.Handle, Edition: now.Edition}); !kept || l.state.Editions.Len() != 1 {
 		t.Fatalf("%d editions are kept, want only the one in force", l.state.Editions.Len())
 	}
 	l.state.Runs.Put(store.Run{Handle: 2, Rule: row.Handle, Edition: now.Edition})

@@ -62,7 +62,7 @@ func (c OrderRules) apply(tx *Tx) (store.Result, error) {
 		if place := uint32(i + 1); row.Place != place {
 			row.Place, row.Revision, moved = place, tx.Seq, true
 			tx.Rules.Put(row)
-			tx.revise(store.Subject{store.NounRule, uint64(row.Handle)}, store.RecordID{})
+			tx.revise(store.Subject{Noun: store.NounRule, Handle: uint64(row.Handle)}, store.RecordID{})
 		}
 	}
 	if moved {

@@ -27,22 +27,22 @@ var sampleRule = store.RuleBody{
 		{Label: "first", Assign: &store.AssignStep{Agent: "ann", Owner: true, Field: "account_manager", Nobody: true, OnlyAvailable: true, FewerThan: 3, WithinSeconds: 60, Team: "sales",
 			AssignTeam: store.AssignTeam{Strategy: "least_open", AssignTo: "not_away", Requires: &store.Requirement{Language: "es", Region: "EU", Skill: "vip"}, Match: []string{"language"}, IgnoreLimit: true, Schedule: "hours"},
 			Otherwise:  []store.Step{{Requeue: &store.PlainStep{}}}}},
-		{AddTag: &store.TagStep{"vip", "contact"}}, {RemoveTag: &store.TagStep{"new", ""}},
-		{SetField: &store.FieldStep{"plan", "pro"}}, {SetPriority: &store.PriorityStep{2}}, {Move: &store.MoveStep{"sms", "sales"}},
-		{SendMessage: &store.MessageStep{"Hello"}}, {AddComment: &store.CommentStep{"n1"}}, {Notify: &store.NotifyStep{"ann", true, "sales"}}, {Follow: &store.FollowStep{"ann"}},
+		{AddTag: &store.TagStep{Tag: "vip", Of: "contact"}}, {RemoveTag: &store.TagStep{Tag: "new", Of: ""}},
+		{SetField: &store.FieldStep{Field: "plan", Value: "pro"}}, {SetPriority: &store.PriorityStep{Priority: 2}}, {Move: &store.MoveStep{Inbox: "sms", Team: "sales"}},
+		{SendMessage: &store.MessageStep{Template: "Hello"}}, {AddComment: &store.CommentStep{Note: "n1"}}, {Notify: &store.NotifyStep{Agent: "ann", Assignee: true, Supervisors: "sales"}}, {Follow: &store.FollowStep{Agent: "ann"}},
 		{Close: &store.PlainStep{}}, {Reopen: &store.PlainStep{}}, {Snooze: &store.SnoozeStep{Seconds: 60}},
-		{Branch: &store.BranchStep{&store.Condition{Field: "contact.vip", Op: "is", Value: "true"}, []store.Step{{Jump: &store.JumpStep{"first"}}}, []store.Step{{Wait: &store.WaitStep{60, "hours", "opened"}}}}},
-		{TriggerRule: &store.RuleStep{"night"}},
-		{Webhook: &store.WebhookStep{"https://crm.example/x", 5, 2, map[string]string{"plan": "data.plan"}, []store.Step{{Close: &store.PlainStep{}}}}},
+		{Branch: &store.BranchStep{If: &store.Condition{Field: "contact.vip", Op: "is", Value: "true"}, Then: []store.Step{{Jump: &store.JumpStep{To: "first"}}}, Else: []store.Step{{Wait: &store.WaitStep{Seconds: 60, Schedule: "hours", Until: "opened"}}}}},
+		{TriggerRule: &store.RuleStep{Rule: "night"}},
+		{Webhook: &store.WebhookStep{URL: "https://crm.example/x", TimeoutSeconds: 5, Retries: 2, Save: map[string]string{"plan": "data.plan"}, Otherwise: []store.Step{{Close: &store.PlainStep{}}}}},
 	},
 	EvenIfOwned: true,
 }
 
 // laterRows are rows of tables that came later.
 var laterRows = map[string]any{
-	"rules":    store.Rule{1, "vip", "VIP", 2, store.RulePaused, sampleRule, 3, &sampleRule, 4, true},
+	"rules":    store.Rule{Handle: 1, ID: "vip", Name: "VIP", Place: 2, State: store.RulePaused, Draft: sampleRule, Edition: 3, Live: &sampleRule, Revision: 4, Removed: true},
 	"editions": store.Edition{Rule: 1, Edition: 3, Body: sampleRule},
 	"rejections, by numbers": store.Rejection{Reason: store.Invalid, Fields: []store.FieldError{{Pointer: "/a", Code: "b"}},
 		Said: []sentence.Kept{{}, {Number: 7, Args: []sentence.Argument{{Text: "8"}, {Said: []sentence.Kept{{Number: 9}}}}}}},
-	"criteria": store.Criteria{&store.Condition{Field: "contact.vip", Op: "is", Value: "true"}, 3},
+	"criteria": store.Criteria{Qualified: &store.Condition{Field: "contact.vip", Op: "is", Value: "true"}, Revision: 3},
 }

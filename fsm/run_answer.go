@@ -68,14 +68,14 @@ func (c AnswerRun) apply(tx *Tx) (store.Result, error) {
 	run, _ := tx.Runs.Get(c.Run)
 	step, ok := run.Webhook(tx.State)
 	switch p := run.Pending; {
-	case !ok || p.For != store.PendingWebhook || p.Paused || (store.WebhookTry{run.Handle, p.Call, p.Tries}) != c.WebhookTry:
+	case !ok || p.For != store.PendingWebhook || p.Paused || (store.WebhookTry{Run: run.Handle, Call: p.Call, Try: p.Tries}) != c.WebhookTry:
 		return store.Result{}, store.Reject(store.NotFound, "attempt %d of call %d of run %d is not awaiting a response; it was already answered or has timed out", c.Try, c.Call, c.Run)
 	case tx.NowMs >= p.DueMs:
 		return store.Result{}, store.Reject(store.NotFound, "the response to attempt %d of call %d of run %d arrived too late", c.Try, c.Call, c.Run)
 	}
 	if !c.OK {
 		webhookFailed(tx, run, step, c.Failure, c.Status)
-		return store.Result{Subject: store.Subject{store.NounRun, uint64(c.Run)}}, nil
+		return store.Result{Subject: store.Subject{Noun: store.NounRun, Handle: uint64(c.Run)}}, nil
 	}
 	emitWebhookStepEvent(tx, &run, store.WebhookAnswered, webhookAnswered)
 	rule, _ := tx.Rules.Get(run.Rule)
@@ -84,5 +84,5 @@ func (c AnswerRun) apply(tx *Tx) (store.Result, error) {
 	saveWebhookValues(tx, step, &run, c.Values)
 	tx.actor, tx.via = by, via
 	webhookOver(tx, run, true, "")
-	return store.Result{Subject: store.Subject{store.NounRun, uint64(c.Run)}}, nil
+	return store.Result{Subject: store.Subject{Noun: store.NounRun, Handle: uint64(c.Run)}}, nil
 }

@@ -24,7 +24,7 @@ func (c EndRun) apply(tx *Tx) (store.Result, error) {
 		return store.Result{}, store.Reject(store.NotFound, "run %d is not waiting; it has ended or never existed", c.Run)
 	}
 	endRun(tx, run, OutcomeEnded)
-	return store.Result{Subject: store.Subject{store.NounRun, uint64(c.Run)}}, nil
+	return store.Result{Subject: store.Subject{Noun: store.NounRun, Handle: uint64(c.Run)}}, nil
 }
 
 func (EndRun) allowed(_ *Tx, by store.Agent) bool { return by.Role == store.RoleSupervisor }

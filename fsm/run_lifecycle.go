@@ -56,7 +56,7 @@ func resume(tx *Tx, run store.Run) (*execution, bool) {
 		tx.Timers.Delete(run.Timer())
 	}
 	rule, _ := tx.Rules.Get(run.Rule)
-	edition, kept := tx.Editions.Get(store.EditionKey{run.Rule, run.Edition})
+	edition, kept := tx.Editions.Get(store.EditionKey{Rule: run.Rule, Edition: run.Edition})
 	co := &execution{run: run, rule: rule, by: run.By, runProgress: runProgress{at: int(run.At), number: int(run.At), failure: -1}}
 	co.run.Pending = store.Pending{}
 	co.about.form, co.about.agent, co.about.ofForm, co.about.inbox = run.Form, run.Agent, run.OfForm, run.FormInbox

@@ -44,5 +44,5 @@ func (c DeleteSchedule) apply(tx *Tx) (store.Result, error) {
 	tellFlip(tx, was, row, 0)
 	scheduleGone(tx, row.Handle)
 	tx.emit(store.Record{Event: store.ScheduleRemoved, Telling: store.Telling{OfSchedule: store.OfSchedule{Schedule: row.Handle}}}, nil)
-	return store.Result{Subject: store.Subject{store.NounSchedule, uint64(row.Handle)}, Warnings: warnOfRules(tx.State, store.NounSchedule, string(row.ID))}, nil
+	return store.Result{Subject: store.Subject{Noun: store.NounSchedule, Handle: uint64(row.Handle)}, Warnings: warnOfRules(tx.State, store.NounSchedule, string(row.ID))}, nil
 }

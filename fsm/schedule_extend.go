@@ -47,5 +47,5 @@ func (c ExtendSchedule) apply(tx *Tx) (store.Result, error) {
 	if c.Ahead.UntilMs > row.Ahead.UntilMs+minTopUpMs || c.Ahead.Zones != row.Ahead.Zones {
 		foresee(tx, row, row, c.Ahead)
 	}
-	return store.Result{Subject: store.Subject{store.NounSchedule, uint64(row.Handle)}}, nil
+	return store.Result{Subject: store.Subject{Noun: store.NounSchedule, Handle: uint64(row.Handle)}}, nil
 }

@@ -341,5 +341,5 @@ func (c PutSchedule) apply(tx *Tx) (store.Result, error) {
 		row.Revision = tx.Seq
 		foresee(tx, old, row, c.Ahead)
 	}
-	return store.Result{Created: !known, Subject: store.Subject{store.NounSchedule, uint64(row.Handle)}}, nil
+	return store.Result{Created: !known, Subject: store.Subject{Noun: store.NounSchedule, Handle: uint64(row.Handle)}}, nil
 }

@@ -64,7 +64,7 @@ func office(ahead store.Horizon, shifts ...string) PutSchedule {
 
 // told returns what the last entry told of schedules.
 func (l *lab) told() (list []string) {
-	for rec := range l.state.Records.From(store.RecordID{l.state.Index, 0}) {
+	for rec := range l.state.Records.From(store.RecordID{Index: l.state.Index, N: 0}) {
 		list = append(list, strings.TrimSpace(rec.Event.String()+" "+rec.Shift))
 	}
 	return list
@@ -102,7 +102,7 @@ func TestTurnsAfterStandstill(t *testing.T) {
 	l.apply()
 	l.tells("schedule.closed", "schedule.opened")
 	due := []int64{now + 1000, now + 2000}
-	for rec := range l.state.Records.From(store.RecordID{l.state.Index, 0}) {
+	for rec := range l.state.Records.From(store.RecordID{Index: l.state.Index, N: 0}) {
 		if rec.FromMs != due[0] || rec.Actor != "system:timer" {
 			t.Errorf("%s was due at %d by %s", rec.Event, rec.FromMs-now, rec.Actor)
 		}

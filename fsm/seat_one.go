@@ -34,7 +34,7 @@ func reseatAgent(tx *Tx, team store.Team, handle store.AgentHandle) (done bool) 
 // addSeat seats an agent whom the given entry of the team's roster includes.
 func addSeat(tx *Tx, team store.Team, agent store.Agent, entry int) {
 	listing, rank := listingOf(tx.State, team), store.RosterRank(entry, agent)
-	at := placeInListing(tx.State, team, listing, store.NameKey{rank, agent.Handle})
+	at := placeInListing(tx.State, team, listing, store.NameKey{Key: rank, Handle: agent.Handle})
 	if team.Rotation.Order != store.OrderList {
 		rank = rankOf(tx, team.Rotation.Order, agent, uint32(at))
 	}

@@ -21,7 +21,7 @@ func Positions(s *store.State, team store.Team) func(store.Member) uint32 {
 // listingOf returns the seated agents of a stored team, as listed. The caller must not modify
 // the slice.
 func listingOf(s *store.State, team store.Team) []store.AgentHandle {
-	if r, ok := s.Revisions.InForce(store.Subject{store.NounTeam, uint64(team.Handle)}, s.Seq); ok && len(r.Seats) == int(team.Members) {
+	if r, ok := s.Revisions.InForce(store.Subject{Noun: store.NounTeam, Handle: uint64(team.Handle)}, s.Seq); ok && len(r.Seats) == int(team.Members) {
 		return r.Seats
 	}
 	return store.SeatsOf(s, team)
@@ -31,7 +31,7 @@ func listingOf(s *store.State, team store.Team) []store.AgentHandle {
 func placeInListing(s *store.State, team store.Team, listing []store.AgentHandle, newcomer store.NameKey) int {
 	at, _ := slices.BinarySearchFunc(listing, newcomer, func(handle store.AgentHandle, target store.NameKey) int {
 		agent, _ := s.Agents.Get(handle)
-		return store.NameKey{store.RosterRank(max(0, team.Roster.EntryOf(s, handle)), agent), handle}.Compare(target)
+		return store.NameKey{Key: store.RosterRank(max(0, team.Roster.EntryOf(s, handle)), agent), Handle: handle}.Compare(target)
 	})
 	return at
 }

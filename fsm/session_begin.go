@@ -72,7 +72,7 @@ func (c SignIn) apply(tx *Tx) (store.Result, error) {
 		attributesChanged(tx, agent)
 	}
 	startSession(tx, agent.Handle, c.Minted)
-	return store.Result{Subject: store.Subject{store.NounAgent, uint64(agent.Handle)}}, nil
+	return store.Result{Subject: store.Subject{Noun: store.NounAgent, Handle: uint64(agent.Handle)}}, nil
 }
 
 // SetPassword sets an agent's password with a single-use invitation link. It ends the agent's
@@ -116,7 +116,7 @@ func (c SetPassword) apply(tx *Tx) (store.Result, error) {
 	tx.emit(store.Record{Event: store.PasswordChanged, Agent: agent.Handle}, nil)
 	endSessions(tx, agent.Handle)
 	startSession(tx, agent.Handle, c.Minted)
-	return store.Result{Subject: store.Subject{store.NounAgent, uint64(agent.Handle)}}, nil
+	return store.Result{Subject: store.Subject{Noun: store.NounAgent, Handle: uint64(agent.Handle)}}, nil
 }
 
 // NoteSessions updates the last-used time of sessions. Nodes propose it periodically.

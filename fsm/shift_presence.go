@@ -66,7 +66,7 @@ func followShifts(tx *Tx, row store.Schedule, t store.ShiftFlip, last store.Agen
 // followMore continues followShifts. The timer holds the last agent processed and the ShiftFlip.
 func followMore(tx *Tx, t store.Timer) {
 	row, _ := tx.Schedules.Get(store.ScheduleHandle(t.Ref))
-	followShifts(tx, row, store.ShiftFlip{uint32(t.Resume >> 32), uint32(t.Resume)}, t.Agent, t.DueMs)
+	followShifts(tx, row, store.ShiftFlip{Began: uint32(t.Resume >> 32), Ended: uint32(t.Resume)}, t.Agent, t.DueMs)
 }
 
 func followShift(tx *Tx, row store.Schedule, t store.ShiftFlip, handle store.AgentHandle) {

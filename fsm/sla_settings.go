@@ -51,7 +51,7 @@ func (t *ServiceLevelSettings) resolve(s *store.State) store.ServiceLevel {
 		return store.ServiceLevel{}
 	}
 	clock, _ := store.ClockNamed(s, t.Hours)
-	return store.ServiceLevel{uint8(store.ValueOr(t.Percent, DefaultServiceLevelPercent)), int64(t.WithinSeconds) * 1000, clock}
+	return store.ServiceLevel{Percent: uint8(store.ValueOr(t.Percent, DefaultServiceLevelPercent)), WithinMs: int64(t.WithinSeconds) * 1000, Clock: clock}
 }
 
 // ServiceLevelOf returns the target for conversations in an inbox and team. The inbox's target

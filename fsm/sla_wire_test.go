@@ -14,10 +14,10 @@ func init() {
 		"later entry of inbox.put, service level": PutInbox{ID: "wa", Name: "WhatsApp", ServiceLevel: target},
 	})
 	maps.Copy(laterRows, map[string]any{
-		"teams, service level":          store.Team{Handle: 2, ID: "sales", ServiceLevel: store.ServiceLevel{90, 120_000, 3}},
-		"inboxes, service level":        store.Inbox{Handle: 4, ID: "sms", ServiceLevel: store.ServiceLevel{80, 30_000, store.ClockOfInbox}},
-		"conversations, first response": store.Conversation{Handle: 9, ID: "c1", Response: store.Response{1, 2, 3, true, true, true}},
+		"teams, service level":          store.Team{Handle: 2, ID: "sales", ServiceLevel: store.ServiceLevel{Percent: 90, WithinMs: 120_000, Clock: 3}},
+		"inboxes, service level":        store.Inbox{Handle: 4, ID: "sms", ServiceLevel: store.ServiceLevel{Percent: 80, WithinMs: 30_000, Clock: store.ClockOfInbox}},
+		"conversations, first response": store.Conversation{Handle: 9, ID: "c1", Response: store.Response{SinceMs: 1, DueMs: 2, EndedMs: 3, Breached: true, Owed: true, Quiet: true}},
 		"queues, served":                store.Queue{Team: 2, Waiting: 1, Served: []int64{5, 6}},
-		"report settings":               store.ReportSettings{true, 4},
+		"report settings":               store.ReportSettings{HideAgents: true, Revision: 4},
 	})
 }

@@ -193,7 +193,7 @@ func TestRecordsOverManySegments(t *testing.T) {
 // is left to the decoder.
 func TestPeekID(t *testing.T) {
 	for _, n := range []uint64{0, 1, 23, 24, 255, 256, 1<<16 - 1, 1 << 16, 1<<32 - 1, 1 << 32, 1<<64 - 1} {
-		for _, rec := range []store.Record{{ID: store.RecordID{n, uint32(n)}}, {ID: store.RecordID{1, uint32(n)}, Seq: n, Decision: &store.Decision{}}} {
+		for _, rec := range []store.Record{{ID: store.RecordID{Index: n, N: uint32(n)}}, {ID: store.RecordID{Index: 1, N: uint32(n)}, Seq: n, Decision: &store.Decision{}}} {
 			packed := store.Encode(rec)
 			if id, ok := store.PeekID(packed); !ok || id != rec.ID {
 				t.Errorf("%v is seen as %v, %v", rec.ID, id, ok)
@@ -205,7 +205,7 @@ func TestPeekID(t *testing.T) {
 			}
 		}
 	}
-	if id, ok := store.PeekID([]byte{0xb8, 24, 1, 0xa2, 1, 5, 2, 6}); !ok || id != (store.RecordID{5, 6}) {
+	if id, ok := store.PeekID([]byte{0xb8, 24, 1, 0xa2, 1, 5, 2, 6}); !ok || id != (store.RecordID{Index: 5, N: 6}) {
 		t.Errorf("a record of 24 fields is seen as %v, %v", id, ok)
 	}
 	for _, other := range [][]byte{{0x80, 1, 0xa2, 1, 5, 2, 5}, {0xa1, 2, 0xa2, 1, 5, 2, 5}, {0xa1, 1, 0xa3, 1, 5, 2, 5}, {0xa1, 1, 0xa2, 1, 0x25, 2, 5}} {
@@ -257,7 +257,7 @@ func checkRecordsOf(t *testing.T, name string, s *store.State, count int) {
 		t.Fatalf("%s: only %d borders of segments were met", name, border)
 	}
 	last := all[len(all)-1].ID
-	for _, id := range []store.RecordID{{}, {last.Index, last.N + 1}, {last.Index + 1, 0}} {
+	for _, id := range []store.RecordID{{}, {Index: last.Index, N: last.N + 1}, {Index: last.Index + 1, N: 0}} {
 		if _, ok := s.Records.ByID(id); ok {
 			t.Fatalf("%s: there is a record %v", name, id)
 		}
@@ -370,7 +370,7 @@ func TestSnapshotOfAnOlderVersion(t *testing.T) {
 		var file bytes.Buffer
 		sum := sha256.New()
 		out := store.NewSnapshotWriter(io.MultiWriter(&file, sum))
-		out.Put(store.SnapshotHeader{store.SnapshotMagic, store.SnapshotFormat, s.Meta})
+		out.Put(store.SnapshotHeader{Magic: store.SnapshotMagic, Format: store.SnapshotFormat, Meta: s.Meta})
 		for _, name := range names {
 			store.WriteRows(&out, name, 0, slices.Values([]store.Agent(nil)))
 		}

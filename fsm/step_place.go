@@ -10,7 +10,7 @@ import (
 // second. n is the step's index in the program, as stored in runs and events. place is "" if n
 // is past the last step. kept is false if the published version is no longer stored.
 func StepPlace(s *store.State, rule store.RuleHandle, edition uint64, n uint16) (place string, kept bool) {
-	row, kept := s.Editions.Get(store.EditionKey{rule, edition})
+	row, kept := s.Editions.Get(store.EditionKey{Rule: rule, Edition: edition})
 	if !kept {
 		return "", false
 	}

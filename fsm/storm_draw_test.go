@@ -227,7 +227,7 @@ func (w *storm) drawContact(t *rapid.T) Command {
 func (w *storm) drawPerson(t *rapid.T) Command {
 	agent := stormAgent(t)
 	row, _ := w.state.Agents.ByID(agent)
-	newest, some := store.First(w.state.Notifications.Back(row.Handle, store.RecordID{1 << 60, 0}))
+	newest, some := store.First(w.state.Notifications.Back(row.Handle, store.RecordID{Index: 1 << 60, N: 0}))
 	switch upTo(t, 9, "person") {
 	case 0, 1, 2:
 		return PutPresence{Agent: agent, Status: pickOne(t, statusPool, "status")}

@@ -50,7 +50,7 @@ func (w *storm) drawRules(t *rapid.T) Command {
 func (w *storm) drawRevision(t *rapid.T, id store.RuleID) uint64 {
 	kept := []uint64{1}
 	row, _ := w.state.Rules.ByID(id)
-	for r := range w.state.Revisions.Of(store.Subject{store.NounRule, uint64(row.Handle)}) {
+	for r := range w.state.Revisions.Of(store.Subject{Noun: store.NounRule, Handle: uint64(row.Handle)}) {
 		kept = append(kept, r.Revision)
 	}
 	return pickOne(t, kept, "revision")
@@ -71,7 +71,7 @@ func (w *storm) drawRuled(t *rapid.T) Command {
 	case 4:
 		return EndRun{run.Handle}
 	case 5, 6, 7:
-		answer := AnswerRun{WebhookTry: store.WebhookTry{run.Handle, max(run.Pending.Call, 1), max(run.Pending.Tries, 1)}, OK: upTo(t, 1, "ok") == 0, Status: 200}
+		answer := AnswerRun{WebhookTry: store.WebhookTry{Run: run.Handle, Call: max(run.Pending.Call, 1), Try: max(run.Pending.Tries, 1)}, OK: upTo(t, 1, "ok") == 0, Status: 200}
 		if answer.OK {
 			answer.Values = map[string]string{"data.f": secret}
 		} else {
@@ -203,33 +203,33 @@ func (w *storm) drawSteps(t *rapid.T, deep int) (steps []store.Step) {
 func (w *storm) drawStep(t *rapid.T, deep int) store.Step {
 	switch kind := upTo(t, 19, "step"); {
 	case kind == 0:
-		return store.Step{AddTag: &store.TagStep{stormTag(t), pickOne(t, []string{"", store.OfTheContact}, "of")}}
+		return store.Step{AddTag: &store.TagStep{Tag: stormTag(t), Of: pickOne(t, []string{"", store.OfTheContact}, "of")}}
 	case kind == 1:
-		return store.Step{RemoveTag: &store.TagStep{stormTag(t), pickOne(t, []string{"", store.OfTheContact}, "of")}}
+		return store.Step{RemoveTag: &store.TagStep{Tag: stormTag(t), Of: pickOne(t, []string{"", store.OfTheContact}, "of")}}
 	case kind == 2:
-		return store.Step{SetField: &store.FieldStep{"f", pickOne(t, []string{"", "a", "b"}, "value")}}
+		return store.Step{SetField: &store.FieldStep{Field: "f", Value: pickOne(t, []string{"", "a", "b"}, "value")}}
 	case kind == 3:
-		return store.Step{SetPriority: &store.PriorityStep{uint8(upTo(t, 10, "priority"))}}
+		return store.Step{SetPriority: &store.PriorityStep{Priority: uint8(upTo(t, 10, "priority"))}}
 	case kind == 4:
 		return store.Step{Move: pickOne(t, []*store.MoveStep{{Inbox: stormInbox(t)}, {Team: stormTeam(t)}}, "move")}
 	case kind == 5:
-		return store.Step{SendMessage: &store.MessageStep{"Hello {{agent.name}}"}}
+		return store.Step{SendMessage: &store.MessageStep{Template: "Hello {{agent.name}}"}}
 	case kind == 6:
-		return store.Step{AddComment: &store.CommentStep{"n" + strconv.Itoa(w.n)}}
+		return store.Step{AddComment: &store.CommentStep{Note: "n" + strconv.Itoa(w.n)}}
 	case kind == 7:
 		return store.Step{Notify: pickOne(t, []*store.NotifyStep{{Agent: stormAgent(t)}, {Assignee: true}, {Supervisors: "t"}}, "notify")}
 	case kind == 8:
-		return store.Step{Follow: &store.FollowStep{stormAgent(t)}}
+		return store.Step{Follow: &store.FollowStep{Agent: stormAgent(t)}}
 	case kind < 13:
 		return pickOne(t, []store.Step{{Close: &store.PlainStep{}}, {Reopen: &store.PlainStep{}}, {Requeue: &store.PlainStep{}}, {Snooze: &store.SnoozeStep{Seconds: 60}}}, "life")
 	case kind == 13 && deep > 0:
-		return store.Step{Branch: &store.BranchStep{drawCondition(t, 1), append(w.drawSteps(t, deep-1), store.Step{SetPriority: &store.PriorityStep{1}}), w.drawSteps(t, deep-1)}}
+		return store.Step{Branch: &store.BranchStep{If: drawCondition(t, 1), Then: append(w.drawSteps(t, deep-1), store.Step{SetPriority: &store.PriorityStep{Priority: 1}}), Else: w.drawSteps(t, deep-1)}}
 	case kind < 16:
 		return store.Step{Wait: pickOne(t, []*store.WaitStep{{Seconds: 1}, {Seconds: 60}, {Seconds: 40 * 60}, {Schedule: "s", Until: "opened"}, {Schedule: "s", Until: "closed"}}, "wait")}
 	case kind == 16:
-		return store.Step{Jump: &store.JumpStep{"top"}}
+		return store.Step{Jump: &store.JumpStep{To: "top"}}
 	case kind == 17:
-		return store.Step{TriggerRule: &store.RuleStep{stormRule(t)}}
+		return store.Step{TriggerRule: &store.RuleStep{Rule: stormRule(t)}}
 	default:
 		return store.Step{Webhook: &store.WebhookStep{URL: fmt.Sprintf("https://crm.example/%d", w.n), TimeoutSeconds: 5, Retries: uint8(upTo(t, 1, "retries")),
 			Save: map[string]string{"f": "data.f"}, Otherwise: w.drawSteps(t, max(deep-1, 0)*upTo(t, 1, "else"))}}

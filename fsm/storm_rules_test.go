@@ -31,17 +31,17 @@ func checkEditions(t *rapid.T, s *store.State) {
 		if rule.Live == nil {
 			continue
 		}
-		key := store.EditionKey{rule.Handle, rule.Edition}
+		key := store.EditionKey{Rule: rule.Handle, Edition: rule.Edition}
 		if kept, ok := s.Editions.Get(key); !ok || !store.SameRow(kept.Body, *rule.Live) {
 			t.Fatalf("what is kept of rule %s as edition %d is not what is in force", rule.ID, rule.Edition)
 		}
 		wanted[key] = true
 	}
 	for run := range s.Runs.All() {
-		wanted[store.EditionKey{run.Rule, run.Edition}] = true
+		wanted[store.EditionKey{Rule: run.Rule, Edition: run.Edition}] = true
 	}
 	for edition := range s.Editions.All() {
-		if !wanted[store.EditionKey{edition.Rule, edition.Edition}] {
+		if !wanted[store.EditionKey{Rule: edition.Rule, Edition: edition.Edition}] {
 			t.Fatalf("edition %d of rule %d is kept, and nobody needs it", edition.Edition, edition.Rule)
 		}
 	}
@@ -59,7 +59,7 @@ func (w *storm) checkRuns(t *rapid.T, busy bool) {
 	seen := map[about]store.Run{}
 	for run := range s.Runs.All() {
 		rule, known := s.Rules.Get(run.Rule)
-		edition, kept := s.Editions.Get(store.EditionKey{run.Rule, run.Edition})
+		edition, kept := s.Editions.Get(store.EditionKey{Rule: run.Rule, Edition: run.Edition})
 		c, talks := s.Conversations.Get(run.Conversation)
 		contact, _ := s.Contacts.Get(run.Contact)
 		subject := about{run.Rule, run.Conversation, run.Contact}
@@ -144,7 +144,7 @@ var ruleFloors = map[string]int{
 
 // followRules counts what the records of an entry tell of rules.
 func (w *storm) followRules(t *rapid.T, index uint64) {
-	for rec := range w.state.Records.From(store.RecordID{index, 0}) {
+	for rec := range w.state.Records.From(store.RecordID{Index: index, N: 0}) {
 		switch rec.Event {
 		case store.RuleRan:
 			w.met["rule ran: "+rec.Outcome]++

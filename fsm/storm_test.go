@@ -126,7 +126,7 @@ func newStorm(t *rapid.T, met map[string]int) *storm {
 
 func (w *storm) item(actor string, c Command) Item {
 	w.n++
-	it := NewItem(c, actor, "asserted", store.IdempotencyKey{store.KeyMinted, "", fmt.Sprint(w.n)})
+	it := NewItem(c, actor, "asserted", store.IdempotencyKey{Source: store.KeyMinted, Scope: "", Text: fmt.Sprint(w.n)})
 	it.NotAfterMs = w.nowMs + 60_000
 	return it
 }
@@ -352,7 +352,7 @@ func sortKeyOf(name string) cbor.ByteString { return cbor.ByteString(strings.ToL
 type recount map[store.AgentHandle][]store.Notification
 
 func (r recount) follow(t *rapid.T, s *store.State, index uint64, items []Item, out []store.Outcome) {
-	for rec := range s.Records.From(store.RecordID{index, 0}) {
+	for rec := range s.Records.From(store.RecordID{Index: index, N: 0}) {
 		if rec.Event == store.AgentRemoved {
 			delete(r, rec.Agent)
 		}

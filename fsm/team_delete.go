@@ -43,5 +43,5 @@ func (c DeleteTeam) apply(tx *Tx) (store.Result, error) {
 	tx.Teams.Put(team)
 	tx.emit(store.Record{Event: store.TeamRemoved, Team: team.Handle}, nil)
 	beginChore(tx, store.Chore{Kind: store.ChoreRehome, Team: team.Handle, Because: store.TeamRemoved})
-	return store.Result{Subject: store.Subject{store.NounTeam, uint64(team.Handle)}, Warnings: warnOfRules(tx.State, store.NounTeam, string(team.ID))}, nil
+	return store.Result{Subject: store.Subject{Noun: store.NounTeam, Handle: uint64(team.Handle)}, Warnings: warnOfRules(tx.State, store.NounTeam, string(team.ID))}, nil
 }

@@ -38,7 +38,7 @@ func (c PutMember) apply(tx *Tx) (store.Result, error) {
 	if err != nil {
 		return store.Result{}, err
 	}
-	result := store.Result{Subject: store.Subject{store.NounTeam, uint64(team.Handle)}}
+	result := store.Result{Subject: store.Subject{Noun: store.NounTeam, Handle: uint64(team.Handle)}}
 	if store.ValueOr(c.Weight, 1) > 1 {
 		result.Warnings = warnOfWeights(tx, team)
 	}
@@ -126,7 +126,7 @@ func (c DeleteMember) apply(tx *Tx) (store.Result, error) {
 	if c.Conversations == toRequeue {
 		beginChore(tx, store.Chore{Kind: store.ChoreRequeue, Agent: agent.Handle, Team: team.Handle, Because: store.MemberRemoved})
 	}
-	return store.Result{Subject: store.Subject{store.NounTeam, uint64(team.Handle)}, Warnings: warnOfTeam(tx, team)}, nil
+	return store.Result{Subject: store.Subject{Noun: store.NounTeam, Handle: uint64(team.Handle)}, Warnings: warnOfTeam(tx, team)}, nil
 }
 
 // unlist removes an agent from a team. The agent must not be in any of the team's groups.

@@ -154,14 +154,14 @@ func (c PutTeam) apply(tx *Tx) (store.Result, error) {
 	row.HandoverRules = c.handoverRules()
 	row.WrapUpMs, row.Zone = int64(c.WrapUpSeconds)*1000, nil
 	if c.TimeZone != "" {
-		row.Zone = &store.Zone{c.TimeZone, c.Offsets}
+		row.Zone = &store.Zone{Name: c.TimeZone, Offsets: c.Offsets}
 	}
 	row.Weights = weightings(tx.State, c.Members)
 	row.ServiceLevel = c.ServiceLevel.resolve(tx.State)
 	row = reseatTeam(tx, old, row, roster, agents)
 	escalateAnew(tx, old, row)
 	retarget(tx, old.ServiceLevel, row.ServiceLevel, store.TeamChanged)
-	return store.Result{Created: !known, Subject: store.Subject{store.NounTeam, uint64(row.Handle)}, Warnings: warnOfTeam(tx, row)}, nil
+	return store.Result{Created: !known, Subject: store.Subject{Noun: store.NounTeam, Handle: uint64(row.Handle)}, Warnings: warnOfTeam(tx, row)}, nil
 }
 
 // resolve looks up the command's references and sets them in row. It reports all unknown ones in

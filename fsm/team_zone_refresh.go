@@ -38,5 +38,5 @@ func (c RefreshZone) apply(tx *Tx) (store.Result, error) {
 		changeTeam(tx, team)
 		reconsider(tx, team)
 	}
-	return store.Result{Subject: store.Subject{store.NounTeam, uint64(team.Handle)}}, nil
+	return store.Result{Subject: store.Subject{Noun: store.NounTeam, Handle: uint64(team.Handle)}}, nil
 }

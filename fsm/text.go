@@ -11,7 +11,7 @@ func storeRecord(tx *Tx, rec *store.Record) (store.Position, []byte) {
 	if tx.Semantics < textsSince || !store.HasText(rec) {
 		return tx.Records.Add(rec)
 	}
-	text := store.Text{rec.ID, rec.Contact, rec.Reason, rec.Tags, rec.Note}
+	text := store.Text{Record: rec.ID, Contact: rec.Contact, Reason: rec.Reason, Tags: rec.Tags, Note: rec.Note}
 	if !store.IsErased(&tx.Contacts, rec.Contact) {
 		tx.Texts.Put(text)
 	}

@@ -10,7 +10,7 @@ import (
 )
 
 func init() {
-	laterRows["texts"] = store.Text{Record: store.RecordID{1, 2}, Contact: 3, Reason: "asked for Ben", Tags: []string{"vip"}, Note: "n1"}
+	laterRows["texts"] = store.Text{Record: store.RecordID{Index: 1, N: 2}, Contact: 3, Reason: "asked for Ben", Tags: []string{"vip"}, Note: "n1"}
 }
 
 // plant writes name into every kind of free text about a new conversation of a contact. Agent 0

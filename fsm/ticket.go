@@ -89,7 +89,7 @@ func TicketAt(s *store.State, connector store.ConnectorHandle, remote string) (l
 	}
 	row, own = s.Conversations.Get(link.Conversation)
 	link.Status = cmp.Or(link.Status, assumedStatus(row))
-	if m, synced := s.Mirrors.Get(store.MirrorKey{row.Handle, connector}); synced && m.Remote == remote {
+	if m, synced := s.Mirrors.Get(store.MirrorKey{Conversation: row.Handle, Connector: connector}); synced && m.Remote == remote {
 		return link, row, own
 	} else if other, _ := s.Links.At(connector, m.Remote); synced && other.Conversation == row.Handle {
 		return link, row, false
@@ -254,7 +254,7 @@ func (x *ticketTx) setAside() {
 
 // synced records that the conversation's assignee reflects the ticket's.
 func (x *ticketTx) synced() {
-	if m, ok := x.tx.Mirrors.Get(store.MirrorKey{x.row.Handle, x.connector.Handle}); ok && x.connector.Assignments() == store.AssignmentsWrite {
+	if m, ok := x.tx.Mirrors.Get(store.MirrorKey{Conversation: x.row.Handle, Connector: x.connector.Handle}); ok && x.connector.Assignments() == store.AssignmentsWrite {
 		m.Looked, m.There, m.Agent, m.Tried, m.FirstThere = true, x.There, x.row.Holder(), "", cmp.Or(m.FirstThere, x.There)
 		x.tx.Mirrors.Put(m)
 	}
@@ -265,7 +265,7 @@ func (x *ticketTx) verify() {
 	if x.connector.Assignments() == "" {
 		return
 	}
-	m, _ := x.tx.Mirrors.Get(store.MirrorKey{x.row.Handle, x.connector.Handle})
+	m, _ := x.tx.Mirrors.Get(store.MirrorKey{Conversation: x.row.Handle, Connector: x.connector.Handle})
 	if m.Remote != x.Remote {
 		m = store.Mirror{Conversation: x.row.Handle, Connector: x.connector.Handle, Remote: x.Remote}
 	}

@@ -136,7 +136,7 @@ func (c PutToken) apply(tx *Tx) (store.Result, error) {
 		setSecretTimers(tx, row)
 		tx.emit(store.Record{Event: store.TokenChanged, Telling: store.OfToken(row)}, nil)
 	}
-	return store.Result{Created: !known, Subject: store.Subject{store.NounToken, uint64(row.Handle)}}, nil
+	return store.Result{Created: !known, Subject: store.Subject{Noun: store.NounToken, Handle: uint64(row.Handle)}}, nil
 }
 
 // over returns old with the command applied.
@@ -215,7 +215,7 @@ func (c ExchangeToken) apply(tx *Tx) (store.Result, error) {
 		keepMs = int64(*c.KeepSeconds) * 1000
 	}
 	renewSecret(tx, &token, c.hash(), keepMs)
-	return store.Result{Subject: store.Subject{store.NounToken, uint64(token.Handle)}}, nil
+	return store.Result{Subject: store.Subject{Noun: store.NounToken, Handle: uint64(token.Handle)}}, nil
 }
 
 // renewSecret adds a secret to a token. The previous one stays valid for keepMs, and older ones
@@ -257,7 +257,7 @@ func (c DeleteToken) apply(tx *Tx) (store.Result, error) {
 		return store.Result{}, store.Reject(store.LastEntry, "token %q is the last admin token, and revoking it would lock everyone out; create another one first, or turn off access control", c.ID)
 	}
 	revoke(tx, token)
-	return store.Result{Subject: store.Subject{store.NounToken, uint64(token.Handle)}}, nil
+	return store.Result{Subject: store.Subject{Noun: store.NounToken, Handle: uint64(token.Handle)}}, nil
 }
 
 func revoke(tx *Tx, token store.Token) {

@@ -5,7 +5,7 @@ import "github.com/rondohq/rondo/fsm/store"
 // leaveTombstone stores a tombstone for c if any of its records are still retained.
 func leaveTombstone(tx *Tx, c store.Conversation) {
 	if c.Latest >= tx.Forgotten.Start() {
-		tx.Tombstones.Put(store.Tombstone{c.Handle, c.ID, c.Inbox, c.Contact, c.Assignment.Team, c.Assignment.Assignee, c.Lead, c.Latest})
+		tx.Tombstones.Put(store.Tombstone{Handle: c.Handle, ID: c.ID, Inbox: c.Inbox, Contact: c.Contact, Team: c.Assignment.Team, Assignee: c.Assignment.Assignee, Lead: c.Lead, Latest: c.Latest})
 	}
 }
 

@@ -73,7 +73,7 @@ type script struct {
 func newScript(t *testing.T) *script {
 	s := &script{t: t, state: store.NewState(), replica: store.NewState(), nowMs: time.Date(2026, 11, 21, 9, 0, 0, 0, time.UTC).UnixMilli()}
 	s.state.Semantics, s.replica.Semantics = store.Semantics, store.Semantics
-	s.apply(NewItem(BeginTerm{Node: "n1", Term: 1, Semantics: store.Semantics, Collation: collation.Version, ClusterID: "test"}, "system:node", "", store.IdempotencyKey{store.KeyMinted, "", "begin"}))
+	s.apply(NewItem(BeginTerm{Node: "n1", Term: 1, Semantics: store.Semantics, Collation: collation.Version, ClusterID: "test"}, "system:node", "", store.IdempotencyKey{Source: store.KeyMinted, Scope: "", Text: "begin"}))
 	return s
 }
 
@@ -143,7 +143,7 @@ func (s *script) item(line string) Item {
 				via = word[1:]
 			}
 		case '#':
-			key = store.IdempotencyKey{store.KeyClient, actor, word[1:]}
+			key = store.IdempotencyKey{Source: store.KeyClient, Scope: actor, Text: word[1:]}
 		default:
 			condition = conditionOf(s.t, word[1:])
 		}
@@ -168,10 +168,10 @@ func (s *script) item(line string) Item {
 	}
 	s.minted++
 	if m, ok := pointer.(*ReceiveMessage); ok && key.Text == "" {
-		key = store.IdempotencyKey{store.KeyMessage, string(m.Inbox), m.ID}
+		key = store.IdempotencyKey{Source: store.KeyMessage, Scope: string(m.Inbox), Text: m.ID}
 	}
 	if key.Text == "" {
-		key = store.IdempotencyKey{store.KeyMinted, "", fmt.Sprint(s.minted)}
+		key = store.IdempotencyKey{Source: store.KeyMinted, Scope: "", Text: fmt.Sprint(s.minted)}
 	}
 	it := NewItem(s.mint(pointer), actor, via, key)
 	it.If = condition
@@ -318,7 +318,7 @@ func (s *script) print(index uint64, outcomes []store.Outcome) {
 		}
 		fmt.Fprintln(&s.out, word)
 	}
-	for rec := range s.state.Records.From(store.RecordID{index, 0}) {
+	for rec := range s.state.Records.From(store.RecordID{Index: index, N: 0}) {
 		fmt.Fprintln(&s.out, "  "+s.describe(rec))
 	}
 }

@@ -77,7 +77,7 @@ func (m TryMarks) count(tx *Tx) {
 		default:
 			tx.Timers.Put(store.Timer{DueMs: tx.NowMs + triesForgottenMs, Kind: store.TimerTries, Ref: uint64(mark)})
 		}
-		tx.Tries.Put(store.Try{mark, row.Count + 1, tx.NowMs})
+		tx.Tries.Put(store.Try{Mark: mark, Count: row.Count + 1, LastMs: tx.NowMs})
 	}
 }
 

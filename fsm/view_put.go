@@ -81,7 +81,7 @@ func (c PutView) apply(tx *Tx) (store.Result, error) {
 	if !known {
 		gone, _ = tx.Views.EverByID(c.ID)
 	}
-	row := store.View{old.Handle, c.ID, c.Name, owner.Handle, team.Handle, c.Filter, c.Sort, old.Revision, false}
+	row := store.View{Handle: old.Handle, ID: c.ID, Name: c.Name, Owner: owner.Handle, Team: team.Handle, Filter: c.Filter, Sort: c.Sort, Revision: old.Revision, Removed: false}
 	if !known || old.Owner != row.Owner || old.Team != row.Team {
 		n := 0
 		for range tx.Views.Of(row.Owner, row.Team) {
@@ -96,7 +96,7 @@ func (c PutView) apply(tx *Tx) (store.Result, error) {
 		row.Handle = store.ViewHandle(tx.MintSmall())
 	}
 	if row != old {
-		thing := store.Subject{store.NounView, uint64(row.Handle)}
+		thing := store.Subject{Noun: store.NounView, Handle: uint64(row.Handle)}
 		if row.Owner != max(old.Owner, gone.Owner) {
 			tx.Revisions.DeleteOf(thing) // do not expose the previous owner's private revisions
 		}
@@ -104,7 +104,7 @@ func (c PutView) apply(tx *Tx) (store.Result, error) {
 		tx.Views.Put(row)
 		tx.emit(store.Record{Event: store.ViewChanged, Telling: store.Telling{OfThing: store.OfThing{View: row.Handle}}}, nil)
 	}
-	return store.Result{Created: !known, Subject: store.Subject{store.NounView, uint64(row.Handle)}}, nil
+	return store.Result{Created: !known, Subject: store.Subject{Noun: store.NounView, Handle: uint64(row.Handle)}}, nil
 }
 
 func (c PutView) whose() store.Sentence {
@@ -144,5 +144,5 @@ func (c DeleteView) apply(tx *Tx) (store.Result, error) {
 		return store.Result{}, store.Reject(store.NotFound, "there is no view %q", c.ID)
 	}
 	removeView(tx, view)
-	return store.Result{Subject: store.Subject{store.NounView, uint64(view.Handle)}}, nil
+	return store.Result{Subject: store.Subject{Noun: store.NounView, Handle: uint64(view.Handle)}}, nil
 }

@@ -143,7 +143,7 @@ func (c PutWebhook) apply(tx *Tx) (store.Result, error) {
 		tx.Webhooks.Put(row)
 		tx.emit(store.Record{Event: store.WebhookChanged, Telling: ofWebhook(row)}, nil)
 	}
-	return store.Result{Created: !known, Subject: store.Subject{store.NounWebhook, uint64(row.Handle)}}, nil
+	return store.Result{Created: !known, Subject: store.Subject{Noun: store.NounWebhook, Handle: uint64(row.Handle)}}, nil
 }
 
 // over returns old with the command applied.
@@ -235,7 +235,7 @@ func (c ExchangeWebhookSecret) apply(tx *Tx) (store.Result, error) {
 	row.Revision = tx.Seq
 	tx.Webhooks.Put(row)
 	tx.emit(store.Record{Event: store.WebhookChanged, Telling: ofWebhook(row)}, nil)
-	return store.Result{Subject: store.Subject{store.NounWebhook, uint64(row.Handle)}}, nil
+	return store.Result{Subject: store.Subject{Noun: store.NounWebhook, Handle: uint64(row.Handle)}}, nil
 }
 
 func noWebhook(id store.WebhookID) *store.Rejection {
@@ -270,5 +270,5 @@ func (c DeleteWebhook) apply(tx *Tx) (store.Result, error) {
 	row.Removed, row.Secrets, row.Revision, row.WebhookCourse = true, nil, tx.Seq, store.WebhookCourse{}
 	tx.Webhooks.Put(row)
 	tx.emit(store.Record{Event: store.WebhookRemoved, Telling: ofWebhook(row)}, nil)
-	return store.Result{Subject: store.Subject{store.NounWebhook, uint64(row.Handle)}}, nil
+	return store.Result{Subject: store.Subject{Noun: store.NounWebhook, Handle: uint64(row.Handle)}}, nil
 }

@@ -10,7 +10,7 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-var sampleDelivery = store.Delivery{Webhook: 3, Event: store.RecordID{7, 1}, Seq: 9, Conversation: 4, Trials: store.Trials{2, 5, 6, 7, store.WebhookStatus, 500}, Dead: true}
+var sampleDelivery = store.Delivery{Webhook: 3, Event: store.RecordID{Index: 7, N: 1}, Seq: 9, Conversation: 4, Trials: store.Trials{Tries: 2, FirstMs: 5, LastMs: 6, DueMs: 7, Failure: store.WebhookStatus, Status: 500}, Dead: true}
 
 func init() {
 	secret := NewWebhookSecret{Given: store.Sealed("given"), Minted: store.Sealed("minted")}
@@ -22,16 +22,16 @@ func init() {
 		ResendDeliveries{"crm", "7.1"},
 		DropDeliveries{"crm", "7.1", true},
 		TestWebhook{"crm"},
-		ReportDeliveries{[]DeliveryReport{{Webhook: 3, Era: 8, From: store.RecordID{6, 1}, Position: store.RecordID{7, 2}, Done: []store.RecordID{{5, 1}}, Waiting: []store.Delivery{sampleDelivery},
+		ReportDeliveries{[]DeliveryReport{{Webhook: 3, Era: 8, From: store.RecordID{Index: 6, N: 1}, Position: store.RecordID{Index: 7, N: 2}, Done: []store.RecordID{{Index: 5, N: 1}}, Waiting: []store.Delivery{sampleDelivery},
 			DeliveryNews: DeliveryNews{4, 11, 12}, Off: store.OffSinceGone, Test: test}}, 5},
 	)
 	maps.Copy(laterRows, map[string]any{
-		"webhooks": store.Webhook{Handle: 3, ID: "crm", Name: "CRM", URL: "https://crm.example.com/", WantedEvents: store.WantedEvents{[]store.Event{store.ConversationOpened}, 1, 2}, Off: store.OffByPerson,
-			Secrets: []store.WebhookSecret{{store.Sealed("s"), 4, 5}}, Revision: 6, Removed: true,
-			WebhookCourse: store.WebhookCourse{store.RecordID{7, 1}, 8, 9, 10, 11, 12, 13, test, 14}},
+		"webhooks": store.Webhook{Handle: 3, ID: "crm", Name: "CRM", URL: "https://crm.example.com/", WantedEvents: store.WantedEvents{Types: []store.Event{store.ConversationOpened}, Inbox: 1, Team: 2}, Off: store.OffByPerson,
+			Secrets: []store.WebhookSecret{{Sealed: store.Sealed("s"), SinceMs: 4, UntilMs: 5}}, Revision: 6, Removed: true,
+			WebhookCourse: store.WebhookCourse{Position: store.RecordID{Index: 7, N: 1}, Era: 8, Delivered: 9, DeliveredMs: 10, FailingMs: 11, Missed: 12, MissedMs: 13, Test: test, Skip: 14}},
 		"deliveries": sampleDelivery,
 	})
-	laterRecords["record of a webhook"] = store.Record{ID: store.RecordID{8, 1}, Actor: "system:webhook", Event: store.WebhookStopped, Telling: store.Telling{OfThing: store.OfThing{Webhook: 3}}}
+	laterRecords["record of a webhook"] = store.Record{ID: store.RecordID{Index: 8, N: 1}, Actor: "system:webhook", Event: store.WebhookStopped, Telling: store.Telling{OfThing: store.OfThing{Webhook: 3}}}
 }
 
 // hook puts a webhook that wants everything about conversations opened and closed.

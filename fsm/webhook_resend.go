@@ -77,7 +77,7 @@ func letters(tx *Tx, webhook store.WebhookID, event string) (row store.Webhook, 
 		return row, slices.Collect(tx.Deliveries.Dead(row.Handle)), nil
 	}
 	id, _ := store.ParseRecordID(event) // validated by Check
-	d, ok := tx.Deliveries.Get(store.DeliveryKey{row.Handle, id})
+	d, ok := tx.Deliveries.Get(store.DeliveryKey{Webhook: row.Handle, Event: id})
 	if !ok {
 		return row, nil, store.Reject(store.NotFound, "event %s is neither a pending nor a failed delivery of webhook %q", event, webhook)
 	}
@@ -101,7 +101,7 @@ func (c ResendDeliveries) apply(tx *Tx) (store.Result, error) {
 	}
 	row.Era = tx.Seq
 	tx.Webhooks.Put(row)
-	return store.Result{Subject: store.Subject{store.NounWebhook, uint64(row.Handle)}}, nil
+	return store.Result{Subject: store.Subject{Noun: store.NounWebhook, Handle: uint64(row.Handle)}}, nil
 }
 
 func (c DropDeliveries) apply(tx *Tx) (store.Result, error) {
@@ -121,7 +121,7 @@ func (c DropDeliveries) apply(tx *Tx) (store.Result, error) {
 	}
 	row.Era = tx.Seq
 	tx.Webhooks.Put(row)
-	return store.Result{Subject: store.Subject{store.NounWebhook, uint64(row.Handle)}}, nil
+	return store.Result{Subject: store.Subject{Noun: store.NounWebhook, Handle: uint64(row.Handle)}}, nil
 }
 
 func (c TestWebhook) apply(tx *Tx) (store.Result, error) {
@@ -134,7 +134,7 @@ func (c TestWebhook) apply(tx *Tx) (store.Result, error) {
 	}
 	row.Test = store.WebhookTest{Seq: tx.Seq}
 	tx.Webhooks.Put(row)
-	return store.Result{Subject: store.Subject{store.NounWebhook, uint64(row.Handle)}}, nil
+	return store.Result{Subject: store.Subject{Noun: store.NounWebhook, Handle: uint64(row.Handle)}}, nil
 }
 
 // dropRestoredDeliveries skips the events that were undelivered when the backup was taken, at

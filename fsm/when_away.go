@@ -57,7 +57,7 @@ func giveBack(tx *Tx, agent store.Agent, t store.Timer) {
 func nextOf(tx *Tx, t store.Timer) (last store.Conversation, found bool) {
 	const enough = 64
 	looked := 0
-	for key := range tx.Conversations.OpenByAssignee.From(store.AssigneeKey{t.Agent, t.Resume}) {
+	for key := range tx.Conversations.OpenByAssignee.From(store.AssigneeKey{Agent: t.Agent, Handle: t.Resume}) {
 		if key.Agent != t.Agent {
 			break
 		}

@@ -59,7 +59,7 @@ func init() {
 		"later entry of view.put, deadlines":             PutView{ID: "late", Name: "Late", Filter: "sla=breached", UsesDeadlines: true},
 		"later entry of conversation.note, text":         NoteConversation{Conversation: "c1", Note: "n1", Text: "Call back"},
 		"later entry of agent.preferences_put, slack":    PutPreferences{Agent: "chris", Notifications: NoticePreferences{Offered: &ChannelPreferences{Slack: true, Email: true}}},
-		"later entry of message.receive, reply":          ReceiveMessage{Inbox: "wa", ID: "m", From: store.Sender{Address: "+1"}, Reply: &store.ReplyAddress{"sms", "+2", "+1", true}},
+		"later entry of message.receive, reply":          ReceiveMessage{Inbox: "wa", ID: "m", From: store.Sender{Address: "+1"}, Reply: &store.ReplyAddress{Connector: "sms", From: "+2", To: "+1", OptedOut: true}},
 		"later entry of message.add, reply":              AddMessage{Conversation: "c1", ID: "m", Reply: &store.ReplyAddress{Connector: "bot", To: "7"}},
 		"later entry of team.member_put":                 PutMember{Team: "sales", Agent: "uk", Weight: new(uint32(3))},
 		"later entry of inbox.put, capacity":             PutInbox{ID: "wa", Name: "WhatsApp", Capacity: &CapacitySettings{Open: new(uint32(2)), Agents: map[store.AgentID]uint32{"chris": 3}}},
@@ -71,26 +71,26 @@ func init() {
 
 // laterRecords likewise.
 var laterRecords = map[string]store.Record{
-	"record with routing inputs": {ID: store.RecordID{8, 0}, Event: store.ConversationOpened, Conversation: 9, Number: 12, Routing: store.Routing{
+	"record with routing inputs": {ID: store.RecordID{Index: 8, N: 0}, Event: store.ConversationOpened, Conversation: 9, Number: 12, Routing: store.Routing{
 		Status: store.StatusOpen, State: store.StateAssigned, Priority: 3, QueueSeq: 4, Requires: store.Requirement{Language: "fi"},
 		Override: store.PolicyOverride{FewerThan: 5}, Desk: 6, Lead: true, Refunded: "r", Paused: []store.AgentHandle{7}}},
-	"record of a baseline": {ID: store.RecordID{8, 0}, Event: store.RoutingBaseline, Number: 12, Baseline: &store.Baseline{
+	"record of a baseline": {ID: store.RecordID{Index: 8, N: 0}, Event: store.RoutingBaseline, Number: 12, Baseline: &store.Baseline{
 		First: true, Last: true, Groups: []store.GroupHandle{1}, Inboxes: []store.InboxHandle{2}, Agents: []store.BaselineAgent{{Agent: 3, Status: 1, SinceMs: 4}},
 		Conversations: []store.BaselineConversation{{Conversation: 5, Inbox: 2, Team: 6, Routing: store.Routing{Priority: 1, ChargedMs: 2},
 			Assignee: 7, Offered: 8, GaveUp: 9, Asked: []store.AgentHandle{10}, Tried: []store.AgentHandle{11}, AgainMs: 12}},
 		Teams: []store.BaselineTeam{{Team: 6, Restricted: true,
-			Ring:    []store.BaselineMember{{Agent: 3, Weight: 2, Skips: true, Draining: true, Allowance: 1, AllowanceMs: 4, LastTurn: store.RecordID{5, 6}, GivenMs: []int64{7}}},
+			Ring:    []store.BaselineMember{{Agent: 3, Weight: 2, Skips: true, Draining: true, Allowance: 1, AllowanceMs: 4, LastTurn: store.RecordID{Index: 5, N: 6}, GivenMs: []int64{7}}},
 			Cursors: []store.BaselineCursor{{Inbox: 2, Restriction: "r", Agent: 3, Before: 1, Seated: true, Slot: 1, Slots: 2, Balances: []store.Balance{{Agent: 3, Amount: -4}}}},
 			Credits: []store.BaselineCredit{{Agent: 3, Seq: 4, ExpiresMs: 5, Refund: true, Inbox: 2, Restriction: "r"}}}}}},
-	"record of a merge": {ID: store.RecordID{8, 0}, Actor: "agent:x", Event: store.ContactMerged, Contact: 7, Telling: store.Telling{Other: 9}},
-	"record of a rule": {ID: store.RecordID{8, 2}, Actor: "rule:vip", Via: "system:twilio", Event: store.RuleRan, Conversation: 9,
+	"record of a merge": {ID: store.RecordID{Index: 8, N: 0}, Actor: "agent:x", Event: store.ContactMerged, Contact: 7, Telling: store.Telling{Other: 9}},
+	"record of a rule": {ID: store.RecordID{Index: 8, N: 2}, Actor: "rule:vip", Via: "system:twilio", Event: store.RuleRan, Conversation: 9,
 		Decision: &store.Decision{Kind: store.DecidedRule, Trigger: store.ConversationOpened, Assignee: 3, Rule: "vip", RuleRevision: 70, Missed: []store.Missed{{Rule: 5, Failed: "/all/1"}}},
 		Telling:  store.Telling{Ruling: store.Ruling{Rule: 4, Edition: 70, Run: 6, Step: 2, Outcome: "done", Note: "n1"}}},
-	"record of a view":  {ID: store.RecordID{8, 1}, Actor: "agent:ann", Event: store.ViewChanged, Telling: store.Telling{OfThing: store.OfThing{View: 3}}},
-	"record of a shift": {ID: store.RecordID{7, 1}, Actor: "system:timer", Event: store.ShiftBegan, Telling: store.Telling{FromMs: 1, OfSchedule: store.OfSchedule{3, "early"}}},
-	"record of a presence": {ID: store.RecordID{7, 1}, Actor: "system:timer", Event: store.PresenceChanged, Agent: 3, Status: rotation.StatusAway, Previous: 5,
+	"record of a view":  {ID: store.RecordID{Index: 8, N: 1}, Actor: "agent:ann", Event: store.ViewChanged, Telling: store.Telling{OfThing: store.OfThing{View: 3}}},
+	"record of a shift": {ID: store.RecordID{Index: 7, N: 1}, Actor: "system:timer", Event: store.ShiftBegan, Telling: store.Telling{FromMs: 1, OfSchedule: store.OfSchedule{Schedule: 3, Shift: "early"}}},
+	"record of a presence": {ID: store.RecordID{Index: 7, N: 1}, Actor: "system:timer", Event: store.PresenceChanged, Agent: 3, Status: rotation.StatusAway, Previous: 5,
 		Telling: store.Telling{Reason: "lunch", FromMs: 1, UntilMs: 2, PlannedBy: "agent:boss", Loss: 4}},
-	"record with notices": {ID: store.RecordID{7, 2}, Actor: "system:timer", Event: store.MessageReceived, Conversation: 9,
+	"record with notices": {ID: store.RecordID{Index: 7, N: 2}, Actor: "system:timer", Event: store.MessageReceived, Conversation: 9,
 		Telling: store.Telling{Notices: []store.Notice{{Agent: 3, Kind: store.NoticeMessage, Channels: store.ChannelStream}, {Agent: 4, Kind: store.NoticeFollowed, Channels: store.AllChannels}}}},
 }
 

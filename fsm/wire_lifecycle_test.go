@@ -23,6 +23,6 @@ func init() {
 		"entry with team.put, unassigned on close": PutTeam{ID: "sales", Name: "Sales", UnassignOnClose: true},
 	})
 	maps.Copy(laterRecords, map[string]store.Record{
-		"record of a priority": {ID: store.RecordID{7, 1}, Actor: "agent:boss", Event: store.ConversationPrioritized, Conversation: 3, Telling: store.Telling{Priority: 9}},
+		"record of a priority": {ID: store.RecordID{Index: 7, N: 1}, Actor: "agent:boss", Event: store.ConversationPrioritized, Conversation: 3, Telling: store.Telling{Priority: 9}},
 	})
 }

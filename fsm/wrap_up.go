@@ -35,7 +35,7 @@ func (c EndWrapUp) apply(tx *Tx) (store.Result, error) {
 		return store.Result{}, store.Reject(store.NotFound, "there is no agent %q", c.Agent)
 	}
 	endWrapUp(tx, agent)
-	return store.Result{Subject: store.Subject{store.NounAgent, uint64(agent.Handle)}}, nil
+	return store.Result{Subject: store.Subject{Noun: store.NounAgent, Handle: uint64(agent.Handle)}}, nil
 }
 
 // startWrapUp starts or extends an agent's wrap-up after one of their conversations in team was
