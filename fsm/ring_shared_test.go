@@ -57,7 +57,7 @@ func (l *lab) openInRegions(random *rand.Rand, n int, check func(turns []int)) [
 	return turns
 }
 
-// TestRequirementsDoNotBiasTheRotation checks the bound in GUARANTEES.md after every turn.
+// TestRequirementsDoNotBiasTheRotation checks the bound in guarantees.md after every turn.
 func TestRequirementsDoNotBiasTheRotation(t *testing.T) {
 	all := []store.RotationSettings{{}, {Order: "least_recently_assigned"}, {Per: "inbox"}, {Strategy: "least_open"}, {Strategy: "weighted"}}
 	for seed := range uint64(4 * len(all)) {

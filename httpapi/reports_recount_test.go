@@ -12,7 +12,7 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// A recount derives the waiting time report from the definitions in REPORTS.md. It shares no
+// A recount derives the waiting time report from the definitions in reports.md. It shares no
 // code with the ledger: it reads whole records, one conversation at a time, and searches them.
 type recount struct {
 	s            *store.State

@@ -72,7 +72,7 @@ func (r *roster) change(team string) {
 	r.lineups[team] = append(r.lineups[team], next)
 }
 
-// A turnRecount derives the turns report from the definitions in REPORTS.md, one turn at a time.
+// A turnRecount derives the turns report from the definitions in reports.md, one turn at a time.
 type turnRecount struct {
 	figures map[string]float64    // by agent and figure, such as "a/turns"
 	earned  map[[2]string]float64 // by team and agent: the share since the rotation last reached them

@@ -1,11 +1,16 @@
 package main
 
 import (
+	"errors"
 	"fmt"
+	"io"
+	"net/http"
+	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"regexp"
 	"strings"
+	"sync/atomic"
 	"testing"
 )
 
@@ -17,13 +22,13 @@ var (
 	recipeMinute = regexp.MustCompile(`\b60\b`)
 )
 
-// TestRecipesPage runs every recipe of httpapi/HOW-DO-I.md and compares what each command
+// TestRecipesPage runs every recipe of httpapi/manual/recipes.md and compares what each command
 // prints with the page. The recipes share one node and run at the same time, which also
 // checks that none depends on another or disturbs it.
 func TestRecipesPage(t *testing.T) {
 	isLong(t)
 	t.Parallel()
-	recipes := strings.Split(read(t, "../../httpapi/HOW-DO-I.md"), "\n## ")[1:]
+	recipes := strings.Split(read(t, "../../httpapi/manual/recipes.md"), "\n## ")[1:]
 	if len(recipes) < 15 {
 		t.Fatalf("the page has %d recipes, want at least 15", len(recipes))
 	}
@@ -39,6 +44,32 @@ func TestRecipesPage(t *testing.T) {
 			defer func() { <-slots }()
 		}
 		t.Run(title, func(t *testing.T) { followRecipe(t, server, text) })
+	})
+}
+
+// TestTutorialFile follows the tutorial's section on rondo apply, with a receiver for its webhook.
+func TestTutorialFile(t *testing.T) {
+	isLong(t)
+	t.Parallel()
+	_, text, found := strings.Cut(read(t, "../../httpapi/manual/tutorial.md"), "\n## The same setup as a file\n")
+	if !found || !strings.Contains(text, "\nRONDO_WEBHOOK_HOSTS=127.0.0.1:9000 rondo dev\n") {
+		t.Fatal("the tutorial does not start a cluster that may call 127.0.0.1:9000")
+	}
+	var delivered atomic.Bool
+	receiver := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+		if body, _ := io.ReadAll(r.Body); strings.Contains(string(body), "conversation.opened") {
+			delivered.Store(true)
+		}
+	}))
+	t.Cleanup(receiver.Close)
+	host := receiver.Listener.Addr().String()
+	server := startDevWith(t, []string{"RONDO_WEBHOOK_HOSTS=" + host}, "--nodes", "1").at(0)
+	followRecipe(t, server, strings.ReplaceAll(text, "127.0.0.1:9000", host))
+	eventually(t, "the webhook's delivery", func() error {
+		if !delivered.Load() {
+			return errors.New("the receiver has no conversation.opened event")
+		}
+		return nil
 	})
 }
 

@@ -1,5 +1,5 @@
-// Regenerates the screenshots of the main README and of TUTORIAL.md: npm run screenshots.
-import { mkdirSync, writeFileSync } from "node:fs";
+// Regenerates the screenshots of the main README and of the manual: npm run screenshots.
+import { writeFileSync } from "node:fs";
 import { test } from "node:test";
 import { call, open, settled, startBrowser, startNodes } from "./test/cluster.mjs";
 import { followTutorial } from "./test/tutorial.mjs";
@@ -12,18 +12,16 @@ const hour = new Date().getUTCHours();
 const ahead = ((10 - hour + 36) % 24) - 12;
 const timezoneId = `Etc/GMT${ahead > 0 ? "-" : "+"}${Math.abs(ahead)}`;
 
-test("README", async () => {
+test("daily screens", async () => {
   const [node] = (await startNodes("--demo", "--agents", "100", "--nodes", "1")).nodes;
   const browser = await startBrowser();
   const settings = { timezoneId, viewport: size, reducedMotion: "reduce", countsRequests: true };
   const taken = [];
   const screenshot = async (name, page) => {
     await page.mouse.move(0, 0);
-    for (const colorScheme of ["light", "dark"]) {
-      await page.emulateMedia({ colorScheme });
-      await settled(page);
-      taken.push([`${name}-${colorScheme}`, await capture(page)]);
-    }
+    await page.emulateMedia({ colorScheme: "light" });
+    await settled(page);
+    taken.push([name, await capture(page)]);
   };
 
   const page = await open(browser, `${node.url}/#/now`, settings);
@@ -55,12 +53,8 @@ test("what-if", async () => {
   await page.locator(".verdict").waitFor({ timeout: 120_000 });
   await page.evaluate(() => document.activeElement.blur());
   await page.mouse.move(0, 0);
-  const taken = [];
-  for (const colorScheme of ["light", "dark"]) {
-    await page.emulateMedia({ colorScheme });
-    taken.push([`what-if-${colorScheme}`, await capture(page)]);
-  }
-  await save(page, taken);
+  await page.emulateMedia({ colorScheme: "light" });
+  await save(page, [["what-if", await capture(page)]]);
 });
 
 /** Makes a generated team require acceptance, has a customer write to it, and returns the agent who receives the offer. */
@@ -91,11 +85,10 @@ async function capture(page) {
   return page.screenshot();
 }
 
-/** Writes pairs of name and PNG to the screenshots directory as WebP. */
+/** Writes pairs of name and PNG to the manual's images as WebP. */
 async function save(page, taken) {
-  mkdirSync("screenshots", { recursive: true });
   for (const [name, png] of taken) {
-    const file = `screenshots/${name}.webp`;
+    const file = `../manual/images/${name}.webp`;
     const webp = await toWebP(page, png);
     if (webp.length > maxBytes) throw new Error(`${file} is ${webp.length} bytes; the limit is ${maxBytes}`);
     writeFileSync(file, webp);

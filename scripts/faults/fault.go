@@ -14,7 +14,7 @@ var list string
 // A fault is a deliberate bug, with the test that must catch it.
 type fault struct {
 	name, breaks string
-	guarantees   []string // the guarantees of httpapi/GUARANTEES.md that the fault breaks, if any
+	guarantees   []string // the guarantees of httpapi/manual/guarantees.md that the fault breaks, if any
 	test         []string // package, pattern, arguments
 	file         string   // relative to the repository root
 	search       string   // whole lines that occur exactly once in file

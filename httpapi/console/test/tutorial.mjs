@@ -1,14 +1,14 @@
-// The steps of TUTORIAL.md, shared by tutorial.test.mjs and screenshots.mjs.
+// The steps of tutorial.md, shared by tutorial.test.mjs and screenshots.mjs.
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { open } from "./cluster.mjs";
 
-const tutorial = readFileSync(new URL("../TUTORIAL.md", import.meta.url), "utf8");
+const tutorial = readFileSync(new URL("../../manual/tutorial.md", import.meta.url), "utf8");
 
 /** Returns `text`, and fails unless the tutorial contains it. */
 function quoted(text) {
-  assert.ok(tutorial.includes(text), `TUTORIAL.md does not contain: ${text}`);
+  assert.ok(tutorial.includes(text), `tutorial.md does not contain: ${text}`);
   return text;
 }
 
@@ -26,7 +26,7 @@ export async function followTutorial(browser, node, { screenshot = async () => {
   const page = await open(browser, node.url, settings);
   const control = (role, name) => page.getByRole(role, { name: label(name), exact: true });
   const image = (name, of = page) => {
-    quoted(`(screenshots/tutorial-${name}.webp)`);
+    quoted(`(images/tutorial-${name}.webp)`);
     return screenshot(`tutorial-${name}`, of);
   };
   const sendAnother = async (customer, agent) => {
@@ -101,6 +101,6 @@ export async function followTutorial(browser, node, { screenshot = async () => {
   await control("link", "Overview").click();
   await page.locator(".stream li", { hasText: quoted("Dana Holt assigned to Ben Carter") }).waitFor();
 
-  assert.deepEqual([...unused], [], "labels in TUTORIAL.md that no step uses");
+  assert.deepEqual([...unused], [], "labels in tutorial.md that no step uses");
   assert.deepEqual(page.faults, []);
 }
