@@ -2,7 +2,6 @@ package tidy
 
 import (
 	"bytes"
-	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -10,45 +9,17 @@ import (
 )
 
 const (
-	runbook    = "deploy/RUNBOOK.md"
+	runbook    = "httpapi/manual/runbook.md"
 	alertRules = "deploy/monitoring/alerts.yml"
 
-	// The runbook's tables are told apart by their first column heading.
-	logTable    = "| Log message |"
-	statusTable = "| Status or error |"
-
-	// libraries is the heading of the runbook's last section.
-	libraries = "## Raft and memberlist log messages"
+	// messageTable begins a table whose first column quotes log messages and status texts.
+	messageTable = "| Message |"
 )
 
-// checkRunbook requires a runbook entry for every warning and error log message and for every
-// alert. It also reports entries for messages, alerts and status texts that do not exist.
+// checkRunbook requires a runbook entry with numbered steps for every alert. It also reports
+// entries for alerts and messages that do not exist.
 func checkRunbook(t *tree) []finding {
-	return slices.Concat(checkLogEntries(t), checkAlertEntries(t), checkStatusEntries(t))
-}
-
-func checkLogEntries(t *tree) []finding {
-	list, found := sentences(t)
-	rows := runbookRows(t, logTable)
-	said := make([]bool, len(rows))
-	for _, s := range list {
-		known := false
-		for i, row := range rows {
-			if !row.ofLibrary && row.is.MatchString(s.text) {
-				said[i], known = true, true
-			}
-		}
-		if !known {
-			s.at.text = runbook + ` needs a row in a "Log message" table for: ` + s.text
-			found = append(found, s.at)
-		}
-	}
-	for i, row := range rows {
-		if !said[i] && !row.ofLibrary {
-			found = append(found, finding{runbook, row.line, "no code logs this warning or error: " + row.text})
-		}
-	}
-	return found
+	return slices.Concat(checkAlertEntries(t), checkAlertSteps(t), checkQuotedMessages(t))
 }
 
 var alertRule = regexp.MustCompile(`^\s*- alert: (\w+)`)
@@ -58,7 +29,7 @@ func checkAlertEntries(t *tree) (found []finding) {
 	var listed []runbookRow
 	for i, text := range sourceLines(t, runbook) {
 		if strings.HasPrefix(text, "Alerts: ") {
-			listed = append(listed, rowsIn(text, i+1, false)...)
+			listed = append(listed, rowsIn(text, i+1)...)
 		}
 	}
 	defined := map[string]bool{}
@@ -78,13 +49,31 @@ func checkAlertEntries(t *tree) (found []finding) {
 	return found
 }
 
-// checkStatusEntries requires that one production file contains all fixed parts of a quoted
-// status text. Status texts are assembled at run time, so their coverage is not checked.
-func checkStatusEntries(t *tree) (found []finding) {
+// checkAlertSteps requires a numbered list between each "Alerts:" line and the next heading.
+func checkAlertSteps(t *tree) (found []finding) {
+	lines := sourceLines(t, runbook)
+	for i, text := range lines {
+		if !strings.HasPrefix(text, "Alerts: ") {
+			continue
+		}
+		section, _, _ := strings.Cut(strings.Join(lines[i:], "\n"), "\n## ")
+		if !strings.Contains(section, "\n1. ") {
+			found = append(found, finding{runbook, i + 1, "add numbered steps for these alerts"})
+		}
+	}
+	return found
+}
+
+// checkQuotedMessages requires that each quoted message is a logged warning or error, or that one
+// production file contains all its fixed parts: status texts are assembled at run time. It also
+// reports log calls whose message is not constant.
+func checkQuotedMessages(t *tree) []finding {
+	logged, found := sentences(t)
 	code := t.goFiles(func(f *file) bool { return f.production() })
-	for _, row := range runbookRows(t, statusTable) {
-		if !slices.ContainsFunc(code, func(f *file) bool { return hasParts(f.source, row.text) }) {
-			found = append(found, finding{runbook, row.line, "no code produces this status text: " + row.text})
+	for _, row := range runbookRows(t) {
+		if !slices.ContainsFunc(logged, func(s sentence) bool { return row.is.MatchString(s.text) }) &&
+			!slices.ContainsFunc(code, func(f *file) bool { return hasParts(f.source, row.text) }) {
+			found = append(found, finding{runbook, row.line, "no code produces this message: " + row.text})
 		}
 	}
 	return found
@@ -101,30 +90,27 @@ func hasParts(source []byte, text string) bool {
 
 // A runbookRow is one quoted text in the runbook. "…" stands for the parts that vary.
 type runbookRow struct {
-	line      int
-	text      string
-	is        *regexp.Regexp
-	ofLibrary bool
+	line int
+	text string
+	is   *regexp.Regexp
 }
 
-// runbookRows returns the texts in the first column of the tables with the given heading. It
-// skips rows that give no action.
-func runbookRows(t *tree, heading string) (rows []runbookRow) {
-	inTable, ofLibrary := false, false
+// runbookRows returns the texts in the first column of the message tables.
+func runbookRows(t *tree) (rows []runbookRow) {
+	inTable := false
 	for i, text := range sourceLines(t, runbook) {
-		ofLibrary = ofLibrary || strings.HasPrefix(text, libraries)
-		inTable = strings.HasPrefix(text, heading) || inTable && strings.HasPrefix(text, "|")
-		if first, action, _ := strings.Cut(text, " | "); inTable && strings.Trim(action, "| ") != "" {
-			rows = append(rows, rowsIn(first, i+1, ofLibrary)...)
+		inTable = strings.HasPrefix(text, messageTable) || inTable && strings.HasPrefix(text, "|")
+		if first, _, _ := strings.Cut(text, " | "); inTable {
+			rows = append(rows, rowsIn(first, i+1)...)
 		}
 	}
 	return rows
 }
 
-func rowsIn(text string, line int, ofLibrary bool) (rows []runbookRow) {
+func rowsIn(text string, line int) (rows []runbookRow) {
 	for _, span := range codeSpan.FindAllString(text, -1) {
 		span = strings.Trim(span, "`")
-		rows = append(rows, runbookRow{line, span, pattern(span), ofLibrary})
+		rows = append(rows, runbookRow{line, span, pattern(span)})
 	}
 	return rows
 }
@@ -147,35 +133,6 @@ func pattern(span string) *regexp.Regexp {
 	return regexp.MustCompile(`(?s)^` + strings.Join(parts, ".*") + `$`)
 }
 
-// The runbook also covers the warnings and errors of Raft and memberlist.
-func TestRunbookKnowsTheLibraries(t *testing.T) {
-	root, err := filepath.Abs("../..")
-	if err != nil {
-		t.Fatal(err)
-	}
-	tree, err := readTree(root)
-	if err != nil {
-		t.Fatal(err)
-	}
-	rows, said := runbookRows(tree, logTable), map[string]bool{}
-	for _, s := range libraryLines(t, root) {
-		known := false
-		for _, row := range rows {
-			if row.ofLibrary && row.is.MatchString(s) {
-				known, said[row.text] = true, true
-			}
-		}
-		if !known {
-			t.Errorf("%s has no entry for: %s", runbook, s)
-		}
-	}
-	for _, row := range rows {
-		if row.ofLibrary && !said[row.text] {
-			t.Errorf("%s:%d: no library logs this message: %s", runbook, row.line, row.text)
-		}
-	}
-}
-
 func TestCheckRunbook(t *testing.T) {
 	const (
 		// The sample declares its own package hclog, so that it needs no import.
@@ -183,19 +140,20 @@ func TestCheckRunbook(t *testing.T) {
 		status = "package cluster\n\nconst text = \"lag of %d entries\"\n"
 		alert  = "rules:\n  - alert: RondoDown\n"
 	)
-	table := func(heading, rows string) string { return heading + " Action |\n|---|---|\n" + rows }
-	logged := func(page string) map[string]string { return map[string]string{"hclog/a.go": warns, runbook: page} }
+	const entry, steps = "Alerts: `RondoDown`\n", "\n1. Start the node.\n"
+	table := func(message string) string {
+		return messageTable + " Action |\n|---|---|\n| `" + message + "` | Wait. |\n"
+	}
 	breaks(t, checkRunbook, []sample{
-		{"a warning without a row", logged(table(logTable, "")), "table for: the disk is full"},
-		{"a warning with a row", logged(table(logTable, "| `the disk is …` | Free up space. |\n")), ""},
-		{"a row without an action", logged(table(logTable, "| `the disk is full` | |\n")), "table for: the disk is full"},
-		{"a warning in a status table", logged(table(statusTable, "| `the disk is full` | Free up space. |\n")), "table for: the disk is full"},
-		{"a stale log row", one(runbook, table(logTable, "| `the disk is full` | Free up space. |\n")), "no code logs this"},
+		{"a warning without a row", map[string]string{"hclog/a.go": warns, runbook: ""}, ""},
+		{"a log row", map[string]string{"hclog/a.go": warns, runbook: table("the disk is …")}, ""},
+		{"a stale log row", one(runbook, table("the disk is full")), "no code produces this"},
 		{"a status text without a row", map[string]string{"cluster/a.go": status, runbook: ""}, ""},
-		{"a status row", map[string]string{"cluster/a.go": status, runbook: table(statusTable, "| `lag of … entries` | Wait. |\n")}, ""},
-		{"a stale status row", map[string]string{"cluster/a.go": status, runbook: table(statusTable, "| `lag of … bytes` | Wait. |\n")}, "no code produces this"},
+		{"a status row", map[string]string{"cluster/a.go": status, runbook: table("lag of … entries")}, ""},
+		{"a stale status row", map[string]string{"cluster/a.go": status, runbook: table("lag of … bytes")}, "no code produces this"},
 		{"an alert without an entry", map[string]string{alertRules: alert, runbook: ""}, "line with RondoDown"},
-		{"an alert with an entry", map[string]string{alertRules: alert, runbook: "Alerts: `RondoDown`\n"}, ""},
-		{"a stale alert entry", one(runbook, "Alerts: `RondoDown`\n"), "no such alert"},
+		{"an alert with an entry", map[string]string{alertRules: alert, runbook: entry + steps}, ""},
+		{"an alert without steps", map[string]string{alertRules: alert, runbook: entry + "\n## Next\n" + steps}, "add numbered steps"},
+		{"a stale alert entry", one(runbook, entry+steps), "no such alert"},
 	})
 }

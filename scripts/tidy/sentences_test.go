@@ -12,7 +12,6 @@ import (
 
 // A sentence is a log message, with "…" for the parts that vary.
 type sentence struct {
-	at   finding
 	text string
 }
 
@@ -73,9 +72,9 @@ func (r *reader) logged(n ast.Node) bool {
 		return true
 	}
 	if text := r.text(call.Args[0]); strings.Trim(text, "…") != "" {
-		r.add(call.Args[0], text)
+		r.add(text)
 	} else if !r.follows(call.Args[0]) {
-		r.unclear = append(r.unclear, r.t.at(r.f, call.Pos(), "log a constant message and put variable data in fields, so that the runbook can list it"))
+		r.unclear = append(r.unclear, r.t.at(r.f, call.Pos(), "log a constant message and put variable data in fields, so that operators can search for it"))
 	}
 	return true
 }
@@ -112,12 +111,12 @@ func (r *reader) everything(n ast.Node) bool {
 	if !words.MatchString(text) {
 		return true
 	}
-	r.add(e, text)
+	r.add(text)
 	return false
 }
 
-func (r *reader) add(at ast.Expr, text string) {
-	r.list = append(r.list, sentence{r.t.at(r.f, at.Pos(), "%s", text), text})
+func (r *reader) add(text string) {
+	r.list = append(r.list, sentence{text})
 }
 
 // words matches a text of at least two words.

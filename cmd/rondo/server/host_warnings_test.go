@@ -9,7 +9,7 @@ import (
 	"github.com/rondohq/rondo/cluster"
 )
 
-// TestJudgeHost: what is measured is judged by the thresholds that LOGS.md states.
+// TestJudgeHost: what is measured is judged by the thresholds that monitoring.md states.
 func TestJudgeHost(t *testing.T) {
 	c := Defaults()
 	c.HTTP.MaxConnections = 4096
