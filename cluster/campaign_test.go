@@ -76,7 +76,7 @@ func ordinaryStories() (stories []story, changes int) {
 	return stories, changes
 }
 
-// TestSimulation: see SIMULATION.md.
+// TestSimulation: see scripts/TESTING.md.
 func TestSimulation(t *testing.T) {
 	defer debug.SetGCPercent(debug.SetGCPercent(400)) // many small worlds
 	if sweep(t) {

@@ -9,8 +9,7 @@
 // replicated state on a node: Raft, the machine, the batcher and the timers. There is one group
 // today; the design allows several.
 //
-// README.md traces a write through the files and lists them by topic. Read it first, then
-// batch.go, forward.go, replica.go and machine.go. Read RAFT.md, on the pitfalls of the Raft
-// library, before you change storage, reads, elections or membership. SIMULATION.md describes
-// the tests in virtual time.
+// README.md traces a write through the files, and lists the pitfalls of the Raft library. Read it
+// first, then batch.go, forward.go, replica.go and machine.go. scripts/TESTING.md describes the
+// tests in virtual time.
 package cluster

@@ -76,8 +76,7 @@ func newCourtship(j *judged, s *store.State) *courtship {
 }
 
 // courtship: an offer ends once, only who was asked has accepted it, nobody is
-// asked twice in a lap, and no escalation comes too early, twice or never
-// (SIMULATION.md has all of it).
+// asked twice in a lap, and no escalation comes too early, twice or never.
 func (j *judged) courtship(log replayedLog) {
 	k, next := newCourtship(j, log.state), 0
 	records := log.records

@@ -42,7 +42,7 @@ func readRecording(t *testing.T, r released.Release) (saved recording) {
 	t.Helper()
 	f, err := os.Open(releasedFile(r, recordingSuffix))
 	if err != nil {
-		t.Fatalf("%v: record the release as testdata/released/README.md describes", err)
+		t.Fatalf("%v: record the release as scripts/README.md describes", err)
 	}
 	defer f.Close()
 	plain, err := gzip.NewReader(f)

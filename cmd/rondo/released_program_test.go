@@ -65,7 +65,7 @@ func hookFlag(hook string) string { return "--webhook-hosts=" + strings.TrimPref
 // differs says what of the release's answer is not in got.
 func (s step) differs(got reply) []string {
 	if s.status == 0 {
-		return []string{"no response is recorded: see testdata/released/README.md"}
+		return []string{"no response is recorded: see scripts/README.md"}
 	}
 	if got.status != s.status {
 		return []string{fmt.Sprintf("status %d, was %d: %v", got.status, s.status, got.body)}

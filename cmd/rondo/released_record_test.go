@@ -24,7 +24,7 @@ import (
 )
 
 // TestRecord is a tool, not a test: it writes the files that a release lacks in testdata/released,
-// with the release's own binary. It never replaces a recording. See testdata/released/README.md.
+// with the release's own binary. It never replaces a recording. See scripts/README.md.
 func TestRecord(t *testing.T) {
 	for _, r := range released.Releases {
 		lacks := func(suffix string) bool {

@@ -1,5 +1,6 @@
 // Package domains finds the company behind an email domain, using a list of free-mail providers and
-// the Public Suffix List. For the sources and licences, and how to refresh the lists, see README.md.
+// the Public Suffix List. For the sources and licences, see LICENSE. To refresh the lists, see
+// scripts/README.md.
 //
 // Invariant: the result for a feature level never changes, so old log entries replay identically.
 // Each entry of a list therefore records the levels at which it applies.

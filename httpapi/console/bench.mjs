@@ -1,4 +1,4 @@
-// Measures the cold load time of each daily screen: npm run bench. README.md describes the method.
+// Measures the cold load time of each daily screen: npm run bench. scripts/bench/README.md describes the method.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { call, open, servesOtherConsole, startBrowser, startNodes } from "./test/cluster.mjs";

@@ -1,7 +1,7 @@
 // Package console embeds the built web console (the files in dist) for nodes to serve. It does
 // not depend on the API.
 //
-// The TypeScript sources are in the same directory; see README.md. dist is committed so that
+// The TypeScript sources are in the same directory; see scripts/README.md. dist is committed so that
 // building Rondo requires only Go.
 package console
 

@@ -1,5 +1,5 @@
-// Command chaos runs Jepsen-style tests against a cluster of real processes. README.md is its
-// manual, and the script run in this directory builds and starts it.
+// Command chaos runs Jepsen-style tests against a cluster of real processes. scripts/TESTING.md
+// is its manual, and the script run in this directory builds and starts it.
 //
 // Each node is a rondo server in its own network namespace, on a disk that loses unsynced
 // writes. A workload sends requests to all nodes while a nemesis injects faults. The history is

@@ -58,7 +58,7 @@ func runChaos(t *testing.T, dir string, args ...string) (out, verdict string, er
 }
 
 // TestShort runs --short against real processes, and checks in the saved histories that every
-// kind of fault took effect in a run that passed. Long runs are started manually; see README.md.
+// kind of fault took effect in a run that passed. Long runs are started manually; see scripts/TESTING.md.
 func TestShort(t *testing.T) {
 	needTestbed(t)
 	dir, err := os.MkdirTemp("", "rondo-chaos-test-") // kept if the test fails

@@ -10,8 +10,7 @@
 //
 // Each entry of faults.txt has a name after "==", what the fault breaks, the package and pattern
 // of the test that catches it, the file, and the original and replacement lines between <<<<,
-// ==== and >>>>. cluster/SIMULATION.md has the same list as a table. A test checks both against
-// the code.
+// ==== and >>>>. A test checks that each entry still matches the code.
 //
 // An entry also has one "guarantee:" line for each guarantee of httpapi/GUARANTEES.md that the
 // fault breaks. The name is the bold text that begins the guarantee, without links or a final

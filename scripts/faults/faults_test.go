@@ -11,14 +11,9 @@ import (
 )
 
 // TestFaultsFitTheCode: each fault can still be planted, in a file that is then
-// still Go, and stands in the document with the test that catches it. That it is
-// caught takes minutes: go run ./scripts/faults.
+// still Go. Checking that each is caught takes minutes: go run ./scripts/faults.
 func TestFaultsFitTheCode(t *testing.T) {
 	root := filepath.Join("..", "..")
-	document, err := os.ReadFile(filepath.Join(root, "cluster", "SIMULATION.md"))
-	if err != nil {
-		t.Fatal(err)
-	}
 	faults, err := parse(list)
 	if err != nil {
 		t.Fatal(err)
@@ -34,9 +29,6 @@ func TestFaultsFitTheCode(t *testing.T) {
 		}
 		if _, err := parser.ParseFile(token.NewFileSet(), f.file, source, 0); err != nil {
 			t.Errorf("fault %q: %v", f.name, err)
-		}
-		if row := "| " + f.name + " | " + f.breaks + " | "; !strings.Contains(string(document), row) {
-			t.Errorf("cluster/SIMULATION.md lacks the row %q", row)
 		}
 	}
 }

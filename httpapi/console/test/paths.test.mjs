@@ -1,5 +1,5 @@
-// Round robin, presence and manual assignment, set up by clicking and checked with incoming messages. README.md explains
-// the numbers in the test names.
+// Round robin, presence and manual assignment, set up by clicking and checked with incoming messages. scripts/README.md
+// explains the numbers in the test names.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { call, eventually, open, startBrowser, startNode, write } from "./cluster.mjs";

@@ -1,5 +1,5 @@
-// Rules that are created from templates by clicking, and checked with incoming messages. README.md explains the numbers in
-// the test names.
+// Rules that are created from templates by clicking, and checked with incoming messages. scripts/README.md explains the
+// numbers in the test names.
 import assert from "node:assert/strict";
 import { afterEach, test } from "node:test";
 import { call, open, startBrowser, startNode, write } from "./cluster.mjs";

@@ -40,7 +40,7 @@ type call struct {
 }
 
 // WriteJepsen writes the history of each workload in Jepsen's format, as EDN and as JSON,
-// below dir. JEPSEN.md describes the files.
+// below dir. scripts/TESTING.md describes the files.
 func WriteJepsen(dir string, run *Run) error {
 	calls := map[string][]call{"assignment": nil, "register": nil, "append": nil}
 	for _, op := range run.Ops {
