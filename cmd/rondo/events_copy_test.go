@@ -115,7 +115,7 @@ func wantGapKept(t *testing.T, d *database, look *pgx.Conn) {
 // askAsThePageDoes: the questions on the page have answers.
 func askAsThePageDoes(t *testing.T, c *pgx.Conn) {
 	t.Helper()
-	page, err := os.ReadFile("EVENTS.md")
+	page, err := os.ReadFile("../../httpapi/manual/events.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -132,7 +132,7 @@ func askAsThePageDoes(t *testing.T, c *pgx.Conn) {
 		t.Logf("%v", answers[:min(len(answers), 3)])
 	}
 	if len(questions) == 0 {
-		t.Error("EVENTS.md asks nothing")
+		t.Error("events.md has no SQL example")
 	}
 }
 

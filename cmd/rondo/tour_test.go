@@ -6,11 +6,11 @@ import (
 	"testing"
 )
 
-// The tour of README.md is typed while the demo runs: nothing in it may meet what the demo has
+// The tour of cli.md is typed while the demo runs: nothing in it may meet what the demo has
 // made already.
 func TestTour(t *testing.T) {
 	t.Parallel()
-	page, err := os.ReadFile("README.md")
+	page, err := os.ReadFile("../../httpapi/manual/cli.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -20,7 +20,7 @@ func TestTour(t *testing.T) {
 	tour, _, ends := strings.Cut(tour, "rondo inbox watch ida") // which never ends
 	before, after, explains := strings.Cut(tour, "rondo conversation explain ID")
 	if !ends || !explains {
-		t.Fatalf("README.md has another tour:\n%s", tour)
+		t.Fatalf("cli.md has another tour:\n%s", tour)
 	}
 	script := `set -ex
 rondo() { "$RONDO_PROGRAM" "$@"; }

@@ -33,7 +33,7 @@ func sentByRondo(header http.Header, body []byte, secret string) bool {
 
 // TestReceiverOfThePage: the page shows the function with which these tests verify what they are sent.
 func TestReceiverOfThePage(t *testing.T) {
-	page, err := os.ReadFile("../../httpapi/WEBHOOKS.md")
+	page, err := os.ReadFile("../../httpapi/manual/events.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -44,7 +44,7 @@ func TestReceiverOfThePage(t *testing.T) {
 	_, shown, _ := strings.Cut(string(page), "```go\n")
 	shown, _, found := strings.Cut(shown, "```")
 	if !found || !strings.Contains(string(file), shown) {
-		t.Errorf("WEBHOOKS.md shows another function than webhook_receiver_test.go:\n%s", shown)
+		t.Errorf("events.md shows another function than webhook_receiver_test.go:\n%s", shown)
 	}
 }
 

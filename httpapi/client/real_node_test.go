@@ -162,7 +162,7 @@ func TestPageShowsTheExample(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	page, err := os.ReadFile("README.md")
+	page, err := os.ReadFile("../manual/api.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -170,7 +170,7 @@ func TestPageShowsTheExample(t *testing.T) {
 		_, example, found := strings.Cut(string(source), "func "+name+"(")
 		example, _, _ = strings.Cut(example, "\n}\n")
 		if example = "func " + name + "(" + example + "\n}"; !found || !strings.Contains(string(page), "```go\n"+example+"\n```") {
-			t.Errorf("README.md shows another example than example_test.go:\n%s", example)
+			t.Errorf("api.md shows another example than example_test.go:\n%s", example)
 		}
 	}
 }

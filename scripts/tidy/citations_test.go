@@ -15,8 +15,8 @@ var citedPage = regexp.MustCompile(`[\w-]+\.md\b`)
 // decisions, requirements and conformance cases.
 var citedNumber = regexp.MustCompile(`\b(K\d{1,3}|P\d|S\d\.\d+)\b|\b[Dd]ecisions? \d+(\.\d)?|\b[\w-]+#\d+\b|\b[Ii]ssues? #?\d+\b`)
 
-// citingRooms define the conformance cases, so they may cite case numbers.
-var citingRooms = []string{"cmd/rondo/conformance/", "cmd/rondo/CONFORMANCE.md"}
+// conformanceDir defines the conformance cases, so its files may cite case numbers.
+const conformanceDir = "cmd/rondo/conformance/"
 
 // checkCitations reports comments and pages that cite something a reader cannot look up.
 func checkCitations(t *tree) []finding {
@@ -26,7 +26,7 @@ func checkCitations(t *tree) []finding {
 	}
 	var found []finding
 	for _, f := range t.files {
-		if strings.HasPrefix(f.path, citingRooms[0]) || f.path == citingRooms[1] {
+		if strings.HasPrefix(f.path, conformanceDir) {
 			continue
 		}
 		for line, text := range prose(t, f) {

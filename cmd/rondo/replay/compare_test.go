@@ -251,7 +251,7 @@ func TestComparisonFits(t *testing.T) {
 
 // TestTimelineOfALog plays logs to the model, with a limit, and compares with figures
 // that something else came to: for the small one a calculation by hand, for the one that
-// RONDO_TEST_LOG may name (the event log of the help desk, see REPLAY.md) a program of
+// RONDO_TEST_LOG may name (the event log of a real help desk) a program of
 // another language.
 func TestTimelineOfALog(t *testing.T) {
 	small := Outcome{AssignedAtOnce: 3, Waited: 2, ClosedWaiting: 1, StillWaiting: 1, WaitOfAll: Waits{5, 0, 9000, 9000}, WaitOfWaited: Waits{2, 2400, 9000, 9000}}

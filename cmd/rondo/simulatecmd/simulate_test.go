@@ -191,7 +191,7 @@ func realData(t *testing.T, name string) string {
 }
 
 // The log is that of the University of Padova, doi:10.4121/uuid:0c60edf1-6f83-4e75-9367-4c63b3e9d5bb. The
-// figures are those of rondo replay, in REPLAY.md.
+// figures are those that rondo replay reports for it.
 func TestHelpDeskLogAgreesWithReplay(t *testing.T) {
 	for capacity, want := range map[int]string{40: "982 0s 18h 46m", 20: "3053 4h 19m"} {
 		c := compared(t, fmt.Sprintf("teams: {support: {capacity: {open: %d}}}", capacity), "--log", realData(t, "helpdesk.csv"), "--fixed-closing")

@@ -30,7 +30,7 @@ before(async () => {
 });
 
 test("the example of the page runs, and its types are right", () => {
-  const page = readFileSync(join(console_, "client/README.md"), "utf8");
+  const page = readFileSync(join(console_, "../manual/api.md"), "utf8");
   const says = [/^\w+ was assigned in Sales\n$/, /^1 201\n2 invalid\n3 201\n$/];
   const examples = [...page.matchAll(/```js\n(.*?)```/gs)].map(([, example]) => example);
   assert.equal(examples.length, says.length);

@@ -1,4 +1,4 @@
-// The function with which a receiver verifies webhooks, as httpapi/WEBHOOKS.md shows it.
+// The function with which a receiver verifies webhooks, as httpapi/manual/events.md shows it.
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { createHmac } from "node:crypto";
@@ -13,7 +13,7 @@ const folder = mkdtempSync(join(tmpdir(), "rondo-receiver-"));
 after(() => rmSync(folder, { recursive: true }));
 
 test("the receiver of the page knows what Rondo has sent", async () => {
-  const [, shown] = /```ts\n(.*?)```/s.exec(readFileSync(join(console_, "../WEBHOOKS.md"), "utf8"));
+  const [, shown] = /```ts\n(.*?)```/s.exec(readFileSync(join(console_, "../manual/events.md"), "utf8"));
   writeFileSync(join(folder, "package.json"), '{ "type": "module" }');
   writeFileSync(join(folder, "receiver.ts"), shown);
   const strict = ["--strict", "--target", "es2022", "--module", "nodenext", "--lib", "es2022,dom", "--types", ""];
