@@ -16,15 +16,21 @@ var shellBlock = regexp.MustCompile("(?s)```sh\n(.*?)```")
 
 var offeredCluster = regexp.MustCompile(`several clusters:\s+(\w+)`)
 
-// section returns the commands of a section of deploy/RECOVERY.md, without their sudo.
+// textUnder returns the text between a heading of a page of the manual and the next heading.
+func textUnder(t *testing.T, name, title string) string {
+	t.Helper()
+	_, text, found := strings.Cut(read(t, filepath.Join("..", "..", "httpapi", "manual", name)), "## "+title+"\n")
+	if !found {
+		t.Fatalf("%s has no section %q", name, title)
+	}
+	text, _, _ = strings.Cut(text, "\n##")
+	return text
+}
+
+// section returns the commands of a section of backup-and-restore.md, without their sudo.
 func section(t *testing.T, title string) (commands []string) {
 	t.Helper()
-	_, text, found := strings.Cut(read(t, filepath.Join("..", "..", "deploy", "RECOVERY.md")), "\n## "+title+"\n")
-	if !found {
-		t.Fatalf("the page has no section %q", title)
-	}
-	text, _, _ = strings.Cut(text, "\n## ")
-	for _, block := range shellBlock.FindAllStringSubmatch(text, -1) {
+	for _, block := range shellBlock.FindAllStringSubmatch(textUnder(t, "backup-and-restore.md", title), -1) {
 		for line := range strings.Lines(block[1]) {
 			if line = strings.TrimSpace(line); line != "" {
 				commands = append(commands, strings.TrimPrefix(line, "sudo "))
@@ -49,7 +55,7 @@ func (s *host) follow(t *testing.T, title, backups string) string {
 			if s.running != nil {
 				s.stop(t)
 			}
-		case command == "systemctl start rondo":
+		case command == "systemctl start rondo", command == "systemctl enable --now rondo":
 			s.start(t, quickly)
 			s.awaitReady(t)
 		case words[0] == "mv" && len(words) == 3:
@@ -77,7 +83,7 @@ func (s *host) follow(t *testing.T, title, backups string) string {
 	return said.String()
 }
 
-// TestRecoveryPage follows RECOVERY.md after a total loss: the newest backup is restored,
+// TestRecoveryPage follows backup-and-restore.md after a total loss: the newest backup is restored,
 // contacts erased since then stay erased, and outgoing requests wait for rondo resume.
 func TestRecoveryPage(t *testing.T) {
 	t.Parallel()
@@ -105,7 +111,7 @@ func TestRecoveryPage(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	said := s.follow(t, "Restore from backup", backups)
+	said := s.follow(t, "Restore the data", backups)
 	for _, want := range []string{"1 contact erased", "outgoing requests", "have been paused since"} {
 		wantSaid(t, said, want)
 	}
@@ -113,10 +119,11 @@ func TestRecoveryPage(t *testing.T) {
 	if again := s.do(t, http.MethodGet, "/v1/contacts/erased", ""); strings.Contains(string(again.raw), "Zyxwvut") {
 		t.Errorf("who was erased is back: %s", again.raw)
 	}
-	wantSaid(t, s.follow(t, "Resume webhooks after a restore", backups), "outgoing requests are resumed")
+	wantSaid(t, s.follow(t, "Resume webhooks and backups", backups), "outgoing requests are resumed")
 	s.get(t, "/v1/cluster/health").want(t, http.StatusOK, `{"outgoing":{"paused":false}}`)
 
 	s.follow(t, "Roll back to a backup", backups)
+	s.follow(t, "Restore the data", backups)
 	s.get(t, "/v1/cluster/health").want(t, http.StatusOK, `{"outgoing":{"paused":true}}`)
 	s.stop(t)
 }

@@ -17,11 +17,11 @@ import (
 	"github.com/rondohq/rondo/cmd/rondo/server"
 )
 
-// securityTable returns the rows of a table of deploy/SECURITY.md, keyed by the code
+// securityTable returns the rows of a table of security.md, keyed by the code
 // spans in their first cells.
 func securityTable(t *testing.T, head string) map[string][]string {
 	t.Helper()
-	_, table, found := strings.Cut(read(t, filepath.Join("..", "..", "deploy", "SECURITY.md")), "\n"+head)
+	_, table, found := strings.Cut(read(t, filepath.Join("..", "..", "httpapi", "manual", "security.md")), "\n"+head)
 	if !found {
 		t.Fatalf("the page has no table %s", head)
 	}
@@ -36,7 +36,7 @@ func securityTable(t *testing.T, head string) map[string][]string {
 	return rows
 }
 
-// SECURITY.md lists every port, with its default.
+// security.md lists every port, with its default.
 func TestSecurityPagePorts(t *testing.T) {
 	rows, defaults := securityTable(t, "| Port |"), server.Defaults()
 	for _, v := range (server.Source{Flags: pflag.NewFlagSet("", pflag.ContinueOnError)}).Values(&defaults) {
@@ -53,7 +53,7 @@ func TestSecurityPagePorts(t *testing.T) {
 	}
 }
 
-// SECURITY.md lists every file in the data directory, and no file has wider permissions
+// security.md lists every file in the data directory, and no file has wider permissions
 // than the page states.
 func TestSecurityPageFiles(t *testing.T) {
 	t.Parallel()

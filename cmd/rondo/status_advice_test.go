@@ -247,7 +247,8 @@ func TestAdviceOnTime(t *testing.T) {
 	s.backUp(t)
 	s.stop(t)
 	wantSaid(t, mustRun(t, "recover", "--missed", entry, "--config", s.config()), " late ")
-	wantSaid(t, s.follow(t, "Roll back to a backup", backups), "--backup NAME")
+	s.follow(t, "Roll back to a backup", backups)
+	wantSaid(t, s.follow(t, "Restore the data", backups), "--backup NAME")
 	s.awaitHealthy(t, "0")
 	s.get(t, "/v1/contacts/early")
 	s.do(t, http.MethodGet, "/v1/contacts/late", "").want(t, http.StatusNotFound, `{}`) // the price that the page states
@@ -260,7 +261,7 @@ func TestAdviceOnTime(t *testing.T) {
 	}
 	s.awaitAdvice(t, 0, "rondo resume")
 	s.get(t, "/v1/cluster/health").want(t, http.StatusOK, `{"outgoing":{"paused":true}}`)
-	s.follow(t, "Resume webhooks after a restore", backups)
+	s.follow(t, "Resume webhooks and backups", backups)
 	s.backUp(t)
 	s.stop(t)
 	wantRefused(t, "--cluster ID", "restore", "--replace", "--config", s.config())

@@ -30,7 +30,7 @@ func trusting(t *testing.T, file string) *https {
 	return &https{config, documented(&http.Transport{TLSClientConfig: config})}
 }
 
-// A page holds the commands and the settings of deploy/TLS.md, block by block.
+// A page holds the commands and the settings of four sections of security.md, block by block.
 type page struct{ sh, toml []string }
 
 var fenced = regexp.MustCompile("(?ms)^ *```(sh|toml)\n(.*?)^ *```$")
@@ -38,7 +38,11 @@ var fenced = regexp.MustCompile("(?ms)^ *```(sh|toml)\n(.*?)^ *```$")
 func readPage(t *testing.T) page {
 	t.Helper()
 	var p page
-	for _, block := range fenced.FindAllStringSubmatch(read(t, "../../deploy/TLS.md"), -1) {
+	var text strings.Builder
+	for _, title := range []string{"Create certificates", "Enable TLS on a running cluster", "Renew certificates manually", "Rotate the CA manually"} { //tidy:wording headings of the manual
+		text.WriteString(textUnder(t, "security.md", title) + "\n")
+	}
+	for _, block := range fenced.FindAllStringSubmatch(text.String(), -1) {
 		if block[1] == "sh" {
 			p.sh = append(p.sh, block[2])
 		} else {
@@ -46,7 +50,7 @@ func readPage(t *testing.T) page {
 		}
 	}
 	if len(p.sh) != 4 || len(p.toml) != 2 {
-		t.Fatalf("deploy/TLS.md has %d blocks of commands and %d of settings, and this test follows 4 and 2", len(p.sh), len(p.toml))
+		t.Fatalf("these sections have %d blocks of commands and %d of settings, and this test follows 4 and 2", len(p.sh), len(p.toml))
 	}
 	return p
 }
@@ -61,7 +65,7 @@ func additionOf(toml string) addition {
 	return addition{table("http"), table("cluster"), table("gossip")}
 }
 
-// A site is a cluster and the place where its certificates are made: what deploy/TLS.md
+// A site is a cluster and the place where its certificates are made: what security.md
 // leads from plain to encrypted.
 type site struct {
 	hosts  []*host
@@ -81,7 +85,7 @@ func (s *site) sh(t *testing.T, commands string) {
 	}
 	p := start(t, "sh", []string{"PATH=" + filepath.Dir(rondo) + ":" + os.Getenv("PATH")}, "sh", "-ec", "cd "+s.dir+"\n"+strings.NewReplacer(places...).Replace(commands))
 	if code := p.wait(t, timeout); code != 0 {
-		t.Fatalf("deploy/TLS.md says\n%s\nand it ends with %d\n%s%s", commands, code, p.stdout, p.stderr)
+		t.Fatalf("security.md says\n%s\nand it ends with %d\n%s%s", commands, code, p.stdout, p.stderr)
 	}
 }
 
@@ -172,7 +176,7 @@ const (
 	secondKey = "YWJjZGVmZ2hpamFiY2RlZmdoaWphYmNkZWZnaGlqYWI="
 )
 
-// TestFromPlainToEncrypted follows deploy/TLS.md: a cluster goes from plain to encrypted
+// TestFromPlainToEncrypted follows security.md: a cluster goes from plain to encrypted
 // under load, then changes its authority and its gossip key. No call fails, and what was
 // acknowledged is there at the end, once.
 func TestFromPlainToEncrypted(t *testing.T) {

@@ -50,12 +50,12 @@ type pod struct {
 	}
 }
 
-// TestChart follows KUBERNETES.md. It runs each pod of the rendered chart as a container on its
+// TestChart follows kubernetes.md. It runs each pod of the rendered chart as a container on its
 // own machine, and checks that they form an encrypted cluster.
 func TestChart(t *testing.T) {
 	isLong(t)
 	secrets := makeSecrets(t)
-	start := commands(t, readPage(t, "KUBERNETES.md"), "Install the chart")
+	start := commands(t, readPage(t, "kubernetes.md"), "Install the chart")
 	described := podOf(t, render(t, start))
 
 	room, image := newRoom(t, 3), readImage(t)
@@ -93,7 +93,7 @@ func TestChartNames(t *testing.T) {
 	manifests := string(render(t, "helm install shop deploy/chart --set-file prometheusRule.rules=deploy/monitoring/alerts.yml --set "+
 		"fullnameOverride=desk,nameOverride=routing,secret=keys,certManager.issuerRef.name=ca,ingress.enabled=true,ingress.host=example.com,"+
 		"networkPolicy.enabled=true,podMonitor.enabled=true,stopped=true,job.createVolume=true,job.args={restore},prometheusRule.manualURL=https://example.com/manual/"))
-	for _, want := range []string{"claimName: data-desk-0", "desk-0.desk-nodes.default.svc", "[routing, routing-job]", `name":"routing-job"`, "https://example.com/manual/deploy/RUNBOOK.md#"} {
+	for _, want := range []string{"claimName: data-desk-0", "desk-0.desk-nodes.default.svc", "[routing, routing-job]", `name":"routing-job"`, "https://example.com/manual/runbook.md#"} {
 		if !strings.Contains(manifests, want) {
 			t.Errorf("the manifests lack %s", want)
 		}
@@ -116,7 +116,7 @@ func makeSecrets(t *testing.T) string {
 	if err := os.Symlink(program, filepath.Join(dir, "rondo")); err != nil {
 		t.Fatal(err)
 	}
-	cmd := exec.CommandContext(t.Context(), "sh", "-euc", commands(t, readPage(t, "KUBERNETES.md"), "Create certificates"))
+	cmd := exec.CommandContext(t.Context(), "sh", "-euc", commands(t, readPage(t, "kubernetes.md"), "Create certificates"))
 	cmd.Dir, cmd.Env = dir, append(os.Environ(), "PATH="+dir+":"+os.Getenv("PATH"))
 	if out, err := cmd.CombinedOutput(); err != nil {
 		t.Fatalf("%v: %s", err, out)

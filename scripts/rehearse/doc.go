@@ -1,4 +1,4 @@
-// Package rehearse tests the packages, the image and the manual in deploy by running the
+// Package rehearse tests the packages, the image and the manual by running the
 // manual's own commands on isolated machines.
 //
 // Package page extracts the commands, and package machine provides the machines.

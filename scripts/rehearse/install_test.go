@@ -17,7 +17,7 @@ func TestInstall(t *testing.T) {
 	room := newRoom(t, 4)
 	deb := builtPackage(t, "*.deb")
 	t.Run("three machines are upgraded", func(t *testing.T) { upgradeCluster(t, room, deb) })
-	t.Run("one machine is a cluster", func(t *testing.T) { installOne(t, room.Machines[3], readPage(t, "INSTALL.md"), deb) })
+	t.Run("one machine is a cluster", func(t *testing.T) { installOne(t, room.Machines[3], readPage(t, "install.md"), deb) })
 }
 
 func installOne(t *testing.T, m *machine.Machine, manual *page.Page, deb string) {
@@ -31,7 +31,8 @@ func installOne(t *testing.T, m *machine.Machine, manual *page.Page, deb string)
 
 	// Leave both packages in the directory, as an operator would.
 	copyTo(t, m, newerPackage(t, deb))
-	install, restart, _ := strings.Cut(commands(t, manual, "Upgrade the package"), "\n")
+	steps := commands(t, readPage(t, "upgrade.md"), "Rolling upgrade")
+	install, restart := lineStarting(t, steps, "sudo apt install "), lineStarting(t, steps, "sudo systemctl restart ")
 	run(t, m, install)
 	if version := run(t, m, "dpkg-query --show rondo"); !strings.Contains(version, "+newer") {
 		t.Errorf("%q has left %s", install, version)
@@ -65,6 +66,18 @@ func installOne(t *testing.T, m *machine.Machine, manual *page.Page, deb string)
 			t.Errorf("after %q there still is:\n%s", removal.commands, left)
 		}
 	}
+}
+
+// lineStarting returns the first line of script that starts with prefix.
+func lineStarting(t *testing.T, script, prefix string) string {
+	t.Helper()
+	for line := range strings.Lines(script) {
+		if strings.HasPrefix(line, prefix) {
+			return line
+		}
+	}
+	t.Fatalf("no line starts with %q in:\n%s", prefix, script)
+	return ""
 }
 
 // newerPackage repacks deb with a higher version and a changed default configuration.
@@ -130,7 +143,7 @@ func configure(t *testing.T, m *machine.Machine, config string) {
 
 func readPage(t *testing.T, name string) *page.Page {
 	t.Helper()
-	p, err := page.Read(filepath.Join(deploy, name))
+	p, err := page.Read(filepath.Join(manualDir, name))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -99,7 +99,7 @@ func (w workstation) rejected(script, reason string) {
 // section returns the commands under a heading of the page.
 func (w workstation) section(heading string) string {
 	w.t.Helper()
-	return strings.NewReplacer("s3://company-backups/rondo", "/backups", "debug --file", "debug --seconds 1 --file").Replace(commands(w.t, readPage(w.t, "KUBERNETES.md"), heading))
+	return strings.NewReplacer("s3://company-backups/rondo", "/backups", "debug --file", "debug --seconds 1 --file").Replace(commands(w.t, readPage(w.t, "kubernetes.md"), heading))
 }
 
 // wantCluster checks the number of healthy nodes, and that the cluster still has its data.
@@ -112,7 +112,7 @@ func (w workstation) wantCluster(nodes int, ids ...string) {
 	}
 }
 
-// TestKubernetes follows KUBERNETES.md through the life of a release. RONDO_BINARY names a binary
+// TestKubernetes follows kubernetes.md through the life of a release. RONDO_BINARY names a binary
 // to use instead of the packaged one.
 func TestKubernetes(t *testing.T) {
 	isLong(t)
@@ -140,7 +140,7 @@ func TestKubernetes(t *testing.T) {
 
 // validateValues has the API server validate the resources that the procedures do not create.
 func (w workstation) validateValues() {
-	page := readPage(w.t, "KUBERNETES.md")
+	page := readPage(w.t, "kubernetes.md")
 	examples := ""
 	for _, heading := range page.Headings("yaml") {
 		text, _ := page.Text(heading, "yaml") // the heading has a block

@@ -9,7 +9,10 @@ import (
 	"testing"
 )
 
-const deploy = "../../deploy"
+const (
+	deploy    = "../../deploy"
+	manualDir = "../../httpapi/manual"
+)
 
 // packages builds the release artifacts once for all tests and returns their directory.
 var packages = sync.OnceValues(func() (string, error) {

@@ -13,7 +13,7 @@ import (
 	"github.com/rondohq/rondo/scripts/rehearse/machine"
 )
 
-// TestRehearsal follows INSTALL.md from empty machines to production, with one rondo command
+// TestRehearsal follows install.md from empty machines to production, with one rondo command
 // on each. It then replaces the first machine, recovers from quorum loss and restores a backup.
 // A client writes throughout, and the test checks for lost conversations.
 func TestRehearsal(t *testing.T) {
@@ -63,10 +63,10 @@ func (r *rehearsal) tell(what string) {
 	r.t.Logf("%4.0f s: %s; %d conversations", time.Since(r.began).Seconds(), what, count)
 }
 
-// follow runs the commands of a section of INSTALL.md.
+// follow runs the commands of a section of install.md.
 func (r *rehearsal) follow(m *machine.Machine, heading string) string {
 	r.t.Helper()
-	return run(r.t, m, commands(r.t, readPage(r.t, "INSTALL.md"), heading))
+	return run(r.t, m, commands(r.t, readPage(r.t, "install.md"), heading))
 }
 
 // find returns the first match of form in text, and its groups.
@@ -96,7 +96,7 @@ func (r *rehearsal) create(room *machine.Room) {
 	first := r.cluster[0]
 	said := r.follow(first, "Create the cluster")
 	printed := r.find(joinCommand, said)
-	join := strings.Replace(commands(r.t, readPage(r.t, "INSTALL.md"), "Join the other machines"), "TOKEN", printed[1], 1)
+	join := strings.Replace(commands(r.t, readPage(r.t, "install.md"), "Join the other machines"), "TOKEN", printed[1], 1)
 	if strings.TrimSpace(join) != printed[0] {
 		r.t.Errorf("the page has %q, but rondo init prints %q", join, printed[0])
 	}
@@ -151,7 +151,7 @@ func (r *rehearsal) backUp() (file string, held int) {
 // monitor scrapes every node as Prometheus would.
 func (r *rehearsal) monitor() {
 	r.want(http.StatusOK, r.find(tokenForm, r.follow(r.cluster[0], "Set up monitoring"))[0], "/metrics")
-	run(r.t, r.cluster[0], "cd /usr/share/rondo/monitoring; ls prometheus.yml alerts.yml dashboard.json /usr/share/doc/rondo/{deploy/INSTALL.md,httpapi/ACCESS.md}")
+	run(r.t, r.cluster[0], "cd /usr/share/rondo/monitoring; ls prometheus.yml alerts.yml dashboard.json /usr/share/doc/rondo/manual/{install.md,access.md}")
 }
 
 // balance has one node trust a load balancer, and probes all nodes as one would.
@@ -168,10 +168,10 @@ func (r *rehearsal) replaceFirst(fresh *machine.Machine) {
 	if err := lost.PowerOff(); err != nil {
 		r.t.Fatal(err)
 	}
-	manual := readPage(r.t, "NODES.md")
+	manual := readPage(r.t, "operate.md")
 	run(r.t, left, strings.Replace(commands(r.t, manual, "Replace a node"), "n2", lost.Name, 1))
 	r.follow(fresh, "Evaluation: one node")
-	join := r.find(joinCommand, run(r.t, left, commands(r.t, manual, "Join a new machine")))[0]
+	join := r.find(joinCommand, run(r.t, left, commands(r.t, manual, "Add a node")))[0]
 	if said, err := fresh.Run(join); err == nil || !strings.Contains(said, "add --replace") {
 		r.t.Errorf("joining over the data of an evaluation: %v\n%s", err, said)
 	}
@@ -184,15 +184,14 @@ func (r *rehearsal) replaceFirst(fresh *machine.Machine) {
 }
 
 // loseMajority powers off two of three machines, recovers on the third and rejoins the
-// two.
+// two: one with rondo join, and one as in a manual setup.
 func (r *rehearsal) loseMajority() {
-	manual := readPage(r.t, "RECOVERY.md")
+	manual := readPage(r.t, "backup-and-restore.md")
 	left, lost := r.cluster[0], r.cluster[1:]
 	// Recovery may lose the most recent writes, so only check those acknowledged by now.
 	held := r.customers.count()
 	run(r.t, left, "sleep 1")
 	for _, m := range lost {
-		run(r.t, m, "sudo install -D -m 600 /var/lib/rondo/secrets.key /media/safe/secrets.key")
 		if err := m.PowerOff(); err != nil {
 			r.t.Fatal(err)
 		}
@@ -203,12 +202,15 @@ func (r *rehearsal) loseMajority() {
 	r.customers.wantKept(r.t, held)
 	r.tell("two of three machines are lost, and " + left.Name + " goes on")
 
-	for _, m := range lost {
+	join := r.find(joinCommand, run(r.t, left, commands(r.t, manual, "Rejoin the other nodes")))[0]
+	rejoin := []string{join + " --replace", commands(r.t, readPage(r.t, "security.md"), "Add or rejoin a node manually")}
+	for i, m := range lost {
 		if err := m.Start(); err != nil {
 			r.t.Fatal(err)
 		}
-		run(r.t, m, commands(r.t, manual, "Rejoin the other nodes"))
+		run(r.t, m, rejoin[i])
 	}
+	r.follow(left, "Check the cluster")
 	r.customers.reach(r.cluster...)
 	r.customers.wantKept(r.t, held)
 	r.tell("the others have joined")
@@ -223,11 +225,13 @@ func (r *rehearsal) restore(fresh *machine.Machine, saved string, held int) {
 			r.t.Fatal(err)
 		}
 	}
-	manual := readPage(r.t, "RECOVERY.md")
+	manual := readPage(r.t, "backup-and-restore.md")
 	copyTo(r.t, fresh, saved)
 	run(r.t, fresh, "tar --extract --file saved.tar.gz rondo-keys.tar; sudo tar --extract --file saved.tar.gz --directory /var/backups rondo")
-	run(r.t, fresh, commands(r.t, manual, "Restore a cluster that was created with rondo init")) //tidy:wording a heading of the manual
-	said := run(r.t, fresh, commands(r.t, manual, "Resume webhooks after a restore"))
+	for _, step := range []string{"Prepare a machine", "Restore the data", "Install the encryption key"} {
+		run(r.t, fresh, commands(r.t, manual, step))
+	}
+	said := run(r.t, fresh, commands(r.t, manual, "Resume webhooks and backups"))
 	r.customers.reach(fresh)
 	r.customers.wantKept(r.t, held)
 	r.tell("a new cluster has what the backup held: " + strings.TrimSpace(said))

@@ -12,6 +12,24 @@ import (
 	"github.com/rondohq/rondo/scripts/released"
 )
 
+// plainConfig configures the first machine for the first release, which has neither TLS nor
+// rondo init.
+const plainConfig = `node_id = "n1"
+data_dir = "/var/lib/rondo"
+insecure_listen = true
+
+[http]
+listen = "10.0.0.1:4600"
+
+[cluster]
+listen = "10.0.0.1:4601"
+bootstrap_expect = 3
+
+[gossip]
+listen = "10.0.0.1:4602"
+join = ["10.0.0.2:4602", "10.0.0.3:4602"]
+`
+
 // upgradeCluster sets up three machines manually with the first release, upgrades them, and
 // starts access control. A client writes throughout.
 func upgradeCluster(t *testing.T, room *machine.Room, deb string) {
@@ -31,14 +49,10 @@ func (r *rehearsal) foundOld(from released.Release) {
 		r.t.Fatal(err)
 	}
 	old := repacked(r.t, r.deb, "0.0.0~"+strings.ReplaceAll(from.Date, "-", "")+"000000."+from.Name(), program)
-	config, err := readPage(r.t, "OPERATING.md").Text("Running a cluster", "toml")
-	if err != nil {
-		r.t.Fatal(err)
-	}
 	for _, m := range r.cluster {
 		copyTo(r.t, m, old)
-		run(r.t, m, commands(r.t, readPage(r.t, "INSTALL.md"), "Install the package"))
-		configure(r.t, m, r.configOf(m, config))
+		run(r.t, m, commands(r.t, readPage(r.t, "install.md"), "Install the package"))
+		configure(r.t, m, r.configOf(m, plainConfig))
 		run(r.t, m, "sudo systemctl enable --now rondo")
 	}
 	run(r.t, r.cluster[0], `
@@ -48,7 +62,7 @@ func (r *rehearsal) foundOld(from released.Release) {
 	r.tell("three machines run release " + from.Name())
 }
 
-// configOf adapts a page's configuration to m. The node listens on all addresses, because
+// configOf adapts the first machine's configuration to m. The node listens on all addresses, because
 // the first release's CLI looks for it on loopback.
 func (r *rehearsal) configOf(m *machine.Machine, config string) string {
 	first := r.cluster[0]
@@ -75,7 +89,7 @@ func repacked(t *testing.T, deb, version, program string) string {
 
 // upgrade performs a rolling upgrade.
 func (r *rehearsal) upgrade() {
-	manual := readPage(r.t, "UPGRADES.md")
+	manual := readPage(r.t, "upgrade.md")
 	for _, m := range r.cluster {
 		copyTo(r.t, m, r.deb)
 		run(r.t, m, commands(r.t, manual, "Rolling upgrade"))
@@ -87,15 +101,15 @@ func (r *rehearsal) upgrade() {
 }
 
 func (r *rehearsal) controlAccess() {
-	manual := readPage(r.t, "../httpapi/ACCESS.md")
+	manual := readPage(r.t, "access.md")
 	run(r.t, r.cluster[0], "rondo inbox create whatsapp --channel whatsapp")
 	steps, last, found := strings.Cut(commands(r.t, manual, "Start access control"), "rondo login")
 	if !found || strings.Count(last, "\n") > 1 {
-		r.t.Fatal("the last step of ACCESS.md is not to log in any more")
+		r.t.Fatal("the last step of access.md is not to log in any more")
 	}
 	said := tokenForm.FindAllString(run(r.t, r.cluster[0], steps), -1)
 	if len(said) != 3 {
-		r.t.Fatalf("the commands of ACCESS.md print %d tokens, want 3", len(said))
+		r.t.Fatalf("the commands of access.md print %d tokens, want 3", len(said))
 	}
 	r.customers.show(said[2])
 	run(r.t, r.cluster[1], "sleep 1") // access control reaches every node within a second
