@@ -12,7 +12,7 @@
 // of the test that catches it, the file, and the original and replacement lines between <<<<,
 // ==== and >>>>. A test checks that each entry still matches the code.
 //
-// An entry also has one "guarantee:" line for each guarantee of httpapi/GUARANTEES.md that the
+// An entry also has one "guarantee:" line for each guarantee of httpapi/manual/guarantees.md that the
 // fault breaks. The name is the bold text that begins the guarantee, without links or a final
 // period. A test requires at least one fault for every guarantee.
 //

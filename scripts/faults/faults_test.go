@@ -33,9 +33,9 @@ func TestFaultsFitTheCode(t *testing.T) {
 	}
 }
 
-// TestEveryGuaranteeHasAFault compares the faults with the first list of GUARANTEES.md.
+// TestEveryGuaranteeHasAFault compares the faults with the first list of guarantees.md.
 func TestEveryGuaranteeHasAFault(t *testing.T) {
-	document, err := os.ReadFile(filepath.Join("..", "..", "httpapi", "GUARANTEES.md"))
+	document, err := os.ReadFile(filepath.Join("..", "..", "httpapi", "manual", "guarantees.md"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -54,12 +54,12 @@ func TestEveryGuaranteeHasAFault(t *testing.T) {
 		covered[strings.TrimSuffix(link.ReplaceAllString(parts[1], "$1"), ".")] = false
 	}
 	if len(covered) == 0 {
-		t.Fatal("httpapi/GUARANTEES.md has no list of guarantees before its first section")
+		t.Fatal("httpapi/manual/guarantees.md has no list of guarantees before its first section")
 	}
 	for _, f := range faults {
 		for _, name := range f.guarantees {
 			if _, known := covered[name]; !known {
-				t.Errorf("fault %q names the guarantee %q, which is not in httpapi/GUARANTEES.md", f.name, name)
+				t.Errorf("fault %q names the guarantee %q, which is not in httpapi/manual/guarantees.md", f.name, name)
 				continue
 			}
 			covered[name] = true
