@@ -4,8 +4,6 @@ import (
 	"fmt"
 	"os"
 	"os/signal"
-	"runtime"
-	"runtime/debug"
 	"strings"
 	"syscall"
 	"time"
@@ -43,7 +41,8 @@ import (
 const rootHelp = `Rondo assigns conversations and leads to agents in one strict order, and keeps
 working when nodes fail.
 
-To get started, run: rondo dev --demo`
+To get started, run: rondo dev --demo
+Every node serves the manual at /manual, such as http://127.0.0.1:4600/manual`
 
 func rootCommand() *cobra.Command {
 	root := &cobra.Command{
@@ -133,7 +132,8 @@ SIGHUP reloads the configuration without stopping the node. Reloadable settings:
 The log lists the applied changes and those that need a restart. If the new
 configuration is invalid, the node logs the error and keeps the current one.
 
-A node listens only on loopback addresses unless --insecure-listen is set.`,
+A node listens beyond loopback only if all its ports are encrypted, or with
+--insecure-listen. The manual describes every setting at /manual/settings.`,
 		Example: `  rondo server --config /etc/rondo/n1.toml
   rondo server --node-id n1 --data-dir ./n1 --cluster-initial-voters n1=127.0.0.1:4601`,
 		Args: cobra.NoArgs,
@@ -192,32 +192,4 @@ func wrapped(words []string) string {
 		column += len(word)
 	}
 	return b.String()
-}
-
-func versionCommand() *cobra.Command {
-	return &cobra.Command{
-		Use:   "version",
-		Short: "Print the version",
-		Args:  cobra.NoArgs,
-		RunE: func(cmd *cobra.Command, _ []string) error {
-			_, err := fmt.Fprintf(cmd.OutOrStdout(), "rondo %s (%s, %s/%s)\n", version(), runtime.Version(), runtime.GOOS, runtime.GOARCH)
-			return err
-		},
-	}
-}
-
-// release is set by scripts/package, because Go cannot always determine the version from the
-// checkout.
-var release string
-
-// version returns the version of this build.
-func version() string {
-	if release != "" {
-		return release
-	}
-	info, ok := debug.ReadBuildInfo()
-	if !ok || info.Main.Version == "" {
-		return "unknown"
-	}
-	return info.Main.Version
 }

@@ -2,5 +2,7 @@ apiVersion: v2
 name: rondo
 description: A Rondo cluster, which assigns customer conversations to agents
 type: application
-version: 0.2.0
+# scripts/generate copies both versions from cmd/rondo/version.go.
+version: 0.15.0
+appVersion: 0.15.0
 kubeVersion: ">=1.30.0-0"
