@@ -34,7 +34,7 @@ func (o *overview) hasKeyRoom() Check {
 	if o.replica.leads() && uint64(s.Keys.Len()) >= s.Settings.MaxKeys {
 		c.OK = false
 		c.Detail = fmt.Sprintf("the limit of %d idempotency keys is reached, so new messages are rejected: raise it with rondo cluster limits, "+
-			"or wait until older keys expire (deploy/RUNBOOK.md#idempotency-key-limit-reached)", s.Settings.MaxKeys)
+			"or wait until older keys expire (/manual/runbook#idempotency-key-limit-reached)", s.Settings.MaxKeys)
 	}
 	return c
 }

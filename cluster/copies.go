@@ -135,7 +135,7 @@ func (w *copyWatch) mark(evidence string) {
 
 func (w *copyWatch) stepAside(evidence string) {
 	no := refusal(CodeNotMember, "this node is a copy of %s (%s) and takes no part in the cluster: stop it and delete its data directory. "+
-		"For a test environment, see deploy/STAGING.md", w.self.NodeID, evidence)
+		"For a test environment, see /manual/backup-and-restore#rehearse-a-restore-or-make-a-staging-copy", w.self.NodeID, evidence)
 	w.aside.Store(no)
 	w.logger.Error("this node is a copy of another node", "detail", no.detail)
 }

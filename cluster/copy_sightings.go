@@ -94,5 +94,5 @@ func (s *sightings) check() Check {
 	}
 	slices.Sort(running)
 	return Check{identityCheck, false, fmt.Sprintf("a second node is running with the id of a member (%s), and is kept out: "+
-		"stop it and delete its data directory (deploy/STAGING.md)", strings.Join(slices.Compact(running), ", "))}
+		"stop it and delete its data directory (/manual/operate#if-a-machine-was-cloned)", strings.Join(slices.Compact(running), ", "))}
 }

@@ -84,7 +84,7 @@ func TestDecayedSnapshotIsReported(t *testing.T) {
 	withThreeSnapshots(t, func(_ context.Context, n *Node, snapshots []string, _ func()) {
 		keeper, id := n.group.keeper, filepath.Base(snapshots[2])
 		damage(t, snapshots[2])
-		if _, _, err := keeper.disk.Snapshots().Open(id); err == nil || !strings.Contains(keeper.check().Detail, id+", is damaged and not replaced yet: wait for the next snapshot (deploy/RECOVERY.md#corrupt-data-directory)") {
+		if _, _, err := keeper.disk.Snapshots().Open(id); err == nil || !strings.Contains(keeper.check().Detail, id+", is damaged and not replaced yet: wait for the next snapshot (/manual/backup-and-restore#corrupt-data-directory)") {
 			t.Errorf("opening returns %v, and health says %q", err, keeper.check().Detail)
 		}
 	})

@@ -148,7 +148,7 @@ func (k *keeper) check() Check {
 		text = "no snapshot in progress"
 	}
 	if id := k.disk.DamagedSnapshot(); id != "" {
-		text += fmt.Sprintf("; the newest one, %s, is damaged and not replaced yet: wait for the next snapshot (deploy/RECOVERY.md#corrupt-data-directory)", id)
+		text += fmt.Sprintf("; the newest one, %s, is damaged and not replaced yet: wait for the next snapshot (/manual/backup-and-restore#corrupt-data-directory)", id)
 	}
 	return Check{"snapshots", !replacing, text}
 }

@@ -32,7 +32,7 @@ func TestSnapshotsArePacedBySize(t *testing.T) {
 	}
 }
 
-// TestChecksArePacedByDuration checks the share of a CPU and the intervals that CAPACITY.md states.
+// TestChecksArePacedByDuration checks the share of a CPU and the intervals that operate.md states.
 func TestChecksArePacedByDuration(t *testing.T) {
 	for took := time.Duration(0); took < 10*time.Minute; took += time.Second / 4 {
 		got := checkInterval(defaultCheckpoint, took)

@@ -14,7 +14,7 @@ import (
 // this out as long as every disk keeps what it acknowledged.
 var ErrSplitHistory = errors.New("the cluster has two histories, and acknowledged writes may be missing from the leader's. A data directory was " +
 	"probably restored from a copy or a volume snapshot. List what only this node has with rondo recover --missed, " +
-	"then replace the node; see deploy/RUNBOOK.md#state-divergence-or-split-brain")
+	"then replace the node; see /manual/runbook#state-divergence-or-split-brain")
 
 // A historyGuard is the log as Raft sees it. It stops the node where Raft would silently replace
 // entries that were applied, and go on serving a state that no other node has.

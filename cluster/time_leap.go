@@ -72,7 +72,7 @@ func (w *clockWatch) timeCheck() Check {
 			"are wrong, correct them. If they are right, run: rondo cluster accept-time", spanText(-offset), now)}
 	}
 	return Check{timeCheck, false, fmt.Sprintf("cluster time is %s ahead of the nodes' clocks, which read %s. If the clocks are wrong, correct them. Otherwise "+
-		"it runs at half speed for %s; to go back sooner, see deploy/RECOVERY.md#undo-a-leap-in-time", spanText(offset), now, spanText(offset, offset))}
+		"it runs at half speed for %s; to go back sooner, see /manual/backup-and-restore#undo-a-leap-in-time", spanText(offset), now, spanText(offset, offset))}
 }
 
 // spanText formats the sum of durations in days, or to the minute if it is under two days.

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/rondohq/rondo/httpapi/console"
+	"github.com/rondohq/rondo/httpapi/manual"
 )
 
 // Paths of the console's page and its assets.
@@ -54,6 +55,15 @@ func showConsole(a *api, w http.ResponseWriter, r *http.Request) bool {
 		text = file.Gzip
 	}
 	_, _ = w.Write(text) // the client may have disconnected
+	return true
+}
+
+// showManual serves the manual, which needs no sign-in, and reports whether the request was for it.
+func showManual(a *api, w http.ResponseWriter, r *http.Request) bool {
+	if !strings.HasPrefix(r.URL.Path+"/", manual.Path+"/") || r.Method != http.MethodGet && r.Method != http.MethodHead {
+		return false
+	}
+	manual.Serve(w, r, a.version)
 	return true
 }
 

@@ -78,6 +78,26 @@ func TestConsoleFiles(t *testing.T) {
 	}
 }
 
+func TestManualHasTheConsolesSecurityHeaders(t *testing.T) {
+	h := startPages(t)
+	want, got := asked(h, "GET", consolePage, "Accept", browserAccept), asked(h, "GET", "/manual/")
+	for _, name := range []string{"Content-Type", "X-Content-Type-Options", "Referrer-Policy", "X-Frame-Options"} {
+		if got.Header().Get(name) != want.Header().Get(name) {
+			t.Errorf("%s is %q, want %q", name, got.Header().Get(name), want.Header().Get(name))
+		}
+	}
+	for directive := range strings.SplitSeq(got.Header().Get("Content-Security-Policy"), "; ") {
+		if directive == "" || directive != "form-action 'self'" && !strings.Contains(consolePolicy, directive+";") {
+			t.Errorf("the console's policy has no directive %q", directive)
+		}
+	}
+	for method, path := range map[string]string{"POST": "/manual/", "GET": "/manuals"} {
+		if got := asked(h, method, path); !strings.Contains(got.Body.String(), "no_route") {
+			t.Errorf("%s %s: %d %s", method, path, got.Code, got.Body)
+		}
+	}
+}
+
 // TestPagesOfOtherNodes: they may read answers and change things, and those of other sites
 // may not.
 func TestPagesOfOtherNodes(t *testing.T) {

@@ -112,8 +112,8 @@ func viewJoinToken(row store.JoinToken) joinTokenView {
 
 func noAuthority() *problem {
 	return newProblem(http.StatusConflict, "no_authority", "Node cannot sign certificates",
-		"this node cannot admit others, because it was not set up with rondo init or rondo join; add the node manually (see NODES.md), "+
-			"or encrypt all three ports and set cluster.tls_ca_key (see TLS.md)")
+		"this node cannot admit others, because it was not set up with rondo init or rondo join; add the node manually (see /manual/security#add-or-rejoin-a-node-manually), "+
+			"or encrypt all three ports and set cluster.tls_ca_key (see /manual/security#tls-certificates)")
 }
 
 func createJoinToken(a *api, c *call) (answer, error) {

@@ -25,7 +25,7 @@ func CheckDirectory(dir, nodeID string) error {
 		return err
 	}
 	if evidence, _ := dirFiles(groupDir(dir)).read(copyFile); evidence != "" {
-		return fmt.Errorf("%s is a copy of another node's data directory (%s): delete it, and see deploy/STAGING.md", dir, evidence)
+		return fmt.Errorf("%s is a copy of another node's data directory (%s): delete it, and see /manual/operate#if-a-machine-was-cloned", dir, evidence)
 	}
 	_, err := identify(unwritten{dirFiles(dir)}, dir, nodeID)
 	return err

@@ -105,7 +105,6 @@ func TestAlertsHaveCases(t *testing.T) {
 			}
 		}
 	}
-	runbook := headingsOf(t, "../../deploy/RUNBOOK.md")
 	for _, rule := range alertRules(t) {
 		if !fires[rule.Alert] || !silent[rule.Alert] {
 			t.Errorf("%s: the cases for promtool have one in which it fires: %v, in which it is silent: %v; want both", rule.Alert, fires[rule.Alert], silent[rule.Alert])
@@ -116,24 +115,12 @@ func TestAlertsHaveCases(t *testing.T) {
 		if rule.Annotations["summary"] == "" || rule.Annotations["description"] == "" {
 			t.Errorf("%s: it lacks a summary or a description", rule.Alert)
 		}
-		page, anchor, _ := strings.Cut(rule.Annotations["runbook"], "#")
-		if page != "deploy/RUNBOOK.md" || !runbook[anchor] {
-			t.Errorf("%s: its runbook is %q, want a heading of deploy/RUNBOOK.md", rule.Alert, rule.Annotations["runbook"])
-		}
-		if want := "file:///usr/share/doc/rondo/" + rule.Annotations["runbook"]; rule.Annotations["runbook_url"] != want {
-			t.Errorf("%s: add the annotation runbook_url: %s", rule.Alert, want)
+		anchor, ok := strings.CutPrefix(rule.Annotations["runbook"], "/manual/runbook#") // scripts/tidy checks the anchor
+		if !ok || rule.Annotations["runbook_url"] != manualURL+"/runbook.md#"+anchor {
+			t.Errorf("%s: add the annotations runbook: /manual/runbook#ANCHOR and runbook_url: %s/runbook.md#ANCHOR", rule.Alert, manualURL)
 		}
 	}
 }
 
-var heading = regexp.MustCompile(`(?m)^##+ (.+)$`)
-
-// headingsOf returns the headings of a page, as links name them.
-func headingsOf(t *testing.T, file string) map[string]bool {
-	t.Helper()
-	names := map[string]bool{}
-	for _, found := range heading.FindAllStringSubmatch(read(t, file), -1) {
-		names[strings.ReplaceAll(strings.ToLower(found[1]), " ", "-")] = true
-	}
-	return names
-}
+// manualURL is the template that starts each runbook_url. The chart and monitoring.md replace it.
+const manualURL = `{{ with query "rondo_manual_info" }}{{ . | first | label "url" }}{{ else }}file:///usr/share/doc/rondo/manual{{ end }}`

@@ -129,6 +129,9 @@ func (p *prometheus) series(expr string) (int, error) {
 	return len(found.Result), err
 }
 
+// runbookURL matches a link to a node. The packaged copy is only for when no node is up.
+var runbookURL = regexp.MustCompile(`^https?://[\w.]+:\d+/manual/runbook\.md#`)
+
 // An alarm is an alert that fires, as "job/alert".
 func (p *prometheus) firing(t *testing.T) []string {
 	t.Helper()
@@ -151,6 +154,9 @@ func (p *prometheus) firing(t *testing.T) []string {
 			if strings.Contains(text, "error expanding") || strings.Contains(text, "<no value>") {
 				t.Errorf("%s: its %s is %q", a.Labels["alertname"], name, text)
 			}
+		}
+		if link := a.Annotations["runbook_url"]; !runbookURL.MatchString(link) {
+			t.Errorf("%s: its runbook_url is %q", a.Labels["alertname"], link)
 		}
 		list = append(list, a.Labels["job"]+"/"+a.Labels["alertname"])
 	}

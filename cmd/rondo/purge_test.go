@@ -198,7 +198,7 @@ func TestLimitsCommand(t *testing.T) {
 	}
 	got.want(t, http.StatusTooManyRequests, `{"code":"too_many_keys"}`)
 	said := s.operate(t, 1, "status", "--check")
-	wantSaid(t, said, "RUNBOOK.md#idempotency-key-limit-reached") // cited by the check keys
+	wantSaid(t, said, "/manual/runbook#idempotency-key-limit-reached") // cited by the check keys
 	command := regexp.MustCompile(`limits --idempotency-keys \d+`).FindString(said)
 	if command == "" {
 		t.Fatalf("status names no command that raises the limit:\n%s", said)

@@ -33,7 +33,7 @@ var followedAdvice = map[string][]struct{ phrase, marker string }{
 		{"Start %s again; if its machine is lost", "state=impaired do=start_node"},
 		{"Add nodes: a cluster of three", "do=add_nodes"},
 		{"is kept out: stop it and delete its data directory", "failing=identity"},
-		{"takes no part in the cluster: stop it", "deploy/STAGING.md"},
+		{"takes no part in the cluster: stop it", "/manual/backup-and-restore#rehearse-a-restore-or-make-a-staging-copy"},
 		{"If they should belong to this one, start them with an empty data directory", "failing=gossip"},
 		{"and remove %s: rondo cluster remove %s", "rondo cluster remove"},
 		{"use rondo recover", "rondo recover"},
@@ -43,7 +43,7 @@ var followedAdvice = map[string][]struct{ phrase, marker string }{
 	},
 	"TestAdviceOnTime": {
 		{"run: rondo cluster accept-time", "rondo cluster accept-time"},
-		{"see deploy/RECOVERY.md#undo-a-leap-in-time", "#undo-a-leap-in-time"},
+		{"see /manual/backup-and-restore#undo-a-leap-in-time", "#undo-a-leap-in-time"},
 		{"this node's clock is far ahead of cluster time", "rondo cluster status"},
 		{"if it is not a rehearsal, run: rondo resume", "backups_failing=true"},
 		{"To send them, run: rondo resume.", `"paused":true`},

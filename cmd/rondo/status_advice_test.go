@@ -148,7 +148,7 @@ func TestAdviceOnNodes(t *testing.T) {
 	a, b, c, d := all[0], all[1], all[2], all[3]
 	const three = "--cluster-bootstrap-expect=3"
 	a.start(t, three, quickly)
-	a.awaitFindings(t, 1, "do=mend_node:n1", "deploy/RUNBOOK.md#waiting-for-a-cluster", "1 of the 3")
+	a.awaitFindings(t, 1, "do=mend_node:n1", "/manual/runbook#waiting-for-a-cluster", "1 of the 3")
 	b.start(t, three, quickly)
 	c.start(t, three, quickly)
 	a.awaitHealthy(t, "1")
@@ -159,7 +159,7 @@ func TestAdviceOnNodes(t *testing.T) {
 	a.awaitFindings(t, 1, "state=stopped do=start_node:n2")
 	a.restart(t, "--raft-heartbeat-ms=600000", "--raft-election-ms=600000")
 	b.start(t, "--raft-heartbeat-ms=600000", "--raft-election-ms=600000")
-	a.awaitFindings(t, 1, "state=leaderless", "deploy/RUNBOOK.md#no-leader-or-quorum-lost")
+	a.awaitFindings(t, 1, "state=leaderless", "/manual/runbook#no-leader-or-quorum-lost")
 	a.restart(t, quickly) // the runbook says to unset long timeouts
 	b.restart(t, quickly)
 	c.start(t, quickly)
@@ -172,7 +172,7 @@ func TestAdviceOnNodes(t *testing.T) {
 	c.start(t, quickly)
 	d.start(t, "--node-id=n3")
 	a.awaitFindings(t, 1, "failing=identity", "n3 at "+d.cluster)
-	d.awaitFindings(t, 1, "failing=membership", "deploy/STAGING.md", "rondo cluster status")
+	d.awaitFindings(t, 1, "failing=membership", "/manual/backup-and-restore#rehearse-a-restore-or-make-a-staging-copy", "rondo cluster status")
 	a.awaitFindings(t, 1, "state=impaired accepts_work=true")
 	d.stop(t)
 	d.wipe(t)
@@ -207,7 +207,7 @@ func TestAdviceOnNodes(t *testing.T) {
 	a.follow(t, "Recover from quorum loss", "")
 	a.awaitHealthy(t, "0")
 	b.start(t, quickly)
-	b.awaitFindings(t, 1, "do=start_node:n1", "deploy/RECOVERY.md#rejoin-the-other-nodes")
+	b.awaitFindings(t, 1, "do=start_node:n1", "/manual/backup-and-restore#rejoin-the-other-nodes")
 	b.stop(t)
 	b.wipe(t)
 	joins(t, b)
@@ -242,7 +242,7 @@ func TestAdviceOnTime(t *testing.T) {
 
 	s.binary, s.env = "", nil
 	s.start(t)
-	s.awaitAdvice(t, 1, "deploy/RECOVERY.md#undo-a-leap-in-time")
+	s.awaitAdvice(t, 1, "/manual/backup-and-restore#undo-a-leap-in-time")
 	wantSaid(t, string(s.get(t, "/metrics").raw), "rondo_cluster_time_offset_seconds 3.45")
 	s.backUp(t)
 	s.stop(t)

@@ -1,4 +1,4 @@
-# See deploy/KUBERNETES.md for the procedures that use these values.
+# See /manual/kubernetes for the procedures that use these values.
 
 image: rondo:latest
 imagePullPolicy: "" # empty uses the Kubernetes default
@@ -34,7 +34,7 @@ certManager:
   # or add back a pod that has left.
   generation: 1
 
-# Node settings by their key in deploy/SETTINGS.md, such as
+# Node settings by their key in /manual/settings, such as
 #   backup.to: [s3://company-backups/rondo]
 settings: {}
 
@@ -51,7 +51,7 @@ volume:
 extraVolumes: []
 extraVolumeMounts: []
 
-# The memory limit must be at least twice the state plus 128 MiB; see deploy/CAPACITY.md.
+# The memory limit must be at least twice the state plus 128 MiB; see /manual/install#sizing.
 resources:
   requests: {cpu: 500m, memory: 1Gi}
   limits: {memory: 4Gi}
@@ -121,7 +121,7 @@ podMonitor:
 prometheusRule:
   labels: {}
   rules: "" # --set-file prometheusRule.rules=deploy/monitoring/alerts.yml
-  manualURL: "" # where you host the manual, for the alerts' runbook_url
+  manualURL: "" # for the alerts' runbook_url, such as https://rondo.example.com/manual
 
 # Stop all pods and keep their volumes.
 stopped: false

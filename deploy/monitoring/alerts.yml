@@ -5,8 +5,8 @@
 # Each cluster is a job whose name starts with "rondo". Durations in expressions are in seconds,
 # written as 30 * 60.
 #
-# runbook_url names the manual that the package installs. To link to your own copy, see "Alerts" in
-# MONITORING.md.
+# runbook_url links to the manual on a running node or, if there is none, to the copy that the
+# package installs. To use another address, see /manual/monitoring#alerts.
 groups:
   - name: rondo
     rules:
@@ -17,8 +17,8 @@ groups:
         annotations:
           summary: "{{ $labels.job }} has no leader"
           description: No conversations are being assigned. Too few nodes are running for a quorum, or they cannot reach each other. Run `rondo cluster status --check` on any node and start the nodes that are down.
-          runbook: deploy/RUNBOOK.md#no-leader-or-quorum-lost
-          runbook_url: file:///usr/share/doc/rondo/deploy/RUNBOOK.md#no-leader-or-quorum-lost
+          runbook: /manual/runbook#no-leader-or-quorum-lost
+          runbook_url: '{{ with query "rondo_manual_info" }}{{ . | first | label "url" }}{{ else }}file:///usr/share/doc/rondo/manual{{ end }}/runbook.md#no-leader-or-quorum-lost'
 
       - alert: RondoNoNodeMayFail
         expr: max by (job) (rondo_nodes_may_fail) == 0 and max by (job) (rondo_voters) > 1
@@ -27,8 +27,8 @@ groups:
         annotations:
           summary: "{{ $labels.job }} will lose its quorum if one more node fails"
           description: Restore the node that is down or unhealthy, or add one. `rondo cluster status --check` names the node and the problem.
-          runbook: deploy/RUNBOOK.md#node-down
-          runbook_url: file:///usr/share/doc/rondo/deploy/RUNBOOK.md#node-down
+          runbook: /manual/runbook#node-down
+          runbook_url: '{{ with query "rondo_manual_info" }}{{ . | first | label "url" }}{{ else }}file:///usr/share/doc/rondo/manual{{ end }}/runbook.md#node-down'
 
       - alert: RondoNodeDown
         expr: up{job=~"rondo.*"} == 0
@@ -37,8 +37,8 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} is down"
           description: Check that the machine and the service are running, and read the end of the log. A node that stopped itself logs the fix.
-          runbook: deploy/RUNBOOK.md#node-down
-          runbook_url: file:///usr/share/doc/rondo/deploy/RUNBOOK.md#node-down
+          runbook: /manual/runbook#node-down
+          runbook_url: '{{ with query "rondo_manual_info" }}{{ . | first | label "url" }}{{ else }}file:///usr/share/doc/rondo/manual{{ end }}/runbook.md#node-down'
 
       - alert: RondoNodeTakesNoPart
         expr: min by (job, instance) (rondo_check_ok{check=~"membership|replay"}) == 0 and on (job) max by (job) (rondo_check_ok{check="contact"}) == 1
@@ -47,8 +47,8 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} is running but not participating in the cluster"
           description: The node was removed, lost its data, or is still replaying its log. `/readyz?verbose` on the node shows which, and the fix.
-          runbook: deploy/RUNBOOK.md#node-removed-or-data-lost
-          runbook_url: file:///usr/share/doc/rondo/deploy/RUNBOOK.md#node-removed-or-data-lost
+          runbook: /manual/runbook#node-removed-or-data-lost
+          runbook_url: '{{ with query "rondo_manual_info" }}{{ . | first | label "url" }}{{ else }}file:///usr/share/doc/rondo/manual{{ end }}/runbook.md#node-removed-or-data-lost'
 
       - alert: RondoLeaderUnsteady
         expr: max by (job) (increase(rondo_leader_changes_total[30m])) > 8
@@ -56,8 +56,8 @@ groups:
         annotations:
           summary: "{{ $labels.job }} has frequent leader elections"
           description: The leader changed {{ $value | printf "%.0f" }} times in 30 minutes, and each election briefly pauses writes. Check for a slow disk, an overloaded machine or network problems.
-          runbook: deploy/RUNBOOK.md#frequent-leader-elections
-          runbook_url: file:///usr/share/doc/rondo/deploy/RUNBOOK.md#frequent-leader-elections
+          runbook: /manual/runbook#frequent-leader-elections
+          runbook_url: '{{ with query "rondo_manual_info" }}{{ . | first | label "url" }}{{ else }}file:///usr/share/doc/rondo/manual{{ end }}/runbook.md#frequent-leader-elections'
 
       - alert: RondoFollowerBehind
         expr: max by (job, node) (rondo_follower_lag_entries) > 250 or max by (job, node) (rondo_follower_lag_seconds) > 30
@@ -66,8 +66,8 @@ groups:
         annotations:
           summary: "{{ $labels.node }} in {{ $labels.job }} has high replication lag"
           description: The node is more than 250 entries or 30 seconds behind and cannot take over as leader. `rondo cluster status` shows whether it is catching up. Check its network, disk and CPU.
-          runbook: deploy/RUNBOOK.md#replication-lag
-          runbook_url: file:///usr/share/doc/rondo/deploy/RUNBOOK.md#replication-lag
+          runbook: /manual/runbook#replication-lag
+          runbook_url: '{{ with query "rondo_manual_info" }}{{ . | first | label "url" }}{{ else }}file:///usr/share/doc/rondo/manual{{ end }}/runbook.md#replication-lag'
 
       - alert: RondoClockOff
         expr: abs(rondo_clock_skew_seconds) > 0.5
@@ -76,8 +76,8 @@ groups:
         annotations:
           summary: Clock skew on {{ $labels.instance }}
           description: The clock differs from the other nodes' by {{ $value | printf "%.1f" }} seconds. Beyond 10 seconds the node gives up leadership. Fix time synchronisation (NTP) on its machine.
-          runbook: deploy/RUNBOOK.md#clock-skew
-          runbook_url: file:///usr/share/doc/rondo/deploy/RUNBOOK.md#clock-skew
+          runbook: /manual/runbook#clock-skew
+          runbook_url: '{{ with query "rondo_manual_info" }}{{ . | first | label "url" }}{{ else }}file:///usr/share/doc/rondo/manual{{ end }}/runbook.md#clock-skew'
 
       - alert: RondoClusterTimeOff
         expr: abs(max by (job) (rondo_cluster_time_offset_seconds)) > 60
@@ -86,8 +86,8 @@ groups:
         annotations:
           summary: The cluster time of {{ $labels.job }} differs from the clocks
           description: The difference is {{ $value | humanizeDuration }}, so schedules, timers and expiry are wrong. Check the nodes' clocks. `rondo cluster status` gives the next step.
-          runbook: deploy/RUNBOOK.md#cluster-time-differs-from-the-clocks
-          runbook_url: file:///usr/share/doc/rondo/deploy/RUNBOOK.md#cluster-time-differs-from-the-clocks
+          runbook: /manual/runbook#cluster-time-differs-from-the-clocks
+          runbook_url: '{{ with query "rondo_manual_info" }}{{ . | first | label "url" }}{{ else }}file:///usr/share/doc/rondo/manual{{ end }}/runbook.md#cluster-time-differs-from-the-clocks'
 
       - alert: RondoDuplicateNode
         expr: min by (job) (rondo_check_ok{check="identity"}) == 0
@@ -96,8 +96,8 @@ groups:
         annotations:
           summary: Two running nodes of {{ $labels.job }} have the same id
           description: A machine was cloned, or an old one was started again. The copy is kept out, but it has production's data and keys. `rondo cluster status` gives its address; stop it.
-          runbook: deploy/RUNBOOK.md#duplicate-node-or-second-cluster
-          runbook_url: file:///usr/share/doc/rondo/deploy/RUNBOOK.md#duplicate-node-or-second-cluster
+          runbook: /manual/runbook#duplicate-node-or-second-cluster
+          runbook_url: '{{ with query "rondo_manual_info" }}{{ . | first | label "url" }}{{ else }}file:///usr/share/doc/rondo/manual{{ end }}/runbook.md#duplicate-node-or-second-cluster'
 
       - alert: RondoSecondCluster
         expr: min by (job) (rondo_check_ok{check="gossip"}) == 0
@@ -106,8 +106,8 @@ groups:
         annotations:
           summary: "{{ $labels.job }} shares gossip with another cluster"
           description: If both are behind one load balancer, each assigns conversations in its own order. `rondo cluster status` names the other cluster's nodes.
-          runbook: deploy/RUNBOOK.md#duplicate-node-or-second-cluster
-          runbook_url: file:///usr/share/doc/rondo/deploy/RUNBOOK.md#duplicate-node-or-second-cluster
+          runbook: /manual/runbook#duplicate-node-or-second-cluster
+          runbook_url: '{{ with query "rondo_manual_info" }}{{ . | first | label "url" }}{{ else }}file:///usr/share/doc/rondo/manual{{ end }}/runbook.md#duplicate-node-or-second-cluster'
 
       - alert: RondoDiskFull
         expr: rondo_check_ok{check="disk"} == 0
@@ -116,8 +116,8 @@ groups:
         annotations:
           summary: The disk of {{ $labels.instance }} is full
           description: Without a quorum of nodes with free space, new conversations are rejected. A completely full disk stops the node. Free up space on the data volume, or enlarge it.
-          runbook: deploy/RUNBOOK.md#disk-full-or-slow
-          runbook_url: file:///usr/share/doc/rondo/deploy/RUNBOOK.md#disk-full-or-slow
+          runbook: /manual/runbook#disk-full-or-slow
+          runbook_url: '{{ with query "rondo_manual_info" }}{{ . | first | label "url" }}{{ else }}file:///usr/share/doc/rondo/manual{{ end }}/runbook.md#disk-full-or-slow'
 
       - alert: RondoDiskFillsUp
         expr: rondo_disk_free_bytes < 3 * rondo_disk_needed_bytes and rondo_disk_free_bytes >= rondo_disk_needed_bytes
@@ -126,8 +126,8 @@ groups:
         annotations:
           summary: The disk of {{ $labels.instance }} will soon be full
           description: "{{ $value | humanize1024 }}B are free. Free up space on the data volume, or enlarge it."
-          runbook: deploy/RUNBOOK.md#disk-full-or-slow
-          runbook_url: file:///usr/share/doc/rondo/deploy/RUNBOOK.md#disk-full-or-slow
+          runbook: /manual/runbook#disk-full-or-slow
+          runbook_url: '{{ with query "rondo_manual_info" }}{{ . | first | label "url" }}{{ else }}file:///usr/share/doc/rondo/manual{{ end }}/runbook.md#disk-full-or-slow'
 
       - alert: RondoDiskSlow
         expr: rate(rondo_disk_operation_seconds_sum{operation="write_canary"}[5m]) / rate(rondo_disk_operation_seconds_count{operation="write_canary"}[5m]) > 0.1
@@ -136,8 +136,8 @@ groups:
         annotations:
           summary: The disk of {{ $labels.instance }} is slow
           description: A small write and sync takes {{ $value | humanizeDuration }}; a healthy disk needs a few milliseconds. Check whether other workloads share the disk, and whether it is failing.
-          runbook: deploy/RUNBOOK.md#disk-full-or-slow
-          runbook_url: file:///usr/share/doc/rondo/deploy/RUNBOOK.md#disk-full-or-slow
+          runbook: /manual/runbook#disk-full-or-slow
+          runbook_url: '{{ with query "rondo_manual_info" }}{{ . | first | label "url" }}{{ else }}file:///usr/share/doc/rondo/manual{{ end }}/runbook.md#disk-full-or-slow'
 
       - alert: RondoCallsFail
         expr: >-
@@ -149,8 +149,8 @@ groups:
         annotations:
           summary: "{{ $value | humanizePercentage }} of requests to {{ $labels.job }} are failing"
           description: Clients cannot submit conversations. Check first that there is a leader; otherwise the responses and the node logs give the reason.
-          runbook: deploy/RUNBOOK.md#requests-failing
-          runbook_url: file:///usr/share/doc/rondo/deploy/RUNBOOK.md#requests-failing
+          runbook: /manual/runbook#requests-failing
+          runbook_url: '{{ with query "rondo_manual_info" }}{{ . | first | label "url" }}{{ else }}file:///usr/share/doc/rondo/manual{{ end }}/runbook.md#requests-failing'
 
       - alert: RondoCallsSlow
         expr: >-
@@ -161,8 +161,8 @@ groups:
         annotations:
           summary: "{{ $labels.job }} has high write latency"
           description: The 99th percentile is {{ $value | humanizeDuration }}. The usual causes are a slow disk and too little CPU.
-          runbook: deploy/RUNBOOK.md#high-latency
-          runbook_url: file:///usr/share/doc/rondo/deploy/RUNBOOK.md#high-latency
+          runbook: /manual/runbook#high-latency
+          runbook_url: '{{ with query "rondo_manual_info" }}{{ . | first | label "url" }}{{ else }}file:///usr/share/doc/rondo/manual{{ end }}/runbook.md#high-latency'
 
       - alert: RondoWorkWaits
         expr: max by (job) (rondo_longest_attended_wait_seconds) > 30 * 60
@@ -171,8 +171,8 @@ groups:
         annotations:
           summary: A conversation in {{ $labels.job }} has been queued for {{ $value | humanizeDuration }} although agents are on duty
           description: The agents are at capacity, busy or not eligible. Notify the team's supervisor; the conversation's timeline shows who was skipped and why.
-          runbook: deploy/RUNBOOK.md#conversations-waiting-too-long
-          runbook_url: file:///usr/share/doc/rondo/deploy/RUNBOOK.md#conversations-waiting-too-long
+          runbook: /manual/runbook#conversations-waiting-too-long
+          runbook_url: '{{ with query "rondo_manual_info" }}{{ . | first | label "url" }}{{ else }}file:///usr/share/doc/rondo/manual{{ end }}/runbook.md#conversations-waiting-too-long'
 
       - alert: RondoWebhooksFail
         expr: >-
@@ -182,8 +182,8 @@ groups:
         annotations:
           summary: Most webhook requests of {{ $labels.job }} are failing
           description: "{{ $value | humanizePercentage }} of the requests sent by rules failed. `rondo_webhook_failures_total` has the reasons. Fix the receiver, or pause the rule."
-          runbook: deploy/RUNBOOK.md#webhook-steps-or-help-desk-sync-failing
-          runbook_url: file:///usr/share/doc/rondo/deploy/RUNBOOK.md#webhook-steps-or-help-desk-sync-failing
+          runbook: /manual/runbook#webhook-steps-or-help-desk-sync-failing
+          runbook_url: '{{ with query "rondo_manual_info" }}{{ . | first | label "url" }}{{ else }}file:///usr/share/doc/rondo/manual{{ end }}/runbook.md#webhook-steps-or-help-desk-sync-failing'
 
       - alert: RondoConnectorRefusesAll
         expr: >-
@@ -194,8 +194,8 @@ groups:
         annotations:
           summary: Connector {{ $labels.connector }} in {{ $labels.job }} is rejecting all incoming deliveries
           description: Customer messages from this connector are not reaching agents. `rondo connector show {{ $labels.connector }}` gives the reason and the fix.
-          runbook: deploy/RUNBOOK.md#incoming-deliveries-rejected
-          runbook_url: file:///usr/share/doc/rondo/deploy/RUNBOOK.md#incoming-deliveries-rejected
+          runbook: /manual/runbook#incoming-deliveries-rejected
+          runbook_url: '{{ with query "rondo_manual_info" }}{{ . | first | label "url" }}{{ else }}file:///usr/share/doc/rondo/manual{{ end }}/runbook.md#incoming-deliveries-rejected'
 
       - alert: RondoMailboxUnreadable
         expr: max by (job, connector) (rondo_mailbox_failing) == 1
@@ -204,8 +204,8 @@ groups:
         annotations:
           summary: The mailbox of connector {{ $labels.connector }} in {{ $labels.job }} cannot be read
           description: New email is not being assigned. `rondo connector test {{ $labels.connector }}` gives the reason and the fix.
-          runbook: deploy/RUNBOOK.md#mailbox-cannot-be-read
-          runbook_url: file:///usr/share/doc/rondo/deploy/RUNBOOK.md#mailbox-cannot-be-read
+          runbook: /manual/runbook#mailbox-cannot-be-read
+          runbook_url: '{{ with query "rondo_manual_info" }}{{ . | first | label "url" }}{{ else }}file:///usr/share/doc/rondo/manual{{ end }}/runbook.md#mailbox-cannot-be-read'
 
       - alert: RondoWebhookBehind
         expr: max by (job) (rondo_webhook_oldest_event_seconds) > 3600
@@ -214,8 +214,8 @@ groups:
         annotations:
           summary: A webhook delivery in {{ $labels.job }} has been pending for {{ $value | humanizeDuration }}
           description: The receiver is not accepting events, or the webhook was disabled after days of failures. Find it with `rondo webhook list` and diagnose it with `rondo webhook test`.
-          runbook: deploy/RUNBOOK.md#webhook-deliveries-delayed
-          runbook_url: file:///usr/share/doc/rondo/deploy/RUNBOOK.md#webhook-deliveries-delayed
+          runbook: /manual/runbook#webhook-deliveries-delayed
+          runbook_url: '{{ with query "rondo_manual_info" }}{{ . | first | label "url" }}{{ else }}file:///usr/share/doc/rondo/manual{{ end }}/runbook.md#webhook-deliveries-delayed'
 
       - alert: RondoAuditLinesLost
         expr: sum by (job, instance) (increase(rondo_audit_lost_lines_total[1h])) > 0
@@ -223,8 +223,8 @@ groups:
         annotations:
           summary: The audit log of {{ $labels.instance }} has gaps
           description: Lines could not be written, usually because the disk is full. Free up space. The audit log marks where lines are missing.
-          runbook: deploy/RUNBOOK.md#audit-log-has-gaps
-          runbook_url: file:///usr/share/doc/rondo/deploy/RUNBOOK.md#audit-log-has-gaps
+          runbook: /manual/runbook#audit-log-has-gaps
+          runbook_url: '{{ with query "rondo_manual_info" }}{{ . | first | label "url" }}{{ else }}file:///usr/share/doc/rondo/manual{{ end }}/runbook.md#audit-log-has-gaps'
 
       - alert: RondoCertificateExpiresNow
         expr: rondo_tls_certificate_expiry_timestamp_seconds - time() < 2 * 86400
@@ -233,8 +233,8 @@ groups:
         annotations:
           summary: The {{ $labels.port }} TLS certificate of {{ $labels.instance }} expires within two days
           description: It expires in {{ $value | humanizeDuration }}, after which clients or nodes reject this node. Renew it, replace the file and send SIGHUP.
-          runbook: deploy/RUNBOOK.md#tls-certificate-expiring
-          runbook_url: file:///usr/share/doc/rondo/deploy/RUNBOOK.md#tls-certificate-expiring
+          runbook: /manual/runbook#tls-certificate-expiring
+          runbook_url: '{{ with query "rondo_manual_info" }}{{ . | first | label "url" }}{{ else }}file:///usr/share/doc/rondo/manual{{ end }}/runbook.md#tls-certificate-expiring'
 
       - alert: RondoCertificateExpires
         expr: rondo_tls_certificate_expiry_timestamp_seconds - time() < 14 * 86400 and rondo_tls_certificate_expiry_timestamp_seconds - time() >= 2 * 86400
@@ -243,8 +243,8 @@ groups:
         annotations:
           summary: The {{ $labels.port }} TLS certificate of {{ $labels.instance }} expires within two weeks
           description: It expires in {{ $value | humanizeDuration }}. Renew it, replace the file and send SIGHUP.
-          runbook: deploy/RUNBOOK.md#tls-certificate-expiring
-          runbook_url: file:///usr/share/doc/rondo/deploy/RUNBOOK.md#tls-certificate-expiring
+          runbook: /manual/runbook#tls-certificate-expiring
+          runbook_url: '{{ with query "rondo_manual_info" }}{{ . | first | label "url" }}{{ else }}file:///usr/share/doc/rondo/manual{{ end }}/runbook.md#tls-certificate-expiring'
 
       - alert: RondoKeysNearLimit
         expr: max by (job) (rondo_keys / rondo_keys_limit) > 0.8
@@ -253,8 +253,8 @@ groups:
         annotations:
           summary: "{{ $labels.job }} is close to its idempotency key limit"
           description: "{{ $value | humanizePercentage }} of the limit is in use. At 100%, new messages are rejected with too_many_keys. Raise the limit with rondo cluster limits, or find the client that sends so many writes."
-          runbook: deploy/RUNBOOK.md#idempotency-key-limit-reached
-          runbook_url: file:///usr/share/doc/rondo/deploy/RUNBOOK.md#idempotency-key-limit-reached
+          runbook: /manual/runbook#idempotency-key-limit-reached
+          runbook_url: '{{ with query "rondo_manual_info" }}{{ . | first | label "url" }}{{ else }}file:///usr/share/doc/rondo/manual{{ end }}/runbook.md#idempotency-key-limit-reached'
 
       - alert: RondoLimitApproaching
         expr: min by (job, limit) (rondo_limit_reached_in_seconds) < 6 * 3600
@@ -263,8 +263,8 @@ groups:
         annotations:
           summary: "{{ $labels.job }} is reaching its limit {{ $labels.limit }}"
           description: At the current rate, the limit is reached in {{ $value | humanizeDuration }}. Run rondo cluster status to see which value to set.
-          runbook: deploy/RUNBOOK.md#idempotency-key-limit-reached
-          runbook_url: file:///usr/share/doc/rondo/deploy/RUNBOOK.md#idempotency-key-limit-reached
+          runbook: /manual/runbook#idempotency-key-limit-reached
+          runbook_url: '{{ with query "rondo_manual_info" }}{{ . | first | label "url" }}{{ else }}file:///usr/share/doc/rondo/manual{{ end }}/runbook.md#idempotency-key-limit-reached'
 
       - alert: RondoStatesDiffer
         expr: min by (job, instance) (rondo_check_ok{check="checkpoint"}) == 0
@@ -273,8 +273,8 @@ groups:
         annotations:
           summary: The state of {{ $labels.instance }} has diverged from the other nodes
           description: The cause is faulty memory, a faulty disk or a bug in Rondo. `/readyz?verbose` on each node shows which one differs. Replace that node under a new id, and keep its data directory.
-          runbook: deploy/RUNBOOK.md#state-divergence-or-split-brain
-          runbook_url: file:///usr/share/doc/rondo/deploy/RUNBOOK.md#state-divergence-or-split-brain
+          runbook: /manual/runbook#state-divergence-or-split-brain
+          runbook_url: '{{ with query "rondo_manual_info" }}{{ . | first | label "url" }}{{ else }}file:///usr/share/doc/rondo/manual{{ end }}/runbook.md#state-divergence-or-split-brain'
 
       - alert: RondoStatesNotCompared
         expr: max by (job) (rondo_states_compared_age_seconds) > 2 * 3600
@@ -283,8 +283,8 @@ groups:
         annotations:
           summary: The nodes of {{ $labels.job }} have stopped comparing their states
           description: The last comparison was {{ $value | humanizeDuration }} ago instead of within an hour, so divergence would go undetected. Search the leader's log for "failed to start a checkpoint".
-          runbook: deploy/RUNBOOK.md#state-divergence-or-split-brain
-          runbook_url: file:///usr/share/doc/rondo/deploy/RUNBOOK.md#state-divergence-or-split-brain
+          runbook: /manual/runbook#state-divergence-or-split-brain
+          runbook_url: '{{ with query "rondo_manual_info" }}{{ . | first | label "url" }}{{ else }}file:///usr/share/doc/rondo/manual{{ end }}/runbook.md#state-divergence-or-split-brain'
 
       - alert: RondoBackupTooOld
         expr: >-
@@ -296,8 +296,8 @@ groups:
         annotations:
           summary: The last verified backup of {{ $labels.job }} in {{ $labels.place }} is too old
           description: It is {{ $value | humanizeDuration }} old; an age of decades means that there is none. The node logs show why backups are failing.
-          runbook: deploy/RUNBOOK.md#backup-overdue-or-failing
-          runbook_url: file:///usr/share/doc/rondo/deploy/RUNBOOK.md#backup-overdue-or-failing
+          runbook: /manual/runbook#backup-overdue-or-failing
+          runbook_url: '{{ with query "rondo_manual_info" }}{{ . | first | label "url" }}{{ else }}file:///usr/share/doc/rondo/manual{{ end }}/runbook.md#backup-overdue-or-failing'
 
       - alert: RondoBackupsNotConfigured
         expr: max by (job) (rondo_backup_interval_seconds == 0 and on (job, instance) rondo_leader == 1) == 0
@@ -306,8 +306,8 @@ groups:
         annotations:
           summary: "{{ $labels.job }} takes no backups"
           description: The leader has no backup destination, so losing all nodes would lose all data. Set `backup.to` on every node.
-          runbook: deploy/RUNBOOK.md#backup-overdue-or-failing
-          runbook_url: file:///usr/share/doc/rondo/deploy/RUNBOOK.md#backup-overdue-or-failing
+          runbook: /manual/runbook#backup-overdue-or-failing
+          runbook_url: '{{ with query "rondo_manual_info" }}{{ . | first | label "url" }}{{ else }}file:///usr/share/doc/rondo/manual{{ end }}/runbook.md#backup-overdue-or-failing'
 
       - alert: RondoOldConversationsStay
         expr: max by (job) (rondo_retention_blocked) == 1
@@ -316,8 +316,8 @@ groups:
         annotations:
           summary: Conversation retention is blocked in {{ $labels.job }}
           description: Expired conversations must be archived before deletion, and a node cannot archive them, or could not as leader. Memory use grows daily on all nodes. `rondo cluster status` shows the cause.
-          runbook: deploy/RUNBOOK.md#conversation-retention-blocked
-          runbook_url: file:///usr/share/doc/rondo/deploy/RUNBOOK.md#conversation-retention-blocked
+          runbook: /manual/runbook#conversation-retention-blocked
+          runbook_url: '{{ with query "rondo_manual_info" }}{{ . | first | label "url" }}{{ else }}file:///usr/share/doc/rondo/manual{{ end }}/runbook.md#conversation-retention-blocked'
 
       - alert: RondoOutgoingPaused
         expr: max by (job) (rondo_outgoing_paused) == 1
@@ -326,8 +326,8 @@ groups:
         annotations:
           summary: Outgoing requests are paused in {{ $labels.job }}
           description: The usual cause is a restore. If the old cluster is permanently stopped, run `rondo resume`.
-          runbook: deploy/RUNBOOK.md#outgoing-requests-paused
-          runbook_url: file:///usr/share/doc/rondo/deploy/RUNBOOK.md#outgoing-requests-paused
+          runbook: /manual/runbook#outgoing-requests-paused
+          runbook_url: '{{ with query "rondo_manual_info" }}{{ . | first | label "url" }}{{ else }}file:///usr/share/doc/rondo/manual{{ end }}/runbook.md#outgoing-requests-paused'
 
       - alert: RondoUpgradeUnfinished
         expr: max by (job) (rondo_upgrade_unfinished) == 1 or count by (job) (count by (job, version) (rondo_build_info)) > 1
@@ -336,5 +336,5 @@ groups:
         annotations:
           summary: A rolling upgrade of {{ $labels.job }} is not finished
           description: Nodes run different versions, or the feature level has not been raised. `rondo cluster status` shows which node is behind; upgrade it, or finish the upgrade.
-          runbook: deploy/RUNBOOK.md#rolling-upgrade-not-finished
-          runbook_url: file:///usr/share/doc/rondo/deploy/RUNBOOK.md#rolling-upgrade-not-finished
+          runbook: /manual/runbook#rolling-upgrade-not-finished
+          runbook_url: '{{ with query "rondo_manual_info" }}{{ . | first | label "url" }}{{ else }}file:///usr/share/doc/rondo/manual{{ end }}/runbook.md#rolling-upgrade-not-finished'

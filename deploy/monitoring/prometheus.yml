@@ -17,10 +17,10 @@ scrape_configs:
   - job_name: rondo
     static_configs:
       - targets: ["10.0.0.1:4600", "10.0.0.2:4600", "10.0.0.3:4600"]
-    # With HTTPS on the nodes (see ../TLS.md):
+    # With HTTPS on the nodes (see /manual/security#tls-certificates):
     # scheme: https
     # tls_config:
     #   ca_file: /etc/prometheus/rondo-ca.pem
-    # With access control (an operator token; see ../../httpapi/ACCESS.md):
+    # With access control (an operator token; see /manual/access):
     # authorization:
     #   credentials_file: /etc/prometheus/rondo-token

@@ -16,4 +16,4 @@ if [ -d /run/systemd/system ]; then
 	fi
 fi
 echo "To create a cluster, run: rondo init. To add this machine to one, run: rondo join"
-echo "The manual starts at /usr/share/doc/rondo/deploy/INSTALL.md"
+echo "For the steps, see /usr/share/doc/rondo/manual/install.md. A running node serves the manual at /manual."

@@ -25,12 +25,12 @@ contents:
     dst: /usr/share/rondo/rondo.toml
     file_info: {mode: 0644}
     packager: deb
-  - src: ${BUILD}/manual/
+  - src: ${BUILD}/doc/
     expand: true
     dst: /usr/share/doc/rondo
     type: tree
   # A second copy, because minimal systems do not install /usr/share/doc.
-  - src: ${BUILD}/manual/deploy/monitoring/
+  - src: ${BUILD}/doc/deploy/monitoring/
     expand: true
     dst: /usr/share/rondo/monitoring
     type: tree

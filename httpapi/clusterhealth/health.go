@@ -253,14 +253,14 @@ func (o Health) Says(nodes []Node) string {
 	says := map[string]string{
 		Well:       wellText(len(nodes)) + " " + mayFail(o.MayFail),
 		Impaired:   "The cluster is degraded but accepts writes. " + mayFail(o.MayFail),
-		Leaderless: "There is no leader. An election takes less than a second; check again. If this lasts, see deploy/RUNBOOK.md#no-leader-or-quorum-lost.",
+		Leaderless: "There is no leader. An election takes less than a second; check again. If this lasts, see /manual/runbook#no-leader-or-quorum-lost.",
 		Stopped:    fmt.Sprintf("The cluster has no quorum: %d of %d voters are available, and %d are needed. Nothing is decided until it has one.", o.Healthy, o.Voters, quorum(o.Voters)),
 	}[o.State]
 	switch {
 	case o.Voters > 0 && isolated(nodes):
 		return "This node takes no part in the cluster, so it cannot tell whether the others are healthy. To find out, run rondo cluster status on another node."
 	case o.Voters == 0:
-		says = "This node is waiting for a cluster (deploy/RUNBOOK.md#waiting-for-a-cluster)."
+		says = "This node is waiting for a cluster (/manual/runbook#waiting-for-a-cluster)."
 	case o.State == Impaired && !o.Accepts:
 		says = "The cluster rejects new work. " + mayFail(o.MayFail)
 	}
@@ -268,7 +268,7 @@ func (o Health) Says(nodes []Node) string {
 		says += " " + d.Says(nodes)
 	}
 	if o.State == Stopped && !leads(nodes) && o.Voters > 0 {
-		says += " Without a quorum no node can be removed. If machines or their data are permanently lost, use rondo recover (deploy/RECOVERY.md)."
+		says += " Without a quorum no node can be removed. If machines or their data are permanently lost, use rondo recover (/manual/backup-and-restore#recover-from-quorum-loss)."
 	}
 	if votes := standing(nodes).says(); votes != "" && (o.State == Well || o.State == Impaired) {
 		says += " " + votes
@@ -318,7 +318,7 @@ func (d Deed) Says(nodes []Node) string {
 	case StartNode:
 		if !leads(nodes) && slices.ContainsFunc(nodes, func(n Node) bool { return n.ID == d.Node && n.Reason == otherCluster }) {
 			return "A node of another cluster responds at the address of " + d.Node + ". If the cluster was recovered or restored there, " +
-				"keep that cluster, and rejoin this node to it (deploy/RECOVERY.md#rejoin-the-other-nodes)."
+				"keep that cluster, and rejoin this node to it (/manual/backup-and-restore#rejoin-the-other-nodes)."
 		}
 		if !leads(nodes) {
 			return "Start " + d.Node + " again."

@@ -46,6 +46,7 @@ var importTable = map[string]importRow{
 	"httpapi/simulate":   {code: []string{"fsm", "fsm/store", "fsm/collation", "fsm/input/...", "rotation", "httpapi/simulate/..."}, tests: []string{"httpapi/..."}},
 	"httpapi/egress":     {},
 	"httpapi/console":    {},
+	"httpapi/manual":     {},
 	// Users compile the client into their own programs, together with everything it imports.
 	"httpapi/client": {tests: []string{"..."}},
 

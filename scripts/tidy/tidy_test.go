@@ -36,7 +36,8 @@ var rules = []struct {
 	{"top_level", checkTopLevel},
 	{"workplace_paths", checkWorkplacePaths},
 	{"citations", checkCitations},
-	{"links", checkLinks},
+	{"manual_size", checkManualSize},
+	{"manual_history", checkManualHistory},
 	{"runbook", checkRunbook},
 	{"excuses", checkExcuses}, // must be last: it reports directives that no other rule used
 }

@@ -95,5 +95,5 @@ func removalText(nodes []nodeStatus, id, address string) string {
 	if next != "" {
 		return says + fmt.Sprintf(" This changes once %s becomes a voter.", next)
 	}
-	return says + " Add a node soon (deploy/NODES.md#add-a-node)."
+	return says + " Add a node soon (/manual/operate#add-a-node)."
 }

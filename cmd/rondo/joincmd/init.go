@@ -94,7 +94,7 @@ func InitCommand() *cobra.Command {
 func (o *initOptions) check() error {
 	switch {
 	case (o.caCert == "") != (o.caKey == ""):
-		return cli.Usage("--ca-cert and --ca-key must be specified together; to keep the CA's key off the nodes, use the manual setup in SECURITY.md")
+		return cli.Usage("--ca-cert and --ca-key must be specified together; to keep the CA's key off the nodes, see /manual/security#manual-setup")
 	case !idForm.MatchString(o.admin):
 		return cli.Usage("--admin is %q: use an id such as ana, of at most 64 letters, digits and . _ : @ + -", o.admin)
 	case o.output != "text" && o.output != "json":
@@ -231,7 +231,7 @@ Open this link to set the password of the first admin, %s. It works once, for th
   %s
 
 Browsers and clients must trust the CA certificate, %s.
-Next, set up backups and monitoring; see INSTALL.md.
+Next, set up backups and monitoring; see /manual/install on any node.
 `, cli.Count(o.uses, "machine"), r.expires, r.JoinCommand, o.admin, r.SignInLink, r.CA)
 	return err
 }

@@ -63,7 +63,7 @@ func NewKey() (crypto.Signer, error) {
 func (ca Pair) Sign(t *x509.Certificate, public crypto.PublicKey, now, until time.Time) (*x509.Certificate, error) {
 	end := ca.Certificate.NotAfter
 	if now.After(end) {
-		return nil, fmt.Errorf("the CA expired on %s: correct this machine's clock, or rotate the CA (see TLS.md)", end.UTC().Format(time.DateOnly))
+		return nil, fmt.Errorf("the CA expired on %s: correct this machine's clock, or rotate the CA (see /manual/security#rotate-the-certificate-authority)", end.UTC().Format(time.DateOnly))
 	}
 	t.KeyUsage = x509.KeyUsageDigitalSignature
 	if t.NotBefore, t.NotAfter = now.Add(-early), until; until.After(end) {

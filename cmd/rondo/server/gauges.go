@@ -1,18 +1,25 @@
 package server
 
 import (
+	"cmp"
 	"fmt"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/rondohq/rondo/cluster"
+	"github.com/rondohq/rondo/httpapi/manual"
 )
 
 // registerFigures registers all metrics of the group.
-func registerFigures(registry *prometheus.Registry, g *cluster.Group, version string) error {
+func registerFigures(registry *prometheus.Registry, g *cluster.Group, c Config, version string) error {
+	scheme := "http://"
+	if c.HTTP.Cert != "" {
+		scheme = "https://"
+	}
+	manualURL := scheme + cmp.Or(c.HTTP.Advertise, c.HTTP.Listen) + manual.Path
 	for _, c := range []prometheus.Collector{
-		&figures{g}, &healthFigures{group: g, version: version, began: time.Now()}, &workFigures{group: g},
+		&figures{g}, &healthFigures{group: g, version: version, manualURL: manualURL, began: time.Now()}, &workFigures{group: g},
 	} {
 		if err := registry.Register(c); err != nil {
 			return fmt.Errorf("register cluster metrics: %w", err)

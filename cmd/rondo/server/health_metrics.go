@@ -13,13 +13,15 @@ import (
 // healthFigures collects the metrics that alerts use: node and disk health, and the leader's
 // view of the other nodes. It is registered once per process.
 type healthFigures struct {
-	group   *cluster.Group
-	version string
-	began   time.Time
+	group     *cluster.Group
+	version   string
+	manualURL string
+	began     time.Time
 }
 
 var (
 	buildInfo      = describe("build_info", "Always 1; the label is the version of this node.", "version")
+	manualInfo     = describe("manual_info", "Always 1; the label is the URL of the manual on this node, which the alerts link to.", "url")
 	checkOK        = describe("check_ok", "1 if the node passes a health check, by check; /readyz?verbose gives the reason.", "check")
 	mayFail        = describe("nodes_may_fail", "Further node failures that the cluster tolerates before it loses its quorum. Exported by the leader only.")
 	votersNow      = describe("voters", "Number of voters. Exported by the leader only.")
@@ -39,7 +41,7 @@ var (
 
 // Describe implements prometheus.Collector.
 func (f *healthFigures) Describe(ch chan<- *prometheus.Desc) {
-	for _, d := range []*prometheus.Desc{buildInfo, checkOK, mayFail, votersNow, followerLag, followerBytes, followerAge, roundTrip, diskFree, diskSize, diskNeeded, comparedAge,
+	for _, d := range []*prometheus.Desc{buildInfo, manualInfo, checkOK, mayFail, votersNow, followerLag, followerBytes, followerAge, roundTrip, diskFree, diskSize, diskNeeded, comparedAge,
 		timeOffset, upgradeWaits, longestWait, longestWaitFor} {
 		ch <- d
 	}
@@ -52,6 +54,7 @@ func (f *healthFigures) Collect(ch chan<- prometheus.Metric) {
 	}
 	g, v := cluster.ProspectsOf(f.group), f.group.Latest()
 	gauge(buildInfo, 1, f.version)
+	gauge(manualInfo, 1, f.manualURL)
 	for _, check := range f.group.Health() {
 		gauge(checkOK, oneIf(check.OK), check.Name)
 	}

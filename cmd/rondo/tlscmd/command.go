@@ -27,7 +27,8 @@ mTLS. Files are written to --dir in PEM format. Private keys are readable only b
 their owner.
 
 Keep ca.key away from nodes and clients: anyone who has it can impersonate a node.
-To enable TLS on a running cluster, see deploy/TLS.md. For a new cluster, rondo init
+To enable TLS on a running cluster, see
+/manual/security#enable-tls-on-a-running-cluster. For a new cluster, rondo init
 and rondo join create and renew all certificates for you.`
 
 const commandExamples = `  rondo tls ca
@@ -100,7 +101,7 @@ tls_cert = %q
 tls_key = %q
 
 [cluster]
-tls = "required"          # on a running cluster without TLS, use "optional" first; see deploy/TLS.md
+tls = "required"          # on a running cluster without TLS, use "optional" first; see /manual/security
 tls_cert = %q
 tls_key = %q
 tls_ca = %q

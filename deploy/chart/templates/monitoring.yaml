@@ -37,6 +37,10 @@ kind: PrometheusRule
 metadata:
   name: {{ include "rondo.fullname" $ }}
   labels: {{ include "rondo.labels" (list $ $.Values.prometheusRule.labels) }}
-{{- $installed := "file:///usr/share/doc/rondo" }}
-spec: {{- replace $installed ($.Values.prometheusRule.manualURL | default $installed | trimSuffix "/") . | nindent 2 }}
+{{- $rules := . }}
+{{- with $.Values.prometheusRule.manualURL }}
+{{- /* The second pattern is for the rules of releases up to 0.14.0. */}}
+{{- $rules = regexReplaceAllLiteral `[{]{2} with query "rondo_manual_info".*? end [}]{2}|file:///usr/share/doc/rondo` $rules (trimSuffix "/" .) }}
+{{- end }}
+spec: {{- $rules | nindent 2 }}
 {{- end }}

@@ -207,7 +207,8 @@ test("when a node dies the first sentence says what to do, and what one more wou
   await page.getByText("If n3 fails, quorum is lost and assignments stop until a node recovers.").waitFor();
   process.kill(cluster.nodes[2].pid, "SIGKILL");
   await says(page, "Quorum lost, so assignments have stopped. Healthy voters: 1 of 3, 2 required.");
-  await page.getByText("follow deploy/RECOVERY.md").first().waitFor();
+  await page.getByText("follow the runbook").first().waitFor();
+  await page.getByRole("link", { name: "Open the runbook" }).waitFor();
   assert.doesNotMatch(await page.locator(".verdict").textContent(), /remove/i, "a node cannot be removed without quorum");
   assert.deepEqual(page.faults, []);
 });

@@ -99,3 +99,12 @@ test("every screen and tab stays under the path prefix, in its requests and its 
   assert.ok(screens.size > 12, [...screens].join("\n"));
   assert.deepEqual([outside, missed, page.faults], [[], [], []]);
 });
+
+test("the manual stays under the path prefix of a proxy that sends no header", async () => {
+  const { site, missed } = await startProxy({});
+  const page = await open(browser, `${site}/manual`);
+  await page.getByRole("searchbox").fill("runbook.md");
+  await page.keyboard.press("Enter");
+  await page.waitForURL(`${site}/manual/runbook`);
+  assert.deepEqual([missed, page.faults], [[], []]);
+});

@@ -55,6 +55,10 @@ export function Me() {
               <LookAs />
             )}
             <hr />
+            <a href={`${site}/manual/`} target="_blank" rel="noopener" onClick={close}>
+              <Icon name="book" />
+              {t.shell.manual}
+            </a>
             <button
               type="button"
               onClick={() => {

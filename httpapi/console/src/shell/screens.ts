@@ -8,7 +8,7 @@ export interface Screen {
   /** The first route segment: "now" for #/now. */
   at: string;
   title: () => string;
-  /** The permission required to view the screen. See RIGHTS.md. */
+  /** The permission required to view the screen. See /manual/permissions. */
   right: string;
   /**
    * The navigation entry. If omitted, the screen is not in the navigation. Entries from order 100 are listed under

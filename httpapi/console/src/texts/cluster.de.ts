@@ -36,7 +36,8 @@ export const cluster: Texts["cluster"] = {
     resolve: "Der Cluster meldet ein Problem: {says}",
   },
   restoreQuorum:
-    "{node} ist nicht erreichbar. Starten Sie den Knoten neu, um das Quorum wiederherzustellen. Ist der Server dauerhaft ausgefallen, folgen Sie deploy/RECOVERY.md.",
+    "{node} ist nicht erreichbar. Starten Sie den Knoten neu, um das Quorum wiederherzustellen. Ist der Server dauerhaft ausgefallen, folgen Sie dem Runbook.",
+  runbook: "Runbook öffnen",
   ifLost: {
     standstill: "Fällt {node} aus, geht das Quorum verloren und es wird nichts zugewiesen, bis ein Knoten wieder läuft.",
     new_leader: "Fällt {node} aus, wird ein neuer Leader gewählt.",

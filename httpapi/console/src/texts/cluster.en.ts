@@ -42,7 +42,8 @@ export const cluster = {
     resolve: "{says}",
   } satisfies Record<OperatorDeed["do"], string>,
   /** Replaces `toDo.start_node` when quorum is lost, because removing or adding a node requires quorum. */
-  restoreQuorum: "{node} is unreachable. Restart it to restore quorum. If the machine is permanently lost, follow deploy/RECOVERY.md.",
+  restoreQuorum: "{node} is unreachable. Restart it to restore quorum. If the machine is permanently lost, follow the runbook.",
+  runbook: "Open the runbook",
   ifLost: {
     standstill: "If {node} fails, quorum is lost and assignments stop until a node recovers.",
     new_leader: "If {node} fails, a new leader is elected.",

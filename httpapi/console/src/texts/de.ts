@@ -41,6 +41,7 @@ export const de: Texts = {
     looksAs: "Aktuelle Ansicht",
     lookAs: "Anzeigen als",
     signOut: "Abmelden",
+    manual: "Handbuch (Englisch)",
     changePassword: "Passwort ändern",
     theme: "Design",
     themes: { auto: "System", light: "Hell", dark: "Dunkel" },

@@ -56,6 +56,7 @@ export const en = {
     looksAs: "Viewing as",
     lookAs: "View as",
     signOut: "Sign out",
+    manual: "Manual",
     changePassword: "Change password",
     theme: "Theme",
     themes: { auto: "System", light: "Light", dark: "Dark" },

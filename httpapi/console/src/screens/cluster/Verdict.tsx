@@ -1,6 +1,7 @@
 import type { Cluster, ClusterHealth } from "../../../client/rondo";
 import { act } from "../../data/acts";
 import { may } from "../../data/api";
+import { site } from "../../data/site";
 import { at } from "../../shell/route";
 import { fill, t } from "../../texts";
 import { clockTime } from "../../texts/times";
@@ -26,6 +27,13 @@ export function Verdict({ health, cluster, lost }: Props) {
       </p>
       <ul>
         {!lost && health?.to_do.map((deed) => <li key={deed.do + deed.node + deed.says}>{deedText(deed, health)}</li>)}
+        {health && health.state !== "well" && (
+          <li>
+            <a class="link" href={`${site}/manual/runbook`} target="_blank" rel="noopener">
+              {t.cluster.runbook}
+            </a>
+          </li>
+        )}
         {health?.limits && <LimitWarnings warnings={health.limits} />}
         {health?.outgoing?.paused && <Paused outgoing={health.outgoing} />}
         {health?.webhooks && <Troubled webhooks={health.webhooks} />}

@@ -1,0 +1,101 @@
+package manual
+
+import (
+	"net/http"
+	"net/http/httptest"
+	"net/url"
+	"strings"
+	"testing"
+	"testing/fstest"
+)
+
+// sample returns a small manual with the real layout.
+func sample(t *testing.T) *manual {
+	t.Helper()
+	layout, err := files.ReadFile("layout.html")
+	if err != nil {
+		t.Fatal(err)
+	}
+	pages := fstest.MapFS{"layout.html": {Data: layout}}
+	for name, text := range map[string]string{
+		"moved.txt":    "# A comment.\ndeploy/OLD.md nodes.md\ndeploy/OLD.md#a-node-comes nodes.md#add-a-node\n",
+		"images/a.svg": "<svg/>",
+		"index.md":     "# Manual\n\n## Operate\n\n* [Nodes](nodes.md): see also [this](backups.md#restore)\n* [Backups](backups.md)\n",
+		"backups.md":   "# Backups\n\n## Schedule\n\nTo restore later, keep them. Restore often, and restore again.\n\n## Restore\n\nStop first.\n",
+		"nodes.md": "# Nodes\n\n## Add a node\n\nListen to [HTTP](https://example.com/a.md) and <b>see</b> `<i>`.\n\n## Keys, `flags`\n\n" +
+			"| Key | Default |\n|---|--:|\n| `log.level` | info |\n| `http.listen` | none |\n\n## Add a node\n",
+	} {
+		pages[name] = &fstest.MapFile{Data: []byte(text)}
+	}
+	m, err := load(pages)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return m
+}
+
+func get(m *manual, target string) *httptest.ResponseRecorder {
+	w, r := httptest.NewRecorder(), httptest.NewRequest(http.MethodGet, Path+"/"+target, nil)
+	m.serve(w, r, strings.TrimPrefix(r.URL.Path, Path+"/"), "v1")
+	return w
+}
+
+func TestPageHasNavigationAndAnchors(t *testing.T) {
+	body := get(sample(t), "nodes").Body.String()
+	for _, want := range []string{
+		`<a href="./nodes" aria-current="page">Nodes</a></li><li><a href="./backups">Backups</a>`, `<a href="#keys-flags">Keys, flags</a>`,
+		`id="add-a-node"><span id="a-node-comes">`, `id="add-a-node-1"`, `href="https://example.com/a.md"`, `<td align="right">`,
+	} {
+		if !strings.Contains(body, want) {
+			t.Errorf("the page lacks %s", want)
+		}
+	}
+	if strings.Contains(body, "<b>") {
+		t.Error("the page has raw HTML")
+	}
+}
+
+func TestStatusAndRedirects(t *testing.T) {
+	m := sample(t)
+	for target, want := range map[string]struct {
+		status   int
+		location string
+	}{
+		"": {200, ""}, "images/a.svg": {200, ""}, "search": {200, ""}, "search?q=%ff%00": {200, ""},
+		"nodes.md": {302, "./nodes"}, "deploy/OLD.md": {302, "../nodes"}, "search?q=deploy/OLD.md%23a-node-comes": {302, "./nodes#add-a-node"},
+		"gone": {404, ""}, "images": {404, ""}, "images/": {404, ""}, "layout.html": {404, ""}, "images/../moved.txt": {404, ""},
+		"search?q=" + strings.Repeat("ä", maxQueryRunes):   {200, ""},
+		"search?q=" + strings.Repeat("a", maxQueryRunes+1): {400, ""},
+	} {
+		if got := get(m, target); got.Code != want.status || got.Header().Get("Location") != want.location {
+			t.Errorf("%s: got %d %q, want %v", target, got.Code, got.Header().Get("Location"), want)
+		}
+	}
+}
+
+func TestSearchRanking(t *testing.T) {
+	m := sample(t)
+	for text, want := range map[string]string{
+		"restore":                  "backups#restore",
+		"restoring":                "backups#restore",
+		"How do I add more nodes?": "nodes#add-a-node",
+		"back up":                  "backups#backups",
+		"http.listen":              "nodes#keys-flags",
+		"--http-listen":            "nodes#keys-flags",
+		"RONDO_HTTP_LISTEN":        "nodes#keys-flags",
+	} {
+		if got := m.search(text); len(got) == 0 || strings.TrimSuffix(got[0].URL, "-1") != want {
+			t.Errorf("%s: got %v, want %s first", text, got, want)
+		}
+	}
+	if got := m.search("what is the zebra"); len(got) != 0 {
+		t.Errorf("stop words found %v", got)
+	}
+}
+
+func TestSearchEscapesQueryAndSnippets(t *testing.T) {
+	body := get(sample(t), "search?q="+url.QueryEscape(`"><i>listen`)).Body.String()
+	if strings.Contains(body, "<i>") || !strings.Contains(body, "http.<mark>listen</mark> · none") || !strings.Contains(body, "&lt;i&gt;.") {
+		t.Error(body)
+	}
+}
