@@ -4,6 +4,7 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"net/url"
+	"slices"
 	"strings"
 	"testing"
 	"testing/fstest"
@@ -79,6 +80,7 @@ func TestSearchRanking(t *testing.T) {
 		"restore":                  "backups#restore",
 		"restoring":                "backups#restore",
 		"How do I add more nodes?": "nodes#add-a-node",
+		"add a server":             "nodes#add-a-node",
 		"back up":                  "backups#backups",
 		"http.listen":              "nodes#keys-flags",
 		"--http-listen":            "nodes#keys-flags",
@@ -97,5 +99,28 @@ func TestSearchEscapesQueryAndSnippets(t *testing.T) {
 	body := get(sample(t), "search?q="+url.QueryEscape(`"><i>listen`)).Body.String()
 	if strings.Contains(body, "<i>") || !strings.Contains(body, "http.<mark>listen</mark> · none") || !strings.Contains(body, "&lt;i&gt;.") {
 		t.Error(body)
+	}
+}
+
+// TestSearchAnswersQuestions guards the ranking against changes to the real pages.
+func TestSearchAnswersQuestions(t *testing.T) {
+	m, err := embedded()
+	if err != nil {
+		t.Fatal(err)
+	}
+	for question, want := range map[string]string{
+		"How do I replace a dead server?":              "operate#replace-a-node",
+		"How do I roll back an upgrade?":               "upgrade#rollback-downgrade",
+		"How much memory do I need?":                   "install#sizing",
+		"How do I limit how many chats an agent gets?": "routing#capacity-limits",
+		"What happens when nobody is available?":       "routing#queue-and-priority",
+		"How do I retry a request safely?":             "api#retries-and-idempotency-keys",
+		"RONDO_BACKUP_TO":                              "settings#backups",
+		"RondoDiskFull":                                "runbook#disk-full-or-slow",
+	} {
+		got := m.search(question)
+		if got = got[:min(3, len(got))]; !slices.ContainsFunc(got, func(r result) bool { return r.URL == want }) {
+			t.Errorf("%s: the first results are %v, want %s among them", question, got, want)
+		}
 	}
 }

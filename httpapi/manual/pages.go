@@ -22,7 +22,7 @@ var files embed.FS
 // embedded renders the manual on first use, because many nodes never serve it.
 var embedded = sync.OnceValues(func() (*manual, error) { return load(files) })
 
-// A manual is the rendered pages and their search index. It is immutable once loaded.
+// A manual is the rendered pages and their search index.
 type manual struct {
 	files    fs.FS
 	layout   *template.Template
@@ -30,6 +30,9 @@ type manual struct {
 	moved    map[string]string // see moved.txt
 	groups   []group
 	sections []*section
+
+	// searching limits searches to one CPU, because they need no sign-in and share the node with Raft.
+	searching sync.Mutex
 }
 
 type page struct {

@@ -45,13 +45,25 @@ func isPassage(n ast.Node) bool {
 
 func isTableCell(n ast.Node) bool { return n.Kind() == table.KindTableCell }
 
-// word ends at any punctuation, so http.listen, --http-listen and RONDO_HTTP_LISTEN match each other.
 var word = regexp.MustCompile(`[\p{L}\p{N}]+`)
+
+// compound matches words that also count as one term. So http.listen, --http-listen and
+// RONDO_HTTP_LISTEN match each other.
+var compound = regexp.MustCompile(`\b(?:rondo_)?([a-z]+(?:[._-][a-z]+)+)\b`)
+
+var phrasalVerbs = strings.NewReplacer("back up", "backup", "roll back", "rollback", "fail over", "failover")
+
+// synonyms maps words that people search for to the words that the manual uses.
+var synonyms = map[string]string{
+	"chat": "conversation", "ticket": "conversation", "server": "node", "machine": "node", "dead": "failed", "login": "sign-in",
+	"ram": "sizing", "memory": "sizing", "hardware": "sizing", "firewall": "ports", "maximum": "limit", "forgot": "reset",
+}
 
 // stopWords carry no meaning in a question. The usual lists do not fit, because they include words
 // such as "down", "off" and "no".
 var stopWords = strings.Fields(`a about an and any are as at be by can could do does for from get happen happens has have how i if in
-	into is it its me mean means my of on or our rondo s should so t that the their there this to was we what when where which who why will with would you your`)
+	into is it its me mean means much my need of on or our rondo s should so t that the their there this to want was we what when where which who
+	why will with without would you your`)
 
 // A stemmer reduces words to their stems, or to "" for stop words. It caches them, so that the index
 // holds each stem once.
@@ -68,8 +80,14 @@ func (s stemmer) stem(w string) string {
 }
 
 func (s stemmer) terms(text string) (terms []string) {
+	text = phrasalVerbs.Replace(strings.ToLower(text))
 	for _, w := range word.FindAllString(text, -1) {
 		if stem := s.stem(w); stem != "" {
+			terms = append(terms, stem)
+		}
+	}
+	for _, m := range compound.FindAllStringSubmatch(text, -1) {
+		if stem := s.stem(strings.Join(word.FindAllString(m[1], -1), "")); stem != "" {
 			terms = append(terms, stem)
 		}
 	}
@@ -79,7 +97,7 @@ func (s stemmer) terms(text string) (terms []string) {
 func (s stemmer) passage(text string) passage { return passage{text, s.terms(text)} }
 
 // A query maps each of its terms, and each pair of adjacent terms, to a weight. Pairs favour
-// phrases and the names of settings.
+// phrases.
 type query map[[2]string]float64
 
 // count adds the occurrences of the query's terms and pairs in terms to counts.
@@ -113,11 +131,11 @@ func parseQuery(text string) query {
 			q[[2]string{terms[i-1], term}] = 0.5
 		}
 	}
-	// "back up" also finds "backup", and "roll back" finds "rollback".
-	words := word.FindAllString(text, -1)
-	for i := 1; i < len(words); i++ {
-		if slices.Contains([]string{"up", "back", "over", "off"}, strings.ToLower(words[i])) {
-			q[[2]string{stems.stem(words[i-1] + words[i])}] = 1
+	for w, synonym := range synonyms {
+		if slices.Contains(terms, stems.stem(w)) {
+			for _, term := range stems.terms(synonym) {
+				q[[2]string{term}] = 1
+			}
 		}
 	}
 	return q
@@ -137,6 +155,8 @@ type fragment struct {
 // search returns the sections that best match text. A section need not have all the words, because
 // people type whole questions.
 func (m *manual) search(text string) (results []result) {
+	m.searching.Lock()
+	defer m.searching.Unlock()
 	q := parseQuery(text)
 	counts := make([]query, len(m.sections))
 	frequency, length := query{}, 0
