@@ -22,7 +22,7 @@ var adviceSources = map[string]*regexp.Regexp{
 }
 
 // advises matches a text that names a command or a page, or has a clause in the imperative.
-var advises = regexp.MustCompile(`rondo [a-z]+|deploy/|(?i:(^|[.:;,] +)(add|check|correct|delete|enable|fix|free|give|move|put|raise|remove|replace|restart|run|see|set|split|start|stop|synchronise|upgrade|use|wait) )`)
+var advises = regexp.MustCompile(`rondo [a-z]+|/manual/|(?i:(^|[.:;,] +)(add|check|correct|delete|enable|fix|free|give|move|put|raise|remove|replace|restart|run|see|set|split|start|stop|synchronise|upgrade|use|wait) )`)
 
 // followedAdvice lists each piece of advice under the test that follows it: a phrase of the advice,
 // in which %s stands for a value, and the code, command or link by which the test recognises it.
