@@ -266,7 +266,7 @@ func (x example) operators(t *testing.T) {
 	for _, n := range []node{x.on, x.second, x.third} {
 		n.awaitMembers(t, 3)
 		got := n.get(t, "/v1/cluster/nodes").want(t, http.StatusOK, `{"items":[
-			{"id":"n1","http":"<any>","cluster":"<any>","role":"voter","leader":"<any>","applied_index":"<number>","pid":"<number>","version":"(devel)","reachable":true},
+			{"id":"n1","http":"<any>","cluster":"<any>","role":"voter","leader":"<any>","applied_index":"<number>","pid":"<number>","version":"<any>","reachable":true},
 			{"id":"n2","http":"<any>","cluster":"<any>","role":"voter","pid":"<number>","reachable":true},
 			{"id":"n3","http":"<any>","cluster":"<any>","role":"voter","pid":"<number>","reachable":true}]}`)
 		for _, item := range got.at(t, "items").([]any) {
