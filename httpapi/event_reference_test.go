@@ -18,6 +18,7 @@ import (
 
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/collation"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 const (
@@ -44,14 +45,14 @@ func TestEventTypesPage(t *testing.T) {
 	}
 	s := &eventScenario{
 		t:       t,
-		machine: &machine{state: fsm.NewState(), changed: make(chan struct{}), nowMs: time.Date(2026, 11, 16, 9, 0, 0, 0, time.UTC).UnixMilli()},
+		machine: &machine{state: store.NewState(), changed: make(chan struct{}), nowMs: time.Date(2026, 11, 16, 9, 0, 0, 0, time.UTC).UnixMilli()},
 		byType:  map[string][]byte{}, byTrigger: map[string][]byte{}, entries: map[string]eventTypeEntry{},
 	}
 	for line := range strings.Lines(string(text)) {
 		s.lineNumber++
 		s.runLine(strings.TrimSpace(line))
 	}
-	for _, name := range fsm.EventNames() {
+	for _, name := range store.EventNames() {
 		entry, described := s.entries[name]
 		switch {
 		case !described:
@@ -101,7 +102,7 @@ func (s *eventScenario) errorf(format string, args ...any) {
 }
 
 func (s *eventScenario) runLine(line string) {
-	next := fsm.RecordID{Index: s.machine.state.Index + 1}
+	next := store.RecordID{Index: s.machine.state.Index + 1}
 	switch marker, rest, _ := strings.Cut(line, " "); marker {
 	case "", "#":
 	case "##":
@@ -146,7 +147,7 @@ func (s *eventScenario) describeType(line string, triggerOnly bool) {
 		entry.example = s.byTrigger[name]
 	}
 	switch _, repeated := s.entries[name]; {
-	case !slices.Contains(fsm.EventNames(), name):
+	case !slices.Contains(store.EventNames(), name):
 		s.errorf("%s is not an event type", name)
 	case repeated:
 		s.errorf("%s is described twice", name)
@@ -165,9 +166,9 @@ func (s *eventScenario) expandPlaceholders(line string) string {
 		parts := scenarioPlaceholder.FindStringSubmatch(placeholder)
 		switch source, field := parts[1], parts[2]; {
 		case source == "level" && field == "newest":
-			return fmt.Sprint(fsm.Semantics)
+			return fmt.Sprint(store.Semantics)
 		case source == "level" && field == "previous":
-			return fmt.Sprint(fsm.Semantics - 1)
+			return fmt.Sprint(store.Semantics - 1)
 		case source == "secret" && field == "latest":
 			return fmt.Sprintf("[%d]", s.secrets)
 		default:
@@ -194,7 +195,7 @@ func (s *eventScenario) applyCommand(line string) {
 	if strings.HasPrefix(line, "~") {
 		var token string
 		token, line, _ = strings.Cut(line[1:], " ")
-		via = fsm.ViaToken(fsm.TokenID(token))
+		via = store.ViaToken(store.TokenID(token))
 	}
 	name, body, _ := strings.Cut(line, " ")
 	pointer, ok := fsm.ZeroCommand(name)
@@ -210,7 +211,7 @@ func (s *eventScenario) applyCommand(line string) {
 	}
 	s.fillNodeFields(pointer)
 	command := reflect.ValueOf(pointer).Elem().Interface().(fsm.Command)
-	key := fsm.IdempotencyKey{Source: fsm.KeyMinted, Text: fmt.Sprint(s.machine.state.Index)}
+	key := store.IdempotencyKey{Source: store.KeyMinted, Text: fmt.Sprint(s.machine.state.Index)}
 	if out := s.machine.apply(fsm.NewItem(command, actor, via, key))[0]; out.Rejection != nil {
 		s.errorf("%s is rejected: %+v", name, *out.Rejection)
 	}
@@ -219,7 +220,7 @@ func (s *eventScenario) applyCommand(line string) {
 // fillNodeFields sets the fields of a command that the proposing node computes or generates.
 func (s *eventScenario) fillNodeFields(pointer any) {
 	state := s.machine.state
-	conversation, contact := fsm.ConversationID(fmt.Sprint("conversation-", state.Index)), fsm.ContactID(fmt.Sprint("contact-", state.Index))
+	conversation, contact := store.ConversationID(fmt.Sprint("conversation-", state.Index)), store.ContactID(fmt.Sprint("contact-", state.Index))
 	switch c := pointer.(type) {
 	case *fsm.BeginTerm:
 		c.Collation = collation.Version
@@ -230,10 +231,10 @@ func (s *eventScenario) fillNodeFields(pointer any) {
 			s.errorf("%v", err)
 		}
 	case *fsm.PutWebhook:
-		c.Given = fsm.Sealed("sealed")
+		c.Given = store.Sealed("sealed")
 	case *fsm.ReportDeliveries:
 		row, _ := state.Webhooks.ByID("crm")
-		c.Term, c.Webhooks = state.Term, []fsm.DeliveryReport{{Webhook: row.Handle, Era: row.Era, Off: fsm.OffSinceGone}}
+		c.Term, c.Webhooks = state.Term, []fsm.DeliveryReport{{Webhook: row.Handle, Era: row.Era, Off: store.OffSinceGone}}
 	case *fsm.OpenConversation:
 		if c.ID == "" {
 			c.MintedID = conversation
@@ -241,13 +242,13 @@ func (s *eventScenario) fillNodeFields(pointer any) {
 	case *fsm.AddMessage:
 		c.MintedID = conversation
 	case *fsm.AssignContact:
-		c.MintedID = fsm.ConversationID("lead-" + c.Contact)
+		c.MintedID = store.ConversationID("lead-" + c.Contact)
 	case *fsm.SubmitForm:
 		c.MintedContact = contact
 	}
-	if field := reflect.ValueOf(pointer).Elem().FieldByName("Minted"); field.IsValid() && field.Type() == reflect.TypeFor[fsm.SecretHash]() {
+	if field := reflect.ValueOf(pointer).Elem().FieldByName("Minted"); field.IsValid() && field.Type() == reflect.TypeFor[store.SecretHash]() {
 		s.secrets++
-		field.Set(reflect.ValueOf(fsm.SecretHash{s.secrets}))
+		field.Set(reflect.ValueOf(store.SecretHash{s.secrets}))
 	}
 }
 

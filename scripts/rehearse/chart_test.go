@@ -98,6 +98,10 @@ func TestChartNames(t *testing.T) {
 			t.Errorf("the manifests lack %s", want)
 		}
 	}
+	parent := render(t, "helm install shop deploy/chart --set-file prometheusRule.rules=deploy/monitoring/alerts.yml --set secret=keys,prometheusRule.manualURL=https://example.com/docs")
+	if want := "https://example.com/docs/manual/runbook.md#"; !strings.Contains(string(parent), want) {
+		t.Errorf("with the URL of a copy of the package's documentation, the manifests lack %s", want)
+	}
 	rest := regexp.MustCompile(`kubernetes.io/instance"?: ?"shop"`).ReplaceAllString(manifests, "")
 	if left := regexp.MustCompile(`.*(shop|file://|kubernetes.io/name"?: ?"?rondo).*`).FindAllString(rest, -1); left != nil {
 		t.Errorf("not overridden:\n%s", strings.Join(left, "\n"))

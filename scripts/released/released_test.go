@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -133,6 +134,20 @@ func TestNoHistory(t *testing.T) {
 		_, err := buildIn(t.TempDir(), c.clone, Release{Commit: c.commit})
 		if !errors.Is(err, ErrNoHistory) || !strings.Contains(err.Error(), c.want) {
 			t.Errorf("%s: %v, want %q", c.name, err, c.want)
+		}
+	}
+}
+
+// The manual's table of versions numbers the releases in order.
+func TestVersionsPage(t *testing.T) {
+	page, err := os.ReadFile("../../httpapi/manual/versions.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for i, r := range Releases {
+		row := fmt.Sprintf(`(?m)^\| 0\.%d\.0 \| .%s. \| %d \| \w+ \| %d \|`, i+1, r.Name(), r.State, r.Semantics)
+		if !regexp.MustCompile(row).Match(page) {
+			t.Errorf("versions.md has no row that matches %s", row)
 		}
 	}
 }
