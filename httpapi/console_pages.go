@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"html"
 	"net/http"
+	"path"
 	"strings"
 
 	"github.com/rondohq/rondo/httpapi/console"
@@ -60,10 +61,17 @@ func showConsole(a *api, w http.ResponseWriter, r *http.Request) bool {
 
 // showManual serves the manual, which needs no sign-in, and reports whether the request was for it.
 func showManual(a *api, w http.ResponseWriter, r *http.Request) bool {
-	if !strings.HasPrefix(r.URL.Path+"/", manual.Path+"/") || r.Method != http.MethodGet && r.Method != http.MethodHead {
+	switch {
+	case r.Method != http.MethodGet && r.Method != http.MethodHead:
+		return false
+	case strings.HasPrefix(r.URL.Path+"/", manual.Path+"/"):
+		manual.Serve(w, r, a.version)
+	case path.Dir(r.URL.Path) == "/errors": // the type of a problem
+		w.Header().Set("Location", "../manual/api#errors") // relative, for proxies with a path prefix
+		w.WriteHeader(http.StatusFound)
+	default:
 		return false
 	}
-	manual.Serve(w, r, a.version)
 	return true
 }
 

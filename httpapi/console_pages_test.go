@@ -78,6 +78,13 @@ func TestConsoleFiles(t *testing.T) {
 	}
 }
 
+func TestProblemTypeLeadsToTheManual(t *testing.T) {
+	got := asked(startPages(t), "GET", "/errors/not_found")
+	if got.Code != http.StatusFound || got.Header().Get("Location") != "../manual/api#errors" {
+		t.Errorf("%d, Location %q", got.Code, got.Header().Get("Location"))
+	}
+}
+
 func TestManualHasTheConsolesSecurityHeaders(t *testing.T) {
 	h := startPages(t)
 	want, got := asked(h, "GET", consolePage, "Accept", browserAccept), asked(h, "GET", "/manual/")

@@ -187,7 +187,7 @@ func mayCall(a *api, c fsm.PutWebhook) error {
 }
 
 const hostNotAllowed = "the host is not listed in webhook_hosts on this node; add it on every node, with its port unless that is 80 " +
-	"or 443, and reload the configuration with SIGHUP"
+	"or 443, and reload the configuration with SIGHUP (/manual/operate#allow-outgoing-requests-webhook_hosts)"
 
 // sealGiven prepares an update of an existing webhook, which keeps its secret unless a new one
 // was sent.

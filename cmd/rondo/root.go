@@ -71,8 +71,22 @@ func rootCommand() *cobra.Command {
 	for _, cmd := range append(calling, conformance.Command(replay.DevServers, presetForCases), preset.Command(replay.DevServers), importcmd.Command(replay.DevServers), batchcmd.Command(replay.DevServers), auditcmd.Command(replay.DevServers), backupcmd.Command(replay.DevServers), debugcmd.Command(replay.DevServers), topcmd.Command(replay.DevServers), reportcmd.Command(replay.DevServers), simulatecmd.Simulate(replay.DevServers), simulatecmd.Staff(replay.DevServers), verify.Command(replay.DevServers)) {
 		root.AddCommand(cli.SpeakTLS(cmd))
 	}
+	for _, cmd := range root.Commands() {
+		if section := manualSections[cmd.Name()]; section != "" {
+			cmd.Long += "\n\nSee " + section + " on any node."
+		}
+	}
 	refuseUnknown(root)
 	return root
+}
+
+// manualSections maps a command to the procedure that it is part of.
+var manualSections = map[string]string{
+	"init":    "/manual/install#create-the-cluster",
+	"join":    "/manual/install#join-the-other-machines",
+	"backup":  "/manual/backup-and-restore",
+	"restore": "/manual/backup-and-restore#restore-from-backup",
+	"recover": "/manual/backup-and-restore#recover-from-quorum-loss",
 }
 
 // elsewhere maps commonly guessed command names to a hint.

@@ -115,6 +115,10 @@ func TestSearchAnswersQuestions(t *testing.T) {
 		"How do I limit how many chats an agent gets?": "routing#capacity-limits",
 		"What happens when nobody is available?":       "routing#queue-and-priority",
 		"How do I retry a request safely?":             "api#retries-and-idempotency-keys",
+		"why was it assigned":                          "routing#why-was-a-conversation-assigned-to-this-agent",
+		"give more leads to one agent":                 "recipes#give-an-agent-more-or-fewer-leads-weights",
+		"python certificate verify failed":             "api#trust-the-clusters-ca",
+		"API key":                                      "access#api-tokens",
 		"RONDO_BACKUP_TO":                              "settings#backups",
 		"RondoDiskFull":                                "runbook#disk-full-or-slow",
 	} {

@@ -63,7 +63,7 @@ var synonyms = map[string]string{
 // such as "down", "off" and "no".
 var stopWords = strings.Fields(`a about an and any are as at be by can could do does for from get happen happens has have how i if in
 	into is it its me mean means much my need of on or our rondo s should so t that the their there this to want was we what when where which who
-	why will with without would you your`)
+	will with without would you your`)
 
 // A stemmer reduces words to their stems, or to "" for stop words. It caches them, so that the index
 // holds each stem once.

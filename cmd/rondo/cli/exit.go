@@ -172,7 +172,7 @@ func hintTrust(err *client.UntrustedError) string {
 	var alert *net.OpError
 	switch {
 	case errors.As(err, &authority):
-		return "Specify the CA certificate with --tls-ca or " + TLSCAEnv + "."
+		return "Specify the CA certificate with --tls-ca or " + TLSCAEnv + ". See /manual/api#trust-the-clusters-ca."
 	case errors.As(err, &alert):
 		return "Specify a client certificate with --tls-cert and --tls-key, or " + TLSCertEnv + " and " + TLSKeyEnv + "."
 	}
