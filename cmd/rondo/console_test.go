@@ -16,7 +16,11 @@ const (
 // TestConsole runs the console's browser tests against real nodes. With -short, it runs only
 // the smoke test.
 func TestConsole(t *testing.T) {
-	for tool, from := range map[string]string{"node": "nodejs", "npm": "npm", "chromium": "chromium"} {
+	browser := "chromium-headless-shell"
+	if _, err := exec.LookPath("chromium"); err == nil {
+		browser = "chromium"
+	}
+	for tool, from := range map[string]string{"node": "nodejs", "npm": "npm", browser: browser} {
 		if _, err := exec.LookPath(tool); err != nil {
 			missing(t, "the web console was not tested because "+tool+" is not installed; run apt-get install "+from)
 		}
