@@ -65,7 +65,9 @@ for (const [name, headers, start, cookiePath] of [
     await page.getByRole("link", { name: "Back to the console" }).click();
     await page.getByRole("button", { name: "Mallory Quinn" }).first().click();
     await page.getByRole("button", { name: "Sign out" }).click();
-    await page.waitForURL(`${site}/sign-in`);
+    // The event stream also notices the end of the session, and its reload can replace the first navigation.
+    await page.locator("[name=password]").waitFor();
+    assert.equal(page.url(), `${site}/sign-in`);
     assert.deepEqual([await page.context().cookies(), missed, page.faults], [[], [], []]);
   });
 }
