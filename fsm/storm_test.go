@@ -334,7 +334,7 @@ func firstDifference(kept, made string) string {
 func TestAllThatIsDerivedIsCompared(t *testing.T) {
 	l := everything(t)
 	found := derivedOf(l.state)
-	for _, part := range []string{".Conversations.waiting.ages.keys [{", ".Conversations.Named.ids.keys [{", ".Conversations.unqueued.aside.keys ", ".Notifications.counts.entries [", ".Followers.following.counts ", ".Keys ", ".Conversations.load.counts [{"} {
+	for _, part := range []string{".Conversations.waiting.Ages.keys [{", ".Conversations.Named.ids.keys [{", ".Conversations.unqueued.Aside.keys ", ".Notifications.counts.entries [", ".Followers.FollowedCounts.counts ", ".Keys ", ".Conversations.Load.counts [{"} {
 		if !strings.Contains(found, part) {
 			t.Errorf("%s is not compared", part)
 		}

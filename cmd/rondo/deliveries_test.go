@@ -60,6 +60,7 @@ func TestDeliveriesWhileLeaderDies(t *testing.T) {
 	for i := range burstMessages {
 		all = append(all, i)
 	}
+	c.at(0).awaitReady(t) // it may be the node that was killed
 	began := time.Now()
 	if err := c.at(0).deliver(all...); err != nil {
 		t.Errorf("all of them again, in one call: %v", err)
