@@ -118,6 +118,8 @@ func TestSearchAnswersQuestions(t *testing.T) {
 		"why was it assigned":                          "routing#why-was-a-conversation-assigned-to-this-agent",
 		"give more leads to one agent":                 "recipes#give-an-agent-more-or-fewer-leads-weights",
 		"python certificate verify failed":             "api#trust-the-clusters-ca",
+		"add an agent to a team":                       "routing#add-an-agent-to-a-team-or-remove-one",
+		"create a conversation":                        "api#create-a-conversation",
 		"API key":                                      "access#api-tokens",
 		"RONDO_BACKUP_TO":                              "settings#backups",
 		"RondoDiskFull":                                "runbook#disk-full-or-slow",
