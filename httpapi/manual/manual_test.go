@@ -119,10 +119,12 @@ func TestSearchAnswersQuestions(t *testing.T) {
 		"give more leads to one agent":                 "recipes#give-an-agent-more-or-fewer-leads-weights",
 		"python certificate verify failed":             "api#trust-the-clusters-ca",
 		"add an agent to a team":                       "routing#add-an-agent-to-a-team-or-remove-one",
-		"create a conversation":                        "api#create-a-conversation",
-		"API key":                                      "access#api-tokens",
-		"RONDO_BACKUP_TO":                              "settings#backups",
-		"RondoDiskFull":                                "runbook#disk-full-or-slow",
+		"create a conversation":                        "api#create-or-close-a-conversation",
+		"close a conversation API":                     "api#create-or-close-a-conversation",
+		"send Spanish customers to Spanish speakers":   "routing#routing-by-skills-language-and-region",
+		"API key":         "access#api-tokens",
+		"RONDO_BACKUP_TO": "settings#backups",
+		"RondoDiskFull":   "runbook#disk-full-or-slow",
 	} {
 		got := m.search(question)
 		if got = got[:min(3, len(got))]; !slices.ContainsFunc(got, func(r result) bool { return r.URL == want }) {
