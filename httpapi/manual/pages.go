@@ -84,7 +84,7 @@ func load(files fs.FS) (*manual, error) {
 		if err := markdown.Renderer().Render(&body, source, document); err != nil {
 			return nil, fmt.Errorf("render %s: %w", name, err)
 		}
-		p.Body = template.HTML(m.decorate(p.Name, body.String())) // goldmark omits raw HTML
+		p.Body = template.HTML(m.addScrollingAndOldAnchors(p.Name, body.String())) // goldmark omits raw HTML
 		m.pages[p.Name] = p
 	}
 	return m, nil
@@ -186,9 +186,9 @@ func plainText(root ast.Node, source []byte) string {
 	return strings.Join(strings.Fields(b.String()), " ")
 }
 
-// decorate lets wide tables and code scroll, also by keyboard, and adds the anchors that earlier
+// addScrollingAndOldAnchors lets wide tables and code scroll, also by keyboard, and adds the anchors that earlier
 // releases link to. A redirect cannot translate those, because browsers do not send the fragment.
-func (m *manual) decorate(name, body string) string {
+func (m *manual) addScrollingAndOldAnchors(name, body string) string {
 	for old, current := range m.moved {
 		_, oldAnchor, _ := strings.Cut(old, "#")
 		target, anchor, _ := strings.Cut(current, "#")
