@@ -16865,7 +16865,7 @@ paths:
                 version: test
                 upgrade:
                   finished: true
-                  semantics: 9
+                  semantics: 10
                   waits_for: null
                   way_back_closes: null
                 access_controlled: false
@@ -16987,7 +16987,7 @@ paths:
                 $ref: '#/components/schemas/Upgrade'
               example:
                 finished: true
-                semantics: 9
+                semantics: 10
                 waits_for: null
                 way_back_closes: null
         "400":

@@ -21,7 +21,7 @@ const (
 
 	// Semantics is the highest feature level that this binary supports. A node stops before
 	// applying an entry that needs a higher one.
-	Semantics = 9
+	Semantics = 10
 )
 
 // Behind returns the nodes whose announced release does not support the feature level.
