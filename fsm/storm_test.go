@@ -102,7 +102,12 @@ func newStorm(t *rapid.T, met map[string]int) *storm {
 	w.state.Semantics = pickOne(t, []uint32{store.FirstSemantics, store.Semantics}, "semantics")
 	w.twin.Semantics = w.state.Semantics
 	w.apply(t, []Item{w.item("system:setup", BeginTerm{Node: "n1", Term: 1, ClusterID: "test"})})
-	var items []Item
+	w.apply(t, w.drawSetup(t))
+	return w
+}
+
+// drawSetup returns the items that create the storm's agents, teams, inboxes, contacts and rules.
+func (w *storm) drawSetup(t *rapid.T) (items []Item) {
 	for _, c := range []Command{
 		PutAgent{ID: "a", Name: "A"}, PutAgent{ID: "b", Name: "B"}, PutAgent{ID: "c", Name: "C", Role: "supervisor"},
 		PutAgent{ID: "d", Name: "D", Role: "admin"}, PutAgent{ID: "bot", Name: "Bot", Kind: "bot"},
@@ -120,8 +125,7 @@ func newStorm(t *rapid.T, met map[string]int) *storm {
 			items = append(items, it)
 		}
 	}
-	w.apply(t, items)
-	return w
+	return items
 }
 
 func (w *storm) item(actor string, c Command) Item {
@@ -132,16 +136,18 @@ func (w *storm) item(actor string, c Command) Item {
 }
 
 // blow applies one entry of a few random commands, or time passes.
-func (w *storm) blow(t *rapid.T) {
+func (w *storm) blow(t *rapid.T) { w.apply(t, w.drawEntry(t)) }
+
+// drawEntry advances the clock and returns the items of the next entry.
+func (w *storm) drawEntry(t *rapid.T) (items []Item) {
 	w.nowMs += pickOne(t, []int64{0, 0, 1, 1000, 60_000, 31 * 60_000, 3_600_000, 8 * 24 * 3_600_000, 31 * 24 * 3_600_000}, "passes")
-	var items []Item
 	for range upTo(t, 6, "items") {
 		actor := pickOne(t, []string{"agent:a", "agent:b", "agent:c", "agent:d", "agent:bot", "agent:nobody", "system:crm", "connector:wa"}, "actor")
 		if it := w.item(actor, w.draw(t)); it.Needs() <= w.state.Semantics { // nobody proposes others
 			items = append(items, it)
 		}
 	}
-	w.apply(t, items)
+	return items
 }
 
 func (w *storm) apply(t *rapid.T, items []Item) {

@@ -66,8 +66,9 @@ type script struct {
 	replica *store.State // only ever applies
 	nowMs   int64
 	minted  int
-	heard   []byte // all that was asked
-	quiet   bool   // nothing is printed
+	heard   []byte  // all that was asked
+	log     []Entry // all that was applied
+	quiet   bool    // nothing is printed
 }
 
 func newScript(t *testing.T) *script {
@@ -229,6 +230,7 @@ func (s *script) apply(items ...Item) {
 		s.t.Fatalf("an entry changed on its way through the codec:\n%x\n%x", data, again)
 	}
 
+	s.log = append(s.log, entry)
 	before, was := s.state.Clone(), snapshotOf(s.t, s.state)
 	restored := restore(s.t, was)
 	index := s.state.Index + 1

@@ -17,7 +17,7 @@ type importRow struct {
 // longest matching directory applies.
 var importTable = map[string]importRow{
 	"rotation":          {},
-	"fsm":               {code: []string{"rotation", "fsm/store", "fsm/btree", "fsm/casefold", "fsm/domains", "fsm/fold", "fsm/peek", "fsm/sentence"}, tests: []string{"fsm/..."}},
+	"fsm":               {code: []string{"rotation", "fsm/store", "fsm/btree", "fsm/casefold", "fsm/domains", "fsm/fold", "fsm/peek", "fsm/sentence"}, tests: []string{"fsm/...", "scripts/released"}},
 	"fsm/store":         {code: []string{"rotation", "fsm/btree", "fsm/casefold", "fsm/domains", "fsm/fold", "fsm/peek", "fsm/sentence"}},
 	"fsm/btree":         {},
 	"fsm/casefold":      {},

@@ -1,0 +1,146 @@
+//go:build record
+
+package fsm
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"testing"
+
+	"github.com/fxamacker/cbor/v2"
+	"github.com/klauspost/compress/zstd"
+	"pgregory.net/rapid"
+
+	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/scripts/released"
+)
+
+// The random logs that each feature level adds.
+const (
+	stormLogs, stormEntries     = 3, 60
+	routingLogs, routingEntries = 6, 120
+)
+
+// TestRecordLogs writes the recording of each released feature level that has none.
+func TestRecordLogs(t *testing.T) {
+	newest := map[uint32]released.Release{}
+	for _, r := range released.Releases {
+		newest[uint32(r.Semantics)] = r
+	}
+	var logs []recordedLog
+	for level := uint32(store.FirstSemantics); level <= uint32(len(newest)); level++ {
+		if _, err := os.Stat(recordingPath(level)); err == nil {
+			logs = append(logs, readRecording(t, level).Logs...)
+			continue
+		}
+		r := recording{Release: newest[level].Commit, Logs: transcriptLogs(t, level, logs)}
+		for i := range stormLogs + routingLogs {
+			r.Logs = append(r.Logs, randomLog(level, i, i < stormLogs))
+		}
+		logs = append(logs, r.Logs...)
+		for _, results := range replayInRelease(t, newest[level], logs) {
+			r.Digests = append(r.Digests, digestOf(results))
+		}
+		writer := store.Must(zstd.NewWriter(nil, zstd.WithEncoderLevel(zstd.SpeedBestCompression)))
+		if err := os.WriteFile(recordingPath(level), writer.EncodeAll(store.Must(cbor.Marshal(r)), nil), 0o644); err != nil {
+			t.Fatal(err)
+		}
+	}
+}
+
+// transcriptLogs returns the transcripts that are valid at a level and not yet recorded. They contain
+// the commands that the random logs lack.
+func transcriptLogs(t *testing.T, level uint32, recorded []recordedLog) (logs []recordedLog) {
+	for _, path := range store.Must(filepath.Glob("testdata/*.txt")) {
+		name := filepath.Base(path)
+		if slices.ContainsFunc(recorded, func(l recordedLog) bool { return l.Name == name }) {
+			continue
+		}
+		s := newScript(t)
+		s.replay(string(store.Must(os.ReadFile(path))))
+		if !slices.ContainsFunc(s.log, func(e Entry) bool { return NewEntry(level, 0, e.Items).MinSemantics > level }) {
+			logs = append(logs, compactLog(recordedLog{Name: name, Level: level}, s.log))
+		}
+	}
+	return logs
+}
+
+// randomLog draws a log of the storm, or else one that concentrates on routing.
+func randomLog(level uint32, n int, ofStorm bool) recordedLog {
+	return rapid.Custom(func(t *rapid.T) recordedLog {
+		w := &storm{state: store.NewState(), nowMs: 1_800_000_000_000}
+		w.state.Semantics = level
+		var entries []Entry
+		add := func(items []Item) {
+			entries = append(entries, Entry{Format: EntryFormat, MinSemantics: 1, TimeMs: w.nowMs, Items: items})
+			store.Must(Apply(w.state, uint64(len(entries)), entries[len(entries)-1]))
+		}
+		add([]Item{w.item("system:node", BeginTerm{Node: "n1", Term: 1, ClusterID: "test"})})
+		name, setup, next, length := "storm", w.drawSetup, w.drawEntry, stormEntries
+		if !ofStorm {
+			d := newRoutingDraw(w, uint64(n))
+			name, setup, next, length = "routing", d.drawSetup, d.drawEntry, routingEntries
+		}
+		add(setup(t))
+		for range length {
+			add(next(t))
+		}
+		return compactLog(recordedLog{Name: fmt.Sprintf("%s %d.%d", name, level, n), Level: level, Upgrade: n%3 == 2}, entries)
+	}).Example(int(level)*1_000_000 + n)
+}
+
+// compactLog is the inverse of entriesAt. It drops invalid commands, which no node proposes.
+func compactLog(log recordedLog, entries []Entry) recordedLog {
+	lastMs := int64(0)
+	for _, e := range entries {
+		e.TimeMs, lastMs = e.TimeMs-lastMs, e.TimeMs
+		e.Items = slices.DeleteFunc(slices.Clone(e.Items), func(it Item) bool { return store.Must(DecodeItem(it)).Check() != nil })
+		for i := range e.Items {
+			if e.Items[i].NotAfterMs = 0; store.KeySource(e.Items[i].Key[0]) == store.KeyMinted {
+				e.Items[i].Key = nil
+			}
+		}
+		log.Entries = append(log.Entries, e)
+	}
+	return log
+}
+
+// replayInRelease applies the logs with the release's own package fsm, at its feature level.
+func replayInRelease(t *testing.T, r released.Release, logs []recordedLog) (results [][]entryResult) {
+	source := t.TempDir()
+	if err := released.CheckOut(".", r, source); err != nil {
+		t.Fatal(err)
+	}
+	adapter := `import "github.com/rondohq/rondo/fsm/store"; var newState, apply = store.NewState, fsm.Apply`
+	if _, err := os.Stat(filepath.Join(source, "fsm", "store")); err != nil {
+		adapter = "var newState, apply = fsm.NewState, (*fsm.State).Apply"
+	}
+	if err := errors.Join(
+		os.WriteFile(filepath.Join(source, "adapter.go"), []byte(`package main; import "github.com/rondohq/rondo/fsm"; `+adapter), 0o600),
+		os.WriteFile(filepath.Join(source, "replay.go"), store.Must(os.ReadFile("testdata/released/replay.go.txt")), 0o600),
+	); err != nil {
+		t.Fatal(err)
+	}
+	encoded := make([][][]byte, len(logs))
+	for i, log := range logs {
+		for _, e := range log.entriesAt(uint32(r.Semantics)) {
+			encoded[i] = append(encoded[i], EncodeEntry(e))
+		}
+	}
+	cmd := exec.CommandContext(t.Context(), "go", "run", "adapter.go", "replay.go")
+	cmd.Dir, cmd.Stderr = source, os.Stderr
+	cmd.Stdin = bytes.NewReader(store.Must(cbor.Marshal(map[string]any{"Logs": encoded, "SnapshotInterval": snapshotInterval})))
+	output, err := cmd.Output()
+	if err == nil {
+		err = cbor.Unmarshal(output, &results)
+	}
+	if err != nil {
+		t.Fatalf("release %s: %v", r.Name(), err)
+	}
+	return results
+}
