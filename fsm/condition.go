@@ -6,10 +6,10 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// comparisonNeeds returns the feature level that a node's field and operator need.
+// comparisonNeeds returns the feature level that a node's operator needs with its field.
 func comparisonNeeds(c *store.Condition) uint32 {
 	field, _ := store.ConditionFieldOf(c.Field)
-	if field == nil || slices.Contains(store.OperatorsOf[field.Type], c.Op) && field.Since() == store.FirstSemantics {
+	if field == nil || slices.Contains(store.OperatorsOf[field.Type], c.Op) {
 		return store.FirstSemantics
 	}
 	return store.AccountsSince

@@ -19,7 +19,7 @@ type PutConnector struct {
 	Name string `json:"name" cbor:"2,keyasint"`
 	// The provider. `whatsapp` also covers Messenger and Instagram. `slack` and `smtp` send
 	// notifications to agents. Required.
-	Kind string `json:"kind" cbor:"3,keyasint" since:"imap=7,microsoft365=7,slack=7,smtp=7"`
+	Kind string `json:"kind" cbor:"3,keyasint" enum:"connector kind"`
 	// The id of the inbox that receives the connector's conversations. Required, except for the
 	// kinds `slack` and `smtp`, which have no inbox.
 	Inbox store.InboxID `json:"inbox" cbor:"4,keyasint"`

@@ -26,7 +26,7 @@ type DeleteInboxAccess struct {
 	Agent store.AgentID `json:"agent" cbor:"2,keyasint"`
 	// What happens to the agent's open conversations in this inbox: `keep` (the default) or
 	// `requeue`. It can also be given as a query parameter.
-	Conversations string `json:"conversations" cbor:"3,keyasint,omitempty" since:"3,keep=3,requeue=3"`
+	Conversations string `json:"conversations" cbor:"3,keyasint,omitempty" since:"3" enum:"lost access"`
 }
 
 // PutInboxMember adds one agent to an inbox's member list: the agents that the rotation may

@@ -90,7 +90,7 @@ type InboxAssignment struct {
 	// Who receives the reply to an outbound conversation that has no `replies_to`. `inbox` (the
 	// default) routes it like any other conversation. `writer` assigns it to the agent who wrote
 	// first, without a turn, if eligible.
-	ReplyGoesTo string `json:"reply_goes_to" cbor:"31,keyasint,omitempty" since:"3,inbox=3,writer=3"`
+	ReplyGoesTo string `json:"reply_goes_to" cbor:"31,keyasint,omitempty" since:"3" enum:"reply goes to"`
 }
 
 // Check implements Command.

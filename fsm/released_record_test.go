@@ -6,6 +6,7 @@ import (
 	"bytes"
 	"errors"
 	"fmt"
+	"maps"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -38,13 +39,26 @@ func TestRecordLogs(t *testing.T) {
 			logs = append(logs, readRecording(t, level).Logs...)
 			continue
 		}
-		r := recording{Release: newest[level].Commit, Logs: transcriptLogs(t, level, logs)}
+		r := recording{Release: newest[level].Commit, Logs: append(transcriptLogs(t, level, logs), sampleLog(level))}
 		for i := range stormLogs + routingLogs {
 			r.Logs = append(r.Logs, randomLog(level, i, i < stormLogs))
 		}
 		logs = append(logs, r.Logs...)
-		for _, results := range replayInRelease(t, newest[level], logs) {
+		var names []string
+		var items []Item
+		eachVariant(t, logs, func(v variant) {
+			if it := v.item(); max(v.level, it.Needs()) == level {
+				names, items = append(names, v.name()), append(items, it)
+			}
+		})
+		output := runInRelease(t, newest[level], logs, items)
+		for _, results := range output.Results {
 			r.Digests = append(r.Digests, digestOf(results))
+		}
+		for i, valid := range output.Valid {
+			if valid {
+				r.Values = append(r.Values, names[i])
+			}
 		}
 		writer := store.Must(zstd.NewWriter(nil, zstd.WithEncoderLevel(zstd.SpeedBestCompression)))
 		if err := os.WriteFile(recordingPath(level), writer.EncodeAll(store.Must(cbor.Marshal(r)), nil), 0o644); err != nil {
@@ -68,6 +82,26 @@ func transcriptLogs(t *testing.T, level uint32, recorded []recordedLog) (logs []
 		}
 	}
 	return logs
+}
+
+// sampleLog returns the samples of the wire format that need exactly this level, and a comparison
+// of each such condition field. They let eachVariant reach every field.
+func sampleLog(level uint32) recordedLog {
+	commands := slices.Clone(samples)
+	for _, name := range slices.Sorted(maps.Keys(laterSamples)) {
+		commands = append(commands, laterSamples[name])
+	}
+	for _, f := range store.ConditionFields {
+		commands = append(commands, PutCriteria{&store.Condition{Field: f.Name, Op: store.OperatorsOf[f.Type][0], Value: "1"}})
+	}
+	entries := []Entry{{}}
+	for _, c := range commands {
+		it := NewItem(c, "system:crm", "", store.IdempotencyKey{Source: store.KeyMinted})
+		if it.Needs() == level {
+			entries = append(entries, Entry{Format: EntryFormat, MinSemantics: 1, TimeMs: 1_800_000_000_000, Items: []Item{it}})
+		}
+	}
+	return compactLog(recordedLog{Name: fmt.Sprint("samples ", level), Level: level}, entries)
 }
 
 // randomLog draws a log of the storm, or else one that concentrates on routing.
@@ -110,8 +144,14 @@ func compactLog(log recordedLog, entries []Entry) recordedLog {
 	return log
 }
 
-// replayInRelease applies the logs with the release's own package fsm, at its feature level.
-func replayInRelease(t *testing.T, r released.Release, logs []recordedLog) (results [][]entryResult) {
+// A releaseOutput is what testdata/released/replay.go.txt writes.
+type releaseOutput struct {
+	Results [][]entryResult // by log
+	Valid   []bool          // by item
+}
+
+// runInRelease applies the logs and validates the items with the release's own package fsm.
+func runInRelease(t *testing.T, r released.Release, logs []recordedLog, items []Item) (result releaseOutput) {
 	source := t.TempDir()
 	if err := released.CheckOut(".", r, source); err != nil {
 		t.Fatal(err)
@@ -134,13 +174,13 @@ func replayInRelease(t *testing.T, r released.Release, logs []recordedLog) (resu
 	}
 	cmd := exec.CommandContext(t.Context(), "go", "run", "adapter.go", "replay.go")
 	cmd.Dir, cmd.Stderr = source, os.Stderr
-	cmd.Stdin = bytes.NewReader(store.Must(cbor.Marshal(map[string]any{"Logs": encoded, "SnapshotInterval": snapshotInterval})))
+	cmd.Stdin = bytes.NewReader(store.Must(cbor.Marshal(map[string]any{"Logs": encoded, "Items": items, "SnapshotInterval": snapshotInterval})))
 	output, err := cmd.Output()
 	if err == nil {
-		err = cbor.Unmarshal(output, &results)
+		err = store.Must(cbor.DecOptions{MaxArrayElements: 1 << 30}.DecMode()).Unmarshal(output, &result)
 	}
 	if err != nil {
 		t.Fatalf("release %s: %v", r.Name(), err)
 	}
-	return results
+	return result
 }

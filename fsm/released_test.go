@@ -20,6 +20,7 @@ type recording struct {
 	Release string        // the commit whose state machine computed the digests
 	Logs    []recordedLog // drawn at this level
 	Digests []logDigest   // of the logs of levels 1 to this one, in order
+	Values  []string      // the names of this level's variants that the release accepts
 }
 
 // A recordedLog omits what entriesAt can derive, so that it compresses well: TimeMs is the time

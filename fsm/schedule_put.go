@@ -92,7 +92,7 @@ type Shift struct {
 	// Whether the entries of `agents` take turns in list order: one day of the shift each
 	// (`daily`), one week each (`weekly`), or all work together (`none`, the default). A group
 	// takes its turn together.
-	Rotate string `json:"rotate" cbor:"6,keyasint,omitempty" since:"3,none=3,daily=3,weekly=3"`
+	Rotate string `json:"rotate" cbor:"6,keyasint,omitempty" since:"3" enum:"rotate"`
 	// The date on which the first entry's first turn starts. Weekly turns start on the same day of
 	// the week. The default is Monday, 5 January 1970. Requires `rotate`.
 	RotateFrom string `json:"rotate_from" cbor:"7,keyasint,omitempty" since:"3"`

@@ -3,12 +3,15 @@ package fsm
 import (
 	"reflect"
 	"strconv"
-	"strings"
 
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-const sinceTag = "since"
+// The struct tags that give a field's feature level, and the enumeration of its values in laterWords.
+const (
+	sinceTag = "since"
+	enumTag  = "enum"
+)
 
 var (
 	remarkType    = reflect.TypeFor[Remark]()
@@ -72,7 +75,8 @@ func neededBy(v reflect.Value) (need uint32) {
 		}
 		for i := range v.NumField() {
 			if field := v.Field(i); !field.IsZero() {
-				need = max(need, cameWith(v.Type().Field(i)).of(field), neededBy(field))
+				f := v.Type().Field(i)
+				need = max(need, fieldLevel(f), wordLevel(f.Tag.Get(enumTag), field), neededBy(field))
 			}
 		}
 	default: // scalars, and maps, which hold no gated values
@@ -80,48 +84,29 @@ func neededBy(v reflect.Value) (need uint32) {
 	return need
 }
 
-// A coming is a parsed since tag: the feature level of a field, and of its individual values.
-type coming struct {
-	field uint32
-	words map[string]uint32
-}
-
-func cameWith(f reflect.StructField) coming {
+// fieldLevel returns the feature level that introduced a field.
+func fieldLevel(f reflect.StructField) uint32 {
 	tag := f.Tag.Get(sinceTag)
 	if tag == "" {
-		return coming{field: store.FirstSemantics}
+		return store.FirstSemantics
 	}
-	c := coming{field: store.FirstSemantics, words: map[string]uint32{}}
-	for part := range strings.SplitSeq(tag, ",") {
-		word, number, ofWord := strings.Cut(part, "=")
-		if !ofWord {
-			number = word
-		}
-		n := uint32(store.Must(strconv.ParseUint(number, 10, 32)))
-		if ofWord {
-			c.words[word] = n
-		} else {
-			c.field = n
-		}
-	}
-	return c
+	return uint32(store.Must(strconv.ParseUint(tag, 10, 32)))
 }
 
-// of returns the feature level required by a field that is set.
-func (c coming) of(field reflect.Value) uint32 {
-	need := c.field
-	if len(c.words) == 0 {
-		return need
+// wordLevel returns the highest feature level among the values of an enumeration in v.
+func wordLevel(enum string, v reflect.Value) (need uint32) {
+	if enum == "" {
+		return 0
 	}
-	switch field.Kind() {
+	switch v.Kind() {
 	case reflect.String:
-		need = max(need, c.words[field.String()])
+		need = laterWords[enum+" "+v.String()]
 	case reflect.Slice:
-		for i := range field.Len() {
-			need = max(need, c.of(field.Index(i)))
+		for i := range v.Len() {
+			need = max(need, wordLevel(enum, v.Index(i)))
 		}
 	case reflect.Pointer:
-		need = max(need, c.of(field.Elem()))
+		need = wordLevel(enum, v.Elem())
 	default: // has no enum values
 	}
 	return need
@@ -142,7 +127,7 @@ func hasLater(t reflect.Type, seen map[reflect.Type]bool) bool {
 		return hasLater(t.Elem(), seen)
 	case reflect.Struct:
 		for i := range t.NumField() {
-			if f := t.Field(i); f.Tag.Get(sinceTag) != "" || hasLater(f.Type, seen) {
+			if f := t.Field(i); f.Tag.Get(sinceTag) != "" || f.Tag.Get(enumTag) != "" || hasLater(f.Type, seen) {
 				return true
 			}
 		}

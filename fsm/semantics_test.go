@@ -7,6 +7,7 @@ import (
 	"math"
 	"os"
 	"reflect"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -18,101 +19,16 @@ import (
 
 var release = flag.Bool("release", false, "write down what the newest semantics brought: from then on nothing may be added to them")
 
-// laterWords are events and other words of the state that came after the first
-// release. Apply says them only behind `if tx.Semantics >= N`.
-var laterWords = map[string]uint32{
-	"event cluster.upgraded":    2,
-	"event turn.skip_planned":   2,
-	"event turn.skip_cancelled": 2,
-	"note skip_in_vain":         2,
-	"decision deputy":           3,
-	"verdict skipping":          2,
-	"event access.started":      2,
-	"event access.stopped":      2,
-	"event token.changed":       2,
-	"event token.revoked":       2,
-	"event token.expired":       2,
-
-	"event agent.invited":          2,
-	"event agent.password_changed": 2,
-	"event agent.signed_in":        2,
-	"event agent.signed_out":       2,
-
-	"note answered":       3,
-	"note reopened_it":    3,
-	"note writer_absent":  3,
-	"note deputy_instead": 3,
-	"decision writer":     3,
-	"warning limit_binds": 3,
-
-	"warning team_no_members":  3,
-	"warning team_no_access":   3,
-	"warning team_no_language": 3,
-	"warning team_no_ability":  3,
-	"warning onward_nobody":    3,
-	"warning automatic":        3,
-	"cause no_access":          3,
-	"cause no_language":        3,
-	"cause no_region":          3,
-	"cause no_skill":           3,
-	"channel slack":            7,
-	"channel email":            7,
-	"notice new_work":          3,
-
-	"event outgoing.paused":  4,
-	"event outgoing.resumed": 4,
-
-	"event connector.changed": 5,
-	"event connector.removed": 5,
-
-	"event webhook.changed": 5,
-	"event webhook.removed": 5,
-	"event webhook.stopped": 5,
-	"event webhook.missed":  5,
-
-	"event conversation.service_level_met":      7,
-	"event conversation.service_level_breached": 7,
-	"notice service_level_breached":             7,
-
-	"note ownership_lost":       8,
-	"note became_owner":         8,
-	"event lead.worked":         8,
-	"event agent.redistributed": 8,
-
-	"note shared_ring":            6,
-	"warning weights_with_offers": 6,
-
-	"cause contact_blocked":  7,
-	"note ticket_reopened":   7,
-	"event routing.baseline": 7,
-
-	"event conversation.requirement_relaxed": 8,
-	"event account.changed":                  8,
-	"event account.removed":                  8,
-	"decision account_owner":                 8,
-	"note account_owner_skipped":             8,
-	"note owner_excluded":                    8,
-	"cause account_owner_absent":             8,
-	"cause no_rule":                          8,
-	"cause agent_excluded":                   8,
-	"cause owner_wrap_up":                    8,
-	"event turn.credited":                    8,
-	"event turn.credit_cancelled":            8,
-	"event agent.wrap_up_started":            8,
-	"event agent.wrap_up_ended":              8,
-	"note turn_credited":                     8,
-	"note fewest_given":                      8,
-	"verdict wrap_up":                        8,
-	"verdict ahead":                          8,
-	"word of rules customer_silent":          8,
-}
-
 // laterRights came after access control.
 var laterRights = map[Right]uint32{"backups.read": 4, "backups.write": 4, "changes.make": 4, "cluster.debug": 4, "reports.read": 4,
 	"connectors.read": 5, "connectors.write": 5, "webhooks.read": 5, "webhooks.write": 5}
 
 // laterTables are tables of the state that came as a whole.
 var laterTables = map[string]uint32{"accounts": 8, "tokens": 2, "sessions": 2, "credentials": 2, "tries": 2, "connectors": 5, "links": 5, "awaited": 5, "webhooks": 5, "deliveries": 5, "mirrors": 5, "helpdesks": 5, "pollcursors": 7, "traces": 5, "lastassignees": 5, "texts": 6, "replypaths": 7}
+
+// taggedWord matches a row of laterWords that a field refers to with its enum tag. A release may lack
+// the tag, so only TestReleasedValues can tell whether such a line is new.
+var taggedWord = regexp.MustCompile(`/\d+ takes `)
 
 // TestSemantics: each command, field and word came with the semantics that it
 // says. Those that testdata/semantics lists are released: other versions run
@@ -145,10 +61,10 @@ func TestSemantics(t *testing.T) {
 			next++
 		}
 		for _, thing := range have {
-			if !slices.Contains(released, thing) {
+			if !slices.Contains(released, thing) && !taggedWord.MatchString(thing) {
 				t.Errorf("%q is new, but feature level %d is released. Declare it as level %d: "+
 					"for a field, add a since tag; for a command, use commandSince in fsm/commands.go; "+
-					"for an event, cause, note, verdict or warning, add a row to laterWords in fsm/semantics_test.go; "+
+					"for an enum value, event, cause, note, verdict or warning, add a row to laterWords in fsm/semantics_words.go; "+
 					"for a table, add one to laterTables. If Semantics in fsm/store/semantics.go is lower, raise it", thing, n, next)
 			}
 		}
@@ -208,11 +124,7 @@ func catalogue(t *testing.T) map[string]uint32 {
 	}
 	for _, list := range [][]string{store.TriggerNames(), store.ConditionFieldNames(), store.GreetingNames()} {
 		for _, word := range list {
-			since := max(store.FirstSemantics, laterWords["word of rules "+word])
-			if field, _ := store.ConditionFieldOf(word); field != nil {
-				since = field.Since()
-			}
-			add("word of rules "+word, since)
+			add("word of rules "+word, max(store.FirstSemantics, laterWords["word of rules "+word]))
 		}
 	}
 	for level := uint32(domains.FirstLevel); level <= store.Semantics; level++ {
@@ -245,13 +157,15 @@ func fieldsOf(t *testing.T, typ reflect.Type, at string, since uint32, add func(
 		case number == "":
 			number = f.Name // of an array, where the place counts
 		}
-		came := max(since, cameWith(f).field)
+		came := max(since, fieldLevel(f))
 		if came > since && !strings.Contains(options, "omitempty") && !strings.Contains(options, "omitzero") {
 			t.Errorf("%s.%s came with semantics %d and is always written: add omitempty or omitzero", typ, f.Name, came)
 		}
 		add(at+"/"+number, came)
-		for word, n := range cameWith(f).words {
-			add(at+"/"+number+" takes "+word, n)
+		for row, n := range laterWords {
+			if word, ok := strings.CutPrefix(row, f.Tag.Get(enumTag)+" "); ok {
+				add(at+"/"+number+" takes "+word, n)
+			}
 		}
 		fieldsOf(t, f.Type, at+"/"+number, came, add, above)
 	}
@@ -262,12 +176,8 @@ func fieldsOf(t *testing.T, typ reflect.Type, at string, since uint32, add func(
 func wordsOf(c Command, add func(string, uint32)) {
 	at, _ := searchKind(kindOf(c))
 	since := registrations[at].since
-	later := map[string]uint32{}
-	eachText(reflect.ValueOf(&c).Elem(), func(set func(string), came coming) {
-		for word, since := range came.words {
-			later[word] = since
-		}
-		since := max(since, came.field)
+	eachText(reflect.ValueOf(&c).Elem(), func(set func(string), field reflect.StructField) {
+		since := max(since, fieldLevel(field))
 		set("no such word")
 		r, _ := c.Check().(*store.Rejection) //nolint:errorlint // Check gives nothing else
 		set("")
@@ -277,7 +187,7 @@ func wordsOf(c Command, add func(string, uint32)) {
 		for _, f := range r.Fields {
 			if _, list, ok := strings.Cut(f.Detail, " is not one of "); ok {
 				for word := range strings.SplitSeq(list, ", ") {
-					add(fmt.Sprintf("%s %s takes %s", kindOf(c).Name(), f.Pointer, word), max(store.FirstSemantics, since, later[word]))
+					add(fmt.Sprintf("%s %s takes %s", kindOf(c).Name(), f.Pointer, word), max(since, laterWords[field.Tag.Get(enumTag)+" "+word]))
 				}
 			}
 		}
@@ -285,9 +195,9 @@ func wordsOf(c Command, add func(string, uint32)) {
 }
 
 // eachText calls f for each text in v, which f may set.
-func eachText(v reflect.Value, f func(set func(string), came coming)) {
-	var walk func(v reflect.Value, came coming, put func(reflect.Value))
-	walk = func(v reflect.Value, came coming, put func(reflect.Value)) {
+func eachText(v reflect.Value, f func(set func(string), field reflect.StructField)) {
+	var walk func(v reflect.Value, field reflect.StructField, put func(reflect.Value))
+	walk = func(v reflect.Value, field reflect.StructField, put func(reflect.Value)) {
 		switch v.Kind() {
 		case reflect.Interface, reflect.Pointer:
 			if v.IsNil() {
@@ -295,7 +205,7 @@ func eachText(v reflect.Value, f func(set func(string), came coming)) {
 			}
 			inner := reflect.New(v.Elem().Type()).Elem()
 			inner.Set(v.Elem())
-			walk(inner, came, func(changed reflect.Value) {
+			walk(inner, field, func(changed reflect.Value) {
 				if v.Kind() == reflect.Pointer {
 					changed = changed.Addr()
 				}
@@ -305,7 +215,7 @@ func eachText(v reflect.Value, f func(set func(string), came coming)) {
 			for i := range v.Len() {
 				inner := reflect.New(v.Index(i).Type()).Elem()
 				inner.Set(v.Index(i))
-				walk(inner, came, func(changed reflect.Value) {
+				walk(inner, field, func(changed reflect.Value) {
 					list := reflect.MakeSlice(v.Type(), v.Len(), v.Len())
 					reflect.Copy(list, v)
 					list.Index(i).Set(changed)
@@ -317,7 +227,7 @@ func eachText(v reflect.Value, f func(set func(string), came coming)) {
 				if v.Type().Field(i).IsExported() {
 					inner := reflect.New(v.Field(i).Type()).Elem()
 					inner.Set(v.Field(i))
-					walk(inner, cameWith(v.Type().Field(i)), func(changed reflect.Value) {
+					walk(inner, v.Type().Field(i), func(changed reflect.Value) {
 						whole := reflect.New(v.Type()).Elem()
 						whole.Set(v)
 						whole.Field(i).Set(changed)
@@ -332,20 +242,20 @@ func eachText(v reflect.Value, f func(set func(string), came coming)) {
 					text = was
 				}
 				put(reflect.ValueOf(text).Convert(v.Type()))
-			}, came)
+			}, field)
 		default: // no text
 		}
 	}
-	walk(v, coming{}, func(changed reflect.Value) { v.Set(changed) })
+	walk(v, reflect.StructField{}, func(changed reflect.Value) { v.Set(changed) })
 }
 
 type newerCommand struct {
 	ID     string       `cbor:"1,keyasint"`
 	Colour string       `cbor:"2,keyasint,omitempty" since:"3"`
-	Way    string       `cbor:"3,keyasint,omitempty" since:"sideways=4"`
+	Way    string       `cbor:"3,keyasint,omitempty" enum:"strategy"`
 	Parts  []newerPart  `cbor:"4,keyasint,omitempty"`
 	One    *newerPart   `cbor:"5,keyasint,omitempty"`
-	Ways   []string     `cbor:"6,keyasint,omitempty" since:"diagonal=5"`
+	Ways   []string     `cbor:"6,keyasint,omitempty" enum:"event"`
 	Plain  map[int]bool `cbor:"7,keyasint,omitempty"`
 }
 
@@ -361,9 +271,9 @@ func TestNeededSemantics(t *testing.T) {
 	}{
 		{newerCommand{ID: "a", Parts: []newerPart{{}}, One: &newerPart{}, Ways: []string{"up"}, Plain: map[int]bool{1: true}}, 1},
 		{newerCommand{Colour: "red"}, 3},
-		{newerCommand{Way: "sideways"}, 4},
+		{newerCommand{Way: "fewest_given"}, 8},
 		{newerCommand{Way: "forward"}, 1},
-		{newerCommand{Ways: []string{"up", "diagonal"}, Colour: "red"}, 5},
+		{newerCommand{Ways: []string{"up", "webhook.missed"}, Colour: "red"}, 5},
 		{newerCommand{Parts: []newerPart{{}, {2}}}, 7},
 		{newerCommand{One: &newerPart{1}}, 7},
 	} {

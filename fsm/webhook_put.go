@@ -48,7 +48,7 @@ type PutWebhook struct {
 	// the nodes' `webhook_hosts` setting. Redirects are not followed.
 	URL string `json:"url" cbor:"3,keyasint"`
 	// The event types to send. If empty, all types are sent.
-	Types []string `json:"types" cbor:"4,keyasint,omitempty" since:"lead.worked=8,agent.redistributed=8,conversation.requirement_relaxed=8,account.changed=8,account.removed=8,turn.credited=8,turn.credit_cancelled=8,agent.wrap_up_started=8,agent.wrap_up_ended=8"`
+	Types []string `json:"types" cbor:"4,keyasint,omitempty" enum:"event"`
 	// Sends only the events of this inbox. If omitted, events are not filtered by inbox.
 	Inbox store.InboxID `json:"inbox" cbor:"5,keyasint,omitempty"`
 	// Sends only the events of this team. If omitted, events are not filtered by team.

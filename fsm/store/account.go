@@ -272,7 +272,7 @@ func (a AccountSettings) CompanyField() string { return cmp.Or(a.Field, DefaultC
 type SameCompany struct {
 	// How colleagues are recognised: by email `domain` (the default), by the contact's company
 	// `field`, or by `both`.
-	By string `json:"by" cbor:"1,keyasint,omitempty" since:"8,domain=8,field=8,both=8"`
+	By string `json:"by" cbor:"1,keyasint,omitempty" since:"8" enum:"same company"`
 	// Domains that form no account in this inbox, in addition to free-mail providers. Each includes
 	// its subdomains. At most 1000.
 	Except []string `json:"except,omitempty" cbor:"2,keyasint,omitempty"`

@@ -26,7 +26,7 @@ type Condition struct {
 	Not *Condition `json:"not,omitempty" cbor:"3,keyasint,omitempty"`
 
 	// The field to compare, such as `contact.tags`, `contact.field.plan` or `team.queue_length`.
-	Field string `json:"field,omitempty" cbor:"4,keyasint,omitempty"`
+	Field string `json:"field,omitempty" cbor:"4,keyasint,omitempty" enum:"word of rules"`
 	// The id of the team, agent or schedule that `field` refers to. Required for schedule fields.
 	Of string `json:"of,omitempty" cbor:"5,keyasint,omitempty"`
 	// The comparison operator, such as `is`, `is_not`, `in`, `has` or `at_least`.

@@ -175,14 +175,6 @@ func (f ConditionField) Several() bool {
 	return f.Number >= contactAddressField && f.Number <= contactAccount
 }
 
-// Since returns the feature level that introduced the field.
-func (f ConditionField) Since() uint32 {
-	if f.Number >= contactAddressField && f.Number <= contactAccountTags {
-		return AccountsSince
-	}
-	return FirstSemantics
-}
-
 var conditionFieldsByName = func() map[string]*ConditionField {
 	byName := make(map[string]*ConditionField, len(ConditionFields))
 	for i := range ConditionFields {

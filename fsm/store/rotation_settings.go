@@ -44,7 +44,7 @@ type RotationSettings struct {
 	// How the next member is picked: `round_robin` (the default), `least_open` (the member with the
 	// fewest open conversations), `weighted` (in proportion to each member's `weight`) or
 	// `fewest_given` (the member with the fewest assignments in the current `period`).
-	Strategy string `json:"strategy" cbor:"1,keyasint,omitempty" since:"fewest_given=8"`
+	Strategy string `json:"strategy" cbor:"1,keyasint,omitempty" enum:"strategy"`
 	// The order of the ring: `name` (the default), `list` (as listed in `members`) or
 	// `least_recently_assigned`, which cannot be combined with the `weighted` strategy.
 	Order string `json:"order" cbor:"2,keyasint,omitempty"`

@@ -42,7 +42,7 @@ const (
 // to the event in `on` is rejected.
 type Trigger struct {
 	// The event that starts the rule, such as `conversation_opened`.
-	On string `json:"on" cbor:"1,keyasint" since:"customer_silent=8"`
+	On string `json:"on" cbor:"1,keyasint" enum:"word of rules"`
 	// Matches only this inbox. For `reply_to_outbound`, it also matches the inbox that replies are
 	// routed to.
 	Inbox InboxID `json:"inbox,omitempty" cbor:"2,keyasint,omitempty"`

@@ -11,9 +11,10 @@ package store
 //
 //   - A field of a command, row or record: tag it since:"N", with omitempty or omitzero. Its
 //     zero value must mean the previous behaviour.
-//   - An enum value: tag the field since:"value=N", with commas between several values.
+//   - An enum value or event type: add a row to laterWords in package fsm. A field of a command
+//     that takes the value needs the tag enum:"NAME".
 //   - A command: use commandSince.
-//   - An event or a change of behaviour: check `tx.Semantics >= N`.
+//   - Emitting an event, or a change of behaviour: check `tx.Semantics >= N`.
 const (
 	// FirstSemantics is the feature level of the first release, and of every state until an
 	// entry raises it.
