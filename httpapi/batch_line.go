@@ -186,14 +186,19 @@ func (l *batchLine) answer(ctx context.Context) (got answer) {
 	return problemAnswer(problemOf(err, c), c.route)
 }
 
-// look waits until all earlier lines are done. It returns an error if their outcome is unknown.
+// look waits until all earlier lines are done. If the client must send one of them again, this line
+// fails with the same error, so that it does not overtake.
 func (l *batchLine) look() error {
 	if l.alone {
 		return nil
 	}
 	l.asks <- nil
 	l.alone = true
-	return (<-l.told).err
+	err := (<-l.told).err
+	if rejection, ok := errors.AsType[*store.Rejection](err); ok {
+		return refused(rejection, l.call.key)
+	}
+	return err
 }
 
 // carry proposes an item, preserving the order of the lines.

@@ -276,7 +276,7 @@ func (t *batchSequence) take(ctx context.Context, a *api, l *batchLine) error {
 // this one.
 var errNoOutcome = errors.New("a line has no outcome")
 
-// carry proposes the collected items, and returns an error if any has no outcome.
+// carry proposes the collected items, and returns the error of one that the client must send again.
 func (t *batchSequence) carry(ctx context.Context, a *api) (failed error) {
 	if len(t.items) == 0 {
 		return nil
@@ -289,7 +289,7 @@ func (t *batchSequence) carry(ctx context.Context, a *api) (failed error) {
 		if err != nil && (!errors.As(err, &u) || u.Code() != codeTooLarge) {
 			failed = err
 		} else if failed == nil && out.Retryable() {
-			failed = errNoOutcome
+			failed = out.Rejection
 		}
 		t.company.note(out)
 		t.lines[at].told <- proposed{out, index, err}

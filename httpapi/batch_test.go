@@ -287,6 +287,52 @@ func TestKeyLimitEndsABatch(t *testing.T) {
 	}
 }
 
+// TestUnproposedLineIsRejected: a line that reads the state first waits for the earlier lines, and
+// is never proposed if one of them must be sent again.
+func TestUnproposedLineIsRejected(t *testing.T) {
+	const earlier = `{"method":"POST","path":"/v1/conversations","body":{"id":"c","inbox":"sms","contact":"ann"}}` + "\n"
+	const patch = `{"method":"PATCH","path":"/v1/contacts/ann","body":{"name":"Changed"}}` + "\n"
+	for _, c := range []struct {
+		name    string
+		prepare func(*machine)
+		status  int
+		outcome string // of the earlier line
+	}{
+		{"key limit", func(m *machine) { m.state.Settings.MaxKeys = 1 }, 429, outcomeRejected},
+		{"lost response", func(m *machine) { m.lose = true }, 503, outcomeUnknown},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			m := newMachine(t)
+			desk(t, m)
+			h := newHandler(t, m)
+			c.prepare(m)
+			got := batch(t, h, earlier+patch, keyHeader, "k")
+			if len(got) != 2 || got[0].Status != c.status || got[0].Outcome != c.outcome {
+				t.Fatalf("%+v", got)
+			}
+			if l := got[1]; l.Status != c.status || l.Body.Code != got[0].Body.Code || l.Outcome != outcomeRejected || l.Body.Outcome != outcomeRejected || l.Key != "k.2" {
+				t.Errorf("the waiting line: %+v", l)
+			}
+			if ann, _ := m.state.Contacts.ByID("ann"); ann.Name == "Changed" {
+				t.Error("the rejected line was applied")
+			}
+		})
+	}
+}
+
+// TestUnproposedRequestIsRejected: a PATCH whose read fails has proposed nothing, whatever the error.
+func TestUnproposedRequestIsRejected(t *testing.T) {
+	m := newMachine(t)
+	desk(t, m)
+	h := newHandler(t, m)
+	for _, err := range []error{context.DeadlineExceeded, io.ErrUnexpectedEOF, trouble{codeDeadline, outcomeUnknown, time.Second}} {
+		m.fail = err
+		if r := do(h, "PATCH", "/v1/contacts/ann", `{"name":"Changed"}`); r.status < 500 || r.header.Get("Rondo-Outcome") != outcomeRejected {
+			t.Errorf("%v: %d %v %s", err, r.status, r.header, r.body)
+		}
+	}
+}
+
 // TestNotUnderstoodEndsABatch checks that no later chunk overtakes lines that the client will resend.
 func TestNotUnderstoodEndsABatch(t *testing.T) {
 	m := newMachine(t)

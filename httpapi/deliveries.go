@@ -129,7 +129,7 @@ func newerConnector(a *api, id store.ConnectorID, known uint64) (c store.Connect
 
 // notNow converts err to a retryable rejection.
 func notNow(err error) *deliveryRefusal {
-	p := problemOf(err, &call{route: deliveryRoute})
+	p := problemOf(err, &call{route: deliveryRoute, conditions: conditions{proposed: true}})
 	return &deliveryRefusal{p.body.Status, p.body.Code, p.body.Detail}
 }
 

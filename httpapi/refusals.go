@@ -196,7 +196,7 @@ func unavailable(u Unavailable, c *call) *problem {
 	if cause := errors.Unwrap(u); cause != nil {
 		detail = cause.Error()
 	}
-	if c.route.changes() && u.Outcome() == outcomeUnknown {
+	if c.proposed && u.Outcome() == outcomeUnknown {
 		p := undecided(status, u.Code(), detail, c)
 		p.retryAfter = max(u.RetryAfter(), time.Second)
 		return p
@@ -206,14 +206,17 @@ func unavailable(u Unavailable, c *call) *problem {
 		p.retryAfter = max(u.RetryAfter(), time.Second)
 	}
 	p.body.retrial = &retrial{Outcome: u.Outcome(), Key: c.key.Text}
+	if c.route.changes() { // err may be that of a read, or of an earlier line of a batch
+		p.body.Outcome = outcomeRejected
+	}
 	return p
 }
 
-// undecided returns a retryable problem. On a write route it says that the outcome is unknown,
-// and how to resolve it.
+// undecided returns a retryable problem. If the request was proposed, it says that the outcome is
+// unknown, and how to resolve it.
 func undecided(status int, code, detail string, c *call) *problem {
 	outcome := outcomeRejected
-	if c.route.changes() {
+	if c.proposed {
 		outcome = outcomeUnknown
 		detail += "; the request may or may not have been applied"
 		switch c.key.Source {

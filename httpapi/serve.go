@@ -34,13 +34,14 @@ type call struct {
 	reading
 }
 
-// conditions are the preconditions of a write.
+// conditions are the preconditions and the context of a write.
 type conditions struct {
 	precondition fsm.Precondition
 	match, none  []uint64       // revisions from If-Match and If-None-Match; see settle
 	amends       *fsm.Amendment // set for a PATCH
 	part         *part          // set within a change set
 	line         *batchLine     // set within a batch
+	proposed     bool           // the request may have reached the log; until then its outcome is rejected
 }
 
 func (c conditions) any() bool {
@@ -115,6 +116,7 @@ func admit(a *api, w http.ResponseWriter, r *http.Request, c *call) (answer, err
 	if a.lanes.of(c.route) == a.lanes.operators {
 		c.ctx = context.WithValue(c.ctx, operatorKey{}, true)
 	}
+	c.proposed = c.route.kind == administers || c.route.kind == enters // their handlers bypass api.propose
 	return handle(a, w, c)
 }
 

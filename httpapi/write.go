@@ -38,6 +38,7 @@ func (a *api) propose(c *call, command fsm.Command) (done, error) {
 	defer a.underWay.enter(c.key)()
 	var out store.Outcome
 	var index uint64
+	c.proposed = true
 	for _, item.If = range demands {
 		if c.line != nil {
 			out, index, err = c.line.carry(c.ctx, item)
