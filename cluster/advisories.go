@@ -109,6 +109,6 @@ func otherClusterCheck(others []string) Check {
 		return Check{gossipCheck, true, "no other cluster is visible"}
 	}
 	slices.Sort(others)
-	return Check{gossipCheck, false, fmt.Sprintf("gossip shows nodes of another cluster (%s). If they should belong to this one, start them with "+
-		"an empty data directory and without cluster.bootstrap_expect; otherwise give them their own gossip.label", strings.Join(others, ", "))}
+	return Check{gossipCheck, false, fmt.Sprintf("gossip shows nodes of another cluster (%s). If they should belong to this one, move their "+
+		"data directories aside, because they may hold writes of their own, and start them without cluster.bootstrap_expect; otherwise give them their own gossip.label", strings.Join(others, ", "))}
 }

@@ -68,14 +68,14 @@ func TestAdviceWording(t *testing.T) {
 		wantDetail(t, space.check().Detail, "nearly full: free up space on the data volume")
 	})
 	wantDetail(t, notJoinedCheck("n3", "10.0.0.3:4601").Detail, "n3 to join; if it does not, run rondo cluster add 10.0.0.3:4601 to see why")
-	wantDetail(t, otherClusterCheck([]string{"n5", "n4"}).Detail, "(n4, n5). If they should belong to this one, start them with an empty data directory")
+	wantDetail(t, otherClusterCheck([]string{"n5", "n4"}).Detail, "(n4, n5). If they should belong to this one, move their data directories aside")
 	wantDetail(t, wiped("n2").detail, "n2 is a member, but its disk is empty")
 	wantDetail(t, removedNode("n2").detail, "n2 was removed from its cluster: stop it")
 }
 
 func TestStartErrorWording(t *testing.T) {
 	unreadable := whyNoStart(errors.New("failed to load any existing snapshots"), nil)
-	wantDetail(t, unreadable.Error(), "no snapshot in groups/0/snapshots can be read: check the disk, start this node with an empty data directory and a new id")
+	wantDetail(t, unreadable.Error(), "no snapshot in groups/0/snapshots can be read: check the disk, move the data directory aside, start this node with a new id")
 
 	entry := fsm.EncodeEntry(fsm.Entry{MinSemantics: 1})
 	entry[0] = 9

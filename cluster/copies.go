@@ -71,15 +71,15 @@ func (w *copyWatch) seat(id string) string {
 	return ""
 }
 
-// displaced reports whether another process with the claimant's id and with data responds at its
-// seat.
+// displaced reports whether another process with the claimant's id and with this cluster's data
+// responds at its seat. After a move, the address may belong to another cluster that uses the same ids.
 func (w *copyWatch) displaced(ctx context.Context, c wire.Claim) bool {
 	seat := w.seat(c.NodeID)
 	if seat == "" {
 		return false
 	}
 	holder, err := w.peers.whoIsAt(ctx, seat)
-	return err == nil && holder.NodeID == c.NodeID && holder.More.Life != c.Life && holder.HasState && !holder.More.Copy
+	return err == nil && holder.NodeID == c.NodeID && holder.ClusterID == w.disk.ClusterID() && holder.More.Life != c.Life && holder.HasState && !holder.More.Copy
 }
 
 // run loops until ctx ends. A copy that advertises its original's address never hears a leader,
@@ -115,9 +115,14 @@ func (w *copyWatch) look(ctx context.Context) {
 // believe marks this node as a copy if another node says so. A node without a leader may have an
 // outdated configuration, and is not believed.
 func (w *copyWatch) believe(other Stats) {
-	if other.More.HearsLeader && w.aside.Load() == nil && slices.Contains(other.More.Copies, w.self.Life) {
-		w.mark(other.NodeID + " saw both nodes running")
+	if !other.More.HearsLeader || w.aside.Load() != nil || !slices.Contains(other.More.Copies, w.self.Life) {
+		return
 	}
+	evidence := other.NodeID + " saw both nodes running"
+	if w.seat(w.self.NodeID) == w.self.Address {
+		evidence += "; its address has not changed, so it is probably the original, and the cluster may have lost writes"
+	}
+	w.mark(evidence)
 }
 
 // mark takes this node out of the cluster permanently.
@@ -133,9 +138,10 @@ func (w *copyWatch) mark(evidence string) {
 	_ = w.peers.replica.hangUp() // ends the Raft connections that were admitted earlier
 }
 
+// stepAside rejects all requests. The node that is kept out may be the original, which a clone has
+// replaced, and so hold the last copy of writes that the clone lacks.
 func (w *copyWatch) stepAside(evidence string) {
-	no := refusal(CodeNotMember, "this node is a copy of %s (%s) and takes no part in the cluster: stop it and delete its data directory. "+
-		"For a test environment, see /manual/backup-and-restore#rehearse-a-restore-or-make-a-staging-copy", w.self.NodeID, evidence)
+	no := refusal(CodeNotMember, "this node is a copy of %s (%s) and takes no part in the cluster: stop it, and %s", w.self.NodeID, evidence, storage.CopyAdvice)
 	w.aside.Store(no)
 	w.logger.Error("this node is a copy of another node", "detail", no.detail)
 }

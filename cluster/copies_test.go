@@ -76,10 +76,10 @@ func TestCopyThatCannotReachItsOriginal(t *testing.T) {
 		w.net.Delay(twin.name, original.name, time.Hour)
 		w.bootAs(twin, Bootstrap{})
 		w.awaitCopy(ctx, twin)
-		if c := checkOf(leader, identityCheck); c.OK || !strings.Contains(c.Detail, original.name+" at "+twin.name+"), and is kept out: stop it and delete its data directory") {
+		if c := checkOf(leader, identityCheck); c.OK || !strings.Contains(c.Detail, original.name+" at "+twin.name+"), and is kept out: stop it, and keep its data directory") {
 			t.Error(c)
 		}
-		wantDetail(t, checkOf(twin, "membership").Detail, "takes no part in the cluster: stop it and delete its data directory")
+		wantDetail(t, checkOf(twin, "membership").Detail, "saw both nodes running) and takes no part in the cluster: stop it, and keep its data directory")
 		w.stop(twin)
 		w.awaitAddresses(ctx)
 	})
@@ -97,6 +97,9 @@ func TestOldMachineReturnsAfterAMove(t *testing.T) {
 		w.mustOn(ctx, moved, open("meanwhile"))
 		w.bootAs(old, Bootstrap{})
 		w.awaitCopy(ctx, old)
+		for _, advice := range []string{"it is probably the original", "rondo recover --missed"} {
+			wantDetail(t, checkOf(old, membershipCheck).Detail, advice)
+		}
 		sleep(ctx, 2*copySilence) // the alert must last
 		for _, n := range w.others(moved) {
 			if c := checkOf(n, identityCheck); c.OK || !strings.Contains(c.Detail, old.name+" at "+old.name) {
@@ -109,6 +112,25 @@ func TestOldMachineReturnsAfterAMove(t *testing.T) {
 		if n := w.settle(ctx).Conversations.Len(); n != 3 {
 			t.Errorf("%d of 3 conversations are left", n)
 		}
+	})
+}
+
+func TestOtherClusterAtTheOldAddress(t *testing.T) {
+	inWorld(t, 847, func(ctx context.Context, t *testing.T, w *world, leader *simNode) {
+		old := w.others(leader)[0]
+		moved := w.image(old)
+		w.nodes[slices.Index(w.nodes, old)] = moved
+		stranger := &simNode{name: old.name, disk: storage.NewMemDisk(99)}
+		w.bootAs(stranger, Bootstrap{InitialVoters: []Voter{{old.name, old.name}}})
+		w.await(ctx, "the other cluster", func() bool { return stranger.group().Latest().ClusterID != "" })
+		w.bootAs(moved, Bootstrap{})
+		sleep(ctx, 10*copyEvery)
+		if c := checkOf(moved, membershipCheck); strings.Contains(c.Detail, "is a copy of") {
+			t.Fatal(c.Detail)
+		}
+		w.awaitAddresses(ctx)
+		w.mustOn(ctx, moved, open("after"))
+		w.stop(stranger)
 	})
 }
 

@@ -10,6 +10,7 @@ import (
 
 	"github.com/hashicorp/go-hclog"
 
+	"github.com/rondohq/rondo/cluster/storage"
 	"github.com/rondohq/rondo/cluster/wire"
 )
 
@@ -94,5 +95,5 @@ func (s *sightings) check() Check {
 	}
 	slices.Sort(running)
 	return Check{identityCheck, false, fmt.Sprintf("a second node is running with the id of a member (%s), and is kept out: "+
-		"stop it and delete its data directory (/manual/operate#if-a-machine-was-cloned)", strings.Join(slices.Compact(running), ", "))}
+		"stop it, and %s", strings.Join(slices.Compact(running), ", "), storage.CopyAdvice)}
 }

@@ -71,7 +71,7 @@ func (m *membership) add(ctx context.Context, id, address string) (memberAnswer,
 	found, err := m.peers.whoIsAt(ctx, address)
 	switch {
 	case errors.Is(err, wire.ErrOtherCluster):
-		return memberAnswer{}, refusal(CodeOtherCluster, "the node at %s belongs to another cluster: start it with an empty data directory and a new node_id", address)
+		return memberAnswer{}, refusal(CodeOtherCluster, "the node at %s belongs to another cluster: move its data directory aside, and start it with a new node_id", address)
 	case err == nil && max(found.More.Semantics, store.FirstSemantics) < m.replica.machine.applied.semantics.Load():
 		return memberAnswer{}, refusal(CodeUpgradeUnfinished, "%s at %s runs %s, which cannot read what this cluster writes: upgrade it first", found.NodeID, address, found.Version)
 	case err != nil:
@@ -104,7 +104,7 @@ func (m *membership) stranger(servers []raft.Server, address string, found Stats
 	case m.replica.machine.Latest().Nodes.IsForgotten(store.NodeID(id)):
 		return refusal(CodeNodeRemoved, `%s was permanently removed from this cluster: start the machine with an empty data directory and a new node_id (node_id = "auto" generates one)`, id)
 	case found.HasState:
-		return refusal(CodeNodeHasState, "%s at %s already has Raft state: start it with an empty data directory and a new node_id", id, address)
+		return refusal(CodeNodeHasState, "%s at %s already has Raft state: move its data directory aside, and start it with a new node_id", id, address)
 	case len(servers) >= MaxServers:
 		return refusal(CodeTooManyServers, "there are %d nodes, at most %d are allowed: remove one first", len(servers), MaxServers)
 	}
@@ -123,13 +123,13 @@ func (m *membership) readdress(ctx context.Context, s raft.Server, address strin
 		return wiped(id)
 	}
 	if found.More.Copy || m.book.overview.standing.copies.knows(found.More.Life) {
-		return refusal(CodeIDTaken, "the node at %s is a copy of %s: give it a new node_id and an empty data directory", address, id)
+		return refusal(CodeIDTaken, "the node at %s is a copy of %s: move its data directory aside, and give it a new node_id", address, id)
 	}
 	if string(s.Address) == address || s.ID == m.replica.self && address != m.book.overview.self.Cluster {
 		return nil // this node may reach itself at addresses that others cannot use
 	}
 	if old, err := m.peers.whoIsAt(ctx, string(s.Address)); err == nil && old.NodeID == id && !found.sameProcess(old) {
-		return refusal(CodeIDTaken, "%s responds both at its member address %s and at %s: give one of the two a new node_id and an empty data directory", id, s.Address, address)
+		return refusal(CodeIDTaken, "%s responds both at its member address %s and at %s: on the clone, move the data directory aside and set a new node_id", id, s.Address, address)
 	}
 	for _, other := range m.replica.servers() {
 		if other.ID == s.ID || string(other.Address) != address {

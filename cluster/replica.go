@@ -102,8 +102,8 @@ func whyNoStart(err, restore error) error {
 	case curesNothing(restore):
 		return restore
 	case strings.Contains(err.Error(), "failed to load any existing snapshots"):
-		err = errors.New("no snapshot in groups/0/snapshots can be read: check the disk, start this node with an empty data directory " +
-			"and a new id, and remove the old one from the cluster; if no node can start, create a new cluster from a " +
+		err = errors.New("no snapshot in groups/0/snapshots can be read: check the disk, move the data directory aside, start this node " +
+			"with a new id, and remove the old one from the cluster; if no node can start, create a new cluster from a " +
 			"saved snapshot (rondo snapshot restore)")
 	}
 	return errors.Join(fmt.Errorf("start Raft: %w", err), restore)
@@ -121,7 +121,7 @@ func startRaft(o GroupOptions, m *machine, notify chan<- bool) (r *raft.Raft, er
 	defer func() {
 		if p := recover(); p != nil {
 			err = fmt.Errorf("the log does not continue the snapshot that could be read (%v): "+
-				"start this node with an empty data directory and a new id, and remove the old one from the cluster", p)
+				"move the data directory aside, start this node with a new id, and remove the old one from the cluster", p)
 		}
 	}()
 	return raft.NewRaft(raftConfig(o, notify), m, o.history, o.Disk.Stable(), o.Disk.Snapshots(), o.Transport)

@@ -267,7 +267,7 @@ func TestDamagedSnapshot(t *testing.T) {
 		damage(t, snapshots[1])
 		if n, err = openDiskNode(t, dir, log); err == nil {
 			t.Error("the node started with a hole in its log", n.Close())
-		} else if !strings.Contains(err.Error(), "empty data directory") {
+		} else if !strings.Contains(err.Error(), "directory aside") {
 			t.Errorf("the error does not say what to do: %v", err)
 		}
 	})

@@ -8,6 +8,9 @@ import (
 	"path/filepath"
 )
 
+// CopyAdvice says what to do with the data of a node that is kept out as a copy.
+const CopyAdvice = "keep its data directory until you have checked it for lost writes with rondo recover --missed (/manual/operate#if-a-machine-was-cloned)"
+
 // HasCluster reports whether data directory dir belongs to a cluster, or cannot be read.
 func HasCluster(dir string) bool {
 	id, err := ClusterIDOf(dir)
@@ -25,7 +28,7 @@ func CheckDirectory(dir, nodeID string) error {
 		return err
 	}
 	if evidence, _ := dirFiles(groupDir(dir)).read(copyFile); evidence != "" {
-		return fmt.Errorf("%s is a copy of another node's data directory (%s): delete it, and see /manual/operate#if-a-machine-was-cloned", dir, evidence)
+		return fmt.Errorf("%s is a copy of another node's data directory (%s): do not start it, and %s", dir, evidence, CopyAdvice)
 	}
 	_, err := identify(unwritten{dirFiles(dir)}, dir, nodeID)
 	return err

@@ -8,7 +8,7 @@ import (
 
 // ErrCorrupt means that data read from the data directory differs from what was written. Its
 // text gives the repair procedure.
-var ErrCorrupt = errors.New("the data directory is corrupt: check the disk, start this node with an empty data directory and a new id, " +
+var ErrCorrupt = errors.New("the data directory is corrupt: check the disk, move the directory aside, start this node with a new id, " +
 	"and remove the old id from the cluster; if no other node has the data, restore a backup (rondo restore)")
 
 // corrupt returns an ErrCorrupt prefixed with a description of the damage.

@@ -231,7 +231,7 @@ func TestIdentityErrorsSayWhatToDo(t *testing.T) {
 			t.Errorf("%s with %q: got %v, want %q", test.file, test.content, err, test.want)
 		}
 	}
-	if want := "is corrupt: check the disk, start this node with an empty data directory and a new id"; !strings.Contains(ErrCorrupt.Error(), want) {
+	if want := "is corrupt: check the disk, move the directory aside, start this node with a new id"; !strings.Contains(ErrCorrupt.Error(), want) {
 		t.Errorf("got %q, want %q", ErrCorrupt, want)
 	}
 }

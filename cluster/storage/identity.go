@@ -55,13 +55,13 @@ func openIdentity(f files, nodeID string, hasLog bool) (*identity, error) {
 	}
 	switch {
 	case found == "" && hasLog:
-		return nil, fmt.Errorf("%w: there is Raft state but no %s file; put the file back with the id this node had, or start with an empty directory and a new id", ErrOtherNode, nodeIDFile)
+		return nil, fmt.Errorf("%w: there is Raft state but no %s file; put the file back with the id this node had, or move the directory aside and start with a new id", ErrOtherNode, nodeIDFile)
 	case found == "":
 		if err := f.write(nodeIDFile, nodeID); err != nil {
 			return nil, err
 		}
 	case found != nodeID:
-		return nil, fmt.Errorf("%w: its file %s says %q and this node is %q; use the directory of %q, or change the node id back. If the file was damaged, write %q into it. To discard the data, for example after a trial, empty the directory", ErrOtherNode, nodeIDFile, found, nodeID, nodeID, nodeID)
+		return nil, fmt.Errorf("%w: its file %s says %q and this node is %q; use the directory of %q, or change the node id back. If the file was damaged, write %q into it. To start without the data, for example after a trial, move the directory aside", ErrOtherNode, nodeIDFile, found, nodeID, nodeID, nodeID)
 	}
 	clusterID, err := f.read(clusterIDFile)
 	if err != nil {
@@ -124,7 +124,7 @@ func (i *identity) adopt(id string) error {
 		return nil
 	case "":
 	default:
-		return fmt.Errorf("%w: its file %s says %q, and this is %q; put the file back if it was changed, or start the node with an empty directory and a new id to move it", ErrOtherCluster, clusterIDFile, ours, id)
+		return fmt.Errorf("%w: its file %s says %q, and this is %q; put the file back if it was changed, or, to move the node to this cluster, move the directory aside and start with a new id", ErrOtherCluster, clusterIDFile, ours, id)
 	}
 	if err := i.files.write(clusterIDFile, id); err != nil {
 		return fmt.Errorf("adopt cluster id: %w", err)

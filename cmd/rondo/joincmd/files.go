@@ -92,7 +92,7 @@ func (l *layout) setAside() error {
 		if err != nil {
 			return err
 		}
-		l.tell("The data of the previous node, %s, is now in %s. Delete it when you no longer need it.", id, filepath.Join(l.dataDir, kept))
+		l.tell("The data of the previous node, %s, is now in %s. Keep it until you know that the cluster has all its writes.", id, filepath.Join(l.dataDir, kept))
 	}
 	kept := l.tls("old-" + time.Now().UTC().Format("20060102T150405.000Z"))
 	for _, name := range []string{caFile, caKeyFile, nodeFile, nodeKeyFile} {

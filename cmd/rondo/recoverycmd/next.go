@@ -58,7 +58,7 @@ func (r *report) founded(c server.Config, id, old, address, kept string) {
 	r.row("new cluster", "%s (was %s)", id, old)
 	r.row("data", "%s of node %s, its only voter, at %s", c.DataDir, c.NodeID, address)
 	if kept != "" {
-		r.row("old state", "saved in %s; delete it once you have verified the new cluster", filepath.Join(c.DataDir, kept))
+		r.row("old state", "saved in %s; keep it until you know that the new cluster lacks nothing that you need", filepath.Join(c.DataDir, kept))
 	}
 }
 
@@ -74,7 +74,7 @@ func (r *report) next(c server.Config, configFile string, resume bool) {
 			rondo, at = credentials.NodeConfigEnv+"="+configFile+" rondo", ""
 		}
 	}
-	others := "empty their data directories, then start them."
+	others := "move their data directories aside, then start them."
 	if c.Cluster.CAKey != "" { // after rondo init on a new machine, their gossip key is outdated
 		others = "on each, run the command that this prints, with --replace:\n                        " + rondo + " join-token create"
 	}

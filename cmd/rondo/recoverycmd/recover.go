@@ -118,7 +118,7 @@ func (o *recoverOptions) recover(ctx context.Context, c server.Config, in io.Rea
 	r.next(c, o.config, false)
 	if len(s.Others) > 0 {
 		r.printf(`  5. If an old node's disk becomes readable, list the events that this node lacks before
-     you empty it:      sudo rondo recover --missed %d
+     you reuse it:      sudo rondo recover --missed %d
 `, s.Last)
 	}
 	return r.err

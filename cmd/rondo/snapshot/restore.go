@@ -72,8 +72,8 @@ Next:
   1. Permanently stop every node of the old cluster: it has the same conversations.
   2. Start this node:  %s
   3. Check it:         curl %s://%s/readyz?verbose
-  4. Add the other nodes with EMPTY data directories. Nodes that still have data
-     from the old cluster are rejected.
+  4. Move the other nodes' data directories aside, and add those nodes. Nodes that
+     still have data from the old cluster are rejected.
 `, cli.Count(s.Conversations.Len(), "conversation"), s.Index, timeOf(archive.HeaderOf(s)), s.ClusterID, old, c.DataDir, c.NodeID, address,
 		backups, start, scheme, cmp.Or(c.HTTP.Advertise, c.HTTP.Listen))
 	return err
