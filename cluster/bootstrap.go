@@ -17,13 +17,17 @@ import (
 // Invariant: exactly one node writes the first configuration. If several wrote different ones,
 // Raft would treat them as the same entry, and two leaders could acknowledge writes.
 
-// Bootstrap configures how a new cluster is created. At most one field is set. With neither, the
-// node waits to be added to an existing cluster.
+// Bootstrap configures how a new cluster is created. At most one of InitialVoters and Expect is set.
+// With neither, the node waits to be added to an existing cluster.
 type Bootstrap struct {
-	// InitialVoters lists all nodes of the new cluster. The smallest id bootstraps once a quorum
-	// has responded and none has state. A node that lists only itself bootstraps unless gossip shows
+	// InitialVoters lists all nodes of the new cluster. The smallest id bootstraps once all have
+	// responded and none has state. A node that lists only itself bootstraps unless gossip shows
 	// another node that does.
 	InitialVoters []Voter
+
+	// WithQuorum bootstraps once a quorum of InitialVoters has responded. A silent voter may hold the
+	// data of an existing cluster, so a quorum of emptied nodes then creates a second one.
+	WithQuorum bool
 
 	// Expect is the number of nodes in the new cluster. They discover each other by gossip, and
 	// the smallest id bootstraps once all see exactly the same nodes and none has state.
@@ -92,7 +96,7 @@ func (n *Node) mayBootstrapVoters(voters []Voter) ([]Voter, string) {
 	if len(voters) == 1 && n.peers.enabled() {
 		return n.peers.mayBootstrapAlone(voters)
 	}
-	empty := 1
+	var missing []string
 	for _, v := range voters {
 		if v.ID == self {
 			continue
@@ -102,17 +106,17 @@ func (n *Node) mayBootstrapVoters(voters []Voter) ([]Voter, string) {
 		case errors.Is(err, wire.ErrOtherNode):
 			return nil, fmt.Sprintf("expected %s at %s, but another node responded: correct cluster.initial_voters", v.ID, v.Address)
 		case err != nil:
-			continue
+			missing = append(missing, v.ID+" at "+v.Address)
 		case s.More.ReadReplica:
 			return nil, fmt.Sprintf("node %s is a read replica and cannot vote: remove it from cluster.initial_voters", v.ID)
 		case s.HasState || s.ClusterID != "":
 			return nil, fmt.Sprintf("node %s already has state: the cluster exists, so add this node to it", v.ID)
-		default:
-			empty++
 		}
 	}
-	if empty <= len(voters)/2 {
-		return nil, fmt.Sprintf("%d of %d initial voters are reachable, which is not a quorum", empty, len(voters))
+	reachable := len(voters) - len(missing)
+	if reachable <= len(voters)/2 || len(missing) > 0 && !n.options.Bootstrap.WithQuorum {
+		return nil, fmt.Sprintf("%d of %d initial voters are reachable: start %s. If the cluster already exists, check that this node's data directory is mounted "+
+			"(/manual/runbook#waiting-for-a-cluster)", reachable, len(voters), strings.Join(missing, ", "))
 	}
 	return voters, ""
 }

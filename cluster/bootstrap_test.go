@@ -134,14 +134,36 @@ func TestWipedNodeDoesNotBootstrap(t *testing.T) {
 	}
 }
 
-// TestMinorityDoesNotBootstrap: the first configuration waits for a majority.
+// TestEmptiedQuorumDoesNotBootstrap: the voter that does not respond may be the one with the data.
+func TestEmptiedQuorumDoesNotBootstrap(t *testing.T) {
+	inWorld(t, 86, func(ctx context.Context, t *testing.T, w *world, _ *simNode) {
+		for _, n := range w.nodes {
+			w.stop(n)
+		}
+		for i, n := range w.nodes[:2] {
+			n.disk = storage.NewMemDisk(uint64(i))
+			w.boot(n)
+		}
+		w.await(ctx, "the log to name the missing voter", func() bool {
+			return strings.Contains(w.log.tail(), "2 of 3 initial voters are reachable: start n3 at n3")
+		})
+		sleep(ctx, time.Minute)
+		for _, n := range w.nodes[:2] {
+			if last := n.group().replica.raft.LastIndex(); last != 0 {
+				t.Errorf("%s has %d entries of a second cluster", n.name, last)
+			}
+		}
+	})
+}
+
+// TestMinorityDoesNotBootstrap: with WithQuorum, the first configuration waits for a quorum only.
 func TestMinorityDoesNotBootstrap(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
 		defer cancel()
 		w := newDarkWorld(t, 3, 74)
 		defer w.close()
-		w.boot(w.nodes[0])
+		w.bootAs(w.nodes[0], Bootstrap{InitialVoters: w.voters(), WithQuorum: true})
 		sleep(ctx, time.Minute)
 		if last := w.nodes[0].group().replica.raft.LastIndex(); last != 0 {
 			t.Errorf("a node alone wrote %d entries", last)

@@ -35,7 +35,7 @@ type discovery struct {
 // remedyAfter is how long bootstrap may wait before the log suggests a fix.
 const remedyAfter = 15 * time.Second
 
-// firstJoinTimeout limits how long the only initial voter looks for other nodes before it
+// firstJoinTimeout limits how long the only voter of a new cluster looks for other nodes before it
 // bootstraps. An address that drops packets takes ten seconds to fail.
 const firstJoinTimeout = 3 * time.Second
 
@@ -141,6 +141,9 @@ func (d *discovery) suggestions() []suggestion {
 }
 
 func (d *discovery) mayBootstrap(expect int) ([]Voter, string) {
+	if expect == 1 && !d.awaitFirstJoin() {
+		return nil, "the node is stopping"
+	}
 	decision := gossip.Decide(string(d.node.options.Self.ID), expect, d.gossip.Members())
 	if decision.Verdict != gossip.Bootstrap {
 		if decision.Reason != d.reason {
@@ -159,17 +162,25 @@ func (d *discovery) mayBootstrap(expect int) ([]Voter, string) {
 }
 
 // mayBootstrapAlone returns voters, which lists only this node, unless gossip shows another node
-// that creates a cluster. A node listens before it joins, so of two nodes that name each other and
-// start together, at least one sees the other.
+// that creates a cluster.
 func (d *discovery) mayBootstrapAlone(voters []Voter) ([]Voter, string) {
-	select {
-	case <-gossip.Tried(d.gossip):
-	case <-time.After(firstJoinTimeout):
-	case <-d.node.ctx.Done():
+	if !d.awaitFirstJoin() {
 		return nil, "the node is stopping"
 	}
 	if decision := gossip.DecideAlone(d.gossip.Peers()); decision.Verdict != gossip.Bootstrap {
 		return nil, decision.Reason
 	}
 	return voters, ""
+}
+
+// awaitFirstJoin lets a node that needs no other one to bootstrap look for others first. A node
+// listens before it joins, so of two nodes that name each other and start together, at least one sees
+// the other. It returns false if the node is stopping.
+func (d *discovery) awaitFirstJoin() bool {
+	select {
+	case <-gossip.Tried(d.gossip):
+	case <-time.After(firstJoinTimeout):
+	case <-d.node.ctx.Done():
+	}
+	return d.node.ctx.Err() == nil
 }

@@ -46,41 +46,50 @@ func TestFirstStartIsCalm(t *testing.T) {
 	}
 }
 
-// startAsOnlyVoter starts a server that lists only itself in initial_voters, and joins the others
-// by gossip.
-func startAsOnlyVoter(t *testing.T, s *host) {
+// eachLoneFounder runs a test with each setting that lets a server create a cluster alone. found
+// starts such a server, which joins the others by gossip.
+func eachLoneFounder(t *testing.T, test func(t *testing.T, found func(*host))) {
 	t.Helper()
-	joins(t, s, "--cluster-initial-voters="+s.id+"="+s.cluster)
-}
-
-func TestOnlyInitialVoterCreatesOneCluster(t *testing.T) {
 	isLong(t)
 	t.Parallel()
-	takeSlot(t)
-	all := servers(t, 3)
-	joins(t, all[1]) // visible to the first node before it bootstraps
-	startAsOnlyVoter(t, all[0])
-	all[0].awaitReady(t)
-	all[0].do(t, http.MethodPut, "/v1/agents/ana", `{"name":"Ana"}`).want(t, http.StatusCreated, `{}`)
-	joins(t, all[2])
-	for _, s := range all {
-		s.awaitReady(t)
-		s.get(t, "/v1/agents/ana").want(t, http.StatusOK, `{"name":"Ana"}`)
+	for name, flag := range map[string]func(*host) string{
+		"initial_voters":   func(s *host) string { return "--cluster-initial-voters=" + s.id + "=" + s.cluster },
+		"bootstrap_expect": func(*host) string { return "--cluster-bootstrap-expect=1" },
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			takeSlot(t)
+			test(t, func(s *host) { joins(t, s, flag(s)) })
+		})
 	}
-	stopAll(t, all)
 }
 
-func TestSecondOnlyInitialVoterJoinsTheFirst(t *testing.T) {
-	isLong(t)
-	t.Parallel()
-	takeSlot(t)
-	all := servers(t, 2)
-	for _, s := range all {
-		startAsOnlyVoter(t, s)
-		s.awaitReady(t)
-	}
-	if first, second := all[0].clusterID(t), all[1].clusterID(t); first != second {
-		t.Errorf("the nodes created the clusters %s and %s", first, second)
-	}
-	stopAll(t, all)
+func TestLoneFounderCreatesOneCluster(t *testing.T) {
+	eachLoneFounder(t, func(t *testing.T, found func(*host)) {
+		all := servers(t, 3)
+		joins(t, all[1]) // visible to the first node before it bootstraps
+		found(all[0])
+		all[0].awaitReady(t)
+		all[0].do(t, http.MethodPut, "/v1/agents/ana", `{"name":"Ana"}`).want(t, http.StatusCreated, `{}`)
+		joins(t, all[2])
+		for _, s := range all {
+			s.awaitReady(t)
+			s.get(t, "/v1/agents/ana").want(t, http.StatusOK, `{"name":"Ana"}`)
+		}
+		stopAll(t, all)
+	})
+}
+
+func TestSecondLoneFounderJoinsTheFirst(t *testing.T) {
+	eachLoneFounder(t, func(t *testing.T, found func(*host)) {
+		all := servers(t, 2)
+		for _, s := range all {
+			found(s)
+			s.awaitReady(t)
+		}
+		if first, second := all[0].clusterID(t), all[1].clusterID(t); first != second {
+			t.Errorf("the nodes created the clusters %s and %s", first, second)
+		}
+		stopAll(t, all)
+	})
 }

@@ -166,9 +166,6 @@ A node listens beyond loopback only if all its ports are encrypted, or with
 		signal.Notify(hangup, syscall.SIGHUP) // register first, so that an early SIGHUP cannot terminate the process
 		load := func() (server.Config, error) { return server.Load(file, os.Environ(), cmd.Flags()) }
 		config, err := load()
-		if err == nil {
-			err = server.Source{File: file, Environ: os.Environ(), Flags: cmd.Flags()}.CheckFirstStart(&config)
-		}
 		if err != nil {
 			for _, unknown := range server.UnknownVariables(os.Environ()) { // often the cause
 				err = fmt.Errorf("%w\n%s", err, unknown)

@@ -44,6 +44,8 @@ var advices = []advice{
 	{"certificate_name", certificateName, "%s is not valid for %q, the host that clients use for this node; create a certificate that includes it (rondo tls node %s --host %[2]s)"},
 
 	{"even_voters", evenVoters, "%s gives a cluster of %d nodes, which tolerates no more failures than one of %d; use an odd number"},
+	{"quorum_bootstrap", quorumBootstrap, "%s is set, so nodes whose data directories are lost or not mounted can create a second cluster; remove it after the first start"},
+	{"startup_warning", startupWarnings, "%s %s"},
 	{"impatient", impatient, "%s is %d, so a disk or network pause of that length triggers an election; use 300 or more, the same on all nodes"},
 	{"short_lease", shortLease, "%s is %d, but the leader may hear from followers only every %d ms and will repeatedly step down; set it to half of raft.heartbeat_ms"},
 

@@ -1,5 +1,7 @@
 package configcmd
 
+import "github.com/rondohq/rondo/cmd/rondo/server"
+
 // The leader contacts each follower after one to two times commit_ms or one to two tenths of
 // heartbeat_ms, whichever comes first.
 const (
@@ -15,6 +17,20 @@ func evenVoters(n node) (hits []hit) {
 	}
 	if count := len(n.Cluster.InitialVoters); count > 0 && count%2 == 0 {
 		hits = append(hits, hit{"cluster.initial_voters", []any{count, count - 1}})
+	}
+	return hits
+}
+
+func quorumBootstrap(n node) []hit {
+	if !n.Cluster.BootstrapWithQuorum {
+		return nil
+	}
+	return []hit{{"cluster.bootstrap_with_quorum", nil}}
+}
+
+func startupWarnings(n node) (hits []hit) {
+	for _, w := range server.Warnings(n.Config) {
+		hits = append(hits, hit{w.Key, []any{w.Detail}})
 	}
 	return hits
 }

@@ -71,10 +71,8 @@ type HTTPConfig struct {
 
 // ClusterConfig configures the cluster port, bootstrapping and membership.
 type ClusterConfig struct {
-	Listen          string        `toml:"listen"`
-	Advertise       string        `toml:"advertise"` // defaults to Listen
-	InitialVoters   []VoterConfig `toml:"initial_voters"`
-	BootstrapExpect int           `toml:"bootstrap_expect"`
+	Listen    string `toml:"listen"`
+	Advertise string `toml:"advertise"` // defaults to Listen
 
 	MaxVoters            int `toml:"max_voters"`
 	StableMs             int `toml:"stable_ms"`
@@ -83,7 +81,15 @@ type ClusterConfig struct {
 	FinishUpgrade string `toml:"finish_upgrade"` // when the downgrade window closes
 	MaxLeapDays   int    `toml:"max_leap_days"`  // 0: no limit
 
+	ClusterBootstrap
 	ClusterTLS
+}
+
+// ClusterBootstrap configures how a new cluster is created; see cluster.Bootstrap.
+type ClusterBootstrap struct {
+	InitialVoters       []VoterConfig `toml:"initial_voters"`
+	BootstrapExpect     int           `toml:"bootstrap_expect"`
+	BootstrapWithQuorum bool          `toml:"bootstrap_with_quorum"`
 }
 
 // VoterConfig names a node of a new cluster.

@@ -30,6 +30,7 @@ var samples = map[string][3]string{
 	"cluster.advertise":               {"a:4", "b:5", "c:6"},
 	"cluster.max_leap_days":           {"1", "2", "30"},
 	"cluster.bootstrap_expect":        {"1", "3", "5"},
+	"cluster.bootstrap_with_quorum":   {"true", "false", "true"},
 	"cluster.initial_voters":          {"n1=a:1", "n1=a:2,n2=b:2", "n1=a:3,n2=b:3,n3=c:3"},
 	"gossip.listen":                   {"127.0.0.1:7", "127.0.0.1:8", "127.0.0.1:9"},
 	"gossip.advertise":                {"a:7", "b:8", "c:9"},
@@ -111,7 +112,7 @@ func inFile(key, value string) string {
 		return "[[cluster.initial_voters]]\nid = '" + id + "'\naddress = '" + address + "'\n"
 	case key == "gossip.join", key == "gossip.accept_keys", key == "webhook_hosts", key == "http.trusted_proxies", key == "http.allowed_hosts", key == "oidc.roles", key == "oidc.scopes", key == "backup.to", key == "backup.recipients":
 		value = "['" + value + "']"
-	case key == "http.max_connections", key == "insecure_listen" || key == "read_replica" || key == "backup.s3_path_style" || key == "backup.s3_role" || key == "oidc.create_agents" || key == "cluster.bootstrap_expect" || table == "raft" || table == "disk" || numbers[key],
+	case key == "http.max_connections", key == "insecure_listen" || key == "read_replica" || key == "backup.s3_path_style" || key == "backup.s3_role" || key == "oidc.create_agents" || strings.HasPrefix(key, "cluster.bootstrap_") || table == "raft" || table == "disk" || numbers[key],
 		strings.HasPrefix(key, "http.calls_"), key == "cluster.max_leap_days", key == "http.max_event_streams", key == "http.event_heartbeat_seconds":
 	default:
 		value = "'" + value + "'"
@@ -145,7 +146,7 @@ func flagSet(t *testing.T, args ...string) *pflag.FlagSet {
 }
 
 // ofTwo are the settings that have two values, so that one of the samples is the default.
-var ofTwo = map[string]bool{"log_format": true, "insecure_listen": true, "read_replica": true, "backup.s3_path_style": true, "backup.s3_role": true, "oidc.create_agents": true, "cluster.finish_upgrade": true, "http.tls": true, "gossip.encrypt": true}
+var ofTwo = map[string]bool{"log_format": true, "insecure_listen": true, "read_replica": true, "cluster.bootstrap_with_quorum": true, "backup.s3_path_style": true, "backup.s3_role": true, "oidc.create_agents": true, "cluster.finish_upgrade": true, "http.tls": true, "gossip.encrypt": true}
 
 // set returns what a configuration is after one setting was given a value.
 func set(t *testing.T, s setting, value string) Config {

@@ -12,23 +12,30 @@ import (
 	"github.com/rondohq/rondo/cluster/storage"
 )
 
-// CheckFirstStart rejects bootstrap_expect = 1 on a node that joins others, because that node would
-// create a cluster before it has seen them. It applies only to an empty data directory, because
-// bootstrap settings have no effect afterwards.
-//
-// A node that is its own only initial voter passes. Whether another node creates a cluster too
-// depends on that node's settings, so package cluster decides it from gossip.
-func (s Source) CheckFirstStart(c *Config) error {
-	if c.Gossip.Listen == "" || c.Cluster.BootstrapExpect != 1 || storage.HasCluster(c.DataDir) {
-		return nil
+// A Warning is about a setting that is probably a mistake, but that a release has started with.
+type Warning struct{ Key, Detail string }
+
+// Warnings returns what the node logs at startup, and rondo config check shows.
+func Warnings(c *Config) (list []Warning) {
+	for _, a := range append(c.addresses(), voterAddresses(c)...) {
+		if !a.listens && !hasValidPort(a.value) {
+			list = append(list, Warning{a.key, fmt.Sprintf("is %q, which cannot be reached: %v", a.value, errPort)})
+		}
 	}
+	// This is right if only this node has the setting, which package cluster decides from gossip.
 	others := slices.DeleteFunc(slices.Clone(c.Gossip.Join), func(joined string) bool { return gossipsAt(c, joined) })
-	if len(others) == 0 {
-		return nil
+	if c.Gossip.Listen != "" && c.Cluster.BootstrapExpect == 1 && len(others) > 0 && !storage.HasCluster(c.DataDir) {
+		list = append(list, Warning{"cluster.bootstrap_expect", fmt.Sprintf("is 1, but gossip.join names other nodes (%s), so this node creates its own cluster "+
+			"unless it reaches one at startup; keep the setting on only one node, or set it to the number of nodes on all of them", strings.Join(others, ", "))})
 	}
-	return locate(errors.Join(fmt.Errorf("cluster.bootstrap_expect is 1, but gossip.join names other nodes (%s), so each node would create its own cluster: "+
-		"for a new cluster, set cluster.bootstrap_expect to the number of nodes on all of them; to join a running cluster, remove the setting; to start alone, "+
-		"empty gossip.join", strings.Join(others, ", "))), s.File, s.Environ, s.Flags)
+	return list
+}
+
+func voterAddresses(c *Config) (list []address) {
+	for _, v := range c.Cluster.InitialVoters {
+		list = append(list, address{"cluster.initial_voters", v.Address, false})
+	}
+	return list
 }
 
 // gossipsAt reports whether a gossip address may be this node's own. It resolves no names. A

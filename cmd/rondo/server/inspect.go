@@ -1,7 +1,6 @@
 package server
 
 import (
-	"cmp"
 	"fmt"
 	"strings"
 
@@ -30,7 +29,7 @@ func (s Source) Inspect() (*Config, []error) {
 	}
 	err = locate(c.Check(), s.File, s.Environ, s.Flags)
 	if err == nil { // the remaining checks need valid settings
-		err = cmp.Or(locate(checkFiles(&c), s.File, s.Environ, s.Flags), s.CheckFirstStart(&c))
+		err = locate(checkFiles(&c), s.File, s.Environ, s.Flags)
 	}
 	if err != nil {
 		return &c, mistakes(err)

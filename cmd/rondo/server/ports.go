@@ -7,11 +7,14 @@ import (
 	"slices"
 )
 
-// checkPorts finds conflicting listen addresses. Gossip uses TCP as well as UDP. Port 0 never
+// checkPorts finds invalid and conflicting listen ports. Gossip uses TCP as well as UDP. Port 0 never
 // conflicts.
 func (c *Config) checkPorts() (errs []error) {
 	list := c.addresses()
 	for i, a := range list {
+		if a.listens && !hasValidPort(a.value) {
+			errs = append(errs, fmt.Errorf("%s is %q: %w", a.key, a.value, errPort))
+		}
 		for _, b := range list[:i] {
 			if a.listens && b.listens && collide(a.value, b.value) {
 				errs = append(errs, fmt.Errorf("%s is %q, which conflicts with %s (%q): use another port", a.key, a.value, b.key, b.value))
@@ -76,13 +79,19 @@ func checkAddress(value string, loopbackOnly bool) error {
 	if err != nil || port == "" {
 		return errors.New("the address must be host:port, such as 127.0.0.1:4600")
 	}
-	if _, err := net.LookupPort("tcp", port); err != nil {
-		return errors.New("the port must be a number from 0 to 65535")
-	}
 	if loopbackOnly && !isLoopback(host) {
 		return errBeyondLoopback
 	}
 	return nil
+}
+
+var errPort = errors.New("the port must be a number from 0 to 65535")
+
+// hasValidPort reports whether the port of an address is valid, or missing, which checkAddress rejects.
+func hasValidPort(address string) bool {
+	_, port, _ := net.SplitHostPort(address)
+	_, err := net.LookupPort("tcp", port)
+	return err == nil
 }
 
 func isLoopback(host string) bool {

@@ -50,6 +50,9 @@ func Run(ctx context.Context, c Config, version string, log io.Writer, sup Super
 		return err
 	}
 	logger, lines := openLog(&c, log)
+	for _, w := range Warnings(&c) { // before a bootstrap fills the data directory
+		logger.Warn("check this setting", "detail", w.Key+" "+w.Detail)
+	}
 	registry, metricsHandler, err := openMetrics()
 	secured, errSecured := openEncryption(c, logger.Named("tls"))
 	trusted, errTrusted := openTrust(c)
@@ -213,7 +216,7 @@ func nodeOptions(c Config, version string, logger hclog.Logger) cluster.NodeOpti
 		},
 		DataDir:   c.DataDir,
 		Bind:      c.Cluster.Listen,
-		Bootstrap: cluster.Bootstrap{Expect: c.Cluster.BootstrapExpect},
+		Bootstrap: cluster.Bootstrap{Expect: c.Cluster.BootstrapExpect, WithQuorum: c.Cluster.BootstrapWithQuorum},
 		Members:   c.Cluster.membership(),
 		Timing:    c.Raft.timing(),
 		Logger:    logger,

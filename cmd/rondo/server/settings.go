@@ -84,6 +84,7 @@ var settings = slices.Concat([]setting{
 	text("cluster.advertise", "address of the cluster port to advertise to other nodes; default: cluster.listen", func(c *Config) *string { return &c.Cluster.Advertise }),
 	number("cluster.bootstrap_expect", "number of nodes to wait for before bootstrapping a new cluster", func(c *Config) *int { return &c.Cluster.BootstrapExpect }),
 	{"cluster.initial_voters", "all nodes of a new cluster: n1=HOST:PORT,n2=HOST:PORT,...", setVoters, func(c *Config) any { return c.Cluster.InitialVoters }},
+	truth("cluster.bootstrap_with_quorum", "bootstrap once a quorum of cluster.initial_voters is running, instead of all; remove it after the first start", func(c *Config) *bool { return &c.Cluster.BootstrapWithQuorum }),
 	number("cluster.max_voters", "maximum number of voters; further nodes are non-voters", func(c *Config) *int { return &c.Cluster.MaxVoters }),
 	number("cluster.stable_ms", "how long a new node must be healthy before it becomes a voter", func(c *Config) *int { return &c.Cluster.StableMs }),
 	number("cluster.remove_dead_after_hours", "remove a node that has been unreachable for this many hours; 0 means never", func(c *Config) *int { return &c.Cluster.RemoveDeadAfterHours }),
@@ -173,7 +174,7 @@ func Flags(f *pflag.FlagSet) {
 		if value := shown(s, &defaults); value != "" && value != "false" {
 			usage += fmt.Sprintf(" (default %s)", value)
 		}
-		if s.key == "insecure_listen" || s.key == "read_replica" {
+		if s.key == "insecure_listen" || s.key == "read_replica" || s.key == "cluster.bootstrap_with_quorum" {
 			f.Bool(s.flag(), false, usage)
 			continue
 		}
