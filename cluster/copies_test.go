@@ -80,6 +80,7 @@ func TestCopyThatCannotReachItsOriginal(t *testing.T) {
 			t.Error(c)
 		}
 		wantDetail(t, checkOf(twin, "membership").Detail, "saw both nodes running) and takes no part in the cluster: stop it, and keep its data directory")
+		wantDetail(t, w.log.tail(), "acknowledged writes may be lost if the two ever took turns as the member")
 		w.stop(twin)
 		w.awaitAddresses(ctx)
 	})

@@ -60,7 +60,8 @@ func (s *sightings) remember(c wire.Claim) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if _, known := s.seen[c]; !known {
-		s.log.Warn("two running nodes have the same id; the copy is kept out", "id", c.NodeID, "copy", c.Address)
+		s.log.Warn("two running nodes have the same id; the copy is kept out", "id", c.NodeID, "copy", c.Address,
+			"detail", "acknowledged writes may be lost if the two ever took turns as the member; stop the copy, and "+storage.CopyAdvice)
 		if len(s.seen) >= maxCopies {
 			delete(s.seen, slices.MinFunc(slices.Collect(maps.Keys(s.seen)), func(a, b wire.Claim) int { return s.seen[a].Compare(s.seen[b]) }))
 		}
