@@ -71,15 +71,15 @@ func (w *copyWatch) seat(id string) string {
 	return ""
 }
 
-// displaced reports whether another process with the claimant's id and with this cluster's data
-// responds at its seat. After a move, the address may belong to another cluster that uses the same ids.
+// displaced reports whether another process with the claimant's id and with data responds at its
+// seat. A node of another cluster never counts, because the handshake rejects it.
 func (w *copyWatch) displaced(ctx context.Context, c wire.Claim) bool {
 	seat := w.seat(c.NodeID)
 	if seat == "" {
 		return false
 	}
 	holder, err := w.peers.whoIsAt(ctx, seat)
-	return err == nil && holder.NodeID == c.NodeID && holder.ClusterID == w.disk.ClusterID() && holder.More.Life != c.Life && holder.HasState && !holder.More.Copy
+	return err == nil && holder.NodeID == c.NodeID && holder.More.Life != c.Life && holder.HasState && !holder.More.Copy
 }
 
 // run loops until ctx ends. A copy that advertises its original's address never hears a leader,
