@@ -80,11 +80,21 @@ func (c PutAccount) apply(tx *Tx) (store.Result, error) {
 	return store.Result{Created: !ever || old.Removed, Subject: store.Subject{Noun: store.NounAccount, Handle: uint64(row.Handle)}}, nil
 }
 
+// putAccount stores row, and reviews the reservations of the accounts that gain or lose contacts or
+// an owner through it.
 func putAccount(tx *Tx, row store.Account, event store.Event) {
+	old, _ := tx.Accounts.Get(row.Handle)
+	before := store.AccountsNamedBy(tx.State, old, row)
 	row.Revision = tx.Seq
 	tx.Accounts.Put(row)
 	tx.emit(store.Record{Event: event, Telling: store.Telling{OfThing: store.OfThing{Account: row.Handle}}}, nil)
-	reviewReservations(tx)
+	old.Tags, old.Revision = row.Tags, row.Revision
+	switch {
+	case tx.Semantics < narrowReviewSince:
+		reviewReservations(tx)
+	case !store.SameRow(old, row):
+		reviewObsolete(tx, store.ReservationsOfAccounts(tx.State, append(before, store.AccountsNamedBy(tx.State, old, row)...)))
+	}
 }
 
 // DeleteAccount deletes a saved account and its revisions. Its contacts and their owners are

@@ -1,7 +1,6 @@
 package fsm
 
 import (
-	"math"
 	"slices"
 
 	"github.com/rondohq/rondo/fsm/store"
@@ -98,38 +97,6 @@ func reservedAccount(s *store.State, c *store.Conversation) accountOwner {
 // to the agent in that role.
 func awaitsAccountOwner(s *store.State, c *store.Conversation, agent store.AgentHandle) bool {
 	return reservedAccount(s, c).agent == agent && demandOf(s, c).allows(agent)
-}
-
-// reviewReservations lets timers reroute the reservations that have become obsolete. Call it after a
-// change that can give any number of accounts another owner.
-func reviewReservations(tx *Tx) {
-	for at := (store.ReservationKey{Agent: 1}); ; {
-		next, ok := tx.Conversations.Reserved.Next(at)
-		if !ok {
-			return
-		}
-		if at = next; next.Cause == store.CauseAccountOwnerAbsent {
-			tx.Timers.Put(store.Timer{DueMs: tx.NowMs, Kind: store.TimerOwner, Agent: next.Agent})
-			at = store.ReservationKey{Agent: next.Agent + 1}
-		} else {
-			at.Handle = math.MaxUint64 // the next class
-		}
-	}
-}
-
-// reviewReservationsOf is reviewReservations for one contact, whose owner or account may have changed.
-func reviewReservationsOf(tx *Tx, contact store.ContactHandle) {
-	if tx.Inboxes.ByCompany.Len() == 0 || tx.Conversations.Reserved.Len() == 0 {
-		return
-	}
-	for key := range tx.Conversations.Live.From(store.ContactInboxKey{Contact: contact}) {
-		if key.Contact != contact {
-			return
-		}
-		if c, _ := tx.Conversations.Get(key.Handle); c.Assignment.Cause == store.CauseAccountOwnerAbsent && c.Assignment.For != 0 {
-			tx.Timers.Put(store.Timer{DueMs: tx.NowMs, Kind: store.TimerOwner, Agent: c.Assignment.For})
-		}
-	}
 }
 
 // addNote adds a note to the next decision once, although several rule steps may try the same route.

@@ -1,6 +1,7 @@
 package fsm
 
 import (
+	"cmp"
 	"iter"
 
 	"github.com/rondohq/rondo/fsm/store"
@@ -96,6 +97,8 @@ func beginSuccession(tx *Tx, to store.Succession, leaver store.AgentHandle) {
 // conversation finds its new owner. If every successor has left in the meantime, the remaining
 // accounts and contacts stay.
 func redistributeOne(tx *Tx, chore store.Chore) (more bool) {
+	team, _ := tx.Teams.Get(chore.Succession.Team)
+	chore.Succession.Last = cmp.Or(team.LastSuccessor, chore.Succession.Last)
 	saved, ownsAccount := store.First(tx.Accounts.OwnedBy(chore.Agent))
 	handle, owns := store.First(ContactsOf(tx.State, chore.Agent))
 	if successor := chore.Succession.Next(tx.State, chore.Agent); (owns || ownsAccount) && successor != 0 {
@@ -107,6 +110,7 @@ func redistributeOne(tx *Tx, chore store.Chore) (more bool) {
 			successor = owner
 		} else {
 			chore.Succession.Last = successor
+			noteSuccessor(tx, team, successor)
 		}
 		tx.Chores.Put(chore)
 		actFor(tx, chore)
@@ -126,6 +130,17 @@ func redistributeOne(tx *Tx, chore store.Chore) (more bool) {
 		passToOwner(tx, chore, c)
 	}
 	return more
+}
+
+// successorKeptSince is the feature level from which a redistribution continues where the team's
+// last one ended, so that many leavers with few contacts do not all favour the first member.
+const successorKeptSince = 10
+
+func noteSuccessor(tx *Tx, team store.Team, successor store.AgentHandle) {
+	if team.Handle != 0 && tx.Semantics >= successorKeptSince {
+		team.LastSuccessor = successor
+		tx.Teams.Put(team)
+	}
 }
 
 // passToOwner gives row to its contact's owner, or requeues it if the owner cannot take it now.

@@ -35,6 +35,32 @@ func TestRedistributeInStepsWithinLimits(t *testing.T) {
 	l.wantHolder("colleague", agentID(1), store.StatusOpen)
 }
 
+func TestRedistributionContinuesWhereTheLastEnded(t *testing.T) {
+	for level, want := range map[uint32][]int{successorKeptSince - 1: {6, 0, 0}, successorKeptSince: {2, 2, 2}} {
+		l := newLabAt(t, level)
+		l.staff(3, store.RotationSettings{})
+		for i := 10; i < 16; i++ {
+			l.accept(putAgent(i), PutContact{ID: store.ContactID(fmt.Sprint("p", i)), Name: "P", Owner: agentID(i)})
+		}
+		l.accept(DeleteAgent{ID: agentID(10), ToTeam: "t"})
+		revised, _ := l.state.Teams.ByID("t")
+		same := PutTeam{ID: "t", Name: "T", Members: []TeamMember{{Agent: agentID(0)}, {Agent: agentID(1)}, {Agent: agentID(2)}}}
+		l.accept(same, DeleteAgent{ID: agentID(11), ToTeam: "t"}, DeleteAgent{ID: agentID(12), ToTeam: "t"})
+		if team, _ := l.state.Teams.ByID("t"); team.Revision != revised.Revision {
+			t.Errorf("level %d: the team has a new revision", level)
+		}
+		for i := 13; i < 16; i++ {
+			same.Name += "!"
+			l.accept(same, RedistributeAgent{Agent: agentID(i), ToTeam: "t"})
+		}
+		for i, n := range want {
+			if got := len(slices.Collect(ContactsOf(l.state, l.agent(i)))); got != n {
+				t.Errorf("level %d: member %d got %d contacts, want %d", level, i, got, n)
+			}
+		}
+	}
+}
+
 func TestRedistributeAfterDeletion(t *testing.T) {
 	l := salesLab(t, PutTeam{})
 	l.accept(PutContactOwner{Contact: "p", Agent: agentID(2)}, openIt("c"))

@@ -183,13 +183,8 @@ func assignStepToTeam(tx *Tx, a *store.AssignStep, c *store.Conversation, team s
 	unsnooze(tx, &next)
 	next.Assignment = c.Assignment
 	*c = next
-	at := store.Assignment{SinceMs: tx.NowMs, Team: team.Handle, Assignee: was.Assignee, QueueSeq: tx.Seq,
-		Progress: store.Progress{Chain: team.Handle, StepMs: tx.NowMs}}
-	if was.Queued() {
-		at.SinceMs, at.QueueSeq = was.SinceMs, was.QueueSeq
-	}
 	avoid(tx.State, c, cmp.Or(was.Assignee, was.Offered))
-	arrive(tx, c, at, event)
+	arrive(tx, c, transferredTo(tx, was, team.Handle), event)
 }
 
 // awaitAssignment suspends the run until the conversation is assigned, if the step sets WithinSeconds.

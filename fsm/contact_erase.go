@@ -34,7 +34,10 @@ func (c EraseContact) apply(tx *Tx) (store.Result, error) {
 	endRunsAbout(tx, 0, row.Handle)
 	tx.emit(store.Record{Event: store.ContactErased, Contact: row.Handle}, nil)
 	if old.Owner != 0 {
-		letGo(tx, old.Owner)
+		letGoOfContact(tx, old)
+	}
+	if tx.Semantics >= narrowReviewSince {
+		reviewReservationsOf(tx, row.Handle)
 	}
 	beginErasingTexts(tx, row.Handle)
 	runChore(tx, store.Chore{Kind: store.ChoreErase, Because: store.ContactErased, OfContact: store.OfContact{Contact: row.Handle}})

@@ -66,7 +66,11 @@ func (c MergeContacts) apply(tx *Tx) (store.Result, error) {
 	mergeAssignees(tx, from.Handle, row.Handle)
 	tx.emit(store.Record{Event: store.ContactMerged, Contact: row.Handle, Telling: store.Telling{Other: from.Handle}}, nil)
 	if into.Owner != row.Owner && into.Owner != 0 { // the previous owner was removed
-		letGo(tx, into.Owner)
+		letGoOfContact(tx, into)
+	}
+	if tx.Semantics >= narrowReviewSince {
+		reviewReservationsOf(tx, row.Handle)
+		reviewReservationsOf(tx, from.Handle)
 	}
 	contactFires(tx, row, into)
 	runChore(tx, store.Chore{Kind: store.ChoreMerge, Because: store.ContactMerged, OfContact: store.OfContact{Contact: from.Handle}})
@@ -98,7 +102,7 @@ func laterLead(a, b store.Conversation) store.Conversation {
 	stage := func(c store.Conversation) int {
 		return slices.Index([]store.AssignmentState{store.StateWaiting, store.StateOffered, store.StateAssigned}, c.Assignment.State)
 	}
-	if cmp.Or(cmp.Compare(stage(b), stage(a)), cmp.Compare(store.RankedHandle(&a), store.RankedHandle(&b))) < 0 {
+	if cmp.Or(cmp.Compare(stage(b), stage(a)), cmp.Compare(b.Priority, a.Priority), cmp.Compare(a.Handle, b.Handle)) < 0 {
 		return b
 	}
 	return a

@@ -100,8 +100,9 @@ func putContact(tx *Tx, row, old store.Contact) store.Result {
 		tx.Contacts.Put(row)
 		tx.emit(store.Record{Event: store.ContactChanged, Contact: row.Handle}, nil)
 		if row.Owner != old.Owner && old.Owner != 0 {
-			letGo(tx, old.Owner)
+			letGoOfContact(tx, old)
 		}
+		reviewColleagues(tx, row, old)
 		reviewReservationsOf(tx, row.Handle)
 		contactFires(tx, row, old)
 	}

@@ -69,6 +69,9 @@ func (c SnoozeConversation) apply(tx *Tx) (store.Result, error) {
 		leave(tx, &row, team)
 		row.Assignment, row.Asked = store.Assignment{SinceMs: tx.NowMs, Team: row.Assignment.Team}, nil
 	}
+	if row.Assignment.For != 0 {
+		row.Assignment.QueueSeq, row.Assignment.Company = 0, "" // it loses its position, like a queued one
+	}
 	row.Status, row.UntilMs, row.SleepsOn, row.Revision = store.StatusSnoozed, untilMs, sleepsOn, tx.Seq
 	tx.Timers.Put(row.WakeTimer())
 	tx.emit(store.Record{Event: store.ConversationSnoozed, Telling: store.Telling{UntilMs: untilMs}}, &row)

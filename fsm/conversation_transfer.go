@@ -142,13 +142,8 @@ func passTo(tx *Tx, c *store.Conversation, team store.Team, reassign bool) {
 	case team.ByHand, c.Status != store.StatusOpen:
 		leaveByHand(tx, c, team, decisionContext{trigger: store.ConversationTransferred, event: store.ConversationTransferred})
 	default:
-		at := store.Assignment{SinceMs: tx.NowMs, Team: team.Handle, Assignee: was.Assignee, QueueSeq: tx.Seq,
-			Progress: store.Progress{Chain: team.Handle, StepMs: tx.NowMs}}
-		if was.Queued() {
-			at.SinceMs, at.QueueSeq = was.SinceMs, was.QueueSeq
-		}
 		avoid(tx.State, c, cmp.Or(was.Assignee, was.Offered))
-		arrive(tx, c, at, store.ConversationTransferred)
+		arrive(tx, c, transferredTo(tx, was, team.Handle), store.ConversationTransferred)
 	}
 }
 

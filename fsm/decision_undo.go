@@ -123,7 +123,7 @@ func putBack(tx *Tx, c *store.Conversation, d store.Decision) {
 		return
 	case was.State == store.StateWaiting:
 		back = store.Assignment{}
-	case was.State == store.StateManual && was.Cause == store.CauseExcluded:
+	case was.State == store.StateManual && was.Cause == store.CauseExcluded, was.For != 0:
 		back.QueueSeq = was.QueueSeq
 	case was.State == store.StateHeld:
 		back.SinceMs = tx.NowMs // the hold starts again
@@ -133,7 +133,7 @@ func putBack(tx *Tx, c *store.Conversation, d store.Decision) {
 	}
 	give(tx, c, back, store.Decision{Kind: store.DecidedUndo, Trigger: store.DecisionUndone, Before: now.Assignee, Cause: back.Cause}, store.DecisionUndone)
 	if back.For != 0 {
-		letGo(tx, back.For)
+		letGoOf(tx, back.For, func() []store.ConversationHandle { return []store.ConversationHandle{c.Handle} })
 		ownerReturns(tx, back.For, store.DecisionUndone)
 	}
 	if back.Cause == store.CauseOutsideHours { // the inbox may have opened since

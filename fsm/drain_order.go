@@ -11,6 +11,7 @@ import (
 // The drain limit delays a queued conversation, but must not cost it a slot. From feature level 6,
 // if a conversation is about to take a slot that an earlier one needs, and only the agent's drain
 // allowance holds the earlier one back, the earlier one is served instead. No slot is kept idle.
+// From queueOrderSince, one whose queue has merely not been served yet counts as held back too.
 
 // serveHeldBack serves one held-back conversation that would lose a slot if the agent got c in
 // team. It reports whether there was one, in which case the caller must check the agent's limits
@@ -27,19 +28,24 @@ func serveHeldBack(tx *Tx, team store.TeamHandle, c *store.Conversation, agent s
 	other, _ := tx.Teams.Get(row.Assignment.Team)
 	a, _ := tx.Agents.Get(agent)
 	m, _ := tx.Members.Of(other.Handle, agent)
-	tx.Timers.Delete(m.Timer())
-	m.Allowance, m.AllowanceMs = 1, 0
-	tx.Members.Put(m)
+	drained := outOfAllowance(m)
+	if drained {
+		tx.Timers.Delete(m.Timer())
+		m.Allowance, m.AllowanceMs = 1, 0
+		tx.Members.Put(m)
+	}
 	rejudge(tx, other, m, a)
 	if ch := choose(tx.State, other, &row); ch.Found {
 		serveFirst(tx, other, row, ch, trigger)
 	}
-	if m, _ = tx.Members.Of(other.Handle, agent); m.Allowance > 0 {
-		serveLater(tx, other.Handle) // the agent is still eligible there
+	if m, _ = tx.Members.Of(other.Handle, agent); m.Allowance > 0 || !drained {
+		serveLater(tx, other.Handle) // the agent may still be eligible there
 	}
 	row, _ = tx.Conversations.Get(handle)
 	return true, waitedFor(&row) == agent
 }
+
+func outOfAllowance(m store.Member) bool { return m.Draining && m.Allowance == 0 }
 
 // swapForHeldBack is serveHeldBack for the queued conversation c. If the agent is draining c's team
 // too, the conversation uses that allowance, so that the agent's queues drain no faster in total.
@@ -138,26 +144,23 @@ func heldBackIn(tx *Tx, at store.LoadKey, c *store.Conversation, free uint32) st
 	var n uint32
 	for _, handle := range slices.Collect(tx.Members.TeamsOf(at.Agent)) {
 		m, _ := tx.Members.Of(handle, at.Agent)
-		if !m.Draining || m.Allowance > 0 || at.Team != 0 && at.Team != handle {
+		if at.Team != 0 && at.Team != handle || !mayHoldBack(tx.State, m) {
 			continue
 		}
-		for head := range tx.Conversations.Heads(handle, tx.routing) {
-			if at.Inbox != 0 && at.Inbox != head.Inbox || !onlyDrainHolds(tx.State, m, head.Handle) {
-				continue
-			}
-			for next := range tx.Conversations.Lines.From(head) {
-				row, _ := tx.Conversations.Get(next.Handle)
-				if next.Team != handle || next.QueueLine != head.QueueLine || !goesBefore(&row, c) {
-					break
-				}
-				if best.Handle == 0 || next.QueueKey.Precedes(best) {
-					best = next.QueueKey
-				}
-				if n++; n >= free {
-					break
-				}
-			}
+		search := lineSearch{team: handle, agent: at.Agent, without: tx.routing, takes: func(row *store.Conversation, _ store.AgentHandle) bool {
+			return (at.Inbox == 0 || at.Inbox == row.Inbox) && onlyDrainHolds(tx.State, m, row)
+		}}
+		if tx.Semantics >= queueOrderSince {
+			search.before = queuePlaceOf(c)
 		}
+		search.each(tx.State, func(head *store.Conversation) bool {
+			ahead := countAhead(tx.State, head, c, free)
+			if ahead > 0 && (best.Handle == 0 || head.Place().Precedes(best)) {
+				best = head.Place()
+			}
+			n += ahead
+			return n < free || head.Place().Precedes(best)
+		})
 	}
 	if n < free {
 		return 0
@@ -165,25 +168,31 @@ func heldBackIn(tx *Tx, at store.LoadKey, c *store.Conversation, free uint32) st
 	return best.Handle
 }
 
-// onlyDrainHolds reports whether a queued conversation needs a slot, and m could take it but for
-// the drain allowance.
-func onlyDrainHolds(s *store.State, m store.Member, handle store.ConversationHandle) bool {
-	c, _ := s.Conversations.Get(handle)
-	team, _ := s.Teams.Get(m.Team)
-	team, m.Draining = store.OverrideOf(&c).Over(team), false
-	return !store.ClosesOnAssignment(&c) && !team.ByHand && !team.Rotation.IgnoreCapacity && !store.WasAsked(&c, m.Agent) &&
-		store.VerdictOver(s, team, &c, m) == rotation.Eligible && demandOf(s, &c).takes(m.Agent)
+// mayHoldBack reports whether the queue of m's team can have a conversation that is held back from m.
+func mayHoldBack(s *store.State, m store.Member) bool {
+	if s.Queues.Find(m.Team) == nil || s.Semantics < queueOrderSince && !outOfAllowance(m) {
+		return false
+	}
+	return overridesIn(s, m.Team) || onlyDrainHolds(s, m, &store.Conversation{})
 }
 
-// goesBefore reports whether the queued conversation row is served before c, which is reserved,
-// has a queue position, or has just arrived.
-func goesBefore(row, c *store.Conversation) bool {
-	switch {
-	case c.Assignment.For != 0:
-		return outranks(row, c)
-	case c.Assignment.QueueSeq != 0:
-		return row.Place().Precedes(c.Place())
-	default:
-		return row.Priority >= c.Priority
+// countAhead returns how many conversations of a line, from head on, are ahead of c, up to limit.
+func countAhead(s *store.State, head, c *store.Conversation, limit uint32) (n uint32) {
+	from := store.LineKey{QueueLine: store.LineOf(head), QueueKey: head.Place()}
+	for next := range s.Conversations.Lines.From(from) {
+		if n == limit || next.Team != from.Team || next.QueueLine != from.QueueLine || !goesBefore(s, s.Conversations.Find(next.Handle), c) {
+			break
+		}
+		n++
 	}
+	return n
+}
+
+// onlyDrainHolds reports whether a queued conversation needs a slot, and m could take it but for
+// the drain allowance.
+func onlyDrainHolds(s *store.State, m store.Member, c *store.Conversation) bool {
+	team, _ := s.Teams.Get(m.Team)
+	team, m.Draining = store.OverrideOf(c).Over(team), false
+	return !store.ClosesOnAssignment(c) && !team.ByHand && !team.Rotation.IgnoreCapacity && !store.WasAsked(c, m.Agent) &&
+		store.VerdictOver(s, team, c, m) == rotation.Eligible && demandOf(s, c).takes(m.Agent)
 }

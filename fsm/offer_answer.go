@@ -1,6 +1,10 @@
 package fsm
 
-import "github.com/rondohq/rondo/fsm/store"
+import (
+	"slices"
+
+	"github.com/rondohq/rondo/fsm/store"
+)
 
 // AcceptOffer accepts an offer, which assigns the conversation and counts as the agent's turn. A
 // supervisor can accept on the agent's behalf. A response at or after the offer's expiry time is
@@ -135,3 +139,6 @@ func mayAnswer(tx *Tx, handle store.OfferHandle, by store.Agent) bool {
 	team, _ := tx.Teams.Get(offer.Team)
 	return !known || offer.Agent == by.Handle || store.Supervises(team, by) // an unknown offer is reported as not found
 }
+
+// OfferEndNames returns the names of all offer statuses, including open.
+func OfferEndNames() []string { return slices.Clone(store.OfferEnds) }

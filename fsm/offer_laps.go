@@ -118,9 +118,9 @@ func endLaps(tx *Tx, v vacancy) {
 // lapsOver returns the team's queued conversations that have no one left to be offered to.
 func lapsOver(s *store.State, team store.Team, agent store.AgentHandle) (list []store.ConversationHandle) {
 	looks := maxLapLooks
-	for head := range s.Conversations.Heads(team.Handle, 0) {
+	for head := range store.HeadsOf(s.Conversations.Declined, team.Handle) {
 		c, _ := s.Conversations.Get(head.Handle)
-		if len(c.Asked) == 0 || store.WasAsked(&c, agent) || c.Assignment.Cause == store.CauseDeclined {
+		if store.WasAsked(&c, agent) || c.Assignment.Cause == store.CauseDeclined {
 			continue
 		}
 		if looks--; looks < 0 {

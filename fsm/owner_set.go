@@ -109,9 +109,7 @@ func hasResponded(s *store.State, contact store.Contact) bool {
 // while a conversation is being routed, so a timer reroutes those that wait for the previous owner.
 func replaceOwner(tx *Tx, contact store.Contact, owner store.AgentHandle) {
 	own(tx, contact, owner)
-	if held, ok := tx.Conversations.Reserved.Next(store.ReservationKey{Agent: contact.Owner}); ok && held.Agent == contact.Owner && tx.Semantics >= leadsSince {
-		tx.Timers.Put(store.Timer{DueMs: tx.NowMs, Kind: store.TimerOwner, Agent: contact.Owner})
-	}
+	reviewAfterOwner(tx, contact)
 }
 
 // own sets a contact's owner as the result of an assignment.

@@ -20,9 +20,9 @@ type choice struct {
 	skipped []choice            // turns of members who are skipping
 	paused  []store.AgentHandle // see withPaused
 
-	evens  bool           // picked by fewest_given
-	shares bool           // the turn is taken in the shared ring
-	among  rotation.Seats // if picked by balance: all members, with weight 0 unless they were candidates
+	evens  bool       // picked by fewest_given
+	shares bool       // the turn is taken in the shared ring
+	among  []claimant // if picked by balance: all members
 }
 
 // choose returns whose turn it is to take c in team, without changing any state. It picks no one

@@ -1,11 +1,9 @@
 package fsm
 
 import (
-	"cmp"
 	"slices"
 
 	"github.com/rondohq/rondo/fsm/store"
-	"github.com/rondohq/rondo/rotation"
 )
 
 // Queues are served one team at a time, but an agent's teams compete for the agent's slots. From
@@ -53,8 +51,8 @@ func serveFirst(tx *Tx, team store.Team, c store.Conversation, ch choice, trigge
 	award(tx, &c, team, ch, decisionContext{trigger: trigger, event: store.ConversationAssigned})
 }
 
-// aheadOf returns the first conversation that precedes c, is queued in another team than c's
-// team own, and that the agent can take now.
+// aheadOf returns the first queued conversation that precedes c, which is in the team own, and that
+// the agent can take now.
 func aheadOf(tx *Tx, own store.Team, c *store.Conversation, agent store.AgentHandle) (earlier store.Conversation, found bool) {
 	if !ordersAcross(tx.State) {
 		return earlier, false
@@ -62,48 +60,38 @@ func aheadOf(tx *Tx, own store.Team, c *store.Conversation, agent store.AgentHan
 	best := c.Place()
 	for _, handle := range slices.Collect(tx.Members.TeamsOf(agent)) {
 		top, waits := tx.Conversations.Queues.Next(store.QueueKey{Team: handle})
-		if handle == own.Handle || !waits || top.Team != handle || !top.Precedes(best) {
+		if !waits || top.Team != handle || !top.Precedes(best) || handle == own.Handle && tx.Semantics < queueOrderSince {
 			continue
 		}
 		team, _ := tx.Teams.Get(handle)
-		m, _ := tx.Members.Of(handle, agent)
-		eligible := m.Verdict == rotation.Eligible
-		if team.ByHand || !eligible && !overridesIn(tx.State, handle) || !scarce(tx.State, own) && !scarce(tx.State, team) {
+		search, possible := searchEligible(tx.State, team, agent)
+		if !possible || handle != own.Handle && !scarce(tx.State, own) && !scarce(tx.State, team) {
 			continue
 		}
-		consider := func(at store.QueueKey) {
-			if at.Handle == tx.routing || !at.Precedes(best) {
-				return
-			}
-			row, _ := tx.Conversations.Get(at.Handle)
-			if (eligible || store.OverrideOf(&row) != store.PolicyOverride{}) && mayGet(tx.State, team, &row, agent) {
-				earlier, found, best = row, true, at
-			}
-		}
-		if consider(top); best == top {
-			continue // the usual case, which needs no scan of the lines
-		}
-		for head := range tx.Conversations.Heads(handle, tx.routing) {
-			consider(head.QueueKey)
+		search.without, search.before = tx.routing, best
+		if row, ok := search.first(tx.State); ok {
+			earlier, found, best = row, true, row.Place()
 		}
 	}
 	return earlier, found
 }
 
-// reservedAhead returns a conversation that is reserved for the agent, that the agent can take
-// now, and that has a higher priority than c or has waited longer.
+// reservedAhead returns the first conversation that is reserved for the agent, that the agent can take
+// now, and that precedes c.
 func reservedAhead(tx *Tx, team store.Team, c *store.Conversation, agent store.AgentHandle) (store.Conversation, bool) {
-	if !scarce(tx.State, team) {
+	if !scarce(tx.State, team) || tx.Conversations.Reserved.Len() == 0 {
 		return store.Conversation{}, false
 	}
-	r, found := nextReserved(tx, agent, nil)
-	return r, found && r.Handle != tx.routing && !staleFor(tx.State, &r, agent) && outranks(&r, c)
-}
-
-// outranks reports whether a has a higher priority than b, or the same and has waited longer. It
-// orders a reserved conversation, which has no queue position, against a queued one.
-func outranks(a, b *store.Conversation) bool {
-	return cmp.Or(cmp.Compare(b.Priority, a.Priority), cmp.Compare(a.Assignment.SinceMs, b.Assignment.SinceMs), cmp.Compare(a.Handle, b.Handle)) < 0
+	for passed := (map[store.ReservationClass]store.QueueKey{}); ; {
+		r, found := nextReserved(tx, agent, passed)
+		if !found || !goesBefore(tx.State, &r, c) {
+			return r, false
+		}
+		if stands := r.Handle != tx.routing && !staleFor(tx.State, &r, agent); stands || tx.Semantics < queueOrderSince {
+			return r, stands
+		}
+		passed[store.ReservationClassOf(&r)] = r.Place()
+	}
 }
 
 // overtakes reports whether giving the arriving conversation c to the agent would overtake one in
@@ -121,12 +109,7 @@ func takesFreedSlot(tx *Tx, c *store.Conversation, agent store.AgentHandle) bool
 }
 
 // serveLater marks a team's queue, if it has one, to be served at the end of the entry.
-func serveLater(tx *Tx, team store.TeamHandle) {
-	if q, waiting := tx.Queues.Get(team); waiting {
-		q.Unserved = true
-		tx.Queues.Put(q)
-	}
-}
+func serveLater(tx *Tx, team store.TeamHandle) { setUnserved(tx, team, true) }
 
 // serveOnTimer is serveFor after a member's dwell time, rate window or drain interval has ended.
 // It first applies the agent's timers that are also due in other teams, so that the first timer

@@ -1,6 +1,8 @@
 package fsm
 
 import (
+	"cmp"
+
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/rotation"
 )
@@ -33,7 +35,7 @@ func demandOf(s *store.State, c *store.Conversation) demand {
 
 // needOfInbox returns the need that the assignee is allowed by the inbox's lists.
 func needOfInbox(s *store.State, inbox store.Inbox) store.Need {
-	return store.Need{Name: "inbox", Value: string(inbox.ID), Verdict: rotation.NoAccess, Met: func(a store.Agent) bool { return store.InboxAllowsAgent(s, inbox, a.Handle) }}
+	return store.Need{Name: "inbox", Value: string(inbox.ID), Verdict: rotation.NoAccess, Met: func(a *store.Agent) bool { return store.InboxAllowsAgent(s, inbox, a.Handle) }}
 }
 
 // fullOf returns a function that reports whether an agent is at the capacity of c's inbox, or
@@ -52,12 +54,15 @@ func fullOf(s *store.State, c *store.Conversation, serving store.Inbox) func(sto
 	return func(agent store.AgentHandle) bool { return inboxFull(s, c, agent) }
 }
 
+// noAgent stands for an agent who has no row. It is never modified.
+var noAgent store.Agent
+
 // objection returns the verdict of the first need that the agent does not meet, or Eligible.
 func (d demand) objection(agent store.AgentHandle) rotation.Verdict {
 	if len(d.needs) == 0 {
 		return rotation.Eligible
 	}
-	row, _ := d.state.Agents.Get(agent)
+	row := cmp.Or(d.state.Agents.Find(agent), &noAgent)
 	for _, a := range d.needs {
 		if !a.Met(row) {
 			return a.Verdict

@@ -10,9 +10,55 @@ import (
 
 // A claimant is a member in a turn that has no cursor.
 type claimant struct {
-	rotation.Seat
-	balance  int64
-	lastTurn store.RecordID
+	agent   store.AgentHandle
+	verdict rotation.Verdict
+	weight  uint8  // 0 unless the member is a candidate
+	stored  uint16 // the index of the balance in the ring's row, if it has one
+	order   uint32 // in the ring
+	score   uint32 // under a strategy that picks the lowest
+	balance int64
+}
+
+// A waitOrder orders a team's claimants by balance, then by their last turn, then by the ring.
+type waitOrder struct {
+	members store.Members
+	team    store.TeamHandle
+}
+
+func (o *waitOrder) compare(a, b claimant) int {
+	if a.balance != b.balance {
+		return cmp.Compare(b.balance, a.balance)
+	}
+	return cmp.Or(o.members.FindOf(o.team, a.agent).LastTurn.Compare(o.members.FindOf(o.team, b.agent).LastTurn), cmp.Compare(a.order, b.order))
+}
+
+// reach returns the turn that picks next. It sorts only the skipped members that a turn lists.
+func (o *waitOrder) reach(claimants []claimant, next claimant) rotation.Turn {
+	listed := make([]claimant, 0, rotation.PassedOverLimit+1)
+	var counted [256]uint32
+	for _, c := range claimants {
+		if o.compare(c, next) >= 0 {
+			continue
+		}
+		if c.verdict == rotation.Eligible {
+			c.verdict = rotation.Busier
+		}
+		if counted[c.verdict]++; len(listed) < rotation.PassedOverLimit || o.compare(c, listed[len(listed)-1]) < 0 {
+			at, _ := slices.BinarySearchFunc(listed, c, o.compare)
+			listed = slices.Insert(listed, at, c)
+			listed = listed[:min(len(listed), rotation.PassedOverLimit)]
+		}
+	}
+	turn := rotation.Turn{Found: true}
+	for _, c := range listed {
+		turn.Passed = append(turn.Passed, rotation.Seat{Key: rotation.Key{Agent: uint32(c.agent)}, Verdict: c.verdict})
+	}
+	for verdict, n := range counted {
+		if n > 0 {
+			turn.Counts = append(turn.Counts, rotation.Count{Verdict: rotation.Verdict(verdict), N: n})
+		}
+	}
+	return turn
 }
 
 // lacksCursor reports whether a turn has no stored cursor to continue from, and must be picked by
@@ -22,50 +68,58 @@ func lacksCursor(s *store.State, cursor store.Cursor) bool {
 }
 
 // chooseByWait completes ch for a restriction without a cursor. ring is the unrestricted ring with
-// verdicts for the conversation, and from is its cursor, which breaks ties.
+// verdicts for the conversation, and from is its cursor, which breaks ties. Every candidate earns a
+// part of the turn, so it must visit each member, but it does so only once.
 func (ch *choice) chooseByWait(s *store.State, team store.Team, inbox store.InboxHandle, ring rotation.Ring, from rotation.Key) {
 	if _, some := store.First(ring.Eligible(from)); !some {
 		ch.Turn = rotation.RoundRobin(ring, rotation.Key{}) // lists the skipped members from the top
 		return
 	}
 	ch.shares = !s.Cursors.HasRoom(ch.cursor)
-	byBalance := ch.shares || team.Rotation.Strategy == store.Weighted // waiting times ignore weights
+	weighted := team.Rotation.Strategy == store.Weighted
 	var shared store.Cursor
-	if byBalance {
-		shared = store.CursorAt(s, store.CursorKey{Team: team.Handle, Inbox: ch.cursor.Inbox, Restriction: store.SharedRingRestriction})
+	if ch.shares || weighted { // waiting times ignore weights
+		shared = sharedRingOf(s, ch.cursor)
 	}
-	claimants := make([]claimant, 0, team.Members)
-	for seat := range ring.After(from) {
-		m, _ := s.Members.Of(team.Handle, store.AgentHandle(seat.Agent))
-		if seat.Weight = 1; team.Rotation.Strategy == store.Weighted {
-			seat.Weight = uint32(max(m.Weight, 1))
-		}
-		claimants = append(claimants, claimant{seat, shared.BalanceOf(m.Agent), m.LastTurn})
-	}
-	slices.SortStableFunc(claimants, func(a, b claimant) int {
-		return cmp.Or(cmp.Compare(b.balance, a.balance), a.lastTurn.Compare(b.lastTurn))
-	})
-	seats := make(rotation.Seats, len(claimants))
-	for i := range claimants {
-		seats[i] = claimants[i].Seat
-	}
-	open := func(uint32) uint32 { return 0 }
+	score := func(uint32) uint32 { return 0 }
 	if team.Rotation.Strategy.PicksLowest() {
-		open = store.ScoreBy(s, team, inbox)
+		score = store.ScoreBy(s, team, inbox)
 	}
-	if ch.Turn = rotation.LeastOpen(seats, rotation.Key{}, open); !byBalance {
-		return
-	}
-	least := open(ch.Next.Agent)
-	for i, seat := range seats {
-		switch {
-		case seat.Verdict != rotation.Eligible || open(seat.Agent) > least:
-			seats[i].Weight = 0
-		case seat.Key == ch.Next && team.Rotation.Strategy == store.Weighted:
-			ch.Slot = rotation.Slot{Of: seat.Weight}
+	order, claimants := waitOrder{s.Members, team.Handle}, make([]claimant, 0, team.Members)
+	var next claimant
+	var nextKey rotation.Key
+	for seat := range ring.After(from) {
+		c := claimant{agent: store.AgentHandle(seat.Agent), verdict: seat.Verdict, order: uint32(len(claimants))}
+		if at, found := store.FindBalance(shared.Balances, c.agent); found {
+			c.stored, c.balance = uint16(at), shared.Balances[at].Amount
 		}
+		if c.verdict == rotation.Eligible {
+			if c.weight, c.score = 1, score(seat.Agent); weighted {
+				c.weight = max(s.Members.FindOf(team.Handle, c.agent).Weight, 1)
+			}
+			if next.agent == 0 || c.score < next.score || c.score == next.score && order.compare(c, next) < 0 {
+				next, nextKey = c, seat.Key
+			}
+		}
+		claimants = append(claimants, c)
 	}
-	ch.among = seats
+	ch.Turn = order.reach(claimants, next)
+	if ch.Next = nextKey; weighted {
+		ch.Slot = rotation.Slot{Of: uint32(next.weight)}
+	}
+	if ch.shares || weighted {
+		for i := range claimants {
+			if claimants[i].score > next.score {
+				claimants[i].weight = 0
+			}
+		}
+		ch.among = claimants
+	}
+}
+
+// sharedRingOf returns the row with the balances of a cursor's team or inbox.
+func sharedRingOf(s *store.State, cursor store.Cursor) store.Cursor {
+	return store.CursorAt(s, store.CursorKey{Team: cursor.Team, Inbox: cursor.Inbox, Restriction: store.SharedRingRestriction})
 }
 
 // settle updates the balances for a turn that was picked by balance, and drops those of agents
@@ -74,20 +128,30 @@ func settle(tx *Tx, ch choice) {
 	if ch.among == nil {
 		return
 	}
-	shared := store.CursorAt(tx.State, store.CursorKey{Team: ch.cursor.Team, Inbox: ch.cursor.Inbox, Restriction: store.SharedRingRestriction})
+	shared := sharedRingOf(tx.State, ch.cursor)
 	var total int64
-	for _, seat := range ch.among {
-		total += int64(seat.Weight)
+	sameMembers := len(shared.Balances) == len(ch.among)
+	for _, c := range ch.among {
+		total += int64(c.weight)
+		sameMembers = sameMembers && int(c.stored) < len(shared.Balances) && shared.Balances[c.stored].Agent == c.agent
 	}
 	balances := make([]store.Balance, len(ch.among))
-	for i, seat := range ch.among {
-		agent := store.AgentHandle(seat.Agent)
-		balances[i] = store.Balance{Agent: agent, Amount: shared.BalanceOf(agent) + store.WholeTurn*int64(seat.Weight)/total}
-		if seat.Key == ch.Next {
-			balances[i].Amount -= store.WholeTurn
+	for at, c := range ch.among {
+		amount := store.WholeTurn * int64(c.weight) / total
+		if uint32(c.agent) == ch.Next.Agent {
+			amount -= store.WholeTurn
 		}
+		if sameMembers {
+			at = int(c.stored)
+			amount += shared.Balances[at].Amount
+		} else if old, found := store.FindBalance(shared.Balances, c.agent); found {
+			amount += shared.Balances[old].Amount
+		}
+		balances[at] = store.Balance{Agent: c.agent, Amount: amount}
 	}
-	slices.SortFunc(balances, func(a, b store.Balance) int { return cmp.Compare(a.Agent, b.Agent) })
+	if !sameMembers {
+		slices.SortFunc(balances, func(a, b store.Balance) int { return cmp.Compare(a.Agent, b.Agent) })
+	}
 	shared.Balances = balances
 	tx.Cursors.Put(shared)
 }

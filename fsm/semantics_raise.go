@@ -45,7 +45,10 @@ func (c RaiseSemantics) apply(tx *Tx) (store.Result, error) {
 	if tx.Semantics < 7 && c.To >= 7 && (!c.Founding || tx.actor == restorePrincipal) {
 		beginBaseline(tx)
 	}
-	tx.Semantics = c.To
+	places := tx.Semantics < queueOrderSince && c.To >= queueOrderSince
+	if tx.Semantics = c.To; places {
+		placeReservations(tx)
+	}
 	if c.Founding && c.To >= foundedAtSince && tx.actor != restorePrincipal {
 		tx.FoundedAt = c.To
 	}

@@ -311,6 +311,8 @@ func formatMap(m any) string {
 		return formatEntries(m)
 	case *btree.Map[store.NumberKey, store.NotificationValue]:
 		return formatEntries(m)
+	case *btree.Map[store.NumberKey, store.LineSummary]:
+		return formatEntries(m)
 	case *btree.Map[store.TextKey, struct{}]:
 		return formatEntries(m)
 	case *btree.Map[store.TextKey, uint64]:

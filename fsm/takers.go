@@ -1,6 +1,8 @@
 package fsm
 
 import (
+	"slices"
+
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/rotation"
 )
@@ -113,14 +115,7 @@ func warnOfOnward(tx *Tx, team store.Team, inbox store.Inbox) store.Warnings {
 	if tx.Semantics < 3 {
 		return 0
 	}
-	var onward []store.TeamHandle
-	for _, step := range team.Rotation.Steps() {
-		onward = append(onward, step.Team)
-	}
-	for _, step := range team.Escalations {
-		onward = append(onward, step.Team)
-	}
-	for _, handle := range onward {
+	for _, handle := range onwardTeams(team) {
 		next, named := tx.Teams.Get(handle)
 		if named && noTaker(tx.State, next, store.Conversation{Inbox: inbox.Handle}) != store.CauseNone {
 			return store.WarnOnwardNobody
@@ -129,8 +124,22 @@ func warnOfOnward(tx *Tx, team store.Team, inbox store.Inbox) store.Warnings {
 	return 0
 }
 
+// onwardTeams returns the teams that a team's fallback and escalations lead to.
+func onwardTeams(team store.Team) (onward []store.TeamHandle) {
+	for _, step := range team.Rotation.Steps() {
+		onward = append(onward, step.Team)
+	}
+	for _, step := range team.Escalations {
+		onward = append(onward, step.Team)
+	}
+	return slices.DeleteFunc(onward, func(handle store.TeamHandle) bool { return handle == 0 })
+}
+
 // warnOfOnwards calls warnOfOnward for every inbox that routes to team.
 func warnOfOnwards(tx *Tx, team store.Team) (w store.Warnings) {
+	if len(onwardTeams(team)) == 0 {
+		return 0
+	}
 	for inbox := range tx.Inboxes.FromID("") {
 		if inbox.Team == team.Handle && inbox.Mode == store.ModeRotation {
 			w |= warnOfOnward(tx, team, inbox)

@@ -39,7 +39,7 @@ func (c DeleteTeam) apply(tx *Tx) (store.Result, error) {
 	}
 	tx.seating.spent += int(team.Members)
 	team.Removed, team.Members, team.Roster, team.Supervisors, team.Revision = true, 0, nil, nil, tx.Seq
-	team.Deserted = false
+	team.Deserted, team.LastSuccessor = false, 0
 	tx.Teams.Put(team)
 	tx.emit(store.Record{Event: store.TeamRemoved, Team: team.Handle}, nil)
 	beginChore(tx, store.Chore{Kind: store.ChoreRehome, Team: team.Handle, Because: store.TeamRemoved})

@@ -69,7 +69,7 @@ func endWrapUp(tx *Tx, agent store.Agent) {
 	tx.Agents.Put(agent)
 	tx.emit(store.Record{Event: store.WrapUpEnded, Agent: agent.Handle}, nil)
 	rejudgeEverywhere(tx, agent, store.WrapUpEnded)
-	letGo(tx, agent.Handle)
+	letGoOfWrapUp(tx, agent.Handle)
 }
 
 // onlyWrapUpHolds reports whether the agent would be available for a team but for wrap-up.

@@ -23453,14 +23453,14 @@ paths:
                   leads: 0
                   returning: 0
                   waited:
-                    count: 0
-                    ongoing: 2
+                    count: 1
+                    ongoing: 1
                     within: null
                     mean_seconds: 0
                     median_seconds: 0
                     p95_seconds: 0
                     longest_seconds: 0
-                  waiting: 2
+                  waiting: 1
                   unassigned: 0
                   unanswered: 1
                   silent: 0
@@ -23508,14 +23508,14 @@ paths:
                     leads: 0
                     returning: 0
                     waited:
-                      count: 0
-                      ongoing: 2
+                      count: 1
+                      ongoing: 1
                       within: null
                       mean_seconds: 0
                       median_seconds: 0
                       p95_seconds: 0
                       longest_seconds: 0
-                    waiting: 2
+                    waiting: 1
                     unassigned: 0
                     unanswered: 1
                     silent: 0
@@ -23563,14 +23563,14 @@ paths:
                     leads: 0
                     returning: 0
                     waited:
-                      count: 0
-                      ongoing: 2
+                      count: 1
+                      ongoing: 1
                       within: null
                       mean_seconds: 0
                       median_seconds: 0
                       p95_seconds: 0
                       longest_seconds: 0
-                    waiting: 2
+                    waiting: 1
                     unassigned: 0
                     unanswered: 1
                     silent: 0
@@ -23619,14 +23619,14 @@ paths:
                     leads: 0
                     returning: 0
                     waited:
-                      count: 0
-                      ongoing: 2
+                      count: 1
+                      ongoing: 1
                       within: null
                       mean_seconds: 0
                       median_seconds: 0
                       p95_seconds: 0
                       longest_seconds: 0
-                    waiting: 2
+                    waiting: 1
                     unassigned: 0
                     unanswered: 1
                     silent: 0
@@ -23675,14 +23675,14 @@ paths:
                     leads: 0
                     returning: 0
                     waited:
-                      count: 0
-                      ongoing: 2
+                      count: 1
+                      ongoing: 1
                       within: null
                       mean_seconds: 0
                       median_seconds: 0
                       p95_seconds: 0
                       longest_seconds: 0
-                    waiting: 2
+                    waiting: 1
                     unassigned: 0
                     unanswered: 1
                     silent: 0
@@ -23727,8 +23727,6 @@ paths:
                 waiting_now:
                   - conversation: 01jd0000-0000-7000-8000-000000000001
                     since: "2026-11-21T09:00:00.200Z"
-                  - conversation: c1
-                    since: "2026-11-21T09:00:00.220Z"
                 previous:
                   from: "2026-11-07T09:00:00.839Z"
                   to: "2026-11-14T09:00:00.840Z"
@@ -35148,7 +35146,7 @@ components:
         pending:
           type: integer
           format: int64
-          description: The number that are with a bot or awaiting a handoff.
+          description: The number that no person has had, and that are with a bot, awaiting a handoff or snoozed.
         first_reply:
           $ref: '#/components/schemas/TookFigure'
         next_reply:
@@ -36566,7 +36564,7 @@ components:
         pending:
           type: integer
           format: int64
-          description: The number that are with a bot or awaiting a handoff.
+          description: The number that no person has had, and that are with a bot, awaiting a handoff or snoozed.
         first_reply:
           $ref: '#/components/schemas/TookFigure'
         next_reply:
@@ -37111,7 +37109,7 @@ components:
         pending:
           type: integer
           format: int64
-          description: The number that are with a bot or awaiting a handoff.
+          description: The number that no person has had, and that are with a bot, awaiting a handoff or snoozed.
         first_reply:
           $ref: '#/components/schemas/TookFigure'
         next_reply:
@@ -43453,7 +43451,7 @@ components:
         pending:
           type: integer
           format: int64
-          description: The number that are with a bot or awaiting a handoff.
+          description: The number that no person has had, and that are with a bot, awaiting a handoff or snoozed.
         first_reply:
           $ref: '#/components/schemas/TookFigure'
         next_reply:
@@ -44235,7 +44233,7 @@ components:
           type: string
           format: date-time
           nullable: true
-          description: When the first conversation in the queue began to wait.
+          description: When the longest-waiting conversation in the queue began to wait.
         alerted:
           type: boolean
           description: Whether the oldest has waited longer than `alert_after_seconds`.
@@ -44277,7 +44275,7 @@ components:
         pending:
           type: integer
           format: int64
-          description: The number that are with a bot or awaiting a handoff.
+          description: The number that no person has had, and that are with a bot, awaiting a handoff or snoozed.
         first_reply:
           $ref: '#/components/schemas/TookFigure'
         next_reply:

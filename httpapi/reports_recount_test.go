@@ -30,9 +30,10 @@ type recount struct {
 // A stateAfter is a record with the conversation's state after it.
 type stateAfter struct {
 	store.Record
-	pending, closed bool
-	person          store.AgentHandle // the assignee, unless that is a bot
-	personMs        int64
+	pending, closed  bool
+	snoozed, withBot bool
+	person           store.AgentHandle // the assignee, unless that is a bot
+	personMs         int64
 }
 
 const recountWithinMs = 90_000
@@ -120,16 +121,18 @@ func (r *recount) requests(history []store.Record) (list [][]stateAfter) {
 		starts := i == 0 && rec.Routing.State != store.StateOutbound || fromCustomer(rec) && (at.closed || len(list) == 0)
 		before := at
 		if at.Record = rec; starts || at.closed && rec.Event == store.ConversationReopened {
-			at.person, at.personMs = 0, rec.TimeMs
+			if at.personMs = rec.TimeMs; at.closed || rec.Decision != nil { // an outbound conversation may already have an assignee
+				at.person = 0
+			}
 		}
 		if rec.HasRouting() {
 			if at.closed = rec.Routing.Status == store.StatusClosed; !at.closed {
-				at.pending = rec.Routing.Status == store.StatusPending
+				at.pending, at.snoozed = rec.Routing.Status == store.StatusPending, rec.Routing.Status == store.StatusSnoozed
 			}
 		}
 		if d := rec.Decision; d != nil && !at.closed {
 			agent, _ := r.s.Agents.Get(d.Assignee)
-			if agent.Kind == store.Bot {
+			if at.withBot = agent.Kind == store.Bot; at.withBot {
 				agent.Handle = 0
 			}
 			if agent.Handle != at.person || before.pending && !at.pending {
@@ -181,19 +184,20 @@ func (r *recount) request(steps []stateAfter) {
 	r.expectOutcome(steps, answered)
 	r.laterReplies(steps, answered)
 
-	waiting := last.active() && last.person == 0
+	waiting := last.active() && last.person == 0 && !last.snoozed && !last.withBot
+	aside := assigned < 0 && (last.pending || !waiting && !last.closed)
 	team := last.Team
 	if assigned >= 0 && !waiting {
 		team = steps[assigned].Team
 	}
 	groups := r.groups(first.TimeMs, first.Inbox, team)
-	for figure, is := range map[string]bool{"came": true, "leads": first.Inbox == 0, "pending": last.pending && assigned < 0,
+	for figure, is := range map[string]bool{"came": true, "leads": first.Inbox == 0, "pending": aside,
 		"returning": first.Event == store.ConversationReopened && r.wasClosed(first.Record)} {
 		if is {
 			r.count(groups, figure)
 		}
 	}
-	if last.pending && assigned < 0 {
+	if aside {
 		return
 	}
 	switch {

@@ -128,6 +128,57 @@ func TestWaitingIsMeasured(t *testing.T) {
 	}
 }
 
+// TestWaitingMeansTheSameEverywhere: the overview, the list and the waiting report count the same
+// conversations, whatever is done to one of two.
+func TestWaitingMeansTheSameEverywhere(t *testing.T) {
+	for name, c := range map[string]struct {
+		steps   []string
+		waiting int
+	}{
+		"left to be claimed":       {nil, 2},
+		"snoozed":                  {[]string{"snooze"}, 1},
+		"woken":                    {[]string{"snooze", "reopen"}, 2},
+		"held":                     {[]string{"assign", "unassign"}, 2},
+		"held and snoozed":         {[]string{"assign", "unassign", "snooze"}, 1},
+		"snoozed and transferred":  {[]string{"snooze", "transfer"}, 1},
+		"snoozed with an assignee": {[]string{"assign", "snooze"}, 1},
+		"given to a bot":           {[]string{"bot"}, 1},
+		"taken from a bot":         {[]string{"bot", "unassign"}, 2},
+		"closed":                   {[]string{"snooze", "close"}, 1},
+	} {
+		t.Run(name, func(t *testing.T) {
+			m := newestMachine(t)
+			h := newHandler(t, m)
+			setUp(t, h)
+			do(h, "PUT", "/v1/agents/bot", `{"name":"Bot","kind":"bot"}`)
+			write(t, h, "m", 0, 2)
+			type list struct{ Items []struct{ ID string } }
+			path := "/v1/conversations/" + reported[list](t, h, "/v1/conversations").Items[0].ID
+			requests := map[string][3]string{"snooze": {"POST", "/snooze", `{"until":"` + m.Now().Add(time.Hour).Format(time.RFC3339) + `"}`},
+				"reopen": {"POST", "/reopen"}, "close": {"POST", "/close"}, "assign": {"PUT", "/assignee", `{"agent":"a"}`},
+				"bot": {"PUT", "/assignee", `{"agent":"bot"}`}, "unassign": {"DELETE", "/assignee"}, "transfer": {"PUT", "/team", `{"team":"t"}`}}
+			for _, step := range c.steps {
+				if r := do(h, requests[step][0], path+requests[step][1], requests[step][2]); r.status >= http.StatusBadRequest {
+					t.Fatal(step, r.status, r.body)
+				}
+			}
+			report := reported[shownWaiting](t, h, "/v1/reports/waiting")
+			for source, got := range map[string]int{
+				"the overview": reported[struct{ All struct{ Waiting int } }](t, h, "/v1/reports/overview").All.Waiting,
+				"the list":     len(reported[list](t, h, "/v1/conversations?status=open&state=waiting,offered,held,manual").Items),
+				"the report":   report.All.Waiting, "waiting_now": len(report.WaitingNow),
+			} {
+				if got != c.waiting {
+					t.Errorf("%s has %d waiting, want %d", source, got, c.waiting)
+				}
+			}
+			if all := report.All; all.Came != all.Waited.Count+all.Waiting+all.Unassigned+all.Pending || all.Came != all.FirstReply.Count+all.Unanswered+all.Silent+all.Pending {
+				t.Errorf("the figures do not add up: %+v", all)
+			}
+		})
+	}
+}
+
 // TestReportsCountWhatOneSees: who has no access to an inbox learns nothing of it.
 func TestReportsCountWhatOneSees(t *testing.T) {
 	h := newHandler(t, newMachine(t))

@@ -52,7 +52,7 @@ type waitingFigures struct {
 	Unassigned int        `json:"unassigned"` // The number closed without ever being assigned.
 	Unanswered int        `json:"unanswered"` // The number without a reply yet.
 	Silent     int        `json:"silent"`     // The number closed without a reply.
-	Pending    int        `json:"pending"`    // The number that are with a bot or awaiting a handoff.
+	Pending    int        `json:"pending"`    // The number that no person has had, and that are with a bot, awaiting a handoff or snoozed.
 	replyFigures
 }
 

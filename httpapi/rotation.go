@@ -190,7 +190,7 @@ func viewSeatBalance(v *store.State, team store.Team, m store.Member) seatBalanc
 // A waitingView is the state of a team's queue.
 type waitingView struct {
 	Count       uint32 `json:"count"`        // The number of queued conversations.
-	OldestSince moment `json:"oldest_since"` // When the first conversation in the queue began to wait.
+	OldestSince moment `json:"oldest_since"` // When the longest-waiting conversation in the queue began to wait.
 	Alerted     bool   `json:"alerted"`      // Whether the oldest has waited longer than `alert_after_seconds`.
 }
 
@@ -234,9 +234,8 @@ func viewWaiting(v *store.State, team store.TeamHandle) waitingView {
 		return waitingView{}
 	}
 	view := waitingView{Count: queue.Waiting, Alerted: queue.Alerted}
-	for c := range v.Conversations.Queue(team) {
+	if c, waits := store.OldestIn(v.Conversations, team); waits {
 		view.OldestSince = momentOf(c.Assignment.SinceMs)
-		break
 	}
 	return view
 }

@@ -148,14 +148,7 @@ func (a Account) membership(by string) Membership { return Membership{by, string
 // membershipOf returns the contact's account by one way. Domains in except form no account.
 func membershipOf(s *State, contact *Contact, by string, except []string) Membership {
 	if by == ByField {
-		name := companyName(AttributeNamed(contact.Fields, s.Settings.Accounts.CompanyField()))
-		if saved, ok := s.Accounts.ByAlias("=" + name); ok && name != "" {
-			return saved.membership(by)
-		}
-		if s.Semantics >= 9 && isPlaceholder(name) {
-			name = ""
-		}
-		return Membership{By: by, Key: name}
+		return membershipNamed(s, companyName(AttributeNamed(contact.Fields, s.Settings.Accounts.CompanyField())))
 	}
 	for i := range contact.Addresses {
 		if domain := emailDomain(contact.Normal(i)); domain != "" && ListedParent(except, domain) == "" {
@@ -165,6 +158,17 @@ func membershipOf(s *State, contact *Contact, by string, except []string) Member
 		}
 	}
 	return Membership{}
+}
+
+// membershipNamed returns the account of a folded company name.
+func membershipNamed(s *State, name string) Membership {
+	if saved, ok := s.Accounts.ByAlias("=" + name); ok && name != "" {
+		return saved.membership(ByField)
+	}
+	if s.Semantics >= 9 && isPlaceholder(name) {
+		name = ""
+	}
+	return Membership{By: ByField, Key: name}
 }
 
 // MembershipAt returns the account of an email domain. The most specific saved domain wins.

@@ -1674,6 +1674,11 @@ func writeAssignment(w *CodeWriter, v *Assignment) {
 		w.Field(33)
 		WriteSigned(w, &v.AgainMs)
 	}
+	if v.Company != "" {
+		fields++
+		w.Field(140)
+		WriteText(w, &v.Company)
+	}
 	w.End(at, fields)
 }
 
@@ -1706,6 +1711,8 @@ func readAssignment(r *CodeReader, v *Assignment) {
 			ReadNumber(r, &v.Offered)
 		case 33:
 			ReadSigned(r, &v.AgainMs)
+		case 140:
+			ReadText(r, &v.Company)
 		default:
 			r.OK = false
 		}

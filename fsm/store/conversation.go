@@ -76,7 +76,7 @@ type Assignment struct {
 	SinceMs  int64           `cbor:"3,keyasint"`
 	Team     TeamHandle      `cbor:"4,keyasint,omitempty"`
 	Assignee AgentHandle     `cbor:"5,keyasint,omitempty"`
-	QueueSeq uint64          `cbor:"6,keyasint,omitempty"`  // queue position, while waiting or excluded
+	QueueSeq uint64          `cbor:"6,keyasint,omitempty"`  // queue position, while queued, reserved or excluded
 	For      AgentHandle     `cbor:"17,keyasint,omitempty"` // the owner that it is held for
 	Offered  AgentHandle     `cbor:"32,keyasint,omitempty"` // recipient of the open offer
 	AgainMs  int64           `cbor:"33,keyasint,omitempty"` // while waiting: when the next lap of offers starts
@@ -84,6 +84,10 @@ type Assignment struct {
 	// Individual is set if a person assigned or unassigned this specific conversation. A change
 	// of the contact's owner then leaves it alone.
 	Individual bool `cbor:"23,keyasint,omitempty"`
+
+	// Company holds the traits of the contact's company while the conversation is reserved for an
+	// agent who may own it, so that a change to an account finds the reservations that it affects.
+	Company string `cbor:"140,keyasint,omitempty" since:"10"`
 
 	Progress // 20 to 22: while waiting
 }
@@ -136,7 +140,7 @@ func (p QueueKey) Compare(other QueueKey) int {
 		cmp.Compare(p.seq, other.seq), cmp.Compare(p.Handle, other.Handle))
 }
 
-// Place returns the conversation's position in its team's queue.
+// Place returns the position in queue order of a conversation that has a QueueSeq.
 func (c Conversation) Place() QueueKey {
 	return QueueKey{c.Assignment.Team, math.MaxUint8 - c.Priority, c.Assignment.QueueSeq, c.Handle}
 }

@@ -166,8 +166,10 @@ func (t Conversations) InboxesOf(contact ContactHandle) iter.Seq[InboxHandle] {
 type unqueued struct {
 	Aside    Index[AssigneeKey, Conversation]    // pending or snoozed, by assignee
 	Reserved Index[ReservationKey, Conversation] // open and reserved for an agent
-	Urgent   Index[ReservationKey, Conversation] // like reserved, with ranked handles
+	Urgent   Index[ReservedPlace, Conversation]  // like Reserved, in queue order
 	Outside  Index[OfficeHoursKey, Conversation] // open and waiting for the inbox's office hours
+
+	byCompany Index[companyKey, Conversation] // reserved, by each trait in Assignment.Company
 }
 
 func newUnqueued() unqueued {
@@ -176,17 +178,18 @@ func newUnqueued() unqueued {
 			return AssigneeKey{c.Assignment.Assignee, c.Handle}, c.Assignment.Assignee != 0 && c.Aside()
 		}),
 		newIndex(reservationKeys, func(c *Conversation) (ReservationKey, bool) {
-			return ReservationKey{c.Assignment.For, ReservationClassOf(c), c.Handle}, c.Assignment.For != 0 && c.Status == StatusOpen
+			return ReservationKey{c.Assignment.For, ReservationClassOf(c), c.Handle}, IsReserved(c)
 		}),
-		newIndex(reservationKeys, func(c *Conversation) (ReservationKey, bool) {
-			return ReservationKey{c.Assignment.For, ReservationClassOf(c), RankedHandle(c)}, c.Assignment.For != 0 && c.Status == StatusOpen
+		newIndex(reservedPlaceKeys, func(c *Conversation) (ReservedPlace, bool) {
+			return ReservedPlace{c.Assignment.For, ReservationClassOf(c), c.Place()}, IsReserved(c)
 		}),
 		newOutsiders(),
+		newManyIndex[Conversation](companyKeys),
 	}
 }
 
 func (l unqueued) clone() unqueued {
-	return unqueued{cloneIndex(l.Aside), cloneIndex(l.Reserved), cloneIndex(l.Urgent), cloneIndex(l.Outside)}
+	return unqueued{cloneIndex(l.Aside), cloneIndex(l.Reserved), cloneIndex(l.Urgent), cloneIndex(l.Outside), cloneIndex(l.byCompany)}
 }
 
 func (l unqueued) move(old, row *Conversation) {
@@ -194,6 +197,7 @@ func (l unqueued) move(old, row *Conversation) {
 	l.Reserved.move(old, row)
 	l.Urgent.move(old, row)
 	l.Outside.move(old, row)
+	moveAll(l.byCompany, companyKeysOf(old), companyKeysOf(row))
 }
 
 // Aside reports whether c is pending or snoozed. Such a conversation does not count towards
@@ -224,10 +228,12 @@ func ReservationClassOf(c *Conversation) ReservationClass {
 	return ReservationClass{c.Assignment.Team, c.Inbox, c.Assignment.Cause}
 }
 
-// HandleBits is the number of bits of a ranked handle that hold the handle.
-const HandleBits = 56
-
-// RankedHandle returns c's handle with its urgency in the top byte, which sorts by priority, then age.
-func RankedHandle(c *Conversation) ConversationHandle {
-	return ConversationHandle(MaxPriority-c.Priority)<<HandleBits | c.Handle
+// A ReservedPlace is the position of a reserved conversation in its class.
+type ReservedPlace struct {
+	Agent AgentHandle
+	Class ReservationClass
+	Place QueueKey
 }
+
+// IsReserved reports whether c is open and waits for one agent.
+func IsReserved(c *Conversation) bool { return c.Assignment.For != 0 && c.Status == StatusOpen }

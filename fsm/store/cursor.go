@@ -1,7 +1,6 @@
 package store
 
 import (
-	"cmp"
 	"iter"
 	"slices"
 
@@ -122,13 +121,12 @@ type Balance struct {
 	Amount int64
 }
 
-// BalanceOf returns the agent's balance under the weighted strategy.
-func (c Cursor) BalanceOf(agent AgentHandle) int64 {
-	at, found := slices.BinarySearchFunc(c.Balances, agent, func(b Balance, agent AgentHandle) int { return cmp.Compare(b.Agent, agent) })
-	if !found {
-		return 0
+// FindBalance returns the index of the agent's balance, and whether there is one.
+func FindBalance(balances []Balance, agent AgentHandle) (at int, found bool) {
+	for n := len(balances); n > 1; n -= n / 2 { // without a callback or an unpredictable branch, because every member is looked up
+		at += n / 2 * int(BoolToBit(balances[at+n/2].Agent <= agent))
 	}
-	return c.Balances[at].Amount
+	return at, at < len(balances) && balances[at].Agent == agent
 }
 
 // HasRoom reports whether a new restricted cursor can be stored beside the existing ones.

@@ -70,6 +70,16 @@ var (
 			at := ReservationClass{lowOf[TeamHandle](n.a), highOf[InboxHandle](n.b), lowOf[Cause](n.b)}
 			return ReservationKey{highOf[AgentHandle](n.a), at, ConversationHandle(n.c)}
 		})
+	reservedPlaceKeys = packTexts(
+		func(r ReservedPlace) TextKey {
+			text := binary.BigEndian.AppendUint32(make([]byte, 0, 16), uint32(r.Class.Inbox))
+			text = binary.BigEndian.AppendUint64(append(text, byte(r.Class.Cause), r.Place.urgency), r.Place.seq)
+			return TextKey{pairOf(uint32(r.Agent), uint32(r.Class.Team)), string(text), uint64(r.Place.Handle)}
+		},
+		func(t TextKey) ReservedPlace {
+			class := ReservationClass{lowOf[TeamHandle](t.head), InboxHandle(uint32Of(t.text)), Cause(t.text[4])}
+			return ReservedPlace{highOf[AgentHandle](t.head), class, QueueKey{class.Team, t.text[5], uint64Of(t.text[6:]), ConversationHandle(t.tail)}}
+		})
 )
 
 // Queue and offer keys.

@@ -157,6 +157,11 @@ func (t Members) Of(team TeamHandle, agent AgentHandle) (Member, bool) {
 	return t.Get(MemberKey{team, agent})
 }
 
+// FindOf is like Of, but copies nothing. It returns nil if the agent is not a member.
+func (t Members) FindOf(team TeamHandle, agent AgentHandle) *Member {
+	return t.Find(MemberKey{team, agent})
+}
+
 // TeamsOf yields the teams of an agent.
 func (t Members) TeamsOf(agent AgentHandle) iter.Seq[TeamHandle] {
 	return func(yield func(TeamHandle) bool) {

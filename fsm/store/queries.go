@@ -197,5 +197,8 @@ func PassedOverReasons() (names []string) {
 	return names
 }
 
+// LastInQueue sorts after every position.
+var LastInQueue = QueueKey{0, math.MaxUint8, math.MaxUint64, math.MaxUint64}
+
 // FirstPlace sorts before every other position.
 var FirstPlace = QueuePlace{Priority: math.MaxUint8}

@@ -5,6 +5,7 @@ import (
 	"math"
 	"slices"
 
+	"github.com/rondohq/rondo/fsm/btree"
 	"github.com/rondohq/rondo/rotation"
 )
 
@@ -51,6 +52,8 @@ func (t Queues) Delete(team TeamHandle) { t.Unserved.move(t.Remove(team), nil) }
 type waiting struct {
 	Queues     Index[QueueKey, Conversation]    // by team, in serving order
 	Lines      Index[LineKey, Conversation]     // by team and line
+	Declined   Index[LineKey, Conversation]     // like Lines, but only those that were offered in this lap
+	heads      Index[LineHead, Conversation]    // the first of each line, by team, in serving order
 	Stages     Index[ProgressKey, Conversation] // by fallback chain
 	Ages       Index[QueueAgeKey, Conversation] // by team, oldest first
 	Overriding Tally[TeamHandle, Conversation]
@@ -60,12 +63,11 @@ func newWaiting() waiting {
 	return waiting{
 		newIndex(placeKeys,
 			func(c *Conversation) (QueueKey, bool) { return c.Place(), c.Assignment.State == StateWaiting }),
-		newIndex(standKeys, func(c *Conversation) (LineKey, bool) {
-			if c.Assignment.State != StateWaiting {
-				return LineKey{}, false
-			}
-			return LineKey{LineOf(c), c.Place()}, true
-		}),
+		newManyIndex[Conversation](standKeys), // these three are maintained by moveInLines
+		newManyIndex[Conversation](standKeys),
+		&index[LineHead, NumberKey, LineSummary, Conversation]{keys: btree.NewMap[NumberKey, LineSummary](numbersOrder, nil),
+			split: func(h LineHead) (NumberKey, LineSummary) { return placeKeys.pack(h.QueueKey), h.LineSummary },
+			join:  func(n NumberKey, s LineSummary) LineHead { return LineHead{placeKeys.unpack(n), s} }},
 		newIndex(stageKeys, func(c *Conversation) (ProgressKey, bool) {
 			return ProgressKey{c.Assignment.Progress, c.Handle}, c.Assignment.State == StateWaiting
 		}),
@@ -79,59 +81,19 @@ func newWaiting() waiting {
 }
 
 func (w waiting) clone() waiting {
-	return waiting{cloneIndex(w.Queues), cloneIndex(w.Lines), cloneIndex(w.Stages), cloneIndex(w.Ages), cloneTally(w.Overriding)}
+	return waiting{cloneIndex(w.Queues), cloneIndex(w.Lines), cloneIndex(w.Declined), cloneIndex(w.heads), cloneIndex(w.Stages), cloneIndex(w.Ages), cloneTally(w.Overriding)}
 }
 
 func (w waiting) move(old, row *Conversation) {
 	w.Queues.move(old, row)
-	w.Lines.move(old, row)
+	w.moveInLines(old, row)
 	w.Stages.move(old, row)
 	w.Ages.move(old, row)
 	w.Overriding.move(old, row)
 }
 
-// A QueueLine groups a team's queued conversations that the same agents can take: those with the same
-// inbox and requirements. Serving the queue needs to examine only the head of each line.
-type QueueLine struct {
-	Inbox    InboxHandle
-	desk     InboxHandle // the inbox that replies are routed to, if any
-	requires string      // canonical form of the requirement, the policy override and the agents already offered it
-}
-
-// LineOf returns the line of its team's queue that c waits in.
-func LineOf(c *Conversation) QueueLine {
-	return QueueLine{c.Inbox, c.RepliesTo.Inbox, RequirementOf(c).text() + OverrideOf(c).text() + askedText(c.Asked)}
-}
-
-// A LineKey is a position in a line.
-type LineKey struct {
-	QueueLine
-	QueueKey
-}
-
-// Heads yields the first conversation of each of a team's lines, ignoring the conversation
-// without. It costs one index lookup per line.
-func (w waiting) Heads(team TeamHandle, without ConversationHandle) iter.Seq[LineKey] {
-	return func(yield func(LineKey) bool) {
-		from := LineKey{QueueKey: QueueKey{Team: team}}
-		for {
-			head, ok := w.Lines.Next(from)
-			switch {
-			case !ok || head.Team != team:
-				return
-			case head.Handle == without:
-				from = head
-				from.Handle++ // the next one in the same line
-				continue
-			case !yield(head):
-				return
-			}
-			from = LineKey{QueueLine{head.Inbox, head.desk, head.requires + "\x00"}, QueueKey{Team: team}}
-		}
-	}
-}
-
-// Precedes is like compare, but ignores the teams.
+// Precedes reports whether p is served before other. Invariant: this is the only definition of queue
+// order, within a team and across teams, for queued and reserved conversations alike.
 func (p QueueKey) Precedes(other QueueKey) bool {
 	other.Team = p.Team
 	return p.Compare(other) < 0
@@ -280,16 +242,17 @@ var sourceAgeKeys = packNumbers(
 	func(a sourceAge) NumberKey { return NumberKey{uint64(a.source), packMs(a.sinceMs), uint64(a.handle)} },
 	func(n NumberKey) sourceAge { return sourceAge{source(n.a), unpackMs(n.b), ConversationHandle(n.c)} })
 
-// awaitsAgent reports whether c is open and needs an assignee.
-func awaitsAgent(c *Conversation) bool {
+// AwaitsAgent reports whether c is waiting: it is open and needs an assignee, so it is queued,
+// offered, held or left to be claimed. The overview and the reports all count by this definition.
+func AwaitsAgent(c *Conversation) bool {
 	return c.Status == StatusOpen && c.Assignment.Assignee == 0 && c.Assignment.State != StateOutbound
 }
 
 func newBacklog() backlog {
 	return backlog{
-		newTally(func(c *Conversation) (source, bool) { return sourceOf(c), awaitsAgent(c) }),
+		newTally(func(c *Conversation) (source, bool) { return sourceOf(c), AwaitsAgent(c) }),
 		newIndex(sourceAgeKeys, func(c *Conversation) (sourceAge, bool) {
-			return sourceAge{sourceOf(c), c.Assignment.SinceMs, c.Handle}, awaitsAgent(c)
+			return sourceAge{sourceOf(c), c.Assignment.SinceMs, c.Handle}, AwaitsAgent(c)
 		}),
 		newTally(func(c *Conversation) (source, bool) { return sourceOf(c), c.Response.Running() }),
 		newTally(func(c *Conversation) (source, bool) { return sourceOf(c), c.Response.Overdue() }),

@@ -187,14 +187,18 @@ func RoutingOf(c *Conversation) Routing {
 // PausedMembers returns the team's members that a record lists as paused for c.
 func PausedMembers(s *State, team Team, c *Conversation, everyone bool) []AgentHandle {
 	var members []AgentHandle
+	stored := OverrideOf(c) == PolicyOverride{} // the turn goes by the stored verdicts
 	if everyone {
 		for seat := range s.Members.Ring(team.Handle).After(rotation.Key{}) {
-			members = append(members, AgentHandle(seat.Agent))
+			agent := AgentHandle(seat.Agent)
+			if WasAsked(c, agent) || (!stored || seat.Verdict != rotation.Eligible) &&
+				rotation.Judge(s.Agents.Find(agent).Presence.Status, team.Rotation.AssignTo) == rotation.Eligible {
+				members = append(members, agent) // the others are not worth reading
+			}
 		}
 	} else {
 		members = slices.Collect(s.Members.skippingIn(team.Handle))
 	}
-	stored := OverrideOf(c) == PolicyOverride{} // the turn goes by the stored verdicts
 	return OrNil(slices.DeleteFunc(members, func(agent AgentHandle) bool {
 		m, _ := s.Members.Of(team.Handle, agent)
 		if WasAsked(c, agent) || stored && m.Verdict == rotation.Eligible {

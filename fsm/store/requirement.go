@@ -132,27 +132,27 @@ func (r *Requirement) Value() Requirement {
 type Need struct {
 	Name, Value string
 	Verdict     rotation.Verdict // for an agent who does not meet it
-	Met         func(Agent) bool
+	Met         func(*Agent) bool
 }
 
 // Needs returns the parts of a requirement, sorted by name and value. It ignores relaxation steps.
 func (r Requirement) Needs() (list []Need) {
-	add := func(name, value string, met func(Agent) bool) {
+	add := func(name, value string, met func(*Agent) bool) {
 		list = append(list, Need{name, value, rotation.Requirement, met})
 	}
-	among := func(name, value string, has func(Agent) []string) {
+	among := func(name, value string, has func(*Agent) []string) {
 		if value != "" {
-			add(name, value, func(a Agent) bool { return slices.Contains(has(a), value) })
+			add(name, value, func(a *Agent) bool { return slices.Contains(has(a), value) })
 		}
 	}
-	among("language", r.Language, func(a Agent) []string { return a.Languages })
-	among("region", r.Region, func(a Agent) []string { return a.Regions })
-	among("skill", r.Skill, func(a Agent) []string { return a.Skills })
+	among("language", r.Language, func(a *Agent) []string { return a.Languages })
+	among("region", r.Region, func(a *Agent) []string { return a.Regions })
+	among("skill", r.Skill, func(a *Agent) []string { return a.Skills })
 	for _, n := range r.Skills {
-		add("skill", n.String(), func(a Agent) bool { return SkillLevelOf(a, n.Skill) >= max(n.Level, 1) })
+		add("skill", n.String(), func(a *Agent) bool { return SkillLevelOf(a, n.Skill) >= max(n.Level, 1) })
 	}
 	for _, id := range r.Not {
-		add("not", string(id), func(a Agent) bool { return a.ID != id })
+		add("not", string(id), func(a *Agent) bool { return a.ID != id })
 	}
 	SortNeeds(list)
 	return list
@@ -175,7 +175,7 @@ func (n SkillNeed) String() string {
 // MetBy reports whether agent meets every part of the requirement.
 func (r Requirement) MetBy(agent Agent) bool {
 	for _, need := range r.Needs() {
-		if !need.Met(agent) {
+		if !need.Met(&agent) {
 			return false
 		}
 	}
@@ -215,7 +215,7 @@ type SkillLevel struct {
 }
 
 // SkillLevelOf returns the agent's level in a skill, or 0 if they lack the skill.
-func SkillLevelOf(agent Agent, skill string) uint8 {
+func SkillLevelOf(agent *Agent, skill string) uint8 {
 	for _, has := range agent.SkillLevels {
 		if has.Skill == skill {
 			return has.Level

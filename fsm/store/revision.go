@@ -194,7 +194,7 @@ func PresentRevisionWith(s *State, thing Subject, listing []AgentHandle) (Revisi
 		return kept.holding(row, row.Revision), ok
 	case NounTeam:
 		row, ok := s.Teams.Get(TeamHandle(thing.Handle))
-		row.Deserted = false // runtime state
+		row.Deserted, row.LastSuccessor = false, 0 // runtime state
 		if kept.Seats = listing; listing == nil {
 			kept.Seats = SeatsOf(s, row)
 		}

@@ -37,6 +37,8 @@ type Team struct {
 	WrapUpMs int64 `cbor:"111,keyasint,omitempty" since:"8"`
 
 	Deserted bool `cbor:"26,keyasint,omitempty"` // the fallback agent is absent too, and supervisors have been notified
+
+	LastSuccessor AgentHandle `cbor:"140,keyasint,omitempty" since:"10"` // the member who last got a leaver's contact or account
 }
 
 // Teams is the table of teams.

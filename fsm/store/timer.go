@@ -18,7 +18,7 @@ const (
 	TimerGiveBack   TimerKind = 24  // requeue the next conversation of an absent agent
 	TimerFallback   TimerKind = 30  // the next step of a team's fallback chain is due
 	TimerCredit     TimerKind = 31  // a credit expires
-	TimerOwner      TimerKind = 40  // continue assigning an agent's reserved conversations
+	TimerOwner      TimerKind = 40  // reroute the obsolete reservation Ref, or all of an agent's, and assign the others
 	TimerWake       TimerKind = 55  // a snooze ends
 	TimerHeld       TimerKind = 60  // a conversation has been held for the team's held_alert_seconds
 	TimerNotices    TimerKind = 65  // an agent's oldest notification expires

@@ -30,7 +30,8 @@ type cases struct {
 type thread struct {
 	handle  store.ConversationHandle
 	sinceMs int64
-	number  int // 0: an outbound conversation without a reply
+	number  int               // 0: an outbound conversation without a reply
+	person  store.AgentHandle // who has it while number is 0
 }
 
 // A source is the inbox and team that a figure counts for.
@@ -77,7 +78,6 @@ type holder struct {
 	assignee   store.AgentHandle // the person who has it, or had it when it was closed
 	assigneeMs int64             // when assignee last changed
 	pending    bool              // assigned to a bot, or awaiting handoff
-	withBot    bool              // assigned to a bot, whatever its status
 	keptOpen   bool              // a lead that its assignee answers by working it, not by getting it
 }
 
@@ -100,12 +100,22 @@ type outcome struct {
 func (c *aCase) lead() bool   { return c.first.inbox == 0 }
 func (c *aCase) closed() bool { return c.resolved.over() }
 
-// aside reports whether the case is pending and has never been assigned to a person.
-func (c *aCase) aside() bool { return c.pending && !c.waited.over() }
+// aside reports whether the case has never been assigned to a person and does not wait for one,
+// because it is pending, snoozed or with a bot.
+func (c *aCase) aside(waits bool) bool {
+	return !c.waited.over() && (c.pending || !waits && !c.closed())
+}
 
-// waits reports whether the customer is waiting for an assignee, for the first time or again.
-func (c *aCase) waits() bool {
-	return !c.closed() && !c.pending && c.assignee == 0 && !(c.withBot && c.waited.over())
+// waiting returns the case's conversation if it waits for an assignee, for the first time or again,
+// and otherwise nil.
+func (c *aCase) waiting(s *store.State) *store.Conversation {
+	if c.closed() || c.pending || c.assignee != 0 {
+		return nil // saves reading the row
+	}
+	if row := s.Conversations.Find(c.handle); row != nil && store.AwaitsAgent(row) {
+		return row
+	}
+	return nil
 }
 
 // begin restarts the open waits at ms, because the customer was not waiting for a person before.
@@ -139,6 +149,9 @@ func (l *cases) note(rec *store.Record, staff staff) {
 	l.correct(rec)
 	c, number := l.caseOf(rec)
 	if c == nil {
+		if at, known := l.threadAt(rec.Conversation); known && rec.Decision != nil {
+			l.threads[at].person = staff.personOf(rec.Decision.Assignee)
+		}
 		return
 	}
 	if c.now = from; !c.waited.over() {
@@ -171,6 +184,7 @@ func (l *cases) correct(rec *store.Record) {
 	last := len(l.list) - 1
 	if rec.Event == store.MessageSent && rec.Seq == l.silentSeq && last >= 0 && l.list[last].handle == rec.Conversation {
 		at, _ := l.threadAt(rec.Conversation)
+		l.threads[at].person = l.list[last].assignee
 		l.list, l.threads[at].number = l.list[:last], 0 // an agent started the ticket, so no customer waits
 	}
 	if !rec.Returned {
@@ -221,8 +235,12 @@ func (l *cases) caseOf(rec *store.Record) (*aCase, int) {
 	l.list = push(l.list, aCase{handle: rec.Conversation, cameMs: rec.TimeMs, first: source{inbox: rec.Inbox},
 		waited: start, replied: answer{stretch: start}, resolved: start, holder: holder{assigneeMs: rec.TimeMs, keptOpen: rec.Routing.KeepOpen},
 		recurrence: recurrence{returning: returns && (c != nil || !known)}})
+	assigned := t.number == 0 && t.person != 0 && !returns && rec.Decision == nil // before the customer replied
 	t.sinceMs, t.number = rec.TimeMs, l.casesGone+len(l.list)
-	return l.numbered(t.number), t.number
+	if c = l.numbered(t.number); assigned {
+		c.assignee, c.first.team, c.waited.toMs = t.person, rec.Team, rec.TimeMs
+	}
+	return c, t.number
 }
 
 // numbered returns a case, or nil if it has been forgotten.
@@ -271,18 +289,15 @@ func (l *cases) reply(c *aCase, rec *store.Record, staff staff) {
 
 func (c *aCase) decided(rec *store.Record, staff staff) {
 	d, was := rec.Decision, c.pending
-	c.withBot = staff.bots[d.Assignee]
-	c.pending = d.Kind == store.DecidedBot || d.Cause == store.CausePending || was && c.withBot
+	withBot := staff.bots[d.Assignee]
+	c.pending = d.Kind == store.DecidedBot || d.Cause == store.CausePending || was && withBot
 	if was && !c.pending {
 		if c.assigneeMs = rec.TimeMs; !c.waited.over() {
 			c.resolved.fromMs = rec.TimeMs
 		}
 		c.begin(rec.TimeMs)
 	}
-	person := d.Assignee
-	if c.withBot {
-		person = 0
-	}
+	person := staff.personOf(d.Assignee)
 	if person != c.assignee {
 		c.assignee, c.assigneeMs = person, rec.TimeMs
 	}
@@ -328,6 +343,14 @@ func during[T timed](list []T, p Period) []T {
 type staff struct {
 	named map[string]store.AgentHandle
 	bots  map[store.AgentHandle]bool
+}
+
+// personOf returns the agent, or 0 for a bot.
+func (s staff) personOf(agent store.AgentHandle) store.AgentHandle {
+	if s.bots[agent] {
+		return 0
+	}
+	return agent
 }
 
 func staffOf(s *store.State) staff {

@@ -160,25 +160,25 @@ func (m *measure) sampleAnswer(which int, at uint32, c *aCase, wait answer) {
 	}
 }
 
-func (m *measure) addCase(c *aCase) {
-	from := c.first
-	if c.waits() {
+func (m *measure) addCase(s *store.State, c *aCase) {
+	from, waiting := c.first, c.waiting(s)
+	aside := c.aside(waiting != nil)
+	if waiting != nil {
 		from = c.now // so that it counts for the queue that it is in
 	}
 	if !m.Counts(from.inbox, from.team) {
 		return
 	}
 	at := m.placeOf(from, c.cameMs)
-	if m.each(at, func(f *Figures) { f.count(c) }); c.aside() {
+	if m.each(at, func(f *Figures) { f.count(c, aside) }); aside {
 		return
 	}
 	if own, ok := m.placeOfAgent(cmp.Or(c.replied.by, c.assignee)); ok {
 		m.each(own, func(f *Figures) { f.Came++ })
 	}
-	if c.waits() {
-		wait := stretch{fromMs: max(c.waited.fromMs, c.assigneeMs)}
-		m.sample(waited, at, from.inbox, wait)
-		m.waiting = append(m.waiting, Waiting{c.handle, wait.fromMs})
+	if waiting != nil {
+		m.sample(waited, at, from.inbox, stretch{fromMs: max(c.waited.fromMs, c.assigneeMs)})
+		m.waiting = append(m.waiting, Waiting{c.handle, waiting.Assignment.SinceMs})
 	} else if c.waited.over() {
 		m.sample(waited, at, from.inbox, c.waited)
 	}
@@ -197,7 +197,7 @@ func (m *measure) addCase(c *aCase) {
 }
 
 // count adds a case to the counts that are not part of a span.
-func (f *Figures) count(c *aCase) {
+func (f *Figures) count(c *aCase, aside bool) {
 	f.Came++
 	if c.lead() {
 		f.Leads++
@@ -205,7 +205,7 @@ func (f *Figures) count(c *aCase) {
 	if c.returning {
 		f.Returning++
 	}
-	if c.aside() {
+	if aside {
 		f.Pending++
 		return
 	}

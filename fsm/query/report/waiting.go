@@ -30,7 +30,7 @@ type Figures struct {
 	Unassigned   int  // closed without being assigned
 	Replied      Span // time to first reply
 	Silent       int  // closed without a reply
-	Pending      int  // with a bot, or not handed off yet
+	Pending      int  // with a bot, not handed off yet, or snoozed, and never assigned to a person
 	RepliedLater Span
 	Resolved     Span
 	ToLead       Span // Replied, for leads only
@@ -109,7 +109,7 @@ func (l *Ledger) Waiting(s *store.State, q Question) Times {
 	l.mu.RLock()
 	list := during(l.cases.list, q.Period)
 	for i := range list {
-		m.addCase(&list[i])
+		m.addCase(s, &list[i])
 	}
 	for _, wait := range during(l.cases.laters, q.Period) {
 		// A node that has just started does not know the cases from before keptMs.

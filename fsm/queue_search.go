@@ -1,0 +1,118 @@
+package fsm
+
+import (
+	"iter"
+	"slices"
+
+	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/rotation"
+)
+
+// With varied requirements, a queue has nearly as many lines as conversations. A search therefore
+// goes through the heads of the lines in queue order, so that it can stop at the first match, and
+// passes the lines that do not match without reading their rows.
+
+// A lineSearch looks for the lines of a team's queue that an agent can take.
+type lineSearch struct {
+	team    store.TeamHandle
+	agent   store.AgentHandle        // 0: any member
+	without store.ConversationHandle // treated as not queued
+	before  store.QueueKey           // the search ends here; zero: at the end of the queue
+
+	// takes reports whether an agent can take c. Invariant: it is false if the agent does not meet
+	// c's requirement, and no requirement or offer turns it from false to true.
+	takes func(c *store.Conversation, agent store.AgentHandle) bool
+}
+
+// unfilteredHeads is how many heads a search reads before it is worth building a lineFilter.
+const unfilteredHeads = 4
+
+// each calls do with the heads that the agent can take, in queue order, until do returns false. For
+// any member, it may also pass heads that no member can take.
+func (q lineSearch) each(s *store.State, do func(*store.Conversation) bool) {
+	filter, read := lineFilter{lineSearch: q}, 0
+	s.Conversations.EachHead(q.team, q.without, func(head store.LineHead) bool {
+		if q.before.Handle != 0 && !head.Precedes(q.before) {
+			return false
+		}
+		if read++; read > unfilteredHeads && !filter.admits(s, &head) {
+			return true
+		}
+		c := s.Conversations.Find(head.Handle)
+		return q.agent != 0 && !q.takes(c, q.agent) || do(c)
+	})
+}
+
+// first returns the first head that each would pass on.
+func (q lineSearch) first(s *store.State) (first store.Conversation, found bool) {
+	q.each(s, func(c *store.Conversation) bool {
+		first, found = *c, true
+		return false
+	})
+	return first, found
+}
+
+// agents yields the agents for whom the search looks.
+func (q lineSearch) agents(s *store.State) iter.Seq[store.AgentHandle] {
+	return func(yield func(store.AgentHandle) bool) {
+		if q.agent != 0 {
+			yield(q.agent)
+			return
+		}
+		ring := s.Members.Ring(q.team)
+		if overridesIn(s, q.team) {
+			ring.After(rotation.Key{})(func(seat rotation.Seat) bool { return yield(store.AgentHandle(seat.Agent)) })
+			return
+		}
+		ring.Eligible(rotation.Key{})(func(key rotation.Key) bool { return yield(store.AgentHandle(key.Agent)) })
+	}
+}
+
+// A lineFilter rules out lines by their heads' index entries. It asks once for each kind of line
+// which agents could take it.
+type lineFilter struct {
+	lineSearch
+	byKind map[store.LineKind][]store.AbilitySet
+	kind   store.LineKind     // of the previous head
+	takers []store.AbilitySet // byKind[kind]
+}
+
+func (f *lineFilter) admits(s *store.State, head *store.LineHead) bool {
+	if f.byKind == nil || head.Kind != f.kind {
+		f.kind, f.takers = head.Kind, f.takersOf(s, head.Kind)
+	}
+	return slices.ContainsFunc(f.takers, func(a store.AbilitySet) bool { return a.MayMeet(head) })
+}
+
+func (f *lineFilter) takersOf(s *store.State, kind store.LineKind) []store.AbilitySet {
+	takers, known := f.byKind[kind]
+	if known {
+		return takers
+	}
+	sample := kind.Sample(f.team)
+	for agent := range f.agents(s) {
+		if f.takes(sample, agent) {
+			takers = append(takers, store.AbilitySetOf(s.Agents.Find(agent)))
+		}
+	}
+	if f.byKind == nil {
+		f.byKind = map[store.LineKind][]store.AbilitySet{}
+	}
+	f.byKind[kind] = takers
+	return takers
+}
+
+// searchEligible returns a search for what a member of team, or any member if agent is 0, can be
+// assigned now. It returns false if there can be nothing.
+func searchEligible(s *store.State, team store.Team, agent store.AgentHandle) (lineSearch, bool) {
+	eligible := func(agent store.AgentHandle) bool {
+		m, member := s.Members.Of(team.Handle, agent)
+		return member && m.Verdict == rotation.Eligible
+	}
+	if team.ByHand || !overridesIn(s, team.Handle) && (agent != 0 && !eligible(agent) || !s.Members.AnyEligible(team.Handle)) {
+		return lineSearch{}, false
+	}
+	return lineSearch{team: team.Handle, agent: agent, takes: func(c *store.Conversation, agent store.AgentHandle) bool {
+		return (store.OverrideOf(c) != store.PolicyOverride{} || eligible(agent)) && mayGet(s, team, c, agent)
+	}}, true
+}

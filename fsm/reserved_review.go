@@ -1,0 +1,206 @@
+package fsm
+
+import (
+	"math"
+	"slices"
+
+	"github.com/rondohq/rondo/fsm/store"
+)
+
+// A reservation becomes obsolete when its agent is no longer the owner; see staleFor. A change
+// reviews only the reservations that it can affect, so its cost does not depend on how many others
+// there are.
+
+// narrowReviewSince is the feature level from which that is so. Before it, every review covered all
+// of an agent's reservations.
+const narrowReviewSince = queueOrderSince
+
+// letGo reroutes all of an agent's obsolete reservations, even if the agent cannot take
+// conversations now. Call it after a change that can affect them all.
+func letGo(tx *Tx, agent store.AgentHandle) {
+	for at := (store.ReservationKey{Agent: agent}); ; at.Handle++ {
+		next, ok := tx.Conversations.Reserved.Next(at)
+		if !ok || next.Agent != agent {
+			return
+		}
+		at = next
+		c, _ := tx.Conversations.Get(at.Handle)
+		if !staleFor(tx.State, &c, agent) {
+			refreshCompany(tx, c)
+			continue
+		}
+		if !tx.step() {
+			tx.Timers.Put(store.Timer{DueMs: tx.NowMs, Kind: store.TimerOwner, Agent: agent})
+			return
+		}
+		sendOn(tx, &c)
+	}
+}
+
+// letGoOf is letGo for the reservations that affected returns. Other agents' are left alone.
+func letGoOf(tx *Tx, agent store.AgentHandle, affected func() []store.ConversationHandle) {
+	if tx.Semantics < narrowReviewSince {
+		letGo(tx, agent)
+		return
+	}
+	for _, handle := range affected() {
+		switch c, _ := tx.Conversations.Get(handle); {
+		case c.Assignment.For != agent || !isObsolete(tx.State, &c):
+		case tx.step():
+			sendOn(tx, &c)
+		default:
+			reviewLater(tx, &c)
+		}
+	}
+}
+
+// letGoOfContact is letGo for the owner of a contact, whose row old has been replaced.
+func letGoOfContact(tx *Tx, old store.Contact) {
+	letGoOf(tx, old.Owner, func() []store.ConversationHandle { return reservationsAround(tx.State, &old) })
+}
+
+// letGoOfWrapUp is letGo for an agent whose wrap-up has ended.
+func letGoOfWrapUp(tx *Tx, agent store.AgentHandle) {
+	letGoOf(tx, agent, func() (held []store.ConversationHandle) {
+		for at := (store.ReservationKey{Agent: agent}); ; at.Handle++ {
+			var ok bool
+			switch at, ok = tx.Conversations.Reserved.Next(at); {
+			case !ok || at.Agent != agent:
+				return held
+			case at.Cause == store.CauseOwnerWrapUp:
+				held = append(held, at.Handle)
+			default:
+				at.Handle = math.MaxUint64 - 1 // the next class
+			}
+		}
+	})
+}
+
+func isObsolete(s *store.State, c *store.Conversation) bool {
+	return store.IsReserved(c) && staleFor(s, c, c.Assignment.For)
+}
+
+// reservationsAround returns the conversations whose reservation can depend on who owns a contact:
+// their own, and those of colleagues unless a saved account names the owner.
+func reservationsAround(s *store.State, contact *store.Contact) []store.ConversationHandle {
+	if s.Conversations.Reserved.Len() == 0 {
+		return nil
+	}
+	derived := slices.DeleteFunc(store.MembershipsOf(s, contact, nil), func(m store.Membership) bool {
+		_, named := s.Agents.Shown(m.Saved.Owner)
+		return named
+	})
+	handles := store.ReservationsOfAccounts(s, derived)
+	for key := range s.Conversations.Live.From(store.ContactInboxKey{Contact: contact.Handle}) {
+		if key.Contact != contact.Handle {
+			break
+		}
+		handles = append(handles, key.Handle)
+	}
+	slices.Sort(handles)
+	return slices.Compact(handles)
+}
+
+// reviewLater sets a timer that reroutes c if its reservation is obsolete, and then assigns the
+// agent what they can take.
+func reviewLater(tx *Tx, c *store.Conversation) {
+	timer := store.Timer{DueMs: tx.NowMs, Kind: store.TimerOwner, Agent: c.Assignment.For}
+	if tx.Semantics >= narrowReviewSince {
+		timer.Ref = uint64(c.Handle)
+	}
+	tx.Timers.Put(timer)
+}
+
+// reviewObsolete calls reviewLater for the obsolete reservations among some conversations.
+func reviewObsolete(tx *Tx, handles []store.ConversationHandle) {
+	for _, handle := range handles {
+		if c := tx.Conversations.Find(handle); isObsolete(tx.State, c) {
+			reviewLater(tx, c)
+		}
+	}
+}
+
+// reviewDue handles a TimerOwner. The timer's own step pays for one conversation.
+func reviewDue(tx *Tx, t store.Timer) {
+	if t.Ref == 0 {
+		letGo(tx, t.Agent)
+	} else if c, _ := tx.Conversations.Get(store.ConversationHandle(t.Ref)); isObsolete(tx.State, &c) {
+		sendOn(tx, &c)
+	}
+	ownerReturns(tx, t.Agent, store.QueueResumed)
+}
+
+// reviewReservations lets timers reroute the reservations that have become obsolete. Call it after a
+// change that can give every account another owner.
+func reviewReservations(tx *Tx) {
+	for at := (store.ReservationKey{Agent: 1}); ; {
+		next, ok := tx.Conversations.Reserved.Next(at)
+		if !ok {
+			return
+		}
+		if at = next; next.Cause == store.CauseAccountOwnerAbsent {
+			tx.Timers.Put(store.Timer{DueMs: tx.NowMs, Kind: store.TimerOwner, Agent: next.Agent})
+			at = store.ReservationKey{Agent: next.Agent + 1}
+		} else {
+			at.Handle = math.MaxUint64 // the next class
+		}
+	}
+}
+
+// reviewReservationsOf is reviewReservations for one contact, whose owner or account may have changed.
+func reviewReservationsOf(tx *Tx, contact store.ContactHandle) {
+	if tx.Inboxes.ByCompany.Len() == 0 && tx.Semantics < narrowReviewSince || tx.Conversations.Reserved.Len() == 0 {
+		return
+	}
+	for key := range tx.Conversations.Live.From(store.ContactInboxKey{Contact: contact}) {
+		if key.Contact != contact {
+			return
+		}
+		c, _ := tx.Conversations.Get(key.Handle)
+		if refreshCompany(tx, c); c.Assignment.Cause == store.CauseAccountOwnerAbsent && c.Assignment.For != 0 {
+			reviewLater(tx, &c)
+		}
+	}
+}
+
+// reviewAfterOwner reviews, by timers, what was reserved for the owner of a contact whose row old has
+// been replaced.
+func reviewAfterOwner(tx *Tx, old store.Contact) {
+	switch held, ok := tx.Conversations.Reserved.Next(store.ReservationKey{Agent: old.Owner}); {
+	case !ok || held.Agent != old.Owner || tx.Semantics < leadsSince:
+	case tx.Semantics < narrowReviewSince:
+		tx.Timers.Put(store.Timer{DueMs: tx.NowMs, Kind: store.TimerOwner, Agent: old.Owner})
+	default:
+		reviewObsolete(tx, reservationsAround(tx.State, &old))
+	}
+}
+
+// reviewColleagues reviews, by timers, the reservations in the accounts that a contact joins or leaves
+// as row replaces old, because the contact's owner may own them.
+func reviewColleagues(tx *Tx, row, old store.Contact) {
+	if tx.Semantics < narrowReviewSince || row.Owner == 0 && old.Owner == 0 || tx.Conversations.Reserved.Len() == 0 {
+		return
+	}
+	if row.Owner != old.Owner || row.Blocked != old.Blocked || store.CompanyOf(tx.State, &row) != store.CompanyOf(tx.State, &old) {
+		reviewObsolete(tx, append(reservationsAround(tx.State, &old), reservationsAround(tx.State, &row)...))
+	}
+}
+
+// companyFor returns Assignment.Company for c, which is reserved for a cause.
+func companyFor(s *store.State, c *store.Conversation, cause store.Cause) string {
+	if cause != store.CauseAccountOwnerAbsent && (cause != store.CauseOwnerWrapUp || s.Inboxes.ByCompany.Len() == 0) {
+		return ""
+	}
+	return store.CompanyOf(s, new(store.CustomerOf(s, *c)))
+}
+
+// refreshCompany updates Assignment.Company after the contact or the company field has changed.
+func refreshCompany(tx *Tx, c store.Conversation) {
+	if tx.Semantics < narrowReviewSince || !store.IsReserved(&c) {
+		return
+	}
+	if company := companyFor(tx.State, &c, c.Assignment.Cause); company != c.Assignment.Company {
+		c.Assignment.Company = company
+		tx.Conversations.Put(c)
+	}
+}

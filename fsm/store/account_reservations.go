@@ -1,0 +1,81 @@
+package store
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/rondohq/rondo/fsm/domains"
+)
+
+// A companyKey is a key in the index of reserved conversations by the traits of their contacts.
+type companyKey struct {
+	trait  uint32
+	handle ConversationHandle
+}
+
+var companyKeys = packNumbers(
+	func(k companyKey) NumberKey { return NumberKey{uint64(k.trait), uint64(k.handle), 0} },
+	func(n NumberKey) companyKey { return companyKey{uint32(n.a), ConversationHandle(n.b)} })
+
+func companyKeysOf(c *Conversation) (keys []companyKey) {
+	if c == nil || !IsReserved(c) {
+		return nil
+	}
+	for text := range strings.FieldsSeq(c.Assignment.Company) {
+		trait, _ := strconv.ParseUint(text, 16, 32)
+		keys = append(keys, companyKey{uint32(trait), c.Handle})
+	}
+	return keys
+}
+
+// CompanyOf returns Assignment.Company for a contact: the traits of their domains and company field, in
+// hexadecimal.
+// Invariant: it includes one of the traits of every account that the contact can belong to.
+func CompanyOf(s *State, contact *Contact) string {
+	var traits []byte
+	for i := range contact.Addresses {
+		for name := range domains.Parents(emailDomain(contact.Normal(i))) {
+			traits = fmt.Appendf(traits, "%x ", traitOf("", name))
+		}
+	}
+	field := s.Settings.Accounts.CompanyField()
+	if name := companyName(AttributeNamed(contact.Fields, field)); name != "" {
+		traits = fmt.Appendf(traits, "%x ", traitOf(field, name))
+	}
+	return string(traits)
+}
+
+// ReservationsOfAccounts returns, in handle order, the reserved conversations whose contacts may
+// belong to one of the accounts.
+func ReservationsOfAccounts(s *State, accounts []Membership) (handles []ConversationHandle) {
+	var traits []uint32
+	for _, m := range accounts {
+		traits = append(traits, traitsOf(s, m)...)
+	}
+	slices.Sort(traits)
+	for _, trait := range slices.Compact(traits) {
+		s.Conversations.byCompany.Each(companyKey{trait: trait}, func(key companyKey) bool {
+			if key.trait == trait {
+				handles = append(handles, key.handle)
+			}
+			return key.trait == trait
+		})
+	}
+	slices.Sort(handles)
+	return slices.Compact(handles)
+}
+
+// AccountsNamedBy returns the accounts that the domains, ids and names of the rows stand for now.
+func AccountsNamedBy(s *State, rows ...Account) (accounts []Membership) {
+	for _, row := range rows {
+		for _, domain := range row.Domains {
+			accounts = append(accounts, MembershipAt(s, domain))
+		}
+		for _, name := range []string{string(row.ID), row.Name} {
+			accounts = append(accounts, membershipNamed(s, companyName(name)))
+		}
+	}
+	return accounts
+}

@@ -1,0 +1,194 @@
+package store
+
+import (
+	"cmp"
+	"hash/crc32"
+	"iter"
+	"slices"
+	"strconv"
+	"strings"
+)
+
+// A QueueLine groups a team's queued conversations that the same agents can take: those with the same
+// inbox and requirements. Serving the queue needs to examine only the head of each line.
+type QueueLine struct {
+	Inbox    InboxHandle
+	desk     InboxHandle // the inbox that replies are routed to, if any
+	requires string      // canonical form of the requirement, the policy override and the agents already offered it
+}
+
+// LineOf returns the line of its team's queue that c waits in.
+func LineOf(c *Conversation) QueueLine {
+	return QueueLine{c.Inbox, c.RepliesTo.Inbox, RequirementOf(c).text() + OverrideOf(c).text() + askedText(c.Asked)}
+}
+
+// A LineKey is a position in a line.
+type LineKey struct {
+	QueueLine
+	QueueKey
+}
+
+// lineKeyOf returns the position of c in its line, or false if c is nil or not queued.
+func lineKeyOf(c *Conversation) (LineKey, bool) {
+	if c == nil || c.Assignment.State != StateWaiting {
+		return LineKey{}, false
+	}
+	return LineKey{LineOf(c), c.Place()}, true
+}
+
+// HeadsOf yields the first conversation of each of a team's lines in index, in the order of the
+// lines. It costs one lookup per line.
+func HeadsOf(index Index[LineKey, Conversation], team TeamHandle) iter.Seq[LineKey] {
+	return func(yield func(LineKey) bool) {
+		for from := (LineKey{QueueKey: QueueKey{Team: team}}); ; {
+			head, ok := index.Next(from)
+			if !ok || head.Team != team || !yield(head) {
+				return
+			}
+			from.QueueLine = QueueLine{head.Inbox, head.desk, head.requires + "\x00"}
+		}
+	}
+}
+
+// A LineHead is the first conversation of a line. It says enough about the line to rule out most
+// agents who cannot take it, without reading the row.
+type LineHead struct {
+	QueueKey
+	LineSummary
+}
+
+// A LineSummary is what the index of heads stores about a line.
+type LineSummary struct {
+	Kind  LineKind
+	needs [4]ability // the first ones of the requirement; 0: no more
+}
+
+// A LineKind is what lines have in common that differ only in their requirements and offers.
+type LineKind struct {
+	inbox, desk InboxHandle
+	override    PolicyOverride
+}
+
+// Sample returns a conversation of this kind in a team that requires nothing. An agent who cannot
+// take it cannot take any other of the kind.
+func (k LineKind) Sample(team TeamHandle) *Conversation {
+	return &Conversation{Inbox: k.inbox, RepliesTo: ReplyTarget{Inbox: k.desk}, Assignment: Assignment{Team: team}, Narrowed: &Narrowing{Override: k.override}}
+}
+
+// An ability is the hash of a language, region or skill, with a level in the low bits.
+type ability uint32
+
+const abilityLevelBits = 4
+
+func abilityOf(name string, level uint8) ability {
+	return ability(crc32.ChecksumIEEE([]byte(name)))<<abilityLevelBits | ability(level)
+}
+
+func summaryOf(c *Conversation) LineSummary {
+	summary, n := LineSummary{Kind: LineKind{c.Inbox, c.RepliesTo.Inbox, OverrideOf(c)}}, 0
+	for _, need := range RequirementOf(c).Needs() {
+		if need.Name != "not" && n < len(summary.needs) {
+			name, digits, _ := strings.Cut(need.Value, ">=")
+			level, _ := strconv.ParseUint(cmp.Or(digits, "1"), 10, 8)
+			summary.needs[n] = abilityOf(name, uint8(level))
+			n++
+		}
+	}
+	return summary
+}
+
+// An AbilitySet holds an agent's languages, regions and skills, as sorted hashes.
+type AbilitySet []ability
+
+// AbilitySetOf returns the abilities of an agent.
+func AbilitySetOf(agent *Agent) AbilitySet {
+	list := make(AbilitySet, 0, len(agent.Languages)+len(agent.Regions)+len(agent.Skills)+len(agent.SkillLevels))
+	for _, names := range [...][]string{agent.Languages, agent.Regions, agent.Skills} {
+		for _, name := range names {
+			list = append(list, abilityOf(name, 1))
+		}
+	}
+	for _, has := range agent.SkillLevels {
+		list = append(list, abilityOf(has.Skill, has.Level))
+	}
+	slices.Sort(list)
+	return list
+}
+
+// MayMeet reports whether the agent may meet the requirement of a line. Invariant: it is true if
+// they do. It is seldom true otherwise.
+func (a AbilitySet) MayMeet(head *LineHead) bool {
+	for _, need := range head.needs {
+		if need == 0 {
+			break
+		}
+		if at, _ := slices.BinarySearch(a, need); at == len(a) || a[at]>>abilityLevelBits != need>>abilityLevelBits {
+			return false
+		}
+	}
+	return true
+}
+
+// moveInLines updates Lines and heads after old was replaced by row.
+func (w waiting) moveInLines(old, row *Conversation) {
+	before, had := lineKeyOf(old)
+	after, has := lineKeyOf(row)
+	if before == after {
+		return
+	}
+	if had {
+		w.Lines.Remove(before)
+		w.Declined.Remove(before)
+		if head, _ := w.heads.Next(LineHead{QueueKey: before.QueueKey}); head.QueueKey == before.QueueKey {
+			w.heads.Remove(head)
+			if next, ok := w.nextInLine(before); ok {
+				w.heads.Add(LineHead{next, head.LineSummary})
+			}
+		}
+	}
+	if has {
+		if first, ok := w.nextInLine(LineKey{after.QueueLine, QueueKey{Team: after.Team}}); !ok || after.Precedes(first) {
+			w.heads.Remove(LineHead{QueueKey: first})
+			w.heads.Add(LineHead{after.QueueKey, summaryOf(row)})
+		}
+		if w.Lines.Add(after); len(row.Asked) > 0 {
+			w.Declined.Add(after)
+		}
+	}
+}
+
+// nextInLine returns the first position of a line that is at or after from.
+func (w waiting) nextInLine(from LineKey) (QueueKey, bool) {
+	next, ok := w.Lines.Next(from)
+	if !ok || next.Team != from.Team || next.QueueLine != from.QueueLine {
+		return QueueKey{}, false
+	}
+	return next.QueueKey, true
+}
+
+// EachHead calls do with the head of each of a team's lines in queue order, as if the conversation
+// without were not queued, until do returns false.
+func (t Conversations) EachHead(team TeamHandle, without ConversationHandle, do func(LineHead) bool) {
+	var successor LineHead // of without, until its position is reached
+	more := true
+	t.heads.Each(LineHead{QueueKey: QueueKey{Team: team}}, func(head LineHead) bool {
+		if head.Team != team {
+			return false
+		}
+		if successor.Handle != 0 && successor.Precedes(head.QueueKey) {
+			more, successor = do(successor), LineHead{}
+		}
+		if head.Handle != without {
+			more = more && do(head)
+			return more
+		}
+		at, _ := lineKeyOf(t.Find(without))
+		at.Handle++
+		successor.QueueKey, _ = t.nextInLine(at)
+		successor.LineSummary = head.LineSummary
+		return true
+	})
+	if more && successor.Handle != 0 {
+		do(successor)
+	}
+}
