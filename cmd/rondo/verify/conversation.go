@@ -24,6 +24,8 @@ type placement struct {
 	queue   *team // in whose queue it waits
 	line    lineKey
 	place   int // in the heap of its line
+
+	reservedAt uint64 // the seq from which it has waited for one agent; 0: it does not
 }
 
 // handling is who has, was offered or has had a conversation.
@@ -53,6 +55,12 @@ func route(v *Verifier, e *Event) {
 		decide(v, e, c, &was)
 	} else if c.Status != "open" {
 		occupy(v, c, nil)
+	}
+	switch {
+	case c.Status != "open", d.Decision != nil && !e.reserves():
+		c.reservedAt = 0
+	case d.Decision != nil:
+		c.reservedAt = cmp.Or(c.QueuedAt, d.Seq)
 	}
 
 	switch {
@@ -105,12 +113,9 @@ func decide(v *Verifier, e *Event, c, was *conversation) {
 		checkHeldBack(v, e, c, to)
 		checkDirect(v, e, c, to)
 	}
-	if d.movesRing() && to != nil {
+	if to != nil && (d.movesRing() || takesSlotDirectly(v, e, c, to)) {
 		arrival := *c
-		if arrival.QueuedAt == 0 && (was.State == "waiting" || was.State == "offered") {
-			arrival.QueuedAt = was.QueuedAt
-		}
-		arrival.QueuedAt = cmp.Or(arrival.QueuedAt, e.Data.Seq)
+		arrival.QueuedAt = positionOf(v, e, c, was)
 		checkOvertaking(v, e, &arrival, to)
 	}
 

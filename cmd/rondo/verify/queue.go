@@ -94,13 +94,44 @@ func firstFor(v *Verifier, m *member, before *conversation, lastSlot bool) (firs
 	return first, known
 }
 
-// An overtaking is a turn that passed a conversation queued in another of the agent's teams. It
-// is harmless if the same command assigns that conversation too.
+// An overtaking is a turn that passed a conversation queued in another of the agent's teams, or a
+// direct assignment that passed any. It is harmless if the agent has a slot left for that one.
 type overtaking struct {
 	event   *Event
 	member  *member
 	passed  *conversation
 	checked bool // the decision was counted as checked
+}
+
+// reserves reports whether e leaves its conversation unassigned for a reason that can mean waiting
+// for one agent: an owner, or the default assignee.
+func (e *Event) reserves() bool {
+	d := &e.Data
+	return d.Decision != nil && d.Routing != nil && d.Routing.State == "manual" &&
+		slices.Contains([]string{"owner_absent", "account_owner_absent", "owner_wrap_up", "mode"}, d.Decision.Reason)
+}
+
+// positionOf returns the seq that orders c, which e assigns, among conversations of its priority. was
+// is c before e. If the events leave a doubt, it returns the earliest possible one.
+func positionOf(v *Verifier, e *Event, c, was *conversation) uint64 {
+	switch d := e.Data.Decision; {
+	case c.QueuedAt != 0:
+		return c.QueuedAt
+	case d.Trigger == "conversation.escalated" && !d.movesRing(), v.level10 && !was.whole && !was.decided:
+		return 0
+	case was.State == "waiting" || was.State == "offered" || v.level10 && was.QueuedAt != 0:
+		return cmp.Or(was.QueuedAt, e.Data.Seq)
+	case v.level10 && was.reservedAt != 0:
+		return was.reservedAt
+	default:
+		return e.Data.Seq
+	}
+}
+
+// takesSlotDirectly reports whether e is an automatic assignment without a turn that must keep to
+// queue order, because c needs one of a's slots.
+func takesSlotDirectly(v *Verifier, e *Event, c *conversation, a *agent) bool {
+	return v.level10 && isDirect(v, e, c) && !c.closesOnAssignment() && c.counted != a
 }
 
 // checkOvertaking checks that no conversation ahead of c was waiting for the agent who got c.
@@ -112,9 +143,10 @@ func checkOvertaking(v *Verifier, e *Event, c *conversation, a *agent) {
 	lastSlot := takesLastSlot(c, a) && e.Data.Decision.Trigger != "conversation.escalated" // see checkHeldBack
 	var other *overtaking
 	for _, m := range a.teams {
-		w, known := firstFor(v, m, c, lastSlot && m.team.id != c.team)
+		sameQueue := m.team.id == c.team && e.Data.Decision.movesRing()
+		w, known := firstFor(v, m, c, lastSlot && !sameQueue)
 		switch {
-		case w != nil && m.team.id == c.team:
+		case w != nil && sameQueue:
 			v.violate(CheckQueue, e, "it overtook %s (priority %d), which %s could have taken", w.id, w.Priority, a.id)
 		case w != nil && (other == nil || w.compare(other.passed) < 0):
 			other = &overtaking{event: e, member: m, passed: w}
@@ -135,12 +167,14 @@ func takesLastSlot(c *conversation, a *agent) bool {
 // directKinds are the decisions that pick an agent automatically, but not from a queue.
 var directKinds = []string{"escalation", "fallback", "deputy", "writer", "last_assignee", "default_assignee", "owner", "account_owner"}
 
+func isDirect(v *Verifier, e *Event, c *conversation) bool {
+	return slices.Contains(directKinds, e.Data.Decision.Kind) && !chosenByPerson(v, e) && c.Status == "open"
+}
+
 // checkHeldBack checks that such a decision does not take an agent's last slot from a conversation of
 // higher priority that only the drain limit delays.
 func checkHeldBack(v *Verifier, e *Event, c *conversation, a *agent) {
-	d := e.Data.Decision
-	direct := slices.Contains(directKinds, d.Kind) && !chosenByPerson(v, e) && c.Status == "open"
-	if !v.level7 || !direct || a.born == 0 || a.touched || !takesLastSlot(c, a) || capacities(v, a, c)[0].open <= 0 {
+	if !v.level7 || !isDirect(v, e, c) || a.born == 0 || a.touched || !takesLastSlot(c, a) || capacities(v, a, c)[0].open <= 0 {
 		return
 	}
 	for _, m := range a.teams {

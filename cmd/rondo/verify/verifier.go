@@ -35,10 +35,16 @@ type Verifier struct {
 	previous Event // the one before last
 	lastID   ID
 	number   uint64 // of the newest numbered event; 0: the next number is unknown
-	level7   bool   // the guarantees of feature level 7 apply
 
+	guarantees
 	world
 	clock
+}
+
+// guarantees says which feature levels' guarantees are known to apply. A gap does not discard them.
+type guarantees struct {
+	level7  bool
+	level10 bool // queue order also binds reserved conversations and assignments without a turn
 }
 
 // A clock is the time of the history.
@@ -114,6 +120,7 @@ func (v *Verifier) Add(e *Event) {
 		v.complete = v.complete || e.Data.Number == 1 && v.unchecked[oldLevel] == 0 && e.Type != "cluster.upgraded"
 		v.level7 = v.level7 || e.Data.FoundedAt >= 7
 		v.level9 = v.level9 || e.Data.FoundedAt >= 9
+		v.level10 = v.level10 || e.Data.FoundedAt >= 10 || e.reserves() && e.Data.Routing.QueuedAt != 0
 		apply(v, e)
 	}
 	switch {
