@@ -45,7 +45,7 @@ func TestQueueOrderHolds(t *testing.T) {
 				if step == 100 {
 					m.play(RaiseSemantics{To: queueOrderSince})
 				}
-				m.advance(anyOf[int64](m, 0, 0, 1000, 9000))
+				m.advance(drawOne[int64](m, 0, 0, 1000, 9000))
 				m.play(m.command())
 			}
 		})
@@ -58,10 +58,10 @@ func TestQueueOrderHolds(t *testing.T) {
 	}
 }
 
-func anyOf[T any](m *orderModel, values ...T) T { return values[m.IntN(len(values))] }
+func drawOne[T any](m *orderModel, values ...T) T { return values[m.IntN(len(values))] }
 
 func (m *orderModel) anyAgent() store.AgentID { return agentID(m.IntN(orderAgents)) }
-func (m *orderModel) anyTeam() store.TeamID   { return anyOf[store.TeamID](m, "t", "u") }
+func (m *orderModel) anyTeam() store.TeamID   { return drawOne[store.TeamID](m, "t", "u") }
 func (m *orderModel) anyContact() store.ContactID {
 	return store.ContactID(fmt.Sprint("p", m.IntN(12)))
 }
@@ -72,8 +72,8 @@ func (m *orderModel) furnish() {
 	}
 	m.accept(PutTeam{ID: "t", Name: "T"}, PutTeam{ID: "u", Name: "U"}, m.team("t", "u", 0), m.team("u", "t", 1))
 	for _, id := range []store.InboxID{"i", "j", "k"} {
-		inbox := PutInbox{ID: id, Name: "I", Capacity: &CapacitySettings{Open: limitOrNil(anyOf(m, 0, 0, 0, 1))}, Assignment: InboxAssignment{Mode: "rotation", Team: m.anyTeam(),
-			LastAssignee: m.IntN(3) == 0, WhenOwnerAbsent: anyOf(m, "wait", "wait", "keep", "reassign"), SameCompany: anyOf(m, nil, &store.SameCompany{})}}
+		inbox := PutInbox{ID: id, Name: "I", Capacity: &CapacitySettings{Open: limitOrNil(drawOne(m, 0, 0, 0, 1))}, Assignment: InboxAssignment{Mode: "rotation", Team: m.anyTeam(),
+			LastAssignee: m.IntN(3) == 0, WhenOwnerAbsent: drawOne(m, "wait", "wait", "keep", "reassign"), SameCompany: drawOne(m, nil, &store.SameCompany{})}}
 		if id == "k" && m.IntN(2) == 0 {
 			inbox.Assignment.Mode, inbox.Assignment.Agent = "default_assignee", m.anyAgent()
 		}
@@ -81,23 +81,23 @@ func (m *orderModel) furnish() {
 	}
 	for i := range 12 {
 		m.accept(PutContact{ID: store.ContactID(fmt.Sprint("p", i)), Name: "P", Addresses: []string{fmt.Sprintf("p%d@firm%d.example", i, i%8)},
-			Owner: anyOf(m, "", "", m.anyAgent())})
+			Owner: drawOne(m, "", "", m.anyAgent())})
 	}
 }
 
 func (m *orderModel) agentWithLimit(i int) PutAgent {
 	a := putAgent(i).(PutAgent)
-	a.Limits, a.Skills = &LimitSettings{Open: limitOrNil(anyOf(m, 0, 1, 1, 2, 3))}, []string{"law", "tax"}
+	a.Limits, a.Skills = &LimitSettings{Open: limitOrNil(drawOne(m, 0, 1, 1, 2, 3))}, []string{"law", "tax"}
 	a.SkillLevels = map[string]uint8{"law": uint8(1 + m.IntN(4)), "tax": uint8(1 + m.IntN(4))}
 	return a
 }
 
 func (m *orderModel) team(id, other store.TeamID, first int) PutTeam {
 	return PutTeam{ID: id, Name: "T", Members: []TeamMember{{Agent: agentID(first)}, {Agent: agentID(first + 1)}, {Agent: agentID(first + 2)}},
-		Capacity: &CapacitySettings{Open: limitOrNil(anyOf(m, 0, 1, 2))}, WrapUpSeconds: anyOf[uint32](m, 0, 5, 20),
-		Rotation: &store.RotationSettings{DrainBurst: new(anyOf[uint32](m, 0, 1, 3)), Fallback: anyOf(m, nil, nil,
+		Capacity: &CapacitySettings{Open: limitOrNil(drawOne(m, 0, 1, 2))}, WrapUpSeconds: drawOne[uint32](m, 0, 5, 20),
+		Rotation: &store.RotationSettings{DrainBurst: new(drawOne[uint32](m, 0, 1, 3)), Fallback: drawOne(m, nil, nil,
 			&store.FallbackSettings{To: "agent", Agent: m.anyAgent(), AfterSeconds: new(uint32(45))})},
-		Escalations: anyOf(m, nil,
+		Escalations: drawOne(m, nil,
 			[]EscalationSettings{{When: "no_first_reply", AfterSeconds: 30, Do: "team", Team: other}},
 			[]EscalationSettings{{When: "no_first_reply", AfterSeconds: 30, Do: "agent", Agent: m.anyAgent()}},
 			[]EscalationSettings{{When: "waiting", AfterSeconds: 30, Do: "priority", Priority: new(uint8(7))}})}
@@ -108,22 +108,22 @@ func (m *orderModel) command() Command {
 	switch roll := m.IntN(100); {
 	case roll < 30:
 		m.opened++
-		open := OpenConversation{ID: store.ConversationID(fmt.Sprint("c", m.opened)), Inbox: anyOf[store.InboxID](m, "i", "j", "k"), Contact: m.anyContact(), Priority: anyOf[uint8](m, 0, 0, 0, 7)}
+		open := OpenConversation{ID: store.ConversationID(fmt.Sprint("c", m.opened)), Inbox: drawOne[store.InboxID](m, "i", "j", "k"), Contact: m.anyContact(), Priority: drawOne[uint8](m, 0, 0, 0, 7)}
 		if m.IntN(3) == 0 {
-			open.Requires = &store.Requirement{Skills: []store.SkillNeed{{Skill: anyOf(m, "law", "tax"), Level: uint8(1 + m.IntN(4))}}}
+			open.Requires = &store.Requirement{Skills: []store.SkillNeed{{Skill: drawOne(m, "law", "tax"), Level: uint8(1 + m.IntN(4))}}}
 		}
 		return open
 	case roll < 60:
 		held, _ := nextOfAgent(m.state.Conversations, m.agent(m.IntN(orderAgents)), 0)
 		return CloseConversation{cmp.Or(held.ID, id)}
 	case roll < 70:
-		return PutPresence{Agent: m.anyAgent(), Status: anyOf(m, "available", "available", "away")}
+		return PutPresence{Agent: m.anyAgent(), Status: drawOne(m, "available", "available", "away")}
 	}
-	return anyOf[Command](m, TransferConversation{Conversation: id, Team: m.anyTeam()}, TransferConversation{Conversation: id, Team: m.anyTeam(), Reassign: true},
+	return drawOne[Command](m, TransferConversation{Conversation: id, Team: m.anyTeam()}, TransferConversation{Conversation: id, Team: m.anyTeam(), Reassign: true},
 		SnoozeConversation{Conversation: id, Until: time.UnixMilli(m.nowMs + 20_000).UTC().Format(time.RFC3339)}, ReopenConversation{id},
-		RequeueConversation{Conversation: id}, PutPriority{Conversation: id, Priority: new(anyOf[uint8](m, 0, 7))}, EndWrapUp{m.anyAgent()},
+		RequeueConversation{Conversation: id}, PutPriority{Conversation: id, Priority: new(drawOne[uint8](m, 0, 7))}, EndWrapUp{m.anyAgent()},
 		PutContactOwner{Contact: m.anyContact(), Agent: m.anyAgent(), Conversations: noneOfThem}, DeleteContactOwner{Contact: m.anyContact()},
-		PutAccount{ID: "firm", Domains: []string{fmt.Sprintf("firm%d.example", m.IntN(8))}, Owner: anyOf(m, "", m.anyAgent())}, m.agentWithLimit(m.IntN(orderAgents)))
+		PutAccount{ID: "firm", Domains: []string{fmt.Sprintf("firm%d.example", m.IntN(8))}, Owner: drawOne(m, "", m.anyAgent())}, m.agentWithLimit(m.IntN(orderAgents)))
 }
 
 // advance lets time pass, with an entry for each instant at which timers are due.
