@@ -53,14 +53,14 @@ func toAccountOwner(tx *Tx, c *store.Conversation, inbox store.Inbox, event stor
 		}
 		return false
 	}
-	there := pickable(tx, inbox.Team, owner)
-	if !there && toDeputy(tx, c, inbox, owner, event) {
+	if !pickable(tx, inbox.Team, owner) && toDeputy(tx, c, inbox, owner, event) {
 		return true
 	}
 	rule := inbox.Rules.WhenOwnerAbsent
-	switch {
-	case !store.AgentHasAccess(tx.State, inbox, owner) || !demandOf(tx.State, c).allows(owner):
-	case (there || rule == store.OwnerKeep) && !crowdedInOrder(tx, c, inbox.Team, owner):
+	direct := directAssignment{route: routeAccountOwner, conversation: c, inbox: &inbox, team: inbox.Team, agent: owner, waiveOptional: rule == store.OwnerKeep}
+	switch failed := direct.failedChecksInOrder(tx); {
+	case failed&^(checkPresence|checkLimits) != 0: // waiting would not help
+	case failed == 0:
 		if tx.Semantics >= store.OwnersCheckableSince && tx.records != records { // the work served ahead of c may have changed an owner
 			own := ownerOf(tx.State, store.CustomerOf(tx.State, *c))
 			return own != 0 && toOwner(tx, c, inbox, own, event) || toAccountOwner(tx, c, inbox, event)
@@ -139,7 +139,8 @@ func accountFirst(tx *Tx, team store.Team, c store.Conversation, trigger store.E
 	account, _ := accountOwnerOf(tx.State, &c, inbox)
 	owner := account.agent
 	m, member := tx.Members.Of(team.Handle, owner)
-	if !member || m.Verdict != rotation.Eligible || !mayGet(tx.State, team, &c, owner) || store.AtLimit(tx.State, &c, team.Handle, owner) ||
+	direct := directAssignment{route: routeAccountOwner, conversation: &c, team: team.Handle, agent: owner}
+	if !member || m.Verdict != rotation.Eligible || !mayGet(tx.State, team, &c, owner) || direct.failedChecks(tx.State) != 0 ||
 		overtakes(tx, team, c, owner) || heldBack(tx, team.Handle, &c, owner) != 0 {
 		return false
 	}

@@ -148,10 +148,10 @@ func passToOwner(tx *Tx, c store.Chore, row store.Conversation) {
 	actFor(tx, c)
 	tx.subject = row.Handle
 	owner, team := ownerOf(tx.State, store.CustomerOf(tx.State, row)), row.Assignment.Team
-	succeeds := owner != 0 && owner != c.Agent && !store.ExcludesAgent(tx.State, &row, owner) && row.Status == store.StatusOpen &&
-		store.AgentHasAccess(tx.State, servingInbox(tx.State, row), owner)
+	direct := directAssignment{route: routeOwner, conversation: &row, team: team, agent: owner}
+	succeeds := owner != 0 && owner != c.Agent && row.Status == store.StatusOpen && direct.failedChecks(tx.State)&^(checkPresence|checkLimits) == 0
 	switch {
-	case succeeds && pickable(tx, team, owner) && !crowdedInOrder(tx, &row, team, owner):
+	case succeeds && direct.failedChecksInOrder(tx) == 0:
 		giveOwner(tx, &row, team, owner, store.ConversationAssigned)
 	case succeeds && holdForWrapUp(tx, &row, store.Inbox{Team: team}, owner, store.ConversationUnassigned):
 	default:

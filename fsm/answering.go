@@ -21,7 +21,7 @@ func takeByAnswer(tx *Tx, c *store.Conversation) store.Warnings {
 	if tx.Semantics < 3 || !known || !free || inbox.Rules.OnlyAnswers || !takesByActing(tx.State, *c, by) {
 		return 0
 	}
-	if c.Status != store.StatusSnoozed && boundBy(tx.State, c, by) {
+	if failed := failedClaimChecks(tx.State, *c, by); failed&checkQuota != 0 || failed != 0 && c.Status != store.StatusSnoozed {
 		return store.WarnLimitBinds
 	}
 	tx.message, tx.notes = message{}, append(tx.notes, store.HasAnswered)
@@ -44,7 +44,7 @@ func giveAsleep(tx *Tx, c *store.Conversation, agent store.Agent) {
 func takesByActing(s *store.State, c store.Conversation, by store.Agent) bool {
 	inbox, _ := s.Inboxes.Get(c.Inbox)
 	team, _ := s.Teams.Get(c.Assignment.Team)
-	return !by.Removed && by.Kind != store.Bot && store.AgentHasAccess(s, inbox, by.Handle) &&
+	return !by.Removed && by.Kind != store.Bot && failedClaimChecks(s, c, by)&checkAccessList == 0 &&
 		(by.Role == store.RoleAgent && !slices.Contains(team.Supervisors, by.Handle) || belongs(s, inbox, team, by.Handle))
 }
 
@@ -62,7 +62,7 @@ func belongs(s *store.State, inbox store.Inbox, team store.Team, agent store.Age
 // previous assignee is unavailable.
 func toReopener(tx *Tx, c *store.Conversation) bool {
 	by, known := actingAgent(tx.State, tx.actor)
-	if tx.Semantics < 3 || !tx.reopens || !known || !takesByActing(tx.State, *c, by) || boundBy(tx.State, c, by) {
+	if tx.Semantics < 3 || !tx.reopens || !known || !takesByActing(tx.State, *c, by) || failedClaimChecks(tx.State, *c, by) != 0 {
 		return false
 	}
 	if reopenerBarred(tx, *c, by.Handle) || tx.Semantics >= 6 && reopensUnassigned(tx.State, c) {
@@ -109,8 +109,8 @@ func toWriter(tx *Tx, c *store.Conversation, inbox store.Inbox, event store.Even
 		return false
 	}
 	c.Writer = 0
-	if store.ExcludesAgent(tx.State, c, writer) || !store.AgentHasAccess(tx.State, inbox, writer) || !pickable(tx, inbox.Team, writer) || store.AtLimit(tx.State, c, inbox.Team, writer) ||
-		yieldFrom7(tx, inbox.Team, c, writer) && store.AtLimit(tx.State, c, inbox.Team, writer) {
+	direct := directAssignment{route: routeWriter, conversation: c, inbox: &inbox, team: inbox.Team, agent: writer}
+	if direct.failedChecksInOrder(tx) != 0 {
 		tx.notes = append(tx.notes, store.WriterAbsent)
 		return false
 	}
@@ -119,19 +119,3 @@ func toWriter(tx *Tx, c *store.Conversation, inbox store.Inbox, event store.Even
 	return true
 }
 
-// boundBy reports whether the agent's limits apply to claims (BindsPeople) and taking c would
-// exceed one.
-func boundBy(s *store.State, c *store.Conversation, agent store.Agent) bool {
-	row := *c
-	row.Status = store.StatusOpen // its status once taken
-	return agent.Limits.BindsPeople && exceeds(s, &row, store.Assignment{State: store.StateAssigned, Team: c.Assignment.Team, Assignee: agent.Handle})
-}
-
-// refuseBeyond rejects a claim that would exceed a limit that binds the agent.
-func refuseBeyond(s *store.State, c *store.Conversation, agent store.Agent) error {
-	if !boundBy(s, c, agent) {
-		return nil
-	}
-	return store.Reject(store.AtCapacity, "agent %q is at capacity, and their limits also apply to claims (binds_people); close one of their "+
-		"conversations first, or ask a supervisor to assign conversation %q", agent.ID, c.ID)
-}

@@ -99,32 +99,15 @@ func applyAssignStep(tx *Tx, a *store.AssignStep, co *execution, in store.Instru
 	}
 }
 
-// assignStepAllowsAgent reports whether the step may assign c to the agent, who must exist, be onboarded, have
-// access to the inbox, be within their limits and meet the step's availability and load
-// conditions.
+// assignStepAllowsAgent reports whether the step may assign c to the agent, who must exist, pass the
+// checks of routeRule and meet the step's condition on their load.
 func assignStepAllowsAgent(tx *Tx, a *store.AssignStep, c store.Conversation, agent store.Agent) bool {
-	switch {
-	case agent.Handle == 0 || agent.Pending || store.ExcludesAgent(tx.State, &c, agent.Handle):
-		return false
-	case !c.Lead && !store.AgentHasAccess(tx.State, servingInbox(tx.State, c), agent.Handle):
-		return false
-	case tx.Semantics >= 6 && beyondLimits(tx.State, c, agent.Handle):
-		return false
-	case a.OnlyAvailable && !pickable(tx, c.Assignment.Team, agent.Handle):
-		return false
-	default:
-		holds := c.Holder() == agent.Handle && c.Status == store.StatusOpen // c is already part of the load
-		return a.FewerThan == 0 || holds || tx.Conversations.Load.Of(agent.Handle) < a.FewerThan
+	holds := c.Holder() == agent.Handle && c.Status == store.StatusOpen // c is already part of the load
+	if c.Status = store.StatusOpen; c.Narrowed != nil {
+		c.Narrowed = &store.Narrowing{Team: c.Narrowed.Team, Requires: c.Narrowed.Requires} // ignore_limits of an earlier step does not apply
 	}
-}
-
-// beyondLimits reports whether opening c and assigning it to the agent would exceed a capacity or
-// rate limit. Limits that c already counts towards are ignored.
-func beyondLimits(s *store.State, c store.Conversation, agent store.AgentHandle) bool {
-	at := c.Assignment
-	m, member := s.Members.Of(at.Team, agent)
-	c.Status, c.Narrowed = store.StatusOpen, nil // ignore_limits of an earlier step does not apply
-	return at.Assignee != agent && at.Offered != agent && (member && store.AtRate(s, m) || store.InWrapUp(s, agent)) || exceeds(s, &c, store.Assignment{Team: at.Team, Assignee: agent})
+	direct := directAssignment{route: routeRule, conversation: &c, team: c.Assignment.Team, agent: agent.Handle, waiveOptional: !a.OnlyAvailable}
+	return agent.Handle != 0 && direct.failedChecks(tx.State) == 0 && (a.FewerThan == 0 || holds || tx.Conversations.Load.Of(agent.Handle) < a.FewerThan)
 }
 
 // giveTo assigns c to the agent without a turn. If the agent already has c, it records no

@@ -82,7 +82,7 @@ func (c AssignConversation) apply(tx *Tx) (store.Result, error) {
 		return store.Result{}, err
 	}
 	if by := callerOf(tx).Agent; by.Handle == agent.Handle && by.Role == store.RoleAgent && !isAssignee {
-		if err := refuseBeyond(tx.State, &row, agent); err != nil { // assigning to oneself is a claim
+		if err := refuseBeyond(tx.State, row, agent); err != nil { // assigning to oneself is a claim
 			return store.Result{}, err
 		}
 	}

@@ -33,7 +33,7 @@ func (c ClaimConversation) apply(tx *Tx) (store.Result, error) {
 		return store.Result{}, store.RejectUnknown("/agent", "agent", string(c.Agent))
 	}
 	inbox, _ := tx.Inboxes.Get(row.Inbox)
-	if !store.AgentHasAccess(tx.State, inbox, agent.Handle) {
+	if failedClaimChecks(tx.State, row, agent)&checkAccessList != 0 {
 		return store.Result{}, store.Reject(store.NoAccess, "agent %q has no access to inbox %q; grant access, or ask a supervisor to assign conversation %q", agent.ID, inbox.ID, row.ID)
 	}
 	tx.subject = row.Handle
@@ -54,11 +54,34 @@ func (c ClaimConversation) apply(tx *Tx) (store.Result, error) {
 	if newest := tx.LastDecision(row); c.IfDecision != "" && c.IfDecision != newest.String() {
 		return store.Result{}, lost(tx, row, store.DecisionChanged, "the latest decision about conversation %q is %s, not %s; review it before you retry", row.ID, newest, c.IfDecision)
 	}
-	if err := refuseBeyond(tx.State, &row, agent); err != nil {
+	if err := refuseBeyond(tx.State, row, agent); err != nil {
 		return store.Result{}, err
 	}
 	take(tx, &row, agent, store.DecidedClaim)
 	result := tx.accept(false)
 	result.Warnings = warnOfAssignee(tx, row, agent)
 	return result, nil
+}
+
+// failedClaimChecks returns what keeps the agent from taking c themself. Limits apply only if they
+// bind the agent (BindsPeople).
+func failedClaimChecks(s *store.State, c store.Conversation, agent store.Agent) agentChecks {
+	inbox, _ := s.Inboxes.Get(c.Inbox)
+	c.Status = store.StatusOpen // its status once taken
+	direct := directAssignment{route: routeClaim, conversation: &c, inbox: &inbox, team: c.Assignment.Team, agent: agent.Handle, waiveOptional: !agent.Limits.BindsPeople}
+	return direct.failedChecks(s)
+}
+
+// refuseBeyond rejects a claim that would exceed a limit that binds the agent.
+func refuseBeyond(s *store.State, c store.Conversation, agent store.Agent) error {
+	switch failed := failedClaimChecks(s, c, agent); {
+	case failed&checkCapacity != 0:
+		return store.Reject(store.AtCapacity, "agent %q is at capacity, and their limits also apply to claims (binds_people); close one of their "+
+			"conversations first, or ask a supervisor to assign conversation %q", agent.ID, c.ID)
+	case failed&checkQuota != 0:
+		return store.Reject(store.AtCapacity, "agent %q has reached the team's rate limit or quota, which also applies to their claims (binds_people); "+
+			"wait until it is renewed, or ask a supervisor to assign conversation %q", agent.ID, c.ID)
+	default:
+		return nil
+	}
 }

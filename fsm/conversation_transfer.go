@@ -134,9 +134,8 @@ func passTo(tx *Tx, c *store.Conversation, team store.Team, reassign bool) {
 	from, _ := tx.Teams.Get(was.Team)
 	leave(tx, c, from)
 	c.Home = team.Handle
-	_, member := tx.Members.Of(team.Handle, was.Assignee)
 	switch {
-	case was.State == store.StateOutbound, was.State == store.StateAssigned && (withBot(tx.State, c) || member && !reassign && !outgrowsInOrder(tx, c, team.Handle)):
+	case was.State == store.StateOutbound, was.State == store.StateAssigned && (withBot(tx.State, c) || !reassign && assigneeKeeps(tx, routeTransferred, *c, team.Handle)):
 		was.Team = team.Handle
 		give(tx, c, was, store.Decision{Kind: store.DecidedTransfer, Trigger: store.ConversationTransferred, Before: was.Assignee, Cause: was.Cause}, store.ConversationTransferred)
 	case team.ByHand, c.Status != store.StatusOpen:

@@ -54,7 +54,8 @@ func deputyOf(tx *Tx, c *store.Conversation, inbox store.Inbox, absent store.Age
 	asked := []store.AgentHandle{absent}
 	for at := agent.Presence.Deputy; at != 0 && !slices.Contains(asked, at) && len(asked) <= maxDeputies; {
 		deputy, there := tx.Agents.Shown(at)
-		if there && store.AgentHasAccess(tx.State, inbox, at) && pickable(tx, inbox.Team, at) && !store.AtLimit(tx.State, c, inbox.Team, at) && demandOf(tx.State, c).allows(at) {
+		direct := directAssignment{route: routeDeputy, conversation: c, inbox: &inbox, team: inbox.Team, agent: at}
+		if there && direct.failedChecks(tx.State) == 0 {
 			return at
 		}
 		asked, at = append(asked, at), deputy.Presence.Deputy

@@ -81,8 +81,7 @@ func yieldSlots(tx *Tx, team store.TeamHandle, c *store.Conversation, agent stor
 }
 
 // yieldFrom7 is yieldSlots for the routes that ignored held-back conversations up to feature level 6:
-// escalations, fallback agents, deputies, replies to a writer, reopened conversations, and those
-// that follow a new owner or stay with their assignee in another team or inbox.
+// escalations, fallback agents, deputies, reopened conversations, and those that follow a new owner.
 func yieldFrom7(tx *Tx, team store.TeamHandle, c *store.Conversation, agent store.AgentHandle) (served bool) {
 	return tx.Semantics >= 7 && yieldSlots(tx, team, c, agent)
 }
@@ -90,16 +89,12 @@ func yieldFrom7(tx *Tx, team store.TeamHandle, c *store.Conversation, agent stor
 // yieldToStandIn calls yieldFrom7 for the agent who would get c in place of the named one.
 func yieldToStandIn(tx *Tx, c *store.Conversation, named store.AgentHandle) (served bool) {
 	for team := c.Assignment.Team; ; served = true {
-		if agent, _ := standIn(tx, c, named); store.AtLimit(tx.State, c, team, agent) || !yieldFrom7(tx, team, c, agent) {
+		agent, _ := standIn(tx, c, named)
+		direct := directAssignment{route: routeFallback, conversation: c, team: team, agent: agent}
+		if direct.failedChecks(tx.State)&checkLimits != 0 || !yieldFrom7(tx, team, c, agent) {
 			return served
 		}
 	}
-}
-
-// outgrowsInOrder is like outgrows, but calls yieldFrom7 if c's assignee could keep it.
-func outgrowsInOrder(tx *Tx, c *store.Conversation, team store.TeamHandle) bool {
-	return outgrows(tx.State, c, team) ||
-		c.Status == store.StatusOpen && yieldFrom7(tx, team, c, c.Assignment.Assignee) && outgrows(tx.State, c, team)
 }
 
 // chooseInOrder is like choose, but first calls yieldSlots for the chosen member.
@@ -109,11 +104,6 @@ func chooseInOrder(tx *Tx, team store.Team, c *store.Conversation) choice {
 			return ch
 		}
 	}
-}
-
-// crowdedInOrder is like crowded, but calls yieldSlots if the agent could take c.
-func crowdedInOrder(tx *Tx, c *store.Conversation, team store.TeamHandle, agent store.AgentHandle) bool {
-	return store.AtLimit(tx.State, c, team, agent) || yieldSlots(tx, team, c, agent) && store.AtLimit(tx.State, c, team, agent)
 }
 
 // heldBack returns the first held-back conversation that would lose a slot if the agent got c in

@@ -101,14 +101,15 @@ func (p *climb) look(s *store.State, c *store.Conversation) {
 			p.outcome = inVain(noTaker(s, team, *c))
 		}
 	case store.EscalateToAgent:
-		switch {
-		case s.Semantics >= 3 && !store.AgentHasAccess(s, servingInbox(s, *c), p.Agent):
+		direct := directAssignment{route: routeEscalation, conversation: c, team: p.team.Handle, agent: p.Agent}
+		switch failed := direct.failedChecks(s); {
+		case failed&checkAccessList != 0:
 			p.outcome = store.EscalationNoAccess
-		case store.ExcludesAgent(s, c, p.Agent):
+		case failed&checkNotExcluded != 0:
 			p.outcome = store.EscalationAgentExcluded
 		case waitedFor(c) == p.Agent && c.Assignment.State == store.StateAssigned:
 			p.outcome = store.EscalationUnnecessary
-		case store.AtLimit(s, c, p.team.Handle, p.Agent):
+		case failed != 0:
 			p.outcome = store.EscalationAtCapacity
 		}
 	}

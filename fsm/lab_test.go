@@ -64,6 +64,24 @@ func (l *lab) accept(commands ...Command) []store.Outcome {
 	return outcomes
 }
 
+// tryBy applies one command for an agent, and returns its outcome.
+func (l *lab) tryBy(agent store.AgentID, c Command) store.Outcome {
+	l.t.Helper()
+	it := l.item(c)
+	it.Principal = agentPrincipal + string(agent)
+	return l.apply(it)[0]
+}
+
+// acceptBy is tryBy for commands that must be accepted.
+func (l *lab) acceptBy(agent store.AgentID, commands ...Command) {
+	l.t.Helper()
+	for _, c := range commands {
+		if r := l.tryBy(agent, c).Rejection; r != nil {
+			l.t.Fatalf("%+v was rejected: %s", c, r.Detail)
+		}
+	}
+}
+
 // acceptAll is accept in as many entries as it takes.
 func (l *lab) acceptAll(commands []Command) {
 	l.t.Helper()

@@ -12,20 +12,20 @@ import (
 // toOwner assigns c to its contact's owner or the owner's deputy, or holds it for the owner. It
 // reports false if c should be routed as if there were no owner.
 func toOwner(tx *Tx, c *store.Conversation, inbox store.Inbox, owner store.AgentHandle, event store.Event) bool {
-	if store.ExcludesAgent(tx.State, c, owner) {
+	direct := directAssignment{route: routeOwner, conversation: c, inbox: &inbox, team: inbox.Team, agent: owner}
+	failed := direct.failedChecks(tx.State)
+	if failed&checkNotExcluded != 0 {
 		addNote(tx, store.OwnerExcluded)
 		return false
 	}
-	if store.AgentHasAccess(tx.State, inbox, owner) && pickable(tx, inbox.Team, owner) && !store.AtLimit(tx.State, c, inbox.Team, owner) {
-		yieldSlots(tx, inbox.Team, c, owner)
+	if failed == 0 && yieldSlots(tx, inbox.Team, c, owner) {
+		failed = direct.failedChecks(tx.State)
 	}
-	full := store.AtLimit(tx.State, c, inbox.Team, owner)
-	access, there := store.AgentHasAccess(tx.State, inbox, owner), !full && pickable(tx, inbox.Team, owner)
-	rule := inbox.Rules.WhenOwnerAbsent
+	access, rule := failed&checkAccessList == 0, inbox.Rules.WhenOwnerAbsent
 	switch {
 	case !pickable(tx, inbox.Team, owner) && toDeputy(tx, c, inbox, owner, event):
 		return true
-	case access && there, access && rule == store.OwnerKeep && !full && (tx.Semantics < 8 || !crowdedInOrder(tx, c, inbox.Team, owner)):
+	case failed == 0, rule == store.OwnerKeep && absentOwnerMayTake(tx, direct):
 		giveOwner(tx, c, inbox.Team, owner, event)
 		return true
 	case access && rule == store.OwnerReassign && holdForWrapUp(tx, c, inbox, owner, event):
@@ -43,6 +43,14 @@ func toOwner(tx *Tx, c *store.Conversation, inbox store.Inbox, owner store.Agent
 	return false
 }
 
+// absentOwnerMayTake reports whether the owner passes every check but presence.
+func absentOwnerMayTake(tx *Tx, direct directAssignment) bool {
+	if direct.waiveOptional = true; tx.Semantics < 8 {
+		return direct.failedChecks(tx.State) == 0
+	}
+	return direct.failedChecksInOrder(tx) == 0
+}
+
 func giveOwner(tx *Tx, c *store.Conversation, team store.TeamHandle, owner store.AgentHandle, event store.Event) {
 	give(tx, c,
 		store.Assignment{State: store.StateAssigned, SinceMs: tx.NowMs, Team: team, Assignee: owner},
@@ -51,7 +59,7 @@ func giveOwner(tx *Tx, c *store.Conversation, team store.TeamHandle, owner store
 
 // pickable reports whether the agent is available for a team, by the member's verdict or, for a
 // non-member, by presence. A drain allowance is ignored, because a direct assignment uses no
-// turn. Use crowded to check capacity.
+// turn.
 func pickable(tx *Tx, team store.TeamHandle, handle store.AgentHandle) bool {
 	return pickableIn(tx.State, team, handle)
 }

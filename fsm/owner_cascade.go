@@ -53,12 +53,13 @@ func moveToOwnerForChore(tx *Tx, c store.Chore, row store.Conversation) (served 
 	contact, _ := tx.Contacts.Get(c.Contact)
 	owner := ownerOf(tx.State, contact)
 	inbox, _ := tx.Inboxes.Get(row.Inbox)
-	switch {
+	direct := directAssignment{route: routeNewOwner, conversation: &row, inbox: &inbox, team: at.Team, agent: owner, waiveOptional: !c.WithinLimits}
+	switch failed := direct.failedChecks(tx.State); {
 	case store.ClosesOnAssignment(&row) && owner != 0:
 		giveToOwner(tx, &row, owner)
 	case row.KeepOpen && c.Kind == store.ChoreLeads: // it will not replace the owner
 	case at.Individual, at.State == store.StateHeld, at.State == store.StateOutbound, at.SinceMs > c.BegunMs:
-	case store.ExcludesAgent(tx.State, &row, owner):
+	case failed&checkNotExcluded != 0:
 		if at.For != 0 && staleFor(tx.State, &row, at.For) {
 			sendOn(tx, &row)
 		}
@@ -68,11 +69,11 @@ func moveToOwnerForChore(tx *Tx, c store.Chore, row store.Conversation) (served 
 		if at.State == store.StateAssigned && at.Assignee == c.Agent && row.Status == store.StatusOpen {
 			sendBack(tx, &row, store.ConversationRequeued)
 		}
-	case c.WithinLimits && exceeds(tx.State, &row, store.Assignment{Team: at.Team, Assignee: owner}):
+	case failed&checkCapacity != 0:
 		if at.For != 0 && staleFor(tx.State, &row, at.For) {
 			sendOn(tx, &row)
 		}
-	case at.Assignee != owner && at.For != owner && store.AgentHasAccess(tx.State, inbox, owner):
+	case at.Assignee != owner && at.For != owner && failed == 0:
 		if served = c.WithinLimits && row.Status == store.StatusOpen && yieldFrom7(tx, at.Team, &row, owner); served {
 			row, _ = tx.Conversations.Get(row.Handle)
 			moveToOwnerForChore(tx, c, row) // the owner may now be at a limit

@@ -75,22 +75,26 @@ func routeByMode(tx *Tx, c *store.Conversation, inbox store.Inbox, event store.E
 		team, _ := tx.Teams.Get(inbox.Team)
 		enqueue(tx, c, team, event)
 	case store.ModeDefaultAssignee:
-		if store.ExcludesAgent(tx.State, c, inbox.Rules.DefaultAssignee) {
-			leaveToPeople(tx, c, inbox.Team, store.CauseAgentExcluded, event)
-			return
-		}
-		if toDeputy(tx, c, inbox, inbox.Rules.DefaultAssignee, event) {
-			return
-		}
-		if agent := inbox.Rules.DefaultAssignee; crowdedInOrder(tx, c, inbox.Team, agent) {
-			keepFor(tx, c, inbox.Team, agent, event)
-			return
-		}
-		give(tx, c,
-			store.Assignment{State: store.StateAssigned, SinceMs: tx.NowMs, Team: inbox.Team, Assignee: inbox.Rules.DefaultAssignee},
-			store.Decision{Kind: store.DecidedDefaultAssignee, Trigger: event, Before: c.Assignment.Assignee}, event)
+		toDefaultAssignee(tx, c, inbox, event)
 	default:
 		leaveToPeople(tx, c, inbox.Team, store.CauseMode, event)
+	}
+}
+
+// toDefaultAssignee assigns c to the inbox's default assignee or their deputy, or leaves it in the team inbox.
+func toDefaultAssignee(tx *Tx, c *store.Conversation, inbox store.Inbox, event store.Event) {
+	agent := inbox.Rules.DefaultAssignee
+	direct := directAssignment{route: routeDefaultAssignee, conversation: c, team: inbox.Team, agent: agent}
+	switch {
+	case direct.failedChecks(tx.State)&checkNotExcluded != 0:
+		leaveToPeople(tx, c, inbox.Team, store.CauseAgentExcluded, event)
+	case toDeputy(tx, c, inbox, agent, event):
+	case direct.failedChecksInOrder(tx) != 0:
+		keepFor(tx, c, inbox.Team, agent, event)
+	default:
+		give(tx, c,
+			store.Assignment{State: store.StateAssigned, SinceMs: tx.NowMs, Team: inbox.Team, Assignee: agent},
+			store.Decision{Kind: store.DecidedDefaultAssignee, Trigger: event, Before: c.Assignment.Assignee}, event)
 	}
 }
 
@@ -165,7 +169,8 @@ func toLastAssignee(tx *Tx, c *store.Conversation, inbox store.Inbox, event stor
 	if !pickable(tx, inbox.Team, last) && toDeputy(tx, c, inbox, last, event) {
 		return true
 	}
-	if !demandOf(tx.State, c).allows(last) || !pickable(tx, inbox.Team, last) || crowdedInOrder(tx, c, inbox.Team, last) {
+	direct := directAssignment{route: routeLastAssignee, conversation: c, team: inbox.Team, agent: last}
+	if direct.failedChecksInOrder(tx) != 0 {
 		tx.notes = append(tx.notes, store.LastAssigneeAbsent)
 		return false
 	}
@@ -252,20 +257,10 @@ func leftAlone(tx *Tx, c *store.Conversation) bool {
 	return true
 }
 
-// mayKeep reports whether the previous assignee can keep c: they are eligible, belong to its
-// team if it has one, and are allowed by its inbox.
+// mayKeep reports whether the previous assignee can keep c when it is reopened.
 func mayKeep(tx *Tx, c store.Conversation) bool {
-	had := c.Assignment.Assignee
-	if had == 0 || !store.InboxAllowsAgent(tx.State, servingInbox(tx.State, c), had) {
-		return false
-	}
-	if _, member := tx.Members.Of(c.Assignment.Team, had); c.Assignment.Team != 0 && !member {
-		return false
-	}
-	if m, _ := tx.Members.Of(c.Assignment.Team, had); m.Verdict == rotation.RateLimited || m.Verdict == rotation.WrapUp {
-		return !store.LimitReachedBy(tx.State, &c, c.Assignment.Team, had) // keeping a conversation is not a new assignment
-	}
-	return pickable(tx, c.Assignment.Team, had) && !store.LimitReachedBy(tx.State, &c, c.Assignment.Team, had)
+	direct := directAssignment{route: routeReopened, conversation: &c, team: c.Assignment.Team, agent: c.Assignment.Assignee}
+	return direct.agent != 0 && direct.failedChecks(tx.State) == 0
 }
 
 // contactOf returns the contact with the sender's address, creating one with the id minted if

@@ -43,7 +43,7 @@ func moveInto(tx *Tx, c *store.Conversation, inbox store.Inbox) {
 	c.Inbox, c.Home, c.RepliesTo = inbox.Handle, 0, store.ReplyTarget{}
 	stays := c.Status != store.StatusOpen || slices.Contains([]store.AssignmentState{store.StateOutbound, store.StateHeld}, was.State) || c.LeftToRule()
 	if was.Assignee != 0 {
-		stays = store.AgentHasAccess(tx.State, inbox, was.Assignee) && !outgrowsInOrder(tx, c, inbox.Team)
+		stays = assigneeKeeps(tx, routeMoved, *c, inbox.Team)
 	}
 	switch {
 	case stays:

@@ -1,6 +1,7 @@
 package fsm
 
 import (
+	"iter"
 	"slices"
 
 	"github.com/rondohq/rondo/fsm/store"
@@ -109,11 +110,17 @@ func warnOfTakers(tx *Tx, handle store.ConversationHandle) store.Warnings {
 	}
 }
 
-// warnOfOnward warns if a team's fallback or escalations lead to a team in which no member can
-// take the inbox's conversations.
+// warnOfOnward warns if a team's fallback or escalations lead to an agent without access to the
+// inbox, or to a team in which no member can take its conversations.
 func warnOfOnward(tx *Tx, team store.Team, inbox store.Inbox) store.Warnings {
 	if tx.Semantics < 3 {
 		return 0
+	}
+	for route, agent := range onwardAgents(team) {
+		direct := directAssignment{route: route, conversation: &store.Conversation{}, inbox: &inbox, agent: agent}
+		if tx.Semantics >= directChecksSince && direct.failedChecks(tx.State)&checkAccessList != 0 {
+			return store.WarnOnwardNobody
+		}
 	}
 	for _, handle := range onwardTeams(team) {
 		next, named := tx.Teams.Get(handle)
@@ -135,9 +142,25 @@ func onwardTeams(team store.Team) (onward []store.TeamHandle) {
 	return slices.DeleteFunc(onward, func(handle store.TeamHandle) bool { return handle == 0 })
 }
 
+// onwardAgents returns the agents that a team's fallback and escalations name, each with its route.
+func onwardAgents(team store.Team) iter.Seq2[directRoute, store.AgentHandle] {
+	return func(yield func(directRoute, store.AgentHandle) bool) {
+		for _, step := range team.Rotation.Steps() {
+			if step.Agent != 0 && !yield(routeFallback, step.Agent) {
+				return
+			}
+		}
+		for _, step := range team.Escalations {
+			if step.Agent != 0 && !yield(routeEscalation, step.Agent) {
+				return
+			}
+		}
+	}
+}
+
 // warnOfOnwards calls warnOfOnward for every inbox that routes to team.
 func warnOfOnwards(tx *Tx, team store.Team) (w store.Warnings) {
-	if len(onwardTeams(team)) == 0 {
+	if len(team.Rotation.Steps()) == 0 && len(team.Escalations) == 0 {
 		return 0
 	}
 	for inbox := range tx.Inboxes.FromID("") {

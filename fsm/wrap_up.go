@@ -99,10 +99,9 @@ func holdForWrapUp(tx *Tx, c *store.Conversation, inbox store.Inbox, owner store
 // awaitsWrapUp reports whether holdForWrapUp's reservation of c still stands: the agent owns the
 // contact or its account, and is in wrap-up or can take c now.
 func awaitsWrapUp(s *store.State, c *store.Conversation, agent store.AgentHandle) bool {
-	inbox, _ := s.Inboxes.Get(c.Inbox)
 	if ownerOf(s, store.CustomerOf(s, *c)) != agent && !awaitsAccountOwner(s, c, agent) {
 		return false
 	}
-	team := c.Assignment.Team
-	return store.InWrapUp(s, agent) || store.AgentHasAccess(s, inbox, agent) && pickableIn(s, team, agent) && !store.AtLimit(s, &store.Conversation{Inbox: c.Inbox}, team, agent)
+	direct := directAssignment{route: routeOwner, conversation: &store.Conversation{Inbox: c.Inbox}, team: c.Assignment.Team, agent: agent}
+	return store.InWrapUp(s, agent) || direct.failedChecks(s) == 0
 }

@@ -456,4 +456,5 @@ var sentences = []Listed{
 	445: {Text: "a rate has either a period or a sliding window; set period or window_seconds to null"},
 	446: {Text: "agent %q has no credited turns in team %q"},
 	447: {Text: "the UTC offsets of the time zone are invalid; choose another time zone"},
+	448: {Text: "agent %q has reached the team's rate limit or quota, which also applies to their claims (binds_people); wait until it is renewed, or ask a supervisor to assign conversation %q"},
 }

@@ -103,16 +103,6 @@ func full(s *State, team Team, agent AgentHandle) bool {
 		team.Handle != 0 && IsLimitReached(s, LoadKey{Agent: agent, Team: team.Handle}))
 }
 
-// AtLimit reports whether a limit or wrap-up time prevents assigning c automatically, in team,
-// to an agent who does not have it yet.
-func AtLimit(s *State, c *Conversation, team TeamHandle, agent AgentHandle) bool {
-	if HasNoLimits(s) {
-		return false
-	}
-	m, member := s.Members.Of(team, agent)
-	return member && AtRate(s, m) || LimitReachedBy(s, c, team, agent) || InWrapUp(s, agent)
-}
-
 // AtRate reports whether the rate limit prevents another assignment to a member. The stored
 // verdict is not enough, because it may name another reason, such as being away.
 func AtRate(s *State, m Member) bool {
@@ -120,7 +110,7 @@ func AtRate(s *State, m Member) bool {
 	return m.Verdict == rotation.RateLimited || ratedByOffer(s, m) || s.Semantics >= 6 && m.HasRateLimit(s, team)
 }
 
-// LimitReachedBy is like crowded, but ignores the rate limit and wrap-up time.
+// LimitReachedBy reports whether the agent has no free slot for c in a team.
 func LimitReachedBy(s *State, c *Conversation, handle TeamHandle, agent AgentHandle) bool {
 	team, _ := s.Teams.Get(handle)
 	team = OverrideOf(c).Over(team)

@@ -16,11 +16,6 @@ type ProgressKey struct {
 	Handle ConversationHandle
 }
 
-// Refuses reports whether the step's agent is at a limit, or excluded.
-func (f NumberedStep) Refuses(s *State, c *Conversation) bool {
-	return f.To == FallbackAgent && (AtLimit(s, c, c.Assignment.Team, f.Agent) || ExcludesAgent(s, c, f.Agent))
-}
-
 // MaxFallbackSteps limits the length of a fallback chain.
 const MaxFallbackSteps = 8
 

@@ -65,7 +65,7 @@ const (
 	WarnTeamNoAccess                                  // no member can take conversations from its inbox
 	WarnTeamNoLanguage                                // no member speaks the required language
 	WarnTeamNoAbility                                 // no member has the required region or skill
-	WarnOnwardNobody                                  // a fallback or escalation leads to a team that cannot take the conversations
+	WarnOnwardNobody                                  // a fallback or escalation leads to a team or agent that cannot take the conversations
 	WarnAutomatic                                     // an automatic message opened no conversation
 	WarnWeightsWithOffers                             // offers keep a weighted rotation from reaching its weights
 	WarningEnd
@@ -104,7 +104,7 @@ var WarningTable = []struct {
 	{WarnTeamNoAccess, "team_no_access", "no one in the conversation's team can take conversations from this inbox; give the team access to the inbox, or transfer the conversation"},
 	{WarnTeamNoLanguage, "team_no_language", "no one in the conversation's team speaks the required language; it stays queued until someone does or it is transferred"},
 	{WarnTeamNoAbility, "team_no_ability", "no one in the conversation's team has the required region or skill; it stays queued until someone does or it is transferred"},
-	{WarnOnwardNobody, "onward_nobody", "the team's fallback or one of its escalations leads to a team that has no members, or none with access to the inbox"},
+	{WarnOnwardNobody, "onward_nobody", "the team's fallback or one of its escalations leads to an agent without access to the inbox, or to a team in which no member has access"},
 	{WarnAutomatic, "automatic", "the message is marked as automatic and there was no open conversation to add it to, so no conversation was opened"},
 	{WarnWeightsWithOffers, "weights_with_offers", "weights are not guaranteed with offers: an agent with an open offer is skipped, so conversations that " +
 		"arrive together are shared more evenly than the weights say; set offer_seconds to 0 for exact weights"},
