@@ -119,6 +119,22 @@ func vary(random *rand.Rand, v reflect.Value) {
 
 func pick[T any](random *rand.Rand, values ...T) T { return values[random.IntN(len(values))] }
 
+// listReservedPlaces lists keys in index order. The index stores the team once, as that of the class.
+func listReservedPlaces(keys []ReservedPlace) (listed []ReservedPlace) {
+	x, original := newManyIndex[struct{}](reservedPlaceKeys), map[ReservedPlace]ReservedPlace{}
+	for _, key := range keys {
+		stored := key
+		stored.Place.Team = key.Class.Team
+		x.Add(stored)
+		original[stored] = key
+	}
+	for stored := range x.FromEnd() {
+		listed = append(listed, original[stored])
+	}
+	slices.Reverse(listed)
+	return listed
+}
+
 func comparePlaces(a, b QueueKey) int {
 	return cmp.Or(cmp.Compare(a.Team, b.Team), cmp.Compare(a.urgency, b.urgency), cmp.Compare(a.seq, b.seq), cmp.Compare(a.Handle, b.Handle))
 }
@@ -220,6 +236,15 @@ var conversationOrders = []keyOrder{
 		return cmp.Or(cmp.Compare(a.Agent, b.Agent), cmp.Compare(a.Team, b.Team), cmp.Compare(a.Inbox, b.Inbox), cmp.Compare(a.Cause, b.Cause), cmp.Compare(a.Handle, b.Handle))
 	}),
 	inIndex(placeKeys, comparePlaces),
+	inIndexOf(func() Index[LineHead, Conversation] { return newWaiting().heads }, func(a, b LineHead) int { return comparePlaces(a.QueueKey, b.QueueKey) }),
+	inIndex(companyKeys, func(a, b companyKey) int {
+		return cmp.Or(cmp.Compare(a.trait, b.trait), cmp.Compare(a.handle, b.handle))
+	}),
+	orderOf(listReservedPlaces, func(a, b ReservedPlace) int {
+		b.Place.Team = a.Place.Team
+		return cmp.Or(cmp.Compare(a.Agent, b.Agent), cmp.Compare(a.Class.Team, b.Class.Team), cmp.Compare(a.Class.Inbox, b.Class.Inbox),
+			cmp.Compare(a.Class.Cause, b.Class.Cause), comparePlaces(a.Place, b.Place))
+	}),
 	inIndex(standKeys, func(a, b LineKey) int {
 		return cmp.Or(cmp.Compare(a.Team, b.Team), cmp.Compare(a.Inbox, b.Inbox), cmp.Compare(a.desk, b.desk),
 			strings.Compare(a.requires, b.requires), comparePlaces(a.QueueKey, b.QueueKey))
