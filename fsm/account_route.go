@@ -26,6 +26,7 @@ func accountOwnerOf(s *store.State, c *store.Conversation, inbox store.Inbox) (o
 	}
 	accounts := store.MembershipsOf(s, &contact, inbox.SameCompany)
 	for i, m := range accounts {
+		accounts[i].IgnoreAgentChoices = inbox.Rules.Reassign == store.ReassignSupervisors
 		if agent, colleague := store.AccountOwner(s, accounts[i:i+1]); agent != 0 {
 			return accountOwner{agent, m.Saved.Handle, colleague}, true
 		}
@@ -111,7 +112,7 @@ func addNote(tx *Tx, note store.Note) {
 func leadInbox(s *store.State, team store.TeamHandle, form store.InboxHandle) store.Inbox {
 	inbox, _ := s.Inboxes.Get(form)
 	settings := store.Inbox{Handle: inbox.Handle, Team: team, SameCompany: inbox.SameCompany}
-	settings.Rules.WhenOwnerAbsent = inbox.Rules.WhenOwnerAbsent
+	settings.Rules.WhenOwnerAbsent, settings.Rules.Reassign = inbox.Rules.WhenOwnerAbsent, inbox.Rules.Reassign
 	return settings
 }
 

@@ -118,4 +118,3 @@ func toWriter(tx *Tx, c *store.Conversation, inbox store.Inbox, event store.Even
 		store.Decision{Kind: store.DecidedWriter, Trigger: event, Before: c.Assignment.Assignee}, event)
 	return true
 }
-

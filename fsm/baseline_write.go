@@ -131,12 +131,16 @@ func listTeam(tx *Tx, b *store.Baseline, from uint64, _ int) (next uint64, size 
 	for _, total := range totals {
 		size += len(store.Encode(total))
 	}
+	absences := absencesOf(tx.State, team, members)
+	for _, absence := range absences {
+		size += len(store.Encode(absence))
+	}
 	whole := item
 	whole.Ring = slices.Clone(item.Ring)
-	if size += addRingState(tx.State, &whole, team, members, maxTeamBytes-size); size > maxTeamBytes {
+	if size += addRingState(tx.State, &whole, team, members, maxTeamBytes-size); size > maxTeamBytes || len(b.Absences)+len(absences) > store.MaxDecodedElements {
 		item.Partial = true
 	} else {
-		item, b.Totals = whole, append(b.Totals, totals...)
+		item, b.Totals, b.Absences = whole, append(b.Totals, totals...), append(b.Absences, absences...)
 	}
 	b.Teams = append(b.Teams, item)
 	return uint64(team.Handle) + 1, configurationBytes + size
@@ -159,6 +163,27 @@ func totalsOf(s *store.State, members []store.Member) (totals []store.BaselineTo
 	return totals
 }
 
+func absencesOf(s *store.State, team store.Team, members []store.Member) (absences []store.BaselineAbsence) {
+	for _, m := range members {
+		if m.MissedTurn {
+			absences = append(absences, store.BaselineAbsence{Team: team.Handle, Member: store.BaselineMember{Agent: m.Agent}})
+		}
+	}
+	for former := range s.FormerMembers.OfTeam(team.Handle) {
+		m := former.Member
+		absences = append(absences, store.BaselineAbsence{Team: team.Handle, LeftMs: former.LeftMs, Total: m.Total, Skips: m.PendingSkips(),
+			Member: store.BaselineMember{Agent: m.Agent, Draining: m.Draining, Allowance: m.Allowance, AllowanceMs: m.AllowanceMs, GivenMs: chargedTimes(m)}})
+	}
+	return absences
+}
+
+func chargedTimes(m store.Member) (times []int64) {
+	for n := range len(m.Given) / store.GivenBytes {
+		times = append(times, store.GivenAt(m.Given, n))
+	}
+	return times
+}
+
 // addRingState adds a team's rate windows, cursors and credits, and returns their size. It stops once
 // that exceeds room.
 func addRingState(s *store.State, item *store.BaselineTeam, team store.Team, members []store.Member, room int) (size int) {
@@ -166,9 +191,7 @@ func addRingState(s *store.State, item *store.BaselineTeam, team store.Team, mem
 		if size += len(m.Given) / store.GivenBytes * (store.GivenBytes + 1); size > room {
 			return size
 		}
-		for n := range len(m.Given) / store.GivenBytes {
-			item.Ring[i].GivenMs = append(item.Ring[i].GivenMs, store.GivenAt(m.Given, n))
-		}
+		item.Ring[i].GivenMs = chargedTimes(m)
 	}
 	for row := range s.Cursors.From(store.CursorKey{Team: team.Handle}) {
 		if row.Team != team.Handle || size > room {

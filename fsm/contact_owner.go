@@ -97,6 +97,7 @@ func putContact(tx *Tx, row, old store.Contact) store.Result {
 	if !row.Equal(old) {
 		keepFirst(tx, store.Subject{Noun: store.NounContact, Handle: uint64(row.Handle)}, old.Revision)
 		row.Revision, row.OwnedSeq = tx.Seq, ownedSeqOf(tx.State, row, old)
+		row.OwnerByAgent = ownerChosenByAgent(tx, row, old)
 		tx.Contacts.Put(row)
 		tx.emit(store.Record{Event: store.ContactChanged, Contact: row.Handle}, nil)
 		if row.Owner != old.Owner && old.Owner != 0 {

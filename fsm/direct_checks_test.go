@@ -84,7 +84,9 @@ var directRouteCases = [directRouteCount]struct {
 	routeWriter: {"Writer", func(s *directScene) {
 		s.inbox.Assignment.ReplyGoesTo = "writer"
 		s.acceptBy("z", OpenConversation{ID: "c", Inbox: "i", Contact: "p", Direction: "outbound", Requires: &s.requires})
-	}, func(s *directScene) { s.accept(AddMessage{Conversation: "c", ID: "m", Direction: "inbound", MintedID: "new"}) }},
+	}, func(s *directScene) {
+		s.accept(AddMessage{Conversation: "c", ID: "m", Direction: "inbound", MintedID: "new"})
+	}},
 	routeDeputy: {"Deputy", func(s *directScene) {
 		s.accept(PutContactOwner{Contact: "p", Agent: "bob"}, PutPresence{Agent: "bob", Status: "away", Deputy: "z"})
 	}, (*directScene).openInbox},
@@ -135,7 +137,9 @@ var directCheckCases = []struct {
 	fail   func(*directScene)
 }{
 	{"Access list", checkAccess, func(s *directScene) { s.inbox.Access = []RosterEntry{{Agent: "ann"}, {Agent: "bob"}} }},
-	{"Access list", checkAdminAccess, func(s *directScene) { s.inbox.Access, s.z.Role = []RosterEntry{{Agent: "ann"}, {Agent: "bob"}}, "admin" }},
+	{"Access list", checkAdminAccess, func(s *directScene) {
+		s.inbox.Access, s.z.Role = []RosterEntry{{Agent: "ann"}, {Agent: "bob"}}, "admin"
+	}},
 	{"Inbox member", checkInboxMember, func(s *directScene) { s.inbox.Members = []RosterEntry{{Agent: "ann"}} }},
 	{"Team member", checkTeamMember, func(s *directScene) { s.team.Members = s.team.Members[:1] }},
 	{"Not excluded", checkNotExcluded, func(*directScene) {}}, // set before the conversation is opened

@@ -178,7 +178,7 @@ func available(i int) Command { return PutPresence{Agent: agentID(i), Status: "a
 // timers counts what is due some day, but for what forgets notifications.
 func (l *lab) timers() (n int) {
 	for timer := range l.state.Timers.All() {
-		if timer.Kind != store.TimerNotices {
+		if timer.Kind != store.TimerNotices && timer.Kind != store.TimerFormerMember {
 			n++
 		}
 	}

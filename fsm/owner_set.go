@@ -116,6 +116,7 @@ func replaceOwner(tx *Tx, contact store.Contact, owner store.AgentHandle) {
 func own(tx *Tx, contact store.Contact, owner store.AgentHandle) {
 	keepFirst(tx, store.Subject{Noun: store.NounContact, Handle: uint64(contact.Handle)}, contact.Revision)
 	contact.OwnedSeq = ownedSeqOf(tx.State, store.Contact{Owner: owner}, contact)
+	contact.OwnerByAgent = contact.OwnerByAgent && contact.Owner == owner
 	contact.Owner, contact.Revision = owner, tx.Seq
 	tx.Contacts.Put(contact)
 	tx.emit(store.Record{Event: store.ContactChanged, Contact: contact.Handle}, nil)

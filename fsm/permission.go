@@ -117,6 +117,10 @@ func permitAgent(tx *Tx, c Command, by store.Agent) error {
 	if f, ok := c.(forbidding); ok {
 		return f.forbids(tx, by)
 	}
+	return roleForbids(by)
+}
+
+func roleForbids(by store.Agent) *store.Rejection {
 	return store.Reject(store.NotPermitted, "agent %q has the role %s, which does not allow this; ask a supervisor or an admin", by.ID, by.Role)
 }
 
@@ -164,8 +168,24 @@ func (c PutTeam) allowed(tx *Tx, by store.Agent) bool {
 	return slices.Equal(resolveListed(tx.State, &check, "", c.Supervisors), team.Supervisors)
 }
 
-// Supervisors can add and remove members. Agents can join and leave if the team allows it.
-func (c PutMember) allowed(tx *Tx, by store.Agent) bool    { return mayMove(tx, c.Team, c.Agent, by) }
+// Supervisors can add and remove members, and set weights. Agents can join and leave if the team allows it.
+func (c PutMember) allowed(tx *Tx, by store.Agent) bool {
+	return mayMove(tx, c.Team, c.Agent, by) && !c.changesOwnWeight(tx, by)
+}
+
+func (c PutMember) changesOwnWeight(tx *Tx, by store.Agent) bool {
+	team, _ := tx.Teams.ByID(c.Team)
+	m, _ := tx.Members.Of(team.Handle, by.Handle)
+	return tx.Semantics >= FairShareSince && c.Weight != nil && *c.Weight != uint32(max(m.Weight, 1)) && !store.Supervises(team, by)
+}
+
+func (c PutMember) forbids(tx *Tx, by store.Agent) *store.Rejection {
+	if !mayMove(tx, c.Team, c.Agent, by) {
+		return roleForbids(by)
+	}
+	return store.Reject(store.NotPermitted, "agent %q cannot set their own weight in team %q; omit weight, or ask a supervisor", by.ID, c.Team)
+}
+
 func (c DeleteMember) allowed(tx *Tx, by store.Agent) bool { return mayMove(tx, c.Team, c.Agent, by) }
 
 func mayMove(tx *Tx, id store.TeamID, agent store.AgentID, by store.Agent) bool {

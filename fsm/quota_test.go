@@ -116,8 +116,9 @@ func TestQuotaRenewsAtLocalMidnight(t *testing.T) {
 	l.at(utcMs("2027-03-28 22:00") - 1)
 	l.holds(5, "1---")
 	l.at(utcMs("2027-03-28 22:00"))
-	l.holds(5, "1012") // the waiting work is shared, and does not go to the member whose timer fires first
-	l.refund(0)        // yesterday's turn frees nothing today
+	// The waiting work is shared, and does not go to the member whose timer fires first. Agent 1 kept the refund while nobody else was eligible.
+	l.holds(5, "1120")
+	l.refund(0) // yesterday's turn frees nothing today
 	l.expect("02-")
 }
 

@@ -25,6 +25,18 @@ func describeOwner(tx *Tx, rec *store.Record) {
 	}
 }
 
+// describeFeatureLevel sets rec.FeatureLevel on the records from which a reader learns a team's settings,
+// and on those of an upgrade and a restore. Any part of the history then shows which rules applied.
+func describeFeatureLevel(tx *Tx, rec *store.Record) {
+	switch rec.Event {
+	case store.TeamChanged, store.RotationResorted, store.RoutingBaseline, store.ClusterUpgraded, store.OutgoingPaused:
+		if tx.Semantics >= FairShareSince {
+			rec.FeatureLevel = tx.Semantics
+		}
+	default:
+	}
+}
+
 // describeRouting fills in rec.Routing, and the tags of a new conversation. Tags are free text,
 // so an erasure deletes them; see Text.
 func describeRouting(tx *Tx, rec *store.Record, c *store.Conversation) {

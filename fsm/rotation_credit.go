@@ -11,8 +11,8 @@ const (
 )
 
 // CreditTurns gives a member extra turns in one team, under any strategy. The member goes first for
-// that many conversations that they are eligible for, within 31 days. Limits and quotas still
-// apply, and the other members keep their order.
+// that many conversations that they and another member are eligible for, within 31 days. Limits and
+// quotas still apply, and the other members keep their order.
 type CreditTurns struct {
 	// The id of the team.
 	Team store.TeamID `json:"team" cbor:"1,keyasint"`

@@ -7,7 +7,7 @@ import (
 
 // SkipTurn makes a member skip their next turns in one team, under any strategy. Each turn goes to
 // the next member. A skip stays pending while the member is not eligible. If no one else can
-// take the conversation, the member gets it anyway and one skip is used up.
+// take the conversation, the member gets it anyway and the skip stays pending.
 type SkipTurn struct {
 	// The id of the team.
 	Team store.TeamID `json:"team" cbor:"1,keyasint"`
@@ -122,23 +122,28 @@ func (ch choice) skipInVain() bool { return len(ch.skipped) > 0 && ch.skipped[0]
 
 // useSkips clears the skips that ch used up. A skipped turn counts as taken: it spends the
 // member's credit, or raises their level and moves them to the end of a least-recently-assigned ring.
+// A skip in vain stays pending, except before FairShareSince.
 func useSkips(tx *Tx, team store.Team, ch choice) {
+	inVain := ch.skipInVain()
+	if inVain && tx.Semantics >= FairShareSince {
+		return
+	}
 	for _, skipped := range ch.skipped {
 		m, _ := tx.Members.Of(team.Handle, store.AgentHandle(skipped.Next.Agent))
 		m.SetSkips(uint32(m.MoreSkips))
-		if !ch.skipInVain() && skipped.credit.Seq == 0 && team.Rotation.Strategy == store.FewestGiven {
-			m.Total = store.ScoreboardOf(tx.State, team).Of(m)
-			m.Total.Level++
-		}
-		if !ch.skipInVain() && skipped.credit.Seq == 0 && store.TurnMovesMember(team, skipped.cursor) {
-			m.Rank = turnRank(tx.Seq, afterJoins+tx.records)
-		}
-		tx.Members.Put(m)
-		if !ch.skipInVain() && skipped.credit.Seq != 0 {
+		switch {
+		case inVain:
+			tx.Members.Put(m)
+			continue
+		case skipped.credit.Seq != 0:
+			tx.Members.Put(m)
 			spendCredit(tx, skipped.credit)
+		default:
+			if m = raiseLevel(tx.State, team, m); store.TurnMovesMember(team, skipped.cursor) {
+				m.Rank = turnRank(tx.Seq, afterJoins+tx.records)
+			}
+			tx.Members.Put(m)
 		}
-		if !ch.skipInVain() {
-			settle(tx, skipped)
-		}
+		settle(tx, skipped)
 	}
 }

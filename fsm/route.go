@@ -214,6 +214,9 @@ func hold(tx *Tx, c *store.Conversation) {
 func reopen(tx *Tx, c *store.Conversation) {
 	tx.subject = c.Handle
 	unsnooze(tx, c)
+	if tx.message.id != "" && c.Status == store.StatusClosed {
+		c.FormerAssignees = nil // the customer has a new enquiry
+	}
 	c.Status, c.ClosedMs = store.StatusOpen, 0
 	inbox, _ := tx.Inboxes.Get(c.Inbox)
 	bot, there := botOf(tx.State, inbox)

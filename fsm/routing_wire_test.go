@@ -14,5 +14,8 @@ func init() {
 		"chores, within limits":                          store.Chore{Kind: store.ChoreOwner, WithinLimits: true},
 		"conversations, reserved for an account's owner": store.Conversation{Handle: 1, ID: "c", Assignment: store.Assignment{QueueSeq: 2, For: 3, Company: "4 "}},
 		"teams, after a redistribution":                  store.Team{Handle: 1, ID: "sales", LastSuccessor: 2},
+		"conversations, former assignees":                store.Conversation{Handle: 1, ID: "c", FormerAssignees: []store.AgentHandle{2, 3}},
+		"contacts, owner chosen by an agent":             store.Contact{Handle: 1, ID: "p", Owner: 2, OwnerByAgent: true},
+		"records, feature level":                         store.Record{Event: store.ClusterUpgraded, FeatureLevel: 10},
 	})
 }

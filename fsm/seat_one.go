@@ -38,8 +38,8 @@ func addSeat(tx *Tx, team store.Team, agent store.Agent, entry int) {
 	if team.Rotation.Order != store.OrderList {
 		rank = rankOf(tx, team.Rotation.Order, agent, uint32(at))
 	}
-	m := store.Member{Team: team.Handle, Agent: agent.Handle, JoinedMs: tx.NowMs,
-		Verdict: rotation.Unavailable, Rank: rank, Weight: weightOf(tx.State, team, agent.Handle)}
+	m := newMember(tx, team, agent.Handle)
+	m.Rank = rank
 	tx.Members.Put(m)
 	team.Members++
 	tx.seating.moved = agent.Handle

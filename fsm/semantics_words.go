@@ -87,6 +87,8 @@ var laterWords = map[string]uint32{
 	"event agent.wrap_up_ended":              8,
 	"note turn_credited":                     8,
 	"note fewest_given":                      8,
+	"note not_in_total":                      10,
+	"note claim_uses_quota":                  10,
 	"verdict wrap_up":                        8,
 	"verdict ahead":                          8,
 	"word of rules customer_silent":          8,

@@ -33,15 +33,16 @@ func TestSketches(t *testing.T) {
 		if rec.Decision == nil && !store.SketchedEvents[rec.Event] {
 			continue
 		}
-		kept := store.Record{ID: rec.ID, Seq: rec.Seq, TimeMs: rec.TimeMs, Event: rec.Event, Conversation: rec.Conversation, Agent: rec.Agent, Team: rec.Team, Inbox: rec.Inbox}
+		kept := store.Record{ID: rec.ID, Seq: rec.Seq, TimeMs: rec.TimeMs, Event: rec.Event, Conversation: rec.Conversation, Agent: rec.Agent, Team: rec.Team, Inbox: rec.Inbox, Actor: rec.Actor}
 		if rec.Automatic = rec.Automatic && rec.Event == store.MessageSent; rec.Event == store.MessageSent {
-			kept.Actor, kept.Automatic = rec.Actor, rec.Automatic
+			kept.Automatic = rec.Automatic
 		}
 		if kept.Routing.Override.Strategy = rec.Routing.Override.Strategy; rec.MessageID != "" {
 			kept.MessageID = store.SketchedMessage
 		}
 		if d := rec.Decision; d != nil {
-			kept.Decision = &store.Decision{Kind: d.Kind, Assignee: d.Assignee, Before: d.Before, Turn: d.Turn, Passed: d.Passed, Cause: d.Cause}
+			kept.Decision = &store.Decision{Kind: d.Kind, Assignee: d.Assignee, Before: d.Before, Turn: d.Turn, Passed: d.Passed, Cause: d.Cause,
+				Trigger: d.Trigger, Notes: d.Notes}
 		}
 		want = append(want, kept)
 	}
@@ -55,7 +56,7 @@ func TestSketches(t *testing.T) {
 			got := *rec
 			if d := got.Decision; d != nil {
 				one := *d
-				one.Passed = slices.Clone(d.Passed)
+				one.Passed, one.Notes = slices.Clone(d.Passed), store.OrNil(slices.Clone(d.Notes))
 				if got.Decision = &one; len(one.Passed) == 0 {
 					one.Passed = nil
 				}

@@ -1,7 +1,6 @@
 package fsm
 
 import (
-	"iter"
 	"slices"
 
 	"github.com/rondohq/rondo/fsm/store"
@@ -116,8 +115,8 @@ func warnOfOnward(tx *Tx, team store.Team, inbox store.Inbox) store.Warnings {
 	if tx.Semantics < 3 {
 		return 0
 	}
-	for route, agent := range onwardAgents(team) {
-		direct := directAssignment{route: route, conversation: &store.Conversation{}, inbox: &inbox, agent: agent}
+	for _, direct := range onwardAgents(team) {
+		direct.conversation, direct.inbox = &store.Conversation{}, &inbox
 		if tx.Semantics >= directChecksSince && direct.failedChecks(tx.State)&checkAccessList != 0 {
 			return store.WarnOnwardNobody
 		}
@@ -143,24 +142,19 @@ func onwardTeams(team store.Team) (onward []store.TeamHandle) {
 }
 
 // onwardAgents returns the agents that a team's fallback and escalations name, each with its route.
-func onwardAgents(team store.Team) iter.Seq2[directRoute, store.AgentHandle] {
-	return func(yield func(directRoute, store.AgentHandle) bool) {
-		for _, step := range team.Rotation.Steps() {
-			if step.Agent != 0 && !yield(routeFallback, step.Agent) {
-				return
-			}
-		}
-		for _, step := range team.Escalations {
-			if step.Agent != 0 && !yield(routeEscalation, step.Agent) {
-				return
-			}
-		}
+func onwardAgents(team store.Team) (onward []directAssignment) {
+	for _, step := range team.Rotation.Steps() {
+		onward = append(onward, directAssignment{route: routeFallback, agent: step.Agent})
 	}
+	for _, step := range team.Escalations {
+		onward = append(onward, directAssignment{route: routeEscalation, agent: step.Agent})
+	}
+	return slices.DeleteFunc(onward, func(direct directAssignment) bool { return direct.agent == 0 })
 }
 
 // warnOfOnwards calls warnOfOnward for every inbox that routes to team.
 func warnOfOnwards(tx *Tx, team store.Team) (w store.Warnings) {
-	if len(team.Rotation.Steps()) == 0 && len(team.Escalations) == 0 {
+	if len(onwardTeams(team)) == 0 && len(onwardAgents(team)) == 0 {
 		return 0
 	}
 	for inbox := range tx.Inboxes.FromID("") {

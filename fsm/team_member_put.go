@@ -21,6 +21,7 @@ type PutMember struct {
 	// The member's turns per lap of a `weighted` rotation, from 1 to 100. While the same members
 	// are eligible, each gets exactly their weight in any sequence of as many turns as the sum of
 	// the weights. If omitted, an existing member keeps their weight and a new member gets 1.
+	// Only a supervisor or an admin can change it.
 	Weight *uint32 `json:"weight" cbor:"3,keyasint,omitempty"`
 }
 
@@ -52,6 +53,9 @@ func (c PutMember) apply(tx *Tx) (store.Result, error) {
 	}
 
 	result.Created = !member
+	if rejoinsMidLap(tx, team, agent.Handle) {
+		defer debitRejoining(tx, team.Handle, agent.Handle) // its event follows that of the change
+	}
 	was := team
 	team.Weights = team.Weighing(agent.Handle, c.Weight)
 	if team.Roster != nil {
@@ -61,8 +65,8 @@ func (c PutMember) apply(tx *Tx) (store.Result, error) {
 		return result, nil
 	}
 	position := lastPosition(tx, team.Handle)
-	m := store.Member{Team: team.Handle, Agent: agent.Handle, JoinedMs: tx.NowMs, Position: position,
-		Verdict: rotation.Unavailable, Rank: rankOf(tx, team.Rotation.Order, agent, position), Weight: weightOf(tx.State, team, agent.Handle)}
+	m := newMember(tx, team, agent.Handle)
+	m.Position, m.Rank = position, rankOf(tx, team.Rotation.Order, agent, position)
 	tx.Members.Put(m)
 	team.Members++
 	changeTeam(tx, team)
@@ -71,6 +75,11 @@ func (c PutMember) apply(tx *Tx) (store.Result, error) {
 	}
 	ownerReturns(tx, agent.Handle, store.TeamChanged)
 	return result, nil
+}
+
+// newMember returns the row of an agent who joins a team, without a rank. The caller stores it.
+func newMember(tx *Tx, team store.Team, agent store.AgentHandle) store.Member {
+	return restoreCounts(tx, team, store.Member{Team: team.Handle, Agent: agent, JoinedMs: tx.NowMs, Verdict: rotation.Unavailable, Weight: weightOf(tx.State, team, agent)})
 }
 
 // refuseMember rejects a new seat that would break a limit.

@@ -158,6 +158,7 @@ func (c PutTeam) apply(tx *Tx) (store.Result, error) {
 	}
 	row.Weights = weightings(tx.State, c.Members)
 	row.ServiceLevel = c.ServiceLevel.resolve(tx.State)
+	restartTotals(tx, old, row)
 	row = reseatTeam(tx, old, row, roster, agents)
 	escalateAnew(tx, old, row)
 	retarget(tx, old.ServiceLevel, row.ServiceLevel, store.TeamChanged)
@@ -224,11 +225,12 @@ func reseat(tx *Tx, team store.Team, before store.Order, agents []store.Agent) (
 			changed = true
 		}
 	}
+	keepsRanks := tx.Semantics >= FairShareSince && team.Roster != nil // otherwise a member who rejoins last could go twice
 	for i, a := range agents {
 		m, member := tx.Members.Of(team.Handle, a.Handle)
 		row := m
 		if !member {
-			row = store.Member{Team: team.Handle, Agent: a.Handle, JoinedMs: tx.NowMs, Verdict: rotation.Unavailable}
+			row = newMember(tx, team, a.Handle)
 		}
 		row.Weight = weightOf(tx.State, team, a.Handle)
 		if !store.HasNoPositions(tx.State, team) {
@@ -237,13 +239,13 @@ func reseat(tx *Tx, team store.Team, before store.Order, agents []store.Agent) (
 		if !member || rerank {
 			row.Rank = rank(a, uint32(i))
 		}
-		if row != m {
+		if keepsRanks = keepsRanks && (!member || row.Rank == m.Rank); row != m {
 			tx.Members.Put(row)
 			changed = true
 		}
 	}
 	// Repeating a request must not restart a weighted lap, which no event would report.
-	if rerank && (changed || team.Rotation.Order != before || tx.Semantics < store.CheckableSince) {
+	if rerank && (changed && !keepsRanks || team.Rotation.Order != before || tx.Semantics < store.CheckableSince) {
 		carryCursors(tx, team, before, ring)
 	}
 	return changed
@@ -254,6 +256,7 @@ func reseat(tx *Tx, team store.Team, before store.Order, agents []store.Agent) (
 func unseat(tx *Tx, team store.TeamHandle, agent store.AgentHandle) {
 	if m, ok := tx.Members.Of(team, agent); ok {
 		loseCredits(tx, m)
+		keepCounts(tx, m)
 		tx.Timers.Delete(m.Timer())
 		tx.Timers.Delete(m.SettledTimer())
 		tx.Timers.Delete(m.RateTimer())

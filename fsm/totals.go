@@ -29,6 +29,33 @@ func addToTotal(tx *Tx, handle store.TeamHandle, d *store.Decision) {
 	tx.Members.Put(m)
 }
 
+// restartTotals clears the totals of a team that has just selected fewest_given, or another period or
+// time zone. Otherwise totals from earlier in the period would count again.
+func restartTotals(tx *Tx, old, row store.Team) {
+	zone := func(team store.Team) string { return cmp.Or(team.Zone, &store.Zone{}).Name }
+	if tx.Semantics < FairShareSince || row.Rotation.Strategy != store.FewestGiven ||
+		old.Rotation.Strategy == store.FewestGiven && old.Rotation.Totals.Period() == row.Rotation.Totals.Period() && zone(old) == zone(row) {
+		return
+	}
+	for _, m := range tx.MembersOf(row.Handle) {
+		m.Total = store.Total{}
+		tx.Members.Put(m)
+	}
+	for _, former := range slices.Collect(tx.FormerMembers.OfTeam(row.Handle)) {
+		former.Member.Total = store.Total{}
+		tx.FormerMembers.Put(former)
+	}
+}
+
+// raiseLevel returns m with one more turn in their level, if the team keeps totals.
+func raiseLevel(s *store.State, team store.Team, m store.Member) store.Member {
+	if team.Rotation.Strategy == store.FewestGiven {
+		m.Total = store.ScoreboardOf(s, team).Of(m)
+		m.Total.Level++
+	}
+	return m
+}
+
 // takeFromTotal removes a refunded turn from the displayed total. The refund's credit makes up for
 // its level.
 func takeFromTotal(tx *Tx, rec store.Record) {

@@ -39,12 +39,12 @@ func (c EndWrapUp) apply(tx *Tx) (store.Result, error) {
 }
 
 // startWrapUp starts or extends an agent's wrap-up after one of their conversations in team was
-// closed. A conversation that a rule closes leaves no work to wrap up. It must run before the freed
-// slot is filled.
+// closed. A conversation that a rule or a peer closes leaves no work to wrap up. It must run before the
+// freed slot is filled.
 func startWrapUp(tx *Tx, team store.Team, handle store.AgentHandle) {
 	agent, ok := tx.Agents.Shown(handle)
 	untilMs := tx.NowMs + team.WrapUpMs
-	if !ok || agent.Kind == store.Bot || tx.answers.course != nil || untilMs <= agent.WrapUpMs {
+	if !ok || agent.Kind == store.Bot || tx.answers.course != nil || untilMs <= agent.WrapUpMs || byPeerOf(tx, team, handle) {
 		return
 	}
 	tx.Timers.Delete(agent.WrapUpTimer())

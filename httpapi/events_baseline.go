@@ -16,6 +16,19 @@ type baselineView struct {
 
 	WrappingUp []store.AgentID `json:"wrapping_up,omitempty"` // The agents in this part who are in wrap-up.
 	Totals     []baselineTotal `json:"totals,omitempty"`      // The totals and pending corrections of these teams' members.
+
+	Absences []baselineAbsence `json:"absences,omitempty"` // These teams' former members, and members who have missed a turn.
+}
+
+// A baselineAbsence is a member who has missed a turn during their absence, or a former member with the counts
+// that apply if they rejoin.
+type baselineAbsence struct {
+	Team store.TeamID `json:"team"` // The team's id.
+	baselineMember
+	LeftMs int64  `json:"left_ms,omitempty"` // When the agent left the team. Omitted for a member.
+	FromMs int64  `json:"from_ms,omitempty"` // The start of the period that `level` belongs to.
+	Level  uint32 `json:"level,omitempty"`   // The agent's level under `fewest_given`.
+	Debits uint32 `json:"debits,omitempty"`  // The planned skips.
 }
 
 // A baselineTotal is a member's level under `fewest_given`, and their pending corrections.
@@ -114,6 +127,9 @@ func viewBaseline(v *store.State, rec store.Record) *baselineView {
 	for _, a := range b.Totals {
 		shown.Totals = append(shown.Totals, baselineTotal{v.Teams.IDOf(a.Team), v.Agents.IDOf(a.Agent), a.FromMs, a.Level, a.MoreSkips, a.Granted})
 	}
+	for _, a := range b.Absences {
+		shown.Absences = append(shown.Absences, baselineAbsence{v.Teams.IDOf(a.Team), viewBaselineMember(v, a.Member), a.LeftMs, a.Total.FromMs, a.Total.Level, a.Skips})
+	}
 	for _, group := range b.Groups {
 		shown.Groups = append(shown.Groups, resource(store.NounGroup, uint32(group), string(v.Groups.IDOf(group))))
 	}
@@ -134,16 +150,21 @@ func viewBaseline(v *store.State, rec store.Record) *baselineView {
 	return shown
 }
 
+func viewBaselineMember(v *store.State, m store.BaselineMember) baselineMember {
+	member := baselineMember{v.Agents.IDOf(m.Agent), m.Skips, m.CouldBefore, m.Draining, m.Allowance, m.AllowanceMs, "", m.GivenMs}
+	if !m.LastTurn.IsZero() {
+		member.LastTurn = m.LastTurn.String()
+	}
+	return member
+}
+
 // viewBaselineTeam replaces the ring and weights in the team's configuration, which turns and changes
 // to groups have outdated.
 func viewBaselineTeam(v *store.State, t store.BaselineTeam, team baselineResource) baselineTeam {
 	shown := baselineTeam{baselineResource: team, Partial: t.Partial, Restricted: t.Restricted}
 	ring, weights := []store.AgentID{}, map[store.AgentID]uint32{}
 	for _, m := range t.Ring {
-		member := baselineMember{v.Agents.IDOf(m.Agent), m.Skips, m.CouldBefore, m.Draining, m.Allowance, m.AllowanceMs, "", m.GivenMs}
-		if !m.LastTurn.IsZero() {
-			member.LastTurn = m.LastTurn.String()
-		}
+		member := viewBaselineMember(v, m)
 		if m.Weight > 1 {
 			weights[member.Agent] = uint32(m.Weight)
 		}

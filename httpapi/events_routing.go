@@ -76,6 +76,9 @@ type eventProof struct {
 	Baseline *baselineView `json:"baseline,omitempty"`
 	// In the event with number 1, the feature level at which the cluster was created, if that is 7 or higher.
 	FoundedAt uint32 `json:"founded_at_level,omitempty"`
+	// The active feature level, if it is 10 or higher, in `team.changed`, `rotation.resorted`, `routing.baseline`,
+	// `cluster.upgraded` and `outgoing.paused`.
+	FeatureLevel uint32 `json:"feature_level,omitempty"`
 	// From feature level 9, the owner after `contact.changed`, `contact.merged` or `account.changed`. Omitted if there is none,
 	// or the contact is blocked.
 	Owner store.AgentID `json:"owner,omitempty"`
@@ -90,7 +93,8 @@ type ownerSource struct {
 }
 
 func viewProof(v *store.State, rec store.Record) eventProof {
-	shown := eventProof{Number: rec.Number, Configuration: viewConfiguration(v, rec), Baseline: viewBaseline(v, rec), Owner: v.Agents.IDOf(rec.Owner)}
+	shown := eventProof{Number: rec.Number, Configuration: viewConfiguration(v, rec), Baseline: viewBaseline(v, rec), Owner: v.Agents.IDOf(rec.Owner),
+		FeatureLevel: rec.FeatureLevel}
 	if d := rec.Decision; d != nil && (d.Account != 0 || d.Colleague != 0) {
 		shown.OwnerFrom = &ownerSource{v.Accounts.IDOf(d.Account), v.Contacts.IDOf(d.Colleague)}
 	}

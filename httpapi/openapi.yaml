@@ -23312,6 +23312,8 @@ paths:
                     lost: []
                     text: matches the fair share; 1 turn debited (a long call); 2 turns credited (two no-shows)
                     as_account_owner: 0
+                    gains: []
+                    actions: []
                 to_account_owners: 0
                 adjustments:
                   - at: "2026-11-21T09:00:00.570Z"
@@ -33018,6 +33020,19 @@ components:
           items:
             $ref: '#/components/schemas/Warning'
           description: Warnings about the change. Omitted if there are none.
+    AgentAction:
+      type: object
+      description: Counts one kind of an agent's own actions.
+      required: [action, times]
+      properties:
+        action:
+          type: string
+          enum: [claimed, created, reassigned, reopened, declined, closed_at_once, rejoined, changed_weight]
+          description: The agent took a conversation (`claimed`), created an inbound one or a lead, gave one to a colleague or to the rotation (`reassigned`), reopened one for a colleague, did not accept an offer (`declined`), closed or snoozed one within a minute of getting it, left or joined the team (`rejoined`), or changed their own weight.
+        times:
+          type: integer
+          format: int64
+          description: How often.
     AgentPage:
       type: object
       description: One page of a list.
@@ -33159,7 +33174,7 @@ components:
     AgentTurns:
       type: object
       description: One agent's share of the turns.
-      required: [agent, name, turns, fair_share, difference, taken_over, lost, text, as_account_owner]
+      required: [agent, name, turns, fair_share, difference, taken_over, lost, text, as_account_owner, gains, actions]
       properties:
         agent:
           type: string
@@ -33182,7 +33197,7 @@ components:
         taken_over:
           type: number
           format: double
-          description: The turns gained because other agents were skipped.
+          description: The rest of the difference, usually because other agents were skipped. `gains` divides it by cause.
         lost:
           type: array
           items:
@@ -33195,6 +33210,16 @@ components:
           type: integer
           format: int64
           description: The number of conversations and leads that the agent got as the owner of an account, without a turn.
+        gains:
+          type: array
+          items:
+            $ref: '#/components/schemas/GainedTurns'
+          description: The causes of `taken_over`, which they add up to.
+        actions:
+          type: array
+          items:
+            $ref: '#/components/schemas/AgentAction'
+          description: The agent's own actions that can change their share of the work.
     AgentWaiting:
       type: object
       description: The figures of one agent. A reply counts for the agent who wrote it, from when they got the conversation. A resolution counts for the assignee at the close.
@@ -33622,6 +33647,67 @@ components:
           items:
             $ref: '#/components/schemas/BaselineTotal'
           description: The totals and pending corrections of these teams' members.
+        absences:
+          type: array
+          items:
+            $ref: '#/components/schemas/BaselineAbsence'
+          description: These teams' former members, and members who have missed a turn.
+    BaselineAbsence:
+      type: object
+      description: A member who has missed a turn during their absence, or a former member with the counts that apply if they rejoin.
+      required: [team, agent]
+      properties:
+        team:
+          type: string
+          description: The team's id.
+        agent:
+          type: string
+          description: The agent's id.
+        skips:
+          type: boolean
+          description: Whether the member has a planned skip.
+        was_present:
+          type: boolean
+          description: Whether becoming available counts as a return.
+        draining:
+          type: boolean
+          description: Whether the drain limit applies.
+        allowance:
+          type: integer
+          minimum: 0
+          maximum: 4294967295
+          description: How many queued conversations the drain limit still allows.
+        refill_ms:
+          type: integer
+          format: int64
+          description: When the drain limit allows one more.
+        last_turn:
+          type: string
+          description: An event id that orders members by their latest turn.
+        charged_ms:
+          type: array
+          items:
+            type: integer
+            format: int64
+          description: The times of the assignments that count towards the rate limit.
+        left_ms:
+          type: integer
+          format: int64
+          description: When the agent left the team. Omitted for a member.
+        from_ms:
+          type: integer
+          format: int64
+          description: The start of the period that `level` belongs to.
+        level:
+          type: integer
+          minimum: 0
+          maximum: 4294967295
+          description: The agent's level under `fewest_given`.
+        debits:
+          type: integer
+          minimum: 0
+          maximum: 4294967295
+          description: The planned skips.
     BaselineAgent:
       type: object
       description: An agent's configuration and presence.
@@ -35016,7 +35102,7 @@ components:
           description: When the credit expires.
     CreditTurns:
       type: object
-      description: Gives a member extra turns in one team, under any strategy. The member goes first for that many conversations that they are eligible for, within 31 days. Limits and quotas still apply, and the other members keep their order.
+      description: Gives a member extra turns in one team, under any strategy. The member goes first for that many conversations that they and another member are eligible for, within 31 days. Limits and quotas still apply, and the other members keep their order.
       additionalProperties: false
       required: [agent]
       properties:
@@ -35294,7 +35380,7 @@ components:
           type: array
           items:
             type: string
-            enum: [assignee_absent, owner_absent, owner_no_access, last_assignee_absent, turn_refunded, returned, over_capacity, bot_absent, rule_gave_nobody, skip_in_vain, answered, reopened_it, writer_absent, deputy_instead, shared_ring, ticket_reopened, ownership_lost, became_owner, account_owner_skipped, owner_excluded, turn_credited, fewest_given]
+            enum: [assignee_absent, owner_absent, owner_no_access, last_assignee_absent, turn_refunded, returned, over_capacity, bot_absent, rule_gave_nobody, skip_in_vain, answered, reopened_it, writer_absent, deputy_instead, shared_ring, ticket_reopened, ownership_lost, became_owner, account_owner_skipped, owner_excluded, turn_credited, fewest_given, not_in_total, claim_uses_quota]
           description: Additional facts about the decision.
         explanation:
           type: string
@@ -35949,6 +36035,11 @@ components:
           minimum: 0
           maximum: 4294967295
           description: In the event with number 1, the feature level at which the cluster was created, if that is 7 or higher.
+        feature_level:
+          type: integer
+          minimum: 0
+          maximum: 4294967295
+          description: The active feature level, if it is 10 or higher, in `team.changed`, `rotation.resorted`, `routing.baseline`, `cluster.upgraded` and `outgoing.paused`.
         owner:
           type: string
           description: From feature level 9, the owner after `contact.changed`, `contact.merged` or `account.changed`. Omitted if there is none, or the contact is blocked.
@@ -36230,6 +36321,19 @@ components:
           type: string
           nullable: true
           description: Send this as `page_token` to get the next page. Null on the last page.
+    GainedTurns:
+      type: object
+      description: The turns that an agent gained for one cause.
+      required: [cause, turns]
+      properties:
+        cause:
+          type: string
+          enum: [returned, credited, refunded, others_skipped, incomplete_round, unexplained]
+          description: The agent went first on return (`returned`), on a credit (`credited`) or on a refund (`refunded`), others were skipped, the round is incomplete, or the cause is unknown.
+        turns:
+          type: number
+          format: double
+          description: The turns gained, or lost if negative, for example because others went first.
     Group:
       type: object
       description: A named list of agents.
@@ -39722,7 +39826,7 @@ components:
           minimum: 1
           maximum: 100
           nullable: true
-          description: The member's turns per lap of a `weighted` rotation, from 1 to 100. While the same members are eligible, each gets exactly their weight in any sequence of as many turns as the sum of the weights. If omitted, an existing member keeps their weight and a new member gets 1.
+          description: The member's turns per lap of a `weighted` rotation, from 1 to 100. While the same members are eligible, each gets exactly their weight in any sequence of as many turns as the sum of the weights. If omitted, an existing member keeps their weight and a new member gets 1. Only a supervisor or an admin can change it.
     PutNumbering:
       type: object
       description: Sets the default country for telephone numbers without a country code. An inbox can override it. The addresses of all contacts are then normalised again in the background.
@@ -42380,7 +42484,7 @@ components:
           description: The steps in which the level is lowered while the conversation waits in a queue, in order. At most 4.
     SkipTurn:
       type: object
-      description: Makes a member skip their next turns in one team, under any strategy. Each turn goes to the next member. A skip stays pending while the member is not eligible. If no one else can take the conversation, the member gets it anyway and one skip is used up.
+      description: Makes a member skip their next turns in one team, under any strategy. Each turn goes to the next member. A skip stays pending while the member is not eligible. If no one else can take the conversation, the member gets it anyway and the skip stays pending.
       additionalProperties: false
       required: [agent]
       properties:

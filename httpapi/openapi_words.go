@@ -49,6 +49,8 @@ var vocabulary = map[string][]string{
 	"httpapi.creditView.reason":                 {creditRefund, creditReturned, creditGranted},
 	"httpapi.rateView.period":                   {"day", "week", "month"},
 	"httpapi.totalsConfig.period":               {"day", "week", "month"},
+	"httpapi.gainedTurns.cause":                 report.GainNames(),
+	"httpapi.agentAction.action":                report.ActionNames(),
 	"httpapi.turnAdjustment.kind":               report.AdjustmentKinds,
 	"httpapi.decisionSubject.event":             wordsOf(store.Event.String),
 	"httpapi.decisionSubject.kind":              wordsOf(store.DecisionKind.String),

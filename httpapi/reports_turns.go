@@ -55,11 +55,31 @@ type agentTurns struct {
 	Turns      int         `json:"turns"`      // The number of turns used, excluding refunded ones.
 	FairShare  float64     `json:"fair_share"` // The expected number of turns, based on the agent's weight while they were a member.
 	Difference float64     `json:"difference"` // `turns` minus `fair_share`.
-	TakenOver  float64     `json:"taken_over"` // The turns gained because other agents were skipped.
+	TakenOver  float64     `json:"taken_over"` // The rest of the difference, usually because other agents were skipped. `gains` divides it by cause.
 	Lost       []lostTurns `json:"lost"`       // The turns lost because this agent was skipped, largest first.
 	Text       string      `json:"text"`       // A plain-language explanation of the difference, followed by the agent's adjustments.
 	// The number of conversations and leads that the agent got as the owner of an account, without a turn.
 	AsAccountOwner int `json:"as_account_owner"`
+
+	Gains   []gainedTurns `json:"gains"`   // The causes of `taken_over`, which they add up to.
+	Actions []agentAction `json:"actions"` // The agent's own actions that can change their share of the work.
+}
+
+// A gainedTurns is the turns that an agent gained for one cause.
+type gainedTurns struct {
+	// The agent went first on return (`returned`), on a credit (`credited`) or on a refund (`refunded`), others were
+	// skipped, the round is incomplete, or the cause is unknown.
+	Cause string  `json:"cause"`
+	Turns float64 `json:"turns"` // The turns gained, or lost if negative, for example because others went first.
+}
+
+// An agentAction counts one kind of an agent's own actions.
+type agentAction struct {
+	// The agent took a conversation (`claimed`), created an inbound one or a lead, gave one to a colleague or to
+	// the rotation (`reassigned`), reopened one for a colleague, did not accept an offer (`declined`), closed or
+	// snoozed one within a minute of getting it, left or joined the team (`rejoined`), or changed their own weight.
+	Action string `json:"action"`
+	Times  int    `json:"times"` // How often.
 }
 
 // A lostTurns is the turns that an agent lost for one skip reason.
@@ -102,6 +122,17 @@ func viewShare(v *store.State, share report.Share) agentTurns {
 	view := agentTurns{
 		Agent: string(agent.ID), Name: agent.Name, Turns: share.Turns, FairShare: turnsOf(share.Fair), Difference: turnsOf(100*share.Turns - share.Fair),
 		TakenOver: turnsOf(share.Gained), Lost: []lostTurns{}, Text: share.Sentence(), AsAccountOwner: share.AsAccountOwner,
+		Gains: []gainedTurns{}, Actions: []agentAction{},
+	}
+	for cause, turns := range share.Gains {
+		if turns != 0 {
+			view.Gains = append(view.Gains, gainedTurns{report.GainWordings[cause].Name, turnsOf(turns)})
+		}
+	}
+	for action, times := range share.Actions {
+		if times > 0 {
+			view.Actions = append(view.Actions, agentAction{report.ActionWordings[action].Name, times})
+		}
 	}
 	if share.AsAccountOwner > 0 {
 		view.Text += fmt.Sprintf("; %d more as account owner, without a turn", share.AsAccountOwner)

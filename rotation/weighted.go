@@ -58,6 +58,24 @@ func Weighted(ring Ring, cursor Key, slot Slot) Turn {
 	return turn
 }
 
+// WeightedBefore returns the seats that Weighted passes if it picks next, in key order. Unlike
+// Turn.Passed, the list has no limit.
+func WeightedBefore(ring Ring, cursor Key, slot Slot, next Key) (passed []Seat) {
+	seats := slices.Collect(ring.After(Key{}))
+	lap := lapOf(seats, cursor, slot)
+	at, found := slices.BinarySearchFunc(seats, next, func(s Seat, k Key) int { return s.Compare(k) })
+	if !found {
+		return nil
+	}
+	picked := lap.next(at, weightOf(seats[at]))
+	for i, seat := range seats {
+		if lap.next(i, weightOf(seat)).before(picked) {
+			passed = append(passed, seat)
+		}
+	}
+	return passed
+}
+
 func weightOf(seat Seat) uint32 { return max(seat.Weight, 1) }
 
 // A lap defines the order of slots. Slot n of the ith seat, with weight w, is at the fraction (n

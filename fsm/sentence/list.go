@@ -457,4 +457,5 @@ var sentences = []Listed{
 	446: {Text: "agent %q has no credited turns in team %q"},
 	447: {Text: "the UTC offsets of the time zone are invalid; choose another time zone"},
 	448: {Text: "agent %q has reached the team's rate limit or quota, which also applies to their claims (binds_people); wait until it is renewed, or ask a supervisor to assign conversation %q"},
+	449: {Text: "agent %q cannot set their own weight in team %q; omit weight, or ask a supervisor"},
 }

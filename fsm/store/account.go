@@ -141,9 +141,13 @@ type Membership struct {
 	By    string  // ByDomain or ByField
 	Key   string  // the saved account's id, or else the company's domain or folded name; "": no account
 	Saved Account // zero if the account has no row
+
+	IgnoreAgentChoices bool // AccountOwner ignores contacts with OwnerByAgent
 }
 
-func (a Account) membership(by string) Membership { return Membership{by, string(a.ID), a} }
+func (a Account) membership(by string) Membership {
+	return Membership{By: by, Key: string(a.ID), Saved: a}
+}
 
 // membershipOf returns the contact's account by one way. Domains in except form no account.
 func membershipOf(s *State, contact *Contact, by string, except []string) Membership {

@@ -101,13 +101,14 @@ func seniorOf(s *State, m Membership, from, best colleague) colleague {
 			break
 		}
 		row, _ := s.Contacts.Get(key.contact)
-		if !row.Blocked && slices.ContainsFunc(MembershipsOf(s, &row, nil), m.sameAccount) {
+		if !row.Blocked && !(m.IgnoreAgentChoices && row.OwnerByAgent) && slices.ContainsFunc(MembershipsOf(s, &row, nil), m.SameAccount) {
 			return key
 		}
 	}
 	return best
 }
 
-func (m Membership) sameAccount(other Membership) bool {
+// SameAccount reports whether both are memberships of one account.
+func (m Membership) SameAccount(other Membership) bool {
 	return m.Saved.Handle == other.Saved.Handle && (m.Saved.Handle != 0 || m.By == other.By && m.Key == other.Key)
 }

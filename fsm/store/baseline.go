@@ -15,6 +15,18 @@ type Baseline struct {
 
 	WrappingUp []AgentHandle   `cbor:"110,keyasint,omitempty" since:"8"` // of Agents
 	Totals     []BaselineTotal `cbor:"111,keyasint,omitempty" since:"8"` // of the members of Teams who have one
+
+	Absences []BaselineAbsence `cbor:"170,keyasint,omitempty" since:"10"` // of Teams
+}
+
+// A BaselineAbsence is a member who has missed a turn, or a former member with their counts.
+type BaselineAbsence struct {
+	_      struct{} `cbor:",toarray"`
+	Team   TeamHandle
+	LeftMs int64 // 0: still a member
+	Member BaselineMember
+	Total  Total
+	Skips  uint32
 }
 
 // A BaselineTotal holds a member's total, further skips and credited turns.

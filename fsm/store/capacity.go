@@ -287,6 +287,9 @@ func (m Member) RateTimer() Timer {
 	return Timer{DueMs: m.RateMs, Kind: TimerRate, Team: m.Team, Agent: m.Agent}
 }
 
+// UsesQuota reports whether a decision that gives a conversation a new assignee counts towards their rate limit.
+func (d Decision) UsesQuota() bool { return d.Automatic() || slices.Contains(d.Notes, ClaimUsesQuota) }
+
 // Automatic reports whether a decision counts as an automatic assignment. Assignments to a bot,
 // and those caused by changing a contact's owner, do not.
 func (d Decision) Automatic() bool {

@@ -118,6 +118,9 @@ const (
 	OwnerExcluded       // the conversation excludes the contact's owner
 	WentFirstCredited   // went first on a turn that a supervisor credited; the cursor does not move
 	LowestTotal         // picked by the fewest_given strategy
+
+	NotInTotal     // it adds nothing to the assignee's total under fewest_given
+	ClaimUsesQuota // a claim that counts towards the assignee's quota
 	noteCount
 )
 
@@ -146,6 +149,8 @@ var NoteWordings = [noteCount]Wording{
 	OwnerExcluded:       {"owner_excluded", "The contact's owner was skipped: excluded from this conversation."},
 	WentFirstCredited:   {"turn_credited", "{Assignee} went first on a turn that a supervisor credited; the rotation order is unchanged."},
 	LowestTotal:         {"fewest_given", "{Assignee} had the lowest total of the eligible agents in this period."},
+	NotInTotal:          {"not_in_total", "This does not add to the total of {assignee}, who had the conversation before or got it from a colleague."},
+	ClaimUsesQuota:      {"claim_uses_quota", "The claim counts towards the quota of {assignee}."},
 }
 
 func (n Note) String() string { return nameIn(NoteWordings[:], int(n)) }

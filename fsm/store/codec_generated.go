@@ -254,6 +254,11 @@ func writeRecord(w *CodeWriter, v *Record) {
 		w.Field(162)
 		WriteNumber(w, &v.Owner)
 	}
+	if v.FeatureLevel != 0 {
+		fields++
+		w.Field(170)
+		WriteNumber(w, &v.FeatureLevel)
+	}
 	w.End(at, fields)
 }
 
@@ -372,6 +377,8 @@ func readRecord(r *CodeReader, v *Record) {
 			ReadBool(r, &v.Telling.Returned)
 		case 162:
 			ReadNumber(r, &v.Owner)
+		case 170:
+			ReadNumber(r, &v.FeatureLevel)
 		default:
 			r.OK = false
 		}
@@ -762,6 +769,14 @@ func writeBaseline(w *CodeWriter, v *Baseline) {
 			writeBaselineTotal(w, &v.Totals[i])
 		}
 	}
+	if len(v.Absences) > 0 {
+		fields++
+		w.Field(170)
+		WriteLength(w, v.Absences)
+		for i := range v.Absences {
+			writeBaselineAbsence(w, &v.Absences[i])
+		}
+	}
 	w.End(at, fields)
 }
 
@@ -806,6 +821,11 @@ func readBaseline(r *CodeReader, v *Baseline) {
 			ReadLength(r, &v.Totals)
 			for i := range v.Totals {
 				readBaselineTotal(r, &v.Totals[i])
+			}
+		case 170:
+			ReadLength(r, &v.Absences)
+			for i := range v.Absences {
+				readBaselineAbsence(r, &v.Absences[i])
 			}
 		default:
 			r.OK = false
@@ -1304,6 +1324,56 @@ func readBaselineTotal(r *CodeReader, v *BaselineTotal) {
 	}
 }
 
+func writeBaselineAbsence(w *CodeWriter, v *BaselineAbsence) {
+	w.Array(5)
+	WriteNumber(w, &v.Team)
+	WriteSigned(w, &v.LeftMs)
+	writeBaselineMember(w, &v.Member)
+	writeTotal(w, &v.Total)
+	WriteNumber(w, &v.Skips)
+}
+
+func readBaselineAbsence(r *CodeReader, v *BaselineAbsence) {
+	r.Array(5)
+	ReadNumber(r, &v.Team)
+	ReadSigned(r, &v.LeftMs)
+	readBaselineMember(r, &v.Member)
+	readTotal(r, &v.Total)
+	ReadNumber(r, &v.Skips)
+}
+
+func writeTotal(w *CodeWriter, v *Total) {
+	at, fields := w.Begin(), 1
+	w.Field(1)
+	WriteSigned(w, &v.FromMs)
+	if v.Count != 0 {
+		fields++
+		w.Field(2)
+		WriteNumber(w, &v.Count)
+	}
+	if v.Level != 0 {
+		fields++
+		w.Field(3)
+		WriteNumber(w, &v.Level)
+	}
+	w.End(at, fields)
+}
+
+func readTotal(r *CodeReader, v *Total) {
+	for f := r.Fields(); r.Next(&f); {
+		switch f.Number {
+		case 1:
+			ReadSigned(r, &v.FromMs)
+		case 2:
+			ReadNumber(r, &v.Count)
+		case 3:
+			ReadNumber(r, &v.Level)
+		default:
+			r.OK = false
+		}
+	}
+}
+
 func (v *Record) AppendCBOR(to []byte) (text []byte, whole bool) {
 	w := CodeWriter{Bytes: to}
 	writeRecord(&w, v)
@@ -1504,6 +1574,14 @@ func writeConversation(w *CodeWriter, v *Conversation) {
 		w.Field(101)
 		WriteNumber(w, &v.AwaitsAccount)
 	}
+	if len(v.FormerAssignees) > 0 {
+		fields++
+		w.Field(170)
+		WriteLength(w, v.FormerAssignees)
+		for i := range v.FormerAssignees {
+			WriteNumber(w, &v.FormerAssignees[i])
+		}
+	}
 	w.End(at, fields)
 }
 
@@ -1607,6 +1685,11 @@ func readConversation(r *CodeReader, v *Conversation) {
 			}
 		case 101:
 			ReadNumber(r, &v.AwaitsAccount)
+		case 170:
+			ReadLength(r, &v.FormerAssignees)
+			for i := range v.FormerAssignees {
+				ReadNumber(r, &v.FormerAssignees[i])
+			}
 		default:
 			r.OK = false
 		}
@@ -2394,6 +2477,11 @@ func writeContact(w *CodeWriter, v *Contact) {
 		w.Field(100)
 		WriteNumber(w, &v.OwnedSeq)
 	}
+	if v.OwnerByAgent {
+		fields++
+		w.Field(170)
+		WriteBool(w, &v.OwnerByAgent)
+	}
 	w.End(at, fields)
 }
 
@@ -2448,6 +2536,8 @@ func readContact(r *CodeReader, v *Contact) {
 			}
 		case 100:
 			ReadNumber(r, &v.OwnedSeq)
+		case 170:
+			ReadBool(r, &v.OwnerByAgent)
 		default:
 			r.OK = false
 		}

@@ -28,6 +28,8 @@ type Contact struct {
 	Normals []string `cbor:"19,keyasint,omitempty" since:"3"`
 
 	OwnedSeq uint64 `cbor:"100,keyasint,omitempty" since:"8"` // Seq since which it has had an owner; see ownedSeqOf
+
+	OwnerByAgent bool `cbor:"170,keyasint,omitempty" since:"10"` // an agent who is not a supervisor chose the owner
 }
 
 // An End records that a contact was merged or erased.

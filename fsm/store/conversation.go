@@ -55,6 +55,8 @@ type Conversation struct {
 
 	Relaxed       *Relaxation `cbor:"100,keyasint,omitempty" since:"8"` // nil unless its skills relax; copy on write
 	AwaitsAccount InboxHandle `cbor:"101,keyasint,omitempty" since:"8"` // the inbox under whose setting its account had no owner, or one to wait for; see accountFirst
+
+	FormerAssignees []AgentHandle `cbor:"170,keyasint,omitempty" since:"10"` // under fewest_given: who has had it, sorted; copy on write
 }
 
 // A Talk holds metadata about a conversation's messages, never their text.

@@ -151,6 +151,20 @@ func NextTurn(team Team, ring rotation.Ring, from rotation.Key, slot rotation.Sl
 	return rotation.RoundRobin(ring, from)
 }
 
+// SeatsBefore returns all seats that the team's strategy passes on its way to next.
+func SeatsBefore(team Team, ring rotation.Ring, from rotation.Key, slot rotation.Slot, next rotation.Key) (passed []rotation.Seat) {
+	if team.Rotation.Strategy == Weighted {
+		return rotation.WeightedBefore(ring, from, slot, next)
+	}
+	for seat := range ring.After(from) {
+		if seat.Key == next {
+			break
+		}
+		passed = append(passed, seat)
+	}
+	return passed
+}
+
 // CursorAt returns the stored cursor, or a new one.
 func CursorAt(s *State, at CursorKey) Cursor {
 	if row, ok := s.Cursors.Get(at); ok {

@@ -43,6 +43,8 @@ type Member struct {
 type Returns struct {
 	CouldBefore bool   `cbor:"20,keyasint,omitempty"` // has been eligible before; the first time is not a return
 	ReturnSeq   uint64 `cbor:"21,keyasint,omitempty"` // Seq of the return Credit; 0: none
+
+	MissedTurn bool `cbor:"170,keyasint,omitempty" since:"10"` // a turn passed them during this absence
 }
 
 // Rated is the member state for the team's rate limit.

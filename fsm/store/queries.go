@@ -154,8 +154,10 @@ func (rec *Record) Slots(yield func(Slot) bool) {
 // A RingThen is a team's ring as of one revision.
 type RingThen struct {
 	SinceMs  int64 // 0: before revisions were kept
+	PerInbox bool
 	Seats    []SeatThen
 	Strategy Strategy
+	Actor    string // who made the change
 }
 
 // Weighted reports whether a turn in this ring used the members' weights. override is the
@@ -178,7 +180,7 @@ func RingsThen(s *State, team TeamHandle) (rings []RingThen, whole bool) {
 		if err != nil {
 			continue // written by a newer release
 		}
-		ring, weights := RingThen{SinceMs: revision.TimeMs, Strategy: row.Rotation.Strategy}, WeightsThen(s, row, revision)
+		ring, weights := RingThen{SinceMs: revision.TimeMs, PerInbox: row.Rotation.Per == PerInbox, Strategy: row.Rotation.Strategy, Actor: revision.Actor}, WeightsThen(s, row, revision)
 		for _, agent := range revision.Seats {
 			if !row.Removed {
 				ring.Seats = append(ring.Seats, SeatThen{agent, max(weights[agent], 1)})

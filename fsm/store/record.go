@@ -38,6 +38,8 @@ type Record struct {
 	Baseline *Baseline `cbor:"45,keyasint,omitempty" since:"7"` // for routing.baseline
 
 	Owner AgentHandle `cbor:"162,keyasint,omitempty" since:"9"` // see describeOwner
+
+	FeatureLevel uint32 `cbor:"170,keyasint,omitempty" since:"10"` // see describeFeatureLevel
 }
 
 // A Telling holds the event-specific fields of a Record.

@@ -25,7 +25,7 @@ type sketch struct {
 	decision Decision
 	actor    []byte
 
-	restrictions map[string]string // interned, because few distinct ones occur
+	texts map[string]string // restrictions and actors are interned, because few distinct ones occur
 }
 
 // CBOR keys of the fields that a sketch reads, in addition to those of PeekRecord. A test
@@ -48,6 +48,8 @@ const (
 	overrideStrategyKey = 2
 
 	decisionKindKey     = 1
+	decisionTriggerKey  = 2
+	decisionNotesKey    = 10
 	decisionAssigneeKey = 3
 	decisionBeforeKey   = 4
 	decisionTurnKey     = 7
@@ -67,6 +69,7 @@ var SketchedEvents = [EventCount]bool{
 	OfferDeclined: true, OfferTimedOut: true, TurnRefunded: true, MessageReceived: true,
 	ServiceLevelMet: true, ServiceLevelBreached: true, LeadWorked: true,
 	SkipPlanned: true, SkipCancelled: true, TurnsCredited: true, CreditCancelled: true, RequirementRelaxed: true,
+	ConversationSnoozed: true, ConversationRequeued: true, ConversationTransferred: true,
 }
 
 // read partially decodes a record, and reports whether reports count it.
@@ -89,9 +92,7 @@ func (s *sketch) read(packed []byte) bool {
 		case recordReturnedKey:
 			rec.Returned = value[0] == cborTrue
 		case recordActorKey:
-			if _, n, text, ok := peek.Head(value); ok && n <= uint64(len(text)) {
-				s.actor = text[:n]
-			}
+			s.actor = value
 		case RecordTimeKey:
 			rec.TimeMs = uintOf[int64](value)
 		case recordEventKey:
@@ -115,13 +116,14 @@ func (s *sketch) read(packed []byte) bool {
 		}
 		return key < RecordDecisionKey || rec.Decision != nil || rec.Event < EventCount && SketchedEvents[rec.Event]
 	})
-	switch rec.Event {
-	case MessageSent, LeadWorked:
-		rec.Actor = string(s.actor)
-	case TurnRefunded:
+	if rec.Event == TurnRefunded {
 		return Decode(packed, rec) == nil // refunds are rare
 	}
-	return rec.Decision != nil || rec.Event < EventCount && SketchedEvents[rec.Event]
+	if rec.Decision == nil && (rec.Event >= EventCount || !SketchedEvents[rec.Event]) {
+		return false
+	}
+	rec.Actor = s.intern(s.actor)
+	return true
 }
 
 func uintOf[N ~uint8 | ~uint32 | ~uint64 | ~int64](value []byte) N {
@@ -132,12 +134,20 @@ func uintOf[N ~uint8 | ~uint32 | ~uint64 | ~int64](value []byte) N {
 // decide partially decodes a decision. It sets Counts only if there is a restriction.
 func (s *sketch) decide(packed []byte) *Decision {
 	d := &s.decision
-	*d = Decision{Passed: d.Passed[:0], Counts: d.Counts[:0]}
+	*d = Decision{Passed: d.Passed[:0], Counts: d.Counts[:0], Notes: d.Notes[:0]}
 	var counts []byte
 	peek.Fields(packed, func(key uint64, value []byte) bool {
 		switch key {
 		case decisionKindKey:
 			d.Kind = uintOf[DecisionKind](value)
+		case decisionTriggerKey:
+			d.Trigger = uintOf[Event](value)
+		case decisionNotesKey: // a byte string
+			if _, n, notes, ok := peek.Head(value); ok && n <= uint64(len(notes)) {
+				for _, note := range notes[:n] {
+					d.Notes = append(d.Notes, Note(note))
+				}
+			}
 		case decisionAssigneeKey:
 			d.Assignee = uintOf[AgentHandle](value)
 		case decisionBeforeKey:
@@ -151,7 +161,7 @@ func (s *sketch) decide(packed []byte) *Decision {
 		case decisionCountsKey:
 			counts = value
 		case decisionDemandKey:
-			d.Restriction = s.restriction(value)
+			d.Restriction = s.intern(value)
 			eachPair(counts, func(verdict, n uint64) {
 				d.Counts = append(d.Counts, Count{Verdict: rotation.Verdict(verdict), N: uint32(n)})
 			})
@@ -161,20 +171,21 @@ func (s *sketch) decide(packed []byte) *Decision {
 	return d
 }
 
-func (s *sketch) restriction(value []byte) string {
-	_, n, text, ok := peek.Head(value)
-	if !ok || n > uint64(len(text)) {
+// intern decodes a text.
+func (s *sketch) intern(value []byte) string {
+	_, n, raw, ok := peek.Head(value)
+	if !ok || n > uint64(len(raw)) {
 		return ""
 	}
-	restriction, known := s.restrictions[string(text[:n])]
+	text, known := s.texts[string(raw[:n])]
 	if !known {
-		if s.restrictions == nil {
-			s.restrictions = map[string]string{}
+		if s.texts == nil {
+			s.texts = map[string]string{}
 		}
-		restriction = string(text[:n])
-		s.restrictions[restriction] = restriction
+		text = string(raw[:n])
+		s.texts[text] = text
 	}
-	return restriction
+	return text
 }
 
 // route reads a rule's strategy, and whether a lead is kept open, from the routing inputs.

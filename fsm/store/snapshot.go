@@ -145,6 +145,9 @@ func writeLaterTables(out *snapshotWriter, s *State) {
 	if s.Accounts.Len() > 0 {
 		WriteRows(out, "accounts", s.Accounts.Len(), s.Accounts.All())
 	}
+	if s.FormerMembers.Len() > 0 {
+		WriteRows(out, "former_members", s.FormerMembers.Len(), s.FormerMembers.All())
+	}
 	if s.Texts.Len() > 0 {
 		WriteRows(out, "texts", s.Texts.Len(), s.Texts.All())
 	}
@@ -266,6 +269,7 @@ func readLaterTables(in *snapshotReader, s *State) {
 	readRows(in, "reply_paths", s.ReplyPaths.Put)
 	readRows(in, "last_assignees", s.LastAssignees.Put)
 	readRows(in, "accounts", s.Accounts.Put)
+	readRows(in, "former_members", s.FormerMembers.Put)
 	readRows(in, "texts", s.Texts.Put)
 }
 

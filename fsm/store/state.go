@@ -20,6 +20,7 @@ type State struct {
 	Groups        Groups
 	Teams         Teams
 	Members       Members
+	FormerMembers FormerMembers
 	Cursors       Cursors
 	Credits       Credits
 	Inboxes       Inboxes
@@ -140,6 +141,7 @@ func NewState() *State {
 		Groups:        newGroups(),
 		Teams:         newTeams(),
 		Members:       newMembers(),
+		FormerMembers: newFormerMembers(),
 		Cursors:       newCursors(),
 		Credits:       newCredits(),
 		Inboxes:       newInboxes(),
@@ -216,6 +218,7 @@ func copyState(s, last *State, share bool) *State {
 		Groups:        copyOf(share, s.Groups, last.Groups, Groups.clone),
 		Teams:         copyOf(share, s.Teams, last.Teams, Teams.clone),
 		Members:       copyOf(share, s.Members, last.Members, Members.clone),
+		FormerMembers: copyOf(share, s.FormerMembers, last.FormerMembers, FormerMembers.clone),
 		Cursors:       copyOf(share, s.Cursors, last.Cursors, Cursors.clone),
 		Credits:       copyOf(share, s.Credits, last.Credits, Credits.clone),
 		Inboxes:       copyOf(share, s.Inboxes, last.Inboxes, Inboxes.clone),

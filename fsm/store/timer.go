@@ -46,6 +46,8 @@ const (
 
 	TimerRelax  TimerKind = 136 // a queued conversation's next step of relaxation is due
 	TimerWrapUp TimerKind = 141 // an agent's wrap-up time ends
+
+	TimerFormerMember TimerKind = 150 // a former member's counts expire
 )
 
 // A Timer schedules work at a time on the cluster's clock.

@@ -9,8 +9,8 @@ import (
 
 // The fewest_given strategy evens out members' totals over a calendar period. Each member has a
 // level, which rises with every assignment that counts and with every skipped turn. The eligible
-// member with the lowest level is next, and the ring breaks ties. A turn taken on a credit leaves
-// the level alone, or the strategy would take the credit back.
+// member with the lowest level is next, and the ring breaks ties. A turn taken on a refund or a
+// supervisor's credit leaves the level alone, or the strategy would take the credit back.
 //
 // Invariant: no member's level is more than the team's catch-up limit below the highest. A member
 // who was absent or has just joined is therefore owed at most that many turns.
@@ -37,6 +37,9 @@ func (t Totals) MaxCatchUp() uint32 { return uint32(cmp.Or(t.CatchUp, DefaultCat
 
 // Counts reports whether a decision that gives a conversation a new assignee adds to their total.
 func (t Totals) Counts(d *Decision) bool {
+	if slices.Contains(d.Notes, NotInTotal) {
+		return false
+	}
 	switch d.Kind {
 	case DecidedOwner, DecidedAccountOwner, DecidedLastAssignee:
 		return !t.IgnoreOwned

@@ -20,6 +20,8 @@ type ledger struct {
 	entries []entry // newest first
 	wrapUps map[store.AgentHandle]bool
 	shares  map[seatKey]*share
+
+	beforeFairShare bool // see fsm.FairShareSince
 }
 
 // An entry is the part of a record that a ledger needs.
@@ -59,6 +61,7 @@ type share struct {
 
 func newLedger(w *rewinder) *ledger {
 	l := &ledger{fromMs: w.NowMs, teams: map[store.TeamHandle]*teamLedger{}, wrapUps: map[store.AgentHandle]bool{}, shares: map[seatKey]*share{}}
+	l.beforeFairShare = w.now.Semantics < fsm.FairShareSince
 	for team := range w.State.Teams.FromID("") {
 		t := &teamLedger{Team: team, rateFromMs: w.NowMs + 2, totalFromMs: w.NowMs + 2}
 		if limits := func(row store.Team) bool { return row.Rate.Limits() }; limits(team) {
@@ -149,7 +152,7 @@ func entryOf(totals store.Totals, rec *store.Record) entry {
 	if d.Assignee == 0 || d.Assignee == d.Before {
 		return e
 	}
-	e.charged, e.counted = d.Automatic(), totals.Counts(d)
+	e.charged, e.counted = d.UsesQuota(), totals.Counts(d)
 	return e
 }
 
@@ -194,13 +197,15 @@ func (l *ledger) settleDecision(e entry, m *share) {
 	t := l.teams[e.team]
 	if e.turn {
 		l.useSkips(t, e, m)
-		m.skips = max(m.skips, 1) - 1 // nobody else could take the turn
+		if l.beforeFairShare {
+			m.skips = max(m.skips, 1) - 1 // nobody else could take the turn
+		}
 		m.spend(e.first)
 	}
 	if e.charged && e.timeMs >= t.rateFromMs {
 		m.givenMs = append(m.givenMs, e.timeMs)
 	}
-	if e.counted && e.first == 0 {
+	if e.counted && (e.first == 0 || e.first == store.WentFirstReturned && !l.beforeFairShare) {
 		t.raise(m, e.timeMs)
 	}
 }

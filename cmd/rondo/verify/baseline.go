@@ -15,6 +15,7 @@ type Baseline struct {
 	Teams           []baselineTeam
 	WrappingUp      []string `json:"wrapping_up"`
 	Totals          []baselineTotal
+	Absences        []baselineAbsence
 }
 
 type baselineTotal struct {
@@ -106,6 +107,7 @@ func adopt(v *Verifier, b *Baseline) {
 	for _, t := range b.Teams {
 		if v.adopting || v.complete && !v.team(t.ID).whole {
 			adoptTeam(v, v.team(t.ID), t, b.Totals)
+			adoptAbsences(v, v.team(t.ID), b.Absences)
 		}
 	}
 	if b.Last && v.adopting {
@@ -219,7 +221,7 @@ func adoptMember(m *member, from baselineMember) {
 	if m == nil {
 		return
 	}
-	m.whole, m.skips, m.wasPresent, m.given, m.draining = true, 0, from.WasPresent, nil, draining{}
+	m.whole, m.skips, m.wasPresent, m.missedTurn, m.given, m.draining = true, 0, from.WasPresent, false, nil, draining{}
 	if m.total = (total{}); from.Skips {
 		m.skips = 1
 	}

@@ -227,7 +227,7 @@ func endOffer(v *Verifier, e *Event) {
 	}
 	c.offeredTo, c.endedSeq = a.id, e.Data.Seq
 	if c.credit.member != nil && e.Type != "offer.withdrawn" {
-		c.credit.spend()
+		c.credit.spend(v)
 	}
 	c.credit = credit{}
 	if e.Type == "offer.declined" || e.Type == "offer.timed_out" {

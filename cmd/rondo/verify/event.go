@@ -33,6 +33,7 @@ type Data struct {
 	Turns        int    `json:"turns"`
 	Outcome      string `json:"outcome"`
 	FoundedAt    int    `json:"founded_at_level"`
+	FeatureLevel int    `json:"feature_level"`
 	Account      string `json:"account"`
 	Merged       string `json:"merged"`
 	Owner        string `json:"owner"`
@@ -144,6 +145,7 @@ type TeamConfig struct {
 	Capacity     Capacity       `json:"capacity"`
 	Rate         Rate           `json:"rate"`
 	Offsets      []Offset       `json:"utc_offsets"`
+	TimeZone     string         `json:"time_zone"`
 }
 
 // A Rate limits the automatic assignments per member in a sliding window or a calendar period.

@@ -144,6 +144,10 @@ func chosenByPerson(v *Verifier, e *Event) bool {
 // limit, and charges the rate limit. c has its new team and inbox, but its old share.
 func checkLimits(v *Verifier, e *Event, c *conversation, a *agent) {
 	d := e.Data.Decision
+	if t := v.team(c.team); slices.Contains(d.Notes, "claim_uses_quota") && t.members[a.id] != nil && !t.replaced {
+		m := t.members[a.id]
+		m.given = append(m.given, charge{e.ID, v.nowMs})
+	}
 	if chosenByPerson(v, e) {
 		return
 	}

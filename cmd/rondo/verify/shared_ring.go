@@ -64,7 +64,7 @@ func lastAgent(x *turn) string { return x.t.positions(x.key)[0].agent }
 func (t *team) loseTurns(nowMs int64) {
 	clear(t.cursors)
 	t.whole, t.credits, t.seenMs = false, nil, nowMs
-	for _, m := range t.ring {
+	for _, m := range t.everyMember() {
 		m.skips, m.whole = 0, false
 	}
 }
@@ -115,13 +115,16 @@ func (x *turn) advance(picks []pick) {
 	p := pick{seat: seat{member: m}}
 	if len(picks) > 0 {
 		p = picks[0]
+		markMissedTurns(x, p)
 	}
 	if len(picks) == 0 || x.why == missingStart {
 		defer resume(x, m) // the turn's effect on balances, credits and skips is unknown
 	}
 	var moved []*member
 	for _, taken := range append(p.skipped, p) {
-		taken.skips = max(taken.skips-1, 0)
+		if taken.member != m || !x.level10 { // a skip in vain stays pending
+			taken.skips = max(taken.skips-1, 0)
+		}
 		switch {
 		case taken.credit.member == nil:
 			moved = append(moved, taken.member)
@@ -131,7 +134,7 @@ func (x *turn) advance(picks []pick) {
 		case taken.member == m && x.d.OfferedTo != "":
 			x.c.credit = taken.credit // spent when the agent responds
 		default:
-			taken.credit.spend()
+			taken.credit.spend(x.Verifier)
 		}
 	}
 	if len(picks) == 0 && x.wentFirst() {

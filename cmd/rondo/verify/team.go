@@ -42,6 +42,7 @@ type team struct {
 	replaced bool        // config is outdated until the current command changes it again
 	seenMs   int64       // since when the members' assignments are known, unless they are whole
 	members  map[string]*member
+	former   map[string]formerMember
 
 	burst      int   // the smallest drain_burst since the queue was last empty
 	widenedMs  int64 // when the rate window last grew
@@ -81,6 +82,7 @@ type member struct {
 type attendance struct {
 	present, wasPresent bool // the team's policy admits the agent's status now, and did at some time
 	dwelt               bool // an earlier dwell time may have delayed or prevented a return
+	missedTurn          bool // during this absence
 }
 
 // draining is the state of a member who has returned to a queue.
@@ -120,7 +122,7 @@ func (v *Verifier) agent(id string) *agent {
 func (v *Verifier) team(id string) *team {
 	t := v.teams[id]
 	if t == nil {
-		t = &team{id: id, rings: rings{cursors: map[ringKey]*cursor{}, balances: map[string]map[string]int64{}}, lines: map[lineKey]*line{}}
+		t = &team{id: id, former: map[string]formerMember{}, rings: rings{cursors: map[ringKey]*cursor{}, balances: map[string]map[string]int64{}}, lines: map[lineKey]*line{}}
 		v.teams[id] = t
 	}
 	return t
@@ -193,20 +195,19 @@ func configureTeam(v *Verifier, t *team, c *Configuration, resorted bool) {
 	for _, id := range c.Team.Ring {
 		m := old.members[id]
 		if m == nil {
-			m = &member{agent: v.agent(id), team: t, whole: old.config != nil || c.Created}
-			m.teams = append(m.teams, m)
+			m = joinTeam(v, t, id, old.config != nil || c.Created)
 		}
 		t.ring, t.members[id] = append(t.ring, m), m
 	}
 	for _, m := range old.ring {
 		if t.members[m.id] == nil {
-			m.teams = slices.DeleteFunc(m.teams, func(other *member) bool { return other == m })
-			t.dropCredits(func(c credit) bool { return c.member == m })
+			leaveTeam(v, m, old.config)
 		}
 	}
 	if old.config != nil {
 		carryCursors(&old, t, resorted)
 		changeRate(v, t, old.config)
+		restartTotals(v, t, old.config)
 	}
 	for _, m := range t.ring {
 		m.dwelt = m.dwelt || old.members[m.id] != nil && old.config.DwellSeconds > 0
@@ -234,12 +235,12 @@ func reviewMember(v *Verifier, m *member) {
 		m.dwelt = m.dwelt && !m.present
 	}
 	if present && !m.present {
-		if goesFirst && m.wasPresent && !m.config.Removed {
+		if goesFirst && (m.missedTurn || !v.level10) && m.wasPresent && !m.config.Removed {
 			t.addCredit(credit{m, nil, v.last.Data.Seq, v.nowMs + creditLifeMs, 0})
 		}
 		m.drains = m.drains || len(t.lines) > 0 || !t.queueKnown
 	}
-	m.present, m.wasPresent = present, m.wasPresent || present
+	m.present, m.wasPresent, m.missedTurn = present, m.wasPresent || present, m.missedTurn && goesFirst && !present
 }
 
 // endDraining notes that the team's queue is empty.
@@ -248,12 +249,18 @@ func (t *team) endDraining() {
 		return
 	}
 	t.burst = t.config.Rotation.DrainBurst
-	for _, m := range t.ring {
+	for _, m := range t.everyMember() {
 		m.drains, m.drained = false, 0
 	}
 }
 
-func (c credit) spend() { c.member.team.dropCredits(func(other credit) bool { return other == c }) }
+func (c credit) spend(v *Verifier) {
+	t := c.member.team
+	if v.level10 && c.forReturn() && slices.Contains(t.credits, c) {
+		c.member.raise(v.nowMs, 1)
+	}
+	t.dropCredits(func(other credit) bool { return other == c })
+}
 
 func (t *team) addCredit(c credit) {
 	t.credits = append(t.credits, c)

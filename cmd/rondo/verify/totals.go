@@ -49,13 +49,23 @@ func countTotal(v *Verifier, d *Decision, c *conversation) {
 	}
 	m, r := t.members[d.Assignee], t.config.Rotation
 	switch {
-	case m == nil, d.Kind == "bot", d.Kind == "undo":
+	case m == nil, d.Kind == "bot", d.Kind == "undo", slices.Contains(d.Notes, "not_in_total"):
 	case !r.CountOwned && slices.Contains([]string{"owner", "account_owner", "last_assignee"}, d.Kind):
 	case !r.CountManual && slices.Contains([]string{"manual", "claim", "transfer"}, d.Kind):
 	case d.wentFirst(), d.Kind == "offer" && c.onCredit:
 		m.raise(v.nowMs, 0)
 	default:
 		m.raise(v.nowMs, 1)
+	}
+}
+
+// restartTotals clears the totals of a team that has selected fewest_given, or another period or time zone.
+func restartTotals(v *Verifier, t *team, old *TeamConfig) {
+	now := t.config
+	if v.level10 && (old.Rotation.Strategy != now.Rotation.Strategy || old.Rotation.Period != now.Rotation.Period || old.TimeZone != now.TimeZone) {
+		for _, m := range t.everyMember() {
+			m.total = total{}
+		}
 	}
 }
 

@@ -191,7 +191,7 @@ func firstCredit(x *turn) (credit, bool) {
 		if x.why == dwellCredit && c.member.id == x.d.recipient() && c.forReturn() != slices.Contains(x.d.Notes, "returned") {
 			continue // the order of the member's credits is unknown, so the note says which was used
 		}
-		if c.expiresMs > x.nowMs && (c.ring == nil || *c.ring == x.key) && x.eligible(c.member) {
+		if c.expiresMs > x.nowMs && (c.ring == nil || *c.ring == x.key) && x.eligible(c.member) && (!x.level10 || c.forReturn() || hasRival(x, c.member)) {
 			return c, true
 		}
 	}

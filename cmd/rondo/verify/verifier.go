@@ -120,7 +120,7 @@ func (v *Verifier) Add(e *Event) {
 		v.complete = v.complete || e.Data.Number == 1 && v.unchecked[oldLevel] == 0 && e.Type != "cluster.upgraded"
 		v.level7 = v.level7 || e.Data.FoundedAt >= 7
 		v.level9 = v.level9 || e.Data.FoundedAt >= 9
-		v.level10 = v.level10 || e.Data.FoundedAt >= 10 || e.reserves() && e.Data.Routing.QueuedAt != 0
+		v.level10 = v.level10 || max(e.Data.FoundedAt, e.Data.FeatureLevel) >= 10 || e.reserves() && e.Data.Routing.QueuedAt != 0
 		apply(v, e)
 	}
 	switch {

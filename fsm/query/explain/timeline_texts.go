@@ -88,5 +88,7 @@ var briefNotes = map[store.Note]string{
 	store.OwnerExcluded:       "Owner excluded.",
 	store.AccountOwnerSkipped: "Account owner not eligible.",
 	store.WentFirstCredited:   "Went first on a credited turn.",
+	store.NotInTotal:          "Not counted in the agent's total.",
+	store.ClaimUsesQuota:      "Counted against the agent's quota.",
 	store.LowestTotal:         "Lowest total in this period.",
 }

@@ -22,6 +22,9 @@ type Ledger struct {
 	adjustments []Adjustment // in record order
 	accounts    []accountAssignment
 	demands     []demanding // in record order
+	actions     actionLog
+
+	wentFirst map[store.AgentHandle]uint8 // the slot.first of each agent's latest offer
 }
 
 // A slot records that the rotation reached an agent.
@@ -34,6 +37,7 @@ type slot struct {
 	store.Slot
 	strategy uint8 // a rule's strategy; see fsm.PolicyOverride
 	refunded bool  // the turn was taken and later refunded
+	first    uint8 // see wentFirstFor
 }
 
 // Follow reads new records periodically until ctx ends, so that report requests do not have to.
@@ -67,6 +71,7 @@ func (l *Ledger) catchUp(s *store.State) {
 	}
 	if _, there := s.Records.ByID(l.read); !there && !l.read.IsZero() && !s.Forgotten.Misses(l.read) && l.read != s.Forgotten.Last {
 		l.read, l.slots, l.cases, l.adjustments, l.accounts, l.demands = store.RecordID{}, nil, cases{}, nil, nil, nil // the cluster was restored from a snapshot
+		l.actions = actionLog{}
 	}
 	staff := staffOf(s)
 	for rec := range store.Sketches(&s.Records, l.read) {
@@ -88,14 +93,27 @@ func (l *Ledger) forget(beforeMs int64) {
 	if n := len(l.accounts); n > 0 && l.accounts[n/2].ms < beforeMs {
 		l.accounts = without(l.accounts, n/2+1)
 	}
+	if n := len(l.actions.list); n > 0 && l.actions.list[n/2].ms < beforeMs {
+		l.actions.list = without(l.actions.list, n/2+1)
+	}
 	l.cases.forget(beforeMs)
 }
 
 // note adds a record to the ledger.
 func (l *Ledger) note(s *store.State, rec *store.Record, staff staff) {
-	for at := range rec.Slots {
-		l.slots = push(l.slots, slot{rec.TimeMs, rec.Team, rec.Inbox, at, rec.Routing.Override.Strategy, false})
+	first := wentFirstFor(rec.Decision)
+	if rec.Event == store.OfferMade { // the turn is taken on acceptance
+		if l.wentFirst == nil {
+			l.wentFirst = map[store.AgentHandle]uint8{}
+		}
+		l.wentFirst[rec.Agent] = first
+	} else if d := rec.Decision; d != nil && d.Kind == store.DecidedOffer {
+		first = l.wentFirst[d.Assignee]
 	}
+	for at := range rec.Slots {
+		l.slots = push(l.slots, slot{rec.TimeMs, rec.Team, rec.Inbox, at, rec.Routing.Override.Strategy, false, first})
+	}
+	l.actions.note(s, rec)
 	if d := rec.Decision; d != nil && d.Kind == store.DecidedAccountOwner {
 		l.accounts = push(l.accounts, accountAssignment{rec.TimeMs, source{rec.Inbox, rec.Team}, d.Assignee})
 	}
@@ -103,6 +121,10 @@ func (l *Ledger) note(s *store.State, rec *store.Record, staff staff) {
 	switch rec.Event {
 	case store.RequirementRelaxed:
 		return
+	case store.ConversationSnoozed, store.ConversationRequeued, store.ConversationTransferred:
+		if rec.Decision == nil {
+			return
+		}
 	case store.TurnRefunded:
 		l.refund(s, rec)
 	case store.TurnsCredited, store.CreditCancelled, store.SkipPlanned, store.SkipCancelled:

@@ -7,39 +7,49 @@ import (
 	"strings"
 )
 
-// Sentence explains why an agent had more or fewer turns than their fair share. The numbers are
-// rounded to whole turns so that they add up.
+// Sentence explains why an agent had more or fewer turns than their fair share, and lists the agent's
+// own actions. The numbers are rounded to whole turns so that they add up.
 func (s Share) Sentence() string {
-	parts := []int{s.Gained}
+	parts := slices.Clone(s.Gains[:])
 	for _, lost := range s.Lost {
 		parts = append(parts, -lost.Turns)
 	}
-	whole := wholes(parts, 100*s.Turns-s.Fair)
-	more, lost, gained := 0, 0, whole[0]
-	var reasons []string
-	for i, n := range whole {
-		if more += n; i > 0 && n < 0 {
-			lost -= n
-			reasons = append(reasons, fmt.Sprintf("%d %s", -n, s.Lost[i-1].Phrase))
+	more, causes, skips := 0, []string(nil), []string(nil)
+	for i, n := range wholes(parts, 100*s.Turns-s.Fair) {
+		switch more += n; {
+		case n == 0:
+		case i >= len(s.Gains):
+			skips = append(skips, fmt.Sprintf("%d %s", -n, s.Lost[i-len(s.Gains)].Phrase))
+		case n > 0:
+			causes = append(causes, fmt.Sprintf("%d more %s", n, GainWordings[i].More))
+		default:
+			causes = append(causes, fmt.Sprintf("%d fewer %s", -n, GainWordings[i].Fewer))
 		}
 	}
-	head := "matches the fair share"
+	var actions []string
+	for action, n := range s.Actions {
+		if n > 0 {
+			actions = append(actions, fmt.Sprintf("%s (%d)", ActionWordings[action].Phrase, n))
+		}
+	}
+	text := "matches the fair share"
 	switch {
 	case more < 0:
-		head = plural(-more, "turn") + " below the fair share"
+		text = plural(-more, "turn") + " below the fair share"
 	case more > 0:
-		head = plural(more, "turn") + " above the fair share"
+		text = plural(more, "turn") + " above the fair share"
+	case s.Actions[ActionChangedWeight]+s.Actions[ActionRejoined] > 0:
+		text = plural(s.Turns, "turn") + ", for a share that the agent changed"
+	case actions != nil:
+		text = plural(s.Turns, "turn") + ", as due"
 	}
-	switch {
-	case lost > 0 && gained > 0:
-		return fmt.Sprintf("%s: %d skipped (%s), %d gained from skipped agents", head, lost, strings.Join(reasons, ", "), gained)
-	case lost > 0:
-		return head + ": " + strings.Join(reasons, ", ")
-	case gained > 0:
-		return head + ", because others were skipped or the round is incomplete"
-	default:
-		return head
+	if all := append(skips, causes...); all != nil {
+		text += ": " + strings.Join(all, ", ")
 	}
+	if actions != nil {
+		text += "; own actions: " + strings.Join(actions, ", ")
+	}
+	return text
 }
 
 func plural(n int, noun string) string {

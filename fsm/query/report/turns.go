@@ -16,7 +16,10 @@ type Share struct {
 	Turns  int
 	Fair   int    // the agent's weighted share of the turns taken while they were a member
 	Lost   []Loss // turns lost by being skipped, largest first
-	Gained int    // turns gained because others were skipped
+	Gained int    // the rest of the difference; Gains divides it by cause
+	Gains  [gainCount]int
+
+	Actions [actionCount]int
 
 	AsAccountOwner int // assignments as the owner of an account, which use no turn
 }
@@ -60,12 +63,20 @@ func (l *Ledger) Turns(s *store.State, period Period) Shares {
 		if at.ms >= period.ToMs {
 			break
 		}
-		if !at.refunded && period.Counts(at.inbox, at.team) {
+		switch {
+		case !period.Counts(at.inbox, at.team):
+		case at.refunded:
+			count.lap(at.team, at.ms).of(at.Agent).first[GainRefunded]--
+		default:
 			count.lap(at.team, at.ms).come(at)
 		}
 	}
 	shares := count.shares()
 	shares.addAccounts(l.accounts, period)
+	shares.addActions(l.actions.list, period)
+	for _, team := range count.teams {
+		shares.addMembershipChanges(s, team.history, period)
+	}
 	shares.Requirements = requirementsOf(l.demands, period)
 	for _, a := range l.adjustments {
 		if period.FromMs <= a.Ms && a.Ms < period.ToMs && period.Counts(0, a.Team) {
@@ -73,6 +84,14 @@ func (l *Ledger) Turns(s *store.State, period Period) Shares {
 		}
 	}
 	return shares
+}
+
+// of returns the agent's share, or nil.
+func (s *Shares) of(agent store.AgentHandle) *Share {
+	if i, listed := slices.BinarySearchFunc(s.Agents, agent, func(share Share, agent store.AgentHandle) int { return cmp.Compare(share.Agent, agent) }); listed {
+		return &s.Agents[i]
+	}
+	return nil
 }
 
 // A tally counts turns.
@@ -84,9 +103,11 @@ type tally struct {
 
 // A lap is the running account of one team.
 type lap struct {
-	rings   []store.RingThen // the current membership, followed by later ones
-	members float64          // number of current members
-	weight  float64          // their total weight
+	rings   []store.RingThen           // the current membership, followed by later ones
+	history []store.RingThen           // every known membership
+	cursors map[store.InboxHandle]bool // the inboxes whose own ring had a turn
+	members float64                    // number of current members
+	weight  float64                    // their total weight
 	due     due
 	turns   int
 	at      map[store.AgentHandle]*standing
@@ -108,6 +129,8 @@ type standing struct {
 	fair   float64
 	lost   map[string]*loss
 	last   *loss // the latest skip reason; nil if the member took their last turn
+	first  outOfOrder
+	gains  [gainCount]float64
 }
 
 type loss struct {
@@ -120,12 +143,12 @@ type loss struct {
 func (t *tally) lap(team store.TeamHandle, ms int64) *lap {
 	l := t.teams[team]
 	if l == nil {
-		l = &lap{at: map[store.AgentHandle]*standing{}}
+		l = &lap{at: map[store.AgentHandle]*standing{}, cursors: map[store.InboxHandle]bool{}}
 		var whole bool
 		if l.rings, whole = store.RingsThen(t.state, team); !whole && l.rings[0].SinceMs > ms {
 			t.membersSinceMs = max(t.membersSinceMs, l.rings[0].SinceMs)
 		}
-		if len(l.rings) > 0 {
+		if l.history = l.rings; len(l.rings) > 0 {
 			l.seat(l.rings[0])
 		}
 		t.teams[team] = l
@@ -177,7 +200,12 @@ func (l *lap) come(at slot) {
 		l.members++
 	}
 	if at.Took {
-		l.turns++
+		if l.turns++; at.first != 0 {
+			m.first[at.first-1]++
+		}
+		if len(l.rings) > 0 && l.rings[0].PerInbox {
+			l.cursors[at.inbox] = true
+		}
 		if len(l.rings) > 0 && l.rings[0].Weighted(at.strategy) {
 			l.due.weighted += 1 / l.weight
 		} else {
@@ -221,8 +249,11 @@ func (t *tally) shares() Shares {
 	all := map[store.AgentHandle]*standing{}
 	for _, l := range t.teams {
 		result.Turns += l.turns
-		for agent, m := range l.at {
+		for _, m := range l.at {
 			m.end(l.due)
+		}
+		l.explainGains()
+		for agent, m := range l.at {
 			sum := all[agent]
 			if sum == nil {
 				all[agent] = m
@@ -230,6 +261,9 @@ func (t *tally) shares() Shares {
 			}
 			sum.taken += m.taken
 			sum.fair += m.fair
+			for cause, turns := range m.gains {
+				sum.gains[cause] += turns
+			}
 			for _, lost := range m.lost {
 				into := sum.lossOf(lost.PassedOver)
 				into.times += lost.times
@@ -253,6 +287,13 @@ func (m *standing) share(agent store.AgentHandle) Share {
 		turns := hundredths(lost.turns)
 		share.Lost = append(share.Lost, Loss{reason, lost.Verdict.Phrase(), lost.times, turns})
 		share.Gained += turns
+	}
+	share.Gains[GainIncompleteRound] = share.Gained // it takes the rounding error
+	for cause, turns := range m.gains {
+		if GainCause(cause) != GainIncompleteRound {
+			share.Gains[cause] = hundredths(turns)
+			share.Gains[GainIncompleteRound] -= share.Gains[cause]
+		}
 	}
 	slices.SortFunc(share.Lost, func(a, b Loss) int { return cmp.Or(cmp.Compare(b.Turns, a.Turns), cmp.Compare(a.Reason, b.Reason)) })
 	return share

@@ -3,6 +3,7 @@
 
 import type {
   Agent,
+  AgentTurns,
   Conversation,
   Decision,
   FallbackSettings,
@@ -405,9 +406,27 @@ export const en = {
     differs: (n: number) =>
       n === 0 ? "Matches fair share" : `${Math.abs(n)} ${n < 0 ? "fewer" : "more"} ${count(Math.abs(n), "turn", "turns")}`,
     because: "{reason} ({turns})",
-    fewer: "{turns}: {reasons}.",
-    more: "{turns}, because others were skipped or the round is incomplete.",
-    both: "{turns}. Missed {lost}: {reasons}. Covered {gained} for other agents.",
+    explained: "{turns}: {reasons}.",
+    asDue: "As many turns as due",
+    gain: {
+      returned: "going first on return",
+      credited: "credited turns",
+      refunded: "refunded turns",
+      others_skipped: "others were skipped",
+      incomplete_round: "incomplete round",
+      unexplained: "unexplained",
+    } satisfies Record<AgentTurns["gains"][number]["cause"], string> as Labels,
+    ownActions: "Own actions: {actions}.",
+    action: {
+      claimed: "claimed",
+      created: "created",
+      reassigned: "reassigned",
+      reopened: "reopened for colleagues",
+      declined: "offers not accepted",
+      closed_at_once: "closed or snoozed within a minute",
+      rejoined: "left or joined the team",
+      changed_weight: "changed own weight",
+    } satisfies Record<AgentTurns["actions"][number]["action"], string> as Labels,
     even: "{turns}.",
     /** Skip reasons that need a different wording for past turns. */
     reason: { offered: "had a pending offer", skipping: "skipped on request" } satisfies SomeLabels<LostTurns["reason"]> as Labels,

@@ -11,7 +11,7 @@ import { Download, Kept } from "./Download";
 import { useFirst } from "./first";
 import { type Query, refreshMs } from "./period";
 import { Requirements } from "./Requirements";
-import { why } from "./why";
+import { ownActions, why } from "./why";
 
 /** Compares each agent's turns with their fair share and explains the difference. */
 export function Turns({ query: { today: _, ...query }, live }: { query: Query; live: boolean }) {
@@ -92,6 +92,7 @@ function Row({ one, most }: { one: AgentTurns; most: number }) {
       </td>
       <td class="why">
         {why(one)}
+        {one.actions.length > 0 && <div class="small soft">{ownActions(one)}</div>}
         {one.as_account_owner > 0 && (
           <div class="small soft">{fill(t.accounts.asOwner, { n: t.reports.number(one.as_account_owner) })}</div>
         )}

@@ -14,21 +14,32 @@ const rest = (parts: number[], k: number) => (parts[k] ?? 0) - Math.floor(parts[
 
 /** Explains the difference between an agent's turns and their fair share. The rounded numbers add up. */
 export function why(one: AgentTurns): string {
-  const [gained = 0, ...lost] = wholes([one.taken_over, ...one.lost.map((loss) => -loss.turns)], one.difference);
-  const reasons = one.lost.flatMap(({ reason }, k) => {
-    const turns = -(lost[k] ?? 0);
-    return turns > 0
-      ? [fill(t.reports.because, { turns: String(turns), reason: t.reports.reason[reason] ?? t.reason[reason] ?? reason })]
-      : [];
+  const causes = [
+    ...one.lost.map(({ reason, turns }) => ({
+      turns: -turns,
+      label: t.reports.reason[reason] ?? t.reason[reason] ?? reason,
+      signed: false,
+    })),
+    ...one.gains.map(({ cause, turns }) => ({ turns, label: t.reports.gain[cause] ?? cause, signed: true })),
+  ];
+  const rounded = wholes(
+    causes.map(({ turns }) => turns),
+    one.difference,
+  );
+  const reasons = causes.flatMap(({ label, signed }, k) => {
+    const n = rounded[k] ?? 0;
+    const sign = signed ? (n < 0 ? "−" : "+") : "";
+    return n === 0 ? [] : [fill(t.reports.because, { turns: `${sign}${Math.abs(n)}`, reason: label })];
   });
-  const all = lost.reduce((sum, n) => sum - n, 0);
-  const parts = {
-    turns: t.reports.differs(Math.round(one.difference)),
-    reasons: reasons.join(", "),
-    lost: String(all),
-    gained: String(gained),
-  };
-  if (all > 0 && gained > 0) return fill(t.reports.both, parts);
-  if (all > 0) return fill(t.reports.fewer, parts);
-  return fill(gained > 0 ? t.reports.more : t.reports.even, parts);
+  const difference = Math.round(one.difference);
+  const turns = difference === 0 && one.actions.length > 0 ? t.reports.asDue : t.reports.differs(difference);
+  return reasons.length > 0 ? fill(t.reports.explained, { turns, reasons: reasons.join(", ") }) : fill(t.reports.even, { turns });
+}
+
+/** Lists the agent's own actions that can change their share. */
+export function ownActions(one: AgentTurns): string {
+  const actions = one.actions.map(({ action, times }) =>
+    fill(t.reports.because, { turns: String(times), reason: t.reports.action[action] ?? action }),
+  );
+  return fill(t.reports.ownActions, { actions: actions.join(", ") });
 }

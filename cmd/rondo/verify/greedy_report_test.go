@@ -1,0 +1,54 @@
+package verify
+
+import (
+	"math/rand/v2"
+	"testing"
+
+	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
+)
+
+// TestTurnsReportNamesTheCause shares 32 leads among four agents, so 8 are due to each.
+// Level 9 permits the gains that level 10 prevents, and the report must explain those histories too.
+func TestTurnsReportNamesTheCause(t *testing.T) {
+	move := func(commands ...fsm.Command) []greedyMove { return []greedyMove{{commands: always(commands...)}} }
+	for _, test := range []struct {
+		name     string
+		level    uint32
+		rotation store.RotationSettings
+		setup    fsm.Command
+		tactic   []greedyMove
+		want     string
+	}{
+		{name: "nothing", level: 10, want: "matches the fair share"},
+		{name: "short breaks", level: 9, rotation: store.RotationSettings{OnReturn: "next"}, tactic: move(takeBreak, comeBack),
+			want: "24 turns above the fair share: 24 more by going first on return"},
+		{name: "own weight", level: 9, rotation: store.RotationSettings{Strategy: "weighted"}, tactic: move(fsm.PutMember{Team: "t", Agent: greedy, Weight: new(uint32(5))}),
+			want: "20 turns, for a share that the agent changed; own actions: changed own weight (1)"},
+		{name: "credit", level: 10, setup: fsm.CreditTurns{Team: "t", Agent: greedy, Turns: new(uint32(4))},
+			want: "3 turns above the fair share: 3 more on credited turns"},
+		{name: "absent colleague", level: 10, setup: fsm.PutPresence{Agent: "ana", Status: "away"},
+			want: "3 turns above the fair share: 3 more because others were skipped"},
+		{name: "closing at once", level: 10, rotation: store.RotationSettings{Strategy: "least_open"}, tactic: []greedyMove{{commands: onLeads(own, closeIt)}},
+			want: "21 turns above the fair share: 21 more because others were skipped; own actions: closed or snoozed within a minute (28)"},
+		{name: "declining", level: 10, rotation: store.RotationSettings{OfferSeconds: new(uint32(30))}, tactic: []greedyMove{{commands: declineOffer}},
+			want: "8 turns below the fair share: 8 already offered this conversation; own actions: offers not accepted (10)"},
+	} {
+		t.Run(test.name, func(t *testing.T) {
+			g := &game{cluster: newCluster(t, test.level), Rand: rand.New(rand.NewPCG(1, 1)), tactic: [][]greedyMove{test.tactic}}
+			team := fsm.PutTeam{ID: "t", Name: "T", SelfJoin: true, Rotation: &test.rotation}
+			for _, id := range append([]store.AgentID{greedy}, colleagues...) {
+				g.must(putAgent(id), fsm.PutPresence{Agent: id, Status: "available"})
+				team.Members = append(team.Members, fsm.TeamMember{Agent: id})
+			}
+			g.must(team, fsm.PutInbox{ID: "i", Name: "I", Assignment: fsm.InboxAssignment{Mode: "rotation", Team: "t"}})
+			if test.setup != nil {
+				g.must(test.setup)
+			}
+			g.play()
+			if got := g.reportedShare().Sentence(); got != test.want {
+				t.Errorf("with turns %v, the report says\n%q, want\n%q", g.turns(), got, test.want)
+			}
+		})
+	}
+}

@@ -1,0 +1,153 @@
+package report
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/rondohq/rondo/fsm/store"
+)
+
+// An Action is something that an agent does themself, and that can change their share of the work.
+type Action uint8
+
+// The actions, in the order of ActionWordings.
+const (
+	ActionClaimed Action = iota
+	ActionCreated
+	ActionReassigned
+	ActionReopened
+	ActionDeclined
+	ActionClosedAtOnce
+	ActionRejoined
+	ActionChangedWeight
+	actionCount
+)
+
+// ActionWordings holds the API name of each Action, and the phrase that its count follows.
+var ActionWordings = [actionCount]struct{ Name, Phrase string }{
+	ActionClaimed:       {"claimed", "claimed"},
+	ActionCreated:       {"created", "created"},
+	ActionReassigned:    {"reassigned", "reassigned"},
+	ActionReopened:      {"reopened", "reopened for colleagues"},
+	ActionDeclined:      {"declined", "offers not accepted"},
+	ActionClosedAtOnce:  {"closed_at_once", "closed or snoozed within a minute"},
+	ActionRejoined:      {"rejoined", "left or joined the team"},
+	ActionChangedWeight: {"changed_weight", "changed own weight"},
+}
+
+// ActionNames returns the API names of the actions.
+func ActionNames() (names []string) {
+	for _, w := range ActionWordings {
+		names = append(names, w.Name)
+	}
+	return names
+}
+
+// atOnceMs is how soon after its assignment a conversation counts as closed at once.
+const atOnceMs = 60_000
+
+// An agentAction is one Action in the history.
+type agentAction struct {
+	ms int64
+	source
+	agent  store.AgentHandle
+	action Action
+}
+
+// actionLog collects the agents' actions from records.
+type actionLog struct {
+	list []agentAction // in record order
+
+	// recent and earlier hold the automatic assignments of the minute from recentMs, and of the one before.
+	recent, earlier map[store.ConversationHandle]agentAction
+	recentMs        int64
+}
+
+func (l *actionLog) note(s *store.State, rec *store.Record) {
+	one, d := agentAction{ms: rec.TimeMs, source: source{rec.Inbox, rec.Team}}, rec.Decision
+	if rec.TimeMs >= l.recentMs+atOnceMs {
+		l.recent, l.earlier, l.recentMs = map[store.ConversationHandle]agentAction{}, l.recent, rec.TimeMs
+	}
+	if id, isAgent := strings.CutPrefix(rec.Actor, "agent:"); isAgent {
+		agent, _ := store.EverAgent(s, store.AgentID(id))
+		one.agent = agent.Handle
+	}
+	if rec.Event == store.OfferDeclined || rec.Event == store.OfferTimedOut {
+		one.agent = rec.Agent
+	}
+	if action, found := l.actionOf(rec, one.agent); found {
+		one.action = action
+		l.list = push(l.list, one)
+	}
+	if d != nil && d.Assignee != 0 && d.Assignee != d.Before && d.Automatic() && (rec.Inbox != 0 || rec.Routing.KeepOpen) {
+		l.recent[rec.Conversation] = agentAction{ms: rec.TimeMs, agent: d.Assignee}
+	}
+}
+
+// actionOf returns what rec says that the agent did. The assignments that follow from a command have
+// its actor too, but are not the actor's doing.
+func (l *actionLog) actionOf(rec *store.Record, agent store.AgentHandle) (Action, bool) {
+	d := rec.Decision
+	switch {
+	case agent == 0:
+		return 0, false
+	case rec.Event == store.OfferDeclined, rec.Event == store.OfferTimedOut:
+		return ActionDeclined, true
+	case rec.Event == store.ConversationOpened:
+		return ActionCreated, d == nil || d.Cause != store.CauseOutbound
+	case rec.Event == store.ConversationIsClosed, rec.Event == store.ConversationSnoozed:
+		given, found := l.recent[rec.Conversation]
+		if !found {
+			given = l.earlier[rec.Conversation]
+		}
+		return ActionClosedAtOnce, given.agent == agent && rec.TimeMs < given.ms+atOnceMs
+	case rec.Event == store.ConversationReopened:
+		return ActionReopened, d == nil || d.Assignee != agent
+	case d == nil:
+		return ActionReassigned, rec.Event == store.ConversationRequeued || rec.Event == store.ConversationTransferred
+	case d.Assignee == d.Before && d.Assignee != 0, d.Trigger.EndsOffer():
+		return 0, false
+	case rec.Event == store.ConversationAssigned && d.Assignee == agent:
+		return ActionClaimed, !d.Automatic()
+	case rec.Event == store.ConversationAssigned:
+		return ActionReassigned, d.Assignee != 0 && !d.Automatic()
+	default:
+		return ActionReassigned, rec.Event == store.ConversationRequeued || rec.Event == store.ConversationTransferred || rec.Event == store.ConversationUnassigned
+	}
+}
+
+// addActions counts the period's actions of the agents who are in the report.
+func (s *Shares) addActions(list []agentAction, period Period) {
+	for _, one := range list {
+		if share := s.of(one.agent); share != nil && period.FromMs <= one.ms && one.ms < period.ToMs && period.Counts(one.inbox, one.team) {
+			share.Actions[one.action]++
+		}
+	}
+}
+
+// addMembershipChanges counts the revisions of a team in which an agent changed their own seat.
+func (s *Shares) addMembershipChanges(state *store.State, rings []store.RingThen, period Period) {
+	for i := 1; i < len(rings); i++ {
+		id, isAgent := strings.CutPrefix(rings[i].Actor, "agent:")
+		agent, _ := store.EverAgent(state, store.AgentID(id))
+		share := s.of(agent.Handle)
+		if !isAgent || share == nil || rings[i].SinceMs < period.FromMs || rings[i].SinceMs >= period.ToMs {
+			continue
+		}
+		before, after := weightIn(rings[i-1], agent.Handle), weightIn(rings[i], agent.Handle)
+		if (before == 0) != (after == 0) {
+			share.Actions[ActionRejoined]++
+		}
+		if after != 0 && after != max(before, 1) {
+			share.Actions[ActionChangedWeight]++
+		}
+	}
+}
+
+// weightIn returns the agent's weight in a ring, or 0 if they have no seat.
+func weightIn(ring store.RingThen, agent store.AgentHandle) uint32 {
+	if i := slices.IndexFunc(ring.Seats, func(seat store.SeatThen) bool { return seat.Agent == agent }); i >= 0 {
+		return ring.Seats[i].Weight
+	}
+	return 0
+}

@@ -1,0 +1,87 @@
+package report
+
+import (
+	"math"
+	"slices"
+
+	"github.com/rondohq/rondo/fsm/store"
+)
+
+// A GainCause is a reason for turns above the fair share, or below it, other than being skipped.
+type GainCause uint8
+
+// The causes, in the order of GainWordings.
+const (
+	GainReturned GainCause = iota
+	GainCredited
+	GainRefunded // turns taken on a refund, less those that were refunded
+	GainOthersSkipped
+	GainIncompleteRound
+	GainUnexplained
+	gainCount
+)
+
+// GainWordings holds the API name of each GainCause, and its phrases for a gain and for a loss.
+var GainWordings = [gainCount]struct{ Name, More, Fewer string }{
+	GainReturned:        {"returned", "by going first on return", "because others went first on return"},
+	GainCredited:        {"credited", "on credited turns", "because others had credited turns"},
+	GainRefunded:        {"refunded", "from refunds", "from refunds"},
+	GainOthersSkipped:   {"others_skipped", "because others were skipped", ""},
+	GainIncompleteRound: {"incomplete_round", "because the round is incomplete", "because the round is incomplete"},
+	GainUnexplained:     {"unexplained", "unexplained", "unexplained"},
+}
+
+// GainNames returns the API names of the causes.
+func GainNames() (names []string) {
+	for _, w := range GainWordings {
+		names = append(names, w.Name)
+	}
+	return names
+}
+
+// outOfOrder counts the turns that were taken out of ring order, by their GainCause.
+type outOfOrder [GainOthersSkipped]int
+
+// wentFirstFor returns the cause for which a decision went first, plus 1, or 0 if it did not.
+func wentFirstFor(d *store.Decision) uint8 {
+	for cause, note := range [...]store.Note{GainReturned: store.WentFirstReturned, GainCredited: store.WentFirstCredited, GainRefunded: store.WentFirstRefunded} {
+		if d != nil && slices.Contains(d.Notes, note) {
+			return uint8(cause + 1)
+		}
+	}
+	return 0
+}
+
+// explainGains divides what each member of a team has gained among the causes. A turn out of order
+// is a gain for its taker at everyone's expense. Others' skips explain at most what the others
+// lost, and an incomplete round at most one turn in each ring.
+func (l *lap) explainGains() {
+	var lostByAll float64
+	var firstOfAll outOfOrder
+	for _, m := range l.at {
+		lostByAll += m.lostTurns()
+		for cause, n := range m.first {
+			firstOfAll[cause] += n
+		}
+	}
+	for _, m := range l.at {
+		rest := float64(m.taken) - m.fair + m.lostTurns()
+		for cause, n := range m.first {
+			m.gains[cause] = float64(n) - float64(firstOfAll[cause])*m.fair/float64(max(l.turns, 1))
+			rest -= m.gains[cause]
+		}
+		m.gains[GainOthersSkipped] = min(max(rest, 0), lostByAll-m.lostTurns())
+		if rest -= m.gains[GainOthersSkipped]; math.Abs(rest) <= float64(max(len(l.cursors), 1)) {
+			m.gains[GainIncompleteRound] = rest
+		} else {
+			m.gains[GainUnexplained] = rest
+		}
+	}
+}
+
+func (m *standing) lostTurns() (turns float64) {
+	for _, lost := range m.lost {
+		turns += lost.turns
+	}
+	return turns
+}
