@@ -24,9 +24,10 @@ var (
 	gameLevel = flag.Uint("game-level", store.Semantics, "the feature level at which TestGreedyAgent plays")
 )
 
+const greedy store.AgentID = "ben"
+
 const (
-	greedy    store.AgentID = "ben"
-	gameLeads               = 32
+	gameLeads = 32
 
 	// greedyBound is the manual's bound on the turns that an agent can get beyond a colleague's, per unit of weight.
 	greedyBound = 2
