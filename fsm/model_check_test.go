@@ -285,6 +285,9 @@ func checkTimers(t *rapid.T, s *store.State) {
 	for c := range s.Credits.All() {
 		want[c.Timer()] = true
 	}
+	for former := range s.FormerMembers.All() {
+		want[former.Timer()] = true
+	}
 	for team := range s.Teams.All() {
 		if _, ms, ok := fallbackDue(s, team.Handle); ok {
 			want[store.Timer{DueMs: ms, Kind: store.TimerFallback, Team: team.Handle}] = true

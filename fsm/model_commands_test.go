@@ -80,7 +80,7 @@ func (d *dumb) putMember(team, agent string) string {
 	case t.member(a) != nil:
 		return wordOK
 	}
-	m := &dumbMember{agent: a}
+	m := d.newMember(t, a)
 	for _, other := range t.members {
 		m.position = max(m.position, other.position+1)
 	}
@@ -91,6 +91,25 @@ func (d *dumb) putMember(team, agent string) string {
 		d.serve(t, "team.changed")
 	}
 	return wordCreated
+}
+
+// newMember returns an agent who joins. If she left during this episode, her portion goes on.
+func (d *dumb) newMember(t *dumbTeam, a *dumbAgent) *dumbMember {
+	m := &dumbMember{agent: a}
+	at := slices.IndexFunc(t.former, func(f dumbFormer) bool { return f.agent == a })
+	if at < 0 {
+		return m
+	}
+	was := t.former[at]
+	t.former = slices.Delete(t.former, at, at+1)
+	if was.draining && t.episode != nil && t.episode.sinceMs <= was.leftMs && t.portions() && d.waitsFor(t, m) {
+		if m.draining, m.allowance = true, min(was.allowance, t.rules.burst); m.allowance == 0 && was.refillMs > d.nowMs {
+			m.refillMs = was.refillMs
+		} else {
+			m.allowance = max(m.allowance, 1)
+		}
+	}
+	return m
 }
 
 func (d *dumb) rankOf(t *dumbTeam, m *dumbMember) string {
@@ -112,12 +131,18 @@ func (d *dumb) deleteMember(team, agent string) string {
 	if t == nil || a == nil || t.member(a) == nil {
 		return string(store.NotFound)
 	}
-	t.lose(func(m *dumbMember) bool { return m.agent == a })
+	d.lose(t, func(m *dumbMember) bool { return m.agent == a })
 	return wordOK
 }
 
 // lose takes members out: what they had to come is not theirs any more.
-func (t *dumbTeam) lose(who func(*dumbMember) bool) {
+func (d *dumb) lose(t *dumbTeam, who func(*dumbMember) bool) {
+	weighted := slices.ContainsFunc(t.members, func(m *dumbMember) bool { return dumbWeight(m.agent.id) > 1 })
+	for _, m := range t.members {
+		if who(m) && (m.draining || weighted) {
+			t.former = append(t.former, dumbFormer{m, d.nowMs})
+		}
+	}
 	for _, c := range t.credits {
 		c.spent = c.spent || who(c.member)
 	}
@@ -211,7 +236,7 @@ func (t *dumbTeam) describe() string {
 // seat brings the members to a list. around is the old ring from its next turn on:
 // so far whoever comes first there has waited longest.
 func (d *dumb) seat(t *dumbTeam, ids []string, rerank bool, around []*dumbMember) {
-	t.lose(func(m *dumbMember) bool { return !slices.Contains(ids, m.agent.id) })
+	d.lose(t, func(m *dumbMember) bool { return !slices.Contains(ids, m.agent.id) })
 	if rerank && t.rules.order == "least_recently_assigned" {
 		for _, m := range around {
 			m.rank = d.lastPlace()
@@ -222,7 +247,7 @@ func (d *dumb) seat(t *dumbTeam, ids []string, rerank bool, around []*dumbMember
 		m := t.member(d.agent(id))
 		isNew := m == nil
 		if isNew {
-			m = &dumbMember{agent: d.agent(id)}
+			m = d.newMember(t, d.agent(id))
 		}
 		m.position = i
 		if isNew || rerank && t.rules.order != "least_recently_assigned" {

@@ -126,10 +126,10 @@ func (d *dumb) rejudge(t *dumbTeam, m *dumbMember, could bool) {
 	if could && !can || t.rules.onReturn != "next" {
 		t.credits = slices.DeleteFunc(t.credits, returned)
 	}
-	if can && !could && m.was && t.rules.onReturn == "next" && !slices.ContainsFunc(t.credits, returned) {
+	if can && !could && m.was && m.missed && t.rules.onReturn == "next" && !slices.ContainsFunc(t.credits, returned) {
 		t.credit(&dumbCredit{member: m, seq: d.seq, expiresMs: d.nowMs + 24*3600*1000})
 	}
-	m.was = m.was || can
+	m.was, m.missed = m.was || can, m.missed && !can && t.rules.onReturn == "next"
 }
 
 // credit adds one: the oldest first, and of those that are equally old the one of

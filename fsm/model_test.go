@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // The dumb model: the rules of assignment in slices, names and walks over everything.
@@ -47,6 +49,7 @@ type dumbMember struct {
 	allowance int
 	refillMs  int64
 	was       bool // she could be picked once
+	missed    bool // a turn has passed her since she became absent
 	lastTurn  int  // counts like dumb.moved; 0: none since the team first used a restriction
 }
 
@@ -85,6 +88,7 @@ type dumbTeam struct {
 	id, name string
 	rules    dumbRules
 	members  []*dumbMember
+	former   []dumbFormer
 	cursors  map[string]dumbPlace // by inbox, if each has its own ring, and restriction
 	credits  []*dumbCredit
 	episode  *dumbEpisode // while something waits
@@ -94,7 +98,14 @@ type dumbTeam struct {
 	balances   map[string]map[*dumbAgent]int64 // by unrestricted ring
 }
 
+// A dumbFormer is a member as she was when she left.
+type dumbFormer struct {
+	*dumbMember
+	leftMs int64
+}
+
 type dumbEpisode struct {
+	sinceMs           int64
 	alertMs           int64
 	alerted, unserved bool
 }
@@ -276,15 +287,13 @@ func (d *dumb) pick(t *dumbTeam, c *dumbConversation) (next *dumbMember, by *dum
 	ring := t.ringName(c)
 	for _, credit := range t.credits {
 		if !credit.spent && t.objectionTo(c, credit.member) == "" && credit.expiresMs >= d.nowMs && (credit.decision == "" || credit.ring == ring) {
-			return credit.member, credit, nil
+			rival := func(m *dumbMember) bool { return m != credit.member && t.objectionTo(c, m) == "" }
+			if credit.decision == "" || slices.ContainsFunc(t.members, rival) {
+				return credit.member, credit, nil
+			}
 		}
 	}
-	around := t.inTurn(ring)
-	if t.lacksCursor(c) {
-		around = t.byWait(c)
-	} else if t.rules.strategy == "weighted" && slices.ContainsFunc(around, func(m *dumbMember) bool { return t.objectionTo(c, m) == "" }) {
-		around = t.inLap(t.cursors[ring]) // of nobody's turn there is no lap
-	}
+	around := t.searchOrder(c)
 	for _, m := range around {
 		if t.objectionTo(c, m) == "" && (next == nil || t.rules.strategy == "least_open" && d.load(m) < d.load(next)) {
 			next = m
@@ -301,6 +310,33 @@ func (d *dumb) pick(t *dumbTeam, c *dumbConversation) (next *dumbMember, by *dum
 		passed = append(passed, m.agent.id+" "+why)
 	}
 	return next, nil, passed
+}
+
+// searchOrder returns the members in the order in which a turn for c reaches them.
+func (t *dumbTeam) searchOrder(c *dumbConversation) []*dumbMember {
+	ring := t.ringName(c)
+	if t.lacksCursor(c) {
+		return t.byWait(c)
+	}
+	if t.rules.strategy == "weighted" && slices.ContainsFunc(t.members, func(m *dumbMember) bool { return t.objectionTo(c, m) == "" }) {
+		return t.inLap(t.cursors[ring]) // of nobody's turn there is no lap
+	}
+	return t.inTurn(ring)
+}
+
+// markMissed marks the absent members who would have had the turn that next takes.
+func (d *dumb) markMissed(t *dumbTeam, c *dumbConversation, next *dumbMember) {
+	if t.rules.onReturn != "next" || t.lacksCursor(c) || t.rules.order == "least_recently_assigned" && t.ringName(c) == wholeRing {
+		return
+	}
+	for _, m := range t.searchOrder(c) {
+		if m == next {
+			return
+		}
+		if !t.accepts(m.agent.status) && c.suits(m.agent) && (t.rules.strategy != "least_open" || d.load(m) <= d.load(next)) {
+			m.missed = true
+		}
+	}
 }
 
 func (d *dumb) load(m *dumbMember) (open int) {
@@ -405,7 +441,7 @@ func (d *dumb) wait(c *dumbConversation, x dumbDecision) {
 	x.after = x.cursor
 	d.give(c, "waiting", nil, x)
 	if t.episode == nil {
-		t.episode = &dumbEpisode{}
+		t.episode = &dumbEpisode{sinceMs: d.nowMs}
 		if t.rules.alertMs > 0 {
 			t.episode.alertMs = c.sinceMs + t.rules.alertMs
 		}
@@ -449,7 +485,9 @@ func (d *dumb) award(t *dumbTeam, c *dumbConversation, next *dumbMember, by *dum
 			turn.eligible = append(turn.eligible, m)
 		}
 	}
-	d.turns = append(d.turns, turn)
+	if d.turns = append(d.turns, turn); by == nil {
+		d.markMissed(t, c, next)
+	}
 	x.cursor = nameOfAgent(t.cursors[ring].agent)
 	x.kind, x.after, x.turn, x.restriction = "rotation", next.agent.id, true, c.restriction()
 	if t.rules.strategy == "least_open" {
@@ -540,6 +578,10 @@ func (d *dumb) begin(nowMs int64) {
 		t := d.teams[timers[0].team]
 		if timers[0].kind == 30 {
 			d.fallDue(t, "fallback.due")
+			continue
+		}
+		if timers[0].kind == int(store.TimerFormerMember) {
+			t.former = slices.DeleteFunc(t.former, func(f dumbFormer) bool { return f.dumbMember == timers[0].of })
 			continue
 		}
 		if credit := timers[0].credit; credit != nil {

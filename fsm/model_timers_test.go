@@ -32,6 +32,9 @@ func (d *dumb) timers() []dumbTimer {
 		if c, ms := d.dueIn(t); c != nil {
 			list = append(list, dumbTimer{ms, 30, i, nil, nil, nil})
 		}
+		for _, f := range t.former {
+			list = append(list, dumbTimer{f.leftMs + 31*24*3600*1000, int(store.TimerFormerMember), i, f.dumbMember, nil, nil})
+		}
 		for _, c := range t.credits {
 			list = append(list, dumbTimer{c.expiresMs, 31, i, c.member, c, nil})
 		}
