@@ -114,8 +114,10 @@ func rateKnown(v *Verifier, m *member) bool {
 }
 
 // changeRate follows a change of a team's rate limit. The cluster discards old assignments at no
-// defined time, so a window that grows may or may not include them.
-func changeRate(v *Verifier, t *team, old *TeamConfig) {
+// defined time, so a window that grows may or may not include them. A member who
+// rejoins with this change keeps the assignments that counted when they left.
+func changeRate(v *Verifier, t, before *team) {
+	old := before.config
 	if reflect.DeepEqual(t.config.Rate, old.Rate) && slices.Equal(t.config.Offsets, old.Offsets) {
 		return
 	}
@@ -125,7 +127,7 @@ func changeRate(v *Verifier, t *team, old *TeamConfig) {
 	}
 	for _, m := range t.ring {
 		m.given = slices.DeleteFunc(m.given, func(c charge) bool {
-			return t.config.Rate.of(m.id) == 0 || c.ms < startMs
+			return t.config.Rate.of(m.id) == 0 || c.ms < startMs && before.members[m.id] != nil
 		})
 	}
 }

@@ -137,7 +137,7 @@ func takesSlotDirectly(v *Verifier, e *Event, c *conversation, a *agent) bool {
 // checkOvertaking checks that no conversation ahead of c was waiting for the agent who got c.
 func checkOvertaking(v *Verifier, e *Event, c *conversation, a *agent) {
 	var why doubt
-	if v.team(c.team).config == nil || a.born == 0 || v.adopting { // the agent may be in teams that are unknown
+	if c.team != "" && v.team(c.team).config == nil || a.born == 0 || v.adopting { // the agent may be in teams that are unknown
 		why = missingStart
 	}
 	lastSlot := takesLastSlot(c, a) && e.Data.Decision.Trigger != "conversation.escalated" // see checkHeldBack

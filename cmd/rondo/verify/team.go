@@ -206,7 +206,7 @@ func configureTeam(v *Verifier, t *team, c *Configuration, resorted bool) {
 	}
 	if old.config != nil {
 		carryCursors(&old, t, resorted)
-		changeRate(v, t, old.config)
+		changeRate(v, t, &old)
 		restartTotals(v, t, old.config)
 	}
 	for _, m := range t.ring {
