@@ -89,11 +89,8 @@ func (n *Node) mayBootstrap() (voters []Voter, reason string) {
 }
 
 func (n *Node) mayBootstrapVoters(voters []Voter) ([]Voter, string) {
-	self := string(n.options.Self.ID)
-	if founder := n.options.Bootstrap.founder(); founder != self {
-		return nil, fmt.Sprintf("waiting for node %s to bootstrap", founder)
-	}
-	if len(voters) == 1 && n.peers.enabled() {
+	self, founder := string(n.options.Self.ID), n.options.Bootstrap.founder()
+	if len(voters) == 1 && founder == self && n.peers.enabled() {
 		return n.peers.mayBootstrapAlone(voters)
 	}
 	var missing []string
@@ -107,16 +104,20 @@ func (n *Node) mayBootstrapVoters(voters []Voter) ([]Voter, string) {
 			return nil, fmt.Sprintf("expected %s at %s, but another node responded: correct cluster.initial_voters", v.ID, v.Address)
 		case err != nil:
 			missing = append(missing, v.ID+" at "+v.Address)
+		case founder != self: // the founder may have just bootstrapped, so state is no objection
 		case s.More.ReadReplica:
 			return nil, fmt.Sprintf("node %s is a read replica and cannot vote: remove it from cluster.initial_voters", v.ID)
 		case s.HasState || s.ClusterID != "":
-			return nil, fmt.Sprintf("node %s already has state: the cluster exists, so add this node to it", v.ID)
+			return nil, fmt.Sprintf("node %s belongs to an existing cluster: add this node to that cluster", v.ID)
 		}
 	}
 	reachable := len(voters) - len(missing)
 	if reachable <= len(voters)/2 || len(missing) > 0 && !n.options.Bootstrap.WithQuorum {
 		return nil, fmt.Sprintf("%d of %d initial voters are reachable: start %s. If the cluster already exists, check that this node's data directory is mounted "+
 			"(/manual/runbook#waiting-for-a-cluster)", reachable, len(voters), strings.Join(missing, ", "))
+	}
+	if founder != self {
+		return nil, fmt.Sprintf("waiting for node %s to bootstrap", founder)
 	}
 	return voters, ""
 }

@@ -144,8 +144,8 @@ func TestEmptiedQuorumDoesNotBootstrap(t *testing.T) {
 			n.disk = storage.NewMemDisk(uint64(i))
 			w.boot(n)
 		}
-		w.await(ctx, "the log to name the missing voter", func() bool {
-			return strings.Contains(w.log.tail(), "2 of 3 initial voters are reachable: start n3 at n3")
+		w.await(ctx, "both nodes to log the missing voter", func() bool {
+			return strings.Count(w.log.tail(), "2 of 3 initial voters are reachable: start n3 at n3") >= 2
 		})
 		sleep(ctx, time.Minute)
 		for _, n := range w.nodes[:2] {
