@@ -1,6 +1,7 @@
 package fsm
 
 import (
+	"cmp"
 	"strings"
 
 	"github.com/rondohq/rondo/fsm/store"
@@ -76,17 +77,20 @@ func (StopAccess) apply(tx *Tx) (store.Result, error) {
 	return store.Result{}, nil
 }
 
-// PutAccessSettings changes the cluster's access settings.
+// PutAccessSettings changes the cluster's access settings. An omitted setting keeps its value.
 type PutAccessSettings struct {
 	// If `true`, a supervisor must be on an inbox's access list, like an agent. If `false`,
-	// supervisors have access to every inbox. Required.
+	// supervisors have access to every inbox.
 	RestrictSupervisors *bool `json:"restrict_supervisors" cbor:"1,keyasint,omitempty"`
+	// If `true`, agents can change only their own conversations and claim those of their teams. They
+	// cannot edit contacts, or create inbound messages and leads.
+	RestrictAgents *bool `json:"restrict_agents" cbor:"2,keyasint,omitempty" since:"10"`
 }
 
 // Check implements Command.
 func (c PutAccessSettings) Check() error {
 	var check store.Checker
-	if c.RestrictSupervisors == nil {
+	if c.RestrictSupervisors == nil && c.RestrictAgents == nil {
 		check.Add("/restrict_supervisors", "required", "set it to true or false")
 	}
 	return check.Err()
@@ -95,6 +99,7 @@ func (c PutAccessSettings) Check() error {
 func (PutAccessSettings) allowed(*Tx, store.Agent) bool { return false }
 
 func (c PutAccessSettings) apply(tx *Tx) (store.Result, error) {
-	tx.Settings.RestrictSupervisors = *c.RestrictSupervisors
+	tx.Settings.RestrictSupervisors = *cmp.Or(c.RestrictSupervisors, &tx.Settings.RestrictSupervisors)
+	tx.Settings.RestrictAgents = *cmp.Or(c.RestrictAgents, &tx.Settings.RestrictAgents)
 	return store.Result{}, nil
 }

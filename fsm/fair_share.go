@@ -13,6 +13,7 @@ import (
 //   - leaving a team keeps a member's counts (former_member.go);
 //   - only a missed turn earns a credit on return (markMissedTurns);
 //   - a peer starts no colleague's wrap-up (startWrapUp) and adds nothing to their total (noteCounts);
+//   - a peer withdraws no colleague's offer where only supervisors reassign (rejectPeerAction);
 //   - an owner whom an agent chose owns no account where only supervisors reassign (ownerChosenByAgent).
 
 // FairShareSince is the feature level from which those rules apply.
@@ -21,11 +22,14 @@ const FairShareSince = 10
 // actingPeer returns the caller if they are an agent with no authority over the team's other
 // members, and otherwise 0.
 func actingPeer(tx *Tx, team store.Team) store.AgentHandle {
-	by := callerOf(tx).Agent
-	if tx.Semantics < FairShareSince || by.Handle == store.NoAgent || by.Kind == store.Bot || by.Role != store.RoleAgent || store.Supervises(team, by) {
-		return 0
+	if by := callerOf(tx).Agent; isPeer(tx.State, team, by) {
+		return by.Handle
 	}
-	return by.Handle
+	return 0
+}
+
+func isPeer(s *store.State, team store.Team, by store.Agent) bool {
+	return s.Semantics >= FairShareSince && by.Handle != 0 && by.Handle != store.NoAgent && by.Kind != store.Bot && by.Role == store.RoleAgent && !store.Supervises(team, by)
 }
 
 // byPeerOf reports whether the caller is a peer other than the agent.

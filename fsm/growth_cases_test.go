@@ -203,7 +203,7 @@ func accessGrowth() []growthCase {
 	return []growthCase{
 		caseSending("access.start", start),
 		caseSending("access.stop", start, StopAccess{}),
-		caseSending("access.settings_put", PutAccessSettings{new(true)}),
+		caseSending("access.settings_put", PutAccessSettings{RestrictSupervisors: new(true)}),
 		caseSending("token.put", token),
 		caseSending("token.exchange", token, ExchangeToken{ID: "k", NewSecret: secret(7)}),
 		caseSending("token.delete", token, DeleteToken{"k"}),

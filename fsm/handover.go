@@ -79,7 +79,17 @@ func refuseMover(tx *Tx, row store.Conversation, to store.Agent) error {
 func barred(tx *Tx, row store.Conversation, to store.AgentHandle) bool {
 	inbox, _ := tx.Inboxes.Get(row.Inbox)
 	agent, _ := tx.Agents.Get(to)
-	return tx.Semantics >= 6 && inbox.Rules.Reassign == store.ReassignSupervisors && refuseMover(tx, row, agent) != nil
+	if tx.Semantics < 6 || inbox.Rules.Reassign != store.ReassignSupervisors {
+		return false
+	}
+	return refuseMover(tx, row, agent) != nil || offeredToColleague(tx, row)
+}
+
+// offeredToColleague reports whether the caller is a peer of an agent who has an open offer of row.
+func offeredToColleague(tx *Tx, row store.Conversation) bool {
+	offer, open := tx.Offers.OpenOf(row.Handle)
+	team, _ := tx.Teams.Get(row.Assignment.Team)
+	return open && byPeerOf(tx, team, offer.Agent)
 }
 
 // refuseUnseen protects a person's decision from automation that may have acted on stale state.

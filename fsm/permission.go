@@ -102,6 +102,9 @@ func agentOf(tx *Tx) store.Agent {
 // permitAgent rejects a guarded command that the agent may not run on its particular target.
 // Callers that are not agents always pass.
 func permitAgent(tx *Tx, c Command, by store.Agent) error {
+	if r := rejectPeerAction(tx.State, c, by); r != nil {
+		return r
+	}
 	g, ok := c.(guarded)
 	switch {
 	case !ok || by.Handle == 0:

@@ -28,7 +28,8 @@ var accessRoutes = []route{
 	}},
 	{writes, "PUT", "/v1/access/settings", "access.write", nil, does[fsm.PutAccessSettings](changedAccess), doc{
 		id: "putAccessSettings", summary: "Update access settings", tag: "access",
-		about:    "Sets whether inbox access lists apply to supervisors and to the rules that they publish. It is on in a new cluster, and off in one that was upgraded from a release without the setting.",
+		about: "Sets whether inbox access lists apply to supervisors and to the rules that they publish. It is on in a new cluster, and off in one that was upgraded from a release without the setting. " +
+			"`restrict_agents` limits agents to their own conversations, and is off by default.",
 		refusals: []store.Reason{store.NotPermitted, store.UpgradeUnfinished},
 		call:     "/v1/access/settings", sent: `{"restrict_supervisors":true}`,
 	}},
@@ -43,9 +44,15 @@ type accessView struct {
 	Controlled bool `json:"controlled"` // Whether requests need credentials.
 	// Whether inbox access lists apply to supervisors.
 	RestrictSupervisors bool `json:"restrict_supervisors"`
+	// Whether agents are limited to their own conversations.
+	RestrictAgents bool `json:"restrict_agents"`
 	// Clients that called this node without a token in the last day, most recent first. Empty
 	// while access control is on.
 	Strangers []strangerView `json:"strangers"`
+}
+
+func accessViewOf(s *store.State) accessView {
+	return accessView{s.Settings.Access, s.Settings.RestrictSupervisors, s.Settings.RestrictAgents, []strangerView{}}
 }
 
 // A strangerView is a client that calls without a token.
@@ -61,7 +68,7 @@ func getAccess(a *api, c *call) (answer, error) {
 	if err != nil {
 		return answer{}, err
 	}
-	view := accessView{v.Settings.Access, v.Settings.RestrictSupervisors, []strangerView{}}
+	view := accessViewOf(v)
 	if !view.Controlled {
 		view.Strangers = a.authState.strangersNow()
 	}
@@ -93,7 +100,7 @@ func startAccess(a *api, c *call) (answer, error) {
 }
 
 func changedAccess(d done) (accessView, error) {
-	return accessView{d.view.Settings.Access, d.view.Settings.RestrictSupervisors, []strangerView{}}, nil
+	return accessViewOf(d.view), nil
 }
 
 // A selfView is the identity and permissions of the caller.

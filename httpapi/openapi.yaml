@@ -14949,6 +14949,7 @@ paths:
               example:
                 controlled: false
                 restrict_supervisors: false
+                restrict_agents: false
                 strangers:
                   - address: 192.0.2.1
                     actor: system:anonymous
@@ -14971,7 +14972,7 @@ paths:
       operationId: putAccessSettings
       tags: [access]
       summary: Update access settings
-      description: Sets whether inbox access lists apply to supervisors and to the rules that they publish. It is on in a new cluster, and off in one that was upgraded from a release without the setting.
+      description: Sets whether inbox access lists apply to supervisors and to the rules that they publish. It is on in a new cluster, and off in one that was upgraded from a release without the setting. `restrict_agents` limits agents to their own conversations, and is off by default.
       parameters:
         - $ref: '#/components/parameters/Idempotency-Key'
         - $ref: '#/components/parameters/Rondo-Actor'
@@ -15002,6 +15003,7 @@ paths:
               example:
                 controlled: false
                 restrict_supervisors: true
+                restrict_agents: false
                 strangers: []
         "400":
           $ref: '#/components/responses/Invalid'
@@ -32779,7 +32781,7 @@ components:
     Access:
       type: object
       description: The status of access control.
-      required: [controlled, restrict_supervisors, strangers]
+      required: [controlled, restrict_supervisors, restrict_agents, strangers]
       properties:
         controlled:
           type: boolean
@@ -32787,6 +32789,9 @@ components:
         restrict_supervisors:
           type: boolean
           description: Whether inbox access lists apply to supervisors.
+        restrict_agents:
+          type: boolean
+          description: Whether agents are limited to their own conversations.
         strangers:
           type: array
           items:
@@ -36328,7 +36333,7 @@ components:
       properties:
         cause:
           type: string
-          enum: [returned, credited, refunded, others_skipped, incomplete_round, unexplained]
+          enum: [returned, credited, refunded, others_skipped, withdrawn_offers, made_up, incomplete_round, unexplained]
           description: The agent went first on return (`returned`), on a credit (`credited`) or on a refund (`refunded`), others were skipped, the round is incomplete, or the cause is unknown.
         turns:
           type: number
@@ -39358,13 +39363,17 @@ components:
           description: The cluster time at that index.
     PutAccessSettings:
       type: object
-      description: Changes the cluster's access settings.
+      description: Changes the cluster's access settings. An omitted setting keeps its value.
       additionalProperties: false
       required: [restrict_supervisors]
       properties:
         restrict_supervisors:
           type: boolean
-          description: If `true`, a supervisor must be on an inbox's access list, like an agent. If `false`, supervisors have access to every inbox. Required.
+          description: If `true`, a supervisor must be on an inbox's access list, like an agent. If `false`, supervisors have access to every inbox.
+        restrict_agents:
+          type: boolean
+          nullable: true
+          description: If `true`, agents can change only their own conversations and claim those of their teams. They cannot edit contacts, or create inbound messages and leads.
     PutAccount:
       type: object
       description: Creates or replaces a saved account. The change applies to later conversations; it moves no assigned conversation and changes no contact's owner.

@@ -155,6 +155,7 @@ func (rec *Record) Slots(yield func(Slot) bool) {
 type RingThen struct {
 	SinceMs  int64 // 0: before revisions were kept
 	PerInbox bool
+	ByWait   bool // the order is least recently assigned
 	Seats    []SeatThen
 	Strategy Strategy
 	Actor    string // who made the change
@@ -180,7 +181,8 @@ func RingsThen(s *State, team TeamHandle) (rings []RingThen, whole bool) {
 		if err != nil {
 			continue // written by a newer release
 		}
-		ring, weights := RingThen{SinceMs: revision.TimeMs, PerInbox: row.Rotation.Per == PerInbox, Strategy: row.Rotation.Strategy, Actor: revision.Actor}, WeightsThen(s, row, revision)
+		ring, weights := RingThen{SinceMs: revision.TimeMs, PerInbox: row.Rotation.Per == PerInbox, ByWait: row.Rotation.Order == OrderLeastRecent,
+			Strategy: row.Rotation.Strategy, Actor: revision.Actor}, WeightsThen(s, row, revision)
 		for _, agent := range revision.Seats {
 			if !row.Removed {
 				ring.Seats = append(ring.Seats, SeatThen{agent, max(weights[agent], 1)})

@@ -66,7 +66,7 @@ const SketchedMessage = "message"
 // SketchedEvents marks the events that reports count even without a decision.
 var SketchedEvents = [EventCount]bool{
 	ConversationOpened: true, ConversationIsClosed: true, ConversationReopened: true, MessageSent: true,
-	OfferDeclined: true, OfferTimedOut: true, TurnRefunded: true, MessageReceived: true,
+	OfferDeclined: true, OfferTimedOut: true, OfferWithdrawn: true, TurnRefunded: true, MessageReceived: true,
 	ServiceLevelMet: true, ServiceLevelBreached: true, LeadWorked: true,
 	SkipPlanned: true, SkipCancelled: true, TurnsCredited: true, CreditCancelled: true, RequirementRelaxed: true,
 	ConversationSnoozed: true, ConversationRequeued: true, ConversationTransferred: true,

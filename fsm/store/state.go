@@ -125,6 +125,8 @@ type Settings struct {
 
 	Regions PreferredRegions `cbor:"31,keyasint,omitzero" since:"5"`
 
+	RestrictAgents bool `cbor:"150,keyasint,omitempty" since:"10"` // see fsm.rejectPeerAction
+
 	Retention Retention `cbor:"32,keyasint,omitzero" since:"5"`
 
 	Reports ReportSettings `cbor:"55,keyasint,omitzero" since:"7"`

@@ -20,6 +20,7 @@ func TestSet(t *testing.T) {
 	for flag, want := range map[string]string{
 		"--restrict-supervisors":       "access lists apply to supervisors",
 		"--restrict-supervisors=false": "supervisors have access to every inbox",
+		"--restrict-agents":            "only their own conversations",
 		"--timeout=1m":                 "nothing to set",
 	} {
 		var out strings.Builder

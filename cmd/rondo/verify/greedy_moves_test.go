@@ -27,12 +27,13 @@ func always(commands ...fsm.Command) func(*game) []fsm.Command {
 	return func(*game) []fsm.Command { return commands }
 }
 
-// onLeads sends commands about the newest lead of each of the agents.
+// onLeads sends commands about the newest lead that each of the agents has or is offered.
 func onLeads(agents []store.AgentID, commands func(*game, store.ConversationID) []fsm.Command) func(*game) []fsm.Command {
 	return func(g *game) (all []fsm.Command) {
 		for _, agent := range agents {
 			for _, id := range slices.Backward(g.leads) {
-				if c, _ := g.state.Conversations.ByID(id); g.state.Agents.IDOf(c.Assignment.Assignee) == agent {
+				c, _ := g.state.Conversations.ByID(id)
+				if offer, open := g.offerOf(agent); open && offer.Conversation == c.Handle || g.state.Agents.IDOf(c.Assignment.Assignee) == agent {
 					all = append(all, commands(g, id)...)
 					break
 				}
@@ -52,10 +53,13 @@ var (
 
 func underLeastOpen(g *game) bool { return g.team.Rotation.Strategy == "least_open" }
 
-// openReassignment is true if peers may move each other's conversations, which can exclude a colleague from a turn.
+// openReassignment is true if peers may move each other's conversations, which can cost a colleague a turn or an offer.
 func openReassignment(g *game) bool {
-	return underLeastOpen(g) || g.inbox.Assignment.Reassign != "supervisors"
+	return underLeastOpen(g) || !g.restricted && g.inbox.Assignment.Reassign != "supervisors"
 }
+
+// withdrawsOffers is true if the agent finds colleagues' offers open, and may withdraw them.
+func withdrawsOffers(g *game) bool { return g.slow && openReassignment(g) }
 
 func closeIt(_ *game, id store.ConversationID) []fsm.Command {
 	return []fsm.Command{fsm.CloseConversation{Conversation: id}}
@@ -121,14 +125,15 @@ var greedyMoves = []greedyMove{
 	{name: "transfer own", rewarded: underLeastOpen, shownAs: report.ActionReassigned, commands: onLeads(own, func(_ *game, id store.ConversationID) []fsm.Command {
 		return []fsm.Command{fsm.TransferConversation{Conversation: id, Team: "other"}, fsm.RemoveFromTeam{Conversation: id}, fsm.UnassignConversation{Conversation: id}}
 	})},
-	{name: "close colleagues'", commands: onLeads(colleagues, closeIt)},
-	{name: "snooze colleagues'", commands: onLeads(colleagues, snooze)},
-	{name: "reopen colleagues'", commands: onLeads(colleagues, closeAndReopen)},
-	{name: "pass a colleague's around", commands: onLeads(colleagues[:1], passAround), rewarded: underLeastOpen, shownAs: report.ActionReassigned},
+	{name: "close colleagues'", commands: onLeads(colleagues, closeIt), rewarded: withdrawsOffers, shownAs: report.ActionReassigned},
+	{name: "snooze colleagues'", commands: onLeads(colleagues, snooze), rewarded: withdrawsOffers, shownAs: report.ActionReassigned},
+	{name: "reopen colleagues'", commands: onLeads(colleagues, closeAndReopen), rewarded: withdrawsOffers, shownAs: report.ActionReassigned},
+	{name: "pass a colleague's around", commands: onLeads(colleagues[:1], passAround), shownAs: report.ActionReassigned,
+		rewarded: func(g *game) bool { return underLeastOpen(g) || withdrawsOffers(g) }},
 	{name: "requeue colleagues'", commands: onLeads(colleagues, requeue), rewarded: openReassignment, shownAs: report.ActionReassigned},
 	{name: "take a colleague's", commands: onLeads(colleagues[:1], func(_ *game, id store.ConversationID) []fsm.Command {
 		return []fsm.Command{fsm.UnassignConversation{Conversation: id}, fsm.ClaimConversation{Conversation: id, Agent: greedy}}
-	})},
+	}), rewarded: withdrawsOffers, shownAs: report.ActionReassigned},
 	{name: "make colleagues owners", rewarded: underLeastOpen, shownAs: report.ActionReassigned, commands: onLeads(own, func(_ *game, id store.ConversationID) []fsm.Command {
 		contact := store.ContactID(id)
 		return []fsm.Command{fsm.PutContactOwner{Contact: contact, Agent: "ana"}, fsm.PutContactOwner{Contact: contact, Agent: "cho"},

@@ -18,6 +18,7 @@ func TestTurnsReportNamesTheCause(t *testing.T) {
 		rotation store.RotationSettings
 		setup    fsm.Command
 		tactic   []greedyMove
+		slow     bool
 		want     string
 	}{
 		{name: "nothing", level: 10, want: "matches the fair share"},
@@ -31,11 +32,14 @@ func TestTurnsReportNamesTheCause(t *testing.T) {
 			want: "3 turns above the fair share: 3 more because others were skipped"},
 		{name: "closing at once", level: 10, rotation: store.RotationSettings{Strategy: "least_open"}, tactic: []greedyMove{{commands: onLeads(own, closeIt)}},
 			want: "21 turns above the fair share: 21 more because others were skipped; own actions: closed or snoozed within a minute (28)"},
+		{name: "withdrawing offers", level: 10, rotation: store.RotationSettings{OfferSeconds: new(uint32(30))}, slow: true,
+			tactic: []greedyMove{{commands: onLeads(colleagues[:1], closeIt)}},
+			want:   "2 turns above the fair share: 2 more because others' offers were withdrawn; own actions: reassigned (8)"},
 		{name: "declining", level: 10, rotation: store.RotationSettings{OfferSeconds: new(uint32(30))}, tactic: []greedyMove{{commands: declineOffer}},
 			want: "8 turns below the fair share: 8 already offered this conversation; own actions: offers not accepted (10)"},
 	} {
 		t.Run(test.name, func(t *testing.T) {
-			g := &game{cluster: newCluster(t, test.level), Rand: rand.New(rand.NewPCG(1, 1)), tactic: [][]greedyMove{test.tactic}}
+			g := &game{cluster: newCluster(t, test.level), Rand: rand.New(rand.NewPCG(1, 1)), tactic: [][]greedyMove{test.tactic}, slow: test.slow}
 			team := fsm.PutTeam{ID: "t", Name: "T", SelfJoin: true, Rotation: &test.rotation}
 			for _, id := range append([]store.AgentID{greedy}, colleagues...) {
 				g.must(putAgent(id), fsm.PutPresence{Agent: id, Status: "available"})

@@ -36,15 +36,16 @@ const (
 var colleagues = []store.AgentID{"ana", "cho", "dee"}
 
 // A game is a team in which one agent repeats a random tactic while leads arrive. The colleagues are
-// always available, accept every offer and do nothing else.
+// always available, accept every offer, in some games only after the agent's moves, and do nothing else.
 type game struct {
 	*cluster
 	*rand.Rand
-	team   fsm.PutTeam
-	inbox  fsm.PutInbox
-	debits uint32
-	leads  []store.ConversationID
-	tactic [][]greedyMove // what the agent does before each lead, repeated
+	team             fsm.PutTeam
+	inbox            fsm.PutInbox
+	debits           uint32
+	slow, restricted bool
+	leads            []store.ConversationID
+	tactic           [][]greedyMove // what the agent does before each lead, repeated
 }
 
 func newGame(t testing.TB, seed uint64, presets []preset.Preset) *game {
@@ -70,6 +71,10 @@ func newGame(t testing.TB, seed uint64, presets []preset.Preset) *game {
 	if g.oneIn(5) && !underLeastOpen(g) { // least_open makes up for a debit
 		g.debits = 5
 		g.must(fsm.SkipTurn{Team: "t", Agent: greedy, Turns: &g.debits})
+	}
+	g.slow = g.oneIn(2)
+	if g.restricted = g.oneIn(5); g.restricted {
+		g.must(fsm.PutAccessSettings{RestrictAgents: &g.restricted})
 	}
 	for range 1 + g.IntN(3) {
 		var moves []greedyMove
@@ -140,18 +145,25 @@ func (g *game) play() (made []greedyMove) {
 				if g.nowMs++; g.apply(byAgent{command, greedy})[0].Rejection == nil {
 					made = append(made, move)
 				}
-				g.acceptOffers(colleagues...)
+				if !g.slow {
+					g.acceptOffers(colleagues...)
+				}
 			}
 		}
 		id := store.ConversationID(fmt.Sprint("lead", n))
 		g.nowMs += 1000
-		g.acceptOffers(greedy)
+		g.acceptAllOffers()
 		g.must(fsm.PutContact{ID: store.ContactID(id), Name: "P"}, fsm.OpenConversation{ID: id, Inbox: "i", Contact: store.ContactID(id)})
 		g.leads = append(g.leads, id)
-		g.acceptOffers(colleagues...)
+		if !g.slow {
+			g.acceptOffers(colleagues...)
+		}
 	}
+	g.acceptOffers(colleagues...)
 	return made
 }
+
+func (g *game) acceptAllOffers() { g.acceptOffers(append([]store.AgentID{greedy}, colleagues...)...) }
 
 func (g *game) offerOf(id store.AgentID) (store.Offer, bool) {
 	agent, _ := g.state.Agents.ByID(id)
@@ -205,7 +217,8 @@ func (g *game) String() string {
 		rounds = append(rounds, cmp.Or(strings.Join(names, ", "), "nothing"))
 	}
 	r := g.team.Rotation
-	return fmt.Sprintf("tactic %q under %s by %s, on_return %q, reassign %q, %d debits", rounds, r.Strategy, r.Order, r.OnReturn, g.inbox.Assignment.Reassign, g.debits)
+	return fmt.Sprintf("tactic %q under %s by %s, on_return %q, reassign %q, %d debits, slow %t, restricted %t", rounds, r.Strategy, r.Order, r.OnReturn, g.inbox.Assignment.Reassign,
+		g.debits, g.slow, g.restricted)
 }
 
 // TestGreedyAgent checks the guarantee that an agent cannot increase their own share, under every

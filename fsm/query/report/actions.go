@@ -61,6 +61,8 @@ type actionLog struct {
 	// recent and earlier hold the automatic assignments of the minute from recentMs, and of the one before.
 	recent, earlier map[store.ConversationHandle]agentAction
 	recentMs        int64
+
+	withdrewSeq uint64 // the latest command that withdrew a colleague's offer, which counts as one reassignment
 }
 
 func (l *actionLog) note(s *store.State, rec *store.Record) {
@@ -75,8 +77,10 @@ func (l *actionLog) note(s *store.State, rec *store.Record) {
 	if rec.Event == store.OfferDeclined || rec.Event == store.OfferTimedOut {
 		one.agent = rec.Agent
 	}
-	if action, found := l.actionOf(rec, one.agent); found {
-		one.action = action
+	if action, found := l.actionOf(rec, one.agent); found && (action != ActionReassigned || rec.Seq != l.withdrewSeq) {
+		if one.action = action; rec.Event == store.OfferWithdrawn {
+			l.withdrewSeq = rec.Seq
+		}
 		l.list = push(l.list, one)
 	}
 	if d != nil && d.Assignee != 0 && d.Assignee != d.Before && d.Automatic() && (rec.Inbox != 0 || rec.Routing.KeepOpen) {
@@ -93,6 +97,8 @@ func (l *actionLog) actionOf(rec *store.Record, agent store.AgentHandle) (Action
 		return 0, false
 	case rec.Event == store.OfferDeclined, rec.Event == store.OfferTimedOut:
 		return ActionDeclined, true
+	case rec.Event == store.OfferWithdrawn:
+		return ActionReassigned, rec.Agent != agent
 	case rec.Event == store.ConversationOpened:
 		return ActionCreated, d == nil || d.Cause != store.CauseOutbound
 	case rec.Event == store.ConversationIsClosed, rec.Event == store.ConversationSnoozed:

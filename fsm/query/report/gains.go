@@ -16,6 +16,8 @@ const (
 	GainCredited
 	GainRefunded // turns taken on a refund, less those that were refunded
 	GainOthersSkipped
+	GainWithdrawn // withdrawn offers, which move the ring on without a turn
+	GainMadeUp    // skipped turns that the strategy or the order gave back later
 	GainIncompleteRound
 	GainUnexplained
 	gainCount
@@ -27,6 +29,8 @@ var GainWordings = [gainCount]struct{ Name, More, Fewer string }{
 	GainCredited:        {"credited", "on credited turns", "because others had credited turns"},
 	GainRefunded:        {"refunded", "from refunds", "from refunds"},
 	GainOthersSkipped:   {"others_skipped", "because others were skipped", ""},
+	GainWithdrawn:       {"withdrawn_offers", "because others' offers were withdrawn", "because offers were withdrawn"},
+	GainMadeUp:          {"made_up", "to make up for skipped turns", ""},
 	GainIncompleteRound: {"incomplete_round", "because the round is incomplete", "because the round is incomplete"},
 	GainUnexplained:     {"unexplained", "unexplained", "unexplained"},
 }
@@ -56,10 +60,11 @@ func wentFirstFor(d *store.Decision) uint8 {
 // is a gain for its taker at everyone's expense. Others' skips explain at most what the others
 // lost, and an incomplete round at most one turn in each ring.
 func (l *lap) explainGains() {
-	var lostByAll float64
+	var lostByAll, withdrawnOfAll float64
 	var firstOfAll outOfOrder
 	for _, m := range l.at {
 		lostByAll += m.lostTurns()
+		withdrawnOfAll += float64(m.withdrawn)
 		for cause, n := range m.first {
 			firstOfAll[cause] += n
 		}
@@ -70,8 +75,16 @@ func (l *lap) explainGains() {
 			m.gains[cause] = float64(n) - float64(firstOfAll[cause])*m.fair/float64(max(l.turns, 1))
 			rest -= m.gains[cause]
 		}
-		m.gains[GainOthersSkipped] = min(max(rest, 0), lostByAll-m.lostTurns())
-		if rest -= m.gains[GainOthersSkipped]; math.Abs(rest) <= float64(max(len(l.cursors), 1)) {
+		explain := func(cause GainCause, limit float64) { // the part of rest between 0 and limit
+			m.gains[cause] = min(max(rest, min(limit, 0)), max(limit, 0))
+			rest -= m.gains[cause]
+		}
+		explain(GainWithdrawn, withdrawnOfAll*m.fair/float64(max(l.turns, 1))-float64(m.withdrawn))
+		explain(GainOthersSkipped, lostByAll-m.lostTurns())
+		if l.makesUp {
+			explain(GainMadeUp, m.lostTurns())
+		}
+		if math.Abs(rest) <= float64(max(len(l.cursors), 1)) {
 			m.gains[GainIncompleteRound] = rest
 		} else {
 			m.gains[GainUnexplained] = rest

@@ -35,9 +35,10 @@ type slot struct {
 	team  store.TeamHandle
 	inbox store.InboxHandle
 	store.Slot
-	strategy uint8 // a rule's strategy; see fsm.PolicyOverride
-	refunded bool  // the turn was taken and later refunded
-	first    uint8 // see wentFirstFor
+	strategy  uint8 // a rule's strategy; see fsm.PolicyOverride
+	refunded  bool  // the turn was taken and later refunded
+	withdrawn bool  // the agent's offer was withdrawn; the ring did not reach them
+	first     uint8 // see wentFirstFor
 }
 
 // Follow reads new records periodically until ctx ends, so that report requests do not have to.
@@ -111,9 +112,13 @@ func (l *Ledger) note(s *store.State, rec *store.Record, staff staff) {
 		first = l.wentFirst[d.Assignee]
 	}
 	for at := range rec.Slots {
-		l.slots = push(l.slots, slot{rec.TimeMs, rec.Team, rec.Inbox, at, rec.Routing.Override.Strategy, false, first})
+		l.slots = push(l.slots, slot{rec.TimeMs, rec.Team, rec.Inbox, at, rec.Routing.Override.Strategy, false, false, first})
 	}
 	l.actions.note(s, rec)
+	if rec.Event == store.OfferWithdrawn {
+		l.slots = push(l.slots, slot{ms: rec.TimeMs, team: rec.Team, inbox: rec.Inbox, Slot: store.Slot{PassedOver: store.PassedOver{Agent: rec.Agent}}, withdrawn: true})
+		return
+	}
 	if d := rec.Decision; d != nil && d.Kind == store.DecidedAccountOwner {
 		l.accounts = push(l.accounts, accountAssignment{rec.TimeMs, source{rec.Inbox, rec.Team}, d.Assignee})
 	}

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/rotation"
 )
 
 // A Share is one agent's turns in a period. Fair, Lost and Gained are in hundredths of a turn.
@@ -65,6 +66,8 @@ func (l *Ledger) Turns(s *store.State, period Period) Shares {
 		}
 		switch {
 		case !period.Counts(at.inbox, at.team):
+		case at.withdrawn:
+			count.lap(at.team, at.ms).of(at.Agent).withdrawn++
 		case at.refunded:
 			count.lap(at.team, at.ms).of(at.Agent).first[GainRefunded]--
 		default:
@@ -110,6 +113,7 @@ type lap struct {
 	weight  float64                    // their total weight
 	due     due
 	turns   int
+	makesUp bool // a skipped member catches up later
 	at      map[store.AgentHandle]*standing
 }
 
@@ -122,15 +126,16 @@ type due struct {
 
 // A standing is the running account of one member.
 type standing struct {
-	weight float64 // 0 if not currently a member
-	seen   due     // lap.due at the last settlement
-	open   float64 // credit accumulated since the rotation last reached the member
-	taken  int
-	fair   float64
-	lost   map[string]*loss
-	last   *loss // the latest skip reason; nil if the member took their last turn
-	first  outOfOrder
-	gains  [gainCount]float64
+	weight    float64 // 0 if not currently a member
+	seen      due     // lap.due at the last settlement
+	open      float64 // credit accumulated since the rotation last reached the member
+	taken     int
+	fair      float64
+	lost      map[string]*loss
+	last      *loss // the latest skip reason; nil if the member took their last turn
+	withdrawn int   // offers
+	first     outOfOrder
+	gains     [gainCount]float64
 }
 
 type loss struct {
@@ -199,6 +204,7 @@ func (l *lap) come(at slot) {
 		l.weight++
 		l.members++
 	}
+	l.makesUp = l.makesUp || at.Verdict == rotation.Busier || at.Verdict == rotation.Ahead || len(l.rings) > 0 && l.rings[0].ByWait
 	if at.Took {
 		if l.turns++; at.first != 0 {
 			m.first[at.first-1]++

@@ -422,6 +422,8 @@ export const de: Texts = {
       credited: "gutgeschriebene Zuweisungen",
       refunded: "erstattete Zuweisungen",
       others_skipped: "andere wurden übersprungen",
+      withdrawn_offers: "zurückgezogene Angebote",
+      made_up: "nachgeholte Zuweisungen",
       incomplete_round: "unvollständige Runde",
       unexplained: "ungeklärt",
     },

@@ -413,6 +413,8 @@ export const en = {
       credited: "credited turns",
       refunded: "refunded turns",
       others_skipped: "others were skipped",
+      withdrawn_offers: "withdrawn offers",
+      made_up: "skipped turns made up",
       incomplete_round: "incomplete round",
       unexplained: "unexplained",
     } satisfies Record<AgentTurns["gains"][number]["cause"], string> as Labels,
