@@ -148,6 +148,8 @@ var commands = [...]registration{
 	307: commandSince(6, PutAccessSettings{}, "access.settings_put", "access.write"),
 	309: commandSince(6, PutHistoryRetention{}, "history_retention.put", "cluster.write"),
 	440: commandSince(8, PutLimits{}, "limits.put", "cluster.write"),
+	530: commandSince(10, PutHosts{}, "hosts.put", "access.write"),
+	531: commandSince(10, NoteNodeSettings{}, "node_settings.note", ofNodes),
 	310: commandSince(6, RequestPurge{}, "cluster.purge", "cluster.write"),
 	313: commandSince(6, ChangePassword{}, "password.change", ofNodes),
 	365: commandSince(7, PutPollCursor{}, "connector.cursor_put", ofNodes),

@@ -15,13 +15,15 @@ type SubmitForm struct {
 	// The id of the inbox.
 	Inbox store.InboxID `json:"inbox" cbor:"1,keyasint"`
 	// Your own id for the submission, at most 128 bytes. It serves as the idempotency key: sending
-	// it again changes nothing and returns the original decision.
+	// it again changes nothing and returns the original decision. If omitted, every request counts
+	// as a new submission, including a retry.
 	ID string `json:"id" cbor:"2,keyasint"`
 	// The name of the form, in the same format as an id. Rules can match on it.
 	Form string `json:"form" cbor:"3,keyasint"`
 	// The person who submitted the form.
 	From store.Sender `json:"from" cbor:"4,keyasint"`
-	// Custom fields to set on the contact, at most 32. An empty value removes the field.
+	// Custom fields to set on the contact, at most 32. An empty value removes the field. A number or
+	// a boolean is stored as text.
 	Fields map[string]string `json:"fields" cbor:"5,keyasint,omitempty"`
 	// The contact's language. If omitted, it is unchanged.
 	Language string `json:"language" cbor:"6,keyasint,omitempty"`

@@ -273,6 +273,8 @@ func clusterGrowth() []growthCase {
 		caseSending("semantics.raise", RaiseSemantics{To: store.Semantics}),
 		caseSending("outgoing.pause", PauseOutgoing{}),
 		caseSending("outgoing.resume", PauseOutgoing{}, ResumeOutgoing{}),
+		caseSending("hosts.put", PutHosts{[]string{"crm.example.com"}}),
+		caseSending("node_settings.note", NoteNodeSettings{store.NodeSettings{AdminHosts: "on"}}),
 		caseSending("regions.prefer", PreferRegions{[]string{"eu"}}),
 		caseSending("retention.put", PutRetention{ClosedDays: 30, Archive: ArchiveNone}),
 		caseMaking("retention.forget", func(l *lab) Command {

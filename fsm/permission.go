@@ -82,9 +82,15 @@ func goneVia(via string) *store.Rejection {
 }
 
 // lacking returns a rejection that names the missing permission and the roles that have it.
-func lacking(right RightRow, role store.Role) *store.Rejection {
+// Apply stores the rejection, so it names only the roles of the given feature level.
+func lacking(right RightRow, role store.Role, level uint32) *store.Rejection {
+	if level < integrationsSince {
+		right.roles &^= integrations
+	}
 	return store.Reject(store.NotPermitted, "this request needs the permission %s, which the role %s does not have (roles that have it: %s); ask an admin", right.Right, role, right.Roles())
 }
+
+const integrationsSince = 10 // store.RoleIntegration
 
 // agentPrincipal is the prefix of an agent's principal. The agent's id follows it.
 const agentPrincipal = "agent:"

@@ -10,12 +10,13 @@ import (
 // Apply and the HTTP API take every access decision from it. The zero value has no limits.
 type Caller struct {
 	// Agent is the acting agent, with a role no higher than the token's. Its handle is 0 if no
-	// agent's limits apply: for systems, and for admin, operator, auditor and connector tokens.
+	// agent's limits apply: for systems, and for tokens with the role admin or a later one.
 	Agent store.Agent
 
 	token      store.Token // the zero value if none was sent
 	controlled bool        // access control is on and a token was sent, so role applies
 	role       store.Role  // the token's role
+	level      uint32      // the cluster's feature level
 }
 
 // NewCaller returns the caller for a principal and its token, which may be nil.
@@ -29,7 +30,7 @@ func NewCaller(s *store.State, actor string, token *store.Token) Caller {
 	if !s.Settings.Access {
 		return by
 	}
-	by.controlled, by.role = true, store.RoleOf(s, *token)
+	by.controlled, by.role, by.level = true, store.RoleOf(s, *token), s.Semantics
 	if by.role < store.RoleAdmin && by.Agent.Handle == 0 {
 		by.Agent = store.Agent{Handle: store.NoAgent, Role: by.role}
 	}
@@ -60,11 +61,11 @@ func (by Caller) Lacks(name Right) *store.Rejection {
 	case !by.controlled:
 		return nil
 	case !right.Of(by.role):
-		return lacking(right, by.role)
+		return lacking(right, by.role, by.level)
 	case by.token.Scoped() && !right.Scopable():
 		return store.Reject(store.NotPermitted, "token %q is scoped to specific inboxes or teams, but the permission %s is cluster-wide; use an unscoped token", by.token.ID, name)
 	case by.Agent.Handle != 0 && !right.Of(by.Agent.Role):
-		return lacking(right, by.Agent.Role)
+		return lacking(right, by.Agent.Role, by.level)
 	}
 	return nil
 }

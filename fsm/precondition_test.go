@@ -85,7 +85,7 @@ func TestWhoHasNoTarget(t *testing.T) {
 		"help_desk.import": true, "help_desk.import_stop": true, "help_desk.import_note": true, "conversation.import": true,
 		"ticket.follow": true, "ticket.message": true,
 		"presence.follow": true, "agent.calendar_note": true, "retention.forget": true, "cluster.purge": true,
-		"reply.claim": true,
+		"reply.claim": true, "node_settings.note": true,
 	}
 	for _, c := range samples {
 		name := kindOf(c).Name()

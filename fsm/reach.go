@@ -166,7 +166,7 @@ func (r *reach) affected(c Command) {
 	s, seen := r.state, true
 	switch c := c.(type) {
 	case ReceiveMessage:
-		seen = r.by.role == store.RoleConnector || seesThread(s, r.by, c) // a customer's message must never be lost
+		seen = r.by.role == store.RoleConnector || r.by.role == store.RoleIntegration || seesThread(s, r.by, c) // a customer's message must never be lost
 	case ReleaseAgent:
 		agent, _ := s.Agents.ByID(c.Agent)
 		for row := range store.OpenConversationsOf(s, agent.Handle) {

@@ -57,7 +57,7 @@ func hides(s *store.State, by store.Agent, c Command) (r *store.Rejection) {
 func permitBefore6(tx *Tx, token store.Token, c Command) error {
 	right := rightOf(c)
 	if role := store.RoleOf(tx.State, token); !right.Of(role) {
-		return lacking(right, role)
+		return lacking(right, role, tx.Semantics)
 	}
 	if r := checkTokenScope(token, tx.State, c); r != nil {
 		return r
@@ -70,7 +70,7 @@ func permitBefore6(tx *Tx, token store.Token, c Command) error {
 		return nil
 	}
 	if !right.Of(by.Role) {
-		return lacking(right, by.Role)
+		return lacking(right, by.Role, tx.Semantics)
 	}
 	if r := hides(tx.State, by, c); r != nil {
 		return r

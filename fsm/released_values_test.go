@@ -37,6 +37,9 @@ func TestReleasedValues(t *testing.T) {
 		if level > newest {
 			return
 		}
+		if _, recorded := accepted[v.name()]; v.uninformative && !recorded {
+			return
+		}
 		if accepted[v.name()] != level {
 			t.Errorf("%s could be proposed at feature level %d, but that is not the level of the release that introduced it. "+
 				"Give an enum value a row in laterWords and its field an enum tag; for a wider range, see RateSettings.LongWindow", v.name(), level)
@@ -54,6 +57,10 @@ type variant struct {
 	level   uint32 // of the command's log
 	field   string
 	value   any
+
+	// uninformative is set if a release accepts the variant even if it never recorded it: the command
+	// is the recorded one, or the value is a new dotted word in a field that takes any domain name.
+	uninformative bool
 }
 
 func (v variant) name() string { return fmt.Sprintf("%s = %.60s", v.field, fmt.Sprint(v.value)) }
@@ -85,8 +92,11 @@ func eachVariant(t *testing.T, logs []recordedLog, try func(variant)) {
 						field.Set(reflect.ValueOf(value).Convert(field.Type()))
 						return root.Interface().(Command)
 					}
-					for _, value := range valuesFor(field, words, func(text string) bool { return with(text).Check() == nil }) {
-						try(variant{with(value), log.Level, name, value})
+					accepts := func(text string) bool { return with(text).Check() == nil }
+					takesDomains := field.Kind() == reflect.String && accepts("no.such")
+					for _, value := range valuesFor(field, words, accepts) {
+						command := with(value)
+						try(variant{command, log.Level, name, value, field.Equal(was) && was.IsZero() || takesDomains && strings.Contains(field.String(), ".")})
 					}
 					field.Set(was)
 				})

@@ -19,16 +19,17 @@ const ofNodes Right = "nodes"
 type roleSet uint8
 
 const (
-	agents      roleSet = 1 << store.RoleAgent
-	supervisors roleSet = 1 << store.RoleSupervisor
-	admins      roleSet = 1 << store.RoleAdmin
-	operators   roleSet = 1 << store.RoleOperator
-	auditors    roleSet = 1 << store.RoleAuditor
-	connectors  roleSet = 1 << store.RoleConnector
-	strangers   roleSet = 1 << store.RoleCount // callers without a token
+	agents       roleSet = 1 << store.RoleAgent
+	supervisors  roleSet = 1 << store.RoleSupervisor
+	admins       roleSet = 1 << store.RoleAdmin
+	operators    roleSet = 1 << store.RoleOperator
+	auditors     roleSet = 1 << store.RoleAuditor
+	connectors   roleSet = 1 << store.RoleConnector
+	integrations roleSet = 1 << store.RoleIntegration
+	strangers    roleSet = 1 << store.RoleCount // callers without a token
 
 	colleagues = agents | supervisors | admins
-	everybody  = colleagues | operators | auditors | connectors
+	everybody  = colleagues | operators | auditors | connectors | integrations
 )
 
 // A RightRow describes a permission and the roles that have it.
@@ -42,9 +43,9 @@ type RightRow struct {
 // changing the roles of a permission requires a new feature level.
 var rights = [...]RightRow{
 	{"access.read", admins | auditors, "view tokens (never their secrets) and callers that send no token"},
-	{"access.write", admins, "create and revoke tokens, turn access control on and off"},
+	{"access.write", admins, "create and revoke tokens, turn access control on and off, allow public hosts"},
 	{"agents.presence", colleagues, "set presence (agents can set only their own)"},
-	{"agents.read", colleagues | auditors, "view agents and their presence"},
+	{"agents.read", colleagues | auditors | integrations, "view agents and their presence"},
 	{"agents.write", admins, "create, update and delete agents"},
 	{"backups.read", admins | operators | auditors, "list backups"},
 	{"backups.write", admins | operators, "create and verify backups"},
@@ -57,39 +58,39 @@ var rights = [...]RightRow{
 	{"connectors.write", admins, "create, update and delete connectors"},
 	{"contacts.erase", supervisors | admins, "erase and merge contacts"},
 	{"contacts.follow", colleagues, "follow contacts and conversations"},
-	{"contacts.read", colleagues | auditors, "view contacts"},
+	{"contacts.read", colleagues | auditors | integrations, "view contacts"},
 	{"contacts.write", colleagues, "create and update contacts, and set their owners"},
 	{"contract.read", everybody, "read the OpenAPI document"},
-	{"conversations.assign", colleagues, "assign conversations"},
+	{"conversations.assign", colleagues | integrations, "assign conversations"},
 	{"conversations.claim", colleagues, "claim conversations, accept and decline offers"},
 	{"conversations.close", colleagues, "close, snooze and reopen conversations"},
 	{"conversations.note", colleagues, "add notes to conversations, mark conversations as read"},
-	{"conversations.open", colleagues | connectors, "open conversations"},
-	{"conversations.read", colleagues | auditors, "view conversations (agents only in their inboxes)"},
-	{"conversations.tag", colleagues, "tag conversations"},
-	{"decisions.read", colleagues | auditors, "view assignment decisions and their reasons"},
+	{"conversations.open", colleagues | connectors | integrations, "open conversations"},
+	{"conversations.read", colleagues | auditors | integrations, "view conversations (agents only in their inboxes)"},
+	{"conversations.tag", colleagues | integrations, "tag conversations"},
+	{"decisions.read", colleagues | auditors | integrations, "view assignment decisions and their reasons"},
 	{"decisions.refund", supervisors | admins, "refund turns"},
 	{"decisions.undo", colleagues, "undo decisions"},
-	{"events.read", colleagues | auditors, "read and stream events"},
-	{"groups.read", colleagues | auditors, "view groups"},
+	{"events.read", colleagues | auditors | integrations, "read and stream events"},
+	{"groups.read", colleagues | auditors | integrations, "view groups"},
 	{"groups.write", admins, "create, update and delete groups"},
 	{"health.read", everybody | strangers, "check the health of a node"},
-	{"inboxes.read", colleagues | auditors | connectors, "view inboxes"},
+	{"inboxes.read", colleagues | auditors | connectors | integrations, "view inboxes"},
 	{"inboxes.write", admins, "create, update and delete inboxes"},
-	{"messages.receive", colleagues | connectors, "submit messages and forms"},
+	{"messages.receive", colleagues | connectors | integrations, "submit messages and forms"},
 	{"metrics.read", admins | operators | auditors, "read metrics"},
 	{"notifications.read", colleagues | auditors, "view an agent's notifications"},
 	{"notifications.write", colleagues, "mark notifications as read, set notification preferences"},
 	{"operations.read", everybody, "look up the outcome of your own requests"},
 	{"reports.read", supervisors | admins | auditors, "view reports on turns and wait times"},
-	{"rules.read", colleagues | auditors, "view rules and their runs"},
+	{"rules.read", colleagues | auditors | integrations, "view rules and their runs"},
 	{"rules.write", supervisors | admins, "edit and publish rules, end runs"},
-	{"schedules.read", colleagues | auditors, "view schedules"},
+	{"schedules.read", colleagues | auditors | integrations, "view schedules"},
 	{"schedules.write", supervisors | admins, "create, update and delete schedules"},
 	{"self.read", everybody, "view your own identity and permissions"},
 	{"sessions.begin", everybody | strangers, "sign in, set a password with an invitation link, add a node with a join token"},
 	{"sessions.end", colleagues, "sign out (admins can also sign out others)"},
-	{"teams.read", colleagues | auditors, "view teams and whose turn is next"},
+	{"teams.read", colleagues | auditors | integrations, "view teams and whose turn is next"},
 	{"teams.write", colleagues, "update teams and their rotation (agents only for teams that they supervise or can join)"},
 	{"views.read", colleagues | auditors, "use saved views"},
 	{"views.write", colleagues, "create, update and delete saved views"},

@@ -104,7 +104,7 @@ func catalogue(t *testing.T) map[string]uint32 {
 	for _, right := range rights {
 		for role := range store.RoleCount {
 			if right.Of(role) {
-				add(fmt.Sprintf("right %s of %s", right.Right, role), max(2, laterRights[right.Right])) // Apply judges by them
+				add(fmt.Sprintf("right %s of %s", right.Right, role), max(2, laterRights[right.Right], laterWords["role "+role.String()])) // Apply judges by them
 			}
 		}
 	}

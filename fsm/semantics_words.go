@@ -115,4 +115,7 @@ var laterWords = map[string]uint32{
 	"rotate none":          3,
 	"rotate daily":         3,
 	"rotate weekly":        3,
+
+	"event assignment.changed": 10,
+	"role integration":         10,
 }

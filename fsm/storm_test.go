@@ -64,8 +64,8 @@ var stormless = map[string]string{
 	"semantics.raise": "of the cluster", "node.announce": "of the cluster", "node.forget": "of the cluster", "presence.renew": "leases are not drawn",
 	"regions.prefer": "of the cluster", "retention.put": "once, at the beginning",
 	"account.put": "TestOracle draws them", "account.delete": "TestOracle draws them", "account_settings.put": "TestOracle draws them",
-	"report_settings.put": "does not affect routing",
-	"numbering.put":       "no number is read in a storm", "addresses.read": "of the cluster",
+	"report_settings.put": "does not affect routing", "hosts.put": "does not affect routing", "node_settings.note": "of the cluster",
+	"numbering.put": "no number is read in a storm", "addresses.read": "of the cluster",
 	"webhook.put": hookless, "webhook.exchange": hookless, "webhook.delete": hookless, "webhook.resend": hookless, "webhook.drop": hookless, "webhook.test": hookless, "webhook.report": hookless,
 	"join_token.create": tokenless, "join_token.revoke": tokenless, "join_token.use": tokenless,
 	"access.start": tokenless, "access.stop": tokenless, "token.put": tokenless, "token.exchange": tokenless, "token.delete": tokenless, "token.note": tokenless,
@@ -193,6 +193,7 @@ func (w *storm) apply(t *rapid.T, items []Item) {
 	checkHeld(t, w.state)
 	checkOpenOffers(t, w.state)
 	checkWatched(t, w.state)
+	checkAssignmentEvents(t, before, w.state)
 	checkClimbs(t, before, w.state, w.met)
 	w.checkRows(t)
 	w.checkRules(t)

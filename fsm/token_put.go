@@ -39,7 +39,7 @@ type PutToken struct {
 	Name string `json:"name" cbor:"2,keyasint"`
 	// The role that determines the token's permissions. Required unless `agent` is set. The role
 	// `agent` also requires `acts_for_others`.
-	Role string `json:"role" cbor:"3,keyasint,omitempty"`
+	Role string `json:"role" cbor:"3,keyasint,omitempty" enum:"role"`
 	// The id of the agent that the token acts as. The token then has that agent's role, so omit
 	// `role` and `acts_for_others`.
 	Agent store.AgentID `json:"agent" cbor:"4,keyasint,omitempty"`

@@ -44,10 +44,11 @@ type PutWebhook struct {
 	ID store.WebhookID `json:"id" cbor:"1,keyasint"`
 	// The display name, at most 200 characters.
 	Name string `json:"name" cbor:"2,keyasint"`
-	// The URL that events are sent to. Unless the webhook is disabled, its host must be listed in
-	// the nodes' `webhook_hosts` setting. Redirects are not followed.
+	// The URL that events are sent to. Unless the webhook is disabled, its host must be allowed
+	// with `PUT /v1/cluster/hosts` or in the nodes' `webhook_hosts` setting. Redirects are not followed.
 	URL string `json:"url" cbor:"3,keyasint"`
-	// The event types to send. If empty, all types are sent.
+	// The event types to send. `assignment.changed` selects every change of assignee. If empty, all
+	// types are sent.
 	Types []string `json:"types" cbor:"4,keyasint,omitempty" enum:"event"`
 	// Sends only the events of this inbox. If omitted, events are not filtered by inbox.
 	Inbox store.InboxID `json:"inbox" cbor:"5,keyasint,omitempty"`
@@ -57,6 +58,7 @@ type PutWebhook struct {
 	// again, if they are still in the event history. The default is false.
 	Off bool `json:"off" cbor:"7,keyasint,omitempty"`
 
+	WebhookOptions
 	NewWebhookSecret
 }
 
@@ -71,7 +73,7 @@ func (c PutWebhook) Check() error {
 	} else {
 		for i, name := range c.Types {
 			at := fmt.Sprintf("/types/%d", i)
-			if _, known := eventNamed(name); !known {
+			if !new(store.WantedEvents).AddType(name) {
 				check.Add(at, "unknown_value", "%q is not an event type; valid types are %s", store.ClipText(name), store.JoinedEvents)
 			} else if slices.Contains(c.Types[:i], name) {
 				check.Add(at, "duplicate", "%q is listed twice", store.ClipText(name))
@@ -85,13 +87,8 @@ func (c PutWebhook) Check() error {
 		check.ID("/team", string(c.Team))
 	}
 	c.check(&check)
+	c.checkOptions(&check)
 	return check.Err()
-}
-
-// eventNamed returns the event with the given API name.
-func eventNamed(name string) (store.Event, bool) {
-	at := slices.IndexFunc(store.EventWordings[1:], func(w store.Wording) bool { return w.Name == name })
-	return store.Event(at + 1), at >= 0
 }
 
 func (c PutWebhook) withoutMinted() Command {
@@ -115,6 +112,9 @@ func (c PutWebhook) apply(tx *Tx) (store.Result, error) {
 		old = store.Webhook{Handle: gone.Handle, ID: c.ID}
 	}
 	row, err := c.over(tx.State, old)
+	if err == nil {
+		row.Format, err = c.format(tx, old)
+	}
 	switch {
 	case err != nil:
 		return store.Result{}, err
@@ -159,12 +159,10 @@ func (c PutWebhook) over(s *store.State, old store.Webhook) (store.Webhook, erro
 	if c.Team != "" && !ok {
 		check.Add("/team", "unknown_team", "there is no team %q; create it first", c.Team)
 	}
-	row.Types, row.Inbox, row.Team = nil, inbox.Handle, team.Handle
+	row.WantedEvents = store.WantedEvents{Inbox: inbox.Handle, Team: team.Handle}
 	for _, name := range c.Types {
-		event, _ := eventNamed(name) // validated by Check
-		row.Types = append(row.Types, event)
+		row.AddType(name) // validated by Check
 	}
-	slices.Sort(row.Types)
 	switch {
 	case !c.Off:
 		row.Off = store.WebhookIsOn
@@ -268,6 +266,7 @@ func (c DeleteWebhook) apply(tx *Tx) (store.Result, error) {
 		tx.Deliveries.Delete(d)
 	}
 	row.Removed, row.Secrets, row.Revision, row.WebhookCourse = true, nil, tx.Seq, store.WebhookCourse{}
+	row.Format = store.WebhookFormat{}
 	tx.Webhooks.Put(row)
 	tx.emit(store.Record{Event: store.WebhookRemoved, Telling: ofWebhook(row)}, nil)
 	return store.Result{Subject: store.Subject{Noun: store.NounWebhook, Handle: uint64(row.Handle)}}, nil

@@ -16,7 +16,7 @@ func init() {
 	secret := NewWebhookSecret{Given: store.Sealed("given"), Minted: store.Sealed("minted")}
 	test := store.WebhookTest{Seq: 9, AnsweredMs: 10, Failure: store.WebhookStatus, Status: 500, TookMs: 12}
 	samples = append(samples,
-		PutWebhook{"crm", "CRM", "https://crm.example.com/rondo", []string{"conversation.opened"}, "sms", "sales", true, secret},
+		PutWebhook{"crm", "CRM", "https://crm.example.com/rondo", []string{"conversation.opened"}, "sms", "sales", true, WebhookOptions{}, secret},
 		ExchangeWebhookSecret{"crm", new(uint32(60)), secret},
 		DeleteWebhook{"crm"},
 		ResendDeliveries{"crm", "7.1"},

@@ -73,15 +73,16 @@ const (
 	RoleAgent Role = iota // own work only
 	RoleSupervisor
 	RoleAdmin
-	RoleOperator  // nodes, but no customer data; this and later roles are for tokens only
-	RoleAuditor   // reads everything, changes nothing
-	RoleConnector // delivers customer messages
+	RoleOperator    // nodes, but no customer data; this and later roles are for tokens only
+	RoleAuditor     // reads everything, changes nothing
+	RoleConnector   // delivers customer messages
+	RoleIntegration // creates leads and messages, reads and assigns them; from feature level 10
 	RoleCount
 )
 
 var (
-	RoleNames      = []string{"agent", "supervisor", "admin", "operator", "auditor", "connector"} // the API names of the values, indexed by their stored numbers
-	AgentRoleNames = RoleNames[:RoleAdmin+1]                                                      // the API names of the values, indexed by their stored numbers
+	RoleNames      = []string{"agent", "supervisor", "admin", "operator", "auditor", "connector", "integration"} // the API names of the values, indexed by their stored numbers
+	AgentRoleNames = RoleNames[:RoleAdmin+1]                                                                     // the API names of the values, indexed by their stored numbers
 )
 
 func (r Role) String() string { return nameOf(RoleNames, int(r)) }

@@ -257,7 +257,7 @@ func (e Event) String() string { return nameIn(EventWordings[:], int(e)) }
 func (e Event) Sentence() (string, bool) { return sentenceIn(EventWordings[:], int(e)) }
 
 // JoinedEvents lists all event types, for error messages.
-var JoinedEvents = strings.Join(EventNames(), ", ")
+var JoinedEvents = AssignmentChanged + ", " + strings.Join(EventNames(), ", ")
 
 // EventNames returns the names of all events that a record may have.
 func EventNames() []string { return NamesOf(EventWordings[:])[1:] }

@@ -41,6 +41,26 @@ type PreferredRegions struct {
 	Revision uint64   `cbor:"2,keyasint,omitempty" since:"5"` // Seq of the last change; 0: never
 }
 
+// Egress holds the settings that determine which hosts the nodes call. Apply never reads them. The
+// slices are never modified in place.
+type Egress struct {
+	Hosts    []string `cbor:"1,keyasint,omitempty" since:"10"` // the public hosts that admins have allowed
+	Revision uint64   `cbor:"2,keyasint,omitempty" since:"10"` // Seq of the last change of Hosts; 0: never
+
+	Leader NodeSettings `cbor:"3,keyasint,omitzero" since:"10"`
+}
+
+// NodeSettings are the settings that must be equal on all nodes. The leader records its own, so
+// that a restore can put them back. No running node obeys the recorded ones.
+type NodeSettings struct {
+	// The setting `webhook_hosts`.
+	WebhookHosts []string `json:"webhook_hosts" cbor:"1,keyasint,omitempty" since:"10"`
+	// The setting `admin_hosts`; empty for its default.
+	AdminHosts string `json:"admin_hosts" cbor:"2,keyasint,omitempty" since:"10"`
+	// Whether `webhook_secret` is set.
+	HasSecret bool `json:"has_secret" cbor:"3,keyasint,omitempty" since:"10"`
+}
+
 // ReportSettings determine what reports show.
 type ReportSettings struct {
 	HideAgents bool   `cbor:"1,keyasint,omitempty"`

@@ -133,6 +133,8 @@ type Settings struct {
 
 	RestrictSupervisors bool             `cbor:"33,keyasint,omitempty" since:"6"` // inbox access lists apply to supervisors
 	History             HistoryRetention `cbor:"35,keyasint,omitzero" since:"6"`
+
+	Egress Egress `cbor:"190,keyasint,omitzero" since:"10"`
 }
 
 // NewState returns the state before the first entry.

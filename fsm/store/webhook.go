@@ -26,13 +26,39 @@ type Webhook struct {
 	Revision uint64          `cbor:"10,keyasint"`
 	Removed  bool            `cbor:"11,keyasint,omitempty"` // the row stays, so that records can name it
 	WebhookCourse
+
+	Format WebhookFormat `cbor:"29,keyasint,omitzero" since:"10"`
+}
+
+// A WebhookFormat holds the options that shape a webhook's requests.
+type WebhookFormat struct {
+	PlainJSON   bool   `cbor:"1,keyasint,omitempty" since:"10"` // the content type is application/json
+	Details     bool   `cbor:"2,keyasint,omitempty" since:"10"` // assignments include names and addresses
+	HeaderName  string `cbor:"3,keyasint,omitempty" since:"10"` // of the secret header; "": none
+	HeaderValue Sealed `cbor:"4,keyasint,omitempty" since:"10"`
+}
+
+// The content types of a webhook's requests.
+const (
+	CloudEventsJSON = "application/cloudevents+json"
+	PlainJSON       = "application/json"
+)
+
+// ContentType returns the content type of the webhook's requests.
+func (f WebhookFormat) ContentType() string {
+	if f.PlainJSON {
+		return PlainJSON
+	}
+	return CloudEventsJSON
 }
 
 // WantedEvents is a webhook's event filter. It works like the filters of GET /v1/events.
 type WantedEvents struct {
-	Types []Event     `cbor:"5,keyasint,omitempty"` // sorted; empty: all
+	Types []Event     `cbor:"5,keyasint,omitempty"` // sorted; empty: all, unless Assignments is set
 	Inbox InboxHandle `cbor:"6,keyasint,omitempty"` // 0: no filter
 	Team  TeamHandle  `cbor:"7,keyasint,omitempty"`
+
+	Assignments bool `cbor:"12,keyasint,omitempty" since:"10"` // the types include AssignmentChanged
 }
 
 // A WebhookSecret signs deliveries. During a rotation, two secrets sign each one.
@@ -103,9 +129,7 @@ func (t Webhooks) Live() []Webhook { return slices.Collect(t.FromID("")) }
 
 // Wants reports whether an event matches the webhook's filter.
 func (w *Webhook) Wants(rec *Record) bool {
-	return rec.Seq > w.Skip && (len(w.Types) == 0 || slices.Contains(w.Types, rec.Event)) &&
-		(w.Inbox == 0 || rec.Inbox == w.Inbox) &&
-		(w.Team == 0 || rec.Team == w.Team)
+	return rec.Seq > w.Skip && w.Matches(rec)
 }
 
 // Covers reports whether the record with this id has been deleted.

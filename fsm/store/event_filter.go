@@ -1,0 +1,48 @@
+package store
+
+import "slices"
+
+// AssignmentChanged is the event type that selects every change of a conversation's assignee. It
+// is not an Event: such a change is recorded under the event that caused it.
+const AssignmentChanged = "assignment.changed"
+
+// ChangesAssignee reports whether rec is selected by AssignmentChanged.
+//
+// Invariant: an assignee changes only with such a record, and its Decision.Before is the assignee
+// of the conversation's previous one.
+func (rec *Record) ChangesAssignee() bool {
+	return rec.Decision != nil && rec.Decision.Assignee != rec.Decision.Before
+}
+
+// Matches reports whether rec passes the filter.
+func (w *WantedEvents) Matches(rec *Record) bool {
+	return (len(w.Types) == 0 && !w.Assignments || slices.Contains(w.Types, rec.Event) || w.Assignments && rec.ChangesAssignee()) &&
+		(w.Inbox == 0 || rec.Inbox == w.Inbox) &&
+		(w.Team == 0 || rec.Team == w.Team)
+}
+
+// AddType adds the event type with an API name to the filter, and reports whether there is one.
+func (w *WantedEvents) AddType(name string) bool {
+	if name == AssignmentChanged {
+		w.Assignments = true
+		return true
+	}
+	at := slices.IndexFunc(EventWordings[1:], func(w Wording) bool { return w.Name == name })
+	if at >= 0 {
+		w.Types = append(w.Types, Event(at+1))
+		slices.Sort(w.Types)
+	}
+	return at >= 0
+}
+
+// TypeNames returns the API names of the filter's types. It never returns nil.
+func (w *WantedEvents) TypeNames() []string {
+	names := []string{}
+	if w.Assignments {
+		names = append(names, AssignmentChanged)
+	}
+	for _, event := range w.Types {
+		names = append(names, event.String())
+	}
+	return names
+}
