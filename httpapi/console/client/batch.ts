@@ -44,11 +44,12 @@ export async function* writtenOf(
   const coming = gather(writes, base);
   try {
     for await (let lines of coming) {
+      const handshakes = source.handshakes();
       for (let tries = 0; lines.length; tries++) {
         await wait(pauseBefore(tries), signal);
         signal?.throwIfAborted();
         const node = source.node;
-        for await (const written of answersOf(source, node, lines, signal)) {
+        for await (const written of answersOf(source, node, lines, (wrong) => handshakes.note(wrong, tries), signal)) {
           lines = lines.slice(1);
           tries = 0;
           yield written;
@@ -82,7 +83,13 @@ async function* gather(writes: Iterable<Write> | AsyncIterable<Write>, base: str
 }
 
 /** Sends lines to one node and yields its results, up to the first line that has none. */
-async function* answersOf(source: Source, node: string, lines: Line[], signal?: AbortSignal): AsyncGenerator<Written> {
+async function* answersOf(
+  source: Source,
+  node: string,
+  lines: Line[],
+  failed: (wrong: unknown) => void,
+  signal?: AbortSignal,
+): AsyncGenerator<Written> {
   const silent = new AbortController();
   let timer = setTimeout(() => silent.abort(), silence);
   try {
@@ -111,6 +118,7 @@ async function* answersOf(source: Source, node: string, lines: Line[], signal?: 
   } catch (wrong) {
     if (wrong instanceof Refusal) throw wrong;
     signal?.throwIfAborted();
+    failed(wrong);
     // The node failed or timed out. The next node resumes at the first line without a result.
   } finally {
     clearTimeout(timer);

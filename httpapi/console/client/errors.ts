@@ -37,6 +37,29 @@ export class NoAnswer extends Error {
   }
 }
 
+/** Thrown when every node's TLS certificate is rejected. Nothing was sent, and retrying does not help. */
+export class Untrusted extends Error {
+  override readonly name = "Untrusted";
+
+  constructor(cause: Error) {
+    super(`${cause.message}; use a host name in the node's certificate, and trust its CA with NODE_EXTRA_CA_CERTS=ca.crt`, { cause });
+  }
+}
+
+/** Counts the rejected certificates of one operation. Browsers hide this cause, so they retry instead. */
+export class Handshakes {
+  #rejected = 0;
+
+  constructor(readonly nodes: number) {}
+
+  /** Notes a failed attempt, and throws once the first attempt on each node has failed at its certificate. */
+  note(wrong: unknown, attempts: number): void {
+    const cause = wrong instanceof Error ? wrong.cause : undefined;
+    if (!(cause instanceof Error && "code" in cause && /CERT|UNABLE_TO_VERIFY/.test(String(cause.code)))) return;
+    if (++this.#rejected >= this.nodes && this.#rejected > attempts) throw new Untrusted(cause);
+  }
+}
+
 /** Converts an error response to a Refusal. The body may come from a proxy and need not be a problem document. */
 export function refusalOf(status: number, text: string): Refusal {
   try {

@@ -1,7 +1,7 @@
 // The event stream, with failover between nodes.
 
 import { addressOf } from "./calls.js";
-import { Refusal, refusalOf } from "./errors.js";
+import { type Handshakes, Refusal, refusalOf } from "./errors.js";
 import { type Frame, framesOf } from "./frames.js";
 import type { Calls, Event, Reset } from "./schema.js";
 import { pauseBefore, wait } from "./wait.js";
@@ -38,6 +38,7 @@ export type Step =
 export interface Source {
   readonly node: string;
   leave(node: string): void;
+  handshakes(): Handshakes;
   headers(more: Record<string, string | undefined>, operation?: keyof Calls): Headers;
 }
 
@@ -51,6 +52,7 @@ const goesOn = (status: number) => status === 408 || status === 429 || status >=
 export async function* stepsOf(source: Source, { after, only, signal }: Following): AsyncGenerator<Step> {
   const address = addressOf("/v1/events", {}, only ?? {});
   let position = after;
+  const handshakes = source.handshakes();
   for (let tries = 0; !signal?.aborted; tries++) {
     const node = source.node;
     const timeout = new Timeout(signal);
@@ -72,6 +74,7 @@ export async function* stepsOf(source: Source, { after, only, signal }: Followin
       }
     } catch (wrong) {
       if (wrong instanceof Refusal) throw wrong;
+      handshakes.note(wrong, tries);
       // The node failed or timed out. The next node resumes after the same event.
     } finally {
       timeout.stop();

@@ -3,14 +3,14 @@
 
 import { type Batching, type Write, type Written, writtenOf } from "./batch.js";
 import { type Answer, addressOf, type CallName, type Given, type Listed, type ListName, type Page } from "./calls.js";
-import { NoAnswer, Refusal, refusalOf } from "./errors.js";
+import { Handshakes, NoAnswer, Refusal, refusalOf } from "./errors.js";
 import { type Following, type Missing, stepsOf } from "./events.js";
 import { type Event, keyless, type Problem, type Reset } from "./schema.js";
 import { pauseBefore, wait } from "./wait.js";
 
 export type { Batching, Write, Written } from "./batch.js";
 export * from "./calls.js";
-export { NoAnswer, Refusal } from "./errors.js";
+export { NoAnswer, Refusal, Untrusted } from "./errors.js";
 export { type Following, isBehind, type Missing } from "./events.js";
 export type * from "./schema.js";
 
@@ -98,6 +98,11 @@ export class Rondo {
     if (node === this.node) this.#at++;
   }
 
+  /** Returns a counter of rejected certificates, for one operation. */
+  handshakes(): Handshakes {
+    return new Handshakes(this.#nodes.length);
+  }
+
   headers(more: Record<string, string | undefined> = {}, operation?: CallName): Headers {
     const headers = new Headers();
     const { actor, token } = this.settings;
@@ -106,7 +111,7 @@ export class Rondo {
     return headers;
   }
 
-  /** Sends a request, retrying on other nodes as needed. Throws a Refusal or a NoAnswer. */
+  /** Sends a request, retrying on other nodes as needed. Throws a Refusal, a NoAnswer or an Untrusted. */
   async call<N extends CallName>(name: N, given: Given<N>, wishes: Wishes = {}): Promise<Answer<N>> {
     const [method = "GET", path = ""] = name.split(" ");
     const changes = method !== "GET";
@@ -127,9 +132,11 @@ export class Rondo {
     };
     const address = addressOf(path, given.path ?? {}, given.query ?? {});
     let unsure = false; // whether an earlier attempt may have been applied
+    const handshakes = this.handshakes();
     for (let tries = 0; ; tries++) {
       const node = this.node;
-      const got = await this.#ask(node + address, request, wishes.signal);
+      // Without a response, the abort signal is checked next.
+      const got = await this.#ask(node + address, request, wishes.signal).catch((wrong) => void handshakes.note(wrong, tries));
       wishes.signal?.throwIfAborted();
       if (got && !again.has(got.status)) {
         this.#answered(node);
@@ -148,15 +155,11 @@ export class Rondo {
     }
   }
 
-  async #ask(url: string, request: RequestInit, signal?: AbortSignal): Promise<Got | undefined> {
+  async #ask(url: string, request: RequestInit, signal?: AbortSignal): Promise<Got> {
     const late = AbortSignal.timeout(perTry);
     const either = signal ? AbortSignal.any([signal, late]) : late;
-    try {
-      const answer = await fetch(url, { ...request, credentials: "include", signal: either });
-      return { status: answer.status, headers: answer.headers, text: await answer.text() };
-    } catch {
-      return undefined; // no response; the caller checks the abort signal
-    }
+    const answer = await fetch(url, { ...request, credentials: "include", signal: either });
+    return { status: answer.status, headers: answer.headers, text: await answer.text() };
   }
 
   #answered(node: string): void {

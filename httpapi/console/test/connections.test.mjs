@@ -155,9 +155,6 @@ test("a webhook is told what happens, and what has failed is sent again", async 
   await goes.getByRole("button", { name: "Create webhook" }).click();
   await address.getByText("the host is not listed in webhook_hosts").waitFor();
   await allowHost(cluster, there.host);
-  await goes.getByRole("button", { name: "Events: All" }).click();
-  await goes.getByRole("button", { name: "Conversation opened" }).click();
-  await page.keyboard.press("Escape");
   await goes.getByRole("button", { name: "Create webhook" }).click();
   const secret = await copiedBy(page, "Copy secret");
 
@@ -174,7 +171,7 @@ test("a webhook is told what happens, and what has failed is sent again", async 
   await page.getByText("All deliveries succeeded.").waitFor({ timeout: 30_000 });
   const told = there.got.map(({ body }) => JSON.parse(body));
   assert.ok(told.length >= 2);
-  assert.ok(told.every((event) => event.type === "conversation.opened" && event.data.conversation === conversation.id));
+  assert.ok(told.every((event) => event.type === "assignment.changed" && event.data.assignment.conversation === conversation.id));
   assert.equal(new Set(there.got.map(({ headers }) => headers["webhook-id"])).size, 1, "it is the same event");
 
   there.says = 410;
@@ -185,4 +182,16 @@ test("a webhook is told what happens, and what has failed is sent again", async 
   await page.getByText(/Last delivery .* ago/).waitFor({ timeout: 30_000 });
   await page.getByText("All deliveries succeeded.").waitFor({ timeout: 30_000 });
   assert.deepEqual(page.faults, []);
+});
+
+test("an admin allows and removes a public host, but no private one", async () => {
+  const page = await open(browser, `${node.url}/#/connections`, { permissions });
+  const hosts = page.locator("section", { hasText: "Allowed hosts" });
+  await hosts.getByLabel("Public host").fill("127.0.0.1");
+  await hosts.getByRole("button", { name: "Allow host" }).click();
+  await hosts.getByText("is not a public host").waitFor();
+  await hosts.getByLabel("Public host").fill("https://crm.example.com/rondo");
+  await hosts.getByRole("button", { name: "Allow host" }).click();
+  await hosts.getByRole("button", { name: "Remove crm.example.com" }).click();
+  await hosts.getByText("crm.example.com").waitFor({ state: "detached" });
 });

@@ -186,6 +186,7 @@ export const cluster: Texts["cluster"] = {
     forever: "Nie",
     roles: {
       connector: "Konnektor (liefert Nachrichten)",
+      integration: "Integration (liefert Leads, liest, weist zu)",
       agent: "Agent (bearbeitet Konversationen)",
       supervisor: "Teamleitung (Teams, Regeln, Zeitpläne)",
       operator: "Betrieb (Cluster, keine Kundendaten)",

@@ -188,6 +188,7 @@ export const cluster = {
     forever: "Never",
     roles: {
       connector: "Connector (submits messages)",
+      integration: "Integration (submits leads, reads, assigns)",
       agent: "Agent (handles conversations)",
       supervisor: "Supervisor (teams, rules, schedules)",
       operator: "Operator (cluster, no customer data)",

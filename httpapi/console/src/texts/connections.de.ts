@@ -215,7 +215,9 @@ export const connections: Texts["connections"] = {
     failing: "Die Zustellung schlägt seit {time} fehl.",
     warnings: {
       host_not_allowed:
-        "Dieser Host ist nicht erlaubt. Tragen Sie ihn auf jedem Knoten in „webhook_hosts“ ein und laden Sie die Konfiguration neu.",
+        "Dieser Host ist nicht erlaubt. Tragen Sie einen öffentlichen Host unter „Erlaubte Hosts“ ein, einen privaten auf jedem Knoten in „webhook_hosts“.",
+      misses_assignments:
+        "Dieser Webhook erhält keine sofortigen Zuweisungen. Wählen Sie das Ereignis „Bearbeiter geändert“, um alle zu erhalten.",
     },
     turnOn: "Webhook aktivieren",
     isOn: "Der Webhook wurde aktiviert. Ausstehende Ereignisse werden jetzt gesendet.",
@@ -255,13 +257,28 @@ export const connections: Texts["connections"] = {
     drop: "Abgebrochene Zustellungen verwerfen",
     dropped: "Die Zustellungen wurden verworfen.",
 
-    fields: { name: "Name", url: "Endpunkt-URL", types: "Ereignisse", inbox: "Postfach", team: "Team", off: "Aktiviert" },
-    typesHint: "Das Ereignis „Konversation eröffnet“ enthält auch den Bearbeiter.",
+    fields: {
+      name: "Name",
+      url: "Endpunkt-URL",
+      types: "Ereignisse",
+      inbox: "Postfach",
+      team: "Team",
+      off: "Aktiviert",
+      include_details: "Kontaktdaten mitsenden",
+      content_type: "Content-Type",
+      header_name: "Geheimer Header",
+      header_value: "Wert des Headers",
+    },
+    typesHint: "Das Ereignis „Bearbeiter geändert“ meldet jede Zuweisung, gleich wie sie zustande kam.",
+    detailsHint: "Jede Zuweisung enthält dann Name und Adresse des Bearbeiters und des Kontakts.",
+    headerHint: "Für Empfänger, die keine Signaturen prüfen können.",
+    valueHint: "Der Wert wird nie angezeigt. Geben Sie ihn erneut ein, wenn Sie die URL oder den Header ändern.",
     any: "Alle",
     offHint: "Ereignisse, die bei deaktiviertem Webhook eintreten, werden nach dem Aktivieren gesendet.",
     remove: "Webhook löschen",
     removing: "{name} erhält keine Ereignisse mehr. Ausstehende Ereignisse werden verworfen.",
     events: {
+      "assignment.changed": "Bearbeiter geändert",
       "conversation.opened": "Konversation eröffnet",
       "offer.made": "Angebot gesendet",
       "offer.accepted": "Angebot angenommen",
@@ -269,7 +286,7 @@ export const connections: Texts["connections"] = {
       "offer.timed_out": "Angebot abgelaufen",
       "message.received": "Nachricht empfangen",
       "message.sent": "Nachricht gesendet",
-      "conversation.assigned": "Konversation zugewiesen",
+      "conversation.assigned": "Manuell oder nach Wartezeit zugewiesen",
       "conversation.unassigned": "Zuweisung aufgehoben",
       "conversation.transferred": "Konversation weitergeleitet",
       "conversation.escalated": "Konversation eskaliert",
@@ -281,6 +298,16 @@ export const connections: Texts["connections"] = {
       "contact.changed": "Kontakt aktualisiert",
       "agent.presence_changed": "Agentenstatus geändert",
     },
+  },
+
+  hosts: {
+    title: "Erlaubte Hosts",
+    about: "Rondo sendet Anfragen nur an diese öffentlichen Hosts und an die Hosts aus der Konfiguration der Knoten.",
+    disabled: "Die Knoten ignorieren diese Liste. Damit sie gilt, muss der Betrieb auf jedem Knoten „admin_hosts“ auf „on“ setzen.",
+    host: "Öffentlicher Host",
+    allow: "Host erlauben",
+    remove: "Entfernen",
+    removeOne: "{host} entfernen",
   },
 
   desk: {

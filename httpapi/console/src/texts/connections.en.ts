@@ -218,7 +218,9 @@ export const connections = {
     } as Labels,
     failing: "Deliveries have been failing for {time}.",
     warnings: {
-      host_not_allowed: "This host is not allowed. Add it to “webhook_hosts” on every node and reload the configuration.",
+      host_not_allowed:
+        "This host is not allowed. Add a public host under “Allowed hosts”, or a private one to “webhook_hosts” on every node.",
+      misses_assignments: "This webhook misses immediate assignments. Select the event “Assignee changed” to receive all of them.",
     } as Labels,
     turnOn: "Enable webhook",
     isOn: "Webhook enabled. Pending events are being sent.",
@@ -257,14 +259,29 @@ export const connections = {
     drop: "Discard abandoned deliveries",
     dropped: "Deliveries discarded.",
 
-    fields: { name: "Name", url: "Endpoint URL", types: "Events", inbox: "Inbox", team: "Team", off: "Enabled" },
-    typesHint: "“Conversation opened” also includes the assignee.",
+    fields: {
+      name: "Name",
+      url: "Endpoint URL",
+      types: "Events",
+      inbox: "Inbox",
+      team: "Team",
+      off: "Enabled",
+      include_details: "Include contact details",
+      content_type: "Content type",
+      header_name: "Secret header",
+      header_value: "Header value",
+    },
+    typesHint: "“Assignee changed” delivers every assignment, however it was made.",
+    detailsHint: "Adds the assignee’s and the contact’s name and address to each assignment.",
+    headerHint: "For receivers that cannot verify signatures.",
+    valueHint: "The value is never shown. Enter it again if you change the URL or the header.",
     any: "All",
     offHint: "Events that occur while the webhook is disabled are sent when you enable it.",
     remove: "Delete webhook",
     removing: "{name} will receive no more events. Pending events are discarded.",
     /** The event types offered in the picker. */
     events: {
+      "assignment.changed": "Assignee changed",
       "conversation.opened": "Conversation opened",
       "offer.made": "Offer made",
       "offer.accepted": "Offer accepted",
@@ -272,7 +289,7 @@ export const connections = {
       "offer.timed_out": "Offer expired",
       "message.received": "Message received",
       "message.sent": "Message sent",
-      "conversation.assigned": "Conversation assigned",
+      "conversation.assigned": "Assigned manually or after waiting",
       "conversation.unassigned": "Conversation unassigned",
       "conversation.transferred": "Conversation transferred",
       "conversation.escalated": "Conversation escalated",
@@ -284,6 +301,16 @@ export const connections = {
       "contact.changed": "Contact updated",
       "agent.presence_changed": "Agent status changed",
     } satisfies SomeLabels<Event["type"]> as Labels,
+  },
+
+  hosts: {
+    title: "Allowed hosts",
+    about: "Rondo sends requests only to these public hosts, and to those in the nodes’ configuration.",
+    disabled: "The nodes ignore this list. To use it, your operator sets “admin_hosts” to “on” on every node.",
+    host: "Public host",
+    allow: "Allow host",
+    remove: "Remove",
+    removeOne: "Remove {host}",
   },
 
   desk: {

@@ -717,6 +717,7 @@ export const de: Texts = {
       operator: "Betrieb",
       auditor: "Auditor",
       connector: "Konnektor",
+      integration: "Integration",
     },
     fields: {
       name: "Name",

@@ -735,6 +735,7 @@ export const en = {
       operator: "Operator",
       auditor: "Auditor",
       connector: "Connector",
+      integration: "Integration",
     } satisfies Record<Agent["role"], string> as Labels,
     fields: {
       name: "Name",

@@ -2,6 +2,7 @@ import { may } from "../../data/api";
 import { t } from "../../texts";
 import { ConnectorPage } from "./ConnectorPage";
 import { Connectors } from "./Connectors";
+import { Hosts } from "./Hosts";
 import { WebhookPage } from "./WebhookPage";
 import { Webhooks } from "./Webhooks";
 import "./connections.css";
@@ -18,6 +19,7 @@ export function Connections({ rest: [way, id] }: { rest: string[] }) {
       </header>
       {may("connectors.read") && <Connectors />}
       {may("webhooks.read") && <Webhooks />}
+      {may("webhooks.read") && <Hosts />}
     </div>
   );
 }

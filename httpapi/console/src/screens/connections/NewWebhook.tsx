@@ -12,10 +12,10 @@ import { OfInbox, OfTeam, Types, type Wanted } from "./Wanted";
 export function NewWebhook() {
   const words = t.connections.out;
   const [url, setUrl] = useState("");
-  const [wanted, setWanted] = useState<Wanted>({ types: [], inbox: null, team: null });
+  const [wanted, setWanted] = useState<Wanted>({ types: ["assignment.changed"], inbox: null, team: null });
   const set = (change: Partial<Wanted>) => setWanted({ ...wanted, ...change });
   const create = async (name: string) => {
-    const body = { name, url: url.trim(), ...wanted };
+    const body = { name, url: url.trim(), content_type: "application/json" as const, ...wanted };
     const { data } = await make(name, (id) => api.call("PUT /v1/webhooks/{id}", { path: { id }, body }, { create: true }));
     keepSecret(`webhooks/${data.id}`, data.secret);
     location.hash = at("connections", "out", data.id);

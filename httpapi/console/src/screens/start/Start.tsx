@@ -1,5 +1,5 @@
 import { useEffect, useRef, useState } from "preact/hooks";
-import type { Rotation } from "../../../client/rondo";
+import type { Agent, Rotation } from "../../../client/rondo";
 import { agents, nameOf, rings, teams } from "../../data/directory";
 import { wordsOf } from "../../data/draft";
 import { Icon } from "../../parts/Icon";
@@ -14,11 +14,15 @@ import "./start.css";
 
 const strategies = ["round_robin", "least_open"] as const;
 
+/** Leaves out bots, and the admin account from `rondo init`, whose name is its id. */
+const takesTurns = (agent: Pick<Agent, "id" | "name" | "kind" | "role">) =>
+  agent.kind !== "bot" && !(agent.role === "admin" && agent.name === agent.id);
+
 /** The first-run screen: add agents and send a test message. */
 export function Start() {
   const first = useRef(new FirstTeam()).current;
   const [people, setPeople] = useState<Someone[]>(() =>
-    [...agents.value.values()].filter((agent) => agent.kind !== "bot").map(({ id, name }) => ({ id, name })),
+    [...agents.value.values()].filter(takesTurns).map(({ id, name }) => ({ id, name })),
   );
   const [kind, setKind] = useState("sms");
   const [strategy, setStrategy] = useState<(typeof strategies)[number]>("round_robin");
