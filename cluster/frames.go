@@ -81,6 +81,8 @@ type ProcessNote struct {
 	OpenGossip   bool `cbor:"50,keyasint,omitempty"` // see Identity
 	DefaultHosts bool `cbor:"57,keyasint,omitempty"` // see Identity
 
+	SharedSettings map[string]string `cbor:"70,keyasint,omitempty"` // see ShowSharedSettings
+
 	Purged storage.PurgeMark `cbor:"55,keyasint,omitempty"`
 
 	placementNote

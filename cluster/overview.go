@@ -85,6 +85,7 @@ type overview struct {
 type partNotes struct {
 	checks  []func() Check
 	backups atomic.Pointer[func() BackupNote]
+	shared  atomic.Pointer[map[string]string]
 	paces   func() []PaceNote
 	doubt   *doubtfulTail
 	waiting atomic.Pointer[string] // why bootstrap last waited; nil if it never did
@@ -93,6 +94,10 @@ type partNotes struct {
 // ShowBackups sets the source of the backup status that this node reports. It may be called at
 // any time.
 func ShowBackups(g *Group, note func() BackupNote) { g.overview.notes.backups.Store(&note) }
+
+// ShowSharedSettings sets the fingerprints that this node reports of the settings that must be equal
+// on all nodes. It may be called at any time, and the map must not be modified afterwards.
+func ShowSharedSettings(g *Group, byName map[string]string) { g.overview.notes.shared.Store(&byName) }
 
 // stats describes this node.
 func (o *overview) stats() Stats {
@@ -119,6 +124,9 @@ func (o *overview) moreStats() moreStats {
 	}
 	if mark := o.replica.purged.Load(); mark != nil {
 		more.Purged = *mark
+	}
+	if shared := o.notes.shared.Load(); shared != nil {
+		more.SharedSettings = *shared
 	}
 	if note := o.notes.backups.Load(); note != nil {
 		more.Backups = (*note)()

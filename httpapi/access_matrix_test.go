@@ -51,6 +51,7 @@ var matrixCallers = []matrixCaller{
 	{"auditor", `"role":"auditor"`, "", []string{reasonOfB}},
 	{"operator", `"role":"operator"`, "", outsiderHides},
 	{"connector-of-inbox", `"role":"connector","inboxes":["box-a"]`, "", outsiderHides},
+	{"integration-of-inbox", `"role":"integration","inboxes":["box-a"]`, "", outsiderHides},
 	{"auditor-of-team", `"role":"auditor","teams":["team-a"]`, "", outsiderHides},
 	{"supervisor-of-team", `"role":"supervisor","teams":["team-a"]`, "", outsiderHides},
 	{"sue-of-team", `"agent":"sue","teams":["team-a"]`, "", outsiderHides},

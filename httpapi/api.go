@@ -193,6 +193,9 @@ type Trust struct {
 	Authority  Authority        // admits new nodes; nil: this node cannot
 
 	Hosts func() egress.Hosts // the hosts that handlers may call; nil: none
+
+	// AdminHosts reports whether this node calls the public hosts that admins allow. Nil means no.
+	AdminHosts func(*store.State) bool
 }
 
 // Copies configures snapshot downloads and backups.
@@ -263,9 +266,10 @@ type copying struct {
 
 // helps holds the setup and diagnostic aids.
 type helps struct {
-	webhookAllowed func(url string) bool // nil: no URL is allowed
-	presets        Presets               // nil: no presets
-	insight        Insight               // nil: no diagnostics
+	webhookAllowed func(url string) bool   // nil: no URL is allowed
+	adminHosts     func(*store.State) bool // see Trust
+	presets        Presets                 // nil: no presets
+	insight        Insight                 // nil: no diagnostics
 }
 
 // New returns the handler for all routes. The handler is safe for concurrent use, and responds
@@ -299,7 +303,7 @@ func New(o Options) (http.Handler, error) {
 	a := &api{
 		cluster: o.Cluster, log: o.Logger, version: o.Version, timeout: o.Timeout,
 		metrics: o.MetricsHandler, lanes: newLanes(o), stopping: o.Stopping,
-		parts: parts{operator: o.Operator, copying: copying{backups: o.Backups}, renewer: newRenewer(o), previews: make(chan struct{}, maxPreviews), helps: helps{o.WebhookAllowed, o.Presets, o.Insight}},
+		parts: parts{operator: o.Operator, copying: copying{backups: o.Backups}, renewer: newRenewer(o), previews: make(chan struct{}, maxPreviews), helps: helps{o.WebhookAllowed, o.AdminHosts, o.Presets, o.Insight}},
 	}
 	if o.WriteSnapshot != nil {
 		a.exports = newExporter(o.WriteSnapshot)

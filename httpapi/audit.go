@@ -67,7 +67,7 @@ func (u *auditor) note(header http.Header, r *http.Request, c *call, got answer)
 		return
 	}
 	v := u.api.authState.view()
-	e := audit.Entry{Outcome: auditOutcome(c, got), Status: got.status, Request: audit.Request{Method: c.route.method, Route: c.route.path, Replayed: got.replayed},
+	e := audit.Entry{Outcome: auditOutcome(c, got), Status: got.status, Request: audit.Request{Method: c.route.method, Route: c.route.path, Replayed: got.replayed, Change: c.audited},
 		Caller: audit.Caller{Actor: auditActor(v, c.principal.Name), Via: c.principal.Via, Address: fullAddress(r)}}
 	if p, ok := got.body.(*problem); ok {
 		e.Code = p.body.Code

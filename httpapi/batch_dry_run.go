@@ -32,7 +32,7 @@ var (
 
 	// dryRunActions are the writes allowed besides those of whole resources. Other handlers may
 	// have effects outside the state.
-	dryRunActions = []string{"/v1/conversations", "/v1/conversations/{id}/assignee", "/v1/rules/{id}/publish", "/v1/rules/{id}/pause"}
+	dryRunActions = []string{"/v1/agents/{id}/presence", "/v1/conversations", "/v1/conversations/{id}/assignee", "/v1/rules/{id}/publish", "/v1/rules/{id}/pause"}
 
 	dryRunReadRoutes []*route
 )

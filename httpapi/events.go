@@ -22,9 +22,10 @@ var eventRoutes = []route{
 			"Heartbeats are sent as comments. A `reset` event means that events were permanently missed, so reload your data.",
 		refusals: []store.Reason{store.UnknownReference, store.NotPermitted},
 		parameters: map[string]parameter{
-			"agent": {"Only events about this agent, or about conversations assigned to or taken from them.", ""},
-			"inbox": {"Only events of this inbox.", ""},
-			"types": {"A comma-separated list of event types.", ""},
+			"agent":           {"Only events about this agent, or about conversations assigned to or taken from them.", ""},
+			"inbox":           {"Only events of this inbox.", ""},
+			"types":           {"A comma-separated list of event types. `assignment.changed` selects every change of assignee.", ""},
+			"include_details": {"With `assignment.changed`, adds the names and addresses of the assignee and the contact. Needs the permission `contacts.read`.", `{"type":"boolean"}`},
 		},
 	}},
 }
@@ -367,11 +368,14 @@ func (s *stream) show(n *news, to audience) (done bool) {
 func (s *stream) send(to audience, shown *event) {
 	s.position = shown.record.ID
 	if s.filter.wants(shown.record) && to.by.SeesRecord(to.view, shown.record) {
-		text := shown.brief
-		if seesEveryEvent(to.by) {
-			text = shown.text
+		switch {
+		case s.filter.Assignments && shown.record.ChangesAssignee():
+			s.wire.event(s.assignment(to, shown))
+		case seesEveryEvent(to.by):
+			s.wire.event(shown.text())
+		default:
+			s.wire.event(shown.brief())
 		}
-		s.wire.event(text())
 		s.told = shown.record.ID
 	}
 }

@@ -14,13 +14,12 @@ import (
 )
 
 // eventParameters are the query parameters of GET /v1/events.
-var eventParameters = []string{"after", "types", "team", "inbox", "conversation", "agent", "notify"}
+var eventParameters = []string{"after", "types", "team", "inbox", "conversation", "agent", "notify", "include_details"}
 
 // An eventFilter selects the events a client wants. Zero fields match everything.
 type eventFilter struct {
-	types        []string
-	team         store.TeamHandle
-	inbox        store.InboxHandle
+	store.WantedEvents
+	details      bool // assignments include names and addresses
 	conversation store.ConversationHandle
 	agent        store.AgentHandle
 	notify       store.AgentHandle // only this agent's stream notifications
@@ -29,18 +28,21 @@ type eventFilter struct {
 // newFilter parses the filters. It rejects unknown ids, because an empty stream would hide the
 // mistake, and resources that p may not see.
 func newFilter(v *store.State, p Principal, q query) (f eventFilter, err error) {
-	if f.types, err = typesOf(q); err != nil {
+	if err := f.readTypes(q); err != nil {
+		return f, err
+	}
+	if f.details, err = detailsOf(v, p, q, f.Assignments); err != nil {
 		return f, err
 	}
 	if id, given := q["team"]; given {
 		row, ok := v.Teams.ByID(store.TeamID(id))
-		if f.team = row.Handle; !ok {
+		if f.Team = row.Handle; !ok {
 			return f, unknownFilter(v, "team", "team", id)
 		}
 	}
 	if id, given := q["inbox"]; given {
 		row, ok := v.Inboxes.ByID(store.InboxID(id))
-		if f.inbox = row.Handle; !ok {
+		if f.Inbox = row.Handle; !ok {
 			return f, unknownFilter(v, "inbox", "inbox", id)
 		}
 	}
@@ -66,29 +68,40 @@ func newFilter(v *store.State, p Principal, q query) (f eventFilter, err error) 
 	return f, nil
 }
 
-// typesOf parses a comma-separated list of event types.
-func typesOf(q query) ([]string, error) {
+// readTypes parses a comma-separated list of event types.
+func (f *eventFilter) readTypes(q query) error {
 	text, given := q["types"]
 	if !given {
-		return nil, nil
+		return nil
 	}
-	known := store.EventNames()
-	list := strings.Split(text, ",")
-	for _, name := range list {
-		if !slices.Contains(known, name) {
-			return nil, invalid(inQuery("types", "unknown_value",
-				fmt.Sprintf("unknown event type %q; valid types are %s", clip(name), strings.Join(known, ", "))))
+	for name := range strings.SplitSeq(text, ",") {
+		if !f.AddType(name) {
+			return invalid(inQuery("types", "unknown_value", fmt.Sprintf("unknown event type %q; valid types are %s", clip(name), store.JoinedEvents)))
 		}
 	}
-	return list, nil
+	return nil
+}
+
+// detailsOf parses include_details, and checks that p may read contacts.
+func detailsOf(v *store.State, p Principal, q query, assignments bool) (bool, error) {
+	switch text, given := q["include_details"]; {
+	case !given || text == "false":
+		return false, nil
+	case text != "true":
+		return false, invalid(inQuery("include_details", "unknown_value", "must be true or false"))
+	case !assignments:
+		return false, invalid(inQuery("include_details", "ambiguous", "details are sent only with assignment.changed; add that to types, or omit include_details"))
+	}
+	if r := p.caller(v).Lacks("contacts.read"); r != nil {
+		return false, refused(r, store.IdempotencyKey{})
+	}
+	return true, nil
 }
 
 // wants reports whether a record matches. The agent filter matches records about the agent, and
 // decisions that assign to or from the agent.
 func (f *eventFilter) wants(rec store.Record) bool {
-	return (f.types == nil || slices.Contains(f.types, rec.Event.String())) &&
-		(f.team == 0 || rec.Team == f.team) &&
-		(f.inbox == 0 || rec.Inbox == f.inbox) &&
+	return f.Matches(&rec) &&
 		(f.conversation == 0 || rec.Conversation == f.conversation) &&
 		(f.notify == 0 || slices.ContainsFunc(rec.Notices, func(n store.Notice) bool {
 			return n.Agent == f.notify && n.Channels&store.ChannelStream != 0

@@ -12,6 +12,7 @@ import (
 // An event is a record as clients see it. Streams share it, and the first to send it renders it.
 type event struct {
 	record store.Record
+	view   *store.State // at least as new as record
 	text   func() sentEvent
 	brief  func() sentEvent // without eventProof, for callers who cannot see every event
 }
@@ -25,7 +26,7 @@ type sentEvent struct {
 // newEvent returns the event for rec. Names are resolved in v, which must be at least as new as
 // rec.
 func newEvent(v *store.State, rec store.Record) *event {
-	e := &event{record: rec}
+	e := &event{record: rec, view: v}
 	e.text = sync.OnceValue(func() sentEvent { return newSentEvent(viewEvent(v, e.record)) })
 	e.brief = sync.OnceValue(func() sentEvent { return newSentEvent(viewBriefEvent(v, e.record)) })
 	return e
@@ -51,7 +52,7 @@ func newSentEvent(shown eventView) sentEvent {
 }
 
 // An eventView is an event in CloudEvents 1.0 format. It contains ids and no personal data,
-// except that an assignment message may include the customer's name.
+// except that an assignment message may include the customer's name, and with `include_details`.
 type eventView struct {
 	SpecVersion string    `json:"specversion"` // The CloudEvents version.
 	ID          string    `json:"id"`
@@ -74,6 +75,9 @@ type eventData struct {
 	Notices  []noticeView  `json:"notices"` // The agents notified of the event. Each appears once, and the actor never does.
 	Message  *messageView  `json:"message"`
 	Decision *decisionView `json:"decision"` // The decision, as returned by `GET /v1/decisions/{id}`.
+
+	// The change of assignee. Sent only to subscribers of `assignment.changed`.
+	Assignment *eventAssignment `json:"assignment,omitempty"`
 }
 
 // eventThings are the ids of the resources that an event concerns.

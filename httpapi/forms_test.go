@@ -22,3 +22,23 @@ func TestFormResponseNamesItsLead(t *testing.T) {
 		}
 	}
 }
+
+func TestFormValuesAndIDs(t *testing.T) {
+	h := newHandler(t, newestMachine(t))
+	setUp(t, h)
+	submit := func(members string) reply {
+		return do(h, "POST", "/v1/inboxes/i/forms", `{"form":"demo","from":{"address":"kim@example.com"}`+members+`}`)
+	}
+	if r := submit(`,"id":7,"fields":{"seats":25,"price":-1.50,"trial":true,"plan":"pro"}`); !strings.Contains(r.body, `{"plan":"pro","price":"-1.50","seats":"25","trial":"true"}`) {
+		t.Errorf("numbers and booleans: %d %s", r.status, r.body)
+	}
+	if r := submit(`,"fields":{"list":[1]}`); r.status != http.StatusBadRequest || !strings.Contains(r.body, "/fields/list") {
+		t.Errorf("a list: %d %s", r.status, r.body)
+	}
+	for i, replayed := range []bool{false, false, false, true} {
+		r := submit([]string{"", "", `,"id":8`, `,"id":"8"`}[i])
+		if r.status >= 300 || (r.header.Get("Idempotency-Replayed") != "") != replayed {
+			t.Errorf("submission %d: %d %v", i, r.status, r.header)
+		}
+	}
+}

@@ -14,6 +14,7 @@ var inboxes = noun[store.InboxID, store.InboxHandle, store.Inbox, inboxView, fsm
 	view:  viewInbox,
 	input: inputOf[fsm.PutInbox](),
 	warn:  func(view *inboxView, warnings []warningView) { view.Warnings = warnings },
+	idle:  warnOfManualInbox,
 
 	prepare: func(_ *api, put *fsm.PutInbox) error { return unknownRegion(put.PhoneRegion) },
 }

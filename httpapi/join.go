@@ -61,11 +61,19 @@ type joinBody struct {
 
 // JoinCredentials are what a new node needs to connect to the others.
 type JoinCredentials struct {
-	Certificate string     `json:"certificate"` // The node's certificate, followed by the CA's, in PEM format.
-	CA          string     `json:"ca"`          // The trusted CA certificates, in PEM format.
-	CAKey       string     `json:"ca_key"`      // The CA's private key, with which the node renews its certificate and admits others.
-	Hosts       []string   `json:"hosts"`       // The host names that all nodes serve, such as that of a load balancer.
-	Gossip      JoinGossip `json:"gossip"`      // How the node discovers the others.
+	Certificate string         `json:"certificate"` // The node's certificate, followed by the CA's, in PEM format.
+	CA          string         `json:"ca"`          // The trusted CA certificates, in PEM format.
+	CAKey       string         `json:"ca_key"`      // The CA's private key, with which the node renews its certificate and admits others.
+	Hosts       []string       `json:"hosts"`       // The host names that all nodes serve, such as that of a load balancer.
+	Gossip      JoinGossip     `json:"gossip"`      // How the node discovers the others.
+	Settings    SharedSettings `json:"settings"`    // The settings that must be equal on all nodes.
+}
+
+// SharedSettings are the settings that must be equal on all nodes, because the leader acts on its own.
+type SharedSettings struct {
+	WebhookHosts  []string `json:"webhook_hosts"`  // The setting `webhook_hosts`.
+	WebhookSecret string   `json:"webhook_secret"` // The setting `webhook_secret`.
+	AdminHosts    string   `json:"admin_hosts"`    // The setting `admin_hosts`; empty for its default.
 }
 
 // A JoinGossip is the gossip settings of a new node.

@@ -110,6 +110,9 @@ type NodeProcess struct {
 	// Whether the node serves any host name without access control, because the cluster was
 	// upgraded and `http.allowed_hosts` is not set. False if not reported.
 	AnyHost bool `json:"any_host"`
+
+	// A fingerprint of each setting that must be equal on all nodes, by name. Omitted if not reported.
+	SharedSettings map[string]string `json:"shared_settings,omitempty"`
 }
 
 // A BackupNote is the backup status as one node sees it. A directory destination can be local to

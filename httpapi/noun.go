@@ -21,6 +21,7 @@ type noun[ID ~string, H ~uint32 | ~uint64, R any, V versioned, P fsm.Command] st
 	computed []string                                // read-only fields of the view
 	usable   func(*call, *store.State, R) bool       // whether the caller sees the row; nil: everyone does
 	warn     func(*V, []warningView)                 // adds warnings to the view; nil: it has none
+	idle     func(*store.State, P) []warningView     // warns that a new row will assign nothing; may be nil
 	prepare  func(*api, *P) error                    // completes the command on this node; may be nil
 	viewPast func(*store.State, R, store.Revision) V // renders a revision; nil: use view
 }
@@ -102,7 +103,10 @@ func (n *noun[ID, H, R, V, P]) item(v *store.State) func(R) (body any, looked in
 }
 
 // changed renders the current state of a command's subject.
-func (n *noun[ID, H, R, V, P]) changed(d done) (V, error) {
+func (n *noun[ID, H, R, V, P]) changed(d done) (V, error) { return n.changedWith(d, nil) }
+
+// changedWith is changed with further warnings.
+func (n *noun[ID, H, R, V, P]) changedWith(d done, more []warningView) (V, error) {
 	row, ok := n.rows(d.view).Get(H(d.Subject.Handle))
 	if !ok {
 		var none V
@@ -111,7 +115,7 @@ func (n *noun[ID, H, R, V, P]) changed(d done) (V, error) {
 	view := n.view(d.view, row)
 	if n.warn != nil {
 		id, _ := n.key(row)
-		n.warn(&view, viewWarnings(d.Warnings, namedByRules(d, n.kind, string(id))...))
+		n.warn(&view, viewWarnings(d.Warnings, append(namedByRules(d, n.kind, string(id)), more...)...))
 	}
 	return view, nil
 }
@@ -131,7 +135,11 @@ func (n *noun[ID, H, R, V, P]) write(a *api, c *call, command P) (answer, error)
 	if err != nil {
 		return answer{}, err
 	}
-	view, err := n.changed(d)
+	var more []warningView
+	if n.idle != nil && d.Created {
+		more = n.idle(d.view, command)
+	}
+	view, err := n.changedWith(d, more)
 	if err != nil {
 		return answer{}, err
 	}

@@ -793,7 +793,7 @@ paths:
                 agent: mallory
                 host: calendar.example.com
                 zone: Europe/Berlin
-                set_at: "2026-11-21T09:00:00.810Z"
+                set_at: "2026-11-21T09:00:00.820Z"
                 out_since: null
                 out_until: null
                 reason: null
@@ -917,7 +917,7 @@ paths:
                 agent: mallory
                 host: calendar.example.com
                 zone: Europe/Berlin
-                set_at: "2026-11-21T09:00:00.810Z"
+                set_at: "2026-11-21T09:00:00.820Z"
                 out_since: null
                 out_until: null
                 reason: null
@@ -1534,7 +1534,7 @@ paths:
               example:
                 agent: mallory
                 path: null
-                expires_at: "2026-11-24T09:00:00.830Z"
+                expires_at: "2026-11-24T09:00:00.840Z"
         "400":
           $ref: '#/components/responses/Invalid'
         "401":
@@ -6017,7 +6017,7 @@ paths:
                 revision: 43
                 warnings:
                   - code: team_unavailable
-                    detail: no one in the team is available; new conversations are queued or go to the fallback
+                    detail: no one in the team is available; new conversations are queued or go to the fallback until a member is set to available (rondo agent available AGENT)
         "400":
           $ref: '#/components/responses/Invalid'
         "401":
@@ -6410,7 +6410,7 @@ paths:
                 revision: 26
                 warnings:
                   - code: team_unavailable
-                    detail: no one in the team is available; new conversations are queued or go to the fallback
+                    detail: no one in the team is available; new conversations are queued or go to the fallback until a member is set to available (rondo agent available AGENT)
                   - code: list_narrowed
                     detail: the list was empty, which allowed everyone; now only the listed agents and groups are allowed
         "400":
@@ -6870,7 +6870,7 @@ paths:
                 revision: 27
                 warnings:
                   - code: team_unavailable
-                    detail: no one in the team is available; new conversations are queued or go to the fallback
+                    detail: no one in the team is available; new conversations are queued or go to the fallback until a member is set to available (rondo agent available AGENT)
                   - code: list_narrowed
                     detail: the list was empty, which allowed everyone; now only the listed agents and groups are allowed
         "400":
@@ -16695,7 +16695,7 @@ paths:
                       presence:
                         status: unavailable
                         reason: null
-                        since: "2026-11-21T09:00:00.860Z"
+                        since: "2026-11-21T09:00:00.870Z"
                         by: system:anonymous
                         until: null
                         lease_seconds: null
@@ -16707,7 +16707,7 @@ paths:
                       teams:
                         - sales
                       open: 0
-                      revision: 91
+                      revision: 92
                   - status: 200
                     body:
                       id: sales
@@ -16744,7 +16744,7 @@ paths:
                         count_manual: true
                         count_owned: true
                         max_catch_up: 5
-                      revision: 92
+                      revision: 93
                       when_away: keep
                       dwell_seconds: 0
                       unassign_on_close: false
@@ -16789,10 +16789,10 @@ paths:
                         agents: {}
                       phone_region: null
                       service_level: null
-                      revision: 93
+                      revision: 94
                       warnings:
                         - code: team_unavailable
-                          detail: no one in the team is available; new conversations are queued or go to the fallback
+                          detail: no one in the team is available; new conversations are queued or go to the fallback until a member is set to available (rondo agent available AGENT)
         "400":
           $ref: '#/components/responses/Invalid'
         "401":
@@ -17240,7 +17240,176 @@ paths:
               example:
                 days: 365
                 oldest_at: "2026-11-21T09:00:00.010Z"
-                revision: 68
+                revision: 69
+        "400":
+          $ref: '#/components/responses/Invalid'
+        "401":
+          $ref: '#/components/responses/NotSignedIn'
+        "403":
+          description: |-
+            Forbidden.
+
+            * `not_permitted`: Permission denied.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [not_permitted]
+        "408":
+          $ref: '#/components/responses/BodyIncomplete'
+        "409":
+          description: |-
+            Conflict.
+
+            * `upgrade_unfinished`: Upgrade not finished.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [upgrade_unfinished]
+        "412":
+          description: |-
+            Precondition Failed.
+
+            * `revision_mismatch`: Revision mismatch.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+            ETag:
+              $ref: '#/components/headers/ETag'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [revision_mismatch]
+        "413":
+          $ref: '#/components/responses/TooLarge'
+        "415":
+          $ref: '#/components/responses/NotJSON'
+        "422":
+          description: |-
+            Unprocessable Entity.
+
+            * `idempotency_key_reused`: Idempotency key reused.
+            * `key_expired`: Idempotency key expired.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [idempotency_key_reused, key_expired]
+        "429":
+          $ref: '#/components/responses/TooBusy'
+        "500":
+          $ref: '#/components/responses/Failed'
+        "503":
+          $ref: '#/components/responses/Unavailable'
+  /v1/cluster/hosts:
+    get:
+      operationId: getHosts
+      tags: [cluster]
+      summary: Get the allowed public hosts
+      parameters:
+        - $ref: '#/components/parameters/consistency'
+        - $ref: '#/components/parameters/max_stale'
+        - $ref: '#/components/parameters/min_index'
+        - $ref: '#/components/parameters/wait'
+        - $ref: '#/components/parameters/Rondo-Actor'
+      responses:
+        "200":
+          description: Success.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+            ETag:
+              $ref: '#/components/headers/ETag'
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/PublicHosts'
+              example:
+                allowed: []
+                enabled: true
+                revision: 0
+        "400":
+          $ref: '#/components/responses/Invalid'
+        "401":
+          $ref: '#/components/responses/NotSignedIn'
+        "403":
+          $ref: '#/components/responses/NotPermitted'
+        "429":
+          $ref: '#/components/responses/TooBusy'
+        "500":
+          $ref: '#/components/responses/Failed'
+        "503":
+          $ref: '#/components/responses/Unavailable'
+    put:
+      operationId: putHosts
+      tags: [cluster]
+      summary: Set the allowed public hosts
+      description: Webhooks, rules and connectors can call these hosts from every node, but only at public addresses. The audit log names the hosts that were added or removed. An upgraded cluster rejects new hosts until the nodes' `admin_hosts` setting is `on`.
+      parameters:
+        - $ref: '#/components/parameters/Idempotency-Key'
+        - $ref: '#/components/parameters/If-Match'
+        - $ref: '#/components/parameters/If-None-Match'
+        - $ref: '#/components/parameters/Rondo-Actor'
+      requestBody:
+        required: false
+        content:
+          application/json:
+            schema:
+              $ref: '#/components/schemas/PutHosts'
+            example:
+              allowed:
+                - crm.example.com
+      responses:
+        "200":
+          description: The existing resource was replaced.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+            Rondo-Outcome:
+              $ref: '#/components/headers/RondoOutcome'
+            Idempotency-Replayed:
+              $ref: '#/components/headers/IdempotencyReplayed'
+            Rondo-Events:
+              $ref: '#/components/headers/RondoEvents'
+            ETag:
+              $ref: '#/components/headers/ETag'
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/PublicHosts'
+        "201":
+          description: Created.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+            Rondo-Outcome:
+              $ref: '#/components/headers/RondoOutcome'
+            Idempotency-Replayed:
+              $ref: '#/components/headers/IdempotencyReplayed'
+            Rondo-Events:
+              $ref: '#/components/headers/RondoEvents'
+            ETag:
+              $ref: '#/components/headers/ETag'
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/PublicHosts'
+              example:
+                allowed:
+                  - crm.example.com
+                enabled: true
+                revision: 67
         "400":
           $ref: '#/components/responses/Invalid'
         "401":
@@ -17720,7 +17889,7 @@ paths:
                 idempotency_keys: 10000000
                 history_mib: 1024
                 used:
-                  idempotency_keys: 65
+                  idempotency_keys: 66
                   history_mib: 0
                 revision: 0
         "400":
@@ -17793,9 +17962,9 @@ paths:
                 idempotency_keys: 30000000
                 history_mib: 4096
                 used:
-                  idempotency_keys: 66
+                  idempotency_keys: 67
                   history_mib: 0
-                revision: 69
+                revision: 70
         "400":
           $ref: '#/components/responses/Invalid'
         "401":
@@ -18161,7 +18330,7 @@ paths:
                 $ref: '#/components/schemas/Outgoing'
               example:
                 paused: true
-                since: "2026-11-21T09:00:00.680Z"
+                since: "2026-11-21T09:00:00.690Z"
                 restored_from: null
                 waiting: 0
                 waiting_exact: true
@@ -18249,8 +18418,8 @@ paths:
               schema:
                 $ref: '#/components/schemas/PurgeNote'
               example:
-                index: 149
-                at: "2026-11-21T09:00:00.670Z"
+                index: 152
+                at: "2026-11-21T09:00:00.680Z"
         "400":
           $ref: '#/components/responses/Invalid'
         "401":
@@ -18676,7 +18845,7 @@ paths:
               example:
                 closed_days: 365
                 archive: backups
-                revision: 67
+                revision: 68
                 forgotten: 0
                 due: 0
                 problem: null
@@ -19074,7 +19243,7 @@ paths:
                     address: http://example.com/v1/connectors/whatsapp/deliveries
                     address_from: node
                     polling: null
-                    revision: 84
+                    revision: 85
                 next_page_token: null
         "400":
           $ref: '#/components/responses/Invalid'
@@ -19171,7 +19340,7 @@ paths:
                 address: http://example.com/v1/connectors/whatsapp/deliveries
                 address_from: node
                 polling: null
-                revision: 83
+                revision: 84
         "400":
           $ref: '#/components/responses/Invalid'
         "401":
@@ -19314,7 +19483,7 @@ paths:
                 address: http://example.com/v1/connectors/whatsapp/deliveries
                 address_from: node
                 polling: null
-                revision: 84
+                revision: 85
         "400":
           $ref: '#/components/responses/Invalid'
         "401":
@@ -19451,7 +19620,7 @@ paths:
                 address: http://example.com/v1/connectors/whatsapp/deliveries
                 address_from: node
                 polling: null
-                revision: 84
+                revision: 85
         "400":
           $ref: '#/components/responses/Invalid'
         "401":
@@ -20048,12 +20217,12 @@ paths:
                 $ref: '#/components/schemas/RevisionPage'
               example:
                 items:
-                  - revision: 84
-                    at: "2026-11-21T09:00:00.800Z"
+                  - revision: 85
+                    at: "2026-11-21T09:00:00.810Z"
                     actor: system:anonymous
                     asserted: false
-                  - revision: 83
-                    at: "2026-11-21T09:00:00.790Z"
+                  - revision: 84
+                    at: "2026-11-21T09:00:00.800Z"
                     actor: system:anonymous
                     asserted: false
                 next_page_token: null
@@ -20336,8 +20505,8 @@ paths:
                     channel: whatsapp
                     customer: "+12025550143"
                 preview:
-                  index: 176
-                  at: "2026-11-21T09:00:00.800Z"
+                  index: 179
+                  at: "2026-11-21T09:00:00.810Z"
                   conversation:
                     id: preview
                     inbox: sms
@@ -20346,7 +20515,7 @@ paths:
                     status: open
                     team: sales
                     assignee: null
-                    opened_at: "2026-11-21T09:00:00.800Z"
+                    opened_at: "2026-11-21T09:00:00.810Z"
                     closed_at: null
                     replies_to: null
                     escalated: null
@@ -20364,7 +20533,7 @@ paths:
                     snoozed_until: null
                     wake_on_message: true
                     unread: 1
-                    last_inbound_at: "2026-11-21T09:00:00.800Z"
+                    last_inbound_at: "2026-11-21T09:00:00.810Z"
                     last_outbound_at: null
                     first_reply_at: null
                     service_level: null
@@ -20374,12 +20543,12 @@ paths:
                     assignment:
                       state: waiting
                       reason: no_one_available
-                      since: "2026-11-21T09:00:00.800Z"
+                      since: "2026-11-21T09:00:00.810Z"
                       offer: null
                       asked: []
                   decision:
                     id: preview
-                    at: "2026-11-21T09:00:00.800Z"
+                    at: "2026-11-21T09:00:00.810Z"
                     actor: connector:whatsapp
                     asserted: false
                     conversation: preview
@@ -20731,13 +20900,13 @@ paths:
             pattern: ^[0-9]+(\.[0-9]+)?$
         - name: types
           in: query
-          description: A comma-separated list of event types.
+          description: A comma-separated list of event types. `assignment.changed` selects every change of assignee.
           schema:
             type: array
             minItems: 1
             items:
               type: string
-              enum: [term.begun, node.announced, agent.changed, agent.presence_changed, team.changed, inbox.changed, contact.changed, conversation.opened, message.received, conversation.assigned, conversation.unassigned, conversation.requeued, conversation.closed, conversation.reopened, queue.waiting, queue.alert, allowance.due, queue.resumed, members.joined, node.forgotten, group.changed, agent.presence_planned, agent.presence_plan_cancelled, conversation.returned, agent.removed, group.removed, team.removed, agent.released, team.member_removed, rotation.resorted, fallback.due, conversation.tagged, conversation.untagged, turn.refunded, conversation.snoozed, conversation.handed_off, conversation.priority_changed, conversation.transferred, conversation.read, message.sent, conversation.held_alert, decision.undone, contact.followed, contact.unfollowed, contact.merged, contact.erased, assignment.message_due, notifications.read, agent.preferences_changed, view.changed, view.removed, window.passed, schedule.changed, schedule.removed, schedule.opened, schedule.closed, shift.began, shift.ended, rule.changed, rule.removed, rule.published, rule.paused, rules.ordered, rule.waits, rule.ran, contact.qualified, criteria.changed, form.submitted, conversation.noted, conversation.moved, webhook.due, webhook.answered, rule.notified, offer.made, offer.accepted, offer.declined, offer.timed_out, offer.withdrawn, conversation.escalated, cluster.upgraded, turn.skip_planned, turn.skip_cancelled, access.started, access.stopped, token.changed, token.revoked, token.expired, agent.invited, agent.password_changed, agent.signed_in, agent.signed_out, outgoing.paused, outgoing.resumed, connector.changed, connector.removed, webhook.changed, webhook.removed, webhook.stopped, webhook.missed, conversation.service_level_met, conversation.service_level_breached, routing.baseline, lead.worked, agent.redistributed, conversation.requirement_relaxed, account.changed, account.removed, turn.credited, turn.credit_cancelled, agent.wrap_up_started, agent.wrap_up_ended]
+              enum: [term.begun, node.announced, agent.changed, agent.presence_changed, team.changed, inbox.changed, contact.changed, conversation.opened, message.received, conversation.assigned, conversation.unassigned, conversation.requeued, conversation.closed, conversation.reopened, queue.waiting, queue.alert, allowance.due, queue.resumed, members.joined, node.forgotten, group.changed, agent.presence_planned, agent.presence_plan_cancelled, conversation.returned, agent.removed, group.removed, team.removed, agent.released, team.member_removed, rotation.resorted, fallback.due, conversation.tagged, conversation.untagged, turn.refunded, conversation.snoozed, conversation.handed_off, conversation.priority_changed, conversation.transferred, conversation.read, message.sent, conversation.held_alert, decision.undone, contact.followed, contact.unfollowed, contact.merged, contact.erased, assignment.message_due, notifications.read, agent.preferences_changed, view.changed, view.removed, window.passed, schedule.changed, schedule.removed, schedule.opened, schedule.closed, shift.began, shift.ended, rule.changed, rule.removed, rule.published, rule.paused, rules.ordered, rule.waits, rule.ran, contact.qualified, criteria.changed, form.submitted, conversation.noted, conversation.moved, webhook.due, webhook.answered, rule.notified, offer.made, offer.accepted, offer.declined, offer.timed_out, offer.withdrawn, conversation.escalated, cluster.upgraded, turn.skip_planned, turn.skip_cancelled, access.started, access.stopped, token.changed, token.revoked, token.expired, agent.invited, agent.password_changed, agent.signed_in, agent.signed_out, outgoing.paused, outgoing.resumed, connector.changed, connector.removed, webhook.changed, webhook.removed, webhook.stopped, webhook.missed, conversation.service_level_met, conversation.service_level_breached, routing.baseline, lead.worked, agent.redistributed, conversation.requirement_relaxed, account.changed, account.removed, turn.credited, turn.credit_cancelled, agent.wrap_up_started, agent.wrap_up_ended, assignment.changed]
           style: form
           explode: false
         - name: team
@@ -20766,6 +20935,11 @@ paths:
           description: Only events that notify this agent on the stream channel, according to their preferences.
           schema:
             type: string
+        - name: include_details
+          in: query
+          description: With `assignment.changed`, adds the names and addresses of the assignee and the contact. Needs the permission `contacts.read`.
+          schema:
+            type: boolean
         - $ref: '#/components/parameters/Last-Event-ID'
         - $ref: '#/components/parameters/Rondo-Actor'
       responses:
@@ -23005,7 +23179,7 @@ paths:
               schema:
                 $ref: '#/components/schemas/OverviewReport'
               example:
-                now: "2026-11-21T09:00:00.840Z"
+                now: "2026-11-21T09:00:00.850Z"
                 today: "2026-11-21T00:00:00.000Z"
                 zone: UTC
                 all:
@@ -23446,7 +23620,7 @@ paths:
               schema:
                 $ref: '#/components/schemas/WaitingReport'
               example:
-                from: "2026-11-14T09:00:00.840Z"
+                from: "2026-11-14T09:00:00.850Z"
                 to: null
                 zone: UTC
                 kept_since: null
@@ -23732,8 +23906,8 @@ paths:
                   - conversation: 01jd0000-0000-7000-8000-000000000001
                     since: "2026-11-21T09:00:00.200Z"
                 previous:
-                  from: "2026-11-07T09:00:00.839Z"
-                  to: "2026-11-14T09:00:00.840Z"
+                  from: "2026-11-07T09:00:00.849Z"
+                  to: "2026-11-14T09:00:00.850Z"
                   zone: UTC
                   kept_since: null
                   truncated: false
@@ -29045,11 +29219,11 @@ paths:
                     teams: []
                     expires_at: null
                     secrets:
-                      - since: "2026-11-21T09:00:00.760Z"
+                      - since: "2026-11-21T09:00:00.770Z"
                         until: null
                     last_used_at: null
                     secret: null
-                    revision: 81
+                    revision: 82
                 next_page_token: null
         "400":
           $ref: '#/components/responses/Invalid'
@@ -29138,11 +29312,11 @@ paths:
                 teams: []
                 expires_at: null
                 secrets:
-                  - since: "2026-11-21T09:00:00.760Z"
+                  - since: "2026-11-21T09:00:00.770Z"
                     until: null
                 last_used_at: null
                 secret: null
-                revision: 80
+                revision: 81
         "400":
           $ref: '#/components/responses/Invalid'
         "401":
@@ -29276,11 +29450,11 @@ paths:
                 teams: []
                 expires_at: null
                 secrets:
-                  - since: "2026-11-21T09:00:00.760Z"
+                  - since: "2026-11-21T09:00:00.770Z"
                     until: null
                 last_used_at: null
                 secret: null
-                revision: 81
+                revision: 82
         "400":
           $ref: '#/components/responses/Invalid'
         "401":
@@ -29408,11 +29582,11 @@ paths:
                 teams: []
                 expires_at: null
                 secrets:
-                  - since: "2026-11-21T09:00:00.760Z"
+                  - since: "2026-11-21T09:00:00.770Z"
                     until: null
                 last_used_at: null
                 secret: null
-                revision: 81
+                revision: 82
         "400":
           $ref: '#/components/responses/Invalid'
         "401":
@@ -29616,13 +29790,13 @@ paths:
                 teams: []
                 expires_at: null
                 secrets:
-                  - since: "2026-11-21T09:00:00.760Z"
-                    until: "2026-11-22T09:00:00.780Z"
-                  - since: "2026-11-21T09:00:00.780Z"
+                  - since: "2026-11-21T09:00:00.770Z"
+                    until: "2026-11-22T09:00:00.790Z"
+                  - since: "2026-11-21T09:00:00.790Z"
                     until: null
                 last_used_at: null
                 secret: null
-                revision: 82
+                revision: 83
         "400":
           $ref: '#/components/responses/Invalid'
         "401":
@@ -31160,15 +31334,17 @@ paths:
                     name: The CRM
                     url: https://hooks.example.com/rondo
                     types:
-                      - conversation.opened
-                      - conversation.assigned
+                      - assignment.changed
                       - conversation.closed
                     inbox: sms
                     team: null
+                    content_type: application/cloudevents+json
+                    include_details: false
+                    header_name: null
                     "off": false
                     off_because: null
                     secrets:
-                      - since: "2026-11-21T09:00:00.700Z"
+                      - since: "2026-11-21T09:00:00.710Z"
                         until: null
                     secret: null
                     deliveries:
@@ -31182,7 +31358,7 @@ paths:
                       missed: 0
                       last_missed_at: null
                     warnings: []
-                    revision: 74
+                    revision: 75
                 next_page_token: null
         "400":
           $ref: '#/components/responses/Invalid'
@@ -31226,8 +31402,7 @@ paths:
               name: The CRM
               url: https://hooks.example.com/rondo
               types:
-                - conversation.opened
-                - conversation.assigned
+                - assignment.changed
                 - conversation.closed
               inbox: sms
               secret: whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw
@@ -31271,15 +31446,17 @@ paths:
                 name: The CRM
                 url: https://hooks.example.com/rondo
                 types:
-                  - conversation.opened
-                  - conversation.assigned
+                  - assignment.changed
                   - conversation.closed
                 inbox: sms
                 team: null
+                content_type: application/cloudevents+json
+                include_details: false
+                header_name: null
                 "off": false
                 off_because: null
                 secrets:
-                  - since: "2026-11-21T09:00:00.700Z"
+                  - since: "2026-11-21T09:00:00.710Z"
                     until: null
                 secret: null
                 deliveries:
@@ -31293,7 +31470,7 @@ paths:
                   missed: 0
                   last_missed_at: null
                 warnings: []
-                revision: 74
+                revision: 75
         "400":
           $ref: '#/components/responses/Invalid'
         "401":
@@ -31422,15 +31599,17 @@ paths:
                 name: The CRM
                 url: https://hooks.example.com/rondo
                 types:
-                  - conversation.opened
-                  - conversation.assigned
+                  - assignment.changed
                   - conversation.closed
                 inbox: sms
                 team: null
+                content_type: application/cloudevents+json
+                include_details: false
+                header_name: null
                 "off": false
                 off_because: null
                 secrets:
-                  - since: "2026-11-21T09:00:00.700Z"
+                  - since: "2026-11-21T09:00:00.710Z"
                     until: null
                 secret: null
                 deliveries:
@@ -31444,7 +31623,7 @@ paths:
                   missed: 0
                   last_missed_at: null
                 warnings: []
-                revision: 74
+                revision: 75
         "400":
           $ref: '#/components/responses/Invalid'
         "401":
@@ -31567,15 +31746,17 @@ paths:
                 name: The CRM
                 url: https://hooks.example.com/rondo
                 types:
-                  - conversation.opened
-                  - conversation.assigned
+                  - assignment.changed
                   - conversation.closed
                 inbox: sms
                 team: null
+                content_type: application/cloudevents+json
+                include_details: false
+                header_name: null
                 "off": false
                 off_because: null
                 secrets:
-                  - since: "2026-11-21T09:00:00.700Z"
+                  - since: "2026-11-21T09:00:00.710Z"
                     until: null
                 secret: null
                 deliveries:
@@ -31589,7 +31770,7 @@ paths:
                   missed: 0
                   last_missed_at: null
                 warnings: []
-                revision: 74
+                revision: 75
         "400":
           $ref: '#/components/responses/Invalid'
         "401":
@@ -31871,17 +32052,19 @@ paths:
                 name: The CRM
                 url: https://hooks.example.com/rondo
                 types:
-                  - conversation.opened
-                  - conversation.assigned
+                  - assignment.changed
                   - conversation.closed
                 inbox: sms
                 team: null
+                content_type: application/cloudevents+json
+                include_details: false
+                header_name: null
                 "off": false
                 off_because: null
                 secrets:
-                  - since: "2026-11-21T09:00:00.700Z"
-                    until: "2026-11-22T09:00:00.720Z"
-                  - since: "2026-11-21T09:00:00.720Z"
+                  - since: "2026-11-21T09:00:00.710Z"
+                    until: "2026-11-22T09:00:00.730Z"
+                  - since: "2026-11-21T09:00:00.730Z"
                     until: null
                 secret: null
                 deliveries:
@@ -31895,7 +32078,7 @@ paths:
                   missed: 0
                   last_missed_at: null
                 warnings: []
-                revision: 76
+                revision: 77
         "400":
           $ref: '#/components/responses/Invalid'
         "401":
@@ -32017,17 +32200,19 @@ paths:
                 name: The CRM
                 url: https://hooks.example.com/rondo
                 types:
-                  - conversation.opened
-                  - conversation.assigned
+                  - assignment.changed
                   - conversation.closed
                 inbox: sms
                 team: null
+                content_type: application/cloudevents+json
+                include_details: false
+                header_name: null
                 "off": false
                 off_because: null
                 secrets:
-                  - since: "2026-11-21T09:00:00.700Z"
-                    until: "2026-11-22T09:00:00.720Z"
-                  - since: "2026-11-21T09:00:00.720Z"
+                  - since: "2026-11-21T09:00:00.710Z"
+                    until: "2026-11-22T09:00:00.730Z"
+                  - since: "2026-11-21T09:00:00.730Z"
                     until: null
                 secret: null
                 deliveries:
@@ -32041,7 +32226,7 @@ paths:
                   missed: 0
                   last_missed_at: null
                 warnings: []
-                revision: 76
+                revision: 77
         "400":
           $ref: '#/components/responses/Invalid'
         "401":
@@ -32173,17 +32358,19 @@ paths:
                 name: The CRM
                 url: https://hooks.example.com/rondo
                 types:
-                  - conversation.opened
-                  - conversation.assigned
+                  - assignment.changed
                   - conversation.closed
                 inbox: sms
                 team: null
+                content_type: application/cloudevents+json
+                include_details: false
+                header_name: null
                 "off": false
                 off_because: null
                 secrets:
-                  - since: "2026-11-21T09:00:00.700Z"
-                    until: "2026-11-22T09:00:00.720Z"
-                  - since: "2026-11-21T09:00:00.720Z"
+                  - since: "2026-11-21T09:00:00.710Z"
+                    until: "2026-11-22T09:00:00.730Z"
+                  - since: "2026-11-21T09:00:00.730Z"
                     until: null
                 secret: null
                 deliveries:
@@ -32197,7 +32384,7 @@ paths:
                   missed: 0
                   last_missed_at: null
                 warnings: []
-                revision: 76
+                revision: 77
         "400":
           $ref: '#/components/responses/Invalid'
         "401":
@@ -32965,7 +33152,7 @@ components:
           description: The agent's email address.
         role:
           type: string
-          enum: [agent, supervisor, admin, operator, auditor, connector]
+          enum: [agent, supervisor, admin, operator, auditor, connector, integration]
           description: The role, which determines the agent's permissions.
         onboarded:
           type: boolean
@@ -33456,6 +33643,9 @@ components:
         replayed:
           type: boolean
           description: The request repeated an earlier one with the same key and was not applied again.
+        change:
+          type: string
+          description: The hosts that a request asked to allow or remove.
         actor:
           type: string
           description: The actor, such as agent:mallory or system:anonymous.
@@ -35822,7 +36012,7 @@ components:
           description: 'Which time counts: `always` (the default), `inbox` for the inbox''s office hours, or the id of a schedule for the time that it is open. The clock stops while the schedule is closed and resumes when it opens.'
     Event:
       type: object
-      description: An event in CloudEvents 1.0 format. It contains ids and no personal data, except that an assignment message may include the customer's name.
+      description: An event in CloudEvents 1.0 format. It contains ids and no personal data, except that an assignment message may include the customer's name, and with `include_details`.
       required: [specversion, id, source, type, time, data]
       properties:
         specversion:
@@ -35835,7 +36025,7 @@ components:
           description: The cluster that emitted the event.
         type:
           type: string
-          enum: [term.begun, node.announced, agent.changed, agent.presence_changed, team.changed, inbox.changed, contact.changed, conversation.opened, message.received, conversation.assigned, conversation.unassigned, conversation.requeued, conversation.closed, conversation.reopened, queue.waiting, queue.alert, allowance.due, queue.resumed, members.joined, node.forgotten, group.changed, agent.presence_planned, agent.presence_plan_cancelled, conversation.returned, agent.removed, group.removed, team.removed, agent.released, team.member_removed, rotation.resorted, fallback.due, conversation.tagged, conversation.untagged, turn.refunded, conversation.snoozed, conversation.handed_off, conversation.priority_changed, conversation.transferred, conversation.read, message.sent, conversation.held_alert, decision.undone, contact.followed, contact.unfollowed, contact.merged, contact.erased, assignment.message_due, notifications.read, agent.preferences_changed, view.changed, view.removed, window.passed, schedule.changed, schedule.removed, schedule.opened, schedule.closed, shift.began, shift.ended, rule.changed, rule.removed, rule.published, rule.paused, rules.ordered, rule.waits, rule.ran, contact.qualified, criteria.changed, form.submitted, conversation.noted, conversation.moved, webhook.due, webhook.answered, rule.notified, offer.made, offer.accepted, offer.declined, offer.timed_out, offer.withdrawn, conversation.escalated, cluster.upgraded, turn.skip_planned, turn.skip_cancelled, access.started, access.stopped, token.changed, token.revoked, token.expired, agent.invited, agent.password_changed, agent.signed_in, agent.signed_out, outgoing.paused, outgoing.resumed, connector.changed, connector.removed, webhook.changed, webhook.removed, webhook.stopped, webhook.missed, conversation.service_level_met, conversation.service_level_breached, routing.baseline, lead.worked, agent.redistributed, conversation.requirement_relaxed, account.changed, account.removed, turn.credited, turn.credit_cancelled, agent.wrap_up_started, agent.wrap_up_ended]
+          enum: [term.begun, node.announced, agent.changed, agent.presence_changed, team.changed, inbox.changed, contact.changed, conversation.opened, message.received, conversation.assigned, conversation.unassigned, conversation.requeued, conversation.closed, conversation.reopened, queue.waiting, queue.alert, allowance.due, queue.resumed, members.joined, node.forgotten, group.changed, agent.presence_planned, agent.presence_plan_cancelled, conversation.returned, agent.removed, group.removed, team.removed, agent.released, team.member_removed, rotation.resorted, fallback.due, conversation.tagged, conversation.untagged, turn.refunded, conversation.snoozed, conversation.handed_off, conversation.priority_changed, conversation.transferred, conversation.read, message.sent, conversation.held_alert, decision.undone, contact.followed, contact.unfollowed, contact.merged, contact.erased, assignment.message_due, notifications.read, agent.preferences_changed, view.changed, view.removed, window.passed, schedule.changed, schedule.removed, schedule.opened, schedule.closed, shift.began, shift.ended, rule.changed, rule.removed, rule.published, rule.paused, rules.ordered, rule.waits, rule.ran, contact.qualified, criteria.changed, form.submitted, conversation.noted, conversation.moved, webhook.due, webhook.answered, rule.notified, offer.made, offer.accepted, offer.declined, offer.timed_out, offer.withdrawn, conversation.escalated, cluster.upgraded, turn.skip_planned, turn.skip_cancelled, access.started, access.stopped, token.changed, token.revoked, token.expired, agent.invited, agent.password_changed, agent.signed_in, agent.signed_out, outgoing.paused, outgoing.resumed, connector.changed, connector.removed, webhook.changed, webhook.removed, webhook.stopped, webhook.missed, conversation.service_level_met, conversation.service_level_breached, routing.baseline, lead.worked, agent.redistributed, conversation.requirement_relaxed, account.changed, account.removed, turn.credited, turn.credit_cancelled, agent.wrap_up_started, agent.wrap_up_ended, assignment.changed]
           description: The event type, such as `conversation.opened`.
         time:
           type: string
@@ -35846,6 +36036,57 @@ components:
           description: The event's subject as a path below `/v1`, such as `conversations/c1`.
         data:
           $ref: '#/components/schemas/EventData'
+    EventAssignment:
+      type: object
+      description: A change of a conversation's assignee. Every field is always present.
+      required: [conversation, contact, inbox, team, assignee, previous_assignee, reason, event, assignee_name, assignee_email, contact_name, contact_address]
+      properties:
+        conversation:
+          type: string
+          nullable: true
+          description: The id of the conversation or lead.
+        contact:
+          type: string
+          nullable: true
+          description: The contact's id.
+        inbox:
+          type: string
+          nullable: true
+          description: The inbox's id; null for a lead.
+        team:
+          type: string
+          nullable: true
+        assignee:
+          type: string
+          nullable: true
+          description: The new assignee; null if there is none.
+        previous_assignee:
+          type: string
+          nullable: true
+          description: The previous assignee; null if there was none.
+        reason:
+          type: string
+          description: Why the assignee changed, in one sentence.
+        event:
+          type: string
+          enum: [term.begun, node.announced, agent.changed, agent.presence_changed, team.changed, inbox.changed, contact.changed, conversation.opened, message.received, conversation.assigned, conversation.unassigned, conversation.requeued, conversation.closed, conversation.reopened, queue.waiting, queue.alert, allowance.due, queue.resumed, members.joined, node.forgotten, group.changed, agent.presence_planned, agent.presence_plan_cancelled, conversation.returned, agent.removed, group.removed, team.removed, agent.released, team.member_removed, rotation.resorted, fallback.due, conversation.tagged, conversation.untagged, turn.refunded, conversation.snoozed, conversation.handed_off, conversation.priority_changed, conversation.transferred, conversation.read, message.sent, conversation.held_alert, decision.undone, contact.followed, contact.unfollowed, contact.merged, contact.erased, assignment.message_due, notifications.read, agent.preferences_changed, view.changed, view.removed, window.passed, schedule.changed, schedule.removed, schedule.opened, schedule.closed, shift.began, shift.ended, rule.changed, rule.removed, rule.published, rule.paused, rules.ordered, rule.waits, rule.ran, contact.qualified, criteria.changed, form.submitted, conversation.noted, conversation.moved, webhook.due, webhook.answered, rule.notified, offer.made, offer.accepted, offer.declined, offer.timed_out, offer.withdrawn, conversation.escalated, cluster.upgraded, turn.skip_planned, turn.skip_cancelled, access.started, access.stopped, token.changed, token.revoked, token.expired, agent.invited, agent.password_changed, agent.signed_in, agent.signed_out, outgoing.paused, outgoing.resumed, connector.changed, connector.removed, webhook.changed, webhook.removed, webhook.stopped, webhook.missed, conversation.service_level_met, conversation.service_level_breached, routing.baseline, lead.worked, agent.redistributed, conversation.requirement_relaxed, account.changed, account.removed, turn.credited, turn.credit_cancelled, agent.wrap_up_started, agent.wrap_up_ended]
+          description: The type under which other subscriptions receive this event.
+        assignee_name:
+          type: string
+          nullable: true
+          description: The assignee's name. Null without `include_details`.
+        assignee_email:
+          type: string
+          nullable: true
+          description: The assignee's email address. Null without `include_details`.
+        contact_name:
+          type: string
+          nullable: true
+          description: The contact's name. Null without `include_details`, or after an erasure.
+        contact_address:
+          type: string
+          nullable: true
+          description: The contact's first address. Null without `include_details`, or after an erasure.
     EventConfiguration:
       type: object
       description: The part of a resource's configuration that routing depends on. It has no names or other personal data; the revision numbered `seq` has the rest.
@@ -36069,6 +36310,11 @@ components:
             - $ref: '#/components/schemas/Decision'
           nullable: true
           description: The decision, as returned by `GET /v1/decisions/{id}`.
+        assignment:
+          type: object
+          allOf:
+            - $ref: '#/components/schemas/EventAssignment'
+          description: The change of assignee. Sent only to subscribers of `assignment.changed`.
     EventEscalation:
       type: object
       description: The escalation step that an event reports.
@@ -37261,7 +37507,7 @@ components:
     JoinCredentials:
       type: object
       description: What a new node needs to connect to the others.
-      required: [certificate, ca, ca_key, hosts, gossip]
+      required: [certificate, ca, ca_key, hosts, gossip, settings]
       properties:
         certificate:
           type: string
@@ -37279,6 +37525,8 @@ components:
           description: The host names that all nodes serve, such as that of a load balancer.
         gossip:
           $ref: '#/components/schemas/JoinGossip'
+        settings:
+          $ref: '#/components/schemas/SharedSettings'
     JoinGossip:
       type: object
       description: The gossip settings of a new node.
@@ -37962,6 +38210,11 @@ components:
         any_host:
           type: boolean
           description: Whether the node serves any host name without access control, because the cluster was upgraded and `http.allowed_hosts` is not set. False if not reported.
+        shared_settings:
+          type: object
+          additionalProperties:
+            type: string
+          description: A fingerprint of each setting that must be equal on all nodes, by name. Omitted if not reported.
         if_lost:
           type: string
           enum: [nothing, goes_on, new_leader, standstill]
@@ -39346,6 +39599,24 @@ components:
         request:
           type: string
           description: The request id, as in the `X-Request-Id` header. Use it to find the request's log lines on any node.
+    PublicHosts:
+      type: object
+      description: The public hosts that admins have allowed.
+      required: [allowed, enabled, revision]
+      properties:
+        allowed:
+          type: array
+          items:
+            type: string
+          description: The hosts. Those in the nodes' `webhook_hosts` setting are not listed.
+        enabled:
+          type: boolean
+          description: Whether the responding node obeys the list; see its `admin_hosts` setting.
+        revision:
+          type: integer
+          format: int64
+          minimum: 0
+          description: Increases with every change to this resource.
     PurgeNote:
       type: object
       description: 'The point in the Raft log that a purge covers: it removes from a disk everything that had been erased, or had expired, by then.'
@@ -39740,6 +40011,20 @@ components:
           maximum: 36500
           nullable: true
           description: How long events, decisions and presence history are kept, from 7 to 36500 days. With null there is no retention period, and only the size limit of the history applies. A turn can be refunded only while its decision is kept, so fewer than 30 days shorten the refund period.
+    PutHosts:
+      type: object
+      description: Sets the public hosts that webhooks, rules and connectors may call, besides those in the nodes' `webhook_hosts` setting.
+      additionalProperties: false
+      properties:
+        allowed:
+          type: array
+          maxItems: 200
+          uniqueItems: true
+          items:
+            type: string
+            minLength: 1
+          nullable: true
+          description: 'The hosts, at most 200: `crm.example.com` for the ports 80 and 443, `crm.example.com:8443`, or `*.example.com` for all subdomains. A host is never called at a loopback, private or link-local address.'
     PutInbox:
       type: object
       description: Creates or replaces an inbox.
@@ -40156,7 +40441,7 @@ components:
           description: The display name, at most 200 characters.
         role:
           type: string
-          enum: [agent, supervisor, admin, operator, auditor, connector]
+          enum: [agent, supervisor, admin, operator, auditor, connector, integration]
           description: The role that determines the token's permissions. Required unless `agent` is set. The role `agent` also requires `acts_for_others`.
         agent:
           type: string
@@ -40256,14 +40541,14 @@ components:
         url:
           type: string
           minLength: 1
-          description: The URL that events are sent to. Unless the webhook is disabled, its host must be listed in the nodes' `webhook_hosts` setting. Redirects are not followed.
+          description: The URL that events are sent to. Unless the webhook is disabled, its host must be allowed with `PUT /v1/cluster/hosts` or in the nodes' `webhook_hosts` setting. Redirects are not followed.
         types:
           type: array
           maxItems: 112
           items:
             type: string
           nullable: true
-          description: The event types to send. If empty, all types are sent.
+          description: The event types to send. `assignment.changed` selects every change of assignee. If empty, all types are sent.
         inbox:
           type: string
           maxLength: 64
@@ -40280,6 +40565,26 @@ components:
           type: boolean
           nullable: true
           description: Whether the webhook is disabled. Events that occur meanwhile are sent when it is enabled again, if they are still in the event history. The default is false.
+        content_type:
+          type: string
+          enum: [application/cloudevents+json, application/json, null]
+          nullable: true
+          description: 'The content type of the requests: `application/cloudevents+json`, the default, or `application/json`. The body is the same.'
+        include_details:
+          type: boolean
+          nullable: true
+          description: Whether `assignment.changed` includes the names and addresses of the assignee and the contact. Setting it needs the permission `contacts.read`. The default is false.
+        header_name:
+          type: string
+          format: date-time
+          nullable: true
+          description: The name of a header that every request carries, such as `X-Api-Key`, for a receiver that cannot verify signatures. At most 64 letters, digits and hyphens. If omitted, there is none.
+        header_value:
+          type: string
+          maxLength: 512
+          pattern: ^[A-Za-z0-9 -/:-@[-`{-~]*$
+          nullable: true
+          description: The secret value of that header, at most 512 printable ASCII characters. It is never returned. If omitted, the stored value is kept, provided that `url` and `header_name` are unchanged.
         secret:
           type: string
           nullable: true
@@ -42151,6 +42456,22 @@ components:
           format: date-time
           nullable: true
           description: When a replaced value stops being valid; null for the current value.
+    SharedSettings:
+      type: object
+      description: The settings that must be equal on all nodes, because the leader acts on its own.
+      required: [webhook_hosts, webhook_secret, admin_hosts]
+      properties:
+        webhook_hosts:
+          type: array
+          items:
+            type: string
+          description: The setting `webhook_hosts`.
+        webhook_secret:
+          type: string
+          description: The setting `webhook_secret`.
+        admin_hosts:
+          type: string
+          description: The setting `admin_hosts`; empty for its default.
     Shift:
       type: object
       description: A named range of hours and the agents who work it.
@@ -43015,7 +43336,7 @@ components:
       type: object
       description: Records a form submission in an inbox. The contact with the sender's address is updated, or a new one is created. Omitted values, and whether the contact is known, are unchanged. Rules determine what happens next, and never change the contact's conversations. The contact gets a lead even if no rule assigns it. That lead closes immediately, unless a published rule for the form has an `assign` step with `keep_open`.
       additionalProperties: false
-      required: [id, form]
+      required: [form]
       properties:
         inbox:
           type: string
@@ -43023,10 +43344,10 @@ components:
           nullable: true
         id:
           type: string
-          minLength: 1
           maxLength: 128
           pattern: ^[A-Za-z0-9+.:@_-]*$
-          description: 'Your own id for the submission, at most 128 bytes. It serves as the idempotency key: sending it again changes nothing and returns the original decision.'
+          nullable: true
+          description: 'Your own id for the submission, at most 128 bytes. It serves as the idempotency key: sending it again changes nothing and returns the original decision. If omitted, every request counts as a new submission, including a retry.'
         form:
           type: string
           minLength: 1
@@ -43043,11 +43364,14 @@ components:
           type: object
           maxProperties: 32
           additionalProperties:
-            type: string
-            maxLength: 500
-            pattern: ^[^\x00-\x1F\x7F-\x9F]*$
+            oneOf:
+              - type: string
+                maxLength: 500
+                pattern: ^[^\x00-\x1F\x7F-\x9F]*$
+              - type: number
+              - type: boolean
           nullable: true
-          description: Custom fields to set on the contact, at most 32. An empty value removes the field.
+          description: Custom fields to set on the contact, at most 32. An empty value removes the field. A number or a boolean is stored as text.
         language:
           type: string
           maxLength: 64
@@ -43704,7 +44028,7 @@ components:
           description: The display name, at most 200 characters.
         role:
           type: string
-          enum: [agent, supervisor, admin, operator, auditor, connector]
+          enum: [agent, supervisor, admin, operator, auditor, connector, integration]
           description: The role that determines the token's permissions. Required unless `agent` is set. The role `agent` also requires `acts_for_others`.
         agent:
           type: string
@@ -44490,7 +44814,7 @@ components:
     Webhook:
       type: object
       description: A subscription that sends events to a URL.
-      required: [id, name, url, types, inbox, team, "off", off_because, secrets, secret, deliveries, warnings, revision]
+      required: [id, name, url, types, inbox, team, content_type, include_details, header_name, "off", off_because, secrets, secret, deliveries, warnings, revision]
       properties:
         id:
           type: string
@@ -44512,6 +44836,17 @@ components:
           type: string
           nullable: true
           description: Only events of this team are sent; null for no team filter.
+        content_type:
+          type: string
+          enum: [application/cloudevents+json, application/json]
+          description: The content type of the requests.
+        include_details:
+          type: boolean
+          description: Whether `assignment.changed` includes names and addresses.
+        header_name:
+          type: string
+          nullable: true
+          description: The name of the secret header; null if there is none.
         "off":
           type: boolean
           description: Whether the webhook is disabled.
@@ -44617,14 +44952,14 @@ components:
         url:
           type: string
           minLength: 1
-          description: The URL that events are sent to. Unless the webhook is disabled, its host must be listed in the nodes' `webhook_hosts` setting. Redirects are not followed.
+          description: The URL that events are sent to. Unless the webhook is disabled, its host must be allowed with `PUT /v1/cluster/hosts` or in the nodes' `webhook_hosts` setting. Redirects are not followed.
         types:
           type: array
           maxItems: 112
           items:
             type: string
           nullable: true
-          description: The event types to send. If empty, all types are sent.
+          description: The event types to send. `assignment.changed` selects every change of assignee. If empty, all types are sent.
         inbox:
           type: string
           maxLength: 64
@@ -44641,6 +44976,26 @@ components:
           type: boolean
           nullable: true
           description: Whether the webhook is disabled. Events that occur meanwhile are sent when it is enabled again, if they are still in the event history. The default is false.
+        content_type:
+          type: string
+          enum: [application/cloudevents+json, application/json, null]
+          nullable: true
+          description: 'The content type of the requests: `application/cloudevents+json`, the default, or `application/json`. The body is the same.'
+        include_details:
+          type: boolean
+          nullable: true
+          description: Whether `assignment.changed` includes the names and addresses of the assignee and the contact. Setting it needs the permission `contacts.read`. The default is false.
+        header_name:
+          type: string
+          format: date-time
+          nullable: true
+          description: The name of a header that every request carries, such as `X-Api-Key`, for a receiver that cannot verify signatures. At most 64 letters, digits and hyphens. If omitted, there is none.
+        header_value:
+          type: string
+          maxLength: 512
+          pattern: ^[A-Za-z0-9 -/:-@[-`{-~]*$
+          nullable: true
+          description: The secret value of that header, at most 512 printable ASCII characters. It is never returned. If omitted, the stored value is kept, provided that `url` and `header_name` are unchanged.
         secret:
           type: string
           nullable: true

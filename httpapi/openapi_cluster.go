@@ -48,7 +48,7 @@ func exampleAPI(tempDir string) (http.Handler, error) {
 		NodeCondition: NodeCondition{Healthy: true, NodePlace: NodePlace{Zone: "a", Region: "eu"}, NodePace: NodePace{Pace: new("keeps_up")}, DiskRoom: DiskRoom{Free: 48 << 30, Total: 64 << 30, SyncUs: 850},
 			NodeProcess: ProcessOf(c.nowMs, NoteSnapshot(c.nowMs, 7, 4096), []NodeCheck{}).WithBackups(6*3600, c.nowMs, "", "")}}}
 	return New(Options{Cluster: c, Version: "test", Operator: exampleOperator{}, Presets: examplePresets{}, Copies: Copies{Backups: exampleBackups{}},
-		Trust: Trust{Keys: keys}, WebhookAllowed: func(string) bool { return true }})
+		Trust: Trust{Keys: keys, AdminHosts: func(*store.State) bool { return true }}, WebhookAllowed: func(string) bool { return true }})
 }
 
 // An exchange is a request that the generator executed, and its response.

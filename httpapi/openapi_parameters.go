@@ -86,7 +86,7 @@ func (g *generator) parameter(rt *route, in, name, key string) *yaml.Node {
 	if name == "types" {
 		set(n, "style", "form")
 		set(n, "explode", false)
-		set(n, "schema", obj("type", "array", "minItems", 1, "items", obj("type", "string", "enum", store.EventNames())))
+		set(n, "schema", obj("type", "array", "minItems", 1, "items", obj("type", "string", "enum", append(store.EventNames(), store.AssignmentChanged))))
 	}
 	if in == "path" {
 		idSchema(rt.path, name, schema)

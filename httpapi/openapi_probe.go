@@ -303,6 +303,9 @@ func (p *prober) schema(g *generator, pointer string, s *shape, typ string) *yam
 		}
 		set(schema, "type", "string")
 		p.text(pointer, schema)
+		if _, bad := p.try(pointer, true); !bad && strings.HasSuffix(p.path, "/forms") && pointer == "/fields/%" { // see withTextValues
+			return obj("oneOf", []*yaml.Node{schema, obj("type", "number"), obj("type", "boolean")})
+		}
 	case whole:
 		set(schema, "type", "integer")
 		p.number(pointer, s.bits, schema)

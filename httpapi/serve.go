@@ -41,6 +41,7 @@ type conditions struct {
 	amends       *fsm.Amendment // set for a PATCH
 	part         *part          // set within a change set
 	line         *batchLine     // set within a batch
+	audited      string         // what the audit log says of the change, besides the route
 	proposed     bool           // the request may have reached the log; until then its outcome is rejected
 }
 

@@ -13,6 +13,7 @@ var teams = noun[store.TeamID, store.TeamHandle, store.Team, teamView, fsm.PutTe
 	view:     viewTeam,
 	input:    inputOf[fsm.PutTeam](),
 	warn:     func(view *teamView, warnings []warningView) { view.Warnings = warnings },
+	idle:     warnOfAbsentTeam,
 	prepare:  listOffsets,
 	viewPast: func(v *store.State, row store.Team, r store.Revision) teamView { return viewTeamOf(v, row, r.Seats) },
 }

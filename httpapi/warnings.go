@@ -38,6 +38,30 @@ func namedByRules(d done, noun store.Noun, id string) []warningView {
 		noun, strings.Join(names, ", "), more)}}
 }
 
+// warnOfManualInbox warns if an inbox names a team but no mode, and is therefore manual.
+func warnOfManualInbox(_ *store.State, put fsm.PutInbox) []warningView {
+	if put.Assignment.Team == "" || put.Assignment.Mode != "" {
+		return nil
+	}
+	return []warningView{{"manual_mode", fmt.Sprintf("the inbox has a team but is in manual mode, so it assigns nothing; set assignment.mode to rotation "+
+		"(rondo inbox set %s --mode rotation)", put.ID)}}
+}
+
+// warnOfAbsentTeam warns if a team assigns automatically, and none of its members is eligible.
+func warnOfAbsentTeam(v *store.State, put fsm.PutTeam) []warningView {
+	team, _ := v.Teams.ByID(put.ID)
+	if team.Members == 0 || team.ByHand {
+		return nil
+	}
+	now, _ := store.PresentRevision(v, store.Subject{Noun: store.NounTeam, Handle: uint64(team.Handle)})
+	for _, agent := range now.Seats {
+		if member, _ := v.Members.Of(team.Handle, agent); member.Verdict == 0 { // eligible
+			return nil
+		}
+	}
+	return viewWarnings(store.WarnTeamUnavailable)
+}
+
 // viewWarnings appends a command's warnings to known, skipping duplicate codes. It returns nil
 // if there are none.
 func viewWarnings(w store.Warnings, known ...warningView) []warningView {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
 
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/store"
@@ -32,7 +33,7 @@ var webhookRoutes = []route{
 		about: "Sends future events, as in `GET /v1/events`, to another system with one POST per event. " + webhookSecretText + " Replacing an existing webhook keeps its delivery position and its secret. If you send a new secret, both " +
 			"sign for one day. A host that the nodes may not call is rejected, unless the webhook is `off`.",
 		refusals: []store.Reason{store.UnknownReference, store.TooManyWebhooks, store.NotPermitted, store.UpgradeUnfinished},
-		call:     "/v1/webhooks/crm", sent: `{"name":"The CRM","url":"https://hooks.example.com/rondo","types":["conversation.opened","conversation.assigned","conversation.closed"],"inbox":"sms","secret":"whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw"}`,
+		call:     "/v1/webhooks/crm", sent: `{"name":"The CRM","url":"https://hooks.example.com/rondo","types":["assignment.changed","conversation.closed"],"inbox":"sms","secret":"whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw"}`,
 	}},
 	{writes, "PATCH", "/v1/webhooks/{id}", "webhooks.write", nil, cautioned(webhooks.patch()), doc{
 		id: "patchWebhook", summary: "Update a webhook",
@@ -95,6 +96,7 @@ type webhookView struct {
 	Name string          `json:"name"`
 	URL  string          `json:"url"` // The URL that receives the events.
 	wantedView
+	webhookFormatView
 	Off        bool    `json:"off"`         // Whether the webhook is disabled.
 	OffBecause *string `json:"off_because"` // Why it is disabled: `by_hand`, `gone` (its server responded with 410) or `failing` (deliveries failed for three days).
 	webhookSecretView
@@ -108,6 +110,13 @@ type wantedView struct {
 	Types []string `json:"types"` // The event types to send. Empty means all.
 	Inbox *string  `json:"inbox"` // Only events of this inbox are sent; null for no inbox filter.
 	Team  *string  `json:"team"`  // Only events of this team are sent; null for no team filter.
+}
+
+// A webhookFormatView is the options that shape a webhook's requests.
+type webhookFormatView struct {
+	ContentType    string  `json:"content_type"`    // The content type of the requests.
+	IncludeDetails bool    `json:"include_details"` // Whether `assignment.changed` includes names and addresses.
+	HeaderName     *string `json:"header_name"`     // The name of the secret header; null if there is none.
 }
 
 // A webhookSecretView is a webhook's signing secrets.
@@ -138,21 +147,46 @@ const countedMost = 10_000
 func (v webhookView) looked() int { return 10 + v.Deliveries.Waiting + v.Deliveries.GivenUp }
 
 func viewWebhook(v *store.State, row store.Webhook) webhookView {
-	view := webhookView{ID: row.ID, Name: row.Name, URL: row.URL, wantedView: wantedView{[]string{}, inboxName(v, row.Inbox), teamName(v, row.Team)},
+	view := webhookView{ID: row.ID, Name: row.Name, URL: row.URL, wantedView: wantedView{row.TypeNames(), inboxName(v, row.Inbox), teamName(v, row.Team)},
 		Off: row.Off != store.WebhookIsOn, OffBecause: orNull(row.Off.String()), webhookSecretView: webhookSecretView{Secrets: []tokenTimesView{}}, Warnings: []warningView{}, Revision: row.Revision}
-	for _, event := range row.Types {
-		view.Types = append(view.Types, event.String())
-	}
+	view.webhookFormatView = webhookFormatView{row.Format.ContentType(), row.Format.Details, orNull(row.Format.HeaderName)}
 	for _, s := range row.Secrets {
 		view.Secrets = append(view.Secrets, tokenTimesView{momentOf(s.SinceMs), momentOf(s.UntilMs)})
 	}
 	if row.Removed {
 		return view
 	}
+	if missesAssignments(row.WantedEvents) {
+		view.Warnings = append(view.Warnings, warningView{"misses_assignments", missesAssignmentsText})
+	}
 	waits := store.BacklogOf(v, row, countedMost)
 	view.Deliveries = webhookProgressView{row.Delivered, momentOf(row.DeliveredMs), waits.Waiting, waits.Exact, momentOf(waits.OldestMs), waits.Dead,
 		momentOf(row.FailingMs), row.Missed, momentOf(row.MissedMs)}
 	return view
+}
+
+const missesAssignmentsText = "conversation.assigned misses immediate assignments, which arrive as conversation.opened and other types; " +
+	"subscribe to assignment.changed to receive every assignment (/manual/events#detect-assignments)"
+
+// missesAssignments reports whether a filter was probably meant to select every assignment, and does not.
+func missesAssignments(w store.WantedEvents) bool {
+	return !w.Assignments && slices.Contains(w.Types, store.ConversationAssigned) && !slices.Contains(w.Types, store.ConversationOpened)
+}
+
+// sealOptions encrypts the value of the secret header. It also clears the default content type,
+// which older feature levels then accept.
+func sealOptions(ctx context.Context, a *api, c *fsm.PutWebhook) (err error) {
+	if c.ContentType == store.CloudEventsJSON {
+		c.ContentType = ""
+	}
+	if c.HeaderValue == "" {
+		return nil
+	}
+	if c.HeaderSealed, err = a.seal(ctx, webhook.HeaderPlace(c.ID), c.HeaderValue); err != nil {
+		return fmt.Errorf("encrypt the secret header: %w", err)
+	}
+	c.HeaderValue = ""
+	return nil
 }
 
 // sealWebhook encrypts the client's secret. If there is none, it generates one and returns it.
@@ -177,13 +211,13 @@ func sealWebhook(ctx context.Context, a *api, id store.WebhookID, n *fsm.NewWebh
 // and any URL for a disabled webhook, so that a webhook can be created before the nodes are
 // configured.
 func mayCall(a *api, c fsm.PutWebhook) error {
-	if c.Off || c.Check() != nil || a.webhookAllowed != nil && a.webhookAllowed(c.URL) {
+	if c.Off || c.Check() != nil || allowsHost(a, c.URL) {
 		return nil // other validation errors are reported on proposal
 	}
 	if row, ok := a.cluster.View(0).Webhooks.ByID(c.ID); ok && row.Off == store.WebhookIsOn && row.URL == c.URL {
 		return nil
 	}
-	return invalid(inBody("/url", "host_not_allowed", hostNotAllowed))
+	return invalid(inBody("/url", "host_not_allowed", whyNotAllowed(a, c.URL)))
 }
 
 const hostNotAllowed = "the host is not listed in webhook_hosts on this node; add it on every node, with its port unless that is 80 " +
@@ -192,11 +226,14 @@ const hostNotAllowed = "the host is not listed in webhook_hosts on this node; ad
 // sealGiven prepares an update of an existing webhook, which keeps its secret unless a new one
 // was sent.
 func sealGiven(a *api, c *fsm.PutWebhook) error {
-	if err := mayCall(a, *c); err != nil || c.Text == "" {
+	if err := mayCall(a, *c); err != nil {
 		return err
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), a.timeout)
 	defer cancel()
+	if err := sealOptions(ctx, a, c); err != nil || c.Text == "" {
+		return err
+	}
 	_, err := sealWebhook(ctx, a, c.ID, &c.NewWebhookSecret)
 	return err
 }
@@ -207,6 +244,9 @@ func putWebhook(a *api, c *call) (answer, error) {
 		return answer{}, err
 	}
 	if err := mayCall(a, command); err != nil {
+		return answer{}, err
+	}
+	if err := sealOptions(c.ctx, a, &command); err != nil {
 		return answer{}, err
 	}
 	made, err := sealWebhook(c.ctx, a, command.ID, &command.NewWebhookSecret)
@@ -261,8 +301,8 @@ func cautioned(act action) action {
 }
 
 func (v webhookView) cautioned(a *api) webhookView {
-	if a.webhookAllowed == nil || !a.webhookAllowed(v.URL) {
-		v.Warnings = append(v.Warnings, warningView{"host_not_allowed", "events are not sent to this URL: " + hostNotAllowed})
+	if !allowsHost(a, v.URL) {
+		v.Warnings = append(v.Warnings, warningView{"host_not_allowed", "events are not sent to this URL: " + whyNotAllowed(a, v.URL)})
 	}
 	return v
 }

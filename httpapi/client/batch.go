@@ -3,6 +3,7 @@ package client
 import (
 	"bufio"
 	"bytes"
+	"cmp"
 	"context"
 	"crypto/rand"
 	"encoding/json"
@@ -127,6 +128,7 @@ func (b *batch) read(ctx context.Context, writes iter.Seq[Write]) {
 
 // run sends writes until the input ends.
 func (b *batch) run(ctx context.Context) error {
+	distrusted := map[int]bool{} // the nodes whose last TLS handshake failed
 	for {
 		more, err := b.gather(ctx)
 		if err != nil || !more {
@@ -141,9 +143,15 @@ func (b *batch) run(ctx context.Context) error {
 		at := b.client.choose(&b.call, b.rests)
 		err = b.send(ctx, at)
 		var refused *Problem
+		mistrust := untrusted(err)
+		if distrusted[at] = true; mistrust == nil {
+			clear(distrusted)
+		}
 		switch {
 		case err == nil:
 			continue
+		case len(distrusted) == len(b.client.servers) && b.tries < len(distrusted): // so no attempt has sent the writes
+			return mistrust
 		case errors.Is(err, errEnough):
 			return err
 		case errors.As(err, &refused) && refused.Status == http.StatusNotFound && refused.Code == "no_route":
@@ -160,7 +168,7 @@ func (b *batch) run(ctx context.Context) error {
 			b.call.retrying(refused)
 		}
 		if cause := b.client.pause(ctx, &b.call, b.tries, b.rests); cause != nil {
-			return &UnansweredError{Call: b.held[0].write.Method + " " + b.held[0].write.Path, Key: b.held[0].write.Key, Attempts: b.tries, Last: err, Cause: cause}
+			return &UnansweredError{Call: b.held[0].write.Method + " " + b.held[0].write.Path, Key: b.held[0].write.Key, Attempts: b.tries, Last: cmp.Or(mistrust, err), Cause: cause}
 		}
 	}
 }

@@ -25,7 +25,7 @@ const (
 // An Event is a cluster event, or a notice of a gap in the stream.
 type Event struct {
 	ID      string    // pass it to Events to resume after this event
-	Type    string    // such as conversation.assigned; reset for a gap
+	Type    string    // such as assignment.changed; reset for a gap
 	Time    time.Time // by the cluster's clock
 	Source  string    // the cluster, as /clusters/ID
 	Subject string    // the resource, as a path under /v1, such as conversations/c1
@@ -46,8 +46,24 @@ type EventData struct {
 	Agent        string    `json:"agent"`
 	Decision     *Decision `json:"decision"`
 
+	// Assignment is the change of assignee, in a stream whose types include assignment.changed.
+	Assignment *AssignmentChange `json:"assignment"`
+
 	// AssignmentMessage is the text for the customer, in assignment.message_due.
 	AssignmentMessage string `json:"assignment_message"`
+}
+
+// An AssignmentChange is the payload of assignment.changed. The names and addresses are set only if
+// the stream's filter has include_details=true.
+type AssignmentChange struct {
+	Assignee         string `json:"assignee"` // "": nobody
+	PreviousAssignee string `json:"previous_assignee"`
+	Reason           string `json:"reason"`
+
+	AssigneeName   string `json:"assignee_name"`
+	AssigneeEmail  string `json:"assignee_email"`
+	ContactName    string `json:"contact_name"`
+	ContactAddress string `json:"contact_address"`
 }
 
 // A Gap reports that events are permanently missing. Reload any state derived from them. The

@@ -26,7 +26,7 @@ func hello(ctx context.Context, servers []string) error {
 		return err
 	}
 	defer c.Close()
-	taken, err := c.ReceiveMessage(ctx, "sms", client.Message{ID: "SM1", From: &client.Sender{Address: "+15550111", Name: "Ann"}})
+	taken, err := c.ReceiveMessage(ctx, "sms", client.Message{ID: "SM13", From: &client.Sender{Address: "+15550111", Name: "Ann"}})
 	if err != nil {
 		return err
 	}

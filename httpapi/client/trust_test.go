@@ -7,6 +7,7 @@ import (
 	"errors"
 	"net/http"
 	"net/http/httptest"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -52,6 +53,14 @@ func TestUntrusted(t *testing.T) {
 			var untrusted *UntrustedError
 			if c.want == "" && err != nil || c.want != "" && (!errors.As(err, &untrusted) || !strings.Contains(err.Error(), c.want) || ctx.Err() != nil) {
 				t.Errorf("error %v\nwant: %s", err, c.want)
+			}
+			if c.want == "" {
+				return
+			}
+			for _, err := range client.Batch(ctx, slices.Values([]Write{{Method: http.MethodPut, Path: "/v1/contacts/ann"}})) {
+				if !errors.As(err, &untrusted) || ctx.Err() != nil {
+					t.Errorf("a batch fails with %v", err)
+				}
 			}
 		})
 	}

@@ -82,7 +82,7 @@ func (h Hosts) dial(ctx context.Context, network, at string) (net.Conn, error) {
 		return nil, fmt.Errorf("dial %s: %w", at, err)
 	}
 	listed := net.JoinHostPort(canonical(host), port)
-	dialer := net.Dialer{Timeout: dialTimeout, Control: func(_, address string, _ syscall.RawConn) error {
+	dialer := net.Dialer{Timeout: dialTimeout, Resolver: h.resolver, Control: func(_, address string, _ syscall.RawConn) error {
 		found, err := netip.ParseAddrPort(address)
 		if err != nil {
 			return fmt.Errorf("dial %s: %w", address, err)

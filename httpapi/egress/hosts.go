@@ -18,6 +18,9 @@ const MaxHosts = 200
 type Hosts struct {
 	exact map[string]bool // host:port
 	below []wildcard
+
+	public   *publicList   // see WithPublic; nil: none
+	resolver *net.Resolver // nil except in tests
 }
 
 type wildcard struct{ suffix, port string } // ".example.com"
@@ -129,7 +132,9 @@ func (h Hosts) target(raw string) (string, error) {
 	return at, nil
 }
 
-func (h Hosts) listed(at string) bool { return h.exact[at] || h.covered(at) }
+func (h Hosts) listed(at string) bool {
+	return h.exact[at] || h.covered(at) || h.public != nil && h.public.hosts().listed(at)
+}
 
 func (h Hosts) covered(at string) bool {
 	host, port, err := net.SplitHostPort(at)
@@ -151,12 +156,14 @@ var errPrivate = errors.New("the host resolves to a private network address; add
 // mayDial checks the resolved address at dial time, so a second DNS lookup cannot change it. A
 // host listed by its full name may have a private address. Link-local (including cloud
 // metadata), multicast and unspecified addresses must be listed literally.
+//
+// Invariant: it ignores h.public, so a host from that list is dialled only at a public address.
 func (h Hosts) mayDial(at string, ip netip.Addr) error {
 	host, _, err := net.SplitHostPort(at)
 	if err != nil {
 		return fmt.Errorf("dial %s: %w", at, err)
 	}
-	if literal, err := netip.ParseAddr(host); err == nil && literal.Unmap() == ip.Unmap() {
+	if literal, err := netip.ParseAddr(host); err == nil && literal.Unmap() == ip.Unmap() && h.exact[at] {
 		return nil
 	}
 	switch ip = ip.Unmap(); {
@@ -186,11 +193,12 @@ func private(ip netip.Addr) bool {
 	return false
 }
 
-// reserved lists networks that are not publicly routable, or that translate to arbitrary IPv4
+// reserved lists networks that are not publicly reachable, or that translate to arbitrary IPv4
 // addresses.
 var reserved = func() (list []netip.Prefix) {
 	for _, s := range []string{
 		"0.0.0.0/8", "100.64.0.0/10", "192.0.0.0/24", "192.0.2.0/24", "198.18.0.0/15", "198.51.100.0/24", "203.0.113.0/24", "240.0.0.0/4",
+		"168.63.129.16/32", // Azure's platform services
 		"::/96", "64:ff9b::/96", "64:ff9b:1::/48", "100::/64", "2001::/32", "2001:db8::/32", "2002::/16", "fec0::/10",
 	} {
 		list = append(list, netip.MustParsePrefix(s))

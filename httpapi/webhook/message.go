@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"fmt"
+	"maps"
 	"net/http"
 	"strconv"
 	"strings"
@@ -18,8 +19,9 @@ type Message struct {
 	ID          string // the same for all attempts
 	ContentType string
 	Body        []byte
-	Secrets     []Secret // each adds a signature
-	Trace       string   // traceparent of the cause; "" if none
+	Secrets     []Secret    // each adds a signature
+	Header      http.Header // further headers; may be nil
+	Trace       string      // traceparent of the cause; "" if none
 }
 
 // Request builds the signed HTTP request.
@@ -28,6 +30,7 @@ func (m Message) Request(ctx context.Context) (*http.Request, error) {
 	if err != nil {
 		return nil, fmt.Errorf("build the request: %w", err)
 	}
+	maps.Copy(request.Header, m.Header)
 	timestamp := strconv.FormatInt(time.Now().Unix(), 10)
 	request.Header.Set("Content-Type", m.ContentType)
 	request.Header.Set("Accept", "application/json")

@@ -46,6 +46,9 @@ func NewSecret() string {
 // Place returns the keyring place to which a webhook's secrets are bound.
 func Place(id store.WebhookID) string { return "webhook/" + string(id) }
 
+// HeaderPlace returns the keyring place to which the value of a webhook's secret header is bound.
+func HeaderPlace(id store.WebhookID) string { return Place(id) + "/header" }
+
 // sign returns the webhook-signature value, or "" for the zero Secret.
 func (s Secret) sign(id, timestamp string, body []byte) string {
 	if s.key == nil {

@@ -38,6 +38,7 @@ type Request struct {
 	Index    uint64            `json:"index,omitempty"`    // The Rondo-Index of the response.
 	Key      string            `json:"key,omitempty"`      // The idempotency key, or the message id.
 	Replayed bool              `json:"replayed,omitempty"` // The request repeated an earlier one with the same key and was not applied again.
+	Change   string            `json:"change,omitempty"`   // The hosts that a request asked to allow or remove.
 }
 
 // A Caller identifies the sender of a request.

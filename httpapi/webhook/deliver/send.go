@@ -10,6 +10,7 @@ import (
 
 	"github.com/hashicorp/go-hclog"
 
+	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/auth/keyring"
 	"github.com/rondohq/rondo/httpapi/egress"
@@ -19,8 +20,6 @@ import (
 const (
 	// freshness is the maximum age of a state view used for sending.
 	freshness = time.Second
-
-	contentType = "application/cloudevents+json"
 
 	// maxDrained is how much of a response is read so that the connection can be reused.
 	maxDrained = 4 << 10
@@ -47,7 +46,7 @@ type answer struct {
 
 // sendEvent makes one attempt and records the result.
 func (s *Sender) sendEvent(ctx context.Context, view *store.State, to destination, what *event) {
-	got := s.post(ctx, view, to, what.ID.String(), what.text(view, s.Render), timeout)
+	got := s.post(ctx, view, to, what.ID.String(), bodyOf(s, view, to.row, what), timeout)
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.landed(to.flight)
@@ -71,6 +70,18 @@ func (s *Sender) sendEvent(ctx context.Context, view *store.State, to destinatio
 	case s.Now().Sub(c.lookedAt) < freshness:
 		s.fill(ctx, view, to.row, c)
 	}
+}
+
+// bodyOf renders an event for a webhook. An assignment is rendered again for each attempt, so a
+// retry never contains the details of a contact who was erased meanwhile.
+func bodyOf(s *Sender, view *store.State, row store.Webhook, e *event) []byte {
+	if row.Assignments && e.ChangesAssignee() {
+		if row.Format.Details {
+			view = s.Cluster.Latest() // the sender's view can predate an erasure
+		}
+		return s.RenderAssignment(view, fsm.Redact(view, e.Record), row)
+	}
+	return e.text(view, s.Render)
 }
 
 // complain logs a failure, as a warning if it is the first in a row.
@@ -135,7 +146,14 @@ func failureOf(err error) (why store.WebhookFailure, after time.Duration) {
 }
 
 func try(ctx context.Context, s *Sender, view *store.State, row store.Webhook, id string, body []byte) (status uint16, err error) {
-	message := webhook.Message{URL: row.URL, ID: id, ContentType: contentType, Body: body}
+	message := webhook.Message{URL: row.URL, ID: id, ContentType: row.Format.ContentType(), Body: body}
+	if name := row.Format.HeaderName; name != "" {
+		value, err := s.Open(webhook.HeaderPlace(row.ID), row.Format.HeaderValue)
+		if err != nil {
+			return 0, fmt.Errorf("read the secret header: %w", err)
+		}
+		message.Header = http.Header{http.CanonicalHeaderKey(name): {value}}
+	}
 	for _, sealed := range row.Secrets {
 		if sealed.UntilMs != 0 && sealed.UntilMs <= s.nowMs(view) {
 			continue

@@ -25,7 +25,7 @@ const (
 // timeout is how long a receiver has to respond.
 const timeout = 15 * time.Second
 
-// Options configures a Sender. Cluster, Client, Hosts, Open and Render are required.
+// Options configures a Sender. Cluster, Client, Hosts, Open and the renderers are required.
 type Options struct {
 	Cluster leaderloop.Cluster
 	Client  *http.Client // from egress.NewClient
@@ -36,6 +36,9 @@ type Options struct {
 
 	// Render encodes an event for clients. view includes the record.
 	Render func(view *store.State, rec store.Record) []byte
+
+	// RenderAssignment is Render for a change of assignee that row receives as assignment.changed.
+	RenderAssignment func(view *store.State, rec store.Record, row store.Webhook) []byte
 
 	// Sample returns the body of a test delivery.
 	Sample func(view *store.State, row store.Webhook, id string, nowMs int64) []byte

@@ -1,0 +1,52 @@
+package egress
+
+import (
+	"errors"
+	"net/netip"
+	"slices"
+	"strings"
+	"sync/atomic"
+)
+
+// WithPublic returns h, extended by the entries that list returns at each check. These come from
+// admins and not from the node's operator, so they are called only at public addresses. list must
+// be safe for concurrent use, and must not modify a slice that it has returned.
+func (h Hosts) WithPublic(list func() []string) Hosts {
+	h.public = &publicList{list: list}
+	return h
+}
+
+// CheckPublic returns why an admin cannot allow an entry, or nil. It judges only the text. What a
+// name resolves to is checked at each connection.
+func CheckPublic(entry string) error {
+	if _, err := ParseHosts([]string{entry}); err != nil {
+		return err
+	}
+	host, _, _ := splitEntry(entry) // ParseHosts has checked it
+	ip, err := netip.ParseAddr(host)
+	if err == nil && (odd(ip.Unmap()) || private(ip.Unmap())) || err != nil && (!strings.Contains(host, ".") || strings.HasSuffix(host, ".localhost")) {
+		return errors.New(entry + " is not a public host; only webhook_hosts in the nodes' configuration can allow it. During development, use rondo listen")
+	}
+	return nil
+}
+
+// A publicList caches the parsed form of a changing list.
+type publicList struct {
+	list   func() []string
+	parsed atomic.Pointer[parsedList]
+}
+
+type parsedList struct {
+	entries []string
+	hosts   Hosts
+}
+
+func (p *publicList) hosts() Hosts {
+	entries := p.list()
+	if last := p.parsed.Load(); last != nil && slices.Equal(last.entries, entries) {
+		return last.hosts
+	}
+	hosts, _ := ParseHosts(entries) // an invalid entry allows nothing
+	p.parsed.Store(&parsedList{entries, hosts})
+	return hosts
+}

@@ -1,0 +1,133 @@
+package httpapi
+
+import (
+	"encoding/json"
+	"net/http"
+	"strings"
+	"testing"
+
+	"github.com/rondohq/rondo/fsm/store"
+)
+
+// newIntegrated returns a cluster with access control, a team of two, a contact, and the tokens
+// integration and scoped. Admins can allow public hosts.
+func newIntegrated(t *testing.T) guarded {
+	t.Helper()
+	g := newGuardedBy(t, func(m *machine) http.Handler {
+		m.state.Semantics = store.Semantics
+		h, err := New(Options{Cluster: m, Trust: Trust{Keys: oneKey(t), AdminHosts: func(*store.State) bool { return true }}})
+		if err != nil {
+			t.Fatal(err)
+		}
+		return h
+	})
+	for _, id := range []string{"ana", "ben"} {
+		g.must(t, "admin", "PUT", "/v1/agents/"+id, `{"name":"Agent `+id+`","email":"`+id+`@example.com"}`)
+		g.must(t, "admin", "PUT", "/v1/agents/"+id+"/presence", `{"status":"available"}`)
+	}
+	g.must(t, "admin", "PUT", "/v1/teams/sales", `{"name":"Sales","members":[{"agent":"ana"},{"agent":"ben"}]}`)
+	g.must(t, "admin", "PUT", "/v1/inboxes/sms", `{"name":"SMS","assignment":{"mode":"rotation","team":"sales"}}`)
+	g.must(t, "admin", "PUT", "/v1/contacts/kim", `{"name":"Kim Park","addresses":["kim@example.com"]}`)
+	g.secrets["integration"] = g.secretOf(t, g.must(t, "admin", "PUT", "/v1/tokens/flows", `{"name":"X","role":"integration"}`))
+	g.secrets["scoped"] = g.secretOf(t, g.must(t, "admin", "PUT", "/v1/tokens/scoped", `{"name":"X","role":"admin","inboxes":["sms"]}`))
+	return g
+}
+
+func TestAssignmentSubscription(t *testing.T) {
+	g := newIntegrated(t)
+	after := g.newest()
+	g.must(t, "integration", "POST", "/v1/conversations", `{"id":"c1","inbox":"sms","contact":"kim"}`)
+	g.must(t, "integration", "PUT", "/v1/conversations/c1/tags/vip", "")
+	g.must(t, "integration", "PUT", "/v1/conversations/c1/assignee", `{"agent":"ben"}`)
+	g.must(t, "integration", "DELETE", "/v1/conversations/c1/assignee", "")
+	last, url := g.newest(), serve(t, g.machine, EventOptions{}).URL+"/v1/events?after="+after
+	read := func(query string) (lines []string) {
+		for _, b := range named(watch(t, url+query, secretHeader, "Bearer "+g.secrets["integration"]).until(last)) {
+			var e struct {
+				Data struct{ Assignment json.RawMessage }
+			}
+			if err := json.Unmarshal([]byte(b.data), &e); err != nil {
+				t.Fatal(err)
+			}
+			lines = append(lines, b.event+" "+string(e.Data.Assignment))
+		}
+		return lines
+	}
+	const subject = `assignment.changed {"conversation":"c1","contact":"kim","inbox":"sms","team":"sales",`
+	const noDetails = `,"assignee_name":null,"assignee_email":null,"contact_name":null,"contact_address":null}`
+	want := subject + `"assignee":"ana","previous_assignee":null,"reason":"Assigned to ana by the rotation of team sales.","event":"conversation.opened"` + noDetails +
+		subject + `"assignee":"ben","previous_assignee":"ana","reason":"Assigned to ben manually by system:flows.","event":"conversation.assigned"` + noDetails +
+		subject + `"assignee":null,"previous_assignee":"ben","reason":"Unassigned from ben by system:flows.","event":"conversation.unassigned"` + noDetails
+	if got := strings.Join(read("&types=assignment.changed"), ""); got != want {
+		t.Errorf("got  %s\nwant %s", got, want)
+	}
+	if got := read("&types=assignment.changed,conversation.opened"); len(got) != 3 || !strings.HasPrefix(got[0], `conversation.opened {"conversation"`) {
+		t.Errorf("with the event's own type: %q", got)
+	}
+	if got := strings.Join(read(""), ""); strings.Contains(got, "{") || strings.Contains(got, "assignment.changed") {
+		t.Errorf("other subscriptions have changed: %s", got)
+	}
+
+	const detailed = "&types=assignment.changed&include_details=true"
+	if got := read(detailed)[0]; !strings.HasSuffix(got, `"assignee_name":"Agent ana","assignee_email":"ana@example.com","contact_name":"Kim Park","contact_address":"kim@example.com"}`) {
+		t.Errorf("with details: %s", got)
+	}
+	if r := g.ask("scoped", "HEAD", "/v1/events?after=0"+detailed, ""); r.status != http.StatusForbidden {
+		t.Errorf("details without contacts.read: %d", r.status)
+	}
+	if r := g.ask("integration", "POST", "/v1/contacts/kim/erase", ""); r.status != http.StatusForbidden {
+		t.Errorf("an integration erases: %d %s", r.status, r.body)
+	}
+	g.must(t, "admin", "POST", "/v1/contacts/kim/erase", "")
+	if got := read(detailed)[0]; !strings.HasSuffix(got, `"contact_name":null,"contact_address":null}`) {
+		t.Errorf("after the erasure: %s", got)
+	}
+}
+
+// The requests are made in order. No sender runs, so nothing is called.
+func TestWebhookOptionsAndHosts(t *testing.T) {
+	g := newIntegrated(t)
+	const hook, hosts = "/v1/webhooks/crm", "/v1/cluster/hosts"
+	const base = `{"name":"CRM","url":"https://crm.example.com/a","inbox":"sms",`
+	for _, c := range []struct {
+		role, method, path, body string
+		status                   int
+		says                     string
+	}{
+		{"admin", "PUT", hook, base + `"types":[]}`, 400, "rondo cluster hosts --allow crm.example.com"},
+		{"scoped", "PUT", hosts, `{"allowed":["crm.example.com"]}`, 403, "access.write"},
+		{"admin", "PUT", hosts, `{"allowed":["10.0.0.7:8080"]}`, 400, "not a public host"},
+		{"admin", "PUT", hosts, `{"allowed":["https://crm.example.com"]}`, 400, `"/allowed/0"`},
+		{"admin", "PUT", hosts, `{"allowed":["crm.example.com"]}`, 201, `"enabled":true`},
+		{"admin", "PUT", hook, base + `"types":["conversation.assigned"]}`, 201, "subscribe to assignment.changed"},
+		{"admin", "GET", hook, "", 200, `"content_type":"application/cloudevents+json"`},
+		{"admin", "PUT", hook, base + `"include_details":true}`, 400, `"/include_details"`},
+		{"scoped", "PUT", hook, base + `"types":["assignment.changed"],"include_details":true}`, 403, "contacts.read"},
+		{"admin", "PUT", hook, base + `"types":["assignment.changed"],"include_details":true}`, 200, `"warnings":[]`},
+		{"scoped", "PATCH", hook, `{"url":"https://crm.example.com/b"}`, 403, "contacts.read"},
+		{"admin", "PATCH", hook, `{"content_type":"text/plain"}`, 400, `"/content_type"`},
+		{"admin", "PATCH", hook, `{"header_name":"Webhook-Id","header_value":"x"}`, 400, "sets this header itself"},
+		{"admin", "PATCH", hook, `{"header_name":"X Key","header_value":"x"}`, 400, `"/header_name"`},
+		{"admin", "PATCH", hook, `{"header_name":"` + strings.Repeat("x", 65) + `","header_value":"x"}`, 400, "at most 64"},
+		{"admin", "PATCH", hook, `{"header_name":"X-Key","header_value":"a\nb"}`, 400, `"/header_value"`},
+		{"admin", "PATCH", hook, `{"header_name":"X-Key","header_value":"` + strings.Repeat("x", 513) + `"}`, 400, "at most 512"},
+		{"admin", "PATCH", hook, `{"header_name":"X-Key"}`, 400, `"/header_value"`},
+		{"admin", "PATCH", hook, `{"header_name":"` + strings.Repeat("x", 64) + `","header_value":"` + strings.Repeat("x", 512) + `"}`, 200, `"header_name":"xx`},
+		{"admin", "PATCH", hook, `{"header_name":"X-Key","header_value":"sesame"}`, 200, `"header_name":"X-Key"`},
+		{"admin", "PATCH", hook, `{"content_type":"application/json"}`, 200, `"content_type":"application/json","include_details":true,"header_name":"X-Key"`},
+		{"admin", "PATCH", hook, `{"url":"https://crm.example.com/b"}`, 400, "required for a new header or URL"},
+		{"admin", "PUT", hosts, `{}`, 200, `"allowed":[]`},
+		{"admin", "GET", hook, "", 200, "host_not_allowed"},
+	} {
+		if r := g.ask(c.role, c.method, c.path, c.body); r.status != c.status || !strings.Contains(r.body, c.says) || strings.Contains(r.body, "sesame") {
+			t.Errorf("%s %s %.120s as %s: %d %s", c.method, c.path, c.body, c.role, r.status, r.body)
+		}
+	}
+}
+
+func TestHostsNeedTheOperatorsConsent(t *testing.T) {
+	r := do(newHandler(t, newestMachine(t)), "PUT", "/v1/cluster/hosts", `{"allowed":["crm.example.com"]}`)
+	if r.status != http.StatusBadRequest || !strings.Contains(r.body, "admin_hosts") {
+		t.Errorf("%d %s", r.status, r.body)
+	}
+}
