@@ -55,7 +55,7 @@ func rootCommand() *cobra.Command {
 	}
 	for _, cmd := range []*cobra.Command{
 		serverCommand(), dev.Command(), configcmd.Command(), tlscmd.Command(), versionCommand(), manCommand(), cli.SpeakTLS(clustercmd.Command()), cli.SpeakTLS(replay.Command(hours.Load)),
-		cli.SpeakTLS(events.Command(replay.DevServers)), cli.SpeakTLS(snapshot.Command()),
+		cli.SpeakTLS(events.Command(replay.DevServers)), cli.SpeakTLS(events.ListenCommand(replay.DevServers)), cli.SpeakTLS(snapshot.Command()),
 		recoverycmd.RestoreCommand(), recoverycmd.RecoverCommand(),
 		joincmd.InitCommand(), joincmd.JoinCommand(),
 	} {
@@ -76,6 +76,7 @@ func rootCommand() *cobra.Command {
 			cmd.Long += "\n\nSee " + section + " on any node."
 		}
 	}
+	organizeHelp(root)
 	refuseUnknown(root)
 	return root
 }

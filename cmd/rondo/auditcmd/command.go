@@ -103,6 +103,7 @@ type asked struct {
 	Method, Route string
 	IDs           map[string]string
 	Replayed      bool
+	Change        string
 }
 
 type caller struct{ Actor, Via, Address string }
@@ -138,6 +139,9 @@ func (l line) inWords() string {
 	words := []string{at, l.Node, fmt.Sprintf("%-7s", l.Outcome), strconv.Itoa(l.Status), l.Method, path, "by", who, "from", l.Address}
 	if l.Code != "" {
 		words = append(words, l.Code)
+	}
+	if l.Change != "" {
+		words = append(words, "("+l.Change+")")
 	}
 	if l.Replayed {
 		words = append(words, "(repeated)")

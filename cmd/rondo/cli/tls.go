@@ -55,7 +55,7 @@ func before(cmd *cobra.Command, first func(*cobra.Command) error) {
 			if err := first(c); err != nil {
 				return &UsageError{err}
 			}
-			return run(c, args)
+			return withCredentialHint(c, run(c, args))
 		}
 	}
 	if complete := cmd.ValidArgsFunction; complete != nil {

@@ -48,7 +48,7 @@ func Command() *cobra.Command {
 	o := newOptions()
 	cmd := &cobra.Command{Use: "cluster", Short: "Show cluster status, add or remove nodes, transfer leadership", Long: commandHelp}
 	callFlags(o, cmd.PersistentFlags())
-	cmd.AddCommand(o.status(), ready(o), o.add(), o.remove(), o.transfer(), prefer(o), keep(o), keepHistory(o), limits(o), purge(o), o.leave(), o.finishUpgrade(), acceptTime(o))
+	cmd.AddCommand(o.status(), ready(o), o.add(), o.remove(), o.transfer(), prefer(o), hosts(o), keep(o), keepHistory(o), limits(o), purge(o), o.leave(), o.finishUpgrade(), acceptTime(o))
 	return cmd
 }
 

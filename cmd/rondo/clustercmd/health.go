@@ -61,7 +61,7 @@ func judgedBy(nodes []nodeStatus) []clusterhealth.Node {
 // tolerates mayFail failures. It also judges the nodes itself, because an older release calls a
 // cluster with full disks healthy.
 func (h *health) fault(nodes []nodeStatus, mayFail uint) error {
-	var wrong []string
+	wrong := unequalSettings(nodes)
 	leads := false
 	for _, n := range judgedBy(nodes) {
 		leads = leads || n.Leads

@@ -48,10 +48,11 @@ type condition struct {
 	LastContactMs int64  `json:"last_contact_ms"`
 	ClockSkewMs   int64  `json:"clock_skew_ms"`
 	place
-	DiskFull  bool   `json:"disk_full"`
-	IfRemoved string `json:"if_removed"` // "" if an older release responded
-	Backups   *backupNote
-	Failing   []struct{ Name, Detail string }
+	DiskFull       bool   `json:"disk_full"`
+	IfRemoved      string `json:"if_removed"` // "" if an older release responded
+	Backups        *backupNote
+	SharedSettings map[string]string `json:"shared_settings"`
+	Failing        []struct{ Name, Detail string }
 }
 
 func (o *options) status() *cobra.Command {
@@ -153,7 +154,7 @@ func (seen *sight) tell(out io.Writer, o *options) error {
 	if !slices.ContainsFunc(seen.nodes, func(n nodeStatus) bool { return n.Leader }) {
 		advice = advice[:1] // the rest needs a leader, and may come from a state that is not loaded yet
 	}
-	for _, says := range append(advice, gossipWarning(seen.nodes), hostWarning(seen.nodes)) {
+	for _, says := range append(advice, settingsWarning(seen.nodes), gossipWarning(seen.nodes), hostWarning(seen.nodes)) {
 		if err == nil && says != "" {
 			_, err = fmt.Fprint(out, "\n", says, "\n")
 		}

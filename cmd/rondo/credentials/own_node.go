@@ -2,6 +2,8 @@ package credentials
 
 import (
 	"cmp"
+	"errors"
+	"io/fs"
 	"net"
 	"net/netip"
 	"os"
@@ -36,6 +38,16 @@ var FindOwnNode = sync.OnceValue(func() *OwnNode {
 	}
 	return ownNode(text)
 })
+
+// UnreadableConfig returns the path of the local node's configuration if the user may not read it,
+// and otherwise "".
+func UnreadableConfig() string {
+	path := cmp.Or(os.Getenv(NodeConfigEnv), PackagedConfig)
+	if _, err := os.ReadFile(path); errors.Is(err, fs.ErrPermission) {
+		return path
+	}
+	return ""
+}
 
 // containerNode returns the node that the environment configures, as in the container image, or
 // nil. A command in the node's container inherits that environment.

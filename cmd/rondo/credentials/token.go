@@ -57,6 +57,18 @@ func FindShared(servers []string) (string, error) {
 	return "", nil
 }
 
+// SavedLoginHint returns what to do if the cluster rejects the saved login for servers, or "" if
+// another credential was used.
+func SavedLoginHint(servers []string) string {
+	if token, _ := FindShared(servers); token == "" || os.Getenv(TokenEnv) != "" || os.Getenv(TokenFileEnv) != "" {
+		return ""
+	}
+	if ownKey(servers) != "" {
+		return "Your saved login is no longer valid. Run rondo logout; commands then use this node's owner key."
+	}
+	return "Your saved login is no longer valid. Run rondo login to sign in again."
+}
+
 // form matches a well-formed token.
 var form = regexp.MustCompile(`^rondo_[a-z2-7]{52}$`)
 

@@ -14,6 +14,7 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
+	"net/url"
 	"time"
 
 	"github.com/rondohq/rondo/cmd/rondo/cli"
@@ -53,10 +54,11 @@ func (e finalError) Unwrap() error { return e.error }
 // final returns an error that ends the copier.
 func final(format string, args ...any) error { return finalError{fmt.Errorf(format, args...)} }
 
-// A Copier copies all events of a cluster.
+// A Copier copies the events of a cluster.
 type Copier struct {
 	Client *client.Client
 	Target Target
+	Types  string    // comma-separated event types; "": all
 	Log    io.Writer // receives progress and error messages
 
 	Trouble client.EventOption // reports why the client switches to another node
@@ -116,7 +118,11 @@ func (c *Copier) copy(ctx context.Context) (kept bool, err error) {
 // read streams events into come. A gap takes its time and source from the following event.
 func (c *Copier) read(ctx context.Context, last string, come chan<- client.Event) error {
 	var gap *client.Event
-	for event, err := range c.Client.Events(ctx, last, c.Trouble) {
+	filter := url.Values{}
+	if c.Types != "" {
+		filter.Set("types", c.Types)
+	}
+	for event, err := range c.Client.Events(ctx, last, client.Only(filter), c.Trouble) {
 		if err != nil {
 			return finalError{err}
 		}

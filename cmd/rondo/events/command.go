@@ -1,7 +1,7 @@
-// Package events implements `rondo events`, which streams a cluster's events using
+// Package events implements `rondo events` and `rondo listen`, which stream a cluster's events using
 // httpapi/client.
 //
-// It is read-only. Start with command.go, then words.go (the text format).
+// It is read-only. Start with command.go, then words.go (the text format) and listen.go.
 package events
 
 import (
@@ -27,7 +27,7 @@ with {"type":"reset",...} means that the requested events are no longer retained
 const commandExamples = `  rondo events                                  # new events
   rondo events --after 0 --conversation c1      # all retained events of one conversation
   rondo events --server http://10.0.0.1:4600 --server http://10.0.0.2:4600 \
-      --types conversation.opened,conversation.assigned --team sales -o json`
+      --types assignment.changed --team sales -o json`
 
 // A following holds the flags of `rondo events`.
 type following struct {
@@ -35,6 +35,7 @@ type following struct {
 	after             string
 	form              string
 	most              int
+	details           bool
 	filters           map[string]*string
 }
 
@@ -56,14 +57,43 @@ func Command(defaults []string) *cobra.Command {
 	f.StringVar(&w.after, "after", "", `start after this event ("1042.0"), or at the oldest retained event ("0") (default: now)`)
 	f.StringVarP(&w.form, "output", "o", w.form, "output format: text or json")
 	f.IntVar(&w.most, "count", 0, "exit after this many events; 0 means no limit")
+	w.attachFilters(cmd, "")
+	cmd.AddCommand(copyCommand(defaults))
+	return cmd
+}
+
+const typesUsage = "filter by event types, comma-separated; " + assignments + " selects every change of assignee"
+
+const assignments = "assignment.changed"
+
+// attachFilters adds the flags that select events. types is the default of --types.
+func (w *following) attachFilters(cmd *cobra.Command, types string) {
+	f := cmd.Flags()
+	w.filters["types"] = f.String("types", types, typesUsage)
 	for name, usage := range map[string]string{
-		"types": "filter by event types, comma-separated", "team": "filter by team", "inbox": "filter by inbox",
+		"team": "filter by team", "inbox": "filter by inbox",
 		"conversation": "filter by conversation", "agent": "filter by agent, including as new or previous assignee",
 	} {
 		w.filters[name] = f.String(name, "", usage)
 	}
-	cmd.AddCommand(copyCommand(defaults))
-	return cmd
+	f.BoolVar(&w.details, "include-details", false, "add the assignee's and the contact's name and address to "+assignments)
+}
+
+// filter returns the query for the flags, and warns if it misses assignments.
+func (w *following) filter(cmd *cobra.Command) url.Values {
+	filter := url.Values{}
+	for name, value := range w.filters {
+		if *value != "" {
+			filter.Set(name, *value)
+		}
+	}
+	if w.details {
+		filter.Set("include_details", "true")
+	}
+	if filter.Get("types") == "conversation.assigned" {
+		fmt.Fprintln(cmd.ErrOrStderr(), "warning: conversation.assigned misses immediate assignments; use --types "+assignments)
+	}
+	return filter
 }
 
 const serverUsage = "HTTP address of a node; repeat for each node (" + cli.ServersEnv + ", comma-separated)"
@@ -76,19 +106,13 @@ func (w *following) show(cmd *cobra.Command) error {
 	if w.after != "" && !position.MatchString(w.after) {
 		return cli.Usage("--after is %q: use the id of the last event you received, such as 1042.0, or 0 for all retained events", w.after)
 	}
-	filter := url.Values{}
-	for name, value := range w.filters {
-		if *value != "" {
-			filter.Set(name, *value)
-		}
-	}
 	c, err := connect(cmd, w.servers, w.defaults)
 	if err != nil {
 		return err
 	}
 	defer c.Close()
 	shown := 0
-	for event, err := range c.Events(cmd.Context(), w.after, client.Only(filter), tellTrouble(cmd)) {
+	for event, err := range c.Events(cmd.Context(), w.after, client.Only(w.filter(cmd)), tellTrouble(cmd)) {
 		if cmd.Context().Err() != nil {
 			return nil
 		}

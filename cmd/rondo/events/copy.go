@@ -22,7 +22,7 @@ const copyExamples = `  rondo events copy --to postgres://rondo@db.example.com/r
 
 func copyCommand(defaults []string) *cobra.Command {
 	var servers []string
-	var to, table string
+	var to, table, types string
 	var gzip bool
 	cmd := &cobra.Command{
 		Use: "copy --to WHERE", Short: "Copy all events to PostgreSQL or to files",
@@ -32,6 +32,7 @@ func copyCommand(defaults []string) *cobra.Command {
 	f.StringArrayVar(&servers, "server", defaults, serverUsage)
 	f.StringVar(&to, "to", "", "destination: postgres://USER@HOST/DATABASE or a directory")
 	f.StringVar(&table, "table", eventcopy.DefaultTable, "name of the database table")
+	f.StringVar(&types, "types", "", typesUsage+"; never change it for an existing copy")
 	f.BoolVar(&gzip, "gzip", false, "compress the files of completed days")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		target, err := targetOf(to, table, gzip)
@@ -43,7 +44,7 @@ func copyCommand(defaults []string) *cobra.Command {
 			return err
 		}
 		defer c.Close()
-		copier := eventcopy.Copier{Client: c, Target: target, Log: cmd.ErrOrStderr(), Trouble: tellTrouble(cmd)}
+		copier := eventcopy.Copier{Client: c, Target: target, Types: types, Log: cmd.ErrOrStderr(), Trouble: tellTrouble(cmd)}
 		return copier.Run(cmd.Context())
 	}
 	return cmd

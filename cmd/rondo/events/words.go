@@ -61,6 +61,9 @@ func inWords(e client.Event) string {
 			words = append(words, at.said, at.time.Local().Format(time.DateTime))
 		}
 	}
+	if a := e.Data.Assignment; a != nil {
+		return strings.Join(append(words, a.Reason), " ")
+	}
 	if d := e.Data.Decision; d != nil {
 		what := d.Kind
 		if d.Reason != "" {

@@ -172,6 +172,14 @@ func (m *machine) settings(c httpapi.JoinCredentials) ([]byte, error) {
 	}
 	file["node_id"], file["data_dir"] = m.id, m.dataDir
 	delete(file, "insecure_listen")
+	if len(c.Settings.WebhookHosts) > 0 {
+		file["webhook_hosts"] = c.Settings.WebhookHosts
+	}
+	for key, value := range map[string]string{"webhook_secret": c.Settings.WebhookSecret, "admin_hosts": c.Settings.AdminHosts} {
+		if value != "" {
+			file[key] = value
+		}
+	}
 	hosts := slices.Compact(slices.Sorted(slices.Values(slices.Concat(m.before.HTTP.AllowedHosts, m.hosts, c.Hosts))))
 	set("http", table{"listen": m.at(0), "tls_cert": m.tls(nodeFile), "tls_key": m.tls(nodeKeyFile), "allowed_hosts": hosts}, "tls", "tls_client_ca")
 	set("cluster", table{

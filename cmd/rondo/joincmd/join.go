@@ -74,6 +74,10 @@ func JoinCommand() *cobra.Command {
 		}
 		ctx, cancel := context.WithTimeout(cmd.Context(), o.timeout)
 		defer cancel()
+		outcome := "has joined the cluster"
+		if o.isSetUp() {
+			outcome = "was already a member of the cluster,"
+		}
 		if err := o.setUp(ctx); err != nil {
 			return err
 		}
@@ -85,7 +89,7 @@ func JoinCommand() *cobra.Command {
 		if err := fetchSecretsKey(ctx, api, o.id); err != nil {
 			return fmt.Errorf("the node has joined, but lacks the encryption key for connector secrets: %w; run rondo connector key", err)
 		}
-		_, err = fmt.Fprintf(cmd.OutOrStdout(), "Node %s has joined the cluster and is ready at %s.\nTo see the nodes and their votes, run: %s cluster status\n", o.id, api.Servers()[0], o.cli())
+		_, err = fmt.Fprintf(cmd.OutOrStdout(), "Node %s %s and is ready at %s.\nTo see the nodes and their votes, run: %s cluster status\n", o.id, outcome, api.Servers()[0], o.cli())
 		return err
 	}
 	return cmd

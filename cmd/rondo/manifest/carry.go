@@ -40,7 +40,7 @@ func Requests(p *Plan) (list []Request) {
 	for _, s := range p.Steps {
 		list = append(list, Request{http.MethodPut, s.thing.path(), s.body, s.thing.Where})
 		if s.then != "" {
-			list = append(list, Request{http.MethodPost, s.thing.path() + "/" + s.then, nil, s.thing.Where})
+			list = append(list, s.followUp())
 		}
 	}
 	return list

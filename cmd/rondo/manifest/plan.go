@@ -42,7 +42,7 @@ type Step struct {
 	thing    Thing
 	body     cli.Doc
 	revision uint64 // revision seen during planning; 0 if the resource did not exist
-	then     string // follow-up action: publish or pause
+	then     string // follow-up action: publish, pause or thenAvailable
 }
 
 // A Plan lists the differences between the files and the cluster in dependency order, with
@@ -240,15 +240,53 @@ func (p *Plan) prune(ctx context.Context, c *client.Client, n *noun.Noun, files 
 	if err != nil {
 		return err
 	}
-	for _, view := range views {
-		id := cli.Text(view["id"])
-		if slices.ContainsFunc(files.Things, func(t Thing) bool { return t.Noun == n && t.ID == id }) || personal(n, view) {
-			continue
+	unlisted := slices.DeleteFunc(slices.Clone(views), func(view cli.Doc) bool {
+		return slices.ContainsFunc(files.Things, func(t Thing) bool { return t.Noun == n && t.ID == view["id"] }) || personal(n, view)
+	})
+	if n == noun.Agent && len(unlisted) > 0 {
+		if unlisted, err = p.keepAccess(ctx, c, unlisted, hasAdmin(files, views)); err != nil {
+			return err
 		}
+	}
+	for _, view := range unlisted {
+		id := cli.Text(view["id"])
 		p.Steps = append(p.Steps, Step{Act: Delete, Noun: n.Name, ID: id, Fields: []Field{},
 			thing: Thing{Noun: n, ID: id}, revision: noun.RevisionOf(view)})
 	}
 	return nil
+}
+
+// keepAccess returns the agents that can be pruned without locking anyone out: never the caller, and
+// no admin unless another one remains.
+func (p *Plan) keepAccess(ctx context.Context, c *client.Client, agents []cli.Doc, adminRemains bool) ([]cli.Doc, error) {
+	var self struct{ Actor string }
+	if _, err := c.Do(ctx, http.MethodGet, "/v1/self", nil, &self); err != nil && client.CodeOf(err) != "no_route" {
+		return nil, err
+	}
+	isCaller := func(view cli.Doc) bool { return "agent:"+cli.Text(view["id"]) == self.Actor }
+	adminRemains = adminRemains || slices.ContainsFunc(agents, func(view cli.Doc) bool { return isCaller(view) && view["role"] == "admin" })
+	return slices.DeleteFunc(agents, func(view cli.Doc) bool {
+		switch id := cli.Text(view["id"]); {
+		case isCaller(view):
+			p.Notes = append(p.Notes, "agent "+id+" is not pruned, because you are acting as that agent")
+		case view["role"] == "admin" && !adminRemains:
+			p.Notes = append(p.Notes, "agent "+id+" is not pruned, because the files have no admin")
+		default:
+			return false
+		}
+		return true
+	}), nil
+}
+
+// hasAdmin reports whether one of the agents in files is an admin once they are applied.
+func hasAdmin(files Files, existing []cli.Doc) bool {
+	return slices.ContainsFunc(files.Things, func(t Thing) bool {
+		role, named := t.Doc["role"]
+		if at := slices.IndexFunc(existing, func(view cli.Doc) bool { return view["id"] == t.ID }); !named && at >= 0 {
+			role = existing[at]["role"]
+		}
+		return t.Noun == noun.Agent && role == "admin"
+	})
 }
 
 // ListAll returns all resources of a noun, in id order. Concurrent writes may or may not be

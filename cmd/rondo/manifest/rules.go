@@ -34,6 +34,8 @@ func inQuestion(thing Thing, view cli.Doc) cli.Doc {
 func (s *Step) becomes(f noun.Field, have string, want any) {
 	var then string
 	switch {
+	case f.Pointer == noun.InitialPresence && s.Act == Create && want == "available":
+		then = thenAvailable
 	case s.thing.Noun != noun.Rule:
 		return // see bringSecrets
 	case want == statePublished && (have != statePublished || len(s.Fields) > 0):
@@ -55,5 +57,21 @@ func (s Step) follow(ctx context.Context, c *client.Client, raw *[]byte) (*clien
 	if err != nil {
 		return &client.Meta{}, fmt.Errorf("decode the response: %w", err)
 	}
-	return c.Do(ctx, http.MethodPost, s.thing.path()+"/"+s.then, nil, raw, client.IfMatch(noun.RevisionOf(put)))
+	r := s.followUp()
+	if r.Body != nil {
+		return c.Do(ctx, r.Method, r.Path, r.Body, raw)
+	}
+	return c.Do(ctx, r.Method, r.Path, nil, raw, client.IfMatch(noun.RevisionOf(put)))
+}
+
+// thenAvailable is the follow-up that makes a new agent available.
+const thenAvailable = "presence"
+
+// followUp returns the request that follows the step's PUT.
+func (s Step) followUp() Request {
+	r := Request{http.MethodPost, s.thing.path() + "/" + s.then, nil, s.thing.Where}
+	if s.then == thenAvailable {
+		r.Method, r.Body = http.MethodPut, cli.Doc{"status": "available"}
+	}
+	return r
 }

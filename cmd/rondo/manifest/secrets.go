@@ -1,6 +1,7 @@
 package manifest
 
 import (
+	"slices"
 	"strings"
 
 	"go.yaml.in/yaml/v3"
@@ -20,8 +21,10 @@ the cluster does not have yet: env:VARIABLE or a file path.`
 // secretSources returns the secret sources in doc, by JSON pointer.
 func secretSources(doc cli.Doc) map[string]any {
 	sources := map[string]any{}
-	if source, said := cli.Get(doc, noun.WebhookSecret); said && source != nil {
-		sources[noun.WebhookSecret] = source
+	for _, at := range []string{noun.WebhookSecret, noun.WebhookHeaderValue} {
+		if source, said := cli.Get(doc, at); said && source != nil {
+			sources[at] = source
+		}
 	}
 	several, _ := cli.Get(doc, noun.ConnectorSecrets)
 	named, _ := several.(cli.Doc)
@@ -45,6 +48,9 @@ func withSources(n *noun.Noun, view cli.Doc) cli.Doc {
 		}
 		return noun.Merge(view, cli.Doc{noun.ConnectorSecrets: from})
 	case noun.Webhook:
+		if view["header_name"] != nil {
+			view = noun.Merge(view, cli.Doc{noun.WebhookHeaderValue: "env:" + variable("webhook", id, "header")})
+		}
 		return noun.Merge(view, cli.Doc{noun.WebhookSecret: "env:" + variable("webhook", id, "secret")})
 	}
 	return view
@@ -64,6 +70,9 @@ func variable(words ...string) string {
 // or nil.
 func (p *Plan) bringSecrets(s *Step, view cli.Doc) {
 	has := secretSources(withSources(s.thing.Noun, view))
+	if slices.ContainsFunc(s.Fields, func(f Field) bool { return f.Pointer == "/url" || f.Pointer == "/header_name" }) {
+		delete(has, noun.WebhookHeaderValue) // the cluster keeps it only for the same URL and header
+	}
 	sources := secretSources(s.thing.Doc)
 	for _, at := range noun.Names(sources) {
 		if _, stored := has[at]; stored && view != nil {

@@ -10,6 +10,9 @@ import (
 // number returns a numeric default in its decoded JSON form.
 func number(n string) json.Number { return json.Number(n) }
 
+// InitialPresence is the field of a manifest that sets the presence of a new agent.
+const InitialPresence = "/initial_presence"
+
 // Agent, Group, Team, Inbox, Contact, Account and View are configurable resources.
 var (
 	Agent = &Noun{
@@ -27,6 +30,7 @@ var (
 			{Pointer: "/skills", Kind: List, Flag: "skills", Help: "comma-separated skills"},
 			{Pointer: "/skill_levels", Kind: Counts, Flag: "skill-levels", Help: "levels of those skills from 1 (the default) to 10, such as billing=4,tax=2"},
 			{Pointer: "/fields", Kind: Mapping, Flag: "field", Help: "custom field as NAME=VALUE (repeatable)"},
+			{Pointer: InitialPresence, Kind: Choice, Choices: []string{"available", "unavailable"}, Apart: true, Help: "presence of a new agent; that of an existing one is never changed"},
 		},
 		Columns: agentColumns, Filters: []string{"q"}, Sorts: []string{"id", "-id", "name", "-name"},
 	}
@@ -103,7 +107,7 @@ var ConversationFilters = append(filter.Fields(), "as")
 var All = []*Noun{Agent, Group, Team, Schedule, Inbox, Contact, Account, View, Rule, Conversation, Decision, Offer}
 
 // Files lists the nouns that can appear in a manifest, in dependency order.
-var Files = []*Noun{Agent, Group, Schedule, Team, Inbox, Numbering, Contact, AccountSettings, Account, View, Rule, Criteria, Connector, Webhook, Regions, Retention, History, Limits, Reports}
+var Files = []*Noun{Agent, Group, Schedule, Team, Inbox, Numbering, Contact, AccountSettings, Account, View, Rule, Criteria, Hosts, Connector, Webhook, Regions, Retention, History, Limits, Reports}
 
 // Numbering, AccountSettings, Criteria, Regions, Retention, History, Limits and Reports are cluster-wide settings.
 var (

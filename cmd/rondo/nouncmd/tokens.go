@@ -20,6 +20,7 @@ const (
   operator    operates the cluster, without access to customer data
   auditor     read-only access to everything
   connector   delivers customer messages
+  integration creates leads and messages, reads what events name, and assigns
 
 A token's secret is shown only once; the cluster stores only its hash. Pass it to
 clients in RONDO_TOKEN or in a file, never as an argument.`
@@ -33,7 +34,7 @@ clients in RONDO_TOKEN or in a file, never as an argument.`
 // tokenThere is the hint for creating a token that already exists.
 const tokenThere = "To change its permissions, run: rondo token set TOKEN. For a new secret, run: rondo token rotate TOKEN."
 
-var tokenRoles = []string{"agent", "supervisor", "admin", "operator", "auditor", "connector"}
+var tokenRoles = []string{"agent", "supervisor", "admin", "operator", "auditor", "connector", "integration"}
 
 var tokenFields = []noun.Field{
 	fromArg(0, "/id"),

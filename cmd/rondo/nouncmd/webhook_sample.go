@@ -17,7 +17,7 @@ var cures = map[string]cure{
 	"connection":  {"the connection failed", "Check that the endpoint is running and reachable from every node."},
 	"tls":         {"the endpoint's certificate is invalid, or it does not support TLS", "Nodes trust the CAs in their system trust store."},
 	"timed_out":   {"the request timed out", "Make the endpoint respond first and process the event afterwards."},
-	"not_allowed": {"the host is not in the leader's webhook_hosts, or it resolves to a private network", "Set webhook_hosts on every node, and reload them with SIGHUP."},
+	"not_allowed": {"the host is not in the leader's webhook_hosts, or it resolves to a private network", "Allow a public host with rondo cluster hosts --allow HOST. For a private one, set webhook_hosts on every node, and reload them with SIGHUP."},
 	"no_key":      {"the leader cannot decrypt the webhook's secret", "Install the encryption key on all nodes; see rondo connector key."},
 }
 

@@ -15,16 +15,18 @@ const (
 	webhookHelp = `Manage webhooks. A webhook sends events to a URL. Deliveries are signed, ordered
 per conversation, and retried on failure.
 
-The host must be listed in webhook_hosts on every node. The signing secret is
-shown only once, when the webhook is created.`
-	webhookExamples = `  rondo webhook set crm --url https://crm.example.com/rondo --types conversation.opened,conversation.closed
+The type assignment.changed delivers every change of assignee. Allow a public host
+with --allow-host, and a private one in webhook_hosts on every node. The signing
+secret is shown only once, when the webhook is created.`
+	webhookExamples = `  rondo webhook create crm --url https://crm.example.com/rondo --allow-host
+  rondo webhook set crm --types assignment.changed,conversation.closed --include-details
   rondo webhook test crm
   rondo webhook deliveries crm
   rondo webhook resend crm              # retry failed and pending deliveries
   rondo webhook set crm --off`
 )
 
-// webhookActions are the webhook commands other than set.
+// webhookActions are the webhook commands other than create and set.
 var webhookActions = []action{
 	{use: "remove WEBHOOK", short: "Remove a webhook and discard its pending deliveries", args: []string{"webhooks"}, call: "DELETE /v1/webhooks/{0}", show: showDeleted},
 	{use: "exchange WEBHOOK", short: "Rotate the signing secret, with a grace period (alias: rotate)", args: []string{"webhooks"}, call: "POST /v1/webhooks/{0}/exchange",
@@ -42,7 +44,7 @@ func webhookCommand(defaults []string) *cobra.Command {
 	o := cli.New(defaults)
 	cmd := &cobra.Command{Use: "webhook", Aliases: []string{"webhooks"}, Short: "Manage webhooks, which send events to other systems", Long: webhookHelp + "\n\n" + cli.ExitHelp, Example: webhookExamples}
 	o.Attach(cmd)
-	cmd.AddCommand(listCommand(o, noun.Webhook), showCommand(o, noun.Webhook), writeCommand(o, noun.Webhook, false), deliveriesCommand(o))
+	cmd.AddCommand(listCommand(o, noun.Webhook), showCommand(o, noun.Webhook), writeCommand(o, noun.Webhook, true), writeCommand(o, noun.Webhook, false), deliveriesCommand(o))
 	for _, a := range webhookActions {
 		add(cmd, o, a)
 	}

@@ -31,6 +31,8 @@ type writing struct {
 	file   string
 	texts  map[string]*string // by flag
 	lists  map[string]*[]string
+
+	shortcut bool // the noun's shortcut flag is set
 }
 
 // writeCommand returns create, which fails if the resource exists, or set, which changes the
@@ -54,6 +56,9 @@ func writeCommand(o *cli.Options, n *noun.Noun, create bool) *cobra.Command {
 	for _, f := range n.Fields {
 		w.attach(cmd, f)
 	}
+	if s, has := shortcuts[n]; has && (create || s.alsoSet) {
+		cmd.Flags().BoolVar(&w.shortcut, s.flag, false, s.help)
+	}
 	o.AttachChanges(cmd, "every node has applied the change")
 	cmd.RunE = w.run
 	return cmd
@@ -66,6 +71,9 @@ func (w *writing) attach(cmd *cobra.Command, f noun.Field) {
 	help := f.Help
 	if f.Choices != nil {
 		help += ": " + strings.Join(f.Choices, ", ")
+	}
+	if f.Propose != nil && w.create {
+		help += " (default: " + f.Show(f.Propose) + ")"
 	}
 	if noun.Repeats(f) {
 		w.lists[f.Flag] = cmd.Flags().StringArray(f.Flag, nil, help)
@@ -101,7 +109,7 @@ func (w *writing) run(cmd *cobra.Command, args []string) error {
 	if w.create && whole == nil {
 		named = proposals(w.noun, named)
 	}
-	err = change(cmd, w.o, showWritten(w.noun, &created, named), func(ctx context.Context, c *client.Client, raw *[]byte) (*client.Meta, error) {
+	write := func(ctx context.Context, c *client.Client, raw *[]byte) (*client.Meta, error) {
 		if w.create {
 			doc := noun.Merge(cli.Doc{"name": args[0]}, whole, named)
 			meta, err := c.Do(ctx, http.MethodPut, path, doc, raw, append(w.o.Keyed(), client.IfMatch(0))...)
@@ -121,8 +129,11 @@ func (w *writing) run(cmd *cobra.Command, args []string) error {
 		meta, err := amend(ctx, c, w.noun, args[0], named, raw, w.o.Keyed()...)
 		created = meta.Status == http.StatusCreated
 		return meta, err
-	})
-	if whole != nil {
+	}
+	if w.shortcut {
+		write = shortcuts[w.noun].around(write, noun.Merge(whole, named, cli.Doc{"id": args[0]}), cmd.ErrOrStderr())
+	}
+	if err = change(cmd, w.o, showWritten(w.noun, &created, named), write); whole != nil {
 		return err // errors in a file keep their JSON pointers
 	}
 	return byFlags(err, append([]noun.Field{fromArg(0, "/id")}, w.noun.Fields...), cmd.Use)
@@ -150,6 +161,14 @@ func (w *writing) named(flags *pflag.FlagSet) (map[string]any, error) {
 			text = strings.Join(*list, ",")
 		} else {
 			text = *w.texts[f.Flag]
+		}
+		if f.Apart { // the flag names the source of a secret
+			secret, err := cli.SecretFrom(text)
+			if err != nil {
+				return nil, cli.Usage("--%s: %w", f.Flag, err)
+			}
+			named[strings.TrimSuffix(f.Pointer, "_from")] = secret
+			continue
 		}
 		value, err := f.Parse(text)
 		if err != nil {

@@ -129,6 +129,9 @@ func (o *restoreOptions) restore(ctx context.Context, c server.Config, out, prog
 	r.row("removed", "%s", removed.says(changed))
 	r.row("paused", "outgoing requests: %s until rondo resume", waiting(changed.Calls))
 	r.row("", "backups: none is taken until rondo resume")
+	for _, line := range carrySettings(o.config, c, s.Settings.Egress.Leader) {
+		r.row("settings", "%s", line)
+	}
 	r.founded(c, s.ClusterID, old, address, kept)
 	r.next(c, o.config, true)
 	return r.err

@@ -179,7 +179,8 @@ func (a authority) Admit(request *x509.CertificateRequest) (httpapi.JoinCredenti
 	}
 	return httpapi.JoinCredentials{
 		Certificate: string(pki.EncodeCertificates(made, ca.Certificate)), CA: string(bundle), CAKey: string(key),
-		Hosts: append([]string{}, now.HTTP.AllowedHosts...),
+		Hosts:    append([]string{}, now.HTTP.AllowedHosts...),
+		Settings: httpapi.SharedSettings{WebhookHosts: append([]string{}, now.WebhookHosts...), WebhookSecret: now.WebhookSecret, AdminHosts: now.recorded().AdminHosts},
 		Gossip: httpapi.JoinGossip{
 			Join: cluster.GossipAddresses(a.node), Label: began.Gossip.Label,
 			SecretKey: now.Gossip.SecretKey, AcceptKeys: append([]string{}, now.Gossip.AcceptKeys...),

@@ -139,7 +139,7 @@ func (b *backend) Nodes(ctx context.Context) ([]httpapi.NodeStatus, error) {
 					WithBackups(n.Backups.EverySeconds, n.Backups.AtMs, n.Backups.Problem, n.Backups.Unkept),
 			},
 		})
-		list[len(list)-1].OpenGossip = n.OpenGossip
+		list[len(list)-1].OpenGossip, list[len(list)-1].SharedSettings = n.OpenGossip, n.SharedSettings
 		list[len(list)-1].Purged = httpapi.NotePurge(n.Purged.Index, n.Purged.AtMs)
 		list[len(list)-1].AnyHost = n.DefaultHosts && httpapi.AcceptsAnyHost(b.group.Latest())
 	}

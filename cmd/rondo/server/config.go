@@ -132,7 +132,7 @@ func Defaults() Config {
 		},
 		Cluster:      ClusterConfig{Listen: "127.0.0.1:4601", MaxVoters: 5, StableMs: 10_000, MaxLeapDays: 3, FinishUpgrade: finishAfterADay, ClusterTLS: ClusterTLS{TLS: tlsOff}},
 		Gossip:       GossipConfig{Label: "rondo", GossipKeys: GossipKeys{Encrypt: tlsRequired}},
-		Surroundings: Surroundings{Logs: Logs{LogFormat: logText}, Audit: AuditConfig{KeepDays: 365}, Backup: defaultBackups},
+		Surroundings: Surroundings{Logs: Logs{LogFormat: logText}, Webhooks: Webhooks{AdminHosts: adminHostsAuto}, Audit: AuditConfig{KeepDays: 365}, Backup: defaultBackups},
 
 		Disk: DiskConfig{SoftFreeMiB: 512, SoftFreePercent: 5, ReserveMiB: 64},
 		Raft: RaftConfig{
@@ -191,8 +191,18 @@ func decode(c *Config, path string, text []byte) error {
 	return nil
 }
 
-// meant suggests the setting that an unknown key may be a misspelling of.
+// meant suggests the setting that an unknown key may be a misplaced or misspelt form of.
 func meant(key string) string {
+	if section, name, nested := strings.Cut(key, "."); nested {
+		for _, s := range settings {
+			if s.key == name {
+				return "; " + name + " is a top-level setting, so move it from [" + section + "] to the top of the file, above the first section"
+			}
+		}
+	}
+	if homes := sectionsWith(key[strings.LastIndex(key, ".")+1:]); len(homes) > 0 {
+		return "; this setting belongs in the section " + strings.Join(homes, " or ")
+	}
 	for _, s := range settings {
 		if cli.Near(key, s.key) {
 			return "; did you mean " + s.key + "?"

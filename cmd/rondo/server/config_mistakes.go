@@ -98,3 +98,13 @@ func linesOf(file string) map[string]int {
 	}
 	return lines
 }
+
+// sectionsWith returns the sections that have a setting with the given name, in brackets.
+func sectionsWith(name string) (sections []string) {
+	for _, s := range settings {
+		if section, own, _ := strings.Cut(s.key, "."); own == name {
+			sections = append(sections, "["+section+"]")
+		}
+	}
+	return sections
+}

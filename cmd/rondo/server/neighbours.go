@@ -29,6 +29,7 @@ func openTrust(c Config) (t trust, err error) {
 // among adds the other nodes as peers.
 func (t trust) among(node *cluster.Node, config *reloader, hosts func() egress.Hosts) httpapi.Trust {
 	t.Hosts, t.Authority = hosts, authorityOf(config, node)
+	t.AdminHosts = func(v *store.State) bool { return config.now.Load().obeysAdmins(v) }
 	t.Neighbours = neighbours{node.Group(), store.NodeID(config.began.NodeID)}
 	return t.Trust
 }

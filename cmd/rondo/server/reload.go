@@ -17,7 +17,7 @@ import (
 
 // reloadable lists the settings that SIGHUP reloads. All others are read only at startup.
 var reloadable = []string{
-	"log_level", "webhook_hosts", "webhook_secret", "http.event_heartbeat_seconds", "http.max_event_streams",
+	"log_level", "webhook_hosts", "admin_hosts", "webhook_secret", "http.event_heartbeat_seconds", "http.max_event_streams",
 	"http.calls_per_second", "http.calls_burst",
 	"disk.soft_free_mib", "disk.soft_free_percent", "raft.snapshot_commands", "raft.snapshot_mib", "raft.purge_days",
 	"gossip.secret_key", "gossip.accept_keys", "audit.keep_days", "audit.archive_dir",
@@ -80,7 +80,7 @@ func (r *reloader) take(c Config, group *cluster.Group, hooks *hooks) error {
 	if c.NodeID == autoNodeID {
 		c.NodeID = r.began.NodeID // keep the id resolved at startup
 	}
-	if err := hooks.follow(c.Webhooks); err != nil {
+	if err := hooks.follow(c.Webhooks, group); err != nil {
 		return err
 	}
 	if err := r.backups.follow(c.Backup); err != nil {

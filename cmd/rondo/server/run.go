@@ -141,6 +141,7 @@ func runBesides(stopping context.Context, b *backend, hooks *hooks, reload *relo
 	go httpapi.KeepSchedules(stopping, httpapi.Options{Cluster: b, Logger: reload.logger.Named("schedules")}, leader)
 	go httpapi.KeepAddresses(stopping, httpapi.Options{Cluster: b, Logger: reload.logger.Named("contacts")}, leader)
 	go httpapi.ArchiveConversations(stopping, httpapi.Options{Cluster: b, Logger: reload.logger.Named("retention")}, leader, reload.backups.keeper.KeepConversations)
+	go recordSharedSettings(stopping, leader, reload)
 	hooks.start(stopping)
 	reload.backups.start(stopping, leader)
 	go reload.run(stopping, sup, b.group, hooks)

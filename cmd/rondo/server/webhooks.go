@@ -3,6 +3,7 @@ package server
 import (
 	"context"
 	"fmt"
+	"slices"
 	"sync"
 
 	"github.com/hashicorp/go-hclog"
@@ -37,6 +38,7 @@ type Surroundings struct {
 // become the leader, which sends the requests.
 type Webhooks struct {
 	WebhookHosts  []string `toml:"webhook_hosts"`  // see egress.ParseHosts; empty allows no host
+	AdminHosts    string   `toml:"admin_hosts"`    // see obeysAdmins
 	WebhookSecret string   `toml:"webhook_secret"` // whsec_ and base64; "": requests are not signed
 }
 
@@ -47,17 +49,26 @@ func (w Webhooks) check() (errs []error) {
 	if _, err := webhook.ParseSecret(w.WebhookSecret); err != nil {
 		errs = append(errs, fmt.Errorf("webhook_secret: %w", err))
 	}
+	if !slices.Contains([]string{"", adminHostsAuto, adminHostsOn, "off"}, w.AdminHosts) {
+		errs = append(errs, fmt.Errorf("admin_hosts is %q: use auto, on or off", w.AdminHosts))
+	}
 	return errs
 }
 
-func (w Webhooks) parse() (hosts egress.Hosts, secret webhook.Secret, err error) {
+// parse returns the allowlist, which follows the cluster's list of public hosts, and the signing secret.
+func (w Webhooks) parse(group *cluster.Group) (hosts egress.Hosts, secret webhook.Secret, err error) {
 	if hosts, err = egress.ParseHosts(w.WebhookHosts); err != nil {
 		return hosts, secret, fmt.Errorf("webhook_hosts: %w", err)
 	}
 	if secret, err = webhook.ParseSecret(w.WebhookSecret); err != nil {
 		return hosts, secret, fmt.Errorf("webhook_secret: %w", err)
 	}
-	return hosts, secret, nil
+	return hosts.WithPublic(func() []string {
+		if v := group.Latest(); w.obeysAdmins(v) {
+			return v.Settings.Egress.Hosts
+		}
+		return nil
+	}), secret, nil
 }
 
 // leaderAdapter adapts the node for the leader's background jobs.
@@ -87,10 +98,11 @@ type hooks struct {
 }
 
 func newWebhooks(c Config, group *cluster.Group, keys *keyring.Keys, registry *prometheus.Registry, logger hclog.Logger) (*hooks, error) {
-	hosts, secret, err := c.parse()
+	hosts, secret, err := c.parse(group)
 	if err != nil {
 		return nil, err
 	}
+	cluster.ShowSharedSettings(group, c.fingerprints())
 	calls, err := webhook.New(webhook.Options{
 		Cluster: leaderAdapter{group, store.NodeID(c.NodeID)}, Hosts: hosts, Secret: secret, Registry: registry, Logger: logger.Named("webhook"),
 		CauseOf: func(seq uint64) webhook.Cause { return webhook.Cause(cluster.MarkOf(group, seq)) },
@@ -100,7 +112,7 @@ func newWebhooks(c Config, group *cluster.Group, keys *keyring.Keys, registry *p
 	}
 	sender, err := deliver.New(deliver.Options{
 		Cluster: leaderAdapter{group, store.NodeID(c.NodeID)}, Client: egress.NewClient(calls.Hosts, nil), Hosts: calls.Hosts, Open: keys.Open,
-		Render: httpapi.RenderEvent, Sample: httpapi.RenderSample, Registry: registry, Logger: logger.Named("webhook"),
+		Render: httpapi.RenderEvent, RenderAssignment: httpapi.RenderAssignment, Sample: httpapi.RenderSample, Registry: registry, Logger: logger.Named("webhook"),
 	})
 	if err != nil {
 		return nil, fmt.Errorf("prepare webhooks: %w", err)
@@ -111,11 +123,12 @@ func newWebhooks(c Config, group *cluster.Group, keys *keyring.Keys, registry *p
 }
 
 // follow applies new settings to subsequent requests.
-func (h *hooks) follow(w Webhooks) error {
-	hosts, secret, err := w.parse()
+func (h *hooks) follow(w Webhooks, group *cluster.Group) error {
+	hosts, secret, err := w.parse(group)
 	if err != nil {
 		return err
 	}
+	cluster.ShowSharedSettings(group, w.fingerprints())
 	h.caller.SetTerms(hosts, secret)
 	h.desks.SetHosts(hosts)
 	return nil
