@@ -461,4 +461,10 @@ var sentences = []Listed{
 	450: {Text: "agents cannot edit contacts or create inbound messages and leads while restrict_agents is on; ask a supervisor"},
 	451: {Text: "conversation %q is offered to %q, and only a supervisor can change it until the offer ends"},
 	452: {Text: "while restrict_agents is on, agents can change only their own conversations and claim those of their teams; ask a supervisor to change conversation %q"},
+	453: {Text: "Rondo sets this header itself; use another name, such as X-Api-Key"},
+	454: {Text: "a header value is required for a new header or URL; send it, or omit header_name"},
+	455: {Text: "details are sent only with assignment.changed; add that to types, or omit include_details"},
+	456: {Text: "header_value needs a header name, such as X-Api-Key"},
+	457: {Text: "must be at most %d letters, digits and hyphens, such as X-Api-Key"},
+	458: {Text: "must be at most %d printable ASCII characters, without a space at either end"},
 }
