@@ -1,14 +1,17 @@
 package fsm
 
 import (
-	"pgregory.net/rapid"
+	"testing"
 
 	"github.com/rondohq/rondo/fsm/store"
 )
 
 // checkAssignmentEvents follows the subscription assignment.changed from one state to a later one.
 // Each event must continue from the previous assignee, and the last must match the conversation.
-func checkAssignmentEvents(t *rapid.T, before, after *store.State) {
+func checkAssignmentEvents(t interface{ Fatalf(string, ...any) }, before, after *store.State) {
+	if before.Semantics < erasedLeadKeptSince {
+		return
+	}
 	filter := store.WantedEvents{Assignments: true}
 	assignees := map[store.ConversationHandle]store.AgentHandle{}
 	for c := range before.Conversations.All() {
@@ -28,5 +31,18 @@ func checkAssignmentEvents(t *rapid.T, before, after *store.State) {
 			rec, _ := store.NewestDecision(after, c)
 			t.Fatalf("%s is assigned to %d, but its events end with %d: %s %+v", c.ID, c.Assignment.Assignee, got, rec.Event, rec.Decision)
 		}
+	}
+}
+
+func TestErasureKeepsTheAssigneeOfALead(t *testing.T) {
+	for level, want := range map[uint32]store.AgentID{erasedLeadKeptSince - 1: "", erasedLeadKeptSince: agentID(0)} {
+		l := salesLab(t, PutTeam{})
+		l.state.Semantics = level
+		before := l.state.Clone()
+		l.openLead("lead", "p")
+		l.wantHolder("lead", agentID(0), store.StatusOpen)
+		l.accept(EraseContact{"p"})
+		l.wantHolder("lead", want, store.StatusClosed)
+		checkAssignmentEvents(t, before, l.state)
 	}
 }

@@ -44,12 +44,18 @@ func (c EraseContact) apply(tx *Tx) (store.Result, error) {
 	return store.Result{Subject: store.Subject{Noun: store.NounContact, Handle: uint64(row.Handle)}}, nil
 }
 
+// erasedLeadKeptSince is the feature level from which a lead that an erasure closes keeps its
+// assignee, like any closed conversation. Earlier levels remove the assignee without a decision.
+const erasedLeadKeptSince = 10
+
 // eraseConversationData removes personal data from one conversation, and closes it if it is a lead.
 func eraseConversationData(tx *Tx, c store.Chore, row store.Conversation) {
 	if row.Lead && row.Status != store.StatusClosed {
 		team, _ := tx.Teams.Get(row.Assignment.Team)
 		leave(tx, &row, team)
-		row.Assignment, row.Asked = store.Assignment{SinceMs: tx.NowMs, Team: team.Handle}, nil
+		if row.Assignment.State != store.StateAssigned || tx.Semantics < erasedLeadKeptSince {
+			row.Assignment, row.Asked = store.Assignment{SinceMs: tx.NowMs, Team: team.Handle}, nil
+		}
 		closeLead(tx, &row)
 	}
 	if endRunsAbout(tx, row.Handle, 0) {

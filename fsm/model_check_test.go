@@ -52,6 +52,7 @@ func (w *witness) before(t *rapid.T, s *store.State) {
 func (w *witness) after(t *rapid.T, s *store.State, index uint64, e Entry, d *dumb) {
 	if w.bytes != nil {
 		w.checkCopies(t, s, index, e)
+		checkAssignmentEvents(t, w.clone, s)
 	}
 	w.checkRecords(t, s, index)
 	if index%8 == 0 {

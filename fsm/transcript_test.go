@@ -251,6 +251,7 @@ func (s *script) apply(items ...Item) {
 	}
 	checkIndexes(s.t, s.state)
 	checkRevisions(s.t, s.state)
+	checkAssignmentEvents(s.t, before, s.state)
 	s.checkRefusals(before, outcomes)
 	checkReplays(s.t, s.state, items, outcomes)
 	s.print(index, outcomes)

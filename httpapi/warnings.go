@@ -38,9 +38,9 @@ func namedByRules(d done, noun store.Noun, id string) []warningView {
 		noun, strings.Join(names, ", "), more)}}
 }
 
-// warnOfManualInbox warns if an inbox names a team but no mode, and is therefore manual.
+// warnOfManualInbox warns if an inbox names a team but is in manual mode, the default.
 func warnOfManualInbox(_ *store.State, put fsm.PutInbox) []warningView {
-	if put.Assignment.Team == "" || put.Assignment.Mode != "" {
+	if put.Assignment.Team == "" || put.Assignment.Mode != "" && put.Assignment.Mode != "manual" {
 		return nil
 	}
 	return []warningView{{"manual_mode", fmt.Sprintf("the inbox has a team but is in manual mode, so it assigns nothing; set assignment.mode to rotation "+

@@ -12,7 +12,7 @@ export interface Following {
    * that index reflects. By default, the stream starts now.
    */
   after?: string | undefined;
-  /** Filters the events, for example { types: ["conversation.assigned"] }. */
+  /** Filters the events, for example { types: ["assignment.changed"] }. */
   only?: Omit<NonNullable<Calls["GET /v1/events"]["query"]>, "after">;
   /** Ends the stream. */
   signal?: AbortSignal | undefined;

@@ -1,5 +1,5 @@
 import { useState } from "preact/hooks";
-import { api } from "../../data/api";
+import { api, self } from "../../data/api";
 import { make } from "../../data/make";
 import { Create, Fault } from "../../parts/Create";
 import { Named } from "../../parts/settings";
@@ -12,10 +12,11 @@ import { OfInbox, OfTeam, Types, type Wanted } from "./Wanted";
 export function NewWebhook() {
   const words = t.connections.out;
   const [url, setUrl] = useState("");
-  const [wanted, setWanted] = useState<Wanted>({ types: ["assignment.changed"], inbox: null, team: null });
+  const upgraded = (self.value?.semantics ?? 0) >= 10; // an unfinished upgrade rejects these defaults
+  const [wanted, setWanted] = useState<Wanted>({ types: upgraded ? ["assignment.changed"] : [], inbox: null, team: null });
   const set = (change: Partial<Wanted>) => setWanted({ ...wanted, ...change });
   const create = async (name: string) => {
-    const body = { name, url: url.trim(), content_type: "application/json" as const, ...wanted };
+    const body = { name, url: url.trim(), ...(upgraded && { content_type: "application/json" as const }), ...wanted };
     const { data } = await make(name, (id) => api.call("PUT /v1/webhooks/{id}", { path: { id }, body }, { create: true }));
     keepSecret(`webhooks/${data.id}`, data.secret);
     location.hash = at("connections", "out", data.id);
