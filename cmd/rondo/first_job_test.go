@@ -47,6 +47,10 @@ func TestFirstJob(t *testing.T) {
 	run("rondo audit", "", "(allow crm.example.com)")
 	run("rondo webhook create flows --include-details --header-name X-Api-Key --header-value-from env:KEY --url "+receiver.URL+"/hook", "", "whsec_")
 
+	if out, _ := command("rondo webhook set flows --url " + receiver.URL + "/moved").CombinedOutput(); !strings.Contains(string(out), "--header-value-from: ") {
+		t.Errorf("a new URL without the header's value: %s", out)
+	}
+
 	listen := command("rondo listen --count 1 --include-details --header X-Api-Key:sesame --forward-to " + receiver.URL + "/listen")
 	notes, err := listen.StderrPipe()
 	if err != nil || listen.Start() != nil {

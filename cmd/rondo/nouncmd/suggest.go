@@ -27,6 +27,9 @@ func byFlags(err error, fields []noun.Field, use string) error {
 	for i, e := range problem.Errors {
 		for _, f := range fields {
 			pointer, name := f.Pointer, "--"+f.Flag
+			if f.Apart { // the flag names the source of the field's value
+				pointer = strings.TrimSuffix(pointer, "_from")
+			}
 			if f.Flag == "" && strings.HasPrefix(pointer, "{") {
 				pointer, name = pointer[3:], strings.Fields(use)[1+int(f.Pointer[1]-'0')]
 			}
