@@ -20,6 +20,7 @@ var samples = map[string][3]string{
 	"log_level":                       {"debug", "warn", "error"},
 	"log_format":                      {"json", "text", "json"},
 	"webhook_hosts":                   {"a.example.com", "b.example.com:8443", "*.example.com"},
+	"admin_hosts":                     {"on", "off", "auto"},
 	"webhook_secret":                  {"whsec_" + strings.Repeat("A", 32), "whsec_" + strings.Repeat("B", 32), "whsec_" + strings.Repeat("C", 32)},
 	"read_replica":                    {"true", "false", "true"},
 	"zone":                            {"z1", "z2", "z3"},
