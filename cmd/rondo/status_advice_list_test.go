@@ -59,6 +59,9 @@ var followedAdvice = map[string][]struct{ phrase, marker string }{
 	"TestAdviceOnBackups": {
 		{"set backup.to on every node.", "backups_scheduled=false"},
 	},
+	"TestAdviceOnSharedSettings": {
+		{"Use the same value on every node", "webhook_hosts differs"},
+	},
 	"TestAdviceOnSecurity": {
 		{"run: rondo connector key --from FILE.", "rondo connector key --from"},
 		{"Set gossip.secret_key on all nodes", "gossip.secret_key"},

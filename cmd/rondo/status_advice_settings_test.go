@@ -102,6 +102,21 @@ func TestAdviceOnBackups(t *testing.T) {
 	a.awaitNoAdvice(t, "backup.to")
 }
 
+// TestAdviceOnSharedSettings follows the advice on settings that must be equal on all nodes.
+func TestAdviceOnSharedSettings(t *testing.T) {
+	isLong(t)
+	t.Parallel()
+	takeSlot(t)
+	const allow = "--webhook-hosts=crm.example.com"
+	all := servers(t, 2)
+	a, b := all[0], all[1]
+	a.start(t, "--cluster-bootstrap-expect=1", "--gossip-join=", allow)
+	joins(t, b)
+	a.awaitAdvice(t, 1, "webhook_hosts differs")
+	b.restart(t, allow)
+	a.awaitNoAdvice(t, "webhook_hosts")
+}
+
 // TestAdviceOnSecurity follows the advice on gossip keys, the secrets key and access control.
 func TestAdviceOnSecurity(t *testing.T) {
 	isLong(t)

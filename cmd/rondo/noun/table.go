@@ -30,7 +30,7 @@ var (
 			{Pointer: "/skills", Kind: List, Flag: "skills", Help: "comma-separated skills"},
 			{Pointer: "/skill_levels", Kind: Counts, Flag: "skill-levels", Help: "levels of those skills from 1 (the default) to 10, such as billing=4,tax=2"},
 			{Pointer: "/fields", Kind: Mapping, Flag: "field", Help: "custom field as NAME=VALUE (repeatable)"},
-			{Pointer: InitialPresence, Kind: Choice, Choices: []string{"available", "unavailable"}, Apart: true, Help: "presence of a new agent; that of an existing one is never changed"},
+			{Pointer: InitialPresence, Kind: Choice, Choices: []string{"available", "unavailable"}, Default: "unavailable", Apart: true, Help: "presence of a new agent; that of an existing one is never changed"},
 		},
 		Columns: agentColumns, Filters: []string{"q"}, Sorts: []string{"id", "-id", "name", "-name"},
 	}
