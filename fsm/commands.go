@@ -153,6 +153,10 @@ var commands = [...]registration{
 	310: commandSince(6, RequestPurge{}, "cluster.purge", "cluster.write"),
 	313: commandSince(6, ChangePassword{}, "password.change", ofNodes),
 	365: commandSince(7, PutPollCursor{}, "connector.cursor_put", ofNodes),
+	366: commandSince(10, NoteFailedItem{}, "connector.item_note", ofNodes),
+	367: commandSince(10, RetryFailedItems{}, "connector.items_retry", "connectors.write"),
+	368: commandSince(10, DismissFailedItems{}, "connector.items_dismiss", "connectors.write"),
+	369: commandSince(10, RotateConnectorSecret{}, "connector.secret_rotate", ofNodes),
 	340: commandSince(7, PutReportSettings{}, "report_settings.put", "cluster.write"),
 	370: commandSince(7, ClaimReply{}, "reply.claim", ofNodes),
 }

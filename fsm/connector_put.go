@@ -189,6 +189,7 @@ func (c DeleteConnector) apply(tx *Tx) (store.Result, error) {
 	tx.Timers.Put(store.Timer{DueMs: tx.NowMs, Kind: store.TimerUnlink, Ref: uint64(row.Handle)})
 	tx.HelpDesks.Delete(row.Handle)
 	deletePollCursors(tx, row.Handle)
+	deleteFailedItems(tx, row.Handle)
 	tx.emit(store.Record{Event: store.ConnectorRemoved, Telling: ofConnector(row)}, nil)
 	return store.Result{Subject: store.Subject{Noun: store.NounConnector, Handle: uint64(row.Handle)}}, nil
 }

@@ -231,6 +231,7 @@ func connectorGrowth() []growthCase {
 	desk := PutConnector{ID: "cw", Name: "Chatwoot", Kind: "chatwoot", Inbox: "idle", Settings: map[string]string{store.AssignmentsSetting: store.AssignmentsWrite}}
 	link, customer := LinkConversation{"cw", "51", "", "queued"}, store.Sender{Address: "+15550111"}
 	ticket := Ticket{Connector: "cw", Remote: "52", Inbox: "idle", Customer: []store.Sender{customer}, Status: TicketOpen, AtMs: 5, FirstID: "t52", MintedContact: "new", MintedID: "c"}
+	failed := NoteFailedItem{Connector: "cw", Item: "ticket:51", Reason: "forbidden"}
 	calendar := PutCalendar{Agent: "novice", Zone: "UTC", Host: "calendar.example", Address: store.Sealed{1, 2}}
 	return []growthCase{
 		caseSending("connector.put", desk),
@@ -239,6 +240,10 @@ func connectorGrowth() []growthCase {
 		caseMaking("connector.cursor_put", func(l *lab) Command {
 			return PutPollCursor{Connector: "cw", Revision: l.state.Seq, Stream: "inbox", Position: "17"}
 		}, desk),
+		caseSending("connector.item_note", desk, failed),
+		caseSending("connector.items_retry", desk, failed, RetryFailedItems{Connector: "cw"}),
+		caseSending("connector.items_dismiss", desk, failed, DismissFailedItems{Connector: "cw"}),
+		caseSending("connector.secret_rotate", mailboxWithToken(1, "idle"), RotateConnectorSecret{"mail", "refresh_token", store.Sealed{1}, store.Sealed{2}}),
 		caseSending("conversation.link", desk, link),
 		caseSending("conversation.await", desk, AwaitConversation{"cw", "53", "", []store.Sender{customer}}),
 		caseSending("conversation.import", desk, ImportConversation{Connector: "cw", Remote: "54", From: customer, ShareOut: true, MintedContact: "new", MintedID: "c"}),

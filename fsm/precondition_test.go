@@ -86,6 +86,7 @@ func TestWhoHasNoTarget(t *testing.T) {
 		"ticket.follow": true, "ticket.message": true,
 		"presence.follow": true, "agent.calendar_note": true, "retention.forget": true, "cluster.purge": true,
 		"reply.claim": true, "node_settings.note": true,
+		"connector.item_note": true, "connector.items_retry": true, "connector.items_dismiss": true, "connector.secret_rotate": true,
 	}
 	for _, c := range samples {
 		name := kindOf(c).Name()

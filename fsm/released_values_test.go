@@ -93,7 +93,7 @@ func eachVariant(t *testing.T, logs []recordedLog, try func(variant)) {
 						return root.Interface().(Command)
 					}
 					accepts := func(text string) bool { return with(text).Check() == nil }
-					takesDomains := field.Kind() == reflect.String && accepts("no.such")
+					takesDomains := field.Kind() == reflect.String && accepts("no.such_word") && !accepts("nosuchword")
 					for _, value := range valuesFor(field, words, accepts) {
 						command := with(value)
 						try(variant{command, log.Level, name, value, field.Equal(was) && was.IsZero() || takesDomains && strings.Contains(field.String(), ".")})

@@ -77,12 +77,14 @@ func (c ClaimReply) apply(tx *Tx) (store.Result, error) {
 	switch {
 	case ok && c.Do == ReleaseReply && row.Claimed == c.Message:
 		row.Due, row.Claimed = cmp.Or(row.Due, c.Message), 0
+		setSending(tx, row, c.Message, false)
 	case ok && c.Do == DropReply && row.Due == c.Message:
 		row.Due = 0
 	case c.Do != "": // a newer message has taken its place
 		return store.Result{}, nil
 	case ok && row.Due == c.Message && !sentThroughDesk(tx.State, conversation.Handle):
 		row.Due, row.Claimed = 0, c.Message
+		setSending(tx, row, c.Message, true)
 	default:
 		return store.Result{}, store.Reject(store.NotFound, "the message was already sent or has been replaced by a newer one")
 	}

@@ -24,7 +24,7 @@ var laterRights = map[Right]uint32{"backups.read": 4, "backups.write": 4, "chang
 	"connectors.read": 5, "connectors.write": 5, "webhooks.read": 5, "webhooks.write": 5}
 
 // laterTables are tables of the state that came as a whole.
-var laterTables = map[string]uint32{"accounts": 8, "formermembers": 10, "tokens": 2, "sessions": 2, "credentials": 2, "tries": 2, "connectors": 5, "links": 5, "awaited": 5, "webhooks": 5, "deliveries": 5, "mirrors": 5, "helpdesks": 5, "pollcursors": 7, "traces": 5, "lastassignees": 5, "texts": 6, "replypaths": 7}
+var laterTables = map[string]uint32{"accounts": 8, "formermembers": 10, "tokens": 2, "sessions": 2, "credentials": 2, "tries": 2, "connectors": 5, "links": 5, "awaited": 5, "webhooks": 5, "deliveries": 5, "mirrors": 5, "helpdesks": 5, "pollcursors": 7, "traces": 5, "lastassignees": 5, "texts": 6, "replypaths": 7, "faileditems": 10}
 
 // taggedWord matches a row of laterWords that a field refers to with its enum tag. A release may lack
 // the tag, so only TestReleasedValues can tell whether such a line is new.

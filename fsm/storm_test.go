@@ -71,6 +71,7 @@ var stormless = map[string]string{
 	"access.start": tokenless, "access.stop": tokenless, "token.put": tokenless, "token.exchange": tokenless, "token.delete": tokenless, "token.note": tokenless,
 	"connector.put": unconnected, "connector.delete": unconnected, "connector.note": unconnected, "conversation.link": unconnected, "conversation.await": unconnected,
 	"mirror.look": unconnected, "mirror.note": unconnected, "help_desk.note": unconnected, "connector.cursor_put": unconnected,
+	"connector.item_note": unconnected, "connector.items_retry": unconnected, "connector.items_dismiss": unconnected, "connector.secret_rotate": unconnected,
 	"help_desk.import": unconnected, "help_desk.import_stop": unconnected, "help_desk.import_note": unconnected, "conversation.import": unconnected, "presence.follow": unconnected,
 	"reply.claim":   unconnected,
 	"ticket.follow": "the test of package desksync draws them", "ticket.message": "the test of package desksync draws them",

@@ -148,6 +148,9 @@ func writeLaterTables(out *snapshotWriter, s *State) {
 	if s.FormerMembers.Len() > 0 {
 		WriteRows(out, "former_members", s.FormerMembers.Len(), s.FormerMembers.All())
 	}
+	if s.FailedItems.Len() > 0 {
+		WriteRows(out, "failed_items", s.FailedItems.Len(), s.FailedItems.All())
+	}
 	if s.Texts.Len() > 0 {
 		WriteRows(out, "texts", s.Texts.Len(), s.Texts.All())
 	}
@@ -270,6 +273,7 @@ func readLaterTables(in *snapshotReader, s *State) {
 	readRows(in, "last_assignees", s.LastAssignees.Put)
 	readRows(in, "accounts", s.Accounts.Put)
 	readRows(in, "former_members", s.FormerMembers.Put)
+	readRows(in, "failed_items", s.FailedItems.Put)
 	readRows(in, "texts", s.Texts.Put)
 }
 

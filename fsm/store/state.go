@@ -53,6 +53,7 @@ type State struct {
 	Mirrors       Mirrors
 	HelpDesks     HelpDesks
 	PollCursors   PollCursors
+	FailedItems   FailedItems
 	Tombstones    Tombstones
 	ReplyPaths    ReplyPaths
 	LastAssignees LastAssignees
@@ -178,6 +179,7 @@ func NewState() *State {
 		Mirrors:       newMirrors(),
 		HelpDesks:     newHelpDesks(),
 		PollCursors:   newPollCursors(),
+		FailedItems:   newFailedItems(),
 		Tombstones:    newTombstones(),
 		ReplyPaths:    newReplyPaths(),
 		LastAssignees: newLastAssignees(),
@@ -255,6 +257,7 @@ func copyState(s, last *State, share bool) *State {
 		Mirrors:       copyOf(share, s.Mirrors, last.Mirrors, Mirrors.clone),
 		HelpDesks:     copyOf(share, s.HelpDesks, last.HelpDesks, HelpDesks.clone),
 		PollCursors:   copyOf(share, s.PollCursors, last.PollCursors, PollCursors.clone),
+		FailedItems:   copyOf(share, s.FailedItems, last.FailedItems, FailedItems.clone),
 		Tombstones:    copyOf(share, s.Tombstones, last.Tombstones, Tombstones.clone),
 		ReplyPaths:    copyOf(share, s.ReplyPaths, last.ReplyPaths, ReplyPaths.clone),
 		LastAssignees: s.LastAssignees.clone(),
