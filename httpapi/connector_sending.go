@@ -59,7 +59,7 @@ func tryNotifier(t trial, v *store.State, to store.AgentID) error {
 	}
 	nowMs := time.Now().UnixMilli()
 	guide, _ := setupguide.To(t.connector.Kind)
-	for _, value := range guide.Values {
+	for _, value := range guide.For(map[string]string{outbound.AuthSetting: t.connector.Setting(outbound.AuthSetting)}).Values {
 		switch {
 		case value.Use != setupguide.Needed:
 		case value.Secret && len(t.connector.SecretsAt(value.Name, nowMs)) == 0:

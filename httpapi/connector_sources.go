@@ -11,6 +11,7 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/connectors"
 	"github.com/rondohq/rondo/httpapi/connectors/helpdesk"
+	"github.com/rondohq/rondo/httpapi/connectors/provider"
 )
 
 // sourcesTimeout is how long the provider may take to list its sources.
@@ -75,7 +76,7 @@ func fetchSources(ctx context.Context, a *api, v *store.State, connector store.C
 	defer cancel()
 	account := helpdesk.Account{Kind: connector.Kind, Setting: connector.Setting, Secret: func(name string) string { return secrets[name] }}
 	list, err = account.Sources(ctx, a.egress.client)
-	if f, failed := errors.AsType[*helpdesk.Failure](err); failed {
+	if f, failed := errors.AsType[*provider.Failure](err); failed {
 		return nil, string(f.Reason), f
 	}
 	if errors.Is(err, helpdesk.ErrNoSources) {

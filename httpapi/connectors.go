@@ -27,7 +27,7 @@ var providers = noun[store.ConnectorID, store.ConnectorHandle, store.Connector, 
 	view: viewConnector,
 
 	input:    inputOf(refuseWrongValues),
-	computed: []string{"secrets_set", "last_event_at", "refusals", "send_failure", "address", "address_from", "polling"},
+	computed: []string{"secrets_set", "last_event_at", "refusals", "send_failure", "failed_items", "address", "address_from", "polling"},
 	prepare:  sealConnector,
 	usable:   seesConnector,
 }
@@ -61,7 +61,7 @@ var connectorRoutes = append([]route{
 		about:    "Further deliveries from the provider are rejected. Existing conversations are kept. Returns the deleted connector.",
 		refusals: []store.Reason{store.NotPermitted, store.UpgradeUnfinished},
 	}},
-}, slices.Concat(connectorTrialRoutes, providers.revisable().routes("whatsapp"))...)
+}, slices.Concat(connectorTrialRoutes, failedItemRoutes, providers.revisable().routes("whatsapp"))...)
 
 // A connectorView is an account at a messaging provider.
 type connectorView struct {
@@ -86,6 +86,8 @@ type connectorNewsView struct {
 	Refusals connectorRefusalsView `json:"refusals"`
 	// Why the latest assignment message or notification was not sent; null if it was sent.
 	SendFailure *sendFailureView `json:"send_failure"`
+	// The number of failed items; see `GET /v1/connectors/{id}/failed-items`.
+	FailedItems int `json:"failed_items"`
 }
 
 // A setSecretView is a secret that is set, without its value.
@@ -108,7 +110,7 @@ func (v connectorView) version() uint64 { return v.Revision }
 func viewConnector(v *store.State, row store.Connector) connectorView {
 	view := connectorView{
 		ID: row.ID, Name: row.Name, Kind: row.Kind, Inbox: inboxName(v, row.Inbox), Opens: !row.Links, Settings: map[string]string{}, Set: []setSecretView{},
-		connectorNewsView:    connectorNewsView{momentOf(row.News.EventMs), connectorRefusalsView{row.News.Refused, momentOf(row.News.RefusedMs), orNull(row.News.Reason), orNull(row.News.Detail)}, viewSendFailure(v, row)},
+		connectorNewsView:    connectorNewsView{momentOf(row.News.EventMs), connectorRefusalsView{row.News.Refused, momentOf(row.News.RefusedMs), orNull(row.News.Reason), orNull(row.News.Detail)}, viewSendFailure(v, row), v.FailedItems.CountShown(row.Handle)},
 		connectorAddressView: connectorAddressView{deliveriesOf(row.ID), addressOfNode},
 		Revision:             row.Revision,
 	}

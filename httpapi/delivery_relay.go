@@ -121,6 +121,7 @@ func relayObstacle(a *api, c store.Connector) string {
 	if err != nil || target == "" {
 		return ""
 	}
+	target, _ = connectors.CutLogin(target)
 	if _, err := a.egress.hosts().Target(target); err != nil {
 		return "deliveries cannot be relayed: " + err.Error()
 	}

@@ -11,6 +11,8 @@ import (
 	"github.com/rondohq/rondo/httpapi/connectors"
 	"github.com/rondohq/rondo/httpapi/connectors/desksync"
 	"github.com/rondohq/rondo/httpapi/connectors/ingest"
+	"github.com/rondohq/rondo/httpapi/connectors/oauth"
+	"github.com/rondohq/rondo/httpapi/leaderloop"
 )
 
 // A connector can link to a help desk. These routes show the help desk's agents and assignments.
@@ -120,6 +122,13 @@ func ConnectorSecret(keys *keyring.Keys, connector store.Connector, name string,
 		return "", fmt.Errorf("decrypt secret %s of connector %s: %w", name, connector.ID, err)
 	}
 	return text, nil
+}
+
+// ConnectorVault returns the store for connectors' rotated refresh tokens.
+func ConnectorVault(keys *keyring.Keys, cluster leaderloop.Cluster) *oauth.Vault {
+	return &oauth.Vault{Cluster: cluster, Seal: func(id store.ConnectorID, name, text string) (store.Sealed, error) {
+		return keys.Seal(connectorPlace(id, name), text)
+	}}
 }
 
 // Missed returns a function that applies a missed delivery, fetched from the provider's API, in

@@ -111,6 +111,7 @@ var vocabulary = map[string][]string{
 	"httpapi.runSubject.because":                store.EventNames(),
 	"httpapi.runWaits.waits_for":                wordsOf(store.PendingFor.String),
 	"httpapi.seatView.reason":                   wordsOf(rotation.Verdict.String)[1:],
+	"httpapi.failedItemView.kind":               {store.ItemTicket, store.ItemMessage, store.ItemNotification, store.ItemEmail, store.ItemRequest},
 	"httpapi.pollingView.state":                 {"starting", "ok", "failing", "paused"},
 	"httpapi.connectorView.kind":                fsm.ConnectorKinds(),
 	"httpapi.connectorAddressView.address_from": {addressOfSetting, addressOfSignIn, addressOfNode},

@@ -1,7 +1,6 @@
 package connectors
 
 import (
-	"crypto/sha1" // Twilio signs with it
 	"net/http"
 	"net/url"
 	"strings"
@@ -23,8 +22,12 @@ func Authentic(channel Channel, d Delivery, secrets Secrets) bool {
 // Relayed returns an authentic delivery as the provider would have sent it to target. The body
 // and the signature headers are unchanged, except for Twilio's signature, which covers the URL.
 func Relayed(channel Channel, d Delivery, secrets Secrets, target string) Delivery {
+	target, login := CutLogin(target)
 	out := d
 	out.Address, out.Others, out.Query, out.Header = relayedURL(target, d.Query), nil, "", EndToEnd(d.Header)
+	if login != "" {
+		out.Header.Set("Authorization", login)
+	}
 	if _, isTwilio := channel.(Twilio); !isTwilio {
 		return out
 	}
@@ -32,12 +35,25 @@ func Relayed(channel Channel, d Delivery, secrets Secrets, target string) Delive
 	if query, _ := url.ParseQuery(d.Query); !query.Has("bodySHA256") {
 		fields, _ = twilioFields(d.Body) // an authentic delivery is a form
 	}
-	for _, token := range secrets.of(twilioToken) { // during a rotation, the one that Twilio used
-		if channel.Verify(d, Secrets{twilioToken.Name: {token}}) == nil {
-			out.Header.Set("X-Twilio-Signature", inBase64(sign(sha1.New, token, out.Address, fields)))
+	key, algorithm := twilioSigning(d.Header)
+	for _, token := range secrets.of(key) { // during a rotation, the one that Twilio used
+		if channel.Verify(d, Secrets{key.Name: {token}}) == nil {
+			out.Header.Set("X-Twilio-Signature", inBase64(sign(algorithm, token, out.Address, fields)))
 		}
 	}
 	return out
+}
+
+// CutLogin returns a relay URL without its user name and password, as Twilio signs it, and the
+// Authorization header for them, or "".
+func CutLogin(target string) (address, authorization string) {
+	u, err := url.Parse(target)
+	if err != nil || u.User == nil {
+		return target, ""
+	}
+	password, _ := u.User.Password()
+	authorization, u.User = "Basic "+inBase64([]byte(u.User.Username()+":"+password)), nil
+	return u.String(), authorization
 }
 
 // relayedURL appends the received query parameters to target, except those that it sets itself.

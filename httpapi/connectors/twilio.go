@@ -6,7 +6,9 @@ import (
 	"crypto/sha1" // Twilio signs with it
 	"crypto/sha256"
 	"errors"
+	"hash"
 	"maps"
+	"net/http"
 	"net/url"
 	"slices"
 	"strings"
@@ -16,10 +18,28 @@ import (
 // so rejected or lost deliveries must be fetched through its API.
 type Twilio struct{ silent }
 
-var twilioToken = Setting{"auth_token", "the Auth Token, shown in the Twilio Console under Account Info"}
+var (
+	twilioToken     = Setting{"auth_token", "the Auth Token, shown in the Twilio Console under Account Info"}
+	twilioSharedKey = Setting{"shared_key", "the secret of the SharedKey with which a Webhook Rule signs, which Twilio shows once when you create the key"}
+)
 
 // Secrets implements Channel.
-func (Twilio) Secrets() []Setting { return []Setting{twilioToken} }
+func (Twilio) Secrets() []Setting { return []Setting{twilioToken, twilioSharedKey} }
+
+// twilioSigning returns the secret and the hash that a request is signed with. Twilio names the
+// algorithm in a header if it has used a shared key. algorithm is nil if it is unknown.
+func twilioSigning(header http.Header) (secret Setting, algorithm func() hash.Hash) {
+	settings := header.Get("X-Twilio-Webhooks-Signature-Settings")
+	if settings == "" {
+		return twilioToken, sha1.New
+	}
+	for pair := range strings.SplitSeq(settings, ",") {
+		if name, found := strings.CutPrefix(strings.TrimSpace(pair), "algorithm="); found {
+			algorithm = map[string]func() hash.Hash{"HMAC_SHA1": sha1.New, "HMAC_SHA256": sha256.New}[name]
+		}
+	}
+	return twilioSharedKey, algorithm
+}
 
 // Verify implements Channel. Twilio signs the configured URL plus the form fields, or plus a
 // hash of the body if the query contains one.
@@ -36,9 +56,13 @@ func (Twilio) Verify(d Delivery, secrets Secrets) error {
 	} else if fields, err = twilioFields(d.Body); err != nil {
 		return err
 	}
-	err = prove(secrets, twilioToken, "the header X-Twilio-Signature", d.Header.Get("X-Twilio-Signature"), func(secret string) (possible []string) {
+	key, algorithm := twilioSigning(d.Header)
+	if algorithm == nil {
+		return refuse(WrongSignature, "the header X-Twilio-Webhooks-Signature-Settings names no supported algorithm: choose HMAC_SHA256 or HMAC_SHA1 in the Webhook Setting")
+	}
+	err = prove(secrets, key, "the header X-Twilio-Signature", d.Header.Get("X-Twilio-Signature"), func(secret string) (possible []string) {
 		for _, address := range twilioAddresses(d) {
-			possible = append(possible, inBase64(sign(sha1.New, secret, address, fields)))
+			possible = append(possible, inBase64(sign(algorithm, secret, address, fields)))
 		}
 		return possible
 	})

@@ -27,14 +27,17 @@ const (
 	WebhookSecret    = "/secret_from"
 )
 
-// lastProblem returns why the connector cannot read its mailbox or send, or else why it last
-// rejected a delivery.
+// lastProblem returns why the connector cannot read its mailbox or send, its failed items, or else
+// why it last rejected a delivery.
 func lastProblem(d cli.Doc) cli.Cell {
 	if detail, _ := cli.Get(d, "/polling/detail"); detail != nil {
 		return cli.Cell{Text: cli.Text(detail), Colour: cli.Red}
 	}
 	if detail, _ := cli.Get(d, "/send_failure/detail"); detail != nil {
 		return cli.Cell{Text: "not sent: " + cli.Text(detail), Colour: cli.Red}
+	}
+	if n := cli.Text(d["failed_items"]); d["failed_items"] != nil && n != "0" {
+		return cli.Cell{Text: "failed items: " + n + "; run rondo connector failed " + cli.Text(d["id"]), Colour: cli.Red}
 	}
 	return Plain("REASON", "/refusals/detail").Cell(d)
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/rondohq/rondo/httpapi/auth/keyring"
 	"github.com/rondohq/rondo/httpapi/connectors/ingest"
 	"github.com/rondohq/rondo/httpapi/connectors/mailbox"
+	"github.com/rondohq/rondo/httpapi/connectors/retry"
 	"github.com/rondohq/rondo/httpapi/egress"
 )
 
@@ -17,12 +18,12 @@ import (
 func newMailboxes(c Config, hosts func() egress.Hosts, group *cluster.Group, keys *keyring.Keys, registry *prometheus.Registry, logger hclog.Logger) *mailbox.Keeper {
 	at := leaderAdapter{group, store.NodeID(c.NodeID)}
 	keeper := mailbox.New(mailbox.Options{
-		Cluster: at, Hosts: hosts, Logger: logger.Named("mailboxes"),
+		Cluster: at, Hosts: hosts, Vault: httpapi.ConnectorVault(keys, at), Logger: logger.Named("mailboxes"),
 		Taker: ingest.Taker{Cluster: &backend{proposer: proposer{group}}, Read: httpapi.ReadAddresses},
 		Open: func(connector store.Connector, name string) (string, error) {
 			return httpapi.ConnectorSecret(keys, connector, name, at.Latest().NowMs)
 		},
 	})
-	registry.MustRegister(keeper)
+	registry.MustRegister(keeper, retry.Collector(at.Latest))
 	return keeper
 }

@@ -9,6 +9,8 @@ import (
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/connectors/helpdesk"
+	"github.com/rondohq/rondo/httpapi/connectors/provider"
+	"github.com/rondohq/rondo/httpapi/connectors/retry"
 )
 
 const (
@@ -24,6 +26,7 @@ type account struct {
 	err       error            // why there is no client
 	sealed    bool             // a secret could not be decrypted
 	archive   helpdesk.Archive // nil if the provider retries its webhooks
+	items     *retry.Tracker
 
 	mu       sync.Mutex
 	failures int
@@ -39,9 +42,12 @@ type progress struct {
 	reconciling time.Time // next reconciliation
 	loud        time.Time // last warning about a single conversation
 	adopted     bool      // adopt has queued the conversations that need a sync
+	retries     []string  // the failed tickets that are to be retried now
+	retried     string    // the last ticket that queueFailed chose
 
 	// Only reconciliation uses these, and one runs at a time.
 	audited  string               // the last ticket of the previous audit
+	openPage string               // see reopenListed
 	declined map[string]time.Time // see compare
 }
 
@@ -51,11 +57,12 @@ func (k *Keeper) account(connector store.Connector) *account {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	known := k.accounts[connector.Handle]
-	a := &account{connector: connector}
-	if known != nil && known.connector.Revision == connector.Revision {
-		if !known.sealed || known.resting() {
-			return known
-		}
+	same := known != nil && known.connector.Revision == connector.Revision
+	if same && (!known.sealed || known.resting()) {
+		return known
+	}
+	a := &account{connector: connector, items: retry.NewTracker(k.Cluster, connector)}
+	if same {
 		a.failures = known.failures
 	}
 	secret := func(name string) string {
@@ -111,21 +118,11 @@ func (a *account) worked() {
 	a.failures = 0
 }
 
-// ofDesk reports whether f affects the whole help desk rather than one conversation.
-func ofDesk(f *helpdesk.Failure) bool {
-	switch f.Reason {
-	case helpdesk.NotAllowed, helpdesk.Unauthorized, helpdesk.Connection, helpdesk.Limited:
-		return true
-	default:
-		return false
-	}
-}
-
 // deskFailed backs off from a help desk and records the reason. Rate limiting is not recorded as
 // a failure.
 func (k *Keeper) deskFailed(ctx context.Context, a *account, reason, detail string, after time.Duration) {
 	a.leaveAlone(after)
-	if reason == string(helpdesk.Limited) {
+	if reason == string(provider.Limited) {
 		k.Logger.Debug("help desk rate limit reached; backing off", "connector", a.connector.ID, "after", after)
 		return
 	}

@@ -9,7 +9,7 @@ import (
 
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/store"
-	"github.com/rondohq/rondo/httpapi/connectors/helpdesk"
+	"github.com/rondohq/rondo/httpapi/connectors/provider"
 )
 
 // listAgents refreshes the list of a help desk's agents. As the first request, it also tests
@@ -20,8 +20,8 @@ func (k *Keeper) listAgents(ctx context.Context, a *account) {
 		return
 	}
 	told, err := a.desk.Agents(ctx)
-	var f *helpdesk.Failure
-	if errors.As(err, &f) {
+	var f *provider.Failure
+	if errors.As(err, &f) && f.Scope != provider.Method {
 		k.deskFailed(ctx, a, string(f.Reason), f.Error(), f.After)
 		return
 	}
@@ -36,13 +36,15 @@ func (k *Keeper) listAgents(ctx context.Context, a *account) {
 			return // retried on the next pass
 		}
 	}
+	noteRequest(ctx, a, statusesItem, f)
 	followAvailabilities(ctx, k, a, told)
 	a.worked()
 	learnNumber(a, k.Cluster.Latest())
 	a.mu.Lock()
-	adopted := a.adopted
+	adopted, recovered := a.adopted, a.listed.IsZero()
 	a.listed, a.adopted = time.Now(), true
 	a.mu.Unlock()
+	queueFailed(a, k.Cluster.Latest(), recovered)
 	if !adopted {
 		adopt(ctx, k, a)
 	}

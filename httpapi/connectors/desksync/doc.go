@@ -16,8 +16,9 @@
 // leader reconciles recently changed tickets, in case their webhooks were lost.
 //
 // An unreachable help desk is retried with increasing backoff, and the state records the reason
-// (fsm.HelpDesk). A failing conversation backs off on its own. MaxCalls, MaxCallsOfDesk and
-// package helpdesk limit the requests.
+// (fsm.HelpDesk). A failing conversation backs off on its own, and is retried until it succeeds or
+// an operator dismisses it (failed.go). MaxCalls, MaxCallsOfDesk and package helpdesk limit the
+// requests.
 //
 // Read keeper.go (scheduling), account.go (backoff), look.go and ticket.go (one conversation),
 // message.go, agents.go, missed.go, reconcile.go and propose.go.

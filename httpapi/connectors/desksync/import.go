@@ -11,6 +11,7 @@ import (
 	"github.com/rondohq/rondo/httpapi/connectors"
 	"github.com/rondohq/rondo/httpapi/connectors/helpdesk"
 	"github.com/rondohq/rondo/httpapi/connectors/ingest"
+	"github.com/rondohq/rondo/httpapi/connectors/provider"
 )
 
 // importer is the actor of imported conversations.
@@ -48,10 +49,10 @@ func (k *Keeper) importPage(ctx context.Context, a *account) {
 
 // pageFailed schedules a retry of the page, unless the help desk no longer recognises it.
 func pageFailed(ctx context.Context, k *Keeper, a *account, under *store.DeskImport, err error) {
-	var f *helpdesk.Failure
+	var f *provider.Failure
 	switch {
 	case ctx.Err() != nil || !errors.As(err, &f):
-	case under.Page != "" && (f.Reason == helpdesk.NotFound || f.Reason == helpdesk.Refused):
+	case under.Page != "" && f.Lasting() && (f.Reason == provider.NotFound || f.Reason == provider.Refused):
 		detail := fsm.Fitting("the help desk no longer recognises the next page; restart the import: "+f.Error(), store.MaxAttributeRunes)
 		_, _ = k.propose(ctx, fsm.StopImport{Connector: a.connector.ID, Detail: detail}, importer)
 	default:

@@ -68,6 +68,7 @@ type place struct {
 	missed       bool
 	imported     bool
 	reconciled   bool
+	item         store.ItemID // a failed ticket that has no conversation
 }
 
 // New returns a Keeper.
@@ -110,7 +111,7 @@ func (k *Keeper) look(ctx context.Context) (rest time.Duration) {
 	nowMs := max(view.NowMs, time.Now().UnixMilli())
 	for connector := range view.Connectors.Listed() {
 		a := k.account(connector)
-		if a.resting() {
+		if queueRequested(a, view); a.resting() {
 			continue
 		}
 		if k.Receive != nil && a.unfetched() {
@@ -130,10 +131,11 @@ func (k *Keeper) look(ctx context.Context) (rest time.Duration) {
 			k.begin(place{connector: connector.Handle, reconciled: true}, func() { reconcile(ctx, k, a) })
 		}
 		for m := range store.DueMirrors(view, connector.Handle, nowMs) {
-			if !k.begin(place{connector: connector.Handle, conversation: m.Conversation}, func() { k.visit(ctx, a, m) }) {
+			if !k.begin(place{connector: connector.Handle, conversation: m.Conversation}, func() { k.visit(ctx, a, m, false) }) {
 				break
 			}
 		}
+		startRetries(ctx, k, a, view)
 	}
 	return 0
 }

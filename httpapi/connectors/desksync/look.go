@@ -5,18 +5,21 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"time"
 
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/store"
-	"github.com/rondohq/rondo/httpapi/connectors/helpdesk"
+	"github.com/rondohq/rondo/httpapi/connectors/provider"
+	"github.com/rondohq/rondo/httpapi/connectors/retry"
 )
 
 // Reasons why a conversation is out of sync although no request failed.
 const (
 	NoAccountThere = "no_account_there"
 	NoAgentHere    = "no_agent_here"
-	NotTaken       = "not_taken"      // Rondo rejected a change made at the help desk
-	MessageUnsure  = "message_unsure" // the assignment message may not have been sent
+	NotTaken       = "not_taken" // Rondo rejected a change made at the help desk
+	MessageUnsure  = string(provider.MessageUnsure)
+	Dismissed      = "dismissed" // an operator has ended the retries
 )
 
 // A visit syncs one conversation.
@@ -30,34 +33,45 @@ type visit struct {
 	team         store.HelpDesk
 }
 
-// visit syncs a conversation and sends the assignment message if one is due.
-func (k *Keeper) visit(ctx context.Context, a *account, m store.Mirror) {
+// visit syncs a conversation and sends the assignment message if one is due. With again set, it
+// retries a failure although no sync is due.
+func (k *Keeper) visit(ctx context.Context, a *account, m store.Mirror, again bool) {
 	v := visit{Keeper: k, account: a, Mirror: m}
-	if !v.load() || v.DueMs == 0 {
+	item := retry.Item{ID: ticketItem(m.Remote)}
+	if !v.load() {
+		a.items.Done(ctx, item.ID)
+		return
+	}
+	if v.DueMs == 0 && !again {
 		return // the previous visit already synced it
 	}
+	item.Conversation = v.conversation.ID
 	note := fsm.NoteMirror{Connector: a.connector.ID, Conversation: v.conversation.ID, Asked: v.Asked}
 	err := v.equalise(ctx, &note)
-	if err == nil && note.Looked {
-		err = v.greet(ctx, &note)
+	if err == nil && note.Looked || isStale(v.Mirror) {
+		err = cmp.Or(err, v.greet(ctx, &note))
 	}
 	if ctx.Err() != nil {
 		return // this node is stopping; the next leader retries
 	}
-	var f *helpdesk.Failure
-	if errors.As(err, &f) {
-		if ofDesk(f) {
-			k.deskFailed(ctx, a, string(f.Reason), f.Error(), f.After)
-			if note.Tried == "" && note.NotedMessage == (fsm.NotedMessage{}) {
-				return // remains due
-			}
+	f, failed := errors.AsType[*provider.Failure](err)
+	if f.OfConnector() {
+		k.deskFailed(ctx, a, string(f.Reason), f.Error(), f.After)
+		if !f.Uncertain && note.NotedMessage == (fsm.NotedMessage{}) {
+			return // remains due
 		}
-		note.Reason, note.Detail, note.Again = string(f.Reason), f.Error(), !f.Lasting() || ofDesk(f)
+	}
+	if failed {
+		note.Reason, note.Detail, note.Again = string(f.Reason), f.Error(), v.DueMs != 0 && v.Tries < quickTries
+		a.items.Fail(ctx, item, retried(f), time.Now())
 	} else {
 		a.worked()
+		a.items.Done(ctx, item.ID)
 	}
 	note.Detail = fsm.Fitting(note.Detail, store.MaxAttributeRunes)
-	_, _ = k.propose(ctx, note, principal)
+	if unchanged := (fsm.NoteMirror{Connector: note.Connector, Conversation: note.Conversation, Asked: v.Asked, Reason: v.Reason, Detail: v.Detail}); v.DueMs != 0 || note != unchanged {
+		_, _ = k.propose(ctx, note, principal)
+	}
 }
 
 // load reads the conversation's current state. It returns false if the ticket no longer belongs
@@ -126,7 +140,7 @@ func (v *visit) equalise(ctx context.Context, note *fsm.NoteMirror) error {
 		return nil
 	}
 	if err := v.desk.Assign(ctx, seen, wanted.ID); err != nil {
-		var f *helpdesk.Failure
+		var f *provider.Failure
 		if errors.As(err, &f) && f.Uncertain {
 			note.Tried = cmp.Or(wanted.ID, triedNobody)
 		}

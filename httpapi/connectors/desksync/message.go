@@ -7,22 +7,26 @@ import (
 
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/store"
-	"github.com/rondohq/rondo/httpapi/connectors/helpdesk"
+	"github.com/rondohq/rondo/httpapi/connectors/provider"
+	"github.com/rondohq/rondo/httpapi/connectors/retry"
 )
 
-// messageLife is how long an assignment message remains worth sending.
-const messageLife = time.Hour
+// isStale reports whether a conversation's assignment message is too old to be sent.
+func isStale(m store.Mirror) bool {
+	return m.Message != 0 && time.Since(time.UnixMilli(m.MessageMs)) > retry.MessageLife
+}
 
 // greet sends the assignment message that is due. It marks the message in the state first, so
 // that it is never sent twice.
 func (v visit) greet(ctx context.Context, note *fsm.NoteMirror) error {
 	switch {
 	case v.Sending != 0:
-		v.unsure(note, v.Sending, "the leader changed while it was being sent")
+		v.unsure(ctx, note, v.Sending, retry.LeaderChanged)
 	case v.Reason == MessageUnsure && note.Reason == "" && note.Agent == v.agent.ID && v.Agent == v.agent.Handle:
 		note.Reason, note.Detail = v.Reason, v.Detail // a further sync does not resolve the uncertainty
 	}
-	if v.Message == 0 || v.connector.Assignments() != store.AssignmentsWrite || note.Agent != v.agent.ID {
+	stale := isStale(v.Mirror)
+	if v.Message == 0 || !stale && (v.connector.Assignments() != store.AssignmentsWrite || note.Agent != v.agent.ID) {
 		return nil // the new assignee gets a new message
 	}
 	claim := fsm.NoteMirror{Connector: note.Connector, Conversation: note.Conversation, NotedMessage: fsm.NotedMessage{Sends: v.Message}}
@@ -32,12 +36,15 @@ func (v visit) greet(ctx context.Context, note *fsm.NoteMirror) error {
 	rec, _ := v.view.Records.At(v.Message)
 	text, due := fsm.AssignmentMessage(v.view, rec)
 	reassigned := rec.Agent != 0 && rec.Agent != v.agent.Handle
-	if !due || reassigned || time.Since(time.UnixMilli(v.MessageMs)) > messageLife {
+	if !due || reassigned || stale {
+		if due && !reassigned {
+			v.items.Fail(ctx, retry.Item{ID: store.MessageItemID(v.Message), Conversation: v.conversation.ID}, retry.ExpiredMessage(), time.Now())
+		}
 		note.Over = v.Message
 		return nil
 	}
 	id, err := v.desk.Send(ctx, v.Remote, text)
-	var f *helpdesk.Failure
+	var f *provider.Failure
 	switch {
 	case !errors.As(err, &f):
 		note.Over, note.SentAs = v.Message, id
@@ -46,18 +53,19 @@ func (v visit) greet(ctx context.Context, note *fsm.NoteMirror) error {
 		}
 		return nil
 	case f.Uncertain:
-		v.unsure(note, v.Message, f.Error())
+		v.unsure(ctx, note, v.Message, f.Error())
 		return nil
 	}
 	note.Unsent = v.Message
 	return f
 }
 
-// unsure abandons a message that may have been sent. A duplicate is worse than a missing
-// message.
-func (v visit) unsure(note *fsm.NoteMirror, message store.Position, why string) {
+// unsure abandons a message that may have been sent.
+func (v visit) unsure(ctx context.Context, note *fsm.NoteMirror, message store.Position, why string) {
 	note.Over = message
-	note.Reason, note.Detail = MessageUnsure, "the assignment message may not have reached the customer and will not be resent: "+why
+	f := retry.UnsureMessage(why)
+	note.Reason, note.Detail = MessageUnsure, f.Detail
+	v.items.Fail(ctx, retry.Item{ID: store.MessageItemID(message), Conversation: v.conversation.ID}, f, time.Now())
 	if v.warns() {
 		v.Logger.Warn("an assignment message may not have reached the customer", "connector", v.connector.ID, "conversation", v.conversation.ID, "reason", why)
 	}

@@ -4,12 +4,16 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/connectors/helpdesk"
+	"github.com/rondohq/rondo/httpapi/connectors/provider"
+	"github.com/rondohq/rondo/httpapi/connectors/retry"
 	"github.com/rondohq/rondo/httpapi/leaderloop"
 )
 
@@ -45,15 +49,25 @@ func (k *Keeper) fetchMissed(ctx context.Context, a *account) {
 	cursor := leaderloop.OpenCursor(k.Cluster, a.connector, missedStream)
 	connector, _ := view.Connectors.Get(a.connector.Handle)
 	caughtMs, found := CaughtUpMs(view, connector.Handle), false
-	var err error
-	if sinceMs := cmp.Or(caughtMs, connector.News.EventMs); sinceMs != 0 { // otherwise the webhook never worked, so nothing was missed
-		err = a.archive.Missed(ctx, time.UnixMilli(sinceMs).Add(-fetchOverlap), func(body []byte) error {
-			found = true
-			return k.Receive(ctx, a.connector, body)
-		})
+	receive := func(body []byte) error {
+		found = true
+		return k.Receive(ctx, a.connector, body)
 	}
-	if f, failed := errors.AsType[*helpdesk.Failure](err); failed {
+	waiting, err := fetchSkipped(ctx, a, view, receive)
+	if sinceMs := cmp.Or(caughtMs, connector.News.EventMs); err == nil && sinceMs != 0 { // at 0, the webhook never worked, so nothing was missed
+		since := time.UnixMilli(sinceMs).Add(-fetchOverlap)
+		err = a.archive.Missed(ctx, since, receive)
+		if skipped, some := errors.AsType[helpdesk.SkippedError](err); some {
+			err = storeSkipped(ctx, a, skipped, waiting, since)
+		}
+	}
+	f, failed := errors.AsType[*provider.Failure](err)
+	if failed && (a.desk == nil || f.OfConnector()) {
 		k.deskFailed(ctx, a, string(f.Reason), f.Error(), f.After)
+		return
+	}
+	if noteRequest(ctx, a, missedItem, f); failed { // assignments continue, and the same period is fetched again
+		a.fetchAfter(retry.Backoff(a.items.Failures(missedItem), f))
 		return
 	}
 	note := fsm.NoteHelpDesk{Connector: a.connector.ID}
@@ -77,6 +91,51 @@ func (k *Keeper) fetchMissed(ctx context.Context, a *account) {
 		a.worked()
 	}
 	a.fetchAfter(fetchRest)
+}
+
+// storeSkipped stores the tickets whose missed messages keep failing, except those that are
+// waiting already. Each item's id holds the ticket and the time to resume from, in Unix seconds.
+//
+// Invariant: it returns nil, which lets the position move on, only if every ticket is stored.
+func storeSkipped(ctx context.Context, a *account, skipped helpdesk.SkippedError, waiting map[string]bool, since time.Time) (err error) {
+	for remote, f := range skipped {
+		f.Scope, f.Kind = provider.Item, provider.Operator // so that it is stored at once; the attempts were counted for missedItem
+		item := retry.Item{ID: store.ItemID(fmt.Sprint(missedItem, "/", remote, "/", since.Unix()))}
+		if !waiting[remote] && (a.items.Failures(missedItem)+1 < retry.ShownAfter || !a.items.Fail(ctx, item, f, time.Now())) {
+			err = &provider.Failure{Reason: f.Reason, Status: f.Status, Detail: "ticket " + remote + ": " + f.Detail}
+		}
+	}
+	return err
+}
+
+// fetchSkipped retries the tickets that storeSkipped has stored, and returns those that still fail.
+func fetchSkipped(ctx context.Context, a *account, view *store.State, receive func([]byte) error) (waiting map[string]bool, err error) {
+	archive, byTicket := a.archive.(helpdesk.TicketArchive)
+	waiting = map[string]bool{}
+	for row := range view.FailedItems.Of(a.connector.Handle) {
+		rest, skipped := strings.CutPrefix(string(row.ID), string(missedItem)+"/")
+		if !skipped || !byTicket {
+			continue
+		}
+		remote, seconds, _ := strings.Cut(rest, "/")
+		since, _ := strconv.ParseInt(seconds, 10, 64) // storeSkipped wrote it
+		var err error
+		if !row.Dismissed {
+			err = archive.MissedIn(ctx, remote, time.Unix(since, 0), receive)
+		}
+		if isGone(err) && a.desk != nil {
+			if there, _ := a.ticket(ctx, remote); there.Status == fsm.TicketDeleted {
+				err = nil
+			}
+		}
+		f, failed := errors.AsType[*provider.Failure](err)
+		if err != nil && (!failed || !f.MayConcernItem()) {
+			return nil, err
+		}
+		waiting[remote] = waiting[remote] || failed
+		noteRequest(ctx, a, row.ID, f)
+	}
+	return waiting, nil
 }
 
 func (a *account) fetchAfter(rest time.Duration) {

@@ -2,6 +2,8 @@ package desksync
 
 import (
 	"context"
+	"net/http"
+	"net/http/httptest"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -11,6 +13,7 @@ import (
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/connectors/helpdesk/deskmock"
+	"github.com/rondohq/rondo/httpapi/connectors/retry"
 	"github.com/rondohq/rondo/httpapi/egress"
 	"github.com/rondohq/rondo/httpapi/leaderloop/onenode"
 	"github.com/rondohq/rondo/httpapi/pipehttp"
@@ -57,4 +60,49 @@ func TestTwilioResumesFromItsCursor(t *testing.T) {
 		time.Sleep(time.Millisecond) //tidy:sleep virtual time; the position has a resolution of a millisecond
 		pollAsNewLeader(1, 1, 1)
 	})
+}
+
+func TestSkippedTicketKeepsItsMissedMessages(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		c, desk := connected(t, store.AssignmentsWrite)
+		pass(time.Hour)
+		connector, _ := c.Latest().Connectors.ByID("cw")
+		c.do(fsm.NoteHelpDesk{Connector: "cw", CaughtMs: time.Now().UnixMilli()})
+		desk.Do(func() {
+			desk.Write(desk.ticket)
+			desk.ticket.Forbidden = true
+		})
+		messages := 0
+		k := New(Options{
+			Cluster: c, Transport: direct{desk}, Open: func(store.Connector, string) (string, error) { return deskmock.Token, nil },
+			Receive: func(_ context.Context, _ store.Connector, body []byte) error {
+				messages += strings.Count(string(body), "message_created")
+				return nil
+			},
+		})
+		fetch := func() {
+			pass(fetchRest)
+			k.fetchMissed(t.Context(), k.account(connector))
+		}
+		for range retry.ShownAfter + 1 {
+			fetch()
+		}
+		if got := failedItems(c); len(got) != 1 || CaughtUpMs(c.Latest(), connector.Handle) != time.Now().UnixMilli() || messages != 0 {
+			t.Fatalf("the position must move on past one stored ticket; the failed items are %q after %d messages", got, messages)
+		}
+		desk.Do(func() { desk.ticket.Forbidden = false })
+		if fetch(); len(failedItems(c)) != 0 || messages != 1 {
+			t.Errorf("after the fix, %d messages were fetched, and the failed items are %q", messages, failedItems(c))
+		}
+	})
+}
+
+// direct serves requests without a network.
+type direct struct{ http.Handler }
+
+func (d direct) RoundTrip(r *http.Request) (*http.Response, error) {
+	response := httptest.NewRecorder()
+	d.ServeHTTP(response, r)
+	return response.Result(), nil
 }

@@ -11,6 +11,8 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/connectors/helpdesk"
 	"github.com/rondohq/rondo/httpapi/connectors/ingest"
+	"github.com/rondohq/rondo/httpapi/connectors/provider"
+	"github.com/rondohq/rondo/httpapi/connectors/retry"
 	"github.com/rondohq/rondo/httpapi/leaderloop"
 )
 
@@ -22,6 +24,9 @@ const (
 
 	// MaxAudited limits the unresolved tickets that one reconciliation reads individually.
 	MaxAudited = 25
+
+	// maxOpenPages limits the pages of unresolved tickets that one reconciliation lists.
+	maxOpenPages = 4
 
 	reconcileStream = "tickets"
 )
@@ -52,26 +57,50 @@ func reconcile(ctx context.Context, k *Keeper, a *account) {
 	if readFailed(ctx, k, a, err) {
 		return
 	}
+	f, _ := errors.AsType[*provider.Failure](err)
+	noteRequest(ctx, a, changesItem, f)
 	slices.SortStableFunc(changed, func(a, b helpdesk.Conversation) int { return a.At.Compare(b.At) }) // missed tickets take turns in order
-	declined := map[string]time.Time{}
+	declined, complete := map[string]time.Time{}, true
 	for _, there := range changed {
-		if !compare(ctx, k, a, there, cursor.began, declined) {
+		complete = compare(ctx, k, a, there, cursor.began, declined) && complete
+		if ctx.Err() != nil || a.resting() || !k.Cluster.Leads() {
 			return
 		}
 		cursor.newest = max(cursor.newest, min(there.Updated.Unix(), time.Now().Unix()))
 	}
 	a.declined = declined
-	if stored.Advance(ctx, cursor.String()) == nil {
+	if !complete || stored.Advance(ctx, cursor.String()) == nil {
 		audit(ctx, k, a)
+		reopenListed(ctx, k, a)
+	}
+}
+
+// reopenListed syncs the tickets that Rondo takes for closed although the help desk lists them as
+// unresolved. No change announces those. It continues where the last reconciliation stopped.
+func reopenListed(ctx context.Context, k *Keeper, a *account) {
+	for range maxOpenPages {
+		list, next, err := a.desk.Open(ctx, a.openPage)
+		if a.openPage = next; readFailed(ctx, k, a, err) {
+			return
+		}
+		view := k.Cluster.Latest()
+		for _, there := range list {
+			if link, _, own := fsm.TicketAt(view, a.connector.Handle, there.ID); own && link.Status == fsm.TicketClosed {
+				compare(ctx, k, a, there, 0, map[string]time.Time{})
+			}
+		}
+		if next == "" {
+			return
+		}
 	}
 }
 
 // readFailed reports whether err makes further requests to the help desk pointless.
 func readFailed(ctx context.Context, k *Keeper, a *account, err error) bool {
-	f, failed := errors.AsType[*helpdesk.Failure](err)
+	f, failed := errors.AsType[*provider.Failure](err)
 	switch {
 	case !failed || ctx.Err() != nil:
-	case ofDesk(f):
+	case f.OfConnector():
 		k.deskFailed(ctx, a, string(f.Reason), f.Error(), f.After)
 		return true
 	case a.warns():
@@ -105,7 +134,7 @@ func audit(ctx context.Context, k *Keeper, a *account) {
 
 // compare repairs one ticket if the state disagrees with it. declined collects the tickets that
 // were given no conversation, such as a blocked customer's, so that each version of them is
-// proposed once. done is false if the outcome is unknown.
+// proposed once. done is false if the ticket must be listed again.
 func compare(ctx context.Context, k *Keeper, a *account, there helpdesk.Conversation, began int64, declined map[string]time.Time) (done bool) {
 	view := k.Cluster.Latest()
 	ticket := ingest.Report(view, k.Read, a.connector, a.event(there))
@@ -126,13 +155,8 @@ func compare(ctx context.Context, k *Keeper, a *account, there helpdesk.Conversa
 		return true
 	}
 	current, err := a.ticket(ctx, there.ID)
-	if err != nil {
-		f, failed := errors.AsType[*helpdesk.Failure](err)
-		denied := failed && (f.Reason == helpdesk.Forbidden || f.Reason == helpdesk.Refused)
-		if denied { // waiting for this ticket would hold up all later ones
-			declined[there.ID] = there.Updated
-		}
-		return !readFailed(ctx, k, a, err) && denied
+	if f, failed := errors.AsType[*provider.Failure](err); failed {
+		return !readFailed(ctx, k, a, err) && a.items.Fail(ctx, retry.Item{ID: ticketItem(there.ID)}, retried(f), time.Now())
 	}
 	declined[there.ID] = there.Updated
 	ticket = ingest.Report(view, k.Read, a.connector, a.event(current))

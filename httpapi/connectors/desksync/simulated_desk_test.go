@@ -5,6 +5,7 @@ import (
 	"math/rand/v2"
 	"net/http"
 	"net/http/httptest"
+	"strings"
 	"time"
 
 	"github.com/rondohq/rondo/httpapi/connectors/helpdesk/deskmock"
@@ -15,9 +16,10 @@ import (
 type simulatedDesk struct {
 	*deskmock.Desk
 
-	random   *rand.Rand
-	flaky    bool
-	webhooks [][]byte // not delivered yet
+	random       *rand.Rand
+	flaky        bool
+	statusesFail int      // the status of Zendesk's Agent Availability API, if set
+	webhooks     [][]byte // not delivered yet
 }
 
 func newSimulatedDesk(kind string, seed uint64) *simulatedDesk {
@@ -34,11 +36,16 @@ func (d *simulatedDesk) create(customer, source int, assignee string) *deskmock.
 // can protect a change made between its read and its write, so writes take no time.
 func (d *simulatedDesk) RoundTrip(r *http.Request) (*http.Response, error) {
 	var latency time.Duration
-	var fails, lost bool
+	var status int
+	var lost bool
 	d.Do(func() {
 		latency = time.Duration(d.random.IntN(400)) * time.Millisecond
 		fault := d.random.IntN(20)
-		fails, lost = d.flaky && fault == 0, d.flaky && fault == 1
+		if lost = d.flaky && fault == 1; d.flaky && fault == 0 {
+			status = http.StatusBadGateway
+		} else if strings.HasSuffix(r.URL.Path, "agent_availabilities") {
+			status = d.statusesFail
+		}
 	})
 	if d.Kind == "zendesk" || r.Method == http.MethodGet {
 		time.Sleep(latency) //tidy:sleep virtual time
@@ -47,8 +54,8 @@ func (d *simulatedDesk) RoundTrip(r *http.Request) (*http.Response, error) {
 	if err := r.Context().Err(); err != nil {
 		return nil, err
 	}
-	if fails {
-		w.WriteHeader(http.StatusBadGateway)
+	if status != 0 {
+		w.WriteHeader(status)
 		return w.Result(), nil
 	}
 	if d.ServeHTTP(w, r); lost {

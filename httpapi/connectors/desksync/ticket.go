@@ -10,6 +10,7 @@ import (
 	"github.com/rondohq/rondo/httpapi/connectors"
 	"github.com/rondohq/rondo/httpapi/connectors/helpdesk"
 	"github.com/rondohq/rondo/httpapi/connectors/ingest"
+	"github.com/rondohq/rondo/httpapi/connectors/provider"
 )
 
 // actor is the actor of changes that follow the help desk.
@@ -46,15 +47,30 @@ func learnNumber(a *account, view *store.State) {
 	}
 }
 
-// ticket reads a ticket. One that the help desk does not find has been deleted: the account
-// itself exists, because its agents are listed before any ticket is read.
+// ticket reads a ticket.
+//
+// Invariant: a ticket counts as deleted only if the help desk itself says so twice, and responds
+// to another request in between. A wrong account or a restarting server cannot do that.
 func (a *account) ticket(ctx context.Context, remote string) (helpdesk.Conversation, error) {
 	there, err := a.desk.Conversation(ctx, remote)
-	if f, failed := errors.AsType[*helpdesk.Failure](err); failed && f.Reason == helpdesk.NotFound {
-		return helpdesk.Conversation{ID: remote, Status: fsm.TicketDeleted}, nil
+	if isGone(err) {
+		if err := a.desk.Ping(ctx); err != nil {
+			return there, err //nolint:wrapcheck // a Failure says all
+		}
+		if there, err = a.desk.Conversation(ctx, remote); isGone(err) {
+			return helpdesk.Conversation{ID: remote, Status: fsm.TicketDeleted}, nil
+		}
+	}
+	if err == nil && there.ID == "" { // it would read as unassigned
+		return there, &provider.Failure{Reason: provider.Unreadable, Detail: "the response contains no ticket; check the API's URL"}
 	}
 	there.ID = remote
 	return there, err //nolint:wrapcheck // a Failure says all
+}
+
+func isGone(err error) bool {
+	f, failed := errors.AsType[*provider.Failure](err)
+	return failed && f.Reason == provider.NotFound && f.Kind == provider.Final
 }
 
 // followTicket applies what has changed at the help desk, in one command. It reports whether the

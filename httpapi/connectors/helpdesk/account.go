@@ -9,6 +9,7 @@ import (
 
 	"github.com/rondohq/rondo/httpapi/connectors"
 	"github.com/rondohq/rondo/httpapi/connectors/oauth"
+	"github.com/rondohq/rondo/httpapi/connectors/provider"
 )
 
 // An Account holds a connector's settings and secrets, by name.
@@ -79,7 +80,7 @@ func (a Account) Desk(client *http.Client) (Desk, error) {
 	case "chatwoot":
 		return a.chatwoot(client), nil
 	case "intercom":
-		return Intercom{API: NewAPI(client, cmp.Or(a.Setting("api"), intercomAPI)), Token: a.Secret("api_token"), KeepTeam: a.mapped()}, nil
+		return Intercom{API: NewAPI(client, cmp.Or(a.Setting("api"), intercomAPI), provider.Intercom), Token: a.Secret("api_token"), KeepTeam: a.mapped()}, nil
 	case "zendesk":
 		return a.zendesk(client), nil
 	default:
@@ -107,7 +108,7 @@ func (a Account) mapped() bool { return a.Setting(connectors.InboxMapSetting) !=
 
 // zendesk prefers the OAuth client to a pasted token, which may have expired.
 func (a Account) zendesk(client *http.Client) Zendesk {
-	z := Zendesk{API: NewAPI(client, a.Setting("site")), Email: a.Setting("api_email"), Token: a.Secret("api_token"), KeepGroup: a.mapped()}
+	z := Zendesk{API: NewAPI(client, a.Setting("site"), provider.Zendesk), Email: a.Setting("api_email"), Token: a.Secret("api_token"), KeepGroup: a.mapped()}
 	if id, secret := a.Setting("client_id"), a.Secret("client_secret"); id != "" && secret != "" {
 		z.API.tokens = oauth.ClientCredentials(client, oauth.Client{
 			TokenURL: z.API.base + "/oauth/tokens", ID: id, Secret: secret, Scopes: []string{"read", "write"}, JSON: true,
@@ -118,7 +119,7 @@ func (a Account) zendesk(client *http.Client) Zendesk {
 }
 
 func (a Account) chatwoot(client *http.Client) Chatwoot {
-	return Chatwoot{API: NewAPI(client, a.Setting("site")), Account: a.Setting("account"), Token: a.Secret("api_token")}
+	return Chatwoot{API: NewAPI(client, a.Setting("site"), provider.Chatwoot), Account: a.Setting("account"), Token: a.Secret("api_token")}
 }
 
 func (a Account) twilio(client *http.Client) Twilio {
@@ -126,5 +127,5 @@ func (a Account) twilio(client *http.Client) Twilio {
 	for number := range strings.SplitSeq(a.Setting("numbers"), ",") {
 		numbers = append(numbers, strings.TrimSpace(number))
 	}
-	return Twilio{API: NewAPI(client, cmp.Or(a.Setting("api"), twilioAPI)), Account: a.Setting("account"), Token: a.Secret("auth_token"), Numbers: numbers}
+	return Twilio{API: NewAPI(client, cmp.Or(a.Setting("api"), twilioAPI), provider.Twilio), Account: a.Setting("account"), Token: a.Secret("auth_token"), Numbers: numbers}
 }

@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"net"
 	"net/http"
 	"net/url"
 	"strconv"
@@ -15,8 +14,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/httpapi/connectors/oauth"
+	"github.com/rondohq/rondo/httpapi/connectors/provider"
 	"github.com/rondohq/rondo/httpapi/egress"
 )
 
@@ -25,10 +24,8 @@ const (
 	MaxAnswerBytes = 8 << 20
 
 	callTimeout     = 20 * time.Second // per request
-	defaultRest     = 10 * time.Second // backoff after rate limiting, if the provider specifies none
 	maxRest         = 15 * time.Minute // upper bound on the provider's backoff
-	maxDetailRunes  = 200
-	maxErrorBytes   = 4 << 10 // how much of an error body is read
+	maxErrorBytes   = 4 << 10          // how much of an error body is read
 	userAgent       = "rondo-connector/1"
 	contentTypeJSON = "application/json"
 )
@@ -38,6 +35,7 @@ const (
 type API struct {
 	client *http.Client
 	base   string
+	errors provider.Table
 	tokens *oauth.Source // nil if requests carry their own credentials
 
 	mu    sync.Mutex
@@ -48,8 +46,8 @@ type API struct {
 
 // NewAPI returns an API for a base URL such as https://chat.example.com. client enforces the
 // allowed hosts.
-func NewAPI(client *http.Client, address string) *API {
-	return &API{client: client, base: strings.TrimRight(address, "/")}
+func NewAPI(client *http.Client, address string, table provider.Table) *API {
+	return &API{client: client, errors: table, base: strings.TrimRight(address, "/")}
 }
 
 // A request describes one API call. An empty method means GET. The response is decoded into
@@ -60,14 +58,16 @@ type request struct {
 	header http.Header
 	body   any // sent as JSON, or as a form if it is url.Values; nil for none
 	into   any
+
+	lenient bool // any JSON response, or none, means success
 }
 
 // read makes a read-only request. It first waits for any backoff, unless ctx ends.
 func (a *API) read(ctx context.Context, r request) error {
 	for {
 		err := a.call(ctx, r)
-		var failure *Failure
-		if !errors.As(err, &failure) || failure.Reason != Limited {
+		var failure *provider.Failure
+		if !errors.As(err, &failure) || failure.Reason != provider.Limited {
 			return err
 		}
 		if end, limited := ctx.Deadline(); limited && time.Until(end) < failure.After {
@@ -84,7 +84,7 @@ func (a *API) read(ctx context.Context, r request) error {
 // attempt sends a request once. Any error is a *Failure.
 func (a *API) attempt(ctx context.Context, r request) error {
 	if rest := a.rest(); rest > 0 {
-		return &Failure{Reason: Limited, After: rest}
+		return &provider.Failure{Reason: provider.Limited, Scope: provider.Connector, After: rest}
 	}
 	ctx, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
@@ -94,24 +94,23 @@ func (a *API) attempt(ctx context.Context, r request) error {
 	}
 	response, err := a.client.Do(made)
 	if err != nil {
-		return unanswered(err)
+		return provider.Unreachable(err)
 	}
 	defer func() { _ = response.Body.Close() }() // the body has been read as far as needed
 	a.heed(response)
 	if response.StatusCode < 200 || response.StatusCode > 299 {
-		return a.refused(response)
+		body, _ := io.ReadAll(io.LimitReader(response.Body, maxErrorBytes)) // a truncated body is not the provider's
+		f := a.errors.Classify(response.StatusCode, body)
+		f.After = max(a.rest(), 0)
+		return f
 	}
-	return readJSON(response, r.into)
+	return readJSON(response, r)
 }
 
-// send makes a request whose response body is optional, so an unreadable body is not a failure.
+// send makes a request whose response body is optional.
 func (a *API) send(ctx context.Context, r request) error {
-	err := a.call(ctx, r)
-	var failure *Failure
-	if errors.As(err, &failure) && failure.Reason == Unreadable && failure.Status != 0 {
-		return nil
-	}
-	return err
+	r.lenient = true
+	return a.call(ctx, r)
 }
 
 func (a *API) request(ctx context.Context, r request) (*http.Request, error) {
@@ -119,7 +118,7 @@ func (a *API) request(ctx context.Context, r request) (*http.Request, error) {
 	if strings.HasPrefix(address, "/") {
 		address = a.base + address
 	} else if !strings.HasPrefix(address, a.base+"/") {
-		return nil, &Failure{Reason: Unreadable, Detail: "the link to the next page points to another server"}
+		return nil, &provider.Failure{Reason: provider.Unreadable, Detail: "the link to the next page points to another server"}
 	}
 	var body io.Reader
 	kind := contentTypeJSON
@@ -130,13 +129,13 @@ func (a *API) request(ctx context.Context, r request) (*http.Request, error) {
 	default:
 		data, err := json.Marshal(b)
 		if err != nil {
-			return nil, &Failure{Reason: NotFound, Detail: "an id is not valid for this provider"}
+			return nil, &provider.Failure{Reason: provider.NotFound, Kind: provider.Operator, Detail: "an id is not valid for this provider"}
 		}
 		body = bytes.NewReader(data)
 	}
 	made, err := http.NewRequestWithContext(ctx, r.method, address, body)
 	if err != nil {
-		return nil, &Failure{Reason: NotAllowed, Detail: "the API address is not a valid URL"}
+		return nil, &provider.Failure{Reason: provider.NotAllowed, Scope: provider.Connector, Kind: provider.Operator, Detail: "the API address is not a valid URL"}
 	}
 	made.Header = r.header.Clone()
 	made.Header.Set("Accept", contentTypeJSON)
@@ -145,21 +144,6 @@ func (a *API) request(ctx context.Context, r request) (*http.Request, error) {
 		made.Header.Set("Content-Type", kind)
 	}
 	return made, nil
-}
-
-// unanswered converts a transport error to a Failure. If the connection was never established,
-// the request certainly had no effect.
-func unanswered(err error) *Failure {
-	if egress.NotAllowed(err) {
-		return &Failure{Reason: NotAllowed}
-	}
-	detail, dialling := "the connection failed", (*net.OpError)(nil)
-	var timeout net.Error
-	if errors.As(err, &timeout) && timeout.Timeout() {
-		detail = "the request timed out"
-	}
-	never := errors.As(err, &dialling) && dialling.Op == "dial"
-	return &Failure{Reason: Connection, Detail: detail, Uncertain: !never}
 }
 
 // rest returns the remaining backoff.
@@ -175,7 +159,7 @@ func (a *API) heed(response *http.Response) {
 	told := egress.RetryAfter(response.Header)
 	switch {
 	case limited && told == 0:
-		rest = defaultRest
+		rest = provider.DefaultBackoff
 	case limited || response.StatusCode == http.StatusServiceUnavailable:
 		rest = told
 	case response.Header.Get("X-RateLimit-Remaining") == "0":
@@ -192,76 +176,22 @@ func (a *API) heed(response *http.Response) {
 	a.mu.Unlock()
 }
 
-func (a *API) refused(response *http.Response) *Failure {
-	f := &Failure{Status: response.StatusCode, After: max(a.rest(), 0), Detail: sentenceOf(response.Body)}
-	switch status := response.StatusCode; {
-	case status == http.StatusUnauthorized:
-		f.Reason = Unauthorized
-	case status == http.StatusForbidden:
-		f.Reason = Forbidden
-	case status == http.StatusNotFound || status == http.StatusGone:
-		f.Reason = NotFound
-	case status == http.StatusConflict:
-		f.Reason = Conflict
-	case status == http.StatusTooManyRequests:
-		f.Reason = Limited
-	case status >= 500:
-		f.Reason, f.Uncertain = Unavailing, true
-	default:
-		f.Reason = Refused
-	}
-	if cure := cures[f.Reason]; cure != "" {
-		f.Detail = strings.TrimPrefix(f.Detail+"; "+cure, "; ")
-	}
-	return f
-}
-
-// sentenceOf extracts the message from an error body. Each provider uses a different field.
-func sentenceOf(body io.Reader) string {
-	raw, _ := io.ReadAll(io.LimitReader(body, maxErrorBytes)) // the message is optional
-	var told any
-	if json.Unmarshal(raw, &told) != nil {
-		return ""
-	}
-	return fsm.Fitting(firstSentence(told, 0), maxDetailRunes)
-}
-
-var sentenceMembers = []string{"message", "description", "error", "errors", "details", "title"}
-
-func firstSentence(told any, depth int) string {
-	const deepest = 4
-	switch v := told.(type) {
-	case string:
-		return v
-	case []any:
-		if len(v) > 0 && depth < deepest {
-			return firstSentence(v[0], depth+1)
-		}
-	case map[string]any:
-		for _, member := range sentenceMembers {
-			if inner, found := v[member]; found && depth < deepest {
-				if text := firstSentence(inner, depth+1); text != "" {
-					return text
-				}
-			}
-		}
-	}
-	return ""
-}
-
-func readJSON(response *http.Response, into any) error {
-	if into == nil {
-		return nil
-	}
+// readJSON rejects a body that is not JSON even if the caller needs no result, because a proxy's
+// page can have status 200.
+func readJSON(response *http.Response, r request) error {
 	body, err := io.ReadAll(io.LimitReader(response.Body, MaxAnswerBytes+1))
 	switch {
 	case err != nil:
-		return &Failure{Reason: Connection, Status: response.StatusCode, Detail: "the response was truncated", Uncertain: true}
+		return &provider.Failure{Reason: provider.Connection, Status: response.StatusCode, Detail: "the response was truncated", Uncertain: true}
 	case len(body) > MaxAnswerBytes:
-		return &Failure{Reason: Unreadable, Status: response.StatusCode, Detail: fmt.Sprintf("the response exceeds %d bytes", MaxAnswerBytes), Uncertain: true}
+		return &provider.Failure{Reason: provider.Unreadable, Status: response.StatusCode, Detail: fmt.Sprintf("the response exceeds %d bytes", MaxAnswerBytes), Uncertain: true}
 	}
-	if err := json.Unmarshal(body, into); err != nil {
-		return &Failure{Reason: Unreadable, Status: response.StatusCode, Detail: "the response has an unexpected format; check the API's URL", Uncertain: true}
+	if (r.lenient || r.into == nil) && (len(body) == 0 || json.Valid(body)) {
+		_ = json.Unmarshal(body, r.into) // the result is optional
+		return nil
+	}
+	if err := json.Unmarshal(body, r.into); err != nil {
+		return &provider.Failure{Reason: provider.Unreadable, Status: response.StatusCode, Detail: "the response has an unexpected format; check the API's URL", Uncertain: true}
 	}
 	return nil
 }

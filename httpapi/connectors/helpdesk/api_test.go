@@ -13,19 +13,20 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/rondohq/rondo/httpapi/connectors/provider"
 	"github.com/rondohq/rondo/httpapi/egress"
 )
 
 // at returns the way to a server of the test's own, and to nobody else.
-func at(t *testing.T, provider http.Handler) *API {
+func at(t *testing.T, table provider.Table, handler http.Handler) *API {
 	t.Helper()
-	server := httptest.NewServer(provider)
+	server := httptest.NewServer(handler)
 	t.Cleanup(server.Close)
 	hosts, err := egress.ParseHosts([]string{strings.TrimPrefix(server.URL, "http://")})
 	if err != nil {
 		t.Fatal(err)
 	}
-	return NewAPI(egress.NewClient(func() egress.Hosts { return hosts }, nil), server.URL)
+	return NewAPI(egress.NewClient(func() egress.Hosts { return hosts }, nil), server.URL, table)
 }
 
 // say answers with JSON.
@@ -47,9 +48,9 @@ func hear(t *testing.T, r *http.Request) map[string]any {
 	return body
 }
 
-func failureOf(t *testing.T, err error) Failure {
+func failureOf(t *testing.T, err error) provider.Failure {
 	t.Helper()
-	var f *Failure
+	var f *provider.Failure
 	if !errors.As(err, &f) {
 		t.Fatalf("the error is %v, want a Failure", err)
 	}
@@ -69,22 +70,24 @@ func TestFailures(t *testing.T) {
 	for _, c := range []struct {
 		status             int
 		body               string
-		reason             Reason
+		reason             provider.Reason
 		lasting, uncertain bool
 		says               string
 	}{
-		{401, `{"errors":["Invalid token"]}`, Unauthorized, true, false, "Invalid token; enter a new API token"},
-		{403, `{"type":"error.list","errors":[{"code":"x","message":"Not yours"}]}`, Forbidden, true, false, "Not yours"},
-		{404, `<html>`, NotFound, true, false, "still exists"},
-		{409, `{"error":"UpdateConflict","description":"Safe Update\u001b[31m prevented"}`, Conflict, false, false, "Safe Update [31m prevented"},
-		{422, `{"error":{"title":"Closed","message":"it is closed"}}`, Refused, true, false, "it is closed"},
-		{429, ``, Limited, false, false, ""},
-		{500, ``, Unavailing, false, true, ""},
-		{302, ``, Refused, true, false, ""},
-		{200, `<html>`, Unreadable, false, true, "check the API's URL"},
-		{200, `"` + strings.Repeat("x", MaxAnswerBytes) + `"`, Unreadable, false, true, "exceeds"},
+		{401, `{"errors":["Invalid token"]}`, provider.Unauthorized, true, false, "Invalid token; enter a new API token"},
+		{403, `{"type":"error.list","errors":[{"code":"x","message":"Not yours"}]}`, provider.Forbidden, true, false, "Not yours"},
+		{404, `{"error":"Resource could not be found"}`, provider.NotFound, true, false, "still exists"},
+		{404, `<html>`, provider.NotFound, false, false, "not from Chatwoot"},
+		{401, `{"error":"You are not authorized to do this action"}`, provider.Forbidden, true, false, "add its owner to the inbox"},
+		{409, `{"error":"UpdateConflict","description":"Safe Update\u001b[31m prevented"}`, provider.Conflict, false, false, "Safe Update [31m prevented"},
+		{422, `{"error":{"title":"Closed","message":"it is closed"}}`, provider.Refused, true, false, "it is closed"},
+		{429, ``, provider.Limited, false, false, ""},
+		{500, ``, provider.ServerError, false, true, ""},
+		{302, ``, provider.Refused, false, false, ""},
+		{200, `<html>`, provider.Unreadable, false, true, "check the API's URL"},
+		{200, `"` + strings.Repeat("x", MaxAnswerBytes) + `"`, provider.Unreadable, false, true, "exceeds"},
 	} {
-		api := at(t, http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		api := at(t, provider.Chatwoot, http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 			w.Header().Set("Location", other)
 			w.WriteHeader(c.status)
 			_, _ = io.WriteString(w, c.body) // whoever asked looks at it
@@ -99,14 +102,14 @@ func TestFailures(t *testing.T) {
 // TestHostsThatAreNotListed: a call goes to listed hosts alone, and so does the next page.
 func TestHostsThatAreNotListed(t *testing.T) {
 	other := elsewhere(t)
-	api := at(t, http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+	api := at(t, provider.Chatwoot, http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		say(w, 200, map[string]any{"messages": nil, "next_page_uri": other + "/next"})
 	}))
 	unlisted := &API{client: api.client, base: other}
-	if f := failureOf(t, Zendesk{API: unlisted}.Assign(t.Context(), Conversation{ID: "1"}, "2")); f.Reason != NotAllowed || f.Uncertain {
+	if f := failureOf(t, Zendesk{API: unlisted}.Assign(t.Context(), Conversation{ID: "1"}, "2")); f.Reason != provider.NotAllowed || f.Uncertain {
 		t.Errorf("a host that is not listed: %v", &f)
 	}
-	if f := failureOf(t, Twilio{API: api, Numbers: []string{"+1"}}.Missed(t.Context(), time.Now(), nil)); f.Reason != Unreadable {
+	if f := failureOf(t, Twilio{API: api, Numbers: []string{"+1"}}.Missed(t.Context(), time.Now(), nil)); f.Reason != provider.Unreadable {
 		t.Errorf("a next page elsewhere: %v", &f)
 	}
 	gone := httptest.NewServer(nil)
@@ -115,8 +118,8 @@ func TestHostsThatAreNotListed(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	dead := NewAPI(egress.NewClient(func() egress.Hosts { return hosts }, nil), gone.URL)
-	if f := failureOf(t, Zendesk{API: dead}.Assign(t.Context(), Conversation{ID: "1"}, "2")); f.Reason != Connection || f.Uncertain {
+	dead := NewAPI(egress.NewClient(func() egress.Hosts { return hosts }, nil), gone.URL, provider.Zendesk)
+	if f := failureOf(t, Zendesk{API: dead}.Assign(t.Context(), Conversation{ID: "1"}, "2")); f.Reason != provider.Connection || f.Uncertain {
 		t.Errorf("nobody listens: %v, want connection, and that surely nothing happened", &f)
 	}
 }
@@ -141,7 +144,7 @@ func TestRateLimits(t *testing.T) {
 		{"a time", 429, func() http.Header {
 			return http.Header{"Retry-After": {time.Now().Add(time.Minute).UTC().Format(http.TimeFormat)}}
 		}, time.Minute},
-		{"nothing", 429, func() http.Header { return http.Header{} }, defaultRest},
+		{"nothing", 429, func() http.Header { return http.Header{} }, provider.DefaultBackoff},
 		{"too long", 429, func() http.Header { return http.Header{"Retry-After": {"999999"}} }, maxRest},
 	} {
 		synctest.Test(t, func(t *testing.T) {
@@ -151,15 +154,15 @@ func TestRateLimits(t *testing.T) {
 					return answer(c.status, c.header())
 				}
 				return answer(200, http.Header{})
-			})}, "http://desk.example")
+			})}, "http://desk.example", provider.Chatwoot)
 			desk := Chatwoot{API: api, Account: "3"}
 			short, cancel := context.WithTimeout(t.Context(), time.Second)
 			defer cancel()
-			if _, err := desk.Agents(short); failureOf(t, err).Reason != Limited || time.Since(began) > 0 {
+			if _, err := desk.Agents(short); failureOf(t, err).Reason != provider.Limited || time.Since(began) > 0 {
 				t.Errorf("%s: %v after %v, want at once that it is limited", c.name, err, time.Since(began))
 			}
 			_, limited := desk.Send(t.Context(), "1", "Hello")
-			if f := failureOf(t, limited); f.Reason != Limited || f.After != c.rest || calls != 1 {
+			if f := failureOf(t, limited); f.Reason != provider.Limited || f.After != c.rest || calls != 1 {
 				t.Errorf("%s: a change gives %v after %d calls, want %v and one call", c.name, f.After, calls, c.rest)
 			}
 			if _, err := desk.Agents(t.Context()); err != nil || time.Since(began) < c.rest || time.Since(began) > c.rest+time.Second {
@@ -171,7 +174,7 @@ func TestRateLimits(t *testing.T) {
 		reset := ""
 		api := NewAPI(&http.Client{Transport: transport(func(*http.Request) *http.Response {
 			return answer(200, http.Header{"X-Ratelimit-Remaining": {"0"}, "X-Ratelimit-Reset": {reset}})
-		})}, "http://desk.example")
+		})}, "http://desk.example", provider.Chatwoot)
 		for _, c := range []struct {
 			reset string
 			rest  time.Duration

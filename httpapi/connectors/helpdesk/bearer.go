@@ -5,7 +5,7 @@ import (
 	"errors"
 	"net/http"
 
-	"github.com/rondohq/rondo/httpapi/connectors/oauth"
+	"github.com/rondohq/rondo/httpapi/connectors/provider"
 )
 
 // call makes one attempt. If the API uses OAuth and rejects its token, the request had no effect
@@ -17,33 +17,16 @@ func (a *API) call(ctx context.Context, r request) error {
 	for renewed := false; ; renewed = true {
 		token, err := a.tokens.Token(ctx)
 		if err != nil {
-			return noToken(err)
+			return provider.NoToken(err, "client_id and client_secret")
 		}
 		r.header = r.header.Clone()
 		r.header.Set("Authorization", "Bearer "+token)
 		err = a.attempt(ctx, r)
-		if f, failed := errors.AsType[*Failure](err); !failed || f.Reason != Unauthorized {
+		if f, failed := errors.AsType[*provider.Failure](err); !failed || f.Reason != provider.Unauthorized {
 			return err
 		}
 		if a.tokens.Discard(token); renewed {
-			return &Failure{Reason: Unauthorized, Status: http.StatusUnauthorized, Detail: "a new access token was rejected; check that the OAuth client's owner is an active admin"}
+			return &provider.Failure{Reason: provider.Unauthorized, Scope: provider.Connector, Kind: provider.Operator, Status: http.StatusUnauthorized, Detail: "a new access token was rejected; check that the OAuth client's owner is an active admin"}
 		}
-	}
-}
-
-// noToken converts the error of a token request. The request that needed the token was not sent.
-func noToken(err error) *Failure {
-	response, answered := errors.AsType[*oauth.Error](err)
-	switch {
-	case !answered:
-		f := unanswered(err)
-		f.Uncertain = false
-		return f
-	case response.Rejected():
-		return &Failure{Reason: Unauthorized, Detail: response.Error() + "; check client_id and client_secret"}
-	case response.Status == http.StatusTooManyRequests:
-		return &Failure{Reason: Limited, After: defaultRest}
-	default:
-		return &Failure{Reason: Connection, Detail: response.Error()}
 	}
 }

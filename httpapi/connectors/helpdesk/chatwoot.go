@@ -4,12 +4,15 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"net/http"
 	"net/url"
 	"slices"
 	"strconv"
 	"time"
+
+	"github.com/rondohq/rondo/httpapi/connectors/provider"
 )
 
 // Chatwoot is a client for a Chatwoot account. The token must belong to an administrator, or to
@@ -57,6 +60,11 @@ func (c Chatwoot) Agents(ctx context.Context) ([]Agent, error) {
 		list = append(list, Agent{string(a.ID), a.Name, a.Email, chatwootAvailability[a.Availability]})
 	}
 	return list, nil
+}
+
+// Ping implements Desk.
+func (c Chatwoot) Ping(ctx context.Context) error {
+	return c.API.call(ctx, c.request("/agents", new([]chatwootAgent)))
 }
 
 type chatwootConversation struct {
@@ -107,7 +115,7 @@ func (c Chatwoot) Open(ctx context.Context, page string) (list []Conversation, n
 	at, number := 0, 1
 	if page != "" {
 		if _, err := fmt.Sscanf(page, "%d.%d", &at, &number); err != nil || at < 0 || at >= len(chatwootStatuses) {
-			return nil, "", &Failure{Reason: NotFound, Detail: "there is no such page"}
+			return nil, "", &provider.Failure{Reason: provider.NotFound, Kind: provider.Final, Detail: "there is no such page"}
 		}
 	}
 	told, err := c.list(ctx, chatwootStatuses[at], number)
@@ -207,7 +215,7 @@ func (c Chatwoot) Assign(ctx context.Context, seen Conversation, agent string) e
 	body := map[string]any{"assignee_id": json.Number(cmp.Or(agent, "0"))}
 	err := c.API.call(ctx, c.change("/conversations/"+segment(seen.ID)+"/assignments", body, &told))
 	if err == nil && string(told.ID) != agent {
-		return &Failure{Reason: NotFound, Detail: fmt.Sprintf("agent %s is no longer in this account; the conversation is now unassigned in Chatwoot", agent)}
+		return &provider.Failure{Reason: provider.NotFound, Kind: provider.Operator, Detail: fmt.Sprintf("agent %s is no longer in this account; the conversation is now unassigned in Chatwoot", agent)}
 	}
 	return err
 }
@@ -239,15 +247,32 @@ type chatwootMessage struct {
 // Missed implements Archive.
 func (c Chatwoot) Missed(ctx context.Context, since time.Time, got func(body []byte) error) error {
 	active, err := c.active(ctx, since)
+	skipped := SkippedError{}
 	for _, conversation := range active {
-		if err := missedIn(ctx, c, conversation, since, got); err != nil {
-			return err
+		missed := missedIn(ctx, c, conversation, since, got)
+		if f, failed := errors.AsType[*provider.Failure](missed); failed && f.MayConcernItem() {
+			skipped[string(conversation.ID)], err = f, skipped
+			continue
+		} else if missed != nil {
+			return missed
 		}
 		if err := got(chatwootChangeHook(c, conversation)); err != nil {
 			return err
 		}
 	}
 	return err
+}
+
+// MissedIn implements TicketArchive.
+func (c Chatwoot) MissedIn(ctx context.Context, ticket string, since time.Time, got func(body []byte) error) error {
+	var told chatwootConversation
+	if err := c.API.read(ctx, c.request("/conversations/"+segment(ticket), &told)); err != nil {
+		return err
+	}
+	if err := missedIn(ctx, c, told, since, got); err != nil {
+		return err
+	}
+	return got(chatwootChangeHook(c, told))
 }
 
 // missedIn pages backwards from the newest message to the first one after since.
@@ -274,7 +299,7 @@ func missedIn(ctx context.Context, c Chatwoot, conversation chatwootConversation
 	for _, message := range missed {
 		body, err := json.Marshal(chatwootMessageHook(c, conversation, message))
 		if err != nil {
-			return &Failure{Reason: Unreadable, Detail: "a message has an unexpected format"}
+			return &provider.Failure{Reason: provider.Unreadable, Detail: "a message has an unexpected format"}
 		}
 		if err := got(body); err != nil {
 			return err

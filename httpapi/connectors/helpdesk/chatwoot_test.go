@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/rondohq/rondo/httpapi/connectors/helpdesk/deskmock"
+	"github.com/rondohq/rondo/httpapi/connectors/provider"
 )
 
 const chatwootNow = 1_795_305_600
@@ -32,7 +33,7 @@ func TestChatwoot(t *testing.T) {
 	mock := busyChatwoot()
 	mock.Agents = mock.Agents[:1]
 	mock.Agents[0].Away = true
-	desk := Chatwoot{API: at(t, mock), Account: "3", Token: deskmock.Token}
+	desk := Chatwoot{API: at(t, provider.Chatwoot, mock), Account: "3", Token: deskmock.Token}
 	agents, err := desk.Agents(t.Context())
 	if want := []Agent{{"7", "Chris", "chris@example.com", Away}}; err != nil || !slices.Equal(agents, want) {
 		t.Errorf("agents are %v, %v; want %v", agents, err, want)
@@ -46,10 +47,10 @@ func TestChatwoot(t *testing.T) {
 			t.Errorf("assigning to %q: %v", agent, err)
 		}
 	}
-	if f := failureOf(t, desk.Assign(t.Context(), Conversation{ID: "12"}, "8")); f.Reason != NotFound {
+	if f := failureOf(t, desk.Assign(t.Context(), Conversation{ID: "12"}, "8")); f.Reason != provider.NotFound {
 		t.Errorf("an unknown agent: %v", &f)
 	}
-	if f := failureOf(t, desk.Assign(t.Context(), Conversation{ID: "12"}, "chris")); f.Reason != NotFound {
+	if f := failureOf(t, desk.Assign(t.Context(), Conversation{ID: "12"}, "chris")); f.Reason != provider.NotFound {
 		t.Errorf("an id of another provider: %v", &f)
 	}
 	wantSent(t, desk, mock, 12)
@@ -93,7 +94,7 @@ func allOpen(t *testing.T, desk Desk) (all []Conversation) {
 func TestChatwootChangedIsCompleteOrEmpty(t *testing.T) {
 	mock := busyChatwoot()
 	mock.Faults = []deskmock.Fault{{}, {Status: http.StatusInternalServerError, Lasting: true}}
-	desk := Chatwoot{API: at(t, mock), Account: "3", Token: deskmock.Token}
+	desk := Chatwoot{API: at(t, provider.Chatwoot, mock), Account: "3", Token: deskmock.Token}
 	if list, err := desk.Changed(t.Context(), time.Unix(chatwootNow-50, 0)); err == nil || len(list) != 0 {
 		t.Errorf("got %d conversations and %v after the second page failed", len(list), err)
 	}
@@ -101,7 +102,7 @@ func TestChatwootChangedIsCompleteOrEmpty(t *testing.T) {
 
 // TestChatwootMissed checks that exactly the messages of the last 30 seconds are fetched.
 func TestChatwootMissed(t *testing.T) {
-	desk := Chatwoot{API: at(t, busyChatwoot()), Account: "3", Token: deskmock.Token}
+	desk := Chatwoot{API: at(t, provider.Chatwoot, busyChatwoot()), Account: "3", Token: deskmock.Token}
 	var ids []int
 	changes := 0
 	err := desk.Missed(t.Context(), time.Unix(chatwootNow-30, 0), func(body []byte) error {
@@ -138,7 +139,7 @@ func TestChatwootMissed(t *testing.T) {
 // the second page to the first between the two requests.
 func TestChatwootActivityWhilePaging(t *testing.T) {
 	mock := busyChatwoot()
-	desk := Chatwoot{Account: "3", Token: deskmock.Token, API: at(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	desk := Chatwoot{Account: "3", Token: deskmock.Token, API: at(t, provider.Chatwoot, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.FormValue("page") == "2" {
 			mock.Do(func() { mock.Ticket(20).Updated = time.Unix(chatwootNow+1, 0) })
 		}

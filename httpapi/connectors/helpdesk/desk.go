@@ -2,13 +2,20 @@ package helpdesk
 
 import (
 	"context"
+	"fmt"
 	"time"
+
+	"github.com/rondohq/rondo/httpapi/connectors/provider"
 )
 
 // A Desk is the API of one help desk account. It is safe for concurrent use.
 type Desk interface {
-	// Agents returns everyone who can be assigned conversations.
+	// Agents returns everyone who can be assigned conversations. If only their availability
+	// cannot be read, it returns them together with a failure of the scope provider.Method.
 	Agents(ctx context.Context) ([]Agent, error)
+
+	// Ping makes a small request that fails if the account cannot be reached.
+	Ping(ctx context.Context) error
 
 	// Open returns a page of unresolved conversations. Each appears at least once across the
 	// pages. Pass "" for the first page; next is "" after the last.
@@ -36,8 +43,22 @@ type Desk interface {
 // An Archive fetches messages whose webhook was lost.
 type Archive interface {
 	// Missed calls got with a webhook body for each message after since, in order within each
-	// conversation. Some may have been delivered already.
+	// conversation. Some may have been delivered already. A TicketArchive continues past the
+	// tickets that it cannot read, and then returns SkippedError.
 	Missed(ctx context.Context, since time.Time, got func(body []byte) error) error
+}
+
+// A TicketArchive is an Archive that reads each ticket's messages separately.
+type TicketArchive interface {
+	// MissedIn is Missed for one ticket.
+	MissedIn(ctx context.Context, ticket string, since time.Time, got func(body []byte) error) error
+}
+
+// SkippedError holds why the messages of some tickets could not be read, by ticket id.
+type SkippedError map[string]*provider.Failure
+
+func (s SkippedError) Error() string {
+	return fmt.Sprintf("the messages of %d tickets cannot be read", len(s))
 }
 
 // An Agent is an agent's account at the help desk.

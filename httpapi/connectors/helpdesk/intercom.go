@@ -6,6 +6,8 @@ import (
 	"errors"
 	"net/http"
 	"time"
+
+	"github.com/rondohq/rondo/httpapi/connectors/provider"
 )
 
 const (
@@ -78,6 +80,11 @@ func (c Intercom) Agents(ctx context.Context) ([]Agent, error) {
 		list = append(list, one)
 	}
 	return list, nil
+}
+
+// Ping implements Desk.
+func (c Intercom) Ping(ctx context.Context) error {
+	return c.API.call(ctx, c.request(http.MethodGet, "/me", nil, new(intercomAdmin)))
 }
 
 type intercomConversation struct {
@@ -192,13 +199,13 @@ func (c Intercom) Assign(ctx context.Context, seen Conversation, agent string) e
 		return c.API.call(ctx, c.request(http.MethodPost, "/conversations/"+segment(seen.ID)+"/parts", body, nil))
 	}
 	err = assign("admin", cmp.Or(agent, "0"))
-	if f, failed := errors.AsType[*Failure](err); failed && !f.Uncertain || agent != "" || !c.KeepTeam || seen.Team == "" {
+	if f, failed := errors.AsType[*provider.Failure](err); failed && !f.Uncertain || agent != "" || !c.KeepTeam || seen.Team == "" {
 		return err
 	}
 	// Without its team the conversation leaves the mapping, so no later sync would restore it.
 	for try := 1; ; try++ {
 		restored := assign("team", seen.Team)
-		f, failed := errors.AsType[*Failure](restored)
+		f, failed := errors.AsType[*provider.Failure](restored)
 		if !failed || f.Lasting() || try == intercomTries {
 			return cmp.Or(err, restored)
 		}

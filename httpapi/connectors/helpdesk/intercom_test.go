@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/rondohq/rondo/httpapi/connectors/helpdesk/deskmock"
+	"github.com/rondohq/rondo/httpapi/connectors/provider"
 )
 
 func TestIntercom(t *testing.T) {
@@ -19,7 +20,7 @@ func TestIntercom(t *testing.T) {
 	mock.Create(deskmock.Ticket{Customer: 71, Status: "closed"})
 	outbound := mock.Create(deskmock.Ticket{Customer: 72})
 	outbound.Messages[0].Agent, outbound.Updated = "7", time.Unix(1, 0)
-	desk := Intercom{API: at(t, mock), Token: deskmock.Token}
+	desk := Intercom{API: at(t, provider.Intercom, mock), Token: deskmock.Token}
 
 	agents, err := desk.Agents(t.Context())
 	if want := []Agent{{"7", "Chris", "chris@example.com", Away}, {"8", "Dana", "DANA@example.com", Available}}; err != nil || !slices.Equal(agents, want) {
@@ -45,7 +46,7 @@ func TestIntercom(t *testing.T) {
 
 // The client tolerates a team among the admins, although Intercom's OpenAPI description has none.
 func TestIntercomTeamIsNoAgent(t *testing.T) {
-	desk := Intercom{API: at(t, http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+	desk := Intercom{API: at(t, provider.Intercom, http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		say(w, http.StatusOK, map[string]any{"admins": []any{map[string]any{"type": "team", "id": "3", "name": "Sales"}}})
 	}))}
 	if agents, err := desk.Agents(t.Context()); err != nil || len(agents) != 0 {
@@ -63,7 +64,7 @@ func TestIntercomKeepsTheTeam(t *testing.T) {
 		mock := deskmock.New("intercom")
 		ticket := mock.Create(deskmock.Ticket{Customer: 70, Source: 34, Assignee: "7"})
 		mock.Faults = faults
-		desk := Intercom{API: at(t, mock), Token: deskmock.Token, KeepTeam: true}
+		desk := Intercom{API: at(t, provider.Intercom, mock), Token: deskmock.Token, KeepTeam: true}
 		err := desk.Assign(t.Context(), Conversation{ID: "1", Placement: Placement{Team: "34"}}, "")
 		mock.Do(func() {
 			if ticket.Source != 34 || ticket.Assignee != "" || (err != nil) != (name == "lost response") {

@@ -8,6 +8,8 @@ import (
 	"net/http"
 	"net/url"
 	"strings"
+
+	"github.com/rondohq/rondo/httpapi/connectors/provider"
 )
 
 // A Source is a part of a provider's account that a connector can map to an inbox.
@@ -38,7 +40,7 @@ func (a Account) Sources(ctx context.Context, client *http.Client) ([]Source, er
 		if a.Setting("business_account") == "" || a.Secret("access_token") == "" {
 			return nil, errors.New("set business_account to the id of the WhatsApp Business Account, and the secret access_token")
 		}
-		return a.whatsAppNumbers(ctx, NewAPI(client, cmp.Or(a.Setting("api"), metaAPI)))
+		return a.whatsAppNumbers(ctx, NewAPI(client, cmp.Or(a.Setting("api"), metaAPI), provider.Meta))
 	case "chatwoot", "intercom", "zendesk":
 		desk, err := a.Desk(client)
 		if err != nil {
@@ -164,6 +166,6 @@ func (a Account) whatsAppNumbers(ctx context.Context, api *API) (list []Source, 
 
 // isAbsent reports whether a request failed because the account's plan lacks the feature.
 func isAbsent(err error) bool {
-	f, ok := errors.AsType[*Failure](err)
-	return ok && (f.Reason == Forbidden || f.Reason == NotFound || f.Reason == Refused)
+	f, ok := errors.AsType[*provider.Failure](err)
+	return ok && (f.Reason == provider.Forbidden || f.Reason == provider.NotFound || f.Reason == provider.Refused)
 }

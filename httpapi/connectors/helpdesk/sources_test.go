@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/rondohq/rondo/httpapi/connectors/helpdesk/deskmock"
+	"github.com/rondohq/rondo/httpapi/connectors/provider"
 )
 
 func TestSources(t *testing.T) {
@@ -30,7 +31,7 @@ func TestSources(t *testing.T) {
 		{"twilio", deskmock.TwilioAccount, &deskmock.Twilio{}, "[{number +15550100 Main}]"},
 		{"whatsapp", "3", meta, "[{number +15550100 Acme} {number +15550101 Shop}]"},
 	} {
-		api := at(t, c.provider)
+		api := at(t, provider.Chatwoot, c.provider)
 		value := func(name string) string {
 			return map[string]string{
 				"site": api.base, "api": api.base, "account": c.account, "business_account": c.account,

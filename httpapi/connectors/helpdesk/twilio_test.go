@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/rondohq/rondo/httpapi/connectors/helpdesk/deskmock"
+	"github.com/rondohq/rondo/httpapi/connectors/provider"
 )
 
 // TestTwilio checks that paging stops at the first older message, and that no text is forwarded.
@@ -22,7 +23,7 @@ func TestTwilio(t *testing.T) {
 	}
 	mock.Add(deskmock.SMS{Customer: "+15550111", Outbound: true, At: since.Add(2 * time.Second)})
 	want = append(want, mock.Add(deskmock.SMS{Customer: "+15550111", Text: "Stop", At: since.Add(3 * time.Second)})+"STOP")
-	account := Twilio{API: at(t, &mock), Account: deskmock.TwilioAccount, Token: deskmock.Token, Numbers: []string{deskmock.TwilioNumber}}
+	account := Twilio{API: at(t, provider.Twilio, &mock), Account: deskmock.TwilioAccount, Token: deskmock.Token, Numbers: []string{deskmock.TwilioNumber}}
 
 	var got []string
 	err := account.Missed(t.Context(), since, func(body []byte) error {

@@ -9,6 +9,8 @@ import (
 	"net/url"
 	"strings"
 	"time"
+
+	"github.com/rondohq/rondo/httpapi/connectors/provider"
 )
 
 // zendeskTries limits the retries after a concurrent change to a ticket.
@@ -69,10 +71,7 @@ func zendeskQuery(page string, of url.Values) string {
 
 // Agents implements Desk.
 func (z Zendesk) Agents(ctx context.Context) (list []Agent, err error) {
-	states, err := z.availabilities(ctx)
-	if err != nil {
-		return nil, err
-	}
+	states, unavailable := zendeskAvailabilities(ctx, z)
 	for page, more := "", true; more; more = page != "" {
 		var told struct {
 			zendeskPage
@@ -89,40 +88,13 @@ func (z Zendesk) Agents(ctx context.Context) (list []Agent, err error) {
 		}
 		page = told.next()
 	}
-	return list, nil
+	return list, unavailable
 }
 
-// zendeskStates maps Zendesk's built-in agent statuses. Custom statuses are ignored.
-var zendeskStates = map[string]string{"online": Available, "away": Away, "transfers only": Away, "transfers_only": Away, "offline": Unavailable}
-
-// availabilities returns the agents' statuses, if the account supports them.
-func (z Zendesk) availabilities(ctx context.Context) (map[id]string, error) {
-	states := map[id]string{}
-	for page, more := "", true; more; more = page != "" {
-		var told struct {
-			zendeskPage
-			Data []struct {
-				Attributes struct {
-					Agent  id `json:"agent_id"`
-					Status struct {
-						Name string `json:"name"`
-					} `json:"agent_status"`
-				} `json:"attributes"`
-			} `json:"data"`
-		}
-		err := z.API.read(ctx, z.request(http.MethodGet, "/api/v2/agent_availabilities"+zendeskQuery(page, url.Values{}), nil, &told))
-		if isAbsent(err) {
-			return states, nil // the plan has no omnichannel routing
-		}
-		if err != nil {
-			return nil, err
-		}
-		for _, one := range told.Data {
-			states[one.Attributes.Agent] = zendeskStates[strings.ToLower(one.Attributes.Status.Name)]
-		}
-		page = told.next()
-	}
-	return states, nil
+// Ping implements Desk.
+func (z Zendesk) Ping(ctx context.Context) error {
+	query := url.Values{"role[]": {"agent", "admin"}, "page[size]": {"1"}}
+	return z.API.call(ctx, z.request(http.MethodGet, "/api/v2/users.json?"+query.Encode(), nil, new(zendeskPage)))
 }
 
 type zendeskTicket struct {
@@ -234,7 +206,7 @@ func (z Zendesk) Assign(ctx context.Context, seen Conversation, agent string) er
 			change["group_id"] = json.Number(seen.Group)
 		}
 		conflict := z.API.call(ctx, z.changing(seen.ID, change, nil))
-		if f, failed := errors.AsType[*Failure](conflict); !failed || f.Reason != Conflict || try == zendeskTries {
+		if f, failed := errors.AsType[*provider.Failure](conflict); !failed || f.Reason != provider.Conflict || try == zendeskTries {
 			return conflict
 		}
 		now, err := z.Conversation(ctx, seen.ID)

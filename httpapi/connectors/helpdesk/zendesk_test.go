@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/rondohq/rondo/httpapi/connectors/helpdesk/deskmock"
+	"github.com/rondohq/rondo/httpapi/connectors/provider"
 )
 
 func TestZendesk(t *testing.T) {
@@ -17,7 +18,7 @@ func TestZendesk(t *testing.T) {
 	mock.Create(deskmock.Ticket{Customer: 70}).Updated = time.Unix(1, 0)
 	mock.Create(deskmock.Ticket{Customer: 70, Assignee: "9"})
 	mock.Create(deskmock.Ticket{Customer: 71, Status: "solved"})
-	desk := Zendesk{API: at(t, mock), Email: "it@example.com", Token: deskmock.Token}
+	desk := Zendesk{API: at(t, provider.Zendesk, mock), Email: "it@example.com", Token: deskmock.Token}
 	agents, err := desk.Agents(t.Context())
 	want := []Agent{{"9007199254740993", "Chris", "chris@example.com", Available}, {"9", "Eve", "eve@example.com", Away}}
 	if err != nil || !slices.Equal(agents, want) {
@@ -40,7 +41,7 @@ func TestZendesk(t *testing.T) {
 func TestZendeskStaleUpdates(t *testing.T) {
 	mock := deskmock.New("zendesk")
 	ticket, others := mock.Create(deskmock.Ticket{Customer: 70}), 0
-	desk := Zendesk{Email: "it@example.com", Token: deskmock.Token, API: at(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	desk := Zendesk{Email: "it@example.com", Token: deskmock.Token, API: at(t, provider.Zendesk, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		mock.Do(func() {
 			if r.Method == http.MethodPut && others > 0 {
 				others--
@@ -62,10 +63,10 @@ func TestZendeskStaleUpdates(t *testing.T) {
 	if writes, err := assign("9007199254740993", func() { others = 2 }); err != nil || writes != 3 || assigneeOf(t, desk, "1") != "9007199254740993" {
 		t.Errorf("after two unrelated changes: %v after %d attempts", err, writes)
 	}
-	if writes, err := assign("", func() { others = zendeskTries }); failureOf(t, err).Reason != Conflict || writes != zendeskTries {
+	if writes, err := assign("", func() { others = zendeskTries }); failureOf(t, err).Reason != provider.Conflict || writes != zendeskTries {
 		t.Errorf("with a change before every attempt: %v after %d attempts", err, writes)
 	}
-	if _, err := assign("", func() { mock.Assign(ticket, "8") }); failureOf(t, err).Reason != Conflict || assigneeOf(t, desk, "1") != "8" {
+	if _, err := assign("", func() { mock.Assign(ticket, "8") }); failureOf(t, err).Reason != provider.Conflict || assigneeOf(t, desk, "1") != "8" {
 		t.Errorf("after a reassignment: %v", err)
 	}
 	if _, err := assign("", func() {}); err != nil || assigneeOf(t, desk, "1") != "" {
@@ -77,7 +78,7 @@ func TestZendeskStaleUpdates(t *testing.T) {
 // pasted one.
 func TestZendeskOAuth(t *testing.T) {
 	issued, valid := 0, ""
-	api := at(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	api := at(t, provider.Zendesk, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		const grant = "map[client_id:rondo client_secret:right expires_in:1800 grant_type:client_credentials scope:read write]"
 		switch {
 		case r.URL.Path == "/oauth/tokens" && r.Header.Get("Content-Type") == "application/json" && fmt.Sprint(hear(t, r)) == grant:
@@ -110,7 +111,7 @@ func TestZendeskOAuth(t *testing.T) {
 	}
 	values["client_secret"] = "wrong"
 	_, err := open().Conversation(t.Context(), "51")
-	if f := failureOf(t, err); f.Reason != Unauthorized || !strings.Contains(f.Detail, "invalid_client; check client_id and client_secret") {
+	if f := failureOf(t, err); f.Reason != provider.Unauthorized || !strings.Contains(f.Detail, "invalid_client; check client_id and client_secret") {
 		t.Errorf("with a wrong secret: %v", err)
 	}
 }

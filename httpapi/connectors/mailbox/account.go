@@ -10,6 +10,7 @@ import (
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/connectors"
+	"github.com/rondohq/rondo/httpapi/connectors/oauth"
 )
 
 // Limits of a mailbox's settings.
@@ -18,13 +19,6 @@ const (
 	MinPollSeconds     = 5
 	DefaultPollSeconds = 30
 	MaxPollSeconds     = 3600
-)
-
-// The values of the setting auth.
-const (
-	AuthPassword       = "password"
-	AuthServiceAccount = "service_account"
-	AuthRefreshToken   = "refresh_token"
 )
 
 const (
@@ -46,14 +40,8 @@ func Required(kind string, setting func(name string) string) (settings, secrets 
 	if user := setting("username"); user != "" && !strings.Contains(user, "@") {
 		settings = append(settings, "own")
 	}
-	switch setting("auth") {
-	case AuthServiceAccount:
-		return settings, []string{"service_account"}
-	case AuthRefreshToken:
-		return append(settings, "client_id"), []string{"client_secret", "refresh_token"}
-	default:
-		return settings, []string{"password"}
-	}
+	more, secrets := oauth.Required(setting("auth"))
+	return append(settings, more...), secrets
 }
 
 // A source is a mail server. Its errors are *failure, and it is not safe for concurrent use.
@@ -61,6 +49,9 @@ type source interface {
 	// list returns the mail that a folder has received since from. If from is empty or no longer
 	// valid, it scans the folder for mail received since the given time, and may return older mail.
 	list(ctx context.Context, f folder, from bookmark, since time.Time) (listing, error)
+
+	// fetchInto adds emails to the listing that list has just returned, by their IMAP UIDs.
+	fetchInto(ctx context.Context, found *listing, uids []uint32) error
 
 	// complete adds the header fields that list left out.
 	complete(ctx context.Context, it *item) error
@@ -85,6 +76,7 @@ func (f folder) key() string {
 // A listing is the new mail of one folder.
 type listing struct {
 	items   []item
+	unread  []unread
 	next    bookmark // empty if the mailbox has no sent folder yet
 	scanned bool
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/connectors/oauth"
+	"github.com/rondohq/rondo/httpapi/connectors/provider"
 	"github.com/rondohq/rondo/httpapi/egress"
 )
 
@@ -41,6 +42,8 @@ type failure struct {
 	message string        // what failed and what to do; the same on every attempt
 	cause   string        // the server's own words, which may include times and request ids
 	after   time.Duration // the delay that the server asked for
+	ofItem  bool          // it may concern only the email that was requested
+	ofEmail bool          // the email is skipped after a few more attempts
 }
 
 func fail(reason, format string, args ...any) *failure {
@@ -90,7 +93,9 @@ func unreachable(host string, err error) *failure {
 	if _, ok := errors.AsType[tls.RecordHeaderError](err); ok {
 		return fail(connection, "%s does not use TLS; check the port and, for IMAP on port 143, set tls to starttls", host)
 	}
-	return fail(connection, "the connection to %s failed; check the host, the port and the firewall", host).because(cause)
+	f := fail(connection, "the connection to %s failed; check the host, the port and the firewall", host).because(cause)
+	f.ofItem = provider.Unreachable(err).Uncertain // some servers hang up on an email that they cannot read
+	return f
 }
 
 // noToken describes a failed request for an access token. check names the values to correct.
@@ -98,7 +103,9 @@ func noToken(host, check string, err error) *failure {
 	response, ok := errors.AsType[*oauth.Error](err)
 	switch {
 	case !ok:
-		return unreachable(host, err)
+		f := unreachable(host, err)
+		f.ofItem = false
+		return f
 	case response.Rejected():
 		return fail(unauthorized, "%s issued no access token; check %s", host, check).because(response.Error())
 	case response.Status == http.StatusTooManyRequests:

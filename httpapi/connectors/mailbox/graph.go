@@ -6,7 +6,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net/http"
 	"net/mail"
 	"net/url"
 	"slices"
@@ -15,6 +14,7 @@ import (
 
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/httpapi/connectors"
+	"github.com/rondohq/rondo/httpapi/connectors/provider"
 )
 
 const (
@@ -66,7 +66,8 @@ func (g *graph) list(ctx context.Context, f folder, from bookmark, since time.Ti
 }
 
 // scan starts a new delta query. The query also reports older mail that is moved into the folder
-// later, so it reaches as far back as leaves it half of maxDeltaResults for new mail.
+// later, so it reaches as far back as leaves it half of maxDeltaResults for new mail. Only $orderby
+// guarantees that the results within that limit are the newest.
 func (g *graph) scan(ctx context.Context, name string, since time.Time) (listing, error) {
 	id, err := g.folderID(ctx, name)
 	if err != nil {
@@ -77,7 +78,7 @@ func (g *graph) scan(ctx context.Context, name string, since time.Time) (listing
 		return "?$select=" + graphFields + "&$filter=receivedDateTime+ge+" + since.UTC().Format(time.RFC3339)
 	}
 	delta := func(since time.Time) ([]graphMessage, string, error) {
-		messages, link, err := pages[graphMessage](ctx, g, path+"/delta"+query(since)+"&changeType=created")
+		messages, link, err := pages[graphMessage](ctx, g, path+"/delta"+query(since)+"&changeType=created&$orderby=receivedDateTime+desc")
 		if err == nil && link == "" {
 			err = unavailable(g.host).because("the response has no delta link")
 		}
@@ -165,7 +166,7 @@ func (g *graph) complete(ctx context.Context, it *item) error {
 		Headers []struct{ Name, Value string } `json:"internetMessageHeaders"`
 	}
 	err := g.get(ctx, g.mailbox+"/messages/"+url.PathEscape(it.id)+"?$select=internetMessageHeaders", &message)
-	if no, ok := errors.AsType[*graphError](err); ok && (no.status == http.StatusNotFound || no.status == http.StatusForbidden || no.status == http.StatusBadRequest) {
+	if no, ok := errors.AsType[*graphError](err); ok && no.Lasting() && no.Reason != provider.Unauthorized {
 		return nil
 	}
 	if err != nil {
@@ -180,6 +181,9 @@ func (g *graph) complete(ctx context.Context, it *item) error {
 	it.Header = header.Bytes()
 	return nil
 }
+
+// fetchInto implements source. No email is skipped, because a listing suffices to assign it.
+func (*graph) fetchInto(context.Context, *listing, []uint32) error { return nil }
 
 // close implements source.
 func (*graph) close() {}

@@ -18,7 +18,7 @@ import (
 type object = map[string]any
 
 // A graphMock plays Microsoft Graph v1.0 and its token endpoint in memory. Where Microsoft's
-// reference leaves a choice it takes the harder one: results come newest first, every round has a
+// reference leaves a choice it takes the harder one: results come oldest first by default, every round has a
 // new delta link, and only single incoming messages have headers.
 type graphMock struct {
 	t *testing.T
@@ -41,12 +41,13 @@ type graphMail struct {
 
 // A graphState is what a skip token or delta token encodes.
 type graphState struct {
-	folder  string
-	since   time.Time
-	fields  []string
-	delta   bool
-	from    int // index of the first unreported mail
-	pending []object
+	folder      string
+	since       time.Time
+	fields      []string
+	delta       bool
+	newestFirst bool
+	from        int // index of the first unreported mail
+	pending     []object
 }
 
 func newGraphFixture(t *testing.T) (*fixture, *graphMock) {
@@ -130,15 +131,20 @@ func (g *graphMock) respond(r *http.Request) (int, object) {
 	}
 	folder, rest, _ := strings.Cut(strings.TrimPrefix(path, "mailFolders/"), "/")
 	since, err := time.Parse(time.RFC3339, strings.TrimPrefix(query.Get("$filter"), "receivedDateTime ge "))
-	if err != nil || rest != "messages" && (rest != "messages/delta" || query.Get("changeType") != "created" || query.Has("$orderby")) {
+	newestFirst := query.Get("$orderby") == "receivedDateTime desc"
+	if err != nil || rest != "messages" && (rest != "messages/delta" || query.Get("changeType") != "created" || query.Has("$orderby") && !newestFirst) {
 		return g.failure(http.StatusBadRequest, "ErrorInvalidUrlQuery")
 	}
-	return g.page(graphState{folder: folder, since: since, fields: strings.Split(query.Get("$select"), ","), delta: rest != "messages"})
+	return g.page(graphState{folder: folder, since: since, fields: strings.Split(query.Get("$select"), ","), delta: rest != "messages", newestFirst: newestFirst})
 }
 
 func (g *graphMock) page(s graphState) (int, object) {
 	if len(s.pending) == 0 {
-		for _, m := range slices.Backward(g.mails[s.from:]) {
+		mails := slices.Clone(g.mails[s.from:])
+		if s.newestFirst {
+			slices.Reverse(mails)
+		}
+		for _, m := range mails {
 			if m.folder != s.folder || m.received.Before(s.since) || s.delta && len(s.pending) == maxDeltaResults {
 				continue
 			}

@@ -10,16 +10,15 @@ import (
 	"net/http"
 	"net/url"
 	"strings"
-	"time"
 
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/connectors/oauth"
+	"github.com/rondohq/rondo/httpapi/connectors/provider"
 	"github.com/rondohq/rondo/httpapi/egress"
 )
 
 const (
-	graphAPI   = "https://graph.microsoft.com"
-	graphLogin = "https://login.microsoftonline.com"
+	graphAPI = "https://graph.microsoft.com"
 
 	graphPageSize    = "100"
 	maxGraphPages    = 10_000 // ends a listing that links to itself
@@ -39,7 +38,7 @@ type graph struct {
 func newGraph(client *http.Client, c store.Connector, secrets map[string]string) *graph {
 	api := strings.TrimRight(cmp.Or(c.Setting("api"), graphAPI), "/")
 	application := oauth.Client{
-		TokenURL: cmp.Or(c.Setting("token_url"), graphLogin+"/"+url.PathEscape(c.Setting("tenant"))+"/oauth2/v2.0/token"),
+		TokenURL: cmp.Or(c.Setting("token_url"), oauth.MicrosoftTokenURL(c.Setting("tenant"))),
 		ID:       c.Setting("client_id"), Secret: secrets["client_secret"], Scopes: []string{api + "/.default"},
 	}
 	return &graph{
@@ -81,7 +80,7 @@ func (g *graph) get(ctx context.Context, link string, result any) error {
 			return noToken(g.tokenHost, "tenant and client_id, or enter a new client_secret", err)
 		}
 		err = g.send(ctx, link, token, result)
-		if no, ok := errors.AsType[*graphError](err); !ok || no.status != http.StatusUnauthorized || attempt > 1 {
+		if no, ok := errors.AsType[*graphError](err); !ok || no.Reason != provider.Unauthorized || attempt > 1 {
 			return err
 		}
 		g.tokens.Discard(token)
@@ -103,37 +102,32 @@ func (g *graph) send(ctx context.Context, link, token string, result any) error 
 		return unreachable(g.host, err)
 	}
 	defer func() { _ = response.Body.Close() }()
-	body := json.NewDecoder(io.LimitReader(response.Body, maxResponseBytes))
+	body := io.LimitReader(response.Body, maxResponseBytes)
 	if response.StatusCode != http.StatusOK {
-		no := &graphError{status: response.StatusCode, after: egress.RetryAfter(response.Header), token: token}
-		_ = body.Decode(no) // gateways send no JSON
+		raw, _ := io.ReadAll(body) // a truncated body is not Graph's
+		no := &graphError{provider.Graph.Classify(response.StatusCode, raw), token}
+		no.After = egress.RetryAfter(response.Header)
 		return no
 	}
-	if err := body.Decode(result); err != nil {
-		return unavailable(g.host).because("the response cannot be parsed")
+	if err := json.NewDecoder(body).Decode(result); err != nil {
+		f := unavailable(g.host).because("the response cannot be parsed")
+		f.ofItem = true
+		return f
 	}
 	return nil
 }
 
 // A graphError is an error response.
 type graphError struct {
-	Body   struct{ Code, Message string } `json:"error"`
-	status int
-	after  time.Duration
-	token  string // the access token that was sent
+	*provider.Failure
+	token string // the access token that was sent
 }
 
-func (e *graphError) Error() string {
-	return strings.TrimRight(fmt.Sprintf("status %d: %s: %s", e.status, e.Body.Code, e.Body.Message), ": ")
-}
-
-// isExpired reports whether a delta link must be replaced. Microsoft documents 410, and for an
-// expired token "a 40X-series error with error codes such as syncStateNotFound". If the folder or
-// mailbox is gone instead, the scan reports it.
+// isExpired reports whether a delta link must be replaced. If the folder or mailbox is gone
+// instead, the scan reports it.
 func isExpired(err error) bool {
 	no, ok := errors.AsType[*graphError](err)
-	return ok && (no.status == http.StatusGone || no.status == http.StatusBadRequest || no.status == http.StatusNotFound ||
-		strings.HasPrefix(strings.ToLower(no.Body.Code), "syncstate"))
+	return ok && no.Lasting() && !no.OfConnector()
 }
 
 // describe converts the error of a request.
@@ -143,17 +137,18 @@ func (g *graph) describe(err error) error {
 		return err
 	}
 	f := unavailable(g.host)
-	switch no.status {
-	case http.StatusUnauthorized:
+	switch {
+	case no.Reason == provider.Limited:
+		f = throttled(g.host)
+	case !no.Lasting():
+	case no.Reason == provider.Unauthorized:
 		f = fail(unauthorized, "%s rejected the access token; check tenant, and that it has Exchange Online", g.host)
-	case http.StatusForbidden:
+	case no.Reason == provider.Forbidden:
 		g.tokens.Discard(no.token) // a token keeps the permissions that it was issued with
 		f = fail(forbidden, "the application may not read the mailbox; grant it the application permission Mail.ReadBasic.All, or the Exchange role Application Mail.ReadBasic")
-	case http.StatusNotFound:
+	case no.Reason == provider.NotFound:
 		f = fail(notFound, "the mailbox was not found; set mailbox to the user principal name of a user or shared mailbox")
-	case http.StatusTooManyRequests:
-		f = throttled(g.host)
 	}
-	f.after = no.after
-	return f.because(no.Error())
+	f.after, f.ofItem = no.After, !no.OfConnector() && no.After == 0
+	return f.because(strings.TrimSuffix(fmt.Sprintf("status %d: %s", no.Status, no.Detail), ": "))
 }

@@ -9,8 +9,10 @@ import (
 	"time"
 
 	"github.com/emersion/go-imap/v2"
+	"github.com/emersion/go-imap/v2/imapclient"
 
 	"github.com/rondohq/rondo/httpapi/connectors"
+	"github.com/rondohq/rondo/httpapi/connectors/provider"
 )
 
 const (
@@ -64,11 +66,8 @@ func (s *imapSource) findSent(ctx context.Context) (string, error) {
 	return s.sent, err
 }
 
-// listFolder opens the folder with EXAMINE, which cannot change any flag.
 func (s *imapSource) listFolder(ctx context.Context, name string, from bookmark, since time.Time) (listing, error) {
-	box, err := within(ctx, s, func() (*imap.SelectData, error) {
-		return s.client.Select(name, &imap.SelectOptions{ReadOnly: true}).Wait()
-	})
+	box, err := examine(ctx, s, name)
 	if no, ok := errors.AsType[*imap.Error](err); ok && (no.Code == "" || no.Code == imap.ResponseCodeNonExistent) {
 		return listing{}, fail(notFound, "cannot open the folder %q; check the settings folders and sent_folder", name).because(no.Text)
 	}
@@ -95,14 +94,82 @@ func (s *imapSource) listFolder(ctx context.Context, name string, from bookmark,
 	uids := slices.DeleteFunc(matches.AllUIDs(), func(uid imap.UID) bool { return uid < first })
 	slices.Sort(uids)
 	for batch := range slices.Chunk(uids, fetchBatch) {
-		items, err := s.fetch(ctx, batch)
-		if err != nil {
+		if err := s.fetchEach(ctx, &found, batch); err != nil {
 			return listing{}, err
 		}
-		found.items = append(found.items, items...)
 		found.next.NextUID = max(found.next.NextUID, uint32(batch[len(batch)-1])+1)
 	}
 	return found, nil
+}
+
+// fetchInto implements source.
+func (s *imapSource) fetchInto(ctx context.Context, found *listing, uids []uint32) error {
+	for _, uid := range uids {
+		if err := s.fetchEach(ctx, found, []imap.UID{imap.UID(uid)}); err != nil {
+			return s.describe(err)
+		}
+	}
+	return nil
+}
+
+// fetchEach adds emails to a listing. If the batch fails, it fetches them one by one to find the
+// ones that the server cannot send.
+func (s *imapSource) fetchEach(ctx context.Context, found *listing, uids []imap.UID) error {
+	items, err := s.fetch(ctx, uids)
+	if err == nil {
+		found.items = append(found.items, items...)
+		return nil
+	}
+	cause := s.describe(err)
+	if !cause.ofItem || ctx.Err() != nil {
+		return err
+	}
+	if err := reopen(ctx, s, found.next); err != nil {
+		return err
+	}
+	if len(uids) == 1 {
+		found.unread = append(found.unread, unread{uint32(uids[0]), receivedAt(ctx, s, uids[0]), cause})
+		return reopen(ctx, s, found.next)
+	}
+	for one := range slices.Chunk(uids, 1) {
+		if err := s.fetchEach(ctx, found, one); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// reopen opens a folder again after a failed command, on a new connection if the server has hung up.
+func reopen(ctx context.Context, s *imapSource, mark bookmark) error {
+	box, err := examine(ctx, s, mark.Name)
+	if err != nil {
+		s.close()
+		if err = s.connect(ctx); err == nil {
+			box, err = examine(ctx, s, mark.Name)
+		}
+	}
+	if err == nil && box.UIDValidity != mark.Validity {
+		return unavailable(s.server).because("the folder's UIDs changed during the poll")
+	}
+	return err
+}
+
+// examine opens a folder with EXAMINE, which cannot change any flag.
+func examine(ctx context.Context, s *imapSource, name string) (*imap.SelectData, error) {
+	return within(ctx, s, func() (*imap.SelectData, error) {
+		return s.client.Select(name, &imap.SelectOptions{ReadOnly: true}).Wait()
+	})
+}
+
+// receivedAt returns when an email arrived, or the zero time if the server cannot tell.
+func receivedAt(ctx context.Context, s *imapSource, uid imap.UID) time.Time {
+	messages, _ := within(ctx, s, func() ([]*imapclient.FetchMessageBuffer, error) {
+		return s.client.Fetch(imap.UIDSetNum(uid), &imap.FetchOptions{UID: true, InternalDate: true}).Collect()
+	})
+	if len(messages) == 0 {
+		return time.Time{}
+	}
+	return messages[0].InternalDate
 }
 
 func (s *imapSource) fetch(ctx context.Context, uids []imap.UID) (items []item, err error) {
@@ -130,19 +197,17 @@ func (s *imapSource) describe(err error) *failure {
 		return f
 	}
 	no, ok := errors.AsType[*imap.Error](err)
-	switch {
-	case !ok:
+	if !ok {
 		return unreachable(s.server, err)
-	case isThrottled(no):
-		return throttled(s.server).because(no.Text)
-	case no.Code == imap.ResponseCodeNoPerm:
-		return fail(forbidden, "%s denied access to a folder; give the account permission to read it", s.server).because(no.Text)
-	default:
-		return unavailable(s.server).because(no.Text)
 	}
-}
-
-// isThrottled recognises the standard response codes and Gmail's THROTTLED.
-func isThrottled(no *imap.Error) bool {
-	return no.Code == imap.ResponseCodeLimit || no.Code == imap.ResponseCodeOverQuota || no.Code == "THROTTLED"
+	f, class := unavailable(s.server), provider.IMAP.ClassifyCode(0, string(no.Code), no.Text)
+	switch class.Reason {
+	case provider.Limited:
+		f = throttled(s.server)
+	case provider.Forbidden:
+		f = fail(forbidden, "%s denied access to a folder; give the account permission to read it", s.server)
+	default:
+	}
+	f.ofItem = !class.OfConnector()
+	return f.because(no.Text)
 }

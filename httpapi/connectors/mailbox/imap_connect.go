@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"crypto/tls"
-	"encoding/json"
 	"errors"
 	"net"
 	"net/url"
@@ -19,9 +18,6 @@ import (
 // StartTLS is the value of the setting tls for servers that upgrade a plain connection.
 const StartTLS = "starttls"
 
-// gmailScope is the only scope with which Gmail allows IMAP.
-const gmailScope = "https://mail.google.com/"
-
 // An imapSource reads a mailbox over IMAP. It never sends credentials without TLS.
 type imapSource struct {
 	keeper   *Keeper
@@ -29,18 +25,11 @@ type imapSource struct {
 	startTLS bool
 	username string
 	password string
-	imapOAuth
+	tokens   oauth.MailTokens
 
 	conn   net.Conn
 	client *imapclient.Client // nil: not connected
 	sent   string             // the sent folder, once found on this connection
-}
-
-// imapOAuth obtains the access tokens of an imapSource.
-type imapOAuth struct {
-	tokens    *oauth.Source // nil: sign in with the password
-	tokenHost string
-	grant     string // the values to check if no token is issued
 }
 
 func newIMAP(k *Keeper, c store.Connector, secrets map[string]string) (source, error) {
@@ -48,22 +37,9 @@ func newIMAP(k *Keeper, c store.Connector, secrets map[string]string) (source, e
 	if _, _, err := net.SplitHostPort(s.server); err != nil {
 		s.server = net.JoinHostPort(s.server, map[bool]string{false: "993", true: "143"}[s.startTLS])
 	}
-	switch c.Setting("auth") {
-	case AuthServiceAccount:
-		var key struct {
-			TokenURL string `json:"token_uri"`
-		}
-		tokens, err := oauth.ServiceAccount(k.client, secrets["service_account"], s.username, gmailScope)
-		if err != nil {
-			return nil, fail(notSetUp, "%v", err)
-		}
-		_ = json.Unmarshal([]byte(secrets["service_account"]), &key) // ServiceAccount has parsed it
-		s.tokens, s.tokenHost = tokens, hostOf(cmp.Or(key.TokenURL, oauth.GoogleTokenURL))
-		s.grant = "username, and that the service account has domain-wide delegation for " + gmailScope
-	case AuthRefreshToken:
-		client := oauth.Client{TokenURL: cmp.Or(c.Setting("token_url"), oauth.GoogleTokenURL), ID: c.Setting("client_id"), Secret: secrets["client_secret"]}
-		s.tokens, s.tokenHost = oauth.RefreshToken(k.client, client, secrets["refresh_token"]), hostOf(client.TokenURL)
-		s.grant = "client_id and client_secret, or enter a new refresh_token"
+	var err error
+	if s.tokens, err = (oauth.MailAccount{Connector: c, Open: k.Open, Vault: k.Vault}).Tokens(k.client, secrets); err != nil {
+		return nil, fail(notSetUp, "%v", err)
 	}
 	return s, nil
 }
@@ -87,7 +63,7 @@ func (s *imapSource) connect(ctx context.Context) error {
 			break
 		}
 		s.close()
-		if f.reason != unauthorized || s.tokens == nil || attempt > 1 {
+		if f.reason != unauthorized || s.tokens.Source == nil || attempt > 1 {
 			return f
 		}
 	}
@@ -97,19 +73,19 @@ func (s *imapSource) connect(ctx context.Context) error {
 func (s *imapSource) signIn(ctx context.Context) *failure {
 	var token string
 	var err error
-	if s.tokens != nil {
+	if s.tokens.Source != nil {
 		if token, err = s.tokens.Token(ctx); err != nil {
-			return noToken(s.tokenHost, s.grant, err)
+			return noToken(s.tokens.Host(), s.tokens.Check, err)
 		}
 	}
-	if s.conn, err = s.keeper.Hosts().DialTCP(ctx, s.server); err != nil {
+	if s.conn, err = s.keeper.Dial(ctx, s.server); err != nil {
 		return unreachable(s.server, err)
 	}
 	if s.client, err = within(ctx, s, func() (*imapclient.Client, error) { return s.secure(ctx) }); err != nil {
 		return s.describe(err)
 	}
 	_, err = within(ctx, s, func() (struct{}, error) {
-		if s.tokens == nil {
+		if s.tokens.Source == nil {
 			return struct{}{}, s.client.Login(s.username, s.password).Wait()
 		}
 		return struct{}{}, s.client.Authenticate(xoauth2{s.username, token})
@@ -118,9 +94,9 @@ func (s *imapSource) signIn(ctx context.Context) *failure {
 	switch {
 	case err == nil:
 		return nil
-	case !ok || isThrottled(no) || no.Code == imap.ResponseCodeUnavailable:
+	case !ok || s.describe(err).reason == limited || no.Code == imap.ResponseCodeUnavailable:
 		return s.describe(err)
-	case s.tokens == nil:
+	case s.tokens.Source == nil:
 		return fail(unauthorized, "%s rejected the sign-in; check username and password, or use an app password", s.server).because(no.Text)
 	}
 	s.tokens.Discard(token)
@@ -176,7 +152,7 @@ type xoauth2 struct{ username, token string }
 
 // Start implements sasl.Client.
 func (x xoauth2) Start() (mechanism string, response []byte, err error) {
-	return "XOAUTH2", []byte("user=" + x.username + "\x01auth=Bearer " + x.token + "\x01\x01"), nil
+	return "XOAUTH2", oauth.XOAUTH2(x.username, x.token), nil
 }
 
 // Next implements sasl.Client. The only challenge is the server's report of a failure.

@@ -15,6 +15,7 @@ import (
 	"github.com/emersion/go-imap/v2/imapclient"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/httpapi/connectors/oauth"
 	"github.com/rondohq/rondo/httpapi/egress"
 )
 
@@ -143,7 +144,7 @@ func testIMAPFailures(t *testing.T, d *dovecot) {
 func testIMAPOAuth(t *testing.T, d *dovecot) {
 	client, f := d.signIn(t, support), newIMAPFixture(t, d, support)
 	f.secrets = map[string]string{"client_secret": "hush", "refresh_token": "revoked"}
-	f.set("auth", AuthRefreshToken, "client_id", "app", "token_url", d.provider.URL)
+	f.set("auth", oauth.AuthRefreshToken, "client_id", "app", "token_url", d.provider.URL)
 	f.wantFailure(unauthorized, "enter a new refresh_token")
 	f.secrets["refresh_token"] = "granted"
 	f.set()
@@ -163,7 +164,7 @@ func testIMAPOAuth(t *testing.T, d *dovecot) {
 	})
 	must(t, err)
 	f.secrets["service_account"] = string(key)
-	f.set("auth", AuthServiceAccount)
+	f.set("auth", oauth.AuthServiceAccount)
 	deliver(t, client, "INBOX", mailFrom("lou", time.Now()), time.Now())
 	f.poll()
 	f.want("kim", "lou")

@@ -3,6 +3,7 @@ package mailbox
 import (
 	"context"
 	"crypto/tls"
+	"net"
 	"net/http"
 	"sync"
 	"time"
@@ -12,11 +13,12 @@ import (
 
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/connectors/ingest"
+	"github.com/rondohq/rondo/httpapi/connectors/oauth"
 	"github.com/rondohq/rondo/httpapi/egress"
 	"github.com/rondohq/rondo/httpapi/leaderloop"
 )
 
-// Options configures a Keeper. All fields but TLS are required.
+// Options configures a Keeper. All fields before Vault are required.
 type Options struct {
 	Cluster leaderloop.Cluster
 	Taker   ingest.Taker
@@ -26,8 +28,15 @@ type Options struct {
 	// Open decrypts a connector's secret. It returns "" if the secret is not set.
 	Open func(connector store.Connector, name string) (string, error)
 
+	// Vault stores rotated refresh tokens.
+	Vault *oauth.Vault
+
 	// TLS is for tests. If it is nil, the system's root certificates are used.
 	TLS *tls.Config
+
+	// Transport and Dial are for tests. If they are set, they replace the network.
+	Transport http.RoundTripper
+	Dial      func(ctx context.Context, address string) (net.Conn, error)
 }
 
 // A Keeper polls mailboxes while its node is the leader. Call Run only once.
@@ -41,13 +50,21 @@ type Keeper struct {
 // A task is the goroutine that polls one revision of a connector.
 type task struct {
 	revision uint64
+	retrySeq uint64 // see newestRetry
 	done     <-chan struct{}
 	stop     context.CancelFunc
 }
 
 // New returns a Keeper.
 func New(o Options) *Keeper {
-	return &Keeper{Options: o, client: egress.NewClient(o.Hosts, o.TLS), running: map[store.ConnectorHandle]task{}}
+	k := &Keeper{Options: o, client: egress.NewClient(o.Hosts, o.TLS), running: map[store.ConnectorHandle]task{}}
+	if o.Transport != nil {
+		k.client.Transport = o.Transport
+	}
+	if o.Dial == nil {
+		k.Dial = func(ctx context.Context, address string) (net.Conn, error) { return o.Hosts().DialTCP(ctx, address) }
+	}
+	return k
 }
 
 // Run polls until ctx ends, then waits for the polls in flight.
@@ -57,12 +74,13 @@ func (k *Keeper) Run(ctx context.Context) {
 	leaderloop.Do(ctx, k.Cluster, leaderloop.Duty{Look: k.look})
 }
 
-// look keeps one task running for each mailbox. A changed connector is polled immediately.
+// look keeps one task running for each mailbox. It is polled immediately after a change or
+// a request to retry.
 func (k *Keeper) look(ctx context.Context) time.Duration {
 	v := k.Cluster.Latest()
 	paused := v.Settings.Outgoing.Paused()
 	for handle, t := range k.running {
-		if c, _ := v.Connectors.Get(handle); paused || c.Revision != t.revision {
+		if c, _ := v.Connectors.Get(handle); paused || c.Revision != t.revision || newestRetry(v, handle) > t.retrySeq {
 			t.stop()
 		}
 		select {
@@ -76,7 +94,7 @@ func (k *Keeper) look(ctx context.Context) time.Duration {
 			continue
 		}
 		taskCtx, stop := context.WithCancel(ctx)
-		k.running[c.Handle] = task{c.Revision, taskCtx.Done(), stop}
+		k.running[c.Handle] = task{c.Revision, newestRetry(v, c.Handle), taskCtx.Done(), stop}
 		k.work.Go(func() {
 			defer stop()
 			k.newPoller(v, c).run(taskCtx)

@@ -15,6 +15,7 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/connectors"
 	"github.com/rondohq/rondo/httpapi/connectors/ingest"
+	"github.com/rondohq/rondo/httpapi/connectors/retry"
 	"github.com/rondohq/rondo/httpapi/leaderloop"
 )
 
@@ -28,6 +29,7 @@ type poller struct {
 	channel    connectors.Mailbox
 	source     source // nil until the credentials are complete
 	failures   int    // consecutive
+	items      *retry.Tracker
 
 	// Graph issues a new delta link on every request and expires the oldest. The bookmarks of an
 	// empty poll are kept here instead of in the log, and apply while the cursor has this version.
@@ -37,7 +39,7 @@ type poller struct {
 
 func (k *Keeper) newPoller(v *store.State, c store.Connector) *poller {
 	revision, _ := v.Revisions.InForce(store.Subject{Noun: store.NounConnector, Handle: uint64(c.Handle)}, c.Revision)
-	return &poller{Keeper: k, connector: c, configured: time.UnixMilli(revision.TimeMs), channel: ingest.MailboxOf(c.Setting)}
+	return &poller{Keeper: k, connector: c, configured: time.UnixMilli(revision.TimeMs), channel: ingest.MailboxOf(c.Setting), items: retry.NewTracker(k.Cluster, c)}
 }
 
 // run polls until ctx ends or the node loses leadership.
@@ -77,6 +79,9 @@ func (p *poller) poll(ctx context.Context) time.Duration {
 	p.failures++
 	p.close()
 	p.report(ctx, cursor, f)
+	if f.ofEmail {
+		return firstRetry // later emails wait for its attempts
+	}
 	return f.backoff(p.failures)
 }
 
@@ -114,20 +119,21 @@ func (p *poller) read(ctx context.Context, cursor *leaderloop.Cursor) (err error
 			return err
 		}
 	}
-	items, folders, scanned, err := p.list(ctx, at, p.added(at, cursor.Reason))
+	found, err := p.list(ctx, at, p.added(at, cursor.Reason))
 	if err != nil {
 		return err
 	}
-	read, dropped, err := p.commit(ctx, at, items)
+	read, dropped, err := p.commit(ctx, at, found.items)
 	if err != nil {
 		return err
 	}
-	if scanned || len(items) > 0 || stored.Revision != at.Revision || cursor.Reason != "" {
-		if err := cursor.Advance(ctx, at.after(folders, read, began).withDropped(dropped).String()); err != nil {
+	if found.scanned || len(found.items)+found.skipped > 0 || stored.Revision != at.Revision || cursor.Reason != "" {
+		if err := cursor.Advance(ctx, at.after(found.folders, read, began).withDropped(dropped).String()); err != nil {
 			return err //nolint:wrapcheck // poll words it
 		}
 	}
-	p.fresh, p.version = folders, cursor.Version
+	p.fresh, p.version = found.folders, cursor.Version
+	forgetRead(ctx, p, found.unread)
 	return nil
 }
 
@@ -144,32 +150,49 @@ func (p *poller) added(at position, reason string) time.Time {
 	return p.configured
 }
 
-// list returns the new mail of all folders in order of arrival, so that a reply follows the email
-// that it answers.
-func (p *poller) list(ctx context.Context, at position, added time.Time) (items []item, folders map[string]bookmark, scanned bool, err error) {
-	folders = map[string]bookmark{}
+// newMail is the result of listing all folders.
+type newMail struct {
+	items   []item // in order of arrival, so that a reply follows the email that it answers
+	folders map[string]bookmark
+	scanned bool
+	unread  []store.ItemID // the skipped emails that still cannot be read
+	skipped int            // how many emails the bookmarks have just moved past
+}
+
+// list returns the new mail of all folders.
+func (p *poller) list(ctx context.Context, at position, added time.Time) (all newMail, err error) {
+	all.folders = map[string]bookmark{}
 	for _, f := range foldersOf(p.connector) {
 		start, from := at.start(f, added), at.Folders[f.key()]
 		since := at.since(f, start)
 		found, err := p.source.list(ctx, f, from, since)
 		if err != nil {
-			return nil, nil, false, err
+			return all, err
 		}
-		if !found.scanned {
+		if all.skipped += len(found.unread); !found.scanned {
 			since = at.oldest()
 		}
+		waiting, err := addSkipped(ctx, p, f, &found)
+		if err != nil {
+			return all, err
+		}
+		failed, err := skipUnread(ctx, p, f, found, since)
+		if err != nil {
+			return all, err
+		}
+		all.unread = slices.Concat(all.unread, waiting, failed)
 		for _, it := range redate(p.channel, at, from, &found) {
 			if it.Sent = f.sent; !it.arrived.Before(since) && (!found.scanned || !isUntraceable(p.channel, at, it)) {
-				items = append(items, it)
+				all.items = append(all.items, it)
 			}
 		}
 		if found.next != (bookmark{}) {
 			found.next.Start = start
-			folders[f.key()], scanned = found.next, scanned || found.scanned
+			all.folders[f.key()], all.scanned = found.next, all.scanned || found.scanned
 		}
 	}
-	slices.SortStableFunc(items, func(a, b item) int { return a.arrived.Compare(b.arrived) })
-	return items, folders, scanned, nil
+	slices.SortStableFunc(all.items, func(a, b item) int { return a.arrived.Compare(b.arrived) })
+	return all, nil
 }
 
 // isUntraceable reports whether a scan must skip an old email, because nothing would show that it
@@ -191,7 +214,7 @@ func (p *poller) commit(ctx context.Context, at position, items []item) (read, d
 		if known(e, it) {
 			continue
 		}
-		if err := p.source.complete(ctx, &it); err != nil {
+		if err := completeOrSkip(ctx, p, &it); err != nil {
 			return nil, nil, err
 		}
 		e = p.channel.Event(it.Mail)

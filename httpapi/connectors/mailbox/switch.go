@@ -17,13 +17,13 @@ import (
 func switchMailbox(ctx context.Context, p *poller, at position, cursor *leaderloop.Cursor) (position, error) {
 	at = at.rescanFrom(at.Floor)
 	at.Mailbox = mailboxOf(p.connector)
-	items, _, _, err := p.list(ctx, at, p.added(at, cursor.Reason))
+	found, err := p.list(ctx, at, p.added(at, cursor.Reason))
 	known := func(it item) bool {
 		e := p.channel.Event(it.Mail)
 		_, seen := at.seen(p.channel, e, it.Mail)
 		return seen && e.Kind != connectors.Unknown
 	}
-	if err != nil || slices.ContainsFunc(items, known) {
+	if err != nil || slices.ContainsFunc(found.items, known) {
 		return at, err
 	}
 	ended := p.configured

@@ -6,7 +6,7 @@
 //	// If the provider rejects token, call source.Discard(token) and retry once.
 //
 // The HTTP client that the caller supplies (egress.NewClient) restricts the hosts. Access tokens
-// are held in memory only, so each node obtains its own.
+// are held in memory only, so each node obtains its own. Rotated refresh tokens are stored.
 //
-// Read source.go, then grants.go.
+// Read source.go, then grants.go and mail.go.
 package oauth

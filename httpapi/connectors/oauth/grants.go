@@ -42,17 +42,33 @@ func ClientCredentials(client *http.Client, c Client) *Source {
 	return newSource(client, config.Token)
 }
 
-// RefreshToken returns a Source that acts as the user who granted refresh. If the provider issues
-// a new refresh token, the Source uses it from then on but does not store it. That suits Google
-// and Microsoft, which do not revoke the previous one.
-func RefreshToken(client *http.Client, c Client, refresh string) *Source {
+// A TokenStore holds a refresh token. A Source makes one call at a time.
+type TokenStore interface {
+	Load() (string, error)
+
+	// Save replaces the token that Load returned last.
+	Save(ctx context.Context, token string) error
+}
+
+// RefreshToken returns a Source that acts as the user who granted a refresh token. If the provider
+// issues a new one, as Microsoft does on every use, the Source saves it. If that fails, the Source
+// uses it from memory and saves its successor.
+func RefreshToken(client *http.Client, c Client, tokens TokenStore) *Source {
 	config := oauth2.Config{ClientID: c.ID, ClientSecret: c.Secret, Endpoint: oauth2.Endpoint{TokenURL: c.TokenURL, AuthStyle: oauth2.AuthStyleInParams}}
+	var saved, newest string
 	return newSource(client, func(ctx context.Context) (*oauth2.Token, error) {
-		token, err := config.TokenSource(ctx, &oauth2.Token{RefreshToken: refresh}).Token()
-		if err == nil {
-			refresh = cmp.Or(token.RefreshToken, refresh)
+		if loaded, err := tokens.Load(); err == nil && loaded != saved { // such as one that another leader has saved
+			saved, newest = loaded, loaded
 		}
-		return token, err //nolint:wrapcheck // Source.request words the error
+		token, err := config.TokenSource(ctx, &oauth2.Token{RefreshToken: newest}).Token()
+		if err != nil {
+			return nil, err //nolint:wrapcheck // Source.request words the error
+		}
+		// The provider may have revoked the old token, so saving outlasts a cancelled request.
+		if newest = cmp.Or(token.RefreshToken, newest); newest != saved && tokens.Save(context.WithoutCancel(ctx), newest) == nil {
+			saved = newest
+		}
+		return token, nil
 	})
 }
 

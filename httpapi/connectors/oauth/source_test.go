@@ -1,6 +1,7 @@
 package oauth
 
 import (
+	"context"
 	"crypto/rand"
 	"crypto/rsa"
 	"crypto/x509"
@@ -99,9 +100,15 @@ func TestRejectedCredentialsPauseRequests(t *testing.T) {
 	})
 }
 
+// A fullStore holds a token and cannot save another.
+type fullStore string
+
+func (s fullStore) Load() (string, error)            { return string(s), nil }
+func (fullStore) Save(context.Context, string) error { return errNotStored }
+
 func TestRefreshTokenFollowsRotation(t *testing.T) {
 	e := &endpoint{}
-	s := RefreshToken(e.client(), application, "r0")
+	s := RefreshToken(e.client(), application, fullStore("r0"))
 	wantToken(t, s, "a1")
 	s.Discard("a1")
 	wantToken(t, s, "a2")

@@ -7,6 +7,7 @@ import (
 
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/httpapi/connectors/retry"
 )
 
 const (
@@ -33,8 +34,6 @@ type backlog struct {
 // A recipient is an agent's part of a backlog.
 type recipient struct {
 	waiting []notice // oldest first
-	tries   int      // failed attempts to send them
-	retryAt time.Time
 	sentAt  time.Time
 	gap     time.Duration // least time from sentAt to the next message
 }
@@ -72,7 +71,7 @@ func loadBacklog(view *store.State, c store.Connector, stored string, now time.T
 		if rec.ID.Compare(p.Read) > 0 {
 			break
 		}
-		b.add(rec, now, func(agent store.AgentHandle) bool {
+		b.add(rec, func(agent store.AgentHandle) bool {
 			from, behind := p.Behind[agent]
 			return behind && rec.ID.Compare(from) >= 0
 		})
@@ -107,23 +106,23 @@ func (b *backlog) position() string {
 }
 
 func isExpired(rec *store.Record, now time.Time) bool {
-	return now.Sub(time.UnixMilli(rec.TimeMs)) > messageLife
+	return now.Sub(time.UnixMilli(rec.TimeMs)) > retry.MessageLife
 }
 
 // catchUp reads the new records.
-func (b *backlog) catchUp(view *store.State, now time.Time) {
+func (b *backlog) catchUp(view *store.State) {
 	for rec := range view.Records.From(b.read) {
 		if rec.ID != b.read {
 			b.unsaved++
-			b.add(rec, now, func(store.AgentHandle) bool { return true })
+			b.add(rec, func(store.AgentHandle) bool { return true })
 		}
 	}
 	b.read = view.Records.Newest()
 }
 
-func (b *backlog) add(rec store.Record, now time.Time, wanted func(store.AgentHandle) bool) {
+func (b *backlog) add(rec store.Record, wanted func(store.AgentHandle) bool) {
 	for _, n := range rec.Notices {
-		if n.Channels&b.channel == 0 || !wanted(n.Agent) || isExpired(&rec, now) {
+		if n.Channels&b.channel == 0 || !wanted(n.Agent) {
 			continue
 		}
 		r := b.recipients[n.Agent]
@@ -140,19 +139,20 @@ func (b *backlog) add(rec store.Record, now time.Time, wanted func(store.AgentHa
 	}
 }
 
-// due reports whether a round has anything to read or to send.
-func (b *backlog) due(view *store.State, now time.Time) bool {
-	return b == nil || b.read != view.Records.Newest() || len(b.dueAgents(now)) > 0
+// hasNotices reports whether a round has anything to read or to send.
+func (o *outlet) hasNotices(view *store.State, now time.Time) bool {
+	return o.backlog == nil || o.backlog.read != view.Records.Newest() || len(o.dueAgents(view, now)) > 0
 }
 
 // dueAgents returns the agents whose next message may be sent, longest waiting first.
-func (b *backlog) dueAgents(now time.Time) (due []store.AgentHandle) {
+func (o *outlet) dueAgents(view *store.State, now time.Time) (due []store.AgentHandle) {
+	b := o.backlog
 	for agent, r := range b.recipients {
 		gap := r.gap
 		if slices.ContainsFunc(r.waiting, func(n notice) bool { return n.Kind == store.NoticeOffered }) {
 			gap = time.Second // an offer can expire within seconds
 		}
-		if len(r.waiting) > 0 && !now.Before(r.retryAt) && now.Sub(r.sentAt) >= gap {
+		if len(r.waiting) > 0 && now.Sub(r.sentAt) >= gap && o.isReady(view, notificationItem(view, agent), now) {
 			due = append(due, agent)
 		}
 	}

@@ -8,14 +8,14 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
-	"slices"
 	"strings"
 	"time"
 	"unicode/utf16"
 
-	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/connectors/helpdesk"
+	"github.com/rondohq/rondo/httpapi/connectors/provider"
+	"github.com/rondohq/rondo/httpapi/connectors/retry"
 )
 
 // APISetting overrides the base URL of a provider's API.
@@ -30,7 +30,7 @@ type channel struct {
 
 	// windowed reports whether free text is allowed only for a day after the customer wrote.
 	windowed func(store.ReplyAddress) bool
-	send     func(context.Context, Network, reply) *helpdesk.Failure
+	send     func(context.Context, Network, reply) *provider.Failure
 }
 
 // A reply is one text to one customer.
@@ -100,77 +100,42 @@ func jsonOf(v map[string]any) string {
 	return string(raw)
 }
 
-// Meta reports most errors with status 400 and a code.
-var (
-	metaRateLimits = []int{4, 80007, 130429, 131056}
-	metaBadToken   = 190
-)
-
-func sendWhatsApp(ctx context.Context, n Network, r reply) *helpdesk.Failure {
+func sendWhatsApp(ctx context.Context, n Network, r reply) *provider.Failure {
 	body := map[string]any{"messaging_product": "whatsapp", "recipient_type": "individual", "type": "text", "text": map[string]any{"body": r.text, "preview_url": false}}
 	if strings.HasPrefix(r.To, "+") {
 		body["to"] = r.To
 	} else {
 		body["recipient"] = r.To // a business-scoped user id
 	}
-	var response struct{ Error struct{ Code int } }
-	f := n.do(ctx, call{http.MethodPost, r.api + "/" + url.PathEscape(r.From) + "/messages", "Bearer " + r.secret, jsonType, jsonOf(body)}, &response)
-	switch code := response.Error.Code; {
-	case f == nil || code == 0:
-	case slices.Contains(metaRateLimits, code):
-		f.Reason, f.Uncertain = helpdesk.Limited, false
-	case code == metaBadToken:
-		f.Reason, f.Detail = helpdesk.Unauthorized, "Meta rejected access_token; enter a new one"
-	default:
-		f.Detail = fmt.Sprintf("Meta error %d; see the error codes of the WhatsApp Cloud API", code)
-	}
+	_, f := n.do(ctx, call{http.MethodPost, r.api + "/" + url.PathEscape(r.From) + "/messages", "Bearer " + r.secret, jsonType, jsonOf(body)}, provider.Meta)
 	return f
 }
-
-// twilioOptedOut is Twilio's error code for a recipient who has sent STOP.
-const twilioOptedOut = 21610
 
 func isTwilioChat(a store.ReplyAddress) bool {
 	return strings.HasPrefix(a.To, "whatsapp:") || strings.HasPrefix(a.To, "messenger:")
 }
 
-func sendTwilio(ctx context.Context, n Network, r reply) *helpdesk.Failure {
+func sendTwilio(ctx context.Context, n Network, r reply) *provider.Failure {
 	login := "Basic " + base64.StdEncoding.EncodeToString([]byte(r.account+":"+r.secret))
-	form := url.Values{"From": {r.From}, "To": {r.To}, "Body": {r.text}, "ValidityPeriod": {fmt.Sprint(int(messageLife.Seconds()))}}
-	var response struct{ Code int } // the message that goes with it names the customer's number
-	f := n.do(ctx, call{http.MethodPost, r.api + "/2010-04-01/Accounts/" + url.PathEscape(r.account) + "/Messages.json", login, formType, form.Encode()}, &response)
-	switch {
-	case f == nil || response.Code == twilioOptedOut:
-		return nil
-	case f.Reason == helpdesk.Unauthorized:
-		f.Detail = "Twilio rejected account and auth_token; check both"
-	case response.Code != 0:
-		f.Detail = fmt.Sprintf("Twilio error %d; see https://www.twilio.com/docs/api/errors/%[1]d", response.Code)
-	}
+	form := url.Values{"From": {r.From}, "To": {r.To}, "Body": {r.text}, "ValidityPeriod": {fmt.Sprint(int(retry.MessageLife.Seconds()))}}
+	_, f := n.do(ctx, call{http.MethodPost, r.api + "/2010-04-01/Accounts/" + url.PathEscape(r.account) + "/Messages.json", login, formType, form.Encode()}, provider.Twilio)
 	return f
 }
 
 // sendTelegram sets no parse_mode, so that names stay text.
-func sendTelegram(ctx context.Context, n Network, r reply) *helpdesk.Failure {
+func sendTelegram(ctx context.Context, n Network, r reply) *provider.Failure {
 	body := map[string]any{"chat_id": r.To, "text": r.text, "link_preview_options": map[string]any{"is_disabled": true}}
 	if r.From != "" {
 		body["business_connection_id"] = r.From
 	}
+	raw, f := n.do(ctx, call{http.MethodPost, r.api + "/bot" + url.PathEscape(r.secret) + "/sendMessage", "", jsonType, jsonOf(body)}, provider.Telegram)
 	var response struct {
-		Description string
-		Parameters  struct {
+		Parameters struct {
 			RetryAfter uint16 `json:"retry_after"`
 		}
 	}
-	f := n.do(ctx, call{http.MethodPost, r.api + "/bot" + url.PathEscape(r.secret) + "/sendMessage", "", jsonType, jsonOf(body)}, &response)
-	switch {
-	case f == nil || f.Status == http.StatusForbidden: // the customer has blocked the bot
-		return nil
-	case f.Status == http.StatusUnauthorized || f.Status == http.StatusNotFound:
-		f.Reason, f.Detail = helpdesk.Unauthorized, "Telegram rejected bot_token; enter a new one"
-	case f.Status != 0:
+	if f != nil && json.Unmarshal(raw, &response) == nil {
 		f.After = max(f.After, time.Duration(response.Parameters.RetryAfter)*time.Second)
-		f.Detail = fsm.Fitting(response.Description, store.MaxNameRunes)
 	}
 	return f
 }

@@ -9,6 +9,9 @@
 // new leader can therefore repeat one round, but skips nothing. Everything that is waiting for
 // an agent goes into one message, and obsolete notices are dropped just before sending.
 //
+// A message or an agent that fails backs off alone (package retry), until it is sent, dismissed
+// or an hour old.
+//
 // Errors that are stored or logged never contain a customer's address or a message's text.
 //
 // Read sender.go (the loop), then replies.go and channels.go for customers, and backlog.go,

@@ -114,3 +114,20 @@ func (f *fixture) failure() store.PollCursor {
 	c, _ := view.Connectors.ByID("out")
 	return view.PollCursors.At(c.Handle, StatusStream)
 }
+
+// wantItems expects the stored items, each as "ID REASON" or "ID REASON final". A message's id is
+// given as "message".
+func (f *fixture) wantItems(want ...string) {
+	f.t.Helper()
+	var got []string
+	for row := range f.Latest().FailedItems.All() {
+		text := strings.TrimRight(string(row.ID), ":0123456789") + " " + row.Reason
+		if row.Final {
+			text += " final"
+		}
+		got = append(got, text)
+	}
+	if !slices.Equal(got, want) {
+		f.t.Errorf("the failed items are %q, want %q", got, want)
+	}
+}

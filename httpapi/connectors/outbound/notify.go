@@ -6,41 +6,38 @@ import (
 	"time"
 
 	"github.com/rondohq/rondo/fsm/store"
-	"github.com/rondohq/rondo/httpapi/connectors/helpdesk"
+	"github.com/rondohq/rondo/httpapi/connectors/provider"
+	"github.com/rondohq/rondo/httpapi/connectors/retry"
 	"github.com/rondohq/rondo/httpapi/leaderloop"
 )
 
-// maxTries limits the attempts to send an agent's message. The last is about 15 minutes after
-// the first.
-const maxTries = 9
-
 // A notifier sends a digest to the owner of an e-mail address. It is safe for concurrent use.
 type notifier interface {
-	send(ctx context.Context, to store.Agent, d digest) *helpdesk.Failure
+	send(ctx context.Context, to store.Agent, d digest) *provider.Failure
 
 	// gap is the least time between two messages to one agent. Notices that arrive meanwhile
 	// share the next message.
 	gap() time.Duration
 }
 
-func (n Network) notifierOf(c store.Connector) notifier {
+func (n Network) notifierOf(c store.Connector, now func() time.Time) notifier {
 	if c.Kind == store.SlackKind {
-		return &slack{Network: n, connector: c}
+		return &slack{Network: n, connector: c, now: now, limits: retry.NewTracker(nil, c)}
 	}
-	return mailer{n, c}
+	return &mailer{Network: n, connector: c}
 }
 
 // deliver sends a digest, unless the agent has no address.
-func deliver(ctx context.Context, via notifier, to store.Agent, d digest) *helpdesk.Failure {
+func deliver(ctx context.Context, via notifier, to store.Agent, d digest) *provider.Failure {
 	if to.Email == "" {
-		return &helpdesk.Failure{Reason: helpdesk.NotFound, Detail: "agent " + string(to.ID) + " has no e-mail address; set one"}
+		return &provider.Failure{Reason: provider.NotFound, Scope: provider.Recipient, Kind: provider.Operator, Detail: "agent " + string(to.ID) + " has no e-mail address; set one"}
 	}
-	return via.send(ctx, to, d)
+	return naming(to, via.send(ctx, to, d))
 }
 
 // SendTest sends a test message from a notifier to an agent, whatever the agent's preferences.
-func (n Network) SendTest(ctx context.Context, c store.Connector, to store.Agent) *helpdesk.Failure {
-	return deliver(ctx, n.notifierOf(c), to, testDigest(c))
+func (n Network) SendTest(ctx context.Context, c store.Connector, to store.Agent) *provider.Failure {
+	return deliver(ctx, n.notifierOf(c, time.Now), to, testDigest(c))
 }
 
 // notify is one round of notifications.
@@ -50,13 +47,20 @@ func (s *Sender) notify(ctx context.Context, o *outlet) {
 		o.backlog = loadBacklog(view, o.connector, cursor.Position, s.Now())
 	}
 	if o.notifier == nil {
-		o.notifier = s.notifierOf(o.connector)
+		o.notifier = s.notifierOf(o.connector, s.Now)
 	}
 	b := o.backlog
-	b.catchUp(view, s.Now())
-	due := b.dueAgents(s.Now())
+	b.catchUp(view)
+	for row := range view.FailedItems.Of(o.connector.Handle) {
+		_, id := row.ID.Split()
+		agent, _ := view.Agents.EverByID(store.AgentID(id))
+		if r := b.recipients[agent.Handle]; !row.Final && (r == nil || len(r.waiting) == 0) {
+			o.items.Done(ctx, row.ID) // its notices have left the event history
+		}
+	}
+	due := o.dueAgents(view, s.Now())
 	due = due[:min(len(due), maxPerRound)]
-	s.sendAll(ctx, o, len(due), func(i int) (bool, *helpdesk.Failure) { return s.notifyAgent(ctx, o, due[i]) })
+	s.sendAll(ctx, o, len(due), func(i int) (bool, *provider.Failure) { return s.notifyAgent(ctx, o, due[i]) })
 	b.changed = b.changed || len(due) > 0
 	if (b.changed || b.unsaved >= checkpointRecords) && cursor.Advance(ctx, b.position()) == nil {
 		b.changed, b.unsaved = false, 0
@@ -64,29 +68,43 @@ func (s *Sender) notify(ctx context.Context, o *outlet) {
 }
 
 // notifyAgent sends an agent's waiting notices as one message.
-func (s *Sender) notifyAgent(ctx context.Context, o *outlet, handle store.AgentHandle) (tried bool, f *helpdesk.Failure) {
+func (s *Sender) notifyAgent(ctx context.Context, o *outlet, handle store.AgentHandle) (tried bool, f *provider.Failure) {
 	view, now, r := s.Cluster.Latest(), s.Now(), o.backlog.recipients[handle]
 	if !s.Cluster.Leads() || view.Term != o.term || view.Settings.Outgoing.Paused() {
 		return false, nil
 	}
-	r.waiting = slices.DeleteFunc(r.waiting, func(n notice) bool {
-		return isExpired(n.rec, now) || !store.StillCurrent(view, *n.rec, n.Notice, o.backlog.channel, now.UnixMilli())
-	})
-	if len(r.waiting) == 0 {
-		r.tries = 0
-		return false, nil
-	}
 	agent, _ := view.Agents.Get(handle)
-	f = deliver(ctx, o.notifier, agent, digestOf(view, o.connector, r.waiting))
-	switch {
-	case f != nil && (f.Reason == helpdesk.Limited || ctx.Err() != nil):
-	case f != nil && (ofProvider(f) || !f.Lasting()) && r.tries+1 < maxTries:
-		if !ofProvider(f) { // otherwise the whole connector backs off
-			r.retryAt = now.Add(backoff(r.tries))
+	item := retry.Item{ID: notificationItem(view, handle)}
+	dismissed, expired := o.isDismissed(view, item.ID), false
+	r.waiting = slices.DeleteFunc(r.waiting, func(n notice) bool {
+		wanted := !dismissed && store.StillCurrent(view, *n.rec, n.Notice, o.backlog.channel, now.UnixMilli())
+		expired = expired || wanted && isExpired(n.rec, now)
+		return !wanted || isExpired(n.rec, now)
+	})
+	if expired {
+		detail := "notifications for agent " + string(agent.ID) + " were dropped because they could not be sent within an hour"
+		o.items.Fail(ctx, retry.Item{ID: item.ID + ":expired"}, &provider.Failure{Reason: provider.Expired, Kind: provider.Final, Detail: detail}, now)
+	}
+	if tried = len(r.waiting) > 0; tried {
+		if f = deliver(ctx, o.notifier, agent, digestOf(view, o.connector, r.waiting)); f != nil {
+			o.items.Fail(ctx, item, f, now)
+			return true, f
 		}
-		r.tries++
-	default:
 		*r = recipient{sentAt: now, gap: o.notifier.gap()}
 	}
-	return true, f
+	o.items.Done(ctx, item.ID)
+	return tried, nil
+}
+
+func notificationItem(view *store.State, handle store.AgentHandle) store.ItemID {
+	agent, _ := view.Agents.Get(handle)
+	return store.NewItemID(store.ItemNotification, string(agent.ID))
+}
+
+// naming adds the agent to a failure that concerns only them.
+func naming(agent store.Agent, f *provider.Failure) *provider.Failure {
+	if f != nil && f.Scope <= provider.Recipient {
+		f.Detail = "cannot notify agent " + string(agent.ID) + ": " + f.Detail
+	}
+	return f
 }

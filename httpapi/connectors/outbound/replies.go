@@ -8,7 +8,8 @@ import (
 
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/store"
-	"github.com/rondohq/rondo/httpapi/connectors/helpdesk"
+	"github.com/rondohq/rondo/httpapi/connectors/provider"
+	"github.com/rondohq/rondo/httpapi/connectors/retry"
 	"github.com/rondohq/rondo/httpapi/leaderloop"
 )
 
@@ -16,14 +17,12 @@ import (
 // free text, less a margin for clock skew.
 const replyWindow = 24*time.Hour - time.Minute
 
-// Reasons why a message was not sent although no request was rejected.
-const (
-	windowClosed helpdesk.Reason = "window_closed"
-	expired      helpdesk.Reason = "expired"
-)
-
-func dueReplies(view *store.State, c store.Connector, limit int) (due []store.ReplyPath) {
-	for path := range view.ReplyPaths.DueAt(c.Handle) {
+// dueReplies returns the messages that are not backing off, or have been dismissed.
+func (o *outlet) dueReplies(view *store.State, now time.Time, limit int) (due []store.ReplyPath) {
+	for path := range view.ReplyPaths.DueAt(o.connector.Handle) {
+		if !o.isReady(view, store.MessageItemID(path.Due), now) || o.items.IsHeld(path.Address.To, now) {
+			continue
+		}
 		if due = append(due, path); len(due) == limit {
 			break
 		}
@@ -31,20 +30,43 @@ func dueReplies(view *store.State, c store.Connector, limit int) (due []store.Re
 	return due
 }
 
+// leftovers returns the stored messages that are no longer due: a newer one has replaced them, or
+// an earlier leader has not stored their result. It must not be called during a round.
+func (o *outlet) leftovers(view *store.State, now time.Time) (rows []store.FailedItem) {
+	for row := range view.FailedItems.Of(o.connector.Handle) {
+		if kind, _ := row.ID.Split(); kind != store.ItemMessage || row.Final || row.Sending && now.Sub(o.elected) <= callTimeout {
+			continue
+		}
+		if path, _ := view.ReplyPaths.Get(row.Conversation); path.Connector != row.Connector || store.MessageItemID(path.Due) != row.ID {
+			rows = append(rows, row)
+		}
+	}
+	return rows
+}
+
 // reply is one round of assignment messages.
 func (s *Sender) reply(ctx context.Context, o *outlet) {
-	due := dueReplies(s.Cluster.Latest(), o.connector, maxPerRound)
-	s.sendAll(ctx, o, len(due), func(i int) (bool, *helpdesk.Failure) { return s.replyIn(ctx, o.connector, due[i].Conversation) })
+	view := s.Cluster.Latest()
+	for _, row := range o.leftovers(view, s.Now()) {
+		if row.Sending {
+			o.items.Fail(ctx, retry.Item{ID: row.ID}, retry.UnsureMessage(retry.LeaderChanged), s.Now())
+		} else {
+			o.items.Done(ctx, row.ID)
+		}
+	}
+	due := o.dueReplies(view, s.Now(), maxPerRound)
+	s.sendAll(ctx, o, len(due), func(i int) (bool, *provider.Failure) { return s.replyIn(ctx, o, due[i].Conversation) })
 }
 
 // replyIn sends or drops the message that is due in a conversation.
-func (s *Sender) replyIn(ctx context.Context, c store.Connector, handle store.ConversationHandle) (tried bool, f *helpdesk.Failure) {
-	view := s.Cluster.Latest()
+func (s *Sender) replyIn(ctx context.Context, o *outlet, handle store.ConversationHandle) (tried bool, f *provider.Failure) {
+	view, c := s.Cluster.Latest(), o.connector
 	path, _ := view.ReplyPaths.Get(handle)
 	if path.Due == 0 || path.Connector != c.Handle || view.Settings.Outgoing.Paused() {
 		return false, nil
 	}
 	conversation, _ := view.Conversations.Get(handle)
+	item := retry.Item{ID: store.MessageItemID(path.Due), Conversation: conversation.ID}
 	claim := func(do string) bool {
 		command := fsm.ClaimReply{Conversation: conversation.ID, Message: path.Due, Do: do}
 		rejection, err := leaderloop.Tell(ctx, s.Cluster, fsm.NewItem(command, "system:outbound", "", store.IdempotencyKey{Source: store.KeyMinted, Text: uuid.NewString()}))
@@ -52,16 +74,17 @@ func (s *Sender) replyIn(ctx context.Context, c store.Connector, handle store.Co
 	}
 	ch, known := channels[c.Kind]
 	text, dueMs, current := fsm.DueReply(view, path)
-	if !known || !current || text == "" {
-		claim(fsm.DropReply)
+	if !known || !current || text == "" || o.isDismissed(view, item.ID) {
+		claim(fsm.DropReply) // the next round deletes its row
 		return false, nil
 	}
 	if f := tooLate(s.Now(), dueMs, path, ch); f != nil {
+		o.items.Fail(ctx, item, f, s.Now()) // before the drop, so that it cannot go unreported
 		return claim(fsm.DropReply), f
 	}
 	secret, f := s.secret(c, ch.secret)
 	if why := CannotSend(c, view.NowMs, func(string) bool { return true }); f == nil && why != "" {
-		f = &helpdesk.Failure{Reason: notSetUp, Detail: "the connector " + why}
+		f = provider.Misconfigured("the connector " + why)
 	}
 	if f != nil {
 		return true, f
@@ -71,20 +94,27 @@ func (s *Sender) replyIn(ctx context.Context, c store.Connector, handle store.Co
 	}
 	f = ch.send(ctx, s.Network, reply{path.Address, shortened(text, ch.maxUnits), apiOf(c, ch.api), c.Setting("account"), secret})
 	switch {
-	case f != nil && f.Uncertain:
+	case f == nil || f.Reason == provider.OptedOut:
+		o.items.Done(ctx, item.ID)
+		return true, nil
+	case f.Uncertain:
+		o.items.Fail(ctx, item, retry.UnsureMessage(f.Error()), s.Now())
 		f.Detail = "an assignment message may not have reached the customer and will not be resent"
-	case ofProvider(f):
-		claim(fsm.ReleaseReply)
+	case f.Kind == provider.Final || claim(fsm.ReleaseReply):
+		o.items.Fail(ctx, item, f, s.Now())
+	}
+	if f.Scope == provider.Recipient {
+		o.items.Hold(path.Address.To, f, s.Now())
 	}
 	return true, f
 }
 
-func tooLate(now time.Time, dueMs int64, path store.ReplyPath, ch channel) *helpdesk.Failure {
+func tooLate(now time.Time, dueMs int64, path store.ReplyPath, ch channel) *provider.Failure {
 	switch {
-	case now.Sub(time.UnixMilli(dueMs)) > messageLife:
-		return &helpdesk.Failure{Reason: expired, Detail: "an assignment message was dropped because it could not be sent within an hour"}
+	case now.Sub(time.UnixMilli(dueMs)) > retry.MessageLife:
+		return retry.ExpiredMessage()
 	case ch.windowed(path.Address) && now.Sub(time.UnixMilli(path.WroteMs)) > replyWindow:
-		return &helpdesk.Failure{Reason: windowClosed, Detail: "an assignment message was not sent because the customer last wrote more than 24 hours ago"}
+		return &provider.Failure{Reason: provider.WindowClosed, Kind: provider.Final, Detail: "an assignment message was not sent because the customer last wrote more than 24 hours ago"}
 	default:
 		return nil
 	}

@@ -9,6 +9,8 @@ import (
 
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/httpapi/connectors/provider"
+	"github.com/rondohq/rondo/httpapi/connectors/retry"
 )
 
 // withChannel returns a fixture whose connector out has a message to send in conversation c1.
@@ -70,16 +72,21 @@ func TestProviderErrors(t *testing.T) {
 		reason string
 		retry  time.Duration // 0: never
 	}{
-		{"whatsapp", 400, `{"error":{"message":"(#130429) Rate limit hit","type":"OAuthException","code":130429}}`, "", firstBackoff},
-		{"whatsapp", 401, `{"error":{"message":"Session has expired","type":"OAuthException","code":190}}`, "unauthorized", firstBackoff},
-		{"whatsapp", 400, `{"error":{"message":"+15550111 is not allowed","type":"OAuthException","code":131030}}`, "refused", 0},
+		{"whatsapp", 400, `{"error":{"message":"(#130429) Rate limit hit","type":"OAuthException","code":130429}}`, "", retry.FirstBackoff},
+		{"whatsapp", 401, `{"error":{"message":"Session has expired","type":"OAuthException","code":190}}`, "unauthorized", retry.FirstBackoff},
+		{"whatsapp", 400, `{"error":{"message":"+15550111 is not allowed","type":"OAuthException","code":131030}}`, "refused", retry.FirstBackoff},
+		{"whatsapp", 400, `{"error":{"code":131026}}`, "refused", 0},
+		{"whatsapp", 403, `{"error":{"code":200}}`, "forbidden", retry.FirstBackoff},
+		{"whatsapp", 500, `{"error":{"code":131057}}`, "server_error", retry.FirstBackoff},
+		{"whatsapp", 200, `<html>`, "unreadable", 0},
+		{"telegram", 403, `<html>`, "forbidden", retry.FirstBackoff},
 		{"whatsapp", 500, `{"error":{"message":"Something went wrong","type":"OAuthException","code":131000}}`, "server_error", 0},
-		{"twilio", 429, `{"code":20429,"message":"Too Many Requests","status":429}`, "", firstBackoff},
+		{"twilio", 429, `{"code":20429,"message":"Too Many Requests","status":429}`, "", retry.FirstBackoff},
 		{"twilio", 400, `{"code":21610,"message":"Attempt to send to unsubscribed recipient","status":400}`, "", 0},
 		{"twilio", 400, `{"code":21211,"message":"Invalid 'To' Phone Number: +15550111","status":400}`, "refused", 0},
 		{"telegram", 429, `{"ok":false,"error_code":429,"description":"Too Many Requests","parameters":{"retry_after":40}}`, "", 40 * time.Second},
 		{"telegram", 403, `{"ok":false,"error_code":403,"description":"Forbidden: bot was blocked by the user"}`, "", 0},
-		{"telegram", 404, `{"ok":false,"error_code":404,"description":"Not Found"}`, "unauthorized", firstBackoff},
+		{"telegram", 404, `{"ok":false,"error_code":404,"description":"Not Found"}`, "unauthorized", retry.FirstBackoff},
 	} {
 		f := withChannel(t, c.kind, "1055", "+15550111")
 		f.respondWith(c.status, c.body)
@@ -89,7 +96,7 @@ func TestProviderErrors(t *testing.T) {
 		}
 		f.accept(c.kind)
 		if c.retry == 0 {
-			if got := f.after(maxBackoff); len(got) != 0 {
+			if got := f.after(retry.MaxBackoff); len(got) != 0 {
 				t.Errorf("%s: the message was sent again", c.body)
 			}
 			continue
@@ -112,9 +119,43 @@ func TestLeaderFailsWhileSending(t *testing.T) {
 	})
 	first := f.after(0)
 	f.newLeader()
-	if again := f.after(maxBackoff); len(first) != 1 || len(again) != 0 || !strings.Contains(f.failure().Detail, "will not be resent") {
+	if again := f.after(retry.MaxBackoff); len(first) != 1 || len(again) != 0 || !strings.Contains(f.failure().Detail, "will not be resent") {
 		t.Errorf("%d requests, then %d; the status is %q", len(first), len(again), f.failure().Detail)
 	}
+}
+
+func TestMessageOfLostLeaderIsReported(t *testing.T) {
+	t.Parallel()
+	f := withChannel(t, "twilio", "+15550100", "+15550111")
+	for path := range f.Latest().ReplyPaths.All() {
+		f.do(fsm.ClaimReply{Conversation: "c1", Message: path.Due})
+	}
+	if requests := len(f.after(0)) + len(f.after(callTimeout+time.Second)); requests != 0 {
+		t.Errorf("%d requests for a claimed message", requests)
+	}
+	f.wantItems("message message_unsure final")
+}
+
+func TestLimitOfOneCustomerDelaysOnlyThem(t *testing.T) {
+	t.Parallel()
+	f := withChannel(t, "whatsapp", "1055", "+15550111")
+	f.respondWith(http.StatusBadRequest, `{"error":{"code":131056}}`)
+	for range retry.ShownAfter {
+		f.wantItems()
+		f.after(time.Minute)
+	}
+	f.wantItems("message limited")
+	f.accept("whatsapp")
+	f.write("c2", "Kim", &store.ReplyAddress{Connector: "out", From: "1055", To: "+15550111"})
+	f.write("c3", "Lou", &store.ReplyAddress{Connector: "out", From: "1055", To: "+15550122"})
+	if got := f.after(0); len(got) != 1 || !strings.Contains(got[0].body, "+15550122") {
+		t.Errorf("during the limit: %+v", got)
+	}
+	f.do(fsm.DismissFailedItems{Connector: "out"})
+	if requests := len(f.after(time.Minute)) + len(f.after(0)); requests != 1 {
+		t.Errorf("%d requests after the limit, want only the message that was not dismissed", requests)
+	}
+	f.wantItems()
 }
 
 func connectorOut(f *fixture) store.Connector {
@@ -137,7 +178,7 @@ func TestReplyWindow(t *testing.T) {
 			Inbox: "support", ID: "late", From: store.Sender{Address: "+15550122"}, MintedContact: "p2", MintedID: "c2",
 			SentAt: time.Now().Add(-25 * time.Hour).Format(time.RFC3339), Reply: &store.ReplyAddress{Connector: "out", From: c.from, To: c.to},
 		})
-		if got := f.after(0); (len(got) == 0) != c.windowed || (f.failure().Reason == string(windowClosed)) != c.windowed {
+		if got := f.after(0); (len(got) == 0) != c.windowed || (f.failure().Reason == string(provider.WindowClosed)) != c.windowed {
 			t.Errorf("%+v: %d requests a day after the customer wrote; the status is %q", c, len(got), f.failure().Reason)
 		}
 	}
@@ -147,11 +188,12 @@ func TestPausedAndExpiredMessages(t *testing.T) {
 	t.Parallel()
 	f := withChannel(t, "twilio", "+15550100", "+15550111")
 	f.do(fsm.PauseOutgoing{})
-	paused := f.after(messageLife + time.Second)
+	paused := f.after(retry.MessageLife + time.Second)
 	f.do(fsm.ResumeOutgoing{})
-	if got := f.after(0); len(paused)+len(got) != 0 || f.failure().Reason != string(expired) {
+	if got := f.after(0); len(paused)+len(got) != 0 || f.failure().Reason != string(provider.Expired) {
 		t.Errorf("%d requests while paused and %d an hour late; the status is %q", len(paused), len(got), f.failure().Reason)
 	}
+	f.wantItems("message expired final")
 }
 
 func TestLongMessagesAreShortened(t *testing.T) {

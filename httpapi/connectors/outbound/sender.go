@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/tls"
 	"maps"
+	"net"
 	"net/http"
 	"sync"
 	"time"
@@ -12,7 +13,9 @@ import (
 	"golang.org/x/time/rate"
 
 	"github.com/rondohq/rondo/fsm/store"
-	"github.com/rondohq/rondo/httpapi/connectors/helpdesk"
+	"github.com/rondohq/rondo/httpapi/connectors/oauth"
+	"github.com/rondohq/rondo/httpapi/connectors/provider"
+	"github.com/rondohq/rondo/httpapi/connectors/retry"
 	"github.com/rondohq/rondo/httpapi/egress"
 	"github.com/rondohq/rondo/httpapi/leaderloop"
 )
@@ -21,18 +24,11 @@ const (
 	// StatusStream is the polling cursor that holds a connector's latest failure to send.
 	StatusStream = "sending"
 
-	// messageLife is how long a message or a notification remains worth sending.
-	messageLife = time.Hour
-
 	// Limits per connector. Microsoft 365 allows three SMTP connections, and Telegram about 30
 	// messages a second.
 	maxCalls     = 3
 	maxPerSecond = 20
 	maxPerRound  = 64
-
-	firstBackoff = 5 * time.Second
-	maxBackoff   = 5 * time.Minute
-	maxRetryWait = 15 * time.Minute // upper bound on the wait that a provider asks for
 )
 
 // A Network reaches the providers.
@@ -43,6 +39,12 @@ type Network struct {
 
 	// Open decrypts a connector's secret. It returns "" if the secret is not set.
 	Open func(connector store.Connector, name string) (string, error)
+
+	// Vault stores rotated refresh tokens. It may be nil.
+	Vault *oauth.Vault
+
+	// Dial is for tests. If it is set, it replaces the network for SMTP.
+	Dial func(ctx context.Context, address string) (net.Conn, error)
 }
 
 // Options configures a Sender. Cluster and Network are required.
@@ -69,6 +71,8 @@ type outlet struct {
 	busy      bool // guarded by Sender.mu
 	connector store.Connector
 	term      uint64
+	elected   time.Time // when this node first saw the term
+	items     *retry.Tracker
 	pace      *rate.Limiter
 	failures  int       // consecutive rounds in which the provider failed as a whole
 	until     time.Time // end of the backoff
@@ -112,11 +116,15 @@ func (s *Sender) look(ctx context.Context) (rest time.Duration) {
 		if !notifies && !c.SendsReplies() {
 			continue
 		}
-		switch o := s.outletOf(c, view.Term); {
-		case o.busy || s.Now().Before(o.until):
-		case notifies && o.backlog.due(view, s.Now()):
+		o, now := s.outletOf(c, view.Term), s.Now()
+		if !o.busy && len(o.items.TakeRequests(view)) > 0 {
+			o.until = time.Time{}
+		}
+		switch {
+		case o.busy || now.Before(o.until):
+		case notifies && o.hasNotices(view, now):
 			s.start(o, func() { s.notify(ctx, o) })
-		case !notifies && len(dueReplies(view, c, 1)) > 0:
+		case !notifies && len(o.dueReplies(view, now, 1))+len(o.leftovers(view, now)) > 0:
 			s.start(o, func() { s.reply(ctx, o) })
 		}
 	}
@@ -129,12 +137,22 @@ func (s *Sender) outletOf(c store.Connector, term uint64) *outlet {
 	switch {
 	case o != nil && o.busy:
 	case o == nil || o.term != term || o.connector.Kind != c.Kind: // another node may have led meanwhile
-		o = &outlet{connector: c, term: term, pace: rate.NewLimiter(maxPerSecond, maxPerSecond/2)}
+		o = &outlet{connector: c, term: term, elected: s.Now(), items: retry.NewTracker(s.Cluster, c), pace: rate.NewLimiter(maxPerSecond, maxPerSecond/2)}
 		s.outlets[c.Handle] = o
 	case o.connector.Revision != c.Revision:
-		o.connector, o.notifier, o.failures, o.until = c, nil, 0, time.Time{}
+		o.connector, o.notifier, o.items, o.failures, o.until = c, nil, retry.NewTracker(s.Cluster, c), 0, time.Time{}
 	}
 	return o
+}
+
+// isReady reports whether an item is to be sent or dropped now.
+func (o *outlet) isReady(view *store.State, id store.ItemID, now time.Time) bool {
+	return o.items.IsDue(id, now) || o.isDismissed(view, id)
+}
+
+func (o *outlet) isDismissed(view *store.State, id store.ItemID) bool {
+	row, _ := view.FailedItems.At(o.connector.Handle, id)
+	return row.Dismissed
 }
 
 func (s *Sender) start(o *outlet, round func()) {
@@ -154,27 +172,30 @@ func (s *Sender) start(o *outlet, round func()) {
 // sendAll calls send for 0 to n-1, concurrently and within the rate limit, and records the
 // outcome. It starts no more calls once the provider has failed as a whole. send reports whether
 // it tried to send anything.
-func (s *Sender) sendAll(ctx context.Context, o *outlet, n int, send func(i int) (tried bool, f *helpdesk.Failure)) {
+func (s *Sender) sendAll(ctx context.Context, o *outlet, n int, send func(i int) (tried bool, f *provider.Failure)) {
 	var (
 		mu     sync.Mutex
 		next   int
 		anyTry bool
-		worst  *helpdesk.Failure
+		worst  *provider.Failure
 		calls  sync.WaitGroup
 	)
 	take := func() (int, bool) {
 		mu.Lock()
 		defer mu.Unlock()
 		next++
-		return next - 1, next <= n && !ofProvider(worst)
+		return next - 1, next <= n && !worst.OfConnector()
 	}
 	for range min(n, maxCalls) {
 		calls.Go(func() {
 			for i, ok := take(); ok && o.pace.Wait(ctx) == nil; i, ok = take() {
 				tried, f := send(i)
 				mu.Lock()
-				if anyTry = anyTry || tried; f != nil && !ofProvider(worst) {
+				if anyTry = anyTry || tried; f != nil && !worst.OfConnector() {
 					worst = f
+				}
+				if tried && f == nil {
+					o.failures = 0 // an item that fails like the whole provider must not slow down the others
 				}
 				mu.Unlock()
 			}
@@ -186,29 +207,14 @@ func (s *Sender) sendAll(ctx context.Context, o *outlet, n int, send func(i int)
 	}
 }
 
-// ofProvider reports whether f affects every recipient of a connector.
-func ofProvider(f *helpdesk.Failure) bool {
-	if f == nil {
-		return false
-	}
-	switch f.Reason {
-	case helpdesk.NotAllowed, helpdesk.Unauthorized, helpdesk.Connection, helpdesk.Limited, helpdesk.Unavailing, notSetUp:
-		return true
-	default:
-		return false
-	}
-}
-
-func backoff(failures int) time.Duration { return min(firstBackoff<<min(failures, 10), maxBackoff) }
-
 // record backs off after a failure of the provider, and stores the round's outcome for the
 // connector's status. Rate limiting is not stored as a failure.
-func (s *Sender) record(ctx context.Context, o *outlet, f *helpdesk.Failure) {
+func (s *Sender) record(ctx context.Context, o *outlet, f *provider.Failure) {
 	switch {
-	case f != nil && f.Reason == helpdesk.Limited && f.After > 0:
-		o.until = s.Now().Add(min(f.After, maxRetryWait))
-	case ofProvider(f):
-		o.until = s.Now().Add(backoff(o.failures))
+	case f.OfConnector() && f.Reason == provider.Limited && f.After > 0:
+		o.until = s.Now().Add(min(f.After, retry.MaxRequestedWait))
+	case f.OfConnector():
+		o.until = s.Now().Add(retry.Backoff(o.failures, f))
 		o.failures++
 	default:
 		o.failures = 0
@@ -217,7 +223,7 @@ func (s *Sender) record(ctx context.Context, o *outlet, f *helpdesk.Failure) {
 	switch {
 	case f == nil:
 		_ = status.Advance(ctx, "") // the next round stores its own outcome
-	case f.Reason != helpdesk.Limited:
+	case f.Reason != provider.Limited:
 		if s.Now().Sub(o.warnedAt) >= time.Minute {
 			o.warnedAt = s.Now()
 			s.Logger.Warn("a connector could not send a message", "connector", o.connector.ID, "reason", string(f.Reason), "detail", f.Error())

@@ -9,9 +9,9 @@ import (
 	"sync"
 	"time"
 
-	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/store"
-	"github.com/rondohq/rondo/httpapi/connectors/helpdesk"
+	"github.com/rondohq/rondo/httpapi/connectors/provider"
+	"github.com/rondohq/rondo/httpapi/connectors/retry"
 )
 
 // SlackToken is the name of the secret that holds the Slack app's bot token.
@@ -23,7 +23,9 @@ const slackAPI = "https://slack.com/api"
 type slack struct {
 	Network
 	connector store.Connector
-	users     sync.Map // user ids by e-mail address, because lookups are limited to about 50 a minute
+	now       func() time.Time
+	limits    *retry.Tracker // Slack limits each method separately
+	users     sync.Map       // user ids by e-mail address, because lookups are limited to about 50 a minute
 }
 
 func (*slack) gap() time.Duration { return 5 * time.Second }
@@ -31,10 +33,10 @@ func (*slack) gap() time.Duration { return 5 * time.Second }
 // slackEscapes keeps text from becoming a mention or a link.
 var slackEscapes = strings.NewReplacer("&", "&amp;", "<", "&lt;", ">", "&gt;")
 
-func (s *slack) send(ctx context.Context, to store.Agent, d digest) *helpdesk.Failure {
+func (s *slack) send(ctx context.Context, to store.Agent, d digest) *provider.Failure {
 	user, known := s.users.Load(to.Email)
 	if !known {
-		found, f := s.call(ctx, to, call{method: http.MethodGet, url: "users.lookupByEmail?" + url.Values{"email": {to.Email}}.Encode()})
+		found, f := s.call(ctx, call{method: http.MethodGet, url: "users.lookupByEmail?" + url.Values{"email": {to.Email}}.Encode()})
 		if f != nil {
 			return f
 		}
@@ -45,8 +47,8 @@ func (s *slack) send(ctx context.Context, to store.Agent, d digest) *helpdesk.Fa
 		"channel": {id}, "text": {slackEscapes.Replace(d.subject)}, "blocks": {slackBlocks(d)},
 		"mrkdwn": {"false"}, "parse": {"none"}, "unfurl_links": {"false"}, "unfurl_media": {"false"},
 	}
-	_, f := s.call(ctx, to, call{method: http.MethodPost, url: "chat.postMessage", contentType: formType, body: form.Encode()})
-	if s.users.Store(to.Email, id); f != nil && !ofProvider(f) {
+	_, f := s.call(ctx, call{method: http.MethodPost, url: "chat.postMessage", contentType: formType, body: form.Encode()})
+	if s.users.Store(to.Email, id); f != nil && f.Scope <= provider.Recipient {
 		s.users.Delete(to.Email) // the address may belong to another user now
 	}
 	return f
@@ -73,32 +75,26 @@ func slackBlocks(d digest) string {
 
 // call calls the API method in c.url, and returns the id of the user in the response, if any.
 // Slack reports most errors with status 200.
-func (s *slack) call(ctx context.Context, to store.Agent, c call) (user string, f *helpdesk.Failure) {
+func (s *slack) call(ctx context.Context, c call) (user string, f *provider.Failure) {
 	token, f := s.secret(s.connector, SlackToken)
 	if f != nil {
 		return "", f
 	}
+	method, _, _ := strings.Cut(c.url, "?")
+	if s.limits.IsHeld(method, s.now()) {
+		return "", &provider.Failure{Reason: provider.Limited, Scope: provider.Method}
+	}
 	c.url, c.authorization = apiOf(s.connector, slackAPI)+"/"+c.url, "Bearer "+token
 	var response struct {
-		OK    bool
-		Error string
-		User  struct{ ID string }
+		OK   bool
+		User struct{ ID string }
 	}
-	if f = s.do(ctx, c, &response); f != nil || response.OK {
-		return response.User.ID, f
+	body, f := s.do(ctx, c, provider.Slack)
+	if f == nil && (json.Unmarshal(body, &response) != nil || !response.OK) {
+		f = provider.Slack.Classify(http.StatusOK, body)
 	}
-	switch code := fsm.Fitting(response.Error, store.MaxIDBytes); code {
-	case "ratelimited", "rate_limited":
-		return "", &helpdesk.Failure{Reason: helpdesk.Limited}
-	case "not_authed", "invalid_auth", "account_inactive", "token_revoked", "token_expired":
-		return "", &helpdesk.Failure{Reason: helpdesk.Unauthorized, Detail: "Slack rejected bot_token (" + code + "); enter a new one"}
-	case "missing_scope", "no_permission", "not_allowed_token_type":
-		return "", &helpdesk.Failure{Reason: helpdesk.Unauthorized, Detail: "give the Slack app the bot scopes chat:write, users:read and users:read.email, and reinstall it"}
-	case "users_not_found":
-		return "", &helpdesk.Failure{Reason: helpdesk.NotFound, Detail: "no Slack user has the e-mail address of agent " + string(to.ID) + "; use the same address in both"}
-	case "", "fatal_error", "internal_error", "request_timeout", "service_unavailable":
-		return "", &helpdesk.Failure{Reason: helpdesk.Unavailing, Detail: "Slack failed or sent an unexpected response"}
-	default:
-		return "", &helpdesk.Failure{Reason: helpdesk.Refused, Detail: "Slack rejected the message to agent " + string(to.ID) + ": " + code}
+	if f != nil && f.Scope == provider.Method {
+		s.limits.Hold(method, f, s.now())
 	}
+	return response.User.ID, f
 }

@@ -13,6 +13,7 @@ import (
 
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/httpapi/connectors/retry"
 )
 
 // mockSlack gives every address at example.com the user id U and its local part in capitals.
@@ -123,18 +124,41 @@ func TestOneMessageAfterAnOutage(t *testing.T) {
 	}
 }
 
-func TestRetriesAreBounded(t *testing.T) {
+func TestNotificationsAreRetriedForAnHour(t *testing.T) {
 	t.Parallel()
 	f := withSlack(t)
 	f.respondWith(http.StatusOK, `{"ok":false,"error":"invalid_auth"}`)
 	f.write("c1", "Kim", nil)
-	attempts := 0
-	for range maxTries + 2 {
-		attempts += len(f.after(maxBackoff))
+	attempts := len(f.after(0))
+	for range 14 {
+		attempts += len(f.after(retry.MaxBackoff))
 	}
-	if attempts != maxTries || f.failure().Reason != "unauthorized" {
+	if attempts != 12 || f.failure().Reason != "unauthorized" {
 		t.Errorf("%d attempts; the status is %q", attempts, f.failure().Reason)
 	}
+	f.wantItems("notification:ana:expired expired final")
+}
+
+func TestLookupLimitDoesNotDelayKnownAgents(t *testing.T) {
+	t.Parallel()
+	f := withSlack(t)
+	f.write("c1", "Kim", nil)
+	f.after(0)
+	f.handle(func(w http.ResponseWriter, r request) {
+		if r.path != "/chat.postMessage" {
+			w.Header().Set("Retry-After", "60")
+			w.WriteHeader(http.StatusTooManyRequests)
+		} else {
+			mockSlack(w, r)
+		}
+	})
+	f.do(choose("ben", fsm.ChannelPreferences{Slack: true}), fsm.AssignConversation{Conversation: "old", Agent: "ben"})
+	f.after(0)
+	f.write("c2", "Lou", nil)
+	wantPosts(t, f.after(10*time.Second), "UANA: Assigned to you: Lou (Support)")
+	f.handle(mockSlack)
+	wantPosts(t, f.after(40*time.Second))
+	wantPosts(t, f.after(10*time.Second), "UBEN: Assigned to you: Before the connector (Support)")
 }
 
 func TestSlackRateLimit(t *testing.T) {
@@ -158,9 +182,26 @@ func TestUnknownAgentDoesNotDelayOthers(t *testing.T) {
 		fsm.AssignConversation{Conversation: "old", Agent: "ben"})
 	f.write("c1", "Kim", nil)
 	wantPosts(t, f.after(0), "UANA: Assigned to you: Kim (Support)")
-	if again := f.after(maxBackoff); len(again) != 0 || !strings.Contains(f.failure().Detail, "agent ben") {
+	if again := f.after(time.Second); len(again) != 0 || !strings.Contains(f.failure().Detail, "agent ben") {
 		t.Errorf("%d more requests; the status is %q", len(again), f.failure().Detail)
 	}
+	f.wantItems("notification:ben not_found")
+	f.do(fsm.PutAgent{ID: "ben", Name: "Ben", Email: "ben@example.com"}, fsm.RetryFailedItems{Connector: "out"})
+	wantPosts(t, f.after(0), "UBEN: Assigned to you: Before the connector (Support)")
+	f.wantItems()
+}
+
+func TestDismissedNotificationsAreDropped(t *testing.T) {
+	t.Parallel()
+	f := withSlack(t)
+	f.respondWith(http.StatusOK, `{"ok":false,"error":"users_not_found"}`)
+	f.write("c1", "Kim", nil)
+	f.after(0)
+	f.do(fsm.DismissFailedItems{Connector: "out", Item: "notification:ana"})
+	f.handle(mockSlack)
+	f.newLeader()
+	wantPosts(t, f.after(retry.MaxBackoff))
+	f.wantItems()
 }
 
 func TestOnlyOpenOffersAreSent(t *testing.T) {

@@ -13,8 +13,8 @@ import (
 	"net/mail"
 	"net/smtp"
 	"net/textproto"
-	"slices"
 	"strings"
+	"sync"
 	"time"
 	"unicode/utf8"
 
@@ -22,7 +22,8 @@ import (
 
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/store"
-	"github.com/rondohq/rondo/httpapi/connectors/helpdesk"
+	"github.com/rondohq/rondo/httpapi/connectors/oauth"
+	"github.com/rondohq/rondo/httpapi/connectors/provider"
 )
 
 // The settings and the secret of an SMTP connector.
@@ -31,6 +32,7 @@ const (
 	SecuritySetting = "security" // StartTLS (the default), ImplicitTLS or NoTLS
 	FromSetting     = "from"
 	UserSetting     = "username" // "": no authentication
+	AuthSetting     = "auth"     // see oauth.Required
 	PasswordSecret  = "password"
 )
 
@@ -43,22 +45,25 @@ const (
 
 // A mailer submits e-mail to an SMTP server.
 //
-// Invariant: the password is sent only over TLS with a verified certificate.
+// Invariant: a password or token is sent only over TLS with a verified certificate.
 type mailer struct {
 	Network
 	connector store.Connector
+
+	mu     sync.Mutex
+	tokens oauth.MailTokens // set by the first sign-in with OAuth
 }
 
-func (mailer) gap() time.Duration { return time.Minute }
+func (*mailer) gap() time.Duration { return time.Minute }
 
-func (m mailer) send(ctx context.Context, to store.Agent, d digest) *helpdesk.Failure {
+func (m *mailer) send(ctx context.Context, to store.Agent, d digest) *provider.Failure {
 	from, err := mail.ParseAddress(m.connector.Setting(FromSetting))
 	if err != nil || m.connector.Setting(ServerSetting) == "" {
-		return &helpdesk.Failure{Reason: notSetUp, Detail: "set the settings server and from"}
+		return provider.Misconfigured("set the settings server and from")
 	}
 	recipient, err := mail.ParseAddress(to.Email)
 	if err != nil {
-		return &helpdesk.Failure{Reason: helpdesk.Refused, Detail: "the e-mail address of agent " + string(to.ID) + " is invalid; correct it"}
+		return &provider.Failure{Reason: provider.Refused, Scope: provider.Recipient, Kind: provider.Operator, Detail: "the e-mail address is invalid; correct it"}
 	}
 	ctx, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel() // also closes the connection
@@ -68,18 +73,14 @@ func (m mailer) send(ctx context.Context, to store.Agent, d digest) *helpdesk.Fa
 		return f
 	}
 	if err := client.Mail(from.Address); err != nil {
-		return smtpFailure(err, notSetUp, helpdesk.Unavailing, "the server rejected the sender; check from and username")
+		return smtpFailure(err, provider.SMTPSender)
 	}
-	what := "the server rejected the message to agent " + string(to.ID)
 	if err := submit(client, recipient.Address, composeMail(from, recipient, domain, d)); err != nil {
-		return smtpFailure(err, helpdesk.Refused, deferred, what)
+		return smtpFailure(err, provider.SMTPMessage)
 	}
 	_ = client.Quit() // the server has accepted the message
 	return nil
 }
-
-// deferred means that the server cannot accept mail for one recipient at the moment.
-const deferred helpdesk.Reason = "deferred"
 
 func submit(client *smtp.Client, to string, message []byte) error {
 	if err := client.Rcpt(to); err != nil {
@@ -94,11 +95,15 @@ func submit(client *smtp.Client, to string, message []byte) error {
 }
 
 // connect returns an authenticated session, which is closed when ctx ends.
-func (m mailer) connect(ctx context.Context, localName string) (*smtp.Client, *helpdesk.Failure) {
+func (m *mailer) connect(ctx context.Context, localName string) (*smtp.Client, *provider.Failure) {
 	server, security := m.connector.Setting(ServerSetting), cmp.Or(m.connector.Setting(SecuritySetting), StartTLS)
-	raw, err := m.Hosts().DialTCP(ctx, server)
+	dial := m.Dial
+	if dial == nil {
+		dial = m.Hosts().DialTCP
+	}
+	raw, err := dial(ctx, server)
 	if err != nil {
-		return nil, unreachable(err)
+		return nil, provider.Unreachable(err)
 	}
 	context.AfterFunc(ctx, func() { _ = raw.Close() })
 	config := cmp.Or(m.TLS, &tls.Config{MinVersion: tls.VersionTLS12}).Clone()
@@ -113,70 +118,23 @@ func (m mailer) connect(ctx context.Context, localName string) (*smtp.Client, *h
 	}
 	if err == nil && security == StartTLS {
 		if offered, _ := client.Extension("STARTTLS"); !offered {
-			return nil, &helpdesk.Failure{Reason: notSetUp, Detail: "the server does not offer STARTTLS; use its submission port (usually 587), or security=tls with port 465"}
+			return nil, provider.Misconfigured("the server does not offer STARTTLS; use its submission port (usually 587), or security=tls with port 465")
 		}
 		err = client.StartTLS(config)
 	}
 	if err != nil {
-		return nil, smtpFailure(err, helpdesk.Connection, helpdesk.Connection, "the server rejected the connection")
+		return nil, smtpFailure(err, provider.SMTPGreeting)
 	}
-	return client, m.authenticate(client)
+	return client, m.authenticate(ctx, client)
 }
 
-func (m mailer) authenticate(client *smtp.Client) *helpdesk.Failure {
-	user := m.connector.Setting(UserSetting)
-	if user == "" {
-		return nil
+// smtpFailure describes an error in a step of the session.
+func smtpFailure(err error, step string) *provider.Failure {
+	reply, replied := errors.AsType[*textproto.Error](err)
+	if !replied {
+		return provider.Unreachable(err)
 	}
-	if _, secure := client.TLSConnectionState(); !secure {
-		return &helpdesk.Failure{Reason: notSetUp, Detail: "a password is never sent without TLS; remove username, or set security to starttls or tls"}
-	}
-	password, f := m.secret(m.connector, PasswordSecret)
-	if f != nil {
-		return f
-	}
-	if err := client.Auth(&passwordAuth{user: user, password: password}); err != nil {
-		return smtpFailure(err, helpdesk.Unauthorized, helpdesk.Unavailing, "the server rejected username and password; check both")
-	}
-	return nil
-}
-
-// passwordAuth is SASL PLAIN, or LOGIN for servers that offer only that, as Exchange does.
-type passwordAuth struct {
-	user, password string
-	prompts        int
-}
-
-// Start implements smtp.Auth.
-func (a *passwordAuth) Start(server *smtp.ServerInfo) (mechanism string, first []byte, err error) {
-	if slices.Contains(server.Auth, "LOGIN") && !slices.Contains(server.Auth, "PLAIN") {
-		return "LOGIN", nil, nil
-	}
-	return "PLAIN", []byte("\x00" + a.user + "\x00" + a.password), nil
-}
-
-// Next implements smtp.Auth.
-func (a *passwordAuth) Next(_ []byte, more bool) ([]byte, error) {
-	if !more {
-		return nil, nil
-	}
-	if a.prompts++; a.prompts > 2 {
-		return nil, errors.New("unexpected authentication prompt")
-	}
-	return []byte([]string{a.user, a.password}[a.prompts-1]), nil
-}
-
-// smtpFailure classifies an error by its reply code: 5xx is permanent, and 4xx is transient.
-func smtpFailure(err error, permanent, transient helpdesk.Reason, what string) *helpdesk.Failure {
-	var reply *textproto.Error
-	if !errors.As(err, &reply) {
-		return unreachable(err)
-	}
-	f := &helpdesk.Failure{Reason: transient, Status: reply.Code, Detail: what + " (" + fsm.Fitting(plain(reply.Msg), store.MaxNameRunes) + ")"}
-	if reply.Code >= 500 {
-		f.Reason = permanent
-	}
-	return f
+	return provider.SMTP.ClassifyCode(reply.Code, step, fsm.Fitting(plain(reply.Msg), store.MaxNameRunes))
 }
 
 // composeMail renders a digest as plain text. Auto-Submitted keeps out-of-office replies away,

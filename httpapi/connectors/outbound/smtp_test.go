@@ -65,6 +65,9 @@ func (s *mailSession) Auth(mechanism string) (sasl.Server, error) {
 		}
 		return nil
 	}
+	if mechanism == "XOAUTH2" {
+		return &tokenServer{session: s}, nil
+	}
 	if mechanism == sasl.Login {
 		return &loginServer{check: check}, nil
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/connectors/ingest"
 	"github.com/rondohq/rondo/httpapi/connectors/mailbox"
+	"github.com/rondohq/rondo/httpapi/connectors/outbound"
 )
 
 const (
@@ -80,10 +81,13 @@ func To(kind string) (Guide, bool) {
 }
 
 // For adapts the guide to a connector's settings. The secrets of a generic connector depend on
-// its mapping, and those of a mailbox on how it signs in.
+// its mapping, and those of a mail connector on how it signs in.
 func (g Guide) For(settings map[string]string) Guide {
 	if mailbox.Polled(g.Kind) {
 		return g.forMailbox(settings)
+	}
+	if g.Kind == store.SMTPKind {
+		return g.forSMTP(settings[outbound.AuthSetting])
 	}
 	if g.Kind != genericKind {
 		return g

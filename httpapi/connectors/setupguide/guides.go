@@ -31,7 +31,7 @@ var guides = []Guide{
 	{
 		Kind: "twilio", Provider: "Twilio",
 		Values: []Value{
-			signs(connectors.Twilio{}, "auth_token", Needed),
+			signs(connectors.Twilio{}, "auth_token", Needed), signs(connectors.Twilio{}, "shared_key", Optional),
 			calls("twilio", "account"), calls("twilio", "numbers"), api, relay, replies,
 		},
 		Steps: []Step{

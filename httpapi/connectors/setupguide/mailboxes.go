@@ -17,7 +17,7 @@ import (
 var imapGuide = Guide{
 	Kind: fsm.IMAPKind, Provider: "your mail host",
 	Values: slices.Concat([]Value{
-		{Name: "auth", Where: "how to sign in: password (the default), service_account or refresh_token", wrong: noneOf(mailbox.AuthPassword, mailbox.AuthServiceAccount, mailbox.AuthRefreshToken)},
+		{Name: "auth", Where: "how to sign in: password (the default), service_account or refresh_token", wrong: noneOf(oauth.AuthPassword, oauth.AuthServiceAccount, oauth.AuthRefreshToken)},
 		{Name: "server", Where: "the IMAP server, such as imap.example.com or imap.example.com:993", wrong: noIMAPServer},
 		{Name: "tls", Where: "starttls if the server upgrades a plain connection, usually on port 143", wrong: noneOf(mailbox.StartTLS)},
 		{Name: "username", Where: "the mailbox's user name, which is usually its email address"},

@@ -3,10 +3,12 @@ package setupguide
 import (
 	"net"
 	"net/mail"
+	"slices"
 	"strconv"
 
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/connectors"
+	"github.com/rondohq/rondo/httpapi/connectors/oauth"
 	"github.com/rondohq/rondo/httpapi/connectors/outbound"
 )
 
@@ -44,14 +46,37 @@ var smtpGuide = Guide{
 		{Name: outbound.SecuritySetting, Where: "starttls (the default), tls, or none for a local relay without authentication", wrong: noneOf(outbound.StartTLS, outbound.ImplicitTLS, outbound.NoTLS)},
 		{Name: outbound.UserSetting, Where: "the user name for SMTP authentication"},
 		{Name: outbound.PasswordSecret, Secret: true, Where: "the password for SMTP authentication"},
+		{Name: outbound.AuthSetting, Where: "how to sign in: password (the default), client_credentials (Microsoft 365), service_account or refresh_token (Google)",
+			wrong: noneOf(oauth.AuthPassword, oauth.AuthClientCredentials, oauth.AuthServiceAccount, oauth.AuthRefreshToken)},
+		{Name: "tenant", Where: "the Directory (tenant) ID, from the app registration's Overview page in Microsoft Entra"},
+		{Name: "client_id", Where: "the OAuth client's ID"},
+		{Name: "client_secret", Where: "the OAuth client's secret", Secret: true},
+		{Name: "service_account", Where: "the JSON key file of a Google service account with domain-wide delegation", Secret: true, wrong: noServiceAccount},
+		{Name: "refresh_token", Where: "a refresh token that the sending user granted to the OAuth client", Secret: true},
+		{Name: "token_url", Where: "the OAuth token endpoint, if it is not the usual one", wrong: noSite},
 		console, language,
 	},
 	Steps: []Step{{"Allow the account to send mail from the sender's address", ""}},
 }
 
+// forSMTP marks the values that signing in with OAuth needs.
+func (g Guide) forSMTP(auth string) Guide {
+	if auth == "" || auth == oauth.AuthPassword {
+		return g
+	}
+	settings, secrets := oauth.Required(auth)
+	g.Values = slices.Clone(g.Values)
+	for i, v := range g.Values {
+		if v.Name == outbound.UserSetting || slices.Contains(settings, v.Name) || slices.Contains(secrets, v.Name) {
+			g.Values[i].Use = Needed
+		}
+	}
+	return g
+}
+
 func noRelay(text string) string {
-	if webAddress(text) == nil {
-		return "enter a URL without a user name or password, such as https://desk.example.com/webhooks/whatsapp"
+	if address, _ := connectors.CutLogin(text); webAddress(address) == nil {
+		return "enter a URL such as https://desk.example.com/webhooks/whatsapp"
 	}
 	return ""
 }

@@ -23,7 +23,12 @@ func (c chatwoot) authorized(r *http.Request) bool {
 	return r.Header.Get("Api-Access-Token") == c.Token
 }
 
-func (chatwoot) failure(status int) any { return object{"error": http.StatusText(status)} }
+func (chatwoot) failure(status int) any {
+	if status == http.StatusNotFound {
+		return object{"error": "Resource could not be found"}
+	}
+	return object{"error": http.StatusText(status)}
+}
 
 func (c chatwoot) respond(r *http.Request) (int, any) {
 	pattern, t, status := route(c.Desk, r, fmt.Sprint("/api/v1/accounts/", chatwootAccount))

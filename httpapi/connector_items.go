@@ -1,0 +1,74 @@
+package httpapi
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
+)
+
+var failedItemRoutes = []route{
+	{reads, "GET", "/v1/connectors/{id}/failed-items", "connectors.read", nil, shows[failedItemsView](getFailedItems), doc{
+		id: "listFailedItems", summary: "List a connector's failed items", tag: "connectors",
+		about: "Returns the tickets, messages, notifications, emails and optional requests that have failed three times, or with an error " +
+			"that waiting does not fix. The connector continues with its other work. At most 500 are kept.",
+		call: "/v1/connectors/whatsapp/failed-items",
+	}},
+	{writes, "POST", "/v1/connectors/{id}/retry", "connectors.write", nil, does[fsm.RetryFailedItems](changedFailedItems), doc{
+		id: "retryFailedItems", summary: "Retry failed items", tag: "connectors",
+		about:    "Ends the backoff of one item or of all that are not final. Returns immediately; an item leaves the list when it succeeds.",
+		refusals: []store.Reason{store.NotPermitted, store.UpgradeUnfinished},
+		call:     "/v1/connectors/whatsapp/retry",
+	}},
+	{writes, "POST", "/v1/connectors/{id}/dismiss", "connectors.write", nil, does[fsm.DismissFailedItems](changedFailedItems), doc{
+		id: "dismissFailedItems", summary: "Dismiss failed items", tag: "connectors",
+		about:    "Removes one item or all from the list, and abandons their work. A dismissed ticket is synced again when it next changes.",
+		refusals: []store.Reason{store.NotPermitted, store.UpgradeUnfinished},
+		call:     "/v1/connectors/whatsapp/dismiss",
+	}},
+}
+
+// A failedItemsView is the list of the work that a connector has failed to do.
+type failedItemsView struct {
+	Connector store.ConnectorID `json:"connector"` // The connector's id.
+	Items     []failedItemView  `json:"items"`     // The items, newest first.
+}
+
+// A failedItemView is a piece of work that a connector has failed to do.
+type failedItemView struct {
+	ID           store.ItemID `json:"id"`           // The item's id, such as `ticket:1042`.
+	Kind         string       `json:"kind"`         // The kind of work. A `request` is a periodic request that assignments do not depend on.
+	Conversation *string      `json:"conversation"` // The id of the conversation; null if there is none.
+	Reason       string       `json:"reason"`       // The error code, such as `forbidden` or `expired`.
+	Detail       string       `json:"detail"`       // A human-readable description of the error, and what to do.
+	Since        moment       `json:"since"`        // When the item was first listed.
+	Final        bool         `json:"final"`        // Whether the item is only reported. Other items are retried.
+}
+
+func getFailedItems(a *api, c *call) (answer, error) {
+	v, connector, err := connectorOf(a, c)
+	if err != nil {
+		return answer{}, err
+	}
+	return show(v, viewFailedItems(v, connector))
+}
+
+func changedFailedItems(d done) (failedItemsView, error) {
+	connector, _ := d.view.Connectors.Get(store.ConnectorHandle(d.Subject.Handle))
+	return viewFailedItems(d.view, connector), nil
+}
+
+func viewFailedItems(v *store.State, connector store.Connector) failedItemsView {
+	view := failedItemsView{Connector: connector.ID, Items: []failedItemView{}}
+	rows := slices.Collect(v.FailedItems.Of(connector.Handle))
+	slices.SortStableFunc(rows, func(a, b store.FailedItem) int { return cmp.Compare(b.SinceMs, a.SinceMs) })
+	for _, row := range rows {
+		if row.IsShown() {
+			kind, _ := row.ID.Split()
+			conversation, _ := v.Conversations.Get(row.Conversation)
+			view.Items = append(view.Items, failedItemView{row.ID, kind, orNull(string(conversation.ID)), row.Reason, row.Detail, momentOf(row.SinceMs), row.Final})
+		}
+	}
+	return view
+}

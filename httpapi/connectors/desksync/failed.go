@@ -1,0 +1,179 @@
+package desksync
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/httpapi/connectors/ingest"
+	"github.com/rondohq/rondo/httpapi/connectors/provider"
+	"github.com/rondohq/rondo/httpapi/connectors/retry"
+)
+
+const (
+	// quickTries is how often a ticket is retried with the backoff in its store.Mirror, which
+	// takes five minutes. queueFailed retries it from then on.
+	quickTries = 6
+
+	// MaxRetried limits the failed tickets that are retried every five minutes, so that they
+	// leave most of the help desk's rate limit to new ones.
+	MaxRetried = 100
+)
+
+// The periodic requests that can fail without stopping assignments.
+const (
+	statusesItem store.ItemID = store.ItemRequest + ":agent_statuses"
+	missedItem   store.ItemID = store.ItemRequest + ":missed_messages"
+	changesItem  store.ItemID = store.ItemRequest + ":changed_tickets"
+)
+
+func ticketItem(remote string) store.ItemID { return store.NewItemID(store.ItemTicket, remote) }
+
+// retried returns f as a failure that is not final. Only account.ticket may conclude that a ticket
+// is gone.
+func retried(f *provider.Failure) *provider.Failure {
+	again := *f
+	again.Kind = min(f.Kind, provider.Operator)
+	return &again
+}
+
+// noteRequest records the result of a periodic request. f is nil if it succeeded.
+func noteRequest(ctx context.Context, a *account, id store.ItemID, f *provider.Failure) {
+	if f == nil {
+		a.items.Done(ctx, id)
+	} else {
+		a.items.Fail(ctx, retry.Item{ID: id}, retried(f), time.Now())
+	}
+}
+
+// needsRetry reports whether a conversation is out of sync for a reason that may have ended.
+func needsRetry(view *store.State, m store.Mirror) bool {
+	if slices.Contains([]string{"", NoAgentHere, MessageUnsure, Dismissed}, m.Reason) {
+		return false
+	}
+	row, _ := view.Conversations.Get(m.Conversation)
+	if m.Reason != NoAccountThere || row.Status == store.StatusClosed {
+		return row.Status != store.StatusClosed
+	}
+	desk, _ := view.HelpDesks.Get(m.Connector)
+	agent, _ := view.Agents.Get(m.Agent)
+	_, hasAccount := desk.CounterpartOf(agent)
+	return hasAccount
+}
+
+// queueFailed queues the next MaxRetried failed tickets, or all of them if the leader or the
+// connector has changed or the help desk has recovered.
+func queueFailed(a *account, view *store.State, all bool) {
+	var remotes []string
+	for m := range view.Mirrors.NewestOf(a.connector.Handle) {
+		if needsRetry(view, m) {
+			remotes = append(remotes, m.Remote)
+		}
+	}
+	for row := range view.FailedItems.Of(a.connector.Handle) {
+		if kind, remote := row.ID.Split(); kind == store.ItemTicket {
+			remotes = append(remotes, remote)
+		}
+	}
+	slices.Sort(remotes)
+	remotes = slices.Compact(remotes)
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if !all && len(remotes) > MaxRetried {
+		next, _ := slices.BinarySearch(remotes, a.retried+"\x00")
+		remotes = slices.Concat(remotes[next:], remotes[:next])[:MaxRetried]
+		a.retried = remotes[MaxRetried-1]
+	}
+	a.retries = remotes
+}
+
+// queueRequested makes the items due that an operator has asked to retry.
+func queueRequested(a *account, view *store.State) {
+	ids := a.items.TakeRequests(view)
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	for _, id := range ids {
+		a.until = time.Time{}
+		switch kind, remote := id.Split(); {
+		case kind == store.ItemTicket:
+			a.retries = append(a.retries, remote)
+		case id == statusesItem:
+			a.listed = time.Time{}
+		case strings.HasPrefix(string(id), string(missedItem)):
+			a.fetching = time.Time{}
+		case id == changesItem:
+			a.reconciling = time.Time{}
+		}
+	}
+}
+
+// startRetries starts as many queued retries and dismissals as the limits allow.
+func startRetries(ctx context.Context, k *Keeper, a *account, view *store.State) {
+	start := func(remote string) bool {
+		at := place{connector: a.connector.Handle, item: ticketItem(remote)}
+		if m, linked := store.MirrorAt(view, at.connector, remote); linked {
+			at = place{connector: at.connector, conversation: m.Conversation}
+		}
+		return k.begin(at, func() { retryTicket(ctx, k, a, remote) })
+	}
+	for row := range view.FailedItems.Of(a.connector.Handle) {
+		if kind, remote := row.ID.Split(); kind == store.ItemTicket && row.Dismissed {
+			start(remote)
+		}
+	}
+	a.mu.Lock()
+	queue := a.retries
+	a.retries = nil
+	a.mu.Unlock()
+	for len(queue) > 0 && start(queue[0]) {
+		queue = queue[1:]
+	}
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if a.retries == nil { // otherwise queueFailed has chosen again
+		a.retries = queue
+	}
+}
+
+// retryTicket tries a failed ticket again, unless it has been dismissed.
+func retryTicket(ctx context.Context, k *Keeper, a *account, remote string) {
+	view, id := k.Cluster.Latest(), ticketItem(remote)
+	row, _ := view.FailedItems.At(a.connector.Handle, id)
+	m, linked := store.MirrorAt(view, a.connector.Handle, remote)
+	switch {
+	case linked && !row.Dismissed:
+		k.visit(ctx, a, m, true)
+		return
+	case linked:
+		conversation, _ := view.Conversations.Get(m.Conversation)
+		note := fsm.NoteMirror{Connector: a.connector.ID, Conversation: conversation.ID, Asked: m.Asked, Reason: Dismissed, Detail: row.Detail}
+		if refused, done := k.propose(ctx, note, principal); !done && refused == nil {
+			return
+		}
+	case !row.Dismissed && !openTicket(ctx, k, a, remote):
+		return
+	}
+	a.items.Done(ctx, id)
+}
+
+// openTicket opens a conversation for a ticket that reconciliation could not read.
+func openTicket(ctx context.Context, k *Keeper, a *account, remote string) (done bool) {
+	there, err := a.ticket(ctx, remote)
+	if f, failed := errors.AsType[*provider.Failure](err); failed {
+		if !readFailed(ctx, k, a, err) {
+			a.items.Fail(ctx, retry.Item{ID: ticketItem(remote)}, retried(f), time.Now())
+		}
+		return false
+	}
+	view := k.Cluster.Latest()
+	ticket := ingest.Report(view, k.Read, a.connector, a.event(there))
+	if a.connector.Links || !lacksConversation(view, ticket, a.connector, true) {
+		return true
+	}
+	refused, done := k.propose(ctx, fsm.FollowTicket{Ticket: ticket, Read: true}, a.actor())
+	return done || refused != nil
+}

@@ -1,0 +1,164 @@
+package desksync
+
+import (
+	"fmt"
+	"net/http"
+	"strconv"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/httpapi/connectors/helpdesk/deskmock"
+	"github.com/rondohq/rondo/httpapi/connectors/retry"
+)
+
+func failedItems(c *cluster) (ids []string) {
+	for row := range c.Latest().FailedItems.All() {
+		ids = append(ids, fmt.Sprint(row.ID, " ", row.Reason))
+	}
+	return ids
+}
+
+func pass(d time.Duration) {
+	time.Sleep(d) //tidy:sleep virtual time
+	synctest.Wait()
+}
+
+// withForbiddenTicket returns a conversation whose assignment the help desk has rejected for over an hour.
+func withForbiddenTicket(t *testing.T) (*cluster, *chatwoot) {
+	t.Helper()
+	c, desk := connected(t, store.AssignmentsWrite)
+	c.settled()
+	desk.Do(func() { desk.ticket.Forbidden = true })
+	c.do(assign("chris"))
+	pass(retry.MessageLife + 2*listRest)
+	if got := failedItems(c); len(got) != 2 || !strings.HasSuffix(got[0], " expired") || got[1] != "ticket:51 forbidden" {
+		t.Fatalf("the failed items are %q, want the expired message and the ticket", got)
+	}
+	desk.Do(func() { desk.ticket.Forbidden = false })
+	return c, desk
+}
+
+func TestFailedTicketIsWrittenAfterTheFix(t *testing.T) {
+	t.Parallel()
+	for name, then := range map[string]func(*cluster){
+		"in time":    func(*cluster) { pass(listRest) },
+		"on request": func(c *cluster) { c.do(fsm.RetryFailedItems{Connector: "cw", Item: "ticket:51"}) },
+		"after a change": func(c *cluster) {
+			c.do(fsm.PutConnector{ID: "cw", Name: "New token", Kind: "chatwoot", Inbox: "site", Settings: settingsOf(c)})
+		},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			c, desk := withForbiddenTicket(t)
+			then(c)
+			pass(2 * time.Second)
+			if expect(t, c, desk, "chris", "7", 1); len(failedItems(c)) != 1 || len(desk.Sent) != 0 {
+				t.Errorf("%s: the failed items are %q, and the customer received %q", name, failedItems(c), desk.Sent)
+			}
+		})
+	}
+}
+
+func TestDismissedTicketWaitsForItsNextChange(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		c, desk := withForbiddenTicket(t)
+		c.do(fsm.DismissFailedItems{Connector: "cw"})
+		pass(2 * listRest)
+		if expect(t, c, desk, "chris", "", 0); len(failedItems(c)) != 0 || c.mirror().Reason != Dismissed {
+			t.Errorf("the failed items are %q, and the reason is %q", failedItems(c), c.mirror().Reason)
+		}
+		c.do(assign("dana"))
+		pass(2 * time.Second)
+		expect(t, c, desk, "dana", "8", 1)
+	})
+}
+
+func TestAgentWhoGetsAnAccountIsWritten(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		c, desk := connected(t, store.AssignmentsWrite)
+		c.do(assign("fay"))
+		c.settled()
+		c.do(fsm.PutAgent{ID: "fay", Name: "Fay", Email: "eve@example.com"})
+		pass(2 * listRest)
+		expect(t, c, desk, "fay", "9", 1)
+	})
+}
+
+func TestOneNotFoundDoesNotCloseAConversation(t *testing.T) {
+	t.Parallel()
+	gone := deskmock.Fault{Status: http.StatusNotFound}
+	for _, faults := range [][]deskmock.Fault{{gone}, {gone, gone, gone}} {
+		synctest.Test(t, func(t *testing.T) {
+			c, desk := connected(t, store.AssignmentsWrite)
+			pass(time.Minute)
+			desk.fail(faults...)
+			c.do(assign("chris"))
+			pass(time.Minute)
+			expect(t, c, desk, "chris", "7", 1)
+		})
+	}
+}
+
+func TestWronglyClosedConversationIsReopened(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		c, desk := connected(t, store.AssignmentsWrite)
+		pass(time.Minute)
+		desk.Do(func() { desk.ticket.Status, desk.ticket.Updated = deskmock.Deleted, time.Now().Add(-time.Hour) })
+		c.do(assign("chris"))
+		for _, want := range []store.ConversationStatus{store.StatusClosed, store.StatusOpen} {
+			pass(reconcileRest + time.Minute)
+			if row, _ := c.Latest().Conversations.ByID("c1"); row.Status != want {
+				t.Fatalf("the conversation is %s, want %s", row.Status, want)
+			}
+			desk.Do(func() { desk.ticket.Status = "open" })
+		}
+		expect(t, c, desk, "chris", "7", 1)
+	})
+}
+
+func TestRetriesTakeTurns(t *testing.T) {
+	t.Parallel()
+	view, a, seen := store.NewState(), &account{}, map[string]bool{}
+	for i := range MaxRetried + 20 {
+		view.FailedItems.Put(store.FailedItem{ID: ticketItem(strconv.Itoa(i))})
+	}
+	for range 2 {
+		if queueFailed(a, view, false); len(a.retries) != MaxRetried {
+			t.Errorf("%d tickets are retried at once", len(a.retries))
+		}
+		for _, remote := range a.retries {
+			seen[remote] = true
+		}
+	}
+	if len(seen) != MaxRetried+20 {
+		t.Errorf("%d tickets were retried in two rounds", len(seen))
+	}
+}
+
+func TestAssignmentsContinueWithoutAgentStatuses(t *testing.T) {
+	t.Parallel()
+	for _, status := range []int{http.StatusServiceUnavailable, http.StatusTooManyRequests} {
+		synctest.Test(t, func(t *testing.T) {
+			s := simulate(t, "zendesk", 1)
+			var ticket *deskmock.Ticket
+			s.desk.Do(func() { s.desk.statusesFail, ticket = status, s.desk.create(70, 1, "") })
+			s.elect()
+			s.receive(s.desk.webhooks[0])
+			pass(10 * time.Second)
+			s.desk.Do(func() {
+				if ticket.Assignee == "" {
+					t.Errorf("after status %d, the ticket is not assigned", status)
+				}
+			})
+			if pass(retry.ShownAfter * listRest); len(failedItems(s.cluster)) != 1 || !strings.HasPrefix(failedItems(s.cluster)[0], string(statusesItem)) {
+				t.Errorf("after status %d, the failed items are %q", status, failedItems(s.cluster))
+			}
+		})
+	}
+}

@@ -1,0 +1,27 @@
+package helpdesk
+
+import (
+	"fmt"
+	"maps"
+	"net/http"
+	"testing"
+
+	"github.com/rondohq/rondo/httpapi/connectors/provider"
+)
+
+func TestZendeskCustomStatusesOnEveryPage(t *testing.T) {
+	const page = `{"meta":{"has_more":%t},"links":{"next":"https://example.zendesk.com/api/v2/agent_availabilities?page%%5Bafter%%5D=c2"},
+		"data":[{"attributes":{"agent_id":%d,"agent_status":{"name":%q}},"relationships":{"channels":{"data":[{"id":"talk"},{"id":"tickets"}]}}}],
+		"included":[{"type":"channels","id":"talk","attributes":{"name":"talk","status":"away"}},
+			{"type":"channels","id":"tickets","attributes":{"name":"support","status":%q}}]}`
+	api := at(t, provider.Zendesk, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.FormValue("page[after]") == "c2" {
+			fmt.Fprintf(w, page, false, 8, "Email only", "online")
+		} else {
+			fmt.Fprintf(w, page, true, 7, "Lunch", "offline")
+		}
+	}))
+	if got, err := zendeskAvailabilities(t.Context(), Zendesk{API: api}); err != nil || !maps.Equal(got, map[id]string{"7": Unavailable, "8": Available}) {
+		t.Errorf("the statuses are %v, %v", got, err)
+	}
+}

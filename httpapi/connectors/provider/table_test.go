@@ -1,0 +1,59 @@
+package provider
+
+import (
+	"slices"
+	"testing"
+)
+
+var httpTables = []Table{Chatwoot, Intercom, Zendesk, Meta, Twilio, Telegram, Slack, Graph}
+
+func TestEveryRuleHasASource(t *testing.T) {
+	for _, table := range append(httpTables, SMTP, IMAP) {
+		for i, rule := range slices.Concat(table.rules, httpRules) {
+			if rule.source == "" {
+				t.Errorf("rule %d of %s cites no source", i, table.name)
+			}
+		}
+	}
+}
+
+func TestOnlyAKnownErrorIsFinal(t *testing.T) {
+	for _, table := range httpTables {
+		for status := 200; status < 600; status++ {
+			for _, body := range []string{"", "404 page not found", "<html>", "{}", "null", `{"message":"no Route matched"}`, `{"error":"Not Found"}`, `{"code":99999}`, `{"error":{"code":99999}}`} {
+				if f := table.Classify(status, []byte(body)); f.Kind == Final {
+					t.Errorf("%s: %d %s is final: %v", table.name, status, body, f)
+				}
+			}
+		}
+	}
+}
+
+func TestScopesAndKinds(t *testing.T) {
+	for _, c := range []struct {
+		table     Table
+		status    int
+		body      string
+		scope     Scope
+		kind      Kind
+		uncertain bool
+	}{
+		{Zendesk, 404, `{"error":"RecordNotFound","description":"Not found"}`, Item, Final, false},
+		{Zendesk, 404, `{"error":"InvalidEndpoint","description":"Not found"}`, Item, Operator, false},
+		{Intercom, 404, `{"type":"error.list","errors":[{"code":"not_found","message":"Resource Not Found"}]}`, Item, Final, false},
+		{Chatwoot, 401, `{"error":"Invalid Access Token"}`, Connector, Operator, false},
+		{Chatwoot, 502, ``, Item, Retry, true},
+		{Meta, 403, `{"error":{"code":10}}`, Connector, Operator, false},
+		{Meta, 400, `{"error":{"code":131056}}`, Recipient, Retry, false},
+		{Meta, 500, `{"error":{"code":131057}}`, Connector, Retry, false},
+		{Meta, 400, `{"error":{"code":99999}}`, Item, Retry, false},
+		{Meta, 404, `<html>`, Connector, Retry, false},
+		{Slack, 429, ``, Method, Retry, false},
+		{Slack, 200, `{"ok":false,"error":"team_added_to_org"}`, Connector, Retry, false},
+		{Graph, 500, `{"error":{"code":"ErrorCorruptData"}}`, Item, Retry, true},
+	} {
+		if f := c.table.Classify(c.status, []byte(c.body)); f.Scope != c.scope || f.Kind != c.kind || f.Uncertain != c.uncertain {
+			t.Errorf("%s %d %s: %+v", c.table.name, c.status, c.body, *f)
+		}
+	}
+}

@@ -1,0 +1,166 @@
+// Package retry gives each item of a connector's work its own backoff, and shows the items that
+// keep failing to the operator (store.FailedItem).
+//
+// The work itself is found elsewhere in the state, so backoffs are held in memory. A new leader or
+// a changed connector starts with a new Tracker, and therefore retries everything at once.
+package retry
+
+import (
+	"context"
+	"maps"
+	"sync"
+	"time"
+
+	"github.com/google/uuid"
+
+	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/httpapi/connectors/provider"
+	"github.com/rondohq/rondo/httpapi/leaderloop"
+)
+
+const (
+	// ShownAfter is the number of failed attempts after which an item is shown.
+	ShownAfter = 3
+
+	// FirstBackoff is the wait after a first failure. Each further failure doubles it.
+	FirstBackoff = 5 * time.Second
+	MaxBackoff   = 5 * time.Minute // the limit of the doubling
+
+	// MaxRequestedWait limits the wait that a provider can ask for.
+	MaxRequestedWait = 15 * time.Minute
+
+	// MessageLife is how long a message or a notification remains worth sending.
+	MessageLife = time.Hour
+)
+
+// Backoff returns the wait after a failure that follows earlier consecutive failures.
+func Backoff(earlier int, f *provider.Failure) time.Duration {
+	return max(min(FirstBackoff<<min(earlier, 10), MaxBackoff), min(f.After, MaxRequestedWait))
+}
+
+// ExpiredMessage is the failure of an assignment message that is older than MessageLife.
+func ExpiredMessage() *provider.Failure {
+	return &provider.Failure{Reason: provider.Expired, Kind: provider.Final, Detail: "an assignment message was dropped because it could not be sent within an hour"}
+}
+
+// UnsureMessage is the failure of an assignment message that may have been sent. A duplicate is
+// worse than a missing message.
+func UnsureMessage(why string) *provider.Failure {
+	return &provider.Failure{Reason: provider.MessageUnsure, Kind: provider.Final, Detail: "the assignment message may not have reached the customer and will not be resent: " + why}
+}
+
+// LeaderChanged is why a new leader does not know whether a claimed message was sent.
+const LeaderChanged = "the leader changed while it was being sent"
+
+// An Item is a piece of a connector's work.
+type Item struct {
+	ID           store.ItemID
+	Conversation store.ConversationID // "" if it concerns none
+}
+
+// A Tracker holds the backoffs of one connector's items. It is safe for concurrent use.
+type Tracker struct {
+	cluster   leaderloop.Cluster
+	connector store.Connector
+
+	mu       sync.Mutex
+	items    map[store.ItemID]attempts
+	holds    map[string]time.Time // by recipient or method
+	retrySeq uint64               // the newest request that TakeRequests has returned
+}
+
+type attempts struct {
+	failed  int
+	retryAt time.Time
+}
+
+// NewTracker returns a Tracker for which every item is due.
+func NewTracker(cluster leaderloop.Cluster, connector store.Connector) *Tracker {
+	return &Tracker{cluster: cluster, connector: connector, items: map[store.ItemID]attempts{}, holds: map[string]time.Time{}}
+}
+
+// IsDue reports whether an item's backoff has ended.
+func (t *Tracker) IsDue(id store.ItemID, now time.Time) bool {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return !now.Before(t.items[id].retryAt)
+}
+
+// Hold delays all items of one recipient or API method after a failure of that scope.
+func (t *Tracker) Hold(name string, f *provider.Failure, now time.Time) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	maps.DeleteFunc(t.holds, func(_ string, until time.Time) bool { return !now.Before(until) })
+	t.holds[name] = now.Add(Backoff(0, f))
+}
+
+// IsHeld reports whether a recipient or method is being delayed.
+func (t *Tracker) IsHeld(name string, now time.Time) bool {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return now.Before(t.holds[name])
+}
+
+// Failures returns the number of an item's consecutive failures.
+func (t *Tracker) Failures(id store.ItemID) int {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return t.items[id].failed
+}
+
+// TakeRequests ends the backoff of the items that an operator has asked to retry since the last
+// call, and returns them.
+func (t *Tracker) TakeRequests(view *store.State) (ids []store.ItemID) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	taken := t.retrySeq
+	for row := range view.FailedItems.Of(t.connector.Handle) {
+		if row.RetrySeq > taken && !row.Final {
+			t.retrySeq, ids = max(t.retrySeq, row.RetrySeq), append(ids, row.ID)
+			t.items[row.ID] = attempts{failed: t.items[row.ID].failed}
+		}
+	}
+	return ids
+}
+
+// Fail records a failed attempt. The item is stored after ShownAfter failures, or at once if
+// waiting will not help it. stored is false before that, below store.FailedItemLevel, and if the
+// connector has store.MaxFailedItems.
+func (t *Tracker) Fail(ctx context.Context, item Item, f *provider.Failure, now time.Time) (stored bool) {
+	final := f.Kind == provider.Final
+	t.mu.Lock()
+	earlier := t.items[item.ID].failed
+	if t.items[item.ID] = (attempts{earlier + 1, now.Add(Backoff(earlier, f))}); final {
+		delete(t.items, item.ID)
+	}
+	t.mu.Unlock()
+
+	note := fsm.NoteFailedItem{Item: item.ID, Conversation: item.Conversation, Reason: string(f.Reason), Detail: fsm.Fitting(f.Error(), store.MaxAttributeRunes), Final: final}
+	row, _ := t.cluster.Latest().FailedItems.At(t.connector.Handle, item.ID)
+	if row.Reason == "" && earlier+1 < ShownAfter && (!f.Lasting() || f.OfConnector()) {
+		return false
+	}
+	if row.Reason != note.Reason || row.Detail != note.Detail || row.Final != final || row.Sending {
+		t.note(ctx, note)
+		row, _ = t.cluster.Latest().FailedItems.At(t.connector.Handle, item.ID)
+	}
+	return row.Reason != ""
+}
+
+// Done records that an item has succeeded or is no longer needed.
+func (t *Tracker) Done(ctx context.Context, id store.ItemID) {
+	t.mu.Lock()
+	delete(t.items, id)
+	t.mu.Unlock()
+	if _, stored := t.cluster.Latest().FailedItems.At(t.connector.Handle, id); stored {
+		t.note(ctx, fsm.NoteFailedItem{Item: id})
+	}
+}
+
+// note ignores errors, because the item's next attempt stores its own result.
+func (t *Tracker) note(ctx context.Context, note fsm.NoteFailedItem) {
+	if note.Connector = t.connector.ID; t.cluster.Latest().Semantics >= store.FailedItemLevel {
+		_, _ = leaderloop.Tell(ctx, t.cluster, fsm.NewItem(note, "system:connector", "", store.IdempotencyKey{Source: store.KeyMinted, Text: uuid.NewString()}))
+	}
+}
