@@ -1,0 +1,88 @@
+package faulttest
+
+import (
+	"context"
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"time"
+
+	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/httpapi/connectors"
+	"github.com/rondohq/rondo/httpapi/connectors/helpdesk/deskmock"
+	"github.com/rondohq/rondo/httpapi/connectors/ingest"
+)
+
+// A desk expects each ticket to be assigned and its customer greeted.
+type desk struct {
+	*deskmock.Desk
+	w *world
+}
+
+func newDesk(w *world) service {
+	d := desk{deskmock.New(w.kind), w}
+	w.serve = func(r *http.Request) (int, string) {
+		response := httptest.NewRecorder()
+		if r.URL.Path == "/oauth/tokens" {
+			return http.StatusOK, `{"access_token":"tok","token_type":"bearer"}`
+		}
+		d.ServeHTTP(response, r)
+		return response.Code, response.Body.String()
+	}
+	w.ownError = func(status int) (int, string) {
+		d.Faults = []deskmock.Fault{{Status: status}}
+		return w.serve(httptest.NewRequestWithContext(context.Background(), http.MethodGet, "/", nil))
+	}
+	return d
+}
+
+func (d desk) settings() map[string]string {
+	return map[string]string{"site": "https://desk.example", "api": "https://desk.example", "account": "3", "client_id": "rondo", "assignments": "write"}
+}
+
+// add loses the webhook of every fourth ticket.
+func (d desk) add(n int, bad bool) {
+	var webhook []byte
+	d.w.locked(func() {
+		d.OnWebhook = func(body []byte) { webhook = body }
+		d.Create(deskmock.Ticket{ID: n, Customer: 1000 + n, Source: 1, Forbidden: bad})
+		d.OnWebhook = nil
+	})
+	if c, _ := d.w.Latest().Connectors.ByID("it"); n%4 != 0 {
+		if err := d.w.receive(context.Background(), c, webhook); err != nil {
+			d.w.t.Fatal(err)
+		}
+	}
+}
+
+func (w *world) receive(ctx context.Context, c store.Connector, body []byte) error {
+	channel, _ := ingest.ChannelOf(c)
+	events, err := connectors.Fetched(channel, body, time.Now())
+	if err != nil {
+		return err
+	}
+	return w.taker().Take(ctx, c, events)
+}
+
+func (d desk) repair() {
+	d.w.locked(func() {
+		for _, ticket := range d.Tickets {
+			ticket.Forbidden = false
+		}
+	})
+}
+
+// done counts the greetings, or returns -1 unless both sides agree on the assignee.
+func (d desk) done(n int) (greetings int) {
+	d.w.locked(func() {
+		for _, sent := range d.Sent {
+			if sent == fmt.Sprint(n, ": Chris is here") {
+				greetings++
+			}
+		}
+		if row := conversationOf(d.w.Latest(), n); d.Ticket(n).Assignee != "7" || row.Holder() == 0 || row.Status != store.StatusOpen {
+			greetings = -1
+		}
+	})
+	return greetings
+}

@@ -1,0 +1,170 @@
+package faulttest
+
+import (
+	"bufio"
+	"context"
+	"crypto/ed25519"
+	"crypto/rand"
+	"crypto/tls"
+	"crypto/x509"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"net/http"
+	"net/http/httptest"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/rondohq/rondo/httpapi/egress"
+)
+
+// A fault is one way in which a request fails.
+type fault struct {
+	name   string
+	status int    // respond with it instead of serving the request; 0: serve it first
+	body   string // a proxy's; "": the provider's own error
+
+	smtp, imap string // the replies that correspond to status
+}
+
+const (
+	timeout   = "timeout after acting"
+	truncated = "truncated response"
+	page      = "<html><body>Maintenance</body></html>"
+)
+
+var faults = []fault{
+	{"proxy's 404", 404, "404 page not found\n", "421 4.3.2 Restarting", "NO [UNAVAILABLE] Restarting"},
+	{"proxy's 404 in JSON", 404, `{"message":"no Route matched with those values"}`, "451 4.4.1 No route", "NO [NONEXISTENT] No route"},
+	{"proxy's 403", 403, page, "554 5.7.1 Blocked", "BAD Blocked"},
+	{"proxy's 200", 200, page, page, page},
+	{"proxy's 502", 502, page, "454 4.7.0 Try again", "NO [SERVERBUG] Try again"},
+	{"401", 401, "", "530 5.7.0 Authentication required", "NO [AUTHENTICATIONFAILED] Invalid credentials"},
+	{"403", 403, "", "550 5.7.1 Denied", "NO [NOPERM] Denied"},
+	{"429", 429, "", "450 4.7.1 Slow down", "NO [THROTTLED] Slow down"},
+	{"500", 500, "", "451 4.3.0 Error", "NO Error"},
+	{name: timeout},
+	{name: truncated},
+}
+
+// A network connects the leader to one mock provider, and injects faults.
+type network struct {
+	hosts egress.Hosts
+	tls   *tls.Config // of both ends
+
+	serve    func(*http.Request) (status int, body string) // called with mu held
+	ownError func(status int) (int, string)
+	session  func(net.Conn) // of IMAP or SMTP
+
+	mu          sync.Mutex // also guards the mock
+	fault       fault
+	spare, left int // requests to let through, and then to fail
+	hits        int
+	ambiguous   int // faults after which the caller cannot know whether the request took effect
+	trace       []string
+}
+
+func newNetwork(t *testing.T) *network {
+	t.Helper()
+	hosts, err := egress.ParseHosts([]string{"mail.example:993"})
+	public, private, _ := ed25519.GenerateKey(nil)
+	template := &x509.Certificate{DNSNames: []string{"mail.example"}, NotAfter: time.Now().AddDate(1, 0, 0)}
+	der, errCreate := x509.CreateCertificate(rand.Reader, template, template, public, private)
+	certificate, errParse := x509.ParseCertificate(der)
+	if err := errors.Join(err, errCreate, errParse); err != nil {
+		t.Fatal(err)
+	}
+	config := &tls.Config{
+		RootCAs: x509.NewCertPool(), Certificates: []tls.Certificate{{Certificate: [][]byte{der}, PrivateKey: private}},
+		SessionTicketsDisabled: true, MinVersion: tls.VersionTLS13, CurvePreferences: []tls.CurveID{tls.X25519},
+	}
+	config.RootCAs.AddCert(certificate)
+	return &network{hosts: hosts, tls: config}
+}
+
+func (n *network) locked(f func()) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	f()
+}
+
+func (n *network) inject(f fault, spare, count int) {
+	n.locked(func() { n.fault, n.spare, n.left = f, spare, count })
+}
+
+// next returns the fault for a request, or the zero value. The caller holds mu.
+func (n *network) next(request string) (f fault) {
+	if n.spare--; n.spare < 0 && n.left > 0 {
+		f = n.fault
+		n.left--
+		n.hits++
+		if f.status == 0 || f.status == http.StatusOK || f.status >= http.StatusInternalServerError {
+			n.ambiguous++
+		}
+		n.trace = append(n.trace, fmt.Sprint(time.Now().Format(time.TimeOnly), " ", f.name, ": ", request))
+	}
+	return f
+}
+
+// RoundTrip implements http.RoundTripper.
+func (n *network) RoundTrip(r *http.Request) (*http.Response, error) {
+	var f fault
+	n.locked(func() {
+		switch f = n.next(r.Method + " " + r.URL.Path); {
+		case f.status == 0:
+			f.status, f.body = n.serve(r)
+		case f.body == "":
+			f.status, f.body = n.ownError(f.status)
+		}
+	})
+	switch f.name {
+	case timeout:
+		<-r.Context().Done()
+		return nil, r.Context().Err()
+	case truncated:
+		f.body = f.body[:len(f.body)/2]
+	}
+	w := httptest.NewRecorder()
+	w.Header().Set("Content-Type", "application/json")
+	if f.status == http.StatusTooManyRequests {
+		w.Header().Set("Retry-After", "7")
+	}
+	w.WriteHeader(f.status)
+	_, err := w.WriteString(f.body)
+	return w.Result(), err
+}
+
+func (n *network) dial(context.Context, string) (net.Conn, error) {
+	near, far := net.Pipe()
+	go func() {
+		defer func() { _ = far.Close() }()
+		n.session(far)
+	}()
+	return near, nil
+}
+
+// converse serves a line protocol. respond is called with mu held, and returns "" to hang up.
+func (n *network) converse(conn net.Conn, greeting string, respond func(line string) (reply string, f fault)) {
+	lines := bufio.NewScanner(conn)
+	_, _ = io.WriteString(conn, greeting+"\r\n")
+	for lines.Scan() {
+		var reply string
+		var f fault
+		n.locked(func() { reply, f = respond(lines.Text()) })
+		switch {
+		case f.name == timeout:
+			_, _ = io.Copy(io.Discard, conn)
+			return
+		case f.name == truncated || reply == "":
+			_, _ = io.WriteString(conn, reply[:len(reply)/2])
+			return
+		case reply != noReply:
+			_, _ = io.WriteString(conn, reply+"\r\n")
+		}
+	}
+}
+
+// noReply is the reply to a line within an email.
+const noReply = "-"
