@@ -116,6 +116,26 @@ test("a mailbox shows the values that its sign-in needs, and why it cannot be re
   await page.close();
 });
 
+test("a notification that cannot be sent is listed until it is dismissed", async () => {
+  await call(node, "PUT", "/agents/mute", { name: "Mute" });
+  await call(node, "PUT", "/agents/mute/preferences", { notifications: { assigned: { email: true } } });
+  await call(node, "PUT", "/connectors/smtp", { name: "Mail", kind: "smtp", settings: { auth: "client_credentials" } });
+  await call(node, "POST", "/conversations", { id: "unheard", inbox: "sms", from: { address: "+15550177" } });
+  await call(node, "PUT", "/conversations/unheard/assignee", { agent: "mute" });
+
+  const page = await open(browser, `${node.url}/#/connections`);
+  await page.getByText("1 failed item").waitFor();
+  await page.locator("a[href$='/smtp']").click();
+  await page.getByLabel("Directory (tenant) ID").waitFor();
+  await page.getByText("agent mute has no e-mail address").last().waitFor();
+  await page.getByRole("button", { name: "Retry now" }).click();
+  await page.getByText("Retry requested.").waitFor();
+  await page.getByRole("button", { name: "Dismiss", exact: true }).first().click();
+  await page.getByRole("heading", { name: "Failed items" }).waitFor({ state: "detached" });
+  await call(node, "DELETE", "/connectors/smtp");
+  await page.close();
+});
+
 /** A system that wants to know what happens; `says` is what it answers. */
 async function receiver() {
   const got = [];

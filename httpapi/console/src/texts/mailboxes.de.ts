@@ -43,6 +43,9 @@ export const mailboxFields: typeof english = {
     "imap.username": "Benutzername (meist die E-Mail-Adresse)",
     "imap.client_id": "OAuth-Client-ID",
     "imap.token_url": "Token-URL (für Google leer lassen)",
+    "smtp.tenant": "Verzeichnis-ID (Mandant)",
+    "smtp.client_id": "OAuth-Client-ID",
+    "smtp.token_url": "Token-URL (für Google leer lassen)",
     "microsoft365.mailbox": "Adresse des E-Mail-Kontos",
     "microsoft365.tenant": "Verzeichnis-ID (Mandant)",
     "microsoft365.client_id": "Anwendungs-ID (Client)",
@@ -57,6 +60,10 @@ export const mailboxFields: typeof english = {
       "Fügen Sie die gesamte JSON-Schlüsseldatei ein. Das Konto benötigt die domainweite Delegierung für https://mail.google.com/.",
     "imap.client_secret": "Das Secret Ihres OAuth-Clients.",
     "imap.refresh_token": "Ein Token, das der Benutzer des E-Mail-Kontos dem Client erteilt hat.",
+    "smtp.client_secret": "Der Wert des Secrets Ihres OAuth-Clients.",
+    "smtp.service_account":
+      "Fügen Sie die gesamte JSON-Schlüsseldatei ein. Das Konto benötigt die domainweite Delegierung für https://mail.google.com/.",
+    "smtp.refresh_token": "Ein Token, das der sendende Benutzer dem Client erteilt hat.",
     "microsoft365.client_secret": "Erstellen Sie es unter „Zertifikate & Geheimnisse“ und kopieren Sie den Wert, nicht die ID.",
   },
 };

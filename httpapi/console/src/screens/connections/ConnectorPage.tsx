@@ -9,6 +9,7 @@ import { Title } from "../../parts/Title";
 import { at } from "../../shell/route";
 import { fill, t } from "../../texts";
 import { ConnectorFields } from "./ConnectorFields";
+import { FailedItems } from "./FailedItems";
 import { Fares } from "./Fares";
 import { formOf, patchOf } from "./form";
 import { HelpDesk } from "./HelpDesk";
@@ -52,6 +53,7 @@ function OneConnector({ connector, again }: { connector: Connector; again: () =>
         {receives ? <Fares connector={connector} full /> : <span class="soft">{t.sending.notifier.ready}</span>}
         <SendFailure connector={connector} />
       </div>
+      {connector.failed_items > 0 && <FailedItems connector={connector} again={again} />}
       {allowed && receives && <TryConnector connector={connector} />}
       {allowed && <Relay connector={connector} again={again} />}
       {allowed && receives && <SetUp connector={connector} draft={draft} again={again} />}

@@ -41,6 +41,7 @@ function Row({ connector }: { connector: Connector }) {
       </a>
       {!isNotifier(connector.kind) && <Fares connector={connector} />}
       <SendFailure connector={connector} />
+      {connector.failed_items > 0 && <p class="refused small late">{t.sending.items.count(connector.failed_items)}</p>}
     </li>
   );
 }

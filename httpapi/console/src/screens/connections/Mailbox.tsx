@@ -8,7 +8,7 @@ import { SettingFields } from "./SettingFields";
 import type { SetUpProps } from "./SetUp";
 
 /** The values that each way of signing in to an IMAP server needs, and the host that issues its tokens. */
-const signIns = {
+export const signIns = {
   password: { settings: [], secrets: ["password"], host: "" },
   service_account: { settings: [], secrets: ["service_account"], host: "oauth2.googleapis.com" },
   refresh_token: { settings: ["client_id", "token_url"], secrets: ["client_secret", "refresh_token"], host: "oauth2.googleapis.com" },
@@ -18,7 +18,7 @@ type Settings = Connector["settings"];
 
 const authOf = ({ auth }: Settings) => (auth === "service_account" || auth === "refresh_token" ? auth : "password");
 
-const hostOf = (url: string | undefined, usual: string) => url?.split("/")[2] || usual;
+export const hostOf = (url: string | undefined, usual: string) => url?.split("/")[2] || usual;
 
 /** Returns the hosts that the nodes must be allowed to call. */
 function hostsOf(kind: Connector["kind"], settings: Settings): string[] {

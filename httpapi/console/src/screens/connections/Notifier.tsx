@@ -7,6 +7,7 @@ import { byName } from "../../parts/People";
 import { Named, Select, Setting } from "../../parts/settings";
 import { fill, languages, t } from "../../texts";
 import { sentence } from "./Fares";
+import { hostOf, signIns } from "./Mailbox";
 import { Secret } from "./Secret";
 import { SettingFields } from "./SettingFields";
 import type { SetUpProps } from "./SetUp";
@@ -22,7 +23,11 @@ export function Notifier({ connector, draft, again }: SetUpProps) {
       <section class="part notifier">
         <p>{words.abouts[connector.kind]}</p>
         <SettingFields kind={connector.kind} names={mail ? ["server", "from", "username", "console"] : ["console"]} draft={draft} />
-        <Secret connector={connector} name={mail ? "password" : "bot_token"} again={again} />
+        {mail ? (
+          <MailSignIn connector={connector} draft={draft} again={again} />
+        ) : (
+          <Secret connector={connector} name="bot_token" again={again} />
+        )}
         {mail && (
           <Setting name={words.security}>
             <Select<string>
@@ -37,6 +42,33 @@ export function Notifier({ connector, draft, again }: SetUpProps) {
         </Setting>
       </section>
       <TestMessage connector={connector} />
+    </>
+  );
+}
+
+/** The values that each way of signing in to an SMTP server needs, and the host that issues its tokens. */
+const mailSignIns: Record<string, { settings: string[]; secrets: string[]; host: string }> = {
+  ...signIns,
+  client_credentials: { settings: ["tenant", "client_id"], secrets: ["client_secret"], host: "login.microsoftonline.com" },
+};
+
+function MailSignIn({ connector, draft, again }: SetUpProps) {
+  const { settings } = draft.form;
+  const auth = settings.auth || "password";
+  const signIn = mailSignIns[auth] ?? signIns.password;
+  return (
+    <>
+      <Setting name={t.mailboxes.signIn} hint={signIn.host && fill(t.mailboxes.allow, { hosts: hostOf(settings.token_url, signIn.host) })}>
+        <Select<string>
+          value={auth}
+          options={{ ...t.mailboxes.signIns, client_credentials: t.sending.notifier.application }}
+          choose={(chosen) => draft.set({ settings: { ...settings, auth: chosen } })}
+        />
+      </Setting>
+      <SettingFields kind={connector.kind} names={signIn.settings} draft={draft} />
+      {signIn.secrets.map((name) => (
+        <Secret key={name} connector={connector} name={name} again={again} />
+      ))}
     </>
   );
 }
