@@ -6,9 +6,13 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
+// shiftEditsSince is the feature level from which an edit takes effect on a running shift like a
+// transition, rotations keep their turn, and the hours of a cover apply to the cover alone.
+const shiftEditsSince = 10
+
 // handedOver reports whether the named shift is active in both was and row, with different
-// agents. Editing the agents of a shift that has no stints does not count.
-func handedOver(was, row store.Schedule, name string) bool {
+// agents. Before shiftEditsSince, editing the agents of a shift that has no stints does not count.
+func handedOver(tx *Tx, was, row store.Schedule, name string) bool {
 	at := func(r store.Schedule) int {
 		return slices.IndexFunc(r.Hours.Shifts, func(s store.ShiftRow) bool { return s.Name == name })
 	}
@@ -17,5 +21,69 @@ func handedOver(was, row store.Schedule, name string) bool {
 		return false
 	}
 	goesRound := func(s store.Stint) bool { return int(s.Shift) == after }
-	return slices.ContainsFunc(row.Ahead.Stints, goesRound) && !slices.Equal(was.ToldDuty(before).Agents, row.ToldDuty(after).Agents)
+	return (tx.Semantics >= shiftEditsSince || slices.ContainsFunc(row.Ahead.Stints, goesRound)) &&
+		!slices.Equal(was.ToldDuty(before).Agents, row.ToldDuty(after).Agents)
+}
+
+// keepTurns sets the TurnOffset of each of shifts, so that it continues its rotation in was. A
+// shift with a new name continues the one that it replaces in the list.
+func keepTurns(tx *Tx, was store.Schedule, shifts []store.ShiftRow) {
+	if tx.Semantics < shiftEditsSince {
+		return
+	}
+	named := func(list []store.ShiftRow, name string) int {
+		return slices.IndexFunc(list, func(s store.ShiftRow) bool { return s.Name == name })
+	}
+	for i, shift := range shifts {
+		before := named(was.Hours.Shifts, shift.Name)
+		if before < 0 && i < len(was.Hours.Shifts) && named(shifts, was.Hours.Shifts[i].Name) < 0 {
+			before = i
+		}
+		if before >= 0 {
+			shifts[i].TurnOffset = turnOffset(was, before, shift, tx.NowMs)
+		}
+	}
+}
+
+// turnOffset returns the offset with which shift continues the rotation of shift i of was. It is 0
+// if the edit defines a new rotation, or if the rotation has not started.
+func turnOffset(was store.Schedule, i int, shift store.ShiftRow, nowMs int64) uint16 {
+	old := was.Hours.Shifts[i]
+	if shift.Rotate == store.RotateNone || shift.Rotate != old.Rotate || shift.FirstDate != old.FirstDate || len(old.Agents) == 0 {
+		return 0
+	}
+	if slices.Equal(shift.Agents, old.Agents) {
+		return old.TurnOffset
+	}
+	turn, known := was.CurrentTurn(i, nowMs)
+	if running := was.Ahead.At(nowMs)>>(1+i)&1 == 1; !known || turn < 0 && !running {
+		return 0
+	}
+	entry, continues := successorIn(shift.Agents, old.Agents, old.EntryAt(turn))
+	if !continues {
+		return 0
+	}
+	n := len(shift.Agents)
+	return uint16(((entry-int(turn))%n + n) % n)
+}
+
+// successorIn returns the index in list of the entry that takes over the turn of old[at]: the same
+// entry, a new one in its place, or the next one that remains. It returns false if no entry
+// remains, or if their order has changed.
+func successorIn(list, old store.Roster, at int) (entry int, ok bool) {
+	places := make([]int, len(old)) // of each old entry in list; -1 if it is gone
+	for i, p := range old {
+		places[i] = slices.Index(list, p)
+	}
+	kept := slices.DeleteFunc(slices.Clone(places), func(place int) bool { return place < 0 })
+	if len(kept) == 0 || !slices.IsSorted(kept) {
+		return 0, false
+	}
+	if places[at] < 0 && at < len(list) && !slices.Contains(kept, at) {
+		return at, true
+	}
+	for places[at] < 0 {
+		at = (at + 1) % len(old)
+	}
+	return places[at], true
 }

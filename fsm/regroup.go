@@ -13,8 +13,10 @@ func changeGroup(tx *Tx, old, row store.Group) {
 	tx.Groups.Put(row)
 	tx.emit(store.Record{Event: store.GroupChanged, Group: row.Handle}, nil)
 	if !slices.Equal(old.Members, row.Members) {
-		reseatTeamsOf(tx, row.Handle, slices.Concat(store.MissingFrom(old.Members, row.Members), store.MissingFrom(row.Members, old.Members)))
+		moved := slices.Concat(store.MissingFrom(old.Members, row.Members), store.MissingFrom(row.Members, old.Members))
+		reseatTeamsOf(tx, row.Handle, moved)
 		inboxesFollow(tx, row)
+		shiftsFollowGroup(tx, old, moved)
 	}
 }
 

@@ -20,7 +20,7 @@ func rulesOnFlip(tx *Tx, was, row store.Schedule) {
 	}
 	on := row.Told()
 	for i, shift := range was.Hours.Shifts {
-		if was.Ahead.On>>(1+i)&1 == 0 || slices.Contains(on, shift.Name) && !handedOver(was, row, shift.Name) {
+		if was.Ahead.On>>(1+i)&1 == 0 || slices.Contains(on, shift.Name) && !handedOver(tx, was, row, shift.Name) {
 			continue
 		}
 		for _, agent := range was.ToldDuty(i).Agents.Expand(tx.State) {
@@ -33,8 +33,16 @@ func rulesOnFlip(tx *Tx, was, row store.Schedule) {
 
 // serveShifts serves the queues that may be waiting for an on-shift agent, when a shift starts.
 func serveShifts(tx *Tx, was, row store.Schedule) {
-	changes := func(s store.ShiftRow) bool { return handedOver(was, row, s.Name) }
-	if row.Ahead.On>>1&^(was.Ahead.On>>1) == 0 && !slices.ContainsFunc(row.Hours.Shifts, changes) || !overridesAnywhere(tx.State) {
+	changes := func(s store.ShiftRow) bool { return handedOver(tx, was, row, s.Name) }
+	edited := tx.Semantics >= shiftEditsSince && was.Revision != row.Revision // a new shift can have the bit of an old one
+	if edited && row.Ahead.On>>1 != 0 || row.Ahead.On>>1&^(was.Ahead.On>>1) != 0 || slices.ContainsFunc(row.Hours.Shifts, changes) {
+		serveOverrides(tx)
+	}
+}
+
+// serveOverrides serves the queues that hold conversations with an override, such as a shift.
+func serveOverrides(tx *Tx) {
+	if !overridesAnywhere(tx.State) {
 		return
 	}
 	for _, waits := range tx.Conversations.Overriding.Keys() {

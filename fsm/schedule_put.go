@@ -27,8 +27,8 @@ type PutSchedule struct {
 	Exceptions []ScheduleException `json:"exceptions" cbor:"5,keyasint,omitempty"`
 	// The shifts, at most 31.
 	Shifts []Shift `json:"shifts" cbor:"6,keyasint,omitempty"`
-	// Whether agents' presence follows their shifts, starting with the next shift change. The
-	// default is false. An agent becomes available when their shift starts (with a lease, at their
+	// Whether agents' presence follows their shifts. The default is false. An agent becomes
+	// available when their shift starts or they are put on a running one (with a lease, at their
 	// next heartbeat), and unavailable when they are no longer on a shift of any such schedule. A
 	// presence set manually during a shift lasts until the next shift change. An absence with an
 	// end time in the future is not interrupted.
@@ -48,9 +48,8 @@ type WeeklyHours struct {
 	To string `json:"to" cbor:"3,keyasint"`
 }
 
-// A ScheduleException replaces the weekly hours that start on one date: the schedule is closed,
-// has different hours, or has different agents on shift. A date can have several exceptions
-// unless it is closed.
+// A ScheduleException changes one date: the schedule is closed, has different hours, or has
+// different agents on shift. A date can have several exceptions unless it is closed.
 type ScheduleException struct {
 	// The date, such as `2026-12-24`.
 	Date string `json:"date" cbor:"1,keyasint"`
@@ -68,8 +67,9 @@ type ScheduleException struct {
 	// calendar file again replaces the exception with the event's current dates.
 	UID string `json:"uid" cbor:"6,keyasint,omitempty" since:"3"`
 
-	// The agents and groups who are on shift instead of the usual ones, at most 500. If `from` and
-	// `to` are omitted, the usual hours apply.
+	// The agents and groups who are on shift instead of the usual ones, at most 500. `from` and
+	// `to` are then the hours that they work, and the rest of the date is unchanged. If these are
+	// omitted, the usual hours apply.
 	Agents []RosterEntry `json:"agents" cbor:"7,keyasint,omitempty" since:"3"`
 	// The name of the shift that `agents` cover. If omitted, they cover every shift on this date.
 	Shift string `json:"shift" cbor:"8,keyasint,omitempty" since:"3"`
@@ -91,7 +91,8 @@ type Shift struct {
 
 	// Whether the entries of `agents` take turns in list order: one day of the shift each
 	// (`daily`), one week each (`weekly`), or all work together (`none`, the default). A group
-	// takes its turn together.
+	// takes its turn together. Adding or removing entries keeps the current turn; reordering them
+	// or changing `rotate_from` counts from `rotate_from` again.
 	Rotate string `json:"rotate" cbor:"6,keyasint,omitempty" since:"3" enum:"rotate"`
 	// The date on which the first entry's first turn starts. Weekly turns start on the same day of
 	// the week. The default is Monday, 5 January 1970. Requires `rotate`.
@@ -134,11 +135,22 @@ func (c PutSchedule) Check() error {
 	return check.Err()
 }
 
-// Hours returns the definition as rows, without the agents, for computing the horizon. The
-// command must have passed Check.
-func (c PutSchedule) Hours() store.ScheduleHours {
+// Hours returns the definition as rows, without the agents, as the command would store it in s.
+// The command must have passed Check.
+func (c PutSchedule) Hours(s *store.State) store.ScheduleHours {
 	var check store.Checker
-	return c.hours(&check)
+	rows := c.hours(&check)
+	if s.Semantics < shiftEditsSince {
+		return rows
+	}
+	old, _ := s.Schedules.ByID(c.ID)
+	for i, e := range rows.Exceptions {
+		// A stored cover that replaces its date's hours keeps that meaning until its hours are edited.
+		rows.Exceptions[i].CoverOnly = e.Covers && !slices.ContainsFunc(old.Hours.Exceptions, func(o store.ExceptionRow) bool {
+			return o.Covers && !o.CoverOnly && o.Date == e.Date && o.From == e.From && o.To == e.To && o.Usual == e.Usual && o.Shift == e.Shift
+		})
+	}
+	return rows
 }
 
 func (c PutSchedule) hours(check *store.Checker) (rows store.ScheduleHours) {
@@ -313,7 +325,7 @@ func (PutSchedule) allowed(_ *Tx, by store.Agent) bool { return by.Role == store
 
 func (c PutSchedule) apply(tx *Tx) (store.Result, error) {
 	var check store.Checker
-	hours := c.hours(&check)
+	hours := c.Hours(tx.State)
 	for i, shift := range c.Shifts {
 		hours.Shifts[i].Agents = resolveRoster(tx.State, &check, fmt.Sprintf("/shifts/%d/agents", i), shift.Agents)
 	}
@@ -331,6 +343,7 @@ func (c PutSchedule) apply(tx *Tx) (store.Result, error) {
 		old, _ = tx.Schedules.EverByID(c.ID)
 	}
 
+	keepTurns(tx, old, hours.Shifts)
 	row := old
 	row.ID, row.Name, row.Zone, row.Hours, row.Presence, row.Removed = c.ID, c.Name, c.Zone, hours, c.Presence, false
 	if row.Handle == 0 {

@@ -12,7 +12,7 @@ const ReasonShift = "shift"
 
 // shiftsFlipped compares two states of a schedule. A deleted shift does not count as ended, so
 // its agents keep their presence.
-func shiftsFlipped(was, row store.Schedule) (t store.ShiftFlip) {
+func shiftsFlipped(tx *Tx, was, row store.Schedule) (t store.ShiftFlip) {
 	before, after := was.Told(), row.Told()
 	for i, shift := range row.Hours.Shifts {
 		begun, on := slices.Contains(before, shift.Name), slices.Contains(after, shift.Name)
@@ -21,7 +21,7 @@ func shiftsFlipped(was, row store.Schedule) (t store.ShiftFlip) {
 			t.Began |= 1 << (1 + i)
 		case begun && !on:
 			t.Ended |= 1 << (1 + i)
-		case handedOver(was, row, shift.Name):
+		case handedOver(tx, was, row, shift.Name):
 			t.Began |= 1 << (1 + i)
 			t.Ended |= 1 << (1 + i)
 		}
@@ -65,23 +65,33 @@ func followShifts(tx *Tx, row store.Schedule, t store.ShiftFlip, last store.Agen
 
 // followMore continues followShifts. The timer holds the last agent processed and the ShiftFlip.
 func followMore(tx *Tx, t store.Timer) {
+	if t.Ref == 0 {
+		followDuty(tx, t.Agent)
+		return
+	}
 	row, _ := tx.Schedules.Get(store.ScheduleHandle(t.Ref))
 	followShifts(tx, row, store.ShiftFlip{Began: uint32(t.Resume >> 32), Ended: uint32(t.Resume)}, t.Agent, t.DueMs)
 }
 
 func followShift(tx *Tx, row store.Schedule, t store.ShiftFlip, handle store.AgentHandle) {
-	agent, _ := tx.Agents.Get(handle)
-	was := agent.Presence
-	absent := was.UntilMs > tx.NowMs
-	if absent && was.Status == rotation.StatusUnavailable && tx.Semantics < 3 {
-		return
-	}
 	begins := false
 	for i := range row.Hours.Shifts {
 		bit := uint32(1) << (1 + i)
 		begins = begins || row.Ahead.On&t.Began&bit != 0 && row.ToldDuty(i).Has(tx.State, handle)
 	}
+	agent, _ := tx.Agents.Get(handle)
 	_, on := shiftsOf(tx.State, handle)
+	setShiftPresence(tx, agent, begins, on)
+}
+
+// setShiftPresence updates the presence of an agent after a shift change. begins means that one of
+// their shifts starts, and on that they are on any shift.
+func setShiftPresence(tx *Tx, agent store.Agent, begins, on bool) {
+	was := agent.Presence
+	absent := was.UntilMs > tx.NowMs
+	if absent && was.Status == rotation.StatusUnavailable && tx.Semantics < 3 {
+		return
+	}
 	switch {
 	case absent && tx.Semantics >= 3:
 		shiftDuringAbsence(tx, agent, begins, on)

@@ -283,8 +283,9 @@ func sampleRows() map[string]any {
 		"timers, snooze":         store.Timer{DueMs: 1, Kind: store.TimerWake, Ref: 2},
 		"schedules": store.Schedule{Handle: 1, ID: "office", Name: "Office", Zone: "Europe/Berlin", Revision: 2, Removed: true, Ahead: sampleHorizon, Hours: store.ScheduleHours{
 			Weekly: []store.HoursRow{{Days: 3, From: 540, To: 1050}}, Exceptions: []store.ExceptionRow{{Date: 20811, Closed: true, From: 1, To: 2, Name: "Christmas"}}, Shifts: []store.ShiftRow{{Name: "early", Hours: store.HoursRow{Days: 1, From: 360, To: 840}, Agents: store.Roster{{Agent: 3}, {Group: 4}}}}}},
-		"inboxes, office hours": store.Inbox{Handle: 1, ID: "sms", Rules: store.InboxRules{OfficeHours: store.OfficeHours{Hours: 2, Outside: store.OutsideWait}}},
-		"schedules, a holiday":  store.Schedule{Handle: 1, ID: "office", Hours: store.ScheduleHours{Exceptions: []store.ExceptionRow{{Date: 20811, Closed: true, UID: "x@example.com"}}}},
+		"inboxes, office hours":    store.Inbox{Handle: 1, ID: "sms", Rules: store.InboxRules{OfficeHours: store.OfficeHours{Hours: 2, Outside: store.OutsideWait}}},
+		"schedules, edited shifts": store.Schedule{Handle: 1, ID: "office", Hours: store.ScheduleHours{Exceptions: []store.ExceptionRow{{Date: 20811, CoverOnly: true}}, Shifts: []store.ShiftRow{{Name: "early", TurnOffset: 2}}}},
+		"schedules, a holiday":     store.Schedule{Handle: 1, ID: "office", Hours: store.ScheduleHours{Exceptions: []store.ExceptionRow{{Date: 20811, Closed: true, UID: "x@example.com"}}}},
 		"schedules, duty": store.Schedule{Handle: 1, ID: "office", Ahead: store.Horizon{Stints: []store.Stint{{AtMs: 1, Shift: 2, Turn: -3, Cover: 4}}}, Hours: store.ScheduleHours{
 			Exceptions: []store.ExceptionRow{{Date: 20811, Agents: store.Roster{{Agent: 2}}, Shift: "early", Covers: true, Usual: true}},
 			Shifts:     []store.ShiftRow{{Name: "early", Rotate: store.RotateWeekly, FirstDate: 20811}}}},

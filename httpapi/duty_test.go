@@ -9,7 +9,7 @@ import (
 // TestDuty: who is on duty at a moment, also beyond what stands in the log and across the
 // days on which clocks change.
 func TestDuty(t *testing.T) {
-	h := newHandler(t, newMachine(t))
+	h := newHandler(t, newestMachine(t))
 	for _, id := range []string{"ana", "ben", "cho"} {
 		do(h, "PUT", "/v1/agents/"+id, `{"name":"`+id+`"}`)
 	}
@@ -63,5 +63,5 @@ func TestDuty(t *testing.T) {
 		"exceptions":[{"date":"2026-11-30","agents":[{"agent":"cho"}]},{"date":"2026-12-07","from":"09:00","to":"12:00","agents":[{"agent":"cho"}]},
 			{"date":"2026-12-14","agents":[{"agent":"ben"}],"shift":"duty"},{"date":"2026-12-15","agents":[{"agent":"ana"}],"shift":"duty"}]}`)
 	check(map[string]string{"2026-11-23T10:00:00Z": "ana", "2026-11-24T10:00:00Z": "ben", "2026-11-30T10:00:00Z": "cho", "2026-11-30T16:00:00Z": "cho", "2026-12-01T10:00:00Z": "ben",
-		"2026-12-07T10:00:00Z": "cho", "2026-12-07T13:00:00Z": "", "2026-12-14T10:00:00Z": "ben", "2026-12-15T10:00:00Z": "ana", "2026-12-21T10:00:00Z": "ana"})
+		"2026-12-07T10:00:00Z": "cho", "2026-12-07T13:00:00Z": "ana", "2026-12-14T10:00:00Z": "ben", "2026-12-15T10:00:00Z": "ana", "2026-12-21T10:00:00Z": "ana"})
 }

@@ -22,6 +22,7 @@ type noun[ID ~string, H ~uint32 | ~uint64, R any, V versioned, P fsm.Command] st
 	usable   func(*call, *store.State, R) bool       // whether the caller sees the row; nil: everyone does
 	warn     func(*V, []warningView)                 // adds warnings to the view; nil: it has none
 	idle     func(*store.State, P) []warningView     // warns that a new row will assign nothing; may be nil
+	review   func(*store.State, R) []warningView     // returns warnings that the written row itself shows; may be nil
 	prepare  func(*api, *P) error                    // completes the command on this node; may be nil
 	viewPast func(*store.State, R, store.Revision) V // renders a revision; nil: use view
 }
@@ -115,7 +116,11 @@ func (n *noun[ID, H, R, V, P]) changedWith(d done, more []warningView) (V, error
 	view := n.view(d.view, row)
 	if n.warn != nil {
 		id, _ := n.key(row)
-		n.warn(&view, viewWarnings(d.Warnings, append(namedByRules(d, n.kind, string(id)), more...)...))
+		known := append(namedByRules(d, n.kind, string(id)), more...)
+		if n.review != nil {
+			known = append(known, n.review(d.view, row)...)
+		}
+		n.warn(&view, viewWarnings(d.Warnings, known...))
 	}
 	return view, nil
 }

@@ -28,9 +28,12 @@ type Stint struct {
 	_     struct{} `cbor:",toarray"`
 	AtMs  int64
 	Shift uint8
-	Turn  int32  // turn number in a rotating shift; may be negative
+	Turn  int32  // turn number in a rotating shift; may be negative, or ExtraTurn
 	Cover uint16 // if not 0, the 1-based exception whose agents work instead
 }
+
+// ExtraTurn is the Turn of a stint outside the shift's usual hours, which only its cover works.
+const ExtraTurn = math.MinInt32
 
 // FirstMonday is the default date that shift turns are counted from, in days since 1970-01-01.
 const FirstMonday = 4
@@ -56,6 +59,39 @@ func (r ShiftRow) TurnOn(date int) int {
 	return turn
 }
 
+// EntryAt returns the index of the entry of Agents that has a turn. Agents must not be empty.
+func (r ShiftRow) EntryAt(turn int32) int {
+	n := len(r.Agents)
+	return ((int(turn)+int(r.TurnOffset))%n + n) % n
+}
+
+// CurrentTurn returns the turn of shift i at ms or, if the shift is not running, its next turn. It
+// returns false if the horizon has none.
+func (r Schedule) CurrentTurn(i int, ms int64) (turn int32, ok bool) {
+	ahead := r.Ahead.From(ms)
+	stints := ahead.Stints
+	turn = ExtraTurn
+	for _, f := range slices.Concat([]Flip{{AtMs: ahead.FromMs, On: ahead.On}}, ahead.Flips) {
+		for ; len(stints) > 0 && stints[0].AtMs <= f.AtMs; stints = stints[1:] {
+			if int(stints[0].Shift) == i {
+				turn = stints[0].Turn
+			}
+		}
+		if f.On>>(1+i)&1 == 1 && turn != ExtraTurn {
+			return turn, true
+		}
+	}
+	return 0, false
+}
+
+// ToldRoster returns the entries on duty in all active shifts, as of the last applied transition.
+func (r Schedule) ToldRoster() (all Roster) {
+	for shift := range r.OnShift(r.Ahead.FromMs) {
+		all = append(all, shift.Agents...)
+	}
+	return all
+}
+
 // duty returns shift i with the agents of its latest stint that has started by ms.
 func (r Schedule) duty(i int, ms int64) ShiftRow { return r.dutyBack(i, ms, 0) }
 
@@ -72,8 +108,10 @@ func (r Schedule) dutyBack(i int, ms int64, back int) ShiftRow {
 		switch n := len(shift.Agents); {
 		case s.Cover > 0 && int(s.Cover) <= len(r.Hours.Exceptions) && len(r.Hours.Exceptions[s.Cover-1].Agents) > 0:
 			shift.Agents = r.Hours.Exceptions[s.Cover-1].Agents
+		case s.Turn == ExtraTurn:
+			shift.Agents = nil
 		case shift.Rotate != RotateNone && n > 0:
-			at := (int(s.Turn)%n + n) % n
+			at := shift.EntryAt(s.Turn)
 			shift.Agents = shift.Agents[at : at+1]
 		}
 		break

@@ -38,6 +38,16 @@ func ExpandRoster(s *State, roster Roster) []Agent {
 // Expand returns the distinct agents of the roster, with groups expanded.
 func (r Roster) Expand(s *State) []Agent { return ExpandRoster(s, r) }
 
+// Handles returns the distinct agents of the roster in handle order. For changed, see
+// Participant.agents.
+func (r Roster) Handles(s *State, changed *Group) (list []AgentHandle) {
+	for _, p := range r {
+		list = append(list, p.agents(s, changed)...)
+	}
+	slices.Sort(list)
+	return slices.Compact(list)
+}
+
 // agents returns the agents that a participant stands for. If changed is not nil, it replaces
 // the stored row of its group.
 func (p Participant) agents(s *State, changed *Group) []AgentHandle {

@@ -51,13 +51,15 @@ type ScheduleHours struct {
 
 // CoverOf returns the 1-based index of the exception whose agents cover a shift, or 0 if there
 // is none. date is the day on which the period starts, and by is the index of the exception that
-// defines its hours, or -1.
+// defines its hours, or -1. A cover that names the shift precedes one for all shifts.
 func (h ScheduleHours) CoverOf(shift, date, by int) int {
 	covers := func(e ExceptionRow) bool { return e.Covers && (e.Shift == "" || e.Shift == h.Shifts[shift].Name) }
 	if by >= 0 && covers(h.Exceptions[by]) {
 		return by + 1
 	}
-	return 1 + slices.IndexFunc(h.Exceptions, func(e ExceptionRow) bool { return e.Usual && int(e.Date) == date && covers(e) })
+	allDay := func(e ExceptionRow) bool { return e.Usual && int(e.Date) == date && covers(e) }
+	named := func(e ExceptionRow) bool { return e.CoverOnly && e.Shift != "" && allDay(e) }
+	return cmp.Or(1+slices.IndexFunc(h.Exceptions, named), 1+slices.IndexFunc(h.Exceptions, allDay))
 }
 
 // Changes reports whether a shift's agents vary, because it rotates or an exception covers it.
@@ -74,7 +76,7 @@ type HoursRow struct {
 	To   uint16 `cbor:"3,keyasint"` // minutes since midnight, at most 24 hours
 }
 
-// An ExceptionRow replaces the weekly hours on one date.
+// An ExceptionRow replaces the weekly hours or the agents on one date.
 type ExceptionRow struct {
 	Date   int32  `cbor:"1,keyasint"` // days since 1970-01-01
 	Closed bool   `cbor:"2,keyasint,omitempty"`
@@ -87,6 +89,10 @@ type ExceptionRow struct {
 	Shift  string `cbor:"8,keyasint,omitempty" since:"3"`  // the shift that they cover; empty: all
 	Covers bool   `cbor:"9,keyasint,omitempty" since:"3"`  // Agents was not empty when the exception was written
 	Usual  bool   `cbor:"10,keyasint,omitempty" since:"3"` // the usual hours apply
+
+	// CoverOnly means that From and To are the hours of the cover. Without it they replace the
+	// date's hours, also in a cover.
+	CoverOnly bool `cbor:"11,keyasint,omitempty" since:"10"`
 }
 
 // A ShiftRow is a named weekly period and its agents.
@@ -97,6 +103,9 @@ type ShiftRow struct {
 
 	Rotate    Rotate `cbor:"4,keyasint,omitempty" since:"3"` // how the agents take turns, in list order
 	FirstDate int32  `cbor:"5,keyasint,omitempty" since:"3"` // start of the first agent's turn, in days since 1970-01-01; 0: FirstMonday
+
+	// TurnOffset is added to turn numbers, so that the agent on duty stays when the list changes.
+	TurnOffset uint16 `cbor:"6,keyasint,omitempty" since:"10"`
 }
 
 // A Horizon is a schedule's state at FromMs and its precomputed transitions until UntilMs. The

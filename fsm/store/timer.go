@@ -28,7 +28,7 @@ const (
 	TimerEscalation TimerKind = 73  // a conversation's next escalation is due
 	TimerOfferAgain TimerKind = 74  // a new round of offers can start
 	TimerSchedule   TimerKind = 80  // a schedule's next transition is due
-	TimerShift      TimerKind = 81  // continue updating presence after a shift transition
+	TimerShift      TimerKind = 81  // continue updating presence after a shift transition; without Ref, of Agent after an edit
 	TimerHours      TimerKind = 82  // continue routing conversations that arrived outside office hours
 	TimerRun        TimerKind = 90  // a run's wait ends or times out
 	TimerNoReply    TimerKind = 91  // a no_reply or customer_silent deadline is reached

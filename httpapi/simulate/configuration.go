@@ -141,7 +141,7 @@ func (r *run) configure(revision store.Revision) *store.Rejection {
 	}
 	for _, c := range commands {
 		if put, ok := c.(fsm.PutSchedule); ok {
-			put.Ahead = horizonAt(put.Zone, put.Hours(), r.NowMs)
+			put.Ahead = horizonAt(put.Zone, put.Hours(r.State), r.NowMs)
 			c = put
 		}
 		if c == nil {

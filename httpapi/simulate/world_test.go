@@ -68,7 +68,7 @@ func (w *world) do(name, format string, args ...any) {
 			c.Offsets = hours.Offsets(zone, w.NowMs)
 		}
 	case *fsm.PutSchedule:
-		c.Ahead = horizon.Of(time.UTC, c.Hours(), w.NowMs)
+		c.Ahead = horizon.Of(time.UTC, c.Hours(w.State), w.NowMs)
 	}
 	if r := w.Apply("system:test", reflect.ValueOf(zero).Elem().Interface().(fsm.Command)).Rejection; r != nil {
 		w.t.Fatalf("%s: %v %v", name, r, r.Fields)

@@ -1,6 +1,7 @@
 package nouncmd
 
 import (
+	"cmp"
 	"fmt"
 	"net/url"
 	"slices"
@@ -34,12 +35,16 @@ type week struct {
 	from   time.Time
 	until  time.Time // the state after this time is unknown
 	spans  map[string][]span
-	shifts []shiftOn // in the schedule's order
+	shifts []string // in the schedule's order
 }
 
-// A span is a time interval.
-type span struct{ from, to time.Time }
+// A span is a time interval and, for a shift, the agents who work it.
+type span struct {
+	from, to time.Time
+	agents   string
+}
 
+// A shiftOn is an active shift with its agents, or openKey.
 type shiftOn struct{ name, agents string }
 
 // openKey is the key of the office hours in week.spans. It is not a valid shift name.
@@ -57,14 +62,7 @@ func weekOf(cmd *cobra.Command, o *cli.Options, path string, schedule cli.Doc) (
 	}
 	for _, item := range listOf(schedule, "/shifts") {
 		shift, _ := item.(cli.Doc)
-		on := shiftOn{cli.Text(shift["name"]), "nobody"}
-		if len(listOf(shift, "/agents")) > 0 {
-			on.agents = cli.Text(shift["agents"])
-			if turn := cli.Text(shift["rotate"]); turn == "daily" || turn == "weekly" {
-				on.agents = "one of " + on.agents + ", " + turn
-			}
-		}
-		w.shifts = append(w.shifts, on)
+		w.shifts = append(w.shifts, cli.Text(shift["name"]))
 	}
 	now, err := scheduleState(cmd, o, path, time.Time{})
 	if err != nil {
@@ -106,18 +104,18 @@ func (w *week) take(s stateTold, end time.Time) time.Time {
 	return end
 }
 
-func (w *week) add(on []string, from, to time.Time) {
-	for _, name := range on {
-		list := w.spans[name]
-		if n := len(list); n > 0 && list[n-1].to.Equal(from) {
+func (w *week) add(on []shiftOn, from, to time.Time) {
+	for _, shift := range on {
+		list := w.spans[shift.name]
+		if n := len(list); n > 0 && list[n-1].to.Equal(from) && list[n-1].agents == shift.agents {
 			list[n-1].to = to
 			continue
 		}
-		w.spans[name] = append(list, span{from, to})
+		w.spans[shift.name] = append(list, span{from, to, shift.agents})
 	}
 }
 
-// draw writes one line per day for the office hours and one for each shift.
+// draw writes one line per day for the office hours and one for each shift and its agents.
 func (w *week) draw(b *strings.Builder) {
 	if w.note != "" {
 		b.WriteString(w.note + "\n")
@@ -147,8 +145,8 @@ func (w *week) drawDay(b *strings.Builder, midnight, next time.Time) {
 	}
 	row(midnight.Format("Mon Jan 02"), open, says)
 	for _, shift := range w.shifts {
-		if on := within(w.spans[shift.name], midnight, next); len(on) > 0 {
-			row("", on, shift.name+" "+times(on, next)+": "+shift.agents)
+		for _, on := range within(w.spans[shift], midnight, next) {
+			row("", []span{on}, shift+" "+times([]span{on}, next)+": "+on.agents)
 		}
 	}
 }
@@ -202,13 +200,13 @@ func times(list []span, next time.Time) string {
 // A stateTold is a schedule's state at one time, with the transitions that follow.
 type stateTold struct {
 	at    time.Time
-	on    []string // active shifts, plus openKey if the schedule is open
+	on    []shiftOn // active shifts, plus openKey if the schedule is open
 	turns []turnTold
 }
 
 type turnTold struct {
 	at time.Time
-	on []string
+	on []shiftOn
 }
 
 // scheduleState fetches the schedule's state at the given time, or now if at is zero.
@@ -228,27 +226,30 @@ func scheduleState(cmd *cobra.Command, o *cli.Options, path string, at time.Time
 	if told.at, err = momentOf(doc, "at"); err != nil {
 		return told, err
 	}
-	told.on = onAt(doc)
+	told.on = onAt(doc, "/shifts")
 	for _, item := range listOf(doc, "/transitions") {
 		turn, _ := item.(cli.Doc)
 		moment, err := momentOf(turn, "at")
 		if err != nil {
 			return told, err
 		}
-		told.turns = append(told.turns, turnTold{moment, onAt(turn)})
+		told.turns = append(told.turns, turnTold{moment, onAt(turn, "/people")})
 	}
 	return told, nil
 }
 
-func onAt(doc cli.Doc) (on []string) {
+// onAt returns the state in doc, whose active shifts are at pointer.
+func onAt(doc cli.Doc, pointer string) (on []shiftOn) {
 	if doc["open"] == true {
-		on = append(on, openKey)
+		on = append(on, shiftOn{name: openKey})
 	}
-	for _, item := range listOf(doc, "/shifts") {
-		if shift, whole := item.(cli.Doc); whole {
-			item = shift["name"]
+	for _, item := range listOf(doc, pointer) {
+		shift, _ := item.(cli.Doc)
+		var agents []string
+		for _, agent := range listOf(shift, "/agents") {
+			agents = append(agents, cli.Text(agent))
 		}
-		on = append(on, cli.Text(item))
+		on = append(on, shiftOn{cli.Text(shift["name"]), cmp.Or(strings.Join(agents, ", "), "nobody")})
 	}
 	return on
 }

@@ -53,11 +53,15 @@ func clerk(t *testing.T, now time.Time, told int) http.HandlerFunc {
 	plan := hours.Plan{Weekly: []hours.Window{{Days: workdays, From: 9 * 60, To: 17*60 + 30}},
 		Exceptions: []hours.Exception{{Date: hours.DateOf(zone, time.Date(2026, 10, 26, 12, 0, 0, 0, zone).UnixMilli()), Closed: true}},
 		Shifts:     []hours.Window{{Days: monToWed, From: 9 * 60, To: 14 * 60}, {Days: saturday, From: 22 * 60, To: 6 * 60}}}
-	names := func(on uint32) []string {
-		list := []string{}
-		for i, name := range []string{"early", "night"} {
+	people := func(on uint32, ms int64) []cli.Doc {
+		early := []string{"ann", "bob"}
+		if time.UnixMilli(ms).In(zone).Weekday() == time.Wednesday {
+			early = []string{"cem"} // a cover
+		}
+		list := []cli.Doc{}
+		for i, shift := range []cli.Doc{{"name": "early", "agents": early}, {"name": "night", "agents": []string{}}} {
 			if on>>(1+i)&1 == 1 {
-				list = append(list, name)
+				list = append(list, shift)
 			}
 		}
 		return list
@@ -74,13 +78,10 @@ func clerk(t *testing.T, now time.Time, told int) http.HandlerFunc {
 			}
 		}
 		on, turns := plan.Expand(zone, at.UnixMilli(), at.UnixMilli()+400*24*3600_000)
-		shifts := []cli.Doc{}
-		for _, name := range names(on) {
-			shifts = append(shifts, cli.Doc{"name": name, "agents": []string{}})
-		}
+		shifts := people(on, at.UnixMilli())
 		transitions := []cli.Doc{}
 		for _, turn := range turns[:told] {
-			transitions = append(transitions, cli.Doc{"at": time.UnixMilli(turn.AtMs).UTC().Format(time.RFC3339Nano), "open": turn.On&1 == 1, "shifts": names(turn.On)})
+			transitions = append(transitions, cli.Doc{"at": time.UnixMilli(turn.AtMs).UTC().Format(time.RFC3339Nano), "open": turn.On&1 == 1, "people": people(turn.On, turn.AtMs)})
 		}
 		_ = json.NewEncoder(w).Encode(cli.Doc{"schedule": "office", "at": at.UTC().Format(time.RFC3339Nano), "open": on&1 == 1, "shifts": shifts, "transitions": transitions})
 	}
@@ -97,9 +98,9 @@ Sun Oct 25 ................................................  closed
            ############....................................  night 00:00-06:00: nobody
 Mon Oct 26 ................................................  closed
 Tue Oct 27 ..................#################.............  open 09:00-17:30
-           ..................##########....................  early 09:00-14:00: ann, group:day
+           ..................##########....................  early 09:00-14:00: ann, bob
 Wed Oct 28 ..................#################.............  open 09:00-17:30
-           ..................##########....................  early 09:00-14:00: ann, group:day
+           ..................##########....................  early 09:00-14:00: cem
 Thu Oct 29 ..................#################.............  open 09:00-17:30
 Fri Oct 30 ..................#################.............  open 09:00-17:30
 `

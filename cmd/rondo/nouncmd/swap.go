@@ -150,21 +150,26 @@ func (s *swap) onDuty(d duty) (agents []string, err error) {
 	return agents, nil
 }
 
-// cover sets the shift's agents on date, keeping any custom hours for that date.
+// cover sets the agents who start the shift on date. It changes the cover that applies then, or adds one.
 func (s *swap) cover(exceptions []any, date string, agents []string) []any {
 	list := make([]any, 0, len(agents))
 	for _, agent := range agents {
 		list = append(list, cli.Doc{"agent": agent})
 	}
-	covered, all := false, make([]any, 0, len(exceptions)+1)
+	var applies cli.Doc
 	for _, item := range exceptions {
-		if one, _ := item.(cli.Doc); cli.Text(one["date"]) == date && (one["shift"] == s.shift || len(listOf(one, "/agents")) == 0) {
-			one["agents"], one["shift"], covered = list, s.shift, true
+		one, _ := item.(cli.Doc)
+		if cli.Text(one["date"]) != date || one["shift"] != s.shift {
+			continue
 		}
-		all = append(all, item)
+		from, timed := one["from"].(string)
+		if to := cli.Text(one["to"]); timed && from <= s.from && (s.from < to || to <= from) || !timed && applies == nil {
+			applies = one
+		}
 	}
-	if !covered {
-		all = append(all, cli.Doc{"date": date, "agents": list, "shift": s.shift})
+	if applies == nil {
+		return append(exceptions, cli.Doc{"date": date, "agents": list, "shift": s.shift})
 	}
-	return all
+	applies["agents"] = list
+	return exceptions
 }

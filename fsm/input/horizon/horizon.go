@@ -41,7 +41,7 @@ func withStints(ahead store.Horizon, zone *time.Location, h store.ScheduleHours)
 	if !slices.Contains(changes, true) {
 		return ahead
 	}
-	own := ownHours(h)
+	own, covers := ownHours(h), coversOf(h)
 	last := map[uint8]store.Stint{}
 	for _, s := range planOf(h).Stints(zone, ahead.FromMs, ahead.UntilMs) {
 		if !changes[s.Shift] {
@@ -52,6 +52,12 @@ func withStints(ahead store.Horizon, zone *time.Location, h store.ScheduleHours)
 			by = own[s.Exception]
 		}
 		next := store.Stint{Shift: uint8(s.Shift), Turn: int32(h.Shifts[s.Shift].TurnOn(s.Date)), Cover: uint16(h.CoverOf(s.Shift, s.Date, by))}
+		if s.Extra {
+			next.Turn = store.ExtraTurn
+		}
+		if s.Cover >= 0 {
+			next.Cover = uint16(1 + covers[s.Cover])
+		}
 		if before, known := last[next.Shift]; known && before == next {
 			continue
 		}
@@ -88,11 +94,27 @@ func withHandovers(ahead store.Horizon) store.Horizon {
 // staffing.
 func ownHours(h store.ScheduleHours) (list []int) {
 	for i, row := range h.Exceptions {
-		if !row.Usual {
+		if !row.Usual && !row.CoverOnly {
 			list = append(list, i)
 		}
 	}
 	return list
+}
+
+// coversOf returns the indexes of the exceptions that are covers and nothing else, in rising
+// precedence: for a whole day, for some hours of all shifts, and for some hours of one.
+func coversOf(h store.ScheduleHours) (list []int) {
+	var ranks [4][]int
+	for i, row := range h.Exceptions {
+		rank := min(len(row.Shift), 1)
+		if !row.Usual {
+			rank += 2
+		}
+		if row.CoverOnly {
+			ranks[rank] = append(ranks[rank], i)
+		}
+	}
+	return slices.Concat(ranks[:]...)
 }
 
 func planOf(h store.ScheduleHours) (p hours.Plan) {
@@ -108,6 +130,11 @@ func planOf(h store.ScheduleHours) (p hours.Plan) {
 	}
 	for _, row := range h.Shifts {
 		p.Shifts = append(p.Shifts, window(row.Hours))
+	}
+	for _, i := range coversOf(h) {
+		row := h.Exceptions[i]
+		shift := slices.IndexFunc(h.Shifts, func(s store.ShiftRow) bool { return s.Name == row.Shift }) // hours.AllShifts if none is named
+		p.Covers = append(p.Covers, hours.Cover{Date: int(row.Date), Shift: shift, From: int(row.From), To: int(row.To), AllDay: row.Usual})
 	}
 	return p
 }

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 	"time"
-	"unicode"
 
 	"github.com/teambition/rrule-go"
 )
@@ -17,13 +16,10 @@ const maxAbsence = 400 * 24 * time.Hour
 // An Absence is an out-of-office period.
 type Absence struct{ From, To time.Time }
 
-// outWords are the titles that calendar applications give to out-of-office events.
-var outWords = []string{"out of office", "out-of-office", "ooo", "abwesend", "abwesenheit"}
-
-// ReadAbsences returns the out-of-office periods in an iCalendar file (RFC 5545) between after
+// ReadAbsences returns the out-of-office periods of owner in an iCalendar file (RFC 5545) between after
 // and before, in order. All-day events and floating times use zone. A *LineError means that
 // nothing was read; any other error names an event that was skipped.
-func ReadAbsences(file string, zone *time.Location, after, before time.Time) (list []Absence, err error) {
+func ReadAbsences(file string, owner Owner, zone *time.Location, after, before time.Time) (list []Absence, err error) {
 	lines, err := unfold(file)
 	if err != nil {
 		return nil, err
@@ -35,7 +31,7 @@ func ReadAbsences(file string, zone *time.Location, after, before time.Time) (li
 	end := time.Now().Add(MaxRuleTime)
 	var left error
 	for _, e := range newest(events, zone) {
-		if e.cancelled || !e.outOfOffice() {
+		if e.cancelled || !e.isAbsenceOf(owner) {
 			continue
 		}
 		if time.Now().After(end) {
@@ -48,12 +44,6 @@ func ReadAbsences(file string, zone *time.Location, after, before time.Time) (li
 		list = append(list, found...)
 	}
 	return joined(list), left
-}
-
-// outOfOffice reports whether the event is an absence, by Outlook's busy status or by its title.
-func (e *calendarEvent) outOfOffice() bool {
-	name := " " + strings.Join(strings.FieldsFunc(strings.ToLower(e.name), func(r rune) bool { return !unicode.IsLetter(r) && r != '-' }), " ") + " "
-	return e.busy == "OOF" || slices.ContainsFunc(outWords, func(word string) bool { return strings.Contains(name, " "+word+" ") })
 }
 
 // absences returns the event's occurrences between after and before.

@@ -1,10 +1,13 @@
 package hours
 
 import (
+	"slices"
 	"strings"
 	"testing"
 	"time"
 )
+
+var ana = Owner{"Ana Ruiz", "ana@example.com"}
 
 // TestAbsences are those that calendar programs write, as people in the zone of the agent read
 // them.
@@ -26,7 +29,7 @@ func TestAbsences(t *testing.T) {
 		"long ago":             {"SUMMARY:ooo\nDTSTART;VALUE=DATE:20260308", ""},
 	} {
 		file := "BEGIN:VCALENDAR\nBEGIN:VEVENT\n" + c.event + "\nEND:VEVENT\nEND:VCALENDAR\n"
-		list, err := ReadAbsences(file, berlin, time.Date(2027, 3, 1, 0, 0, 0, 0, berlin), time.Date(2027, 4, 1, 0, 0, 0, 0, berlin))
+		list, err := ReadAbsences(file, ana, berlin, time.Date(2027, 3, 1, 0, 0, 0, 0, berlin), time.Date(2027, 4, 1, 0, 0, 0, 0, berlin))
 		var got []string
 		for _, a := range list {
 			got = append(got, a.From.In(berlin).Format("01-02 15:04")+" to "+a.To.In(berlin).Format("01-02 15:04"))
@@ -36,8 +39,61 @@ func TestAbsences(t *testing.T) {
 		}
 	}
 	for _, bad := range []string{"", "<html>", "BEGIN:VCALENDAR\nBEGIN:VEVENT\nSUMMARY:ooo\nDTSTART:soon\nEND:VEVENT\nEND:VCALENDAR"} {
-		if list, err := ReadAbsences(bad, berlin, time.Now(), time.Now().Add(time.Hour)); err == nil || len(list) > 0 {
+		if list, err := ReadAbsences(bad, ana, berlin, time.Now(), time.Now().Add(time.Hour)); err == nil || len(list) > 0 {
 			t.Errorf("%q is %v", bad, list)
+		}
+	}
+}
+
+func absencesIn(zones, event string) ([]Absence, error) {
+	file := "BEGIN:VCALENDAR\n" + zones + "BEGIN:VEVENT\n" + event + "\nEND:VEVENT\nEND:VCALENDAR\n"
+	return ReadAbsences(file, ana, time.UTC, time.Date(2027, 1, 1, 0, 0, 0, 0, time.UTC), time.Date(2028, 1, 1, 0, 0, 0, 0, time.UTC))
+}
+
+func TestOnlyOwnAbsencesCount(t *testing.T) {
+	const byBen, oof = "\nORGANIZER;CN=Ben Roth:mailto:ben@example.com", "\nX-MICROSOFT-CDO-BUSYSTATUS:OOF"
+	for event, own := range map[string]bool{
+		"Out-of-office": true, "Ana OOO": true, "OOO (dentist)": true, "Ruiz, Ana: abwesend\nTRANSP:TRANSPARENT" + byBen: true,
+		"OOO\nORGANIZER:MAILTO:Ana@example.com": true, "OOO\nORGANIZER;CN=\"Ruiz, Ana\":mailto:ruiz@example.org": true, "Offsite" + byBen + oof: true,
+		"Ben OOO": false, "Ana Roth abwesend": false, "Plan OOO cover": false, "OOO\nTRANSP:TRANSPARENT": false, "OOO\nX-MICROSOFT-CDO-BUSYSTATUS:FREE": false,
+		"OOO" + byBen: false, "OOO" + byBen + oof: false, "Ben skiing" + byBen + oof: false,
+	} {
+		if list, err := absencesIn("", "DTSTART;VALUE=DATE:20270308\nSUMMARY:"+event); err != nil || (len(list) == 1) != own {
+			t.Errorf("%q: %v, %v", event, list, err)
+		}
+	}
+}
+
+func TestZonesOfCalendars(t *testing.T) {
+	observance := func(kind, start, from, to, rule string) string {
+		return "BEGIN:" + kind + "\nDTSTART:" + start + "\nTZOFFSETFROM:" + from + "\nTZOFFSETTO:" + to + "\nRRULE:" + rule + "\nEND:" + kind + "\n"
+	}
+	zone := func(name, observances string) string {
+		return "BEGIN:VTIMEZONE\nTZID:" + name + "\n" + observances + "END:VTIMEZONE\n"
+	}
+	winter := observance("STANDARD", "16010101T020000", "-0400", "-0500", "FREQ=YEARLY;INTERVAL=1;BYDAY=1SU;BYMONTH=11")
+	zones := zone("Custom", winter+observance("DAYLIGHT", "16010101T020000", "-0500", "-0400", "FREQ=YEARLY;BYDAY=2SU;BYMONTH=3")) +
+		zone(`(UTC+01:00) Bern\, Rom`, observance("STANDARD", "19961027T030000", "+0200", "+0100", "FREQ=YEARLY;BYDAY=-1SU;BYMONTH=10")+
+			observance("STANDARD", "19810927T030000", "+0200", "+0100", "FREQ=YEARLY;BYDAY=-1SU;BYMONTH=9;UNTIL=19950924T010000Z")+
+			observance("DAYLIGHT", "19810329T020000", "+0100", "+0200", "FREQ=YEARLY;BYDAY=SU;BYMONTHDAY=25,26,27,28,29,30,31;BYMONTH=3")) +
+		zone("Odd", observance("STANDARD", "20000101T000000", "+0100", "+0100", "FREQ=DAILY")) +
+		zone("Full", strings.Repeat(winter, maxObservances)) + zone("Overfull", strings.Repeat(winter, maxObservances+1))
+	for name, iana := range map[string]string{"Custom": "America/New_York", `"(UTC+01:00) Bern, Rom"`: "Europe/Berlin", "India Standard Time": "Asia/Kolkata", "Full": "Etc/GMT+5"} {
+		const daily = ":20270101T120000\nDURATION:PT1H\nRRULE:FREQ=DAILY"
+		got, err := absencesIn(zones, "SUMMARY:OOO\nDTSTART;TZID="+name+daily)
+		want, _ := absencesIn("", "SUMMARY:OOO\nDTSTART;TZID="+iana+daily)
+		if err != nil || len(want) != 365 || !slices.EqualFunc(got, want, func(a, b Absence) bool { return a.From.Equal(b.From) }) {
+			t.Errorf("%s differs from %s: %d and %d absences, %v", name, iana, len(got), len(want), err)
+		}
+	}
+	for _, name := range []string{"Mars Standard Time", "Odd", "Overfull"} {
+		if list, err := absencesIn(zones, "SUMMARY:OOO\nDURATION:PT1H\nDTSTART;TZID="+name+":20270308T080000"); len(list) > 0 || err == nil || !strings.Contains(err.Error(), name) {
+			t.Errorf("%s: %v, %v", name, list, err)
+		}
+	}
+	for name, iana := range windowsZones {
+		if _, err := Load(iana); err != nil {
+			t.Errorf("%s: %v", name, err)
 		}
 	}
 }

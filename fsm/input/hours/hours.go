@@ -6,7 +6,7 @@
 // The time zone database is embedded (zones.go), so one version of the binary gives the same
 // result on every machine.
 //
-// Read this file first, then zones.go. holidays.go and absences.go read calendar files.
+// Read this file first, then covers.go and zones.go. holidays.go and absences.go read calendar files.
 package hours
 
 import (
@@ -35,32 +35,6 @@ type Window struct {
 	From, To int
 }
 
-// A Stint is one occurrence of a shift.
-type Stint struct {
-	AtMs      int64 // start time
-	Shift     int   // index into Plan.Shifts
-	Date      int   // start date, in days since 1970-01-01
-	Exception int   // index into Plan.Exceptions; -1 if no exception applies
-}
-
-// Stints returns the shift occurrences in order, from some days before fromMs until untilMs.
-func (p Plan) Stints(zone *time.Location, fromMs, untilMs int64) (list []Stint) {
-	const daysBefore = 15 // far enough back to find the previous occurrence of a weekly shift
-	exceptions := p.byDate()
-	for date := DateOf(zone, fromMs) - daysBefore; date <= DateOf(zone, untilMs)+1; date++ {
-		special, excepted := exceptions[date]
-		for i, shift := range p.Shifts {
-			for _, s := range p.onShift(shift, date, special, excepted) {
-				if from := instant(zone, s.from); from < instant(zone, s.to) && from < untilMs {
-					list = append(list, Stint{from, i, date, s.by})
-				}
-			}
-		}
-	}
-	slices.SortStableFunc(list, func(a, b Stint) int { return cmp.Compare(a.AtMs, b.AtMs) })
-	return list
-}
-
 // An Exception replaces the weekly windows that start on a date. Several exceptions on one date
 // are combined, and a closed one adds no open time.
 type Exception struct {
@@ -75,6 +49,7 @@ type Plan struct {
 	Weekly     []Window
 	Exceptions []Exception
 	Shifts     []Window // at most MaxShifts
+	Covers     []Cover
 }
 
 // A Flip is a change of state at an instant. Bit 0 of the new state means open, and bit 1+i
@@ -144,14 +119,18 @@ func (p Plan) edges(zone *time.Location, fromMs, untilMs int64) (edges []edge) {
 		}
 	}
 	for date := DateOf(zone, fromMs) - longest - 1; date <= DateOf(zone, untilMs)+1; date++ {
-		special, excepted := exceptions[date]
-		for _, s := range p.open(date, special, excepted) {
+		for _, s := range p.open(date, exceptions[date]) {
 			add(0, s)
 		}
 		for i, shift := range p.Shifts {
-			for _, s := range p.onShift(shift, date, special, excepted) {
+			for _, s := range p.onShift(shift, date, exceptions[date]) {
 				add(1+i, s)
 			}
+		}
+	}
+	for _, c := range p.covered(exceptions, DateOf(zone, fromMs)-longest-1, DateOf(zone, untilMs)+1) {
+		if add(1+c.shift, c.stretch); c.opens {
+			add(0, c.stretch)
 		}
 	}
 	return edges
@@ -167,12 +146,12 @@ func (p Plan) byDate() map[int][]int {
 }
 
 // open returns the open periods that start on date.
-func (p Plan) open(date int, special []int, excepted bool) (list []stretch) {
+func (p Plan) open(date int, special []int) (list []stretch) {
 	windows := p.Weekly
 	if len(windows) == 0 {
 		windows = p.Shifts
 	}
-	if excepted {
+	if len(special) > 0 {
 		for _, i := range special {
 			if e := p.Exceptions[i]; !e.Closed {
 				list = append(list, stretchOf(date, e.From, e.To, i))
@@ -189,15 +168,15 @@ func (p Plan) open(date int, special []int, excepted bool) (list []stretch) {
 }
 
 // onShift returns the periods of shift that start on date.
-func (p Plan) onShift(shift Window, date int, special []int, excepted bool) (list []stretch) {
+func (p Plan) onShift(shift Window, date int, special []int) (list []stretch) {
 	if !shift.on(date) {
 		return nil
 	}
 	whole := stretchOf(date, shift.From, shift.To, -1)
-	if !excepted {
+	if len(special) == 0 {
 		return []stretch{whole}
 	}
-	for _, s := range p.open(date, special, true) {
+	for _, s := range p.open(date, special) {
 		if cut := (stretch{max(s.from, whole.from), min(s.to, whole.to), s.by}); cut.from < cut.to {
 			list = append(list, cut)
 		}

@@ -13,6 +13,7 @@ type contentLine struct {
 	name   string // upper case
 	params string // unparsed parameters, such as TZID
 	value  string
+	zones  *fileZones // of its file; set in events
 }
 
 // param returns a parameter of a line, such as TZID.
@@ -101,7 +102,7 @@ func unfold(file string) (lines []contentLine, err error) {
 			return &LineError{begins, "the line has no colon, so this is not a calendar file (.ics)"}
 		}
 		name, params, _ := strings.Cut(head, ";")
-		lines = append(lines, contentLine{begins, strings.ToUpper(strings.TrimSpace(name)), params, value})
+		lines = append(lines, contentLine{number: begins, name: strings.ToUpper(strings.TrimSpace(name)), params: params, value: value})
 		return nil
 	}
 	number := 0
@@ -148,6 +149,8 @@ type calendarEvent struct {
 	about     string // categories, and the first line of the description
 	cancelled bool
 	busy      string // Outlook's busy status; OOF means out of office
+	free      bool   // the event does not block time
+	organizer contentLine
 	eventSpan
 	eventSeries
 }
@@ -170,6 +173,7 @@ type eventSeries struct {
 // calendarEvents returns a calendar's events, ignoring nested components such as alarms.
 func calendarEvents(lines []contentLine) (events []calendarEvent, err error) {
 	var open []string
+	zones := zonesOf(lines)
 	for _, l := range lines {
 		kind := strings.ToUpper(strings.TrimSpace(l.value))
 		if len(open) == 0 && (l.name != "BEGIN" || kind != "VCALENDAR") {
@@ -192,6 +196,7 @@ func calendarEvents(lines []contentLine) (events []calendarEvent, err error) {
 			}
 			open = open[:len(open)-1]
 		case len(open) == 2 && open[1] == "VEVENT":
+			l.zones = zones
 			events[len(events)-1].note(l)
 		}
 	}
@@ -236,6 +241,10 @@ func (e *calendarEvent) note(l contentLine) {
 		e.instance = l
 	case "X-MICROSOFT-CDO-BUSYSTATUS":
 		e.busy = strings.ToUpper(value)
+	case "TRANSP":
+		e.free = strings.EqualFold(value, "TRANSPARENT")
+	case "ORGANIZER":
+		e.organizer = l
 	case "STATUS":
 		e.cancelled = strings.EqualFold(value, "CANCELLED")
 	}

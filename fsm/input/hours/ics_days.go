@@ -25,7 +25,7 @@ func stampOf(l contentLine, value string) (s stamp, err error) {
 		return s, errors.New("missing")
 	}
 	s.date = !strings.Contains(value, "T")
-	layout := "20060102T150405"
+	layout := localLayout
 	if s.date {
 		layout = "20060102"
 	}
@@ -36,10 +36,10 @@ func stampOf(l contentLine, value string) (s stamp, err error) {
 	}
 	if utc && !s.date {
 		s.zone = time.UTC
-	} else if name := l.param("TZID"); name != "" {
-		s.zone, _ = Load(name) // a non-IANA name falls back to the schedule's zone
+	} else if name := l.param("TZID"); name != "" && !s.date {
+		s.zone, err = l.zones.load(name)
 	}
-	return s, nil
+	return s, err
 }
 
 // in returns the wall-clock time of s in zone. Only UTC stamps are converted.

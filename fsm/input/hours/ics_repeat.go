@@ -143,7 +143,7 @@ func optionsOf(rule string, begin contentLine, zone *time.Location) (*rrule.ROpt
 // converted to the event's zone.
 func lastDay(until stamp, begin contentLine, zone *time.Location) int {
 	if strings.Contains(begin.value, "T") {
-		if own, err := Load(begin.param("TZID")); err == nil {
+		if own, err := begin.zones.load(begin.param("TZID")); err == nil {
 			zone = own
 		}
 		return dayNumber(until.in(zone))

@@ -67,7 +67,7 @@ func (f *feed) fetch(ctx context.Context, k *Keeper) {
 		f.reason, f.detail = "zone", "this node does not know the time zone"
 		return
 	}
-	list, err := hours.ReadAbsences(string(hours.WholeLetters(body)), zone, now.Add(-behind), now.Add(ahead))
+	list, err := hours.ReadAbsences(string(hours.WholeLetters(body)), hours.Owner{Name: f.agent.Name, Email: f.agent.Email}, zone, now.Add(-behind), now.Add(ahead))
 	if err != nil {
 		f.reason, f.detail = "unreadable", fsm.Fitting(err.Error(), maxDetail)
 	}

@@ -117,6 +117,24 @@ test("where each inbox has a ring of its own, one sees whose turn it is in each"
   assert.deepEqual(page.faults, []);
 });
 
+test("the roster shows who works, with a cover of two hours", async () => {
+  const date = new Date(Date.now() + 9 * 86_400_000).toISOString().slice(0, 10);
+  const days = ["mon", "tue", "wed", "thu", "fri", "sat", "sun"];
+  await call(cluster.leader, "PUT", "/schedules/covered", {
+    name: "Covered",
+    zone: "UTC",
+    shifts: [{ name: "late", days, from: "14:00", to: "20:00", agents: [{ agent: "ana" }] }],
+    exceptions: [{ date, shift: "late", from: "18:00", to: "20:00", agents: [{ agent: "chloe" }] }],
+  });
+  const page = await open(browser, `${url}/#/schedules/covered`);
+  const roster = page.getByRole("region", { name: "Who is on shift" });
+  await roster.getByRole("button", { name: "Next week" }).click();
+  await roster.getByRole("listitem").filter({ hasText: "18:00–20:00" }).getByText(/^Chlo/).waitFor();
+  await roster.getByRole("listitem").filter({ hasText: "14:00–18:00" }).getByText(/^Ana/).waitFor();
+  assert.equal(await roster.getByRole("listitem").count(), 8);
+  assert.deepEqual(page.faults, []);
+});
+
 test("two people swap their duties", async () => {
   const shift = {
     name: "late",

@@ -7,6 +7,8 @@ import { People, participantName, withPerson } from "../../parts/People";
 import { Select } from "../../parts/settings";
 import { say } from "../../shell/toast";
 import { fill, t } from "../../texts";
+import { dateText } from "./dayName";
+import { keptBeside } from "./duties";
 import type { ScheduleForm } from "./form";
 import { readSpans, timeOf } from "./week";
 
@@ -49,28 +51,19 @@ export function OtherDays({ draft: { form, set, faults }, schedule }: { draft: D
       ))}
       <AddDay
         shifts={form.shifts.map((shift) => shift.name)}
-        add={(more) => set({ exceptions: [...form.exceptions.filter((one) => one.date !== more[0]?.date), ...more] })}
+        add={(more) => set({ exceptions: [...more.reduce(keptBeside, form.exceptions), ...more] })}
       />
       <Calendar schedule={schedule} />
     </section>
   );
 }
 
-const dateText = (date: string) =>
-  new Date(`${date}T12:00:00Z`).toLocaleDateString(t.language, {
-    weekday: "short",
-    day: "numeric",
-    month: "short",
-    year: "numeric",
-    timeZone: "UTC",
-  });
-
 function coverText({ agents, shift }: ScheduleException) {
   const names = t.list((agents ?? []).map((one) => participantName(one as Participant)));
   return shift ? fill(t.schedules.coversShift, { agents: names, shift }) : fill(t.schedules.covers, { agents: names });
 }
 
-/** Adds an exception: closed, different hours, or shift cover. It replaces an existing exception for that date. */
+/** Adds an exception: closed, different hours, or shift cover. */
 function AddDay({ shifts, add }: { shifts: string[]; add: (days: ScheduleException[]) => void }) {
   const [date, setDate] = useState("");
   const [name, setName] = useState("");

@@ -15,6 +15,7 @@ import { at } from "../../shell/route";
 import { fill, t } from "../../texts";
 import { formOf, gapsOf, merges, patchOf, type ScheduleForm } from "./form";
 import { OtherDays } from "./OtherDays";
+import { Roster } from "./Roster";
 import { ShiftFields } from "./ShiftFields";
 import { Swap } from "./Swap";
 import { WeekPlot } from "./WeekPlot";
@@ -85,6 +86,7 @@ export function ScheduleSettings({ schedule }: { schedule: Schedule }) {
         )}
         <SaveBar draft={draft} names={t.schedules.fields} words={words} trial={<TryButton changes={() => changesOf(draft.change())} />} />
       </fieldset>
+      {schedule.shifts.length > 0 && <Roster schedule={schedule} />}
     </>
   );
 }

@@ -31,8 +31,8 @@ export function Swap({ draft: { form, set }, schedule }: { draft: Draft<Schedule
         setWrong(typeof first === "string" ? first : String(second));
         return;
       }
-      const there = cover(form.exceptions, shift.name, one.date, replaced(first, one.agent, other.agent));
-      set({ exceptions: cover(there, shift.name, other.date, replaced(second, other.agent, one.agent)) as ScheduleException[] });
+      const there = cover(form.exceptions, shift, one.date, replaced(first, one.agent, other.agent));
+      set({ exceptions: cover(there, shift, other.date, replaced(second, other.agent, one.agent)) as ScheduleException[] });
       setWrong("");
     } catch (error) {
       setWrong(wordsOf(error));

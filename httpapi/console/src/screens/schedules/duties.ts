@@ -1,4 +1,5 @@
 import type { ScheduleException } from "../../../client/rondo";
+import type { ShiftRow } from "./form";
 
 /** Converts a local date and time in a time zone to an instant. */
 export function instantOf(date: string, time: string, zone: string): string {
@@ -10,10 +11,22 @@ export function instantOf(date: string, time: string, zone: string): string {
   return new Date(ms).toISOString();
 }
 
-/** Sets the agents of a shift on a date, keeping any special hours of that date. */
-export function cover(exceptions: ScheduleException[], shift: string, date: string, agents: string[]): ScheduleException[] {
+/** Sets the agents who start a shift on a date. It changes the cover that applies then, or adds one. */
+export function cover(exceptions: ScheduleException[], shift: ShiftRow, date: string, agents: string[]): ScheduleException[] {
   const list = agents.map((agent) => ({ agent }));
-  const meant = (one: ScheduleException) => one.date === date && (one.shift === shift || !one.agents?.length);
-  if (!exceptions.some(meant)) return [...exceptions, { date, agents: list, shift }];
-  return exceptions.map((one) => (meant(one) ? { ...one, agents: list, shift } : one));
+  const covers = exceptions.filter((one) => one.date === date && one.shift === shift.name);
+  const atStart = ({ from, to }: ScheduleException) => from && to && from <= shift.from && (shift.from < to || to <= from);
+  const applies = covers.filter(atStart).at(-1) ?? covers.find((one) => !one.from);
+  if (!applies) return [...exceptions, { date, agents: list, shift: shift.name }];
+  return exceptions.map((one) => (one === applies ? { ...one, agents: list } : one));
+}
+
+/** Returns the exceptions that remain when one is added. It replaces the same cover, or the date's hours. */
+export function keptBeside(exceptions: ScheduleException[], added: ScheduleException): ScheduleException[] {
+  const replaced = (one: ScheduleException) => {
+    if (added.closed || one.closed) return true;
+    if (!added.agents?.length || !one.agents?.length) return !added.agents?.length && !one.agents?.length;
+    return (one.shift ?? "") === (added.shift ?? "") && (one.from ?? "") === (added.from ?? "");
+  };
+  return exceptions.filter((one) => one.date !== added.date || !replaced(one));
 }

@@ -1,0 +1,63 @@
+package hours
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+	"unicode"
+)
+
+// An Owner is the agent whose calendar is read.
+type Owner struct{ Name, Email string }
+
+// absencePhrase matches what calendar applications call an out-of-office event, in a title's words.
+var absencePhrase = regexp.MustCompile(`(^| )(out of office|ooo|abwesend|abwesenheit)( |$)`)
+
+// remarkStart matches the start of a remark after a title, as in "OOO - dentist".
+var remarkStart = regexp.MustCompile(` [-–—] |[:(,]`)
+
+// isAbsenceOf reports whether the event is an absence of owner. Calendars also hold the absences of
+// colleagues, as invitations or from a leave planner, and meetings about absences.
+func (e *calendarEvent) isAbsenceOf(owner Owner) bool {
+	name, words := wordsOf(owner.Name), wordsOf(e.name)
+	subject, titled := absentIn(words)
+	if titled && len(name) > 0 && containsAll(subject, name) && containsAll(name, subject) {
+		return true // leave planners mark even the owner's absence as free
+	}
+	if organizer, invited := e.invitedBy(owner); invited {
+		aboutOrganizer := titled || slices.ContainsFunc(organizer, func(word string) bool { return slices.Contains(words, word) })
+		return e.busy == "OOF" && !aboutOrganizer
+	}
+	if e.busy == "OOF" || e.busy == "FREE" || e.free {
+		return e.busy == "OOF"
+	}
+	subject, titled = absentIn(wordsOf(remarkStart.Split(e.name, 2)[0]))
+	return titled && containsAll(name, subject)
+}
+
+// absentIn reports whether the words of a title mention an absence, and returns the other words.
+func absentIn(words []string) (subject []string, titled bool) {
+	title := strings.Join(words, " ")
+	return strings.Fields(absencePhrase.ReplaceAllString(title, " ")), absencePhrase.MatchString(title)
+}
+
+// invitedBy returns the words of the organizer's name, if the organizer is known not to be owner.
+func (e *calendarEvent) invitedBy(owner Owner) (organizer []string, invited bool) {
+	address := strings.TrimPrefix(strings.ToLower(strings.TrimSpace(e.organizer.value)), "mailto:")
+	organizer = wordsOf(e.organizer.param("CN"))
+	if address == "" || strings.EqualFold(address, owner.Email) {
+		return nil, false
+	}
+	if len(organizer) == 0 {
+		return nil, owner.Email != ""
+	}
+	return organizer, !containsAll(organizer, wordsOf(owner.Name))
+}
+
+func wordsOf(text string) []string {
+	return strings.FieldsFunc(strings.ToLower(text), func(r rune) bool { return !unicode.IsLetter(r) })
+}
+
+func containsAll(list, words []string) bool {
+	return !slices.ContainsFunc(words, func(word string) bool { return !slices.Contains(list, word) })
+}
