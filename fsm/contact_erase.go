@@ -6,8 +6,8 @@ import "github.com/rondohq/rondo/fsm/store"
 // language, region, owner, followers and revisions, and the attributes, tags and free text of
 // its conversations.
 //
-// The row keeps its id, so that records can still refer to it. No record is changed, so the hash
-// chain still verifies; see Text.
+// The row keeps its id, unless that is an email address or a phone number. No record is changed, so
+// the hash chain still verifies; see Text.
 type EraseContact struct {
 	// The id of the contact.
 	Contact store.ContactID `json:"contact" cbor:"1,keyasint"`
@@ -22,12 +22,14 @@ func (c EraseContact) Check() error {
 
 func (c EraseContact) apply(tx *Tx) (store.Result, error) {
 	old, err := findContact(tx.State, c.Contact)
-	if err != nil {
+	id := erasedID(tx.State, old, old.Addresses)
+	if err != nil && (old.ErasedMs == 0 || id == old.ID) { // an earlier erasure can have left an address as the id
 		return store.Result{}, err
 	}
-	row := store.Contact{Handle: old.Handle, ID: old.ID, CreatedMs: old.CreatedMs, Revision: tx.Seq, Known: true, End: store.End{ErasedMs: tx.NowMs}}
+	row := store.Contact{Handle: old.Handle, ID: id, CreatedMs: old.CreatedMs, Revision: tx.Seq, Known: true, End: store.End{ErasedMs: tx.NowMs}}
 	tx.Revisions.DeleteOf(store.Subject{Noun: store.NounContact, Handle: uint64(row.Handle)})
 	tx.Contacts.Put(row)
+	eraseMergedIDs(tx, old)
 	takeAwaited(tx, old)
 	unfollowAll(tx, row.Handle)
 	tx.LastAssignees.Take(row.Handle)

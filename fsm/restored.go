@@ -86,8 +86,8 @@ func signOuts(s *store.State) (list []Command) {
 // erasures returns an EraseContact for each listed contact that is not erased yet.
 func erasures(s *store.State, ids []store.ContactID) (list []Command) {
 	for _, id := range ids {
-		if row, ok := s.Contacts.ByID(id); ok && row.ErasedMs == 0 {
-			list = append(list, EraseContact{id})
+		if row, ok := contactBeforeErasure(s, id); ok && (row.ErasedMs == 0 || row.ID != id) {
+			list = append(list, EraseContact{row.ID})
 		}
 	}
 	return list

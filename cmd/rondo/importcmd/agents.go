@@ -46,6 +46,7 @@ func (t *agentImport) take(ctx context.Context, to target, r row) (answer, error
 		return answer{ID: id}, cli.Usage("the row would overwrite agent %s%s, who seems to be another person: give the row an id of its own, or change that agent with rondo agent set",
 			had, earlier.where())
 	}
+	setFields(doc, r, had, "")
 	a, err := put(ctx, to, manifest.Thing{Noun: noun.Agent, ID: id, Doc: doc}, wanted.Name)
 	if err == nil {
 		t.ledger.note(id, entry{line: r.line, row: r.content()})

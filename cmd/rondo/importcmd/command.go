@@ -13,9 +13,10 @@ import (
 )
 
 const commandHelp = `Import a CSV file, an Excel workbook (.xlsx) or a ZIP file of either, as exported
-by HubSpot, Zendesk, Google Contacts, Outlook or a spreadsheet. The separator,
-encoding and header row are detected. Each subcommand's help lists its columns;
-use --map if yours have other names. A result is printed for every row.
+by Freshdesk, HubSpot, Intercom, Zendesk, Google Contacts, Outlook or a spreadsheet.
+The separator, encoding and header row are detected. Each subcommand's help lists
+its columns; use --map if yours have other names. The output says where each column
+goes, and has a result for every row.
 
 Placeholders such as - and N/A are empty. A row that would overwrite another person
 is rejected. Rows that were already imported are unchanged, so you can fix a file
@@ -28,15 +29,16 @@ Columns: id (or login), name (or first name, middle name and last name), email,
 role, kind, languages, regions, skills, max open. A row without an id updates the
 agent with its email address. A new agent's id defaults to the part of the email
 address before the @, or else to the name. Separate multiple values in a cell with
-commas or semicolons.`
+commas or semicolons. --map field.NAME=HEADER sets a custom field.`
 
 const contactsHelp = `Create contacts, or update the fields that the file has columns for.
 
 Columns: id, record id, name (or first name, middle name and last name), addresses,
-phone, mobile, whatsapp, email, owner, tags, language, region, blocked. A row without
-an id updates the contact that has one of its addresses, or creates a new one, whose
-id is the record id if there is one. The owner is an agent's id, email address or
-name.`
+phone, mobile, whatsapp, email, owner, tags, language, region, blocked, company.
+--map field.NAME=HEADER sets a custom field. A row without an id updates the contact
+that has one of its addresses, or creates a new one, whose id is the record id if
+there is one. An id that is an email address or phone number is read as an address.
+The owner is an agent's id, email address or name.`
 
 const conversationsHelp = `Open conversations and assign each to its assignee. These assignments use no turn
 and ignore capacity limits. A conversation without an assignee is routed like any

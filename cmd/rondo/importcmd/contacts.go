@@ -48,6 +48,7 @@ func (t *contactImport) take(ctx context.Context, to target, r row) (answer, err
 	if err != nil {
 		return answer{ID: r.cells["id"]}, err
 	}
+	setFields(doc, r, had.person, t.roster.companyField)
 	if len(had.fresh) > 0 {
 		doc["addresses"] = texts(append(slices.Clone(had.Addresses), had.fresh...))
 	}

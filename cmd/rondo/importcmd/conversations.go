@@ -11,7 +11,9 @@ import (
 	"strings"
 
 	"github.com/rondohq/rondo/cmd/rondo/cli"
+	"github.com/rondohq/rondo/cmd/rondo/noun"
 	"github.com/rondohq/rondo/cmd/rondo/sheet"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/client"
 )
 
@@ -47,7 +49,14 @@ func (o *opener) apart(r row) (bool, []string) {
 }
 
 // conversationID returns a row's id without the # that help desks show before ticket numbers.
-func conversationID(r row) string { return strings.TrimPrefix(r.cells["id"], "#") }
+// The customer's address is no id, because an id survives erasure.
+func conversationID(r row) string {
+	id := strings.TrimPrefix(r.cells["id"], "#")
+	if from := r.cells["from"]; from != "" && store.IsAddress(id, []string{from}) && addressKey(id) == addressKey(from) {
+		return ""
+	}
+	return id
+}
 
 // namedAddress matches HubSpot's form of a contact: Ann Lee (ann@example.com).
 var namedAddress = regexp.MustCompile(`^(.*?)\(([^() ]+@[^() ]+)\)`)
@@ -63,9 +72,29 @@ func firstWithEmail(cell string) string {
 	return ""
 }
 
-// senderOf returns the customer of a row that has no contact id.
+// contactOf returns a row's contact id, or "" if there is no such contact and the row has an
+// address instead. Exports have the ids of their own product, and Freshdesk's are addresses.
+func contactOf(ctx context.Context, c *client.Client, r row) (string, error) {
+	id := r.cells["contact id"]
+	if id == "" || r.cells["from"] == "" && !store.IsAddress(id, nil) {
+		return id, nil
+	}
+	if notInID.MatchString(id) {
+		return "", nil
+	}
+	found, err := personAt(ctx, c, noun.Contact.Path(), id)
+	if problem := new(client.Problem); errors.As(err, &problem) && problem.Status == http.StatusForbidden {
+		return id, nil // a caller who may not read contacts can still open conversations
+	}
+	return found.ID, err
+}
+
+// senderOf returns the customer of a row that names no known contact.
 func senderOf(r row) (person, error) {
 	from, name := decimalZero.ReplaceAllString(r.cells["from"], "$1"), r.cells["name"]
+	if id := r.cells["contact id"]; from == "" && store.IsAddress(id, nil) {
+		from = id
+	}
 	if found := namedAddress.FindStringSubmatch(from); found != nil {
 		from, name = found[2], cmp.Or(name, found[1])
 	}
@@ -88,7 +117,11 @@ func (o *opener) take(ctx context.Context, to target, r row) (answer, error) {
 	if open, err := o.statuses.isOpen(r.cells["status"]); !open {
 		return answer{ID: conversationID(r), Outcome: leftOut, Detail: "status is " + strings.ToLower(r.cells["status"])}, err
 	}
-	plan, err := o.plan(r)
+	contact, err := contactOf(ctx, to.Client, r)
+	if err != nil {
+		return answer{ID: conversationID(r)}, err
+	}
+	plan, err := o.plan(r, contact)
 	if err == nil && plan.sender.Name != "" {
 		err = o.checkSender(ctx, to.Client, plan.id, plan.sender)
 	}
@@ -128,11 +161,13 @@ func (o *opener) checkSender(ctx context.Context, c *client.Client, id string, s
 		address, had.Name, earlier.where())
 }
 
-func (o *opener) plan(r row) (opening, error) {
+func (o *opener) plan(r row, contact string) (opening, error) {
 	p := opening{id: cmp.Or(conversationID(r), "i"+r.print(conversationColumns).String())}
 	inbox, err := o.inbox, error(nil)
 	if named := r.cells["inbox"]; named != "" {
-		inbox, err = o.roster.inbox("inbox", named)
+		if inbox, err = o.roster.inbox("inbox", named); err != nil {
+			err = cli.Usage("%w, or ignore the column with --map inbox= and use --inbox", err)
+		}
 	} else if inbox == "" {
 		err = cli.Usage("inbox is empty: fill in the column or use --inbox")
 	}
@@ -140,7 +175,7 @@ func (o *opener) plan(r row) (opening, error) {
 		return p, err
 	}
 	p.body = cli.Doc{"id": p.id, "inbox": inbox, "direction": "inbound"}
-	if contact := r.cells["contact id"]; contact != "" {
+	if contact != "" {
 		p.body["contact"] = contact
 	} else {
 		if p.sender, err = senderOf(r); err != nil {

@@ -22,6 +22,7 @@ import (
 type person struct {
 	ID, Name  string
 	Addresses []string
+	Fields    map[string]string
 	Email     string // of an agent
 	Role      string // of an agent
 	deleted   bool   // the id was a deleted agent's; the other fields are empty

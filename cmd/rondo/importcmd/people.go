@@ -69,3 +69,26 @@ func docOf(n *noun.Noun, r row) (cli.Doc, error) {
 	}
 	return doc, nil
 }
+
+// setFields adds a row's custom fields to doc, with those that the person already has.
+// companyField is the field that the company column sets.
+func setFields(doc cli.Doc, r row, had person, companyField string) {
+	fields := cli.Doc{}
+	if company := r.cells["company"]; company != "" {
+		fields[companyField] = oneLine(company)
+	}
+	for column, cell := range r.cells {
+		if name, custom := strings.CutPrefix(column, fieldPrefix); custom && cell != "" {
+			fields[name] = oneLine(cell)
+		}
+	}
+	if len(fields) == 0 {
+		return
+	}
+	for name, value := range had.Fields {
+		if fields[name] == nil {
+			fields[name] = value
+		}
+	}
+	doc["fields"] = fields
+}

@@ -3,6 +3,7 @@ package importcmd
 import (
 	"context"
 	"fmt"
+	"net/http"
 	"regexp"
 	"slices"
 	"strings"
@@ -19,10 +20,16 @@ import (
 type roster struct {
 	agents, inboxes map[string][]string // ids by id, e-mail address and name, in the form of nameKey
 	byEmail         map[string]string   // agent ids by addressKey
+	companyField    string              // the contact field that accounts read
 }
 
 func rosterOf(ctx context.Context, c *client.Client) (*roster, error) {
-	r := &roster{map[string][]string{}, map[string][]string{}, map[string]string{}}
+	r := &roster{map[string][]string{}, map[string][]string{}, map[string]string{}, ""}
+	accounts := struct{ Field string }{"company"}
+	if _, err := c.Do(ctx, http.MethodGet, "/v1/account-settings", nil, &accounts); err != nil && !client.IsNotFound(err) { // an older node has no accounts
+		return nil, fmt.Errorf("read the account settings: %w", err)
+	}
+	r.companyField = accounts.Field
 	for _, of := range []struct {
 		noun  *noun.Noun
 		names map[string][]string

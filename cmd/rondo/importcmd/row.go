@@ -16,6 +16,7 @@ import (
 
 	"github.com/rondohq/rondo/cmd/rondo/cli"
 	"github.com/rondohq/rondo/cmd/rondo/sheet"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // A row is one table row, indexed by column name.
@@ -49,6 +50,35 @@ func (r row) name() string {
 		return oneLine(name)
 	}
 	return oneLine(r.cells["first name"] + " " + r.cells["middle name"] + " " + r.cells["last name"])
+}
+
+// joinName completes a name column that holds only a part of the name, as beside "Surname".
+func (r row) joinName() {
+	missing := func(column string) string {
+		if strings.Contains(" "+nameKey(strings.ReplaceAll(r.cells["name"], ",", " "))+" ", " "+nameKey(r.cells[column])+" ") {
+			return ""
+		}
+		return r.cells[column]
+	}
+	switch first, middle, last := missing("first name"), missing("middle name"), missing("last name"); {
+	case r.cells["name"] == "":
+	case first != "":
+		r.cells["name"] = first + " " + middle + " " + r.cells["name"]
+	case last != "":
+		r.cells["name"] += " " + middle + " " + last
+	}
+}
+
+// moveAddressIDs treats a contact's id as an address if it is one, because an id survives erasure.
+func (r row) moveAddressIDs() {
+	for _, column := range []string{"id", "record id"} {
+		addresses, _ := addressesOf(r) // take rejects the row
+		if id := r.cells[column]; store.IsAddress(id, addresses) {
+			if delete(r.cells, column); !slices.Contains(person{Addresses: addresses}.keys(false), addressKey(id)) {
+				r.cells["addresses"] = strings.TrimSpace(r.cells["addresses"] + "\n" + id)
+			}
+		}
+	}
 }
 
 // oneLine collapses all whitespace in a cell to single spaces.

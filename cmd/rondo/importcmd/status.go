@@ -58,6 +58,7 @@ func (s statuses) isOpen(cell string) (bool, error) {
 // priorities maps the priority names of help desks to numbers. Nothing is below normal in Rondo.
 var priorities = map[string]string{
 	"low": "0", "normal": "0", "medium": "0", "high": "5", "urgent": "9", "critical": "9",
+	"priority": "5", "not priority": "0", "not_priority": "0", // Intercom
 	"niedrig": "0", "mittel": "0", "hoch": "5", "dringend": "9",
 }
 

@@ -46,14 +46,16 @@ func search(head []byte, columns []Column) place {
 	best := place{separator: try[0], wanted: -1}
 	for _, separator := range try {
 		rows := rowsOf(bytes.NewReader(head), separator)
+		widthAbove := 0
 		for above := range rowsAbove + 1 {
 			row, err := rows.Read()
 			if errors.Is(err, io.EOF) {
 				break
 			}
-			if p := (place{separator, above, score(row, columns), len(row)}); p.beats(best) {
+			if p := (place{separator, above, score(row, widthAbove, columns), len(row)}); p.beats(best) {
 				best = p
 			}
+			widthAbove = filled(row)
 		}
 	}
 	return best
@@ -63,13 +65,32 @@ func (p place) beats(best place) bool {
 	return p.wanted > best.wanted || p.wanted == best.wanted && p.cells > 1 && best.cells <= 1
 }
 
-// score rates a row as the header.
-func score(row []string, columns []Column) (n int) {
+// score rates a row as the header. widthAbove is the number of filled cells in the row above.
+//
+// A value such as User can equal a column name. A row therefore scores 0 if it holds an email
+// address, or if it continues a table and only a cell or two of it are column names.
+func score(row []string, widthAbove int, columns []Column) (n int) {
+	matched := 0
 	for _, c := range columns {
-		if at, _ := find(row, c); at >= 0 && c.Optional {
+		if at, _ := find(row, c); at >= 0 {
+			if matched, n = matched+1, n+1; !c.Optional {
+				n += 999
+			}
+		}
+	}
+	width := filled(row)
+	if slices.ContainsFunc(row, emailAddress.MatchString) || widthAbove >= width && matched <= 2 && 2*matched <= width {
+		return 0
+	}
+	return n
+}
+
+var emailAddress = regexp.MustCompile(`^\s*[^@\s,;|]+@[^@\s,;|]+\.[^@\s,;|]+\s*$`)
+
+func filled(row []string) (n int) {
+	for _, cell := range row {
+		if strings.TrimSpace(cell) != "" {
 			n++
-		} else if at >= 0 {
-			n += 1000
 		}
 	}
 	return n

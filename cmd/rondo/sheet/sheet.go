@@ -111,6 +111,9 @@ func (s *Reader) setHeader(header Row, columns []Column) (err error) {
 	for _, name := range header.Cells {
 		s.Header = append(s.Header, strings.TrimSpace(clean(name)))
 	}
+	if at := slices.IndexFunc(s.Header, emailAddress.MatchString); at >= 0 {
+		return fmt.Errorf("line %d is not a header, because column %d holds an email address: add a first row with the column names", s.line, at+1)
+	}
 	s.At, err = locate(s.Header, columns)
 	return err
 }

@@ -32,7 +32,7 @@ func (w *workbook) openSheet(archive *zip.Reader, name, target string, columns [
 	}
 	rows := &sheetRows{book: w, part: p, width: maxColumns}
 	var head []Row
-	best := place{wanted: -1}
+	best, widthAbove := place{wanted: -1}, 0
 	for len(head) <= rowsAbove {
 		row, err := rows.next()
 		if errors.Is(err, io.EOF) {
@@ -41,10 +41,10 @@ func (w *workbook) openSheet(archive *zip.Reader, name, target string, columns [
 		if err != nil {
 			return nil, fmt.Errorf("sheet %q: %w", name, err)
 		}
-		if p := (place{above: len(head), wanted: score(row.Cells, columns), cells: len(row.Cells)}); p.beats(best) {
+		if p := (place{above: len(head), wanted: score(row.Cells, widthAbove, columns), cells: len(row.Cells)}); p.beats(best) {
 			best = p
 		}
-		head = append(head, row)
+		head, widthAbove = append(head, row), filled(row.Cells)
 	}
 	if len(head) == 0 {
 		return nil, fmt.Errorf("sheet %q is empty: it needs a header row with the column names", name)
