@@ -55,6 +55,7 @@ func TestReportsAgreeWithTheEvents(t *testing.T) {
 	}
 	for figure := range strings.FieldsSeq("leads returning waiting unassigned unanswered silent pending waited/count first_reply/count " +
 		"speed_to_lead/count speed_to_lead/ongoing next_reply/count next_reply/ongoing resolution/count service_level/met service_level/breached " +
+		"abandoned/count service_level/abandoned " +
 		"turns/weighted turns/weighted_by_rule turns/even turns/refunded lost_away lost_at_capacity lost_declined") {
 		if !exercised["all /"+figure] {
 			t.Errorf("no seed produced %s", figure)
@@ -123,6 +124,8 @@ func playStep(h http.Handler, m *machine, random *rand.Rand, i int) {
 		if row, _ := m.state.Conversations.ByID(store.ConversationID(strings.TrimPrefix(recent, "/v1/conversations/"))); row.Status != store.StatusClosed {
 			do(h, "POST", recent+"/messages", fmt.Sprintf(`{"id":"M%d","direction":"outbound"}`, i))
 		}
+	case n < 61: // the customer leaves
+		do(h, "POST", recent+"/close", "")
 	case n < 80:
 		do(h, "POST", recent+"/"+one("close", "close", "close", "reopen", "requeue", "handoff", "claim"), "", as...)
 	case n < 83:
@@ -231,7 +234,7 @@ func figuresOfCSV(table [][]string, period string) map[string]float64 {
 			if err != nil || row[slices.Index(table[0], "period")] != period || column == "next_reply_ongoing" || row[0] == "agent" && column == "unanswered" {
 				continue
 			}
-			for _, span := range []string{"waited", "first_reply", "next_reply", "resolution", "service_level", "speed_to_lead"} {
+			for _, span := range []string{"waited", "first_reply", "next_reply", "resolution", "service_level", "speed_to_lead", "abandoned"} {
 				if rest, ok := strings.CutPrefix(column, span); ok {
 					column = span + "/" + strings.TrimPrefix(rest+map[bool]string{true: "count"}[rest == ""], "_")
 				}
@@ -292,7 +295,7 @@ func compareOverview(t *testing.T, h http.Handler, m *machine, registry *prometh
 	if len(figures) > 0 {
 		t.Errorf("missing metrics: %v", figures)
 	}
-	for _, figure := range []string{"waiting", "due", "overdue", "open", "service_level/met", "service_level/breached"} {
+	for _, figure := range []string{"waiting", "due", "overdue", "open", "service_level/met", "service_level/breached", "service_level/abandoned"} {
 		want["all /"+figure] = want["team /"+figure] + want["team t/"+figure] + want["team u/"+figure]
 	}
 	for _, figure := range []string{"service_level/percent", "service_level/target_percent"} {

@@ -34,6 +34,7 @@ type stateAfter struct {
 	snoozed, withBot bool
 	person           store.AgentHandle // the assignee, unless that is a bot
 	personMs         int64
+	outcomes         []store.Record // the service level events that follow the record
 }
 
 const recountWithinMs = 90_000
@@ -90,16 +91,10 @@ func (r *recount) elapsedMs(hours string, fromMs, toMs int64) (ms int64) {
 func (r *recount) all() {
 	histories := map[store.ConversationHandle][]store.Record{}
 	for rec := range r.s.Records.From(store.RecordID{}) {
-		switch {
-		case rec.Event == store.ServiceLevelMet || rec.Event == store.ServiceLevelBreached:
-			outcome := strings.TrimPrefix(rec.Event.String(), "conversation.service_level_")
-			r.outcomes[fmt.Sprint(rec.Conversation, outcome)]--
-			groups := append(r.groups(rec.TimeMs, rec.Inbox, rec.Team), r.agent(rec.TimeMs, rec.Agent)...)
-			r.count(groups, "service_level/"+outcome)
-			for _, group := range groups {
-				r.targets[group] = append(r.targets[group], targetOf(r.s.Inboxes.IDOf(rec.Inbox)).percent)
-			}
-		case rec.Conversation != 0:
+		if isOutcome(rec) {
+			r.outcomes[fmt.Sprint(rec.Conversation, outcomeName(rec))]--
+		}
+		if rec.Conversation != 0 {
 			histories[rec.Conversation] = append(histories[rec.Conversation], rec)
 		}
 	}
@@ -110,6 +105,14 @@ func (r *recount) all() {
 	}
 }
 
+func isOutcome(rec store.Record) bool {
+	return rec.Event == store.ServiceLevelMet || rec.Event == store.ServiceLevelBreached
+}
+
+func outcomeName(rec store.Record) string {
+	return strings.TrimPrefix(rec.Event.String(), "conversation.service_level_")
+}
+
 func fromCustomer(rec store.Record) bool {
 	return !rec.Automatic && (rec.Event == store.MessageReceived || rec.Event == store.ConversationReopened && rec.MessageID != "")
 }
@@ -118,6 +121,11 @@ func fromCustomer(rec store.Record) bool {
 func (r *recount) requests(history []store.Record) (list [][]stateAfter) {
 	var at stateAfter
 	for i, rec := range history {
+		if isOutcome(rec) {
+			steps := list[len(list)-1]
+			steps[len(steps)-1].outcomes = append(steps[len(steps)-1].outcomes, rec)
+			continue
+		}
 		starts := i == 0 && rec.Routing.State != store.StateOutbound || fromCustomer(rec) && (at.closed || len(list) == 0)
 		before := at
 		if at.Record = rec; starts || at.closed && rec.Event == store.ConversationReopened {
@@ -186,11 +194,16 @@ func (r *recount) request(steps []stateAfter) {
 
 	waiting := last.active() && last.person == 0 && !last.snoozed && !last.withBot
 	aside := assigned < 0 && (last.pending || !waiting && !last.closed)
-	team := last.Team
-	if assigned >= 0 && !waiting {
-		team = steps[assigned].Team
+	closed := last
+	for _, at := range steps {
+		if at.Event == store.ConversationIsClosed {
+			closed = at
+		}
 	}
-	groups := r.groups(first.TimeMs, first.Inbox, team)
+	abandoned := last.closed && assigned < 0 && !aside && first.Inbox != 0 && !strings.HasPrefix(closed.Actor, "agent:") &&
+		(answered < 0 || steps[answered].Seq > closed.Seq)
+	groups := r.groups(first.TimeMs, first.Inbox, r.teamOf(steps, answered, closed))
+	r.serviceLevel(steps, groups, abandoned)
 	for figure, is := range map[string]bool{"came": true, "leads": first.Inbox == 0, "pending": aside,
 		"returning": first.Event == store.ConversationReopened && r.wasClosed(first.Record)} {
 		if is {
@@ -202,23 +215,89 @@ func (r *recount) request(steps []stateAfter) {
 	}
 	switch {
 	case waiting:
-		r.count(groups, "waiting")
-		r.wait(groups, "waited", last.personMs, 0)
+		r.count(r.groups(first.TimeMs, first.Inbox, last.Team), "waiting")
+		r.waited(steps, last.personMs, 0)
 	case assigned >= 0:
-		r.wait(groups, "waited", restart(steps[:assigned+1]), steps[assigned].TimeMs)
+		r.waited(steps, restart(steps[:assigned+1]), steps[assigned].TimeMs)
 	default:
 		r.count(groups, "unassigned")
 	}
 	r.firstReply(steps, answered, groups)
-	if last.closed && first.Inbox != 0 {
-		closed := last
-		for _, at := range steps {
-			if at.Event == store.ConversationIsClosed {
-				closed = at
-			}
-		}
+	if abandoned {
+		r.wait(groups, "abandoned", restart(steps), closed.TimeMs)
+	} else if last.closed && first.Inbox != 0 {
 		start := steps[slices.IndexFunc(steps, func(at stateAfter) bool { return !at.pending })].TimeMs
 		r.wait(append(groups, r.agent(first.TimeMs, last.person)...), "resolution", start, closed.TimeMs)
+	}
+}
+
+// timeByTeam adds up the time from fromMs to toMs by the team that had the request, and returns the
+// teams in the order in which they last had it.
+func (r *recount) timeByTeam(steps []stateAfter, hours string, fromMs, toMs int64) (spentMs map[store.TeamHandle]int64, order []store.TeamHandle) {
+	spentMs = map[store.TeamHandle]int64{}
+	for i, at := range steps {
+		untilMs := int64(math.MaxInt64)
+		if i+1 < len(steps) {
+			untilMs = steps[i+1].TimeMs
+		}
+		if from, to := max(at.TimeMs, fromMs), min(untilMs, toMs); from < to || at.TimeMs <= toMs && toMs < untilMs {
+			spentMs[at.Team] += r.elapsedMs(hours, from, to)
+			order = append(order, at.Team)
+		}
+	}
+	return spentMs, order
+}
+
+// teamOf returns the team in which the customer waited longest.
+func (r *recount) teamOf(steps []stateAfter, answered int, closed stateAfter) (team store.TeamHandle) {
+	fromMs, toMs := restart(steps), r.nowMs
+	if answered >= 0 {
+		if fromMs, toMs = restart(steps[:answered+1]), steps[answered].TimeMs; steps[answered].pending {
+			fromMs = toMs
+		}
+	} else if closed.closed {
+		toMs = closed.TimeMs
+	}
+	if i := slices.IndexFunc(steps, func(at stateAfter) bool { return len(at.outcomes) > 0 }); i >= 0 {
+		toMs = steps[i].outcomes[0].TimeMs
+	}
+	spentMs, order := r.timeByTeam(steps, "always", min(fromMs, toMs), toMs)
+	for _, other := range order {
+		if spentMs[other] >= spentMs[team] {
+			team = other
+		}
+	}
+	return team
+}
+
+// waited adds a wait for an assignee: in parts for the teams, and whole for the other groups.
+func (r *recount) waited(steps []stateAfter, fromMs, toMs int64) {
+	first, last := steps[0], steps[len(steps)-1]
+	spentMs, _ := r.timeByTeam(steps, r.hours.report, fromMs, cmp.Or(toMs, r.nowMs))
+	ofTeam := func(group string) bool { return strings.HasPrefix(group, "team ") }
+	r.wait(slices.DeleteFunc(r.groups(first.TimeMs, first.Inbox, 0), ofTeam), "waited", fromMs, toMs)
+	for team, ms := range spentMs {
+		groups := slices.DeleteFunc(r.groups(first.TimeMs, first.Inbox, team), func(group string) bool { return !ofTeam(group) })
+		r.took(groups, "waited", ms, toMs == 0 && team == last.Team)
+	}
+}
+
+// serviceLevel counts a request's outcomes for its groups. Every request at the desk has a target.
+func (r *recount) serviceLevel(steps []stateAfter, groups []string, abandoned bool) {
+	count := func(groups []string, outcome string) {
+		r.count(groups, "service_level/"+outcome)
+		for _, group := range groups {
+			r.targets[group] = append(r.targets[group], targetOf(r.inbox).percent)
+		}
+	}
+	for _, at := range steps {
+		for _, rec := range at.outcomes {
+			count(slices.Concat(groups, r.agent(steps[0].TimeMs, rec.Agent)), outcomeName(rec))
+			abandoned = false
+		}
+	}
+	if abandoned {
+		count(groups, "abandoned")
 	}
 }
 
@@ -319,11 +398,14 @@ func (r *recount) reply(groups []string, figure string, countedMs, fromMs int64,
 
 // wait adds a wait, which is ongoing if toMs is 0.
 func (r *recount) wait(groups []string, figure string, fromMs, toMs int64) {
-	ms := r.elapsedMs(r.hours.report, fromMs, cmp.Or(toMs, r.nowMs))
+	r.took(groups, figure, r.elapsedMs(r.hours.report, fromMs, cmp.Or(toMs, r.nowMs)), toMs == 0)
+}
+
+func (r *recount) took(groups []string, figure string, ms int64, ongoing bool) {
 	for _, group := range groups {
 		r.waits[group+"/"+figure] = append(r.waits[group+"/"+figure], ms)
 	}
-	if toMs == 0 {
+	if ongoing {
 		r.count(groups, figure+"/ongoing")
 		return
 	}
@@ -363,7 +445,7 @@ func (r *recount) figures() map[string]float64 {
 	for name, n := range r.counts {
 		all[name] = float64(n)
 		if group, met := strings.CutSuffix(name, "/met"); met {
-			all[group+"/percent"] = math.Floor(1000*float64(n)/float64(n+r.counts[group+"/breached"])) / 10
+			all[group+"/percent"] = math.Floor(1000*float64(n)/float64(n+r.counts[group+"/breached"]+r.counts[group+"/abandoned"])) / 10
 		}
 	}
 	for group, targets := range r.targets {

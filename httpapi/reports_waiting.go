@@ -24,7 +24,7 @@ type waitingReport struct {
 // waitingGroups are the figures of one period.
 type waitingGroups struct {
 	All     waitingFigures `json:"all"`
-	Teams   []teamWaiting  `json:"teams"`   // By the team that assigned or is queueing the conversation.
+	Teams   []teamWaiting  `json:"teams"`   // By the team in which the customer waited longest for the first reply.
 	Inboxes []inboxWaiting `json:"inboxes"` // By the inbox that received the conversation. Leads have none.
 	Agents  []agentWaiting `json:"agents"`  // By agent, sorted by id.
 	Days    []dayWaiting   `json:"days"`    // By day. Empty days are omitted.
@@ -42,7 +42,9 @@ type previousWaiting struct {
 // a closed conversation.
 //
 // `came` is the sum of `waited.count`, `waiting`, `unassigned` and `pending`, and also of
-// `first_reply.count`, `unanswered`, `silent` and `pending`.
+// `first_reply.count`, `unanswered`, `silent` and `pending`. After a transfer, each team has its own
+// part of the wait in `waited`, and the current team has the request in `waiting`, so the first sum
+// does not hold for these teams.
 type waitingFigures struct {
 	Came       int        `json:"came"`       // The number of requests that arrived.
 	Leads      int        `json:"leads"`      // The number of them that are leads.
@@ -53,6 +55,9 @@ type waitingFigures struct {
 	Unanswered int        `json:"unanswered"` // The number without a reply yet.
 	Silent     int        `json:"silent"`     // The number closed without a reply.
 	Pending    int        `json:"pending"`    // The number that no person has had, and that are with a bot, awaiting a handoff or snoozed.
+	// The waits of customers who left: their conversation was closed unassigned and unanswered, and
+	// not by an agent or a rule.
+	Abandoned tookFigure `json:"abandoned"`
 	replyFigures
 }
 
@@ -60,7 +65,7 @@ type waitingFigures struct {
 type replyFigures struct {
 	FirstReply tookFigure  `json:"first_reply"`   // The time to the first reply, excluding bots. Leads count as in `speed_to_lead`.
 	NextReply  tookFigure  `json:"next_reply"`    // The time from each later customer message to its reply.
-	Resolution tookFigure  `json:"resolution"`    // The time to closing, excluding leads.
+	Resolution tookFigure  `json:"resolution"`    // The time to closing, excluding leads and abandoned requests.
 	ToLead     tookFigure  `json:"speed_to_lead"` // The time until a lead was worked or, without `keep_open`, assigned.
 	Level      levelFigure `json:"service_level"`
 }
@@ -69,7 +74,7 @@ type replyFigures struct {
 // length so far, and are null if there are no waits.
 type tookFigure struct {
 	Count   int  `json:"count"`           // The number of completed waits.
-	Ongoing int  `json:"ongoing"`         // The number of customers who are still waiting. Always 0 for `resolution`.
+	Ongoing int  `json:"ongoing"`         // The number of customers who are still waiting. Always 0 for `resolution` and `abandoned`.
 	Within  *int `json:"within"`          // The number of completed waits of at most `within_seconds`; null without that parameter.
 	Mean    *int `json:"mean_seconds"`    // The mean.
 	Median  *int `json:"median_seconds"`  // The median.
@@ -77,12 +82,13 @@ type tookFigure struct {
 	Longest *int `json:"longest_seconds"` // The maximum.
 }
 
-// A levelFigure is the outcomes of service level targets. Each counts when it occurs: at the
-// reply, or when the deadline passes.
+// A levelFigure is the outcomes of service level targets. Each counts with its request, at
+// the time of arrival.
 type levelFigure struct {
-	Met      int      `json:"met"`      // The number of customers who were answered in time.
-	Breached int      `json:"breached"` // The number who were not, including those who are still waiting.
-	Percent  *float64 `json:"percent"`  // The share that was met, rounded down to one decimal; null if both counts are 0.
+	Met       int      `json:"met"`       // The number of customers who were answered in time.
+	Breached  int      `json:"breached"`  // The number who were not, including those who are still waiting.
+	Abandoned int      `json:"abandoned"` // The number who left before their deadline. They count as not met.
+	Percent   *float64 `json:"percent"`   // The share that was met, rounded down to one decimal; null if all counts are 0.
 	// The current target. If several apply, their mean, weighted by outcomes. Null if there is none.
 	TargetPercent *float64 `json:"target_percent"`
 }
@@ -208,7 +214,7 @@ func (w waitingViewer) groups(times report.Times) waitingGroups {
 func weekdayName(day time.Weekday) string { return strings.ToLower(day.String()[:3]) }
 
 func (w waitingViewer) figures(f report.Figures) waitingFigures {
-	return waitingFigures{f.Came, f.Leads, f.Returning, w.took(f.Waited), f.Waited.Ongoing, f.Unassigned, f.Replied.Ongoing, f.Silent, f.Pending, w.replies(f)}
+	return waitingFigures{f.Came, f.Leads, f.Returning, w.took(f.Waited), f.Waited.Ongoing, f.Unassigned, f.Replied.Ongoing, f.Silent, f.Pending, w.took(f.Abandoned), w.replies(f)}
 }
 
 func (w waitingViewer) replies(f report.Figures) replyFigures {
@@ -227,7 +233,7 @@ func (w waitingViewer) took(s report.Span) tookFigure {
 }
 
 func viewLevel(l report.Level) levelFigure {
-	view := levelFigure{Met: l.Met, Breached: l.Breached}
+	view := levelFigure{Met: l.Met, Breached: l.Breached, Abandoned: l.Abandoned}
 	if percent, known := l.Percent(); known {
 		view.Percent = &percent
 	}

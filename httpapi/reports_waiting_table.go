@@ -14,7 +14,8 @@ var waitingColumns = slices.Concat(
 	[]string{"unanswered", "silent", "pending"}, tookColumns("next_reply"), []string{"next_reply_ongoing"}, tookColumns("resolution"), levelColumns,
 	[]string{"leads", "returning", "waited_mean_seconds", "first_reply_mean_seconds", "next_reply_mean_seconds", "resolution_mean_seconds",
 		"waited_within", "first_reply_within", "next_reply_within", "resolution_within", "period"},
-	tookColumns("speed_to_lead"), []string{"speed_to_lead_mean_seconds", "speed_to_lead_within"})
+	tookColumns("speed_to_lead"), []string{"speed_to_lead_mean_seconds", "speed_to_lead_within"},
+	tookColumns("abandoned"), []string{"abandoned_mean_seconds", "abandoned_within", "service_level_abandoned"})
 
 var levelColumns = []string{"service_level_met", "service_level_breached", "service_level_percent", "service_level_target_percent"}
 
@@ -33,7 +34,8 @@ func (r waitingReport) table() report.Table {
 
 func (g waitingGroups) rows(period string, hours []hourWaiting) (rows [][]any) {
 	add := func(by, key string, f waitingFigures) {
-		rows = append(rows, slices.Concat([]any{by, key}, f.cells(by == "agent"), []any{period}, f.ToLead.cells(), []any{cell(f.ToLead.Mean), cell(f.ToLead.Within)}))
+		rows = append(rows, slices.Concat([]any{by, key}, f.cells(by == "agent"), []any{period}, f.ToLead.cells(), []any{cell(f.ToLead.Mean), cell(f.ToLead.Within)},
+			f.Abandoned.cells(), []any{cell(f.Abandoned.Mean), cell(f.Abandoned.Within), f.Level.Abandoned}))
 	}
 	add("all", "", g.All)
 	for _, f := range g.Teams {

@@ -29,8 +29,8 @@ var (
 	teamOpenDesc      = teamDesc("rondo_team_open", "Open conversations that count towards an agent's load.")
 
 	levelLabels   = []string{"by", "id"}
-	levelMetDesc  = prometheus.NewDesc("rondo_service_level_met_today", "First replies in time since midnight, by team or inbox.", levelLabels, nil)
-	levelLateDesc = prometheus.NewDesc("rondo_service_level_breached_today", "Deadlines breached since midnight, by team or inbox.", levelLabels, nil)
+	levelMetDesc  = prometheus.NewDesc("rondo_service_level_met_today", "Replies in time to enquiries since midnight, by team or inbox.", levelLabels, nil)
+	levelLateDesc = prometheus.NewDesc("rondo_service_level_breached_today", "Breached deadlines of enquiries since midnight, by team or inbox.", levelLabels, nil)
 	levelDesc     = prometheus.NewDesc("rondo_service_level_ratio", "Share of today's deadlines that were met, by team or inbox.", levelLabels, nil)
 	levelGoalDesc = prometheus.NewDesc("rondo_service_level_target_ratio", "Target for rondo_service_level_ratio.", levelLabels, nil)
 )

@@ -28,11 +28,11 @@ type group struct {
 }
 
 type figures struct {
-	Came, Waiting, Unanswered int
-	Waited, Resolution        took
-	FirstReply                took  `json:"first_reply"`
-	NextReply                 took  `json:"next_reply"`
-	Level                     level `json:"service_level"`
+	Came, Waiting, Unanswered     int
+	Waited, Resolution, Abandoned took
+	FirstReply                    took  `json:"first_reply"`
+	NextReply                     took  `json:"next_reply"`
+	Level                         level `json:"service_level"`
 }
 
 type took struct {
@@ -93,7 +93,11 @@ func (r waitingReport) show(p *cli.Printer, title, by string) error {
 	if r.All.FirstReply.Within != nil {
 		columns = append(columns, "REPLIED WITHIN")
 	}
-	return p.Table(columns, rows)
+	if err := p.Table(columns, rows); err != nil || r.All.Abandoned.Count == 0 {
+		return err
+	}
+	left := r.All.Abandoned
+	return p.Line("Abandoned: %d, after a median wait of %s and at most %s.", left.Count, lasting(left.Median), lasting(left.Longest))
 }
 
 func (g group) label(grouping string) string {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 	"sort"
+	"strings"
 
 	"github.com/rondohq/rondo/fsm/store"
 )
@@ -56,11 +57,15 @@ type answer struct {
 type aCase struct {
 	handle   store.ConversationHandle
 	cameMs   int64
-	first    source  // the inbox of arrival, and the team up to the first assignment
-	now      source  // the current inbox and team
-	waited   stretch // until the first assignment
-	replied  answer  // until the first reply
-	resolved stretch // until the close
+	inbox    store.InboxHandle // of arrival; 0: a lead
+	left     []stay            // the teams that had it before, in time order
+	now      source            // the current inbox and team
+	waited   stretch           // until the first assignment
+	replied  answer            // until the first reply
+	resolved stretch           // until the close
+
+	judgedMs  int64   // of its first service level event; 0: none
+	abandoned stretch // the wait that its latest close ended, if the customer left
 
 	holder
 	later int // number of the open wait for a later reply; 0: none
@@ -89,16 +94,21 @@ type later struct {
 	abandoned bool // closed without a reply
 }
 
-// An outcome records that a service level target was met or breached.
+// An outcome records that a service level target was met or breached, or that a customer left.
 type outcome struct {
-	ms int64
-	source
-	agent store.AgentHandle
-	met   bool
+	ms      int64
+	source  // whose target applied
+	agent   store.AgentHandle
+	number  int // of its case
+	met     bool
+	leftSeq uint64 // the command that closed an abandoned case; 0: met or breached
 }
 
-func (c *aCase) lead() bool   { return c.first.inbox == 0 }
+func (c *aCase) lead() bool   { return c.inbox == 0 }
 func (c *aCase) closed() bool { return c.resolved.over() }
+
+// isAbandoned reports whether the customer left before anyone took the case.
+func (c *aCase) isAbandoned() bool { return c.abandoned.over() && c.closed() && !c.waited.over() }
 
 // aside reports whether the case has never been assigned to a person and does not wait for one,
 // because it is pending, snoozed or with a bot.
@@ -143,7 +153,7 @@ func (l *cases) note(rec *store.Record, staff staff) {
 	}
 	from := source{rec.Inbox, rec.Team}
 	if rec.Event == store.ServiceLevelMet || rec.Event == store.ServiceLevelBreached {
-		l.outcomes = push(l.outcomes, outcome{rec.TimeMs, from, rec.Agent, rec.Event == store.ServiceLevelMet})
+		l.judge(rec)
 		return
 	}
 	l.correct(rec)
@@ -154,12 +164,10 @@ func (l *cases) note(rec *store.Record, staff staff) {
 		}
 		return
 	}
-	if c.now = from; !c.waited.over() {
-		c.first.team = cmp.Or(rec.Team, c.first.team)
-	}
+	c.move(from, rec.TimeMs)
 	switch {
 	case rec.Event == store.ConversationIsClosed:
-		l.close(c, rec.TimeMs)
+		l.close(c, number, rec, staff)
 		return // an unassignment on closing does not change who resolved it
 	case rec.Event == store.ConversationReopened && c.closed():
 		c.closedMs, c.resolved.toMs, c.assignee, c.assigneeMs = c.resolved.toMs, 0, 0, rec.TimeMs
@@ -232,13 +240,13 @@ func (l *cases) caseOf(rec *store.Record) (*aCase, int) {
 		return nil, 0
 	}
 	start := stretch{fromMs: rec.TimeMs}
-	l.list = push(l.list, aCase{handle: rec.Conversation, cameMs: rec.TimeMs, first: source{inbox: rec.Inbox},
+	l.list = push(l.list, aCase{handle: rec.Conversation, cameMs: rec.TimeMs, inbox: rec.Inbox,
 		waited: start, replied: answer{stretch: start}, resolved: start, holder: holder{assigneeMs: rec.TimeMs, keptOpen: rec.Routing.KeepOpen},
 		recurrence: recurrence{returning: returns && (c != nil || !known)}})
 	assigned := t.number == 0 && t.person != 0 && !returns && rec.Decision == nil // before the customer replied
 	t.sinceMs, t.number = rec.TimeMs, l.casesGone+len(l.list)
 	if c = l.numbered(t.number); assigned {
-		c.assignee, c.first.team, c.waited.toMs = t.person, rec.Team, rec.TimeMs
+		c.assignee, c.waited.toMs = t.person, rec.TimeMs
 	}
 	return c, t.number
 }
@@ -260,8 +268,28 @@ func (l *cases) endLater(c *aCase) *later {
 	return &l.laters[number-l.latersGone-1]
 }
 
-func (l *cases) close(c *aCase, ms int64) {
-	c.resolved.toMs = ms
+// judge records a service level event for the conversation's latest case.
+func (l *cases) judge(rec *store.Record) {
+	at, known := l.threadAt(rec.Conversation)
+	if !known {
+		return
+	}
+	number := l.threads[at].number
+	if c := l.numbered(number); c != nil {
+		c.judgedMs = cmp.Or(c.judgedMs, rec.TimeMs)
+		l.outcomes = push(l.outcomes, outcome{ms: rec.TimeMs, source: source{rec.Inbox, rec.Team}, agent: rec.Agent, number: number, met: rec.Event == store.ServiceLevelMet})
+	}
+}
+
+// close ends a case. The customer has left if they were still waiting for a person, unless an agent
+// or a rule dismissed the conversation, as they do with spam.
+func (l *cases) close(c *aCase, number int, rec *store.Record, staff staff) {
+	c.resolved.toMs, c.abandoned = rec.TimeMs, stretch{}
+	_, byAgent := staff.named[rec.Actor]
+	if !c.waited.over() && !c.replied.over() && !c.pending && !c.lead() && !byAgent && !strings.HasPrefix(rec.Actor, "rule:") {
+		c.abandoned = stretch{c.waited.fromMs, rec.TimeMs}
+		l.outcomes = push(l.outcomes, outcome{ms: rec.TimeMs, source: c.now, number: number, leftSeq: rec.Seq})
+	}
 	if wait := l.endLater(c); wait != nil {
 		wait.abandoned = true
 	}

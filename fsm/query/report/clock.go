@@ -1,17 +1,21 @@
 package report
 
 import (
+	"slices"
 	"sort"
 
+	"github.com/rondohq/rondo/fsm/input/horizon"
+	"github.com/rondohq/rondo/fsm/input/hours"
 	"github.com/rondohq/rondo/fsm/store"
 )
 
 // A clock measures periods, either in full or only while a schedule is open.
 type clock struct {
-	state  *store.State
-	handle store.ScheduleHandle // 0, fsm.ClockOfInbox or a schedule
-	nowMs  int64                // the end of open periods
-	hours  map[store.InboxHandle]openings
+	state   *store.State
+	handle  store.ScheduleHandle // 0, fsm.ClockOfInbox or a schedule
+	nowMs   int64                // the end of open periods
+	sinceMs int64                // no period starts earlier
+	hours   map[store.InboxHandle]openings
 }
 
 // openings lists a schedule's changes in time order. It is empty if all time counts.
@@ -34,12 +38,12 @@ func (c *clock) elapsedMs(inbox store.InboxHandle, s stretch) int64 {
 	if c.handle != store.ClockOfInbox {
 		inbox = 0 // all inboxes share one schedule
 	}
-	hours, known := c.hours[inbox]
+	list, known := c.hours[inbox]
 	if !known {
-		hours = c.openingsOf(inbox)
-		c.hours[inbox] = hours
+		list = c.openingsOf(inbox)
+		c.hours[inbox] = list
 	}
-	return hours.until(s.toMs) - hours.until(s.fromMs)
+	return list.until(s.toMs) - list.until(s.fromMs)
 }
 
 func (c *clock) openingsOf(handle store.InboxHandle) (list openings) {
@@ -49,7 +53,7 @@ func (c *clock) openingsOf(handle store.InboxHandle) (list openings) {
 		of = inbox.Rules.Hours
 	}
 	schedule, _ := c.state.Schedules.Get(of)
-	for _, flip := range schedule.Openings() {
+	for _, flip := range append(assumedOpenings(schedule, c.sinceMs), schedule.Openings()...) {
 		next := opening{atMs: flip.AtMs, open: flip.On&1 == 1}
 		if n := len(list); n > 0 {
 			next.atMs = max(next.atMs, list[n-1].atMs) // the horizon can overlap the past
@@ -58,6 +62,22 @@ func (c *clock) openingsOf(handle store.InboxHandle) (list openings) {
 		list = append(list, next)
 	}
 	return list
+}
+
+// assumedOpenings applies a schedule's current hours to the time from sinceMs until its recorded
+// openings start, which is at its creation at the earliest.
+func assumedOpenings(schedule store.Schedule, sinceMs int64) (list []store.Flip) {
+	recorded := schedule.Openings()
+	zone, err := hours.Load(schedule.Zone)
+	if err != nil || len(recorded) == 0 {
+		return nil
+	}
+	for sinceMs < recorded[0].AtMs {
+		past := horizon.Of(zone, schedule.Hours, sinceMs)
+		list = append(append(list, store.Flip{AtMs: sinceMs, On: past.On}), past.Flips...)
+		sinceMs = past.UntilMs
+	}
+	return slices.DeleteFunc(list, func(f store.Flip) bool { return f.AtMs >= recorded[0].AtMs })
 }
 
 // until returns the open time between the first change and ms. Earlier times have the state of

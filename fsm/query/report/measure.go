@@ -59,16 +59,17 @@ const (
 	repliedLater
 	resolved
 	toLead
+	abandoned
 	spanCount
 )
 
 func (f *Figures) span(which int) *Span {
-	return [spanCount]*Span{&f.Waited, &f.Replied, &f.RepliedLater, &f.Resolved, &f.ToLead}[which]
+	return [spanCount]*Span{&f.Waited, &f.Replied, &f.RepliedLater, &f.Resolved, &f.ToLead, &f.Abandoned}[which]
 }
 
 func newMeasure(s *store.State, q Question) *measure {
 	return &measure{
-		Question: q, clock: clock{s, q.Clock, q.NowMs, map[store.InboxHandle]openings{}}, targets: targets{s, map[source]int{}},
+		Question: q, clock: clock{state: s, handle: q.Clock, nowMs: q.NowMs, hours: map[store.InboxHandle]openings{}}, targets: newTargets(s),
 		groups:   make([]Figures, hoursAt+weekHours),
 		subjects: subjects{map[store.TeamHandle]uint32{}, map[store.InboxHandle]uint32{}, map[store.AgentHandle]uint32{}},
 		calendar: calendar{quarter: -1, days: map[time.Time]uint32{}},
@@ -97,16 +98,22 @@ func (m *measure) newPlace(p place) uint32 {
 
 // placeOf returns the number of the place of a wait that began at ms.
 func (m *measure) placeOf(from source, ms int64) uint32 {
+	p := m.besideTeams(from.inbox, ms)
+	return m.newPlace(place{groupOf(m, m.teams, from.team), p[0], p[1], p[2], p[3]})
+}
+
+// besideTeams returns the groups of a wait that began at ms, other than its team.
+func (m *measure) besideTeams(inbox store.InboxHandle, ms int64) place {
 	if quarter := ms / quarterMs; quarter != m.quarter {
 		t := time.UnixMilli(ms).In(m.Zone)
 		m.quarter, m.hour = quarter, hoursAt+uint32((int(t.Weekday())+6)%7*24+t.Hour())
 		m.day = groupOf(m, m.days, time.Date(t.Year(), t.Month(), t.Day(), 12, 0, 0, 0, time.UTC))
 	}
-	p := place{allGroup, m.hour, m.day, groupOf(m, m.teams, from.team)}
-	if from.inbox != 0 {
-		p[4] = groupOf(m, m.inboxes, from.inbox)
+	p := place{allGroup, m.hour, m.day}
+	if inbox != 0 {
+		p[3] = groupOf(m, m.inboxes, inbox)
 	}
-	return m.newPlace(p)
+	return p
 }
 
 // placeOfAgent returns the number of an agent's place, or false if there is no agent or figures
@@ -135,12 +142,15 @@ func (m *measure) each(at uint32, do func(*Figures)) {
 
 // sample adds a period to a span. An open period counts with its length so far.
 func (m *measure) sample(which int, at uint32, inbox store.InboxHandle, s stretch) {
-	ms := m.clock.elapsedMs(inbox, s)
+	m.sampleTime(which, at, m.clock.elapsedMs(inbox, s), s.over())
+}
+
+func (m *measure) sampleTime(which int, at uint32, ms int64, over bool) {
 	seconds := min(ms/1000, math.MaxUint32)
 	m.samples[which] = append(m.samples[which], uint64(seconds)<<32|uint64(at))
 	m.each(at, func(f *Figures) {
 		span := f.span(which)
-		if span.Sum += seconds; !s.over() {
+		if span.Sum += seconds; !over {
 			span.Ongoing++
 		} else if span.Count++; ms <= m.WithinMs {
 			span.Within++
@@ -151,36 +161,62 @@ func (m *measure) sample(which int, at uint32, inbox store.InboxHandle, s stretc
 // sampleAnswer adds a wait for a reply, and credits it to the agent who replied or, if it is
 // open, to the assignee.
 func (m *measure) sampleAnswer(which int, at uint32, c *aCase, wait answer) {
-	m.sample(which, at, c.first.inbox, wait.stretch)
+	m.sample(which, at, c.inbox, wait.stretch)
 	if !wait.over() {
 		wait = c.credited(wait.stretch, c.assignee)
 	}
 	if own, ok := m.placeOfAgent(wait.by); ok {
-		m.sample(which, own, c.first.inbox, stretch{wait.byFromMs, wait.toMs})
+		m.sample(which, own, c.inbox, stretch{wait.byFromMs, wait.toMs})
+	}
+}
+
+// sampleTransferred adds the wait for an assignee of a case that changed teams. Each team gets the
+// part that passed in it, and the other groups get the sum.
+func (m *measure) sampleTransferred(c *aCase, wait stretch) {
+	spentMs, sumMs := map[store.TeamHandle]int64{}, int64(0)
+	for team, part := range c.partsOf(wait) {
+		if m.Counts(c.inbox, team) {
+			ms := m.clock.elapsedMs(c.inbox, part)
+			spentMs[team], sumMs = spentMs[team]+ms, sumMs+ms
+		}
+	}
+	for team, ms := range spentMs {
+		m.sampleTime(waited, m.newPlace(place{groupOf(m, m.teams, team)}), ms, wait.over() || team != c.now.team)
+	}
+	if len(spentMs) > 0 {
+		m.sampleTime(waited, m.newPlace(m.besideTeams(c.inbox, c.cameMs)), sumMs, wait.over() || !m.Counts(c.inbox, c.now.team))
 	}
 }
 
 func (m *measure) addCase(s *store.State, c *aCase) {
-	from, waiting := c.first, c.waiting(s)
-	aside := c.aside(waiting != nil)
+	from, waiting := c.row(m.NowMs), c.waiting(s)
+	wait, waits := c.waited, c.waited.over()
 	if waiting != nil {
-		from = c.now // so that it counts for the queue that it is in
+		wait, waits = stretch{fromMs: max(c.waited.fromMs, c.assigneeMs)}, true
+		if m.Counts(c.now.inbox, c.now.team) {
+			m.waiting = append(m.waiting, Waiting{c.handle, waiting.Assignment.SinceMs})
+		}
+	}
+	if waits && len(c.left) > 0 {
+		m.sampleTransferred(c, wait)
 	}
 	if !m.Counts(from.inbox, from.team) {
 		return
 	}
-	at := m.placeOf(from, c.cameMs)
+	at, aside := m.placeOf(from, c.cameMs), c.aside(waiting != nil)
 	if m.each(at, func(f *Figures) { f.count(c, aside) }); aside {
 		return
 	}
+	if waits && len(c.left) == 0 {
+		m.sample(waited, at, c.inbox, wait)
+	}
+	m.addEnds(at, c)
+}
+
+// addEnds adds the first reply and the close of a case that needed a person.
+func (m *measure) addEnds(at uint32, c *aCase) {
 	if own, ok := m.placeOfAgent(cmp.Or(c.replied.by, c.assignee)); ok {
 		m.each(own, func(f *Figures) { f.Came++ })
-	}
-	if waiting != nil {
-		m.sample(waited, at, from.inbox, stretch{fromMs: max(c.waited.fromMs, c.assigneeMs)})
-		m.waiting = append(m.waiting, Waiting{c.handle, waiting.Assignment.SinceMs})
-	} else if c.waited.over() {
-		m.sample(waited, at, from.inbox, c.waited)
 	}
 	if c.replied.over() || !c.closed() {
 		m.sampleAnswer(replied, at, c, c.replied)
@@ -188,10 +224,12 @@ func (m *measure) addCase(s *store.State, c *aCase) {
 			m.sampleAnswer(toLead, at, c, c.replied)
 		}
 	}
-	if c.closed() && !c.lead() {
-		m.sample(resolved, at, from.inbox, c.resolved)
+	if c.isAbandoned() {
+		m.sample(abandoned, at, c.inbox, c.abandoned)
+	} else if c.closed() && !c.lead() {
+		m.sample(resolved, at, c.inbox, c.resolved)
 		if own, ok := m.placeOfAgent(c.assignee); ok {
-			m.sample(resolved, own, from.inbox, c.resolved)
+			m.sample(resolved, own, c.inbox, c.resolved)
 		}
 	}
 }
@@ -217,9 +255,9 @@ func (f *Figures) count(c *aCase, aside bool) {
 	}
 }
 
-func (m *measure) addOutcome(o outcome) {
+func (m *measure) addOutcome(o outcome, c *aCase) {
 	add := func(f *Figures) { f.Level.add(o, m.targets.of(o.source)) }
-	m.each(m.placeOf(o.source, o.ms), add)
+	m.each(m.placeOf(c.row(m.NowMs), c.cameMs), add)
 	if own, ok := m.placeOfAgent(o.agent); ok {
 		m.each(own, add)
 	}

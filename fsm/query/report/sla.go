@@ -1,6 +1,8 @@
 package report
 
 import (
+	"iter"
+
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/store"
 )
@@ -8,14 +10,18 @@ import (
 // A Level counts the waits that met or breached their service level target.
 type Level struct {
 	Met, Breached int
+	Abandoned     int // the customer left before the deadline
 
 	targeted, targetSum int // the waits whose inbox or team still has a target, and the sum of its percentages
 }
 
 func (l *Level) add(o outcome, targetPercent int) {
-	if o.met {
+	switch {
+	case o.met:
 		l.Met++
-	} else {
+	case o.leftSeq != 0:
+		l.Abandoned++
+	default:
 		l.Breached++
 	}
 	if targetPercent > 0 {
@@ -26,7 +32,7 @@ func (l *Level) add(o outcome, targetPercent int) {
 
 // Percent returns the share of waits that met their target, rounded down to a tenth so that a
 // missed target never appears to be reached. It returns false if there were no waits.
-func (l Level) Percent() (float64, bool) { return tenths(100*l.Met, l.Met+l.Breached) }
+func (l Level) Percent() (float64, bool) { return tenths(100*l.Met, l.Met+l.Breached+l.Abandoned) }
 
 // TargetPercent returns the mean of the current targets of the waits, or false if none has one.
 func (l Level) TargetPercent() (float64, bool) { return tenths(l.targetSum, l.targeted) }
@@ -42,6 +48,61 @@ func tenths(sum, n int) (float64, bool) {
 type targets struct {
 	state   *store.State
 	percent map[source]int
+	had     map[revisionOf]bool // whether a revision of a team or inbox has a target
+}
+
+type revisionOf struct {
+	owner    store.Subject
+	revision uint64
+}
+
+func newTargets(s *store.State) targets {
+	return targets{s, map[source]int{}, map[revisionOf]bool{}}
+}
+
+// appliedAt reports whether an inbox or team had a target at the command seq.
+func (t targets) appliedAt(from source, seq uint64) bool {
+	return t.hadTarget(store.Subject{Noun: store.NounInbox, Handle: uint64(from.inbox)}, seq) ||
+		t.hadTarget(store.Subject{Noun: store.NounTeam, Handle: uint64(from.team)}, seq)
+}
+
+func (t targets) hadTarget(owner store.Subject, seq uint64) bool {
+	revision, ok := t.state.Revisions.InForce(owner, seq)
+	if !ok {
+		return false
+	}
+	key := revisionOf{owner, revision.Revision}
+	had, known := t.had[key]
+	if !known {
+		if owner.Noun == store.NounTeam {
+			team, _ := store.RowOf[store.Team](revision) // a row that cannot be read has no target
+			had = team.ServiceLevel.WithinMs != 0
+		} else {
+			inbox, _ := store.RowOf[store.Inbox](revision)
+			had = inbox.ServiceLevel.WithinMs != 0
+		}
+		t.had[key] = had
+	}
+	return had
+}
+
+// outcomesOf yields the outcomes of the cases of a period, each with its case. A customer who left
+// counts only if a target applied and had not been breached.
+func (l *cases) outcomesOf(period Period, targets targets) iter.Seq2[outcome, *aCase] {
+	return func(yield func(outcome, *aCase) bool) {
+		for _, o := range l.outcomes[firstFrom(l.outcomes, period.FromMs):] {
+			c := l.numbered(o.number)
+			if c == nil || c.cameMs < period.FromMs || c.cameMs >= period.ToMs {
+				continue
+			}
+			if o.leftSeq != 0 && (!c.isAbandoned() || c.abandoned.toMs != o.ms || c.judgedMs != 0 || !targets.appliedAt(o.source, o.leftSeq)) {
+				continue
+			}
+			if row := c.row(o.ms); period.Counts(row.inbox, row.team) && !yield(o, c) {
+				return
+			}
+		}
+	}
 }
 
 func (t targets) of(from source) int {
@@ -67,15 +128,14 @@ func (l *Ledger) Levels(s *store.State, period Period) Levels {
 	l.mu.RLock()
 	defer l.mu.RUnlock()
 	levels := Levels{Teams: map[store.TeamHandle]Level{}, Inboxes: map[store.InboxHandle]Level{}}
-	current := targets{s, map[source]int{}}
-	for _, o := range during(l.cases.outcomes, period) {
-		if period.Counts(o.inbox, o.team) {
-			team, inbox, percent := levels.Teams[o.team], levels.Inboxes[o.inbox], current.of(o.source)
-			levels.All.add(o, percent)
-			team.add(o, percent)
-			inbox.add(o, percent)
-			levels.Teams[o.team], levels.Inboxes[o.inbox] = team, inbox
-		}
+	current := newTargets(s)
+	for o, c := range l.cases.outcomesOf(period, current) {
+		row := c.row(o.ms)
+		team, inbox, percent := levels.Teams[row.team], levels.Inboxes[row.inbox], current.of(o.source)
+		levels.All.add(o, percent)
+		team.add(o, percent)
+		inbox.add(o, percent)
+		levels.Teams[row.team], levels.Inboxes[row.inbox] = team, inbox
 	}
 	return levels
 }

@@ -18,16 +18,18 @@ type Span struct {
 // Volume counts cases. Leads and Returning are parts of Came.
 type Volume struct{ Came, Leads, Returning int }
 
-// Figures summarises cases. Later replies count when the customer wrote, service levels when
-// their outcome occurred, and everything else when the case began.
+// Figures summarises cases. Later replies count when the customer wrote, and everything else when
+// the case began.
 //
 // Invariant: Came = Waited.Count + Waited.Ongoing + Unassigned + Pending = Replied.Count +
-// Replied.Ongoing + Silent + Pending, except for an agent.
+// Replied.Ongoing + Silent + Pending, except for an agent. A transferred case is in the Waited of
+// every team that it waited in, so the first sum does not hold for those teams.
 type Figures struct {
 	Volume
 
 	Waited       Span // time to first assignment
 	Unassigned   int  // closed without being assigned
+	Abandoned    Span // the waits of those of Unassigned whose customer left
 	Replied      Span // time to first reply
 	Silent       int  // closed without a reply
 	Pending      int  // with a bot, not handed off yet, or snoozed, and never assigned to a person
@@ -49,8 +51,7 @@ type Times struct {
 	Waiting []Waiting // conversations waiting now, longest first
 }
 
-// TeamTimes holds the figures of the team that first assigned a conversation, or in which it is
-// queued.
+// TeamTimes holds the figures of a team; see aCase.row.
 type TeamTimes struct {
 	Team store.TeamHandle
 	Figures
@@ -107,6 +108,9 @@ func (l *Ledger) Waiting(s *store.State, q Question) Times {
 	q.Period = q.kept(s)
 	m := newMeasure(s, q)
 	l.mu.RLock()
+	if len(l.cases.list) > 0 {
+		m.clock.sinceMs = max(q.FromMs, l.cases.list[0].cameMs)
+	}
 	list := during(l.cases.list, q.Period)
 	for i := range list {
 		m.addCase(s, &list[i])
@@ -117,10 +121,8 @@ func (l *Ledger) Waiting(s *store.State, q Question) Times {
 			m.sampleAnswer(repliedLater, m.placeOf(wait.source, wait.fromMs), c, wait.answer)
 		}
 	}
-	for _, o := range during(l.cases.outcomes, q.Period) {
-		if q.Counts(o.inbox, o.team) {
-			m.addOutcome(o)
-		}
+	for o, c := range l.cases.outcomesOf(q.Period, m.targets) {
+		m.addOutcome(o, c)
 	}
 	l.mu.RUnlock()
 	return m.times()

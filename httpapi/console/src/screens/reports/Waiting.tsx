@@ -106,6 +106,7 @@ function Details({ report: { all }, measure, query }: Shown & { query: Query }) 
       [t.sla.target, goalText(all.service_level)],
       [words.met, count(all.service_level.met, arrivedAt(query, { sla: "met" }))],
       [words.breached, count(all.service_level.breached, arrivedAt(query, { sla: "breached,missed" }))],
+      [words.leftEarly, t.sla.number(all.service_level.abandoned)],
       [
         t.sla.overview.overdue,
         <a key="list" class="count" href={overdueAt(filter)}>
@@ -125,6 +126,12 @@ function Details({ report: { all }, measure, query }: Shown & { query: Query }) 
     if (measure !== "resolution") figures.push([t.reports.open, count(took.ongoing, arrivedAt(query, ongoing[measure] ?? unreadAgain))]);
     if (measure === "waited")
       figures.push([t.reports.never.waited, count(all.unassigned, arrivedAt(query, { status: "closed", assignee: "none" }))]);
+    if (measure === "waited" && all.abandoned.count > 0)
+      figures.push(
+        [words.abandoned, t.sla.number(all.abandoned.count)],
+        [words.abandonedMedian, textOf(all.abandoned.median_seconds, measure)],
+        [words.abandonedLongest, textOf(all.abandoned.longest_seconds, measure)],
+      );
     if (measure === "first_reply")
       figures.push([t.reports.never.first_reply, count(all.silent, arrivedAt(query, { status: "closed", replied: "false" }))]);
     if (measure === "first_reply" && all.leads > 0)
