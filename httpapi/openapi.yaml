@@ -23194,6 +23194,7 @@ paths:
                   service_level:
                     met: 0
                     breached: 0
+                    abandoned: 0
                     percent: null
                     target_percent: null
                 teams:
@@ -23210,6 +23211,7 @@ paths:
                     service_level:
                       met: 0
                       breached: 0
+                      abandoned: 0
                       percent: null
                       target_percent: null
                     load_percent: null
@@ -23643,6 +23645,14 @@ paths:
                   unanswered: 1
                   silent: 0
                   pending: 0
+                  abandoned:
+                    count: 0
+                    ongoing: 0
+                    within: null
+                    mean_seconds: null
+                    median_seconds: null
+                    p95_seconds: null
+                    longest_seconds: null
                   first_reply:
                     count: 1
                     ongoing: 1
@@ -23678,6 +23688,7 @@ paths:
                   service_level:
                     met: 0
                     breached: 0
+                    abandoned: 0
                     percent: null
                     target_percent: null
                 teams:
@@ -23698,6 +23709,14 @@ paths:
                     unanswered: 1
                     silent: 0
                     pending: 0
+                    abandoned:
+                      count: 0
+                      ongoing: 0
+                      within: null
+                      mean_seconds: null
+                      median_seconds: null
+                      p95_seconds: null
+                      longest_seconds: null
                     first_reply:
                       count: 1
                       ongoing: 1
@@ -23733,6 +23752,7 @@ paths:
                     service_level:
                       met: 0
                       breached: 0
+                      abandoned: 0
                       percent: null
                       target_percent: null
                 inboxes:
@@ -23753,6 +23773,14 @@ paths:
                     unanswered: 1
                     silent: 0
                     pending: 0
+                    abandoned:
+                      count: 0
+                      ongoing: 0
+                      within: null
+                      mean_seconds: null
+                      median_seconds: null
+                      p95_seconds: null
+                      longest_seconds: null
                     first_reply:
                       count: 1
                       ongoing: 1
@@ -23788,6 +23816,7 @@ paths:
                     service_level:
                       met: 0
                       breached: 0
+                      abandoned: 0
                       percent: null
                       target_percent: null
                 agents: []
@@ -23809,6 +23838,14 @@ paths:
                     unanswered: 1
                     silent: 0
                     pending: 0
+                    abandoned:
+                      count: 0
+                      ongoing: 0
+                      within: null
+                      mean_seconds: null
+                      median_seconds: null
+                      p95_seconds: null
+                      longest_seconds: null
                     first_reply:
                       count: 1
                       ongoing: 1
@@ -23844,6 +23881,7 @@ paths:
                     service_level:
                       met: 0
                       breached: 0
+                      abandoned: 0
                       percent: null
                       target_percent: null
                 hours:
@@ -23865,6 +23903,14 @@ paths:
                     unanswered: 1
                     silent: 0
                     pending: 0
+                    abandoned:
+                      count: 0
+                      ongoing: 0
+                      within: null
+                      mean_seconds: null
+                      median_seconds: null
+                      p95_seconds: null
+                      longest_seconds: null
                     first_reply:
                       count: 1
                       ongoing: 1
@@ -23900,6 +23946,7 @@ paths:
                     service_level:
                       met: 0
                       breached: 0
+                      abandoned: 0
                       percent: null
                       target_percent: null
                 waiting_now:
@@ -23928,6 +23975,14 @@ paths:
                     unanswered: 0
                     silent: 0
                     pending: 0
+                    abandoned:
+                      count: 0
+                      ongoing: 0
+                      within: null
+                      mean_seconds: null
+                      median_seconds: null
+                      p95_seconds: null
+                      longest_seconds: null
                     first_reply:
                       count: 0
                       ongoing: 0
@@ -23963,6 +24018,7 @@ paths:
                     service_level:
                       met: 0
                       breached: 0
+                      abandoned: 0
                       percent: null
                       target_percent: null
                   teams: []
@@ -27732,7 +27788,7 @@ paths:
       operationId: putSchedule
       tags: [schedules]
       summary: Create or replace a schedule
-      description: If there are no weekly hours, the schedule is open during its shifts. An exception replaces the weekly hours that begin on its date, and shifts are active only within it. A time of day means the first instant at which the local clock shows that time or later. So at a daylight saving change, a time in the skipped hour takes effect at the jump, and a repeated time means its first occurrence. The next 35 days are precomputed with the responding node's time zone data.
+      description: If there are no weekly hours, the schedule is open during its shifts. An exception without agents replaces the weekly hours that begin on its date, and shifts are active only within it. An exception with agents changes only who works. The warning `nobody_on_shift` names the first open time that no shift covers. A time of day means the first instant at which the local clock shows that time or later. So at a daylight saving change, a time in the skipped hour takes effect at the jump, and a repeated time means its first occurrence. The next 35 days are precomputed with the responding node's time zone data.
       parameters:
         - name: id
           in: path
@@ -27862,6 +27918,9 @@ paths:
                 on_shift: []
                 known_until: "2026-12-26T09:00:00.520Z"
                 zones: 2025c
+                warnings:
+                  - code: nobody_on_shift
+                    detail: the schedule is open with nobody on shift, first on 2026-11-23 at 14:00; add a shift or a cover, or change the hours
         "400":
           $ref: '#/components/responses/Invalid'
         "401":
@@ -28032,6 +28091,9 @@ paths:
                 on_shift: []
                 known_until: "2026-12-26T09:00:00.530Z"
                 zones: 2025c
+                warnings:
+                  - code: nobody_on_shift
+                    detail: the schedule is open with nobody on shift, first on 2026-11-23 at 14:00; add a shift or a cover, or change the hours
         "400":
           $ref: '#/components/responses/Invalid'
         "401":
@@ -35389,7 +35451,7 @@ components:
     DayWaiting:
       type: object
       description: The waiting times for one day.
-      required: [date, came, leads, returning, waited, waiting, unassigned, unanswered, silent, pending, first_reply, next_reply, resolution, speed_to_lead, service_level]
+      required: [date, came, leads, returning, waited, waiting, unassigned, unanswered, silent, pending, abandoned, first_reply, next_reply, resolution, speed_to_lead, service_level]
       properties:
         date:
           type: string
@@ -35428,6 +35490,8 @@ components:
           type: integer
           format: int64
           description: The number that no person has had, and that are with a bot, awaiting a handoff or snoozed.
+        abandoned:
+          $ref: '#/components/schemas/TookFigure'
         first_reply:
           $ref: '#/components/schemas/TookFigure'
         next_reply:
@@ -36876,7 +36940,7 @@ components:
     HourWaiting:
       type: object
       description: The waiting times for one hour of the week.
-      required: [day, hour, came, leads, returning, waited, waiting, unassigned, unanswered, silent, pending, first_reply, next_reply, resolution, speed_to_lead, service_level]
+      required: [day, hour, came, leads, returning, waited, waiting, unassigned, unanswered, silent, pending, abandoned, first_reply, next_reply, resolution, speed_to_lead, service_level]
       properties:
         day:
           type: string
@@ -36920,6 +36984,8 @@ components:
           type: integer
           format: int64
           description: The number that no person has had, and that are with a bot, awaiting a handoff or snoozed.
+        abandoned:
+          $ref: '#/components/schemas/TookFigure'
         first_reply:
           $ref: '#/components/schemas/TookFigure'
         next_reply:
@@ -37426,7 +37492,7 @@ components:
     InboxWaiting:
       type: object
       description: The waiting times for one inbox.
-      required: [inbox, came, leads, returning, waited, waiting, unassigned, unanswered, silent, pending, first_reply, next_reply, resolution, speed_to_lead, service_level]
+      required: [inbox, came, leads, returning, waited, waiting, unassigned, unanswered, silent, pending, abandoned, first_reply, next_reply, resolution, speed_to_lead, service_level]
       properties:
         inbox:
           type: string
@@ -37465,6 +37531,8 @@ components:
           type: integer
           format: int64
           description: The number that no person has had, and that are with a bot, awaiting a handoff or snoozed.
+        abandoned:
+          $ref: '#/components/schemas/TookFigure'
         first_reply:
           $ref: '#/components/schemas/TookFigure'
         next_reply:
@@ -37665,8 +37733,8 @@ components:
           description: The id of the new leader.
     LevelFigure:
       type: object
-      description: 'The outcomes of service level targets. Each counts when it occurs: at the reply, or when the deadline passes.'
-      required: [met, breached, percent, target_percent]
+      description: The outcomes of service level targets. Each counts with its request, at the time of arrival.
+      required: [met, breached, abandoned, percent, target_percent]
       properties:
         met:
           type: integer
@@ -37676,11 +37744,15 @@ components:
           type: integer
           format: int64
           description: The number who were not, including those who are still waiting.
+        abandoned:
+          type: integer
+          format: int64
+          description: The number who left before their deadline. They count as not met.
         percent:
           type: number
           format: double
           nullable: true
-          description: The share that was met, rounded down to one decimal; null if both counts are 0.
+          description: The share that was met, rounded down to one decimal; null if all counts are 0.
         target_percent:
           type: number
           format: double
@@ -39500,7 +39572,7 @@ components:
           type: array
           items:
             $ref: '#/components/schemas/TeamWaiting'
-          description: By the team that assigned or is queueing the conversation.
+          description: By the team in which the customer waited longest for the first reply.
         inboxes:
           type: array
           items:
@@ -40314,7 +40386,7 @@ components:
         presence:
           type: boolean
           nullable: true
-          description: Whether agents' presence follows their shifts, starting with the next shift change. The default is false. An agent becomes available when their shift starts (with a lease, at their next heartbeat), and unavailable when they are no longer on a shift of any such schedule. A presence set manually during a shift lasts until the next shift change. An absence with an end time in the future is not interrupted.
+          description: Whether agents' presence follows their shifts. The default is false. An agent becomes available when their shift starts or they are put on a running one (with a lease, at their next heartbeat), and unavailable when they are no longer on a shift of any such schedule. A presence set manually during a shift lasts until the next shift change. An absence with an end time in the future is not interrupted.
     PutTeam:
       type: object
       description: Creates or replaces a team, including its members and rotation. Remaining members keep their position in the ring, and new members wait for their turn.
@@ -42137,7 +42209,7 @@ components:
           description: Warnings about the change. Omitted if there are none.
     ScheduleException:
       type: object
-      description: 'Replaces the weekly hours that start on one date: the schedule is closed, has different hours, or has different agents on shift. A date can have several exceptions unless it is closed.'
+      description: 'Changes one date: the schedule is closed, has different hours, or has different agents on shift. A date can have several exceptions unless it is closed.'
       additionalProperties: false
       properties:
         date:
@@ -42171,7 +42243,7 @@ components:
           items:
             $ref: '#/components/schemas/ParticipantInput'
           nullable: true
-          description: The agents and groups who are on shift instead of the usual ones, at most 500. If `from` and `to` are omitted, the usual hours apply.
+          description: The agents and groups who are on shift instead of the usual ones, at most 500. `from` and `to` are then the hours that they work, and the rest of the date is unchanged. If these are omitted, the usual hours apply.
         shift:
           type: string
           nullable: true
@@ -42282,7 +42354,7 @@ components:
         presence:
           type: boolean
           nullable: true
-          description: Whether agents' presence follows their shifts, starting with the next shift change. The default is false. An agent becomes available when their shift starts (with a lease, at their next heartbeat), and unavailable when they are no longer on a shift of any such schedule. A presence set manually during a shift lasts until the next shift change. An absence with an end time in the future is not interrupted.
+          description: Whether agents' presence follows their shifts. The default is false. An agent becomes available when their shift starts or they are put on a running one (with a lease, at their next heartbeat), and unavailable when they are no longer on a shift of any such schedule. A presence set manually during a shift lasts until the next shift change. An absence with an end time in the future is not interrupted.
     ScheduleState:
       type: object
       description: The state of a schedule at a point in time.
@@ -42539,7 +42611,7 @@ components:
           type: string
           enum: [none, daily, weekly, null]
           nullable: true
-          description: 'Whether the entries of `agents` take turns in list order: one day of the shift each (`daily`), one week each (`weekly`), or all work together (`none`, the default). A group takes its turn together.'
+          description: 'Whether the entries of `agents` take turns in list order: one day of the shift each (`daily`), one week each (`weekly`), or all work together (`none`, the default). A group takes its turn together. Adding or removing entries keeps the current turn; reordering them or changing `rotate_from` counts from `rotate_from` again.'
         rotate_from:
           type: string
           format: date
@@ -43849,7 +43921,7 @@ components:
     TeamWaiting:
       type: object
       description: The waiting times for one team.
-      required: [team, came, leads, returning, waited, waiting, unassigned, unanswered, silent, pending, first_reply, next_reply, resolution, speed_to_lead, service_level]
+      required: [team, came, leads, returning, waited, waiting, unassigned, unanswered, silent, pending, abandoned, first_reply, next_reply, resolution, speed_to_lead, service_level]
       properties:
         team:
           type: string
@@ -43889,6 +43961,8 @@ components:
           type: integer
           format: int64
           description: The number that no person has had, and that are with a bot, awaiting a handoff or snoozed.
+        abandoned:
+          $ref: '#/components/schemas/TookFigure'
         first_reply:
           $ref: '#/components/schemas/TookFigure'
         next_reply:
@@ -44119,7 +44193,7 @@ components:
         ongoing:
           type: integer
           format: int64
-          description: The number of customers who are still waiting. Always 0 for `resolution`.
+          description: The number of customers who are still waiting. Always 0 for `resolution` and `abandoned`.
         within:
           type: integer
           format: int64
@@ -44677,7 +44751,7 @@ components:
     WaitingFigures:
       type: object
       description: The counts and waiting times of customers' requests. A request is an inbound conversation, a lead, the reply to an outbound conversation, or a message that reopens a closed conversation.
-      required: [came, leads, returning, waited, waiting, unassigned, unanswered, silent, pending, first_reply, next_reply, resolution, speed_to_lead, service_level]
+      required: [came, leads, returning, waited, waiting, unassigned, unanswered, silent, pending, abandoned, first_reply, next_reply, resolution, speed_to_lead, service_level]
       properties:
         came:
           type: integer
@@ -44713,6 +44787,8 @@ components:
           type: integer
           format: int64
           description: The number that no person has had, and that are with a bot, awaiting a handoff or snoozed.
+        abandoned:
+          $ref: '#/components/schemas/TookFigure'
         first_reply:
           $ref: '#/components/schemas/TookFigure'
         next_reply:
@@ -44770,7 +44846,7 @@ components:
           type: array
           items:
             $ref: '#/components/schemas/TeamWaiting'
-          description: By the team that assigned or is queueing the conversation.
+          description: By the team in which the customer waited longest for the first reply.
         inboxes:
           type: array
           items:
