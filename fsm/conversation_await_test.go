@@ -45,7 +45,7 @@ func TestAwaitedConversation(t *testing.T) {
 		t.Errorf("2 leads to %q after another message, want c2 still", leads("2"))
 	}
 	l.accept(CloseConversation{Conversation: "c2"})
-	l.nowMs += ReopenWithinMs + 1
+	l.nowMs += DefaultReopenMs + 1
 	l.accept(AwaitConversation{"desk", "2", "", bob[:1]}, AddMessage{Conversation: "c2", ID: "m4", MintedID: "c4"})
 	if leads("2") != "c4" {
 		t.Errorf("2 leads to %q after its conversation was closed for long, want c4", leads("2"))

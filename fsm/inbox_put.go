@@ -91,6 +91,10 @@ type InboxAssignment struct {
 	// default) routes it like any other conversation. `writer` assigns it to the agent who wrote
 	// first, without a turn, if eligible.
 	ReplyGoesTo string `json:"reply_goes_to" cbor:"31,keyasint,omitempty" since:"3" enum:"reply goes to"`
+
+	// How long after a conversation is closed a customer's message reopens it, up to 30 days. A later
+	// message opens a new conversation. The default is 604800 (a week), and 0 means never.
+	ReopenWithinSeconds *uint32 `json:"reopen_within_seconds" cbor:"180,keyasint,omitempty" since:"10"`
 }
 
 // Check implements Command.
@@ -121,6 +125,9 @@ func (c PutInbox) plain() Command {
 	if c.Assignment.ReplyGoesTo == store.ReplyToInbox.String() {
 		c.Assignment.ReplyGoesTo = ""
 	}
+	if c.Assignment.reopenMs() == 0 {
+		c.Assignment.ReopenWithinSeconds = nil
+	}
 	return c
 }
 
@@ -142,6 +149,7 @@ func (a InboxAssignment) check(check *store.Checker) {
 	check.OneOf("/assignment/set_owner", a.SetOwner, store.SetOwners...)
 	check.OneOf("/assignment/reassign", a.Reassign, store.ReassignNames...)
 	check.OneOf("/assignment/reply_goes_to", a.ReplyGoesTo, store.RepliesGoTo...)
+	check.Seconds("/assignment/reopen_within_seconds", a.ReopenWithinSeconds, 0)
 	a.checkHours(check)
 	a.SameCompany.Check(check)
 	if a.Bot != "" {
@@ -263,6 +271,7 @@ func (a InboxAssignment) resolve(agent store.AgentHandle) (store.Mode, store.Inb
 	rules := store.InboxRules{
 		SetOwner:          store.SetOwner(setOwner),
 		Reassign:          store.Reassign(reassign),
+		ReopenMs:          a.reopenMs(),
 		HoldUnknown:       a.AssignUnknown != nil && !*a.AssignUnknown,
 		KnownWithoutOwner: store.KnownWithoutOwner(known), WhenOwnerAbsent: store.WhenOwnerAbsent(absent), LastAssignee: a.LastAssignee,
 	}

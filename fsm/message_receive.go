@@ -8,8 +8,8 @@ import (
 
 // ReceiveMessage records a message from a channel, without its text. An inbound message joins
 // the contact's open or pending conversation in the inbox without using a turn, wakes a snoozed
-// conversation, or reopens one that was closed within the last week. Otherwise it opens a new
-// conversation.
+// conversation, or reopens one that was closed within the inbox's reopen period. Otherwise it
+// opens a new conversation.
 //
 // An outbound message is from the actor to the customer. It opens an outbound conversation if
 // the contact has no unclosed one, and a reply to an unassigned conversation may assign it; see

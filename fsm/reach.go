@@ -204,7 +204,7 @@ func seesThread(s *store.State, by Caller, m ReceiveMessage) bool {
 	return !ok || !slices.ContainsFunc(append([]store.Sender{customer}, m.Also...), func(sender store.Sender) bool {
 		contact, known := s.Contacts.Writer(sender)
 		row, found := s.Conversations.LatestOf(contact.Handle, inbox.Handle)
-		return known && found && (row.Status != store.StatusClosed || s.NowMs-row.ClosedMs <= ReopenWithinMs) && !by.SeesConversation(s, row)
+		return known && found && TakesMessage(inbox, &row, s.NowMs) && !by.SeesConversation(s, row)
 	})
 }
 

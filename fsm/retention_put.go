@@ -3,10 +3,10 @@ package fsm
 import "github.com/rondohq/rondo/fsm/store"
 
 // Bounds of the retention period of closed conversations, in days. The minimum covers the week
-// in which a message reopens a conversation (ReopenWithinMs), and the day in which a request can
+// in which a message reopens a conversation by default, and the day in which a request can
 // be retried by idempotency key.
 const (
-	MinClosedDays = ReopenWithinMs / store.DayMs
+	MinClosedDays = DefaultReopenMs / store.DayMs
 	MaxClosedDays = 36500
 )
 

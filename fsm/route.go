@@ -7,10 +7,6 @@ import (
 	"github.com/rondohq/rondo/rotation"
 )
 
-// ReopenWithinMs is how long after closing a message reopens a conversation. A later message
-// opens a new one.
-const ReopenWithinMs = 7 * 24 * 3600 * 1000
-
 // route decides who gets a conversation, and stores it with the decision. The first of these
 // that applies wins:
 //

@@ -9,12 +9,19 @@ func hears(tx *Tx, t *store.Talk) {
 	t.Heard(tx.NowMs)
 }
 
-// hear adds a customer's message to c. If c was closed more than ReopenWithinMs ago, it changes
-// nothing and returns false: the message needs a new conversation.
+// hear adds a customer's message to c. If the inbox's reopen period has passed, it leaves c alone
+// and returns false: the message needs a new conversation.
 func hear(tx *Tx, c *store.Conversation, inbox store.Inbox, tags []string) bool {
-	if c.Status == store.StatusClosed && tx.NowMs-c.ClosedMs > ReopenWithinMs {
+	if !TakesMessage(inbox, c, tx.NowMs) {
+		noteReopenPeriod(tx, c)
 		return false
 	}
+	deliverInbound(tx, c, inbox, tags)
+	return true
+}
+
+// deliverInbound adds a customer's message to c, however long ago c was closed.
+func deliverInbound(tx *Tx, c *store.Conversation, inbox store.Inbox, tags []string) {
 	if c.Status == store.StatusClosed {
 		customerReturns(tx, c)
 	} else if c.Direction == store.Outbound && c.Talk.InboundMs == 0 {
@@ -24,7 +31,7 @@ func hear(tx *Tx, c *store.Conversation, inbox store.Inbox, tags []string) bool 
 	if c.SleepsOn {
 		c.Tags, tx.subject = withTags(*c, tags), c.Handle
 		appendPlain(tx, c)
-		return true
+		return
 	}
 	switch c.Status {
 	case store.StatusClosed, store.StatusSnoozed:
@@ -35,14 +42,13 @@ func hear(tx *Tx, c *store.Conversation, inbox store.Inbox, tags []string) bool 
 		bot := c.Assignment.Assignee
 		if c.Assignment.State == store.StateAssigned && !botThere(tx.State, bot) {
 			handOff(tx, c, store.MessageReceived) // do not make the customer wait for an unavailable bot
-			return true
+			return
 		}
 		tx.subject = c.Handle
 		appendPlain(tx, c)
 	default:
 		appendTo(tx, c, inbox, tags)
 	}
-	return true
 }
 
 // say adds an outgoing message to c in any status. The message has already been sent, so it is

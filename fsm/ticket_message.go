@@ -164,8 +164,5 @@ func matchReopening(x *ticketTx) {
 func deliverToTicket(x *ticketTx, inbox store.Inbox, sent message) {
 	matchReopening(x)
 	x.tx.message = sent
-	if x.row.Status == store.StatusClosed {
-		x.row.ClosedMs = x.tx.NowMs // within ReopenWithinMs
-	}
-	hear(x.tx, &x.row, inbox, nil)
+	deliverInbound(x.tx, &x.row, inbox, nil)
 }

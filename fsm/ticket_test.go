@@ -84,7 +84,7 @@ func TestTicketStatusesAreFollowed(t *testing.T) {
 	l.follow(late)
 	l.write(late)
 	l.want("1", store.StatusClosed, "ann")
-	l.nowMs += 2 * ReopenWithinMs
+	l.nowMs += 2 * DefaultReopenMs
 	l.write(l.ticket("1", ""))
 	if row := l.want("1", store.StatusOpen, "ann"); row.ID != "t1" {
 		t.Errorf("the ticket continues in conversation %s, want t1", row.ID)

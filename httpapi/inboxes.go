@@ -23,7 +23,7 @@ var inboxRoutes = append([]route{
 	{messages, "POST", "/v1/inboxes/{id}/messages", "messages.receive", nil, takes[fsm.ReceiveMessage, receivedView](receiveMessage), doc{
 		id: "receiveMessage", summary: "Receive a message", answers: okOrCreated,
 		about: "A channel sends this when a customer writes. The message is added to the contact's open or pending " +
-			"conversation in this inbox. A conversation that is snoozed, or was closed less than a week ago, is reopened. " +
+			"conversation in this inbox. A conversation that is snoozed, or was closed within the inbox's reopen period, is reopened. " +
 			"Otherwise a new conversation is opened and assigned. If `direction` is `outbound`, the actor wrote to the " +
 			"customer: this changes no assignment, and starts an outbound conversation if there is none. Messages are " +
 			"deduplicated by id, so `Idempotency-Key` is rejected. A duplicate gets the original status and decision, with the " +
@@ -184,6 +184,8 @@ type inboxBesides struct {
 	// Who gets the reply to an outbound conversation that has no `replies_to`. `inbox`: it is
 	// routed like any other conversation. `writer`: the agent who wrote first, if eligible.
 	ReplyGoesTo string `json:"reply_goes_to"`
+	// How long after a conversation is closed a customer's message reopens it. 0 means never.
+	ReopenWithinSeconds int64 `json:"reopen_within_seconds"`
 }
 
 func viewInbox(v *store.State, row store.Inbox) inboxView {
@@ -196,7 +198,7 @@ func viewInbox(v *store.State, row store.Inbox) inboxView {
 			WhenOwnerAbsent: row.Rules.WhenOwnerAbsent.String(), LastAssignee: row.Rules.LastAssignee, SameCompany: viewSameCompany(row.SameCompany),
 			SetOwner: row.Rules.SetOwner.String(), Reassign: row.Rules.Reassign.String(),
 			inboxBesides: inboxBesides{agentName(v, row.Rules.Bot), scheduleName(v, row.Rules.Hours), row.Rules.Outside.String(),
-				!row.Rules.OnlyAnswers, row.Rules.ReplyGoesTo.String()},
+				!row.Rules.OnlyAnswers, row.Rules.ReplyGoesTo.String(), fsm.ReopenPeriodMs(row) / 1000},
 		},
 		Access: viewRoster(v, row.People.Access), Members: viewRoster(v, row.People.Members),
 		Capacity: viewCapacity(v, row.Capacity), PhoneRegion: orNull(row.PhoneRegion), ServiceLevel: viewServiceLevel(v, row.ServiceLevel), Revision: row.Revision,

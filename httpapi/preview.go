@@ -195,7 +195,7 @@ func appended(v *store.State, by fsm.Caller, to store.InboxID, contact store.Con
 		return ""
 	case latest.Status == store.StatusOpen, latest.Status == store.StatusPending:
 		return fmt.Sprintf("A message from contact %s would not open a new conversation. It would be added to conversation %s.", contact.ID, latest.ID)
-	case latest.Status == store.StatusSnoozed, v.NowMs-latest.ClosedMs <= fsm.ReopenWithinMs:
+	case fsm.TakesMessage(inbox, &latest, v.NowMs):
 		return fmt.Sprintf("A message from contact %s would not open a new conversation. It would reopen conversation %s.", contact.ID, latest.ID)
 	default:
 		return ""

@@ -124,7 +124,7 @@ type actionView struct {
 // A receivedView is the result of receiving a message.
 type receivedView struct {
 	Opened   bool `json:"opened"`   // Whether a new conversation was opened.
-	Reopened bool `json:"reopened"` // Whether a conversation closed less than a week ago was reopened.
+	Reopened bool `json:"reopened"` // Whether a conversation closed within the inbox's reopen period was reopened.
 	Blocked  bool `json:"blocked"`  // Whether the contact is blocked, in which case nothing was opened and no one was notified.
 	actionView
 }

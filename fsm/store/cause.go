@@ -121,6 +121,8 @@ const (
 
 	NotInTotal     // it adds nothing to the assignee's total under fewest_given
 	ClaimUsesQuota // a claim that counts towards the assignee's quota
+
+	NotReopened // the inbox's reopen period kept the message out of a recently closed conversation
 	noteCount
 )
 
@@ -151,6 +153,7 @@ var NoteWordings = [noteCount]Wording{
 	LowestTotal:         {"fewest_given", "{Assignee} had the lowest total of the eligible agents in this period."},
 	NotInTotal:          {"not_in_total", "This does not add to the total of {assignee}, who had the conversation before or got it from a colleague."},
 	ClaimUsesQuota:      {"claim_uses_quota", "The claim counts towards the quota of {assignee}."},
+	NotReopened:         {"not_reopened", "The contact's previous conversation was not reopened, because the reopen period of {inbox} had passed."},
 }
 
 func (n Note) String() string { return nameIn(NoteWordings[:], int(n)) }

@@ -61,6 +61,8 @@ type InboxRules struct {
 	Answering   // 30 and 31
 
 	Bot AgentHandle `cbor:"21,keyasint,omitempty"` // receives new conversations before any person
+
+	ReopenMs int64 `cbor:"180,keyasint,omitempty" since:"10"` // the reopen period; 0: the default; negative: never
 }
 
 // Inboxes is the table of inboxes. A removed inbox can only be found by handle.

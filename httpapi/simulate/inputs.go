@@ -50,7 +50,7 @@ func openByMessage(r *run, actor string, open fsm.OpenConversation, customer sto
 	s := r.State
 	inbox, _ := s.Inboxes.ByID(open.Inbox)
 	latest, found := s.Conversations.LatestOf(customer.Handle, inbox.Handle)
-	if !found || latest.Status == store.StatusClosed && r.NowMs-latest.ClosedMs > fsm.ReopenWithinMs {
+	if !found || !fsm.TakesMessage(inbox, &latest, r.NowMs) {
 		r.apply(actor, fsm.ReceiveMessage{Inbox: open.Inbox, ID: r.mint(), From: senderOf(customer), Tags: open.Tags, Requires: open.Requires,
 			Attributes: open.Attributes, MintedContact: customer.ID, MintedID: open.ID})
 		return

@@ -152,9 +152,13 @@ func (c cast) of(s *store.State, rec *store.Record) *player {
 	if contact := s.Contacts.IDOf(rec.Contact); p == nil && len(c.leads[contact]) > 0 && rec.Routing.Lead {
 		p, c.leads[contact] = c.leads[contact][0], c.leads[contact][1:]
 	}
-	if p != nil {
-		c.byHandle[rec.Conversation] = p
+	if p == nil {
+		return nil
+	}
+	if c.byHandle[rec.Conversation] = p; p.handle == 0 {
 		p.begin(rec.Conversation)
+	} else {
+		p.handle = rec.Conversation
 	}
 	return p
 }
@@ -282,7 +286,11 @@ func (p *player) perform(s step) {
 	if s.byHolder && p.tenure.holder != "" {
 		actor = agentActor(p.tenure.holder)
 	}
-	switch command := s.command(r, c); {
+	command := s.command(r, c)
+	if message, ok := command.(fsm.AddMessage); ok && c.Status == store.StatusClosed {
+		r.cast.byID[message.MintedID] = p // after the reopen period, the track continues in the new conversation
+	}
+	switch {
 	case s.kind == stepDecision:
 		if command == nil || !r.attempt(actor, command) {
 			r.counts.dropped++

@@ -69,6 +69,8 @@ func (w *world) do(name, format string, args ...any) {
 		}
 	case *fsm.PutSchedule:
 		c.Ahead = horizon.Of(time.UTC, c.Hours(w.State), w.NowMs)
+	case *fsm.AddMessage:
+		c.MintedID = store.ConversationID(c.ID)
 	}
 	if r := w.Apply("system:test", reflect.ValueOf(zero).Elem().Interface().(fsm.Command)).Rejection; r != nil {
 		w.t.Fatalf("%s: %v %v", name, r, r.Fields)

@@ -234,6 +234,7 @@ var inboxFields = []Field{
 	{Pointer: "/assignment/outside_hours", Kind: Choice, Flag: "outside-hours", Choices: []string{"assign", "team_inbox", "wait"}, Default: "assign", Help: "how to handle conversations outside office hours"},
 	{Pointer: "/assignment/answering_takes", Kind: Bool, Flag: "answering-takes", Default: true, Help: "assign an unassigned conversation to the agent who replies"},
 	{Pointer: "/assignment/reply_goes_to", Kind: Choice, Flag: "reply-goes-to", Choices: []string{"inbox", "writer"}, Default: "inbox", Propose: "writer", Help: "who gets the reply to an outbound conversation"},
+	{Pointer: "/assignment/reopen_within_seconds", Kind: Number, Flag: "reopen-within", Default: number("604800"), Help: "seconds after closing in which a message reopens a conversation; 0 means never"},
 	{Pointer: "/assignment/same_company/by", Kind: Choice, Flag: "same-company", Choices: []string{"domain", "field", "both"}, Essential: true, Help: "send colleagues to their account's owner (--same-company= turns this off); recognise them by"},
 	{Pointer: "/assignment/same_company/except", Kind: List, Flag: "same-company-except", Help: "comma-separated domains that form no account in this inbox"},
 	{Pointer: "/assignment/last_assignee", Kind: Bool, Flag: "last-assignee", Default: false, Help: "prefer the contact's previous assignee"},

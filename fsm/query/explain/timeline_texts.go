@@ -91,4 +91,5 @@ var briefNotes = map[store.Note]string{
 	store.NotInTotal:          "Not counted in the agent's total.",
 	store.ClaimUsesQuota:      "Counted against the agent's quota.",
 	store.LowestTotal:         "Lowest total in this period.",
+	store.NotReopened:         "Previous conversation not reopened: the reopen period had passed.",
 }

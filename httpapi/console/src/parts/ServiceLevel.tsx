@@ -53,7 +53,7 @@ export function useClocks(chosen = "always"): Record<string, string> {
 }
 
 /** Formats a duration without rounding it. */
-function exactSpan(seconds: number): string {
+export function exactSpan(seconds: number): string {
   const [s, min, h] = t.reports.units;
   const parts = [
     [Math.floor(seconds / 3600), h],

@@ -637,6 +637,7 @@ export const de: Texts = {
     itWaits: "Würde warten",
     sameCode: "So würde eine neue Konversation jetzt zugewiesen. Die Vorschau ändert nichts.",
     remove: "Postfach löschen",
+    neverReopen: "Nie wieder öffnen",
     removing: "{inbox} wird gelöscht. Neue Nachrichten an dieses Postfach werden abgelehnt.",
     kinds: {
       sms: "SMS",
@@ -669,10 +670,12 @@ export const de: Texts = {
       outside_hours: "Außerhalb der Geschäftszeiten",
       answering_takes: "Konversationen ohne Zuweisung dem antwortenden Agenten zuweisen",
       reply_goes_to: "Antworten auf ausgehende Nachrichten dem Absender zuweisen",
+      reopen_within_seconds: "Frist zum Wiederöffnen",
     },
     hints: {
       access: "Diese Agenten können Konversationen in diesem Postfach sehen und übernehmen.",
       assign_unknown: "Konversationen unbekannter Absender werden automatisch zugewiesen. Andernfalls müssen Agenten sie übernehmen.",
+      reopen_within_seconds: "Eine Nachricht innerhalb dieser Zeit öffnet die geschlossene Konversation wieder. Danach entsteht eine neue.",
     },
     options: {
       known_without_owner: { rotation: "Per Round Robin zuweisen", team_inbox: "Nicht zuweisen" },

@@ -644,6 +644,7 @@ export const en = {
     itWaits: "Would wait",
     sameCode: "This is how a new conversation would be assigned right now. The preview changes nothing.",
     remove: "Delete inbox",
+    neverReopen: "Never reopen",
     removing: "This deletes {inbox}. New messages sent to it will be rejected.",
     /** Common channel kinds. The API accepts any string. */
     kinds: {
@@ -677,10 +678,12 @@ export const en = {
       outside_hours: "Outside office hours",
       answering_takes: "Assign an unassigned conversation to the agent who replies",
       reply_goes_to: "Assign replies to outbound messages to the sender",
+      reopen_within_seconds: "Reopen period",
     },
     hints: {
       access: "These agents can view and claim conversations in this inbox.",
       assign_unknown: "Assign conversations from unknown senders automatically. When this is off, agents must claim them.",
+      reopen_within_seconds: "A message within this time after closing reopens the conversation. A later one opens a new conversation.",
     },
     options: {
       known_without_owner: {

@@ -8,7 +8,7 @@ import { useSchedules } from "../../data/schedules";
 import { byName, People, participantName, withPerson } from "../../parts/People";
 import { Remove } from "../../parts/Remove";
 import { SaveBar } from "../../parts/SaveBar";
-import { ServiceLevelFields, targetText } from "../../parts/ServiceLevel";
+import { exactSpan, ServiceLevelFields, targetText } from "../../parts/ServiceLevel";
 import { NumberField, Select, Setting, SettingButton, Switch } from "../../parts/settings";
 import { Title } from "../../parts/Title";
 import { faultIn, WordsField } from "../../parts/WordsField";
@@ -80,9 +80,18 @@ function lackOf({ mode, team, agent }: InboxForm): string {
   return mode === "default_assignee" && !agent ? t.inboxes.choose : "";
 }
 
+const day = 86_400;
+const reopenPeriods = [0, 900, 3600, 4 * 3600, day, 3 * day, 7 * day, 14 * day, 30 * day];
+
+function reopenText(seconds: number): string {
+  if (seconds === 0) return t.inboxes.neverReopen;
+  return seconds % day === 0 ? t.span.days(seconds / day) : exactSpan(seconds);
+}
+
 function wordsOf(field: keyof InboxForm, value: unknown): string {
   if (typeof value === "boolean") return value ? t.setup.on : t.setup.off;
   if (field === "service_level") return targetText(value as InboxForm["service_level"]);
+  if (field === "reopen_within_seconds") return reopenText(value as number);
   if (field === "same_company") return t.accounts.by[(value as InboxForm["same_company"])?.by ?? ""];
   if (field === "team") return teamName(value as string);
   if (field === "agent" || field === "bot") return nameOf(value as string) || t.setup.nobody;
@@ -227,6 +236,17 @@ function More({ draft }: Part) {
           value={form.when_owner_absent}
           options={options.when_owner_absent}
           choose={(when_owner_absent) => set({ when_owner_absent })}
+        />
+      </Setting>
+      <Setting
+        name={fields.reopen_within_seconds}
+        hint={t.inboxes.hints.reopen_within_seconds}
+        fault={faults["/assignment/reopen_within_seconds"]}
+      >
+        <Select
+          value={String(form.reopen_within_seconds)}
+          options={Object.fromEntries([...reopenPeriods, form.reopen_within_seconds].map((seconds) => [seconds, reopenText(seconds)]))}
+          choose={(seconds) => set({ reopen_within_seconds: Number(seconds) })}
         />
       </Setting>
       <Setting name={fields.answering_takes}>

@@ -1,0 +1,50 @@
+package simulate_test
+
+import (
+	"testing"
+
+	"github.com/rondohq/rondo/httpapi"
+	"github.com/rondohq/rondo/httpapi/simulate"
+)
+
+// draftOf compares a world with one change.
+func draftOf(t *testing.T, w *world, path, body string) *simulate.Comparison {
+	t.Helper()
+	c := compare(t, httpapi.Offline{State: w.State}, `{"changes":[{"method":"PATCH","path":"/v1/%s","body":%s}]}`, path, body)
+	if f := c.Fidelity; f.Reproduced != f.Decisions || assumed(c, "rejected") != 0 {
+		t.Errorf("%s: fidelity %+v, assumptions %v", body, f, c.Assumptions)
+	}
+	return c
+}
+
+// hourlyDesk returns a world with one agent who has one slot. Every hour, it calls each with a function
+// that schedules a command some minutes later. Its format takes the number of the hour.
+func hourlyDesk(t *testing.T, team string, each func(after func(minutes int64, name, format string))) *world {
+	w := newWorld(t, 1)
+	w.do("agent.put", `{"id":"ana","name":"Ana"}`)
+	w.do("agent.presence", `{"agent":"ana","status":"available"}`)
+	w.do("team.put", `{"id":"desk","name":"Desk","members":[{"agent":"ana"}],"capacity":{"open":1}%s}`, team)
+	w.do("inbox.put", `{"id":"desk","name":"Desk","assignment":{"mode":"rotation","team":"desk"}}`)
+	w.do("contact.put", `{"id":"customer"}`)
+	for i := range int64(12) {
+		each(func(minutes int64, name, format string) {
+			w.At(monday+i*hour+minutes*minute, 0, func() { w.do(name, format, i) })
+		})
+	}
+	w.At(monday+day, 0, func() { w.do("agent.presence", `{"agent":"ana","status":"away"}`) })
+	w.until(monday + day)
+	return w
+}
+
+func TestDraftedReopenPeriodKeepsTheWork(t *testing.T) {
+	w := hourlyDesk(t, "", func(after func(int64, string, string)) {
+		after(0, "conversation.open", `{"id":"c%d","inbox":"desk","contact":"customer"}`)
+		after(10, "conversation.close", `{"conversation":"c%d"}`)
+		after(20, "conversation.message", `{"conversation":"c%[1]d","id":"m%[1]d"}`)
+		after(30, "conversation.close", `{"conversation":"c%d"}`)
+	})
+	// Each message now opens a conversation. If nobody closed it, it would block the only slot.
+	if c := draftOf(t, w, "inboxes/desk", `{"assignment":{"reopen_within_seconds":0}}`); c.Columns.Draft.Unassigned != 0 || c.Columns.Draft.Waited != 0 {
+		t.Errorf("%+v", c.Columns.Draft)
+	}
+}
