@@ -43,6 +43,8 @@ type NoticePreferences struct {
 	// A customer was not answered within the service level target. The assignee is notified or, if
 	// there is none, the team's supervisors.
 	Breached *ChannelPreferences `json:"service_level_breached" cbor:"12,keyasint,omitempty" since:"7"`
+	// The agent was paused after missing offers.
+	Paused *ChannelPreferences `json:"paused" cbor:"13,keyasint,omitempty" since:"10"`
 }
 
 // ChannelPreferences selects the channels for one kind of notification. If omitted, `list`,
@@ -63,7 +65,7 @@ type ChannelPreferences struct {
 
 // byKind returns the fields in NoticeKind order, starting with NoticeAssigned.
 func (p NoticePreferences) byKind() []*ChannelPreferences {
-	return []*ChannelPreferences{p.Assigned, p.Reassigned, p.Unassigned, p.Message, p.Followed, p.Waiting, p.Held, p.Offered, p.Escalated, p.Rule, p.Work, p.Breached}
+	return []*ChannelPreferences{p.Assigned, p.Reassigned, p.Unassigned, p.Message, p.Followed, p.Waiting, p.Held, p.Offered, p.Escalated, p.Rule, p.Work, p.Breached, p.Paused}
 }
 
 // muted returns the bit set that is stored in Agent.Muted.
@@ -107,13 +109,17 @@ func (p ChannelPreferences) off() (set store.Channels) {
 
 // plain implements laterDefaults.
 func (c PutPreferences) plain() Command {
-	if work := c.Notifications.Work; work != nil && work.off()|work.chosen() == 0 {
-		c.Notifications.Work = nil
-	}
-	if breached := c.Notifications.Breached; breached != nil && breached.off()|breached.chosen() == 0 {
-		c.Notifications.Breached = nil
-	}
+	n := &c.Notifications
+	n.Work, n.Breached, n.Paused = n.Work.plain(), n.Breached.plain(), n.Paused.plain()
 	return c
+}
+
+// plain returns nil if p holds the defaults.
+func (p *ChannelPreferences) plain() *ChannelPreferences {
+	if p == nil || p.off()|p.chosen() == 0 {
+		return nil
+	}
+	return p
 }
 
 // Check implements Command.

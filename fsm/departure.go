@@ -123,7 +123,7 @@ func inboxesTo(s *store.State, team store.TeamHandle) (list store.SentenceList) 
 func endPresence(tx *Tx, agent store.Agent) {
 	disarm(tx, agent)
 	tx.Timers.Delete(agent.PlanTimer())
-	agent.Presence, agent.Plan = store.Presence{SinceMs: tx.NowMs, By: tx.actor}, store.Plan{}
+	agent.Presence, agent.Plan, agent.MissedOffers = store.Presence{SinceMs: tx.NowMs, By: tx.actor}, store.Plan{}, 0
 	tx.Agents.Put(agent)
 	if tx.Semantics < 6 {
 		return

@@ -46,6 +46,9 @@ func endOffer(tx *Tx, c *store.Conversation, offer store.Offer, end store.OfferE
 			spendCredit(tx, credit)
 		}
 	}
+	if end == store.OfferEndAccepted || end == store.OfferEndDeclined {
+		resetMissedOffers(tx, offer.Agent)
+	}
 	c.Assignment.State, c.Assignment.Offered = store.StateNone, 0
 	tx.vacant = append(tx.vacant, vacancy{store.LoadKey{Agent: offer.Agent}, because})
 }
@@ -78,4 +81,5 @@ func offerDue(tx *Tx, handle store.OfferHandle) {
 	c, _ := tx.Conversations.Get(offer.Conversation)
 	tx.subject = c.Handle
 	turnedDown(tx, &c, offer, store.OfferEndTimedOut, "")
+	countMissedOffer(tx, offer)
 }

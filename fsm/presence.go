@@ -22,6 +22,8 @@ func become(tx *Tx, agent store.Agent, next store.Presence, planned string) {
 	next.SinceMs = tx.NowMs
 	if next.Status == was.Status {
 		next.SinceMs = was.SinceMs
+	} else {
+		agent.MissedOffers = 0
 	}
 	disarm(tx, agent)
 	if next.UntilMs > 0 {

@@ -119,4 +119,5 @@ var laterWords = map[string]uint32{
 	"event assignment.changed": 10,
 	"role integration":         10,
 	"note not_reopened":        10,
+	"notice paused":            10,
 }

@@ -204,6 +204,7 @@ type besidesPreferences struct {
 	Work channelPreferences `json:"new_work"` // There is a new conversation that the agent can claim.
 	// A customer was not answered within the service level target.
 	Breached channelPreferences `json:"service_level_breached"`
+	Paused   channelPreferences `json:"paused"` // The agent was paused after missing offers.
 }
 
 // channelPreferences are the channels for one kind of notification.
@@ -222,7 +223,8 @@ func viewPreferences(v *store.State, row store.Agent) preferencesView {
 	}
 	return preferencesView{row.ID, store.NotifierChannels(v).Names(), noticePreferences{
 		of(store.NoticeAssigned), of(store.NoticeReassigned), of(store.NoticeUnassigned), of(store.NoticeMessage), of(store.NoticeFollowed),
-		of(store.NoticeWaiting), of(store.NoticeHeld), of(store.NoticeOffered), of(store.NoticeEscalated), besidesPreferences{of(store.NoticeRule), of(store.NoticeWork), of(store.NoticeBreached)}}, row.Revision}
+		of(store.NoticeWaiting), of(store.NoticeHeld), of(store.NoticeOffered), of(store.NoticeEscalated),
+		besidesPreferences{of(store.NoticeRule), of(store.NoticeWork), of(store.NoticeBreached), of(store.NoticePaused)}}, row.Revision}
 }
 
 func getPreferences(a *api, c *call) (answer, error) {

@@ -37,7 +37,7 @@ func (p *presenceView) redact(r *redaction) {
 // publicReason keeps only the reasons that Rondo itself gives, which say nothing about the person.
 func publicReason(reason *string) *string {
 	switch textOr(reason, "") {
-	case fsm.ReasonLeaseExpired, fsm.ReasonHeartbeat, fsm.ReasonUntilPassed, fsm.ReasonShift:
+	case fsm.ReasonLeaseExpired, fsm.ReasonHeartbeat, fsm.ReasonUntilPassed, fsm.ReasonShift, store.ReasonMissedOffers:
 		return reason
 	default:
 		return nil
@@ -80,7 +80,7 @@ func seconds(ms int64) *int64 {
 type presenceSpan struct {
 	ID     string `json:"id"` // The id of the event that began the period.
 	Status string `json:"status"`
-	// The reason given for the status, or `lease_expired`, `heartbeat` or `until_passed`.
+	// The reason given for the status, or `lease_expired`, `heartbeat`, `until_passed` or `missed_offers`.
 	Reason    *string `json:"reason"`
 	From      moment  `json:"from"`       // When the period began.
 	To        moment  `json:"to"`         // When the period ended; null for the current one.

@@ -206,6 +206,8 @@ type offerConfig struct {
 	// The delay before a new round of offers, if no eligible agent accepted and there is no
 	// fallback.
 	OfferPauseSeconds int64 `json:"offer_pause_seconds"`
+	// After how many expired offers in a row an agent is set to away. 0 means never.
+	PauseAfterMissed uint32 `json:"pause_after_missed"`
 }
 
 func viewTeam(v *store.State, row store.Team) teamView {
@@ -242,7 +244,7 @@ func viewRotationConfig(v *store.State, r store.Rotation) rotationConfig {
 		LeastOpenBy: r.LeastOpenBy.String(), RespectCapacity: !r.IgnoreCapacity,
 		OnReturn: r.OnReturn.String(), ExcludeTags: orEmpty(r.ExcludeTags), Fallback: viewFallback(v, r.Steps()),
 		DrainBurst: r.DrainBurst, DrainIntervalSeconds: r.DrainIntervalMs / msPerSecond, AlertAfterSeconds: r.AlertAfterMs / msPerSecond,
-		offerConfig:  offerConfig{OfferSeconds: r.OfferMs / msPerSecond, OfferPauseSeconds: r.Pause() / msPerSecond},
+		offerConfig:  offerConfig{OfferSeconds: r.OfferMs / msPerSecond, OfferPauseSeconds: r.Pause() / msPerSecond, PauseAfterMissed: r.PauseAfterMissed},
 		totalsConfig: totalsConfig{r.Totals.Period().String(), !r.Totals.IgnoreManual, !r.Totals.IgnoreOwned, r.Totals.MaxCatchUp()},
 	}
 }

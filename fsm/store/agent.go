@@ -43,6 +43,8 @@ type Agent struct {
 	WrapUpMs int64 `cbor:"110,keyasint,omitempty" since:"8"` // when wrap-up time ends; 0: not in wrap-up
 
 	Calendar *Calendar `cbor:"26,keyasint,omitempty" since:"5"` // nil: none; copy on write
+
+	MissedOffers uint32 `cbor:"181,keyasint,omitempty" since:"10"` // in a row; see offer_missed.go
 }
 
 // Abilities are the agent attributes that a conversation can require, in the order given.

@@ -35,6 +35,7 @@ const (
 	NoticeRule                  // sent by a rule
 	NoticeWork                  // a new conversation can be claimed
 	NoticeBreached              // the assignee, or else supervisors: the service level deadline passed
+	NoticePaused                // the agent was paused after missing offers
 )
 
 // NoticeKinds holds the API names of the values, indexed by their stored numbers.
@@ -52,6 +53,7 @@ var NoticeKinds = []string{
 	NoticeRule:       "rule",
 	NoticeWork:       "new_work",
 	NoticeBreached:   "service_level_breached",
+	NoticePaused:     "paused",
 }
 
 func (k NoticeKind) String() string { return nameOf(NoticeKinds, int(k)) }
@@ -132,6 +134,10 @@ func NoticesOf(s *State, rec *Record, about *Conversation) []Notice {
 		n.notified()
 	case OfferMade:
 		n.add(rec.Agent, NoticeOffered)
+	case PresenceChanged:
+		if s.Semantics >= 10 && rec.PausesAgent() {
+			n.add(rec.Agent, NoticePaused)
+		}
 	}
 	if about == nil {
 		return n.list

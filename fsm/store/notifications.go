@@ -161,7 +161,7 @@ func NotifierChannels(s *State) (set Channels) {
 
 // StillCurrent reports whether a notice is still worth sending at nowMs. It is not if the agent
 // has read it, has turned the channel off or has lost access, if the conversation was closed, or
-// if the offer or assignment that it announces has ended.
+// if the offer, assignment or pause that it announces has ended.
 func StillCurrent(s *State, rec Record, n Notice, channel Channels, nowMs int64) bool {
 	agent, _ := s.Agents.Get(n.Agent)
 	listed, _ := s.Notifications.Get(n.Agent, rec.ID)
@@ -169,7 +169,7 @@ func StillCurrent(s *State, rec Record, n Notice, channel Channels, nowMs int64)
 		return false
 	}
 	if rec.Conversation == 0 {
-		return true
+		return n.Kind != NoticePaused || agent.Presence.Reason == ReasonMissedOffers
 	}
 	c, ok := s.Conversations.Get(rec.Conversation)
 	inbox, _ := s.Inboxes.Get(c.Inbox)

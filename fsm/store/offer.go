@@ -123,6 +123,7 @@ const (
 	MinOfferSeconds          = 5
 	MaxOfferSeconds          = 3600
 	DefaultOfferPauseSeconds = 60
+	MaxMissedOffers          = 100
 )
 
 // checkOffers validates the offer timeout and the pause between laps.
@@ -131,6 +132,9 @@ func checkOffers(c *Checker, r *RotationSettings) {
 		c.Add("/rotation/offer_seconds", "out_of_range", "%d is out of range; it must be from %d to %d, or 0 to assign without an offer", n, MinOfferSeconds, MaxOfferSeconds)
 	}
 	c.Seconds("/rotation/offer_pause_seconds", r.OfferPauseSeconds, 1)
+	if r.PauseAfterMissed > MaxMissedOffers {
+		c.Add("/rotation/pause_after_missed", "out_of_range", "%d is out of range; it must be from %d to %d", r.PauseAfterMissed, 0, MaxMissedOffers)
+	}
 }
 
 // offerPauseMs returns the pause to store. The default is stored as 0, so that the encoding of

@@ -21,6 +21,14 @@ type Presence struct {
 	Deputy  AgentHandle     `cbor:"8,keyasint,omitempty" since:"3"` // receives the agent's direct assignments meanwhile
 }
 
+// ReasonMissedOffers is the reason of an agent who was paused for letting offers expire.
+const ReasonMissedOffers = "missed_offers"
+
+// PausesAgent reports whether rec is the automatic pause of an agent who missed offers.
+func (rec *Record) PausesAgent() bool {
+	return rec.Event == PresenceChanged && rec.Reason == ReasonMissedOffers && rec.Actor == "system:timer" && rec.PlannedBy == ""
+}
+
 // A Lease makes a presence depend on heartbeats. An available agent who sends none for one
 // period becomes unavailable, and becomes available again with the next heartbeat. The lease is
 // suspended in every other status. The zero value means no lease.

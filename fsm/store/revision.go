@@ -187,7 +187,7 @@ func PresentRevisionWith(s *State, thing Subject, listing []AgentHandle) (Revisi
 	case NounAgent:
 		row, ok := s.Agents.Get(AgentHandle(thing.Handle))
 		row.Presence, row.Plan, row.LeftMs, row.WrapUpMs = Presence{}, Plan{}, 0, 0 // presence has its own history
-		row.LatestPresence, row.LatestLoss, row.Muted, row.OptedIn = 0, 0, 0, 0
+		row.LatestPresence, row.LatestLoss, row.Muted, row.OptedIn, row.MissedOffers = 0, 0, 0, 0, 0
 		return kept.holding(row, row.Revision), ok
 	case NounGroup:
 		row, ok := s.Groups.Get(GroupHandle(thing.Handle))

@@ -25,6 +25,8 @@ type Rotation struct {
 	OfferPauseMs    int64           `cbor:"33,keyasint,omitempty"` // delay before a new round of offers; 0: the default
 
 	Totals Totals `cbor:"110,keyasint,omitzero" since:"8"`
+
+	PauseAfterMissed uint32 `cbor:"181,keyasint,omitempty" since:"10"` // expired offers in a row; 0: never
 }
 
 // Drains reports whether returning agents take queued conversations in batches.
@@ -81,6 +83,9 @@ type RotationSettings struct {
 	// How long to wait before a new round of offers when no eligible member accepted and there is
 	// no fallback, from 1 second to 30 days. The default is 60.
 	OfferPauseSeconds *uint32 `json:"offer_pause_seconds" cbor:"33,keyasint,omitempty"`
+	// After how many expired offers in a row an agent is paused, up to 100. A paused agent is away,
+	// with the reason `missed_offers`, and is notified. The default, 0, never pauses anyone.
+	PauseAfterMissed uint32 `json:"pause_after_missed" cbor:"181,keyasint,omitempty" since:"10"`
 
 	// The calendar period over which `fewest_given` evens out totals, in the team's `time_zone`:
 	// `day`, `week` (from Monday) or `month` (the default).
@@ -156,6 +161,8 @@ func (r *RotationSettings) Resolve(s *State) Rotation {
 		OfferMs:         int64(ValueOr(r.OfferSeconds, 0)) * 1000,
 		OfferPauseMs:    r.offerPauseMs(),
 		Totals:          r.totals(),
+
+		PauseAfterMissed: r.PauseAfterMissed,
 	}
 }
 

@@ -64,7 +64,9 @@ type History struct {
 	inputs []input // in order
 	ticks  []int64 // when timers fired
 	calls  map[webhookCall][]webhookAnswer
-	habits habits
+
+	responses map[store.AgentID][]int64 // when each agent accepted or declined an offer, in order
+	habits    habits
 }
 
 // An input concerns no single conversation, and keeps its time.

@@ -73,7 +73,8 @@ type reading struct {
 // Recorded reads a period of a cluster's history.
 func Recorded(src Source, pace Pace) (*History, error) {
 	s := src.State
-	h := &History{Current: s, FromMs: src.FromMs, ToMs: min(src.ToMs, s.NowMs), origin: StartHistory, calls: map[webhookCall][]webhookAnswer{}}
+	h := &History{Current: s, FromMs: src.FromMs, ToMs: min(src.ToMs, s.NowMs), origin: StartHistory, calls: map[webhookCall][]webhookAnswer{},
+		responses: map[store.AgentID][]int64{}}
 	first, err := h.begin(src, pace.Part(0, 0.3))
 	if err != nil {
 		return nil, err
@@ -205,6 +206,9 @@ func (r *reader) readConversation(rec *store.Record) {
 	case ends:
 		c.answers = append(c.answers, answer{rec.TimeMs - cmp.Or(c.offerMs, r.group[0].TimeMs), r.order, end})
 		c.offerMs = 0
+		if agent := r.now.Agents.IDOf(rec.Agent); end == store.OfferEndAccepted || end == store.OfferEndDeclined {
+			r.responses[agent] = append(r.responses[agent], rec.TimeMs)
+		}
 	}
 	if rec.Decision != nil {
 		r.readDeputy(rec)
@@ -270,7 +274,12 @@ func (r *reader) readPresence(rec *store.Record) {
 			put.Deputy = r.now.Agents.IDOf(today.Presence.Deputy)
 		}
 	}
-	r.inputs = append(r.inputs, input{rec.TimeMs, r.order, func(run *run) { run.setPresence(put, derived) }})
+	paused := rec.PausesAgent()
+	r.inputs = append(r.inputs, input{rec.TimeMs, r.order, func(run *run) {
+		if !paused || pausesAgent(run.State, agent) {
+			run.setPresence(put, derived || paused)
+		}
+	}})
 }
 
 // readDeputy completes an absence with its deputy. Only the decisions that went to a deputy name them.

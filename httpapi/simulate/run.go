@@ -112,6 +112,8 @@ func (r *run) observe(rec *store.Record) {
 	switch {
 	case rec.Event == store.WebhookDue:
 		answerWebhook(r, rec)
+	case rec.PausesAgent():
+		resumeLater(r, r.State.Agents.IDOf(rec.Agent))
 	case rec.Event == store.PresenceChanged && r.draft != nil:
 		imitate(r, r.State.Agents.IDOf(rec.Agent), rec.Status)
 	case rec.Conversation != 0:

@@ -3,6 +3,8 @@ package simulate_test
 import (
 	"testing"
 
+	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi"
 	"github.com/rondohq/rondo/httpapi/simulate"
 )
@@ -46,5 +48,41 @@ func TestDraftedReopenPeriodKeepsTheWork(t *testing.T) {
 	// Each message now opens a conversation. If nobody closed it, it would block the only slot.
 	if c := draftOf(t, w, "inboxes/desk", `{"assignment":{"reopen_within_seconds":0}}`); c.Columns.Draft.Unassigned != 0 || c.Columns.Draft.Waited != 0 {
 		t.Errorf("%+v", c.Columns.Draft)
+	}
+}
+
+// missedCalls returns a world in which ana misses the first four of twelve hourly calls, and is back
+// half an hour after each.
+func missedCalls(t *testing.T, limit int) *world {
+	w := newWorld(t, 1)
+	w.do("agent.put", `{"id":"ana","name":"Ana"}`)
+	w.do("agent.presence", `{"agent":"ana","status":"available"}`)
+	w.do("team.put", `{"id":"desk","name":"Desk","members":[{"agent":"ana"}],"rotation":{"offer_seconds":30,"offer_pause_seconds":3000,"pause_after_missed":%d}}`, limit)
+	w.do("inbox.put", `{"id":"desk","name":"Desk","assignment":{"mode":"rotation","team":"desk"}}`)
+	w.do("contact.put", `{"id":"customer"}`)
+	w.Observe = func(rec *store.Record) {
+		if offer := rec.Offer; rec.Event == store.OfferMade && w.NowMs >= monday+4*hour {
+			w.At(w.NowMs+10*second, 0, func() { w.Must("agent:ana", fsm.AcceptOffer{Offer: offer}) })
+		}
+	}
+	for i := range int64(12) {
+		w.At(monday+i*hour, 0, func() { w.do("conversation.open", `{"id":"c%d","inbox":"desk","contact":"customer"}`, i) })
+		w.At(monday+i*hour+20*minute, 0, func() { w.do("conversation.close", `{"conversation":"c%d"}`, i) })
+		w.At(monday+i*hour+30*minute, 0, func() { w.do("agent.presence", `{"agent":"ana","status":"available"}`) })
+	}
+	w.At(monday+day, 0, func() { w.do("agent.presence", `{"agent":"ana","status":"away"}`) })
+	w.until(monday + day)
+	return w
+}
+
+func TestDraftedPauses(t *testing.T) {
+	// The history has no resumption, so ana resumes when she really accepted the fifth call, 10 seconds in.
+	c := draftOf(t, missedCalls(t, 0), "teams/desk", `{"rotation":{"pause_after_missed":2}}`)
+	if got := c.Columns; got.Draft.Unassigned != got.Unchanged.Unassigned || got.Unchanged.Wait.Longest != 10 || got.Draft.Wait.Longest != 20 {
+		t.Errorf("with pauses: %+v, want the same but for a wait of 20 s: %+v", got.Draft, got.Unchanged)
+	}
+	c = draftOf(t, missedCalls(t, 2), "teams/desk", `{"rotation":{"pause_after_missed":0}}`)
+	if got := c.Columns; got.Draft.Unassigned != 4 || got.Unchanged.Unassigned != 4 {
+		t.Errorf("without pauses: %+v, unchanged %+v", got.Draft, got.Unchanged)
 	}
 }

@@ -206,6 +206,7 @@ var teamFields = []Field{
 	{Pointer: "/rotation/drain_interval_seconds", Kind: Number, Flag: "drain-interval", Default: number("60"), Help: "seconds between further queued conversations after the burst"},
 	{Pointer: "/rotation/offer_seconds", Kind: Number, Flag: "offer-seconds", Default: number("0"), Help: "seconds that an agent has to accept an offer (5 to 3600); 0 assigns directly"},
 	{Pointer: "/rotation/offer_pause_seconds", Kind: Number, Flag: "offer-pause-seconds", Default: number("60"), Help: "seconds before agents who did not accept get the offer again"},
+	{Pointer: "/rotation/pause_after_missed", Kind: Number, Flag: "pause-after-missed", Default: number("0"), Help: "expired offers in a row after which an agent is set to away; 0 means never"},
 	{Pointer: "/rotation/alert_after_seconds", Kind: Number, Flag: "alert-after", Default: number("300"), Help: "seconds in the queue before supervisors are notified"},
 }
 

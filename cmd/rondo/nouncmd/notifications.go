@@ -27,7 +27,7 @@ event stream and webhooks.`
 
 // The kinds of notification and the channels that deliver them.
 var (
-	noticeKinds    = []string{"assigned", "reassigned", "unassigned", "message_received", "followed_message", "waiting", "held", "offered", "escalated", "rule", "new_work", "service_level_breached"}
+	noticeKinds    = []string{"assigned", "reassigned", "unassigned", "message_received", "followed_message", "waiting", "held", "offered", "escalated", "rule", "new_work", "service_level_breached", "paused"}
 	noticeChannels = []string{"list", "stream", "webhook", "slack", "email"}
 )
 

@@ -218,6 +218,7 @@ func leaveLap(v *Verifier, c *conversation) {
 func endOffer(v *Verifier, e *Event) {
 	c, a := v.conversations[e.Data.Conversation], v.agent(e.Data.Agent)
 	a.offer, a.answered = nil, true
+	countMissed(v, e, a)
 	v.touch(a)
 	if c == nil {
 		return

@@ -171,6 +171,7 @@ type Rotation struct {
 	DrainIntervalSeconds int64  `json:"drain_interval_seconds"`
 	OfferSeconds         int64  `json:"offer_seconds"`
 	OfferPauseSeconds    int64  `json:"offer_pause_seconds"`
+	PauseAfterMissed     int    `json:"pause_after_missed"`
 	Period               string `json:"period"`
 	CountManual          bool   `json:"count_manual"`
 	CountOwned           bool   `json:"count_owned"`

@@ -209,11 +209,12 @@ func endCommand(v *Verifier, whole bool) {
 	}
 	if whole {
 		checkIdle(v)
+		checkPauseMade(v)
 	}
 	for _, a := range v.touched {
 		a.touched, a.answered, a.freed = false, false, a.freed[:0]
 	}
-	v.overtakers, v.touched = nil, v.touched[:0]
+	v.overtakers, v.touched, v.pause = nil, v.touched[:0], duePause{}
 }
 
 // An idleSlot is a member who was eligible for a queued conversation at the end of a command. That

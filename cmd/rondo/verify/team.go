@@ -24,6 +24,7 @@ type agent struct {
 
 	touched bool // listed in world.touched
 	workload
+	missedOffers
 }
 
 // workload is what occupies an agent.
@@ -154,11 +155,15 @@ func configureAgent(v *Verifier, a *agent, c *Configuration) {
 	if c.Removed { // removal resets the presence without an event, and a restored agent keeps it
 		a.status, a.sinceMs = "unavailable", v.nowMs
 	}
+	if c.Created || c.Removed {
+		a.missedOffers = missedOffers{missedKnown: true}
+	}
 	review(v, a)
 }
 
 func changePresence(v *Verifier, a *agent, status string) {
 	if status != a.status {
+		a.missedOffers = missedOffers{missedKnown: a.status != ""}
 		a.status, a.sinceMs = status, v.nowMs
 	}
 	review(v, a)

@@ -83,6 +83,7 @@ type pending struct {
 	idle       []idleSlot
 	comeback   comeback // the newest
 	returns    []earlyReturn
+	pause      duePause
 }
 
 // New returns a verifier for a history that may start anywhere.
@@ -191,6 +192,7 @@ func apply(v *Verifier, e *Event) {
 	case "agent.changed", "agent.removed":
 		configureAgent(v, v.agent(d.Agent), d.Configuration)
 	case "agent.presence_changed":
+		checkPause(v, e, v.agent(d.Agent))
 		changePresence(v, v.agent(d.Agent), d.Status)
 		followTimers(v, e, v.agent(d.Agent))
 	case "agent.presence_planned":

@@ -51,6 +51,8 @@ func presence(s story) string {
 	}
 	by := Actor(s.state, s.rec.Actor, false)
 	switch {
+	case rec.PausesAgent():
+		return who + " was paused after missing offers."
 	case by == who:
 		return who + " " + what + "."
 	case rec.PlannedBy != "":

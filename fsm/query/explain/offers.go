@@ -72,12 +72,25 @@ func answerOf(s story) string {
 	case store.OfferDeclined:
 		return "Offer declined by " + behalf + who + "." + reasonGiven(s)
 	case store.OfferTimedOut:
-		return "Offer to " + who + " expired after " + answerTime(s) + "."
+		return "Offer to " + who + " expired after " + answerTime(s) + "." + pausedAfter(s)
 	case store.OfferWithdrawn:
 		return "Offer to " + who + " withdrawn: " + withdrawal(s) + "."
 	default: // the offer's own record is no longer retained
 		return "An offer ended."
 	}
+}
+
+// pausedAfter says whether the record's expired offer paused its recipient.
+func pausedAfter(s story) string {
+	for rec := range s.state.Records.From(s.rec.ID) {
+		if rec.Seq != s.rec.Seq {
+			break
+		}
+		if rec.Agent == s.rec.Agent && rec.PausesAgent() {
+			return " " + agent(s.state, rec.Agent) + " was paused after missing " + plural(int64(s.team.Rotation.PauseAfterMissed), "offer") + "."
+		}
+	}
+	return ""
 }
 
 // withdrawals describes each reason for withdrawing an offer.

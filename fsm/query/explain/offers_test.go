@@ -50,6 +50,14 @@ func TestOffersInWords(t *testing.T) {
 		d.title("the story of " + string(id))
 		d.story(id)
 	}
+	d.title("paused after a missed offer")
+	d.do("system:anonymous", putAgent("dan", "Dan"), putAgent("eli", "Eli"), putPresence("dan", "available"), putPresence("eli", "available"),
+		putTeam("calls", "Calls", store.RotationSettings{OfferSeconds: &seconds, PauseAfterMissed: 1}, "dan", "eli"), putInbox("phone", "Phone", "calls"), opened("c6", "phone"))
+	d.nowMs += 60_000
+	d.do("system:anonymous")
+	d.do("agent:eli", fsm.AcceptOffer{Offer: d.offer("c6")})
+	d.do("system:anonymous", opened("c7", "phone"))
+	d.story("c6")
 	d.golden("testdata/offers.txt")
 }
 

@@ -61,6 +61,9 @@ func reasonOf(s story, p store.PassedOver) string {
 		return "quota for the " + period.String() + " reached"
 	}
 	if ok && statuses[word] && row.Presence.Status.String() == word && row.Presence.SinceMs <= s.rec.TimeMs {
+		if row.Presence.Reason == store.ReasonMissedOffers {
+			said = "paused after missed offers"
+		}
 		said += " since " + since(row.Presence.SinceMs, s.rec.TimeMs)
 	}
 	return said

@@ -45,7 +45,7 @@ var wordings = map[string]wording{
 			"message_received": "New message", "followed_message": "New message from a contact you follow",
 			"waiting": "Conversations are waiting", "held": "Unassigned for too long", "offered": "Offered to you",
 			"escalated": "Escalated", "rule": "Notification from a rule", "new_work": "Available to claim",
-			"service_level_breached": "Service level breached",
+			"service_level_breached": "Service level breached", "paused": "You were paused after missing offers",
 		},
 		other: "Notification", several: "%d notifications", more: "And %d more",
 		test: "Test message: Rondo can send you notifications here", open: "Open in Rondo", unnamed: "Conversation",
@@ -56,7 +56,7 @@ var wordings = map[string]wording{
 			"message_received": "Neue Nachricht", "followed_message": "Neue Nachricht von einem Kontakt, dem Sie folgen",
 			"waiting": "Konversationen warten", "held": "Zu lange nicht zugewiesen", "offered": "Ihnen angeboten",
 			"escalated": "Eskaliert", "rule": "Benachrichtigung einer Regel", "new_work": "Kann übernommen werden",
-			"service_level_breached": "Service-Level verfehlt",
+			"service_level_breached": "Service-Level verfehlt", "paused": "Sie wurden nach verpassten Angeboten pausiert",
 		},
 		other: "Benachrichtigung", several: "%d Benachrichtigungen", more: "Und %d weitere",
 		test: "Testnachricht: Rondo kann Sie hier benachrichtigen", open: "In Rondo öffnen", unnamed: "Konversation", //nolint:misspell // German

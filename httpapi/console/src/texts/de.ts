@@ -119,6 +119,7 @@ export const de: Texts = {
 
   statusReason: {
     until_passed: "Status abgelaufen",
+    missed_offers: "nach verpassten Angeboten pausiert",
     lease_expired: "Verbindung abgebrochen",
     heartbeat: "wieder verbunden",
     shift: "laut Schichtplan",
@@ -333,6 +334,7 @@ export const de: Texts = {
     rule: "Benachrichtigung durch eine Regel",
     new_work: "Eine neue Konversation kann übernommen werden",
     service_level_breached: "wurde nicht rechtzeitig beantwortet",
+    paused: "Sie wurden nach verpassten Angeboten pausiert",
   },
 
   inbox: {
@@ -382,6 +384,8 @@ export const de: Texts = {
     status: "Status festlegen",
     until: "Dauer",
     untilOpen: "Bis zur nächsten Änderung",
+    paused: "Sie wurden pausiert, weil Sie Angebote verpasst haben. Bis Sie fortsetzen, erhalten Sie keine Konversationen.",
+    resume: "Fortsetzen",
     reason: "Grund",
     letters: "Tastenkürzel",
     back: "Sie sind verfügbar und nehmen wieder an der Rotation teil.",
@@ -551,6 +555,7 @@ export const de: Texts = {
       least_open_by: "Offene Konversationen zählen",
       assign_to: "Berücksichtigte Agenten",
       offer_seconds: "Annahmefrist",
+      pause_after_missed: "Nach verpassten Angeboten pausieren",
       fallback: "Wenn kein Agent verfügbar ist",
       on_return: "Wenn ein Agent zurückkehrt",
       per: "Geltungsbereich der Rotation",
@@ -558,6 +563,7 @@ export const de: Texts = {
     },
     hints: {
       offer_seconds: "So lange kann ein Agent ein Angebot annehmen. Geben Sie 0 ein, um direkt zuzuweisen.",
+      pause_after_missed: "Lässt ein Agent so viele Angebote in Folge verfallen, gilt er als abwesend. Bei 0 wird niemand pausiert.",
       supervisors: "Die Teamleitung kann dieses Team unabhängig von ihrer Rolle bearbeiten.",
       auto_assign: "Wenn diese Option deaktiviert ist, müssen Konversationen übernommen oder manuell zugewiesen werden.",
       alert_after_seconds: "Geben Sie 0 ein, um die Benachrichtigung zu deaktivieren.",

@@ -138,6 +138,7 @@ export const en = {
   /** Reasons for automatic status changes. Any other reason is free text and is shown as entered. */
   statusReason: {
     until_passed: "status expired",
+    missed_offers: "paused after missed offers",
     lease_expired: "connection timed out",
     heartbeat: "reconnected",
     shift: "set by shift",
@@ -323,6 +324,7 @@ export const en = {
     rule: "notification from a rule",
     new_work: "new conversation to claim",
     service_level_breached: "was not answered in time",
+    paused: "You were paused after missing offers",
   } satisfies Record<Notice["kind"], string> as Labels,
 
   inbox: {
@@ -375,6 +377,8 @@ export const en = {
     status: "Set your status",
     until: "Duration",
     untilOpen: "Until changed",
+    paused: "You were paused because you missed offers. You get no conversations until you resume.",
+    resume: "Resume",
     reason: "Reason",
     letters: "Keyboard shortcuts",
     back: "You are available and back in the rotation.",
@@ -542,6 +546,7 @@ export const en = {
       least_open_by: "Count open conversations",
       assign_to: "Eligible agents",
       offer_seconds: "Accept timeout",
+      pause_after_missed: "Pause after missed offers",
       fallback: "If no agent is available",
       on_return: "When an agent returns",
       per: "Rotation scope",
@@ -549,6 +554,7 @@ export const en = {
     },
     hints: {
       offer_seconds: "How long an agent has to accept an offer. Enter 0 to assign without an offer.",
+      pause_after_missed: "An agent who lets this many offers in a row expire is set to away. Enter 0 to pause no one.",
       supervisors: "Supervisors of this team can edit it regardless of their role.",
       auto_assign: "When this is off, conversations must be claimed or assigned manually.",
       alert_after_seconds: "Enter 0 to turn off alerts.",

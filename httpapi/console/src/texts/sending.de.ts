@@ -70,6 +70,7 @@ export const sending: Texts["sending"] = {
       offered: "Konversation Ihnen angeboten",
       assigned: "Konversation Ihnen zugewiesen",
       service_level_breached: "Service-Level verfehlt",
+      paused: "Nach verpassten Angeboten pausiert",
       escalated: "Konversation eskaliert",
       reassigned: "Ihre Konversation neu zugewiesen",
       unassigned: "Zuweisung Ihrer Konversation aufgehoben",

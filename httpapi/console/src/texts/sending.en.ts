@@ -72,6 +72,7 @@ export const sending = {
       offered: "Conversation offered to you",
       assigned: "Conversation assigned to you",
       service_level_breached: "Service level breached",
+      paused: "Paused after missed offers",
       escalated: "Conversation escalated",
       reassigned: "Your conversation reassigned",
       unassigned: "Your conversation unassigned",

@@ -45,7 +45,7 @@ export function Told() {
                   <bdi>{customerName(row.conversation)}</bdi>
                 </a>
               ) : (
-                teamName(row.team)
+                row.team && teamName(row.team)
               )}
               {besides.includes(row.kind) ? ": " : " "}
               {fill(t.notice[row.kind] ?? row.kind, { by: actorName(row.actor ?? "") })}

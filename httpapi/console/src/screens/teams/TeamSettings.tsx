@@ -143,6 +143,11 @@ function Turns({ draft, team }: { draft: Draft<TeamForm>; team: Team }) {
           unit={t.setup.seconds}
         />
       </Setting>
+      {form.offer_seconds > 0 && (
+        <Setting name={fields.pause_after_missed} hint={hints.pause_after_missed} fault={faults["/rotation/pause_after_missed"]}>
+          <NumberField value={form.pause_after_missed} set={(n) => set({ pause_after_missed: n ?? 0 })} most={100} />
+        </Setting>
+      )}
       <Setting name={fields.fallback} fault={faults["/rotation/fallback"]}>
         <Fallback team={team.id} value={form.fallback} choose={(fallback) => set({ fallback })} />
       </Setting>

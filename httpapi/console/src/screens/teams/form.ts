@@ -7,6 +7,7 @@ export function formOf(team: Team) {
   const { order, strategy, least_open_by, assign_to, offer_seconds, fallback, on_return, per, alert_after_seconds } = team.rotation;
   const rotation = { order, strategy, least_open_by, assign_to, offer_seconds, fallback, on_return, per, alert_after_seconds };
   const { period, count_manual, count_owned, max_catch_up } = team.rotation;
+  const { pause_after_missed } = team.rotation;
   const totals = { period, count_manual, count_owned, max_catch_up };
   const { name, members, supervisors, self_join, auto_assign, when_away, unassign_on_close, assignment_message, capacity } = team;
   const others = { open: capacity.open, service_level: team.service_level };
@@ -23,6 +24,7 @@ export function formOf(team: Team) {
     ...others,
     ...limits,
     ...rotation,
+    pause_after_missed,
     ...totals,
   };
 }
@@ -37,6 +39,7 @@ const ofRotation: Array<keyof TeamForm> = [
   "least_open_by",
   "assign_to",
   "offer_seconds",
+  "pause_after_missed",
   "fallback",
   "on_return",
   "per",

@@ -1,0 +1,53 @@
+package verify
+
+// An agent is paused exactly when an offer expires that completes a series of pause_after_missed.
+
+// missedOffers is an agent's series of expired offers.
+type missedOffers struct {
+	missed      int  // at least this many
+	missedKnown bool // the events include the start of the series
+}
+
+// A duePause is the offer that expired in the current command.
+type duePause struct {
+	event *Event
+	agent *agent
+	must  bool // it completes the series
+	may   bool
+}
+
+// countMissed follows the end of a's offer.
+func countMissed(v *Verifier, e *Event, a *agent) {
+	config := v.team(e.Data.Team).config
+	switch {
+	case e.Type == "offer.accepted", e.Type == "offer.declined":
+		a.missedOffers = missedOffers{missedKnown: true}
+	case e.Type != "offer.timed_out":
+	case config == nil || a.status == "":
+		a.missedKnown, v.pause = false, duePause{agent: a, may: true}
+	case config.Rotation.PauseAfterMissed == 0 || a.status == "away":
+		v.pause = duePause{agent: a}
+	default:
+		a.missed++
+		complete := a.missed >= config.Rotation.PauseAfterMissed
+		v.pause = duePause{new(*e), a, complete, complete || !a.missedKnown}
+	}
+}
+
+// checkPause checks a change of a's status in the command in which their offer expired.
+func checkPause(v *Verifier, e *Event, a *agent) {
+	if v.pause.agent != a || e.Data.Status != "away" {
+		return
+	}
+	if !v.pause.may {
+		v.violate(CheckLimits, e, "%s was paused after %d missed offers, which is not the team's pause_after_missed", a.id, a.missed)
+	}
+	v.pause = duePause{}
+}
+
+// checkPauseMade checks, at the end of a command, that a pause that was due has been made.
+func checkPauseMade(v *Verifier) {
+	if p := v.pause; p.must {
+		v.violate(CheckLimits, p.event, "%s has missed %d offers in a row, but was not paused", p.agent.id, p.agent.missed)
+	}
+}

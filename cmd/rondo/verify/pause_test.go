@@ -1,0 +1,27 @@
+package verify
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
+)
+
+func TestWrongPauses(t *testing.T) {
+	c := newCluster(t, store.Semantics)
+	c.must(fsm.PutContact{ID: "p", Name: "P"})
+	c.staff(fsm.PutTeam{ID: "calls", Rotation: &store.RotationSettings{OfferSeconds: new(uint32(5)), PauseAfterMissed: 2}}, "ana")
+	for _, id := range []store.ConversationID{"calls1", "calls2"} {
+		c.open(0, id)
+		c.nowMs += 5000
+		c.must(fsm.CloseConversation{Conversation: id})
+	}
+	for limit, want := range map[int]string{0: "ana was paused", 1: "was not paused", 2: "", 3: "ana was paused after 2"} {
+		h := history(c.events())
+		h.of("team.changed", "calls").Data.Configuration.Team.Rotation.PauseAfterMissed = limit
+		if r := check(h); r.OK != (want == "") || !r.OK && !strings.Contains(r.First.Detail, want) {
+			t.Errorf("with a limit of %d: got %+v, want %q", limit, r.First, want)
+		}
+	}
+}

@@ -1,0 +1,38 @@
+package simulate
+
+import (
+	"slices"
+
+	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/rotation"
+)
+
+// A pause after missed offers is a result of the configuration, but its end is a person's action.
+
+// pausesAgent reports whether one of the agent's teams has pause_after_missed. Only then does a
+// recorded pause apply to a run, which does not know the offers that were missed before its start.
+func pausesAgent(s *store.State, id store.AgentID) bool {
+	agent, _ := s.Agents.ByID(id)
+	for handle := range s.Members.TeamsOf(agent.Handle) {
+		if team, _ := s.Teams.Get(handle); team.Rotation.PauseAfterMissed != 0 {
+			return true
+		}
+	}
+	return false
+}
+
+// resumeLater ends an agent's pause when they really next responded to an offer, unless a recorded
+// presence has ended it by then.
+func resumeLater(r *run, id store.AgentID) {
+	times := r.history.responses[id]
+	next, _ := slices.BinarySearch(times, r.NowMs+1)
+	if next == len(times) {
+		return
+	}
+	r.At(times[next], 0, func() {
+		if agent, _ := r.State.Agents.ByID(id); agent.Presence.Reason == store.ReasonMissedOffers {
+			r.attempt(system, fsm.PutPresence{Agent: id, Status: rotation.StatusAvailable.String()})
+		}
+	})
+}
