@@ -25,6 +25,10 @@ type PutAgent struct {
 	// Whether the agent is ready to take turns. The default is true. Rotations skip an agent who
 	// is not, with the reason `not_onboarded`.
 	Onboarded *bool `json:"onboarded" cbor:"6,keyasint,omitempty"`
+	// Whether the agent is suspended. The default is false. A suspended agent cannot sign in, use
+	// tokens or be assigned conversations, and their open conversations are requeued. Their history,
+	// contacts and memberships are kept.
+	Suspended bool `json:"suspended" cbor:"182,keyasint,omitempty" since:"10"`
 	// The languages that the agent speaks, at most 32. You choose the values, which have the same
 	// format as ids.
 	Languages []string `json:"languages" cbor:"7,keyasint,omitempty"`
@@ -84,6 +88,9 @@ func (c PutAgent) apply(tx *Tx) (store.Result, error) {
 			return store.Result{}, err
 		}
 	}
+	if c.Suspended && !old.Suspended && tx.actor == agentPrincipal+string(c.ID) {
+		return store.Result{}, store.Reject(store.NotPermitted, "you cannot suspend yourself; ask another admin")
+	}
 	row := c.over(old)
 	if row.Handle == 0 {
 		row.Handle, row.CreatedMs = store.AgentHandle(tx.MintSmall()), tx.NowMs
@@ -94,10 +101,13 @@ func (c PutAgent) apply(tx *Tx) (store.Result, error) {
 		row.Revision = tx.Seq
 		tx.Agents.Put(row)
 		tx.emit(store.Record{Event: store.AgentChanged, Agent: row.Handle}, nil)
-		if row.Pending != old.Pending || row.Limits != old.Limits {
+		if row.Pending != old.Pending || row.Suspended != old.Suspended || row.Limits != old.Limits {
 			rejudgeEverywhere(tx, row, store.AgentChanged)
 		}
 		attributesChanged(tx, row)
+		if known && row.Suspended && !old.Suspended {
+			suspend(tx, row)
+		}
 	}
 	return store.Result{Created: !known, Subject: store.Subject{Noun: store.NounAgent, Handle: uint64(row.Handle)}}, nil
 }
@@ -111,5 +121,6 @@ func (c PutAgent) over(old store.Agent) store.Agent {
 	row.Email, row.Role, row.Pending = c.Email, store.Role(role), c.Onboarded != nil && !*c.Onboarded
 	row.Languages, row.Regions, row.Skills = store.OrNil(c.Languages), store.OrNil(c.Regions), store.OrNil(c.Skills)
 	row.SkillLevels, row.Fields, row.Limits = sortedLevels(c.SkillLevels), store.SortedAttributes(c.Fields), c.Limits.resolve()
+	row.Suspended = c.Suspended
 	return row
 }

@@ -17,7 +17,7 @@ type RedistributeAgent struct {
 	// The id of the agent who gets all the contacts.
 	ToAgent store.AgentID `json:"to_agent" cbor:"2,keyasint,omitempty"`
 	// The id of the team whose members share the contacts, whatever their presence. Bots and agents
-	// who are not onboarded get none.
+	// who are suspended or not onboarded get none.
 	ToTeam store.TeamID `json:"to_team" cbor:"3,keyasint,omitempty"`
 	// What happens to the agent's conversations: `requeue` (the default) reassigns them, and `keep`
 	// leaves them assigned.

@@ -44,7 +44,7 @@ func giveAsleep(tx *Tx, c *store.Conversation, agent store.Agent) {
 func takesByActing(s *store.State, c store.Conversation, by store.Agent) bool {
 	inbox, _ := s.Inboxes.Get(c.Inbox)
 	team, _ := s.Teams.Get(c.Assignment.Team)
-	return !by.Removed && by.Kind != store.Bot && failedClaimChecks(s, c, by)&checkAccessList == 0 &&
+	return !by.Removed && !by.Suspended && by.Kind != store.Bot && failedClaimChecks(s, c, by)&checkAccessList == 0 &&
 		(by.Role == store.RoleAgent && !slices.Contains(team.Supervisors, by.Handle) || belongs(s, inbox, team, by.Handle))
 }
 

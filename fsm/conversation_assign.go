@@ -68,9 +68,9 @@ func (c AssignConversation) apply(tx *Tx) (store.Result, error) {
 	if err != nil {
 		return store.Result{}, err
 	}
-	agent, ok := tx.Agents.ByID(c.Agent)
-	if !ok {
-		return store.Result{}, store.RejectUnknown("/agent", "agent", string(c.Agent))
+	agent, err := findAssignee(tx.State, c.Agent)
+	if err != nil {
+		return store.Result{}, err
 	}
 	team, ok := tx.Teams.ByID(c.Team)
 	if !ok && c.Team != "" {

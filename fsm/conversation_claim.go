@@ -28,9 +28,9 @@ func (c ClaimConversation) apply(tx *Tx) (store.Result, error) {
 	if err != nil {
 		return store.Result{}, err
 	}
-	agent, ok := tx.Agents.ByID(c.Agent)
-	if !ok {
-		return store.Result{}, store.RejectUnknown("/agent", "agent", string(c.Agent))
+	agent, err := findAssignee(tx.State, c.Agent)
+	if err != nil {
+		return store.Result{}, err
 	}
 	inbox, _ := tx.Inboxes.Get(row.Inbox)
 	if failedClaimChecks(tx.State, row, agent)&checkAccessList != 0 {

@@ -83,7 +83,7 @@ func (c ImportConversation) Fate(s *store.State) (store.ImportFate, store.Conver
 		return store.ImportLeaves, row
 	case !known:
 		return store.ImportOpens, row
-	case agent.Handle == 0 || row.Holder() == agent.Handle || !c.mayGive(s, connector, row):
+	case agent.Handle == 0 || agent.Suspended || row.Holder() == agent.Handle || !c.mayGive(s, connector, row):
 		return store.ImportKeeps, row
 	default:
 		return store.ImportGives, row
@@ -152,7 +152,7 @@ func (c ImportConversation) apply(tx *Tx) (store.Result, error) {
 	}
 	row, _ = tx.Conversations.Get(row.Handle)
 	tx.subject = row.Handle
-	if agent, known := tx.Agents.ByID(c.Agent); known && fate != store.ImportKeeps {
+	if agent, known := tx.Agents.ByID(c.Agent); known && !agent.Suspended && fate != store.ImportKeeps {
 		row.Greeted = agent.Handle // the customer already knows the assignee
 		take(tx, &row, agent, store.DecidedManual)
 	}

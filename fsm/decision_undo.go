@@ -109,12 +109,11 @@ func putBack(tx *Tx, c *store.Conversation, d store.Decision) {
 		c.Status = store.StatusPending
 	}
 	back := store.Assignment{State: was.State, Cause: was.Cause, SinceMs: was.SinceMs, Team: was.Team, For: was.For, Individual: was.Individual}
-	before, there := tx.Agents.Shown(d.Before)
 	switch {
 	case team.Removed, was.Cause == store.CauseRule: // the rule has already run
 		back = store.Assignment{}
-	case was.State == store.StateAssigned && there:
-		back.Assignee, back.SinceMs = before.Handle, tx.NowMs
+	case was.State == store.StateAssigned && takesConversations(tx.State, d.Before):
+		back.Assignee, back.SinceMs = d.Before, tx.NowMs
 	case was.State == store.StateAssigned, was.For != 0 && was.For == now.Assignee:
 		back = store.Assignment{}
 	case was.State == store.StateWaiting && (now.Assignee == 0 || !wouldTake(tx.State, team, *c, now.Assignee)):

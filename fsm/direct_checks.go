@@ -26,6 +26,7 @@ const (
 	checkCapacity
 	checkQuota // the team's rate limit or quota
 	checkWrapUp
+	checkNotSuspended // every route checks it
 
 	checkAccessList = checkAccess | checkAdminAccess
 	checkPresence   = checkOnboarded | checkAvailable
@@ -91,7 +92,7 @@ type directAssignment struct {
 // failedChecks returns the checks of the route that the agent fails. The agent may take the
 // conversation if there are none.
 func (a directAssignment) failedChecks(s *store.State) agentChecks {
-	required := directRoutes[a.route].always
+	required := directRoutes[a.route].always | checkNotSuspended
 	if !a.waiveOptional {
 		required |= directRoutes[a.route].optional
 	}
@@ -123,7 +124,7 @@ func (a directAssignment) failedStatic(s *store.State, required agentChecks) (fa
 		failIf(a.team != 0 && !member, checkTeamMember) |
 		failIf(store.ExcludesAgent(s, a.conversation, a.agent), checkNotExcluded) |
 		failIf(required&checkSkills != 0 && !demandOf(s, a.conversation).allows(a.agent), checkSkills) |
-		failIf(agent.Pending, checkOnboarded)
+		failIf(agent.Pending, checkOnboarded) | failIf(agent.Suspended, checkNotSuspended)
 }
 
 // failedPresence checks availability. A member's verdict may name a limit that the route waives.

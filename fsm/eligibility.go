@@ -17,7 +17,7 @@ import (
 func rejudge(tx *Tx, team store.Team, m store.Member, agent store.Agent) (returned bool) {
 	row := m
 	switch {
-	case agent.Pending || rotation.Judge(agent.Presence.Status, team.Rotation.AssignTo) != rotation.Eligible:
+	case agent.Pending || agent.Suspended || rotation.Judge(agent.Presence.Status, team.Rotation.AssignTo) != rotation.Eligible:
 		tx.Timers.Delete(row.SettledTimer())
 		row.SettledMs = 0
 		resetRateTimer(tx, &row, team) // the rate window still matters for policy overrides

@@ -103,6 +103,8 @@ func (p *climb) look(s *store.State, c *store.Conversation) {
 	case store.EscalateToAgent:
 		direct := directAssignment{route: routeEscalation, conversation: c, team: p.team.Handle, agent: p.Agent}
 		switch failed := direct.failedChecks(s); {
+		case failed&checkNotSuspended != 0:
+			p.outcome = store.EscalationAgentSuspended
 		case failed&checkAccessList != 0:
 			p.outcome = store.EscalationNoAccess
 		case failed&checkNotExcluded != 0:

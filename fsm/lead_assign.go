@@ -45,7 +45,7 @@ func openLeadByStep(tx *Tx, a *store.AssignStep, co *execution, in store.Instruc
 	lead.OfForm, lead.ReplacesOwner = co.run.OfForm, a.KeepOpen && evenIfOwned(tx.State, co)
 	tx.subject, tx.because = lead.Handle, co.run.Because
 	switch {
-	case owner != 0 && !a.KeepOpen:
+	case takesConversations(tx.State, owner) && !a.KeepOpen:
 		giveOwner(tx, &lead, 0, owner, store.ConversationOpened) // in no team, so that no limit or turn is affected
 	case tx.Semantics >= leadsSince && !evenIfOwned(tx.State, co) && leadToOwners(tx, &lead, team.Handle, co.about.inbox, store.ConversationOpened):
 	default:

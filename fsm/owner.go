@@ -25,6 +25,8 @@ func toOwner(tx *Tx, c *store.Conversation, inbox store.Inbox, owner store.Agent
 	switch {
 	case !pickable(tx, inbox.Team, owner) && toDeputy(tx, c, inbox, owner, event):
 		return true
+	case failed&checkNotSuspended != 0: // a suspension has no end to wait for
+		tx.notes = append(tx.notes, store.OwnerAbsent)
 	case failed == 0, rule == store.OwnerKeep && absentOwnerMayTake(tx, direct):
 		giveOwner(tx, c, inbox.Team, owner, event)
 		return true
@@ -69,7 +71,7 @@ func pickableIn(s *store.State, team store.TeamHandle, handle store.AgentHandle)
 		return m.Verdict == rotation.Eligible || m.Verdict == rotation.DrainAllowance
 	}
 	agent, ok := s.Agents.Shown(handle)
-	return ok && !agent.Pending && agent.Presence.Status == rotation.StatusAvailable
+	return ok && !agent.Pending && !agent.Suspended && agent.Presence.Status == rotation.StatusAvailable
 }
 
 // ownerOf returns the contact's owner, or 0 if there is none or the owner was removed.

@@ -55,6 +55,10 @@ func moveToOwnerForChore(tx *Tx, c store.Chore, row store.Conversation) (served 
 	inbox, _ := tx.Inboxes.Get(row.Inbox)
 	direct := directAssignment{route: routeNewOwner, conversation: &row, inbox: &inbox, team: at.Team, agent: owner, waiveOptional: !c.WithinLimits}
 	switch failed := direct.failedChecks(tx.State); {
+	case failed&checkNotSuspended != 0:
+		if isObsolete(tx.State, &row) {
+			sendOn(tx, &row)
+		}
 	case store.ClosesOnAssignment(&row) && owner != 0:
 		giveToOwner(tx, &row, owner)
 	case row.KeepOpen && c.Kind == store.ChoreLeads: // it will not replace the owner

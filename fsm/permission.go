@@ -35,6 +35,12 @@ func permit(tx *Tx, c Command) error {
 	if _, several := c.(MakeChanges); several {
 		return nil // each change is authorised separately
 	}
+	token, ok := store.TokenVia(tx.State, tx.via)
+	if tx.via != "" { // a connector may still report what the agent did at a help desk
+		if r := refuseSuspendedCaller(tx.State, tx.actor, token); r != nil {
+			return r
+		}
+	}
 	if !tx.Settings.Access {
 		return permitAgent(tx, c, agentOf(tx))
 	}
@@ -42,7 +48,6 @@ func permit(tx *Tx, c Command) error {
 	case tx.via == "" && tx.actor != anonymous, tx.via == ViaOwner: // proposed by a node or its owner
 		return nil
 	}
-	token, ok := store.TokenVia(tx.State, tx.via)
 	if !ok {
 		return goneVia(tx.via)
 	}
@@ -70,7 +75,7 @@ func unknownActor(s *store.State, actor string) *store.Rejection {
 
 // PermittedRight returns why a principal with a token lacks a permission, or nil.
 func PermittedRight(view *store.State, actor string, token store.Token, right Right) *store.Rejection {
-	return cmp.Or(NewCaller(view, actor, &token).Lacks(right), unknownActor(view, actor))
+	return cmp.Or(refuseSuspendedCaller(view, actor, token), NewCaller(view, actor, &token).Lacks(right), unknownActor(view, actor))
 }
 
 // goneVia returns the rejection for a session or token that is no longer valid.

@@ -54,7 +54,7 @@ func botOf(s *store.State, inbox store.Inbox) (store.AgentHandle, bool) {
 func botThere(s *store.State, handle store.AgentHandle) bool {
 	bot, ok := s.Agents.Shown(handle)
 	saysNothing := bot.LatestPresence == 0
-	return ok && bot.Kind == store.Bot && !bot.Pending && (saysNothing || bot.Presence.Status == rotation.StatusAvailable)
+	return ok && bot.Kind == store.Bot && !bot.Pending && !bot.Suspended && (saysNothing || bot.Presence.Status == rotation.StatusAvailable)
 }
 
 // handOff opens a pending conversation and routes it to people. The turn is taken at this point.

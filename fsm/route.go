@@ -85,6 +85,8 @@ func toDefaultAssignee(tx *Tx, c *store.Conversation, inbox store.Inbox, event s
 	case direct.failedChecks(tx.State)&checkNotExcluded != 0:
 		leaveToPeople(tx, c, inbox.Team, store.CauseAgentExcluded, event)
 	case toDeputy(tx, c, inbox, agent, event):
+	case direct.failedChecks(tx.State)&checkNotSuspended != 0:
+		leaveToPeople(tx, c, inbox.Team, store.CauseAgentSuspended, event)
 	case direct.failedChecksInOrder(tx) != 0:
 		keepFor(tx, c, inbox.Team, agent, event)
 	default:

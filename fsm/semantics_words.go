@@ -120,4 +120,6 @@ var laterWords = map[string]uint32{
 	"role integration":         10,
 	"note not_reopened":        10,
 	"notice paused":            10,
+	"verdict suspended":        10,
+	"cause agent_suspended":    10,
 }

@@ -59,6 +59,9 @@ func (c SignIn) apply(tx *Tx) (store.Result, error) {
 	if !ok || c.Password != 0 && row.Revision != c.Password {
 		return store.Result{}, store.Reject(store.NotSignedIn, "the password was changed or the agent was removed during sign-in; sign in again")
 	}
+	if agent.Suspended {
+		return store.Result{}, rejectSuspended(store.NotSignedIn, agent)
+	}
 	if c.Password != 0 {
 		c.succeeded(tx)
 		tx.Credentials.Put(row.Came(c.Address))
@@ -110,6 +113,9 @@ func (c SetPassword) apply(tx *Tx) (store.Result, error) {
 	agent, there := tx.Agents.Shown(row.Agent)
 	if !ok || !there {
 		return store.Result{}, LinkIsUsed()
+	}
+	if agent.Suspended {
+		return store.Result{}, rejectSuspended(store.NotSignedIn, agent)
 	}
 	row.Password, row.Revision, row.Link, row.LinkUntilMs = c.Password, tx.Seq, store.SecretHash{}, 0
 	tx.Credentials.Put(row.Came(c.Address))

@@ -145,6 +145,9 @@ func (t Ticket) begin(tx *Tx) (*ticketTx, error) {
 	if x.deleted {
 		x.Status = TicketClosed
 	}
+	if isSuspended(tx.State, x.Agent) {
+		x.Agent = "" // like an assignee who is no agent here
+	}
 	x.link, x.row, x.own = TicketAt(tx.State, connector.Handle, t.Remote)
 	tx.subject = x.row.Handle
 	return x, nil

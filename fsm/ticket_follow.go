@@ -176,7 +176,7 @@ func leaveToDeskBot(x *ticketTx) {
 func resumeTicket(x *ticketTx) {
 	tx, c := x.tx, &x.row
 	agent, known := tx.Agents.Shown(c.Holder())
-	if !known || agent.Kind == store.Bot {
+	if !known || agent.Suspended || agent.Kind == store.Bot {
 		reopen(tx, c)
 		return
 	}

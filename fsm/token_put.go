@@ -289,7 +289,7 @@ func lastAdmin(s *store.State, token store.Token) bool {
 		return false
 	}
 	for other := range s.Tokens.Listed() {
-		if other.Scoped() && s.Semantics >= store.AccessSemantics {
+		if agent, _ := s.Agents.Get(other.Agent); agent.Suspended || other.Scoped() && s.Semantics >= store.AccessSemantics {
 			continue // it cannot create tokens
 		}
 		if other.Handle != token.Handle && store.RoleOf(s, other) == store.RoleAdmin && len(other.Secrets) > 0 {

@@ -180,6 +180,7 @@ type profileView struct {
 	Email     *string  `json:"email"`     // The agent's email address.
 	Role      string   `json:"role"`      // The role, which determines the agent's permissions.
 	Onboarded bool     `json:"onboarded"` // An agent who is not onboarded is skipped in every rotation.
+	Suspended bool     `json:"suspended"` // A suspended agent cannot sign in, use tokens or be assigned conversations.
 	Languages []string `json:"languages"` // The languages the agent speaks.
 	Regions   []string `json:"regions"`   // The regions the agent covers.
 	Skills    []string `json:"skills"`    // The agent's skills.
@@ -190,7 +191,7 @@ type profileView struct {
 
 func viewProfile(row store.Agent) profileView {
 	view := profileView{
-		Email: orNull(row.Email), Role: row.Role.String(), Onboarded: !row.Pending,
+		Email: orNull(row.Email), Role: row.Role.String(), Onboarded: !row.Pending, Suspended: row.Suspended,
 		Languages: orEmpty(row.Languages), Regions: orEmpty(row.Regions), Skills: orEmpty(row.Skills), SkillLevels: viewSkillLevels(row),
 		Fields: map[string]string{},
 	}

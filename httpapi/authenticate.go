@@ -64,7 +64,7 @@ func MonitorsOf(v *store.State) Monitors {
 	}
 	list := Monitors{}
 	for token := range v.Tokens.Listed() {
-		if by := fsm.NewCaller(v, "", &token); by.Lacks("cluster.read") == nil && by.Lacks("metrics.read") == nil {
+		if fsm.PermittedRight(v, "", token, "cluster.read") == nil && fsm.PermittedRight(v, "", token, "metrics.read") == nil {
 			for _, s := range token.Secrets {
 				list[s.Hash] = token.ID
 			}

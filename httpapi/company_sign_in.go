@@ -60,6 +60,7 @@ const (
 	companyLinked     = "linked"
 	companyNoRole     = "no_role"
 	companyOverage    = "overage"
+	companySuspended  = "suspended"
 )
 
 func failedAs(problem string) answer { return sendTo(signInPage + "?problem=" + problem) }
@@ -113,8 +114,9 @@ func fromCompany(a *api, c *call) (answer, error) {
 }
 
 var (
-	errNoAgent = errors.New("no agent has this email address")
-	errNoRole  = errors.New("the issuer sent no role claim")
+	errNoAgent   = errors.New("no agent has this email address")
+	errNoRole    = errors.New("the issuer sent no role claim")
+	errSuspended = errors.New("the agent is suspended")
 )
 
 // companyFailure logs the reason for the operator, and sends the browser to the matching message.
@@ -129,6 +131,8 @@ func companyFailure(a *api, c *call, err error) answer {
 		return failedAs(companyAway)
 	case errors.Is(err, openid.ErrOverage):
 		return failedAs(companyOverage)
+	case errors.Is(err, errSuspended):
+		return failedAs(companySuspended)
 	case errors.Is(err, errNoRole):
 		return failedAs(companyNoRole)
 	case errors.As(err, &rejected) && rejected.body.Code == string(store.NotPermitted):
@@ -163,6 +167,8 @@ func signInOf(a *api, c *call, person openid.Person) (fsm.SignIn, error) {
 	switch {
 	case !known:
 		command.ID, err = createAgent(a, c, v, person)
+	case agent.Suspended:
+		err = fmt.Errorf("%w: %q", errSuspended, agent.ID)
 	case person.RoleMissing && agent.Role != store.RoleAgent:
 		// Keeping the role would ignore a removal from the last group, and lowering it would let
 		// a missing scope demote every admin.

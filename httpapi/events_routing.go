@@ -149,6 +149,7 @@ type agentRouting struct {
 	Limits    limitsView `json:"limits"`
 
 	SkillLevels map[string]uint8 `json:"skill_levels,omitempty"` // The levels of the agent's skills. A skill that is not listed has level 1.
+	Suspended   bool             `json:"suspended,omitempty"`    // Whether the agent is suspended.
 }
 
 // An inboxRouting is an inbox's routing configuration.
@@ -187,7 +188,7 @@ func viewRevised(v *store.State, r store.Revision) *eventConfiguration {
 	case store.NounAgent:
 		return configurationOf(r, func(row store.Agent) eventConfiguration {
 			return eventConfiguration{Removed: row.Removed, Agent: &agentRouting{
-				!row.Pending, orEmpty(row.Languages), orEmpty(row.Regions), orEmpty(row.Skills), viewLimits(row.Limits), viewSkillLevels(row)}}
+				!row.Pending, orEmpty(row.Languages), orEmpty(row.Regions), orEmpty(row.Skills), viewLimits(row.Limits), viewSkillLevels(row), row.Suspended}}
 		})
 	case store.NounInbox:
 		return configurationOf(r, func(row store.Inbox) eventConfiguration {

@@ -24,6 +24,7 @@ const (
 	Skipping       // is skipping this turn
 	WrapUp         // is in wrap-up time after closing a conversation
 	Ahead          // has a higher total in the period than the picked member
+	Suspended      // the account is suspended
 	verdictCount
 )
 
@@ -49,6 +50,7 @@ var verdicts = [verdictCount]struct{ name, phrase string }{
 	Skipping:       {"skipping", "skipping this turn"},
 	WrapUp:         {"wrap_up", "in wrap-up"},
 	Ahead:          {"ahead", "with a higher total in this period"},
+	Suspended:      {"suspended", "suspended"},
 }
 
 // String returns the name the API uses, or "unknown" for a number that a newer

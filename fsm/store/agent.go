@@ -45,6 +45,7 @@ type Agent struct {
 	Calendar *Calendar `cbor:"26,keyasint,omitempty" since:"5"` // nil: none; copy on write
 
 	MissedOffers uint32 `cbor:"181,keyasint,omitempty" since:"10"` // in a row; see offer_missed.go
+	Suspended    bool   `cbor:"182,keyasint,omitempty" since:"10"` // see agent_suspend.go
 }
 
 // Abilities are the agent attributes that a conversation can require, in the order given.
@@ -211,7 +212,7 @@ type Succession struct {
 func (to Succession) Next(s *State, leaver AgentHandle) AgentHandle {
 	succeeds := func(handle AgentHandle) bool {
 		agent, ok := s.Agents.Shown(handle)
-		return ok && handle != leaver && agent.Kind != Bot && !agent.Pending
+		return ok && handle != leaver && agent.Kind != Bot && !agent.Pending && !agent.Suspended
 	}
 	if succeeds(to.Agent) {
 		return to.Agent

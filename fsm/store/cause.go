@@ -40,6 +40,8 @@ const (
 	CauseAccountOwnerAbsent // held for the return of the account's owner
 	CauseNoRule             // a form's lead that no rule assigned
 	CauseOwnerWrapUp        // held until the wrap-up time of the contact's or account's owner ends
+
+	CauseAgentSuspended // the inbox's default assignee is suspended
 	causeCount
 )
 
@@ -74,6 +76,7 @@ var CauseWordings = [causeCount]Wording{
 	CauseAccountOwnerAbsent: {"account_owner_absent", "The owner of the contact's account could not take it: it waits until {owner} can, or someone claims it."},
 	CauseNoRule:             {"no_rule", "Unassigned: no rule assigned the form's lead."},
 	CauseOwnerWrapUp:        {"owner_wrap_up", "The owner was in wrap-up: it waits for {owner} until the wrap-up time ends."},
+	CauseAgentSuspended:     {"agent_suspended", "Waiting to be claimed: the default assignee of {inbox} is suspended."},
 }
 
 func (c Cause) String() string { return nameIn(CauseWordings[:], int(c)) }

@@ -72,19 +72,21 @@ const (
 	EscalationNoRegion
 	EscalationNoSkill
 	EscalationAgentExcluded
+	EscalationAgentSuspended
 )
 
 var escalationOutcomes = []string{
-	EscalationDone:          "done",
-	EscalationNobodyElse:    "nobody_else",
-	EscalationAtCapacity:    "at_capacity",
-	EscalationUnnecessary:   "unnecessary",
-	EscalationNoMembers:     "no_members",
-	EscalationNoAccess:      "no_access",
-	EscalationNoLanguage:    "no_language",
-	EscalationNoRegion:      "no_region",
-	EscalationNoSkill:       "no_skill",
-	EscalationAgentExcluded: "agent_excluded",
+	EscalationDone:           "done",
+	EscalationNobodyElse:     "nobody_else",
+	EscalationAtCapacity:     "at_capacity",
+	EscalationUnnecessary:    "unnecessary",
+	EscalationNoMembers:      "no_members",
+	EscalationNoAccess:       "no_access",
+	EscalationNoLanguage:     "no_language",
+	EscalationNoRegion:       "no_region",
+	EscalationNoSkill:        "no_skill",
+	EscalationAgentExcluded:  "agent_excluded",
+	EscalationAgentSuspended: "agent_suspended",
 }
 
 func (o EscalationOutcome) String() string { return nameOf(escalationOutcomes, int(o)) }

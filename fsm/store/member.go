@@ -254,6 +254,7 @@ func (r ring) After(cursor rotation.Key) iter.Seq[rotation.Seat] {
 // reason that applies wins:
 //
 //	requirement, no_access       the agent can never take this conversation
+//	suspended                    the agent's account is suspended
 //	not_onboarded                the agent's account is not set up yet
 //	away, in_break, unavailable  the policy does not admit the agent's status
 //	off_shift                    only if the conversation requires a shift
@@ -279,6 +280,8 @@ func (r ring) After(cursor rotation.Key) iter.Seq[rotation.Seat] {
 func VerdictOn(s *State, team Team, agent Agent, m Member, override PolicyOverride) rotation.Verdict {
 	presence := rotation.Judge(agent.Presence.Status, team.Rotation.AssignTo)
 	switch {
+	case agent.Suspended:
+		return rotation.Suspended
 	case agent.Pending:
 		return rotation.NotOnboarded
 	case presence != rotation.Eligible:

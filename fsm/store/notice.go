@@ -216,14 +216,14 @@ func (n *notices) decided(about *Conversation, customerWrote bool) {
 	}
 }
 
-// add adds a notice, unless the agent is unknown, removed, the actor, already
+// add adds a notice, unless the agent is unknown, removed, suspended, the actor, already
 // listed or has muted the kind. The linear search is cheap, because a record has few recipients.
 func (n *notices) add(agent AgentHandle, kind NoticeKind) {
 	if agent == 0 || slices.ContainsFunc(n.list, func(have Notice) bool { return have.Agent == agent }) {
 		return
 	}
 	row, there := n.state.Agents.Get(agent)
-	if !there || row.Removed || n.isActor(row.ID) {
+	if !there || row.Removed || row.Suspended || n.isActor(row.ID) {
 		return
 	}
 	if channels := row.ChannelsFor(kind); channels != 0 {
@@ -265,7 +265,7 @@ func (n *notices) leaders(handle TeamHandle, kind NoticeKind, inbox *Inbox) {
 	team, _ := n.state.Teams.Get(handle)
 	found := false
 	for _, agent := range team.Supervisors {
-		if inbox == nil || MayFollowIn(n.state, *inbox, agent) {
+		if row, _ := n.state.Agents.Get(agent); !row.Suspended && (inbox == nil || MayFollowIn(n.state, *inbox, agent)) {
 			n.add(agent, kind)
 			found = true
 		}
@@ -292,7 +292,8 @@ const MaxToldOfWork = 100
 // allows them to take it. If there is no team and the inbox lists no one, no one is notified.
 func (n *notices) work(about *Conversation) {
 	at, d := about.Assignment, n.rec.Decision
-	came := d != nil && at.State == StateManual && at.For == 0 && (at.Cause == CauseMode || at.Cause == CauseTransferred || at.Cause == CauseNoRule)
+	came := d != nil && at.State == StateManual && at.For == 0 &&
+		(at.Cause == CauseMode || at.Cause == CauseTransferred || at.Cause == CauseNoRule || at.Cause == CauseAgentSuspended)
 	if n.state.Semantics < 3 || !came || about.Status != StatusOpen || ClosesOnAssignment(about) {
 		return
 	}

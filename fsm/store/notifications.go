@@ -165,7 +165,7 @@ func NotifierChannels(s *State) (set Channels) {
 func StillCurrent(s *State, rec Record, n Notice, channel Channels, nowMs int64) bool {
 	agent, _ := s.Agents.Get(n.Agent)
 	listed, _ := s.Notifications.Get(n.Agent, rec.ID)
-	if agent.Removed || listed.Read || agent.ChannelsFor(n.Kind)&channel == 0 {
+	if agent.Removed || agent.Suspended || listed.Read || agent.ChannelsFor(n.Kind)&channel == 0 {
 		return false
 	}
 	if rec.Conversation == 0 {

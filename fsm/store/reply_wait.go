@@ -199,7 +199,7 @@ type ServiceLevel struct {
 func IsAttended(s *State, team TeamHandle) bool {
 	for seat := range s.Members.Ring(team).After(rotation.Key{}) {
 		switch seat.Verdict {
-		case rotation.Away, rotation.InBreak, rotation.Unavailable, rotation.NotOnboarded:
+		case rotation.Away, rotation.InBreak, rotation.Unavailable, rotation.NotOnboarded, rotation.Suspended:
 		default:
 			return true
 		}

@@ -70,7 +70,7 @@ func ownersAround(now *store.State, rec *store.Record) (was, is store.AgentHandl
 // owned nothing, whom no record names.
 func colleagueOf(now *store.State, leaver store.AgentHandle) store.AgentHandle {
 	for agent := range now.Agents.All() {
-		if agent.Handle != leaver && !agent.Removed && !agent.Pending && agent.Kind != store.Bot {
+		if agent.Handle != leaver && !agent.Removed && !agent.Pending && !agent.Suspended && agent.Kind != store.Bot {
 			return agent.Handle
 		}
 	}

@@ -86,3 +86,9 @@ func TestDraftedPauses(t *testing.T) {
 		t.Errorf("without pauses: %+v, unchanged %+v", got.Draft, got.Unchanged)
 	}
 }
+
+func TestDraftedSuspension(t *testing.T) {
+	if c := draftOf(t, queueOfOne(t, 12), "agents/ana", `{"suspended":true}`); c.Columns.Draft.Unassigned != 12 {
+		t.Errorf("%+v", c.Columns.Draft)
+	}
+}

@@ -91,7 +91,13 @@ var stateColours = map[string]cli.Colour{
 
 var agentColumns = []Column{
 	Plain("ID", "/id"), Plain("NAME", "/name"), Plain("ROLE", "/role"),
-	word("PRESENCE", "/presence/status", presenceColours), Moment("SINCE", "/presence/since"),
+	{"PRESENCE", func(d cli.Doc) cli.Cell {
+		if d["suspended"] == true {
+			return cli.Cell{Text: "suspended", Colour: cli.Red}
+		}
+		return word("", "/presence/status", presenceColours).Cell(d)
+	}},
+	Moment("SINCE", "/presence/since"),
 	Plain("REASON", "/presence/reason"), Plain("OPEN", "/open"), Plain("MAX OPEN", "/limits/open"), Plain("TEAMS", "/teams"),
 }
 

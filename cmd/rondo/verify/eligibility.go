@@ -27,11 +27,12 @@ const (
 	busier
 	wrapUp
 	ahead
+	suspended
 )
 
 var reasonNames = []string{"requirement", "no_access", "not_onboarded", "away", "in_break", "unavailable", "off_shift",
 	"settling", "offered", "at_capacity", "rate_limited", "drain_allowance", "declined", "excluded", "skipping", "busier",
-	"wrap_up", "ahead"}
+	"wrap_up", "ahead", "suspended"}
 
 func reasonNamed(name string) reasons {
 	if i := slices.Index(reasonNames, name); i >= 0 {
@@ -96,9 +97,9 @@ func (v *Verifier) standing(m *member, c *conversation) (s standing) {
 
 func judgeDemands(v *Verifier, s *standing, a *agent, c *conversation) {
 	if a.config == nil {
-		s.unknown |= notOnboarded | when(c.requires.text() != "", requirement)
+		s.unknown |= notOnboarded | suspended | when(c.requires.text() != "", requirement)
 	} else {
-		s.must |= when(!a.config.Onboarded, notOnboarded) | when(!c.requires.metBy(a), requirement)
+		s.must |= when(!a.config.Onboarded, notOnboarded) | when(a.config.Suspended, suspended) | when(!c.requires.metBy(a), requirement)
 	}
 	in, known := servingInbox(v, c)
 	if s.unknown |= when(!known, noAccess); in == nil {

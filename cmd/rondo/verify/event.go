@@ -189,6 +189,7 @@ func (c Capacity) of(agent string) int { return cmp.Or(c.Agents[agent], c.Open) 
 // An AgentConfig is an agent's abilities and overall capacity.
 type AgentConfig struct {
 	Onboarded bool     `json:"onboarded"`
+	Suspended bool     `json:"suspended"`
 	Languages []string `json:"languages"`
 	Regions   []string `json:"regions"`
 	Skills    []string `json:"skills"`

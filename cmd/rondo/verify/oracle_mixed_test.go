@@ -82,3 +82,32 @@ func TestOracleAfterDwell(t *testing.T) {
 		t.Errorf("only %d%% of the decisions were checkable", percent)
 	}
 }
+
+// TestOracleWithPausesAndSuspensions also changes reopen periods, so that messages open new conversations.
+func TestOracleWithPausesAndSuspensions(t *testing.T) {
+	percent := runMixed(t, func(l *load) []fsm.Command {
+		switch l.IntN(20) {
+		case 0:
+			team := l.putTeam(l.team()).(fsm.PutTeam)
+			team.Rotation.OfferSeconds, team.Rotation.PauseAfterMissed = new(uint32(10)), *l.upTo(3)
+			return []fsm.Command{team}
+		case 1, 2:
+			agent := l.putAgent(l.agent()).(fsm.PutAgent)
+			agent.Suspended = l.IntN(3) == 0
+			return []fsm.Command{agent}
+		case 3:
+			inbox := l.putInbox(l.inbox()).(fsm.PutInbox)
+			inbox.Assignment.ReopenWithinSeconds = new(l.Uint32N(2) * 30)
+			return []fsm.Command{inbox}
+		case 4, 5:
+			return []fsm.Command{fsm.AddMessage{Conversation: l.conversation(), ID: fmt.Sprint("m", l.keys), MintedID: l.fresh()}}
+		case 6, 7, 8:
+			return l.deskCommands()
+		default:
+			return []fsm.Command{fsm.PutPresence{Agent: l.agent(), Status: "available"}}
+		}
+	})
+	if percent < 95 {
+		t.Errorf("only %d%% of the decisions were checkable", percent)
+	}
+}

@@ -230,6 +230,12 @@ var plantedFaults = []struct {
 		return e
 	}},
 
+	{"suspended agent picked", CheckTurns, "suspended", func(h *history) *Event { h.agent("ana").Suspended = true; return h.opened("rr1") }},
+	{"suspended agent named", CheckTurns, "who is suspended", func(h *history) *Event {
+		h.agent("ben").Suspended = true
+		return edit(h.opened("rr1"), func(d *Decision) { byRule(d); d.Assignee = "ben" })
+	}},
+
 	{"returned after a requeue", CheckReturn, "went back to ana", func(h *history) *Event { return edit(h.of("requeued", "rr1"), giveTo("ana")) }},
 }
 

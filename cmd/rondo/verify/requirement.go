@@ -60,6 +60,8 @@ func checkDirect(v *Verifier, e *Event, c *conversation, a *agent) {
 		v.count(CheckTurns, checkAccountOwner(v, e))
 	}
 	switch {
+	case a.config != nil && a.config.Suspended && !d.movesRing(): // checkTurn covers the rotation
+		v.violate(CheckTurns, e, "it went to %s, who is suspended", a.id)
 	case d.Kind == "account_owner" && a.config != nil && !c.requires.metBy(a):
 		v.violate(CheckTurns, e, "%s got it as the account's owner, but does not meet %q", a.id, c.requires.text())
 	case !slices.Contains(c.requires.Not, a.id), d.Kind == "last_assignee" && d.PreviousAssignee == a.id, d.Kind == "owner" && c.Lead:

@@ -233,7 +233,7 @@ func reviewMember(v *Verifier, m *member) {
 		return
 	}
 	t := m.team
-	present := m.config.Onboarded && absence(m.status, t.config.Rotation.AssignTo) == 0
+	present := m.config.Onboarded && !m.config.Suspended && absence(m.status, t.config.Rotation.AssignTo) == 0
 	goesFirst := t.config.Rotation.OnReturn == "next"
 	if m.present && !present || !goesFirst {
 		t.dropCredits(func(c credit) bool { return c.member == m && c.forReturn() })

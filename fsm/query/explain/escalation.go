@@ -25,15 +25,16 @@ var steps = map[string]string{
 
 // inVain describes why an escalation had no effect, keyed by outcome.
 var inVain = map[string]string{
-	"nobody_else":    "no other agent was available",
-	"at_capacity":    "the agent was at capacity",
-	"unnecessary":    "no change was needed",
-	"no_members":     "the team has no members",
-	"no_access":      "no member has access to the inbox",
-	"no_language":    "no member speaks the required language",
-	"no_region":      "no member covers the required region",
-	"no_skill":       "no member has the required skill",
-	"agent_excluded": "the conversation excludes the agent",
+	"nobody_else":     "no other agent was available",
+	"at_capacity":     "the agent was at capacity",
+	"unnecessary":     "no change was needed",
+	"no_members":      "the team has no members",
+	"no_access":       "no member has access to the inbox",
+	"no_language":     "no member speaks the required language",
+	"no_region":       "no member covers the required region",
+	"no_skill":        "no member has the required skill",
+	"agent_excluded":  "the conversation excludes the agent",
+	"agent_suspended": "the agent is suspended",
 }
 
 // escalated describes an escalation step, using the team's settings at the time.

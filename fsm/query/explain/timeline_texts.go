@@ -63,6 +63,7 @@ var briefCauses = map[store.Cause]string{
 
 	store.CauseAccountOwnerAbsent: "Waiting for the account's owner, who cannot take it now",
 	store.CauseNoRule:             "Unassigned: no rule assigned the lead",
+	store.CauseAgentSuspended:     "Unassigned: the default assignee is suspended",
 }
 
 // briefNotes holds the timeline text of each note on a decision.

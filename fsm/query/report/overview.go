@@ -97,7 +97,7 @@ func (t *TeamLive) staff(s *store.State, all *Live, counted map[store.AgentHandl
 	for _, m := range s.MembersOf(t.Team.Handle) {
 		agent, _ := s.Agents.Get(m.Agent)
 		available := 0
-		if agent.Presence.Status.String() == "available" {
+		if agent.Presence.Status.String() == "available" && !agent.Suspended {
 			open, limit := fsm.SeatLoad(s, t.Team.Handle, m.Agent)
 			available, limited = 1, limited && limit > 0
 			t.Capacity, t.Used = t.Capacity+int(limit), t.Used+int(min(open, limit))

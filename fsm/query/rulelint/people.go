@@ -82,7 +82,7 @@ func (j people) wayOut(team store.Team) string {
 		case store.FallbackTeamInbox:
 			return "the team inbox"
 		case store.FallbackAgent:
-			if agent, ok := j.state.Agents.Get(step.Agent); ok && !agent.Removed {
+			if agent, ok := j.state.Agents.Get(step.Agent); ok && !agent.Removed && !agent.Suspended {
 				return fmt.Sprintf("agent %q", agent.ID)
 			}
 		case store.FallbackTeam:
@@ -172,7 +172,7 @@ func (j people) inboxAt(at place) store.Inbox {
 
 func (j people) mayTake(at place, step store.AssignStep, inbox store.Inbox, handle store.AgentHandle) bool {
 	agent, ok := j.state.Agents.Get(handle)
-	if !ok || agent.Pending || !store.InboxAllows(j.state, inbox, handle) {
+	if !ok || agent.Pending || agent.Suspended || !store.InboxAllows(j.state, inbox, handle) {
 		return false
 	}
 	required := requiredAt(at, step)

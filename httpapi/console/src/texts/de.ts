@@ -115,6 +115,7 @@ export const de: Texts = {
     skipping: "setzt aus",
     wrap_up: "in Nachbearbeitung",
     ahead: "mehr Zuweisungen",
+    suspended: "gesperrt",
   },
 
   statusReason: {
@@ -153,6 +154,7 @@ export const de: Texts = {
     no_rule: "keine Regel hat diesen Lead zugewiesen",
     agent_excluded: "die Konversation schließt alle infrage kommenden Agenten aus",
     no_skill: "kein Agent in {team} hat den erforderlichen Skill",
+    agent_suspended: "Standardbearbeiter ist gesperrt, wartet auf Übernahme",
   },
 
   decision: {
@@ -733,6 +735,7 @@ export const de: Texts = {
       email: "E-Mail",
       role: "Rolle",
       onboarded: "In Rotationen berücksichtigen",
+      suspended: "Gesperrt",
       open: "Kapazität (offene Konversationen)",
       languages: "Sprachen",
       skills: "Skills",
@@ -741,6 +744,7 @@ export const de: Texts = {
     hints: {
       role: "Die Teamleitung verwaltet Zeitpläne und den Status der Agenten. Administratoren können alle Einstellungen ändern.",
       onboarded: "Deaktivieren Sie diese Option während der Einarbeitung.",
+      suspended: "Sperrt Anmeldung, Tokens und Zuweisungen. Offene Konversationen werden neu verteilt, Verlauf und Mitgliedschaften bleiben erhalten.",
       languages: "Beispiel: en, es",
       skills: "Beispiel: billing, returns",
       regions: "Beispiel: emea, us",

@@ -133,6 +133,7 @@ export const en = {
     skipping: "skipping this turn",
     wrap_up: "in wrap-up",
     ahead: "higher total",
+    suspended: "suspended",
   } satisfies Record<NonNullable<Member["reason"]>, string> as Labels,
 
   /** Reasons for automatic status changes. Any other reason is free text and is shown as entered. */
@@ -173,6 +174,7 @@ export const en = {
     no_rule: "no rule assigned this lead",
     agent_excluded: "the conversation excludes every agent who could take it",
     no_skill: "no agent in {team} has the required skill",
+    agent_suspended: "default assignee is suspended, waiting to be claimed",
   } satisfies Record<NonNullable<Decision["reason"]>, string> as Labels,
 
   decision: {
@@ -751,6 +753,7 @@ export const en = {
       email: "Email",
       role: "Role",
       onboarded: "Include in rotations",
+      suspended: "Suspended",
       open: "Capacity (open conversations)",
       languages: "Languages",
       skills: "Skills",
@@ -759,6 +762,7 @@ export const en = {
     hints: {
       role: "Supervisors manage schedules and agent status. Admins can change all settings.",
       onboarded: "Turn this off while an agent is being onboarded.",
+      suspended: "Blocks sign-in, tokens and assignments, and requeues the agent’s conversations. History and memberships are kept.",
       languages: "For example: en, es",
       skills: "For example: billing, returns",
       regions: "For example: emea, us",

@@ -38,7 +38,7 @@ interface SuccessorProps {
 
 function Successor({ leaver, value, choose, none }: SuccessorProps) {
   const words = t.leads.holdings;
-  const people = [...agents.value.values()].filter((one) => one.id !== leaver && one.kind !== "bot" && one.onboarded);
+  const people = [...agents.value.values()].filter((one) => one.id !== leaver && one.kind !== "bot" && one.onboarded && !one.suspended);
   const options: Record<string, string> = Object.fromEntries([
     ["", none],
     ...[...teams.value.values()].map((team) => [`team:${team.id}`, fill(words.team, { name: team.name })]),

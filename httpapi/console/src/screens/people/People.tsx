@@ -62,6 +62,7 @@ async function createAgent(name: string): Promise<void> {
 
 export function Presence({ agent }: { agent: Agent }) {
   const { status } = agent.presence;
+  if (agent.suspended) return <span class="late">{t.people.fields.suspended}</span>;
   return (
     <span class="row">
       <Status of={status} />

@@ -23,8 +23,8 @@ import { DeleteAgent, Ownership, useHoldings } from "./Holdings";
 import { NotificationPreferences } from "./NotificationPreferences";
 import { languageName, Presence } from "./People";
 
-function formOf({ name, email, role, onboarded, languages, skills, skill_levels, regions, limits }: Agent) {
-  return { name, email, role, onboarded, languages, skills, skill_levels, regions, open: limits.open };
+function formOf({ name, email, role, onboarded, suspended, languages, skills, skill_levels, regions, limits }: Agent) {
+  return { name, email, role, onboarded, suspended, languages, skills, skill_levels, regions, open: limits.open };
 }
 
 type PersonForm = ReturnType<typeof formOf>;
@@ -136,6 +136,9 @@ function Fields({ form, set, faults }: FieldsProps) {
       </Setting>
       <Setting name={fields.onboarded} hint={hints.onboarded}>
         <Switch on={form.onboarded} turn={(onboarded) => set({ onboarded })} />
+      </Setting>
+      <Setting name={fields.suspended} hint={hints.suspended}>
+        <Switch on={form.suspended} turn={(suspended) => set({ suspended })} />
       </Setting>
       <Setting name={fields.open} fault={faults["/limits/open"]}>
         <NumberField value={form.open} set={(open) => set({ open })} least={1} empty={t.setup.noLimit} />

@@ -1,0 +1,45 @@
+package fsm
+
+import (
+	"maps"
+	"testing"
+
+	"github.com/rondohq/rondo/fsm/store"
+)
+
+func init() {
+	maps.Copy(laterSamples, map[string]Command{"later entry of agent.put, suspended": PutAgent{ID: "chris", Name: "Chris", Suspended: true, Collation: 1}})
+	maps.Copy(laterRows, map[string]any{"agents, suspended": store.Agent{Handle: 1, ID: "chris", Suspended: true}})
+}
+
+// suspendZ also makes z available again, as a shift would.
+func suspendZ(s *directScene) {
+	s.z.Suspended = true
+	s.accept(s.z, PutPresence{Agent: "z", Status: "available"})
+}
+
+func TestNoRouteLeadsToASuspendedAgent(t *testing.T) {
+	for route := range directRouteCount {
+		for _, strict := range []bool{false, true} {
+			if reachesDirectly(t, store.Semantics, route, strict, checkNotSuspended, suspendZ) {
+				t.Errorf("%s, strict %t: the suspended agent got the conversation", directRouteCases[route].name, strict)
+			}
+		}
+	}
+}
+
+func TestSuspensionReleasesReservations(t *testing.T) {
+	s := newDirectScene(t, store.Semantics, true)
+	s.inbox.Assignment.WhenOwnerAbsent = "wait"
+	s.accept(s.inbox, PutContactOwner{Contact: "p", Agent: "z"}, PutPresence{Agent: "z", Status: "away"}, openIt("before"))
+	if s.conversation("before").Assignment.For == 0 {
+		t.Fatal("the conversation does not wait for its owner")
+	}
+	suspendZ(s)
+	s.accept(openIt("after"))
+	for _, id := range []store.ConversationID{"before", "after"} {
+		if c := s.conversation(id); s.state.Agents.IDOf(c.Holder()) != "ann" || s.state.Agents.IDOf(store.CustomerOf(s.state, c).Owner) != "z" {
+			t.Errorf("%s: %+v, want it with ann, and the contact with z", id, c.Assignment)
+		}
+	}
+}
