@@ -16,6 +16,9 @@ const serviceLevelsSince = 7
 // returnsSince is the feature level from which a conversation stores when its customer returned.
 const returnsSince = 8
 
+// priorityTargetsSince is the feature level from which a deadline depends on the priority.
+const priorityTargetsSince = 10
+
 func deadlineTimer(c *store.Conversation) store.Timer {
 	return store.Timer{DueMs: c.Response.DueMs + 1, Kind: store.TimerDeadline, Ref: uint64(c.Handle)}
 }
@@ -42,8 +45,8 @@ func watchResponse(tx *Tx, rec *store.Record, c *store.Conversation) {
 	if r.Owed && c.Status != store.StatusPending && c.Status != store.StatusClosed {
 		*r = store.Response{SinceMs: tx.NowMs}
 		setDeadline(tx, c)
-	} else if rec.Decision != nil || rec.Event == store.ConversationReopened {
-		setDeadline(tx, c) // the team or inbox may have changed
+	} else if rec.Decision != nil || rec.Event == store.ConversationReopened || rec.Event == store.ConversationPrioritized && tx.Semantics >= priorityTargetsSince {
+		setDeadline(tx, c) // the team, inbox or priority may have changed
 	}
 	if by, answered := responder(tx.State, rec, c); answered {
 		respond(tx, c, by)
@@ -100,7 +103,7 @@ func setDeadline(tx *Tx, c *store.Conversation) {
 	}
 	due := int64(0)
 	if target := ServiceLevelOf(tx.State, c.Inbox, c.Assignment.Team); target.WithinMs != 0 {
-		due = store.PassedBy(tx.State, c, target.Clock, r.SinceMs, target.WithinMs)
+		due = store.PassedBy(tx.State, c, target.Clock, r.SinceMs, target.At(c.Priority).WithinMs)
 	}
 	if due == r.DueMs {
 		return
@@ -144,7 +147,7 @@ func deadlineDue(tx *Tx, handle store.ConversationHandle) {
 
 // retarget starts ChoreDeadlines if a change of target moves deadlines.
 func retarget(tx *Tx, was, now store.ServiceLevel, because store.Event) {
-	if was.WithinMs != now.WithinMs || was.Clock != now.Clock {
+	if !was.SameDeadlines(now) {
 		beginChore(tx, store.Chore{Kind: store.ChoreDeadlines, Because: because})
 	}
 }

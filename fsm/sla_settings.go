@@ -2,6 +2,8 @@ package fsm
 
 import (
 	"cmp"
+	"fmt"
+	"slices"
 
 	"github.com/rondohq/rondo/fsm/store"
 )
@@ -18,6 +20,17 @@ type ServiceLevelSettings struct {
 	// Which time counts: `always` (the default), `inbox` for the inbox's office hours, or the id
 	// of a schedule for the time that it is open.
 	Hours string `json:"hours" cbor:"3,keyasint,omitempty"`
+	// Other times for higher priorities, at most 9. Each entry applies from its priority up to that
+	// of the next entry.
+	ByPriority []PriorityTargetSettings `json:"by_priority" cbor:"183,keyasint,omitempty" since:"10"`
+}
+
+// PriorityTargetSettings is the time allowed for conversations of at least a given priority.
+type PriorityTargetSettings struct {
+	// The lowest priority that the entry applies to, from 1 to 9. Required.
+	Priority uint8 `json:"priority" cbor:"1,keyasint"`
+	// The time allowed for the first reply, from 1 second to 30 days. Required.
+	WithinSeconds uint32 `json:"within_seconds" cbor:"2,keyasint"`
 }
 
 // DefaultServiceLevelPercent is the percentage of a target that does not specify one.
@@ -33,6 +46,24 @@ func (t *ServiceLevelSettings) check(c *store.Checker) {
 	c.Seconds("/service_level/within_seconds", &t.WithinSeconds, 1)
 	if t.Hours != "" {
 		c.ID("/service_level/hours", t.Hours)
+	}
+	checkPriorityTargets(c, t.ByPriority)
+}
+
+func checkPriorityTargets(c *store.Checker, targets []PriorityTargetSettings) {
+	if len(targets) > store.MaxPriority {
+		c.Add("/service_level/by_priority", "too_many", "%d items, but at most %d are allowed", len(targets), store.MaxPriority)
+		return
+	}
+	for i, target := range targets {
+		at := fmt.Sprintf("/service_level/by_priority/%d", i)
+		switch {
+		case target.Priority < 1 || target.Priority > store.MaxPriority:
+			c.Add(at+"/priority", "out_of_range", "%d is out of range; it must be from 1 to %d", target.Priority, store.MaxPriority)
+		case slices.ContainsFunc(targets[:i], func(other PriorityTargetSettings) bool { return other.Priority == target.Priority }):
+			c.Add(at+"/priority", "duplicate", "priority %d is listed twice; remove one entry", target.Priority)
+		}
+		c.Seconds(at+"/within_seconds", &target.WithinSeconds, 1)
 	}
 }
 
@@ -51,7 +82,12 @@ func (t *ServiceLevelSettings) resolve(s *store.State) store.ServiceLevel {
 		return store.ServiceLevel{}
 	}
 	clock, _ := store.ClockNamed(s, t.Hours)
-	return store.ServiceLevel{Percent: uint8(store.ValueOr(t.Percent, DefaultServiceLevelPercent)), WithinMs: int64(t.WithinSeconds) * 1000, Clock: clock}
+	level := store.ServiceLevel{Percent: uint8(store.ValueOr(t.Percent, DefaultServiceLevelPercent)), WithinMs: int64(t.WithinSeconds) * 1000, Clock: clock}
+	for _, target := range t.ByPriority {
+		level.ByPriority = append(level.ByPriority, store.PriorityTarget{Priority: target.Priority, WithinMs: int64(target.WithinSeconds) * 1000})
+	}
+	slices.SortFunc(level.ByPriority, func(a, b store.PriorityTarget) int { return cmp.Compare(a.Priority, b.Priority) })
+	return level
 }
 
 // ServiceLevelOf returns the target for conversations in an inbox and team. The inbox's target
@@ -59,10 +95,10 @@ func (t *ServiceLevelSettings) resolve(s *store.State) store.ServiceLevel {
 func ServiceLevelOf(s *store.State, inbox store.InboxHandle, team store.TeamHandle) store.ServiceLevel {
 	ofInbox, _ := s.Inboxes.Get(inbox)
 	ofTeam, _ := s.Teams.Get(team)
-	if ofTeam.Removed {
+	if ofTeam.Removed || ofInbox.ServiceLevel.WithinMs != 0 {
 		return ofInbox.ServiceLevel
 	}
-	return cmp.Or(ofInbox.ServiceLevel, ofTeam.ServiceLevel)
+	return ofTeam.ServiceLevel
 }
 
 // serviceLevelsBy describes the targets that use a schedule.

@@ -11,13 +11,25 @@ type serviceLevelView struct {
 	WithinSeconds int64 `json:"within_seconds"` // The time allowed for the first reply.
 	// Which time counts: `always`, `inbox` (the inbox's office hours), or the id of a schedule.
 	Hours string `json:"hours"`
+	// Other times for higher priorities, lowest priority first. Each entry applies up to the next.
+	ByPriority []priorityTargetView `json:"by_priority"`
+}
+
+// A priorityTargetView is the time allowed for conversations of at least a given priority.
+type priorityTargetView struct {
+	Priority      uint8 `json:"priority"`       // The lowest priority that the entry applies to.
+	WithinSeconds int64 `json:"within_seconds"` // The time allowed for the first reply.
 }
 
 func viewServiceLevel(v *store.State, target store.ServiceLevel) *serviceLevelView {
-	if target == (store.ServiceLevel{}) {
+	if target.WithinMs == 0 {
 		return nil
 	}
-	return &serviceLevelView{target.Percent, target.WithinMs / 1000, fsm.ClockName(v, target.Clock)}
+	view := &serviceLevelView{Percent: target.Percent, WithinSeconds: target.WithinMs / 1000, Hours: fsm.ClockName(v, target.Clock), ByPriority: []priorityTargetView{}}
+	for _, of := range target.ByPriority {
+		view.ByPriority = append(view.ByPriority, priorityTargetView{of.Priority, of.WithinMs / 1000})
+	}
+	return view
 }
 
 // conversationWait is how long a conversation's customer may wait, and probably will.

@@ -228,7 +228,8 @@ func (p *InboxPeople) Roster(list InboxList) *Roster {
 // Equal reports whether both values are the same.
 func (i Inbox) Equal(other Inbox) bool {
 	return SameRow(i.SameCompany, other.SameCompany) && i.People.Equal(other.People) && i.Capacity.Equal(other.Capacity) && i.Handle == other.Handle && i.Name == other.Name && i.Channel == other.Channel && i.Mode == other.Mode &&
-		i.Team == other.Team && i.Rules == other.Rules && i.Removed == other.Removed && i.PhoneRegion == other.PhoneRegion && i.ServiceLevel == other.ServiceLevel
+		i.Team == other.Team && i.Rules == other.Rules && i.Removed == other.Removed && i.PhoneRegion == other.PhoneRegion &&
+		i.ServiceLevel.Percent == other.ServiceLevel.Percent && i.ServiceLevel.SameDeadlines(other.ServiceLevel)
 }
 
 // RejectUnknown returns the rejection for a reference to a resource that does not exist.

@@ -193,6 +193,30 @@ type ServiceLevel struct {
 	Percent  uint8          `cbor:"1,keyasint,omitempty"`
 	WithinMs int64          `cbor:"2,keyasint,omitempty"`
 	Clock    ScheduleHandle `cbor:"3,keyasint,omitempty"` // see ClockOfInbox
+
+	ByPriority []PriorityTarget `cbor:"183,keyasint,omitempty" since:"10"` // lowest priority first; never modified in place
+}
+
+// A PriorityTarget replaces the times of a ServiceLevel from a priority upwards.
+type PriorityTarget struct {
+	Priority uint8 `cbor:"1,keyasint,omitempty"`
+	WithinMs int64 `cbor:"2,keyasint,omitempty"`
+}
+
+// SameDeadlines reports whether both targets give every wait the same deadline.
+func (l ServiceLevel) SameDeadlines(other ServiceLevel) bool {
+	return l.WithinMs == other.WithinMs && l.Clock == other.Clock && slices.Equal(l.ByPriority, other.ByPriority)
+}
+
+// At returns the times that apply to a priority. Its Priority is 0 if no entry of ByPriority does.
+func (l ServiceLevel) At(priority uint8) PriorityTarget {
+	times := PriorityTarget{WithinMs: l.WithinMs}
+	for _, target := range l.ByPriority {
+		if target.Priority <= priority {
+			times = target
+		}
+	}
+	return times
 }
 
 // IsAttended reports whether any member of the team is at work.

@@ -118,6 +118,8 @@ func (f Field) check(pointer string, value any, slips *[]Slip) {
 		}
 	case Escalations:
 		checkEscalations(pointer, value, wrong)
+	case Targets:
+		checkTargets(pointer, value, wrong)
 	case Chain:
 		checkChain(pointer, value, 1, wrong)
 	case Weekly, Dated, Shifts:

@@ -43,6 +43,7 @@ const (
 
 	Escalations // a team's escalation steps: when, after_seconds, do and its argument
 	Skills      // required skills with levels and steps of relaxation; only for flags
+	Targets     // service level times by priority
 )
 
 // A Field describes one writable field of a resource.

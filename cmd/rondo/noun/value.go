@@ -54,6 +54,8 @@ func (f Field) Parse(text string) (any, error) {
 		return parseSkills(f.Flag, words(text))
 	case Escalations:
 		return parseEscalations(f.Flag, text)
+	case Targets:
+		return parseTargets(f.Flag, words(text))
 	case Chain:
 		return parseChain(strings.Split(text, ">"))
 	case Time:
@@ -201,6 +203,8 @@ func (f Field) settled(v any) any {
 		settleRequirements(v, false)
 	case Escalations:
 		return settledEscalations(v)
+	case Targets:
+		return settledTargets(v)
 	case Chain:
 		return settledChain(v)
 	case Weekly, Dated, Shifts:
@@ -251,6 +255,8 @@ func (f Field) Show(v any) string {
 	switch f.Kind {
 	case Escalations:
 		return ShowEscalations(v)
+	case Targets:
+		return showTargets(v)
 	case Chain:
 		return ShowChain(v)
 	case Weekly, Dated, Shifts:

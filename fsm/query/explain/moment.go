@@ -42,7 +42,9 @@ var moments = map[string]func(story) string{
 	"conversation.priority_changed": func(s story) string {
 		return fmt.Sprintf("Priority set to %d%s.", s.rec.Priority, by(s))
 	},
-	"conversation.requirement_relaxed": relaxed,
+	"conversation.requirement_relaxed":    relaxed,
+	"conversation.service_level_met":      serviceLevel,
+	"conversation.service_level_breached": serviceLevel,
 	"conversation.snoozed": func(s story) string {
 		if s.rec.UntilMs == 0 {
 			return "Snoozed" + by(s) + " until the customer replies."

@@ -1,0 +1,32 @@
+package explain
+
+import (
+	"fmt"
+
+	"github.com/rondohq/rondo/fsm/store"
+)
+
+// serviceLevel describes a target that was met or breached. If the target has several times, it
+// names the one that applied.
+func serviceLevel(s story) string {
+	said, _ := s.rec.Event.Sentence()
+	said = s.fill(said)
+	if times := serviceLevelThen(s).At(s.rec.Routing.Priority); times.Priority != 0 {
+		said += fmt.Sprintf(" From priority %d, the target is %s.", times.Priority, length(times.WithinMs))
+	}
+	return said
+}
+
+// serviceLevelThen returns the target of the record's inbox or team, as it was at the time.
+func serviceLevelThen(s story) store.ServiceLevel {
+	inbox, _ := s.state.Inboxes.Get(s.rec.Inbox)
+	if kept, ok := s.state.Revisions.InForce(store.Subject{Noun: store.NounInbox, Handle: uint64(s.rec.Inbox)}, s.rec.Seq); ok {
+		if then, err := store.RowOf[store.Inbox](kept); err == nil {
+			inbox = then
+		}
+	}
+	if inbox.ServiceLevel.WithinMs != 0 {
+		return inbox.ServiceLevel
+	}
+	return s.team.ServiceLevel
+}
