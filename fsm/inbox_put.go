@@ -27,7 +27,7 @@ type PutInbox struct {
 	// 3166 code such as `DE`. If omitted, the setting from `PUT /v1/numbering` applies.
 	PhoneRegion string `json:"phone_region" cbor:"41,keyasint,omitempty" since:"3"`
 
-	// The target for first replies in the inbox. It takes precedence over a team's target. If
+	// The target for replies in the inbox. It takes precedence over a team's target. If
 	// null, the target of the conversation's team applies.
 	ServiceLevel *ServiceLevelSettings `json:"service_level" cbor:"55,keyasint,omitempty" since:"7"`
 }

@@ -7,6 +7,9 @@ import "github.com/rondohq/rondo/fsm/store"
 // write again after it was closed. The wait ends with a person's reply or, for a lead, when it is
 // worked or closes on assignment.
 //
+// If the target covers later replies, each unanswered message after that starts another wait, which
+// replaces the previous one in Conversation.Response.
+//
 // Invariant: a wait emits at most one of ServiceLevelMet and ServiceLevelBreached. Reports count
 // these events, so a later change of the target does not rewrite the past.
 
@@ -30,6 +33,9 @@ func owedResponse(s *store.State) store.Response {
 
 // customerReturns starts a new wait, because the customer has written after c was closed.
 func customerReturns(tx *Tx, c *store.Conversation) {
+	if c.Response.Later { // it is running if a help desk reported the reopening first
+		tx.Timers.Delete(deadlineTimer(c))
+	}
 	if c.Response = owedResponse(tx.State); tx.Semantics >= returnsSince {
 		c.Talk.ReturnedMs = tx.NowMs
 	}
@@ -39,11 +45,15 @@ func customerReturns(tx *Tx, c *store.Conversation) {
 // caller stores c.
 func watchResponse(tx *Tx, rec *store.Record, c *store.Conversation) {
 	r := &c.Response
-	if !r.Owed && !r.Waits() || rec.Event == store.ServiceLevelMet || rec.Event == store.ServiceLevelBreached {
+	if rec.Event == store.ServiceLevelMet || rec.Event == store.ServiceLevelBreached {
+		return
+	}
+	if !r.Owed && !r.Waits() {
+		awaitLaterReply(tx, c, rec.Event == store.ConversationReopened || rec.Event == store.ConversationHandedOff)
 		return
 	}
 	if r.Owed && c.Status != store.StatusPending && c.Status != store.StatusClosed {
-		*r = store.Response{SinceMs: tx.NowMs}
+		*r = store.Response{SinceMs: tx.NowMs, Later: r.Later}
 		setDeadline(tx, c)
 	} else if rec.Decision != nil || rec.Event == store.ConversationReopened || rec.Event == store.ConversationPrioritized && tx.Semantics >= priorityTargetsSince {
 		setDeadline(tx, c) // the team, inbox or priority may have changed
@@ -53,6 +63,26 @@ func watchResponse(tx *Tx, rec *store.Record, c *store.Conversation) {
 	} else if r.Waits() && (c.Status == store.StatusClosed || c.Status == store.StatusPending) {
 		suspendResponse(tx, c)
 	}
+}
+
+// awaitLaterReply starts a wait if c has an unanswered message that no wait has covered, and a target
+// for later replies applies. resumed means that c has needed a person only from now on.
+func awaitLaterReply(tx *Tx, c *store.Conversation, resumed bool) {
+	r, sinceMs := &c.Response, c.Talk.SinceMs
+	if sinceMs == 0 || c.Talk.OutboundMs == 0 || c.Talk.InboundMs < r.EndedMs || r.Owed || r.Waits() ||
+		c.Status == store.StatusPending || c.Status == store.StatusClosed {
+		return
+	}
+	if ServiceLevelOf(tx.State, c.Inbox, c.Assignment.Team).At(c.Priority).NextWithinMs == 0 {
+		return
+	}
+	if resumed {
+		sinceMs = tx.NowMs
+	} else if sinceMs < r.EndedMs { // the earlier messages belong to a wait that ended unanswered
+		sinceMs = c.Talk.InboundMs
+	}
+	*r = store.Response{SinceMs: sinceMs, Later: true}
+	setDeadline(tx, c)
 }
 
 // responder reports whether rec is a response, and returns the agent to credit. A program is
@@ -79,7 +109,7 @@ func respond(tx *Tx, c *store.Conversation, by store.AgentHandle) {
 	}
 	if breachIfLate(tx, c); !r.Breached {
 		tx.Timers.Delete(deadlineTimer(c))
-		emitAside(tx, store.Record{Event: store.ServiceLevelMet, Agent: by}, c)
+		emitAside(tx, outcomeRecord(tx.State, store.ServiceLevelMet, by, c), c)
 	}
 	r.EndedMs = tx.NowMs
 }
@@ -92,7 +122,7 @@ func suspendResponse(tx *Tx, c *store.Conversation) {
 		return
 	}
 	tx.Timers.Delete(deadlineTimer(c))
-	c.Response = store.Response{Owed: true}
+	c.Response = store.Response{Owed: true, Later: c.Response.Later}
 }
 
 // setDeadline computes the deadline of a wait that has not been breached, and sets its timer.
@@ -102,8 +132,9 @@ func setDeadline(tx *Tx, c *store.Conversation) {
 		return
 	}
 	due := int64(0)
-	if target := ServiceLevelOf(tx.State, c.Inbox, c.Assignment.Team); target.WithinMs != 0 {
-		due = store.PassedBy(tx.State, c, target.Clock, r.SinceMs, target.At(c.Priority).WithinMs)
+	target := ServiceLevelOf(tx.State, c.Inbox, c.Assignment.Team)
+	if allowedMs := target.At(c.Priority).AllowedMs(r.Later); allowedMs != 0 {
+		due = store.PassedBy(tx.State, c, target.Clock, r.SinceMs, allowedMs)
 	}
 	if due == r.DueMs {
 		return
@@ -122,8 +153,14 @@ func breachIfLate(tx *Tx, c *store.Conversation) {
 	if c.Response.Running() && tx.NowMs > c.Response.DueMs {
 		tx.Timers.Delete(deadlineTimer(c))
 		c.Response.Breached = true
-		emitAside(tx, store.Record{Event: store.ServiceLevelBreached, Agent: c.Holder()}, c)
+		emitAside(tx, outcomeRecord(tx.State, store.ServiceLevelBreached, c.Holder(), c), c)
 	}
+}
+
+// outcomeRecord returns the record of a wait's outcome, which says which time of the target applied.
+func outcomeRecord(s *store.State, event store.Event, agent store.AgentHandle, c *store.Conversation) store.Record {
+	times := ServiceLevelOf(s, c.Inbox, c.Assignment.Team).At(c.Priority)
+	return store.Record{Event: event, Agent: agent, LaterReply: c.Response.Later, Telling: store.Telling{Priority: times.Priority}}
 }
 
 // emitAside emits a record that is neither the command's message nor the trigger of later
@@ -160,6 +197,7 @@ func moveDeadline(tx *Tx, chore store.Chore) (more bool) {
 		return more
 	}
 	was := c.Response.DueMs
+	awaitLaterReply(tx, &c, false)
 	if setDeadline(tx, &c); c.Response.DueMs != was {
 		c.Response.Quiet = c.Response.DueMs != 0 && c.Response.DueMs < tx.NowMs
 		tx.Conversations.Put(c)

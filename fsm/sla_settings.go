@@ -9,7 +9,8 @@ import (
 )
 
 // ServiceLevelSettings is a service level target, such as "80% answered within 120 seconds". It
-// applies to the first reply to a new or returning customer, and to the assignment of a lead.
+// applies to the first reply to a new or returning customer, to the assignment of a lead, and
+// optionally to later replies.
 //
 // It is the input form of ServiceLevel.
 type ServiceLevelSettings struct {
@@ -20,6 +21,9 @@ type ServiceLevelSettings struct {
 	// Which time counts: `always` (the default), `inbox` for the inbox's office hours, or the id
 	// of a schedule for the time that it is open.
 	Hours string `json:"hours" cbor:"3,keyasint,omitempty"`
+	// The time allowed for each later reply, from 1 second to 30 days. It counts from the customer's
+	// first unanswered message. If omitted, later replies have no target.
+	NextWithinSeconds *uint32 `json:"next_within_seconds" cbor:"184,keyasint,omitempty" since:"10"`
 	// Other times for higher priorities, at most 9. Each entry applies from its priority up to that
 	// of the next entry.
 	ByPriority []PriorityTargetSettings `json:"by_priority" cbor:"183,keyasint,omitempty" since:"10"`
@@ -31,6 +35,9 @@ type PriorityTargetSettings struct {
 	Priority uint8 `json:"priority" cbor:"1,keyasint"`
 	// The time allowed for the first reply, from 1 second to 30 days. Required.
 	WithinSeconds uint32 `json:"within_seconds" cbor:"2,keyasint"`
+	// The time allowed for each later reply, from 1 second to 30 days. If omitted, that of the lower
+	// priorities applies.
+	NextWithinSeconds *uint32 `json:"next_within_seconds" cbor:"3,keyasint,omitempty"`
 }
 
 // DefaultServiceLevelPercent is the percentage of a target that does not specify one.
@@ -44,6 +51,7 @@ func (t *ServiceLevelSettings) check(c *store.Checker) {
 		c.Add("/service_level/percent", "out_of_range", "%d is out of range; it must be from 1 to %d", *n, 100)
 	}
 	c.Seconds("/service_level/within_seconds", &t.WithinSeconds, 1)
+	c.Seconds("/service_level/next_within_seconds", t.NextWithinSeconds, 1)
 	if t.Hours != "" {
 		c.ID("/service_level/hours", t.Hours)
 	}
@@ -64,6 +72,7 @@ func checkPriorityTargets(c *store.Checker, targets []PriorityTargetSettings) {
 			c.Add(at+"/priority", "duplicate", "priority %d is listed twice; remove one entry", target.Priority)
 		}
 		c.Seconds(at+"/within_seconds", &target.WithinSeconds, 1)
+		c.Seconds(at+"/next_within_seconds", target.NextWithinSeconds, 1)
 	}
 }
 
@@ -83,8 +92,10 @@ func (t *ServiceLevelSettings) resolve(s *store.State) store.ServiceLevel {
 	}
 	clock, _ := store.ClockNamed(s, t.Hours)
 	level := store.ServiceLevel{Percent: uint8(store.ValueOr(t.Percent, DefaultServiceLevelPercent)), WithinMs: int64(t.WithinSeconds) * 1000, Clock: clock}
+	level.NextWithinMs = int64(store.ValueOr(t.NextWithinSeconds, 0)) * 1000
 	for _, target := range t.ByPriority {
-		level.ByPriority = append(level.ByPriority, store.PriorityTarget{Priority: target.Priority, WithinMs: int64(target.WithinSeconds) * 1000})
+		level.ByPriority = append(level.ByPriority, store.PriorityTarget{Priority: target.Priority, WithinMs: int64(target.WithinSeconds) * 1000,
+			NextWithinMs: int64(store.ValueOr(target.NextWithinSeconds, 0)) * 1000})
 	}
 	slices.SortFunc(level.ByPriority, func(a, b store.PriorityTarget) int { return cmp.Compare(a.Priority, b.Priority) })
 	return level

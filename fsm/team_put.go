@@ -73,7 +73,7 @@ type PutTeam struct {
 	// until someone replies or a person decides about the conversation.
 	Escalations []EscalationSettings `json:"escalations" cbor:"30,keyasint,omitempty"`
 
-	// The target for first replies in the team, unless the conversation's inbox has its own. If
+	// The target for replies in the team, unless the conversation's inbox has its own. If
 	// null, there is no target.
 	ServiceLevel *ServiceLevelSettings `json:"service_level" cbor:"55,keyasint,omitempty" since:"7"`
 }

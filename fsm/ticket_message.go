@@ -151,7 +151,7 @@ func matchReopening(x *ticketTx) {
 	}
 	apart := cmp.Or(x.AtMs, x.tx.NowMs) - x.link.ReopenedMs
 	if max(apart, -apart) <= sameActionMs && x.row.Status != store.StatusClosed {
-		if x.tx.returned = true; x.row.Response.Running() { // an unanswered wait resumed with the reopening
+		if x.tx.returned = true; x.row.Response.Running() && !x.row.Response.Later { // an unanswered wait resumed with the reopening
 			x.row.Talk.ReturnedMs = x.tx.NowMs
 		} else {
 			customerReturns(x.tx, &x.row)

@@ -156,7 +156,7 @@ var conversationRoutes = []route{
 		parameters: map[string]parameter{"q": {"An id prefix. Results are sorted by id, and `sort` is not allowed.", longIDSchema}},
 		about: "Returns conversations, oldest first by default. `sort=activity` uses the latest of the opening, the last " +
 			"message, the last assignment change and the closing. `sort=-priority` returns the highest priority first, " +
-			"then the oldest. `sort=deadline` returns the customers who are waiting for a first reply by their deadline, then the " +
+			"then the oldest. `sort=deadline` returns the customers who are waiting for a reply by their deadline, then the " +
 			"others, oldest first. `sort=queue` is the queue order, and the default when listing one team's queued conversations. " + filtersText + " " + seenText + " " + pagesText + " ",
 		call: "/v1/conversations?team=sales&status=open,closed&sort=-activity&limit=1",
 	}},

@@ -110,6 +110,8 @@ type eventTelling struct {
 	Priority  *uint8   `json:"priority"`   // The new priority, or the one that a conversation was opened with.
 	// How many turns were credited, added to a member's skips, or cancelled. Omitted for a single skip.
 	Turns uint8 `json:"turns,omitempty"`
+	// Whether a service level target was met or breached for a reply after the first. Omitted if false.
+	LaterReply bool `json:"later_reply,omitempty"`
 
 	eventRun
 
@@ -119,7 +121,7 @@ type eventTelling struct {
 }
 
 func viewTelling(v *store.State, rec store.Record) eventTelling {
-	told := eventTelling{Tags: append([]string{}, rec.Tags...), From: momentOf(rec.FromMs), Until: momentOf(rec.UntilMs), PlannedBy: orNull(rec.PlannedBy), Merged: orNull(v.Contacts.IDOf(rec.Other)), Shift: orNull(rec.Shift), Turns: rec.Turns, eventRun: viewEventRun(rec)}
+	told := eventTelling{Tags: append([]string{}, rec.Tags...), From: momentOf(rec.FromMs), Until: momentOf(rec.UntilMs), PlannedBy: orNull(rec.PlannedBy), Merged: orNull(v.Contacts.IDOf(rec.Other)), Shift: orNull(rec.Shift), Turns: rec.Turns, LaterReply: rec.LaterReply, eventRun: viewEventRun(rec)}
 	if rec.Event == store.ConversationPrioritized {
 		told.Priority = new(rec.Priority)
 	}

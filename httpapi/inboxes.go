@@ -122,7 +122,7 @@ type inboxView struct {
 	// The country for phone numbers without a country code; null uses the default from `GET
 	// /v1/numbering`.
 	PhoneRegion *string `json:"phone_region"`
-	// The target for first replies; null if the target of a conversation's team applies.
+	// The target for replies; null if the target of a conversation's team applies.
 	ServiceLevel *serviceLevelView `json:"service_level"`
 	Revision     uint64            `json:"revision"` // Increases with every change to this resource.
 

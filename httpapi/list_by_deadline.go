@@ -25,7 +25,7 @@ func (p deadlinePlace) compare(other deadlinePlace) int {
 	return cmp.Or(cmp.Compare(p.dueMs, other.dueMs), cmp.Compare(p.handle, other.handle))
 }
 
-// A deadlineReader yields the conversations that await a first reply by deadline, and then the
+// A deadlineReader yields the conversations that await a reply by deadline, and then the
 // others in opening order.
 type deadlineReader struct {
 	v       *store.State

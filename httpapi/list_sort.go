@@ -38,7 +38,7 @@ const (
 	sortCreatedAt = "created_at"
 	sortActivity  = "activity"
 	sortPriority  = "priority"
-	sortDeadline  = "deadline" // of the first reply
+	sortDeadline  = "deadline" // of the awaited reply
 	sortPlace     = "place"    // rule evaluation order
 )
 

@@ -155,7 +155,7 @@ type teamRules struct {
 	// decision.
 	Escalations []escalationView `json:"escalations"`
 
-	// The target for first replies, unless a conversation's inbox has its own; null for none.
+	// The target for replies, unless a conversation's inbox has its own; null for none.
 	ServiceLevel *serviceLevelView `json:"service_level"`
 }
 

@@ -117,7 +117,7 @@ const (
 	WebhookStopped // disabled: its endpoint is gone, or deliveries failed for days
 	WebhookMissed  // events were deleted before they could be delivered
 
-	ServiceLevelMet      // the first response came before the deadline
+	ServiceLevelMet      // the response came before the deadline
 	ServiceLevelBreached // the deadline passed without a response
 
 	RoutingBaseline // one part of a baseline; see baseline.go

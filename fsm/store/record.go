@@ -40,6 +40,8 @@ type Record struct {
 	Owner AgentHandle `cbor:"162,keyasint,omitempty" since:"9"` // see describeOwner
 
 	FeatureLevel uint32 `cbor:"170,keyasint,omitempty" since:"10"` // see describeFeatureLevel
+
+	LaterReply bool `cbor:"184,keyasint,omitempty" since:"10"` // for a service level's outcome: see Response.Later
 }
 
 // A Telling holds the event-specific fields of a Record.
@@ -51,7 +53,7 @@ type Telling struct {
 	Loss      Position `cbor:"24,keyasint,omitempty"` // previous record that took a conversation from the same agent
 	Tags      []string `cbor:"25,keyasint,omitempty"` // for conversation.opened, tagged and untagged
 	Notices   []Notice `cbor:"26,keyasint,omitempty"` // the agents to notify
-	Priority  uint8    `cbor:"28,keyasint,omitempty"` // for conversation.priority_changed: the new priority
+	Priority  uint8    `cbor:"28,keyasint,omitempty"` // the new priority, or that of the service level entry that applied
 	Undoes    RecordID `cbor:"29,keyasint,omitzero"`  // for decision.undone: the undone decision
 	OfThing
 

@@ -1,6 +1,7 @@
 package store
 
 import (
+	"cmp"
 	"encoding/binary"
 	"math"
 	"slices"
@@ -151,7 +152,7 @@ func (p *ReplyWait) Ask(end ReplyDeadline) {
 	p.AskedBy = append(p.AskedBy, AskedBy{Clock: end.Clock, Seconds: end.Seconds})
 }
 
-// A Response is the state of a customer's wait for the first response. It is tracked even
+// A Response is the state of a customer's latest wait for a response. The first is tracked even
 // without a target, because a transfer or a new target can give the wait a deadline.
 type Response struct {
 	SinceMs  int64 `cbor:"1,keyasint,omitempty"` // 0: the clock has not started
@@ -163,6 +164,8 @@ type Response struct {
 	// Quiet is set if a change of settings moved the deadline into the past. The breach then
 	// notifies no one, because it may be one of thousands.
 	Quiet bool `cbor:"6,keyasint,omitempty"`
+
+	Later bool `cbor:"184,keyasint,omitempty" since:"10"` // the wait is for a reply after the first
 }
 
 // Waits reports whether the response is still awaited.
@@ -194,26 +197,36 @@ type ServiceLevel struct {
 	WithinMs int64          `cbor:"2,keyasint,omitempty"`
 	Clock    ScheduleHandle `cbor:"3,keyasint,omitempty"` // see ClockOfInbox
 
-	ByPriority []PriorityTarget `cbor:"183,keyasint,omitempty" since:"10"` // lowest priority first; never modified in place
+	ByPriority   []PriorityTarget `cbor:"183,keyasint,omitempty" since:"10"` // lowest priority first; never modified in place
+	NextWithinMs int64            `cbor:"184,keyasint,omitempty" since:"10"` // for later replies; 0: they have no target
 }
 
 // A PriorityTarget replaces the times of a ServiceLevel from a priority upwards.
 type PriorityTarget struct {
-	Priority uint8 `cbor:"1,keyasint,omitempty"`
-	WithinMs int64 `cbor:"2,keyasint,omitempty"`
+	Priority     uint8 `cbor:"1,keyasint,omitempty"`
+	WithinMs     int64 `cbor:"2,keyasint,omitempty"`
+	NextWithinMs int64 `cbor:"3,keyasint,omitempty"` // 0: as for lower priorities
+}
+
+// AllowedMs returns the time allowed for the first or a later reply, or 0 if there is no target.
+func (t PriorityTarget) AllowedMs(later bool) int64 {
+	if later {
+		return t.NextWithinMs
+	}
+	return t.WithinMs
 }
 
 // SameDeadlines reports whether both targets give every wait the same deadline.
 func (l ServiceLevel) SameDeadlines(other ServiceLevel) bool {
-	return l.WithinMs == other.WithinMs && l.Clock == other.Clock && slices.Equal(l.ByPriority, other.ByPriority)
+	return l.WithinMs == other.WithinMs && l.NextWithinMs == other.NextWithinMs && l.Clock == other.Clock && slices.Equal(l.ByPriority, other.ByPriority)
 }
 
 // At returns the times that apply to a priority. Its Priority is 0 if no entry of ByPriority does.
 func (l ServiceLevel) At(priority uint8) PriorityTarget {
-	times := PriorityTarget{WithinMs: l.WithinMs}
+	times := PriorityTarget{WithinMs: l.WithinMs, NextWithinMs: l.NextWithinMs}
 	for _, target := range l.ByPriority {
 		if target.Priority <= priority {
-			times = target
+			times = PriorityTarget{target.Priority, target.WithinMs, cmp.Or(target.NextWithinMs, times.NextWithinMs)}
 		}
 	}
 	return times

@@ -172,6 +172,8 @@ func (m measure) figures(r *result) Figures {
 	within, levels := 0, map[store.Event]int{}
 	for _, i := range m.counted {
 		o := &r.outcomes[i]
+		levels[store.ServiceLevelMet] += o.laterMet
+		levels[store.ServiceLevelBreached] += o.laterBreached
 		if levels[o.level]++; o.fellBack {
 			f.Fallbacks++
 		}

@@ -12,6 +12,8 @@ type outcome struct {
 	fellBack   bool
 	level      store.Event // ServiceLevelMet or ServiceLevelBreached, for its first reply
 	decisions  []decision
+
+	laterMet, laterBreached int // targets for later replies
 }
 
 // A decision is an assignment or offer that the router made.
@@ -32,6 +34,10 @@ func (o *outcome) note(s *store.State, rec *store.Record) {
 	switch {
 	case rec.Event == store.ConversationIsClosed && o.closedMs == 0 && o.arrivedMs > 0:
 		o.closedMs = rec.TimeMs
+	case rec.LaterReply && rec.Event == store.ServiceLevelMet:
+		o.laterMet++
+	case rec.LaterReply:
+		o.laterBreached++
 	case o.level == store.EventNone && (rec.Event == store.ServiceLevelMet || rec.Event == store.ServiceLevelBreached):
 		o.level = rec.Event
 	}

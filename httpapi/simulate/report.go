@@ -57,7 +57,7 @@ type Figures struct {
 	Waited              int      `json:"waited"`                // The number that were assigned after a wait.
 	Unassigned          int      `json:"unassigned"`            // The number that were closed before an assignment, or were still waiting at the end.
 	WithinPercent       float64  `json:"within_percent"`        // The share of all conversations that were assigned within `within_seconds`.
-	ServiceLevelPercent *float64 `json:"service_level_percent"` // The share of first replies within the service level target; null if no target applied.
+	ServiceLevelPercent *float64 `json:"service_level_percent"` // The share of replies within the service level target; null if no target applied.
 	Fallbacks           int      `json:"fallbacks"`             // The number of conversations for which a fallback step ran.
 	Wait                Waits    `json:"wait"`
 	// The number of conversations that were assigned at once, within 1, 5 and 15 minutes, within 1 and 4 hours, later,

@@ -92,3 +92,19 @@ func TestDraftedSuspension(t *testing.T) {
 		t.Errorf("%+v", c.Columns.Draft)
 	}
 }
+
+func TestDraftedTargets(t *testing.T) {
+	w := hourlyDesk(t, `,"service_level":{"within_seconds":600}`, func(after func(int64, string, string)) {
+		after(0, "conversation.open", `{"id":"c%d","inbox":"desk","contact":"customer","priority":9}`)
+		after(5, "conversation.message", `{"conversation":"c%[1]d","id":"a%[1]d","direction":"outbound"}`)
+		after(10, "conversation.message", `{"conversation":"c%[1]d","id":"b%[1]d"}`)
+		after(30, "conversation.message", `{"conversation":"c%[1]d","id":"c%[1]d","direction":"outbound"}`)
+		after(40, "conversation.close", `{"conversation":"c%d"}`)
+	})
+	for target, want := range map[string]float64{`{"by_priority":[{"priority":5,"within_seconds":60}]}`: 0, `{"next_within_seconds":600}`: 50} {
+		c := draftOf(t, w, "teams/desk", `{"service_level":`+target+`}`)
+		if got, was := *c.Columns.Draft.ServiceLevelPercent, *c.Columns.Unchanged.ServiceLevelPercent; got != want || was != 100 {
+			t.Errorf("%s: %g%% instead of %g%%, want %g%%", target, got, was, want)
+		}
+	}
+}

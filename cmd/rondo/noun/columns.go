@@ -141,7 +141,7 @@ var conversationColumns = []Column{
 	{"TIME LEFT", func(d cli.Doc) cli.Cell { return timeLeft(d, time.Now()) }},
 }
 
-// timeLeft shows how a conversation stands against the deadline for its first reply.
+// timeLeft shows how a conversation stands against the deadline for its reply.
 func timeLeft(d cli.Doc, now time.Time) cli.Cell {
 	level, _ := d["service_level"].(map[string]any)
 	text, _ := level["deadline"].(string)

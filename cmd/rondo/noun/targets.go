@@ -10,18 +10,18 @@ import (
 )
 
 // targetFields are the fields of an entry of service_level.by_priority, in the order of the flag.
-var targetFields = []string{"priority", "within_seconds"}
+var targetFields = []string{"priority", "within_seconds", "next_within_seconds"}
 
-// parseTargets parses entries such as "9=900".
+// parseTargets parses entries such as "9=900", or "9=900/1800" with a time for later replies.
 func parseTargets(flag string, entries []string) (any, error) {
 	list := []any{}
 	for _, entry := range entries {
 		priority, seconds, _ := strings.Cut(entry, "=")
 		doc := cli.Doc{}
-		for i, text := range []string{priority, seconds} {
+		for i, text := range append([]string{priority}, strings.SplitN(seconds, "/", 2)...) {
 			n, err := strconv.ParseUint(text, 10, 32)
 			if err != nil {
-				return nil, cli.Usage("--%s is %q: use PRIORITY=SECONDS, such as 9=900", flag, entry)
+				return nil, cli.Usage("--%s is %q: use PRIORITY=SECONDS, such as 9=900, or 9=900/1800 with a time for later replies", flag, entry)
 			}
 			doc[targetFields[i]] = json.Number(strconv.FormatUint(n, 10))
 		}
@@ -40,6 +40,9 @@ func showTargets(v any) string {
 	for _, item := range list {
 		doc, _ := item.(cli.Doc)
 		entry := cli.Text(doc["priority"]) + "=" + cli.Text(doc["within_seconds"])
+		if next := doc["next_within_seconds"]; next != nil {
+			entry += "/" + cli.Text(next)
+		}
 		entries = append(entries, entry)
 	}
 	slices.Sort(entries)

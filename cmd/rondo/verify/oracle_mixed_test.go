@@ -48,7 +48,8 @@ func (l *load) deskCommands() []fsm.Command {
 	}
 	if l.IntN(40) == 0 {
 		team := l.putTeam(l.team()).(fsm.PutTeam)
-		team.ServiceLevel = &fsm.ServiceLevelSettings{WithinSeconds: 30}
+		team.ServiceLevel = &fsm.ServiceLevelSettings{WithinSeconds: 30, NextWithinSeconds: new(uint32(20)),
+			ByPriority: []fsm.PriorityTargetSettings{{Priority: 5, WithinSeconds: 10}}}
 		return []fsm.Command{team}
 	}
 	remote := l.id("", 12)

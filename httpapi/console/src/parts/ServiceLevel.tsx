@@ -1,9 +1,10 @@
 import type { LevelFigure, ServiceLevel } from "../../client/rondo";
 import { useSchedules } from "../data/schedules";
 import { fill, t } from "../texts";
+import { PriorityTargets } from "./PriorityTargets";
 import { NumberField, Select, Setting, Switch } from "./settings";
 
-const usual: ServiceLevel = { percent: 80, within_seconds: 120, hours: "always" };
+const usual: ServiceLevel = { percent: 80, within_seconds: 120, hours: "always", next_within_seconds: null, by_priority: [] };
 
 interface Props {
   value: ServiceLevel | null;
@@ -33,9 +34,19 @@ export function ServiceLevelFields({ value, set, faults, hint }: Props) {
               unit={t.setup.seconds}
             />
           </Setting>
+          <Setting name={t.sla.next} hint={exactSpan(value.next_within_seconds ?? 0)} fault={faults["/service_level/next_within_seconds"]}>
+            <NumberField
+              value={value.next_within_seconds}
+              set={(next_within_seconds) => set({ ...value, next_within_seconds })}
+              least={1}
+              empty="–"
+              unit={t.setup.seconds}
+            />
+          </Setting>
           <Setting name={t.sla.hours} fault={faults["/service_level/hours"]}>
             <Select value={value.hours} options={hours} choose={(chosen) => set({ ...value, hours: chosen })} />
           </Setting>
+          <PriorityTargets level={value} set={(by_priority) => set({ ...value, by_priority })} faults={faults} />
         </>
       )}
     </section>
@@ -64,8 +75,16 @@ export function exactSpan(seconds: number): string {
 }
 
 /** Describes a target, such as "80% within 2 min". */
-export const targetText = (target: ServiceLevel | null) =>
-  target ? fill(t.sla.sentence, { percent: t.sla.percent(target.percent), time: exactSpan(target.within_seconds) }) : t.sla.none;
+export function targetText(target: ServiceLevel | null): string {
+  if (!target) return t.sla.none;
+  const later = ({ next_within_seconds: seconds }: Pick<ServiceLevel, "next_within_seconds">) =>
+    seconds ? `, ${fill(t.sla.laterSentence, { time: exactSpan(seconds) })}` : "";
+  const first = fill(t.sla.sentence, { percent: t.sla.percent(target.percent), time: exactSpan(target.within_seconds) });
+  const others = (target.by_priority ?? []).map(
+    (entry) => fill(t.sla.prioritySentence, { priority: String(entry.priority), time: exactSpan(entry.within_seconds) }) + later(entry),
+  );
+  return [first + later(target), ...others].join("; ");
+}
 
 export const belowTarget = ({ percent, target_percent }: LevelFigure) => percent !== null && percent < (target_percent ?? 0);
 

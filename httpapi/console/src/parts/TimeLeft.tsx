@@ -6,7 +6,7 @@ import { fullTime, span } from "../texts/times";
 /** A deadline that is nearer than this is highlighted. */
 const soonMs = 60_000;
 
-/** Shows the time left for the first reply, or the breach. Shows nothing if no target applies or the reply was in time. */
+/** Shows the time left for a reply, or the breach. Shows nothing if no target applies or the reply was in time. */
 export function TimeLeft({ conversation }: { conversation: Pick<Conversation, "service_level"> }) {
   const level = conversation.service_level;
   if (!level || (level.ended_at && !level.breached)) return null;

@@ -744,7 +744,8 @@ export const de: Texts = {
     hints: {
       role: "Die Teamleitung verwaltet Zeitpläne und den Status der Agenten. Administratoren können alle Einstellungen ändern.",
       onboarded: "Deaktivieren Sie diese Option während der Einarbeitung.",
-      suspended: "Sperrt Anmeldung, Tokens und Zuweisungen. Offene Konversationen werden neu verteilt, Verlauf und Mitgliedschaften bleiben erhalten.",
+      suspended:
+        "Sperrt Anmeldung, Tokens und Zuweisungen. Offene Konversationen werden neu verteilt, Verlauf und Mitgliedschaften bleiben erhalten.",
       languages: "Beispiel: en, es",
       skills: "Beispiel: billing, returns",
       regions: "Beispiel: emea, us",

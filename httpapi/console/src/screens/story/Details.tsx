@@ -46,7 +46,7 @@ export function Details({ row, story }: { row: Conversation; story: Story }) {
   );
 }
 
-/** The deadline for the first reply, and the position in the queue. */
+/** The deadline for a reply, and the position in the queue. */
 function Wait({ row }: { row: Conversation }) {
   const { id, service_level: level } = row;
   const queued = row.assignment.state === "waiting";

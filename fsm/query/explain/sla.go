@@ -2,6 +2,7 @@ package explain
 
 import (
 	"fmt"
+	"strings"
 
 	"github.com/rondohq/rondo/fsm/store"
 )
@@ -10,9 +11,12 @@ import (
 // names the one that applied.
 func serviceLevel(s story) string {
 	said, _ := s.rec.Event.Sentence()
+	if s.rec.LaterReply {
+		said = strings.TrimSuffix(said, ".") + " for later replies."
+	}
 	said = s.fill(said)
-	if times := serviceLevelThen(s).At(s.rec.Routing.Priority); times.Priority != 0 {
-		said += fmt.Sprintf(" From priority %d, the target is %s.", times.Priority, length(times.WithinMs))
+	if times := serviceLevelThen(s).At(s.rec.Priority); times.Priority != 0 {
+		said += fmt.Sprintf(" From priority %d, the target is %s.", times.Priority, length(times.AllowedMs(s.rec.LaterReply)))
 	}
 	return said
 }
