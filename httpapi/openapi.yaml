@@ -127,6 +127,7 @@ paths:
                     email: null
                     role: agent
                     onboarded: true
+                    suspended: false
                     languages: []
                     regions: []
                     skills: []
@@ -235,6 +236,7 @@ paths:
                 email: null
                 role: agent
                 onboarded: true
+                suspended: false
                 languages: []
                 regions: []
                 skills: []
@@ -394,6 +396,7 @@ paths:
                 email: null
                 role: agent
                 onboarded: true
+                suspended: false
                 languages: []
                 regions: []
                 skills:
@@ -545,6 +548,7 @@ paths:
                 email: null
                 role: agent
                 onboarded: true
+                suspended: false
                 languages: []
                 regions: []
                 skills: []
@@ -1646,6 +1650,7 @@ paths:
               - rule
               - new_work
               - service_level_breached
+              - paused
         - name: limit
           in: query
           description: The maximum number of items per page.
@@ -2072,6 +2077,12 @@ paths:
                     webhook: true
                     slack: false
                     email: false
+                  paused:
+                    list: true
+                    stream: true
+                    webhook: true
+                    slack: false
+                    email: false
                 revision: 38
         "400":
           $ref: '#/components/responses/Invalid'
@@ -2232,6 +2243,12 @@ paths:
                     webhook: true
                     slack: false
                     email: false
+                  paused:
+                    list: true
+                    stream: true
+                    webhook: true
+                    slack: false
+                    email: false
                 revision: 38
         "400":
           $ref: '#/components/responses/Invalid'
@@ -2370,6 +2387,7 @@ paths:
                 email: null
                 role: agent
                 onboarded: true
+                suspended: false
                 languages: []
                 regions: []
                 skills: []
@@ -2870,6 +2888,7 @@ paths:
                 email: null
                 role: agent
                 onboarded: true
+                suspended: false
                 languages: []
                 regions: []
                 skills: []
@@ -3330,6 +3349,7 @@ paths:
                 email: null
                 role: agent
                 onboarded: true
+                suspended: false
                 languages: []
                 regions: []
                 skills:
@@ -3514,6 +3534,7 @@ paths:
                       alert_after_seconds: 300
                       offer_seconds: 0
                       offer_pause_seconds: 60
+                      pause_after_missed: 0
                       period: month
                       count_manual: true
                       count_owned: true
@@ -3645,6 +3666,7 @@ paths:
                   alert_after_seconds: 300
                   offer_seconds: 0
                   offer_pause_seconds: 60
+                  pause_after_missed: 0
                   period: month
                   count_manual: true
                   count_owned: true
@@ -3822,6 +3844,7 @@ paths:
                   alert_after_seconds: 600
                   offer_seconds: 0
                   offer_pause_seconds: 60
+                  pause_after_missed: 0
                   period: month
                   count_manual: true
                   count_owned: true
@@ -3990,6 +4013,7 @@ paths:
                   alert_after_seconds: 300
                   offer_seconds: 0
                   offer_pause_seconds: 60
+                  pause_after_missed: 0
                   period: month
                   count_manual: true
                   count_owned: true
@@ -4319,6 +4343,7 @@ paths:
                   alert_after_seconds: 300
                   offer_seconds: 0
                   offer_pause_seconds: 60
+                  pause_after_missed: 0
                   period: month
                   count_manual: true
                   count_owned: true
@@ -5260,6 +5285,7 @@ paths:
                   alert_after_seconds: 300
                   offer_seconds: 0
                   offer_pause_seconds: 60
+                  pause_after_missed: 0
                   period: month
                   count_manual: true
                   count_owned: true
@@ -5724,6 +5750,7 @@ paths:
                       outside_hours: assign
                       answering_takes: true
                       reply_goes_to: inbox
+                      reopen_within_seconds: 604800
                     access: []
                     members: []
                     capacity:
@@ -5849,6 +5876,7 @@ paths:
                   outside_hours: assign
                   answering_takes: true
                   reply_goes_to: inbox
+                  reopen_within_seconds: 604800
                 access: []
                 members: []
                 capacity:
@@ -6003,6 +6031,7 @@ paths:
                   outside_hours: assign
                   answering_takes: true
                   reply_goes_to: inbox
+                  reopen_within_seconds: 604800
                 access:
                   - agent: mallory
                     group: null
@@ -6157,6 +6186,7 @@ paths:
                   outside_hours: assign
                   answering_takes: true
                   reply_goes_to: inbox
+                  reopen_within_seconds: 604800
                 access: []
                 members: []
                 capacity:
@@ -6398,6 +6428,7 @@ paths:
                   outside_hours: assign
                   answering_takes: true
                   reply_goes_to: inbox
+                  reopen_within_seconds: 604800
                 access:
                   - agent: mallory
                     group: null
@@ -6856,6 +6887,7 @@ paths:
                   outside_hours: assign
                   answering_takes: true
                   reply_goes_to: inbox
+                  reopen_within_seconds: 604800
                 access:
                   - agent: mallory
                     group: null
@@ -7094,7 +7126,7 @@ paths:
       operationId: receiveMessage
       tags: [inboxes]
       summary: Receive a message
-      description: 'A channel sends this when a customer writes. The message is added to the contact''s open or pending conversation in this inbox. A conversation that is snoozed, or was closed less than a week ago, is reopened. Otherwise a new conversation is opened and assigned. If `direction` is `outbound`, the actor wrote to the customer: this changes no assignment, and starts an outbound conversation if there is none. Messages are deduplicated by id, so `Idempotency-Key` is rejected. A duplicate gets the original status and decision, with the `Idempotency-Replayed` header.'
+      description: 'A channel sends this when a customer writes. The message is added to the contact''s open or pending conversation in this inbox. A conversation that is snoozed, or was closed within the inbox''s reopen period, is reopened. Otherwise a new conversation is opened and assigned. If `direction` is `outbound`, the actor wrote to the customer: this changes no assignment, and starts an outbound conversation if there is none. Messages are deduplicated by id, so `Idempotency-Key` is rejected. A duplicate gets the original status and decision, with the `Idempotency-Replayed` header.'
       parameters:
         - name: id
           in: path
@@ -10052,7 +10084,7 @@ paths:
       operationId: listConversations
       tags: [conversations]
       summary: List conversations
-      description: 'Returns conversations, oldest first by default. `sort=activity` uses the latest of the opening, the last message, the last assignment change and the closing. `sort=-priority` returns the highest priority first, then the oldest. `sort=deadline` returns the customers who are waiting for a first reply by their deadline, then the others, oldest first. `sort=queue` is the queue order, and the default when listing one team''s queued conversations. Filters can be combined; results match all of them. Agents see the conversations in inboxes they can access and, with `assignee=me`, all conversations assigned to them. Each page scans a limited number of rows, so a page can be short or empty and still have a next page. '
+      description: 'Returns conversations, oldest first by default. `sort=activity` uses the latest of the opening, the last message, the last assignment change and the closing. `sort=-priority` returns the highest priority first, then the oldest. `sort=deadline` returns the customers who are waiting for a reply by their deadline, then the others, oldest first. `sort=queue` is the queue order, and the default when listing one team''s queued conversations. Filters can be combined; results match all of them. Agents see the conversations in inboxes they can access and, with `assignee=me`, all conversations assigned to them. Each page scans a limited number of rows, so a page can be short or empty and still have a next page. '
       parameters:
         - name: assignee
           in: query
@@ -16684,6 +16716,7 @@ paths:
                       email: null
                       role: agent
                       onboarded: true
+                      suspended: false
                       languages: []
                       regions: []
                       skills: []
@@ -16740,6 +16773,7 @@ paths:
                         alert_after_seconds: 300
                         offer_seconds: 0
                         offer_pause_seconds: 60
+                        pause_after_missed: 0
                         period: month
                         count_manual: true
                         count_owned: true
@@ -16782,6 +16816,7 @@ paths:
                         outside_hours: assign
                         answering_takes: true
                         reply_goes_to: inbox
+                        reopen_within_seconds: 604800
                       access: []
                       members: []
                       capacity:
@@ -33198,7 +33233,7 @@ components:
     Agent:
       type: object
       description: A person, shared account or bot that takes conversations.
-      required: [id, name, kind, email, role, onboarded, languages, regions, skills, skill_levels, fields, limits, presence, groups, teams, open, revision]
+      required: [id, name, kind, email, role, onboarded, suspended, languages, regions, skills, skill_levels, fields, limits, presence, groups, teams, open, revision]
       properties:
         id:
           type: string
@@ -33219,6 +33254,9 @@ components:
         onboarded:
           type: boolean
           description: An agent who is not onboarded is skipped in every rotation.
+        suspended:
+          type: boolean
+          description: A suspended agent cannot sign in, use tokens or be assigned conversations.
         languages:
           type: array
           items:
@@ -33335,6 +33373,10 @@ components:
           type: boolean
           nullable: true
           description: Whether the agent is ready to take turns. The default is true. Rotations skip an agent who is not, with the reason `not_onboarded`.
+        suspended:
+          type: boolean
+          nullable: true
+          description: Whether the agent is suspended. The default is false. A suspended agent cannot sign in, use tokens or be assigned conversations, and their open conversations are requeued. Their history, contacts and memberships are kept.
         languages:
           type: array
           maxItems: 32
@@ -33425,6 +33467,9 @@ components:
             minimum: 0
             maximum: 255
           description: The levels of the agent's skills. A skill that is not listed has level 1.
+        suspended:
+          type: boolean
+          description: Whether the agent is suspended.
     AgentTurns:
       type: object
       description: One agent's share of the turns.
@@ -35198,7 +35243,7 @@ components:
           allOf:
             - $ref: '#/components/schemas/Deadline'
           nullable: true
-          description: The deadline for the first reply. Null if no target applies, and while the conversation is pending.
+          description: The deadline of the customer's latest wait for a reply. Null if no target applies, and while the conversation is pending.
         queue_position:
           type: integer
           format: int64
@@ -35229,7 +35274,7 @@ components:
         reason:
           type: string
           nullable: true
-          enum: [no_one_available, no_members, queue_ahead, mode, fallback, outbound, unassigned, unknown_sender, known_without_owner, owner_absent, excluded, pending, transferred, closed, outside_hours, rule, after_hours, declined, no_access, no_language, no_region, no_skill, contact_blocked, agent_excluded, account_owner_absent, no_rule, owner_wrap_up, null]
+          enum: [no_one_available, no_members, queue_ahead, mode, fallback, outbound, unassigned, unknown_sender, known_without_owner, owner_absent, excluded, pending, transferred, closed, outside_hours, rule, after_hours, declined, no_access, no_language, no_region, no_skill, contact_blocked, agent_excluded, account_owner_absent, no_rule, owner_wrap_up, agent_suspended, null]
           description: Why the conversation is not assigned.
         since:
           type: string
@@ -35504,7 +35549,7 @@ components:
           $ref: '#/components/schemas/LevelFigure'
     Deadline:
       type: object
-      description: A conversation's deadline for the first reply or, for a lead, for its assignment.
+      description: A conversation's deadline for a reply or, for a lead, for its assignment.
       required: [deadline, breached, ended_at]
       properties:
         deadline:
@@ -35519,6 +35564,9 @@ components:
           format: date-time
           nullable: true
           description: When the customer was answered, or the conversation was closed after a breach; null while the customer is waiting.
+        later_reply:
+          type: boolean
+          description: Whether the deadline is for a reply after the first. Omitted if false.
     Decision:
       type: object
       description: 'An assignment decision: who got a conversation, if anyone, and why.'
@@ -35555,7 +35603,7 @@ components:
         reason:
           type: string
           nullable: true
-          enum: [no_one_available, no_members, queue_ahead, mode, fallback, outbound, unassigned, unknown_sender, known_without_owner, owner_absent, excluded, pending, transferred, closed, outside_hours, rule, after_hours, declined, no_access, no_language, no_region, no_skill, contact_blocked, agent_excluded, account_owner_absent, no_rule, owner_wrap_up, null]
+          enum: [no_one_available, no_members, queue_ahead, mode, fallback, outbound, unassigned, unknown_sender, known_without_owner, owner_absent, excluded, pending, transferred, closed, outside_hours, rule, after_hours, declined, no_access, no_language, no_region, no_skill, contact_blocked, agent_excluded, account_owner_absent, no_rule, owner_wrap_up, agent_suspended, null]
           description: Why the conversation was not assigned.
         said:
           type: string
@@ -35639,7 +35687,7 @@ components:
           type: array
           items:
             type: string
-            enum: [assignee_absent, owner_absent, owner_no_access, last_assignee_absent, turn_refunded, returned, over_capacity, bot_absent, rule_gave_nobody, skip_in_vain, answered, reopened_it, writer_absent, deputy_instead, shared_ring, ticket_reopened, ownership_lost, became_owner, account_owner_skipped, owner_excluded, turn_credited, fewest_given, not_in_total, claim_uses_quota]
+            enum: [assignee_absent, owner_absent, owner_no_access, last_assignee_absent, turn_refunded, returned, over_capacity, bot_absent, rule_gave_nobody, skip_in_vain, answered, reopened_it, writer_absent, deputy_instead, shared_ring, ticket_reopened, ownership_lost, became_owner, account_owner_skipped, owner_excluded, turn_credited, fewest_given, not_in_total, claim_uses_quota, not_reopened]
           description: Additional facts about the decision.
         explanation:
           type: string
@@ -35913,7 +35961,7 @@ components:
           description: When the step ran.
         outcome:
           type: string
-          enum: [done, nobody_else, at_capacity, unnecessary, no_members, no_access, no_language, no_region, no_skill, agent_excluded]
+          enum: [done, nobody_else, at_capacity, unnecessary, no_members, no_access, no_language, no_region, no_skill, agent_excluded, agent_suspended]
           description: 'The result: `done`, `nobody_else` (no other agent was eligible), `at_capacity` (the target agent was full) or `unnecessary`. With `no_members`, `no_access`, `no_language`, `no_region`, `no_skill` or `agent_excluded`, no one at the target could ever take the conversation, so it did not move.'
     Double:
       type: object
@@ -36283,6 +36331,9 @@ components:
           minimum: 0
           maximum: 255
           description: How many turns were credited, added to a member's skips, or cancelled. Omitted for a single skip.
+        later_reply:
+          type: boolean
+          description: Whether a service level target was met or breached for a reply after the first. Omitted if false.
         run:
           type: string
           nullable: true
@@ -36391,7 +36442,7 @@ components:
           description: The step's position in the team's list, starting at 1.
         outcome:
           type: string
-          enum: [done, nobody_else, at_capacity, unnecessary, no_members, no_access, no_language, no_region, no_skill, agent_excluded]
+          enum: [done, nobody_else, at_capacity, unnecessary, no_members, no_access, no_language, no_region, no_skill, agent_excluded, agent_suspended]
           description: 'The result: `done`, `nobody_else` (no other agent was eligible), `at_capacity` (the target agent was full) or `unnecessary`. With `no_members`, `no_access`, `no_language`, `no_region`, `no_skill` or `agent_excluded`, no one at the target could ever take the conversation, so it did not move.'
     EventMessage:
       type: object
@@ -37179,7 +37230,7 @@ components:
           allOf:
             - $ref: '#/components/schemas/ServiceLevel'
           nullable: true
-          description: The target for first replies; null if the target of a conversation's team applies.
+          description: The target for replies; null if the target of a conversation's team applies.
         revision:
           type: integer
           format: int64
@@ -37193,7 +37244,7 @@ components:
     InboxAssignment:
       type: object
       description: An inbox's assignment settings.
-      required: [mode, team, agent, assign_unknown, known_without_owner, when_owner_absent, last_assignee, same_company, set_owner, reassign, bot, hours, outside_hours, answering_takes, reply_goes_to]
+      required: [mode, team, agent, assign_unknown, known_without_owner, when_owner_absent, last_assignee, same_company, set_owner, reassign, bot, hours, outside_hours, answering_takes, reply_goes_to, reopen_within_seconds]
       properties:
         mode:
           type: string
@@ -37252,6 +37303,10 @@ components:
         reply_goes_to:
           type: string
           description: 'Who gets the reply to an outbound conversation that has no `replies_to`. `inbox`: it is routed like any other conversation. `writer`: the agent who wrote first, if eligible.'
+        reopen_within_seconds:
+          type: integer
+          format: int64
+          description: How long after a conversation is closed a customer's message reopens it. 0 means never.
     InboxAssignmentInput:
       type: object
       description: 'Defines how an inbox assigns conversations: manually, to one agent, or by a team''s rotation. Only one mode is active at a time.'
@@ -37332,6 +37387,12 @@ components:
           enum: [inbox, writer, null]
           nullable: true
           description: Who receives the reply to an outbound conversation that has no `replies_to`. `inbox` (the default) routes it like any other conversation. `writer` assigns it to the agent who wrote first, without a turn, if eligible.
+        reopen_within_seconds:
+          type: integer
+          minimum: 0
+          maximum: 2592000
+          nullable: true
+          description: How long after a conversation is closed a customer's message reopens it, up to 30 days. A later message opens a new conversation. The default is 604800 (a week), and 0 means never.
     InboxChannel:
       type: object
       description: The channel on which customers reach an inbox.
@@ -37433,7 +37494,7 @@ components:
           allOf:
             - $ref: '#/components/schemas/ServiceLevelInput'
           nullable: true
-          description: The target for first replies in the inbox. It takes precedence over a team's target. If null, the target of the conversation's team applies.
+          description: The target for replies in the inbox. It takes precedence over a team's target. If null, the target of the conversation's team applies.
     InboxRouting:
       type: object
       description: An inbox's routing configuration.
@@ -37923,7 +37984,7 @@ components:
       properties:
         reason:
           type: string
-          enum: [away, in_break, unavailable, at_capacity, rate_limited, no_access, not_onboarded, declined, off_shift, drain_allowance, excluded, settling, requirement, busier, offered, skipping, wrap_up, ahead]
+          enum: [away, in_break, unavailable, at_capacity, rate_limited, no_access, not_onboarded, declined, off_shift, drain_allowance, excluded, settling, requirement, busier, offered, skipping, wrap_up, ahead, suspended]
           description: The skip reason.
         times:
           type: integer
@@ -37993,7 +38054,7 @@ components:
         reason:
           type: string
           nullable: true
-          enum: [away, in_break, unavailable, at_capacity, rate_limited, no_access, not_onboarded, declined, off_shift, drain_allowance, excluded, settling, requirement, busier, offered, skipping, wrap_up, ahead, null]
+          enum: [away, in_break, unavailable, at_capacity, rate_limited, no_access, not_onboarded, declined, off_shift, drain_allowance, excluded, settling, requirement, busier, offered, skipping, wrap_up, ahead, suspended, null]
           description: The skip reason, if the member is not eligible.
         position:
           type: integer
@@ -38389,7 +38450,7 @@ components:
           type: string
         kind:
           type: string
-          enum: [assigned, reassigned, unassigned, message_received, followed_message, waiting, held, offered, escalated, rule, new_work, service_level_breached]
+          enum: [assigned, reassigned, unassigned, message_received, followed_message, waiting, held, offered, escalated, rule, new_work, service_level_breached, paused]
           description: The kind of notification.
         channels:
           type: array
@@ -38399,7 +38460,7 @@ components:
     NoticePreferences:
       type: object
       description: The channels for each kind of notification.
-      required: [assigned, reassigned, unassigned, message_received, followed_message, waiting, held, offered, escalated, rule, new_work, service_level_breached]
+      required: [assigned, reassigned, unassigned, message_received, followed_message, waiting, held, offered, escalated, rule, new_work, service_level_breached, paused]
       properties:
         assigned:
           $ref: '#/components/schemas/ChannelPreferences'
@@ -38424,6 +38485,8 @@ components:
         new_work:
           $ref: '#/components/schemas/ChannelPreferences'
         service_level_breached:
+          $ref: '#/components/schemas/ChannelPreferences'
+        paused:
           $ref: '#/components/schemas/ChannelPreferences'
     NoticePreferencesInput:
       type: object
@@ -38502,6 +38565,12 @@ components:
             - $ref: '#/components/schemas/ChannelPreferencesInput'
           nullable: true
           description: A customer was not answered within the service level target. The assignee is notified or, if there is none, the team's supervisors.
+        paused:
+          type: object
+          allOf:
+            - $ref: '#/components/schemas/ChannelPreferencesInput'
+          nullable: true
+          description: The agent was paused after missing offers.
     Notification:
       type: object
       description: A notification for an agent.
@@ -38511,7 +38580,7 @@ components:
           type: string
         kind:
           type: string
-          enum: [assigned, reassigned, unassigned, message_received, followed_message, waiting, held, offered, escalated, rule, new_work, service_level_breached]
+          enum: [assigned, reassigned, unassigned, message_received, followed_message, waiting, held, offered, escalated, rule, new_work, service_level_breached, paused]
           description: The kind of notification.
         at:
           type: string
@@ -39074,7 +39143,7 @@ components:
           type: string
         reason:
           type: string
-          enum: [away, in_break, unavailable, at_capacity, rate_limited, no_access, not_onboarded, declined, off_shift, drain_allowance, excluded, settling, requirement, busier, offered, skipping, wrap_up, ahead]
+          enum: [away, in_break, unavailable, at_capacity, rate_limited, no_access, not_onboarded, declined, off_shift, drain_allowance, excluded, settling, requirement, busier, offered, skipping, wrap_up, ahead, suspended]
           description: The skip reason.
     PassedOverDecision:
       type: object
@@ -39090,7 +39159,7 @@ components:
           description: When the decision was made.
         reason:
           type: string
-          enum: [away, in_break, unavailable, at_capacity, rate_limited, no_access, not_onboarded, declined, off_shift, drain_allowance, excluded, settling, requirement, busier, offered, skipping, wrap_up, ahead]
+          enum: [away, in_break, unavailable, at_capacity, rate_limited, no_access, not_onboarded, declined, off_shift, drain_allowance, excluded, settling, requirement, busier, offered, skipping, wrap_up, ahead, suspended]
           description: The skip reason.
         conversation:
           type: string
@@ -39350,7 +39419,7 @@ components:
         reason:
           type: string
           nullable: true
-          description: The reason given for the status, or `lease_expired`, `heartbeat` or `until_passed`.
+          description: The reason given for the status, or `lease_expired`, `heartbeat`, `until_passed` or `missed_offers`.
         from:
           type: string
           format: date-time
@@ -39599,6 +39668,48 @@ components:
           maximum: 9
           nullable: true
           description: The priority, from 0 (normal) to 9 (most urgent).
+    PriorityTarget:
+      type: object
+      description: The time allowed for conversations of at least a given priority.
+      required: [priority, within_seconds, next_within_seconds]
+      properties:
+        priority:
+          type: integer
+          minimum: 0
+          maximum: 255
+          description: The lowest priority that the entry applies to.
+        within_seconds:
+          type: integer
+          format: int64
+          description: The time allowed for the first reply.
+        next_within_seconds:
+          type: integer
+          format: int64
+          nullable: true
+          description: The time allowed for each later reply; null if that of the lower priorities applies.
+    PriorityTargetSettings:
+      type: object
+      description: The time allowed for conversations of at least a given priority.
+      additionalProperties: false
+      properties:
+        priority:
+          type: integer
+          minimum: 1
+          maximum: 9
+          nullable: true
+          description: The lowest priority that the entry applies to, from 1 to 9. Required.
+        within_seconds:
+          type: integer
+          minimum: 1
+          maximum: 2592000
+          nullable: true
+          description: The time allowed for the first reply, from 1 second to 30 days. Required.
+        next_within_seconds:
+          type: integer
+          minimum: 1
+          maximum: 2592000
+          nullable: true
+          description: The time allowed for each later reply, from 1 second to 30 days. If omitted, that of the lower priorities applies.
     Problem:
       type: object
       description: An error response in RFC 9457 format. Programs should use `code`; `detail` is for people and can change.
@@ -39819,6 +39930,10 @@ components:
           type: boolean
           nullable: true
           description: Whether the agent is ready to take turns. The default is true. Rotations skip an agent who is not, with the reason `not_onboarded`.
+        suspended:
+          type: boolean
+          nullable: true
+          description: Whether the agent is suspended. The default is false. A suspended agent cannot sign in, use tokens or be assigned conversations, and their open conversations are requeued. Their history, contacts and memberships are kept.
         languages:
           type: array
           maxItems: 32
@@ -40157,7 +40272,7 @@ components:
           allOf:
             - $ref: '#/components/schemas/ServiceLevelInput'
           nullable: true
-          description: The target for first replies in the inbox. It takes precedence over a team's target. If null, the target of the conversation's team applies.
+          description: The target for replies in the inbox. It takes precedence over a team's target. If null, the target of the conversation's team applies.
     PutLimits:
       type: object
       description: Sets the limits on idempotency keys and on the size of the event history.
@@ -40494,7 +40609,7 @@ components:
           allOf:
             - $ref: '#/components/schemas/ServiceLevelInput'
           nullable: true
-          description: The target for first replies in the team, unless the conversation's inbox has its own. If null, there is no target.
+          description: The target for replies in the team, unless the conversation's inbox has its own. If null, there is no target.
     PutToken:
       type: object
       description: Creates or replaces a token. An existing token keeps its secrets.
@@ -40791,7 +40906,7 @@ components:
           description: The ids of the notifications that were read, at most 500. Specify either this or `up_to`.
     ReceiveMessage:
       type: object
-      description: Records a message from a channel, without its text. An inbound message joins the contact's open or pending conversation in the inbox without using a turn, wakes a snoozed conversation, or reopens one that was closed within the last week. Otherwise it opens a new conversation.
+      description: Records a message from a channel, without its text. An inbound message joins the contact's open or pending conversation in the inbox without using a turn, wakes a snoozed conversation, or reopens one that was closed within the inbox's reopen period. Otherwise it opens a new conversation.
       additionalProperties: false
       required: [id]
       properties:
@@ -40859,7 +40974,7 @@ components:
           description: Whether a new conversation was opened.
         reopened:
           type: boolean
-          description: Whether a conversation closed less than a week ago was reopened.
+          description: Whether a conversation closed within the inbox's reopen period was reopened.
         blocked:
           type: boolean
           description: Whether the contact is blocked, in which case nothing was opened and no one was notified.
@@ -40901,7 +41016,7 @@ components:
           maxLength: 64
           pattern: ^[A-Za-z0-9+.:@_-]*$
           nullable: true
-          description: The id of the team whose members share the contacts, whatever their presence. Bots and agents who are not onboarded get none.
+          description: The id of the team whose members share the contacts, whatever their presence. Bots and agents who are suspended or not onboarded get none.
         conversations:
           type: string
           enum: [requeue, keep, null]
@@ -41371,7 +41486,7 @@ components:
         reason:
           type: string
           nullable: true
-          enum: [away, in_break, unavailable, at_capacity, rate_limited, no_access, not_onboarded, declined, off_shift, drain_allowance, excluded, settling, requirement, busier, offered, skipping, wrap_up, ahead, null]
+          enum: [away, in_break, unavailable, at_capacity, rate_limited, no_access, not_onboarded, declined, off_shift, drain_allowance, excluded, settling, requirement, busier, offered, skipping, wrap_up, ahead, suspended, null]
           description: The skip reason, if the agent is not eligible.
         ahead:
           type: integer
@@ -41468,7 +41583,7 @@ components:
     RotationSettings:
       type: object
       description: The settings of a team's rotation.
-      required: [strategy, order, on_return, least_open_by, respect_capacity, exclude_tags, assign_to, per, fallback, drain_burst, drain_interval_seconds, alert_after_seconds, offer_seconds, offer_pause_seconds, period, count_manual, count_owned, max_catch_up]
+      required: [strategy, order, on_return, least_open_by, respect_capacity, exclude_tags, assign_to, per, fallback, drain_burst, drain_interval_seconds, alert_after_seconds, offer_seconds, offer_pause_seconds, pause_after_missed, period, count_manual, count_owned, max_catch_up]
       properties:
         strategy:
           type: string
@@ -41525,6 +41640,11 @@ components:
           type: integer
           format: int64
           description: The delay before a new round of offers, if no eligible agent accepted and there is no fallback.
+        pause_after_missed:
+          type: integer
+          minimum: 0
+          maximum: 4294967295
+          description: After how many expired offers in a row an agent is set to away. 0 means never.
         period:
           type: string
           enum: [day, week, month]
@@ -41625,6 +41745,12 @@ components:
           maximum: 2592000
           nullable: true
           description: How long to wait before a new round of offers when no eligible member accepted and there is no fallback, from 1 second to 30 days. The default is 60.
+        pause_after_missed:
+          type: integer
+          minimum: 0
+          maximum: 100
+          nullable: true
+          description: After how many expired offers in a row an agent is paused, up to 100. A paused agent is away, with the reason `missed_offers`, and is notified. The default, 0, never pauses anyone.
         period:
           type: string
           enum: [day, week, month, null]
@@ -42460,8 +42586,8 @@ components:
           description: The customer's name. It is used only if a new contact is created.
     ServiceLevel:
       type: object
-      description: A target for the first reply, such as "80% within 120 seconds".
-      required: [percent, within_seconds, hours]
+      description: A target for replies, such as "80% within 120 seconds".
+      required: [percent, within_seconds, hours, next_within_seconds, by_priority]
       properties:
         percent:
           type: integer
@@ -42475,9 +42601,19 @@ components:
         hours:
           type: string
           description: 'Which time counts: `always`, `inbox` (the inbox''s office hours), or the id of a schedule.'
+        next_within_seconds:
+          type: integer
+          format: int64
+          nullable: true
+          description: The time allowed for each later reply; null if they have no target.
+        by_priority:
+          type: array
+          items:
+            $ref: '#/components/schemas/PriorityTarget'
+          description: Other times for higher priorities, lowest priority first. Each entry applies up to the next.
     ServiceLevelInput:
       type: object
-      description: A service level target, such as "80% answered within 120 seconds". It applies to the first reply to a new or returning customer, and to the assignment of a lead.
+      description: A service level target, such as "80% answered within 120 seconds". It applies to the first reply to a new or returning customer, to the assignment of a lead, and optionally to later replies.
       additionalProperties: false
       properties:
         percent:
@@ -42498,6 +42634,18 @@ components:
           pattern: ^[A-Za-z0-9+.:@_-]*$
           nullable: true
           description: 'Which time counts: `always` (the default), `inbox` for the inbox''s office hours, or the id of a schedule for the time that it is open.'
+        next_within_seconds:
+          type: integer
+          minimum: 1
+          maximum: 2592000
+          nullable: true
+          description: The time allowed for each later reply, from 1 second to 30 days. It counts from the customer's first unanswered message. If omitted, later replies have no target.
+        by_priority:
+          type: array
+          items:
+            $ref: '#/components/schemas/PriorityTargetSettings'
+          nullable: true
+          description: Other times for higher priorities, at most 9. Each entry applies from its priority up to that of the next entry.
     Session:
       type: object
       description: A new session.
@@ -42781,7 +42929,7 @@ components:
           type: number
           format: double
           nullable: true
-          description: The share of first replies within the service level target; null if no target applied.
+          description: The share of replies within the service level target; null if no target applied.
         fallbacks:
           type: integer
           format: int64
@@ -43607,7 +43755,7 @@ components:
           allOf:
             - $ref: '#/components/schemas/ServiceLevel'
           nullable: true
-          description: The target for first replies, unless a conversation's inbox has its own; null for none.
+          description: The target for replies, unless a conversation's inbox has its own; null for none.
         capacity:
           $ref: '#/components/schemas/Capacity'
         rate:
@@ -43844,7 +43992,7 @@ components:
           allOf:
             - $ref: '#/components/schemas/ServiceLevelInput'
           nullable: true
-          description: The target for first replies in the team, unless the conversation's inbox has its own. If null, there is no target.
+          description: The target for replies in the team, unless the conversation's inbox has its own. If null, there is no target.
     TeamRouting:
       type: object
       description: A team's routing configuration.
@@ -43896,7 +44044,7 @@ components:
           allOf:
             - $ref: '#/components/schemas/ServiceLevel'
           nullable: true
-          description: The target for first replies, unless a conversation's inbox has its own; null for none.
+          description: The target for replies, unless a conversation's inbox has its own; null for none.
         capacity:
           $ref: '#/components/schemas/Capacity'
         rate:

@@ -259,6 +259,11 @@ func writeRecord(w *CodeWriter, v *Record) {
 		w.Field(170)
 		WriteNumber(w, &v.FeatureLevel)
 	}
+	if v.LaterReply {
+		fields++
+		w.Field(184)
+		WriteBool(w, &v.LaterReply)
+	}
 	w.End(at, fields)
 }
 
@@ -379,6 +384,8 @@ func readRecord(r *CodeReader, v *Record) {
 			ReadNumber(r, &v.Owner)
 		case 170:
 			ReadNumber(r, &v.FeatureLevel)
+		case 184:
+			ReadBool(r, &v.LaterReply)
 		default:
 			r.OK = false
 		}
@@ -1530,7 +1537,7 @@ func writeConversation(w *CodeWriter, v *Conversation) {
 		w.Field(52)
 		WriteNumber(w, &v.GaveUp)
 	}
-	if v.Response.SinceMs != 0 || v.Response.DueMs != 0 || v.Response.EndedMs != 0 || v.Response.Breached || v.Response.Owed || v.Response.Quiet {
+	if v.Response.SinceMs != 0 || v.Response.DueMs != 0 || v.Response.EndedMs != 0 || v.Response.Breached || v.Response.Owed || v.Response.Quiet || v.Response.Later {
 		fields++
 		w.Field(55)
 		writeResponse(w, &v.Response)
@@ -2198,6 +2205,11 @@ func writeResponse(w *CodeWriter, v *Response) {
 		w.Field(6)
 		WriteBool(w, &v.Quiet)
 	}
+	if v.Later {
+		fields++
+		w.Field(184)
+		WriteBool(w, &v.Later)
+	}
 	w.End(at, fields)
 }
 
@@ -2216,6 +2228,8 @@ func readResponse(r *CodeReader, v *Response) {
 			ReadBool(r, &v.Owed)
 		case 6:
 			ReadBool(r, &v.Quiet)
+		case 184:
+			ReadBool(r, &v.Later)
 		default:
 			r.OK = false
 		}
