@@ -93,25 +93,6 @@ func (d *dumb) putMember(team, agent string) string {
 	return wordCreated
 }
 
-// newMember returns an agent who joins. If she left during this episode, her portion goes on.
-func (d *dumb) newMember(t *dumbTeam, a *dumbAgent) *dumbMember {
-	m := &dumbMember{agent: a}
-	at := slices.IndexFunc(t.former, func(f dumbFormer) bool { return f.agent == a })
-	if at < 0 {
-		return m
-	}
-	was := t.former[at]
-	t.former = slices.Delete(t.former, at, at+1)
-	if was.draining && t.episode != nil && t.episode.sinceMs <= was.leftMs && t.portions() && d.waitsFor(t, m) {
-		if m.draining, m.allowance = true, min(was.allowance, t.rules.burst); m.allowance == 0 && was.refillMs > d.nowMs {
-			m.refillMs = was.refillMs
-		} else {
-			m.allowance = max(m.allowance, 1)
-		}
-	}
-	return m
-}
-
 func (d *dumb) rankOf(t *dumbTeam, m *dumbMember) string {
 	switch t.rules.order {
 	case "list":
@@ -133,21 +114,6 @@ func (d *dumb) deleteMember(team, agent string) string {
 	}
 	d.lose(t, func(m *dumbMember) bool { return m.agent == a })
 	return wordOK
-}
-
-// lose takes members out: what they had to come is not theirs any more.
-func (d *dumb) lose(t *dumbTeam, who func(*dumbMember) bool) {
-	weighted := slices.ContainsFunc(t.members, func(m *dumbMember) bool { return dumbWeight(m.agent.id) > 1 })
-	for _, m := range t.members {
-		if who(m) && (m.draining || weighted) {
-			t.former = append(t.former, dumbFormer{m, d.nowMs})
-		}
-	}
-	for _, c := range t.credits {
-		c.spent = c.spent || who(c.member)
-	}
-	t.credits = slices.DeleteFunc(t.credits, func(c *dumbCredit) bool { return c.decision == "" && who(c.member) })
-	t.members = slices.DeleteFunc(t.members, who)
 }
 
 func (d *dumb) putTeam(id, name string, members []string, rules dumbRules) string {

@@ -98,12 +98,6 @@ type dumbTeam struct {
 	balances   map[string]map[*dumbAgent]int64 // by unrestricted ring
 }
 
-// A dumbFormer is a member as she was when she left.
-type dumbFormer struct {
-	*dumbMember
-	leftMs int64
-}
-
 type dumbEpisode struct {
 	sinceMs           int64
 	alertMs           int64
@@ -322,21 +316,6 @@ func (t *dumbTeam) searchOrder(c *dumbConversation) []*dumbMember {
 		return t.inLap(t.cursors[ring]) // of nobody's turn there is no lap
 	}
 	return t.inTurn(ring)
-}
-
-// markMissed marks the absent members who would have had the turn that next takes.
-func (d *dumb) markMissed(t *dumbTeam, c *dumbConversation, next *dumbMember) {
-	if t.rules.onReturn != "next" || t.lacksCursor(c) || t.rules.order == "least_recently_assigned" && t.ringName(c) == wholeRing {
-		return
-	}
-	for _, m := range t.searchOrder(c) {
-		if m == next {
-			return
-		}
-		if !t.accepts(m.agent.status) && c.suits(m.agent) && (t.rules.strategy != "least_open" || d.load(m) <= d.load(next)) {
-			m.missed = true
-		}
-	}
 }
 
 func (d *dumb) load(m *dumbMember) (open int) {

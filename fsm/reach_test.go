@@ -8,6 +8,7 @@ import (
 
 func init() {
 	samples = append(samples, PutAccessSettings{RestrictSupervisors: new(true)})
+	laterSamples["later entry of access.settings_put, restrict_agents"] = PutAccessSettings{RestrictAgents: new(true)}
 	laterRows["editions, with a publisher"] = store.Edition{Rule: 1, Edition: 3, Publisher: &store.TokenScope{Role: store.RoleSupervisor, Agent: 2, Inboxes: []store.InboxHandle{4}, Teams: []store.TeamHandle{5}}}
 }
 

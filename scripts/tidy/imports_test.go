@@ -29,7 +29,7 @@ var importTable = map[string]importRow{
 	"fsm/input":         {code: []string{"fsm", "fsm/store"}, tests: []string{"fsm/..."}},
 	"fsm/input/horizon": {code: []string{"fsm", "fsm/store", "fsm/input/hours"}},
 	"fsm/query":         {code: []string{"fsm", "fsm/store", "fsm/casefold"}, tests: []string{"fsm/...", "rotation"}},
-	"fsm/query/report":  {code: []string{"fsm", "fsm/store", "fsm/casefold", "fsm/input/horizon", "fsm/input/hours"}, tests: []string{"fsm/...", "rotation"}},
+	"fsm/query/report":  {code: []string{"fsm", "fsm/store", "fsm/casefold", "fsm/input/horizon", "fsm/input/hours", "rotation"}, tests: []string{"fsm/..."}},
 
 	"cluster":           {code: []string{"fsm", "fsm/store", "fsm/collation", "cluster/archive", "cluster/storage", "cluster/wire", "cluster/gossip", "cluster/stopwatch"}, tests: []string{"cluster/...", "rotation"}},
 	"cluster/archive":   {code: []string{"fsm", "fsm/store"}},
