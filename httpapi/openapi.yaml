@@ -797,7 +797,7 @@ paths:
                 agent: mallory
                 host: calendar.example.com
                 zone: Europe/Berlin
-                set_at: "2026-11-21T09:00:00.820Z"
+                set_at: "2026-11-21T09:00:00.840Z"
                 out_since: null
                 out_until: null
                 reason: null
@@ -921,7 +921,7 @@ paths:
                 agent: mallory
                 host: calendar.example.com
                 zone: Europe/Berlin
-                set_at: "2026-11-21T09:00:00.820Z"
+                set_at: "2026-11-21T09:00:00.840Z"
                 out_since: null
                 out_until: null
                 reason: null
@@ -1538,7 +1538,7 @@ paths:
               example:
                 agent: mallory
                 path: null
-                expires_at: "2026-11-24T09:00:00.840Z"
+                expires_at: "2026-11-24T09:00:00.860Z"
         "400":
           $ref: '#/components/responses/Invalid'
         "401":
@@ -16728,7 +16728,7 @@ paths:
                       presence:
                         status: unavailable
                         reason: null
-                        since: "2026-11-21T09:00:00.870Z"
+                        since: "2026-11-21T09:00:00.890Z"
                         by: system:anonymous
                         until: null
                         lease_seconds: null
@@ -16740,7 +16740,7 @@ paths:
                       teams:
                         - sales
                       open: 0
-                      revision: 92
+                      revision: 94
                   - status: 200
                     body:
                       id: sales
@@ -16778,7 +16778,7 @@ paths:
                         count_manual: true
                         count_owned: true
                         max_catch_up: 5
-                      revision: 93
+                      revision: 95
                       when_away: keep
                       dwell_seconds: 0
                       unassign_on_close: false
@@ -16824,7 +16824,7 @@ paths:
                         agents: {}
                       phone_region: null
                       service_level: null
-                      revision: 94
+                      revision: 96
                       warnings:
                         - code: team_unavailable
                           detail: no one in the team is available; new conversations are queued or go to the fallback until a member is set to available (rondo agent available AGENT)
@@ -19275,6 +19275,7 @@ paths:
                       reason: null
                       detail: null
                     send_failure: null
+                    failed_items: 0
                     address: http://example.com/v1/connectors/whatsapp/deliveries
                     address_from: node
                     polling: null
@@ -19372,6 +19373,7 @@ paths:
                   reason: null
                   detail: null
                 send_failure: null
+                failed_items: 0
                 address: http://example.com/v1/connectors/whatsapp/deliveries
                 address_from: node
                 polling: null
@@ -19515,6 +19517,7 @@ paths:
                   reason: null
                   detail: null
                 send_failure: null
+                failed_items: 0
                 address: http://example.com/v1/connectors/whatsapp/deliveries
                 address_from: node
                 polling: null
@@ -19652,6 +19655,7 @@ paths:
                   reason: null
                   detail: null
                 send_failure: null
+                failed_items: 0
                 address: http://example.com/v1/connectors/whatsapp/deliveries
                 address_from: node
                 polling: null
@@ -19934,6 +19938,177 @@ paths:
           $ref: '#/components/responses/Failed'
         "503":
           $ref: '#/components/responses/Unavailable'
+  /v1/connectors/{id}/dismiss:
+    post:
+      operationId: dismissFailedItems
+      tags: [connectors]
+      summary: Dismiss failed items
+      description: Removes one item or all from the list, and abandons their work. A dismissed ticket is synced again when it next changes.
+      parameters:
+        - name: id
+          in: path
+          description: The resource's id. Decision ids come from responses and look like `1042.0`.
+          schema:
+            type: string
+            minLength: 1
+            maxLength: 64
+            pattern: ^[A-Za-z0-9+.:@_-]+$
+          required: true
+        - $ref: '#/components/parameters/Idempotency-Key'
+        - $ref: '#/components/parameters/Rondo-Actor'
+      requestBody:
+        required: false
+        content:
+          application/json:
+            schema:
+              $ref: '#/components/schemas/DismissFailedItems'
+      responses:
+        "200":
+          description: Success.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+            Rondo-Outcome:
+              $ref: '#/components/headers/RondoOutcome'
+            Idempotency-Replayed:
+              $ref: '#/components/headers/IdempotencyReplayed'
+            Rondo-Events:
+              $ref: '#/components/headers/RondoEvents'
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/FailedItems'
+              example:
+                connector: whatsapp
+                items: []
+        "400":
+          $ref: '#/components/responses/Invalid'
+        "401":
+          $ref: '#/components/responses/NotSignedIn'
+        "403":
+          description: |-
+            Forbidden.
+
+            * `not_permitted`: Permission denied.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [not_permitted]
+        "404":
+          description: |-
+            Not Found.
+
+            * `not_found`: Not found.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [not_found]
+        "408":
+          $ref: '#/components/responses/BodyIncomplete'
+        "409":
+          description: |-
+            Conflict.
+
+            * `upgrade_unfinished`: Upgrade not finished.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [upgrade_unfinished]
+        "413":
+          $ref: '#/components/responses/TooLarge'
+        "415":
+          $ref: '#/components/responses/NotJSON'
+        "422":
+          description: |-
+            Unprocessable Entity.
+
+            * `idempotency_key_reused`: Idempotency key reused.
+            * `key_expired`: Idempotency key expired.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [idempotency_key_reused, key_expired]
+        "429":
+          $ref: '#/components/responses/TooBusy'
+        "500":
+          $ref: '#/components/responses/Failed'
+        "503":
+          $ref: '#/components/responses/Unavailable'
+  /v1/connectors/{id}/failed-items:
+    get:
+      operationId: listFailedItems
+      tags: [connectors]
+      summary: List a connector's failed items
+      description: Returns the tickets, messages, notifications, emails and optional requests that have failed three times, or with an error that waiting does not fix. The connector continues with its other work. At most 500 are kept.
+      parameters:
+        - name: id
+          in: path
+          description: The resource's id. Decision ids come from responses and look like `1042.0`.
+          schema:
+            type: string
+            minLength: 1
+            maxLength: 64
+            pattern: ^[A-Za-z0-9+.:@_-]+$
+          required: true
+        - $ref: '#/components/parameters/consistency'
+        - $ref: '#/components/parameters/max_stale'
+        - $ref: '#/components/parameters/min_index'
+        - $ref: '#/components/parameters/wait'
+        - $ref: '#/components/parameters/Rondo-Actor'
+      responses:
+        "200":
+          description: Success.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/FailedItems'
+              example:
+                connector: whatsapp
+                items: []
+        "400":
+          $ref: '#/components/responses/Invalid'
+        "401":
+          $ref: '#/components/responses/NotSignedIn'
+        "403":
+          $ref: '#/components/responses/NotPermitted'
+        "404":
+          description: |-
+            Not Found.
+
+            * `not_found`: Not found.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [not_found]
+        "429":
+          $ref: '#/components/responses/TooBusy'
+        "500":
+          $ref: '#/components/responses/Failed'
+        "503":
+          $ref: '#/components/responses/Unavailable'
   /v1/connectors/{id}/import:
     post:
       operationId: importHelpDesk
@@ -20150,6 +20325,118 @@ paths:
             application/json:
               schema:
                 $ref: '#/components/schemas/Import'
+        "400":
+          $ref: '#/components/responses/Invalid'
+        "401":
+          $ref: '#/components/responses/NotSignedIn'
+        "403":
+          description: |-
+            Forbidden.
+
+            * `not_permitted`: Permission denied.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [not_permitted]
+        "404":
+          description: |-
+            Not Found.
+
+            * `not_found`: Not found.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [not_found]
+        "408":
+          $ref: '#/components/responses/BodyIncomplete'
+        "409":
+          description: |-
+            Conflict.
+
+            * `upgrade_unfinished`: Upgrade not finished.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [upgrade_unfinished]
+        "413":
+          $ref: '#/components/responses/TooLarge'
+        "415":
+          $ref: '#/components/responses/NotJSON'
+        "422":
+          description: |-
+            Unprocessable Entity.
+
+            * `idempotency_key_reused`: Idempotency key reused.
+            * `key_expired`: Idempotency key expired.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
+          x-codes: [idempotency_key_reused, key_expired]
+        "429":
+          $ref: '#/components/responses/TooBusy'
+        "500":
+          $ref: '#/components/responses/Failed'
+        "503":
+          $ref: '#/components/responses/Unavailable'
+  /v1/connectors/{id}/retry:
+    post:
+      operationId: retryFailedItems
+      tags: [connectors]
+      summary: Retry failed items
+      description: Ends the backoff of one item or of all that are not final. Returns immediately; an item leaves the list when it succeeds.
+      parameters:
+        - name: id
+          in: path
+          description: The resource's id. Decision ids come from responses and look like `1042.0`.
+          schema:
+            type: string
+            minLength: 1
+            maxLength: 64
+            pattern: ^[A-Za-z0-9+.:@_-]+$
+          required: true
+        - $ref: '#/components/parameters/Idempotency-Key'
+        - $ref: '#/components/parameters/Rondo-Actor'
+      requestBody:
+        required: false
+        content:
+          application/json:
+            schema:
+              $ref: '#/components/schemas/RetryFailedItems'
+      responses:
+        "200":
+          description: Success.
+          headers:
+            Rondo-Index:
+              $ref: '#/components/headers/RondoIndex'
+            Rondo-Outcome:
+              $ref: '#/components/headers/RondoOutcome'
+            Idempotency-Replayed:
+              $ref: '#/components/headers/IdempotencyReplayed'
+            Rondo-Events:
+              $ref: '#/components/headers/RondoEvents'
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/FailedItems'
+              example:
+                connector: whatsapp
+                items: []
         "400":
           $ref: '#/components/responses/Invalid'
         "401":
@@ -23214,7 +23501,7 @@ paths:
               schema:
                 $ref: '#/components/schemas/OverviewReport'
               example:
-                now: "2026-11-21T09:00:00.850Z"
+                now: "2026-11-21T09:00:00.870Z"
                 today: "2026-11-21T00:00:00.000Z"
                 zone: UTC
                 all:
@@ -23657,7 +23944,7 @@ paths:
               schema:
                 $ref: '#/components/schemas/WaitingReport'
               example:
-                from: "2026-11-14T09:00:00.850Z"
+                from: "2026-11-14T09:00:00.870Z"
                 to: null
                 zone: UTC
                 kept_since: null
@@ -23988,8 +24275,8 @@ paths:
                   - conversation: 01jd0000-0000-7000-8000-000000000001
                     since: "2026-11-21T09:00:00.200Z"
                 previous:
-                  from: "2026-11-07T09:00:00.849Z"
-                  to: "2026-11-14T09:00:00.850Z"
+                  from: "2026-11-07T09:00:00.869Z"
+                  to: "2026-11-14T09:00:00.870Z"
                   zone: UTC
                   kept_since: null
                   truncated: false
@@ -34754,7 +35041,7 @@ components:
     Connector:
       type: object
       description: An account at a messaging provider.
-      required: [id, name, kind, inbox, opens, settings, secrets_set, last_event_at, refusals, send_failure, address, address_from, polling, revision]
+      required: [id, name, kind, inbox, opens, settings, secrets_set, last_event_at, refusals, send_failure, failed_items, address, address_from, polling, revision]
       properties:
         id:
           type: string
@@ -34794,6 +35081,10 @@ components:
             - $ref: '#/components/schemas/SendFailure'
           nullable: true
           description: Why the latest assignment message or notification was not sent; null if it was sent.
+        failed_items:
+          type: integer
+          format: int64
+          description: The number of failed items; see `GET /v1/connectors/{id}/failed-items`.
         address:
           type: string
           description: The webhook URL to enter at the provider. If it starts with a slash, prefix it with a node's base URL. It is empty for a mailbox that Rondo polls.
@@ -35933,6 +36224,21 @@ components:
           type: string
           nullable: true
           description: A human-readable description of the error.
+    DismissFailedItems:
+      type: object
+      description: Removes failed items from a connector's list, and ends their retries.
+      additionalProperties: false
+      properties:
+        connector:
+          type: string
+          description: Taken from the path. Omit this field.
+          nullable: true
+        item:
+          type: string
+          maxLength: 250
+          pattern: ^[^\x00-\x1F\x7F-\x9F]*$
+          nullable: true
+          description: The id of one item. If omitted, all items are dismissed.
     DoneEscalation:
       type: object
       description: An escalation step that has run.
@@ -36497,6 +36803,49 @@ components:
           type: string
           nullable: true
           description: 'The signing secret: `whsec_` followed by the base64 encoding of 24 to 64 random bytes. If omitted when a secret is needed, the node generates one and returns it once.'
+    FailedItem:
+      type: object
+      description: A piece of work that a connector has failed to do.
+      required: [id, kind, conversation, reason, detail, since, final]
+      properties:
+        id:
+          type: string
+          description: The item's id, such as `ticket:1042`.
+        kind:
+          type: string
+          enum: [ticket, message, notification, email, request]
+          description: The kind of work. A `request` is a periodic request that assignments do not depend on.
+        conversation:
+          type: string
+          nullable: true
+          description: The id of the conversation; null if there is none.
+        reason:
+          type: string
+          description: The error code, such as `forbidden` or `expired`.
+        detail:
+          type: string
+          description: A human-readable description of the error, and what to do.
+        since:
+          type: string
+          format: date-time
+          nullable: true
+          description: When the item was first listed.
+        final:
+          type: boolean
+          description: Whether the item is only reported. Other items are retried.
+    FailedItems:
+      type: object
+      description: The list of the work that a connector has failed to do.
+      required: [connector, items]
+      properties:
+        connector:
+          type: string
+          description: The connector's id.
+        items:
+          type: array
+          items:
+            $ref: '#/components/schemas/FailedItem'
+          description: The items, newest first.
     FailingCheck:
       type: object
       description: A failing readiness check.
@@ -41403,6 +41752,21 @@ components:
           type: string
           nullable: true
           description: Why due conversations are not being deleted, and what to do; null if no problem is known.
+    RetryFailedItems:
+      type: object
+      description: Makes a connector retry failed items now, instead of after their backoff.
+      additionalProperties: false
+      properties:
+        connector:
+          type: string
+          description: Taken from the path. Omit this field.
+          nullable: true
+        item:
+          type: string
+          maxLength: 250
+          pattern: ^[^\x00-\x1F\x7F-\x9F]*$
+          nullable: true
+          description: The id of one item. If omitted, all items that are not final are retried.
     Revision:
       type: object
       description: One revision of a resource. `at` and `actor` are null if the resource predates revision tracking or was created by a message.

@@ -467,4 +467,11 @@ var sentences = []Listed{
 	456: {Text: "header_value needs a header name, such as X-Api-Key"},
 	457: {Text: "must be at most %d letters, digits and hyphens, such as X-Api-Key"},
 	458: {Text: "must be at most %d printable ASCII characters, without a space at either end"},
+	459: {Text: "agent %q is suspended; ask an admin to reinstate the agent"},
+	460: {Text: "agent %q is suspended; choose another agent, or reinstate this one"},
+	461: {Text: "connector %q has no failed item %q; it may have succeeded since"},
+	462: {Text: "item %q is final, so there is nothing to retry; dismiss it instead"},
+	463: {Text: "priority %d is listed twice; remove one entry"},
+	464: {Text: "the secret %s of connector %q has been replaced or removed"},
+	465: {Text: "you cannot suspend yourself; ask another admin"},
 }
