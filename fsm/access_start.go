@@ -83,7 +83,7 @@ type PutAccessSettings struct {
 	// supervisors have access to every inbox.
 	RestrictSupervisors *bool `json:"restrict_supervisors" cbor:"1,keyasint,omitempty"`
 	// If `true`, agents can change only their own conversations and claim those of their teams. They
-	// cannot edit contacts, or create inbound messages and leads.
+	// cannot edit contacts, or create conversations, inbound messages and leads.
 	RestrictAgents *bool `json:"restrict_agents" cbor:"2,keyasint,omitempty" since:"10"`
 }
 

@@ -13,8 +13,8 @@ func rejectPeerAction(s *store.State, c Command, by store.Agent) (r *store.Rejec
 	switch {
 	case right == "conversations.note", right == "contacts.follow":
 		return nil
-	case s.Settings.RestrictAgents && (right == "contacts.write" || createsInbound(c)):
-		return store.Reject(store.NotPermitted, "agents cannot edit contacts or create inbound messages and leads while restrict_agents is on; ask a supervisor")
+	case s.Settings.RestrictAgents && (right == "contacts.write" || createsWork(c)):
+		return store.Reject(store.NotPermitted, "agents cannot edit contacts or create conversations, inbound messages and leads while restrict_agents is on; ask a supervisor")
 	}
 	eachNamed(c, func(id any) {
 		if id, ok := id.(store.ConversationID); ok && r == nil {
@@ -26,15 +26,13 @@ func rejectPeerAction(s *store.State, c Command, by store.Agent) (r *store.Rejec
 	return r
 }
 
-func createsInbound(c Command) bool {
-	switch c := c.(type) {
-	case OpenConversation:
-		return c.Direction != store.DirectionNames[store.Outbound]
-	case AddMessage:
-		return c.Direction != store.DirectionNames[store.Outbound]
-	default:
-		return RightOf(c) == "messages.receive"
+// createsWork reports whether c can create a conversation, or make one wait for an agent. An outbound
+// conversation counts too, because its creator could claim it and have it requeued.
+func createsWork(c Command) bool {
+	if message, ok := c.(AddMessage); ok {
+		return message.Direction != store.DirectionNames[store.Outbound]
 	}
+	return RightOf(c) == "conversations.open" || RightOf(c) == "messages.receive"
 }
 
 // rejectPeerChange is rejectPeerAction for one conversation that c names.

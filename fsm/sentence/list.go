@@ -458,7 +458,7 @@ var sentences = []Listed{
 	447: {Text: "the UTC offsets of the time zone are invalid; choose another time zone"},
 	448: {Text: "agent %q has reached the team's rate limit or quota, which also applies to their claims (binds_people); wait until it is renewed, or ask a supervisor to assign conversation %q"},
 	449: {Text: "agent %q cannot set their own weight in team %q; omit weight, or ask a supervisor"},
-	450: {Text: "agents cannot edit contacts or create inbound messages and leads while restrict_agents is on; ask a supervisor"},
+	450: {Text: "agents cannot edit contacts or create conversations, inbound messages and leads while restrict_agents is on; ask a supervisor"},
 	451: {Text: "conversation %q is offered to %q, and only a supervisor can change it until the offer ends"},
 	452: {Text: "while restrict_agents is on, agents can change only their own conversations and claim those of their teams; ask a supervisor to change conversation %q"},
 	453: {Text: "Rondo sets this header itself; use another name, such as X-Api-Key"},

@@ -18,7 +18,7 @@ func (c command) set() *cobra.Command {
 	}
 	flags := map[string]*bool{
 		"restrict-supervisors": cmd.Flags().Bool("restrict-supervisors", false, "supervisors, and the rules they publish, need to be on an inbox's access list"),
-		"restrict-agents":      cmd.Flags().Bool("restrict-agents", false, "agents change only their own conversations, and cannot edit contacts or create leads"),
+		"restrict-agents":      cmd.Flags().Bool("restrict-agents", false, "agents change only their own conversations, and cannot edit contacts or create conversations"),
 	}
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		settings := map[string]bool{}
