@@ -33,7 +33,7 @@ var followedAdvice = map[string][]struct{ phrase, marker string }{
 		{"Start %s again; if its machine is lost", "state=impaired do=start_node"},
 		{"Add nodes: a cluster of three", "do=add_nodes"},
 		{"is kept out: stop it, and", "failing=identity"},
-		{"takes no part in the cluster: stop it", "/manual/backup-and-restore#rehearse-a-restore-or-make-a-staging-copy"},
+		{"takes no part in the cluster: stop it", "/manual/operate#if-a-machine-was-cloned"},
 		{"If they should belong to this one, move their data directories aside", "failing=gossip"},
 		{"and remove %s: rondo cluster remove %s", "rondo cluster remove"},
 		{"use rondo recover", "rondo recover"},

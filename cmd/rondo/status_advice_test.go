@@ -172,7 +172,7 @@ func TestAdviceOnNodes(t *testing.T) {
 	c.start(t, quickly)
 	d.start(t, "--node-id=n3")
 	a.awaitFindings(t, 1, "failing=identity", "n3 at "+d.cluster)
-	d.awaitFindings(t, 1, "failing=membership", "/manual/backup-and-restore#rehearse-a-restore-or-make-a-staging-copy", "rondo cluster status")
+	d.awaitFindings(t, 1, "failing=membership", "/manual/operate#if-a-machine-was-cloned", "rondo cluster status")
 	a.awaitFindings(t, 1, "state=impaired accepts_work=true")
 	d.stop(t)
 	d.wipe(t)
