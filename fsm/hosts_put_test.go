@@ -15,7 +15,8 @@ func init() {
 	laterSamples["entry with webhook.put, options"] = PutWebhook{ID: "crm", Name: "CRM", URL: "https://crm.example.com/", Types: []string{store.AssignmentChanged},
 		WebhookOptions: WebhookOptions{ContentType: store.PlainJSON, IncludeDetails: true, HeaderName: "X-Api-Key", HeaderSealed: store.Sealed("sealed")}}
 	maps.Copy(laterRows, map[string]any{
-		"egress": store.Egress{Hosts: []string{"crm.example.com"}, Revision: 3, Leader: node},
+		"egress":                  store.Egress{Hosts: []string{"crm.example.com"}, Revision: 3, Leader: node},
+		"webhooks, within a team": store.Webhook{Handle: 3, ID: "crm", WantedEvents: store.WantedEvents{Team: 2, Assignments: true, WithinTeam: true}},
 		"webhooks, options": store.Webhook{Handle: 3, ID: "crm", WantedEvents: store.WantedEvents{Assignments: true},
 			Format: store.WebhookFormat{PlainJSON: true, Details: true, HeaderName: "X-Api-Key", HeaderValue: store.Sealed("sealed")}},
 	})

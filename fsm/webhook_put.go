@@ -112,6 +112,7 @@ func (c PutWebhook) apply(tx *Tx) (store.Result, error) {
 		old = store.Webhook{Handle: gone.Handle, ID: c.ID}
 	}
 	row, err := c.over(tx.State, old)
+	row.WithinTeam = row.Assignments && len(callerOf(tx).token.Teams) > 0
 	if err == nil {
 		row.Format, err = c.format(tx, old)
 	}

@@ -2,6 +2,7 @@ package httpapi
 
 import (
 	"encoding/json"
+	"fmt"
 	"net/http"
 	"strings"
 	"testing"
@@ -84,6 +85,39 @@ func TestAssignmentSubscription(t *testing.T) {
 	}
 }
 
+func TestTeamFilterFollowsATransferOut(t *testing.T) {
+	g := newIntegrated(t)
+	g.must(t, "admin", "PUT", "/v1/teams/care", `{"name":"Care","members":[{"agent":"ben"}]}`)
+	g.secrets["sales"] = g.secretOf(t, g.must(t, "admin", "PUT", "/v1/tokens/sales", `{"name":"X","role":"admin","teams":["sales"]}`))
+	g.must(t, "admin", "POST", "/v1/conversations", `{"id":"c1","inbox":"sms","contact":"kim"}`)
+	after := g.newest()
+	g.must(t, "admin", "PUT", "/v1/conversations/c1/team", `{"team":"care"}`)
+	last, url := g.newest(), serve(t, g.machine, EventOptions{}).URL+"/v1/events?team=sales&after="+after
+	for i, c := range []struct {
+		role, types string
+		want        int
+	}{{"admin", "assignment.changed", 1}, {"sales", "assignment.changed", 0}, {"admin", "conversation.transferred", 0}} {
+		events := named(watch(t, url+"&types="+c.types, secretHeader, "Bearer "+g.secrets[c.role]).until(last))
+		if len(events) != c.want || c.want == 1 && !strings.Contains(events[0].data, `"team":"care","assignee":"ben","previous_assignee":"ana"`) {
+			t.Errorf("the stream of %s for %s: %v", c.role, c.types, events)
+		}
+		id := fmt.Sprint("hook", i)
+		g.must(t, c.role, "PUT", "/v1/webhooks/"+id, `{"name":"X","url":"https://crm.example.com/","off":true,"team":"sales","types":["`+c.types+`"]}`)
+		v := g.machine.View(0)
+		row, _ := v.Webhooks.ByID(store.WebhookID(id))
+		from, _ := parsePosition(after)
+		wanted := 0
+		for rec := range v.Records.From(behind(from)) {
+			if row.Wants(&rec) {
+				wanted++
+			}
+		}
+		if wanted != c.want {
+			t.Errorf("the webhook of %s for %s wants %d events, not %d", c.role, c.types, wanted, c.want)
+		}
+	}
+}
+
 // The requests are made in order. No sender runs, so nothing is called.
 func TestWebhookOptionsAndHosts(t *testing.T) {
 	g := newIntegrated(t)
@@ -103,7 +137,11 @@ func TestWebhookOptionsAndHosts(t *testing.T) {
 		{"admin", "GET", hook, "", 200, `"content_type":"application/cloudevents+json"`},
 		{"admin", "PUT", hook, base + `"include_details":true}`, 400, `"/include_details"`},
 		{"scoped", "PUT", hook, base + `"types":["assignment.changed"],"include_details":true}`, 403, "contacts.read"},
-		{"admin", "PUT", hook, base + `"types":["assignment.changed"],"include_details":true}`, 200, `"warnings":[]`},
+		{"admin", "PUT", hook, base + `"types":["assignment.changed"],"include_details":true}`, 200, `"code":"misses_leads"`},
+		{"admin", "GET", hook, "", 200, `"warnings":[]`},
+		{"admin", "PUT", hook, base + `"types":["assignment.change"]}`, 400, "did you mean assignment.changed?"},
+		{"admin", "PATCH", hook, `{"types":["assignment.change"]}`, 400, "did you mean assignment.changed?"},
+		{"admin", "GET", "/v1/events?types=assignment.change", "", 400, "did you mean assignment.changed?"},
 		{"scoped", "PATCH", hook, `{"url":"https://crm.example.com/b"}`, 403, "contacts.read"},
 		{"admin", "PATCH", hook, `{"content_type":"text/plain"}`, 400, `"/content_type"`},
 		{"admin", "PATCH", hook, `{"header_name":"Webhook-Id","header_value":"x"}`, 400, "sets this header itself"},

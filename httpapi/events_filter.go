@@ -76,10 +76,19 @@ func (f *eventFilter) readTypes(q query) error {
 	}
 	for name := range strings.SplitSeq(text, ",") {
 		if !f.AddType(name) {
-			return invalid(inQuery("types", "unknown_value", fmt.Sprintf("unknown event type %q; valid types are %s", clip(name), store.JoinedEvents)))
+			return invalid(inQuery("types", "unknown_value", unknownType(name)))
 		}
 	}
 	return nil
+}
+
+// unknownType describes a name that is no event type. There are too many types to list them.
+func unknownType(name string) string {
+	says := fmt.Sprintf("unknown event type %q; ", clip(name))
+	if near := nearestOf(name, append(store.EventNames(), store.AssignmentChanged)); near != "" {
+		return says + "did you mean " + near + "? See /manual/event-types"
+	}
+	return says + "see /manual/event-types"
 }
 
 // detailsOf parses include_details, and checks that p may read contacts.

@@ -29,8 +29,11 @@ func TestFormValuesAndIDs(t *testing.T) {
 	submit := func(members string) reply {
 		return do(h, "POST", "/v1/inboxes/i/forms", `{"form":"demo","from":{"address":"kim@example.com"}`+members+`}`)
 	}
-	if r := submit(`,"id":7,"fields":{"seats":25,"price":-1.50,"trial":true,"plan":"pro"}`); !strings.Contains(r.body, `{"plan":"pro","price":"-1.50","seats":"25","trial":"true"}`) {
+	if r := submit(`,"id":7,"fields":{"seats":25,"price":-1.50,"trial":true,"plan":"pro","z":null}`); !strings.Contains(r.body, `{"plan":"pro","price":"-1.50","seats":"25","trial":"true"}`) {
 		t.Errorf("numbers and booleans: %d %s", r.status, r.body)
+	}
+	if r := submit(`,"fields":{"plan": null}`); !strings.Contains(r.body, `"plan":"pro"`) {
+		t.Errorf("a null field is not absent: %d %s", r.status, r.body)
 	}
 	if r := submit(`,"fields":{"list":[1]}`); r.status != http.StatusBadRequest || !strings.Contains(r.body, "/fields/list") {
 		t.Errorf("a list: %d %s", r.status, r.body)

@@ -113,12 +113,15 @@ func (s *shape) inOrder(a, b string) int { return cmp.Compare(s.fields[a].number
 func (s *shape) known() []string { return slices.Sorted(maps.Keys(s.fields)) }
 
 // nearest returns the field that name is probably a typo of, or "".
-func (s *shape) nearest(name string) string {
+func (s *shape) nearest(name string) string { return nearestOf(name, s.known()) }
+
+// nearestOf returns the candidate that name is probably a typo of, or "".
+func nearestOf(name string, candidates []string) string {
 	best, bestDistance := "", max(2, len(name)/3)+1
 	if len(name) > 40 {
 		return ""
 	}
-	for _, known := range s.known() {
+	for _, known := range candidates {
 		if d := store.LettersApart(strings.ToLower(name), known); d < bestDistance && d < len(known) {
 			best, bestDistance = known, d
 		}

@@ -43,15 +43,18 @@ func warnOfManualInbox(_ *store.State, put fsm.PutInbox) []warningView {
 	if put.Assignment.Team == "" || put.Assignment.Mode != "" && put.Assignment.Mode != "manual" {
 		return nil
 	}
-	return []warningView{{"manual_mode", fmt.Sprintf("the inbox has a team but is in manual mode, so it assigns nothing; set assignment.mode to rotation "+
-		"(rondo inbox set %s --mode rotation)", put.ID)}}
+	return []warningView{{"manual_mode", fmt.Sprintf("the inbox has a team but is in manual mode, so only rules assign its conversations; to assign all of them, "+
+		"set assignment.mode to rotation (rondo inbox set %s --mode rotation)", put.ID)}}
 }
 
 // warnOfAbsentTeam warns if a team assigns automatically, and none of its members is eligible.
 func warnOfAbsentTeam(v *store.State, put fsm.PutTeam) []warningView {
 	team, _ := v.Teams.ByID(put.ID)
-	if team.Members == 0 || team.ByHand {
+	if team.ByHand {
 		return nil
+	}
+	if team.Members == 0 {
+		return []warningView{{"team_empty", fmt.Sprintf("the team has no members, so it assigns nothing; add some (rondo team set %s --members AGENT)", put.ID)}}
 	}
 	now, _ := store.PresentRevision(v, store.Subject{Noun: store.NounTeam, Handle: uint64(team.Handle)})
 	for _, agent := range now.Seats {

@@ -19,7 +19,7 @@ var webhooks = noun[store.WebhookID, store.WebhookHandle, store.Webhook, webhook
 	rows:     func(v *store.State) table[store.WebhookID, store.WebhookHandle, store.Webhook] { return v.Webhooks },
 	key:      func(row store.Webhook) (store.WebhookID, store.WebhookHandle) { return row.ID, row.Handle },
 	view:     viewWebhook,
-	input:    inputOf[fsm.PutWebhook](),
+	input:    inputOf(suggestTypes),
 	computed: []string{"secret", "secrets", "off_because", "deliveries", "warnings"},
 	prepare:  sealGiven,
 }
@@ -173,6 +173,18 @@ func missesAssignments(w store.WantedEvents) bool {
 	return !w.Assignments && slices.Contains(w.Types, store.ConversationAssigned) && !slices.Contains(w.Types, store.ConversationOpened)
 }
 
+// suggestTypes reports unknown event types ahead of the command's own check, which lists every type.
+func suggestTypes(c *call, put *fsm.PutWebhook) {
+	for i, name := range put.Types[:min(len(put.Types), maxFieldErrors)] {
+		if !new(store.WantedEvents).AddType(name) {
+			c.add(store.FieldError{Pointer: fmt.Sprintf("/types/%d", i), Code: "unknown_value", Detail: unknownType(name)})
+		}
+	}
+}
+
+const missesLeadsText = "a lead from a form has no inbox, so the inbox filter drops its assignments; " +
+	"to receive them, filter by team instead (--team TEAM)"
+
 // sealOptions encrypts the value of the secret header. It also clears the default content type,
 // which older feature levels then accept.
 func sealOptions(ctx context.Context, a *api, c *fsm.PutWebhook) (err error) {
@@ -253,7 +265,13 @@ func putWebhook(a *api, c *call) (answer, error) {
 	if err != nil {
 		return answer{}, err
 	}
-	return carryOut(a, c, command, func(d done) (webhookView, error) { return withWebhookSecret(d, made, d.Created) })
+	return carryOut(a, c, command, func(d done) (webhookView, error) {
+		view, err := withWebhookSecret(d, made, d.Created)
+		if command.Inbox != "" && slices.Contains(command.Types, store.AssignmentChanged) { // not on reads: the filter may be intended
+			view.Warnings = append(view.Warnings, warningView{"misses_leads", missesLeadsText})
+		}
+		return view, err
+	})
 }
 
 var exchangeWebhookInput = inputOf[fsm.ExchangeWebhookSecret]()

@@ -72,7 +72,23 @@ func TestFirstJob(t *testing.T) {
 	file = strings.NewReplacer("ana", "ida", "ben", "jon", "cho", "kay", "sales", "care", "web-", "site-", "web:", "site:", "web}", "site}", "crm: {", "erp: {off: true, ").Replace(file)
 	run("rondo apply -f -", file, "")
 	run("rondo contact submit-form site demo --from lee@example.com", "", "is owned by ida")
+	fails := func(line, want string) {
+		t.Helper()
+		if out, err := command(line).CombinedOutput(); err == nil || !strings.Contains(string(out), want) {
+			t.Fatalf("%s: %v, want a failure with %q:\n%s", line, err, want, out)
+		}
+	}
 	run("rondo inbox create manual --team care", "", "--mode rotation")
+	run("rondo contact submit-form manual demo --from max@example.com", "", "rondo inbox set INBOX --assign-forms")
+	run("rondo inbox set manual --assign-forms", "", "forms go to team care")
+	run("rondo contact submit-form manual demo --from max@example.com", "", "is owned by jon")
+	fails("rondo inbox set manual --assign-forms", "rule manual-forms already exists")
+	fails("rondo inbox set typo --assign-forms", "needs --team")
+	fails("rondo team create care --members zed --create-agents", "rondo team set care")
+	fails("rondo team create late --members zed,a/b --create-agents", "a/b")
+	fails("rondo team create late --members zed", "add --create-agents") // zed was not left behind
+	run("rondo team create empty", "", "rondo team set empty --members")
+	run("rondo webhook set flows --inbox web", "", "--team")
 	run("rondo agent create boss --role admin", "", "created")
 	run("rondo team create night --members boss", "", "rondo agent available")
 	const agents = "agents: {ana: {}, ben: {}, cho: {}, ida: {}, jon: {}, kay: {}"

@@ -18,7 +18,14 @@ func (rec *Record) ChangesAssignee() bool {
 func (w *WantedEvents) Matches(rec *Record) bool {
 	return (len(w.Types) == 0 && !w.Assignments || slices.Contains(w.Types, rec.Event) || w.Assignments && rec.ChangesAssignee()) &&
 		(w.Inbox == 0 || rec.Inbox == w.Inbox) &&
-		(w.Team == 0 || rec.Team == w.Team)
+		(w.Team == 0 || rec.Team == w.Team || w.leavesTeam(rec))
+}
+
+// leavesTeam reports whether rec changes the assignee of a conversation that was in the filter's
+// team until then. Without it, the subscriber would keep the previous assignee. Such a record is
+// about another team, so it is withheld from a filter that a token scoped to teams has set.
+func (w *WantedEvents) leavesTeam(rec *Record) bool {
+	return w.Assignments && !w.WithinTeam && rec.ChangesAssignee() && rec.Decision.Former != nil && rec.Decision.Former.Team == w.Team
 }
 
 // AddType adds the event type with an API name to the filter, and reports whether there is one.

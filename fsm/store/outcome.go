@@ -80,7 +80,7 @@ var WarningTable = []struct {
 	{WarnAssigneeAbsent, "assignee_absent", "the conversation was assigned although the assignee is not available; it stays assigned until someone moves it"},
 	{WarnAssigneeNotMember, "assignee_not_member", "the assignee is not a member of the conversation's team; the conversation stays in that team"},
 	{WarnFallbackAbsent, "fallback_absent", "the fallback agent is not available but would still be assigned conversations"},
-	{WarnTeamEmpty, "team_empty", "an inbox routes to this team, but the team has no members; new conversations are queued or go to the fallback"},
+	{WarnTeamEmpty, "team_empty", "an inbox routes to this team, but the team has no members; new conversations are queued or go to the fallback until you add some (rondo team set TEAM --members AGENT)"},
 	{WarnTeamUnavailable, "team_unavailable", "no one in the team is available; new conversations are queued or go to the fallback until a member is set to available (rondo agent available AGENT)"},
 	{WarnStillPicked, "still_picked", "one of the agent's teams ignores presence and will still assign conversations to the agent"},
 	{WarnRotationTurnedOff, "rotation_turned_off", "the inbox no longer assigns by rotation; the new mode does not use turns"},

@@ -59,6 +59,7 @@ type WantedEvents struct {
 	Team  TeamHandle  `cbor:"7,keyasint,omitempty"`
 
 	Assignments bool `cbor:"12,keyasint,omitempty" since:"10"` // the types include AssignmentChanged
+	WithinTeam  bool `cbor:"13,keyasint,omitempty" since:"10"` // a token scoped to teams set the filter; see leavesTeam
 }
 
 // A WebhookSecret signs deliveries. During a rotation, two secrets sign each one.

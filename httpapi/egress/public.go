@@ -3,6 +3,7 @@ package egress
 import (
 	"errors"
 	"net/netip"
+	"regexp"
 	"slices"
 	"strings"
 	"sync/atomic"
@@ -16,6 +17,9 @@ func (h Hosts) WithPublic(list func() []string) Hosts {
 	return h
 }
 
+// endsInNumber matches hosts such as 127.1 and 0x7f.0.0.1, which some resolvers read as addresses.
+var endsInNumber = regexp.MustCompile(`(^|\.)([0-9]+|0x[0-9a-f]*)$`)
+
 // CheckPublic returns why an admin cannot allow an entry, or nil. It judges only the text. What a
 // name resolves to is checked at each connection.
 func CheckPublic(entry string) error {
@@ -24,6 +28,9 @@ func CheckPublic(entry string) error {
 	}
 	host, _, _ := splitEntry(entry) // ParseHosts has checked it
 	ip, err := netip.ParseAddr(host)
+	if err != nil && endsInNumber.MatchString(host) {
+		return errors.New(entry + " is neither a host name nor an IP address in its usual form; write an IPv4 address as four decimal numbers")
+	}
 	if err == nil && (odd(ip.Unmap()) || private(ip.Unmap())) || err != nil && (!strings.Contains(host, ".") || strings.HasSuffix(host, ".localhost")) {
 		return errors.New(entry + " is not a public host; only webhook_hosts in the nodes' configuration can allow it. During development, use rondo listen")
 	}

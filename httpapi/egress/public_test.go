@@ -14,6 +14,8 @@ import (
 
 func TestCheckPublic(t *testing.T) {
 	for entry, want := range map[string]bool{
+		"127.1:9390": false, "0x7f.0.0.1:9390": false, "0177.0.0.1": false, "127.0.0.0X1": false, "127.1.": false, "2130706433": false, "*.0.1": false,
+		"1.example.com": true, "0x7f.example.com": true,
 		"crm.example.com": true, "crm.example.com:8443": true, "*.example.com": true, "93.184.216.34": true, "[2606:2800:220:1::1]:443": true,
 		"localhost": false, "a.localhost:80": false, "intranet": false, "127.0.0.1:9000": false, "10.0.0.7": false, "169.254.169.254": false,
 		"[::1]:80": false, "::ffff:10.0.0.7": false, "0.0.0.0": false, "*.com": false, "https://crm.example.com": false, "": false,

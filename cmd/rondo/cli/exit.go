@@ -99,7 +99,7 @@ func codeOf(p *client.Problem) int {
 // hints maps API error codes to a suggested next step.
 var hints = map[string]string{
 	"revision_mismatch":   "The resource was changed in the meantime. Review it, then run the command again.",
-	"not_permitted":       "Use --actor to act as someone with this permission, or ask an admin.",
+	"not_permitted":       "Use a login or token that has this permission.",
 	"in_use":              "Remove the references to it, then run the command again.",
 	"already_assigned":    "To reassign it, run: rondo conversation assign ID AGENT.",
 	"method_not_allowed":  "This node does not support the request and may be running an older version. Compare rondo version with rondo cluster status.",

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"net/url"
 	"regexp"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -92,6 +93,9 @@ func (w *following) filter(cmd *cobra.Command) url.Values {
 	}
 	if filter.Get("types") == "conversation.assigned" {
 		fmt.Fprintln(cmd.ErrOrStderr(), "warning: conversation.assigned misses immediate assignments; use --types "+assignments)
+	}
+	if filter.Has("inbox") && strings.Contains(filter.Get("types"), assignments) {
+		fmt.Fprintln(cmd.ErrOrStderr(), "warning: a lead from a form has no inbox, so --inbox drops its assignments; to receive them, use --team instead")
 	}
 	return filter
 }

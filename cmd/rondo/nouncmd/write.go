@@ -100,7 +100,7 @@ func (w *writing) run(cmd *cobra.Command, args []string) error {
 			return slipped(w.file, slips)
 		}
 	}
-	if len(named) == 0 && whole == nil && !w.create {
+	if len(named) == 0 && whole == nil && !w.create && !w.shortcut {
 		return cli.Usage("nothing to set: specify a field flag or a file with -f; see: %s --help", cmd.CommandPath())
 	}
 	path := w.noun.Path() + "/" + url.PathEscape(args[0])
@@ -132,6 +132,8 @@ func (w *writing) run(cmd *cobra.Command, args []string) error {
 	}
 	if w.shortcut {
 		write = shortcuts[w.noun].around(write, noun.Merge(whole, named, cli.Doc{"id": args[0]}), cmd.ErrOrStderr())
+	} else if w.noun == noun.Team && w.create {
+		write = offerCreateAgents(write)
 	}
 	if err = change(cmd, w.o, showWritten(w.noun, &created, named), write); whole != nil {
 		return err // errors in a file keep their JSON pointers

@@ -4,6 +4,7 @@ import { execFileSync } from "node:child_process";
 import { once } from "node:events";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { createServer, request } from "node:http";
+import { createServer as createTLSServer } from "node:https";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
@@ -54,6 +55,23 @@ test("a no has its code, and its fields", async () => {
   });
   await assert.rejects(rondo.call("GET /v1/agents/{id}", { path: { id: "zoe" } }), { name: "Refusal", code: "not_found" });
   assert.throws(() => new Rondo({ nodes: [] }), /at least one URL/);
+});
+
+test("an untrusted certificate ends a request, a stream and a batch, and names the fix", async (t) => {
+  const make = "req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -subj /CN=localhost -keyout tls.key -out tls.crt";
+  execFileSync("openssl", make.split(" "), { cwd: folder, stdio: "ignore" });
+  const [key, cert] = ["tls.key", "tls.crt"].map((name) => readFileSync(join(folder, name)));
+  const server = createTLSServer({ key, cert }, (_, answer) => answer.end()).listen(0, "127.0.0.1");
+  t.after(() => server.close());
+  await once(server, "listening");
+  const untrusted = `https://127.0.0.1:${server.address().port}`;
+  const rondo = new Rondo({ nodes: [untrusted] });
+  const want = { name: "Untrusted", message: /self.signed certificate.*NODE_EXTRA_CA_CERTS/ };
+  await assert.rejects(rondo.call("GET /v1/agents", {}), want);
+  await assert.rejects(rondo.events({ signal: AbortSignal.timeout(10_000) }).next(), want);
+  const writes = [{ method: "PUT", path: "/v1/agents/zoe", body: { name: "Zoë" } }];
+  await assert.rejects(rondo.batch(writes, { signal: AbortSignal.timeout(10_000) }).next(), want);
+  await new Rondo({ nodes: [untrusted, node.url] }).call("GET /v1/agents", {}); // one trusted node is enough
 });
 
 /** Stands before a node, and hangs up instead of handing on the first answer to each change. */
