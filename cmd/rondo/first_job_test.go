@@ -88,6 +88,8 @@ func TestFirstJob(t *testing.T) {
 	fails("rondo team create late --members zed,a/b --create-agents", "a/b")
 	fails("rondo team create late --members zed", "add --create-agents") // zed was not left behind
 	run("rondo team create empty", "", "rondo team set empty --members")
+	fails("rondo inbox create early --team empty --assign-forms", "has no members")
+	run("rondo inbox set early --team care --assign-forms", "", "rule early-forms published")
 	run("rondo webhook set flows --inbox web", "", "--team")
 	run("rondo agent create boss --role admin", "", "created")
 	run("rondo team create night --members boss", "", "rondo agent available")

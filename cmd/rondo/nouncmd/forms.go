@@ -58,7 +58,7 @@ func showSubmitted(p *cli.Printer, raw []byte) error {
 			says += "; lead " + cli.Text(doc["lead"])
 		}
 		if doc["lead"] != nil && doc["decision"] == nil && contact["revision"] != nil && contact["owner"] == nil { // only the id, without contacts.read
-			p.Warning("no rule assigned this form; to assign the next ones, run: rondo inbox set INBOX --assign-forms", "no_rule")
+			p.Warning("nothing assigns this lead, unless it was already queued; to assign the next forms, run: rondo inbox set INBOX --assign-forms", "no_rule")
 		}
 		return p.Line("%s", says)
 	})

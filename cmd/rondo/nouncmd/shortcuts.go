@@ -139,8 +139,12 @@ func publishFormsRule(ctx context.Context, c *client.Client, inbox, team string)
 	if client.CodeOf(err) == "revision_mismatch" {
 		return fmt.Errorf("rule %s already exists; review it with rondo rule show %[1]s, or delete it and run this command again", id)
 	}
-	if err == nil {
-		_, err = c.Do(ctx, http.MethodPost, path+"/publish", nil, nil)
+	if err != nil {
+		return err
+	}
+	if _, err = c.Do(ctx, http.MethodPost, path+"/publish", nil, nil); client.CodeOf(err) == "lint" { // the draft would block the next attempt
+		_, undo := c.Do(ctx, http.MethodDelete, path, nil, nil)
+		return errors.Join(err, undo)
 	}
 	return err
 }
