@@ -31853,7 +31853,9 @@ paths:
                   failing_since: null
                   missed: 0
                   last_missed_at: null
-                warnings: []
+                warnings:
+                  - code: misses_leads
+                    detail: a lead from a form has no inbox, so the inbox filter drops its assignments; to receive them, filter by team instead (--team TEAM)
                 revision: 75
         "400":
           $ref: '#/components/responses/Invalid'
@@ -41080,7 +41082,6 @@ components:
           description: The URL that events are sent to. Unless the webhook is disabled, its host must be allowed with `PUT /v1/cluster/hosts` or in the nodes' `webhook_hosts` setting. Redirects are not followed.
         types:
           type: array
-          maxItems: 112
           items:
             type: string
           nullable: true
@@ -45543,7 +45544,6 @@ components:
           description: The URL that events are sent to. Unless the webhook is disabled, its host must be allowed with `PUT /v1/cluster/hosts` or in the nodes' `webhook_hosts` setting. Redirects are not followed.
         types:
           type: array
-          maxItems: 112
           items:
             type: string
           nullable: true
