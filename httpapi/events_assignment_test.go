@@ -92,12 +92,12 @@ func TestTeamFilterFollowsATransferOut(t *testing.T) {
 	g.must(t, "admin", "POST", "/v1/conversations", `{"id":"c1","inbox":"sms","contact":"kim"}`)
 	after := g.newest()
 	g.must(t, "admin", "PUT", "/v1/conversations/c1/team", `{"team":"care"}`)
-	last, url := g.newest(), serve(t, g.machine, EventOptions{}).URL+"/v1/events?team=sales&after="+after
+	url := serve(t, g.machine, EventOptions{}).URL + "/v1/events?team=sales&after=" + after
 	for i, c := range []struct {
 		role, types string
 		want        int
 	}{{"admin", "assignment.changed", 1}, {"sales", "assignment.changed", 0}, {"admin", "conversation.transferred", 0}} {
-		events := named(watch(t, url+"&types="+c.types, secretHeader, "Bearer "+g.secrets[c.role]).until(last))
+		events := named(watch(t, url+"&types="+c.types, secretHeader, "Bearer "+g.secrets[c.role]).until(g.newest()))
 		if len(events) != c.want || c.want == 1 && !strings.Contains(events[0].data, `"team":"care","assignee":"ben","previous_assignee":"ana"`) {
 			t.Errorf("the stream of %s for %s: %v", c.role, c.types, events)
 		}

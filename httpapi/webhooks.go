@@ -175,7 +175,10 @@ func missesAssignments(w store.WantedEvents) bool {
 
 // suggestTypes reports unknown event types ahead of the command's own check, which lists every type.
 func suggestTypes(c *call, put *fsm.PutWebhook) {
-	for i, name := range put.Types[:min(len(put.Types), maxFieldErrors)] {
+	if len(put.Types) > int(store.EventCount) {
+		return // the command's check reports the length
+	}
+	for i, name := range put.Types {
 		if !new(store.WantedEvents).AddType(name) {
 			c.add(store.FieldError{Pointer: fmt.Sprintf("/types/%d", i), Code: "unknown_value", Detail: unknownType(name)})
 		}
