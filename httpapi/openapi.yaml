@@ -41082,6 +41082,7 @@ components:
           description: The URL that events are sent to. Unless the webhook is disabled, its host must be allowed with `PUT /v1/cluster/hosts` or in the nodes' `webhook_hosts` setting. Redirects are not followed.
         types:
           type: array
+          maxItems: 112
           items:
             type: string
           nullable: true
@@ -45544,6 +45545,7 @@ components:
           description: The URL that events are sent to. Unless the webhook is disabled, its host must be allowed with `PUT /v1/cluster/hosts` or in the nodes' `webhook_hosts` setting. Redirects are not followed.
         types:
           type: array
+          maxItems: 112
           items:
             type: string
           nullable: true
