@@ -87,22 +87,24 @@ func TestAssignmentSubscription(t *testing.T) {
 
 func TestTeamFilterFollowsATransferOut(t *testing.T) {
 	g := newIntegrated(t)
+	g.must(t, "admin", "PUT", "/v1/contacts/lee", `{"name":"Lee"}`)
 	g.must(t, "admin", "PUT", "/v1/teams/care", `{"name":"Care","members":[{"agent":"ben"}]}`)
 	g.secrets["sales"] = g.secretOf(t, g.must(t, "admin", "PUT", "/v1/tokens/sales", `{"name":"X","role":"admin","teams":["sales"]}`))
 	g.must(t, "admin", "POST", "/v1/conversations", `{"id":"c1","inbox":"sms","contact":"kim"}`)
 	after := g.newest()
 	g.must(t, "admin", "PUT", "/v1/conversations/c1/team", `{"team":"care"}`)
-	url := serve(t, g.machine, EventOptions{}).URL + "/v1/events?team=sales&after=" + after
+	g.must(t, "admin", "POST", "/v1/conversations", `{"id":"c2","inbox":"sms","contact":"lee"}`) // every filter matches it, which ends the stream
+	last, url := g.newest(), serve(t, g.machine, EventOptions{}).URL+"/v1/events?team=sales&after="+after
 	for i, c := range []struct {
 		role, types string
 		want        int
-	}{{"admin", "assignment.changed", 1}, {"sales", "assignment.changed", 0}, {"admin", "conversation.transferred", 0}} {
-		events := named(watch(t, url+"&types="+c.types, secretHeader, "Bearer "+g.secrets[c.role]).until(g.newest()))
-		if len(events) != c.want || c.want == 1 && !strings.Contains(events[0].data, `"team":"care","assignee":"ben","previous_assignee":"ana"`) {
+	}{{"admin", "assignment.changed", 2}, {"sales", "assignment.changed", 1}, {"admin", "conversation.opened,conversation.transferred", 1}} {
+		events := named(watch(t, url+"&types="+c.types, secretHeader, "Bearer "+g.secrets[c.role]).until(last))
+		if len(events) != c.want || c.want == 2 && !strings.Contains(events[0].data, `"team":"care","assignee":"ben","previous_assignee":"ana"`) {
 			t.Errorf("the stream of %s for %s: %v", c.role, c.types, events)
 		}
 		id := fmt.Sprint("hook", i)
-		g.must(t, c.role, "PUT", "/v1/webhooks/"+id, `{"name":"X","url":"https://crm.example.com/","off":true,"team":"sales","types":["`+c.types+`"]}`)
+		g.must(t, c.role, "PUT", "/v1/webhooks/"+id, `{"name":"X","url":"https://crm.example.com/","off":true,"team":"sales","types":["`+strings.ReplaceAll(c.types, ",", `","`)+`"]}`)
 		v := g.machine.View(0)
 		row, _ := v.Webhooks.ByID(store.WebhookID(id))
 		from, _ := parsePosition(after)
