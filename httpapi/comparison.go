@@ -77,7 +77,8 @@ func getComparison(a *api, c *call) (answer, error) {
 			break
 		}
 		s := found(m)
-		if !m.Looked || s.here.Handle == 0 && s.there.ID == "" {
+		failed := m.Reason != "" && view.Calls == store.AssignmentsWrite // its first sync may be the one that failed
+		if !m.Looked && !failed || s.here.Handle == 0 && s.there.ID == "" {
 			view.Unknown++
 			continue
 		}

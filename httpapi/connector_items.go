@@ -12,7 +12,8 @@ var failedItemRoutes = []route{
 	{reads, "GET", "/v1/connectors/{id}/failed-items", "connectors.read", nil, shows[failedItemsView](getFailedItems), doc{
 		id: "listFailedItems", summary: "List a connector's failed items", tag: "connectors",
 		about: "Returns the tickets, messages, notifications, emails and optional requests that have failed three times, or with an error " +
-			"that waiting does not fix. The connector continues with its other work. At most 500 are kept.",
+			"that waiting does not fix. A request that is made every five minutes is listed at its first failure. Work that has not been tried yet is not listed. " +
+			"The connector continues with its other work. At most 500 are kept.",
 		call: "/v1/connectors/whatsapp/failed-items",
 	}},
 	{writes, "POST", "/v1/connectors/{id}/retry", "connectors.write", nil, does[fsm.RetryFailedItems](changedFailedItems), doc{

@@ -1,29 +1,47 @@
 package httpapi
 
 import (
+	"crypto/tls"
 	"fmt"
 	"net/http"
 	"time"
 
 	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/httpapi/auth/keyring"
 	"github.com/rondohq/rondo/httpapi/connectors/outbound"
 	"github.com/rondohq/rondo/httpapi/connectors/setupguide"
 	"github.com/rondohq/rondo/httpapi/egress"
+	"github.com/rondohq/rondo/httpapi/leaderloop"
 )
 
 // An egressClient makes the requests that a handler waits for: relayed deliveries and test
 // messages.
 type egressClient struct {
-	hosts  func() egress.Hosts
-	client *http.Client
+	hosts   func() egress.Hosts
+	client  *http.Client
+	smtpTLS *tls.Config // for tests; nil: the system's root certificates
 }
 
 func newEgressClient(hosts func() egress.Hosts) egressClient {
 	if hosts == nil {
 		hosts = func() egress.Hosts { return egress.Hosts{} }
 	}
-	return egressClient{hosts, egress.NewClient(hosts, nil)}
+	return egressClient{hosts: hosts, client: egress.NewClient(hosts, nil)}
 }
+
+// SendingNetwork returns the network for the leader's messages and for test messages. Both must
+// store a rotated refresh token, because the provider may revoke the one that they used.
+func SendingNetwork(keys *keyring.Keys, cluster leaderloop.Proposer, client *http.Client, hosts func() egress.Hosts) outbound.Network {
+	return outbound.Network{Client: client, Hosts: hosts, Vault: ConnectorVault(keys, cluster), Open: func(c store.Connector, name string) (string, error) {
+		return ConnectorSecret(keys, c, name, cluster.Latest().NowMs)
+	}}
+}
+
+// appliedState is a Cluster as a leaderloop.Proposer.
+type appliedState struct{ Cluster }
+
+// Latest implements leaderloop.Proposer.
+func (s appliedState) Latest() *store.State { return s.View(s.Applied()) }
 
 // A sendFailureView is a connector's latest failure to send a message.
 type sendFailureView struct {
@@ -79,9 +97,8 @@ func tryNotifier(t trial, v *store.State, to store.AgentID) error {
 		t.view.Explanation = "The settings are complete. Name an agent to send a test message."
 		return nil
 	}
-	network := outbound.Network{Client: t.egress.client, Hosts: t.egress.hosts, Open: func(c store.Connector, name string) (string, error) {
-		return ConnectorSecret(t.keys, c, name, nowMs)
-	}}
+	network := SendingNetwork(t.keys, appliedState{t.cluster}, t.egress.client, t.egress.hosts)
+	network.TLS = t.egress.smtpTLS
 	if f := network.SendTest(t.call.ctx, t.connector, agent); f != nil {
 		t.miss("not_sent", "", "%s", f.Error())
 		return nil

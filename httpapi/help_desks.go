@@ -125,7 +125,7 @@ func ConnectorSecret(keys *keyring.Keys, connector store.Connector, name string,
 }
 
 // ConnectorVault returns the store for connectors' rotated refresh tokens.
-func ConnectorVault(keys *keyring.Keys, cluster leaderloop.Cluster) *oauth.Vault {
+func ConnectorVault(keys *keyring.Keys, cluster leaderloop.Proposer) *oauth.Vault {
 	return &oauth.Vault{Cluster: cluster, Seal: func(id store.ConnectorID, name, text string) (store.Sealed, error) {
 		return keys.Seal(connectorPlace(id, name), text)
 	}}

@@ -21,7 +21,11 @@ const (
 // A Cluster is the part of a node that a Duty uses. It must be safe for concurrent use.
 type Cluster interface {
 	Node
+	Proposer
+}
 
+// A Proposer reads and changes the state. It works on followers too.
+type Proposer interface {
 	// Latest returns this node's newest state, which is immutable.
 	Latest() *store.State
 
@@ -32,7 +36,7 @@ type Cluster interface {
 
 // Tell commits an item, retrying under the same idempotency key while the outcome is unknown. It
 // returns context.Canceled if ctx ends.
-func Tell(ctx context.Context, cluster Cluster, it fsm.Item) (*store.Rejection, error) {
+func Tell(ctx context.Context, cluster Proposer, it fsm.Item) (*store.Rejection, error) {
 	ctx, cancel := context.WithTimeout(ctx, answerTimeout)
 	defer cancel()
 	for {

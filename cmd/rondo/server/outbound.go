@@ -15,10 +15,5 @@ import (
 // is the leader.
 func newOutbound(c Config, hosts func() egress.Hosts, group *cluster.Group, keys *keyring.Keys, logger hclog.Logger) *outbound.Sender {
 	at := leaderAdapter{group, store.NodeID(c.NodeID)}
-	return outbound.New(outbound.Options{Cluster: at, Logger: logger.Named("outbound"), Network: outbound.Network{
-		Client: egress.NewClient(hosts, nil), Hosts: hosts, Vault: httpapi.ConnectorVault(keys, at),
-		Open: func(connector store.Connector, name string) (string, error) {
-			return httpapi.ConnectorSecret(keys, connector, name, at.Latest().NowMs)
-		},
-	}})
+	return outbound.New(outbound.Options{Cluster: at, Logger: logger.Named("outbound"), Network: httpapi.SendingNetwork(keys, at, egress.NewClient(hosts, nil), hosts)})
 }

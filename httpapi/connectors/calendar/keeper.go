@@ -3,6 +3,7 @@ package calendar
 import (
 	"context"
 	"net/http"
+	"slices"
 	"sync"
 	"time"
 
@@ -69,7 +70,8 @@ func (k *Keeper) look(ctx context.Context) (rest time.Duration) {
 			continue
 		}
 		f := k.feeds[agent.Handle]
-		if f == nil || f.setMs != agent.Calendar.SetMs {
+		// Two changes within a millisecond have the same SetMs.
+		if f == nil || f.setMs != agent.Calendar.SetMs || !slices.Equal(f.agent.Calendar.Address, agent.Calendar.Address) {
 			f = &feed{setMs: agent.Calendar.SetMs}
 		}
 		f.agent = agent

@@ -2,6 +2,7 @@ package calendar
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net/http"
 	"net/http/httptest"
@@ -81,12 +82,30 @@ func TestCalendar(t *testing.T) {
 			return a.Presence.By == store.CalendarPrincipal && a.Presence.Status.String() == "away"
 		})
 		c.do(fsm.PutPresence{Agent: "ana", Status: "available"})
-		for path, reason := range map[string]string{server.URL + "/private-123.ics": "status", unlisted.URL + "/private-123.ics": "not_allowed"} {
+		for path, reason := range map[string]string{server.URL + "/moved/private-123.ics": "status", unlisted.URL + "/private-123.ics": "not_allowed"} {
 			status.Store(http.StatusNotFound)
 			set(path)
 			c.until("it says "+reason, func(a store.Agent) bool { return a.Calendar.Reason == reason })
 			if agent, _ := c.Latest().Agents.ByID("ana"); strings.Contains(agent.Calendar.Detail, "private-123") || agent.Presence.Status.String() != "available" {
 				t.Errorf("she is %s, and the reason is %q", agent.Presence.Status, agent.Calendar.Detail)
+			}
+		}
+	})
+}
+
+func TestCalendarReplacedWithinAMillisecond(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		c, opened := &cluster{onenode.New(), t}, ""
+		c.do(fsm.BeginTerm{Node: "n1", Term: 1, ClusterID: "test"}, fsm.PutAgent{ID: "ana", Name: "Ana"})
+		keeper := New(Options{Cluster: c, Open: func(agent store.Agent) (string, error) {
+			opened = string(agent.Calendar.Address)
+			return "", errors.New("no key")
+		}})
+		for _, address := range []string{"first", "second"} {
+			c.do(fsm.PutCalendar{Agent: "ana", Zone: "UTC", Host: "calendar.example.com", Address: store.Sealed(address)})
+			if keeper.look(t.Context()); opened != address {
+				t.Errorf("the keeper read the %s calendar, want the %s", opened, address)
 			}
 		}
 	})

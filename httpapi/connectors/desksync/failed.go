@@ -41,12 +41,13 @@ func retried(f *provider.Failure) *provider.Failure {
 	return &again
 }
 
-// noteRequest records the result of a periodic request. f is nil if it succeeded.
+// noteRequest records the result of a periodic request. f is nil if it succeeded. Only missedItem
+// is retried within seconds.
 func noteRequest(ctx context.Context, a *account, id store.ItemID, f *provider.Failure) {
 	if f == nil {
 		a.items.Done(ctx, id)
 	} else {
-		a.items.Fail(ctx, retry.Item{ID: id}, retried(f), time.Now())
+		a.items.Fail(ctx, retry.Item{ID: id, Periodic: id != missedItem}, retried(f), time.Now())
 	}
 }
 

@@ -143,7 +143,7 @@ func TestRetriesTakeTurns(t *testing.T) {
 
 func TestAssignmentsContinueWithoutAgentStatuses(t *testing.T) {
 	t.Parallel()
-	for _, status := range []int{http.StatusServiceUnavailable, http.StatusTooManyRequests} {
+	for _, status := range []int{http.StatusForbidden, http.StatusInternalServerError, http.StatusServiceUnavailable, http.StatusTooManyRequests} {
 		synctest.Test(t, func(t *testing.T) {
 			s := simulate(t, "zendesk", 1)
 			var ticket *deskmock.Ticket
@@ -156,7 +156,7 @@ func TestAssignmentsContinueWithoutAgentStatuses(t *testing.T) {
 					t.Errorf("after status %d, the ticket is not assigned", status)
 				}
 			})
-			if pass(retry.ShownAfter * listRest); len(failedItems(s.cluster)) != 1 || !strings.HasPrefix(failedItems(s.cluster)[0], string(statusesItem)) {
+			if len(failedItems(s.cluster)) != 1 || !strings.HasPrefix(failedItems(s.cluster)[0], string(statusesItem)) {
 				t.Errorf("after status %d, the failed items are %q", status, failedItems(s.cluster))
 			}
 		})

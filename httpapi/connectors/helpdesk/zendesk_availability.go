@@ -68,10 +68,13 @@ func zendeskAvailabilities(ctx context.Context, z Zendesk) (map[id]string, error
 	for page, more := "", true; more; more = page != "" {
 		var told zendeskAvailabilityPage
 		err := api.call(ctx, z.request(http.MethodGet, "/api/v2/agent_availabilities"+zendeskQuery(page, url.Values{}), nil, &told))
-		if isAbsent(err) {
-			break // the plan has no omnichannel routing
-		}
 		if f, failed := errors.AsType[*provider.Failure](err); failed {
+			if f.Reason == provider.NotFound && f.Lasting() {
+				break // Zendesk itself says that the account does not have this API
+			}
+			if f.Reason == provider.Forbidden && f.Lasting() {
+				f.Detail += ", or dismiss this item if the account has no omnichannel routing"
+			}
 			f.Scope = provider.Method
 			return states, f
 		}

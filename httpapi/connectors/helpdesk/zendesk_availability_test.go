@@ -25,3 +25,19 @@ func TestZendeskCustomStatusesOnEveryPage(t *testing.T) {
 		t.Errorf("the statuses are %v, %v", got, err)
 	}
 }
+
+func TestOnlyZendesksOwn404MeansNoStatuses(t *testing.T) {
+	for _, c := range []struct {
+		status int
+		body   string
+		fails  bool
+	}{{404, `{"error":"InvalidEndpoint"}`, false}, {404, `<html>`, true}, {403, `{"error":"Forbidden"}`, true}} {
+		api := at(t, provider.Zendesk, http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+			w.WriteHeader(c.status)
+			fmt.Fprint(w, c.body)
+		}))
+		if _, err := zendeskAvailabilities(t.Context(), Zendesk{API: api}); (err != nil) != c.fails {
+			t.Errorf("%+v: %v", c, err)
+		}
+	}
+}

@@ -63,7 +63,7 @@ type MailAccount struct {
 
 // A Vault stores rotated refresh tokens in the cluster.
 type Vault struct {
-	Cluster leaderloop.Cluster
+	Cluster leaderloop.Proposer
 	Seal    func(connector store.ConnectorID, name, text string) (store.Sealed, error)
 }
 

@@ -25,6 +25,7 @@ var Meta = Table{name: "Meta", parse: parseMetaError, outage: Connector, rules: 
 	{code("4", "80007", "130429"), Limited, Connector, Retry, "", metaErrors},
 	{code("131056"), Limited, Recipient, Retry, "too many messages to this customer", metaErrors},
 	{code("2", "131016", "131057", "133004"), ServerError, Connector, Retry, "the service is temporarily unavailable", metaErrors},
+	{code("131000"), ServerError, Item, Retry, "the message failed to send", metaErrors},
 	{code("368", "131031", "131042"), Refused, Connector, Operator, "check the account's status and payment method in WhatsApp Manager", metaErrors},
 	{code("131047"), WindowClosed, Item, Final, "the customer last wrote more than 24 hours ago", metaErrors},
 	{code("131026"), Refused, Item, Final, "the customer cannot receive messages", metaErrors},
@@ -61,7 +62,8 @@ func parseTwilioError(body []byte) response {
 	return response{own: true, code: strconv.Itoa(r.Code), message: fmt.Sprintf("Twilio error %d; see %s/%[1]d", r.Code, twilioErrors)}
 }
 
-// Telegram classifies the errors of the Bot API, whose descriptions serve as codes.
+// Telegram classifies the errors of the Bot API, whose descriptions serve as codes. Its 429 is the
+// same for one chat's limit and for the bot's, so it holds back the connector.
 var Telegram = Table{name: "Telegram", parse: parseTelegramError, outage: Connector, rules: []rule{
 	{own(http.StatusUnauthorized, http.StatusNotFound), Unauthorized, Connector, Operator, "Telegram rejected bot_token, so enter a new one", telegramErrors},
 	{own(http.StatusForbidden), OptedOut, Item, Final, "", telegramErrors},

@@ -2,7 +2,9 @@ package provider
 
 import (
 	"encoding/json"
+	"maps"
 	"net/http"
+	"slices"
 
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/store"
@@ -43,6 +45,13 @@ func parseDeskError(body []byte) response {
 		return response{}
 	}
 	message := firstText(members, 0, "message", "description", "error", "errors", "details", "title")
+	if fields, _ := members["details"].(map[string]any); message != "" { // Zendesk's validation errors, by field
+		for _, name := range slices.Sorted(maps.Keys(fields)) {
+			if list, isList := fields[name].([]any); isList {
+				message = join(message, firstText(list, 0, "description"))
+			}
+		}
+	}
 	return response{own: message != "", code: firstText(members, 0, "code", "error", "errors"), message: fsm.Fitting(message, store.MaxNameRunes)}
 }
 

@@ -69,7 +69,7 @@ func (t Table) classify(r response, fallback []rule) *Failure {
 	f := &Failure{Reason: Refused, Scope: t.outage, Status: r.status, Detail: r.message}
 	switch {
 	case r.status >= http.StatusInternalServerError:
-		f.Reason, f.Uncertain = ServerError, true
+		f.Reason, f.Uncertain = ServerError, r.status != http.StatusServiceUnavailable // RFC 9110: a 503 was not handled
 	case r.own:
 		f.Scope = Item
 	case r.status < http.StatusMultipleChoices:

@@ -43,6 +43,8 @@ func TestScopesAndKinds(t *testing.T) {
 		{Intercom, 404, `{"type":"error.list","errors":[{"code":"not_found","message":"Resource Not Found"}]}`, Item, Final, false},
 		{Chatwoot, 401, `{"error":"Invalid Access Token"}`, Connector, Operator, false},
 		{Chatwoot, 502, ``, Item, Retry, true},
+		{Chatwoot, 503, ``, Item, Retry, false},
+		{Meta, 500, `{"error":{"code":131000}}`, Item, Retry, false},
 		{Meta, 403, `{"error":{"code":10}}`, Connector, Operator, false},
 		{Meta, 400, `{"error":{"code":131056}}`, Recipient, Retry, false},
 		{Meta, 500, `{"error":{"code":131057}}`, Connector, Retry, false},
@@ -55,5 +57,13 @@ func TestScopesAndKinds(t *testing.T) {
 		if f := c.table.Classify(c.status, []byte(c.body)); f.Scope != c.scope || f.Kind != c.kind || f.Uncertain != c.uncertain {
 			t.Errorf("%s %d %s: %+v", c.table.name, c.status, c.body, *f)
 		}
+	}
+}
+
+func TestZendeskNamesTheInvalidFields(t *testing.T) {
+	const body = `{"error":"RecordInvalid","description":"Record validation errors",
+		"details":{"status":[{"description":"Status: closed"}],"base":[{"description":"Product: cannot be blank"}]}}`
+	if got := Zendesk.Classify(422, []byte(body)).Detail; got != "Record validation errors; Product: cannot be blank; Status: closed" {
+		t.Errorf("the detail is %q", got)
 	}
 }

@@ -57,6 +57,9 @@ const LeaderChanged = "the leader changed while it was being sent"
 type Item struct {
 	ID           store.ItemID
 	Conversation store.ConversationID // "" if it concerns none
+
+	// Periodic means that attempts are minutes apart, so the first failure is shown.
+	Periodic bool
 }
 
 // A Tracker holds the backoffs of one connector's items. It is safe for concurrent use.
@@ -125,8 +128,8 @@ func (t *Tracker) TakeRequests(view *store.State) (ids []store.ItemID) {
 }
 
 // Fail records a failed attempt. The item is stored after ShownAfter failures, or at once if
-// waiting will not help it. stored is false before that, below store.FailedItemLevel, and if the
-// connector has store.MaxFailedItems.
+// it is periodic or waiting will not help it. stored is false before that, below
+// store.FailedItemLevel, and if the connector has store.MaxFailedItems.
 func (t *Tracker) Fail(ctx context.Context, item Item, f *provider.Failure, now time.Time) (stored bool) {
 	final := f.Kind == provider.Final
 	t.mu.Lock()
@@ -138,7 +141,7 @@ func (t *Tracker) Fail(ctx context.Context, item Item, f *provider.Failure, now 
 
 	note := fsm.NoteFailedItem{Item: item.ID, Conversation: item.Conversation, Reason: string(f.Reason), Detail: fsm.Fitting(f.Error(), store.MaxAttributeRunes), Final: final}
 	row, _ := t.cluster.Latest().FailedItems.At(t.connector.Handle, item.ID)
-	if row.Reason == "" && earlier+1 < ShownAfter && (!f.Lasting() || f.OfConnector()) {
+	if row.Reason == "" && earlier+1 < ShownAfter && (!f.Lasting() && !item.Periodic || f.OfConnector()) {
 		return false
 	}
 	if row.Reason != note.Reason || row.Detail != note.Detail || row.Final != final || row.Sending {
