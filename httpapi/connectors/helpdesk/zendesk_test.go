@@ -31,8 +31,8 @@ func TestZendesk(t *testing.T) {
 	wantSent(t, desk, mock, 1)
 
 	mock.Do(func() { mock.Faults = []deskmock.Fault{{Status: http.StatusForbidden}} })
-	if agents, err := desk.Agents(t.Context()); err != nil || len(agents) != 2 || agents[1] != (Agent{"9", "Eve", "eve@example.com", ""}) {
-		t.Errorf("without omnichannel routing, agents are %v, %v", agents, err)
+	if agents, err := desk.Agents(t.Context()); failureOf(t, err).Scope != provider.Method || len(agents) != 2 || agents[1] != (Agent{"9", "Eve", "eve@example.com", ""}) {
+		t.Errorf("without access to statuses, agents are %v, %v", agents, err)
 	}
 }
 
