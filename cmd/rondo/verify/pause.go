@@ -45,7 +45,8 @@ func checkPause(v *Verifier, e *Event, a *agent) {
 	v.pause = duePause{}
 }
 
-// checkPauseMade checks, at the end of a command, that a pause that was due has been made.
+// checkPauseMade checks that a pause that was due has been made. It waits for the next command, because
+// a history may end at a decision, and the pause can follow the command's last decision.
 func checkPauseMade(v *Verifier) {
 	if p := v.pause; p.must {
 		v.violate(CheckLimits, p.event, "%s has missed %d offers in a row, but was not paused", p.agent.id, p.agent.missed)

@@ -25,3 +25,18 @@ func TestWrongPauses(t *testing.T) {
 		}
 	}
 }
+
+func TestHistoryThatEndsBeforeThePause(t *testing.T) {
+	c := newCluster(t, store.Semantics)
+	c.must(fsm.PutContact{ID: "p", Name: "P"})
+	c.staff(fsm.PutTeam{ID: "calls", Rotation: &store.RotationSettings{OfferSeconds: new(uint32(5)), PauseAfterMissed: 1}}, "ana")
+	c.open(0, "calls1")
+	c.nowMs += 5000
+	c.must(fsm.CloseConversation{Conversation: "calls1"})
+	h := history(c.events())
+	for i := range h {
+		if r := check(h[:i+1]); !r.OK {
+			t.Errorf("up to %s: %+v", h[i].ID, r.First)
+		}
+	}
+}

@@ -209,7 +209,6 @@ func endCommand(v *Verifier, whole bool) {
 	}
 	if whole {
 		checkIdle(v)
-		checkPauseMade(v)
 	}
 	for _, a := range v.touched {
 		a.touched, a.answered, a.freed = false, false, a.freed[:0]

@@ -173,6 +173,7 @@ func (v *Verifier) inOrder(e *Event) bool {
 		v.count(CheckOrder, "")
 	}
 	if e.Data.Seq != v.last.Data.Seq {
+		checkPauseMade(v)
 		endCommand(v, true)
 	}
 	v.previous = v.last
