@@ -10,6 +10,7 @@ import (
 func TestErasureReplacesAnIDThatIsAnAddress(t *testing.T) {
 	for id, replaced := range map[store.ContactID]bool{
 		"kim@example.com": true, "+12025550100": true, "whatsapp:+12025550100": true, "202-555-0111": true, "9876543210": false, "kim": false, "5550111x": false,
+		"555-050-0022": true, "030.1234567": true, "2026-000123": false, "1234-5678-9012-3456": false,
 	} {
 		l := newLab(t)
 		l.accept(PutContact{ID: id, Addresses: []string{"+12025550111"}}, PutContact{ID: "lee@example.com"}, PutContact{ID: "k@example.com"})

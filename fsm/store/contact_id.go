@@ -5,11 +5,21 @@ import (
 	"strings"
 )
 
-// minPhoneDigits is the length from which a number can be a phone number.
-const minPhoneDigits = 7
+// The lengths of a phone number.
+const (
+	minPhoneDigits = 7
+	maxPhoneDigits = 15
+)
 
-// IsAddress reports whether an id is an email address or a phone number. A number without a plus
-// counts only if it is one of addresses, with or without the country code.
+const phoneSeparators = "-.()/ "
+
+// startsWithYear reports whether a number is a date, or a serial number such as 2026-000123.
+func startsWithYear(number string) bool {
+	return strings.IndexAny(number, phoneSeparators) == len("2026") && (number[:2] == "19" || number[:2] == "20")
+}
+
+// IsAddress reports whether an id is an email address or a phone number. Plain digits, which
+// providers use as ids, count only if they are one of addresses, with or without the country code.
 func IsAddress(id string, addresses []string) bool {
 	if local, domain, _ := strings.Cut(id, "@"); local != "" && strings.Contains(domain, ".") {
 		return true
@@ -18,7 +28,8 @@ func IsAddress(id string, addresses []string) bool {
 	if len(digits) < minPhoneDigits {
 		return false
 	}
-	return strings.Contains(id, "+") || slices.ContainsFunc(addresses, func(address string) bool {
+	grouped := strings.ContainsAny(strings.TrimPrefix(id, "-"), phoneSeparators) && len(digits) <= maxPhoneDigits && !startsWithYear(id)
+	return grouped || strings.Contains(id, "+") || slices.ContainsFunc(addresses, func(address string) bool {
 		other := phoneDigits(address)
 		return len(other) >= minPhoneDigits && (strings.HasSuffix(other, digits) || strings.HasSuffix(digits, other))
 	})
@@ -34,7 +45,7 @@ func phoneDigits(text string) string {
 	for _, b := range []byte(text) {
 		if b >= '0' && b <= '9' {
 			digits = append(digits, b)
-		} else if strings.IndexByte("+-.()/ ", b) < 0 {
+		} else if strings.IndexByte("+"+phoneSeparators, b) < 0 {
 			return ""
 		}
 	}

@@ -219,6 +219,9 @@ func (l *layout) row(from sheet.Row) row {
 			if name == "from" && sheet.Plain(l.header[at]) == "associatedcontact" {
 				text = firstWithEmail(text)
 			}
+			if name == "from" && text != "" {
+				r.senders = append(r.senders, text)
+			}
 			label, labelled := l.labels[at]
 			switch {
 			case isPlaceholder(name, text), labelled && strings.Contains(strings.ToLower(from.Cells[label]), "fax"):

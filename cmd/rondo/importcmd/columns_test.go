@@ -96,3 +96,17 @@ func TestDataRowIsNotTheHeader(t *testing.T) {
 		t.Errorf("below a title: %v, %v", r.cells, err)
 	}
 }
+
+func TestPhoneNumberIsNoID(t *testing.T) {
+	for id, kept := range map[string]bool{
+		"555-050-0022": false, "(555) 050-0023": false, "+15550600001": false, "2025550111": false, "5550400002": true, "2026-000123": true, "A-555-050-0022": true,
+	} {
+		file := "id,email,phone\n" + id + ",t@example.com,+12025550111"
+		if _, r, err := firstRow(contactColumns, file); err != nil || (r.cells["id"] == id) != kept {
+			t.Errorf("contact %s: %v, %v", id, r.cells, err)
+		}
+		if _, r, err := firstRow(conversationColumns, file); err != nil || (conversationID(r) == id) != kept {
+			t.Errorf("conversation %s has the id %q: %v", id, conversationID(r), err)
+		}
+	}
+}

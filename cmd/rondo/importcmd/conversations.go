@@ -49,10 +49,12 @@ func (o *opener) apart(r row) (bool, []string) {
 }
 
 // conversationID returns a row's id without the # that help desks show before ticket numbers.
-// The customer's address is no id, because an id survives erasure.
+// A phone number or the customer's email address is no id, because an id survives erasure. Another
+// id with an @ is kept, because a Message-ID has that form.
 func conversationID(r row) string {
 	id := strings.TrimPrefix(r.cells["id"], "#")
-	if from := r.cells["from"]; from != "" && store.IsAddress(id, []string{from}) && addressKey(id) == addressKey(from) {
+	own := slices.Contains(person{Addresses: r.senders}.keys(false), addressKey(id))
+	if store.IsAddress(id, r.senders) && (own || !strings.Contains(id, "@")) {
 		return ""
 	}
 	return id

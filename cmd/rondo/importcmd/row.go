@@ -25,6 +25,8 @@ type row struct {
 	cells map[string]string // non-empty cells only
 	again uint32            // number of identical earlier rows
 	turn  *turn
+
+	senders []string // all addresses of a conversation's customer; the from cell has the first
 }
 
 // A fingerprint identifies a row. It is stable across runs, even if other rows were edited.
