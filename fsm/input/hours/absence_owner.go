@@ -8,7 +8,10 @@ import (
 )
 
 // An Owner is the agent whose calendar is read.
-type Owner struct{ Name, Email string }
+type Owner struct {
+	Name, Email string
+	Colleagues  []string // the names of the other agents
+}
 
 // absencePhrase matches what calendar applications call an out-of-office event, in a title's words.
 var absencePhrase = regexp.MustCompile(`(^| )(out of office|ooo|abwesend|abwesenheit)( |$)`)
@@ -28,11 +31,31 @@ func (e *calendarEvent) isAbsenceOf(owner Owner) bool {
 		aboutOrganizer := titled || slices.ContainsFunc(organizer, func(word string) bool { return slices.Contains(words, word) })
 		return e.busy == "OOF" && !aboutOrganizer
 	}
+	if titled && e.busy != "OOF" && owner.namesOnlyColleague(subject) {
+		return false
+	}
 	if e.busy == "OOF" || e.busy == "FREE" || e.free {
 		return e.busy == "OOF"
 	}
 	subject, titled = absentIn(wordsOf(remarkStart.Split(e.name, 2)[0]))
 	return titled && containsAll(name, subject)
+}
+
+// namesOnlyColleague reports whether words have a colleague's name or first name, and not the owner's.
+// A first name that they share stands for the owner, unless the rest of the colleague's name follows.
+func (o Owner) namesOnlyColleague(words []string) bool {
+	own := wordsOf(o.Name)
+	if len(own) > 0 && containsAll(words, own) {
+		return false
+	}
+	named := len(own) > 0 && slices.Contains(words, own[0])
+	return slices.ContainsFunc(o.Colleagues, func(colleague string) bool {
+		name := wordsOf(colleague)
+		if len(name) == 0 || containsAll(own, name) || !slices.Contains(words, name[0]) {
+			return false
+		}
+		return !named || name[0] == own[0] && containsAll(words, name)
+	})
 }
 
 // absentIn reports whether the words of a title mention an absence, and returns the other words.

@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-var ana = Owner{"Ana Ruiz", "ana@example.com"}
+var ana = Owner{"Ana Ruiz", "ana@example.com", []string{"Ben Roth", "Ana Roth", "Ana", ""}}
 
 // TestAbsences are those that calendar programs write, as people in the zone of the agent read
 // them.
@@ -56,6 +56,7 @@ func TestOnlyOwnAbsencesCount(t *testing.T) {
 		"Out-of-office": true, "Ana OOO": true, "OOO (dentist)": true, "Ruiz, Ana: abwesend\nTRANSP:TRANSPARENT" + byBen: true,
 		"OOO\nORGANIZER:MAILTO:Ana@example.com": true, "OOO\nORGANIZER;CN=\"Ruiz, Ana\":mailto:ruiz@example.org": true, "Offsite" + byBen + oof: true,
 		"Ben OOO": false, "Ana Roth abwesend": false, "Plan OOO cover": false, "OOO\nTRANSP:TRANSPARENT": false, "OOO\nX-MICROSOFT-CDO-BUSYSTATUS:FREE": false,
+		"OOO - Ben Roth": false, "OOO: Ben": false, "OOO (Ana Roth)": false, "OOO: Ana": true, "OOO - Ana and Ben": true, "OOO - Benelux": true, "OOO - ask Ben" + oof: true,
 		"OOO" + byBen: false, "OOO" + byBen + oof: false, "Ben skiing" + byBen + oof: false,
 	} {
 		if list, err := absencesIn("", "DTSTART;VALUE=DATE:20270308\nSUMMARY:"+event); err != nil || (len(list) == 1) != own {

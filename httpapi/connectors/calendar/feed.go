@@ -67,7 +67,7 @@ func (f *feed) fetch(ctx context.Context, k *Keeper) {
 		f.reason, f.detail = "zone", "this node does not know the time zone"
 		return
 	}
-	list, err := hours.ReadAbsences(string(hours.WholeLetters(body)), hours.Owner{Name: f.agent.Name, Email: f.agent.Email}, zone, now.Add(-behind), now.Add(ahead))
+	list, err := hours.ReadAbsences(string(hours.WholeLetters(body)), ownerOf(k.Cluster.Latest(), f.agent), zone, now.Add(-behind), now.Add(ahead))
 	if err != nil {
 		f.reason, f.detail = "unreadable", fsm.Fitting(err.Error(), maxDetail)
 	}
@@ -75,6 +75,18 @@ func (f *feed) fetch(ctx context.Context, k *Keeper) {
 	if !errors.As(err, &nothing) {
 		f.read, f.absences = now, list
 	}
+}
+
+// ownerOf describes agent and their colleagues. Shared accounts and bots have names such as
+// "Support", and are never absent.
+func ownerOf(view *store.State, agent store.Agent) hours.Owner {
+	owner := hours.Owner{Name: agent.Name, Email: agent.Email}
+	for other := range view.Agents.FromID("") {
+		if other.Handle != agent.Handle && other.Kind == store.Person {
+			owner.Colleagues = append(owner.Colleagues, other.Name)
+		}
+	}
+	return owner
 }
 
 // A refusal explains why a feed could not be fetched. It never contains the URL.
