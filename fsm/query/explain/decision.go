@@ -64,10 +64,11 @@ func (s story) tell() string {
 		off := s.setOff()
 		said := trigger(off)
 		opening = off.fill(said)
-		if said == "{Answer}" {
+		other := freedByOtherOffer(s)
+		if said == "{Answer}" && !other {
 			opening = s.fill("{Conversation}:") + " " + opening // an offer's outcome does not name it
 		}
-		if !arrivals[s.decision.Trigger.String()] {
+		if other || !arrivals[s.decision.Trigger.String()] {
 			text = append(text, until(s, strings.Contains(said, "onversation}")))
 		}
 	}

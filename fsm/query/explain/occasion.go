@@ -9,17 +9,22 @@ import (
 // A decision's record names the actor. The agent that the trigger concerned is in a separate
 // record of the same command.
 
-// occasion returns the trigger's own record, if the command wrote one.
-func occasion(s story) (store.Record, bool) {
+// occasion returns the trigger's own record, if the command wrote one. If the command ended several
+// offers, it prefers the conversation's own.
+func occasion(s story) (found store.Record, ok bool) {
 	for rec := range s.state.Records.From(store.RecordID{Index: s.rec.ID.Index}) {
 		if rec.Seq > s.rec.Seq || rec.ID == s.rec.ID {
 			break
 		}
-		if rec.Seq == s.rec.Seq && rec.Event == s.decision.Trigger && rec.Agent != 0 {
+		if rec.Seq != s.rec.Seq || rec.Event != s.decision.Trigger || rec.Agent == 0 {
+			continue
+		}
+		if rec.Offer == 0 || rec.Conversation == s.rec.Conversation {
 			return rec, true
 		}
+		found, ok = rec, true
 	}
-	return store.Record{}, false
+	return found, ok
 }
 
 // about names the agent that the trigger concerned.

@@ -54,10 +54,20 @@ func answerTime(s story) string {
 
 // answer describes how the offer that triggered the decision ended.
 func answer(s story) string {
+	if freedByOtherOffer(s) {
+		return "An offer of another conversation to " + about(s) + " ended."
+	}
 	if rec, ok := occasion(s); ok {
 		s.rec = rec
 	}
 	return answerOf(s)
+}
+
+// freedByOtherOffer reports whether the trigger is the end of another conversation's offer, which
+// let its recipient take this one.
+func freedByOtherOffer(s story) bool {
+	rec, ok := occasion(s)
+	return ok && rec.Offer != 0 && rec.Conversation != s.rec.Conversation
 }
 
 // answerOf describes how the record's offer ended.

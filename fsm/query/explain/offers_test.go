@@ -2,6 +2,7 @@ package explain
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 
 	"github.com/fxamacker/cbor/v2"
@@ -59,6 +60,18 @@ func TestOffersInWords(t *testing.T) {
 	d.do("system:anonymous", opened("c7", "phone"))
 	d.story("c6")
 	d.golden("testdata/offers.txt")
+}
+
+func TestExpiredOfferBelongsToItsConversation(t *testing.T) {
+	d := newFixture(t)
+	d.do("system:anonymous", putAgent("cho", "Cho"), putPresence("cho", "available"), fsm.PutContact{ID: "ben", Name: "Ben"},
+		putTeam("calls", "Calls", store.RotationSettings{OfferSeconds: new(uint32(60))}, "cho"), putInbox("phone", "Phone", "calls"), opened("c1", "phone"), opened("c2", "phone"))
+	d.nowMs += 60_000
+	d.do("system:anonymous")
+	d.story("c2")
+	if text := d.out.String(); strings.Count(text, "expired") != 1 || !strings.Contains(text, "An offer of another conversation to Cho ended. Conversation c2 had been queued") {
+		t.Error(text)
+	}
 }
 
 // offer is the open offer of a conversation.

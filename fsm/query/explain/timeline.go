@@ -40,6 +40,9 @@ func (s story) briefTrigger() string {
 	if kinds[s.kind()].alone || s.follows() || s.goesOn() {
 		return ""
 	}
+	if freedByOtherOffer(s) {
+		return answer(s)
+	}
 	s = s.setOff()
 	switch s.decision.Trigger {
 	case store.FallbackDue, store.QueueResumed, store.AllowanceDue, store.WindowPassed:
