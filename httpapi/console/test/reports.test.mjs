@@ -52,14 +52,18 @@ test("the report counts waiting customers, and compares with the previous period
   await page.route("**/v1/reports/waiting?*", async (route) => {
     const json = await (await route.fetch()).json();
     json.previous.all.came = 4; // a new cluster has no previous period
+    Object.assign(json.all.abandoned, { count: 2, median_seconds: 20, longest_seconds: 40 });
     await route.fulfill({ json });
   });
   await page.goto(`${node.url}/#/reports/week/night`);
+  const longestAbandoned = page.locator(".figures div", { hasText: "Longest wait before leaving" }).getByText(/^40\s/);
+  await longestAbandoned.waitFor();
   await page.getByRole("button", { name: "Conversations 1 −75% from 4" }).waitFor();
   await page.getByRole("button", { name: /^Time to assignment [1-9]\d*\ss/ }).click();
   assert.equal(await page.locator(".figures div", { hasText: "Still waiting" }).getByRole("link").textContent(), "1");
   await page.getByRole("button", { name: "Service level 0%" }).click();
   await page.locator(".figures").getByText("target 80%").waitFor();
+  await longestAbandoned.waitFor();
   await page.locator(".plot canvas").waitFor();
   await page.getByRole("button", { name: "By inbox" }).click();
   await page.getByRole("rowheader", { name: "Night line" }).waitFor();

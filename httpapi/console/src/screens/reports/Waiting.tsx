@@ -126,18 +126,20 @@ function Details({ report: { all }, measure, query }: Shown & { query: Query }) 
     if (measure !== "resolution") figures.push([t.reports.open, count(took.ongoing, arrivedAt(query, ongoing[measure] ?? unreadAgain))]);
     if (measure === "waited")
       figures.push([t.reports.never.waited, count(all.unassigned, arrivedAt(query, { status: "closed", assignee: "none" }))]);
-    if (measure === "waited" && all.abandoned.count > 0)
-      figures.push(
-        [words.abandoned, t.sla.number(all.abandoned.count)],
-        [words.abandonedMedian, textOf(all.abandoned.median_seconds, measure)],
-        [words.abandonedLongest, textOf(all.abandoned.longest_seconds, measure)],
-      );
     if (measure === "first_reply")
       figures.push([t.reports.never.first_reply, count(all.silent, arrivedAt(query, { status: "closed", replied: "false" }))]);
     if (measure === "first_reply" && all.leads > 0)
       figures.push(
         [t.leads.speed, textOf(all.speed_to_lead.median_seconds, measure)],
         [t.leads.unworked, count(all.speed_to_lead.ongoing, arrivedAt(query, { kind: "lead", status: "open" }))],
+      );
+  }
+  if (measure === "came" || measure === "service_level" || measure === "waited") {
+    figures.push([words.abandoned, t.sla.number(all.abandoned.count)]);
+    if (all.abandoned.count > 0)
+      figures.push(
+        [words.abandonedMedian, textOf(all.abandoned.median_seconds, "waited")],
+        [words.abandonedLongest, textOf(all.abandoned.longest_seconds, "waited")],
       );
   }
   return (
