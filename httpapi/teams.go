@@ -14,6 +14,7 @@ var teams = noun[store.TeamID, store.TeamHandle, store.Team, teamView, fsm.PutTe
 	input:    inputOf[fsm.PutTeam](),
 	warn:     func(view *teamView, warnings []warningView) { view.Warnings = warnings },
 	idle:     warnOfAbsentTeam,
+	review:   warnOfUnusedPause,
 	prepare:  listOffsets,
 	viewPast: func(v *store.State, row store.Team, r store.Revision) teamView { return viewTeamOf(v, row, r.Seats) },
 }

@@ -65,6 +65,14 @@ func warnOfAbsentTeam(v *store.State, put fsm.PutTeam) []warningView {
 	return viewWarnings(store.WarnTeamUnavailable)
 }
 
+// warnOfUnusedPause warns if a team pauses agents after missed offers, but makes no offers.
+func warnOfUnusedPause(_ *store.State, team store.Team) []warningView {
+	if team.Rotation.PauseAfterMissed == 0 || team.Rotation.OfferMs > 0 {
+		return nil
+	}
+	return []warningView{{"pause_without_offers", "pause_after_missed has no effect, because the team does not require acceptance; set offer_seconds too"}}
+}
+
 // viewWarnings appends a command's warnings to known, skipping duplicate codes. It returns nil
 // if there are none.
 func viewWarnings(w store.Warnings, known ...warningView) []warningView {
