@@ -25,10 +25,10 @@ type PutAgent struct {
 	// Whether the agent is ready to take turns. The default is true. Rotations skip an agent who
 	// is not, with the reason `not_onboarded`.
 	Onboarded *bool `json:"onboarded" cbor:"6,keyasint,omitempty"`
-	// Whether the agent is suspended. The default is false. A suspended agent cannot sign in, use
-	// tokens or be assigned conversations, and their open conversations are requeued. Their history,
-	// contacts and memberships are kept.
-	Suspended bool `json:"suspended" cbor:"182,keyasint,omitempty" since:"10"`
+	// Whether the agent is suspended. If omitted, an existing agent keeps the current value; false
+	// reinstates them. A suspended agent cannot sign in, use tokens or be assigned conversations, and
+	// their open conversations are requeued. Their history, contacts and memberships are kept.
+	Suspended *bool `json:"suspended" cbor:"182,keyasint,omitempty" since:"10"`
 	// The languages that the agent speaks, at most 32. You choose the values, which have the same
 	// format as ids.
 	Languages []string `json:"languages" cbor:"7,keyasint,omitempty"`
@@ -88,10 +88,10 @@ func (c PutAgent) apply(tx *Tx) (store.Result, error) {
 			return store.Result{}, err
 		}
 	}
-	if c.Suspended && !old.Suspended && tx.actor == agentPrincipal+string(c.ID) {
+	row := c.over(old)
+	if row.Suspended && !old.Suspended && tx.actor == agentPrincipal+string(c.ID) {
 		return store.Result{}, store.Reject(store.NotPermitted, "you cannot suspend yourself; ask another admin")
 	}
-	row := c.over(old)
 	if row.Handle == 0 {
 		row.Handle, row.CreatedMs = store.AgentHandle(tx.MintSmall()), tx.NowMs
 		row.Presence = store.Presence{SinceMs: tx.NowMs, By: tx.actor}
@@ -108,6 +108,9 @@ func (c PutAgent) apply(tx *Tx) (store.Result, error) {
 		if known && row.Suspended && !old.Suspended {
 			suspend(tx, row)
 		}
+		if known && !row.Suspended && old.Suspended {
+			reinstate(tx, row.Handle)
+		}
 	}
 	return store.Result{Created: !known, Subject: store.Subject{Noun: store.NounAgent, Handle: uint64(row.Handle)}}, nil
 }
@@ -121,6 +124,9 @@ func (c PutAgent) over(old store.Agent) store.Agent {
 	row.Email, row.Role, row.Pending = c.Email, store.Role(role), c.Onboarded != nil && !*c.Onboarded
 	row.Languages, row.Regions, row.Skills = store.OrNil(c.Languages), store.OrNil(c.Regions), store.OrNil(c.Skills)
 	row.SkillLevels, row.Fields, row.Limits = sortedLevels(c.SkillLevels), store.SortedAttributes(c.Fields), c.Limits.resolve()
-	row.Suspended = c.Suspended
+	row.Suspended = old.Suspended && !old.Removed
+	if c.Suspended != nil {
+		row.Suspended = *c.Suspended
+	}
 	return row
 }

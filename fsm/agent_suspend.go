@@ -13,6 +13,14 @@ func suspend(tx *Tx, agent store.Agent) {
 	_, _ = ReleaseAgent{Agent: agent.ID, To: toRequeue}.apply(tx) // it only rejects an unknown agent
 }
 
+// reinstate makes the presence of an agent whose suspension has just ended follow their shifts again.
+func reinstate(tx *Tx, handle store.AgentHandle) {
+	if follows, on := shiftsOf(tx.State, handle); follows {
+		agent, _ := tx.Agents.Get(handle)
+		setShiftPresence(tx, agent, on, on)
+	}
+}
+
 // isSuspended reports whether the agent with the id exists and is suspended.
 func isSuspended(s *store.State, id store.AgentID) bool {
 	agent, _ := s.Agents.ByID(id)

@@ -5,16 +5,17 @@ import (
 	"testing"
 
 	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/rotation"
 )
 
 func init() {
-	maps.Copy(laterSamples, map[string]Command{"later entry of agent.put, suspended": PutAgent{ID: "chris", Name: "Chris", Suspended: true, Collation: 1}})
+	maps.Copy(laterSamples, map[string]Command{"later entry of agent.put, suspended": PutAgent{ID: "chris", Name: "Chris", Suspended: new(true), Collation: 1}})
 	maps.Copy(laterRows, map[string]any{"agents, suspended": store.Agent{Handle: 1, ID: "chris", Suspended: true}})
 }
 
-// suspendZ also makes z available again, as a shift would.
+// suspendZ also makes z available again, as a supervisor could.
 func suspendZ(s *directScene) {
-	s.z.Suspended = true
+	s.z.Suspended = new(true)
 	s.accept(s.z, PutPresence{Agent: "z", Status: "available"})
 }
 
@@ -40,6 +41,30 @@ func TestSuspensionReleasesReservations(t *testing.T) {
 	for _, id := range []store.ConversationID{"before", "after"} {
 		if c := s.conversation(id); s.state.Agents.IDOf(c.Holder()) != "ann" || s.state.Agents.IDOf(store.CustomerOf(s.state, c).Owner) != "z" {
 			t.Errorf("%s: %+v, want it with ann, and the contact with z", id, c.Assignment)
+		}
+	}
+}
+
+func TestReinstatedAgentFollowsTheShift(t *testing.T) {
+	l := newLab(t)
+	ben := PutAgent{ID: "ben", Name: "Ben"}
+	staffed, empty := office(horizon(l.nowMs, 3), "day"), office(horizon(l.nowMs, 3), "day")
+	staffed.Presence, empty.Presence = true, true
+	staffed.Shifts[0].Agents = []RosterEntry{{Agent: "ben"}}
+	suspended, reinstated := ben, ben
+	suspended.Suspended, reinstated.Suspended = new(true), new(false)
+	l.accept(ben, empty)
+	for i, step := range []struct {
+		command   Command
+		available bool
+	}{
+		{staffed, true}, {suspended, false}, {ben, false}, {reinstated, true},
+		{suspended, false}, {empty, false}, {staffed, false}, {reinstated, true},
+		{suspended, false}, {empty, false}, {reinstated, false},
+	} {
+		l.accept(step.command)
+		if row, _ := l.state.Agents.ByID("ben"); (row.Presence.Status == rotation.StatusAvailable) != step.available {
+			t.Errorf("step %d: ben is %s", i, row.Presence.Status)
 		}
 	}
 }

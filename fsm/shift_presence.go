@@ -88,6 +88,7 @@ func followShift(tx *Tx, row store.Schedule, t store.ShiftFlip, handle store.Age
 // their shifts starts, and on that they are on any shift.
 func setShiftPresence(tx *Tx, agent store.Agent, begins, on bool) {
 	was := agent.Presence
+	begins = begins && !agent.Suspended
 	absent := was.UntilMs > tx.NowMs
 	if absent && was.Status == rotation.StatusUnavailable && tx.Semantics < 3 {
 		return

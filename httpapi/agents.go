@@ -25,6 +25,7 @@ var agents = noun[store.AgentID, store.AgentHandle, store.Agent, agentView, fsm.
 	input:    inputOf(sortByName),
 	computed: []string{"presence", "groups", "teams", "open"},
 	warn:     func(view *agentView, warnings []warningView) { view.Warnings = warnings },
+	prepare:  omitNotSuspended,
 }
 
 var agentRoutes = append([]route{
@@ -81,7 +82,7 @@ var agentRoutes = append([]route{
 	}},
 	{writes, "PUT", "/v1/agents/{id}", "agents.write", nil, agents.put(), doc{
 		id: "putAgent", summary: "Create or replace an agent", answers: okOrCreated,
-		about:    "A new agent is unavailable until their presence is set.",
+		about:    "A new agent is unavailable until their presence is set. A suspended agent stays suspended unless you send `suspended: false`.",
 		refusals: []store.Reason{store.CollationVersion, store.LimitReached, store.NotPermitted},
 		call:     "/v1/agents/mallory", sent: `{"name":"Mallory P"}`,
 	}},
@@ -157,6 +158,19 @@ func sortByName(_ *call, p *fsm.PutAgent) {
 	if utf8.RuneCountInString(p.Name) <= store.MaxNameRunes { // a longer name is rejected, so skip the work
 		p.SortKey, p.Collation = cbor.ByteString(collation.Key(p.Name)), collation.Version
 	}
+}
+
+// suspensionSince is the feature level from which an agent can be suspended.
+const suspensionSince = 10
+
+// omitNotSuspended lets a client send back the `suspended: false` that it has read while the cluster
+// is at a feature level that rejects the field.
+func omitNotSuspended(a *api, put *fsm.PutAgent) error {
+	v := a.cluster.View(0)
+	if row, _ := v.Agents.ByID(put.ID); v.Semantics < suspensionSince && !row.Suspended && put.Suspended != nil && !*put.Suspended {
+		put.Suspended = nil
+	}
+	return nil
 }
 
 // An agentView is a person, shared account or bot that takes conversations.

@@ -114,6 +114,9 @@ func refused(r *store.Rejection, key store.IdempotencyKey) *problem {
 	if !known {
 		as = refusal{http.StatusConflict, "Request rejected", 0}
 	}
+	if len(r.Fields) == 1 && r.Fields[0].Code == "suspended" {
+		as.title = "Agent is suspended"
+	}
 	detail := r.Detail
 	if r.Reason == store.KeyReused && key.Source == store.KeyMessage {
 		detail = fmt.Sprintf("message %q was already received with different content; give each message a unique id", key.Text)

@@ -31,7 +31,9 @@ type scheduleStateView struct {
 // An onShiftView is an active shift.
 type onShiftView struct {
 	Name   string          `json:"name"`
-	Agents []store.AgentID `json:"agents"` // The ids of the agents on the shift, with groups expanded.
+	Agents []store.AgentID `json:"agents"` // The ids of the agents who work the shift, with groups expanded.
+
+	Suspended []store.AgentID `json:"suspended,omitempty"` // The ids of the agents who would work it if they were not suspended.
 }
 
 // A transitionView is a change in a schedule's state.
@@ -79,7 +81,7 @@ func getScheduleState(a *api, c *call) (answer, error) {
 		return answer{}, err
 	}
 	for shift := range people.OnShift(asked) {
-		view.Shifts = append(view.Shifts, onShiftView{shift.Name, agentsOf(v, shift.Agents)})
+		view.Shifts = append(view.Shifts, viewOnShift(v, shift.Name, shift.Agents))
 	}
 	for _, t := range turns[:min(shownTurns, len(turns))] {
 		shown := transitionView{At: momentOf(t.AtMs), Open: t.On&1 == 1, Shifts: []string{}, People: []onShiftView{}}
@@ -94,7 +96,7 @@ func getScheduleState(a *api, c *call) (answer, error) {
 			}
 		}
 		for shift := range people.OnShift(t.AtMs) {
-			shown.People = append(shown.People, onShiftView{shift.Name, agentsOf(v, shift.Agents)})
+			shown.People = append(shown.People, viewOnShift(v, shift.Name, shift.Agents))
 		}
 		view.Transitions = append(view.Transitions, shown)
 	}
@@ -149,6 +151,18 @@ func turnsFrom(row store.Schedule, ms int64) (on uint32, turns []store.Flip, err
 		last = ahead.At(until)
 	}
 	return on, turns, nil
+}
+
+func viewOnShift(v *store.State, name string, roster store.Roster) onShiftView {
+	view := onShiftView{Name: name, Agents: []store.AgentID{}}
+	for _, id := range agentsOf(v, roster) {
+		if agent, _ := v.Agents.ByID(id); agent.Suspended {
+			view.Suspended = append(view.Suspended, id)
+		} else {
+			view.Agents = append(view.Agents, id)
+		}
+	}
+	return view
 }
 
 // agentsOf expands a roster to sorted agent ids.

@@ -4,6 +4,9 @@ import (
 	"encoding/json"
 	"strings"
 	"testing"
+
+	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 func TestSuspendedAgentIsLockedOut(t *testing.T) {
@@ -15,8 +18,10 @@ func TestSuspendedAgentIsLockedOut(t *testing.T) {
 	read := func() reply { return do(g.handler, "GET", "/v1/agents", "", "Authorization", "Bearer "+token.Secret) }
 
 	g.must(t, "admin", "PATCH", "/v1/agents/ann", `{"suspended":true}`)
-	if r := g.must(t, "admin", "PATCH", "/v1/agents/ann", `{"name":"Ann"}`); !strings.Contains(r.body, `"suspended":true`) {
-		t.Errorf("another change reinstated the agent: %s", r.body)
+	for _, method := range []string{"PATCH", "PUT"} {
+		if r := g.must(t, "admin", method, "/v1/agents/ann", `{"name":"Ann"}`); !strings.Contains(r.body, `"suspended":true`) {
+			t.Errorf("a %s without the field reinstated the agent: %s", method, r.body)
+		}
 	}
 	if r := b.ask("GET", "/v1/agents", ""); r.status != 401 {
 		t.Errorf("the session: %d %s", r.status, r.body)
@@ -38,4 +43,36 @@ func TestSuspendedAgentCannotUseSingleSignOn(t *testing.T) {
 	l := newSSOLab(t)
 	l.send("PATCH", "/v1/agents/sam", `{"suspended":true}`)
 	l.want("while suspended", nil, "problem=suspended")
+}
+
+func TestSuspendedAgentDoesNotWork(t *testing.T) {
+	m := newMachine(t)
+	m.state.Semantics = store.Semantics
+	h := newHandler(t, m)
+	const week = `"days":["mon","tue","wed","thu","fri","sat","sun"],"from":"00:00","to":"24:00"`
+	for _, step := range []struct{ method, path, body, want string }{
+		{"PUT", "/v1/agents/ana", `{"name":"Ana"}`, `"suspended":false`},
+		{"PUT", "/v1/agents/ben", `{"name":"Ben","suspended":true}`, `"suspended":true`},
+		{"PUT", "/v1/schedules/s", `{"name":"S","zone":"UTC","shifts":[{"name":"day",` + week + `,"agents":[{"agent":"ben"}]}]}`, "nobody_on_shift"},
+		{"PUT", "/v1/schedules/s", `{"name":"S","zone":"UTC","shifts":[{"name":"day",` + week + `,"agents":[{"agent":"ana"},{"agent":"ben"}]}]}`, `"id":"s"`},
+		{"GET", "/v1/schedules/s/state", "", `"agents":["ana"],"suspended":["ben"]`},
+		{"PUT", "/v1/inboxes/i", `{"name":"I"}`, `"id":"i"`},
+		{"POST", "/v1/conversations", `{"id":"c","inbox":"i","direction":"inbound","from":{"address":"p@example.com"}}`, `"id":"c"`},
+		{"PUT", "/v1/conversations/c/assignee", `{"agent":"ben"}`, `"title":"Agent is suspended"`},
+	} {
+		if r := do(h, step.method, step.path, step.body); !strings.Contains(r.body, step.want) {
+			t.Errorf("%s %s: %d %s, want %s", step.method, step.path, r.status, r.body, step.want)
+		}
+	}
+}
+
+func TestNotSuspendedNeedsNoUpgrade(t *testing.T) {
+	m := newMachine(t)
+	m.state.Semantics = suspensionSince - 1
+	for _, suspended := range []bool{false, true} {
+		put := fsm.PutAgent{ID: "ana", Name: "Ana", Suspended: &suspended}
+		if err := agents.prepare(&api{cluster: m}, &put); err != nil || (put.Suspended != nil) != suspended {
+			t.Errorf("suspended %t: %+v, %v", suspended, put, err)
+		}
+	}
 }

@@ -139,6 +139,8 @@ func TestExplainSaysWhatToDo(t *testing.T) {
 		&failure{&client.UnansweredError{Last: &client.Problem{Code: "too_many_keys"}}}: "raise the limit with rondo cluster limits",
 		&failure{&HintedError{&client.Problem{Code: "in_use"}, "Do this."}}:             "\nDo this.",
 		error(&client.UnansweredError{Call: "X", Key: "k1", Last: io.EOF, Attempts: 1}): "safe to retry with Idempotency-Key k1",
+
+		&failure{&client.Problem{Code: "unknown_reference", Errors: []client.FieldError{{Code: "suspended"}}}}: "--suspended=false",
 	} {
 		if says := Explain(err); !strings.Contains(says, want) {
 			t.Errorf("%v: %q, want %q", err, says, want)

@@ -156,6 +156,9 @@ func Explain(err error) string {
 		says += "\nCheck that the cluster is running, and specify its nodes with --server or " + ServersEnv + "."
 	case errors.As(err, &problem):
 		hint := hints[problem.Code]
+		if len(problem.Errors) == 1 && problem.Errors[0].Code == "suspended" {
+			hint = "To reinstate the agent, run: rondo agent set AGENT --suspended=false."
+		}
 		if hint == "" && problem.Status == http.StatusNotFound {
 			hint = "Use the corresponding list command to see which ids exist."
 		}

@@ -56,6 +56,8 @@ type Field struct {
 	Propose any // value that rondo NOUN create sends if the flag is absent; nil means Default
 
 	Essential bool // clearing the field removes its parent object
+	Kept      bool // a PUT that omits the field keeps its value, so clearing it sends Default
+	Never     bool // the flag also accepts the word never, for 0
 	Help      string
 	Apart     bool   // appears in manifests but not in the PUT body; applied by a separate request
 	Of        string // plural noun whose ids the field holds, for completion; may be ""
@@ -124,6 +126,10 @@ func (n *Noun) Lean(doc cli.Doc) {
 			at, _ = holder[parent].(cli.Doc)
 		}
 		value, said := at[name]
+		if said && value == nil && f.Kept {
+			at[name] = f.Default
+			continue
+		}
 		if object, is := value.(cli.Doc); said && (value == nil || f.Pointer == rateAgents && is && len(object) == 0) {
 			delete(at, name)
 			if len(at) == 0 || f.Essential {

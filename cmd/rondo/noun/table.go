@@ -23,7 +23,7 @@ var (
 			{Pointer: "/email", Kind: Text, Flag: "email", Help: "email address"},
 			{Pointer: "/role", Kind: Choice, Flag: "role", Choices: []string{"agent", "supervisor", "admin"}, Default: "agent", Help: "role"},
 			{Pointer: "/onboarded", Kind: Bool, Flag: "onboarded", Default: true, Help: "if false, the agent is not eligible for assignment"},
-			{Pointer: "/suspended", Kind: Bool, Flag: "suspended", Default: false, Help: "block the agent's sign-in, tokens and assignments, and requeue their conversations"},
+			{Pointer: "/suspended", Kind: Bool, Flag: "suspended", Default: false, Kept: true, Help: "block the agent's sign-in, tokens and assignments, and requeue their conversations"},
 			{Pointer: "/limits/open", Kind: Number, Flag: "max-open", Help: "capacity: maximum number of open conversations"},
 			{Pointer: "/limits/binds_people", Kind: Bool, Flag: "limit-binds", Default: false, Help: "also enforce the capacity when the agent claims a conversation"},
 			{Pointer: "/languages", Kind: List, Flag: "languages", Help: "comma-separated languages"},
@@ -209,7 +209,7 @@ var teamFields = []Field{
 	{Pointer: "/rotation/drain_interval_seconds", Kind: Number, Flag: "drain-interval", Default: number("60"), Help: "seconds between further queued conversations after the burst"},
 	{Pointer: "/rotation/offer_seconds", Kind: Number, Flag: "offer-seconds", Default: number("0"), Help: "seconds that an agent has to accept an offer (5 to 3600); 0 assigns directly"},
 	{Pointer: "/rotation/offer_pause_seconds", Kind: Number, Flag: "offer-pause-seconds", Default: number("60"), Help: "seconds before agents who did not accept get the offer again"},
-	{Pointer: "/rotation/pause_after_missed", Kind: Number, Flag: "pause-after-missed", Default: number("0"), Help: "expired offers in a row after which an agent is set to away; 0 means never"},
+	{Pointer: "/rotation/pause_after_missed", Kind: Number, Flag: "pause-after-missed", Default: number("0"), Never: true, Help: "expired offers in a row after which an agent is set to away; 0 means never"},
 	{Pointer: "/rotation/alert_after_seconds", Kind: Number, Flag: "alert-after", Default: number("300"), Help: "seconds in the queue before supervisors are notified"},
 }
 
@@ -240,7 +240,7 @@ var inboxFields = []Field{
 	{Pointer: "/assignment/outside_hours", Kind: Choice, Flag: "outside-hours", Choices: []string{"assign", "team_inbox", "wait"}, Default: "assign", Help: "how to handle conversations outside office hours"},
 	{Pointer: "/assignment/answering_takes", Kind: Bool, Flag: "answering-takes", Default: true, Help: "assign an unassigned conversation to the agent who replies"},
 	{Pointer: "/assignment/reply_goes_to", Kind: Choice, Flag: "reply-goes-to", Choices: []string{"inbox", "writer"}, Default: "inbox", Propose: "writer", Help: "who gets the reply to an outbound conversation"},
-	{Pointer: "/assignment/reopen_within_seconds", Kind: Number, Flag: "reopen-within", Default: number("604800"), Help: "seconds after closing in which a message reopens a conversation; 0 means never"},
+	{Pointer: "/assignment/reopen_within_seconds", Kind: Number, Flag: "reopen-within", Default: number("604800"), Never: true, Help: "seconds after closing in which a message reopens a conversation; 0 means never"},
 	{Pointer: "/assignment/same_company/by", Kind: Choice, Flag: "same-company", Choices: []string{"domain", "field", "both"}, Essential: true, Help: "send colleagues to their account's owner (--same-company= turns this off); recognise them by"},
 	{Pointer: "/assignment/same_company/except", Kind: List, Flag: "same-company-except", Help: "comma-separated domains that form no account in this inbox"},
 	{Pointer: "/assignment/last_assignee", Kind: Bool, Flag: "last-assignee", Default: false, Help: "prefer the contact's previous assignee"},

@@ -26,10 +26,7 @@ func (f Field) Parse(text string) (any, error) {
 		}
 		return value, nil
 	case Number:
-		if _, err := strconv.ParseUint(text, 10, 32); err != nil {
-			return nil, cli.Usage("--%s is %q: use a non-negative integer", f.Flag, text)
-		}
-		return json.Number(text), nil
+		return f.parseNumber(text)
 	case List:
 		list := []any{}
 		for _, word := range words(text) {
@@ -71,6 +68,16 @@ func (f Field) Parse(text string) (any, error) {
 	default:
 		return text, nil
 	}
+}
+
+func (f Field) parseNumber(text string) (any, error) {
+	if f.Never && text == "never" {
+		return json.Number("0"), nil
+	}
+	if _, err := strconv.ParseUint(text, 10, 32); err != nil {
+		return nil, cli.Usage("--%s is %q: use a non-negative integer", f.Flag, text)
+	}
+	return json.Number(text), nil
 }
 
 // Entry parses "ana", "agent:ana" or "group:night" as a member.

@@ -313,3 +313,11 @@ func TestDeletedIsSaid(t *testing.T) {
 		}
 	}
 }
+
+func TestPresenceNamesASuspension(t *testing.T) {
+	var out strings.Builder
+	err := showPresence(&cli.Printer{Out: &out}, []byte(`{"id":"ana","suspended":true,"presence":{"status":"available"}}`))
+	if err != nil || !strings.Contains(out.String(), "rondo agent set ana --suspended=false") {
+		t.Errorf("%q, %v", out.String(), err)
+	}
+}

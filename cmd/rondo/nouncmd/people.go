@@ -79,6 +79,9 @@ func showPresence(p *cli.Printer, raw []byte) error {
 		if status := field("/presence/planned/status"); status != "-" {
 			says += "; " + strings.ReplaceAll(status, "_", " ") + " from " + field("/presence/planned/from")
 		}
+		if doc["suspended"] == true {
+			says += "; suspended, so not assigned anything until you run: rondo agent set " + field("/id") + " --suspended=false"
+		}
 		return p.Line("%s", says)
 	})
 }

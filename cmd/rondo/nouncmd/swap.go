@@ -39,7 +39,7 @@ exceptions in the schedule; remove them to undo it.`,
 		}
 		show := func(p *cli.Printer, raw []byte) error {
 			return showNamed(p, raw, func(cli.Doc) error {
-				return p.Text(args[3] + " replaces " + args[1] + " on " + args[2] + ", and " + args[1] + " replaces " + args[3] + " on " + args[4])
+				return p.Line("%s replaces %s on %s, and %s replaces %s on %s", args[3], args[1], args[2], args[1], args[3], args[4])
 			})
 		}
 		return change(cmd, o, show, func(ctx context.Context, c *client.Client, raw *[]byte) (*client.Meta, error) {
@@ -136,7 +136,7 @@ func (s *swap) onDuty(d duty) (agents []string, err error) {
 	}
 	for _, item := range listOf(state, "/shifts") {
 		if on, _ := item.(cli.Doc); cli.Text(on["name"]) == s.shift {
-			for _, agent := range listOf(on, "/agents") {
+			for _, agent := range slices.Concat(listOf(on, "/agents"), listOf(on, "/suspended")) { // a suspended agent keeps their shifts
 				agents = append(agents, cli.Text(agent))
 			}
 		}

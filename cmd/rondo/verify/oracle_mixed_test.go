@@ -94,7 +94,7 @@ func TestOracleWithPausesAndSuspensions(t *testing.T) {
 			return []fsm.Command{team}
 		case 1, 2:
 			agent := l.putAgent(l.agent()).(fsm.PutAgent)
-			agent.Suspended = l.IntN(3) == 0
+			agent.Suspended = new(l.IntN(3) == 0)
 			return []fsm.Command{agent}
 		case 3:
 			inbox := l.putInbox(l.inbox()).(fsm.PutInbox)

@@ -25,7 +25,7 @@ export function Roster({ schedule }: { schedule: Schedule }) {
   const stints = useLive(
     `roster/${schedule.id}/${schedule.revision}/${first}`,
     (fresh) => stintsOf(schedule, first, fresh),
-    (event) => event.type.startsWith("group"),
+    (event) => event.type.startsWith("group") || event.type === "agent.changed",
   ).value;
   const clock = new Intl.DateTimeFormat("en-GB", { timeZone: schedule.zone, timeStyle: "short" });
   return (

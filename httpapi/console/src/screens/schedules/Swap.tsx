@@ -69,7 +69,8 @@ const replaced = (list: string[], from: string, to: string) => list.map((agent) 
 async function onDuty(schedule: Schedule, shift: ShiftRow, { agent, date }: Duty): Promise<string[] | string> {
   const query = { at: instantOf(date, shift.from, schedule.zone) };
   const { data } = await api.call("GET /v1/schedules/{id}/state", { path: { id: schedule.id }, query });
-  const on = data.shifts.find((row) => row.name === shift.name)?.agents ?? [];
+  const active = data.shifts.find((row) => row.name === shift.name);
+  const on = [...(active?.agents ?? []), ...(active?.suspended ?? [])]; // a suspended agent keeps their shifts
   return on.includes(agent) ? on : fill(t.schedules.notOnDuty, { agent: nameOf(agent), shift: shift.name, date });
 }
 
