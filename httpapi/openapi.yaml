@@ -171,7 +171,7 @@ paths:
       operationId: putAgent
       tags: [agents]
       summary: Create or replace an agent
-      description: A new agent is unavailable until their presence is set.
+      description: 'A new agent is unavailable until their presence is set. A suspended agent stays suspended unless you send `suspended: false`.'
       parameters:
         - name: id
           in: path
@@ -20055,7 +20055,7 @@ paths:
       operationId: listFailedItems
       tags: [connectors]
       summary: List a connector's failed items
-      description: Returns the tickets, messages, notifications, emails and optional requests that have failed three times, or with an error that waiting does not fix. The connector continues with its other work. At most 500 are kept.
+      description: Returns the tickets, messages, notifications, emails and optional requests that have failed three times, or with an error that waiting does not fix. A request that is made every five minutes is listed at its first failure. Work that has not been tried yet is not listed. The connector continues with its other work. At most 500 are kept.
       parameters:
         - name: id
           in: path
@@ -33665,7 +33665,7 @@ components:
         suspended:
           type: boolean
           nullable: true
-          description: Whether the agent is suspended. The default is false. A suspended agent cannot sign in, use tokens or be assigned conversations, and their open conversations are requeued. Their history, contacts and memberships are kept.
+          description: Whether the agent is suspended. If omitted, an existing agent keeps the current value; false reinstates them. A suspended agent cannot sign in, use tokens or be assigned conversations, and their open conversations are requeued. Their history, contacts and memberships are kept.
         languages:
           type: array
           maxItems: 32
@@ -39141,7 +39141,12 @@ components:
           type: array
           items:
             type: string
-          description: The ids of the agents on the shift, with groups expanded.
+          description: The ids of the agents who work the shift, with groups expanded.
+        suspended:
+          type: array
+          items:
+            type: string
+          description: The ids of the agents who would work it if they were not suspended.
     OpenConversation:
       type: object
       description: Opens a conversation and, if it is inbound, routes it. Specify either `contact` or `from`. If `id` is omitted, one is generated.
@@ -40178,7 +40183,7 @@ components:
         restrict_agents:
           type: boolean
           nullable: true
-          description: If `true`, agents can change only their own conversations and claim those of their teams. They cannot edit contacts, or create inbound messages and leads.
+          description: If `true`, agents can change only their own conversations and claim those of their teams. They cannot edit contacts, or create conversations, inbound messages and leads.
     PutAccount:
       type: object
       description: Creates or replaces a saved account. The change applies to later conversations; it moves no assigned conversation and changes no contact's owner.
@@ -40284,7 +40289,7 @@ components:
         suspended:
           type: boolean
           nullable: true
-          description: Whether the agent is suspended. The default is false. A suspended agent cannot sign in, use tokens or be assigned conversations, and their open conversations are requeued. Their history, contacts and memberships are kept.
+          description: Whether the agent is suspended. If omitted, an existing agent keeps the current value; false reinstates them. A suspended agent cannot sign in, use tokens or be assigned conversations, and their open conversations are requeued. Their history, contacts and memberships are kept.
         languages:
           type: array
           maxItems: 32
