@@ -38,7 +38,7 @@ func TestNewClusterStartsAtItsFinalLevel(t *testing.T) {
 				defer w.close()
 				var clients sync.WaitGroup
 				for _, n := range w.nodes[:2] {
-					w.boot(n)
+					w.bootAs(n, Bootstrap{InitialVoters: w.voters(), WithQuorum: test.late == time.Minute})
 					firstRequests(ctx, t, &clients, n, test.want)
 				}
 				sleep(ctx, test.late)
