@@ -28,8 +28,8 @@ import (
 //		offer conversation.assignment.offer.id   what to keep of the answer above
 //		200 {"id":"string","revision":"number"}  that answer; see shape
 //
-// <7d> is the date in seven days, <7d compact> the same without hyphens, and <hook>
-// the address of a server that answers webhooks.
+// <7d> is the date in seven days, <7d compact> the same without hyphens, <monday> the date of the
+// next Monday, and <hook> the address of a server that answers webhooks.
 type program []step
 
 type step struct {
@@ -203,6 +203,7 @@ var (
 )
 
 func fillDates(text string) string {
+	text = strings.ReplaceAll(text, "<monday>", fmt.Sprintf("<%dd>", 7-(time.Now().UTC().Weekday()+6)%7))
 	return datePattern.ReplaceAllStringFunc(text, func(date string) string {
 		found, layout := datePattern.FindStringSubmatch(date), time.DateOnly
 		if found[2] != "" {
