@@ -45,6 +45,8 @@ var novelties = []novelty{
 	{8, workALead},
 	{8, saveAnAccount},
 	{8, creditTurnsAndWrapUp},
+	{10, allowPublicHost},
+	{10, handleFailedItem},
 }
 
 const tooEarly = `{"code":"upgrade_unfinished"}`
