@@ -17,7 +17,7 @@ export function Hosts() {
     await api.call(
       "PUT /v1/cluster/hosts",
       { body: { allowed: [...new Set([...hosts.allowed, host])] } },
-      { match: `"${hosts.revision}"` },
+      hosts.revision ? { match: `"${hosts.revision}"` } : { create: true },
     );
     again();
   };
