@@ -3534,7 +3534,6 @@ paths:
                       alert_after_seconds: 300
                       offer_seconds: 0
                       offer_pause_seconds: 60
-                      pause_after_missed: 0
                       period: month
                       count_manual: true
                       count_owned: true
@@ -3666,7 +3665,6 @@ paths:
                   alert_after_seconds: 300
                   offer_seconds: 0
                   offer_pause_seconds: 60
-                  pause_after_missed: 0
                   period: month
                   count_manual: true
                   count_owned: true
@@ -3844,7 +3842,6 @@ paths:
                   alert_after_seconds: 600
                   offer_seconds: 0
                   offer_pause_seconds: 60
-                  pause_after_missed: 0
                   period: month
                   count_manual: true
                   count_owned: true
@@ -4013,7 +4010,6 @@ paths:
                   alert_after_seconds: 300
                   offer_seconds: 0
                   offer_pause_seconds: 60
-                  pause_after_missed: 0
                   period: month
                   count_manual: true
                   count_owned: true
@@ -4343,7 +4339,6 @@ paths:
                   alert_after_seconds: 300
                   offer_seconds: 0
                   offer_pause_seconds: 60
-                  pause_after_missed: 0
                   period: month
                   count_manual: true
                   count_owned: true
@@ -5285,7 +5280,6 @@ paths:
                   alert_after_seconds: 300
                   offer_seconds: 0
                   offer_pause_seconds: 60
-                  pause_after_missed: 0
                   period: month
                   count_manual: true
                   count_owned: true
@@ -16773,7 +16767,6 @@ paths:
                         alert_after_seconds: 300
                         offer_seconds: 0
                         offer_pause_seconds: 60
-                        pause_after_missed: 0
                         period: month
                         count_manual: true
                         count_owned: true
@@ -41954,7 +41947,7 @@ components:
     RotationSettings:
       type: object
       description: The settings of a team's rotation.
-      required: [strategy, order, on_return, least_open_by, respect_capacity, exclude_tags, assign_to, per, fallback, drain_burst, drain_interval_seconds, alert_after_seconds, offer_seconds, offer_pause_seconds, pause_after_missed, period, count_manual, count_owned, max_catch_up]
+      required: [strategy, order, on_return, least_open_by, respect_capacity, exclude_tags, assign_to, per, fallback, drain_burst, drain_interval_seconds, alert_after_seconds, offer_seconds, offer_pause_seconds, period, count_manual, count_owned, max_catch_up]
       properties:
         strategy:
           type: string
@@ -42015,7 +42008,7 @@ components:
           type: integer
           minimum: 0
           maximum: 4294967295
-          description: After how many expired offers in a row an agent is set to away. 0 means never.
+          description: After how many expired offers in a row an agent is set to away. Omitted if never.
         period:
           type: string
           enum: [day, week, month]
@@ -42958,7 +42951,7 @@ components:
     ServiceLevel:
       type: object
       description: A target for replies, such as "80% within 120 seconds".
-      required: [percent, within_seconds, hours, next_within_seconds, by_priority]
+      required: [percent, within_seconds, hours]
       properties:
         percent:
           type: integer
@@ -42975,13 +42968,12 @@ components:
         next_within_seconds:
           type: integer
           format: int64
-          nullable: true
-          description: The time allowed for each later reply; null if they have no target.
+          description: The time allowed for each later reply. Omitted if they have no target.
         by_priority:
           type: array
           items:
             $ref: '#/components/schemas/PriorityTarget'
-          description: Other times for higher priorities, lowest priority first. Each entry applies up to the next.
+          description: Other times for higher priorities, lowest priority first. Each entry applies up to the next. Omitted if there are none.
     ServiceLevelInput:
       type: object
       description: A service level target, such as "80% answered within 120 seconds". It applies to the first reply to a new or returning customer, to the assignment of a lead, and optionally to later replies.

@@ -11,9 +11,10 @@ type serviceLevelView struct {
 	WithinSeconds int64 `json:"within_seconds"` // The time allowed for the first reply.
 	// Which time counts: `always`, `inbox` (the inbox's office hours), or the id of a schedule.
 	Hours             string `json:"hours"`
-	NextWithinSeconds *int64 `json:"next_within_seconds"` // The time allowed for each later reply; null if they have no target.
+	NextWithinSeconds *int64 `json:"next_within_seconds,omitempty"` // The time allowed for each later reply. Omitted if they have no target.
 	// Other times for higher priorities, lowest priority first. Each entry applies up to the next.
-	ByPriority []priorityTargetView `json:"by_priority"`
+	// Omitted if there are none.
+	ByPriority []priorityTargetView `json:"by_priority,omitempty"`
 }
 
 // A priorityTargetView is the time allowed for conversations of at least a given priority.
@@ -36,7 +37,7 @@ func viewServiceLevel(v *store.State, target store.ServiceLevel) *serviceLevelVi
 		return nil
 	}
 	view := &serviceLevelView{Percent: target.Percent, WithinSeconds: target.WithinMs / 1000, Hours: fsm.ClockName(v, target.Clock),
-		NextWithinSeconds: secondsOrNull(target.NextWithinMs), ByPriority: []priorityTargetView{}}
+		NextWithinSeconds: secondsOrNull(target.NextWithinMs)}
 	for _, of := range target.ByPriority {
 		view.ByPriority = append(view.ByPriority, priorityTargetView{of.Priority, of.WithinMs / 1000, secondsOrNull(of.NextWithinMs)})
 	}

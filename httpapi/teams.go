@@ -207,8 +207,8 @@ type offerConfig struct {
 	// The delay before a new round of offers, if no eligible agent accepted and there is no
 	// fallback.
 	OfferPauseSeconds int64 `json:"offer_pause_seconds"`
-	// After how many expired offers in a row an agent is set to away. 0 means never.
-	PauseAfterMissed uint32 `json:"pause_after_missed"`
+	// After how many expired offers in a row an agent is set to away. Omitted if never.
+	PauseAfterMissed uint32 `json:"pause_after_missed,omitempty"`
 }
 
 func viewTeam(v *store.State, row store.Team) teamView {

@@ -44,7 +44,7 @@ test("a target set in the team's form shows as time left, and the inbox's target
     await page.getByRole("switch", { name: /^Service level target/ }).click();
     await page.getByLabel("First reply within").fill(String(seconds));
     await page.getByRole("button", { name: "Save", exact: true }).click();
-    const saved = { percent: 80, within_seconds: seconds, hours: "always", next_within_seconds: null, by_priority: [] };
+    const saved = { percent: 80, within_seconds: seconds, hours: "always" };
     await eventually(async () => (await call(node, "GET", path)).service_level, saved);
     await page.goto(`${node.url}/#/now/weekend`);
   };

@@ -2,10 +2,10 @@ import type { ServiceLevel } from "../../client/rondo";
 import { fill, t } from "../texts";
 import { Named, NumberField, SettingButton } from "./settings";
 
-type Entry = ServiceLevel["by_priority"][number];
+type Entry = NonNullable<ServiceLevel["by_priority"]>[number];
 
 interface Props {
-  level: ServiceLevel;
+  level: Pick<ServiceLevel, "by_priority" | "within_seconds">;
   set: (entries: Entry[]) => void;
   faults: Record<string, string>;
 }

@@ -4,11 +4,14 @@ import { fill, t } from "../texts";
 import { PriorityTargets } from "./PriorityTargets";
 import { NumberField, Select, Setting, Switch } from "./settings";
 
-const usual: ServiceLevel = { percent: 80, within_seconds: 120, hours: "always", next_within_seconds: null, by_priority: [] };
+/** A service level as a form edits it. Null removes the target for later replies in a merge patch. */
+export type ServiceLevelForm = Omit<ServiceLevel, "next_within_seconds"> & { next_within_seconds?: number | null };
+
+const usual: ServiceLevelForm = { percent: 80, within_seconds: 120, hours: "always" };
 
 interface Props {
-  value: ServiceLevel | null;
-  set: (value: ServiceLevel | null) => void;
+  value: ServiceLevelForm | null;
+  set: (value: ServiceLevelForm | null) => void;
   faults: Record<string, string>;
   hint: string;
 }
@@ -36,7 +39,7 @@ export function ServiceLevelFields({ value, set, faults, hint }: Props) {
           </Setting>
           <Setting name={t.sla.next} hint={exactSpan(value.next_within_seconds ?? 0)} fault={faults["/service_level/next_within_seconds"]}>
             <NumberField
-              value={value.next_within_seconds}
+              value={value.next_within_seconds ?? null}
               set={(next_within_seconds) => set({ ...value, next_within_seconds })}
               least={1}
               empty="–"
@@ -75,9 +78,9 @@ export function exactSpan(seconds: number): string {
 }
 
 /** Describes a target, such as "80% within 2 min". */
-export function targetText(target: ServiceLevel | null): string {
+export function targetText(target: ServiceLevelForm | null): string {
   if (!target) return t.sla.none;
-  const later = ({ next_within_seconds: seconds }: Pick<ServiceLevel, "next_within_seconds">) =>
+  const later = ({ next_within_seconds: seconds }: Pick<ServiceLevelForm, "next_within_seconds">) =>
     seconds ? `, ${fill(t.sla.laterSentence, { time: exactSpan(seconds) })}` : "";
   const first = fill(t.sla.sentence, { percent: t.sla.percent(target.percent), time: exactSpan(target.within_seconds) });
   const others = (target.by_priority ?? []).map(

@@ -1,10 +1,12 @@
 import type { Calls, Inbox, Participant } from "../../../client/rondo";
 import { mergeLists } from "../../data/merge";
 import { keyOf } from "../../parts/People";
+import type { ServiceLevelForm } from "../../parts/ServiceLevel";
 
 /** The editable fields of an inbox, flattened. */
 export function formOf({ name, channel, assignment, access, members, capacity, service_level }: Inbox) {
-  return { name, kind: channel.kind, address: channel.address, access, members, open: capacity.open, service_level, ...assignment };
+  const others = { open: capacity.open, service_level: service_level as ServiceLevelForm | null };
+  return { name, kind: channel.kind, address: channel.address, access, members, ...others, ...assignment };
 }
 
 export type InboxForm = ReturnType<typeof formOf>;

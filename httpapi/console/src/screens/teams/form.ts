@@ -1,16 +1,17 @@
 import type { Calls, ListedAgent, Rate, Team, TeamMember } from "../../../client/rondo";
 import { mergeLists } from "../../data/merge";
 import { keyOf } from "../../parts/People";
+import type { ServiceLevelForm } from "../../parts/ServiceLevel";
 
 /** The editable fields of a team, flattened. */
 export function formOf(team: Team) {
   const { order, strategy, least_open_by, assign_to, offer_seconds, fallback, on_return, per, alert_after_seconds } = team.rotation;
   const rotation = { order, strategy, least_open_by, assign_to, offer_seconds, fallback, on_return, per, alert_after_seconds };
   const { period, count_manual, count_owned, max_catch_up } = team.rotation;
-  const { pause_after_missed } = team.rotation;
+  const { pause_after_missed = 0 } = team.rotation;
   const totals = { period, count_manual, count_owned, max_catch_up };
   const { name, members, supervisors, self_join, auto_assign, when_away, unassign_on_close, assignment_message, capacity } = team;
-  const others = { open: capacity.open, service_level: team.service_level };
+  const others = { open: capacity.open, service_level: team.service_level as ServiceLevelForm | null };
   const limits = { rate: team.rate, time_zone: team.time_zone, wrap_up_seconds: team.wrap_up_seconds };
   return {
     name,
