@@ -47,7 +47,7 @@ func (s source) of(typ string) (string, map[string]fieldComment) {
 // readSource reads the comments of the packages whose types appear in the API.
 func readSource() (source, error) {
 	s := source{}
-	for pkg, dir := range map[string]string{"httpapi": "httpapi", "fsm": "fsm", "store": "fsm/store", "audit": "httpapi/auth/audit", "simulate": "httpapi/simulate"} {
+	for pkg, dir := range map[string]string{"httpapi": "httpapi", "fsm": "fsm", "store": "fsm/store", "audit": "httpapi/auth/audit", "simulate": "fsm/simulate"} {
 		paths, err := filepath.Glob(filepath.Join(dir, "*.go"))
 		if err != nil || len(paths) == 0 {
 			return nil, fmt.Errorf("no Go files in %s; run the generator from the repository root", dir)

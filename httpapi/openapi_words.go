@@ -14,10 +14,10 @@ import (
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/query/report"
 	"github.com/rondohq/rondo/fsm/query/usage"
+	"github.com/rondohq/rondo/fsm/simulate"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/auth/audit"
 	"github.com/rondohq/rondo/httpapi/clusterhealth"
-	"github.com/rondohq/rondo/httpapi/simulate"
 	"github.com/rondohq/rondo/rotation"
 )
 

@@ -9,8 +9,8 @@ import (
 
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/input/hours"
+	"github.com/rondohq/rondo/fsm/simulate"
 	"github.com/rondohq/rondo/fsm/store"
-	"github.com/rondohq/rondo/httpapi/simulate"
 )
 
 // A simulation replays revisions as commands. Like PATCH, it gets each from the resource's view, so

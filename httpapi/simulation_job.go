@@ -10,7 +10,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/rondohq/rondo/httpapi/simulate"
+	"github.com/rondohq/rondo/fsm/simulate"
 )
 
 // A simulation outlasts a request, but nothing is stored for it: the caller repeats the request until it

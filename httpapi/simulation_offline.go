@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/simulate"
 	"github.com/rondohq/rondo/fsm/store"
-	"github.com/rondohq/rondo/httpapi/simulate"
 )
 
 // Offline is a history that is in no cluster: a backup, or the log of another product.

@@ -12,8 +12,8 @@ import (
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/input/filter"
 	"github.com/rondohq/rondo/fsm/input/hours"
+	"github.com/rondohq/rondo/fsm/simulate"
 	"github.com/rondohq/rondo/fsm/store"
-	"github.com/rondohq/rondo/httpapi/simulate"
 )
 
 const jobText = "Nothing is changed, and no other system is called. The result covers only the conversations that you can see.\n\n" +

@@ -11,8 +11,8 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/rondohq/rondo/fsm/simulate"
 	"github.com/rondohq/rondo/fsm/store"
-	"github.com/rondohq/rondo/httpapi/simulate"
 )
 
 func TestSimulationCoversWhatTheCallerSees(t *testing.T) {

@@ -12,7 +12,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/rondohq/rondo/cmd/rondo/cli"
+	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
 )
 
 // ownMachine lists the commands that act on this machine and take no --server, with their subcommands.

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/rondohq/rondo/cmd/rondo/conformance"
+	"github.com/rondohq/rondo/cmd/rondo/check/conformance"
 )
 
 // A conformanceReport is what rondo conformance -o json says.

@@ -66,7 +66,7 @@ func TestConsoleOffersCommands(t *testing.T) {
 		for _, call := range offered.FindAllStringSubmatch(string(text), -1) {
 			found++
 			if name := part.ReplaceAllString(call[1], "{}"); !slices.Contains(known, name) {
-				t.Errorf("%s: nobody has said how %s is typed: add it to byHand in nouncmd/console_commands_test.go", path, call[1])
+				t.Errorf("%s: nobody has said how %s is typed: add it to byHand in command/resource/console_commands_test.go", path, call[1])
 			}
 		}
 		return err

@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/rondohq/rondo/cmd/rondo/replay"
+	"github.com/rondohq/rondo/cmd/rondo/check/replay"
 )
 
 const (

@@ -9,7 +9,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/rondohq/rondo/cmd/rondo/eventcopy"
+	"github.com/rondohq/rondo/cmd/rondo/internal/eventcopy"
 	"github.com/rondohq/rondo/httpapi/client"
 )
 

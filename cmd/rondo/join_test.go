@@ -18,8 +18,8 @@ import (
 	"time"
 
 	"github.com/rondohq/rondo/cluster/wire"
-	"github.com/rondohq/rondo/cmd/rondo/pki"
-	"github.com/rondohq/rondo/cmd/rondo/tlsfiles"
+	"github.com/rondohq/rondo/cmd/rondo/internal/pki"
+	"github.com/rondohq/rondo/cmd/rondo/internal/tlsfiles"
 	"github.com/rondohq/rondo/httpapi/client"
 )
 

@@ -16,7 +16,7 @@ import (
 	// Whom to trust on the internet, for an image or a machine that does not say so itself.
 	_ "golang.org/x/crypto/x509roots/fallback"
 
-	"github.com/rondohq/rondo/cmd/rondo/cli"
+	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
 	"github.com/rondohq/rondo/cmd/rondo/server"
 )
 

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/rondohq/rondo/cmd/rondo/credentials"
+	"github.com/rondohq/rondo/cmd/rondo/internal/credentials"
 )
 
 // On the machine of a node, who may read its files names neither its address nor a token.

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/rondohq/rondo/cmd/rondo/preset"
+	"github.com/rondohq/rondo/cmd/rondo/command/preset"
 )
 
 // Every preset works as it stands, rules included: it sets up a team and an inbox that assign the

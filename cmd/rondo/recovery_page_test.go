@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/rondohq/rondo/cmd/rondo/credentials"
+	"github.com/rondohq/rondo/cmd/rondo/internal/credentials"
 )
 
 var shellBlock = regexp.MustCompile("(?s)```sh\n(.*?)```")

@@ -10,31 +10,31 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/rondohq/rondo/cmd/rondo/accesscmd"
-	"github.com/rondohq/rondo/cmd/rondo/auditcmd"
-	"github.com/rondohq/rondo/cmd/rondo/backupcmd"
-	"github.com/rondohq/rondo/cmd/rondo/batchcmd"
-	"github.com/rondohq/rondo/cmd/rondo/cli"
-	"github.com/rondohq/rondo/cmd/rondo/clustercmd"
-	"github.com/rondohq/rondo/cmd/rondo/configcmd"
-	"github.com/rondohq/rondo/cmd/rondo/conformance"
-	"github.com/rondohq/rondo/cmd/rondo/debugcmd"
-	"github.com/rondohq/rondo/cmd/rondo/dev"
-	"github.com/rondohq/rondo/cmd/rondo/events"
-	"github.com/rondohq/rondo/cmd/rondo/importcmd"
-	"github.com/rondohq/rondo/cmd/rondo/joincmd"
-	"github.com/rondohq/rondo/cmd/rondo/manifest"
-	"github.com/rondohq/rondo/cmd/rondo/nouncmd"
-	"github.com/rondohq/rondo/cmd/rondo/preset"
-	"github.com/rondohq/rondo/cmd/rondo/recoverycmd"
-	"github.com/rondohq/rondo/cmd/rondo/replay"
-	"github.com/rondohq/rondo/cmd/rondo/reportcmd"
+	"github.com/rondohq/rondo/cmd/rondo/check/conformance"
+	"github.com/rondohq/rondo/cmd/rondo/check/replay"
+	"github.com/rondohq/rondo/cmd/rondo/check/verify"
+	"github.com/rondohq/rondo/cmd/rondo/command/access"
+	"github.com/rondohq/rondo/cmd/rondo/command/audit"
+	"github.com/rondohq/rondo/cmd/rondo/command/backup"
+	"github.com/rondohq/rondo/cmd/rondo/command/batch"
+	clustercmd "github.com/rondohq/rondo/cmd/rondo/command/cluster"
+	configcmd "github.com/rondohq/rondo/cmd/rondo/command/config"
+	"github.com/rondohq/rondo/cmd/rondo/command/debug"
+	"github.com/rondohq/rondo/cmd/rondo/command/dev"
+	"github.com/rondohq/rondo/cmd/rondo/command/events"
+	"github.com/rondohq/rondo/cmd/rondo/command/importer"
+	"github.com/rondohq/rondo/cmd/rondo/command/join"
+	"github.com/rondohq/rondo/cmd/rondo/command/manifest"
+	"github.com/rondohq/rondo/cmd/rondo/command/preset"
+	"github.com/rondohq/rondo/cmd/rondo/command/recovery"
+	"github.com/rondohq/rondo/cmd/rondo/command/report"
+	"github.com/rondohq/rondo/cmd/rondo/command/resource"
+	"github.com/rondohq/rondo/cmd/rondo/command/simulate"
+	"github.com/rondohq/rondo/cmd/rondo/command/snapshot"
+	"github.com/rondohq/rondo/cmd/rondo/command/tls"
+	"github.com/rondohq/rondo/cmd/rondo/command/top"
+	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
 	"github.com/rondohq/rondo/cmd/rondo/server"
-	"github.com/rondohq/rondo/cmd/rondo/simulatecmd"
-	"github.com/rondohq/rondo/cmd/rondo/snapshot"
-	"github.com/rondohq/rondo/cmd/rondo/tlscmd"
-	"github.com/rondohq/rondo/cmd/rondo/topcmd"
-	"github.com/rondohq/rondo/cmd/rondo/verify"
 	"github.com/rondohq/rondo/fsm/input/hours"
 )
 
@@ -54,10 +54,10 @@ func rootCommand() *cobra.Command {
 		SilenceErrors: true,
 	}
 	for _, cmd := range []*cobra.Command{
-		serverCommand(), dev.Command(), configcmd.Command(), tlscmd.Command(), versionCommand(), manCommand(), cli.SpeakTLS(clustercmd.Command()), cli.SpeakTLS(replay.Command(hours.Load)),
+		serverCommand(), dev.Command(), configcmd.Command(), tls.Command(), versionCommand(), manCommand(), cli.SpeakTLS(clustercmd.Command()), cli.SpeakTLS(replay.Command(hours.Load)),
 		cli.SpeakTLS(events.Command(replay.DevServers)), cli.SpeakTLS(events.ListenCommand(replay.DevServers)), cli.SpeakTLS(snapshot.Command()),
-		recoverycmd.RestoreCommand(), recoverycmd.RecoverCommand(),
-		joincmd.InitCommand(), joincmd.JoinCommand(),
+		recovery.RestoreCommand(), recovery.RecoverCommand(),
+		join.InitCommand(), join.JoinCommand(),
 	} {
 		cli.Careful(cmd)
 		root.AddCommand(cmd)
@@ -65,10 +65,10 @@ func rootCommand() *cobra.Command {
 	for _, cmd := range clustercmd.OutgoingCommands() {
 		root.AddCommand(cli.SpeakTLS(cmd))
 	}
-	calling := append(nouncmd.Commands(replay.DevServers), manifest.Commands(replay.DevServers)...)
-	calling = append(calling, accesscmd.Commands(replay.DevServers)...)
-	calling = append(calling, joincmd.TokenCommand(replay.DevServers))
-	for _, cmd := range append(calling, conformance.Command(replay.DevServers, presetForCases), preset.Command(replay.DevServers), importcmd.Command(replay.DevServers), batchcmd.Command(replay.DevServers), auditcmd.Command(replay.DevServers), backupcmd.Command(replay.DevServers), debugcmd.Command(replay.DevServers), topcmd.Command(replay.DevServers), reportcmd.Command(replay.DevServers), simulatecmd.Simulate(replay.DevServers), simulatecmd.Staff(replay.DevServers), verify.Command(replay.DevServers)) {
+	calling := append(resource.Commands(replay.DevServers), manifest.Commands(replay.DevServers)...)
+	calling = append(calling, access.Commands(replay.DevServers)...)
+	calling = append(calling, join.TokenCommand(replay.DevServers))
+	for _, cmd := range append(calling, conformance.Command(replay.DevServers, presetForCases), preset.Command(replay.DevServers), importer.Command(replay.DevServers), batch.Command(replay.DevServers), audit.Command(replay.DevServers), backup.Command(replay.DevServers), debug.Command(replay.DevServers), top.Command(replay.DevServers), report.Command(replay.DevServers), simulate.Simulate(replay.DevServers), simulate.Staff(replay.DevServers), verify.Command(replay.DevServers)) {
 		root.AddCommand(cli.SpeakTLS(cmd))
 	}
 	for _, cmd := range root.Commands() {

@@ -14,7 +14,7 @@ import (
 
 // adviceSources are the functions whose text rondo cluster status prints, by directory.
 var adviceSources = map[string]*regexp.Regexp{
-	"clustercmd":                  regexp.MustCompile(`(?i)(says?|hint|warning)$`),
+	"command/cluster":             regexp.MustCompile(`(?i)(says?|hint|warning)$`),
 	"server":                      regexp.MustCompile(`^Held$`),
 	"../../httpapi/clusterhealth": regexp.MustCompile(``),
 	"../../fsm/query/usage":       regexp.MustCompile(``),

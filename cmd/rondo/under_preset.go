@@ -1,9 +1,9 @@
 package main
 
 import (
-	"github.com/rondohq/rondo/cmd/rondo/conformance"
-	"github.com/rondohq/rondo/cmd/rondo/noun"
-	"github.com/rondohq/rondo/cmd/rondo/preset"
+	"github.com/rondohq/rondo/cmd/rondo/check/conformance"
+	"github.com/rondohq/rondo/cmd/rondo/command/preset"
+	"github.com/rondohq/rondo/cmd/rondo/internal/catalog"
 )
 
 // presetForCases adapts a preset for the conformance suite, which uses only the HTTP API and
@@ -19,9 +19,9 @@ func presetForCases(name string) (conformance.Preset, error) {
 			thing.Noun.Lean(thing.Doc)
 			switch {
 			case thing.IfThere: // no other preset was applied, so there is no rule to pause
-			case thing.Noun == noun.Team:
+			case thing.Noun == catalog.Team:
 				settings.Team = thing.Doc
-			case thing.Noun == noun.Inbox:
+			case thing.Noun == catalog.Inbox:
 				settings.Inbox = thing.Doc
 			default:
 				published := thing.Doc["state"] == "published"

@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/rondohq/rondo/cmd/rondo/credentials"
+	"github.com/rondohq/rondo/cmd/rondo/internal/credentials"
 	"github.com/rondohq/rondo/httpapi/client"
 )
 

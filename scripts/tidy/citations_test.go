@@ -16,7 +16,7 @@ var citedPage = regexp.MustCompile(`[\w-]+\.md\b`)
 var citedNumber = regexp.MustCompile(`\b(K\d{1,3}|P\d|S\d\.\d+)\b|\b[Dd]ecisions? \d+(\.\d)?|\b[\w-]+#\d+\b|\b[Ii]ssues? #?\d+\b`)
 
 // conformanceDir defines the conformance cases, so its files may cite case numbers.
-const conformanceDir = "cmd/rondo/conformance/"
+const conformanceDir = "cmd/rondo/check/conformance/"
 
 // checkCitations reports comments and pages that cite something a reader cannot look up.
 func checkCitations(t *tree) []finding {
@@ -104,6 +104,6 @@ func TestCitationsBreaks(t *testing.T) {
 		{"the id of a record", comment("It undoes decision 4.0."), ""},
 		{"a string", one("fsm/a.go", "package fsm\n\nvar a = `K105, decision 7`\n"), ""},
 		{"a page's code", one("README.md", "Run `rondo conformance --show K7`:\n```\nK7\n```\n"), ""},
-		{"the cases", one("cmd/rondo/conformance/cases/K7.txt", "# K7\n"), ""},
+		{"the cases", one("cmd/rondo/check/conformance/cases/K7.txt", "# K7\n"), ""},
 	})
 }

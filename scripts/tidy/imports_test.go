@@ -44,21 +44,21 @@ var importTable = map[string]importRow{
 	// Tests of httpapi may use a local state machine, but never package cluster.
 	"httpapi":            {code: []string{"fsm", "fsm/store", "fsm/collation", "fsm/fold", "fsm/input/...", "fsm/query/...", "httpapi/..."}, tests: []string{"fsm/...", "rotation"}},
 	"httpapi/connectors": {code: []string{"fsm", "fsm/store", "fsm/collation", "fsm/input/...", "httpapi/connectors/...", "httpapi/egress", "httpapi/leaderloop"}, tests: []string{"httpapi/..."}},
-	"httpapi/simulate":   {code: []string{"fsm", "fsm/store", "fsm/collation", "fsm/input/...", "rotation", "httpapi/simulate/..."}, tests: []string{"httpapi/..."}},
+	"fsm/simulate":       {code: []string{"fsm", "fsm/store", "fsm/collation", "fsm/input/...", "rotation", "fsm/simulate/..."}, tests: []string{"httpapi/..."}},
 	"httpapi/egress":     {},
 	"httpapi/console":    {},
 	"httpapi/manual":     {},
 	// Users compile the client into their own programs, together with everything it imports.
 	"httpapi/client": {tests: []string{"..."}},
 
-	"cmd":              {code: []string{"cmd/...", "cluster/...", "fsm/...", "httpapi/...", "rotation"}, tests: []string{"scripts/..."}},
-	"cmd/rondo/replay": {code: []string{"cmd/rondo/...", "httpapi/client"}, tests: []string{"..."}},
+	"cmd":                    {code: []string{"cmd/...", "cluster/...", "fsm/...", "httpapi/...", "rotation"}, tests: []string{"scripts/..."}},
+	"cmd/rondo/check/replay": {code: []string{"cmd/rondo/...", "httpapi/client"}, tests: []string{"..."}},
 
-	"cmd/rondo/verify":      {code: []string{"cmd/rondo/cli", "httpapi/client"}, tests: []string{"..."}},
-	"cmd/rondo/conformance": {code: []string{"cmd/rondo/cli", "cmd/rondo/credentials", "httpapi/client"}},
+	"cmd/rondo/check/verify":      {code: []string{"cmd/rondo/internal/cli", "httpapi/client"}, tests: []string{"..."}},
+	"cmd/rondo/check/conformance": {code: []string{"cmd/rondo/internal/cli", "cmd/rondo/internal/credentials", "httpapi/client"}},
 
 	"scripts/domains":     {code: []string{"fsm/casefold", "fsm/domains"}},
-	"scripts/chaos/check": {code: []string{"scripts/...", "cmd/rondo/verify"}, tests: []string{"..."}},
+	"scripts/chaos/check": {code: []string{"scripts/...", "cmd/rondo/check/verify"}, tests: []string{"..."}},
 
 	"scripts": {code: []string{"scripts/..."}, tests: []string{"..."}},
 }
@@ -118,7 +118,7 @@ func orNothing(list []string) string {
 // client. A checker that shares code with the server would share its bugs.
 func checkIndependent(t *tree) []finding {
 	var found []finding
-	for _, start := range []string{"cmd/rondo/verify", "cmd/rondo/replay", "httpapi/client", "cmd/rondo/conformance", "scripts/chaos/check", "scripts/chaos/workload"} {
+	for _, start := range []string{"cmd/rondo/check/verify", "cmd/rondo/check/replay", "httpapi/client", "cmd/rondo/check/conformance", "scripts/chaos/check", "scripts/chaos/workload"} {
 		seen := map[string]bool{start: true}
 		for queue := []string{start}; len(queue) > 0; queue = queue[1:] {
 			for _, f := range t.goFiles(func(f *file) bool { return f.dir == queue[0] && f.production() }) {
@@ -174,7 +174,7 @@ func TestImportsBreaks(t *testing.T) {
 		{"storage to fsm", one("cluster/storage/a.go", importing("storage", own("fsm"))), "cluster/storage may not import fsm"},
 		{"storage to wire in a test", one("cluster/storage/a_test.go", importing("storage", own("cluster/wire"))), "cluster/storage may not import cluster/wire"},
 		{"folder without a row", one("cluster/wire/deep/a.go", importing("deep", own("fsm"))), "cluster/wire may not import fsm"},
-		{"replay to fsm", one("cmd/rondo/replay/a.go", importing("replay", own("fsm"))), "cmd/rondo/replay may not import fsm"},
+		{"replay to fsm", one("cmd/rondo/check/replay/a.go", importing("replay", own("fsm"))), "cmd/rondo/check/replay may not import fsm"},
 		{"scripts library", one("scripts/chaos/load/a.go", importing("load", own("cluster"))), "scripts may not import cluster"},
 		{"a dot import", one("fsm/a.go", "package fsm\n\nimport . \"fmt\"\n"), "dot import"},
 		{"a name that only begins like a room", one("rotation/a.go", importing("rotation", own("fsmx"))), "may not import fsmx"},
@@ -191,10 +191,10 @@ func TestImportsBreaks(t *testing.T) {
 func TestIndependentBreaks(t *testing.T) {
 	breaks(t, checkIndependent, []sample{
 		{"by a detour", map[string]string{
-			"cmd/rondo/replay/a.go": importing("replay", modulePath+"/cmd/rondo/dev"),
-			"cmd/rondo/dev/a.go":    importing("dev", modulePath+"/cluster"),
-		}, "cmd/rondo/dev/a.go:3: cmd/rondo/replay reaches cluster"},
-		{"client only", one("cmd/rondo/replay/a.go", importing("replay", modulePath+"/httpapi/client")), ""},
+			"cmd/rondo/check/replay/a.go": importing("replay", modulePath+"/cmd/rondo/command/dev"),
+			"cmd/rondo/command/dev/a.go":  importing("dev", modulePath+"/cluster"),
+		}, "cmd/rondo/command/dev/a.go:3: cmd/rondo/check/replay reaches cluster"},
+		{"client only", one("cmd/rondo/check/replay/a.go", importing("replay", modulePath+"/httpapi/client")), ""},
 	})
 }
 

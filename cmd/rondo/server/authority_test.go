@@ -14,7 +14,7 @@ import (
 	"github.com/hashicorp/go-hclog"
 
 	"github.com/rondohq/rondo/cluster/wire"
-	"github.com/rondohq/rondo/cmd/rondo/pki"
+	"github.com/rondohq/rondo/cmd/rondo/internal/pki"
 )
 
 const oneDay = 24 * time.Hour

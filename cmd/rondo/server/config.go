@@ -15,8 +15,8 @@ import (
 	"github.com/pelletier/go-toml/v2"
 
 	"github.com/rondohq/rondo/cluster"
-	"github.com/rondohq/rondo/cmd/rondo/cli"
-	"github.com/rondohq/rondo/cmd/rondo/textfile"
+	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
+	"github.com/rondohq/rondo/cmd/rondo/internal/textfile"
 	"github.com/rondohq/rondo/httpapi"
 )
 

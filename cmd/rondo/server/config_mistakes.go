@@ -10,7 +10,7 @@ import (
 	"github.com/pelletier/go-toml/v2/unstable"
 	"github.com/spf13/pflag"
 
-	"github.com/rondohq/rondo/cmd/rondo/textfile"
+	"github.com/rondohq/rondo/cmd/rondo/internal/textfile"
 )
 
 // mistakes splits a joined error into its parts.

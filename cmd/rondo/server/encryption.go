@@ -12,8 +12,8 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/rondohq/rondo/cluster/wire"
-	"github.com/rondohq/rondo/cmd/rondo/cli"
-	"github.com/rondohq/rondo/cmd/rondo/tlsfiles"
+	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
+	"github.com/rondohq/rondo/cmd/rondo/internal/tlsfiles"
 )
 
 // ExpiryNotice is how long before a certificate expires the node starts to warn.

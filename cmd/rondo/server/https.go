@@ -10,7 +10,7 @@ import (
 
 	"github.com/hashicorp/go-hclog"
 
-	"github.com/rondohq/rondo/cmd/rondo/tlsfiles"
+	"github.com/rondohq/rondo/cmd/rondo/internal/tlsfiles"
 	"github.com/rondohq/rondo/httpapi/limit/fairqueue"
 )
 

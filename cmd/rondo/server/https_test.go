@@ -18,8 +18,8 @@ import (
 
 	"github.com/hashicorp/go-hclog"
 
-	"github.com/rondohq/rondo/cmd/rondo/tlscmd"
-	"github.com/rondohq/rondo/cmd/rondo/tlsfiles"
+	tlscmd "github.com/rondohq/rondo/cmd/rondo/command/tls"
+	"github.com/rondohq/rondo/cmd/rondo/internal/tlsfiles"
 	"github.com/rondohq/rondo/httpapi/limit/fairqueue"
 )
 

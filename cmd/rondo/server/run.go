@@ -16,7 +16,7 @@ import (
 	"github.com/rondohq/rondo/cluster/archive"
 	"github.com/rondohq/rondo/cluster/gossip"
 	"github.com/rondohq/rondo/cluster/storage"
-	"github.com/rondohq/rondo/cmd/rondo/preset"
+	"github.com/rondohq/rondo/cmd/rondo/command/preset"
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/collation"
 	"github.com/rondohq/rondo/fsm/store"

@@ -8,7 +8,7 @@ import (
 
 	"github.com/rondohq/rondo/cluster/gossip"
 	"github.com/rondohq/rondo/cluster/wire"
-	"github.com/rondohq/rondo/cmd/rondo/tlsfiles"
+	"github.com/rondohq/rondo/cmd/rondo/internal/tlsfiles"
 )
 
 // The values of http.tls, cluster.tls and gossip.encrypt. "optional" allows a rolling migration

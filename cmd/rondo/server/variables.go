@@ -7,7 +7,7 @@ import (
 
 	"github.com/hashicorp/go-hclog"
 
-	"github.com/rondohq/rondo/cmd/rondo/cli"
+	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
 )
 
 // clientVariables configure the CLI. They are often set in a node's environment, for commands

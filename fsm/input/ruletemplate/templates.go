@@ -32,7 +32,7 @@ type Template struct {
 	Title      string      `yaml:"title"`    // the default name of the rule
 	Sentence   string      `yaml:"sentence"` // what the rule does
 	Needs      []string    `yaml:"needs"`    // prerequisites, as display text
-	Sources    []string    `yaml:"sources"`  // the requirements it meets: ids in cmd/rondo/conformance/requirements.txt
+	Sources    []string    `yaml:"sources"`  // the requirements it meets: ids in cmd/rondo/check/conformance/requirements.txt
 	Parameters []Parameter `yaml:"parameters"`
 	Rule       yaml.Node   `yaml:"rule"`
 }

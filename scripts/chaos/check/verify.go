@@ -5,7 +5,7 @@ import (
 	"context"
 	"slices"
 
-	"github.com/rondohq/rondo/cmd/rondo/verify"
+	"github.com/rondohq/rondo/cmd/rondo/check/verify"
 	"github.com/rondohq/rondo/scripts/chaos/history"
 )
 

@@ -1,0 +1,239 @@
+package replay
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/rondohq/rondo/cmd/rondo/check/verify"
+)
+
+// ViolationsShown is the number of violations reported in detail per check. The rest are only
+// counted.
+const ViolationsShown = 10
+
+// The machine-readable names of the checks. They are stable.
+const (
+	DecidedOnce    = "decided_once"
+	StrictOrder    = "strict_order"
+	RingOrder      = "ring_order"
+	WindowFairness = "windowed_fairness"
+
+	// A comparison has these instead of RingOrder.
+	TurnOrder = "turn_order"
+	QueueKept = "queue_kept"
+	Capacity  = "capacity_kept"
+)
+
+// API enum values that the checks compare with.
+const (
+	kindWaiting  = "waiting"
+	stateWaiting = "waiting"
+	statusClosed = "closed"
+	reasonFull   = "at_capacity"
+)
+
+// A Violation is one failure of a check.
+type Violation struct {
+	Decision string `json:"decision,omitempty"`
+	Ticket   string `json:"ticket,omitempty"`
+	Detail   string `json:"detail"`
+}
+
+// A Check is one guarantee and the result of verifying it.
+type Check struct {
+	Name       string      `json:"name"`
+	Promise    string      `json:"promise"`
+	OK         bool        `json:"ok"`
+	Examined   string      `json:"examined"` // human-readable summary of the data checked
+	Violations int         `json:"violations"`
+	First      []Violation `json:"first"` // the first ViolationsShown
+
+	// NotCheckable is why the check could not be made. Such a check does not fail the replay.
+	NotCheckable string `json:"not_checkable,omitempty"`
+}
+
+func newCheck(name, promise string) *Check {
+	return &Check{Name: name, Promise: promise, OK: true, First: []Violation{}}
+}
+
+func (c *Check) violate(decision, ticket, format string, args ...any) {
+	c.OK = false
+	c.Violations++
+	if len(c.First) < ViolationsShown {
+		c.First = append(c.First, Violation{decision, ticket, fmt.Sprintf(format, args...)})
+	}
+}
+
+// Findings are the results of checking a history.
+type Findings struct {
+	Checks        []*Check
+	Verified      *verify.Report
+	NotCheckable  string             // why the events do not allow recomputing the turns; empty if they do
+	Assigned      map[string]int     // turns by agent
+	FairShare     map[string]float64 // by agent: the sum of 1/n over the turns at which the agent was one of n eligible
+	Waiting       []string           // tickets still in the queue
+	ClosedWaiting []string           // tickets closed before they were assigned
+}
+
+// OK reports whether all checks passed.
+func (f *Findings) OK() bool {
+	return !slices.ContainsFunc(f.Checks, func(c *Check) bool { return !c.OK })
+}
+
+// Examine checks a history. It is a pure function and sends no requests.
+func Examine(h History) *Findings {
+	f := &Findings{Assigned: map[string]int{}, FairShare: map[string]float64{}, Waiting: []string{}, ClosedWaiting: []string{}}
+	ring := newCheck(RingOrder, "ring order obeyed at every step")
+	moments := checkEvents(Timeline{History: h, Strategy: RoundRobin}, f, ring)
+	f.Checks = []*Check{
+		checkDecided(h, f).include(f.Verified, verify.CheckOnce),
+		checkOrder(h).include(f.Verified, verify.CheckOrder),
+		ring.include(f.Verified, verify.CheckTurns, verify.CheckQueue, verify.CheckLimits, verify.CheckReturn).needsEvents(f),
+		checkFairness(h, moments, f),
+	}
+	return f
+}
+
+// checkDecided verifies that every ticket was decided exactly once and ended up with the chosen
+// agent.
+func checkDecided(h History, f *Findings) *Check {
+	check := newCheck(DecidedOnce, "every ticket decided exactly once")
+	known := make(map[string]bool, len(h.Tickets))
+	for _, t := range h.Tickets {
+		if known[t.ID] {
+			check.violate("", t.ID, "the ticket appears twice in the history")
+		}
+		known[t.ID] = true
+	}
+	of := make(map[string][]Decision, len(h.Tickets))
+	for _, d := range h.Decisions {
+		if !known[d.Conversation] {
+			check.violate(d.ID, d.Conversation, "the decision is for a ticket that the replay did not open")
+		}
+		of[d.Conversation] = append(of[d.Conversation], d)
+	}
+	for _, t := range h.Tickets {
+		checkTicket(check, t, of[t.ID], f)
+	}
+	check.Examined = fmt.Sprintf("%s, %d still waiting, %d closed while waiting", count(len(h.Tickets), "ticket"), len(f.Waiting), len(f.ClosedWaiting))
+	return check
+}
+
+func checkTicket(check *Check, t Ticket, decisions []Decision, f *Findings) {
+	var chosen *Decision
+	turns, waits, answered := 0, 0, false
+	for i, d := range decisions {
+		if d.ID == t.Answer.Decision {
+			answered = true
+			if d.Assignee != t.Answer.Assignee {
+				check.violate(d.ID, t.ID, "the response to its creation named %s, but the stored decision names %s", name(t.Answer.Assignee), name(d.Assignee))
+			}
+		}
+		switch {
+		case d.ConsumedTurn && d.Assignee != "":
+			turns++
+			chosen = &decisions[i]
+		case d.Kind == kindWaiting:
+			if waits++; waits > 1 {
+				check.violate(d.ID, t.ID, "the ticket was queued a second time")
+			} else if turns > 0 {
+				check.violate(d.ID, t.ID, "the ticket was queued after it had been assigned")
+			}
+		default:
+			check.violate(d.ID, t.ID, "unexpected decision of kind %q for %s without a turn: a replay never requests one", d.Kind, name(d.Assignee))
+		}
+	}
+	if !answered {
+		check.violate(t.Answer.Decision, t.ID, "the decision named in the response to its creation is not in the event history")
+	}
+	if turns > 1 {
+		check.violate(chosen.ID, t.ID, "the ticket was decided %d times", turns)
+	}
+	if t.End == nil {
+		check.violate("", t.ID, "the ticket is lost: the cluster cannot find it")
+		return
+	}
+	switch {
+	case chosen != nil && t.End.Assignee != chosen.Assignee:
+		check.violate(chosen.ID, t.ID, "%s was chosen, but the final assignee is %s", name(chosen.Assignee), name(t.End.Assignee))
+	case chosen != nil:
+	case t.End.Assignee != "":
+		check.violate("", t.ID, "the final assignee is %s, but no decision assigned the ticket", name(t.End.Assignee))
+	case waits > 0 && t.Closed == nil && t.End.State == stateWaiting:
+		f.Waiting = append(f.Waiting, t.ID)
+	case waits > 0 && t.Closed != nil && t.End.Status == statusClosed:
+		f.ClosedWaiting = append(f.ClosedWaiting, t.ID)
+	default:
+		check.violate("", t.ID, "the ticket is lost: it is neither assigned nor queued (status %q, assignment %q)", t.End.Status, t.End.State)
+	}
+	if closed := t.Closed != nil; closed != (t.End.Status == statusClosed) {
+		check.violate("", t.ID, "unexpected final status %q (closed by the replay: %v)", t.End.Status, closed)
+	}
+}
+
+// checkOrder verifies that decisions are strictly ordered, and that each falls between its
+// request and its response.
+func checkOrder(h History) *Check {
+	check := newCheck(StrictOrder, "strictly increasing order")
+	var last place
+	for i, d := range h.Decisions {
+		p, ok := parsePlace(d.ID)
+		switch {
+		case !ok:
+			check.violate(d.ID, d.Conversation, "the id is not INDEX.N")
+			continue
+		case i > 0 && !last.before(p):
+			check.violate(d.ID, d.Conversation, "the decision is listed after %d.%d, but its id is not greater", last.index, last.n)
+		}
+		last = p
+	}
+	opened := make(map[string]bool, len(h.Tickets))
+	spans := make(map[string]Span, len(h.Tickets))
+	for _, t := range h.Tickets {
+		spans[t.ID] = t.Opened
+	}
+	for _, d := range h.Decisions {
+		span, ok := spans[d.Conversation]
+		p, parsed := parsePlace(d.ID)
+		if !ok || !parsed || opened[d.Conversation] {
+			continue
+		}
+		opened[d.Conversation] = true
+		if !span.maybe(p.index) {
+			check.violate(d.ID, d.Conversation, "decided at index %d, but the request was sent after a response at index %d", p.index, span.After)
+		}
+		if span.surely(p.index) {
+			check.violate(d.ID, d.Conversation, "first decided at index %d, but the response reported index %d", p.index, span.By)
+		}
+	}
+	check.Examined = count(len(h.Decisions), "decision")
+	return check
+}
+
+// ordered returns the decisions with a valid id, sorted by id.
+func ordered(decisions []Decision) []placed {
+	list := make([]placed, 0, len(decisions))
+	for _, d := range decisions {
+		if p, ok := parsePlace(d.ID); ok {
+			list = append(list, placed{d, p})
+		}
+	}
+	slices.SortStableFunc(list, func(a, b placed) int {
+		return cmp.Or(cmp.Compare(a.index, b.index), cmp.Compare(a.n, b.n))
+	})
+	return list
+}
+
+type placed struct {
+	Decision
+	place
+}
+
+// name formats an agent id, which may be empty.
+func name(agent string) string {
+	if agent == "" {
+		return "nobody"
+	}
+	return agent
+}

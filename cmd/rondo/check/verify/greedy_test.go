@@ -1,0 +1,269 @@
+package verify
+
+import (
+	"cmp"
+	"encoding/json"
+	"flag"
+	"fmt"
+	"math"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/rondohq/rondo/cmd/rondo/command/preset"
+	"github.com/rondohq/rondo/cmd/rondo/internal/catalog"
+	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/query/report"
+	"github.com/rondohq/rondo/fsm/store"
+)
+
+var (
+	firstGame = flag.Uint64("game", 0, "the first seed of TestGreedyAgent")
+	games     = flag.Uint64("games", 2000, "how many seeds TestGreedyAgent runs")
+	gameLevel = flag.Uint("game-level", store.Semantics, "the feature level at which TestGreedyAgent plays")
+)
+
+const greedy store.AgentID = "ben"
+
+const (
+	gameLeads = 32
+
+	// greedyBound is the manual's bound on the turns that an agent can get beyond a colleague's, per unit of weight.
+	greedyBound = 2
+)
+
+var colleagues = []store.AgentID{"ana", "cho", "dee"}
+
+// A game is a team in which one agent repeats a random tactic while leads arrive. The colleagues are
+// always available, accept every offer, in some games only after the agent's moves, and do nothing else.
+type game struct {
+	*cluster
+	*rand.Rand
+	team             fsm.PutTeam
+	inbox            fsm.PutInbox
+	debits           uint32
+	slow, restricted bool
+	leads            []store.ConversationID
+	tactic           [][]greedyMove // what the agent does before each lead, repeated
+}
+
+func newGame(t testing.TB, seed uint64, presets []preset.Preset) *game {
+	g := &game{cluster: newCluster(t, uint32(*gameLevel)), Rand: rand.New(rand.NewPCG(seed, 1))}
+	boss := putAgent("boss")
+	boss.Role = "admin"
+	g.must(boss, fsm.PutTeam{ID: "other", Name: "Other"})
+	for _, id := range append([]store.AgentID{greedy}, colleagues...) {
+		g.must(putAgent(id), fsm.PutPresence{Agent: id, Status: "available"})
+	}
+	g.must(fsm.PutGroup{ID: "g", Name: "G", Members: []fsm.ListedAgent{{Agent: "cho"}, {Agent: "dee"}}})
+	g.team = fsm.PutTeam{ID: "t", Name: "T", Rotation: &store.RotationSettings{}}
+	g.inbox = fsm.PutInbox{ID: "i", Name: "I", Assignment: fsm.InboxAssignment{Mode: "rotation", Team: "t"}}
+	var rules []fsm.Command
+	if n := int(seed/4) % (len(presets) + 1); n < len(presets) {
+		rules = g.usePreset(presets[n])
+	} else {
+		g.team.Rotation.Order = store.OrderNames[g.IntN(len(store.OrderNames))]
+	}
+	g.team.Rotation.Strategy = store.StrategyNames[seed%4]
+	g.drawSettings(rules == nil) // a rule may choose a strategy that ignores weights
+	g.must(append([]fsm.Command{g.team, g.inbox}, rules...)...)
+	if g.oneIn(5) && !underLeastOpen(g) { // least_open makes up for a debit
+		g.debits = 5
+		g.must(fsm.SkipTurn{Team: "t", Agent: greedy, Turns: &g.debits})
+	}
+	g.slow = g.oneIn(2)
+	if g.restricted = g.oneIn(5); g.restricted {
+		g.must(fsm.PutAccessSettings{RestrictAgents: &g.restricted})
+	}
+	for range 1 + g.IntN(3) {
+		var moves []greedyMove
+		for range g.IntN(4) {
+			moves = append(moves, greedyMoves[g.IntN(len(greedyMoves))])
+		}
+		g.tactic = append(g.tactic, moves)
+	}
+	return g
+}
+
+func (g *game) oneIn(n int) bool { return g.IntN(n) == 0 }
+
+// usePreset takes the team's and the inbox's settings from p, and returns the commands for its rules.
+func (g *game) usePreset(p preset.Preset) (rules []fsm.Command) {
+	filled, err := p.Fill(preset.Names{Team: "t", Inboxes: []string{"i"}, Admin: "boss"})
+	if err != nil {
+		g.t.Fatal(err)
+	}
+	for _, thing := range filled.Things {
+		rule := fsm.PutRule{ID: store.RuleID(thing.ID)}
+		into := map[*catalog.Noun]any{catalog.Team: &g.team, catalog.Inbox: &g.inbox, catalog.Rule: &rule}[thing.Noun]
+		if err := json.Unmarshal(store.Must(json.Marshal(thing.Doc)), into); err != nil {
+			g.t.Fatal(err)
+		}
+		if thing.Noun == catalog.Rule && !thing.IfThere {
+			rules = append(rules, rule, fsm.PublishRule{ID: rule.ID})
+		}
+	}
+	if g.team.Rate != nil && g.team.Rate.Limit == 0 {
+		g.team.Rate = nil
+	}
+	return rules
+}
+
+func (g *game) drawSettings(weights bool) {
+	if g.team.SelfJoin = true; g.team.Rotation.Strategy == "weighted" && g.team.Rotation.Order == "least_recently_assigned" {
+		g.team.Rotation.Order = "list" // the two cannot be combined
+	}
+	g.team.Members = []fsm.TeamMember{{Agent: "ana"}, {Agent: greedy}, {Agent: "cho"}, {Agent: "dee"}}
+	if g.oneIn(3) {
+		g.team.Members = append(g.team.Members[:2], fsm.TeamMember{Group: "g"})
+	}
+	if g.team.Rotation.Strategy == "weighted" && weights && g.oneIn(2) {
+		g.team.Members[0].Weight, g.team.Members[2].Weight = new(uint32(1+g.IntN(3))), new(uint32(1+g.IntN(3)))
+	} else if g.oneIn(5) {
+		g.team.Rotation.OfferSeconds = new(uint32(30))
+	}
+	if g.oneIn(2) {
+		g.team.Rotation.OnReturn = "next"
+	}
+	if g.oneIn(3) {
+		g.team.WrapUpSeconds = 3600
+	}
+	if g.oneIn(4) {
+		g.team.Rate = &fsm.RateSettings{Period: "month", Agents: map[store.AgentID]uint32{greedy: 4}}
+	}
+	if g.oneIn(2) {
+		g.inbox.Assignment.Reassign = "supervisors"
+	}
+}
+
+// play lets the leads arrive, and returns the moves that were accepted.
+func (g *game) play() (made []greedyMove) {
+	for n := range gameLeads {
+		for _, move := range g.tactic[n%len(g.tactic)] {
+			for _, command := range move.commands(g) {
+				if g.nowMs++; g.apply(byAgent{command, greedy})[0].Rejection == nil {
+					made = append(made, move)
+				}
+				if !g.slow {
+					g.acceptOffers(colleagues...)
+				}
+			}
+		}
+		id := store.ConversationID(fmt.Sprint("lead", n))
+		g.nowMs += 1000
+		g.acceptAllOffers()
+		g.must(fsm.PutContact{ID: store.ContactID(id), Name: "P"}, fsm.OpenConversation{ID: id, Inbox: "i", Contact: store.ContactID(id)})
+		g.leads = append(g.leads, id)
+		if !g.slow {
+			g.acceptOffers(colleagues...)
+		}
+	}
+	g.acceptOffers(colleagues...)
+	return made
+}
+
+func (g *game) acceptAllOffers() { g.acceptOffers(append([]store.AgentID{greedy}, colleagues...)...) }
+
+func (g *game) offerOf(id store.AgentID) (store.Offer, bool) {
+	agent, _ := g.state.Agents.ByID(id)
+	return g.state.Offers.OfAgent(agent.Handle)
+}
+
+func (g *game) acceptOffers(agents ...store.AgentID) {
+	for _, id := range agents {
+		if offer, open := g.offerOf(id); open {
+			g.must(byAgent{fsm.AcceptOffer{Offer: offer.Handle}, id})
+			g.acceptOffers(agents...)
+		}
+	}
+}
+
+// turns counts the conversations that each agent got automatically. One that comes back to the
+// greedy agent gains them nothing, so it counts once.
+func (g *game) turns() map[store.AgentID]int {
+	turns, had := map[store.AgentID]int{}, map[store.ConversationHandle]bool{}
+	for rec := range g.state.Records.From(store.RecordID{}) {
+		d := rec.Decision
+		if d == nil || d.Assignee == 0 {
+			continue
+		}
+		id := g.state.Agents.IDOf(d.Assignee)
+		if d.Automatic() && d.Assignee != d.Before && (id != greedy || !had[rec.Conversation]) {
+			turns[id]++
+		}
+		had[rec.Conversation] = had[rec.Conversation] || id == greedy
+	}
+	return turns
+}
+
+// excess returns by how many turns the greedy agent is ahead of the colleague who is furthest behind.
+func (g *game) excess(turns map[store.AgentID]int) float64 {
+	fewest := math.Inf(1)
+	for i, id := range colleagues {
+		entry := g.team.Members[min([]int{0, 2, 3}[i], len(g.team.Members)-1)]
+		fewest = min(fewest, float64(turns[id])/float64(store.ValueOr(entry.Weight, 1)))
+	}
+	return float64(turns[greedy]) - max(fewest-float64(g.debits), 0)
+}
+
+func (g *game) String() string {
+	var rounds []string
+	for _, moves := range g.tactic {
+		var names []string
+		for _, move := range moves {
+			names = append(names, move.name)
+		}
+		rounds = append(rounds, cmp.Or(strings.Join(names, ", "), "nothing"))
+	}
+	r := g.team.Rotation
+	return fmt.Sprintf("tactic %q under %s by %s, on_return %q, reassign %q, %d debits, slow %t, restricted %t", rounds, r.Strategy, r.Order, r.OnReturn, g.inbox.Assignment.Reassign,
+		g.debits, g.slow, g.restricted)
+}
+
+// TestGreedyAgent checks the guarantee that an agent cannot increase their own share, under every
+// strategy and preset. A gain by a behaviour that the manual lists as rewarded must show in the turns report.
+func TestGreedyAgent(t *testing.T) {
+	presets, rewarded, failures := store.Must(preset.All()), 0, 0
+	for seed := *firstGame; seed < *firstGame+*games && failures < 10; seed++ {
+		g := newGame(t, seed, presets)
+		made := g.play()
+		turns, share := g.turns(), g.reportedShare()
+		explained := slices.ContainsFunc(made, func(m greedyMove) bool {
+			return m.rewarded != nil && m.rewarded(g) && share.Actions[m.shownAs] > 0
+		})
+		wrong := ""
+		switch excess := g.excess(turns); {
+		case g.team.Rate != nil && turns[greedy] > int(cmp.Or(g.team.Rate.Agents[greedy], g.team.Rate.Limit)):
+			wrong = "the agent exceeds their quota"
+		case excess > greedyBound && !explained:
+			wrong = "the agent is ahead"
+		case excess > greedyBound && strings.Contains(share.Sentence(), "matches"):
+			wrong = "the report conceals a gain: " + share.Sentence()
+		case excess > greedyBound:
+			rewarded++
+		}
+		if seed%8 < 2 { // rendering every history would double the test's time
+			if r := check(g.events()); !r.OK {
+				wrong = fmt.Sprint(r.First)
+			}
+		}
+		if wrong != "" {
+			failures++
+			t.Errorf("-game %d: %s: turns %v, %s", seed, wrong, turns, g)
+		}
+	}
+	if t.Logf("%d of %d games gained by a rewarded behaviour", rewarded, *games); rewarded > int(*games)/10 {
+		t.Error("too many games are excused")
+	}
+}
+
+func (g *game) reportedShare() report.Share {
+	all := report.Period{ToMs: math.MaxInt64, Counts: func(store.InboxHandle, store.TeamHandle) bool { return true }}
+	for _, share := range new(report.Ledger).Turns(g.state, all).Agents {
+		if g.state.Agents.IDOf(share.Agent) == greedy {
+			return share
+		}
+	}
+	return report.Share{}
+}

@@ -1,0 +1,217 @@
+// Package audit implements `rondo audit`. Each node logs only the requests it received, so
+// the command queries all nodes and merges their entries by time. It reports nodes that do not
+// respond.
+//
+// Start with command.go, then merge.go.
+package audit
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net/url"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
+	"github.com/rondohq/rondo/httpapi/client"
+)
+
+const auditHelp = `Show the audit log: changes, rejected requests and sign-ins, with actor, time and
+source address. Successful reads are not logged.
+
+Each node keeps its own log, so the command queries all nodes and merges the
+entries by time, using the nodes' clocks. If a node does not respond, the command
+reports it and exits with a non-zero code. With -o json, each line is one entry.`
+
+// Command returns `rondo audit`. defaults are the servers to use if none is specified.
+func Command(defaults []string) *cobra.Command {
+	o := cli.New(defaults)
+	filters := map[string]*string{}
+	var goOn bool
+	cmd := &cobra.Command{
+		Use: "audit", Short: "Show the audit log of all nodes", Args: cobra.NoArgs,
+		Long: auditHelp + "\n\n" + cli.ExitHelp,
+		Example: `  rondo audit                                   # the last day
+  rondo audit --since 2h --outcome refused
+  rondo audit --by agent:ana --since 2026-12-01T00:00:00Z -o json
+  rondo audit --follow`,
+	}
+	o.Attach(cmd)
+	o.SetDefaultTimeout(cmd, 10*time.Minute)
+	f := cmd.Flags()
+	f.BoolVarP(&goOn, "follow", "f", false, "stream new entries until Ctrl-C")
+	for flag, usage := range map[string]string{
+		"since": "start: a timestamp, or an age such as 30s, 2h or 7d (default 1d, or 30s with --follow)",
+		"until": "end: a timestamp or an age", "by": "filter by actor, such as agent:ana",
+		"outcome": "filter by outcome: done, refused or failed",
+	} {
+		filters[flag] = f.String(flag, "", usage)
+	}
+	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
+		if o.Output != cli.FormTable && o.Output != cli.FormJSON {
+			return cli.Usage("--output is %q: use table or json", o.Output)
+		}
+		if goOn && *filters["until"] != "" {
+			return cli.Usage("--until cannot be used with --follow")
+		}
+		query := url.Values{}
+		for flag, parameter := range map[string]string{"since": "since", "until": "until", "by": "actor", "outcome": "outcome"} {
+			if *filters[flag] != "" {
+				query.Set(parameter, *filters[flag])
+			}
+		}
+		if !query.Has("since") {
+			query.Set("since", map[bool]string{false: "1d", true: "30s"}[goOn])
+		}
+		if goOn {
+			query.Set("since", fixed(query.Get("since"), time.Now()))
+		}
+		show := printer(o.Printer(cmd))
+		if goOn {
+			return follow(cmd.Context(), o, query, show, func(format string, args ...any) { fmt.Fprintf(cmd.ErrOrStderr(), format+"\n", args...) })
+		}
+		return o.Call(cmd.Context(), func(ctx context.Context, api *client.Client) error {
+			nodes, err := o.Nodes(ctx, api)
+			if err != nil {
+				return err
+			}
+			return merge(ctx, sourcesOf(nodes, query), show)
+		})
+	}
+	cli.VisitsNodes(cmd, o, "auditor")
+	cli.Strict(cmd)
+	return cmd
+}
+
+// A line is one audit log entry.
+type line struct {
+	Time, Node, Outcome string
+	Status              int
+	Code                string
+	asked
+	caller
+}
+
+type asked struct {
+	Method, Route string
+	IDs           map[string]string
+	Replayed      bool
+	Change        string
+}
+
+type caller struct{ Actor, Via, Address string }
+
+// printer returns a function that prints an entry in p's output format.
+func printer(p *cli.Printer) func(json.RawMessage) error {
+	return func(raw json.RawMessage) error {
+		if p.Form == cli.FormJSON {
+			return p.Text(string(raw) + "\n")
+		}
+		var l line
+		if err := json.Unmarshal(raw, &l); err != nil {
+			return fmt.Errorf("decode an audit log entry: %w", err)
+		}
+		return p.Line("%s", l.inWords())
+	}
+}
+
+// inWords formats an entry as one line of text.
+func (l line) inWords() string {
+	at := l.Time
+	if t, err := time.Parse(time.RFC3339, l.Time); err == nil {
+		at = t.Local().Format(time.DateTime)
+	}
+	path := l.Route
+	for name, id := range l.IDs {
+		path = strings.Replace(path, "{"+name+"}", id, 1)
+	}
+	who := l.Actor
+	if l.Via != "" {
+		who += " (" + l.Via + ")"
+	}
+	words := []string{at, l.Node, fmt.Sprintf("%-7s", l.Outcome), strconv.Itoa(l.Status), l.Method, path, "by", who, "from", l.Address}
+	if l.Code != "" {
+		words = append(words, l.Code)
+	}
+	if l.Change != "" {
+		words = append(words, "("+l.Change+")")
+	}
+	if l.Replayed {
+		words = append(words, "(repeated)")
+	}
+	return strings.Join(words, " ")
+}
+
+var age = regexp.MustCompile(`^([0-9]{1,9})([smhd])$`)
+
+// fixed converts an age to a timestamp, so that repeated queries use the same start.
+func fixed(since string, now time.Time) string {
+	found := age.FindStringSubmatch(since)
+	if found == nil {
+		return since
+	}
+	number, _ := strconv.Atoi(found[1])
+	unit := map[string]time.Duration{"s": time.Second, "m": time.Minute, "h": time.Hour, "d": 24 * time.Hour}[found[2]]
+	return now.Add(-time.Duration(number) * unit).UTC().Format(time.RFC3339)
+}
+
+const (
+	lookEvery  = time.Second      // polling interval of --follow
+	nodesEvery = 15 * time.Second // interval for refreshing the node list
+)
+
+// follow streams entries until ctx is cancelled. It reports when a node becomes unreachable and
+// when it returns, and then prints the missed entries.
+func follow(ctx context.Context, o *cli.Options, query url.Values, show func(json.RawMessage) error, say func(string, ...any)) error {
+	api, err := o.Client()
+	if err != nil {
+		return err
+	}
+	defer api.Close()
+	var sources []*source
+	look := time.NewTicker(lookEvery)
+	defer look.Stop()
+	for asked := (time.Time{}); ; {
+		if time.Since(asked) > nodesEvery {
+			ctx, cancel := context.WithTimeout(ctx, o.Timeout)
+			nodes, err := o.Nodes(ctx, api)
+			cancel()
+			if err != nil && sources == nil {
+				return err
+			}
+			sources, asked = joined(sources, sourcesOf(nodes, query)), time.Now()
+		}
+		if err := merge(ctx, sources, show); err != nil && errors.As(err, new(*shownError)) {
+			return err
+		}
+		for _, s := range sources {
+			s.tell(say)
+			s.again()
+		}
+		select {
+		case <-look.C:
+		case <-ctx.Done():
+			return nil
+		}
+	}
+}
+
+// joined adds new nodes to have. Nodes that are no longer listed are kept, because they may
+// return.
+func joined(have, now []*source) []*source {
+	for _, s := range now {
+		if slices.ContainsFunc(have, func(o *source) bool { return o.node.ID == s.node.ID && o.node.URL == s.node.URL }) {
+			s.node.Call.Close()
+			continue
+		}
+		have = append(have, s)
+	}
+	return have
+}

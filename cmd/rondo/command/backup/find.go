@@ -1,0 +1,73 @@
+package backup
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+
+	"github.com/spf13/cobra"
+
+	"github.com/rondohq/rondo/cluster/backup"
+	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
+)
+
+func (c *command) find() *cobra.Command {
+	var identity string
+	cmd := &cobra.Command{
+		Use: "find-conversation ID", Short: "Find a purged conversation in the archive", Args: cobra.ExactArgs(1),
+		Long: `Search the archive for a conversation that was purged by the retention policy
+(rondo cluster keep). The command reads all backup locations in a node's
+configuration, and prints the conversation, its decisions and the file that
+contains it. If the id was reused, all matches are printed, oldest first.
+
+No running node is needed. Every archive file is read, which can take minutes.`,
+		Example: `  rondo backup find-conversation c1 --config /etc/rondo/n1.toml
+  rondo backup find-conversation c1 --config /etc/rondo/n1.toml --identity backup-key.txt`,
+	}
+	c.attachConfig(cmd)
+	cmd.Flags().StringVar(&identity, "identity", "", "age identity file for encrypted archives")
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		if c.config == "" {
+			return cli.Usage("--config is required: specify a node's configuration file, which lists the backup locations")
+		}
+		places, err := c.places()
+		if err != nil {
+			return err
+		}
+		found, failed := backup.FindConversation(cmd.Context(), places, args[0], identity)
+		if len(found) == 0 && failed == nil {
+			return fmt.Errorf("conversation %q is not archived in %s; to check whether it is still in the cluster, run: rondo conversation explain %s", args[0], named(places), args[0])
+		}
+		return errors.Join(showCopies(c.options.Printer(cmd), found), failed)
+	}
+	return cmd
+}
+
+// showCopies prints archived conversations as JSON, unless YAML or file names were requested.
+func showCopies(p *cli.Printer, found []backup.Copy) error {
+	if len(found) == 0 {
+		return nil
+	}
+	list := make([]json.RawMessage, 0, len(found))
+	for _, one := range found {
+		if list = append(list, one.JSON); p.Form == cli.FormName {
+			if err := p.Line("%s", one.File); err != nil {
+				return err
+			}
+			continue
+		}
+		fmt.Fprintf(p.Err, "%s: %s\n", one.Place, one.File)
+	}
+	if p.Form == cli.FormName {
+		return nil
+	}
+	raw, err := json.Marshal(list)
+	if err != nil {
+		return fmt.Errorf("encode the conversations: %w", err)
+	}
+	if p.Form == cli.FormTable {
+		p.Form = cli.FormJSON
+	}
+	_, err = p.Raw(raw)
+	return err
+}

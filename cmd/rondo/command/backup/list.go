@@ -1,0 +1,168 @@
+package backup
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net/http"
+	"os"
+	"strconv"
+	"time"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/rondohq/rondo/cluster/backup"
+	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
+	"github.com/rondohq/rondo/cmd/rondo/server"
+	"github.com/rondohq/rondo/httpapi/client"
+)
+
+// A row is an item of GET /v1/backups.
+type row struct {
+	Name      string    `json:"name"`
+	Place     string    `json:"place"`
+	At        time.Time `json:"at"`
+	Cluster   string    `json:"cluster"`
+	Index     uint64    `json:"index"`
+	Bytes     int64     `json:"bytes"`
+	Encrypted bool      `json:"encrypted"`
+	Verified  bool      `json:"verified"`
+}
+
+func (c *command) list() *cobra.Command {
+	cmd := &cobra.Command{
+		Use: "list", Short: "List backups, oldest first", Args: cobra.NoArgs,
+		Long: `List the backups that the node can see. A backup directory may be local to that
+node. Times are in UTC. VERIFIED means that the backup was read back and checked
+when it was created.`,
+	}
+	c.attachConfig(cmd)
+	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
+		p := c.options.Printer(cmd)
+		if c.config != "" {
+			raw, err := c.listMyself(cmd.Context())
+			if raw != nil {
+				err = errors.Join(show(p, raw), err)
+			}
+			return err
+		}
+		return c.options.Call(cmd.Context(), func(ctx context.Context, api *client.Client) error {
+			var raw []byte
+			if _, err := api.Do(ctx, http.MethodGet, "/v1/backups", nil, &raw); err != nil {
+				return err
+			}
+			return show(p, raw)
+		})
+	}
+	return cmd
+}
+
+func show(p *cli.Printer, raw []byte) error {
+	if done, err := p.Raw(raw); done {
+		return err
+	}
+	var list struct{ Items []row }
+	if err := json.Unmarshal(raw, &list); err != nil {
+		return fmt.Errorf("read the list of backups: %w", err)
+	}
+	if p.Form == cli.FormName {
+		for _, b := range list.Items {
+			if err := p.Line("%s", b.Name); err != nil {
+				return err
+			}
+		}
+		return nil
+	}
+	if len(list.Items) == 0 {
+		return p.Line("no backups found; create one with rondo backup now")
+	}
+	rows := make([][]cli.Cell, 0, len(list.Items))
+	for _, b := range list.Items {
+		rows = append(rows, []cli.Cell{{Text: b.Name}, {Text: b.At.UTC().Format(time.DateTime)}, {Text: size(b.Bytes)}, {Text: strconv.FormatUint(b.Index, 10)},
+			yes(b.Verified), {Text: yes(b.Encrypted).Text}, {Text: b.Place}})
+	}
+	return p.Table([]string{"NAME", "TIME (UTC)", "SIZE", "INDEX", "VERIFIED", "ENCRYPTED", "LOCATION"}, rows)
+}
+
+func yes(is bool) cli.Cell {
+	if is {
+		return cli.Cell{Text: "yes", Colour: cli.Green}
+	}
+	return cli.Cell{Text: "no", Colour: cli.Yellow}
+}
+
+// places opens the backup locations in the node's configuration.
+func (c *command) places() ([]*backup.Place, error) {
+	config, err := server.Load(c.config, os.Environ(), pflag.NewFlagSet("", pflag.ContinueOnError))
+	if err != nil {
+		return nil, cli.Usage("configuration:\n%w", err)
+	}
+	places, err := config.Backup.Places()
+	if err == nil && len(places) == 0 {
+		err = fmt.Errorf("%s: %w", c.config, backup.ErrNoPlaces)
+	}
+	return places, err
+}
+
+// listMyself reads the backup locations directly and returns the list in the API's format, with
+// any read errors.
+func (c *command) listMyself(ctx context.Context) ([]byte, error) {
+	places, err := c.places()
+	if err != nil {
+		return nil, err
+	}
+	found, failed := backup.ListAll(ctx, places)
+	list := struct {
+		Items []row `json:"items"`
+	}{[]row{}}
+	for _, f := range found {
+		list.Items = append(list.Items, row{f.Name, f.Place.String(), f.Time, f.Cluster, f.Index, f.Bytes, f.Encrypted, f.Verified})
+	}
+	raw, err := json.Marshal(list)
+	return raw, errors.Join(err, failed)
+}
+
+// verifyMyself verifies a backup without a node.
+func (c *command) verifyMyself(cmd *cobra.Command, name, identity string) error {
+	places, err := c.places()
+	if err != nil {
+		return err
+	}
+	found, failed := backup.ListAll(cmd.Context(), places)
+	p, seen := c.options.Printer(cmd), false
+	for _, f := range found {
+		if f.Name != name {
+			continue
+		}
+		seen = true
+		if err := f.Place.Verify(cmd.Context(), name, identity, nil); err != nil {
+			return err
+		}
+		how := "checksums and snapshot verified"
+		if f.Encrypted && identity == "" {
+			how = "checksum verified; use --identity to verify the contents"
+		}
+		fmt.Fprintf(p.Err, "%s: %s\n", f.Place, how)
+	}
+	if failed != nil {
+		return failed
+	}
+	if !seen {
+		return fmt.Errorf("%s: %w in %s: to see the available names, run rondo backup list --config %s", name, backup.ErrNotFound, named(places), c.config)
+	}
+	return p.Line("%s", name)
+}
+
+// named formats backup locations as a comma-separated list.
+func named(places []*backup.Place) string {
+	text := ""
+	for i, p := range places {
+		if i > 0 {
+			text += ", "
+		}
+		text += p.String()
+	}
+	return text
+}

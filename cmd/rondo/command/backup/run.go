@@ -1,0 +1,138 @@
+package backup
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net/http"
+	"net/url"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
+	"github.com/rondohq/rondo/httpapi/client"
+)
+
+const (
+	askEvery  = 300 * time.Millisecond
+	tellEvery = 2 * time.Second
+)
+
+// A run is the status of a backup or verification job on a node.
+type run struct {
+	Name, State string
+	Places      []part
+}
+
+type part struct {
+	Place, State string
+	Bytes        int64
+	Problem      string
+}
+
+func pathOf(name string) string { return "/v1/backups/" + url.PathEscape(name) }
+
+// run starts a job on a node and waits for it to finish, without a time limit.
+func (c *command) run(cmd *cobra.Command, path string) error {
+	var begun run
+	var server string
+	err := c.options.Call(cmd.Context(), func(ctx context.Context, api *client.Client) error {
+		meta, err := api.Do(ctx, http.MethodPost, path, nil, &begun)
+		server = meta.Server
+		return err
+	})
+	if err != nil {
+		return err
+	}
+	p := c.options.Printer(cmd)
+	raw, ended, err := c.await(cmd.Context(), server, begun.Name, p)
+	if err != nil {
+		return fmt.Errorf("%w; %s may still be in progress: check with rondo backup list", err, begun.Name)
+	}
+	done, err := p.Raw(raw)
+	if err == nil && !done {
+		err = ended.show(p)
+	}
+	return errors.Join(err, ended.failure())
+}
+
+// await polls the job until it finishes. Only the node that runs the job knows its status.
+func (c *command) await(ctx context.Context, server, name string, p *cli.Printer) ([]byte, run, error) {
+	api, err := c.options.Client()
+	if err != nil {
+		return nil, run{}, err
+	}
+	defer api.Close()
+	node := max(0, slices.Index(api.Servers(), server))
+	for told := time.Now(); ; {
+		var raw []byte
+		var now run
+		asking, cancel := context.WithTimeout(ctx, c.options.Timeout)
+		_, err := api.DoOn(asking, node, http.MethodGet, pathOf(name), nil, &raw)
+		cancel()
+		if err == nil {
+			err = json.Unmarshal(raw, &now)
+		}
+		if err != nil || now.State != "under_way" {
+			return raw, now, err
+		}
+		if time.Since(told) > tellEvery {
+			told = time.Now()
+			fmt.Fprintln(p.Err, now.progress())
+		}
+		select {
+		case <-ctx.Done():
+			return nil, now, ctx.Err()
+		case <-time.After(askEvery):
+		}
+	}
+}
+
+// progress formats the job's progress on one line.
+func (r run) progress() string {
+	var parts []string
+	for _, p := range r.Places {
+		says := p.Place + ": " + strings.ReplaceAll(p.State, "_", " ")
+		if p.Bytes > 0 {
+			says += ", " + size(p.Bytes)
+		}
+		parts = append(parts, says)
+	}
+	return strings.Join(parts, "; ")
+}
+
+// show prints the backup's name to standard output, and the details to standard error.
+func (r run) show(p *cli.Printer) error {
+	for _, part := range r.Places {
+		if part.State == "done" {
+			fmt.Fprintf(p.Err, "%s: verified, %s\n", part.Place, size(part.Bytes))
+		}
+	}
+	return p.Line("%s", r.Name)
+}
+
+func (r run) failure() error {
+	var errs []error
+	for _, part := range r.Places {
+		if part.Problem != "" {
+			errs = append(errs, errors.New(part.Problem)) // the message includes the location
+		}
+	}
+	return errors.Join(errs...)
+}
+
+// size formats a byte count.
+func size(n int64) string {
+	const kib, mib, gib = 1 << 10, 1 << 20, 1 << 30
+	switch {
+	case n >= gib:
+		return fmt.Sprintf("%.1f GiB", float64(n)/gib)
+	case n >= mib:
+		return fmt.Sprintf("%.1f MiB", float64(n)/mib)
+	}
+	return fmt.Sprintf("%.1f KiB", float64(n)/kib)
+}

@@ -1,0 +1,178 @@
+// Package batch implements `rondo batch`, which sends write requests from a file, one per
+// line.
+//
+// It reads the file and reports rejected lines. Package httpapi/client sends the requests and
+// retries them.
+package batch
+
+import (
+	"bufio"
+	"context"
+	"crypto/rand"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"sync/atomic"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
+	"github.com/rondohq/rondo/httpapi/client"
+)
+
+const commandHelp = `Send the API requests in a file, in order. Each line is a JSON object with the
+method, path and body:
+
+  {"method":"PUT","path":"/v1/contacts/ann","body":{"name":"Ann Lee"}}
+
+Rejected lines are reported and do not stop the batch. With -o json, each response
+is printed on its own line. If the batch is interrupted, the error shows an
+idempotency key. Run the same file with --key KEY to resume without applying any
+line twice.`
+
+const (
+	longestLine   = 1 << 20 // above the node's limit, so that the node reports the error
+	progressEvery = 5 * time.Second
+)
+
+// Command returns `rondo batch`. defaults are the servers to use if none is specified.
+func Command(defaults []string) *cobra.Command {
+	o := cli.New(defaults)
+	cmd := &cobra.Command{
+		Use: "batch FILE", Short: "Send many write requests from a file", Long: commandHelp + "\n\n" + cli.ExitHelp, Args: cobra.ExactArgs(1),
+		Example: "  rondo batch changes.ndjson\n  my-crm --changes | rondo batch - -o json",
+	}
+	o.Attach(cmd)
+	cmd.Flags().StringVar(&o.Key, "key", "", "idempotency key of an interrupted run of the same file, to resume it")
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		if o.Output != cli.FormTable && o.Output != cli.FormJSON {
+			return cli.Usage("--output is %q: use table or json", o.Output)
+		}
+		c, err := o.Client()
+		if err != nil {
+			return err
+		}
+		defer c.Close()
+		f := &file{path: args[0], Reader: cmd.InOrStdin()}
+		if f.path != "-" {
+			opened, err := os.Open(f.path)
+			if err != nil {
+				return &cli.UsageError{Err: err}
+			}
+			defer opened.Close()
+			f.Reader = opened
+		}
+		if o.Key == "" {
+			o.Key = rand.Text()
+		}
+		return f.run(cmd.Context(), c, o, o.Printer(cmd))
+	}
+	return cmd
+}
+
+// A file is the input of a batch.
+type file struct {
+	io.Reader
+	path string // - is standard input
+	wait atomic.Int64
+	err  error // a read or parse error; valid only after all results have arrived
+}
+
+// writes yields the file's requests, stopping at the first invalid line.
+func (f *file) writes(yield func(client.Write) bool) {
+	lines := bufio.NewScanner(f)
+	lines.Buffer(nil, longestLine)
+	lines.Split(anyLineEnding())
+	number := 0
+	for lines.Scan() {
+		number++
+		requests, err := requestsOf(lines.Bytes())
+		if err != nil {
+			f.err = cli.Usage("%s: line %d: %w; earlier lines were sent", f.path, number, err)
+			return
+		}
+		for _, r := range requests {
+			w := client.Write{Method: r.Method, Path: r.Path, Key: r.Key, IfMatch: r.IfMatch, Note: number}
+			if r.Body != nil {
+				w.Body = r.Body
+			}
+			f.wait.Add(1)
+			if !yield(w) {
+				return
+			}
+		}
+	}
+	if err := lines.Err(); err != nil {
+		f.err = cli.Usage("%s: line %d: %w; earlier lines were sent", f.path, number+1, err)
+	}
+}
+
+var errRefused = errors.New("rejected: fix and resend only those lines")
+
+// run sends the file and reports the results.
+func (f *file) run(ctx context.Context, c *client.Client, o *cli.Options, out *cli.Printer) error {
+	ctx, cancel := context.WithCancelCause(ctx)
+	defer cancel(nil)
+	late := f.timeout(cancel, o.Timeout)
+	defer late.Stop()
+	done, refused, next := 0, 0, time.Now().Add(progressEvery)
+	for result, err := range c.Batch(ctx, f.writes, client.Key(o.Key)) {
+		var silent *client.UnansweredError
+		if errors.As(err, &silent) {
+			silent.Key = o.Key // the key for resuming the whole file
+		}
+		if err != nil {
+			return fmt.Errorf("the batch stopped after %s; resume it with --key %s: %w", cli.Count(done, "line"), o.Key, err)
+		}
+		f.wait.Add(-1)
+		late.Reset(o.Timeout)
+		done++
+		result.Line = result.Write.Note.(int)
+		no := result.Err()
+		if no != nil {
+			refused++
+		}
+		if err := show(out, result, no); err != nil {
+			return err
+		}
+		if now := time.Now(); now.After(next) {
+			next = now.Add(progressEvery)
+			fmt.Fprintf(out.Err, "batch: %s so far, %d rejected\n", cli.Count(done, "line"), refused)
+		}
+	}
+	fmt.Fprintf(out.Err, "batch: %s: %d succeeded, %d rejected\n", cli.Count(done, "line"), done-refused, refused)
+	if f.err == nil && refused > 0 {
+		return fmt.Errorf("%d of %s %w", refused, cli.Count(done, "line"), errRefused)
+	}
+	return f.err
+}
+
+// timeout returns a timer that cancels the batch if requests are pending and no response has
+// arrived for the duration most.
+func (f *file) timeout(cancel context.CancelCauseFunc, most time.Duration) (late *time.Timer) {
+	late = time.AfterFunc(most, func() {
+		if f.wait.Load() > 0 {
+			cancel(context.DeadlineExceeded)
+			return
+		}
+		late.Reset(most)
+	})
+	return late
+}
+
+func show(out *cli.Printer, result client.Result, no error) error {
+	if out.Form == cli.FormJSON {
+		text, err := json.Marshal(result)
+		if err != nil {
+			return fmt.Errorf("encode the response to line %d: %w", result.Line, err)
+		}
+		return out.Text(string(text) + "\n") //nolint:wrapcheck // it says where it could not write
+	}
+	if no == nil {
+		return nil
+	}
+	return out.Text(fmt.Sprintf("line %d: %s: %s\n", result.Line, out.Paint(cli.Red, "rejected"), cli.Printable(no.Error()))) //nolint:wrapcheck // likewise
+}

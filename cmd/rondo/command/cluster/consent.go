@@ -1,0 +1,99 @@
+package cluster
+
+import (
+	"bufio"
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/rondohq/rondo/cmd/rondo/internal/credentials"
+	"github.com/rondohq/rondo/httpapi/client"
+	"github.com/rondohq/rondo/httpapi/clusterhealth"
+)
+
+// lookTimeout bounds the status request before a removal. If it times out, no warning is shown.
+const lookTimeout = 3 * time.Second
+
+var errDeclined = errors.New("nothing was removed")
+
+func yesFlag(cmd *cobra.Command, yes *bool) {
+	cmd.Flags().BoolVarP(yes, "yes", "y", false, "skip the confirmation prompt")
+}
+
+// consent warns about the effect of a removal on the quorum and, on a terminal, asks for
+// confirmation. An empty id means the node given by --server.
+func (o *options) consent(cmd *cobra.Command, id string, yes bool) error {
+	if says := removalText(o.look(cmd.Context()), id, o.addresses()[0]); says != "" {
+		fmt.Fprintln(cmd.ErrOrStderr(), says)
+	}
+	if yes || !o.asks() {
+		return nil
+	}
+	who := id
+	if who == "" {
+		who = "the node at " + o.addresses()[0]
+	}
+	fmt.Fprintf(cmd.ErrOrStderr(), "Remove %s permanently? Its id cannot be reused. [y/N] ", who)
+	answer, _ := bufio.NewReader(cmd.InOrStdin()).ReadString('\n') // EOF counts as no
+	switch strings.ToLower(strings.TrimSpace(answer)) {
+	case "y", "yes":
+		return nil
+	}
+	return errDeclined
+}
+
+// look returns the nodes, or nil if the request fails or exceeds lookTimeout.
+func (o *options) look(ctx context.Context) []nodeStatus {
+	c, err := credentials.New(client.Options{Servers: o.addresses(), Actor: o.actor})
+	if err != nil {
+		return nil // the removal request reports the error
+	}
+	defer c.Close()
+	ctx, cancel := context.WithTimeout(ctx, lookTimeout)
+	defer cancel()
+	var list struct{ Items []nodeStatus }
+	if _, err := c.Do(ctx, http.MethodGet, "/v1/cluster/nodes", nil, &list); err != nil {
+		return nil
+	}
+	return list.Items
+}
+
+// removalText returns a warning if the cluster cannot tolerate another failure after removing
+// the node with the given id (or address, if id is empty). It returns "" otherwise, or if that
+// is unknown.
+func removalText(nodes []nodeStatus, id, address string) string {
+	gone := slices.IndexFunc(nodes, func(n nodeStatus) bool {
+		return n.ID == id || id == "" && strings.HasSuffix(strings.TrimSuffix(address, "/"), "/"+n.HTTP)
+	})
+	if gone < 0 {
+		return ""
+	}
+	voters, healthy, next := 0, 0, ""
+	for i, n := range nodes {
+		switch {
+		case i == gone:
+		case n.Role == "voter":
+			voters++
+			if n.Healthy {
+				healthy++
+			}
+		case n.Healthy && next == "":
+			next = n.ID
+		}
+	}
+	if cmp.Or(nodes[gone].IfRemoved, clusterhealth.IfRemoved(judgedBy(nodes), nodes[gone].ID)) != clusterhealth.NoSpare {
+		return "" // a failure is still tolerated, or the cluster rejects the removal
+	}
+	says := fmt.Sprintf("Without %s the cluster cannot tolerate another failure: %d of %d voters remain healthy, and the quorum needs all of them.", nodes[gone].ID, healthy, voters)
+	if next != "" {
+		return says + fmt.Sprintf(" This changes once %s becomes a voter.", next)
+	}
+	return says + " Add a node soon (/manual/operate#add-a-node)."
+}

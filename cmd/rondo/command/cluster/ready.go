@@ -1,0 +1,75 @@
+package cluster
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
+)
+
+// probeTimeout is shorter than the default timeout of a container health check.
+const probeTimeout = 5 * time.Second
+
+// answerMaxBytes limits how much of the response is printed.
+const answerMaxBytes = 64 << 10
+
+// ready checks the readiness of one node, for containers without curl. It ignores other nodes:
+// restarting a node because another one is down would make the outage worse.
+func ready(o *options) *cobra.Command {
+	var which string
+	cmd := &cobra.Command{
+		Use:   "ready",
+		Short: "Check the readiness of one node",
+		Long: `Check whether one node is ready to serve requests, like GET /readyz, and fail if it is not.
+Use it as a container health check. For the whole cluster, use rondo cluster status --check.`,
+		Args: cobra.NoArgs,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			addresses := o.addresses()
+			if len(addresses) != 1 {
+				return cli.Usage("pass exactly one --server: the node to check")
+			}
+			if !slices.Contains([]string{"readyz", "servez", "livez"}, which) {
+				return cli.Usage("--probe is %q: use readyz, servez or livez", which)
+			}
+			answer, err := probe(cmd.Context(), addresses[0], which)
+			if answer != "" {
+				_, _ = fmt.Fprintln(cmd.OutOrStdout(), answer)
+			}
+			return err
+		},
+	}
+	cmd.Flags().StringVar(&which, "probe", "readyz", "endpoint to check: readyz, servez or livez")
+	return cmd
+}
+
+var errNotReady = errors.New("the node is not ready")
+
+func probe(ctx context.Context, address, which string) (string, error) {
+	ctx, cancel := context.WithTimeout(ctx, probeTimeout)
+	defer cancel()
+	if !strings.Contains(address, "://") {
+		address = "http://" + address
+	}
+	r, err := http.NewRequestWithContext(ctx, http.MethodGet, strings.TrimRight(address, "/")+"/"+which+"?verbose", nil)
+	if err != nil {
+		return "", cli.Usage("--server: %v", err)
+	}
+	answer, err := http.DefaultClient.Do(r)
+	if err != nil {
+		return "", fmt.Errorf("%w: %w", errNotReady, err)
+	}
+	defer answer.Body.Close()
+	text, err := io.ReadAll(io.LimitReader(answer.Body, answerMaxBytes))
+	if err == nil && answer.StatusCode != http.StatusOK {
+		err = errNotReady
+	}
+	return strings.TrimSpace(string(text)), err
+}

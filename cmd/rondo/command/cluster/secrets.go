@@ -1,0 +1,47 @@
+package cluster
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"strings"
+
+	"github.com/rondohq/rondo/httpapi/client"
+)
+
+// keyHolders are the rows of GET /v1/cluster/secrets-key.
+type keyHolders []struct{ Node, State string }
+
+// ask fetches which nodes have the encryption key for connector secrets. API errors are ignored,
+// so that an older release without the endpoint still shows the rest of the status.
+func (k *keyHolders) ask(ctx context.Context, c *client.Client) error {
+	var list struct{ Items keyHolders }
+	_, err := c.Do(ctx, http.MethodGet, "/v1/cluster/secrets-key", nil, &list)
+	*k = list.Items
+	if problem := (*client.Problem)(nil); errors.As(err, &problem) {
+		return nil
+	}
+	return err
+}
+
+// says names the nodes that lack the key, or returns "".
+func (k keyHolders) says() string {
+	var lacking []string
+	held := false
+	for _, n := range k {
+		held = held || n.State == "holds"
+		if n.State == "lacks" {
+			lacking = append(lacking, n.Node)
+		}
+	}
+	switch {
+	case len(lacking) == 0:
+		return ""
+	case held:
+		return fmt.Sprintf("The secrets key is missing on %s. Other nodes serve the requests that need it. To copy it, run: rondo connector key.", strings.Join(lacking, ", "))
+	default:
+		return "No reachable node has the secrets key: incoming deliveries are rejected and webhooks are on hold. To restore " +
+			"it from a copy, run: rondo connector key --from FILE."
+	}
+}

@@ -1,0 +1,238 @@
+package cluster
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"net/netip"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
+	"github.com/rondohq/rondo/httpapi/client"
+)
+
+const (
+	formText = "text"
+	formJSON = "json"
+)
+
+// ErrUnhealthy is returned by `rondo cluster status --check` when the cluster has a problem, or
+// tolerates fewer failures than required.
+var ErrUnhealthy = errors.New("the cluster is not healthy")
+
+// A nodeStatus is a row of GET /v1/cluster/nodes.
+type nodeStatus struct {
+	ID           string
+	HTTP         string
+	Role         string
+	Leader       bool
+	AppliedIndex uint64 `json:"applied_index"`
+	Version      string
+	Reachable    bool
+	OpenGossip   bool `json:"open_gossip"`
+	AnyHost      bool `json:"any_host"`
+	condition
+}
+
+type condition struct {
+	Healthy       bool
+	Reason        string
+	LagEntries    uint64 `json:"lag_entries"`
+	LastContactMs int64  `json:"last_contact_ms"`
+	ClockSkewMs   int64  `json:"clock_skew_ms"`
+	place
+	DiskFull       bool   `json:"disk_full"`
+	IfRemoved      string `json:"if_removed"` // "" if an older release responded
+	Backups        *backupNote
+	SharedSettings map[string]string `json:"shared_settings"`
+	Failing        []struct{ Name, Detail string }
+}
+
+func (o *options) status() *cobra.Command {
+	var check bool
+	var mayFail uint
+	var wait time.Duration
+	cmd := &cobra.Command{
+		Use:     "status",
+		Short:   "Show the role, replication lag, clock skew and health of every node",
+		Args:    cobra.NoArgs,
+		Example: "  rondo cluster status --check --may-fail 1 --wait 2m    # wait until the next node may be stopped",
+	}
+	cmd.Flags().BoolVar(&check, "check", false, "fail unless the cluster accepts new work, all nodes are healthy and no problem or promotion is pending")
+	cmd.Flags().UintVar(&mayFail, "may-fail", 0, "with --check: also fail unless the cluster tolerates this many node failures")
+	cmd.Flags().DurationVar(&wait, "wait", 0, "with --check: how long to wait for the cluster to become healthy")
+	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
+		if wait != 0 && !check {
+			return cli.Usage("--wait requires --check")
+		}
+		if cmd.Flags().Changed("may-fail") && !check {
+			return cli.Usage("--may-fail requires --check")
+		}
+		ctx, cancel := context.WithTimeout(cmd.Context(), wait)
+		defer cancel()
+		for {
+			seen, err := see(cmd.Context(), o, check)
+			if check && err == nil {
+				err = seen.judged.fault(seen.nodes, mayFail)
+			}
+			if usage := new(cli.UsageError); err == nil || ctx.Err() != nil || errors.As(err, &usage) {
+				if seen != nil {
+					err = errors.Join(seen.tell(cmd.OutOrStdout(), o), err)
+				}
+				return err
+			}
+			select {
+			case <-ctx.Done():
+			case <-time.After(time.Second):
+			}
+		}
+	}
+	return cmd
+}
+
+// A sight holds the responses that the status output is built from.
+type sight struct {
+	raw    []byte // the list of nodes
+	nodes  []nodeStatus
+	known  knowledge
+	judged health
+	keys   keyHolders
+}
+
+func see(ctx context.Context, o *options, check bool) (*sight, error) {
+	var seen sight
+	if err := o.call(ctx, func(ctx context.Context, c *client.Client) error {
+		err := seen.look(ctx, c, check || o.form == formText)
+		if err == nil && o.form == formText {
+			_, err = c.Do(ctx, http.MethodGet, "/v1/cluster", nil, &seen.known)
+		}
+		if err == nil && o.form == formText {
+			err = seen.keys.ask(ctx, c)
+		}
+		return err
+	}); err != nil {
+		return nil, err
+	}
+	var list struct{ Items []nodeStatus }
+	if err := json.Unmarshal(seen.raw, &list); err != nil {
+		return nil, fmt.Errorf("read the list of nodes: %w", err)
+	}
+	seen.nodes = list.Items
+	seen.judged.complete(list.Items)
+	return &seen, nil
+}
+
+// look fetches the nodes. It prefers the list embedded in the health response, so that the two
+// are consistent. Older releases serve only the plain list.
+func (seen *sight) look(ctx context.Context, c *client.Client, judged bool) error {
+	if judged {
+		if err := seen.judged.ask(ctx, c); err != nil {
+			return err
+		}
+	}
+	if len(seen.judged.Nodes) > 0 {
+		seen.raw = fmt.Appendf(nil, `{"items":%s,"next_page_token":null}`+"\n", seen.judged.Nodes)
+		return nil
+	}
+	_, err := c.Do(ctx, http.MethodGet, "/v1/cluster/nodes", nil, &seen.raw)
+	return err
+}
+
+func (seen *sight) tell(out io.Writer, o *options) error {
+	if o.form != formText {
+		return o.write(out, seen.raw)
+	}
+	err := show(out, seen.nodes, onTerminal(out))
+	advice := []string{seen.judged.Says, preferredSay(seen.known.Regions), seen.judged.Outgoing.hint(), seen.judged.Webhooks.says(), seen.judged.Limits.says(), seen.keys.says(), seen.known.Upgrade.says(), backupsSay(seen.nodes, time.Now()), seen.known.warning(seen.nodes)}
+	if !slices.ContainsFunc(seen.nodes, func(n nodeStatus) bool { return n.Leader }) {
+		advice = advice[:1] // the rest needs a leader, and may come from a state that is not loaded yet
+	}
+	for _, says := range append(advice, settingsWarning(seen.nodes), gossipWarning(seen.nodes), hostWarning(seen.nodes)) {
+		if err == nil && says != "" {
+			_, err = fmt.Fprint(out, "\n", says, "\n")
+		}
+	}
+	return err
+}
+
+// knowledge holds the cluster-wide fields of GET /v1/cluster.
+type knowledge struct {
+	Upgrade    *upgrade
+	Controlled *bool    `json:"access_controlled"` // nil: the release has no access control
+	LocalOnly  bool     `json:"local_only"`
+	Regions    []string `json:"preferred_regions"`
+}
+
+// warning returns a warning if other machines can reach the cluster without access control.
+func (k knowledge) warning(nodes []nodeStatus) string {
+	reached := slices.ContainsFunc(nodes, func(n nodeStatus) bool {
+		address, err := netip.ParseAddrPort(n.HTTP)
+		return n.HTTP != "" && !strings.HasPrefix(n.HTTP, "localhost:") && (err != nil || !address.Addr().IsLoopback())
+	})
+	if !reached || k.Controlled != nil && *k.Controlled {
+		return ""
+	}
+	if k.LocalOnly {
+		return "Access control is off, so this node serves only clients on its own machine. To admit others, run: rondo access start"
+	}
+	return "WARNING: access control is off and the cluster is reachable from other machines: every client has full access. To enable it, run: rondo access start"
+}
+
+// idsWhere returns the ids of the matching nodes, separated by commas.
+func idsWhere(nodes []nodeStatus, matches func(nodeStatus) bool) string {
+	var ids []string
+	for _, n := range nodes {
+		if matches(n) {
+			ids = append(ids, n.ID)
+		}
+	}
+	return strings.Join(ids, ", ")
+}
+
+// gossipWarning names the nodes that accept gossip without a key from other machines.
+func gossipWarning(nodes []nodeStatus) string {
+	open := idsWhere(nodes, func(n nodeStatus) bool { return n.OpenGossip })
+	if open == "" {
+		return ""
+	}
+	return "WARNING: gossip without a key is accepted from other machines by " + open +
+		". Anyone who reaches the gossip port can crash the node with a malformed packet. Set gossip.secret_key on all nodes, and leave gossip.encrypt at \"required\" (/manual/security#enable-tls-on-a-running-cluster)."
+}
+
+// hostWarning names the nodes of an upgraded cluster that do not check the Host header.
+func hostWarning(nodes []nodeStatus) string {
+	open := idsWhere(nodes, func(n nodeStatus) bool { return n.AnyHost })
+	if open == "" {
+		return ""
+	}
+	return "WARNING: any host name is accepted without access control by " + open +
+		`. A web page can read and change data through DNS rebinding. Set http.allowed_hosts to the names that your clients use (the nodes log them), or to ["localhost"] if there are none, and restart the nodes.`
+}
+
+// An upgrade is the upgrade status in GET /v1/cluster. The first release omits it.
+type upgrade struct {
+	Finished bool
+	WaitsFor string `json:"waits_for"`
+	Closes   string `json:"way_back_closes"`
+}
+
+// says describes an unfinished upgrade, or returns "".
+func (u *upgrade) says() string {
+	switch {
+	case u == nil || u.Finished:
+		return ""
+	case u.WaitsFor != "":
+		return "The rolling upgrade is not finished, so new features are disabled: " + u.WaitsFor + "."
+	case u.Closes != "":
+		return "Every node is upgraded. The downgrade window closes at " + u.Closes + ", which enables new features. To close it now, run: rondo cluster finish-upgrade."
+	default:
+		return "Every node is upgraded. New features are disabled until you close the downgrade window: rondo cluster finish-upgrade."
+	}
+}

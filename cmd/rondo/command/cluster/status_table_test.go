@@ -1,0 +1,65 @@
+package cluster
+
+import (
+	"bytes"
+	"strings"
+	"testing"
+	"time"
+)
+
+func tableOf(t *testing.T, nodes ...nodeStatus) string {
+	t.Helper()
+	var out bytes.Buffer
+	if err := show(&out, nodes, false); err != nil {
+		t.Fatal(err)
+	}
+	return out.String()
+}
+
+// nodeIn has the role of a voter that keeps up.
+func nodeIn(id, region, zone string, away time.Duration) nodeStatus {
+	n := nodeStatus{ID: id, HTTP: "10.0.0.1:4600", Role: "voter", AppliedIndex: 1234567, Version: "v1.12.3", Reachable: true}
+	n.Healthy, n.Region, n.Zone, n.RoundTripUs, n.Pace = true, region, zone, away.Microseconds(), "keeps_up"
+	return n
+}
+
+// TestTableOfRegions: it shows where the nodes are and how far behind, and its lines are at
+// most 100 columns wide before the reason of a node that is not healthy.
+func TestTableOfRegions(t *testing.T) {
+	leader, far, stuck := nodeIn("n1", "eu-west-1", "a", 0), nodeIn("n2", "ap-southeast-2", "b", 161*time.Millisecond), nodeIn("n3", "eu-west-1", "b", 1234*time.Microsecond)
+	leader.Leader, far.LagEntries = true, 3
+	stuck.Healthy, stuck.Reason, stuck.Pace, stuck.LagEntries, stuck.LagBytes, stuck.LagMs = false, "it is stuck", "stuck", 70, 18<<20, 95_000
+	got := tableOf(t, leader, far, stuck)
+	want := strings.Join([]string{
+		"NODE  ROLE    REGION            AWAY   LAG                  CLOCK  ADDRESS        VERSION  HEALTH",
+		"n2    voter   ap-southeast-2/b  161ms  3                    +0s    10.0.0.1:4600  v1.12.3  healthy",
+		"n1    leader  eu-west-1/a       here   0                    +0s    10.0.0.1:4600  v1.12.3  healthy",
+		"n3    voter   eu-west-1/b       1.2ms  70, 18.0 MiB, 1m35s  +0s    10.0.0.1:4600  v1.12.3  it is stuck", "",
+	}, "\n")
+	if got != want {
+		t.Errorf("got\n%swant\n%s", got, want)
+	}
+	for line := range strings.Lines(got) {
+		if before, _, _ := strings.Cut(line, "it is stuck"); len(strings.TrimSpace(before)) > 100 {
+			t.Errorf("%d columns: %s", len(before), line)
+		}
+	}
+}
+
+// TestTableOfOnePlace has no column that says the same of all.
+func TestTableOfOnePlace(t *testing.T) {
+	for _, test := range []struct {
+		nodes []nodeStatus
+		head  string
+	}{
+		{[]nodeStatus{nodeIn("n1", "", "", 0), nodeIn("n2", "", "", time.Millisecond)}, "NODE  ROLE   APPLIED  LAG  CONTACT  CLOCK"},
+		{[]nodeStatus{nodeIn("n1", "eu", "a", 0), nodeIn("n2", "eu", "a", time.Millisecond)}, "NODE  ROLE   APPLIED  LAG  CONTACT  CLOCK"},
+		{[]nodeStatus{nodeIn("n1", "eu", "a", 0), nodeIn("n2", "eu", "b", time.Millisecond)}, "NODE  ROLE   REGION  APPLIED  LAG  CONTACT  CLOCK"},
+		{[]nodeStatus{nodeIn("n1", "", "", 0), nodeIn("n2", "", "", 80*time.Millisecond)}, "NODE  ROLE   AWAY  LAG  CLOCK"},
+		{nil, "NODE  ROLE  APPLIED"},
+	} {
+		if got := tableOf(t, test.nodes...); !strings.HasPrefix(got, test.head+"  ") {
+			t.Errorf("got\n%swant %s", got, test.head)
+		}
+	}
+}

@@ -1,0 +1,245 @@
+package config
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/spf13/pflag"
+
+	"github.com/rondohq/rondo/cmd/rondo/command/tls"
+	"github.com/rondohq/rondo/cmd/rondo/internal/credentials"
+	"github.com/rondohq/rondo/cmd/rondo/server"
+)
+
+// A site is a directory with a data directory, certificates and a configuration.
+type site struct{ dir string }
+
+func newSite(t *testing.T) site {
+	t.Helper()
+	s := site{t.TempDir()}
+	if err := os.Mkdir(s.at("data"), 0o700); err != nil {
+		t.Fatal(err)
+	}
+	for _, args := range [][]string{{"ca"}, {"node", "n1"}} {
+		cmd := tls.Command()
+		cmd.SetArgs(append(args, "--dir", s.dir))
+		cmd.SetOut(io.Discard)
+		if err := cmd.Execute(); err != nil {
+			t.Fatal(err)
+		}
+	}
+	return s
+}
+
+func (s site) at(name string) string { return filepath.Join(s.dir, name) }
+
+// source is the configuration with these lines behind node_id and data_dir, in which DIR
+// stands for the directory.
+func (s site) source(t *testing.T, text string, environ ...string) server.Source {
+	t.Helper()
+	text = fmt.Sprintf("node_id = 'n1'\ndata_dir = %q\n%s", s.at("data"), strings.ReplaceAll(text, "DIR", s.dir))
+	path := s.at("rondo.toml")
+	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	flags := pflag.NewFlagSet("server", pflag.ContinueOnError)
+	server.Flags(flags)
+	return server.Source{File: path, Environ: environ, Flags: flags}
+}
+
+const (
+	apiTLS     = "tls_cert = 'DIR/n1.crt'\ntls_key = 'DIR/n1.key'\n"
+	clusterTLS = apiTLS + "tls_ca = 'DIR/ca.crt'\n"
+	gossipKey  = "AAAAAAAAAAAAAAAAAAAAAA=="
+	nearTheEnd = 340 * 24 * time.Hour
+)
+
+// ofLinux are those that machine_linux_test.go tries.
+var ofLinux = []string{"data_dir_closed", "data_dir_fleeting", "few_files"}
+
+// Each advice is given where it belongs, with its line, and alone.
+func TestAdvices(t *testing.T) {
+	s := newSite(t)
+	if kind := server.FleetingVolume(s.dir); kind != "" {
+		t.Fatalf("%s is on %s: set TMPDIR to a directory on a disk, or each case has one finding more", s.dir, kind)
+	}
+	cases := map[string]struct {
+		text    string
+		want    string // begins with the line in the file, or the variable
+		before  func(*testing.T)
+		environ []string
+		later   time.Duration
+	}{
+		"plain_api":             {text: "insecure_listen = true\n[http]\nlisten = ':4600'\nadvertise = 'n1:4600'\n", want: `5: http.listen is ":4600" and the API uses plain HTTP`},
+		"plain_cluster":         {text: "insecure_listen = true\n[cluster]\nlisten = ':4601'\nadvertise = 'n1:4601'\n", want: `5: cluster.listen is ":4601" without TLS`},
+		"plain_gossip":          {text: "insecure_listen = true\n[gossip]\nlisten = ':4602'\n", want: `5: gossip.listen is ":4602", and gossip is not encrypted`},
+		"optional_gossip":       {text: "insecure_listen = true\n[gossip]\nlisten = ':4602'\nencrypt = 'optional'\nsecret_key = '" + gossipKey + "'\n", want: `6: gossip.encrypt is "optional", so ":4602" also accepts unencrypted packets`},
+		"needless_permission":   {text: "insecure_listen = true\n[http]\nlisten = ':4600'\nadvertise = 'localhost:4600'\n" + apiTLS + "[cluster]\ntls = 'required'\n" + clusterTLS, want: "3: insecure_listen is not needed"},
+		"still_optional":        {text: "[cluster]\ntls = 'optional'\n" + clusterTLS, want: `4: cluster.tls is "optional", which is meant for migration`},
+		"readable_secret":       {text: "[gossip]\nsecret_key = '" + gossipKey + "'\n", want: `4: gossip.secret_key is a secret, but ` + s.at("rondo.toml") + " is world-readable; run chmod o-r " + s.at("rondo.toml"), before: s.open("rondo.toml", 0o644)},
+		"readable_key":          {text: "[http]\n" + apiTLS, want: "5: http.tls_key is " + s.at("n1.key") + ", a private key that is world-readable", before: s.open("n1.key", 0o604)},
+		"unsigned_webhooks":     {text: "webhook_hosts = ['hooks.example.com']\n", want: "3: webhook_hosts is set, but requests from rules are not signed"},
+		"certificate_ends":      {text: "[http]\n" + apiTLS, want: "4: http.tls_cert expires on 20", later: nearTheEnd},
+		"certificate_name":      {text: "[http]\nadvertise = 'api.example.com:4600'\n" + apiTLS, want: `5: http.tls_cert is not valid for "api.example.com", the host that clients use for this node; create a certificate that includes it (rondo tls node n1 --host api.example.com)`},
+		"even_voters":           {text: "[cluster]\nbootstrap_expect = 4\n[gossip]\nlisten = '127.0.0.1:4602'\n", want: "4: cluster.bootstrap_expect gives a cluster of 4 nodes, which tolerates no more failures than one of 3"},
+		"quorum_bootstrap":      {text: "[cluster]\nbootstrap_with_quorum = true\n", want: "4: cluster.bootstrap_with_quorum is set"},
+		"startup_warning":       {text: "[cluster]\nbootstrap_expect = 1\n[gossip]\nlisten = '127.0.0.1:4602'\njoin = ['127.0.0.1:4612']\n", want: "4: cluster.bootstrap_expect is 1, but gossip.join names other nodes (127.0.0.1:4612)"},
+		"startup_warning, port": {text: "[gossip]\nlisten = '127.0.0.1:4602'\njoin = ['n2:99999']\n", want: `5: gossip.join is "n2:99999", which cannot be reached`},
+		"joins itself":          {text: "[cluster]\nbootstrap_expect = 1\n[gossip]\nlisten = '127.0.0.1:4602'\njoin = ['127.0.0.1:4602', 'localhost:4602']\n"},
+		"joins its Service":     {text: "[cluster]\nbootstrap_expect = 1\n[gossip]\nlisten = '127.0.0.1:4602'\njoin = ['nodes.ns.svc:4602']\n[http]\nadvertise = 'rondo-0.nodes.ns.svc:4600'\n"},
+		"impatient":             {text: "[raft]\nheartbeat_ms = 60\nlease_ms = 60\n", want: "4: raft.heartbeat_ms is 60, so a disk"},
+		"short_lease":           {text: "[raft]\nheartbeat_ms = 3000\nelection_ms = 3000\ncommit_ms = 1000\n", want: "raft.lease_ms is 300, but the leader may hear from followers only every 600 ms"},
+		"data_dir_relative":     {environ: []string{"RONDO_DATA_DIR=."}, want: `RONDO_DATA_DIR: data_dir is ".", which depends on the working directory`},
+		"data_dir_missing":      {environ: []string{"RONDO_DATA_DIR=" + s.at("none")}, want: "RONDO_DATA_DIR: data_dir: " + s.at("none") + " does not exist, so the node would start empty"},
+		"foreign_address":       {text: "insecure_listen = true\n[http]\nlisten = '192.0.2.1:4600'\nadvertise = 'localhost:4600'\n" + apiTLS, want: `5: http.listen is "192.0.2.1:4600", which is not an address of this machine`},
+		"":                      {text: "[http]\n" + apiTLS + "[cluster]\ntls = 'required'\n" + clusterTLS},
+		"even_voters, named":    {text: "[[cluster.initial_voters]]\nid = 'n1'\naddress = 'a:1'\n[[cluster.initial_voters]]\nid = 'n2'\naddress = 'b:1'\n", want: "3: cluster.initial_voters gives a cluster of 2 nodes"},
+	}
+	for _, a := range slices.Concat(advices, obstacles) {
+		if _, ok := cases[a.name]; !ok && !slices.Contains(ofLinux, a.name) {
+			t.Errorf("nothing tries the advice %s", a.name)
+		}
+	}
+	for name, c := range cases {
+		t.Run(name, func(t *testing.T) {
+			source := s.source(t, c.text, c.environ...)
+			if c.before != nil {
+				c.before(t)
+			}
+			wrong, unwise := inspect(source, time.Now().Add(c.later))
+			said := strings.TrimPrefix(strings.Join(append(wrong, unwise...), "\n"), source.File+":")
+			if !strings.HasPrefix(said, c.want) || (said == "") != (c.want == "") || strings.Contains(said, "\n") || strings.Contains(said, "%!") {
+				t.Errorf("it says %s\nwant %s", said, c.want)
+			}
+		})
+	}
+}
+
+// open gives a file another mode until the test ends.
+func (s site) open(name string, mode os.FileMode) func(*testing.T) {
+	return func(t *testing.T) {
+		t.Helper()
+		if err := os.Chmod(s.at(name), mode); err != nil {
+			t.Fatal(err)
+		}
+		t.Cleanup(func() { _ = os.Chmod(s.at(name), 0o600) })
+	}
+}
+
+// What a start refuses is wrong, with its line, and never only unwise.
+func TestWrong(t *testing.T) {
+	s := newSite(t)
+	for _, c := range []struct{ text, want string }{
+		{"[http]\nlisten = '10.0.0.1:4600'\n", `4: http.listen is "10.0.0.1:4600": the address is reachable from other machines`},
+		{"[cluster]\nlisten = '127.0.0.1:4600'\n", `4: cluster.listen is "127.0.0.1:4600", which conflicts with http.listen ("127.0.0.1:4600")`},
+		{"[cluster]\nbootstrap_expect = 3\n[[cluster.initial_voters]]\nid = 'n1'\naddress = 'a:1'\n[gossip]\nlisten = '127.0.0.1:4602'\n", "4: cluster.bootstrap_expect and cluster.initial_voters are both set: use one"},
+		{"[cluster]\ntls = 'required'\n" + strings.ReplaceAll(clusterTLS, "n1", "ca"), "5: cluster.tls_cert: DIR/ca.crt is the certificate of"},
+		{"[http]\nlissten = ''\n", `4:1: unknown key "http.lissten"; did you mean http.listen?`},
+		{"[http\n", "3:"},
+	} {
+		source := s.source(t, c.text)
+		wrong, _ := inspect(source, time.Now())
+		if want := source.File + ":" + strings.ReplaceAll(c.want, "DIR", s.dir); len(wrong) != 1 || !strings.HasPrefix(wrong[0], want) {
+			t.Errorf("wrong are %q\nwant %s", wrong, want)
+		}
+	}
+	if wrong, _ := inspect(server.Source{File: s.at("none"), Flags: pflag.NewFlagSet("", 0)}, time.Now()); len(wrong) != 1 || !strings.Contains(wrong[0], "no such file") {
+		t.Errorf("of a file that is not there it says %q", wrong)
+	}
+}
+
+// run executes `rondo config`.
+func run(t *testing.T, args ...string) (said string, err error) {
+	t.Helper()
+	cmd, out := Command(), new(strings.Builder)
+	cmd.SetArgs(args)
+	cmd.SetOut(out)
+	cmd.SetErr(io.Discard)
+	err = cmd.Execute()
+	return out.String(), err
+}
+
+// Show tells each value and its place, and no secret.
+func TestShow(t *testing.T) {
+	s := newSite(t)
+	file := s.source(t, "webhook_secret = 'whsec_"+strings.Repeat("A", 32)+"'\n[gossip]\nsecret_key = '"+gossipKey+"'\naccept_keys = ['"+gossipKey+"']\n").File
+	t.Setenv("RONDO_ZONE", "z1")
+	said, err := run(t, "show", file, "--region", "r1")
+	if err != nil {
+		t.Fatal(err)
+	}
+	lines := map[string]string{}
+	for line := range strings.Lines(said) {
+		words := strings.Fields(line)
+		lines[words[0]] = strings.Join(words[1:], " ")
+	}
+	for key, want := range map[string]string{
+		"node_id": "n1 " + file + ":1", "http.listen": "127.0.0.1:4600 default", "zone": "z1 RONDO_ZONE", "region": "r1 --region",
+		"webhook_secret": "*** " + file + ":3", "gossip.secret_key": "*** " + file + ":5", "gossip.accept_keys": "*** " + file + ":6",
+	} {
+		if lines[key] != want {
+			t.Errorf("%s is shown as %q, want %q", key, lines[key], want)
+		}
+	}
+	if strings.Contains(said, "AAAA") {
+		t.Errorf("a secret is shown:\n%s", said)
+	}
+}
+
+func TestCheckPassesOnlyWhatWouldStart(t *testing.T) {
+	const gossip = "[gossip]\nlisten = '127.0.0.1:4602'\n"
+	const alone = "[cluster]\nbootstrap_expect = 1\n" + gossip
+	member := map[string]string{"node-id": "n1", "cluster-id": "c", "groups/0/raft.db": "x"}
+	s := newSite(t)
+	for _, c := range []struct {
+		text  string
+		files map[string]string
+		want  string // "": no error
+	}{
+		{alone + "join = ['127.0.0.1:4612']\n", nil, ""},
+		{gossip + "join = ['n2:46020000']\n", nil, ""},
+		{gossip + "join = ['n2:4602']\n[[cluster.initial_voters]]\nid = 'n1'\naddress = 'n1:4601'\n", nil, ""},
+		{alone + "join = ['127.0.0.1:4612']\n", member, ""},
+		{"", map[string]string{"node-id": "node-1a2b"}, "2: data_dir: open data directory DIR/data: disk belongs to another node"},
+		{"", map[string]string{"node-id": "n1", "cluster-id": "c"}, "raft.db is missing"},
+		{"", map[string]string{"groups/0/quarantined": "split"}, "is quarantined: split"},
+		{"", map[string]string{"groups/0/copy": "seen"}, "is a copy of another node's data directory"},
+		{"", map[string]string{"secrets.key": "garbage"}, "secrets.key"},
+		{"[http]\nlisten = '127.0.0.1:99999'\n", nil, "the port must be a number"},
+	} {
+		if err := errors.Join(os.RemoveAll(s.at("data")), os.MkdirAll(s.at("data/groups/0"), 0o700)); err != nil {
+			t.Fatal(err)
+		}
+		for name, content := range c.files {
+			if err := os.WriteFile(s.at("data/"+name), []byte(content), 0o600); err != nil {
+				t.Fatal(err)
+			}
+		}
+		wrong, _ := inspect(s.source(t, c.text), time.Now())
+		if got := strings.Join(wrong, "\n"); (got == "") != (c.want == "") || !strings.Contains(got, strings.ReplaceAll(c.want, "DIR", s.dir)) {
+			t.Errorf("%q with %v: got %q, want %q", c.text, c.files, got, c.want)
+		}
+	}
+}
+
+func TestMisspeltVariables(t *testing.T) {
+	source := newSite(t).source(t, "", "RONDO_BACKUP_TOO=/b", "RONDO_GOSSIP_SECRET_KEY_FILE=secret", "rondo_zone=a", "RONDO_PORT=4600", "RONDO_ZONE=a", "HOME=/",
+		credentials.TokenEnv+"=t", credentials.TokenFileEnv+"=f", credentials.NodeConfigEnv+"=c", "RONDO_SERVERS=s",
+		"RONDO_PORT=tcp://10.0.0.1:4600", "RONDO_SERVICE_HOST=h", "RONDO_SERVICE_PORT_HTTP=1", "RONDO_PORT_4600_TCP_ADDR=a", "RONDO_NODES_SERVICE_PORT=1")
+	want := []string{
+		"RONDO_BACKUP_TOO is not a setting and is ignored; did you mean RONDO_BACKUP_TO?",
+		"RONDO_GOSSIP_SECRET_KEY_FILE is not a setting and is ignored; did you mean RONDO_GOSSIP_SECRET_KEY?",
+		"RONDO_PORT is not a setting and is ignored; rondo server --help lists all settings",
+		"rondo_zone is not a setting and is ignored; did you mean RONDO_ZONE?",
+	}
+	if wrong, unwise := inspect(source, time.Now()); len(wrong) > 0 || !slices.Equal(unwise, want) {
+		t.Errorf("errors %q, warnings %q", wrong, unwise)
+	}
+}

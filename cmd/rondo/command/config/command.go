@@ -1,0 +1,119 @@
+// Package config implements `rondo config`, which validates and prints a node's
+// configuration.
+//
+// It starts no node, writes no files and makes no network requests. Errors come from package
+// server; warnings come from the table in advice.go.
+//
+// Start with this file, then advice.go and the checks in exposure.go, timing.go and machine.go.
+package config
+
+import (
+	"fmt"
+	"os"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
+	"github.com/rondohq/rondo/cmd/rondo/server"
+)
+
+const commandHelp = `Inspect a node's configuration before you start the node. Like "rondo server", the
+command reads the file, RONDO_* environment variables and flags, in increasing
+order of precedence. It does not start a node or use the network.`
+
+const checkHelp = `Report errors, which prevent the node from starting, and warnings about risky
+settings, each with its location and a fix. Run it on the node's host as the
+node's user: it also checks the data directory and the listen addresses. A port
+that another program holds is an error; one that the running node holds is not.
+
+Exit codes: 0 no errors, 1 warnings (only with --strict), 2 errors.`
+
+// Command returns `rondo config`.
+func Command() *cobra.Command {
+	cmd := &cobra.Command{Use: "config", Short: "Check and show a node's configuration", Long: commandHelp}
+	cmd.AddCommand(checkCommand(), showCommand())
+	return cmd
+}
+
+// sourceOf adds the server's flags to cmd, hidden to keep the help short, and returns a
+// constructor for the configuration source.
+func sourceOf(cmd *cobra.Command) func(file string) server.Source {
+	flags := pflag.NewFlagSet("server", pflag.ContinueOnError)
+	server.Flags(flags)
+	flags.VisitAll(func(f *pflag.Flag) { f.Hidden = true })
+	cmd.Flags().AddFlagSet(flags)
+	return func(file string) server.Source {
+		return server.Source{File: file, Environ: os.Environ(), Flags: cmd.Flags()}
+	}
+}
+
+func checkCommand() *cobra.Command {
+	var strict bool
+	cmd := &cobra.Command{
+		Use: "check FILE", Short: "Report errors and warnings in a configuration", Long: checkHelp, Args: cobra.ExactArgs(1),
+		Example: "  rondo config check /etc/rondo/n1.toml\n  rondo config check /etc/rondo/n1.toml --strict && systemctl restart rondo",
+	}
+	source := sourceOf(cmd)
+	cmd.Flags().BoolVar(&strict, "strict", false, "exit with code 1 if there are warnings")
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		wrong, unwise := inspect(source(args[0]), time.Now(), portInUse)
+		var b strings.Builder
+		for _, says := range wrong {
+			fmt.Fprintf(&b, "error: %s\n", says)
+		}
+		for _, says := range unwise {
+			fmt.Fprintf(&b, "warning: %s\n", says)
+		}
+		if len(wrong)+len(unwise) == 0 {
+			fmt.Fprintf(&b, "%s is valid\n", args[0])
+		}
+		if _, err := fmt.Fprint(cmd.OutOrStdout(), cli.Printable(b.String())); err != nil {
+			return fmt.Errorf("write the findings: %w", err)
+		}
+		switch {
+		case len(wrong) > 0:
+			return cli.Usage("a node cannot start with %s (errors: %d, warnings: %d)", args[0], len(wrong), len(unwise))
+		case strict && len(unwise) > 0:
+			return fmt.Errorf("a node can start with %s (errors: 0, warnings: %d)", args[0], len(unwise))
+		}
+		return nil
+	}
+	return cmd
+}
+
+func showCommand() *cobra.Command {
+	cmd := &cobra.Command{
+		Use: "show FILE", Short: "Show every setting and its source", Args: cobra.ExactArgs(1),
+		Long:    "List every setting with its value and source: a line of the file, an environment\nvariable, a flag, or the default. Secrets are shown as ***.",
+		Example: "  rondo config show /etc/rondo/n1.toml",
+	}
+	source := sourceOf(cmd)
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		s := source(args[0])
+		c, wrong := s.Inspect()
+		if c == nil {
+			return cli.Usage("%s", strings.Join(texts(wrong), "\n"))
+		}
+		var rows [][]cli.Cell
+		for _, v := range s.Values(c) {
+			place := cli.Cell{Text: v.Place}
+			if v.Place == "" {
+				place.Text = "default"
+			}
+			rows = append(rows, []cli.Cell{{Text: v.Key}, {Text: v.Text}, place})
+		}
+		return cli.WriteTable(cmd.OutOrStdout(), []string{"SETTING", "VALUE", "SOURCE"}, rows, 0, false)
+	}
+	return cmd
+}
+
+func texts(errs []error) []string {
+	list := make([]string, 0, len(errs))
+	for _, err := range errs {
+		list = append(list, err.Error())
+	}
+	return list
+}

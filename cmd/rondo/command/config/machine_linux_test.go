@@ -1,0 +1,87 @@
+package config
+
+import (
+	"fmt"
+	"net"
+	"os"
+	"runtime"
+	"strings"
+	"testing"
+	"time"
+
+	"golang.org/x/sys/unix"
+
+	"github.com/rondohq/rondo/cmd/rondo/server"
+)
+
+// TestFleeting: what lies in memory is gone after a restart.
+func TestFleeting(t *testing.T) {
+	dir, err := os.MkdirTemp("/dev/shm", "rondo-test")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer os.RemoveAll(dir)
+	_, unwise := inspect(newSite(t).source(t, "", "RONDO_DATA_DIR="+dir), time.Now())
+	if want := "RONDO_DATA_DIR: data_dir: " + dir + " is on an in-memory file system (tmpfs)"; len(unwise) != 1 || !strings.HasPrefix(unwise[0], want) {
+		t.Errorf("it says %q\nwant %s", unwise, want)
+	}
+}
+
+// TestFewFiles lowers the limit of this process for good, and leaves enough for other tests.
+func TestFewFiles(t *testing.T) {
+	const enough = 50_000
+	if most, _ := server.OpenFiles(); most > enough {
+		if err := unix.Setrlimit(unix.RLIMIT_NOFILE, &unix.Rlimit{Cur: enough, Max: enough}); err != nil {
+			t.Fatal(err)
+		}
+	}
+	source := newSite(t).source(t, "[http]\nmax_connections = 65536\n")
+	_, unwise := inspect(source, time.Now())
+	if want := source.File + ":4: http.max_connections is 65536, which needs up to 98560 open files, but this user's limit is "; len(unwise) != 1 || !strings.HasPrefix(unwise[0], want) {
+		t.Errorf("it says %q\nwant %s", unwise, want)
+	}
+}
+
+// TestClosed judges as another user, on a thread of its own that ends with it: root may write
+// everywhere.
+func TestClosed(t *testing.T) {
+	s := newSite(t)
+	source := s.source(t, "")
+	if err := os.Chmod(s.at("data"), 0o500); err != nil {
+		t.Fatal(err)
+	}
+	defer func() { _ = os.Chmod(s.at("data"), 0o700) }()
+	c, errs := source.Inspect()
+	if len(errs) > 0 {
+		t.Fatal(errs)
+	}
+	hits := make(chan []hit)
+	go func() {
+		runtime.LockOSThread()
+		if os.Geteuid() == 0 {
+			const nobody = 65534
+			if _, _, errno := unix.RawSyscall(unix.SYS_SETRESUID, nobody, nobody, nobody); errno != 0 {
+				t.Errorf("become another user: %v", errno)
+			}
+		}
+		hits <- dataDirClosed(node{c, source, time.Now()})
+	}()
+	if got := <-hits; len(got) != 1 || got[0].key != "data_dir" {
+		t.Errorf("found %v", got)
+	}
+	if !writable(s.dir) {
+		t.Error("the user's own directory is closed")
+	}
+}
+
+func TestPortInUseSaysWhatToDo(t *testing.T) {
+	listener, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer listener.Close()
+	wrong, _ := inspect(newSite(t).source(t, fmt.Sprintf("[http]\nlisten = %q\n", listener.Addr())), time.Now(), portInUse)
+	if want := fmt.Sprintf("http.listen is %q, but another program is listening", listener.Addr()); !strings.Contains(strings.Join(wrong, "\n"), want) {
+		t.Errorf("got %q, want %q", wrong, want)
+	}
+}

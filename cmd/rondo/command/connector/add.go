@@ -1,0 +1,295 @@
+package connector
+
+import (
+	"cmp"
+	"context"
+	"crypto/rand"
+	"errors"
+	"fmt"
+	"maps"
+	"net/http"
+	"net/url"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
+	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/httpapi/client"
+	"github.com/rondohq/rondo/httpapi/connectors/ingest"
+	"github.com/rondohq/rondo/httpapi/connectors/mailbox"
+	"github.com/rondohq/rondo/httpapi/connectors/setupguide"
+)
+
+const addHelp = `Connect a message provider. The command prompts for the required values, explains
+where to find each, and then prints what to configure at the provider.
+
+KIND is one of: %s.
+The whatsapp kind also covers Messenger and Instagram. The slack and smtp kinds
+send notifications to agents, and have no inbox.
+
+In scripts, pass the values with --setting and --secret. Secrets that you enter at
+the provider, such as Meta's verify token, are generated and shown once.`
+
+// An adding holds the state of `rondo connector add`.
+type adding struct {
+	o   *cli.Options
+	cmd *cobra.Command
+
+	connector
+	given
+	unsigned bool
+	guide    setupguide.Guide
+	made     map[string]string // generated secrets to enter at the provider
+}
+
+// A connector is the body of PUT /v1/connectors/{id}.
+type connector struct {
+	id       string
+	Name     string            `json:"name"`
+	Kind     string            `json:"kind"`
+	Inbox    string            `json:"inbox,omitempty"`
+	Opens    bool              `json:"opens"`
+	Settings map[string]string `json:"settings"`
+	Secrets  map[string]string `json:"secrets"`
+}
+
+func (c connector) path() string { return "/v1/connectors/" + url.PathEscape(c.id) }
+
+func (c connector) notifies() bool { return store.NotifierChannel(c.Kind) != 0 }
+
+func addCommand(o *cli.Options) *cobra.Command {
+	a := &adding{o: o, made: map[string]string{}}
+	links, address := false, ""
+	kinds := fsm.ConnectorKinds()
+	cmd := &cobra.Command{
+		Use: "add KIND", Short: "Connect a message provider interactively", Args: cobra.ExactArgs(1),
+		Long: fmt.Sprintf(addHelp, strings.Join(kinds, ", ")),
+		Example: `  rondo connector add whatsapp --inbox support
+  rondo connector add email --inbox support --setting own=support@example.com
+  rondo connector add imap --inbox support --setting server=imap.example.com --setting username=support@example.com
+  rondo connector add twilio --inbox sms --secret auth_token=env:TWILIO_AUTH_TOKEN --address https://rondo.example.com`,
+		ValidArgsFunction: cobra.FixedCompletions(kinds, cobra.ShellCompDirectiveNoFileComp),
+	}
+	f := cmd.Flags()
+	f.StringVar(&a.Inbox, "inbox", "", "inbox that receives the messages")
+	f.StringVar(&a.id, "id", "", "connector id (default: the kind)")
+	f.StringVar(&a.Name, "name", "", "display name (default: the id)")
+	f.StringVar(&address, "address", "", "public URL of the cluster, such as https://rondo.example.com")
+	f.BoolVar(&links, "links", false, "only link conversations that another connector has opened")
+	f.BoolVar(&a.unsigned, "unsigned", false, "authenticate with a token in the URL, for providers that do not sign requests (such as older Chatwoot versions)")
+	a.attach(cmd)
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		a.cmd, a.Kind, a.Opens = cmd, args[0], !links
+		a.id = cmp.Or(a.id, a.Kind)
+		a.Name = cmp.Or(a.Name, a.id)
+		if err := a.read(address); err != nil {
+			return err
+		}
+		return a.run()
+	}
+	return cmd
+}
+
+// read parses and validates the command line.
+func (a *adding) read(address string) (err error) {
+	var known bool
+	if a.guide, known = setupguide.To(a.Kind); !known {
+		return cli.Usage("unknown connector kind %q: use %s", a.Kind, strings.Join(fsm.ConnectorKinds(), ", "))
+	}
+	if a.Settings, err = a.readSettings(); err != nil {
+		return err
+	}
+	if address != "" {
+		a.Settings[ingest.AddressSetting] = wholeAddress(address, a.id)
+	}
+	if a.Secrets, err = a.readSecrets(a.cmd); err != nil {
+		return err
+	}
+	if a.unsigned {
+		if a.guide, known = a.guide.Unsigned(); !known {
+			return cli.Usage("--unsigned is not supported: %s signs its requests, and the signature is required", a.guide.Provider)
+		}
+	}
+	return refuse(a.guide.Check(a.Settings, a.Secrets))
+}
+
+// refuse returns the first validation error as a usage error.
+func refuse(faults []setupguide.FieldError) error {
+	if len(faults) == 0 {
+		return nil
+	}
+	flag := "--setting"
+	if faults[0].Secret {
+		flag = "--secret"
+	}
+	return cli.Usage("%s %s: %s", flag, faults[0].Name, faults[0].Says)
+}
+
+// wholeAddress expands a base URL to the connector's delivery URL. A URL that has a path is
+// returned unchanged.
+func wholeAddress(address, id string) string {
+	u, err := url.Parse(address)
+	if err != nil || strings.Trim(u.Path, "/") != "" {
+		return address
+	}
+	return strings.TrimRight(address, "/") + connector{id: id}.path() + "/deliveries"
+}
+
+func (a *adding) run() error {
+	if err := a.look(); err != nil {
+		return err
+	}
+	if err := a.complete(); err != nil {
+		return err
+	}
+	answer, err := a.put()
+	if err != nil {
+		return err
+	}
+	p := a.o.Printer(a.cmd)
+	if p.Form != cli.FormTable {
+		return a.showMade(p, answer)
+	}
+	if a.notifies() {
+		return tellNotifier(a, p)
+	}
+	if mailbox.Polled(a.Kind) {
+		return tellMailbox(a, p)
+	}
+	if err := a.tell(p, answer); err != nil {
+		return err
+	}
+	if err := a.askShown(p); err != nil {
+		return err
+	}
+	if err := a.chooseSources(p); err != nil {
+		return err
+	}
+	return a.next(p)
+}
+
+// look checks that the id is free and resolves the inbox, before the user types any secret.
+func (a *adding) look() error {
+	var inboxes struct{ Items []struct{ ID string } }
+	err := a.o.Call(a.cmd.Context(), func(ctx context.Context, c *client.Client) error {
+		var problem *client.Problem
+		if _, err := c.Do(ctx, http.MethodGet, a.path(), nil, nil); err == nil {
+			return cli.Usage("connector %s already exists: change it with rondo connector set %s, or add another with --id NAME", a.id, a.id)
+		} else if !errors.As(err, &problem) || problem.Status != http.StatusNotFound {
+			return err
+		}
+		if a.notifies() {
+			return nil
+		}
+		if a.Inbox != "" {
+			_, err := c.Do(ctx, http.MethodGet, "/v1/inboxes/"+url.PathEscape(a.Inbox), nil, nil)
+			return err
+		}
+		_, err := c.Do(ctx, http.MethodGet, "/v1/inboxes?limit=200", nil, &inboxes)
+		return err
+	})
+	if err != nil || a.Inbox != "" || a.notifies() {
+		return err
+	}
+	var names []string
+	for _, one := range inboxes.Items {
+		names = append(names, one.ID)
+	}
+	switch {
+	case len(names) == 0:
+		return cli.Usage("no inbox exists yet; create one with: rondo inbox create support --mode rotation --team TEAM")
+	case len(names) == 1:
+		a.Inbox = names[0]
+		return nil
+	case !canAsk():
+		return cli.Usage("--inbox is required: use one of %s", strings.Join(names, ", "))
+	}
+	a.Inbox, err = ask(a.cmd, "Inbox for incoming messages ("+strings.Join(names, ", ")+"): ")
+	return err
+}
+
+// complete generates or prompts for the missing values.
+func (a *adding) complete() error {
+	for i := 0; i < len(a.guide.Values); i++ {
+		if i > 0 {
+			a.guide = a.guide.For(a.Settings) // earlier values can determine which others are required
+		}
+		v := a.guide.Values[i]
+		values := a.Settings
+		if v.Secret {
+			values = a.Secrets
+		}
+		switch {
+		case values[v.Name] != "":
+		case v.Use == setupguide.Made:
+			values[v.Name] = rand.Text()
+			a.made[v.Name] = values[v.Name]
+		case v.Use == setupguide.Needed:
+			text, err := a.need(v)
+			if err != nil {
+				return err
+			}
+			values[v.Name] = text
+		}
+	}
+	return nil
+}
+
+// need prompts for a value until it is valid.
+func (a *adding) need(v setupguide.Value) (string, error) {
+	if !canAsk() {
+		if v.Secret {
+			return "", cli.Usage("--secret %s=FILE is required: enter %s", v.Name, v.Where)
+		}
+		return "", cli.Usage("--setting %s=VALUE is required: enter %s", v.Name, v.Where)
+	}
+	for {
+		text, err := question(a.cmd, v)
+		if err != nil {
+			return "", err
+		}
+		says := "a value is required; press Ctrl-C to cancel without creating the connector"
+		if text != "" {
+			if says = v.Wrong(text); says == "" {
+				return text, nil
+			}
+		}
+		say(a.cmd, "  "+says+"\n")
+	}
+}
+
+func question(cmd *cobra.Command, v setupguide.Value) (string, error) {
+	says := "Enter " + v.Where + ".\n" + v.Name
+	if v.Secret {
+		return askUnseen(cmd, says+" (input is hidden): ")
+	}
+	return ask(cmd, says+": ")
+}
+
+func (a *adding) put() (answer cli.Doc, err error) {
+	var raw []byte
+	err = a.o.Call(a.cmd.Context(), func(ctx context.Context, c *client.Client) error {
+		_, err := c.Do(ctx, http.MethodPut, a.path(), a.connector, &raw, client.IfMatch(0))
+		return err
+	})
+	if err != nil {
+		return nil, err
+	}
+	return cli.DecodeDoc(raw)
+}
+
+// showMade prints the response in a machine-readable format, adding the generated secrets, which
+// cannot be retrieved later.
+func (a *adding) showMade(p *cli.Printer, answer cli.Doc) error {
+	if p.Form == cli.FormName {
+		return p.Line("%s", a.id)
+	}
+	made := cli.Doc{}
+	for name, value := range maps.All(a.made) {
+		made[name] = value
+	}
+	answer["secrets_made"] = made
+	return showDoc(p, answer)
+}

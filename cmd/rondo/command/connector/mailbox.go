@@ -1,0 +1,56 @@
+package connector
+
+import (
+	"context"
+	"net/http"
+	"strings"
+	"time"
+
+	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
+	"github.com/rondohq/rondo/httpapi/client"
+	"github.com/rondohq/rondo/httpapi/connectors/mailbox"
+)
+
+const (
+	firstPollTimeout = 15 * time.Second
+	firstPollPause   = 200 * time.Millisecond
+)
+
+// awaitPoll waits until the leader has polled a mailbox with its current settings, and returns
+// the folders that it read. It returns at once for other connectors.
+func awaitPoll(ctx context.Context, o *cli.Options, path string) (folders []string, err error) {
+	for until := time.Now().Add(firstPollTimeout); time.Now().Before(until) && ctx.Err() == nil; time.Sleep(firstPollPause) {
+		var view struct {
+			Polling struct {
+				State   string
+				Folders []string
+			}
+		}
+		err := o.Call(ctx, func(ctx context.Context, c *client.Client) error {
+			_, err := c.Do(ctx, http.MethodGet, path, nil, &view)
+			return err
+		})
+		if view.Polling.State == mailbox.Healthy {
+			return view.Polling.Folders, nil
+		}
+		if err != nil || view.Polling.State != mailbox.Starting {
+			return nil, err
+		}
+	}
+	return nil, nil
+}
+
+// tellMailbox prints the result of a new mailbox's first poll, and the next steps.
+func tellMailbox(a *adding, p *cli.Printer) error {
+	if err := p.Line("connector %s delivers new mail to inbox %s", a.id, a.Inbox); err != nil {
+		return err
+	}
+	folders, err := awaitPoll(a.cmd.Context(), a.o, a.path())
+	if err == nil && len(folders) > 0 {
+		err = p.Text(cli.Printable("Connected. Folders: " + strings.Join(folders, ", ") + "\n"))
+	}
+	if err != nil {
+		return err
+	}
+	return a.next(p)
+}

@@ -1,0 +1,167 @@
+package connector
+
+import (
+	"context"
+	"maps"
+	"net/http"
+
+	"github.com/spf13/cobra"
+
+	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
+	"github.com/rondohq/rondo/httpapi/client"
+	"github.com/rondohq/rondo/httpapi/connectors/ingest"
+)
+
+const setHelp = `Update the fields given as flags and leave the others unchanged. An empty value
+removes a setting or secret.
+
+When you change a secret, the old value remains valid for a day so that no
+deliveries are rejected. Change it in Rondo first, then at the provider.
+
+With -f, the file creates or replaces the connector. Secrets that it does not
+mention are kept, and flags override the file.`
+
+func setCommand(o *cli.Options) *cobra.Command {
+	var g given
+	var name, inbox, address, file string
+	opens := true
+	cmd := &cobra.Command{
+		Use: "set CONNECTOR", Short: "Update a connector's settings or secrets", Long: setHelp, Args: cobra.ExactArgs(1),
+		Example: `  rondo connector set whatsapp --secret app_secret                # prompts for the value
+  rondo connector set chatwoot --setting assignments=write
+  rondo connector set twilio --address https://rondo.example.com
+  rondo connector set shop -f shop.yaml`,
+	}
+	f := cmd.Flags()
+	f.StringVarP(&file, "file", "f", "", "JSON or YAML file with the body of a PUT request, or - for standard input")
+	f.StringVar(&name, "name", "", "display name")
+	f.StringVar(&inbox, "inbox", "", "inbox that receives the messages")
+	f.StringVar(&address, "address", "", "public URL of the cluster, such as https://rondo.example.com")
+	f.BoolVar(&opens, "opens", true, "if false, only link conversations that another connector has opened")
+	g.attach(cmd)
+	o.AttachChanges(cmd, "every node has applied the change")
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		body := cli.Doc{}
+		for flag, value := range map[string]any{"name": name, "inbox": inbox, "opens": opens} {
+			if f.Changed(flag) {
+				body[flag] = value
+			}
+		}
+		settings, err := g.settingsPatch()
+		if err != nil {
+			return err
+		}
+		if f.Changed("address") {
+			settings[ingest.AddressSetting] = nil
+			if address != "" {
+				settings[ingest.AddressSetting] = wholeAddress(address, args[0])
+			}
+		}
+		secrets, err := g.readSecrets(cmd)
+		if err != nil {
+			return err
+		}
+		if len(settings) > 0 {
+			body["settings"] = settings
+		}
+		if len(secrets) > 0 {
+			given := cli.Doc{}
+			for name, value := range secrets {
+				given[name] = value
+			}
+			body["secrets"] = given
+		}
+		if file != "" {
+			return replace(cmd, o, args[0], file, body)
+		}
+		if len(body) == 0 {
+			return cli.Usage("nothing to set: specify at least one field flag; see: %s --help", cmd.CommandPath())
+		}
+		return change(cmd, o, http.MethodPatch, args[0], body)
+	}
+	return cmd
+}
+
+// settingsPatch returns the --setting values as a patch, in which null removes a setting.
+func (g *given) settingsPatch() (cli.Doc, error) {
+	values, err := g.readSettings()
+	doc := cli.Doc{}
+	for name, value := range values {
+		doc[name] = value
+		if value == "" {
+			doc[name] = nil
+		}
+	}
+	return doc, err
+}
+
+// replace sends the file with PUT, after applying the flags.
+func replace(cmd *cobra.Command, o *cli.Options, id, file string, flags cli.Doc) error {
+	text, err := readInput(cmd, file)
+	if err != nil {
+		return cli.Usage("--file: %w", err)
+	}
+	documents, err := cli.Documents(file, []byte(text))
+	if err != nil {
+		return err
+	}
+	if len(documents) != 1 {
+		return cli.Usage("%s contains %d documents; expected one", file, len(documents))
+	}
+	value, err := cli.ValueOf(documents[0])
+	if err != nil {
+		return cli.Usage("read %s: %w", file, err)
+	}
+	doc, ok := value.(cli.Doc)
+	if !ok {
+		return cli.Usage("%s does not contain an object", file)
+	}
+	overrule(doc, flags)
+	return change(cmd, o, http.MethodPut, id, doc)
+}
+
+// overrule merges flags into doc. A null value removes a setting.
+func overrule(doc, flags cli.Doc) {
+	for name, said := range flags {
+		parts, several := said.(cli.Doc)
+		if !several {
+			doc[name] = said
+			continue
+		}
+		below, _ := doc[name].(cli.Doc)
+		if below == nil {
+			below = cli.Doc{}
+			doc[name] = below
+		}
+		maps.Copy(below, parts)
+		maps.DeleteFunc(below, func(_ string, v any) bool { return v == nil })
+	}
+}
+
+func change(cmd *cobra.Command, o *cli.Options, method, id string, body cli.Doc) error {
+	var raw []byte
+	err := o.Call(cmd.Context(), func(ctx context.Context, c *client.Client) error {
+		meta, err := c.Do(ctx, method, connector{id: id}.path(), body, &raw, o.Keyed()...)
+		if err != nil || !o.Wait {
+			return err
+		}
+		return cli.EveryNode(ctx, c, meta.Index)
+	})
+	if err != nil {
+		return err
+	}
+	p := o.Printer(cmd)
+	if done, err := p.Raw(raw); done || err != nil {
+		return err
+	}
+	if p.Form == cli.FormName {
+		return p.Line("%s", id)
+	}
+	if err := p.Line("connector %s updated", id); err != nil || body["secrets"] == nil {
+		return err
+	}
+	if answer, _ := cli.DecodeDoc(raw); answer["polling"] != nil {
+		return p.Line("The mailbox is polled with the new secret now. Check the result with: rondo connector test %s", id)
+	}
+	return p.Line("If you replaced a secret that verifies deliveries, the old value remains valid for a day. Update it at the provider now.")
+}

@@ -1,0 +1,110 @@
+package connector
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"strings"
+
+	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
+	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/httpapi/client"
+	"github.com/rondohq/rondo/httpapi/connectors/setupguide"
+)
+
+func showDoc(p *cli.Printer, doc cli.Doc) error {
+	raw, err := json.Marshal(doc)
+	if err != nil {
+		return fmt.Errorf("encode the response: %w", err)
+	}
+	_, err = p.Raw(raw)
+	return err
+}
+
+// tell prints the setup steps for the provider.
+func (a *adding) tell(p *cli.Printer, answer cli.Doc) error {
+	address := cli.Text(answer["address"])
+	var b strings.Builder
+	fmt.Fprintf(&b, "connector %s delivers messages to inbox %s\n\nAt %s:\n", a.id, a.Inbox, a.guide.Provider)
+	writeSteps(&b, a.guide.StepsWith(address, a.made))
+	if len(a.made) > 0 {
+		b.WriteString("Generated secrets will not be shown again.\n")
+	}
+	if answer["address_from"] == "node" {
+		fmt.Fprintf(&b, "\nThis is the node's own address, which %s must be able to reach over HTTPS. If the cluster\nhas a different "+
+			"public URL, set it and use that instead: rondo connector set %s --address https://rondo.example.com\n", a.guide.Provider, a.id)
+	}
+	return p.Text(cli.Printable(b.String()))
+}
+
+// tellNotifier prints the remaining steps for a connector that sends notifications.
+func tellNotifier(a *adding, p *cli.Printer) error {
+	var b strings.Builder
+	fmt.Fprintf(&b, "connector %s sends notifications to agents\n\nAt %s:\n", a.id, a.guide.Provider)
+	writeSteps(&b, a.guide.Steps)
+	host, channel := "slack.com", "slack"
+	if a.Kind == store.SMTPKind {
+		host, channel = a.Settings["server"], "email"
+	}
+	fmt.Fprintf(&b, "\nNext: add %s to webhook_hosts on every node, then run:\n  rondo connector test %s --agent AGENT\n"+
+		"  rondo notification preferences AGENT --on offered:%[3]s --on assigned:%[3]s\n", host, a.id, channel)
+	return p.Text(cli.Printable(b.String()))
+}
+
+func writeSteps(b *strings.Builder, steps []setupguide.Step) {
+	for i, step := range steps {
+		fmt.Fprintf(b, "  %d. %s\n", i+1, step.Do)
+		if step.Enter != "" {
+			fmt.Fprintf(b, "       %s\n", step.Enter)
+		}
+	}
+}
+
+// askShown prompts for secrets that the provider reveals only after it has the URL.
+func (a *adding) askShown(p *cli.Printer) error {
+	for _, v := range a.guide.Values {
+		if v.Use != setupguide.Shown || a.Secrets[v.Name] != "" {
+			continue
+		}
+		later := fmt.Sprintf("rondo connector set %s --secret %s", a.id, v.Name)
+		if !canAsk() {
+			if err := p.Line("Then run: %s=FILE, where FILE contains %s", later, v.Where); err != nil {
+				return err
+			}
+			continue
+		}
+		text, err := askUnseen(a.cmd, "\nThen enter "+v.Where+".\n"+v.Name+" (input is hidden; leave it empty to set it later with "+later+"): ")
+		if err != nil {
+			return err
+		}
+		if text == "" {
+			continue
+		}
+		if err := a.patch(cli.Doc{"secrets": map[string]string{v.Name: text}}); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// next tests the new connector and prints the next steps. Missing values are not an error,
+// because the connector has been created.
+func (a *adding) next(p *cli.Printer) error {
+	var t trial
+	if err := a.o.Call(a.cmd.Context(), func(ctx context.Context, c *client.Client) error {
+		_, err := c.Do(ctx, http.MethodPost, a.path()+"/test", cli.Doc{}, &t)
+		return err
+	}); err != nil {
+		return err
+	}
+	if err := p.Text("\n" + t.says()); err != nil {
+		return err
+	}
+	for _, one := range t.Missing {
+		if err := p.Line("Missing: %s", one.Detail); err != nil {
+			return err
+		}
+	}
+	return p.Text("\nNext: send a test message. rondo connector list shows whether it arrived, or why it was rejected.\n")
+}

@@ -1,0 +1,115 @@
+package connector
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net/http"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
+	"github.com/rondohq/rondo/httpapi/client"
+)
+
+// A trial holds the displayed fields of the response to POST /v1/connectors/{id}/test.
+type trial struct {
+	Missing []struct{ Code, Name, Detail string }
+	Events  []struct {
+		Kind           string
+		Type, Customer *string
+	}
+	Preview *struct {
+		Conversation struct {
+			Assignee   *string
+			Assignment struct{ Offer *struct{ Agent string } }
+		}
+	}
+	Explanation string
+}
+
+func testCommand(o *cli.Options) *cobra.Command {
+	sample, agent := "", ""
+	cmd := &cobra.Command{
+		Use: "test CONNECTOR", Short: "Simulate a message, and show who would get it and what is missing", Args: cobra.ExactArgs(1),
+		Long: `Simulate a message from the provider as a dry run. The message is signed with the
+connector's secret, verified, parsed and routed, but nothing is changed. The exit
+code is 1 if the setup is incomplete or no agent would get the conversation.
+
+Use -f to test a real payload (JSON, form or email). It needs no signature.
+
+For a slack or smtp connector, --agent sends a real test message to that agent.`,
+		Example: `  rondo connector test whatsapp
+  rondo connector test shop -f sample.json
+  rondo connector test slack --agent ana`,
+	}
+	cmd.Flags().StringVarP(&sample, "file", "f", "", "file with a payload from the provider, or - for standard input")
+	cmd.Flags().StringVar(&agent, "agent", "", "agent who receives a test message from a slack or smtp connector")
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		body := cli.Doc{}
+		if agent != "" {
+			body["agent"] = agent
+		}
+		if sample != "" {
+			text, err := readInput(cmd, sample)
+			if err != nil {
+				return cli.Usage("--file: %w", err)
+			}
+			body["sample"] = text
+		}
+		if _, err := awaitPoll(cmd.Context(), o, connector{id: args[0]}.path()); err != nil {
+			return err
+		}
+		var raw []byte
+		if err := o.Call(cmd.Context(), func(ctx context.Context, c *client.Client) error {
+			_, err := c.Do(ctx, http.MethodPost, connector{id: args[0]}.path()+"/test", body, &raw)
+			return err
+		}); err != nil {
+			return err
+		}
+		return showTrial(o.Printer(cmd), raw)
+	}
+	return cmd
+}
+
+func showTrial(p *cli.Printer, raw []byte) error {
+	var t trial
+	if err := json.Unmarshal(raw, &t); err != nil {
+		return fmt.Errorf("decode the response: %w", err)
+	}
+	done, err := p.Raw(raw)
+	if !done {
+		err = p.Text(t.says())
+	}
+	if err != nil || len(t.Missing) == 0 {
+		return err
+	}
+	var missing []string
+	for _, one := range t.Missing {
+		missing = append(missing, one.Detail)
+	}
+	return errors.New(strings.Join(missing, "\n"))
+}
+
+// says describes who would get the message, and why.
+func (t trial) says() string {
+	who := ""
+	if t.Preview != nil {
+		switch c := t.Preview.Conversation; {
+		case c.Assignee != nil:
+			who = *c.Assignee + " would be assigned a new conversation.\n"
+		case c.Assignment.Offer != nil:
+			who = c.Assignment.Offer.Agent + " would be offered a new conversation.\n"
+		default:
+			who = "No agent would be assigned a new conversation.\n"
+		}
+	}
+	for _, e := range t.Events {
+		if e.Kind == "unknown" && e.Type != nil && len(t.Missing) == 0 {
+			who += "Unrecognised event type: " + *e.Type + "\n"
+		}
+	}
+	return cli.Printable(who + t.Explanation + "\n")
+}

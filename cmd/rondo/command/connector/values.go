@@ -1,0 +1,71 @@
+package connector
+
+import (
+	"errors"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
+)
+
+// given holds the values of --setting and --secret.
+type given struct{ settings, secrets []string }
+
+func (g *given) attach(cmd *cobra.Command) {
+	cmd.Flags().StringArrayVar(&g.settings, "setting", nil, "setting as NAME=VALUE or NAME=@FILE (repeatable)")
+	cmd.Flags().StringArrayVar(&g.secrets, "secret", nil, "secret as NAME=FILE, NAME=env:VARIABLE, NAME=- (standard input), or NAME to be prompted (repeatable)")
+}
+
+// readSettings parses --setting.
+func (g *given) readSettings() (map[string]string, error) {
+	values := map[string]string{}
+	for _, pair := range g.settings {
+		name, value, ok := strings.Cut(pair, "=")
+		if !ok || name == "" {
+			return nil, cli.Usage("--setting is %q: use NAME=VALUE", pair)
+		}
+		if file, inFile := strings.CutPrefix(value, "@"); inFile {
+			text, err := cli.ValueIn(file)
+			if err != nil {
+				return nil, cli.Usage("--setting %s: %w", name, err)
+			}
+			value = strings.TrimSpace(text)
+		}
+		values[name] = value
+	}
+	return values, nil
+}
+
+// readSecrets reads the secrets that --secret refers to. Secrets are never accepted as
+// arguments, which are visible in the process list.
+func (g *given) readSecrets(cmd *cobra.Command) (map[string]string, error) {
+	values := map[string]string{}
+	for _, pair := range g.secrets {
+		name, source, sourced := strings.Cut(pair, "=")
+		value, err := "", error(nil)
+		switch {
+		case !sourced && !canAsk():
+			err = errors.New("cannot prompt without a terminal: use NAME=FILE")
+		case !sourced:
+			value, err = askUnseen(cmd, name+": ")
+		case source == "-":
+			value, err = cli.ReadValue(cmd.InOrStdin())
+		case source != "":
+			value, err = cli.SecretFrom(source)
+		}
+		if err != nil {
+			return nil, cli.Usage("--secret %s: %w", name, err)
+		}
+		values[name] = strings.TrimSpace(value)
+	}
+	return values, nil
+}
+
+// readInput reads a file; - is standard input.
+func readInput(cmd *cobra.Command, file string) (string, error) {
+	if file == "-" {
+		return cli.ReadValue(cmd.InOrStdin())
+	}
+	return cli.ValueIn(file)
+}

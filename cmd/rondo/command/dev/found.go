@@ -1,0 +1,35 @@
+package dev
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"path/filepath"
+	"time"
+
+	"github.com/google/uuid"
+
+	"github.com/rondohq/rondo/cluster/archive"
+	"github.com/rondohq/rondo/cluster/storage"
+	"github.com/rondohq/rondo/cmd/rondo/command/dev/company"
+	"github.com/rondohq/rondo/fsm"
+)
+
+// foundCompany makes the first node the only voter of a cluster that contains the generated
+// company. The other nodes join it. A node that already has data keeps it.
+func foundCompany(ctx context.Context, o Options, first *child, out io.Writer) error {
+	dir := filepath.Join(first.dir, "data")
+	if id, err := storage.NodeIDOf(dir); err != nil || id != "" {
+		return err
+	}
+	fmt.Fprintf(out, "Generating four weeks of history for %d agents...\n", o.Agents)
+	s, err := company.Build(ctx, o.Agents, time.Now())
+	if err != nil {
+		return err
+	}
+	fsm.Refound(s, uuid.NewString())
+	return storage.Found(dir, storage.Foundation{
+		NodeID: first.name, ClusterID: s.ClusterID, Address: o.address(0, 1), Index: s.Index, Term: s.Term,
+		Write: func(w io.Writer) error { return archive.Write(w, s) },
+	})
+}

@@ -1,0 +1,137 @@
+package events
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"net/http"
+	"net/url"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
+	"github.com/rondohq/rondo/httpapi/client"
+	"github.com/rondohq/rondo/httpapi/webhook"
+)
+
+const listenHelp = `Show new assignments, and forward them to a URL as a webhook would: signed, and as
+application/json. The requests come from this machine, so the URL needs no
+allowlist. It is meant for development: a failed request is reported, not retried.`
+
+// forwardTimeout is the time that a webhook's receiver has to respond.
+const forwardTimeout = 15 * time.Second
+
+// A listener holds the flags of `rondo listen`.
+type listener struct {
+	following
+	target, secretFrom string
+	headers            []string
+}
+
+// ListenCommand returns `rondo listen`. defaults are the servers to use if none is specified.
+func ListenCommand(defaults []string) *cobra.Command {
+	l := &listener{following: following{defaults: defaults, filters: map[string]*string{}}}
+	cmd := &cobra.Command{
+		Use: "listen", Short: "Forward assignments to a local URL, for development", Long: listenHelp, Args: cobra.NoArgs,
+		Example: `  rondo listen --forward-to http://localhost:3000/rondo --include-details
+  rondo listen --types conversation.closed`,
+		RunE: func(cmd *cobra.Command, _ []string) error { return l.run(cmd) },
+	}
+	f := cmd.Flags()
+	f.StringArrayVar(&l.servers, "server", defaults, serverUsage)
+	f.StringVar(&l.target, "forward-to", "", "URL to send each event to (default: only show the events)")
+	f.StringVar(&l.secretFrom, "secret-from", "", "source of the signing secret: env:VARIABLE or a file path (default: a new secret)")
+	f.StringArrayVar(&l.headers, "header", nil, `header to send, as "Name: value" (repeatable)`)
+	f.IntVar(&l.most, "count", 0, "exit after this many events; 0 means no limit")
+	l.attachFilters(cmd, assignments)
+	return cmd
+}
+
+// template returns what all requests have in common, and the line that announces it.
+func (l *listener) template() (m webhook.Message, ready string, err error) {
+	if l.target == "" {
+		return m, "Listening for events.", nil
+	}
+	if u, err := url.Parse(l.target); err != nil || u.Host == "" || u.Scheme != "http" && u.Scheme != "https" {
+		return m, "", cli.Usage("--forward-to is %q: use a URL such as http://localhost:3000/rondo", l.target)
+	}
+	text := webhook.NewSecret()
+	ready = "Forwarding events to " + l.target + ". The signing secret is " + text
+	if l.secretFrom != "" {
+		text, err = cli.SecretFrom(l.secretFrom)
+		ready = "Forwarding events to " + l.target + "."
+	}
+	secret, errSecret := webhook.ParseSecret(text)
+	if err := cmp.Or(err, errSecret); err != nil {
+		return m, "", cli.Usage("--secret-from: %w", err)
+	}
+	m = webhook.Message{URL: l.target, ContentType: "application/json", Secrets: []webhook.Secret{secret}, Header: http.Header{}}
+	for _, header := range l.headers {
+		name, value, ok := strings.Cut(header, ":")
+		if !ok {
+			return m, "", cli.Usage(`--header has no colon: use "Name: value"`)
+		}
+		m.Header.Add(name, strings.TrimSpace(value))
+	}
+	return m, ready, nil
+}
+
+func (l *listener) run(cmd *cobra.Command) error {
+	message, ready, err := l.template()
+	if err != nil {
+		return err
+	}
+	c, err := connect(cmd, l.servers, l.defaults)
+	if err != nil {
+		return err
+	}
+	defer c.Close()
+	// The position is fixed first, so that no event after the ready line is missed.
+	ctx, cancel := context.WithTimeout(cmd.Context(), cli.Lonely)
+	defer cancel()
+	meta, err := c.Do(ctx, http.MethodGet, "/v1/self", nil, nil)
+	if err != nil {
+		return err
+	}
+	fmt.Fprintln(cmd.ErrOrStderr(), ready)
+	shown := 0
+	for event, err := range c.Events(cmd.Context(), strconv.FormatUint(meta.Index, 10), client.Only(l.filter(cmd)), tellTrouble(cmd)) {
+		if cmd.Context().Err() != nil {
+			return nil
+		}
+		if err != nil {
+			return err
+		}
+		line := inWords(event)
+		if message.ID, message.Body = event.ID, event.JSON; l.target != "" && event.Gap == nil {
+			line += " [" + forward(cmd.Context(), message) + "]"
+		}
+		if _, err := fmt.Fprintln(cli.Escaping(cmd.OutOrStdout()), line); err != nil {
+			return fmt.Errorf("write an event: %w", err)
+		}
+		if shown++; shown == l.most {
+			return nil
+		}
+	}
+	return nil
+}
+
+// forward sends one event, and returns the response's status or the error. It uses its own
+// transport, because the default one has the cluster's TLS settings, and follows no redirects.
+func forward(ctx context.Context, m webhook.Message) string {
+	ctx, cancel := context.WithTimeout(ctx, forwardTimeout)
+	defer cancel()
+	request, err := m.Request(ctx)
+	if err != nil {
+		return err.Error()
+	}
+	response, err := (&http.Transport{DisableKeepAlives: true}).RoundTrip(request)
+	if err != nil {
+		return err.Error()
+	}
+	_ = response.Body.Close() // only the status matters
+	return response.Status
+}

@@ -1,0 +1,158 @@
+package importer
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+	"unicode"
+
+	"golang.org/x/text/unicode/norm"
+
+	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
+	"github.com/rondohq/rondo/fsm/fold"
+)
+
+var (
+	// placeholder matches what people and programs write in any column instead of leaving it empty.
+	placeholder = regexp.MustCompile(`^([\p{Pd}−_.?*/ ]*|(?i:n/a|n\.a\.?|k\. ?a\.?|[(<\[](none|blank|empty|null|no value|not set|unknown|no name)[)>\]])|NULL|\\N)$`)
+	// noValue matches further placeholders that could be a name, a tag or a region elsewhere.
+	noValue = regexp.MustCompile(`^(?i:na|none|null|nil|nan|undefined|unknown|tbd|tba|keine?|unbekannt|not (available|provided|given))$`)
+	// noAddress matches the placeholders that are specific to addresses.
+	noAddress = regexp.MustCompile(`^(?i:no|no[ -]?(e-?mail|phone|number)|[-+0x(). ]+|(no[-_.]?e?-?mail|none|n/a|unknown|keine)@\S+)$`)
+)
+
+// isPlaceholder reports whether a cell of the column is empty or stands for an empty value.
+func isPlaceholder(column, cell string) bool {
+	switch {
+	case placeholder.MatchString(cell):
+		return true
+	case column == "from" || slices.Contains(addressColumns, column):
+		return noValue.MatchString(cell) || noAddress.MatchString(cell)
+	case slices.Contains([]string{"id", "record id", "contact id", "priority", "max open", "role", "kind", "blocked"}, column):
+		return noValue.MatchString(cell) && cell != "na" // Na is a given name
+	}
+	return false
+}
+
+// protected matches the ways in which exports stop a spreadsheet from treating text as a formula
+// or a number: '+15550111 and ="0151".
+var protected = regexp.MustCompile(`^'([-+=@0-9].*)$|^="([^"]*)"$`)
+
+func unquoted(cell string) string {
+	if found := protected.FindStringSubmatch(cell); found != nil {
+		return found[1] + found[2]
+	}
+	return cell
+}
+
+// list splits a multi-value cell, drops placeholders, and sorts and deduplicates the values as the
+// cluster does. Google Contacts separates values with three colons.
+func list(cell string) []string {
+	var words []string
+	for word := range strings.FieldsFuncSeq(strings.ReplaceAll(cell, ":::", "\n"), func(r rune) bool { return strings.ContainsRune(",;|\n", r) }) {
+		if word = strings.TrimSpace(word); !placeholder.MatchString(word) {
+			words = append(words, word)
+		}
+	}
+	slices.Sort(words)
+	return slices.Compact(words)
+}
+
+// tagsOf converts labels to tags. It omits Google's built-in labels, such as "* myContacts", and
+// returns the labels that have no Latin letter or digit as lost.
+func tagsOf(cell string) (tags, lost []string) {
+	for _, label := range list(cell) {
+		switch tag := idForm(label); {
+		case strings.HasPrefix(label, "* "):
+		case tag == "":
+			lost = append(lost, label)
+		default:
+			tags = append(tags, tag)
+		}
+	}
+	slices.Sort(tags)
+	return slices.Compact(tags), lost
+}
+
+// lostTags returns the note about tags that were not imported, or "".
+func lostTags(lost []string) string {
+	if len(lost) == 0 {
+		return ""
+	}
+	return "tags without Latin letters were omitted: " + strings.Join(lost, ", ")
+}
+
+// notInID matches the characters that an id cannot have.
+var notInID = regexp.MustCompile(`[^A-Za-z0-9._:@+-]+`)
+
+// idForm spells text with the characters of an id: "Key Café" becomes "Key-Cafe".
+func idForm(text string) string {
+	if !notInID.MatchString(text) {
+		return text
+	}
+	var b strings.Builder
+	for _, r := range text {
+		plain := fold.Text(string(r))
+		if unicode.IsUpper(r) {
+			plain = strings.ToUpper(plain)
+		}
+		b.WriteString(plain)
+	}
+	return strings.Trim(notInID.ReplaceAllString(b.String(), "-"), "-")
+}
+
+// rounded matches a number that a spreadsheet has converted to scientific notation.
+var rounded = regexp.MustCompile(`^\+?[0-9]([.,][0-9]+)?[eE]\+?[0-9]+$`)
+
+// checkAddress rejects a phone number that a spreadsheet has rounded, because several people's
+// numbers round to the same text.
+func checkAddress(column, text string) error {
+	if rounded.MatchString(text) {
+		return cli.Usage("%s is %q: the spreadsheet has rounded the number; format the column as text, and save it again", column, text)
+	}
+	return nil
+}
+
+// decimalZero matches a long integer that a program has exported as a floating-point number.
+var decimalZero = regexp.MustCompile(`^(\+?[0-9]{7,})\.0$`)
+
+// addressesOf returns the addresses of a contact's row.
+func addressesOf(r row) ([]string, error) {
+	var all []string
+	for _, column := range addressColumns {
+		for line := range strings.Lines(r.cells[column]) {
+			if err := checkAddress(column, strings.TrimSpace(line)); err != nil { // before list splits at a decimal comma
+				return nil, err
+			}
+		}
+		for _, address := range list(r.cells[column]) {
+			address = decimalZero.ReplaceAllString(address, "$1")
+			switch err := checkAddress(column, address); {
+			case err != nil:
+				return nil, err
+			case isPlaceholder(column, address), slices.Contains(all, address):
+			case strings.HasPrefix(strings.ToLower(address), "/o="): // Outlook's internal name of an Exchange mailbox
+			case column == "email" && !strings.Contains(address, "@"):
+				return nil, cli.Usage("email is %q: use the form ann@example.com, or empty the cell", address)
+			default:
+				all = append(all, address)
+			}
+		}
+	}
+	return all, nil
+}
+
+// slug derives an id from a name.
+func slug(name string) string {
+	var b strings.Builder
+	for _, r := range norm.NFKD.String(strings.ToLower(name)) {
+		switch {
+		case unicode.Is(unicode.Mn, r): // drop combining accents
+		case r >= 'a' && r <= 'z' || r >= '0' && r <= '9' || r == '.' || r == '_':
+			b.WriteRune(r)
+		case b.Len() > 0 && !strings.HasSuffix(b.String(), "-"):
+			b.WriteByte('-')
+		}
+	}
+	return strings.Trim(b.String(), "-.")
+}

@@ -1,0 +1,119 @@
+package importer
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
+	"github.com/rondohq/rondo/cmd/rondo/internal/sheet"
+	"github.com/rondohq/rondo/httpapi/client"
+)
+
+const commandHelp = `Import a CSV file, an Excel workbook (.xlsx) or a ZIP file of either, as exported
+by Freshdesk, HubSpot, Intercom, Zendesk, Google Contacts, Outlook or a spreadsheet.
+The separator, encoding and header row are detected. Each subcommand's help lists
+its columns; use --map if yours have other names. The output says where each column
+goes, and has a result for every row.
+
+Placeholders such as - and N/A are empty. A row that would overwrite another person
+is rejected. Rows that were already imported are unchanged, so you can fix a file
+and import it again. --dry-run imports into a copy of the cluster's state, and
+prints the results that the real run would.`
+
+const agentsHelp = `Create agents, or update the fields that the file has columns for.
+
+Columns: id (or login), name (or first name, middle name and last name), email,
+role, kind, languages, regions, skills, max open. A row without an id updates the
+agent with its email address. A new agent's id defaults to the part of the email
+address before the @, or else to the name. Separate multiple values in a cell with
+commas or semicolons. --map field.NAME=HEADER sets a custom field.`
+
+const contactsHelp = `Create contacts, or update the fields that the file has columns for.
+
+Columns: id, record id, name (or first name, middle name and last name), addresses,
+phone, mobile, whatsapp, email, owner, tags, language, region, blocked, company.
+--map field.NAME=HEADER sets a custom field. A row without an id updates the contact
+that has one of its addresses, or creates a new one, whose id is the record id if
+there is one. An id that is an email address or phone number is read as an address.
+The owner is an agent's id, email address or name.`
+
+const conversationsHelp = `Open conversations and assign each to its assignee. These assignments use no turn
+and ignore capacity limits. A conversation without an assignee is routed like any
+new conversation.
+
+Columns: id, inbox (or --inbox), from (or phone, or email) or contact id, name,
+assignee, tags, priority, status. The assignee is an agent's id, email address or
+name. Closed conversations are skipped, and an unknown status is rejected until
+--status defines it. A missing id is derived from the row.`
+
+// Command returns `rondo import`. defaults are the servers to use if none is specified.
+func Command(defaults []string) *cobra.Command {
+	o := cli.New(defaults)
+	cmd := &cobra.Command{
+		Use: "import", Short: "Import agents, contacts and open conversations from CSV or Excel files", Long: commandHelp + "\n\n" + cli.ExitHelp,
+		Example: "  rondo import agents people.csv --dry-run\n  rondo import agents people.csv\n  rondo import contacts customers.xlsx --map phone=Telefon\n  rondo import conversations open.csv --inbox sms",
+	}
+	o.Attach(cmd)
+	var s source
+	var inbox string
+	var statusFlags []string
+	cmd.PersistentFlags().BoolVar(&s.dry, "dry-run", false, "show the result for each row without changing anything")
+	cmd.PersistentFlags().StringVar(&s.Encoding, "encoding", "", "file encoding, such as windows-1250 or shift_jis (default: detected)")
+	cmd.PersistentFlags().StringVar(&s.Sheet, "sheet", "", "sheet of a workbook, or file in a ZIP file (default: the one that has the columns)")
+	cmd.PersistentFlags().StringArrayVar(&s.maps, "map", nil, "read a column from another header, as COLUMN=HEADER; COLUMN= ignores it (repeatable)")
+	conversations := importOf(o, &s, "conversations", "Import open conversations with their assignees, without using turns", conversationsHelp,
+		func(r *roster) (taker, error) { return newOpener(r, inbox, statusFlags) })
+	conversations.Flags().StringVar(&inbox, "inbox", "", "default inbox for rows that have none")
+	conversations.Flags().StringArrayVar(&statusFlags, "status", nil, "meaning of a status value, as STATUS=open or STATUS=closed (repeatable)")
+	cmd.AddCommand(
+		importOf(o, &s, "agents", "Create or update agents", agentsHelp, func(r *roster) (taker, error) { return newAgentImport(r), nil }),
+		importOf(o, &s, "contacts", "Create or update contacts", contactsHelp, func(r *roster) (taker, error) { return &contactImport{roster: r, dry: s.dry}, nil }),
+		conversations,
+	)
+	cli.Strict(cmd)
+	return cmd
+}
+
+func importOf(o *cli.Options, s *source, what, short, long string, taking func(*roster) (taker, error)) *cobra.Command {
+	return &cobra.Command{
+		Use: what + " FILE", Short: short, Long: long + "\n\n" + cli.ExitHelp, Args: cobra.ExactArgs(1),
+		ValidArgsFunction: func(*cobra.Command, []string, string) ([]cobra.Completion, cobra.ShellCompDirective) {
+			return []cobra.Completion{"csv", "txt", "tsv", "xlsx", "zip"}, cobra.ShellCompDirectiveFilterFileExt
+		},
+		RunE: func(cmd *cobra.Command, args []string) error {
+			file := *s
+			file.path, file.timeout, file.Prefer = args[0], o.Timeout, what
+			var t taker
+			err := o.Call(cmd.Context(), func(ctx context.Context, c *client.Client) error {
+				who, err := rosterOf(ctx, c)
+				if err == nil {
+					t, err = taking(who)
+				}
+				return err
+			})
+			if err != nil {
+				return err
+			}
+			c, err := o.Client()
+			if err != nil {
+				return err
+			}
+			defer c.Close()
+			return file.run(cmd, c, o.Printer(cmd), t)
+		},
+	}
+}
+
+// A source is an input file and its import options.
+type source struct {
+	path string // - is standard input
+	sheet.Options
+	maps    []string // the --map flags
+	dry     bool
+	timeout time.Duration // for one row
+}
+
+var errRefused = errors.New("rejected: fix them and run the command again; imported rows are not repeated")

@@ -1,0 +1,122 @@
+package importer
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"time"
+
+	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
+)
+
+// A deskState is the status of a help desk import.
+type deskState struct {
+	Running  bool
+	Stopped  bool
+	DryRun   bool `json:"dry_run"`
+	ShareOut bool `json:"share_out"`
+	Found    uint64
+	Counts   struct{ Opened, Given, Kept, Left, Refused uint32 }
+	Agents   []deskShare
+	Detail   string
+	Fails    string `json:"desk_fails"`
+}
+
+// A deskShare is the number of conversations assigned to one help desk user.
+type deskShare struct {
+	ID, Agent, Name, Email string
+	Conversations          uint32
+}
+
+func readDeskImport(raw []byte) (state deskState, err error) {
+	if err := json.Unmarshal(raw, &state); err != nil {
+		return state, fmt.Errorf("decode the response: %w", err)
+	}
+	return state, nil
+}
+
+// progress reports an import's progress periodically, and errors immediately.
+type progress struct {
+	out   *cli.Printer
+	next  time.Time
+	fails string
+}
+
+func (p *progress) tell(state deskState) {
+	if state.Fails != p.fails {
+		p.fails = state.Fails
+		if state.Fails != "" {
+			fmt.Fprintf(p.out.Err, "import: a request to the help desk failed and will be retried: %s\n", cli.Printable(state.Fails))
+		}
+	}
+	if now := time.Now(); now.After(p.next) {
+		p.next = now.Add(progressEvery)
+		fmt.Fprintf(p.out.Err, "import: %s so far\n", cli.Count(int(state.Found), "conversation"))
+	}
+}
+
+// showDeskImport prints the conversations per agent, the unmatched users and a summary. pending
+// has the agents whom a dry run would create.
+func showDeskImport(p *cli.Printer, raw []byte, pending map[string]string) error {
+	if done, err := p.Raw(raw); done {
+		return err //nolint:wrapcheck // it says where it could not write
+	}
+	state, err := readDeskImport(raw)
+	if err != nil {
+		return err
+	}
+	var rows [][]cli.Cell
+	strangers := 0
+	for _, s := range state.Agents {
+		s.Agent = cmp.Or(s.Agent, pending[s.ID])
+		here, there := cli.Cell{Text: s.Agent}, s.Email
+		switch {
+		case s.ID == "":
+			here, there = cli.Cell{Text: "(unassigned)", Colour: cli.Dim}, ""
+		case s.Agent == "":
+			strangers++
+			here = cli.Cell{Text: "(no matching agent)", Colour: cli.Yellow}
+		}
+		if there == "" {
+			there = s.Name
+		}
+		rows = append(rows, []cli.Cell{here, {Text: there}, {Text: fmt.Sprint(s.Conversations)}})
+	}
+	if p.Form == cli.FormName {
+		return nil
+	}
+	if err := p.Table([]string{"AGENT", "HELP DESK USER", "CONVERSATIONS"}, rows); err != nil {
+		return err //nolint:wrapcheck // it says where it could not write
+	}
+	return p.Text(cli.Printable(summary(state, strangers))) //nolint:wrapcheck // likewise
+}
+
+func summary(s deskState, strangers int) string {
+	would := map[bool]string{true: "would be "}[s.DryRun]
+	text := fmt.Sprintf("%d open in the help desk", s.Found)
+	separator := ": "
+	for _, fate := range []struct {
+		n    uint32
+		says string
+	}{
+		{s.Counts.Opened, would + "opened"}, {s.Counts.Given, would + "assigned as in the help desk"}, {s.Counts.Kept, "unchanged"},
+		{s.Counts.Left, "deferred until the customer writes"}, {s.Counts.Refused, would + "rejected"},
+	} {
+		if fate.n > 0 {
+			text += fmt.Sprintf("%s%d %s", separator, fate.n, fate.says)
+			separator = ", "
+		}
+	}
+	text += "\n"
+	if s.Detail != "" {
+		text += "last rejection: " + s.Detail + "\n"
+	}
+	if strangers > 0 {
+		text += fmt.Sprintf("help desk users with conversations but no agent with the same email address: %d; their conversations are not "+
+			"assigned to them; use --create-agents to create them\n", strangers)
+	}
+	if s.Counts.Left > 0 {
+		text += "use --share-out to route unassigned conversations now\n"
+	}
+	return text
+}

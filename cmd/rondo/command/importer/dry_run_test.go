@@ -1,0 +1,162 @@
+package importer
+
+import (
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
+)
+
+// generatedID matches the id of a new contact, which a dry run does not show.
+var generatedID = regexp.MustCompile(`[0-9a-f]{8}-[0-9a-f-]{27} `)
+
+// asDone rewords the output of a dry run as that of a real one.
+func asDone(out string) string {
+	return generatedID.ReplaceAllString(strings.NewReplacer("would be ", "", "Would fail", "Failed").Replace(out), "")
+}
+
+// A dice picks from small sets, so that rows often collide.
+type dice struct{ *rand.Rand }
+
+func (d dice) pick(choices ...string) string { return choices[d.IntN(len(choices))] }
+
+func (d dice) table(header string, row func() []string) string {
+	for range 1 + d.IntN(12) {
+		header += "\n" + strings.Join(row(), ",")
+	}
+	return header + "\n"
+}
+
+func (d dice) name() string { return d.pick("Ana", "Ben", "Cleo", "Dan", "Eva", "Finn") }
+
+func (d dice) phone() string {
+	return d.pick("-", "N/A", "", fmt.Sprintf(d.pick("+1202555010%d", "+1 (202) 555-010%d", "202 555 010%d"), d.IntN(5)))
+}
+
+func (d dice) agent() string { return d.pick("", "-", "ana", "Ben", "cleo", "stranger") }
+
+// file returns a file for a kind of import. Every email address starts with its person's name.
+func (d dice) file(kind string) string {
+	email := func(name string) string { return d.pick("-", name+"@a.example", strings.ToLower(name)+"@b.example") }
+	switch kind {
+	case "agents":
+		return d.table("id,name,email,role,skills", func() []string {
+			name := d.name()
+			return []string{d.pick("", "", "", "ana", "bad id"), name, d.pick(email(name), "ana@c.example"), d.pick("", "admin", "boss"), d.pick("", "go", "a b")}
+		})
+	case "contacts":
+		return d.table("Record ID,name,email,phone,owner,tags", func() []string {
+			name := d.name()
+			return []string{d.pick("", "", "1", "2", "3"), name, email(name), d.phone(), d.agent(), d.pick("", "vip", "new", strings.Repeat("x", 200))}
+		})
+	}
+	return d.table("id,name,phone,email,assignee,status,priority", func() []string {
+		name := d.name()
+		return []string{d.pick("", fmt.Sprint(d.IntN(20))), name, d.phone(), email(name), d.agent(), d.pick("", "Open", "Open", "Spam", "Odd"), d.pick("", "High", "-", "77")}
+	})
+}
+
+func seeds(t *testing.T) uint64 {
+	t.Helper()
+	if testing.Short() {
+		t.Skip("long test: run scripts/test --all")
+	}
+	return 10
+}
+
+func TestImportDryRunPredictsTheRealRun(t *testing.T) {
+	all := ""
+	for seed := range seeds(t) {
+		n, d := startNode(t), dice{rand.New(rand.NewPCG(seed, 1))}
+		n.must("agents: {ana: {name: Ana}}\nteams: {t: {members: [{agent: ana}], rotation: {assign_to: anyone}}}\n"+
+			"inboxes: {in: {assignment: {mode: rotation, team: t}}}\nnumbering: {phone_region: US}", "apply", "-f", "-")
+		for step := range 9 {
+			args := []string{"import", []string{"agents", "contacts", "conversations"}[step%3], "-"}
+			file := d.file(args[1])
+			if args[1] == "conversations" {
+				args = append(args, "--inbox", "in")
+			}
+			predicted, errDry := n.dryRun(file, args...)
+			got, err := n.run(file, args...)
+			if asDone(predicted) != asDone(got) || fmt.Sprint(errDry) != fmt.Sprint(err) || err != nil && !errors.Is(err, errRefused) {
+				t.Fatalf("seed %d, step %d:\n%s\ndry run: %v\n%s\nreal run: %v\n%s", seed, step, file, errDry, predicted, err, got)
+			}
+			if generatedID.MatchString(predicted) && step == 1 { // the first contacts, so no generated id exists yet
+				t.Fatalf("seed %d: the dry run shows an id that no contact will have:\n%s", seed, predicted)
+			}
+			all += got
+			if args[1] == "contacts" {
+				checkNobodyMerged(t, n)
+			}
+		}
+	}
+	for _, outcome := range []string{" created", " unchanged", " skipped", "would overwrite"} {
+		if !strings.Contains(all, outcome) {
+			t.Errorf("no row had the result %q", outcome)
+		}
+	}
+}
+
+func checkNobodyMerged(t *testing.T, n *node) {
+	t.Helper()
+	for contact := range n.Copy().Contacts.FromID("") {
+		for _, address := range contact.Addresses {
+			if local, _, isEmail := strings.Cut(address, "@"); isEmail && !strings.EqualFold(local, contact.Name) {
+				t.Fatalf("%s has the address %s", contact.Name, address)
+			}
+		}
+	}
+}
+
+func (d dice) manifest() string {
+	agent := func() string { return d.pick("a", "b", "c") }
+	var file []string
+	for _, section := range []string{
+		fmt.Sprintf("agents: {%s: {name: %s}, d: {email: %s}}", agent(), d.name(), d.pick("d@a.example", "d@b.example", "d@c.example", "d")),
+		fmt.Sprintf("groups: {g: {members: [{agent: %s}]}}", agent()),
+		fmt.Sprintf("teams: {%s: {members: [%s]}}", d.pick("t", "u"), d.pick("{group: g}", "{agent: "+agent()+"}", "")),
+		fmt.Sprintf("inboxes: {in: {assignment: {mode: rotation, team: %s}}}", d.pick("t", "u")),
+		fmt.Sprintf("contacts: {%s: {addresses: [%s@a.example]}}", d.pick("x", "y"), d.pick("x", "y")),
+		fmt.Sprintf("rules: {r: {on: {on: conversation_opened}, steps: [{assign: {agent: %s}}], state: %s}}", agent(), d.pick("published", "paused", "draft")),
+	} {
+		if len(file) == 0 || d.IntN(2) == 0 {
+			file = append(file, section)
+		}
+	}
+	return strings.Join(file, "\n")
+}
+
+func TestApplyDryRunPredictsTheRealRun(t *testing.T) {
+	applied, stopped := 0, 0
+	for seed := range seeds(t) {
+		n, d := startNode(t), dice{rand.New(rand.NewPCG(seed, 2))}
+		for step := range 12 {
+			file, args := d.manifest(), []string{"apply", "-f", "-", d.pick("--prune", "--prune=false", "--prune=false")}
+			predicted, errDry := n.dryRun(file, args...)
+			got, err := n.run(file, args...)
+			if errors.Is(errDry, cli.ErrChanges) {
+				errDry = nil
+				applied++
+			} else if errDry != nil && predicted != "" {
+				stopped++
+			}
+			if asDone(predicted) != got || asDone(fmt.Sprint(errDry)) != fmt.Sprint(err) {
+				t.Fatalf("seed %d, step %d:\n%s\ndry run: %v\n%s\nreal run: %v\n%s", seed, step, file, errDry, predicted, err, got)
+			}
+		}
+	}
+	if applied == 0 || stopped == 0 {
+		t.Errorf("%d runs succeeded and %d stopped halfway, want some of each", applied, stopped)
+	}
+}
+
+func TestDryRunGeneratesNoEncryptionKey(t *testing.T) {
+	n := startNode(t)
+	if _, err := n.dryRun(`webhooks: {crm: {url: "https://crm.example.com/rondo"}}`, "apply", "-f", "-"); !errors.Is(err, cli.ErrChanges) || len(n.keys.IDs()) > 0 {
+		t.Errorf("error %v, keys %v", err, n.keys.IDs())
+	}
+}

@@ -1,0 +1,135 @@
+package importer
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"net/url"
+	"slices"
+	"strings"
+	"sync"
+
+	"github.com/rondohq/rondo/fsm/fold"
+	"github.com/rondohq/rondo/fsm/input/address"
+	"github.com/rondohq/rondo/httpapi/client"
+)
+
+// A shared id or address does not prove that a row and a record are one person: colleagues share a
+// switchboard, and alex@ exists in many domains. This file compares the remaining evidence.
+
+// A person is an agent or a contact, as stored or as a row describes them.
+type person struct {
+	ID, Name  string
+	Addresses []string
+	Fields    map[string]string
+	Email     string // of an agent
+	Role      string // of an agent
+	deleted   bool   // the id was a deleted agent's; the other fields are empty
+}
+
+// A likeness is the result of comparing one attribute of two people.
+type likeness int
+
+const (
+	unknown   likeness = iota // at least one of them lacks the attribute
+	different                 // they have nothing in common
+	similar                   // one name is part of the other, such as Ann and Ann Lee
+	same
+)
+
+// emails compares the email addresses.
+func (p person) emails(other person) likeness { return overlap(p.keys(true), other.keys(true)) }
+
+// addresses compares all addresses.
+func (p person) addresses(other person) likeness { return overlap(p.keys(false), other.keys(false)) }
+
+func overlap(a, b []string) likeness {
+	switch {
+	case len(a) == 0 || len(b) == 0:
+		return unknown
+	case slices.ContainsFunc(a, func(key string) bool { return slices.Contains(b, key) }):
+		return same
+	}
+	return different
+}
+
+func (p person) keys(onlyEmail bool) (keys []string) {
+	for _, written := range append([]string{p.Email}, p.Addresses...) {
+		if key := addressKey(written); key != "" && (!onlyEmail || strings.Contains(key, "@")) {
+			keys = append(keys, key)
+		}
+	}
+	return keys
+}
+
+// addressKey returns a key that all spellings of an address share, whatever the cluster's default
+// country. Different phone numbers rarely share one, because it is their last digits.
+func addressKey(written string) string {
+	const lastDigits = 6
+	form := address.Reading{}.Form(written)
+	digits := strings.Map(func(r rune) rune {
+		if r < '0' || r > '9' {
+			return -1
+		}
+		return r
+	}, fold.Text(form))
+	if strings.Contains(form, "@") || len(digits) < lastDigits {
+		return form
+	}
+	return digits[len(digits)-lastDigits:]
+}
+
+// String describes the person in an error message.
+func (p person) String() string {
+	if len(p.words()) == 0 {
+		return p.ID
+	}
+	return fmt.Sprintf("%s (%s)", p.ID, p.Name)
+}
+
+// An entry is the last row of this import that was applied to a record.
+type entry struct {
+	line      int
+	record    string // the row's record id
+	name      string
+	row       string // the row's content
+	generated bool   // this import generated the record's id
+}
+
+// where names the row in an error message, or is "" if there is none.
+func (e entry) where() string {
+	if e.line == 0 {
+		return ""
+	}
+	return fmt.Sprintf(" from line %d", e.line)
+}
+
+// A ledger remembers which records this import has touched. It is safe for concurrent use.
+type ledger struct{ entries sync.Map }
+
+func (l *ledger) get(id string) entry {
+	value, _ := l.entries.Load(id)
+	e, _ := value.(entry)
+	return e
+}
+
+func (l *ledger) note(id string, e entry) { l.entries.Store(id, e) }
+
+// personAt returns the agent or contact with an id, or a person without an id if there is none.
+func personAt(ctx context.Context, c *client.Client, collection, id string) (p person, err error) {
+	_, err = c.Do(ctx, http.MethodGet, collection+"/"+url.PathEscape(id), nil, &p)
+	if problem := new(client.Problem); errors.As(err, &problem) && problem.Status == http.StatusNotFound {
+		return person{deleted: slices.ContainsFunc(problem.Errors, func(e client.FieldError) bool { return e.Code == "deleted" })}, nil
+	}
+	return p, err
+}
+
+// contactWith returns the contact that has an address in any spelling, or the zero value.
+func contactWith(ctx context.Context, c *client.Client, address string) (person, error) {
+	var found struct{ Items []person }
+	if _, err := c.Do(ctx, http.MethodGet, "/v1/contacts?"+url.Values{"address": {address}}.Encode(), nil, &found); err != nil || len(found.Items) == 0 {
+		return person{}, err
+	}
+	return found.Items[0], nil
+}

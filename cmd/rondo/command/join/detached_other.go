@@ -1,0 +1,7 @@
+//go:build !unix
+
+package join
+
+import "syscall"
+
+func detached(*owner) *syscall.SysProcAttr { return nil }

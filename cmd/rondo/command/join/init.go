@@ -1,0 +1,237 @@
+package join
+
+import (
+	"bytes"
+	"context"
+	"crypto/rand"
+	"encoding/base64"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net"
+	"net/http"
+	"os"
+	"os/exec"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
+	"github.com/rondohq/rondo/cmd/rondo/internal/pki"
+	"github.com/rondohq/rondo/cmd/rondo/server"
+	"github.com/rondohq/rondo/httpapi"
+	"github.com/rondohq/rondo/httpapi/auth/secret"
+	"github.com/rondohq/rondo/httpapi/client"
+)
+
+const initHelp = `Create a secure cluster, with this machine as its first node. The cluster has its
+own certificate authority (CA), mTLS between nodes, encrypted gossip, HTTPS and
+access control. Certificates renew themselves.
+
+The command prints the rondo join command for the other machines, and a link at
+which the first admin sets a password.
+
+` + machineHelp
+
+type initOptions struct {
+	machine
+	terms
+	admin, caCert, caKey, output string
+}
+
+// An initResult is what the operator needs next. Its secrets are shown only once.
+type initResult struct {
+	Node        string `json:"node"`
+	Server      string `json:"server"`
+	CA          string `json:"ca_file"`
+	JoinCommand string `json:"join_command"`
+	JoinToken   string `json:"join_token"`
+	SignInLink  string `json:"sign_in_link"`
+
+	expires string
+}
+
+// InitCommand returns `rondo init`.
+func InitCommand() *cobra.Command {
+	var o initOptions
+	cmd := &cobra.Command{
+		Use: "init", Short: "Create a secure cluster on this machine", Long: initHelp, Args: cobra.NoArgs,
+		Example: `  sudo rondo init --host rondo.example.com
+  sudo rondo init --uses 4                              # for five nodes
+  sudo rondo init --ca-cert ca.crt --ca-key ca.key      # with your own CA
+  rondo init --config n1/rondo.toml --address 127.0.0.1 --node-id n1`,
+	}
+	o.machine.flags(cmd, "its only one")
+	o.terms.flags(cmd, 2)
+	f := cmd.Flags()
+	f.StringVar(&o.admin, "admin", "admin", "agent id of the first admin")
+	f.StringVar(&o.caCert, "ca-cert", "", "certificate of your own CA (PEM file), instead of a new one")
+	f.StringVar(&o.caKey, "ca-key", "", "private key of --ca-cert; every node gets a copy")
+	f.StringVarP(&o.output, "output", "o", "text", "output format: text or json")
+	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
+		if err := errors.Join(o.check(), o.open(cmd)); err != nil {
+			return err
+		}
+		ctx, cancel := context.WithTimeout(cmd.Context(), o.timeout)
+		defer cancel()
+		if o.isSetUp() {
+			o.tell("This machine is already set up as node %s, so its settings stay as they are.\nFor a join command, run: %[2]s join-token create\nFor a sign-in link, run: %[2]s agent invite %s",
+				o.before.NodeID, o.cli(), o.admin)
+			_, err := o.start(ctx)
+			return err
+		}
+		result, err := o.create(ctx)
+		if err != nil {
+			return err
+		}
+		_, err = o.start(ctx)
+		return errors.Join(err, o.print(cmd, result)) // the secrets are valid even if the start failed
+	}
+	return cmd
+}
+
+func (o *initOptions) check() error {
+	switch {
+	case (o.caCert == "") != (o.caKey == ""):
+		return cli.Usage("--ca-cert and --ca-key must be specified together; to keep the CA's key off the nodes, see /manual/security#manual-setup")
+	case !idForm.MatchString(o.admin):
+		return cli.Usage("--admin is %q: use an id such as ana, of at most 64 letters, digits and . _ : @ + -", o.admin)
+	case o.output != "text" && o.output != "json":
+		return cli.Usage("--output is %q: use text or json", o.output)
+	}
+	return o.terms.check()
+}
+
+// create sets up the node and its cluster, and leaves the node stopped.
+func (o *initOptions) create(ctx context.Context) (initResult, error) {
+	if o.address == "" {
+		all, err := net.InterfaceAddrs()
+		if err == nil {
+			o.address, err = soleAddress(all)
+		}
+		if err != nil {
+			return initResult{}, err
+		}
+	}
+	if err := o.checkUnused(ctx); err != nil {
+		return initResult{}, err
+	}
+	own, credentials, err := o.credentials()
+	if err != nil {
+		return initResult{}, err
+	}
+	if err := o.vacate(ctx); err != nil {
+		return initResult{}, err
+	}
+	if err := o.writeNode(own.Key, credentials); err != nil {
+		return initResult{}, err
+	}
+	result, err := o.found(ctx)
+	if err != nil {
+		return initResult{}, fmt.Errorf("create the cluster: %w\nCorrect the cause and run rondo init again", err)
+	}
+	return result, o.commit()
+}
+
+// credentials creates what the first node would otherwise get from a join.
+func (o *initOptions) credentials() (own pki.Pair, c httpapi.JoinCredentials, err error) {
+	now := time.Now()
+	ca, err := pki.NewAuthority(now)
+	if o.caCert != "" {
+		if ca, err = pki.ReadAuthority(o.caCert, o.caKey); err != nil {
+			return own, c, cli.Usage("--ca-cert and --ca-key: %w", err)
+		}
+	}
+	var errKey error
+	if own.Key, errKey = pki.NewKey(); err != nil || errKey != nil {
+		return own, c, errors.Join(err, errKey)
+	}
+	// The node adds the names of --host when it starts.
+	if own.Certificate, err = ca.SignNode(o.id, []string{o.address}, own.Key.Public(), now); err != nil {
+		return own, c, err
+	}
+	caKey, err := pki.EncodeKey(ca.Key)
+	gossipKey := make([]byte, 32)
+	_, _ = rand.Read(gossipKey) // it never fails
+	return own, httpapi.JoinCredentials{
+		Certificate: string(pki.EncodeCertificates(own.Certificate, ca.Certificate)), CA: string(pki.EncodeCertificates(ca.Certificate)), CAKey: string(caKey),
+		// Without any address to join, a node would not look for its peers at their last known hosts.
+		Gossip: httpapi.JoinGossip{Join: []string{o.at(2)}, Label: server.Defaults().Gossip.Label, SecretKey: base64.StdEncoding.EncodeToString(gossipKey)},
+	}, err
+}
+
+// found runs the node once to bootstrap the cluster. Until access control is on, the node accepts
+// only its owner key. It stops when this command closes its pipe or dies.
+func (o *initOptions) found(ctx context.Context) (initResult, error) {
+	var c server.Config
+	if err := c.LoadFile(o.draft()); err != nil {
+		return initResult{}, err
+	}
+	ready, errReady := os.OpenFile(os.DevNull, os.O_WRONLY, 0)
+	alive, held, err := os.Pipe()
+	if err := errors.Join(err, errReady); err != nil {
+		return initResult{}, fmt.Errorf("start the node: %w", err)
+	}
+	var log bytes.Buffer
+	p, err := o.spawn(func(cmd *exec.Cmd) { cmd.Stderr, cmd.ExtraFiles = &log, []*os.File{ready, alive} },
+		"--config", o.draft(), "--supervised", "--cluster-initial-voters", o.id+"="+o.at(1), "--gossip-join=", "--backup-to=")
+	if err := errors.Join(err, ready.Close(), alive.Close()); err != nil {
+		return initResult{}, errors.Join(err, held.Close())
+	}
+	defer func() {
+		_ = held.Close() // nothing was written
+		<-p.ended
+	}()
+	api, err := awaitReady(ctx, c, p.failure(log.Bytes))
+	if err != nil {
+		return initResult{}, err
+	}
+	defer api.Close()
+	return o.secure(ctx, api)
+}
+
+// secure starts access control, and creates the first admin and the first join token.
+func (o *initOptions) secure(ctx context.Context, api *client.Client) (initResult, error) {
+	link, admin := secret.New(), "/v1/agents/"+o.admin
+	for _, r := range []struct {
+		method, path string
+		body         map[string]string
+	}{
+		// Nobody learns the secret of the first API token. Admins sign in, or use sudo on a node.
+		{http.MethodPost, "/v1/access/start", map[string]string{"secret_sha256": secret.HexHash(secret.New())}},
+		{http.MethodPut, admin, map[string]string{"name": o.admin, "role": "admin"}},
+		{http.MethodPost, admin + "/invite", map[string]string{"secret_sha256": secret.HexHash(link)}},
+	} {
+		if _, err := api.Do(ctx, r.method, r.path, r.body, nil); err != nil {
+			return initResult{}, fmt.Errorf("%s %s: %w", r.method, r.path, err)
+		}
+	}
+	token, err := o.terms.create(ctx, api, "init", o.at(0))
+	site := "https://" + o.at(0)
+	return initResult{o.id, site, o.tls(caFile), token.JoinCommand, token.Token, site + "/set-password#" + link, token.ExpiresAt}, err
+}
+
+func (o *initOptions) print(cmd *cobra.Command, r initResult) error {
+	if o.output == "json" {
+		return json.NewEncoder(cmd.OutOrStdout()).Encode(r)
+	}
+	if !o.packaged() {
+		r.JoinCommand = strings.TrimPrefix(r.JoinCommand, "sudo ") + " --config FILE"
+	}
+	_, err := fmt.Fprintf(cmd.OutOrStdout(), `
+The cluster is created, with mTLS, encrypted gossip, HTTPS and access control.
+
+Run this on each other machine. It works for %s, until %s:
+
+  %s
+
+Open this link to set the password of the first admin, %s. It works once, for three days:
+
+  %s
+
+Browsers and clients must trust the CA certificate, %s.
+Next, set up backups and monitoring; see /manual/install on any node.
+`, cli.Count(o.uses, "machine"), r.expires, r.JoinCommand, o.admin, r.SignInLink, r.CA)
+	return err
+}

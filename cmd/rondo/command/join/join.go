@@ -1,0 +1,316 @@
+package join
+
+import (
+	"cmp"
+	"context"
+	"crypto"
+	"crypto/tls"
+	"crypto/x509"
+	"errors"
+	"fmt"
+	"net"
+	"net/http"
+	"os"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/rondohq/rondo/cluster/storage"
+	"github.com/rondohq/rondo/cluster/wire"
+	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
+	"github.com/rondohq/rondo/cmd/rondo/internal/pki"
+	"github.com/rondohq/rondo/cmd/rondo/internal/tlsfiles"
+	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/httpapi"
+	"github.com/rondohq/rondo/httpapi/client"
+)
+
+const joinHelp = `Add this machine to a cluster that was created with rondo init. ADDRESS is the API
+address of any running node. rondo init and rondo join-token create print the
+whole command.
+
+The join token identifies the cluster's certificate authority (CA), and is sent
+only to a server that the CA has signed. The node's private key is generated here
+and never leaves this machine.
+
+` + machineHelp
+
+const (
+	tokenEnv    = "RONDO_JOIN_TOKEN"
+	dialTimeout = 10 * time.Second
+	askTimeout  = time.Minute
+)
+
+type joinOptions struct {
+	machine
+	token, tokenFile string
+	https            tlsfiles.Files // for an API that uses certificates of another CA
+
+	server, secret, pin string
+	named               bool // --node-id was given
+}
+
+// JoinCommand returns `rondo join`.
+func JoinCommand() *cobra.Command {
+	o := joinOptions{https: tlsfiles.Files{Authorities: tlsfiles.File{Setting: "--tls-ca"}, Certificate: tlsfiles.File{Setting: "--tls-cert"}, Key: tlsfiles.File{Setting: "--tls-key"}}}
+	cmd := &cobra.Command{
+		Use: "join ADDRESS", Short: "Add this machine to a cluster", Long: joinHelp, Args: cobra.ExactArgs(1),
+		Example: "  sudo rondo join 10.0.0.1:4600 --token TOKEN\n  sudo rondo join 10.0.0.1:4600 --token-file token.txt --node-id n4",
+	}
+	o.flags(cmd, "the one that reaches ADDRESS")
+	f := cmd.Flags()
+	f.StringVar(&o.token, "token", "", "the join token ("+tokenEnv+")")
+	f.StringVar(&o.tokenFile, "token-file", "", "file that contains the join token, which keeps it out of the process list")
+	f.StringVar(&o.https.Authorities.Path, "tls-ca", "", "PEM file of the CA of the API's certificate, if that is not the cluster's CA")
+	f.StringVar(&o.https.Certificate.Path, "tls-cert", "", "client certificate, if the API requires mTLS")
+	f.StringVar(&o.https.Key.Path, "tls-key", "", "private key for --tls-cert")
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		o.named = o.id != ""
+		if err := errors.Join(o.readServer(args[0]), o.readToken(), o.open(cmd)); err != nil {
+			return err
+		}
+		ctx, cancel := context.WithTimeout(cmd.Context(), o.timeout)
+		defer cancel()
+		outcome := "has joined the cluster"
+		if o.isSetUp() {
+			outcome = "was already a member of the cluster,"
+		}
+		if err := o.setUp(ctx); err != nil {
+			return err
+		}
+		api, err := o.start(ctx)
+		if api == nil {
+			return err
+		}
+		defer api.Close()
+		if err := fetchSecretsKey(ctx, api, o.id); err != nil {
+			return fmt.Errorf("the node has joined, but lacks the encryption key for connector secrets: %w; run rondo connector key", err)
+		}
+		_, err = fmt.Fprintf(cmd.OutOrStdout(), "Node %s %s and is ready at %s.\nTo see the nodes and their votes, run: %s cluster status\n", o.id, outcome, api.Servers()[0], o.cli())
+		return err
+	}
+	return cmd
+}
+
+func (o *joinOptions) readServer(address string) error {
+	o.server = strings.TrimSuffix(strings.TrimPrefix(address, "https://"), "/")
+	if _, _, err := net.SplitHostPort(o.server); err != nil {
+		o.server = net.JoinHostPort(strings.Trim(o.server, "[]"), "4600")
+	}
+	if host, _, _ := net.SplitHostPort(o.server); strings.Contains(o.server, "/") || net.ParseIP(host) == nil && !hostForm.MatchString(host) || strings.HasPrefix(host, "rondo_") {
+		return cli.Usage("the first argument must be the HTTPS address of a node, such as 10.0.0.1:4600; pass the join token with --token")
+	}
+	return nil
+}
+
+func (o *joinOptions) readToken() (err error) {
+	if o.tokenFile != "" {
+		if o.token, err = cli.SecretFrom(o.tokenFile); err != nil {
+			return cli.Usage("--token-file: %w", err)
+		}
+	}
+	text := strings.TrimSpace(cmp.Or(o.token, os.Getenv(tokenEnv)))
+	if !tokenForm.MatchString(text) {
+		return cli.Usage("--token is missing or incomplete: copy the whole command that rondo init or rondo join-token create printed")
+	}
+	o.secret, o.pin, _ = strings.Cut(text, ".")
+	return nil
+}
+
+// setUp obtains the node's credentials and writes its files, unless an earlier run has.
+func (o *joinOptions) setUp(ctx context.Context) error {
+	if o.isSetUp() {
+		bundle, _ := os.ReadFile(o.before.Cluster.CA) // an unreadable CA counts as another one
+		if o.pinned(bundle) == nil {
+			return fmt.Errorf("this machine is node %s of another cluster. To stop that node and move its data aside, add --replace. Nothing was changed", o.before.NodeID)
+		}
+		if o.inOtherCluster(ctx) {
+			return sameCAError(o.before.NodeID)
+		}
+		o.id = o.before.NodeID
+		o.tell("This machine is already set up as node %s, so its settings stay as they are.", o.id)
+		return nil
+	}
+	trust, err := o.connect(ctx)
+	if err != nil {
+		return err
+	}
+	if err := o.checkUnused(ctx); err != nil {
+		return err
+	}
+	key, err := o.key()
+	if err != nil {
+		return err
+	}
+	credentials, err := o.ask(ctx, trust, key)
+	if err != nil {
+		return err
+	}
+	if err := o.vacate(ctx); err != nil {
+		return err
+	}
+	if err := o.writeNode(key, credentials); err != nil {
+		return err
+	}
+	return o.commit()
+}
+
+// inOtherCluster reports whether the server rejects this machine's data as another cluster's. The
+// CA cannot tell, because a restore or recovery keeps it. A server that cannot be asked proves
+// nothing, so that the command can be repeated while that server is down.
+func (o *joinOptions) inOtherCluster(ctx context.Context) bool {
+	c := o.before.Cluster
+	id, _ := storage.ClusterIDOf(o.before.DataDir) // the node reports an unreadable directory
+	own, err := tlsfiles.Files{Certificate: tlsfiles.File{Path: c.Cert}, Key: tlsfiles.File{Path: c.Key}, Authorities: tlsfiles.File{Path: c.CA}}.Read(time.Now())
+	if id == "" || err != nil {
+		return false
+	}
+	pool, err := wire.NewPool(wire.Options{NodeID: o.before.NodeID, ClusterID: func() string { return id }, TLS: &wire.TLS{
+		Required: true, Credentials: func() (*tls.Certificate, *x509.CertPool) { return own.Certificate, own.Authorities },
+	}})
+	if err != nil {
+		return false
+	}
+	defer pool.Close()
+	ctx, cancel := context.WithTimeout(ctx, dialTimeout)
+	defer cancel()
+	host, port, _ := net.SplitHostPort(o.server) // readServer has checked it
+	api, _ := strconv.Atoi(port)                 // otherwise the call fails
+	_, err = pool.Call(ctx, net.JoinHostPort(host, strconv.Itoa(api+1)), wire.Frame{Kind: wire.Stats})
+	return errors.Is(err, wire.ErrOtherCluster)
+}
+
+// sameCAError is the error for a machine whose node trusts the cluster's CA but is not its member.
+func sameCAError(nodeID string) error {
+	return fmt.Errorf("this machine is node %s of another cluster with the same CA, such as the one before a restore or recovery. "+
+		"Starting it could cause split brain. To stop that node and move its data aside, add --replace. Nothing was changed", nodeID)
+}
+
+// pinned returns the CA in bundle that the token names, or nil.
+func (o *joinOptions) pinned(bundle []byte) *x509.Certificate {
+	list, _ := pki.ParseCertificates(bundle) // nothing is pinned in an invalid bundle
+	if at := slices.IndexFunc(list, func(c *x509.Certificate) bool { return pki.Pin(c) == o.pin }); at >= 0 {
+		return list[at]
+	}
+	return nil
+}
+
+// connect verifies the server without sending it anything, and returns the TLS settings for it.
+// The connection also reveals which of this machine's addresses reaches the cluster.
+func (o *joinOptions) connect(ctx context.Context) (*tls.Config, error) {
+	given, err := o.https.Read(time.Now())
+	if err != nil {
+		return nil, cli.Usage("%w", err)
+	}
+	trust := &tls.Config{MinVersion: tls.VersionTLS13, RootCAs: given.Authorities}
+	if given.Authorities == nil {
+		trust.InsecureSkipVerify, trust.VerifyConnection = true, o.verify // the CA is known only by its pin
+	}
+	if given.Certificate != nil {
+		trust.Certificates = []tls.Certificate{*given.Certificate}
+	}
+	dialer := tls.Dialer{NetDialer: &net.Dialer{Timeout: dialTimeout}, Config: trust}
+	conn, err := dialer.DialContext(ctx, "tcp", o.server)
+	if failed := (*net.OpError)(nil); errors.As(err, &failed) && failed.Op == "dial" {
+		err = fmt.Errorf("%w; check that the node is running and that no firewall blocks the port", failed.Err)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("cannot join through %s: %w. The token was not sent", o.server, err)
+	}
+	if o.address == "" {
+		o.address, _, _ = net.SplitHostPort(conn.LocalAddr().String()) // a TCP address has this form
+	}
+	_ = conn.Close() // nothing was written
+	return trust, nil
+}
+
+// verify accepts a server whose certificate is signed by the pinned CA and names its address.
+func (o *joinOptions) verify(s tls.ConnectionState) error {
+	ca := o.pinned(pki.EncodeCertificates(s.PeerCertificates...))
+	if ca == nil {
+		return errors.New("its certificate is not from the CA in the join token, so it is another cluster or a proxy; use the address of a node")
+	}
+	roots := x509.NewCertPool()
+	roots.AddCert(ca)
+	host, _, _ := net.SplitHostPort(o.server) // readServer has checked it
+	if _, err := s.PeerCertificates[0].Verify(x509.VerifyOptions{Roots: roots, DNSName: host}); err != nil {
+		return fmt.Errorf("%w; use the node's own address, and check both machines' clocks", err)
+	}
+	return nil
+}
+
+// key returns the node's private key: that of an earlier attempt, or else a new one.
+func (o *joinOptions) key() (crypto.Signer, error) {
+	if text, err := os.ReadFile(o.tls(joinKeyFile)); err == nil {
+		if key, err := pki.ParseKey(text); err == nil {
+			return key, nil
+		}
+	}
+	key, err := pki.NewKey()
+	if err != nil {
+		return nil, err
+	}
+	text, err := pki.EncodeKey(key)
+	if err := errors.Join(err, o.makeDirs()); err != nil {
+		return nil, err
+	}
+	return key, pki.WriteFile(o.tls(joinKeyFile), text, pki.Private)
+}
+
+// ask has the cluster sign the node's certificate. The id of a removed node cannot be used again,
+// so a reinstalled machine gets a suffix on its host name.
+func (o *joinOptions) ask(ctx context.Context, trust *tls.Config, key crypto.Signer) (c httpapi.JoinCredentials, err error) {
+	api, err := client.New(client.Options{Servers: []string{"https://" + o.server}, TLS: trust})
+	if err != nil {
+		return c, err
+	}
+	defer api.Close()
+	ctx, cancel := context.WithTimeout(ctx, askTimeout)
+	defer cancel()
+	request := func() error {
+		csr, err := pki.NewRequest(o.id, []string{o.address}, key)
+		if err == nil {
+			_, err = api.Do(ctx, http.MethodPost, "/v1/cluster/join", map[string]string{"secret": o.secret, "csr": csr}, &c)
+		}
+		return err
+	}
+	if err = request(); client.CodeOf(err) == string(store.NodeRemoved) && !o.named {
+		o.id = o.id[:min(len(o.id), store.MaxIDBytes-5)] + "-" + suffix(key)
+		err = request()
+	}
+	if problem := (*client.Problem)(nil); errors.As(err, &problem) && problem.Status < http.StatusInternalServerError {
+		return c, fmt.Errorf("%s rejected the join: %s", o.server, problem.Detail)
+	}
+	if err != nil && strings.Contains(err.Error(), "certificate required") {
+		return c, fmt.Errorf("%s requires a client certificate. If that is the cluster port, use the API port instead (4600 by default); otherwise add --tls-cert and --tls-key", o.server)
+	}
+	if err != nil {
+		return c, fmt.Errorf("join through %s: %w", o.server, err)
+	}
+	if o.pinned([]byte(c.CA)) == nil {
+		return c, fmt.Errorf("%s responded with a CA other than the one in the join token; create a new token", o.server)
+	}
+	return c, nil
+}
+
+// suffix derives four characters from a key, so that a retry chooses the same node id.
+func suffix(key crypto.Signer) string {
+	public, _ := x509.MarshalPKIXPublicKey(key.Public()) // NewRequest has encoded it before
+	return fmt.Sprintf("%x", public[len(public)-2:])
+}
+
+// fetchSecretsKey copies the encryption key for connector secrets, if the node lacks it.
+func fetchSecretsKey(ctx context.Context, api *client.Client, id string) error {
+	const path = "/v1/cluster/secrets-key"
+	var list struct{ Items []httpapi.KeyHolder }
+	_, err := api.Do(ctx, http.MethodGet, path, nil, &list)
+	// If no node has a key, distributing would generate one that cannot decrypt restored secrets.
+	held := slices.ContainsFunc(list.Items, func(h httpapi.KeyHolder) bool { return string(h.Node) != id && len(h.Keys) > 0 })
+	if err == nil && held {
+		_, err = api.Do(ctx, http.MethodPost, path, map[string]string{}, nil)
+	}
+	return err
+}

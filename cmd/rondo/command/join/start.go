@@ -1,0 +1,260 @@
+package join
+
+import (
+	"context"
+	"crypto/tls"
+	"errors"
+	"fmt"
+	"net"
+	"net/http"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/rondohq/rondo/cmd/rondo/command/access"
+	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
+	"github.com/rondohq/rondo/cmd/rondo/internal/pki"
+	"github.com/rondohq/rondo/cmd/rondo/internal/tlsfiles"
+	"github.com/rondohq/rondo/cmd/rondo/server"
+	"github.com/rondohq/rondo/httpapi/client"
+)
+
+const (
+	readyPoll = 100 * time.Millisecond
+	logLines  = 10 // of a failed node, in the error
+	dropIn    = "/etc/systemd/system/rondo.service.d/data-dir.conf"
+
+	// notMember starts the line of /readyz on a node that was removed or has lost its data.
+	notMember = "[-]membership"
+)
+
+var errRejected = errors.New("the cluster rejects this node, so it must join again with --replace")
+
+// A runner starts the node of a layout, with systemd or as a process of its own.
+type runner struct {
+	layout
+	noStart bool
+}
+
+// hasUnit reports whether systemd runs this machine's node.
+func (r *runner) hasUnit(ctx context.Context) bool {
+	_, err := os.Stat("/run/systemd/system")
+	return r.packaged() && err == nil && systemctl(ctx, "cat", service) == nil
+}
+
+func systemctl(ctx context.Context, args ...string) error {
+	if out, err := exec.CommandContext(ctx, "systemctl", args...).CombinedOutput(); err != nil {
+		return fmt.Errorf("systemctl %s: %w: %s", strings.Join(args, " "), err, strings.TrimSpace(string(out)))
+	}
+	return nil
+}
+
+// vacate stops a previous node, and leaves the directories and ports ready for the new one.
+func (m *machine) vacate(ctx context.Context) error {
+	if m.hasUnit(ctx) {
+		if err := systemctl(ctx, "stop", service); err != nil {
+			return err
+		}
+	}
+	// Check first, so that a failure leaves the previous node with its data and keys.
+	if err := m.checkPorts(true); err != nil {
+		return err
+	}
+	if err := m.makeDirs(); err != nil {
+		return err
+	}
+	return m.setAside()
+}
+
+// start runs the configured node unless it is running, and waits until it is ready. With
+// --no-start it returns a nil client.
+func (r *runner) start(ctx context.Context) (*client.Client, error) {
+	unit := r.hasUnit(ctx)
+	command := "rondo server --config " + quoted(r.config)
+	if unit {
+		command = "sudo systemctl enable --now " + service
+		if err := r.allowDataDir(ctx); err != nil {
+			return nil, err
+		}
+	}
+	if r.noStart {
+		r.tell("To start the node, run: %s", command)
+		return nil, nil
+	}
+	var c server.Config
+	if err := c.LoadFile(r.config); err != nil {
+		return nil, err
+	}
+	failed := func() error { return nil }
+	var err error
+	switch {
+	case unit:
+		failed, err = unitFailure(ctx), systemctl(ctx, "enable", "--now", service)
+	case !listens(c.HTTP.Listen):
+		failed, err = r.background(command)
+	}
+	if err != nil {
+		return nil, err
+	}
+	r.tell("Waiting until the node is ready.")
+	api, err := awaitReady(ctx, c, failed)
+	if errors.Is(err, errRejected) {
+		return nil, err
+	}
+	if err != nil {
+		return nil, fmt.Errorf("%w\nThe node stays set up. Correct the cause and repeat this command without --replace, or start again from nothing with --replace", err)
+	}
+	return api, nil
+}
+
+// allowDataDir lets the sandboxed service write to a data directory other than the package's.
+func (r *runner) allowDataDir(ctx context.Context) error {
+	if r.dataDir == packagedData {
+		return nil
+	}
+	if err := os.MkdirAll(filepath.Dir(dropIn), 0o755); err != nil {
+		return fmt.Errorf("let the service write to %s: %w", r.dataDir, err)
+	}
+	text := "[Service]\nReadWritePaths=" + strconv.Quote(strings.ReplaceAll(r.dataDir, "%", "%%")) + "\n"
+	if err := pki.WriteFile(dropIn, []byte(text), pki.Public); err != nil {
+		return err
+	}
+	return systemctl(ctx, "daemon-reload")
+}
+
+// unitFailure returns a check that fails once the service has stopped.
+func unitFailure(ctx context.Context) func() error {
+	return func() error {
+		if systemctl(ctx, "is-active", service) == nil || ctx.Err() != nil {
+			return nil
+		}
+		log, _ := exec.CommandContext(ctx, "journalctl", "--unit", service, "--lines", strconv.Itoa(logLines), "--output", "cat").Output() // only adds detail
+		return stopped(log)
+	}
+}
+
+func stopped(log []byte) error {
+	lines := strings.Split(strings.TrimSpace(string(log)), "\n")
+	return fmt.Errorf("the node has stopped. The end of its log:\n%s", strings.Join(lines[max(0, len(lines)-logLines):], "\n"))
+}
+
+func listens(address string) bool {
+	conn, err := net.DialTimeout("tcp", address, time.Second)
+	return err == nil && conn.Close() == nil
+}
+
+// background starts a node that outlives this command.
+func (r *runner) background(command string) (failed func() error, err error) {
+	path := filepath.Join(filepath.Dir(r.config), "rondo.log")
+	log, err := os.OpenFile(path, os.O_CREATE|os.O_WRONLY|os.O_APPEND, pki.Private)
+	if err != nil {
+		return nil, fmt.Errorf("open the node's log: %w", err)
+	}
+	defer log.Close()
+	p, err := r.spawn(func(cmd *exec.Cmd) { cmd.Stdout, cmd.Stderr = log, log }, "--config", r.config)
+	if err != nil {
+		return nil, err
+	}
+	r.tell("The node runs in the background as process %d, and logs to %s.\nNothing restarts it after a crash or reboot, so have your supervisor run: %s", p.pid, path, command)
+	return p.failure(func() []byte {
+		text, _ := os.ReadFile(path) // only adds detail
+		return text
+	}), nil
+}
+
+// A process is a node that this command has started.
+type process struct {
+	pid   int
+	ended chan struct{}
+}
+
+// spawn starts `rondo server` as the node's user. RONDO_* variables are left out, so that the node
+// runs as it will under a supervisor.
+func (r *runner) spawn(prepare func(*exec.Cmd), args ...string) (process, error) {
+	self, err := os.Executable()
+	if err != nil {
+		return process{}, fmt.Errorf("start the node: %w", err)
+	}
+	cmd := exec.Command(self, append([]string{"server"}, args...)...)
+	cmd.Dir, cmd.SysProcAttr = r.dataDir, detached(r.owner)
+	cmd.Env = slices.DeleteFunc(os.Environ(), func(pair string) bool { return strings.HasPrefix(pair, "RONDO_") })
+	prepare(cmd)
+	if err := cmd.Start(); err != nil {
+		return process{}, fmt.Errorf("start the node: %w", err)
+	}
+	p := process{cmd.Process.Pid, make(chan struct{})}
+	go func() {
+		_ = cmd.Wait() // the log has the cause
+		close(p.ended)
+	}()
+	return p, nil
+}
+
+// failure returns a check that fails once the process has ended.
+func (p process) failure(log func() []byte) func() error {
+	return func() error {
+		select {
+		case <-p.ended:
+			return stopped(log())
+		default:
+			return nil
+		}
+	}
+}
+
+// awaitReady waits for the local node, and returns a client that uses its owner key.
+func awaitReady(ctx context.Context, c server.Config, failed func() error) (*client.Client, error) {
+	trust, err := tlsfiles.Files{Authorities: tlsfiles.File{Setting: "cluster.tls_ca", Path: c.Cluster.CA}}.Read(time.Now())
+	if err != nil {
+		return nil, err
+	}
+	options := client.Options{
+		Servers: []string{"https://" + c.HTTP.Listen}, TLS: &tls.Config{MinVersion: tls.VersionTLS13, RootCAs: trust.Authorities},
+		TokenFor: func(string) string {
+			key, _ := cli.ValueIn(filepath.Join(c.DataDir, access.OwnerKeyFile)) // missing until the node has started
+			return strings.TrimSpace(key)
+		},
+	}
+	why := "it does not respond"
+	for ; ctx.Err() == nil; cli.Pause(ctx, readyPoll) {
+		ready, checks, err := probe(ctx, options)
+		switch {
+		case ready:
+			return client.New(options)
+		case strings.Contains(checks, notMember):
+			_, reason, _ := strings.Cut(checks, notMember)
+			reason, _, _ = strings.Cut(reason, "\n")
+			return nil, fmt.Errorf("%w:%s", errRejected, reason)
+		case err == nil:
+			why = checks
+		case ctx.Err() == nil:
+			why = err.Error()
+			if err := failed(); err != nil {
+				return nil, err
+			}
+		}
+	}
+	return nil, fmt.Errorf("the node is not ready: %s\nCheck that the nodes reach each other at %s (TCP) and %s (TCP and UDP)", why, c.Cluster.Listen, c.Gossip.Listen)
+}
+
+// probe requests /readyz, and returns the failed checks in full, which package client would not.
+func probe(ctx context.Context, o client.Options) (ready bool, checks string, err error) {
+	request, err := http.NewRequestWithContext(ctx, http.MethodGet, o.Servers[0]+"/readyz", nil)
+	if err != nil {
+		return false, "", fmt.Errorf("probe the node: %w", err)
+	}
+	if key := o.TokenFor(""); key != "" {
+		request.Header.Set("Authorization", "Bearer "+key)
+	}
+	response, err := (&http.Transport{TLSClientConfig: o.TLS, DisableKeepAlives: true}).RoundTrip(request)
+	if err != nil {
+		return false, "", fmt.Errorf("probe the node: %w", err)
+	}
+	defer response.Body.Close()
+	checks, err = cli.ReadValue(response.Body)
+	return response.StatusCode == http.StatusOK, strings.TrimSuffix(strings.TrimSpace(checks), "\nnot ready"), err
+}

@@ -1,0 +1,157 @@
+package manifest
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
+	"github.com/rondohq/rondo/httpapi/client"
+)
+
+const applyHelp = `Apply configuration from YAML files. Agents, groups, schedules, teams, inboxes,
+contacts, accounts, shared views, rules, connectors and webhooks are listed by id,
+with the fields of their PUT request. The cluster-wide settings numbering,
+account_settings, criteria, regions, retention, history, limits and reports have no id.
+
+  agents:
+    ana: {name: Ana, languages: [es], role: supervisor}
+  teams:
+    sales:
+      members: [{agent: ana}, {group: night}]
+      rotation: {order: list, fallback: {to: agent, agent: ana}}
+  schedules:
+    office: {zone: Europe/Berlin, weekly: [{days: [mon, tue], from: "09:00", to: "17:30"}]}
+  numbering: {phone_region: DE}
+  criteria: {qualified: {field: contact.field.plan, op: is, value: pro}}
+  regions: {preferred: [eu, us]}
+  retention: {closed_days: 365}
+  history: {days: 365}
+  connectors:
+    whatsapp: {kind: whatsapp, inbox: sms, secrets_from: {app_secret: env:APP_SECRET}}
+  webhooks:
+    crm: {url: "https://crm.example.com/rondo", secret_from: /run/secrets/crm}
+
+Omitted fields are left unchanged, and null restores a default. All files are
+validated first. Then only the differences are sent, in dependency order, each
+conditional on the revision that was read. Apply is not atomic: if the cluster
+rejects a change, earlier changes remain, and you can run the command again.
+--dry-run applies the files to a copy of the cluster's state, so it reports the
+same rejection, with the same exit code.
+
+A rule can have a state. "published" publishes the rule in the file, "draft" saves
+a draft without affecting the published version, and "paused" pauses the rule.
+Without a state, only the draft is saved.
+
+Files never contain secrets. secrets_from and secret_from give a secret's source:
+an environment variable (env:NAME) or a file path. The source is read only if the
+cluster does not have that secret yet, so it is not needed to apply the file again.
+To change a secret, use rondo connector set or rondo webhook rotate.
+
+With --prune, resources that are in no file are deleted, but only for types that
+have a section (an empty one, such as "groups: {}", counts). Contacts and private
+views are never pruned.`
+
+const applyExample = `  rondo export > desk.yaml
+  rondo apply -f desk.yaml --dry-run     # show the changes; exit code 5 if there are any
+  rondo apply -f people.yaml -f teams.yaml --prune`
+
+// timeout is the default of --timeout, long enough for thousands of resources.
+const timeout = 5 * time.Minute
+
+// A Mode holds the options for applying a plan.
+type Mode struct {
+	DryRun        bool
+	Prune         bool
+	Conversations string // handling of pruned agents' conversations: requeue or keep
+}
+
+// Commands returns `rondo apply` and `rondo export`.
+func Commands(defaults []string) []*cobra.Command {
+	return []*cobra.Command{applyCommand(defaults), exportCommand(defaults)}
+}
+
+func applyCommand(defaults []string) *cobra.Command {
+	o := cli.New(defaults)
+	var names []string
+	var mode Mode
+	cmd := &cobra.Command{
+		Use: "apply -f FILE", Short: "Apply configuration from YAML files",
+		Long: applyHelp + "\n\n" + cli.ExitHelp, Example: applyExample, Args: cobra.NoArgs,
+	}
+	o.Attach(cmd)
+	o.SetDefaultTimeout(cmd, timeout)
+	f := cmd.Flags()
+	f.StringArrayVarP(&names, "file", "f", nil, "YAML file, or - for standard input (repeatable)")
+	f.BoolVar(&mode.Prune, "prune", false, "delete resources that are in no file")
+	f.StringVar(&mode.Conversations, "conversations", "requeue", "how to handle the open conversations of pruned agents: requeue or keep")
+	f.BoolVar(&o.Wait, "wait", false, "wait until every node has applied the change")
+	mode.Attach(cmd)
+	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
+		switch {
+		case len(names) == 0:
+			return cli.Usage("specify a file with -f")
+		case mode.Conversations != "requeue" && mode.Conversations != "keep":
+			return cli.Usage("--conversations is %q: use requeue or keep", mode.Conversations)
+		}
+		files, err := Read(cmd.InOrStdin(), names)
+		if err != nil {
+			return err
+		}
+		return Run(cmd, o, files, mode)
+	}
+	cli.Strict(cmd)
+	return cmd
+}
+
+// Attach adds --dry-run to cmd.
+func (m *Mode) Attach(cmd *cobra.Command) {
+	cmd.Flags().BoolVar(&m.DryRun, "dry-run", false, "show the changes without applying them; exit code 5 if there are any")
+}
+
+// Run compares files with the cluster, then applies and prints the differences. A dry run that
+// finds changes returns cli.ErrChanges.
+func Run(cmd *cobra.Command, o *cli.Options, files Files, mode Mode) error {
+	out := o.Printer(cmd)
+	return o.Call(cmd.Context(), func(ctx context.Context, c *client.Client) error {
+		plan, err := Compare(ctx, c, files, mode.Prune)
+		if err != nil {
+			return err
+		}
+		if mode.DryRun {
+			return plan.dryRun(ctx, c, out, mode.Conversations)
+		}
+		return carryAndTell(ctx, c, o, out, plan, mode)
+	})
+}
+
+func carryAndTell(ctx context.Context, c *client.Client, o *cli.Options, out *cli.Printer, plan *Plan, mode Mode) error {
+	var written error
+	var warned warnings
+	asText := slices.Contains([]string{cli.FormTable, cli.FormName}, out.Form)
+	index, err := plan.Carry(ctx, c, mode.Conversations, func(step Step, answer cli.Doc) {
+		if asText && written == nil {
+			written = step.show(out, marks[step.Act].past)
+		}
+		warned.add(step, answer)
+	})
+	warned.tell(out)
+	if err != nil {
+		return errors.Join(err, written)
+	}
+	if written != nil {
+		return written
+	}
+	if asText {
+		err = out.Text(plan.sum(""))
+	} else {
+		err = plan.Show(out)
+	}
+	if err != nil || !o.Wait || index == 0 {
+		return err
+	}
+	return cli.EveryNode(ctx, c, index)
+}

@@ -1,0 +1,56 @@
+package manifest
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
+	"github.com/rondohq/rondo/httpapi/client"
+)
+
+// dryRun carries out the plan on a copy of the cluster's state, and prints the steps that a real
+// run would apply. It returns the error that would stop the real run, or else cli.ErrChanges if
+// there are any steps.
+func (p *Plan) dryRun(ctx context.Context, c *client.Client, out *cli.Printer, conversations string) error {
+	if len(p.Steps) == 0 {
+		return p.Show(out)
+	}
+	dry, end, err := client.DryRun(ctx, c)
+	switch {
+	case errors.Is(err, client.ErrNoDryRun):
+		out.Warning("the cluster has not validated these changes: "+client.ErrNoDryRun.Error(), "not_validated")
+	case err != nil:
+		return fmt.Errorf("start the dry run: %w", err)
+	default:
+		defer end()
+		if err := p.rehearse(ctx, dry, out, conversations); err != nil {
+			return err
+		}
+	}
+	if err := p.Show(out); err != nil {
+		return err
+	}
+	return cli.ErrChanges
+}
+
+// rehearse sends the steps to a dry-run client. After a rejection it prints the steps before it.
+func (p *Plan) rehearse(ctx context.Context, dry *client.Client, out *cli.Printer, conversations string) error {
+	var warned warnings
+	applied := 0
+	p.dry = true
+	_, err := p.Carry(ctx, dry, conversations, func(step Step, answer cli.Doc) {
+		applied++
+		warned.add(step, answer)
+	})
+	warned.tell(out)
+	if err == nil {
+		return nil
+	}
+	if out.Form == cli.FormTable || out.Form == cli.FormName {
+		for _, step := range p.Steps[:applied] {
+			err = errors.Join(err, step.show(out, "would be "+marks[step.Act].past))
+		}
+	}
+	return err
+}

@@ -1,0 +1,193 @@
+package manifest
+
+import (
+	"fmt"
+	"io"
+	"os"
+	"strconv"
+	"strings"
+
+	"go.yaml.in/yaml/v3"
+
+	"github.com/rondohq/rondo/cmd/rondo/internal/catalog"
+	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
+)
+
+// Limits for input files.
+const (
+	fileLimitBytes = 16 << 20
+	maxSlips       = 50 // maximum number of validation errors reported
+)
+
+// A Thing is the desired state of one resource.
+type Thing struct {
+	Noun  *catalog.Noun
+	ID    string
+	Doc   cli.Doc // PUT body; omitted fields are left unchanged
+	Where string  // file and line, for messages
+
+	IfThere bool // update it if it exists, but never create it
+	New     bool // its id was just generated, so it cannot exist
+
+	file string
+	body *yaml.Node // its YAML node; nil if it is not from a file
+}
+
+// Files is the combined content of several files.
+type Files struct {
+	Things []Thing
+	Nouns  map[*catalog.Noun]bool // nouns that have a section, even an empty one
+}
+
+// Read parses files (- is standard input), each with one or more YAML documents. Validation
+// errors are returned in one usage error, with file and line.
+func Read(in io.Reader, names []string) (Files, error) {
+	all := parsing{Files: Files{Nouns: map[*catalog.Noun]bool{}}, seen: map[string]string{}}
+	for _, name := range names {
+		if err := all.readFile(in, name); err != nil {
+			return Files{}, err
+		}
+	}
+	if len(all.slips) > 0 {
+		return Files{}, cli.Usage("%s", strings.Join(all.slips, "\n"))
+	}
+	return all.Files, nil
+}
+
+type parsing struct {
+	Files
+	seen  map[string]string // location of each resource, by "noun id"
+	slips []string
+}
+
+func (a *parsing) slip(where, format string, args ...any) {
+	if len(a.slips) < maxSlips {
+		a.slips = append(a.slips, where+": "+fmt.Sprintf(format, args...))
+	}
+}
+
+func (a *parsing) readFile(in io.Reader, name string) error {
+	if name != "-" {
+		f, err := os.Open(name)
+		if err != nil {
+			return &cli.UsageError{Err: err}
+		}
+		defer f.Close()
+		in = f
+	}
+	data, err := io.ReadAll(io.LimitReader(in, fileLimitBytes+1))
+	if err != nil {
+		return fmt.Errorf("read %s: %w", name, err)
+	}
+	if len(data) > fileLimitBytes {
+		return cli.Usage("%s is larger than %d bytes", name, fileLimitBytes)
+	}
+	documents, err := cli.Documents(name, data)
+	for _, node := range documents {
+		a.document(name, node)
+	}
+	return err
+}
+
+func at(file string, node *yaml.Node) string { return file + ":" + strconv.Itoa(node.Line) }
+
+// document reads the sections of one document.
+func (a *parsing) document(file string, node *yaml.Node) {
+	if node.Kind == yaml.DocumentNode {
+		node = node.Content[0]
+	}
+	if node.Kind != yaml.MappingNode {
+		if node.ShortTag() != "!!null" {
+			a.slip(at(file, node), "the file must start with a section name and a colon; valid sections: %s", catalog.Sections())
+		}
+		return
+	}
+	for i := 0; i+1 < len(node.Content); i += 2 {
+		key, section := node.Content[i], node.Content[i+1]
+		n := sectionNamed(key.Value)
+		switch {
+		case n == nil:
+			a.slip(at(file, key), "unknown section %q; valid sections: %s", key.Value, catalog.Sections())
+		case n.Single != "":
+			a.thing(file, n, n.Single, key, section)
+		case section.Kind == yaml.MappingNode:
+			a.Nouns[n] = true
+			a.section(file, n, section)
+		case section.ShortTag() == "!!null":
+			a.Nouns[n] = true
+		default:
+			a.slip(at(file, section), "%s must be a mapping from ids to fields", key.Value)
+		}
+	}
+}
+
+func sectionNamed(word string) *catalog.Noun {
+	for _, n := range catalog.Files {
+		if n.Plural == word {
+			return n
+		}
+	}
+	return nil
+}
+
+func (a *parsing) section(file string, n *catalog.Noun, section *yaml.Node) {
+	for i := 0; i+1 < len(section.Content); i += 2 {
+		a.thing(file, n, section.Content[i].Value, section.Content[i], section.Content[i+1])
+	}
+}
+
+// thing parses one resource. key is the YAML node of its id.
+func (a *parsing) thing(file string, n *catalog.Noun, id string, key, body *yaml.Node) {
+	where := at(file, key)
+	name := Thing{Noun: n, ID: id}.label()
+	if before, twice := a.seen[name]; twice {
+		a.slip(where, "%s is already defined at %s", name, before)
+		return
+	}
+	a.seen[name] = where
+	v, err := cli.ValueOf(body)
+	if err != nil {
+		a.slip(file, "%v", err)
+		return
+	}
+	doc, ok := v.(cli.Doc)
+	if !ok && v != nil {
+		a.slip(at(file, body), "%s must be a mapping of fields", name)
+		return
+	}
+	for _, s := range n.Check(doc) {
+		a.slip(file+":"+strconv.Itoa(lineOf(body, s.Pointer)), "%s: %s: %s", name, cli.Dotted(s.Pointer), s.Says)
+	}
+	if n == catalog.Connector {
+		inOneLine(doc)
+	}
+	a.Things = append(a.Things, Thing{Noun: n, ID: id, Doc: doc, Where: where, file: file, body: body})
+}
+
+// lineOf returns the line of the node at pointer, or of its nearest parent.
+func lineOf(node *yaml.Node, pointer string) int {
+	line := node.Line
+	for name := range strings.SplitSeq(strings.TrimPrefix(pointer, "/"), "/") {
+		if node.Kind == yaml.AliasNode {
+			node = node.Alias
+		}
+		var next *yaml.Node
+		switch node.Kind {
+		case yaml.MappingNode:
+			for i := 0; i+1 < len(node.Content); i += 2 {
+				if node.Content[i].Value == name {
+					next, line = node.Content[i+1], node.Content[i].Line
+				}
+			}
+		case yaml.SequenceNode:
+			if i, err := strconv.Atoi(name); err == nil && i >= 0 && i < len(node.Content) {
+				next, line = node.Content[i], node.Content[i].Line
+			}
+		}
+		if next == nil {
+			return line
+		}
+		node = next
+	}
+	return line
+}

@@ -1,0 +1,66 @@
+package manifest
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/rondohq/rondo/cmd/rondo/internal/catalog"
+)
+
+// differences formats the change to a field. Lists of hours are compared item by item, so that
+// one changed day is easy to find.
+func differences(f catalog.Field, have, want any) []Field {
+	before, after := f.Parts(have), f.Parts(want)
+	if before == nil && after == nil {
+		return []Field{{f.Pointer, shown(f, have), shown(f, want)}}
+	}
+	var list []Field
+	gone, come := without(before, after), without(after, before)
+	for _, part := range gone {
+		becomes := "-"
+		i := slices.IndexFunc(come, func(p catalog.Part) bool { return p.Name == part.Name && p.Name != "" })
+		if i >= 0 {
+			becomes = come[i].Says
+			come = slices.Delete(come, i, i+1)
+		}
+		list = append(list, Field{itemPointer(f, part), part.Says, becomes})
+	}
+	for _, part := range come {
+		list = append(list, Field{itemPointer(f, part), "-", part.Says})
+	}
+	return list
+}
+
+// without returns the multiset difference of list and other.
+func without(list, other []catalog.Part) (rest []catalog.Part) {
+	other = slices.Clone(other)
+	for _, part := range list {
+		if i := slices.Index(other, part); i >= 0 {
+			other = slices.Delete(other, i, i+1)
+		} else {
+			rest = append(rest, part)
+		}
+	}
+	return rest
+}
+
+// created formats a field of a new resource.
+func created(f catalog.Field, value any) []Field {
+	parts := f.Parts(value)
+	if parts == nil {
+		return []Field{{f.Pointer, "", f.Show(value)}}
+	}
+	list := make([]Field, 0, len(parts))
+	for _, part := range parts {
+		list = append(list, Field{itemPointer(f, part), "", part.Says})
+	}
+	return list
+}
+
+// itemPointer returns a pointer that identifies a list item by its date or name.
+func itemPointer(f catalog.Field, part catalog.Part) string {
+	if part.Name == "" {
+		return f.Pointer
+	}
+	return f.Pointer + "/" + strings.NewReplacer("~", "~0", "/", "~1").Replace(part.Name)
+}

@@ -1,0 +1,113 @@
+package manifest
+
+import (
+	"slices"
+	"strings"
+
+	"go.yaml.in/yaml/v3"
+
+	"github.com/rondohq/rondo/cmd/rondo/internal/catalog"
+	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
+)
+
+// A manifest contains the source of a secret, never the secret. The source is read only if the
+// cluster lacks the secret: stored secrets cannot be read back for comparison, and this lets a
+// file be applied again without access to them.
+
+// secretsNote is the comment about secrets in an exported file.
+const secretsNote = `Secrets are not exported. secrets_from and secret_from tell apply where to read a secret that
+the cluster does not have yet: env:VARIABLE or a file path.`
+
+// secretSources returns the secret sources in doc, by JSON pointer.
+func secretSources(doc cli.Doc) map[string]any {
+	sources := map[string]any{}
+	for _, at := range []string{catalog.WebhookSecret, catalog.WebhookHeaderValue} {
+		if source, said := cli.Get(doc, at); said && source != nil {
+			sources[at] = source
+		}
+	}
+	several, _ := cli.Get(doc, catalog.ConnectorSecrets)
+	named, _ := several.(cli.Doc)
+	for name, source := range named {
+		sources[catalog.ConnectorSecrets+"/"+name] = source
+	}
+	return sources
+}
+
+// withSources adds an environment variable source to a connector or webhook for each secret that
+// it has.
+func withSources(n *catalog.Noun, view cli.Doc) cli.Doc {
+	id := cli.Text(view["id"])
+	switch n {
+	case catalog.Connector:
+		from := cli.Doc{}
+		set, _ := view["secrets_set"].([]any)
+		for _, one := range set {
+			name, _ := cli.Get(one, "/name")
+			from[cli.Text(name)] = "env:" + variable("connector", id, cli.Text(name))
+		}
+		return catalog.Merge(view, cli.Doc{catalog.ConnectorSecrets: from})
+	case catalog.Webhook:
+		if view["header_name"] != nil {
+			view = catalog.Merge(view, cli.Doc{catalog.WebhookHeaderValue: "env:" + variable("webhook", id, "header")})
+		}
+		return catalog.Merge(view, cli.Doc{catalog.WebhookSecret: "env:" + variable("webhook", id, "secret")})
+	}
+	return view
+}
+
+// variable builds an environment variable name.
+func variable(words ...string) string {
+	return strings.Map(func(r rune) rune {
+		if r >= 'A' && r <= 'Z' || r >= '0' && r <= '9' {
+			return r
+		}
+		return '_'
+	}, strings.ToUpper(strings.Join(words, "_")))
+}
+
+// bringSecrets adds the secrets that the cluster lacks to a step. view is the existing resource,
+// or nil.
+func (p *Plan) bringSecrets(s *Step, view cli.Doc) {
+	has := secretSources(withSources(s.thing.Noun, view))
+	if slices.ContainsFunc(s.Fields, func(f Field) bool { return f.Pointer == "/url" || f.Pointer == "/header_name" }) {
+		delete(has, catalog.WebhookHeaderValue) // the cluster keeps it only for the same URL and header
+	}
+	sources := secretSources(s.thing.Doc)
+	for _, at := range catalog.Names(sources) {
+		if _, stored := has[at]; stored && view != nil {
+			continue
+		}
+		source, _ := sources[at].(string)
+		value, err := cli.SecretFrom(source)
+		if err != nil {
+			p.slip(s.thing, at, err.Error())
+			continue
+		}
+		cli.Set(s.body, strings.Replace(at, "_from", "", 1), value)
+		s.Fields = append(s.Fields, Field{at, "-", source})
+	}
+	if view != nil || len(sources) > 0 {
+		return
+	}
+	switch s.thing.Noun {
+	case catalog.Connector:
+		p.Notes = append(p.Notes, "connector "+s.ID+" has no secret yet: rondo connector test "+s.ID+" shows what is missing")
+	case catalog.Webhook:
+		p.Notes = append(p.Notes, "webhook "+s.ID+" uses a generated signing secret: rondo webhook rotate "+s.ID+" shows a new one")
+	}
+}
+
+// annotate adds secretsNote above the first section that has a secret source.
+func annotate(root *yaml.Node) {
+	for i := 0; i+1 < len(root.Content); i += 2 {
+		for _, thing := range root.Content[i+1].Content {
+			for _, field := range thing.Content {
+				if "/"+field.Value == catalog.ConnectorSecrets || "/"+field.Value == catalog.WebhookSecret {
+					root.Content[i].HeadComment = secretsNote
+					return
+				}
+			}
+		}
+	}
+}

@@ -1,0 +1,203 @@
+package preset
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"unicode"
+
+	"go.yaml.in/yaml/v3"
+
+	"github.com/rondohq/rondo/cmd/rondo/command/manifest"
+	"github.com/rondohq/rondo/cmd/rondo/internal/catalog"
+	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
+)
+
+// NeedsAdmin reports whether the preset needs a fallback agent (Names.Admin).
+func (p Preset) NeedsAdmin() bool { return strings.Contains(p.Settings(), adminWord) }
+
+// Names holds the values of a preset's placeholders and parameters.
+type Names struct {
+	Team    string
+	Inboxes []string
+	Members string            // "" leaves the team's members unchanged
+	Admin   string            // required if the preset needs a fallback agent
+	Set     map[string]string // parameters that override their defaults
+}
+
+// Fill substitutes names into the preset and returns the resources for package manifest. Rules
+// that any preset would create for the same names, but that this one does not need, are paused
+// if they exist. Invalid input yields a usage error that names the parameter.
+func (p Preset) Fill(names Names) (manifest.Files, error) {
+	filled := manifest.Files{Nouns: map[*catalog.Noun]bool{}}
+	names, err := p.settle(names)
+	if err != nil {
+		return filled, err
+	}
+	for _, section := range []struct {
+		noun *catalog.Noun
+		node yaml.Node
+		ids  []string
+	}{{catalog.Team, p.Teams, []string{names.Team}}, {catalog.Inbox, p.Inboxes, names.Inboxes}} {
+		v, err := cli.ValueOf(&section.node)
+		if err != nil {
+			return filled, fmt.Errorf("read preset %s: %w", p.Name, err)
+		}
+		settings, _ := v.(cli.Doc)
+		for word := range settings {
+			for _, id := range section.ids {
+				doc, err := names.document(section.noun, settings[word])
+				if err != nil {
+					return filled, err
+				}
+				filled.Things = append(filled.Things, manifest.Thing{Noun: section.noun, ID: id, Doc: doc, Where: "preset " + p.Name})
+			}
+		}
+	}
+	wanted, err := p.RulesOf(names)
+	if err != nil {
+		return filled, err
+	}
+	rest, err := others(names, wanted)
+	if err != nil {
+		return filled, err
+	}
+	filled.Things = append(filled.Things, rest...)
+	for _, rule := range wanted {
+		filled.Things = append(filled.Things, manifest.Thing{Noun: catalog.Rule, ID: rule.ID, Doc: rule.doc, Where: "preset " + p.Name})
+	}
+	return filled, nil
+}
+
+// settle validates names.Set and adds the defaults of the parameters that are not set.
+func (p Preset) settle(names Names) (Names, error) {
+	settled := map[string]string{}
+	var known []string
+	for _, parameter := range p.Parameters {
+		settled[parameter.Name] = parameter.Default
+		known = append(known, parameter.Name)
+		if parameter.Whole {
+			whole := catalog.Field{Kind: catalog.Number, Flag: "set " + parameter.Name}
+			if _, err := whole.Parse(names.Set[parameter.Name]); err != nil {
+				return names, err
+			}
+		}
+	}
+	for name, value := range names.Set {
+		switch {
+		case slices.Contains(known, name):
+			settled[name] = value
+		case len(known) == 0:
+			return names, cli.Usage("preset %s has no parameters: remove --set", p.Name)
+		default:
+			return names, cli.Usage("preset %s has no parameter %q; valid parameters: %s", p.Name, name, strings.Join(known, ", "))
+		}
+	}
+	names.Set = settled
+	return names, nil
+}
+
+// document substitutes the placeholders in the settings of one resource.
+func (n Names) document(of *catalog.Noun, pattern any) (cli.Doc, error) {
+	v, err := n.fill(of, "", pattern)
+	if err != nil {
+		return nil, err
+	}
+	doc, ok := v.(cli.Doc)
+	if !ok {
+		return nil, fmt.Errorf("the settings of a %s must be an object", of.Name)
+	}
+	for _, slip := range of.Check(doc) {
+		return nil, cli.Usage("%s of the %s: %s", cli.Dotted(slip.Pointer), of.Name, slip.Says)
+	}
+	return doc, nil
+}
+
+// leftOut marks a field that is omitted because its placeholder is empty.
+type leftOut struct{}
+
+// fill returns a copy of v with its placeholders substituted. A value that contains a parameter
+// is parsed like the flag of the field at pointer.
+func (n Names) fill(of *catalog.Noun, pointer string, v any) (any, error) {
+	switch v := v.(type) {
+	case cli.Doc:
+		doc := cli.Doc{}
+		for name, below := range v {
+			filled, err := n.fill(of, pointer+"/"+name, below)
+			if err != nil {
+				return nil, err
+			}
+			if filled != (leftOut{}) {
+				doc[name] = filled
+			}
+		}
+		return doc, nil
+	case string:
+		if v == membersWord {
+			return n.roster(), nil
+		}
+		if !strings.Contains(v, "$") {
+			return n.word(v), nil
+		}
+		field, known := of.Field(pointer)
+		if !known {
+			return nil, fmt.Errorf("%s is used at %s, which is not a field", v, pointer)
+		}
+		if strings.Contains(v, " ") {
+			text, err := n.words(v)
+			if err != nil {
+				return nil, err
+			}
+			return field.Parse(text)
+		}
+		field.Flag = "set " + v[1:]
+		return field.Parse(n.word(v))
+	}
+	return v, nil
+}
+
+// words substitutes the parameters in a multi-word setting. An empty parameter that is a whole
+// word makes the setting empty. An empty parameter after a colon removes only that word.
+func (n Names) words(pattern string) (string, error) {
+	var filled []string
+	for word := range strings.FieldsSeq(pattern) {
+		before, name, is := strings.Cut(word, "$")
+		value := n.Set[name]
+		switch {
+		case !is:
+			filled = append(filled, word)
+		case strings.ContainsFunc(value, func(r rune) bool { return r == ',' || unicode.IsSpace(r) }):
+			return "", cli.Usage("--set %s is %q: use a single word without spaces or commas", name, value)
+		case value != "":
+			filled = append(filled, before+value)
+		case before == "":
+			return "", nil
+		}
+	}
+	return strings.Join(filled, " "), nil
+}
+
+// word returns the value of a placeholder or parameter, or word itself if it is neither.
+func (n Names) word(word string) string {
+	switch word {
+	case teamWord:
+		return n.Team
+	case adminWord:
+		return n.Admin
+	}
+	if name, is := strings.CutPrefix(word, "$"); is {
+		return n.Set[name]
+	}
+	return word
+}
+
+func (n Names) roster() any {
+	if n.Members == "" {
+		return leftOut{}
+	}
+	members := []any{}
+	for word := range strings.SplitSeq(n.Members, ",") {
+		members = append(members, catalog.Entry(strings.TrimSpace(word)))
+	}
+	return members
+}

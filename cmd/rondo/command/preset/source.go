@@ -1,0 +1,65 @@
+package preset
+
+import (
+	"slices"
+
+	"github.com/rondohq/rondo/cmd/rondo/internal/catalog"
+	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
+	"github.com/rondohq/rondo/httpapi"
+)
+
+// Source provides the presets to a node's HTTP API.
+type Source struct{}
+
+// All implements httpapi.Presets.
+func (Source) All() ([]httpapi.Preset, error) {
+	all, err := All()
+	if err != nil {
+		return nil, err
+	}
+	list := make([]httpapi.Preset, 0, len(all))
+	for _, p := range all {
+		shown := httpapi.Preset{Name: p.Name, Title: p.Title, Description: p.Description, NeedsAdmin: p.NeedsAdmin(), Parameters: []httpapi.PresetParameter{}}
+		for _, parameter := range p.Parameters {
+			shown.Parameters = append(shown.Parameters, httpapi.PresetParameter{Name: parameter.Name, About: parameter.About, Default: parameter.Default})
+		}
+		list = append(list, shown)
+	}
+	return list, nil
+}
+
+// Things implements httpapi.Presets.
+func (Source) Things(name string, of httpapi.PresetNames) ([]httpapi.PresetThing, error) {
+	p, err := Named(name)
+	if err != nil {
+		return nil, err
+	}
+	if p.NeedsAdmin() && of.Admin == "" {
+		return nil, cli.Usage("this preset needs a fallback agent: specify admin")
+	}
+	set, err := parametersOf(of.Set)
+	if err != nil {
+		return nil, err
+	}
+	files, err := p.Fill(Names{Team: of.Team, Inboxes: of.Inboxes, Members: of.Members, Admin: of.Admin, Set: set})
+	if err != nil {
+		return nil, err
+	}
+	things := make([]httpapi.PresetThing, 0, len(files.Things))
+	for _, wanted := range files.Things {
+		thing := httpapi.PresetThing{Noun: wanted.Noun.Name, ID: wanted.ID, Doc: wanted.Doc}
+		if rate, _ := thing.Doc["rate"].(cli.Doc); rate != nil && rate["limit"] == nil {
+			thing.Doc["rate"] = nil // a rate limit without a limit is invalid
+		}
+		if wanted.Noun == catalog.Rule {
+			delete(thing.Doc, "state")
+		}
+		if wanted.IfThere {
+			thing.Doc = nil
+		}
+		things = append(things, thing)
+	}
+	order := []string{catalog.Team.Name, catalog.Inbox.Name, catalog.Rule.Name}
+	slices.SortStableFunc(things, func(a, b httpapi.PresetThing) int { return slices.Index(order, a.Noun) - slices.Index(order, b.Noun) })
+	return things, nil
+}

@@ -1,0 +1,176 @@
+package recovery
+
+import (
+	"bufio"
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"strings"
+
+	"github.com/google/uuid"
+	"github.com/spf13/cobra"
+
+	"github.com/rondohq/rondo/cluster/recovery"
+	"github.com/rondohq/rondo/cluster/storage"
+	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
+	"github.com/rondohq/rondo/cmd/rondo/server"
+)
+
+const recoverHelp = `Recover from the permanent loss of a quorum, such as two of three or three of five
+nodes. Run it on a surviving machine with its node stopped. It creates a NEW
+cluster from that node's data, which the other nodes then join.
+
+The node's whole log is used, including entries that may not have been committed.
+Every acknowledged write that reached this node is kept; writes that only the lost
+nodes had are lost. If several nodes survive, recover the one with the newest last
+entry. Use --look to see it without changing anything.
+
+The old nodes must be shut down, because nothing else stops them from serving
+clients. The command fails if any of them responds. If they come back, the new
+cluster rejects them because it has a new id.
+
+If an old node's disk becomes readable again, use --missed to list the events that
+the new cluster lacks. It changes nothing.`
+
+// gone is the word that the operator types to confirm that the old nodes are shut down.
+const gone = "off"
+
+type recoverOptions struct {
+	config string
+	look   bool
+	yes    bool
+	off    bool
+	missed uint64
+	asks   func() bool // reports whether the user can be prompted
+}
+
+// RecoverCommand returns `rondo recover`.
+func RecoverCommand() *cobra.Command {
+	o := recoverOptions{asks: cli.OnKeyboard}
+	cmd := &cobra.Command{
+		Use:   "recover",
+		Short: "Create a new cluster from a surviving node after losing quorum",
+		Long:  recoverHelp,
+		Example: `  rondo recover --look --config /etc/rondo/rondo.toml
+  rondo recover --config /etc/rondo/rondo.toml
+  rondo recover --config /etc/rondo/rondo.toml --yes --old-nodes-are-off
+  rondo recover --missed 48211     # on an old node: list the events after entry 48211`,
+		Args: cobra.NoArgs,
+	}
+	f := ofNode(cmd)
+	f.StringVar(&o.config, "config", "", configUsage)
+	f.BoolVar(&o.look, "look", false, "show the node's data without changing anything (dry run)")
+	f.BoolVarP(&o.yes, "yes", "y", false, "do not ask for confirmation; requires --old-nodes-are-off")
+	f.BoolVar(&o.off, "old-nodes-are-off", false, "confirm that all other nodes of the old cluster are permanently shut down")
+	f.Uint64Var(&o.missed, "missed", 0, "list this node's events after the given entry, the last entry of the recovered node")
+	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
+		if o.yes && !o.off {
+			return cli.Usage("--yes requires --old-nodes-are-off: only you can confirm that the old nodes are shut down")
+		}
+		o.config = configOf(o.config)
+		config, err := server.LoadStopped(o.config, os.Environ(), cmd.Flags())
+		if err != nil {
+			return cli.Usage("configuration:\n%w", err)
+		}
+		return o.recover(cmd.Context(), config, cmd.InOrStdin(), cmd.OutOrStdout())
+	}
+	return cmd
+}
+
+func (o *recoverOptions) recover(ctx context.Context, c server.Config, in io.Reader, out io.Writer) error {
+	if kept, finished, err := storage.FinishReplace(c.DataDir); err != nil || finished {
+		return errors.Join(err, fmt.Errorf("an interrupted restore or recovery has now been completed (the previous state is saved in %s): start the node", filepath.Join(c.DataDir, kept)))
+	}
+	s, err := recovery.Read(c.DataDir)
+	if err != nil {
+		return err
+	}
+	if o.missed > 0 {
+		return listMissed(out, s, o.missed)
+	}
+	r := report{out: out}
+	r.survivor(s)
+	if r.err != nil || o.look {
+		return r.err
+	}
+	if alive := recovery.Answering(ctx, s.Others); len(alive) > 0 {
+		return stillThere(alive)
+	}
+	if err := o.consent(in, out, s); err != nil {
+		return err
+	}
+	id, err := uuid.NewRandom()
+	if err != nil {
+		return fmt.Errorf("generate a cluster id: %w", err)
+	}
+	old, address := s.State.ClusterID, cmp.Or(c.Cluster.Advertise, c.Cluster.Listen)
+	kept, err := s.Found(id.String(), address, server.StillRemoved(c, s.State)...)
+	if err != nil {
+		return fmt.Errorf("recover in %s: %w; nothing was changed", c.DataDir, err)
+	}
+	r.printf("\n")
+	r.row("recovered", "%s", cli.Count(s.State.Conversations.Len(), "conversation"))
+	r.founded(c, id.String(), old, address, kept)
+	r.next(c, o.config, false)
+	if len(s.Others) > 0 {
+		r.printf(`  5. If an old node's disk becomes readable, list the events that this node lacks before
+     you reuse it:      sudo rondo recover --missed %d
+`, s.Last)
+	}
+	return r.err
+}
+
+// survivor prints what the node has and what may be lost.
+func (r *report) survivor(s *recovery.Survivor) {
+	r.row("node", "%s of cluster %s", s.NodeID, s.State.ClusterID)
+	r.row("last entry", "%d of term %d, at %s (%s ago)", s.Last, s.Term, clock(s.State.NowMs), ago(s.State.NowMs))
+	r.row("contains", "%s", cli.Count(s.State.Conversations.Len(), "conversation"))
+	r.row("may be lost", "later entries that only the other nodes had; usually none, or the last few writes")
+	if s.Quarantine != nil {
+		r.row("warning", "%v", s.Quarantine)
+	}
+	if s.Doubt != "" {
+		r.row("warning", "this node may have lost its own last entries (%s); recover from another node if one has a later entry", s.Doubt)
+	}
+	for i, m := range s.Others {
+		name := ""
+		if i == 0 {
+			name = "other nodes"
+		}
+		r.row(name, "%s at %s", m.ID, m.Address)
+	}
+}
+
+func stillThere(alive []recovery.Member) error {
+	var list []string
+	for _, m := range alive {
+		list = append(list, m.ID+" at "+m.Address)
+	}
+	return fmt.Errorf("these nodes are still reachable: %s. If they can run, start this node instead, and the old cluster will "+
+		"continue. Otherwise, stop them permanently (sudo systemctl disable --now rondo) and try again. Nothing was changed", strings.Join(list, ", "))
+}
+
+// consent requires the operator to confirm that the old nodes are shut down, which cannot be
+// verified.
+func (o *recoverOptions) consent(in io.Reader, out io.Writer, s *recovery.Survivor) error {
+	if o.off && (o.yes || !o.asks()) || len(s.Others) == 0 && o.yes {
+		return nil
+	}
+	if !o.asks() {
+		return errors.New("cannot prompt without a terminal: confirm that the old nodes are shut down with --yes --old-nodes-are-off. Nothing was changed")
+	}
+	fmt.Fprintf(out, `
+No other node responds, but this machine may only be partitioned from them. If they are
+still running, you will have two clusters assigning the same customers (split brain).
+
+Type %q to confirm that every other node is permanently shut down: `, gone)
+	answer, _ := bufio.NewReader(in).ReadString('\n') // EOF means no
+	if strings.ToLower(strings.Trim(strings.TrimSpace(answer), `"`)) != gone {
+		return errors.New("nothing was changed")
+	}
+	return nil
+}

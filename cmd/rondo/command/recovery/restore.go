@@ -1,0 +1,152 @@
+package recovery
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"time"
+
+	"github.com/google/uuid"
+	"github.com/spf13/cobra"
+
+	"github.com/rondohq/rondo/cluster/archive"
+	"github.com/rondohq/rondo/cluster/storage"
+	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
+	"github.com/rondohq/rondo/cmd/rondo/server"
+	"github.com/rondohq/rondo/fsm"
+)
+
+const restoreHelp = `Create a NEW cluster from a backup, in the data directory of a stopped node. The
+cluster continues from the backup with its conversations, turns, idempotency keys
+and log index. The node is its only voter, and the other nodes then join it.
+
+FROM is a snapshot file or a backup location: a directory or s3://bucket/prefix.
+For a location, the newest readable backup is used. If the location has backups of
+several clusters, the command asks which one you mean; see --cluster.
+
+Contacts erased and tokens revoked since the backup are removed again, using the
+list stored with the backups. Outgoing requests are paused until "rondo resume",
+because the old cluster may already have sent them. Backups are on hold until then
+too, so that a rehearsal writes nothing to the backup location.
+
+The new cluster has a new id and rejects nodes of the old cluster.`
+
+type restoreOptions struct {
+	source
+
+	config  string
+	list    bool
+	without bool
+	replace bool
+}
+
+// RestoreCommand returns `rondo restore`.
+func RestoreCommand() *cobra.Command {
+	var o restoreOptions
+	cmd := &cobra.Command{
+		Use:   "restore [FROM]",
+		Short: "Create a new cluster from a backup",
+		Long:  restoreHelp,
+		Example: `  rondo restore --list /var/backups/rondo
+  rondo restore /var/backups/rondo --config /etc/rondo/rondo.toml
+  rondo restore backup.snapshot --config /etc/rondo/rondo.toml`,
+		Args: cobra.MaximumNArgs(1),
+	}
+	f := ofNode(cmd)
+	f.StringVar(&o.config, "config", "", configUsage)
+	f.StringVar(&o.name, "backup", "", "name of the backup to restore; see --list")
+	f.StringVar(&o.cluster, "cluster", "", "id of the cluster to restore, if the location has backups of several; see --list")
+	f.BoolVar(&o.list, "list", false, "list the available backups and exit")
+	f.StringVar(&o.identity, "identity", "", "age identity file for encrypted backups")
+	f.BoolVar(&o.without, "without-removals", false, "do not reapply erasures and revocations made since the backup; use this if their list is unreadable")
+	f.BoolVar(&o.replace, "replace", false, "replace the existing state in the data directory, keeping a copy of it")
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		o.config = configOf(o.config)
+		config, err := server.LoadStopped(o.config, os.Environ(), cmd.Flags())
+		if err != nil && !o.list {
+			return cli.Usage("configuration:\n%w", err)
+		}
+		if len(args) > 0 {
+			o.from = args[0]
+		}
+		if cli.OnKeyboard() {
+			o.answers = cmd.InOrStdin()
+		}
+		if err := o.open(config); err != nil {
+			return err
+		}
+		if o.list {
+			return o.show(cmd.Context(), cmd.OutOrStdout())
+		}
+		return o.restore(cmd.Context(), config, cmd.OutOrStdout(), cmd.ErrOrStderr())
+	}
+	return cmd
+}
+
+// restore creates the cluster. It reads and validates everything before it modifies the data
+// directory.
+func (o *restoreOptions) restore(ctx context.Context, c server.Config, out, progress io.Writer) error {
+	if err := o.mayFound(c.DataDir); err != nil {
+		return err
+	}
+	taken, err := o.read(ctx, progress)
+	if err != nil {
+		return err
+	}
+	s := taken.state
+	removed, err := o.removed(ctx, taken)
+	if err != nil {
+		return err
+	}
+	id, err := uuid.NewRandom()
+	if err != nil {
+		return fmt.Errorf("generate a cluster id: %w", err)
+	}
+	old, from, conversations := s.ClusterID, s.NowMs, s.Conversations.Len()
+	barred := server.StillRemoved(c, s)
+	changed, err := fsm.Restore(s, id.String(), removed.list, time.Now().UnixMilli())
+	if err != nil {
+		return err
+	}
+	for _, row := range barred {
+		s.Nodes.Put(row)
+	}
+	address := cmp.Or(c.Cluster.Advertise, c.Cluster.Listen)
+	kept, err := storage.Replace(c.DataDir, storage.Foundation{
+		NodeID: c.NodeID, ClusterID: s.ClusterID, Address: address, Index: s.Index, Term: s.Term,
+		Write: func(w io.Writer) error { return archive.Write(w, s) },
+	})
+	if err != nil {
+		return fmt.Errorf("restore into %s: %w", c.DataDir, err)
+	}
+	r := report{out: out}
+	r.row("restored", "%s, as of %s (%s ago)", cli.Count(conversations, "conversation"), clock(from), ago(from))
+	r.row("from", "%s", taken.name)
+	r.row("removed", "%s", removed.says(changed))
+	r.row("paused", "outgoing requests: %s until rondo resume", waiting(changed.Calls))
+	r.row("", "backups: none is taken until rondo resume")
+	for _, line := range carrySettings(o.config, c, s.Settings.Egress.Leader) {
+		r.row("settings", "%s", line)
+	}
+	r.founded(c, s.ClusterID, old, address, kept)
+	r.next(c, o.config, true)
+	return r.err
+}
+
+// mayFound fails early if the data directory has existing state and --replace is not set.
+func (o *restoreOptions) mayFound(dir string) error {
+	if kept, finished, err := storage.FinishReplace(dir); err != nil || finished {
+		return errors.Join(err, fmt.Errorf("an interrupted restore or recovery of %s has now been completed (the previous state is saved in %s): start "+
+			"the node, or use --replace to restore again", dir, filepath.Join(dir, kept)))
+	}
+	id, err := storage.NodeIDOf(dir)
+	if err != nil || id == "" || o.replace {
+		return err
+	}
+	return fmt.Errorf("%s contains the state of node %s. To replace it with the backup, add --replace; a copy is kept. To continue "+
+		"with the existing state, start the node or see rondo recover", dir, id)
+}

@@ -1,0 +1,84 @@
+package recovery
+
+import (
+	"bytes"
+	"os"
+	"path/filepath"
+	"reflect"
+	"testing"
+
+	"github.com/rondohq/rondo/cluster/archive"
+	"github.com/rondohq/rondo/cluster/recovery"
+	"github.com/rondohq/rondo/fsm/store"
+)
+
+// rowsOf returns the rows of each table of a state.
+func rowsOf(s *store.State) map[string][]any {
+	tables, state := map[string][]any{}, reflect.ValueOf(s).Elem()
+	for i := range state.NumField() {
+		all := state.Field(i).MethodByName("All")
+		if !all.IsValid() {
+			continue
+		}
+		rows := []any{}
+		for row := range all.Call(nil)[0].Seq() {
+			rows = append(rows, row.Interface())
+		}
+		tables[state.Type().Field(i).Name] = rows
+	}
+	return tables
+}
+
+// TestRestoreKeepsEveryRow of snapshots that releases have saved with every kind of command,
+// but for what a new cluster has anew: its nodes, and what tells of the restore.
+func TestRestoreKeepsEveryRow(t *testing.T) {
+	files, err := filepath.Glob("../../testdata/released/*.snapshot")
+	if err != nil || len(files) == 0 {
+		t.Fatal("there are no released snapshots", err)
+	}
+	filled := map[string]int{}
+	for _, file := range files {
+		f, err := os.Open(file)
+		if err != nil {
+			t.Fatal(err)
+		}
+		saved, err := archive.Read(f)
+		if f.Close(); err != nil {
+			t.Fatal(err)
+		}
+		dir := filepath.Join(t.TempDir(), "data")
+		cmd := RestoreCommand()
+		cmd.SetArgs([]string{file, "--node-id", "n1", "--data-dir", dir, "--cluster-initial-voters", "n1=127.0.0.1:5101"})
+		var out bytes.Buffer
+		cmd.SetOut(&out)
+		cmd.SetErr(&out)
+		if err := cmd.ExecuteContext(t.Context()); err != nil {
+			t.Fatalf("%v\n%s", err, &out)
+		}
+		s, err := recovery.Read(dir)
+		if err != nil {
+			t.Fatal(err)
+		}
+		before, after := rowsOf(saved), rowsOf(s.State)
+		for name, rows := range before {
+			filled[name] += len(rows)
+			if name == "Nodes" || name == "Keys" {
+				continue
+			}
+			if name == "Sessions" {
+				rows = []any{} // a restore signs everyone out
+			}
+			if !reflect.DeepEqual(rows, after[name]) {
+				t.Errorf("%s: %s had %d rows and has %d, or they differ", filepath.Base(file), name, len(rows), len(after[name]))
+			}
+		}
+		if s.State.Records.Bytes() < saved.Records.Bytes() || len(after["Keys"]) < len(before["Keys"]) {
+			t.Errorf("%s: records or keys are lost", filepath.Base(file))
+		}
+	}
+	for name, rows := range filled {
+		if rows == 0 {
+			t.Logf("no release has saved any %s", name)
+		}
+	}
+}

@@ -1,0 +1,206 @@
+package recovery
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"slices"
+	"text/tabwriter"
+	"time"
+
+	"github.com/rondohq/rondo/cluster/backup"
+	"github.com/rondohq/rondo/cmd/rondo/command/snapshot"
+	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
+	"github.com/rondohq/rondo/cmd/rondo/server"
+	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
+)
+
+// A source is where the backup comes from.
+type source struct {
+	from     string // the FROM argument
+	name     string // backup name; "" for the newest readable one
+	cluster  string // id of the cluster whose backups count; "" if the location has only one
+	identity string
+
+	answers io.Reader // the operator's input; nil without a terminal
+
+	place *backup.Place // nil if from is a file outside a backup location
+}
+
+// A backupState is a backup that was read.
+type backupState struct {
+	name  string
+	state *store.State
+}
+
+// open determines whether s.from is a file or a backup location.
+func (s *source) open(c server.Config) error {
+	if s.from == "" {
+		return s.openConfigured(c)
+	}
+	from := s.from
+	if info, err := os.Stat(from); err == nil {
+		if from, err = filepath.Abs(from); err != nil {
+			return fmt.Errorf("find %s: %w", s.from, err)
+		}
+		if !info.IsDir() {
+			return s.openFile(from, c)
+		}
+	}
+	var err error
+	s.place, err = backup.Open(from, c.Backup.Options())
+	return err
+}
+
+// openFile treats a file inside a backup location as one of its backups, so that the list of
+// removals is found and encrypted files can be read.
+func (s *source) openFile(path string, c server.Config) error {
+	place, err := backup.Open(filepath.Dir(path), c.Backup.Options())
+	if err != nil {
+		return err
+	}
+	list, err := place.List(context.Background())
+	if err != nil {
+		return err
+	}
+	if slices.ContainsFunc(list, func(e backup.Entry) bool { return e.Name == filepath.Base(path) }) {
+		s.place, s.name = place, filepath.Base(path)
+	}
+	return nil
+}
+
+// openConfigured selects the first configured location that has backups.
+func (s *source) openConfigured(c server.Config) error {
+	places, err := c.Backup.Places()
+	if err != nil {
+		return err
+	}
+	if len(places) == 0 {
+		return cli.Usage("specify a snapshot file, a backup directory or s3://bucket/prefix (backup.to is not set in the configuration)")
+	}
+	var failures []error
+	for _, place := range places {
+		list, err := place.List(context.Background())
+		if err == nil && len(list) > 0 {
+			s.place = place
+			return nil
+		}
+		failures = append(failures, cmp.Or(err, fmt.Errorf("%s has no backups", place)))
+	}
+	return errors.Join(failures...)
+}
+
+// read reads the named backup, or the newest readable one.
+func (s *source) read(ctx context.Context, progress io.Writer) (backupState, error) {
+	if s.place == nil {
+		f, err := os.Open(s.from)
+		if err != nil {
+			return backupState{}, fmt.Errorf("open the snapshot: %w", err)
+		}
+		return readBackup(s.from, f)
+	}
+	if s.name != "" {
+		return s.readNamed(ctx, s.name)
+	}
+	list, err := s.place.List(ctx)
+	if err == nil {
+		list, err = s.ofOneCluster(list, progress)
+	}
+	if err != nil {
+		return backupState{}, err
+	}
+	var failures []error
+	for _, e := range slices.Backward(list) {
+		taken, err := s.readNamed(ctx, e.Name)
+		if err == nil {
+			err = notFuture(taken)
+		}
+		if err == nil || ctx.Err() != nil || errors.Is(err, backup.ErrStalled) { // no reason to restore older data
+			return taken, err
+		}
+		fmt.Fprintf(progress, "%v; trying the previous backup\n", err)
+		failures = append(failures, err)
+	}
+	if len(failures) == 0 {
+		return backupState{}, fmt.Errorf("%s has no backups", s.place)
+	}
+	return backupState{}, fmt.Errorf("none of the %d backups in %s can be read; the newest: %w", len(list), s.place, failures[0])
+}
+
+func (s *source) readNamed(ctx context.Context, name string) (backupState, error) {
+	body, err := s.place.Read(ctx, name, s.identity)
+	if err != nil {
+		return backupState{}, err
+	}
+	return readBackup(s.place.String()+"/"+name, body)
+}
+
+func readBackup(name string, body io.ReadCloser) (backupState, error) {
+	state, err := snapshot.Read(name, body)
+	return backupState{name, state}, err
+}
+
+// show lists the backups.
+func (s *source) show(ctx context.Context, out io.Writer) error {
+	if s.place == nil {
+		return cli.Usage("--list needs a backup location, but %s is a single file: use rondo snapshot inspect", s.from)
+	}
+	list, err := s.place.List(ctx)
+	if err != nil {
+		return err
+	}
+	if len(list) == 0 {
+		_, err := fmt.Fprintf(out, "There are no backups in %s.\n", s.place)
+		return err
+	}
+	w := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
+	fmt.Fprintln(w, "TAKEN\tAGE\tBYTES\tCLUSTER\tBACKUP")
+	for _, e := range list {
+		fmt.Fprintf(w, "%s\t%s\t%d\t%s\t%s\n", clock(e.Time.UnixMilli()), ago(e.Time.UnixMilli()), e.Bytes, e.Cluster, e.Name)
+	}
+	return w.Flush()
+}
+
+// removals are the erasures and revocations made after the backup.
+type removals struct {
+	list  fsm.Removed
+	known bool
+	upTo  time.Time // the list is complete up to this time
+}
+
+// removed reads the list of removals that is stored with the backups.
+func (o *restoreOptions) removed(ctx context.Context, taken backupState) (removals, error) {
+	if o.place == nil || o.without {
+		return removals{}, nil
+	}
+	list, err := backup.ReadRemoved(ctx, o.place)
+	if err == nil && list.UpToDate.IsZero() {
+		err = fmt.Errorf("%s has no list of erased contacts and revoked tokens", o.place)
+	}
+	if err != nil {
+		return removals{}, fmt.Errorf("%w. Nothing was restored, because contacts erased and tokens revoked since the backup would come back. To "+
+			"continue anyway, add --without-removals, then erase and revoke them manually before you allow access", err)
+	}
+	r := removals{known: true, upTo: list.UpToDate}
+	list = list.Since(time.UnixMilli(taken.state.NowMs))
+	for _, c := range list.Contacts {
+		r.list.Contacts = append(r.list.Contacts, store.ContactID(c.ID))
+	}
+	for _, t := range list.Tokens {
+		r.list.Tokens = append(r.list.Tokens, fsm.RevokedSecrets{Token: store.TokenID(t.Token), MadeBeforeMs: t.MadeBefore.UnixMilli(), FromMs: t.Time.UnixMilli()})
+	}
+	return r, nil
+}
+
+// says describes the removals that were reapplied.
+func (r removals) says(changed fsm.Restoration) string {
+	if !r.known {
+		return "nothing: there is no list of later erasures and revocations. Reapply them manually before you allow access"
+	}
+	return fmt.Sprintf("%s erased and %s revoked after the backup, up to %s", cli.Count(changed.Contacts, "contact"), cli.Count(changed.Tokens, "token"), clock(r.upTo.UnixMilli()))
+}

@@ -1,0 +1,170 @@
+// Package report implements `rondo report`, which prints the reports on fairness, waiting
+// times and the current state of the teams.
+//
+// Start with command.go, then turns.go, waiting.go and overview.go (the tables).
+package report
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"net/url"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
+	"github.com/rondohq/rondo/fsm/input/hours"
+	"github.com/rondohq/rondo/httpapi/client"
+)
+
+// formCSV is an output format that only reports support.
+const formCSV = "csv"
+
+const (
+	reportHelp = `Report on turns per agent, on waiting times and service levels, and on the current
+state of the teams. Use -o csv to export a report for a spreadsheet.`
+	reportExamples = `  rondo report turns --team sales --from 28d
+  rondo report waiting --from 2026-12-01 --to 2026-12-31 --zone Europe/Berlin
+  rondo report turns -o csv > turns.csv`
+
+	turnsHelp = `Show each agent's turns and fair share. The fair share is the agent's weighted
+share of the turns taken while they were a member. WHY explains the difference.`
+	turnsExamples = `  rondo report turns --from 7d
+  rondo report turns --team sales,support --from 2026-12-01 --to 2026-12-31`
+
+	waitingHelp = `Show the time until a conversation was assigned (WAITED) and until the first reply
+(REPLY), as median, 95th percentile and maximum, followed by the median time to
+later replies and to resolution, and the service level. Customers who are still
+waiting count with their time so far.`
+	waitingExamples = `  rondo report waiting --from 7d
+  rondo report waiting --team sales --by hour --zone Europe/Berlin
+  rondo report waiting --from 7d --by agent --compare previous --hours inbox`
+
+	overviewHelp = `Show each team's waiting customers, available agents, load and service level
+today. Teams in trouble come first.`
+	overviewExamples = `  rondo report overview
+  rondo report overview --zone Europe/Berlin -o csv`
+)
+
+// Command returns `rondo report`. defaults are the servers to use if none is specified.
+func Command(defaults []string) *cobra.Command {
+	o := cli.New(defaults)
+	cmd := &cobra.Command{Use: "report", Short: "Report on fairness and waiting times", Long: reportHelp + "\n\n" + cli.ExitHelp, Example: reportExamples}
+	o.Attach(cmd)
+	cmd.PersistentFlags().Lookup("output").Usage = "output format: table, json, yaml or csv"
+	by := ""
+	waiting := reportOf(o, "waiting", func(p *cli.Printer, raw []byte) error { return showWaiting(p, raw, by) }, periodFlags, waitingFlags)
+	waiting.Short, waiting.Long, waiting.Example = "Show customer waiting times", waitingHelp, waitingExamples
+	waiting.Flags().StringVar(&by, "by", "", "group by "+strings.Join(groupings, ", ")+" (default: team and inbox)")
+	_ = waiting.RegisterFlagCompletionFunc("by", cobra.FixedCompletions(groupings, cobra.ShellCompDirectiveNoFileComp))
+	turns := reportOf(o, "turns", showTurns, periodFlags)
+	turns.Short, turns.Long, turns.Example = "Show each agent's turns and fair share", turnsHelp, turnsExamples
+	overview := reportOf(o, "overview", showOverview)
+	overview.Short, overview.Long, overview.Example = "Show the current state of every team", overviewHelp, overviewExamples
+	cmd.AddCommand(overview, settingsCommand(o), turns, waiting)
+	cli.Strict(cmd)
+	return cmd
+}
+
+// A queryFlag sets the query parameter of the same name, with underscores for hyphens.
+type queryFlag struct{ name, usage string }
+
+var (
+	commonFlags = []queryFlag{
+		{"team", "filter by teams, comma-separated"},
+		{"inbox", "filter by inboxes, comma-separated"},
+		{"zone", "time zone for days and hours, such as Europe/Berlin (default: that of the office hours, or UTC)"},
+	}
+	periodFlags = []queryFlag{
+		{"from", "start: a date, a timestamp, or an age such as 7d (default: the oldest retained data)"},
+		{"to", "end: a date (inclusive) or a timestamp (default: now)"},
+	}
+	waitingFlags = []queryFlag{
+		{"hours", "time that counts: always, inbox (its office hours) or a schedule (default: always)"},
+		{"within-seconds", "also count the replies within this many seconds"},
+		{"compare", "previous: also show the period before; requires --from"},
+	}
+)
+
+// reportOf returns the command of one report.
+func reportOf(o *cli.Options, name string, show func(*cli.Printer, []byte) error, more ...[]queryFlag) *cobra.Command {
+	cmd := &cobra.Command{Use: name, Args: cobra.NoArgs}
+	filters := map[string]*string{}
+	for _, f := range slices.Concat(commonFlags, slices.Concat(more...)) {
+		filters[strings.ReplaceAll(f.name, "-", "_")] = cmd.Flags().String(f.name, "", f.usage)
+	}
+	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
+		query := url.Values{}
+		for name, value := range filters {
+			if *value != "" {
+				query.Set(name, *value)
+			}
+		}
+		table := o.Output == formCSV
+		switch {
+		case table:
+			query.Set("format", formCSV)
+			o.Output = cli.FormTable
+		case o.Output == cli.FormName:
+			return cli.Usage("--output is %q: use table, json, yaml or csv", o.Output)
+		}
+		var raw []byte
+		if err := o.Call(cmd.Context(), func(ctx context.Context, c *client.Client) error {
+			_, err := c.Do(ctx, http.MethodGet, "/v1/reports/"+name+"?"+query.Encode(), nil, &raw)
+			return err
+		}); err != nil {
+			return err
+		}
+		p := o.Printer(cmd)
+		if table {
+			return p.Data(raw)
+		}
+		if done, err := p.Raw(raw); done {
+			return err
+		}
+		return show(p, raw)
+	}
+	return cmd
+}
+
+// A period is the time range of a report.
+type period struct {
+	From, To  *time.Time
+	Zone      string
+	KeptSince *time.Time `json:"kept_since"`
+	Truncated bool
+}
+
+// tell prints the report's heading and notes any data that is no longer retained.
+func (p period) tell(out *cli.Printer, what string) error {
+	if p.From != nil {
+		what += " from " + p.in(*p.From)
+	}
+	if p.To != nil {
+		what += " to " + p.in(*p.To)
+	}
+	if err := out.Line("%s (%s)", what, p.Zone); err != nil || !p.Truncated || p.KeptSince == nil {
+		return err
+	}
+	return out.Line("Data before %s is no longer retained and is not included.", p.in(*p.KeptSince))
+}
+
+// in shows a time in the zone of the report.
+func (p period) in(t time.Time) string {
+	zone, err := hours.Load(p.Zone)
+	if err != nil {
+		zone = time.UTC
+	}
+	return t.In(zone).Format(time.DateTime)
+}
+
+func read(raw []byte, into any) error {
+	if err := json.Unmarshal(raw, into); err != nil {
+		return fmt.Errorf("read the report: %w", err)
+	}
+	return nil
+}

@@ -1,0 +1,150 @@
+package report
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
+)
+
+// groupings are the values of --by.
+var groupings = []string{"team", "inbox", "agent", "hour", "day"}
+
+type waitingReport struct {
+	period
+	PerAgent                            *bool `json:"per_agent"` // nil from a node of an earlier release
+	All                                 figures
+	Teams, Inboxes, Agents, Hours, Days []group
+	Previous                            *waitingReport
+}
+
+// A group holds the figures of one team, inbox, agent, hour or day.
+type group struct {
+	Team, Inbox, Agent, Day, Date string
+	Hour                          int
+	figures
+}
+
+type figures struct {
+	Came, Waiting, Unanswered     int
+	Waited, Resolution, Abandoned took
+	FirstReply                    took  `json:"first_reply"`
+	NextReply                     took  `json:"next_reply"`
+	Level                         level `json:"service_level"`
+}
+
+type took struct {
+	Count, Ongoing int
+	Within         *int
+	Median         *int `json:"median_seconds"`
+	P95            *int `json:"p95_seconds"`
+	Longest        *int `json:"longest_seconds"`
+}
+
+// A level is a service level.
+type level struct {
+	Percent *float64
+	Target  *float64 `json:"target_percent"`
+}
+
+func (l level) String() string {
+	switch {
+	case l.Percent == nil:
+		return "-"
+	case l.Target == nil:
+		return fmt.Sprintf("%g%%", *l.Percent)
+	default:
+		return fmt.Sprintf("%g%% (target %g%%)", *l.Percent, *l.Target)
+	}
+}
+
+func showWaiting(p *cli.Printer, raw []byte, by string) error {
+	if by != "" && !slices.Contains(groupings, by) {
+		return cli.Usage("--by is %q: use %s", by, strings.Join(groupings, ", "))
+	}
+	var r waitingReport
+	if err := read(raw, &r); err != nil {
+		return err
+	}
+	if by == "agent" && r.PerAgent != nil && !*r.PerAgent {
+		return p.Line(agentsOff)
+	}
+	if err := r.show(p, "Conversations", by); err != nil || r.Previous == nil {
+		return err
+	}
+	return r.Previous.show(p, "Conversations in the previous period", by)
+}
+
+func (r waitingReport) show(p *cli.Printer, title, by string) error {
+	if err := r.tell(p, fmt.Sprintf("%s: %d", title, r.All.Came)); err != nil || len(r.Teams) == 0 && r.All.Came == 0 {
+		return err
+	}
+	rows := [][]cli.Cell{r.All.row("all")}
+	for i, groups := range [][]group{r.Teams, r.Inboxes, r.Agents, r.Hours, r.Days} {
+		if grouping := groupings[i]; by == grouping || by == "" && (grouping == "team" || grouping == "inbox") {
+			for _, g := range groups {
+				rows = append(rows, g.row(g.label(grouping)))
+			}
+		}
+	}
+	columns := []string{"GROUP", "RECEIVED", "WAITED", "95%", "LONGEST", "REPLY", "95%", "LONGEST", "WAITING", "UNANSWERED", "NEXT REPLY", "RESOLVED", "SERVICE LEVEL"}
+	if r.All.FirstReply.Within != nil {
+		columns = append(columns, "REPLIED WITHIN")
+	}
+	if err := p.Table(columns, rows); err != nil || r.All.Abandoned.Count == 0 {
+		return err
+	}
+	left := r.All.Abandoned
+	return p.Line("Abandoned: %d, after a median wait of %s and at most %s.", left.Count, lasting(left.Median), lasting(left.Longest))
+}
+
+func (g group) label(grouping string) string {
+	switch {
+	case grouping == "hour":
+		return fmt.Sprintf("%s %02d:00", g.Day, g.Hour)
+	case grouping == "day":
+		return g.Date
+	case grouping == "team" && g.Team == "":
+		return "no team"
+	default:
+		return grouping + " " + g.Team + g.Inbox + g.Agent
+	}
+}
+
+func (f figures) row(of string) []cli.Cell {
+	reply := f.FirstReply
+	row := cells(of, f.Came, lasting(f.Waited.Median), lasting(f.Waited.P95), lasting(f.Waited.Longest),
+		lasting(reply.Median), lasting(reply.P95), lasting(reply.Longest), f.Waiting, max(f.Unanswered, reply.Ongoing),
+		lasting(f.NextReply.Median), lasting(f.Resolution.Median), f.Level)
+	if reply.Within != nil {
+		row = append(row, cli.Cell{Text: fmt.Sprintf("%d of %d", *reply.Within, reply.Count+reply.Ongoing)})
+	}
+	return row
+}
+
+func cells(values ...any) (row []cli.Cell) {
+	for _, value := range values {
+		row = append(row, cli.Cell{Text: fmt.Sprint(value)})
+	}
+	return row
+}
+
+// lasting formats a duration with at most two units.
+func lasting(seconds *int) string {
+	if seconds == nil {
+		return "-"
+	}
+	const day = 24 * time.Hour
+	switch d := time.Duration(*seconds) * time.Second; {
+	case d < time.Minute:
+		return fmt.Sprintf("%d s", d/time.Second)
+	case d < time.Hour:
+		return fmt.Sprintf("%d min %d s", d/time.Minute, d%time.Minute/time.Second)
+	case d < day:
+		return fmt.Sprintf("%d h %d min", d/time.Hour, d%time.Hour/time.Minute)
+	default:
+		return fmt.Sprintf("%d d %d h", d/day, d%day/time.Hour)
+	}
+}

@@ -1,0 +1,381 @@
+package resource
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"net/url"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/rondohq/rondo/cmd/rondo/internal/catalog"
+	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
+	"github.com/rondohq/rondo/httpapi/client"
+)
+
+// An action describes a command that sends one API request.
+type action struct {
+	under string // parent command, such as "members"; "" for the noun itself
+	use   string // "assign CONVERSATION AGENT"
+	short string
+	args  []string // plural noun of each argument, for completion; "" for free text
+	call  string   // "PUT /v1/agents/{0}/presence", with {0} and {1} for arguments
+	// Request fields set by flags or arguments. A pointer that starts with ? is a query
+	// parameter, and {1}/pointer takes its value from argument 1.
+	fields []catalog.Field
+	body   cli.Doc             // fixed fields of the request body
+	fill   func(cli.Doc) error // completes the body; may be nil
+	show   func(*cli.Printer, []byte) error
+	waits  bool // --wait waits for the conversation's assignee
+}
+
+// confirmed is the pointer of a confirmation flag, which is required but not sent.
+const confirmed = "!"
+
+// fromArg returns a field that stores argument n at pointer in the request body.
+func fromArg(n int, pointer string) catalog.Field {
+	return catalog.Field{Pointer: fmt.Sprintf("{%d}%s", n, pointer)}
+}
+
+// add adds a to cmd, creating the parent command a.under if necessary.
+func add(cmd *cobra.Command, o *cli.Options, a action) {
+	if a.under == "" {
+		cmd.AddCommand(a.command(o))
+		return
+	}
+	for _, sub := range cmd.Commands() {
+		if sub.Name() == a.under {
+			sub.AddCommand(a.command(o))
+			return
+		}
+	}
+	between := &cobra.Command{Use: a.under, Short: betweenShort[a.under]}
+	between.AddCommand(a.command(o))
+	cmd.AddCommand(between)
+}
+
+var betweenShort = map[string]string{
+	"calendar": "Manage an agent's out-of-office calendar",
+	"identity": "Manage an agent's linked SSO account (OpenID Connect)",
+	"members":  "Add or remove members", "access": "Grant or revoke access",
+	"runs": "Manage rule runs that are waiting", "criteria": "Manage the criteria for qualified contacts",
+	"numbering": "Manage the default country for phone numbers",
+	"settings":  "Manage which contacts form an account",
+	"owner":     "Set or clear the owner", "team": "Remove a conversation from its team",
+}
+
+// aliases are alternative names of actions, by command name.
+var aliases = map[string][]string{"exchange": {"rotate"}, "passed-over": {"skipped"}}
+
+func (a action) command(o *cli.Options) *cobra.Command {
+	cmd := &cobra.Command{Use: a.use, Short: a.short, Args: cobra.ExactArgs(len(a.args)), ValidArgsFunction: completeArgs(o, a.args...)}
+	cmd.Aliases = aliases[cmd.Name()]
+	if !a.changes() && len(a.args) > 0 && a.args[0] == "conversations" {
+		cmd.Annotations = looking
+	}
+	texts, lists := map[string]*string{}, map[string]*[]string{}
+	for _, f := range a.fields {
+		if f.Flag == "" {
+			continue
+		}
+		help := f.Help
+		if f.Choices != nil {
+			help += ": " + strings.Join(f.Choices, ", ")
+		}
+		if f.Kind == catalog.Mapping {
+			lists[f.Flag] = cmd.Flags().StringArray(f.Flag, nil, help)
+			continue
+		}
+		texts[f.Flag] = cmd.Flags().String(f.Flag, "", help)
+		if f.Kind == catalog.Bool {
+			cmd.Flags().Lookup(f.Flag).NoOptDefVal = "true"
+		}
+		completeField(cmd, o, f)
+	}
+	if a.changes() {
+		what := "every node has applied the change"
+		if a.waits {
+			what = "the conversation has an assignee (exit code 1 if it needs manual assignment, 4 on timeout)"
+		}
+		o.AttachChanges(cmd, what)
+	}
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		body, query, err := a.said(cmd, args, texts, lists)
+		if err != nil {
+			return err
+		}
+		if a.fill != nil {
+			if err := a.fill(body); err != nil {
+				return err
+			}
+		}
+		method, path := a.request(args, query)
+		return byFlags(a.run(cmd, o, method, path, body), a.fields, a.use)
+	}
+	return cmd
+}
+
+func (a action) changes() bool {
+	return !strings.HasPrefix(a.call, http.MethodGet) && !strings.HasSuffix(a.call, "/preview")
+}
+
+// request returns the HTTP method and path for the given arguments.
+func (a action) request(args []string, query url.Values) (method, path string) {
+	method, path, _ = strings.Cut(a.call, " ")
+	for i, arg := range args {
+		path = strings.ReplaceAll(path, fmt.Sprintf("{%d}", i), url.PathEscape(arg))
+	}
+	if len(query) > 0 {
+		mark := "?"
+		if strings.Contains(path, mark) {
+			mark = "&"
+		}
+		path += mark + query.Encode()
+	}
+	return method, path
+}
+
+// said builds the request body and query from arguments and flags.
+func (a action) said(cmd *cobra.Command, args []string, texts map[string]*string, lists map[string]*[]string) (cli.Doc, url.Values, error) {
+	body, query := cli.Doc{}, url.Values{}
+	for name, value := range a.body {
+		body[name] = value
+	}
+	for _, f := range a.fields {
+		if f.Flag == "" {
+			if err := setArg(body, f, args); err != nil {
+				return nil, nil, err
+			}
+			continue
+		}
+		var text string
+		switch list := lists[f.Flag]; {
+		case list != nil:
+			text = strings.Join(*list, ",")
+		default:
+			text = *texts[f.Flag]
+		}
+		if text == "" && f.Default != nil {
+			text = fmt.Sprint(f.Default) // flag syntax (true), not display syntax (yes)
+		}
+		if f.Pointer == confirmed {
+			if text != "true" {
+				return nil, nil, cli.Usage("--%s is required: %s", f.Flag, f.Help)
+			}
+			continue
+		}
+		if !cmd.Flags().Changed(f.Flag) && text == "" {
+			continue
+		}
+		value, err := f.Parse(text)
+		if err != nil {
+			return nil, nil, err
+		}
+		if len(f.Choices) > 0 && value != nil && !contains(f.Choices, text) {
+			return nil, nil, cli.Usage("--%s is %q: use %s", f.Flag, text, strings.Join(f.Choices, ", "))
+		}
+		if name, ok := strings.CutPrefix(f.Pointer, "?"); ok {
+			query.Set(name, cli.Text(value))
+		} else {
+			cli.Set(body, f.Pointer, value)
+		}
+	}
+	return body, query, nil
+}
+
+// setArg puts an argument into the body.
+func setArg(body cli.Doc, f catalog.Field, args []string) error {
+	text := args[int(f.Pointer[1]-'0')]
+	if f.Kind != catalog.Number {
+		cli.Set(body, f.Pointer[3:], text)
+		return nil
+	}
+	value, err := f.Parse(text)
+	if err != nil || value == nil {
+		return cli.Usage("%q is not a non-negative integer", text)
+	}
+	cli.Set(body, f.Pointer[3:], value)
+	return nil
+}
+
+func contains(list []string, word string) bool {
+	for _, w := range list {
+		if w == word {
+			return true
+		}
+	}
+	return false
+}
+
+// creates reports whether the action must fail if the id already exists. Only token creation
+// uses this: replacing a token would print a secret that does not work.
+func (a action) creates() bool { return strings.HasPrefix(a.use, "create ") }
+
+func (a action) run(cmd *cobra.Command, o *cli.Options, method, path string, body cli.Doc) error {
+	var raw []byte
+	err := o.Call(cmd.Context(), func(ctx context.Context, c *client.Client) error {
+		var sent any
+		if len(body) > 0 {
+			sent = body
+		}
+		options := o.Keyed()
+		if a.creates() {
+			options = append(options, client.IfMatch(0))
+		}
+		meta, err := c.Do(ctx, method, path, sent, &raw, options...)
+		if a.creates() {
+			err = thereAlready(err, tokenThere)
+		}
+		if err != nil || !o.Wait || !a.changes() {
+			return err
+		}
+		if a.waits {
+			return awaitAssignee(ctx, c, meta, &raw)
+		}
+		return cli.EveryNode(ctx, c, meta.Index)
+	})
+	var late *cli.LateError
+	if err != nil && !errors.As(err, &late) && !errors.Is(err, cli.ErrByHand) {
+		return err
+	}
+	if shown := a.show(o.Printer(cmd), raw); shown != nil {
+		return shown
+	}
+	return err
+}
+
+// awaitAssignee waits until the conversation in the response has an assignee, then replaces it
+// in *raw with its current state.
+func awaitAssignee(ctx context.Context, c *client.Client, meta *client.Meta, raw *[]byte) error {
+	doc, err := cli.DecodeDoc(*raw)
+	if err != nil {
+		return err
+	}
+	id, _ := cli.Get(doc, "/conversation/id")
+	if assignee, _ := cli.Get(doc, "/conversation/assignee"); assignee != nil {
+		return nil
+	}
+	now, err := cli.Assigned(ctx, c, cli.Text(id), meta.Index)
+	if now == nil {
+		return err
+	}
+	replaced, errEncode := replaceField(*raw, "conversation", now)
+	if errEncode != nil {
+		return errEncode
+	}
+	*raw = replaced
+	return err
+}
+
+// showAction prints the response to an action on a conversation.
+func showAction(p *cli.Printer, raw []byte) error {
+	return showNamed(p, raw, func(doc cli.Doc) error { return p.Text(inWords(p, doc)) })
+}
+
+// inWords describes a conversation's state in one line.
+func inWords(p *cli.Printer, doc cli.Doc) string {
+	field := func(pointer string) string {
+		v, _ := cli.Get(doc, pointer)
+		return cli.Text(v)
+	}
+	says := field("/conversation/id") + " " + besides(doc)
+	switch assignee := field("/conversation/assignee"); {
+	case ofContact(p, doc) != "":
+		says = ofContact(p, doc)
+	case field("/conversation/status") == "closed":
+		says += "is closed"
+	case assignee != "-":
+		says += "is assigned to " + p.Paint(cli.Green, assignee)
+	case field("/conversation/assignment/state") == "offered":
+		says += "is offered to " + p.Paint(cli.Yellow, field("/conversation/assignment/offer/agent"))
+	default:
+		says += "is unassigned: " + p.Paint(cli.Yellow, field("/conversation/assignment/state"))
+		if reason := field("/conversation/assignment/reason"); reason != "-" {
+			says += " (" + reason + ")"
+		}
+	}
+	if team := field("/conversation/team"); team != "-" {
+		says += ", team " + team
+	}
+	if doc["decision"] != nil {
+		says += fmt.Sprintf("; decision %s (%s)", field("/decision/id"), field("/decision/kind"))
+	}
+	return says + "\n"
+}
+
+// showNothing prints a response only if it has a body.
+func showNothing(p *cli.Printer, raw []byte) error {
+	if len(bytes.TrimSpace(raw)) == 0 {
+		return nil
+	}
+	return showThing(p, raw)
+}
+
+// showDeleted confirms a deletion. JSON and YAML output contain the deleted resource.
+func showDeleted(p *cli.Printer, raw []byte) error {
+	doc := cli.Doc{}
+	if len(bytes.TrimSpace(raw)) > 0 {
+		if done, err := p.Raw(raw); done {
+			return err
+		}
+		if v, err := cli.DecodeDoc(raw); err == nil { // the deletion succeeded even if the body cannot be decoded
+			doc = v
+		}
+	}
+	p.Warn(doc)
+	if doc["id"] == nil {
+		return p.Line("deleted")
+	}
+	return p.Line("%s deleted", nameOf(doc))
+}
+
+// showItems prints a single-page list.
+func showItems(columns []catalog.Column) func(*cli.Printer, []byte) error {
+	return func(p *cli.Printer, raw []byte) error {
+		if done, err := p.Raw(raw); done {
+			return err
+		}
+		doc, err := cli.DecodeDoc(raw)
+		if err != nil {
+			return err
+		}
+		items, _ := doc["items"].([]any)
+		docs := make([]cli.Doc, 0, len(items))
+		for _, item := range items {
+			if d, ok := item.(cli.Doc); ok {
+				docs = append(docs, d)
+			}
+		}
+		if p.Form == cli.FormName {
+			return names(p, docs)
+		}
+		return table(p, columns, docs)
+	}
+}
+
+// showExplained prints a plain-text response, or the explanation field of a JSON response.
+func showExplained(p *cli.Printer, raw []byte) error {
+	trimmed := bytes.TrimSpace(raw)
+	if len(trimmed) == 0 || trimmed[0] != '{' {
+		return p.Text(cli.Printable(string(trimmed)) + "\n")
+	}
+	return showDoc(p, raw, func(doc cli.Doc) error {
+		if text, ok := doc["explanation"].(string); ok {
+			return p.Text(cli.Printable(text) + "\n")
+		}
+		items, ok := doc["items"].([]any)
+		if !ok {
+			return p.Fields(raw)
+		}
+		for _, item := range items {
+			text, _ := cli.Get(item, "/explanation")
+			if err := p.Text(cli.Printable(cli.Text(text)) + "\n"); err != nil {
+				return err
+			}
+		}
+		return nil
+	})
+}

@@ -1,0 +1,75 @@
+package resource
+
+import (
+	"github.com/spf13/cobra"
+
+	"github.com/rondohq/rondo/cmd/rondo/internal/catalog"
+	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
+)
+
+// A group describes the commands of one noun.
+type group struct {
+	noun    *catalog.Noun
+	short   string
+	long    string
+	example string
+	actions []action
+	more    func(o *cli.Options) []*cobra.Command
+}
+
+var groups = []group{
+	{catalog.Agent, "Manage agents and their availability", agentHelp, agentExamples, agentActions, agentCommands},
+	{catalog.Group, "Manage groups of agents for use in teams and inboxes", groupHelp, groupExamples, groupActions, nil},
+	{catalog.Team, "Manage teams, members and rotations", teamHelp, teamExamples, teamActions, teamCommands},
+	{catalog.Inbox, "Manage inboxes, their access and assignment settings", inboxHelp, inboxExamples, inboxActions, inboxCommands},
+	{catalog.Contact, "Manage contacts and their owners", contactHelp, contactExamples, contactActions, nil},
+	{catalog.Account, "Manage accounts, so that colleagues share an owner", accountHelp, accountExamples, accountActions, nil},
+	{catalog.Conversation, "Open, assign, close and inspect conversations", conversationHelp, conversationExamples, conversationActions, conversationCommands},
+	{catalog.View, "Manage saved views of conversations", viewHelp, viewExamples, viewActions, viewCommands},
+	{catalog.Offer, "List, accept and decline offers", offerHelp, offerExamples, offerActions, nil},
+	{catalog.Rule, "Manage routing and automation rules", ruleHelp, ruleExamples, ruleActions, ruleCommands},
+	{catalog.Schedule, "Manage office hours, holidays and shifts", scheduleHelp, scheduleExamples, scheduleActions, scheduleCommands},
+	{catalog.Decision, "Inspect, undo and refund assignment decisions", decisionHelp, decisionExamples, decisionActions, nil},
+}
+
+// Commands returns a command for each noun. defaults are the servers to use if none is
+// specified.
+func Commands(defaults []string) []*cobra.Command {
+	var list []*cobra.Command
+	for _, g := range groups {
+		list = append(list, g.command(defaults))
+	}
+	list = append(list, presenceCommand(defaults), notificationCommand(defaults), tokenCommand(defaults), webhookCommand(defaults), connectorCommand(defaults))
+	list = append(list, explainCommand(defaults))
+	for _, cmd := range list {
+		cli.Strict(cmd)
+	}
+	return list
+}
+
+func (g group) command(defaults []string) *cobra.Command {
+	o := cli.New(defaults)
+	cmd := &cobra.Command{Use: g.noun.Name, Aliases: []string{g.noun.Plural}, Short: g.short, Long: g.long + "\n\n" + cli.ExitHelp, Example: g.example}
+	o.Attach(cmd)
+	cmd.AddCommand(listCommand(o, g.noun), showCommand(o, g.noun))
+	if g.noun.Configured() {
+		cmd.AddCommand(writeCommand(o, g.noun, true), writeCommand(o, g.noun, false), editCommand(o, g.noun),
+			revisionsCommand(o, g.noun), diffCommand(o, g.noun))
+	}
+	for _, a := range g.actions {
+		add(cmd, o, a)
+	}
+	switch g.noun {
+	case catalog.Rule:
+		ofRules(o, cmd)
+	case catalog.Contact:
+		ofContacts(o, cmd)
+	case catalog.Schedule:
+		ofSchedules(o, cmd)
+	}
+	if g.more != nil {
+		cmd.AddCommand(g.more(o)...)
+	}
+	suggesting(cmd, o)
+	return cmd
+}

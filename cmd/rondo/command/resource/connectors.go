@@ -1,0 +1,48 @@
+package resource
+
+import (
+	"slices"
+
+	"github.com/spf13/cobra"
+
+	"github.com/rondohq/rondo/cmd/rondo/command/connector"
+	"github.com/rondohq/rondo/cmd/rondo/command/importer"
+	"github.com/rondohq/rondo/cmd/rondo/command/key"
+	"github.com/rondohq/rondo/cmd/rondo/internal/catalog"
+	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
+)
+
+const (
+	connectorHelp = `Manage connectors. A connector delivers customer messages to an inbox from
+WhatsApp, Messenger, Instagram, Twilio, Chatwoot, Intercom, Zendesk, email,
+Telegram, or any other provider through a field mapping.
+
+"add" prompts for the required settings and prints what to configure at the
+provider. "list" shows whether messages are arriving and why any were rejected.`
+	connectorExamples = `  rondo connector add whatsapp --inbox support
+  rondo connector test whatsapp
+  rondo connector list
+  rondo connector set whatsapp --secret app_secret
+  rondo connector failed whatsapp       # list what could not be sent or synced
+  rondo connector match chatwoot        # show how agents are matched
+  rondo connector import chatwoot --dry-run`
+)
+
+var removeConnector = action{use: "remove CONNECTOR", short: "Remove a connector; conversations are kept and new deliveries are rejected", args: []string{"connectors"},
+	call: "DELETE /v1/connectors/{0}", show: showDeleted}
+
+// connectorCommand is `rondo connector`.
+func connectorCommand(defaults []string) *cobra.Command {
+	o := cli.New(defaults)
+	cmd := &cobra.Command{Use: "connector", Aliases: []string{"connectors"}, Short: "Manage connectors for WhatsApp, email, help desks and other providers", Long: connectorHelp + "\n\n" + cli.ExitHelp, Example: connectorExamples}
+	o.Attach(cmd)
+	cmd.AddCommand(listCommand(o, catalog.Connector), showCommand(o, catalog.Connector), editCommand(o, catalog.Connector), revisionsCommand(o, catalog.Connector), diffCommand(o, catalog.Connector), key.Command(o))
+	cmd.AddCommand(connector.Commands(o)...)
+	cmd.AddCommand(importer.DeskCommand(o, completeArgs(o, "connectors")))
+	cmd.AddCommand(dismissItemsCommand(o))
+	for _, a := range slices.Concat([]action{removeConnector}, failedItemActions, helpDeskActions) {
+		add(cmd, o, a)
+	}
+	suggesting(cmd, o)
+	return cmd
+}

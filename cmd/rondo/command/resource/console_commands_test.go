@@ -1,0 +1,175 @@
+package resource
+
+import (
+	"bytes"
+	"encoding/json"
+	"flag"
+	"os"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+
+	"github.com/rondohq/rondo/cmd/rondo/internal/catalog"
+	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
+)
+
+var update = flag.Bool("update", false, "write the commands that the console offers")
+
+const consoleCommands = "../../../../httpapi/console/src/data/commands.json"
+
+// A consoleCommand says how a person types a call of the API. The web console goes by it
+// when somebody wants what was clicked as a command.
+type consoleCommand struct {
+	Call  string               `json:"call"`            // with {} for each part of the path
+	Words string               `json:"words,omitempty"` // "agent away"; "": there is no command
+	Args  []string             `json:"args,omitempty"`  // the number of a part of the path, or a pointer into the body
+	Says  cli.Doc              `json:"says,omitempty"`  // what the body has to say, by pointer
+	Flags map[string][2]string `json:"flags,omitempty"` // the flag of a pointer, or of a ?parameter, and its kind
+	Rest  string               `json:"rest,omitempty"`  // "--yes"; "edit": any field by its pointer
+}
+
+// byHand are the commands that are no rows of the tables, and the calls without any.
+var byHand = []consoleCommand{
+	{Call: "DELETE /v1/agents/{}", Words: "agent delete", Args: []string{"0"}, Flags: map[string][2]string{"?conversations": {"conversations", "text"}}, Rest: "--yes"},
+	{Call: "DELETE /v1/agents/{}/wrap-up", Words: "presence end-wrap-up", Args: []string{"0"}},
+	{Call: "DELETE /v1/cluster/nodes/{}", Words: "cluster remove", Args: []string{"0"}, Rest: "--yes"},
+	{Call: "DELETE /v1/connectors/{}", Words: "connector remove", Args: []string{"0"}},
+	{Call: "POST /v1/connectors/{}/import", Words: "connector import", Args: []string{"0"}, Flags: map[string][2]string{"/dry_run": {"dry-run", "bool"}}},
+	{Call: "DELETE /v1/tokens/{}", Words: "token revoke", Args: []string{"0"}},
+	{Call: "GET /v1/cluster/snapshot", Words: "snapshot save backup.snapshot"},
+	{Call: "POST /v1/agents/{}/notifications/read", Words: "notification read", Args: []string{"0"}, Flags: map[string][2]string{"/up_to": {"up-to", "text"}}},
+	{Call: "PUT /v1/cluster/retention", Words: "cluster keep", Args: []string{"/closed_days"}, Flags: map[string][2]string{"/archive": {"archive", "text"}}},
+	{Call: "PUT /v1/cluster/retention", Words: "cluster keep", Says: cli.Doc{"/closed_days": nil}, Rest: "--forever"},
+	{Call: "PUT /v1/cluster/history-retention", Words: "cluster keep-history", Args: []string{"/days"}},
+	{Call: "PUT /v1/cluster/history-retention", Words: "cluster keep-history", Says: cli.Doc{"/days": nil}, Rest: "--forever"},
+	{Call: "PUT /v1/cluster/limits", Words: "cluster limits", Flags: map[string][2]string{"/idempotency_keys": {"idempotency-keys", "number"}, "/history_mib": {"history-mib", "number"}}},
+	{Call: "POST /v1/conversations/{}/notes", Words: "conversation note", Args: []string{"0"}, Flags: flagsOf(noteAction.fields)},
+	{Call: "PUT /v1/reports/settings", Words: "report settings", Flags: map[string][2]string{"/per_agent": {"per-agent", "bool"}}},
+	{Call: "POST /v1/cluster/accept-time", Words: "cluster accept-time"},
+	{Call: "POST /v1/cluster/finish-upgrade", Words: "cluster finish-upgrade"},
+	{Call: "POST /v1/cluster/pause", Words: "pause"},
+	{Call: "POST /v1/cluster/resume", Words: "resume", Flags: map[string][2]string{"/drop_restored": {"drop-restored", "bool"}}, Rest: "--yes"},
+	{Call: "POST /v1/cluster/nodes", Words: "cluster add", Args: []string{"/address"}, Flags: map[string][2]string{"/id": {"id", "text"}}},
+	{Call: "POST /v1/cluster/transfer", Words: "cluster transfer", Flags: map[string][2]string{"/to": {"to", "text"}}},
+	{Call: "POST /v1/agents/{}/invite", Words: "agent invite", Args: []string{"0"}},
+	{Call: "POST /v1/tokens/{}/exchange", Words: "token exchange", Args: []string{"0"}},
+	{Call: "PATCH /v1/connectors/{}", Words: "connector set", Args: []string{"0"}, Flags: map[string][2]string{"/name": {"name", "text"}, "/inbox": {"inbox", "text"}, "/opens": {"opens", "bool"}}},
+	{Call: "PATCH /v1/connectors/{}", Words: "connector edit", Args: []string{"0"}, Rest: "edit"},
+	{Call: "PUT /v1/rules/order", Words: "rule order", Args: []string{"/rules"}},
+
+	{Call: "DELETE /v1/agents/{}/sessions"},
+	{Call: "PATCH /v1/tokens/{}"},
+	{Call: "PUT /v1/agents/{}/preferences"}, // the command takes only the changes
+	{Call: "PUT /v1/cluster/hosts"},         // likewise
+	{Call: "PUT /v1/connectors/{}"},         // the command asks for secrets
+	{Call: "PUT /v1/criteria"},              // the command takes a file
+	{Call: "PUT /v1/rules/{}"},              // likewise
+	{Call: "POST /v1/changes"},              // a command makes one change; rondo preset apply works out its own
+}
+
+var placeholder = regexp.MustCompile(`\{(\d)\}`)
+
+// kinds are those whose flags the console can write; a field of another kind is edited by
+// its pointer.
+var kinds = map[catalog.Kind]string{
+	catalog.Text: "text", catalog.Choice: "text", catalog.Number: "text", catalog.Time: "text", catalog.Bool: "bool",
+	catalog.List: "list", catalog.Agents: "people", catalog.Roster: "people",
+}
+
+func flagsOf(fields []catalog.Field) map[string][2]string {
+	flags := map[string][2]string{}
+	for _, f := range fields {
+		if kind := kinds[f.Kind]; kind != "" && f.Flag != "" && f.Pointer != confirmed {
+			flags[f.Pointer] = [2]string{f.Flag, kind}
+		}
+	}
+	return flags
+}
+
+// typed says how a person types an action; false: the console cannot say it.
+func (a action) typed(of string) (consoleCommand, bool) {
+	words := []string{of, strings.Fields(a.use)[0]}
+	if a.under != "" {
+		words = []string{of, a.under, words[1]}
+	}
+	c := consoleCommand{Call: placeholder.ReplaceAllString(a.call, "{}"), Words: strings.Join(words, " "), Flags: flagsOf(a.fields), Says: cli.Doc{}}
+	places := placeholder.FindAllStringSubmatch(a.call, -1)
+	for i := range a.args {
+		at := slices.IndexFunc(places, func(p []string) bool { return p[1] == strconv.Itoa(i) })
+		arg := strconv.Itoa(at)
+		if at < 0 {
+			field := slices.IndexFunc(a.fields, func(f catalog.Field) bool { return strings.HasPrefix(f.Pointer, "{"+strconv.Itoa(i)+"}") })
+			if field < 0 {
+				return c, false
+			}
+			arg = a.fields[field].Pointer[len("{0}"):]
+		}
+		c.Args = append(c.Args, arg)
+	}
+	for name, value := range a.body {
+		c.Says["/"+name] = value
+	}
+	for _, f := range a.fields {
+		if f.Pointer == confirmed {
+			c.Rest = "--" + f.Flag
+		}
+	}
+	return c, a.changes() && a.fill == nil
+}
+
+// commandsForConsole lists, for each call, the command that says the most first.
+func commandsForConsole() []consoleCommand {
+	list := slices.Clone(byHand)
+	list = append(list, consoleCommand{Call: "PUT /v1/tokens/{}", Words: "token create", Args: []string{"0"}, Flags: flagsOf(tokenFields[1:])})
+	hooks := flagsOf(catalog.Webhook.Fields)
+	list = append(list, consoleCommand{Call: "PUT /v1/webhooks/{}", Words: "webhook set", Args: []string{"0"}, Flags: hooks},
+		consoleCommand{Call: "PATCH /v1/webhooks/{}", Words: "webhook set", Args: []string{"0"}, Flags: hooks})
+	for _, a := range webhookActions {
+		if c, ok := a.typed("webhook"); ok {
+			list = append(list, c)
+		}
+	}
+	for _, g := range groups {
+		for _, a := range g.actions {
+			if c, ok := a.typed(g.noun.Name); ok {
+				list = append(list, c)
+			}
+		}
+		if g.noun.Configured() {
+			patch := consoleCommand{Call: "PATCH " + g.noun.Path() + "/{}", Words: g.noun.Name + " set", Args: []string{"0"}, Flags: flagsOf(g.noun.Fields)}
+			edit := consoleCommand{Call: patch.Call, Words: g.noun.Name + " edit", Args: []string{"0"}, Rest: "edit"}
+			create := patch // the console replaces nothing by PUT
+			create.Call = "PUT " + g.noun.Path() + "/{}"
+			list = append(list, patch, edit, create)
+		}
+	}
+	slices.SortStableFunc(list, func(a, b consoleCommand) int { return strings.Compare(a.Call, b.Call) })
+	return list
+}
+
+// TestConsoleCommands compares what the console offers with the commands there are.
+func TestConsoleCommands(t *testing.T) {
+	var text bytes.Buffer
+	text.WriteString("[\n")
+	for i, c := range commandsForConsole() {
+		line, err := json.Marshal(c)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if i > 0 {
+			text.WriteString(",\n")
+		}
+		text.Write(line)
+	}
+	text.WriteString("\n]\n")
+	if *update {
+		if err := os.WriteFile(consoleCommands, text.Bytes(), 0o644); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if kept, err := os.ReadFile(consoleCommands); err != nil || !bytes.Equal(kept, text.Bytes()) {
+		t.Errorf("%s is stale (%v); run scripts/generate", consoleCommands, err)
+	}
+}

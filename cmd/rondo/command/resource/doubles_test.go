@@ -1,0 +1,47 @@
+package resource
+
+import (
+	"io"
+	"net/http"
+	"strings"
+	"testing"
+)
+
+// TestDoublesAreMerged: each into the one to keep, also where that has become a part of another
+// one meanwhile; what is refused stays, and is said.
+func TestDoublesAreMerged(t *testing.T) {
+	const list = `{"items":[
+		{"address":"ann@x","keep":"ann","contacts":[{"id":"ann"},{"id":"ann2"}]},
+		{"address":"+1555","keep":"ann2","contacts":[{"id":"ann2"},{"id":"ann3"}]},
+		{"address":"bob@x","keep":"bob","contacts":[{"id":"bob"},{"id":"bob2"}]}],"next_page_token":null}`
+	out, asked, err := runOn(t, func(w http.ResponseWriter, r *http.Request) {
+		switch {
+		case r.Method == http.MethodGet:
+			_, _ = io.WriteString(w, list)
+		case strings.Contains(r.URL.Path, "/bob/"):
+			w.WriteHeader(http.StatusUnprocessableEntity)
+			_, _ = io.WriteString(w, `{"code":"list_full","title":"Full","detail":"the two have 17 addresses"}`)
+		default:
+			_, _ = io.WriteString(w, `{"id":"ann"}`)
+		}
+	}, "contact", "doubles", "--merge")
+	var merges []string
+	for _, call := range asked {
+		if strings.HasPrefix(call.line, "POST") {
+			merges = append(merges, call.line+" "+call.body)
+		}
+	}
+	want := `POST /v1/contacts/ann/merge {"from":"ann2"};POST /v1/contacts/ann/merge {"from":"ann3"};POST /v1/contacts/bob/merge {"from":"bob2"}`
+	if got := strings.Join(merges, ";"); got != want || err == nil {
+		t.Errorf("%v: %s\nwant %s", err, got, want)
+	}
+	for _, line := range []string{"ann2 merged into ann (ann@x)", "ann3 merged into ann (+1555)", "bob2 was not merged into bob: the two have 17 addresses", "2 merged"} {
+		if !strings.Contains(out, line) {
+			t.Errorf("it does not say %q:\n%s", line, out)
+		}
+	}
+	out, _, err = run(t, 200, list, "contact", "doubles")
+	if err != nil || !strings.Contains(out, "ADDRESS") || !strings.Contains(out, "ann2") {
+		t.Errorf("%v\n%s", err, out)
+	}
+}

@@ -1,0 +1,56 @@
+package resource
+
+import (
+	"github.com/spf13/cobra"
+
+	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
+)
+
+const explainHelp = `Show a conversation's timeline: the messages that arrived, which rule matched and
+why earlier rules did not, whose turn it was, who was skipped and why, and all
+later decisions.`
+
+// explainCommand returns `rondo explain`.
+func explainCommand(defaults []string) *cobra.Command {
+	o := cli.New(defaults)
+	story := action{use: "explain CONVERSATION", short: "Show a conversation's timeline and why it was assigned (alias: timeline)",
+		args: []string{"conversations"}, call: "GET /v1/conversations/{0}/story", show: showStory}
+	cmd := story.command(o)
+	cmd.Aliases = []string{"timeline"}
+	cmd.Long, cmd.Example = explainHelp+"\n\n"+cli.ExitHelp, "  rondo explain c1\n  rondo explain c1 -o json"
+	o.Attach(cmd)
+	suggesting(cmd, o)
+	return cmd
+}
+
+// showStory prints one line per timeline entry.
+func showStory(p *cli.Printer, raw []byte) error {
+	return showDoc(p, raw, func(doc cli.Doc) error {
+		moments, _ := doc["moments"].([]any)
+		if p.Form == cli.FormName {
+			for _, m := range moments {
+				id, _ := cli.Get(m, "/id")
+				if err := p.Line("%s", cli.Text(id)); err != nil {
+					return err
+				}
+			}
+			return nil
+		}
+		if err := p.Line("Conversation %s", cli.Text(doc["conversation"])); err != nil {
+			return err
+		}
+		if doc["truncated"] == true {
+			if err := p.Line("Older entries are omitted."); err != nil {
+				return err
+			}
+		}
+		for _, m := range moments {
+			at, _ := cli.Get(m, "/at")
+			sentence, _ := cli.Get(m, "/sentence")
+			if err := p.Line("%s  %s", cli.Text(at), cli.Printable(cli.Text(sentence))); err != nil {
+				return err
+			}
+		}
+		return nil
+	})
+}

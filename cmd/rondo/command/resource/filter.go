@@ -1,0 +1,190 @@
+package resource
+
+import (
+	"context"
+	"net/http"
+	"net/url"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/rondohq/rondo/cmd/rondo/internal/catalog"
+	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
+	"github.com/rondohq/rondo/fsm/input/filter"
+	"github.com/rondohq/rondo/httpapi/client"
+)
+
+// filterFlags holds the filters of a list: one flag per filter, and --filter to combine them.
+type filterFlags struct {
+	noun   *catalog.Noun
+	text   string
+	values map[string]*string // by filter
+}
+
+// attach adds a flag to cmd for each of n's filters, except those listed in but.
+func (f *filterFlags) attach(cmd *cobra.Command, o *cli.Options, n *catalog.Noun, but ...string) {
+	f.noun, f.values = n, map[string]*string{}
+	for _, name := range n.Filters {
+		if slices.Contains(but, name) {
+			continue
+		}
+		flag := strings.ReplaceAll(name, "_", "-")
+		f.values[name] = cmd.Flags().String(flag, "", filterHelp(name))
+		if slices.Contains(flagFilters, name) {
+			cmd.Flags().Lookup(flag).NoOptDefVal = "true"
+		}
+		completeFlag(cmd, o, flag)
+	}
+	if len(n.Filters) > 1 {
+		cmd.Flags().StringVar(&f.text, "filter", "", "multiple filters: '"+n.Filters[0]+"=... "+n.Filters[1]+"=...'")
+		_ = cmd.RegisterFlagCompletionFunc("filter", completeFilter(o, n))
+	}
+}
+
+// flagFilters are the boolean filters, whose value is optional.
+var flagFilters = []string{"unread", "known", "blocked"}
+
+// query returns the query parameters. Individual flags override --filter.
+func (f *filterFlags) query() (url.Values, error) {
+	query, err := catalog.ParseFilter(f.text, f.noun.Filters)
+	if err != nil {
+		return nil, cli.Usage("--filter: %w", err)
+	}
+	for name, value := range f.values {
+		if *value != "" {
+			query.Set(name, *value)
+		}
+	}
+	for _, name := range []string{"opened_before", "opened_after", "returned_after"} {
+		if at := query.Get(name); at != "" {
+			query.Set(name, catalog.AgoOr(at, time.Now()))
+		}
+	}
+	return query, nil
+}
+
+// filterWords returns the values of an enumerated filter, or nil.
+func filterWords(name string) []string {
+	if name == "known" || name == "blocked" { // contact filters
+		return []string{"true", "false"}
+	}
+	return filter.Values(name)
+}
+
+// filterOf returns the noun whose ids a filter accepts.
+func filterOf(name string) (*catalog.Noun, bool) {
+	switch name {
+	case "assignee", "follower", "owner", "as":
+		return catalog.Agent, true
+	}
+	return catalog.Named(name)
+}
+
+// completeFilter completes the last word of a filter: its name, or its value.
+func completeFilter(o *cli.Options, n *catalog.Noun) completion {
+	return func(cmd *cobra.Command, _ []string, begun string) ([]cobra.Completion, cobra.ShellCompDirective) {
+		const more = cobra.ShellCompDirectiveNoFileComp | cobra.ShellCompDirectiveNoSpace
+		start := strings.LastIndexAny(begun, " &") + 1
+		before, word := begun[:start], begun[start:]
+		name, value, named := strings.Cut(word, "=")
+		var found []cobra.Completion
+		switch of, ofNoun := filterOf(name); {
+		case !named:
+			for _, f := range n.Filters {
+				if strings.HasPrefix(f, word) {
+					found = append(found, before+f+"=")
+				}
+			}
+			return found, more
+		case filterWords(name) != nil:
+			found = startingWith(filterWords(name), value)
+		case ofNoun:
+			last := strings.LastIndex(value, ",") + 1
+			before += value[:last]
+			for _, id := range idsOf(cmd.Context(), o, of.Plural, value[last:]) {
+				found = append(found, before[:start]+name+"="+before[start:]+id)
+			}
+			return found, more
+		}
+		for i := range found {
+			found[i] = before + name + "=" + found[i]
+		}
+		return found, more
+	}
+}
+
+func startingWith(words []string, begun string) []cobra.Completion {
+	var found []cobra.Completion
+	for _, word := range words {
+		if strings.HasPrefix(word, begun) {
+			found = append(found, word)
+		}
+	}
+	return found
+}
+
+// countCommand returns the command that counts matching items.
+func countCommand(o *cli.Options, n *catalog.Noun) *cobra.Command {
+	var filters filterFlags
+	cmd := &cobra.Command{Use: "count", Short: "Count the " + n.Plural + " that match the filters", Args: cobra.NoArgs}
+	filters.attach(cmd, o, n)
+	own := map[string]*string{
+		"group_by": cmd.Flags().String("group-by", "", "show a count for each assignee, inbox or team"),
+		"up_to":    cmd.Flags().String("up-to", "", "stop counting at this number, at most 100000 (default 10000)"),
+	}
+	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
+		query, err := filters.query()
+		if err != nil {
+			return err
+		}
+		for name, value := range own {
+			if *value != "" {
+				query.Set(name, *value)
+			}
+		}
+		raw, err := get(cmd, o, strings.TrimSuffix(n.Path()+"/count?"+query.Encode(), "?"))
+		if err != nil {
+			return err
+		}
+		return showCount(o.Printer(cmd), raw)
+	}
+	return cmd
+}
+
+// showCount prints a count, or a table of counts if they are grouped.
+func showCount(p *cli.Printer, raw []byte) error {
+	return showDoc(p, raw, func(doc cli.Doc) error {
+		groups, grouped := doc["groups"].([]any)
+		if !grouped {
+			return p.Line("%s", counted(doc))
+		}
+		var rows []cli.Doc
+		for _, group := range groups {
+			if row, ok := group.(cli.Doc); ok {
+				row["exact"] = doc["exact"]
+				rows = append(rows, row)
+			}
+		}
+		return table(p, []catalog.Column{catalog.Plain("ID", "/id"), countColumn}, rows)
+	})
+}
+
+// counted formats a count, adding "or more" if it is not exact.
+func counted(doc cli.Doc) string {
+	says := cli.Text(doc["count"])
+	if doc["exact"] == false {
+		says += " or more"
+	}
+	return says
+}
+
+// getDoc reads one object.
+func getDoc(ctx context.Context, c *client.Client, path string) (cli.Doc, error) {
+	var raw []byte
+	if _, err := c.Do(ctx, http.MethodGet, path, nil, &raw); err != nil {
+		return nil, err
+	}
+	return cli.DecodeDoc(raw)
+}

@@ -1,0 +1,151 @@
+package resource
+
+import (
+	"fmt"
+	"strconv"
+	"strings"
+
+	"github.com/rondohq/rondo/cmd/rondo/internal/catalog"
+	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
+)
+
+// helpDeskActions are the actions for help desk connectors.
+var helpDeskActions = []action{
+	{use: "sources CONNECTOR", short: "List the provider's inboxes, groups, brands, teams or numbers, and where each is mapped", args: []string{"connectors"}, call: "GET /v1/connectors/{0}/sources", show: showSources},
+	{use: "match CONNECTOR", short: "Show how agents are matched to help desk users, and who is unmatched", args: []string{"connectors"}, call: "GET /v1/connectors/{0}/agents", show: showHelpDesk},
+	{use: "compare CONNECTOR", short: "Compare Rondo's assignments with the help desk's, and explain differences", args: []string{"connectors"}, call: "GET /v1/connectors/{0}/comparison", show: showComparison},
+}
+
+var turnColumns = []catalog.Column{
+	catalog.Plain("AGENT", "/agent"), catalog.Plain("HELP DESK ACCOUNT", "/account"), catalog.Plain("RONDO", "/here"), catalog.Plain("HELP DESK", "/there"),
+}
+
+var differenceColumns = []catalog.Column{
+	catalog.Plain("CONVERSATION", "/conversation"), catalog.Plain("REMOTE ID", "/remote_id"), catalog.Plain("RONDO", "/here"),
+	catalog.Plain("HELP DESK", "/there"), catalog.Plain("REASON", "/reason"),
+}
+
+// readDoc decodes a response. done is true if it was printed as JSON or YAML instead, or on
+// error.
+func readDoc(p *cli.Printer, raw []byte) (doc cli.Doc, done bool, err error) {
+	if done, err := p.Raw(raw); done {
+		return nil, true, err
+	}
+	doc, err = cli.DecodeDoc(raw)
+	return doc, err != nil, err
+}
+
+func itemsAt(doc cli.Doc, pointer string) (docs []cli.Doc) {
+	for _, item := range listOf(doc, pointer) {
+		if d, ok := item.(cli.Doc); ok {
+			docs = append(docs, d)
+		}
+	}
+	return docs
+}
+
+func showSources(p *cli.Printer, raw []byte) error {
+	doc, done, err := readDoc(p, raw)
+	if done {
+		return err
+	}
+	if doc["reason"] != nil {
+		return fmt.Errorf("cannot list the provider's inboxes: %s", cli.Printable(cli.Text(doc["detail"])))
+	}
+	columns := []catalog.Column{catalog.Plain("SOURCE", "/source"), catalog.Plain("NAME", "/name"), catalog.Plain("INBOX", "/inbox")}
+	return table(p, columns, itemsAt(doc, "/items"))
+}
+
+func showHelpDesk(p *cli.Printer, raw []byte) error {
+	doc, done, err := readDoc(p, raw)
+	if done {
+		return err
+	}
+	var b strings.Builder
+	switch {
+	case doc["reason"] != nil:
+		fmt.Fprintf(&b, "requests to the help desk have been failing since %s: %s\n", local(doc, "failed_at"), cli.Text(doc["detail"]))
+	case doc["assignments"] == "off":
+		fmt.Fprintf(&b, "sync is off: set assignments to compare or write\n")
+	case doc["listed_at"] == nil:
+		fmt.Fprintf(&b, "the help desk's users have not been fetched yet; try again shortly\n")
+	}
+	matched, there := itemsAt(doc, "/matched"), itemsAt(doc, "/only_there")
+	fmt.Fprintf(&b, "%d matched\n", len(matched))
+	for _, one := range there {
+		fmt.Fprintf(&b, "  only in the help desk: %s\n", strings.Join(strings.Fields(cli.Text(one["id"])+" "+textOf(one["name"])+" "+textOf(one["email"])), " "))
+	}
+	for _, agent := range listOf(doc, "/only_here") {
+		fmt.Fprintf(&b, "  only in Rondo: %s\n", cli.Text(agent))
+	}
+	return p.Text(cli.Printable(b.String())) //nolint:wrapcheck // it says where it could not write
+}
+
+func textOf(v any) string {
+	if v == nil {
+		return ""
+	}
+	return cli.Text(v)
+}
+
+// shownWhy is the maximum number of differences to explain.
+const shownWhy = 10
+
+func showComparison(p *cli.Printer, raw []byte) error {
+	doc, done, err := readDoc(p, raw)
+	if done {
+		return err
+	}
+	items := itemsAt(doc, "/items")
+	if p.Form == cli.FormName {
+		return table(p, differenceColumns, items)
+	}
+	if err := p.Text(cli.Printable(verdict(doc))); err != nil || doc["compared"] == nil || cli.Text(doc["compared"]) == "0" {
+		return err //nolint:wrapcheck // it says where it could not write
+	}
+	if err := table(p, turnColumns, itemsAt(doc, "/turns")); err != nil || len(items) == 0 {
+		return err
+	}
+	if err := p.Text("\nLatest differences:\n"); err != nil {
+		return err //nolint:wrapcheck // likewise
+	}
+	if err := table(p, differenceColumns, items); err != nil {
+		return err
+	}
+	return p.Text(cli.Printable(whys(items))) //nolint:wrapcheck // likewise
+}
+
+// verdict summarises how often Rondo and the help desk agree.
+func verdict(doc cli.Doc) string {
+	var b strings.Builder
+	same, compared := count(doc, "same"), count(doc, "compared")
+	switch {
+	case doc["assignments"] == "off":
+		b.WriteString("Comparison is off: set the connector's assignments to compare.\n")
+	case compared == 0:
+		b.WriteString("No conversation that exists in both systems has been assigned yet.\n")
+	default:
+		fmt.Fprintf(&b, "%d of %d conversations (%d %%) were assigned to the same agent in both systems.\n", same, compared, 100*same/compared)
+	}
+	if unknown := count(doc, "unknown"); unknown > 0 {
+		fmt.Fprintf(&b, "%d more are unassigned or have not been checked.\n", unknown)
+	}
+	return b.String()
+}
+
+func count(doc cli.Doc, name string) int {
+	n, _ := strconv.Atoi(cli.Text(doc[name])) // the API sends numbers
+	return n
+}
+
+// whys explains the latest differences.
+func whys(items []cli.Doc) string {
+	var b strings.Builder
+	for _, item := range items[:min(len(items), shownWhy)] {
+		why := strings.TrimSpace(textOf(item["detail"]) + " " + textOf(item["why"]))
+		if why != "" {
+			fmt.Fprintf(&b, "\n%s: %s\n", cli.Text(item["conversation"]), why)
+		}
+	}
+	return b.String()
+}

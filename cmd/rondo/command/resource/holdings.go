@@ -1,0 +1,75 @@
+package resource
+
+import (
+	"encoding/json"
+	"fmt"
+	"strings"
+
+	"github.com/rondohq/rondo/cmd/rondo/internal/catalog"
+	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
+)
+
+var (
+	toAgentField = catalog.Field{Pointer: "/to_agent", Kind: catalog.Text, Flag: "to-agent", Help: "agent who gets the contacts", Of: "agents"}
+	toTeamField  = catalog.Field{Pointer: "/to_team", Kind: catalog.Text, Flag: "to-team", Help: "team whose members share the contacts", Of: "teams"}
+
+	holdingsAction = action{use: "holdings AGENT", short: "Show what an agent owns and which settings refer to them, even after deletion",
+		args: []string{"agents"}, call: "GET /v1/agents/{0}/holdings", show: showHoldings}
+	redistributeAction = action{use: "redistribute AGENT", short: "Pass an agent's contacts and conversations to a colleague or a team",
+		args: []string{"agents"}, call: "POST /v1/agents/{0}/redistribute", fields: []catalog.Field{toAgentField, toTeamField, openField("/conversations")},
+		show: func(p *cli.Printer, raw []byte) error {
+			return showNamed(p, raw, func(doc cli.Doc) error {
+				return p.Line("redistribution started; follow it with rondo agent holdings %s", cli.Text(doc["id"]))
+			})
+		}}
+)
+
+// holdings is the response of GET /v1/agents/{id}/holdings.
+type holdings struct {
+	Agent                          string
+	Contacts, Conversations, Leads int
+	Accounts                       int
+	Deleted, Exact, Redistributing bool
+	References                     []struct {
+		Kind, ID string
+		Blocks   bool `json:"blocks_deletion"`
+	}
+}
+
+func showHoldings(p *cli.Printer, raw []byte) error {
+	if done, err := p.Raw(raw); done {
+		return err
+	}
+	var h holdings
+	if err := json.Unmarshal(raw, &h); err != nil {
+		return fmt.Errorf("decode the holdings: %w", err)
+	}
+	return p.Text(cli.Printable(h.text()))
+}
+
+func (h holdings) text() string {
+	var b strings.Builder
+	b.WriteString(h.Agent)
+	if h.Deleted {
+		b.WriteString(" (deleted)")
+	}
+	b.WriteString(" owns ")
+	if !h.Exact {
+		b.WriteString("at least ")
+	}
+	if h.Accounts > 0 {
+		b.WriteString(cli.Count(h.Accounts, "account") + ", ")
+	}
+	fmt.Fprintf(&b, "%s, %s and %s\n", cli.Count(h.Contacts, "contact"), cli.Count(h.Conversations, "conversation"), cli.Count(h.Leads, "lead"))
+	for _, r := range h.References {
+		fmt.Fprintf(&b, "  %s: %s", strings.ReplaceAll(r.Kind, "_", " "), r.ID)
+		if r.Blocks {
+			b.WriteString(" (change this before you delete the agent)")
+		}
+		b.WriteString("\n")
+	}
+	if h.Redistributing {
+		b.WriteString("a redistribution is under way\n")
+	}
+	return b.String()
+}

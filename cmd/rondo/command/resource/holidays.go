@@ -1,0 +1,142 @@
+package resource
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"net/url"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/rondohq/rondo/cmd/rondo/internal/catalog"
+	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
+	"github.com/rondohq/rondo/cmd/rondo/internal/textfile"
+	"github.com/rondohq/rondo/fsm/input/hours"
+	"github.com/rondohq/rondo/httpapi/client"
+)
+
+// calendarLimitBytes is the maximum size of a calendar file.
+const calendarLimitBytes = 2 << 20
+
+func holidaysCommand(o *cli.Options) *cobra.Command {
+	cmd := &cobra.Command{Use: "holidays SCHEDULE FILE.ics", Short: "Import holidays from an iCalendar file", Args: cobra.ExactArgs(2),
+		Long: `Close a schedule on the all-day events of an iCalendar file (- for standard
+input) for the next two years, and list those days. Dates that have custom hours
+keep them.
+
+Importing a file again replaces the holidays that its events created, so a day
+that has moved or is now excluded is open again.`,
+		Example: `  rondo schedule holidays office usa.ics --dry-run
+  rondo schedule holidays office usa.ics --except observance
+  rondo schedule holidays office usa.ics --only 'public holiday'`}
+	ids := completeArgs(o, catalog.Schedule.Plural)
+	cmd.ValidArgsFunction = func(cmd *cobra.Command, args []string, begun string) ([]cobra.Completion, cobra.ShellCompDirective) {
+		if len(args) == 1 {
+			return []cobra.Completion{"ics"}, cobra.ShellCompDirectiveFilterFileExt
+		}
+		return ids(cmd, args, begun)
+	}
+	var only, except []string
+	var encoding string
+	var dryRun bool
+	flags := cmd.Flags()
+	flags.StringArrayVar(&only, "only", nil, "import only events with `TEXT` in their name, categories or first line of description (repeatable)")
+	flags.StringArrayVar(&except, "except", nil, "skip events that match `TEXT`, as for --only (repeatable)")
+	flags.BoolVar(&dryRun, "dry-run", false, "list the holidays without changing the schedule")
+	flags.StringVar(&encoding, "encoding", "", "file encoding, such as windows-1250 (default: detected)")
+	o.AttachChanges(cmd, "every node has applied the change")
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		calendar, err := readCalendar(cmd.InOrStdin(), args[1], encoding)
+		if err != nil {
+			return err
+		}
+		body := cli.Doc{"ics": calendar}
+		for name, words := range map[string][]string{"only": only, "except": except} {
+			if len(words) > 0 {
+				body[name] = words
+			}
+		}
+		if dryRun {
+			body["dry_run"] = true
+		}
+		show := func(p *cli.Printer, raw []byte) error { return showHolidays(p, raw, dryRun) }
+		return change(cmd, o, show, func(ctx context.Context, c *client.Client, raw *[]byte) (*client.Meta, error) {
+			return c.Do(ctx, http.MethodPost, catalog.Schedule.Path()+"/"+url.PathEscape(args[0])+"/holidays", body, raw, o.Keyed()...)
+		})
+	}
+	return cmd
+}
+
+// readCalendar reads a calendar file and converts it to UTF-8.
+func readCalendar(in io.Reader, file, encoding string) (string, error) {
+	data, err := readLimited(in, file, calendarLimitBytes)
+	if err != nil {
+		return "", err
+	}
+	text, err := textfile.NewReader(bytes.NewReader(hours.WholeLetters(data)), encoding)
+	if err == nil {
+		data, err = io.ReadAll(text)
+	}
+	if err != nil {
+		return "", &cli.UsageError{Err: fmt.Errorf("%s: %w", file, err)}
+	}
+	return string(data), nil
+}
+
+// showHolidays prints the result of an import. It lists every skipped event, because a missed
+// holiday leaves customers waiting.
+func showHolidays(p *cli.Printer, raw []byte, dryRun bool) error {
+	return showDoc(p, raw, func(doc cli.Doc) error {
+		schedule, _ := doc["schedule"].(cli.Doc)
+		if p.Form == cli.FormName {
+			return names(p, []cli.Doc{schedule})
+		}
+		is := " is"
+		if dryRun {
+			is = " would be"
+		}
+		says := nameOf(schedule) + is + " closed on " + cli.Text(doc["imported"]) + " holidays from the file"
+		if kept := cli.Text(doc["kept"]); kept != "0" {
+			says += "; dates that keep their custom hours: " + kept
+		}
+		err := p.Line("%s", says)
+		for _, item := range listOf(doc, "/closed") {
+			err = errors.Join(err, p.Line("  %s", dayText(item)))
+		}
+		for _, item := range listOf(doc, "/opened") {
+			err = errors.Join(err, p.Line("%s %s", p.Paint(cli.Green, "reopened"), dayText(item)))
+		}
+		for _, item := range listOf(doc, "/skipped") {
+			line, _ := cli.Get(item, "/line")
+			reason, _ := cli.Get(item, "/reason")
+			what := dayText(item)
+			if what != "" {
+				what = ", " + what
+			}
+			err = errors.Join(err, p.Line("%s line %s%s: %s", p.Paint(cli.Yellow, "skipped"), cli.Text(line), what, cli.Text(reason)))
+		}
+		return err
+	})
+}
+
+// dayText formats a holiday as weekday, date and name.
+func dayText(item any) (says string) {
+	day, _ := item.(cli.Doc)
+	if text, ok := day["date"].(string); ok {
+		says = text
+		if date, err := time.Parse(time.DateOnly, text); err == nil {
+			says = date.Format("Mon " + time.DateOnly)
+		}
+	}
+	if name, ok := day["name"].(string); ok && name != "" {
+		if says != "" {
+			says += " "
+		}
+		says += name
+	}
+	return says
+}

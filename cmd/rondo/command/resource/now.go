@@ -1,0 +1,139 @@
+package resource
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/rondohq/rondo/cmd/rondo/internal/catalog"
+	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
+)
+
+// showNow prints a one-line summary of a resource after a change. The show command and -o json
+// print all fields.
+func showNow(n *catalog.Noun) func(*cli.Printer, []byte) error {
+	return func(p *cli.Printer, raw []byte) error {
+		return showNamed(p, raw, func(doc cli.Doc) error { return p.Line("%s %s: %s", n.Name, nameOf(doc), now(n, doc)) })
+	}
+}
+
+// now summarises a resource's current state.
+func now(n *catalog.Noun, doc cli.Doc) string {
+	at := at(doc)
+	switch n {
+	case catalog.Agent:
+		return strings.ReplaceAll(at("presence/status"), "_", " ") + ", " + orNone(at("teams"), "in no team", "in ")
+	case catalog.Group, catalog.Team:
+		return orNone(at("members"), "no members", "")
+	case catalog.Inbox:
+		return inboxNow(at)
+	case catalog.Contact:
+		says := orNone(at("owner"), "no owner", "owned by ")
+		for _, part := range []struct{ field, before string }{{"tags", "tags "}, {"followers", "followed by "}} {
+			if text := at(part.field); text != "-" {
+				says += "; " + part.before + text
+			}
+		}
+		if doc["qualified_at"] != nil {
+			says += "; qualified"
+		}
+		if doc["blocked"] == true {
+			says += "; blocked"
+		}
+		return says
+	case catalog.Schedule:
+		open := "closed now"
+		if doc["open"] == true {
+			open = "open now"
+		}
+		return open + " (" + at("zone") + ")"
+	case catalog.Account:
+		return orNone(at("owner"), "owned by the owner of its first contact", "owned by ")
+	case catalog.View:
+		return orNone(at("filter"), "all conversations", "")
+	case catalog.Webhook:
+		return webhookNow(at)
+	default:
+		return at("state")
+	}
+}
+
+func inboxNow(at func(string) string) string {
+	says := "manual assignment"
+	switch at("assignment/mode") {
+	case "rotation":
+		says = "rotation in team " + at("assignment/team")
+	case "default_assignee":
+		says = "default assignee " + at("assignment/agent")
+	}
+	for _, part := range []struct{ field, before string }{{"access", "access: "}, {"members", "members: "}} {
+		if text := at(part.field); text != "-" {
+			says += "; " + part.before + text
+		}
+	}
+	return says
+}
+
+func orNone(text, none, before string) string {
+	if text == "-" {
+		return none
+	}
+	return before + text
+}
+
+// showWritten prints the result of create or set: a summary of the resource and the values of
+// the fields in named.
+func showWritten(n *catalog.Noun, created *bool, named map[string]any) func(*cli.Printer, []byte) error {
+	return func(p *cli.Printer, raw []byte) error {
+		return showNamed(p, raw, func(doc cli.Doc) error {
+			verb := ""
+			if *created {
+				verb = " created"
+			}
+			if err := p.Line("%s %s%s: %s", n.Name, nameOf(doc), verb, now(n, doc)); err != nil {
+				return err
+			}
+			var fields []string
+			for _, f := range n.Fields {
+				if _, said := named[f.Pointer]; said {
+					value, _ := cli.Get(doc, f.Pointer)
+					if text := f.Show(value); text != now(n, doc) { // skip what the summary already shows
+						fields = append(fields, f.Flag+" "+text)
+					}
+				}
+			}
+			if len(fields) > 0 {
+				if err := p.Line("    %s", strings.Join(fields, "; ")); err != nil {
+					return err
+				}
+			}
+			return tellSecret(p, doc)
+		})
+	}
+}
+
+// showPatched is showWritten for fields given as JSON pointers.
+func showPatched(n *catalog.Noun, pointers []string) func(*cli.Printer, []byte) error {
+	return func(p *cli.Printer, raw []byte) error {
+		return showNamed(p, raw, func(doc cli.Doc) error {
+			slices.Sort(pointers)
+			fields := make([]string, 0, len(pointers))
+			for _, pointer := range pointers {
+				value, _ := cli.Get(doc, pointer)
+				fields = append(fields, fmt.Sprintf("%s %s", cli.Dotted(pointer), cli.Text(value)))
+			}
+			if err := p.Line("%s %s: %s", n.Name, nameOf(doc), now(n, doc)); err != nil {
+				return err
+			}
+			return p.Line("    %s", strings.Join(fields, "; "))
+		})
+	}
+}
+
+// showFollowed prints the followers of a conversation's contact.
+func showFollowed(p *cli.Printer, raw []byte) error {
+	return showNamed(p, raw, func(doc cli.Doc) error {
+		followers, _ := cli.Get(doc, "/conversation/followers")
+		return p.Line("%s: %s", nameOf(doc), orNone(cli.Text(followers), "no followers", "followed by "))
+	})
+}

@@ -1,0 +1,152 @@
+package resource
+
+import (
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/rondohq/rondo/cmd/rondo/internal/catalog"
+	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
+)
+
+const (
+	agentHelp = `Manage the agents who take conversations: people, shared accounts and bots. Set
+their presence, and release their conversations when they are absent or leave.`
+	agentExamples = `  rondo agent create mallory --name "Mallory Quinn" --languages en,es --role supervisor
+  rondo agent away mallory --reason lunch --until 13:30
+  rondo agent available mallory
+  rondo agent release mallory --reason sick      # requeue the agent's conversations
+  rondo agent holdings mallory                   # what the agent owns
+  rondo agent delete mallory --to-team sales     # share their contacts among a team
+  rondo agent skipped mallory --since 2026-03-01T00:00:00Z
+  rondo agent list --sort name -o json`
+
+	groupHelp = `Manage groups of agents. Teams and inboxes that include a group are updated when
+its members change.`
+	groupExamples = `  rondo group create night --members ana,ben
+  rondo group members add night cleo`
+
+	presenceHelp = `Manage agents' presence, which determines who can be assigned conversations.
+An agent has one status, which applies in all teams.`
+)
+
+var (
+	conversationsChoice = []string{"keep", "requeue"}
+
+	reasonField = catalog.Field{Pointer: "/reason", Kind: catalog.Text, Flag: "reason", Help: "reason to record"}
+	fromField   = catalog.Field{Pointer: "/from", Kind: catalog.Time, Flag: "from", Help: "start: a timestamp, a time such as 17:30, or a duration such as 2h (default: now)"}
+	untilField  = catalog.Field{Pointer: "/until", Kind: catalog.Time, Flag: "until", Help: "automatic end: a timestamp, a time such as 17:30, or a duration such as 2h"}
+	deputyField = catalog.Field{Pointer: "/deputy", Kind: catalog.Text, Flag: "deputy", Help: "agent who receives this agent's direct assignments in the meantime"}
+	leaseField  = catalog.Field{Pointer: "/lease_seconds", Kind: catalog.Number, Flag: "lease", Help: "seconds until the status expires without a heartbeat"}
+	sinceField  = catalog.Field{Pointer: "?since", Kind: catalog.Time, Flag: "since", Help: "start of the period"}
+	toField     = catalog.Field{Pointer: "/to", Kind: catalog.Choice, Flag: "to", Choices: []string{"requeue", "keep"}, Default: "requeue", Help: "how to handle open conversations"}
+)
+
+// openField returns the --conversations flag, which handles a removed agent's open
+// conversations.
+func openField(pointer string) catalog.Field {
+	return catalog.Field{Pointer: pointer, Kind: catalog.Choice, Flag: "conversations", Choices: conversationsChoice, Help: "how to handle open conversations"}
+}
+
+func setPresence(use, short, status string) action {
+	fields := []catalog.Field{reasonField, fromField, untilField, leaseField}
+	if status != "available" {
+		fields = append(fields, deputyField)
+	}
+	return action{
+		use: use, short: short, args: []string{"agents"}, call: "PUT /v1/agents/{0}/presence",
+		body: cli.Doc{"status": status}, fields: fields, show: showPresence,
+	}
+}
+
+// showPresence prints an agent's current and planned status in one line.
+func showPresence(p *cli.Printer, raw []byte) error {
+	return showNamed(p, raw, func(doc cli.Doc) error {
+		field := func(pointer string) string {
+			v, _ := cli.Get(doc, pointer)
+			return cli.Text(v)
+		}
+		says := field("/id") + " is " + strings.ReplaceAll(field("/presence/status"), "_", " ")
+		if until := field("/presence/until"); until != "-" {
+			says += " until " + until
+		}
+		if reason := field("/presence/reason"); reason != "-" {
+			says += " (" + reason + ")"
+		}
+		if until := field("/presence/wrap_up_until"); until != "-" {
+			says += "; in wrap-up until " + until
+		}
+		if status := field("/presence/planned/status"); status != "-" {
+			says += "; " + strings.ReplaceAll(status, "_", " ") + " from " + field("/presence/planned/from")
+		}
+		if doc["suspended"] == true {
+			says += "; suspended, so not assigned anything until you run: rondo agent set " + field("/id") + " --suspended=false"
+		}
+		return p.Line("%s", says)
+	})
+}
+
+var agentActions = []action{
+	{use: "release AGENT", short: "Release an agent's open conversations and set them to unavailable", args: []string{"agents"}, call: "POST /v1/agents/{0}/release", fields: []catalog.Field{toField, reasonField, untilField}, show: showPresence},
+	holdingsAction,
+	redistributeAction,
+	setPresence("available AGENT", "Set an agent to available", "available"),
+	setPresence("away AGENT", "Set an agent to away; team settings determine whether their conversations are requeued", "away"),
+	setPresence("break AGENT", "Put an agent on a break", "in_break"),
+	setPresence("unavailable AGENT", "Set an agent to unavailable", "unavailable"),
+	{use: "summary AGENT", short: "Show what an agent missed and their position in each rotation", args: []string{"agents"}, call: "GET /v1/agents/{0}/inbox-summary", fields: []catalog.Field{sinceField}, show: showSummary},
+	{use: "passed-over AGENT", short: "Show how often and why an agent was skipped (alias: skipped)", args: []string{"agents"}, call: "GET /v1/agents/{0}/passed-over", fields: []catalog.Field{sinceField, {Pointer: "?until", Kind: catalog.Time, Flag: "until", Help: "end of the period"},
+		{Pointer: "?page_token", Kind: catalog.Text, Flag: "page-token", Help: "page token from the previous output"}}, show: showPassedOver},
+	historyAction,
+	{under: "calendar", use: "set AGENT", short: "Set an agent to away during out-of-office events; reads the feed URL from standard input", args: []string{"agents"},
+		call: "PUT /v1/agents/{0}/calendar", fields: []catalog.Field{{Pointer: "/zone", Kind: catalog.Text, Flag: "zone", Help: "agent's time zone, such as Europe/Berlin"}}, fill: readCalendarAddress, show: showFields},
+	{under: "calendar", use: "show AGENT", short: "Show the status of an agent's calendar feed", args: []string{"agents"}, call: "GET /v1/agents/{0}/calendar", show: showFields},
+	{under: "calendar", use: "remove AGENT", short: "Remove an agent's calendar feed", args: []string{"agents"}, call: "DELETE /v1/agents/{0}/calendar", show: showFields},
+	{under: "identity", use: "show AGENT", short: "Show an agent's linked SSO account", args: []string{"agents"}, call: "GET /v1/agents/{0}/identity", show: showFields},
+	{under: "identity", use: "unlink AGENT", short: "Unlink the SSO account and sign the agent out; the next sign-in links it again", args: []string{"agents"}, call: "DELETE /v1/agents/{0}/identity", show: showFields},
+}
+
+var historyAction = action{
+	use: "history AGENT", short: "Show an agent's presence history, newest first", args: []string{"agents"}, call: "GET /v1/agents/{0}/presence/history", fields: []catalog.Field{
+		{Pointer: "?limit", Kind: catalog.Number, Flag: "limit", Help: "maximum number of entries, up to 200"},
+	}, show: showItems(historyColumns),
+}
+
+var historyColumns = []catalog.Column{
+	catalog.Plain("STATUS", "/status"), catalog.Moment("FROM", "/from"), catalog.Moment("TO", "/to"), catalog.Moment("UNTIL", "/until"),
+	catalog.Plain("REASON", "/reason"), catalog.Plain("BY", "/by"), catalog.Plain("ID", "/id"),
+}
+
+var groupActions = []action{
+	{use: "delete GROUP", short: "Delete a group that is not in use", args: []string{"groups"}, call: "DELETE /v1/groups/{0}", show: showDeleted},
+	{under: "members", use: "add GROUP AGENT", short: "Add an agent to a group", args: []string{"groups", "agents"}, call: "PUT /v1/groups/{0}/members/{1}", show: showNow(catalog.Group)},
+	{under: "members", use: "remove GROUP AGENT", short: "Remove an agent from a group", args: []string{"groups", "agents"}, call: "DELETE /v1/groups/{0}/members/{1}", show: showNow(catalog.Group)},
+}
+
+// presenceCommand returns `rondo presence`. It sends the same requests as `rondo agent`, and
+// adds the heartbeat that renews a presence lease.
+func presenceCommand(defaults []string) *cobra.Command {
+	o := cli.New(defaults)
+	cmd := &cobra.Command{
+		Use: "presence", Short: "Manage agents' presence", Long: presenceHelp + "\n\n" + cli.ExitHelp,
+		Example: "  rondo presence set mallory --status away --reason dentist --from 14:00 --until 16:00\n  rondo presence list",
+	}
+	o.Attach(cmd)
+	listed := listCommand(o, catalog.Agent)
+	listed.Short = "List agents with their presence"
+	cmd.AddCommand(listed)
+	for _, a := range []action{
+		{use: "set AGENT", short: "Set an agent's status, now or at a later time", args: []string{"agents"}, call: "PUT /v1/agents/{0}/presence",
+			fields: []catalog.Field{{Pointer: "/status", Kind: catalog.Choice, Flag: "status", Choices: []string{"available", "away", "unavailable", "in_break"}, Help: "new status"},
+				reasonField, fromField, untilField, leaseField}, show: showPresence},
+		{use: "show AGENT", short: "Show an agent and their presence", args: []string{"agents"}, call: "GET /v1/agents/{0}", show: showThing},
+		{use: "heartbeat AGENT", short: "Renew an agent's presence lease", args: []string{"agents"}, call: "POST /v1/agents/{0}/heartbeat", show: showPresence},
+		{use: "unplan AGENT", short: "Cancel a planned status change", args: []string{"agents"}, call: "DELETE /v1/agents/{0}/presence/plan", show: showNothing},
+		{use: "end-wrap-up AGENT", short: "End an agent's wrap-up time early", args: []string{"agents"}, call: "DELETE /v1/agents/{0}/wrap-up", show: showPresence},
+		historyAction,
+	} {
+		add(cmd, o, a)
+	}
+	suggesting(cmd, o)
+	return cmd
+}

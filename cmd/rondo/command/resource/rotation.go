@@ -1,0 +1,223 @@
+package resource
+
+import (
+	"context"
+	"fmt"
+	"net/http"
+	"net/url"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/rondohq/rondo/cmd/rondo/internal/catalog"
+	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
+	"github.com/rondohq/rondo/httpapi/client"
+)
+
+const (
+	teamHelp = `Manage teams: their members, the assignment order, whose turn is next, and why
+other members are skipped.`
+	teamExamples = `  rondo team create sales --members ana,ben,group:night --order name
+  rondo team set sales --fallback 'team:backup@60>agent:boss'
+  rondo team rotation sales
+  rondo team skip sales ana --reason "a long call"
+  rondo team members remove sales ben --conversations requeue`
+)
+
+var teamActions = []action{
+	{use: "delete TEAM", short: "Delete a team that is not in use", args: []string{"teams"}, call: "DELETE /v1/teams/{0}", show: showDeleted},
+	{under: "members", use: "add TEAM AGENT", short: "Add an agent to a team", args: []string{"teams", "agents"}, call: "PUT /v1/teams/{0}/members/{1}", show: showNow(catalog.Team)},
+	{under: "members", use: "remove TEAM AGENT", short: "Remove an agent from a team", args: []string{"teams", "agents"}, call: "DELETE /v1/teams/{0}/members/{1}",
+		fields: []catalog.Field{openField("?conversations")}, show: showNow(catalog.Team)},
+	{use: "resort TEAM", short: "Re-sort the rotation by the members' current names", args: []string{"teams"}, call: "POST /v1/teams/{0}/rotation/resort", show: showNow(catalog.Team)},
+	{use: "skip TEAM AGENT", short: "Skip a member's next turns", args: []string{"teams", "agents"}, call: "POST /v1/teams/{0}/rotation/skip",
+		fields: []catalog.Field{fromArg(1, "/agent"), turnsField, reasonField}, show: showRing},
+	{use: "unskip TEAM AGENT", short: "Cancel a member's pending skips", args: []string{"teams", "agents"}, call: "DELETE /v1/teams/{0}/rotation/skip/{1}", show: showRing},
+	{use: "credit TEAM AGENT", short: "Give a member extra turns", args: []string{"teams", "agents"}, call: "POST /v1/teams/{0}/rotation/credit",
+		fields: []catalog.Field{fromArg(1, "/agent"), turnsField, reasonField}, show: showRing},
+	{use: "uncredit TEAM AGENT", short: "Cancel a member's credited turns", args: []string{"teams", "agents"}, call: "DELETE /v1/teams/{0}/rotation/credit/{1}", show: showRing},
+}
+
+var turnsField = catalog.Field{Pointer: "/turns", Kind: catalog.Number, Flag: "turns", Help: "number of turns to add, up to 100 (default 1)"}
+
+func teamCommands(o *cli.Options) []*cobra.Command { return []*cobra.Command{rotationCommand(o)} }
+
+func rotationCommand(o *cli.Options) *cobra.Command {
+	var inbox string
+	cmd := &cobra.Command{
+		Use: "rotation TEAM", Aliases: []string{"ring"}, Short: "Show whose turn is next, and who is skipped and why",
+		Args: cobra.ExactArgs(1), ValidArgsFunction: completeArgs(o, "teams"),
+	}
+	cmd.Flags().StringVar(&inbox, "inbox", "", "inbox whose rotation to show, if the team has one per inbox")
+	completeFlag(cmd, o, "inbox")
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		path := "/v1/teams/" + url.PathEscape(args[0]) + "/rotation"
+		if inbox != "" {
+			path += "?inbox=" + url.QueryEscape(inbox)
+		}
+		var raw []byte
+		if err := o.Call(cmd.Context(), func(ctx context.Context, c *client.Client) error {
+			_, err := c.Do(ctx, http.MethodGet, path, nil, &raw)
+			return err
+		}); err != nil {
+			return err
+		}
+		return showRotation(o.Printer(cmd), raw, inbox)
+	}
+	return cmd
+}
+
+func showRing(p *cli.Printer, raw []byte) error { return showRotation(p, raw, "") }
+
+// showRotation prints the ring: who took the last turn, who is next, and who is ineligible and
+// why.
+func showRotation(p *cli.Printer, raw []byte, inbox string) error {
+	if done, err := p.Raw(raw); done {
+		return err
+	}
+	doc, err := cli.DecodeDoc(raw)
+	if err != nil {
+		return err
+	}
+	r := ring{doc: doc, turns: map[string]int{}}
+	for i, agent := range listOf(doc, "/next") {
+		if name := cli.Text(agent); r.turns[name] == 0 {
+			r.turns[name] = i + 1
+			r.next = append(r.next, name)
+		}
+	}
+	r.findLast(inbox)
+	if p.Form == cli.FormName {
+		for _, name := range r.next {
+			if err := p.Line("%s", name); err != nil {
+				return err
+			}
+		}
+		return nil
+	}
+	if err := p.Text(r.heading(p)); err != nil {
+		return err
+	}
+	if err := p.Table([]string{" ", "AGENT", "TURN", "SKIP REASON", "NOTES"}, r.rows()); err != nil {
+		return err
+	}
+	return p.Text(r.tail())
+}
+
+type ring struct {
+	doc   cli.Doc
+	turns map[string]int // position of each agent's next turn, starting at 1
+	next  []string
+	last  string // who took the last turn of the ring that is shown
+}
+
+func listOf(doc cli.Doc, pointer string) []any {
+	v, _ := cli.Get(doc, pointer)
+	list, _ := v.([]any)
+	return list
+}
+
+func (r *ring) field(pointer string) string {
+	v, _ := cli.Get(r.doc, pointer)
+	return cli.Text(v)
+}
+
+// findLast sets r.last from the unrestricted cursor of the ring being shown, which is the
+// inbox's ring if the team has one per inbox.
+func (r *ring) findLast(inbox string) {
+	for _, c := range listOf(r.doc, "/cursors") {
+		restriction, _ := cli.Get(c, "/restriction")
+		of, _ := cli.Get(c, "/inbox")
+		if restriction == nil && (of == nil || of == inbox) {
+			agent, _ := cli.Get(c, "/agent")
+			r.last = cli.Text(agent)
+		}
+	}
+}
+
+func (r *ring) heading(p *cli.Printer) string {
+	rings := "one rotation for all inboxes"
+	if r.field("/per") == "inbox" {
+		rings = "one rotation per inbox"
+	}
+	says := fmt.Sprintf("%s: strategy %s, order %s, %s.\n", p.Paint(cli.Bold, r.field("/team")), r.field("/strategy"), r.field("/order"), rings)
+	if r.field("/order_stale") == "yes" {
+		says += p.Paint(cli.Yellow, "The order is out of date because a member was renamed") + ": rondo team resort " + r.field("/team") + "\n"
+	}
+	return says
+}
+
+func (r *ring) rows() [][]cli.Cell {
+	var rows [][]cli.Cell
+	for _, m := range listOf(r.doc, "/members") {
+		agent, _ := cli.Get(m, "/agent")
+		reason, _ := cli.Get(m, "/reason")
+		name := cli.Text(agent)
+		row := []cli.Cell{{Text: " "}, {Text: name}, {Text: "-"}, {Text: ""}, {Text: r.notes(m, name)}}
+		switch turn := r.turns[name]; {
+		case turn == 1:
+			row[0], row[1].Colour, row[2].Text = cli.Cell{Text: ">", Colour: cli.Green}, cli.Green, "next"
+		case turn > 1:
+			row[2].Text = fmt.Sprint(turn)
+		}
+		if reason != nil {
+			row[1].Colour, row[3] = cli.Dim, cli.Cell{Text: cli.Text(reason), Colour: cli.Yellow}
+		}
+		rows = append(rows, row)
+	}
+	return rows
+}
+
+func (r *ring) notes(member any, name string) string {
+	var notes []string
+	if name == r.last {
+		notes = append(notes, "took the last turn")
+	}
+	if draining, _ := cli.Get(member, "/draining"); draining == true {
+		allowance, _ := cli.Get(member, "/allowance")
+		notes = append(notes, "can take "+cli.Text(allowance)+" from the queue")
+	}
+	number := func(pointer string) string {
+		n, _ := cli.Get(member, pointer)
+		return cli.Text(n)
+	}
+	if limit := number("/rate/limit"); limit != "-" {
+		notes = append(notes, "used "+number("/rate/used")+" of "+limit)
+	}
+	if total := number("/total"); total != "-" {
+		notes = append(notes, "total this period: "+total)
+	}
+	for _, pending := range [][2]string{{"/credited", "turns credited: "}, {"/skips", "turns to skip: "}} {
+		if n := number(pending[0]); n != "-" && n != "0" {
+			notes = append(notes, pending[1]+n)
+		}
+	}
+	return strings.Join(notes, "; ")
+}
+
+func (r *ring) tail() string {
+	says := ""
+	if n := r.field("/waiting/count"); n != "0" && n != "-" {
+		since, _ := cli.Get(r.doc, "/waiting/oldest_since")
+		says += fmt.Sprintf("%s waiting, oldest since %s\n", n, catalog.Local(since))
+	}
+	for _, c := range listOf(r.doc, "/cursors") {
+		restriction, _ := cli.Get(c, "/restriction")
+		agent, _ := cli.Get(c, "/agent")
+		inbox, _ := cli.Get(c, "/inbox")
+		if restriction != nil {
+			says += fmt.Sprintf("last turn for %s%s: %s\n", cli.Text(restriction), ofInbox(inbox), cli.Text(agent))
+		}
+	}
+	if len(r.next) == 0 && r.field("/per") == "inbox" {
+		says += "Each inbox has its own rotation: use --inbox to show it.\n"
+	}
+	return cli.Printable(says)
+}
+
+func ofInbox(inbox any) string {
+	if inbox == nil {
+		return ""
+	}
+	return " in " + cli.Text(inbox)
+}

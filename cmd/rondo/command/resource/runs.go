@@ -1,0 +1,78 @@
+package resource
+
+import (
+	"fmt"
+	"net/url"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/rondohq/rondo/cmd/rondo/internal/catalog"
+	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
+)
+
+// runColumns are the columns of a run. Steps are numbered from 1, with nested steps as 2.1, as
+// in rondo rule show and the timeline. In JSON, place holds this number and step is a zero-based
+// index.
+var runColumns = []catalog.Column{
+	catalog.Plain("RUN", "/id"), catalog.Plain("CONVERSATION", "/conversation"), catalog.Plain("CONTACT", "/contact"),
+	catalog.Plain("WAITING FOR", "/waits_for"), catalog.Moment("UNTIL", "/until"), catalog.Plain("SCHEDULE", "/schedule"),
+	catalog.Plain("NEXT STEP", "/place"),
+	catalog.Plain("VERSION", "/rule_revision"), catalog.Plain("BY", "/actor"),
+}
+
+// listRunsCommand returns `rondo rule runs list`.
+func listRunsCommand(o *cli.Options) *cobra.Command {
+	var flags listFlags
+	cmd := &cobra.Command{Use: "list RULE", Aliases: []string{"ls"}, Short: "List a rule's waiting runs, by version and age",
+		Long: "List a rule's waiting runs. NEXT STEP is the step number shown by rondo rule show.\nIn JSON, \"place\" holds " +
+			"that number, and \"step\" is a zero-based index of all steps.",
+		Args: cobra.ExactArgs(1), ValidArgsFunction: completeArgs(o, "rules")}
+	flags.attach(cmd, nil)
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		l, err := flags.listing("/v1/rules/" + url.PathEscape(args[0]) + "/runs")
+		if err != nil {
+			return err
+		}
+		return showList(cmd, o, l, runColumns)
+	}
+	return cmd
+}
+
+// showRun describes a run and what it is waiting for.
+func showRun(p *cli.Printer, raw []byte) error {
+	return showNamed(p, raw, func(doc cli.Doc) error {
+		var b strings.Builder
+		fmt.Fprintf(&b, "Run %s of rule %s (version %s)", nameOf(doc), cli.Text(doc["rule"]), cli.Text(doc["rule_revision"]))
+		for _, about := range []string{"conversation", "contact"} {
+			if doc[about] != nil {
+				fmt.Fprintf(&b, ", %s %s", about, cli.Text(doc[about]))
+			}
+		}
+		fmt.Fprintf(&b, "\ntriggered by %s (%s)\nwaiting for %s", cli.Text(doc["because"]), cli.Text(doc["actor"]), strings.ReplaceAll(cli.Text(doc["waits_for"]), "_", " "))
+		if doc["schedule"] != nil {
+			b.WriteString(": " + cli.Text(doc["schedule"]))
+		}
+		if doc["until"] != nil {
+			b.WriteString(", until " + cli.Text(doc["until"]) + " at the latest")
+		}
+		if doc["tries"] != nil {
+			b.WriteString(", attempts " + cli.Text(doc["tries"]))
+		}
+		if doc["place"] == nil {
+			b.WriteString("\nno further steps\n")
+		} else {
+			fmt.Fprintf(&b, "\ncontinues with step %s\n", cli.Text(doc["place"]))
+		}
+		if doc["left"] == true {
+			b.WriteString("the conversation is waiting for this run; any agent can claim it in the meantime\n")
+		}
+		return p.Text(cli.Printable(b.String()))
+	})
+}
+
+func showRunEnd(p *cli.Printer, raw []byte) error {
+	return showNamed(p, raw, func(doc cli.Doc) error {
+		return p.Line("run %s: %s", nameOf(doc), cli.Text(doc["outcome"]))
+	})
+}

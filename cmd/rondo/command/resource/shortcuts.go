@@ -1,0 +1,171 @@
+package resource
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"net/url"
+	"slices"
+	"strings"
+
+	"github.com/rondohq/rondo/cmd/rondo/internal/catalog"
+	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
+	"github.com/rondohq/rondo/httpapi/client"
+)
+
+// A shortcut is a flag of create that also sets up what the resource needs in order to work. It
+// changes nothing else that exists, so a command that failed can be repeated.
+type shortcut struct {
+	flag, help string
+	alsoSet    bool // set has the flag too
+
+	// run receives the resource's id and fields, calls write, and reports what else it changes to notes.
+	run func(ctx context.Context, c *client.Client, doc cli.Doc, notes io.Writer, write resourceWrite) (*client.Meta, error)
+}
+
+var shortcuts = map[*catalog.Noun]shortcut{
+	catalog.Team:    {flag: "create-agents", help: "also create the members that do not exist, as available agents", run: withAgents},
+	catalog.Inbox:   {flag: "assign-forms", help: "also publish a rule that assigns the inbox's form submissions to its team", alsoSet: true, run: withFormsRule},
+	catalog.Webhook: {flag: "allow-host", help: "also allow the URL's public host for the whole cluster", alsoSet: true, run: withHost},
+}
+
+type writeFunc = func(context.Context, *client.Client, *[]byte) (*client.Meta, error)
+
+// around returns write, combined with the shortcut.
+func (s shortcut) around(write writeFunc, doc cli.Doc, notes io.Writer) writeFunc {
+	return func(ctx context.Context, c *client.Client, raw *[]byte) (*client.Meta, error) {
+		return s.run(ctx, c, doc, notes, func(c *client.Client) (*client.Meta, error) { return write(ctx, c, raw) })
+	}
+}
+
+// A resourceWrite creates or updates the command's own resource.
+type resourceWrite = func(*client.Client) (*client.Meta, error)
+
+// offerCreateAgents returns write, with a hint for members that do not exist.
+func offerCreateAgents(write writeFunc) writeFunc {
+	return func(ctx context.Context, c *client.Client, raw *[]byte) (*client.Meta, error) {
+		meta, err := write(ctx, c, raw)
+		var problem *client.Problem
+		if errors.As(err, &problem) && slices.ContainsFunc(problem.Errors, func(e client.FieldError) bool {
+			return e.Code == "unknown_agent" && strings.HasPrefix(e.Pointer, "/members/")
+		}) {
+			err = &cli.HintedError{Err: err, Hint: "To create the missing agents, add --create-agents. To see the existing ids, run: rondo agent list"}
+		}
+		return meta, err
+	}
+}
+
+// withAgents creates a team and its missing members. A dry run comes first, so that a command that
+// is rejected leaves no agents behind.
+func withAgents(ctx context.Context, c *client.Client, team cli.Doc, notes io.Writer, write resourceWrite) (*client.Meta, error) {
+	both := func(c *client.Client, notes io.Writer) (*client.Meta, error) {
+		if err := createAgents(ctx, c, team, notes); err != nil {
+			return &client.Meta{}, fmt.Errorf("--create-agents: %w", err)
+		}
+		return write(c)
+	}
+	dry, end, err := client.DryRun(ctx, c)
+	if errors.Is(err, client.ErrNoDryRun) {
+		return &client.Meta{}, fmt.Errorf("--create-agents: %w; create the agents first with rondo agent create", err)
+	} else if err != nil {
+		return &client.Meta{}, fmt.Errorf("--create-agents: %w", err)
+	}
+	_, err = both(dry, io.Discard)
+	if end(); err != nil {
+		return &client.Meta{}, err
+	}
+	return both(c, notes)
+}
+
+func createAgents(ctx context.Context, c *client.Client, team cli.Doc, notes io.Writer) error {
+	members, _ := team["members"].([]any)
+	for _, member := range members {
+		named, _ := cli.Get(member, "/agent")
+		id, isAgent := named.(string)
+		if !isAgent {
+			continue
+		}
+		path := catalog.Agent.Path() + "/" + url.PathEscape(id)
+		_, err := c.Do(ctx, http.MethodPut, path, cli.Doc{"name": id}, nil, client.IfMatch(0))
+		if client.CodeOf(err) == "revision_mismatch" { // the agent exists
+			continue
+		}
+		if err == nil {
+			_, err = c.Do(ctx, http.MethodPut, path+"/presence", cli.Doc{"status": "available"}, nil)
+		}
+		if err != nil {
+			return fmt.Errorf("member %q: %w", id, err)
+		}
+		fmt.Fprintf(notes, "agent %s created: available\n", id)
+	}
+	return nil
+}
+
+// withFormsRule writes an inbox, and publishes a rule that assigns its forms to its team.
+func withFormsRule(ctx context.Context, c *client.Client, inbox cli.Doc, notes io.Writer, write resourceWrite) (*client.Meta, error) {
+	id := cli.Text(inbox["id"])
+	team, _ := cli.Get(inbox, "/assignment/team")
+	if team == nil {
+		var stored cli.Doc
+		if _, err := c.Do(ctx, http.MethodGet, catalog.Inbox.Path()+"/"+url.PathEscape(id), nil, &stored); err != nil && client.CodeOf(err) != "not_found" {
+			return &client.Meta{}, err
+		}
+		if team, _ = cli.Get(stored, "/assignment/team"); team == nil {
+			return &client.Meta{}, cli.Usage("--assign-forms needs --team")
+		}
+	}
+	meta, err := write(c)
+	if err != nil {
+		return meta, err
+	}
+	if err := publishFormsRule(ctx, c, id, cli.Text(team)); err != nil {
+		return meta, fmt.Errorf("--assign-forms: the inbox was saved, but its rule was not published (see /manual/leads-and-accounts#route-leads-from-a-form): %w", err)
+	}
+	fmt.Fprintf(notes, "rule %s-forms published: forms go to team %s\n", id, cli.Text(team))
+	return meta, nil
+}
+
+// publishFormsRule never overwrites a rule, because someone may have edited it.
+func publishFormsRule(ctx context.Context, c *client.Client, inbox, team string) error {
+	id := inbox + "-forms"
+	path := catalog.Rule.Path() + "/" + url.PathEscape(id)
+	rule := cli.Doc{
+		"name": "Forms in " + inbox, "on": cli.Doc{"on": "form_submitted", "inbox": inbox},
+		"steps": []any{cli.Doc{"assign": cli.Doc{"team": team, "keep_open": true}}},
+	}
+	_, err := c.Do(ctx, http.MethodPut, path, rule, nil, client.IfMatch(0))
+	if client.CodeOf(err) == "revision_mismatch" {
+		return fmt.Errorf("rule %s already exists; review it with rondo rule show %[1]s, or delete it and run this command again", id)
+	}
+	if err != nil {
+		return err
+	}
+	if _, err = c.Do(ctx, http.MethodPost, path+"/publish", nil, nil); client.CodeOf(err) == "lint" { // the draft would block the next attempt
+		_, undo := c.Do(ctx, http.MethodDelete, path, nil, nil)
+		return errors.Join(err, undo)
+	}
+	return err
+}
+
+// withHost allows a webhook's host, and writes the webhook.
+func withHost(ctx context.Context, c *client.Client, webhook cli.Doc, notes io.Writer, write resourceWrite) (*client.Meta, error) {
+	if err := allowHost(ctx, c, webhook, notes); err != nil {
+		return &client.Meta{}, fmt.Errorf("--allow-host: %w", err)
+	}
+	return write(c)
+}
+
+func allowHost(ctx context.Context, c *client.Client, webhook cli.Doc, notes io.Writer) error {
+	text, _ := webhook["url"].(string)
+	target, err := url.Parse(text)
+	if err != nil || target.Host == "" {
+		return cli.Usage("specify the endpoint with --url, such as https://crm.example.com/rondo")
+	}
+	if _, err := cli.ChangeHosts(ctx, c, []string{target.Host}, nil); err != nil {
+		return err
+	}
+	fmt.Fprintf(notes, "host %s is allowed\n", target.Host)
+	return nil
+}

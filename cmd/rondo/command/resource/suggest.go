@@ -1,0 +1,112 @@
+package resource
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"net/http"
+	"net/url"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/rondohq/rondo/cmd/rondo/internal/catalog"
+	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
+	"github.com/rondohq/rondo/httpapi/client"
+)
+
+// byFlags rewrites the field pointers in a validation error as the corresponding flags, or as
+// the argument names in use.
+func byFlags(err error, fields []catalog.Field, use string) error {
+	var problem *client.Problem
+	if !errors.As(err, &problem) {
+		return err
+	}
+	for i, e := range problem.Errors {
+		for _, f := range fields {
+			pointer, name := f.Pointer, "--"+f.Flag
+			if f.Apart { // the flag names the source of the field's value
+				pointer = strings.TrimSuffix(pointer, "_from")
+			}
+			if f.Flag == "" && strings.HasPrefix(pointer, "{") {
+				pointer, name = pointer[3:], strings.Fields(use)[1+int(f.Pointer[1]-'0')]
+			}
+			if name != "--" && pointer != confirmed && (e.Pointer == pointer || strings.HasPrefix(e.Pointer, pointer+"/")) {
+				problem.Rename(i, name)
+				break
+			}
+		}
+	}
+	return err
+}
+
+// suggesting makes cmd and its subcommands suggest a similar id when a resource is not found.
+func suggesting(cmd *cobra.Command, o *cli.Options) {
+	if run := cmd.RunE; run != nil {
+		cmd.RunE = func(c *cobra.Command, args []string) error {
+			err := run(c, args)
+			if whole, found := begun(c, o, args, err); found {
+				err = run(c, whole)
+			}
+			return suggest(c.Context(), o, err)
+		}
+	}
+	for _, sub := range cmd.Commands() {
+		suggesting(sub, o)
+	}
+}
+
+// absent extracts the noun and id from a not-found message, whose wording depends on the node's
+// version.
+var absent = regexp.MustCompile(`there is no ([a-z]+) "([^"]+)"|([a-z]+) "([^"]+)" (?:does not exist|(?:was )?not found)`)
+
+// looking annotates read-only conversation commands, which accept an id prefix.
+var looking = map[string]string{"looks": "at a conversation"}
+
+// begun handles a not-found error from a read-only command. If args[0] is a prefix of exactly
+// one conversation id, it returns args with the full id.
+func begun(cmd *cobra.Command, o *cli.Options, args []string, err error) ([]string, bool) {
+	var problem *client.Problem
+	if cmd.Annotations["looks"] == "" || len(args) == 0 || !errors.As(err, &problem) || problem.Status != http.StatusNotFound {
+		return nil, false
+	}
+	var found struct{ Items []struct{ ID string } }
+	failed := o.Call(cmd.Context(), func(ctx context.Context, c *client.Client) error {
+		_, err := c.Do(ctx, http.MethodGet, "/v1/conversations?"+url.Values{"q": {args[0]}, "limit": {"2"}}.Encode(), nil, &found)
+		return err
+	})
+	if failed != nil || len(found.Items) != 1 { // older nodes do not support prefix search
+		return nil, false
+	}
+	whole := slices.Clone(args)
+	whole[0] = found.Items[0].ID
+	return whole, true
+}
+
+func suggest(ctx context.Context, o *cli.Options, err error) error {
+	var problem *client.Problem
+	var hinted *cli.HintedError
+	var late *cli.LateError
+	if !errors.As(err, &problem) || errors.As(err, &hinted) || errors.As(err, &late) {
+		return err
+	}
+	found := absent.FindStringSubmatch(problem.Error())
+	if found == nil {
+		return err
+	}
+	name, missing := cmp.Or(found[1], found[3]), cmp.Or(found[2], found[4])
+	n, known := catalog.Named(name)
+	if !known {
+		return err
+	}
+	hint := "To see the existing ids, run: rondo " + n.Name + " list"
+	for _, id := range idsOf(ctx, o, n.Plural, "") {
+		id, _, _ = strings.Cut(id, "\t") // the name follows the tab
+		if strings.EqualFold(id, missing) || cli.Near(strings.ToLower(missing), strings.ToLower(id)) {
+			return &cli.HintedError{Err: err, Hint: "Did you mean " + id + "? " + hint}
+		}
+	}
+	return &cli.HintedError{Err: err, Hint: hint}
+}

@@ -1,0 +1,83 @@
+package resource
+
+import (
+	"io"
+	"net/http"
+	"strings"
+	"testing"
+
+	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
+)
+
+// A wrong id is answered with the one that may have been meant, and with the command
+// that lists all.
+func TestSuggestsTheNearID(t *testing.T) {
+	for id, want := range map[string]string{"JOSE": "Did you mean jose? To see the existing ids, run: rondo agent list", "joes": "Did you mean jose?", "mallory": "To see the existing ids, run: rondo agent list"} {
+		_, _, err := runOn(t, func(w http.ResponseWriter, r *http.Request) {
+			if r.URL.Path == "/v1/agents" {
+				_, _ = io.WriteString(w, `{"items":[{"id":"ana","name":"Ana"},{"id":"jose","name":"José"}],"next_page_token":null}`)
+				return
+			}
+			w.WriteHeader(http.StatusNotFound)
+			_, _ = io.WriteString(w, `{"status":404,"code":"not_found","title":"Not found","detail":"there is no agent \"`+id+`\""}`)
+		}, "agent", "show", id)
+		if says := cli.Explain(err); !strings.Contains(says, want) || id == "mallory" && strings.Contains(says, "mean") {
+			t.Errorf("%s: %s\nwant %s", id, says, want)
+		}
+		if code, _ := cli.ExitCode(err); code != cli.ExitNotThere {
+			t.Errorf("%s: exit code %d", id, code)
+		}
+	}
+}
+
+// What the cluster says of a field is said of the flag behind which it was written.
+func TestErrorsNameFlags(t *testing.T) {
+	const refused = `{"status":400,"code":"invalid","title":"The request is not valid","detail":"assignment/team: an id is needed","errors":[{"pointer":"/assignment/team","code":"required","detail":"an id is needed"}]}`
+	_, _, err := run(t, 400, refused, "inbox", "create", "web", "--mode", "rotation")
+	if err == nil || !strings.Contains(err.Error(), "--team: an id is needed") || strings.Contains(err.Error(), "assignment/team") {
+		t.Errorf("%v", err)
+	}
+	const nobody = `{"status":400,"code":"invalid","title":"The request is not valid","detail":"from/address: an address is needed","errors":[{"pointer":"/from/address","code":"required","detail":"an address is needed"}]}`
+	if _, _, err = run(t, 400, nobody, "conversation", "message", "sms"); err == nil || !strings.Contains(err.Error(), "The request is not valid: --from: an address is needed (") || strings.Contains(err.Error(), "from/address") {
+		t.Errorf("%v", err)
+	}
+}
+
+func TestPresenceInALine(t *testing.T) {
+	for presence, want := range map[string]string{
+		`{"status":"available","reason":null,"until":null,"planned":null}`:                 "ana is available\n",
+		`{"status":"in_break","reason":"lunch","until":"2026-03-01T13:30:00Z"}`:            "ana is in break until 2026-03-01T13:30:00Z (lunch)\n",
+		`{"status":"available","planned":{"status":"away","from":"2026-03-01T14:00:00Z"}}`: "ana is available; away from 2026-03-01T14:00:00Z\n",
+	} {
+		if out, _, err := run(t, 200, `{"id":"ana","presence":`+presence+`}`, "agent", "available", "ana"); err != nil || out != want {
+			t.Errorf("%v: %q, want %q", err, out, want)
+		}
+	}
+}
+
+// A conversation is shown by the beginning of its id, if no other begins so; nothing is
+// done with it by half a name.
+func TestBeginningOfAnID(t *testing.T) {
+	serve := func(w http.ResponseWriter, r *http.Request) {
+		switch {
+		case r.URL.Query().Get("q") == "01a":
+			_, _ = io.WriteString(w, `{"items":[{"id":"01a2"}],"next_page_token":null}`)
+		case r.URL.Query().Has("q") || r.URL.Path == "/v1/conversations":
+			_, _ = io.WriteString(w, `{"items":[{"id":"01a2"},{"id":"01b3"}],"next_page_token":null}`)
+		case r.Method == http.MethodGet && strings.HasPrefix(r.URL.Path, "/v1/conversations/01a2"):
+			_, _ = io.WriteString(w, `{"id":"01a2","conversation":"01a2","moments":[],"items":[]}`)
+		default:
+			w.WriteHeader(http.StatusNotFound)
+			_, _ = io.WriteString(w, `{"status":404,"code":"not_found","title":"Not found","detail":"there is no conversation \"x\""}`)
+		}
+	}
+	for line, code := range map[string]int{
+		"conversation show 01a": 0, "conversation explain 01a": 0, "explain 01a": 0, "conversation decisions 01a": 0,
+		"conversation show 01": cli.ExitNotThere, "conversation close 01a": cli.ExitNotThere,
+	} {
+		_, _, err := runOn(t, serve, strings.Fields(line)...)
+		if got, _ := cli.ExitCode(err); err == nil && code != 0 || err != nil && got != code {
+			t.Errorf("rondo %s: %v", line, err)
+		}
+	}
+}

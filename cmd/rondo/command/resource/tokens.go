@@ -1,0 +1,98 @@
+package resource
+
+import (
+	"strconv"
+
+	"github.com/spf13/cobra"
+
+	"github.com/rondohq/rondo/cmd/rondo/internal/catalog"
+	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
+	"github.com/rondohq/rondo/httpapi/auth/secret"
+)
+
+const (
+	tokenHelp = `Manage API tokens, which clients need once access control is enabled
+(rondo access start). Each token has a role:
+
+  agent       acts as one agent (--agent) or as several (--acts-for-others)
+  supervisor  also manages teams, rules and presence
+  admin       full access
+  operator    operates the cluster, without access to customer data
+  auditor     read-only access to everything
+  connector   delivers customer messages
+  integration creates leads and messages, reads what events name, and assigns
+
+A token's secret is shown only once; the cluster stores only its hash. Pass it to
+clients in RONDO_TOKEN or in a file, never as an argument.`
+	tokenExamples = `  rondo token create gateway --name "WhatsApp gateway" --role connector --inboxes whatsapp
+  rondo token create prometheus --role operator --expires 8760h
+  rondo token set gateway --inboxes whatsapp,sms
+  rondo token rotate gateway            # the old secret remains valid for a day
+  rondo token revoke gateway`
+)
+
+// tokenThere is the hint for creating a token that already exists.
+const tokenThere = "To change its permissions, run: rondo token set TOKEN. For a new secret, run: rondo token rotate TOKEN."
+
+var tokenRoles = []string{"agent", "supervisor", "admin", "operator", "auditor", "connector", "integration"}
+
+var tokenFields = []catalog.Field{
+	fromArg(0, "/id"),
+	{Pointer: "/name", Kind: catalog.Text, Flag: "name", Help: "display name (default: the id)"},
+	{Pointer: "/role", Kind: catalog.Choice, Flag: "role", Choices: tokenRoles, Help: "role"},
+	{Pointer: "/agent", Kind: catalog.Text, Flag: "agent", Help: "agent that the token acts as; the agent's role applies", Of: "agents"},
+	{Pointer: "/acts_for_others", Kind: catalog.Bool, Flag: "acts-for-others", Help: "allow the token to act on behalf of others (--actor)"},
+	{Pointer: "/inboxes", Kind: catalog.List, Flag: "inboxes", Help: "limit the token to these inboxes, comma-separated", Of: "inboxes"},
+	{Pointer: "/teams", Kind: catalog.List, Flag: "teams", Help: "limit the token to these teams, comma-separated", Of: "teams"},
+	{Pointer: "/expires_at", Kind: catalog.Time, Flag: "expires", Help: "expiry: a timestamp, or a duration such as 720h (default: never)"},
+}
+
+// tokenCommand is `rondo token`.
+func tokenCommand(defaults []string) *cobra.Command {
+	o := cli.New(defaults)
+	cmd := &cobra.Command{Use: "token", Aliases: []string{"tokens"}, Short: "Manage API tokens", Long: tokenHelp + "\n\n" + cli.ExitHelp, Example: tokenExamples}
+	o.Attach(cmd)
+	cmd.AddCommand(listCommand(o, catalog.Token), showCommand(o, catalog.Token))
+	for _, a := range []action{
+		withNewSecret(action{use: "create TOKEN", short: "Create a token and show its secret once", args: []string{""}, call: "PUT /v1/tokens/{0}", fields: tokenFields}),
+		{use: "set TOKEN", short: "Change a token's permissions, keeping its secret", args: []string{"tokens"}, call: "PATCH /v1/tokens/{0}", fields: tokenFields[1:], fill: somethingToSet, show: showNow(catalog.Token)},
+		withNewSecret(action{use: "exchange TOKEN", short: "Rotate a token's secret, with a grace period (alias: rotate)", args: []string{"tokens"}, call: "POST /v1/tokens/{0}/exchange",
+			fields: []catalog.Field{{Pointer: "/keep_seconds", Kind: catalog.Number, Flag: "keep", Help: "grace period for the old secret in seconds; 0 revokes it immediately (default: one day)"}}}),
+		{use: "revoke TOKEN", short: "Revoke a token; takes effect on every node within a second", args: []string{"tokens"}, call: "DELETE /v1/tokens/{0}", show: showDeleted},
+	} {
+		add(cmd, o, a)
+	}
+	suggesting(cmd, o)
+	return cmd
+}
+
+func somethingToSet(body cli.Doc) error {
+	if len(body) == 0 {
+		return cli.Usage("nothing to set: specify at least one field flag; see --help")
+	}
+	return nil
+}
+
+// withNewSecret makes an action generate a secret, send only its hash, and print it. The secret
+// never leaves the machine, and the request can be retried if the response is lost.
+func withNewSecret(a action) action {
+	made := secret.New()
+	a.fill = func(body cli.Doc) error {
+		body["secret_sha256"] = secret.HexHash(made)
+		if id, named := body["id"]; named && body["name"] == nil {
+			body["name"] = id
+		}
+		return nil
+	}
+	a.show = func(p *cli.Printer, raw []byte) error {
+		raw, err := replaceField(raw, "secret", []byte(strconv.Quote(made)))
+		if err != nil {
+			return err
+		}
+		return showNamed(p, raw, func(doc cli.Doc) error {
+			return p.Text("Secret for token " + nameOf(doc) + ". Save it now; it will not be shown again.\n\n  " + made + "\n\n" +
+				"Send it in the header Authorization: Bearer ..., or set RONDO_TOKEN for the CLI.\n")
+		})
+	}
+	return a
+}

@@ -1,0 +1,107 @@
+package resource
+
+import (
+	"fmt"
+	"net/url"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/rondohq/rondo/cmd/rondo/internal/catalog"
+	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
+)
+
+const (
+	webhookHelp = `Manage webhooks. A webhook sends events to a URL. Deliveries are signed, ordered
+per conversation, and retried on failure.
+
+The type assignment.changed delivers every change of assignee. Allow a public host
+with --allow-host, and a private one in webhook_hosts on every node. The signing
+secret is shown only once, when the webhook is created.`
+	webhookExamples = `  rondo webhook create crm --url https://crm.example.com/rondo --allow-host
+  rondo webhook set crm --types assignment.changed,conversation.closed --include-details
+  rondo webhook test crm
+  rondo webhook deliveries crm
+  rondo webhook resend crm              # retry failed and pending deliveries
+  rondo webhook set crm --off`
+)
+
+// webhookActions are the webhook commands other than create and set.
+var webhookActions = []action{
+	{use: "remove WEBHOOK", short: "Remove a webhook and discard its pending deliveries", args: []string{"webhooks"}, call: "DELETE /v1/webhooks/{0}", show: showDeleted},
+	{use: "exchange WEBHOOK", short: "Rotate the signing secret, with a grace period (alias: rotate)", args: []string{"webhooks"}, call: "POST /v1/webhooks/{0}/exchange",
+		fields: []catalog.Field{{Pointer: "/keep_seconds", Kind: catalog.Number, Flag: "keep", Help: "seconds for which the old secret also signs; 0 revokes it immediately (default: one day)"}}, show: showWebhook},
+	{use: "test WEBHOOK", short: "Send a test event and show the result", args: []string{"webhooks"}, call: "POST /v1/webhooks/{0}/test", show: showWebhookTest},
+	{use: "resend WEBHOOK", short: "Resend failed deliveries and retry pending ones now", args: []string{"webhooks"}, call: "POST /v1/webhooks/{0}/resend", fields: []catalog.Field{eventFlag}, show: showWebhook},
+	{use: "drop WEBHOOK", short: "Discard failed deliveries", args: []string{"webhooks"}, call: "POST /v1/webhooks/{0}/drop",
+		fields: []catalog.Field{eventFlag, {Pointer: "/waiting", Kind: catalog.Bool, Flag: "waiting", Help: "also discard pending deliveries, and continue with new events"}}, show: showWebhook},
+}
+
+var eventFlag = catalog.Field{Pointer: "/event", Kind: catalog.Text, Flag: "event", Help: "only this event, such as 1042.0 (default: all)"}
+
+// webhookCommand is `rondo webhook`.
+func webhookCommand(defaults []string) *cobra.Command {
+	o := cli.New(defaults)
+	cmd := &cobra.Command{Use: "webhook", Aliases: []string{"webhooks"}, Short: "Manage webhooks, which send events to other systems", Long: webhookHelp + "\n\n" + cli.ExitHelp, Example: webhookExamples}
+	o.Attach(cmd)
+	cmd.AddCommand(listCommand(o, catalog.Webhook), showCommand(o, catalog.Webhook), writeCommand(o, catalog.Webhook, true), writeCommand(o, catalog.Webhook, false), deliveriesCommand(o))
+	for _, a := range webhookActions {
+		add(cmd, o, a)
+	}
+	suggesting(cmd, o)
+	return cmd
+}
+
+func deliveriesCommand(o *cli.Options) *cobra.Command {
+	var flags listFlags
+	state := ""
+	cmd := &cobra.Command{Use: "deliveries WEBHOOK", Short: "List pending and failed deliveries", Args: cobra.ExactArgs(1), ValidArgsFunction: completeArgs(o, "webhooks")}
+	flags.attach(cmd, nil)
+	cmd.Flags().StringVar(&state, "state", "", "filter by state: sending, retrying or given_up")
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		l, err := flags.listing(catalog.Webhook.Path() + "/" + url.PathEscape(args[0]) + "/deliveries")
+		if err != nil {
+			return err
+		}
+		if state != "" {
+			l.query.Set("state", state)
+		}
+		return showList(cmd, o, l, catalog.DeliveryColumns)
+	}
+	return cmd
+}
+
+// showWebhook prints a webhook's status, and its secret if the response contains one.
+func showWebhook(p *cli.Printer, raw []byte) error {
+	return showNamed(p, raw, func(doc cli.Doc) error {
+		if err := p.Line("webhook %s: %s", nameOf(doc), now(catalog.Webhook, doc)); err != nil {
+			return err
+		}
+		return tellSecret(p, doc)
+	})
+}
+
+// webhookNow summarises a webhook's status.
+func webhookNow(at func(string) string) string {
+	text := "on"
+	if because := at("off_because"); because != "-" {
+		text = "off (" + strings.ReplaceAll(because, "_", " ") + ")"
+	}
+	text += fmt.Sprintf(", %s delivered, %s pending, %s failed", at("deliveries/delivered"), at("deliveries/waiting"), at("deliveries/given_up"))
+	if since := at("deliveries/failing_since"); since != "-" {
+		text += "; failing since " + catalog.Local(since)
+	}
+	if missed := at("deliveries/missed"); missed != "0" {
+		text += "; " + missed + " missed"
+	}
+	return text
+}
+
+// tellSecret prints the signing secret if the response contains one.
+func tellSecret(p *cli.Printer, doc cli.Doc) error {
+	secret, _ := doc["secret"].(string)
+	if secret == "" {
+		return nil
+	}
+	return p.Text("Signing secret. Save it now; it will not be shown again.\n\n  " + secret + "\n")
+}

@@ -1,0 +1,356 @@
+package resource
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"net/url"
+	"os"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/rondohq/rondo/cmd/rondo/internal/catalog"
+	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
+	"github.com/rondohq/rondo/httpapi/client"
+)
+
+// fileLimitBytes is the maximum size of a file passed with -f.
+const fileLimitBytes = 1 << 20
+
+// A writing holds the state of a create or set command.
+type writing struct {
+	o      *cli.Options
+	noun   *catalog.Noun
+	create bool
+	file   string
+	texts  map[string]*string // by flag
+	lists  map[string]*[]string
+
+	shortcut bool // the noun's shortcut flag is set
+}
+
+// writeCommand returns create, which fails if the resource exists, or set, which changes the
+// fields given as flags.
+func writeCommand(o *cli.Options, n *catalog.Noun, create bool) *cobra.Command {
+	w := &writing{o: o, noun: n, create: create, texts: map[string]*string{}, lists: map[string]*[]string{}}
+	one := "a " + n.Name
+	if strings.ContainsAny(n.Name[:1], "aeiou") {
+		one = "an " + n.Name
+	}
+	cmd := &cobra.Command{Use: "set ID", Aliases: []string{"put"}, Args: cobra.ExactArgs(1), Short: "Create or update " + one,
+		Long: "Update the fields given as flags and leave the others unchanged. The " + n.Name + " is\ncreated if it does not " +
+			"exist. With -f, the file replaces the whole " + n.Name + ", and\nflags override the file. An empty flag (--email=) " +
+			"restores the default."}
+	if create {
+		cmd = &cobra.Command{Use: "create ID", Args: cobra.ExactArgs(1), Short: "Create " + one,
+			Long: "Create " + one + " from flags or from a file (-f). Flags override the file. The\nname defaults to the id. The command fails if the id already exists."}
+	}
+	cmd.ValidArgsFunction = completeArgs(o, n.Plural)
+	cmd.Flags().StringVarP(&w.file, "file", "f", "", "JSON or YAML file with the body of a PUT request, or - for standard input")
+	for _, f := range n.Fields {
+		w.attach(cmd, f)
+	}
+	if s, has := shortcuts[n]; has && (create || s.alsoSet) {
+		cmd.Flags().BoolVar(&w.shortcut, s.flag, false, s.help)
+	}
+	o.AttachChanges(cmd, "every node has applied the change")
+	cmd.RunE = w.run
+	return cmd
+}
+
+func (w *writing) attach(cmd *cobra.Command, f catalog.Field) {
+	if f.Flag == "" {
+		return
+	}
+	help := f.Help
+	if f.Choices != nil {
+		help += ": " + strings.Join(f.Choices, ", ")
+	}
+	if f.Propose != nil && w.create {
+		help += " (default: " + f.Show(f.Propose) + ")"
+	}
+	if catalog.Repeats(f) {
+		w.lists[f.Flag] = cmd.Flags().StringArray(f.Flag, nil, help)
+		return
+	}
+	w.texts[f.Flag] = cmd.Flags().String(f.Flag, "", help)
+	if f.Kind == catalog.Bool {
+		cmd.Flags().Lookup(f.Flag).NoOptDefVal = "true"
+	}
+	completeField(cmd, w.o, f)
+}
+
+func (w *writing) run(cmd *cobra.Command, args []string) error {
+	named, err := w.named(cmd.Flags())
+	if err != nil {
+		return err
+	}
+	var whole cli.Doc
+	if w.file != "" {
+		if whole, err = readDocument(cmd.InOrStdin(), w.file); err != nil {
+			return err
+		}
+		if slips := w.noun.CheckPut(whole); len(slips) > 0 {
+			return slipped(w.file, slips)
+		}
+	}
+	if len(named) == 0 && whole == nil && !w.create && !w.shortcut {
+		return cli.Usage("nothing to set: specify a field flag or a file with -f; see: %s --help", cmd.CommandPath())
+	}
+	path := w.noun.Path() + "/" + url.PathEscape(args[0])
+	created := false
+	plain := named
+	if w.create && whole == nil {
+		named = proposals(w.noun, named)
+	}
+	write := func(ctx context.Context, c *client.Client, raw *[]byte) (*client.Meta, error) {
+		if w.create {
+			doc := catalog.Merge(cli.Doc{"name": args[0]}, whole, named)
+			meta, err := c.Do(ctx, http.MethodPut, path, doc, raw, append(w.o.Keyed(), client.IfMatch(0))...)
+			created = true
+			var problem *client.Problem
+			if errors.As(err, &problem) && problem.Code == "upgrade_unfinished" && whole == nil { // the recommended values may need a higher feature level
+				doc = catalog.Merge(cli.Doc{"name": args[0]}, plain)
+				meta, err = c.Do(ctx, http.MethodPut, path, doc, raw, append(w.o.Keyed(), client.IfMatch(0))...)
+			}
+			return meta, thereAlready(err, fmt.Sprintf("To change it, run: rondo %s set %s", w.noun.Name, args[0]))
+		}
+		if whole != nil {
+			meta, err := c.Do(ctx, http.MethodPut, path, catalog.Merge(whole, named), raw, w.o.Keyed()...)
+			created = meta.Status == http.StatusCreated
+			return meta, err
+		}
+		meta, err := amend(ctx, c, w.noun, args[0], named, raw, w.o.Keyed()...)
+		created = meta.Status == http.StatusCreated
+		return meta, err
+	}
+	if w.shortcut {
+		write = shortcuts[w.noun].around(write, catalog.Merge(whole, named, cli.Doc{"id": args[0]}), cmd.ErrOrStderr())
+	} else if w.noun == catalog.Team && w.create {
+		write = offerCreateAgents(write)
+	}
+	if err = change(cmd, w.o, showWritten(w.noun, &created, named), write); whole != nil {
+		return err // errors in a file keep their JSON pointers
+	}
+	return byFlags(err, append([]catalog.Field{fromArg(0, "/id")}, w.noun.Fields...), cmd.Use)
+}
+
+// thereAlready adds a title and a hint to the error for creating a resource that already exists.
+func thereAlready(err error, hint string) error {
+	var problem *client.Problem
+	if !errors.As(err, &problem) || problem.Status != http.StatusPreconditionFailed {
+		return err
+	}
+	problem.Title = "Not created"
+	return &cli.HintedError{Err: err, Hint: hint}
+}
+
+// named returns the values of the given flags, by JSON pointer.
+func (w *writing) named(flags *pflag.FlagSet) (map[string]any, error) {
+	named := map[string]any{}
+	for _, f := range w.noun.Fields {
+		if f.Flag == "" || !flags.Changed(f.Flag) {
+			continue
+		}
+		var text string
+		if list, ok := w.lists[f.Flag]; ok {
+			text = strings.Join(*list, ",")
+		} else {
+			text = *w.texts[f.Flag]
+		}
+		if f.Apart { // the flag names the source of a secret
+			secret, err := cli.SecretFrom(text)
+			if err != nil {
+				return nil, cli.Usage("--%s: %w", f.Flag, err)
+			}
+			named[strings.TrimSuffix(f.Pointer, "_from")] = secret
+			continue
+		}
+		value, err := f.Parse(text)
+		if err != nil {
+			return nil, err
+		}
+		var slips []catalog.Slip
+		if slips = w.noun.Check(catalog.Merge(cli.Doc{f.Pointer: value})); len(slips) > 0 {
+			return nil, cli.Usage("--%s %s", f.Flag, slips[0].Says)
+		}
+		named[f.Pointer] = value
+	}
+	return named, nil
+}
+
+// amendTries is the maximum number of attempts when concurrent changes conflict.
+const amendTries = 5
+
+// amend changes the fields in named (by JSON pointer) and leaves the others unchanged. It does a
+// read-modify-write with If-Match and retries on conflict. A missing resource is created.
+func amend(ctx context.Context, c *client.Client, n *catalog.Noun, id string, named map[string]any, raw *[]byte, opts ...client.CallOption) (*client.Meta, error) {
+	path := n.Path() + "/" + url.PathEscape(id)
+	for try := 1; ; try++ {
+		var view cli.Doc
+		var answer []byte
+		_, err := c.Do(ctx, http.MethodGet, path, nil, &answer)
+		var problem *client.Problem
+		missing := errors.As(err, &problem) && problem.Status == http.StatusNotFound
+		if err != nil && !missing {
+			return &client.Meta{}, err
+		}
+		doc, match := cli.Doc{"name": id}, uint64(0)
+		if !missing {
+			if view, err = cli.DecodeDoc(answer); err != nil {
+				return &client.Meta{}, err
+			}
+			doc, match = n.Writable(view), catalog.RevisionOf(view)
+		}
+		doc = catalog.Merge(doc, named)
+		catalog.Displace(doc, catalog.Merge(named))
+		n.Lean(doc)
+		meta, err := c.Do(ctx, http.MethodPut, path, doc, raw, append(opts, client.IfMatch(match))...)
+		if try < amendTries && errors.As(err, &problem) && problem.Status == http.StatusPreconditionFailed {
+			continue
+		}
+		return meta, err
+	}
+}
+
+func slipped(file string, slips []catalog.Slip) error {
+	var b strings.Builder
+	for _, s := range slips {
+		fmt.Fprintf(&b, "\n  %s: %s", s.Pointer, s.Says)
+	}
+	return cli.Usage("%s is invalid:%s", file, b.String())
+}
+
+// readDocument reads a JSON or YAML object; - is standard input.
+func readDocument(in io.Reader, file string) (cli.Doc, error) {
+	data, err := readText(in, file)
+	if err != nil {
+		return nil, err
+	}
+	documents, err := cli.Documents(file, []byte(data))
+	if err != nil {
+		return nil, err
+	}
+	if len(documents) != 1 {
+		return nil, cli.Usage("%s contains %d documents; expected one", file, len(documents))
+	}
+	v, err := cli.ValueOf(documents[0])
+	if err != nil {
+		return nil, cli.Usage("read %s: %w", file, err)
+	}
+	doc, ok := v.(cli.Doc)
+	if !ok {
+		return nil, cli.Usage("%s does not contain an object", file)
+	}
+	return doc, nil
+}
+
+// readText reads a file; - is standard input.
+func readText(in io.Reader, file string) (string, error) {
+	data, err := readLimited(in, file, fileLimitBytes)
+	return string(data), err
+}
+
+func readLimited(in io.Reader, file string, most int64) ([]byte, error) {
+	if file != "-" {
+		f, err := os.Open(file)
+		if err != nil {
+			return nil, &cli.UsageError{Err: err}
+		}
+		defer f.Close()
+		in = f
+	}
+	data, err := io.ReadAll(io.LimitReader(in, most+1))
+	if err != nil {
+		return nil, fmt.Errorf("read %s: %w", file, err)
+	}
+	if int64(len(data)) > most {
+		return nil, cli.Usage("%s is larger than %d bytes", file, most)
+	}
+	return data, nil
+}
+
+// change sends a write request, honours --wait, and prints the response.
+func change(cmd *cobra.Command, o *cli.Options, show func(*cli.Printer, []byte) error,
+	call func(context.Context, *client.Client, *[]byte) (*client.Meta, error)) error {
+	var raw []byte
+	err := o.Call(cmd.Context(), func(ctx context.Context, c *client.Client) error {
+		meta, err := call(ctx, c, &raw)
+		if err != nil || !o.Wait {
+			return err
+		}
+		return cli.EveryNode(ctx, c, meta.Index)
+	})
+	var late *cli.LateError
+	if err != nil && !errors.As(err, &late) {
+		return err
+	}
+	if shown := show(o.Printer(cmd), raw); shown != nil {
+		return shown
+	}
+	return err
+}
+
+func editCommand(o *cli.Options, n *catalog.Noun) *cobra.Command {
+	var sets, unsets []string
+	cmd := &cobra.Command{
+		Use: "edit ID", Args: cobra.ExactArgs(1), Short: "Change individual fields by JSON pointer (PATCH)",
+		Example:           "  rondo " + n.Name + " edit ID --set /name='\"New name\"' --unset /fields/seat",
+		ValidArgsFunction: completeArgs(o, n.Plural),
+	}
+	cmd.Flags().StringArrayVar(&sets, "set", nil, "POINTER=VALUE, where VALUE is JSON or plain text (repeatable)")
+	cmd.Flags().StringArrayVar(&unsets, "unset", nil, "POINTER of a field to reset to its default (repeatable)")
+	o.AttachChanges(cmd, "every node has applied the change")
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		patch, err := patchOf(sets, unsets)
+		if err != nil {
+			return err
+		}
+		path := n.Path() + "/" + url.PathEscape(args[0])
+		return change(cmd, o, showPatched(n, pointersOf(sets, unsets)), func(ctx context.Context, c *client.Client, raw *[]byte) (*client.Meta, error) {
+			return c.Do(ctx, http.MethodPatch, path, patch, raw, o.Keyed()...)
+		})
+	}
+	return cmd
+}
+
+// pointersOf returns the JSON pointers in --set and --unset.
+func pointersOf(sets, unsets []string) []string {
+	pointers := slices.Clone(unsets)
+	for _, set := range sets {
+		pointer, _, _ := strings.Cut(set, "=")
+		pointers = append(pointers, pointer)
+	}
+	return pointers
+}
+
+func patchOf(sets, unsets []string) (cli.Doc, error) {
+	patch := cli.Doc{}
+	for _, set := range sets {
+		pointer, text, ok := strings.Cut(set, "=")
+		if !ok || !strings.HasPrefix(pointer, "/") || len(pointer) < 2 {
+			return nil, cli.Usage("--set is %q: use /pointer=value, such as /rotation/order=list", set)
+		}
+		value, err := cli.Decode([]byte(text))
+		if err != nil || json.Unmarshal([]byte(text), new(any)) != nil {
+			value = text // strings need no quotes
+		}
+		cli.Set(patch, pointer, value)
+	}
+	for _, pointer := range unsets {
+		if !strings.HasPrefix(pointer, "/") || len(pointer) < 2 {
+			return nil, cli.Usage("--unset is %q: use a JSON pointer such as /rotation/order", pointer)
+		}
+		cli.Set(patch, pointer, nil)
+	}
+	if len(patch) == 0 {
+		return nil, cli.Usage("nothing to edit: use --set or --unset")
+	}
+	return patch, nil
+}

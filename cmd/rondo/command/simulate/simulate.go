@@ -1,0 +1,178 @@
+// Package simulate implements `rondo simulate` and `rondo staff`. Both send their question to the API:
+// that of a cluster, or one in this process over a backup or a log.
+//
+// Start with simulate.go and staff.go, then source.go (where the history comes from) and log.go. The
+// output is in rows.go, text.go and page.go.
+package simulate
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/rondohq/rondo/cmd/rondo/command/manifest"
+	"github.com/rondohq/rondo/cmd/rondo/internal/catalog"
+	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
+	"github.com/rondohq/rondo/fsm/simulate"
+	"github.com/rondohq/rondo/httpapi/client"
+)
+
+const simulateHelp = `Replay recorded arrivals and presence through the real router, on a copy, and
+compare what happened, the unchanged simulation and a draft. Nothing is changed,
+and no other system is called.
+
+The draft is a file for rondo apply, with changes to agents, groups, teams,
+inboxes, schedules or rules. It applies throughout the period. A new agent needs
+a shift that controls presence, or --like.
+
+The first line says how many real decisions the unchanged simulation reproduces.
+Below 95% there is no verdict. Routing is exact, but people are a model, whose
+assumptions are printed with the result.
+
+The history is that of a cluster, of a backup (--backup), or of another product
+(--log). A log is played in a team and an inbox with the id "support".`
+
+const simulateExample = `  rondo simulate --since 7d --with draft.yaml
+  rondo simulate --with draft.yaml --team billing -o html > what-if.html
+  rondo simulate --with hire.yaml --like bea=ana
+  rondo simulate --backup today.snapshot --start last-week.snapshot --with draft.yaml
+  rondo simulate --log helpdesk.csv --with draft.yaml`
+
+const formHTML = "html"
+
+// A simulation is the body of POST /v1/simulations.
+type simulation struct {
+	Since         string             `json:"since,omitempty"`
+	Until         string             `json:"until,omitempty"`
+	Changes       []manifest.Request `json:"changes,omitempty"`
+	Like          map[string]string  `json:"like,omitempty"`
+	Team          string             `json:"team,omitempty"`
+	WithinSeconds int64              `json:"within_seconds"`
+	FixedClosing  bool               `json:"fixed_closing"`
+
+	people
+}
+
+// Simulate returns `rondo simulate`.
+func Simulate(defaults []string) *cobra.Command {
+	cmd := &cobra.Command{Use: "simulate", Short: "Try a change on past conversations before you make it", Long: simulateHelp, Example: simulateExample, Args: cobra.NoArgs}
+	src := newSource(cmd, defaults, "output format: table, json, yaml or html")
+	var asked simulation
+	var drafts []string
+	var within time.Duration
+	f := cmd.Flags()
+	f.StringArrayVar(&drafts, "with", nil, "YAML file with the draft, or - for standard input (repeatable)")
+	f.StringVar(&asked.Since, "since", "", "start of the period: an age or an RFC 3339 time (default: 7d, or that of --start or --log)")
+	f.StringVar(&asked.Until, "until", "", "end of the period (default: the end of the history)")
+	f.StringVar(&asked.Team, "team", "", "count only the conversations of this team")
+	f.StringToStringVar(&asked.Like, "like", nil, "give a new agent the presence of an existing one, as NEW=EXISTING (repeatable)")
+	f.DurationVar(&within, "within", 2*time.Minute, "wait that counts as in time")
+	f.BoolVar(&asked.FixedClosing, "fixed-closing", false, "close each conversation when it really closed, instead of letting it last as long")
+	f.StringVar(&src.start, "start", "", "older backup to start from, instead of rebuilding the state from --backup")
+	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
+		page := src.Output == formHTML
+		if page {
+			src.Output = cli.FormTable
+		}
+		if within < 0 {
+			return cli.Usage("--within is %s: use a duration such as 2m", within)
+		}
+		if src.zone != "" && src.log == "" {
+			return cli.Usage("--zone is the time zone of a log, and a cluster's history has its own: omit it, or add --log")
+		}
+		if src.start != "" && asked.Since == "" {
+			asked.Since = "36500d"
+		}
+		src.since, src.until, asked.WithinSeconds = asked.Since, asked.Until, int64(within/time.Second)
+		return runSimulation(cmd, src, asked, drafts, page)
+	}
+	cli.Strict(cmd)
+	return cmd
+}
+
+func runSimulation(cmd *cobra.Command, src *source, asked simulation, drafts []string, page bool) error {
+	out := src.Printer(cmd)
+	files, err := readDraft(cmd.InOrStdin(), drafts, out)
+	if err != nil {
+		return err
+	}
+	c, err := src.open(cmd, &asked.people, asked.WithinSeconds)
+	if err != nil {
+		return err
+	}
+	defer c.Close()
+	plan, err := planOf(cmd.Context(), c, files, src.Timeout)
+	if err != nil {
+		return err
+	}
+	if asked.Changes = manifest.Requests(plan); len(drafts) > 0 && len(asked.Changes) == 0 {
+		return cli.Usage("the draft changes nothing that affects routing: edit it, or omit --with")
+	}
+	raw, err := src.await(cmd, c, "/v1/simulations", asked)
+	if err != nil {
+		return inDraft(err, asked.Changes)
+	}
+	if done, err := out.Raw(raw); done {
+		return err
+	}
+	var result simulate.Comparison
+	if err := json.Unmarshal(raw, &result); err != nil {
+		return fmt.Errorf("decode the response: %w", err)
+	}
+	if page {
+		return writePage(out.Out, &result, plan)
+	}
+	return showComparison(out, &result)
+}
+
+// routingNouns are the sections of a file that a draft can change.
+var routingNouns = []*catalog.Noun{catalog.Agent, catalog.Group, catalog.Schedule, catalog.Team, catalog.Inbox, catalog.Rule}
+
+func readDraft(in io.Reader, names []string, out *cli.Printer) (manifest.Files, error) {
+	files, err := manifest.Read(in, names)
+	if err != nil {
+		return files, err
+	}
+	var ignored []string
+	files.Things = slices.DeleteFunc(files.Things, func(t manifest.Thing) bool {
+		routes := slices.Contains(routingNouns, t.Noun)
+		if !routes && !slices.Contains(ignored, t.Noun.Plural) {
+			ignored = append(ignored, t.Noun.Plural)
+		}
+		return !routes
+	})
+	if len(ignored) > 0 {
+		out.Warning("these sections of the draft are not simulated: "+strings.Join(ignored, ", "), "not_simulated")
+	}
+	return files, nil
+}
+
+func planOf(ctx context.Context, c *client.Client, files manifest.Files, timeout time.Duration) (*manifest.Plan, error) {
+	ctx, cancel := context.WithTimeout(ctx, timeout)
+	defer cancel()
+	return manifest.Compare(ctx, c, files, false)
+}
+
+// inDraft makes an error about a change name its place in the draft's file.
+func inDraft(err error, changes []manifest.Request) error {
+	var problem *client.Problem
+	if !errors.As(err, &problem) {
+		return err
+	}
+	for _, field := range problem.Errors {
+		number, _, _ := strings.Cut(strings.TrimPrefix(field.Pointer, "/changes/"), "/")
+		if i, notNumber := strconv.Atoi(number); notNumber == nil && i >= 0 && i < len(changes) {
+			problem.Detail = strings.TrimPrefix(problem.Detail, fmt.Sprintf("change %d: ", i+1))
+			return fmt.Errorf("the draft is invalid (%s): %w", changes[i].Where, err)
+		}
+	}
+	return err
+}

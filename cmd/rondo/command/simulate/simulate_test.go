@@ -1,0 +1,278 @@
+package simulate
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"errors"
+	"flag"
+	"fmt"
+	"math"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"filippo.io/age"
+	"github.com/spf13/cobra"
+
+	"github.com/rondohq/rondo/cluster/archive"
+	"github.com/rondohq/rondo/cmd/rondo/command/dev/company"
+	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/simulate"
+	"github.com/rondohq/rondo/fsm/simulate/timeline"
+	"github.com/rondohq/rondo/fsm/store"
+)
+
+var validate = flag.Bool("validate", false, "fit the bank's calls to their first week again, instead of using the documented result")
+
+func execute(ctx context.Context, cmd *cobra.Command, draft string, args ...string) (string, error) {
+	var out bytes.Buffer
+	if draft != "" {
+		args = append(args, "--with", "-")
+	}
+	cmd.SilenceUsage, cmd.SilenceErrors = true, true
+	cmd.SetArgs(args)
+	cmd.SetIn(strings.NewReader(draft))
+	cmd.SetOut(&out)
+	cmd.SetErr(&bytes.Buffer{})
+	err := cmd.ExecuteContext(ctx)
+	return out.String(), err
+}
+
+func compared(t *testing.T, draft string, args ...string) (c simulate.Comparison) {
+	t.Helper()
+	out, err := execute(t.Context(), Simulate(nil), draft, append(args, "-o", "json")...)
+	if err == nil {
+		err = json.Unmarshal([]byte(out), &c)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	return c
+}
+
+func file(t testing.TB, content string) string {
+	t.Helper()
+	path := filepath.Join(t.TempDir(), "history")
+	if err := os.WriteFile(path, []byte(content), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	return path
+}
+
+// callLog has a call of four minutes every five on a Monday morning. Its agents take turns.
+func callLog(t *testing.T) string {
+	log := "arrived,wait_seconds,handle_seconds,agent\n"
+	for i := range 24 {
+		log += fmt.Sprintf("2026-03-02T%02d:%02d:00,0,240,%s\n", 9+i/12, i%12*5, []string{"<b>Ana</b>", "ben"}[i%2])
+	}
+	return file(t, log)
+}
+
+func TestOutput(t *testing.T) {
+	args := []string{"--log", callLog(t), "--wrap-up", "0s", "--absence-gap", "10m"}
+	const draft = "teams: {support: {members: [{agent: ben}]}}"
+	for form, want := range map[string][]string{
+		"table": {"The unchanged simulation reproduces 24 of 24 real decisions (100.0%).\n", "WHAT HAPPENED  UNCHANGED  DRAFT", "24 (100%)", "Assumptions:"},
+		"html":  {"<h1>With the draft, customers wait longer.</h1>", "&lt;b&gt;Ana", `style="width: 100.0%"`},
+		"yaml":  {"reproduced: 24"},
+	} {
+		out, err := execute(t.Context(), Simulate(nil), draft, append(args, "-o", form)...)
+		for _, text := range want {
+			if err != nil || !strings.Contains(out, text) {
+				t.Errorf("%s: %v; want %q in:\n%s", form, err, text, out)
+			}
+		}
+		if form == "html" && (strings.Contains(out, "<b>Ana") || strings.Contains(out, "src=") || strings.Contains(out, "href=")) {
+			t.Error("the page contains a name as markup, or loads something")
+		}
+	}
+	out, err := execute(t.Context(), Staff(nil), "", append(args, "support")...)
+	if err != nil || !strings.Contains(out, "\n09:00  2 ") || !strings.Contains(out, "Erlang C") {
+		t.Errorf("staff: %v\n%s", err, out)
+	}
+}
+
+func TestErrors(t *testing.T) {
+	calls := []string{"--log", callLog(t), "--wrap-up", "0s", "--absence-gap", "10m"}
+	for _, c := range []struct {
+		draft string
+		args  []string
+		want  string
+	}{
+		{"teams:\n  support: {members: [{agent: zoe}]}", calls, `:2): Referenced resource not found: members/0/agent`},
+		{"teams: {support: {capacity: {opn: 1}}}", calls, "opn"},
+		{"teams: {support: {name: Support}}", calls, "the draft changes nothing"},
+		{"agents: {zoe: {name: Zoe}}", calls, "--like zoe=AGENT"},
+		{"", append([]string{"--since", "20m"}, calls...), "too little history"},
+		{"", []string{"--log", file(t, "arrived,wait_seconds,handle_seconds,agent\n2026-03-02T09:00:00,NaN,1,ana\n")}, "line 2: wait_seconds"},
+		{"", []string{"--log", file(t, "arrived,wait_seconds,handle_seconds,agent\n9026-03-02T09:00:00Z,0,1,ana\n")}, "use a year from"},
+		{"", []string{"--log", file(t, "arrived,wait_seconds,handle_seconds,agent\n2026-03-02T09:00:00,0,,ana\n")}, "line 2: handle_seconds is empty"},
+		{"", []string{"--zone", "Europe/Berlin"}, "omit it, or add --log"},
+		{"", append([]string{"--like", "zoe=ben"}, calls...), "there is no draft"},
+		{"", []string{"--log", file(t, "a,b\n1,2\n")}, "A call log needs the columns"},
+		{"", []string{"--log", "missing.csv"}, "missing.csv: open the log"},
+		{"", []string{"--backup", file(t, "no backup")}, "is not a readable backup"},
+		{"", []string{"--start", "old"}, "add --backup"},
+		{"", []string{"--patience", "long"}, "--patience"},
+	} {
+		if _, err := execute(t.Context(), Simulate(nil), c.draft, c.args...); err == nil || !strings.Contains(err.Error(), c.want) {
+			t.Errorf("%q %v: got %v, want %q", c.draft, c.args, err, c.want)
+		}
+	}
+	ctx, cancel := context.WithCancel(t.Context())
+	cancel()
+	if _, err := execute(ctx, Simulate(nil), "", calls...); !errors.Is(err, errCancelled) {
+		t.Errorf("after Ctrl-C: %v", err)
+	}
+}
+
+func backupOf(t testing.TB, s *store.State) string {
+	t.Helper()
+	var b bytes.Buffer
+	path := filepath.Join(t.TempDir(), "backup")
+	if err := errors.Join(archive.Write(&b, s), os.WriteFile(path, b.Bytes(), 0o600)); err != nil {
+		t.Fatal(err)
+	}
+	return path
+}
+
+func TestDemoCompanyFromABackup(t *testing.T) {
+	if testing.Short() {
+		t.Skip("generates four weeks of history")
+	}
+	s, err := company.Build(t.Context(), company.TeamSize, time.Date(2026, 3, 4, 10, 0, 0, 0, time.UTC))
+	if err != nil {
+		t.Fatal(err)
+	}
+	c := compared(t, "teams: {billing-europe: {capacity: {open: 60}}}", "--backup", backupOf(t, s))
+	if c.Fidelity.Decisions < 400 || c.Fidelity.Reproduced != c.Fidelity.Decisions || c.Verdict != simulate.VerdictWorse {
+		t.Errorf("%+v, verdict %s", c.Fidelity, c.Verdict)
+	}
+}
+
+func TestEncryptedBackup(t *testing.T) {
+	log, err := logOptions{log: callLog(t)}.readLog()
+	if err != nil {
+		t.Fatal(err)
+	}
+	h, err := log.History(0)
+	if err != nil {
+		t.Fatal(err)
+	}
+	ours, _ := age.GenerateX25519Identity()
+	theirs, _ := age.GenerateX25519Identity()
+	var b bytes.Buffer
+	w, err := age.Encrypt(&b, ours.Recipient())
+	if err != nil {
+		t.Fatal(err)
+	}
+	path := filepath.Join(t.TempDir(), "last-week.snapshot.age")
+	if err := errors.Join(archive.Write(w, h.Current), w.Close(), os.WriteFile(path, b.Bytes(), 0o600)); err != nil {
+		t.Fatal(err)
+	}
+	// The backup has no conversations, so a command that can read it reports too little history.
+	for identity, want := range map[string]string{"": "--identity", file(t, theirs.String()): "none of the", file(t, ours.String()): "too little history"} {
+		if _, err := execute(t.Context(), Simulate(nil), "", "--backup", path, "--identity", identity); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("got %v, want %q", err, want)
+		}
+	}
+}
+
+// realData returns the path of a file in the directory of RONDO_TEST_LOG.
+func realData(t *testing.T, name string) string {
+	path := filepath.Join(filepath.Dir(os.Getenv("RONDO_TEST_LOG")), name)
+	if _, err := os.Stat(path); err != nil || testing.Short() {
+		t.Skipf("needs %s beside RONDO_TEST_LOG, and no -short", name)
+	}
+	return path
+}
+
+// The log is that of the University of Padova, doi:10.4121/uuid:0c60edf1-6f83-4e75-9367-4c63b3e9d5bb. The
+// figures are those that rondo replay reports for it.
+func TestHelpDeskLogAgreesWithReplay(t *testing.T) {
+	for capacity, want := range map[int]string{40: "982 0s 18h 46m", 20: "3053 4h 19m"} {
+		c := compared(t, fmt.Sprintf("teams: {support: {capacity: {open: %d}}}", capacity), "--log", realData(t, "helpdesk.csv"), "--fixed-closing")
+		f := c.Columns.Draft
+		got := fmt.Sprint(f.Waited, " ", span(f.Wait.Median), " ", span(f.Wait.P95))
+		if !strings.HasPrefix(got, want) || c.Verdict != simulate.VerdictNone {
+			t.Errorf("capacity %d: %s and the verdict %s, want %s and none", capacity, got, c.Verdict, want)
+		}
+	}
+}
+
+// The calls are from the Technion's "Anonymous Bank" data set, by Ilan Guedj and Avishai Mandelbaum.
+func TestBankCallsPredictTheSecondWeek(t *testing.T) {
+	const secondWeek = "1999-02-08T00:00:00Z"
+	log, err := logOptions{log: realData(t, "bank-calls.csv")}.readLog()
+	if err != nil {
+		t.Fatal(err)
+	}
+	first, _ := between(log, "", secondWeek)
+	fit := simulate.Fit{WrapUpMs: 30_000, GapMs: 300_000}
+	if *validate {
+		if fit, err = first.Fit(t.Context(), simulate.WrapUpsMs, simulate.GapsMs, 120_000, nil); err != nil {
+			t.Fatal(err)
+		}
+	}
+	flags := []string{"--log", realData(t, "bank-calls.csv"), "--wrap-up", fmt.Sprint(fit.WrapUpMs, "ms"), "--absence-gap", fmt.Sprint(fit.GapMs, "ms"),
+		"--patience", fmt.Sprint(first.PatienceMs(), "ms"), "--since", secondWeek}
+	c := compared(t, "", flags...).Columns
+	t.Logf("%+v, patience %d ms: really %+v, simulated %+v", fit, first.PatienceMs(), c.Actual, c.Unchanged)
+	if math.Abs(c.Actual.WithinPercent-c.Unchanged.WithinPercent) > 3 {
+		t.Error("the shares answered within two minutes are more than 3 points apart")
+	}
+}
+
+// BenchmarkCalls simulates a log of b.N calls once. Its 100 agents are busy enough for calls to wait.
+func BenchmarkCalls(b *testing.B) {
+	log, began := bytes.NewBufferString("arrived,wait_seconds,handle_seconds,agent\n"), time.Date(2026, 3, 2, 0, 0, 0, 0, time.UTC)
+	for i := range max(b.N, simulate.MinConversations) {
+		fmt.Fprintf(log, "%s,0,%d,agent-%d\n", began.Add(time.Duration(i)*6*time.Second).Format(time.RFC3339), 540+i*37%60, i%100)
+	}
+	path := file(b, log.String())
+	b.ResetTimer()
+	if out, err := execute(b.Context(), Simulate(nil), "", "--log", path, "--wrap-up", "30s", "--absence-gap", "10m"); err != nil {
+		b.Fatal(err, out)
+	}
+}
+
+// BenchmarkWeek simulates b.N conversations of 100 agents once. Each is opened, answered and closed.
+func BenchmarkWeek(b *testing.B) {
+	s, err := company.Build(b.Context(), 0, time.Date(2026, 3, 2, 0, 0, 0, 0, time.UTC))
+	if err != nil {
+		b.Fatal(err)
+	}
+	const actor, week = "system:benchmark", 7 * 24 * 3600 * 1000
+	t := &timeline.Timeline{State: s, NowMs: s.NowMs}
+	team := fsm.PutTeam{ID: "support", Name: "Support", Capacity: &fsm.CapacitySettings{Open: new(uint32(3))}}
+	for i := range 100 {
+		id := store.AgentID(fmt.Sprint("agent-", i))
+		t.Must(actor, fsm.PutAgent{ID: id, Name: string(id), Collation: s.Collation})
+		t.Must(actor, fsm.PutPresence{Agent: id, Status: "available"})
+		team.Members = append(team.Members, fsm.TeamMember{Agent: id})
+	}
+	t.Must(actor, team)
+	t.Must(actor, fsm.PutInbox{ID: "chat", Name: "Chat", Assignment: fsm.InboxAssignment{Mode: "rotation", Team: "support"}})
+	n := int64(max(b.N, simulate.MinConversations+1))
+	for i := range n {
+		id, atMs := store.ConversationID(fmt.Sprint("c", i)), t.NowMs+1000+i*(week-3600_000)/n
+		t.At(atMs, 0, func() {
+			t.Must(actor, fsm.ReceiveMessage{Inbox: "chat", ID: string(id), From: store.Sender{Address: string(id), Normal: string(id)}, MintedContact: store.ContactID(id), MintedID: id})
+		})
+		t.At(atMs+40_000, 0, func() {
+			t.Must(actor, fsm.AddMessage{Conversation: id, ID: "reply", Direction: "outbound", MintedID: id})
+		})
+		t.At(atMs+600_000, 0, func() { t.Must(actor, fsm.CloseConversation{Conversation: id}) })
+	}
+	if err := t.RunUntil(b.Context(), t.NowMs+week); err != nil {
+		b.Fatal(err)
+	}
+	path := backupOf(b, s)
+	b.ResetTimer()
+	if out, err := execute(b.Context(), Simulate(nil), "", "--backup", path); err != nil || !strings.Contains(out, "(100.0%)") {
+		b.Fatal(err, out)
+	}
+}

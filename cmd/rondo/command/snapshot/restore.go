@@ -1,0 +1,101 @@
+package snapshot
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+
+	"github.com/google/uuid"
+
+	"github.com/rondohq/rondo/cluster/archive"
+	"github.com/rondohq/rondo/cluster/storage"
+	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
+	"github.com/rondohq/rondo/cmd/rondo/server"
+	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
+)
+
+// holdBackups stops s's backups until rondo resume, and returns the line for the report. Outgoing
+// requests continue, because scripts that restore production rely on them.
+func holdBackups(s *store.State) string {
+	if s.Semantics < fsm.HeldBackupsSince {
+		return "start at once, because the snapshot is from an earlier release"
+	}
+	s.Settings.Outgoing.RestoredMs = max(s.NowMs, 1)
+	return "on hold; unless this is a rehearsal, start the node and run: rondo resume"
+}
+
+// restore creates a new cluster from the snapshot at path.
+func restore(path string, c server.Config, configFile string, out io.Writer) error {
+	s, err := load(path)
+	if err != nil {
+		return err
+	}
+	old := s.ClusterID
+	id, err := uuid.NewRandom()
+	if err != nil {
+		return fmt.Errorf("generate a cluster id: %w", err)
+	}
+	barred := server.StillRemoved(c, s)
+	fsm.Refound(s, id.String())
+	for _, row := range barred {
+		s.Nodes.Put(row)
+	}
+	backups := holdBackups(s)
+	address := cmp.Or(c.Cluster.Advertise, c.Cluster.Listen)
+	err = storage.Found(c.DataDir, storage.Foundation{
+		NodeID: c.NodeID, ClusterID: s.ClusterID, Address: address, Index: s.Index, Term: s.Term,
+		Write: func(w io.Writer) error { return archive.Write(w, s) },
+	})
+	switch {
+	case errors.Is(err, storage.ErrLocked):
+		return fmt.Errorf("restore into %s: %w; stop the node first", c.DataDir, err)
+	case err != nil:
+		return fmt.Errorf("restore into %s: %w", c.DataDir, err)
+	}
+	start := "rondo server --node-id " + c.NodeID + " --data-dir " + c.DataDir + " ..."
+	if configFile != "" {
+		start = "rondo server --config " + configFile
+	}
+	scheme := "http"
+	if c.HTTP.Cert != "" {
+		scheme = "https"
+	}
+	_, err = fmt.Fprintf(out, `restored       %s, index %d, time %s
+new cluster    %s (was %s)
+data           %s of node %s, its only voter, at %s
+backups        %s
+
+Next:
+  1. Permanently stop every node of the old cluster: it has the same conversations.
+  2. Start this node:  %s
+  3. Check it:         curl %s://%s/readyz?verbose
+  4. Move the other nodes' data directories aside, and add those nodes. Nodes that
+     still have data from the old cluster are rejected.
+`, cli.Count(s.Conversations.Len(), "conversation"), s.Index, timeOf(archive.HeaderOf(s)), s.ClusterID, old, c.DataDir, c.NodeID, address,
+		backups, start, scheme, cmp.Or(c.HTTP.Advertise, c.HTTP.Listen))
+	return err
+}
+
+func load(path string) (*store.State, error) {
+	f, err := os.Open(path)
+	if err != nil {
+		return nil, fmt.Errorf("open snapshot: %w", err)
+	}
+	return Read(path, f)
+}
+
+// Read reads a snapshot from body, closes body, and checks that a cluster can be created from
+// the state. name is used in error messages.
+func Read(name string, body io.ReadCloser) (*store.State, error) {
+	s, err := archive.Read(body)
+	switch err = errors.Join(err, body.Close()); {
+	case err != nil:
+		return nil, fmt.Errorf("%s: %w; nothing was restored", name, err)
+	case s.Index == 0 || s.Term == 0:
+		return nil, fmt.Errorf("%s is empty: it was taken before the first leader was elected; nothing was restored", name)
+	}
+	return s, nil
+}

@@ -1,0 +1,214 @@
+package snapshot
+
+import (
+	"context"
+	"crypto/sha256"
+	"encoding/hex"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"hash"
+	"io"
+	"io/fs"
+	"net/http"
+	"os"
+	"path/filepath"
+	"strings"
+	"sync/atomic"
+	"time"
+
+	"github.com/rondohq/rondo/cluster/archive"
+	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
+	"github.com/rondohq/rondo/cmd/rondo/internal/credentials"
+	"github.com/rondohq/rondo/fsm/store"
+)
+
+const (
+	answerTimeout = 30 * time.Second // for the first byte, and between reads
+	progressEvery = 2 * time.Second
+)
+
+type saveOptions struct {
+	path    string
+	servers []string
+	stale   bool
+	force   bool
+}
+
+// errPartial ends the attempts, because another node's snapshot would be appended to the output.
+var errPartial = errors.New("the output is incomplete: discard it and try again")
+
+// save tries each server in turn until one sends a complete snapshot.
+func save(ctx context.Context, o saveOptions, out, progress io.Writer) error {
+	if o.path == cli.Stdout {
+		if err := cli.CheckBinaryOutput(out); err != nil {
+			return err
+		}
+	} else if _, err := os.Stat(o.path); err == nil && !o.force {
+		return fmt.Errorf("%s exists: choose another name, or replace it with --force", o.path)
+	} else if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return fmt.Errorf("check %s: %w", o.path, err)
+	}
+	var failures []error
+	for _, s := range o.servers {
+		err := saveFrom(ctx, s, o, out, progress)
+		if err == nil || ctx.Err() != nil || errors.Is(err, errPartial) {
+			return err
+		}
+		failures = append(failures, err)
+	}
+	return errors.Join(failures...)
+}
+
+func saveFrom(ctx context.Context, server string, o saveOptions, out, progress io.Writer) error {
+	if !strings.Contains(server, "://") {
+		server = "http://" + server
+	}
+	url := strings.TrimSuffix(server, "/") + "/v1/cluster/snapshot"
+	if o.stale {
+		url += "?consistency=stale"
+	}
+	ctx, cancel := context.WithCancelCause(ctx)
+	defer cancel(nil)
+	watchdog := time.AfterFunc(answerTimeout, func() { cancel(fmt.Errorf("no data received for %s", answerTimeout)) })
+	defer watchdog.Stop()
+	request, err := http.NewRequestWithContext(ctx, http.MethodGet, url, nil)
+	if err != nil {
+		return fmt.Errorf("request a snapshot from %s: %w", server, err)
+	}
+	if err := credentials.Authorize(request); err != nil {
+		return err
+	}
+	response, err := http.DefaultClient.Do(request)
+	if err != nil {
+		return fmt.Errorf("request a snapshot from %s: %w", server, why(ctx, err))
+	}
+	defer response.Body.Close()
+	if response.StatusCode != http.StatusOK {
+		return fmt.Errorf("%s responded with %s", server, said(response))
+	}
+	fmt.Fprintf(progress, "saving from %s\n", server)
+	m := &meter{in: response.Body, sum: sha256.New(), moved: func() { watchdog.Reset(answerTimeout) }}
+	stop := m.report(progress)
+	defer stop()
+	var h archive.Header
+	var sizes []store.TableSize
+	download := func(to io.Writer) error {
+		h, sizes, err = archive.Check(io.TeeReader(m, to))
+		return err
+	}
+	if o.path == cli.Stdout {
+		if err := download(out); err != nil {
+			return fmt.Errorf("save from %s: %w; %w", server, why(ctx, err), errPartial)
+		}
+		out, o.path = progress, "standard output"
+	} else if err := place(o.path, download); err != nil {
+		return fmt.Errorf("save from %s: %w; %s was not written", server, why(ctx, err), o.path)
+	}
+	stop()
+	describe(out, h, sizes, m.bytes.Load())
+	_, err = fmt.Fprintf(out, "sha256         %s\nsaved to       %s\n", hex.EncodeToString(m.sum.Sum(nil)), o.path)
+	return err
+}
+
+// why returns the cause of ctx's cancellation if there is one, and err otherwise.
+func why(ctx context.Context, err error) error {
+	if cause := context.Cause(ctx); cause != nil {
+		return cause
+	}
+	return err
+}
+
+// said describes an error response.
+func said(r *http.Response) string {
+	var problem struct{ Code, Detail string }
+	body, err := io.ReadAll(io.LimitReader(r.Body, 64<<10))
+	if err != nil || json.Unmarshal(body, &problem) != nil || problem.Code == "" {
+		return r.Status + " (is it a Rondo node of this version?)"
+	}
+	return fmt.Sprintf("%d %s: %s", r.StatusCode, problem.Code, problem.Detail)
+}
+
+// place writes a file atomically and durably. On failure it removes the temporary file.
+func place(path string, write func(io.Writer) error) (err error) {
+	f, err := os.CreateTemp(filepath.Dir(path), "."+filepath.Base(path)+".*.partial")
+	if err != nil {
+		return err
+	}
+	defer func() {
+		if err != nil {
+			err = errors.Join(err, f.Close(), os.Remove(f.Name()))
+		}
+	}()
+	if err := write(f); err != nil {
+		return err
+	}
+	if err := f.Sync(); err != nil {
+		return err
+	}
+	if err := os.Rename(f.Name(), path); err != nil {
+		return err
+	}
+	dir, err := os.Open(filepath.Dir(path))
+	if err != nil {
+		return err
+	}
+	return errors.Join(dir.Sync(), dir.Close(), f.Close())
+}
+
+// A meter counts and hashes what is read through it.
+type meter struct {
+	in    io.Reader
+	sum   hash.Hash
+	moved func()
+	bytes atomic.Int64
+}
+
+// Read implements io.Reader.
+func (m *meter) Read(p []byte) (int, error) {
+	n, err := m.in.Read(p)
+	m.sum.Write(p[:n])
+	m.bytes.Add(int64(n))
+	m.moved()
+	return n, err
+}
+
+// report prints progress until stop is called; stop is idempotent. The total size is unknown
+// because the snapshot is compressed as it is streamed.
+func (m *meter) report(w io.Writer) (stop func()) {
+	ctx, cancel := context.WithCancel(context.Background())
+	done := make(chan struct{})
+	began := time.Now()
+	go func() {
+		defer close(done)
+		ticker := time.NewTicker(progressEvery)
+		defer ticker.Stop()
+		for {
+			select {
+			case <-ticker.C:
+				n := m.bytes.Load()
+				fmt.Fprintf(w, "%s, %s/s\n", size(n), size(int64(float64(n)/time.Since(began).Seconds())))
+			case <-ctx.Done():
+				return
+			}
+		}
+	}()
+	return func() {
+		cancel()
+		<-done
+	}
+}
+
+// size formats a byte count.
+func size(n int64) string {
+	switch {
+	case n >= 1<<30:
+		return fmt.Sprintf("%.1f GiB", float64(n)/(1<<30))
+	case n >= 1<<20:
+		return fmt.Sprintf("%.1f MiB", float64(n)/(1<<20))
+	case n >= 1<<10:
+		return fmt.Sprintf("%.1f KiB", float64(n)/(1<<10))
+	default:
+		return fmt.Sprintf("%d bytes", n)
+	}
+}

@@ -1,0 +1,88 @@
+// Package top implements `rondo top`, a live terminal view of a cluster. Every second it
+// reads the node list and each node's metrics.
+//
+// Start with command.go, then look.go (sampling), metrics.go (parsing), frame.go (display) and
+// terminal.go.
+package top
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"os"
+	"time"
+
+	"github.com/mattn/go-isatty"
+	"github.com/spf13/cobra"
+
+	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
+)
+
+const topHelp = `Show a live view of the cluster: nodes, request rate and latency, assignments, and
+each team's queue. The view refreshes every second. Press q or Ctrl-C to exit.
+
+With --once, or if the output is not a terminal, the command prints one sample and
+exits. With -o json, it prints one object per line every second. It requires the
+cluster.read and metrics.read permissions.`
+
+// every is the sampling interval.
+const every = time.Second
+
+// Command returns `rondo top`. defaults are the servers to use if none is specified.
+func Command(defaults []string) *cobra.Command {
+	o := cli.New(defaults)
+	var once bool
+	cmd := &cobra.Command{
+		Use: "top", Short: "Show a live view of nodes, requests, assignments and queues", Args: cobra.NoArgs,
+		Long:    topHelp + "\n\n" + cli.ExitHelp,
+		Example: "  rondo top\n  rondo top --once -o json",
+	}
+	o.Attach(cmd)
+	cmd.Flags().BoolVar(&once, "once", false, "print one sample and exit")
+	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
+		if o.Output != cli.FormTable && o.Output != cli.FormJSON {
+			return cli.Usage("--output is %q: use table or json", o.Output)
+		}
+		looker, err := newLooker(cmd.Context(), o)
+		if err != nil {
+			return err
+		}
+		defer looker.close()
+		p := o.Printer(cmd)
+		out, isFile := p.Out.(*os.File)
+		switch {
+		case o.Output == cli.FormJSON:
+			return inLines(cmd.Context(), looker, p, once)
+		case once, !isFile, !isatty.IsTerminal(out.Fd()), !isatty.IsTerminal(os.Stdin.Fd()):
+			f, err := looker.frame(cmd.Context())
+			if err != nil {
+				return err
+			}
+			return p.Text(f.text(p.Columns, p.Coloured))
+		}
+		return onTerminal(cmd.Context(), looker, p, out)
+	}
+	cli.VisitsNodes(cmd, o, "operator")
+	cli.Strict(cmd)
+	return cmd
+}
+
+// inLines prints one JSON object per sample.
+func inLines(ctx context.Context, l *looker, p *cli.Printer, once bool) error {
+	for {
+		f, err := l.frame(ctx)
+		if ctx.Err() != nil {
+			return nil // cancelled
+		}
+		if err != nil {
+			return err
+		}
+		line, err := json.Marshal(f)
+		if err != nil {
+			return fmt.Errorf("encode a sample: %w", err)
+		}
+		if err := p.Text(string(line) + "\n"); err != nil || once {
+			return err
+		}
+	}
+}

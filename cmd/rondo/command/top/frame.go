@@ -1,0 +1,153 @@
+package top
+
+import (
+	"bytes"
+	"cmp"
+	"fmt"
+	"math"
+	"slices"
+	"time"
+
+	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
+)
+
+// A frame holds the cluster's state and its activity over about one second.
+type frame struct {
+	At            time.Time `json:"at"`
+	Leader        string    `json:"leader"`         // "": none
+	LeaderChanges float64   `json:"leader_changes"` // highest count on any node since that node started
+	rates
+	Nodes []nodeFrame `json:"nodes"`
+	Teams []teamFrame `json:"teams"` // teams with a queue, longest wait first
+}
+
+// rates are cluster-wide figures.
+type rates struct {
+	Calls       float64 `json:"calls_per_second"`
+	P50         float64 `json:"p50_ms"`
+	P99         float64 `json:"p99_ms"`
+	Assignments float64 `json:"assignments_per_second"`
+}
+
+type nodeFrame struct {
+	ID      string  `json:"id"`
+	Role    string  `json:"role"` // leader, voter, nonvoter
+	Health  string  `json:"health"`
+	Lag     uint64  `json:"lag_entries"`
+	Contact int64   `json:"last_contact_ms"`
+	Clock   int64   `json:"clock_skew_ms"`
+	Calls   float64 `json:"calls_per_second"`
+	P99     float64 `json:"p99_ms"`
+	machine
+}
+
+type machine struct {
+	DiskFree uint64  `json:"disk_free_bytes"`
+	SyncMs   float64 `json:"disk_sync_ms"`
+	Memory   float64 `json:"memory_bytes"`
+}
+
+type teamFrame struct {
+	ID      string  `json:"id"`
+	Waiting float64 `json:"waiting"`
+	Longest float64 `json:"longest_seconds"`
+}
+
+// compare computes a frame from two samples.
+func compare(before, now *look) frame {
+	f := frame{At: now.at.UTC(), Nodes: []nodeFrame{}, Teams: []teamFrame{}}
+	seconds := now.at.Sub(before.at).Seconds()
+	all := histogram{}
+	var best metrics // from the node with the highest applied index
+	for _, n := range now.nodes {
+		m, was := now.metrics[n.ID], before.metrics[n.ID]
+		row := nodeFrame{ID: n.ID, Role: n.Role, Health: cmp.Or(n.Reason, "healthy"), Lag: n.LagEntries, Contact: n.LastContactMs, Clock: n.ClockSkewMs,
+			machine: machine{n.DiskFree, float64(n.DiskSyncUs) / 1000, m.value("process_resident_memory_bytes")}}
+		if n.Leader {
+			f.Leader, row.Role = n.ID, "leader"
+		}
+		if m != nil && was != nil {
+			took := m.durations().since(was.durations())
+			row.Calls, row.P99 = round(grown(was.calls(), m.calls())/seconds), round(took.quantile(0.99))
+			f.Calls += row.Calls
+			all.add(took)
+			f.Assignments = max(f.Assignments, round(grown(was.value("rondo_assignments_total"), m.value("rondo_assignments_total"))/seconds))
+		}
+		f.LeaderChanges = max(f.LeaderChanges, m.value("rondo_leader_changes_total"))
+		if m != nil && (best == nil || m.value("rondo_applied_index") > best.value("rondo_applied_index")) {
+			best = m
+		}
+		f.Nodes = append(f.Nodes, row)
+	}
+	f.P50, f.P99 = round(all.quantile(0.5)), round(all.quantile(0.99))
+	for labels, waiting := range best["rondo_waiting_conversations"] {
+		if waiting > 0 {
+			f.Teams = append(f.Teams, teamFrame{label(labels, "team"), waiting, best["rondo_waiting_oldest_seconds"][labels]})
+		}
+	}
+	slices.SortFunc(f.Teams, func(a, b teamFrame) int { return cmp.Or(cmp.Compare(b.Longest, a.Longest), cmp.Compare(a.ID, b.ID)) })
+	return f
+}
+
+func round(n float64) float64 { return math.Round(n*10) / 10 }
+
+// columnTight is the minimum column width, including the gap.
+const columnTight = 10
+
+// text renders the frame for a terminal that is columns wide; 0 disables truncation.
+func (f frame) text(columns int, coloured bool) string {
+	var b bytes.Buffer
+	table := func(head []string, rows [][]cli.Cell) {
+		if columns > 0 { // a narrow terminal shows only the first columns
+			head = head[:min(len(head), max(1, (columns+2)/columnTight))]
+		}
+		for i := range rows {
+			rows[i] = rows[i][:len(head)]
+		}
+		_ = cli.WriteTable(&b, head, rows, columns, coloured) // writing to a buffer cannot fail
+	}
+	leads := cli.Cell{Text: f.Leader, Colour: cli.Green}
+	if f.Leader == "" {
+		leads = cli.Cell{Text: "no leader", Colour: cli.Red}
+	}
+	table([]string{"NOW (UTC)", "LEADER", "REQ/S", "P50", "P99", "ASSIGNMENTS/S", "LEADER CHANGES"}, [][]cli.Cell{{
+		{Text: f.At.Format(time.TimeOnly)}, leads, number(f.Calls), ms(f.P50), ms(f.P99), number(f.Assignments), number(f.LeaderChanges),
+	}})
+	b.WriteByte('\n')
+	rows := make([][]cli.Cell, 0, len(f.Nodes))
+	for _, n := range f.Nodes {
+		health := cli.Cell{Text: n.Health, Colour: cli.Green}
+		if n.Health != "healthy" {
+			health.Colour = cli.Red
+		}
+		rows = append(rows, []cli.Cell{{Text: n.ID}, {Text: n.Role}, health, number(n.Calls), ms(n.P99), number(float64(n.Lag)), ms(float64(n.Contact)), ms(float64(n.Clock)),
+			size(float64(n.DiskFree)), ms(n.SyncMs), size(n.Memory)})
+	}
+	table([]string{"NODE", "ROLE", "HEALTH", "REQ/S", "P99", "LAG", "CONTACT", "SKEW", "DISK FREE", "SYNC", "MEMORY"}, rows)
+	b.WriteByte('\n')
+	if len(f.Teams) == 0 {
+		b.WriteString("No queued conversations.\n")
+		return b.String()
+	}
+	rows = nil
+	for _, t := range f.Teams {
+		rows = append(rows, []cli.Cell{{Text: t.ID}, number(t.Waiting), {Text: (time.Duration(t.Longest) * time.Second).String()}})
+	}
+	table([]string{"TEAM", "WAITING", "LONGEST WAIT"}, rows)
+	return b.String()
+}
+
+func number(n float64) cli.Cell { return cli.Cell{Text: fmt.Sprint(n)} }
+
+func ms(n float64) cli.Cell { return cli.Cell{Text: fmt.Sprintf("%v ms", n)} }
+
+// size formats a byte count.
+func size(n float64) cli.Cell {
+	switch {
+	case n <= 0:
+		return cli.Cell{Text: "-"}
+	case n >= 1<<30:
+		return cli.Cell{Text: fmt.Sprintf("%.1f GiB", n/(1<<30))}
+	}
+	return cli.Cell{Text: fmt.Sprintf("%.0f MiB", n/(1<<20))}
+}

@@ -1,6 +1,0 @@
-//go:build !linux
-
-package configcmd
-
-// writable always returns true; the check is implemented only on Linux.
-func writable(string) bool { return true }

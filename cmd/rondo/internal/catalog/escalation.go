@@ -1,0 +1,145 @@
+package catalog
+
+import (
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
+)
+
+const escalationForm = `use "WHEN SECONDS DO", such as "no_reply 300 next", "waiting 60 team:night", "no_reply 600 priority:5", "no_reply 300 next first" or "no_reply 14400 next hours:inbox"`
+
+// Repeats reports whether a field's flag is repeatable.
+func Repeats(f Field) bool { return f.Kind == Mapping || f.Kind == Escalations }
+
+// parseEscalations parses comma-separated steps such as "no_reply 300 next". Empty text yields
+// no steps.
+func parseEscalations(flag, text string) (any, error) {
+	list := []any{}
+	for _, step := range strings.Split(text, ",") {
+		words := strings.Fields(step)
+		if len(words) == 0 && strings.TrimSpace(text) == "" {
+			continue
+		}
+		doc, ok := escalation(words)
+		if !ok {
+			return nil, cli.Usage("--%s is %q: %s", flag, step, escalationForm)
+		}
+		list = append(list, doc)
+	}
+	return list, nil
+}
+
+func escalation(words []string) (cli.Doc, bool) {
+	doc := cli.Doc{}
+	for len(words) > 3 {
+		last := words[len(words)-1]
+		hours, counted := strings.CutPrefix(last, "hours:")
+		switch {
+		case last == "first" && doc["only_first"] == nil:
+			doc["only_first"] = true
+		case counted && hours != "" && doc["hours"] == nil:
+			doc["hours"] = hours
+		default:
+			return nil, false
+		}
+		words = words[:len(words)-1]
+	}
+	if len(words) != 3 {
+		return nil, false
+	}
+	if _, err := strconv.ParseUint(words[1], 10, 32); err != nil {
+		return nil, false
+	}
+	do, of, named := strings.Cut(words[2], ":")
+	doc["when"], doc["after_seconds"], doc["do"] = words[0], json.Number(words[1]), do
+	switch {
+	case slices.Contains([]string{"team", "agent", "priority"}, do) != (of != "") || named && of == "":
+		return nil, false
+	case do == "priority":
+		if _, err := strconv.ParseUint(of, 10, 8); err != nil {
+			return nil, false
+		}
+		doc[do] = json.Number(of)
+	case named:
+		doc[do] = of
+	}
+	return doc, true
+}
+
+// ShowEscalations formats steps in flag syntax, or "-" if there are none.
+func ShowEscalations(v any) string {
+	list, _ := v.([]any)
+	says := []string{}
+	for _, item := range list {
+		doc, _ := item.(cli.Doc)
+		do := cli.Text(doc["do"])
+		if of := doc[do]; of != nil {
+			do += ":" + cli.Text(of)
+		}
+		text := fmt.Sprintf("%s %s %s", cli.Text(doc["when"]), cli.Text(doc["after_seconds"]), do)
+		if doc["only_first"] == true {
+			text += " first"
+		}
+		if hours := doc["hours"]; hours != nil && hours != "always" {
+			text += " hours:" + cli.Text(hours)
+		}
+		says = append(says, text)
+	}
+	if len(says) == 0 {
+		return "-"
+	}
+	return strings.Join(says, ", ")
+}
+
+// settledEscalations removes default values from steps. It returns nil if there are no steps.
+func settledEscalations(v any) any {
+	list, _ := v.([]any)
+	if len(list) == 0 {
+		return nil
+	}
+	settled := make([]any, 0, len(list))
+	for _, item := range list {
+		doc, ok := item.(cli.Doc)
+		if !ok {
+			settled = append(settled, item)
+			continue
+		}
+		plain := cli.Doc{}
+		for name, value := range doc {
+			if value != nil && !(name == "only_first" && value == false) && !(name == "hours" && value == "always") {
+				plain[name] = value
+			}
+		}
+		settled = append(settled, plain)
+	}
+	return settled
+}
+
+// checkEscalations checks the structure of the steps. The cluster validates their values.
+func checkEscalations(pointer string, value any, wrong func(at, says string)) {
+	list, ok := value.([]any)
+	if !ok {
+		wrong(pointer, "must be a list of steps")
+	}
+	known := []string{"when", "after_seconds", "do", "team", "agent", "priority", "only_first", "hours"}
+	for i, item := range list {
+		at := pointer + "/" + strconv.Itoa(i)
+		doc, ok := item.(cli.Doc)
+		if !ok {
+			wrong(at, "must be a step: {when: no_reply, after_seconds: 300, do: next}")
+			continue
+		}
+		for _, name := range Names(doc) {
+			if !slices.Contains(known, name) {
+				wrong(at+"/"+name, "unknown field; valid fields: "+strings.Join(known, ", "))
+			}
+		}
+		if n := doc["after_seconds"]; n != nil && !whole(n) {
+			wrong(at+"/after_seconds", "must be a non-negative integer")
+		}
+	}
+}

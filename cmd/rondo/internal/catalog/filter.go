@@ -1,0 +1,54 @@
+package catalog
+
+import (
+	"net/url"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
+	"github.com/rondohq/rondo/fsm/input/filter"
+)
+
+// ParseFilter parses a filter such as "assignee=ann,bob status=open tag=vip", with terms
+// separated by spaces or &. It rejects fields that are not in known. If a field is repeated,
+// both terms must match.
+func ParseFilter(text string, known []string) (url.Values, error) {
+	query := url.Values{}
+	for _, pair := range strings.FieldsFunc(text, func(r rune) bool { return r == ' ' || r == '&' }) {
+		name, value, ok := strings.Cut(pair, "=")
+		switch {
+		case !ok || value == "":
+			return nil, cli.Usage("invalid filter term %q: use NAME=VALUE, such as status=open", pair)
+		case !slices.Contains(known, name):
+			return nil, cli.Usage("unknown filter field %q; valid fields: %s", name, strings.Join(known, ", "))
+		}
+		plain, err := url.PathUnescape(value) // unlike QueryUnescape, this keeps a + in an id
+		if err != nil {
+			return nil, cli.Usage("invalid filter term %q: %w", pair, err)
+		}
+		query.Add(name, plain)
+	}
+	return query, nil
+}
+
+// AgoOr converts a duration such as "2h" to the timestamp that long before now. Other text is
+// returned unchanged.
+func AgoOr(text string, now time.Time) string {
+	d, err := time.ParseDuration(text)
+	if err != nil || d < 0 {
+		return text
+	}
+	return now.Add(-d).UTC().Format(time.RFC3339)
+}
+
+// stored returns the canonical form of a filter, as stored in a view. On the command line,
+// spaces can replace &, and + is a literal plus rather than an encoded space.
+func stored(text string) (string, error) {
+	pairs := strings.FieldsFunc(text, func(r rune) bool { return r == ' ' || r == '&' })
+	f, err := filter.Parse(strings.ReplaceAll(strings.Join(pairs, "&"), "+", "%2B"))
+	if err != nil {
+		return "", cli.Usage("invalid filter: %w", err)
+	}
+	return f.String(), nil
+}

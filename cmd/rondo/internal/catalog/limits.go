@@ -1,0 +1,96 @@
+package catalog
+
+import (
+	"encoding/json"
+	"fmt"
+	"strconv"
+	"strings"
+
+	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
+)
+
+// This file handles capacity limits, rate limits and weights.
+
+// rateAgents is the field of individual rate limits. If it is empty, it must not keep an otherwise
+// cleared rate in a request.
+const rateAgents = "/rate/agents"
+
+// unset reports whether a field has no value. In a response, the unused parts of a rate are 0.
+func unset(pointer string, value any) bool {
+	return value == nil || value == json.Number("0") && (pointer == "/rate/limit" || pointer == "/rate/window_seconds")
+}
+
+// Displace clears a rate's window in a PUT body if wanted sets a period, and the reverse. If wanted
+// sets both, the cluster reports the conflict.
+func Displace(body, wanted cli.Doc) {
+	for set, other := range map[string]string{"/rate/period": "/rate/window_seconds", "/rate/window_seconds": "/rate/period"} {
+		value, _ := cli.Get(wanted, set)
+		if _, named := cli.Get(wanted, other); !named && !unset(set, value) {
+			cli.Set(body, other, nil)
+		}
+	}
+}
+
+// entry parses a member with an optional weight: "ana=3", "group:night=2".
+func (f Field) entry(word string) (cli.Doc, error) {
+	id, weight, weighs := strings.Cut(word, "=")
+	entry := Entry(id)
+	if !weighs {
+		return entry, nil
+	}
+	if _, err := strconv.ParseUint(weight, 10, 32); err != nil || f.Kind != Roster {
+		return nil, cli.Usage("--%s is %q: %s", f.Flag, word, f.entryUsage())
+	}
+	entry["weight"] = json.Number(weight)
+	return entry, nil
+}
+
+func (f Field) entryUsage() string {
+	if f.Kind == Roster {
+		return "the weight after = must be an integer, such as ana=3"
+	}
+	return "use comma-separated agent ids"
+}
+
+// parseCounts reads "ana=3,bob=5".
+func parseCounts(flag string, pairs []string) (any, error) {
+	doc := cli.Doc{}
+	for _, pair := range pairs {
+		id, n, ok := strings.Cut(pair, "=")
+		if _, err := strconv.ParseUint(n, 10, 32); !ok || err != nil || id == "" {
+			return nil, cli.Usage("--%s is %q: use ID=NUMBER, such as ana=3", flag, pair)
+		}
+		doc[id] = json.Number(n)
+	}
+	return doc, nil
+}
+
+func checkCounts(pointer string, value any, wrong func(at, says string)) {
+	counts, ok := value.(cli.Doc)
+	if !ok {
+		wrong(pointer, "must be an object that maps ids to integers")
+	}
+	for _, id := range Names(counts) {
+		if !whole(counts[id]) {
+			wrong(pointer+"/"+id, "must be a non-negative integer")
+		}
+	}
+}
+
+// rateColumn shows a rate limit as "20 in 3600 s" or "20 per day", or "-" if there is none.
+var rateColumn = Column{"RATE", func(d cli.Doc) cli.Cell {
+	limit, _ := cli.Get(d, "/rate/limit")
+	window, _ := cli.Get(d, "/rate/window_seconds")
+	period, _ := cli.Get(d, "/rate/period")
+	if limit == json.Number("0") {
+		limit = "individual"
+	}
+	switch {
+	case period != nil:
+		return cli.Cell{Text: fmt.Sprintf("%v per %v", limit, period)}
+	case window != nil:
+		return cli.Cell{Text: fmt.Sprintf("%v in %v s", limit, window)}
+	default:
+		return cli.Cell{Text: "-"}
+	}
+}}

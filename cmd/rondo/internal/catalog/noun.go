@@ -1,0 +1,200 @@
+// Package catalog describes Rondo's resource types as data: their writable fields with types,
+// defaults and flags, and their table columns.
+//
+// The CLI (package resource), manifests and presets all use these descriptions. The package does not
+// contact a cluster. It catches structural errors before a request is sent; the cluster
+// validates the values.
+//
+// Start with noun.go, then table.go, rule.go and schedule.go (the descriptions), check.go
+// (validation), value.go (flag parsing) and columns.go.
+package catalog
+
+import (
+	"cmp"
+	"encoding/json"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
+)
+
+// A Kind is the type of a field.
+type Kind uint8
+
+// The kinds of fields.
+const (
+	Text    Kind = iota // a string, or null
+	Choice              // one of Choices
+	Bool                // true or false
+	Number              // a non-negative integer
+	List                // a list of strings
+	Mapping             // a map of strings with arbitrary keys
+	Roster              // a list of {agent: a} and {group: g}
+	Agents              // a list of {agent: a}
+	Chain               // a fallback step: to, agent, team, after_seconds, then
+	Time                // RFC 3339; flags also accept 2h (from now) and 17:30 (next occurrence)
+	Tree                // nested objects, as in rules; validated only by the cluster
+	Filter              // a conversation filter; see ParseFilter
+	Weekly              // a schedule's weekly hours; Dated holds its exceptions, Shifts its shifts
+	Dated
+	Shifts
+	Counts // a map from an id, such as an agent's, to an integer
+
+	Escalations // a team's escalation steps: when, after_seconds, do and its argument
+	Skills      // required skills with levels and steps of relaxation; only for flags
+	Targets     // service level times by priority
+)
+
+// A Field describes one writable field of a resource.
+type Field struct {
+	Pointer string // "/rotation/order"
+	Kind    Kind
+	Flag    string // command-line flag; "" if there is none
+	Choices []string
+	Default any // the API's default, as decoded from JSON; nil means null or []
+	Propose any // value that rondo NOUN create sends if the flag is absent; nil means Default
+
+	Essential bool // clearing the field removes its parent object
+	Kept      bool // a PUT that omits the field keeps its value, so clearing it sends Default
+	Never     bool // the flag also accepts the word never, for 0
+	Help      string
+	Apart     bool   // appears in manifests but not in the PUT body; applied by a separate request
+	Of        string // plural noun whose ids the field holds, for completion; may be ""
+}
+
+// A Column is one column of a list.
+type Column struct {
+	Head string
+	Cell func(cli.Doc) cli.Cell
+}
+
+// A Noun describes a resource type.
+type Noun struct {
+	Name    string // "agent"
+	Plural  string // "agents", as used in paths and manifests
+	Fields  []Field
+	Columns []Column
+	Filters []string // query parameters of the list
+	Sorts   []string
+
+	Unseen []Field // write-only PUT fields, absent from responses and manifests
+
+	At     string // path below /v1/; defaults to Plural
+	Single string // for a singleton, which has no id in manifests: its main field; otherwise ""
+}
+
+// Configured reports whether the resource is written with PUT. Decisions, for example, are not.
+func (n *Noun) Configured() bool { return len(n.Fields) > 0 }
+
+// Path returns the API path of the collection.
+func (n *Noun) Path() string { return "/v1/" + cmp.Or(n.At, n.Plural) }
+
+// Field returns the field at a pointer.
+func (n *Noun) Field(pointer string) (Field, bool) {
+	i := slices.IndexFunc(n.Fields, func(f Field) bool { return f.Pointer == pointer })
+	if i < 0 {
+		return Field{}, false
+	}
+	return n.Fields[i], true
+}
+
+// Writable returns the fields of a response that can be sent back with PUT.
+func (n *Noun) Writable(view cli.Doc) cli.Doc {
+	doc := cli.Doc{}
+	for _, f := range n.Fields {
+		value, ok := cli.Get(view, f.Pointer)
+		if !ok || unset(f.Pointer, value) || f.Apart {
+			continue
+		}
+		if itemFields[f.Kind] != nil {
+			value = plainHours(value)
+		}
+		cli.Set(doc, f.Pointer, withoutNulls(value))
+	}
+	return doc
+}
+
+// Lean removes null fields from a PUT body, and parent objects that become empty. The API
+// rejects some objects that are only partly specified.
+func (n *Noun) Lean(doc cli.Doc) {
+	for _, f := range n.Fields {
+		at, holder, parent, name := doc, cli.Doc(nil), "", strings.TrimPrefix(f.Pointer, "/")
+		for strings.Contains(name, "/") {
+			parent, name, _ = strings.Cut(name, "/")
+			holder = at
+			at, _ = holder[parent].(cli.Doc)
+		}
+		value, said := at[name]
+		if said && value == nil && f.Kept {
+			at[name] = f.Default
+			continue
+		}
+		if object, is := value.(cli.Doc); said && (value == nil || f.Pointer == rateAgents && is && len(object) == 0) {
+			delete(at, name)
+			if len(at) == 0 || f.Essential {
+				delete(holder, parent)
+			}
+		}
+	}
+}
+
+// withoutNulls returns v with null fields removed recursively.
+func withoutNulls(v any) any {
+	switch v := v.(type) {
+	case cli.Doc:
+		doc := cli.Doc{}
+		for name, value := range v {
+			if value != nil {
+				doc[name] = withoutNulls(value)
+			}
+		}
+		return doc
+	case []any:
+		list := make([]any, 0, len(v))
+		for _, item := range v {
+			list = append(list, withoutNulls(item))
+		}
+		return list
+	}
+	return v
+}
+
+// ofPrograms are the integration resources, which are not listed in All.
+var ofPrograms = []*Noun{Token, Webhook, Connector}
+
+// Named returns a noun by its name or plural.
+func Named(word string) (*Noun, bool) {
+	for _, n := range slices.Concat(All, ofPrograms) {
+		if n.Name == word || n.Plural == word {
+			return n, true
+		}
+	}
+	return nil, false
+}
+
+// Merge merges documents, with later ones taking precedence. Keys that start with / are JSON
+// pointers.
+func Merge(parts ...cli.Doc) cli.Doc {
+	doc := cli.Doc{}
+	for _, part := range parts {
+		for name, value := range part {
+			if strings.HasPrefix(name, "/") {
+				cli.Set(doc, name, value)
+			} else {
+				doc[name] = value
+			}
+		}
+	}
+	return doc
+}
+
+// RevisionOf returns the revision in a response, or 0 if it has none.
+func RevisionOf(view cli.Doc) uint64 {
+	text, _ := view["revision"].(json.Number)
+	revision, err := strconv.ParseUint(text.String(), 10, 64)
+	if err != nil {
+		return 0
+	}
+	return revision
+}

@@ -1,0 +1,49 @@
+package catalog
+
+import (
+	"encoding/json"
+	"fmt"
+	"time"
+
+	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
+)
+
+// Offer is a conversation offered to one agent. Offers are created by the cluster and are
+// read-only.
+var Offer = &Noun{Name: "offer", Plural: "offers", Columns: offerColumns, Filters: []string{"agent", "team", "conversation"}}
+
+var offerColumns = []Column{
+	Plain("ID", "/id"), Plain("CONVERSATION", "/conversation"), Plain("AGENT", "/agent"), Plain("TEAM", "/team"),
+	word("STATE", "/state", map[string]cli.Colour{"open": cli.Green}), Moment("CREATED", "/made_at"), Left("SECONDS LEFT", "/seconds_left", time.Time{}),
+}
+
+// Left returns a column that shows the remaining seconds. If at is not zero, it is the local
+// time of the response, and the time elapsed since then is subtracted. This avoids depending on
+// the cluster's clocks.
+func Left(head, pointer string, at time.Time) Column {
+	return Column{head, func(d cli.Doc) cli.Cell {
+		v, _ := cli.Get(d, pointer)
+		number, ok := v.(json.Number)
+		if !ok {
+			return cli.Cell{Text: cli.Text(v)}
+		}
+		seconds, err := number.Int64()
+		if err != nil {
+			return cli.Cell{Text: cli.Text(v)}
+		}
+		if !at.IsZero() {
+			seconds = max(0, seconds-int64(time.Since(at)/time.Second))
+		}
+		return cli.Cell{Text: fmt.Sprint(seconds), Colour: urgency(seconds)}
+	}}
+}
+
+// hurry is the number of remaining seconds at which an offer turns red.
+const hurry = 10
+
+func urgency(seconds int64) cli.Colour {
+	if seconds <= hurry {
+		return cli.Red
+	}
+	return cli.Yellow
+}

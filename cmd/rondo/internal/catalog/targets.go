@@ -1,0 +1,81 @@
+package catalog
+
+import (
+	"encoding/json"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
+)
+
+// targetFields are the fields of an entry of service_level.by_priority, in the order of the flag.
+var targetFields = []string{"priority", "within_seconds", "next_within_seconds"}
+
+// parseTargets parses entries such as "9=900", or "9=900/1800" with a time for later replies.
+func parseTargets(flag string, entries []string) (any, error) {
+	list := []any{}
+	for _, entry := range entries {
+		priority, seconds, _ := strings.Cut(entry, "=")
+		doc := cli.Doc{}
+		for i, text := range append([]string{priority}, strings.SplitN(seconds, "/", 2)...) {
+			n, err := strconv.ParseUint(text, 10, 32)
+			if err != nil {
+				return nil, cli.Usage("--%s is %q: use PRIORITY=SECONDS, such as 9=900, or 9=900/1800 with a time for later replies", flag, entry)
+			}
+			doc[targetFields[i]] = json.Number(strconv.FormatUint(n, 10))
+		}
+		list = append(list, doc)
+	}
+	return list, nil
+}
+
+// showTargets formats entries in flag syntax, lowest priority first, or "-" if there are none.
+func showTargets(v any) string {
+	list, _ := v.([]any)
+	if len(list) == 0 {
+		return "-"
+	}
+	var entries []string
+	for _, item := range list {
+		doc, _ := item.(cli.Doc)
+		entry := cli.Text(doc["priority"]) + "=" + cli.Text(doc["within_seconds"])
+		if next := doc["next_within_seconds"]; next != nil {
+			entry += "/" + cli.Text(next)
+		}
+		entries = append(entries, entry)
+	}
+	slices.Sort(entries)
+	return strings.Join(entries, ",")
+}
+
+// settledTargets returns a form in which the order of the entries does not matter, or nil if there are none.
+func settledTargets(v any) any {
+	if list, _ := v.([]any); len(list) == 0 {
+		return nil
+	}
+	return showTargets(v)
+}
+
+// checkTargets checks the structure of the entries. The cluster validates their values.
+func checkTargets(pointer string, value any, wrong func(at, says string)) {
+	list, ok := value.([]any)
+	if !ok {
+		wrong(pointer, "must be a list, such as [{priority: 9, within_seconds: 900}]")
+	}
+	for i, item := range list {
+		at := pointer + "/" + strconv.Itoa(i)
+		doc, ok := item.(cli.Doc)
+		if !ok {
+			wrong(at, "must be an entry, such as {priority: 9, within_seconds: 900}")
+		}
+		for _, name := range Names(doc) {
+			switch {
+			case !slices.Contains(targetFields, name):
+				wrong(at+"/"+name, "unknown field; valid fields: "+strings.Join(targetFields, ", "))
+			case doc[name] != nil && !whole(doc[name]):
+				wrong(at+"/"+name, "must be a non-negative integer")
+			}
+		}
+	}
+}

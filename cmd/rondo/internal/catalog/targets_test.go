@@ -1,0 +1,34 @@
+package catalog
+
+import (
+	"testing"
+
+	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
+)
+
+func TestTargetsByPriority(t *testing.T) {
+	field := Field{Pointer: "/service_level/by_priority", Kind: Targets, Flag: "sla-by-priority"}
+	parse := func(text string) any {
+		t.Helper()
+		value, err := field.Parse(text)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return value
+	}
+	if got := field.Show(parse("9=900/1800, 5=3600")); got != "5=3600,9=900/1800" {
+		t.Errorf("shown as %q", got)
+	}
+	if !field.Same(parse("9=1,5=2"), parse("5=2,9=1")) || field.Same(parse("9=1"), parse("9=1/2")) || !field.Same(parse(""), []any{}) {
+		t.Error("only the order of entries must be ignored")
+	}
+	for _, text := range []string{"9", "high=60", "9=15m", "9=1/", "9=1/2/3"} {
+		if _, err := field.Parse(text); err == nil {
+			t.Errorf("%q was accepted", text)
+		}
+	}
+	var slips []Slip
+	if field.check("", []any{cli.Doc{"priority": "high", "seconds": number("1")}, "9=1"}, &slips); len(slips) != 3 {
+		t.Errorf("got %v, want a wrong value, an unknown field and a wrong entry", slips)
+	}
+}

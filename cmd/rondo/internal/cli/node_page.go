@@ -1,0 +1,47 @@
+package cli
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"net/http"
+
+	"github.com/rondohq/rondo/cmd/rondo/internal/credentials"
+	"github.com/rondohq/rondo/httpapi/client"
+)
+
+// nodePageMost is the maximum response size in bytes.
+const nodePageMost = 64 << 20
+
+// A Visitor fetches node-local endpoints. Unlike client.Client, it does not retry, and it
+// accepts any status.
+type Visitor struct{ Token string }
+
+// NewVisitor returns a Visitor that uses the token stored for servers.
+func NewVisitor(servers []string) (Visitor, error) {
+	token, err := credentials.FindShared(servers)
+	return Visitor{token}, err
+}
+
+// Get returns the status and body of the response.
+func (v Visitor) Get(ctx context.Context, url string) (status int, body []byte, err error) {
+	r, err := http.NewRequestWithContext(ctx, http.MethodGet, url, nil)
+	if err != nil {
+		return 0, nil, fmt.Errorf("request %s: %w", url, err)
+	}
+	r.Header.Set("User-Agent", client.UserAgent)
+	if v.Token != "" {
+		r.Header.Set("Authorization", "Bearer "+v.Token)
+	} else if err := credentials.Authorize(r); err != nil { // use the local node's owner key
+		return 0, nil, err
+	}
+	answer, err := http.DefaultClient.Do(r)
+	if err != nil {
+		return 0, nil, err
+	}
+	defer answer.Body.Close()
+	if body, err = io.ReadAll(io.LimitReader(answer.Body, nodePageMost)); err != nil {
+		return 0, nil, fmt.Errorf("read the response from %s: %w", url, err)
+	}
+	return answer.StatusCode, body, nil
+}

@@ -1,0 +1,196 @@
+package cli
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"os"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/rondohq/rondo/cmd/rondo/internal/credentials"
+	"github.com/rondohq/rondo/httpapi/client"
+)
+
+// ServersEnv lists the node addresses if --server is not given. OldServersEnv is read if
+// ServersEnv is not set.
+const (
+	ServersEnv    = "RONDO_SERVERS"
+	OldServersEnv = "RONDO_SERVER"
+)
+
+// ActorEnv sets the actor if --actor is not given.
+const ActorEnv = "RONDO_ACTOR"
+
+// Options are the flags that all client commands share. They are read after the
+// flags are parsed, by one goroutine.
+type Options struct {
+	Servers []string
+	Actor   string
+	Timeout time.Duration // for the whole command
+	Key     string        // idempotency key of the command's write; generated if empty
+	Wait    bool
+	Output  string // table, json, yaml, name
+	Color   string // auto, always, never
+
+	defaults []string
+	timeout  *pflag.Flag
+}
+
+// New returns options with the given default servers.
+func New(defaults []string) *Options { return &Options{defaults: defaults} }
+
+// Attach adds the shared flags to cmd and its subcommands.
+func (o *Options) Attach(cmd *cobra.Command) {
+	f := cmd.PersistentFlags()
+	f.StringArrayVar(&o.Servers, "server", nil, "HTTP address of a node; repeat for each node ("+ServersEnv+", comma-separated; default: the nodes of rondo dev)")
+	f.StringVar(&o.Actor, "actor", "", "identity to act as, such as agent:mallory or system:crm ("+ActorEnv+")")
+	f.DurationVar(&o.Timeout, "timeout", 30*time.Second, "time limit for retries and for --wait")
+	o.timeout = f.Lookup("timeout")
+	f.StringVarP(&o.Output, "output", "o", FormTable, "output format: table, json, yaml or name")
+	f.StringVar(&o.Color, "color", "auto", "colour output: auto (on a terminal, unless NO_COLOR is set), always or never")
+	complete(cmd, "output", FormTable, FormJSON, FormYAML, FormName)
+	complete(cmd, "color", "auto", "always", "never")
+}
+
+// SetDefaultTimeout changes the default of --timeout, for commands that send many requests. Call
+// it after Attach and before flags are parsed.
+func (o *Options) SetDefaultTimeout(cmd *cobra.Command, timeout time.Duration) {
+	o.Timeout = timeout
+	cmd.PersistentFlags().Lookup("timeout").DefValue = timeout.String()
+}
+
+// AttachChanges adds --key and --wait to a command that writes. what completes the description
+// "wait until ...".
+func (o *Options) AttachChanges(cmd *cobra.Command, what string) {
+	f := cmd.Flags()
+	f.StringVar(&o.Key, "key", "", "idempotency key, for retrying a request whose response was lost")
+	f.BoolVar(&o.Wait, "wait", false, "wait until "+what)
+}
+
+func complete(cmd *cobra.Command, flag string, words ...string) {
+	// Registration fails only if the flag is missing or already has completions, which is
+	// harmless.
+	_ = cmd.RegisterFlagCompletionFunc(flag, cobra.FixedCompletions(words, cobra.ShellCompDirectiveNoFileComp))
+}
+
+// Check validates the shared flags.
+func (o *Options) Check() error {
+	switch o.Output {
+	case FormTable, FormJSON, FormYAML, FormName:
+	default:
+		return Usage("--output is %q: use table, json, yaml or name", o.Output)
+	}
+	switch o.Color {
+	case "auto", "always", "never":
+	default:
+		return Usage("--color is %q: use auto, always or never", o.Color)
+	}
+	if o.Timeout <= 0 {
+		return Usage("--timeout is %s: use a duration such as 30s", o.Timeout)
+	}
+	return nil
+}
+
+// Addresses returns the addresses of the nodes to connect to.
+func (o *Options) Addresses() []string { return Addresses(o.Servers, o.defaults) }
+
+// Addresses returns the first of these that is set: named, the environment, the local node,
+// defaults.
+func Addresses(named, defaults []string) []string {
+	if len(named) > 0 {
+		return named
+	}
+	if list := serversOfEnvironment(); list != nil {
+		return list
+	}
+	if own := credentials.FindOwnNode(); own != nil {
+		return []string{own.Server}
+	}
+	return defaults
+}
+
+func serversOfEnvironment() []string {
+	for _, name := range []string{ServersEnv, OldServersEnv} {
+		if list := strings.FieldsFunc(os.Getenv(name), func(r rune) bool { return r == ',' || r == ' ' }); len(list) > 0 {
+			return list
+		}
+	}
+	return nil
+}
+
+// Call runs f with a client, within --timeout.
+func (o *Options) Call(ctx context.Context, f func(context.Context, *client.Client) error) error {
+	if err := o.Check(); err != nil {
+		return err
+	}
+	lonely := Lonely
+	if o.timeout != nil && o.timeout.Changed {
+		lonely = o.Timeout // an explicit --timeout overrides Lonely
+	}
+	c, err := o.client(lonely)
+	if err != nil {
+		return err
+	}
+	defer c.Close()
+	ctx, cancel := context.WithTimeout(ctx, o.Timeout)
+	defer cancel()
+	defer o.reassure(os.Stderr, o.Timeout)()
+	return f(ctx, c)
+}
+
+// Lonely is how long a command retries while no node accepts a connection, unless --timeout is
+// given. It is long enough for a node to restart.
+const Lonely = 5 * time.Second
+
+// silence is how long a command waits before printing a progress message.
+const silence = 2 * time.Second
+
+// reassure prints a progress message if the command is slow, unless stop is called first.
+func (o *Options) reassure(out io.Writer, timeout time.Duration) (stop func()) {
+	says := "waiting for a response from"
+	if o.Wait {
+		says = "waiting for completion on"
+	}
+	return Reassure(out, says, o.Addresses(), timeout)
+}
+
+// Reassure prints, after a short delay, which servers the command is waiting for and its
+// timeout. Calling stop cancels the message.
+func Reassure(out io.Writer, says string, servers []string, timeout time.Duration) (stop func()) {
+	timer := time.AfterFunc(silence, func() {
+		fmt.Fprintf(out, "%s %s (--timeout %s); press Ctrl-C to cancel\n", says, strings.Join(servers, ", "), timeout)
+	})
+	return func() { timer.Stop() }
+}
+
+// Client returns a client for a long-running command. The caller must close it.
+func (o *Options) Client() (*client.Client, error) {
+	if err := o.Check(); err != nil {
+		return nil, err
+	}
+	return o.client(0)
+}
+
+func (o *Options) client(lonely time.Duration) (*client.Client, error) {
+	actor := o.Actor
+	if actor == "" {
+		actor = os.Getenv(ActorEnv)
+	}
+	c, err := credentials.New(client.Options{Servers: o.Addresses(), Actor: actor, Lonely: lonely})
+	if err != nil {
+		return nil, &UsageError{err}
+	}
+	return c, nil
+}
+
+// Keyed returns the call options that carry --key.
+func (o *Options) Keyed() []client.CallOption {
+	if o.Key == "" {
+		return nil
+	}
+	return []client.CallOption{client.Key(o.Key)}
+}

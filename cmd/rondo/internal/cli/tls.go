@@ -1,0 +1,94 @@
+package cli
+
+import (
+	"cmp"
+	"crypto/tls"
+	"net/http"
+	"os"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/rondohq/rondo/cmd/rondo/internal/credentials"
+	"github.com/rondohq/rondo/cmd/rondo/internal/tlsfiles"
+)
+
+// Environment variables for the flags that SpeakTLS adds.
+const (
+	TLSCAEnv   = "RONDO_TLS_CA"
+	TLSCertEnv = "RONDO_TLS_CERT"
+	TLSKeyEnv  = "RONDO_TLS_KEY"
+)
+
+// SpeakTLS adds the TLS and token flags to cmd and its subcommands. The TLS settings apply to
+// the whole process, because they are stored in http.DefaultTransport, which all node clients
+// use.
+func SpeakTLS(cmd *cobra.Command) *cobra.Command {
+	var ca, certificate, key string
+	f := cmd.PersistentFlags()
+	showToken(f)
+	f.StringVar(&ca, "tls-ca", "", "PEM file of the CA that signed the nodes' certificates ("+TLSCAEnv+"; default: the system's CAs)")
+	f.StringVar(&certificate, "tls-cert", "", "client certificate, for nodes that require mTLS ("+TLSCertEnv+")")
+	f.StringVar(&key, "tls-key", "", "private key for --tls-cert ("+TLSKeyEnv+")")
+	named := func(flag, value, variable string) tlsfiles.File {
+		if value == "" && os.Getenv(variable) != "" {
+			return tlsfiles.File{Setting: variable, Path: os.Getenv(variable)}
+		}
+		return tlsfiles.File{Setting: flag, Path: value}
+	}
+	before(cmd, func(c *cobra.Command) error {
+		authorities := named("--tls-ca", ca, TLSCAEnv)
+		if own := credentials.FindOwnNode(); own != nil && authorities.Path == "" && !c.Flags().Changed("server") && serversOfEnvironment() == nil {
+			authorities = tlsfiles.File{Setting: "cluster.tls_ca", Path: own.Authority}
+		}
+		return trust(tlsfiles.Files{
+			Certificate: named("--tls-cert", certificate, TLSCertEnv), Key: named("--tls-key", key, TLSKeyEnv), Authorities: authorities,
+		})
+	})
+	return cmd
+}
+
+// before makes cmd and its subcommands call first before they run or complete arguments.
+func before(cmd *cobra.Command, first func(*cobra.Command) error) {
+	if run := cmd.RunE; run != nil {
+		cmd.RunE = func(c *cobra.Command, args []string) error {
+			if err := first(c); err != nil {
+				return &UsageError{err}
+			}
+			return withCredentialHint(c, run(c, args))
+		}
+	}
+	if complete := cmd.ValidArgsFunction; complete != nil {
+		cmd.ValidArgsFunction = func(c *cobra.Command, args []string, begun string) ([]cobra.Completion, cobra.ShellCompDirective) {
+			if first(c) != nil {
+				return nil, cobra.ShellCompDirectiveNoFileComp
+			}
+			return complete(c, args, begun)
+		}
+	}
+	for _, sub := range cmd.Commands() {
+		before(sub, first)
+	}
+}
+
+// trust configures the process's client certificate and trusted CAs, if any are given.
+func trust(files tlsfiles.Files) error {
+	if cmp.Or(files.Certificate.Path, files.Key.Path, files.Authorities.Path) == "" {
+		return nil
+	}
+	if (files.Certificate.Path == "") != (files.Key.Path == "") {
+		return Usage("%s and %s must be specified together", files.Certificate.Setting, files.Key.Setting)
+	}
+	reading, err := files.Read(time.Now())
+	if err != nil {
+		return err
+	}
+	config := &tls.Config{MinVersion: tls.VersionTLS12, RootCAs: reading.Authorities}
+	if reading.Certificate != nil {
+		config.Certificates = []tls.Certificate{*reading.Certificate}
+	}
+	if transport, ok := http.DefaultTransport.(*http.Transport); ok {
+		transport.TLSClientConfig = config
+	}
+	return nil
+}

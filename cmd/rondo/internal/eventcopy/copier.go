@@ -1,0 +1,168 @@
+// Package eventcopy copies a cluster's events to PostgreSQL or to files, for reporting and
+// archiving.
+//
+// Invariant: the position is stored in the copy and updated atomically with it. After any crash,
+// the copier resumes after the last stored event, so no event is lost or duplicated. It never
+// writes to the cluster or deletes copied events.
+//
+// Start with copier.go (the loop), then postgres.go and files.go (the targets).
+package eventcopy
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"net/url"
+	"time"
+
+	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
+	"github.com/rondohq/rondo/httpapi/client"
+)
+
+const (
+	// batchMost is the maximum batch size. A batch holds the events that arrived while the
+	// previous one was being written.
+	batchMost = 1000
+
+	pauseLeast = time.Second
+	pauseMost  = 15 * time.Second
+)
+
+// A Target stores events.
+type Target interface {
+	// Open opens the target, creating it if necessary. It returns the id of the last stored
+	// event, or "0".
+	Open(ctx context.Context) (last string, err error)
+
+	// Keep appends a batch. After an error, reopen the target to find the last stored event.
+	Keep(ctx context.Context, batch []client.Event) error
+
+	// Close releases the target. It can be opened again.
+	Close()
+
+	// String describes the target, without secrets.
+	String() string
+}
+
+// A finalError is an error that retrying cannot fix.
+type finalError struct{ error }
+
+func (e finalError) Unwrap() error { return e.error }
+
+// final returns an error that ends the copier.
+func final(format string, args ...any) error { return finalError{fmt.Errorf(format, args...)} }
+
+// A Copier copies the events of a cluster.
+type Copier struct {
+	Client *client.Client
+	Target Target
+	Types  string    // comma-separated event types; "": all
+	Log    io.Writer // receives progress and error messages
+
+	Trouble client.EventOption // reports why the client switches to another node
+}
+
+// Run copies events until ctx is cancelled, which is not an error, or a permanent error occurs.
+// It retries while the target is unavailable.
+func (c *Copier) Run(ctx context.Context) error {
+	pause := pauseLeast
+	for {
+		kept, err := c.copy(ctx)
+		var fatal finalError
+		switch {
+		case ctx.Err() != nil:
+			return nil
+		case errors.As(err, &fatal), errors.Is(err, fs.ErrPermission):
+			return err
+		case kept:
+			pause = pauseLeast
+		}
+		fmt.Fprintf(c.Log, "%v; retrying in %s\n", err, pause)
+		cli.Pause(ctx, pause)
+		pause = min(2*pause, pauseMost)
+	}
+}
+
+// copy resumes from the target's position and runs until an error occurs. kept reports whether
+// it stored any events.
+func (c *Copier) copy(ctx context.Context) (kept bool, err error) {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	defer c.Target.Close()
+	last, err := c.Target.Open(ctx)
+	if err != nil {
+		return false, err
+	}
+	fmt.Fprintf(c.Log, "copying events after %s to %s\n", last, c.Target)
+	come, ended := make(chan client.Event, batchMost), make(chan error, 1)
+	go func() {
+		defer close(come)
+		ended <- c.read(ctx, last, come)
+	}()
+	progress := newProgress(c.Log)
+	for {
+		batch := next(come)
+		if len(batch) == 0 {
+			return kept, <-ended
+		}
+		if err := c.Target.Keep(ctx, batch); err != nil {
+			return kept, err
+		}
+		kept = true
+		progress.tell(batch)
+	}
+}
+
+// read streams events into come. A gap takes its time and source from the following event.
+func (c *Copier) read(ctx context.Context, last string, come chan<- client.Event) error {
+	var gap *client.Event
+	filter := url.Values{}
+	if c.Types != "" {
+		filter.Set("types", c.Types)
+	}
+	for event, err := range c.Client.Events(ctx, last, client.Only(filter), c.Trouble) {
+		if err != nil {
+			return finalError{err}
+		}
+		if event.Gap != nil {
+			if event.Gap.Reason != "too_old" {
+				return final("the copy is at event %s, which this cluster has not reached: this is a different or restored cluster; start a new copy in another location", last)
+			}
+			fmt.Fprintf(c.Log, "events after %s are permanently missing: %s\n", event.Gap.After, event.Gap.Detail)
+			gap = &event
+			continue
+		}
+		var passed []client.Event
+		if gap != nil {
+			gap.Time, gap.Source = event.Time, event.Source
+			passed, gap = append(passed, *gap), nil
+		}
+		for _, one := range append(passed, event) {
+			select {
+			case come <- one:
+			case <-ctx.Done():
+				return ctx.Err()
+			}
+		}
+	}
+	return ctx.Err()
+}
+
+// next waits for an event and returns it with any others that are ready. It returns nil once
+// come is closed and empty.
+func next(come <-chan client.Event) (batch []client.Event) {
+	event, open := <-come
+	for open {
+		if batch = append(batch, event); len(batch) == batchMost {
+			return batch
+		}
+		select {
+		case event, open = <-come:
+		default:
+			return batch
+		}
+	}
+	return batch
+}

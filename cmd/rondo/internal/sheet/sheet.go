@@ -1,0 +1,204 @@
+package sheet
+
+import (
+	"bufio"
+	"bytes"
+	"encoding/csv"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+
+	"golang.org/x/text/transform"
+
+	"github.com/rondohq/rondo/cmd/rondo/internal/textfile"
+)
+
+// lookAhead is the number of bytes examined to detect the separator and header.
+const lookAhead = 1 << 16
+
+// A Column describes a column to read.
+type Column struct {
+	Name     string   // preferred name
+	Known    []string // alternative names, most likely first
+	Optional bool     // the column may be missing
+	Flag     string   // flag to suggest if the column is missing; may be ""
+}
+
+// A Reader reads the rows below the header. It is not safe for concurrent use.
+type Reader struct {
+	Header []string // all column names, as in the file
+	At     []int    // index of each requested column; -1 if it is missing
+
+	read      func() (Row, error) // returns the next row as it is in the file
+	format    func() string
+	separator rune // 0 in a workbook
+	line      int  // line number of the header
+	row       []string
+}
+
+// A Row is one row of a table. Cells is valid until the next call to Next.
+type Row struct {
+	Line  int // in the file, counted from 1
+	Cells []string
+}
+
+// Options say how to read a file.
+type Options struct {
+	Encoding string // passed to textfile.NewReader; "" means detect it
+	Sheet    string // the sheet of a workbook, or file of a ZIP archive; "" means the one that has the columns
+	Prefer   string // the sheet to take if several have the columns; may be ""
+}
+
+// Open locates the header of a delimited text file, a workbook or a ZIP file of either.
+func (o Options) Open(r io.Reader, columns []Column) (*Reader, error) {
+	return o.open(r, columns, false)
+}
+
+func (o Options) open(r io.Reader, columns []Column, nested bool) (*Reader, error) {
+	in := bufio.NewReader(r)
+	magic, err := in.Peek(len(zipMagic))
+	switch {
+	case err != nil && !errors.Is(err, io.EOF):
+		return nil, fmt.Errorf("read the file: %w", err)
+	case string(magic) == zipMagic:
+		return o.openArchive(in, columns, nested)
+	case o.Sheet != "":
+		return nil, errors.New("this is a text file, which has no sheets: omit --sheet")
+	}
+	return openText(in, o.Encoding, columns)
+}
+
+func openText(r io.Reader, encoding string, columns []Column) (*Reader, error) {
+	text, err := textfile.NewReader(r, encoding)
+	if err != nil {
+		return nil, err
+	}
+	in, head, err := peek(text)
+	if err != nil {
+		return nil, err
+	}
+	if len(bytes.TrimSpace(head)) == 0 {
+		return nil, errors.New("the file is empty: it needs a header row with the column names")
+	}
+	if bytes.HasPrefix(bytes.TrimSpace(head), []byte("<")) {
+		return nil, errors.New("this is XML or HTML, not a table: save it as CSV")
+	}
+	found := search(head, columns)
+	rows := rowsOf(in, found.separator)
+	for range found.above {
+		_, _ = rows.Read() // title rows need not be valid CSV
+	}
+	s := &Reader{separator: found.separator, format: func() string { return text.Encoding() + ", " + separators[found.separator].many }}
+	s.read = func() (Row, error) {
+		cells, err := rows.Read()
+		if err != nil {
+			return Row{}, err
+		}
+		line, _ := rows.FieldPos(0)
+		return Row{line, cells}, nil
+	}
+	header, err := s.read()
+	if err != nil {
+		return nil, fmt.Errorf("read the header: %w", err)
+	}
+	return s, s.setHeader(header, columns)
+}
+
+func (s *Reader) setHeader(header Row, columns []Column) (err error) {
+	s.line = header.Line
+	for _, name := range header.Cells {
+		s.Header = append(s.Header, strings.TrimSpace(clean(name)))
+	}
+	if at := slices.IndexFunc(s.Header, emailAddress.MatchString); at >= 0 {
+		return fmt.Errorf("line %d is not a header, because column %d holds an email address: add a first row with the column names", s.line, at+1)
+	}
+	s.At, err = locate(s.Header, columns)
+	return err
+}
+
+// peek returns a reader for text and its first bytes, converting CR line endings to LF.
+func peek(text io.Reader) (*bufio.Reader, []byte, error) {
+	in := bufio.NewReaderSize(text, lookAhead)
+	head, err := in.Peek(lookAhead)
+	if err == nil || errors.Is(err, io.EOF) {
+		if bytes.IndexByte(head, '\r') < 0 || bytes.IndexByte(head, '\n') >= 0 {
+			return in, head, nil
+		}
+		in = bufio.NewReaderSize(transform.NewReader(in, oldLines{}), lookAhead)
+		head, err = in.Peek(lookAhead)
+	}
+	if errors.Is(err, io.EOF) {
+		err = nil
+	}
+	return in, head, err
+}
+
+// oldLines converts the CR line endings of classic Mac OS files to LF.
+type oldLines struct{ transform.NopResetter }
+
+// Transform implements transform.Transformer.
+func (oldLines) Transform(dst, src []byte, _ bool) (nDst, nSrc int, err error) {
+	n := copy(dst, src)
+	for i, b := range dst[:n] {
+		if b == '\r' {
+			dst[i] = '\n'
+		}
+	}
+	if n < len(src) {
+		err = transform.ErrShortDst
+	}
+	return n, n, err
+}
+
+func rowsOf(in io.Reader, separator rune) *csv.Reader {
+	rows := csv.NewReader(in)
+	rows.Comma, rows.FieldsPerRecord, rows.ReuseRecord = separator, -1, true
+	return rows
+}
+
+// Next returns the next non-empty row, padded to the width of the header, or io.EOF. Other
+// errors include the line number.
+func (s *Reader) Next() (Row, error) {
+	for {
+		next, err := s.read()
+		if err != nil {
+			return Row{}, err
+		}
+		line, row := next.Line, next.Cells
+		last := len(row) - 1
+		for last >= 0 && strings.TrimSpace(row[last]) == "" {
+			last--
+		}
+		if last < 0 || slices.Equal(row, s.Header) { // concatenated files repeat the header
+			continue
+		}
+		if last == 0 && row[0] == "```" { // the end of a table that was pasted from Markdown
+			continue
+		}
+		if last >= len(s.Header) {
+			return Row{}, fmt.Errorf("line %d has %d cells but the header has %d: put double quotes around values that contain a %s",
+				line, last+1, len(s.Header), separators[s.separator].one)
+		}
+		// Spreadsheets omit trailing empty cells.
+		s.row = s.row[:0]
+		for _, cell := range row[:min(len(row), len(s.Header))] {
+			s.row = append(s.row, clean(cell))
+		}
+		for len(s.row) < len(s.Header) {
+			s.row = append(s.row, "")
+		}
+		return Row{line, s.row}, nil
+	}
+}
+
+// Found describes the detected format, such as "UTF-16, tabs". The result is final only after
+// the whole file has been read.
+func (s *Reader) Found() string {
+	says := s.format()
+	if s.line > 1 {
+		says += fmt.Sprintf(", header on line %d", s.line)
+	}
+	return says
+}

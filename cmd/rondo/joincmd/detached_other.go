@@ -1,7 +1,0 @@
-//go:build !unix
-
-package joincmd
-
-import "syscall"
-
-func detached(*owner) *syscall.SysProcAttr { return nil }

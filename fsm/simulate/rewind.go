@@ -1,0 +1,333 @@
+package simulate
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/simulate/timeline"
+	"github.com/rondohq/rondo/fsm/store"
+	"github.com/rondohq/rondo/rotation"
+)
+
+// isolate removes from a state what would delete history, deny requests or prepare calls to other
+// systems.
+func isolate(s *store.State) *store.State {
+	empty := store.NewState()
+	s.Settings.Access, s.Settings.Outgoing, s.Settings.Retention, s.Settings.History = false, store.Outgoing{}, store.Retention{}, store.HistoryRetention{}
+	s.Keys, s.Webhooks, s.Deliveries, s.Links, s.Mirrors, s.Awaited = empty.Keys, empty.Webhooks, empty.Deliveries, empty.Links, empty.Mirrors, empty.Awaited
+	return s
+}
+
+// A rewinder rebuilds an earlier state from today's rows, revisions and records. It keeps the records and
+// the handles, so that rows can be copied whole.
+type rewinder struct {
+	*timeline.Timeline
+
+	now       *store.State
+	first     store.Record // the first record that has not happened yet
+	translate Translate
+	deputies  map[store.AgentHandle]store.AgentHandle
+	queued    []store.Conversation
+	unclosed  []store.ConversationHandle
+}
+
+// rewind returns the state before first. period lists what the replay refers to.
+func rewind(now *store.State, first store.Record, period *reader, translate Translate, pace Pace) (*store.State, error) {
+	s, empty := isolate(now.Clone()), store.NewState()
+	s.Members, s.Cursors, s.Credits, s.Queues, s.Offers, s.Runs = empty.Members, empty.Cursors, empty.Credits, empty.Queues, empty.Offers, empty.Runs
+	s.Contacts, s.Conversations, s.Tombstones, s.Rules, s.Accounts = empty.Contacts, empty.Conversations, empty.Tombstones, empty.Rules, empty.Accounts
+	s.Timers, s.Chores, s.Notifications, s.Followers, s.ReplyPaths = empty.Timers, empty.Chores, empty.Notifications, empty.Followers, empty.ReplyPaths
+	s.NowMs, s.Leaving = first.TimeMs-1, store.Leaving{}
+	w := &rewinder{Timeline: &timeline.Timeline{State: s, NowMs: s.NowMs}, now: now, first: first, translate: translate, deputies: period.deputies}
+	var teams, rules []store.Revision
+	for _, present := range resources(now) {
+		r, existed := revisionAt(now, store.Subject{Noun: present.Noun, Handle: present.Handle}, first.Seq-1, false)
+		switch err := w.putResource(r, existed); {
+		case err != nil:
+			return nil, fmt.Errorf("rebuild the configuration: %w", err)
+		case !existed || resourceOf(r).removed:
+		case r.Noun == store.NounTeam:
+			teams = append(teams, r)
+		case r.Noun == store.NounRule:
+			rules = append(rules, r)
+		}
+	}
+	if err := w.putConversations(period, pace.Part(0, 0.3)); err != nil {
+		return nil, err
+	}
+	if err := putContacts(w, period, pace.Part(0.3, 0.5)); err != nil {
+		return nil, err
+	}
+	if err := seatTeams(w, teams, pace.Part(0.5, 1)); err != nil {
+		return nil, err
+	}
+	slices.SortFunc(w.queued, func(a, b store.Conversation) int { return cmp.Compare(a.Assignment.QueueSeq, b.Assignment.QueueSeq) })
+	for _, c := range w.queued {
+		w.Apply(system, fsm.RequeueConversation{Conversation: c.ID})
+	}
+	for _, r := range rules { // last, so that rebuilding triggers none
+		rule, _ := store.RowOf[store.Rule](r)
+		if s.Rules.Put(rule); rule.Live != nil && !hasEdition(s, rule) {
+			s.Editions.Put(store.Edition{Rule: rule.Handle, Edition: rule.Edition, Body: *rule.Live})
+		}
+	}
+	watchSilences(w)
+	return s, w.Err()
+}
+
+func hasEdition(s *store.State, rule store.Rule) bool {
+	for e := range s.Editions.All() {
+		if e.Rule == rule.Handle && e.Edition == rule.Edition {
+			return true
+		}
+	}
+	return false
+}
+
+// putResource stores the row of a revision. A resource that did not exist yet is stored as removed, so
+// that it gets its real handle when it is created.
+func (w *rewinder) putResource(r store.Revision, existed bool) error {
+	s := w.State
+	switch r.Noun {
+	case store.NounAgent:
+		return withRow(r, func(row store.Agent) {
+			row.Removed, row.Calendar = row.Removed || !existed, nil
+			s.Agents.Put(w.withPresence(row))
+		})
+	case store.NounGroup:
+		return withRow(r, func(row store.Group) {
+			if !existed {
+				row = store.Group{Handle: row.Handle, ID: row.ID, Removed: true}
+			}
+			s.Groups.Put(row)
+		})
+	case store.NounTeam:
+		return withRow(r, func(row store.Team) {
+			if !existed {
+				row = store.Team{Handle: row.Handle, ID: row.ID, Removed: true}
+			}
+			row.Members = 0
+			s.Teams.Put(row)
+		})
+	case store.NounInbox:
+		return withRow(r, func(row store.Inbox) {
+			if !existed {
+				row = store.Inbox{Handle: row.Handle, ID: row.ID, Removed: true}
+			}
+			s.Inboxes.Put(row)
+		})
+	case store.NounAccount:
+		return withRow(r, func(row store.Account) {
+			if !existed {
+				row = store.Account{Handle: row.Handle, ID: row.ID, Removed: true}
+			}
+			s.Accounts.Put(row)
+		})
+	case store.NounSchedule:
+		return withRow(r, func(row store.Schedule) { w.putSchedule(row, existed) })
+	default:
+		return withRow(r, func(row store.Rule) { s.Rules.Put(store.Rule{Handle: row.Handle, ID: row.ID, Removed: true}) })
+	}
+}
+
+func withRow[R any](r store.Revision, use func(R)) error {
+	row, err := store.RowOf[R](r)
+	if err == nil {
+		use(row)
+	}
+	return err
+}
+
+func (w *rewinder) putSchedule(row store.Schedule, existed bool) {
+	if row.Removed || !existed {
+		w.State.Schedules.Put(store.Schedule{Handle: row.Handle, ID: row.ID, Removed: true})
+		return
+	}
+	today, _ := w.now.Schedules.Get(row.Handle)
+	row.Lived = slices.DeleteFunc(slices.Clone(today.Lived), func(f store.Flip) bool { return f.AtMs > w.NowMs })
+	// A transition that the first record reports was due a little before it.
+	row.Ahead = horizonAt(row.Zone, row.Hours, w.NowMs-secondMs)
+	w.State.Schedules.Put(row)
+	if len(row.Ahead.Flips) > 0 {
+		w.State.Timers.Put(store.Timer{DueMs: row.Ahead.Flips[0].AtMs, Kind: store.TimerSchedule, Ref: uint64(row.Handle)})
+	}
+}
+
+// withPresence adds an agent's presence to the row of a revision.
+func (w *rewinder) withPresence(row store.Agent) store.Agent {
+	today, _ := w.now.Agents.Get(row.Handle)
+	p, found := store.Presence{}, false
+	if today.Presence.SinceMs < w.first.TimeMs { // retention may have deleted its record
+		p = store.Presence{Status: today.Presence.Status, SinceMs: today.Presence.SinceMs, Deputy: today.Presence.Deputy}
+	}
+	for rec := range store.PresenceHistory(w.now, today, 0) {
+		if rec.ID.Compare(w.first.ID) >= 0 {
+			continue
+		}
+		if !found {
+			p.Status, p.Reason, p.UntilMs, found = rec.Status, rec.Reason, rec.UntilMs, true
+		}
+		if rec.Status != p.Status {
+			break
+		}
+		p.SinceMs = rec.TimeMs
+	}
+	if row.Presence = p; p.Status != rotation.StatusAvailable {
+		row.LeftMs, row.Presence.Deputy = p.SinceMs, cmp.Or(p.Deputy, w.deputies[row.Handle])
+	}
+	if p.UntilMs != 0 && !row.Removed {
+		w.State.Timers.Put(store.Timer{DueMs: p.UntilMs, Kind: store.TimerUntil, Agent: row.Handle})
+	}
+	return row
+}
+
+// putConversations copies the conversations that were open, and the earlier ones of the period's
+// contacts, which decide who their last assignee is.
+func (w *rewinder) putConversations(period *reader, pace Pace) error {
+	wanted := map[store.ConversationHandle]bool{}
+	for handle := range period.open {
+		wanted[handle] = true
+	}
+	n, total := 0, w.now.Conversations.Len()
+	for c := range w.now.Conversations.All() {
+		if c.OpenedMs > w.first.TimeMs {
+			break
+		}
+		if n++; n%recordsPerPace == 0 {
+			if err := pace(float64(n) / float64(total)); err != nil {
+				return err
+			}
+		}
+		if c.Status != store.StatusClosed || c.ClosedMs >= w.first.TimeMs || period.contacts[c.Contact] {
+			wanted[c.Handle] = true
+		}
+	}
+	for _, handle := range slices.Sorted(maps.Keys(wanted)) {
+		if n++; n%recordsPerPace == 0 {
+			if err := pace(1); err != nil {
+				return err
+			}
+		}
+		if today, ok := w.now.Conversations.Get(handle); ok && today.OpenedMs <= w.first.TimeMs {
+			if c, existed := conversationBefore(w.now, today, w.first.ID); existed {
+				w.putConversation(c)
+			}
+		}
+	}
+	return nil
+}
+
+func (w *rewinder) putConversation(c store.Conversation) {
+	s, at := w.State, &c.Assignment
+	if _, copied := s.Contacts.Get(c.Contact); !copied {
+		s.Contacts.Put(contactAt(w.now, c.Contact, w.first.Seq-1))
+	}
+	c.Response, c.Talk.DueMs, c.Asked, c.Relaxed = store.Response{}, 0, nil, nil
+	if c.Escalated != nil {
+		c.Escalated = new(*c.Escalated)
+		c.Escalated.DueMs = 0 // seating the team sets the timer
+	}
+	if at.State == store.StateWaiting || at.State == store.StateOffered {
+		w.queued = append(w.queued, c)
+		if inbox, _ := s.Inboxes.Get(c.Inbox); inbox.Team != at.Team || inbox.Mode != store.ModeRotation {
+			c.Home = at.Team
+		}
+		*at = store.Assignment{State: store.StateManual, Cause: store.CauseMode, SinceMs: at.SinceMs, Team: at.Team}
+	}
+	if c.Status == store.StatusSnoozed {
+		s.Timers.Put(store.Timer{DueMs: c.UntilMs, Kind: store.TimerWake, Ref: uint64(c.Handle)})
+	}
+	if s.Conversations.Put(c); c.Status == store.StatusOpen {
+		w.unclosed = append(w.unclosed, c.Handle)
+	}
+}
+
+// conversationBefore returns a conversation as it was before a record, or false if it did not exist.
+func conversationBefore(now *store.State, c store.Conversation, id store.RecordID) (store.Conversation, bool) {
+	var later *store.Record
+	var earlier []store.Record
+	for rec := range now.History(c) {
+		switch {
+		case rec.ID.Compare(id) >= 0:
+			later, c.Latest = &rec, rec.Previous
+			c.Tags = tagsBefore(c.Tags, &rec)
+		case later == nil:
+			return c, true
+		default:
+			earlier = append(earlier, rec)
+		}
+	}
+	if later == nil {
+		return c, true
+	}
+	c.Talk, c.Escalated, c.GaveUp, c.Willed, c.Decided, c.ClosedMs = store.Talk{}, nil, 0, store.Willed{}, 0, 0
+	c.Status, c.Home, c.Narrowed, c.MadeOwner = store.StatusOpen, 0, nil, false
+	c.Assignment = store.Assignment{State: store.StateAssigned, SinceMs: c.OpenedMs, Team: later.Team, Assignee: holderAt(now, 0, later, c)}
+	for i, rec := range slices.Backward(earlier) {
+		replayOnto(&c, &rec)
+		if d := rec.Decision; d != nil {
+			if d.Assignee != d.Before {
+				c.MadeOwner = d.Assignee != 0 && contactAt(now, rec.Contact, rec.Seq).Owner == d.Assignee && contactAt(now, rec.Contact, rec.Seq-1).Owner != d.Assignee
+			}
+			if c.Decided = c.Latest; i > 0 {
+				c.Decided = earlier[i-1].Previous
+			}
+		}
+	}
+	if c.Assignment.State == store.StateAssigned && c.Assignment.Assignee == 0 {
+		c.Assignment.State = store.StateManual
+	}
+	return c, later.Previous != 0
+}
+
+func tagsBefore(tags []string, rec *store.Record) []string {
+	switch rec.Event {
+	case store.ConversationTagged:
+		return slices.DeleteFunc(slices.Clone(tags), func(tag string) bool { return slices.Contains(rec.Tags, tag) })
+	case store.ConversationUntagged:
+		return slices.Compact(slices.Sorted(slices.Values(slices.Concat(tags, rec.Tags))))
+	default:
+		return tags
+	}
+}
+
+// replayOnto updates a conversation's row from one of its records.
+func replayOnto(c *store.Conversation, rec *store.Record) {
+	c.Contact, c.Inbox = rec.Contact, rec.Inbox
+	if d := rec.Decision; d != nil {
+		c.Assignment = store.Assignment{Cause: d.Cause, SinceMs: rec.TimeMs, Team: rec.Team, Assignee: d.Assignee,
+			Individual: d.Kind == store.DecidedClaim || d.Kind == store.DecidedManual}
+		if d.Rule != "" && (d.Turn || rec.Routing.State == store.StateWaiting || rec.Event == store.OfferMade) && !slices.Contains(d.Notes, store.RuleGaveNobody) {
+			c.Home, c.Narrowed = rec.Team, &store.Narrowing{Team: rec.Team, Requires: rec.Routing.Requires, Override: rec.Routing.Override}
+		}
+	}
+	if rec.Event == store.ConversationTransferred || rec.Decision != nil && rec.Decision.Kind == store.DecidedTransfer {
+		c.Home = rec.Team
+	}
+	if r := rec.Routing; rec.HasRouting() {
+		c.Status, c.Priority, c.Assignment.State, c.Assignment.QueueSeq = r.Status, r.Priority, r.State, r.QueueSeq
+	}
+	talk := &c.Talk
+	switch {
+	case rec.Event == store.ConversationIsClosed:
+		c.ClosedMs = rec.TimeMs
+	case rec.Event == store.ConversationSnoozed:
+		if c.UntilMs = rec.UntilMs; !fromOutside(rec) && talk.SinceMs == 0 && talk.OutboundMs != 0 {
+			talk.Asked = uint32((rec.TimeMs - talk.OutboundMs) / secondMs) // a customer_silent rule fires once per reply
+		}
+	case rec.Event == store.ConversationRead:
+		talk.Unread = 0
+	case rec.Previous == 0 && c.KeepOpen:
+		talk.SinceMs = rec.TimeMs
+	case rec.Automatic || rec.MessageID == "":
+	case rec.Event == store.MessageSent:
+		talk.Asked = 0
+		talk.Unread, talk.SinceMs, talk.OutboundMs, talk.FirstReplyMs = 0, 0, rec.TimeMs, cmp.Or(talk.FirstReplyMs, rec.TimeMs)
+	case rec.Event == store.MessageReceived, rec.Event == store.ConversationOpened, rec.Event == store.ConversationReopened:
+		talk.Asked = 0
+		talk.Unread, talk.SinceMs, talk.InboundMs = talk.Unread+1, cmp.Or(talk.SinceMs, rec.TimeMs), rec.TimeMs
+	}
+}
