@@ -220,52 +220,24 @@ type api struct {
 
 	stopping context.Context // the node's lifetime, not a request's
 	meter    *meter
-	tallies
+	ledger   report.Ledger // source data for reports
+	ran      ruleActivity
+	jobs     jobs // simulations
 
-	parts
-}
+	underWay         underWay
+	exports          *exporter // nil: no snapshot downloads
+	backups          Backups   // nil: backups are off
+	events           *events
+	operator         Operator
+	renewer          *renewer
+	previews         chan struct{} // semaphore for running previews
+	batches, dryRuns atomic.Int64
 
-// tallies holds what this node derives from the event history.
-type tallies struct {
-	ledger report.Ledger // source data for reports
-	ran    ruleActivity
-	jobs   jobs // simulations
-}
-
-// parts holds state that only some routes use.
-type parts struct {
-	underWay underWay
-	copying
-	events   *events
-	operator Operator
-	renewer  *renewer
-	previews chan struct{} // semaphore for running previews
-	openBatches
-
-	admission
-	neighbourhood
-	helps
-}
-
-// openBatches counts the batches in progress, and the dry runs among them.
-type openBatches struct{ batches, dryRuns atomic.Int64 }
-
-// admission holds the state for authentication, rate limiting and auditing.
-type admission struct {
 	authState *authState
 	rates     *rates
 	audit     *auditor // nil: no audit log
 	heard     heard
-}
-
-// copying holds the state for snapshot downloads and backups.
-type copying struct {
-	exports *exporter // nil: no snapshot downloads
-	backups Backups   // nil: backups are off
-}
-
-// helps holds the setup and diagnostic aids.
-type helps struct {
+	neighbourhood
 	webhookAllowed func(url string) bool   // nil: no URL is allowed
 	adminHosts     func(*store.State) bool // see Trust
 	presets        Presets                 // nil: no presets
@@ -303,7 +275,7 @@ func New(o Options) (http.Handler, error) {
 	a := &api{
 		cluster: o.Cluster, log: o.Logger, version: o.Version, timeout: o.Timeout,
 		metrics: o.MetricsHandler, lanes: newLanes(o), stopping: o.Stopping,
-		parts: parts{operator: o.Operator, copying: copying{backups: o.Backups}, renewer: newRenewer(o), previews: make(chan struct{}, maxPreviews), helps: helps{o.WebhookAllowed, o.AdminHosts, o.Presets, o.Insight}},
+		operator: o.Operator, backups: o.Backups, renewer: newRenewer(o), previews: make(chan struct{}, maxPreviews), webhookAllowed: o.WebhookAllowed, adminHosts: o.AdminHosts, presets: o.Presets, insight: o.Insight,
 	}
 	if o.WriteSnapshot != nil {
 		a.exports = newExporter(o.WriteSnapshot)

@@ -82,17 +82,12 @@ type authState struct {
 	passwords *password.Hasher
 	company   *openid.Provider // SSO provider; nil: passwords only
 
-	mu sync.Mutex
-	cachedView
+	mu        sync.Mutex
+	state     *store.State
+	recalled  Monitors // see Recall; read before state, so that a nil list never comes with an outdated state
+	at        time.Time
 	noted     map[string]time.Time // when use of a token or session was last recorded, by Via
 	strangers map[caller]time.Time // latest request of each caller without a token
-}
-
-// A cachedView is the state that requests are authenticated against.
-type cachedView struct {
-	state    *store.State
-	recalled Monitors // see Recall; read before state, so that a nil list never comes with an outdated state
-	at       time.Time
 }
 
 // A caller identifies a client without a token while access control is off.

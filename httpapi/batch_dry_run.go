@@ -80,7 +80,8 @@ func (s *batchStream) beginDryRun() error {
 	s.target = &api{
 		cluster: &scratchCluster{Cluster: a.cluster, state: a.cluster.Copy()},
 		log:     a.log, version: a.version, timeout: a.timeout, lanes: a.lanes, stopping: a.stopping,
-		parts: parts{admission: admission{authState: a.authState}, neighbourhood: neighbourhood{keys: a.keys, authority: a.authority, dry: true}, helps: a.helps},
+		authState: a.authState, neighbourhood: neighbourhood{keys: a.keys, authority: a.authority, dry: true},
+		webhookAllowed: a.webhookAllowed, adminHosts: a.adminHosts, presets: a.presets, insight: a.insight,
 	}
 	return nil
 }

@@ -65,7 +65,7 @@ type lineDone struct {
 // newLine parses a line. A parse error becomes the line's result.
 func (s *batchStream) newLine(from batchText) *batchLine {
 	l := &batchLine{stream: s, number: from.number, asks: make(chan *fsm.Item), told: make(chan proposed, 1), ended: make(chan struct{})}
-	l.call = &call{route: s.route, principal: s.by, body: from.text, reading: reading{lanes: s.api.lanes, request: s.request}}
+	l.call = &call{route: s.route, principal: s.by, body: from.text, lanes: s.api.lanes, request: s.request}
 	if from.long {
 		l.err = tooLarge(fmt.Sprintf("the line exceeds %d bytes; send this request separately", maxLineBytes))
 		return l

@@ -22,7 +22,10 @@ type batchStream struct {
 	by      Principal
 	taken   int // number of the last line started
 
-	batchMode
+	key    string // base of the lines' idempotency keys; "": none
+	stops  bool   // stop after the first rejection
+	dry    bool
+	target *api // runs the handlers: the stream's own api, except in a dry run
 
 	in  *batchInput
 	out batchOutput
@@ -30,14 +33,6 @@ type batchStream struct {
 	idle chan *batchLine // received from by goroutines that have finished a line
 
 	company company
-}
-
-// A batchMode holds the options of a batch.
-type batchMode struct {
-	key    string // base of the lines' idempotency keys; "": none
-	stops  bool   // stop after the first rejection
-	dry    bool
-	target *api // runs the handlers: the stream's own api, except in a dry run
 }
 
 // A batchOutput writes results in line order.
@@ -54,7 +49,7 @@ func newBatchStream(a *api, w http.ResponseWriter, r *http.Request, rt *route, b
 		most = 1
 	}
 	return &batchStream{
-		api: a, request: r, route: rt, by: by, batchMode: batchMode{key: key, stops: stops, target: a}, in: newBatchInput(w, r, most),
+		api: a, request: r, route: rt, by: by, key: key, stops: stops, target: a, in: newBatchInput(w, r, most),
 		idle: make(chan *batchLine),
 		out:  batchOutput{to: w, control: http.NewResponseController(w), chunks: make(chan []*batchLine, 1)},
 	}

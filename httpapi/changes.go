@@ -202,7 +202,7 @@ func (one changeCall) call(c *call, scratch *store.State) (*call, error) {
 	if err := c.principal.authorize(scratch, rt); err != nil {
 		return nil, err
 	}
-	inner := &call{ctx: c.ctx, route: rt, path: variables, principal: c.principal, body: one.Body, conditions: conditions{part: &part{scratch: scratch}}, reading: reading{lanes: c.lanes, request: c.request}}
+	inner := &call{ctx: c.ctx, route: rt, path: variables, principal: c.principal, body: one.Body, conditions: conditions{part: &part{scratch: scratch}}, lanes: c.lanes, request: c.request}
 	if len(one.Body) == 0 || string(one.Body) == "null" {
 		inner.body = []byte("{}")
 	}

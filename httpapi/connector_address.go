@@ -16,17 +16,6 @@ const (
 	addressOfNode    = "node"
 )
 
-// connectorAddressView is the webhook URL that the provider calls.
-type connectorAddressView struct {
-	// The webhook URL to enter at the provider. If it starts with a slash, prefix it with a
-	// node's base URL. It is empty for a mailbox that Rondo polls.
-	Address string `json:"address"`
-	// The source of the URL: `setting` (the connector's settings), `sign_in` (the single sign-on
-	// redirect URL) or `node` (the responding node's own address, which the provider may not be
-	// able to reach).
-	AddressFrom string `json:"address_from"`
-}
-
 // publicAddress returns the webhook URL to enter at the provider, and its source. setting is the
 // URL in the connector's settings, if any.
 func publicAddress(a *api, id store.ConnectorID, setting string, r *http.Request) (address, from string) {

@@ -65,29 +65,30 @@ var connectorRoutes = append([]route{
 
 // A connectorView is an account at a messaging provider.
 type connectorView struct {
-	ID       store.ConnectorID `json:"id"`
-	Name     string            `json:"name"`
-	Kind     string            `json:"kind"`        // The provider. `whatsapp` also covers Messenger and Instagram.
-	Inbox    *string           `json:"inbox"`       // The id of the inbox that receives the conversations; null for `slack` and `smtp`.
-	Opens    bool              `json:"opens"`       // Whether messages open conversations. If false, the connector only links to conversations opened by other connectors.
-	Settings map[string]string `json:"settings"`    // Provider-specific settings.
-	Set      []setSecretView   `json:"secrets_set"` // The secrets that are set. Their values are never returned.
-	connectorNewsView
-	connectorAddressView
-
-	Polling *pollingView `json:"polling"` // The status of the mailbox; null unless the kind is `imap` or `microsoft365`.
-
-	Revision uint64 `json:"revision"` // Increases with every change to this resource.
-}
-
-// connectorNewsView is a connector's delivery status.
-type connectorNewsView struct {
+	ID       store.ConnectorID     `json:"id"`
+	Name     string                `json:"name"`
+	Kind     string                `json:"kind"`          // The provider. `whatsapp` also covers Messenger and Instagram.
+	Inbox    *string               `json:"inbox"`         // The id of the inbox that receives the conversations; null for `slack` and `smtp`.
+	Opens    bool                  `json:"opens"`         // Whether messages open conversations. If false, the connector only links to conversations opened by other connectors.
+	Settings map[string]string     `json:"settings"`      // Provider-specific settings.
+	Set      []setSecretView       `json:"secrets_set"`   // The secrets that are set. Their values are never returned.
 	LastAt   moment                `json:"last_event_at"` // When the latest delivery was accepted, to the minute; null if never.
 	Refusals connectorRefusalsView `json:"refusals"`
 	// Why the latest assignment message or notification was not sent; null if it was sent.
 	SendFailure *sendFailureView `json:"send_failure"`
 	// The number of failed items; see `GET /v1/connectors/{id}/failed-items`.
 	FailedItems int `json:"failed_items"`
+	// The webhook URL to enter at the provider. If it starts with a slash, prefix it with a
+	// node's base URL. It is empty for a mailbox that Rondo polls.
+	Address string `json:"address"`
+	// The source of the URL: `setting` (the connector's settings), `sign_in` (the single sign-on
+	// redirect URL) or `node` (the responding node's own address, which the provider may not be
+	// able to reach).
+	AddressFrom string `json:"address_from"`
+
+	Polling *pollingView `json:"polling"` // The status of the mailbox; null unless the kind is `imap` or `microsoft365`.
+
+	Revision uint64 `json:"revision"` // Increases with every change to this resource.
 }
 
 // A setSecretView is a secret that is set, without its value.
@@ -110,9 +111,9 @@ func (v connectorView) version() uint64 { return v.Revision }
 func viewConnector(v *store.State, row store.Connector) connectorView {
 	view := connectorView{
 		ID: row.ID, Name: row.Name, Kind: row.Kind, Inbox: inboxName(v, row.Inbox), Opens: !row.Links, Settings: map[string]string{}, Set: []setSecretView{},
-		connectorNewsView:    connectorNewsView{momentOf(row.News.EventMs), connectorRefusalsView{row.News.Refused, momentOf(row.News.RefusedMs), orNull(row.News.Reason), orNull(row.News.Detail)}, viewSendFailure(v, row), v.FailedItems.CountShown(row.Handle)},
-		connectorAddressView: connectorAddressView{deliveriesOf(row.ID), addressOfNode},
-		Revision:             row.Revision,
+		LastAt: momentOf(row.News.EventMs), Refusals: connectorRefusalsView{row.News.Refused, momentOf(row.News.RefusedMs), orNull(row.News.Reason), orNull(row.News.Detail)}, SendFailure: viewSendFailure(v, row), FailedItems: v.FailedItems.CountShown(row.Handle),
+		Address: deliveriesOf(row.ID), AddressFrom: addressOfNode,
+		Revision: row.Revision,
 	}
 	view.Polling = viewPolling(v, row)
 	for _, s := range row.Settings {

@@ -32,23 +32,18 @@ var importRoutes = []route{
 
 // An importView is an import from a help desk.
 type importView struct {
-	Connector store.ConnectorID `json:"connector"` // The id of the help desk's connector.
-	importRun
-	Found   uint64        `json:"found"`      // The number of open conversations found so far.
-	Counts  importCounts  `json:"counts"`     // The number of conversations per result. In a dry run, the expected results.
-	Shares  []importShare `json:"agents"`     // The number of conversations per help desk assignee.
-	Detail  *string       `json:"detail"`     // Why the latest conversation was rejected, or why the import stopped early.
-	Failure *string       `json:"desk_fails"` // Why requests to the help desk currently fail, and what to do. They are retried.
-}
-
-// An importRun is an import's options and timing.
-type importRun struct {
-	Running  bool   `json:"running"`   // Whether the import is in progress.
-	DryRun   bool   `json:"dry_run"`   // Whether the import only counts conversations.
-	ShareOut bool   `json:"share_out"` // Whether unassigned conversations are assigned by rotation.
-	BeganMs  moment `json:"began_at"`  // When the import started; null if there has been none.
-	EndedMs  moment `json:"ended_at"`  // When the import ended; null while it is in progress.
-	Stopped  bool   `json:"stopped"`   // Whether the import stopped early.
+	Connector store.ConnectorID `json:"connector"`  // The id of the help desk's connector.
+	Running   bool              `json:"running"`    // Whether the import is in progress.
+	DryRun    bool              `json:"dry_run"`    // Whether the import only counts conversations.
+	ShareOut  bool              `json:"share_out"`  // Whether unassigned conversations are assigned by rotation.
+	BeganMs   moment            `json:"began_at"`   // When the import started; null if there has been none.
+	EndedMs   moment            `json:"ended_at"`   // When the import ended; null while it is in progress.
+	Stopped   bool              `json:"stopped"`    // Whether the import stopped early.
+	Found     uint64            `json:"found"`      // The number of open conversations found so far.
+	Counts    importCounts      `json:"counts"`     // The number of conversations per result. In a dry run, the expected results.
+	Shares    []importShare     `json:"agents"`     // The number of conversations per help desk assignee.
+	Detail    *string           `json:"detail"`     // Why the latest conversation was rejected, or why the import stopped early.
+	Failure   *string           `json:"desk_fails"` // Why requests to the help desk currently fail, and what to do. They are retried.
 }
 
 // importCounts are the numbers of imported conversations per result.

@@ -165,11 +165,6 @@ type assigningView struct {
 	// bot's conversation moves only by a supervisor or a handoff.
 	Reassign string `json:"reassign"`
 
-	inboxBesides
-}
-
-// inboxBesides is an inbox's settings for bots, office hours and replies.
-type inboxBesides struct {
 	Bot   *string `json:"bot"`   // The bot that gets every new conversation until it hands it off.
 	Hours *string `json:"hours"` // The schedule that defines the inbox's office hours; null if it assigns at any time.
 	// What happens to conversations that arrive outside office hours. `assign`: they are
@@ -197,8 +192,8 @@ func viewInbox(v *store.State, row store.Inbox) inboxView {
 			AssignUnknown: !row.Rules.HoldUnknown, KnownWithoutOwner: row.Rules.KnownWithoutOwner.String(),
 			WhenOwnerAbsent: row.Rules.WhenOwnerAbsent.String(), LastAssignee: row.Rules.LastAssignee, SameCompany: viewSameCompany(row.SameCompany),
 			SetOwner: row.Rules.SetOwner.String(), Reassign: row.Rules.Reassign.String(),
-			inboxBesides: inboxBesides{agentName(v, row.Rules.Bot), scheduleName(v, row.Rules.Hours), row.Rules.Outside.String(),
-				!row.Rules.OnlyAnswers, row.Rules.ReplyGoesTo.String(), fsm.ReopenPeriodMs(row) / 1000},
+			Bot: agentName(v, row.Rules.Bot), Hours: scheduleName(v, row.Rules.Hours), OutsideHours: row.Rules.Outside.String(),
+			AnsweringTakes: !row.Rules.OnlyAnswers, ReplyGoesTo: row.Rules.ReplyGoesTo.String(), ReopenWithinSeconds: fsm.ReopenPeriodMs(row) / 1000,
 		},
 		Access: viewRoster(v, row.People.Access), Members: viewRoster(v, row.People.Members),
 		Capacity: viewCapacity(v, row.Capacity), PhoneRegion: orNull(row.PhoneRegion), ServiceLevel: viewServiceLevel(v, row.ServiceLevel), Revision: row.Revision,

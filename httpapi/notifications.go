@@ -194,12 +194,6 @@ type noticePreferences struct {
 	Offered   channelPreferences `json:"offered"`   // A conversation was offered to the agent.
 	Escalated channelPreferences `json:"escalated"` // A conversation was escalated to the agent.
 
-	besidesPreferences
-}
-
-// besidesPreferences are the preferences for notifications that do not concern the agent's own
-// conversations.
-type besidesPreferences struct {
 	Rule channelPreferences `json:"rule"`     // A rule notified the agent.
 	Work channelPreferences `json:"new_work"` // There is a new conversation that the agent can claim.
 	// A customer was not answered within the service level target.
@@ -224,7 +218,7 @@ func viewPreferences(v *store.State, row store.Agent) preferencesView {
 	return preferencesView{row.ID, store.NotifierChannels(v).Names(), noticePreferences{
 		of(store.NoticeAssigned), of(store.NoticeReassigned), of(store.NoticeUnassigned), of(store.NoticeMessage), of(store.NoticeFollowed),
 		of(store.NoticeWaiting), of(store.NoticeHeld), of(store.NoticeOffered), of(store.NoticeEscalated),
-		besidesPreferences{of(store.NoticeRule), of(store.NoticeWork), of(store.NoticeBreached), of(store.NoticePaused)}}, row.Revision}
+		of(store.NoticeRule), of(store.NoticeWork), of(store.NoticeBreached), of(store.NoticePaused)}, row.Revision}
 }
 
 func getPreferences(a *api, c *call) (answer, error) {

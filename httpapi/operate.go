@@ -107,11 +107,6 @@ type clusterView struct {
 	Nodes   int     `json:"nodes"`   // The number of nodes that have registered.
 	Version string  `json:"version"` // The responding node's version.
 	Upgrade Upgrade `json:"upgrade"`
-	clusterSettings
-}
-
-// clusterSettings are the cluster-wide operator settings.
-type clusterSettings struct {
 	// Whether access control is on. If not, anyone who can reach a node has full access.
 	Controlled bool `json:"access_controlled"`
 	// Whether the responding node rejects clients on other machines until access control is on.
@@ -127,7 +122,7 @@ func getCluster(a *api, _ *call) (answer, error) {
 	return show(v, clusterView{
 		ClusterID: orNull(v.ClusterID), Leader: orNull(v.Leader), Term: v.Term, Index: v.Index, Seq: v.Seq,
 		Now: momentOf(v.NowMs), Nodes: v.Nodes.CountKnown(), Version: a.version, Upgrade: a.cluster.Upgrade(),
-		clusterSettings: clusterSettings{controlled, a.authState.NearbyOnly && !controlled, preferredRegions(v)},
+		Controlled: controlled, LocalOnly: a.authState.NearbyOnly && !controlled, Regions: preferredRegions(v),
 	})
 }
 

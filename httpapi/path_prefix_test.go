@@ -107,7 +107,7 @@ func TestBehindPrefix(t *testing.T) {
 func TestWebhookURLUnderPrefix(t *testing.T) {
 	const want = "http://example.com/rondo/v1/connectors/sms/deliveries"
 	Mount("/rondo", http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
-		a := &api{parts: parts{admission: admission{authState: &authState{}}}}
+		a := &api{authState: &authState{}}
 		if address, others := deliveryAddress(a, store.Connector{ID: "sms"}, r); address != want || !slices.Contains(others, "https"+want[len("http"):]) {
 			t.Errorf("the URL is %s or one of %v", address, others)
 		}

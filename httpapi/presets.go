@@ -99,11 +99,11 @@ func listPresets(a *api, c *call) (answer, error) {
 	return show(v, list)
 }
 
-func (h helps) allPresets() ([]Preset, error) {
-	if h.presets == nil {
+func (a *api) allPresets() ([]Preset, error) {
+	if a.presets == nil {
 		return nil, nil
 	}
-	return h.presets.All()
+	return a.presets.All()
 }
 
 func getPreset(a *api, c *call) (answer, error) {

@@ -9,38 +9,30 @@ import (
 
 // A conversationView is a customer conversation or lead, the unit of assignment.
 type conversationView struct {
-	ID      store.ConversationID `json:"id"`
-	Inbox   *string              `json:"inbox"`
-	Contact store.ContactID      `json:"contact"` // The contact's id.
-	conversationProgress
-	conversationContent
-	conversationLife
-	conversationWait
-	Revision   uint64         `json:"revision"` // Increases with every change to this resource.
-	Assignment assignmentView `json:"assignment"`
-}
-
-type conversationProgress struct {
-	Direction string  `json:"direction"`
-	Status    string  `json:"status"`
-	Team      *string `json:"team"`     // The team that the conversation was routed to.
-	Assignee  *string `json:"assignee"` // The current assignee, or the assignee at the time of closing.
-	OpenedAt  moment  `json:"opened_at"`
-	ClosedAt  moment  `json:"closed_at"`
+	ID        store.ConversationID `json:"id"`
+	Inbox     *string              `json:"inbox"`
+	Contact   store.ContactID      `json:"contact"` // The contact's id.
+	Direction string               `json:"direction"`
+	Status    string               `json:"status"`
+	Team      *string              `json:"team"`     // The team that the conversation was routed to.
+	Assignee  *string              `json:"assignee"` // The current assignee, or the assignee at the time of closing.
+	OpenedAt  moment               `json:"opened_at"`
+	ClosedAt  moment               `json:"closed_at"`
 
 	// Where the reply to an outbound conversation is routed; null if the inbox's settings apply.
 	RepliesTo *replyTargetView `json:"replies_to"`
 
 	// The progress through the team's escalations; null if none has run and none is due.
-	Escalated *escalatedView `json:"escalated"`
-}
-
-type conversationContent struct {
+	Escalated  *escalatedView    `json:"escalated"`
 	Attributes map[string]string `json:"attributes"` // The custom attributes set when the conversation was opened.
 	Priority   uint8             `json:"priority"`   // 0 is normal. Higher priorities are served first.
 	Tags       []string          `json:"tags"`       // Tags set by people or rules, for use in lists, rules and views.
 	Requires   requiresView      `json:"requires"`
 	Followers  []string          `json:"followers"` // The ids of the agents who follow the contact.
+	conversationLife
+	conversationWait
+	Revision   uint64         `json:"revision"` // Increases with every change to this resource.
+	Assignment assignmentView `json:"assignment"`
 }
 
 // conversationLife is a conversation's kind and message activity.
@@ -95,15 +87,11 @@ func viewConversation(v *store.State, row store.Conversation) conversationView {
 	}
 	return conversationView{
 		ID: row.ID, Inbox: inboxName(v, row.Inbox), Contact: v.Contacts.IDOf(row.Contact),
-		conversationProgress: conversationProgress{
-			Direction: row.Direction.String(), Status: row.Status.String(),
-			Team: teamName(v, row.Assignment.Team), Assignee: agentName(v, row.Assignment.Assignee),
-			OpenedAt: momentOf(row.OpenedMs), ClosedAt: momentOf(row.ClosedMs),
-			RepliesTo: viewReplyTarget(v, row), Escalated: viewEscalated(v, row),
-		},
-		conversationContent: conversationContent{
-			Attributes: attributes, Priority: row.Priority, Tags: orEmpty(row.Tags), Requires: viewRequires(row.Requires, row.Relaxed), Followers: followersOf(v, row.Contact),
-		},
+		Direction: row.Direction.String(), Status: row.Status.String(),
+		Team: teamName(v, row.Assignment.Team), Assignee: agentName(v, row.Assignment.Assignee),
+		OpenedAt: momentOf(row.OpenedMs), ClosedAt: momentOf(row.ClosedMs),
+		RepliesTo: viewReplyTarget(v, row), Escalated: viewEscalated(v, row),
+		Attributes: attributes, Priority: row.Priority, Tags: orEmpty(row.Tags), Requires: viewRequires(row.Requires, row.Relaxed), Followers: followersOf(v, row.Contact),
 		conversationLife: viewLife(row),
 		conversationWait: viewWait(v, &row),
 		Revision:         row.Revision,

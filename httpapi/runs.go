@@ -29,30 +29,20 @@ var endRunShape = shapeOf[fsm.EndRun]()
 
 // A runView is an execution of a rule that is currently waiting.
 type runView struct {
-	ID      string  `json:"id"`            // The run's numeric id.
-	Rule    *string `json:"rule"`          // The rule's id.
-	Edition uint64  `json:"rule_revision"` // The published version that the run started with and will finish on.
-	runSubject
-	runWaits
-}
-
-// A runSubject is the subject and origin of a run.
-type runSubject struct {
-	Conversation *string `json:"conversation"` // The conversation's id; null if the run concerns only a contact.
-	Contact      *string `json:"contact"`      // The contact's id.
-	Because      *string `json:"because"`      // The id of the event that triggered the run.
-	Actor        *string `json:"actor"`        // The actor who triggered the run.
-}
-
-// A runWaits is what a run is waiting for.
-type runWaits struct {
-	For      string  `json:"waits_for"` // What ends the wait.
-	Until    moment  `json:"until"`     // When the wait ends; null if there is no deadline.
-	Schedule *string `json:"schedule"`  // The schedule that must open or close.
-	Tries    *uint8  `json:"tries"`     // The number of webhook attempts started so far.
-	Step     uint16  `json:"step"`      // The index of the next step, counting from 0 in document order, including nested steps.
-	Place    *string `json:"place"`     // The next step's outline number, such as `2.1` for the first step inside the second; null if the run ends after the wait.
-	Left     bool    `json:"left"`      // Whether the conversation's assignment is left to this run. Anyone can claim it meanwhile.
+	ID           string  `json:"id"`            // The run's numeric id.
+	Rule         *string `json:"rule"`          // The rule's id.
+	Edition      uint64  `json:"rule_revision"` // The published version that the run started with and will finish on.
+	Conversation *string `json:"conversation"`  // The conversation's id; null if the run concerns only a contact.
+	Contact      *string `json:"contact"`       // The contact's id.
+	Because      *string `json:"because"`       // The id of the event that triggered the run.
+	Actor        *string `json:"actor"`         // The actor who triggered the run.
+	For          string  `json:"waits_for"`     // What ends the wait.
+	Until        moment  `json:"until"`         // When the wait ends; null if there is no deadline.
+	Schedule     *string `json:"schedule"`      // The schedule that must open or close.
+	Tries        *uint8  `json:"tries"`         // The number of webhook attempts started so far.
+	Step         uint16  `json:"step"`          // The index of the next step, counting from 0 in document order, including nested steps.
+	Place        *string `json:"place"`         // The next step's outline number, such as `2.1` for the first step inside the second; null if the run ends after the wait.
+	Left         bool    `json:"left"`          // Whether the conversation's assignment is left to this run. Anyone can claim it meanwhile.
 }
 
 func viewRun(v *store.State, row store.Run) runView {
@@ -64,9 +54,9 @@ func viewRun(v *store.State, row store.Run) runView {
 	schedule, _ := v.Schedules.Get(row.Pending.Schedule)
 	view := runView{
 		ID: row.Handle.String(), Rule: ruleName(v, row.Rule), Edition: row.Edition,
-		runSubject: runSubject{conversationName(v, row.Conversation), orNull(customer.ID), orNull(row.Because.String()), orNull(row.By)},
-		runWaits: runWaits{For: row.Pending.For.String(), Until: momentOf(row.Pending.DueMs), Schedule: orNull(schedule.ID),
-			Step: row.At, Left: row.Pending.Left},
+		Conversation: conversationName(v, row.Conversation), Contact: orNull(customer.ID), Because: orNull(row.Because.String()), Actor: orNull(row.By),
+		For: row.Pending.For.String(), Until: momentOf(row.Pending.DueMs), Schedule: orNull(schedule.ID),
+		Step: row.At, Left: row.Pending.Left,
 	}
 	if place, _ := fsm.StepPlace(v, row.Rule, row.Edition, row.At); place != "" {
 		view.Place = &place

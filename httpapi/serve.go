@@ -31,7 +31,13 @@ type call struct {
 	fieldErrors []fieldError         // found in the body so far
 
 	conditions
-	reading
+	lanes   lanes
+	request *http.Request // for content negotiation
+	fresh   freshness
+	seen    *store.State // the last view read
+	shown   *store.State // the view that the response is rendered from
+	applied uint64       // this node's applied index at the last repeated poll
+	loans   loans
 }
 
 // conditions are the preconditions and the context of a write.
@@ -66,7 +72,7 @@ type answer struct {
 // serve handles one request, then audits, counts and logs it.
 func (a *api) serve(w http.ResponseWriter, r *http.Request, rt *route, by Principal) {
 	started := time.Now()
-	c := &call{route: rt, principal: by, reading: reading{lanes: a.lanes, request: r}}
+	c := &call{route: rt, principal: by, lanes: a.lanes, request: r}
 	got := a.answer(w, r, c)
 	status := a.write(w, got)
 	c.loans.giveBack()

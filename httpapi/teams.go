@@ -145,8 +145,16 @@ type teamView struct {
 
 // teamRules are a team's settings for absences, transfers, customer messages and escalations.
 type teamRules struct {
-	absenceRules
-	handoverRules
+	WhenAway     string `json:"when_away"`     // What happens to the open conversations of a member who goes away.
+	DwellSeconds int64  `json:"dwell_seconds"` // How long a member must have been available again before being picked.
+
+	UnassignOnClose bool `json:"unassign_on_close"` // Whether closing a conversation unassigns it.
+	// Whether the team assigns new conversations by rotation. If false, they wait for manual
+	// assignment, and conversations that are already queued stay queued.
+	AutoAssign bool `json:"auto_assign"`
+	// How long a conversation can be held (manually unassigned) before `conversation.held_alert`
+	// is emitted. 0 disables the alert.
+	HeldAlertSeconds int64 `json:"held_alert_seconds"`
 	// The template of the message for the customer when a conversation gets a new assignee; null
 	// for no message.
 	AssignmentMessage *string `json:"assignment_message"`
@@ -158,14 +166,6 @@ type teamRules struct {
 
 	// The target for replies, unless a conversation's inbox has its own; null for none.
 	ServiceLevel *serviceLevelView `json:"service_level"`
-}
-
-// absenceRules are a team's settings for members who leave and return.
-type absenceRules struct {
-	WhenAway     string `json:"when_away"`     // What happens to the open conversations of a member who goes away.
-	DwellSeconds int64  `json:"dwell_seconds"` // How long a member must have been available again before being picked.
-
-	UnassignOnClose bool `json:"unassign_on_close"` // Whether closing a conversation unassigns it.
 }
 
 // A rotationConfig is the settings of a team's rotation.
@@ -187,20 +187,6 @@ type rotationConfig struct {
 	DrainBurst           uint32 `json:"drain_burst"`
 	DrainIntervalSeconds int64  `json:"drain_interval_seconds"` // The interval between those batches.
 	AlertAfterSeconds    int64  `json:"alert_after_seconds"`    // How long the oldest conversation can wait before `queue.alert` is emitted. 0 disables the alert.
-	offerConfig
-	totalsConfig
-}
-
-// A totalsConfig is the settings of the `fewest_given` strategy.
-type totalsConfig struct {
-	Period      string `json:"period"`       // The calendar period over which `fewest_given` evens out totals.
-	CountManual bool   `json:"count_manual"` // Whether `fewest_given` counts claims and manual assignments.
-	CountOwned  bool   `json:"count_owned"`  // Whether `fewest_given` counts assignments to a contact's or account's owner, or to a last assignee.
-	MaxCatchUp  uint32 `json:"max_catch_up"` // How many assignments a member can catch up on under `fewest_given`.
-}
-
-// An offerConfig is a team's settings for offers.
-type offerConfig struct {
 	// How long the agent has to accept an offer, from 5 to 3600 seconds. 0 assigns conversations
 	// directly, without an offer.
 	OfferSeconds int64 `json:"offer_seconds"`
@@ -209,6 +195,10 @@ type offerConfig struct {
 	OfferPauseSeconds int64 `json:"offer_pause_seconds"`
 	// After how many expired offers in a row an agent is set to away. Omitted if never.
 	PauseAfterMissed uint32 `json:"pause_after_missed,omitempty"`
+	Period           string `json:"period"`       // The calendar period over which `fewest_given` evens out totals.
+	CountManual      bool   `json:"count_manual"` // Whether `fewest_given` counts claims and manual assignments.
+	CountOwned       bool   `json:"count_owned"`  // Whether `fewest_given` counts assignments to a contact's or account's owner, or to a last assignee.
+	MaxCatchUp       uint32 `json:"max_catch_up"` // How many assignments a member can catch up on under `fewest_given`.
 }
 
 func viewTeam(v *store.State, row store.Team) teamView {
@@ -230,9 +220,9 @@ func viewTeamOf(v *store.State, row store.Team, seats []store.AgentHandle) teamV
 	return teamView{ID: row.ID, Name: row.Name, Members: viewTeamMembers(v, row, roster), Seats: names,
 		Supervisors: viewListed(v, row.Supervisors), SelfJoin: row.SelfJoin,
 		teamRules: teamRules{
-			absenceRules{WhenAway: row.WhenAway.String(), DwellSeconds: row.DwellMs / 1000, UnassignOnClose: row.UnassignOnClose},
-			handoverRules{AutoAssign: !row.ByHand, HeldAlertSeconds: row.HeldAlertSeconds()},
-			orNull(row.Greeting), viewEscalations(v, row.Escalations), viewServiceLevel(v, row.ServiceLevel),
+			WhenAway: row.WhenAway.String(), DwellSeconds: row.DwellMs / 1000, UnassignOnClose: row.UnassignOnClose,
+			AutoAssign: !row.ByHand, HeldAlertSeconds: row.HeldAlertSeconds(),
+			AssignmentMessage: orNull(row.Greeting), Escalations: viewEscalations(v, row.Escalations), ServiceLevel: viewServiceLevel(v, row.ServiceLevel),
 		},
 		teamLimits: viewTeamLimits(v, row),
 		Rotation:   viewRotationConfig(v, row.Rotation), Revision: row.Revision}
@@ -245,8 +235,8 @@ func viewRotationConfig(v *store.State, r store.Rotation) rotationConfig {
 		LeastOpenBy: r.LeastOpenBy.String(), RespectCapacity: !r.IgnoreCapacity,
 		OnReturn: r.OnReturn.String(), ExcludeTags: orEmpty(r.ExcludeTags), Fallback: viewFallback(v, r.Steps()),
 		DrainBurst: r.DrainBurst, DrainIntervalSeconds: r.DrainIntervalMs / msPerSecond, AlertAfterSeconds: r.AlertAfterMs / msPerSecond,
-		offerConfig:  offerConfig{OfferSeconds: r.OfferMs / msPerSecond, OfferPauseSeconds: r.Pause() / msPerSecond, PauseAfterMissed: r.PauseAfterMissed},
-		totalsConfig: totalsConfig{r.Totals.Period().String(), !r.Totals.IgnoreManual, !r.Totals.IgnoreOwned, r.Totals.MaxCatchUp()},
+		OfferSeconds: r.OfferMs / msPerSecond, OfferPauseSeconds: r.Pause() / msPerSecond, PauseAfterMissed: r.PauseAfterMissed,
+		Period: r.Totals.Period().String(), CountManual: !r.Totals.IgnoreManual, CountOwned: !r.Totals.IgnoreOwned, MaxCatchUp: r.Totals.MaxCatchUp(),
 	}
 }
 

@@ -55,23 +55,18 @@ var tokenRoutes = []route{
 
 // A tokenView is an API token.
 type tokenView struct {
-	ID   store.TokenID `json:"id"`
-	Name string        `json:"name"`
-	tokenScope
-	ExpiresAt  moment           `json:"expires_at"`   // When the token expires; null if never.
-	Secrets    []tokenTimesView `json:"secrets"`      // The validity periods of the token's secrets. There are two during a rotation, and none after the token expires.
-	LastUsedAt moment           `json:"last_used_at"` // When the token was last used, to the hour; null if never.
-	Secret     *string          `json:"secret"`       // The secret. Returned only in the response that generates it, and null otherwise.
-	Revision   uint64           `json:"revision"`     // Increases with every change to this resource.
-}
-
-// A tokenScope is a token's permissions and scope.
-type tokenScope struct {
-	Role    *string  `json:"role"`            // The token's role; null if it uses its agent's role.
-	Agent   *string  `json:"agent"`           // The agent that the token acts as; null if it acts as itself.
-	ActsFor bool     `json:"acts_for_others"` // Whether the token can act for others with the `Rondo-Actor` header.
-	Inboxes []string `json:"inboxes"`         // The inboxes that the token is scoped to. Empty means all.
-	Teams   []string `json:"teams"`           // The teams that the token is scoped to. Empty means all.
+	ID         store.TokenID    `json:"id"`
+	Name       string           `json:"name"`
+	Role       *string          `json:"role"`            // The token's role; null if it uses its agent's role.
+	Agent      *string          `json:"agent"`           // The agent that the token acts as; null if it acts as itself.
+	ActsFor    bool             `json:"acts_for_others"` // Whether the token can act for others with the `Rondo-Actor` header.
+	Inboxes    []string         `json:"inboxes"`         // The inboxes that the token is scoped to. Empty means all.
+	Teams      []string         `json:"teams"`           // The teams that the token is scoped to. Empty means all.
+	ExpiresAt  moment           `json:"expires_at"`      // When the token expires; null if never.
+	Secrets    []tokenTimesView `json:"secrets"`         // The validity periods of the token's secrets. There are two during a rotation, and none after the token expires.
+	LastUsedAt moment           `json:"last_used_at"`    // When the token was last used, to the hour; null if never.
+	Secret     *string          `json:"secret"`          // The secret. Returned only in the response that generates it, and null otherwise.
+	Revision   uint64           `json:"revision"`        // Increases with every change to this resource.
 }
 
 // A tokenTimesView is the validity period of a secret.
@@ -83,7 +78,7 @@ type tokenTimesView struct {
 func (v tokenView) version() uint64 { return v.Revision }
 
 func viewToken(v *store.State, row store.Token) tokenView {
-	view := tokenView{ID: row.ID, Name: row.Name, tokenScope: tokenScope{Agent: agentName(v, row.Agent), ActsFor: row.ActsFor, Inboxes: []string{}, Teams: []string{}},
+	view := tokenView{ID: row.ID, Name: row.Name, Agent: agentName(v, row.Agent), ActsFor: row.ActsFor, Inboxes: []string{}, Teams: []string{},
 		ExpiresAt: momentOf(row.ExpiresMs), Secrets: []tokenTimesView{}, LastUsedAt: momentOf(row.UsedMs), Revision: row.Revision}
 	if row.Agent == 0 {
 		view.Role = orNull(row.Role.String())

@@ -35,17 +35,6 @@ type freshness struct {
 	wait     time.Duration // long-poll timeout; 0: do not wait
 }
 
-// reading is the state of a request that reads.
-type reading struct {
-	lanes   lanes
-	request *http.Request // for content negotiation
-	fresh   freshness
-	seen    *store.State // the last view read
-	shown   *store.State // the view that the response is rendered from
-	applied uint64       // this node's applied index at the last repeated poll
-	loans   loans
-}
-
 // freshnessOf parses the parameters common to all reads.
 func freshnessOf(q query, rt *route) (f freshness, err error) {
 	if f.minIndex, err = q.number("min_index", 0, math.MaxUint64-1, 0); err != nil {

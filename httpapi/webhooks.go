@@ -92,37 +92,22 @@ var webhookRoutes = []route{
 
 // A webhookView is a subscription that sends events to a URL.
 type webhookView struct {
-	ID   store.WebhookID `json:"id"`
-	Name string          `json:"name"`
-	URL  string          `json:"url"` // The URL that receives the events.
-	wantedView
-	webhookFormatView
-	Off        bool    `json:"off"`         // Whether the webhook is disabled.
-	OffBecause *string `json:"off_because"` // Why it is disabled: `by_hand`, `gone` (its server responded with 410) or `failing` (deliveries failed for three days).
-	webhookSecretView
-	Deliveries webhookProgressView `json:"deliveries"`
-	Warnings   []warningView       `json:"warnings"` // Problems that may prevent delivery, and what to do.
-	Revision   uint64              `json:"revision"` // Increases with every change to this resource.
-}
-
-// A wantedView is a webhook's event filter.
-type wantedView struct {
-	Types []string `json:"types"` // The event types to send. Empty means all.
-	Inbox *string  `json:"inbox"` // Only events of this inbox are sent; null for no inbox filter.
-	Team  *string  `json:"team"`  // Only events of this team are sent; null for no team filter.
-}
-
-// A webhookFormatView is the options that shape a webhook's requests.
-type webhookFormatView struct {
-	ContentType    string  `json:"content_type"`    // The content type of the requests.
-	IncludeDetails bool    `json:"include_details"` // Whether `assignment.changed` includes names and addresses.
-	HeaderName     *string `json:"header_name"`     // The name of the secret header; null if there is none.
-}
-
-// A webhookSecretView is a webhook's signing secrets.
-type webhookSecretView struct {
-	Secrets []tokenTimesView `json:"secrets"` // The validity periods of the signing secrets. There are two during a rotation.
-	Secret  *string          `json:"secret"`  // The signing secret. Returned only in the response that generates it, and null otherwise.
+	ID             store.WebhookID     `json:"id"`
+	Name           string              `json:"name"`
+	URL            string              `json:"url"`             // The URL that receives the events.
+	Types          []string            `json:"types"`           // The event types to send. Empty means all.
+	Inbox          *string             `json:"inbox"`           // Only events of this inbox are sent; null for no inbox filter.
+	Team           *string             `json:"team"`            // Only events of this team are sent; null for no team filter.
+	ContentType    string              `json:"content_type"`    // The content type of the requests.
+	IncludeDetails bool                `json:"include_details"` // Whether `assignment.changed` includes names and addresses.
+	HeaderName     *string             `json:"header_name"`     // The name of the secret header; null if there is none.
+	Off            bool                `json:"off"`             // Whether the webhook is disabled.
+	OffBecause     *string             `json:"off_because"`     // Why it is disabled: `by_hand`, `gone` (its server responded with 410) or `failing` (deliveries failed for three days).
+	Secrets        []tokenTimesView    `json:"secrets"`         // The validity periods of the signing secrets. There are two during a rotation.
+	Secret         *string             `json:"secret"`          // The signing secret. Returned only in the response that generates it, and null otherwise.
+	Deliveries     webhookProgressView `json:"deliveries"`
+	Warnings       []warningView       `json:"warnings"` // Problems that may prevent delivery, and what to do.
+	Revision       uint64              `json:"revision"` // Increases with every change to this resource.
 }
 
 // A webhookProgressView is a webhook's delivery status.
@@ -147,9 +132,9 @@ const countedMost = 10_000
 func (v webhookView) looked() int { return 10 + v.Deliveries.Waiting + v.Deliveries.GivenUp }
 
 func viewWebhook(v *store.State, row store.Webhook) webhookView {
-	view := webhookView{ID: row.ID, Name: row.Name, URL: row.URL, wantedView: wantedView{row.TypeNames(), inboxName(v, row.Inbox), teamName(v, row.Team)},
-		Off: row.Off != store.WebhookIsOn, OffBecause: orNull(row.Off.String()), webhookSecretView: webhookSecretView{Secrets: []tokenTimesView{}}, Warnings: []warningView{}, Revision: row.Revision}
-	view.webhookFormatView = webhookFormatView{row.Format.ContentType(), row.Format.Details, orNull(row.Format.HeaderName)}
+	view := webhookView{ID: row.ID, Name: row.Name, URL: row.URL, Types: row.TypeNames(), Inbox: inboxName(v, row.Inbox), Team: teamName(v, row.Team),
+		Off: row.Off != store.WebhookIsOn, OffBecause: orNull(row.Off.String()), Secrets: []tokenTimesView{}, Warnings: []warningView{}, Revision: row.Revision}
+	view.ContentType, view.IncludeDetails, view.HeaderName = row.Format.ContentType(), row.Format.Details, orNull(row.Format.HeaderName)
 	for _, s := range row.Secrets {
 		view.Secrets = append(view.Secrets, tokenTimesView{momentOf(s.SinceMs), momentOf(s.UntilMs)})
 	}
