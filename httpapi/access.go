@@ -8,34 +8,34 @@ import (
 )
 
 var accessRoutes = []route{
-	{reads, "GET", "/v1/access", "access.read", nil, shows[accessView](getAccess), doc{
+	{kindRead, "GET", "/v1/access", "access.read", nil, readAction[accessView](getAccess), routeDoc{
 		id: "getAccess", summary: "Get access control status",
-		about: "Returns whether access control is on. While it is off, also lists the clients that called this node without a " +
+		description: "Returns whether access control is on. While it is off, also lists the clients that called this node without a " +
 			"token in the last day. Those clients are locked out once it is turned on.",
-		call: "/v1/access",
+		examplePath: "/v1/access",
 	}},
-	{writes, "POST", "/v1/access/start", "access.write", nil, takes[fsm.StartAccess, startedView](startAccess), doc{
-		id: "startAccess", summary: "Turn on access control", answers: okOrCreated,
-		about: "Turns on access control and creates the first admin token. From then on, requests without credentials are " +
+	{kindWrite, "POST", "/v1/access/start", "access.write", nil, bodyAction[fsm.StartAccess, accessEnabledView](enableAccess), routeDoc{
+		id: "startAccess", summary: "Turn on access control", statuses: okOrCreated,
+		description: "Turns on access control and creates the first admin token. From then on, requests without credentials are " +
 			"accepted only at `/livez`, `/readyz` and `/servez`. Send this request from a node's own machine, or authenticate with " +
 			"the owner key in the node's data directory. " + secretText,
-		refusals: []store.Reason{store.AlreadyStarted, store.IDTaken, store.NotPermitted, store.UpgradeUnfinished},
+		rejections: []store.Reason{store.AlreadyStarted, store.IDTaken, store.NotPermitted, store.UpgradeUnfinished},
 	}},
-	{writes, "POST", "/v1/access/stop", "access.write", nil, does[fsm.StopAccess](changedAccess), doc{
+	{kindWrite, "POST", "/v1/access/stop", "access.write", nil, commandAction[fsm.StopAccess](renderAccess), routeDoc{
 		id: "stopAccess", summary: "Turn off access control",
-		about:    "Anyone who can reach a node has full access again. Existing tokens are kept.",
-		refusals: []store.Reason{store.NotStarted, store.NotPermitted, store.UpgradeUnfinished},
+		description: "Anyone who can reach a node has full access again. Existing tokens are kept.",
+		rejections:  []store.Reason{store.NotStarted, store.NotPermitted, store.UpgradeUnfinished},
 	}},
-	{writes, "PUT", "/v1/access/settings", "access.write", nil, does[fsm.PutAccessSettings](changedAccess), doc{
+	{kindWrite, "PUT", "/v1/access/settings", "access.write", nil, commandAction[fsm.PutAccessSettings](renderAccess), routeDoc{
 		id: "putAccessSettings", summary: "Update access settings", tag: "access",
-		about: "Sets whether inbox access lists apply to supervisors and to the rules that they publish. It is on in a new cluster, and off in one that was upgraded from a release without the setting. " +
+		description: "Sets whether inbox access lists apply to supervisors and to the rules that they publish. It is on in a new cluster, and off in one that was upgraded from a release without the setting. " +
 			"`restrict_agents` limits agents to their own conversations, and is off by default.",
-		refusals: []store.Reason{store.NotPermitted, store.UpgradeUnfinished},
-		call:     "/v1/access/settings", sent: `{"restrict_supervisors":true}`,
+		rejections:  []store.Reason{store.NotPermitted, store.UpgradeUnfinished},
+		examplePath: "/v1/access/settings", exampleBody: `{"restrict_supervisors":true}`,
 	}},
-	{reads, "GET", "/v1/self", "self.read", nil, shows[selfView](getSelf), doc{
+	{kindRead, "GET", "/v1/self", "self.read", nil, readAction[selfView](getSelf), routeDoc{
 		id: "getSelf", summary: "Get the current caller", tag: "access",
-		call: "/v1/self",
+		examplePath: "/v1/self",
 	}},
 }
 
@@ -48,77 +48,77 @@ type accessView struct {
 	RestrictAgents bool `json:"restrict_agents"`
 	// Clients that called this node without a token in the last day, most recent first. Empty
 	// while access control is on.
-	Strangers []strangerView `json:"strangers"`
+	Strangers []anonymousClientView `json:"strangers"`
 }
 
-func accessViewOf(s *store.State) accessView {
-	return accessView{s.Settings.Access, s.Settings.RestrictSupervisors, s.Settings.RestrictAgents, []strangerView{}}
+func viewAccess(s *store.State) accessView {
+	return accessView{s.Settings.Access, s.Settings.RestrictSupervisors, s.Settings.RestrictAgents, []anonymousClientView{}}
 }
 
-// A strangerView is a client that calls without a token.
-type strangerView struct {
-	Address string  `json:"address"` // The client's IP address, or its network for IPv6.
-	Actor   string  `json:"actor"`   // The actor that the client claims to be.
-	Program *string `json:"program"` // The product name from the `User-Agent` header.
-	LastAt  moment  `json:"last_at"` // The time of the client's latest request.
+// A anonymousClientView is a client that calls without a token.
+type anonymousClientView struct {
+	Address string    `json:"address"` // The client's IP address, or its network for IPv6.
+	Actor   string    `json:"actor"`   // The actor that the client claims to be.
+	Program *string   `json:"program"` // The product name from the `User-Agent` header.
+	LastAt  timestamp `json:"last_at"` // The time of the client's latest request.
 }
 
-func getAccess(a *api, c *call) (answer, error) {
-	v, err := a.view(c)
+func getAccess(a *api, c *request) (response, error) {
+	v, err := a.readState(c)
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
-	view := accessViewOf(v)
+	view := viewAccess(v)
 	if !view.Controlled {
-		view.Strangers = a.authState.strangersNow()
+		view.Strangers = a.auth.recentAnonymousClients()
 	}
-	return show(v, view)
+	return okResponse(v, view)
 }
 
-// A startedView is the result of turning on access control, with the first admin token.
-type startedView struct {
+// A accessEnabledView is the result of turning on access control, with the first admin token.
+type accessEnabledView struct {
 	Controlled bool      `json:"controlled"` // Always `true`.
 	Token      tokenView `json:"token"`
 }
 
-var startInput = inputOf[fsm.StartAccess]()
+var enableAccessInput = newCommandInput[fsm.StartAccess]()
 
-func startAccess(a *api, c *call) (answer, error) {
-	if !c.principal.nearby && c.principal.Via != fsm.ViaOwner {
-		return answer{}, forbidden("access control can only be turned on from a node's own machine; send the request to a loopback address there, " +
+func enableAccess(a *api, c *request) (response, error) {
+	if !c.principal.local && c.principal.Via != fsm.ViaOwner {
+		return response{}, forbiddenProblem("access control can only be turned on from a node's own machine; send the request to a loopback address there, " +
 			"or use the owner key in the node's data directory (rondo access start --data-dir)")
 	}
-	command, err := startInput.read(c)
+	command, err := enableAccessInput.decode(c)
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
-	made := mintSecret(&command.NewSecret)
-	return carryOut(a, c, command, func(d done) (startedView, error) {
-		view, err := withSecret(d, made, true)
-		return startedView{d.view.Settings.Access, view}, err
+	made := generateSecret(&command.NewSecret)
+	return proposeAndRender(a, c, command, func(d applied) (accessEnabledView, error) {
+		view, err := renderTokenWithSecret(d, made, true)
+		return accessEnabledView{d.state.Settings.Access, view}, err
 	})
 }
 
-func changedAccess(d done) (accessView, error) {
-	return accessViewOf(d.view), nil
+func renderAccess(d applied) (accessView, error) {
+	return viewAccess(d.state), nil
 }
 
 // A selfView is the identity and permissions of the caller.
 type selfView struct {
-	Actor      string   `json:"actor"`      // The actor that the request is made as.
-	Controlled bool     `json:"controlled"` // Whether access control is on.
-	Name       *string  `json:"name"`       // The agent's name; null if the actor is not an agent.
-	Token      *string  `json:"token"`      // The id of the token used; null if there was none.
-	SignedIn   moment   `json:"signed_in"`  // When the session began; null without a session.
-	Role       *string  `json:"role"`       // Null if the caller is unauthenticated or access control is off.
-	Rights     []string `json:"rights"`     // The caller's permissions. Lists all permissions while access control is off.
-	Semantics  uint32   `json:"semantics"`  // The active feature level, which determines the requests that the cluster accepts.
+	Actor      string    `json:"actor"`      // The actor that the request is made as.
+	Controlled bool      `json:"controlled"` // Whether access control is on.
+	Name       *string   `json:"name"`       // The agent's name; null if the actor is not an agent.
+	Token      *string   `json:"token"`      // The id of the token used; null if there was none.
+	SignedIn   timestamp `json:"signed_in"`  // When the session began; null without a session.
+	Role       *string   `json:"role"`       // Null if the caller is unauthenticated or access control is off.
+	Rights     []string  `json:"rights"`     // The caller's permissions. Lists all permissions while access control is off.
+	Semantics  uint32    `json:"semantics"`  // The active feature level, which determines the requests that the cluster accepts.
 }
 
-func getSelf(a *api, c *call) (answer, error) {
-	v, err := a.view(c)
+func getSelf(a *api, c *request) (response, error) {
+	v, err := a.readState(c)
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
 	view := selfView{Actor: c.principal.Name, Controlled: v.Settings.Access, Rights: []string{}, Semantics: v.Semantics}
 	if id, isAgent := strings.CutPrefix(view.Actor, "agent:"); isAgent {
@@ -126,7 +126,7 @@ func getSelf(a *api, c *call) (answer, error) {
 		view.Name = orNull(agent.Name)
 	}
 	if c.principal.session != nil {
-		view.SignedIn = momentOf(c.principal.session.SinceMs)
+		view.SignedIn = formatTimestamp(c.principal.session.SinceMs)
 	}
 	if c.principal.token != nil {
 		view.Token = orNull(c.principal.token.ID)
@@ -137,5 +137,5 @@ func getSelf(a *api, c *call) (answer, error) {
 			view.Rights = append(view.Rights, string(right.Right))
 		}
 	}
-	return show(v, view)
+	return okResponse(v, view)
 }

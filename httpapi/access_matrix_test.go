@@ -16,15 +16,15 @@ import (
 
 // Markers in the data of team b. Team a has the same rows, with an a for each b.
 const (
-	talkOfB   = "zq-talk-b"   // in the ids and attributes of conversations
-	personOfB = "zq-person-b" // in the id, name and fields of the contact
-	reasonOfB = "zq-reason-b" // why a member is away
+	conversationOfB = "zq-talk-b"   // in the ids and attributes of conversations
+	contactOfB      = "zq-person-b" // in the id, name and fields of the contact
+	reasonOfB       = "zq-reason-b" // why a member is away
 )
 
-// An accessScene is a cluster with teams, a and b, each with an inbox that only its own members may read.
+// An accessFixture is a cluster with teams, a and b, each with an inbox that only its own members may read.
 // Sue supervises, and is on the access list of a only.
-type accessScene struct {
-	guarded
+type accessFixture struct {
+	securedAPI
 	t    *testing.T
 	base *store.State
 	ids  map[string]string // by noun and side, for the rows whose ids the cluster mints
@@ -37,8 +37,8 @@ type matrixCaller struct {
 }
 
 var (
-	colleagueHides = []string{talkOfB, reasonOfB} // contacts.read is for all contacts
-	outsiderHides  = []string{talkOfB, personOfB, reasonOfB}
+	colleagueHides = []string{conversationOfB, reasonOfB} // contacts.read is for all contacts
+	outsiderHides  = []string{conversationOfB, contactOfB, reasonOfB}
 )
 
 var matrixCallers = []matrixCaller{
@@ -46,8 +46,8 @@ var matrixCallers = []matrixCaller{
 	{"desk", `"role":"agent","acts_for_others":true`, "", colleagueHides},
 	{"desk-for-agent", `"role":"admin","acts_for_others":true`, "agent:lead-a", colleagueHides},
 	{"desk-for-admin", `"role":"agent","acts_for_others":true`, "agent:boss", colleagueHides},
-	{"sue", `"agent":"sue"`, "", []string{talkOfB}},
-	{"supervisor", `"role":"supervisor"`, "", []string{talkOfB}},
+	{"sue", `"agent":"sue"`, "", []string{conversationOfB}},
+	{"supervisor", `"role":"supervisor"`, "", []string{conversationOfB}},
 	{"auditor", `"role":"auditor"`, "", []string{reasonOfB}},
 	{"operator", `"role":"operator"`, "", outsiderHides},
 	{"connector-of-inbox", `"role":"connector","inboxes":["box-a"]`, "", outsiderHides},
@@ -85,46 +85,46 @@ var sideSetUp = []string{
 	`PUT /v1/views/view-$ {"name":"V","team":"team-$","filter":"inbox=box-$"}`,
 }
 
-func newAccessScene(t *testing.T) *accessScene {
+func newAccessFixture(t *testing.T) *accessFixture {
 	t.Helper()
-	c := &accessScene{t: t, ids: map[string]string{}}
-	c.guarded = newGuardedBy(t, func(m *machine) http.Handler {
+	c := &accessFixture{t: t, ids: map[string]string{}}
+	c.securedAPI = newSecuredAPIWith(t, func(m *fakeCluster) http.Handler {
 		m.state.Semantics, m.state.Settings.RestrictSupervisors = store.Semantics, true
-		h, err := New(Options{Cluster: m, Trust: Trust{Keys: oneKey(t)}, WebhookAllowed: func(string) bool { return true }})
+		h, err := New(Options{Cluster: m, Trust: Trust{Keys: newTestKeys(t)}, WebhookAllowed: func(string) bool { return true }})
 		if err != nil {
 			t.Fatal(err)
 		}
 		return h
 	})
-	c.do("admin", `PUT /v1/agents/sue {"name":"Sue","role":"supervisor"}`, `PUT /v1/agents/boss {"name":"Boss","role":"admin"}`)
+	c.mustSend("admin", `PUT /v1/agents/sue {"name":"Sue","role":"supervisor"}`, `PUT /v1/agents/boss {"name":"Boss","role":"admin"}`)
 	for _, side := range []string{"a", "b"} {
 		for _, step := range sideSetUp {
-			c.do("admin", strings.ReplaceAll(step, "$", side))
+			c.mustSend("admin", strings.ReplaceAll(step, "$", side))
 		}
-		c.ids["decisions"+side] = firstID(t, c.do("admin", "GET /v1/conversations/zq-talk-"+side+"/decisions"))
-		c.ids["runs"+side] = firstID(t, c.do("admin", "GET /v1/rules/rule-"+side+"/runs"))
-		c.ids["offers"+side] = firstID(t, c.do("admin", "GET /v1/offers?team=team-"+side))
+		c.ids["decisions"+side] = firstID(t, c.mustSend("admin", "GET /v1/conversations/zq-talk-"+side+"/decisions"))
+		c.ids["runs"+side] = firstID(t, c.mustSend("admin", "GET /v1/rules/rule-"+side+"/runs"))
+		c.ids["offers"+side] = firstID(t, c.mustSend("admin", "GET /v1/offers?team=team-"+side))
 	}
-	c.do("admin", `PUT /v1/inboxes/box-a/access/sue`)
+	c.mustSend("admin", `PUT /v1/inboxes/box-a/access/sue`)
 	for _, by := range matrixCallers {
-		c.secrets[by.name] = c.secretOf(t, c.do("admin", `PUT /v1/tokens/t-`+by.name+` {"name":"T",`+by.token+`}`))
+		c.secrets[by.name] = c.secretOf(t, c.mustSend("admin", `PUT /v1/tokens/t-`+by.name+` {"name":"T",`+by.token+`}`))
 	}
 	c.base = c.Copy()
 	return c
 }
 
 // send sends a request of the form "METHOD PATH BODY".
-func (c *accessScene) send(by, request string, headers ...string) reply {
+func (c *accessFixture) send(by, request string, headers ...string) testResponse {
 	method, rest, _ := strings.Cut(request, " ")
 	path, body, _ := strings.Cut(rest, " ")
 	if at := slices.IndexFunc(matrixCallers, func(m matrixCaller) bool { return m.name == by }); at >= 0 && matrixCallers[at].actor != "" {
 		headers = append(headers, actorHeader, matrixCallers[at].actor)
 	}
-	return c.ask(by, method, path, body, headers...)
+	return c.request(by, method, path, body, headers...)
 }
 
-// do sends requests that must succeed, and returns the last response.
-func (c *accessScene) do(by string, requests ...string) (r reply) {
+// mustSend sends requests that must succeed, and returns the last response.
+func (c *accessFixture) mustSend(by string, requests ...string) (r testResponse) {
 	c.t.Helper()
 	for _, request := range requests {
 		if r = c.send(by, request); r.status >= 300 {
@@ -135,7 +135,7 @@ func (c *accessScene) do(by string, requests ...string) (r reply) {
 }
 
 // reset restores the state after set-up. The index keeps rising, as in any cluster.
-func (c *accessScene) reset() {
+func (c *accessFixture) reset() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	index := c.state.Index
@@ -143,7 +143,7 @@ func (c *accessScene) reset() {
 	c.state.Index = index + 1
 }
 
-func firstID(t *testing.T, r reply) string {
+func firstID(t *testing.T, r testResponse) string {
 	t.Helper()
 	var list struct{ Items []struct{ ID string } }
 	if err := json.Unmarshal([]byte(r.body), &list); err != nil || len(list.Items) == 0 {
@@ -196,11 +196,11 @@ var matrixRequests = map[string][]string{
 }
 
 // requestsFor returns the requests that aim a route at the rows of one side.
-func (c *accessScene) requestsFor(rt route, side string) (list []string) {
+func (c *accessFixture) requestsFor(rt route, side string) (list []string) {
 	ids := []string{""}
-	if noun := strings.Split(rt.path+"/", "/")[2]; strings.Contains(rt.path, "{id}") {
-		if ids = matrixIDs[noun]; ids == nil {
-			ids = []string{cmp.Or(c.ids[noun+side], "x1")}
+	if resourceKind := strings.Split(rt.path+"/", "/")[2]; strings.Contains(rt.path, "{id}") {
+		if ids = matrixIDs[resourceKind]; ids == nil {
+			ids = []string{cmp.Or(c.ids[resourceKind+side], "x1")}
 		}
 	}
 	tails := matrixRequests[rt.method+" "+rt.path]
@@ -209,13 +209,13 @@ func (c *accessScene) requestsFor(rt route, side string) (list []string) {
 	case rt.method == http.MethodPatch:
 		tails = []string{` {"name":"X"}`}
 	default:
-		tails = []string{" " + rt.sent}
+		tails = []string{" " + rt.exampleBody}
 	}
 	for _, id := range ids {
 		rt := rt
 		rt.path = strings.NewReplacer("{id}", id, "{agent}", "lead-$", "{key}", "message-$").Replace(rt.path)
 		for _, tail := range tails {
-			list = append(list, strings.ReplaceAll(rt.method+" "+exampleOf(rt)+tail, "$", side))
+			list = append(list, strings.ReplaceAll(rt.method+" "+examplePath(rt)+tail, "$", side))
 		}
 	}
 	return list
@@ -230,32 +230,32 @@ func inBatch(request string) string {
 
 // rowsOfB is what only callers with access to inbox b may change. With scoped, it includes what
 // any unscoped colleague may change, and a scoped token may not.
-func (c *accessScene) rowsOfB(scoped bool) string {
+func (c *accessFixture) rowsOfB(scoped bool) string {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	s := c.state
-	talk, _ := s.Conversations.ByID(talkOfB)
-	ruled, _ := s.Conversations.ByID(talkOfB + "-ruled")
+	talk, _ := s.Conversations.ByID(conversationOfB)
+	ruled, _ := s.Conversations.ByID(conversationOfB + "-ruled")
 	inbox, _ := s.Inboxes.ByID("box-b")
 	rule, _ := s.Rules.ByID("rule-b")
 	connector, _ := s.Connectors.ByID("connector-b")
 	webhook, _ := s.Webhooks.ByID("webhook-b")
 	rows := []any{talk, ruled, inbox, rule, connector, webhook, slices.Collect(s.Runs.OfRule(rule.Handle, 0, 0)), len(slices.Collect(s.Conversations.OfContact(talk.Contact)))}
 	if scoped {
-		offered, _ := s.Conversations.ByID(talkOfB + "-offered")
+		offered, _ := s.Conversations.ByID(conversationOfB + "-offered")
 		team, _ := s.Teams.ByID("team-b")
 		lead, _ := s.Agents.ByID("lead-b")
-		contact, _ := s.Contacts.ByID(personOfB)
+		contact, _ := s.Contacts.ByID(contactOfB)
 		view, _ := s.Views.ByID("view-b")
 		rows = append(rows, offered, team, lead, contact, view, s.Settings)
 	}
-	return string(jsonOf(rows))
+	return string(marshalView(rows))
 }
 
 var markerPattern = regexp.MustCompile(`zq-[a-z-]+`)
 
 // markersIn returns the markers in a response. An error may repeat what was requested.
-func markersIn(request string, r reply, markers []string) (found []string) {
+func markersIn(request string, r testResponse, markers []string) (found []string) {
 	text := r.body
 	if r.status >= 400 || strings.Contains(text, `"outcome":"rejected"`) {
 		for _, word := range markerPattern.FindAllString(request, -1) {
@@ -268,16 +268,16 @@ func markersIn(request string, r reply, markers []string) (found []string) {
 // TestAccessMatrix aims every route at team b, alone and in a batch, as every kind of caller who
 // must not see or change some of it. The same requests from an admin prove that they hit.
 func TestAccessMatrix(t *testing.T) {
-	c := newAccessScene(t)
+	c := newAccessFixture(t)
 	before := map[bool]string{false: c.rowsOfB(false), true: c.rowsOfB(true)}
 	cells, showing, changing := 0, 0, 0
 	for _, rt := range routes {
-		if rt.kind == streams || rt.kind == batches || rt.permission == "contract.read" {
+		if rt.kind == kindStream || rt.kind == kindBatch || rt.permission == "contract.read" {
 			continue
 		}
 		for _, plain := range c.requestsFor(rt, "b") {
 			ways := []string{plain}
-			if mayStandInBatch(&rt) {
+			if isAllowedInBatch(&rt) {
 				ways = append(ways, inBatch(plain))
 			}
 			for _, by := range matrixCallers {
@@ -288,10 +288,10 @@ func TestAccessMatrix(t *testing.T) {
 					if found := markersIn(request, r, by.hidden); len(found) > 0 {
 						t.Errorf("%s as %s shows %v: %d %.300s", request, by.name, found, r.status, r.body)
 					}
-					if scoped && !rt.right().Scopable() && request == plain && r.status != http.StatusForbidden {
+					if scoped && !rt.requiredRight().Scopable() && request == plain && r.status != http.StatusForbidden {
 						t.Errorf("%s is cluster-wide, and %s gets %d", request, by.name, r.status)
 					}
-					if !rt.changes() || r.status >= 400 {
+					if !rt.isWrite() || r.status >= 400 {
 						continue
 					}
 					if c.rowsOfB(scoped) != before[scoped] {
@@ -317,9 +317,9 @@ func TestAccessMatrix(t *testing.T) {
 
 // TestEventsMatrix: the event history has no marker for a caller who must not see it.
 func TestEventsMatrix(t *testing.T) {
-	c := newAccessScene(t)
-	c.do("admin", `PUT /v1/agents/last {"name":"Last"}`)
-	last := c.newest()
+	c := newAccessFixture(t)
+	c.mustSend("admin", `PUT /v1/agents/last {"name":"Last"}`)
+	last := c.newestEventID()
 	server := httptest.NewServer(c.handler)
 	defer server.Close()
 	defer server.CloseClientConnections()
@@ -328,12 +328,12 @@ func TestEventsMatrix(t *testing.T) {
 		if by.actor != "" {
 			headers = append(headers, actorHeader, by.actor)
 		}
-		w := watch(t, server.URL+"/v1/events?after=0", headers...)
-		if w.answer.StatusCode == http.StatusForbidden {
+		w := openStream(t, server.URL+"/v1/events?after=0", headers...)
+		if w.response.StatusCode == http.StatusForbidden {
 			continue
 		}
-		w.until(last)
-		if found := markersIn("", reply{body: w.raw.String()}, by.hidden); len(found) > 0 {
+		w.readUntil(last)
+		if found := markersIn("", testResponse{body: w.raw.String()}, by.hidden); len(found) > 0 {
 			t.Errorf("the stream of %s shows %v", by.name, found)
 		}
 		if own := strings.Contains(w.raw.String(), "zq-talk-a"); !own && strings.Contains(by.name, "-of-") {
@@ -344,10 +344,10 @@ func TestEventsMatrix(t *testing.T) {
 
 // TestScopedSupervisor: within its team, a scoped token gets the status that its supervisor gets.
 func TestScopedSupervisor(t *testing.T) {
-	c := newAccessScene(t)
+	c := newAccessFixture(t)
 	clusterWide := []string{"/v1/rules/order", "/v1/criteria", "/v1/changes", "/v1/views/all", "/v1/contacts/"}
 	for _, rt := range routes {
-		if rt.kind == streams || rt.kind == batches || !rt.right().Scopable() {
+		if rt.kind == kindStream || rt.kind == kindBatch || !rt.requiredRight().Scopable() {
 			continue
 		}
 		for _, request := range c.requestsFor(rt, "a") {

@@ -16,42 +16,42 @@ import (
 	"github.com/rondohq/rondo/httpapi/auth/secret"
 )
 
-// guarded is a cluster that controls access, with a token for each role.
-type guarded struct {
-	*machine
+// securedAPI is a cluster that controls access, with a token for each role.
+type securedAPI struct {
+	*fakeCluster
 	handler http.Handler
 	secrets map[string]string // by role; "": none
 }
 
-func newGuarded(t *testing.T) guarded {
+func newSecuredAPI(t *testing.T) securedAPI {
 	t.Helper()
-	return newGuardedBy(t, func(m *machine) http.Handler { return newHandler(t, m) })
+	return newSecuredAPIWith(t, func(m *fakeCluster) http.Handler { return newHandler(t, m) })
 }
 
-func newGuardedBy(t *testing.T, build func(*machine) http.Handler) guarded {
+func newSecuredAPIWith(t *testing.T, build func(*fakeCluster) http.Handler) securedAPI {
 	t.Helper()
-	g := guarded{newMachine(t), nil, map[string]string{"": ""}}
-	g.handler = build(g.machine)
-	g.must(t, "", "PUT", "/v1/agents/mallory", `{"name":"Mallory"}`)
-	g.must(t, "", "PUT", "/v1/inboxes/sms", `{"name":"SMS"}`)
+	g := securedAPI{newFakeCluster(t), nil, map[string]string{"": ""}}
+	g.handler = build(g.fakeCluster)
+	g.mustRequest(t, "", "PUT", "/v1/agents/mallory", `{"name":"Mallory"}`)
+	g.mustRequest(t, "", "PUT", "/v1/inboxes/sms", `{"name":"SMS"}`)
 	for role := range store.RoleConnector + 1 {
 		body := fmt.Sprintf(`{"name":"X","role":%q,"acts_for_others":%v}`, role, role == store.RoleAgent)
-		g.secrets[role.String()] = g.secretOf(t, g.must(t, "", "PUT", "/v1/tokens/"+role.String(), body))
+		g.secrets[role.String()] = g.secretOf(t, g.mustRequest(t, "", "PUT", "/v1/tokens/"+role.String(), body))
 	}
-	g.must(t, "", "POST", "/v1/access/start", `{"token":"root"}`, "nearby")
+	g.mustRequest(t, "", "POST", "/v1/access/start", `{"token":"root"}`, "nearby")
 	return g
 }
 
-func (g guarded) ask(role, method, path, body string, headers ...string) reply {
+func (g securedAPI) request(role, method, path, body string, headers ...string) testResponse {
 	if text := g.secrets[role]; text != "" {
 		headers = append(headers, secretHeader, "Bearer "+text)
 	}
-	return do(g.handler, method, path, body, headers...)
+	return doRequest(g.handler, method, path, body, headers...)
 }
 
-// must asks for something that has to succeed. A call marked as nearby comes from this
+// mustRequest asks for something that has to succeed. A call marked as nearby comes from this
 // machine.
-func (g guarded) must(t *testing.T, role, method, path, body string, marks ...string) reply {
+func (g securedAPI) mustRequest(t *testing.T, role, method, path, body string, marks ...string) testResponse {
 	t.Helper()
 	h := g.handler
 	if slices.Contains(marks, "nearby") {
@@ -60,14 +60,14 @@ func (g guarded) must(t *testing.T, role, method, path, body string, marks ...st
 			g.handler.ServeHTTP(w, r)
 		})
 	}
-	r := guarded{g.machine, h, g.secrets}.ask(role, method, path, body)
+	r := securedAPI{g.fakeCluster, h, g.secrets}.request(role, method, path, body)
 	if r.status >= 300 {
 		t.Fatalf("%s %s as %q: %d %s", method, path, role, r.status, r.body)
 	}
 	return r
 }
 
-func (g guarded) secretOf(t *testing.T, r reply) string {
+func (g securedAPI) secretOf(t *testing.T, r testResponse) string {
 	t.Helper()
 	_, rest, _ := strings.Cut(r.body, `"secret":"`)
 	text, _, _ := strings.Cut(rest, `"`)
@@ -77,26 +77,26 @@ func (g guarded) secretOf(t *testing.T, r reply) string {
 	return text
 }
 
-// TestEveryRouteAsksWho: each route lets in exactly the roles that have its right. The
+// TestEveryRouteChecksRoles: each route lets in exactly the roles that have its right. The
 // event stream, metrics and probes are routes like the others.
-func TestEveryRouteAsksWho(t *testing.T) {
-	g := newGuardedBy(t, func(m *machine) http.Handler { return atNewestLevel(t, m) })
-	g.secrets["integration"] = g.secretOf(t, g.must(t, "admin", "PUT", "/v1/tokens/integration", `{"name":"X","role":"integration"}`))
-	asked := 0
+func TestEveryRouteChecksRoles(t *testing.T) {
+	g := newSecuredAPIWith(t, func(m *fakeCluster) http.Handler { return atNewestLevel(t, m) })
+	g.secrets["integration"] = g.secretOf(t, g.mustRequest(t, "admin", "PUT", "/v1/tokens/integration", `{"name":"X","role":"integration"}`))
+	requested := 0
 	for _, rt := range routes {
 		if rt.path == "/v1/access/stop" {
 			continue // it would let everybody in; TestStopAccess asks it
 		}
 		right := fsm.RowOfRight(fsm.Right(rt.permission))
 		for role := range store.RoleCount {
-			asked++
-			r := g.ask(role.String(), cmp.Or(headOf(rt), rt.method), exampleOf(rt), rt.sent)
-			refused := r.status == http.StatusForbidden && (strings.Contains(r.body, `"detail":"this request needs the permission`) || headOf(rt) != "")
-			if refused == right.Of(role) || r.status == http.StatusUnauthorized {
+			requested++
+			r := g.request(role.String(), cmp.Or(nonBlockingMethod(rt), rt.method), examplePath(rt), rt.exampleBody)
+			rejection := r.status == http.StatusForbidden && (strings.Contains(r.body, `"detail":"this request needs the permission`) || nonBlockingMethod(rt) != "")
+			if rejection == right.Of(role) || r.status == http.StatusUnauthorized {
 				t.Errorf("%s %s as %s: %d %s", rt.method, rt.path, role, r.status, r.body)
 			}
 		}
-		r := g.ask("", cmp.Or(headOf(rt), rt.method), exampleOf(rt), rt.sent)
+		r := g.request("", cmp.Or(nonBlockingMethod(rt), rt.method), examplePath(rt), rt.exampleBody)
 		if (r.status == http.StatusUnauthorized) == right.OfStrangers() {
 			t.Errorf("%s %s as a stranger: %d %s", rt.method, rt.path, r.status, r.body)
 		}
@@ -104,21 +104,21 @@ func TestEveryRouteAsksWho(t *testing.T) {
 			t.Errorf("%s %s does not say how to sign in", rt.method, rt.path)
 		}
 	}
-	if asked < 6*100 {
-		t.Errorf("only %d questions were asked", asked)
+	if requested < 6*100 {
+		t.Errorf("only %d questions were asked", requested)
 	}
 }
 
-// headOf returns HEAD for a route whose GET would not end.
-func headOf(rt route) string {
-	if rt.kind == streams {
+// nonBlockingMethod returns HEAD for a route whose GET would not end.
+func nonBlockingMethod(rt route) string {
+	if rt.kind == kindStream {
 		return http.MethodHead
 	}
 	return ""
 }
 
-// exampleOf returns a path of the route. What it names need not be there.
-func exampleOf(rt route) string {
+// examplePath returns a path of the route. What it names need not be there.
+func examplePath(rt route) string {
 	path := rt.path
 	for _, v := range pathVariable.FindAllString(path, -1) {
 		path = strings.Replace(path, v, cmp.Or(map[string]string{"{agent}": "mallory", "{revision}": "1"}[v], "x1"), 1)
@@ -128,45 +128,45 @@ func exampleOf(rt route) string {
 
 // TestTokens: what is no good token is told apart, and each time the way out.
 func TestTokens(t *testing.T) {
-	g := newGuarded(t)
+	g := newSecuredAPI(t)
 	for text, want := range map[string]string{
 		"Bearer " + secret.New(): "401 not_signed_in", "Bearer rondo_short": "401 not_signed_in", "Basic cm9uZG86cm9uZG8=": "401 not_signed_in",
 		"Bearer  " + g.secrets["admin"]: "200", "bearer " + g.secrets["admin"]: "200",
 	} {
-		r := do(g.handler, "GET", "/v1/agents", "", secretHeader, text)
-		if got := strings.TrimSpace(fmt.Sprint(r.status, " ", codeOf(r))); got != want {
+		r := doRequest(g.handler, "GET", "/v1/agents", "", secretHeader, text)
+		if got := strings.TrimSpace(fmt.Sprint(r.status, " ", problemCode(r))); got != want {
 			t.Errorf("%q: %s, want %s: %s", text, got, want, r.body)
 		}
 	}
-	if r := do(g.handler, "GET", "/v1/agents?token="+g.secrets["admin"], ""); r.status != 400 || !strings.Contains(r.body, "replace it now") || strings.Contains(r.body, g.secrets["admin"]) {
+	if r := doRequest(g.handler, "GET", "/v1/agents?token="+g.secrets["admin"], ""); r.status != 400 || !strings.Contains(r.body, "replace it now") || strings.Contains(r.body, g.secrets["admin"]) {
 		t.Errorf("a token in an address: %d %s", r.status, r.body)
 	}
-	if r := g.ask("admin", "GET", "/v1/agents", "", actorHeader, "agent:mallory"); r.status != 403 {
+	if r := g.request("admin", "GET", "/v1/agents", "", actorHeader, "agent:mallory"); r.status != 403 {
 		t.Errorf("the admin's token acts for others: %d %s", r.status, r.body)
 	}
-	if r := g.ask("agent", "GET", "/v1/agents", "", actorHeader, "agent:mallory"); r.status != 200 {
+	if r := g.request("agent", "GET", "/v1/agents", "", actorHeader, "agent:mallory"); r.status != 200 {
 		t.Errorf("a token that acts for others does not: %d %s", r.status, r.body)
 	}
-	if r := g.ask("agent", "GET", "/v1/agents", "", actorHeader, "agent:malory"); r.status != 403 || !strings.Contains(r.body, `agent \"malory\" does not exist`) {
+	if r := g.request("agent", "GET", "/v1/agents", "", actorHeader, "agent:malory"); r.status != 403 || !strings.Contains(r.body, `agent \"malory\" does not exist`) {
 		t.Errorf("an agent whom nobody knows: %d %s", r.status, r.body)
 	}
 
-	next := g.secretOf(t, g.must(t, "admin", "POST", "/v1/tokens/auditor/exchange", `{"keep_seconds":3600}`))
+	next := g.secretOf(t, g.mustRequest(t, "admin", "POST", "/v1/tokens/auditor/exchange", `{"keep_seconds":3600}`))
 	before := g.secrets["auditor"]
 	for _, text := range []string{before, next} {
-		if r := do(g.handler, "GET", "/v1/agents", "", secretHeader, "Bearer "+text); r.status != 200 {
+		if r := doRequest(g.handler, "GET", "/v1/agents", "", secretHeader, "Bearer "+text); r.status != 200 {
 			t.Errorf("while a token is exchanged both are good: %d %s", r.status, r.body)
 		}
 	}
-	g.must(t, "admin", "DELETE", "/v1/tokens/auditor", "")
+	g.mustRequest(t, "admin", "DELETE", "/v1/tokens/auditor", "")
 	for _, text := range []string{before, next} {
-		if r := do(g.handler, "GET", "/v1/agents", "", secretHeader, "Bearer "+text); r.status != 401 {
+		if r := doRequest(g.handler, "GET", "/v1/agents", "", secretHeader, "Bearer "+text); r.status != 401 {
 			t.Errorf("a revoked token: %d %s", r.status, r.body)
 		}
 	}
 }
 
-func codeOf(r reply) string {
+func problemCode(r testResponse) string {
 	_, rest, _ := strings.Cut(r.body, `"code":"`)
 	code, _, _ := strings.Cut(rest, `"`)
 	if r.status < 400 {
@@ -175,16 +175,16 @@ func codeOf(r reply) string {
 	return code
 }
 
-// TestAccessBeginsNearby: nobody from elsewhere locks the others out, and who asks twice
+// TestAccessControlIsEnabledOnlyLocally: nobody from elsewhere locks the others out, and who asks twice
 // under one key learns the secret once.
-func TestAccessBeginsNearby(t *testing.T) {
-	m := newMachine(t)
+func TestAccessControlIsEnabledOnlyLocally(t *testing.T) {
+	m := newFakeCluster(t)
 	h := newHandler(t, m)
-	if r := do(h, "POST", "/v1/access/start", ""); r.status != 403 || !strings.Contains(r.body, "loopback") {
+	if r := doRequest(h, "POST", "/v1/access/start", ""); r.status != 403 || !strings.Contains(r.body, "loopback") {
 		t.Errorf("from elsewhere: %d %s", r.status, r.body)
 	}
-	do(h, "GET", "/readyz", "", "User-Agent", "kube-probe/1.34")
-	r := do(h, "GET", "/v1/access", "")
+	doRequest(h, "GET", "/readyz", "", "User-Agent", "kube-probe/1.34")
+	r := doRequest(h, "GET", "/v1/access", "")
 	if !strings.Contains(r.body, `"controlled":false`) || !strings.Contains(r.body, `"address":"192.0.2.1"`) {
 		t.Errorf("who calls without a token is not listed: %s", r.body)
 	}
@@ -193,14 +193,14 @@ func TestAccessBeginsNearby(t *testing.T) {
 	}
 }
 
-// TestReadyzTellsStrangersNothing besides whether the node is ready.
-func TestReadyzTellsStrangersNothing(t *testing.T) {
-	g := newGuarded(t)
+// TestReadyzHidesDetailsFromAnonymousCallers besides whether the node is ready.
+func TestReadyzHidesDetailsFromAnonymousCallers(t *testing.T) {
+	g := newSecuredAPI(t)
 	g.checks = []Check{{"disk", true, "80 % free", Readiness}}
-	if r := g.ask("", "GET", "/readyz?verbose", ""); r.status != 200 || r.body != "ready\n" {
+	if r := g.request("", "GET", "/readyz?verbose", ""); r.status != 200 || r.body != "ready\n" {
 		t.Errorf("a stranger: %d %q", r.status, r.body)
 	}
-	if r := g.ask("operator", "GET", "/readyz?verbose", ""); r.status != 200 || r.body == "ready\n" {
+	if r := g.request("operator", "GET", "/readyz?verbose", ""); r.status != 200 || r.body == "ready\n" {
 		t.Errorf("an operator: %d %q", r.status, r.body)
 	}
 }
@@ -259,27 +259,27 @@ func TestPermissionsPage(t *testing.T) {
 // TestLimitedTokens: what is not within the limits of a token is not there for it, in lists,
 // by its id and in the stream of events.
 func TestLimitedTokens(t *testing.T) {
-	g := newGuarded(t)
+	g := newSecuredAPI(t)
 	for _, step := range [][3]string{
 		{"PUT", "/v1/inboxes/chat", `{"name":"Chat"}`},
 		{"PUT", "/v1/contacts/p", `{"name":"P"}`},
 		{"POST", "/v1/conversations", `{"id":"seen","inbox":"sms","contact":"p"}`},
 		{"POST", "/v1/conversations", `{"id":"hidden","inbox":"chat","contact":"p"}`},
 	} {
-		g.must(t, "admin", step[0], step[1], step[2])
+		g.mustRequest(t, "admin", step[0], step[1], step[2])
 	}
-	g.secrets["limited"] = g.secretOf(t, g.must(t, "admin", "PUT", "/v1/tokens/limited", `{"name":"L","role":"supervisor","inboxes":["sms"]}`))
+	g.secrets["limited"] = g.secretOf(t, g.mustRequest(t, "admin", "PUT", "/v1/tokens/limited", `{"name":"L","role":"supervisor","inboxes":["sms"]}`))
 	for path, want := range map[string]int{
 		"/v1/conversations/seen": 200, "/v1/conversations/hidden": 404, "/v1/contacts": 403, "/v1/contacts/p": 403, "/v1/teams": 200,
 	} {
-		if r := g.ask("limited", "GET", path, ""); r.status != want {
+		if r := g.request("limited", "GET", path, ""); r.status != want {
 			t.Errorf("%s: %d, want %d: %s", path, r.status, want, r.body)
 		}
 	}
-	if r := g.ask("limited", "GET", "/v1/conversations", ""); !strings.Contains(r.body, "seen") || strings.Contains(r.body, "hidden") {
+	if r := g.request("limited", "GET", "/v1/conversations", ""); !strings.Contains(r.body, "seen") || strings.Contains(r.body, "hidden") {
 		t.Errorf("the list: %s", r.body)
 	}
-	if r := g.ask("limited", "POST", "/v1/conversations/hidden/close", ""); r.status != 403 {
+	if r := g.request("limited", "POST", "/v1/conversations/hidden/close", ""); r.status != 403 {
 		t.Errorf("closing what is hidden: %d %s", r.status, r.body)
 	}
 	server := httptest.NewServer(g.handler)
@@ -289,16 +289,16 @@ func TestLimitedTokens(t *testing.T) {
 		t.Fatal(err)
 	}
 	r.Header.Set(secretHeader, "Bearer "+g.secrets["limited"])
-	r.Header.Set("Accept", contentLines)
-	answer, err := server.Client().Do(r)
+	r.Header.Set("Accept", contentTypeNDJSON)
+	result, err := server.Client().Do(r)
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer answer.Body.Close()
-	g.must(t, "admin", "POST", "/v1/conversations/hidden/close", "")
-	g.must(t, "admin", "POST", "/v1/conversations/seen/close", "")
+	defer result.Body.Close()
+	g.mustRequest(t, "admin", "POST", "/v1/conversations/hidden/close", "")
+	g.mustRequest(t, "admin", "POST", "/v1/conversations/seen/close", "")
 	heard := 0
-	for lines := bufio.NewScanner(answer.Body); lines.Scan(); {
+	for lines := bufio.NewScanner(result.Body); lines.Scan(); {
 		if strings.Contains(lines.Text(), `"hidden"`) {
 			t.Fatalf("the stream tells %s", lines.Text())
 		}
@@ -314,16 +314,16 @@ func TestLimitedTokens(t *testing.T) {
 	}
 }
 
-// TestNearbyOnly: until access is controlled, a node that others reach answers its own machine.
-func TestNearbyOnly(t *testing.T) {
-	m := newMachine(t)
-	var told []bool
-	h, err := New(Options{Cluster: m, Access: AccessOptions{NearbyOnly: true, Tell: func(controlled bool) { told = append(told, controlled) }}})
+// TestLocalOnlyWithoutAccessControl: until access is controlled, a node that others reach answers its own machine.
+func TestLocalOnlyWithoutAccessControl(t *testing.T) {
+	m := newFakeCluster(t)
+	var reported []bool
+	h, err := New(Options{Cluster: m, Access: AccessOptions{NearbyOnly: true, Tell: func(controlled bool) { reported = append(reported, controlled) }}})
 	if err != nil {
 		t.Fatal(err)
 	}
-	ask := func(from, method, path string, headers ...string) reply {
-		return do(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	ask := func(from, method, path string, headers ...string) testResponse {
+		return doRequest(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 			r.RemoteAddr = from
 			h.ServeHTTP(w, r)
 		}), method, path, "", headers...)
@@ -343,7 +343,7 @@ func TestNearbyOnly(t *testing.T) {
 	if r := ask("127.0.0.1:1", "POST", "/v1/access/start"); r.status != 201 {
 		t.Fatalf("%d %s", r.status, r.body)
 	}
-	if r := ask("192.0.2.1:1", "GET", "/v1/agents"); r.status != 401 || !slices.Equal(told, []bool{false, true}) {
-		t.Errorf("once it is controlled: %d %s; the node was told %v", r.status, r.body, told)
+	if r := ask("192.0.2.1:1", "GET", "/v1/agents"); r.status != 401 || !slices.Equal(reported, []bool{false, true}) {
+		t.Errorf("once it is controlled: %d %s; the node was told %v", r.status, r.body, reported)
 	}
 }

@@ -10,63 +10,65 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-var accounts = noun[store.AccountID, store.AccountHandle, store.Account, accountView, fsm.PutAccount]{
-	kind:  store.NounAccount,
-	rows:  func(v *store.State) table[store.AccountID, store.AccountHandle, store.Account] { return v.Accounts },
-	key:   func(row store.Account) (store.AccountID, store.AccountHandle) { return row.ID, row.Handle },
-	view:  viewAccount,
-	input: inputOf[fsm.PutAccount](),
+var accountResource = resource[store.AccountID, store.AccountHandle, store.Account, accountView, fsm.PutAccount]{
+	kind: store.NounAccount,
+	rows: func(v *store.State) resourceTable[store.AccountID, store.AccountHandle, store.Account] {
+		return v.Accounts
+	},
+	key:          func(row store.Account) (store.AccountID, store.AccountHandle) { return row.ID, row.Handle },
+	view:         viewAccount,
+	commandInput: newCommandInput[fsm.PutAccount](),
 }
 
 var accountRoutes = slices.Concat([]route{
-	{writes, "PUT", "/v1/accounts/{id}", "contacts.write", nil, accounts.put(), doc{
-		id: "putAccount", summary: "Create or replace an account", answers: okOrCreated,
-		about: "Contacts form accounts by themselves, by email domain or company field. Save an account to give it a fixed " +
+	{kindWrite, "PUT", "/v1/accounts/{id}", "contacts.write", nil, accountResource.putAction(), routeDoc{
+		id: "putAccount", summary: "Create or replace an account", statuses: okOrCreated,
+		description: "Contacts form accounts by themselves, by email domain or company field. Save an account to give it a fixed " +
 			"owner, several domains or tags. Only supervisors and admins can.",
-		refusals: []store.Reason{store.UnknownReference, store.AddressTaken, store.NotPermitted, store.UpgradeUnfinished},
-		call:     "/v1/accounts/acme", sent: `{"name":"Acme","domains":["acme.example"],"owner":"mallory"}`,
+		rejections:  []store.Reason{store.UnknownReference, store.AddressTaken, store.NotPermitted, store.UpgradeUnfinished},
+		examplePath: "/v1/accounts/acme", exampleBody: `{"name":"Acme","domains":["acme.example"],"owner":"mallory"}`,
 	}},
-	{writes, "PATCH", "/v1/accounts/{id}", "contacts.write", nil, accounts.patch(), doc{
+	{kindWrite, "PATCH", "/v1/accounts/{id}", "contacts.write", nil, accountResource.patchAction(), routeDoc{
 		id: "patchAccount", summary: "Update an account",
-		about:    patchText,
-		refusals: []store.Reason{store.UnknownReference, store.AddressTaken, store.Outdated, store.NotPermitted},
-		call:     "/v1/accounts/acme", sent: `{"tags":["enterprise"]}`,
+		description: patchText,
+		rejections:  []store.Reason{store.UnknownReference, store.AddressTaken, store.Outdated, store.NotPermitted},
+		examplePath: "/v1/accounts/acme", exampleBody: `{"tags":["enterprise"]}`,
 	}},
-	{reads, "GET", "/v1/accounts/{id}", "contacts.read", nil, accounts.get(), doc{
+	{kindRead, "GET", "/v1/accounts/{id}", "contacts.read", nil, accountResource.getAction(), routeDoc{
 		id: "getAccount", summary: "Get an account",
-		call: "/v1/accounts/acme",
+		examplePath: "/v1/accounts/acme",
 	}},
-	{reads, "GET", "/v1/accounts", "contacts.read", listing("owner", "q"), lists[accountView](listAccounts), doc{
+	{kindRead, "GET", "/v1/accounts", "contacts.read", listParameters("owner", "q"), listAction[accountView](listAccounts), routeDoc{
 		id: "listAccounts", summary: "List saved accounts",
-		about: "Returns accounts sorted by id.",
-		parameters: map[string]parameter{
+		description: "Returns accounts sorted by id.",
+		parameters: map[string]parameterDoc{
 			"owner": {"Only accounts that name this agent as their owner, even if the agent was removed. `none` matches accounts that name no one.", ""},
 			"q":     {"A part of the id, the name or a domain, ignoring case and accents.", `{"type":"string","minLength":1,"maxLength":200}`},
 		},
-		call: "/v1/accounts?owner=mallory",
+		examplePath: "/v1/accounts?owner=mallory",
 	}},
-	{writes, "DELETE", "/v1/accounts/{id}", "contacts.write", nil, does[fsm.DeleteAccount](accounts.changed), doc{
+	{kindWrite, "DELETE", "/v1/accounts/{id}", "contacts.write", nil, commandAction[fsm.DeleteAccount](accountResource.renderChanged), routeDoc{
 		id: "deleteAccount", summary: "Delete an account",
-		about:    "Deletes the name, domains, owner, tags and revisions. The contacts and their owners are not affected.",
-		refusals: []store.Reason{store.NotPermitted},
+		description: "Deletes the name, domains, owner, tags and revisions. The contacts and their owners are not affected.",
+		rejections:  []store.Reason{store.NotPermitted},
 	}},
-	{reads, "GET", "/v1/contacts/{id}/account", "contacts.read", nil, shows[contactAccountView](getContactAccount), doc{
+	{kindRead, "GET", "/v1/contacts/{id}/account", "contacts.read", nil, readAction[contactAccountView](getContactAccount), routeDoc{
 		id: "getContactAccount", summary: "Get a contact's account",
-		about:    "Returns the account and its owner as an inbox with `same_company.by` set to `both` finds them.",
-		refusals: []store.Reason{store.MergedAway},
-		call:     "/v1/contacts/ben/account",
+		description: "Returns the account and its owner as an inbox with `same_company.by` set to `both` finds them.",
+		rejections:  []store.Reason{store.MergedAway},
+		examplePath: "/v1/contacts/ben/account",
 	}},
-	{reads, "GET", "/v1/account-settings", "inboxes.read", nil, shows[accountSettingsView](getAccountSettings), doc{
+	{kindRead, "GET", "/v1/account-settings", "inboxes.read", nil, readAction[accountSettingsView](getAccountSettings), routeDoc{
 		id: "getAccountSettings", summary: "Get the account settings", tag: "accounts",
-		call: "/v1/account-settings",
+		examplePath: "/v1/account-settings",
 	}},
-	{writes, "PUT", "/v1/account-settings", "inboxes.write", nil, does[fsm.PutAccountSettings](changedAccountSettings), doc{
-		id: "putAccountSettings", summary: "Set the account settings", tag: "accounts", answers: okOrCreated,
-		about:    "Names the company field, and extends or overrides the built-in list of free-mail domains.",
-		refusals: []store.Reason{store.NotPermitted, store.UpgradeUnfinished},
-		call:     "/v1/account-settings", sent: `{"free_domains":["mail.example"]}`,
+	{kindWrite, "PUT", "/v1/account-settings", "inboxes.write", nil, commandAction[fsm.PutAccountSettings](renderAccountSettings), routeDoc{
+		id: "putAccountSettings", summary: "Set the account settings", tag: "accounts", statuses: okOrCreated,
+		description: "Names the company field, and extends or overrides the built-in list of free-mail domains.",
+		rejections:  []store.Reason{store.NotPermitted, store.UpgradeUnfinished},
+		examplePath: "/v1/account-settings", exampleBody: `{"free_domains":["mail.example"]}`,
 	}},
-}, accounts.revisable().routes("acme"))
+}, accountResource.revisable().routes("acme"))
 
 // An accountView is a saved account: a company whose contacts share an owner.
 type accountView struct {
@@ -78,19 +80,19 @@ type accountView struct {
 	Revision uint64          `json:"revision"` // Increases with every change to this resource.
 }
 
-func (v accountView) version() uint64 { return v.Revision }
+func (v accountView) revisionNumber() uint64 { return v.Revision }
 
 func viewAccount(v *store.State, row store.Account) accountView {
 	return accountView{row.ID, row.Name, orEmpty(row.Domains), agentName(v, row.Owner), orEmpty(row.Tags), row.Revision}
 }
 
-func listAccounts(a *api, c *call) (answer, error) {
-	l, v, err := listed(a, c, 1)
+func listAccounts(a *api, c *request) (response, error) {
+	l, v, err := beginList(a, c, 1)
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
 	owner, part := c.query["owner"], fold.Text(c.query["q"])
-	return accounts.listWhere(c, v, l, func(row store.Account) bool {
+	return accountResource.listWhere(c, v, l, func(row store.Account) bool {
 		has := func(text string) bool { return strings.Contains(fold.Text(text), part) }
 		return (owner == "" || owner == cmp.Or(string(v.Agents.IDOf(row.Owner)), "none")) &&
 			(part == "" || has(string(row.ID)) || has(row.Name) || slices.ContainsFunc(row.Domains, has))
@@ -110,22 +112,22 @@ type contactAccountView struct {
 	Colleague *string `json:"colleague"`
 }
 
-func getContactAccount(a *api, c *call) (answer, error) {
-	v, err := a.view(c)
+func getContactAccount(a *api, c *request) (response, error) {
+	v, err := a.readState(c)
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
 	row, ok := v.Contacts.ByID(store.ContactID(c.path["id"]))
 	if !ok {
-		return answer{}, absentContact(v, c.path["id"])
+		return response{}, contactNotFound(v, c.path["id"])
 	}
 	all := store.MembershipsOf(v, &row, nil)
 	if len(all) == 0 {
-		return show(v, contactAccountView{})
+		return okResponse(v, contactAccountView{})
 	}
 	owner, colleague := store.AccountOwner(v, all)
 	first := all[0]
-	return show(v, contactAccountView{&first.Key, &first.By, first.Saved.Handle != 0, orNull(first.Saved.Name), agentName(v, owner), orNull(v.Contacts.IDOf(colleague))})
+	return okResponse(v, contactAccountView{&first.Key, &first.By, first.Saved.Handle != 0, orNull(first.Saved.Name), agentName(v, owner), orNull(v.Contacts.IDOf(colleague))})
 }
 
 // An accountSettingsView is the settings that determine which contacts form an account.
@@ -136,34 +138,34 @@ type accountSettingsView struct {
 	Revision uint64   `json:"revision"`         // Increases with every change to this resource.
 }
 
-func (v accountSettingsView) version() uint64 { return v.Revision }
+func (v accountSettingsView) revisionNumber() uint64 { return v.Revision }
 
 func viewAccountSettings(v *store.State) accountSettingsView {
 	s := v.Settings.Accounts
 	return accountSettingsView{s.CompanyField(), orEmpty(s.Free), orEmpty(s.Business), s.Revision}
 }
 
-func getAccountSettings(a *api, c *call) (answer, error) {
-	v, err := a.view(c)
+func getAccountSettings(a *api, c *request) (response, error) {
+	v, err := a.readState(c)
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
-	return show(v, viewAccountSettings(v))
+	return okResponse(v, viewAccountSettings(v))
 }
 
-func changedAccountSettings(d done) (accountSettingsView, error) {
-	return viewAccountSettings(d.view), nil
+func renderAccountSettings(d applied) (accountSettingsView, error) {
+	return viewAccountSettings(d.state), nil
 }
 
-// A colleaguesView is how an inbox recognises colleagues.
-type colleaguesView struct {
+// A sameCompanyView is how an inbox recognises colleagues.
+type sameCompanyView struct {
 	By     string   `json:"by"`     // By email `domain`, by the contact's company `field`, or by `both`.
 	Except []string `json:"except"` // Domains that form no account in this inbox, in addition to free-mail providers.
 }
 
-func viewSameCompany(how *store.SameCompany) *colleaguesView {
+func viewSameCompany(how *store.SameCompany) *sameCompanyView {
 	if how == nil {
 		return nil
 	}
-	return &colleaguesView{how.By, orEmpty(how.Except)}
+	return &sameCompanyView{how.By, orEmpty(how.Except)}
 }

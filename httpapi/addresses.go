@@ -14,22 +14,22 @@ import (
 // This file chooses the default region for phone numbers without a country code, and adds normal
 // forms to commands and searches.
 
-// normalSemantics is the feature level from which nodes write normal forms.
-const normalSemantics = 3
+// normalFormsFeatureLevel is the feature level from which nodes write normal forms.
+const normalFormsFeatureLevel = 3
 
-// readingOf returns the address parsing rules of an inbox. If there is no such inbox, it returns
+// inboxAddressRules returns the address parsing rules of an inbox. If there is no such inbox, it returns
 // the cluster's default, which applies to contacts created through the API.
-func readingOf(v *store.State, id store.InboxID) address.Reading {
+func inboxAddressRules(v *store.State, id store.InboxID) address.Reading {
 	region := v.Settings.Numbering.Region
 	inbox, there := v.Inboxes.ByID(id)
 	if !there {
 		return address.Reading{Region: region}
 	}
-	return readingIn(inbox, region)
+	return addressRules(inbox, region)
 }
 
-// readingIn is like readingOf, given the inbox and the cluster's default region.
-func readingIn(inbox store.Inbox, region string) address.Reading {
+// addressRules is like inboxAddressRules, given the inbox and the cluster's default region.
+func addressRules(inbox store.Inbox, region string) address.Reading {
 	how := address.OfChannel(inbox.Channel.Kind, region)
 	how.Region = cmp.Or(inbox.PhoneRegion, how.Region)
 	return how
@@ -38,36 +38,36 @@ func readingIn(inbox store.Inbox, region string) address.Reading {
 // withNormalForms adds the normal forms of its addresses to command, if the feature level
 // allows.
 func withNormalForms(v *store.State, command fsm.Command) fsm.Command {
-	if v.Semantics < normalSemantics {
+	if v.Semantics < normalFormsFeatureLevel {
 		return command
 	}
-	return fsm.NormalForms(command, func(inbox store.InboxID, written string) string { return readingOf(v, inbox).Form(written) })
+	return fsm.NormalForms(command, func(inbox store.InboxID, written string) string { return inboxAddressRules(v, inbox).Form(written) })
 }
 
-// readAddresses applies withNormalForms to a command before it is proposed.
-func readAddresses(a *api, command fsm.Command) fsm.Command {
+// normalizeCommandAddresses applies withNormalForms to a command before it is proposed.
+func normalizeCommandAddresses(a *api, command fsm.Command) fsm.Command {
 	switch command.(type) {
 	case fsm.ReceiveMessage, fsm.OpenConversation, fsm.SubmitForm, fsm.PutContact:
-		v, giveBack := a.cluster.Borrow(0)
-		defer giveBack()
+		v, release := a.cluster.Borrow(0)
+		defer release()
 		return withNormalForms(v, command)
 	default: // other commands have no addresses, so skip borrowing the state
 		return command
 	}
 }
 
-// writerOf returns the contact that has the address in any format. A string of digits is also
+// findContactByAddress returns the contact that has the address in any format. A string of digits is also
 // tried as a channel id.
-func writerOf(v *store.State, written string) (store.Contact, bool) {
-	from := store.Sender{Address: written, Normal: readingOf(v, "").Form(written)}
+func findContactByAddress(v *store.State, written string) (store.Contact, bool) {
+	from := store.Sender{Address: written, Normal: inboxAddressRules(v, "").Form(written)}
 	if row, found := v.Contacts.Writer(from); found {
 		return row, true
 	}
 	return v.Contacts.Writer(store.Sender{Address: written, Normal: address.Reading{}.Form(written)})
 }
 
-// unknownRegion returns a validation error if this node has no numbering plan for region.
-func unknownRegion(region string) error {
+// validatePhoneRegion returns a validation error if this node has no numbering plan for region.
+func validatePhoneRegion(region string) error {
 	if region == "" || address.KnownRegion(region) {
 		return nil
 	}
@@ -78,5 +78,5 @@ func unknownRegion(region string) error {
 	case address.KnownRegion(upper):
 		hint = fmt.Sprintf("; did you mean %s?", upper)
 	}
-	return invalid(inBody("/phone_region", "country", fmt.Sprintf("%q is not a country code with a known numbering plan%s", clip(region), hint)))
+	return validationProblem(bodyError("/phone_region", "country", fmt.Sprintf("%q is not a country code with a known numbering plan%s", truncateInput(region), hint)))
 }

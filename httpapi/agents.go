@@ -17,144 +17,144 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-var agents = noun[store.AgentID, store.AgentHandle, store.Agent, agentView, fsm.PutAgent]{
-	kind:     store.NounAgent,
-	rows:     func(v *store.State) table[store.AgentID, store.AgentHandle, store.Agent] { return v.Agents },
-	key:      func(row store.Agent) (store.AgentID, store.AgentHandle) { return row.ID, row.Handle },
-	view:     viewAgent,
-	input:    inputOf(sortByName),
-	computed: []string{"presence", "groups", "teams", "open"},
-	warn:     func(view *agentView, warnings []warningView) { view.Warnings = warnings },
-	prepare:  omitNotSuspended,
+var agentResource = resource[store.AgentID, store.AgentHandle, store.Agent, agentView, fsm.PutAgent]{
+	kind:         store.NounAgent,
+	rows:         func(v *store.State) resourceTable[store.AgentID, store.AgentHandle, store.Agent] { return v.Agents },
+	key:          func(row store.Agent) (store.AgentID, store.AgentHandle) { return row.ID, row.Handle },
+	view:         viewAgent,
+	commandInput: newCommandInput(setNameSortKey),
+	computed:     []string{"presence", "groups", "teams", "open"},
+	setWarnings:  func(view *agentView, warnings []warningView) { view.Warnings = warnings },
+	prepare:      omitNotSuspended,
 }
 
 var agentRoutes = append([]route{
-	{writes, "PUT", "/v1/agents/{id}/presence", "agents.presence", nil, does[fsm.PutPresence](agents.changed), doc{
+	{kindWrite, "PUT", "/v1/agents/{id}/presence", "agents.presence", nil, commandAction[fsm.PutPresence](agentResource.renderChanged), routeDoc{
 		id: "putPresence", summary: "Set an agent's presence",
-		about: "Sets whether the agent takes conversations, in all their teams at once. The agent or someone acting for them " +
+		description: "Sets whether the agent takes conversations, in all their teams at once. The agent or someone acting for them " +
 			"can set it; the `Rondo-Actor` header records who did. When an agent becomes available again, no one else's " +
 			"turn changes, and the agent receives queued conversations in batches.",
-		refusals: []store.Reason{store.NotPermitted},
-		call:     "/v1/agents/mallory/presence", sent: `{"status":"available"}`,
+		rejections:  []store.Reason{store.NotPermitted},
+		examplePath: "/v1/agents/mallory/presence", exampleBody: `{"status":"available"}`,
 	}},
-	{beats, "POST", "/v1/agents/{id}/heartbeat", "agents.presence", nil, takes[emptyBody, heartbeatView](beat), doc{
+	{kindHeartbeat, "POST", "/v1/agents/{id}/heartbeat", "agents.presence", nil, bodyAction[emptyBody, heartbeatView](postHeartbeat), routeDoc{
 		id: "heartbeat", summary: "Send an agent heartbeat",
-		about: "Renews the agent's presence lease. Send it to any node, at the interval given in the response. If the agent " +
+		description: "Renews the agent's presence lease. Send it to any node, at the interval given in the response. If the agent " +
 			"became unavailable because the lease expired, the heartbeat makes them available again; otherwise it changes " +
 			"nothing. Agents can send their own heartbeats. Supervisors, admins, systems and connectors can send them for any agent.",
-		refusals: []store.Reason{store.NotPermitted},
-		call:     "/v1/agents/mallory/heartbeat",
+		rejections:  []store.Reason{store.NotPermitted},
+		examplePath: "/v1/agents/mallory/heartbeat",
 	}},
-	{writes, "DELETE", "/v1/agents/{id}/presence/plan", "agents.presence", nil, does[fsm.DeletePlan](agents.changed), doc{
+	{kindWrite, "DELETE", "/v1/agents/{id}/presence/plan", "agents.presence", nil, commandAction[fsm.DeletePlan](agentResource.renderChanged), routeDoc{
 		id: "deletePresencePlan", summary: "Cancel a planned presence change",
-		about:    "The agent's current presence does not change.",
-		refusals: []store.Reason{store.NotPermitted},
+		description: "The agent's current presence does not change.",
+		rejections:  []store.Reason{store.NotPermitted},
 	}},
-	{writes, "DELETE", "/v1/agents/{id}/wrap-up", "agents.presence", nil, does[fsm.EndWrapUp](agents.changed), doc{
+	{kindWrite, "DELETE", "/v1/agents/{id}/wrap-up", "agents.presence", nil, commandAction[fsm.EndWrapUp](agentResource.renderChanged), routeDoc{
 		id: "endWrapUp", summary: "End an agent's wrap-up time",
-		about:    "The agent can be assigned conversations again immediately. Nothing changes if the agent is not in wrap-up.",
-		refusals: []store.Reason{store.NotPermitted, store.UpgradeUnfinished},
-		call:     "/v1/agents/mallory/wrap-up",
+		description: "The agent can be assigned conversations again immediately. Nothing changes if the agent is not in wrap-up.",
+		rejections:  []store.Reason{store.NotPermitted, store.UpgradeUnfinished},
+		examplePath: "/v1/agents/mallory/wrap-up",
 	}},
-	{reads, "GET", "/v1/agents/{id}/presence/history", "agents.read", []string{"limit", "page_token"}, lists[presenceSpan](listPresence), doc{
+	{kindRead, "GET", "/v1/agents/{id}/presence/history", "agents.read", []string{"limit", "page_token"}, listAction[presenceSpan](listPresence), routeDoc{
 		id: "listPresence", summary: "List an agent's presence history",
-		about: "Returns each presence period and who set it, newest first. `truncated` is true if older periods are no longer retained.",
-		call:  "/v1/agents/mallory/presence/history",
+		description: "Returns each presence period and who set it, newest first. `truncated` is true if older periods are no longer retained.",
+		examplePath: "/v1/agents/mallory/presence/history",
 	}},
-	{reads, "GET", "/v1/agents/{id}/inbox-summary", "agents.read", []string{"since"}, shows[summaryView](getSummary), doc{
+	{kindRead, "GET", "/v1/agents/{id}/inbox-summary", "agents.read", []string{"since"}, readAction[summaryView](getSummary), routeDoc{
 		id: "getInboxSummary", summary: "Get an agent's inbox summary",
-		about: "Summarises what a returning agent missed: conversations still assigned to them, conversations taken over and " +
+		description: "Summarises what a returning agent missed: conversations still assigned to them, conversations taken over and " +
 			"by whom, customers who wrote, and the agent's position in each rotation. Each section has at most 50 items, " +
 			"and sets `cut` if there was more than it scanned.",
-		call: "/v1/agents/mallory/inbox-summary?since=2026-11-21T00:00:00Z",
+		examplePath: "/v1/agents/mallory/inbox-summary?since=2026-11-21T00:00:00Z",
 	}},
-	{reads, "GET", "/v1/agents/{id}/passed-over", "agents.read", []string{"since", "until", "page_token"}, shows[passedOverView](getPassedOver), doc{
+	{kindRead, "GET", "/v1/agents/{id}/passed-over", "agents.read", []string{"since", "until", "page_token"}, readAction[skipSummaryView](getSkipSummary), routeDoc{
 		id: "getPassedOver", summary: "Get an agent's skipped turns",
-		about: "Counts the turns for which the agent was skipped, by reason and by team, and returns the last 20 such " +
+		description: "Counts the turns for which the agent was skipped, by reason and by team, and returns the last 20 such " +
 			"decisions. A decision names only the first 32 skipped agents and counts the rest, so skips can be missing in " +
 			"larger teams. One request scans at most 100,000 events. If `complete` is false, continue with " +
 			"`next_page_token`; each response counts only its own part.",
-		parameters: map[string]parameter{
+		parameters: map[string]parameterDoc{
 			"since": {"Start of the period, inclusive. Defaults to the oldest retained decision.", `{"type":"string","format":"date-time"}`},
 			"until": {"End of the period, exclusive. Defaults to now.", `{"type":"string","format":"date-time"}`},
 		},
-		call: "/v1/agents/mallory/passed-over?since=2026-11-21T00:00:00Z",
+		examplePath: "/v1/agents/mallory/passed-over?since=2026-11-21T00:00:00Z",
 	}},
-	{writes, "PUT", "/v1/agents/{id}", "agents.write", nil, agents.put(), doc{
-		id: "putAgent", summary: "Create or replace an agent", answers: okOrCreated,
-		about:    "A new agent is unavailable until their presence is set. A suspended agent stays suspended unless you send `suspended: false`.",
-		refusals: []store.Reason{store.CollationVersion, store.LimitReached, store.NotPermitted},
-		call:     "/v1/agents/mallory", sent: `{"name":"Mallory P"}`,
+	{kindWrite, "PUT", "/v1/agents/{id}", "agents.write", nil, agentResource.putAction(), routeDoc{
+		id: "putAgent", summary: "Create or replace an agent", statuses: okOrCreated,
+		description: "A new agent is unavailable until their presence is set. A suspended agent stays suspended unless you send `suspended: false`.",
+		rejections:  []store.Reason{store.CollationVersion, store.LimitReached, store.NotPermitted},
+		examplePath: "/v1/agents/mallory", exampleBody: `{"name":"Mallory P"}`,
 	}},
-	{writes, "PATCH", "/v1/agents/{id}", "agents.write", nil, agents.patch(), doc{
+	{kindWrite, "PATCH", "/v1/agents/{id}", "agents.write", nil, agentResource.patchAction(), routeDoc{
 		id: "patchAgent", summary: "Update an agent",
-		about:    patchText,
-		refusals: []store.Reason{store.CollationVersion, store.Outdated, store.NotPermitted},
-		call:     "/v1/agents/mallory", sent: `{"skills":["vip"],"fields":{"desk":"4"}}`,
+		description: patchText,
+		rejections:  []store.Reason{store.CollationVersion, store.Outdated, store.NotPermitted},
+		examplePath: "/v1/agents/mallory", exampleBody: `{"skills":["vip"],"fields":{"desk":"4"}}`,
 	}},
-	{reads, "GET", "/v1/agents/{id}", "agents.read", nil, shows[agentView](getAgent), doc{
+	{kindRead, "GET", "/v1/agents/{id}", "agents.read", nil, readAction[agentView](getAgent), routeDoc{
 		id: "getAgent", summary: "Get an agent",
-		about: "If the agent was deleted, the 404 response has an item with the code `deleted` in `errors`.",
-		call:  "/v1/agents/mallory",
+		description: "If the agent was deleted, the 404 response has an item with the code `deleted` in `errors`.",
+		examplePath: "/v1/agents/mallory",
 	}},
-	{reads, "GET", "/v1/agents", "agents.read", listing("q"), lists[agentView](listAgents), doc{
+	{kindRead, "GET", "/v1/agents", "agents.read", listParameters("q"), listAction[agentView](listAgents), routeDoc{
 		id: "listAgents", summary: "List agents",
-		about: "Returns agents sorted by id or by name. Use `q` for type-ahead search: it matches the start of the name and sorts by name.",
-		call:  "/v1/agents?limit=2",
+		description: "Returns agents sorted by id or by name. Use `q` for type-ahead search: it matches the start of the name and sorts by name.",
+		examplePath: "/v1/agents?limit=2",
 	}},
-	{writes, "DELETE", "/v1/agents/{id}", "agents.write", []string{"conversations", "to_agent", "to_team"}, does[fsm.DeleteAgent](deletedAgent), doc{
+	{kindWrite, "DELETE", "/v1/agents/{id}", "agents.write", []string{"conversations", "to_agent", "to_team"}, commandAction[fsm.DeleteAgent](renderDeletedAgent), routeDoc{
 		id: "deleteAgent", summary: "Delete an agent",
-		about: "Removes the agent from all teams, groups and lists. Their open conversations are requeued or stay assigned to " +
+		description: "Removes the agent from all teams, groups and lists. Their open conversations are requeued or stay assigned to " +
 			"them. Their contacts are redistributed if you set `to_agent` or `to_team`. If there are many, this finishes shortly after the response. " + removedText,
-		refusals: []store.Reason{store.InUse, store.UnknownReference, store.NotPermitted},
-		parameters: map[string]parameter{
+		rejections: []store.Reason{store.InUse, store.UnknownReference, store.NotPermitted},
+		parameters: map[string]parameterDoc{
 			"to_agent": {"The agent who gets the contacts, and their conversations as far as limits allow.", ""},
 			"to_team":  {"The team whose members share the contacts, and their conversations as far as limits allow.", ""},
 		},
 	}},
-	{writes, "POST", "/v1/agents/{id}/release", "agents.presence", nil, does[fsm.ReleaseAgent](agents.changed), doc{
+	{kindWrite, "POST", "/v1/agents/{id}/release", "agents.presence", nil, commandAction[fsm.ReleaseAgent](agentResource.renderChanged), routeDoc{
 		id: "releaseAgent", summary: "Release an agent",
-		about: "Makes the agent unavailable, for example on a sick day, and either requeues their open conversations or " +
+		description: "Makes the agent unavailable, for example on a sick day, and either requeues their open conversations or " +
 			"leaves them assigned. If there are many, this finishes shortly after the response.",
-		refusals: []store.Reason{store.NotPermitted},
-		call:     "/v1/agents/mallory/release", sent: `{"to":"requeue","reason":"sick"}`,
+		rejections:  []store.Reason{store.NotPermitted},
+		examplePath: "/v1/agents/mallory/release", exampleBody: `{"to":"requeue","reason":"sick"}`,
 	}},
-	{reads, "GET", "/v1/agents/{id}/notifications", "notifications.read", []string{"unread", "kind", "limit", "page_token"}, lists[notificationView](listNotifications), doc{
+	{kindRead, "GET", "/v1/agents/{id}/notifications", "notifications.read", []string{"unread", "kind", "limit", "page_token"}, listAction[notificationView](listNotifications), routeDoc{
 		id: "listNotifications", summary: "List an agent's notifications", tag: "notifications",
-		about: "Returns notifications, newest first. `unread` is the total number of unread notifications. The newest 500 are " +
-			"retained for 30 days. A notification has the id of its event, so you can deduplicate it against the event stream. " + ownText,
-		refusals: []store.Reason{store.NotPermitted},
-		parameters: map[string]parameter{
-			"kind":       {"Only notifications of this kind.", oneOf(store.NoticeKindNames())},
+		description: "Returns notifications, newest first. `unread` is the total number of unread notifications. The newest 500 are " +
+			"retained for 30 days. A notification has the id of its event, so you can deduplicate it against the event stream. " + ownAgentText,
+		rejections: []store.Reason{store.NotPermitted},
+		parameters: map[string]parameterDoc{
+			"kind":       {"Only notifications of this kind.", enumSchema(store.NoticeKindNames())},
 			"page_token": {"The `next_page_token` of the previous page. Keep the filters the same.", ""},
 			"unread":     {"Only unread (`true`) or only read (`false`) notifications.", `{"type":"string","enum":["true","false"]}`},
 		},
-		call: "/v1/agents/mallory/notifications?limit=1",
+		examplePath: "/v1/agents/mallory/notifications?limit=1",
 	}},
-	{writes, "POST", "/v1/agents/{id}/notifications/read", "notifications.write", nil, does[fsm.ReadNotifications](viewUnread), doc{
+	{kindWrite, "POST", "/v1/agents/{id}/notifications/read", "notifications.write", nil, commandAction[fsm.ReadNotifications](renderUnreadCount), routeDoc{
 		id: "readNotifications", summary: "Mark notifications as read", tag: "notifications",
-		about:    "Marks the listed notifications as read, or all up to a given one. Notifications that are no longer retained are ignored. " + ownText,
-		refusals: []store.Reason{store.NotPermitted},
-		call:     "/v1/agents/mallory/notifications/read", sent: `{"up_to":"1042.3"}`,
+		description: "Marks the listed notifications as read, or all up to a given one. Notifications that are no longer retained are ignored. " + ownAgentText,
+		rejections:  []store.Reason{store.NotPermitted},
+		examplePath: "/v1/agents/mallory/notifications/read", exampleBody: `{"up_to":"1042.3"}`,
 	}},
-	{reads, "GET", "/v1/agents/{id}/preferences", "notifications.read", nil, shows[preferencesView](getPreferences), doc{
+	{kindRead, "GET", "/v1/agents/{id}/preferences", "notifications.read", nil, readAction[preferencesView](getPreferences), routeDoc{
 		id: "getPreferences", summary: "Get notification preferences", tag: "notifications",
-		about:    ownText,
-		refusals: []store.Reason{store.NotPermitted},
-		call:     "/v1/agents/mallory/preferences",
+		description: ownAgentText,
+		rejections:  []store.Reason{store.NotPermitted},
+		examplePath: "/v1/agents/mallory/preferences",
 	}},
-	{writes, "PUT", "/v1/agents/{id}/preferences", "notifications.write", nil, does[fsm.PutPreferences](changedPreferences), doc{
+	{kindWrite, "PUT", "/v1/agents/{id}/preferences", "notifications.write", nil, commandAction[fsm.PutPreferences](renderPreferences), routeDoc{
 		id: "putPreferences", summary: "Set notification preferences", tag: "notifications",
-		about:    "Omitted settings default to on, except `slack` and `email`. A notification that is off on every channel is not created. " + ownText,
-		refusals: []store.Reason{store.NotPermitted},
-		call:     "/v1/agents/mallory/preferences", sent: `{"notifications":{"message_received":{"webhook":false}}}`,
+		description: "Omitted settings default to on, except `slack` and `email`. A notification that is off on every channel is not created. " + ownAgentText,
+		rejections:  []store.Reason{store.NotPermitted},
+		examplePath: "/v1/agents/mallory/preferences", exampleBody: `{"notifications":{"message_received":{"webhook":false}}}`,
 	}},
-}, agents.revisable().routes("mallory")...)
+}, agentResource.revisable().routes("mallory")...)
 
-const ownText = "Agents can access their own notifications and preferences. Supervisors, admins, systems and connectors can access those of any agent."
+const ownAgentText = "Agents can access their own notifications and preferences. Supervisors, admins, systems and connectors can access those of any agent."
 
-// sortByName adds the collation key of the agent's name to the command.
-func sortByName(_ *call, p *fsm.PutAgent) {
+// setNameSortKey adds the collation key of the agent's name to the command.
+func setNameSortKey(_ *request, p *fsm.PutAgent) {
 	if utf8.RuneCountInString(p.Name) <= store.MaxNameRunes { // a longer name is rejected, so skip the work
 		p.SortKey, p.Collation = cbor.ByteString(collation.Key(p.Name)), collation.Version
 	}
@@ -225,14 +225,14 @@ func viewSkillLevels(row store.Agent) map[string]uint8 {
 
 func viewAgent(v *store.State, row store.Agent) agentView {
 	return agentView{
-		ID: row.ID, Name: row.Name, Kind: row.Kind.String(), profileView: viewProfile(row), Groups: groupsOf(v, row.Handle),
+		ID: row.ID, Name: row.Name, Kind: row.Kind.String(), profileView: viewProfile(row), Groups: agentGroupIDs(v, row.Handle),
 		Limits:   viewLimits(row.Limits),
 		Presence: viewPresence(v, row),
-		Teams:    teamsOf(v, row.Handle), Open: v.OpenOf(row.Handle), Revision: row.Revision,
+		Teams:    agentTeamIDs(v, row.Handle), Open: v.OpenOf(row.Handle), Revision: row.Revision,
 	}
 }
 
-func teamsOf(v *store.State, agent store.AgentHandle) []store.TeamID {
+func agentTeamIDs(v *store.State, agent store.AgentHandle) []store.TeamID {
 	teams := []store.TeamID{}
 	for h := range v.Members.TeamsOf(agent) {
 		team, _ := v.Teams.Get(h)
@@ -243,57 +243,57 @@ func teamsOf(v *store.State, agent store.AgentHandle) []store.TeamID {
 }
 
 // listAgents lists agents by id, or by name if the request searches or sorts by name.
-func listAgents(a *api, c *call) (answer, error) {
+func listAgents(a *api, c *request) (response, error) {
 	q, searched := c.query["q"]
 	named := searched || strings.TrimPrefix(c.query["sort"], "-") == sortName
 	parts := 1
 	if named {
 		parts = 2
 	}
-	l, err := c.list(parts)
+	l, err := c.parseListQuery(parts)
 	switch {
 	case err != nil:
-		return answer{}, err
+		return response{}, err
 	case searched && (q == "" || utf8.RuneCountInString(q) > store.MaxNameRunes || !utf8.ValidString(q)):
-		return answer{}, invalid(inQuery("q", "out_of_range", "must be a name prefix of 1 to "+strconv.Itoa(store.MaxNameRunes)+" characters"))
-	case searched && l.by == sortID:
-		return answer{}, invalid(inQuery("sort", "unexpected", "results for q are sorted by name; omit sort, or use name or -name"))
+		return response{}, validationProblem(queryError("q", "out_of_range", "must be a name prefix of 1 to "+strconv.Itoa(store.MaxNameRunes)+" characters"))
+	case searched && l.sort == sortID:
+		return response{}, validationProblem(queryError("sort", "unexpected", "results for q are sorted by name; omit sort, or use name or -name"))
 	}
-	v, err := a.view(c)
+	v, err := a.readState(c)
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
 	if !named {
-		return agents.listWhere(c, v, l, nil)
+		return agentResource.listWhere(c, v, l, nil)
 	}
-	rows, err := agentsByName(v, l, newSearch(q))
+	rows, err := agentsByName(v, l, newAgentSearch(q))
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
-	return show(v, page(l.limit, rows))
+	return okResponse(v, buildPage(l.limit, rows))
 }
 
-// A search matches agent names by prefix.
-type search struct {
+// A agentSearch matches agent names by prefix.
+type agentSearch struct {
 	prefix string // sort key prefix; "" matches all
 	digits string // the folded query, if it ends in digits
 }
 
-// newSearch strips trailing digits from the sort key prefix. In numeric collation "1" is not a
+// newAgentSearch strips trailing digits from the sort key prefix. In numeric collation "1" is not a
 // prefix of "10", but a user who types it expects a match.
-func newSearch(q string) search {
+func newAgentSearch(q string) agentSearch {
 	if stem := strings.TrimRight(q, "0123456789"); stem != q {
-		return search{string(collation.Prefix(stem)), fold.Text(q)}
+		return agentSearch{string(collation.Prefix(stem)), fold.Text(q)}
 	}
-	return search{prefix: string(collation.Prefix(q))}
+	return agentSearch{prefix: string(collation.Prefix(q))}
 }
 
-func (s search) keep(row store.Agent) bool {
+func (s agentSearch) matches(row store.Agent) bool {
 	return s.digits == "" || strings.HasPrefix(fold.Text(row.Name), s.digits)
 }
 
 // within stops iterating at the first name without the prefix.
-func (s search) within(rows iter.Seq[store.Agent]) iter.Seq[store.Agent] {
+func (s agentSearch) within(rows iter.Seq[store.Agent]) iter.Seq[store.Agent] {
 	return func(yield func(store.Agent) bool) {
 		for row := range rows {
 			if !strings.HasPrefix(string(row.SortKey), s.prefix) || !yield(row) {
@@ -303,48 +303,48 @@ func (s search) within(rows iter.Seq[store.Agent]) iter.Seq[store.Agent] {
 	}
 }
 
-// beyond sorts after every key with a given prefix, because no collation weight starts with it.
-const beyond = "\xff\xff\xff"
+// maxSortKeySuffix sorts after every key with a given prefix, because no collation weight starts with it.
+const maxSortKeySuffix = "\xff\xff\xff"
 
 // agentsByName iterates over the agents that match s. The page token holds the last agent's sort
 // key and handle, so renaming that agent does not move the position.
-func agentsByName(v *store.State, l listQuery, s search) (rowsOf[store.Agent], error) {
+func agentsByName(v *store.State, l listQuery, s agentSearch) (pageSource[store.Agent], error) {
 	key, handle := s.prefix, store.AgentHandle(0)
-	if l.falling && s.prefix != "" {
-		key, handle = s.prefix+beyond, 1
+	if l.descending && s.prefix != "" {
+		key, handle = s.prefix+maxSortKeySuffix, 1
 	}
 	if l.after != nil {
 		text, err := base64.RawURLEncoding.DecodeString(l.after[0])
 		number, errNumber := strconv.ParseUint(l.after[1], 10, 32)
 		if err != nil || errNumber != nil || number == 0 {
-			return rowsOf[store.Agent]{}, badToken()
+			return pageSource[store.Agent]{}, invalidPageTokenProblem()
 		}
 		key, handle = string(text), store.AgentHandle(number)
 	}
-	return rowsOf[store.Agent]{
-		rows: s.within(v.Agents.ByName(key, handle, l.falling)),
-		keep: s.keep,
+	return pageSource[store.Agent]{
+		rows: s.within(v.Agents.ByName(key, handle, l.descending)),
+		keep: s.matches,
 		token: func(row store.Agent) pageToken {
 			return l.token(base64.RawURLEncoding.EncodeToString([]byte(row.SortKey)), strconv.FormatUint(uint64(row.Handle), 10))
 		},
-		view: agents.item(v),
+		view: agentResource.itemRenderer(v),
 	}, nil
 }
 
 // getAgent marks the id of a deleted agent, so that a client does not restore them by accident.
-func getAgent(a *api, c *call) (answer, error) {
-	v, err := a.view(c)
+func getAgent(a *api, c *request) (response, error) {
+	v, err := a.readState(c)
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
 	id := c.path["id"]
-	if row, ok := agents.find(c, v, id); ok {
-		return show(v, viewAgent(v, row))
+	if row, ok := agentResource.find(c, v, id); ok {
+		return okResponse(v, viewAgent(v, row))
 	}
-	err = absent(v, store.NounAgent.String(), id)
+	err = notFoundError(v, store.NounAgent.String(), id)
 	var p *problem
 	if row, _ := store.EverAgent(v, store.AgentID(id)); row.Removed && errors.As(err, &p) {
-		p.body.Errors = []fieldError{inQuery("id", "deleted", "the agent was deleted; PUT with this id restores them")}
+		p.body.Errors = []fieldError{queryError("id", "deleted", "the agent was deleted; PUT with this id restores them")}
 	}
-	return answer{}, err
+	return response{}, err
 }

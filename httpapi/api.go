@@ -62,11 +62,11 @@ type Viewer interface {
 	// View returns a view at least as new as index, which this node must have applied.
 	View(index uint64) *store.State
 
-	// Borrow is like View, but the caller calls giveBack exactly once when done. This saves a
-	// lightly loaded node one clone per write. After giveBack the state, its tables and its
-	// iterators may change, but rows already read do not. Never calling giveBack costs one
+	// Borrow is like View, but the caller calls releaseAll exactly once when done. This saves a
+	// lightly loaded node one clone per write. After releaseAll the state, its tables and its
+	// iterators may change, but rows already read do not. Never calling releaseAll costs one
 	// clone.
-	Borrow(index uint64) (s *store.State, giveBack func())
+	Borrow(index uint64) (s *store.State, release func())
 
 	// Copy returns a private, mutable copy of View(0). Changes to it do not affect the cluster.
 	Copy() *store.State
@@ -83,7 +83,7 @@ type Proposer interface {
 	// ProposeInOrder proposes several items of one caller, which take effect in order. It calls
 	// told for each item, also in order. A rejection does not stop later items. If an item has
 	// no outcome, later items take effect only if they were sent together with it.
-	ProposeInOrder(ctx context.Context, items []fsm.Item, told func(store.Outcome, uint64, error))
+	ProposeInOrder(ctx context.Context, items []fsm.Item, reported func(store.Outcome, uint64, error))
 }
 
 // Unavailable is implemented by the errors of Propose and Read.
@@ -97,15 +97,15 @@ type Unavailable interface {
 // An Upgrade is the status of a rolling upgrade. Until the upgrade is finished, new features are
 // rejected and any node can be downgraded.
 type Upgrade struct {
-	Finished  bool    `json:"finished"`        // Whether all nodes run the newer version and its features can be used.
-	Semantics uint32  `json:"semantics"`       // The active feature level, which every node can read.
-	WaitsFor  *string `json:"waits_for"`       // The nodes that still run an older version, and what to do; null if there are none.
-	Closes    moment  `json:"way_back_closes"` // When the upgrade finishes automatically, ruling out a downgrade; null if it must be finished manually.
+	Finished  bool      `json:"finished"`        // Whether all nodes run the newer version and its features can be used.
+	Semantics uint32    `json:"semantics"`       // The active feature level, which every node can read.
+	WaitsFor  *string   `json:"waits_for"`       // The nodes that still run an older version, and what to do; null if there are none.
+	Closes    timestamp `json:"way_back_closes"` // When the upgrade finishes automatically, ruling out a downgrade; null if it must be finished manually.
 }
 
 // UpgradeOf builds an Upgrade. An empty waitsFor and a zero closesMs become null.
-func UpgradeOf(finished bool, semantics uint32, waitsFor string, closesMs int64) Upgrade {
-	return Upgrade{finished, semantics, orNull(waitsFor), momentOf(closesMs)}
+func UpgradeOf(finished bool, featureLevel uint32, waitsFor string, closesMs int64) Upgrade {
+	return Upgrade{finished, featureLevel, orNull(waitsFor), formatTimestamp(closesMs)}
 }
 
 // A Check is one readiness check, shown as a line of /readyz.
@@ -211,33 +211,33 @@ type Copies struct {
 
 // api holds what all handlers share. It is immutable after New.
 type api struct {
-	cluster Cluster
-	log     hclog.Logger
-	version string
-	timeout time.Duration
-	metrics http.Handler
-	lanes   lanes
+	cluster        Cluster
+	log            hclog.Logger
+	version        string
+	timeout        time.Duration
+	metricsHandler http.Handler
+	lanes          lanes
 
 	stopping context.Context // the node's lifetime, not a request's
-	meter    *meter
+	metrics  *metrics
 	ledger   report.Ledger // source data for reports
 	ran      ruleActivity
-	jobs     jobs // simulations
+	jobs     jobRunner // simulations
 
-	underWay         underWay
-	exports          *exporter // nil: no snapshot downloads
-	backups          Backups   // nil: backups are off
-	events           *events
+	inFlightKeys     inFlightKeys
+	exports          *snapshotExporter // nil: no snapshot downloads
+	backups          Backups           // nil: backups are off
+	events           *eventServer
 	operator         Operator
-	renewer          *renewer
+	renewer          *leaseRenewer
 	previews         chan struct{} // semaphore for running previews
 	batches, dryRuns atomic.Int64
 
-	authState *authState
-	rates     *rates
-	audit     *auditor // nil: no audit log
-	heard     heard
-	neighbourhood
+	auth        *authenticator
+	rateLimiter *rateLimiter
+	auditor     *auditor // nil: no audit log
+	heard       connectorActivity
+	peers
 	webhookAllowed func(url string) bool   // nil: no URL is allowed
 	adminHosts     func(*store.State) bool // see Trust
 	presets        Presets                 // nil: no presets
@@ -274,20 +274,20 @@ func New(o Options) (http.Handler, error) {
 	}
 	a := &api{
 		cluster: o.Cluster, log: o.Logger, version: o.Version, timeout: o.Timeout,
-		metrics: o.MetricsHandler, lanes: newLanes(o), stopping: o.Stopping,
-		operator: o.Operator, backups: o.Backups, renewer: newRenewer(o), previews: make(chan struct{}, maxPreviews), webhookAllowed: o.WebhookAllowed, adminHosts: o.AdminHosts, presets: o.Presets, insight: o.Insight,
+		metricsHandler: o.MetricsHandler, lanes: newLanes(o), stopping: o.Stopping,
+		operator: o.Operator, backups: o.Backups, renewer: newLeaseRenewer(o), previews: make(chan struct{}, maxPreviews), webhookAllowed: o.WebhookAllowed, adminHosts: o.AdminHosts, presets: o.Presets, insight: o.Insight,
 	}
 	if o.WriteSnapshot != nil {
-		a.exports = newExporter(o.WriteSnapshot)
+		a.exports = newSnapshotExporter(o.WriteSnapshot)
 	}
 	a.jobs.offline = o.offline
-	a.events = newEvents(a, o.Events)
-	a.authState, a.audit = newAuthState(a, o.Access), newAuditor(a, o.Audit)
-	a.authState.company = o.OpenID
+	a.events = newEventServer(a, o.Events)
+	a.auth, a.auditor = newAuthenticator(a, o.Access), newAuditor(a, o.Audit)
+	a.auth.sso = o.OpenID
 	if o.Registry != nil {
 		var err error
-		if a.meter, err = newMeter(o.Registry,
-			func() float64 { return float64(a.lanes.usual.Within()) },
+		if a.metrics, err = newMetrics(o.Registry,
+			func() float64 { return float64(a.lanes.regular.Within()) },
 			func() float64 { return float64(a.events.open.Load()) },
 		); err != nil {
 			return nil, err
@@ -296,12 +296,12 @@ func New(o Options) (http.Handler, error) {
 			return nil, fmt.Errorf("register team metrics: %w", err)
 		}
 	}
-	a.rates = newRates(o.Rates, a.meter)
-	a.neighbourhood = newNeighbourhood(o.Trust)
+	a.rateLimiter = newRateLimiter(o.Rates, a.metrics)
+	a.peers = newPeers(o.Trust)
 	if o.Stopping.Done() != nil { // otherwise the goroutine would leak
 		go a.ledger.Follow(o.Stopping, func() *store.State { return o.Cluster.View(0) })
 	}
 	routes := a.router()
-	a.open(routes)
+	a.startServing(routes)
 	return routes, nil
 }

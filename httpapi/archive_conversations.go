@@ -18,65 +18,65 @@ import (
 )
 
 const (
-	// archivistName is the actor that deletes archived conversations.
-	archivistName = "system:retention"
+	// archiverActor is the actor that deletes archived conversations.
+	archiverActor = "system:retention"
 
-	// archivedAtOnce is the maximum number of conversations per archive file. A smaller batch is
+	// maxConversationsPerArchive is the maximum number of conversations per archive file. A smaller batch is
 	// written once its oldest conversation has waited for archiveTimeout.
-	archivedAtOnce = 10_000
-	archiveTimeout = 24 * time.Hour
+	maxConversationsPerArchive = 10_000
+	archiveTimeout             = 24 * time.Hour
 
-	// archiveRest is the interval between scans, extended so that scanning takes at most
-	// 1/archiveShare of the time. archiveRetry is the delay after a failure, and forgetPause the
+	// archiveInterval is the interval between scans, extended so that scanning takes at most
+	// 1/archiveShare of the time. archiveRetry is the delay after a failure, and deletePause the
 	// delay between delete commands.
-	archiveRest  = time.Minute
-	archiveShare = 100
-	archiveRetry = 5 * time.Minute
-	forgetPause  = 20 * time.Millisecond
+	archiveInterval = time.Minute
+	archiveShare    = 100
+	archiveRetry    = 5 * time.Minute
+	deletePause     = 20 * time.Millisecond
 )
 
-// A KeepCopies durably and atomically stores the output of write, which describes conversations
+// A StoreArchive durably and atomically stores the output of write, which describes conversations
 // of v. It may call write more than once.
-type KeepCopies func(ctx context.Context, v *store.State, write func(io.Writer) error) error
+type StoreArchive func(ctx context.Context, v *store.State, write func(io.Writer) error) error
 
 // ArchiveConversations archives expired closed conversations and then deletes them, if the
 // retention settings ask for archiving. It works only while this node is the leader. If the
 // leader stops between the two steps, the next leader archives the same conversations again. It
 // uses the Cluster, Logger and Timeout of o, and returns when ctx ends. Each node runs it once,
 // in its own goroutine.
-func ArchiveConversations(ctx context.Context, o Options, node leaderloop.Node, keep KeepCopies) {
-	leaderloop.Do(ctx, node, leaderloop.Duty{Look: newArchivist(o, keep).look})
+func ArchiveConversations(ctx context.Context, o Options, node leaderloop.Node, keep StoreArchive) {
+	leaderloop.Do(ctx, node, leaderloop.Duty{Look: newArchiver(o, keep).runOnce})
 }
 
-// An archivist is not safe for concurrent use.
-type archivist struct {
+// An archiver is not safe for concurrent use.
+type archiver struct {
 	cluster Cluster
 	log     hclog.Logger
 	timeout time.Duration
-	keep    KeepCopies
+	store   StoreArchive
 
-	// copied lists the conversations in the last file that are not deleted yet. It stays valid
+	// archived lists the conversations in the last file that are not deleted yet. It stays valid
 	// across leader changes, because a conversation that has changed since is not deleted.
-	copied []fsm.ArchivedConversation
+	archived []fsm.ArchivedConversation
 }
 
-func newArchivist(o Options, keep KeepCopies) *archivist {
-	a := &archivist{cluster: o.Cluster, log: o.Logger, timeout: cmp.Or(o.Timeout, DefaultTimeout), keep: keep}
+func newArchiver(o Options, keep StoreArchive) *archiver {
+	a := &archiver{cluster: o.Cluster, log: o.Logger, timeout: cmp.Or(o.Timeout, DefaultTimeout), store: keep}
 	if a.log == nil {
 		a.log = hclog.NewNullLogger()
 	}
 	return a
 }
 
-// look archives the next batch, if one is due.
-func (a *archivist) look(ctx context.Context) (rest time.Duration) {
-	if len(a.copied) == 0 {
+// runOnce archives the next batch, if one is due.
+func (a *archiver) runOnce(ctx context.Context) (rest time.Duration) {
+	if len(a.archived) == 0 {
 		began, v := time.Now(), a.cluster.View(0)
-		list := leaversOf(v)
+		list := conversationsToArchive(v)
 		if len(list) == 0 {
-			return max(archiveRest, archiveShare*time.Since(began))
+			return max(archiveInterval, archiveShare*time.Since(began))
 		}
-		err := a.keep(ctx, v, func(w io.Writer) error { return writeConversations(w, v, list) })
+		err := a.store(ctx, v, func(w io.Writer) error { return writeConversations(w, v, list) })
 		switch {
 		case ctx.Err() != nil:
 			return 0
@@ -85,13 +85,13 @@ func (a *archivist) look(ctx context.Context) (rest time.Duration) {
 			return archiveRetry
 		}
 		a.log.Info("archived expired conversations; deleting them", "conversations", len(list))
-		a.copied = list
+		a.archived = list
 	}
-	return a.forget(ctx)
+	return a.deleteArchived(ctx)
 }
 
-// leaversOf returns the conversations for the next archive file, or nil if none is due.
-func leaversOf(v *store.State) (list []fsm.ArchivedConversation) {
+// conversationsToArchive returns the conversations for the next archive file, or nil if none is due.
+func conversationsToArchive(v *store.State) (list []fsm.ArchivedConversation) {
 	if !v.Settings.Retention.Archived {
 		return nil
 	}
@@ -100,7 +100,7 @@ func leaversOf(v *store.State) (list []fsm.ArchivedConversation) {
 		if len(list) == 0 {
 			waitsMs = v.NowMs - row.ActivityMs() - v.Settings.Retention.LifeMs()
 		}
-		if list = append(list, fsm.Archived(row)); len(list) == archivedAtOnce {
+		if list = append(list, fsm.Archived(row)); len(list) == maxConversationsPerArchive {
 			return list
 		}
 	}
@@ -110,29 +110,29 @@ func leaversOf(v *store.State) (list []fsm.ArchivedConversation) {
 	return list
 }
 
-// forget deletes the archived conversations in small batches, so that client commands can
+// deleteArchived deletes the archived conversations in small batches, so that client commands can
 // interleave.
-func (a *archivist) forget(ctx context.Context) (rest time.Duration) {
-	for len(a.copied) > 0 {
-		some := a.copied[:min(len(a.copied), fsm.MaxArchived)]
+func (a *archiver) deleteArchived(ctx context.Context) (rest time.Duration) {
+	for len(a.archived) > 0 {
+		some := a.archived[:min(len(a.archived), fsm.MaxArchived)]
 		if err := a.propose(ctx, fsm.ForgetArchived{Conversations: some}); err != nil {
 			a.log.Debug("archived conversations are not deleted yet", "error", err)
-			return archiveRest
+			return archiveInterval
 		}
-		a.copied = a.copied[len(some):]
+		a.archived = a.archived[len(some):]
 		select {
 		case <-ctx.Done():
 			return 0
-		case <-time.After(forgetPause):
+		case <-time.After(deletePause):
 		}
 	}
 	return 0
 }
 
-func (a *archivist) propose(ctx context.Context, c fsm.Command) error {
+func (a *archiver) propose(ctx context.Context, c fsm.Command) error {
 	ctx, cancel := context.WithTimeout(context.WithValue(ctx, operatorKey{}, true), a.timeout)
 	defer cancel()
-	out, _, err := a.cluster.Propose(ctx, ofNode(c, archivistName))
+	out, _, err := a.cluster.Propose(ctx, newNodeItem(c, archiverActor))
 	if err == nil && out.Rejection != nil {
 		err = out.Rejection
 	}
@@ -143,14 +143,14 @@ func (a *archivist) propose(ctx context.Context, c fsm.Command) error {
 // because erasing a contact does not change archives.
 type archivedView struct {
 	conversationView
-	Attributes *leftOut       `json:"attributes,omitempty"`
-	Followers  *leftOut       `json:"followers,omitempty"`
+	Attributes *omittedField  `json:"attributes,omitempty"`
+	Followers  *omittedField  `json:"followers,omitempty"`
 	Decisions  []decisionView `json:"decisions"`           // The retained decisions, oldest first.
 	Truncated  bool           `json:"truncated,omitempty"` // Whether older decisions are no longer retained.
 }
 
-// leftOut marks a field that is always nil and hides the embedded view's field of the same name.
-type leftOut struct{}
+// omittedField marks a field that is always nil and hides the embedded view's field of the same name.
+type omittedField struct{}
 
 func viewArchived(v *store.State, row store.Conversation) archivedView {
 	view := archivedView{conversationView: viewConversation(v, row), Decisions: []decisionView{}, Truncated: store.Truncated(v, row)}

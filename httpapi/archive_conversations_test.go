@@ -15,14 +15,14 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// An attic keeps copies in memory.
-type attic struct {
+// An memoryArchive keeps copies in memory.
+type memoryArchive struct {
 	files  []string
 	during func() // happens when a copy has been written, before anything is forgotten
 	fail   error
 }
 
-func (a *attic) keep(_ context.Context, _ *store.State, write func(io.Writer) error) error {
+func (a *memoryArchive) store(_ context.Context, _ *store.State, write func(io.Writer) error) error {
 	var b bytes.Buffer
 	if err := write(&b); err != nil || a.fail != nil {
 		return errors.Join(err, a.fail)
@@ -35,7 +35,7 @@ func (a *attic) keep(_ context.Context, _ *store.State, write func(io.Writer) er
 }
 
 // ids returns the conversations in the newest file.
-func (a *attic) ids(t *testing.T) (ids string) {
+func (a *memoryArchive) ids(t *testing.T) (ids string) {
 	t.Helper()
 	for line := range strings.Lines(a.files[len(a.files)-1]) {
 		var row struct{ ID string }
@@ -47,27 +47,27 @@ func (a *attic) ids(t *testing.T) (ids string) {
 	return ids
 }
 
-// closedLongAgo returns a cluster with conversations a, b and c, which were closed over a week ago
+// newClusterWithExpiredConversations returns a cluster with conversations a, b and c, which were closed over a week ago
 // and may go once there is a copy.
-func closedLongAgo(t *testing.T) (*machine, http.Handler) {
+func newClusterWithExpiredConversations(t *testing.T) (*fakeCluster, http.Handler) {
 	t.Helper()
-	m := newMachine(t)
+	m := newFakeCluster(t)
 	h := newHandler(t, m)
-	do(h, "PUT", "/v1/inboxes/sms", `{"name":"SMS"}`)
+	doRequest(h, "PUT", "/v1/inboxes/sms", `{"name":"SMS"}`)
 	for _, id := range []string{"a", "b", "c"} {
-		do(h, "POST", "/v1/conversations", `{"id":"`+id+`","inbox":"sms","from":{"address":"+15550111"}}`)
-		do(h, "POST", "/v1/conversations/"+id+"/close", "")
+		doRequest(h, "POST", "/v1/conversations", `{"id":"`+id+`","inbox":"sms","from":{"address":"+15550111"}}`)
+		doRequest(h, "POST", "/v1/conversations/"+id+"/close", "")
 	}
-	if r := do(h, "PUT", "/v1/cluster/retention", `{"closed_days":7}`); r.status != 201 {
+	if r := doRequest(h, "PUT", "/v1/cluster/retention", `{"closed_days":7}`); r.status != 201 {
 		t.Fatalf("%d %s", r.status, r.body)
 	}
-	m.pass(8*24*time.Hour + time.Hour)
+	m.advanceTime(8*24*time.Hour + time.Hour)
 	m.apply()
 	return m, h
 }
 
-// left returns which of the conversations there still are.
-func left(m *machine) (ids string) {
+// remainingConversations returns which of the conversations there still are.
+func remainingConversations(m *fakeCluster) (ids string) {
 	for row := range m.View(0).Conversations.All() {
 		ids += string(row.ID)
 	}
@@ -77,20 +77,20 @@ func left(m *machine) (ids string) {
 // TestArchiveConversations: each is copied and then forgotten; what changes in between stays, and
 // is copied again as it is then.
 func TestArchiveConversations(t *testing.T) {
-	m, h := closedLongAgo(t)
-	to := &attic{during: func() { do(h, "PUT", "/v1/conversations/b/tags/late", "") }}
-	a := newArchivist(Options{Cluster: m}, to.keep)
-	if rest := a.look(t.Context()); rest != 0 || to.ids(t) != "abc" || left(m) != "b" {
-		t.Fatalf("copied %q, left %q, rests for %v", to.ids(t), left(m), rest)
+	m, h := newClusterWithExpiredConversations(t)
+	to := &memoryArchive{during: func() { doRequest(h, "PUT", "/v1/conversations/b/tags/late", "") }}
+	a := newArchiver(Options{Cluster: m}, to.store)
+	if rest := a.runOnce(t.Context()); rest != 0 || to.ids(t) != "abc" || remainingConversations(m) != "b" {
+		t.Fatalf("copied %q, left %q, rests for %v", to.ids(t), remainingConversations(m), rest)
 	}
-	if r := do(h, "GET", "/v1/cluster/retention", ""); !strings.Contains(r.body, `"forgotten":2,"due":1,"problem":null`) {
+	if r := doRequest(h, "GET", "/v1/cluster/retention", ""); !strings.Contains(r.body, `"forgotten":2,"due":1,"problem":null`) {
 		t.Errorf("how far it is: %s", r.body)
 	}
 	to.during = nil
-	if a.look(t.Context()); to.ids(t) != "b" || !strings.Contains(to.files[1], `"late"`) || left(m) != "" {
-		t.Errorf("copied %q again, left %q", to.ids(t), left(m))
+	if a.runOnce(t.Context()); to.ids(t) != "b" || !strings.Contains(to.files[1], `"late"`) || remainingConversations(m) != "" {
+		t.Errorf("copied %q again, left %q", to.ids(t), remainingConversations(m))
 	}
-	if rest := a.look(t.Context()); rest < archiveRest || len(to.files) != 2 {
+	if rest := a.runOnce(t.Context()); rest < archiveInterval || len(to.files) != 2 {
 		t.Errorf("with nothing to do it rests for %v, and there are %d files", rest, len(to.files))
 	}
 }
@@ -98,30 +98,30 @@ func TestArchiveConversations(t *testing.T) {
 // TestArchiveWaits: a file is made when it is full, or when the first conversation has waited for
 // a day; and none where no copy is wanted.
 func TestArchiveWaits(t *testing.T) {
-	m, h := closedLongAgo(t)
-	do(h, "PUT", "/v1/cluster/retention", `{"closed_days":8}`)
-	if list := leaversOf(m.View(0)); len(list) != 0 {
+	m, h := newClusterWithExpiredConversations(t)
+	doRequest(h, "PUT", "/v1/cluster/retention", `{"closed_days":8}`)
+	if list := conversationsToArchive(m.View(0)); len(list) != 0 {
 		t.Errorf("%d are copied before the day is over", len(list))
 	}
-	do(h, "PUT", "/v1/cluster/retention", `{"closed_days":7}`)
-	if list := leaversOf(m.View(0)); len(list) != 3 {
+	doRequest(h, "PUT", "/v1/cluster/retention", `{"closed_days":7}`)
+	if list := conversationsToArchive(m.View(0)); len(list) != 3 {
 		t.Errorf("%d are copied when it is", len(list))
 	}
-	do(h, "PUT", "/v1/cluster/retention", `{"closed_days":null}`)
-	if list := leaversOf(m.View(0)); len(list) != 0 {
+	doRequest(h, "PUT", "/v1/cluster/retention", `{"closed_days":null}`)
+	if list := conversationsToArchive(m.View(0)); len(list) != 0 {
 		t.Errorf("%d are copied that stay for ever", len(list))
 	}
 }
 
 // TestArchiveFails: without a copy nothing is forgotten.
 func TestArchiveFails(t *testing.T) {
-	m, h := closedLongAgo(t)
-	a := newArchivist(Options{Cluster: m}, (&attic{fail: errors.New("the place is full")}).keep)
-	if rest := a.look(t.Context()); rest != archiveRetry || left(m) != "abc" {
-		t.Errorf("left %q, and it rests for %v", left(m), rest)
+	m, h := newClusterWithExpiredConversations(t)
+	a := newArchiver(Options{Cluster: m}, (&memoryArchive{fail: errors.New("the place is full")}).store)
+	if rest := a.runOnce(t.Context()); rest != archiveRetry || remainingConversations(m) != "abc" {
+		t.Errorf("left %q, and it rests for %v", remainingConversations(m), rest)
 	}
 	m.nodes = []NodeStatus{{ID: "n1", Leader: true, NodeCondition: NodeCondition{NodeProcess: NodeProcess{}.WithBackups(0, 0, "", "the place is full")}}}
-	if r := do(h, "GET", "/v1/cluster/retention", ""); !strings.Contains(r.body, `"due":3,"problem":"the place is full"`) {
+	if r := doRequest(h, "GET", "/v1/cluster/retention", ""); !strings.Contains(r.body, `"due":3,"problem":"the place is full"`) {
 		t.Errorf("it says %s", r.body)
 	}
 }
@@ -129,27 +129,27 @@ func TestArchiveFails(t *testing.T) {
 // TestArchiveUnderTwoLeaders: where the first is lost between copying and forgetting, the next
 // copies again, and what the first still believes does no harm.
 func TestArchiveUnderTwoLeaders(t *testing.T) {
-	m, h := closedLongAgo(t)
-	to := &attic{during: func() { m.fail = trouble{"no_leader", "rejected", 0} }}
-	first := newArchivist(Options{Cluster: m}, to.keep)
-	if rest := first.look(t.Context()); rest != archiveRest || left(m) != "abc" || len(first.copied) != 3 {
-		t.Fatalf("left %q, and it rests for %v", left(m), rest)
+	m, h := newClusterWithExpiredConversations(t)
+	to := &memoryArchive{during: func() { m.fail = unavailableError{"no_leader", "rejected", 0} }}
+	first := newArchiver(Options{Cluster: m}, to.store)
+	if rest := first.runOnce(t.Context()); rest != archiveInterval || remainingConversations(m) != "abc" || len(first.archived) != 3 {
+		t.Fatalf("left %q, and it rests for %v", remainingConversations(m), rest)
 	}
-	do(h, "POST", "/v1/conversations/c/reopen", "")
+	doRequest(h, "POST", "/v1/conversations/c/reopen", "")
 	to.during = nil
-	next := newArchivist(Options{Cluster: m}, to.keep)
-	if next.look(t.Context()); to.ids(t) != "ab" || left(m) != "c" {
-		t.Errorf("the next one copied %q, and left %q", to.ids(t), left(m))
+	next := newArchiver(Options{Cluster: m}, to.store)
+	if next.runOnce(t.Context()); to.ids(t) != "ab" || remainingConversations(m) != "c" {
+		t.Errorf("the next one copied %q, and left %q", to.ids(t), remainingConversations(m))
 	}
-	if first.look(t.Context()); len(to.files) != 2 || left(m) != "c" {
-		t.Errorf("the first one made %d files in all, and left %q", len(to.files), left(m))
+	if first.runOnce(t.Context()); len(to.files) != 2 || remainingConversations(m) != "c" {
+		t.Errorf("the first one made %d files in all, and left %q", len(to.files), remainingConversations(m))
 	}
 }
 
-// TestArchivedPerson: a copy tells no more of its contact than is left when she is erased.
-func TestArchivedPerson(t *testing.T) {
+// TestArchiveOmitsContactData: a copy tells no more of its contact than is left when she is erased.
+func TestArchiveOmitsContactData(t *testing.T) {
 	const person = "Zyxwvut"
-	m := newMachine(t)
+	m := newFakeCluster(t)
 	h := newHandler(t, m)
 	for _, step := range [][3]string{
 		{"PUT", "/v1/agents/ben", `{"name":"Ben"}`},
@@ -163,11 +163,11 @@ func TestArchivedPerson(t *testing.T) {
 		{"PUT", "/v1/conversations/c/assignee", `{"agent":"eve","reason":"` + person + ` asked for her"}`},
 		{"POST", "/v1/conversations/c/close", ``},
 	} {
-		if r := do(h, step[0], step[1], step[2]); r.status > 201 {
+		if r := doRequest(h, step[0], step[1], step[2]); r.status > 201 {
 			t.Fatalf("%v: %s", step, r.body)
 		}
 	}
-	told := func() map[string]any {
+	reported := func() map[string]any {
 		t.Helper()
 		v := m.View(0)
 		row, _ := v.Conversations.ByID("c")
@@ -182,17 +182,17 @@ func TestArchivedPerson(t *testing.T) {
 		delete(fields, "revision")
 		return fields
 	}
-	before := told()
-	if shown := do(h, "GET", "/v1/conversations/c", ""); !strings.Contains(shown.body, person) || !strings.Contains(shown.body, `"followers":["eve"]`) {
+	before := reported()
+	if shown := doRequest(h, "GET", "/v1/conversations/c", ""); !strings.Contains(shown.body, person) || !strings.Contains(shown.body, `"followers":["eve"]`) {
 		t.Fatalf("nothing could be left out of %s", shown.body)
 	}
 	if decisions, _ := before["decisions"].([]any); len(decisions) == 0 || before["contact"] != "p" || before["assignee"] != "eve" {
 		t.Errorf("it has lost what matters: %v", before)
 	}
-	if r := do(h, "POST", "/v1/contacts/p/erase", ""); r.status != 200 {
+	if r := doRequest(h, "POST", "/v1/contacts/p/erase", ""); r.status != 200 {
 		t.Fatal(r.body)
 	}
-	after := told()
+	after := reported()
 	for field, value := range before {
 		a, errA := json.Marshal(value)
 		b, errB := json.Marshal(after[field])

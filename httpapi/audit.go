@@ -48,7 +48,7 @@ func hasSignedIn(p Principal) bool { return p.session == nil && strings.HasPrefi
 
 // isAudited reports whether a response is recorded. Changes, sign-ins, snapshot downloads and
 // denied requests are. Rate-limited requests are not, because they were never processed.
-func isAudited(c *call, status int) bool {
+func isAudited(c *request, status int) bool {
 	if c.route.permission == "cluster.snapshot" || c.route.path == openid.CallbackPath {
 		return true
 	}
@@ -58,16 +58,16 @@ func isAudited(c *call, status int) bool {
 	case http.StatusTooManyRequests:
 		return false
 	}
-	return c.route.changes() || hasSignedIn(c.principal)
+	return c.route.isWrite() || hasSignedIn(c.principal)
 }
 
-// note records a completed request.
-func (u *auditor) note(header http.Header, r *http.Request, c *call, got answer) {
+// record records a completed request.
+func (u *auditor) record(header http.Header, r *http.Request, c *request, got response) {
 	if u == nil || !isAudited(c, got.status) {
 		return
 	}
-	v := u.api.authState.view()
-	e := audit.Entry{Outcome: auditOutcome(c, got), Status: got.status, Request: audit.Request{Method: c.route.method, Route: c.route.path, Replayed: got.replayed, Change: c.audited},
+	v := u.api.auth.view()
+	e := audit.Entry{Outcome: auditOutcome(c, got), Status: got.status, Request: audit.Request{Method: c.route.method, Route: c.route.path, Replayed: got.replayed, Change: c.auditDetail},
 		Caller: audit.Caller{Actor: auditActor(v, c.principal.Name), Via: c.principal.Via, Address: fullAddress(r)}}
 	if p, ok := got.body.(*problem); ok {
 		e.Code = p.body.Code
@@ -83,12 +83,12 @@ func (u *auditor) note(header http.Header, r *http.Request, c *call, got answer)
 	if vars == nil { // rejected before the path was parsed
 		vars = mux.Vars(r)
 	}
-	e.IDs = concealAll(v.ClusterID, vars)
+	e.IDs = concealPathVariables(v.ClusterID, vars)
 	u.log.Write(e)
 }
 
-// concealAll applies audit.Conceal to path variables. It returns vars itself if none changes.
-func concealAll(salt string, vars map[string]string) map[string]string {
+// concealPathVariables applies audit.Conceal to path variables. It returns vars itself if none changes.
+func concealPathVariables(salt string, vars map[string]string) map[string]string {
 	if len(vars) == 0 {
 		return nil
 	}
@@ -102,7 +102,7 @@ func concealAll(salt string, vars map[string]string) map[string]string {
 	return shown
 }
 
-func auditOutcome(c *call, got answer) string {
+func auditOutcome(c *request, got response) string {
 	switch {
 	case c.route.path == openid.CallbackPath && !hasSignedIn(c.principal): // a failed SSO sign-in is also a redirect
 		return audit.Refused
@@ -117,7 +117,7 @@ func auditOutcome(c *call, got answer) string {
 // auditActor returns the actor name to record. Known agents appear verbatim, even if the id is
 // an email address. Other names are chosen by the caller, so they pass through audit.Conceal.
 func auditActor(v *store.State, name string) string {
-	kind, id, _ := strings.Cut(cmp.Or(name, anonymous), ":")
+	kind, id, _ := strings.Cut(cmp.Or(name, anonymousActor), ":")
 	if _, known := store.EverAgent(v, store.AgentID(id)); kind == "agent" && known {
 		return name
 	}

@@ -22,7 +22,7 @@ func BenchmarkAudit(b *testing.B) {
 	defer log.Close()
 	var handlers []http.Handler
 	for _, l := range []AuditLog{nil, log} {
-		h, err := New(Options{Cluster: newMachine(b), Audit: l})
+		h, err := New(Options{Cluster: newFakeCluster(b), Audit: l})
 		if err != nil {
 			b.Fatal(err)
 		}
@@ -33,7 +33,7 @@ func BenchmarkAudit(b *testing.B) {
 		for k := range handlers {
 			k = (k + i) % 2
 			began := time.Now()
-			r := do(handlers[k], http.MethodPut, "/v1/agents/a"+strconv.Itoa(i%100), `{"name":"A"}`)
+			r := doRequest(handlers[k], http.MethodPut, "/v1/agents/a"+strconv.Itoa(i%100), `{"name":"A"}`)
 			took[k] = append(took[k], time.Since(began))
 			if r.status >= http.StatusBadRequest {
 				b.Fatal(r.status, r.body)

@@ -12,15 +12,15 @@ import (
 	"github.com/rondohq/rondo/httpapi/auth/audit"
 )
 
-// newAudited is a cluster that controls access, and keeps an audit log.
-func newAudited(t *testing.T) guarded {
+// newAuditedAPI is a cluster that controls access, and keeps an audit log.
+func newAuditedAPI(t *testing.T) securedAPI {
 	t.Helper()
 	log, err := audit.Open(audit.Options{Dir: filepath.Join(t.TempDir(), "audit"), Node: "n1", Rule: func() audit.Rule { return audit.Rule{} }})
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(log.Close)
-	return newGuardedBy(t, func(m *machine) http.Handler {
+	return newSecuredAPIWith(t, func(m *fakeCluster) http.Handler {
 		h, err := New(Options{Cluster: m, Version: "test", Audit: log})
 		if err != nil {
 			t.Fatal(err)
@@ -29,10 +29,10 @@ func newAudited(t *testing.T) guarded {
 	})
 }
 
-// lines asks for the audit log as lines.
-func (g guarded) lines(t *testing.T, query string) (list []audit.Entry) {
+// auditEntries asks for the audit log as lines.
+func (g securedAPI) auditEntries(t *testing.T, query string) (list []audit.Entry) {
 	t.Helper()
-	r := g.ask("auditor", "GET", "/v1/audit"+query, "", "Accept", "application/x-ndjson")
+	r := g.request("auditor", "GET", "/v1/audit"+query, "", "Accept", "application/x-ndjson")
 	if r.status != 200 || r.header.Get("Content-Type") != "application/x-ndjson" {
 		t.Fatalf("%d %s", r.status, r.body)
 	}
@@ -49,8 +49,8 @@ func (g guarded) lines(t *testing.T, query string) (list []audit.Entry) {
 // TestAudit: changes and refused attempts have a line that says who asked, and reads that
 // succeed have none.
 func TestAudit(t *testing.T) {
-	g := newAudited(t)
-	before := len(g.lines(t, ""))
+	g := newAuditedAPI(t)
+	before := len(g.auditEntries(t, ""))
 	for _, test := range []struct {
 		role, method, path, body string
 		headers                  []string
@@ -74,8 +74,8 @@ func TestAudit(t *testing.T) {
 		{"", "GET", "/livez", "", nil, ""},
 		{"admin", "GET", "/v1/agents?nmae=x", "", nil, ""},
 	} {
-		g.ask(test.role, test.method, test.path, test.body, test.headers...)
-		list := g.lines(t, "")
+		g.request(test.role, test.method, test.path, test.body, test.headers...)
+		list := g.auditEntries(t, "")
 		got := ""
 		if len(list) > before {
 			e := list[before]
@@ -95,35 +95,35 @@ func TestAudit(t *testing.T) {
 // TestAuditKeys: a call that was repeated has the same key, and says so; what looks like an
 // address is a hash.
 func TestAuditKeys(t *testing.T) {
-	g := newAudited(t)
+	g := newAuditedAPI(t)
 	for range 2 {
-		g.ask("admin", "PUT", "/v1/contacts/ann@example.com", `{"name":"Ann"}`, keyHeader, "k1")
+		g.request("admin", "PUT", "/v1/contacts/ann@example.com", `{"name":"Ann"}`, idempotencyKeyHeader, "k1")
 	}
-	list := g.lines(t, "?actor=system:admin")
+	list := g.auditEntries(t, "?actor=system:admin")
 	if len(list) != 2 || list[0].Key != "k1" || list[1].Key != "k1" || list[0].Replayed || !list[1].Replayed {
 		t.Fatalf("%+v", list)
 	}
 	if id := list[0].IDs["id"]; !strings.HasPrefix(id, audit.Hashed) || id != list[1].IDs["id"] {
 		t.Errorf("the id is %q", id)
 	}
-	g.ask("admin", "PUT", "/v1/agents/ben@example.com", `{"name":"Ben"}`)
-	g.ask("agent", "PUT", "/v1/agents/ben@example.com/presence", `{"status":"available"}`, actorHeader, "agent:ben@example.com")
-	if list := g.lines(t, "?actor=agent:ben@example.com"); len(list) != 1 || list[0].Actor != "agent:ben@example.com" {
+	g.request("admin", "PUT", "/v1/agents/ben@example.com", `{"name":"Ben"}`)
+	g.request("agent", "PUT", "/v1/agents/ben@example.com/presence", `{"status":"available"}`, actorHeader, "agent:ben@example.com")
+	if list := g.auditEntries(t, "?actor=agent:ben@example.com"); len(list) != 1 || list[0].Actor != "agent:ben@example.com" {
 		t.Errorf("of a colleague with an address: %+v", list)
 	}
 }
 
 // TestAuditPages: the pages of the log are all of it, each line once.
 func TestAuditPages(t *testing.T) {
-	g := newAudited(t)
+	g := newAuditedAPI(t)
 	for i := range 12 {
-		g.must(t, "admin", "PUT", "/v1/agents/a"+strconv.Itoa(i), `{"name":"A"}`)
+		g.mustRequest(t, "admin", "PUT", "/v1/agents/a"+strconv.Itoa(i), `{"name":"A"}`)
 	}
-	all := g.lines(t, "?since=1h&outcome=done")
+	all := g.auditEntries(t, "?since=1h&outcome=done")
 	var keys []string
 	token := ""
 	for range 20 {
-		r := g.ask("admin", "GET", "/v1/audit?since=1h&outcome=done&limit=5"+token, "")
+		r := g.request("admin", "GET", "/v1/audit?since=1h&outcome=done&limit=5"+token, "")
 		var page struct {
 			Items []audit.Entry
 			Next  *string `json:"next_page_token"`
@@ -147,15 +147,15 @@ func TestAuditPages(t *testing.T) {
 			t.Errorf("line %d is %s, want %s", i, keys[i], e.Key)
 		}
 	}
-	if n := len(g.lines(t, "?limit=3")); n != 3 {
+	if n := len(g.auditEntries(t, "?limit=3")); n != 3 {
 		t.Errorf("%d lines, want 3", n)
 	}
 	for query, want := range map[string]string{"since=soon": "since", "until=1y": "until", "actor=ana": "actor", "outcome=good": "outcome", "limit=201": "limit", "page_token=x": "page_token", "who=ana": "who"} {
-		if r := g.ask("admin", "GET", "/v1/audit?"+query, ""); r.status != 400 || !strings.Contains(r.body, `"parameter":"`+want+`"`) {
+		if r := g.request("admin", "GET", "/v1/audit?"+query, ""); r.status != 400 || !strings.Contains(r.body, `"parameter":"`+want+`"`) {
 			t.Errorf("%s: %d %s", query, r.status, r.body)
 		}
 	}
-	if r := g.ask("operator", "GET", "/v1/audit", ""); r.status != 403 {
+	if r := g.request("operator", "GET", "/v1/audit", ""); r.status != 403 {
 		t.Errorf("an operator reads it: %d %s", r.status, r.body)
 	}
 }
@@ -163,14 +163,14 @@ func TestAuditPages(t *testing.T) {
 // TestAuditSignIn: who signs in has a line with her name, and so has a wrong password, without
 // what was typed.
 func TestAuditSignIn(t *testing.T) {
-	g := newAudited(t)
+	g := newAuditedAPI(t)
 	b := &browser{t: t, h: g.handler}
-	b.must("POST", "/v1/password", fmt.Sprintf(`{"secret":%q,"password":%q}`, b.invited(g, "mallory"), annsPassword))
-	before := len(g.lines(t, ""))
+	b.mustRequest("POST", "/v1/password", fmt.Sprintf(`{"secret":%q,"password":%q}`, b.invite(g, "mallory"), annsPassword))
+	before := len(g.auditEntries(t, ""))
 	in, _ := b.signIn("mallory", annsPassword)
-	in.must("PUT", "/v1/agents/mallory/presence", `{"status":"available"}`)
+	in.mustRequest("PUT", "/v1/agents/mallory/presence", `{"status":"available"}`)
 	b.signIn("mallory", "plum jam on Sundays")
-	list := g.lines(t, "")[before:]
+	list := g.auditEntries(t, "")[before:]
 	if len(list) != 3 || list[0].Actor != "agent:mallory" || !strings.HasPrefix(list[0].Via, "session:") || list[0].Outcome != audit.Done ||
 		list[1].Via != list[0].Via || list[2].Code != "wrong_password" || list[2].Outcome != audit.Refused {
 		t.Errorf("%+v", list)

@@ -19,18 +19,18 @@ import (
 )
 
 const (
-	// knownFor is the maximum age of the view used for authentication. Taking a view per request
+	// maxAuthViewAge is the maximum age of the view used for authentication. Taking a view per request
 	// would slow down writes, because each view clones the state.
-	knownFor = 100 * time.Millisecond
+	maxAuthViewAge = 100 * time.Millisecond
 
-	// useNoted and sessionNoted are the intervals at which use of a token and of a session is
-	// recorded in the cluster. A session can therefore expire up to sessionNoted before its
+	// tokenUseInterval and sessionUseInterval are the intervals at which use of a token and of a session is
+	// recorded in the cluster. A session can therefore expire up to sessionUseInterval before its
 	// 12-hour idle timeout.
-	useNoted     = time.Hour
-	sessionNoted = 10 * time.Minute
+	tokenUseInterval   = time.Hour
+	sessionUseInterval = 10 * time.Minute
 
-	maxStrangers   = 1000
-	strangersAfter = 24 * time.Hour // retention of unauthenticated callers
+	maxAnonymousClients      = 1000
+	anonymousClientRetention = 24 * time.Hour // retention of unauthenticated callers
 )
 
 // AccessOptions configure which requests this node accepts. Cluster settings take precedence.
@@ -73,48 +73,48 @@ func MonitorsOf(v *store.State) Monitors {
 	return list
 }
 
-// authState is a node's authentication state.
-type authState struct {
-	api   *api
-	touch touch
+// authenticator is a node's authentication state.
+type authenticator struct {
+	api       *api
+	freshness freshnessChecker
 	AccessOptions
 
 	passwords *password.Hasher
-	company   *openid.Provider // SSO provider; nil: passwords only
+	sso       *openid.Provider // SSO provider; nil: passwords only
 
-	mu        sync.Mutex
-	state     *store.State
-	recalled  Monitors // see Recall; read before state, so that a nil list never comes with an outdated state
-	at        time.Time
-	noted     map[string]time.Time // when use of a token or session was last recorded, by Via
-	strangers map[caller]time.Time // latest request of each caller without a token
+	mu               sync.Mutex
+	state            *store.State
+	recalled         Monitors // see Recall; read before state, so that a nil list never comes with an outdated state
+	at               time.Time
+	useRecordedAt    map[string]time.Time          // when use of a token or session was last recorded, by Via
+	anonymousClients map[anonymousClient]time.Time // latest request of each caller without a token
 }
 
-// A caller identifies a client without a token while access control is off.
-type caller struct{ address, actor, program string }
+// A anonymousClient identifies a client without a token while access control is off.
+type anonymousClient struct{ address, actor, program string }
 
-func newAuthState(a *api, o AccessOptions) *authState {
-	return &authState{api: a, AccessOptions: o, passwords: password.NewHasher(), noted: map[string]time.Time{}, strangers: map[caller]time.Time{}}
+func newAuthenticator(a *api, o AccessOptions) *authenticator {
+	return &authenticator{api: a, AccessOptions: o, passwords: password.NewHasher(), useRecordedAt: map[string]time.Time{}, anonymousClients: map[anonymousClient]time.Time{}}
 }
 
-// view returns a state no older than knownFor.
-func (d *authState) view() *store.State {
-	v, _ := d.known()
+// view returns a state no older than maxAuthViewAge.
+func (d *authenticator) view() *store.State {
+	v, _ := d.viewAndMonitors()
 	return v
 }
 
-// controlled reports whether access control is on, in the view or in a later state that the node
+// isAccessControlled reports whether access control is on, in the view or in a later state that the node
 // had before its restart.
-func (d *authState) controlled() bool {
-	v, recalled := d.known()
+func (d *authenticator) isAccessControlled() bool {
+	v, recalled := d.viewAndMonitors()
 	return v.Settings.Access || recalled != nil
 }
 
-// known returns the view, and the result of Recall that belongs to it.
-func (d *authState) known() (*store.State, Monitors) {
+// viewAndMonitors returns the view, and the result of Recall that belongs to it.
+func (d *authenticator) viewAndMonitors() (*store.State, Monitors) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	if now := time.Now(); d.state == nil || now.Sub(d.at) > knownFor {
+	if now := time.Now(); d.state == nil || now.Sub(d.at) > maxAuthViewAge {
 		before := d.state
 		if d.Recall != nil {
 			d.recalled = d.Recall()
@@ -127,56 +127,56 @@ func (d *authState) known() (*store.State, Monitors) {
 	return d.state, d.recalled
 }
 
-// newest returns the current local state.
-func (d *authState) newest() *store.State {
-	d.forget()
+// localState returns the current local state.
+func (d *authenticator) localState() *store.State {
+	d.invalidate()
 	return d.view()
 }
 
-// certain returns a state that includes every acknowledged write, so that a client who signed in
+// linearizableState returns a state that includes every acknowledged write, so that a client who signed in
 // on one node can call another immediately. If the other nodes do not respond, it falls back to
 // the local state.
-func (d *authState) certain() *store.State {
-	v, _ := d.confirmed(touchTimeout)
+func (d *authenticator) linearizableState() *store.State {
+	v, _ := d.confirmedState(freshnessCheckTimeout)
 	return v
 }
 
-// confirmed is like certain, but also returns an error if the other nodes did not respond.
-func (d *authState) confirmed(within time.Duration) (*store.State, error) {
+// confirmedState is like certain, but also returns an error if the other nodes did not respond.
+func (d *authenticator) confirmedState(within time.Duration) (*store.State, error) {
 	ctx, cancel := context.WithTimeout(d.api.stopping, within)
 	defer cancel()
 	_, err := d.api.cluster.Read(ctx, false, 0)
-	return d.newest(), err
+	return d.localState(), err
 }
 
-// forget invalidates the cached view.
-func (d *authState) forget() {
+// invalidate invalidates the cached view.
+func (d *authenticator) invalidate() {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	d.at = time.Time{}
 }
 
-// noteUse periodically records in the cluster that a token or session is in use.
-func (d *authState) noteUse(v *store.State, p Principal) {
-	usedMs, often := p.token.UsedMs, useNoted
+// recordUse periodically records in the cluster that a token or session is in use.
+func (d *authenticator) recordUse(v *store.State, p Principal) {
+	usedMs, often := p.token.UsedMs, tokenUseInterval
 	var note fsm.Command = fsm.NoteTokens{IDs: []store.TokenID{p.token.ID}}
 	if p.session != nil {
-		usedMs, often, note = p.session.UsedMs, sessionNoted, fsm.NoteSessions{Marks: []store.SessionMark{store.MarkOf(p.hash)}}
+		usedMs, often, note = p.session.UsedMs, sessionUseInterval, fsm.NoteSessions{Marks: []store.SessionMark{store.MarkOf(p.hash)}}
 	}
 	if v.NowMs-usedMs < often.Milliseconds() {
 		return
 	}
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	if time.Since(d.noted[p.Via]) < often {
+	if time.Since(d.useRecordedAt[p.Via]) < often {
 		return
 	}
-	maps.DeleteFunc(d.noted, func(_ string, at time.Time) bool { return time.Since(at) > useNoted })
-	d.noted[p.Via] = time.Now()
+	maps.DeleteFunc(d.useRecordedAt, func(_ string, at time.Time) bool { return time.Since(at) > tokenUseInterval })
+	d.useRecordedAt[p.Via] = time.Now()
 	go func() {
 		ctx, cancel := context.WithTimeout(d.api.stopping, d.api.timeout)
 		defer cancel()
-		if _, _, err := d.api.cluster.Propose(ctx, ofNode(note, nodePrincipal)); err != nil {
+		if _, _, err := d.api.cluster.Propose(ctx, newNodeItem(note, nodePrincipal)); err != nil {
 			d.api.log.Debug("failed to record use of a token or session", "of", p.Via, "error", err)
 		}
 	}()
@@ -185,52 +185,52 @@ func (d *authState) noteUse(v *store.State, p Principal) {
 // nodePrincipal is the actor of commands that nodes propose themselves.
 const nodePrincipal = "system:node"
 
-// ofNode wraps a command that originates on this node in an item with a generated idempotency
+// newNodeItem wraps a command that originates on this node in an item with a generated idempotency
 // key.
-func ofNode(c fsm.Command, principal string) fsm.Item {
-	return fsm.NewItem(c, principal, "", store.IdempotencyKey{Source: store.KeyMinted, Text: mintedPrefix + uuid.NewString()})
+func newNodeItem(c fsm.Command, principal string) fsm.Item {
+	return fsm.NewItem(c, principal, "", store.IdempotencyKey{Source: store.KeyMinted, Text: generatedKeyPrefix + uuid.NewString()})
 }
 
-// noteStranger records a caller without a token, so that an admin can see who access control
+// recordAnonymousClient records a caller without a token, so that an admin can see who access control
 // would lock out.
-func (d *authState) noteStranger(r *http.Request, p Principal) {
+func (d *authenticator) recordAnonymousClient(r *http.Request, p Principal) {
 	program, _, _ := strings.Cut(r.UserAgent(), " ")
-	who := caller{p.address, p.Name, clip(program)}
+	who := anonymousClient{p.address, p.Name, truncateInput(program)}
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	if _, known := d.strangers[who]; !known && len(d.strangers) >= maxStrangers {
-		d.forgetStrangers()
+	if _, known := d.anonymousClients[who]; !known && len(d.anonymousClients) >= maxAnonymousClients {
+		d.expireAnonymousClients()
 	}
-	d.strangers[who] = time.Now()
+	d.anonymousClients[who] = time.Now()
 }
 
-// forgetStrangers drops callers older than a day. If the table is still full, it drops the least
+// expireAnonymousClients drops callers older than a day. If the table is still full, it drops the least
 // recent one.
-func (d *authState) forgetStrangers() {
-	var oldest caller
-	for who, at := range d.strangers {
-		if time.Since(at) > strangersAfter {
-			delete(d.strangers, who)
-		} else if at.Before(d.strangers[oldest]) || oldest == (caller{}) {
+func (d *authenticator) expireAnonymousClients() {
+	var oldest anonymousClient
+	for who, at := range d.anonymousClients {
+		if time.Since(at) > anonymousClientRetention {
+			delete(d.anonymousClients, who)
+		} else if at.Before(d.anonymousClients[oldest]) || oldest == (anonymousClient{}) {
 			oldest = who
 		}
 	}
-	if len(d.strangers) >= maxStrangers {
-		delete(d.strangers, oldest)
+	if len(d.anonymousClients) >= maxAnonymousClients {
+		delete(d.anonymousClients, oldest)
 	}
 }
 
-// strangersNow lists the callers without a token in the last day, most recent first.
-func (d *authState) strangersNow() []strangerView {
+// recentAnonymousClients lists the callers without a token in the last day, most recent first.
+func (d *authenticator) recentAnonymousClients() []anonymousClientView {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	list := []strangerView{}
-	for who, at := range d.strangers {
-		if time.Since(at) <= strangersAfter {
-			list = append(list, strangerView{who.address, who.actor, orNull(who.program), momentOf(at.UnixMilli())})
+	list := []anonymousClientView{}
+	for who, at := range d.anonymousClients {
+		if time.Since(at) <= anonymousClientRetention {
+			list = append(list, anonymousClientView{who.address, who.actor, orNull(who.program), formatTimestamp(at.UnixMilli())})
 		}
 	}
-	slices.SortFunc(list, func(a, b strangerView) int {
+	slices.SortFunc(list, func(a, b anonymousClientView) int {
 		return cmp.Or(cmp.Compare(*b.LastAt, *a.LastAt), cmp.Compare(a.Address, b.Address), cmp.Compare(a.Actor, b.Actor))
 	})
 	return list

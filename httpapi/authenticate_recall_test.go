@@ -9,20 +9,20 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// A quorumless is a node whose linearizable reads fail.
-type quorumless struct{ *machine }
+// A clusterWithoutQuorum is a node whose linearizable reads fail.
+type clusterWithoutQuorum struct{ *fakeCluster }
 
-func (q *quorumless) Read(ctx context.Context, stale bool, index uint64) (*store.State, error) {
+func (q *clusterWithoutQuorum) Read(ctx context.Context, stale bool, index uint64) (*store.State, error) {
 	if !stale {
 		return nil, errors.New("no quorum")
 	}
-	return q.machine.Read(ctx, stale, index)
+	return q.fakeCluster.Read(ctx, stale, index)
 }
 
 // TestRevokedTokenStaysRevokedAfterARestart: the state, as from an old snapshot, still has a token
 // that the node's record omits.
 func TestRevokedTokenStaysRevokedAfterARestart(t *testing.T) {
-	g := newGuarded(t)
+	g := newSecuredAPI(t)
 	record := MonitorsOf(g.View(0))
 	for hash, id := range record {
 		if id == "operator" {
@@ -30,12 +30,12 @@ func TestRevokedTokenStaysRevokedAfterARestart(t *testing.T) {
 		}
 	}
 	var err error
-	g.handler, err = New(Options{Cluster: &quorumless{g.machine}, Access: AccessOptions{Recall: func() Monitors { return record }}})
+	g.handler, err = New(Options{Cluster: &clusterWithoutQuorum{g.fakeCluster}, Access: AccessOptions{Recall: func() Monitors { return record }}})
 	if err != nil {
 		t.Fatal(err)
 	}
 	for role, rejected := range map[string]bool{"operator": true, "admin": false} {
-		if r := g.ask(role, "GET", "/v1/cluster", ""); (r.status == http.StatusServiceUnavailable) != rejected || !rejected && r.status != http.StatusOK {
+		if r := g.request(role, "GET", "/v1/cluster", ""); (r.status == http.StatusServiceUnavailable) != rejected || !rejected && r.status != http.StatusOK {
 			t.Errorf("the %s token gets %d %s", role, r.status, r.body)
 		}
 	}

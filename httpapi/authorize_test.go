@@ -14,7 +14,7 @@ import (
 )
 
 // expect checks the status of a request, and that its response has a text or, after a !, lacks it.
-func (c *accessScene) expect(by, request string, status int, texts ...string) {
+func (c *accessFixture) expect(by, request string, status int, texts ...string) {
 	c.t.Helper()
 	r := c.send(by, request)
 	ok := r.status == status
@@ -27,8 +27,8 @@ func (c *accessScene) expect(by, request string, status int, texts ...string) {
 	}
 }
 
-// A carelessView is the response of a route whose author has not thought about access.
-type carelessView struct {
+// A uncheckedView is the response of a route whose author has not thought about access.
+type uncheckedView struct {
 	IDs      []store.ConversationID      `json:"ids"`
 	ByID     map[string]conversationView `json:"by_id"`
 	Rows     []any                       `json:"rows"`
@@ -38,24 +38,24 @@ type carelessView struct {
 	} `json:"customer"`
 }
 
-func careless(a *api, c *call) (answer, error) {
-	v, err := a.view(c)
+func uncheckedHandler(a *api, c *request) (response, error) {
+	v, err := a.readState(c)
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
 	away, _ := v.Agents.ByID("away-b")
-	view := carelessView{ByID: map[string]conversationView{}, Agent: viewAgent(v, away)}
+	view := uncheckedView{ByID: map[string]conversationView{}, Agent: viewAgent(v, away)}
 	view.Customer = &struct {
 		Contact string `json:"contact"`
-	}{personOfB}
-	for _, id := range []store.ConversationID{"zq-talk-a", talkOfB} {
+	}{contactOfB}
+	for _, id := range []store.ConversationID{"zq-talk-a", conversationOfB} {
 		row, _ := v.Conversations.ByID(id)
 		view.IDs, view.ByID[string(id)] = append(view.IDs, id), viewConversation(v, row)
 		view.Rows = append(view.Rows, struct {
 			Conversation *string `json:"conversation"`
 		}{orNull(id)})
 	}
-	return show(v, view)
+	return okResponse(v, view)
 }
 
 // TestNewRouteIsCovered adds routes whose handler checks nothing.
@@ -63,10 +63,10 @@ func TestNewRouteIsCovered(t *testing.T) {
 	table := routes
 	defer func() { routes = table }()
 	routes = append(slices.Clone(table),
-		route{kind: reads, method: "GET", path: "/v1/careless", permission: "teams.read", action: shows[carelessView](careless)},
-		route{kind: reads, method: "GET", path: "/v1/no-right", action: shows[carelessView](careless)},
+		route{kind: kindRead, method: "GET", path: "/v1/careless", permission: "teams.read", action: readAction[uncheckedView](uncheckedHandler)},
+		route{kind: kindRead, method: "GET", path: "/v1/no-right", action: readAction[uncheckedView](uncheckedHandler)},
 	)
-	c := newAccessScene(t)
+	c := newAccessFixture(t)
 	c.expect("admin", "GET /v1/careless", 200, outsiderHides...)
 	c.expect("admin-of-team", "GET /v1/careless", 200, `"ids":["zq-talk-a"]`)
 	c.expect("", "GET /v1/no-right", 401)
@@ -79,8 +79,8 @@ func TestNewRouteIsCovered(t *testing.T) {
 }
 
 func TestTokenDoesNoMoreThanItsRole(t *testing.T) {
-	c := newAccessScene(t)
-	c.do("admin", `PUT /v1/teams/spare {"name":"S"}`, `PATCH /v1/inboxes/box-a {"assignment":{"reassign":"supervisors"},"access":[]}`)
+	c := newAccessFixture(t)
+	c.mustSend("admin", `PUT /v1/teams/spare {"name":"S"}`, `PATCH /v1/inboxes/box-a {"assignment":{"reassign":"supervisors"},"access":[]}`)
 	for _, by := range []string{"desk", "desk-for-admin", "desk-for-agent", "supervisor"} {
 		c.expect(by, `PUT /v1/teams/new {"name":"N"}`, 403)
 		c.expect(by, `DELETE /v1/teams/spare`, 403)
@@ -95,11 +95,11 @@ func TestTokenDoesNoMoreThanItsRole(t *testing.T) {
 }
 
 func TestRestrictSupervisors(t *testing.T) {
-	c := newAccessScene(t)
+	c := newAccessFixture(t)
 	opened := func(id string) string {
 		return `POST /v1/conversations {"id":"` + id + `","inbox":"box-b","contact":"other-b"}`
 	}
-	c.do("sue", `PUT /v1/rules/all {"name":"All","on":{"on":"conversation_opened"},"steps":[{"set_priority":{"priority":7}}]}`, `POST /v1/rules/all/publish`)
+	c.mustSend("sue", `PUT /v1/rules/all {"name":"All","on":{"on":"conversation_opened"},"steps":[{"set_priority":{"priority":7}}]}`, `POST /v1/rules/all/publish`)
 	c.expect("sue", `PUT /v1/rules/steal {"name":"S","on":{"on":"conversation_opened","inbox":"box-b"},"steps":[{"move":{"inbox":"box-a"}}]}`, 403, "no_access")
 	c.expect("admin", `POST /v1/conversations {"inbox":"box-a","contact":"other-a"}`, 201, `"priority":7`)
 	c.expect("admin", opened("c1"), 201, `"priority":0`)
@@ -109,31 +109,31 @@ func TestRestrictSupervisors(t *testing.T) {
 	c.expect("admin", `PUT /v1/access/settings {"restrict_supervisors":false}`, 200, `"restrict_supervisors":false`)
 	c.expect("admin", opened("c2"), 201, `"priority":7`)
 	for _, by := range []string{"sue", "supervisor"} {
-		c.expect(by, "GET /v1/conversations/"+talkOfB, 200)
-		c.expect(by, "GET /v1/conversations", 200, talkOfB)
-		c.expect(by, "PUT /v1/conversations/"+talkOfB+"/tags/"+by, 201)
+		c.expect(by, "GET /v1/conversations/"+conversationOfB, 200)
+		c.expect(by, "GET /v1/conversations", 200, conversationOfB)
+		c.expect(by, "PUT /v1/conversations/"+conversationOfB+"/tags/"+by, 201)
 	}
-	c.expect("sue-of-team", "GET /v1/conversations/"+talkOfB, 404)
+	c.expect("sue-of-team", "GET /v1/conversations/"+conversationOfB, 404)
 
-	c.do("admin", `PUT /v1/access/settings {"restrict_supervisors":true}`)
+	c.mustSend("admin", `PUT /v1/access/settings {"restrict_supervisors":true}`)
 	c.expect("admin", opened("c3"), 201, `"priority":0`)
-	c.do("admin", `POST /v1/rules/all/publish`)
+	c.mustSend("admin", `POST /v1/rules/all/publish`)
 	c.expect("admin", opened("c4"), 201, `"priority":7`)
 }
 
 func TestRulesOfARemovedPublisher(t *testing.T) {
-	c := newAccessScene(t)
-	c.do("admin", `PUT /v1/inboxes/own {"name":"Own","assignment":{"mode":"manual"},"access":[{"agent":"sue"}]}`,
+	c := newAccessFixture(t)
+	c.mustSend("admin", `PUT /v1/inboxes/own {"name":"Own","assignment":{"mode":"manual"},"access":[{"agent":"sue"}]}`,
 		`PUT /v1/inboxes/open {"name":"Open","assignment":{"mode":"manual"}}`)
-	c.do("sue", `PUT /v1/rules/all {"name":"All","on":{"on":"conversation_opened"},"steps":[{"set_priority":{"priority":7}}]}`, `POST /v1/rules/all/publish`)
+	c.mustSend("sue", `PUT /v1/rules/all {"name":"All","on":{"on":"conversation_opened"},"steps":[{"set_priority":{"priority":7}}]}`, `POST /v1/rules/all/publish`)
 	c.expect("admin", `POST /v1/conversations {"inbox":"own","contact":"other-a"}`, 201, `"priority":7`)
-	c.do("admin", `DELETE /v1/agents/sue`)
+	c.mustSend("admin", `DELETE /v1/agents/sue`)
 	c.expect("admin", `POST /v1/conversations {"inbox":"own","contact":"other-b"}`, 201, `"priority":0`)
 	c.expect("admin", `POST /v1/conversations {"inbox":"open","contact":"other-b"}`, 201, `"priority":7`)
 }
 
 func TestScopedTokenChangesNoContactThroughARule(t *testing.T) {
-	c := newAccessScene(t)
+	c := newAccessFixture(t)
 	for step, status := range map[string]int{
 		`{"set_field":{"field":"f","value":"x"}}`: 403,
 		`{"add_tag":{"tag":"t","of":"contact"}}`:  403,
@@ -145,30 +145,30 @@ func TestScopedTokenChangesNoContactThroughARule(t *testing.T) {
 }
 
 func TestWaitingRunEndsWhenItsPublisherLosesAccess(t *testing.T) {
-	c := newAccessScene(t)
-	c.do("sue", `PUT /v1/rules/later {"name":"L","on":{"on":"conversation_opened"},"steps":[{"wait":{"seconds":5}},{"set_priority":{"priority":7}}]}`, `POST /v1/rules/later/publish`)
-	c.do("admin", `POST /v1/conversations {"id":"c1","inbox":"box-a","contact":"other-a"}`, `DELETE /v1/inboxes/box-a/access/sue`)
+	c := newAccessFixture(t)
+	c.mustSend("sue", `PUT /v1/rules/later {"name":"L","on":{"on":"conversation_opened"},"steps":[{"wait":{"seconds":5}},{"set_priority":{"priority":7}}]}`, `POST /v1/rules/later/publish`)
+	c.mustSend("admin", `POST /v1/conversations {"id":"c1","inbox":"box-a","contact":"other-a"}`, `DELETE /v1/inboxes/box-a/access/sue`)
 	c.expect("admin", "GET /v1/rules/later/runs", 200, `"c1"`)
-	c.pass(10 * time.Second)
+	c.advanceTime(10 * time.Second)
 	c.expect("admin", "GET /v1/conversations/c1", 200, `"priority":0`, `!"reason":"rule"`)
 }
 
 // TestOwnInboxRevealsNoOtherContact: an address typed into one inbox is no key to another inbox's customer.
 func TestOwnInboxRevealsNoOtherContact(t *testing.T) {
-	c := newAccessScene(t)
+	c := newAccessFixture(t)
 	const by = "connector-of-inbox"
-	c.expect(by, `POST /v1/inboxes/box-a/preview {"from":{"address":"b@example.com"}}`, 200, "!"+personOfB)
+	c.expect(by, `POST /v1/inboxes/box-a/preview {"from":{"address":"b@example.com"}}`, 200, "!"+contactOfB)
 	c.expect(by, `POST /v1/inboxes/box-a/forms {"id":"1","form":"f","from":{"address":"b@example.com","name":"X"},"fields":{"note":"X","new":"Y"}}`, 200,
 		`"name":""`, `"addresses":[]`, `"fields":{}`)
-	c.expect("admin", "GET /v1/contacts/"+personOfB, 200, `"name":"zq-person-b"`, `"note":"zq-person-b"`, `"new":"Y"`)
-	c.do(by, `POST /v1/inboxes/box-a/forms {"id":"2","form":"f","from":{"address":"lead@example.com"},"fields":{"seats":"5"}}`,
+	c.expect("admin", "GET /v1/contacts/"+contactOfB, 200, `"name":"zq-person-b"`, `"note":"zq-person-b"`, `"new":"Y"`)
+	c.mustSend(by, `POST /v1/inboxes/box-a/forms {"id":"2","form":"f","from":{"address":"lead@example.com"},"fields":{"seats":"5"}}`,
 		`POST /v1/inboxes/box-a/forms {"id":"3","form":"f","from":{"address":"lead@example.com"},"fields":{"seats":"9"}}`)
 	c.expect("admin", "GET /v1/contacts?address=lead@example.com", 200, `"seats":"9"`)
 }
 
 func TestAbsenceReasonReaders(t *testing.T) {
-	c := newAccessScene(t)
-	c.secrets["self"] = c.secretOf(t, c.do("admin", `PUT /v1/tokens/self {"name":"S","agent":"away-a"}`))
+	c := newAccessFixture(t)
+	c.secrets["self"] = c.secretOf(t, c.mustSend("admin", `PUT /v1/tokens/self {"name":"S","agent":"away-a"}`))
 	check := func(by, text string) {
 		t.Helper()
 		for _, path := range []string{"/v1/agents", "/v1/agents/away-a", "/v1/agents/away-a/presence/history"} {
@@ -179,12 +179,12 @@ func TestAbsenceReasonReaders(t *testing.T) {
 		check(by, "zq-reason-a")
 	}
 	check("agent", "!zq-reason-a") // of the same team
-	c.do("admin", `PATCH /v1/teams/team-a {"supervisors":[{"agent":"lead-a"}]}`)
+	c.mustSend("admin", `PATCH /v1/teams/team-a {"supervisors":[{"agent":"lead-a"}]}`)
 	check("agent", "zq-reason-a")
 }
 
 func TestOpenStreamLosesAccess(t *testing.T) {
-	c := newAccessScene(t)
+	c := newAccessFixture(t)
 	server := httptest.NewServer(c.handler)
 	defer server.Close()
 	defer server.CloseClientConnections()
@@ -198,13 +198,13 @@ func TestOpenStreamLosesAccess(t *testing.T) {
 		"removed":  {`"agent":"boss"`, `DELETE /v1/agents/boss`, true},
 	} {
 		c.send("admin", "DELETE /v1/tokens/"+name)
-		made := c.secretOf(t, c.do("admin", `PUT /v1/tokens/`+name+` {"name":"T",`+test.token+`}`))
-		w := watch(t, server.URL+"/v1/events", secretHeader, "Bearer "+made) // earlier streams are open, and the feed is behind
-		c.do("admin", "PUT /v1/conversations/"+talkOfB+"/tags/before-"+name)
+		made := c.secretOf(t, c.mustSend("admin", `PUT /v1/tokens/`+name+` {"name":"T",`+test.token+`}`))
+		w := openStream(t, server.URL+"/v1/events", secretHeader, "Bearer "+made) // earlier streams are open, and the feed is behind
+		c.mustSend("admin", "PUT /v1/conversations/"+conversationOfB+"/tags/before-"+name)
 		if w.count("conversation.tagged", 1) != 1 {
 			t.Fatalf("%s: the stream of a new token ended: %s", name, w.raw.String())
 		}
-		c.do("admin", test.change, "PUT /v1/conversations/"+talkOfB+"/tags/after-"+name, `PUT /v1/groups/`+name+` {"name":"G"}`)
+		c.mustSend("admin", test.change, "PUT /v1/conversations/"+conversationOfB+"/tags/after-"+name, `PUT /v1/groups/`+name+` {"name":"G"}`)
 		if ended := w.count("group.changed", 1) == 0; ended != test.ends || strings.Contains(w.raw.String(), "after-"+name) {
 			t.Errorf("%s: ended is %v: %s", name, ended, w.raw.String())
 		}
@@ -212,37 +212,37 @@ func TestOpenStreamLosesAccess(t *testing.T) {
 }
 
 func TestWaitingReadLosesAccess(t *testing.T) {
-	c := newAccessScene(t)
+	c := newAccessFixture(t)
 	for change, want := range map[string]int{`PATCH /v1/tokens/t {"role":"operator"}`: 403, `DELETE /v1/tokens/t`: 401} {
 		c.send("admin", "DELETE /v1/tokens/t")
-		c.secrets["waiter"] = c.secretOf(t, c.do("admin", `PUT /v1/tokens/t {"name":"T","role":"auditor"}`))
-		c.do("waiter", "GET /v1/self")
-		admitted, got := c.Changed(), make(chan reply)
+		c.secrets["waiter"] = c.secretOf(t, c.mustSend("admin", `PUT /v1/tokens/t {"name":"T","role":"auditor"}`))
+		c.mustSend("waiter", "GET /v1/self")
+		admitted, got := c.Changed(), make(chan testResponse)
 		go func() { got <- c.send("waiter", "GET /v1/conversations/not-yet?min_index=1&wait=60s") }()
 		<-admitted // by its fence
-		c.do("admin", change)
+		c.mustSend("admin", change)
 		if r := <-got; r.status != want {
 			t.Errorf("after %s: %d %s", change, r.status, r.body)
 		}
 	}
 }
 
-// leaderless is a node that cannot reach the leader.
-type leaderless struct{ *machine }
+// clusterWithoutLeader is a node that cannot reach the leader.
+type clusterWithoutLeader struct{ *fakeCluster }
 
-func (l leaderless) Read(ctx context.Context, stale bool, minIndex uint64) (*store.State, error) {
+func (l clusterWithoutLeader) Read(ctx context.Context, stale bool, minIndex uint64) (*store.State, error) {
 	if !stale {
-		return nil, trouble{"no_leader", outcomeRejected, 0}
+		return nil, unavailableError{"no_leader", outcomeRejected, 0}
 	}
-	return l.machine.Read(ctx, stale, minIndex)
+	return l.fakeCluster.Read(ctx, stale, minIndex)
 }
 
 func TestUnknownTokenIsNotCalledRevokedWithoutTheLeader(t *testing.T) {
-	h, err := New(Options{Cluster: leaderless{newGuarded(t).machine}})
+	h, err := New(Options{Cluster: clusterWithoutLeader{newSecuredAPI(t).fakeCluster}})
 	if err != nil {
 		t.Fatal(err)
 	}
-	if r := do(h, "GET", "/v1/self", "", secretHeader, "Bearer "+secret.New()); r.status != http.StatusServiceUnavailable || codeOf(r) != "out_of_touch" {
+	if r := doRequest(h, "GET", "/v1/self", "", secretHeader, "Bearer "+secret.New()); r.status != http.StatusServiceUnavailable || problemCode(r) != "out_of_touch" {
 		t.Errorf("%d %s", r.status, r.body)
 	}
 }

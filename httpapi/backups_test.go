@@ -40,17 +40,17 @@ func (s scriptedBackups) Run(name string) (BackupRun, bool) {
 }
 
 func TestBackupRoutes(t *testing.T) {
-	handler := func(b Backups) func(method, path, body string) reply {
-		h, err := New(Options{Cluster: newMachine(t), Copies: Copies{Backups: b}})
+	handler := func(b Backups) func(method, path, body string) testResponse {
+		h, err := New(Options{Cluster: newFakeCluster(t), Copies: Copies{Backups: b}})
 		if err != nil {
 			t.Fatal(err)
 		}
-		return func(method, path, body string) reply { return do(h, method, path, body) }
+		return func(method, path, body string) testResponse { return doRequest(h, method, path, body) }
 	}
 	good, none := handler(scriptedBackups{}), handler(nil)
 	busy := handler(scriptedBackups{&MemberRefusal{"backup_busy", "come again"}})
 	for _, c := range []struct {
-		ask                func(method, path, body string) reply
+		ask                func(method, path, body string) testResponse
 		method, path, body string
 		status             int
 		answer             string

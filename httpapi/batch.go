@@ -12,16 +12,16 @@ import (
 )
 
 var batchRoutes = []route{
-	{batches, "POST", "/v1/batch", "self.read", []string{stopParameter, dryRunParameter}, takes[batchCall, batchResult](nil), doc{
+	{kindBatch, "POST", "/v1/batch", "self.read", []string{stopParameter, dryRunParameter}, bodyAction[batchRequest, batchResult](nil), routeDoc{
 		id: "makeBatch", summary: "Send a batch of requests", tag: "changes",
-		about: "Streams many write requests over one connection. Each line of the body is one request. Each line of the " +
+		description: "Streams many write requests over one connection. Each line of the body is one request. Each line of the " +
 			"response is its result, in the same order, and is sent while later lines are still arriving. Lines take " +
 			"effect in order and independently: a rejected line does not stop the others. A line can be a message, a form, " +
 			"or any request that accepts an `Idempotency-Key`. Sign-ins, heartbeats, cluster operations and nested batches " +
 			"are not allowed. If you send an `Idempotency-Key` header, each line without a `key` gets one derived from the " +
 			"header and the line number, so you can safely resend the whole batch. If a line has no outcome (status 429 or " +
 			"503), the response may end early: resend that line and all later ones.",
-		parameters: map[string]parameter{
+		parameters: map[string]parameterDoc{
 			stopParameter: {"If `true`, the batch ends after the first rejected line, and later lines are not applied. This is slower, " +
 				"because each line waits for the previous one.", `{"type":"boolean"}`},
 			dryRunParameter: {"If `true`, the lines are applied to a private copy of the state and nothing changes. Each line gets " +
@@ -55,9 +55,9 @@ const (
 	maxChunk      = 64
 	maxChunkBytes = 64 << 10
 
-	// batchSilence is the idle timeout for reading, and batchTimeout the timeout for each write.
-	batchSilence = time.Minute
-	batchTimeout = time.Minute
+	// batchIdleTimeout is the idle timeout for reading, and batchTimeout the timeout for each write.
+	batchIdleTimeout = time.Minute
+	batchTimeout     = time.Minute
 
 	// maxBatchKeyBytes leaves room for a dot and the line number.
 	maxBatchKeyBytes = maxKeyBytes - 20
@@ -65,7 +65,7 @@ const (
 
 // serveBatch serves a whole batch.
 func serveBatch(a *api, w http.ResponseWriter, r *http.Request, rt *route, by Principal) {
-	tellJudged(r.Context())
+	notifyAuthenticated(r.Context())
 	defer a.batches.Add(-1)
 	s, err := beginBatch(a, w, r, rt, by, a.batches.Add(1))
 	if err == nil && s.dry {
@@ -73,12 +73,12 @@ func serveBatch(a *api, w http.ResponseWriter, r *http.Request, rt *route, by Pr
 		err = s.beginDryRun()
 	}
 	if err != nil {
-		a.turnAway(w, r, rt, by, err)
+		a.rejectRequest(w, r, rt, by, err)
 		return
 	}
 	began := time.Now()
 	why := s.run()
-	a.meter.answered(rt, http.StatusOK, time.Since(began))
+	a.metrics.countRequest(rt, http.StatusOK, time.Since(began))
 	a.log.Debug("batch ended", "request", requestID(r), "why", why, "lines", s.taken)
 }
 
@@ -90,24 +90,24 @@ func beginBatch(a *api, w http.ResponseWriter, r *http.Request, rt *route, by Pr
 	}
 	for _, name := range []string{stopParameter, dryRunParameter} {
 		if value := q[name]; value != "" && value != "true" && value != "false" {
-			return nil, invalid(inQuery(name, "format", "must be true or false"))
+			return nil, validationProblem(queryError(name, "format", "must be true or false"))
 		}
 	}
 	if value, given := q[dryRunParameter]; given && value == "" { // an unset variable in a script must not start a real run
-		return nil, invalid(inQuery(dryRunParameter, "format", "must be true or false"))
+		return nil, validationProblem(queryError(dryRunParameter, "format", "must be true or false"))
 	}
-	key, err := batchKey(r)
+	key, err := parseBatchKey(r)
 	if err != nil {
 		return nil, err
 	}
 	switch {
-	case !isLines(r.Header.Get("Content-Type")):
+	case !isNDJSON(r.Header.Get("Content-Type")):
 		return nil, newProblem(http.StatusUnsupportedMediaType, "content_type", "Body is not NDJSON",
-			fmt.Sprintf("unsupported content type %q; send one JSON object per line with Content-Type: %s", clip(r.Header.Get("Content-Type")), contentLines))
+			fmt.Sprintf("unsupported content type %q; send one JSON object per line with Content-Type: %s", truncateInput(r.Header.Get("Content-Type")), contentTypeNDJSON))
 	case a.stopping.Err() != nil:
 		return nil, stoppingProblem()
 	case open > maxBatches:
-		return nil, crowded(maxBatches, "batches")
+		return nil, tooBusyProblem(maxBatches, "batches")
 	}
 	if err := a.lanes.precheck(r.Context(), rt); err != nil {
 		return nil, err
@@ -119,49 +119,49 @@ func beginBatch(a *api, w http.ResponseWriter, r *http.Request, rt *route, by Pr
 
 // authorize returns the principal for the next line, and rejects a route that it may not use now.
 func (s *batchStream) authorize(rt *route) (Principal, error) {
-	v := s.api.authState.view()
+	v := s.api.auth.view()
 	if err := s.by.reauthorize(v, s.route); err != nil {
 		return s.by, err
 	}
 	return s.by, s.by.authorize(v, rt)
 }
 
-// batchKey returns the idempotency key from which line keys are derived, or "".
-func batchKey(r *http.Request) (string, error) {
-	values := r.Header[keyHeader]
+// parseBatchKey returns the idempotency key from which line keys are derived, or "".
+func parseBatchKey(r *http.Request) (string, error) {
+	values := r.Header[idempotencyKeyHeader]
 	if len(values) == 0 {
 		return "", nil
 	}
-	if len(values) > 1 || !isKey(values[0]) || len(values[0]) > maxBatchKeyBytes || strings.HasPrefix(values[0], mintedPrefix) {
-		return "", invalid(inHeader(keyHeader, "format",
+	if len(values) > 1 || !isValidKey(values[0]) || len(values[0]) > maxBatchKeyBytes || strings.HasPrefix(values[0], generatedKeyPrefix) {
+		return "", validationProblem(headerError(idempotencyKeyHeader, "format",
 			fmt.Sprintf("must be one idempotency key of 1 to %d visible ASCII characters that does not start with %s, such as a UUID; "+
-				"the keys of the lines are derived from it", maxBatchKeyBytes, mintedPrefix)))
+				"the keys of the lines are derived from it", maxBatchKeyBytes, generatedKeyPrefix)))
 	}
 	return values[0], nil
 }
 
-// isLines accepts the NDJSON media types and everything that isJSON accepts.
-func isLines(contentType string) bool {
+// isNDJSON accepts the NDJSON media types and everything that isJSON accepts.
+func isNDJSON(contentType string) bool {
 	if isJSON(contentType) {
 		return true
 	}
 	media, _, err := mime.ParseMediaType(contentType)
-	return err == nil && (media == contentLines || media == "application/jsonl")
+	return err == nil && (media == contentTypeNDJSON || media == "application/jsonl")
 }
 
-// mayStandInBatch reports whether a route is allowed in a batch. It must be a write that is
+// isAllowedInBatch reports whether a route is allowed in a batch. It must be a write that is
 // deduplicated by idempotency key or message id.
-func mayStandInBatch(rt *route) bool { return rt.kind == writes || rt.kind == messages }
+func isAllowedInBatch(rt *route) bool { return rt.kind == kindWrite || rt.kind == kindMessage }
 
-// A proposed is the result of proposing a line's item.
-type proposed struct {
+// A proposalResult is the result of proposing a line's item.
+type proposalResult struct {
 	outcome store.Outcome
 	index   uint64
 	err     error
 }
 
-// restFor sleeps for d, or until the batch ends.
-func restFor(ctx context.Context, d time.Duration) error {
-	pause(ctx, d)
+// sleepInBatch sleeps for d, or until the batch ends.
+func sleepInBatch(ctx context.Context, d time.Duration) error {
+	sleepUnlessCanceled(ctx, d)
 	return context.Cause(ctx)
 }

@@ -14,65 +14,65 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// callUnderWay is a cluster in which a single call takes as long as the test wants.
-type callUnderWay struct {
-	*machine
+// slowRequestCluster is a cluster in which a single call takes as long as the test wants.
+type slowRequestCluster struct {
+	*fakeCluster
 	begun, end chan struct{}
 	elsewhere  bool  // somebody calls another node before each sequence
 	sequences  []int // how many commands were proposed at once
 }
 
-func (c *callUnderWay) ProposeInOrder(ctx context.Context, items []fsm.Item, told func(store.Outcome, uint64, error)) {
+func (c *slowRequestCluster) ProposeInOrder(ctx context.Context, items []fsm.Item, reported func(store.Outcome, uint64, error)) {
 	c.sequences = append(c.sequences, len(items))
 	if c.elsewhere {
-		c.apply(ofNode(fsm.PutContact{ID: "elsewhere", Name: "E"}, "system:other"))
+		c.apply(newNodeItem(fsm.PutContact{ID: "elsewhere", Name: "E"}, "system:other"))
 	}
-	c.machine.ProposeInOrder(ctx, items, told)
+	c.fakeCluster.ProposeInOrder(ctx, items, reported)
 }
 
-func (c *callUnderWay) Propose(ctx context.Context, it fsm.Item) (store.Outcome, uint64, error) {
+func (c *slowRequestCluster) Propose(ctx context.Context, it fsm.Item) (store.Outcome, uint64, error) {
 	close(c.begun)
 	<-c.end
-	return c.machine.Propose(ctx, it)
+	return c.fakeCluster.Propose(ctx, it)
 }
 
-// TestBatchMakesWay: alone it proposes a whole chunk at once. Beside a call to this node or to
+// TestBatchYieldsToOtherClients: alone it proposes a whole chunk at once. Beside a call to this node or to
 // another one it proposes a few, and rests.
-func TestBatchMakesWay(t *testing.T) {
+func TestBatchYieldsToOtherClients(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		c := &callUnderWay{machine: newMachine(t), begun: make(chan struct{}), end: make(chan struct{})}
+		c := &slowRequestCluster{fakeCluster: newFakeCluster(t), begun: make(chan struct{}), end: make(chan struct{})}
 		h, err := New(Options{Cluster: c})
 		if err != nil {
 			t.Fatal(err)
 		}
 		var chunk strings.Builder
 		for i := range maxChunk {
-			chunk.WriteString(putContact(fmt.Sprint("c", i), "C"))
+			chunk.WriteString(putContactLine(fmt.Sprint("c", i), "C"))
 		}
 		want := func(when, lines string, rests int, sequences ...int) {
 			t.Helper()
 			began := time.Now()
 			c.sequences = nil
-			batch(t, h, lines)
-			if took := time.Since(began); !slices.Equal(c.sequences, sequences) || took != time.Duration(rests)*restBesideOthers {
+			sendBatch(t, h, lines)
+			if took := time.Since(began); !slices.Equal(c.sequences, sequences) || took != time.Duration(rests)*contentionPause {
 				t.Errorf("%s it proposed %v in %s, want %v and %d rests", when, c.sequences, took, sequences, rests)
 			}
 		}
-		const parts = maxChunk / besideOthers
-		few, three := slices.Repeat([]int{besideOthers}, parts), strings.Repeat(chunk.String(), 3)
+		const parts = maxChunk / maxCommandsUnderContention
+		few, three := slices.Repeat([]int{maxCommandsUnderContention}, parts), strings.Repeat(chunk.String(), 3)
 		want("alone", three, 0, maxChunk, maxChunk, maxChunk)
 
 		patch := `{"method":"PATCH","path":"/v1/contacts/c0","body":{"name":"D"}}` + "\n"
 		keyed := `{"method":"PUT","path":"/v1/contacts/k","body":{"name":"K"},"key":"k"}` + "\n"
-		want("behind its own patch", strings.Repeat(putContact("c0", "C"), maxChunk-3)+keyed+patch+putContact("l", "L")+chunk.String(), 0, maxChunk-2, 1, 1, maxChunk)
-		want("behind its own replay", keyed+strings.Repeat(putContact("c0", "C"), 2*maxChunk-1), 0, maxChunk, maxChunk)
+		want("behind its own patch", strings.Repeat(putContactLine("c0", "C"), maxChunk-3)+keyed+patch+putContactLine("l", "L")+chunk.String(), 0, maxChunk-2, 1, 1, maxChunk)
+		want("behind its own replay", keyed+strings.Repeat(putContactLine("c0", "C"), 2*maxChunk-1), 0, maxChunk, maxChunk)
 
 		c.elsewhere = true
 		want("beside calls to another node", three, parts, append([]int{maxChunk, maxChunk}, few...)...)
 		c.elsewhere = false
 
-		other := make(chan reply)
-		go func() { other <- do(h, "PUT", "/v1/contacts/other", `{"name":"O"}`) }()
+		other := make(chan testResponse)
+		go func() { other <- doRequest(h, "PUT", "/v1/contacts/other", `{"name":"O"}`) }()
 		<-c.begun
 		want("beside a call to this node", chunk.String(), parts, few...)
 		close(c.end)

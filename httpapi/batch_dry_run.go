@@ -51,18 +51,18 @@ func dryRunRoute(method, path string) (*route, map[string]string, error) {
 		parts := strings.Split(path, "/")
 		for _, rt := range dryRunReadRoutes {
 			if strings.Count(rt.path, "/")+1 == len(parts) {
-				if variables, ok := match(rt.path, parts); ok {
+				if variables, ok := matchPathPattern(rt.path, parts); ok {
 					return rt, variables, nil
 				}
 			}
 		}
-	} else if rt, variables := routeOf(method, path); rt != nil && rt.kind == writes {
+	} else if rt, variables := findWriteRoute(method, path); rt != nil && rt.kind == kindWrite {
 		if wholeResource := method != http.MethodPost && strings.Count(rt.path, "/") <= 3; wholeResource || slices.Contains(dryRunActions, rt.path) {
 			return rt, variables, nil
 		}
 	}
-	return nil, nil, invalid(inBody("/path", "unsupported",
-		fmt.Sprintf("%s %s is not available in a dry run; see the dry_run parameter in GET /openapi.yaml", clip(method), clip(path))))
+	return nil, nil, validationProblem(bodyError("/path", "unsupported",
+		fmt.Sprintf("%s %s is not available in a dry run; see the dry_run parameter in GET /openapi.yaml", truncateInput(method), truncateInput(path))))
 }
 
 // beginDryRun points the stream's handlers at a copy of the current state. The caller must call
@@ -70,7 +70,7 @@ func dryRunRoute(method, path string) (*route, map[string]string, error) {
 func (s *batchStream) beginDryRun() error {
 	a := s.api
 	if a.dryRuns.Add(1) > maxDryRuns {
-		return crowded(maxDryRuns, "dry runs")
+		return tooBusyProblem(maxDryRuns, "dry runs")
 	}
 	ctx, cancel := context.WithTimeout(s.request.Context(), a.timeout)
 	defer cancel()
@@ -78,9 +78,9 @@ func (s *batchStream) beginDryRun() error {
 		return fmt.Errorf("read state: %w", err)
 	}
 	s.target = &api{
-		cluster: &scratchCluster{Cluster: a.cluster, state: a.cluster.Copy()},
+		cluster: &dryRunCluster{Cluster: a.cluster, state: a.cluster.Copy()},
 		log:     a.log, version: a.version, timeout: a.timeout, lanes: a.lanes, stopping: a.stopping,
-		authState: a.authState, neighbourhood: neighbourhood{keys: a.keys, authority: a.authority, dry: true},
+		auth: a.auth, peers: peers{keys: a.keys, authority: a.authority, dryRun: true},
 		webhookAllowed: a.webhookAllowed, adminHosts: a.adminHosts, presets: a.presets, insight: a.insight,
 	}
 	return nil
@@ -88,17 +88,17 @@ func (s *batchStream) beginDryRun() error {
 
 func (s *batchStream) endDryRun() { s.api.dryRuns.Add(-1) }
 
-// A scratchCluster applies proposals to a private state. It is not safe for concurrent use.
-type scratchCluster struct {
+// A dryRunCluster applies proposals to a private state. It is not safe for concurrent use.
+type dryRunCluster struct {
 	Cluster // for the node's health and membership only
 	state   *store.State
 	writes  int
 }
 
 // Propose implements Proposer.
-func (c *scratchCluster) Propose(_ context.Context, it fsm.Item) (store.Outcome, uint64, error) {
+func (c *dryRunCluster) Propose(_ context.Context, it fsm.Item) (store.Outcome, uint64, error) {
 	if c.writes++; c.writes > maxDryRunWrites {
-		return store.Outcome{}, 0, tooLarge(fmt.Sprintf("a dry run is limited to %d writes; split the input", maxDryRunWrites))
+		return store.Outcome{}, 0, tooLargeProblem(fmt.Sprintf("a dry run is limited to %d writes; split the input", maxDryRunWrites))
 	}
 	outcomes, err := fsm.Rehearse(c.state, it)
 	if err != nil {
@@ -108,25 +108,25 @@ func (c *scratchCluster) Propose(_ context.Context, it fsm.Item) (store.Outcome,
 }
 
 // ProposeInOrder implements Proposer.
-func (c *scratchCluster) ProposeInOrder(ctx context.Context, items []fsm.Item, told func(store.Outcome, uint64, error)) {
+func (c *dryRunCluster) ProposeInOrder(ctx context.Context, items []fsm.Item, reported func(store.Outcome, uint64, error)) {
 	for _, it := range items {
-		told(c.Propose(ctx, it))
+		reported(c.Propose(ctx, it))
 	}
 }
 
 // Read implements Cluster.
-func (c *scratchCluster) Read(context.Context, bool, uint64) (*store.State, error) {
+func (c *dryRunCluster) Read(context.Context, bool, uint64) (*store.State, error) {
 	return c.state, nil
 }
 
 // Applied implements Cluster.
-func (c *scratchCluster) Applied() uint64 { return c.state.Index }
+func (c *dryRunCluster) Applied() uint64 { return c.state.Index }
 
 // View implements Viewer.
-func (c *scratchCluster) View(uint64) *store.State { return c.state }
+func (c *dryRunCluster) View(uint64) *store.State { return c.state }
 
 // Borrow implements Viewer.
-func (c *scratchCluster) Borrow(uint64) (*store.State, func()) { return c.state, func() {} }
+func (c *dryRunCluster) Borrow(uint64) (*store.State, func()) { return c.state, func() {} }
 
 // Copy implements Viewer.
-func (c *scratchCluster) Copy() *store.State { return c.state.Clone() }
+func (c *dryRunCluster) Copy() *store.State { return c.state.Clone() }

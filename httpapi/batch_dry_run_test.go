@@ -11,47 +11,47 @@ import (
 )
 
 func TestDryRunSeesItsOwnWritesAndChangesNothing(t *testing.T) {
-	h := newHandler(t, newMachine(t))
+	h := newHandler(t, newFakeCluster(t))
 	const get = `{"method":"GET","path":"/v1/contacts/ann"}` + "\n"
-	lines := get + putContact("ann", "Ann") + get + `{"method":"PATCH","path":"/v1/contacts/ann","body":{"owner":"nobody"}}
+	lines := get + putContactLine("ann", "Ann") + get + `{"method":"PATCH","path":"/v1/contacts/ann","body":{"owner":"nobody"}}
 {"method":"POST","path":"/v1/cluster/purge"}
 {"method":"GET","path":"/v1/tokens"}`
 	for range maxDryRuns + 1 { // each run must release its slot
 		got := ""
-		for _, l := range linesOf(t, do(h, "POST", "/v1/batch?dry_run=true", lines, "Content-Type", contentLines).body) {
+		for _, l := range parseBatchResults(t, doRequest(h, "POST", "/v1/batch?dry_run=true", lines, "Content-Type", contentTypeNDJSON).body) {
 			got += fmt.Sprintf("%s%s ", l.Body.Name, l.Body.Code)
 		}
 		if want := "not_found Ann Ann unknown_reference invalid invalid "; got != want {
 			t.Fatalf("got %q, want %q", got, want)
 		}
 	}
-	if got := batch(t, h, get); got[0].Body.Code != "invalid" {
+	if got := sendBatch(t, h, get); got[0].Body.Code != "invalid" {
 		t.Errorf("a real batch accepted a read: %+v", got)
 	}
 }
 
 func TestDryRunRights(t *testing.T) {
-	g := newGuarded(t)
+	g := newSecuredAPI(t)
 	for role, want := range map[string]int{"admin": 201, "agent": 403} {
-		r := do(g.handler, "POST", "/v1/batch?dry_run=true", `{"method":"PUT","path":"/v1/inboxes/new","body":{"name":"N"}}`,
-			"Content-Type", contentLines, secretHeader, "Bearer "+g.secrets[role])
-		if got := linesOf(t, r.body); len(got) != 1 || got[0].Status != want {
+		r := doRequest(g.handler, "POST", "/v1/batch?dry_run=true", `{"method":"PUT","path":"/v1/inboxes/new","body":{"name":"N"}}`,
+			"Content-Type", contentTypeNDJSON, secretHeader, "Bearer "+g.secrets[role])
+		if got := parseBatchResults(t, r.body); len(got) != 1 || got[0].Status != want {
 			t.Errorf("%s: %s", role, r.body)
 		}
 	}
 }
 
 func TestDryRunWithoutAValueIsNoRealRun(t *testing.T) {
-	h := newHandler(t, newMachine(t))
+	h := newHandler(t, newFakeCluster(t))
 	for _, query := range []string{"dry_run", "dry_run=", "dry_run=1"} {
-		if r := do(h, "POST", "/v1/batch?"+query, putContact("ann", "Ann"), "Content-Type", contentLines); r.status != http.StatusBadRequest {
+		if r := doRequest(h, "POST", "/v1/batch?"+query, putContactLine("ann", "Ann"), "Content-Type", contentTypeNDJSON); r.status != http.StatusBadRequest {
 			t.Errorf("%s: %d %s", query, r.status, r.body)
 		}
 	}
 }
 
 func TestDryRunWriteLimit(t *testing.T) {
-	c := &scratchCluster{state: store.NewState(), writes: maxDryRunWrites - 1}
+	c := &dryRunCluster{state: store.NewState(), writes: maxDryRunWrites - 1}
 	item := fsm.NewItem(fsm.DeleteAgent{ID: "ann"}, "system:test", "", store.IdempotencyKey{Source: store.KeyMinted, Text: "k"})
 	if _, _, err := c.Propose(t.Context(), item); err != nil {
 		t.Fatalf("the last write within the limit: %v", err)

@@ -10,8 +10,8 @@ import (
 	"time"
 )
 
-// A batchText is one raw input line.
-type batchText struct {
+// A rawBatchLine is one raw input line.
+type rawBatchLine struct {
 	number int // 1-based
 	text   []byte
 	long   bool // the line exceeded maxLineBytes and was discarded
@@ -20,25 +20,25 @@ type batchText struct {
 // A batchInput reads a batch in chunks. To bound memory, it reads at most one chunk ahead of the
 // one being processed.
 type batchInput struct {
-	body   *judgedBody
+	body   *idleTimeoutBody
 	lines  *bufio.Reader
-	most   int // maximum lines per chunk
+	limit  int // maximum lines per chunk
 	number int // number of the last line read
-	chunks chan []batchText
+	chunks chan []rawBatchLine
 	gone   chan struct{} // closed when the consumer stops
 	err    error         // why reading ended; valid once chunks is closed
 }
 
-func newBatchInput(w http.ResponseWriter, r *http.Request, most int) *batchInput {
-	body := &judgedBody{request: r, control: http.NewResponseController(w)}
-	return &batchInput{body: body, lines: bufio.NewReaderSize(body, maxChunkBytes), most: most, chunks: make(chan []batchText), gone: make(chan struct{})}
+func newBatchInput(w http.ResponseWriter, r *http.Request, limit int) *batchInput {
+	body := &idleTimeoutBody{request: r, control: http.NewResponseController(w)}
+	return &batchInput{body: body, lines: bufio.NewReaderSize(body, maxChunkBytes), limit: limit, chunks: make(chan []rawBatchLine), gone: make(chan struct{})}
 }
 
 // run reads until the body ends or stop is called.
 func (in *batchInput) run() {
 	defer close(in.chunks)
 	for in.err == nil {
-		var chunk []batchText
+		var chunk []rawBatchLine
 		chunk, in.err = in.next()
 		if len(chunk) == 0 {
 			continue
@@ -58,9 +58,9 @@ func (in *batchInput) stop() {
 }
 
 // next returns the lines that have arrived. It blocks until there is one, or an error.
-func (in *batchInput) next() (chunk []batchText, err error) {
-	for size := 0; len(chunk) < in.most && size < maxChunkBytes && (len(chunk) == 0 || in.hasLine()); {
-		line, err := in.line()
+func (in *batchInput) next() (chunk []rawBatchLine, err error) {
+	for size := 0; len(chunk) < in.limit && size < maxChunkBytes && (len(chunk) == 0 || in.hasLine()); {
+		line, err := in.readLine()
 		if len(line.text) > 0 || line.long {
 			chunk = append(chunk, line)
 			size += len(line.text)
@@ -78,10 +78,10 @@ func (in *batchInput) hasLine() bool {
 	return bytes.IndexByte(there, '\n') >= 0
 }
 
-// line reads one line. A line cut off by an error is dropped. The last line needs no newline.
-func (in *batchInput) line() (batchText, error) {
+// readLine reads one line. A line cut off by an error is dropped. The last line needs no newline.
+func (in *batchInput) readLine() (rawBatchLine, error) {
 	in.number++
-	line := batchText{number: in.number}
+	line := rawBatchLine{number: in.number}
 	for {
 		part, err := in.lines.ReadSlice('\n')
 		if line.long = line.long || len(line.text)+len(part) > maxLineBytes; line.long {
@@ -93,16 +93,16 @@ func (in *batchInput) line() (batchText, error) {
 		case errors.Is(err, bufio.ErrBufferFull):
 			continue
 		case err != nil && !errors.Is(err, io.EOF):
-			return batchText{}, err
+			return rawBatchLine{}, err
 		}
 		line.text = bytes.TrimSpace(line.text)
 		return line, err
 	}
 }
 
-// A judgedBody extends the read deadline on every Read. It also calls Connection.Judged, so that
+// A idleTimeoutBody extends the read deadline on every Read. It also calls Connection.Judged, so that
 // the connection does not hold its read slot while lines are processed.
-type judgedBody struct {
+type idleTimeoutBody struct {
 	request *http.Request
 	control *http.ResponseController
 
@@ -111,7 +111,7 @@ type judgedBody struct {
 }
 
 // stop interrupts the current Read and fails all later ones.
-func (b *judgedBody) stop() {
+func (b *idleTimeoutBody) stop() {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if !b.stopped {
@@ -121,18 +121,18 @@ func (b *judgedBody) stop() {
 }
 
 // Read implements io.Reader.
-func (b *judgedBody) Read(p []byte) (int, error) {
+func (b *idleTimeoutBody) Read(p []byte) (int, error) {
 	b.mu.Lock()
 	stopped := b.stopped
 	if !stopped {
-		_ = b.control.SetReadDeadline(time.Now().Add(batchSilence)) // httptest recorders have no deadlines
+		_ = b.control.SetReadDeadline(time.Now().Add(batchIdleTimeout)) // httptest recorders have no deadlines
 	}
 	b.mu.Unlock()
 	if stopped {
 		return 0, io.ErrClosedPipe
 	}
 	n, err := b.request.Body.Read(p)
-	tellJudged(b.request.Context())
+	notifyAuthenticated(b.request.Context())
 	if errors.Is(err, io.EOF) {
 		b.mu.Lock()
 		defer b.mu.Unlock()

@@ -15,19 +15,19 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// A batchCall is one line of a batch: a write request, as it would be sent on its own.
-type batchCall struct {
-	Method  string   `json:"method"`   // `PUT`, `PATCH`, `POST` or `DELETE`; in a dry run also `GET`.
-	Path    string   `json:"path"`     // The path and optional query, such as `/v1/contacts/ann`.
-	Body    bodyText `json:"body"`     // The request body.
-	IfMatch string   `json:"if_match"` // The expected revision. Empty matches any; `"0"` requires that the resource does not exist.
+// A batchRequest is one line of a batch: a write request, as it would be sent on its own.
+type batchRequest struct {
+	Method  string     `json:"method"`   // `PUT`, `PATCH`, `POST` or `DELETE`; in a dry run also `GET`.
+	Path    string     `json:"path"`     // The path and optional query, such as `/v1/contacts/ann`.
+	Body    nestedBody `json:"body"`     // The request body.
+	IfMatch string     `json:"if_match"` // The expected revision. Empty matches any; `"0"` requires that the resource does not exist.
 
 	// The idempotency key. If empty, it is derived from the batch's key, or generated if the
 	// batch has none. Messages and forms take no key, because their id deduplicates them.
 	Key string `json:"key"`
 }
 
-var batchShape = shapeOf[batchCall]()
+var batchShape = shapeOf[batchRequest]()
 
 // A batchResult is the result of one line of a batch.
 type batchResult struct {
@@ -43,129 +43,129 @@ type batchResult struct {
 // A batchLine is a line in progress. Its handler runs in its own goroutine, and pauses when it
 // needs to propose a command or read the state.
 type batchLine struct {
-	stream *batchStream
-	number int
-	call   *call
-	err    error // if set, the handler does not run
+	stream  *batchStream
+	number  int
+	request *request
+	err     error // if set, the handler does not run
 
-	asks  chan *fsm.Item // the item to propose; nil asks to wait for all earlier lines
-	told  chan proposed  // the reply to asks
-	alone bool           // all earlier lines are done, so the line may read and propose directly
-	made  *proposed      // the last applied proposal
-	ended chan struct{}  // closed when done is final
-	done  lineDone
+	items   chan *fsm.Item      // the item to propose; nil asks to wait for all earlier lines
+	results chan proposalResult // the reply to asks
+	alone   bool                // all earlier lines are done, so the line may read and propose directly
+	made    *proposalResult     // the last applied proposal
+	ended   chan struct{}       // closed when done is final
+	done    lineResult
 }
 
-// A lineDone is the result of a line. It does not change after ended is closed.
-type lineDone struct {
+// A lineResult is the result of a line. It does not change after ended is closed.
+type lineResult struct {
 	status int
 	row    *bytes.Buffer // from the pool; nil: the line did not run
 }
 
 // newLine parses a line. A parse error becomes the line's result.
-func (s *batchStream) newLine(from batchText) *batchLine {
-	l := &batchLine{stream: s, number: from.number, asks: make(chan *fsm.Item), told: make(chan proposed, 1), ended: make(chan struct{})}
-	l.call = &call{route: s.route, principal: s.by, body: from.text, lanes: s.api.lanes, request: s.request}
+func (s *batchStream) newLine(from rawBatchLine) *batchLine {
+	l := &batchLine{stream: s, number: from.number, items: make(chan *fsm.Item), results: make(chan proposalResult, 1), ended: make(chan struct{})}
+	l.request = &request{route: s.route, principal: s.by, body: from.text, lanes: s.api.lanes, httpRequest: s.request}
 	if from.long {
-		l.err = tooLarge(fmt.Sprintf("the line exceeds %d bytes; send this request separately", maxLineBytes))
+		l.err = tooLargeProblem(fmt.Sprintf("the line exceeds %d bytes; send this request separately", maxLineBytes))
 		return l
 	}
-	asked, err := read[batchCall](l.call, batchShape)
+	requested, err := decodeBody[batchRequest](l.request, batchShape)
 	if err == nil {
-		err = l.aim(asked)
+		err = l.resolveRoute(requested)
 	}
 	l.err = err
 	return l
 }
 
-// aim resolves the line's route, and validates and authorizes the request.
-func (l *batchLine) aim(asked batchCall) error {
-	change := changeCall{asked.Method, asked.Path, asked.Body, asked.IfMatch}
-	if fieldErrors := change.fieldErrors(""); len(fieldErrors) > 0 && (!l.stream.dry || asked.Method != http.MethodGet) {
-		return invalid(fieldErrors...)
+// resolveRoute resolves the line's route, and validates and authorizes the request.
+func (l *batchLine) resolveRoute(requested batchRequest) error {
+	change := changeRequest{requested.Method, requested.Path, requested.Body, requested.IfMatch}
+	if fieldErrors := change.fieldErrors(""); len(fieldErrors) > 0 && (!l.stream.dry || requested.Method != http.MethodGet) {
+		return validationProblem(fieldErrors...)
 	}
-	address, err := url.Parse(asked.Path)
+	address, err := url.Parse(requested.Path)
 	if err != nil || address.Host != "" {
-		return invalid(inBody("/path", "format", "must be an API path, such as /v1/contacts/ann"))
+		return validationProblem(bodyError("/path", "format", "must be an API path, such as /v1/contacts/ann"))
 	}
-	rt, variables := routeOf(asked.Method, address.EscapedPath())
+	rt, variables := findWriteRoute(requested.Method, address.EscapedPath())
 	switch {
 	case l.stream.dry:
-		if rt, variables, err = dryRunRoute(asked.Method, address.EscapedPath()); err != nil {
+		if rt, variables, err = dryRunRoute(requested.Method, address.EscapedPath()); err != nil {
 			return err
 		}
 	case rt == nil:
-		return invalid(inBody("/path", "no_route", fmt.Sprintf("no route for %s %s; see GET /openapi.yaml for all routes", clip(asked.Method), clip(asked.Path))))
-	case !mayStandInBatch(rt):
-		return invalid(inBody("/path", "unsupported", fmt.Sprintf("%s %s is not allowed in a batch; send it separately", rt.method, rt.path)))
+		return validationProblem(bodyError("/path", "no_route", fmt.Sprintf("no route for %s %s; see GET /openapi.yaml for all routes", truncateInput(requested.Method), truncateInput(requested.Path))))
+	case !isAllowedInBatch(rt):
+		return validationProblem(bodyError("/path", "unsupported", fmt.Sprintf("%s %s is not allowed in a batch; send it separately", rt.method, rt.path)))
 	}
-	c := l.call
-	c.route, c.path, c.body = rt, variables, asked.Body
+	c := l.request
+	c.route, c.path, c.body = rt, variables, requested.Body
 	if len(c.body) == 0 || string(c.body) == "null" {
 		c.body = []byte("{}")
 	}
-	if most := cmp.Or(rt.most, maxBodyBytes); len(c.body) > most {
-		return bodyTooLarge(most)
+	if limit := cmp.Or(rt.maxBodyBytes, maxBodyBytes); len(c.body) > limit {
+		return bodyTooLarge(limit)
 	}
 	if c.query, err = parseQuery(address.RawQuery, rt); err != nil {
 		return err
 	}
-	if c.precondition, err = change.condition(); err != nil {
-		return invalid(inBody("/if_match", "format", revisionForm))
+	if c.precondition, err = change.precondition(); err != nil {
+		return validationProblem(bodyError("/if_match", "format", revisionPattern))
 	}
 	if !l.stream.dry { // a line of a dry run never pauses, so the next one starts after it has ended
 		c.line = l
 	}
-	if c.key, err = l.keyOf(asked.Key); err != nil {
+	if c.key, err = l.idempotencyKey(requested.Key); err != nil {
 		return err
 	}
 	c.principal, err = l.stream.authorize(rt)
 	return err
 }
 
-// keyOf returns the line's idempotency key: its own, one derived from the batch's key, or a
+// idempotencyKey returns the line's idempotency key: its own, one derived from the batch's key, or a
 // generated one.
-func (l *batchLine) keyOf(own string) (store.IdempotencyKey, error) {
-	c, s := l.call, l.stream
+func (l *batchLine) idempotencyKey(own string) (store.IdempotencyKey, error) {
+	c, s := l.request, l.stream
 	switch {
-	case c.route.kind == messages && own != "":
-		return store.IdempotencyKey{}, invalid(inBody("/key", "unexpected", "messages are deduplicated by their id; omit the key"))
-	case c.route.kind == messages:
+	case c.route.kind == kindMessage && own != "":
+		return store.IdempotencyKey{}, validationProblem(bodyError("/key", "unexpected", "messages are deduplicated by their id; omit the key"))
+	case c.route.kind == kindMessage:
 		return store.IdempotencyKey{}, nil
 	case own == "" && s.key == "":
-		return keyFrom(nil, c.principal, time.Now())
+		return parseIdempotencyKey(nil, c.principal, time.Now())
 	case own == "":
 		own = fmt.Sprintf("%s.%d", s.key, l.number)
-	case !isKey(own):
-		return store.IdempotencyKey{}, invalid(inBody("/key", "format", fmt.Sprintf("must be 1 to %d visible ASCII characters, such as a UUID", maxKeyBytes)))
+	case !isValidKey(own):
+		return store.IdempotencyKey{}, validationProblem(bodyError("/key", "format", fmt.Sprintf("must be 1 to %d visible ASCII characters, such as a UUID", maxKeyBytes)))
 	}
-	return keyFrom([]string{own}, c.principal, time.Now())
+	return parseIdempotencyKey([]string{own}, c.principal, time.Now())
 }
 
 // run executes the request and stores the result in l.done.
 func (l *batchLine) run(ctx context.Context) {
 	defer close(l.ended)
 	began := time.Now()
-	a, c, r := l.stream.api, l.call, l.stream.request
-	got := l.answer(ctx)
+	a, c, r := l.stream.api, l.request, l.stream.request
+	got := l.runHandler(ctx)
 	if !l.stream.dry || got.status == http.StatusForbidden { // the audit log must not show changes that were never made
-		a.audit.note(http.Header{}, r, c, got)
+		a.auditor.record(http.Header{}, r, c, got)
 		took := time.Since(began)
-		a.meter.answered(c.route, got.status, took)
-		a.meter.resolved(got)
-		logCall(a, r, c.route, got, got.status, took)
+		a.metrics.countRequest(c.route, got.status, took)
+		a.metrics.countOutcome(got)
+		logRequest(a, r, c.route, got, got.status, took)
 	}
-	l.done = lineDone{got.status, l.row(got)}
-	c.loans.giveBack()
+	l.done = lineResult{got.status, l.encodeResult(got)}
+	c.borrowed.releaseAll()
 }
 
-// answer runs the handler and converts any error or panic to a problem response.
-func (l *batchLine) answer(ctx context.Context) (got answer) {
-	a, c := l.stream.target, l.call
+// runHandler runs the handler and converts any error or panic to a problem response.
+func (l *batchLine) runHandler(ctx context.Context) (got response) {
+	a, c := l.stream.target, l.request
 	defer func() {
 		if cause := recover(); cause != nil {
 			a.log.Error("request handler panicked", "request", requestID(l.stream.request), "method", c.route.method, "route", c.route.path, "panic", cause, "stack", string(debug.Stack()))
-			got = problemAnswer(undecided(http.StatusInternalServerError, codeInternal, "internal error; see this node's log for the cause", c), c.route)
+			got = problemResponse(retryableProblem(http.StatusInternalServerError, codeInternal, "internal error; see this node's log for the cause", c), c.route)
 		}
 	}()
 	err := l.err
@@ -173,7 +173,7 @@ func (l *batchLine) answer(ctx context.Context) (got answer) {
 		ctx, cancel := context.WithTimeout(ctx, a.timeout)
 		defer cancel()
 		c.ctx = ctx
-		got, err = respond(a, c)
+		got, err = runAndRedact(a, c)
 	}
 	var p *problem
 	switch {
@@ -181,34 +181,34 @@ func (l *batchLine) answer(ctx context.Context) (got answer) {
 		return got
 	case l.made != nil && !errors.As(err, &p):
 		// The command was applied, but its subject has since been deleted.
-		return answer{status: statusOf(l.made.outcome), index: l.made.index, outcome: outcomeCommitted, replayed: l.made.outcome.Replayed}
+		return response{status: successStatus(l.made.outcome), index: l.made.index, outcome: outcomeCommitted, replayed: l.made.outcome.Replayed}
 	}
-	return problemAnswer(problemOf(err, c), c.route)
+	return problemResponse(toProblem(err, c), c.route)
 }
 
-// look waits until all earlier lines are done. If the client must send one of them again, this line
+// awaitEarlierLines waits until all earlier lines are done. If the client must send one of them again, this line
 // fails with the same error, so that it does not overtake.
-func (l *batchLine) look() error {
+func (l *batchLine) awaitEarlierLines() error {
 	if l.alone {
 		return nil
 	}
-	l.asks <- nil
+	l.items <- nil
 	l.alone = true
-	err := (<-l.told).err
+	err := (<-l.results).err
 	if rejection, ok := errors.AsType[*store.Rejection](err); ok {
-		return refused(rejection, l.call.key)
+		return rejectionProblem(rejection, l.request.key)
 	}
 	return err
 }
 
-// carry proposes an item, preserving the order of the lines.
-func (l *batchLine) carry(ctx context.Context, item fsm.Item) (store.Outcome, uint64, error) {
-	var p proposed
+// propose proposes an item, preserving the order of the lines.
+func (l *batchLine) propose(ctx context.Context, item fsm.Item) (store.Outcome, uint64, error) {
+	var p proposalResult
 	if l.alone {
-		l.stream.api.cluster.ProposeInOrder(ctx, []fsm.Item{item}, func(out store.Outcome, index uint64, err error) { p = proposed{out, index, err} })
+		l.stream.api.cluster.ProposeInOrder(ctx, []fsm.Item{item}, func(out store.Outcome, index uint64, err error) { p = proposalResult{out, index, err} })
 	} else {
-		l.asks <- &item
-		p = <-l.told
+		l.items <- &item
+		p = <-l.results
 		l.alone = true
 	}
 	if p.err == nil && p.outcome.Rejection == nil {
@@ -217,22 +217,22 @@ func (l *batchLine) carry(ctx context.Context, item fsm.Item) (store.Outcome, ui
 	return p.outcome, p.index, p.err
 }
 
-// row encodes the response line.
-func (l *batchLine) row(got answer) *bytes.Buffer {
-	result := batchResult{Line: l.number, Status: got.status, Key: l.call.key.Text, Index: got.index, Outcome: got.outcome, Replayed: got.replayed, Body: got.body}
-	if l.call.route.kind == messages {
+// encodeResult encodes the response line.
+func (l *batchLine) encodeResult(got response) *bytes.Buffer {
+	result := batchResult{Line: l.number, Status: got.status, Key: l.request.key.Text, Index: got.index, Outcome: got.outcome, Replayed: got.replayed, Body: got.body}
+	if l.request.route.kind == kindMessage {
 		result.Key = ""
 	}
 	if result.Index == 0 {
-		result.Index = l.stream.api.authState.view().Index
+		result.Index = l.stream.api.auth.view().Index
 	}
 	if p, ok := got.body.(*problem); ok {
-		told := p.body
-		told.Request = requestID(l.stream.request)
-		result.Body = &told
+		reported := p.body
+		reported.Request = requestID(l.stream.request)
+		result.Body = &reported
 	}
-	row := buffers.Get().(*bytes.Buffer)
-	if encodeValue(row, result) != nil { // as in jsonOf
+	row := bufferPool.Get().(*bytes.Buffer)
+	if encodeValue(row, result) != nil { // as in marshalView
 		row.Reset()
 		row.WriteString("null")
 	}

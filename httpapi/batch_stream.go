@@ -32,7 +32,7 @@ type batchStream struct {
 
 	idle chan *batchLine // received from by goroutines that have finished a line
 
-	company company
+	contention contentionDetector
 }
 
 // A batchOutput writes results in line order.
@@ -44,12 +44,12 @@ type batchOutput struct {
 }
 
 func newBatchStream(a *api, w http.ResponseWriter, r *http.Request, rt *route, by Principal, key string, stops bool) *batchStream {
-	most := maxChunk
+	limit := maxChunk
 	if stops {
-		most = 1
+		limit = 1
 	}
 	return &batchStream{
-		api: a, request: r, route: rt, by: by, key: key, stops: stops, target: a, in: newBatchInput(w, r, most),
+		api: a, request: r, route: rt, by: by, key: key, stops: stops, target: a, in: newBatchInput(w, r, limit),
 		idle: make(chan *batchLine),
 		out:  batchOutput{to: w, control: http.NewResponseController(w), chunks: make(chan []*batchLine, 1)},
 	}
@@ -57,9 +57,9 @@ func newBatchStream(a *api, w http.ResponseWriter, r *http.Request, rt *route, b
 
 // run processes all lines and returns the reason the batch ended.
 func (s *batchStream) run() error {
-	ctx, cancel := context.WithCancelCause(context.WithValue(s.request.Context(), markKey{}, markOf(s.request)))
+	ctx, cancel := context.WithCancelCause(context.WithValue(s.request.Context(), markKey{}, requestMark(s.request)))
 	defer cancel(nil)
-	if err := s.open(); err != nil {
+	if err := s.writeHeader(); err != nil {
 		return err
 	}
 	var both sync.WaitGroup
@@ -71,7 +71,7 @@ func (s *batchStream) run() error {
 		for range s.out.chunks { // drain: the client no longer reads
 		}
 	})
-	why := s.work(ctx)
+	why := s.processChunks(ctx)
 	close(s.idle)
 	close(s.out.chunks)
 	s.in.stop()
@@ -79,8 +79,8 @@ func (s *batchStream) run() error {
 	return why
 }
 
-// open sends the response header, so that the client can read results while it is still sending.
-func (s *batchStream) open() error {
+// writeHeader sends the response header, so that the client can read results while it is still sending.
+func (s *batchStream) writeHeader() error {
 	if err := s.out.control.EnableFullDuplex(); err != nil && !errors.Is(err, http.ErrNotSupported) {
 		return fmt.Errorf("enable full duplex: %w", err)
 	}
@@ -88,7 +88,7 @@ func (s *batchStream) open() error {
 		_, _ = s.in.lines.Peek(1) // triggers 100 Continue; any error recurs on the next read
 	}
 	h := s.out.to.Header()
-	h.Set("Content-Type", contentLines)
+	h.Set("Content-Type", contentTypeNDJSON)
 	h.Set("Cache-Control", "no-store, no-transform")
 	h.Set("X-Accel-Buffering", "no") // nginx would buffer the results
 	h.Set("X-Content-Type-Options", "nosniff")
@@ -96,37 +96,37 @@ func (s *batchStream) open() error {
 	return s.out.flush()
 }
 
-// work processes chunks until the input ends or the batch must stop.
-func (s *batchStream) work(ctx context.Context) error {
+// processChunks processes chunks until the input ends or the batch must stop.
+func (s *batchStream) processChunks(ctx context.Context) error {
 	for {
 		select {
 		case texts, more := <-s.in.chunks:
 			if !more {
-				return s.last(ctx, s.in.err)
+				return s.finish(ctx, s.in.err)
 			}
-			if err := s.chunk(ctx, texts); err != nil {
+			if err := s.processChunk(ctx, texts); err != nil {
 				return err
 			}
 		case <-s.api.stopping.Done():
-			return s.last(ctx, stoppingProblem())
+			return s.finish(ctx, stoppingProblem())
 		case <-ctx.Done():
 			return context.Cause(ctx)
 		}
 	}
 }
 
-// last ends the response. If the batch ends early, the reason is sent as the result of the next
+// finish ends the response. If the batch ends early, the reason is sent as the result of the next
 // line.
-func (s *batchStream) last(ctx context.Context, why error) error {
+func (s *batchStream) finish(ctx context.Context, why error) error {
 	var p *problem
 	switch {
 	case errors.As(why, &p):
 	case errors.Is(why, os.ErrDeadlineExceeded):
-		p = newProblem(http.StatusRequestTimeout, "body_incomplete", "Incomplete request body", "the batch ended because no line arrived for "+batchSilence.String()+"; send the remaining lines in a new batch")
+		p = newProblem(http.StatusRequestTimeout, "body_incomplete", "Incomplete request body", "the batch ended because no line arrived for "+batchIdleTimeout.String()+"; send the remaining lines in a new batch")
 	default:
 		return why // end of input, or the client disconnected
 	}
-	l := s.newLine(batchText{number: s.taken + 1, text: []byte("{}")})
+	l := s.newLine(rawBatchLine{number: s.taken + 1, text: []byte("{}")})
 	l.err = p
 	if s.out.add(ctx, []*batchLine{l}) {
 		l.run(ctx)
@@ -134,10 +134,10 @@ func (s *batchStream) last(ctx context.Context, why error) error {
 	return why
 }
 
-// chunk processes some lines and returns when their commands have outcomes, possibly before the
+// processChunk processes some lines and returns when their commands have outcomes, possibly before the
 // results are rendered. It reserves output space before doing any work, so that a client that
 // stops reading cannot hold a slot in the lane.
-func (s *batchStream) chunk(ctx context.Context, texts []batchText) error {
+func (s *batchStream) processChunk(ctx context.Context, texts []rawBatchLine) error {
 	lines := make([]*batchLine, len(texts))
 	for i, text := range texts {
 		lines[i] = s.newLine(text)
@@ -145,19 +145,19 @@ func (s *batchStream) chunk(ctx context.Context, texts []batchText) error {
 	if !s.out.add(ctx, lines) {
 		return context.Cause(ctx)
 	}
-	t := batchSequence{lines: make([]*batchLine, 0, len(lines)), items: make([]fsm.Item, 0, len(lines)), company: &s.company}
+	t := batchSequence{lines: make([]*batchLine, 0, len(lines)), items: make([]fsm.Item, 0, len(lines)), contention: &s.contention}
 	for i, l := range lines {
-		err := s.begin(ctx, &t, l)
+		err := s.runUntilProposal(ctx, &t, l)
 		if err == nil && i == len(lines)-1 {
-			err = t.carry(ctx, s.api)
+			err = t.proposeAll(ctx, s.api)
 		}
 		if err == nil && s.stops {
 			if <-l.ended; l.done.status >= http.StatusBadRequest {
-				err = errRefusedLine
+				err = errRejectedLine
 			}
 		}
 		if err != nil {
-			t.leave()
+			t.leaveLane()
 			for _, rest := range lines[i+1:] {
 				close(rest.ended) // no result
 			}
@@ -165,33 +165,33 @@ func (s *batchStream) chunk(ctx context.Context, texts []batchText) error {
 		}
 		s.taken = l.number
 	}
-	t.leave()
+	t.leaveLane()
 	return nil
 }
 
-// errRefusedLine ends a batch with stop_on_refusal.
-var errRefusedLine = errors.New("a line was rejected")
+// errRejectedLine ends a batch with stop_on_refusal.
+var errRejectedLine = errors.New("a line was rejected")
 
-// begin runs a line until it proposes its command. If the caller is rate limited, the earlier
+// runUntilProposal runs a line until it proposes its command. If the caller is rate limited, the earlier
 // lines are proposed first.
-func (s *batchStream) begin(ctx context.Context, t *batchSequence, l *batchLine) error {
-	err := t.enter(ctx, s)
+func (s *batchStream) runUntilProposal(ctx context.Context, t *batchSequence, l *batchLine) error {
+	err := t.enterLane(ctx, s)
 	for err == nil {
-		wait := s.api.rates.pace(ctx, s.by)
+		wait := s.api.rateLimiter.batchLineDelay(ctx, s.by)
 		if wait == 0 {
 			s.start(ctx, l)
-			if err := t.take(ctx, s.api, l); err != nil || len(t.items) < besideOthers || !s.company.present(s.api) {
+			if err := t.collectItem(ctx, s.api, l); err != nil || len(t.items) < maxCommandsUnderContention || !s.contention.othersActive(s.api) {
 				return err
 			}
-			if err := t.carry(ctx, s.api); err != nil {
+			if err := t.proposeAll(ctx, s.api); err != nil {
 				return err
 			}
-			return restFor(ctx, restBesideOthers)
+			return sleepInBatch(ctx, contentionPause)
 		}
-		if err = t.carry(ctx, s.api); err == nil {
-			t.leave()
-			if err = restFor(ctx, wait); err == nil {
-				err = t.enter(ctx, s)
+		if err = t.proposeAll(ctx, s.api); err == nil {
+			t.leaveLane()
+			if err = sleepInBatch(ctx, wait); err == nil {
+				err = t.enterLane(ctx, s)
 			}
 		}
 	}
@@ -219,44 +219,44 @@ type batchSequence struct {
 	items []fsm.Item
 	out   func() // releases the lane slot; nil: none is held
 
-	company *company
+	contention *contentionDetector
 }
 
-// enter blocks until it gets a slot in the lane. A batch slows down where other requests would
+// enterLane blocks until it gets a slot in the lane. A batch slows down where other requests would
 // get 429.
-func (t *batchSequence) enter(ctx context.Context, s *batchStream) error {
+func (t *batchSequence) enterLane(ctx context.Context, s *batchStream) error {
 	for t.out == nil {
 		leave, err := s.api.lanes.enter(ctx, s.route)
 		if err == nil {
 			t.out = leave
-		} else if err := restFor(ctx, crowdedPause); err != nil {
+		} else if err := sleepInBatch(ctx, fullLanePause); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// crowdedPause is the retry interval while the lane is full.
-const crowdedPause = 100 * time.Millisecond
+// fullLanePause is the retry interval while the lane is full.
+const fullLanePause = 100 * time.Millisecond
 
-func (t *batchSequence) leave() {
+func (t *batchSequence) leaveLane() {
 	if t.out != nil {
 		t.out()
 		t.out = nil
 	}
 }
 
-// take waits for the line's item. A line that must read the state first runs alone.
-func (t *batchSequence) take(ctx context.Context, a *api, l *batchLine) error {
+// collectItem waits for the line's item. A line that must read the state first runs alone.
+func (t *batchSequence) collectItem(ctx context.Context, a *api, l *batchLine) error {
 	select {
-	case item := <-l.asks:
+	case item := <-l.items:
 		if item != nil {
 			t.lines, t.items = append(t.lines, l), append(t.items, *item)
 			return nil
 		}
-		err := t.carry(ctx, a)
-		t.company.loseTrack()
-		l.told <- proposed{err: err}
+		err := t.proposeAll(ctx, a)
+		t.contention.recordUnknownOutcome()
+		l.results <- proposalResult{err: err}
 		<-l.ended
 		if err == nil && (l.done.status == http.StatusTooManyRequests || l.done.status >= http.StatusInternalServerError) {
 			err = errNoOutcome
@@ -271,8 +271,8 @@ func (t *batchSequence) take(ctx context.Context, a *api, l *batchLine) error {
 // this one.
 var errNoOutcome = errors.New("a line has no outcome")
 
-// carry proposes the collected items, and returns the error of one that the client must send again.
-func (t *batchSequence) carry(ctx context.Context, a *api) (failed error) {
+// proposeAll proposes the collected items, and returns the error of one that the client must send again.
+func (t *batchSequence) proposeAll(ctx context.Context, a *api) (failed error) {
 	if len(t.items) == 0 {
 		return nil
 	}
@@ -286,8 +286,8 @@ func (t *batchSequence) carry(ctx context.Context, a *api) (failed error) {
 		} else if failed == nil && out.Retryable() {
 			failed = out.Rejection
 		}
-		t.company.note(out)
-		t.lines[at].told <- proposed{out, index, err}
+		t.contention.recordOutcome(out)
+		t.lines[at].results <- proposalResult{out, index, err}
 		at++
 	})
 	t.lines, t.items = nil, nil
@@ -307,11 +307,11 @@ func (o *batchOutput) add(ctx context.Context, lines []*batchLine) bool {
 
 // run writes results until chunks is closed.
 func (o *batchOutput) run() error {
-	held := time.NewTimer(answersHeld)
+	held := time.NewTimer(maxBufferedResults)
 	defer held.Stop()
 	for lines := range o.chunks {
 		for _, l := range lines {
-			held.Reset(answersHeld)
+			held.Reset(maxBufferedResults)
 			select {
 			case <-l.ended:
 			case <-held.C:
@@ -322,7 +322,7 @@ func (o *batchOutput) run() error {
 			}
 			if row := l.done.row; row != nil {
 				o.buffer.Write(row.Bytes())
-				release(row)
+				releaseBuffer(row)
 			}
 			if o.buffer.Len() >= streamBuffer {
 				if err := o.flush(); err != nil {
@@ -337,8 +337,8 @@ func (o *batchOutput) run() error {
 	return nil
 }
 
-// answersHeld is how long buffered results wait for the next one before a flush.
-const answersHeld = 20 * time.Millisecond
+// maxBufferedResults is how long buffered results wait for the next one before a flush.
+const maxBufferedResults = 20 * time.Millisecond
 
 // flush sends the buffered results.
 func (o *batchOutput) flush() error {

@@ -20,8 +20,8 @@ import (
 	"github.com/rondohq/rondo/httpapi/pipehttp"
 )
 
-// A gotLine is a line of the answer to a batch.
-type gotLine struct {
+// A batchResultLine is a line of the answer to a batch.
+type batchResultLine struct {
 	Line, Status int
 	Key, Outcome string
 	Replayed     bool
@@ -32,10 +32,10 @@ type gotLine struct {
 	}
 }
 
-func linesOf(t *testing.T, text string) (list []gotLine) {
+func parseBatchResults(t *testing.T, text string) (list []batchResultLine) {
 	t.Helper()
 	for line := range strings.Lines(text) {
-		var got gotLine
+		var got batchResultLine
 		if err := json.Unmarshal([]byte(line), &got); err != nil {
 			t.Fatalf("%q: %v", line, err)
 		}
@@ -44,34 +44,34 @@ func linesOf(t *testing.T, text string) (list []gotLine) {
 	return list
 }
 
-// batch sends lines, and returns those of the answer.
-func batch(t *testing.T, h http.Handler, text string, headers ...string) []gotLine {
+// sendBatch sends lines, and returns those of the answer.
+func sendBatch(t *testing.T, h http.Handler, text string, headers ...string) []batchResultLine {
 	t.Helper()
-	r := do(h, "POST", "/v1/batch", text, append([]string{"Content-Type", contentLines}, headers...)...)
-	if r.status != http.StatusOK || r.header.Get("Content-Type") != contentLines {
+	r := doRequest(h, "POST", "/v1/batch", text, append([]string{"Content-Type", contentTypeNDJSON}, headers...)...)
+	if r.status != http.StatusOK || r.header.Get("Content-Type") != contentTypeNDJSON {
 		t.Fatalf("%d %v %s", r.status, r.header, r.body)
 	}
-	return linesOf(t, r.body)
+	return parseBatchResults(t, r.body)
 }
 
-func putContact(id, name string) string {
+func putContactLine(id, name string) string {
 	return fmt.Sprintf(`{"method":"PUT","path":"/v1/contacts/%s","body":{"name":%q}}`+"\n", id, name)
 }
 
 // TestBatchKeepsOrder: lines take effect as they stand there, those that look at the state
 // among them, and each has its own answer.
 func TestBatchKeepsOrder(t *testing.T) {
-	m := newMachine(t)
+	m := newFakeCluster(t)
 	h := newHandler(t, m)
 	var text strings.Builder
 	const rounds = 100
 	numbers := map[string]int{} // of lines, by their keys as the log has them
 	for line := range 6*rounds + 1 {
-		key := store.IdempotencyKey{Source: store.KeyClient, Scope: anonymous, Text: fmt.Sprint("k.", line)}
+		key := store.IdempotencyKey{Source: store.KeyClient, Scope: anonymousActor, Text: fmt.Sprint("k.", line)}
 		numbers[string(fsm.NewItem(fsm.PutGroup{}, "", "", key).Key)] = line
 	}
 	for i := range rounds {
-		text.WriteString(putContact("c", fmt.Sprint("first ", i)))
+		text.WriteString(putContactLine("c", fmt.Sprint("first ", i)))
 		text.WriteString(`{"method":"PUT","path":"/v1/contacts/c/nothing"}` + "\n")
 		fmt.Fprintf(&text, `{"method":"PATCH","path":"/v1/contacts/c","body":{"tags":["t%d"]}}`+"\n\n", i)
 		fmt.Fprintf(&text, `{"method":"PUT","path":"/v1/contacts/own%d","body":{"name":"Own"}}`+"\n", i)
@@ -87,7 +87,7 @@ func TestBatchKeepsOrder(t *testing.T) {
 			last = at
 		}
 	}
-	got := batch(t, h, text.String(), keyHeader, "k")
+	got := sendBatch(t, h, text.String(), idempotencyKeyHeader, "k")
 	if len(got) != 5*rounds {
 		t.Fatalf("%d answers, want %d", len(got), 5*rounds)
 	}
@@ -108,18 +108,18 @@ func TestBatchKeepsOrder(t *testing.T) {
 	}
 }
 
-// TestBatchSentAgain: a whole batch may be sent again with its key, and lines with theirs.
-func TestBatchSentAgain(t *testing.T) {
-	m := newMachine(t)
+// TestBatchIsIdempotent: a whole batch may be sent again with its key, and lines with theirs.
+func TestBatchIsIdempotent(t *testing.T) {
+	m := newFakeCluster(t)
 	h := newHandler(t, m)
-	do(h, "PUT", "/v1/inboxes/sms", `{"name":"SMS"}`)
+	doRequest(h, "PUT", "/v1/inboxes/sms", `{"name":"SMS"}`)
 	text := `{"method":"POST","path":"/v1/conversations","body":{"inbox":"sms","from":{"address":"+15550101"},"direction":"inbound"}}
 {"method":"POST","path":"/v1/conversations","key":"mine","body":{"inbox":"sms","from":{"address":"+15550102"},"direction":"inbound"}}
 {"method":"POST","path":"/v1/inboxes/sms/messages","body":{"id":"SM1","from":{"address":"+15550103"},"direction":"inbound"}}
 `
-	first := batch(t, h, text, keyHeader, "k")
+	first := sendBatch(t, h, text, idempotencyKeyHeader, "k")
 	open := m.state.Conversations.Len()
-	again := batch(t, h, text, keyHeader, "k")
+	again := sendBatch(t, h, text, idempotencyKeyHeader, "k")
 	for i, want := range []string{"k.1", "mine", ""} {
 		if first[i].Key != want || first[i].Status != 201 || first[i].Replayed || first[i].Outcome != outcomeCommitted {
 			t.Errorf("line %d: %+v", i+1, first[i])
@@ -131,14 +131,14 @@ func TestBatchSentAgain(t *testing.T) {
 	if now := m.state.Conversations.Len(); now != open || open != 3 {
 		t.Errorf("%d conversations, and %d after the batch was sent again, want 3", open, now)
 	}
-	if r := do(h, "GET", "/v1/operations/k.1", ""); r.status != 200 || !strings.Contains(r.body, outcomeCommitted) {
+	if r := doRequest(h, "GET", "/v1/operations/k.1", ""); r.status != 200 || !strings.Contains(r.body, outcomeCommitted) {
 		t.Errorf("what became of a line: %d %s", r.status, r.body)
 	}
 }
 
-// TestBadLines: each has an answer that says what to do, and those behind it go on.
-func TestBadLines(t *testing.T) {
-	h := newHandler(t, newMachine(t))
+// TestBatchRejectsInvalidLines: each has an answer that says what to do, and those behind it go on.
+func TestBatchRejectsInvalidLines(t *testing.T) {
+	h := newHandler(t, newFakeCluster(t))
 	long := `{"method":"PUT","path":"/v1/contacts/c","body":{"name":"` + strings.Repeat("x", 3*maxLineBytes) + `"}}`
 	for _, test := range []struct {
 		line, code, says string
@@ -160,7 +160,7 @@ func TestBadLines(t *testing.T) {
 		{`{"method":"POST","path":"/v1/inboxes/sms/messages","key":"k","body":{}}`, "invalid", "deduplicated by their id", 400},
 		{long, "body_too_large", fmt.Sprint(maxLineBytes), 413},
 	} {
-		got := batch(t, h, putContact("before", "B")+test.line+"\n"+putContact("behind", "B"))
+		got := sendBatch(t, h, putContactLine("before", "B")+test.line+"\n"+putContactLine("behind", "B"))
 		if len(got) != 3 || got[0].Status/100 != 2 || got[2].Status/100 != 2 {
 			t.Errorf("%.80s: the others: %+v", test.line, got)
 			continue
@@ -169,29 +169,29 @@ func TestBadLines(t *testing.T) {
 			t.Errorf("%.80s: %+v", test.line, l)
 		}
 	}
-	if got := batch(t, h, ""); len(got) != 0 {
+	if got := sendBatch(t, h, ""); len(got) != 0 {
 		t.Errorf("nothing is answered with %+v", got)
 	}
-	if got := batch(t, h, strings.TrimSpace(putContact("last", "L"))); len(got) != 1 || got[0].Status != 201 {
+	if got := sendBatch(t, h, strings.TrimSpace(putContactLine("last", "L"))); len(got) != 1 || got[0].Status != 201 {
 		t.Errorf("a line without an end: %+v", got)
 	}
 }
 
-// TestWhatStandsInABatch: whatever changes something under a key or the id of a message may
+// TestRoutesAllowedInABatch: whatever changes something under a key or the id of a message may
 // stand in a line, and the rest is refused by name.
-func TestWhatStandsInABatch(t *testing.T) {
-	h := newHandler(t, newMachine(t))
+func TestRoutesAllowedInABatch(t *testing.T) {
+	h := newHandler(t, newFakeCluster(t))
 	in, out := 0, 0
 	for _, rt := range routes {
-		if !rt.changes() && rt.kind != beats && rt.kind != previews {
+		if !rt.isWrite() && rt.kind != kindHeartbeat && rt.kind != kindPreview {
 			continue
 		}
-		got := batch(t, h, fmt.Sprintf(`{"method":%q,"path":%q,"body":{"no such field":1}}`, rt.method, exampleOf(rt)))[0]
-		refused := strings.Contains(got.Body.Detail, fmt.Sprintf("%s %s is not allowed in a batch", rt.method, rt.path))
-		if may := rt.kind == writes || rt.kind == messages; refused == may || got.Status < 400 {
+		got := sendBatch(t, h, fmt.Sprintf(`{"method":%q,"path":%q,"body":{"no such field":1}}`, rt.method, examplePath(rt)))[0]
+		rejection := strings.Contains(got.Body.Detail, fmt.Sprintf("%s %s is not allowed in a batch", rt.method, rt.path))
+		if may := rt.kind == kindWrite || rt.kind == kindMessage; rejection == may || got.Status < 400 {
 			t.Errorf("%s %s: %+v", rt.method, rt.path, got)
 		}
-		if refused {
+		if rejection {
 			out++
 		} else {
 			in++
@@ -202,54 +202,54 @@ func TestWhatStandsInABatch(t *testing.T) {
 	}
 }
 
-// TestRefusedBatches: what is wrong with the call itself is said before a line is read.
-func TestRefusedBatches(t *testing.T) {
-	h := newHandler(t, newMachine(t))
+// TestInvalidBatchRequests: what is wrong with the call itself is said before a line is read.
+func TestInvalidBatchRequests(t *testing.T) {
+	h := newHandler(t, newFakeCluster(t))
 	for _, test := range []struct {
 		path, header, value, code string
 		status                    int
 	}{
 		{"/v1/batch", "Content-Type", "text/plain", "content_type", 415},
 		{"/v1/batch", "Content-Type", "application/x-www-form-urlencoded", "content_type", 415},
-		{"/v1/batch", keyHeader, strings.Repeat("k", maxBatchKeyBytes+1), "invalid", 400},
-		{"/v1/batch", keyHeader, "minted-1", "invalid", 400},
-		{"/v1/batch?stop_on_refusal=yes", keyHeader, "k", "invalid", 400},
-		{"/v1/batch?stop=true", keyHeader, "k", "invalid", 400},
+		{"/v1/batch", idempotencyKeyHeader, strings.Repeat("k", maxBatchKeyBytes+1), "invalid", 400},
+		{"/v1/batch", idempotencyKeyHeader, "minted-1", "invalid", 400},
+		{"/v1/batch?stop_on_refusal=yes", idempotencyKeyHeader, "k", "invalid", 400},
+		{"/v1/batch?stop=true", idempotencyKeyHeader, "k", "invalid", 400},
 	} {
-		headers := []string{"Content-Type", contentLines, test.header, test.value}
-		if r := do(h, "POST", test.path, putContact("c", "C"), headers...); r.status != test.status || r.code(t) != test.code {
+		headers := []string{"Content-Type", contentTypeNDJSON, test.header, test.value}
+		if r := doRequest(h, "POST", test.path, putContactLine("c", "C"), headers...); r.status != test.status || r.code(t) != test.code {
 			t.Errorf("%s with %s %q: %d %s", test.path, test.header, test.value, r.status, r.body)
 		}
 	}
-	if r := do(h, "GET", "/v1/contacts/c", ""); r.status != 404 {
+	if r := doRequest(h, "GET", "/v1/contacts/c", ""); r.status != 404 {
 		t.Errorf("a line of a refused batch was carried out: %s", r.body)
 	}
 }
 
-// TestStopOnRefusal: nothing behind the first refusal happens.
-func TestStopOnRefusal(t *testing.T) {
-	h := newHandler(t, newMachine(t))
-	text := putContact("a", "A") + putContact("b", "B") + "no\n" + putContact("c", "C")
-	r := do(h, "POST", "/v1/batch?stop_on_refusal=true", text, "Content-Type", contentLines)
-	if got := linesOf(t, r.body); len(got) != 3 || got[1].Status != 201 || got[2].Status != 400 {
+// TestBatchStopsOnRejection: nothing behind the first refusal happens.
+func TestBatchStopsOnRejection(t *testing.T) {
+	h := newHandler(t, newFakeCluster(t))
+	text := putContactLine("a", "A") + putContactLine("b", "B") + "no\n" + putContactLine("c", "C")
+	r := doRequest(h, "POST", "/v1/batch?stop_on_refusal=true", text, "Content-Type", contentTypeNDJSON)
+	if got := parseBatchResults(t, r.body); len(got) != 3 || got[1].Status != 201 || got[2].Status != 400 {
 		t.Errorf("%+v", got)
 	}
-	if r := do(h, "GET", "/v1/contacts/c", ""); r.status != 404 {
+	if r := doRequest(h, "GET", "/v1/contacts/c", ""); r.status != 404 {
 		t.Errorf("what stands behind a refusal: %d %s", r.status, r.body)
 	}
 }
 
-// TestLostOutcome: where a line has no outcome, no later one is carried out, and what was
+// TestBatchStopsOnUnknownOutcome: where a line has no outcome, no later one is carried out, and what was
 // sent along says what is known.
-func TestLostOutcome(t *testing.T) {
-	m := newMachine(t)
+func TestBatchStopsOnUnknownOutcome(t *testing.T) {
+	m := newFakeCluster(t)
 	h := newHandler(t, m)
 	var text strings.Builder
 	for i := range 3 * maxChunk {
-		text.WriteString(putContact(fmt.Sprint("c", i), "C"))
+		text.WriteString(putContactLine(fmt.Sprint("c", i), "C"))
 	}
 	m.lose = true
-	got := batch(t, h, text.String(), keyHeader, "k")
+	got := sendBatch(t, h, text.String(), idempotencyKeyHeader, "k")
 	if len(got) != maxChunk {
 		t.Fatalf("%d lines have an answer, want %d", len(got), maxChunk)
 	}
@@ -261,7 +261,7 @@ func TestLostOutcome(t *testing.T) {
 	if n := m.state.Contacts.Len(); n != maxChunk {
 		t.Errorf("there are %d contacts, want %d", n, maxChunk)
 	}
-	for i, l := range batch(t, h, text.String(), keyHeader, "k") {
+	for i, l := range sendBatch(t, h, text.String(), idempotencyKeyHeader, "k") {
 		if l.Status != 201 || l.Replayed != (i < maxChunk) {
 			t.Fatalf("sent again: %+v", l)
 		}
@@ -273,15 +273,15 @@ func TestLostOutcome(t *testing.T) {
 
 // TestKeyLimitEndsABatch: a line that gets 429 is sent again, so no later chunk may overtake it.
 func TestKeyLimitEndsABatch(t *testing.T) {
-	m := newMachine(t)
-	desk(t, m)
+	m := newFakeCluster(t)
+	setUpInboxWithTeam(t, m)
 	h := newHandler(t, m)
 	var text strings.Builder
 	for i := range 3 * maxChunk {
 		fmt.Fprintf(&text, `{"method":"POST","path":"/v1/conversations","body":{"id":"c%d","inbox":"sms","contact":"ann"}}`+"\n", i)
 	}
 	m.state.Settings.MaxKeys = uint64(m.state.Keys.Len()) + 1
-	got := batch(t, h, text.String(), keyHeader, "k")
+	got := sendBatch(t, h, text.String(), idempotencyKeyHeader, "k")
 	if len(got) != maxChunk || got[0].Status != 201 || got[maxChunk-1].Status != 429 {
 		t.Errorf("%d lines have a response, want %d, all but the first with 429", len(got), maxChunk)
 	}
@@ -294,19 +294,19 @@ func TestUnproposedLineIsRejected(t *testing.T) {
 	const patch = `{"method":"PATCH","path":"/v1/contacts/ann","body":{"name":"Changed"}}` + "\n"
 	for _, c := range []struct {
 		name    string
-		prepare func(*machine)
+		prepare func(*fakeCluster)
 		status  int
 		outcome string // of the earlier line
 	}{
-		{"key limit", func(m *machine) { m.state.Settings.MaxKeys = 1 }, 429, outcomeRejected},
-		{"lost response", func(m *machine) { m.lose = true }, 503, outcomeUnknown},
+		{"key limit", func(m *fakeCluster) { m.state.Settings.MaxKeys = 1 }, 429, outcomeRejected},
+		{"lost response", func(m *fakeCluster) { m.lose = true }, 503, outcomeUnknown},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			m := newMachine(t)
-			desk(t, m)
+			m := newFakeCluster(t)
+			setUpInboxWithTeam(t, m)
 			h := newHandler(t, m)
 			c.prepare(m)
-			got := batch(t, h, earlier+patch, keyHeader, "k")
+			got := sendBatch(t, h, earlier+patch, idempotencyKeyHeader, "k")
 			if len(got) != 2 || got[0].Status != c.status || got[0].Outcome != c.outcome {
 				t.Fatalf("%+v", got)
 			}
@@ -322,12 +322,12 @@ func TestUnproposedLineIsRejected(t *testing.T) {
 
 // TestUnproposedRequestIsRejected: a PATCH whose read fails has proposed nothing, whatever the error.
 func TestUnproposedRequestIsRejected(t *testing.T) {
-	m := newMachine(t)
-	desk(t, m)
+	m := newFakeCluster(t)
+	setUpInboxWithTeam(t, m)
 	h := newHandler(t, m)
-	for _, err := range []error{context.DeadlineExceeded, io.ErrUnexpectedEOF, trouble{codeDeadline, outcomeUnknown, time.Second}} {
+	for _, err := range []error{context.DeadlineExceeded, io.ErrUnexpectedEOF, unavailableError{codeDeadline, outcomeUnknown, time.Second}} {
 		m.fail = err
-		if r := do(h, "PATCH", "/v1/contacts/ann", `{"name":"Changed"}`); r.status < 500 || r.header.Get("Rondo-Outcome") != outcomeRejected {
+		if r := doRequest(h, "PATCH", "/v1/contacts/ann", `{"name":"Changed"}`); r.status < 500 || r.header.Get("Rondo-Outcome") != outcomeRejected {
 			t.Errorf("%v: %d %v %s", err, r.status, r.header, r.body)
 		}
 	}
@@ -335,22 +335,22 @@ func TestUnproposedRequestIsRejected(t *testing.T) {
 
 // TestNotUnderstoodEndsABatch checks that no later chunk overtakes lines that the client will resend.
 func TestNotUnderstoodEndsABatch(t *testing.T) {
-	m := newMachine(t)
+	m := newFakeCluster(t)
 	h := newHandler(t, m)
-	m.fail = trouble{codeNotUnderstood, outcomeRejected, time.Second}
-	if got := batch(t, h, strings.Repeat(putContact("c", "C"), 3*maxChunk)); len(got) != maxChunk || got[0].Status != 503 {
+	m.fail = unavailableError{codeNotUnderstood, outcomeRejected, time.Second}
+	if got := sendBatch(t, h, strings.Repeat(putContactLine("c", "C"), 3*maxChunk)); len(got) != maxChunk || got[0].Status != 503 {
 		t.Errorf("%d lines have a response, want %d with 503", len(got), maxChunk)
 	}
 }
 
-// A talk is a batch whose client writes and reads as it likes.
-type talk struct {
-	t      *testing.T
-	lines  *io.PipeWriter
-	answer *bufio.Reader
+// A batchSession is a batch whose client writes and reads as it likes.
+type batchSession struct {
+	t        *testing.T
+	lines    *io.PipeWriter
+	response *bufio.Reader
 }
 
-func talkTo(t *testing.T, server *httptest.Server) *talk {
+func openBatchSession(t *testing.T, server *httptest.Server) *batchSession {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(context.Background(), eventTimeout)
 	t.Cleanup(cancel)
@@ -359,60 +359,60 @@ func talkTo(t *testing.T, server *httptest.Server) *talk {
 	if err != nil {
 		t.Fatal(err)
 	}
-	r.Header.Set("Content-Type", contentLines)
-	answer, err := server.Client().Do(r)
+	r.Header.Set("Content-Type", contentTypeNDJSON)
+	result, err := server.Client().Do(r)
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() {
 		_ = lines.Close()
-		_ = answer.Body.Close()
+		_ = result.Body.Close()
 	})
-	return &talk{t, lines, bufio.NewReader(answer.Body)}
+	return &batchSession{t, lines, bufio.NewReader(result.Body)}
 }
 
-func (k *talk) say(text string) {
+func (k *batchSession) sendLine(text string) {
 	k.t.Helper()
 	if _, err := io.WriteString(k.lines, text); err != nil {
 		k.t.Fatal(err)
 	}
 }
 
-func (k *talk) hear() gotLine {
+func (k *batchSession) readResult() batchResultLine {
 	k.t.Helper()
-	line, err := k.answer.ReadString('\n')
+	line, err := k.response.ReadString('\n')
 	if err != nil {
 		k.t.Fatalf("%q %v", line, err)
 	}
-	return linesOf(k.t, line)[0]
+	return parseBatchResults(k.t, line)[0]
 }
 
-// TestBatchTalks: a line is answered while the next is not there yet, also when half of it is.
-func TestBatchTalks(t *testing.T) {
-	k := talkTo(t, serve(t, newMachine(t), EventOptions{}))
+// TestBatchStreamsResults: a line is answered while the next is not there yet, also when half of it is.
+func TestBatchStreamsResults(t *testing.T) {
+	k := openBatchSession(t, startEventServer(t, newFakeCluster(t), EventOptions{}))
 	for i := range 20 {
-		next := putContact(fmt.Sprint("c", i+1), "C")
+		next := putContactLine(fmt.Sprint("c", i+1), "C")
 		if i == 0 {
-			next = putContact("c0", "C") + next[:10]
+			next = putContactLine("c0", "C") + next[:10]
 		} else {
-			next = putContact(fmt.Sprint("c", i), "C")[10:] + next[:10]
+			next = putContactLine(fmt.Sprint("c", i), "C")[10:] + next[:10]
 		}
-		k.say(next)
-		if got := k.hear(); got.Line != i+1 || got.Status != 201 {
+		k.sendLine(next)
+		if got := k.readResult(); got.Line != i+1 || got.Status != 201 {
 			t.Fatalf("%+v", got)
 		}
 	}
 }
 
-// TestSlowReader: who does not take the answers is read no further, and takes no place from
+// TestBatchBackpressure: who does not take the answers is read no further, and takes no place from
 // others.
-func TestSlowReader(t *testing.T) {
+func TestBatchBackpressure(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		m := newMachine(t)
+		m := newFakeCluster(t)
 		server := pipehttp.NewServer(newHandler(t, m))
 		t.Cleanup(server.Close)
 		t.Cleanup(server.CloseClientConnections)
-		k := talkTo(t, server)
+		k := openBatchSession(t, server)
 		stuck := make(chan int)
 		go func() {
 			defer close(stuck)
@@ -444,15 +444,15 @@ func TestSlowReader(t *testing.T) {
 		} else if _ = r.Body.Close(); r.StatusCode != http.StatusOK {
 			t.Errorf("another client: %s", r.Status)
 		}
-		if got := k.hear(); got.Line != 1 || got.Status != 201 {
+		if got := k.readResult(); got.Line != 1 || got.Status != 201 {
 			t.Errorf("the first answer is %+v", got)
 		}
 	})
 }
 
-// TestBatchIsShared: a call of another client waits for one sequence at most.
-func TestBatchIsShared(t *testing.T) {
-	m := newMachine(t)
+// TestBatchDoesNotStarveOtherClients: a call of another client waits for one sequence at most.
+func TestBatchDoesNotStarveOtherClients(t *testing.T) {
+	m := newFakeCluster(t)
 	m.hold, m.waiting = make(chan struct{}), make(chan struct{}, 100)
 	h := newHandler(t, m)
 	sizes := make(chan int, 100)
@@ -460,13 +460,13 @@ func TestBatchIsShared(t *testing.T) {
 	ended := make(chan struct{})
 	go func() {
 		defer close(ended)
-		batch(t, h, strings.Repeat(putContact("c", "C"), 10*maxChunk))
+		sendBatch(t, h, strings.Repeat(putContactLine("c", "C"), 10*maxChunk))
 	}()
 	<-m.waiting // a sequence is under way
 	polite := make(chan struct{})
 	go func() {
 		defer close(polite)
-		do(h, "PUT", "/v1/contacts/polite", `{"name":"P"}`)
+		doRequest(h, "PUT", "/v1/contacts/polite", `{"name":"P"}`)
 	}()
 	<-m.waiting // and the polite one beside it
 	m.hold <- struct{}{}
@@ -481,44 +481,44 @@ func TestBatchIsShared(t *testing.T) {
 
 // TestBatchRates: each line counts as a call, and the batch goes as fast as the caller may.
 func TestBatchRates(t *testing.T) {
-	book := newRates(func() ratelimit.Terms { return ratelimit.Terms{PerSecond: 1, Burst: 10} }, nil)
+	book := newRateLimiter(func() ratelimit.Terms { return ratelimit.Terms{PerSecond: 1, Burst: 10} }, nil)
 	let := 0
 	for range 100 {
-		if book.pace(t.Context(), Principal{}) == 0 {
+		if book.batchLineDelay(t.Context(), Principal{}) == 0 {
 			let++
 		}
 	}
 	if let != 10 {
 		t.Errorf("%d lines are let in at once, want 10", let)
 	}
-	h, err := New(Options{Cluster: newMachine(t), Rates: func() ratelimit.Terms { return ratelimit.Terms{PerSecond: 100, Burst: 1} }})
+	h, err := New(Options{Cluster: newFakeCluster(t), Rates: func() ratelimit.Terms { return ratelimit.Terms{PerSecond: 100, Burst: 1} }})
 	if err != nil {
 		t.Fatal(err)
 	}
 	began := time.Now()
-	if got := batch(t, h, strings.Repeat(putContact("c", "C"), 50)); len(got) != 50 || time.Since(began) < 400*time.Millisecond {
+	if got := sendBatch(t, h, strings.Repeat(putContactLine("c", "C"), 50)); len(got) != 50 || time.Since(began) < 400*time.Millisecond {
 		t.Errorf("%d lines at 100 a second took %v", len(got), time.Since(began))
 	}
 }
 
 // TestBatchRights: a line needs the right of its own call.
 func TestBatchRights(t *testing.T) {
-	g := newGuarded(t)
-	text := putContact("c", "C") + `{"method":"PUT","path":"/v1/inboxes/new","body":{"name":"N"}}`
+	g := newSecuredAPI(t)
+	text := putContactLine("c", "C") + `{"method":"PUT","path":"/v1/inboxes/new","body":{"name":"N"}}`
 	for role, want := range map[string][2]int{"admin": {201, 201}, "agent": {200, 403}, "auditor": {403, 403}} {
-		got := batch(t, g.handler, text, secretHeader, "Bearer "+g.secrets[role])
+		got := sendBatch(t, g.handler, text, secretHeader, "Bearer "+g.secrets[role])
 		if len(got) != 2 || got[0].Status/100 != want[0]/100 || got[1].Status/100 != want[1]/100 {
 			t.Errorf("%s: %+v", role, got)
 		}
 	}
-	if r := do(g.handler, "POST", "/v1/batch", text, "Content-Type", contentLines); r.status != 401 {
+	if r := doRequest(g.handler, "POST", "/v1/batch", text, "Content-Type", contentTypeNDJSON); r.status != 401 {
 		t.Errorf("a stranger: %d %s", r.status, r.body)
 	}
 }
 
 // TestBatchMemory: what a node holds of a batch does not grow with its length.
 func TestBatchMemory(t *testing.T) {
-	k := talkTo(t, serve(t, newMachine(t), EventOptions{}))
+	k := openBatchSession(t, startEventServer(t, newFakeCluster(t), EventOptions{}))
 	held := func() uint64 {
 		var now runtime.MemStats
 		runtime.GC()
@@ -535,7 +535,7 @@ func TestBatchMemory(t *testing.T) {
 			sent <- err
 		}()
 		for range each {
-			if _, err := k.answer.ReadSlice('\n'); err != nil {
+			if _, err := k.response.ReadSlice('\n'); err != nil {
 				t.Fatal(err)
 			}
 		}

@@ -9,33 +9,33 @@ import (
 
 const annsNewPassword = "another long password"
 
-func (b *browser) changePassword(current, fresh string) reply {
-	return b.ask("POST", "/v1/password/change", fmt.Sprintf(`{"current_password":%q,"password":%q}`, current, fresh))
+func (b *browser) changePassword(current, fresh string) testResponse {
+	return b.request("POST", "/v1/password/change", fmt.Sprintf(`{"current_password":%q,"password":%q}`, current, fresh))
 }
 
 func TestChangePassword(t *testing.T) {
-	g, b := newPerson(t)
+	g, b := newSignedInBrowser(t)
 	phone, _ := b.signIn("ann", annsPassword)
-	link := b.invited(g, "ann")
-	if r := b.changePassword("not this one", annsNewPassword); r.status != 403 || codeOf(r) != "wrong_password" {
+	link := b.invite(g, "ann")
+	if r := b.changePassword("not this one", annsNewPassword); r.status != 403 || problemCode(r) != "wrong_password" {
 		t.Errorf("with a wrong password: %d %s", r.status, r.body)
 	}
 	if r := b.changePassword(annsPassword, "short"); r.status != 400 {
 		t.Errorf("to a short password: %d %s", r.status, r.body)
 	}
-	if r := g.ask("admin", "POST", overHTTPS+"/v1/password/change", `{"current_password":"`+annsPassword+`","password":"`+annsNewPassword+`"}`); r.status != 403 {
+	if r := g.request("admin", "POST", overHTTPS+"/v1/password/change", `{"current_password":"`+annsPassword+`","password":"`+annsNewPassword+`"}`); r.status != 403 {
 		t.Errorf("with a token: %d %s", r.status, r.body)
 	}
-	phone.must("GET", "/v1/agents", "")
+	phone.mustRequest("GET", "/v1/agents", "")
 
 	if r := b.changePassword(annsPassword, annsNewPassword); r.status != 200 {
 		t.Fatalf("%d %s", r.status, r.body)
 	}
-	b.must("GET", "/v1/agents", "")
-	if r := phone.ask("GET", "/v1/agents", ""); r.status != 401 {
+	b.mustRequest("GET", "/v1/agents", "")
+	if r := phone.request("GET", "/v1/agents", ""); r.status != 401 {
 		t.Errorf("the other session: %d %s", r.status, r.body)
 	}
-	if r := b.ask("POST", "/v1/password", `{"secret":"`+link+`","password":"`+annsPassword+`"}`); codeOf(r) != "link_used" {
+	if r := b.request("POST", "/v1/password", `{"secret":"`+link+`","password":"`+annsPassword+`"}`); problemCode(r) != "link_used" {
 		t.Errorf("the open invitation: %d %s", r.status, r.body)
 	}
 	for password, want := range map[string]int{annsPassword: 403, annsNewPassword: 200} {
@@ -47,7 +47,7 @@ func TestChangePassword(t *testing.T) {
 
 // TestChangePasswordSharesTheSignInLimit: a stolen session is no faster way to guess.
 func TestChangePasswordSharesTheSignInLimit(t *testing.T) {
-	_, b := newPerson(t)
+	_, b := newSignedInBrowser(t)
 	for range 5 {
 		if r := b.changePassword("not this one", annsNewPassword); r.status != 403 {
 			t.Fatalf("%d %s", r.status, r.body)
@@ -62,13 +62,13 @@ func TestChangePasswordSharesTheSignInLimit(t *testing.T) {
 }
 
 func TestChangePasswordIsAudited(t *testing.T) {
-	g := newAudited(t)
+	g := newAuditedAPI(t)
 	b := &browser{t: t, h: g.handler}
-	b.must("POST", "/v1/password", fmt.Sprintf(`{"secret":%q,"password":%q,"cookie":true}`, b.invited(g, "mallory"), annsPassword))
-	before := len(g.lines(t, ""))
+	b.mustRequest("POST", "/v1/password", fmt.Sprintf(`{"secret":%q,"password":%q,"cookie":true}`, b.invite(g, "mallory"), annsPassword))
+	before := len(g.auditEntries(t, ""))
 	b.changePassword("not this one", annsNewPassword)
 	b.changePassword(annsPassword, annsNewPassword)
-	list := g.lines(t, "")[before:]
+	list := g.auditEntries(t, "")[before:]
 	if len(list) != 2 || list[0].Code != "wrong_password" || list[1].Outcome != audit.Done || list[1].Actor != "agent:mallory" || list[1].Route != "/v1/password/change" {
 		t.Errorf("%+v", list)
 	}

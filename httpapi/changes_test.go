@@ -12,37 +12,37 @@ const twoTeams = `{"changes":[
 	{"method":"PUT","path":"/v1/inboxes/a%20b","body":{"name":"SMS"}},
 	{"method":"PUT","path":"/v1/teams/sales/members/ana?","body":{"weight":2}}]}`
 
-// TestChangesAtOnce: all are made, in their order, and a repeated call makes none.
-func TestChangesAtOnce(t *testing.T) {
-	h := newHandler(t, newMachine(t))
+// TestChangeSetIsAtomic: all are made, in their order, and a repeated call makes none.
+func TestChangeSetIsAtomic(t *testing.T) {
+	h := newHandler(t, newFakeCluster(t))
 	sent := strings.Replace(twoTeams, "a%20b", "sms", 1)
 	for _, replayed := range []string{"", "true"} {
-		r := do(h, "POST", "/v1/changes", sent, "Idempotency-Key", "k1")
+		r := doRequest(h, "POST", "/v1/changes", sent, "Idempotency-Key", "k1")
 		if r.status != http.StatusOK || r.header.Get("Idempotency-Replayed") != replayed || strings.Count(r.body, `"status":201`) != 3 || !strings.Contains(r.body, `"weight":2`) {
 			t.Fatalf("%d %s %s", r.status, r.header.Get("Idempotency-Replayed"), r.body)
 		}
 	}
-	patched := do(h, "POST", "/v1/changes", `{"changes":[{"method":"PATCH","path":"/v1/teams/sales","body":{"name":"The sales"}},{"method":"PATCH","path":"/v1/agents/ana","body":{"email":"ana@example.com"}}]}`)
-	if team := do(h, "GET", "/v1/teams/sales", "").body; patched.status != http.StatusOK || !strings.Contains(team, `"weight":2`) || !strings.Contains(team, `"The sales"`) {
+	patched := doRequest(h, "POST", "/v1/changes", `{"changes":[{"method":"PATCH","path":"/v1/teams/sales","body":{"name":"The sales"}},{"method":"PATCH","path":"/v1/agents/ana","body":{"email":"ana@example.com"}}]}`)
+	if team := doRequest(h, "GET", "/v1/teams/sales", "").body; patched.status != http.StatusOK || !strings.Contains(team, `"weight":2`) || !strings.Contains(team, `"The sales"`) {
 		t.Errorf("%d %s, the team is %s", patched.status, patched.body, team)
 	}
 }
 
-// TestChangesRepeated: a call whose answer was lost is answered as it was, though what it
+// TestChangeSetIsIdempotent: a call whose answer was lost is answered as it was, though what it
 // made is there by now. A refusal stays one, too.
-func TestChangesRepeated(t *testing.T) {
-	h := newHandler(t, newMachine(t))
+func TestChangeSetIsIdempotent(t *testing.T) {
+	h := newHandler(t, newFakeCluster(t))
 	const made = `{"changes":[{"method":"PUT","path":"/v1/agents/ana","body":{"name":"Ana"},"if_match":"0"}]}`
 	for _, replayed := range []string{"", "true"} {
-		r := do(h, "POST", "/v1/changes", made, "Idempotency-Key", "k1")
+		r := doRequest(h, "POST", "/v1/changes", made, "Idempotency-Key", "k1")
 		if r.status != http.StatusOK || r.header.Get("Idempotency-Replayed") != replayed || !strings.Contains(r.body, `"status":201,"body":{"id":"ana"`) {
 			t.Errorf("%d %q %s", r.status, r.header.Get("Idempotency-Replayed"), r.body)
 		}
 	}
-	if r := do(h, "POST", "/v1/changes", made, "Idempotency-Key", "k2"); r.status != http.StatusPreconditionFailed {
+	if r := doRequest(h, "POST", "/v1/changes", made, "Idempotency-Key", "k2"); r.status != http.StatusPreconditionFailed {
 		t.Errorf("under another key: %d %s", r.status, r.body)
 	}
-	if r := do(h, "POST", "/v1/changes", strings.Replace(made, "Ana", "Bea", 1), "Idempotency-Key", "k1"); r.status != http.StatusUnprocessableEntity {
+	if r := doRequest(h, "POST", "/v1/changes", strings.Replace(made, "Ana", "Bea", 1), "Idempotency-Key", "k1"); r.status != http.StatusUnprocessableEntity {
 		t.Errorf("another request under the same key: %d %s", r.status, r.body)
 	}
 }
@@ -50,20 +50,20 @@ func TestChangesRepeated(t *testing.T) {
 // TestLaterChangesSeeEarlierOnes: a rule is written and published at once, and judged as it
 // will be.
 func TestLaterChangesSeeEarlierOnes(t *testing.T) {
-	h := newHandler(t, newMachine(t))
+	h := newHandler(t, newFakeCluster(t))
 	const sent = `{"changes":[{"method":"PUT","path":"/v1/agents/ana","body":{"name":"Ana"}},
 		{"method":"PUT","path":"/v1/rules/r","body":{"name":"R","on":{"on":"conversation_opened"},"steps":[{"assign":{"agent":"WHO"}}]}},
 		{"method":"POST","path":"/v1/rules/r/publish"}]}`
-	if r := do(h, "POST", "/v1/changes", strings.Replace(sent, "WHO", "nobody", 1)); r.status != http.StatusUnprocessableEntity || !strings.Contains(r.body, "/changes/") {
+	if r := doRequest(h, "POST", "/v1/changes", strings.Replace(sent, "WHO", "nobody", 1)); r.status != http.StatusUnprocessableEntity || !strings.Contains(r.body, "/changes/") {
 		t.Errorf("a rule for nobody: %d %s", r.status, r.body)
 	}
-	if r := do(h, "POST", "/v1/changes", strings.Replace(sent, "WHO", "ana", 1)); r.status != http.StatusOK || !strings.Contains(r.body, `"state":"published"`) {
+	if r := doRequest(h, "POST", "/v1/changes", strings.Replace(sent, "WHO", "ana", 1)); r.status != http.StatusOK || !strings.Contains(r.body, `"state":"published"`) {
 		t.Errorf("%d %s", r.status, r.body)
 	}
 }
 
-// TestChangesAreRefusedWhole: nothing is changed, and the answer points at what is wrong.
-func TestChangesAreRefusedWhole(t *testing.T) {
+// TestChangeSetIsRejectedAsAWhole: nothing is changed, and the answer points at what is wrong.
+func TestChangeSetIsRejectedAsAWhole(t *testing.T) {
 	ana := `{"method":"PUT","path":"/v1/agents/ana","body":{"name":"Ana"}}`
 	for second, want := range map[string]string{
 		`{"method":"PUT","path":"/v1/teams/t","body":{"name":""}}`:                                 `"/changes/1/body/name"`,
@@ -83,12 +83,12 @@ func TestChangesAreRefusedWhole(t *testing.T) {
 		`{"method":"PUT","path":"/v1/teams/t","body":"no object"}`:                                 `"/changes/1/body"`,
 		`{"method":"DELETE","path":"/v1/teams/t"}`:                                                 `"not_found"`,
 	} {
-		h := newHandler(t, newMachine(t))
-		r := do(h, "POST", "/v1/changes", `{"changes":[`+ana+`,`+second+`]}`)
+		h := newHandler(t, newFakeCluster(t))
+		r := doRequest(h, "POST", "/v1/changes", `{"changes":[`+ana+`,`+second+`]}`)
 		if r.status < 400 || r.status >= 500 || !strings.Contains(r.body, want) {
 			t.Errorf("%s: %d %s, want %s", second, r.status, r.body, want)
 		}
-		if left := do(h, "GET", "/v1/agents/ana", ""); left.status != http.StatusNotFound {
+		if left := doRequest(h, "GET", "/v1/agents/ana", ""); left.status != http.StatusNotFound {
 			t.Errorf("%s: the first change was made: %s", second, left.body)
 		}
 	}

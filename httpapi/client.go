@@ -39,13 +39,13 @@ func WithConnection(ctx context.Context, c Connection) context.Context {
 	return context.WithValue(ctx, connectionKey{}, c)
 }
 
-func tellJudged(ctx context.Context) {
+func notifyAuthenticated(ctx context.Context) {
 	if c, ok := ctx.Value(connectionKey{}).(Connection); ok {
 		c.Judged()
 	}
 }
 
-func (p *problem) tell(ctx context.Context) {
+func (p *problem) notifyConnection(ctx context.Context) {
 	if p.body.Status != http.StatusTooManyRequests && p.body.Code != codeTooManyConnections {
 		return
 	}

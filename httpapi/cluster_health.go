@@ -12,13 +12,13 @@ type healthView struct {
 	// `well`: there is a leader and all nodes are healthy. `impaired`: there is a leader,
 	// but the cluster has a problem; see `to_do`. `leaderless`: there is no leader; an election takes less than a
 	// second. `stopped`: too few nodes are healthy for a quorum, so writes fail.
-	State   string       `json:"state"`
-	Says    string       `json:"says"`     // A human-readable summary, with the next step.
-	Voters  int          `json:"voters"`   // The number of voters.
-	Healthy int          `json:"healthy"`  // The number of healthy voters or, while there is no leader, of reachable voters.
-	MayFail int          `json:"may_fail"` // How many more voters can fail without losing quorum.
-	ToDo    []deedView   `json:"to_do"`    // Recommended actions, most urgent first.
-	Nodes   []NodeStatus `json:"nodes"`    // The nodes, as in the node list.
+	State   string               `json:"state"`
+	Says    string               `json:"says"`     // A human-readable summary, with the next step.
+	Voters  int                  `json:"voters"`   // The number of voters.
+	Healthy int                  `json:"healthy"`  // The number of healthy voters or, while there is no leader, of reachable voters.
+	MayFail int                  `json:"may_fail"` // How many more voters can fail without losing quorum.
+	ToDo    []operatorActionView `json:"to_do"`    // Recommended actions, most urgent first.
+	Nodes   []NodeStatus         `json:"nodes"`    // The nodes, as in the node list.
 
 	// Whether new conversations are accepted. False without a leader, and while full disks or
 	// the idempotency key limit reject them.
@@ -29,8 +29,8 @@ type healthView struct {
 	Limits   []limitWarningView   `json:"limits"`   // Limits that are reached, or will be within six hours.
 }
 
-// A deedView is a recommended operator action.
-type deedView struct {
+// A operatorActionView is a recommended operator action.
+type operatorActionView struct {
 	// `start_node`: the node does not respond. `mend_node`: the node needs repair; see its
 	// `reason`. `make_room`: the node's disk is nearly full. `add_nodes`: all nodes are healthy,
 	// but the cluster cannot tolerate a failure. `resolve`: the cluster has another problem, such
@@ -40,23 +40,23 @@ type deedView struct {
 	Says string  `json:"says"` // A human-readable description of the action.
 }
 
-func getHealth(a *api, c *call) (answer, error) {
-	nodes, known, err := judgedNodes(a, c)
+func getHealth(a *api, c *request) (response, error) {
+	nodes, known, err := nodesWithLossImpact(a, c)
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
 	o := clusterhealth.Of(known)
 	v := a.cluster.View(0)
-	view := healthView{State: o.State, Says: o.Says(known), Voters: o.Voters, Healthy: o.Healthy, MayFail: o.MayFail, ToDo: []deedView{}, Nodes: nodes,
+	view := healthView{State: o.State, Says: o.Says(known), Voters: o.Voters, Healthy: o.Healthy, MayFail: o.MayFail, ToDo: []operatorActionView{}, Nodes: nodes,
 		Accepts: o.Accepts, Outgoing: viewOutgoing(v), Webhooks: troubledWebhooks(v), Limits: limitWarnings(v)}
 	for _, d := range o.ToDo {
-		view.ToDo = append(view.ToDo, deedView{d.Do, orNull(d.Node), d.Says(known)})
+		view.ToDo = append(view.ToDo, operatorActionView{d.Do, orNull(d.Node), d.Says(known)})
 	}
-	return answer{status: http.StatusOK, body: view}, nil
+	return response{status: http.StatusOK, body: view}, nil
 }
 
-// judgedNodes returns the status of each node and the impact of losing or removing it.
-func judgedNodes(a *api, c *call) ([]NodeStatus, []clusterhealth.Node, error) {
+// nodesWithLossImpact returns the status of each node and the impact of losing or removing it.
+func nodesWithLossImpact(a *api, c *request) ([]NodeStatus, []clusterhealth.Node, error) {
 	nodes, err := a.cluster.Nodes(c.ctx)
 	if err != nil {
 		return nil, nil, fmt.Errorf("get node status: %w", err)

@@ -9,16 +9,16 @@ import (
 )
 
 var limitRoutes = []route{
-	{reads, "GET", "/v1/cluster/limits", "cluster.read", nil, shows[clusterLimitsView](getClusterLimits), doc{
+	{kindRead, "GET", "/v1/cluster/limits", "cluster.read", nil, readAction[clusterLimitsView](getClusterLimits), routeDoc{
 		id: "getClusterLimits", summary: "Get the limits on idempotency keys and event history", tag: "cluster",
-		call: "/v1/cluster/limits",
+		examplePath: "/v1/cluster/limits",
 	}},
-	{writes, "PUT", "/v1/cluster/limits", "cluster.write", nil, does[fsm.PutLimits](changedClusterLimits), doc{
-		id: "putClusterLimits", summary: "Set the limits on idempotency keys and event history", tag: "cluster", answers: okOrCreated,
-		about: "A limit that is omitted or 0 returns to its default. Every node holds the keys and the history in memory. Lowering `history_mib` below the " +
+	{kindWrite, "PUT", "/v1/cluster/limits", "cluster.write", nil, commandAction[fsm.PutLimits](renderClusterLimits), routeDoc{
+		id: "putClusterLimits", summary: "Set the limits on idempotency keys and event history", tag: "cluster", statuses: okOrCreated,
+		description: "A limit that is omitted or 0 returns to its default. Every node holds the keys and the history in memory. Lowering `history_mib` below the " +
 			"current size deletes the oldest events, which cannot be undone. Lowering `idempotency_keys` deletes no key.",
-		refusals: []store.Reason{store.NotPermitted, store.UpgradeUnfinished},
-		call:     "/v1/cluster/limits", sent: `{"idempotency_keys":30000000,"history_mib":4096}`,
+		rejections:  []store.Reason{store.NotPermitted, store.UpgradeUnfinished},
+		examplePath: "/v1/cluster/limits", exampleBody: `{"idempotency_keys":30000000,"history_mib":4096}`,
 	}},
 }
 
@@ -46,7 +46,7 @@ type limitWarningView struct {
 	Says      string `json:"says"`       // A human-readable summary, with the command that raises the limit.
 }
 
-func (v clusterLimitsView) version() uint64 { return v.Revision }
+func (v clusterLimitsView) revisionNumber() uint64 { return v.Revision }
 
 func viewClusterLimits(v *store.State) clusterLimitsView {
 	used := limitUsageView{uint64(v.Keys.Len()), uint64(v.Records.Bytes() >> 20)}
@@ -61,12 +61,14 @@ func limitWarnings(v *store.State) []limitWarningView {
 	return list
 }
 
-func getClusterLimits(a *api, c *call) (answer, error) {
-	v, err := a.view(c)
+func getClusterLimits(a *api, c *request) (response, error) {
+	v, err := a.readState(c)
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
-	return show(v, viewClusterLimits(v))
+	return okResponse(v, viewClusterLimits(v))
 }
 
-func changedClusterLimits(d done) (clusterLimitsView, error) { return viewClusterLimits(d.view), nil }
+func renderClusterLimits(d applied) (clusterLimitsView, error) {
+	return viewClusterLimits(d.state), nil
+}

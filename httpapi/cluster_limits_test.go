@@ -10,13 +10,13 @@ import (
 // TestClusterLimits: at the key limit only messages are rejected, the health response says what
 // to set, and raising the limit admits the same message.
 func TestClusterLimits(t *testing.T) {
-	m := newMachine(t)
+	m := newFakeCluster(t)
 	m.state.Semantics = store.Semantics
-	desk(t, m)
+	setUpInboxWithTeam(t, m)
 	h := newHandler(t, m)
 	want := func(status int, part, method, path, body string) {
 		t.Helper()
-		if r := do(h, method, path, body); r.status != status || !strings.Contains(r.body, part) {
+		if r := doRequest(h, method, path, body); r.status != status || !strings.Contains(r.body, part) {
 			t.Fatalf("%s %s: %d %s, want %d with %s", method, path, r.status, r.body, status, part)
 		}
 	}
@@ -25,7 +25,7 @@ func TestClusterLimits(t *testing.T) {
 	want(200, `"limits":[]`, "GET", "/v1/cluster/health", "")
 	want(400, `"/idempotency_keys"`, "PUT", "/v1/cluster/limits", `{"idempotency_keys":999}`)
 	want(400, `"/history_mib"`, "PUT", "/v1/cluster/limits", `{"history_mib":15}`)
-	m.call(t, opening("c"))
+	m.mustApply(t, openCommand("c"))
 
 	m.state.Settings.MaxKeys = 1
 	want(429, "rondo cluster limits", "POST", "/v1/inboxes/sms/messages", message)

@@ -38,8 +38,8 @@ type MemberRefusal struct{ Code, Detail string }
 
 func (r *MemberRefusal) Error() string { return r.Detail }
 
-// memberRefusals maps codes to their HTTP status, where it is not 409.
-var memberRefusals = map[string]int{
+// membershipStatuses maps codes to their HTTP status, where it is not 409.
+var membershipStatuses = map[string]int{
 	"not_found":        http.StatusNotFound,
 	"invalid":          http.StatusBadRequest,
 	"node_unreachable": http.StatusUnprocessableEntity,
@@ -48,7 +48,7 @@ var memberRefusals = map[string]int{
 	"no_backups":       http.StatusNotFound,
 }
 
-var memberRefusalTitles = map[string]string{
+var membershipTitles = map[string]string{
 	"not_found":        "Not found",
 	"invalid":          "Invalid request",
 	"node_unreachable": "Node unreachable",
@@ -74,17 +74,17 @@ var memberRefusalTitles = map[string]string{
 	"place_failed": "Backup destination unreadable",
 }
 
-// memberProblem converts an Operator error to a problem.
-func memberProblem(err error) error {
+// membershipProblem converts an Operator error to a problem.
+func membershipProblem(err error) error {
 	var no *MemberRefusal
 	if !errors.As(err, &no) {
 		return fmt.Errorf("change the membership: %w", err)
 	}
-	status, ok := memberRefusals[no.Code]
+	status, ok := membershipStatuses[no.Code]
 	if !ok {
 		status = http.StatusConflict
 	}
-	title, ok := memberRefusalTitles[no.Code]
+	title, ok := membershipTitles[no.Code]
 	if !ok {
 		title = "Request rejected"
 	}
@@ -120,121 +120,121 @@ type transferView struct {
 	Leader string `json:"leader"` // The id of the new leader.
 }
 
-// read decodes a request body that is not a command.
-func read[T any](c *call, s *shape) (body T, err error) {
+// decodeBody decodes a request body that is not a command.
+func decodeBody[T any](c *request, s *shape) (body T, err error) {
 	c.fieldErrors = nil
 	if scan(c.body, s, &c.fieldErrors) {
 		if err := json.Unmarshal(c.body, &body); err != nil && len(c.fieldErrors) == 0 {
-			c.fieldErrors = append(c.fieldErrors, inBody("", "malformed", clip(err.Error())))
+			c.fieldErrors = append(c.fieldErrors, bodyError("", "malformed", truncateInput(err.Error())))
 		}
 	}
 	if len(c.fieldErrors) > 0 {
-		return body, invalid(c.fieldErrors[:min(len(c.fieldErrors), maxFieldErrors)]...)
+		return body, validationProblem(c.fieldErrors[:min(len(c.fieldErrors), maxFieldErrors)]...)
 	}
 	return body, nil
 }
 
-// operatorOf returns the node's Operator, or a problem if it has none.
-func operatorOf(a *api) (Operator, error) {
+// requireOperator returns the node's Operator, or a problem if it has none.
+func requireOperator(a *api) (Operator, error) {
 	if a.operator == nil {
 		return nil, newProblem(http.StatusNotFound, "no_operator", "Not available", "this node was started without support for membership changes")
 	}
 	return a.operator, nil
 }
 
-func addNode(a *api, c *call) (answer, error) {
-	body, err := read[addNodeBody](c, addNodeShape)
+func addNode(a *api, c *request) (response, error) {
+	body, err := decodeBody[addNodeBody](c, addNodeShape)
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
 	if body.Address == "" {
-		return answer{}, invalid(inBody("/address", "required", "the node's cluster address is required as host:port, such as 10.0.0.4:4601"))
+		return response{}, validationProblem(bodyError("/address", "required", "the node's cluster address is required as host:port, such as 10.0.0.4:4601"))
 	}
-	if body.ID != "" && !isID(body.ID) {
-		return answer{}, invalid(inBody("/id", "characters", "must be at most 64 letters, digits or . _ : @ + -"))
+	if body.ID != "" && !isValidAgentID(body.ID) {
+		return response{}, validationProblem(bodyError("/id", "characters", "must be at most 64 letters, digits or . _ : @ + -"))
 	}
-	return changeMember(a, func(o Operator) (string, error) { return o.AddNode(c.ctx, body.ID, body.Address) })
+	return changeMembership(a, func(o Operator) (string, error) { return o.AddNode(c.ctx, body.ID, body.Address) })
 }
 
-func removeNode(a *api, c *call) (answer, error) {
-	if _, err := read[emptyBody](c, emptyShape); err != nil {
-		return answer{}, err
+func removeNode(a *api, c *request) (response, error) {
+	if _, err := decodeBody[emptyBody](c, emptyShape); err != nil {
+		return response{}, err
 	}
 	id := c.path["id"]
-	if !isID(id) {
-		return answer{}, newProblem(http.StatusNotFound, "not_found", "Not found", fmt.Sprintf("there is no node %q in the cluster", clip(id)))
+	if !isValidAgentID(id) {
+		return response{}, newProblem(http.StatusNotFound, "not_found", "Not found", fmt.Sprintf("there is no node %q in the cluster", truncateInput(id)))
 	}
-	return changeMember(a, func(o Operator) (string, error) { return id, o.RemoveNode(c.ctx, id) })
+	return changeMembership(a, func(o Operator) (string, error) { return id, o.RemoveNode(c.ctx, id) })
 }
 
-func leaveCluster(a *api, c *call) (answer, error) {
-	if _, err := read[emptyBody](c, emptyShape); err != nil {
-		return answer{}, err
+func leaveCluster(a *api, c *request) (response, error) {
+	if _, err := decodeBody[emptyBody](c, emptyShape); err != nil {
+		return response{}, err
 	}
-	return changeMember(a, func(o Operator) (string, error) { return o.Leave(c.ctx) })
+	return changeMembership(a, func(o Operator) (string, error) { return o.Leave(c.ctx) })
 }
 
-func changeMember(a *api, change func(Operator) (string, error)) (answer, error) {
-	o, err := operatorOf(a)
+func changeMembership(a *api, change func(Operator) (string, error)) (response, error) {
+	o, err := requireOperator(a)
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
 	id, err := change(o)
 	if err != nil {
-		return answer{}, memberProblem(err)
+		return response{}, membershipProblem(err)
 	}
-	return answer{status: http.StatusOK, body: nodeChangeView{id}, outcome: outcomeCommitted}, nil
+	return response{status: http.StatusOK, body: nodeChangeView{id}, outcome: outcomeCommitted}, nil
 }
 
-func transferLeadership(a *api, c *call) (answer, error) {
-	body, err := read[transferBody](c, transferShape)
+func transferLeadership(a *api, c *request) (response, error) {
+	body, err := decodeBody[transferBody](c, transferShape)
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
-	o, err := operatorOf(a)
+	o, err := requireOperator(a)
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
 	leader, err := o.Transfer(c.ctx, body.To)
 	if err != nil {
-		return answer{}, memberProblem(err)
+		return response{}, membershipProblem(err)
 	}
-	return answer{status: http.StatusOK, body: transferView{leader}, outcome: outcomeCommitted}, nil
+	return response{status: http.StatusOK, body: transferView{leader}, outcome: outcomeCommitted}, nil
 }
 
-func finishUpgrade(a *api, c *call) (answer, error) {
-	if _, err := read[emptyBody](c, emptyShape); err != nil {
-		return answer{}, err
+func finishUpgrade(a *api, c *request) (response, error) {
+	if _, err := decodeBody[emptyBody](c, emptyShape); err != nil {
+		return response{}, err
 	}
-	o, err := operatorOf(a)
+	o, err := requireOperator(a)
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
 	if err := o.FinishUpgrade(c.ctx); err != nil {
-		return answer{}, memberProblem(err)
+		return response{}, membershipProblem(err)
 	}
-	return answer{status: http.StatusOK, body: a.cluster.Upgrade(), outcome: outcomeCommitted}, nil
+	return response{status: http.StatusOK, body: a.cluster.Upgrade(), outcome: outcomeCommitted}, nil
 }
 
 // acceptedTimeView is the result of accepting a leap in time.
 type acceptedTimeView struct {
-	Now moment `json:"now"` // The cluster time.
+	Now timestamp `json:"now"` // The cluster time.
 }
 
-func acceptTime(a *api, c *call) (answer, error) {
-	if _, err := read[emptyBody](c, emptyShape); err != nil {
-		return answer{}, err
+func acceptTime(a *api, c *request) (response, error) {
+	if _, err := decodeBody[emptyBody](c, emptyShape); err != nil {
+		return response{}, err
 	}
-	o, err := operatorOf(a)
+	o, err := requireOperator(a)
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
 	if err := o.AcceptTime(c.ctx); err != nil {
-		return answer{}, memberProblem(err)
+		return response{}, membershipProblem(err)
 	}
 	v, err := a.cluster.Read(c.ctx, false, 0)
 	if err != nil {
-		return answer{}, fmt.Errorf("read the cluster time: %w", err)
+		return response{}, fmt.Errorf("read the cluster time: %w", err)
 	}
-	return answer{status: http.StatusOK, body: acceptedTimeView{momentOf(v.NowMs)}, outcome: outcomeCommitted}, nil
+	return response{status: http.StatusOK, body: acceptedTimeView{formatTimestamp(v.NowMs)}, outcome: outcomeCommitted}, nil
 }

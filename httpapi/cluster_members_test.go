@@ -14,39 +14,39 @@ type scriptedOperator struct {
 	asked []string
 }
 
-func (o *scriptedOperator) note(parts ...string) (string, error) {
+func (o *scriptedOperator) record(parts ...string) (string, error) {
 	o.asked = append(o.asked, strings.Join(parts, " "))
 	return parts[len(parts)-1], o.err
 }
 
 func (o *scriptedOperator) AddNode(_ context.Context, id, address string) (string, error) {
-	return o.note("add", address, id)
+	return o.record("add", address, id)
 }
 
 func (o *scriptedOperator) RemoveNode(_ context.Context, id string) error {
-	_, err := o.note("remove", id)
+	_, err := o.record("remove", id)
 	return err
 }
 
-func (o *scriptedOperator) Leave(context.Context) (string, error) { return o.note("leave", "n1") }
+func (o *scriptedOperator) Leave(context.Context) (string, error) { return o.record("leave", "n1") }
 
 func (o *scriptedOperator) FinishUpgrade(context.Context) error {
-	_, err := o.note("finish-upgrade", "")
+	_, err := o.record("finish-upgrade", "")
 	return err
 }
 
 func (o *scriptedOperator) AcceptTime(context.Context) error {
-	_, err := o.note("accept-time", "")
+	_, err := o.record("accept-time", "")
 	return err
 }
 
 func (o *scriptedOperator) Transfer(_ context.Context, to string) (string, error) {
-	return o.note("transfer", to)
+	return o.record("transfer", to)
 }
 
 func TestMembershipRoutes(t *testing.T) {
 	o := &scriptedOperator{}
-	h, err := New(Options{Cluster: newMachine(t), Operator: o})
+	h, err := New(Options{Cluster: newFakeCluster(t), Operator: o})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -67,36 +67,36 @@ func TestMembershipRoutes(t *testing.T) {
 		{"POST", "/v1/cluster/transfer", "", 200, "transfer ", `{"leader":""}`},
 	} {
 		o.asked = nil
-		r := do(h, c.method, c.path, c.body)
+		r := doRequest(h, c.method, c.path, c.body)
 		if r.status != c.status || strings.Join(o.asked, ";") != c.asked || !strings.Contains(r.body, c.answer) {
 			t.Errorf("%s %s %s: %d %s %q", c.method, c.path, c.body, r.status, r.body, o.asked)
 		}
 	}
 }
 
-// TestMembershipRefusals: the cluster's no has its code, what is not known its
+// TestMembershipErrors: the cluster's no has its code, what is not known its
 // outcome, and a node without a membership says so.
-func TestMembershipRefusals(t *testing.T) {
+func TestMembershipErrors(t *testing.T) {
 	o := &scriptedOperator{}
-	h, err := New(Options{Cluster: newMachine(t), Operator: o})
+	h, err := New(Options{Cluster: newFakeCluster(t), Operator: o})
 	if err != nil {
 		t.Fatal(err)
 	}
 	for code, status := range map[string]int{"no_quorum": 409, "not_found": 404, "node_unreachable": 422, "other_cluster": 422, "brand_new": 409} {
 		o.err = &MemberRefusal{code, "because"}
-		if r := do(h, "DELETE", "/v1/cluster/nodes/n4", ""); r.status != status || !strings.Contains(r.body, `"code":"`+code+`"`) || !strings.Contains(r.body, "because") {
+		if r := doRequest(h, "DELETE", "/v1/cluster/nodes/n4", ""); r.status != status || !strings.Contains(r.body, `"code":"`+code+`"`) || !strings.Contains(r.body, "because") {
 			t.Errorf("%s: %d %s", code, r.status, r.body)
 		}
 	}
-	o.err = trouble{"deadline", outcomeUnknown, time.Second}
-	if r := do(h, "DELETE", "/v1/cluster/nodes/n4", ""); r.status != 503 || r.header.Get("Rondo-Outcome") != outcomeUnknown {
+	o.err = unavailableError{"deadline", outcomeUnknown, time.Second}
+	if r := doRequest(h, "DELETE", "/v1/cluster/nodes/n4", ""); r.status != 503 || r.header.Get("Rondo-Outcome") != outcomeUnknown {
 		t.Errorf("unknown: %d %s %v", r.status, r.body, r.header)
 	}
 	o.err = errors.New("a fault")
-	if r := do(h, "POST", "/v1/cluster/transfer", ""); r.status != 500 {
+	if r := doRequest(h, "POST", "/v1/cluster/transfer", ""); r.status != 500 {
 		t.Errorf("a fault: %d %s", r.status, r.body)
 	}
-	if r := do(newHandler(t, newMachine(t)), "POST", "/v1/cluster/leave", ""); r.status != 404 {
+	if r := doRequest(newHandler(t, newFakeCluster(t)), "POST", "/v1/cluster/leave", ""); r.status != 404 {
 		t.Errorf("nobody to ask: %d %s", r.status, r.body)
 	}
 }

@@ -17,8 +17,8 @@ import (
 	"github.com/rondohq/rondo/httpapi/auth/keyring"
 )
 
-// A machine is a Cluster of one: the real state, and a clock that a test turns.
-type machine struct {
+// A fakeCluster is a Cluster of one: the real state, and a clock that a test turns.
+type fakeCluster struct {
 	view  *store.State // the last that somebody asked for
 	mu    sync.Mutex
 	state *store.State
@@ -44,9 +44,9 @@ type machine struct {
 	dead   error
 }
 
-func newMachine(t testing.TB) *machine {
+func newFakeCluster(t testing.TB) *fakeCluster {
 	t.Helper()
-	m := &machine{state: store.NewState(), changed: make(chan struct{}), nowMs: time.Date(2026, 11, 21, 9, 0, 0, 0, time.UTC).UnixMilli()}
+	m := &fakeCluster{state: store.NewState(), changed: make(chan struct{}), nowMs: time.Date(2026, 11, 21, 9, 0, 0, 0, time.UTC).UnixMilli()}
 	begin := fsm.BeginTerm{Node: "n1", Term: 1, Semantics: store.Semantics, Collation: collation.Version, ClusterID: "test"}
 	m.apply(fsm.NewItem(begin, "system:node", "", store.IdempotencyKey{Source: store.KeyMinted, Text: "begin"}))
 	m.apply(fsm.NewItem(fsm.AnnounceNode{ID: "n1", HTTP: "127.0.0.1:4600", Cluster: "127.0.0.1:4601", Version: "test", Semantics: 1},
@@ -55,19 +55,19 @@ func newMachine(t testing.TB) *machine {
 }
 
 // Now implements virtualClock.
-func (m *machine) Now() time.Time {
+func (m *fakeCluster) Now() time.Time {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	return time.UnixMilli(m.nowMs)
 }
 
 // apply writes an entry, a hundredth of a second after the one before.
-func (m *machine) apply(items ...fsm.Item) []store.Outcome {
+func (m *fakeCluster) apply(items ...fsm.Item) []store.Outcome {
 	m.nowMs += 10
 	return m.applyNow(items...)
 }
 
-func (m *machine) applyNow(items ...fsm.Item) []store.Outcome {
+func (m *fakeCluster) applyNow(items ...fsm.Item) []store.Outcome {
 	for i := range items {
 		items[i].NotAfterMs = m.nowMs + store.MintedKeyLifeMs
 	}
@@ -87,8 +87,8 @@ func (m *machine) applyNow(items ...fsm.Item) []store.Outcome {
 	return outcomes
 }
 
-// pass lets time go by as a leader would: an entry at each moment that is due.
-func (m *machine) pass(d time.Duration) {
+// advanceTime lets time go by as a leader would: an entry at each moment that is due.
+func (m *fakeCluster) advanceTime(d time.Duration) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	end := m.nowMs + d.Milliseconds()
@@ -103,14 +103,14 @@ func (m *machine) pass(d time.Duration) {
 	m.nowMs = end
 }
 
-func (m *machine) failure() error {
+func (m *fakeCluster) failure() error {
 	err := m.fail
 	m.fail = nil
 	return err
 }
 
-// held waits until the test lets a call go on.
-func (m *machine) held(ctx context.Context) error {
+// awaitRelease waits until the test lets a call go on.
+func (m *fakeCluster) awaitRelease(ctx context.Context) error {
 	m.waiting <- struct{}{}
 	select {
 	case <-m.hold:
@@ -120,9 +120,9 @@ func (m *machine) held(ctx context.Context) error {
 	}
 }
 
-func (m *machine) Propose(ctx context.Context, it fsm.Item) (store.Outcome, uint64, error) {
+func (m *fakeCluster) Propose(ctx context.Context, it fsm.Item) (store.Outcome, uint64, error) {
 	if m.hold != nil {
-		if err := m.held(ctx); err != nil {
+		if err := m.awaitRelease(ctx); err != nil {
 			return store.Outcome{}, 0, err
 		}
 	}
@@ -134,23 +134,23 @@ func (m *machine) Propose(ctx context.Context, it fsm.Item) (store.Outcome, uint
 	out := m.apply(it)[0]
 	if m.lose {
 		m.lose = false
-		return store.Outcome{}, 0, trouble{"deadline", outcomeUnknown, 0}
+		return store.Outcome{}, 0, unavailableError{"deadline", outcomeUnknown, 0}
 	}
 	return out, m.state.Index, nil
 }
 
 // ProposeInOrder writes one entry, as a leader does with a sequence.
-func (m *machine) ProposeInOrder(ctx context.Context, items []fsm.Item, told func(store.Outcome, uint64, error)) {
+func (m *fakeCluster) ProposeInOrder(ctx context.Context, items []fsm.Item, reported func(store.Outcome, uint64, error)) {
 	outcomes, index, err := m.proposeAll(ctx, items)
 	for _, out := range outcomes {
-		told(out, index, err)
+		reported(out, index, err)
 	}
 }
 
-func (m *machine) proposeAll(ctx context.Context, items []fsm.Item) ([]store.Outcome, uint64, error) {
+func (m *fakeCluster) proposeAll(ctx context.Context, items []fsm.Item) ([]store.Outcome, uint64, error) {
 	none := make([]store.Outcome, len(items))
 	if m.hold != nil {
-		if err := m.held(ctx); err != nil {
+		if err := m.awaitRelease(ctx); err != nil {
 			return none, 0, err
 		}
 	}
@@ -162,14 +162,14 @@ func (m *machine) proposeAll(ctx context.Context, items []fsm.Item) ([]store.Out
 	outcomes := m.apply(items...)
 	if m.lose {
 		m.lose = false
-		return none, 0, trouble{"deadline", outcomeUnknown, 0}
+		return none, 0, unavailableError{"deadline", outcomeUnknown, 0}
 	}
 	return outcomes, m.state.Index, nil
 }
 
-func (m *machine) Read(ctx context.Context, stale bool, minIndex uint64) (*store.State, error) {
+func (m *fakeCluster) Read(ctx context.Context, stale bool, minIndex uint64) (*store.State, error) {
 	if m.holdReads {
-		if err := m.held(ctx); err != nil {
+		if err := m.awaitRelease(ctx); err != nil {
 			return nil, err
 		}
 	}
@@ -182,18 +182,18 @@ func (m *machine) Read(ctx context.Context, stale bool, minIndex uint64) (*store
 		m.applyNow() // the fence
 	}
 	if minIndex > m.state.Index {
-		return nil, trouble{"deadline", outcomeRejected, time.Second}
+		return nil, unavailableError{"deadline", outcomeRejected, time.Second}
 	}
 	return m.state.Clone(), nil
 }
 
-func (m *machine) Applied() uint64 {
+func (m *fakeCluster) Applied() uint64 {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	return m.state.Index
 }
 
-func (m *machine) Await(ctx context.Context, index uint64) error {
+func (m *fakeCluster) Await(ctx context.Context, index uint64) error {
 	for {
 		m.mu.Lock()
 		if m.state.Index >= index {
@@ -216,10 +216,10 @@ func (m *machine) Await(ctx context.Context, index uint64) error {
 	}
 }
 
-func (m *machine) Age() time.Duration { return m.age }
+func (m *fakeCluster) Age() time.Duration { return m.age }
 
 // View returns the view that was made last, if it is new enough, as a node does.
-func (m *machine) View(index uint64) *store.State {
+func (m *fakeCluster) View(index uint64) *store.State {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if index > m.state.Index {
@@ -233,7 +233,7 @@ func (m *machine) View(index uint64) *store.State {
 
 // Borrow spoils a state that is given back, so that whoever still looks at it fails. A table that
 // was taken out of it before is not spoiled.
-func (m *machine) Borrow(index uint64) (*store.State, func()) {
+func (m *fakeCluster) Borrow(index uint64) (*store.State, func()) {
 	if m.lendsItself {
 		return m.state, func() {}
 	}
@@ -246,7 +246,7 @@ func (m *machine) Borrow(index uint64) (*store.State, func()) {
 	return lent, func() { reflect.ValueOf(lent).Elem().SetZero() }
 }
 
-func (m *machine) Copy() *store.State {
+func (m *fakeCluster) Copy() *store.State {
 	if m.hold != nil {
 		m.waiting <- struct{}{}
 		<-m.hold
@@ -256,39 +256,39 @@ func (m *machine) Copy() *store.State {
 	return m.state.Clone()
 }
 
-func (m *machine) Changed() <-chan struct{} {
+func (m *fakeCluster) Changed() <-chan struct{} {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	return m.changed
 }
 
-func (m *machine) Nodes(context.Context) ([]NodeStatus, error) { return m.nodes, nil }
-func (m *machine) Health() []Check                             { return m.checks }
-func (m *machine) Alive() error                                { return m.dead }
-func (m *machine) Upgrade() Upgrade                            { return UpgradeOf(true, store.Semantics, "", 0) }
+func (m *fakeCluster) Nodes(context.Context) ([]NodeStatus, error) { return m.nodes, nil }
+func (m *fakeCluster) Health() []Check                             { return m.checks }
+func (m *fakeCluster) Alive() error                                { return m.dead }
+func (m *fakeCluster) Upgrade() Upgrade                            { return UpgradeOf(true, store.Semantics, "", 0) }
 
-// trouble is an Unavailable.
-type trouble struct {
+// unavailableError is an Unavailable.
+type unavailableError struct {
 	code, outcome string
 	retry         time.Duration
 }
 
-func (t trouble) Error() string             { return "trouble: " + t.code }
-func (t trouble) Code() string              { return t.code }
-func (t trouble) Outcome() string           { return t.outcome }
-func (t trouble) RetryAfter() time.Duration { return t.retry }
+func (t unavailableError) Error() string             { return "trouble: " + t.code }
+func (t unavailableError) Code() string              { return t.code }
+func (t unavailableError) Outcome() string           { return t.outcome }
+func (t unavailableError) RetryAfter() time.Duration { return t.retry }
 
-func newHandler(t testing.TB, m *machine) http.Handler {
+func newHandler(t testing.TB, m *fakeCluster) http.Handler {
 	t.Helper()
-	h, err := New(Options{Cluster: m, Version: "test", Presets: onePreset{}, Trust: Trust{Keys: oneKey(t)}})
+	h, err := New(Options{Cluster: m, Version: "test", Presets: onePreset{}, Trust: Trust{Keys: newTestKeys(t)}})
 	if err != nil {
 		t.Fatal(err)
 	}
 	return h
 }
 
-// oneKey is what secrets are encrypted with in tests.
-func oneKey(t testing.TB) *keyring.Keys {
+// newTestKeys is what secrets are encrypted with in tests.
+func newTestKeys(t testing.TB) *keyring.Keys {
 	t.Helper()
 	keys, err := keyring.Read(filepath.Join(t.TempDir(), "secrets.key"))
 	if err == nil {

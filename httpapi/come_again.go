@@ -10,21 +10,21 @@ import (
 // spaced at a rate the node can sustain.
 
 const (
-	// refusedShare is the number of admitted requests per scheduled retry. A rejection costs
+	// admissionsPerRetry is the number of admitted requests per scheduled retry. A rejection costs
 	// about a fifth of an assignment.
-	refusedShare = 10
+	admissionsPerRetry = 10
 
-	// fewestAgain is the minimum number of retries scheduled per second.
-	fewestAgain = 50
+	// minRetriesPerSecond is the minimum number of retries scheduled per second.
+	minRetriesPerSecond = 50
 
-	// firstAgain and lastAgain are the minimum and maximum retry delay.
-	firstAgain = time.Second
-	lastAgain  = 16 * time.Second
+	// minRetryDelay and maxRetryDelay are the minimum and maximum retry delay.
+	minRetryDelay = time.Second
+	maxRetryDelay = 16 * time.Second
 )
 
-// A queueOutside schedules the retries of rejected requests, except on operator routes. It is
+// A retryScheduler schedules the retries of rejected requests, except on operator routes. It is
 // safe for concurrent use.
-type queueOutside struct {
+type retryScheduler struct {
 	mu     sync.Mutex
 	next   time.Time // retry time of the last rejected request
 	second time.Time // start of the current one-second window
@@ -32,32 +32,32 @@ type queueOutside struct {
 	before int       // requests admitted in the previous window
 }
 
-// letIn counts an admitted request.
-func (q *queueOutside) letIn(now time.Time) {
+// recordAdmission counts an admitted request.
+func (q *retryScheduler) recordAdmission(now time.Time) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	q.turn(now)
+	q.advanceWindow(now)
 	q.count++
 }
 
-// wait returns the retry delay for a request rejected now.
-func (q *queueOutside) wait(now time.Time) time.Duration {
+// nextRetryDelay returns the retry delay for a request rejected now.
+func (q *retryScheduler) nextRetryDelay(now time.Time) time.Duration {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	q.turn(now)
-	apart := time.Second / time.Duration(max(q.before/refusedShare, fewestAgain))
+	q.advanceWindow(now)
+	apart := time.Second / time.Duration(max(q.before/admissionsPerRetry, minRetriesPerSecond))
 	q.next = q.next.Add(apart)
-	if first := now.Add(firstAgain); q.next.Before(first) {
+	if first := now.Add(minRetryDelay); q.next.Before(first) {
 		q.next = first
 	}
-	if last := now.Add(lastAgain); q.next.After(last) {
+	if last := now.Add(maxRetryDelay); q.next.After(last) {
 		q.next = last
 	}
 	return q.next.Sub(now)
 }
 
-// turn starts a new window if the current one is over.
-func (q *queueOutside) turn(now time.Time) {
+// advanceWindow starts a new window if the current one is over.
+func (q *retryScheduler) advanceWindow(now time.Time) {
 	switch since := now.Sub(q.second); {
 	case since >= 2*time.Second:
 		q.second, q.before, q.count = now, 0, 0

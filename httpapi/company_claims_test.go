@@ -24,11 +24,11 @@ import (
 
 type claimSet = map[string]any
 
-// An ssoLab is a cluster with the admin sam and the agent eve, and an issuer that sends the
+// An ssoFixture is a cluster with the admin sam and the agent eve, and an issuer that sends the
 // claims that a test gives it.
-type ssoLab struct {
+type ssoFixture struct {
 	t        *testing.T
-	cluster  *machine
+	cluster  *fakeCluster
 	api      http.Handler
 	provider *openid.Provider
 	key      *ecdsa.PrivateKey
@@ -38,13 +38,13 @@ type ssoLab struct {
 	scopes   []string // of the last authorization request
 }
 
-func newSSOLab(t *testing.T) *ssoLab {
+func newSSOFixture(t *testing.T) *ssoFixture {
 	t.Helper()
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
 		t.Fatal(err)
 	}
-	l := &ssoLab{t: t, cluster: newMachine(t), key: key}
+	l := &ssoFixture{t: t, cluster: newFakeCluster(t), key: key}
 	l.cluster.state.Semantics = store.Semantics
 	l.useNewIssuer()
 	l.send("PUT", "/v1/agents/sam", `{"name":"Sam","email":"sam@example.com","role":"admin"}`)
@@ -54,7 +54,7 @@ func newSSOLab(t *testing.T) *ssoLab {
 
 // useNewIssuer restarts the API with an issuer at another address. The issuer also publishes an
 // Ed448 key, which Go cannot use and which must not make the other key unusable.
-func (l *ssoLab) useNewIssuer() {
+func (l *ssoFixture) useNewIssuer() {
 	keys := &oidctest.Server{PublicKeys: []oidctest.PublicKey{{PublicKey: l.key.Public(), KeyID: "1", Algorithm: oidc.ES256}}}
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		self, body := "http://"+r.Host, l.userinfo
@@ -84,7 +84,7 @@ func (l *ssoLab) useNewIssuer() {
 	}
 }
 
-func (l *ssoLab) send(method, path, body string, cookies ...string) *httptest.ResponseRecorder {
+func (l *ssoFixture) send(method, path, body string, cookies ...string) *httptest.ResponseRecorder {
 	l.t.Helper()
 	r := httptest.NewRequest(method, "http://127.0.0.1"+path, strings.NewReader(body))
 	r.RemoteAddr = "127.0.0.1:1"
@@ -103,15 +103,15 @@ func (l *ssoLab) send(method, path, body string, cookies ...string) *httptest.Re
 
 // signIn returns the agent who was signed in, or "problem=" and the reason. The ID token is that
 // of subject 1 with sam's verified address, changed by token; nil removes a claim.
-func (l *ssoLab) signIn(token, userinfo claimSet) string {
+func (l *ssoFixture) signIn(token, userinfo claimSet) string {
 	l.t.Helper()
-	begun := l.send("GET", companyPath, "")
+	begun := l.send("GET", ssoPath, "")
 	to, err := url.Parse(begun.Header().Get("Location"))
 	if err != nil {
 		l.t.Fatal(err)
 	}
-	asked := to.Query()
-	all := claimSet{"iss": l.provider.Issuer, "aud": "rondo", "exp": time.Now().Add(time.Hour).Unix(), "nonce": asked.Get("nonce"),
+	requested := to.Query()
+	all := claimSet{"iss": l.provider.Issuer, "aud": "rondo", "exp": time.Now().Add(time.Hour).Unix(), "nonce": requested.Get("nonce"),
 		"sub": "1", "email": "sam@example.com", "email_verified": true}
 	maps.Copy(all, token)
 	maps.DeleteFunc(all, func(_ string, value any) bool { return value == nil })
@@ -119,9 +119,9 @@ func (l *ssoLab) signIn(token, userinfo claimSet) string {
 	if err != nil {
 		l.t.Fatal(err)
 	}
-	l.idToken, l.userinfo, l.scopes = oidctest.SignIDToken(l.key, "1", oidc.ES256, string(text)), claimSet{"sub": all["sub"]}, strings.Fields(asked.Get("scope"))
+	l.idToken, l.userinfo, l.scopes = oidctest.SignIDToken(l.key, "1", oidc.ES256, string(text)), claimSet{"sub": all["sub"]}, strings.Fields(requested.Get("scope"))
 	maps.Copy(l.userinfo, userinfo)
-	ended := l.send("GET", openid.CallbackPath+"?code=c&state="+asked.Get("state"), "", begun.Header()["Set-Cookie"]...)
+	ended := l.send("GET", openid.CallbackPath+"?code=c&state="+requested.Get("state"), "", begun.Header()["Set-Cookie"]...)
 	if page, problem, failed := strings.Cut(ended.Header().Get("Location"), "?"); failed {
 		if name := strings.TrimPrefix(problem, "problem="); !strings.Contains(l.send("GET", page, "").Body.String(), "  "+name+`: "`) {
 			l.t.Errorf("the sign-in page has no message for %s", problem)
@@ -135,15 +135,15 @@ func (l *ssoLab) signIn(token, userinfo claimSet) string {
 	return strings.TrimPrefix(self.Actor, "agent:")
 }
 
-func (l *ssoLab) want(when string, token claimSet, want string) {
+func (l *ssoFixture) wantSignIn(when string, token claimSet, want string) {
 	l.t.Helper()
 	if got := l.signIn(token, nil); got != want {
 		l.t.Errorf("%s: got %s, want %s", when, got, want)
 	}
 }
 
-// TestCompanyClaims checks which agent each set of claims signs in, and sam's role afterwards.
-func TestCompanyClaims(t *testing.T) {
+// TestSSOClaims checks which agent each set of claims signs in, and sam's role afterwards.
+func TestSSOClaims(t *testing.T) {
 	type list = []string
 	overage := claimSet{"_claim_names": claimSet{"groups": "src1"}, "_claim_sources": claimSet{"src1": claimSet{"endpoint": "https://graph.example"}}}
 	for _, c := range []struct {
@@ -174,7 +174,7 @@ func TestCompanyClaims(t *testing.T) {
 		{"claim named by a URL", "https://example.com/roles", claimSet{"https://example.com/roles": "leads"}, nil, "sam", "supervisor"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			l := newSSOLab(t)
+			l := newSSOFixture(t)
 			l.provider.RoleClaim, l.provider.Roles, l.provider.Creates = c.roleClaim, map[string]string{"leads": "supervisor"}, true
 			got := l.signIn(c.token, c.userinfo)
 			if sam, _ := l.cluster.state.Agents.ByID("sam"); got != c.want || sam.Role.String() != c.samsRole {
@@ -184,82 +184,82 @@ func TestCompanyClaims(t *testing.T) {
 	}
 }
 
-func TestCompanyScopes(t *testing.T) {
-	l := newSSOLab(t)
+func TestSSOScopes(t *testing.T) {
+	l := newSSOFixture(t)
 	l.provider.Scopes = []string{"openid", "groups"}
-	l.want("with scopes", nil, "sam")
+	l.wantSignIn("with scopes", nil, "sam")
 	if want := []string{"openid", "profile", "email", "groups"}; !slices.Equal(l.scopes, want) {
 		t.Errorf("requested %v, want %v", l.scopes, want)
 	}
-	cookie := l.send("GET", companyPath, "").Header().Get("Set-Cookie")
+	cookie := l.send("GET", ssoPath, "").Header().Get("Set-Cookie")
 	if to := l.send("GET", openid.CallbackPath+"?error=invalid_scope", "", cookie).Header().Get("Location"); !strings.HasSuffix(to, "problem=failed") {
 		t.Errorf("a scope that the issuer rejects leads to %s", to)
 	}
 }
 
-// TestCompanyIdentity follows a link from the first sign-in through a recreated account and a
+// TestSSOIdentityLink follows a link from the first sign-in through a recreated account and a
 // change of issuer.
-func TestCompanyIdentity(t *testing.T) {
-	l := newSSOLab(t)
+func TestSSOIdentityLink(t *testing.T) {
+	l := newSSOFixture(t)
 	second := claimSet{"sub": "2"}
-	l.want("first sign-in", nil, "sam")
-	l.want("another account with sam's address", second, "problem=linked")
-	l.want("sam's account with eve's address", claimSet{"email": "eve@example.com"}, "sam")
+	l.wantSignIn("first sign-in", nil, "sam")
+	l.wantSignIn("another account with sam's address", second, "problem=linked")
+	l.wantSignIn("sam's account with eve's address", claimSet{"email": "eve@example.com"}, "sam")
 	if shown, want := l.send("GET", "/v1/agents/sam/identity", "").Body.String(), fmt.Sprintf(`"issuer":%q,"subject":"1"`, l.provider.Issuer); !strings.Contains(shown, want) {
 		t.Errorf("the link is shown as %s", shown)
 	}
 	l.send("DELETE", "/v1/agents/sam/identity", "")
-	l.want("the recreated account after unlinking", second, "sam")
-	l.want("the old account", nil, "problem=linked")
+	l.wantSignIn("the recreated account after unlinking", second, "sam")
+	l.wantSignIn("the old account", nil, "problem=linked")
 
 	l.useNewIssuer()
-	l.want("the same subject at another issuer", second, "problem=linked")
+	l.wantSignIn("the same subject at another issuer", second, "problem=linked")
 	l.provider.RelinkBefore = time.UnixMilli(l.cluster.nowMs).Add(time.Hour)
-	l.want("before the time of oidc.relink_before", second, "problem=linked")
+	l.wantSignIn("before the time of oidc.relink_before", second, "problem=linked")
 	l.cluster.nowMs += 2 * time.Hour.Milliseconds()
-	l.want("after the time of oidc.relink_before", second, "sam")
-	l.want("a second account at the new issuer", nil, "problem=linked")
+	l.wantSignIn("after the time of oidc.relink_before", second, "sam")
+	l.wantSignIn("a second account at the new issuer", nil, "problem=linked")
 
 	// A rebuilt directory may give sam's subject to eve. Sam's link then gives way for good.
 	l.cluster.nowMs += time.Hour.Milliseconds()
 	l.provider.RelinkBefore = time.UnixMilli(l.cluster.nowMs)
 	l.send("PUT", "/v1/agents/ben", `{"name":"Ben"}`) // moves the state's clock
-	l.want("a reused subject", claimSet{"sub": "2", "email": "eve@example.com"}, "eve")
+	l.wantSignIn("a reused subject", claimSet{"sub": "2", "email": "eve@example.com"}, "eve")
 	l.provider.RelinkBefore = time.Time{}
-	l.want("the reused subject without the setting", second, "eve")
+	l.wantSignIn("the reused subject without the setting", second, "eve")
 }
 
-// TestCompanyDuringUpgrade: until feature level 6 is in force, people sign in by address alone,
+// TestSSODuringUpgrade: until feature level 6 is in force, people sign in by address alone,
 // and nothing is linked.
-func TestCompanyDuringUpgrade(t *testing.T) {
-	l := newSSOLab(t)
+func TestSSODuringUpgrade(t *testing.T) {
+	l := newSSOFixture(t)
 	l.cluster.state.Semantics = 5
 	l.provider.RelinkBefore = time.UnixMilli(1)
-	l.want("level 5", nil, "sam")
-	l.want("level 5, another subject", claimSet{"sub": "2"}, "sam")
-	l.want("level 5, long s", claimSet{"email": "\u017fam@example.com"}, "problem=unknown")
+	l.wantSignIn("level 5", nil, "sam")
+	l.wantSignIn("level 5, another subject", claimSet{"sub": "2"}, "sam")
+	l.wantSignIn("level 5, long s", claimSet{"email": "\u017fam@example.com"}, "problem=unknown")
 	if n := l.cluster.state.Credentials.Len(); n != 0 {
 		t.Errorf("%d links were written at feature level 5", n)
 	}
 	l.cluster.state.Semantics = 6
-	l.want("level 6", nil, "sam")
-	l.want("level 6, another subject", claimSet{"sub": "2"}, "problem=linked")
+	l.wantSignIn("level 6", nil, "sam")
+	l.wantSignIn("level 6, another subject", claimSet{"sub": "2"}, "problem=linked")
 }
 
-func TestCompanyMalformedRoleClaim(t *testing.T) {
-	l := newSSOLab(t)
+func TestSSOMalformedRoleClaim(t *testing.T) {
+	l := newSSOFixture(t)
 	l.provider.RoleClaim, l.provider.Roles = "groups", map[string]string{"it": "admin"}
 	for _, claim := range []any{false, 7, claimSet{"a": 1}, []any{claimSet{"name": "it"}}} {
-		l.want(fmt.Sprint(claim), claimSet{"groups": claim}, "problem=failed")
+		l.wantSignIn(fmt.Sprint(claim), claimSet{"groups": claim}, "problem=failed")
 	}
 	if sam, _ := l.cluster.state.Agents.WithEmail("sam@example.com"); sam.Role != store.RoleAdmin {
 		t.Errorf("sam is now %s", sam.Role)
 	}
 }
 
-func TestCompanyAmbiguousAddressCreatesNobody(t *testing.T) {
-	l := newSSOLab(t)
+func TestSSOAmbiguousEmailCreatesNoAgent(t *testing.T) {
+	l := newSSOFixture(t)
 	l.provider.Creates = true
 	l.send("PUT", "/v1/agents/sam2", `{"name":"Sam","email":"SAM@example.com"}`)
-	l.want("two agents have the address", nil, "problem=unknown")
+	l.wantSignIn("two agents have the address", nil, "problem=unknown")
 }

@@ -16,101 +16,103 @@ import (
 // Single sign-on uses the OpenID Connect authorization code flow. On any failure the browser is
 // redirected to the password sign-in page, which shows the reason.
 
-const companyPath = "/v1/sign-in/openid"
+const ssoPath = "/v1/sign-in/openid"
 
-var companyRoutes = []route{
-	{probes, "GET", companyPath, "sessions.begin", nil, shows[string](prefixed(toCompany)), doc{
-		id: "beginOpenID", summary: "Start single sign-on", tag: "access", answers: []int{http.StatusSeeOther},
-		about: "For browsers. Redirects to the OpenID Connect issuer in `oidc.issuer`, or to the password sign-in page if none is configured.",
+var ssoRoutes = []route{
+	{kindProbe, "GET", ssoPath, "sessions.begin", nil, readAction[string](withPrefixedRedirects(startSSO)), routeDoc{
+		id: "beginOpenID", summary: "Start single sign-on", tag: "access", statuses: []int{http.StatusSeeOther},
+		description: "For browsers. Redirects to the OpenID Connect issuer in `oidc.issuer`, or to the password sign-in page if none is configured.",
 	}},
-	{probes, "GET", openid.CallbackPath, "sessions.begin", anyParameter, shows[string](prefixed(fromCompany)), doc{
-		id: "endOpenID", summary: "Complete single sign-on", tag: "access", answers: []int{http.StatusSeeOther},
+	{kindProbe, "GET", openid.CallbackPath, "sessions.begin", anyParameter, readAction[string](withPrefixedRedirects(finishSSO)), routeDoc{
+		id: "endOpenID", summary: "Complete single sign-on", tag: "access", statuses: []int{http.StatusSeeOther},
 	}},
 }
 
-// wayCookie holds the secret that ties the issuer's callback to the browser that started the
+// ssoStateCookie holds the secret that ties the issuer's callback to the browser that started the
 // sign-in.
-const wayCookie = "rondo_openid"
+const ssoStateCookie = "rondo_openid"
 
-const wayLasts = 10 * time.Minute
+const ssoStateLifetime = 10 * time.Minute
 
-func (v visit) wayCookieOf(prefix, text string, age time.Duration) string {
-	c := http.Cookie{Name: wayCookie, Value: text, Path: prefix + companyPath, HttpOnly: true, SameSite: http.SameSiteLaxMode, Secure: v.encrypted, MaxAge: int(age.Seconds())}
+func (v connectionInfo) ssoStateCookie(prefix, text string, age time.Duration) string {
+	c := http.Cookie{Name: ssoStateCookie, Value: text, Path: prefix + ssoPath, HttpOnly: true, SameSite: http.SameSiteLaxMode, Secure: v.encrypted, MaxAge: int(age.Seconds())}
 	return c.String()
 }
 
-// sendTo returns a redirect that sets cookies.
-func sendTo(address string, cookies ...string) answer {
+// redirectResponse returns a redirect that sets cookies.
+func redirectResponse(address string, cookies ...string) response {
 	header := http.Header{"Location": {address}, "Referrer-Policy": {"no-referrer"}}
 	if len(cookies) > 0 {
 		header["Set-Cookie"] = cookies
 	}
-	return answer{status: http.StatusSeeOther, body: "see " + signInPage + "\n", header: header}
+	return response{status: http.StatusSeeOther, body: "see " + signInPage + "\n", header: header}
 }
 
 // Reasons for a failed SSO sign-in. The sign-in page has a message for each.
 const (
-	companyNone       = "none"
-	companyAway       = "away"
-	companyUnknown    = "unknown"
-	companyUnverified = "unverified"
-	companyAgain      = "again"
-	companyFailed     = "failed"
-	companyHTTPS      = "https"
-	companyLinked     = "linked"
-	companyNoRole     = "no_role"
-	companyOverage    = "overage"
-	companySuspended  = "suspended"
+	ssoNotConfigured = "none"
+	ssoUnreachable   = "away"
+	ssoUnknownAgent  = "unknown"
+	ssoUnverified    = "unverified"
+	ssoTryAgain      = "again"
+	ssoFailed        = "failed"
+	ssoNeedsHTTPS    = "https"
+	ssoAlreadyLinked = "linked"
+	ssoNoRole        = "no_role"
+	ssoGroupOverage  = "overage"
+	ssoSuspended     = "suspended"
 )
 
-func failedAs(problem string) answer { return sendTo(signInPage + "?problem=" + problem) }
-
-func toCompany(a *api, c *call) (answer, error) {
-	switch {
-	case a.authState.company == nil:
-		return failedAs(companyNone), nil
-	case !c.principal.trusted():
-		return failedAs(companyHTTPS), nil
-	}
-	kept := secret.New()
-	address, err := a.authState.company.Begin(c.ctx, kept)
-	if err != nil {
-		a.log.Warn("single sign-on is unavailable", "request", requestID(c.request), "error", err)
-		return failedAs(companyAway), nil
-	}
-	return sendTo(address, c.principal.wayCookieOf(companyPrefix(a, c), kept, wayLasts)), nil
+func redirectWithProblem(problem string) response {
+	return redirectResponse(signInPage + "?problem=" + problem)
 }
 
-func fromCompany(a *api, c *call) (answer, error) {
+func startSSO(a *api, c *request) (response, error) {
 	switch {
-	case a.authState.company == nil:
-		return failedAs(companyNone), nil
-	case !c.principal.trusted():
-		return failedAs(companyHTTPS), nil
+	case a.auth.sso == nil:
+		return redirectWithProblem(ssoNotConfigured), nil
+	case !c.principal.isTrusted():
+		return redirectWithProblem(ssoNeedsHTTPS), nil
 	}
-	if code := c.query["error"]; code != "" && code != "access_denied" && c.principal.onWay != "" {
+	kept := secret.New()
+	address, err := a.auth.sso.Begin(c.ctx, kept)
+	if err != nil {
+		a.log.Warn("single sign-on is unavailable", "request", requestID(c.httpRequest), "error", err)
+		return redirectWithProblem(ssoUnreachable), nil
+	}
+	return redirectResponse(address, c.principal.ssoStateCookie(ssoPathPrefix(a, c), kept, ssoStateLifetime)), nil
+}
+
+func finishSSO(a *api, c *request) (response, error) {
+	switch {
+	case a.auth.sso == nil:
+		return redirectWithProblem(ssoNotConfigured), nil
+	case !c.principal.isTrusted():
+		return redirectWithProblem(ssoNeedsHTTPS), nil
+	}
+	if code := c.query["error"]; code != "" && code != "access_denied" && c.principal.ssoState != "" {
 		// Most often a scope that the issuer does not know. Trying again would not help.
-		return companyFailure(a, c, fmt.Errorf("the issuer rejected the request (%q): check oidc.scopes and the client's registration", clip(code))), nil
+		return ssoFailureResponse(a, c, fmt.Errorf("the issuer rejected the request (%q): check oidc.scopes and the client's registration", truncateInput(code))), nil
 	}
-	person, err := a.authState.company.End(c.ctx, c.principal.onWay, c.query["state"], c.query["code"])
+	person, err := a.auth.sso.End(c.ctx, c.principal.ssoState, c.query["state"], c.query["code"])
 	switch {
 	case errors.Is(err, openid.ErrStranger):
-		return failedAs(companyAgain), nil
+		return redirectWithProblem(ssoTryAgain), nil
 	case errors.Is(err, openid.ErrUnverified):
-		return failedAs(companyUnverified), nil
+		return redirectWithProblem(ssoUnverified), nil
 	case err != nil:
-		return companyFailure(a, c, err), nil
+		return ssoFailureResponse(a, c, err), nil
 	}
-	command, err := signInOf(a, c, person)
+	command, err := ssoSignInCommand(a, c, person)
 	if err != nil {
-		return companyFailure(a, c, err), nil
+		return ssoFailureResponse(a, c, err), nil
 	}
 	made := secret.New()
 	command.Minted = secret.Hash(made)
-	if _, err := letIn(a, c, command, store.Agent{ID: command.ID}, made, true); err != nil {
-		return companyFailure(a, c, err), nil
+	if _, err := startSession(a, c, command, store.Agent{ID: command.ID}, made, true); err != nil {
+		return ssoFailureResponse(a, c, err), nil
 	}
-	return sendTo(consolePage, c.principal.cookieOf(made).String(), c.principal.wayCookieOf(companyPrefix(a, c), "", -time.Second)), nil
+	return redirectResponse(consolePage, c.principal.newSessionCookie(made).String(), c.principal.ssoStateCookie(ssoPathPrefix(a, c), "", -time.Second)), nil
 }
 
 var (
@@ -119,41 +121,41 @@ var (
 	errSuspended = errors.New("the agent is suspended")
 )
 
-// companyFailure logs the reason for the operator, and sends the browser to the matching message.
-func companyFailure(a *api, c *call, err error) answer {
+// ssoFailureResponse logs the reason for the operator, and sends the browser to the matching message.
+func ssoFailureResponse(a *api, c *request, err error) response {
 	if errors.Is(err, errNoAgent) {
-		return failedAs(companyUnknown)
+		return redirectWithProblem(ssoUnknownAgent)
 	}
-	a.log.Warn("single sign-on failed", "request", requestID(c.request), "error", err)
+	a.log.Warn("single sign-on failed", "request", requestID(c.httpRequest), "error", err)
 	var rejected *problem
 	switch {
 	case errors.Is(err, openid.ErrAway):
-		return failedAs(companyAway)
+		return redirectWithProblem(ssoUnreachable)
 	case errors.Is(err, openid.ErrOverage):
-		return failedAs(companyOverage)
+		return redirectWithProblem(ssoGroupOverage)
 	case errors.Is(err, errSuspended):
-		return failedAs(companySuspended)
+		return redirectWithProblem(ssoSuspended)
 	case errors.Is(err, errNoRole):
-		return failedAs(companyNoRole)
+		return redirectWithProblem(ssoNoRole)
 	case errors.As(err, &rejected) && rejected.body.Code == string(store.NotPermitted):
-		return failedAs(companyLinked)
+		return redirectWithProblem(ssoAlreadyLinked)
 	}
-	return failedAs(companyFailed)
+	return redirectWithProblem(ssoFailed)
 }
 
-// identitySemantics is the feature level from which agents are linked to company accounts.
-const identitySemantics = 6
+// identityFeatureLevel is the feature level from which agents are linked to company accounts.
+const identityFeatureLevel = 6
 
-// signInOf returns the command that signs a person in: as the agent linked to the account, or
+// ssoSignInCommand returns the command that signs a person in: as the agent linked to the account, or
 // else as the agent with the verified address. Apply rejects it if that agent is linked to
 // another account.
-func signInOf(a *api, c *call, person openid.Person) (fsm.SignIn, error) {
-	company, command := a.authState.company, fsm.SignIn{Role: person.Role}
+func ssoSignInCommand(a *api, c *request, person openid.Person) (fsm.SignIn, error) {
+	company, command := a.auth.sso, fsm.SignIn{Role: person.Role}
 	v, err := a.cluster.Read(c.ctx, false, 0)
 	if err != nil {
 		return command, fmt.Errorf("look up the agent: %w", err)
 	}
-	if v.Semantics >= identitySemantics {
+	if v.Semantics >= identityFeatureLevel {
 		command.Identity = store.Identity{Issuer: company.Issuer, Subject: person.Subject}
 		if !company.RelinkBefore.IsZero() {
 			command.RelinkBeforeMs = company.RelinkBefore.UnixMilli()
@@ -166,7 +168,7 @@ func signInOf(a *api, c *call, person openid.Person) (fsm.SignIn, error) {
 	command.ID = agent.ID
 	switch {
 	case !known:
-		command.ID, err = createAgent(a, c, v, person)
+		command.ID, err = createSSOAgent(a, c, v, person)
 	case agent.Suspended:
 		err = fmt.Errorf("%w: %q", errSuspended, agent.ID)
 	case person.RoleMissing && agent.Role != store.RoleAgent:
@@ -178,23 +180,23 @@ func signInOf(a *api, c *call, person openid.Person) (fsm.SignIn, error) {
 	return command, err
 }
 
-// createAgent creates an agent for a person if the settings allow it. An agent who was removed
+// createSSOAgent creates an agent for a person if the settings allow it. An agent who was removed
 // is not created again.
-func createAgent(a *api, c *call, v *store.State, person openid.Person) (store.AgentID, error) {
+func createSSOAgent(a *api, c *request, v *store.State, person openid.Person) (store.AgentID, error) {
 	id := strings.ToLower(person.Email)
 	for other := range v.Agents.FromID("") {
 		if store.SameEmail(other.Email, person.Email) {
 			return "", errNoAgent // several agents have the address
 		}
 	}
-	if _, ever := store.EverAgent(v, store.AgentID(id)); ever || !a.authState.company.Creates || !isID(id) || !store.SameEmail(id, person.Email) {
+	if _, ever := store.EverAgent(v, store.AgentID(id)); ever || !a.auth.sso.Creates || !isValidAgentID(id) || !store.SameEmail(id, person.Email) {
 		return "", errNoAgent
 	}
 	command := fsm.PutAgent{ID: store.AgentID(id), Name: person.Name, Email: person.Email, Role: person.Role}
 	if command.Name == "" {
 		command.Name = id
 	}
-	sortByName(c, &command)
-	_, err := settled(c.ctx, a, command, "system:openid")
+	setNameSortKey(c, &command)
+	_, err := proposeVerified(c.ctx, a, command, "system:openid")
 	return command.ID, err
 }

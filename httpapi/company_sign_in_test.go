@@ -18,14 +18,14 @@ import (
 	"github.com/rondohq/rondo/httpapi/auth/openid"
 )
 
-// An issuer is a real one, on loopback.
-type issuer struct {
+// An testIssuer is a real one, on loopback.
+type testIssuer struct {
 	*httptest.Server
 	settings openid.Settings
 }
 
-// newIssuer starts an issuer for a cluster that is reached at an address.
-func newIssuer(t *testing.T, rondo string) issuer {
+// newTestIssuer starts an issuer for a cluster that is reached at an address.
+func newTestIssuer(t *testing.T, rondo string) testIssuer {
 	t.Helper()
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -39,23 +39,23 @@ func newIssuer(t *testing.T, rondo string) issuer {
 	server.Listener = listener
 	server.Start()
 	t.Cleanup(server.Close)
-	return issuer{server, openid.Settings{Issuer: address, ClientID: "rondo", ClientSecret: "secret", RedirectURL: back}}
+	return testIssuer{server, openid.Settings{Issuer: address, ClientID: "rondo", ClientSecret: "secret", RedirectURL: back}}
 }
 
-// A traveller is a browser that follows redirects.
-type traveller struct {
+// A redirectingBrowser is a browser that follows redirects.
+type redirectingBrowser struct {
 	*http.Client
 	t *testing.T
 }
 
 // get returns the path where she ends up, and the page.
-func (b traveller) get(address string) (at *url.URL, page string) {
+func (b redirectingBrowser) get(address string) (at *url.URL, page string) {
 	b.t.Helper()
 	r, err := b.Get(address) //nolint:bodyclose // arrived closes it
-	return b.arrived(r, err)
+	return b.finalPage(r, err)
 }
 
-func (b traveller) arrived(r *http.Response, err error) (*url.URL, string) {
+func (b redirectingBrowser) finalPage(r *http.Response, err error) (*url.URL, string) {
 	b.t.Helper()
 	if err != nil {
 		b.t.Fatal(err)
@@ -71,56 +71,56 @@ func (b traveller) arrived(r *http.Response, err error) (*url.URL, string) {
 var loginID = regexp.MustCompile(`name="id" value="([^"]+)"`)
 
 // signIn goes the whole way, from the button on Rondo's page and back.
-func (b traveller) signIn(rondo, user string) *url.URL {
+func (b redirectingBrowser) signIn(rondo, user string) *url.URL {
 	b.t.Helper()
-	at, page := b.get(rondo + companyPath)
+	at, page := b.get(rondo + ssoPath)
 	id := loginID.FindStringSubmatch(page)
 	if id == nil {
 		b.t.Fatalf("no form at %s: %s", at, page)
 	}
 	r, err := b.PostForm(at.Scheme+"://"+at.Host+"/login/username", url.Values{"id": {id[1]}, "username": {user}, "password": {"verysecure"}}) //nolint:bodyclose // arrived closes it
-	at, _ = b.arrived(r, err)
+	at, _ = b.finalPage(r, err)
 	return at
 }
 
-// startCompany serves a cluster whose people have accounts with an issuer.
-func startCompany(t *testing.T, change func(*openid.Settings)) (*httptest.Server, issuer, func() traveller) {
+// startSSOServer serves a cluster whose people have accounts with an issuer.
+func startSSOServer(t *testing.T, change func(*openid.Settings)) (*httptest.Server, testIssuer, func() redirectingBrowser) {
 	t.Helper()
 	var h http.Handler
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { h.ServeHTTP(w, r) }))
 	t.Cleanup(server.Close)
-	from := newIssuer(t, server.URL)
+	from := newTestIssuer(t, server.URL)
 	if change != nil {
 		change(&from.settings)
 	}
 	var err error
-	if h, err = New(Options{Cluster: newMachine(t), Trust: Trust{OpenID: openid.New(from.settings)}}); err != nil {
+	if h, err = New(Options{Cluster: newFakeCluster(t), Trust: Trust{OpenID: openid.New(from.settings)}}); err != nil {
 		t.Fatal(err)
 	}
-	return server, from, func() traveller {
+	return server, from, func() redirectingBrowser {
 		jar, err := cookiejar.New(nil)
 		if err != nil {
 			t.Fatal(err)
 		}
-		return traveller{&http.Client{Jar: jar}, t}
+		return redirectingBrowser{&http.Client{Jar: jar}, t}
 	}
 }
 
-// TestCompanyAccounts: who has an account with the issuer is the agent with its verified
+// TestSSOSignIn: who has an account with the issuer is the agent with its verified
 // e-mail address; the claim says what she may do.
-func TestCompanyAccounts(t *testing.T) {
-	server, from, browser := startCompany(t, func(s *openid.Settings) {
+func TestSSOSignIn(t *testing.T) {
+	server, from, browser := startSSOServer(t, func(s *openid.Settings) {
 		s.RoleClaim, s.Roles = "email", map[string]string{"test-user2@zitadel.ch": "supervisor"}
 	})
 	ann := browser()
-	if at := ann.signIn(server.URL, "test-user2"); at.Path != signInPage || at.Query().Get("problem") != companyUnknown {
+	if at := ann.signIn(server.URL, "test-user2"); at.Path != signInPage || at.Query().Get("problem") != ssoUnknownAgent {
 		t.Errorf("who is no agent ends up at %s", at)
 	}
 	r, err := http.NewRequest(http.MethodPut, server.URL+"/v1/agents/ann", strings.NewReader(`{"name":"Ann","email":"Test-User2@zitadel.ch"}`))
 	if err != nil {
 		t.Fatal(err)
 	}
-	ann.arrived(ann.Do(r)) //nolint:bodyclose // arrived closes it
+	ann.finalPage(ann.Do(r)) //nolint:bodyclose // arrived closes it
 	if at := ann.signIn(server.URL, "test-user2"); at.Path != consolePage {
 		t.Fatalf("she ends up at %s", at)
 	}
@@ -129,19 +129,19 @@ func TestCompanyAccounts(t *testing.T) {
 	}
 
 	// What did not begin in this browser ends in it neither.
-	if at, _ := browser().get(server.URL + openid.CallbackPath + "?state=x&code=y"); at.Query().Get("problem") != companyAgain {
+	if at, _ := browser().get(server.URL + openid.CallbackPath + "?state=x&code=y"); at.Query().Get("problem") != ssoTryAgain {
 		t.Errorf("a forged answer leads to %s", at)
 	}
 	from.Close()
-	if at, _ := browser().get(server.URL + openid.CallbackPath + "?error=access_denied"); at.Query().Get("problem") != companyAgain {
+	if at, _ := browser().get(server.URL + openid.CallbackPath + "?error=access_denied"); at.Query().Get("problem") != ssoTryAgain {
 		t.Errorf("who says no ends up at %s", at)
 	}
 }
 
-// TestCompanyMakesAgents: if the settings say so, who is no agent becomes one, but nobody
+// TestSSOCreatesAgents: if the settings say so, who is no agent becomes one, but nobody
 // whom an admin has removed.
-func TestCompanyMakesAgents(t *testing.T) {
-	server, _, browser := startCompany(t, func(s *openid.Settings) { s.Creates = true })
+func TestSSOCreatesAgents(t *testing.T) {
+	server, _, browser := startSSOServer(t, func(s *openid.Settings) { s.Creates = true })
 	ann := browser()
 	if at := ann.signIn(server.URL, "test-user2"); at.Path != consolePage {
 		t.Fatalf("she ends up at %s", at)
@@ -154,18 +154,18 @@ func TestCompanyMakesAgents(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	ann.arrived(browser().Do(r)) //nolint:bodyclose // arrived closes it
-	if at := browser().signIn(server.URL, "test-user2"); at.Query().Get("problem") != companyUnknown {
+	ann.finalPage(browser().Do(r)) //nolint:bodyclose // arrived closes it
+	if at := browser().signIn(server.URL, "test-user2"); at.Query().Get("problem") != ssoUnknownAgent {
 		t.Errorf("who was removed ends up at %s", at)
 	}
 }
 
-// TestIssuerAway: an issuer that does not answer gives a page that says so.
-func TestIssuerAway(t *testing.T) {
-	server, from, browser := startCompany(t, nil)
+// TestSSOIssuerUnreachable: an issuer that does not answer gives a page that says so.
+func TestSSOIssuerUnreachable(t *testing.T) {
+	server, from, browser := startSSOServer(t, nil)
 	from.Close()
-	at, page := browser().get(server.URL + companyPath)
-	if at.Path != signInPage || at.Query().Get("problem") != companyAway || !strings.Contains(page, "provider is not responding") || !strings.Contains(page, companyPath) {
+	at, page := browser().get(server.URL + ssoPath)
+	if at.Path != signInPage || at.Query().Get("problem") != ssoUnreachable || !strings.Contains(page, "provider is not responding") || !strings.Contains(page, ssoPath) {
 		t.Errorf("she ends up at %s: %s", at, page)
 	}
 }

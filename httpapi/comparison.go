@@ -23,17 +23,17 @@ const (
 
 // A comparisonView is a comparison of assignments in Rondo and in a help desk.
 type comparisonView struct {
-	Connector store.ConnectorID `json:"connector"`   // The id of the help desk's connector.
-	Calls     string            `json:"assignments"` // The connector's assignment mode: `write`, `compare` or `off`.
-	Compared  int               `json:"compared"`    // The number of conversations that were assigned in either system.
-	Same      int               `json:"same"`        // The number of those assigned to the same person in both.
-	Unknown   int               `json:"unknown"`     // The number of conversations not yet assigned, or not yet checked in the help desk.
-	Turns     []turnsView       `json:"turns"`       // The distribution per person, largest total first.
-	Items     []differenceView  `json:"items"`       // The 100 newest differences.
+	Connector store.ConnectorID   `json:"connector"`   // The id of the help desk's connector.
+	Calls     string              `json:"assignments"` // The connector's assignment mode: `write`, `compare` or `off`.
+	Compared  int                 `json:"compared"`    // The number of conversations that were assigned in either system.
+	Same      int                 `json:"same"`        // The number of those assigned to the same person in both.
+	Unknown   int                 `json:"unknown"`     // The number of conversations not yet assigned, or not yet checked in the help desk.
+	Turns     []comparedTurnsView `json:"turns"`       // The distribution per person, largest total first.
+	Items     []differenceView    `json:"items"`       // The 100 newest differences.
 }
 
-// turnsView is the number of compared conversations that one person received in each system.
-type turnsView struct {
+// comparedTurnsView is the number of compared conversations that one person received in each system.
+type comparedTurnsView struct {
 	Agent   *string `json:"agent"`   // The agent's id; null if the person has no agent in Rondo.
 	Account *string `json:"account"` // The person's email address or id in the help desk; null if they received none there.
 	Here    int     `json:"here"`    // The number assigned by Rondo.
@@ -51,27 +51,27 @@ type differenceView struct {
 	Detail       *string              `json:"detail"`       // A human-readable description of the error.
 }
 
-// sides holds a conversation's assignee in Rondo and in the help desk.
-type sides struct {
+// assigneePair holds a conversation's assignee in Rondo and in the help desk.
+type assigneePair struct {
 	here  store.Agent
 	there store.DeskAgent
 	why   store.Position
 }
 
-func (s sides) same() bool {
+func (s assigneePair) isSame() bool {
 	return s.here.Email != "" && store.SameEmail(s.here.Email, s.there.Email) || s.here.Handle == 0 && s.there.ID == ""
 }
 
 // account returns the assignee's email address or id in the help desk.
-func (s sides) account() string { return cmp.Or(s.there.Email, s.there.ID) }
+func (s assigneePair) account() string { return cmp.Or(s.there.Email, s.there.ID) }
 
-func getComparison(a *api, c *call) (answer, error) {
-	v, connector, err := connectorOf(a, c)
+func getComparison(a *api, c *request) (response, error) {
+	v, connector, err := connectorFromPath(a, c)
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
 	view := comparisonView{Connector: connector.ID, Calls: cmp.Or(connector.Assignments(), "off"), Items: []differenceView{}}
-	found, turns := comparing(v, connector), map[string]*turnsView{}
+	found, turns := assigneePairLookup(v, connector), map[string]*comparedTurnsView{}
 	for m := range v.Mirrors.NewestOf(connector.Handle) {
 		if view.Compared+view.Unknown == maxCompared {
 			break
@@ -84,24 +84,24 @@ func getComparison(a *api, c *call) (answer, error) {
 		}
 		view.Compared++
 		s.count(turns)
-		if s.same() && m.Reason == "" {
+		if s.isSame() && m.Reason == "" {
 			view.Same++
 		} else if len(view.Items) < maxDifferences {
 			view.Items = append(view.Items, viewDifference(v, m, s))
 		}
 	}
 	view.Turns = sortedTurns(turns)
-	return show(v, view)
+	return okResponse(v, view)
 }
 
-// comparing returns a function that looks up both assignees of a conversation.
-func comparing(v *store.State, connector store.Connector) func(store.Mirror) sides {
+// assigneePairLookup returns a function that looks up both assignees of a conversation.
+func assigneePairLookup(v *store.State, connector store.Connector) func(store.Mirror) assigneePair {
 	desk, _ := v.HelpDesks.Get(connector.Handle)
 	there := map[string]store.DeskAgent{}
 	for _, one := range desk.Agents {
 		there[one.ID] = one
 	}
-	return func(m store.Mirror) (s sides) {
+	return func(m store.Mirror) (s assigneePair) {
 		row, _ := v.Conversations.Get(m.Conversation)
 		agent, account := row.Assignment.Assignee, m.There
 		s.why = row.Decided
@@ -118,11 +118,11 @@ func comparing(v *store.State, connector store.Connector) func(store.Mirror) sid
 }
 
 // count credits a conversation to each of its two assignees, who may be the same person.
-func (s sides) count(turns map[string]*turnsView) {
-	of := func(email, id string) *turnsView {
+func (s assigneePair) count(turns map[string]*comparedTurnsView) {
+	of := func(email, id string) *comparedTurnsView {
 		name := cmp.Or(strings.ToLower(email), id)
 		if turns[name] == nil {
-			turns[name] = &turnsView{}
+			turns[name] = &comparedTurnsView{}
 		}
 		return turns[name]
 	}
@@ -138,26 +138,28 @@ func (s sides) count(turns map[string]*turnsView) {
 	}
 }
 
-func sortedTurns(turns map[string]*turnsView) []turnsView {
-	list := make([]turnsView, 0, len(turns))
+func sortedTurns(turns map[string]*comparedTurnsView) []comparedTurnsView {
+	list := make([]comparedTurnsView, 0, len(turns))
 	for _, row := range turns {
 		list = append(list, *row)
 	}
-	name := func(t turnsView) string { return textOr(t.Agent, "") + " " + textOr(t.Account, "") }
-	slices.SortFunc(list, func(a, b turnsView) int {
+	name := func(t comparedTurnsView) string {
+		return stringOrDefault(t.Agent, "") + " " + stringOrDefault(t.Account, "")
+	}
+	slices.SortFunc(list, func(a, b comparedTurnsView) int {
 		return cmp.Or(cmp.Compare(b.Here+b.There, a.Here+a.There), cmp.Compare(name(a), name(b)))
 	})
 	return list
 }
 
-func textOr(text *string, otherwise string) string {
+func stringOrDefault(text *string, otherwise string) string {
 	if text == nil {
 		return otherwise
 	}
 	return *text
 }
 
-func viewDifference(v *store.State, m store.Mirror, s sides) differenceView {
+func viewDifference(v *store.State, m store.Mirror, s assigneePair) differenceView {
 	row, _ := v.Conversations.Get(m.Conversation)
 	view := differenceView{
 		Conversation: row.ID, Remote: m.Remote, Here: orNull(string(s.here.ID)), There: orNull(s.account()),

@@ -10,18 +10,18 @@ import (
 )
 
 func TestComparisonListsATicketThatWasNeverSynced(t *testing.T) {
-	p := newProvidingTickets(t)
-	p.connect(t, "zendesk", "")
-	if r := do(p, "PATCH", "/v1/connectors/zendesk", `{"settings":{"assignments":"write"}}`); r.status != 200 {
+	p := newTicketFixture(t)
+	p.putConnector(t, "zendesk", "")
+	if r := doRequest(p, "PATCH", "/v1/connectors/zendesk", `{"settings":{"assignments":"write"}}`); r.status != 200 {
 		t.Fatal(r.body)
 	}
-	p.machine.call(t, fsm.ReceiveMessage{Inbox: "support", ID: "m1", From: store.Sender{Address: "kim@example.com"}, MintedContact: "p1", MintedID: "c1"},
+	p.fakeCluster.mustApply(t, fsm.ReceiveMessage{Inbox: "support", ID: "m1", From: store.Sender{Address: "kim@example.com"}, MintedContact: "p1", MintedID: "c1"},
 		fsm.AssignConversation{Conversation: "c1", Agent: "chris"})
 	connector, _ := p.state.Connectors.ByID("zendesk")
 	conversation, _ := p.state.Conversations.ByID("c1")
 	for reason, want := range map[string]string{"": `"unknown":1`, "refused": `"reason":"refused"`, desksync.Dismissed: `"reason":"dismissed"`} {
 		p.state.Mirrors.Put(store.Mirror{Connector: connector.Handle, Conversation: conversation.Handle, Remote: "4", Reason: reason})
-		if r := do(p, "GET", "/v1/connectors/zendesk/comparison", ""); !strings.Contains(r.body, want) {
+		if r := doRequest(p, "GET", "/v1/connectors/zendesk/comparison", ""); !strings.Contains(r.body, want) {
 			t.Errorf("%q: %s", reason, r.body)
 		}
 	}

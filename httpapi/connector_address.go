@@ -11,46 +11,46 @@ import (
 
 // Sources of a connector's public webhook URL.
 const (
-	addressOfSetting = "setting"
-	addressOfSignIn  = "sign_in"
-	addressOfNode    = "node"
+	addressFromSetting = "setting"
+	addressFromSignIn  = "sign_in"
+	addressFromNode    = "node"
 )
 
-// publicAddress returns the webhook URL to enter at the provider, and its source. setting is the
+// publicWebhookURL returns the webhook URL to enter at the provider, and its source. setting is the
 // URL in the connector's settings, if any.
-func publicAddress(a *api, id store.ConnectorID, setting string, r *http.Request) (address, from string) {
+func publicWebhookURL(a *api, id store.ConnectorID, setting string, r *http.Request) (address, from string) {
 	if setting != "" {
-		return setting, addressOfSetting
+		return setting, addressFromSetting
 	}
-	if a.authState.company != nil {
-		if site, found := strings.CutSuffix(a.authState.company.RedirectURL, openid.CallbackPath); found {
-			return site + deliveriesOf(id), addressOfSignIn
+	if a.auth.sso != nil {
+		if site, found := strings.CutSuffix(a.auth.sso.RedirectURL, openid.CallbackPath); found {
+			return site + connectorWebhookPath(id), addressFromSignIn
 		}
 	}
 	scheme := "http://"
-	if visitOf(r).encrypted {
+	if newConnectionInfo(r).encrypted {
 		scheme = "https://"
 	}
-	return scheme + r.Host + prefixOf(r) + deliveriesOf(id), addressOfNode
+	return scheme + r.Host + pathPrefix(r) + connectorWebhookPath(id), addressFromNode
 }
 
-// deliveriesOf returns a connector's webhook path.
-func deliveriesOf(id store.ConnectorID) string {
+// connectorWebhookPath returns a connector's webhook path.
+func connectorWebhookPath(id store.ConnectorID) string {
 	return strings.Replace(deliveriesPath, "{id}", string(id), 1)
 }
 
-// addressed wraps an action so that connectors in its response carry their public webhook URL.
-func addressed(act action) action {
-	handle := act.handle
-	act.handle = func(a *api, c *call) (answer, error) {
+// withWebhookURLs wraps an action so that connectors in its response carry their public webhook URL.
+func withWebhookURLs(act action) action {
+	handle := act.handler
+	act.handler = func(a *api, c *request) (response, error) {
 		got, err := handle(a, c)
 		switch body := got.body.(type) {
 		case connectorView:
-			got.body = body.addressed(a, c)
+			got.body = body.withWebhookURL(a, c)
 		case listView:
 			for i, item := range body.Items {
 				if one, ok := item.(connectorView); ok {
-					body.Items[i] = one.addressed(a, c)
+					body.Items[i] = one.withWebhookURL(a, c)
 				}
 			}
 		}
@@ -59,8 +59,8 @@ func addressed(act action) action {
 	return act
 }
 
-func (v connectorView) addressed(a *api, c *call) connectorView {
-	v.Address, v.AddressFrom = publicAddress(a, v.ID, v.Settings[ingest.AddressSetting], c.request)
+func (v connectorView) withWebhookURL(a *api, c *request) connectorView {
+	v.Address, v.AddressFrom = publicWebhookURL(a, v.ID, v.Settings[ingest.AddressSetting], c.httpRequest)
 	if v.Polling != nil {
 		v.Address = ""
 	}

@@ -9,24 +9,24 @@ import (
 )
 
 var failedItemRoutes = []route{
-	{reads, "GET", "/v1/connectors/{id}/failed-items", "connectors.read", nil, shows[failedItemsView](getFailedItems), doc{
+	{kindRead, "GET", "/v1/connectors/{id}/failed-items", "connectors.read", nil, readAction[failedItemsView](getFailedItems), routeDoc{
 		id: "listFailedItems", summary: "List a connector's failed items", tag: "connectors",
-		about: "Returns the tickets, messages, notifications, emails and optional requests that have failed three times, or with an error " +
+		description: "Returns the tickets, messages, notifications, emails and optional requests that have failed three times, or with an error " +
 			"that waiting does not fix. A request that is made every five minutes is listed at its first failure. Work that has not been tried yet is not listed. " +
 			"The connector continues with its other work. At most 500 are kept.",
-		call: "/v1/connectors/whatsapp/failed-items",
+		examplePath: "/v1/connectors/whatsapp/failed-items",
 	}},
-	{writes, "POST", "/v1/connectors/{id}/retry", "connectors.write", nil, does[fsm.RetryFailedItems](changedFailedItems), doc{
+	{kindWrite, "POST", "/v1/connectors/{id}/retry", "connectors.write", nil, commandAction[fsm.RetryFailedItems](renderFailedItems), routeDoc{
 		id: "retryFailedItems", summary: "Retry failed items", tag: "connectors",
-		about:    "Ends the backoff of one item or of all that are not final. Returns immediately; an item leaves the list when it succeeds.",
-		refusals: []store.Reason{store.NotPermitted, store.UpgradeUnfinished},
-		call:     "/v1/connectors/whatsapp/retry",
+		description: "Ends the backoff of one item or of all that are not final. Returns immediately; an item leaves the list when it succeeds.",
+		rejections:  []store.Reason{store.NotPermitted, store.UpgradeUnfinished},
+		examplePath: "/v1/connectors/whatsapp/retry",
 	}},
-	{writes, "POST", "/v1/connectors/{id}/dismiss", "connectors.write", nil, does[fsm.DismissFailedItems](changedFailedItems), doc{
+	{kindWrite, "POST", "/v1/connectors/{id}/dismiss", "connectors.write", nil, commandAction[fsm.DismissFailedItems](renderFailedItems), routeDoc{
 		id: "dismissFailedItems", summary: "Dismiss failed items", tag: "connectors",
-		about:    "Removes one item or all from the list, and abandons their work. A dismissed ticket is synced again when it next changes.",
-		refusals: []store.Reason{store.NotPermitted, store.UpgradeUnfinished},
-		call:     "/v1/connectors/whatsapp/dismiss",
+		description: "Removes one item or all from the list, and abandons their work. A dismissed ticket is synced again when it next changes.",
+		rejections:  []store.Reason{store.NotPermitted, store.UpgradeUnfinished},
+		examplePath: "/v1/connectors/whatsapp/dismiss",
 	}},
 }
 
@@ -43,21 +43,21 @@ type failedItemView struct {
 	Conversation *string      `json:"conversation"` // The id of the conversation; null if there is none.
 	Reason       string       `json:"reason"`       // The error code, such as `forbidden` or `expired`.
 	Detail       string       `json:"detail"`       // A human-readable description of the error, and what to do.
-	Since        moment       `json:"since"`        // When the item was first listed.
+	Since        timestamp    `json:"since"`        // When the item was first listed.
 	Final        bool         `json:"final"`        // Whether the item is only reported. Other items are retried.
 }
 
-func getFailedItems(a *api, c *call) (answer, error) {
-	v, connector, err := connectorOf(a, c)
+func getFailedItems(a *api, c *request) (response, error) {
+	v, connector, err := connectorFromPath(a, c)
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
-	return show(v, viewFailedItems(v, connector))
+	return okResponse(v, viewFailedItems(v, connector))
 }
 
-func changedFailedItems(d done) (failedItemsView, error) {
-	connector, _ := d.view.Connectors.Get(store.ConnectorHandle(d.Subject.Handle))
-	return viewFailedItems(d.view, connector), nil
+func renderFailedItems(d applied) (failedItemsView, error) {
+	connector, _ := d.state.Connectors.Get(store.ConnectorHandle(d.Subject.Handle))
+	return viewFailedItems(d.state, connector), nil
 }
 
 func viewFailedItems(v *store.State, connector store.Connector) failedItemsView {
@@ -68,7 +68,7 @@ func viewFailedItems(v *store.State, connector store.Connector) failedItemsView 
 		if row.IsShown() {
 			kind, _ := row.ID.Split()
 			conversation, _ := v.Conversations.Get(row.Conversation)
-			view.Items = append(view.Items, failedItemView{row.ID, kind, orNull(string(conversation.ID)), row.Reason, row.Detail, momentOf(row.SinceMs), row.Final})
+			view.Items = append(view.Items, failedItemView{row.ID, kind, orNull(string(conversation.ID)), row.Reason, row.Detail, formatTimestamp(row.SinceMs), row.Final})
 		}
 	}
 	return view

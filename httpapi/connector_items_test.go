@@ -8,9 +8,9 @@ import (
 )
 
 func TestFailedItemsAreListedRetriedAndDismissed(t *testing.T) {
-	p := newProviding(t)
-	p.connect(t, "telegram", "")
-	p.machine.call(t, fsm.NoteFailedItem{Connector: "telegram", Item: "message:1", Reason: "refused", Detail: "chat not found"},
+	p := newConnectorFixture(t)
+	p.putConnector(t, "telegram", "")
+	p.fakeCluster.mustApply(t, fsm.NoteFailedItem{Connector: "telegram", Item: "message:1", Reason: "refused", Detail: "chat not found"},
 		fsm.NoteFailedItem{Connector: "telegram", Item: "message:2", Reason: "expired", Final: true})
 	for _, step := range []struct {
 		method, path, body string
@@ -26,7 +26,7 @@ func TestFailedItemsAreListedRetriedAndDismissed(t *testing.T) {
 		{"GET", "", "", 200, `"failed_items":1`},
 		{"POST", "/dismiss", `{}`, 200, `"items":[]`},
 	} {
-		if r := do(p, step.method, "/v1/connectors/telegram"+step.path, step.body); r.status != step.status || !strings.Contains(r.body, step.want) {
+		if r := doRequest(p, step.method, "/v1/connectors/telegram"+step.path, step.body); r.status != step.status || !strings.Contains(r.body, step.want) {
 			t.Errorf("%+v: %d %s", step, r.status, r.body)
 		}
 	}

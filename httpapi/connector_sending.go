@@ -37,17 +37,17 @@ func SendingNetwork(keys *keyring.Keys, cluster leaderloop.Proposer, client *htt
 	}}
 }
 
-// appliedState is a Cluster as a leaderloop.Proposer.
-type appliedState struct{ Cluster }
+// leaderProposer is a Cluster as a leaderloop.Proposer.
+type leaderProposer struct{ Cluster }
 
 // Latest implements leaderloop.Proposer.
-func (s appliedState) Latest() *store.State { return s.View(s.Applied()) }
+func (s leaderProposer) Latest() *store.State { return s.View(s.Applied()) }
 
 // A sendFailureView is a connector's latest failure to send a message.
 type sendFailureView struct {
-	Reason string `json:"reason"` // The error code, such as `unauthorized`, `not_allowed` or `window_closed`.
-	Detail string `json:"detail"` // A human-readable description of the error, and what to do.
-	Since  moment `json:"since"`  // When sending began to fail.
+	Reason string    `json:"reason"` // The error code, such as `unauthorized`, `not_allowed` or `window_closed`.
+	Detail string    `json:"detail"` // A human-readable description of the error, and what to do.
+	Since  timestamp `json:"since"`  // When sending began to fail.
 }
 
 func viewSendFailure(v *store.State, c store.Connector) *sendFailureView {
@@ -55,25 +55,25 @@ func viewSendFailure(v *store.State, c store.Connector) *sendFailureView {
 	if status.Reason == "" || !c.SendsReplies() && store.NotifierChannel(c.Kind) == 0 {
 		return nil
 	}
-	return &sendFailureView{status.Reason, status.Detail, momentOf(status.FailedMs)}
+	return &sendFailureView{status.Reason, status.Detail, formatTimestamp(status.FailedMs)}
 }
 
 // checkSending adds what keeps a channel from relaying deliveries or sending assignment
 // messages to the result of a test.
-func checkSending(t trial) {
-	if why := relayObstacle(t.api, t.connector); why != "" {
-		t.miss(codeRelayFailed, "relay_url", "%s", why)
+func checkSending(t connectorTest) {
+	if why := whyRelayFails(t.api, t.connector); why != "" {
+		t.addProblem(codeRelayFailed, "relay_url", "%s", why)
 	}
 	if why := outbound.CannotSend(t.connector, time.Now().UnixMilli(), t.egress.hosts().Allow); why != "" && t.connector.SendsReplies() {
-		t.miss("not_set_up", store.MessageSetting, "to send assignment messages, the connector %s", why)
+		t.addProblem("not_set_up", store.MessageSetting, "to send assignment messages, the connector %s", why)
 	}
 }
 
-// tryNotifier checks a notifier's settings and, if an agent is named, sends a test message.
-func tryNotifier(t trial, v *store.State, to store.AgentID) error {
+// testNotifier checks a notifier's settings and, if an agent is named, sends a test message.
+func testNotifier(t connectorTest, v *store.State, to store.AgentID) error {
 	agent, known := v.Agents.ByID(to)
 	if to != "" && !known {
-		return invalid(inBody("/agent", "unknown_reference", fmt.Sprintf("there is no agent %q", clip(string(to)))))
+		return validationProblem(bodyError("/agent", "unknown_reference", fmt.Sprintf("there is no agent %q", truncateInput(string(to)))))
 	}
 	nowMs := time.Now().UnixMilli()
 	guide, _ := setupguide.To(t.connector.Kind)
@@ -81,13 +81,13 @@ func tryNotifier(t trial, v *store.State, to store.AgentID) error {
 		switch {
 		case value.Use != setupguide.Needed:
 		case value.Secret && len(t.connector.SecretsAt(value.Name, nowMs)) == 0:
-			t.miss(codeNoSecret, value.Name, "%s is not set: enter %s", value.Name, value.Where)
+			t.addProblem(codeNoSecret, value.Name, "%s is not set: enter %s", value.Name, value.Where)
 		case !value.Secret && t.connector.Setting(value.Name) == "":
-			t.miss("not_set_up", value.Name, "%s is not set: enter %s", value.Name, value.Where)
+			t.addProblem("not_set_up", value.Name, "%s is not set: enter %s", value.Name, value.Where)
 		}
 	}
 	if v.Settings.Outgoing.Paused() {
-		t.miss("paused", "", "outgoing requests are paused; run rondo resume")
+		t.addProblem("paused", "", "outgoing requests are paused; run rondo resume")
 	}
 	t.view.Explanation = "No test message was sent."
 	if len(t.view.Missing) > 0 {
@@ -97,10 +97,10 @@ func tryNotifier(t trial, v *store.State, to store.AgentID) error {
 		t.view.Explanation = "The settings are complete. Name an agent to send a test message."
 		return nil
 	}
-	network := SendingNetwork(t.keys, appliedState{t.cluster}, t.egress.client, t.egress.hosts)
+	network := SendingNetwork(t.keys, leaderProposer{t.cluster}, t.egress.client, t.egress.hosts)
 	network.TLS = t.egress.smtpTLS
-	if f := network.SendTest(t.call.ctx, t.connector, agent); f != nil {
-		t.miss("not_sent", "", "%s", f.Error())
+	if f := network.SendTest(t.request.ctx, t.connector, agent); f != nil {
+		t.addProblem("not_sent", "", "%s", f.Error())
 		return nil
 	}
 	t.view.Explanation = fmt.Sprintf("A test message was sent to agent %s.", agent.ID)

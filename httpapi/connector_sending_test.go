@@ -42,18 +42,18 @@ func TestTestMessageStoresTheRotatedRefreshToken(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	p := newProvidingTickets(t)
-	p.must(t, "/v1/connectors/mail", fmt.Sprintf(`{"name":"Mail","kind":"smtp","settings":{"server":%q,"security":"tls","from":"rondo@example.com","username":"rondo",
+	p := newTicketFixture(t)
+	p.mustPut(t, "/v1/connectors/mail", fmt.Sprintf(`{"name":"Mail","kind":"smtp","settings":{"server":%q,"security":"tls","from":"rondo@example.com","username":"rondo",
 		"console":"https://rondo.example.com","auth":"refresh_token","client_id":"app","token_url":%q},
 		"secrets":{"client_secret":"hush-0123456789abcdef","refresh_token":"first-0123456789abcdef"}}`, listener.Addr(), tokens.URL))
-	a := &api{cluster: p.machine}
+	a := &api{cluster: p.fakeCluster}
 	a.keys, a.egress = p.keys, newEgressClient(func() egress.Hosts { return hosts })
 	a.egress.smtpTLS = &tls.Config{RootCAs: x509.NewCertPool(), MinVersion: tls.VersionTLS12}
 	a.egress.smtpTLS.RootCAs.AddCert(donor.Certificate())
 	for _, want := range []string{"first-0123456789abcdef+", "first-0123456789abcdef++"} {
-		var result connectorTrialView
+		var result connectorTestView
 		connector, _ := p.View(0).Connectors.ByID("mail")
-		if err := tryNotifier(trial{a, &call{ctx: t.Context()}, connector, &result}, p.View(0), "chris"); err != nil {
+		if err := testNotifier(connectorTest{a, &request{ctx: t.Context()}, connector, &result}, p.View(0), "chris"); err != nil {
 			t.Fatal(err)
 		}
 		connector, _ = p.View(0).Connectors.ByID("mail")

@@ -18,11 +18,11 @@ import (
 const sourcesTimeout = 4 * time.Second
 
 // connectorSourcesRoute needs the write permission because it spends the provider's rate limit.
-var connectorSourcesRoute = route{reads, "GET", "/v1/connectors/{id}/sources", "connectors.write", nil, shows[sourcesView](getSources), doc{
+var connectorSourcesRoute = route{kindRead, "GET", "/v1/connectors/{id}/sources", "connectors.write", nil, readAction[sourcesView](getSources), routeDoc{
 	id: "listConnectorSources", summary: "List a provider's inboxes",
-	about: "Asks the provider for the inboxes, groups, brands, teams or numbers of the account. Choose from them in the " +
+	description: "Asks the provider for the inboxes, groups, brands, teams or numbers of the account. Choose from them in the " +
 		"connector's `only_inboxes` setting. If the provider cannot be asked, `reason` and `detail` say why.",
-	call: "/v1/connectors/whatsapp/sources",
+	examplePath: "/v1/connectors/whatsapp/sources",
 }}
 
 // A sourcesView is the list of the parts into which a provider divides an account.
@@ -40,10 +40,10 @@ type sourceView struct {
 	Inbox  *string `json:"inbox"`  // The id of the inbox that its own entry, or an entry for everything, maps it to; null if there is neither.
 }
 
-func getSources(a *api, c *call) (answer, error) {
-	v, connector, err := connectorOf(a, c)
+func getSources(a *api, c *request) (response, error) {
+	v, connector, err := connectorFromPath(a, c)
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
 	view := sourcesView{Connector: connector.ID, Items: []sourceView{}}
 	sources, reason, err := fetchSources(c.ctx, a, v, connector)
@@ -59,7 +59,7 @@ func getSources(a *api, c *call) (answer, error) {
 		}
 		view.Items = append(view.Items, item)
 	}
-	return answer{status: http.StatusOK, body: view, index: v.Index}, nil
+	return response{status: http.StatusOK, body: view, index: v.Index}, nil
 }
 
 func fetchSources(ctx context.Context, a *api, v *store.State, connector store.Connector) (list []helpdesk.Source, reason string, err error) {

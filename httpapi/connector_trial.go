@@ -21,19 +21,19 @@ import (
 // A connector test signs a delivery locally and runs it through the production code path,
 // against a disposable copy of the state.
 
-var connectorTrialRoutes = []route{
-	{previews, "POST", "/v1/connectors/{id}/test", "connectors.write", snapshotParameters, takes[connectorTrial, connectorTrialView](tryConnector), doc{
+var connectorTestRoutes = []route{
+	{kindPreview, "POST", "/v1/connectors/{id}/test", "connectors.write", snapshotParameters, bodyAction[connectorTestBody, connectorTestView](testConnector), routeDoc{
 		id: "testConnector", summary: "Test a connector",
-		about: "Builds a delivery as the provider would, signs it with the connector's secrets, and verifies, parses and " +
+		description: "Builds a delivery as the provider would, signs it with the connector's secrets, and verifies, parses and " +
 			"applies it to a copy of the state. Nothing is changed. `missing` lists the setup steps that remain, and " +
 			"`explanation` says who would get the conversation and why. For the kinds `slack` and `smtp`, it checks the " +
 			"settings and sends a real test message to `agent`.",
-		call: "/v1/connectors/whatsapp/test", sent: `{}`,
+		examplePath: "/v1/connectors/whatsapp/test", exampleBody: `{}`,
 	}},
 }
 
-// connectorTrial is the input of a connector test.
-type connectorTrial struct {
+// connectorTestBody is the input of a connector test.
+type connectorTestBody struct {
 	// A sample payload from the provider's documentation: JSON, a form or an email. Defaults to
 	// a message from an unknown customer.
 	Sample string `json:"sample"`
@@ -41,26 +41,26 @@ type connectorTrial struct {
 	Agent store.AgentID `json:"agent"`
 }
 
-var connectorTrialShape = shapeOf[connectorTrial]()
+var connectorTestShape = shapeOf[connectorTestBody]()
 
-// A connectorTrialView is the result of a connector test.
-type connectorTrialView struct {
-	Connector   store.ConnectorID `json:"connector"`   // The connector's id.
-	Missing     []missingView     `json:"missing"`     // The steps that remain before messages reach an agent, in order. Empty if there are none.
-	Events      []toldView        `json:"events"`      // The events in the sample. Empty if it has none or could not be parsed.
-	Preview     *previewView      `json:"preview"`     // The conversation that would be opened; null if none.
-	Explanation string            `json:"explanation"` // A human-readable description of the result.
+// A connectorTestView is the result of a connector test.
+type connectorTestView struct {
+	Connector   store.ConnectorID      `json:"connector"`   // The connector's id.
+	Missing     []connectorProblemView `json:"missing"`     // The steps that remain before messages reach an agent, in order. Empty if there are none.
+	Events      []providerEventView    `json:"events"`      // The events in the sample. Empty if it has none or could not be parsed.
+	Preview     *previewView           `json:"preview"`     // The conversation that would be opened; null if none.
+	Explanation string                 `json:"explanation"` // A human-readable description of the result.
 }
 
-// A missingView is a problem that keeps messages from arriving or from being assigned.
-type missingView struct {
+// A connectorProblemView is a problem that keeps messages from arriving or from being assigned.
+type connectorProblemView struct {
 	Code   string `json:"code"`   // `no_key`, `no_secret`, `not_set_up`, `not_understood`, `nobody`, `relay_failed`, `paused`, `not_sent`, `not_polled`, or the reason the sample was rejected or a mailbox cannot be read.
 	Name   string `json:"name"`   // The name of the setting or secret concerned, if any.
 	Detail string `json:"detail"` // A human-readable description, and what to do.
 }
 
-// A toldView is one event in a delivery.
-type toldView struct {
+// A providerEventView is one event in a delivery.
+type providerEventView struct {
 	Kind     string  `json:"kind"`     // The kind of event. `answer` is an agent's reply; `assignment`, `status` and `availability` are help desk updates.
 	Type     *string `json:"type"`     // The provider's event type, if Rondo does not recognise it.
 	Channel  *string `json:"channel"`  // The channel, such as `whatsapp` or `sms`.
@@ -73,68 +73,68 @@ const (
 	codeNobody   = "nobody"
 )
 
-func tryConnector(a *api, c *call) (answer, error) {
-	asked, err := read[connectorTrial](c, connectorTrialShape)
+func testConnector(a *api, c *request) (response, error) {
+	requested, err := decodeBody[connectorTestBody](c, connectorTestShape)
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
-	v, connector, err := connectorOf(a, c)
+	v, connector, err := connectorFromPath(a, c)
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
-	view := connectorTrialView{Connector: connector.ID, Missing: []missingView{}, Events: []toldView{}}
-	address, _ := publicAddress(a, connector.ID, connector.Setting(ingest.AddressSetting), c.request)
-	t := trial{api: a, call: c, connector: connector, view: &view}
+	view := connectorTestView{Connector: connector.ID, Missing: []connectorProblemView{}, Events: []providerEventView{}}
+	address, _ := publicWebhookURL(a, connector.ID, connector.Setting(ingest.AddressSetting), c.httpRequest)
+	t := connectorTest{api: a, request: c, connector: connector, view: &view}
 	switch {
 	case store.NotifierChannel(connector.Kind) != 0:
-		err = tryNotifier(t, v, asked.Agent)
-	case asked.Agent != "":
-		err = invalid(inBody("/agent", "unexpected", "only slack and smtp connectors send a test message to an agent; omit it"))
+		err = testNotifier(t, v, requested.Agent)
+	case requested.Agent != "":
+		err = validationProblem(bodyError("/agent", "unexpected", "only slack and smtp connectors send a test message to an agent; omit it"))
 	default:
-		err = t.run(address, asked.Sample)
+		err = t.run(address, requested.Sample)
 		checkSending(t)
 		checkMapping(t, v)
 	}
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
-	return answer{status: http.StatusOK, body: view, index: v.Index}, nil
+	return response{status: http.StatusOK, body: view, index: v.Index}, nil
 }
 
-// A trial is a test delivery in progress.
-type trial struct {
+// A connectorTest is a test delivery in progress.
+type connectorTest struct {
 	*api
-	call      *call
+	request   *request
 	connector store.Connector
-	view      *connectorTrialView
+	view      *connectorTestView
 }
 
-func (t trial) miss(code, name, format string, args ...any) {
-	t.view.Missing = append(t.view.Missing, missingView{code, name, fmt.Sprintf(format, args...)})
+func (t connectorTest) addProblem(code, name, format string, args ...any) {
+	t.view.Missing = append(t.view.Missing, connectorProblemView{code, name, fmt.Sprintf(format, args...)})
 }
 
-func (t trial) run(address, sample string) error {
+func (t connectorTest) run(address, sample string) error {
 	channel, err := ingest.ChannelOf(t.connector)
 	if err != nil {
-		t.miss(string(connectors.NotSetUp), ingest.MappingSetting, "%s: %v", ingest.MappingSetting, err)
+		t.addProblem(string(connectors.NotSetUp), ingest.MappingSetting, "%s: %v", ingest.MappingSetting, err)
 		t.view.Explanation = "Deliveries cannot be parsed until the mapping is fixed."
 		return nil
 	}
 	if polled, ok := channel.(connectors.Mailbox); ok {
-		return tryMailbox(t, polled, sample)
+		return testMailbox(t, polled, sample)
 	}
 	secrets := t.secrets(channel)
 	d := connectors.Sample(channel, address, time.Now())
 	if sample != "" {
 		d.Body = []byte(sample)
 	} else {
-		t.connector = unmapped(t.cluster.View(0), t.connector)
+		t.connector = withoutInboxMapping(t.cluster.View(0), t.connector)
 	}
 	connectors.Sign(channel, &d, secrets)
 	received, err := connectors.Receive(channel, d, secrets)
 	var no *connectors.Refusal
 	if errors.As(err, &no) {
-		t.miss(string(no.Reason), "", "%s", no.Detail)
+		t.addProblem(string(no.Reason), "", "%s", no.Detail)
 		t.view.Explanation = "The delivery would be rejected."
 		return nil
 	}
@@ -142,29 +142,29 @@ func (t trial) run(address, sample string) error {
 		return fmt.Errorf("test connector: %w", err)
 	}
 	for _, e := range received.Events {
-		t.view.Events = append(t.view.Events, viewTold(t.connector, e))
+		t.view.Events = append(t.view.Events, viewProviderEvent(t.connector, e))
 	}
 	if known := func(e connectors.Event) bool { return e.Kind != connectors.Unknown }; len(received.Events) > 0 && !slices.ContainsFunc(received.Events, known) {
-		t.miss("not_understood", "", "unrecognised event: %s", received.Events[0].Type)
+		t.addProblem("not_understood", "", "unrecognised event: %s", received.Events[0].Type)
 	}
-	return t.take(received.Events)
+	return t.applyEvents(received.Events)
 }
 
 // checkMapping reports mapped inboxes that have been deleted.
-func checkMapping(t trial, v *store.State) {
+func checkMapping(t connectorTest, v *store.State) {
 	mapping, _ := connectors.ParseInboxMap(t.connector.Kind, t.connector.Setting(connectors.InboxMapSetting))
 	own, _ := v.Inboxes.Get(t.connector.Inbox)
 	for _, id := range mapping.Inboxes(own.ID) {
 		if _, exists := v.Inboxes.ByID(id); !exists {
-			t.miss(string(connectors.NotSetUp), connectors.InboxMapSetting,
+			t.addProblem(string(connectors.NotSetUp), connectors.InboxMapSetting,
 				"inbox %s was deleted, so its messages are rejected; create it again, or change %s", id, connectors.InboxMapSetting)
 		}
 	}
 }
 
-// unmapped returns c without its mapping, and with the inbox of the mapping's first entry. The
+// withoutInboxMapping returns c without its mapping, and with the inbox of the mapping's first entry. The
 // default sample comes from none of the provider's real inboxes.
-func unmapped(v *store.State, c store.Connector) store.Connector {
+func withoutInboxMapping(v *store.State, c store.Connector) store.Connector {
 	if mapping, _ := connectors.ParseInboxMap(c.Kind, c.Setting(connectors.InboxMapSetting)); len(mapping) > 0 {
 		if inbox, named := v.Inboxes.ByID(mapping[0].Inbox); named {
 			c.Inbox = inbox.Handle
@@ -174,22 +174,22 @@ func unmapped(v *store.State, c store.Connector) store.Connector {
 	return c
 }
 
-func viewTold(c store.Connector, e connectors.Event) toldView {
-	told := toldView{Kind: string(e.Kind), Type: orNull(e.Type), Channel: orNull(e.Channel)}
+func viewProviderEvent(c store.Connector, e connectors.Event) providerEventView {
+	reported := providerEventView{Kind: string(e.Kind), Type: orNull(e.Type), Channel: orNull(e.Channel)}
 	if known := e.Addresses(string(c.ID)); len(known) > 0 {
-		told.Customer = &known[0]
+		reported.Customer = &known[0]
 	}
-	return told
+	return reported
 }
 
 // secrets returns the connector's secrets. It substitutes a random value for each that is
 // missing or unreadable, so that the test can go on to find other problems.
-func (t trial) secrets(channel connectors.Channel) connectors.Secrets {
-	known, err := openSecrets(t.api, t.connector, channel.Secrets())
+func (t connectorTest) secrets(channel connectors.Channel) connectors.Secrets {
+	known, err := decryptSecrets(t.api, t.connector, channel.Secrets())
 	if errors.Is(err, keyring.ErrNoKey) {
-		t.miss(codeNoKey, "", "this node cannot decrypt the secrets, so it forwards deliveries to another node; run rondo connector key")
+		t.addProblem(codeNoKey, "", "this node cannot decrypt the secrets, so it forwards deliveries to another node; run rondo connector key")
 	} else if err != nil {
-		t.miss(codeNoKey, "", "cannot decrypt the secrets: %v", err)
+		t.addProblem(codeNoKey, "", "cannot decrypt the secrets: %v", err)
 	}
 	guide, _ := setupguide.To(t.connector.Kind)
 	set := func(s connectors.Setting) bool { return len(t.connector.SecretsAt(s.Name, time.Now().UnixMilli())) > 0 }
@@ -206,33 +206,33 @@ func (t trial) secrets(channel connectors.Channel) connectors.Secrets {
 		case optional:
 		case some && value.Use == setupguide.Shown: // another secret authenticates the delivery
 		default:
-			t.miss(codeNoSecret, s.Name, "%s is not set: enter %s", s.Name, s.Where)
+			t.addProblem(codeNoSecret, s.Name, "%s is not set: enter %s", s.Name, s.Where)
 			secrets[s.Name] = []string{secret.New()}
 		}
 	}
 	return secrets
 }
 
-// take applies events to a copy of the state.
-func (t trial) take(events []connectors.Event) error {
-	scratch, leave, err := scratchOf(t.api)
+// applyEvents applies events to a copy of the state.
+func (t connectorTest) applyEvents(events []connectors.Event) error {
+	scratch, leave, err := copyStateForDryRun(t.api)
 	if err != nil {
 		return err
 	}
 	defer leave()
-	r := &rehearsal{trial: t, scratch: scratch, known: t.cluster.View(0)}
-	taker := takerOf(t.api)
+	r := &connectorTestCluster{trial: t, scratch: scratch, known: t.cluster.View(0)}
+	taker := newIngester(t.api)
 	taker.Cluster = r
-	if err := taker.Take(t.call.ctx, t.connector, events); err != nil {
-		t.miss("not_committed", "", "%v", err)
+	if err := taker.Take(t.request.ctx, t.connector, events); err != nil {
+		t.addProblem("not_committed", "", "%v", err)
 	}
 	if t.view.Explanation == "" {
-		t.view.Explanation = t.nothingOpened(scratch, events)
+		t.view.Explanation = t.explainNothingOpened(scratch, events)
 	}
 	return nil
 }
 
-func (t trial) nothingOpened(v *store.State, events []connectors.Event) string {
+func (t connectorTest) explainNothingOpened(v *store.State, events []connectors.Event) string {
 	switch {
 	case len(events) > 0 && events[0].Kind != connectors.Unknown && ingest.Excluded(v, t.connector, events[0]):
 		return "The delivery would be ignored, because the connector's setting only_inboxes does not include its source."
@@ -245,30 +245,30 @@ func (t trial) nothingOpened(v *store.State, events []connectors.Event) string {
 	}
 }
 
-// A rehearsal is the dry-run cluster of a trial. It implements ingest.Cluster.
-type rehearsal struct {
-	trial   trial
+// A connectorTestCluster is the dry-run cluster of a trial. It implements ingest.Cluster.
+type connectorTestCluster struct {
+	trial   connectorTest
 	scratch *store.State
 	known   *store.State // the state before the trial
 }
 
 // View implements ingest.Cluster.
-func (r *rehearsal) View(uint64) *store.State { return r.scratch }
+func (r *connectorTestCluster) View(uint64) *store.State { return r.scratch }
 
 // Propose implements ingest.Cluster.
-func (r *rehearsal) Propose(_ context.Context, it fsm.Item) (store.Outcome, uint64, error) {
+func (r *connectorTestCluster) Propose(_ context.Context, it fsm.Item) (store.Outcome, uint64, error) {
 	outcomes, err := fsm.Rehearse(r.scratch, it)
 	if err != nil {
 		return store.Outcome{}, 0, fmt.Errorf("dry-run provider event: %w", err)
 	}
-	if err := r.note(outcomes[0]); err != nil {
+	if err := r.recordOutcome(outcomes[0]); err != nil {
 		return store.Outcome{}, 0, err
 	}
 	return outcomes[0], r.scratch.Index, nil
 }
 
-// note records the first conversation that was opened or received a message.
-func (r *rehearsal) note(out store.Outcome) error {
+// recordOutcome records the first conversation that was opened or received a message.
+func (r *connectorTestCluster) recordOutcome(out store.Outcome) error {
 	view := r.trial.view
 	switch {
 	case view.Explanation != "":
@@ -282,8 +282,8 @@ func (r *rehearsal) note(out store.Outcome) error {
 	case out.Subject.Noun != store.NounConversation:
 		return nil
 	}
-	d := done{Outcome: out, view: r.scratch}
-	action, rec, err := viewAction(d)
+	d := applied{Outcome: out, state: r.scratch}
+	action, rec, err := viewConversationChange(d)
 	if err != nil {
 		return err
 	}
@@ -291,20 +291,20 @@ func (r *rehearsal) note(out store.Outcome) error {
 		view.Explanation = fmt.Sprintf("The delivery belongs to the existing conversation %s.", action.Conversation.ID)
 		return nil
 	}
-	shown := d.tried(action, rec)
+	shown := d.viewPreview(action, rec)
 	if _, known := r.known.Contacts.ByID(shown.Conversation.Contact); !known {
-		shown.Conversation.Contact = notReal
+		shown.Conversation.Contact = placeholderID
 	}
 	view.Preview, view.Explanation = &shown, shown.Explanation
 	row, _ := r.scratch.Conversations.Get(store.ConversationHandle(out.Subject.Handle))
 	if row.Assignment.State != store.StateAssigned && row.Assignment.State != store.StateOffered {
-		r.trial.miss(codeNobody, "", "%s", nobodyBecause(r.scratch, row))
+		r.trial.addProblem(codeNobody, "", "%s", explainUnassigned(r.scratch, row))
 	}
 	return nil
 }
 
-// nobodyBecause explains why a conversation would stay unassigned, and what to do.
-func nobodyBecause(v *store.State, row store.Conversation) string {
+// explainUnassigned explains why a conversation would stay unassigned, and what to do.
+func explainUnassigned(v *store.State, row store.Conversation) string {
 	inbox, _ := v.Inboxes.Get(row.Inbox)
 	team, _ := v.Teams.Get(row.Assignment.Team)
 	switch row.Assignment.Cause {

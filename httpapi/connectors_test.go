@@ -7,10 +7,10 @@ import (
 	"github.com/rondohq/rondo/httpapi/auth/openid"
 )
 
-// TestConnectorsOfWrongValues: whoever sets one up is told the field and what to write there,
+// TestConnectorValidation: whoever sets one up is told the field and what to write there,
 // and nothing is kept.
-func TestConnectorsOfWrongValues(t *testing.T) {
-	p := newProviding(t)
+func TestConnectorValidation(t *testing.T) {
+	p := newConnectorFixture(t)
 	for name, test := range map[string]struct{ more, pointer, fix string }{
 		"a kind nobody knows":   {`"kind":"whatsap"`, "/kind", "telegram"},
 		"a setting of another":  {`"kind":"whatsapp","settings":{"own":"a@example.com"}`, "/settings/own", "its settings are assignment_message, api, address"},
@@ -24,29 +24,29 @@ func TestConnectorsOfWrongValues(t *testing.T) {
 		"a word too many":       {`"kind":"chatwoot","settings":{"assignments":"both"}`, "/settings/assignments", "compare or write"},
 		"an odd name":           {`"kind":"chatwoot","settings":{"a/b~c":"x"}`, "/settings/a~1b~0c", "unknown name"},
 	} {
-		r := do(p, "PUT", "/v1/connectors/x", `{"name":"X","inbox":"support",`+test.more+`}`)
+		r := doRequest(p, "PUT", "/v1/connectors/x", `{"name":"X","inbox":"support",`+test.more+`}`)
 		if r.status != 400 || !strings.Contains(r.body, `"pointer":"`+test.pointer+`"`) || !strings.Contains(r.body, test.fix) {
 			t.Errorf("%s: %d %s", name, r.status, r.body)
 		}
 	}
-	if r := do(p, "GET", "/v1/connectors/x", ""); r.status != 404 {
+	if r := doRequest(p, "GET", "/v1/connectors/x", ""); r.status != 404 {
 		t.Errorf("something was kept: %d %s", r.status, r.body)
 	}
-	p.must(t, "/v1/connectors/x", `{"name":"X","kind":"chatwoot","inbox":"support","settings":{"site":""},"secrets":{"token":""}}`)
-	if r := do(p, "PATCH", "/v1/connectors/x", `{"settings":{"sites":"https://x.example"}}`); r.status != 400 || !strings.Contains(r.body, `"pointer":"/settings/sites"`) {
+	p.mustPut(t, "/v1/connectors/x", `{"name":"X","kind":"chatwoot","inbox":"support","settings":{"site":""},"secrets":{"token":""}}`)
+	if r := doRequest(p, "PATCH", "/v1/connectors/x", `{"settings":{"sites":"https://x.example"}}`); r.status != 400 || !strings.Contains(r.body, `"pointer":"/settings/sites"`) {
 		t.Errorf("by PATCH: %d %s", r.status, r.body)
 	}
 }
 
-// TestAddressForProviders is the one that the connector says, or that people sign in at, or else
+// TestConnectorWebhookURL is the one that the connector says, or that people sign in at, or else
 // that of the node that is asked.
-func TestAddressForProviders(t *testing.T) {
-	p := newProviding(t)
-	p.connect(t, "telegram", "")
+func TestConnectorWebhookURL(t *testing.T) {
+	p := newConnectorFixture(t)
+	p.putConnector(t, "telegram", "")
 	want := func(address, from string) {
 		t.Helper()
 		for _, path := range []string{"/v1/connectors/telegram", "/v1/connectors"} {
-			if r := do(p, "GET", path, ""); !strings.Contains(r.body, `"address":"`+address+`","address_from":"`+from+`"`) {
+			if r := doRequest(p, "GET", path, ""); !strings.Contains(r.body, `"address":"`+address+`","address_from":"`+from+`"`) {
 				t.Errorf("%s: %s; want %s from %s", path, r.body, address, from)
 			}
 		}
@@ -54,10 +54,10 @@ func TestAddressForProviders(t *testing.T) {
 	want("http://example.com/v1/connectors/telegram/deliveries", "node")
 	company := openid.New(openid.Settings{Issuer: "https://accounts.example.com", RedirectURL: "https://rondo.example.com" + openid.CallbackPath})
 	var err error
-	if p.Handler, err = New(Options{Cluster: p.machine, Version: "test", Trust: Trust{OpenID: company}}); err != nil {
+	if p.Handler, err = New(Options{Cluster: p.fakeCluster, Version: "test", Trust: Trust{OpenID: company}}); err != nil {
 		t.Fatal(err)
 	}
 	want("https://rondo.example.com/v1/connectors/telegram/deliveries", "sign_in")
-	p.must(t, "/v1/connectors/telegram", `{"name":"X","kind":"telegram","inbox":"support","settings":{"address":"https://proxy.example.com/in/telegram"}}`)
+	p.mustPut(t, "/v1/connectors/telegram", `{"name":"X","kind":"telegram","inbox":"support","settings":{"address":"https://proxy.example.com/in/telegram"}}`)
 	want("https://proxy.example.com/in/telegram", "setting")
 }

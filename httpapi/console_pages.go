@@ -24,9 +24,9 @@ const (
 const consolePolicy = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self' data:; base-uri 'none'; form-action 'none'; " +
 	"frame-ancestors 'none'; require-trusted-types-for 'script'; trusted-types 'none'; connect-src 'self'"
 
-// showConsole serves the console and reports whether the request was for it. A request for /
+// serveConsole serves the console and reports whether the request was for it. A request for /
 // that does not accept HTML is left to the API.
-func showConsole(a *api, w http.ResponseWriter, r *http.Request) bool {
+func serveConsole(a *api, w http.ResponseWriter, r *http.Request) bool {
 	name, page := strings.CutPrefix(r.URL.Path, consoleFiles)
 	if r.URL.Path == consolePage && acceptsHTML(r) {
 		name, page = "index.html", true
@@ -40,7 +40,7 @@ func showConsole(a *api, w http.ResponseWriter, r *http.Request) bool {
 	header.Set("X-Content-Type-Options", "nosniff")
 	header.Set("Referrer-Policy", "no-referrer")
 	if name == "index.html" {
-		showConsolePage(a, w, r, file)
+		serveConsolePage(a, w, r, file)
 		return true
 	}
 	header.Set("Cache-Control", "no-cache") // revalidate on every use
@@ -59,8 +59,8 @@ func showConsole(a *api, w http.ResponseWriter, r *http.Request) bool {
 	return true
 }
 
-// showManual serves the manual, which needs no sign-in, and reports whether the request was for it.
-func showManual(a *api, w http.ResponseWriter, r *http.Request) bool {
+// serveManual serves the manual, which needs no sign-in, and reports whether the request was for it.
+func serveManual(a *api, w http.ResponseWriter, r *http.Request) bool {
 	switch {
 	case r.Method != http.MethodGet && r.Method != http.MethodHead:
 		return false
@@ -77,16 +77,16 @@ func showManual(a *api, w http.ResponseWriter, r *http.Request) bool {
 
 func acceptsHTML(r *http.Request) bool { return strings.Contains(r.Header.Get("Accept"), "text/html") }
 
-// showConsolePage serves the page with the other nodes' addresses, so that the console can fail
+// serveConsolePage serves the page with the other nodes' addresses, so that the console can fail
 // over. Its links are made relative, or start with the path prefix if that is known: relative
 // links would miss the prefix if the page's URL has no trailing slash.
-func showConsolePage(a *api, w http.ResponseWriter, r *http.Request, file console.File) {
-	others := strings.Join(otherNodes(a, r), " ")
+func serveConsolePage(a *api, w http.ResponseWriter, r *http.Request, file console.File) {
+	others := strings.Join(otherNodeOrigins(a, r), " ")
 	header := w.Header()
 	header.Set("Cache-Control", "no-store")
 	header.Set("Vary", "Accept")
 	header.Set("X-Frame-Options", "DENY")
 	header.Set("Content-Security-Policy", strings.TrimSpace(consolePolicy+" "+others))
-	page := bytes.ReplaceAll(file.Text, []byte(`="/`), []byte(`="`+cmp.Or(prefixOf(r), ".")+"/"))
+	page := bytes.ReplaceAll(file.Text, []byte(`="/`), []byte(`="`+cmp.Or(pathPrefix(r), ".")+"/"))
 	_, _ = w.Write(bytes.Replace(page, []byte("{{nodes}}"), []byte(html.EscapeString(others)), 1))
 }

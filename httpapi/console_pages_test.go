@@ -13,8 +13,8 @@ import (
 
 const browserAccept = "text/html,application/xhtml+xml,*/*;q=0.8"
 
-// asked answers one request, whose headers are pairs.
-func asked(h http.Handler, method, target string, headers ...string) *httptest.ResponseRecorder {
+// recordRequest answers one request, whose headers are pairs.
+func recordRequest(h http.Handler, method, target string, headers ...string) *httptest.ResponseRecorder {
 	r := httptest.NewRequest(method, target, nil)
 	for i := 0; i < len(headers); i += 2 {
 		r.Header.Set(headers[i], headers[i+1])
@@ -24,10 +24,10 @@ func asked(h http.Handler, method, target string, headers ...string) *httptest.R
 	return w
 }
 
-// startPages returns the handler of node n1 at :4600, which knows of a second one.
-func startPages(t *testing.T) http.Handler {
+// newConsoleHandler returns the handler of node n1 at :4600, which knows of a second one.
+func newConsoleHandler(t *testing.T) http.Handler {
 	t.Helper()
-	m := newMachine(t)
+	m := newFakeCluster(t)
 	m.apply(fsm.NewItem(fsm.AnnounceNode{ID: "n2", HTTP: "127.0.0.1:4610", Cluster: "127.0.0.1:4611", Version: "test", Semantics: 1},
 		"system:node", "", store.IdempotencyKey{Source: store.KeyMinted, Text: "rondo-announce-n2"}))
 	h, err := New(Options{Cluster: m})
@@ -39,55 +39,55 @@ func startPages(t *testing.T) http.Handler {
 
 // TestConsolePage: a browser gets the console at /, and a program what it always got.
 func TestConsolePage(t *testing.T) {
-	h := startPages(t)
+	h := newConsoleHandler(t)
 	for _, accept := range []string{"", "*/*", "application/json"} {
-		if got := asked(h, "GET", "http://127.0.0.1:4600/", "Accept", accept); got.Code != http.StatusNotFound || got.Header().Get("Content-Type") != "application/problem+json" {
+		if got := recordRequest(h, "GET", "http://127.0.0.1:4600/", "Accept", accept); got.Code != http.StatusNotFound || got.Header().Get("Content-Type") != "application/problem+json" {
 			t.Errorf("a program that accepts %q gets %d %v", accept, got.Code, got.Header())
 		}
 	}
-	got := asked(h, "GET", "http://127.0.0.1:4600/", "Accept", browserAccept)
+	got := recordRequest(h, "GET", "http://127.0.0.1:4600/", "Accept", browserAccept)
 	policy := got.Header().Get("Content-Security-Policy")
 	if got.Code != http.StatusOK || !strings.HasSuffix(policy, "connect-src 'self' http://127.0.0.1:4610") || strings.Contains(policy, "unsafe") {
 		t.Errorf("a browser gets %d with the policy %q", got.Code, policy)
 	}
-	if got := asked(h, "GET", "http://localhost:4610/", "Accept", browserAccept); !strings.HasSuffix(got.Header().Get("Content-Security-Policy"), " 'self' http://localhost:4600") {
+	if got := recordRequest(h, "GET", "http://localhost:4610/", "Accept", browserAccept); !strings.HasSuffix(got.Header().Get("Content-Security-Policy"), " 'self' http://localhost:4600") {
 		t.Errorf("by another name of this machine the other nodes are %q", got.Header().Get("Content-Security-Policy"))
 	}
-	if got := asked(h, "POST", "http://127.0.0.1:4600/", "Accept", browserAccept); got.Code != http.StatusNotFound {
+	if got := recordRequest(h, "POST", "http://127.0.0.1:4600/", "Accept", browserAccept); got.Code != http.StatusNotFound {
 		t.Errorf("POST / is answered with %d", got.Code)
 	}
 }
 
 // TestConsoleFiles: each is what it says it is, and is sent again only when it has changed.
 func TestConsoleFiles(t *testing.T) {
-	h := startPages(t)
+	h := newConsoleHandler(t)
 	for name, media := range map[string]string{"console.js": "text/javascript; charset=utf-8", "console.css": "text/css; charset=utf-8", "icon.svg": "image/svg+xml"} {
-		got := asked(h, "GET", consoleFiles+name, "Accept-Encoding", "gzip")
+		got := recordRequest(h, "GET", consoleFiles+name, "Accept-Encoding", "gzip")
 		file, _ := console.Get(name)
 		if got.Code != http.StatusOK || got.Header().Get("Content-Type") != media || got.Header().Get("Content-Encoding") != "gzip" || got.Body.Len() >= len(file.Text) {
 			t.Errorf("%s: %d %v", name, got.Code, got.Header())
 		}
-		if again := asked(h, "GET", consoleFiles+name, "If-None-Match", got.Header().Get("ETag")); again.Code != http.StatusNotModified {
+		if again := recordRequest(h, "GET", consoleFiles+name, "If-None-Match", got.Header().Get("ETag")); again.Code != http.StatusNotModified {
 			t.Errorf("%s is sent again: %d", name, again.Code)
 		}
 	}
 	for _, path := range []string{consoleFiles, consoleFiles + "../pages.go", consoleFiles + "nothing.js"} {
-		if got := asked(h, "GET", path); got.Code != http.StatusNotFound {
+		if got := recordRequest(h, "GET", path); got.Code != http.StatusNotFound {
 			t.Errorf("%s is answered with %d", path, got.Code)
 		}
 	}
 }
 
 func TestProblemTypeLeadsToTheManual(t *testing.T) {
-	got := asked(startPages(t), "GET", "/errors/not_found")
+	got := recordRequest(newConsoleHandler(t), "GET", "/errors/not_found")
 	if got.Code != http.StatusFound || got.Header().Get("Location") != "../manual/api#errors" {
 		t.Errorf("%d, Location %q", got.Code, got.Header().Get("Location"))
 	}
 }
 
 func TestManualHasTheConsolesSecurityHeaders(t *testing.T) {
-	h := startPages(t)
-	want, got := asked(h, "GET", consolePage, "Accept", browserAccept), asked(h, "GET", "/manual/")
+	h := newConsoleHandler(t)
+	want, got := recordRequest(h, "GET", consolePage, "Accept", browserAccept), recordRequest(h, "GET", "/manual/")
 	for _, name := range []string{"Content-Type", "X-Content-Type-Options", "Referrer-Policy", "X-Frame-Options"} {
 		if got.Header().Get(name) != want.Header().Get(name) {
 			t.Errorf("%s is %q, want %q", name, got.Header().Get(name), want.Header().Get(name))
@@ -99,7 +99,7 @@ func TestManualHasTheConsolesSecurityHeaders(t *testing.T) {
 		}
 	}
 	for method, path := range map[string]string{"POST": "/manual/", "GET": "/manuals"} {
-		if got := asked(h, method, path); !strings.Contains(got.Body.String(), "no_route") {
+		if got := recordRequest(h, method, path); !strings.Contains(got.Body.String(), "no_route") {
 			t.Errorf("%s %s: %d %s", method, path, got.Code, got.Body)
 		}
 	}
@@ -108,21 +108,21 @@ func TestManualHasTheConsolesSecurityHeaders(t *testing.T) {
 // TestPagesOfOtherNodes: they may read answers and change things, and those of other sites
 // may not.
 func TestPagesOfOtherNodes(t *testing.T) {
-	h := startPages(t)
+	h := newConsoleHandler(t)
 	for origin, allowed := range map[string]bool{
 		"http://127.0.0.1:4610": true, "http://localhost:4610": true,
 		"https://127.0.0.1:4610": false, "http://127.0.0.1:4620": false, "http://example.com:4610": false, "http://example.com": false, "null": false,
 	} {
-		got := asked(h, "GET", "http://127.0.0.1:4600/v1/teams", "Origin", origin)
+		got := recordRequest(h, "GET", "http://127.0.0.1:4600/v1/teams", "Origin", origin)
 		if named := got.Header().Get("Access-Control-Allow-Origin"); (named == origin) != allowed || !allowed && named != "" {
 			t.Errorf("a page of %s: %q", origin, named)
 		}
-		asks := asked(h, "OPTIONS", "http://127.0.0.1:4600/v1/teams/x", "Origin", origin, "Access-Control-Request-Method", "PUT")
+		asks := recordRequest(h, "OPTIONS", "http://127.0.0.1:4600/v1/teams/x", "Origin", origin, "Access-Control-Request-Method", "PUT")
 		if (asks.Code == http.StatusNoContent) != allowed {
 			t.Errorf("a page of %s that asks whether it may is answered with %d", origin, asks.Code)
 		}
-		signsOut := asked(h, "POST", "http://127.0.0.1:4600/v1/sign-out", "Origin", origin, "Sec-Fetch-Site", "same-site", "Content-Type", "application/json")
-		if refused := signsOut.Code == http.StatusForbidden; refused == allowed {
+		signsOut := recordRequest(h, "POST", "http://127.0.0.1:4600/v1/sign-out", "Origin", origin, "Sec-Fetch-Site", "same-site", "Content-Type", "application/json")
+		if rejection := signsOut.Code == http.StatusForbidden; rejection == allowed {
 			t.Errorf("a page of %s that signs somebody out is answered with %d", origin, signsOut.Code)
 		}
 	}

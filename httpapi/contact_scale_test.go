@@ -31,13 +31,13 @@ func BenchmarkMillionContacts(b *testing.B) {
 	for name, text := range map[string]string{"name": "example777", "number": "+49 151 00077", "common": "ann"} {
 		b.Run("search "+name, func(b *testing.B) {
 			for b.Loop() {
-				sought := searchFor(s, text)
+				sought := parseContactSearch(s, text)
 				rows := s.Contacts.Walk(store.ContactsWhere{}, 0, false)
 				if found, few := sought.candidates(s); few {
-					rows = rowsFound(s, found, 0, false)
+					rows = candidateContacts(s, found, 0, false)
 				}
-				got := page(defaultLimit, rowsOf[store.Contact]{
-					rows: rows, keep: sought.finds, view: func(row store.Contact) (any, int) { return row, 0 },
+				got := buildPage(defaultLimit, pageSource[store.Contact]{
+					rows: rows, keep: sought.matches, view: func(row store.Contact) (any, int) { return row, 0 },
 					token: func(store.Contact) pageToken { return pageToken{} },
 				})
 				if len(got.Items) != defaultLimit {
@@ -48,7 +48,7 @@ func BenchmarkMillionContacts(b *testing.B) {
 	}
 	b.Run("entry of the reader", func(b *testing.B) {
 		for b.Loop() {
-			readSome(s, store.AddressPass{Rules: 1, Next: 5000}, time.Now().Add(readStint))
+			normalizeBatch(s, store.AddressPass{Rules: 1, Next: 5000}, time.Now().Add(normalizeTimeSlice))
 		}
 	})
 }

@@ -9,9 +9,9 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// maxFound limits the candidates that a search sorts. With more matches, scanning all contacts
+// maxSearchCandidates limits the candidates that a search sorts. With more matches, scanning all contacts
 // is faster.
-const maxFound = 5000
+const maxSearchCandidates = 5000
 
 // A contactSearch is a parsed contact search query.
 type contactSearch struct {
@@ -19,8 +19,8 @@ type contactSearch struct {
 	addresses []string // possible prefixes of a normalised address
 }
 
-func searchFor(v *store.State, text string) contactSearch {
-	how := readingOf(v, "")
+func parseContactSearch(v *store.State, text string) contactSearch {
+	how := inboxAddressRules(v, "")
 	s := contactSearch{fold.Text(strings.TrimSpace(text)), append([]string{how.Form(text)}, how.Beginnings(text)...)}
 	if s.text != s.addresses[0] {
 		s.addresses = append(s.addresses, s.text)
@@ -28,9 +28,9 @@ func searchFor(v *store.State, text string) contactSearch {
 	return s
 }
 
-// finds reports whether the query is a prefix of a word in the contact's name, of its id, or of
+// matches reports whether the query is a prefix of a word in the contact's name, of its id, or of
 // one of its addresses in any format.
-func (s contactSearch) finds(row store.Contact) bool {
+func (s contactSearch) matches(row store.Contact) bool {
 	if s.text == "" {
 		return true
 	}
@@ -49,12 +49,12 @@ func (s contactSearch) finds(row store.Contact) bool {
 }
 
 // candidates returns the contacts that may match, in creation order. few is false if there are
-// more than maxFound.
+// more than maxSearchCandidates.
 func (s contactSearch) candidates(v *store.State) (found []store.ContactHandle, few bool) {
 	word, _, _ := strings.Cut(s.text, " ")
-	looked := 0
+	rowsRead := 0
 	for handle := range v.Contacts.Beginning(word, s.addresses) {
-		if looked++; looked > maxFound {
+		if rowsRead++; rowsRead > maxSearchCandidates {
 			return nil, false
 		}
 		found = append(found, handle)
@@ -63,13 +63,13 @@ func (s contactSearch) candidates(v *store.State) (found []store.ContactHandle, 
 	return slices.Compact(found), true
 }
 
-// rowsFound yields the candidates that follow after, or precede it if falling.
-func rowsFound(v *store.State, found []store.ContactHandle, after store.ContactHandle, falling bool) iter.Seq[store.Contact] {
+// candidateContacts yields the candidates that follow after, or precede it if falling.
+func candidateContacts(v *store.State, found []store.ContactHandle, after store.ContactHandle, descending bool) iter.Seq[store.Contact] {
 	return func(yield func(store.Contact) bool) {
 		at, there := slices.BinarySearch(found, after)
 		rest := found[at:]
 		switch {
-		case falling:
+		case descending:
 			rest = slices.Clone(found[:at])
 			slices.Reverse(rest)
 		case there:

@@ -18,8 +18,8 @@ import (
 // The allocation budget of a request that opens a conversation, with an in-memory log. It does
 // not depend on the machine. If the cost falls by more than a tenth, lower the budget.
 const (
-	callAllocations = 146
-	callBytes       = 14_600
+	maxRequestAllocations = 146
+	maxRequestBytes       = 14_600
 )
 
 // keepPools makes allocation counts repeatable. A sync.Pool loses its buffers at a garbage
@@ -38,11 +38,11 @@ func keepPools(t *testing.T) {
 	})
 }
 
-// TestCostOfCall: see callAllocations.
-func TestCostOfCall(t *testing.T) {
+// TestRequestAllocations: see maxRequestAllocations.
+func TestRequestAllocations(t *testing.T) {
 	keepPools(t)
 	const calls = 1000
-	one := openings(t)
+	one := conversationOpener(t)
 	for range calls {
 		one()
 	}
@@ -53,16 +53,16 @@ func TestCostOfCall(t *testing.T) {
 	}
 	runtime.ReadMemStats(&after)
 	for _, cost := range []struct {
-		what      string
-		got, most uint64
+		what       string
+		got, limit uint64
 	}{
-		{"allocations", (after.Mallocs - before.Mallocs) / calls, callAllocations},
-		{"bytes", (after.TotalAlloc - before.TotalAlloc) / calls, callBytes},
+		{"allocations", (after.Mallocs - before.Mallocs) / calls, maxRequestAllocations},
+		{"bytes", (after.TotalAlloc - before.TotalAlloc) / calls, maxRequestBytes},
 	} {
 		t.Logf("%d %s a call", cost.got, cost.what)
 		// The race detector allocates, too.
-		if !underRace && (cost.got > cost.most || cost.got < cost.most*9/10) {
-			t.Errorf("%d %s a call, the limit is %d", cost.got, cost.what, cost.most)
+		if !underRace && (cost.got > cost.limit || cost.got < cost.limit*9/10) {
+			t.Errorf("%d %s a call, the limit is %d", cost.got, cost.what, cost.limit)
 		}
 	}
 }
@@ -71,17 +71,17 @@ func TestCostOfCall(t *testing.T) {
 // collector runs for seconds, and pages are slow meanwhile: this decides how many of them are.
 const pageBytes = 75_000
 
-// TestCostOfPage: see pageBytes.
-func TestCostOfPage(t *testing.T) {
+// TestPageAllocations: see pageBytes.
+func TestPageAllocations(t *testing.T) {
 	keepPools(t)
 	const pages = 50
-	m := newMachine(t)
-	desk(t, m)
+	m := newFakeCluster(t)
+	setUpInboxWithTeam(t, m)
 	for i := range 200 {
 		id := fmt.Sprint("c", i)
-		m.call(t, opening(id), fsm.CloseConversation{Conversation: store.ConversationID(id)})
+		m.mustApply(t, openCommand(id), fsm.CloseConversation{Conversation: store.ConversationID(id)})
 	}
-	h, w := newHandler(t, m), &sink{header: http.Header{}}
+	h, w := newHandler(t, m), &discardingWriter{header: http.Header{}}
 	r := httptest.NewRequestWithContext(t.Context(), "GET", "/v1/conversations?limit=200", nil)
 	h.ServeHTTP(w, r)
 	var before, after runtime.MemStats
@@ -100,26 +100,26 @@ func TestCostOfPage(t *testing.T) {
 	}
 }
 
-// A sink takes an answer and keeps its status and its last bytes.
-type sink struct {
+// A discardingWriter takes an answer and keeps its status and its last bytes.
+type discardingWriter struct {
 	header http.Header
 	status int
 	body   []byte
 }
 
-func (s *sink) Header() http.Header    { return s.header }
-func (s *sink) WriteHeader(status int) { s.status = status }
+func (s *discardingWriter) Header() http.Header    { return s.header }
+func (s *discardingWriter) WriteHeader(status int) { s.status = status }
 
-func (s *sink) Write(b []byte) (int, error) {
+func (s *discardingWriter) Write(b []byte) (int, error) {
 	s.body = append(s.body[:0], b...)
 	return len(b), nil
 }
 
-// openings returns a function that opens another conversation at each call, as a program does that
+// conversationOpener returns a function that opens another conversation at each call, as a program does that
 // sends each with a key of its own, and fails if it was not given to anybody.
-func openings(t testing.TB) (one func()) {
-	m := newMachine(t)
-	desk(t, m)
+func conversationOpener(t testing.TB) (one func()) {
+	m := newFakeCluster(t)
+	setUpInboxWithTeam(t, m)
 	m.lendsItself = true
 	h, n := newHandler(t, m), 0
 	r, err := http.NewRequestWithContext(t.Context(), "POST", "/v1/conversations", nil)
@@ -133,7 +133,7 @@ func openings(t testing.TB) (one func()) {
 		body := fmt.Sprintf(`{"id":"c%d","inbox":"sms","from":{"address":"+4917%08d"},"direction":"inbound"}`, n, n)
 		r.Body, r.ContentLength = io.NopCloser(strings.NewReader(body)), int64(len(body))
 		r.Header["Idempotency-Key"] = []string{fmt.Sprintf("gateway-%d", n)}
-		w := &sink{header: http.Header{}}
+		w := &discardingWriter{header: http.Header{}}
 		if h.ServeHTTP(w, r); w.status != http.StatusCreated {
 			t.Fatalf("conversation %d: status %d: %s", n, w.status, w.body)
 		}
@@ -143,7 +143,7 @@ func openings(t testing.TB) (one func()) {
 // BenchmarkOpenConversation is a call that opens a conversation, from its headers to the answer,
 // on a node whose log is in memory.
 func BenchmarkOpenConversation(b *testing.B) {
-	one := openings(b)
+	one := conversationOpener(b)
 	b.ReportAllocs()
 	for b.Loop() {
 		one()

@@ -34,8 +34,8 @@ type groupCountView struct {
 
 var groupings = []string{filter.Assignee, filter.Inbox, filter.Team}
 
-// groupOf returns the id of the group that a conversation is counted in, or "" for none.
-func groupOf(v *store.State, by string, row *store.Conversation) string {
+// countGroupID returns the id of the group that a conversation is counted in, or "" for none.
+func countGroupID(v *store.State, by string, row *store.Conversation) string {
 	switch by {
 	case filter.Assignee:
 		return string(v.Agents.IDOf(row.Assignment.Assignee))
@@ -46,19 +46,19 @@ func groupOf(v *store.State, by string, row *store.Conversation) string {
 	}
 }
 
-func countThose(c *call, v *store.State, list conversationList) (countView, error) {
+func countConversationList(c *request, v *store.State, list conversationList) (countView, error) {
 	upTo, err := c.query.number("up_to", 1, maxUpTo, maxCounted)
 	if err != nil {
 		return countView{}, err
 	}
 	by, grouped := c.query["group_by"]
 	if grouped && !slices.Contains(groupings, by) {
-		return countView{}, invalid(inQuery("group_by", "unknown_value", fmt.Sprintf("%q is not one of %s", clip(by), strings.Join(groupings, ", "))))
+		return countView{}, validationProblem(queryError("group_by", "unknown_value", fmt.Sprintf("%q is not one of %s", truncateInput(by), strings.Join(groupings, ", "))))
 	}
 	if by == filter.Assignee && v.Settings.Reports.HideAgents {
-		return countView{}, invalid(inQuery("group_by", "unknown_value", "figures per agent are switched off in the report settings; group by inbox or team"))
+		return countView{}, validationProblem(queryError("group_by", "unknown_value", "figures per agent are switched off in the report settings; group by inbox or team"))
 	}
-	where, err := c.where(v, list)
+	where, err := c.resolveFilters(v, list)
 	if err != nil {
 		return countView{}, err
 	}
@@ -67,18 +67,18 @@ func countThose(c *call, v *store.State, list conversationList) (countView, erro
 	row, more := rows.Next()
 	for ; more && count.Count < int(upTo); row, more = rows.Next() {
 		if count.Count++; grouped {
-			groups[groupOf(v, by, &row)]++
+			groups[countGroupID(v, by, &row)]++
 		}
 	}
 	count.Exact = !more && !rows.Cut()
 	if grouped {
-		count.Groups = viewGroups(groups, by != filter.Assignee)
+		count.Groups = viewGroupCounts(groups, by != filter.Assignee)
 	}
 	return count, nil
 }
 
-// viewGroups lists the groups by id or, if ranked, largest first. Agents are never ranked.
-func viewGroups(groups map[string]int, ranked bool) []groupCountView {
+// viewGroupCounts lists the groups by id or, if ranked, largest first. Agents are never ranked.
+func viewGroupCounts(groups map[string]int, ranked bool) []groupCountView {
 	ids := slices.Sorted(maps.Keys(groups))
 	if ranked {
 		slices.SortStableFunc(ids, func(a, b string) int { return groups[b] - groups[a] })
@@ -90,18 +90,18 @@ func viewGroups(groups map[string]int, ranked bool) []groupCountView {
 	return list
 }
 
-func countConversations(a *api, c *call) (answer, error) {
-	f, err := c.filterOf()
+func countConversations(a *api, c *request) (response, error) {
+	f, err := c.parseFilter()
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
-	v, err := a.view(c)
+	v, err := a.readState(c)
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
-	count, err := countThose(c, v, conversationList{filters: []filter.Filter{f}})
+	count, err := countConversationList(c, v, conversationList{filters: []filter.Filter{f}})
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
-	return show(v, count)
+	return okResponse(v, count)
 }

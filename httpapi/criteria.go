@@ -6,15 +6,15 @@ import (
 )
 
 var criteriaRoutes = []route{
-	{reads, "GET", "/v1/criteria", "rules.read", nil, shows[criteriaView](getCriteria), doc{
+	{kindRead, "GET", "/v1/criteria", "rules.read", nil, readAction[criteriaView](getCriteria), routeDoc{
 		id: "getCriteria", summary: "Get the qualification criteria", tag: "rules",
-		call: "/v1/criteria",
+		examplePath: "/v1/criteria",
 	}},
-	{writes, "PUT", "/v1/criteria", "rules.write", nil, does[fsm.PutCriteria](changedCriteria), doc{
-		id: "putCriteria", summary: "Set the qualification criteria", tag: "rules", answers: okOrCreated,
-		about:    "The criteria apply from now on. A contact that already meets them is qualified the next time it changes.",
-		refusals: []store.Reason{store.NotPermitted},
-		call:     "/v1/criteria", sent: `{"qualified":{"field":"contact.tags","op":"has","value":"lead"}}`,
+	{kindWrite, "PUT", "/v1/criteria", "rules.write", nil, commandAction[fsm.PutCriteria](renderCriteria), routeDoc{
+		id: "putCriteria", summary: "Set the qualification criteria", tag: "rules", statuses: okOrCreated,
+		description: "The criteria apply from now on. A contact that already meets them is qualified the next time it changes.",
+		rejections:  []store.Reason{store.NotPermitted},
+		examplePath: "/v1/criteria", exampleBody: `{"qualified":{"field":"contact.tags","op":"has","value":"lead"}}`,
 	}},
 }
 
@@ -24,18 +24,18 @@ type criteriaView struct {
 	Revision  uint64           `json:"revision"`  // Increases with every change to this resource.
 }
 
-func (v criteriaView) version() uint64 { return v.Revision }
+func (v criteriaView) revisionNumber() uint64 { return v.Revision }
 
 func viewCriteria(v *store.State) criteriaView {
 	return criteriaView{v.Settings.Criteria.Qualified, v.Settings.Criteria.Revision}
 }
 
-func getCriteria(a *api, c *call) (answer, error) {
-	v, err := a.view(c)
+func getCriteria(a *api, c *request) (response, error) {
+	v, err := a.readState(c)
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
-	return show(v, viewCriteria(v))
+	return okResponse(v, viewCriteria(v))
 }
 
-func changedCriteria(d done) (criteriaView, error) { return viewCriteria(d.view), nil }
+func renderCriteria(d applied) (criteriaView, error) { return viewCriteria(d.state), nil }

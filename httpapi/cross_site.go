@@ -17,10 +17,10 @@ const codeCrossOrigin = "cross_origin"
 
 var sameOrigin = http.NewCrossOriginProtection()
 
-// refuseCrossSite rejects a write that a page of another origin made a browser send. proven
+// rejectCrossSite rejects a write that a page of another origin made a browser send. proven
 // says that the request's credentials are valid.
-func refuseCrossSite(r *http.Request, hosts Hosts, proven bool) error {
-	if isOfNodePage(r.Context()) || sameOrigin.Check(r) == nil || proven && bearsSecret(r) || isProxiedPage(r, hosts) {
+func rejectCrossSite(r *http.Request, hosts Hosts, proven bool) error {
+	if isFromNodePage(r.Context()) || sameOrigin.Check(r) == nil || proven && hasBearerToken(r) || isProxiedPage(r, hosts) {
 		return nil
 	}
 	return newProblem(http.StatusForbidden, codeCrossOrigin, "Cross-site request",
@@ -28,9 +28,9 @@ func refuseCrossSite(r *http.Request, hosts Hosts, proven bool) error {
 			"If a proxy is in front of this node, have it pass on the Host header, or list the proxy's host and port in http.allowed_hosts")
 }
 
-// bearsSecret reports whether a request carries a token. Browsers never add one by themselves,
+// hasBearerToken reports whether a request carries a token. Browsers never add one by themselves,
 // and a page can add one only where a proxy's CORS policy allows it.
-func bearsSecret(r *http.Request) bool {
+func hasBearerToken(r *http.Request) bool {
 	scheme, text, _ := strings.Cut(r.Header.Get(secretHeader), " ")
 	return strings.EqualFold(scheme, "Bearer") && secret.Is(strings.TrimSpace(text))
 }
@@ -43,14 +43,14 @@ func isProxiedPage(r *http.Request, hosts Hosts) bool {
 	if err != nil || origin.Host == "" || r.Header.Get("Sec-Fetch-Site") != "" {
 		return false
 	}
-	return slices.ContainsFunc(slices.Concat(hostsOf(r), hosts.Allowed), func(host string) bool { return strings.EqualFold(host, origin.Host) })
+	return slices.ContainsFunc(slices.Concat(requestedHosts(r), hosts.Allowed), func(host string) bool { return strings.EqualFold(host, origin.Host) })
 }
 
-// refuseCrossSiteDelivery is refuseCrossSite for providers' webhooks. Some providers send an
+// rejectCrossSiteDelivery is rejectCrossSite for providers' webhooks. Some providers send an
 // Origin, so only Sec-Fetch-Site marks a browser here. The signature stops the rest.
-func refuseCrossSiteDelivery(r *http.Request) *deliveryRefusal {
+func rejectCrossSiteDelivery(r *http.Request) *deliveryRejection {
 	if r.Header.Get("Sec-Fetch-Site") == "" || sameOrigin.Check(r) == nil {
 		return nil
 	}
-	return &deliveryRefusal{http.StatusForbidden, codeCrossOrigin, "the delivery was rejected because a browser sent it from a page of another origin; send it from a server"}
+	return &deliveryRejection{http.StatusForbidden, codeCrossOrigin, "the delivery was rejected because a browser sent it from a page of another origin; send it from a server"}
 }

@@ -15,8 +15,8 @@ import (
 
 // TestCrossSiteWrites asks every route that is not a GET, as current and older browsers would.
 func TestCrossSiteWrites(t *testing.T) {
-	_, signedIn := newPerson(t)
-	open := &browser{t: t, h: newHandler(t, newMachine(t))}
+	_, signedIn := newSignedInBrowser(t)
+	open := &browser{t: t, h: newHandler(t, newFakeCluster(t))}
 	variable := regexp.MustCompile(`\{\w+\}`)
 	for _, b := range []*browser{open, signedIn, {t: t, h: signedIn.h}} {
 		for _, rt := range routes {
@@ -27,26 +27,26 @@ func TestCrossSiteWrites(t *testing.T) {
 				{"Sec-Fetch-Site", "cross-site"}, {"Sec-Fetch-Site", "same-site"}, {"Origin", "https://other.example"}, {"Origin", "null"},
 			} {
 				for _, body := range []string{"", "{}"} {
-					if r := b.ask(rt.method, variable.ReplaceAllString(rt.path, "x"), body, headers...); r.status != 403 || codeOf(r) != codeCrossOrigin {
+					if r := b.request(rt.method, variable.ReplaceAllString(rt.path, "x"), body, headers...); r.status != 403 || problemCode(r) != codeCrossOrigin {
 						t.Fatalf("%s %s with %v: %d %s", rt.method, rt.path, headers, r.status, r.body)
 					}
 				}
 			}
 		}
 	}
-	if r := open.ask("POST", "/v1/sign-out", "", "Sec-Fetch-Site", "cross-site", secretHeader, "Bearer "+secret.New()); r.status != 403 {
+	if r := open.request("POST", "/v1/sign-out", "", "Sec-Fetch-Site", "cross-site", secretHeader, "Bearer "+secret.New()); r.status != 403 {
 		t.Errorf("with an unknown token: %d %s", r.status, r.body)
 	}
 	const deliveries = "/v1/connectors/x/deliveries"
-	if r := open.ask("POST", deliveries, "{}", "Sec-Fetch-Site", "cross-site"); r.status != 403 {
+	if r := open.request("POST", deliveries, "{}", "Sec-Fetch-Site", "cross-site"); r.status != 403 {
 		t.Errorf("a delivery from a browser: %d %s", r.status, r.body)
 	}
-	if r := open.ask("POST", deliveries, "{}", "Origin", "https://provider.example"); r.status != 404 {
+	if r := open.request("POST", deliveries, "{}", "Origin", "https://provider.example"); r.status != 404 {
 		t.Errorf("a provider's delivery does not reach the connectors: %d %s", r.status, r.body)
 	}
 }
 
-func handlerWithHosts(t *testing.T, m *machine, hosts Hosts) http.Handler {
+func handlerWithHosts(t *testing.T, m *fakeCluster, hosts Hosts) http.Handler {
 	t.Helper()
 	h, err := New(Options{Cluster: m, Access: AccessOptions{Hosts: hosts}})
 	if err != nil {
@@ -56,7 +56,7 @@ func handlerWithHosts(t *testing.T, m *machine, hosts Hosts) http.Handler {
 }
 
 func TestConsoleBehindProxyThatRewritesHost(t *testing.T) {
-	h := handlerWithHosts(t, newMachine(t), Hosts{Allowed: []string{"desk.example:8080"}})
+	h := handlerWithHosts(t, newFakeCluster(t), Hosts{Allowed: []string{"desk.example:8080"}})
 	for _, test := range []struct {
 		allowed bool
 		headers []string
@@ -67,7 +67,7 @@ func TestConsoleBehindProxyThatRewritesHost(t *testing.T) {
 		{false, []string{"Origin", "http://other.example", "X-Forwarded-Host", "rondo.example"}},
 		{false, []string{"Origin", "http://desk.example:8080", "Sec-Fetch-Site", "same-site"}},
 	} {
-		if r := do(h, "PUT", "http://127.0.0.1:4600/v1/agents/a", `{"name":"A"}`, test.headers...); (r.status < 300) != test.allowed {
+		if r := doRequest(h, "PUT", "http://127.0.0.1:4600/v1/agents/a", `{"name":"A"}`, test.headers...); (r.status < 300) != test.allowed {
 			t.Errorf("%v: %d %s", test.headers, r.status, r.body)
 		}
 	}
@@ -103,7 +103,7 @@ func TestHostNames(t *testing.T) {
 		{listed, created, remote, foreign, 403},
 		{listed, created, remote, "http://desk.example/v1/contacts", 200},
 	} {
-		m := newMachine(t)
+		m := newFakeCluster(t)
 		test.state(m.state)
 		r, w := httptest.NewRequest("GET", test.target, nil), httptest.NewRecorder()
 		r.RemoteAddr = test.peer

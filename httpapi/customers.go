@@ -11,14 +11,14 @@ import (
 const maxCustomers = 200
 
 var customerRoutes = []route{
-	{reads, "GET", "/v1/customers", "contacts.read", []string{"conversations"}, lists[customerView](listCustomers), doc{
+	{kindRead, "GET", "/v1/customers", "contacts.read", []string{"conversations"}, listAction[customerView](listCustomers), routeDoc{
 		id: "listCustomers", summary: "Look up customers by conversation", tag: "contacts",
-		about: "Returns the contact's name and address for each conversation, on a single page, for display in conversation " +
+		description: "Returns the contact's name and address for each conversation, on a single page, for display in conversation " +
 			"lists. Conversations that do not exist or that you cannot see are omitted.",
-		parameters: map[string]parameter{
+		parameters: map[string]parameterDoc{
 			"conversations": {fmt.Sprintf("A comma-separated list of 1 to %d conversation ids.", maxCustomers), idsSchema},
 		},
-		call: "/v1/customers?conversations=c1",
+		examplePath: "/v1/customers?conversations=c1",
 	}},
 }
 
@@ -30,18 +30,18 @@ type customerView struct {
 	Address      *string              `json:"address"` // The contact's first address.
 }
 
-func listCustomers(a *api, c *call) (answer, error) {
+func listCustomers(a *api, c *request) (response, error) {
 	ids := strings.Split(c.query["conversations"], ",")
 	if ids[0] == "" || len(ids) > maxCustomers {
-		return answer{}, invalid(inQuery("conversations", "limit", fmt.Sprintf("must be a comma-separated list of 1 to %d conversation ids", maxCustomers)))
+		return response{}, validationProblem(queryError("conversations", "limit", fmt.Sprintf("must be a comma-separated list of 1 to %d conversation ids", maxCustomers)))
 	}
-	v, err := a.view(c)
+	v, err := a.readState(c)
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
 	list := listView{Items: []any{}}
 	for _, id := range ids {
-		row, ok := visible(c, v, id)
+		row, ok := findVisibleConversation(c, v, id)
 		if !ok {
 			continue
 		}
@@ -52,5 +52,5 @@ func listCustomers(a *api, c *call) (answer, error) {
 		}
 		list.Items = append(list.Items, view)
 	}
-	return show(v, list)
+	return okResponse(v, list)
 }

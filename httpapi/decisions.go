@@ -11,42 +11,42 @@ import (
 )
 
 var decisionRoutes = []route{
-	{writes, "POST", "/v1/decisions/{id}/undo", "decisions.undo", nil, does[fsm.UndoDecision](changedConversation), doc{
+	{kindWrite, "POST", "/v1/decisions/{id}/undo", "decisions.undo", nil, commandAction[fsm.UndoDecision](renderConversation), routeDoc{
 		id: "undoDecision", summary: "Undo a decision",
-		about: "A supervisor of the decision's team, or a system, can undo a conversation's latest decision within 24 hours. " +
+		description: "A supervisor of the decision's team, or a system, can undo a conversation's latest decision within 24 hours. " +
 			"The previous assignee gets the conversation back. A conversation that was queued returns to the queue at its " +
 			"original age. It is held instead if the queue would immediately assign it to the same agent, or if it was " +
 			"unassigned before. Any turn that was used is refunded.",
-		refusals: []store.Reason{store.NotPermitted, store.Superseded, store.UndoTooLate, store.NothingToUndo, store.ConversationClosed, store.TooManyRefunds},
+		rejections: []store.Reason{store.NotPermitted, store.Superseded, store.UndoTooLate, store.NothingToUndo, store.ConversationClosed, store.TooManyRefunds},
 	}},
-	{reads, "GET", "/v1/decisions", "decisions.read", listing("conversation", "team", "agent", "explain"), lists[decisionView](listDecisions), doc{
+	{kindRead, "GET", "/v1/decisions", "decisions.read", listParameters("conversation", "team", "agent", "explain"), listAction[decisionView](listDecisions), routeDoc{
 		id: "listDecisions", summary: "List decisions",
-		about: "Returns decisions in the strict order in which they were made, or newest first with `sort=-id`. " + boundedText + " " + hiddenText,
-		parameters: map[string]parameter{
+		description: "Returns decisions in the strict order in which they were made, or newest first with `sort=-id`. " + boundedText + " " + hiddenText,
+		parameters: map[string]parameterDoc{
 			"team": {"Only decisions of this team.", ""},
 		},
-		call: "/v1/decisions?sort=-id&limit=1",
+		examplePath: "/v1/decisions?sort=-id&limit=1",
 	}},
-	{reads, "GET", "/v1/decisions/{id}", "decisions.read", []string{"explain"}, shows[decisionView](getDecision), doc{
+	{kindRead, "GET", "/v1/decisions/{id}", "decisions.read", []string{"explain"}, readAction[decisionView](getDecision), routeDoc{
 		id: "getDecision", summary: "Get a decision",
-		about: hiddenText,
-		call:  "/v1/decisions/9.0",
+		description: hiddenText,
+		examplePath: "/v1/decisions/9.0",
 	}},
-	{writes, "POST", "/v1/decisions/{id}/refund", "decisions.refund", nil, does[fsm.RefundDecision](refundedConversation), doc{
+	{kindWrite, "POST", "/v1/decisions/{id}/refund", "decisions.refund", nil, commandAction[fsm.RefundDecision](renderRefund), routeDoc{
 		id: "refundDecision", summary: "Refund a turn",
-		about: "Use this for spam and mistakes. The agent who used the turn goes first, once, at the next assignment they are " +
+		description: "Use this for spam and mistakes. The agent who used the turn goes first, once, at the next assignment they are " +
 			"eligible for within 30 days. The conversation and other agents' turns do not change. A decision can be " +
 			"refunded once, within 30 days, if the event history still has it. `conversation` is null if retention has deleted it.",
-		refusals: []store.Reason{store.NoTurn, store.AlreadyRefunded, store.RefundTooLate, store.NotAMember, store.TooManyRefunds},
+		rejections: []store.Reason{store.NoTurn, store.AlreadyRefunded, store.RefundTooLate, store.NotAMember, store.TooManyRefunds},
 	}},
 }
 
-// refundedConversation renders the result of a refund, which can outlive its conversation.
-func refundedConversation(d done) (actionView, error) {
-	if _, deleted := d.view.Tombstones.Get(store.ConversationHandle(d.Subject.Handle)); deleted {
-		return actionView{Warnings: viewWarnings(d.Warnings)}, nil
+// renderRefund renders the result of a refund, which can outlive its conversation.
+func renderRefund(d applied) (conversationChangeView, error) {
+	if _, deleted := d.state.Tombstones.Get(store.ConversationHandle(d.Subject.Handle)); deleted {
+		return conversationChangeView{Warnings: viewWarnings(d.Warnings)}, nil
 	}
-	return changedConversation(d)
+	return renderConversation(d)
 }
 
 const boundedText = "Each page scans at most 10,000 rows, so a page can be short or empty. The list ends when `next_page_token` is null."
@@ -58,73 +58,73 @@ type decisionFilter struct {
 	agent        store.AgentHandle
 }
 
-func (f decisionFilter) keep(rec store.Record) bool {
+func (f decisionFilter) matches(rec store.Record) bool {
 	return rec.Decision != nil && (f.team == 0 || rec.Team == f.team) && (f.agent == 0 || rec.Decision.Assignee == f.agent) &&
 		(f.conversation == nil || rec.Conversation == f.conversation.Handle)
 }
 
-func listDecisions(a *api, c *call) (answer, error) {
-	l, v, err := listed(a, c, 1)
+func listDecisions(a *api, c *request) (response, error) {
+	l, v, err := beginList(a, c, 1)
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
 	var f decisionFilter
 	if id, given := c.query["team"]; given {
 		row, ok := v.Teams.ByID(store.TeamID(id))
 		if f.team = row.Handle; !ok {
-			return answer{}, unknownFilter(v, "team", "team", id)
+			return response{}, unknownFilterError(v, "team", "team", id)
 		}
 	}
 	if id, given := c.query["agent"]; given {
 		row, ok := v.Agents.ByID(store.AgentID(id))
 		if f.agent = row.Handle; !ok {
-			return answer{}, unknownFilter(v, "agent", "agent", id)
+			return response{}, unknownFilterError(v, "agent", "agent", id)
 		}
 	}
 	if id, given := c.query["conversation"]; given {
-		row, ok := visible(c, v, id)
+		row, ok := findVisibleConversation(c, v, id)
 		if f.conversation = &row; !ok {
-			return answer{}, unknownFilter(v, "conversation", "conversation", id)
+			return response{}, unknownFilterError(v, "conversation", "conversation", id)
 		}
 	}
 	return decisionsPage(c, v, l, f)
 }
 
-func listDecisionsOf(a *api, c *call) (answer, error) {
-	l, v, err := listed(a, c, 1)
+func listConversationDecisions(a *api, c *request) (response, error) {
+	l, v, err := beginList(a, c, 1)
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
-	row, ok := visible(c, v, c.path["id"])
+	row, ok := findVisibleConversation(c, v, c.path["id"])
 	if !ok {
-		return answer{}, absentConversation(c, v, c.path["id"])
+		return response{}, conversationNotFound(c, v, c.path["id"])
 	}
 	return decisionsPage(c, v, l, decisionFilter{conversation: &row})
 }
 
 // decisionsPage lists decisions in the order they were made, or in reverse.
-func decisionsPage(c *call, v *store.State, l listQuery, f decisionFilter) (answer, error) {
-	view, err := c.explainer(v)
+func decisionsPage(c *request, v *store.State, l listQuery, f decisionFilter) (response, error) {
+	view, err := c.decisionRenderer(v)
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
 	var at store.RecordID // last decision of the previous page
 	if l.after != nil {
 		if at, err = store.ParseRecordID(l.after[0]); err != nil || at.IsZero() {
-			return answer{}, badToken()
+			return response{}, invalidPageTokenProblem()
 		}
 	}
 	list := decisionList{Truncated: v.Forgotten.Any()}
 	if f.conversation != nil {
 		list.Truncated = store.Truncated(v, *f.conversation)
 	}
-	list.listView = page(l.limit, rowsOf[store.Record]{
-		rows:  f.walk(v, at, l.falling),
-		keep:  func(rec store.Record) bool { return f.keep(rec) && seesDecision(c, v, rec) },
+	list.listView = buildPage(l.limit, pageSource[store.Record]{
+		rows:  f.walk(v, at, l.descending),
+		keep:  func(rec store.Record) bool { return f.matches(rec) && canSeeDecision(c, v, rec) },
 		token: func(rec store.Record) pageToken { return l.token(rec.ID.String()) },
 		view:  func(rec store.Record) (any, int) { return view(rec), 0 },
 	})
-	return show(v, list)
+	return okResponse(v, list)
 }
 
 // A decisionList is a page of decisions. Truncated is true if older decisions are no longer
@@ -135,17 +135,17 @@ type decisionList struct {
 }
 
 // walk yields the records after at, or before it if falling.
-func (f decisionFilter) walk(v *store.State, at store.RecordID, falling bool) iter.Seq[store.Record] {
+func (f decisionFilter) walk(v *store.State, at store.RecordID, descending bool) iter.Seq[store.Record] {
 	start := at
 	if !at.IsZero() {
 		start.N++
 	}
 	switch {
-	case f.conversation != nil && falling:
+	case f.conversation != nil && descending:
 		return historyBefore(v, *f.conversation, at)
 	case f.conversation != nil:
 		return historyFrom(v, *f.conversation, start)
-	case falling:
+	case descending:
 		return v.Records.Back(at)
 	default:
 		return v.Records.From(start)
@@ -181,16 +181,16 @@ func historyFrom(v *store.State, of store.Conversation, start store.RecordID) it
 	return slices.Values(list)
 }
 
-func getDecision(a *api, c *call) (answer, error) {
+func getDecision(a *api, c *request) (response, error) {
 	id, err := store.ParseRecordID(c.path["id"])
 	if err != nil {
-		p := newProblem(http.StatusNotFound, string(store.NotFound), refusals[store.NotFound].title,
-			fmt.Sprintf("%q is not a decision id; ids look like 1042.0", clip(c.path["id"])))
-		return answer{}, p
+		p := newProblem(http.StatusNotFound, string(store.NotFound), rejections[store.NotFound].title,
+			fmt.Sprintf("%q is not a decision id; ids look like 1042.0", truncateInput(c.path["id"])))
+		return response{}, p
 	}
-	v, err := a.view(c)
+	v, err := a.readState(c)
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
 	rec, ok := v.Records.ByID(id)
 	if !ok && id.Compare(v.Forgotten.Last) <= 0 {
@@ -199,16 +199,16 @@ func getDecision(a *api, c *call) (answer, error) {
 			kept = "the retained event history starts at " + oldest.String()
 		}
 		p := newProblem(http.StatusNotFound, "forgotten", "No longer retained",
-			fmt.Sprintf("decision %q has expired or never existed; %s", clip(c.path["id"]), kept))
+			fmt.Sprintf("decision %q has expired or never existed; %s", truncateInput(c.path["id"]), kept))
 		p.index = v.Index
-		return answer{}, p
+		return response{}, p
 	}
-	if !ok || rec.Decision == nil || !seesDecision(c, v, rec) {
-		return answer{}, absent(v, "decision", c.path["id"])
+	if !ok || rec.Decision == nil || !canSeeDecision(c, v, rec) {
+		return response{}, notFoundError(v, "decision", c.path["id"])
 	}
-	view, err := c.explainer(v)
+	view, err := c.decisionRenderer(v)
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
-	return show(v, view(rec))
+	return okResponse(v, view(rec))
 }

@@ -56,8 +56,8 @@ func FuzzDecode(f *testing.F) {
 	f.Add([]byte(`{`))
 	f.Fuzz(func(t *testing.T, data []byte) {
 		read := func(data []byte) (fsm.PutTeam, error) {
-			c := &call{route: &routes[0], path: map[string]string{"id": "t"}, body: data}
-			return teams.read(c)
+			c := &request{route: &routes[0], path: map[string]string{"id": "t"}, body: data}
+			return teamResource.decode(c)
 		}
 		command, err := read(data)
 		if err != nil {
@@ -105,7 +105,7 @@ func TestScanAgreesOnSmallTexts(t *testing.T) {
 	}
 }
 
-func TestFaultsHaveALine(t *testing.T) {
+func TestSyntaxErrorsNameTheLine(t *testing.T) {
 	for body, want := range map[string]string{
 		"{\n  \"name\": \"Ännä\" \"x\"\n}": "line 2, column 18: a comma or } is expected, not '\"'",
 		"{\"name\":\"a\xffb\"}":            "line 1, column 11: the body is not valid UTF-8",
@@ -114,7 +114,7 @@ func TestFaultsHaveALine(t *testing.T) {
 		"":                                 "line 1, column 1: a value is missing at the end of the body",
 	} {
 		var fieldErrors []fieldError
-		if scan([]byte(body), agents.shape, &fieldErrors) || len(fieldErrors) != 1 {
+		if scan([]byte(body), agentResource.shape, &fieldErrors) || len(fieldErrors) != 1 {
 			t.Errorf("%q: %v", body, fieldErrors)
 			continue
 		}
@@ -124,26 +124,26 @@ func TestFaultsHaveALine(t *testing.T) {
 	}
 }
 
-// TestFaultsAreBounded: an answer names fifty faults and no more.
-func TestFaultsAreBounded(t *testing.T) {
+// TestFieldErrorsAreBounded: an answer names fifty faults and no more.
+func TestFieldErrorsAreBounded(t *testing.T) {
 	var body strings.Builder
 	for range 1000 {
 		body.WriteString(`,"a":1`)
 	}
-	c := &call{route: &routes[0], path: map[string]string{"id": "a"}, body: []byte("{" + body.String()[1:] + "}")}
-	_, err := agents.read(c)
+	c := &request{route: &routes[0], path: map[string]string{"id": "a"}, body: []byte("{" + body.String()[1:] + "}")}
+	_, err := agentResource.decode(c)
 	p, ok := err.(*problem) //nolint:errorlint // decode returns it as it is
 	if !ok || len(p.body.Errors) != maxFieldErrors {
 		t.Errorf("%v", err)
 	}
 }
 
-func TestNearest(t *testing.T) {
+func TestClosestFieldName(t *testing.T) {
 	for name, want := range map[string]string{
 		"nmae": "name", "Name": "name", "members": "members", "member": "members", "agents": "", "rotaton": "rotation", "x": "", "ID": "id",
 		strings.Repeat("name", 100): "",
 	} {
-		if got := teams.shape.nearest(name); got != want {
+		if got := teamResource.shape.closestField(name); got != want {
 			t.Errorf("%s: %q, want %q", name, got, want)
 		}
 	}
@@ -161,8 +161,8 @@ func TestHostileBodies(t *testing.T) {
 		"deep":           []byte(`{"x":` + strings.Repeat("[", maxBodyBytes-10)),
 		"quotes":         []byte(`{"id":"` + strings.Repeat(`\"`, maxBodyBytes/2-10)),
 	} {
-		c := &call{route: &routes[0], body: body}
-		if _, err := openInput.read(c); err == nil || len(c.fieldErrors) > 2*maxFieldErrors {
+		c := &request{route: &routes[0], body: body}
+		if _, err := openInput.decode(c); err == nil || len(c.fieldErrors) > 2*maxFieldErrors {
 			t.Errorf("%s: %v, %d faults", name, err, len(c.fieldErrors))
 		}
 	}
@@ -172,8 +172,8 @@ func TestHostileBodies(t *testing.T) {
 func BenchmarkHostileBody(b *testing.B) {
 	body := []byte(`{` + strings.Repeat(`"aaaaaaaaaaaaaaaaaaaaaaaaaaaa":1,`, 3900) + `"id":1}`)
 	for b.Loop() {
-		c := &call{route: &routes[0], body: body}
-		if _, err := openInput.read(c); err == nil {
+		c := &request{route: &routes[0], body: body}
+		if _, err := openInput.decode(c); err == nil {
 			b.Fatal("accepted")
 		}
 	}

@@ -36,73 +36,73 @@ const (
 )
 
 // deliveryRoute identifies deliveries in metrics and logs.
-var deliveryRoute = &route{kind: messages, method: http.MethodPost, path: deliveriesPath}
+var deliveryRoute = &route{kind: kindMessage, method: http.MethodPost, path: deliveriesPath}
 
-func serveDeliveries(a *api, r *mux.Router) {
+func registerDeliveryRoute(a *api, r *mux.Router) {
 	r.HandleFunc(deliveriesPath, func(w http.ResponseWriter, req *http.Request) {
 		started := time.Now()
-		status, err := deliver(a, w, req)
-		a.meter.answered(deliveryRoute, status, time.Since(started))
-		got := answer{status: status}
+		status, err := serveDelivery(a, w, req)
+		a.metrics.countRequest(deliveryRoute, status, time.Since(started))
+		got := response{status: status}
 		if err != nil {
 			got.body = &problem{body: problemBody{Code: err.reason}}
 		}
-		logCall(a, req, deliveryRoute, got, status, time.Since(started))
+		logRequest(a, req, deliveryRoute, got, status, time.Since(started))
 	})
 }
 
-// A deliveryRefusal is the reason a delivery was rejected.
-type deliveryRefusal struct {
+// A deliveryRejection is the reason a delivery was rejected.
+type deliveryRejection struct {
 	status int
 	reason string
 	detail string
 }
 
-// deliver serves a delivery. It returns the status and, if rejected, the reason.
-func deliver(a *api, w http.ResponseWriter, r *http.Request) (status int, refused *deliveryRefusal) {
-	connector, body, refused := arrive(a, w, r)
+// serveDelivery serves a delivery. It returns the status and, if rejected, the reason.
+func serveDelivery(a *api, w http.ResponseWriter, r *http.Request) (status int, rejection *deliveryRejection) {
+	connector, body, rejection := admitDelivery(a, w, r)
 	var response *providerResponse
-	if refused == nil {
-		response, refused = takeDelivery(a, r, connector, body)
+	if rejection == nil {
+		response, rejection = processDelivery(a, r, connector, body)
 	}
-	if refused != nil && refused.status == http.StatusUnauthorized && response == nil {
-		now, newer, err := newerConnector(a, connector.ID, connector.Revision) // its secrets may have changed
+	if rejection != nil && rejection.status == http.StatusUnauthorized && response == nil {
+		now, newer, err := findNewerConnector(a, connector.ID, connector.Revision) // its secrets may have changed
 		switch {
 		case newer:
 			connector = now
-			response, refused = takeDelivery(a, r, connector, body)
+			response, rejection = processDelivery(a, r, connector, body)
 		case err != nil:
-			refused = notNow(err)
+			rejection = retryableRejection(err)
 		}
 	}
-	if refused == nil {
-		a.meter.delivered(connector, "taken")
-		a.heard.note(a, fsm.ConnectorNote{ID: connector.ID, Event: true})
+	if rejection == nil {
+		a.metrics.countDelivery(connector, "taken")
+		a.heard.record(a, fsm.ConnectorNote{ID: connector.ID, Event: true})
 		return response.send(w), nil
 	}
-	if refused.reason == codeNoSecretKey {
-		if status, ok := deliverElsewhere(a, w, r, body); ok {
+	if rejection.reason == codeNoSecretKey {
+		if status, ok := forwardDelivery(a, w, r, body); ok {
 			return status, nil // the other node has counted it
 		}
 	}
 	if connector.ID != "" {
-		if refused.status == http.StatusTooManyRequests {
-			a.meter.delivered(connector, "busy")
+		if rejection.status == http.StatusTooManyRequests {
+			a.metrics.countDelivery(connector, "busy")
 		} else {
-			a.meter.delivered(connector, refused.reason)
-			a.heard.note(a, fsm.ConnectorNote{ID: connector.ID, Refused: 1, Reason: refused.reason, Detail: fsm.Fitting(refused.detail, store.MaxAttributeRunes)})
+			a.metrics.countDelivery(connector, rejection.reason)
+			a.heard.record(a, fsm.ConnectorNote{ID: connector.ID, Refused: 1, Reason: rejection.reason, Detail: fsm.Fitting(rejection.detail, store.MaxAttributeRunes)})
 		}
 	}
 	if response != nil {
-		return response.send(w), refused
+		return response.send(w), rejection
 	}
-	if refused.status >= http.StatusInternalServerError || refused.status == http.StatusTooManyRequests {
+	if rejection.status >= http.StatusInternalServerError || rejection.status == http.StatusTooManyRequests {
 		w.Header().Set("Retry-After", "5")
 	}
-	return sendPlain(w, refused.status, "text/plain; charset=utf-8", refused.detail+"\n"), refused
+	return writePlainResponse(w, rejection.status, "text/plain; charset=utf-8", rejection.detail+"\n"), rejection
 }
 
-func sendPlain(w http.ResponseWriter, status int, contentType, text string) int {
+func writePlainResponse(w http.ResponseWriter, status int, contentType, text string) int {
 	w.Header().Set("Cache-Control", "no-store")
 	w.Header().Set("X-Content-Type-Options", "nosniff")
 	if contentType != "" {
@@ -113,57 +113,57 @@ func sendPlain(w http.ResponseWriter, status int, contentType, text string) int 
 	return status
 }
 
-// newerConnector looks for a revision of the connector other than known, where 0 means none is
+// findNewerConnector looks for a revision of the connector other than known, where 0 means none is
 // known. It returns an error if this node cannot tell yet, for example just after starting. That
 // distinction matters because a provider may never retry a permanent rejection.
-func newerConnector(a *api, id store.ConnectorID, known uint64) (c store.Connector, found bool, err error) {
-	if c, found = a.authState.newest().Connectors.ByID(id); found && c.Revision != known {
+func findNewerConnector(a *api, id store.ConnectorID, known uint64) (c store.Connector, found bool, err error) {
+	if c, found = a.auth.localState().Connectors.ByID(id); found && c.Revision != known {
 		return c, true, nil
 	}
-	v, err := a.authState.confirmed(a.timeout)
+	v, err := a.auth.confirmedState(a.timeout)
 	if c, found = v.Connectors.ByID(id); found && c.Revision != known {
 		return c, true, nil
 	}
 	return store.Connector{}, false, err
 }
 
-// notNow converts err to a retryable rejection.
-func notNow(err error) *deliveryRefusal {
-	p := problemOf(err, &call{route: deliveryRoute, conditions: conditions{proposed: true}})
-	return &deliveryRefusal{p.body.Status, p.body.Code, p.body.Detail}
+// retryableRejection converts err to a retryable rejection.
+func retryableRejection(err error) *deliveryRejection {
+	p := toProblem(err, &request{route: deliveryRoute, preconditions: preconditions{proposed: true}})
+	return &deliveryRejection{p.body.Status, p.body.Code, p.body.Detail}
 }
 
-// arrive looks up the connector and reads the body, if this node has capacity.
-func arrive(a *api, w http.ResponseWriter, r *http.Request) (c store.Connector, body []byte, refused *deliveryRefusal) {
-	if refused = refuseCrossSiteDelivery(r); refused != nil {
-		return c, nil, refused
+// admitDelivery looks up the connector and reads the body, if this node has capacity.
+func admitDelivery(a *api, w http.ResponseWriter, r *http.Request) (c store.Connector, body []byte, rejection *deliveryRejection) {
+	if rejection = rejectCrossSiteDelivery(r); rejection != nil {
+		return c, nil, rejection
 	}
 	if err := a.lanes.precheck(r.Context(), deliveryRoute); err != nil {
-		return c, nil, notNow(err)
+		return c, nil, retryableRejection(err)
 	}
-	if !servedForAnother(r.Context()) { // the forwarding node already counted it
-		if late := a.rates.count(r.Context(), Principal{}); late != nil {
-			return c, nil, notNow(late)
+	if !isForwarded(r.Context()) { // the forwarding node already counted it
+		if late := a.rateLimiter.admit(r.Context(), Principal{}); late != nil {
+			return c, nil, retryableRejection(late)
 		}
 	}
 	id := store.ConnectorID(mux.Vars(r)["id"])
 	c, known := a.cluster.View(0).Connectors.ByID(id) // not the cached view, which would miss a relay that was just set
 	if !known {
 		var err error
-		switch c, known, err = newerConnector(a, id, 0); {
+		switch c, known, err = findNewerConnector(a, id, 0); {
 		case err != nil:
-			return c, nil, notNow(err)
+			return c, nil, retryableRejection(err)
 		case !known:
-			return c, nil, &deliveryRefusal{http.StatusNotFound, "not_found", "connector not found; use the URL printed by rondo connector show"}
+			return c, nil, &deliveryRejection{http.StatusNotFound, "not_found", "connector not found; use the URL printed by rondo connector show"}
 		}
 	}
 	if store.NotifierChannel(c.Kind) != 0 {
-		return store.Connector{}, nil, &deliveryRefusal{http.StatusNotFound, "not_found", "this connector only sends notifications, and has no webhook URL"}
+		return store.Connector{}, nil, &deliveryRejection{http.StatusNotFound, "not_found", "this connector only sends notifications, and has no webhook URL"}
 	}
 	if r.ContentLength < 0 || r.ContentLength > smallBodyBytes {
 		leave, err := a.lanes.enterLarge()
 		if err != nil {
-			return c, nil, notNow(err)
+			return c, nil, retryableRejection(err)
 		}
 		defer leave()
 	}
@@ -173,15 +173,15 @@ func arrive(a *api, w http.ResponseWriter, r *http.Request) (c store.Connector, 
 		case a.lanes.huge <- struct{}{}:
 			defer func() { <-a.lanes.huge }()
 		default:
-			return c, nil, notNow(crowded(maxHugeBodies, fmt.Sprintf("request bodies over %d bytes", maxDeliveryBytes)))
+			return c, nil, retryableRejection(tooBusyProblem(maxHugeBodies, fmt.Sprintf("request bodies over %d bytes", maxDeliveryBytes)))
 		}
 		limit = maxMetaDeliveryBytes
 	}
-	body, refused = readDelivery(w, r, c, limit, time.Now().Add(a.timeout))
-	return c, body, refused
+	body, rejection = readDelivery(w, r, c, limit, time.Now().Add(a.timeout))
+	return c, body, rejection
 }
 
-func readDelivery(w http.ResponseWriter, r *http.Request, c store.Connector, limit int, until time.Time) ([]byte, *deliveryRefusal) {
+func readDelivery(w http.ResponseWriter, r *http.Request, c store.Connector, limit int, until time.Time) ([]byte, *deliveryRejection) {
 	deadlines := http.NewResponseController(w)
 	watched := deadlines.SetReadDeadline(until) == nil
 	body, err := io.ReadAll(io.LimitReader(r.Body, int64(limit)+1))
@@ -193,82 +193,82 @@ func readDelivery(w http.ResponseWriter, r *http.Request, c store.Connector, lim
 	}
 	switch {
 	case err != nil:
-		return nil, &deliveryRefusal{http.StatusRequestTimeout, "body_incomplete", "the request body is incomplete"}
+		return nil, &deliveryRejection{http.StatusRequestTimeout, "body_incomplete", "the request body is incomplete"}
 	case len(body) <= limit:
 		return body, nil
 	case c.Kind == "email":
 		return body[:limit], nil
 	}
-	return nil, &deliveryRefusal{http.StatusRequestEntityTooLarge, "body_too_large", fmt.Sprintf("the delivery exceeds the limit of %d bytes", limit)}
+	return nil, &deliveryRejection{http.StatusRequestEntityTooLarge, "body_too_large", fmt.Sprintf("the delivery exceeds the limit of %d bytes", limit)}
 }
 
-// takeDelivery verifies, relays, parses and applies a delivery. If it returns both a response
+// processDelivery verifies, relays, parses and applies a delivery. If it returns both a response
 // and a refusal, the provider gets the response and the refusal is only recorded.
-func takeDelivery(a *api, r *http.Request, c store.Connector, body []byte) (*providerResponse, *deliveryRefusal) {
+func processDelivery(a *api, r *http.Request, c store.Connector, body []byte) (*providerResponse, *deliveryRejection) {
 	channel, err := ingest.ChannelOf(c)
 	if err != nil {
-		return nil, &deliveryRefusal{http.StatusServiceUnavailable, string(connectors.NotSetUp), "the connector is not set up: " + err.Error()}
+		return nil, &deliveryRejection{http.StatusServiceUnavailable, string(connectors.NotSetUp), "the connector is not set up: " + err.Error()}
 	}
-	secrets, err := openSecrets(a, c, channel.Secrets())
+	secrets, err := decryptSecrets(a, c, channel.Secrets())
 	if err != nil {
-		return nil, &deliveryRefusal{http.StatusServiceUnavailable, codeNoSecretKey, "cannot decrypt the secrets: " + err.Error()}
+		return nil, &deliveryRejection{http.StatusServiceUnavailable, codeNoSecretKey, "cannot decrypt the secrets: " + err.Error()}
 	}
 	address, others := deliveryAddress(a, c, r)
 	d := connectors.Delivery{Method: r.Method, Address: address, Others: others, Query: r.URL.RawQuery, Header: r.Header, Body: body, At: time.Now()}
-	relayed, refused := relayDelivery(r.Context(), a, c, channel, d, secrets)
-	if refused != nil {
-		return relayed, refused
+	relayed, rejection := relayDelivery(r.Context(), a, c, channel, d, secrets)
+	if rejection != nil {
+		return relayed, rejection
 	}
 	received, err := connectors.Receive(channel, d, secrets)
 	var no *connectors.Refusal
 	if errors.As(err, &no) {
-		return relayed, &deliveryRefusal{statusOfRefusal(no.Reason), string(no.Reason), no.Detail}
+		return relayed, &deliveryRejection{rejectionStatus(no.Reason), string(no.Reason), no.Detail}
 	}
 	if err != nil {
-		return nil, &deliveryRefusal{http.StatusInternalServerError, codeInternal, "internal error"}
+		return nil, &deliveryRejection{http.StatusInternalServerError, codeInternal, "internal error"}
 	}
 	for _, e := range received.Events {
-		a.meter.told(c, e)
+		a.metrics.countProviderEvent(c, e)
 	}
-	switch refused := commitEvents(a, r, c, received.Events); {
-	case refused == nil:
-		return cmp.Or(relayed, thanksOf(received.Response)), nil
+	switch rejection := commitEvents(a, r, c, received.Events); {
+	case rejection == nil:
+		return cmp.Or(relayed, newProviderResponse(received.Response)), nil
 	case c.Kind == "twilio" && c.Setting("account") != "" && c.Setting("numbers") != "":
-		return relayed, refused // the leader fetches the message later, so the other system's TwiML need not be lost
+		return relayed, rejection // the leader fetches the message later, so the other system's TwiML need not be lost
 	default:
-		return nil, refused
+		return nil, rejection
 	}
 }
 
 // commitEvents returns nil once all events are committed, or a rejection that makes the provider
 // retry.
-func commitEvents(a *api, r *http.Request, c store.Connector, events []connectors.Event) *deliveryRefusal {
+func commitEvents(a *api, r *http.Request, c store.Connector, events []connectors.Event) *deliveryRejection {
 	// The events must be applied even if the provider disconnects first.
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(r.Context()), a.timeout)
 	defer cancel()
 	leave, err := a.lanes.enter(ctx, deliveryRoute)
 	if err == nil {
 		defer leave()
-		err = ingest.TakeMany(ctx, takerOf(a), c, events)
+		err = ingest.TakeMany(ctx, newIngester(a), c, events)
 	}
 	switch {
 	case err == nil:
 		return nil
 	case errors.Is(err, ingest.ErrLater):
-		return &deliveryRefusal{http.StatusServiceUnavailable, "not_committed", err.Error()}
+		return &deliveryRejection{http.StatusServiceUnavailable, "not_committed", err.Error()}
 	default:
-		return &deliveryRefusal{http.StatusServiceUnavailable, "not_committed", "the cluster cannot accept the delivery now; send it again"}
+		return &deliveryRejection{http.StatusServiceUnavailable, "not_committed", "the cluster cannot accept the delivery now; send it again"}
 	}
 }
 
-func takerOf(a *api) ingest.Taker { return ingest.Taker{Cluster: a.cluster, Read: withNormalForms} }
+func newIngester(a *api) ingest.Taker { return ingest.Taker{Cluster: a.cluster, Read: withNormalForms} }
 
-// openSecrets decrypts the currently valid secret values.
-func openSecrets(a *api, c store.Connector, settings []connectors.Setting) (connectors.Secrets, error) {
+// decryptSecrets decrypts the currently valid secret values.
+func decryptSecrets(a *api, c store.Connector, settings []connectors.Setting) (connectors.Secrets, error) {
 	secrets, now := connectors.Secrets{}, time.Now().UnixMilli()
 	for _, s := range settings {
 		for _, sealed := range c.SecretsAt(s.Name, now) {
-			text, err := a.keys.Open(connectorPlace(c.ID, s.Name), sealed)
+			text, err := a.keys.Open(connectorSecretContext(c.ID, s.Name), sealed)
 			if err != nil {
 				return nil, fmt.Errorf("decrypt %s: %w", s.Name, err)
 			}
@@ -278,7 +278,7 @@ func openSecrets(a *api, c store.Connector, settings []connectors.Setting) (conn
 	return secrets, nil
 }
 
-func statusOfRefusal(reason connectors.Reason) int {
+func rejectionStatus(reason connectors.Reason) int {
 	switch reason {
 	case connectors.NotSetUp:
 		return http.StatusServiceUnavailable
@@ -289,10 +289,10 @@ func statusOfRefusal(reason connectors.Reason) int {
 	}
 }
 
-// deliverElsewhere forwards the delivery to a node that can decrypt the secrets, if there is
+// forwardDelivery forwards the delivery to a node that can decrypt the secrets, if there is
 // one, and relays the response.
-func deliverElsewhere(a *api, w http.ResponseWriter, r *http.Request, body []byte) (status int, ok bool) {
-	from, ok := a.serveElsewhere(r, body)
+func forwardDelivery(a *api, w http.ResponseWriter, r *http.Request, body []byte) (status int, ok bool) {
+	from, ok := a.forwardRequest(r, body)
 	if !ok {
 		return 0, false
 	}

@@ -21,16 +21,16 @@ import (
 
 const deliverySecret = "right-secret"
 
-// providing is a cluster with connectors.
-type providing struct {
-	*machine
+// connectorFixture is a cluster with connectors.
+type connectorFixture struct {
+	*fakeCluster
 	http.Handler
 	keys *keyring.Keys
 }
 
-func newProviding(t *testing.T) providing {
+func newConnectorFixture(t *testing.T) connectorFixture {
 	t.Helper()
-	m := newMachine(t)
+	m := newFakeCluster(t)
 	m.nowMs = time.Now().UnixMilli()
 	keys, err := keyring.Read(filepath.Join(t.TempDir(), "secrets.key"))
 	if err != nil {
@@ -43,15 +43,15 @@ func newProviding(t *testing.T) providing {
 	if err != nil {
 		t.Fatal(err)
 	}
-	p := providing{m, h, keys}
-	p.must(t, "/v1/agents/chris", `{"name":"Chris","email":"chris@example.com"}`)
-	p.must(t, "/v1/inboxes/support", `{"name":"Support"}`)
+	p := connectorFixture{m, h, keys}
+	p.mustPut(t, "/v1/agents/chris", `{"name":"Chris","email":"chris@example.com"}`)
+	p.mustPut(t, "/v1/inboxes/support", `{"name":"Support"}`)
 	return p
 }
 
-func (p providing) must(t *testing.T, path, body string) {
+func (p connectorFixture) mustPut(t *testing.T, path, body string) {
 	t.Helper()
-	if r := do(p, "PUT", path, body); r.status >= 300 {
+	if r := doRequest(p, "PUT", path, body); r.status >= 300 {
 		t.Fatalf("PUT %s: %d %s", path, r.status, r.body)
 	}
 }
@@ -63,8 +63,8 @@ var deliverySettings = map[string]string{
 	"chatwoot": `"site":"https://desk.example.com"`, "intercom": `"site":"https://desk.example.com"`, "zendesk": `"site":"https://desk.example.com"`,
 }
 
-// connect puts a connector of a kind, under the name of the kind.
-func (p providing) connect(t *testing.T, kind, more string) {
+// putConnector puts a connector of a kind, under the name of the kind.
+func (p connectorFixture) putConnector(t *testing.T, kind, more string) {
 	t.Helper()
 	var secrets []string
 	channel, err := ingest.Channel(kind, func(name string) string {
@@ -79,12 +79,12 @@ func (p providing) connect(t *testing.T, kind, more string) {
 	for _, s := range channel.Secrets() {
 		secrets = append(secrets, fmt.Sprintf("%q:%q", s.Name, deliverySecret))
 	}
-	p.must(t, "/v1/connectors/"+kind, fmt.Sprintf(`{"name":"X","kind":%q,"inbox":"support","settings":{%s},"secrets":{%s}%s}`,
+	p.mustPut(t, "/v1/connectors/"+kind, fmt.Sprintf(`{"name":"X","kind":%q,"inbox":"support","settings":{%s},"secrets":{%s}%s}`,
 		kind, deliverySettings[kind], strings.Join(secrets, ","), more))
 }
 
-// send delivers a body as its provider would, signed at a time.
-func (p providing) send(t *testing.T, kind, body string, at time.Time) *httptest.ResponseRecorder {
+// deliver delivers a body as its provider would, signed at a time.
+func (p connectorFixture) deliver(t *testing.T, kind, body string, at time.Time) *httptest.ResponseRecorder {
 	t.Helper()
 	r := httptest.NewRequest("POST", "https://rondo.example/v1/connectors/"+kind+"/deliveries", strings.NewReader(body))
 	row, _ := p.View(0).Connectors.ByID(store.ConnectorID(kind))
@@ -104,9 +104,9 @@ func (p providing) send(t *testing.T, kind, body string, at time.Time) *httptest
 	return w
 }
 
-func (p providing) want(t *testing.T, kind, body string, status int) {
+func (p connectorFixture) wantDeliveryStatus(t *testing.T, kind, body string, status int) {
 	t.Helper()
-	if w := p.send(t, kind, body, time.Now()); w.Code != status {
+	if w := p.deliver(t, kind, body, time.Now()); w.Code != status {
 		t.Errorf("%s: %d %s, want %d", kind, w.Code, w.Body, status)
 	}
 }
@@ -127,14 +127,14 @@ func TestEachProviderOpensOneConversation(t *testing.T) {
 		"zendesk": "zendesk-created.json", "email": "email-first.eml", "telegram": "telegram-message.json", "generic": "",
 	} {
 		t.Run(kind, func(t *testing.T) {
-			p := newProviding(t)
-			p.connect(t, kind, "")
+			p := newConnectorFixture(t)
+			p.putConnector(t, kind, "")
 			body := `{"events":[{"kind":"in","message":{"id":"1"},"from":{"phone":"+4915550000111"}}]}`
 			if file != "" {
 				body = deliverySample(t, file)
 			}
 			for range 3 {
-				p.want(t, kind, body, 200)
+				p.wantDeliveryStatus(t, kind, body, 200)
 			}
 			v := p.View(0)
 			if n := v.Conversations.Len(); n != 1 {
@@ -145,7 +145,7 @@ func TestEachProviderOpensOneConversation(t *testing.T) {
 					t.Errorf("%d messages are unread, want 1", row.Talk.Unread)
 				}
 			}
-			bad := do(p, "POST", "/v1/connectors/"+kind+"/deliveries", body, "Authorization", "Bearer wrong")
+			bad := doRequest(p, "POST", "/v1/connectors/"+kind+"/deliveries", body, "Authorization", "Bearer wrong")
 			if bad.status != 401 || strings.Contains(bad.body, deliverySecret) {
 				t.Errorf("without its signature: %d %s", bad.status, bad.body)
 			}
@@ -153,25 +153,25 @@ func TestEachProviderOpensOneConversation(t *testing.T) {
 	}
 }
 
-func TestRefusedDeliveriesAreShown(t *testing.T) {
-	p := newProviding(t)
-	p.connect(t, "chatwoot", "")
+func TestRejectedDeliveriesAreShown(t *testing.T) {
+	p := newConnectorFixture(t)
+	p.putConnector(t, "chatwoot", "")
 	body := deliverySample(t, "chatwoot-incoming.json")
-	if w := p.send(t, "chatwoot", body, time.Now().Add(-time.Hour)); w.Code != 401 || !strings.Contains(w.Body.String(), "clocks") {
+	if w := p.deliver(t, "chatwoot", body, time.Now().Add(-time.Hour)); w.Code != 401 || !strings.Contains(w.Body.String(), "clocks") {
 		t.Errorf("signed an hour ago: %d %s", w.Code, w.Body)
 	}
-	p.awaitNews(t, "chatwoot", "late")
-	if w := p.send(t, "chatwoot", strings.Repeat("x", maxDeliveryBytes+1), time.Now()); w.Code != 413 {
+	p.awaitRejection(t, "chatwoot", "late")
+	if w := p.deliver(t, "chatwoot", strings.Repeat("x", maxDeliveryBytes+1), time.Now()); w.Code != 413 {
 		t.Errorf("too large: %d", w.Code)
 	}
 }
 
-// awaitNews waits until the cluster knows why a connector has refused something.
-func (p providing) awaitNews(t *testing.T, kind, reason string) {
+// awaitRejection waits until the cluster knows why a connector has refused something.
+func (p connectorFixture) awaitRejection(t *testing.T, kind, reason string) {
 	t.Helper()
 	for deadline := time.After(5 * time.Second); ; {
 		changed := p.Changed()
-		r := do(p, "GET", "/v1/connectors/"+kind, "")
+		r := doRequest(p, "GET", "/v1/connectors/"+kind, "")
 		if strings.Contains(r.body, deliverySecret) {
 			t.Fatalf("a secret is shown: %s", r.body)
 		}
@@ -187,16 +187,16 @@ func (p providing) awaitNews(t *testing.T, kind, reason string) {
 }
 
 func TestHandshake(t *testing.T) {
-	p := newProviding(t)
-	p.connect(t, "whatsapp", "")
+	p := newConnectorFixture(t)
+	p.putConnector(t, "whatsapp", "")
 	const ask = "/v1/connectors/whatsapp/deliveries?hub.mode=subscribe&hub.challenge=1158201444&hub.verify_token="
-	if r := do(p, "GET", ask+deliverySecret, ""); r.status != 200 || r.body != "1158201444" {
+	if r := doRequest(p, "GET", ask+deliverySecret, ""); r.status != 200 || r.body != "1158201444" {
 		t.Errorf("the handshake is answered with %d %q", r.status, r.body)
 	}
-	if r := do(p, "GET", ask+"wrong", ""); r.status != 401 {
+	if r := doRequest(p, "GET", ask+"wrong", ""); r.status != 401 {
 		t.Errorf("with another word: %d", r.status)
 	}
-	if r := do(p, "POST", "/v1/connectors/no-such/deliveries", "{}"); r.status != 404 {
+	if r := doRequest(p, "POST", "/v1/connectors/no-such/deliveries", "{}"); r.status != 404 {
 		t.Errorf("no connector: %d", r.status)
 	}
 }
@@ -206,13 +206,13 @@ func whatsAppMessage(n int, person string) string {
 	return fmt.Sprintf(`{"object":"whatsapp_business_account","entry":[{"changes":[{"field":"messages","value":{"metadata":{"phone_number_id":"8"},"messages":[{"id":"wamid.%d",%s,"timestamp":"1795348800","type":"text"}]}}]}]}`, n, person)
 }
 
-// TestPersonWithoutNumber: the contact stays the same when the provider shows less.
-func TestPersonWithoutNumber(t *testing.T) {
-	p := newProviding(t)
-	p.connect(t, "whatsapp", "")
-	p.want(t, "whatsapp", whatsAppMessage(1, `"from":"4915550000111","from_user_id":"DE.1"`), 200)
-	p.want(t, "whatsapp", whatsAppMessage(2, `"from_user_id":"DE.1"`), 200)
-	p.want(t, "whatsapp", whatsAppMessage(3, `"from":"4915550000111"`), 200)
+// TestContactWithoutPhoneNumber: the contact stays the same when the provider shows less.
+func TestContactWithoutPhoneNumber(t *testing.T) {
+	p := newConnectorFixture(t)
+	p.putConnector(t, "whatsapp", "")
+	p.wantDeliveryStatus(t, "whatsapp", whatsAppMessage(1, `"from":"4915550000111","from_user_id":"DE.1"`), 200)
+	p.wantDeliveryStatus(t, "whatsapp", whatsAppMessage(2, `"from_user_id":"DE.1"`), 200)
+	p.wantDeliveryStatus(t, "whatsapp", whatsAppMessage(3, `"from":"4915550000111"`), 200)
 	if v := p.View(0); v.Conversations.Len() != 1 || v.Contacts.Len() != 1 {
 		t.Errorf("%d conversations of %d contacts, want one of one", v.Conversations.Len(), v.Contacts.Len())
 	}
@@ -220,17 +220,17 @@ func TestPersonWithoutNumber(t *testing.T) {
 
 // TestNoLeader: the provider is told to try again, and loses nothing by it.
 func TestNoLeader(t *testing.T) {
-	p := newProviding(t)
-	p.connect(t, "whatsapp", "")
-	p.fail = trouble{"no_leader", outcomeRejected, 0}
+	p := newConnectorFixture(t)
+	p.putConnector(t, "whatsapp", "")
+	p.fail = unavailableError{"no_leader", outcomeRejected, 0}
 	body := whatsAppMessage(1, `"from":"4915550000111"`)
-	if w := p.send(t, "whatsapp", body, time.Now()); w.Code != 503 || w.Header().Get("Retry-After") == "" {
+	if w := p.deliver(t, "whatsapp", body, time.Now()); w.Code != 503 || w.Header().Get("Retry-After") == "" {
 		t.Errorf("without a leader: %d %s", w.Code, w.Body)
 	}
-	p.awaitNews(t, "whatsapp", "not_committed") // or the note would be what is lost
-	p.lose = true                               // carried out, and the answer is lost
-	p.want(t, "whatsapp", body, 503)
-	p.want(t, "whatsapp", body, 200)
+	p.awaitRejection(t, "whatsapp", "not_committed") // or the note would be what is lost
+	p.lose = true                                    // carried out, and the answer is lost
+	p.wantDeliveryStatus(t, "whatsapp", body, 503)
+	p.wantDeliveryStatus(t, "whatsapp", body, 200)
 	for row := range p.View(0).Conversations.All() {
 		if row.Talk.Unread != 1 {
 			t.Errorf("%d messages, want 1", row.Talk.Unread)
@@ -238,70 +238,70 @@ func TestNoLeader(t *testing.T) {
 	}
 }
 
-// A lateStarter is a node that has just started: its state is old until it has heard from the
+// A laggingStartCluster is a node that has just started: its state is old until it has heard from the
 // others.
-type lateStarter struct {
-	*machine
+type laggingStartCluster struct {
+	*fakeCluster
 	old   *store.State
 	asked atomic.Bool // nobody answers the first time
 	heard atomic.Bool
 }
 
-func (l *lateStarter) View(index uint64) *store.State {
+func (l *laggingStartCluster) View(index uint64) *store.State {
 	if !l.heard.Load() {
 		return l.old
 	}
-	return l.machine.View(index)
+	return l.fakeCluster.View(index)
 }
 
-func (l *lateStarter) Read(ctx context.Context, stale bool, index uint64) (*store.State, error) {
+func (l *laggingStartCluster) Read(ctx context.Context, stale bool, index uint64) (*store.State, error) {
 	if !stale && !l.asked.Swap(true) {
-		return nil, trouble{"no_leader", outcomeRejected, time.Second}
+		return nil, unavailableError{"no_leader", outcomeRejected, time.Second}
 	}
-	v, err := l.machine.Read(ctx, stale, index)
+	v, err := l.fakeCluster.Read(ctx, stale, index)
 	if err == nil && !stale {
 		l.heard.Store(true)
 	}
 	return v, err
 }
 
-// TestDeliveryToLateStarter: a node that has just started does not say that there is no such
+// TestDeliveryToNodeWithOldState: a node that has just started does not say that there is no such
 // connector, or that the secret is wrong, before it knows.
-func TestDeliveryToLateStarter(t *testing.T) {
-	p := newProviding(t)
+func TestDeliveryToNodeWithOldState(t *testing.T) {
+	p := newConnectorFixture(t)
 	unknown := p.Copy()
-	p.must(t, "/v1/connectors/chatwoot", `{"name":"X","kind":"chatwoot","inbox":"support","settings":{"site":"https://desk.example.com"},"secrets":{"webhook_secret":"old-secret"}}`)
+	p.mustPut(t, "/v1/connectors/chatwoot", `{"name":"X","kind":"chatwoot","inbox":"support","settings":{"site":"https://desk.example.com"},"secrets":{"webhook_secret":"old-secret"}}`)
 	otherSecret := p.Copy()
-	p.connect(t, "chatwoot", "")
+	p.putConnector(t, "chatwoot", "")
 	for what, old := range map[string]*store.State{"no connector": unknown, "another secret": otherSecret} {
-		node := &lateStarter{machine: p.machine, old: old}
+		node := &laggingStartCluster{fakeCluster: p.fakeCluster, old: old}
 		h, err := New(Options{Cluster: node, Version: "test", Trust: Trust{Keys: p.keys}})
 		if err != nil {
 			t.Fatal(err)
 		}
-		late := providing{p.machine, h, p.keys}
+		late := connectorFixture{p.fakeCluster, h, p.keys}
 		for _, want := range []int{503, 200} {
-			if w := late.send(t, "chatwoot", deliverySample(t, "chatwoot-incoming.json"), time.Now()); w.Code != want {
+			if w := late.deliver(t, "chatwoot", deliverySample(t, "chatwoot-incoming.json"), time.Now()); w.Code != want {
 				t.Errorf("a state with %s: %d %s, want %d", what, w.Code, w.Body, want)
 			}
 		}
 	}
 }
 
-// TestDeskBehindChannel: of a customer whose messages come from the channel, too, the help desk
+// TestHelpDeskLinksChannelConversation: of a customer whose messages come from the channel, too, the help desk
 // opens nothing, whichever is first. What people do there counts.
-func TestDeskBehindChannel(t *testing.T) {
-	p := newProviding(t)
-	p.connect(t, "whatsapp", "")
-	p.connect(t, "chatwoot", `,"opens":false`)
-	p.want(t, "chatwoot", deliverySample(t, "chatwoot-incoming.json"), 200)
+func TestHelpDeskLinksChannelConversation(t *testing.T) {
+	p := newConnectorFixture(t)
+	p.putConnector(t, "whatsapp", "")
+	p.putConnector(t, "chatwoot", `,"opens":false`)
+	p.wantDeliveryStatus(t, "chatwoot", deliverySample(t, "chatwoot-incoming.json"), 200)
 	if n := p.View(0).Conversations.Len(); n != 0 {
 		t.Fatalf("the help desk opens %d conversations, want none", n)
 	}
-	p.want(t, "whatsapp", whatsAppMessage(1, `"from":"4915550000111"`), 200)
-	p.want(t, "chatwoot", deliverySample(t, "chatwoot-assigned.json"), 200)
-	p.want(t, "chatwoot", deliverySample(t, "chatwoot-outgoing.json"), 200)
-	p.want(t, "chatwoot", deliverySample(t, "chatwoot-outgoing.json"), 200)
+	p.wantDeliveryStatus(t, "whatsapp", whatsAppMessage(1, `"from":"4915550000111"`), 200)
+	p.wantDeliveryStatus(t, "chatwoot", deliverySample(t, "chatwoot-assigned.json"), 200)
+	p.wantDeliveryStatus(t, "chatwoot", deliverySample(t, "chatwoot-outgoing.json"), 200)
+	p.wantDeliveryStatus(t, "chatwoot", deliverySample(t, "chatwoot-outgoing.json"), 200)
 	v := p.View(0)
 	if n := v.Conversations.Len(); n != 1 {
 		t.Fatalf("%d conversations, want 1", n)
@@ -316,8 +316,8 @@ func TestDeskBehindChannel(t *testing.T) {
 // TestDeliveriesInAnyOrder: many messages of some customers, each told twice, in batches and in
 // any order, are as many conversations as there are customers.
 func TestDeliveriesInAnyOrder(t *testing.T) {
-	p := newProviding(t)
-	p.connect(t, "whatsapp", "")
+	p := newConnectorFixture(t)
+	p.putConnector(t, "whatsapp", "")
 	const customers, messages = 20, 200
 	var bodies []string
 	for n := range messages {
@@ -326,9 +326,9 @@ func TestDeliveriesInAnyOrder(t *testing.T) {
 	}
 	rand.Shuffle(len(bodies), func(i, j int) { bodies[i], bodies[j] = bodies[j], bodies[i] })
 	for _, body := range bodies {
-		p.want(t, "whatsapp", body, 200)
+		p.wantDeliveryStatus(t, "whatsapp", body, 200)
 	}
-	p.want(t, "whatsapp", deliverySample(t, "whatsapp-batch.json"), 200)
+	p.wantDeliveryStatus(t, "whatsapp", deliverySample(t, "whatsapp-batch.json"), 200)
 	v, total := p.View(0), uint32(0)
 	for row := range v.Conversations.All() {
 		total += row.Talk.Unread
@@ -341,11 +341,11 @@ func TestDeliveriesInAnyOrder(t *testing.T) {
 
 // TestNewSecretCountsAtOnce, though a node does not look at the state for every call.
 func TestNewSecretCountsAtOnce(t *testing.T) {
-	p := newProviding(t)
+	p := newConnectorFixture(t)
 	body := deliverySample(t, "telegram-message.json")
 	for _, secret := range []string{"first", "second", "third"} {
-		p.must(t, "/v1/connectors/bot", fmt.Sprintf(`{"name":"Bot","kind":"telegram","inbox":"support","secrets":{"secret_token":%q}}`, secret))
-		if r := do(p, "POST", "/v1/connectors/bot/deliveries", body, "X-Telegram-Bot-Api-Secret-Token", secret); r.status != 200 {
+		p.mustPut(t, "/v1/connectors/bot", fmt.Sprintf(`{"name":"Bot","kind":"telegram","inbox":"support","secrets":{"secret_token":%q}}`, secret))
+		if r := doRequest(p, "POST", "/v1/connectors/bot/deliveries", body, "X-Telegram-Bot-Api-Secret-Token", secret); r.status != 200 {
 			t.Errorf("with the %s secret: %d %s", secret, r.status, r.body)
 		}
 	}

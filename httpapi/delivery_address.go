@@ -13,20 +13,20 @@ import (
 // URLs the provider may have called, based on proxy headers. Some providers sign the URL. The
 // headers need not be trusted, because the signature is still verified.
 func deliveryAddress(a *api, c store.Connector, r *http.Request) (address string, others []string) {
-	address, from := publicAddress(a, c.ID, c.Setting(ingest.AddressSetting), r)
-	if from == addressOfSetting {
+	address, from := publicWebhookURL(a, c.ID, c.Setting(ingest.AddressSetting), r)
+	if from == addressFromSetting {
 		return address, nil
 	}
-	for _, host := range hostsOf(r) {
+	for _, host := range requestedHosts(r) {
 		for _, scheme := range []string{"https://", "http://"} {
-			others = append(others, scheme+host+prefixOf(r)+r.URL.EscapedPath())
+			others = append(others, scheme+host+pathPrefix(r)+r.URL.EscapedPath())
 		}
 	}
 	return address, others
 }
 
-// hostsOf returns the hosts and ports that the client may have requested.
-func hostsOf(r *http.Request) []string {
+// requestedHosts returns the hosts and ports that the client may have requested.
+func requestedHosts(r *http.Request) []string {
 	first := func(header string) string {
 		value, _, _ := strings.Cut(r.Header.Get(header), ",")
 		return strings.TrimSpace(value)

@@ -10,16 +10,16 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// newProvidingTickets returns a cluster at the feature level that has tickets and mappings.
-func newProvidingTickets(t *testing.T) providing {
+// newTicketFixture returns a cluster at the feature level that has tickets and mappings.
+func newTicketFixture(t *testing.T) connectorFixture {
 	t.Helper()
-	p := newProviding(t)
+	p := newConnectorFixture(t)
 	p.state.Semantics = store.Semantics
 	return p
 }
 
-// placed lists the conversations as their inbox, status and one attribute.
-func (p providing) placed(attribute string) string {
+// listPlacements lists the conversations as their inbox, status and one attribute.
+func (p connectorFixture) listPlacements(attribute string) string {
 	var list []string
 	v := p.View(0)
 	for row := range v.Conversations.All() {
@@ -31,36 +31,36 @@ func (p providing) placed(attribute string) string {
 	return strings.Join(list, ", ")
 }
 
-func (p providing) mapInboxes(kind, mapping string) (status int, body string) {
-	r := do(p, "PATCH", "/v1/connectors/"+kind, fmt.Sprintf(`{"settings":{"only_inboxes":%q}}`, mapping))
+func (p connectorFixture) mapInboxes(kind, mapping string) (status int, body string) {
+	r := doRequest(p, "PATCH", "/v1/connectors/"+kind, fmt.Sprintf(`{"settings":{"only_inboxes":%q}}`, mapping))
 	return r.status, r.body
 }
 
 func TestNumbersAreMapped(t *testing.T) {
-	p := newProvidingTickets(t)
-	p.must(t, "/v1/inboxes/sales", `{"name":"Sales"}`)
-	p.connect(t, "twilio", "")
-	for _, wrong := range []string{"sales", "+15550100=missing"} {
-		if status, body := p.mapInboxes("twilio", wrong); status < 400 || !strings.Contains(body, "/settings/only_inboxes") {
-			t.Errorf("%q: %d %s", wrong, status, body)
+	p := newTicketFixture(t)
+	p.mustPut(t, "/v1/inboxes/sales", `{"name":"Sales"}`)
+	p.putConnector(t, "twilio", "")
+	for _, invalid := range []string{"sales", "+15550100=missing"} {
+		if status, body := p.mapInboxes("twilio", invalid); status < 400 || !strings.Contains(body, "/settings/only_inboxes") {
+			t.Errorf("%q: %d %s", invalid, status, body)
 		}
 	}
 	if status, body := p.mapInboxes("twilio", "+15550100=sales, +15550101"); status != http.StatusOK {
 		t.Fatal(body)
 	}
 	for n := range 3 {
-		p.want(t, "twilio", fmt.Sprintf("MessageSid=SM%d&From=%%2B15550111&To=%%2B1555010%[1]d", n), http.StatusOK)
+		p.wantDeliveryStatus(t, "twilio", fmt.Sprintf("MessageSid=SM%d&From=%%2B15550111&To=%%2B1555010%[1]d", n), http.StatusOK)
 	}
-	if got, want := p.placed("provider_number"), "sales open [{provider_number +15550100}], support open [{provider_number +15550101}]"; got != want {
+	if got, want := p.listPlacements("provider_number"), "sales open [{provider_number +15550100}], support open [{provider_number +15550101}]"; got != want {
 		t.Errorf("conversations: %s, want %s", got, want)
 	}
 }
 
 // TestTicketsFollowTheirGroup uses webhooks alone, as a connector without API access does.
 func TestTicketsFollowTheirGroup(t *testing.T) {
-	p := newProvidingTickets(t)
-	p.must(t, "/v1/inboxes/sales", `{"name":"Sales"}`)
-	p.connect(t, "zendesk", "")
+	p := newTicketFixture(t)
+	p.mustPut(t, "/v1/inboxes/sales", `{"name":"Sales"}`)
+	p.putConnector(t, "zendesk", "")
 	p.mapInboxes("zendesk", "1, group:2=sales")
 	for n, step := range []struct{ event, group, want string }{
 		{"created", "3", ""},
@@ -68,8 +68,8 @@ func TestTicketsFollowTheirGroup(t *testing.T) {
 		{"group_assignment_changed", "2", "sales open [{provider_group 2}], support closed [{provider_group 1}]"},
 		{"group_assignment_changed", "3", "sales closed [{provider_group 3}], support closed [{provider_group 1}]"},
 	} {
-		p.want(t, "zendesk", fmt.Sprintf(`{"type":"zen:event-type:ticket.%s","id":"e%d","detail":{"id":"5","requester_id":"70","status":"NEW","group_id":%q}}`, step.event, n, step.group), http.StatusOK)
-		if got := p.placed("provider_group"); got != step.want {
+		p.wantDeliveryStatus(t, "zendesk", fmt.Sprintf(`{"type":"zen:event-type:ticket.%s","id":"e%d","detail":{"id":"5","requester_id":"70","status":"NEW","group_id":%q}}`, step.event, n, step.group), http.StatusOK)
+		if got := p.listPlacements("provider_group"); got != step.want {
 			t.Errorf("in group %s: %s, want %s", step.group, got, step.want)
 		}
 	}
@@ -77,13 +77,13 @@ func TestTicketsFollowTheirGroup(t *testing.T) {
 
 func TestRepeatedDeliveryAfterErasure(t *testing.T) {
 	for kind, sample := range map[string]string{"email": "email-first.eml", "chatwoot": "chatwoot-incoming.json"} {
-		p := newProvidingTickets(t)
-		p.connect(t, kind, "")
-		p.want(t, kind, deliverySample(t, sample), http.StatusOK)
+		p := newTicketFixture(t)
+		p.putConnector(t, kind, "")
+		p.wantDeliveryStatus(t, kind, deliverySample(t, sample), http.StatusOK)
 		for contact := range p.View(0).Contacts.All() {
-			do(p, "POST", "/v1/contacts/"+string(contact.ID)+"/erase", `{}`)
+			doRequest(p, "POST", "/v1/contacts/"+string(contact.ID)+"/erase", `{}`)
 		}
-		p.want(t, kind, deliverySample(t, sample), http.StatusOK)
+		p.wantDeliveryStatus(t, kind, deliverySample(t, sample), http.StatusOK)
 		if v := p.View(0); v.Links.Len() != 0 || v.Contacts.Len() != 1 {
 			t.Errorf("%s: %d links and %d contacts, want none and the erased one", kind, v.Links.Len(), v.Contacts.Len())
 		}
@@ -97,41 +97,41 @@ func TestMappingWithScopedToken(t *testing.T) {
 	mapping := func(entries string) string {
 		return fmt.Sprintf(`PATCH%s {"settings":{"only_inboxes":%q}}`, path, entries)
 	}
-	c := newAccessScene(t)
+	c := newAccessFixture(t)
 	for _, by := range []string{"admin-of-inbox", "admin-of-team"} {
 		c.reset()
-		c.do(by, mapping("+15550100, +15550101=box-a"), "GET"+path+"/sources")
+		c.mustSend(by, mapping("+15550100, +15550101=box-a"), "GET"+path+"/sources")
 		created := `PUT /v1/connectors/new {"name":"N","kind":"zendesk","inbox":"box-a","settings":{"only_inboxes":"1=box-b"}}`
 		for _, request := range []string{mapping("+15550100=box-b"), mapping("+15550100, *=box-b"), created} {
 			if r := c.send(by, request); r.status != http.StatusForbidden {
 				t.Errorf("%s as %s: %d %s", request, by, r.status, r.body)
 			}
 		}
-		c.do("admin", mapping("+15550100, +15550101=box-b"))
+		c.mustSend("admin", mapping("+15550100, +15550101=box-b"))
 		for _, request := range []string{mapping("+15550100"), "GET" + path, "GET" + path + "/sources", "GET" + path + "/revisions", "POST" + path + "/test {}", "DELETE" + path} {
 			if r := c.send(by, request); r.status != http.StatusForbidden && r.status != http.StatusNotFound {
 				t.Errorf("%s as %s, once it maps to inbox b: %d %s", request, by, r.status, r.body)
 			}
 		}
-		if list := c.do(by, "GET /v1/connectors"); strings.Contains(list.body, "connector-a") {
+		if list := c.mustSend(by, "GET /v1/connectors"); strings.Contains(list.body, "connector-a") {
 			t.Errorf("%s lists %s", by, list.body)
 		}
 	}
 }
 
-func TestTrialReportsDeletedInbox(t *testing.T) {
-	p := newTeamed(t)
+func TestConnectorTestReportsDeletedInbox(t *testing.T) {
+	p := newConnectorFixtureWithTeam(t)
 	p.state.Semantics = store.Semantics
-	p.must(t, "/v1/inboxes/sales", `{"name":"Sales"}`)
-	p.connect(t, "chatwoot", "")
+	p.mustPut(t, "/v1/inboxes/sales", `{"name":"Sales"}`)
+	p.putConnector(t, "chatwoot", "")
 	p.mapInboxes("chatwoot", "1, 2=sales")
-	p.want(t, "chatwoot", `{"event":"message_created","id":1,"message_type":"incoming","account":{"id":1},"inbox":{"id":1},
+	p.wantDeliveryStatus(t, "chatwoot", `{"event":"message_created","id":1,"message_type":"incoming","account":{"id":1},"inbox":{"id":1},
 		"conversation":{"id":1,"status":"open","meta":{"sender":{"id":1}}}}`, http.StatusOK)
-	if view, missing := p.try(t, "chatwoot", ""); view.Preview == nil || len(missing) > 0 {
+	if view, missing := p.testConnector(t, "chatwoot", ""); view.Preview == nil || len(missing) > 0 {
 		t.Errorf("beside the real conversation 1, the sample opens none: %q, %+v", missing, view)
 	}
-	do(p, "DELETE", "/v1/inboxes/sales", "")
-	if _, missing := p.try(t, "chatwoot", ""); !slices.Equal(missing, []string{"not_set_up only_inboxes"}) {
+	doRequest(p, "DELETE", "/v1/inboxes/sales", "")
+	if _, missing := p.testConnector(t, "chatwoot", ""); !slices.Equal(missing, []string{"not_set_up only_inboxes"}) {
 		t.Errorf("without the inbox, missing is %q", missing)
 	}
 }

@@ -15,8 +15,8 @@ const maxUnknownTypes = 50
 // otherTypes is the label value for types beyond that limit.
 const otherTypes = "other"
 
-// A deliveryMeter counts incoming deliveries.
-type deliveryMeter struct {
+// A deliveryMetrics counts incoming deliveries.
+type deliveryMetrics struct {
 	deliveries *prometheus.CounterVec
 	arrived    *prometheus.CounterVec
 	unread     *prometheus.CounterVec
@@ -28,8 +28,8 @@ type unknownTypes struct {
 	known map[[2]string]bool // kind of connector and type
 }
 
-func newDeliveryMeter() deliveryMeter {
-	return deliveryMeter{
+func newDeliveryMetrics() deliveryMetrics {
+	return deliveryMetrics{
 		deliveries: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: "rondo_connector_deliveries_total",
 			Help: "Incoming deliveries from messaging providers, by connector, connector kind and result (taken, or the rejection reason).",
@@ -46,27 +46,27 @@ func newDeliveryMeter() deliveryMeter {
 	}
 }
 
-// delivered counts a delivery.
-func (m *meter) delivered(c store.Connector, result string) {
+// countDelivery counts a delivery.
+func (m *metrics) countDelivery(c store.Connector, result string) {
 	if m != nil {
 		m.deliveries.WithLabelValues(string(c.ID), c.Kind, result).Inc()
 	}
 }
 
-// told counts an event of a delivery.
-func (m *meter) told(c store.Connector, e connectors.Event) {
+// countProviderEvent counts an event of a delivery.
+func (m *metrics) countProviderEvent(c store.Connector, e connectors.Event) {
 	if m == nil {
 		return
 	}
 	m.arrived.WithLabelValues(c.Kind, string(e.Kind)).Inc()
 	if e.Kind == connectors.Unknown {
-		m.unread.WithLabelValues(c.Kind, m.types.name(c.Kind, e.Type)).Inc()
+		m.unread.WithLabelValues(c.Kind, m.types.labelFor(c.Kind, e.Type)).Inc()
 	}
 }
 
-// name returns the label value for a type: the type itself, or otherTypes once the limit is
+// labelFor returns the label value for a type: the type itself, or otherTypes once the limit is
 // reached.
-func (t *unknownTypes) name(kind, word string) string {
+func (t *unknownTypes) labelFor(kind, word string) string {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	key := [2]string{kind, word}

@@ -38,7 +38,7 @@ type providerResponse struct {
 	body   string
 }
 
-func thanksOf(r connectors.Response) *providerResponse {
+func newProviderResponse(r connectors.Response) *providerResponse {
 	header := http.Header{}
 	if r.Type != "" {
 		header.Set("Content-Type", r.Type)
@@ -51,37 +51,37 @@ func (p *providerResponse) send(w http.ResponseWriter) int {
 		w.Header()[name] = values
 	}
 	w.Header().Set("Content-Security-Policy", "sandbox") // another system's page must not run on the console's origin
-	return sendPlain(w, p.status, "", p.body)
+	return writePlainResponse(w, p.status, "", p.body)
 }
 
 // relayDelivery passes a delivery on. The response is nil if the connector does not relay, if
 // the delivery is not authentic, or if the other system did not respond.
-func relayDelivery(ctx context.Context, a *api, c store.Connector, channel connectors.Channel, d connectors.Delivery, secrets connectors.Secrets) (*providerResponse, *deliveryRefusal) {
+func relayDelivery(ctx context.Context, a *api, c store.Connector, channel connectors.Channel, d connectors.Delivery, secrets connectors.Secrets) (*providerResponse, *deliveryRejection) {
 	target, err := ConnectorSecret(a.keys, c, connectors.RelaySecret, d.At.UnixMilli())
 	switch {
 	case err != nil:
-		return nil, &deliveryRefusal{http.StatusServiceUnavailable, codeNoSecretKey, "cannot decrypt the secrets: " + err.Error()}
+		return nil, &deliveryRejection{http.StatusServiceUnavailable, codeNoSecretKey, "cannot decrypt the secrets: " + err.Error()}
 	case target == "" || !connectors.Authentic(channel, d, secrets):
 		return nil, nil
 	}
-	via := "1.1 rondo-" + a.authState.view().ClusterID + "-" + string(c.ID) + " (Rondo)"
+	via := "1.1 rondo-" + a.auth.view().ClusterID + "-" + string(c.ID) + " (Rondo)"
 	if slices.ContainsFunc(d.Header.Values("Via"), func(hops string) bool { return strings.Contains(hops, via) }) {
-		return nil, &deliveryRefusal{http.StatusLoopDetected, codeRelayFailed, "relay_url leads back to this connector; set it to the other system's webhook URL"}
+		return nil, &deliveryRejection{http.StatusLoopDetected, codeRelayFailed, "relay_url leads back to this connector; set it to the other system's webhook URL"}
 	}
 	select {
 	case a.lanes.relays <- struct{}{}:
 		defer func() { <-a.lanes.relays }()
 	default:
-		return nil, notNow(crowded(maxRelays, "relayed deliveries"))
+		return nil, retryableRejection(tooBusyProblem(maxRelays, "relayed deliveries"))
 	}
 	d = connectors.Relayed(channel, d, secrets, target)
 	d.Header.Add("Via", via)
 	response, why := postRelayed(ctx, a.egress.client, d)
 	switch {
 	case response == nil:
-		return nil, &deliveryRefusal{http.StatusBadGateway, codeRelayFailed, "the delivery was not relayed: " + why}
+		return nil, &deliveryRejection{http.StatusBadGateway, codeRelayFailed, "the delivery was not relayed: " + why}
 	case response.status >= http.StatusBadRequest:
-		return response, &deliveryRefusal{response.status, codeRelayFailed, fmt.Sprintf("the system at relay_url responded with status %d; check its log", response.status)}
+		return response, &deliveryRejection{response.status, codeRelayFailed, fmt.Sprintf("the system at relay_url responded with status %d; check its log", response.status)}
 	default:
 		return response, nil
 	}
@@ -115,8 +115,8 @@ func postRelayed(ctx context.Context, client *http.Client, d connectors.Delivery
 	return &providerResponse{response.StatusCode, connectors.EndToEnd(response.Header), string(body)}, ""
 }
 
-// relayObstacle returns what keeps a connector's relay from working on this node, or "".
-func relayObstacle(a *api, c store.Connector) string {
+// whyRelayFails returns what keeps a connector's relay from working on this node, or "".
+func whyRelayFails(a *api, c store.Connector) string {
 	target, err := ConnectorSecret(a.keys, c, connectors.RelaySecret, time.Now().UnixMilli())
 	if err != nil || target == "" {
 		return ""

@@ -17,8 +17,8 @@ import (
 	"github.com/rondohq/rondo/httpapi/egress"
 )
 
-// An otherSystem is a server that Rondo may call, and that records its requests.
-type otherSystem struct {
+// An relayTarget is a server that Rondo may call, and that records its requests.
+type relayTarget struct {
 	url string
 
 	mu       sync.Mutex
@@ -27,7 +27,7 @@ type otherSystem struct {
 	got      []connectors.Delivery
 }
 
-func (o *otherSystem) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+func (o *relayTarget) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	body, _ := io.ReadAll(r.Body)
 	o.mu.Lock()
 	defer o.mu.Unlock()
@@ -42,7 +42,7 @@ func (o *otherSystem) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 
 // next sets the coming responses, where status 0 drops the connection, and returns the requests
 // since the last call.
-func (o *otherSystem) next(status int, response string) []connectors.Delivery {
+func (o *relayTarget) next(status int, response string) []connectors.Delivery {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	got := o.got
@@ -50,15 +50,15 @@ func (o *otherSystem) next(status int, response string) []connectors.Delivery {
 	return got
 }
 
-func besideOtherSystem(t *testing.T) (providing, *otherSystem) {
+func newFixtureWithRelayTarget(t *testing.T) (connectorFixture, *relayTarget) {
 	t.Helper()
-	p, other := newTeamed(t), &otherSystem{status: http.StatusOK}
+	p, other := newConnectorFixtureWithTeam(t), &relayTarget{status: http.StatusOK}
 	server := httptest.NewServer(other)
 	t.Cleanup(server.Close)
 	other.url = server.URL
 	hosts, err := egress.ParseHosts([]string{strings.TrimPrefix(server.URL, "http://")})
 	if err == nil {
-		p.Handler, err = New(Options{Cluster: p.machine, Version: "test", WebhookAllowed: hosts.Allow, Trust: Trust{Keys: p.keys, Hosts: func() egress.Hosts { return hosts }}})
+		p.Handler, err = New(Options{Cluster: p.fakeCluster, Version: "test", WebhookAllowed: hosts.Allow, Trust: Trust{Keys: p.keys, Hosts: func() egress.Hosts { return hosts }}})
 	}
 	if err != nil {
 		t.Fatal(err)
@@ -66,17 +66,17 @@ func besideOtherSystem(t *testing.T) (providing, *otherSystem) {
 	return p, other
 }
 
-func patchConnector(t *testing.T, p providing, id, body string) {
+func patchConnector(t *testing.T, p connectorFixture, id, body string) {
 	t.Helper()
-	if r := do(p, "PATCH", "/v1/connectors/"+id, body); r.status != 200 {
+	if r := doRequest(p, "PATCH", "/v1/connectors/"+id, body); r.status != 200 {
 		t.Fatalf("%s: %d %s", body, r.status, r.body)
 	}
 }
 
-func relaying(t *testing.T, kind string) (providing, *otherSystem) {
+func newRelayingFixture(t *testing.T, kind string) (connectorFixture, *relayTarget) {
 	t.Helper()
-	p, other := besideOtherSystem(t)
-	p.connect(t, kind, "")
+	p, other := newFixtureWithRelayTarget(t)
+	p.putConnector(t, kind, "")
 	patchConnector(t, p, kind, `{"secrets":{"relay_url":"`+other.url+`/hooks/hush?desk=1"}}`)
 	return p, other
 }
@@ -86,13 +86,13 @@ func TestRelayedDeliveriesVerifyAtTheOtherSystem(t *testing.T) {
 		channel connectors.Channel
 		file    string
 	}{"whatsapp": {connectors.Meta{}, "instagram.json"}, "twilio": {connectors.Twilio{}, "twilio-sms.form"}, "telegram": {connectors.Telegram{}, "telegram-message.json"}} {
-		p, other := relaying(t, kind)
+		p, other := newRelayingFixture(t, kind)
 		name := c.channel.Secrets()[0].Name
 		patchConnector(t, p, kind, `{"secrets":{"`+name+`":"not-yet-at-the-provider"}}`)
 		const twiML = "<Response><Message>Thanks</Message></Response>"
 		other.next(200, twiML)
 		body := deliverySample(t, c.file)
-		if w := p.send(t, kind, body, time.Now()); w.Code != 200 || w.Body.String() != twiML || w.Header().Get("Content-Type") != "text/xml" || p.View(0).Conversations.Len() != 1 {
+		if w := p.deliver(t, kind, body, time.Now()); w.Code != 200 || w.Body.String() != twiML || w.Header().Get("Content-Type") != "text/xml" || p.View(0).Conversations.Len() != 1 {
 			t.Errorf("%s: the provider got %d %s %v", kind, w.Code, w.Body, w.Header())
 		}
 		got := other.next(200, "")
@@ -102,67 +102,67 @@ func TestRelayedDeliveriesVerifyAtTheOtherSystem(t *testing.T) {
 		if err := c.channel.Verify(got[0], connectors.Secrets{name: {deliverySecret}}); err != nil {
 			t.Errorf("%s: the other system rejects the delivery: %v", kind, err)
 		}
-		if r := do(p, "POST", "/v1/connectors/"+kind+"/deliveries", body); r.status != 401 || len(other.next(200, "")) != 0 {
+		if r := doRequest(p, "POST", "/v1/connectors/"+kind+"/deliveries", body); r.status != 401 || len(other.next(200, "")) != 0 {
 			t.Errorf("%s: a forged delivery gets %d, or is relayed", kind, r.status)
 		}
 	}
 }
 
 func TestFailingRelayMakesTheProviderRetry(t *testing.T) {
-	p, other := relaying(t, "telegram")
+	p, other := newRelayingFixture(t, "telegram")
 	body := deliverySample(t, "telegram-message.json")
 	for status, want := range map[int]int{0: 502, 302: 502, 401: 401, 500: 500} {
 		other.next(status, "private text")
-		p.want(t, "telegram", body, want)
+		p.wantDeliveryStatus(t, "telegram", body, want)
 		if got := other.next(200, ""); len(got) != 1 || p.View(0).Conversations.Len() != 0 {
 			t.Errorf("status %d: relayed %d times, with %d conversations", status, len(got), p.View(0).Conversations.Len())
 		}
 	}
-	p.awaitNews(t, "telegram", codeRelayFailed)
-	if r := do(p, "GET", "/v1/connectors/telegram", ""); strings.Contains(r.body, "hush") || strings.Contains(r.body, "private text") {
+	p.awaitRejection(t, "telegram", codeRelayFailed)
+	if r := doRequest(p, "GET", "/v1/connectors/telegram", ""); strings.Contains(r.body, "hush") || strings.Contains(r.body, "private text") {
 		t.Errorf("the URL or a body is shown: %s", r.body)
 	}
-	p.want(t, "telegram", body, 200)
-	p.want(t, "telegram", body, 200)
+	p.wantDeliveryStatus(t, "telegram", body, 200)
+	p.wantDeliveryStatus(t, "telegram", body, 200)
 	if rows := slices.Collect(p.View(0).Conversations.All()); len(rows) != 1 || rows[0].Talk.Unread != 1 {
 		t.Errorf("after the retries there are %+v", rows)
 	}
 
 	other.next(200, strings.Repeat("x", maxRelayResponseBytes+1))
-	if w := p.send(t, "telegram", "Rondo cannot parse this", time.Now()); w.Code != 200 || w.Body.Len() != 0 {
+	if w := p.deliver(t, "telegram", "Rondo cannot parse this", time.Now()); w.Code != 200 || w.Body.Len() != 0 {
 		t.Errorf("an unreadable delivery with an oversized response: %d, %d bytes", w.Code, w.Body.Len())
 	}
 	via := other.next(200, "")[0].Header.Get("Via")
-	if r := do(p, "POST", "/v1/connectors/telegram/deliveries", body, "Via", via, "X-Telegram-Bot-Api-Secret-Token", deliverySecret); r.status != http.StatusLoopDetected {
+	if r := doRequest(p, "POST", "/v1/connectors/telegram/deliveries", body, "Via", via, "X-Telegram-Bot-Api-Secret-Token", deliverySecret); r.status != http.StatusLoopDetected {
 		t.Errorf("a delivery that came back gets %d", r.status)
 	}
 
 	unlisted := httptest.NewServer(other)
 	t.Cleanup(unlisted.Close)
 	patchConnector(t, p, "telegram", `{"secrets":{"relay_url":"`+unlisted.URL+`"}}`)
-	p.want(t, "telegram", body, 502)
-	if _, missing := p.try(t, "telegram", ""); !slices.Equal(missing, []string{"relay_failed relay_url"}) || len(other.next(200, "")) != 0 {
+	p.wantDeliveryStatus(t, "telegram", body, 502)
+	if _, missing := p.testConnector(t, "telegram", ""); !slices.Equal(missing, []string{"relay_failed relay_url"}) || len(other.next(200, "")) != 0 {
 		t.Errorf("a host that is not allowed: missing %q", missing)
 	}
 }
 
 func TestMetaVerificationIsRelayed(t *testing.T) {
-	p, other := relaying(t, "whatsapp")
+	p, other := newRelayingFixture(t, "whatsapp")
 	const query = "hub.mode=subscribe&hub.challenge=42&hub.verify_token=" + deliverySecret
 	other.next(200, "42")
-	r := do(p, "GET", "/v1/connectors/whatsapp/deliveries?"+query, "", "X-Forwarded-Host", "rondo.example")
+	r := doRequest(p, "GET", "/v1/connectors/whatsapp/deliveries?"+query, "", "X-Forwarded-Host", "rondo.example")
 	if got := other.next(200, ""); r.body != "42" || len(got) != 1 || got[0].Method != "GET" || got[0].Query != "desk=1&"+query || got[0].Header.Get("X-Forwarded-Host") != "" {
 		t.Errorf("Meta got %q, and the other system %+v", r.body, got)
 	}
 }
 
 func TestMetaDeliveryLimitAndInstagramSecret(t *testing.T) {
-	p := newProviding(t)
-	p.must(t, "/v1/connectors/whatsapp", `{"name":"Meta","kind":"whatsapp","inbox":"support","secrets":{"app_secret":"another","instagram_secret":"`+deliverySecret+`"}}`)
+	p := newConnectorFixture(t)
+	p.mustPut(t, "/v1/connectors/whatsapp", `{"name":"Meta","kind":"whatsapp","inbox":"support","secrets":{"app_secret":"another","instagram_secret":"`+deliverySecret+`"}}`)
 	body := deliverySample(t, "instagram.json")
 	body += strings.Repeat(" ", maxMetaDeliveryBytes-len(body))
-	p.want(t, "whatsapp", body, 200)
-	p.want(t, "whatsapp", body+" ", 413)
+	p.wantDeliveryStatus(t, "whatsapp", body, 200)
+	p.wantDeliveryStatus(t, "whatsapp", body+" ", 413)
 }
 
 func TestDeliveriesCarryTheReplyAddress(t *testing.T) {
@@ -180,11 +180,11 @@ func TestDeliveriesCarryTheReplyAddress(t *testing.T) {
 		{"whatsapp", deliverySample(t, "instagram.json"), store.ReplyAddress{}},
 		{"telegram", `{"message":{"message_id":1,"text":"Hi","from":{"id":7},"chat":{"id":-9}}}`, store.ReplyAddress{To: "-9"}},
 	} {
-		p := newTeamed(t)
+		p := newConnectorFixtureWithTeam(t)
 		p.state.Semantics = store.Semantics
-		p.connect(t, c.kind, "")
+		p.putConnector(t, c.kind, "")
 		patchConnector(t, p, c.kind, `{"settings":{"assignment_message":"on"}}`)
-		p.want(t, c.kind, c.body, 200)
+		p.wantDeliveryStatus(t, c.kind, c.body, 200)
 		var got store.ReplyAddress
 		for path := range p.View(0).ReplyPaths.All() {
 			got, got.Connector = path.Address, ""
@@ -196,46 +196,46 @@ func TestDeliveriesCarryTheReplyAddress(t *testing.T) {
 }
 
 func TestLintSaysWhyTheMessageIsNotSent(t *testing.T) {
-	p, other := besideOtherSystem(t)
-	p.connect(t, "telegram", "")
-	p.must(t, "/v1/rules/greet", `{"name":"Greet","on":{"on":"conversation_opened"},"steps":[{"send_assignment_message":{"template":"Hello"}}]}`)
+	p, other := newFixtureWithRelayTarget(t)
+	p.putConnector(t, "telegram", "")
+	p.mustPut(t, "/v1/rules/greet", `{"name":"Greet","on":{"on":"conversation_opened"},"steps":[{"send_assignment_message":{"template":"Hello"}}]}`)
 	for _, step := range []struct{ want, fix string }{
 		{"assignment_message=on", `{"settings":{"assignment_message":"on"}}`},
 		{"needs the secret bot_token", `{"secrets":{"bot_token":"1:a"}}`},
 		{"api.telegram.org in webhook_hosts", `{"settings":{"api":"` + other.url + `"}}`},
 	} {
-		if r := do(p, "GET", "/v1/rules/greet/lint", ""); !strings.Contains(r.body, step.want) {
+		if r := doRequest(p, "GET", "/v1/rules/greet/lint", ""); !strings.Contains(r.body, step.want) {
 			t.Errorf("want %q in %s", step.want, r.body)
 		}
 		patchConnector(t, p, "telegram", step.fix)
 	}
-	if r := do(p, "GET", "/v1/rules/greet/lint", ""); r.status != 200 || strings.Contains(r.body, "message_not_sent") {
+	if r := doRequest(p, "GET", "/v1/rules/greet/lint", ""); r.status != 200 || strings.Contains(r.body, "message_not_sent") {
 		t.Errorf("after the fixes: %d %s", r.status, r.body)
 	}
 }
 
 func TestNotifierSendsATestMessage(t *testing.T) {
-	p, slack := besideOtherSystem(t)
-	p.must(t, "/v1/connectors/slack", `{"name":"Slack","kind":"slack","settings":{"api":"`+slack.url+`"}}`)
-	if _, missing := p.try(t, "slack", ""); !slices.Equal(missing, []string{"no_secret bot_token", "not_set_up console"}) {
+	p, slack := newFixtureWithRelayTarget(t)
+	p.mustPut(t, "/v1/connectors/slack", `{"name":"Slack","kind":"slack","settings":{"api":"`+slack.url+`"}}`)
+	if _, missing := p.testConnector(t, "slack", ""); !slices.Equal(missing, []string{"no_secret bot_token", "not_set_up console"}) {
 		t.Errorf("missing %q", missing)
 	}
 	patchConnector(t, p, "slack", `{"settings":{"console":"https://rondo.example.com"},"secrets":{"bot_token":"xoxb-1"}}`)
 	for response, want := range map[string]string{`{"ok":false,"error":"users_not_found"}`: "no Slack user", `{"ok":true,"user":{"id":"U1"}}`: "was sent to agent chris"} {
 		slack.next(200, response)
-		r := do(p, "POST", "/v1/connectors/slack/test", `{"agent":"chris"}`)
+		r := doRequest(p, "POST", "/v1/connectors/slack/test", `{"agent":"chris"}`)
 		if got := slack.next(200, ""); !strings.Contains(r.body, want) || len(got) == 0 || got[0].Header.Get("Authorization") != "Bearer xoxb-1" {
 			t.Errorf("want %q in %s after %+v", want, r.body, got)
 		}
 	}
-	if r := do(p, "POST", "/v1/connectors/slack/test", `{"agent":"nobody"}`); r.status != 400 || !strings.Contains(r.body, "/agent") {
+	if r := doRequest(p, "POST", "/v1/connectors/slack/test", `{"agent":"nobody"}`); r.status != 400 || !strings.Contains(r.body, "/agent") {
 		t.Errorf("an unknown agent: %d %s", r.status, r.body)
 	}
-	if r := do(p, "POST", "/v1/connectors/slack/deliveries", `{}`); r.status != 404 {
+	if r := doRequest(p, "POST", "/v1/connectors/slack/deliveries", `{}`); r.status != 404 {
 		t.Errorf("a delivery to a notifier: %d", r.status)
 	}
 
-	r := do(p, "PUT", "/v1/agents/chris/preferences", `{"notifications":{"offered":{"slack":true}}}`)
+	r := doRequest(p, "PUT", "/v1/agents/chris/preferences", `{"notifications":{"offered":{"slack":true}}}`)
 	var got struct {
 		Connected     []string
 		Notifications map[string]channelPreferences

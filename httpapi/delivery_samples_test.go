@@ -25,8 +25,8 @@ var providersOf = map[string][]string{
 	"zendesk": {"zendesk"}, "email": {"email"}, "telegram": {"telegram"}, "generic": {"generic"},
 }
 
-// samplesOf returns all that a provider may send.
-func samplesOf(t *testing.T, kind string) (bodies []string) {
+// providerSamples returns all that a provider may send.
+func providerSamples(t *testing.T, kind string) (bodies []string) {
 	t.Helper()
 	for _, name := range providersOf[kind] {
 		files, err := filepath.Glob(filepath.Join("connectors", "testdata", name+"*"))
@@ -48,19 +48,19 @@ func TestSamplesInAnyOrder(t *testing.T) {
 			seed := rand.Uint64()
 			random := rand.New(rand.NewPCG(seed, 0))
 			for range 5 {
-				p := newProviding(t)
-				p.connect(t, kind, "")
-				bodies := samplesOf(t, kind)
-				written := p.written(t, kind, bodies)
+				p := newConnectorFixture(t)
+				p.putConnector(t, kind, "")
+				bodies := providerSamples(t, kind)
+				written := p.customerMessageIDs(t, kind, bodies)
 				bodies = slices.Repeat(bodies, 3)
 				random.Shuffle(len(bodies), func(i, j int) { bodies[i], bodies[j] = bodies[j], bodies[i] })
 				for _, body := range bodies {
-					if r := do(p, "POST", "/v1/connectors/"+kind+"/deliveries", body, "Authorization", "Bearer wrong"); r.status != http.StatusUnauthorized {
+					if r := doRequest(p, "POST", "/v1/connectors/"+kind+"/deliveries", body, "Authorization", "Bearer wrong"); r.status != http.StatusUnauthorized {
 						t.Errorf("without its signature it is answered with %d %s", r.status, r.body)
 					}
-					p.want(t, kind, body, http.StatusOK)
+					p.wantDeliveryStatus(t, kind, body, http.StatusOK)
 				}
-				p.wantToldOnce(t, written)
+				p.wantEachMessageOnce(t, written)
 				if t.Failed() {
 					t.Fatalf("with the seed %d", seed)
 				}
@@ -69,8 +69,8 @@ func TestSamplesInAnyOrder(t *testing.T) {
 	}
 }
 
-// written returns the ids of what customers have written in samples.
-func (p providing) written(t *testing.T, kind string, bodies []string) (ids []string) {
+// customerMessageIDs returns the ids of what customers have written in samples.
+func (p connectorFixture) customerMessageIDs(t *testing.T, kind string, bodies []string) (ids []string) {
 	t.Helper()
 	row, _ := p.View(0).Connectors.ByID(store.ConnectorID(kind))
 	channel, err := ingest.ChannelOf(row)
@@ -94,21 +94,21 @@ func (p providing) written(t *testing.T, kind string, bodies []string) (ids []st
 	return ids
 }
 
-func (p providing) wantToldOnce(t *testing.T, written []string) {
+func (p connectorFixture) wantEachMessageOnce(t *testing.T, written []string) {
 	t.Helper()
-	v, told := p.View(0), map[string][]string{}
+	v, reported := p.View(0), map[string][]string{}
 	for rec := range v.Records.From(store.RecordID{}) {
 		if rec.MessageID != "" {
-			told[rec.MessageID] = append(told[rec.MessageID], fmt.Sprint(rec.Event, " in ", rec.Conversation))
+			reported[rec.MessageID] = append(reported[rec.MessageID], fmt.Sprint(rec.Event, " in ", rec.Conversation))
 		}
 	}
-	for id, in := range told {
+	for id, in := range reported {
 		if len(in) != 1 {
 			t.Errorf("%s is told %d times: %v", id, len(in), in)
 		}
 	}
 	for _, id := range written {
-		if len(told[id]) == 0 {
+		if len(reported[id]) == 0 {
 			t.Errorf("%s is lost", id)
 		}
 	}
@@ -122,23 +122,23 @@ func (p providing) wantToldOnce(t *testing.T, written []string) {
 // TestNoTextIsKept looks for what customers and colleagues have written in the log of the
 // cluster, its state, backups, the log of the node, and all that it answers.
 func TestNoTextIsKept(t *testing.T) {
-	p := newProviding(t)
+	p := newConnectorFixture(t)
 	var entries, log, state bytes.Buffer
 	p.note = func(e fsm.Entry) { entries.Write(fsm.EncodeEntry(e)) }
-	h, err := New(Options{Cluster: p.machine, Version: "test", Logger: hclog.New(&hclog.LoggerOptions{Level: hclog.Trace, Output: &log}), Trust: Trust{Keys: oneKey(t)}})
+	h, err := New(Options{Cluster: p.fakeCluster, Version: "test", Logger: hclog.New(&hclog.LoggerOptions{Level: hclog.Trace, Output: &log}), Trust: Trust{Keys: newTestKeys(t)}})
 	if err != nil {
 		t.Fatal(err)
 	}
 	p.Handler = h
 	texts := 0
 	for kind := range providersOf {
-		p.connect(t, kind, "")
-		for _, body := range samplesOf(t, kind) {
+		p.putConnector(t, kind, "")
+		for _, body := range providerSamples(t, kind) {
 			texts += strings.Count(body, "SECRET")
-			if w := p.send(t, kind, body, time.Now()); w.Code != http.StatusOK || strings.Contains(w.Body.String(), "SECRET") {
+			if w := p.deliver(t, kind, body, time.Now()); w.Code != http.StatusOK || strings.Contains(w.Body.String(), "SECRET") {
 				t.Errorf("%s: %d %s", kind, w.Code, w.Body)
 			}
-			do(p, "POST", "/v1/connectors/"+kind+"/deliveries", body)
+			doRequest(p, "POST", "/v1/connectors/"+kind+"/deliveries", body)
 		}
 	}
 	v, events := p.View(0), ""
@@ -146,11 +146,11 @@ func TestNoTextIsKept(t *testing.T) {
 		t.Fatal(err)
 	}
 	for rec := range v.Records.From(store.RecordID{}) {
-		events += fmt.Sprintf("%s\n", jsonOf(viewEvent(v, rec)))
+		events += fmt.Sprintf("%s\n", marshalView(viewEvent(v, rec)))
 	}
 	for where, held := range map[string]string{
 		"the log of the cluster": entries.String(), "the state and its backups": state.String(), "the log of the node": log.String(),
-		"events": events, "connectors": do(p, "GET", "/v1/connectors", "").body,
+		"events": events, "connectors": doRequest(p, "GET", "/v1/connectors", "").body,
 	} {
 		if at := strings.Index(held, "SECRET"); at >= 0 {
 			t.Errorf("%s: %q", where, held[max(0, at-100):at+20])

@@ -39,8 +39,8 @@ func TestSignedAddress(t *testing.T) {
 		"a setting that is something else": {entered: "https://rondo.example", host: "rondo.example", setting: "https://old.example" + path, refused: "https://old.example" + path},
 	} {
 		t.Run(name, func(t *testing.T) {
-			p := newProviding(t)
-			p.must(t, "/v1/connectors/twilio", fmt.Sprintf(`{"name":"X","kind":"twilio","inbox":"support","settings":{"address":%q},"secrets":{"auth_token":%q}}`, c.setting, deliverySecret))
+			p := newConnectorFixture(t)
+			p.mustPut(t, "/v1/connectors/twilio", fmt.Sprintf(`{"name":"X","kind":"twilio","inbox":"support","settings":{"address":%q},"secrets":{"auth_token":%q}}`, c.setting, deliverySecret))
 			body := deliverySample(t, "twilio-sms.form")
 			r := httptest.NewRequest("POST", "http://"+c.host+path, strings.NewReader(body))
 			connectors.Sign(connectors.Twilio{}, &connectors.Delivery{Address: c.entered + path, Header: r.Header, Body: []byte(body)}, connectors.Secrets{"auth_token": {deliverySecret}})
@@ -59,58 +59,58 @@ func TestSignedAddress(t *testing.T) {
 // TestNodeWithoutKey has another node serve what it cannot verify. Where none can, the provider
 // comes again.
 func TestNodeWithoutKey(t *testing.T) {
-	p := newProviding(t)
+	p := newConnectorFixture(t)
 	keys, err := keyring.Read(filepath.Join(t.TempDir(), "secrets.key"))
 	if err != nil {
 		t.Fatal(err)
 	}
-	s := &street{nodes: map[store.NodeID]*house{"n1": {}, "n2": {}, "n3": {}}, down: map[store.NodeID]bool{"n3": true}}
-	for id, trust := range map[store.NodeID]Trust{"n1": {Keys: keys}, "n2": {Keys: oneKey(t)}} {
-		trust.Neighbours = neighbour{s, id}
-		h, err := New(Options{Cluster: p.machine, Version: "test", Trust: trust})
+	s := &peerNetwork{nodes: map[store.NodeID]*peerNode{"n1": {}, "n2": {}, "n3": {}}, down: map[store.NodeID]bool{"n3": true}}
+	for id, trust := range map[store.NodeID]Trust{"n1": {Keys: keys}, "n2": {Keys: newTestKeys(t)}} {
+		trust.Neighbours = fakeNeighbours{s, id}
+		h, err := New(Options{Cluster: p.fakeCluster, Version: "test", Trust: trust})
 		if err != nil {
 			t.Fatal(err)
 		}
 		if p.Handler = h; id == "n2" {
-			p.connect(t, "whatsapp", "")
-			p.connect(t, "twilio", "")
+			p.putConnector(t, "whatsapp", "")
+			p.putConnector(t, "twilio", "")
 		}
-		s.nodes[id].serve = h
+		s.nodes[id].handler = h
 	}
-	p.Handler = s.nodes["n1"].serve
-	p.want(t, "whatsapp", whatsAppMessage(1, `"from":"4915550000111"`), 200)
-	if w := p.send(t, "twilio", deliverySample(t, "twilio-sms.form"), time.Now()); w.Code != 200 || w.Body.String() != "<Response/>" || !strings.HasPrefix(w.Header().Get("Content-Type"), "text/xml") {
+	p.Handler = s.nodes["n1"].handler
+	p.wantDeliveryStatus(t, "whatsapp", whatsAppMessage(1, `"from":"4915550000111"`), 200)
+	if w := p.deliver(t, "twilio", deliverySample(t, "twilio-sms.form"), time.Now()); w.Code != 200 || w.Body.String() != "<Response/>" || !strings.HasPrefix(w.Header().Get("Content-Type"), "text/xml") {
 		t.Errorf("another node's answer arrives as %d %q %v", w.Code, w.Body, w.Header())
 	}
-	if r := do(p, "POST", "/v1/connectors/whatsapp/deliveries", "{}", "X-Hub-Signature-256", "sha256=00"); r.status != 401 {
+	if r := doRequest(p, "POST", "/v1/connectors/whatsapp/deliveries", "{}", "X-Hub-Signature-256", "sha256=00"); r.status != 401 {
 		t.Errorf("with a wrong signature: %d %s", r.status, r.body)
 	}
 	if n := p.View(0).Conversations.Len(); n != 1 {
 		t.Errorf("%d conversations, want one of the same number", n)
 	}
 	s.down["n2"] = true
-	if w := p.send(t, "whatsapp", whatsAppMessage(2, `"from":"4915550000111"`), time.Now()); w.Code != 503 || w.Header().Get("Retry-After") == "" {
+	if w := p.deliver(t, "whatsapp", whatsAppMessage(2, `"from":"4915550000111"`), time.Now()); w.Code != 503 || w.Header().Get("Retry-After") == "" {
 		t.Errorf("where no node has the key: %d %s", w.Code, w.Body)
 	}
 }
 
 // TestDeliveriesAreCounted by connector and result, and words of providers up to a limit.
 func TestDeliveriesAreCounted(t *testing.T) {
-	p := newProviding(t)
+	p := newConnectorFixture(t)
 	registry := prometheus.NewRegistry()
-	h, err := New(Options{Cluster: p.machine, Version: "test", Registry: registry, MetricsHandler: promhttp.HandlerFor(registry, promhttp.HandlerOpts{}), Trust: Trust{Keys: oneKey(t)}})
+	h, err := New(Options{Cluster: p.fakeCluster, Version: "test", Registry: registry, MetricsHandler: promhttp.HandlerFor(registry, promhttp.HandlerOpts{}), Trust: Trust{Keys: newTestKeys(t)}})
 	if err != nil {
 		t.Fatal(err)
 	}
 	p.Handler = h
-	p.connect(t, "telegram", "")
-	p.want(t, "telegram", deliverySample(t, "telegram-message.json"), 200)
+	p.putConnector(t, "telegram", "")
+	p.wantDeliveryStatus(t, "telegram", deliverySample(t, "telegram-message.json"), 200)
 	for i := range maxUnknownTypes + 10 {
-		p.want(t, "telegram", fmt.Sprintf(`{"update_id":1,"news_%d":{}}`, i), 200)
+		p.wantDeliveryStatus(t, "telegram", fmt.Sprintf(`{"update_id":1,"news_%d":{}}`, i), 200)
 	}
-	p.want(t, "telegram", "no JSON", 400)
-	do(p, "POST", "/v1/connectors/telegram/deliveries", "{}")
-	metrics := do(p, "GET", "/metrics", "").body
+	p.wantDeliveryStatus(t, "telegram", "no JSON", 400)
+	doRequest(p, "POST", "/v1/connectors/telegram/deliveries", "{}")
+	metrics := doRequest(p, "GET", "/metrics", "").body
 	for result, n := range map[string]int{"taken": maxUnknownTypes + 11, "unreadable": 1, "not_signed": 1} {
 		if line := fmt.Sprintf(`rondo_connector_deliveries_total{connector="telegram",kind="telegram",result=%q} %d`, result, n); !strings.Contains(metrics, line+"\n") {
 			t.Errorf("there is no %s", line)

@@ -6,10 +6,10 @@ import (
 	"testing"
 )
 
-// TestGivenTwice: what the path or the query gives, the body may repeat, and not deny.
-func TestGivenTwice(t *testing.T) {
-	h := newHandler(t, newMachine(t))
-	setUp(t, h)
+// TestBodyMayRepeatPathAndQuery: what the path or the query gives, the body may repeat, and not deny.
+func TestBodyMayRepeatPathAndQuery(t *testing.T) {
+	h := newHandler(t, newFakeCluster(t))
+	setUpTeamAndInbox(t, h)
 	const queried = "differs from the query parameter; omit it from the body"
 	for _, test := range []struct{ method, path, body, pointer, detail string }{
 		{"PUT", "/v1/agents/a", `{"id":"a","name":"A"}`, "", ""},
@@ -23,7 +23,7 @@ func TestGivenTwice(t *testing.T) {
 		{"DELETE", "/v1/conversations/c/assignee?if_decision=1.0", `{"if_decision":"2.0"}`, "/if_decision", queried},
 		{"DELETE", "/v1/conversations/c/team?if_team=t", `{"if_team":"x"}`, "/if_team", queried},
 	} {
-		r := do(h, test.method, test.path, test.body, "Content-Type", "application/json")
+		r := doRequest(h, test.method, test.path, test.body, "Content-Type", "application/json")
 		if test.pointer == "" {
 			if r.status >= http.StatusBadRequest {
 				t.Errorf("%s %s %s: %d %s", test.method, test.path, test.body, r.status, r.body)

@@ -8,40 +8,40 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-var doubleRoutes = []route{
-	{reads, "GET", "/v1/doubles", "contacts.read", []string{"limit", "page_token"}, lists[doubleView](listDoubles), doc{
+var duplicateRoutes = []route{
+	{kindRead, "GET", "/v1/doubles", "contacts.read", []string{"limit", "page_token"}, listAction[duplicateView](listDuplicates), routeDoc{
 		id: "listDoubles", summary: "List duplicate contacts", tag: "contacts",
-		about: "Returns groups of contacts that have the same address in different formats, sorted by address. Duplicates " +
+		description: "Returns groups of contacts that have the same address in different formats, sorted by address. Duplicates " +
 			"predate address normalisation; no new ones are created. Until you merge them, a message goes to the contact " +
 			"with the exact same format, or else to one that was saved explicitly. If any of them is blocked, the message " +
 			"is blocked. To merge them, use `POST /v1/contacts/{id}/merge`.",
-		call: "/v1/doubles",
+		examplePath: "/v1/doubles",
 	}},
 }
 
-// A doubleView is an address shared by several contacts.
-type doubleView struct {
+// A duplicateView is an address shared by several contacts.
+type duplicateView struct {
 	Address  string        `json:"address"`  // The normalised address.
 	Keep     string        `json:"keep"`     // The id of the recommended contact to merge the others into.
 	Contacts []contactView `json:"contacts"` // Up to 64 contacts, oldest first.
 }
 
-func listDoubles(a *api, c *call) (answer, error) {
-	l, v, err := listed(a, c, 1)
+func listDuplicates(a *api, c *request) (response, error) {
+	l, v, err := beginList(a, c, 1)
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
 	after := ""
 	if l.after != nil {
 		if after, err = url.PathUnescape(l.after[0]); err != nil {
-			return answer{}, badToken()
+			return response{}, invalidPageTokenProblem()
 		}
 	}
-	return show(v, page(l.limit, rowsOf[store.Double]{
+	return okResponse(v, buildPage(l.limit, pageSource[store.Double]{
 		rows:  v.Contacts.Doubles(after),
 		token: func(d store.Double) pageToken { return l.token(url.PathEscape(d.Address)) },
 		view: func(d store.Double) (any, int) {
-			view := doubleView{Address: d.Address, Keep: string(bestOf(d.Contacts).ID)}
+			view := duplicateView{Address: d.Address, Keep: string(bestMergeTarget(d.Contacts).ID)}
 			for _, row := range d.Contacts {
 				view.Contacts = append(view.Contacts, viewContact(v, row))
 			}
@@ -50,9 +50,9 @@ func listDoubles(a *api, c *call) (answer, error) {
 	}))
 }
 
-// bestOf returns the best merge target. It prefers a known contact, then one with an owner, then
+// bestMergeTarget returns the best merge target. It prefers a known contact, then one with an owner, then
 // the oldest.
-func bestOf(contacts []store.Contact) store.Contact {
+func bestMergeTarget(contacts []store.Contact) store.Contact {
 	worth := func(c store.Contact) int {
 		n := 0
 		if c.Known {

@@ -6,16 +6,16 @@ import (
 	"testing"
 )
 
-// TestDuty: who is on duty at a moment, also beyond what stands in the log and across the
+// TestAgentsOnShift: who is on duty at a moment, also beyond what stands in the log and across the
 // days on which clocks change.
-func TestDuty(t *testing.T) {
-	h := newHandler(t, newestMachine(t))
+func TestAgentsOnShift(t *testing.T) {
+	h := newHandler(t, newClusterAtLatestLevel(t))
 	for _, id := range []string{"ana", "ben", "cho"} {
-		do(h, "PUT", "/v1/agents/"+id, `{"name":"`+id+`"}`)
+		doRequest(h, "PUT", "/v1/agents/"+id, `{"name":"`+id+`"}`)
 	}
 	put := func(body string) {
 		t.Helper()
-		if r := do(h, "PUT", "/v1/schedules/s", body); r.status > 201 {
+		if r := doRequest(h, "PUT", "/v1/schedules/s", body); r.status > 201 {
 			t.Fatal(r.body)
 		}
 	}
@@ -25,7 +25,7 @@ func TestDuty(t *testing.T) {
 			Shifts      []onShiftView
 			Transitions []struct{ People []onShiftView }
 		}
-		r := do(h, "GET", "/v1/schedules/s/state?at="+at, "")
+		r := doRequest(h, "GET", "/v1/schedules/s/state?at="+at, "")
 		if err := json.Unmarshal([]byte(r.body), &state); err != nil || r.status != 200 {
 			t.Fatalf("%v: %s", err, r.body)
 		}

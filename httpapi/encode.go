@@ -8,8 +8,8 @@ import (
 	"github.com/segmentio/encoding/json"
 )
 
-// encode writes a response body as one line of JSON.
-func encode(to *bytes.Buffer, body any) error {
+// encodeBody writes a response body as one line of JSON.
+func encodeBody(to *bytes.Buffer, body any) error {
 	defer to.WriteByte('\n')
 	switch list := body.(type) {
 	case listView:
@@ -34,7 +34,7 @@ type encodedList struct {
 	err   error   // first encoding error
 }
 
-func newEncodedList() *encodedList { return &encodedList{items: buffers.Get().(*bytes.Buffer)} }
+func newEncodedList() *encodedList { return &encodedList{items: bufferPool.Get().(*bytes.Buffer)} }
 
 func (l *encodedList) add(item any) {
 	if l.count > 0 {
@@ -50,7 +50,7 @@ func (l *encodedList) add(item any) {
 func (l *encodedList) moveTo(to *bytes.Buffer) error {
 	to.WriteString(`{"items":[`)
 	to.Write(l.items.Bytes())
-	release(l.items)
+	releaseBuffer(l.items)
 	l.items = nil
 	to.WriteString(`],"next_page_token":`)
 	err := errors.Join(l.err, encodeValue(to, l.next))

@@ -26,15 +26,15 @@ func TestListsAreEncodedAsOne(t *testing.T) {
 		if err := encoder.Encode(list); err != nil {
 			t.Fatal(err)
 		}
-		if err := encode(&got, list); err != nil || got.String() != want.String() {
+		if err := encodeBody(&got, list); err != nil || got.String() != want.String() {
 			t.Errorf("%d items: %v, %s\nwant %s", i, err, got.String(), want.String())
 		}
 		list.Items = append(list.Items, map[string]any{"n": i, "text": "a < b"})
 	}
 	list.Items = append(list.Items, func() {})
-	a, w := &api{cluster: newMachine(t), log: hclog.NewNullLogger()}, httptest.NewRecorder()
-	broken := answer{status: http.StatusOK, body: list, outcome: outcomeCommitted}
-	if status := a.write(w, broken); status != http.StatusInternalServerError || w.Code != status ||
+	a, w := &api{cluster: newFakeCluster(t), log: hclog.NewNullLogger()}, httptest.NewRecorder()
+	broken := response{status: http.StatusOK, body: list, outcome: outcomeCommitted}
+	if status := a.writeResponse(w, broken); status != http.StatusInternalServerError || w.Code != status ||
 		!strings.Contains(w.Body.String(), `"code":"internal"`) || w.Header().Get("Rondo-Outcome") != outcomeCommitted {
 		t.Errorf("an item that cannot be written: %d %v %s", status, w.Header(), w.Body)
 	}
@@ -58,7 +58,7 @@ func TestTextsAreEncodedAsTheLibraryDoes(t *testing.T) {
 		if err := encoder.Encode(value); err != nil {
 			t.Fatal(err)
 		}
-		if err := encode(&got, value); err != nil || got.String() != want.String() {
+		if err := encodeBody(&got, value); err != nil || got.String() != want.String() {
 			t.Errorf("%q is encoded as %s, %v; want %s", text, got.String(), err, want.String())
 		}
 	}
@@ -68,19 +68,19 @@ func TestTextsAreEncodedAsTheLibraryDoes(t *testing.T) {
 func TestViewsAreEncodedAsTheLibraryDoes(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 2))
 	for _, rt := range routes {
-		if rt.action.answer == nil {
+		if rt.action.responseType == nil {
 			continue
 		}
 		for range 50 {
-			view := reflect.New(rt.action.answer).Elem()
-			vary(random, view, 0)
+			view := reflect.New(rt.action.responseType).Elem()
+			randomizeFields(random, view, 0)
 			var want, got bytes.Buffer
 			encoder := json.NewEncoder(&want)
 			encoder.SetEscapeHTML(false)
 			if err := encoder.Encode(view.Interface()); err != nil {
 				t.Fatalf("%s %s: %v", rt.method, rt.path, err)
 			}
-			if err := encode(&got, view.Interface()); err != nil || got.String() != want.String() {
+			if err := encodeBody(&got, view.Interface()); err != nil || got.String() != want.String() {
 				t.Errorf("%s %s: %v, got\n%s\nwant\n%s", rt.method, rt.path, err, got.String(), want.String())
 				break
 			}
@@ -88,8 +88,8 @@ func TestViewsAreEncodedAsTheLibraryDoes(t *testing.T) {
 	}
 }
 
-// vary gives about half of the fields a value.
-func vary(random *rand.Rand, v reflect.Value, depth int) {
+// randomizeFields gives about half of the fields a value.
+func randomizeFields(random *rand.Rand, v reflect.Value, depth int) {
 	if !v.CanSet() {
 		v = reflect.NewAt(v.Type(), unsafe.Pointer(v.UnsafeAddr())).Elem() // embedded
 	}
@@ -97,13 +97,13 @@ func vary(random *rand.Rand, v reflect.Value, depth int) {
 	case reflect.Struct:
 		for i := range v.NumField() {
 			if f := v.Type().Field(i); f.IsExported() || f.Anonymous {
-				vary(random, v.Field(i), depth)
+				randomizeFields(random, v.Field(i), depth)
 			}
 		}
 		return
 	case reflect.Array:
 		for i := range v.Len() {
-			vary(random, v.Index(i), depth)
+			randomizeFields(random, v.Index(i), depth)
 		}
 		return
 	}
@@ -113,18 +113,18 @@ func vary(random *rand.Rand, v reflect.Value, depth int) {
 	switch v.Kind() {
 	case reflect.Pointer:
 		v.Set(reflect.New(v.Type().Elem()))
-		vary(random, v.Elem(), depth+1)
+		randomizeFields(random, v.Elem(), depth+1)
 	case reflect.Slice:
 		v.Set(reflect.MakeSlice(v.Type(), random.IntN(3), 2))
 		for i := range v.Len() {
-			vary(random, v.Index(i), depth+1)
+			randomizeFields(random, v.Index(i), depth+1)
 		}
 	case reflect.Map:
 		v.Set(reflect.MakeMap(v.Type()))
 		for range random.IntN(3) {
 			key, value := reflect.New(v.Type().Key()).Elem(), reflect.New(v.Type().Elem()).Elem()
-			vary(random, key, depth+1)
-			vary(random, value, depth+1)
+			randomizeFields(random, key, depth+1)
+			randomizeFields(random, value, depth+1)
 			v.SetMapIndex(key, value)
 		}
 	case reflect.String:

@@ -12,21 +12,21 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// secrets are values that stand nowhere else, of one contact.
-var secrets = []string{"Zyxwvut", "+15550987654", "zyx@secret.example", "frobnicator", "qq-lang", "qq-region", "vip-zyx", "Zebulon", "quux-campaign",
+// erasedValues are values that stand nowhere else, of one contact.
+var erasedValues = []string{"Zyxwvut", "+15550987654", "zyx@secret.example", "frobnicator", "qq-lang", "qq-region", "vip-zyx", "Zebulon", "quux-campaign",
 	"Zyxwvut asked", "zyx-tag", "zyx-untagged", "zyx-note"}
 
 // TestNothingOfAnErasedContactIsShown: after it was erased, no answer to any GET,
 // no event, no revision and no export holds anything of a contact: not its names,
 // addresses, tags, fields, nor the attributes, tags, notes and reasons of its conversations.
 func TestNothingOfAnErasedContactIsShown(t *testing.T) {
-	m := newMachine(t)
+	m := newFakeCluster(t)
 	m.state.Semantics = store.Semantics
 	h := newHandler(t, m)
-	setUp(t, h)
+	setUpTeamAndInbox(t, h)
 	ok := func(method, path, body string) {
 		t.Helper()
-		if r := do(h, method, path, body, actorHeader, "agent:unheard-of"); r.status > 201 {
+		if r := doRequest(h, method, path, body, actorHeader, "agent:unheard-of"); r.status > 201 {
 			t.Fatalf("%s %s: %s", method, path, r.body)
 		}
 	}
@@ -44,8 +44,8 @@ func TestNothingOfAnErasedContactIsShown(t *testing.T) {
 	ok("PUT", "/v1/contacts/y8", `{"name":"Zebulon","addresses":["zyx2@secret.example"],"fields":{"pet":"frobnicator"}}`)
 	ok("POST", "/v1/contacts/x7/merge", `{"from":"y8"}`)
 
-	before := everythingShown(t, h, m)
-	for _, secret := range secrets {
+	before := collectAllResponses(t, h, m)
+	for _, secret := range erasedValues {
 		if !strings.Contains(before, secret) {
 			t.Errorf("%q was nowhere before, so this test shows nothing", secret)
 		}
@@ -54,8 +54,8 @@ func TestNothingOfAnErasedContactIsShown(t *testing.T) {
 	for range 5 {
 		m.apply() // what is left to do is done
 	}
-	after := everythingShown(t, h, m)
-	for _, secret := range secrets {
+	after := collectAllResponses(t, h, m)
+	for _, secret := range erasedValues {
 		if at := strings.Index(after, secret); at >= 0 {
 			t.Errorf("%q is there yet: %s", secret, after[max(at-200, 0):min(at+100, len(after))])
 		}
@@ -63,14 +63,14 @@ func TestNothingOfAnErasedContactIsShown(t *testing.T) {
 	if !strings.Contains(after, `"conversation":"e1"`) || !strings.Contains(after, `"contact":"x7"`) {
 		t.Error("records no longer name what they are about")
 	}
-	if r := do(h, "GET", "/v1/contacts?address="+url.QueryEscape("+15550987654"), ""); strings.Contains(r.body, "x7") {
+	if r := doRequest(h, "GET", "/v1/contacts?address="+url.QueryEscape("+15550987654"), ""); strings.Contains(r.body, "x7") {
 		t.Errorf("it is found by its address: %s", r.body)
 	}
 }
 
-// everythingShown is all that the routes show of the things of this test, the stream
+// collectAllResponses is all that the routes show of the things of this test, the stream
 // from its beginning, and an export.
-func everythingShown(t *testing.T, h http.Handler, m *machine) string {
+func collectAllResponses(t *testing.T, h http.Handler, m *fakeCluster) string {
 	t.Helper()
 	var all strings.Builder
 	v := m.View(0)
@@ -84,13 +84,13 @@ func everythingShown(t *testing.T, h http.Handler, m *machine) string {
 		}
 	}
 	get := func(path string) string {
-		r := do(h, "GET", path, "")
+		r := doRequest(h, "GET", path, "")
 		fmt.Fprintln(&all, path, r.body)
 		return r.body
 	}
 	for _, rt := range routes {
 		parts := strings.Split(rt.path, "/")
-		if rt.method != "GET" || rt.kind == streams || len(parts) < 3 || parts[1] != "v1" || parts[2] == "cluster" || parts[2] == "operations" {
+		if rt.method != "GET" || rt.kind == kindStream || len(parts) < 3 || parts[1] != "v1" || parts[2] == "cluster" || parts[2] == "operations" {
 			continue
 		}
 		paths := []string{rt.path}
@@ -117,8 +117,8 @@ func everythingShown(t *testing.T, h http.Handler, m *machine) string {
 		}
 	}
 	last := v.Records.Newest()
-	w := watch(t, serve(t, m, EventOptions{}).URL+"/v1/events?after=3.1")
-	w.until(last.String())
+	w := openStream(t, startEventServer(t, m, EventOptions{}).URL+"/v1/events?after=3.1")
+	w.readUntil(last.String())
 	w.cancel()
 	all.WriteString(w.raw.String())
 	var export bytes.Buffer

@@ -45,7 +45,7 @@ func TestEventTypesPage(t *testing.T) {
 	}
 	s := &eventScenario{
 		t:       t,
-		machine: &machine{state: store.NewState(), changed: make(chan struct{}), nowMs: time.Date(2026, 11, 16, 9, 0, 0, 0, time.UTC).UnixMilli()},
+		machine: &fakeCluster{state: store.NewState(), changed: make(chan struct{}), nowMs: time.Date(2026, 11, 16, 9, 0, 0, 0, time.UTC).UnixMilli()},
 		byType:  map[string][]byte{}, byTrigger: map[string][]byte{}, entries: map[string]eventTypeEntry{},
 	}
 	for line := range strings.Lines(string(text)) {
@@ -78,7 +78,7 @@ func TestEventTypesPage(t *testing.T) {
 // An eventScenario applies commands to a state machine, and collects their events as examples.
 type eventScenario struct {
 	t          *testing.T
-	machine    *machine
+	machine    *fakeCluster
 	lineNumber int
 	secrets    byte // how many secrets were generated
 
@@ -116,7 +116,7 @@ func (s *eventScenario) runLine(line string) {
 		if err != nil {
 			s.errorf("%v", err)
 		}
-		s.machine.pass(d)
+		s.machine.advanceTime(d)
 	case ">":
 		s.applyCommand(s.expandPlaceholders(rest))
 	case "repeat":
@@ -227,7 +227,7 @@ func (s *eventScenario) fillNodeFields(pointer any) {
 	case *fsm.PutAgent:
 		c.SortKey, c.Collation = cbor.ByteString(collation.Key(c.Name)), collation.Version
 	case *fsm.PutSchedule:
-		if err := lookAhead(&api{cluster: s.machine}, c); err != nil {
+		if err := addScheduleHorizon(&api{cluster: s.machine}, c); err != nil {
 			s.errorf("%v", err)
 		}
 	case *fsm.PutWebhook:

@@ -14,14 +14,14 @@ import (
 )
 
 var eventRoutes = []route{
-	{streams, "GET", "/v1/events", "events.read", eventParameters, shows[eventView](nil), doc{
+	{kindStream, "GET", "/v1/events", "events.read", eventParameters, readAction[eventView](nil), routeDoc{
 		id: "streamEvents", summary: "Stream events",
-		about: "Streams server-sent events or, with `Accept: application/x-ndjson`, one JSON object per line. Only committed " +
+		description: "Streams server-sent events or, with `Accept: application/x-ndjson`, one JSON object per line. Only committed " +
 			"events are sent, in the same order and with the same ids on every node. The stream starts now by default. To " +
 			"resume after an event, on any node, send `after` or the `Last-Event-ID` header. Filters can be combined. " +
 			"Heartbeats are sent as comments. A `reset` event means that events were permanently missed, so reload your data.",
-		refusals: []store.Reason{store.UnknownReference, store.NotPermitted},
-		parameters: map[string]parameter{
+		rejections: []store.Reason{store.UnknownReference, store.NotPermitted},
+		parameters: map[string]parameterDoc{
 			"agent":           {"Only events about this agent, or about conversations assigned to or taken from them.", ""},
 			"inbox":           {"Only events of this inbox.", ""},
 			"types":           {"A comma-separated list of event types. `assignment.changed` selects every change of assignee.", ""},
@@ -49,9 +49,9 @@ const (
 	// streamBuffer is the approximate size of one write to a client.
 	streamBuffer = 64 << 10
 
-	// recordsAtOnce limits the records that a stream scans between writes, so that its id
+	// maxRecordsPerScan limits the records that a stream scans between writes, so that its id
 	// advances even if few match its filter.
-	recordsAtOnce = 2048
+	maxRecordsPerScan = 2048
 
 	// streamRetryMs is the reconnection delay sent to clients.
 	streamRetryMs = 1000
@@ -80,8 +80,8 @@ type EventOptions struct {
 	Now func() (maxStreams int, heartbeat time.Duration)
 }
 
-// events serves the streams of a node.
-type events struct {
+// eventServer serves the streams of a node.
+type eventServer struct {
 	api     *api
 	options EventOptions
 	open    atomic.Int64 // number of open streams
@@ -89,7 +89,7 @@ type events struct {
 	health  cachedHealth
 }
 
-func newEvents(a *api, o EventOptions) *events {
+func newEventServer(a *api, o EventOptions) *eventServer {
 	if o.MaxStreams <= 0 {
 		o.MaxStreams = DefaultMaxStreams
 	}
@@ -102,53 +102,53 @@ func newEvents(a *api, o EventOptions) *events {
 	if o.Now == nil {
 		o.Now = func() (int, time.Duration) { return o.MaxStreams, o.Heartbeat }
 	}
-	return &events{api: a, options: o, feed: &eventFeed{cluster: a.cluster}}
+	return &eventServer{api: a, options: o, feed: &eventFeed{cluster: a.cluster}}
 }
 
 // serve streams events until the client disconnects.
-func (e *events) serve(w http.ResponseWriter, r *http.Request, rt *route, by Principal) {
-	tellJudged(r.Context())
+func (e *eventServer) serve(w http.ResponseWriter, r *http.Request, rt *route, by Principal) {
+	notifyAuthenticated(r.Context())
 	if IsSpare(r.Context()) {
-		e.api.turnAway(w, r, rt, by, tooManyConnections())
+		e.api.rejectRequest(w, r, rt, by, tooManyConnectionsProblem())
 		return
 	}
 	defer e.open.Add(-1)
-	if most, _ := e.options.Now(); e.open.Add(1) > int64(most) {
+	if limit, _ := e.options.Now(); e.open.Add(1) > int64(limit) {
 		p := newProblem(http.StatusTooManyRequests, codeTooBusy, unavailableTitle(codeTooBusy),
-			"this node has reached its limit of "+strconv.Itoa(most)+" event streams; retry later or use another node")
+			"this node has reached its limit of "+strconv.Itoa(limit)+" event streams; retry later or use another node")
 		p.retryAfter = time.Second
-		e.api.turnAway(w, r, rt, by, p)
+		e.api.rejectRequest(w, r, rt, by, p)
 		return
 	}
 	s, err := e.begin(w, r, rt, by)
 	if err != nil {
-		e.api.turnAway(w, r, rt, by, err)
+		e.api.rejectRequest(w, r, rt, by, err)
 		return
 	}
-	e.api.meter.answered(rt, http.StatusOK, 0)
+	e.api.metrics.countRequest(rt, http.StatusOK, 0)
 	if r.Method == http.MethodHead {
-		s.wire.open()
+		s.writer.writeHeader()
 		return
 	}
 	why := s.run(r.Context())
-	e.api.meter.streamEnded(why)
+	e.api.metrics.countStreamEnd(why)
 	e.api.log.Debug("event stream ended", "request", requestID(r), "why", why, "at", s.position)
 }
 
-// A stream is one client's event stream.
-type stream struct {
-	events   *events
+// A eventStream is one client's event stream.
+type eventStream struct {
+	events   *eventServer
 	route    *route
 	by       Principal
-	wire     *eventWire
+	writer   *eventWriter
 	filter   eventFilter
 	position store.RecordID // last record scanned
-	told     store.RecordID // last id sent
-	lost     *reset         // reset to send first, or nil
+	sentUpTo store.RecordID // last id sent
+	lost     *streamReset   // reset to send first, or nil
 }
 
 // begin validates the request and determines where the stream starts.
-func (e *events) begin(w http.ResponseWriter, r *http.Request, rt *route, by Principal) (*stream, error) {
+func (e *eventServer) begin(w http.ResponseWriter, r *http.Request, rt *route, by Principal) (*eventStream, error) {
 	select {
 	case <-e.options.Stopping:
 		return nil, stoppingProblem()
@@ -158,7 +158,7 @@ func (e *events) begin(w http.ResponseWriter, r *http.Request, rt *route, by Pri
 	if err != nil {
 		return nil, err
 	}
-	after, given, err := startOf(r, q)
+	after, given, err := parseStartPosition(r, q)
 	if err != nil {
 		return nil, err
 	}
@@ -168,19 +168,19 @@ func (e *events) begin(w http.ResponseWriter, r *http.Request, rt *route, by Pri
 	if err != nil {
 		return nil, err
 	}
-	filter, err := newFilter(v, by, q)
-	if given && after.Index > v.Index || judgedByState(err) {
+	filter, err := parseEventFilter(v, by, q)
+	if given && after.Index > v.Index || dependsOnState(err) {
 		// The client may have come from a node that is further ahead. A linearizable read
 		// includes everything that any node has shown or acknowledged.
 		if v, err = e.api.cluster.Read(ctx, false, 0); err != nil {
 			return nil, err
 		}
-		filter, err = newFilter(v, by, q)
+		filter, err = parseEventFilter(v, by, q)
 	}
 	if err != nil {
 		return nil, err
 	}
-	s := &stream{events: e, route: rt, by: by, filter: filter, position: after}
+	s := &eventStream{events: e, route: rt, by: by, filter: filter, position: after}
 	switch {
 	case !given:
 		s.position = v.Records.Newest()
@@ -188,12 +188,12 @@ func (e *events) begin(w http.ResponseWriter, r *http.Request, rt *route, by Pri
 		s.lost = resetUnknown(v, after)
 		s.position = v.Records.Newest()
 	}
-	s.wire = newEventWire(w, r, v.Index, e.options.Timeout)
+	s.writer = newEventWriter(w, r, v.Index, e.options.Timeout)
 	return s, nil
 }
 
-// judgedByState reports whether err might not occur with a newer state.
-func judgedByState(err error) bool {
+// dependsOnState reports whether err might not occur with a newer state.
+func dependsOnState(err error) bool {
 	p := new(problem)
 	return errors.As(err, &p) && p.index != 0
 }
@@ -202,63 +202,63 @@ func stoppingProblem() *problem {
 	const code = "shutting_down"
 	p := newProblem(http.StatusServiceUnavailable, code, unavailableTitle(code), "this node is shutting down; use another node")
 	p.retryAfter = time.Second
-	p.body.retrial = &retrial{Outcome: outcomeRejected}
+	p.body.retryInfo = &retryInfo{Outcome: outcomeRejected}
 	return p
 }
 
-// startOf returns the position to resume from. Last-Event-ID overrides the after parameter,
+// parseStartPosition returns the position to resume from. Last-Event-ID overrides the after parameter,
 // because a reconnecting browser repeats its original URL.
-func startOf(r *http.Request, q query) (after store.RecordID, given bool, err error) {
+func parseStartPosition(r *http.Request, q queryParams) (after store.RecordID, given bool, err error) {
 	const form = "must be the id of the last event received, such as 1042.0; use 1042 to start after all events of entry 1042, or 0 to start from the beginning"
 	text, given := q["after"]
-	where := inQuery("after", "format", form)
+	where := queryError("after", "format", form)
 	if id := r.Header.Get("Last-Event-ID"); id != "" {
-		text, given, where = id, true, inHeader("Last-Event-ID", "format", form)
+		text, given, where = id, true, headerError("Last-Event-ID", "format", form)
 	}
 	if !given {
 		return after, false, nil
 	}
 	if after, err = parsePosition(text); err != nil {
-		return after, false, invalid(where)
+		return after, false, validationProblem(where)
 	}
 	return after, true, nil
 }
 
 // Reasons for the end of a stream, used in logs and metrics.
 const (
-	endedByClient = "client_gone"
-	endedSlow     = "client_slow"
-	endedStopping = "stopping"
-	endedAlone    = "out_of_touch"
-	endedRevoked  = "revoked"
+	endedByClient   = "client_gone"
+	endedSlow       = "client_slow"
+	endedStopping   = "stopping"
+	endedOutOfTouch = "out_of_touch"
+	endedRevoked    = "revoked"
 )
 
 // run sends events until the stream ends, and returns the reason.
-func (s *stream) run(ctx context.Context) (why string) {
+func (s *eventStream) run(ctx context.Context) (why string) {
 	feed := s.events.feed
-	among := feed.join(s.filter.follows())
-	defer feed.leave(among, s.filter.follows())
-	s.wire.open()
-	s.wire.id(s.position)
-	s.told = s.position
+	among := feed.join(s.filter.followedAgent())
+	defer feed.leave(among, s.filter.followedAgent())
+	s.writer.writeHeader()
+	s.writer.writePosition(s.position)
+	s.sentUpTo = s.position
 	if s.lost != nil {
-		s.wire.reset(s.lost)
+		s.writer.writeReset(s.lost)
 	}
-	if err := s.wire.flush(); err != nil {
-		return broken(err)
+	if err := s.writer.flush(); err != nil {
+		return classifyWriteError(err)
 	}
 	_, heartbeat := s.events.options.Now()
 	beat := time.NewTicker(heartbeat)
 	defer beat.Stop()
 	for {
-		newest, next := feed.now(among)
+		newest, next := feed.latest(among)
 		audience, err := s.reauthorize(newest.view)
 		if err != nil {
-			return s.end(endedRevoked, problemOf(err, &call{route: s.route}).body.Detail)
+			return s.end(endedRevoked, toProblem(err, &request{route: s.route}).body.Detail)
 		}
-		done := s.show(newest, audience)
-		if err := s.wire.flush(); err != nil {
-			return broken(err)
+		done := s.bufferEvents(newest, audience)
+		if err := s.writer.flush(); err != nil {
+			return classifyWriteError(err)
 		}
 		if !done {
 			if ctx.Err() != nil {
@@ -270,12 +270,12 @@ func (s *stream) run(ctx context.Context) (why string) {
 		case <-next:
 			continue
 		case <-beat.C:
-			if !s.events.health.good(s.events.api.cluster) {
-				return s.end(endedAlone, "this node has lost contact with the cluster; reconnect to another node")
+			if !s.events.health.isReady(s.events.api.cluster) {
+				return s.end(endedOutOfTouch, "this node has lost contact with the cluster; reconnect to another node")
 			}
 			s.heartbeat()
-			if err := s.wire.flush(); err != nil {
-				return broken(err)
+			if err := s.writer.flush(); err != nil {
+				return classifyWriteError(err)
 			}
 		case <-s.events.options.Stopping:
 			return s.end(endedStopping, "this node is shutting down; reconnect to another node")
@@ -285,97 +285,97 @@ func (s *stream) run(ctx context.Context) (why string) {
 	}
 }
 
-// An audience is a stream's caller and the state that decides what they may see.
-type audience struct {
+// An streamViewer is a stream's caller and the state that decides what they may see.
+type streamViewer struct {
 	view *store.State
 	by   fsm.Caller
 }
 
 // reauthorize checks the stream's principal against the newer of the feed's state and the one that
 // admits requests. The feed's state alone can be older than the principal's token.
-func (s *stream) reauthorize(feed *store.State) (audience, error) {
-	v := s.events.api.authState.view()
+func (s *eventStream) reauthorize(feed *store.State) (streamViewer, error) {
+	v := s.events.api.auth.view()
 	if feed.Index > v.Index {
 		v = feed
 	}
 	if err := s.by.reauthorize(v, s.route); err != nil {
-		return audience{}, err
+		return streamViewer{}, err
 	}
 	if s.by.token == nil { // without a token, a stream sees every event regardless of Rondo-Actor
-		return audience{view: v}, nil
+		return streamViewer{view: v}, nil
 	}
 	if agent, ok := v.Agents.Get(s.filter.notify); ok {
-		if err := mayLookAt(v, s.by, agent); err != nil {
-			return audience{}, err
+		if err := authorizeAgentAccess(v, s.by, agent); err != nil {
+			return streamViewer{}, err
 		}
 	}
-	return audience{v, s.by.caller(v)}, nil
+	return streamViewer{v, s.by.caller(v)}, nil
 }
 
-// broken classifies a write error. The request context cannot tell the cases apart, because the
+// classifyWriteError classifies a write error. The request context cannot tell the cases apart, because the
 // server cancels it after any failed write.
-func broken(err error) string {
+func classifyWriteError(err error) string {
 	if errors.Is(err, os.ErrDeadlineExceeded) {
 		return endedSlow
 	}
 	return endedByClient
 }
 
-func (s *stream) end(why, comment string) string {
-	s.wire.comment(comment)
-	if err := s.wire.flush(); err != nil {
+func (s *eventStream) end(why, comment string) string {
+	s.writer.writeComment(comment)
+	if err := s.writer.flush(); err != nil {
 		return endedByClient
 	}
 	return why
 }
 
-func (s *stream) heartbeat() {
-	s.wire.comment("heartbeat")
-	if s.position != s.told {
-		s.wire.id(s.position)
-		s.told = s.position
+func (s *eventStream) heartbeat() {
+	s.writer.writeComment("heartbeat")
+	if s.position != s.sentUpTo {
+		s.writer.writePosition(s.position)
+		s.sentUpTo = s.position
 	}
 }
 
-// show buffers the events that the client has not seen, up to one write's worth, and reports
+// bufferEvents buffers the events that the client has not seen, up to one write's worth, and reports
 // whether it has caught up.
-func (s *stream) show(n *news, to audience) (done bool) {
+func (s *eventStream) bufferEvents(n *eventBatch, to streamViewer) (done bool) {
 	if s.position == n.after && n.events != nil {
-		for shown := range n.of(&s.filter) {
+		for shown := range n.candidatesFor(&s.filter) {
 			s.send(to, shown)
 		}
 		s.position = n.last
 		return true
 	}
 	if lost := resetTooOld(n.view, s.position); lost != nil {
-		s.wire.reset(lost)
-		s.position, s.told = lost.position, lost.position
+		s.writer.writeReset(lost)
+		s.position, s.sentUpTo = lost.position, lost.position
 	}
-	looked := 0
-	for rec := range n.view.Records.From(behind(s.position)) {
-		if looked == recordsAtOnce || s.wire.full() {
+	rowsRead := 0
+	for rec := range n.view.Records.From(nextRecordID(s.position)) {
+		if rowsRead == maxRecordsPerScan || s.writer.isFull() {
 			return false
 		}
-		looked++
-		if s.filter.wants(rec) {
-			s.send(to, newEvent(n.view, rec))
+		rowsRead++
+		if s.filter.matches(rec) {
+			s.send(to, newFeedEvent(n.view, rec))
 		}
 		s.position = rec.ID
 	}
 	return true
 }
 
-func (s *stream) send(to audience, shown *event) {
+func (s *eventStream) send(to streamViewer, shown *feedEvent) {
 	s.position = shown.record.ID
-	if s.filter.wants(shown.record) && to.by.SeesRecord(to.view, shown.record) {
+	if s.filter.matches(shown.record) && to.by.SeesRecord(to.view, shown.record) {
 		switch {
 		case s.filter.Assignments && shown.record.ChangesAssignee():
-			s.wire.event(s.assignment(to, shown))
-		case seesEveryEvent(to.by):
-			s.wire.event(shown.text())
+			s.writer.writeEvent(s.encodeAssignment(to, shown))
+		case canSeeEveryEvent(to.by):
+			s.writer.writeEvent(shown.text())
 		default:
-			s.wire.event(shown.brief())
+			s.writer.writeEvent(shown.brief())
 		}
-		s.told = shown.record.ID
+		s.sentUpTo = shown.record.ID
 	}
 }

@@ -64,18 +64,18 @@ func RenderAssignment(view *store.State, rec store.Record, row store.Webhook) []
 	if shown.asAssignment(view, rec, row.Types); row.Format.Details {
 		shown.Data.Assignment.assignmentDetails = viewAssignmentDetails(view, rec)
 	}
-	return jsonOf(shown)
+	return marshalView(shown)
 }
 
-// assignment encodes a record that changes the assignee for a stream. The result is not shared with
+// encodeAssignment encodes a record that changes the assignee for a stream. The result is not shared with
 // other streams, because it depends on the filter and on the caller's current permissions.
-func (s *stream) assignment(to audience, e *event) sentEvent {
+func (s *eventStream) encodeAssignment(to streamViewer, e *feedEvent) encodedEvent {
 	shown := viewBriefEvent(e.view, e.record)
-	if seesEveryEvent(to.by) {
-		shown.Data.eventProof = viewProof(e.view, e.record)
+	if canSeeEveryEvent(to.by) {
+		shown.Data.eventVerification = viewEventVerification(e.view, e.record)
 	}
 	if shown.asAssignment(e.view, e.record, s.filter.Types); s.filter.details && to.by.Lacks("contacts.read") == nil {
 		shown.Data.Assignment.assignmentDetails = viewAssignmentDetails(s.events.api.cluster.View(0), e.record) // the stream's views can predate an erasure
 	}
-	return newSentEvent(shown)
+	return newEncodedEvent(shown)
 }

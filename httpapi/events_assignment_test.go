@@ -10,40 +10,40 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// newIntegrated returns a cluster with access control, a team of two, a contact, and the tokens
+// newIntegrationFixture returns a cluster with access control, a team of two, a contact, and the tokens
 // integration and scoped. Admins can allow public hosts.
-func newIntegrated(t *testing.T) guarded {
+func newIntegrationFixture(t *testing.T) securedAPI {
 	t.Helper()
-	g := newGuardedBy(t, func(m *machine) http.Handler {
+	g := newSecuredAPIWith(t, func(m *fakeCluster) http.Handler {
 		m.state.Semantics = store.Semantics
-		h, err := New(Options{Cluster: m, Trust: Trust{Keys: oneKey(t), AdminHosts: func(*store.State) bool { return true }}})
+		h, err := New(Options{Cluster: m, Trust: Trust{Keys: newTestKeys(t), AdminHosts: func(*store.State) bool { return true }}})
 		if err != nil {
 			t.Fatal(err)
 		}
 		return h
 	})
 	for _, id := range []string{"ana", "ben"} {
-		g.must(t, "admin", "PUT", "/v1/agents/"+id, `{"name":"Agent `+id+`","email":"`+id+`@example.com"}`)
-		g.must(t, "admin", "PUT", "/v1/agents/"+id+"/presence", `{"status":"available"}`)
+		g.mustRequest(t, "admin", "PUT", "/v1/agents/"+id, `{"name":"Agent `+id+`","email":"`+id+`@example.com"}`)
+		g.mustRequest(t, "admin", "PUT", "/v1/agents/"+id+"/presence", `{"status":"available"}`)
 	}
-	g.must(t, "admin", "PUT", "/v1/teams/sales", `{"name":"Sales","members":[{"agent":"ana"},{"agent":"ben"}]}`)
-	g.must(t, "admin", "PUT", "/v1/inboxes/sms", `{"name":"SMS","assignment":{"mode":"rotation","team":"sales"}}`)
-	g.must(t, "admin", "PUT", "/v1/contacts/kim", `{"name":"Kim Park","addresses":["kim@example.com"]}`)
-	g.secrets["integration"] = g.secretOf(t, g.must(t, "admin", "PUT", "/v1/tokens/flows", `{"name":"X","role":"integration"}`))
-	g.secrets["scoped"] = g.secretOf(t, g.must(t, "admin", "PUT", "/v1/tokens/scoped", `{"name":"X","role":"admin","inboxes":["sms"]}`))
+	g.mustRequest(t, "admin", "PUT", "/v1/teams/sales", `{"name":"Sales","members":[{"agent":"ana"},{"agent":"ben"}]}`)
+	g.mustRequest(t, "admin", "PUT", "/v1/inboxes/sms", `{"name":"SMS","assignment":{"mode":"rotation","team":"sales"}}`)
+	g.mustRequest(t, "admin", "PUT", "/v1/contacts/kim", `{"name":"Kim Park","addresses":["kim@example.com"]}`)
+	g.secrets["integration"] = g.secretOf(t, g.mustRequest(t, "admin", "PUT", "/v1/tokens/flows", `{"name":"X","role":"integration"}`))
+	g.secrets["scoped"] = g.secretOf(t, g.mustRequest(t, "admin", "PUT", "/v1/tokens/scoped", `{"name":"X","role":"admin","inboxes":["sms"]}`))
 	return g
 }
 
 func TestAssignmentSubscription(t *testing.T) {
-	g := newIntegrated(t)
-	after := g.newest()
-	g.must(t, "integration", "POST", "/v1/conversations", `{"id":"c1","inbox":"sms","contact":"kim"}`)
-	g.must(t, "integration", "PUT", "/v1/conversations/c1/tags/vip", "")
-	g.must(t, "integration", "PUT", "/v1/conversations/c1/assignee", `{"agent":"ben"}`)
-	g.must(t, "integration", "DELETE", "/v1/conversations/c1/assignee", "")
-	last, url := g.newest(), serve(t, g.machine, EventOptions{}).URL+"/v1/events?after="+after
+	g := newIntegrationFixture(t)
+	after := g.newestEventID()
+	g.mustRequest(t, "integration", "POST", "/v1/conversations", `{"id":"c1","inbox":"sms","contact":"kim"}`)
+	g.mustRequest(t, "integration", "PUT", "/v1/conversations/c1/tags/vip", "")
+	g.mustRequest(t, "integration", "PUT", "/v1/conversations/c1/assignee", `{"agent":"ben"}`)
+	g.mustRequest(t, "integration", "DELETE", "/v1/conversations/c1/assignee", "")
+	last, url := g.newestEventID(), startEventServer(t, g.fakeCluster, EventOptions{}).URL+"/v1/events?after="+after
 	read := func(query string) (lines []string) {
-		for _, b := range named(watch(t, url+query, secretHeader, "Bearer "+g.secrets["integration"]).until(last)) {
+		for _, b := range onlyEvents(openStream(t, url+query, secretHeader, "Bearer "+g.secrets["integration"]).readUntil(last)) {
 			var e struct {
 				Data struct{ Assignment json.RawMessage }
 			}
@@ -73,43 +73,43 @@ func TestAssignmentSubscription(t *testing.T) {
 	if got := read(detailed)[0]; !strings.HasSuffix(got, `"assignee_name":"Agent ana","assignee_email":"ana@example.com","contact_name":"Kim Park","contact_address":"kim@example.com"}`) {
 		t.Errorf("with details: %s", got)
 	}
-	if r := g.ask("scoped", "HEAD", "/v1/events?after=0"+detailed, ""); r.status != http.StatusForbidden {
+	if r := g.request("scoped", "HEAD", "/v1/events?after=0"+detailed, ""); r.status != http.StatusForbidden {
 		t.Errorf("details without contacts.read: %d", r.status)
 	}
-	if r := g.ask("integration", "POST", "/v1/contacts/kim/erase", ""); r.status != http.StatusForbidden {
+	if r := g.request("integration", "POST", "/v1/contacts/kim/erase", ""); r.status != http.StatusForbidden {
 		t.Errorf("an integration erases: %d %s", r.status, r.body)
 	}
-	g.must(t, "admin", "POST", "/v1/contacts/kim/erase", "")
+	g.mustRequest(t, "admin", "POST", "/v1/contacts/kim/erase", "")
 	if got := read(detailed)[0]; !strings.HasSuffix(got, `"contact_name":null,"contact_address":null}`) {
 		t.Errorf("after the erasure: %s", got)
 	}
 }
 
 func TestTeamFilterFollowsATransferOut(t *testing.T) {
-	g := newIntegrated(t)
-	g.must(t, "admin", "PUT", "/v1/contacts/lee", `{"name":"Lee"}`)
-	g.must(t, "admin", "PUT", "/v1/teams/care", `{"name":"Care","members":[{"agent":"ben"}]}`)
-	g.secrets["sales"] = g.secretOf(t, g.must(t, "admin", "PUT", "/v1/tokens/sales", `{"name":"X","role":"admin","teams":["sales"]}`))
-	g.must(t, "admin", "POST", "/v1/conversations", `{"id":"c1","inbox":"sms","contact":"kim"}`)
-	after := g.newest()
-	g.must(t, "admin", "PUT", "/v1/conversations/c1/team", `{"team":"care"}`)
-	g.must(t, "admin", "POST", "/v1/conversations", `{"id":"c2","inbox":"sms","contact":"lee"}`) // every filter matches it, which ends the stream
-	last, url := g.newest(), serve(t, g.machine, EventOptions{}).URL+"/v1/events?team=sales&after="+after
+	g := newIntegrationFixture(t)
+	g.mustRequest(t, "admin", "PUT", "/v1/contacts/lee", `{"name":"Lee"}`)
+	g.mustRequest(t, "admin", "PUT", "/v1/teams/care", `{"name":"Care","members":[{"agent":"ben"}]}`)
+	g.secrets["sales"] = g.secretOf(t, g.mustRequest(t, "admin", "PUT", "/v1/tokens/sales", `{"name":"X","role":"admin","teams":["sales"]}`))
+	g.mustRequest(t, "admin", "POST", "/v1/conversations", `{"id":"c1","inbox":"sms","contact":"kim"}`)
+	after := g.newestEventID()
+	g.mustRequest(t, "admin", "PUT", "/v1/conversations/c1/team", `{"team":"care"}`)
+	g.mustRequest(t, "admin", "POST", "/v1/conversations", `{"id":"c2","inbox":"sms","contact":"lee"}`) // every filter matches it, which ends the stream
+	last, url := g.newestEventID(), startEventServer(t, g.fakeCluster, EventOptions{}).URL+"/v1/events?team=sales&after="+after
 	for i, c := range []struct {
 		role, types string
 		want        int
 	}{{"admin", "assignment.changed", 2}, {"sales", "assignment.changed", 1}, {"admin", "conversation.opened,conversation.transferred", 1}} {
-		events := named(watch(t, url+"&types="+c.types, secretHeader, "Bearer "+g.secrets[c.role]).until(last))
+		events := onlyEvents(openStream(t, url+"&types="+c.types, secretHeader, "Bearer "+g.secrets[c.role]).readUntil(last))
 		if len(events) != c.want || c.want == 2 && !strings.Contains(events[0].data, `"team":"care","assignee":"ben","previous_assignee":"ana"`) {
 			t.Errorf("the stream of %s for %s: %v", c.role, c.types, events)
 		}
 		id := fmt.Sprint("hook", i)
-		g.must(t, c.role, "PUT", "/v1/webhooks/"+id, `{"name":"X","url":"https://crm.example.com/","off":true,"team":"sales","types":["`+strings.ReplaceAll(c.types, ",", `","`)+`"]}`)
-		v := g.machine.View(0)
+		g.mustRequest(t, c.role, "PUT", "/v1/webhooks/"+id, `{"name":"X","url":"https://crm.example.com/","off":true,"team":"sales","types":["`+strings.ReplaceAll(c.types, ",", `","`)+`"]}`)
+		v := g.fakeCluster.View(0)
 		row, _ := v.Webhooks.ByID(store.WebhookID(id))
 		from, _ := parsePosition(after)
 		wanted := 0
-		for rec := range v.Records.From(behind(from)) {
+		for rec := range v.Records.From(nextRecordID(from)) {
 			if row.Wants(&rec) {
 				wanted++
 			}
@@ -122,7 +122,7 @@ func TestTeamFilterFollowsATransferOut(t *testing.T) {
 
 // The requests are made in order. No sender runs, so nothing is called.
 func TestWebhookOptionsAndHosts(t *testing.T) {
-	g := newIntegrated(t)
+	g := newIntegrationFixture(t)
 	const hook, hosts = "/v1/webhooks/crm", "/v1/cluster/hosts"
 	const base = `{"name":"CRM","url":"https://crm.example.com/a","inbox":"sms",`
 	for _, c := range []struct {
@@ -159,14 +159,14 @@ func TestWebhookOptionsAndHosts(t *testing.T) {
 		{"admin", "PUT", hosts, `{}`, 200, `"allowed":[]`},
 		{"admin", "GET", hook, "", 200, "host_not_allowed"},
 	} {
-		if r := g.ask(c.role, c.method, c.path, c.body); r.status != c.status || !strings.Contains(r.body, c.says) || strings.Contains(r.body, "sesame") {
+		if r := g.request(c.role, c.method, c.path, c.body); r.status != c.status || !strings.Contains(r.body, c.says) || strings.Contains(r.body, "sesame") {
 			t.Errorf("%s %s %.120s as %s: %d %s", c.method, c.path, c.body, c.role, r.status, r.body)
 		}
 	}
 }
 
 func TestHostsNeedTheOperatorsConsent(t *testing.T) {
-	r := do(newHandler(t, newestMachine(t)), "PUT", "/v1/cluster/hosts", `{"allowed":["crm.example.com"]}`)
+	r := doRequest(newHandler(t, newClusterAtLatestLevel(t)), "PUT", "/v1/cluster/hosts", `{"allowed":["crm.example.com"]}`)
 	if r.status != http.StatusBadRequest || !strings.Contains(r.body, "admin_hosts") {
 		t.Errorf("%d %s", r.status, r.body)
 	}

@@ -119,9 +119,9 @@ func viewBaseline(v *store.State, rec store.Record) *baselineView {
 	if b == nil {
 		return nil
 	}
-	resource := func(noun store.Noun, handle uint32, id string) baselineResource {
-		r, _ := v.Revisions.InForce(store.Subject{Noun: noun, Handle: uint64(handle)}, rec.Seq)
-		return baselineResource{id, viewRevised(v, r)}
+	resource := func(resourceKind store.Noun, handle uint32, id string) baselineResource {
+		r, _ := v.Revisions.InForce(store.Subject{Noun: resourceKind, Handle: uint64(handle)}, rec.Seq)
+		return baselineResource{id, viewRevisionConfiguration(v, r)}
 	}
 	shown := &baselineView{First: b.First, Last: b.Last, WrappingUp: agentIDs(v, b.WrappingUp)}
 	for _, a := range b.Totals {

@@ -18,10 +18,10 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// TestEventsRefusals: what cannot be a stream is a problem like any other.
-func TestEventsRefusals(t *testing.T) {
-	m := newMachine(t)
-	desk(t, m)
+// TestInvalidEventRequests: what cannot be a stream is a problem like any other.
+func TestInvalidEventRequests(t *testing.T) {
+	m := newFakeCluster(t)
+	setUpInboxWithTeam(t, m)
 	h := newHandler(t, m)
 	for query, want := range map[string]string{
 		"after=yesterday":             "400 invalid",
@@ -39,22 +39,22 @@ func TestEventsRefusals(t *testing.T) {
 		"agent=nobody":                "422 unknown_reference",
 		"conversation=nobody":         "422 unknown_reference",
 	} {
-		r := do(h, "GET", "/v1/events?"+query, "")
+		r := doRequest(h, "GET", "/v1/events?"+query, "")
 		if got := fmt.Sprint(r.status, " ", r.code(t)); got != want {
 			t.Errorf("%s: %s, want %s", query, got, want)
 		}
 	}
-	if r := do(h, "GET", "/v1/events", "", "Last-Event-ID", "x"); r.status != 400 || !strings.Contains(r.body, `"header":"Last-Event-ID"`) {
+	if r := doRequest(h, "GET", "/v1/events", "", "Last-Event-ID", "x"); r.status != 400 || !strings.Contains(r.body, `"header":"Last-Event-ID"`) {
 		t.Errorf("Last-Event-ID: %d %s", r.status, r.body)
 	}
-	if r := do(h, "POST", "/v1/events", ""); r.status != 405 {
+	if r := doRequest(h, "POST", "/v1/events", ""); r.status != 405 {
 		t.Errorf("POST: %d", r.status)
 	}
-	if r := do(h, "HEAD", "/v1/events", ""); r.status != 200 || r.body != "" || r.header.Get("Content-Type") != contentEvents {
+	if r := doRequest(h, "HEAD", "/v1/events", ""); r.status != 200 || r.body != "" || r.header.Get("Content-Type") != contentTypeSSE {
 		t.Errorf("HEAD: %d %q %v", r.status, r.body, r.header)
 	}
-	m.fail = trouble{"no_leader", outcomeRejected, time.Second}
-	r := do(h, "GET", "/v1/events?after=900.0", "")
+	m.fail = unavailableError{"no_leader", outcomeRejected, time.Second}
+	r := doRequest(h, "GET", "/v1/events?after=900.0", "")
 	if r.status != 503 || r.code(t) != "no_leader" || r.header.Get("Retry-After") == "" {
 		t.Errorf("an id of the future without a leader: %d %v %s", r.status, r.header, r.body)
 	}
@@ -63,12 +63,12 @@ func TestEventsRefusals(t *testing.T) {
 // TestEventsReset: who asks for what is gone, or never was, is told so, and where
 // the stream goes on.
 func TestEventsReset(t *testing.T) {
-	m := newMachine(t)
-	desk(t, m)
-	server := serve(t, m, EventOptions{})
-	check := func(after, reason string) block {
+	m := newFakeCluster(t)
+	setUpInboxWithTeam(t, m)
+	server := startEventServer(t, m, EventOptions{})
+	check := func(after, reason string) sseMessage {
 		t.Helper()
-		w := watch(t, server.URL+"/v1/events?after="+after)
+		w := openStream(t, server.URL+"/v1/events?after="+after)
 		for {
 			b, ok := w.next()
 			if !ok {
@@ -81,12 +81,12 @@ func TestEventsReset(t *testing.T) {
 			if err := json.Unmarshal([]byte(b.data), &got); b.event != "reset" || err != nil || got.Reason != reason || got.After != after || got.Oldest == nil {
 				t.Fatalf("after %s: %+v", after, b)
 			}
-			m.call(t, opening("after-"+after))
+			m.mustApply(t, openCommand("after-"+after))
 			next, _ := w.next()
 			if next.event == "" {
 				t.Fatalf("after %s: %+v follows the reset", after, next)
 			}
-			if reason == "unknown" && next.id != m.newest() || reason == "too_old" && next.id != *got.Oldest {
+			if reason == "unknown" && next.id != m.newestEventID() || reason == "too_old" && next.id != *got.Oldest {
 				t.Errorf("after %s the stream goes on with %s, the oldest is %s", after, next.id, *got.Oldest)
 			}
 			return b
@@ -94,56 +94,56 @@ func TestEventsReset(t *testing.T) {
 	}
 	check("900.0", "unknown")
 	check("901", "unknown")
-	live := watch(t, server.URL+"/v1/events")
+	live := openStream(t, server.URL+"/v1/events")
 	first, _ := live.next()
-	forgetSome(t, m)
-	live.until(m.newest()) // by then every stream looks at a view without the oldest
+	expireOldestRecords(t, m)
+	live.readUntil(m.newestEventID()) // by then every stream looks at a view without the oldest
 	old := check("3.0", "too_old")
 	check(first.id, "too_old")
 
-	again := watch(t, server.URL+"/v1/events", "Last-Event-ID", old.id)
+	again := openStream(t, server.URL+"/v1/events", "Last-Event-ID", old.id)
 	again.next()
 	if b, _ := again.next(); b.event == "reset" {
 		t.Errorf("the id of a reset leads to another: %+v", b)
 	}
-	if b, _ := watch(t, server.URL+"/v1/events?after=0").next(); b.id != "0.0" {
+	if b, _ := openStream(t, server.URL+"/v1/events?after=0").next(); b.id != "0.0" {
 		t.Errorf("from the beginning: %+v", b)
 	}
 }
 
-// forgetSome writes records until the oldest are gone, and returns the newest
+// expireOldestRecords writes records until the oldest are gone, and returns the newest
 // conversation.
-func forgetSome(t *testing.T, m *machine) (id string) {
+func expireOldestRecords(t *testing.T, m *fakeCluster) (id string) {
 	t.Helper()
 	m.mu.Lock()
 	m.state.Settings.RecordBytes = 1
 	m.mu.Unlock()
 	for i := 0; m.View(0).Forgotten.Segments == 0; i++ {
 		id = fmt.Sprintf("many-%d", i)
-		m.call(t, opening(id))
-		m.call(t, fsm.CloseConversation{Conversation: store.ConversationID(id)})
+		m.mustApply(t, openCommand(id))
+		m.mustApply(t, fsm.CloseConversation{Conversation: store.ConversationID(id)})
 	}
 	return id
 }
 
-// TestEventsForMany: more streams than are woken at once see every event that is for them, in
+// TestEventsReachManyStreams: more streams than are woken at once see every event that is for them, in
 // order, whether they watch all or one agent.
-func TestEventsForMany(t *testing.T) {
-	const streams, openings = 2*listenersAtOnce + 7, 20
-	m := newMachine(t)
-	desk(t, m)
-	server := serve(t, m, EventOptions{})
+func TestEventsReachManyStreams(t *testing.T) {
+	const streams, openings = 2*streamsPerGroup + 7, 20
+	m := newFakeCluster(t)
+	setUpInboxWithTeam(t, m)
+	server := startEventServer(t, m, EventOptions{})
 	before := m.View(0)
 	filters := []string{"types=conversation.opened", "agent=uk", "agent=uk&types=conversation.opened", "notify=chris"}
-	watchers := make([]*watcher, streams)
+	watchers := make([]*streamReader, streams)
 	for i := range watchers {
-		watchers[i] = watch(t, server.URL+"/v1/events?after="+m.newest()+"&"+filters[i%len(filters)])
+		watchers[i] = openStream(t, server.URL+"/v1/events?after="+m.newestEventID()+"&"+filters[i%len(filters)])
 	}
 	for i := range openings {
-		m.call(t, opening(fmt.Sprintf("many-%d", i)))
+		m.mustApply(t, openCommand(fmt.Sprintf("many-%d", i)))
 	}
 	for i := range openings {
-		m.call(t, fsm.CloseConversation{Conversation: store.ConversationID(fmt.Sprintf("many-%d", i))})
+		m.mustApply(t, fsm.CloseConversation{Conversation: store.ConversationID(fmt.Sprintf("many-%d", i))})
 	}
 	now := m.View(0)
 	want := make([][]string, len(filters))
@@ -152,12 +152,12 @@ func TestEventsForMany(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		f, err := newFilter(now, Principal{Name: "agent:chris"}, q)
+		f, err := parseEventFilter(now, Principal{Name: "agent:chris"}, q)
 		if err != nil {
 			t.Fatal(err)
 		}
-		for rec := range now.Records.From(behind(before.Records.Newest())) {
-			if f.wants(rec) {
+		for rec := range now.Records.From(nextRecordID(before.Records.Newest())) {
+			if f.matches(rec) {
 				want[i] = append(want[i], rec.ID.String())
 			}
 		}
@@ -166,14 +166,14 @@ func TestEventsForMany(t *testing.T) {
 		}
 	}
 	for i, w := range watchers {
-		if got, want := w.take(len(want[i%len(filters)])), want[i%len(filters)]; !slices.Equal(got, want) {
+		if got, want := w.nextIDs(len(want[i%len(filters)])), want[i%len(filters)]; !slices.Equal(got, want) {
 			t.Fatalf("stream %d: %v, want %v", i, got, want)
 		}
 	}
 }
 
-// take returns the ids of the next n events.
-func (w *watcher) take(n int) (ids []string) {
+// nextIDs returns the ids of the next n events.
+func (w *streamReader) nextIDs(n int) (ids []string) {
 	for len(ids) < n {
 		b, ok := w.next()
 		if !ok {
@@ -189,8 +189,8 @@ func (w *watcher) take(n int) (ids []string) {
 // TestEventsSlowReader: a client that does not read is dropped, and neither the
 // writes nor another client wait for it.
 func TestEventsSlowReader(t *testing.T) {
-	m := newMachine(t)
-	desk(t, m)
+	m := newFakeCluster(t)
+	setUpInboxWithTeam(t, m)
 	registry := prometheus.NewRegistry()
 	h, err := New(Options{Cluster: m, Registry: registry, Events: EventOptions{Timeout: 2 * time.Second}})
 	if err != nil {
@@ -209,12 +209,12 @@ func TestEventsSlowReader(t *testing.T) {
 	if _, err := io.ReadFull(slow, head); err != nil {
 		t.Fatal(err)
 	}
-	w := watch(t, server.URL+"/v1/events")
+	w := openStream(t, server.URL+"/v1/events")
 	w.next()
 	shown := make(chan int)
 	go func() { shown <- w.count("conversation.opened", 12000) }()
 	for i := range 12000 { // more than the kernel holds for a client
-		m.call(t, opening(fmt.Sprintf("c%d", i)))
+		m.mustApply(t, openCommand(fmt.Sprintf("c%d", i)))
 	}
 	if got := <-shown; got != 12000 {
 		t.Errorf("the other client was shown %d events", got)
@@ -244,24 +244,24 @@ func awaitDropped(t *testing.T, registry *prometheus.Registry) {
 // TestEventsLimit: no more streams than there is room for; a place is free again
 // when its stream has ended.
 func TestEventsLimit(t *testing.T) {
-	server := serve(t, newMachine(t), EventOptions{MaxStreams: 1})
-	first := watch(t, server.URL+"/v1/events")
+	server := startEventServer(t, newFakeCluster(t), EventOptions{MaxStreams: 1})
+	first := openStream(t, server.URL+"/v1/events")
 	first.next()
-	second := watch(t, server.URL+"/v1/events")
-	if second.answer.StatusCode != 429 || second.answer.Header.Get("Retry-After") != "1" {
-		t.Errorf("the second: %s %v", second.answer.Status, second.answer.Header)
+	second := openStream(t, server.URL+"/v1/events")
+	if second.response.StatusCode != 429 || second.response.Header.Get("Retry-After") != "1" {
+		t.Errorf("the second: %s %v", second.response.Status, second.response.Header)
 	}
-	answer, err := http.Get(server.URL + "/v1/agents")
+	result, err := http.Get(server.URL + "/v1/agents")
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer answer.Body.Close()
-	if answer.StatusCode != 200 {
-		t.Errorf("an ordinary request beside them: %s", answer.Status)
+	defer result.Body.Close()
+	if result.StatusCode != 200 {
+		t.Errorf("an ordinary request beside them: %s", result.Status)
 	}
 	first.cancel()
 	for began := time.Now(); ; time.Sleep(time.Millisecond) { //tidy:sleep the server tells nobody that a handler has returned
-		if w := watch(t, server.URL+"/v1/events"); w.answer.StatusCode == 200 {
+		if w := openStream(t, server.URL+"/v1/events"); w.response.StatusCode == 200 {
 			break
 		}
 		if time.Since(began) > eventTimeout {
@@ -273,24 +273,24 @@ func TestEventsLimit(t *testing.T) {
 // TestEventsStop: streams end at once, whole, when the node begins to stop.
 func TestEventsStop(t *testing.T) {
 	stopping := make(chan struct{})
-	server := serve(t, newMachine(t), EventOptions{Stopping: stopping})
-	w := watch(t, server.URL+"/v1/events")
+	server := startEventServer(t, newFakeCluster(t), EventOptions{Stopping: stopping})
+	w := openStream(t, server.URL+"/v1/events")
 	w.next()
 	close(stopping)
 	if _, err := io.ReadAll(w.lines); err != nil {
 		t.Errorf("the stream ended with %v, not in order", err)
 	}
-	if late := watch(t, server.URL+"/v1/events"); late.answer.StatusCode != 503 {
-		t.Errorf("a stream of a node that stops: %s", late.answer.Status)
+	if late := openStream(t, server.URL+"/v1/events"); late.response.StatusCode != 503 {
+		t.Errorf("a stream of a node that stops: %s", late.response.Status)
 	}
 }
 
-// TestEventsOutOfTouch: a node that hears no leader ends its streams rather than
+// TestStreamsEndWithoutLeaderContact: a node that hears no leader ends its streams rather than
 // be silent.
-func TestEventsOutOfTouch(t *testing.T) {
-	m := newMachine(t)
+func TestStreamsEndWithoutLeaderContact(t *testing.T) {
+	m := newFakeCluster(t)
 	m.checks = []Check{{"contact", false, "has not heard from a leader yet", Readiness}}
-	w := watch(t, serve(t, m, EventOptions{Heartbeat: time.Millisecond}).URL+"/v1/events")
+	w := openStream(t, startEventServer(t, m, EventOptions{Heartbeat: time.Millisecond}).URL+"/v1/events")
 	if rest, err := io.ReadAll(w.lines); err != nil || !strings.Contains(string(rest), "lost contact") {
 		t.Errorf("%v %s", err, rest)
 	}
@@ -299,7 +299,7 @@ func TestEventsOutOfTouch(t *testing.T) {
 // TestEventsOutliveRequests: the time that a server gives to ordinary requests is
 // not that of a stream.
 func TestEventsOutliveRequests(t *testing.T) {
-	m := newMachine(t)
+	m := newFakeCluster(t)
 	h, err := New(Options{Cluster: m, Timeout: 20 * time.Millisecond, Events: EventOptions{Heartbeat: 20 * time.Millisecond}})
 	if err != nil {
 		t.Fatal(err)
@@ -309,7 +309,7 @@ func TestEventsOutliveRequests(t *testing.T) {
 	server.Start()
 	defer server.Close()
 	defer server.CloseClientConnections()
-	w := watch(t, server.URL+"/v1/events")
+	w := openStream(t, server.URL+"/v1/events")
 	for range 20 {
 		if _, ok := w.next(); !ok {
 			t.Fatalf("the stream ended after\n%s", w.raw.String())
@@ -320,14 +320,14 @@ func TestEventsOutliveRequests(t *testing.T) {
 // TestEventsFilters: each filter lets through what it names; the id moves on past
 // what it holds back.
 func TestEventsFilters(t *testing.T) {
-	m := newMachine(t)
-	desk(t, m)
-	m.call(t, fsm.PutTeam{ID: "other", Name: "Other"})
-	m.call(t, opening("c1"))
-	m.call(t, opening("c2"))
-	m.call(t, fsm.CloseConversation{Conversation: "c1"})
-	m.call(t, fsm.PutPresence{Agent: "uk", Status: "away"})
-	server := serve(t, m, EventOptions{Heartbeat: time.Millisecond})
+	m := newFakeCluster(t)
+	setUpInboxWithTeam(t, m)
+	m.mustApply(t, fsm.PutTeam{ID: "other", Name: "Other"})
+	m.mustApply(t, openCommand("c1"))
+	m.mustApply(t, openCommand("c2"))
+	m.mustApply(t, fsm.CloseConversation{Conversation: "c1"})
+	m.mustApply(t, fsm.PutPresence{Agent: "uk", Status: "away"})
+	server := startEventServer(t, m, EventOptions{Heartbeat: time.Millisecond})
 	for query, want := range map[string]string{
 		"types=conversation.opened,conversation.closed": "conversation.opened conversation.opened conversation.closed",
 		"team=other":          "team.changed",
@@ -337,7 +337,7 @@ func TestEventsFilters(t *testing.T) {
 		"team=sales&agent=uk": "conversation.opened",
 	} {
 		var got []string
-		for _, b := range named(watch(t, server.URL+"/v1/events?after=0&"+query).until(m.newest())) {
+		for _, b := range onlyEvents(openStream(t, server.URL+"/v1/events?after=0&"+query).readUntil(m.newestEventID())) {
 			got = append(got, b.event)
 		}
 		if strings.Join(got, " ") != want {

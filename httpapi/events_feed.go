@@ -11,14 +11,14 @@ import (
 )
 
 const (
-	// newsPause is the minimum interval between polls of the state. Each poll clones the state,
+	// feedPollInterval is the minimum interval between polls of the state. Each poll clones the state,
 	// which slows later writes slightly, so there are at most 50 per second regardless of load.
-	newsPause = 20 * time.Millisecond
+	feedPollInterval = 20 * time.Millisecond
 
-	// Streams are woken in groups of listenersAtOnce, wakePause apart. Waking thousands at once
+	// Streams are woken in groups of streamsPerGroup, wakePause apart. Waking thousands at once
 	// would stall other requests. At the default stream limit, each event arrives within 200 ms.
 	// With thousands of streams, each write carries about half a second of events.
-	listenersAtOnce = 64
+	streamsPerGroup = 64
 	wakePause       = 20 * time.Millisecond
 
 	// With busyEvents or more in one poll, the pauses are up to doubled, provided that all
@@ -26,10 +26,10 @@ const (
 	busyEvents = 1000
 	busyRound  = time.Second
 
-	// sharedMost limits the records that are read once for all streams. Beyond it, each stream
+	// maxSharedRecords limits the records that are read once for all streams. Beyond it, each stream
 	// reads for itself. A busy cluster produces this many in two seconds, and waking thousands
 	// of streams takes one.
-	sharedMost = 16384
+	maxSharedRecords = 16384
 )
 
 // An eventFeed polls for new events for all of a node's streams, so that they share one view and
@@ -39,34 +39,34 @@ type eventFeed struct {
 
 	mu      sync.Mutex
 	streams int
-	groups  []*listeners
+	groups  []*streamGroup
 	screens map[store.AgentHandle]int // number of streams following each agent
-	newest  *news                     // nil while there is no stream
+	newest  *eventBatch               // nil while there is no stream
 	stop    context.CancelFunc
 }
 
-// A listeners is a group of streams that are woken together.
-type listeners struct {
+// A streamGroup is a group of streams that are woken together.
+type streamGroup struct {
 	streams int
-	newest  *news
+	newest  *eventBatch
 	next    chan struct{} // closed when newest is replaced
 }
 
-// A news is the immutable result of one poll: a view and its new events. A stream holds it only
+// A eventBatch is the immutable result of one poll: a view and its new events. A stream holds it only
 // while copying from it, so a slow client does not pin old views.
-type news struct {
+type eventBatch struct {
 	view   *store.State
 	after  store.RecordID              // events start after this record
 	last   store.RecordID              // and end with this one, the view's newest
-	events []*event                    // nil: too many, so read from the view
+	events []*feedEvent                // nil: too many, so read from the view
 	about  map[store.AgentHandle][]int // indexes into events, by agent
 }
 
-// of yields the events that may match f. Most streams follow one agent and can skip the events
+// candidatesFor yields the events that may match f. Most streams follow one agent and can skip the events
 // of all others.
-func (n *news) of(f *eventFilter) iter.Seq[*event] {
-	return func(yield func(*event) bool) {
-		agent := f.follows()
+func (n *eventBatch) candidatesFor(f *eventFilter) iter.Seq[*feedEvent] {
+	return func(yield func(*feedEvent) bool) {
+		agent := f.followedAgent()
 		if agent == 0 {
 			for _, e := range n.events {
 				if !yield(e) {
@@ -84,10 +84,10 @@ func (n *news) of(f *eventFilter) iter.Seq[*event] {
 }
 
 // add appends a record's event and indexes it.
-func (n *news) add(rec store.Record) {
+func (n *eventBatch) add(rec store.Record) {
 	at := len(n.events)
-	n.events = append(n.events, newEvent(n.view, rec))
-	for agent := range agentsNamed(rec) {
+	n.events = append(n.events, newFeedEvent(n.view, rec))
+	for agent := range agentsInRecord(rec) {
 		if places := n.about[agent]; len(places) == 0 || places[len(places)-1] != at {
 			n.about[agent] = append(places, at)
 		}
@@ -96,30 +96,30 @@ func (n *news) add(rec store.Record) {
 
 // join registers a stream that follows agent, or 0 for none. Call it before now, and call leave
 // with the same agent afterwards.
-func (f *eventFeed) join(agent store.AgentHandle) *listeners {
+func (f *eventFeed) join(agent store.AgentHandle) *streamGroup {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.streams++
 	if f.streams == 1 {
 		ctx, cancel := context.WithCancel(context.Background())
 		v := f.cluster.View(0)
-		f.newest, f.groups, f.stop = &news{view: v, after: v.Records.Newest(), last: v.Records.Newest()}, nil, cancel
+		f.newest, f.groups, f.stop = &eventBatch{view: v, after: v.Records.Newest(), last: v.Records.Newest()}, nil, cancel
 		f.screens = map[store.AgentHandle]int{}
 		go f.run(ctx)
 	}
 	f.screens[agent]++
 	for _, c := range f.groups {
-		if c.streams < listenersAtOnce {
+		if c.streams < streamsPerGroup {
 			c.streams++
 			return c
 		}
 	}
-	c := &listeners{streams: 1, newest: f.newest, next: make(chan struct{})}
+	c := &streamGroup{streams: 1, newest: f.newest, next: make(chan struct{})}
 	f.groups = append(f.groups, c)
 	return c
 }
 
-func (f *eventFeed) leave(c *listeners, agent store.AgentHandle) {
+func (f *eventFeed) leave(c *streamGroup, agent store.AgentHandle) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	c.streams--
@@ -133,8 +133,8 @@ func (f *eventFeed) leave(c *listeners, agent store.AgentHandle) {
 	}
 }
 
-// now returns a group's latest news, and a channel that is closed when it is replaced.
-func (f *eventFeed) now(c *listeners) (*news, <-chan struct{}) {
+// latest returns a group's latest news, and a channel that is closed when it is replaced.
+func (f *eventFeed) latest(c *streamGroup) (*eventBatch, <-chan struct{}) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	return c.newest, c.next
@@ -144,10 +144,10 @@ func (f *eventFeed) now(c *listeners) (*news, <-chan struct{}) {
 func (f *eventFeed) run(ctx context.Context) {
 	for {
 		changed := f.cluster.Changed()
-		if !f.look(ctx, f.cluster.View(0)) {
+		if !f.publishNewEvents(ctx, f.cluster.View(0)) {
 			return
 		}
-		pause(ctx, newsPause)
+		sleepUnlessCanceled(ctx, feedPollInterval)
 		select {
 		case <-changed:
 		case <-ctx.Done():
@@ -156,8 +156,8 @@ func (f *eventFeed) run(ctx context.Context) {
 	}
 }
 
-// look publishes any new events, and reports whether to continue.
-func (f *eventFeed) look(ctx context.Context, v *store.State) bool {
+// publishNewEvents publishes any new events, and reports whether to continue.
+func (f *eventFeed) publishNewEvents(ctx context.Context, v *store.State) bool {
 	f.mu.Lock()
 	before := f.newest
 	f.mu.Unlock()
@@ -168,29 +168,29 @@ func (f *eventFeed) look(ctx context.Context, v *store.State) bool {
 	if newest.Compare(before.last) <= 0 {
 		return true
 	}
-	n := &news{view: v, after: before.last, last: newest, about: map[store.AgentHandle][]int{}}
-	for rec := range v.Records.From(behind(before.last)) {
-		if len(n.events) == sharedMost {
+	n := &eventBatch{view: v, after: before.last, last: newest, about: map[store.AgentHandle][]int{}}
+	for rec := range v.Records.From(nextRecordID(before.last)) {
+		if len(n.events) == maxSharedRecords {
 			n.events = nil
 			break
 		}
 		n.add(rec)
 	}
-	followed, groups := f.followed(n)
+	followed, groups := f.followedEvents(n)
 	for _, at := range followed {
 		n.events[at].prepare()
 	}
-	between := pauseBetween(groups, len(n.events))
-	for i := 0; f.show(ctx, n, i); i++ {
-		pause(ctx, between)
+	between := wakeDelay(groups, len(n.events))
+	for i := 0; f.wakeGroup(ctx, n, i); i++ {
+		sleepUnlessCanceled(ctx, between)
 	}
 	return ctx.Err() == nil
 }
 
-// followed returns the sorted indexes of the events about followed agents, and the number of
+// followedEvents returns the sorted indexes of the events about followed agents, and the number of
 // groups. The feed renders those events itself, in order, which improves memory locality and
 // keeps the stacks of thousands of streams small.
-func (f *eventFeed) followed(n *news) (places []int, groups int) {
+func (f *eventFeed) followedEvents(n *eventBatch) (places []int, groups int) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	for agent, about := range n.about {
@@ -202,16 +202,16 @@ func (f *eventFeed) followed(n *news) (places []int, groups int) {
 	return places, len(f.groups)
 }
 
-// pauseBetween returns the delay between waking two groups.
-func pauseBetween(groups, events int) time.Duration {
+// wakeDelay returns the delay between waking two groups.
+func wakeDelay(groups, events int) time.Duration {
 	if events < busyEvents {
 		return wakePause
 	}
 	return min(max(busyRound/time.Duration(max(groups, 1)), wakePause), 2*wakePause)
 }
 
-// show wakes the group with the given number, and reports whether more groups follow.
-func (f *eventFeed) show(ctx context.Context, n *news, number int) bool {
+// wakeGroup wakes the group with the given number, and reports whether more groups follow.
+func (f *eventFeed) wakeGroup(ctx context.Context, n *eventBatch, number int) bool {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if ctx.Err() != nil {
@@ -224,7 +224,7 @@ func (f *eventFeed) show(ctx context.Context, n *news, number int) bool {
 	return number+1 < len(f.groups)
 }
 
-func pause(ctx context.Context, d time.Duration) {
+func sleepUnlessCanceled(ctx context.Context, d time.Duration) {
 	timer := time.NewTimer(d)
 	defer timer.Stop()
 	select {

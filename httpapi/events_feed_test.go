@@ -8,9 +8,9 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// TestPausesBetweenListeners: only a busy cluster has its screens wait longer, and never so that
+// TestWakeDelayBetweenStreamGroups: only a busy cluster has its screens wait longer, and never so that
 // this makes a round longer than busyRound.
-func TestPausesBetweenListeners(t *testing.T) {
+func TestWakeDelayBetweenStreamGroups(t *testing.T) {
 	for _, c := range []struct {
 		groups, events int
 		want           time.Duration
@@ -20,22 +20,22 @@ func TestPausesBetweenListeners(t *testing.T) {
 		{40, busyEvents, busyRound / 40},
 		{64, busyEvents, wakePause},
 	} {
-		if got := pauseBetween(c.groups, c.events); got != c.want {
+		if got := wakeDelay(c.groups, c.events); got != c.want {
 			t.Errorf("%d groups and %d events: %s, want %s", c.groups, c.events, got, c.want)
 		}
 	}
 }
 
-// TestOnlyFollowedEventsAreMadeAhead, in their order, and no longer when the last screen has gone.
-func TestOnlyFollowedEventsAreMadeAhead(t *testing.T) {
-	feed := &eventFeed{cluster: newMachine(t)}
-	n := &news{about: map[store.AgentHandle][]int{}}
+// TestOnlyFollowedEventsArePrerendered, in their order, and no longer when the last screen has gone.
+func TestOnlyFollowedEventsArePrerendered(t *testing.T) {
+	feed := &eventFeed{cluster: newFakeCluster(t)}
+	n := &eventBatch{about: map[store.AgentHandle][]int{}}
 	for _, agent := range []store.AgentHandle{2, 0, 1, 3, 2} {
 		n.add(store.Record{Agent: agent})
 	}
 	want := func(places ...int) {
 		t.Helper()
-		if got, _ := feed.followed(n); !slices.Equal(got, places) {
+		if got, _ := feed.followedEvents(n); !slices.Equal(got, places) {
 			t.Errorf("events %v are made ahead, want %v", got, places)
 		}
 	}
@@ -50,7 +50,7 @@ func TestOnlyFollowedEventsAreMadeAhead(t *testing.T) {
 
 // TestEventThatCannotBeShown panics in the stream that shows it, and not in the feed.
 func TestEventThatCannotBeShown(t *testing.T) {
-	e := newEvent(nil, store.Record{Conversation: 1}) // without a state
+	e := newFeedEvent(nil, store.Record{Conversation: 1}) // without a state
 	e.prepare()
 	defer func() {
 		if recover() == nil {

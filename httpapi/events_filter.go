@@ -25,91 +25,91 @@ type eventFilter struct {
 	notify       store.AgentHandle // only this agent's stream notifications
 }
 
-// newFilter parses the filters. It rejects unknown ids, because an empty stream would hide the
+// parseEventFilter parses the filters. It rejects unknown ids, because an empty stream would hide the
 // mistake, and resources that p may not see.
-func newFilter(v *store.State, p Principal, q query) (f eventFilter, err error) {
+func parseEventFilter(v *store.State, p Principal, q queryParams) (f eventFilter, err error) {
 	if err := f.readTypes(q); err != nil {
 		return f, err
 	}
-	if f.details, err = detailsOf(v, p, q, f.Assignments); err != nil {
+	if f.details, err = parseIncludeDetails(v, p, q, f.Assignments); err != nil {
 		return f, err
 	}
 	if id, given := q["team"]; given {
 		row, ok := v.Teams.ByID(store.TeamID(id))
 		if f.Team = row.Handle; !ok {
-			return f, unknownFilter(v, "team", "team", id)
+			return f, unknownFilterError(v, "team", "team", id)
 		}
 	}
 	if id, given := q["inbox"]; given {
 		row, ok := v.Inboxes.ByID(store.InboxID(id))
 		if f.Inbox = row.Handle; !ok {
-			return f, unknownFilter(v, "inbox", "inbox", id)
+			return f, unknownFilterError(v, "inbox", "inbox", id)
 		}
 	}
 	if id, given := q["conversation"]; given {
 		row, ok := fsm.EverConversationByID(v, store.ConversationID(id))
 		if f.conversation = row.Handle; !ok || p.token != nil && !p.caller(v).SeesConversation(v, row) {
-			return f, unknownFilter(v, "conversation", "conversation", id)
+			return f, unknownFilterError(v, "conversation", "conversation", id)
 		}
 	}
 	if id, given := q["agent"]; given {
 		row, ok := v.Agents.ByID(store.AgentID(id))
 		if f.agent = row.Handle; !ok {
-			return f, unknownFilter(v, "agent", "agent", id)
+			return f, unknownFilterError(v, "agent", "agent", id)
 		}
 	}
 	if id, given := q["notify"]; given {
 		row, ok := v.Agents.ByID(store.AgentID(id))
 		if f.notify = row.Handle; !ok {
-			return f, unknownFilter(v, "notify", "agent", id)
+			return f, unknownFilterError(v, "notify", "agent", id)
 		}
-		return f, mayLookAt(v, p, row)
+		return f, authorizeAgentAccess(v, p, row)
 	}
 	return f, nil
 }
 
 // readTypes parses a comma-separated list of event types.
-func (f *eventFilter) readTypes(q query) error {
+func (f *eventFilter) readTypes(q queryParams) error {
 	text, given := q["types"]
 	if !given {
 		return nil
 	}
 	for name := range strings.SplitSeq(text, ",") {
 		if !f.AddType(name) {
-			return invalid(inQuery("types", "unknown_value", unknownType(name)))
+			return validationProblem(queryError("types", "unknown_value", describeUnknownType(name)))
 		}
 	}
 	return nil
 }
 
-// unknownType describes a name that is no event type. There are too many types to list them.
-func unknownType(name string) string {
-	says := fmt.Sprintf("unknown event type %q; ", clip(name))
-	if near := nearestOf(name, append(store.EventNames(), store.AssignmentChanged)); near != "" {
-		return says + "did you mean " + near + "? See /manual/event-types"
+// describeUnknownType describes a name that is no event type. There are too many types to list them.
+func describeUnknownType(name string) string {
+	detail := fmt.Sprintf("unknown event type %q; ", truncateInput(name))
+	if near := closestName(name, append(store.EventNames(), store.AssignmentChanged)); near != "" {
+		return detail + "did you mean " + near + "? See /manual/event-types"
 	}
-	return says + "see /manual/event-types"
+	return detail + "see /manual/event-types"
 }
 
-// detailsOf parses include_details, and checks that p may read contacts.
-func detailsOf(v *store.State, p Principal, q query, assignments bool) (bool, error) {
+// parseIncludeDetails parses include_details, and checks that p may read contacts.
+func parseIncludeDetails(v *store.State, p Principal, q queryParams, assignments bool) (bool, error) {
 	switch text, given := q["include_details"]; {
 	case !given || text == "false":
 		return false, nil
 	case text != "true":
-		return false, invalid(inQuery("include_details", "unknown_value", "must be true or false"))
+		return false, validationProblem(queryError("include_details", "unknown_value", "must be true or false"))
 	case !assignments:
-		return false, invalid(inQuery("include_details", "ambiguous", "details are sent only with assignment.changed; add that to types, or omit include_details"))
+		return false, validationProblem(queryError("include_details", "ambiguous", "details are sent only with assignment.changed; add that to types, or omit include_details"))
 	}
 	if r := p.caller(v).Lacks("contacts.read"); r != nil {
-		return false, refused(r, store.IdempotencyKey{})
+		return false, rejectionProblem(r, store.IdempotencyKey{})
 	}
 	return true, nil
 }
 
-// wants reports whether a record matches. The agent filter matches records about the agent, and
+// matches reports whether a record matches. The agent filter matches records about the agent, and
 // decisions that assign to or from the agent.
-func (f *eventFilter) wants(rec store.Record) bool {
+func (f *eventFilter) matches(rec store.Record) bool {
 	return f.Matches(&rec) &&
 		(f.conversation == 0 || rec.Conversation == f.conversation) &&
 		(f.notify == 0 || slices.ContainsFunc(rec.Notices, func(n store.Notice) bool {
@@ -119,11 +119,11 @@ func (f *eventFilter) wants(rec store.Record) bool {
 			rec.Decision != nil && (rec.Decision.Assignee == f.agent || rec.Decision.Before == f.agent))
 }
 
-// follows returns the agent that every matching record names, or 0.
-func (f *eventFilter) follows() store.AgentHandle { return cmp.Or(f.agent, f.notify) }
+// followedAgent returns the agent that every matching record names, or 0.
+func (f *eventFilter) followedAgent() store.AgentHandle { return cmp.Or(f.agent, f.notify) }
 
-// agentsNamed yields the agents whose filters may match rec, possibly with duplicates.
-func agentsNamed(rec store.Record) iter.Seq[store.AgentHandle] {
+// agentsInRecord yields the agents whose filters may match rec, possibly with duplicates.
+func agentsInRecord(rec store.Record) iter.Seq[store.AgentHandle] {
 	return func(yield func(store.AgentHandle) bool) {
 		if !yield(rec.Agent) {
 			return
@@ -139,8 +139,8 @@ func agentsNamed(rec store.Record) iter.Seq[store.AgentHandle] {
 	}
 }
 
-// behind returns the first id that can follow a position.
-func behind(position store.RecordID) store.RecordID {
+// nextRecordID returns the first id that can follow a position.
+func nextRecordID(position store.RecordID) store.RecordID {
 	if position.N == math.MaxUint32 {
 		return store.RecordID{Index: position.Index + 1}
 	}
@@ -148,8 +148,8 @@ func behind(position store.RecordID) store.RecordID {
 	return position
 }
 
-// showPosition is the inverse of parsePosition. The start of the history is "0.0".
-func showPosition(id store.RecordID) string {
+// formatPosition is the inverse of parsePosition. The start of the history is "0.0".
+func formatPosition(id store.RecordID) string {
 	switch {
 	case id.IsZero():
 		return "0.0"
@@ -180,8 +180,8 @@ func parsePosition(text string) (store.RecordID, error) {
 	return store.RecordID{Index: index, N: math.MaxUint32}, nil
 }
 
-// A reset tells a client that it has permanently missed events, and where the stream continues.
-type reset struct {
+// A streamReset tells a client that it has permanently missed events, and where the stream continues.
+type streamReset struct {
 	position store.RecordID
 	view     resetView
 }
@@ -199,7 +199,7 @@ type resetView struct {
 const resetAdvice = "reload your data (GET /v1/conversations, /v1/agents, ...); this stream continues "
 
 // resetTooOld returns nil if all events after position are retained.
-func resetTooOld(v *store.State, position store.RecordID) *reset {
+func resetTooOld(v *store.State, position store.RecordID) *streamReset {
 	if position.IsZero() || !v.Forgotten.Misses(position) {
 		return nil
 	}
@@ -208,11 +208,11 @@ func resetTooOld(v *store.State, position store.RecordID) *reset {
 	if oldest.IsZero() {
 		gone = "all events so far have expired: " + resetAdvice + "with new events"
 	}
-	return &reset{v.Forgotten.Last, resetView{"too_old", showPosition(position), orNull(oldest.String()), gone}}
+	return &streamReset{v.Forgotten.Last, resetView{"too_old", formatPosition(position), orNull(oldest.String()), gone}}
 }
 
 // resetUnknown returns the reset for an id that this cluster cannot have issued.
-func resetUnknown(v *store.State, asked store.RecordID) *reset {
-	return &reset{v.Records.Newest(), resetView{"unknown", showPosition(asked), orNull(v.Records.Oldest().String()),
-		"this cluster has never reached " + showPosition(asked) + " (is it another cluster, or was it restored from a snapshot?): " + resetAdvice + "with new events"}}
+func resetUnknown(v *store.State, requested store.RecordID) *streamReset {
+	return &streamReset{v.Records.Newest(), resetView{"unknown", formatPosition(requested), orNull(v.Records.Oldest().String()),
+		"this cluster has never reached " + formatPosition(requested) + " (is it another cluster, or was it restored from a snapshot?): " + resetAdvice + "with new events"}}
 }

@@ -65,9 +65,9 @@ func viewRouting(v *store.State, r store.Routing) (shown eventRouting) {
 	return shown
 }
 
-// eventProof is what `rondo verify` needs besides. It is present from feature level 6, and only
+// eventVerification is what `rondo verify` needs besides. It is present from feature level 6, and only
 // for callers who can see every event: admins and auditors with an unscoped token.
-type eventProof struct {
+type eventVerification struct {
 	Number uint64 `json:"number,omitempty"` // Counts the cluster's events from 1, without gaps.
 	// The routing configuration after a change to a team, agent, inbox or group. Omitted if the
 	// same command changed the resource again.
@@ -92,8 +92,8 @@ type ownerSource struct {
 	Colleague store.ContactID `json:"colleague,omitempty"` // The id of the contact from whom the owner is derived. Omitted if the saved account names the owner.
 }
 
-func viewProof(v *store.State, rec store.Record) eventProof {
-	shown := eventProof{Number: rec.Number, Configuration: viewConfiguration(v, rec), Baseline: viewBaseline(v, rec), Owner: v.Agents.IDOf(rec.Owner),
+func viewEventVerification(v *store.State, rec store.Record) eventVerification {
+	shown := eventVerification{Number: rec.Number, Configuration: viewConfiguration(v, rec), Baseline: viewBaseline(v, rec), Owner: v.Agents.IDOf(rec.Owner),
 		FeatureLevel: rec.FeatureLevel}
 	if d := rec.Decision; d != nil && (d.Account != 0 || d.Colleague != 0) {
 		shown.OwnerFrom = &ownerSource{v.Accounts.IDOf(d.Account), v.Contacts.IDOf(d.Colleague)}
@@ -104,8 +104,8 @@ func viewProof(v *store.State, rec store.Record) eventProof {
 	return shown
 }
 
-// seesEveryEvent reports whether no event, and no configuration in one, is hidden from the caller.
-func seesEveryEvent(by fsm.Caller) bool {
+// canSeeEveryEvent reports whether no event, and no configuration in one, is hidden from the caller.
+func canSeeEveryEvent(by fsm.Caller) bool {
 	lacks := func(right fsm.Right) bool { return by.Lacks(right) != nil }
 	return by.Unlimited() || by.Agent.Handle == 0 && !slices.ContainsFunc([]fsm.Right{
 		"access.read", "agents.read", "cluster.read", "connectors.read", "contacts.read", "conversations.read",
@@ -172,31 +172,31 @@ func viewConfiguration(v *store.State, rec store.Record) *eventConfiguration {
 	if !ok {
 		return nil
 	}
-	shown := viewRevised(v, r)
+	shown := viewRevisionConfiguration(v, r)
 	if shown != nil {
 		shown.Created = v.Revisions.IsFirst(r)
 	}
 	return shown
 }
 
-func viewRevised(v *store.State, r store.Revision) *eventConfiguration {
+func viewRevisionConfiguration(v *store.State, r store.Revision) *eventConfiguration {
 	switch r.Noun {
 	case store.NounTeam:
-		return configurationOf(r, func(row store.Team) eventConfiguration {
+		return decodeConfiguration(r, func(row store.Team) eventConfiguration {
 			return eventConfiguration{Removed: row.Removed, Team: viewTeamRouting(v, row, r)}
 		})
 	case store.NounAgent:
-		return configurationOf(r, func(row store.Agent) eventConfiguration {
+		return decodeConfiguration(r, func(row store.Agent) eventConfiguration {
 			return eventConfiguration{Removed: row.Removed, Agent: &agentRouting{
 				!row.Pending, orEmpty(row.Languages), orEmpty(row.Regions), orEmpty(row.Skills), viewLimits(row.Limits), viewSkillLevels(row), row.Suspended}}
 		})
 	case store.NounInbox:
-		return configurationOf(r, func(row store.Inbox) eventConfiguration {
+		return decodeConfiguration(r, func(row store.Inbox) eventConfiguration {
 			return eventConfiguration{Removed: row.Removed, Inbox: &inboxRouting{row.Mode.String(), teamName(v, row.Team),
 				viewRoster(v, row.People.Access), viewRoster(v, row.People.Members), viewCapacity(v, row.Capacity)}}
 		})
 	case store.NounGroup:
-		return configurationOf(r, func(row store.Group) eventConfiguration {
+		return decodeConfiguration(r, func(row store.Group) eventConfiguration {
 			return eventConfiguration{Removed: row.Removed, Group: &groupRouting{agentIDs(v, row.Members)}}
 		})
 	default:
@@ -204,7 +204,7 @@ func viewRevised(v *store.State, r store.Revision) *eventConfiguration {
 	}
 }
 
-func configurationOf[V any](r store.Revision, view func(V) eventConfiguration) *eventConfiguration {
+func decodeConfiguration[V any](r store.Revision, view func(V) eventConfiguration) *eventConfiguration {
 	row, err := store.RowOf[V](r)
 	if err != nil {
 		return nil // written by a newer release
@@ -213,7 +213,7 @@ func configurationOf[V any](r store.Revision, view func(V) eventConfiguration) *
 }
 
 func viewTeamRouting(v *store.State, row store.Team, r store.Revision) *teamRouting {
-	team, weights := viewTeamOf(v, row, nil), store.WeightsThen(v, row, r)
+	team, weights := viewTeamWithMembers(v, row, nil), store.WeightsThen(v, row, r)
 	shown := &teamRouting{agentIDs(v, r.RingOrder()), map[store.AgentID]uint32{}, team.Rotation, team.teamRules, team.teamLimits, nil}
 	if row.Zone != nil {
 		for _, o := range row.Zone.Offsets {

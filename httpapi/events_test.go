@@ -25,23 +25,23 @@ import (
 // eventTimeout bounds every wait of these tests.
 const eventTimeout = time.Minute
 
-// A block is one message of a stream as a browser would take it.
-type block struct {
+// A sseMessage is one message of a stream as a browser would take it.
+type sseMessage struct {
 	id, event, data string
 	comment         string
 }
 
-// A watcher reads one stream.
-type watcher struct {
-	t      *testing.T
-	answer *http.Response
-	lines  *bufio.Reader
-	raw    strings.Builder // all that was read
-	cancel context.CancelFunc
+// A streamReader reads one stream.
+type streamReader struct {
+	t        *testing.T
+	response *http.Response
+	lines    *bufio.Reader
+	raw      strings.Builder // all that was read
+	cancel   context.CancelFunc
 }
 
-// watch opens a stream; headers go in pairs.
-func watch(t *testing.T, url string, headers ...string) *watcher {
+// openStream opens a stream; headers go in pairs.
+func openStream(t *testing.T, url string, headers ...string) *streamReader {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(context.Background(), eventTimeout)
 	t.Cleanup(cancel)
@@ -52,16 +52,16 @@ func watch(t *testing.T, url string, headers ...string) *watcher {
 	for i := 0; i < len(headers); i += 2 {
 		r.Header.Set(headers[i], headers[i+1])
 	}
-	answer, err := http.DefaultClient.Do(r)
+	result, err := http.DefaultClient.Do(r)
 	if err != nil {
 		t.Fatal(err)
 	}
-	t.Cleanup(func() { _ = answer.Body.Close() })
-	return &watcher{t: t, answer: answer, lines: bufio.NewReader(answer.Body), cancel: cancel}
+	t.Cleanup(func() { _ = result.Body.Close() })
+	return &streamReader{t: t, response: result, lines: bufio.NewReader(result.Body), cancel: cancel}
 }
 
 // next returns the next block, or false at the end of the stream.
-func (w *watcher) next() (b block, ok bool) {
+func (w *streamReader) next() (b sseMessage, ok bool) {
 	for {
 		line, err := w.lines.ReadString('\n')
 		w.raw.WriteString(line)
@@ -85,8 +85,8 @@ func (w *watcher) next() (b block, ok bool) {
 	}
 }
 
-// until returns the blocks up to the one with this id.
-func (w *watcher) until(id string) (list []block) {
+// readUntil returns the blocks up to the one with this id.
+func (w *streamReader) readUntil(id string) (list []sseMessage) {
 	w.t.Helper()
 	for {
 		b, ok := w.next()
@@ -100,7 +100,7 @@ func (w *watcher) until(id string) (list []block) {
 }
 
 // count reads until it has seen n events of a type, or the stream ends.
-func (w *watcher) count(event string, n int) (seen int) {
+func (w *streamReader) count(event string, n int) (seen int) {
 	for seen < n {
 		b, ok := w.next()
 		if !ok {
@@ -113,12 +113,12 @@ func (w *watcher) count(event string, n int) (seen int) {
 	return seen
 }
 
-// named leaves out what is no event.
-func named(list []block) []block {
-	return slices.DeleteFunc(slices.Clone(list), func(b block) bool { return b.event == "" })
+// onlyEvents leaves out what is no event.
+func onlyEvents(list []sseMessage) []sseMessage {
+	return slices.DeleteFunc(slices.Clone(list), func(b sseMessage) bool { return b.event == "" })
 }
 
-func serve(t *testing.T, c Cluster, o EventOptions) *httptest.Server {
+func startEventServer(t *testing.T, c Cluster, o EventOptions) *httptest.Server {
 	t.Helper()
 	h, err := New(Options{Cluster: c, Events: o})
 	if err != nil {
@@ -130,14 +130,14 @@ func serve(t *testing.T, c Cluster, o EventOptions) *httptest.Server {
 	return server
 }
 
-// call makes a change, which must be accepted.
-func (m *machine) call(t testing.TB, commands ...fsm.Command) {
+// mustApply makes a change, which must be accepted.
+func (m *fakeCluster) mustApply(t testing.TB, commands ...fsm.Command) {
 	t.Helper()
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	var items []fsm.Item
 	for i, c := range commands {
-		items = append(items, fsm.NewItem(c, "agent:mallory", asserted, store.IdempotencyKey{Source: store.KeyMinted, Text: fmt.Sprint(m.state.Index, i)}))
+		items = append(items, fsm.NewItem(c, "agent:mallory", viaAsserted, store.IdempotencyKey{Source: store.KeyMinted, Text: fmt.Sprint(m.state.Index, i)}))
 	}
 	for _, out := range m.apply(items...) {
 		if out.Rejection != nil {
@@ -146,36 +146,36 @@ func (m *machine) call(t testing.TB, commands ...fsm.Command) {
 	}
 }
 
-func (m *machine) newest() string {
+func (m *fakeCluster) newestEventID() string {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	return m.state.Records.Newest().String()
 }
 
-// desk is an inbox with a team of two.
-func desk(t testing.TB, m *machine) {
+// setUpInboxWithTeam is an inbox with a team of two.
+func setUpInboxWithTeam(t testing.TB, m *fakeCluster) {
 	t.Helper()
 	for _, id := range []store.AgentID{"chris", "uk"} {
-		m.call(t, fsm.PutAgent{ID: id, Name: string(id), SortKey: cbor.ByteString(id), Collation: collation.Version}, fsm.PutPresence{Agent: id, Status: "available"})
+		m.mustApply(t, fsm.PutAgent{ID: id, Name: string(id), SortKey: cbor.ByteString(id), Collation: collation.Version}, fsm.PutPresence{Agent: id, Status: "available"})
 	}
-	m.call(t, fsm.PutTeam{ID: "sales", Name: "Sales", Members: []fsm.TeamMember{{Agent: "chris"}, {Agent: "uk"}}},
+	m.mustApply(t, fsm.PutTeam{ID: "sales", Name: "Sales", Members: []fsm.TeamMember{{Agent: "chris"}, {Agent: "uk"}}},
 		fsm.PutInbox{ID: "sms", Name: "SMS", Assignment: fsm.InboxAssignment{Mode: "rotation", Team: "sales"}},
 		fsm.PutContact{ID: "ann", Name: "Ann"})
 }
 
-func opening(id string) fsm.Command {
+func openCommand(id string) fsm.Command {
 	return fsm.OpenConversation{ID: store.ConversationID(id), Inbox: "sms", Contact: "ann"}
 }
 
 // TestEventsGolden: the stream, byte for byte.
 func TestEventsGolden(t *testing.T) {
 	for name, accept := range map[string]string{"events.sse": "", "events.ndjson": "application/x-ndjson"} {
-		m := newMachine(t)
-		desk(t, m)
-		w := watch(t, serve(t, m, EventOptions{}).URL+"/v1/events?after=3.1", "Accept", accept)
-		m.call(t, fsm.ReceiveMessage{Inbox: "sms", ID: "SM1", SentAt: "2026-11-21T08:59:59Z",
+		m := newFakeCluster(t)
+		setUpInboxWithTeam(t, m)
+		w := openStream(t, startEventServer(t, m, EventOptions{}).URL+"/v1/events?after=3.1", "Accept", accept)
+		m.mustApply(t, fsm.ReceiveMessage{Inbox: "sms", ID: "SM1", SentAt: "2026-11-21T08:59:59Z",
 			From: store.Sender{Address: "+1555", Name: "Personal"}, MintedID: "c1", MintedContact: "p1"})
-		m.call(t, fsm.CloseConversation{Conversation: "c1"})
+		m.mustApply(t, fsm.CloseConversation{Conversation: "c1"})
 		for line := ""; !strings.Contains(line, `"conversation.closed"`); {
 			var err error
 			if line, err = w.lines.ReadString('\n'); err != nil {
@@ -197,49 +197,49 @@ func TestEventsGolden(t *testing.T) {
 		if err != nil || got != string(want) {
 			t.Errorf("%s has changed (%v); run scripts/generate and review the diff:\n%s", path, err, firstDifference(got, string(want)))
 		}
-		wantHeaders(t, w.answer, accept)
+		wantHeaders(t, w.response, accept)
 	}
 }
 
-func wantHeaders(t *testing.T, answer *http.Response, accept string) {
+func wantHeaders(t *testing.T, result *http.Response, accept string) {
 	t.Helper()
-	want := map[string]string{"Content-Type": contentEvents, "Cache-Control": "no-store, no-transform", "X-Accel-Buffering": "no"}
+	want := map[string]string{"Content-Type": contentTypeSSE, "Cache-Control": "no-store, no-transform", "X-Accel-Buffering": "no"}
 	if accept != "" {
 		want["Content-Type"] = accept
 	}
 	for name, value := range want {
-		if got := answer.Header.Get(name); got != value {
+		if got := result.Header.Get(name); got != value {
 			t.Errorf("%s: %q, want %q", name, got, value)
 		}
 	}
 }
 
-// A fleet is some nodes that have each applied a part of one log.
-type fleet struct {
-	source *machine
+// A replicaSet is some nodes that have each applied a part of one log.
+type replicaSet struct {
+	source *fakeCluster
 	log    []fsm.Entry
-	nodes  []*lagging
+	nodes  []*laggingReplica
 }
 
-// A lagging node is a Cluster that is behind until it must not be.
-type lagging struct {
-	*machine
-	fleet *fleet
+// A laggingReplica node is a Cluster that is behind until it must not be.
+type laggingReplica struct {
+	*fakeCluster
+	fleet *replicaSet
 }
 
 // Read implements Cluster.
-func (l *lagging) Read(ctx context.Context, stale bool, minIndex uint64) (*store.State, error) {
+func (l *laggingReplica) Read(ctx context.Context, stale bool, minIndex uint64) (*store.State, error) {
 	if !stale {
 		l.follow(len(l.fleet.log))
 	}
-	return l.machine.Read(ctx, true, minIndex)
+	return l.fakeCluster.Read(ctx, true, minIndex)
 }
 
 // advance applies n more entries of the log, if there are.
-func (l *lagging) advance(n int) { l.follow(min(len(l.fleet.log), int(l.View(0).Index)+n)) }
+func (l *laggingReplica) advance(n int) { l.follow(min(len(l.fleet.log), int(l.View(0).Index)+n)) }
 
 // follow applies the log up to n.
-func (l *lagging) follow(n int) {
+func (l *laggingReplica) follow(n int) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	for l.state.Index < uint64(n) {
@@ -251,41 +251,41 @@ func (l *lagging) follow(n int) {
 	l.changed = make(chan struct{})
 }
 
-// newFleet writes a log of several hundred entries, and makes three nodes that
+// newReplicaSet writes a log of several hundred entries, and makes three nodes that
 // know nothing of it yet.
-func newFleet(t *testing.T, random *rand.Rand) *fleet {
+func newReplicaSet(t *testing.T, random *rand.Rand) *replicaSet {
 	t.Helper()
-	f := &fleet{source: &machine{state: store.NewState(), changed: make(chan struct{}), nowMs: 1}}
+	f := &replicaSet{source: &fakeCluster{state: store.NewState(), changed: make(chan struct{}), nowMs: 1}}
 	f.source.note = func(e fsm.Entry) { f.log = append(f.log, e) }
-	f.source.call(t, fsm.BeginTerm{Node: "n1", Term: 1, Semantics: store.Semantics, Collation: collation.Version, ClusterID: "test"})
-	desk(t, f.source)
+	f.source.mustApply(t, fsm.BeginTerm{Node: "n1", Term: 1, Semantics: store.Semantics, Collation: collation.Version, ClusterID: "test"})
+	setUpInboxWithTeam(t, f.source)
 	for i := range 300 {
-		commands := []fsm.Command{opening(fmt.Sprintf("c%d", i))}
+		commands := []fsm.Command{openCommand(fmt.Sprintf("c%d", i))}
 		if random.IntN(2) == 0 {
 			commands = append(commands, fsm.CloseConversation{Conversation: store.ConversationID(fmt.Sprintf("c%d", i))})
 		}
 		if random.IntN(3) == 0 {
 			commands = nil // a fence
 		}
-		f.source.call(t, commands...)
+		f.source.mustApply(t, commands...)
 	}
 	for range 3 {
-		f.nodes = append(f.nodes, &lagging{&machine{state: store.NewState(), changed: make(chan struct{})}, f})
+		f.nodes = append(f.nodes, &laggingReplica{&fakeCluster{state: store.NewState(), changed: make(chan struct{})}, f})
 	}
 	return f
 }
 
-// TestEventsOfTheNewest: a node that has not heard of a conversation yet asks the others
+// TestEventFilterOnLaggingNode: a node that has not heard of a conversation yet asks the others
 // before it says that there is none.
-func TestEventsOfTheNewest(t *testing.T) {
-	f := newFleet(t, rand.New(rand.NewPCG(1, 1)))
+func TestEventFilterOnLaggingNode(t *testing.T) {
+	f := newReplicaSet(t, rand.New(rand.NewPCG(1, 1)))
 	behind, newest := f.nodes[0], ""
 	for row := range f.source.state.Conversations.All() {
 		newest = string(row.ID)
 	}
 	behind.follow(1)
-	server := serve(t, behind, EventOptions{})
-	w := watch(t, server.URL+"/v1/events?after=0&conversation="+newest)
+	server := startEventServer(t, behind, EventOptions{})
+	w := openStream(t, server.URL+"/v1/events?after=0&conversation="+newest)
 	for {
 		if b, ok := w.next(); !ok {
 			t.Fatalf("the stream ended:\n%s", w.raw.String())
@@ -301,7 +301,7 @@ func TestEventsOfTheNewest(t *testing.T) {
 func TestEventsResume(t *testing.T) {
 	for seed := range uint64(4) {
 		random := rand.New(rand.NewPCG(seed, 3))
-		f := newFleet(t, random)
+		f := newReplicaSet(t, random)
 		types, want := "", []string(nil)
 		if seed%2 == 1 {
 			types = "&types=conversation.closed"
@@ -314,13 +314,13 @@ func TestEventsResume(t *testing.T) {
 		var servers []*httptest.Server
 		for _, n := range f.nodes {
 			n.follow(1 + random.IntN(60))
-			servers = append(servers, serve(t, n, EventOptions{Heartbeat: time.Millisecond}))
+			servers = append(servers, startEventServer(t, n, EventOptions{Heartbeat: time.Millisecond}))
 		}
 		var got []string
 		last, cuts := "0", 0
 		for len(got) < len(want) {
 			at := random.IntN(len(servers))
-			w := watch(t, servers[at].URL+"/v1/events?after=0"+types, "Last-Event-ID", last)
+			w := openStream(t, servers[at].URL+"/v1/events?after=0"+types, "Last-Event-ID", last)
 			cuts++
 			f.nodes[at].advance(random.IntN(40))
 			for range 1 + random.IntN(12) {
@@ -351,11 +351,11 @@ func TestEventsResume(t *testing.T) {
 
 // TestEventsAreRecords: what a stream shows agrees with the decision of the API.
 func TestEventsAreRecords(t *testing.T) {
-	m := newMachine(t)
-	desk(t, m)
-	m.call(t, opening("c1"))
-	server := serve(t, m, EventOptions{})
-	list := named(watch(t, server.URL+"/v1/events?after=0").until(m.newest()))
+	m := newFakeCluster(t)
+	setUpInboxWithTeam(t, m)
+	m.mustApply(t, openCommand("c1"))
+	server := startEventServer(t, m, EventOptions{})
+	list := onlyEvents(openStream(t, server.URL+"/v1/events?after=0").readUntil(m.newestEventID()))
 	last := list[len(list)-1]
 	var got struct {
 		ID, Source, Type, Subject string
@@ -371,12 +371,12 @@ func TestEventsAreRecords(t *testing.T) {
 	if got.ID != last.id || got.Type != last.event || got.Source != "/clusters/test" || got.Subject != "conversations/c1" || got.Data.Actor != "agent:mallory" {
 		t.Errorf("%+v", got)
 	}
-	answer, err := http.Get(server.URL + "/v1/decisions/" + last.id)
+	result, err := http.Get(server.URL + "/v1/decisions/" + last.id)
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer answer.Body.Close()
-	decision, err := io.ReadAll(answer.Body)
+	defer result.Body.Close()
+	decision, err := io.ReadAll(result.Body)
 	if err != nil || strings.TrimSpace(string(decision)) != string(got.Data.Decision) {
 		t.Errorf("%v\nevent    %s\ndecision %s", err, got.Data.Decision, decision)
 	}

@@ -9,46 +9,46 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// An event is a record as clients see it. Streams share it, and the first to send it renders it.
-type event struct {
+// An feedEvent is a record as clients see it. Streams share it, and the first to send it renders it.
+type feedEvent struct {
 	record store.Record
 	view   *store.State // at least as new as record
-	text   func() sentEvent
-	brief  func() sentEvent // without eventProof, for callers who cannot see every event
+	text   func() encodedEvent
+	brief  func() encodedEvent // without eventVerification, for callers who cannot see every event
 }
 
-// A sentEvent is an encoded event. Its two forms share memory.
-type sentEvent struct {
+// A encodedEvent is an encoded event. Its two forms share memory.
+type encodedEvent struct {
 	frame []byte // a server-sent event
 	line  []byte // an NDJSON line
 }
 
-// newEvent returns the event for rec. Names are resolved in v, which must be at least as new as
+// newFeedEvent returns the event for rec. Names are resolved in v, which must be at least as new as
 // rec.
-func newEvent(v *store.State, rec store.Record) *event {
-	e := &event{record: rec, view: v}
-	e.text = sync.OnceValue(func() sentEvent { return newSentEvent(viewEvent(v, e.record)) })
-	e.brief = sync.OnceValue(func() sentEvent { return newSentEvent(viewBriefEvent(v, e.record)) })
+func newFeedEvent(v *store.State, rec store.Record) *feedEvent {
+	e := &feedEvent{record: rec, view: v}
+	e.text = sync.OnceValue(func() encodedEvent { return newEncodedEvent(viewEvent(v, e.record)) })
+	e.brief = sync.OnceValue(func() encodedEvent { return newEncodedEvent(viewBriefEvent(v, e.record)) })
 	return e
 }
 
 // prepare renders the event in advance. It swallows a panic so that the node survives. e.text
 // panics again in each stream that sends the event, where the server logs it and ends the
 // stream.
-func (e *event) prepare() {
+func (e *feedEvent) prepare() {
 	defer func() { _ = recover() }()
 	e.text()
 }
 
-func newSentEvent(shown eventView) sentEvent {
-	b := buffers.Get().(*bytes.Buffer)
-	defer release(b)
+func newEncodedEvent(shown eventView) encodedEvent {
+	b := bufferPool.Get().(*bytes.Buffer)
+	defer releaseBuffer(b)
 	b.WriteString("id: " + shown.ID + "\nevent: " + shown.Type + "\ndata: ")
 	jsonAt := b.Len()
-	_ = encodeValue(b, &shown) // cannot fail; see jsonOf
+	_ = encodeValue(b, &shown) // cannot fail; see marshalView
 	b.WriteString("\n\n")
 	frame := bytes.Clone(b.Bytes())
-	return sentEvent{frame, frame[jsonAt : len(frame)-1]}
+	return encodedEvent{frame, frame[jsonAt : len(frame)-1]}
 }
 
 // An eventView is an event in CloudEvents 1.0 format. It contains ids and no personal data,
@@ -58,7 +58,7 @@ type eventView struct {
 	ID          string    `json:"id"`
 	Source      string    `json:"source"`            // The cluster that emitted the event.
 	Type        string    `json:"type"`              // The event type, such as `conversation.opened`.
-	Time        moment    `json:"time"`              // When the event happened, in cluster time.
+	Time        timestamp `json:"time"`              // When the event happened, in cluster time.
 	Subject     *string   `json:"subject,omitempty"` // The event's subject as a path below `/v1`, such as `conversations/c1`.
 	Data        eventData `json:"data"`
 }
@@ -68,20 +68,20 @@ type eventData struct {
 	Seq      uint64 `json:"seq"`      // The sequence number of the command.
 	Actor    string `json:"actor"`    // The actor who caused the event.
 	Asserted bool   `json:"asserted"` // Whether the actor was only asserted, not authenticated.
-	eventThings
-	eventTelling
+	eventResources
+	eventDetails
 	eventRouting
-	eventProof
-	Notices  []noticeView  `json:"notices"` // The agents notified of the event. Each appears once, and the actor never does.
-	Message  *messageView  `json:"message"`
-	Decision *decisionView `json:"decision"` // The decision, as returned by `GET /v1/decisions/{id}`.
+	eventVerification
+	Notices  []notifiedAgentView `json:"notices"` // The agents notified of the event. Each appears once, and the actor never does.
+	Message  *messageView        `json:"message"`
+	Decision *decisionView       `json:"decision"` // The decision, as returned by `GET /v1/decisions/{id}`.
 
 	// The change of assignee. Sent only to subscribers of `assignment.changed`.
 	Assignment *eventAssignment `json:"assignment,omitempty"`
 }
 
-// eventThings are the ids of the resources that an event concerns.
-type eventThings struct {
+// eventResources are the ids of the resources that an event concerns.
+type eventResources struct {
 	Conversation *string `json:"conversation"`
 	Contact      *string `json:"contact"` // The contact's id.
 	Inbox        *string `json:"inbox"`
@@ -98,16 +98,16 @@ type eventThings struct {
 	Account *string `json:"account,omitempty"` // The id of the saved account. Omitted in other events.
 }
 
-// eventTelling is the type-specific details of an event.
-type eventTelling struct {
-	Tags      []string `json:"tags"`       // The tags that were added or removed, or that a conversation was opened with.
-	Refunds   *string  `json:"refunds"`    // The id of the decision whose turn was refunded.
-	From      moment   `json:"from"`       // When a planned presence begins.
-	Until     moment   `json:"until"`      // When a current or planned presence or a wrap-up time ends, or a refund expires.
-	PlannedBy *string  `json:"planned_by"` // The actor who planned the presence that now begins.
-	Merged    *string  `json:"merged"`     // In `contact.merged`, the id of the contact that was merged into this one.
-	Shift     *string  `json:"shift"`      // The name of the shift that began or ended.
-	Priority  *uint8   `json:"priority"`   // The new priority, or the one that a conversation was opened with.
+// eventDetails is the type-specific details of an event.
+type eventDetails struct {
+	Tags      []string  `json:"tags"`       // The tags that were added or removed, or that a conversation was opened with.
+	Refunds   *string   `json:"refunds"`    // The id of the decision whose turn was refunded.
+	From      timestamp `json:"from"`       // When a planned presence begins.
+	Until     timestamp `json:"until"`      // When a current or planned presence or a wrap-up time ends, or a refund expires.
+	PlannedBy *string   `json:"planned_by"` // The actor who planned the presence that now begins.
+	Merged    *string   `json:"merged"`     // In `contact.merged`, the id of the contact that was merged into this one.
+	Shift     *string   `json:"shift"`      // The name of the shift that began or ended.
+	Priority  *uint8    `json:"priority"`   // The new priority, or the one that a conversation was opened with.
 	// How many turns were credited, added to a member's skips, or cancelled. Omitted for a single skip.
 	Turns uint8 `json:"turns,omitempty"`
 	// Whether a service level target was met or breached for a reply after the first. Omitted if false.
@@ -120,60 +120,60 @@ type eventTelling struct {
 	AssignmentMessage *string `json:"assignment_message"`
 }
 
-func viewTelling(v *store.State, rec store.Record) eventTelling {
-	told := eventTelling{Tags: append([]string{}, rec.Tags...), From: momentOf(rec.FromMs), Until: momentOf(rec.UntilMs), PlannedBy: orNull(rec.PlannedBy), Merged: orNull(v.Contacts.IDOf(rec.Other)), Shift: orNull(rec.Shift), Turns: rec.Turns, LaterReply: rec.LaterReply, eventRun: viewEventRun(rec)}
+func viewEventDetails(v *store.State, rec store.Record) eventDetails {
+	reported := eventDetails{Tags: append([]string{}, rec.Tags...), From: formatTimestamp(rec.FromMs), Until: formatTimestamp(rec.UntilMs), PlannedBy: orNull(rec.PlannedBy), Merged: orNull(v.Contacts.IDOf(rec.Other)), Shift: orNull(rec.Shift), Turns: rec.Turns, LaterReply: rec.LaterReply, eventRun: viewEventRun(rec)}
 	if rec.Event == store.ConversationPrioritized {
-		told.Priority = new(rec.Priority)
+		reported.Priority = new(rec.Priority)
 	}
 	if rec.Event == store.ConversationOpened && rec.HasRouting() {
-		told.Priority = new(rec.Routing.Priority)
+		reported.Priority = new(rec.Routing.Priority)
 	}
 	if !rec.Refunds.IsZero() {
 		id := rec.Refunds.String()
-		told.Refunds = &id
+		reported.Refunds = &id
 	}
-	return told
+	return reported
 }
 
 // A messageView is a received message. Its text is never stored.
 type messageView struct {
-	ID     string `json:"id"`
-	SentAt moment `json:"sent_at"` // When the message was sent, according to the channel.
+	ID     string    `json:"id"`
+	SentAt timestamp `json:"sent_at"` // When the message was sent, according to the channel.
 
 	Automatic bool `json:"automatic,omitempty"` // Whether the message was generated automatically.
 }
 
-// sourceOf returns the CloudEvents source of this cluster.
-func sourceOf(v *store.State) string { return "/clusters/" + url.PathEscape(v.ClusterID) }
+// eventSource returns the CloudEvents source of this cluster.
+func eventSource(v *store.State) string { return "/clusters/" + url.PathEscape(v.ClusterID) }
 
 func viewEvent(v *store.State, rec store.Record) eventView {
 	shown := viewBriefEvent(v, rec)
-	shown.Data.eventProof = viewProof(v, rec)
+	shown.Data.eventVerification = viewEventVerification(v, rec)
 	return shown
 }
 
-// viewBriefEvent is viewEvent without eventProof.
+// viewBriefEvent is viewEvent without eventVerification.
 func viewBriefEvent(v *store.State, rec store.Record) eventView {
-	things := eventThings{
+	subjects := eventResources{
 		Conversation: conversationName(v, rec.Conversation), Contact: orNull(v.Contacts.IDOf(rec.Contact)), Inbox: inboxName(v, rec.Inbox),
 		Team: teamName(v, rec.Team), Agent: agentName(v, rec.Agent), Node: orNull(rec.Node), Group: orNull(v.Groups.IDOf(rec.Group)),
 		View: viewName(v, rec.View), Account: orNull(v.Accounts.IDOf(rec.Account)),
 		Schedule: orNull(v.Schedules.IDOf(rec.Schedule)), Rule: ruleName(v, rec.Rule), Webhook: webhookName(v, rec.Webhook),
 	}
 	if rec.Event == store.PresenceChanged || rec.Event == store.PresencePlanned {
-		things.Status = orNull(rec.Status.String())
+		subjects.Status = orNull(rec.Status.String())
 	}
 	shown := eventView{
-		SpecVersion: "1.0", ID: rec.ID.String(), Source: sourceOf(v),
-		Type: rec.Event.String(), Time: momentOf(rec.TimeMs), Subject: things.subject(),
-		Data: eventData{Seq: rec.Seq, Actor: rec.Actor, Asserted: rec.Via == asserted, eventThings: things, eventTelling: viewTelling(v, rec), Notices: viewNotices(v, rec)},
+		SpecVersion: "1.0", ID: rec.ID.String(), Source: eventSource(v),
+		Type: rec.Event.String(), Time: formatTimestamp(rec.TimeMs), Subject: subjects.subject(),
+		Data: eventData{Seq: rec.Seq, Actor: rec.Actor, Asserted: rec.Via == viaAsserted, eventResources: subjects, eventDetails: viewEventDetails(v, rec), Notices: viewNotifiedAgents(v, rec)},
 	}
 	shown.Data.eventRouting = viewEventRouting(v, rec)
 	if text, due := fsm.AssignmentMessage(v, rec); due {
 		shown.Data.AssignmentMessage = &text
 	}
 	if rec.MessageID != "" {
-		shown.Data.Message = &messageView{rec.MessageID, momentOf(rec.SentMs), rec.Automatic}
+		shown.Data.Message = &messageView{rec.MessageID, formatTimestamp(rec.SentMs), rec.Automatic}
 	}
 	if rec.Decision != nil {
 		decision := viewDecision(v, rec)
@@ -183,8 +183,8 @@ func viewBriefEvent(v *store.State, rec store.Record) eventView {
 }
 
 // subject returns the path below /v1 of the most specific resource that the event concerns.
-func (t *eventThings) subject() *string {
-	for _, thing := range []struct {
+func (t *eventResources) subject() *string {
+	for _, subject := range []struct {
 		path string
 		id   *string
 	}{
@@ -192,8 +192,8 @@ func (t *eventThings) subject() *string {
 		{"inboxes/", t.Inbox}, {"teams/", t.Team}, {"cluster/nodes/", t.Node}, {"groups/", t.Group}, {"views/", t.View}, {"schedules/", t.Schedule}, {"rules/", t.Rule}, {"webhooks/", t.Webhook},
 		{"accounts/", t.Account},
 	} {
-		if thing.id != nil {
-			path := thing.path + url.PathEscape(*thing.id)
+		if subject.id != nil {
+			path := subject.path + url.PathEscape(*subject.id)
 			return &path
 		}
 	}

@@ -14,12 +14,12 @@ import (
 )
 
 const (
-	contentEvents = "text/event-stream"
-	contentLines  = "application/x-ndjson"
+	contentTypeSSE    = "text/event-stream"
+	contentTypeNDJSON = "application/x-ndjson"
 )
 
-// An eventWire writes a stream as server-sent events or NDJSON. Output is buffered until flush.
-type eventWire struct {
+// An eventWriter writes a stream as server-sent events or NDJSON. Output is buffered until flush.
+type eventWriter struct {
 	out     http.ResponseWriter
 	control *http.ResponseController
 	index   uint64 // Raft index of the stream's first view
@@ -29,24 +29,24 @@ type eventWire struct {
 	timeout time.Duration // per flush
 }
 
-// newEventWire chooses the format from the Accept header.
-func newEventWire(w http.ResponseWriter, r *http.Request, index uint64, timeout time.Duration) *eventWire {
-	return &eventWire{out: w, control: http.NewResponseController(w), index: index, lines: wantsLines(r), timeout: timeout}
+// newEventWriter chooses the format from the Accept header.
+func newEventWriter(w http.ResponseWriter, r *http.Request, index uint64, timeout time.Duration) *eventWriter {
+	return &eventWriter{out: w, control: http.NewResponseController(w), index: index, lines: acceptsNDJSON(r), timeout: timeout}
 }
 
-// wantsLines reports whether the client accepts NDJSON.
-func wantsLines(r *http.Request) bool {
-	return slices.ContainsFunc(r.Header.Values("Accept"), func(accept string) bool { return strings.Contains(accept, contentLines) })
+// acceptsNDJSON reports whether the client accepts NDJSON.
+func acceptsNDJSON(r *http.Request) bool {
+	return slices.ContainsFunc(r.Header.Values("Accept"), func(accept string) bool { return strings.Contains(accept, contentTypeNDJSON) })
 }
 
-// open sends the header.
-func (w *eventWire) open() {
+// writeHeader sends the header.
+func (w *eventWriter) writeHeader() {
 	// Clear the read deadline of ordinary requests. httptest recorders have none.
 	_ = w.control.SetReadDeadline(time.Time{})
 	h := w.out.Header()
-	h.Set("Content-Type", contentEvents)
+	h.Set("Content-Type", contentTypeSSE)
 	if w.lines {
-		h.Set("Content-Type", contentLines)
+		h.Set("Content-Type", contentTypeNDJSON)
 	}
 	h.Set("Cache-Control", "no-store, no-transform")
 	h.Set("X-Accel-Buffering", "no") // nginx would buffer the events
@@ -65,24 +65,24 @@ type positionLine struct {
 	Text string `json:"text,omitempty"` // The text of a comment.
 }
 
-// id sends the stream's position without an event.
-func (w *eventWire) id(position store.RecordID) {
+// writePosition sends the stream's position without an event.
+func (w *eventWriter) writePosition(position store.RecordID) {
 	if w.lines {
-		w.line(positionLine{Type: "stream.position", ID: showPosition(position)})
+		w.writeLine(positionLine{Type: "stream.position", ID: formatPosition(position)})
 		return
 	}
-	fmt.Fprintf(w.buffer(), "id: %s\n\n", showPosition(position))
+	fmt.Fprintf(w.buffer(), "id: %s\n\n", formatPosition(position))
 }
 
-func (w *eventWire) comment(text string) {
+func (w *eventWriter) writeComment(text string) {
 	if w.lines {
-		w.line(positionLine{Type: "stream.comment", Text: text})
+		w.writeLine(positionLine{Type: "stream.comment", Text: text})
 		return
 	}
 	fmt.Fprintf(w.buffer(), ": %s\n\n", text)
 }
 
-func (w *eventWire) event(text sentEvent) {
+func (w *eventWriter) writeEvent(text encodedEvent) {
 	if w.lines {
 		w.buffer().Write(text.line)
 		return
@@ -90,41 +90,41 @@ func (w *eventWire) event(text sentEvent) {
 	w.buffer().Write(text.frame)
 }
 
-func (w *eventWire) reset(lost *reset) {
+func (w *eventWriter) writeReset(lost *streamReset) {
 	if w.lines {
-		w.line(struct {
+		w.writeLine(struct {
 			Type string `json:"type"`
 			ID   string `json:"id"`
 			resetView
-		}{"stream.reset", showPosition(lost.position), lost.view})
+		}{"stream.reset", formatPosition(lost.position), lost.view})
 		return
 	}
-	fmt.Fprintf(w.buffer(), "id: %s\nevent: reset\ndata: %s\n\n", showPosition(lost.position), jsonOf(lost.view))
+	fmt.Fprintf(w.buffer(), "id: %s\nevent: reset\ndata: %s\n\n", formatPosition(lost.position), marshalView(lost.view))
 }
 
-func (w *eventWire) line(v any) {
-	w.buffer().Write(jsonOf(v))
+func (w *eventWriter) writeLine(v any) {
+	w.buffer().Write(marshalView(v))
 	w.buffer().WriteByte('\n')
 }
 
 // buffer borrows a pooled buffer until the next flush, so that idle streams hold none.
-func (w *eventWire) buffer() *bytes.Buffer {
+func (w *eventWriter) buffer() *bytes.Buffer {
 	if w.unsent == nil {
-		w.unsent = buffers.Get().(*bytes.Buffer)
+		w.unsent = bufferPool.Get().(*bytes.Buffer)
 	}
 	return w.unsent
 }
 
-func (w *eventWire) full() bool { return w.unsent != nil && w.unsent.Len() >= streamBuffer }
+func (w *eventWriter) isFull() bool { return w.unsent != nil && w.unsent.Len() >= streamBuffer }
 
 // flush sends the buffered output. An error means that the client disconnected or is too slow.
-func (w *eventWire) flush() error {
+func (w *eventWriter) flush() error {
 	text := w.unsent
 	if text == nil {
 		return nil
 	}
 	w.unsent = nil
-	defer release(text)
+	defer releaseBuffer(text)
 	if err := w.control.SetWriteDeadline(time.Now().Add(w.timeout)); err != nil && !errors.Is(err, http.ErrNotSupported) {
 		return err
 	}
@@ -134,10 +134,10 @@ func (w *eventWire) flush() error {
 	return w.control.Flush()
 }
 
-// jsonOf encodes a view. It cannot fail, because views contain only strings, numbers and lists.
-func jsonOf(v any) []byte {
-	b := buffers.Get().(*bytes.Buffer)
-	defer release(b)
+// marshalView encodes a view. It cannot fail, because views contain only strings, numbers and lists.
+func marshalView(v any) []byte {
+	b := bufferPool.Get().(*bytes.Buffer)
+	defer releaseBuffer(b)
 	if err := encodeValue(b, v); err != nil {
 		return []byte("null")
 	}

@@ -13,18 +13,18 @@ import (
 
 const explainText = "text"
 
-// explained reports whether the request asks for explanations.
-func (c *call) explained() (bool, error) {
+// wantsExplanations reports whether the request asks for explanations.
+func (c *request) wantsExplanations() (bool, error) {
 	how, given := c.query["explain"]
 	if given && how != explainText {
-		return false, invalid(inQuery("explain", "unknown_value", fmt.Sprintf("%q is not valid; the only value is %s", clip(how), explainText)))
+		return false, validationProblem(queryError("explain", "unknown_value", fmt.Sprintf("%q is not valid; the only value is %s", truncateInput(how), explainText)))
 	}
 	return given, nil
 }
 
-// explainer returns a function that renders decisions, with explanations if requested.
-func (c *call) explainer(v *store.State) (func(store.Record) decisionView, error) {
-	explained, err := c.explained()
+// decisionRenderer returns a function that renders decisions, with explanations if requested.
+func (c *request) decisionRenderer(v *store.State) (func(store.Record) decisionView, error) {
+	explained, err := c.wantsExplanations()
 	if err != nil {
 		return nil, err
 	}

@@ -16,15 +16,15 @@ import (
 )
 
 const (
-	// extenderName is the actor that extends schedules.
-	extenderName = "system:schedule"
+	// extenderActor is the actor that extends schedules.
+	extenderActor = "system:schedule"
 
-	// keepRest is the interval between scans, and keepRetry the delay after a failed proposal.
-	keepRest  = time.Minute
-	keepRetry = 2 * time.Second
+	// extendInterval is the interval between scans, and extendRetry the delay after a failed proposal.
+	extendInterval = time.Minute
+	extendRetry    = 2 * time.Second
 
-	// topUpMs is how much of a horizon may elapse before it is extended.
-	topUpMs = 24 * 3600 * 1000
+	// extendAfterMs is how much of a horizon may elapse before it is extended.
+	extendAfterMs = 24 * 3600 * 1000
 )
 
 // KeepSchedules extends the precomputed horizon of each schedule while this node is the leader.
@@ -32,19 +32,19 @@ const (
 // newer time zone data. Failed proposals are retried. It uses the Cluster, Logger and Timeout of
 // o, and returns when ctx ends. Each node runs it once, in its own goroutine.
 func KeepSchedules(ctx context.Context, o Options, node leaderloop.Node) {
-	leaderloop.Do(ctx, node, leaderloop.Duty{Look: newExtender(o).look})
+	leaderloop.Do(ctx, node, leaderloop.Duty{Look: newScheduleExtender(o).runOnce})
 }
 
-// An extender extends schedule horizons.
-type extender struct {
+// An scheduleExtender extends schedule horizons.
+type scheduleExtender struct {
 	cluster Cluster
 	log     hclog.Logger
 	timeout time.Duration
 	stuck   map[store.ScheduleID]uint64 // revisions with an unknown time zone, so that each is logged once
 }
 
-func newExtender(o Options) *extender {
-	k := &extender{cluster: o.Cluster, log: o.Logger, timeout: o.Timeout, stuck: map[store.ScheduleID]uint64{}}
+func newScheduleExtender(o Options) *scheduleExtender {
+	k := &scheduleExtender{cluster: o.Cluster, log: o.Logger, timeout: o.Timeout, stuck: map[store.ScheduleID]uint64{}}
 	if k.log == nil {
 		k.log = hclog.NewNullLogger()
 	}
@@ -54,18 +54,18 @@ func newExtender(o Options) *extender {
 	return k
 }
 
-// look extends the schedules that are due.
-func (k *extender) look(ctx context.Context) (rest time.Duration) {
-	if k.topUp(ctx, k.cluster.View(0)) {
-		return keepRest
+// runOnce extends the schedules that are due.
+func (k *scheduleExtender) runOnce(ctx context.Context) (rest time.Duration) {
+	if k.extendDue(ctx, k.cluster.View(0)) {
+		return extendInterval
 	}
-	return keepRetry
+	return extendRetry
 }
 
-// topUp proposes the extensions due in v, and reports whether all were accepted.
-func (k *extender) topUp(ctx context.Context, v *store.State) bool {
+// extendDue proposes the extensions due in v, and reports whether all were accepted.
+func (k *scheduleExtender) extendDue(ctx context.Context, v *store.State) bool {
 	for row := range v.Schedules.FromID("") {
-		if !dueForTopUp(row, v.NowMs) {
+		if !needsExtension(row, v.NowMs) {
 			continue
 		}
 		zone, err := hours.Load(row.Zone)
@@ -90,10 +90,10 @@ func (k *extender) topUp(ctx context.Context, v *store.State) bool {
 	return true
 }
 
-// dueForTopUp reports whether a schedule's horizon needs extending. A horizon truncated at
+// needsExtension reports whether a schedule's horizon needs extending. A horizon truncated at
 // fsm.MaxFlips is due only after half its transitions have passed, or it would always be due. A
 // node with older time zone data avoids overwriting a horizon computed with newer data.
-func dueForTopUp(row store.Schedule, nowMs int64) bool {
+func needsExtension(row store.Schedule, nowMs int64) bool {
 	ahead := row.Ahead
 	switch {
 	case ahead.Zones < hours.Version:
@@ -101,18 +101,18 @@ func dueForTopUp(row store.Schedule, nowMs int64) bool {
 	case ahead.Zones > hours.Version && ahead.UntilMs > nowMs+horizon.LengthMs/2:
 		return false
 	default:
-		return ahead.UntilMs < nowMs+horizon.LengthMs-topUpMs && len(ahead.Flips) <= store.MaxFlips/2
+		return ahead.UntilMs < nowMs+horizon.LengthMs-extendAfterMs && len(ahead.Flips) <= store.MaxFlips/2
 	}
 }
 
-func (k *extender) extend(ctx context.Context, command fsm.Command) error {
+func (k *scheduleExtender) extend(ctx context.Context, command fsm.Command) error {
 	key, err := uuid.NewV7()
 	if err != nil {
 		return fmt.Errorf("generate idempotency key: %w", err)
 	}
 	ctx, cancel := context.WithTimeout(context.WithValue(ctx, operatorKey{}, true), k.timeout)
 	defer cancel()
-	item := fsm.NewItem(command, extenderName, "", store.IdempotencyKey{Source: store.KeyMinted, Text: mintedPrefix + key.String()})
+	item := fsm.NewItem(command, extenderActor, "", store.IdempotencyKey{Source: store.KeyMinted, Text: generatedKeyPrefix + key.String()})
 	out, _, err := k.cluster.Propose(ctx, item)
 	if err != nil {
 		return fmt.Errorf("propose schedule extension: %w", err)

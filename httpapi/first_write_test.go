@@ -12,7 +12,7 @@ import (
 )
 
 // A startingNode is at feature level 1 until it first reaches its leader, as in a new cluster.
-type startingNode struct{ *machine }
+type startingNode struct{ *fakeCluster }
 
 func (n startingNode) reachLeader() {
 	n.mu.Lock()
@@ -22,27 +22,27 @@ func (n startingNode) reachLeader() {
 
 func (n startingNode) Read(ctx context.Context, stale bool, minIndex uint64) (*store.State, error) {
 	n.reachLeader()
-	return n.machine.Read(ctx, stale, minIndex)
+	return n.fakeCluster.Read(ctx, stale, minIndex)
 }
 
 func (n startingNode) Propose(ctx context.Context, it fsm.Item) (store.Outcome, uint64, error) {
 	n.reachLeader()
-	return n.machine.Propose(ctx, it)
+	return n.fakeCluster.Propose(ctx, it)
 }
 
 // TestFirstWriteGetsTheCurrentBehaviour although it arrives before the node is ready: its address
 // is stored in normal form, which feature level 1 does not do.
 func TestFirstWriteGetsTheCurrentBehaviour(t *testing.T) {
-	m := newMachine(t)
+	m := newFakeCluster(t)
 	m.age = time.Duration(math.MaxInt64)
 	h, err := New(Options{Cluster: startingNode{m}})
 	if err != nil {
 		t.Fatal(err)
 	}
-	if r := do(h, "PUT", "/v1/contacts/ann", `{"name":"Ann","addresses":["Ann@Example.com"]}`); r.status != 201 {
+	if r := doRequest(h, "PUT", "/v1/contacts/ann", `{"name":"Ann","addresses":["Ann@Example.com"]}`); r.status != 201 {
 		t.Fatalf("%d %s", r.status, r.body)
 	}
-	if r := do(h, "PUT", "/v1/contacts/eve", `{"name":"Eve","addresses":["ann@example.com"]}`); !strings.Contains(r.body, `"address_taken"`) {
+	if r := doRequest(h, "PUT", "/v1/contacts/eve", `{"name":"Eve","addresses":["ann@example.com"]}`); !strings.Contains(r.body, `"address_taken"`) {
 		t.Errorf("the same address in another spelling: %d %s", r.status, r.body)
 	}
 }

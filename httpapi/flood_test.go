@@ -11,21 +11,21 @@ import (
 // A slowBody is a request whose body has begun and does not go on.
 type slowBody struct {
 	rest  *io.PipeWriter
-	reply chan reply
+	reply chan testResponse
 }
 
-// trickle returns once the first byte of the body has been read. A length of -1 is
+// startSlowBody returns once the first byte of the body has been read. A length of -1 is
 // one that is not told.
-func trickle(t *testing.T, h http.Handler, path string, length int64) *slowBody {
+func startSlowBody(t *testing.T, h http.Handler, path string, length int64) *slowBody {
 	t.Helper()
 	body, rest := io.Pipe()
-	s := &slowBody{rest, make(chan reply, 1)}
+	s := &slowBody{rest, make(chan testResponse, 1)}
 	request := httptest.NewRequest("PUT", path, body)
 	request.ContentLength = length
 	go func() {
 		w := httptest.NewRecorder()
 		h.ServeHTTP(w, request)
-		s.reply <- reply{w.Code, w.Header(), w.Body.String()}
+		s.reply <- testResponse{w.Code, w.Header(), w.Body.String()}
 	}()
 	if _, err := rest.Write([]byte(" ")); err != nil {
 		t.Fatal(err)
@@ -34,7 +34,7 @@ func trickle(t *testing.T, h http.Handler, path string, length int64) *slowBody 
 }
 
 // finish sends the rest.
-func (s *slowBody) finish(rest string) reply {
+func (s *slowBody) finish(rest string) testResponse {
 	_, _ = io.WriteString(s.rest, rest)
 	_ = s.rest.Close()
 	return <-s.reply
@@ -43,15 +43,15 @@ func (s *slowBody) finish(rest string) reply {
 // TestSlowBodies: whoever is slow to send has no place in the lane of the others,
 // and is answered when he is done.
 func TestSlowBodies(t *testing.T) {
-	h, err := New(Options{Cluster: newMachine(t), MaxInFlight: 1})
+	h, err := New(Options{Cluster: newFakeCluster(t), MaxInFlight: 1})
 	if err != nil {
 		t.Fatal(err)
 	}
 	var slow []*slowBody
 	for i := range 3 {
-		slow = append(slow, trickle(t, h, fmt.Sprintf("/v1/agents/slow%d", i), 100))
+		slow = append(slow, startSlowBody(t, h, fmt.Sprintf("/v1/agents/slow%d", i), 100))
 	}
-	if r := do(h, "PUT", "/v1/agents/a", `{"name":"A"}`); r.status != 201 {
+	if r := doRequest(h, "PUT", "/v1/agents/a", `{"name":"A"}`); r.status != 201 {
 		t.Errorf("meanwhile: %d %s", r.status, r.body)
 	}
 	for _, s := range slow {
@@ -64,21 +64,21 @@ func TestSlowBodies(t *testing.T) {
 // TestLargeBodies: so many large bodies may be arriving, and small ones come in
 // besides.
 func TestLargeBodies(t *testing.T) {
-	h := newHandler(t, newMachine(t))
+	h := newHandler(t, newFakeCluster(t))
 	var slow []*slowBody
 	for i := range maxLargeBodies {
-		slow = append(slow, trickle(t, h, "/v1/agents/slow", []int64{-1, smallBodyBytes + 1}[i%2]))
+		slow = append(slow, startSlowBody(t, h, "/v1/agents/slow", []int64{-1, smallBodyBytes + 1}[i%2]))
 	}
 	for _, length := range []int64{-1, smallBodyBytes + 1} {
 		request := httptest.NewRequest("PUT", "/v1/agents/a", http.NoBody)
 		request.ContentLength = length
 		w := httptest.NewRecorder()
 		h.ServeHTTP(w, request)
-		if got := (reply{w.Code, w.Header(), w.Body.String()}); got.status != 429 || got.code(t) != "too_busy" || got.header.Get("Retry-After") != "1" {
+		if got := (testResponse{w.Code, w.Header(), w.Body.String()}); got.status != 429 || got.code(t) != "too_busy" || got.header.Get("Retry-After") != "1" {
 			t.Errorf("one more of %d bytes: %d %s", length, got.status, got.body)
 		}
 	}
-	if r := do(h, "PUT", "/v1/agents/a", `{"name":"A"}`); r.status != 201 {
+	if r := doRequest(h, "PUT", "/v1/agents/a", `{"name":"A"}`); r.status != 201 {
 		t.Errorf("a small one: %d %s", r.status, r.body)
 	}
 	for i, s := range slow {
@@ -97,7 +97,7 @@ func TestLargeBodies(t *testing.T) {
 // TestSpareConnection: through a connection that is one too many operators and
 // probes are answered, and everybody else is told to come again.
 func TestSpareConnection(t *testing.T) {
-	h := newHandler(t, newMachine(t))
+	h := newHandler(t, newFakeCluster(t))
 	for _, c := range []struct {
 		method, path string
 		status       int
@@ -116,7 +116,7 @@ func TestSpareConnection(t *testing.T) {
 		request := httptest.NewRequest(c.method, c.path, http.NoBody)
 		w := httptest.NewRecorder()
 		h.ServeHTTP(w, request.WithContext(Spare(request.Context())))
-		got := reply{w.Code, w.Header(), w.Body.String()}
+		got := testResponse{w.Code, w.Header(), w.Body.String()}
 		if got.status != c.status {
 			t.Errorf("%s %s: %d %s, want %d", c.method, c.path, got.status, got.body, c.status)
 			continue

@@ -8,14 +8,14 @@ import (
 )
 
 func TestFormResponseNamesItsLead(t *testing.T) {
-	h := newHandler(t, newestMachine(t))
-	setUp(t, h)
-	r := do(h, "POST", "/v1/inboxes/i/forms", `{"id":"n1","form":"newsletter","from":{"address":"reader@example.com"}}`)
+	h := newHandler(t, newClusterAtLatestLevel(t))
+	setUpTeamAndInbox(t, h)
+	r := doRequest(h, "POST", "/v1/inboxes/i/forms", `{"id":"n1","form":"newsletter","from":{"address":"reader@example.com"}}`)
 	id := regexp.MustCompile(`"decision":null,"blocked":false,"lead":"([^"]+)"`).FindStringSubmatch(r.body)
 	if r.status != http.StatusCreated || id == nil {
 		t.Fatalf("%d %s", r.status, r.body)
 	}
-	lead := do(h, "GET", "/v1/conversations/"+id[1], "").body
+	lead := doRequest(h, "GET", "/v1/conversations/"+id[1], "").body
 	for _, want := range []string{`"kind":"lead"`, `"status":"closed"`, `"reason":"no_rule"`, `"assignee":null`} {
 		if !strings.Contains(lead, want) {
 			t.Errorf("%s lacks %s", lead, want)
@@ -24,10 +24,10 @@ func TestFormResponseNamesItsLead(t *testing.T) {
 }
 
 func TestFormValuesAndIDs(t *testing.T) {
-	h := newHandler(t, newestMachine(t))
-	setUp(t, h)
-	submit := func(members string) reply {
-		return do(h, "POST", "/v1/inboxes/i/forms", `{"form":"demo","from":{"address":"kim@example.com"}`+members+`}`)
+	h := newHandler(t, newClusterAtLatestLevel(t))
+	setUpTeamAndInbox(t, h)
+	submit := func(members string) testResponse {
+		return doRequest(h, "POST", "/v1/inboxes/i/forms", `{"form":"demo","from":{"address":"kim@example.com"}`+members+`}`)
 	}
 	if r := submit(`,"id":7,"fields":{"seats":25,"price":-1.50,"trial":true,"plan":"pro","z":null}`); !strings.Contains(r.body, `{"plan":"pro","price":"-1.50","seats":"25","trial":"true"}`) {
 		t.Errorf("numbers and booleans: %d %s", r.status, r.body)

@@ -8,14 +8,14 @@ import (
 )
 
 func TestEachConnectorShowsItsFirstEventAtOnce(t *testing.T) {
-	p := newProviding(t)
+	p := newConnectorFixture(t)
 	for kind, body := range map[string]string{
 		"telegram": `{"message":{"message_id":1,"text":"Hi","from":{"id":7},"chat":{"id":7}}}`,
 		"twilio":   "MessageSid=SM1&From=%2B15550111&To=%2B15550100&Body=Hi",
 	} {
-		p.connect(t, kind, "")
-		p.want(t, kind, body, 200)
-		for deadline := time.Now().Add(heardNoted / 2); ; time.Sleep(time.Millisecond) { //tidy:sleep polls for the note
+		p.putConnector(t, kind, "")
+		p.wantDeliveryStatus(t, kind, body, 200)
+		for deadline := time.Now().Add(activityFlushInterval / 2); ; time.Sleep(time.Millisecond) { //tidy:sleep polls for the note
 			if c, _ := p.View(0).Connectors.ByID(store.ConnectorID(kind)); c.News.EventMs != 0 {
 				break
 			}

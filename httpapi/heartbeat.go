@@ -10,11 +10,11 @@ import (
 )
 
 var heartbeatRoutes = []route{
-	{beats, "POST", "/v1/heartbeats", "agents.presence", nil, takes[heartbeatsBody, heartbeatsView](beatAll), doc{
+	{kindHeartbeat, "POST", "/v1/heartbeats", "agents.presence", nil, bodyAction[heartbeatsBody, heartbeatsView](postHeartbeats), routeDoc{
 		id: "heartbeats", summary: "Send heartbeats for many agents", tag: "agents",
-		about:    "For gateways that hold agents' connections. Accepts up to 1,000 agents per request. Unknown agents are returned with a null `presence`.",
-		refusals: []store.Reason{store.NotPermitted},
-		call:     "/v1/heartbeats", sent: `{"agents":["mallory"]}`,
+		description: "For gateways that hold agents' connections. Accepts up to 1,000 agents per request. Unknown agents are returned with a null `presence`.",
+		rejections:  []store.Reason{store.NotPermitted},
+		examplePath: "/v1/heartbeats", exampleBody: `{"agents":["mallory"]}`,
 	}},
 }
 
@@ -44,61 +44,61 @@ type heartbeatsView struct {
 	Items []heartbeatView `json:"items"`
 }
 
-// beat handles a single heartbeat.
-func beat(a *api, c *call) (answer, error) {
-	if _, err := read[emptyBody](c, emptyShape); err != nil {
-		return answer{}, err
+// postHeartbeat handles a single heartbeat.
+func postHeartbeat(a *api, c *request) (response, error) {
+	if _, err := decodeBody[emptyBody](c, emptyShape); err != nil {
+		return response{}, err
 	}
 	id := store.AgentID(c.path["id"])
-	v, err := hear(a, c, []store.AgentID{id})
+	v, err := recordHeartbeats(a, c, []store.AgentID{id})
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
 	view := viewHeartbeat(v, id)
 	if view.Presence == nil {
-		return answer{}, absent(v, "agent", string(id))
+		return response{}, notFoundError(v, "agent", string(id))
 	}
-	return show(v, view)
+	return okResponse(v, view)
 }
 
-// beatAll handles many heartbeats. An unknown agent does not fail the request, and is returned
+// postHeartbeats handles many heartbeats. An unknown agent does not fail the request, and is returned
 // without a presence.
-func beatAll(a *api, c *call) (answer, error) {
-	body, err := read[heartbeatsBody](c, heartbeatsShape)
+func postHeartbeats(a *api, c *request) (response, error) {
+	body, err := decodeBody[heartbeatsBody](c, heartbeatsShape)
 	switch {
 	case err != nil:
-		return answer{}, err
+		return response{}, err
 	case len(body.Agents) == 0:
-		return answer{}, invalid(inBody("/agents", "required", "at least one agent is required"))
+		return response{}, validationProblem(bodyError("/agents", "required", "at least one agent is required"))
 	case len(body.Agents) > maxHeartbeats:
-		return answer{}, invalid(inBody("/agents", "too_many", fmt.Sprintf("has %d agents; the limit is %d", len(body.Agents), maxHeartbeats)))
+		return response{}, validationProblem(bodyError("/agents", "too_many", fmt.Sprintf("has %d agents; the limit is %d", len(body.Agents), maxHeartbeats)))
 	}
-	v, err := hear(a, c, body.Agents)
+	v, err := recordHeartbeats(a, c, body.Agents)
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
 	list := heartbeatsView{Items: []heartbeatView{}}
 	for _, id := range body.Agents {
 		list.Items = append(list.Items, viewHeartbeat(v, id))
 	}
-	return show(v, list)
+	return okResponse(v, list)
 }
 
-// hear records heartbeats and returns a view for the response. The local state suffices if it
+// recordHeartbeats records heartbeats and returns a view for the response. The local state suffices if it
 // shows a lease for every agent. Otherwise it may be out of date, so hear performs a regular
 // read.
-func hear(a *api, c *call, ids []store.AgentID) (*store.State, error) {
+func recordHeartbeats(a *api, c *request, ids []store.AgentID) (*store.State, error) {
 	v := a.cluster.View(0)
 	for _, id := range ids {
 		if row, _ := v.Agents.ByID(id); row.Presence.Lease.PeriodMs == 0 {
 			var err error
-			if v, err = a.view(c); err != nil {
+			if v, err = a.readState(c); err != nil {
 				return nil, err
 			}
 			break
 		}
 	}
-	if err := mayBeat(a, c, v, ids); err != nil {
+	if err := authorizeHeartbeats(a, c, v, ids); err != nil {
 		return nil, err
 	}
 	var awaited []store.AgentID
@@ -108,8 +108,8 @@ func hear(a *api, c *call, ids []store.AgentID) (*store.State, error) {
 		if lease.PeriodMs == 0 {
 			continue
 		}
-		if !a.renewer.note(id, time.Duration(lease.PeriodMs)*time.Millisecond) {
-			return nil, tooManyHeld()
+		if !a.renewer.recordHeartbeat(id, time.Duration(lease.PeriodMs)*time.Millisecond) {
+			return nil, tooManyLeasesProblem()
 		}
 		if lease.Awaiting {
 			awaited = append(awaited, id)
@@ -126,30 +126,30 @@ func hear(a *api, c *call, ids []store.AgentID) (*store.State, error) {
 	return v, nil
 }
 
-// mayBeat authorizes heartbeats. Most never reach the log, so Apply cannot do it. Before
+// authorizeHeartbeats authorizes heartbeats. Most never reach the log, so Apply cannot do it. Before
 // rejecting, it checks again with a fresh read, in case the local state is out of date.
-func mayBeat(a *api, c *call, v *store.State, ids []store.AgentID) error {
+func authorizeHeartbeats(a *api, c *request, v *store.State, ids []store.AgentID) error {
 	command := fsm.RenewPresence{Agents: ids}
 	if fsm.Permitted(v, c.principal.Name, c.principal.Via, command) == nil {
 		return nil
 	}
-	v, err := a.view(c)
+	v, err := a.readState(c)
 	if err != nil {
 		return err
 	}
 	if r := fsm.Permitted(v, c.principal.Name, c.principal.Via, command); r != nil {
-		p := refused(r, c.key)
+		p := rejectionProblem(r, c.key)
 		p.index = v.Index
 		return p
 	}
 	return nil
 }
 
-func tooManyHeld() *problem {
+func tooManyLeasesProblem() *problem {
 	p := newProblem(http.StatusTooManyRequests, codeTooBusy, unavailableTitle(codeTooBusy),
-		fmt.Sprintf("this node has reached its limit of heartbeats for %d agents; send them to another node", maxHeld))
+		fmt.Sprintf("this node has reached its limit of heartbeats for %d agents; send them to another node", maxBufferedLeases))
 	p.retryAfter = time.Second
-	p.body.retrial = &retrial{Outcome: outcomeRejected}
+	p.body.retryInfo = &retryInfo{Outcome: outcomeRejected}
 	return p
 }
 
@@ -159,5 +159,5 @@ func viewHeartbeat(v *store.State, id store.AgentID) heartbeatView {
 		return heartbeatView{Agent: id}
 	}
 	presence := viewPresence(v, row)
-	return heartbeatView{Agent: id, Presence: &presence, HeartbeatSeconds: seconds(row.Presence.Lease.PeriodMs / beatsPerLease)}
+	return heartbeatView{Agent: id, Presence: &presence, HeartbeatSeconds: leaseSecondsOrNull(row.Presence.Lease.PeriodMs / heartbeatsPerLease)}
 }

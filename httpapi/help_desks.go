@@ -19,37 +19,37 @@ import (
 
 var helpDeskRoutes = []route{
 	connectorSourcesRoute,
-	{reads, "GET", "/v1/connectors/{id}/agents", "connectors.read", nil, shows[helpDeskView](getHelpDesk), doc{
+	{kindRead, "GET", "/v1/connectors/{id}/agents", "connectors.read", nil, readAction[helpDeskView](getHelpDesk), routeDoc{
 		id: "getHelpDesk", summary: "Match help desk agents",
-		about: "Matches the help desk's accounts to agents by email address, and reports whether its API is reachable. The list can be up to five minutes old.",
-		call:  "/v1/connectors/whatsapp/agents",
+		description: "Matches the help desk's accounts to agents by email address, and reports whether its API is reachable. The list can be up to five minutes old.",
+		examplePath: "/v1/connectors/whatsapp/agents",
 	}},
-	{reads, "GET", "/v1/connectors/{id}/comparison", "connectors.read", nil, shows[comparisonView](getComparison), doc{
+	{kindRead, "GET", "/v1/connectors/{id}/comparison", "connectors.read", nil, readAction[comparisonView](getComparison), routeDoc{
 		id: "compareHelpDesk", summary: "Compare assignments with a help desk",
-		about: "Covers the newest 10,000 conversations that exist in both systems. If the connector's `assignments` setting " +
+		description: "Covers the newest 10,000 conversations that exist in both systems. If the connector's `assignments` setting " +
 			"is `compare`, neither system is changed and the first assignees are compared, which shows how Rondo would " +
 			"have distributed the conversations. If it is `write`, the response lists the conversations whose help desk " +
 			"assignee is not in sync, and why.",
-		call: "/v1/connectors/whatsapp/comparison",
+		examplePath: "/v1/connectors/whatsapp/comparison",
 	}},
 }
 
 // A helpDeskView is a help desk's status and agents.
 type helpDeskView struct {
-	Connector store.ConnectorID `json:"connector"`    // The id of the help desk's connector.
-	Calls     string            `json:"assignments"`  // The connector's assignment mode: `write`, `compare` or `off`.
-	Reason    *string           `json:"reason"`       // The error code if requests to the help desk fail; null if they succeed or none was made.
-	Detail    *string           `json:"detail"`       // A human-readable description of the error, and what to do.
-	FailedAt  moment            `json:"failed_at"`    // When requests began to fail.
-	CaughtAt  moment            `json:"caught_up_at"` // The time up to which missed webhook deliveries have been fetched; null if the provider retries deliveries itself, or none were fetched yet.
-	ListedAt  moment            `json:"listed_at"`    // When the list of accounts last changed; null if it has not been fetched yet.
-	Matched   []matchView       `json:"matched"`      // People who exist in both systems.
-	OnlyThere []deskAgentView   `json:"only_there"`   // Help desk accounts without a matching agent.
-	OnlyHere  []store.AgentID   `json:"only_here"`    // Agents without a help desk account or without an email address.
+	Connector store.ConnectorID  `json:"connector"`    // The id of the help desk's connector.
+	Calls     string             `json:"assignments"`  // The connector's assignment mode: `write`, `compare` or `off`.
+	Reason    *string            `json:"reason"`       // The error code if requests to the help desk fail; null if they succeed or none was made.
+	Detail    *string            `json:"detail"`       // A human-readable description of the error, and what to do.
+	FailedAt  timestamp          `json:"failed_at"`    // When requests began to fail.
+	CaughtAt  timestamp          `json:"caught_up_at"` // The time up to which missed webhook deliveries have been fetched; null if the provider retries deliveries itself, or none were fetched yet.
+	ListedAt  timestamp          `json:"listed_at"`    // When the list of accounts last changed; null if it has not been fetched yet.
+	Matched   []matchedAgentView `json:"matched"`      // People who exist in both systems.
+	OnlyThere []deskAgentView    `json:"only_there"`   // Help desk accounts without a matching agent.
+	OnlyHere  []store.AgentID    `json:"only_here"`    // Agents without a help desk account or without an email address.
 }
 
-// A matchView is an agent matched to a help desk account.
-type matchView struct {
+// A matchedAgentView is an agent matched to a help desk account.
+type matchedAgentView struct {
 	Agent store.AgentID `json:"agent"` // The agent's id in Rondo.
 	ID    string        `json:"id"`    // The account's id in the help desk.
 	Email string        `json:"email"` // The email address that both share.
@@ -62,27 +62,27 @@ type deskAgentView struct {
 	Email *string `json:"email"` // The email address used for matching; null if the account has none.
 }
 
-func connectorOf(a *api, c *call) (*store.State, store.Connector, error) {
-	v, err := a.view(c)
+func connectorFromPath(a *api, c *request) (*store.State, store.Connector, error) {
+	v, err := a.readState(c)
 	if err != nil {
 		return nil, store.Connector{}, err
 	}
 	row, ok := v.Connectors.ByID(store.ConnectorID(c.path["id"]))
-	if !ok || !seesConnector(c, v, row) {
-		return nil, row, absent(v, "connector", c.path["id"])
+	if !ok || !canSeeConnector(c, v, row) {
+		return nil, row, notFoundError(v, "connector", c.path["id"])
 	}
 	return v, row, nil
 }
 
-func getHelpDesk(a *api, c *call) (answer, error) {
-	v, connector, err := connectorOf(a, c)
+func getHelpDesk(a *api, c *request) (response, error) {
+	v, connector, err := connectorFromPath(a, c)
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
 	desk, _ := v.HelpDesks.Get(connector.Handle)
 	view := helpDeskView{
-		Connector: connector.ID, Calls: "off", Reason: orNull(desk.Reason), Detail: orNull(desk.Detail), FailedAt: momentOf(desk.FailedMs), ListedAt: momentOf(desk.HeardMs), CaughtAt: momentOf(desksync.CaughtUpMs(v, connector.Handle)),
-		Matched: []matchView{}, OnlyThere: []deskAgentView{}, OnlyHere: []store.AgentID{},
+		Connector: connector.ID, Calls: "off", Reason: orNull(desk.Reason), Detail: orNull(desk.Detail), FailedAt: formatTimestamp(desk.FailedMs), ListedAt: formatTimestamp(desk.HeardMs), CaughtAt: formatTimestamp(desksync.CaughtUpMs(v, connector.Handle)),
+		Matched: []matchedAgentView{}, OnlyThere: []deskAgentView{}, OnlyHere: []store.AgentID{},
 	}
 	if does := connector.Assignments(); does != "" {
 		view.Calls = does
@@ -97,7 +97,7 @@ func getHelpDesk(a *api, c *call) (answer, error) {
 		email := strings.ToLower(agent.Email)
 		if one, both := there[email]; both {
 			here[email] = true
-			view.Matched = append(view.Matched, matchView{agent.ID, one.ID, one.Email})
+			view.Matched = append(view.Matched, matchedAgentView{agent.ID, one.ID, one.Email})
 		} else {
 			view.OnlyHere = append(view.OnlyHere, agent.ID)
 		}
@@ -107,7 +107,7 @@ func getHelpDesk(a *api, c *call) (answer, error) {
 			view.OnlyThere = append(view.OnlyThere, deskAgentView{one.ID, orNull(one.Name), orNull(one.Email)})
 		}
 	}
-	return show(v, view)
+	return okResponse(v, view)
 }
 
 // ConnectorSecret decrypts the value of a connector's secret that is valid at nowMs. It returns
@@ -117,7 +117,7 @@ func ConnectorSecret(keys *keyring.Keys, connector store.Connector, name string,
 	if len(list) == 0 {
 		return "", nil
 	}
-	text, err := keys.Open(connectorPlace(connector.ID, name), list[0])
+	text, err := keys.Open(connectorSecretContext(connector.ID, name), list[0])
 	if err != nil {
 		return "", fmt.Errorf("decrypt secret %s of connector %s: %w", name, connector.ID, err)
 	}
@@ -127,7 +127,7 @@ func ConnectorSecret(keys *keyring.Keys, connector store.Connector, name string,
 // ConnectorVault returns the store for connectors' rotated refresh tokens.
 func ConnectorVault(keys *keyring.Keys, cluster leaderloop.Proposer) *oauth.Vault {
 	return &oauth.Vault{Cluster: cluster, Seal: func(id store.ConnectorID, name, text string) (store.Sealed, error) {
-		return keys.Seal(connectorPlace(id, name), text)
+		return keys.Seal(connectorSecretContext(id, name), text)
 	}}
 }
 

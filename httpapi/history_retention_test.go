@@ -10,17 +10,17 @@ import (
 
 // The whole history of an idle cluster expires, and every reader says so.
 func TestExpiredHistory(t *testing.T) {
-	m := newMachine(t)
+	m := newFakeCluster(t)
 	m.state.Semantics = store.Semantics
 	h := newHandler(t, m)
-	setUp(t, h)
-	do(h, "POST", "/v1/conversations", `{"id":"e1","inbox":"i","contact":"p"}`)
+	setUpTeamAndInbox(t, h)
+	doRequest(h, "POST", "/v1/conversations", `{"id":"e1","inbox":"i","contact":"p"}`)
 	row, _ := m.View(0).Conversations.ByID("e1")
 	opening, _ := m.View(0).Records.At(row.Opening)
-	if r := do(h, "PUT", "/v1/cluster/history-retention", `{"days":7}`); r.status != 201 || strings.Contains(r.body, `"oldest_at":null`) {
+	if r := doRequest(h, "PUT", "/v1/cluster/history-retention", `{"days":7}`); r.status != 201 || strings.Contains(r.body, `"oldest_at":null`) {
 		t.Fatalf("%d %s", r.status, r.body)
 	}
-	m.pass(8 * 24 * time.Hour)
+	m.advanceTime(8 * 24 * time.Hour)
 	for path, want := range map[string]string{
 		"/v1/cluster/history-retention":        `"days":7,"oldest_at":null`,
 		"/v1/decisions":                        `"truncated":true`,
@@ -29,7 +29,7 @@ func TestExpiredHistory(t *testing.T) {
 		"/v1/conversations/e1/decisions":       `"truncated":true`,
 		"/v1/reports/turns?team=t":             `"kept_since":"`,
 	} {
-		if r := do(h, "GET", path, ""); !strings.Contains(r.body, want) {
+		if r := doRequest(h, "GET", path, ""); !strings.Contains(r.body, want) {
 			t.Errorf("%s: %s, want %s", path, r.body, want)
 		}
 	}

@@ -8,18 +8,18 @@ import (
 )
 
 var holdingsRoutes = []route{
-	{reads, "GET", "/v1/agents/{id}/holdings", "contacts.read", nil, shows[holdingsView](getHoldings), doc{
+	{kindRead, "GET", "/v1/agents/{id}/holdings", "contacts.read", nil, readAction[holdingsView](getHoldings), routeDoc{
 		id: "getHoldings", summary: "List what an agent owns",
-		about: "Counts an agent's accounts, contacts, conversations and leads, and lists the settings that refer to the agent. It also " +
+		description: "Counts an agent's accounts, contacts, conversations and leads, and lists the settings that refer to the agent. It also " +
 			"works after the agent was deleted. To list the items, use `GET /v1/contacts?owner=` and `GET /v1/conversations?assignee=`.",
-		call: "/v1/agents/mallory/holdings",
+		examplePath: "/v1/agents/mallory/holdings",
 	}},
-	{writes, "POST", "/v1/agents/{id}/redistribute", "agents.write", nil, does[fsm.RedistributeAgent](agents.changed), doc{
+	{kindWrite, "POST", "/v1/agents/{id}/redistribute", "agents.write", nil, commandAction[fsm.RedistributeAgent](agentResource.renderChanged), routeDoc{
 		id: "redistributeAgent", summary: "Redistribute an agent's work",
-		about: "Gives the agent's accounts and contacts to a colleague or shares them among a team. Each conversation then goes to its " +
+		description: "Gives the agent's accounts and contacts to a colleague or shares them among a team. Each conversation then goes to its " +
 			"contact's owner, or is requeued if the owner is unavailable or at a limit. It also works after the agent was deleted. " +
 			"If there is much to move, this finishes after the response; see `redistributing` in `GET /v1/agents/{id}/holdings`.",
-		refusals: []store.Reason{store.UnknownReference, store.NotPermitted, store.UpgradeUnfinished},
+		rejections: []store.Reason{store.UnknownReference, store.NotPermitted, store.UpgradeUnfinished},
 	}},
 }
 
@@ -45,14 +45,14 @@ type referenceView struct {
 
 var referenceKinds = []string{"rule", "team_fallback", "team_escalation", "team_supervisor", "inbox_default_assignee", "inbox_bot", "agent_deputy", "token"}
 
-func getHoldings(a *api, c *call) (answer, error) {
-	v, err := a.view(c)
+func getHoldings(a *api, c *request) (response, error) {
+	v, err := a.readState(c)
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
 	agent, ok := store.EverAgent(v, store.AgentID(c.path["id"]))
 	if !ok {
-		return answer{}, absent(v, store.NounAgent.String(), c.path["id"])
+		return response{}, notFoundError(v, store.NounAgent.String(), c.path["id"])
 	}
 	by := c.principal.caller(v)
 	view := holdingsView{Agent: agent.ID, Deleted: agent.Removed, Redistributing: fsm.Redistributing(v, agent.Handle), References: referencesTo(v, by, agent)}
@@ -77,7 +77,7 @@ func getHoldings(a *api, c *call) (answer, error) {
 		}
 	}
 	view.Exact = max(view.Contacts, view.Accounts) < maxUpTo && !more && !rows.Cut()
-	return show(v, view)
+	return okResponse(v, view)
 }
 
 // referencesTo lists the settings that refer to an agent, as far as the caller may read them.
@@ -109,11 +109,11 @@ func referencesTo(v *store.State, by fsm.Caller, agent store.Agent) []referenceV
 	return list
 }
 
-// deletedAgent renders a deleted agent, and warns if no one is taking over their contacts.
-func deletedAgent(d done) (agentView, error) {
-	view, err := agents.changed(d)
+// renderDeletedAgent renders a deleted agent, and warns if no one is taking over their contacts.
+func renderDeletedAgent(d applied) (agentView, error) {
+	view, err := agentResource.renderChanged(d)
 	handle := store.AgentHandle(d.Subject.Handle)
-	if fsm.OwnsContacts(d.view, handle) && !fsm.Redistributing(d.view, handle) {
+	if fsm.OwnsContacts(d.state, handle) && !fsm.Redistributing(d.state, handle) {
 		view.Warnings = append(view.Warnings, warningView{"owns_contacts", "the deleted agent still owns contacts, which are routed as if they had no owner; " +
 			"list them with GET /v1/contacts?owner=" + string(view.ID) + ", and pass them on with POST /v1/agents/" + string(view.ID) + "/redistribute"})
 	}

@@ -31,24 +31,24 @@ type holidaysBody struct {
 
 // A holidaysView is the result of a holiday import.
 type holidaysView struct {
-	Schedule scheduleView  `json:"schedule"` // The current schedule.
-	Imported uint64        `json:"imported"` // The number of dates that the file closes.
-	Closed   []closedView  `json:"closed"`   // The dates that the file closes.
-	Opened   []closedView  `json:"opened"`   // The dates that an earlier import of the file closed and that are now open again.
-	Kept     uint64        `json:"kept"`     // The number of dates left unchanged because they have their own hours.
-	Skipped  []skippedView `json:"skipped"`  // The events that were not imported.
+	Schedule scheduleView       `json:"schedule"` // The current schedule.
+	Imported uint64             `json:"imported"` // The number of dates that the file closes.
+	Closed   []closedDateView   `json:"closed"`   // The dates that the file closes.
+	Opened   []closedDateView   `json:"opened"`   // The dates that an earlier import of the file closed and that are now open again.
+	Kept     uint64             `json:"kept"`     // The number of dates left unchanged because they have their own hours.
+	Skipped  []skippedEventView `json:"skipped"`  // The events that were not imported.
 }
 
-// A closedView is a date that a calendar file closes or used to close.
-type closedView struct {
+// A closedDateView is a date that a calendar file closes or used to close.
+type closedDateView struct {
 	Date string  `json:"date"` // The date.
 	Name *string `json:"name"` // The name of the holiday.
 }
 
-func (v holidaysView) version() uint64 { return v.Schedule.Revision }
+func (v holidaysView) revisionNumber() uint64 { return v.Schedule.Revision }
 
-// A skippedView is a calendar event that was not imported as a holiday.
-type skippedView struct {
+// A skippedEventView is a calendar event that was not imported as a holiday.
+type skippedEventView struct {
 	Line   int     `json:"line"`   // The line of the file where the event starts.
 	Date   *string `json:"date"`   // The event's date; null if it cannot be determined.
 	Name   *string `json:"name"`   // The event's name.
@@ -59,18 +59,18 @@ var holidaysShape = shapeOf[holidaysBody]()
 
 // importHolidays closes a schedule on the all-day events of a calendar file. It works like a
 // PATCH of the exceptions, and retries if the schedule changes concurrently.
-func importHolidays(a *api, c *call) (answer, error) {
+func importHolidays(a *api, c *request) (response, error) {
 	sent := c.body
 	c.fieldErrors = nil
 	if !scan(sent, holidaysShape, &c.fieldErrors) || len(c.fieldErrors) > 0 {
-		return answer{}, invalid(c.fieldErrors[:min(len(c.fieldErrors), maxFieldErrors)]...)
+		return response{}, validationProblem(c.fieldErrors[:min(len(c.fieldErrors), maxFieldErrors)]...)
 	}
 	var body holidaysBody
 	if err := json.Unmarshal(sent, &body); err != nil {
-		return answer{}, invalid(inBody("", "malformed", clip(err.Error())))
+		return response{}, validationProblem(bodyError("", "malformed", truncateInput(err.Error())))
 	}
 	for attempt := 1; ; attempt++ {
-		got, err := takeHolidays(a, c, body)
+		got, err := applyHolidays(a, c, body)
 		var p *problem
 		if attempt == maxAttempts || !errors.As(err, &p) || p.body.Code != string(store.Outdated) {
 			return got, err
@@ -78,19 +78,19 @@ func importHolidays(a *api, c *call) (answer, error) {
 	}
 }
 
-func takeHolidays(a *api, c *call, body holidaysBody) (answer, error) {
-	v, row, err := scheduleNamed(a, c)
+func applyHolidays(a *api, c *request, body holidaysBody) (response, error) {
+	v, row, err := scheduleFromPath(a, c)
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
 	zone, err := hours.Load(row.Zone)
 	if err != nil {
-		return answer{}, fmt.Errorf("import holidays: %w", err)
+		return response{}, fmt.Errorf("import holidays: %w", err)
 	}
 	today := hours.DateOf(zone, v.NowMs)
 	found, err := hours.ReadHolidays(body.ICS, hours.Wish{Zone: zone, First: today, Last: today + holidayDays, Only: body.Only, Except: body.Except})
 	if err != nil {
-		return answer{}, invalid(inBody("/ics", "malformed", err.Error()))
+		return response{}, validationProblem(bodyError("/ics", "malformed", err.Error()))
 	}
 	if v.Semantics < uidsSince {
 		found.UIDs = nil // older nodes cannot read them
@@ -99,52 +99,52 @@ func takeHolidays(a *api, c *call, body holidaysBody) (answer, error) {
 		}
 	}
 	shown := viewSchedule(v, row)
-	view := holidaysView{Schedule: shown, Closed: []closedView{}, Opened: []closedView{}, Skipped: []skippedView{}}
-	exceptions := view.take(shown.Exceptions, found, int32(today))
+	view := holidaysView{Schedule: shown, Closed: []closedDateView{}, Opened: []closedDateView{}, Skipped: []skippedEventView{}}
+	exceptions := view.mergeHolidays(shown.Exceptions, found, int32(today))
 	for _, s := range found.Skipped {
-		said := skippedView{Line: s.Line, Name: orNull(s.Name), Reason: s.Reason}
+		stated := skippedEventView{Line: s.Line, Name: orNull(s.Name), Reason: s.Reason}
 		if s.Date != 0 {
-			said.Date = orNull(dateText(int32(s.Date)))
+			stated.Date = orNull(formatDate(int32(s.Date)))
 		}
-		view.Skipped = append(view.Skipped, said)
+		view.Skipped = append(view.Skipped, stated)
 	}
 	if body.DryRun {
-		return show(v, view)
+		return okResponse(v, view)
 	}
-	if c.body, err = merged(schedules.shape, shown, map[string]any{"exceptions": exceptions}); err != nil {
-		return answer{}, err
+	if c.body, err = patchedBody(scheduleResource.shape, shown, map[string]any{"exceptions": exceptions}); err != nil {
+		return response{}, err
 	}
-	command, err := schedules.read(c)
+	command, err := scheduleResource.decode(c)
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
 	canonical, err := json.Marshal(body)
 	if err != nil {
-		return answer{}, fmt.Errorf("canonicalise request: %w", err)
+		return response{}, fmt.Errorf("canonicalise request: %w", err)
 	}
 	c.amends = fsm.AmendmentOf(string(row.ID), canonical, row.Revision)
-	d, err := schedules.propose(a, c, command)
+	d, err := scheduleResource.propose(a, c, command)
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
-	now, ok := d.view.Schedules.Get(store.ScheduleHandle(d.Subject.Handle))
+	now, ok := d.state.Schedules.Get(store.ScheduleHandle(d.Subject.Handle))
 	if !ok {
-		return answer{}, errLost(d.Subject)
+		return response{}, missingSubjectError(d.Subject)
 	}
-	view.Schedule = viewSchedule(d.view, now)
-	return d.answer(view), nil
+	view.Schedule = viewSchedule(d.state, now)
+	return d.response(view), nil
 }
 
-// take merges the holidays into the current exceptions and records the result in v. It replaces
+// mergeHolidays merges the holidays into the current exceptions and records the result in v. It replaces
 // the dates that the same events closed earlier. Past dates and dates with their own hours are
 // not changed.
-func (v *holidaysView) take(now []exceptionView, found hours.Holidays, today int32) (exceptions []fsm.ScheduleException) {
+func (v *holidaysView) mergeHolidays(now []exceptionView, found hours.Holidays, today int32) (exceptions []fsm.ScheduleException) {
 	uids := make([]string, 0, len(found.UIDs))
 	for _, uid := range found.UIDs {
 		uids = append(uids, storedUID(uid))
 	}
 	slices.Sort(uids)
-	first := dateText(today)
+	first := formatDate(today)
 	at, opened := map[string]int{}, map[string]*string{}
 	for _, e := range now {
 		if e.UID != nil && e.Closed && e.Date >= first {
@@ -153,13 +153,13 @@ func (v *holidaysView) take(now []exceptionView, found hours.Holidays, today int
 				continue
 			}
 		}
-		exceptions = append(exceptions, e.written())
+		exceptions = append(exceptions, e.toCommand())
 		if e.Closed || e.From != nil {
 			at[e.Date] = len(exceptions) - 1
 		}
 	}
 	for _, h := range found.Days {
-		date := dateText(int32(h.Date)) // a holiday overrides any staffing set for the date
+		date := formatDate(int32(h.Date)) // a holiday overrides any staffing set for the date
 		i, known := at[date]
 		switch {
 		case !known:
@@ -171,11 +171,11 @@ func (v *holidaysView) take(now []exceptionView, found hours.Holidays, today int
 			exceptions[i].Name = h.Name
 		}
 		v.Imported++
-		v.Closed = append(v.Closed, closedView{date, orNull(h.Name)})
+		v.Closed = append(v.Closed, closedDateView{date, orNull(h.Name)})
 		delete(opened, date)
 	}
 	for _, date := range slices.Sorted(maps.Keys(opened)) {
-		v.Opened = append(v.Opened, closedView{date, opened[date]})
+		v.Opened = append(v.Opened, closedDateView{date, opened[date]})
 	}
 	return exceptions
 }
@@ -192,18 +192,18 @@ func storedUID(uid string) string {
 	return uid
 }
 
-// written converts an exception to its request form.
-func (e exceptionView) written() fsm.ScheduleException {
+// toCommand converts an exception to its request form.
+func (e exceptionView) toCommand() fsm.ScheduleException {
 	text := func(s *string) string {
 		if s == nil {
 			return ""
 		}
 		return *s
 	}
-	return fsm.ScheduleException{Date: e.Date, Closed: e.Closed, From: text(e.From), To: text(e.To), Name: text(e.Name), UID: text(e.UID), Agents: writtenRoster(e.Agents), Shift: text(e.Shift)}
+	return fsm.ScheduleException{Date: e.Date, Closed: e.Closed, From: text(e.From), To: text(e.To), Name: text(e.Name), UID: text(e.UID), Agents: rosterEntries(e.Agents), Shift: text(e.Shift)}
 }
 
-func writtenRoster(shown []participantView) (roster []fsm.RosterEntry) {
+func rosterEntries(shown []participantView) (roster []fsm.RosterEntry) {
 	for _, p := range shown {
 		if p.Agent != nil {
 			roster = append(roster, fsm.RosterEntry{Agent: store.AgentID(*p.Agent)})

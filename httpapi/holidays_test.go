@@ -9,44 +9,44 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// A takenFile is what the tests look at of an answer.
-type takenFile struct {
+// A holidayImportResult is what the tests look at of an answer.
+type holidayImportResult struct {
 	Schedule struct{ Exceptions []exceptionView }
 	Imported uint64
 	Kept     uint64
-	Closed   []closedView
-	Opened   []closedView
-	Skipped  []skippedView
+	Closed   []closedDateView
+	Opened   []closedDateView
+	Skipped  []skippedEventView
 }
 
-// holidaysOf takes a calendar file and says what became of each date.
-func holidaysOf(t *testing.T, m *machine, body map[string]any) (answer takenFile, says string) {
+// importHolidayFile takes a calendar file and says what became of each date.
+func importHolidayFile(t *testing.T, m *fakeCluster, body map[string]any) (result holidayImportResult, detail string) {
 	t.Helper()
 	data, err := json.Marshal(body)
 	if err != nil {
 		t.Fatal(err)
 	}
-	r := do(newHandler(t, m), "POST", "/v1/schedules/office/holidays", string(data))
-	if err := json.Unmarshal([]byte(r.body), &answer); err != nil || r.status != 200 {
+	r := doRequest(newHandler(t, m), "POST", "/v1/schedules/office/holidays", string(data))
+	if err := json.Unmarshal([]byte(r.body), &result); err != nil || r.status != 200 {
 		t.Fatalf("%v, %d %.300s", err, r.status, r.body)
 	}
 	var list []string
-	for _, e := range answer.Schedule.Exceptions {
-		list = append(list, strings.TrimSpace(e.Date[5:]+" "+e.written().Name))
+	for _, e := range result.Schedule.Exceptions {
+		list = append(list, strings.TrimSpace(e.Date[5:]+" "+e.toCommand().Name))
 	}
-	return answer, strings.Join(list, ", ")
+	return result, strings.Join(list, ", ")
 }
 
 func eventText(uid, date, name string) string {
 	return fmt.Sprintf("BEGIN:VEVENT\nUID:%s\nDTSTART;VALUE=DATE:%s\nSUMMARY:%s\nEND:VEVENT\n", uid, date, name)
 }
 
-// TestHolidaysTakenAgain: what the events of a file closed before is replaced; what people
+// TestHolidayReimport: what the events of a file closed before is replaced; what people
 // wrote and what other files brought stays.
-func TestHolidaysTakenAgain(t *testing.T) {
-	m := newMachine(t)
+func TestHolidayReimport(t *testing.T) {
+	m := newFakeCluster(t)
 	m.state.Semantics = store.Semantics
-	if r := do(newHandler(t, m), "PUT", "/v1/schedules/office", `{"name":"Office","zone":"UTC","exceptions":[{"date":"2027-01-02","closed":true,"name":"ours"},{"date":"2027-05-01","from":"09:00","to":"12:00"}]}`); r.status != 201 {
+	if r := doRequest(newHandler(t, m), "PUT", "/v1/schedules/office", `{"name":"Office","zone":"UTC","exceptions":[{"date":"2027-01-02","closed":true,"name":"ours"},{"date":"2027-05-01","from":"09:00","to":"12:00"}]}`); r.status != 201 {
 		t.Fatal(r.body)
 	}
 	long := strings.Repeat("x", 2*store.MaxUIDBytes)
@@ -55,42 +55,42 @@ func TestHolidaysTakenAgain(t *testing.T) {
 	}
 	first := map[string]any{"ics": file(eventText("eid", "20270309", "Eid"), eventText(long, "20270310", "Long"), eventText("may", "20270501", "May"), eventText("new", "20270102", "New"))}
 	for range 2 { // a file may be taken twice
-		answer, says := holidaysOf(t, m, first)
-		if says != "01-02 New, 05-01, 03-09 Eid, 03-10 Long" || answer.Imported != 3 || answer.Kept != 1 || len(answer.Closed) != 3 || len(answer.Opened) != 0 {
-			t.Fatalf("%s: %+v", says, answer)
+		result, detail := importHolidayFile(t, m, first)
+		if detail != "01-02 New, 05-01, 03-09 Eid, 03-10 Long" || result.Imported != 3 || result.Kept != 1 || len(result.Closed) != 3 || len(result.Opened) != 0 {
+			t.Fatalf("%s: %+v", detail, result)
 		}
 	}
-	if _, says := holidaysOf(t, m, map[string]any{"ics": file(eventText("other", "20270401", "Other"))}); says != "01-02 New, 05-01, 03-09 Eid, 03-10 Long, 04-01 Other" {
-		t.Fatal(says)
+	if _, detail := importHolidayFile(t, m, map[string]any{"ics": file(eventText("other", "20270401", "Other"))}); detail != "01-02 New, 05-01, 03-09 Eid, 03-10 Long, 04-01 Other" {
+		t.Fatal(detail)
 	}
 	moved := map[string]any{"ics": file(eventText("eid", "20270310", "Eid"), eventText(long, "20270311", "Long"), eventText("new", "20270103", "New")), "except": []string{"LONG"}}
 	moved["dry_run"] = true
-	answer, says := holidaysOf(t, m, moved)
-	if says != "01-02 New, 05-01, 03-09 Eid, 03-10 Long, 04-01 Other" || len(answer.Opened) != 1 || answer.Opened[0].Date != "2027-03-09" || len(answer.Closed) != 2 {
-		t.Fatalf("a dry run: %s, %+v", says, answer)
+	result, detail := importHolidayFile(t, m, moved)
+	if detail != "01-02 New, 05-01, 03-09 Eid, 03-10 Long, 04-01 Other" || len(result.Opened) != 1 || result.Opened[0].Date != "2027-03-09" || len(result.Closed) != 2 {
+		t.Fatalf("a dry run: %s, %+v", detail, result)
 	}
 	delete(moved, "dry_run")
-	answer, says = holidaysOf(t, m, moved)
-	if says != "01-02 New, 05-01, 04-01 Other, 01-03 New, 03-10 Eid" || len(answer.Skipped) != 1 || *answer.Skipped[0].Date != "2027-03-11" || *answer.Skipped[0].Name != "Long" {
-		t.Fatalf("%s, %+v", says, answer)
+	result, detail = importHolidayFile(t, m, moved)
+	if detail != "01-02 New, 05-01, 04-01 Other, 01-03 New, 03-10 Eid" || len(result.Skipped) != 1 || *result.Skipped[0].Date != "2027-03-11" || *result.Skipped[0].Name != "Long" {
+		t.Fatalf("%s, %+v", detail, result)
 	}
 }
 
 // TestLargeCalendar: a file of 2 MiB is taken, and no other body may be so large.
 func TestLargeCalendar(t *testing.T) {
-	m := newMachine(t)
-	do(newHandler(t, m), "PUT", "/v1/schedules/office", `{"name":"Office","zone":"UTC"}`)
+	m := newFakeCluster(t)
+	doRequest(newHandler(t, m), "PUT", "/v1/schedules/office", `{"name":"Office","zone":"UTC"}`)
 	meeting := "BEGIN:VEVENT\r\nUID:%05d\r\nDTSTART:20270309T090000Z\r\nRRULE:FREQ=WEEKLY\r\nDESCRIPTION:" + strings.Repeat("agenda ", 30) + "\r\nEND:VEVENT\r\n"
 	var b strings.Builder
 	b.WriteString("BEGIN:VCALENDAR\r\n" + eventText("a", "20270309", "Eid"))
 	for i := 0; b.Len() < 2<<20-400; i++ {
 		fmt.Fprintf(&b, meeting, i)
 	}
-	answer, says := holidaysOf(t, m, map[string]any{"ics": b.String() + "END:VCALENDAR\r\n"})
-	if says != "03-09 Eid" || len(answer.Skipped) < 6000 {
-		t.Errorf("%s, %d skipped", says, len(answer.Skipped))
+	result, detail := importHolidayFile(t, m, map[string]any{"ics": b.String() + "END:VCALENDAR\r\n"})
+	if detail != "03-09 Eid" || len(result.Skipped) < 6000 {
+		t.Errorf("%s, %d skipped", detail, len(result.Skipped))
 	}
-	if r := do(newHandler(t, m), "POST", "/v1/schedules/office/holidays", `{"ics":"`+strings.Repeat("x", maxCalendarBytes)+`"}`); r.status != 413 {
+	if r := doRequest(newHandler(t, m), "POST", "/v1/schedules/office/holidays", `{"ics":"`+strings.Repeat("x", maxCalendarBytes)+`"}`); r.status != 413 {
 		t.Errorf("a larger one: %d %.200s", r.status, r.body)
 	}
 }

@@ -42,18 +42,20 @@ func (h Hosts) accepts(r *http.Request) bool {
 	if checked := len(h.Allowed) > 0 || h.Private && peer.IsLoopback(); !checked {
 		return true
 	}
-	name := plainHost(r.Host)
+	name := normalizeHost(r.Host)
 	if _, err := netip.ParseAddr(name); err == nil || name == "" || name == anyHost || strings.HasSuffix(name, "."+anyHost) {
 		return true // nobody else's DNS decides where these point
 	}
-	named := func(host string) bool { return plainHost(host) == name }
+	named := func(host string) bool { return normalizeHost(host) == name }
 	return slices.ContainsFunc(h.Own, named) || slices.ContainsFunc(h.Allowed, named) ||
 		h.IsProxy != nil && h.IsProxy(peer) ||
 		schemeOf(r) == "https" || // the browser has checked the name against the certificate
-		isDelivery(r.URL.Path) // signed by the provider, and often sent through a tunnel
+		isDeliveryPath(r.URL.Path) // signed by the provider, and often sent through a tunnel
 }
 
-func plainHost(host string) string { return strings.TrimSuffix(strings.ToLower(hostname(host)), ".") }
+func normalizeHost(host string) string {
+	return strings.TrimSuffix(strings.ToLower(hostname(host)), ".")
+}
 
 // maxHostsLogged bounds the unknown names that one process logs, since clients choose them.
 const maxHostsLogged = 20
@@ -69,32 +71,32 @@ type hostGuard struct {
 
 // ServeHTTP implements http.Handler.
 func (g *hostGuard) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	if !g.api.authState.Hosts.accepts(r) {
-		if p := g.refuse(r); p != nil {
-			g.api.refuse(w, r, p)
+	if !g.api.auth.Hosts.accepts(r) {
+		if p := g.rejectUnknownHost(r); p != nil {
+			g.api.rejectUnrouted(w, r, p)
 			return
 		}
 	}
 	g.next.ServeHTTP(w, r)
 }
 
-// refuse decides on an unknown name by the cluster's state.
-func (g *hostGuard) refuse(r *http.Request) *problem {
-	authState, name := g.api.authState, clip(plainHost(r.Host))
+// rejectUnknownHost decides on an unknown name by the cluster's state.
+func (g *hostGuard) rejectUnknownHost(r *http.Request) *problem {
+	authState, name := g.api.auth, truncateInput(normalizeHost(r.Host))
 	lenient := func(v *store.State) bool { return len(authState.Hosts.Allowed) == 0 && AcceptsAnyHost(v) }
 	v := authState.view()
-	if !authState.controlled() && !lenient(v) {
-		v = authState.certain() // a node that is catching up may not have seen access control start
+	if !authState.isAccessControlled() && !lenient(v) {
+		v = authState.linearizableState() // a node that is catching up may not have seen access control start
 	}
 	switch {
-	case authState.controlled():
+	case authState.isAccessControlled():
 		return nil
 	case lenient(v):
 		g.logOnce(name)
 		return nil
 	case v.FoundedAt == 0 && len(authState.Hosts.Allowed) == 0:
 		p := newProblem(http.StatusServiceUnavailable, "not_ready", unavailableTitle("not_ready"), "this node has not received the cluster's state yet; retry in a moment")
-		p.retryAfter, p.body.retrial = time.Second, &retrial{Outcome: outcomeRejected}
+		p.retryAfter, p.body.retryInfo = time.Second, &retryInfo{Outcome: outcomeRejected}
 		return p
 	}
 	return newProblem(http.StatusForbidden, "host_not_allowed", "Host name not allowed", fmt.Sprintf(

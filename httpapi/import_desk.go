@@ -11,22 +11,22 @@ import (
 // does the work. These routes start it, stop it and report its progress.
 
 var importRoutes = []route{
-	{writes, "POST", "/v1/connectors/{id}/import", "connectors.write", nil, does[fsm.ImportDesk](changedImport), doc{
+	{kindWrite, "POST", "/v1/connectors/{id}/import", "connectors.write", nil, commandAction[fsm.ImportDesk](renderImport), routeDoc{
 		id: "importHelpDesk", summary: "Start a help desk import", tag: "connectors",
-		about: "Imports the help desk's open conversations with their assignees, who are matched by email address. Nothing is " +
+		description: "Imports the help desk's open conversations with their assignees, who are matched by email address. Nothing is " +
 			"written to the help desk, no customer is notified, and no turn is used. Returns immediately; use GET to " +
 			"follow the progress. A repeated import adds new conversations and leaves the rest unchanged.",
-		refusals: []store.Reason{store.CallsPaused, store.NotPermitted, store.UpgradeUnfinished},
+		rejections: []store.Reason{store.CallsPaused, store.NotPermitted, store.UpgradeUnfinished},
 	}},
-	{reads, "GET", "/v1/connectors/{id}/import", "connectors.read", nil, shows[importView](getImport), doc{
+	{kindRead, "GET", "/v1/connectors/{id}/import", "connectors.read", nil, readAction[importView](getImport), routeDoc{
 		id: "getHelpDeskImport", summary: "Get help desk import progress", tag: "connectors",
-		about: "Returns the most recent import.",
-		call:  "/v1/connectors/whatsapp/import",
+		description: "Returns the most recent import.",
+		examplePath: "/v1/connectors/whatsapp/import",
 	}},
-	{writes, "DELETE", "/v1/connectors/{id}/import", "connectors.write", nil, does[fsm.StopImport](changedImport), doc{
+	{kindWrite, "DELETE", "/v1/connectors/{id}/import", "connectors.write", nil, commandAction[fsm.StopImport](renderImport), routeDoc{
 		id: "stopHelpDeskImport", summary: "Stop a help desk import", tag: "connectors",
-		about:    "Conversations that were already imported are kept. The next import adds the rest.",
-		refusals: []store.Reason{store.NotPermitted, store.UpgradeUnfinished},
+		description: "Conversations that were already imported are kept. The next import adds the rest.",
+		rejections:  []store.Reason{store.NotPermitted, store.UpgradeUnfinished},
 	}},
 }
 
@@ -36,8 +36,8 @@ type importView struct {
 	Running   bool              `json:"running"`    // Whether the import is in progress.
 	DryRun    bool              `json:"dry_run"`    // Whether the import only counts conversations.
 	ShareOut  bool              `json:"share_out"`  // Whether unassigned conversations are assigned by rotation.
-	BeganMs   moment            `json:"began_at"`   // When the import started; null if there has been none.
-	EndedMs   moment            `json:"ended_at"`   // When the import ended; null while it is in progress.
+	BeganMs   timestamp         `json:"began_at"`   // When the import started; null if there has been none.
+	EndedMs   timestamp         `json:"ended_at"`   // When the import ended; null while it is in progress.
 	Stopped   bool              `json:"stopped"`    // Whether the import stopped early.
 	Found     uint64            `json:"found"`      // The number of open conversations found so far.
 	Counts    importCounts      `json:"counts"`     // The number of conversations per result. In a dry run, the expected results.
@@ -64,17 +64,17 @@ type importShare struct {
 	Conversations uint32         `json:"conversations"` // The number of open conversations.
 }
 
-func getImport(a *api, c *call) (answer, error) {
-	v, connector, err := connectorOf(a, c)
+func getImport(a *api, c *request) (response, error) {
+	v, connector, err := connectorFromPath(a, c)
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
-	return show(v, viewImport(v, connector))
+	return okResponse(v, viewImport(v, connector))
 }
 
-func changedImport(d done) (importView, error) {
-	connector, _ := d.view.Connectors.Get(store.ConnectorHandle(d.Subject.Handle))
-	return viewImport(d.view, connector), nil
+func renderImport(d applied) (importView, error) {
+	connector, _ := d.state.Connectors.Get(store.ConnectorHandle(d.Subject.Handle))
+	return viewImport(d.state, connector), nil
 }
 
 func viewImport(v *store.State, connector store.Connector) importView {
@@ -85,7 +85,7 @@ func viewImport(v *store.State, connector store.Connector) importView {
 	}
 	i := desk.Import
 	view.Running, view.DryRun, view.ShareOut, view.Stopped = desk.Importing(), i.Preview, i.ShareOut, i.Stopped
-	view.BeganMs, view.EndedMs, view.Detail = momentOf(i.BeganMs), momentOf(i.EndedMs), orNull(i.Detail)
+	view.BeganMs, view.EndedMs, view.Detail = formatTimestamp(i.BeganMs), formatTimestamp(i.EndedMs), orNull(i.Detail)
 	view.Counts = importCounts(i.Counts)
 	if view.Running {
 		view.Failure = orNull(desk.Detail)

@@ -7,112 +7,112 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-var inboxes = noun[store.InboxID, store.InboxHandle, store.Inbox, inboxView, fsm.PutInbox]{
-	kind:  store.NounInbox,
-	rows:  func(v *store.State) table[store.InboxID, store.InboxHandle, store.Inbox] { return v.Inboxes },
-	key:   func(row store.Inbox) (store.InboxID, store.InboxHandle) { return row.ID, row.Handle },
-	view:  viewInbox,
-	input: inputOf[fsm.PutInbox](),
-	warn:  func(view *inboxView, warnings []warningView) { view.Warnings = warnings },
-	idle:  warnOfManualInbox,
+var inboxResource = resource[store.InboxID, store.InboxHandle, store.Inbox, inboxView, fsm.PutInbox]{
+	kind:         store.NounInbox,
+	rows:         func(v *store.State) resourceTable[store.InboxID, store.InboxHandle, store.Inbox] { return v.Inboxes },
+	key:          func(row store.Inbox) (store.InboxID, store.InboxHandle) { return row.ID, row.Handle },
+	view:         viewInbox,
+	commandInput: newCommandInput[fsm.PutInbox](),
+	setWarnings:  func(view *inboxView, warnings []warningView) { view.Warnings = warnings },
+	warnOfNew:    warnOfManualInbox,
 
-	prepare: func(_ *api, put *fsm.PutInbox) error { return unknownRegion(put.PhoneRegion) },
+	prepare: func(_ *api, put *fsm.PutInbox) error { return validatePhoneRegion(put.PhoneRegion) },
 }
 
 var inboxRoutes = append([]route{
-	{messages, "POST", "/v1/inboxes/{id}/messages", "messages.receive", nil, takes[fsm.ReceiveMessage, receivedView](receiveMessage), doc{
-		id: "receiveMessage", summary: "Receive a message", answers: okOrCreated,
-		about: "A channel sends this when a customer writes. The message is added to the contact's open or pending " +
+	{kindMessage, "POST", "/v1/inboxes/{id}/messages", "messages.receive", nil, bodyAction[fsm.ReceiveMessage, receivedMessageView](receiveMessage), routeDoc{
+		id: "receiveMessage", summary: "Receive a message", statuses: okOrCreated,
+		description: "A channel sends this when a customer writes. The message is added to the contact's open or pending " +
 			"conversation in this inbox. A conversation that is snoozed, or was closed within the inbox's reopen period, is reopened. " +
 			"Otherwise a new conversation is opened and assigned. If `direction` is `outbound`, the actor wrote to the " +
 			"customer: this changes no assignment, and starts an outbound conversation if there is none. Messages are " +
 			"deduplicated by id, so `Idempotency-Key` is rejected. A duplicate gets the original status and decision, with the " +
 			"`Idempotency-Replayed` header.",
-		call: "/v1/inboxes/sms/messages", sent: `{"id":"SM81","direction":"inbound","from":{"address":"+15550111","name":"Ann"},"sent_at":"2026-11-21T08:59:58Z"}`,
+		examplePath: "/v1/inboxes/sms/messages", exampleBody: `{"id":"SM81","direction":"inbound","from":{"address":"+15550111","name":"Ann"},"sent_at":"2026-11-21T08:59:58Z"}`,
 	}},
-	{writes, "PUT", "/v1/inboxes/{id}", "inboxes.write", nil, inboxes.put(), doc{
-		id: "putInbox", summary: "Create or replace an inbox", answers: okOrCreated,
-		about:    "An inbox has exactly one assignment mode. Setting a mode clears the settings of the others, with a warning.",
-		refusals: []store.Reason{store.UnknownReference, store.AddressTaken, store.LimitReached, store.NotPermitted},
-		call:     "/v1/inboxes/sms", sent: `{"name":"SMS","channel":{"kind":"sms","address":"+15550100"},"assignment":{"mode":"rotation","team":"sales"}}`,
+	{kindWrite, "PUT", "/v1/inboxes/{id}", "inboxes.write", nil, inboxResource.putAction(), routeDoc{
+		id: "putInbox", summary: "Create or replace an inbox", statuses: okOrCreated,
+		description: "An inbox has exactly one assignment mode. Setting a mode clears the settings of the others, with a warning.",
+		rejections:  []store.Reason{store.UnknownReference, store.AddressTaken, store.LimitReached, store.NotPermitted},
+		examplePath: "/v1/inboxes/sms", exampleBody: `{"name":"SMS","channel":{"kind":"sms","address":"+15550100"},"assignment":{"mode":"rotation","team":"sales"}}`,
 	}},
-	{writes, "PATCH", "/v1/inboxes/{id}", "inboxes.write", nil, inboxes.patch(), doc{
+	{kindWrite, "PATCH", "/v1/inboxes/{id}", "inboxes.write", nil, inboxResource.patchAction(), routeDoc{
 		id: "patchInbox", summary: "Update an inbox",
-		about:    patchText,
-		refusals: []store.Reason{store.UnknownReference, store.AddressTaken, store.Outdated, store.NotPermitted},
-		call:     "/v1/inboxes/sms", sent: `{"name":"Text messages"}`,
+		description: patchText,
+		rejections:  []store.Reason{store.UnknownReference, store.AddressTaken, store.Outdated, store.NotPermitted},
+		examplePath: "/v1/inboxes/sms", exampleBody: `{"name":"Text messages"}`,
 	}},
-	{reads, "GET", "/v1/inboxes/{id}", "inboxes.read", nil, inboxes.get(), doc{
+	{kindRead, "GET", "/v1/inboxes/{id}", "inboxes.read", nil, inboxResource.getAction(), routeDoc{
 		id: "getInbox", summary: "Get an inbox",
-		call: "/v1/inboxes/sms",
+		examplePath: "/v1/inboxes/sms",
 	}},
-	{previews, "POST", "/v1/inboxes/{id}/preview", "inboxes.read", snapshotParameters, takes[previewBody, previewView](previewInbox), doc{
+	{kindPreview, "POST", "/v1/inboxes/{id}/preview", "inboxes.read", snapshotParameters, bodyAction[previewBody, previewView](previewInbox), routeDoc{
 		id: "previewInbox", summary: "Preview the next assignment",
-		about: "Shows who would get the next conversation, and why, by opening one in a dry run on a copy of the state. " +
+		description: "Shows who would get the next conversation, and why, by opening one in a dry run on a copy of the state. " +
 			"Nothing is changed, and the result holds only for the current state. The contact can be an existing one or a " +
 			"new sender. Resources that do not exist yet have the id `preview`. If a message from the contact would go to " +
 			"an existing conversation, the response has the warning `would_append`.",
-		refusals: []store.Reason{store.UnknownReference, store.BlockedContact, store.MergedAway, store.ErasedContact},
-		call:     "/v1/inboxes/sms/preview", sent: `{"from":{"address":"+15550119"}}`,
+		rejections:  []store.Reason{store.UnknownReference, store.BlockedContact, store.MergedAway, store.ErasedContact},
+		examplePath: "/v1/inboxes/sms/preview", exampleBody: `{"from":{"address":"+15550119"}}`,
 	}},
-	{messages, "POST", "/v1/inboxes/{id}/forms", "messages.receive", nil, takes[fsm.SubmitForm, submittedView](submitForm), doc{
-		id: "submitForm", summary: "Submit a form", answers: okOrCreated,
-		about: "Records a form from a prospect. Updates the contact that has the address, or creates one. Omitted fields and " +
+	{kindMessage, "POST", "/v1/inboxes/{id}/forms", "messages.receive", nil, bodyAction[fsm.SubmitForm, formSubmissionView](submitForm), routeDoc{
+		id: "submitForm", summary: "Submit a form", statuses: okOrCreated,
+		description: "Records a form from a prospect. Updates the contact that has the address, or creates one. Omitted fields and " +
 			"the contact's `known` flag do not change. The contact gets a lead, and rules triggered by " +
 			"`form_submitted` decide who is assigned. As with messages, the id is the idempotency key. To look up the " +
 			"outcome, use `GET /v1/operations/{key}?form_inbox=`.",
-		refusals: []store.Reason{store.ListFull, store.TooManyTags},
-		call:     "/v1/inboxes/sms/forms", sent: `{"id":"f1","form":"landing-1","from":{"address":"+15550177","name":"Dee"},"fields":{"plan":"gold"},"language":"es"}`,
+		rejections:  []store.Reason{store.ListFull, store.TooManyTags},
+		examplePath: "/v1/inboxes/sms/forms", exampleBody: `{"id":"f1","form":"landing-1","from":{"address":"+15550177","name":"Dee"},"fields":{"plan":"gold"},"language":"es"}`,
 	}},
-	{reads, "GET", "/v1/inboxes", "inboxes.read", listing("channel", "address", "team"), lists[inboxView](listInboxes), doc{
+	{kindRead, "GET", "/v1/inboxes", "inboxes.read", listParameters("channel", "address", "team"), listAction[inboxView](listInboxes), routeDoc{
 		id: "listInboxes", summary: "List inboxes",
-		about: "Returns inboxes sorted by id. " + boundedText,
-		parameters: map[string]parameter{
+		description: "Returns inboxes sorted by id. " + boundedText,
+		parameters: map[string]parameterDoc{
 			"address": {"Only inboxes with this channel address.", `{"type":"string","minLength":1,"maxLength":200}`},
 			"team":    {"Only inboxes that route to this team.", ""},
 		},
-		call: "/v1/inboxes?channel=sms&team=sales",
+		examplePath: "/v1/inboxes?channel=sms&team=sales",
 	}},
-	{writes, "DELETE", "/v1/inboxes/{id}", "inboxes.write", nil, does[fsm.DeleteInbox](inboxes.changed), doc{
+	{kindWrite, "DELETE", "/v1/inboxes/{id}", "inboxes.write", nil, commandAction[fsm.DeleteInbox](inboxResource.renderChanged), routeDoc{
 		id: "deleteInbox", summary: "Delete an inbox",
-		about: "Fails while the inbox has open conversations. Its channel address is released, and its closed conversations " +
+		description: "Fails while the inbox has open conversations. Its channel address is released, and its closed conversations " +
 			"are kept. Creating an inbox with the same id restores it.",
-		refusals: []store.Reason{store.InUse, store.NotPermitted},
+		rejections: []store.Reason{store.InUse, store.NotPermitted},
 	}},
-	{writes, "PUT", "/v1/inboxes/{id}/access/{agent}", "inboxes.write", nil, does[fsm.PutInboxAccess](inboxes.changed), doc{
-		id: "putInboxAccess", summary: "Give an agent access to an inbox", answers: okOrCreated,
-		about: "Adds one agent without replacing the list, so concurrent edits do not overwrite each other. Queued " +
+	{kindWrite, "PUT", "/v1/inboxes/{id}/access/{agent}", "inboxes.write", nil, commandAction[fsm.PutInboxAccess](inboxResource.renderChanged), routeDoc{
+		id: "putInboxAccess", summary: "Give an agent access to an inbox", statuses: okOrCreated,
+		description: "Adds one agent without replacing the list, so concurrent edits do not overwrite each other. Queued " +
 			"conversations may be assigned to the agent immediately.",
-		refusals: []store.Reason{store.ListFull, store.NotPermitted},
-		call:     "/v1/inboxes/sms/access/mallory",
+		rejections:  []store.Reason{store.ListFull, store.NotPermitted},
+		examplePath: "/v1/inboxes/sms/access/mallory",
 	}},
-	{writes, "DELETE", "/v1/inboxes/{id}/access/{agent}", "inboxes.write", []string{"conversations"}, does[fsm.DeleteInboxAccess](inboxes.changed), doc{
+	{kindWrite, "DELETE", "/v1/inboxes/{id}/access/{agent}", "inboxes.write", []string{"conversations"}, commandAction[fsm.DeleteInboxAccess](inboxResource.renderChanged), routeDoc{
 		id: "deleteInboxAccess", summary: "Revoke an agent's access to an inbox",
-		about: "The rotation no longer picks the agent for this inbox. Their conversations in it stay assigned (`keep`) or " +
+		description: "The rotation no longer picks the agent for this inbox. Their conversations in it stay assigned (`keep`) or " +
 			"are requeued (`requeue`). You cannot remove the last entry, because an empty list gives everyone access.",
-		refusals: []store.Reason{store.LastEntry, store.NotPermitted},
+		rejections: []store.Reason{store.LastEntry, store.NotPermitted},
 	}},
-	{writes, "PUT", "/v1/inboxes/{id}/members/{agent}", "inboxes.write", nil, does[fsm.PutInboxMember](inboxes.changed), doc{
-		id: "putInboxMember", summary: "Add an agent to an inbox's rotation", answers: okOrCreated,
-		refusals: []store.Reason{store.ListFull, store.NotPermitted},
-		call:     "/v1/inboxes/sms/members/mallory",
+	{kindWrite, "PUT", "/v1/inboxes/{id}/members/{agent}", "inboxes.write", nil, commandAction[fsm.PutInboxMember](inboxResource.renderChanged), routeDoc{
+		id: "putInboxMember", summary: "Add an agent to an inbox's rotation", statuses: okOrCreated,
+		rejections:  []store.Reason{store.ListFull, store.NotPermitted},
+		examplePath: "/v1/inboxes/sms/members/mallory",
 	}},
-	{writes, "DELETE", "/v1/inboxes/{id}/members/{agent}", "inboxes.write", nil, does[fsm.DeleteInboxMember](inboxes.changed), doc{
+	{kindWrite, "DELETE", "/v1/inboxes/{id}/members/{agent}", "inboxes.write", nil, commandAction[fsm.DeleteInboxMember](inboxResource.renderChanged), routeDoc{
 		id: "deleteInboxMember", summary: "Remove an agent from an inbox's rotation",
-		about:    "You cannot remove the last entry, because an empty list means everyone with access.",
-		refusals: []store.Reason{store.LastEntry, store.NotPermitted},
+		description: "You cannot remove the last entry, because an empty list means everyone with access.",
+		rejections:  []store.Reason{store.LastEntry, store.NotPermitted},
 	}},
-}, inboxes.revisable().routes("sms")...)
+}, inboxResource.revisable().routes("sms")...)
 
-func (v inboxView) looked() int { return len(v.Access) + len(v.Members) }
+func (v inboxView) rowsRead() int { return len(v.Access) + len(v.Members) }
 
 // An inboxView is a channel address and its assignment settings.
 type inboxView struct {
-	ID         store.InboxID     `json:"id"`
-	Name       string            `json:"name"`
-	Channel    channelView       `json:"channel"`
-	Assignment assigningView     `json:"assignment"`
-	Access     []participantView `json:"access"` // The agents and groups that can read and claim the inbox's conversations. Empty means everyone.
+	ID         store.InboxID       `json:"id"`
+	Name       string              `json:"name"`
+	Channel    channelView         `json:"channel"`
+	Assignment inboxAssignmentView `json:"assignment"`
+	Access     []participantView   `json:"access"` // The agents and groups that can read and claim the inbox's conversations. Empty means everyone.
 	// The agents and groups that the rotation can pick, if they also have access and are in the
 	// team. Empty means everyone with access.
 	Members []participantView `json:"members"`
@@ -135,8 +135,8 @@ type channelView struct {
 	Address *string `json:"address"` // The address that customers write to.
 }
 
-// An assigningView is an inbox's assignment settings.
-type assigningView struct {
+// An inboxAssignmentView is an inbox's assignment settings.
+type inboxAssignmentView struct {
 	// `manual`: agents claim conversations. `rotation`: the team's rotation assigns them.
 	// `default_assignee`: all go to one agent.
 	Mode  string  `json:"mode"`
@@ -156,7 +156,7 @@ type assigningView struct {
 	// if eligible, without using a turn.
 	LastAssignee bool `json:"last_assignee"`
 	// Unless null, a contact without an owner goes to the owner of their account before the rotation.
-	SameCompany *colleaguesView `json:"same_company"`
+	SameCompany *sameCompanyView `json:"same_company"`
 	// Whether the assignee becomes the owner of a contact that has none: `never` (the default)
 	// or `first_assignee`.
 	SetOwner string `json:"set_owner"`
@@ -187,7 +187,7 @@ func viewInbox(v *store.State, row store.Inbox) inboxView {
 	return inboxView{
 		ID: row.ID, Name: row.Name,
 		Channel: channelView{orNull(row.Channel.Kind), orNull(row.Channel.Address)},
-		Assignment: assigningView{
+		Assignment: inboxAssignmentView{
 			Mode: row.Mode.String(), Team: teamName(v, row.Team), Agent: agentName(v, row.Rules.DefaultAssignee),
 			AssignUnknown: !row.Rules.HoldUnknown, KnownWithoutOwner: row.Rules.KnownWithoutOwner.String(),
 			WhenOwnerAbsent: row.Rules.WhenOwnerAbsent.String(), LastAssignee: row.Rules.LastAssignee, SameCompany: viewSameCompany(row.SameCompany),
@@ -215,31 +215,31 @@ func viewReplyTarget(v *store.State, row store.Conversation) *replyTargetView {
 }
 
 // listInboxes lists inboxes by id, optionally filtered by channel kind, channel address or team.
-func listInboxes(a *api, c *call) (answer, error) {
-	l, err := c.list(1)
+func listInboxes(a *api, c *request) (response, error) {
+	l, err := c.parseListQuery(1)
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
 	for _, name := range []string{"channel", "address"} {
 		if text, given := c.query[name]; given && (text == "" || len(text) > store.MaxAddressBytes || !utf8.ValidString(text)) {
-			return answer{}, invalid(inQuery(name, "out_of_range", "must be the inbox's exact value; omit the parameter to list all inboxes"))
+			return response{}, validationProblem(queryError(name, "out_of_range", "must be the inbox's exact value; omit the parameter to list all inboxes"))
 		}
 	}
-	v, err := a.view(c)
+	v, err := a.readState(c)
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
 	team := store.Team{}
 	id, ofTeam := c.query["team"]
 	if ofTeam {
 		var ok bool
 		if team, ok = v.Teams.ByID(store.TeamID(id)); !ok {
-			return answer{}, unknownFilter(v, "team", "team", id)
+			return response{}, unknownFilterError(v, "team", "team", id)
 		}
 	}
 	kind, ofKind := c.query["channel"]
 	address, ofAddress := c.query["address"]
-	return inboxes.listWhere(c, v, l, func(row store.Inbox) bool {
+	return inboxResource.listWhere(c, v, l, func(row store.Inbox) bool {
 		return (!ofTeam || row.Team == team.Handle) && (!ofKind || row.Channel.Kind == kind) && (!ofAddress || row.Channel.Address == address)
 	})
 }

@@ -15,28 +15,28 @@ import (
 )
 
 var joinRoutes = []route{
-	{writes, "POST", "/v1/cluster/join-tokens", "access.write", nil, takes[fsm.CreateJoinToken, newJoinTokenView](createJoinToken), doc{
-		id: "createJoinToken", summary: "Create a join token", tag: "cluster", answers: []int{http.StatusCreated},
-		about: "A join token lets new machines become nodes with `rondo join`, and so gives access to all data. `token` is returned only once. " +
+	{kindWrite, "POST", "/v1/cluster/join-tokens", "access.write", nil, bodyAction[fsm.CreateJoinToken, newJoinTokenView](createJoinToken), routeDoc{
+		id: "createJoinToken", summary: "Create a join token", tag: "cluster", statuses: []int{http.StatusCreated},
+		description: "A join token lets new machines become nodes with `rondo join`, and so gives access to all data. `token` is returned only once. " +
 			"The cluster must have been created with `rondo init`, or have `cluster.tls_ca_key` set; otherwise the response is 409 `no_authority`. " +
 			"While cluster time waits for `rondo cluster accept-time`, the response is 409 `time_behind`.",
-		refusals: []store.Reason{store.IDTaken, store.TooManyTokens, store.NotPermitted, store.UpgradeUnfinished},
+		rejections: []store.Reason{store.IDTaken, store.TooManyTokens, store.NotPermitted, store.UpgradeUnfinished},
 	}},
-	{reads, "GET", "/v1/cluster/join-tokens", "access.read", nil, lists[joinTokenView](listJoinTokens), doc{
+	{kindRead, "GET", "/v1/cluster/join-tokens", "access.read", nil, listAction[joinTokenView](listJoinTokens), routeDoc{
 		id: "listJoinTokens", summary: "List join tokens", tag: "cluster",
-		about: "Returns a single page, oldest first, without secrets. Expired tokens are listed until the next one is created.",
-		call:  "/v1/cluster/join-tokens",
+		description: "Returns a single page, oldest first, without secrets. Expired tokens are listed until the next one is created.",
+		examplePath: "/v1/cluster/join-tokens",
 	}},
-	{writes, "DELETE", "/v1/cluster/join-tokens/{id}", "access.write", nil, takes[fsm.RevokeJoinToken, revokedJoinTokenView](revokeJoinToken), doc{
+	{kindWrite, "DELETE", "/v1/cluster/join-tokens/{id}", "access.write", nil, bodyAction[fsm.RevokeJoinToken, revokedJoinTokenView](revokeJoinToken), routeDoc{
 		id: "revokeJoinToken", summary: "Revoke a join token", tag: "cluster",
-		about:    "The token stops working at once. Nodes that have joined with it are not affected.",
-		refusals: []store.Reason{store.NotPermitted, store.UpgradeUnfinished},
+		description: "The token stops working at once. Nodes that have joined with it are not affected.",
+		rejections:  []store.Reason{store.NotPermitted, store.UpgradeUnfinished},
 	}},
-	{enters, "POST", "/v1/cluster/join", "sessions.begin", nil, takes[joinBody, JoinCredentials](joinCluster), doc{
+	{kindSignIn, "POST", "/v1/cluster/join", "sessions.begin", nil, bodyAction[joinBody, JoinCredentials](joinCluster), routeDoc{
 		id: "joinCluster", summary: "Obtain a new node's credentials", tag: "cluster",
-		about: "Used by `rondo join`. Spends one use of a join token and signs the new node's certificate. A repeat with the same " +
+		description: "Used by `rondo join`. Spends one use of a join token and signs the new node's certificate. A repeat with the same " +
 			"node id and key spends nothing. HTTPS is required.",
-		refusals: []store.Reason{store.IDTaken, store.NodeRemoved, store.NotPermitted, store.UpgradeUnfinished},
+		rejections: []store.Reason{store.IDTaken, store.NodeRemoved, store.NotPermitted, store.UpgradeUnfinished},
 	}},
 }
 
@@ -89,7 +89,7 @@ type joinTokenView struct {
 	ID        string         `json:"id"`
 	Uses      uint32         `json:"uses"`       // The number of machines that can join with the token, including those that have.
 	UsedBy    []store.NodeID `json:"used_by"`    // The ids of the nodes that have used the token.
-	ExpiresAt moment         `json:"expires_at"` // When the token expires.
+	ExpiresAt timestamp      `json:"expires_at"` // When the token expires.
 }
 
 // A newJoinTokenView is a join token that was just created.
@@ -106,47 +106,47 @@ type revokedJoinTokenView struct {
 
 var (
 	joinShape            = shapeOf[joinBody]()
-	createJoinTokenInput = inputOf[fsm.CreateJoinToken]()
-	revokeJoinTokenInput = inputOf[fsm.RevokeJoinToken]()
+	createJoinTokenInput = newCommandInput[fsm.CreateJoinToken]()
+	revokeJoinTokenInput = newCommandInput[fsm.RevokeJoinToken]()
 )
 
 func viewJoinToken(row store.JoinToken) joinTokenView {
-	view := joinTokenView{ID: row.ID, Uses: row.Uses, UsedBy: []store.NodeID{}, ExpiresAt: momentOf(row.ExpiresMs)}
+	view := joinTokenView{ID: row.ID, Uses: row.Uses, UsedBy: []store.NodeID{}, ExpiresAt: formatTimestamp(row.ExpiresMs)}
 	for _, by := range row.UsedBy {
 		view.UsedBy = append(view.UsedBy, by.Node)
 	}
 	return view
 }
 
-func noAuthority() *problem {
+func noAuthorityProblem() *problem {
 	return newProblem(http.StatusConflict, "no_authority", "Node cannot sign certificates",
 		"this node cannot admit others, because it was not set up with rondo init or rondo join; add the node manually (see /manual/security#add-or-rejoin-a-node-manually), "+
 			"or encrypt all three ports and set cluster.tls_ca_key (see /manual/security#tls-certificates)")
 }
 
-func createJoinToken(a *api, c *call) (answer, error) {
-	command, err := createJoinTokenInput.read(c)
+func createJoinToken(a *api, c *request) (response, error) {
+	command, err := createJoinTokenInput.decode(c)
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
 	if a.authority == nil {
-		return answer{}, noAuthority()
+		return response{}, noAuthorityProblem()
 	}
 	pin, err := a.authority.Pin()
 	if err != nil {
-		return answer{}, fmt.Errorf("create a join token: %w", err)
+		return response{}, fmt.Errorf("create a join token: %w", err)
 	}
 	if _, err := a.cluster.Read(c.ctx, false, 0); err != nil {
-		return answer{}, fmt.Errorf("read the cluster time: %w", err)
+		return response{}, fmt.Errorf("read the cluster time: %w", err)
 	}
 	if _, behind := a.authority.Clock(); behind {
-		return answer{}, newProblem(http.StatusConflict, "time_behind", "Cluster time is behind",
+		return response{}, newProblem(http.StatusConflict, "time_behind", "Cluster time is behind",
 			"cannot create a join token, because cluster time is behind the nodes' clocks and the token would expire early; "+
 				"if the clocks are wrong, correct them, and otherwise run rondo cluster accept-time")
 	}
-	made := mintSecret(&command.NewSecret)
-	return carryOut(a, c, command, func(d done) (newJoinTokenView, error) {
-		row, _ := d.view.JoinTokens.ByID(command.ID) // a replay may come after the revocation
+	made := generateSecret(&command.NewSecret)
+	return proposeAndRender(a, c, command, func(d applied) (newJoinTokenView, error) {
+		row, _ := d.state.JoinTokens.ByID(command.ID) // a replay may come after the revocation
 		row.ID = command.ID
 		view := newJoinTokenView{joinTokenView: viewJoinToken(row), CAPin: pin}
 		if made != "" && !d.Replayed {
@@ -156,69 +156,69 @@ func createJoinToken(a *api, c *call) (answer, error) {
 	})
 }
 
-func listJoinTokens(a *api, c *call) (answer, error) {
-	v, err := a.view(c)
+func listJoinTokens(a *api, c *request) (response, error) {
+	v, err := a.readState(c)
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
 	list := listView{Items: []any{}}
 	for _, row := range v.JoinTokens {
 		list.Items = append(list.Items, viewJoinToken(row))
 	}
-	return answer{status: http.StatusOK, body: list, index: v.Index}, nil
+	return response{status: http.StatusOK, body: list, index: v.Index}, nil
 }
 
-func revokeJoinToken(a *api, c *call) (answer, error) {
-	command, err := revokeJoinTokenInput.read(c)
+func revokeJoinToken(a *api, c *request) (response, error) {
+	command, err := revokeJoinTokenInput.decode(c)
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
-	return carryOut(a, c, command, func(done) (revokedJoinTokenView, error) { return revokedJoinTokenView{command.ID}, nil })
+	return proposeAndRender(a, c, command, func(applied) (revokedJoinTokenView, error) { return revokedJoinTokenView{command.ID}, nil })
 }
 
-func joinCluster(a *api, c *call) (answer, error) {
-	body, err := read[joinBody](c, joinShape)
+func joinCluster(a *api, c *request) (response, error) {
+	body, err := decodeBody[joinBody](c, joinShape)
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
-	request := parseRequest(body.CSR)
+	request := parseCSR(body.CSR)
 	switch {
 	case !secret.Is(body.Secret):
-		return answer{}, invalid(inBody("/secret", "format", "send the part of the join token before the dot"))
+		return response{}, validationProblem(bodyError("/secret", "format", "send the part of the join token before the dot"))
 	case request == nil:
-		return answer{}, invalid(inBody("/csr", "format", "send a signed certificate signing request in PEM format, with the node id as its common name and valid host names"))
+		return response{}, validationProblem(bodyError("/csr", "format", "send a signed certificate signing request in PEM format, with the node id as its common name and valid host names"))
 	case !c.principal.encrypted:
-		return answer{}, forbidden("a node can join only over HTTPS")
+		return response{}, forbiddenProblem("a node can join only over HTTPS")
 	case a.authority == nil:
-		return answer{}, noAuthority()
+		return response{}, noAuthorityProblem()
 	}
 	command := fsm.UseJoinToken{Node: store.NodeID(request.Subject.CommonName), Key: sha256.Sum256(request.RawSubjectPublicKeyInfo), Hash: secret.Hash(body.Secret)}
 	v, err := a.cluster.Read(c.ctx, false, 0)
 	if err != nil {
-		return answer{}, fmt.Errorf("look up the join token: %w", err)
+		return response{}, fmt.Errorf("look up the join token: %w", err)
 	}
 	now, _ := a.authority.Clock()
-	if no := joinRefusal(command, v, now); no != nil {
-		if err := a.rates.wrongToken(c.principal.address); err != nil {
-			return answer{}, err
+	if no := joinRejection(command, v, now); no != nil {
+		if err := a.rateLimiter.recordInvalidToken(c.principal.address); err != nil {
+			return response{}, err
 		}
-		return answer{}, refused(no, store.IdempotencyKey{})
+		return response{}, rejectionProblem(no, store.IdempotencyKey{})
 	}
 	// Sign first, so that a failure spends no use. Nothing is sent unless the cluster accepts.
 	credentials, err := a.authority.Admit(request)
 	if err != nil {
-		return answer{}, fmt.Errorf("sign the certificate of %s: %w", command.Node, err)
+		return response{}, fmt.Errorf("sign the certificate of %s: %w", command.Node, err)
 	}
-	if v, err = settled(c.ctx, a, command, nodePrincipal); err != nil {
-		return answer{}, err
+	if v, err = proposeVerified(c.ctx, a, command, nodePrincipal); err != nil {
+		return response{}, err
 	}
 	c.principal.Name = "system:" + string(command.Node) // for the audit log
-	return answer{status: http.StatusOK, index: v.Index, body: credentials}, nil
+	return response{status: http.StatusOK, index: v.Index, body: credentials}, nil
 }
 
-// joinRefusal returns why a join is rejected, or nil. A join token expires by the nodes' clocks as
+// joinRejection returns why a join is rejected, or nil. A join token expires by the nodes' clocks as
 // well as by cluster time, which does not count a long shutdown until an operator confirms it.
-func joinRefusal(command fsm.UseJoinToken, v *store.State, now time.Time) *store.Rejection {
+func joinRejection(command fsm.UseJoinToken, v *store.State, now time.Time) *store.Rejection {
 	for _, token := range v.JoinTokens {
 		if token.Hash == command.Hash && token.ExpiresMs <= now.UnixMilli() {
 			command.Hash = store.SecretHash{} // rejected like any other expired token
@@ -227,14 +227,14 @@ func joinRefusal(command fsm.UseJoinToken, v *store.State, now time.Time) *store
 	return command.Refusal(v)
 }
 
-// parseRequest returns nil unless text is a well-formed request, signed with the key in it.
-func parseRequest(text string) *x509.CertificateRequest {
+// parseCSR returns nil unless text is a well-formed request, signed with the key in it.
+func parseCSR(text string) *x509.CertificateRequest {
 	block, _ := pem.Decode([]byte(text))
 	if block == nil {
 		return nil
 	}
 	r, err := x509.ParseCertificateRequest(block.Bytes)
-	if err != nil || r.CheckSignature() != nil || !isID(r.Subject.CommonName) {
+	if err != nil || r.CheckSignature() != nil || !isValidAgentID(r.Subject.CommonName) {
 		return nil
 	}
 	for _, name := range r.DNSNames {

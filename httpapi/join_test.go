@@ -35,7 +35,7 @@ func (*stubAuthority) Admit(r *x509.CertificateRequest) (JoinCredentials, error)
 
 // A joinCounter counts the proposals that would spend a join token.
 type joinCounter struct {
-	*machine
+	*fakeCluster
 	uses int
 }
 
@@ -43,7 +43,7 @@ func (c *joinCounter) Propose(ctx context.Context, it fsm.Item) (store.Outcome, 
 	if it.Kind.Name() == "join_token.use" {
 		c.uses++
 	}
-	return c.machine.Propose(ctx, it)
+	return c.fakeCluster.Propose(ctx, it)
 }
 
 func signingRequest(t *testing.T, id string, hosts ...string) string {
@@ -58,13 +58,13 @@ func signingRequest(t *testing.T, id string, hosts ...string) string {
 
 func TestJoin(t *testing.T) {
 	const tokens = "/v1/cluster/join-tokens"
-	if r := newGuarded(t).ask("admin", "POST", tokens, `{"id":"a"}`); codeOf(r) != "no_authority" {
+	if r := newSecuredAPI(t).request("admin", "POST", tokens, `{"id":"a"}`); problemCode(r) != "no_authority" {
 		t.Errorf("a join token on a node without a CA: %d %s", r.status, r.body)
 	}
 	var proposed joinCounter
 	var authority stubAuthority
-	g := newGuardedBy(t, func(m *machine) http.Handler {
-		proposed.machine = m
+	g := newSecuredAPIWith(t, func(m *fakeCluster) http.Handler {
+		proposed.fakeCluster = m
 		h, err := New(Options{Cluster: &proposed, Trust: Trust{Authority: &authority}})
 		if err != nil {
 			t.Fatal(err)
@@ -72,7 +72,7 @@ func TestJoin(t *testing.T) {
 		return h
 	})
 	var made struct{ Token string }
-	if err := json.Unmarshal([]byte(g.must(t, "admin", "POST", tokens, `{"id":"a","uses":2}`).body), &made); err != nil {
+	if err := json.Unmarshal([]byte(g.mustRequest(t, "admin", "POST", tokens, `{"id":"a","uses":2}`).body), &made); err != nil {
 		t.Fatal(err)
 	}
 	text, pin, _ := strings.Cut(made.Token, ".")
@@ -84,7 +84,7 @@ func TestJoin(t *testing.T) {
 	block.Bytes[len(block.Bytes)-1]++
 	join := func(site, secret, csr string, status int) {
 		t.Helper()
-		r := g.ask("", "POST", site+"/v1/cluster/join", fmt.Sprintf(`{"secret":%q,"csr":%q}`, secret, csr))
+		r := g.request("", "POST", site+"/v1/cluster/join", fmt.Sprintf(`{"secret":%q,"csr":%q}`, secret, csr))
 		if r.status != status || strings.Contains(r.body, "the CA's key") != (status == 200) {
 			t.Errorf("got %d %s, want %d", r.status, r.body, status)
 		}
@@ -105,19 +105,19 @@ func TestJoin(t *testing.T) {
 	if join(overHTTPS, text, n2, 401); proposed.uses > 0 {
 		t.Error("an expired join token was spent")
 	}
-	if r := g.ask("admin", "POST", tokens, `{"id":"b"}`); r.status != 409 || codeOf(r) != "time_behind" {
+	if r := g.request("admin", "POST", tokens, `{"id":"b"}`); r.status != 409 || problemCode(r) != "time_behind" {
 		t.Errorf("a join token while cluster time is behind: %d %s", r.status, r.body)
 	}
 	authority = stubAuthority{now: authority.now.Add(-time.Millisecond)}
 	join(overHTTPS, text, n2, 200)
 	join(overHTTPS, text, n2, 200)
 	join(overHTTPS, text, signingRequest(t, "n2"), 409)
-	if r := g.ask("", "GET", "/v1/agents", "", secretHeader, "Bearer "+text); r.status != 401 {
+	if r := g.request("", "GET", "/v1/agents", "", secretHeader, "Bearer "+text); r.status != 401 {
 		t.Errorf("a join token works as an API token: %d", r.status)
 	}
-	if list := g.must(t, "auditor", "GET", tokens, "").body; !strings.Contains(list, `"used_by":["n2"]`) || strings.Contains(list, text) {
+	if list := g.mustRequest(t, "auditor", "GET", tokens, "").body; !strings.Contains(list, `"used_by":["n2"]`) || strings.Contains(list, text) {
 		t.Errorf("the list is %s", list)
 	}
-	g.must(t, "admin", "DELETE", tokens+"/a", "")
+	g.mustRequest(t, "admin", "DELETE", tokens+"/a", "")
 	join(overHTTPS, text, signingRequest(t, "n3"), 401)
 }

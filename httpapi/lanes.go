@@ -17,14 +17,14 @@ import (
 
 // lanes holds a node's concurrency limits. Each request in flight holds one slot.
 type lanes struct {
-	usual     *fairqueue.Gate
-	operators *fairqueue.Gate
-	waiting   chan struct{}   // long polls, which hold no other slot
-	beats     *fairqueue.Gate // heartbeats, so that overload does not make agents look offline
-	large     chan struct{}   // large bodies being read, which hold no other slot
-	outside   *queueOutside   // schedules retries for the usual lane
-	huge      chan struct{}   // the large bodies that exceed maxDeliveryBytes
-	relays    chan struct{}   // deliveries that wait for another system, and hold no other slot
+	regular    *fairqueue.Gate
+	operators  *fairqueue.Gate
+	waiting    chan struct{}   // long polls, which hold no other slot
+	heartbeats *fairqueue.Gate // heartbeats, so that overload does not make agents look offline
+	large      chan struct{}   // large bodies being read, which hold no other slot
+	retries    *retryScheduler // schedules retries for the usual lane
+	huge       chan struct{}   // the large bodies that exceed maxDeliveryBytes
+	relays     chan struct{}   // deliveries that wait for another system, and hold no other slot
 }
 
 const (
@@ -32,34 +32,36 @@ const (
 	smallBodyBytes = 8 << 10
 	maxLargeBodies = 256
 
-	// maxBeats limits concurrent heartbeats. Most complete immediately.
-	maxBeats = 256
+	// maxConcurrentHeartbeats limits concurrent heartbeats. Most complete immediately.
+	maxConcurrentHeartbeats = 256
 
-	// One in atWork of the requests in a lane is processed at a time, and the rest are queued.
+	// One in laneConcurrencyDivisor of the requests in a lane is processed at a time, and the rest are queued.
 	// All those in progress can complete at once, and Raft's heartbeats need CPU then too.
-	atWork = 4
+	laneConcurrencyDivisor = 4
 )
 
 func newLanes(o Options) lanes {
-	lane := func(most int) *fairqueue.Gate { return fairqueue.New(max(most/atWork, 1), most, o.Timeout) }
+	lane := func(limit int) *fairqueue.Gate {
+		return fairqueue.New(max(limit/laneConcurrencyDivisor, 1), limit, o.Timeout)
+	}
 	return lanes{
-		lane(o.MaxInFlight), lane(o.MaxOperators), make(chan struct{}, o.MaxWaiting), lane(maxBeats), make(chan struct{}, maxLargeBodies), new(queueOutside),
+		lane(o.MaxInFlight), lane(o.MaxOperators), make(chan struct{}, o.MaxWaiting), lane(maxConcurrentHeartbeats), make(chan struct{}, maxLargeBodies), new(retryScheduler),
 		make(chan struct{}, maxHugeBodies), make(chan struct{}, maxRelays),
 	}
 }
 
-// of returns a route's lane. Probes have none, because they never block and overload must not
+// laneFor returns a route's lane. Probes have none, because they never block and overload must not
 // fail a liveness check.
-func (l lanes) of(rt *route) *fairqueue.Gate {
+func (l lanes) laneFor(rt *route) *fairqueue.Gate {
 	switch rt.kind {
-	case probes:
+	case kindProbe:
 		return nil
-	case operates, resolves, administers:
+	case kindOperator, kindOperatorRead, kindAdmin:
 		return l.operators
-	case beats:
-		return l.beats
+	case kindHeartbeat:
+		return l.heartbeats
 	default:
-		return l.usual
+		return l.regular
 	}
 }
 
@@ -73,24 +75,24 @@ func IsOperator(ctx context.Context) bool {
 
 // precheck rejects a request early, before its body is read, if its lane would not admit it.
 func (l lanes) precheck(ctx context.Context, rt *route) error {
-	lane := l.of(rt)
+	lane := l.laneFor(rt)
 	if lane == nil || lane == l.operators {
 		return nil
 	}
 	if IsSpare(ctx) && !isModest(ctx) {
-		return tooManyConnections()
+		return tooManyConnectionsProblem()
 	}
 	if lane.Full(ClientOf(ctx)) {
-		return l.full(lane)
+		return l.fullProblem(lane)
 	}
 	return nil
 }
 
-// full returns the problem for a full lane.
-func (l lanes) full(lane *fairqueue.Gate) *problem {
-	p := crowded(lane.Most(), "requests")
-	if lane == l.usual {
-		p.retryAfter = l.outside.wait(time.Now())
+// fullProblem returns the problem for a full lane.
+func (l lanes) fullProblem(lane *fairqueue.Gate) *problem {
+	p := tooBusyProblem(lane.Most(), "requests")
+	if lane == l.regular {
+		p.retryAfter = l.retries.nextRetryDelay(time.Now())
 	}
 	return p
 }
@@ -102,32 +104,32 @@ func (l lanes) enterLarge() (leave func(), err error) {
 	case l.large <- struct{}{}:
 		return func() { <-l.large }, nil
 	default:
-		return nil, crowded(cap(l.large), fmt.Sprintf("request bodies over %d bytes", smallBodyBytes))
+		return nil, tooBusyProblem(cap(l.large), fmt.Sprintf("request bodies over %d bytes", smallBodyBytes))
 	}
 }
 
 // enter waits for a slot in the route's lane. On success, the caller must call leave.
 func (l lanes) enter(ctx context.Context, rt *route) (leave func(), err error) {
-	tellJudged(ctx)
-	lane, client := l.of(rt), ClientOf(ctx)
+	notifyAuthenticated(ctx)
+	lane, client := l.laneFor(rt), ClientOf(ctx)
 	if lane == nil {
 		return func() {}, nil
 	}
 	if !lane.Enter(client, ctx.Done()) {
-		return nil, l.full(lane)
+		return nil, l.fullProblem(lane)
 	}
-	if lane == l.usual {
-		l.outside.letIn(time.Now())
+	if lane == l.regular {
+		l.retries.recordAdmission(time.Now())
 	}
 	return func() { lane.Leave(client) }, nil
 }
 
-// crowded returns the problem for a reached concurrency limit.
-func crowded(most int, of string) *problem {
+// tooBusyProblem returns the problem for a reached concurrency limit.
+func tooBusyProblem(limit int, of string) *problem {
 	p := newProblem(http.StatusTooManyRequests, codeTooBusy, unavailableTitle(codeTooBusy),
-		fmt.Sprintf("this node has reached its limit of %d concurrent %s of this kind; retry later or use another node", most, of))
+		fmt.Sprintf("this node has reached its limit of %d concurrent %s of this kind; retry later or use another node", limit, of))
 	p.retryAfter = time.Second
-	p.body.retrial = &retrial{Outcome: outcomeRejected}
+	p.body.retryInfo = &retryInfo{Outcome: outcomeRejected}
 	return p
 }
 
@@ -136,28 +138,28 @@ func serveMetrics(a *api, w http.ResponseWriter, r *http.Request, rt *route) {
 	started := time.Now()
 	leave, err := a.lanes.enter(r.Context(), rt)
 	if err != nil {
-		p := problemOf(err, &call{route: rt})
-		a.refuse(w, r, p)
+		p := toProblem(err, &request{route: rt})
+		a.rejectUnrouted(w, r, p)
 		return
 	}
-	got := held{header: w.Header(), status: http.StatusOK}
+	got := bufferedResponse{header: w.Header(), status: http.StatusOK}
 	func() {
 		defer leave()
-		a.metrics.ServeHTTP(&got, r)
+		a.metricsHandler.ServeHTTP(&got, r)
 	}()
 	w.WriteHeader(got.status)
 	_, _ = w.Write(got.body.Bytes())
-	logCall(a, r, rt, answer{}, got.status, time.Since(started))
+	logRequest(a, r, rt, response{}, got.status, time.Since(started))
 }
 
-// A held buffers a response until its lane slot is released, so that a slow reader cannot hold
+// A bufferedResponse buffers a response until its lane slot is released, so that a slow reader cannot hold
 // the slot.
-type held struct {
+type bufferedResponse struct {
 	header http.Header
 	status int
 	body   bytes.Buffer
 }
 
-func (h *held) Header() http.Header         { return h.header }
-func (h *held) WriteHeader(status int)      { h.status = status }
-func (h *held) Write(p []byte) (int, error) { return h.body.Write(p) }
+func (h *bufferedResponse) Header() http.Header         { return h.header }
+func (h *bufferedResponse) WriteHeader(status int)      { h.status = status }
+func (h *bufferedResponse) Write(p []byte) (int, error) { return h.body.Write(p) }

@@ -11,11 +11,11 @@ import (
 
 func TestLeadTemplatesFitTheFeatureLevel(t *testing.T) {
 	for level, keepsOpen := range map[uint32]bool{7: false, store.Semantics: true} {
-		m := newMachine(t)
+		m := newFakeCluster(t)
 		m.state.Semantics = level
 		h := newHandler(t, m)
 		for _, template := range []string{"form-leads?team=t&form=demo", "qualified-leads?team=t"} {
-			if r := do(h, "GET", "/v1/rules/templates/"+template, ""); r.status != 200 || strings.Contains(r.body, `"keep_open":true`) != keepsOpen {
+			if r := doRequest(h, "GET", "/v1/rules/templates/"+template, ""); r.status != 200 || strings.Contains(r.body, `"keep_open":true`) != keepsOpen {
 				t.Errorf("level %d: %d %s", level, r.status, r.body)
 			}
 		}
@@ -23,14 +23,14 @@ func TestLeadTemplatesFitTheFeatureLevel(t *testing.T) {
 }
 
 func TestSpeedToLead(t *testing.T) {
-	m := newMachine(t)
+	m := newFakeCluster(t)
 	m.state.Semantics = store.Semantics
 	h := newHandler(t, m)
-	setUp(t, h)
+	setUpTeamAndInbox(t, h)
 	lead := func(contact string, keepOpen bool) string {
-		do(h, "PUT", "/v1/contacts/"+contact, `{"name":"L"}`)
+		doRequest(h, "PUT", "/v1/contacts/"+contact, `{"name":"L"}`)
 		var made struct{ Conversation struct{ ID string } }
-		r := do(h, "POST", "/v1/contacts/"+contact+"/assign", fmt.Sprintf(`{"team":"t","keep_open":%t}`, keepOpen))
+		r := doRequest(h, "POST", "/v1/contacts/"+contact+"/assign", fmt.Sprintf(`{"team":"t","keep_open":%t}`, keepOpen))
 		if err := json.Unmarshal([]byte(r.body), &made); err != nil {
 			t.Fatal(r.body, err)
 		}
@@ -39,11 +39,11 @@ func TestSpeedToLead(t *testing.T) {
 	worked, junk := lead("worked", true), lead("junk", true)
 	lead("ignored", true)
 	lead("plain", false)
-	write(t, h, "i", 0, 1)
+	sendCustomerMessages(t, h, "i", 0, 1)
 	m.nowMs += 90_000
-	do(h, "POST", worked+"/worked", "")
-	do(h, "POST", junk+"/close", "")
-	all := reported[shownWaiting](t, h, "/v1/reports/waiting?team=t").All
+	doRequest(h, "POST", worked+"/worked", "")
+	doRequest(h, "POST", junk+"/close", "")
+	all := getReport[waitingReportJSON](t, h, "/v1/reports/waiting?team=t").All
 	if speed := all.ToLead; all.Leads != 4 || all.Silent != 1 || speed.Count != 2 || speed.Ongoing != 1 || *speed.Median < 90 || all.FirstReply.Ongoing != 2 {
 		t.Errorf("%+v", all)
 	}

@@ -15,23 +15,23 @@ type lexer struct {
 	fieldErrors *[]fieldError
 }
 
-// broken ends the scan with a syntax error. It discards earlier validation errors, which may be
+// syntaxError ends the scan with a syntax error. It discards earlier validation errors, which may be
 // spurious.
-func (in *lexer) broken(code, says string) bool {
+func (in *lexer) syntaxError(code, detail string) bool {
 	before := in.data[:in.at]
 	line := bytes.Count(before, []byte("\n")) + 1
 	column := utf8.RuneCount(before[bytes.LastIndexByte(before, '\n')+1:]) + 1
-	*in.fieldErrors = append((*in.fieldErrors)[:0], inBody("", code, fmt.Sprintf("line %d, column %d: %s", line, column, says)))
+	*in.fieldErrors = append((*in.fieldErrors)[:0], bodyError("", code, fmt.Sprintf("line %d, column %d: %s", line, column, detail)))
 	return false
 }
 
 // expected reports the expected token and what was found instead.
 func (in *lexer) expected(what string) bool {
 	if in.at >= len(in.data) {
-		return in.broken("syntax", what+" is missing at the end of the body")
+		return in.syntaxError("syntax", what+" is missing at the end of the body")
 	}
 	r, _ := utf8.DecodeRune(in.data[in.at:])
-	return in.broken("syntax", fmt.Sprintf("%s is expected, not %q", what, r))
+	return in.syntaxError("syntax", fmt.Sprintf("%s is expected, not %q", what, r))
 }
 
 func (in *lexer) peek() byte {
@@ -41,7 +41,7 @@ func (in *lexer) peek() byte {
 	return 0
 }
 
-func (in *lexer) space() {
+func (in *lexer) skipSpace() {
 	for in.at < len(in.data) {
 		switch in.data[in.at] {
 		case ' ', '\t', '\r', '\n':
@@ -52,17 +52,17 @@ func (in *lexer) space() {
 	}
 }
 
-// str reads a string with its quotes.
-func (in *lexer) str() bool {
+// scanString reads a string with its quotes.
+func (in *lexer) scanString() bool {
 	for in.at++; in.at < len(in.data); in.at++ {
 		switch b := in.data[in.at]; {
 		case b == '"':
 			in.at++
 			return true
 		case b < ' ':
-			return in.broken("syntax", fmt.Sprintf("a string must not contain the unescaped character %q; write \\u%04x", b, b))
+			return in.syntaxError("syntax", fmt.Sprintf("a string must not contain the unescaped character %q; write \\u%04x", b, b))
 		case b == '\\':
-			if !in.escape() {
+			if !in.scanEscape() {
 				return false
 			}
 		}
@@ -70,8 +70,8 @@ func (in *lexer) str() bool {
 	return in.expected("a closing quote")
 }
 
-// escape starts at a backslash and stops at the last character of the escape sequence.
-func (in *lexer) escape() bool {
+// scanEscape starts at a backslash and stops at the last character of the escape sequence.
+func (in *lexer) scanEscape() bool {
 	in.at++
 	switch in.peek() {
 	case '"', '\\', '/', 'b', 'f', 'n', 'r', 't':
@@ -89,19 +89,19 @@ func (in *lexer) escape() bool {
 	}
 }
 
-// number reads a number such as -0.5e+7.
-func (in *lexer) number() bool {
+// scanNumber reads a number such as -0.5e+7.
+func (in *lexer) scanNumber() bool {
 	if in.peek() == '-' {
 		in.at++
 	}
 	if in.peek() == '0' {
 		in.at++
-	} else if !in.digits() {
+	} else if !in.scanDigits() {
 		return false
 	}
 	if in.peek() == '.' {
 		in.at++
-		if !in.digits() {
+		if !in.scanDigits() {
 			return false
 		}
 	}
@@ -110,12 +110,12 @@ func (in *lexer) number() bool {
 		if in.peek() == '+' || in.peek() == '-' {
 			in.at++
 		}
-		return in.digits()
+		return in.scanDigits()
 	}
 	return true
 }
 
-func (in *lexer) digits() bool {
+func (in *lexer) scanDigits() bool {
 	start := in.at
 	for in.peek() >= '0' && in.peek() <= '9' {
 		in.at++
@@ -126,7 +126,7 @@ func (in *lexer) digits() bool {
 	return true
 }
 
-func (in *lexer) word(word string) bool {
+func (in *lexer) scanLiteral(word string) bool {
 	if bytes.HasPrefix(in.data[in.at:], []byte(word)) {
 		in.at += len(word)
 		return true

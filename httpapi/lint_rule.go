@@ -39,62 +39,62 @@ func viewFindings(found []rulelint.Finding) []findingView {
 	return views
 }
 
-// worldOf returns the inputs that lint needs in addition to the state.
-func worldOf(a *api, v *store.State) rulelint.World {
-	return rulelint.World{Schedule: schedulesOf(v), WebhookAllowed: a.webhookAllowed, CannotSend: func(c store.Connector) string {
+// lintEnvironment returns the inputs that lint needs in addition to the state.
+func lintEnvironment(a *api, v *store.State) rulelint.World {
+	return rulelint.World{Schedule: lintScheduleLookup(v), WebhookAllowed: a.webhookAllowed, CannotSend: func(c store.Connector) string {
 		return outbound.CannotSend(c, v.NowMs, a.webhookAllowed)
 	}}
 }
 
 const (
-	ofDraft = "draft"
-	ofLive  = "live"
+	lintTargetDraft = "draft"
+	lintTargetLive  = "live"
 )
 
-func lintRule(a *api, c *call) (answer, error) {
+func lintRule(a *api, c *request) (response, error) {
 	of, given := c.query["of"]
 	if !given {
-		of = ofDraft
+		of = lintTargetDraft
 	}
-	if of != ofDraft && of != ofLive {
-		return answer{}, invalid(inQuery("of", "unknown_value", fmt.Sprintf("%q is not one of draft, live", clip(of))))
+	if of != lintTargetDraft && of != lintTargetLive {
+		return response{}, validationProblem(queryError("of", "unknown_value", fmt.Sprintf("%q is not one of draft, live", truncateInput(of))))
 	}
-	v, err := a.view(c)
+	v, err := a.readState(c)
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
 	row, ok := v.Rules.ByID(store.RuleID(c.path["id"]))
 	if !ok {
-		return answer{}, absent(v, "rule", c.path["id"])
+		return response{}, notFoundError(v, "rule", c.path["id"])
 	}
 	body := &row.Draft
-	if of == ofLive {
+	if of == lintTargetLive {
 		body = row.Live
 	}
 	if body == nil {
-		p := newProblem(http.StatusNotFound, string(store.NotFound), refusals[store.NotFound].title,
+		p := newProblem(http.StatusNotFound, string(store.NotFound), rejections[store.NotFound].title,
 			fmt.Sprintf("rule %q has no live version because it was never published; use of=draft", row.ID))
 		p.index = v.Index
-		return answer{}, p
+		return response{}, p
 	}
-	found := rulelint.Rule(v, row.ID, *body, worldOf(a, v))
-	return show(v, lintView{row.ID, of, row.Revision, rulelint.Errors(found) == 0, viewFindings(found)})
+	found := rulelint.Rule(v, row.ID, *body, lintEnvironment(a, v))
+	return okResponse(v, lintView{row.ID, of, row.Revision, rulelint.Errors(found) == 0, viewFindings(found)})
 }
 
-// lintedDraft lints a rule's draft before publishing. Errors reject the request, and warnings go
+// lintDraft lints a rule's draft before publishing. Errors reject the request, and warnings go
 // into the response. Missing rules and replayed requests are left to the command.
-func lintedDraft(a *api, c *call, command fsm.PublishRule) ([]warningView, error) {
-	return linted(a, c, command.ID, func(row store.Rule) *store.RuleBody { return &row.Draft })
+func lintDraft(a *api, c *request, command fsm.PublishRule) ([]warningView, error) {
+	return lintRuleBody(a, c, command.ID, func(row store.Rule) *store.RuleBody { return &row.Draft })
 }
 
-// lintedLive is like lintedDraft, for the published version of a paused rule.
-func lintedLive(a *api, c *call, command fsm.ResumeRule) ([]warningView, error) {
-	return linted(a, c, command.ID, func(row store.Rule) *store.RuleBody { return row.Live })
+// lintPublished is like lintDraft, for the published version of a paused rule.
+func lintPublished(a *api, c *request, command fsm.ResumeRule) ([]warningView, error) {
+	return lintRuleBody(a, c, command.ID, func(row store.Rule) *store.RuleBody { return row.Live })
 }
 
-// lintedRevision is like lintedDraft, for a past revision.
-func lintedRevision(a *api, c *call, command fsm.RollBackRule) ([]warningView, error) {
-	v, err := a.view(c)
+// lintRevision is like lintDraft, for a past revision.
+func lintRevision(a *api, c *request, command fsm.RollBackRule) ([]warningView, error) {
+	v, err := a.readState(c)
 	if err != nil {
 		return nil, err
 	}
@@ -107,13 +107,13 @@ func lintedRevision(a *api, c *call, command fsm.RollBackRule) ([]warningView, e
 		if err != nil {
 			return nil, err
 		}
-		return linted(a, c, command.ID, func(store.Rule) *store.RuleBody { return &was.Draft })
+		return lintRuleBody(a, c, command.ID, func(store.Rule) *store.RuleBody { return &was.Draft })
 	}
 	return nil, nil // the command reports the unknown revision
 }
 
-func linted(a *api, c *call, id store.RuleID, of func(store.Rule) *store.RuleBody) ([]warningView, error) {
-	v, err := a.view(c)
+func lintRuleBody(a *api, c *request, id store.RuleID, of func(store.Rule) *store.RuleBody) ([]warningView, error) {
+	v, err := a.readState(c)
 	if err != nil {
 		return nil, err
 	}
@@ -125,15 +125,15 @@ func linted(a *api, c *call, id store.RuleID, of func(store.Rule) *store.RuleBod
 	if !ok || body == nil {
 		return nil, nil
 	}
-	return judged(v, rulelint.Rule(v, id, *body, worldOf(a, v)))
+	return findingsToWarnings(v, rulelint.Rule(v, id, *body, lintEnvironment(a, v)))
 }
 
-// judged converts findings to a problem or to warnings.
-func judged(v *store.State, found []rulelint.Finding) (warnings []warningView, err error) {
+// findingsToWarnings converts findings to a problem or to warnings.
+func findingsToWarnings(v *store.State, found []rulelint.Finding) (warnings []warningView, err error) {
 	var fieldErrors []fieldError
 	for _, f := range found {
 		if f.Severity == rulelint.Error {
-			fieldErrors = append(fieldErrors, inBody(f.Pointer, string(f.Code), f.Detail))
+			fieldErrors = append(fieldErrors, bodyError(f.Pointer, string(f.Code), f.Detail))
 		} else {
 			warnings = append(warnings, warningView{string(f.Code), fieldError{Pointer: &f.Pointer, Detail: f.Detail}.String()})
 		}
@@ -141,7 +141,7 @@ func judged(v *store.State, found []rulelint.Finding) (warnings []warningView, e
 	if len(fieldErrors) == 0 {
 		return warnings, nil
 	}
-	p := invalid(fieldErrors[:min(len(fieldErrors), maxFieldErrors)]...)
+	p := validationProblem(fieldErrors[:min(len(fieldErrors), maxFieldErrors)]...)
 	detail := p.body.Detail
 	p = newProblem(http.StatusUnprocessableEntity, codeLint, "Rule has lint errors", detail)
 	p.body.Errors, p.index = fieldErrors[:min(len(fieldErrors), maxFieldErrors)], v.Index

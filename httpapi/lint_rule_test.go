@@ -15,11 +15,11 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// lintMachine has rule r: its draft names a team without members and a webhook, what
+// newLintCluster has rule r: its draft names a team without members and a webhook, what
 // is live names an agent.
-func lintMachine(t *testing.T) *machine {
+func newLintCluster(t *testing.T) *fakeCluster {
 	t.Helper()
-	m := newMachine(t)
+	m := newFakeCluster(t)
 	m.apply(fsm.NewItem(fsm.PutTeam{ID: "empty", Name: "Empty"}, "system:test", "", store.IdempotencyKey{Source: store.KeyMinted, Text: "team"}))
 	m.apply(fsm.NewItem(fsm.PutAgent{ID: "ana", Name: "Ana", SortKey: cbor.ByteString(collation.Key("Ana")), Collation: collation.Version}, "system:test", "", store.IdempotencyKey{Source: store.KeyMinted, Text: "agent"}))
 	draft := store.RuleBody{On: store.Trigger{On: store.OnOpened}, Steps: []store.Step{
@@ -30,9 +30,9 @@ func lintMachine(t *testing.T) *machine {
 	return m
 }
 
-func lintOf(t *testing.T, h http.Handler, path string) lintView {
+func getLintResult(t *testing.T, h http.Handler, path string) lintView {
 	t.Helper()
-	r := do(h, "GET", path, "")
+	r := doRequest(h, "GET", path, "")
 	var view lintView
 	if err := json.Unmarshal([]byte(r.body), &view); r.status != http.StatusOK || err != nil {
 		t.Fatalf("%s: %d %s, %v", path, r.status, r.body, err)
@@ -41,17 +41,17 @@ func lintOf(t *testing.T, h http.Handler, path string) lintView {
 }
 
 func TestLintRoute(t *testing.T) {
-	m := lintMachine(t)
+	m := newLintCluster(t)
 	h := newHandler(t, m)
-	view := lintOf(t, h, "/v1/rules/r/lint")
+	view := getLintResult(t, h, "/v1/rules/r/lint")
 	if view.Rule != "r" || view.Of != "draft" || view.Revision != 8 || view.Publishable || len(view.Findings) != 2 ||
 		view.Findings[0].Code != "team_empty" || view.Findings[0].Pointer != "/steps/0/assign/team" || view.Findings[1].Severity != "warning" {
 		t.Errorf("draft: %+v", view)
 	}
-	if view := lintOf(t, h, "/v1/rules/r/lint?of=live"); !view.Publishable || len(view.Findings) != 0 || view.Of != "live" {
+	if view := getLintResult(t, h, "/v1/rules/r/lint?of=live"); !view.Publishable || len(view.Findings) != 0 || view.Of != "live" {
 		t.Errorf("live: %+v", view)
 	}
-	if r := do(h, "GET", "/v1/rules/d/lint?of=live", ""); r.status != http.StatusNotFound || !strings.Contains(r.body, "never published") {
+	if r := doRequest(h, "GET", "/v1/rules/d/lint?of=live", ""); r.status != http.StatusNotFound || !strings.Contains(r.body, "never published") {
 		t.Errorf("never published: %d %s", r.status, r.body)
 	}
 
@@ -59,33 +59,33 @@ func TestLintRoute(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if view := lintOf(t, allowing, "/v1/rules/r/lint"); len(view.Findings) != 1 {
+	if view := getLintResult(t, allowing, "/v1/rules/r/lint"); len(view.Findings) != 1 {
 		t.Errorf("with the host on the list: %+v", view)
 	}
 }
 
 // Errors refuse, and list where; warnings come along.
 func TestLintBeforePublishing(t *testing.T) {
-	m := lintMachine(t)
+	m := newLintCluster(t)
 	a := &api{cluster: m, timeout: DefaultTimeout}
-	c := &call{ctx: t.Context(), route: &route{kind: writes}, key: store.IdempotencyKey{Source: store.KeyMinted, Text: "publish"}}
+	c := &request{ctx: t.Context(), route: &route{kind: kindWrite}, key: store.IdempotencyKey{Source: store.KeyMinted, Text: "publish"}}
 	var p *problem
-	if _, err := lintedDraft(a, c, fsm.PublishRule{ID: "r"}); !errors.As(err, &p) || p.body.Status != http.StatusUnprocessableEntity || p.body.Code != codeLint ||
+	if _, err := lintDraft(a, c, fsm.PublishRule{ID: "r"}); !errors.As(err, &p) || p.body.Status != http.StatusUnprocessableEntity || p.body.Code != codeLint ||
 		len(p.body.Errors) != 1 || *p.body.Errors[0].Pointer != "/steps/0/assign/team" || p.body.Errors[0].Code != string(rulelint.TeamEmpty) {
 		t.Errorf("refused with %+v", p)
 	}
-	if warnings, err := lintedLive(a, c, fsm.ResumeRule{ID: "r"}); err != nil || warnings != nil {
+	if warnings, err := lintPublished(a, c, fsm.ResumeRule{ID: "r"}); err != nil || warnings != nil {
 		t.Errorf("live: %+v, %v", warnings, err)
 	}
-	if warnings, err := lintedDraft(a, c, fsm.PublishRule{ID: "nothing"}); err != nil || warnings != nil {
+	if warnings, err := lintDraft(a, c, fsm.PublishRule{ID: "nothing"}); err != nil || warnings != nil {
 		t.Errorf("nothing: %+v, %v", warnings, err)
 	}
 	m.apply(fsm.NewItem(fsm.PutTeam{ID: "empty", Name: "Empty", Members: []fsm.TeamMember{{Agent: "ana"}}}, "system:test", "", store.IdempotencyKey{Source: store.KeyMinted, Text: "again"}))
-	if warnings, err := lintedDraft(a, c, fsm.PublishRule{ID: "r"}); err != nil || len(warnings) != 1 || !strings.HasPrefix(warnings[0].Detail, "steps/1/webhook/url: ") {
+	if warnings, err := lintDraft(a, c, fsm.PublishRule{ID: "r"}); err != nil || len(warnings) != 1 || !strings.HasPrefix(warnings[0].Detail, "steps/1/webhook/url: ") {
 		t.Errorf("warned of %+v, %v", warnings, err)
 	}
-	known := &call{ctx: t.Context(), route: &route{kind: writes}, key: store.IdempotencyKey{Source: store.KeyMinted, Text: "again"}}
-	if warnings, err := lintedDraft(a, known, fsm.PublishRule{ID: "r"}); err != nil || warnings != nil {
+	known := &request{ctx: t.Context(), route: &route{kind: kindWrite}, key: store.IdempotencyKey{Source: store.KeyMinted, Text: "again"}}
+	if warnings, err := lintDraft(a, known, fsm.PublishRule{ID: "r"}); err != nil || warnings != nil {
 		t.Errorf("a known key was judged again: %+v, %v", warnings, err)
 	}
 }

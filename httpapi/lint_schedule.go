@@ -10,10 +10,10 @@ import (
 // from one-off gaps. It is less than the horizon, even a day after the last extension.
 const lintMs = 28 * 24 * 3600 * 1000
 
-// schedulesOf returns a schedule lookup for lint. It uses the horizons stored in v, because
+// lintScheduleLookup returns a schedule lookup for lint. It uses the horizons stored in v, because
 // those are what the cluster acts on. The function caches its results and is not safe for
 // concurrent use.
-func schedulesOf(v *store.State) func(store.ScheduleID) (rulelint.Schedule, bool) {
+func lintScheduleLookup(v *store.State) func(store.ScheduleID) (rulelint.Schedule, bool) {
 	known := map[store.ScheduleID]rulelint.Schedule{}
 	return func(id store.ScheduleID) (rulelint.Schedule, bool) {
 		if s, ok := known[id]; ok {
@@ -36,9 +36,9 @@ func lintSchedule(v *store.State, row store.Schedule) rulelint.Schedule {
 	if row.Ahead.FromMs > s.Open.FromMs || row.Ahead.UntilMs < s.Open.ToMs {
 		s.Open = rulelint.Span{}
 	}
-	s.Hours = spansOf(row.Ahead, 0, s.Open)
+	s.Hours = horizonSpans(row.Ahead, 0, s.Open)
 	for i, shift := range row.Hours.Shifts {
-		on := rulelint.Shift{Name: shift.Name, Hours: spansOf(row.Ahead, 1+i, s.Open)}
+		on := rulelint.Shift{Name: shift.Name, Hours: horizonSpans(row.Ahead, 1+i, s.Open)}
 		for _, agent := range shift.Agents.Expand(v) {
 			on.Agents = append(on.Agents, agent.Handle)
 		}
@@ -47,9 +47,9 @@ func lintSchedule(v *store.State, row store.Schedule) rulelint.Schedule {
 	return s
 }
 
-// spansOf returns the spans in which a bit of the horizon is set. window must lie within the
+// horizonSpans returns the spans in which a bit of the horizon is set. window must lie within the
 // horizon.
-func spansOf(ahead store.Horizon, bit int, window rulelint.Span) (list []rulelint.Span) {
+func horizonSpans(ahead store.Horizon, bit int, window rulelint.Span) (list []rulelint.Span) {
 	fromMs, on := window.FromMs, ahead.At(window.FromMs)
 	until := func(ms int64) {
 		if on>>bit&1 == 0 || fromMs >= ms {

@@ -12,12 +12,12 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// coveredDesk has ana in team sales by way of group day, ben in no team, schedule office,
+// newShiftCoverageFixture has ana in team sales by way of group day, ben in no team, schedule office,
 // on whose shifts they are all week but for Sunday 02:00 to 06:00, and rule vip,
 // which assigns by it.
-func coveredDesk(t *testing.T) (*machine, http.Handler) {
+func newShiftCoverageFixture(t *testing.T) (*fakeCluster, http.Handler) {
 	t.Helper()
-	m := newMachine(t)
+	m := newFakeCluster(t)
 	h := newHandler(t, m)
 	for _, put := range [][2]string{
 		{"/v1/agents/ana", `{"name":"Ana"}`},
@@ -31,7 +31,7 @@ func coveredDesk(t *testing.T) (*machine, http.Handler) {
 			{"name":"sunday","days":["sun"],"from":"06:00","to":"24:00","agents":[{"agent":"ana"}]}]}`},
 		{"/v1/rules/vip", `{"name":"VIP","on":{"on":"conversation_opened"},"steps":[{"assign":{"team":"sales","on_shift":"office"}}]}`},
 	} {
-		if r := do(h, "PUT", put[0], put[1]); r.status != http.StatusCreated {
+		if r := doRequest(h, "PUT", put[0], put[1]); r.status != http.StatusCreated {
 			t.Fatalf("%s: %d %s", put[0], r.status, r.body)
 		}
 	}
@@ -41,22 +41,22 @@ func coveredDesk(t *testing.T) (*machine, http.Handler) {
 // Hours in which nobody of the team is on shift are found over HTTP, by the clocks of
 // the schedule's zone.
 func TestLintFindsHoursWithoutCover(t *testing.T) {
-	_, h := coveredDesk(t)
-	found := lintOf(t, h, "/v1/rules/vip/lint").Findings
+	_, h := newShiftCoverageFixture(t)
+	found := getLintResult(t, h, "/v1/rules/vip/lint").Findings
 	const gap = "Sunday 02:00 to 06:00 (Europe/Berlin) no agent is eligible for VIP: "
 	if len(found) != 1 || found[0].Code != string(rulelint.NoCover) || found[0].Severity != "warning" || !strings.HasPrefix(found[0].Detail, gap) {
 		t.Fatalf("found %+v", found)
 	}
-	if r := do(h, "PUT", "/v1/groups/day", `{"name":"Day","members":[{"agent":"ana"},{"agent":"ben"}]}`); r.status != http.StatusOK {
+	if r := doRequest(h, "PUT", "/v1/groups/day", `{"name":"Day","members":[{"agent":"ana"},{"agent":"ben"}]}`); r.status != http.StatusOK {
 		t.Fatalf("%d %s", r.status, r.body)
 	}
-	if found := lintOf(t, h, "/v1/rules/vip/lint").Findings; len(found) != 0 {
+	if found := getLintResult(t, h, "/v1/rules/vip/lint").Findings; len(found) != 0 {
 		t.Errorf("with ben in the team: %+v", found)
 	}
-	if r := do(h, "PUT", "/v1/groups/day", `{"name":"Day","members":[]}`); r.status != http.StatusOK {
+	if r := doRequest(h, "PUT", "/v1/groups/day", `{"name":"Day","members":[]}`); r.status != http.StatusOK {
 		t.Fatalf("%d %s", r.status, r.body)
 	}
-	nobody := lintOf(t, h, "/v1/rules/vip/lint")
+	nobody := getLintResult(t, h, "/v1/rules/vip/lint")
 	if nobody.Publishable || len(nobody.Findings) == 0 {
 		t.Errorf("with nobody in the team: %+v", nobody)
 	}
@@ -65,10 +65,10 @@ func TestLintFindsHoursWithoutCover(t *testing.T) {
 // What lint is told is what stands in the log, cut to four weeks, and what is not
 // known is left out.
 func TestLintSchedule(t *testing.T) {
-	m, _ := coveredDesk(t)
+	m, _ := newShiftCoverageFixture(t)
 	v := m.View(0)
-	told := schedulesOf(v)
-	s, ok := told("office")
+	reported := lintScheduleLookup(v)
+	s, ok := reported("office")
 	if !ok || s.Name != "Europe/Berlin" || s.Zone == nil || s.Open != (rulelint.Span{FromMs: v.NowMs, ToMs: v.NowMs + lintMs}) {
 		t.Fatalf("%v, %+v", ok, s)
 	}
@@ -91,7 +91,7 @@ func TestLintSchedule(t *testing.T) {
 	if got := s.Shifts[0].Agents; !slices.Equal(got, []store.AgentHandle{ana.Handle}) {
 		t.Errorf("on shift week are %v", got)
 	}
-	if _, ok := told("nothing"); ok {
+	if _, ok := reported("nothing"); ok {
 		t.Error("there is a schedule nothing")
 	}
 

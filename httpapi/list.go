@@ -15,16 +15,16 @@ type listView struct {
 	NextPageToken *string `json:"next_page_token"`
 }
 
-// rowsOf describes how to build a page from a list's rows.
-type rowsOf[V any] struct {
-	rows  iter.Seq[V]                    // starts after the previous page
-	keep  func(V) bool                   // nil: all
-	token func(V) pageToken              // the token for a page that ends with this row
-	view  func(V) (body any, looked int) // looked: number of other rows read
+// pageSource describes how to build a page from a list's rows.
+type pageSource[V any] struct {
+	rows  iter.Seq[V]                      // starts after the previous page
+	keep  func(V) bool                     // nil: all
+	token func(V) pageToken                // the token for a page that ends with this row
+	view  func(V) (body any, rowsRead int) // looked: number of other rows read
 }
 
-// page collects one page. It sets a next page token unless it is certain that nothing follows.
-func page[V any](limit int, l rowsOf[V]) listView {
+// buildPage collects one page. It sets a next page token unless it is certain that nothing follows.
+func buildPage[V any](limit int, l pageSource[V]) listView {
 	list := listView{Items: []any{}}
 	scanned := 0
 	var last V
@@ -41,39 +41,39 @@ func page[V any](limit int, l rowsOf[V]) listView {
 				list.NextPageToken = &token
 				break
 			}
-			body, looked := l.view(row)
+			body, rowsRead := l.view(row)
 			list.Items = append(list.Items, body)
-			scanned += looked
+			scanned += rowsRead
 		}
 		last = row
 	}
 	return list
 }
 
-// byPair lists rows ordered by the two numbers that at returns. rows yields the first page, and
+// listByNumberPair lists rows ordered by the two numbers that at returns. rows yields the first page, and
 // behind resumes after a previous page.
-func byPair[V any](v *store.State, l listQuery, rows rowsOf[V], at func(V) (uint64, uint64), behind func(uint64, uint64) iter.Seq[V]) (answer, error) {
+func listByNumberPair[V any](v *store.State, l listQuery, rows pageSource[V], at func(V) (uint64, uint64), behind func(uint64, uint64) iter.Seq[V]) (response, error) {
 	after, err := l.afterNumbers()
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
 	if after != nil {
 		rows.rows = behind(after[0], after[1])
 	}
 	rows.token = func(row V) pageToken {
 		first, second := at(row)
-		return l.numbers(first, second)
+		return l.numericToken(first, second)
 	}
-	return show(v, page(l.limit, rows))
+	return okResponse(v, buildPage(l.limit, rows))
 }
 
-// listed parses the common list parameters and reads the state. tokens is the number of parts in
+// beginList parses the common list parameters and reads the state. tokens is the number of parts in
 // the list's page token.
-func listed(a *api, c *call, tokens int) (listQuery, *store.State, error) {
-	l, err := c.list(tokens)
+func beginList(a *api, c *request, tokens int) (listQuery, *store.State, error) {
+	l, err := c.parseListQuery(tokens)
 	if err != nil {
 		return l, nil, err
 	}
-	v, err := a.view(c)
+	v, err := a.readState(c)
 	return l, v, err
 }

@@ -15,13 +15,13 @@ const maxDeadlineSteps = stepsPerCount * maxUpTo
 // noDeadline sorts after every deadline.
 const noDeadline = math.MaxUint64
 
-// A deadlinePlace is a position in the order by deadline.
-type deadlinePlace struct {
+// A deadlinePosition is a position in the order by deadline.
+type deadlinePosition struct {
 	dueMs  uint64
 	handle store.ConversationHandle
 }
 
-func (p deadlinePlace) compare(other deadlinePlace) int {
+func (p deadlinePosition) compare(other deadlinePosition) int {
 	return cmp.Or(cmp.Compare(p.dueMs, other.dueMs), cmp.Compare(p.handle, other.handle))
 }
 
@@ -29,15 +29,15 @@ func (p deadlinePlace) compare(other deadlinePlace) int {
 // others in opening order.
 type deadlineReader struct {
 	v       *store.State
-	waiting []deadlinePlace // sorted; all after at
+	waiting []deadlinePosition // sorted; all after at
 	others  *store.Selection
-	at      deadlinePlace
+	at      deadlinePosition
 }
 
 func selectByDeadline(v *store.State, w store.Where, after []uint64) (*deadlineReader, error) {
 	r := &deadlineReader{v: v}
 	if after != nil {
-		r.at = deadlinePlace{after[0], store.ConversationHandle(after[1])}
+		r.at = deadlinePosition{after[0], store.ConversationHandle(after[1])}
 	}
 	others := w
 	others.Deadline = w.Deadline.And(store.OneOf(0, store.DeadlineMissed, store.DeadlineMet))
@@ -54,14 +54,14 @@ func selectByDeadline(v *store.State, w store.Where, after []uint64) (*deadlineR
 	w.Status = w.Status.And(store.OneOf(store.StatusOpen, store.StatusSnoozed)) // the clock runs in no other status
 	rows := store.Select(v, w, 0, false, maxDeadlineSteps)
 	for row, ok := rows.Next(); ok; row, ok = rows.Next() {
-		if at := (deadlinePlace{uint64(row.Response.DueMs), row.Handle}); at.compare(r.at) > 0 {
+		if at := (deadlinePosition{uint64(row.Response.DueMs), row.Handle}); at.compare(r.at) > 0 {
 			r.waiting = append(r.waiting, at)
 		}
 	}
 	if rows.Cut() {
-		return nil, invalid(inQuery("sort", "too_many", "too many open conversations match to sort them by deadline; add a filter such as team or inbox"))
+		return nil, validationProblem(queryError("sort", "too_many", "too many open conversations match to sort them by deadline; add a filter such as team or inbox"))
 	}
-	slices.SortFunc(r.waiting, deadlinePlace.compare)
+	slices.SortFunc(r.waiting, deadlinePosition.compare)
 	return r, nil
 }
 
@@ -72,11 +72,11 @@ func (r *deadlineReader) Next() (store.Conversation, bool) {
 		return r.v.Conversations.Get(r.at.handle)
 	}
 	row, ok := r.others.Next()
-	r.at = deadlinePlace{noDeadline, r.others.At()}
+	r.at = deadlinePosition{noDeadline, r.others.At()}
 	return row, ok
 }
 
 // Cut implements conversationReader.
 func (r *deadlineReader) Cut() bool { return r.others.Cut() }
 
-func (r *deadlineReader) place() []uint64 { return []uint64{r.at.dueMs, uint64(r.at.handle)} }
+func (r *deadlineReader) position() []uint64 { return []uint64{r.at.dueMs, uint64(r.at.handle)} }

@@ -14,8 +14,8 @@ import (
 // "as", which redefines "me".
 func conversationParameters() []string { return append(filter.Fields(), "as") }
 
-// filterOf parses the filters in the query.
-func (c *call) filterOf() (filter.Filter, error) {
+// parseFilter parses the filters in the query.
+func (c *request) parseFilter() (filter.Filter, error) {
 	given := map[string]string{}
 	for _, name := range filter.Fields() {
 		if text, ok := c.query[name]; ok {
@@ -24,7 +24,7 @@ func (c *call) filterOf() (filter.Filter, error) {
 	}
 	f, err := filter.Of(given)
 	if err != nil {
-		return nil, badFilter(err)
+		return nil, invalidFilterError(err)
 	}
 	return f, nil
 }
@@ -36,8 +36,8 @@ type conversationList struct {
 	sort    string          // default sort order
 }
 
-// queued reports whether the list is a single team's queue.
-func (l conversationList) queued() bool {
+// isQueue reports whether the list is a single team's queue.
+func (l conversationList) isQueue() bool {
 	team, waiting := false, false
 	for _, f := range l.filters {
 		team = team || len(f[filter.Team]) == 1
@@ -46,36 +46,36 @@ func (l conversationList) queued() bool {
 	return team && waiting
 }
 
-func listConversations(a *api, c *call) (answer, error) {
-	f, err := c.filterOf()
+func listConversations(a *api, c *request) (response, error) {
+	f, err := c.parseFilter()
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
-	v, err := a.view(c)
+	v, err := a.readState(c)
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
 	if q, given := c.query["q"]; given {
-		return listCalled(c, v, q, conversationList{filters: []filter.Filter{f}})
+		return listByIDPrefix(c, v, q, conversationList{filters: []filter.Filter{f}})
 	}
-	return listThose(c, v, conversationList{filters: []filter.Filter{f}})
+	return listConversationPage(c, v, conversationList{filters: []filter.Filter{f}})
 }
 
-// listCalled lists the conversations whose ids start with q, sorted by id.
-func listCalled(c *call, v *store.State, q string, list conversationList) (answer, error) {
+// listByIDPrefix lists the conversations whose ids start with q, sorted by id.
+func listByIDPrefix(c *request, v *store.State, q string, list conversationList) (response, error) {
 	if _, given := c.query["sort"]; given {
-		return answer{}, invalid(inQuery("sort", "unexpected", "results for q are sorted by id; omit sort"))
+		return response{}, validationProblem(queryError("sort", "unexpected", "results for q are sorted by id; omit sort"))
 	}
 	if q == "" || len(q) > store.MaxLongIDBytes {
-		return answer{}, invalid(inQuery("q", "out_of_range", fmt.Sprintf("must be an id prefix of 1 to %d characters", store.MaxLongIDBytes)))
+		return response{}, validationProblem(queryError("q", "out_of_range", fmt.Sprintf("must be an id prefix of 1 to %d characters", store.MaxLongIDBytes)))
 	}
-	where, err := c.where(v, list)
+	where, err := c.resolveFilters(v, list)
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
-	l, err := c.list(1)
+	l, err := c.parseListQuery(1)
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
 	from := store.ConversationID(q)
 	if l.after != nil {
@@ -88,43 +88,43 @@ func listCalled(c *call, v *store.State, q string, list conversationList) (answe
 			}
 		}
 	}
-	return show(v, page(l.limit, rowsOf[store.Conversation]{
+	return okResponse(v, buildPage(l.limit, pageSource[store.Conversation]{
 		rows: called, keep: func(row store.Conversation) bool { return where.Keeps(v, &row) },
 		token: func(row store.Conversation) pageToken { return l.token(string(row.ID)) },
 		view:  func(row store.Conversation) (any, int) { return viewConversation(v, row), 0 },
 	}))
 }
 
-// listThose returns one page of a list.
-func listThose(c *call, v *store.State, list conversationList) (answer, error) {
+// listConversationPage returns one page of a list.
+func listConversationPage(c *request, v *store.State, list conversationList) (response, error) {
 	sort := c.query["sort"]
 	if sort == "" {
 		sort = list.sort
 	}
-	if sort == "" && list.queued() {
+	if sort == "" && list.isQueue() {
 		sort = sortQueue
 	}
-	if sort == sortQueue && !list.queued() {
-		return answer{}, invalid(inQuery("sort", "unexpected", "sort=queue requires one team and state=waiting; add those filters or use another sort"))
+	if sort == sortQueue && !list.isQueue() {
+		return response{}, validationProblem(queryError("sort", "unexpected", "sort=queue requires one team and state=waiting; add those filters or use another sort"))
 	}
 	parts := map[string]int{sortQueue: 3, sortActivity: 2, "-" + sortActivity: 2, "-" + sortPriority: 2, sortDeadline: 2}[sort]
-	l, err := c.list(max(parts, 1))
+	l, err := c.parseListQuery(max(parts, 1))
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
 	after, err := l.afterNumbers()
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
-	where, err := c.where(v, list)
+	where, err := c.resolveFilters(v, list)
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
 	if sort == sortQueue {
-		return show(v, page(l.limit, rowsOf[store.Conversation]{
+		return okResponse(v, buildPage(l.limit, pageSource[store.Conversation]{
 			rows: queueRows(v, where.Team, after), keep: func(row store.Conversation) bool { return where.Keeps(v, &row) },
 			token: func(row store.Conversation) pageToken {
-				return l.numbers(uint64(row.Priority), row.Assignment.QueueSeq, uint64(row.Handle))
+				return l.numericToken(uint64(row.Priority), row.Assignment.QueueSeq, uint64(row.Handle))
 			},
 			view: func(row store.Conversation) (any, int) { return viewConversation(v, row), 0 },
 		}))
@@ -132,12 +132,12 @@ func listThose(c *call, v *store.State, list conversationList) (answer, error) {
 	if sort == sortDeadline {
 		rows, err := selectByDeadline(v, where, after)
 		if err != nil {
-			return answer{}, err
+			return response{}, err
 		}
-		return show(v, pageRead(v, l, rows, rows.place))
+		return okResponse(v, readConversationPage(v, l, rows, rows.position))
 	}
-	rows, place := readerOf(v, where, sort, after)
-	return show(v, pageRead(v, l, rows, place))
+	rows, place := newConversationReader(v, where, sort, after)
+	return okResponse(v, readConversationPage(v, l, rows, place))
 }
 
 // A conversationReader is a conversation cursor from package fsm.
@@ -146,10 +146,10 @@ type conversationReader interface {
 	Cut() bool
 }
 
-// readerOf returns a cursor in the given order that starts after a position, and a function that
+// newConversationReader returns a cursor in the given order that starts after a position, and a function that
 // returns the cursor's position.
-func readerOf(v *store.State, w store.Where, sort string, after []uint64) (conversationReader, func() []uint64) {
-	falling := sort != "" && sort[0] == '-'
+func newConversationReader(v *store.State, w store.Where, sort string, after []uint64) (conversationReader, func() []uint64) {
+	descending := sort != "" && sort[0] == '-'
 	steps := maxScanned
 	if w.Deadline != nil || w.Replied != nil || w.ReturnedFromMs != 0 {
 		steps = maxDeadlineSteps
@@ -157,13 +157,13 @@ func readerOf(v *store.State, w store.Where, sort string, after []uint64) (conve
 	switch sort {
 	case sortActivity, "-" + sortActivity:
 		at := store.FirstMoment
-		if falling {
+		if descending {
 			at = store.LastMoment
 		}
 		if after != nil {
 			at = store.Moment{Ms: int64(after[0]), Handle: store.ConversationHandle(after[1])}
 		}
-		rows := store.SelectRecent(v, w, at, falling, steps)
+		rows := store.SelectRecent(v, w, at, descending, steps)
 		return rows, func() []uint64 { return []uint64{uint64(rows.At().Ms), uint64(rows.At().Handle)} }
 	case "-" + sortPriority:
 		priority, at := uint8(math.MaxUint8), store.ConversationHandle(0)
@@ -177,23 +177,23 @@ func readerOf(v *store.State, w store.Where, sort string, after []uint64) (conve
 		}
 	default:
 		at := store.ConversationHandle(0)
-		if falling {
+		if descending {
 			at = math.MaxUint64
 		}
 		if after != nil {
 			at = store.ConversationHandle(after[0])
 		}
-		rows := store.Select(v, w, at, falling, steps)
+		rows := store.Select(v, w, at, descending, steps)
 		return rows, func() []uint64 { return []uint64{uint64(rows.At())} }
 	}
 }
 
-// pageRead collects one page. It sets a next page token unless it is certain that nothing
+// readConversationPage collects one page. It sets a next page token unless it is certain that nothing
 // follows.
-func pageRead(v *store.State, l listQuery, rows conversationReader, place func() []uint64) *encodedList {
+func readConversationPage(v *store.State, l listQuery, rows conversationReader, place func() []uint64) *encodedList {
 	list, shown := newEncodedList(), new(conversationView)
 	end := func(at []uint64) {
-		token := l.numbers(at...).String()
+		token := l.numericToken(at...).String()
 		list.next = &token
 	}
 	at := place()
@@ -229,11 +229,11 @@ func queueRows(v *store.State, teams store.AnyOf[store.TeamHandle], after []uint
 	return v.Conversations.QueueFrom(teams[0], from)
 }
 
-// badFilter converts a filter error to a validation error.
-func badFilter(err error) error {
+// invalidFilterError converts a filter error to a validation error.
+func invalidFilterError(err error) error {
 	bad, ok := err.(filter.FieldError) //nolint:errorlint // package filter gives nothing else
 	if !ok {
 		return fmt.Errorf("parse filter: %w", err)
 	}
-	return invalid(inQuery(bad.Field, bad.Code, bad.Detail))
+	return validationProblem(queryError(bad.Field, bad.Code, bad.Detail))
 }

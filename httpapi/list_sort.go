@@ -9,9 +9,9 @@ import (
 	"strings"
 )
 
-// sorts lists the indexed sort orders of each list, with the default first. A minus reverses the
+// sortOrders lists the indexed sort orders of each list, with the default first. A minus reverses the
 // order.
-var sorts = map[string][]string{
+var sortOrders = map[string][]string{
 	"/v1/conversations": conversationSorts,
 	"/v1/views":         {sortID, "-" + sortID},
 	"/v1/rules":         {sortPlace, sortID, "-" + sortID},
@@ -44,42 +44,42 @@ const (
 
 // A listQuery holds the parameters common to all lists.
 type listQuery struct {
-	limit   int
-	by      string // "": default order
-	falling bool
-	after   []string // parts of the page token; nil on the first page
-	mark    string   // identifies this query's page tokens
+	limit      int
+	sort       string // "": default order
+	descending bool
+	after      []string // parts of the page token; nil on the first page
+	queryHash  string   // identifies this query's page tokens
 }
 
-// list parses the common list parameters. The page token must have n parts.
-func (c *call) list(n int) (l listQuery, err error) {
+// parseListQuery parses the common list parameters. The page token must have n parts.
+func (c *request) parseListQuery(n int) (l listQuery, err error) {
 	if l.limit, err = c.query.limit(); err != nil {
 		return l, err
 	}
 	if text, given := c.query["sort"]; given {
-		known := sorts[c.route.path]
+		known := sortOrders[c.route.path]
 		if !slices.Contains(known, text) {
-			return l, invalid(inQuery("sort", "unknown_value", fmt.Sprintf("%q is not one of %s", clip(text), strings.Join(known, ", "))))
+			return l, validationProblem(queryError("sort", "unknown_value", fmt.Sprintf("%q is not one of %s", truncateInput(text), strings.Join(known, ", "))))
 		}
-		l.by, l.falling = strings.TrimPrefix(text, "-"), strings.HasPrefix(text, "-")
+		l.sort, l.descending = strings.TrimPrefix(text, "-"), strings.HasPrefix(text, "-")
 	}
-	l.mark = c.mark()
-	l.after, err = c.query.after(l.mark, n)
+	l.queryHash = c.queryHash()
+	l.after, err = c.query.pageTokenParts(l.queryHash, n)
 	return l, err
 }
 
-// perPage lists the parameters that may change between pages.
-var perPage = slices.Concat(readParameters, []string{"limit", "page_token"})
+// pageParameters lists the parameters that may change between pages.
+var pageParameters = slices.Concat(readParameters, []string{"limit", "page_token"})
 
-// mark returns a hash that binds page tokens to this query. A token reused with other filters
+// queryHash returns a hash that binds page tokens to this query. A token reused with other filters
 // would skip matching rows.
-func (c *call) mark() string {
+func (c *request) queryHash() string {
 	h := fnv.New64a()
 	add := func(text string) { _, _ = h.Write([]byte(text + "\x00")) } // never fails
 	add(c.route.path)
 	for _, part := range []map[string]string{c.path, c.query} {
 		for _, name := range slices.Sorted(maps.Keys(part)) {
-			if !slices.Contains(perPage, name) {
+			if !slices.Contains(pageParameters, name) {
 				add(name)
 				add(part[name])
 			}
@@ -90,11 +90,11 @@ func (c *call) mark() string {
 }
 
 // token returns the token for a page of this query that ends at the given row.
-func (l listQuery) token(parts ...string) pageToken { return pageToken{l.mark, parts} }
+func (l listQuery) token(parts ...string) pageToken { return pageToken{l.queryHash, parts} }
 
-// numbers is like token, for numeric parts.
-func (l listQuery) numbers(numbers ...uint64) pageToken {
-	t := pageToken{mark: l.mark}
+// numericToken is like token, for numeric parts.
+func (l listQuery) numericToken(numbers ...uint64) pageToken {
+	t := pageToken{mark: l.queryHash}
 	for _, n := range numbers {
 		t.parts = append(t.parts, strconv.FormatUint(n, 10))
 	}
@@ -107,7 +107,7 @@ func (l listQuery) afterNumbers() ([]uint64, error) {
 	for _, part := range l.after {
 		n, err := strconv.ParseUint(part, 10, 64)
 		if err != nil {
-			return nil, badToken()
+			return nil, invalidPageTokenProblem()
 		}
 		numbers = append(numbers, n)
 	}

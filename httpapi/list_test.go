@@ -15,15 +15,15 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// A town is a state with enough in it to list.
-type town struct {
+// A listFixture is a state with enough in it to list.
+type listFixture struct {
 	h http.Handler
-	m *machine
+	m *fakeCluster
 }
 
-func newTown(t *testing.T, r *rapid.T) town {
-	m := newMachine(t)
-	w := town{newHandler(t, m), m}
+func newListFixture(t *testing.T, r *rapid.T) listFixture {
+	m := newFakeCluster(t)
+	w := listFixture{newHandler(t, m), m}
 	for _, a := range []string{"a", "b", "c"} {
 		w.send(r, "PUT", "/v1/agents/"+a, `{"name":"`+strings.ToUpper(a)+`"}`)
 		w.send(r, "PUT", "/v1/agents/"+a+"/presence", `{"status":"available"}`)
@@ -39,16 +39,16 @@ func newTown(t *testing.T, r *rapid.T) town {
 	return w
 }
 
-func (w town) send(r *rapid.T, method, path, body string) reply {
-	got := do(w.h, method, path, body, "Content-Type", "application/json")
+func (w listFixture) send(r *rapid.T, method, path, body string) testResponse {
+	got := doRequest(w.h, method, path, body, "Content-Type", "application/json")
 	if got.status >= 500 {
 		r.Fatalf("%s %s: %d %s", method, path, got.status, got.body)
 	}
 	return got
 }
 
-// live lets something happen.
-func (w town) live(r *rapid.T, n int) {
+// applyRandomChanges lets something happen.
+func (w listFixture) applyRandomChanges(r *rapid.T, n int) {
 	conversations := w.m.View(0).Conversations.Len()
 	for range n {
 		some := fmt.Sprintf("/v1/conversations/c%d", rapid.IntRange(0, max(conversations-1, 0)).Draw(r, "which"))
@@ -71,18 +71,18 @@ func (w town) live(r *rapid.T, n int) {
 	}
 }
 
-// A shown conversation is what a dumb filter needs of its JSON.
-type shown struct {
+// A listedConversation conversation is what a dumb filter needs of its JSON.
+type listedConversation struct {
 	ID, Inbox, Contact, Status, Team, Assignee string
 	Assignment                                 struct{ State string }
 }
 
-func (s shown) field(filter string) string {
+func (s listedConversation) field(filter string) string {
 	return map[string]string{"inbox": s.Inbox, "contact": s.Contact, "status": s.Status, "team": s.Team, "assignee": s.Assignee, "state": s.Assignment.State}[filter]
 }
 
-// dumb filters all conversations, from the first that was opened to the last.
-func (w town) dumb(r *rapid.T, filter url.Values) []string {
+// filterByFullScan filters all conversations, from the first that was opened to the last.
+func (w listFixture) filterByFullScan(r *rapid.T, filter url.Values) []string {
 	v := w.m.View(0)
 	ids := []string{}
 	for row := range v.Conversations.All() {
@@ -90,7 +90,7 @@ func (w town) dumb(r *rapid.T, filter url.Values) []string {
 		if err != nil {
 			r.Fatal(err)
 		}
-		var s shown
+		var s listedConversation
 		if err := json.Unmarshal(data, &s); err != nil {
 			r.Fatal(err)
 		}
@@ -105,16 +105,16 @@ func (w town) dumb(r *rapid.T, filter url.Values) []string {
 	return ids
 }
 
-// TestListsAgreeWithADumbFilter: whatever is asked for, in whatever order and in
+// TestListsAgreeWithAFullScan: whatever is asked for, in whatever order and in
 // pages of whatever size, is what somebody would find who looks at everything. And
 // while things change between the pages, what is in the list all the time is there
 // once.
-func TestListsAgreeWithADumbFilter(t *testing.T) {
+func TestListsAgreeWithAFullScan(t *testing.T) {
 	values := map[string][]string{"inbox": {"i", "j", "k"}, "contact": {"p", "q"}, "status": {"open", "closed"}, "team": {"t", "u"},
 		"assignee": {"a", "b", "c"}, "state": {"assigned", "waiting", "held", "manual", "outbound"}}
 	rapid.Check(t, func(r *rapid.T) {
-		w := newTown(t, r)
-		w.live(r, 40)
+		w := newListFixture(t, r)
+		w.applyRandomChanges(r, 40)
 		for range 5 {
 			filter := url.Values{}
 			for _, name := range []string{"inbox", "contact", "status", "team", "assignee", "state"} {
@@ -130,13 +130,13 @@ func TestListsAgreeWithADumbFilter(t *testing.T) {
 			query.Set("limit", fmt.Sprint(rapid.IntRange(1, 7).Draw(r, "limit")))
 			changes := rapid.IntRange(0, 1).Draw(r, "changes a page") * 3
 
-			pages, stay := 0, w.dumb(r, filter)
-			got := w.walk(r, "/v1/conversations", query, func() {
+			pages, stay := 0, w.filterByFullScan(r, filter)
+			got := w.collectPages(r, "/v1/conversations", query, func() {
 				if pages++; pages > 10 {
 					return // or new ones might come faster than the pages
 				}
-				w.live(r, changes)
-				now := w.dumb(r, filter)
+				w.applyRandomChanges(r, changes)
+				now := w.filterByFullScan(r, filter)
 				stay = slices.DeleteFunc(stay, func(id string) bool { return !slices.Contains(now, id) })
 			})
 			if query.Get("sort") == "-opened_at" {
@@ -150,12 +150,12 @@ func TestListsAgreeWithADumbFilter(t *testing.T) {
 	})
 }
 
-// walk returns the ids on all pages; between two of them something may happen.
-func (w town) walk(r *rapid.T, path string, query url.Values, between func()) []string {
+// collectPages returns the ids on all pages; between two of them something may happen.
+func (w listFixture) collectPages(r *rapid.T, path string, query url.Values, between func()) []string {
 	var ids []string
 	for range 1000 {
 		got := w.send(r, "GET", path+"?"+query.Encode(), "")
-		var p pageOf
+		var p listPage
 		if err := json.Unmarshal([]byte(got.body), &p); err != nil || got.status != 200 {
 			r.Fatalf("%s?%s: %d %s", path, query.Encode(), got.status, got.body)
 		}
@@ -172,12 +172,12 @@ func (w town) walk(r *rapid.T, path string, query url.Values, between func()) []
 	return nil
 }
 
-// TestDecisionsBothWays: newest first is oldest first turned round, with every
+// TestDecisionsInBothOrders: newest first is oldest first turned round, with every
 // filter and page size.
-func TestDecisionsBothWays(t *testing.T) {
+func TestDecisionsInBothOrders(t *testing.T) {
 	rapid.Check(t, func(r *rapid.T) {
-		w := newTown(t, r)
-		w.live(r, 40)
+		w := newListFixture(t, r)
+		w.applyRandomChanges(r, 40)
 		for _, filter := range []string{"", "team=t", "agent=a", "conversation=c0", "conversation=c0&agent=b", "team=t&agent=b"} {
 			query, err := url.ParseQuery(filter)
 			if err != nil {
@@ -187,43 +187,43 @@ func TestDecisionsBothWays(t *testing.T) {
 				continue
 			}
 			query.Set("limit", fmt.Sprint(rapid.IntRange(1, 9).Draw(r, "limit")))
-			rising := w.walk(r, "/v1/decisions", query, func() {})
+			rising := w.collectPages(r, "/v1/decisions", query, func() {})
 			query.Del("page_token")
 			query.Set("sort", "-id")
-			falling := w.walk(r, "/v1/decisions", query, func() {})
-			slices.Reverse(falling)
-			if !slices.Equal(rising, falling) {
-				r.Fatalf("%s: %v and turned round %v", filter, rising, falling)
+			descending := w.collectPages(r, "/v1/decisions", query, func() {})
+			slices.Reverse(descending)
+			if !slices.Equal(rising, descending) {
+				r.Fatalf("%s: %v and turned round %v", filter, rising, descending)
 			}
 		}
 	})
 }
 
-// TestBackOverSegments: the newest first, across the segments of the log.
-func TestBackOverSegments(t *testing.T) {
-	m := newMachine(t)
+// TestDescendingListAcrossSegments: the newest first, across the segments of the log.
+func TestDescendingListAcrossSegments(t *testing.T) {
+	m := newFakeCluster(t)
 	h := newHandler(t, m)
-	setUp(t, h)
+	setUpTeamAndInbox(t, h)
 	const rows = 6000 // some segments
-	fill(m, rows, func(i int) fsm.Command {
+	applyCommands(m, rows, func(i int) fsm.Command {
 		return fsm.OpenConversation{ID: store.ConversationID(fmt.Sprintf("c%05d", i)), Inbox: "m", Contact: "p"}
 	})
-	rising := slices.Concat(pages(t, h, "/v1/decisions?limit=200")...)
-	falling := slices.Concat(pages(t, h, "/v1/decisions?sort=-id&limit=200")...)
-	slices.Reverse(falling)
-	if len(rising) != rows || !slices.Equal(rising, falling) {
-		t.Errorf("%d and %d decisions", len(rising), len(falling))
+	rising := slices.Concat(collectPages(t, h, "/v1/decisions?limit=200")...)
+	descending := slices.Concat(collectPages(t, h, "/v1/decisions?sort=-id&limit=200")...)
+	slices.Reverse(descending)
+	if len(rising) != rows || !slices.Equal(rising, descending) {
+		t.Errorf("%d and %d decisions", len(rising), len(descending))
 	}
 }
 
 // TestSearch: what somebody types finds the names that begin so, as people read.
 func TestSearch(t *testing.T) {
-	h := newHandler(t, newMachine(t))
+	h := newHandler(t, newFakeCluster(t))
 	for id, name := range map[string]string{"m": "Mallory P", "m2": "mállory Q", "o": "Mala", "n": "Norbert", "x1": "Agent 1", "x2": "Agent 2", "x10": "Agent 10", "å": "Å"} {
 		if id == "å" {
 			id = "aa"
 		}
-		if r := do(h, "PUT", "/v1/agents/"+id, fmt.Sprintf(`{"name":%q}`, name)); r.status != 201 {
+		if r := doRequest(h, "PUT", "/v1/agents/"+id, fmt.Sprintf(`{"name":%q}`, name)); r.status != 201 {
 			t.Fatal(r.body)
 		}
 	}
@@ -243,7 +243,7 @@ func TestSearch(t *testing.T) {
 		"sort=-name&limit=3":         "n m2 m o x10 x2 x1 aa",
 		"sort=-id&limit=3":           "x2 x10 x1 o n m2 m aa",
 	} {
-		if got := strings.Join(slices.Concat(pages(t, h, "/v1/agents?"+strings.ReplaceAll(query, "Á", "%C3%81"))...), " "); got != want {
+		if got := strings.Join(slices.Concat(collectPages(t, h, "/v1/agents?"+strings.ReplaceAll(query, "Á", "%C3%81"))...), " "); got != want {
 			t.Errorf("%s: got %s, want %s", query, got, want)
 		}
 	}

@@ -11,11 +11,11 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// withQueues has the conversations w1 and w2 waiting in team "empty", and c1 assigned in team t.
-func withQueues(t *testing.T) http.Handler {
+// newHandlerWithQueues has the conversations w1 and w2 waiting in team "empty", and c1 assigned in team t.
+func newHandlerWithQueues(t *testing.T) http.Handler {
 	t.Helper()
-	h := newHandler(t, newMachine(t))
-	setUp(t, h)
+	h := newHandler(t, newFakeCluster(t))
+	setUpTeamAndInbox(t, h)
 	for _, step := range [][3]string{
 		{"PUT", "/v1/agents/lead", `{"name":"Lead"}`},
 		{"PUT", "/v1/agents/head", `{"name":"Head","role":"supervisor"}`},
@@ -29,7 +29,7 @@ func withQueues(t *testing.T) http.Handler {
 		{"PUT", "/v1/contacts/owned", `{"name":"Owned","owner":"a"}`},
 		{"PUT", "/v1/contacts/owned/followers/lead", ``},
 	} {
-		if r := do(h, step[0], step[1], step[2]); r.status > 201 {
+		if r := doRequest(h, step[0], step[1], step[2]); r.status > 201 {
 			t.Fatalf("%v: %s", step, r.body)
 		}
 	}
@@ -37,7 +37,7 @@ func withQueues(t *testing.T) http.Handler {
 }
 
 func TestListsForSupervisors(t *testing.T) {
-	h := withQueues(t)
+	h := newHandlerWithQueues(t)
 	for path, want := range map[string]string{
 		"/v1/views/team/conversations?as=lead&sort=opened_at": "w1 w2",
 		"/v1/views/team/conversations?as=head&sort=opened_at": "w1 w2",
@@ -48,14 +48,14 @@ func TestListsForSupervisors(t *testing.T) {
 		"/v1/contacts?follower=lead&owner=none":               "",
 		"/v1/contacts?follower=other":                         "",
 	} {
-		if got := strings.Join(pages(t, h, path)[0], " "); got != want {
+		if got := strings.Join(collectPages(t, h, path)[0], " "); got != want {
 			t.Errorf("%s: got %q, want %q", path, got, want)
 		}
 	}
 }
 
 func TestGroupedCounts(t *testing.T) {
-	h := withQueues(t)
+	h := newHandlerWithQueues(t)
 	for query, want := range map[string]string{
 		"group_by=inbox":              `{"count":3,"exact":true,"groups":[{"id":"web","count":2},{"id":"i","count":1}]}`,
 		"group_by=assignee":           `{"count":3,"exact":true,"groups":[{"id":null,"count":2},{"id":"a","count":1}]}`,
@@ -66,19 +66,19 @@ func TestGroupedCounts(t *testing.T) {
 		"up_to=100001":                `"parameter":"up_to"`,
 		"group_by=tag":                `"parameter":"group_by"`,
 	} {
-		if got := do(h, "GET", "/v1/conversations/count?"+query, "").body; !strings.Contains(got, want) {
+		if got := doRequest(h, "GET", "/v1/conversations/count?"+query, "").body; !strings.Contains(got, want) {
 			t.Errorf("%s: got %s, want %s", query, got, want)
 		}
 	}
 }
 
 func TestListsByDeadline(t *testing.T) {
-	m := newMachine(t)
+	m := newFakeCluster(t)
 	m.state.Semantics = store.Semantics
 	h := newHandler(t, m)
-	setUp(t, h)
+	setUpTeamAndInbox(t, h)
 	send := func(method, path, body string) {
-		if r := do(h, method, path, body); r.status > 201 {
+		if r := doRequest(h, method, path, body); r.status > 201 {
 			t.Fatalf("%s: %s", path, r.body)
 		}
 	}
@@ -87,7 +87,7 @@ func TestListsByDeadline(t *testing.T) {
 	for _, c := range [][2]string{{"none", "i"}, {"due", "slow"}, {"met", "slow"}, {"late1", "fast"}, {"late2", "fast"}, {"missed", "fast"}} {
 		send("POST", "/v1/conversations", `{"id":"`+c[0]+`","inbox":"`+c[1]+`","contact":"p"}`)
 	}
-	m.pass(2 * time.Minute)
+	m.advanceTime(2 * time.Minute)
 	for _, id := range []string{"met", "missed"} {
 		send("POST", "/v1/conversations/"+id+"/messages", `{"id":"m","direction":"outbound"}`)
 	}
@@ -108,7 +108,7 @@ func TestListsByDeadline(t *testing.T) {
 		"views/urgent/conversations?sla=due,missed": "due",
 	} {
 		for _, limit := range []string{"1", "2", "3", "50"} {
-			if got := strings.Join(slices.Concat(pages(t, h, "/v1/"+path+"&limit="+limit)...), " "); got != want {
+			if got := strings.Join(slices.Concat(collectPages(t, h, "/v1/"+path+"&limit="+limit)...), " "); got != want {
 				t.Errorf("%s in pages of %s: got %q, want %q", path, limit, got, want)
 			}
 		}
@@ -116,19 +116,19 @@ func TestListsByDeadline(t *testing.T) {
 }
 
 func TestNoteText(t *testing.T) {
-	h := withQueues(t)
+	h := newHandlerWithQueues(t)
 	longest := strings.Repeat("é", 2000)
 	for text, status := range map[string]int{`Call\nback`: 200, longest: 200, longest + "x": 400, `a\u0007`: 400} {
-		if r := do(h, "POST", "/v1/conversations/c1/notes", `{"id":"n","text":"`+text+`"}`); r.status != status {
+		if r := doRequest(h, "POST", "/v1/conversations/c1/notes", `{"id":"n","text":"`+text+`"}`); r.status != status {
 			t.Errorf("%.20s: %d %s", text, r.status, r.body)
 		}
 	}
-	var story struct{ Moments []struct{ Note string } }
-	if err := json.Unmarshal([]byte(do(h, "GET", "/v1/conversations/c1/story", "").body), &story); err != nil {
+	var timeline struct{ Moments []struct{ Note string } }
+	if err := json.Unmarshal([]byte(doRequest(h, "GET", "/v1/conversations/c1/story", "").body), &timeline); err != nil {
 		t.Fatal(err)
 	}
 	notes := map[string]bool{}
-	for _, m := range story.Moments {
+	for _, m := range timeline.Moments {
 		notes[m.Note] = true
 	}
 	if len(notes) != 3 || !notes["Call\nback"] || !notes[longest] {

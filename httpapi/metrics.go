@@ -8,24 +8,24 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 )
 
-// A meter counts requests by route, never by path, because paths contain ids and have unbounded
+// A metrics counts requests by route, never by path, because paths contain ids and have unbounded
 // cardinality. A nil meter counts nothing.
-type meter struct {
+type metrics struct {
 	requests  *prometheus.CounterVec
 	durations *prometheus.HistogramVec
 	streams   *prometheus.CounterVec
 	unknown   prometheus.Counter
 	replays   prometheus.Counter
 	limited   *prometheus.CounterVec
-	deliveryMeter
+	deliveryMetrics
 }
 
-// A gauge is evaluated on every scrape.
-type gauge func() float64
+// A gaugeFunc is evaluated on every scrape.
+type gaugeFunc func() float64
 
-// newMeter registers the API's metrics. It fails if registry already has them.
-func newMeter(registry *prometheus.Registry, inFlight, openStreams gauge) (*meter, error) {
-	m := &meter{
+// newMetrics registers the API's metrics. It fails if registry already has them.
+func newMetrics(registry *prometheus.Registry, inFlight, openStreams gaugeFunc) (*metrics, error) {
+	m := &metrics{
 		requests: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: "rondo_http_requests_total",
 			Help: "HTTP requests completed, by route and status class (2xx to 5xx).",
@@ -52,7 +52,7 @@ func newMeter(registry *prometheus.Registry, inFlight, openStreams gauge) (*mete
 		Name: "rondo_http_rate_limited_total",
 		Help: "Requests rejected with 429 rate_limited, by limit: token, address or wrong_tokens (per address).",
 	}, []string{"limit"})
-	m.deliveryMeter = newDeliveryMeter()
+	m.deliveryMetrics = newDeliveryMetrics()
 	streams := prometheus.NewGaugeFunc(prometheus.GaugeOpts{
 		Name: "rondo_event_streams_open",
 		Help: "Open event streams.",
@@ -69,8 +69,8 @@ func newMeter(registry *prometheus.Registry, inFlight, openStreams gauge) (*mete
 	return m, nil
 }
 
-// answered counts one request.
-func (m *meter) answered(rt *route, status int, took time.Duration) {
+// countRequest counts one request.
+func (m *metrics) countRequest(rt *route, status int, took time.Duration) {
 	if m == nil {
 		return
 	}
@@ -78,8 +78,8 @@ func (m *meter) answered(rt *route, status int, took time.Duration) {
 	m.durations.WithLabelValues(rt.method, rt.path).Observe(took.Seconds())
 }
 
-// resolved counts unknown outcomes and replays.
-func (m *meter) resolved(got answer) {
+// countOutcome counts unknown outcomes and replays.
+func (m *metrics) countOutcome(got response) {
 	if m == nil {
 		return
 	}
@@ -91,15 +91,15 @@ func (m *meter) resolved(got answer) {
 	}
 }
 
-// rateLimited counts a rate-limited request.
-func (m *meter) rateLimited(limit string) {
+// countRateLimited counts a rate-limited request.
+func (m *metrics) countRateLimited(limit string) {
 	if m != nil {
 		m.limited.WithLabelValues(limit).Inc()
 	}
 }
 
-// streamEnded counts an ended event stream.
-func (m *meter) streamEnded(why string) {
+// countStreamEnd counts an ended event stream.
+func (m *metrics) countStreamEnd(why string) {
 	if m != nil {
 		m.streams.WithLabelValues(why).Inc()
 	}

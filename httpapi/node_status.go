@@ -40,9 +40,9 @@ type DiskRoom struct {
 // A SnapshotNote is a node's newest snapshot. The node starts from it and replays only the later
 // log.
 type SnapshotNote struct {
-	AtMs  moment `json:"at"`    // When the snapshot was taken.
-	Index uint64 `json:"index"` // The last Raft index that the snapshot includes.
-	Bytes int64  `json:"bytes"` // The size in bytes.
+	AtMs  timestamp `json:"at"`    // When the snapshot was taken.
+	Index uint64    `json:"index"` // The last Raft index that the snapshot includes.
+	Bytes int64     `json:"bytes"` // The size in bytes.
 }
 
 // NoteSnapshot returns a SnapshotNote, or nil if index is 0.
@@ -50,7 +50,7 @@ func NoteSnapshot(atMs int64, index uint64, bytes int64) *SnapshotNote {
 	if index == 0 {
 		return nil
 	}
-	return &SnapshotNote{momentOf(atMs), index, bytes}
+	return &SnapshotNote{formatTimestamp(atMs), index, bytes}
 }
 
 // A NodeCheck is a failing readiness check.
@@ -97,7 +97,7 @@ type NodePace struct {
 
 // A NodeProcess is what a node reports about its process.
 type NodeProcess struct {
-	StartedMs moment        `json:"started_at"` // When the process started; null if not reported.
+	StartedMs timestamp     `json:"started_at"` // When the process started; null if not reported.
 	Snapshot  *SnapshotNote `json:"snapshot"`   // The newest snapshot; null if there is none or it is not reported.
 	Failing   []NodeCheck   `json:"failing"`    // The failing readiness checks.
 	Backups   *BackupNote   `json:"backups"`    // The node's backup status; null if it makes and needs no backups, or does not report them.
@@ -118,9 +118,9 @@ type NodeProcess struct {
 // A BackupNote is the backup status as one node sees it. A directory destination can be local to
 // the node.
 type BackupNote struct {
-	EverySeconds int64  `json:"every_seconds"` // The backup interval; 0 if backups are not scheduled.
-	AtMs         moment `json:"last_at"`       // The time of the newest backup that is in every destination; null if there is none.
-	Problem      string `json:"problem"`       // Any problem with backups, and what to do.
+	EverySeconds int64     `json:"every_seconds"` // The backup interval; 0 if backups are not scheduled.
+	AtMs         timestamp `json:"last_at"`       // The time of the newest backup that is in every destination; null if there is none.
+	Problem      string    `json:"problem"`       // Any problem with backups, and what to do.
 
 	// Why expired conversations are not being archived and deleted; empty if there is no
 	// problem.
@@ -130,12 +130,12 @@ type BackupNote struct {
 // WithBackups returns p with the node's backup status.
 func (p NodeProcess) WithBackups(everySeconds, atMs int64, problem, unkept string) NodeProcess {
 	if everySeconds != 0 || unkept != "" {
-		p.Backups = &BackupNote{everySeconds, momentOf(atMs), problem, unkept}
+		p.Backups = &BackupNote{everySeconds, formatTimestamp(atMs), problem, unkept}
 	}
 	return p
 }
 
 // ProcessOf returns a NodeProcess. beganMs is 0 if the node does not report its start time.
 func ProcessOf(beganMs int64, newest *SnapshotNote, failing []NodeCheck) NodeProcess {
-	return NodeProcess{StartedMs: momentOf(beganMs), Snapshot: newest, Failing: failing}
+	return NodeProcess{StartedMs: formatTimestamp(beganMs), Snapshot: newest, Failing: failing}
 }

@@ -11,17 +11,17 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// A noticeView is an agent who is notified of an event.
-type noticeView struct {
+// A notifiedAgentView is an agent who is notified of an event.
+type notifiedAgentView struct {
 	Agent    *string  `json:"agent"`
 	Kind     string   `json:"kind"`     // The kind of notification.
 	Channels []string `json:"channels"` // The agent's chosen channels: `list`, `stream`, `webhook`, `slack` or `email`.
 }
 
-func viewNotices(v *store.State, rec store.Record) []noticeView {
-	list := make([]noticeView, 0, len(rec.Notices))
+func viewNotifiedAgents(v *store.State, rec store.Record) []notifiedAgentView {
+	list := make([]notifiedAgentView, 0, len(rec.Notices))
 	for _, n := range rec.Notices {
-		list = append(list, noticeView{agentName(v, n.Agent), n.Kind.String(), n.Channels.Names()})
+		list = append(list, notifiedAgentView{agentName(v, n.Agent), n.Kind.String(), n.Channels.Names()})
 	}
 	return list
 }
@@ -30,15 +30,15 @@ func viewNotices(v *store.State, rec store.Record) []noticeView {
 //
 // It has the id of its event, so that clients can deduplicate it against the event stream.
 type notificationView struct {
-	ID           string  `json:"id"`
-	Kind         string  `json:"kind"` // The kind of notification.
-	At           moment  `json:"at"`   // When the event happened.
-	Read         bool    `json:"read"` // Whether the agent has read the notification.
-	Conversation *string `json:"conversation"`
-	Contact      *string `json:"contact"` // The conversation's contact.
-	Inbox        *string `json:"inbox"`
-	Team         *string `json:"team"`  // The team of the conversation or queue.
-	Actor        *string `json:"actor"` // The actor who caused the event; null if the event is no longer retained.
+	ID           string    `json:"id"`
+	Kind         string    `json:"kind"` // The kind of notification.
+	At           timestamp `json:"at"`   // When the event happened.
+	Read         bool      `json:"read"` // Whether the agent has read the notification.
+	Conversation *string   `json:"conversation"`
+	Contact      *string   `json:"contact"` // The conversation's contact.
+	Inbox        *string   `json:"inbox"`
+	Team         *string   `json:"team"`  // The team of the conversation or queue.
+	Actor        *string   `json:"actor"` // The actor who caused the event; null if the event is no longer retained.
 }
 
 // A notificationList is a page of notifications with the agent's total unread count.
@@ -47,64 +47,64 @@ type notificationList struct {
 	Unread int `json:"unread"`
 }
 
-// mayLookAt returns a problem if p may not see the agent's notifications.
-func mayLookAt(v *store.State, p Principal, agent store.Agent) error {
+// authorizeAgentAccess returns a problem if p may not see the agent's notifications.
+func authorizeAgentAccess(v *store.State, p Principal, agent store.Agent) error {
 	if r := fsm.PermittedNotifications(v, p.caller(v), agent); r != nil {
-		p := refused(r, store.IdempotencyKey{})
+		p := rejectionProblem(r, store.IdempotencyKey{})
 		p.index = v.Index
 		return p
 	}
 	return nil
 }
 
-// ownAgent returns the agent in the path, if the caller may see their notifications.
-func ownAgent(a *api, c *call) (*store.State, store.Agent, error) {
-	v, row, err := agentOf(a, c)
+// authorizedAgentFromPath returns the agent in the path, if the caller may see their notifications.
+func authorizedAgentFromPath(a *api, c *request) (*store.State, store.Agent, error) {
+	v, row, err := agentFromPath(a, c)
 	if err != nil {
 		return nil, row, err
 	}
-	return v, row, mayLookAt(v, c.principal, row)
+	return v, row, authorizeAgentAccess(v, c.principal, row)
 }
 
 // listNotifications lists an agent's notifications, newest first.
-func listNotifications(a *api, c *call) (answer, error) {
-	keep, err := notificationFilter(c)
+func listNotifications(a *api, c *request) (response, error) {
+	keep, err := parseNotificationFilter(c)
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
 	limit, err := c.query.limit()
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
-	mark := c.mark()
-	after, err := c.query.after(mark, 1)
+	mark := c.queryHash()
+	after, err := c.query.pageTokenParts(mark, 1)
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
 	from := store.RecordID{Index: math.MaxUint64, N: math.MaxUint32}
 	if after != nil {
 		if from, err = store.ParseRecordID(after[0]); err != nil {
-			return answer{}, badToken()
+			return response{}, invalidPageTokenProblem()
 		}
 	}
-	v, agent, err := ownAgent(a, c)
+	v, agent, err := authorizedAgentFromPath(a, c)
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
 	_, unread := v.Notifications.Counts(agent.Handle)
 	rows := v.Notifications.Back(agent.Handle, from)
 	if after != nil {
-		rows = behindFirst(rows, func(row store.Notification) bool { return row.Record == from })
+		rows = skipPageBoundary(rows, func(row store.Notification) bool { return row.Record == from })
 	}
-	return show(v, notificationList{page(limit, rowsOf[store.Notification]{
+	return okResponse(v, notificationList{buildPage(limit, pageSource[store.Notification]{
 		rows: rows, keep: keep,
 		token: func(row store.Notification) pageToken { return pageToken{mark, []string{row.Record.String()}} },
 		view:  func(row store.Notification) (any, int) { return viewNotification(v, c.principal.caller(v), row), 0 },
 	}), unread})
 }
 
-// behindFirst drops the first row if it ended the previous page.
-func behindFirst[V any](rows iter.Seq[V], shown func(V) bool) iter.Seq[V] {
+// skipPageBoundary drops the first row if it ended the previous page.
+func skipPageBoundary[V any](rows iter.Seq[V], shown func(V) bool) iter.Seq[V] {
 	return func(yield func(V) bool) {
 		first := true
 		for row := range rows {
@@ -116,19 +116,19 @@ func behindFirst[V any](rows iter.Seq[V], shown func(V) bool) iter.Seq[V] {
 	}
 }
 
-// notificationFilter parses the list's filters.
-func notificationFilter(c *call) (keep func(store.Notification) bool, err error) {
+// parseNotificationFilter parses the list's filters.
+func parseNotificationFilter(c *request) (keep func(store.Notification) bool, err error) {
 	var kind store.NoticeKind
 	if name, given := c.query["kind"]; given {
 		var ok bool
 		if kind, ok = store.ParseNoticeKind(name); !ok {
-			return nil, invalid(inQuery("kind", "unknown_value",
-				fmt.Sprintf("%q is not one of %s", clip(name), strings.Join(store.NoticeKindNames(), ", "))))
+			return nil, validationProblem(queryError("kind", "unknown_value",
+				fmt.Sprintf("%q is not one of %s", truncateInput(name), strings.Join(store.NoticeKindNames(), ", "))))
 		}
 	}
 	unread, given := c.query["unread"]
 	if given && !slices.Contains([]string{"true", "false"}, unread) {
-		return nil, invalid(inQuery("unread", "unknown_value", fmt.Sprintf("must be true or false, not %q", clip(unread))))
+		return nil, validationProblem(queryError("unread", "unknown_value", fmt.Sprintf("must be true or false, not %q", truncateInput(unread))))
 	}
 	return func(row store.Notification) bool {
 		return (kind == store.NoticeNone || row.Kind == kind) && (!given || row.Read == (unread == "false"))
@@ -138,7 +138,7 @@ func notificationFilter(c *call) (keep func(store.Notification) bool, err error)
 // viewNotification keeps a notification about a hidden conversation, so that it can be marked as
 // read, but does not name the conversation.
 func viewNotification(v *store.State, by fsm.Caller, row store.Notification) notificationView {
-	view := notificationView{ID: row.Record.String(), Kind: row.Kind.String(), At: momentOf(row.TimeMs), Read: row.Read, Team: teamName(v, row.Team)}
+	view := notificationView{ID: row.Record.String(), Kind: row.Kind.String(), At: formatTimestamp(row.TimeMs), Read: row.Read, Team: teamName(v, row.Team)}
 	if c, ok := store.EverConversation(v, row.Conversation); ok && by.SeesConversation(v, c) {
 		contact, _ := v.Contacts.Get(c.Contact)
 		view.Conversation, view.Contact, view.Inbox = orNull(c.ID), orNull(contact.ID), inboxName(v, c.Inbox)
@@ -155,33 +155,33 @@ type unreadView struct {
 	Unread int           `json:"unread"` // The total number of unread notifications.
 }
 
-func viewUnread(d done) (unreadView, error) {
+func renderUnreadCount(d applied) (unreadView, error) {
 	agent, err := subjectAgent(d)
-	_, unread := d.view.Notifications.Counts(agent.Handle)
+	_, unread := d.state.Notifications.Counts(agent.Handle)
 	return unreadView{agent.ID, unread}, err
 }
 
 // subjectAgent returns the agent that a command affected.
-func subjectAgent(d done) (store.Agent, error) {
-	row, ok := d.view.Agents.Get(store.AgentHandle(d.Subject.Handle))
+func subjectAgent(d applied) (store.Agent, error) {
+	row, ok := d.state.Agents.Get(store.AgentHandle(d.Subject.Handle))
 	if !ok {
-		return row, errLost(d.Subject)
+		return row, missingSubjectError(d.Subject)
 	}
 	return row, nil
 }
 
 // A preferencesView is an agent's notification preferences.
 type preferencesView struct {
-	Agent         store.AgentID     `json:"agent"`
-	Connected     []string          `json:"connected"`     // Those of the channels `slack` and `email` for which a connector exists.
-	Notifications noticePreferences `json:"notifications"` // The preferences for each kind of notification.
-	Revision      uint64            `json:"revision"`      // The agent's revision.
+	Agent         store.AgentID           `json:"agent"`
+	Connected     []string                `json:"connected"`     // Those of the channels `slack` and `email` for which a connector exists.
+	Notifications notificationPreferences `json:"notifications"` // The preferences for each kind of notification.
+	Revision      uint64                  `json:"revision"`      // The agent's revision.
 }
 
-func (v preferencesView) version() uint64 { return v.Revision }
+func (v preferencesView) revisionNumber() uint64 { return v.Revision }
 
-// noticePreferences are the channels for each kind of notification.
-type noticePreferences struct {
+// notificationPreferences are the channels for each kind of notification.
+type notificationPreferences struct {
 	Assigned   channelPreferences `json:"assigned"`         // A conversation was assigned to the agent, or returned to them.
 	Reassigned channelPreferences `json:"reassigned"`       // The agent's conversation was reassigned to someone else.
 	Unassigned channelPreferences `json:"unassigned"`       // The agent's conversation was unassigned.
@@ -215,21 +215,21 @@ func viewPreferences(v *store.State, row store.Agent) preferencesView {
 		on := row.ChannelsFor(kind)
 		return channelPreferences{on&store.ChannelList != 0, on&store.ChannelStream != 0, on&store.ChannelWebhook != 0, on&store.ChannelSlack != 0, on&store.ChannelEmail != 0}
 	}
-	return preferencesView{row.ID, store.NotifierChannels(v).Names(), noticePreferences{
+	return preferencesView{row.ID, store.NotifierChannels(v).Names(), notificationPreferences{
 		of(store.NoticeAssigned), of(store.NoticeReassigned), of(store.NoticeUnassigned), of(store.NoticeMessage), of(store.NoticeFollowed),
 		of(store.NoticeWaiting), of(store.NoticeHeld), of(store.NoticeOffered), of(store.NoticeEscalated),
 		of(store.NoticeRule), of(store.NoticeWork), of(store.NoticeBreached), of(store.NoticePaused)}, row.Revision}
 }
 
-func getPreferences(a *api, c *call) (answer, error) {
-	v, agent, err := ownAgent(a, c)
+func getPreferences(a *api, c *request) (response, error) {
+	v, agent, err := authorizedAgentFromPath(a, c)
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
-	return show(v, viewPreferences(v, agent))
+	return okResponse(v, viewPreferences(v, agent))
 }
 
-func changedPreferences(d done) (preferencesView, error) {
+func renderPreferences(d applied) (preferencesView, error) {
 	agent, err := subjectAgent(d)
-	return viewPreferences(d.view, agent), err
+	return viewPreferences(d.state, agent), err
 }

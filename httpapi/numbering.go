@@ -6,17 +6,17 @@ import (
 )
 
 var numberingRoutes = []route{
-	{reads, "GET", "/v1/numbering", "inboxes.read", nil, shows[numberingView](getNumbering), doc{
+	{kindRead, "GET", "/v1/numbering", "inboxes.read", nil, readAction[numberingView](getNumbering), routeDoc{
 		id: "getNumbering", summary: "Get the default phone region", tag: "contacts",
-		call: "/v1/numbering",
+		examplePath: "/v1/numbering",
 	}},
-	{writes, "PUT", "/v1/numbering", "inboxes.write", nil, takes[fsm.PutNumbering, numberingView](putNumbering), doc{
-		id: "putNumbering", summary: "Set the default phone region", tag: "contacts", answers: okOrCreated,
-		about: "Sets the country for phone numbers without a country code. An inbox can override it with its own " +
+	{kindWrite, "PUT", "/v1/numbering", "inboxes.write", nil, bodyAction[fsm.PutNumbering, numberingView](putNumbering), routeDoc{
+		id: "putNumbering", summary: "Set the default phone region", tag: "contacts", statuses: okOrCreated,
+		description: "Sets the country for phone numbers without a country code. An inbox can override it with its own " +
 			"`phone_region`. The leader normalises existing contacts again in the background, which takes a while for " +
 			"millions of contacts.",
-		refusals: []store.Reason{store.NotPermitted, store.UpgradeUnfinished},
-		call:     "/v1/numbering", sent: `{"phone_region":"DE"}`,
+		rejections:  []store.Reason{store.NotPermitted, store.UpgradeUnfinished},
+		examplePath: "/v1/numbering", exampleBody: `{"phone_region":"DE"}`,
 	}},
 }
 
@@ -27,29 +27,29 @@ type numberingView struct {
 	Revision    uint64  `json:"revision"` // Increases with every change to this resource.
 }
 
-func (v numberingView) version() uint64 { return v.Revision }
+func (v numberingView) revisionNumber() uint64 { return v.Revision }
 
 func viewNumbering(v *store.State) numberingView {
 	return numberingView{orNull(v.Settings.Numbering.Region), v.Settings.Numbering.Revision}
 }
 
-func getNumbering(a *api, c *call) (answer, error) {
-	v, err := a.view(c)
+func getNumbering(a *api, c *request) (response, error) {
+	v, err := a.readState(c)
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
-	return show(v, viewNumbering(v))
+	return okResponse(v, viewNumbering(v))
 }
 
-var numberingInput = inputOf[fsm.PutNumbering]()
+var numberingInput = newCommandInput[fsm.PutNumbering]()
 
-func putNumbering(a *api, c *call) (answer, error) {
-	command, err := numberingInput.read(c)
+func putNumbering(a *api, c *request) (response, error) {
+	command, err := numberingInput.decode(c)
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
-	if err := unknownRegion(command.Region); err != nil {
-		return answer{}, err
+	if err := validatePhoneRegion(command.Region); err != nil {
+		return response{}, err
 	}
-	return carryOut(a, c, command, func(d done) (numberingView, error) { return viewNumbering(d.view), nil })
+	return proposeAndRender(a, c, command, func(d applied) (numberingView, error) { return viewNumbering(d.state), nil })
 }

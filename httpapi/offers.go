@@ -11,29 +11,29 @@ import (
 )
 
 var offerRoutes = []route{
-	{writes, "POST", "/v1/offers/{id}/accept", "conversations.claim", nil, takes[fsm.AcceptOffer, answeredView](acceptOffer), doc{
+	{kindWrite, "POST", "/v1/offers/{id}/accept", "conversations.claim", nil, bodyAction[fsm.AcceptOffer, offerAnswerView](acceptOffer), routeDoc{
 		id: "acceptOffer", summary: "Accept an offer",
-		about:    "Assigns the conversation to the agent and uses their turn. The agent can accept, or a supervisor of the team or an admin can accept for them. " + lateText,
-		refusals: []store.Reason{store.OfferEnded, store.NotPermitted},
+		description: "Assigns the conversation to the agent and uses their turn. The agent can accept, or a supervisor of the team or an admin can accept for them. " + lateText,
+		rejections:  []store.Reason{store.OfferEnded, store.NotPermitted},
 	}},
-	{writes, "POST", "/v1/offers/{id}/decline", "conversations.claim", nil, takes[fsm.DeclineOffer, answeredView](declineOffer), doc{
+	{kindWrite, "POST", "/v1/offers/{id}/decline", "conversations.claim", nil, bodyAction[fsm.DeclineOffer, offerAnswerView](declineOffer), routeDoc{
 		id: "declineOffer", summary: "Decline an offer",
-		about: "The conversation keeps its age and is immediately offered to the next agent who has not had an offer for it. " +
+		description: "The conversation keeps its age and is immediately offered to the next agent who has not had an offer for it. " +
 			"The declining agent gets no second offer until all others have had one. After that, the team's fallback applies. " + lateText,
-		refusals: []store.Reason{store.OfferEnded, store.NotPermitted},
+		rejections: []store.Reason{store.OfferEnded, store.NotPermitted},
 	}},
-	{reads, "GET", "/v1/offers/{id}", "conversations.read", nil, shows[offerView](getOffer), doc{
+	{kindRead, "GET", "/v1/offers/{id}", "conversations.read", nil, readAction[offerView](getOffer), routeDoc{
 		id: "getOffer", summary: "Get an offer",
-		about: "An ended offer is retained for one day, or until 100,000 more offers have ended.",
+		description: "An ended offer is retained for one day, or until 100,000 more offers have ended.",
 	}},
-	{reads, "GET", "/v1/offers", "conversations.read", []string{"agent", "conversation", "limit", "page_token", "team"}, lists[offerView](listOffers), doc{
+	{kindRead, "GET", "/v1/offers", "conversations.read", []string{"agent", "conversation", "limit", "page_token", "team"}, listAction[offerView](listOffers), routeDoc{
 		id: "listOffers", summary: "List open offers",
-		about: "Returns open offers, oldest first. An agent has at most one across all teams, and so does a conversation. " +
+		description: "Returns open offers, oldest first. An agent has at most one across all teams, and so does a conversation. " +
 			"Offers for conversations that you cannot see are omitted, except your own.",
-		parameters: map[string]parameter{
+		parameters: map[string]parameterDoc{
 			"agent": {"Only the offer to this agent.", ""},
 		},
-		call: "/v1/offers?team=sales",
+		examplePath: "/v1/offers?team=sales",
 	}},
 }
 
@@ -49,10 +49,10 @@ var (
 
 // offerTerms are the terms on which a conversation is offered to an agent.
 type offerTerms struct {
-	ID        string  `json:"id"`         // The offer's numeric id.
-	Agent     *string `json:"agent"`      // The agent who received the offer.
-	MadeAt    moment  `json:"made_at"`    // When the offer was made.
-	ExpiresAt moment  `json:"expires_at"` // When the offer expires and goes to the next agent.
+	ID        string    `json:"id"`         // The offer's numeric id.
+	Agent     *string   `json:"agent"`      // The agent who received the offer.
+	MadeAt    timestamp `json:"made_at"`    // When the offer was made.
+	ExpiresAt timestamp `json:"expires_at"` // When the offer expires and goes to the next agent.
 	// The time left to accept, in cluster time and rounded up; 0 if it is too late.
 	SecondsLeft int64 `json:"seconds_left"`
 }
@@ -60,12 +60,12 @@ type offerTerms struct {
 // An offerView is an open or ended offer of a conversation to an agent.
 type offerView struct {
 	offerTerms
-	Conversation *string `json:"conversation"` // The conversation's id.
-	Team         *string `json:"team"`         // The team whose rotation made the offer.
-	Decision     string  `json:"decision"`     // The id of the decision that made the offer, which shows whose turn it was and who was skipped.
-	State        string  `json:"state"`        // The offer's state.
-	EndedAt      moment  `json:"ended_at"`     // When the offer ended; null while it is open.
-	By           *string `json:"by"`           // The actor who ended the offer; null while it is open.
+	Conversation *string   `json:"conversation"` // The conversation's id.
+	Team         *string   `json:"team"`         // The team whose rotation made the offer.
+	Decision     string    `json:"decision"`     // The id of the decision that made the offer, which shows whose turn it was and who was skipped.
+	State        string    `json:"state"`        // The offer's state.
+	EndedAt      timestamp `json:"ended_at"`     // When the offer ended; null while it is open.
+	By           *string   `json:"by"`           // The actor who ended the offer; null while it is open.
 	// For a declined offer, the agent's reason. For a withdrawn offer: `decided` (another
 	// decision was made about the conversation), `presence` (the agent became unavailable),
 	// `member` (they left the team), `access` (they lost access to the inbox) or `limits`
@@ -82,33 +82,33 @@ func secondsLeft(v *store.State, row store.Offer) int64 {
 	return (max(row.DueMs-v.NowMs, 0) + msPerSecond - 1) / msPerSecond
 }
 
-func viewTerms(v *store.State, row store.Offer) offerTerms {
-	return offerTerms{row.Handle.String(), agentName(v, row.Agent), momentOf(row.MadeMs), momentOf(row.DueMs), secondsLeft(v, row)}
+func viewOfferTerms(v *store.State, row store.Offer) offerTerms {
+	return offerTerms{row.Handle.String(), agentName(v, row.Agent), formatTimestamp(row.MadeMs), formatTimestamp(row.DueMs), secondsLeft(v, row)}
 }
 
 func viewOffer(v *store.State, row store.Offer) offerView {
 	view := offerView{
-		offerTerms:   viewTerms(v, row),
+		offerTerms:   viewOfferTerms(v, row),
 		Conversation: conversationName(v, row.Conversation), Team: teamName(v, row.Team),
-		Decision: row.Made.String(), State: row.EndAt(v.NowMs).String(), EndedAt: momentOf(row.EndedMs),
+		Decision: row.Made.String(), State: row.EndAt(v.NowMs).String(), EndedAt: formatTimestamp(row.EndedMs),
 	}
-	if rec, ok := endOf(v, row); ok {
+	if rec, ok := findOfferEnd(v, row); ok {
 		view.By, view.Reason = orNull(rec.Actor), orNull(rec.Reason)
 	}
 	return view
 }
 
-// maxOfferLooks limits the records scanned for the end of an offer. Beyond that, the offer is
+// maxOfferRecordsScanned limits the records scanned for the end of an offer. Beyond that, the offer is
 // returned without its actor and reason.
-const maxOfferLooks = 1000
+const maxOfferRecordsScanned = 1000
 
-// endOf returns the record that ended an offer.
-func endOf(v *store.State, row store.Offer) (store.Record, bool) {
+// findOfferEnd returns the record that ended an offer.
+func findOfferEnd(v *store.State, row store.Offer) (store.Record, bool) {
 	conversation, ok := v.Conversations.Get(row.Conversation)
 	if !ok || row.End == store.OfferOpen {
 		return store.Record{}, false
 	}
-	looks := maxOfferLooks
+	looks := maxOfferRecordsScanned
 	for rec := range v.History(conversation) {
 		if looks--; looks < 0 || rec.ID.Compare(row.Made) <= 0 {
 			break
@@ -129,7 +129,7 @@ func viewOpenOffer(v *store.State, row store.Conversation) *offerTerms {
 	if !ok {
 		return nil
 	}
-	terms := viewTerms(v, offer)
+	terms := viewOfferTerms(v, offer)
 	return &terms
 }
 
@@ -144,114 +144,114 @@ func agentNames(v *store.State, list []store.AgentHandle) []string {
 	return names
 }
 
-// seesOffer reports whether the offer is to the caller, or the caller may see its conversation.
-func seesOffer(c *call, v *store.State, row store.Offer) bool {
+// canSeeOffer reports whether the offer is to the caller, or the caller may see its conversation.
+func canSeeOffer(c *request, v *store.State, row store.Offer) bool {
 	if actor := actingAgent(c, v); actor.Handle != 0 && actor.Handle == row.Agent {
 		return true
 	}
 	conversation, ok := v.Conversations.Get(row.Conversation)
-	return ok && sees(c, v, conversation)
+	return ok && canSeeConversation(c, v, conversation)
 }
 
-// offerOf parses the offer id in the path.
-func offerOf(c *call) (store.OfferHandle, bool) {
+// offerFromPath parses the offer id in the path.
+func offerFromPath(c *request) (store.OfferHandle, bool) {
 	n, err := strconv.ParseUint(c.path["id"], 10, 64)
 	return store.OfferHandle(n), err == nil && n != 0
 }
 
-func getOffer(a *api, c *call) (answer, error) {
-	v, err := a.view(c)
+func getOffer(a *api, c *request) (response, error) {
+	v, err := a.readState(c)
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
-	handle, named := offerOf(c)
+	handle, named := offerFromPath(c)
 	row, ok := v.Offers.Get(handle)
-	if !named || !ok || !seesOffer(c, v, row) {
-		return answer{}, absent(v, "offer", c.path["id"])
+	if !named || !ok || !canSeeOffer(c, v, row) {
+		return response{}, notFoundError(v, "offer", c.path["id"])
 	}
-	return show(v, viewOffer(v, row))
+	return okResponse(v, viewOffer(v, row))
 }
 
 // listOffers lists open offers, oldest first.
-func listOffers(a *api, c *call) (answer, error) {
-	l, err := c.list(1)
+func listOffers(a *api, c *request) (response, error) {
+	l, err := c.parseListQuery(1)
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
 	after, err := l.afterNumbers()
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
-	v, err := a.view(c)
+	v, err := a.readState(c)
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
 	from := store.OfferHandle(1)
 	if after != nil {
 		from = store.OfferHandle(after[0]) + 1
 	}
-	where, err := offersAsked(c, v)
+	where, err := parseOfferFilter(c, v)
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
-	return show(v, page(l.limit, rowsOf[store.Offer]{
+	return okResponse(v, buildPage(l.limit, pageSource[store.Offer]{
 		rows:  v.Offers.OpenWhere(where, from),
-		keep:  func(row store.Offer) bool { return seesOffer(c, v, row) },
-		token: func(row store.Offer) pageToken { return l.numbers(uint64(row.Handle)) },
+		keep:  func(row store.Offer) bool { return canSeeOffer(c, v, row) },
+		token: func(row store.Offer) pageToken { return l.numericToken(uint64(row.Handle)) },
 		view:  func(row store.Offer) (any, int) { return viewOffer(v, row), 0 },
 	}))
 }
 
-// offersAsked parses the list's filters.
-func offersAsked(c *call, v *store.State) (where store.OffersWhere, err error) {
+// parseOfferFilter parses the list's filters.
+func parseOfferFilter(c *request, v *store.State) (where store.OffersWhere, err error) {
 	if id, given := c.query["agent"]; given {
 		row, ok := v.Agents.ByID(store.AgentID(id))
 		if where.Agent = row.Handle; !ok {
-			return where, unknownFilter(v, "agent", "agent", id)
+			return where, unknownFilterError(v, "agent", "agent", id)
 		}
 	}
 	if id, given := c.query["team"]; given {
 		row, ok := v.Teams.ByID(store.TeamID(id))
 		if where.Team = row.Handle; !ok {
-			return where, unknownFilter(v, "team", "team", id)
+			return where, unknownFilterError(v, "team", "team", id)
 		}
 	}
 	if id, given := c.query["conversation"]; given {
-		row, ok := visible(c, v, id)
+		row, ok := findVisibleConversation(c, v, id)
 		if where.Conversation = row.Handle; !ok {
-			return where, unknownFilter(v, "conversation", "conversation", id)
+			return where, unknownFilterError(v, "conversation", "conversation", id)
 		}
 	}
 	return where, nil
 }
 
-// An answeredView is the result of accepting or declining an offer.
-type answeredView struct {
+// An offerAnswerView is the result of accepting or declining an offer.
+type offerAnswerView struct {
 	Offer *offerView `json:"offer"` // The offer's current state; null if it is no longer retained.
-	actionView
+	conversationChangeView
 }
 
-func acceptOffer(a *api, c *call) (answer, error) {
-	command, err := decode(c, acceptShape, func(p *fsm.AcceptOffer) { pathOffer(c, &p.Offer) })
+func acceptOffer(a *api, c *request) (response, error) {
+	command, err := decodeCommand(c, acceptShape, func(p *fsm.AcceptOffer) { setOfferFromPath(c, &p.Offer) })
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
 	return answerOffer(a, c, command)
 }
 
-func declineOffer(a *api, c *call) (answer, error) {
-	command, err := decode(c, declineShape, func(p *fsm.DeclineOffer) { pathOffer(c, &p.Offer) })
+func declineOffer(a *api, c *request) (response, error) {
+	command, err := decodeCommand(c, declineShape, func(p *fsm.DeclineOffer) { setOfferFromPath(c, &p.Offer) })
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
 	return answerOffer(a, c, command)
 }
 
-// pathOffer sets the offer from the path. The body may repeat the same value.
-func pathOffer(c *call, field *store.OfferHandle) {
-	handle, named := offerOf(c)
+// setOfferFromPath sets the offer from the path. The body may repeat the same value.
+func setOfferFromPath(c *request, field *store.OfferHandle) {
+	handle, named := offerFromPath(c)
 	if *field != 0 && *field != handle {
-		c.fieldErrors = append(c.fieldErrors, inBody("/offer", "differs", fmt.Sprintf("is %s in the body but %q in the path; omit it from the body", *field, clip(c.path["id"]))))
+		c.fieldErrors = append(c.fieldErrors, bodyError("/offer", "differs", fmt.Sprintf("is %s in the body but %q in the path; omit it from the body", *field, truncateInput(c.path["id"]))))
 	}
 	if *field = handle; !named {
 		*field = 1 // placeholder, so that answerOffer reports a bad id instead of a missing one
@@ -259,32 +259,32 @@ func pathOffer(c *call, field *store.OfferHandle) {
 }
 
 // answerOffer proposes an accept or decline. If the offer has ended, the problem includes it.
-func answerOffer(a *api, c *call, command fsm.Command) (answer, error) {
-	handle, named := offerOf(c)
+func answerOffer(a *api, c *request, command fsm.Command) (response, error) {
+	handle, named := offerFromPath(c)
 	if !named {
-		return answer{}, newProblem(http.StatusNotFound, string(store.NotFound), refusals[store.NotFound].title,
-			fmt.Sprintf("%q is not an offer id; ids are numbers, such as 42", clip(c.path["id"])))
+		return response{}, newProblem(http.StatusNotFound, string(store.NotFound), rejections[store.NotFound].title,
+			fmt.Sprintf("%q is not an offer id; ids are numbers, such as 42", truncateInput(c.path["id"])))
 	}
 	d, err := a.propose(c, command)
 	var p *problem
 	if errors.As(err, &p) && p.body.Code == string(store.OfferEnded) {
 		v := a.cluster.View(p.index)
-		if row, ok := v.Offers.Get(handle); ok && seesOffer(c, v, row) {
+		if row, ok := v.Offers.Get(handle); ok && canSeeOffer(c, v, row) {
 			ended := viewOffer(v, row)
 			p.body.Offer = &ended
 		}
 	}
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
-	what, _, err := viewAction(d)
+	what, _, err := viewConversationChange(d)
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
-	view := answeredView{actionView: what}
-	if row, ok := d.view.Offers.Get(handle); ok {
-		shown := viewOffer(d.view, row)
+	view := offerAnswerView{conversationChangeView: what}
+	if row, ok := d.state.Offers.Get(handle); ok {
+		shown := viewOffer(d.state, row)
 		view.Offer = &shown
 	}
-	return d.answer(view), nil
+	return d.response(view), nil
 }

@@ -15,27 +15,27 @@ import (
 //go:embed openapi.yaml
 var openAPI string
 
-// A doc is a route's OpenAPI documentation.
-type doc struct {
-	id, summary, about string // id is the operationId
+// A routeDoc is a route's OpenAPI documentation.
+type routeDoc struct {
+	id, summary, description string // id is the operationId
 
-	tag        string               // "": derived from the path
-	answers    []int                // success statuses; nil: 200
-	refusals   []store.Reason       // in addition to those of the route's kind
-	parameters map[string]parameter // overrides of the shared parameter descriptions
+	tag        string                  // "": derived from the path
+	statuses   []int                   // success statuses; nil: 200
+	rejections []store.Reason          // in addition to those of the route's kind
+	parameters map[string]parameterDoc // overrides of the shared parameter descriptions
 
-	// call and sent are the path and optional body of the example. The generator executes it and
+	// examplePath and sent are the path and optional body of the example. The generator executes it and
 	// includes the response.
-	call, sent string
+	examplePath, exampleBody string
 }
 
 var okOrCreated = []int{http.StatusOK, http.StatusCreated}
 
-// A document is a response body that is sent verbatim.
-type document struct{ contentType, text string }
+// A rawBody is a response body that is sent verbatim.
+type rawBody struct{ contentType, text string }
 
-func getOpenAPI(*api, *call) (answer, error) {
-	return answer{status: http.StatusOK, body: document{"application/yaml", openAPI}}, nil
+func getOpenAPI(*api, *request) (response, error) {
+	return response{status: http.StatusOK, body: rawBody{"application/yaml", openAPI}}, nil
 }
 
 // OpenAPI returns the document that /openapi.yaml serves.

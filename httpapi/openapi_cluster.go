@@ -51,21 +51,21 @@ func exampleAPI(tempDir string) (http.Handler, error) {
 		Trust: Trust{Keys: keys, AdminHosts: func(*store.State) bool { return true }}, WebhookAllowed: func(string) bool { return true }})
 }
 
-// An exchange is a request that the generator executed, and its response.
-type exchange struct {
-	sent, answer string
-	status       int
-	header       http.Header
+// An exampleExchange is a request that the generator executed, and its response.
+type exampleExchange struct {
+	request, response string
+	status            int
+	header            http.Header
 }
 
-// execute sends a JSON request to h. It removes the random request id from an error response.
-func execute(h http.Handler, method, path, body string) exchange {
+// executeExample sends a JSON request to h. It removes the random request id from an error response.
+func executeExample(h http.Handler, method, path, body string) exampleExchange {
 	r := httptest.NewRequest(method, path, strings.NewReader(body))
 	r.Header.Set("Content-Type", "application/json")
 	w := httptest.NewRecorder()
 	h.ServeHTTP(w, r)
-	answer := strings.Replace(w.Body.String(), `,"request":"`+w.Header().Get(requestHeader)+`"`, "", 1)
-	return exchange{body, answer, w.Code, w.Header()}
+	result := strings.Replace(w.Body.String(), `,"request":"`+w.Header().Get(requestIDHeader)+`"`, "", 1)
+	return exampleExchange{body, result, w.Code, w.Header()}
 }
 
 // An exampleCluster is a Cluster of one node with a real state machine and no Raft. It is not
@@ -186,11 +186,11 @@ func (examplePresets) Things(_ string, of PresetNames) ([]PresetThing, error) {
 			return nil, errors.New("unknown parameter " + pair)
 		}
 	}
-	things := []PresetThing{{"team", of.Team, map[string]any{"unassign_on_close": true}}}
+	subjects := []PresetThing{{"team", of.Team, map[string]any{"unassign_on_close": true}}}
 	for _, inbox := range of.Inboxes {
-		things = append(things, PresetThing{"inbox", inbox, map[string]any{"assignment": map[string]any{"mode": "rotation", "team": of.Team}}})
+		subjects = append(subjects, PresetThing{"inbox", inbox, map[string]any{"assignment": map[string]any{"mode": "rotation", "team": of.Team}}})
 	}
 	steps := []any{map[string]any{"assign": map[string]any{"agent": agent}}}
-	return append(things, PresetThing{"rule", of.Team + ".old", nil},
+	return append(subjects, PresetThing{"rule", of.Team + ".old", nil},
 		PresetThing{"rule", of.Team + ".new", map[string]any{"name": "New", "on": map[string]any{"on": "conversation_opened"}, "steps": steps}}), nil
 }

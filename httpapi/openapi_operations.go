@@ -35,11 +35,11 @@ var exampleOrder = []string{
 	"GET /v1/schedules/{id}/state", "POST /v1/schedules/{id}/holidays", "GET /v1/schedules/{id}/revisions", "GET /v1/conversations/{id}/story",
 }
 
-// examples returns the routes that have an example, in execution order.
-func examples() []*route {
+// exampleRoutes returns the routes that have an example, in execution order.
+func exampleRoutes() []*route {
 	var list []*route
 	for i := range routes {
-		if routes[i].call != "" {
+		if routes[i].examplePath != "" {
 			list = append(list, &routes[i])
 		}
 	}
@@ -54,19 +54,19 @@ func examples() []*route {
 }
 
 // parameterOf returns the route's own description of a parameter, or else the shared one.
-func parameterOf(rt *route, name string) (parameter, bool) {
-	p, ok := rt.doc.parameters[name]
+func parameterOf(rt *route, name string) (parameterDoc, bool) {
+	p, ok := rt.routeDoc.parameters[name]
 	if !ok {
-		p, ok = parameters[name]
+		p, ok = sharedParameterDocs[name]
 	}
 	return p, ok
 }
 
-// parameterWords returns the enum values of a parameter whose values differ between routes.
-func parameterWords(rt *route, name string) []string {
+// parameterEnumValues returns the enum values of a parameter whose values differ between routes.
+func parameterEnumValues(rt *route, name string) []string {
 	switch name {
 	case "sort":
-		return sorts[rt.path]
+		return sortOrders[rt.path]
 	}
 	return nil
 }

@@ -32,16 +32,16 @@ type prober struct {
 
 // Upper bounds of the search. Higher limits are not documented.
 const (
-	mostLetters  = 100_000
-	mostElements = 4096
+	maxProbedLength   = 100_000
+	maxProbedElements = 4096
 )
 
-const pathSaysSo = "Taken from the path. Omit this field."
+const setByPathText = "Taken from the path. Omit this field."
 
 // fieldErrors sends body and returns its validation errors by JSON pointer.
 func (p *prober) fieldErrors(body any) map[string]fieldError {
 	data, _ := json.Marshal(body) // cannot fail: body has only maps, slices, strings and numbers
-	r := execute(p.h, p.method, p.path, string(data))
+	r := executeExample(p.h, p.method, p.path, string(data))
 	found := map[string]fieldError{}
 	var problem problemBody
 	line := struct{ Body *problemBody }{&problem}
@@ -51,7 +51,7 @@ func (p *prober) fieldErrors(body any) map[string]fieldError {
 	} else if r.status != http.StatusBadRequest {
 		return found
 	}
-	if err := json.Unmarshal([]byte(r.answer), read); err != nil {
+	if err := json.Unmarshal([]byte(r.response), read); err != nil {
 		p.errorf("%s %s: %v", p.method, p.path, err)
 	}
 	for _, f := range problem.Errors {
@@ -69,18 +69,18 @@ func (p *prober) fieldErrors(body any) map[string]fieldError {
 // try sends value at pointer and returns the validation error for it, if any. In pointer, "*"
 // stands for the first element of an array and "%" for a map key.
 func (p *prober) try(pointer string, value any) (fieldError, bool) {
-	body, at := p.around(pointer, value)
+	body, at := p.bodyWith(pointer, value)
 	f, bad := p.fieldErrors(body)[at]
 	return f, bad
 }
 
-func (p *prober) ok(pointer string, value any) bool {
+func (p *prober) accepts(pointer string, value any) bool {
 	_, bad := p.try(pointer, value)
 	return !bad
 }
 
-// around builds the body that has value at pointer, from the inside out.
-func (p *prober) around(pointer string, value any) (body any, at string) {
+// bodyWith builds the body that has value at pointer, from the inside out.
+func (p *prober) bodyWith(pointer string, value any) (body any, at string) {
 	steps := strings.Split(pointer, "/")[1:]
 	for i := len(steps) - 1; i >= 0; i-- {
 		here := "/" + strings.Join(steps[:i+1], "/")
@@ -101,17 +101,17 @@ func (p *prober) around(pointer string, value any) (body any, at string) {
 }
 
 // droppedFields lists the fields that are accepted but not stored. See shape.dropping.
-var droppedFields = map[string][]string{"fsm.ReceiveMessage": messageInput.shape.dropped, "fsm.AddMessage": addMessageInput.shape.dropped}
+var droppedFields = map[string][]string{"fsm.ReceiveMessage": messageInput.shape.ignored, "fsm.AddMessage": addMessageInput.shape.ignored}
 
-// saidByActor lists the fields that default to the agent in Rondo-Actor, and so are optional.
-var saidByActor = map[string]bool{"fsm.ClaimConversation.agent": true}
+// fieldsDefaultingToActor lists the fields that default to the agent in Rondo-Actor, and so are optional.
+var fieldsDefaultingToActor = map[string]bool{"fsm.ClaimConversation.agent": true}
 
 // optionalForSome lists the fields that only some values of another field require.
 var optionalForSome = map[string]bool{"fsm.PutConnector.inbox": true, "fsm.RedistributeAgent.to_team": true,
 	"fsm.RateSettings.limit": true, "fsm.RateSettings.window_seconds": true}
 
-// missing reports whether the field at pointer is required in an otherwise empty object.
-func (p *prober) missing(pointer string) bool {
+// isRequired reports whether the field at pointer is required in an otherwise empty object.
+func (p *prober) isRequired(pointer string) bool {
 	cut := strings.LastIndex(pointer, "/")
 	var body any = map[string]any{}
 	if other := p.instead[pointer]; other != nil {
@@ -119,71 +119,71 @@ func (p *prober) missing(pointer string) bool {
 	}
 	at := pointer
 	if cut > 0 {
-		body, _ = p.around(pointer[:cut], map[string]any{})
-		_, at = p.around(pointer, nil)
+		body, _ = p.bodyWith(pointer[:cut], map[string]any{})
+		_, at = p.bodyWith(pointer, nil)
 	}
 	return p.fieldErrors(body)[at].Code == "required"
 }
 
-// text adds a string field's constraints to schema.
-func (p *prober) text(pointer string, schema *yaml.Node) {
+// probeString adds a string field's constraints to schema.
+func (p *prober) probeString(pointer string, schema *yaml.Node) {
 	if f, bad := p.try(pointer, "?"); bad && f.Code == "unknown_value" {
 		if _, list, listed := strings.Cut(f.Detail, "is not one of "); listed {
-			set(schema, "enum", strings.Split(list, ", "))
+			setKey(schema, "enum", strings.Split(list, ", "))
 		}
 		return
 	} else if bad && f.Code == "differs" {
-		set(schema, "description", pathSaysSo)
+		setKey(schema, "description", setByPathText)
 		return
 	} else if bad && f.Code == "format" {
-		set(schema, "format", "date-time")
+		setKey(schema, "format", "date-time")
 		return
 	} else if bad && f.Code == "country" {
-		set(schema, "pattern", `^([A-Z]{2})?$`)
+		setKey(schema, "pattern", `^([A-Z]{2})?$`)
 		return
 	} else if bad && f.Code == "date" {
-		set(schema, "format", "date")
+		setKey(schema, "format", "date")
 		return
 	} else if bad && f.Code == "time_of_day" {
-		p.timeOfDay(pointer, schema)
+		p.probeTimeOfDay(pointer, schema)
 		return
 	} else if bad && f.Code == "record_id" {
-		set(schema, "pattern", `^([0-9]+\.[0-9]+)?$`)
+		setKey(schema, "pattern", `^([0-9]+\.[0-9]+)?$`)
 		return
 	} else if bad && f.Code == "unknown_parameter" { // a filter
-		set(schema, "maxLength", filter.MaxBytes)
+		setKey(schema, "maxLength", filter.MaxBytes)
 		return
 	} else if bad && f.Code == "email" {
-		if n, limited := p.most(mostLetters, func(n int) bool { return n < len("a@b") || p.ok(pointer, strings.Repeat("a", n-2)+"@b") }); limited {
-			set(schema, "maxLength", n)
+		if n, limited := p.largestAccepted(maxProbedLength, func(n int) bool { return n < len("a@b") || p.accepts(pointer, strings.Repeat("a", n-2)+"@b") }); limited {
+			setKey(schema, "maxLength", n)
 		}
-		set(schema, "pattern", "^([^@ ]+@[^@ ]+)?$")
+		setKey(schema, "pattern", "^([^@ ]+@[^@ ]+)?$")
 		return
 	}
-	if !p.ok(pointer, "") {
-		set(schema, "minLength", 1)
+	if !p.accepts(pointer, "") {
+		setKey(schema, "minLength", 1)
 	}
-	n, limited := p.most(mostLetters, func(n int) bool { return p.ok(pointer, strings.Repeat("a", n)) })
+	n, limited := p.largestAccepted(maxProbedLength, func(n int) bool { return p.accepts(pointer, strings.Repeat("a", n)) })
 	switch {
 	case limited && n <= 0:
 		return // the valid values depend on other fields
 	case limited:
-		set(schema, "maxLength", n)
+		setKey(schema, "maxLength", n)
 	}
 	switch {
-	case p.ok(pointer, "aéa") && !p.ok(pointer, "a\x00a") && !p.ok(pointer, "a\x7fa") && !p.ok(pointer, "a\u009fa"):
-		set(schema, "pattern", `^[^\x00-\x1F\x7F-\x9F]*$`)
-	case !p.ok(pointer, "aéa"):
-		set(schema, "pattern", "^["+p.letters(pointer)+"]*$")
+	case p.accepts(pointer, "aéa") && !p.accepts(pointer, "a\x00a") && !p.accepts(pointer, "a\x7fa") && !p.accepts(pointer, "a\u009fa"):
+		setKey(schema, "pattern", `^[^\x00-\x1F\x7F-\x9F]*$`)
+	case !p.accepts(pointer, "aéa"):
+		setKey(schema, "pattern", "^["+p.acceptedCharacters(pointer)+"]*$")
 	}
 }
 
-// letters returns the ASCII characters that a field accepts, as a regexp character class.
-func (p *prober) letters(pointer string) string {
+// acceptedCharacters returns the ASCII characters that a field accepts, as a regexp character class.
+func (p *prober) acceptedCharacters(pointer string) string {
 	class, rest := "", ""
 	taken := func(from, to rune) (all bool, list string) {
 		for r := from; r <= to; r++ {
-			if p.ok(pointer, "a"+string(r)+"a") {
+			if p.accepts(pointer, "a"+string(r)+"a") {
 				list += string(r)
 			}
 		}
@@ -206,8 +206,8 @@ func (p *prober) letters(pointer string) string {
 	return class + rest
 }
 
-// most returns the largest accepted n up to limit, and whether a larger one is rejected.
-func (p *prober) most(limit int, taken func(int) bool) (int, bool) {
+// largestAccepted returns the largest accepted n up to limit, and whether a larger one is rejected.
+func (p *prober) largestAccepted(limit int, taken func(int) bool) (int, bool) {
 	if taken(limit) {
 		return limit, false
 	}
@@ -218,33 +218,33 @@ func (p *prober) most(limit int, taken func(int) bool) (int, bool) {
 // they depend on a field in an enclosing object.
 var dependentRanges = map[string][2]int{"/skill_levels/%": {1, store.MaxSkillLevel}, "/relax/*/level": {0, store.MaxSkillLevel - 1}}
 
-// number adds an integer field's range to schema.
-func (p *prober) number(pointer string, bits int, schema *yaml.Node) {
+// probeInteger adds an integer field's range to schema.
+func (p *prober) probeInteger(pointer string, bits int, schema *yaml.Node) {
 	if f, bad := p.try(pointer, 7); bad && f.Code == "differs" {
-		set(schema, "description", pathSaysSo)
+		setKey(schema, "description", setByPathText)
 		return
 	}
 	for suffix, bounds := range dependentRanges {
 		if strings.HasSuffix(pointer, suffix) {
-			set(schema, "minimum", bounds[0])
-			set(schema, "maximum", bounds[1])
+			setKey(schema, "minimum", bounds[0])
+			setKey(schema, "maximum", bounds[1])
 			return
 		}
 	}
-	least := 0
-	for least < 1000 && !p.ok(pointer, least) { // linear search, because the range may be narrow
-		least++
+	minimum := 0
+	for minimum < 1000 && !p.accepts(pointer, minimum) { // linear search, because the range may be narrow
+		minimum++
 	}
-	set(schema, "minimum", least)
+	setKey(schema, "minimum", minimum)
 	if bits >= strconv.IntSize {
 		return // no maximum
 	}
 	highest := 1<<bits - 1
-	set(schema, "maximum", sort.Search(highest, func(n int) bool { return n > least && !p.ok(pointer, n) })-1)
+	setKey(schema, "maximum", sort.Search(highest, func(n int) bool { return n > minimum && !p.accepts(pointer, n) })-1)
 }
 
-// list adds an array field's maxItems and uniqueItems to schema.
-func (p *prober) list(pointer string, element func(i int) any, schema *yaml.Node) {
+// probeArray adds an array field's maxItems and uniqueItems to schema.
+func (p *prober) probeArray(pointer string, element func(i int) any, schema *yaml.Node) {
 	elements := func(n int) []any {
 		list := make([]any, n)
 		for i := range list {
@@ -252,19 +252,19 @@ func (p *prober) list(pointer string, element func(i int) any, schema *yaml.Node
 		}
 		return list
 	}
-	if n, limited := p.most(mostElements, func(n int) bool { return p.ok(pointer, elements(n)) }); limited {
-		set(schema, "maxItems", n)
+	if n, limited := p.largestAccepted(maxProbedElements, func(n int) bool { return p.accepts(pointer, elements(n)) }); limited {
+		setKey(schema, "maxItems", n)
 	}
-	body, _ := p.around(pointer, []any{element(1), element(1)})
+	body, _ := p.bodyWith(pointer, []any{element(1), element(1)})
 	for at, f := range p.fieldErrors(body) {
 		if strings.HasPrefix(at, pointer+"/1") && f.Code == "duplicate" {
-			set(schema, "uniqueItems", true)
+			setKey(schema, "uniqueItems", true)
 		}
 	}
 }
 
-// mapping adds a map field's maxProperties to schema.
-func (p *prober) mapping(pointer string, schema *yaml.Node) {
+// probeMap adds a map field's maxProperties to schema.
+func (p *prober) probeMap(pointer string, schema *yaml.Node) {
 	members := func(n int) map[string]any {
 		m := map[string]any{}
 		for i := range n {
@@ -272,45 +272,45 @@ func (p *prober) mapping(pointer string, schema *yaml.Node) {
 		}
 		return m
 	}
-	if n, limited := p.most(mostElements, func(n int) bool { return p.ok(pointer, members(n)) }); limited {
-		set(schema, "maxProperties", n)
+	if n, limited := p.largestAccepted(maxProbedElements, func(n int) bool { return p.accepts(pointer, members(n)) }); limited {
+		setKey(schema, "maxProperties", n)
 	}
 }
 
 // schema returns the schema of the value at pointer. Objects become components.
 func (p *prober) schema(g *generator, pointer string, s *shape, typ string) *yaml.Node {
-	schema := obj()
+	schema := yamlMap()
 	switch s.kind {
-	case object:
+	case shapeObject:
 		return p.object(g, pointer, s, typ)
-	case mapping:
-		set(schema, "type", "object")
-		p.mapping(pointer, schema)
-		set(schema, "additionalProperties", p.schema(g, pointer+"/%", s.of, ""))
-	case array:
-		set(schema, "type", "array")
-		p.list(pointer, func(i int) any {
-			if s.of.kind == object {
-				return map[string]any{s.of.known()[0]: fmt.Sprintf("a%d", i)}
+	case shapeMap:
+		setKey(schema, "type", "object")
+		p.probeMap(pointer, schema)
+		setKey(schema, "additionalProperties", p.schema(g, pointer+"/%", s.elem, ""))
+	case shapeArray:
+		setKey(schema, "type", "array")
+		p.probeArray(pointer, func(i int) any {
+			if s.elem.kind == shapeObject {
+				return map[string]any{s.elem.fieldNames()[0]: fmt.Sprintf("a%d", i)}
 			}
 			return fmt.Sprintf("a%d", i)
 		}, schema)
-		set(schema, "items", p.schema(g, pointer+"/*", s.of, typ))
-	case text, opaque:
+		setKey(schema, "items", p.schema(g, pointer+"/*", s.elem, typ))
+	case shapeString, shapeOpaque:
 		if f, bad := p.try(pointer, "?"); bad && strings.HasSuffix(errNoObject.Error(), f.Detail) {
-			set(schema, "type", "object")
+			setKey(schema, "type", "object")
 			break
 		}
-		set(schema, "type", "string")
-		p.text(pointer, schema)
+		setKey(schema, "type", "string")
+		p.probeString(pointer, schema)
 		if _, bad := p.try(pointer, true); !bad && strings.HasSuffix(p.path, "/forms") && pointer == "/fields/%" { // see withTextValues
-			return obj("oneOf", []*yaml.Node{schema, obj("type", "number"), obj("type", "boolean")})
+			return yamlMap("oneOf", []*yaml.Node{schema, yamlMap("type", "number"), yamlMap("type", "boolean")})
 		}
-	case whole:
-		set(schema, "type", "integer")
-		p.number(pointer, s.bits, schema)
-	case boolean:
-		set(schema, "type", "boolean")
+	case shapeInteger:
+		setKey(schema, "type", "integer")
+		p.probeInteger(pointer, s.bits, schema)
+	case shapeBool:
+		setKey(schema, "type", "boolean")
 	default:
 		p.errorf("%s %s: no schema for %s", p.method, p.path, pointer)
 	}
@@ -319,59 +319,59 @@ func (p *prober) schema(g *generator, pointer string, s *shape, typ string) *yam
 
 func (p *prober) object(g *generator, pointer string, s *shape, typ string) *yaml.Node {
 	if p.begun[typ] { // a recursive type
-		return ref("schemas", g.inputName(typ))
+		return componentRef("schemas", g.inputName(typ))
 	}
 	p.begun[typ] = true
 	about, fields := g.comments.of(typ)
-	properties := obj()
+	properties := yamlMap()
 	var required []string
-	order := s.known()
+	order := s.fieldNames()
 	slices.SortFunc(order, func(a, b string) int { return s.fields[a].number - s.fields[b].number })
 	for _, name := range order {
 		at := pointer + "/" + name
 		schema := p.schema(g, at, s.fields[name].shape, fields[name].typ)
-		if p.missing(at) && !saidByActor[typ+"."+name] && !optionalForSome[typ+"."+name] {
+		if p.isRequired(at) && !fieldsDefaultingToActor[typ+"."+name] && !optionalForSome[typ+"."+name] {
 			required = append(required, name)
 		} else {
 			schema = nullable(schema)
 		}
-		if optionalForSome[typ+"."+name] && get(schema, "minimum") != nil {
-			get(schema, "minimum").Value = "0" // 0 means omitted, and is what a response has
+		if optionalForSome[typ+"."+name] && lookupKey(schema, "minimum") != nil {
+			lookupKey(schema, "minimum").Value = "0" // 0 means omitted, and is what a response has
 		}
-		if get(schema, "description") == nil {
+		if lookupKey(schema, "description") == nil {
 			g.describeField(schema, typ, name)
 		}
-		set(properties, name, schema)
+		setKey(properties, name, schema)
 	}
 	for _, name := range droppedFields[typ] {
-		set(properties, name, obj("description", "Accepted with a warning, but not stored. Omit this field."))
+		setKey(properties, name, yamlMap("description", "Accepted with a warning, but not stored. Omit this field."))
 	}
-	schema := obj("type", "object", "description", about, "additionalProperties", false, "required", required, "properties", properties)
+	schema := yamlMap("type", "object", "description", about, "additionalProperties", false, "required", required, "properties", properties)
 	return g.component(g.inputName(typ), schema)
 }
 
 // nullable allows null in schema. In a request, null is the same as omitting the field.
 func nullable(schema *yaml.Node) *yaml.Node {
-	if get(schema, "$ref") != nil {
-		return obj("type", "object", "allOf", []*yaml.Node{schema}, "nullable", true)
+	if lookupKey(schema, "$ref") != nil {
+		return yamlMap("type", "object", "allOf", []*yaml.Node{schema}, "nullable", true)
 	}
-	set(schema, "nullable", true)
-	if words := get(schema, "enum"); words != nil {
+	setKey(schema, "nullable", true)
+	if words := lookupKey(schema, "enum"); words != nil {
 		words.Content = append(words.Content, &yaml.Node{Kind: yaml.ScalarNode, Tag: "!!null", Value: "null"})
 	}
 	return schema
 }
 
-// timeOfDay adds the pattern of a time-of-day field, which may also accept "24:00" or "".
-func (p *prober) timeOfDay(pointer string, schema *yaml.Node) {
+// probeTimeOfDay adds the pattern of a time-of-day field, which may also accept "24:00" or "".
+func (p *prober) probeTimeOfDay(pointer string, schema *yaml.Node) {
 	pattern := `([01][0-9]|2[0-3]):[0-5][0-9]`
-	if p.ok(pointer, "24:00") {
+	if p.accepts(pointer, "24:00") {
 		pattern += `|24:00`
 	}
-	if p.ok(pointer, "") {
+	if p.accepts(pointer, "") {
 		pattern = `(` + pattern + `)?`
 	}
-	set(schema, "pattern", `^(`+pattern+`)$`)
+	setKey(schema, "pattern", `^(`+pattern+`)$`)
 }
 
 // probedElsewhere returns the types in a route's body whose schemas come from another route.

@@ -15,8 +15,8 @@ import (
 	"github.com/rondohq/rondo/httpapi/auth/audit"
 )
 
-// answerHeaders lists the documented response headers.
-var answerHeaders = []struct{ name, component, about, schema string }{
+// responseHeaders lists the documented response headers.
+var responseHeaders = []struct{ name, component, about, schema string }{
 	{"Rondo-Index", "RondoIndex", "The Raft index of the state that this response reflects. Send it as `min_index` to read a state that is at least as recent.", "integer"},
 	{"Rondo-Outcome", "RondoOutcome", "Whether the write was applied: `committed`, `rejected` (it was not applied and never will be) or `unknown`.", "string"},
 	{"Rondo-Events", "RondoEvents", "`none` if the write caused no event, usually because the resource was already in the requested state. Otherwise omitted.", "string"},
@@ -25,37 +25,37 @@ var answerHeaders = []struct{ name, component, about, schema string }{
 	{"ETag", "ETag", "The resource's revision, for use in `If-Match`.", "string"},
 }
 
-// statusesOf returns a route's success statuses.
-func statusesOf(rt *route) []int {
-	if rt.answers == nil {
+// successStatuses returns a route's success statuses.
+func successStatuses(rt *route) []int {
+	if rt.statuses == nil {
 		return []int{http.StatusOK}
 	}
-	return rt.answers
+	return rt.statuses
 }
 
 func headerNodes() *yaml.Node {
-	all := obj()
-	for _, h := range answerHeaders {
-		schema := obj("type", h.schema)
+	all := yamlMap()
+	for _, h := range responseHeaders {
+		schema := yamlMap("type", h.schema)
 		switch h.name {
 		case "Rondo-Index":
-			set(schema, "format", "int64")
+			setKey(schema, "format", "int64")
 		case "Rondo-Outcome":
-			set(schema, "enum", []string{outcomeCommitted, outcomeRejected, outcomeUnknown})
+			setKey(schema, "enum", []string{outcomeCommitted, outcomeRejected, outcomeUnknown})
 		case "Idempotency-Replayed":
-			set(schema, "enum", []string{"true"})
+			setKey(schema, "enum", []string{"true"})
 		}
-		set(all, h.component, obj("description", h.about, "schema", schema))
+		setKey(all, h.component, yamlMap("description", h.about, "schema", schema))
 	}
 	return all
 }
 
-func headers(list ...string) *yaml.Node {
-	n := obj()
+func headerRefs(list ...string) *yaml.Node {
+	n := yamlMap()
 	for _, name := range list {
-		for _, h := range answerHeaders {
+		for _, h := range responseHeaders {
 			if h.name == name {
-				set(n, name, ref("headers", h.component))
+				setKey(n, name, componentRef("headers", h.component))
 			}
 		}
 	}
@@ -63,53 +63,53 @@ func headers(list ...string) *yaml.Node {
 }
 
 // responses describes every response of a route.
-func (g *generator) responses(rt *route, s exchange) *yaml.Node {
-	all := obj()
-	for _, status := range statusesOf(rt) {
-		set(all, statusText(status), g.success(rt, status, s))
+func (g *generator) responses(rt *route, s exampleExchange) *yaml.Node {
+	all := yamlMap()
+	for _, status := range successStatuses(rt) {
+		setKey(all, statusText(status), g.success(rt, status, s))
 	}
-	if rt.kind == probes {
+	if rt.kind == kindProbe {
 		return all // probes reject no request
 	}
-	set(all, "429", ref("responses", "TooBusy"))
+	setKey(all, "429", componentRef("responses", "TooBusy"))
 	if rt.path == "/metrics" {
-		set(all, "404", g.refusal(http.StatusNotFound, []string{"no_metrics"}))
+		setKey(all, "404", g.errorResponse(http.StatusNotFound, []string{"no_metrics"}))
 		sortStatuses(all)
 		return all
 	}
 	by := g.errorCodes(rt)
-	set(all, "400", ref("responses", "Invalid"))
-	if rt.changes() || rt.kind == beats || rt.kind == previews {
-		set(all, "408", ref("responses", "BodyIncomplete"))
-		set(all, "413", ref("responses", "TooLarge"))
-		set(all, "415", ref("responses", "NotJSON"))
+	setKey(all, "400", componentRef("responses", "Invalid"))
+	if rt.isWrite() || rt.kind == kindHeartbeat || rt.kind == kindPreview {
+		setKey(all, "408", componentRef("responses", "BodyIncomplete"))
+		setKey(all, "413", componentRef("responses", "TooLarge"))
+		setKey(all, "415", componentRef("responses", "NotJSON"))
 	}
-	set(all, "401", ref("responses", "NotSignedIn"))
+	setKey(all, "401", componentRef("responses", "NotSignedIn"))
 	if by[http.StatusForbidden] == nil {
-		set(all, "403", ref("responses", "NotPermitted"))
+		setKey(all, "403", componentRef("responses", "NotPermitted"))
 	}
 	for _, status := range slices.Sorted(maps.Keys(by)) {
 		slices.Sort(by[status])
-		set(all, statusText(status), g.refusal(status, slices.Compact(by[status])))
+		setKey(all, statusText(status), g.errorResponse(status, slices.Compact(by[status])))
 	}
-	set(all, "500", ref("responses", "Failed"))
-	set(all, "503", ref("responses", "Unavailable"))
+	setKey(all, "500", componentRef("responses", "Failed"))
+	setKey(all, "503", componentRef("responses", "Unavailable"))
 	sortStatuses(all)
 	return all
 }
 
 // errorCodes returns a route's error codes by status, except those that all routes share.
 func (g *generator) errorCodes(rt *route) map[int][]string {
-	by := reasonsBy(rt, rt.refusals)
+	by := errorCodesByStatus(rt, rt.rejections)
 	add := func(status int, codes ...string) { by[status] = append(by[status], codes...) }
-	creates := rt.method == http.MethodPut && slices.Contains(rt.answers, http.StatusCreated) && strings.Count(rt.path, "{") == 1
+	creates := rt.method == http.MethodPut && slices.Contains(rt.statuses, http.StatusCreated) && strings.Count(rt.path, "{") == 1
 	switch {
-	case rt.kind == resolves:
+	case rt.kind == kindOperatorRead:
 		add(http.StatusNotFound, codeOperationUnknown)
 	case strings.Contains(rt.path, "{") && !creates:
 		add(http.StatusNotFound, string(store.NotFound))
 	}
-	if late := string(store.UpgradeUnfinished); rt.kind == writes && !slices.Contains(by[http.StatusConflict], late) {
+	if late := string(store.UpgradeUnfinished); rt.kind == kindWrite && !slices.Contains(by[http.StatusConflict], late) {
 		add(http.StatusConflict, late) // any write may have a field from a later feature level
 	}
 	switch rt.path {
@@ -118,14 +118,14 @@ func (g *generator) errorCodes(rt *route) map[int][]string {
 	case "/v1/cluster/snapshot":
 		add(http.StatusNotFound, "no_snapshots")
 	case "/v1/backups", "/v1/backups/{name}":
-		if rt.kind == operates {
+		if rt.kind == kindOperator {
 			add(http.StatusNotFound, "no_backups")
 		}
-		if rt.lists {
+		if rt.isList {
 			add(http.StatusConflict, "place_failed")
 		}
 	case "/v1/cluster/retention":
-		if rt.kind == writes {
+		if rt.kind == kindWrite {
 			add(http.StatusNotFound, "no_backups")
 		}
 	case "/v1/audit":
@@ -135,127 +135,129 @@ func (g *generator) errorCodes(rt *route) map[int][]string {
 	case "/v1/teams/{id}/rotation":
 		add(http.StatusUnprocessableEntity, string(store.UnknownReference))
 	}
-	if (rt.lists || isTable(rt)) && rt.kind == reads && slices.ContainsFunc(rt.query, namesThings) {
+	if (rt.isList || supportsCSV(rt)) && rt.kind == kindRead && slices.ContainsFunc(rt.query, refersToResource) {
 		add(http.StatusUnprocessableEntity, string(store.UnknownReference))
 	}
-	if conditional(rt) {
+	if supportsPreconditions(rt) {
 		add(http.StatusPreconditionFailed, string(store.RevisionMismatch))
 	}
 	switch rt.kind {
-	case writes:
+	case kindWrite:
 		add(http.StatusUnprocessableEntity, string(store.KeyReused), codeKeyExpired)
-	case messages:
+	case kindMessage:
 		add(http.StatusUnprocessableEntity, string(store.KeyReused))
-	case administers:
+	case kindAdmin:
 		add(http.StatusUnprocessableEntity, codeKeyExpired)
 		add(http.StatusNotFound, "no_operator")
 	}
 	return by
 }
 
-// isTable reports whether a route can also respond with CSV.
-func isTable(rt *route) bool { return rt.answer != nil && rt.answer.Implements(of[tabular]()) }
+// supportsCSV reports whether a route can also respond with CSV.
+func supportsCSV(rt *route) bool {
+	return rt.responseType != nil && rt.responseType.Implements(typeOf[tabular]())
+}
 
 const codeKeyExpired = "key_expired"
 
-// namesThings reports whether a filter parameter refers to a resource that must exist.
-func namesThings(parameter string) bool {
+// refersToResource reports whether a filter parameter refers to a resource that must exist.
+func refersToResource(parameter string) bool {
 	return slices.Contains([]string{"assignee", "agent", "contact", "team", "inbox", "conversation"}, parameter)
 }
 
 func sortStatuses(all *yaml.Node) {
-	fresh := sorted(all)
+	fresh := sortedByKey(all)
 	all.Content = fresh.Content
 }
 
 // successText describes one of a route's success statuses.
 func successText(rt *route, status int) string {
 	about := map[int]string{200: "Success.", 201: "Created.", 202: "Started. The work continues in the background.", 303: "Redirects to the URL in `Location`.", 503: "The check failed."}[status]
-	if status == http.StatusOK && slices.Contains(rt.answers, http.StatusCreated) {
+	if status == http.StatusOK && slices.Contains(rt.statuses, http.StatusCreated) {
 		about = "The resource already existed, or this is the stored response to an earlier request with the same idempotency key."
 		if rt.method == http.MethodPut {
 			about = "The existing resource was replaced."
 		}
-		if rt.kind == messages {
+		if rt.kind == kindMessage {
 			about = "Added to an existing conversation."
 		}
 	}
 	return about
 }
 
-func (g *generator) success(rt *route, status int, s exchange) *yaml.Node {
+func (g *generator) success(rt *route, status int, s exampleExchange) *yaml.Node {
 	about := successText(rt, status)
-	typ := rt.answer
+	typ := rt.responseType
 	switch typ {
-	case of[string]():
-		text := obj("description", about, "content", obj("text/plain", obj("schema", obj("type", "string"))))
+	case typeOf[string]():
+		text := yamlMap("description", about, "content", yamlMap("text/plain", yamlMap("schema", yamlMap("type", "string"))))
 		if status == http.StatusServiceUnavailable {
-			set(text, "headers", headers("Retry-After"))
+			setKey(text, "headers", headerRefs("Retry-After"))
 		}
 		return text
-	case of[download]():
-		return obj("description", about+" The file contains checksums. A truncated download is not a valid snapshot.", "headers", headers("Rondo-Index"),
-			"content", obj("application/octet-stream", obj("schema", obj("type", "string", "format", "binary"))))
-	case of[profileFile]():
-		return obj("description", about, "content", obj("application/octet-stream", obj("schema", obj("type", "string", "format", "binary"))))
-	case of[eventView]():
-		return g.streamed()
-	case of[batchResult]():
-		return obj("description", "One result line for each request line, in the same order.", "content", obj(contentLines, obj("schema", g.view(typ))))
-	case of[htmlPage]():
-		return obj("description", about, "content", obj("text/html", obj("schema", obj("type", "string"))))
-	case of[document]():
-		return obj("description", about, "content", obj("application/yaml", obj("schema", obj("type", "object"))))
+	case typeOf[snapshotDownload]():
+		return yamlMap("description", about+" The file contains checksums. A truncated download is not a valid snapshot.", "headers", headerRefs("Rondo-Index"),
+			"content", yamlMap("application/octet-stream", yamlMap("schema", yamlMap("type", "string", "format", "binary"))))
+	case typeOf[profileFile]():
+		return yamlMap("description", about, "content", yamlMap("application/octet-stream", yamlMap("schema", yamlMap("type", "string", "format", "binary"))))
+	case typeOf[eventView]():
+		return g.streamResponse()
+	case typeOf[batchResult]():
+		return yamlMap("description", "One result line for each request line, in the same order.", "content", yamlMap(contentTypeNDJSON, yamlMap("schema", g.responseSchema(typ))))
+	case typeOf[htmlPage]():
+		return yamlMap("description", about, "content", yamlMap("text/html", yamlMap("schema", yamlMap("type", "string"))))
+	case typeOf[rawBody]():
+		return yamlMap("description", about, "content", yamlMap("application/yaml", yamlMap("schema", yamlMap("type", "object"))))
 	}
 	var media *yaml.Node
-	if rt.lists {
-		media = obj("schema", g.page(typ))
+	if rt.isList {
+		media = yamlMap("schema", g.pageSchema(typ))
 	} else {
-		media = obj("schema", g.view(typ))
+		media = yamlMap("schema", g.responseSchema(typ))
 	}
 	if s.status == status {
-		set(media, "example", ofJSON(s.answer))
+		setKey(media, "example", jsonToYAML(s.response))
 	}
 	carried := []string{"Rondo-Index"}
 	switch rt.kind {
-	case writes:
+	case kindWrite:
 		carried = append(carried, "Rondo-Outcome", "Idempotency-Replayed", "Rondo-Events")
-	case messages:
+	case kindMessage:
 		carried = append(carried, "Rondo-Outcome", "Idempotency-Replayed")
-	case administers:
+	case kindAdmin:
 		carried = append(carried, "Rondo-Outcome")
-	case resolves:
+	case kindOperatorRead:
 		carried = append(carried, "Retry-After") // while it is pending
 	}
-	if !rt.lists && (s.header.Get("ETag") != "" || typ.Implements(of[versioned]())) {
+	if !rt.isList && (s.header.Get("ETag") != "" || typ.Implements(typeOf[versioned]())) {
 		carried = append(carried, "ETag")
 	}
-	content := obj("application/json", media)
-	if typ == of[storyView]() {
-		set(content, "text/plain", obj("schema", obj("type", "string")))
+	content := yamlMap("application/json", media)
+	if typ == typeOf[timelineView]() {
+		setKey(content, "text/plain", yamlMap("schema", yamlMap("type", "string")))
 	}
-	if isTable(rt) {
-		set(content, contentCSV, obj("schema", obj("type", "string")))
+	if supportsCSV(rt) {
+		setKey(content, contentTypeCSV, yamlMap("schema", yamlMap("type", "string")))
 	}
-	if typ == of[audit.Entry]() {
-		set(content, contentLines, obj("schema", g.view(typ)))
+	if typ == typeOf[audit.Entry]() {
+		setKey(content, contentTypeNDJSON, yamlMap("schema", g.responseSchema(typ)))
 	}
-	return obj("description", about, "headers", headers(carried...), "content", content)
+	return yamlMap("description", about, "headers", headerRefs(carried...), "content", content)
 }
 
-// streamed describes the response of the event stream.
-func (g *generator) streamed() *yaml.Node {
-	event, reset, note := g.view(of[eventView]()), g.view(of[resetView]()), g.view(of[positionLine]())
-	lost := obj("type", "object", "description", "Some events are no longer available. The stream continues after `id`.",
+// streamResponse describes the response of the event stream.
+func (g *generator) streamResponse() *yaml.Node {
+	event, reset, note := g.responseSchema(typeOf[eventView]()), g.responseSchema(typeOf[resetView]()), g.responseSchema(typeOf[positionLine]())
+	lost := yamlMap("type", "object", "description", "Some events are no longer available. The stream continues after `id`.",
 		"allOf", []*yaml.Node{reset}, "required", []string{"type", "id"},
-		"properties", obj("type", obj("type", "string", "enum", []string{"stream.reset"}), "id", obj("type", "string")))
-	return obj("description", "The event stream. A server-sent event has an `id`, its type in `event`, and an Event in `data`; for `event: reset`, the data is a Reset. In NDJSON, each line is an Event, a StreamNote, or a Reset with `type` and `id`.",
-		"headers", headers("Rondo-Index"), "content", obj(
-			contentEvents, obj("schema", obj("type", "string")),
-			contentLines, obj("schema", obj("oneOf", []*yaml.Node{event, note, lost}))))
+		"properties", yamlMap("type", yamlMap("type", "string", "enum", []string{"stream.reset"}), "id", yamlMap("type", "string")))
+	return yamlMap("description", "The event stream. A server-sent event has an `id`, its type in `event`, and an Event in `data`; for `event: reset`, the data is a Reset. In NDJSON, each line is an Event, a StreamNote, or a Reset with `type` and `id`.",
+		"headers", headerRefs("Rondo-Index"), "content", yamlMap(
+			contentTypeSSE, yamlMap("schema", yamlMap("type", "string")),
+			contentTypeNDJSON, yamlMap("schema", yamlMap("oneOf", []*yaml.Node{event, note, lost}))))
 }
 
-// otherTitles describes the error codes that are in neither refusals nor memberRefusalTitles.
+// otherTitles describes the error codes that are in neither refusals nor membershipTitles.
 var otherTitles = map[string]string{
 	codeKeyExpired:       "Idempotency key expired",
 	codeLint:             "Rule has lint errors",
@@ -268,11 +270,11 @@ var otherTitles = map[string]string{
 	"no_operator":        "This node was started without support for membership changes",
 }
 
-// refusal describes an error response with the given codes.
-func (g *generator) refusal(status int, codes []string) *yaml.Node {
+// errorResponse describes an error response with the given codes.
+func (g *generator) errorResponse(status int, codes []string) *yaml.Node {
 	lines := make([]string, 0, len(codes))
 	for _, code := range codes {
-		title := cmp.Or(refusals[store.Reason(code)].title, memberRefusalTitles[code], otherTitles[code])
+		title := cmp.Or(rejections[store.Reason(code)].title, membershipTitles[code], otherTitles[code])
 		if title == "" {
 			g.errorf("the error code %s has no title; add it to the table in httpapi/refusals.go", code)
 		}
@@ -287,8 +289,8 @@ func (g *generator) refusal(status int, codes []string) *yaml.Node {
 
 // problemNode describes an error response. x-codes lists its codes in machine-readable form.
 func problemNode(about string, codes []string, carried ...string) *yaml.Node {
-	return obj("description", about, "headers", headers(carried...),
-		"content", obj("application/problem+json", obj("schema", ref("schemas", "Problem"))), "x-codes", codes)
+	return yamlMap("description", about, "headers", headerRefs(carried...),
+		"content", yamlMap("application/problem+json", yamlMap("schema", componentRef("schemas", "Problem"))), "x-codes", codes)
 }
 
 // sharedResponses returns the error responses that do not depend on the route.
@@ -301,7 +303,7 @@ func (g *generator) sharedResponses() *yaml.Node {
 		}
 	}
 	slices.Sort(down)
-	all := obj(
+	all := yamlMap(
 		"Invalid", problemNode("The request is invalid. `errors` lists every validation error.", []string{string(store.Invalid)}, "Rondo-Index"),
 		"NotSignedIn", problemNode("Access control is on, and the request has no valid token.", []string{string(store.NotSignedIn)}, "Rondo-Index"),
 		"NotPermitted", problemNode("The token, or the agent that it acts for, lacks a permission. `detail` names the permission and the roles that have it.", []string{string(store.NotPermitted)}, "Rondo-Index"),
@@ -312,11 +314,11 @@ func (g *generator) sharedResponses() *yaml.Node {
 		"Failed", problemNode("Internal error. See the node's log for the cause. A write may have been applied: check `outcome`, and retry with the idempotency key in `key`.", []string{codeInternal}, "Rondo-Index", "Retry-After"),
 		"Unavailable", problemNode("The cluster has no quorum or no leader, the request timed out, a disk is full, or this node is stopping or lagging. `outcome` shows whether a write may have been applied. Retry with the idempotency key in `key`.", down, "Rondo-Index", "Retry-After"),
 	)
-	set(get(all, "Invalid", "content", "application/problem+json"), "example", ofJSON(g.refusedExample()))
+	setKey(lookupKey(all, "Invalid", "content", "application/problem+json"), "example", jsonToYAML(g.invalidRequestExample()))
 	return all
 }
 
-// refusedExample returns the response to an invalid request.
-func (g *generator) refusedExample() string {
-	return execute(g.newAPI(), "PUT", "/v1/agents/mallory", `{"nmae":"Mallory P","kind":"robot"}`).answer
+// invalidRequestExample returns the response to an invalid request.
+func (g *generator) invalidRequestExample() string {
+	return executeExample(g.newAPI(), "PUT", "/v1/agents/mallory", `{"nmae":"Mallory P","kind":"robot"}`).response
 }

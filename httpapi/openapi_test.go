@@ -38,7 +38,7 @@ func TestOpenAPI(t *testing.T) {
 	if string(got) != openAPI {
 		t.Errorf("openapi.yaml is stale; run scripts/generate:\n%s", firstDifference(string(got), openAPI))
 	}
-	r := do(newHandler(t, newMachine(t)), "GET", "/openapi.yaml", "")
+	r := doRequest(newHandler(t, newFakeCluster(t)), "GET", "/openapi.yaml", "")
 	if r.status != 200 || r.body != openAPI || r.header.Get("Content-Type") != "application/yaml" {
 		t.Errorf("%d %v", r.status, r.header)
 	}
@@ -51,22 +51,22 @@ func TestRoutesAreDocumented(t *testing.T) {
 		if rt.id == "" || rt.summary == "" {
 			t.Errorf("%s is not documented: its row needs an id and a summary", name)
 		}
-		if takes := rt.changes() || rt.kind == beats || rt.kind == previews; takes != (rt.body != nil) {
+		if takes := rt.isWrite() || rt.kind == kindHeartbeat || rt.kind == kindPreview; takes != (rt.bodyType != nil) {
 			t.Errorf("%s: a route that changes something says which type its body is decoded into", name)
 		}
 	}
 	claimed := map[string]bool{"not_signed_in": true, "revision_mismatch": true, "invalid": true, "not_found": true, "idempotency_key_reused": true, "too_many_keys": true, "too_many_tries": true, "expired": true, "other_cluster": true}
 	for _, rt := range routes {
-		for _, r := range rt.refusals {
+		for _, r := range rt.rejections {
 			claimed[string(r)] = true
 		}
 	}
-	for code := range memberRefusalTitles {
+	for code := range membershipTitles {
 		if !claimed[code] {
 			t.Errorf("no operation is documented to refuse with %s: add it to their refusals", code)
 		}
 	}
-	for reason := range refusals {
+	for reason := range rejections {
 		if !claimed[string(reason)] {
 			t.Errorf("no operation is documented to refuse with %s: add it to their refusals", reason)
 		}
@@ -76,8 +76,8 @@ func TestRoutesAreDocumented(t *testing.T) {
 // theContract is read once, since that takes a second.
 var theContract = sync.OnceValues(func() (*contract.Checker, error) { return contract.New(openAPI) })
 
-// checked makes every call that goes through next one that the document describes.
-func checked(t *testing.T, next http.RoundTripper) http.RoundTripper {
+// contractCheckingTransport makes every call that goes through next one that the document describes.
+func contractCheckingTransport(t *testing.T, next http.RoundTripper) http.RoundTripper {
 	t.Helper()
 	checker, err := theContract()
 	if err != nil {

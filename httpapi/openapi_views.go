@@ -16,9 +16,9 @@ import (
 	"go.yaml.in/yaml/v3"
 )
 
-// A source holds the comments on Go types, by qualified type name. They become the descriptions
+// A typeComments holds the comments on Go types, by qualified type name. They become the descriptions
 // in the document.
-type source map[string]typeComment
+type typeComments map[string]typeComment
 
 type typeComment struct {
 	text   string
@@ -32,21 +32,21 @@ type fieldComment struct {
 	file string // the declaring file, relative to the repository root
 }
 
-func (s source) of(typ string) (string, map[string]fieldComment) {
+func (s typeComments) of(typ string) (string, map[string]fieldComment) {
 	fields := maps.Clone(s[typ].fields)
 	for _, inner := range s[typ].embeds {
 		_, more := s.of(inner)
 		maps.Copy(fields, more)
 	}
-	if base, ok := defined[typ]; ok {
+	if base, ok := definedTypeBases[typ]; ok {
 		fields = s[base].fields
 	}
 	return s[typ].text, fields
 }
 
-// readSource reads the comments of the packages whose types appear in the API.
-func readSource() (source, error) {
-	s := source{}
+// readTypeComments reads the comments of the packages whose types appear in the API.
+func readTypeComments() (typeComments, error) {
+	s := typeComments{}
 	for pkg, dir := range map[string]string{"httpapi": "httpapi", "fsm": "fsm", "store": "fsm/store", "audit": "httpapi/auth/audit", "simulate": "fsm/simulate"} {
 		paths, err := filepath.Glob(filepath.Join(dir, "*.go"))
 		if err != nil || len(paths) == 0 {
@@ -71,14 +71,14 @@ func readSource() (source, error) {
 	return s, nil
 }
 
-func (s source) read(pkg, file string, decl *ast.GenDecl) {
+func (s typeComments) read(pkg, file string, decl *ast.GenDecl) {
 	for _, spec := range decl.Specs {
 		typ := spec.(*ast.TypeSpec)
 		doc := typ.Doc
 		if doc == nil {
 			doc = decl.Doc
 		}
-		c := typeComment{text: aboutType(typ.Name.Name, doc.Text()), fields: map[string]fieldComment{}}
+		c := typeComment{text: typeDescription(typ.Name.Name, doc.Text()), fields: map[string]fieldComment{}}
 		if structure, ok := typ.Type.(*ast.StructType); ok {
 			for _, f := range structure.Fields.List {
 				if len(f.Names) == 0 && (pkg == "fsm" || pkg == "store" || typeName(pkg, f.Type) == "httpapi.peopleSettings") {
@@ -93,7 +93,7 @@ func (s source) read(pkg, file string, decl *ast.GenDecl) {
 				if text == "" {
 					text, _, _ = strings.Cut(f.Doc.Text(), "\n\n")
 				}
-				c.fields[name] = fieldComment{sentence(text), typeName(pkg, f.Type), file}
+				c.fields[name] = fieldComment{formatSentence(text), typeName(pkg, f.Type), file}
 			}
 		}
 		s[pkg+"."+typ.Name.Name] = c
@@ -114,72 +114,72 @@ func typeName(pkg string, e ast.Expr) string {
 	return ""
 }
 
-// aboutType turns the first paragraph of a type's comment into a description, without the leading
+// typeDescription turns the first paragraph of a type's comment into a description, without the leading
 // type name. Later paragraphs are for developers.
-func aboutType(name, doc string) string {
+func typeDescription(name, doc string) string {
 	doc, _, _ = strings.Cut(doc, "\n\n")
 	doc = strings.Join(strings.Fields(doc), " ")
 	for _, opening := range []string{"A " + name + " is ", "An " + name + " is ", name + " is ", name + " are ", name + ": ", "A " + name + " ", "An " + name + " ", name + " "} {
 		if rest, ok := strings.CutPrefix(doc, opening); ok {
-			return sentence(rest)
+			return formatSentence(rest)
 		}
 	}
-	return sentence(doc)
+	return formatSentence(doc)
 }
 
-// view returns the response schema of a type. Fields without a value are null, not omitted.
-func (g *generator) view(t reflect.Type) *yaml.Node {
+// responseSchema returns the response schema of a type. Fields without a value are null, not omitted.
+func (g *generator) responseSchema(t reflect.Type) *yaml.Node {
 	switch {
-	case t == reflect.TypeFor[moment]():
-		return nullable(obj("type", "string", "format", "date-time"))
+	case t == reflect.TypeFor[timestamp]():
+		return nullable(yamlMap("type", "string", "format", "date-time"))
 	case t.Implements(reflect.TypeFor[json.Marshaler]()) && !strings.HasSuffix(t.String(), ".problemBody"): // problemBody marshals as its fields
 		g.errorf("cannot derive a schema for %s, because it has a MarshalJSON method", t)
-		return obj()
+		return yamlMap()
 	}
 	switch t.Kind() {
 	case reflect.Pointer:
-		return nullable(g.view(t.Elem()))
+		return nullable(g.responseSchema(t.Elem()))
 	case reflect.Struct:
-		if sentAndShown[t.String()] {
-			return ref("schemas", g.inputName(t.String()))
+		if sharedSchemaTypes[t.String()] {
+			return componentRef("schemas", g.inputName(t.String()))
 		}
-		return g.structure(t)
+		return g.structSchema(t)
 	case reflect.Interface:
-		return obj("nullable", true) // any value
+		return yamlMap("nullable", true) // any value
 	case reflect.Slice:
-		return obj("type", "array", "items", g.view(t.Elem()))
+		return yamlMap("type", "array", "items", g.responseSchema(t.Elem()))
 	case reflect.Map:
-		return obj("type", "object", "additionalProperties", g.view(t.Elem()))
+		return yamlMap("type", "object", "additionalProperties", g.responseSchema(t.Elem()))
 	case reflect.String:
-		return obj("type", "string")
+		return yamlMap("type", "string")
 	case reflect.Bool:
-		return obj("type", "boolean")
+		return yamlMap("type", "boolean")
 	case reflect.Uint64:
-		return obj("type", "integer", "format", "int64", "minimum", 0)
+		return yamlMap("type", "integer", "format", "int64", "minimum", 0)
 	case reflect.Uint8, reflect.Uint16, reflect.Uint32:
-		return obj("type", "integer", "minimum", 0, "maximum", 1<<t.Bits()-1)
+		return yamlMap("type", "integer", "minimum", 0, "maximum", 1<<t.Bits()-1)
 	case reflect.Float64:
-		return obj("type", "number", "format", "double")
+		return yamlMap("type", "number", "format", "double")
 	case reflect.Int, reflect.Int64:
-		return obj("type", "integer", "format", "int64")
+		return yamlMap("type", "integer", "format", "int64")
 	}
 	g.errorf("cannot derive a schema for %s", t)
-	return obj()
+	return yamlMap()
 }
 
-func (g *generator) structure(t reflect.Type) *yaml.Node {
+func (g *generator) structSchema(t reflect.Type) *yaml.Node {
 	name := g.viewName(t)
-	if get(g.schemas, name) != nil {
-		return ref("schemas", name)
+	if lookupKey(g.schemas, name) != nil {
+		return componentRef("schemas", name)
 	}
 	if g.begun[name] { // a recursive type
-		return ref("schemas", name)
+		return componentRef("schemas", name)
 	}
 	g.begun[name] = true
-	properties := obj()
+	properties := yamlMap()
 	required := g.fields(t, properties, nil, false)
 	text, _ := g.comments.of(t.String())
-	return g.component(name, obj("type", "object", "description", text, "required", required, "properties", properties))
+	return g.component(name, yamlMap("type", "object", "description", text, "required", required, "properties", properties))
 }
 
 // fields adds a struct's fields, including embedded ones, to properties, and returns the required
@@ -200,23 +200,23 @@ func (g *generator) fields(t reflect.Type, properties *yaml.Node, required []str
 			continue
 		}
 		place := t.String() + "." + name
-		schema := g.view(f.Type)
-		if always[place] {
+		schema := g.responseSchema(f.Type)
+		if neverNull[place] {
 			schema = notNull(schema)
 		}
-		if words := vocabulary[place]; words != nil {
+		if words := fieldEnums[place]; words != nil {
 			inner := schema
-			if element := get(schema, "items"); element != nil {
+			if element := lookupKey(schema, "items"); element != nil {
 				inner = element
 			}
-			inner.Content = append(inner.Content, node("enum"), node(words))
-			if isNull := get(inner, "nullable"); isNull != nil {
-				n := get(inner, "enum")
+			inner.Content = append(inner.Content, yamlNode("enum"), yamlNode(words))
+			if isNull := lookupKey(inner, "nullable"); isNull != nil {
+				n := lookupKey(inner, "enum")
 				n.Content = append(n.Content, &yaml.Node{Kind: yaml.ScalarNode, Tag: "!!null", Value: "null"})
 			}
 		}
 		g.describeField(schema, t.String(), name)
-		set(properties, name, schema)
+		setKey(properties, name, schema)
 		if strings.Contains(options, "omitempty") {
 			notNullable(schema)
 		} else if !optional {
@@ -229,16 +229,16 @@ func (g *generator) fields(t reflect.Type, properties *yaml.Node, required []str
 // notNull undoes nullable, also for the items of an array.
 func notNull(schema *yaml.Node) *yaml.Node {
 	notNullable(schema)
-	if items := get(schema, "items"); items != nil {
+	if items := lookupKey(schema, "items"); items != nil {
 		notNullable(items)
 	}
 	return schema
 }
 
-func notNullable(schema *yaml.Node) { drop(schema, "nullable") }
+func notNullable(schema *yaml.Node) { deleteKey(schema, "nullable") }
 
-// wordsOf returns the names of an enum's values, in numeric order.
-func wordsOf[E ~uint8](name func(E) string) []string {
+// enumValues returns the names of an enum's values, in numeric order.
+func enumValues[E ~uint8](name func(E) string) []string {
 	var list []string
 	for e := E(0); name(e) != "unknown"; e++ {
 		if word := name(e); word != "" {
@@ -248,5 +248,5 @@ func wordsOf[E ~uint8](name func(E) string) []string {
 	return list
 }
 
-// sentAndShown lists the types that have one schema for both requests and responses.
-var sentAndShown = map[string]bool{"store.Trigger": true, "store.Condition": true, "store.Step": true}
+// sharedSchemaTypes lists the types that have one schema for both requests and responses.
+var sharedSchemaTypes = map[string]bool{"store.Trigger": true, "store.Condition": true, "store.Step": true}

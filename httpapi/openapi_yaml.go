@@ -15,18 +15,18 @@ import (
 
 // The document is built from YAML nodes, which keep their keys in a readable order.
 
-// obj builds a mapping from alternating keys and values. Nil values and empty strings are omitted.
-func obj(pairs ...any) *yaml.Node {
+// yamlMap builds a mapping from alternating keys and values. Nil values and empty strings are omitted.
+func yamlMap(pairs ...any) *yaml.Node {
 	n := &yaml.Node{Kind: yaml.MappingNode}
 	for i := 0; i < len(pairs); i += 2 {
-		set(n, pairs[i].(string), pairs[i+1])
+		setKey(n, pairs[i].(string), pairs[i+1])
 	}
 	return n
 }
 
-// set adds a name to a mapping or replaces its value.
-func set(n *yaml.Node, name string, value any) {
-	v := node(value)
+// setKey adds a name to a mapping or replaces its value.
+func setKey(n *yaml.Node, name string, value any) {
+	v := yamlNode(value)
 	if v == nil {
 		return
 	}
@@ -36,11 +36,11 @@ func set(n *yaml.Node, name string, value any) {
 			return
 		}
 	}
-	n.Content = append(n.Content, node(name), v)
+	n.Content = append(n.Content, yamlNode(name), v)
 }
 
-// drop removes a key from a mapping.
-func drop(n *yaml.Node, name string) {
+// deleteKey removes a key from a mapping.
+func deleteKey(n *yaml.Node, name string) {
 	for i := 0; i < len(n.Content); i += 2 {
 		if n.Content[i].Value == name {
 			n.Content = slices.Delete(n.Content, i, i+2)
@@ -49,8 +49,8 @@ func drop(n *yaml.Node, name string) {
 	}
 }
 
-// get returns the value under a path of names, or nil.
-func get(n *yaml.Node, path ...string) *yaml.Node {
+// lookupKey returns the value under a path of names, or nil.
+func lookupKey(n *yaml.Node, path ...string) *yaml.Node {
 	for _, name := range path {
 		var found *yaml.Node
 		for i := 0; n != nil && i+1 < len(n.Content); i += 2 {
@@ -63,7 +63,7 @@ func get(n *yaml.Node, path ...string) *yaml.Node {
 	return n
 }
 
-func names(n *yaml.Node) []string {
+func mapKeys(n *yaml.Node) []string {
 	var list []string
 	for i := 0; n != nil && i < len(n.Content); i += 2 {
 		list = append(list, n.Content[i].Value)
@@ -71,7 +71,7 @@ func names(n *yaml.Node) []string {
 	return list
 }
 
-func node(value any) *yaml.Node {
+func yamlNode(value any) *yaml.Node {
 	switch v := value.(type) {
 	case nil:
 		return nil
@@ -101,25 +101,27 @@ func node(value any) *yaml.Node {
 	return n
 }
 
-func ref(kind, name string) *yaml.Node { return obj("$ref", "#/components/"+kind+"/"+name) }
+func componentRef(kind, name string) *yaml.Node {
+	return yamlMap("$ref", "#/components/"+kind+"/"+name)
+}
 
-// ofJSON converts a JSON example to YAML, keeping the order of its fields.
-func ofJSON(data string) *yaml.Node {
+// jsonToYAML converts a JSON example to YAML, keeping the order of its fields.
+func jsonToYAML(data string) *yaml.Node {
 	var doc yaml.Node
 	if !json.Valid([]byte(data)) || yaml.Unmarshal([]byte(data), &doc) != nil {
 		panic("an example or schema is not valid JSON: " + data) //tidy:panic a bug in a route table, found at generation
 	}
-	return plain(doc.Content[0])
+	return useBlockStyle(doc.Content[0])
 }
 
-// plain removes JSON's braces and quotes where YAML needs none.
-func plain(n *yaml.Node) *yaml.Node {
+// useBlockStyle removes JSON's braces and quotes where YAML needs none.
+func useBlockStyle(n *yaml.Node) *yaml.Node {
 	n.Style &^= yaml.FlowStyle
 	if len(n.Content) == 0 && n.Kind != yaml.ScalarNode {
 		n.Style |= yaml.FlowStyle
 	}
 	for _, c := range n.Content {
-		plain(c)
+		useBlockStyle(c)
 	}
 	if n.Kind == yaml.ScalarNode && n.Tag == "!!str" {
 		fresh := &yaml.Node{}
@@ -130,7 +132,7 @@ func plain(n *yaml.Node) *yaml.Node {
 	return n
 }
 
-func printed(n *yaml.Node) string {
+func formatYAML(n *yaml.Node) string {
 	var b bytes.Buffer
 	e := yaml.NewEncoder(&b)
 	e.SetIndent(2)
@@ -140,16 +142,16 @@ func printed(n *yaml.Node) string {
 	return b.String()
 }
 
-// asIs matches the beginnings that must not be capitalised: null, or a value followed by a colon.
-var asIs = regexp.MustCompile(`^(null\b|[a-z]+:)`)
+// verbatimStart matches the beginnings that must not be capitalised: null, or a value followed by a colon.
+var verbatimStart = regexp.MustCompile(`^(null\b|[a-z]+:)`)
 
-// sentence formats a comment as a description: one line, capitalised, with a final period.
-func sentence(text string) string {
+// formatSentence formats a comment as a description: one line, capitalised, with a final period.
+func formatSentence(text string) string {
 	text = strings.Join(strings.Fields(text), " ")
 	if text == "" {
 		return ""
 	}
-	if !asIs.MatchString(text) {
+	if !verbatimStart.MatchString(text) {
 		text = strings.ToUpper(text[:1]) + text[1:]
 	}
 	if !strings.HasSuffix(text, ".") {

@@ -13,18 +13,18 @@ import (
 )
 
 var operationRoutes = []route{
-	{resolves, "GET", "/v1/operations/{key}", "operations.read", []string{"inbox", "conversation", "form_inbox"}, shows[operationView](getOperation), doc{
+	{kindOperatorRead, "GET", "/v1/operations/{key}", "operations.read", []string{"inbox", "conversation", "form_inbox"}, readAction[operationView](getOperation), routeDoc{
 		id: "getOperation", summary: "Get the outcome of a request",
-		about: "Use this after a lost response, or a 503 with an unknown outcome. Any node can look up a request by its " +
+		description: "Use this after a lost response, or a 503 with an unknown outcome. Any node can look up a request by its " +
 			"`Idempotency-Key`, by the key given in the response or, with `inbox`, by message id. Keys are scoped to the " +
 			"actor, so send the same `Rondo-Actor` header. The lookup changes nothing. A 404 does not mean that the " +
 			"request failed, because it may still arrive. Resending the request with the same key also resolves the outcome.",
-		parameters: map[string]parameter{
+		parameters: map[string]parameterDoc{
 			"form_inbox": {"Treats the key as the id of a form submitted to this inbox.", `{"type":"string","minLength":1,"maxLength":64,"pattern":"^[A-Za-z0-9+.:@_-]+$"}`},
 			"inbox":      {"Treats the key as the id of a message to this inbox.", `{"type":"string","minLength":1,"maxLength":64,"pattern":"^[A-Za-z0-9+.:@_-]+$"}`},
 			"wait":       {"How long to wait for the outcome, such as `10s`. At most one minute.", "{\"type\":\"string\",\"pattern\":\"^([0-9]+(\\\\.[0-9]+)?(ms|s|m|h))+$\"}"},
 		},
-		call: "/v1/operations/SM81?inbox=sms",
+		examplePath: "/v1/operations/SM81?inbox=sms",
 	}},
 }
 
@@ -35,8 +35,8 @@ type operationView struct {
 	Outcome string  `json:"outcome"` // The outcome. `pending` means that the responding node is still processing the request.
 	Status  *int    `json:"status"`  // The HTTP status of the original response, even if it was lost; null while pending.
 	// When the request was applied or rejected, in cluster time; null while pending.
-	At        moment       `json:"at"`
-	ExpiresAt moment       `json:"expires_at"` // When the key expires.
+	At        timestamp    `json:"at"`
+	ExpiresAt timestamp    `json:"expires_at"` // When the key expires.
 	Index     *uint64      `json:"index"`      // The request's Raft index.
 	Subject   *subjectView `json:"subject"`    // The resource that changed, if any.
 	Decision  *string      `json:"decision"`   // The id of the resulting decision, if any.
@@ -56,48 +56,48 @@ const outcomePending = "pending"
 // getOperation looks up a request's outcome. It works on any node for as long as the key is
 // retained, and changes nothing. Resending the request with its key also resolves the outcome,
 // and applies the request if it never was.
-func getOperation(a *api, c *call) (answer, error) {
-	key, err := c.askedKey()
+func getOperation(a *api, c *request) (response, error) {
+	key, err := c.operationKey()
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
-	underWay := a.underWay.has(key) // check before the read, or a request that completes in between is missed
-	v, err := a.view(c)
+	underWay := a.inFlightKeys.has(key) // check before the read, or a request that completes in between is missed
+	v, err := a.readState(c)
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
 	view := operationView{Key: key.Text}
-	if noun, id := messagePlace(key); key.Source == store.KeyMessage && noun != "conversation" {
+	if resourceKind, id := messageKeyScope(key); key.Source == store.KeyMessage && resourceKind != "conversation" {
 		view.Inbox = &id
 	}
 	op, known := v.Keys.Operation(key, v.NowMs)
 	switch by := c.principal.caller(v); {
-	case !seesKey(v, by, key):
-		return answer{}, unseen(v, key)
+	case !canSeeKey(v, by, key):
+		return response{}, unknownOperationProblem(v, key)
 	case known:
-		if !seesSubject(v, by, op.Subject) {
+		if !canSeeSubject(v, by, op.Subject) {
 			op.Subject = store.Subject{}
 		}
 		if rec, kept := v.Records.ByID(op.Decision); kept && !by.SeesRecord(v, rec) {
 			op.Decision = store.RecordID{}
 		}
 		view.complete(v, op, key)
-		return show(v, view)
+		return okResponse(v, view)
 	case underWay:
 		view.Outcome = outcomePending
-		return answer{status: http.StatusOK, body: view, index: v.Index, retryAfter: time.Second}, nil
+		return response{status: http.StatusOK, body: view, index: v.Index, retryAfter: time.Second}, nil
 	default:
-		return answer{}, unseen(v, key)
+		return response{}, unknownOperationProblem(v, key)
 	}
 }
 
-// seesKey reports whether the caller may look up a key. A message id belongs to an inbox or a
+// canSeeKey reports whether the caller may look up a key. A message id belongs to an inbox or a
 // conversation, not to its sender, so the caller must see that inbox or conversation.
-func seesKey(v *store.State, by fsm.Caller, key store.IdempotencyKey) bool {
+func canSeeKey(v *store.State, by fsm.Caller, key store.IdempotencyKey) bool {
 	if key.Source != store.KeyMessage || by.Unlimited() {
 		return true
 	}
-	place, id := messagePlace(key)
+	place, id := messageKeyScope(key)
 	if place == "conversation" {
 		row, _ := fsm.EverConversationByID(v, store.ConversationID(id))
 		return by.SeesConversation(v, row)
@@ -106,8 +106,8 @@ func seesKey(v *store.State, by fsm.Caller, key store.IdempotencyKey) bool {
 	return by.SeesInbox(v, inbox)
 }
 
-// seesSubject reports whether the caller may learn what an operation was about.
-func seesSubject(v *store.State, by fsm.Caller, subject store.Subject) bool {
+// canSeeSubject reports whether the caller may learn what an operation was about.
+func canSeeSubject(v *store.State, by fsm.Caller, subject store.Subject) bool {
 	switch subject.Noun {
 	case store.NounConversation:
 		row, _ := store.EverConversation(v, store.ConversationHandle(subject.Handle))
@@ -119,33 +119,33 @@ func seesSubject(v *store.State, by fsm.Caller, subject store.Subject) bool {
 	}
 }
 
-// askedKey builds the idempotency key that the original request would have had.
-func (c *call) askedKey() (store.IdempotencyKey, error) {
+// operationKey builds the idempotency key that the original request would have had.
+func (c *request) operationKey() (store.IdempotencyKey, error) {
 	text := c.path["key"]
 	inbox, isMessage := c.query["inbox"]
 	conversation, isIn := c.query["conversation"]
 	formInbox, isForm := c.query["form_inbox"]
 	switch {
 	case isForm && (isMessage || isIn):
-		return store.IdempotencyKey{}, invalid(inQuery("form_inbox", "unexpected", "set only one of inbox, conversation and form_inbox: the one that the message or form was sent to"))
-	case isForm && !isID(formInbox):
-		return store.IdempotencyKey{}, invalid(inQuery("form_inbox", "format", fmt.Sprintf("%q is not a valid inbox id", clip(formInbox))))
+		return store.IdempotencyKey{}, validationProblem(queryError("form_inbox", "unexpected", "set only one of inbox, conversation and form_inbox: the one that the message or form was sent to"))
+	case isForm && !isValidAgentID(formInbox):
+		return store.IdempotencyKey{}, validationProblem(queryError("form_inbox", "format", fmt.Sprintf("%q is not a valid inbox id", truncateInput(formInbox))))
 	case isMessage && isIn:
-		return store.IdempotencyKey{}, invalid(inQuery("conversation", "unexpected", "set either inbox or conversation: the one that the message was sent to"))
+		return store.IdempotencyKey{}, validationProblem(queryError("conversation", "unexpected", "set either inbox or conversation: the one that the message was sent to"))
 	case isIn && (conversation == "" || len(conversation) > store.MaxLongIDBytes):
-		return store.IdempotencyKey{}, invalid(inQuery("conversation", "format", fmt.Sprintf("%q is not a valid conversation id", clip(conversation))))
-	case isMessage && !isID(inbox):
-		return store.IdempotencyKey{}, invalid(inQuery("inbox", "format", fmt.Sprintf("%q is not a valid inbox id", clip(inbox))))
-	case !isKey(text):
+		return store.IdempotencyKey{}, validationProblem(queryError("conversation", "format", fmt.Sprintf("%q is not a valid conversation id", truncateInput(conversation))))
+	case isMessage && !isValidAgentID(inbox):
+		return store.IdempotencyKey{}, validationProblem(queryError("inbox", "format", fmt.Sprintf("%q is not a valid inbox id", truncateInput(inbox))))
+	case !isValidKey(text):
 		return store.IdempotencyKey{}, newProblem(http.StatusNotFound, codeOperationUnknown, "Operation not found",
-			fmt.Sprintf("%q is not a valid idempotency key; keys have 1 to %d visible ASCII characters", clip(text), maxKeyBytes))
+			fmt.Sprintf("%q is not a valid idempotency key; keys have 1 to %d visible ASCII characters", truncateInput(text), maxKeyBytes))
 	case isForm:
 		return store.IdempotencyKey{Source: store.KeyMessage, Scope: formScope + formInbox, Text: text}, nil
 	case isIn:
 		return store.IdempotencyKey{Source: store.KeyMessage, Scope: conversationScope + conversation, Text: text}, nil
 	case isMessage:
 		return store.IdempotencyKey{Source: store.KeyMessage, Scope: inbox, Text: text}, nil
-	case strings.HasPrefix(text, mintedPrefix):
+	case strings.HasPrefix(text, generatedKeyPrefix):
 		return store.IdempotencyKey{Source: store.KeyMinted, Text: text}, nil
 	default:
 		return store.IdempotencyKey{Source: store.KeyClient, Scope: c.principal.Name, Text: text}, nil
@@ -154,22 +154,22 @@ func (c *call) askedKey() (store.IdempotencyKey, error) {
 
 // complete fills in the stored outcome.
 func (o *operationView) complete(v *store.State, op store.Operation, key store.IdempotencyKey) {
-	o.At, o.ExpiresAt, o.Index = momentOf(op.AtMs), momentOf(op.ExpiresMs), &op.Index
+	o.At, o.ExpiresAt, o.Index = formatTimestamp(op.AtMs), formatTimestamp(op.ExpiresMs), &op.Index
 	o.Decision = orNull(op.Decision.String())
 	if op.Rejection != nil {
-		p := refused(op.Rejection, key)
+		p := rejectionProblem(op.Rejection, key)
 		o.Outcome, o.Status, o.Problem = outcomeRejected, &p.body.Status, &p.body
 		return
 	}
-	status := statusOf(op.Outcome)
+	status := successStatus(op.Outcome)
 	o.Outcome, o.Status = outcomeCommitted, &status
 	if id := op.Subject.Name(v); id != "" {
-		noun := op.Subject.Noun.String()
-		o.Subject = &subjectView{noun, id, "/v1/" + plurals[noun] + "/" + url.PathEscape(id)}
+		resourceKind := op.Subject.Noun.String()
+		o.Subject = &subjectView{resourceKind, id, "/v1/" + resourcePlurals[resourceKind] + "/" + url.PathEscape(id)}
 	}
 }
 
-var plurals = map[string]string{
+var resourcePlurals = map[string]string{
 	"view":  "views",
 	"rule":  "rules",
 	"run":   "runs",
@@ -179,20 +179,20 @@ var plurals = map[string]string{
 
 const codeOperationUnknown = "operation_unknown"
 
-// unseen returns the problem for an unknown key. Its wording must not suggest that the request
+// unknownOperationProblem returns the problem for an unknown key. Its wording must not suggest that the request
 // will never be applied.
-func unseen(v *store.State, key store.IdempotencyKey) *problem {
-	detail := fmt.Sprintf("no request with idempotency key %q was found, but it may still arrive; resend it with the same key", clip(key.Text))
-	place, scope := messagePlace(key)
+func unknownOperationProblem(v *store.State, key store.IdempotencyKey) *problem {
+	detail := fmt.Sprintf("no request with idempotency key %q was found, but it may still arrive; resend it with the same key", truncateInput(key.Text))
+	place, scope := messageKeyScope(key)
 	switch key.Source {
 	case store.KeyMessage:
 		if place == "form_inbox" {
-			detail = fmt.Sprintf("no form %q was found in inbox %q, but it may still arrive; send it again", clip(key.Text), clip(scope))
+			detail = fmt.Sprintf("no form %q was found in inbox %q, but it may still arrive; send it again", truncateInput(key.Text), truncateInput(scope))
 			break
 		}
-		detail = fmt.Sprintf("no message %q was found in %s %q, but it may still arrive; send it again", clip(key.Text), place, clip(scope))
+		detail = fmt.Sprintf("no message %q was found in %s %q, but it may still arrive; send it again", truncateInput(key.Text), place, truncateInput(scope))
 	case store.KeyMinted:
-		detail += fmt.Sprintf("; a generated key is valid for only %s, so check the resource itself if the request is older", maxMintedAge)
+		detail += fmt.Sprintf("; a generated key is valid for only %s, so check the resource itself if the request is older", maxGeneratedKeyAge)
 	default:
 		detail += "; keys are scoped to the actor, so send the same " + actorHeader + " header as the original request"
 	}
@@ -205,15 +205,15 @@ func unseen(v *store.State, key store.IdempotencyKey) *problem {
 func operationPath(key store.IdempotencyKey) string {
 	path := "/v1/operations/" + url.PathEscape(key.Text)
 	if key.Source == store.KeyMessage {
-		place, scope := messagePlace(key)
+		place, scope := messageKeyScope(key)
 		path += "?" + place + "=" + url.QueryEscape(scope)
 	}
 	return path
 }
 
-// messagePlace returns the query parameter and id that identify where a message or form was
+// messageKeyScope returns the query parameter and id that identify where a message or form was
 // sent, given its key.
-func messagePlace(key store.IdempotencyKey) (noun, id string) {
+func messageKeyScope(key store.IdempotencyKey) (resourceKind, id string) {
 	if id, in := strings.CutPrefix(key.Scope, conversationScope); in {
 		return "conversation", id
 	}
@@ -223,15 +223,15 @@ func messagePlace(key store.IdempotencyKey) (noun, id string) {
 	return "inbox", key.Scope
 }
 
-// underWay counts this node's requests in flight, by idempotency key. It is safe for concurrent
+// inFlightKeys counts this node's requests in flight, by idempotency key. It is safe for concurrent
 // use.
-type underWay struct {
+type inFlightKeys struct {
 	mu    sync.Mutex
 	calls map[store.KeyHash]int
 }
 
 // enter registers a request. The caller must call leave when it ends.
-func (u *underWay) enter(key store.IdempotencyKey) (leave func()) {
+func (u *inFlightKeys) enter(key store.IdempotencyKey) (leave func()) {
 	hash := key.Hash()
 	u.mu.Lock()
 	defer u.mu.Unlock()
@@ -248,7 +248,7 @@ func (u *underWay) enter(key store.IdempotencyKey) (leave func()) {
 	}
 }
 
-func (u *underWay) has(key store.IdempotencyKey) bool {
+func (u *inFlightKeys) has(key store.IdempotencyKey) bool {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	return u.calls[key.Hash()] > 0

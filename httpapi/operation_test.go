@@ -10,23 +10,23 @@ import (
 	"time"
 )
 
-// TestEveryLater: whatever keeps a call from being answered, the answer says what
+// TestEveryRetryableError: whatever keeps a call from being answered, the answer says what
 // may have become of it, under which key it may be sent again, when, and, if that
 // is not known, where to ask.
-func TestEveryLater(t *testing.T) {
+func TestEveryRetryableError(t *testing.T) {
 	failures := []error{
-		trouble{"deadline", outcomeUnknown, 0}, // of the cluster: store error, lost forward, transfer
-		trouble{"deadline", outcomeRejected, 0},
-		trouble{"no_leader", outcomeUnknown, time.Second},
-		trouble{"no_leader", outcomeRejected, time.Second},
-		trouble{"not_ready", outcomeUnknown, time.Second},
-		trouble{"not_ready", outcomeRejected, time.Second},
-		trouble{"shutting_down", outcomeUnknown, time.Second},
-		trouble{"shutting_down", outcomeRejected, time.Second},
-		trouble{"not_understood", outcomeUnknown, time.Second},
-		trouble{"not_understood", outcomeRejected, time.Second},
-		trouble{"too_busy", outcomeRejected, time.Second},
-		trouble{"new_in_a_later_version", outcomeUnknown, 0},
+		unavailableError{"deadline", outcomeUnknown, 0}, // of the cluster: store error, lost forward, transfer
+		unavailableError{"deadline", outcomeRejected, 0},
+		unavailableError{"no_leader", outcomeUnknown, time.Second},
+		unavailableError{"no_leader", outcomeRejected, time.Second},
+		unavailableError{"not_ready", outcomeUnknown, time.Second},
+		unavailableError{"not_ready", outcomeRejected, time.Second},
+		unavailableError{"shutting_down", outcomeUnknown, time.Second},
+		unavailableError{"shutting_down", outcomeRejected, time.Second},
+		unavailableError{"not_understood", outcomeUnknown, time.Second},
+		unavailableError{"not_understood", outcomeRejected, time.Second},
+		unavailableError{"too_busy", outcomeRejected, time.Second},
+		unavailableError{"new_in_a_later_version", outcomeUnknown, 0},
 		errors.New("a fault of this node"),
 	}
 	calls := []struct {
@@ -34,7 +34,7 @@ func TestEveryLater(t *testing.T) {
 		changes                         bool
 	}{
 		{"PUT", "/v1/agents/a", `{"name":"A"}`, "k/1", "k/1", true},
-		{"PUT", "/v1/agents/a", `{"name":"A"}`, "", mintedPrefix, true},
+		{"PUT", "/v1/agents/a", `{"name":"A"}`, "", generatedKeyPrefix, true},
 		{"POST", "/v1/conversations/c/close", ``, "k", "k", true},
 		{"POST", "/v1/inboxes/i/messages", `{"id":"M1","from":{"address":"+1"}}`, "", "M1", true},
 		{"GET", "/v1/agents", ``, "", "", false},
@@ -43,26 +43,26 @@ func TestEveryLater(t *testing.T) {
 	for _, failure := range failures {
 		for _, c := range calls {
 			t.Run(fmt.Sprint(failure, " ", c.method, c.path, c.header), func(t *testing.T) {
-				m := newMachine(t)
+				m := newFakeCluster(t)
 				m.fail = failure
 				var headers []string
 				if c.header != "" {
-					headers = []string{keyHeader, c.header}
+					headers = []string{idempotencyKeyHeader, c.header}
 				}
-				r := do(newHandler(t, m), c.method, c.path, c.body, headers...)
-				checkLater(t, r, failure, c.key, c.changes)
+				r := doRequest(newHandler(t, m), c.method, c.path, c.body, headers...)
+				checkRetryableResponse(t, r, failure, c.key, c.changes)
 			})
 		}
 	}
 }
 
-func checkLater(t *testing.T, r reply, failure error, key string, changes bool) {
+func checkRetryableResponse(t *testing.T, r testResponse, failure error, key string, changes bool) {
 	t.Helper()
 	var body struct{ Outcome, Key, Operation string }
 	if err := json.Unmarshal([]byte(r.body), &body); err != nil {
 		t.Fatal(err)
 	}
-	var known trouble
+	var known unavailableError
 	isTrouble := errors.As(failure, &known)
 	outcome := outcomeUnknown
 	if isTrouble {
@@ -90,22 +90,22 @@ func checkLater(t *testing.T, r reply, failure error, key string, changes bool) 
 // TestOperationPending: while this node has a call under way, it does not say
 // that it has never seen it.
 func TestOperationPending(t *testing.T) {
-	m := newMachine(t)
+	m := newFakeCluster(t)
 	m.hold, m.waiting = make(chan struct{}), make(chan struct{}, 1)
 	h := newHandler(t, m)
-	first := make(chan reply)
-	go func() { first <- do(h, "PUT", "/v1/agents/a", `{"name":"A"}`, keyHeader, "k") }()
+	first := make(chan testResponse)
+	go func() { first <- doRequest(h, "PUT", "/v1/agents/a", `{"name":"A"}`, idempotencyKeyHeader, "k") }()
 	<-m.waiting
-	r := do(h, "GET", "/v1/operations/k", "")
+	r := doRequest(h, "GET", "/v1/operations/k", "")
 	if r.status != http.StatusOK || !strings.Contains(r.body, `"outcome":"pending","status":null`) || r.header.Get("Retry-After") != "1" {
 		t.Errorf("under way: %d %s", r.status, r.body)
 	}
-	if r := do(h, "GET", "/v1/operations/other", ""); r.status != 404 || r.code(t) != codeOperationUnknown {
+	if r := doRequest(h, "GET", "/v1/operations/other", ""); r.status != 404 || r.code(t) != codeOperationUnknown {
 		t.Errorf("another: %d %s", r.status, r.body)
 	}
 	close(m.hold)
 	<-first
-	if r := do(h, "GET", "/v1/operations/k", ""); r.status != 200 || !strings.Contains(r.body, `"outcome":"committed","status":201`) {
+	if r := doRequest(h, "GET", "/v1/operations/k", ""); r.status != 200 || !strings.Contains(r.body, `"outcome":"committed","status":201`) {
 		t.Errorf("done: %d %s", r.status, r.body)
 	}
 }
@@ -113,30 +113,30 @@ func TestOperationPending(t *testing.T) {
 // TestOperatorsGetThrough: when every place is taken, operators still have theirs,
 // and theirs are not without end either.
 func TestOperatorsGetThrough(t *testing.T) {
-	m := newMachine(t)
+	m := newFakeCluster(t)
 	m.hold, m.waiting = make(chan struct{}), make(chan struct{}, 2)
 	h, err := New(Options{Cluster: m, MaxInFlight: 1, MaxOperators: 1})
 	if err != nil {
 		t.Fatal(err)
 	}
-	done := make(chan reply)
-	go func() { done <- do(h, "PUT", "/v1/agents/a", `{"name":"A"}`) }()
+	done := make(chan testResponse)
+	go func() { done <- doRequest(h, "PUT", "/v1/agents/a", `{"name":"A"}`) }()
 	<-m.waiting
 	for _, path := range []string{"/v1/cluster", "/v1/cluster/nodes", "/v1/operations/k", "/livez", "/readyz"} {
-		if r := do(h, "GET", path, ""); r.status == 429 {
+		if r := doRequest(h, "GET", path, ""); r.status == 429 {
 			t.Errorf("%s: %s", path, r.body)
 		}
 	}
 	m.holdReads = true
-	go func() { done <- do(h, "GET", "/v1/operations/k", "") }()
+	go func() { done <- doRequest(h, "GET", "/v1/operations/k", "") }()
 	<-m.waiting
 	for _, path := range []string{"/v1/cluster", "/v1/cluster/nodes", "/v1/operations/k"} {
-		r := do(h, "GET", path, "")
+		r := doRequest(h, "GET", path, "")
 		if r.status != 429 || r.header.Get("Retry-After") != "1" || r.code(t) != "too_busy" {
 			t.Errorf("%s, with the lane full: %d %s", path, r.status, r.body)
 		}
 	}
-	if r := do(h, "GET", "/livez", ""); r.status != 200 {
+	if r := doRequest(h, "GET", "/livez", ""); r.status != 200 {
 		t.Errorf("livez, with the lane full: %d", r.status)
 	}
 	close(m.hold)

@@ -17,8 +17,8 @@ import (
 // anyHost is the canonical name of all loopback addresses.
 const anyHost = "localhost"
 
-// hostOf splits an address, mapping loopback addresses to anyHost.
-func hostOf(address string) (host, port string) {
+// splitNodeAddress splits an address, mapping loopback addresses to anyHost.
+func splitNodeAddress(address string) (host, port string) {
 	host, port, err := net.SplitHostPort(address)
 	if err != nil {
 		return address, ""
@@ -31,29 +31,29 @@ func hostOf(address string) (host, port string) {
 
 // schemeOf returns the URL scheme that the client used.
 func schemeOf(r *http.Request) string {
-	if r.TLS != nil || cameEncrypted(r.Context()) {
+	if r.TLS != nil || wasEncrypted(r.Context()) {
 		return "https"
 	}
 	return "http"
 }
 
-// otherNodes returns the origins that the console can fail over to. Behind a proxy there are
+// otherNodeOrigins returns the origins that the console can fail over to. Behind a proxy there are
 // none, because the proxy handles failover. With access control on, only nodes on the same host
 // are listed: the browser would not send the session cookie elsewhere, and unauthenticated
 // callers should learn no more.
-func otherNodes(a *api, r *http.Request) []string {
-	if len(r.Header["Forwarded"])+len(r.Header["X-Forwarded-For"]) > 0 || prefixOf(r) != "" {
+func otherNodeOrigins(a *api, r *http.Request) []string {
+	if len(r.Header["Forwarded"])+len(r.Header["X-Forwarded-For"]) > 0 || pathPrefix(r) != "" {
 		return nil
 	}
-	here, ownPort := hostOf(r.Host)
+	here, ownPort := splitNodeAddress(r.Host)
 	var list []string
-	v := a.authState.view()
+	v := a.auth.view()
 	for node := range v.Nodes.All() {
-		host, port := hostOf(node.HTTP)
+		host, port := splitNodeAddress(node.HTTP)
 		if node.Forgotten || port == "" || host == here && port == ownPort || v.Settings.Access && host != here {
 			continue
 		}
-		name, _, _ := net.SplitHostPort(node.HTTP) // hostOf has already validated it
+		name, _, _ := net.SplitHostPort(node.HTTP) // splitNodeAddress has already validated it
 		if host == here {
 			name = hostname(r.Host)
 		}
@@ -69,28 +69,28 @@ func hostname(address string) string {
 
 type nodePageKey struct{}
 
-// isOfNodePage reports whether the request came from another node's page.
-func isOfNodePage(ctx context.Context) bool {
+// isFromNodePage reports whether the request came from another node's page.
+func isFromNodePage(ctx context.Context) bool {
 	marked, _ := ctx.Value(nodePageKey{}).(bool)
 	return marked
 }
 
-// answeringNodePages adds CORS headers for the other nodes' pages.
-func answeringNodePages(a *api, next http.Handler) http.Handler {
+// allowNodePagesCORS adds CORS headers for the other nodes' pages.
+func allowNodePagesCORS(a *api, next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		origin := r.Header.Get("Origin")
-		if origin == "" || !isNodePage(a.authState.view(), r, origin) {
+		if origin == "" || !isNodePage(a.auth.view(), r, origin) {
 			next.ServeHTTP(w, r)
 			return
 		}
 		header := w.Header()
 		header.Set("Access-Control-Allow-Origin", origin)
 		header.Set("Access-Control-Allow-Credentials", "true")
-		header.Set("Access-Control-Expose-Headers", "ETag, Idempotency-Replayed, Retry-After, Rondo-Events, Rondo-Index, Rondo-Outcome, "+requestHeader)
+		header.Set("Access-Control-Expose-Headers", "ETag, Idempotency-Replayed, Retry-After, Rondo-Events, Rondo-Index, Rondo-Outcome, "+requestIDHeader)
 		header.Add("Vary", "Origin")
 		if r.Method == http.MethodOptions && r.Header.Get("Access-Control-Request-Method") != "" {
 			header.Set("Access-Control-Allow-Methods", "GET, PUT, POST, PATCH, DELETE")
-			header.Set("Access-Control-Allow-Headers", "Content-Type, Idempotency-Key, If-Match, If-None-Match, Last-Event-ID, "+requestHeader+", "+traceHeader+", "+actorHeader)
+			header.Set("Access-Control-Allow-Headers", "Content-Type, Idempotency-Key, If-Match, If-None-Match, Last-Event-ID, "+requestIDHeader+", "+traceHeader+", "+actorHeader)
 			header.Set("Access-Control-Max-Age", "600")
 			w.WriteHeader(http.StatusNoContent)
 			return
@@ -105,9 +105,9 @@ func isNodePage(v *store.State, r *http.Request, origin string) bool {
 	if !ok {
 		return false
 	}
-	host, port := hostOf(address)
+	host, port := splitNodeAddress(address)
 	for node := range v.Nodes.All() {
-		if nodeHost, nodePort := hostOf(node.HTTP); !node.Forgotten && port != "" && host == nodeHost && port == nodePort {
+		if nodeHost, nodePort := splitNodeAddress(node.HTTP); !node.Forgotten && port != "" && host == nodeHost && port == nodePort {
 			return true
 		}
 	}

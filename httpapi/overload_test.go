@@ -17,32 +17,32 @@ import (
 // the order of turns, and what was refused is not.
 func TestOverload(t *testing.T) {
 	const places, offered, people = 16, 160, 4
-	m := newMachine(t)
+	m := newFakeCluster(t)
 	h, err := New(Options{Cluster: m, MaxInFlight: places})
 	if err != nil {
 		t.Fatal(err)
 	}
 	var members []string
 	for i := range people {
-		do(h, "PUT", fmt.Sprint("/v1/agents/a", i), fmt.Sprintf(`{"name":"A%d"}`, i))
-		do(h, "PUT", fmt.Sprintf("/v1/agents/a%d/presence", i), `{"status":"available"}`)
+		doRequest(h, "PUT", fmt.Sprint("/v1/agents/a", i), fmt.Sprintf(`{"name":"A%d"}`, i))
+		doRequest(h, "PUT", fmt.Sprintf("/v1/agents/a%d/presence", i), `{"status":"available"}`)
 		members = append(members, fmt.Sprintf(`{"agent":"a%d"}`, i))
 	}
-	do(h, "PUT", "/v1/teams/t", `{"name":"T","members":[`+strings.Join(members, ",")+`]}`)
-	if r := do(h, "PUT", "/v1/inboxes/i", `{"name":"I","assignment":{"mode":"rotation","team":"t"}}`); r.status != 201 {
+	doRequest(h, "PUT", "/v1/teams/t", `{"name":"T","members":[`+strings.Join(members, ",")+`]}`)
+	if r := doRequest(h, "PUT", "/v1/inboxes/i", `{"name":"I","assignment":{"mode":"rotation","team":"t"}}`); r.status != 201 {
 		t.Fatal(r.status, r.body)
 	}
 	m.hold, m.waiting = make(chan struct{}), make(chan struct{}, offered)
-	replies := make(chan reply, offered)
+	replies := make(chan testResponse, offered)
 	for i := range offered {
 		go func() {
-			replies <- do(h, "POST", "/v1/conversations", fmt.Sprintf(`{"id":"c%d","inbox":"i","from":{"address":"c%d"}}`, i, i))
+			replies <- doRequest(h, "POST", "/v1/conversations", fmt.Sprintf(`{"id":"c%d","inbox":"i","from":{"address":"c%d"}}`, i, i))
 		}()
 	}
 	for range offered - places {
 		r := <-replies
 		again, _ := strconv.Atoi(r.header.Get("Retry-After"))
-		if r.status != http.StatusTooManyRequests || again < 1 || again > int(lastAgain/time.Second) || r.header.Get("Rondo-Outcome") != outcomeRejected {
+		if r.status != http.StatusTooManyRequests || again < 1 || again > int(maxRetryDelay/time.Second) || r.header.Get("Rondo-Outcome") != outcomeRejected {
 			t.Fatalf("refused with %d %v %s", r.status, r.header, r.body)
 		}
 	}
@@ -79,36 +79,36 @@ func TestOverload(t *testing.T) {
 	}
 }
 
-// TestComeAgain: who is refused is told when to come, each at a time of his own, so that few
+// TestRetryDelaysAreSpread: who is refused is told when to come, each at a time of his own, so that few
 // come at once; the more are let in, the more may come again.
-func TestComeAgain(t *testing.T) {
-	var q queueOutside
+func TestRetryDelaysAreSpread(t *testing.T) {
+	var q retryScheduler
 	now := time.Unix(0, 0)
-	if wait := q.wait(now); wait != firstAgain {
+	if wait := q.nextRetryDelay(now); wait != minRetryDelay {
 		t.Errorf("the first waits %s", wait)
 	}
-	for i := 1; i <= fewestAgain; i++ {
-		if wait, want := q.wait(now), firstAgain+time.Duration(i)*time.Second/fewestAgain; wait != want {
+	for i := 1; i <= minRetriesPerSecond; i++ {
+		if wait, want := q.nextRetryDelay(now), minRetryDelay+time.Duration(i)*time.Second/minRetriesPerSecond; wait != want {
 			t.Errorf("%d more wait %s, want %s", i, wait, want)
 		}
 	}
-	for range int(lastAgain/time.Second) * fewestAgain {
-		q.wait(now)
+	for range int(maxRetryDelay/time.Second) * minRetriesPerSecond {
+		q.nextRetryDelay(now)
 	}
-	if wait := q.wait(now); wait != lastAgain {
-		t.Errorf("nobody waits longer than %s, but one for %s", lastAgain, wait)
+	if wait := q.nextRetryDelay(now); wait != maxRetryDelay {
+		t.Errorf("nobody waits longer than %s, but one for %s", maxRetryDelay, wait)
 	}
 
 	now = now.Add(time.Minute)
-	if wait := q.wait(now); wait != firstAgain {
+	if wait := q.nextRetryDelay(now); wait != minRetryDelay {
 		t.Errorf("after a quiet minute the first waits %s", wait)
 	}
-	for range 4 * refusedShare * fewestAgain {
-		q.letIn(now)
+	for range 4 * admissionsPerRetry * minRetriesPerSecond {
+		q.recordAdmission(now)
 	}
 	now = now.Add(time.Second)
-	before := q.wait(now)
-	if apart := q.wait(now) - before; apart != time.Second/fewestAgain/4 {
+	before := q.nextRetryDelay(now)
+	if apart := q.nextRetryDelay(now) - before; apart != time.Second/minRetriesPerSecond/4 {
 		t.Errorf("when many are let in, they come %s apart", apart)
 	}
 }

@@ -21,26 +21,26 @@ const (
 var pageFiles embed.FS
 
 var pageRoutes = []route{
-	{probes, "GET", signInPage, "sessions.begin", anyParameter, showsPage("sign_in.html"), doc{
+	{kindProbe, "GET", signInPage, "sessions.begin", anyParameter, pageAction("sign_in.html"), routeDoc{
 		id: "signInPage", summary: "Show the sign-in page", tag: "access",
 	}},
-	{probes, "GET", passwordPage, "sessions.begin", anyParameter, showsPage("set_password.html"), doc{
+	{kindProbe, "GET", passwordPage, "sessions.begin", anyParameter, pageAction("set_password.html"), routeDoc{
 		id: "setPasswordPage", summary: "Show the invitation page for setting a password", tag: "access",
 	}},
-	{probes, "GET", signedInPage, "sessions.begin", anyParameter, showsPage("signed_in.html"), doc{
+	{kindProbe, "GET", signedInPage, "sessions.begin", anyParameter, pageAction("signed_in.html"), routeDoc{
 		id: "signedInPage", summary: "Show the account and sign-out page", tag: "access",
 	}},
-	{probes, "GET", changePage, "sessions.begin", anyParameter, showsPage("change_password.html"), doc{
+	{kindProbe, "GET", changePage, "sessions.begin", anyParameter, pageAction("change_password.html"), routeDoc{
 		id: "changePasswordPage", summary: "Show the change password page", tag: "access",
 	}},
 }
 
 // An htmlPage is an HTML response.
-type htmlPage document
+type htmlPage rawBody
 
-// showsPage returns the action of a route that serves a page. Its Content Security Policy allows
+// pageAction returns the action of a route that serves a page. Its Content Security Policy allows
 // only the page's inline script and style, and requests to the same origin.
-func showsPage(name string) action {
+func pageAction(name string) action {
 	read := func(name string) string {
 		text, err := pageFiles.ReadFile("pages/" + name)
 		if err != nil {
@@ -50,19 +50,19 @@ func showsPage(name string) action {
 	}
 	text := strings.NewReplacer("{{style}}", read("style.css"), "{{script}}", read("german.js")+read("shared.js")).Replace(read(name))
 	policy := "default-src 'none'; connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'" +
-		"; script-src " + hashesIn(text, "script") + "; style-src " + hashesIn(text, "style")
+		"; script-src " + cspHashes(text, "script") + "; style-src " + cspHashes(text, "style")
 	header := http.Header{"Content-Security-Policy": {policy}, "Referrer-Policy": {"no-referrer"}, "X-Frame-Options": {"DENY"}}
-	return shows[htmlPage](func(a *api, _ *call) (answer, error) {
+	return readAction[htmlPage](func(a *api, _ *request) (response, error) {
 		shown := text
-		if a.authState.company != nil {
-			shown = strings.Replace(text, "<!-- company -->", `<a class="button second" href=".`+companyPath+`">Use your company account</a>`, 1)
+		if a.auth.sso != nil {
+			shown = strings.Replace(text, "<!-- company -->", `<a class="button second" href=".`+ssoPath+`">Use your company account</a>`, 1)
 		}
-		return answer{status: http.StatusOK, body: document{"text/html; charset=utf-8", shown}, header: header}, nil
+		return response{status: http.StatusOK, body: rawBody{"text/html; charset=utf-8", shown}, header: header}, nil
 	})
 }
 
-// hashesIn returns the CSP hash sources for a page's script or style elements.
-func hashesIn(text, element string) string {
+// cspHashes returns the CSP hash sources for a page's script or style elements.
+func cspHashes(text, element string) string {
 	var list []string
 	for _, found := range regexp.MustCompile(`(?s)<`+element+`>(.*?)</`+element+`>`).FindAllStringSubmatch(text, -1) {
 		sum := sha256.Sum256([]byte(found[1]))

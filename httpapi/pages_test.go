@@ -19,7 +19,7 @@ func TestPagesInGerman(t *testing.T) {
 		t.Fatal(names, err)
 	}
 	script := regexp.MustCompile(`(?s)<(script|noscript)>.*?</(script|noscript)>`)
-	shown, told := regexp.MustCompile(`>([^<>{}]*[a-z][^<>{}]*)<`), regexp.MustCompile(`"([A-Z][^"]* [^"]*\.)"`)
+	shown, reported := regexp.MustCompile(`>([^<>{}]*[a-z][^<>{}]*)<`), regexp.MustCompile(`"([A-Z][^"]* [^"]*\.)"`)
 	for _, name := range names {
 		page, err := pageFiles.ReadFile(name)
 		if err != nil {
@@ -29,9 +29,9 @@ func TestPagesInGerman(t *testing.T) {
 		if len(texts) < 3 {
 			t.Errorf("%s says only %q", name, texts)
 		}
-		for _, text := range append(texts, told.FindAllStringSubmatch(string(page), -1)...) {
-			if said := strings.TrimSpace(text[1]); said != "Rondo" && !strings.Contains(string(german), `"`+said+`": `) {
-				t.Errorf("%s: %q is not in pages/german.js", name, said)
+		for _, text := range append(texts, reported.FindAllStringSubmatch(string(page), -1)...) {
+			if stated := strings.TrimSpace(text[1]); stated != "Rondo" && !strings.Contains(string(german), `"`+stated+`": `) {
+				t.Errorf("%s: %q is not in pages/german.js", name, stated)
 			}
 		}
 	}

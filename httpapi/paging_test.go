@@ -12,7 +12,7 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-type pageOf struct {
+type listPage struct {
 	Items []struct {
 		ID    string
 		Actor string
@@ -20,14 +20,14 @@ type pageOf struct {
 	Next *string `json:"next_page_token"`
 }
 
-// pages walks a list to its end and returns the ids on each page.
-func pages(t *testing.T, h http.Handler, path string) [][]string {
+// collectPages walks a list to its end and returns the ids on each page.
+func collectPages(t *testing.T, h http.Handler, path string) [][]string {
 	t.Helper()
 	var list [][]string
 	token := ""
 	for range 1000 {
-		r := do(h, "GET", path+token, "")
-		var p pageOf
+		r := doRequest(h, "GET", path+token, "")
+		var p listPage
 		if err := json.Unmarshal([]byte(r.body), &p); err != nil || r.status != 200 {
 			t.Fatalf("%s: %d %v %s", path+token, r.status, err, r.body)
 		}
@@ -45,8 +45,8 @@ func pages(t *testing.T, h http.Handler, path string) [][]string {
 	return nil
 }
 
-// fill applies n commands directly, many in an entry.
-func fill(m *machine, n int, command func(int) fsm.Command) {
+// applyCommands applies n commands directly, many in an entry.
+func applyCommands(m *fakeCluster, n int, command func(int) fsm.Command) {
 	for done := 0; done < n; {
 		var items []fsm.Item
 		for range min(n-done, fsm.MaxEntryItems) {
@@ -61,29 +61,29 @@ func fill(m *machine, n int, command func(int) fsm.Command) {
 // page where there is an index, and otherwise gives short pages, and the walk through
 // them finds everything.
 func TestPagesAreBounded(t *testing.T) {
-	m := newMachine(t)
+	m := newFakeCluster(t)
 	h := newHandler(t, m)
-	setUp(t, h)
+	setUpTeamAndInbox(t, h)
 	const rows = 2*maxScanned + 500
-	fill(m, rows, func(i int) fsm.Command {
+	applyCommands(m, rows, func(i int) fsm.Command {
 		return fsm.OpenConversation{ID: store.ConversationID(fmt.Sprintf("c%05d", i)), Inbox: "m", Contact: "p"}
 	})
 	for _, id := range []string{"c00003", "c20400"} {
-		if r := do(h, "POST", "/v1/conversations/"+id+"/close", ""); r.status != 200 {
+		if r := doRequest(h, "POST", "/v1/conversations/"+id+"/close", ""); r.status != 200 {
 			t.Fatal(r.body)
 		}
 	}
-	got := pages(t, h, "/v1/conversations?status=closed")
+	got := collectPages(t, h, "/v1/conversations?status=closed")
 	if len(got) != 1 || !slices.Equal(slices.Concat(got...), []string{"c00003", "c20400"}) {
 		t.Errorf("%d pages: %v", len(got), got)
 	}
-	if got := pages(t, h, "/v1/conversations?status=closed&contact=p&limit=1"); !slices.Equal(slices.Concat(got...), []string{"c00003", "c20400"}) {
+	if got := collectPages(t, h, "/v1/conversations?status=closed&contact=p&limit=1"); !slices.Equal(slices.Concat(got...), []string{"c00003", "c20400"}) {
 		t.Errorf("%v", got)
 	}
-	if got := pages(t, h, "/v1/decisions?team=t"); len(got) != 3 || len(slices.Concat(got...)) != 0 {
+	if got := collectPages(t, h, "/v1/decisions?team=t"); len(got) != 3 || len(slices.Concat(got...)) != 0 {
 		t.Errorf("%d pages: %v", len(got), got)
 	}
-	all := slices.Concat(pages(t, h, "/v1/decisions?limit=200")...)
+	all := slices.Concat(collectPages(t, h, "/v1/decisions?limit=200")...)
 	if len(all) != rows || slices.IndexFunc(all, func(id string) bool { return id == "" }) >= 0 {
 		t.Errorf("%d decisions", len(all))
 	}
@@ -92,10 +92,10 @@ func TestPagesAreBounded(t *testing.T) {
 	}
 
 	// An agent's load is a stored count, so a high load does not shorten a page of agents.
-	fill(m, maxScanned+1, func(i int) fsm.Command {
+	applyCommands(m, maxScanned+1, func(i int) fsm.Command {
 		return fsm.ClaimConversation{Conversation: store.ConversationID(fmt.Sprintf("c%05d", i+4)), Agent: "a"}
 	})
-	if got := pages(t, h, "/v1/agents?limit=10"); len(got) != 1 || !slices.Equal(slices.Concat(got...), []string{"a", "b"}) {
+	if got := collectPages(t, h, "/v1/agents?limit=10"); len(got) != 1 || !slices.Equal(slices.Concat(got...), []string{"a", "b"}) {
 		t.Errorf("%v", got)
 	}
 }
@@ -103,22 +103,22 @@ func TestPagesAreBounded(t *testing.T) {
 // TestLongHistory: the decisions of a conversation are found, the oldest first,
 // however many messages lie between and around them.
 func TestLongHistory(t *testing.T) {
-	m := newMachine(t)
+	m := newFakeCluster(t)
 	h := newHandler(t, m)
-	setUp(t, h)
+	setUpTeamAndInbox(t, h)
 	message := func(from string) func(int) fsm.Command {
 		return func(i int) fsm.Command {
 			return fsm.ReceiveMessage{Inbox: "i", ID: fmt.Sprintf("M%s%d", from, i), From: store.Sender{Address: from},
 				MintedContact: store.ContactID("p" + from), MintedID: store.ConversationID("c" + from)}
 		}
 	}
-	fill(m, 1, message("1"))
-	fill(m, maxScanned, message("1"))
-	if r := do(h, "PUT", "/v1/conversations/c1/assignee", `{"agent":"b"}`); r.status != 200 {
+	applyCommands(m, 1, message("1"))
+	applyCommands(m, maxScanned, message("1"))
+	if r := doRequest(h, "PUT", "/v1/conversations/c1/assignee", `{"agent":"b"}`); r.status != 200 {
 		t.Fatal(r.body)
 	}
-	fill(m, 50, message("2"))
-	got := pages(t, h, "/v1/conversations/c1/decisions?limit=50")
+	applyCommands(m, 50, message("2"))
+	got := collectPages(t, h, "/v1/conversations/c1/decisions?limit=50")
 	if ids := slices.Concat(got...); len(ids) != 2 || len(got) < 2 {
 		t.Errorf("through the log: %v", got)
 	}
@@ -133,18 +133,18 @@ func TestLongHistory(t *testing.T) {
 			t.Errorf("%s: only its own records were looked at: %v", id, own)
 		}
 	}
-	one := pages(t, h, "/v1/conversations/c1/decisions?limit=1")
+	one := collectPages(t, h, "/v1/conversations/c1/decisions?limit=1")
 	if ids := slices.Concat(one...); !slices.Equal(ids, slices.Concat(got...)) {
 		t.Errorf("one at a time: %v, want %v", one, got)
 	}
-	if got := pages(t, h, "/v1/conversations/c2/decisions?limit=1"); len(got) != 1 || len(got[0]) != 1 {
+	if got := collectPages(t, h, "/v1/conversations/c2/decisions?limit=1"); len(got) != 1 || len(got[0]) != 1 {
 		t.Errorf("through its links: %v", got)
 	}
 
 	// The opening is found at once when its id is sent again.
-	r := do(h, "POST", "/v1/conversations", `{"id":"c1","inbox":"i","from":{"address":"1"}}`)
-	var answer struct{ Decision struct{ ID string } }
-	if err := json.Unmarshal([]byte(r.body), &answer); err != nil || r.status != 200 || answer.Decision.ID != got[0][0] {
+	r := doRequest(h, "POST", "/v1/conversations", `{"id":"c1","inbox":"i","from":{"address":"1"}}`)
+	var result struct{ Decision struct{ ID string } }
+	if err := json.Unmarshal([]byte(r.body), &result); err != nil || r.status != 200 || result.Decision.ID != got[0][0] {
 		t.Errorf("%d %s", r.status, r.body)
 	}
 }
@@ -152,12 +152,12 @@ func TestLongHistory(t *testing.T) {
 // BenchmarkOpen is the path of an explicit open without a network or a cluster:
 // decode, apply, view.
 func BenchmarkOpen(b *testing.B) {
-	m := newMachine(b)
+	m := newFakeCluster(b)
 	h := newHandler(b, m)
-	setUp(b, h)
+	setUpTeamAndInbox(b, h)
 	b.ReportAllocs()
 	for i := 0; b.Loop(); i++ {
-		r := do(h, "POST", "/v1/conversations", fmt.Sprintf(`{"id":"c%d","inbox":"i","contact":"p","direction":"inbound"}`, i), "Content-Type", "application/json")
+		r := doRequest(h, "POST", "/v1/conversations", fmt.Sprintf(`{"id":"c%d","inbox":"i","contact":"p","direction":"inbound"}`, i), "Content-Type", "application/json")
 		if r.status != 201 {
 			b.Fatal(r.body)
 		}
@@ -166,8 +166,8 @@ func BenchmarkOpen(b *testing.B) {
 
 // BenchmarkApply is the part of BenchmarkOpen that is not ours.
 func BenchmarkApply(b *testing.B) {
-	m := newMachine(b)
-	setUp(b, newHandler(b, m))
+	m := newFakeCluster(b)
+	setUpTeamAndInbox(b, newHandler(b, m))
 	b.ReportAllocs()
 	for i := 0; b.Loop(); i++ {
 		m.apply(fsm.NewItem(fsm.OpenConversation{ID: store.ConversationID(fmt.Sprintf("c%d", i)), Inbox: "i", Contact: "p", Direction: "inbound"},

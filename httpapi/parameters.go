@@ -2,14 +2,14 @@ package httpapi
 
 import "strings"
 
-// A parameter is the OpenAPI documentation of a path or query parameter.
-type parameter struct {
-	about  string
-	schema string // JSON Schema; "": a string
+// A parameterDoc is the OpenAPI documentation of a path or query parameter.
+type parameterDoc struct {
+	description string
+	schema      string // JSON Schema; "": a string
 }
 
-// parameters holds the shared descriptions, by name. A route can override them in its doc.
-var parameters = map[string]parameter{
+// sharedParameterDocs holds the shared descriptions, by name. A route can override them in its doc.
+var sharedParameterDocs = map[string]parameterDoc{
 	"address": {"Only the contact with this address.", textSchema},
 	"after": {"Resumes after the event with this id, such as `1042.0`. Use `1042` to start after all events of entry 1042, " +
 		"or `0` to start at the oldest retained event. The `Last-Event-ID` header takes precedence.", positionSchema},
@@ -76,8 +76,8 @@ var parameters = map[string]parameter{
 	"wait":    {"With `min_index`, how long to wait for a newer state, such as `30s`, up to one minute. On timeout, the current state is returned.", durationSchema},
 }
 
-// oneOf returns the schema of an enum parameter.
-func oneOf(words []string) string {
+// enumSchema returns the schema of an enum parameter.
+func enumSchema(words []string) string {
 	return `{"type":"string","enum":["` + strings.Join(words, `","`) + `"]}`
 }
 

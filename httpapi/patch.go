@@ -17,8 +17,8 @@ import (
 // otherwise. Read-only fields are dropped according to the PUT's shape, so every field that PUT
 // accepts can be patched.
 
-// mergePatch is the media type of RFC 7396. Plain JSON is accepted too.
-const mergePatch = "application/merge-patch+json"
+// contentTypeMergePatch is the media type of RFC 7396. Plain JSON is accepted too.
+const contentTypeMergePatch = "application/merge-patch+json"
 
 // maxAttempts limits the attempts of a PATCH that conflicts with concurrent writes.
 const maxAttempts = 5
@@ -34,20 +34,20 @@ type patchable struct {
 }
 
 // patch is the PATCH handler.
-func (n patchable) patch(a *api, c *call) (answer, error) {
-	asked, err := n.read(c)
+func (n patchable) patch(a *api, c *request) (response, error) {
+	requested, err := n.read(c)
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
-	canonical, err := json.Marshal(asked)
+	canonical, err := json.Marshal(requested)
 	if err != nil {
-		return answer{}, fmt.Errorf("canonicalise patch: %w", err)
+		return response{}, fmt.Errorf("canonicalise patch: %w", err)
 	}
-	return untilCurrent(func() (answer, error) { return n.attempt(a, c, asked, canonical) })
+	return retryOnConflict(func() (response, error) { return n.attempt(a, c, requested, canonical) })
 }
 
-// untilCurrent retries attempt after a concurrent write, up to maxAttempts times in all.
-func untilCurrent(attempt func() (answer, error)) (answer, error) {
+// retryOnConflict retries attempt after a concurrent write, up to maxAttempts times in all.
+func retryOnConflict(attempt func() (response, error)) (response, error) {
 	for n := 1; ; n++ {
 		got, err := attempt()
 		var p *problem
@@ -59,25 +59,25 @@ func untilCurrent(attempt func() (answer, error)) (answer, error) {
 
 // read parses the patch. Null is allowed anywhere, and removes the value or resets it to its
 // default.
-func (n patchable) read(c *call) (map[string]any, error) {
+func (n patchable) read(c *request) (map[string]any, error) {
 	c.fieldErrors = nil
 	if !scanPatch(c.body, n.of, &c.fieldErrors) || len(c.fieldErrors) > 0 {
-		return nil, invalid(c.fieldErrors[:min(len(c.fieldErrors), maxFieldErrors)]...)
+		return nil, validationProblem(c.fieldErrors[:min(len(c.fieldErrors), maxFieldErrors)]...)
 	}
-	asked, err := decodeObject(c.body)
+	requested, err := decodeObject(c.body)
 	if err != nil {
-		return nil, invalid(inBody("", "malformed", clip(err.Error())))
+		return nil, validationProblem(bodyError("", "malformed", truncateInput(err.Error())))
 	}
-	return asked, nil
+	return requested, nil
 }
 
 // attempt merges the patch into the current resource and proposes the result. If the idempotency
 // key is known, it replays the stored outcome, even if the resource has changed since.
-func (n patchable) attempt(a *api, c *call, asked map[string]any, canonical []byte) (answer, error) {
+func (n patchable) attempt(a *api, c *request, requested map[string]any, canonical []byte) (response, error) {
 	id := c.path["id"]
-	v, err := a.view(c)
+	v, err := a.readState(c)
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
 	if _, known := v.Keys.Operation(c.key, v.NowMs); known {
 		c.amends = fsm.AmendmentOf(id, canonical, 0)
@@ -85,17 +85,17 @@ func (n patchable) attempt(a *api, c *call, asked map[string]any, canonical []by
 	}
 	shown, ok := n.view(v, id)
 	if !ok {
-		return answer{}, absent(v, n.noun.String(), id)
+		return response{}, notFoundError(v, n.noun.String(), id)
 	}
-	if c.body, err = merged(n.of, shown, asked); err != nil {
-		return answer{}, err
+	if c.body, err = patchedBody(n.of, shown, requested); err != nil {
+		return response{}, err
 	}
-	c.amends = fsm.AmendmentOf(id, canonical, shown.version())
+	c.amends = fsm.AmendmentOf(id, canonical, shown.revisionNumber())
 	return n.put(a, c)
 }
 
-// merged returns a PUT body: the writable fields of shown, with the patch applied.
-func merged(of *shape, shown versioned, asked map[string]any) ([]byte, error) {
+// patchedBody returns a PUT body: the writable fields of shown, with the patch applied.
+func patchedBody(of *shape, shown versioned, requested map[string]any) ([]byte, error) {
 	data, err := json.Marshal(shown)
 	if err != nil {
 		return nil, fmt.Errorf("encode patch target: %w", err)
@@ -104,31 +104,31 @@ func merged(of *shape, shown versioned, asked map[string]any) ([]byte, error) {
 	if err != nil {
 		return nil, fmt.Errorf("decode patch target: %w", err)
 	}
-	writable, _ := of.writable(now).(map[string]any)
-	if data, err = json.Marshal(merge(writable, asked)); err != nil {
+	writable, _ := of.writableFields(now).(map[string]any)
+	if data, err = json.Marshal(applyMergePatch(writable, requested)); err != nil {
 		return nil, fmt.Errorf("encode patched resource: %w", err)
 	}
 	return data, nil
 }
 
-// writable returns the parts of a view that a PUT accepts.
-func (s *shape) writable(shown any) any {
+// writableFields returns the parts of a view that a PUT accepts.
+func (s *shape) writableFields(shown any) any {
 	switch value := shown.(type) {
 	case map[string]any:
-		if s.kind != object {
+		if s.kind != shapeObject {
 			return value
 		}
 		kept := map[string]any{}
 		for name, inner := range value {
 			if f, known := s.fields[name]; known && inner != nil {
-				kept[name] = f.shape.writable(inner)
+				kept[name] = f.shape.writableFields(inner)
 			}
 		}
 		return kept
 	case []any:
 		list := make([]any, 0, len(value))
 		for _, element := range value {
-			list = append(list, s.of.writable(element))
+			list = append(list, s.elem.writableFields(element))
 		}
 		return list
 	default:
@@ -136,8 +136,8 @@ func (s *shape) writable(shown any) any {
 	}
 }
 
-// merge implements MergePatch (RFC 7396, section 2) for two objects. It does not modify target.
-func merge(target, patch map[string]any) map[string]any {
+// applyMergePatch implements MergePatch (RFC 7396, section 2) for two objects. It does not modify target.
+func applyMergePatch(target, patch map[string]any) map[string]any {
 	result := make(map[string]any, len(target)+len(patch))
 	for name, value := range target {
 		result[name] = value
@@ -149,7 +149,7 @@ func merge(target, patch map[string]any) map[string]any {
 			delete(result, name)
 		case isObject:
 			old, _ := result[name].(map[string]any)
-			result[name] = merge(old, inner)
+			result[name] = applyMergePatch(old, inner)
 		default:
 			result[name] = value
 		}
@@ -168,13 +168,13 @@ func decodeObject(data []byte) (map[string]any, error) {
 	return value, nil
 }
 
-// refusePatch rejects other patch formats, which would be misinterpreted as a merge patch.
-func refusePatch(r *http.Request) error {
+// rejectOtherPatchFormats rejects other patch formats, which would be misinterpreted as a merge patch.
+func rejectOtherPatchFormats(r *http.Request) error {
 	declared := r.Header.Get("Content-Type")
 	media, _, err := mime.ParseMediaType(declared)
-	if declared == "" || err == nil && (media == mergePatch || media == "application/json") {
+	if declared == "" || err == nil && (media == contentTypeMergePatch || media == "application/json") {
 		return nil
 	}
 	return newProblem(http.StatusUnsupportedMediaType, "content_type", "Body is not a merge patch",
-		fmt.Sprintf("unsupported content type %q; send a UTF-8 JSON merge patch (RFC 7396) with Content-Type: %s", clip(declared), mergePatch))
+		fmt.Sprintf("unsupported content type %q; send a UTF-8 JSON merge patch (RFC 7396) with Content-Type: %s", truncateInput(declared), contentTypeMergePatch))
 }

@@ -13,45 +13,45 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-var patchables = []patchable{agents.patchable(), groups.patchable(), teams.patchable(), inboxes.patchable(), contacts.patchable()}
+var patchables = []patchable{agentResource.patchable(), groupResource.patchable(), teamResource.patchable(), inboxResource.patchable(), contactResource.patchable()}
 
-// A rival changes the agent a before each of the next proposals arrives.
-type rival struct {
-	*machine
+// A concurrentWriter changes the agent a before each of the next proposals arrives.
+type concurrentWriter struct {
+	*fakeCluster
 	mu    sync.Mutex
 	times int
 	made  int
 }
 
-func (r *rival) Propose(ctx context.Context, it fsm.Item) (store.Outcome, uint64, error) {
+func (r *concurrentWriter) Propose(ctx context.Context, it fsm.Item) (store.Outcome, uint64, error) {
 	r.mu.Lock()
 	if r.times > 0 {
 		r.times--
 		r.made++
-		r.machine.mu.Lock()
-		row, _ := r.machine.state.Agents.ByID("a")
-		r.machine.apply(fsm.NewItem(fsm.PutAgent{ID: "a", Name: row.Name, SortKey: row.SortKey, Collation: r.machine.state.Collation, Email: fmt.Sprint("a@", r.made)},
+		r.fakeCluster.mu.Lock()
+		row, _ := r.fakeCluster.state.Agents.ByID("a")
+		r.fakeCluster.apply(fsm.NewItem(fsm.PutAgent{ID: "a", Name: row.Name, SortKey: row.SortKey, Collation: r.fakeCluster.state.Collation, Email: fmt.Sprint("a@", r.made)},
 			"system:rival", "", store.IdempotencyKey{Source: store.KeyMinted, Text: fmt.Sprint("rival-", r.made)}))
-		r.machine.mu.Unlock()
+		r.fakeCluster.mu.Unlock()
 	}
 	r.mu.Unlock()
-	return r.machine.Propose(ctx, it)
+	return r.fakeCluster.Propose(ctx, it)
 }
 
-func newRival(t *testing.T) (*rival, http.Handler) {
+func newConcurrentWriter(t *testing.T) (*concurrentWriter, http.Handler) {
 	t.Helper()
-	r := &rival{machine: newMachine(t)}
+	r := &concurrentWriter{fakeCluster: newFakeCluster(t)}
 	h, err := New(Options{Cluster: r})
 	if err != nil {
 		t.Fatal(err)
 	}
-	if put := do(h, "PUT", "/v1/agents/a", `{"name":"Ann"}`); put.status != http.StatusCreated {
+	if put := doRequest(h, "PUT", "/v1/agents/a", `{"name":"Ann"}`); put.status != http.StatusCreated {
 		t.Fatal(put.body)
 	}
 	return r, h
 }
 
-func agentIn(t *testing.T, body string) agentView {
+func parseAgent(t *testing.T, body string) agentView {
 	t.Helper()
 	var a agentView
 	if err := json.Unmarshal([]byte(body), &struct {
@@ -63,21 +63,21 @@ func agentIn(t *testing.T, body string) agentView {
 	return a
 }
 
-// TestPatchIsMadeAnew: whoever is faster keeps what she did, and so does the patch.
-func TestPatchIsMadeAnew(t *testing.T) {
-	r, h := newRival(t)
+// TestPatchRetriesAfterConflict: whoever is faster keeps what she did, and so does the patch.
+func TestPatchRetriesAfterConflict(t *testing.T) {
+	r, h := newConcurrentWriter(t)
 	r.times = maxAttempts - 1
-	got := do(h, "PATCH", "/v1/agents/a", `{"name":"Anna"}`, "Idempotency-Key", "k")
+	got := doRequest(h, "PATCH", "/v1/agents/a", `{"name":"Anna"}`, "Idempotency-Key", "k")
 	if got.status != http.StatusOK {
 		t.Fatal(got.status, got.body)
 	}
-	if a := agentIn(t, got.body); a.Name != "Anna" || a.Email == nil || *a.Email != fmt.Sprint("a@", maxAttempts-1) {
+	if a := parseAgent(t, got.body); a.Name != "Anna" || a.Email == nil || *a.Email != fmt.Sprint("a@", maxAttempts-1) {
 		t.Errorf("%+v", a)
 	}
 	if r.times != 0 {
 		t.Errorf("the rival came too late %d times", r.times)
 	}
-	if again := do(h, "PATCH", "/v1/agents/a", `{"name":"Anna"}`, "Idempotency-Key", "k"); again.header.Get("Idempotency-Replayed") != "true" || again.status != http.StatusOK {
+	if again := doRequest(h, "PATCH", "/v1/agents/a", `{"name":"Anna"}`, "Idempotency-Key", "k"); again.header.Get("Idempotency-Replayed") != "true" || again.status != http.StatusOK {
 		t.Errorf("again: %d %s", again.status, again.body)
 	}
 }
@@ -85,32 +85,32 @@ func TestPatchIsMadeAnew(t *testing.T) {
 // TestPatchGivesUp: after some attempts the client is told; nothing has happened,
 // and the key is still good.
 func TestPatchGivesUp(t *testing.T) {
-	r, h := newRival(t)
+	r, h := newConcurrentWriter(t)
 	r.times = maxAttempts
-	got := do(h, "PATCH", "/v1/agents/a", `{"name":"Anna"}`, "Idempotency-Key", "k")
+	got := doRequest(h, "PATCH", "/v1/agents/a", `{"name":"Anna"}`, "Idempotency-Key", "k")
 	var p struct{ Code string }
 	if err := json.Unmarshal([]byte(got.body), &p); err != nil || got.status != http.StatusServiceUnavailable || p.Code != string(store.Outdated) ||
 		got.header.Get("Retry-After") == "" || got.header.Get("Rondo-Outcome") != outcomeRejected {
 		t.Fatal(got.status, got.header, got.body, err)
 	}
-	if op := do(h, "GET", "/v1/operations/k", ""); op.status != http.StatusNotFound {
+	if op := doRequest(h, "GET", "/v1/operations/k", ""); op.status != http.StatusNotFound {
 		t.Errorf("the key is known: %s", op.body)
 	}
-	if got := do(h, "PATCH", "/v1/agents/a", `{"name":"Anna"}`, "Idempotency-Key", "k"); got.status != http.StatusOK || got.header.Get("Idempotency-Replayed") != "" {
+	if got := doRequest(h, "PATCH", "/v1/agents/a", `{"name":"Anna"}`, "Idempotency-Key", "k"); got.status != http.StatusOK || got.header.Get("Idempotency-Replayed") != "" {
 		t.Errorf("sent again: %d %s", got.status, got.body)
 	}
 }
 
-// TestPatchesAtOnce: many people change a field each, and nobody's is lost.
-func TestPatchesAtOnce(t *testing.T) {
-	_, h := newRival(t)
+// TestConcurrentPatches: many people change a field each, and nobody's is lost.
+func TestConcurrentPatches(t *testing.T) {
+	_, h := newConcurrentWriter(t)
 	const people, changes = 4, 8
 	var all sync.WaitGroup
 	for i := range people {
 		all.Go(func() {
 			for n := range changes {
 				for {
-					got := do(h, "PATCH", "/v1/agents/a", fmt.Sprintf(`{"fields":{"f%d":"%d"}}`, i, n), "Idempotency-Key", fmt.Sprint("k", i, "-", n))
+					got := doRequest(h, "PATCH", "/v1/agents/a", fmt.Sprintf(`{"fields":{"f%d":"%d"}}`, i, n), "Idempotency-Key", fmt.Sprint("k", i, "-", n))
 					if got.status == http.StatusOK {
 						break
 					}
@@ -123,33 +123,33 @@ func TestPatchesAtOnce(t *testing.T) {
 		})
 	}
 	all.Wait()
-	if a := agentIn(t, do(h, "GET", "/v1/agents/a", "").body); len(a.Fields) != people || a.Fields["f0"] != fmt.Sprint(changes-1) {
+	if a := parseAgent(t, doRequest(h, "GET", "/v1/agents/a", "").body); len(a.Fields) != people || a.Fields["f0"] != fmt.Sprint(changes-1) {
 		t.Errorf("%+v", a.Fields)
 	}
 }
 
-// TestPatchOfWhatCannotBe: the key answers also where the patch cannot be merged
+// TestPatchReplayWhenNoLongerApplicable: the key answers also where the patch cannot be merged
 // any more.
-func TestPatchOfWhatCannotBe(t *testing.T) {
-	_, h := newRival(t)
-	do(h, "PUT", "/v1/teams/t", `{"name":"T","rotation":{"fallback":{"to":"agent","agent":"a"}}}`)
+func TestPatchReplayWhenNoLongerApplicable(t *testing.T) {
+	_, h := newConcurrentWriter(t)
+	doRequest(h, "PUT", "/v1/teams/t", `{"name":"T","rotation":{"fallback":{"to":"agent","agent":"a"}}}`)
 	const patch = `{"rotation":{"fallback":{"agent":"a"}}}`
-	if got := do(h, "PATCH", "/v1/teams/t", patch, "Idempotency-Key", "k"); got.status != http.StatusOK {
+	if got := doRequest(h, "PATCH", "/v1/teams/t", patch, "Idempotency-Key", "k"); got.status != http.StatusOK {
 		t.Fatal(got.body)
 	}
-	do(h, "PUT", "/v1/teams/t", `{"name":"T"}`)
-	if got := do(h, "PATCH", "/v1/teams/t", patch, "Idempotency-Key", "other"); got.status != http.StatusBadRequest {
+	doRequest(h, "PUT", "/v1/teams/t", `{"name":"T"}`)
+	if got := doRequest(h, "PATCH", "/v1/teams/t", patch, "Idempotency-Key", "other"); got.status != http.StatusBadRequest {
 		t.Errorf("it cannot be merged any more, and is answered with %d %s", got.status, got.body)
 	}
-	if got := do(h, "PATCH", "/v1/teams/t", patch, "Idempotency-Key", "k"); got.status != http.StatusOK || got.header.Get("Idempotency-Replayed") != "true" {
+	if got := doRequest(h, "PATCH", "/v1/teams/t", patch, "Idempotency-Key", "k"); got.status != http.StatusOK || got.header.Get("Idempotency-Replayed") != "true" {
 		t.Errorf("the repetition: %d %s", got.status, got.body)
 	}
 }
 
-// TestEverythingIsShown: what a PUT takes GET shows, with all fields, or a PATCH of
+// TestGetShowsEveryPutField: what a PUT takes GET shows, with all fields, or a PATCH of
 // something else would lose it.
-func TestEverythingIsShown(t *testing.T) {
-	_, h := newRival(t)
+func TestGetShowsEveryPutField(t *testing.T) {
+	_, h := newConcurrentWriter(t)
 	for path, body := range map[string]string{
 		"/v1/groups/x":   `{"name":"X"}`,
 		"/v1/teams/x":    `{"name":"X"}`,
@@ -157,13 +157,13 @@ func TestEverythingIsShown(t *testing.T) {
 		"/v1/contacts/x": `{"name":"X"}`,
 		"/v1/agents/x":   `{"name":"X"}`,
 	} {
-		if got := do(h, "PUT", path, body); got.status != http.StatusCreated {
+		if got := doRequest(h, "PUT", path, body); got.status != http.StatusCreated {
 			t.Fatal(got.body)
 		}
 	}
 	for _, n := range patchables {
-		path := "/v1/" + plurals[n.noun.String()] + "/x"
-		shown, err := decodeObject([]byte(do(h, "GET", path, "").body))
+		path := "/v1/" + resourcePlurals[n.noun.String()] + "/x"
+		shown, err := decodeObject([]byte(doRequest(h, "GET", path, "").body))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -181,7 +181,7 @@ func checkShown(t *testing.T, at string, s *shape, shown map[string]any) {
 		if !there {
 			t.Errorf("%s takes %s and does not show it: a PATCH of another field would lose it", at, name)
 		}
-		if inner, isObject := value.(map[string]any); isObject && f.shape.kind == object {
+		if inner, isObject := value.(map[string]any); isObject && f.shape.kind == shapeObject {
 			checkShown(t, at+"/"+name, f.shape, inner)
 		}
 	}
@@ -189,16 +189,16 @@ func checkShown(t *testing.T, at string, s *shape, shown map[string]any) {
 
 // TestEmptyPatch: it changes nothing, of nothing.
 func TestEmptyPatch(t *testing.T) {
-	_, h := newRival(t)
-	do(h, "PUT", "/v1/agents/x", `{"name":"X","kind":"bot","role":"supervisor","onboarded":false,"regions":["EU"]}`)
-	do(h, "PUT", "/v1/groups/x", `{"name":"X","members":[{"agent":"x"},{"agent":"a"}]}`)
-	do(h, "PUT", "/v1/teams/x", `{"name":"X","members":[{"group":"x"},{"agent":"a"}],"rotation":{"order":"list","drain_burst":0,"alert_after_seconds":0}}`)
-	do(h, "PUT", "/v1/inboxes/x", `{"name":"X","channel":{"kind":"sms","address":"+1"},"assignment":{"mode":"rotation","team":"x"}}`)
-	do(h, "PUT", "/v1/contacts/x", `{"name":"X","addresses":["+2","+3"]}`)
+	_, h := newConcurrentWriter(t)
+	doRequest(h, "PUT", "/v1/agents/x", `{"name":"X","kind":"bot","role":"supervisor","onboarded":false,"regions":["EU"]}`)
+	doRequest(h, "PUT", "/v1/groups/x", `{"name":"X","members":[{"agent":"x"},{"agent":"a"}]}`)
+	doRequest(h, "PUT", "/v1/teams/x", `{"name":"X","members":[{"group":"x"},{"agent":"a"}],"rotation":{"order":"list","drain_burst":0,"alert_after_seconds":0}}`)
+	doRequest(h, "PUT", "/v1/inboxes/x", `{"name":"X","channel":{"kind":"sms","address":"+1"},"assignment":{"mode":"rotation","team":"x"}}`)
+	doRequest(h, "PUT", "/v1/contacts/x", `{"name":"X","addresses":["+2","+3"]}`)
 	for _, n := range patchables {
-		path := "/v1/" + plurals[n.noun.String()] + "/x"
-		before := do(h, "GET", path, "")
-		after := do(h, "PATCH", path, `{}`)
+		path := "/v1/" + resourcePlurals[n.noun.String()] + "/x"
+		before := doRequest(h, "GET", path, "")
+		after := doRequest(h, "PATCH", path, `{}`)
 		if tag := before.header.Get("ETag"); after.status != http.StatusOK || tag == "" || after.header.Get("ETag") != tag {
 			t.Errorf("%s had %s %s\nand has %d %s", path, tag, before.body, after.status, after.body)
 		}
@@ -227,7 +227,7 @@ func TestMergePatch(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		got, err := json.Marshal(merge(target, patch))
+		got, err := json.Marshal(applyMergePatch(target, patch))
 		if kept, _ := json.Marshal(target); err != nil || string(got) != c[2] || string(kept) != c[0] {
 			t.Errorf("%s with %s gave %s, not %s; the target is %s", c[0], c[1], got, c[2], kept)
 		}

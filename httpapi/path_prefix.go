@@ -19,13 +19,13 @@ import (
 // trusted proxy, because it affects only the uncached response to the same request.
 const prefixHeader = "X-Forwarded-Prefix"
 
-// prefixForm admits no empty or dot segment and nothing that needs escaping, so a prefix cannot
+// prefixPattern admits no empty or dot segment and nothing that needs escaping, so a prefix cannot
 // name another host and is safe in HTML and cookies.
-var prefixForm = regexp.MustCompile(`^(/[\w~-][\w.~-]*)+$`)
+var prefixPattern = regexp.MustCompile(`^(/[\w~-][\w.~-]*)+$`)
 
-// prefixOf returns the path prefix under which the client reached this node, or "".
-func prefixOf(r *http.Request) string {
-	if prefix := strings.TrimSuffix(r.Header.Get(prefixHeader), "/"); prefix != "" && prefixForm.MatchString(prefix) {
+// pathPrefix returns the path prefix under which the client reached this node, or "".
+func pathPrefix(r *http.Request) string {
+	if prefix := strings.TrimSuffix(r.Header.Get(prefixHeader), "/"); prefix != "" && prefixPattern.MatchString(prefix) {
 		return prefix
 	}
 	return ""
@@ -36,7 +36,7 @@ func CheckPrefix(prefix string) error {
 	if prefix = strings.TrimSuffix(prefix, "/"); prefix == "" {
 		return nil
 	}
-	if !prefixForm.MatchString(prefix) {
+	if !prefixPattern.MatchString(prefix) {
 		return errors.New("use a path such as /rondo or /tools/rondo, of letters, digits and - . _ ~")
 	}
 	first := "/" + strings.Split(prefix, "/")[1] + "/"
@@ -68,25 +68,25 @@ func Mount(prefix string, next http.Handler) http.Handler {
 	})
 }
 
-// companyPrefix returns the path prefix during single sign-on. The redirect URL has it even if the
+// ssoPathPrefix returns the path prefix during single sign-on. The redirect URL has it even if the
 // proxy does not send it.
-func companyPrefix(a *api, c *call) string {
-	if c.principal.prefix != "" || a.authState.company == nil {
+func ssoPathPrefix(a *api, c *request) string {
+	if c.principal.prefix != "" || a.auth.sso == nil {
 		return c.principal.prefix
 	}
-	at, err := url.Parse(a.authState.company.RedirectURL)
+	at, err := url.Parse(a.auth.sso.RedirectURL)
 	if err != nil {
 		return ""
 	}
 	return strings.TrimSuffix(at.EscapedPath(), openid.CallbackPath)
 }
 
-// prefixed wraps a step of single sign-on so that its redirects to Rondo's pages keep the prefix.
-func prefixed(step func(*api, *call) (answer, error)) func(*api, *call) (answer, error) {
-	return func(a *api, c *call) (answer, error) {
+// withPrefixedRedirects wraps a step of single sign-on so that its redirects to Rondo's pages keep the prefix.
+func withPrefixedRedirects(step func(*api, *request) (response, error)) func(*api, *request) (response, error) {
+	return func(a *api, c *request) (response, error) {
 		got, err := step(a, c)
 		if to := got.header.Get("Location"); strings.HasPrefix(to, "/") {
-			got.header.Set("Location", companyPrefix(a, c)+to)
+			got.header.Set("Location", ssoPathPrefix(a, c)+to)
 		}
 		return got, err
 	}

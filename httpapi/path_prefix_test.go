@@ -28,8 +28,8 @@ func TestCheckPrefix(t *testing.T) {
 }
 
 func TestMount(t *testing.T) {
-	h := Mount("/rondo/", startPages(t))
-	ready := asked(h, "GET", "/readyz")
+	h := Mount("/rondo/", newConsoleHandler(t))
+	ready := recordRequest(h, "GET", "/readyz")
 	for _, c := range []struct {
 		target, accept, prefix string
 		status                 int
@@ -46,11 +46,11 @@ func TestMount(t *testing.T) {
 		{"/", browserAccept, "//example.com", 200, `src="./console/console.js"`},
 		{"/", browserAccept, `/"><b>`, 200, `src="./console/console.js"`},
 	} {
-		if got := asked(h, "GET", c.target, "Accept", c.accept, prefixHeader, c.prefix); got.Code != c.status || !strings.Contains(got.Body.String(), c.has) {
+		if got := recordRequest(h, "GET", c.target, "Accept", c.accept, prefixHeader, c.prefix); got.Code != c.status || !strings.Contains(got.Body.String(), c.has) {
 			t.Errorf("%+v: %d %s", c, got.Code, got.Body)
 		}
 	}
-	if got := asked(Mount("", Starting(nil, nil)), "HEAD", "/"); got.Code != http.StatusServiceUnavailable {
+	if got := recordRequest(Mount("", Starting(nil, nil)), "HEAD", "/"); got.Code != http.StatusServiceUnavailable {
 		t.Errorf("a starting node answers a load balancer with %d", got.Code)
 	}
 }
@@ -67,7 +67,7 @@ func TestBehindPrefix(t *testing.T) {
 			proxy := httptest.NewServer(paths)
 			defer proxy.Close()
 			site := proxy.URL + "/rondo"
-			h, err := New(Options{Cluster: newMachine(t), Trust: Trust{OpenID: openid.New(newIssuer(t, site).settings)}})
+			h, err := New(Options{Cluster: newFakeCluster(t), Trust: Trust{OpenID: openid.New(newTestIssuer(t, site).settings)}})
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -79,8 +79,8 @@ func TestBehindPrefix(t *testing.T) {
 			}}))
 
 			jar, _ := cookiejar.New(nil)
-			ann := traveller{&http.Client{Jar: jar}, t}
-			if at := ann.signIn(site, "test-user2"); at.Path != "/rondo/sign-in" || at.Query().Get("problem") != companyUnknown {
+			ann := redirectingBrowser{&http.Client{Jar: jar}, t}
+			if at := ann.signIn(site, "test-user2"); at.Path != "/rondo/sign-in" || at.Query().Get("problem") != ssoUnknownAgent {
 				t.Errorf("an unknown user ends up at %s", at)
 			}
 			api, err := client.New(client.Options{Servers: []string{site + "/"}})
@@ -107,7 +107,7 @@ func TestBehindPrefix(t *testing.T) {
 func TestWebhookURLUnderPrefix(t *testing.T) {
 	const want = "http://example.com/rondo/v1/connectors/sms/deliveries"
 	Mount("/rondo", http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
-		a := &api{authState: &authState{}}
+		a := &api{auth: &authenticator{}}
 		if address, others := deliveryAddress(a, store.Connector{ID: "sms"}, r); address != want || !slices.Contains(others, "https"+want[len("http"):]) {
 			t.Errorf("the URL is %s or one of %v", address, others)
 		}

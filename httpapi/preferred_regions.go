@@ -8,15 +8,15 @@ import (
 )
 
 var regionRoutes = []route{
-	{reads, "GET", "/v1/cluster/regions", "cluster.read", nil, shows[regionsView](getRegions), doc{
+	{kindRead, "GET", "/v1/cluster/regions", "cluster.read", nil, readAction[regionsView](getRegions), routeDoc{
 		id: "getRegions", summary: "Get the preferred leader regions", tag: "cluster",
-		call: "/v1/cluster/regions",
+		examplePath: "/v1/cluster/regions",
 	}},
-	{writes, "PUT", "/v1/cluster/regions", "cluster.write", nil, does[fsm.PreferRegions](changedRegions), doc{
-		id: "putRegions", summary: "Set the preferred leader regions", tag: "cluster", answers: okOrCreated,
-		about:    "Leadership moves to the most preferred region that has a voter that has been healthy for a while. The response warns about regions without nodes.",
-		refusals: []store.Reason{store.NotPermitted, store.UpgradeUnfinished},
-		call:     "/v1/cluster/regions", sent: `{"preferred":["eu","us"]}`,
+	{kindWrite, "PUT", "/v1/cluster/regions", "cluster.write", nil, commandAction[fsm.PreferRegions](renderRegions), routeDoc{
+		id: "putRegions", summary: "Set the preferred leader regions", tag: "cluster", statuses: okOrCreated,
+		description: "Leadership moves to the most preferred region that has a voter that has been healthy for a while. The response warns about regions without nodes.",
+		rejections:  []store.Reason{store.NotPermitted, store.UpgradeUnfinished},
+		examplePath: "/v1/cluster/regions", exampleBody: `{"preferred":["eu","us"]}`,
 	}},
 }
 
@@ -28,7 +28,7 @@ type regionsView struct {
 	Warnings []warningView `json:"warnings,omitempty"` // Warnings about regions without nodes. Omitted if there are none.
 }
 
-func (v regionsView) version() uint64 { return v.Revision }
+func (v regionsView) revisionNumber() uint64 { return v.Revision }
 
 func viewRegions(v *store.State) regionsView {
 	stand := map[string]bool{}
@@ -50,12 +50,12 @@ func preferredRegions(v *store.State) []string {
 	return append([]string{}, v.Settings.Regions.Names...)
 }
 
-func getRegions(a *api, c *call) (answer, error) {
-	v, err := a.view(c)
+func getRegions(a *api, c *request) (response, error) {
+	v, err := a.readState(c)
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
-	return show(v, viewRegions(v))
+	return okResponse(v, viewRegions(v))
 }
 
-func changedRegions(d done) (regionsView, error) { return viewRegions(d.view), nil }
+func renderRegions(d applied) (regionsView, error) { return viewRegions(d.state), nil }

@@ -11,7 +11,7 @@ import (
 // TestPreferredRegions: a region in which no node stands may be preferred, and the answer
 // says so; names that cannot be meant are refused with the field.
 func TestPreferredRegions(t *testing.T) {
-	m := newMachine(t)
+	m := newFakeCluster(t)
 	m.apply(fsm.NewItem(fsm.AnnounceNode{ID: "n2", HTTP: "127.0.0.1:4610", Cluster: "127.0.0.1:4611", Region: "eu", Version: "test", Semantics: store.Semantics},
 		"system:node", "", store.IdempotencyKey{Source: store.KeyMinted, Text: "announce n2"}))
 	h := newHandler(t, m)
@@ -28,12 +28,12 @@ func TestPreferredRegions(t *testing.T) {
 		{"GET", "", 200, `"preferred":["eu","mars"]`, "nothing"},
 		{"PUT", `{}`, 200, `"preferred":[]`, "warnings"},
 	} {
-		r := do(h, c.method, "/v1/cluster/regions", c.body)
+		r := doRequest(h, c.method, "/v1/cluster/regions", c.body)
 		if r.status != c.status || !strings.Contains(r.body, c.says) || strings.Contains(r.body, c.not) {
 			t.Errorf("%s %s: %d %s", c.method, c.body, r.status, r.body)
 		}
 	}
-	if r := do(h, "GET", "/v1/cluster", ""); !strings.Contains(r.body, `"preferred_regions":[]`) {
+	if r := doRequest(h, "GET", "/v1/cluster", ""); !strings.Contains(r.body, `"preferred_regions":[]`) {
 		t.Errorf("the cluster: %s", r.body)
 	}
 }

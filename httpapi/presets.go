@@ -9,23 +9,23 @@ import (
 )
 
 var presetRoutes = []route{
-	{reads, "GET", "/v1/presets", "teams.read", nil, lists[Preset](listPresets), doc{
+	{kindRead, "GET", "/v1/presets", "teams.read", nil, listAction[Preset](listPresets), routeDoc{
 		id: "listPresets", summary: "List presets", tag: "changes",
-		about: "A preset configures a team and its inboxes with the settings, limits, escalations and rules that match another product's behaviour.",
-		call:  "/v1/presets",
+		description: "A preset configures a team and its inboxes with the settings, limits, escalations and rules that match another product's behaviour.",
+		examplePath: "/v1/presets",
 	}},
-	{reads, "GET", "/v1/presets/{name}", "teams.read", []string{"team", "inboxes", "members", "admin", "set"}, shows[filledPresetView](getPreset), doc{
+	{kindRead, "GET", "/v1/presets/{name}", "teams.read", []string{"team", "inboxes", "members", "admin", "set"}, readAction[presetChangesView](getPreset), routeDoc{
 		id: "getPreset", summary: "Get a preset", tag: "changes",
-		about: "Returns the preset without changing anything. If you set `team`, the response includes `changes`. Send those " +
+		description: "Returns the preset without changing anything. If you set `team`, the response includes `changes`. Send those " +
 			"to `POST /v1/changes` to configure the team and publish the rules atomically.",
-		parameters: map[string]parameter{
+		parameters: map[string]parameterDoc{
 			"team":    {"The id of a new or existing team.", `{"type":"string"}`},
 			"inboxes": {"The ids of the inboxes to route to the team (comma-separated).", `{"type":"string"}`},
 			"members": {"The team's members, as agent ids or `group:ID` (comma-separated). Defaults to the current members.", `{"type":"string"}`},
 			"admin":   {"The id of the agent who gets conversations that no one else can take. Required for presets with `needs_admin`.", `{"type":"string"}`},
 			"set":     {"Parameter overrides, such as `max_open=5` (comma-separated).", `{"type":"string"}`},
 		},
-		call: "/v1/presets/salesmsg?team=support&inboxes=sms",
+		examplePath: "/v1/presets/salesmsg?team=support&inboxes=sms",
 	}},
 }
 
@@ -70,8 +70,8 @@ type PresetThing struct {
 	Doc      map[string]any
 }
 
-// A filledPresetView is a preset and the changes that would apply it.
-type filledPresetView struct {
+// A presetChangesView is a preset and the changes that would apply it.
+type presetChangesView struct {
 	Preset
 	Changes []plannedChange `json:"changes"` // The changes to send to `POST /v1/changes`; null if no team was given.
 }
@@ -83,20 +83,20 @@ type plannedChange struct {
 	Body   map[string]any `json:"body"`   // The request body.
 }
 
-func listPresets(a *api, c *call) (answer, error) {
-	v, err := a.view(c)
+func listPresets(a *api, c *request) (response, error) {
+	v, err := a.readState(c)
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
 	all, err := a.allPresets()
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
 	list := listView{Items: []any{}}
 	for _, p := range all {
 		list.Items = append(list.Items, p)
 	}
-	return show(v, list)
+	return okResponse(v, list)
 }
 
 func (a *api) allPresets() ([]Preset, error) {
@@ -106,40 +106,40 @@ func (a *api) allPresets() ([]Preset, error) {
 	return a.presets.All()
 }
 
-func getPreset(a *api, c *call) (answer, error) {
-	v, err := a.view(c)
+func getPreset(a *api, c *request) (response, error) {
+	v, err := a.readState(c)
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
 	all, err := a.allPresets()
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
 	at := slices.IndexFunc(all, func(p Preset) bool { return p.Name == c.path["name"] })
 	if at < 0 {
-		return answer{}, absent(v, "preset", c.path["name"])
+		return response{}, notFoundError(v, "preset", c.path["name"])
 	}
-	view := filledPresetView{Preset: all[at]}
+	view := presetChangesView{Preset: all[at]}
 	if c.query["team"] == "" {
-		return show(v, view)
+		return okResponse(v, view)
 	}
 	split := func(name string) []string {
 		return slices.DeleteFunc(strings.Split(c.query[name], ","), func(word string) bool { return word == "" })
 	}
-	things, err := a.presets.Things(view.Name, PresetNames{
+	subjects, err := a.presets.Things(view.Name, PresetNames{
 		Team: c.query["team"], Inboxes: split("inboxes"), Members: c.query["members"], Admin: c.query["admin"], Set: split("set"),
 	})
 	if err != nil {
-		return answer{}, invalid(inQuery("set", "preset", err.Error()))
+		return response{}, validationProblem(queryError("set", "preset", err.Error()))
 	}
 	view.Changes = []plannedChange{}
-	for _, thing := range things {
+	for _, subject := range subjects {
 		if v.Semantics < ruletemplate.KeepOpenSince {
-			ruletemplate.WithoutKeepOpen(thing.Doc)
+			ruletemplate.WithoutKeepOpen(subject.Doc)
 		}
-		view.Changes = append(view.Changes, thing.changes(v)...)
+		view.Changes = append(view.Changes, subject.changes(v)...)
 	}
-	return show(v, view)
+	return okResponse(v, view)
 }
 
 // changes returns the requests that bring the resource from state v to its desired state.

@@ -23,37 +23,37 @@ func (onePreset) Things(_ string, of PresetNames) ([]PresetThing, error) {
 		}
 		who = value
 	}
-	things := []PresetThing{{"team", of.Team, map[string]any{"unassign_on_close": true}}}
+	subjects := []PresetThing{{"team", of.Team, map[string]any{"unassign_on_close": true}}}
 	for _, inbox := range of.Inboxes {
-		things = append(things, PresetThing{"inbox", inbox, map[string]any{"assignment": map[string]any{"mode": "rotation", "team": of.Team}}})
+		subjects = append(subjects, PresetThing{"inbox", inbox, map[string]any{"assignment": map[string]any{"mode": "rotation", "team": of.Team}}})
 	}
 	steps := []any{map[string]any{"assign": map[string]any{"agent": who}}}
-	return append(things, PresetThing{"rule", of.Team + ".old", nil},
+	return append(subjects, PresetThing{"rule", of.Team + ".old", nil},
 		PresetThing{"rule", of.Team + ".new", map[string]any{"name": "New", "on": map[string]any{"on": "conversation_opened"}, "steps": steps}}), nil
 }
 
 // TestPresets: what a preset would change is sent as it is, and counts at once.
 func TestPresets(t *testing.T) {
-	h := newHandler(t, newMachine(t))
-	do(h, "PUT", "/v1/agents/ana", `{"name":"Ana"}`)
-	do(h, "PUT", "/v1/teams/sales", `{"name":"The sales"}`)
-	if r := do(h, "GET", "/v1/presets/salesmsg", ""); r.status != http.StatusOK || !strings.Contains(r.body, `"changes":null`) {
+	h := newHandler(t, newFakeCluster(t))
+	doRequest(h, "PUT", "/v1/agents/ana", `{"name":"Ana"}`)
+	doRequest(h, "PUT", "/v1/teams/sales", `{"name":"The sales"}`)
+	if r := doRequest(h, "GET", "/v1/presets/salesmsg", ""); r.status != http.StatusOK || !strings.Contains(r.body, `"changes":null`) {
 		t.Errorf("without a team: %d %s", r.status, r.body)
 	}
 	for path, status := range map[string]int{"/v1/presets/none": http.StatusNotFound, "/v1/presets/salesmsg?team=sales&set=x=1": http.StatusBadRequest} {
-		if r := do(h, "GET", path, ""); r.status != status {
+		if r := doRequest(h, "GET", path, ""); r.status != status {
 			t.Errorf("%s: %d %s", path, r.status, r.body)
 		}
 	}
-	r := do(h, "GET", "/v1/presets/salesmsg?team=sales&inboxes=sms,wa", "")
+	r := doRequest(h, "GET", "/v1/presets/salesmsg?team=sales&inboxes=sms,wa", "")
 	_, changes, _ := strings.Cut(r.body, `"changes":`)
-	if made := do(h, "POST", "/v1/changes", `{"changes":`+changes); made.status != http.StatusOK {
+	if made := doRequest(h, "POST", "/v1/changes", `{"changes":`+changes); made.status != http.StatusOK {
 		t.Fatalf("%s\n%d %s", r.body, made.status, made.body)
 	}
 	for path, want := range map[string]string{
 		"/v1/teams/sales": `"name":"The sales"`, "/v1/inboxes/wa": `"team":"sales"`, "/v1/rules/sales.new": `"state":"published"`,
 	} {
-		if r := do(h, "GET", path, ""); !strings.Contains(r.body, want) {
+		if r := doRequest(h, "GET", path, ""); !strings.Contains(r.body, want) {
 			t.Errorf("%s: %s, want %s", path, r.body, want)
 		}
 	}

@@ -16,8 +16,8 @@ import (
 // maxPreviews limits a node's concurrent copies of the state.
 const maxPreviews = 4
 
-// notReal is the placeholder id of resources that exist only in a preview.
-const notReal = "preview"
+// placeholderID is the placeholder id of resources that exist only in a preview.
+const placeholderID = "preview"
 
 // A previewBody is the conversation to preview. It has the same fields as a request to open one.
 type previewBody fsm.OpenConversation
@@ -27,7 +27,7 @@ var previewShape = shapeOf[previewBody]()
 // A previewView is the assignment that the next conversation would get, and why.
 type previewView struct {
 	Index        uint64           `json:"index"` // The Raft index of the state used for the preview.
-	At           moment           `json:"at"`    // The cluster time of that state.
+	At           timestamp        `json:"at"`    // The cluster time of that state.
 	Conversation conversationView `json:"conversation"`
 	Decision     decisionView     `json:"decision"`
 	Rules        []ruleRunView    `json:"rules"`              // The rules that would run, in order.
@@ -35,105 +35,105 @@ type previewView struct {
 	Warnings     []warningView    `json:"warnings,omitempty"` // Warnings about the result. Omitted if there are none.
 }
 
-func previewInbox(a *api, c *call) (answer, error) {
-	conversation, minted, err := mint()
+func previewInbox(a *api, c *request) (response, error) {
+	conversation, generated, err := generateConversationIDs()
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
-	command, err := decode(c, previewShape, func(o *fsm.OpenConversation) {
-		fromPath(c, reflect.ValueOf(&o.Inbox).Elem(), c.path["id"], "inbox")
+	command, err := decodeCommand(c, previewShape, func(o *fsm.OpenConversation) {
+		setFromPath(c, reflect.ValueOf(&o.Inbox).Elem(), c.path["id"], "inbox")
 		o.MintedID = conversation
 		if o.From != nil {
-			o.MintedContact = minted
+			o.MintedContact = generated
 		}
 	})
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
 	command.ID = "" // an id conflict is irrelevant to a preview
-	v, err := a.view(c)
+	v, err := a.readState(c)
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
 	if _, there := v.Inboxes.ByID(command.Inbox); !there {
-		return answer{}, absent(v, "inbox", string(command.Inbox))
+		return response{}, notFoundError(v, "inbox", string(command.Inbox))
 	}
-	scratch, leave, err := scratchOf(a)
+	scratch, leave, err := copyStateForDryRun(a)
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
 	defer leave()
 	command, _ = withNormalForms(scratch, command).(fsm.OpenConversation)
 	by := c.principal.caller(scratch)
-	contact := writerOfPreview(scratch, command)
-	hint, named := appended(scratch, by, command.Inbox, contact), contact.Handle != 0 && by.SeesContact(scratch, contact.Handle)
-	d, err := rehearse(scratch, c, command)
+	contact := previewContact(scratch, command)
+	hint, named := existingConversationHint(scratch, by, command.Inbox, contact), contact.Handle != 0 && by.SeesContact(scratch, contact.Handle)
+	d, err := applyDryRun(scratch, c, command)
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
-	return d.preview(named, hint)
+	return d.previewResponse(named, hint)
 }
 
-// scratchOf returns a copy of the state for a dry run, unless maxPreviews is reached.
-func scratchOf(a *api) (copied *store.State, leave func(), err error) {
+// copyStateForDryRun returns a copy of the state for a dry run, unless maxPreviews is reached.
+func copyStateForDryRun(a *api) (copied *store.State, leave func(), err error) {
 	select {
 	case a.previews <- struct{}{}:
 		return a.cluster.Copy(), func() { <-a.previews }, nil
 	default:
-		return nil, nil, crowded(cap(a.previews), "previews")
+		return nil, nil, tooBusyProblem(cap(a.previews), "previews")
 	}
 }
 
-// rehearse applies a command to scratch as the next entry, without advancing time.
-func rehearse(scratch *store.State, c *call, command fsm.Command) (done, error) {
+// applyDryRun applies a command to scratch as the next entry, without advancing time.
+func applyDryRun(scratch *store.State, c *request, command fsm.Command) (applied, error) {
 	item := fsm.NewItem(command, c.principal.Name, c.principal.Via, store.IdempotencyKey{Source: store.KeyMinted, Text: fmt.Sprint("rehearsal ", scratch.Index)})
 	item.If = c.precondition
 	outcomes, err := fsm.Rehearse(scratch, item)
 	if err != nil {
-		return done{}, fmt.Errorf("dry-run command: %w", err)
+		return applied{}, fmt.Errorf("dry-run command: %w", err)
 	}
 	if r := outcomes[0].Rejection; r != nil {
-		p := refused(r, store.IdempotencyKey{})
-		p.body.retrial, p.index = nil, scratch.Index-1
-		return done{}, p
+		p := rejectionProblem(r, store.IdempotencyKey{})
+		p.body.retryInfo, p.index = nil, scratch.Index-1
+		return applied{}, p
 	}
-	return done{Outcome: outcomes[0], view: scratch}, nil
+	return applied{Outcome: outcomes[0], state: scratch}, nil
 }
 
-// preview renders the result of a dry run, hiding the generated ids, which are of no use. named
+// previewResponse renders the result of a dry run, hiding the generated ids, which are of no use. named
 // says that the contact exists and that the caller may learn its id.
-func (d done) preview(named bool, hint string) (answer, error) {
-	action, rec, err := viewAction(d)
+func (d applied) previewResponse(named bool, hint string) (response, error) {
+	action, rec, err := viewConversationChange(d)
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
-	if blocked(d) {
-		p := newProblem(http.StatusConflict, string(store.BlockedContact), refusals[store.BlockedContact].title,
+	if isContactBlocked(d) {
+		p := newProblem(http.StatusConflict, string(store.BlockedContact), rejections[store.BlockedContact].title,
 			"the contact is blocked, so its messages open no conversation and there is nothing to preview")
-		p.index = d.view.Index - 1
-		return answer{}, p
+		p.index = d.state.Index - 1
+		return response{}, p
 	}
 	if action.Decision == nil {
-		return answer{}, fmt.Errorf("preview of %q made no decision", action.Conversation.ID)
+		return response{}, fmt.Errorf("preview of %q made no decision", action.Conversation.ID)
 	}
-	view := d.tried(action, rec)
+	view := d.viewPreview(action, rec)
 	if !named {
-		view.Conversation.Contact, view.Conversation.Followers = notReal, []string{}
+		view.Conversation.Contact, view.Conversation.Followers = placeholderID, []string{}
 	}
 	if hint != "" {
 		view.Explanation += " " + hint
 		view.Warnings = append(view.Warnings, warningView{"would_append", hint})
 	}
-	return answer{status: http.StatusOK, body: view, index: view.Index}, nil
+	return response{status: http.StatusOK, body: view, index: view.Index}, nil
 }
 
-// tried renders the conversation that a dry run opened, with placeholder ids.
-func (d done) tried(action actionView, rec store.Record) previewView {
+// viewPreview renders the conversation that a dry run opened, with placeholder ids.
+func (d applied) viewPreview(action conversationChangeView, rec store.Record) previewView {
 	view := previewView{
-		Index: d.view.Index - 1, At: momentOf(d.view.NowMs), Conversation: *action.Conversation, Decision: *action.Decision,
-		Rules: runsOf(d.view), Explanation: explain.Preview(d.view, rec), Warnings: action.Warnings,
+		Index: d.state.Index - 1, At: formatTimestamp(d.state.NowMs), Conversation: *action.Conversation, Decision: *action.Decision,
+		Rules: viewStartedRuns(d.state), Explanation: explain.Preview(d.state, rec), Warnings: action.Warnings,
 	}
-	name := notReal
+	name := placeholderID
 	view.Conversation.ID, view.Conversation.Revision = store.ConversationID(name), 0
 	view.Decision.ID, view.Decision.Conversation = name, &name
 	if offer := view.Conversation.Assignment.Offer; offer != nil {
@@ -157,8 +157,8 @@ type ruleRunView struct {
 	Outcome string `json:"outcome"`
 }
 
-// runsOf returns the rule runs that the newest entry started.
-func runsOf(v *store.State) []ruleRunView {
+// viewStartedRuns returns the rule runs that the newest entry started.
+func viewStartedRuns(v *store.State) []ruleRunView {
 	runs := []ruleRunView{}
 	for rec := range v.Records.From(store.RecordID{Index: v.Index}) {
 		rule, _ := v.Rules.Get(rec.Rule)
@@ -173,8 +173,8 @@ func runsOf(v *store.State) []ruleRunView {
 	return runs
 }
 
-// writerOfPreview returns the existing contact that a preview is about, or the zero value.
-func writerOfPreview(v *store.State, command fsm.OpenConversation) store.Contact {
+// previewContact returns the existing contact that a preview is about, or the zero value.
+func previewContact(v *store.State, command fsm.OpenConversation) store.Contact {
 	contact, known := v.Contacts.ByID(command.Contact)
 	if command.From != nil {
 		contact, known = v.Contacts.Writer(*command.From)
@@ -185,9 +185,9 @@ func writerOfPreview(v *store.State, command fsm.OpenConversation) store.Contact
 	return contact
 }
 
-// appended returns a hint if a message from the contact would go to an existing conversation,
+// existingConversationHint returns a hint if a message from the contact would go to an existing conversation,
 // because a preview always opens a new one.
-func appended(v *store.State, by fsm.Caller, to store.InboxID, contact store.Contact) string {
+func existingConversationHint(v *store.State, by fsm.Caller, to store.InboxID, contact store.Contact) string {
 	inbox, _ := v.Inboxes.ByID(to)
 	latest, found := v.Conversations.LatestOf(contact.Handle, inbox.Handle)
 	switch {

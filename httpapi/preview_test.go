@@ -9,14 +9,14 @@ import (
 // TestPreviewsAreBounded: each takes a copy of the state, so there are few at once,
 // and who comes too many is told to come again.
 func TestPreviewsAreBounded(t *testing.T) {
-	m := newMachine(t)
+	m := newFakeCluster(t)
 	h := newHandler(t, m)
 	for _, put := range [][2]string{{"/v1/inboxes/i", `{"name":"I"}`}, {"/v1/contacts/ben", `{"name":"Ben"}`}} {
-		if r := do(h, "PUT", put[0], put[1]); r.status != http.StatusCreated {
+		if r := doRequest(h, "PUT", put[0], put[1]); r.status != http.StatusCreated {
 			t.Fatalf("%s: %d %s", put[0], r.status, r.body)
 		}
 	}
-	ask := func() int { return do(h, "POST", "/v1/inboxes/i/preview", `{"contact":"ben"}`).status }
+	ask := func() int { return doRequest(h, "POST", "/v1/inboxes/i/preview", `{"contact":"ben"}`).status }
 	m.hold, m.waiting = make(chan struct{}), make(chan struct{})
 	var under sync.WaitGroup
 	for range maxPreviews {
@@ -27,7 +27,7 @@ func TestPreviewsAreBounded(t *testing.T) {
 		})
 		<-m.waiting
 	}
-	r := do(h, "POST", "/v1/inboxes/i/preview", `{"contact":"ben"}`)
+	r := doRequest(h, "POST", "/v1/inboxes/i/preview", `{"contact":"ben"}`)
 	if r.status != http.StatusTooManyRequests || r.header.Get("Retry-After") == "" {
 		t.Errorf("one too many: %d %s", r.status, r.body)
 	}

@@ -6,7 +6,7 @@ import (
 )
 
 func TestProbesFailOnTheirOwnChecks(t *testing.T) {
-	m := newMachine(t)
+	m := newFakeCluster(t)
 	h, err := New(Options{Cluster: m})
 	if err != nil {
 		t.Fatal(err)
@@ -21,12 +21,12 @@ func TestProbesFailOnTheirOwnChecks(t *testing.T) {
 		{Check{"draining", false, "stopping", AllProbes}, 503, 503, "[-]draining stopping\n"},
 	} {
 		m.checks = []Check{c.check}
-		ready, serving := do(h, "GET", "/readyz?verbose", ""), do(h, "GET", "/servez", "")
+		ready, serving := doRequest(h, "GET", "/readyz?verbose", ""), doRequest(h, "GET", "/servez", "")
 		if ready.status != c.ready || serving.status != c.serving || !strings.HasPrefix(ready.body, c.line) {
 			t.Errorf("%s: /readyz %d %q, /servez %d %q", c.check.Name, ready.status, ready.body, serving.status, serving.body)
 		}
 	}
-	if r := do(Starting(nil, nil), "GET", "/servez", ""); r.status != 503 || r.body != "not serving\n" {
+	if r := doRequest(Starting(nil, nil), "GET", "/servez", ""); r.status != 503 || r.body != "not serving\n" {
 		t.Errorf("/servez while starting: %d %q", r.status, r.body)
 	}
 }

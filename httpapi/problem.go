@@ -29,8 +29,8 @@ type problemBody struct {
 	Title  string       `json:"title"`
 	Detail string       `json:"detail"`
 	Errors []fieldError `json:"errors,omitempty"` // The validation errors, each with its location.
-	*contest
-	*retrial
+	*conflictInfo
+	*retryInfo
 
 	Offer *offerView `json:"offer,omitempty"` // With `offer_ended`, the offer's final state.
 
@@ -50,20 +50,20 @@ func (b problemBody) MarshalJSON() ([]byte, error) {
 	return text.Bytes(), err
 }
 
-// A contest is the details of a conflict.
-type contest struct {
+// A conflictInfo is the details of a conflict.
+type conflictInfo struct {
 	Assignee store.AgentID `json:"assignee,omitempty"`   // The conversation's current assignee.
 	Decision string        `json:"decision,omitempty"`   // The decision that made the current assignment.
 	Differs  []string      `json:"differs,omitempty"`    // With `id_taken`, the fields that differ.
 	Revision uint64        `json:"revision,omitempty"`   // The resource's current revision.
-	Since    moment        `json:"since,omitzero"`       // When the conflicting state began.
+	Since    timestamp     `json:"since,omitzero"`       // When the conflicting state began.
 	By       string        `json:"decided_by,omitempty"` // With `decided_by_person`, the person who decided.
 
 	Contact store.ContactID `json:"contact,omitempty"` // With `merged`, the id of the surviving contact.
 }
 
-// A retrial is the outcome of a failed request, and how to retry it or look it up.
-type retrial struct {
+// A retryInfo is the outcome of a failed request, and how to retry it or look it up.
+type retryInfo struct {
 	// `rejected`: the request was not and will not be applied. `unknown`: it may have been
 	// applied, or still may be.
 	Outcome   string `json:"outcome"`
@@ -98,8 +98,8 @@ func (p *problem) setHeaders(header http.Header) {
 	}
 }
 
-// invalid returns a 400 problem for one or more validation errors.
-func invalid(fieldErrors ...fieldError) *problem {
+// validationProblem returns a 400 problem for one or more validation errors.
+func validationProblem(fieldErrors ...fieldError) *problem {
 	detail := ""
 	for i, f := range fieldErrors {
 		if i > 0 {
@@ -107,20 +107,20 @@ func invalid(fieldErrors ...fieldError) *problem {
 		}
 		detail += f.String()
 	}
-	p := newProblem(http.StatusBadRequest, string(store.Invalid), refusals[store.Invalid].title, detail)
+	p := newProblem(http.StatusBadRequest, string(store.Invalid), rejections[store.Invalid].title, detail)
 	p.body.Errors = fieldErrors
 	return p
 }
 
-func inBody(pointer, code, detail string) fieldError {
+func bodyError(pointer, code, detail string) fieldError {
 	return fieldError{Pointer: &pointer, Code: code, Detail: detail}
 }
 
-func inQuery(parameter, code, detail string) fieldError {
+func queryError(parameter, code, detail string) fieldError {
 	return fieldError{Parameter: parameter, Code: code, Detail: detail}
 }
 
-func inHeader(header, code, detail string) fieldError {
+func headerError(header, code, detail string) fieldError {
 	return fieldError{Header: header, Code: code, Detail: detail}
 }
 

@@ -12,16 +12,16 @@ import (
 )
 
 var publicHostRoutes = []route{
-	{reads, "GET", "/v1/cluster/hosts", "webhooks.read", nil, shows[publicHostsView](getPublicHosts), doc{
+	{kindRead, "GET", "/v1/cluster/hosts", "webhooks.read", nil, readAction[publicHostsView](getPublicHosts), routeDoc{
 		id: "getHosts", summary: "Get the allowed public hosts", tag: "cluster",
-		call: "/v1/cluster/hosts",
+		examplePath: "/v1/cluster/hosts",
 	}},
-	{writes, "PUT", "/v1/cluster/hosts", "access.write", nil, takes[fsm.PutHosts, publicHostsView](putPublicHosts), doc{
-		id: "putHosts", summary: "Set the allowed public hosts", tag: "cluster", answers: okOrCreated,
-		about: "Webhooks, rules and connectors can call these hosts from every node, but only at public addresses. The audit log names " +
+	{kindWrite, "PUT", "/v1/cluster/hosts", "access.write", nil, bodyAction[fsm.PutHosts, publicHostsView](putPublicHosts), routeDoc{
+		id: "putHosts", summary: "Set the allowed public hosts", tag: "cluster", statuses: okOrCreated,
+		description: "Webhooks, rules and connectors can call these hosts from every node, but only at public addresses. The audit log names " +
 			"the hosts that were added or removed. An upgraded cluster rejects new hosts until the nodes' `admin_hosts` setting is `on`.",
-		refusals: []store.Reason{store.NotPermitted, store.UpgradeUnfinished},
-		call:     "/v1/cluster/hosts", sent: `{"allowed":["crm.example.com"]}`,
+		rejections:  []store.Reason{store.NotPermitted, store.UpgradeUnfinished},
+		examplePath: "/v1/cluster/hosts", exampleBody: `{"allowed":["crm.example.com"]}`,
 	}},
 }
 
@@ -32,32 +32,32 @@ type publicHostsView struct {
 	Revision uint64   `json:"revision"` // Increases with every change to this resource.
 }
 
-func (v publicHostsView) version() uint64 { return v.Revision }
+func (v publicHostsView) revisionNumber() uint64 { return v.Revision }
 
 func viewPublicHosts(a *api, v *store.State) publicHostsView {
-	return publicHostsView{append([]string{}, v.Settings.Egress.Hosts...), obeysAdmins(a, v), v.Settings.Egress.Revision}
+	return publicHostsView{append([]string{}, v.Settings.Egress.Hosts...), usesAdminHosts(a, v), v.Settings.Egress.Revision}
 }
 
-func obeysAdmins(a *api, v *store.State) bool { return a.adminHosts != nil && a.adminHosts(v) }
+func usesAdminHosts(a *api, v *store.State) bool { return a.adminHosts != nil && a.adminHosts(v) }
 
-func getPublicHosts(a *api, c *call) (answer, error) {
-	v, err := a.view(c)
+func getPublicHosts(a *api, c *request) (response, error) {
+	v, err := a.readState(c)
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
-	return show(v, viewPublicHosts(a, v))
+	return okResponse(v, viewPublicHosts(a, v))
 }
 
-var putHostsInput = inputOf[fsm.PutHosts]()
+var putHostsInput = newCommandInput[fsm.PutHosts]()
 
-func putPublicHosts(a *api, c *call) (answer, error) {
-	command, err := putHostsInput.read(c)
+func putPublicHosts(a *api, c *request) (response, error) {
+	command, err := putHostsInput.decode(c)
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
-	v, err := a.view(c)
+	v, err := a.readState(c)
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
 	before := v.Settings.Egress.Hosts
 	var changes []string
@@ -67,10 +67,10 @@ func putPublicHosts(a *api, c *call) (answer, error) {
 		}
 		pointer := fmt.Sprintf("/allowed/%d", i)
 		if err := egress.CheckPublic(host); err != nil {
-			return answer{}, invalid(inBody(pointer, "not_public", err.Error()))
+			return response{}, validationProblem(bodyError(pointer, "not_public", err.Error()))
 		}
-		if !obeysAdmins(a, v) {
-			return answer{}, invalid(inBody(pointer, "disabled", `admins cannot allow hosts in this cluster; set admin_hosts = "on" on every node, `+
+		if !usesAdminHosts(a, v) {
+			return response{}, validationProblem(bodyError(pointer, "disabled", `admins cannot allow hosts in this cluster; set admin_hosts = "on" on every node, `+
 				"or list the host in webhook_hosts (/manual/operate#allow-outgoing-requests-webhook_hosts)"))
 		}
 		changes = append(changes, "allow "+host)
@@ -80,8 +80,8 @@ func putPublicHosts(a *api, c *call) (answer, error) {
 			changes = append(changes, "remove "+host)
 		}
 	}
-	c.audited = strings.Join(changes, ", ")
-	return carryOut(a, c, command, func(d done) (publicHostsView, error) { return viewPublicHosts(a, d.view), nil })
+	c.auditDetail = strings.Join(changes, ", ")
+	return proposeAndRender(a, c, command, func(d applied) (publicHostsView, error) { return viewPublicHosts(a, d.state), nil })
 }
 
 // allowsHost reports whether the nodes may call a URL. Unlike webhookAllowed, it also sees the hosts
@@ -91,13 +91,13 @@ func allowsHost(a *api, target string) bool {
 		return true
 	}
 	v := a.cluster.View(0)
-	return obeysAdmins(a, v) && egress.Hosts{}.WithPublic(func() []string { return v.Settings.Egress.Hosts }).Allow(target)
+	return usesAdminHosts(a, v) && egress.Hosts{}.WithPublic(func() []string { return v.Settings.Egress.Hosts }).Allow(target)
 }
 
 // whyNotAllowed names the shortest way to allow a URL's host.
 func whyNotAllowed(a *api, target string) string {
 	u, err := url.Parse(target)
-	if err != nil || egress.CheckPublic(u.Host) != nil || !obeysAdmins(a, a.cluster.View(0)) {
+	if err != nil || egress.CheckPublic(u.Host) != nil || !usesAdminHosts(a, a.cluster.View(0)) {
 		return hostNotAllowed
 	}
 	return "the host is not allowed yet; an admin can allow it for the whole cluster in the console or with rondo cluster hosts --allow " + u.Host +

@@ -16,18 +16,18 @@ import (
 	"github.com/rondohq/rondo/httpapi/limit/ratelimit"
 )
 
-// from has all calls come from one address.
-func from(address string, h http.Handler) http.Handler {
+// fromAddress has all calls come from one address.
+func fromAddress(address string, h http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		h.ServeHTTP(w, r.WithContext(WithClient(r.Context(), address)))
 	})
 }
 
 // newRateLimited is a guarded cluster, on a node with a limit of calls.
-func newRateLimited(t *testing.T, terms *ratelimit.Terms) (guarded, *prometheus.Registry) {
+func newRateLimited(t *testing.T, terms *ratelimit.Terms) (securedAPI, *prometheus.Registry) {
 	t.Helper()
-	g, registry := newGuarded(t), prometheus.NewRegistry()
-	h, err := New(Options{Cluster: g.machine, Registry: registry, Rates: func() ratelimit.Terms { return *terms }})
+	g, registry := newSecuredAPI(t), prometheus.NewRegistry()
+	h, err := New(Options{Cluster: g.fakeCluster, Registry: registry, Rates: func() ratelimit.Terms { return *terms }})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -35,17 +35,17 @@ func newRateLimited(t *testing.T, terms *ratelimit.Terms) (guarded, *prometheus.
 	return g, registry
 }
 
-// answersTo counts the answers to a call that is made n times.
-func answersTo(n int, call func() reply) map[int]int {
+// countStatuses counts the answers to a call that is made n times.
+func countStatuses(n int, req func() testResponse) map[int]int {
 	got := map[int]int{}
 	for range n {
-		got[call().status]++
+		got[req().status]++
 	}
 	return got
 }
 
-// refusedBy returns what is measured of refused calls, by whose limit it was.
-func refusedBy(t *testing.T, registry *prometheus.Registry) map[string]float64 {
+// rateLimitedCounts returns what is measured of refused calls, by whose limit it was.
+func rateLimitedCounts(t *testing.T, registry *prometheus.Registry) map[string]float64 {
 	t.Helper()
 	families, err := registry.Gather()
 	if err != nil {
@@ -62,47 +62,47 @@ func refusedBy(t *testing.T, registry *prometheus.Registry) map[string]float64 {
 	return got
 }
 
-// TestTwoCallers: of two tokens at one address the one that floods is refused, and the
+// TestRateLimitIsPerToken: of two tokens at one address the one that floods is refused, and the
 // polite one never is; so it is with two addresses that show none.
-func TestTwoCallers(t *testing.T) {
+func TestRateLimitIsPerToken(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		terms := ratelimit.Terms{PerSecond: 2, Burst: 10}
 		g, registry := newRateLimited(t, &terms)
 		for range 5 {
-			if got := answersTo(100, func() reply { return g.ask("admin", "GET", "/v1/agents", "") }); got[200] > 10 || got[200]+got[429] != 100 {
+			if got := countStatuses(100, func() testResponse { return g.request("admin", "GET", "/v1/agents", "") }); got[200] > 10 || got[200]+got[429] != 100 {
 				t.Errorf("the flood: %v", got)
 			}
-			if got := answersTo(2, func() reply { return g.ask("supervisor", "GET", "/v1/agents", "") }); got[200] != 2 {
+			if got := countStatuses(2, func() testResponse { return g.request("supervisor", "GET", "/v1/agents", "") }); got[200] != 2 {
 				t.Errorf("the polite one: %v", got)
 			}
 			time.Sleep(time.Second) //tidy:sleep virtual time
 		}
-		r := g.ask("admin", "PUT", "/v1/agents/x", `{"name":"X"}`)
+		r := g.request("admin", "PUT", "/v1/agents/x", `{"name":"X"}`)
 		for r.status != 429 {
-			r = g.ask("admin", "PUT", "/v1/agents/x", `{"name":"X"}`)
+			r = g.request("admin", "PUT", "/v1/agents/x", `{"name":"X"}`)
 		}
 		if r.code(t) != codeRateLimited || r.header.Get("Retry-After") != "1" || r.header.Get("Rondo-Outcome") != outcomeRejected || !strings.Contains(r.body, "this token exceeded the rate limit of 2 requests per second") {
 			t.Errorf("%v %s", r.header, r.body)
 		}
 		time.Sleep(time.Second) //tidy:sleep virtual time
-		if r := g.ask("admin", "GET", "/v1/agents", ""); r.status != 200 {
+		if r := g.request("admin", "GET", "/v1/agents", ""); r.status != 200 {
 			t.Errorf("who waits as he was told: %d %s", r.status, r.body)
 		}
 
-		g.must(t, "admin", "POST", "/v1/access/stop", "")
+		g.mustRequest(t, "admin", "POST", "/v1/access/stop", "")
 		time.Sleep(time.Second) //tidy:sleep virtual time
-		if got := answersTo(100, func() reply { return do(from("10.0.0.1", g.handler), "GET", "/v1/agents", "") }); got[200] != 10 || got[429] != 90 {
+		if got := countStatuses(100, func() testResponse { return doRequest(fromAddress("10.0.0.1", g.handler), "GET", "/v1/agents", "") }); got[200] != 10 || got[429] != 90 {
 			t.Errorf("an address that floods: %v", got)
 		}
-		if got := answersTo(10, func() reply { return do(from("10.0.0.2", g.handler), "GET", "/v1/agents", "") }); got[200] != 10 {
+		if got := countStatuses(10, func() testResponse { return doRequest(fromAddress("10.0.0.2", g.handler), "GET", "/v1/agents", "") }); got[200] != 10 {
 			t.Errorf("another address: %v", got)
 		}
-		if got := refusedBy(t, registry); got["token"] == 0 || got["address"] != 90 || len(got) != 2 {
+		if got := rateLimitedCounts(t, registry); got["token"] == 0 || got["address"] != 90 || len(got) != 2 {
 			t.Errorf("measured are %v", got)
 		}
 
 		terms = ratelimit.Terms{}
-		if got := answersTo(100, func() reply { return do(from("10.0.0.1", g.handler), "GET", "/v1/agents", "") }); got[200] != 100 {
+		if got := countStatuses(100, func() testResponse { return doRequest(fromAddress("10.0.0.1", g.handler), "GET", "/v1/agents", "") }); got[200] != 100 {
 			t.Errorf("when the limit is taken away: %v", got)
 		}
 	})
@@ -112,31 +112,31 @@ func TestTwoCallers(t *testing.T) {
 func TestNeverRateLimited(t *testing.T) {
 	g, _ := newRateLimited(t, &ratelimit.Terms{PerSecond: 1})
 	for _, rt := range routes {
-		if rt.path == "/v1/cluster/snapshot" || rt.path == "/metrics" || rt.changes() && rt.kind != beats {
+		if rt.path == "/v1/cluster/snapshot" || rt.path == "/metrics" || rt.isWrite() && rt.kind != kindHeartbeat {
 			continue // they need more than this node has, or change it
 		}
 		switch rt.kind {
-		case operates, resolves, probes, beats:
-			if got := answersTo(20, func() reply { return g.ask("admin", rt.method, exampleOf(rt), rt.sent) }); got[429] != 0 {
+		case kindOperator, kindOperatorRead, kindProbe, kindHeartbeat:
+			if got := countStatuses(20, func() testResponse { return g.request("admin", rt.method, examplePath(rt), rt.exampleBody) }); got[429] != 0 {
 				t.Errorf("%s %s: %v", rt.method, rt.path, got)
 			}
 		}
 	}
 }
 
-// An unread body fails the test when somebody reads it.
-type unread struct{ t *testing.T }
+// An unreadableBody body fails the test when somebody reads it.
+type unreadableBody struct{ t *testing.T }
 
-func (u unread) Read([]byte) (int, error) {
+func (u unreadableBody) Read([]byte) (int, error) {
 	u.t.Error("the body was read")
 	return 0, io.EOF
 }
 
-func TestRefusedBeforeTheBody(t *testing.T) {
+func TestRateLimitAppliesBeforeTheBody(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		g, _ := newRateLimited(t, &ratelimit.Terms{PerSecond: 1})
-		g.must(t, "admin", "PUT", "/v1/agents/x", `{"name":"X"}`)
-		r, w := httptest.NewRequest("PUT", "/v1/agents/x", unread{t}), httptest.NewRecorder()
+		g.mustRequest(t, "admin", "PUT", "/v1/agents/x", `{"name":"X"}`)
+		r, w := httptest.NewRequest("PUT", "/v1/agents/x", unreadableBody{t}), httptest.NewRecorder()
 		r.Header.Set(secretHeader, "Bearer "+g.secrets["admin"])
 		if g.handler.ServeHTTP(w, r); w.Code != 429 {
 			t.Errorf("%d %s", w.Code, w.Body)
@@ -144,64 +144,66 @@ func TestRefusedBeforeTheBody(t *testing.T) {
 	})
 }
 
-// TestWrongTokens: who shows them again and again is slowed down, on a node without a limit
+// TestInvalidTokensAreThrottled: who shows them again and again is slowed down, on a node without a limit
 // of calls, too. A good token from there is let in, and so is a probe with a bad one.
-func TestWrongTokens(t *testing.T) {
+func TestInvalidTokensAreThrottled(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		g, _ := newRateLimited(t, &ratelimit.Terms{})
-		there := from("10.0.0.1", g.handler)
-		wrong := func() reply { return do(there, "GET", "/v1/agents", "", secretHeader, "Bearer "+secret.New()) }
-		if got := answersTo(50, wrong); got[401] != 10 || got[429] != 40 {
+		there := fromAddress("10.0.0.1", g.handler)
+		invalid := func() testResponse {
+			return doRequest(there, "GET", "/v1/agents", "", secretHeader, "Bearer "+secret.New())
+		}
+		if got := countStatuses(50, invalid); got[401] != 10 || got[429] != 40 {
 			t.Errorf("wrong tokens: %v", got)
 		}
-		r := wrong()
+		r := invalid()
 		if r.code(t) != codeRateLimited || r.header.Get("Retry-After") != "1" || !strings.Contains(r.body, "too many invalid tokens") {
 			t.Errorf("%v %s", r.header, r.body)
 		}
-		if r := do(there, "GET", "/v1/cluster", "", secretHeader, "Bearer nonsense"); r.status != 429 {
+		if r := doRequest(there, "GET", "/v1/cluster", "", secretHeader, "Bearer nonsense"); r.status != 429 {
 			t.Errorf("what has not even the form of a token: %d", r.status)
 		}
-		for what, got := range map[string]reply{
-			"a good token": do(there, "GET", "/v1/agents", "", secretHeader, "Bearer "+g.secrets["admin"]),
-			"a probe":      do(there, "GET", "/livez", "", secretHeader, "Bearer "+secret.New()),
+		for what, got := range map[string]testResponse{
+			"a good token": doRequest(there, "GET", "/v1/agents", "", secretHeader, "Bearer "+g.secrets["admin"]),
+			"a probe":      doRequest(there, "GET", "/livez", "", secretHeader, "Bearer "+secret.New()),
 		} {
 			if got.status != 200 {
 				t.Errorf("%s from there: %d %s", what, got.status, got.body)
 			}
 		}
-		if r := do(from("10.0.0.2", g.handler), "GET", "/v1/agents", "", secretHeader, "Bearer "+secret.New()); r.status != 401 {
+		if r := doRequest(fromAddress("10.0.0.2", g.handler), "GET", "/v1/agents", "", secretHeader, "Bearer "+secret.New()); r.status != 401 {
 			t.Errorf("a wrong token from elsewhere: %d %s", r.status, r.body)
 		}
 		time.Sleep(3 * time.Second) //tidy:sleep virtual time
-		if got := answersTo(50, wrong); got[401] != 3 {
+		if got := countStatuses(50, invalid); got[401] != 3 {
 			t.Errorf("three seconds later: %v", got)
 		}
 	})
 }
 
-// TestManyAddresses: no more callers are remembered than is said.
-func TestManyAddresses(t *testing.T) {
-	l := newRates(func() ratelimit.Terms { return ratelimit.Terms{PerSecond: 1, Burst: 1000} }, nil)
+// TestRateLimiterTracksBoundedCallers: no more callers are remembered than is said.
+func TestRateLimiterTracksBoundedCallers(t *testing.T) {
+	l := newRateLimiter(func() ratelimit.Terms { return ratelimit.Terms{PerSecond: 1, Burst: 1000} }, nil)
 	for i := range maxCallers + 500 {
 		address := fmt.Sprint(i)
-		if err := l.count(WithClient(t.Context(), address), Principal{}); err != nil {
+		if err := l.admit(WithClient(t.Context(), address), Principal{}); err != nil {
 			t.Fatal(err)
 		}
-		_ = l.wrongToken(address)
+		_ = l.recordInvalidToken(address)
 	}
-	if l.calls.Len() != maxCallers || l.wrong.Len() > maxCallers {
-		t.Errorf("%d and %d callers are remembered", l.calls.Len(), l.wrong.Len())
+	if l.requests.Len() != maxCallers || l.invalidTokens.Len() > maxCallers {
+		t.Errorf("%d and %d callers are remembered", l.requests.Len(), l.invalidTokens.Len())
 	}
 }
 
-// TestRefusalsOfStrangersRoutes: on routes that are for everybody a bad secret is as good as
+// TestInvalidTokensOnPublicRoutes: on routes that are for everybody a bad secret is as good as
 // none, and what another site has a browser send is refused all the same.
-func TestRefusalsOfStrangersRoutes(t *testing.T) {
-	g, b := newPerson(t)
-	if r := b.ask("POST", "/v1/sign-out", "", "Sec-Fetch-Site", "cross-site"); r.status != 403 || codeOf(r) != "cross_origin" {
+func TestInvalidTokensOnPublicRoutes(t *testing.T) {
+	g, b := newSignedInBrowser(t)
+	if r := b.request("POST", "/v1/sign-out", "", "Sec-Fetch-Site", "cross-site"); r.status != 403 || problemCode(r) != "cross_origin" {
 		t.Errorf("signed out by another site: %d %s", r.status, r.body)
 	}
-	if r := do(g.handler, "POST", "/v1/sign-out", "", secretHeader, "Bearer "+secret.New()); r.status != 200 {
+	if r := doRequest(g.handler, "POST", "/v1/sign-out", "", secretHeader, "Bearer "+secret.New()); r.status != 200 {
 		t.Errorf("signed out with a secret of before: %d %s", r.status, r.body)
 	}
 }

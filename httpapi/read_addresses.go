@@ -13,13 +13,13 @@ import (
 )
 
 const (
-	// readerName is the actor that normalises contact addresses.
-	readerName = "system:addresses"
+	// normalizerActor is the actor that normalises contact addresses.
+	normalizerActor = "system:addresses"
 
-	// The reader checks for work every readRest, and works for at most readStint at a time so
+	// The reader checks for work every normalizeInterval, and works for at most normalizeTimeSlice at a time so
 	// that it never delays decisions.
-	readRest  = time.Second
-	readStint = 10 * time.Millisecond
+	normalizeInterval  = time.Second
+	normalizeTimeSlice = 10 * time.Millisecond
 )
 
 // KeepAddresses normalises contact addresses while this node is the leader. It covers addresses
@@ -27,18 +27,18 @@ const (
 // stored in the state, so the next leader resumes. It uses the Cluster, Logger and Timeout of o,
 // and returns when ctx ends. Each node runs it once, in its own goroutine.
 func KeepAddresses(ctx context.Context, o Options, node leaderloop.Node) {
-	leaderloop.Do(ctx, node, leaderloop.Duty{Look: newReader(o).look})
+	leaderloop.Do(ctx, node, leaderloop.Duty{Look: newAddressNormalizer(o).runOnce})
 }
 
-// A reader normalises contact addresses.
-type reader struct {
+// A addressNormalizer normalises contact addresses.
+type addressNormalizer struct {
 	cluster Cluster
 	log     hclog.Logger
 	timeout time.Duration
 }
 
-func newReader(o Options) *reader {
-	r := &reader{cluster: o.Cluster, log: o.Logger, timeout: o.Timeout}
+func newAddressNormalizer(o Options) *addressNormalizer {
+	r := &addressNormalizer{cluster: o.Cluster, log: o.Logger, timeout: o.Timeout}
 	if r.log == nil {
 		r.log = hclog.NewNullLogger()
 	}
@@ -48,39 +48,39 @@ func newReader(o Options) *reader {
 	return r
 }
 
-// look normalises the next batch, if a pass is due.
-func (r *reader) look(ctx context.Context) (rest time.Duration) {
+// runOnce normalises the next batch, if a pass is due.
+func (r *addressNormalizer) runOnce(ctx context.Context) (rest time.Duration) {
 	v := r.cluster.View(0)
-	pass, due := passOf(v)
+	pass, due := currentAddressPass(v)
 	if !due {
-		return readRest
+		return normalizeInterval
 	}
-	command := readSome(v, pass, time.Now().Add(readStint))
+	command := normalizeBatch(v, pass, time.Now().Add(normalizeTimeSlice))
 	ctx, cancel := context.WithTimeout(context.WithValue(ctx, operatorKey{}, true), r.timeout)
 	defer cancel()
-	out, _, err := r.cluster.Propose(ctx, ofNode(command, readerName))
+	out, _, err := r.cluster.Propose(ctx, newNodeItem(command, normalizerActor))
 	if err == nil && out.Rejection != nil {
 		err = out.Rejection // another leader made progress; the next call sees it
 	}
 	switch {
 	case err != nil:
 		r.log.Debug("contact addresses are not normalised yet", "error", err)
-		return readRest
+		return normalizeInterval
 	case command.Done:
 		r.log.Info("normalised all contact addresses", "phone_region", command.Region)
-		return readRest
+		return normalizeInterval
 	default:
 		return 0
 	}
 }
 
-// passOf returns the current or next pass, and whether it is due. A pass started by a newer
+// currentAddressPass returns the current or next pass, and whether it is due. A pass started by a newer
 // version is left to that version.
-func passOf(v *store.State) (pass store.AddressPass, due bool) {
+func currentAddressPass(v *store.State) (pass store.AddressPass, due bool) {
 	pass = v.AddressPass
 	region := v.Settings.Numbering.Region
 	switch {
-	case v.Semantics < normalSemantics || pass.Rules > address.Version:
+	case v.Semantics < normalFormsFeatureLevel || pass.Rules > address.Version:
 		return pass, false
 	case pass.Rules == 0 || pass.Done && (pass.Rules < address.Version || pass.Region != region):
 		return store.AddressPass{Rules: address.Version, Region: region, Before: pass.Region}, true
@@ -89,19 +89,19 @@ func passOf(v *store.State) (pass store.AddressPass, due bool) {
 	}
 }
 
-// readSome normalises addresses until the deadline, or until the command is full.
-func readSome(v *store.State, pass store.AddressPass, until time.Time) fsm.ReadAddresses {
+// normalizeBatch normalises addresses until the deadline, or until the command is full.
+func normalizeBatch(v *store.State, pass store.AddressPass, until time.Time) fsm.ReadAddresses {
 	command := fsm.ReadAddresses{Rules: pass.Rules, Region: pass.Region, From: pass.Next, Next: pass.Next, Done: true}
-	looked, bytes := 0, 0
+	rowsRead, bytes := 0, 0
 	for row := range v.Contacts.From(pass.Next) {
 		const betweenClocks, enoughBytes = 16, 64 << 10
-		looked++
+		rowsRead++
 		full := len(command.Contacts) == fsm.MaxReadings || bytes > enoughBytes
-		if full || looked%betweenClocks == 0 && time.Now().After(until) {
+		if full || rowsRead%betweenClocks == 0 && time.Now().After(until) {
 			command.Done = false
 			break
 		}
-		if read, other := readAgain(v, row, pass); other {
+		if read, other := normalizeContact(v, row, pass); other {
 			command.Contacts = append(command.Contacts, read)
 			for _, form := range read.Normals {
 				bytes += len(form)
@@ -112,14 +112,14 @@ func readSome(v *store.State, pass store.AddressPass, until time.Time) fsm.ReadA
 	return command
 }
 
-// readAgain returns the normal forms of a contact's addresses, and whether any has changed.
-func readAgain(v *store.State, row store.Contact, pass store.AddressPass) (read fsm.ContactReadings, other bool) {
+// normalizeContact returns the normal forms of a contact's addresses, and whether any has changed.
+func normalizeContact(v *store.State, row store.Contact, pass store.AddressPass) (read fsm.ContactReadings, other bool) {
 	read = fsm.ContactReadings{Contact: row.Handle, Revision: row.Revision}
 	for i, written := range row.Addresses {
 		known := row.Normal(i)
 		form := address.Again(written, known, address.Reading{Region: pass.Before}, address.Reading{Region: pass.Region})
 		if form != known && !row.Known {
-			form = address.Again(written, known, address.Reading{Region: pass.Before}, readingWhereItWrote(v, row, pass))
+			form = address.Again(written, known, address.Reading{Region: pass.Before}, contactAddressRules(v, row, pass))
 		}
 		read.Normals = append(read.Normals, form)
 		other = other || form != known
@@ -127,12 +127,12 @@ func readAgain(v *store.State, row store.Contact, pass store.AddressPass) (read 
 	return read, other
 }
 
-// readingWhereItWrote returns the parsing rules for a contact created by a message. They depend
+// contactAddressRules returns the parsing rules for a contact created by a message. They depend
 // on its inbox, because digits may be a channel id.
-func readingWhereItWrote(v *store.State, row store.Contact, pass store.AddressPass) address.Reading {
+func contactAddressRules(v *store.State, row store.Contact, pass store.AddressPass) address.Reading {
 	for handle := range v.Conversations.InboxesOf(row.Handle) {
 		if inbox, there := v.Inboxes.Get(handle); there {
-			return readingIn(inbox, pass.Region)
+			return addressRules(inbox, pass.Region)
 		}
 	}
 	return address.Reading{Region: pass.Region}

@@ -24,29 +24,29 @@ import (
 // Bodies that are already encoded (CSV, plain text, lists of conversations) cannot be inspected.
 // Their handlers select rows with fsm.Caller, and TestAccessMatrix checks them.
 
-// respond runs a route's handler and redacts its response.
-func respond(a *api, c *call) (answer, error) {
-	got, err := c.route.handle(a, c)
+// runAndRedact runs a route's handler and redacts its response.
+func runAndRedact(a *api, c *request) (response, error) {
+	got, err := c.route.handler(a, c)
 	if err != nil || got.body == nil {
 		return got, err
 	}
-	v := c.shown
+	v := c.renderedFrom
 	if v == nil {
-		v = a.authState.view()
+		v = a.auth.view()
 	}
 	by := c.principal.caller(v)
 	if by.Unlimited() {
 		return got, nil
 	}
 	// Without access control any caller may change any conversation, and sees the result.
-	r := redaction{view: v, by: by, allConversations: c.route.changes() && !v.Settings.Access, preview: c.route.kind == previews}
+	r := redaction{view: v, by: by, allConversations: c.route.isWrite() && !v.Settings.Access, preview: c.route.kind == kindPreview}
 	body := got.body
 	switch {
-	case r.keep(reflect.ValueOf(&body).Elem()):
-	case c.route.changes(): // it was committed, and must not look rejected
+	case r.redactValue(reflect.ValueOf(&body).Elem()):
+	case c.route.isWrite(): // it was committed, and must not look rejected
 		body = struct{}{}
 	default:
-		return answer{}, newProblem(http.StatusNotFound, string(store.NotFound), refusals[store.NotFound].title, "there is nothing at this path that you have access to")
+		return response{}, newProblem(http.StatusNotFound, string(store.NotFound), rejections[store.NotFound].title, "there is nothing at this path that you have access to")
 	}
 	got.body = body
 	return got, nil
@@ -58,48 +58,48 @@ type redaction struct {
 	by   fsm.Caller
 
 	allConversations bool // none is hidden
-	preview          bool // the id notReal is a placeholder
+	preview          bool // the id placeholderID is a placeholder
 }
 
 // A redactor clears its own private fields.
 type redactor interface{ redact(*redaction) }
 
-func (r *redaction) readsContacts() bool { return r.by.Lacks("contacts.read") == nil }
+func (r *redaction) canReadContacts() bool { return r.by.Lacks("contacts.read") == nil }
 
 func (v *contactView) redact(r *redaction) {
-	if !r.readsContacts() {
-		*v = contactView{ID: v.ID, Addresses: []string{}, Followers: []string{}, contactTraits: viewTraits(store.Contact{}), Warnings: v.Warnings}
+	if !r.canReadContacts() {
+		*v = contactView{ID: v.ID, Addresses: []string{}, Followers: []string{}, contactAttributes: viewContactAttributes(store.Contact{}), Warnings: v.Warnings}
 	}
 }
 
 // The explanation of a rule trial quotes the contact's fields.
-func (v *ruleAnswerView) redact(r *redaction) {
-	if !r.readsContacts() {
+func (v *ruleMatchView) redact(r *redaction) {
+	if !r.canReadContacts() {
 		v.Because = nil
 	}
 }
 
-// keep redacts a settable value, and reports whether it may be shown at all.
+// redactValue redacts a settable value, and reports whether it may be shown at all.
 //
 // Invariant: only v itself is written. What it refers to is copied first, because a view may share
 // memory with the state.
-func (r *redaction) keep(v reflect.Value) bool {
+func (r *redaction) redactValue(v reflect.Value) bool {
 	switch v.Kind() {
 	case reflect.String:
-		return v.Type() != of[store.ConversationID]() || r.seesConversation(v.String())
+		return v.Type() != typeOf[store.ConversationID]() || r.canSeeConversation(v.String())
 	case reflect.Interface:
 		if v.IsNil() || v.Elem().IsZero() || !redactionPlanOf(v.Elem().Type()).sensitive {
 			return true
 		}
-		inner := copyOf(v.Elem())
-		kept := r.keep(inner)
+		inner := settableCopy(v.Elem())
+		kept := r.redactValue(inner)
 		v.Set(inner)
 		return kept && (inner.Kind() != reflect.Pointer || !inner.IsNil())
 	case reflect.Pointer:
 		if v.IsNil() {
 			return true
 		}
-		if inner := copyOf(v.Elem()); r.keep(inner) {
+		if inner := settableCopy(v.Elem()); r.redactValue(inner) {
 			v.Set(inner.Addr())
 		} else {
 			v.SetZero()
@@ -109,13 +109,13 @@ func (r *redaction) keep(v reflect.Value) bool {
 	case reflect.Map:
 		r.filterMap(v)
 	case reflect.Struct:
-		return r.keepObject(v)
+		return r.redactObject(v)
 	default: // holds no id
 	}
 	return true
 }
 
-func copyOf(v reflect.Value) reflect.Value {
+func settableCopy(v reflect.Value) reflect.Value {
 	settable := reflect.New(v.Type()).Elem()
 	settable.Set(v)
 	return settable
@@ -128,7 +128,7 @@ func (r *redaction) filterList(v reflect.Value) {
 	kept := reflect.MakeSlice(v.Type(), v.Len(), v.Len())
 	n := 0
 	for i := range v.Len() {
-		if kept.Index(n).Set(v.Index(i)); r.keep(kept.Index(n)) {
+		if kept.Index(n).Set(v.Index(i)); r.redactValue(kept.Index(n)) {
 			n++
 		}
 	}
@@ -141,24 +141,24 @@ func (r *redaction) filterMap(v reflect.Value) {
 	}
 	kept := reflect.MakeMapWithSize(v.Type(), v.Len())
 	for key, value := range v.Seq2() {
-		if value = copyOf(value); r.keep(key) && r.keep(value) {
+		if value = settableCopy(value); r.redactValue(key) && r.redactValue(value) {
 			kept.SetMapIndex(key, value)
 		}
 	}
 	v.Set(kept)
 }
 
-func (r *redaction) keepObject(v reflect.Value) bool {
+func (r *redaction) redactObject(v reflect.Value) bool {
 	plan := redactionPlanOf(v.Type())
-	if id := textAt(v, plan.conversation); id != "" {
-		if !r.seesConversation(id) {
+	if id := stringFieldAt(v, plan.conversation); id != "" {
+		if !r.canSeeConversation(id) {
 			return false
 		}
-	} else if textAt(v, plan.contact) != "" && !r.readsContacts() {
+	} else if stringFieldAt(v, plan.contact) != "" && !r.canReadContacts() {
 		return false
 	}
 	for _, index := range plan.inner {
-		if field, err := v.FieldByIndexErr(index); err == nil && !r.keep(field) {
+		if field, err := v.FieldByIndexErr(index); err == nil && !r.redactValue(field) {
 			return false
 		}
 	}
@@ -168,16 +168,16 @@ func (r *redaction) keepObject(v reflect.Value) bool {
 	return true
 }
 
-func (r *redaction) seesConversation(id string) bool {
-	if r.allConversations || r.preview && id == notReal {
+func (r *redaction) canSeeConversation(id string) bool {
+	if r.allConversations || r.preview && id == placeholderID {
 		return true
 	}
 	row, known := fsm.EverConversationByID(r.view, store.ConversationID(id))
 	return !known || r.by.SeesConversation(r.view, row)
 }
 
-// textAt returns the value of a string field or a pointer to one; "" if there is none.
-func textAt(v reflect.Value, index []int) string {
+// stringFieldAt returns the value of a string field or a pointer to one; "" if there is none.
+func stringFieldAt(v reflect.Value, index []int) string {
 	if index == nil {
 		return ""
 	}
@@ -211,7 +211,7 @@ func newRedactionPlan(t reflect.Type) *redactionPlan {
 		return plan
 	}
 	for _, f := range encodedFields(t) {
-		switch topic := topicOf(f); {
+		switch topic := fieldResourceKind(f); {
 		case topic == store.NounConversation:
 			plan.conversation = f.Index
 		case topic == store.NounContact:
@@ -236,11 +236,11 @@ func isSensitive(t reflect.Type, seen map[reflect.Type]bool) bool {
 	case reflect.Map:
 		return isSensitive(t.Key(), seen) || isSensitive(t.Elem(), seen)
 	case reflect.Struct:
-		return reflect.PointerTo(t).Implements(of[redactor]()) || slices.ContainsFunc(encodedFields(t), func(f reflect.StructField) bool {
-			return topicOf(f) != store.NounNone || isSensitive(f.Type, seen)
+		return reflect.PointerTo(t).Implements(typeOf[redactor]()) || slices.ContainsFunc(encodedFields(t), func(f reflect.StructField) bool {
+			return fieldResourceKind(f) != store.NounNone || isSensitive(f.Type, seen)
 		})
 	default:
-		return t.Kind() == reflect.Interface || t == of[store.ConversationID]()
+		return t.Kind() == reflect.Interface || t == typeOf[store.ConversationID]()
 	}
 }
 
@@ -251,12 +251,12 @@ func encodedFields(t reflect.Type) []reflect.StructField {
 	})
 }
 
-// topicOf returns the noun whose id a field holds, if that says what its object is about.
-func topicOf(f reflect.StructField) store.Noun {
+// fieldResourceKind returns the noun whose id a field holds, if that says what its object is about.
+func fieldResourceKind(f reflect.StructField) store.Noun {
 	name, _, _ := strings.Cut(f.Tag.Get("json"), ",")
 	text := f.Type.Kind() == reflect.String || f.Type.Kind() == reflect.Pointer && f.Type.Elem().Kind() == reflect.String
 	switch {
-	case text && (name == "conversation" || name == "id" && f.Type == of[store.ConversationID]()):
+	case text && (name == "conversation" || name == "id" && f.Type == typeOf[store.ConversationID]()):
 		return store.NounConversation
 	case text && name == "contact":
 		return store.NounContact

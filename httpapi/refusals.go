@@ -10,15 +10,15 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// A refusal is the HTTP form of a rejection reason.
-type refusal struct {
+// A rejectionInfo is the HTTP form of a rejection reason.
+type rejectionInfo struct {
 	status     int
 	title      string
 	retryAfter time.Duration
 }
 
-// refusals maps every reason of package fsm; a test fails if one is missing.
-var refusals = map[store.Reason]refusal{
+// rejections maps every reason of package fsm; a test fails if one is missing.
+var rejections = map[store.Reason]rejectionInfo{
 	store.Invalid: {http.StatusBadRequest, "Invalid request", 0},
 
 	store.NotSignedIn: {http.StatusUnauthorized, "Not signed in", 0},
@@ -107,12 +107,12 @@ var refusals = map[store.Reason]refusal{
 	store.OtherCluster: {http.StatusServiceUnavailable, "Wrong cluster", time.Second},
 }
 
-// refused converts a rejection to a problem. An unknown reason from a newer version becomes a
+// rejectionProblem converts a rejection to a problem. An unknown reason from a newer version becomes a
 // 409, so that the client checks before it continues.
-func refused(r *store.Rejection, key store.IdempotencyKey) *problem {
-	as, known := refusals[r.Reason]
+func rejectionProblem(r *store.Rejection, key store.IdempotencyKey) *problem {
+	as, known := rejections[r.Reason]
 	if !known {
-		as = refusal{http.StatusConflict, "Request rejected", 0}
+		as = rejectionInfo{http.StatusConflict, "Request rejected", 0}
 	}
 	if len(r.Fields) == 1 && r.Fields[0].Code == "suspended" {
 		as.title = "Agent is suspended"
@@ -124,14 +124,14 @@ func refused(r *store.Rejection, key store.IdempotencyKey) *problem {
 	p := newProblem(as.status, string(r.Reason), as.title, detail)
 	p.retryAfter = as.retryAfter
 	for _, f := range r.Fields {
-		p.body.Errors = append(p.body.Errors, inBody(f.Pointer, f.Code, f.Detail))
+		p.body.Errors = append(p.body.Errors, bodyError(f.Pointer, f.Code, f.Detail))
 	}
 	if r.Assignee != "" || !r.Decision.IsZero() || r.Differs != nil || r.Revision != 0 || r.Contact != "" || r.SinceMs != 0 {
-		p.body.contest = &contest{Assignee: r.Assignee, Decision: r.Decision.String(), Differs: r.Differs, Revision: r.Revision,
-			Since: momentOf(r.SinceMs), By: r.By, Contact: r.Contact}
+		p.body.conflictInfo = &conflictInfo{Assignee: r.Assignee, Decision: r.Decision.String(), Differs: r.Differs, Revision: r.Revision,
+			Since: formatTimestamp(r.SinceMs), By: r.By, Contact: r.Contact}
 	}
 	if as.retryAfter > 0 {
-		p.body.retrial = &retrial{Outcome: outcomeRejected, Key: key.Text}
+		p.body.retryInfo = &retryInfo{Outcome: outcomeRejected, Key: key.Text}
 	}
 	if r.Change > 0 {
 		return p.inChange(int(r.Change) - 1)
@@ -168,26 +168,26 @@ var unavailableTitles = map[string]string{
 	codeNoSecretKey:   "No encryption key on this node",
 }
 
-// problemOf converts any error to a problem. An unexpected error becomes a 500, with the cause
+// toProblem converts any error to a problem. An unexpected error becomes a 500, with the cause
 // attached for logging.
-func problemOf(err error, c *call) (p *problem) {
+func toProblem(err error, c *request) (p *problem) {
 	var u Unavailable
 	switch {
 	case errors.As(err, &p):
 		return p
 	case errors.As(err, &u):
-		return unavailable(u, c)
+		return unavailableProblem(u, c)
 	case errors.Is(err, context.DeadlineExceeded), errors.Is(err, context.Canceled):
-		return undecided(http.StatusServiceUnavailable, codeDeadline, "the cluster did not respond in time", c)
+		return retryableProblem(http.StatusServiceUnavailable, codeDeadline, "the cluster did not respond in time", c)
 	default:
-		p = undecided(http.StatusInternalServerError, codeInternal, "internal error; see this node's log for the cause", c)
+		p = retryableProblem(http.StatusInternalServerError, codeInternal, "internal error; see this node's log for the cause", c)
 		p.cause = err
 		return p
 	}
 }
 
-// unavailable converts a cluster error to a problem.
-func unavailable(u Unavailable, c *call) *problem {
+// unavailableProblem converts a cluster error to a problem.
+func unavailableProblem(u Unavailable, c *request) *problem {
 	status := http.StatusServiceUnavailable
 	switch u.Code() {
 	case codeTooBusy:
@@ -200,7 +200,7 @@ func unavailable(u Unavailable, c *call) *problem {
 		detail = cause.Error()
 	}
 	if c.proposed && u.Outcome() == outcomeUnknown {
-		p := undecided(status, u.Code(), detail, c)
+		p := retryableProblem(status, u.Code(), detail, c)
 		p.retryAfter = max(u.RetryAfter(), time.Second)
 		return p
 	}
@@ -208,16 +208,16 @@ func unavailable(u Unavailable, c *call) *problem {
 	if status != http.StatusRequestEntityTooLarge { // retrying would not help
 		p.retryAfter = max(u.RetryAfter(), time.Second)
 	}
-	p.body.retrial = &retrial{Outcome: u.Outcome(), Key: c.key.Text}
-	if c.route.changes() { // err may be that of a read, or of an earlier line of a batch
+	p.body.retryInfo = &retryInfo{Outcome: u.Outcome(), Key: c.key.Text}
+	if c.route.isWrite() { // err may be that of a read, or of an earlier line of a batch
 		p.body.Outcome = outcomeRejected
 	}
 	return p
 }
 
-// undecided returns a retryable problem. If the request was proposed, it says that the outcome is
+// retryableProblem returns a retryable problem. If the request was proposed, it says that the outcome is
 // unknown, and how to resolve it.
-func undecided(status int, code, detail string, c *call) *problem {
+func retryableProblem(status int, code, detail string, c *request) *problem {
 	outcome := outcomeRejected
 	if c.proposed {
 		outcome = outcomeUnknown
@@ -232,7 +232,7 @@ func undecided(status int, code, detail string, c *call) *problem {
 	}
 	p := newProblem(status, code, unavailableTitle(code), detail)
 	p.retryAfter = time.Second
-	p.body.retrial = &retrial{Outcome: outcome, Key: c.key.Text}
+	p.body.retryInfo = &retryInfo{Outcome: outcome, Key: c.key.Text}
 	if outcome == outcomeUnknown {
 		p.body.Operation = operationPath(c.key)
 	}

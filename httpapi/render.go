@@ -11,12 +11,12 @@ import (
 
 const timeLayout = "2006-01-02T15:04:05.000Z"
 
-// A moment is a timestamp in UTC with milliseconds, or nil for null. It is a string rather than
+// A timestamp is a timestamp in UTC with milliseconds, or nil for null. It is a string rather than
 // a json.Marshaler, which would take a quarter of the time to encode a page.
-type moment *string
+type timestamp *string
 
-// momentOf formats Unix milliseconds. 0 becomes null.
-func momentOf(ms int64) moment {
+// formatTimestamp formats Unix milliseconds. 0 becomes null.
+func formatTimestamp(ms int64) timestamp {
 	if ms == 0 {
 		return nil
 	}

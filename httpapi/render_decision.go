@@ -4,28 +4,28 @@ import "github.com/rondohq/rondo/fsm/store"
 
 // A decisionView is an assignment decision: who got a conversation, if anyone, and why.
 type decisionView struct {
-	ID           string  `json:"id"`       // The Raft index of the log entry and a number within it. Ids strictly increase.
-	At           moment  `json:"at"`       // When the decision was made, in cluster time.
-	Actor        string  `json:"actor"`    // The actor who caused the decision.
-	Asserted     bool    `json:"asserted"` // Whether the actor was only asserted, not authenticated.
-	Conversation *string `json:"conversation"`
-	Event        string  `json:"event"`         // The type of event.
-	Trigger      string  `json:"trigger"`       // What triggered the decision.
-	Kind         string  `json:"kind"`          // How the decision was made.
-	Reason       *string `json:"reason"`        // Why the conversation was not assigned.
-	Said         *string `json:"said"`          // The short reason given by the actor.
-	Undoes       *string `json:"undoes"`        // The id of the decision that this one undid.
-	Offer        *string `json:"offer"`         // The id of the offer that this decision made or accepted.
-	Rule         *string `json:"rule"`          // The rule that decided, or that the conversation was left to; null if none.
-	RuleRevision *uint64 `json:"rule_revision"` // The rule's published version at the time.
-	Team         *string `json:"team"`
-	Inbox        *string `json:"inbox"`
+	ID           string    `json:"id"`       // The Raft index of the log entry and a number within it. Ids strictly increase.
+	At           timestamp `json:"at"`       // When the decision was made, in cluster time.
+	Actor        string    `json:"actor"`    // The actor who caused the decision.
+	Asserted     bool      `json:"asserted"` // Whether the actor was only asserted, not authenticated.
+	Conversation *string   `json:"conversation"`
+	Event        string    `json:"event"`         // The type of event.
+	Trigger      string    `json:"trigger"`       // What triggered the decision.
+	Kind         string    `json:"kind"`          // How the decision was made.
+	Reason       *string   `json:"reason"`        // Why the conversation was not assigned.
+	Said         *string   `json:"said"`          // The short reason given by the actor.
+	Undoes       *string   `json:"undoes"`        // The id of the decision that this one undid.
+	Offer        *string   `json:"offer"`         // The id of the offer that this decision made or accepted.
+	Rule         *string   `json:"rule"`          // The rule that decided, or that the conversation was left to; null if none.
+	RuleRevision *uint64   `json:"rule_revision"` // The rule's published version at the time.
+	Team         *string   `json:"team"`
+	Inbox        *string   `json:"inbox"`
 	// The requirement that limited which members were eligible, such as `language=es` or
 	// `inbox=sms`. Each restriction has its own turns. Null if there was none.
 	Restriction *string `json:"restriction"`
 
-	RulesMissed []missedView `json:"rules_missed"` // Up to 16 published rules that were evaluated earlier and did not match.
-	Assignee    *string      `json:"assignee"`     // The new assignee; null if there is none.
+	RulesMissed []unmatchedRuleView `json:"rules_missed"` // Up to 16 published rules that were evaluated earlier and did not match.
+	Assignee    *string             `json:"assignee"`     // The new assignee; null if there is none.
 	// The agent who received an offer. Their turn is used when they accept.
 	OfferedTo        *string `json:"offered_to"`
 	PreviousAssignee *string `json:"previous_assignee"` // The previous assignee.
@@ -33,33 +33,33 @@ type decisionView struct {
 	CursorAfter      *string `json:"cursor_after"`      // The agent who has the last turn after this decision.
 	ConsumedTurn     bool    `json:"consumed_turn"`     // Whether the assignment used the assignee's turn.
 	// The first 32 agents who were skipped, each with one skip reason.
-	PassedOver       []passedView      `json:"passed_over"`
-	PassedOverCounts map[string]uint32 `json:"passed_over_counts"` // The number of skipped agents per skip reason.
-	FallbackStep     *uint8            `json:"fallback_step"`      // The fallback step that made the decision.
-	Notes            []string          `json:"notes"`              // Additional facts about the decision.
+	PassedOver       []skippedAgentView `json:"passed_over"`
+	PassedOverCounts map[string]uint32  `json:"passed_over_counts"` // The number of skipped agents per skip reason.
+	FallbackStep     *uint8             `json:"fallback_step"`      // The fallback step that made the decision.
+	Notes            []string           `json:"notes"`              // Additional facts about the decision.
 
 	Explanation string `json:"explanation,omitempty"` // A plain-language explanation. Included with `explain=text`.
 }
 
-// A missedView is a rule that was evaluated and did not match.
-type missedView struct {
+// A unmatchedRuleView is a rule that was evaluated and did not match.
+type unmatchedRuleView struct {
 	Rule *string `json:"rule"` // The rule's id; null if the rule has been deleted.
 	// A JSON pointer to the first part of the condition that failed, such as `/all/1`; empty for
 	// the whole condition.
 	Failed string `json:"failed"`
 }
 
-func viewMissed(v *store.State, missed []store.Missed) []missedView {
-	list := make([]missedView, 0, len(missed))
+func viewUnmatchedRules(v *store.State, missed []store.Missed) []unmatchedRuleView {
+	list := make([]unmatchedRuleView, 0, len(missed))
 	for _, m := range missed {
 		row, _ := v.Rules.Get(m.Rule)
-		list = append(list, missedView{orNull(row.ID), m.Failed})
+		list = append(list, unmatchedRuleView{orNull(row.ID), m.Failed})
 	}
 	return list
 }
 
-// A passedView is an agent who was skipped.
-type passedView struct {
+// A skippedAgentView is an agent who was skipped.
+type skippedAgentView struct {
 	Agent  *string `json:"agent"`
 	Reason string  `json:"reason"` // The skip reason.
 }
@@ -68,15 +68,15 @@ type passedView struct {
 func viewDecision(v *store.State, rec store.Record) decisionView {
 	d := rec.Decision
 	view := decisionView{
-		ID: rec.ID.String(), At: momentOf(rec.TimeMs), Actor: rec.Actor, Asserted: rec.Via == asserted,
+		ID: rec.ID.String(), At: formatTimestamp(rec.TimeMs), Actor: rec.Actor, Asserted: rec.Via == viaAsserted,
 		Conversation: conversationName(v, rec.Conversation),
 		Event:        rec.Event.String(), Trigger: d.Trigger.String(), Kind: d.Kind.String(), Reason: orNull(d.Cause.String()),
 		Said: orNull(rec.Reason), Undoes: orNull(rec.Undoes.String()), Offer: orNull(rec.Offer.String()),
 		Rule: orNull(d.Rule), Team: teamName(v, rec.Team), Inbox: inboxName(v, rec.Inbox), Restriction: orNull(d.Restriction),
-		RulesMissed: viewMissed(v, d.Missed),
+		RulesMissed: viewUnmatchedRules(v, d.Missed),
 		Assignee:    agentName(v, d.Assignee), PreviousAssignee: agentName(v, d.Before),
 		CursorBefore: agentName(v, d.CursorBefore), CursorAfter: agentName(v, d.CursorAfter), ConsumedTurn: d.Turn,
-		PassedOver:       make([]passedView, 0, len(d.Passed)),
+		PassedOver:       make([]skippedAgentView, 0, len(d.Passed)),
 		PassedOverCounts: make(map[string]uint32, len(d.Counts)),
 		FallbackStep:     d.FallbackStep,
 		Notes:            make([]string, 0, len(d.Notes)),
@@ -88,7 +88,7 @@ func viewDecision(v *store.State, rec store.Record) decisionView {
 		view.RuleRevision = &d.RuleRevision
 	}
 	for _, p := range d.Passed {
-		view.PassedOver = append(view.PassedOver, passedView{agentName(v, p.Agent), p.Verdict.String()})
+		view.PassedOver = append(view.PassedOver, skippedAgentView{agentName(v, p.Agent), p.Verdict.String()})
 	}
 	for _, c := range d.Counts {
 		view.PassedOverCounts[c.Verdict.String()] += c.N

@@ -40,11 +40,11 @@ type escalatedView struct {
 
 // A doneEscalationView is an escalation step that has run.
 type doneEscalationView struct {
-	Team *string `json:"team"` // The team that the step belongs to.
-	Step uint8   `json:"step"` // The step's position in the team's list at the time, starting at 1.
-	When string  `json:"when"` // The condition that triggered the step.
-	Do   string  `json:"do"`   // The step's action.
-	At   moment  `json:"at"`   // When the step ran.
+	Team *string   `json:"team"` // The team that the step belongs to.
+	Step uint8     `json:"step"` // The step's position in the team's list at the time, starting at 1.
+	When string    `json:"when"` // The condition that triggered the step.
+	Do   string    `json:"do"`   // The step's action.
+	At   timestamp `json:"at"`   // When the step ran.
 	// The result: `done`, `nobody_else` (no other agent was eligible), `at_capacity` (the target
 	// agent was full) or `unnecessary`. With `no_members`, `no_access`, `no_language`,
 	// `no_region`, `no_skill` or `agent_excluded`, no one at the target could ever take the conversation, so it
@@ -54,10 +54,10 @@ type doneEscalationView struct {
 
 // A nextEscalationView is the next escalation step that is due.
 type nextEscalationView struct {
-	Step uint8  `json:"step"` // The step's position in the team's list, starting at 1.
-	When string `json:"when"` // The condition that triggers the step.
-	Do   string `json:"do"`   // The step's action.
-	At   moment `json:"at"`   // When the step is due.
+	Step uint8     `json:"step"` // The step's position in the team's list, starting at 1.
+	When string    `json:"when"` // The condition that triggers the step.
+	Do   string    `json:"do"`   // The step's action.
+	At   timestamp `json:"at"`   // When the step is due.
 }
 
 // An eventEscalation is the escalation step that an event reports.
@@ -91,10 +91,10 @@ func viewEscalated(v *store.State, row store.Conversation) *escalatedView {
 	view := escalatedView{Done: []doneEscalationView{}}
 	for _, done := range row.Escalated.Done {
 		view.Done = append(view.Done, doneEscalationView{Team: teamName(v, done.Team), Step: done.Number,
-			When: done.Step.When.String(), Do: done.Step.Do.String(), At: momentOf(done.AtMs), Outcome: done.Outcome.String()})
+			When: done.Step.When.String(), Do: done.Step.Do.String(), At: formatTimestamp(done.AtMs), Outcome: done.Outcome.String()})
 	}
 	if step, number, dueMs, ok := fsm.NextEscalation(v, row); ok {
-		view.Next = &nextEscalationView{Step: number, When: step.When.String(), Do: step.Do.String(), At: momentOf(dueMs)}
+		view.Next = &nextEscalationView{Step: number, When: step.When.String(), Do: step.Do.String(), At: formatTimestamp(dueMs)}
 	}
 	if view.Next == nil && len(view.Done) == 0 {
 		return nil

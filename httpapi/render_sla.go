@@ -60,17 +60,17 @@ type conversationWait struct {
 
 // A deadlineView is a conversation's deadline for a reply or, for a lead, for its assignment.
 type deadlineView struct {
-	Deadline moment `json:"deadline"` // The latest time that meets the target.
-	Breached bool   `json:"breached"` // Whether the deadline passed without a reply.
+	Deadline timestamp `json:"deadline"` // The latest time that meets the target.
+	Breached bool      `json:"breached"` // Whether the deadline passed without a reply.
 	// When the customer was answered, or the conversation was closed after a breach; null while
 	// the customer is waiting.
-	EndedAt    moment `json:"ended_at"`
-	LaterReply bool   `json:"later_reply,omitempty"` // Whether the deadline is for a reply after the first. Omitted if false.
+	EndedAt    timestamp `json:"ended_at"`
+	LaterReply bool      `json:"later_reply,omitempty"` // Whether the deadline is for a reply after the first. Omitted if false.
 }
 
-func viewWait(v *store.State, row *store.Conversation) (wait conversationWait) {
+func viewConversationWait(v *store.State, row *store.Conversation) (wait conversationWait) {
 	if r := row.Response; r.DueMs != 0 {
-		wait.ServiceLevel = &deadlineView{momentOf(r.DueMs), r.Breached, momentOf(r.EndedMs), r.Later}
+		wait.ServiceLevel = &deadlineView{formatTimestamp(r.DueMs), r.Breached, formatTimestamp(r.EndedMs), r.Later}
 	}
 	if position := store.QueuePosition(v, row); position > 0 {
 		wait.QueuePosition = new(position)

@@ -14,20 +14,20 @@ import (
 )
 
 const (
-	// beatsPerLease is the number of heartbeats, and of renewals, per lease period. One of each
+	// heartbeatsPerLease is the number of heartbeats, and of renewals, per lease period. One of each
 	// can be lost without the lease expiring.
-	beatsPerLease = 3
+	heartbeatsPerLease = 3
 
-	// maxHeld limits the agents whose heartbeats a node buffers.
-	maxHeld = 100_000
+	// maxBufferedLeases limits the agents whose heartbeats a node buffers.
+	maxBufferedLeases = 100_000
 
 	renewRetry = 500 * time.Millisecond
 )
 
-// A renewer buffers in memory the heartbeats received since the last renewal, so a crash loses a
+// A leaseRenewer buffers in memory the heartbeats received since the last renewal, so a crash loses a
 // third of a lease's worth. Every third of the shortest lease, it renews all of them in as few
 // commands as possible. It is idle while it holds no agents.
-type renewer struct {
+type leaseRenewer struct {
 	cluster  Cluster
 	log      hclog.Logger
 	stopping context.Context
@@ -35,34 +35,34 @@ type renewer struct {
 	sooner   chan struct{} // signals that a lease period has changed
 
 	mu      sync.Mutex
-	held    map[store.AgentID]*holding
+	held    map[store.AgentID]*bufferedLease
 	running bool
 	renewed time.Time // time of the last renewal
 }
 
-// A holding tracks an agent whose client sends heartbeats to this node.
-type holding struct {
-	period time.Duration
-	heard  time.Time
-	fresh  bool // a heartbeat arrived since the last renewal
+// A bufferedLease tracks an agent whose client sends heartbeats to this node.
+type bufferedLease struct {
+	period        time.Duration
+	lastHeartbeat time.Time
+	fresh         bool // a heartbeat arrived since the last renewal
 }
 
-func newRenewer(o Options) *renewer {
-	return &renewer{cluster: o.Cluster, log: o.Logger, stopping: o.Stopping, timeout: o.Timeout,
-		sooner: make(chan struct{}, 1), held: map[store.AgentID]*holding{}}
+func newLeaseRenewer(o Options) *leaseRenewer {
+	return &leaseRenewer{cluster: o.Cluster, log: o.Logger, stopping: o.Stopping, timeout: o.Timeout,
+		sooner: make(chan struct{}, 1), held: map[store.AgentID]*bufferedLease{}}
 }
 
-// note buffers a heartbeat, and returns false if maxHeld is reached. It is safe for concurrent
+// recordHeartbeat buffers a heartbeat, and returns false if maxBufferedLeases is reached. It is safe for concurrent
 // use.
-func (r *renewer) note(id store.AgentID, period time.Duration) bool {
+func (r *leaseRenewer) recordHeartbeat(id store.AgentID, period time.Duration) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	h := r.held[id]
 	if h == nil {
-		if len(r.held) >= maxHeld {
+		if len(r.held) >= maxBufferedLeases {
 			return false
 		}
-		h = &holding{}
+		h = &bufferedLease{}
 		r.held[id] = h
 	}
 	if h.period != period {
@@ -72,18 +72,18 @@ func (r *renewer) note(id store.AgentID, period time.Duration) bool {
 		default:
 		}
 	}
-	h.heard, h.fresh = time.Now(), true
+	h.lastHeartbeat, h.fresh = time.Now(), true
 	if !r.running && r.stopping.Err() == nil {
-		r.running, r.renewed = true, h.heard
+		r.running, r.renewed = true, h.lastHeartbeat
 		go r.run()
 	}
 	return true
 }
 
 // run renews leases until no agent is held or the node stops.
-func (r *renewer) run() {
+func (r *leaseRenewer) run() {
 	for retry := false; ; {
-		wait, ok := r.wait(retry)
+		wait, ok := r.nextRenewal(retry)
 		if !ok {
 			return
 		}
@@ -101,14 +101,14 @@ func (r *renewer) run() {
 	}
 }
 
-// wait returns the time until the next renewal. ok is false if no agent is held, in which case
+// nextRenewal returns the time until the next renewal. ok is false if no agent is held, in which case
 // the next heartbeat restarts run.
-func (r *renewer) wait(retry bool) (wait time.Duration, ok bool) {
+func (r *leaseRenewer) nextRenewal(retry bool) (wait time.Duration, ok bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	shortest := time.Duration(0)
 	for id, h := range r.held {
-		if time.Since(h.heard) > h.period {
+		if time.Since(h.lastHeartbeat) > h.period {
 			delete(r.held, id) // a whole lease period passed without a heartbeat here
 			continue
 		}
@@ -122,12 +122,12 @@ func (r *renewer) wait(retry bool) (wait time.Duration, ok bool) {
 	if retry {
 		return renewRetry, true
 	}
-	return max(0, time.Until(r.renewed.Add(shortest/beatsPerLease))), true
+	return max(0, time.Until(r.renewed.Add(shortest/heartbeatsPerLease))), true
 }
 
 // renewAll renews the leases of all agents with a fresh heartbeat, and reports whether it
 // succeeded. On failure they stay fresh.
-func (r *renewer) renewAll() bool {
+func (r *leaseRenewer) renewAll() bool {
 	r.mu.Lock()
 	var list []store.AgentID
 	for id, h := range r.held {
@@ -142,17 +142,17 @@ func (r *renewer) renewAll() bool {
 	slices.Sort(list)
 	for chunk := range slices.Chunk(list, fsm.MaxRenewed) {
 		ctx, cancel := context.WithTimeout(context.WithValue(r.stopping, operatorKey{}, true), r.timeout)
-		index := r.renew(ctx, chunk, Principal{Name: renewerName})
+		index := r.renew(ctx, chunk, Principal{Name: renewerActor})
 		cancel()
 		if index == 0 {
-			r.again(list) // renewing a lease twice is harmless
+			r.requeue(list) // renewing a lease twice is harmless
 			return false
 		}
 	}
 	return true
 }
 
-func (r *renewer) again(list []store.AgentID) {
+func (r *leaseRenewer) requeue(list []store.AgentID) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for _, id := range list {
@@ -162,18 +162,18 @@ func (r *renewer) again(list []store.AgentID) {
 	}
 }
 
-// renewerName is the actor of batched lease renewals.
-const renewerName = "system:heartbeat"
+// renewerActor is the actor of batched lease renewals.
+const renewerActor = "system:heartbeat"
 
 // renew proposes the renewal of the agents' leases. It returns an index that includes the
 // renewal, or 0 if it failed or the outcome is unknown.
-func (r *renewer) renew(ctx context.Context, agents []store.AgentID, by Principal) uint64 {
+func (r *leaseRenewer) renew(ctx context.Context, agents []store.AgentID, by Principal) uint64 {
 	key, err := uuid.NewV7()
 	if err != nil {
 		r.log.Warn("cannot renew presence leases", "error", err)
 		return 0
 	}
-	item := fsm.NewItem(fsm.RenewPresence{Agents: agents}, by.Name, by.Via, store.IdempotencyKey{Source: store.KeyMinted, Text: mintedPrefix + key.String()})
+	item := fsm.NewItem(fsm.RenewPresence{Agents: agents}, by.Name, by.Via, store.IdempotencyKey{Source: store.KeyMinted, Text: generatedKeyPrefix + key.String()})
 	out, index, err := r.cluster.Propose(ctx, item)
 	if err == nil && out.Rejection != nil {
 		err = out.Rejection

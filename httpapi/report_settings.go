@@ -6,15 +6,15 @@ import (
 )
 
 var reportSettingsRoutes = []route{
-	{reads, "GET", "/v1/reports/settings", "reports.read", nil, shows[reportSettingsView](getReportSettings), doc{
+	{kindRead, "GET", "/v1/reports/settings", "reports.read", nil, readAction[reportSettingsView](getReportSettings), routeDoc{
 		id: "getReportSettings", summary: "Get the report settings",
-		call: "/v1/reports/settings",
+		examplePath: "/v1/reports/settings",
 	}},
-	{writes, "PUT", "/v1/reports/settings", "cluster.write", nil, does[fsm.PutReportSettings](changedReportSettings), doc{
-		id: "putReportSettings", summary: "Set the report settings", answers: okOrCreated,
-		about:    "With `per_agent` off, no report lists figures for individual agents, for any role. The event history is unchanged.",
-		refusals: []store.Reason{store.NotPermitted, store.UpgradeUnfinished},
-		call:     "/v1/reports/settings", sent: `{"per_agent":true}`,
+	{kindWrite, "PUT", "/v1/reports/settings", "cluster.write", nil, commandAction[fsm.PutReportSettings](renderReportSettings), routeDoc{
+		id: "putReportSettings", summary: "Set the report settings", statuses: okOrCreated,
+		description: "With `per_agent` off, no report lists figures for individual agents, for any role. The event history is unchanged.",
+		rejections:  []store.Reason{store.NotPermitted, store.UpgradeUnfinished},
+		examplePath: "/v1/reports/settings", exampleBody: `{"per_agent":true}`,
 	}},
 }
 
@@ -24,20 +24,20 @@ type reportSettingsView struct {
 	Revision uint64 `json:"revision"`  // Increases with every change to this resource.
 }
 
-func (v reportSettingsView) version() uint64 { return v.Revision }
+func (v reportSettingsView) revisionNumber() uint64 { return v.Revision }
 
 func viewReportSettings(v *store.State) reportSettingsView {
 	return reportSettingsView{!v.Settings.Reports.HideAgents, v.Settings.Reports.Revision}
 }
 
-func getReportSettings(a *api, c *call) (answer, error) {
-	v, err := a.view(c)
+func getReportSettings(a *api, c *request) (response, error) {
+	v, err := a.readState(c)
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
-	return show(v, viewReportSettings(v))
+	return okResponse(v, viewReportSettings(v))
 }
 
-func changedReportSettings(d done) (reportSettingsView, error) {
-	return viewReportSettings(d.view), nil
+func renderReportSettings(d applied) (reportSettingsView, error) {
+	return viewReportSettings(d.state), nil
 }

@@ -15,25 +15,25 @@ import (
 )
 
 var reportRoutes = []route{
-	{reads, "GET", "/v1/reports/turns", "reports.read", reportQuery, shows[turnsReport](getTurnsReport), doc{
+	{kindRead, "GET", "/v1/reports/turns", "reports.read", reportQuery, readAction[turnsReport](getTurnsReport), routeDoc{
 		id: "reportTurns", summary: "Get the turn distribution report",
-		about:      "Returns each agent's turns, their fair share based on the members' weights at each turn, and the reasons for any difference. " + reportText,
-		parameters: reportParameters,
-		call:       "/v1/reports/turns?team=sales",
+		description: "Returns each agent's turns, their fair share based on the members' weights at each turn, and the reasons for any difference. " + reportText,
+		parameters:  reportParameters,
+		examplePath: "/v1/reports/turns?team=sales",
 	}},
-	{reads, "GET", "/v1/reports/waiting", "reports.read", append([]string{"hours", "within_seconds", "compare"}, reportQuery...), shows[waitingReport](getWaitingReport), doc{
+	{kindRead, "GET", "/v1/reports/waiting", "reports.read", append([]string{"hours", "within_seconds", "compare"}, reportQuery...), readAction[waitingReport](getWaitingReport), routeDoc{
 		id: "reportWaiting", summary: "Get the waiting time report",
-		about: "Returns volume, the time to assignment, first reply, later replies and resolution, and the service level: overall, and by " +
+		description: "Returns volume, the time to assignment, first reply, later replies and resolution, and the service level: overall, and by " +
 			"team, inbox, agent, hour of the week and day. Customers who are still waiting count too. " + reportText,
-		parameters: reportParameters,
-		call:       "/v1/reports/waiting?team=sales&from=7d&compare=previous",
+		parameters:  reportParameters,
+		examplePath: "/v1/reports/waiting?team=sales&from=7d&compare=previous",
 	}},
-	{reads, "GET", "/v1/reports/overview", "teams.read", []string{"team", "inbox", "zone", "format"}, shows[overviewReport](getOverviewReport), doc{
+	{kindRead, "GET", "/v1/reports/overview", "teams.read", []string{"team", "inbox", "zone", "format"}, readAction[overviewReport](getOverviewReport), routeDoc{
 		id: "reportOverview", summary: "Get the current state of every team",
-		about: "Returns each team's waiting customers, longest wait, available agents, load and service level today. The cost " +
+		description: "Returns each team's waiting customers, longest wait, available agents, load and service level today. The cost " +
 			"does not depend on the number of open conversations, so a wallboard can poll it. " + reportText,
-		parameters: reportParameters,
-		call:       "/v1/reports/overview",
+		parameters:  reportParameters,
+		examplePath: "/v1/reports/overview",
 	}},
 }
 
@@ -41,7 +41,7 @@ const reportText = "The report covers only what the caller can see. For CSV, sen
 
 var reportQuery = []string{"from", "to", "team", "inbox", "zone", "format"}
 
-var reportParameters = map[string]parameter{
+var reportParameters = map[string]parameterDoc{
 	"from":  {"Start of the period, as a timestamp, a date (from its beginning) or an age (`30s`, `5m`, `2h`, `7d`). Defaults to the oldest retained event.", dayOrTimeSchema},
 	"to":    {"End of the period, as a timestamp (exclusive), a date (inclusive) or an age. Defaults to now.", dayOrTimeSchema},
 	"team":  {"Only conversations routed to one of these teams (comma-separated).", idsSchema},
@@ -50,8 +50,8 @@ var reportParameters = map[string]parameter{
 		"schedules if they all share one, and otherwise to UTC.", textSchema},
 	"hours":          {"Which time counts in durations: `always` (the default), `inbox` for each inbox's office hours, or the id of a schedule.", textSchema},
 	"within_seconds": {"Also counts the waits that took at most this long, as `within`.", `{"type":"integer","minimum":1,"maximum":2592000}`},
-	"compare":        {"`previous` adds the figures of the period before. It requires `from`.", oneOf([]string{comparePrevious})},
-	"format":         {"`csv` returns a table for spreadsheets, starting with a byte order mark.", oneOf(reportFormats)},
+	"compare":        {"`previous` adds the figures of the period before. It requires `from`.", enumSchema([]string{comparePrevious})},
+	"format":         {"`csv` returns a table for spreadsheets, starting with a byte order mark.", enumSchema(reportFormats)},
 }
 
 var reportFormats = []string{"json", "csv"}
@@ -60,15 +60,15 @@ const dayOrTimeSchema = `{"type":"string","pattern":"^([0-9]{1,10}[smhd]|[0-9]{4
 
 // A reportPeriod is the period that a report covers.
 type reportPeriod struct {
-	From      moment `json:"from"`       // The requested start; null for the oldest retained event.
-	To        moment `json:"to"`         // The requested end; null for now.
-	Zone      string `json:"zone"`       // The time zone for days and hours.
-	KeptSince moment `json:"kept_since"` // The time from which the event history is complete; null if nothing has expired.
-	Truncated bool   `json:"truncated"`  // Whether the period starts before `kept_since`, so that data is missing.
+	From      timestamp `json:"from"`       // The requested start; null for the oldest retained event.
+	To        timestamp `json:"to"`         // The requested end; null for now.
+	Zone      string    `json:"zone"`       // The time zone for days and hours.
+	KeptSince timestamp `json:"kept_since"` // The time from which the event history is complete; null if nothing has expired.
+	Truncated bool      `json:"truncated"`  // Whether the period starts before `kept_since`, so that data is missing.
 }
 
-// An askedReport is a parsed report request and the state to compute it from.
-type askedReport struct {
+// An reportRequest is a parsed report request and the state to compute it from.
+type reportRequest struct {
 	view  *store.State
 	about report.Period
 	zone  *time.Location
@@ -77,25 +77,25 @@ type askedReport struct {
 	nowMs int64
 }
 
-// reportOf parses a report request, and limits it to what the caller may see.
-func reportOf(a *api, c *call) (r askedReport, err error) {
+// parseReportRequest parses a report request, and limits it to what the caller may see.
+func parseReportRequest(a *api, c *request) (r reportRequest, err error) {
 	if format, given := c.query["format"]; given && !slices.Contains(reportFormats, format) {
-		return r, invalid(inQuery("format", "unknown_value", fmt.Sprintf("%q is not one of %s", clip(format), strings.Join(reportFormats, ", "))))
+		return r, validationProblem(queryError("format", "unknown_value", fmt.Sprintf("%q is not one of %s", truncateInput(format), strings.Join(reportFormats, ", "))))
 	}
-	asked := map[string]string{}
+	requested := map[string]string{}
 	for _, name := range []string{filter.Team, filter.Inbox} {
 		if text, given := c.query[name]; given {
-			asked[name] = text
+			requested[name] = text
 		}
 	}
-	f, err := filter.Of(asked)
+	f, err := filter.Of(requested)
 	if err != nil {
-		return r, badFilter(err)
+		return r, invalidFilterError(err)
 	}
-	if r.view, err = a.view(c); err != nil {
+	if r.view, err = a.readState(c); err != nil {
 		return r, err
 	}
-	where, err := c.where(r.view, conversationList{filters: []filter.Filter{f}})
+	where, err := c.resolveFilters(r.view, conversationList{filters: []filter.Filter{f}})
 	if err != nil {
 		return r, err
 	}
@@ -106,11 +106,11 @@ func reportOf(a *api, c *call) (r askedReport, err error) {
 	if r.zone, err = reportZone(c, r.view, where); err != nil {
 		return r, err
 	}
-	return r, r.readPeriod(c)
+	return r, r.parsePeriod(c)
 }
 
-// readPeriod parses the from and to parameters.
-func (r *askedReport) readPeriod(c *call) (err error) {
+// parsePeriod parses the from and to parameters.
+func (r *reportRequest) parsePeriod(c *request) (err error) {
 	if r.about.FromMs, err = c.query.dayOrTime("from", time.UnixMilli(r.nowMs).In(r.zone), 0); err != nil {
 		return err
 	}
@@ -122,14 +122,14 @@ func (r *askedReport) readPeriod(c *call) (err error) {
 		r.about.ToMs = math.MaxInt64
 	}
 	if r.about.FromMs >= r.about.ToMs {
-		return invalid(inQuery("to", "out_of_range", "must be later than from"))
+		return validationProblem(queryError("to", "out_of_range", "must be later than from"))
 	}
 	return nil
 }
 
-func (r askedReport) periodOf(fromMs, toMs int64) reportPeriod {
+func (r reportRequest) periodOf(fromMs, toMs int64) reportPeriod {
 	kept := report.KeptSince(r.view)
-	return reportPeriod{momentOf(max(fromMs, 0)), momentOf(toMs), r.zone.String(), momentOf(kept), kept > 0 && fromMs < kept}
+	return reportPeriod{formatTimestamp(max(fromMs, 0)), formatTimestamp(toMs), r.zone.String(), formatTimestamp(kept), kept > 0 && fromMs < kept}
 }
 
 // A virtualClock is a Cluster that does not run on the system's time.
@@ -145,11 +145,11 @@ func currentMs(cluster Cluster, v *store.State) int64 {
 }
 
 // reportZone returns the requested time zone, or else the default.
-func reportZone(c *call, v *store.State, where store.Where) (*time.Location, error) {
+func reportZone(c *request, v *store.State, where store.Where) (*time.Location, error) {
 	if name, given := c.query["zone"]; given {
 		zone, err := hours.Load(name)
 		if err != nil {
-			return nil, invalid(inQuery("zone", "unknown_zone", err.Error()))
+			return nil, validationProblem(queryError("zone", "unknown_zone", err.Error()))
 		}
 		return zone, nil
 	}
@@ -181,7 +181,7 @@ func defaultZone(v *store.State, where store.Where) *time.Location {
 
 // dayOrTime returns a parameter in Unix milliseconds, or 0 if it is absent. A date means its
 // midnight in the zone of now, plus later days. An age is counted back from now.
-func (q query) dayOrTime(name string, now time.Time, later int) (int64, error) {
+func (q queryParams) dayOrTime(name string, now time.Time, later int) (int64, error) {
 	text, given := q[name]
 	if !given {
 		return 0, nil
@@ -191,7 +191,7 @@ func (q query) dayOrTime(name string, now time.Time, later int) (int64, error) {
 	}
 	at, err := filter.Time(text, now)
 	if err != nil {
-		return 0, invalid(inQuery(name, "format", fmt.Sprintf("%q is not a date (2026-11-21), a timestamp (2026-11-21T09:00:00Z) or an age (2h, 7d)", clip(text))))
+		return 0, validationProblem(queryError(name, "format", fmt.Sprintf("%q is not a date (2026-11-21), a timestamp (2026-11-21T09:00:00Z) or an age (2h, 7d)", truncateInput(text))))
 	}
 	return max(at.UnixMilli(), 1), nil
 }
@@ -199,18 +199,18 @@ func (q query) dayOrTime(name string, now time.Time, later int) (int64, error) {
 // A tabular response can also be rendered as CSV.
 type tabular interface{ table() report.Table }
 
-// showReport responds with a report, as JSON or CSV.
-func showReport(c *call, v *store.State, name string, view tabular) (answer, error) {
-	asked, given := c.query["format"]
-	if given && asked != "csv" || !given && !strings.Contains(c.request.Header.Get("Accept"), contentCSV) {
-		return show(v, view)
+// reportResponse responds with a report, as JSON or CSV.
+func reportResponse(c *request, v *store.State, name string, view tabular) (response, error) {
+	requested, given := c.query["format"]
+	if given && requested != "csv" || !given && !strings.Contains(c.httpRequest.Header.Get("Accept"), contentTypeCSV) {
+		return okResponse(v, view)
 	}
 	text := view.table().CSV()
 	if given {
 		text = "\ufeff" + text // the byte order mark tells spreadsheets that it is UTF-8
 	}
-	return answer{status: http.StatusOK, index: v.Index, body: document{contentCSV + "; charset=utf-8", text},
+	return response{status: http.StatusOK, index: v.Index, body: rawBody{contentTypeCSV + "; charset=utf-8", text},
 		header: http.Header{"Content-Disposition": {`attachment; filename="` + name + `.csv"`}}}, nil
 }
 
-const contentCSV = "text/csv"
+const contentTypeCSV = "text/csv"

@@ -11,8 +11,8 @@ import (
 
 // An overviewReport is the current state of every team.
 type overviewReport struct {
-	Now   moment         `json:"now"`   // The time of the figures.
-	Today moment         `json:"today"` // When the day began, from which service levels are counted.
+	Now   timestamp      `json:"now"`   // The time of the figures.
+	Today timestamp      `json:"today"` // When the day began, from which service levels are counted.
 	Zone  string         `json:"zone"`  // The time zone of the day.
 	All   liveFigures    `json:"all"`
 	Teams []teamOverview `json:"teams"` // Teams in trouble first, then by longest wait and name.
@@ -22,15 +22,15 @@ type overviewReport struct {
 type liveFigures struct {
 	// The number of open conversations and leads that need an assignee: queued, offered, held or
 	// left to be claimed.
-	Waiting     int         `json:"waiting"`
-	OldestSince moment      `json:"oldest_since"`         // When the oldest of them began to wait; null if there is none.
-	LongestWait int64       `json:"longest_wait_seconds"` // How long it has waited; 0 if there is none.
-	Due         int         `json:"due"`                  // The number of unanswered conversations whose deadline has not passed.
-	Overdue     int         `json:"overdue"`              // The number still unanswered after their deadline.
-	Members     int         `json:"members"`              // The number of agents.
-	Available   int         `json:"available"`            // The number of agents whose status is `available`.
-	Open        int         `json:"open"`                 // The number of open conversations that count towards an agent's load.
-	Level       levelFigure `json:"service_level"`
+	Waiting     int               `json:"waiting"`
+	OldestSince timestamp         `json:"oldest_since"`         // When the oldest of them began to wait; null if there is none.
+	LongestWait int64             `json:"longest_wait_seconds"` // How long it has waited; 0 if there is none.
+	Due         int               `json:"due"`                  // The number of unanswered conversations whose deadline has not passed.
+	Overdue     int               `json:"overdue"`              // The number still unanswered after their deadline.
+	Members     int               `json:"members"`              // The number of agents.
+	Available   int               `json:"available"`            // The number of agents whose status is `available`.
+	Open        int               `json:"open"`                 // The number of open conversations that count towards an agent's load.
+	Level       serviceLevelStats `json:"service_level"`
 }
 
 // A teamOverview is the current state of one team.
@@ -48,24 +48,24 @@ type teamOverview struct {
 	Trouble []string `json:"trouble"`
 }
 
-func getOverviewReport(a *api, c *call) (answer, error) {
-	r, err := reportOf(a, c)
+func getOverviewReport(a *api, c *request) (response, error) {
+	r, err := parseReportRequest(a, c)
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
-	view, _ := overviewOf(a, r)
-	return showReport(c, r.view, "overview", view)
+	view, _ := computeOverview(a, r)
+	return reportResponse(c, r.view, "overview", view)
 }
 
-// overviewOf computes the overview for the report and the metrics. It also returns today's service
+// computeOverview computes the overview for the report and the metrics. It also returns today's service
 // level of each inbox.
-func overviewOf(a *api, r askedReport) (overviewReport, map[store.InboxHandle]report.Level) {
+func computeOverview(a *api, r reportRequest) (overviewReport, map[store.InboxHandle]report.Level) {
 	year, month, day := time.UnixMilli(r.nowMs).In(r.zone).Date()
 	r.about.FromMs, r.about.ToMs = time.Date(year, month, day, 0, 0, 0, 0, r.zone).UnixMilli(), math.MaxInt64
 	o := a.ledger.Overview(r.view, r.teams, r.about, r.nowMs)
-	view := overviewReport{momentOf(r.nowMs), momentOf(r.about.FromMs), r.zone.String(), viewLive(o.All, r.nowMs), []teamOverview{}}
+	view := overviewReport{formatTimestamp(r.nowMs), formatTimestamp(r.about.FromMs), r.zone.String(), viewLiveFigures(o.All, r.nowMs), []teamOverview{}}
 	for _, t := range o.Teams {
-		row := teamOverview{Team: orNull(t.Team.ID), Name: t.Team.Name, liveFigures: viewLive(t.Live, r.nowMs), Trouble: t.Trouble}
+		row := teamOverview{Team: orNull(t.Team.ID), Name: t.Team.Name, liveFigures: viewLiveFigures(t.Live, r.nowMs), Trouble: t.Trouble}
 		if t.Capacity > 0 {
 			row.LoadPercent = new(100 * t.Used / t.Capacity)
 		}
@@ -77,8 +77,8 @@ func overviewOf(a *api, r askedReport) (overviewReport, map[store.InboxHandle]re
 	return view, o.Inboxes
 }
 
-func viewLive(l report.Live, nowMs int64) liveFigures {
-	view := liveFigures{l.Waiting, momentOf(l.SinceMs), 0, l.Due, l.Overdue, l.Members, l.Available, l.Open, viewLevel(l.Level)}
+func viewLiveFigures(l report.Live, nowMs int64) liveFigures {
+	view := liveFigures{l.Waiting, formatTimestamp(l.SinceMs), 0, l.Due, l.Overdue, l.Members, l.Available, l.Open, viewServiceLevelStats(l.Level)}
 	if l.Waiting > 0 {
 		view.LongestWait = (nowMs - l.SinceMs) / 1000
 	}
@@ -89,8 +89,8 @@ func (r overviewReport) table() report.Table {
 	t := report.Table{Columns: append([]string{"team", "name", "waiting", "longest_wait_seconds", "due", "overdue", "members", "available",
 		"open", "load_percent", "trouble"}, levelColumns...)}
 	for _, f := range r.Teams {
-		t.Rows = append(t.Rows, append([]any{orEmptyText(f.Team), f.Name, f.Waiting, f.LongestWait, f.Due, f.Overdue, f.Members, f.Available,
-			f.Open, cell(f.LoadPercent), strings.Join(f.Trouble, " ")}, f.Level.cells()...))
+		t.Rows = append(t.Rows, append([]any{stringOrEmpty(f.Team), f.Name, f.Waiting, f.LongestWait, f.Due, f.Overdue, f.Members, f.Available,
+			f.Open, csvCell(f.LoadPercent), strings.Join(f.Trouble, " ")}, f.Level.cells()...))
 	}
 	return t
 }

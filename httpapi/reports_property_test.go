@@ -28,7 +28,7 @@ func TestReportsAgreeWithTheEvents(t *testing.T) {
 	exercised := map[string]bool{}
 	for seed := range uint64(6) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
-			m, registry := newestMachine(t), prometheus.NewRegistry()
+			m, registry := newClusterAtLatestLevel(t), prometheus.NewRegistry()
 			h, err := New(Options{Cluster: m, Registry: registry})
 			if err != nil {
 				t.Fatal(err)
@@ -36,16 +36,16 @@ func TestReportsAgreeWithTheEvents(t *testing.T) {
 			random := rand.New(rand.NewPCG(seed, 36))
 			workingHours := seed >= 3
 			setUpHelpDesk(t, h, seed, workingHours)
-			roster := newRoster(t, h, m, seed)
+			roster := newTeamMutator(t, h, m, seed)
 			fromMs := int64(0)
 			for i := range 500 {
 				roster.playStep(i)
 				if playStep(h, m, random, i); i == 300 {
 					fromMs = m.nowMs / 1000 * 1000
-					do(h, "GET", "/v1/reports/waiting", "") // the ledger continues from here
+					doRequest(h, "GET", "/v1/reports/waiting", "") // the ledger continues from here
 				}
 			}
-			m.pass(time.Second)
+			m.advanceTime(time.Second)
 			reportHours := []string{"always", "inbox", "office", "office", "always", "inbox"}[seed]
 			compareWithRecount(t, h, m, fromMs, recountHours{reportHours, workingHours}, exercised)
 			roster.compareTurns(0, exercised)
@@ -65,7 +65,7 @@ func TestReportsAgreeWithTheEvents(t *testing.T) {
 
 func setUpHelpDesk(t *testing.T, h http.Handler, seed uint64, workingHours bool) {
 	t.Helper()
-	setUp(t, h)
+	setUpTeamAndInbox(t, h)
 	level := func(inbox store.InboxID) string {
 		target := targetOf(inbox)
 		if !workingHours {
@@ -93,14 +93,14 @@ func setUpHelpDesk(t *testing.T, h http.Handler, seed uint64, workingHours bool)
 		{"PUT", "/v1/rules/w", `{"name":"W","on":{"on":"conversation_opened","inbox":"ruled"},"steps":[{"assign":{"team":"u","strategy":"weighted"}}]}`},
 		{"POST", "/v1/rules/w/publish", `{}`},
 	} {
-		if r := do(h, step[0], step[1], step[2]); r.status > http.StatusCreated {
+		if r := doRequest(h, step[0], step[1], step[2]); r.status > http.StatusCreated {
 			t.Fatalf("%v: %s", step, r.body)
 		}
 	}
 }
 
 // playStep sends one random request, which may be rejected, and lets time pass.
-func playStep(h http.Handler, m *machine, random *rand.Rand, i int) {
+func playStep(h http.Handler, m *fakeCluster, random *rand.Rand, i int) {
 	one := func(words ...string) string { return words[random.IntN(len(words))] }
 	agent, inbox := one("a", "b", "c"), one("i", "i", "chat", "web", "m", "ruled")
 	recent := "/v1/conversations/none"
@@ -110,56 +110,56 @@ func playStep(h http.Handler, m *machine, random *rand.Rand, i int) {
 	as := []string{actorHeader, "agent:" + agent}
 	switch n := random.IntN(100); {
 	case n < 14:
-		do(h, "POST", "/v1/inboxes/"+inbox+"/messages", fmt.Sprintf(`{"id":"M%d","from":{"address":"+1555%04d"}}`, i, random.IntN(30)))
+		doRequest(h, "POST", "/v1/inboxes/"+inbox+"/messages", fmt.Sprintf(`{"id":"M%d","from":{"address":"+1555%04d"}}`, i, random.IntN(30)))
 	case n < 17:
-		do(h, "POST", "/v1/conversations", fmt.Sprintf(`{"inbox":%q,"from":{"address":"+1666%04d"},"direction":%q}`, inbox, i, one("inbound", "outbound")))
+		doRequest(h, "POST", "/v1/conversations", fmt.Sprintf(`{"inbox":%q,"from":{"address":"+1666%04d"},"direction":%q}`, inbox, i, one("inbound", "outbound")))
 	case n < 19:
-		do(h, "PUT", fmt.Sprint("/v1/contacts/lead", i), `{"name":"Lead"}`)
-		do(h, "POST", fmt.Sprint("/v1/contacts/lead", i, "/assign"), `{"team":"`+one("t", "u")+`"}`)
+		doRequest(h, "PUT", fmt.Sprint("/v1/contacts/lead", i), `{"name":"Lead"}`)
+		doRequest(h, "POST", fmt.Sprint("/v1/contacts/lead", i, "/assign"), `{"team":"`+one("t", "u")+`"}`)
 	case n < 34:
-		do(h, "POST", recent+"/messages", fmt.Sprintf(`{"id":"M%d","automatic":%t}`, i, n == 33))
+		doRequest(h, "POST", recent+"/messages", fmt.Sprintf(`{"id":"M%d","automatic":%t}`, i, n == 33))
 	case n < 54:
-		do(h, "POST", recent+"/messages", fmt.Sprintf(`{"id":"M%d","direction":"outbound","automatic":%t}`, i, n == 53), actorHeader, "agent:"+one(agent, agent, agent, "bot"))
+		doRequest(h, "POST", recent+"/messages", fmt.Sprintf(`{"id":"M%d","direction":"outbound","automatic":%t}`, i, n == 53), actorHeader, "agent:"+one(agent, agent, agent, "bot"))
 	case n < 58:
 		if row, _ := m.state.Conversations.ByID(store.ConversationID(strings.TrimPrefix(recent, "/v1/conversations/"))); row.Status != store.StatusClosed {
-			do(h, "POST", recent+"/messages", fmt.Sprintf(`{"id":"M%d","direction":"outbound"}`, i))
+			doRequest(h, "POST", recent+"/messages", fmt.Sprintf(`{"id":"M%d","direction":"outbound"}`, i))
 		}
 	case n < 61: // the customer leaves
-		do(h, "POST", recent+"/close", "")
+		doRequest(h, "POST", recent+"/close", "")
 	case n < 80:
-		do(h, "POST", recent+"/"+one("close", "close", "close", "reopen", "requeue", "handoff", "claim"), "", as...)
+		doRequest(h, "POST", recent+"/"+one("close", "close", "close", "reopen", "requeue", "handoff", "claim"), "", as...)
 	case n < 83:
-		do(h, "PUT", recent+"/assignee", `{"agent":"`+agent+`"}`)
+		doRequest(h, "PUT", recent+"/assignee", `{"agent":"`+agent+`"}`)
 	case n < 86:
-		do(h, "PUT", recent+"/team", `{"team":"`+one("t", "u")+`"}`)
+		doRequest(h, "PUT", recent+"/team", `{"team":"`+one("t", "u")+`"}`)
 	case n < 88:
-		do(h, "POST", recent+"/snooze", `{"until":"`+m.Now().Add(3*time.Minute).Format(time.RFC3339)+`"}`)
+		doRequest(h, "POST", recent+"/snooze", `{"until":"`+m.Now().Add(3*time.Minute).Format(time.RFC3339)+`"}`)
 	case n < 94:
-		do(h, "PUT", "/v1/agents/"+agent+"/presence", `{"status":"`+one("available", "available", "away")+`"}`)
+		doRequest(h, "PUT", "/v1/agents/"+agent+"/presence", `{"status":"`+one("available", "available", "away")+`"}`)
 	default:
 		for offer := range m.state.Offers.All() {
 			if current, open := m.state.Offers.OpenOf(offer.Conversation); open && current.Handle == offer.Handle {
-				do(h, "POST", fmt.Sprint("/v1/offers/", viewOffer(m.state, offer).ID, "/accept"), "")
+				doRequest(h, "POST", fmt.Sprint("/v1/offers/", viewOffer(m.state, offer).ID, "/accept"), "")
 			}
 		}
 	}
-	if m.pass(time.Duration(random.IntN(12_000)) * time.Millisecond); i%120 == 60 {
-		m.pass(5 * time.Hour)
+	if m.advanceTime(time.Duration(random.IntN(12_000)) * time.Millisecond); i%120 == 60 {
+		m.advanceTime(5 * time.Hour)
 	}
 }
 
-func compareWithRecount(t *testing.T, h http.Handler, m *machine, fromMs int64, counted recountHours, exercised map[string]bool) {
+func compareWithRecount(t *testing.T, h http.Handler, m *fakeCluster, fromMs int64, counted recountHours, exercised map[string]bool) {
 	t.Helper()
 	zone, _ := hours.Load("Asia/Kolkata")
 	path := fmt.Sprintf("/v1/reports/waiting?zone=Asia/Kolkata&within_seconds=%d&compare=previous&hours=%s&from=%s",
 		recountWithinMs/1000, counted.report, time.UnixMilli(fromMs).UTC().Format(time.RFC3339))
-	current := reported[map[string]any](t, h, path)
-	table, err := csv.NewReader(strings.NewReader(do(h, "GET", path, "", "Accept", contentCSV).body)).ReadAll()
+	current := getReport[map[string]any](t, h, path)
+	table, err := csv.NewReader(strings.NewReader(doRequest(h, "GET", path, "", "Accept", contentTypeCSV).body)).ReadAll()
 	if err != nil {
 		t.Fatal(err)
 	}
 	for period, bounds := range map[string][2]int64{"current": {fromMs, m.nowMs + 1}, "previous": {2*fromMs - m.nowMs - 1, fromMs}} {
-		r := recount{s: m.state, fromMs: bounds[0], toMs: bounds[1], nowMs: m.nowMs, zone: zone, hours: counted,
+		r := reportRecount{s: m.state, fromMs: bounds[0], toMs: bounds[1], nowMs: m.nowMs, zone: zone, hours: counted,
 			counts: map[string]int{}, waits: map[string][]int64{}, targets: map[string][]int{}, outcomes: map[string]int{}}
 		r.all()
 		want, shown := r.figures(), current
@@ -170,9 +170,9 @@ func compareWithRecount(t *testing.T, h http.Handler, m *machine, fromMs int64, 
 		for name := range want {
 			exercised[name] = true
 		}
-		sameFigures(t, period+" JSON, hours "+counted.report, figuresOfJSON(shown), want)
+		assertSameFigures(t, period+" JSON, hours "+counted.report, figuresOfJSON(shown), want)
 		maps.DeleteFunc(want, func(name string, _ float64) bool { return strings.HasSuffix(name, "/ongoing") }) // columns with other names
-		sameFigures(t, period+" CSV, hours "+counted.report, figuresOfCSV(table, period), want)
+		assertSameFigures(t, period+" CSV, hours "+counted.report, figuresOfCSV(table, period), want)
 		for outcome, n := range r.outcomes {
 			if n != 0 {
 				t.Errorf("conversation %s: %d more expected than emitted", outcome, n)
@@ -181,7 +181,7 @@ func compareWithRecount(t *testing.T, h http.Handler, m *machine, fromMs int64, 
 	}
 }
 
-func sameFigures(t *testing.T, what string, got, want map[string]float64) {
+func assertSameFigures(t *testing.T, what string, got, want map[string]float64) {
 	t.Helper()
 	names := store.OneOf(slices.Concat(slices.Collect(maps.Keys(got)), slices.Collect(maps.Keys(want)))...)
 	for _, name := range names {
@@ -247,11 +247,11 @@ func figuresOfCSV(table [][]string, period string) map[string]float64 {
 
 // compareOverview compares the overview with a scan of all conversations and with today's
 // report, and the metrics with the overview.
-func compareOverview(t *testing.T, h http.Handler, m *machine, registry *prometheus.Registry) {
+func compareOverview(t *testing.T, h http.Handler, m *fakeCluster, registry *prometheus.Registry) {
 	t.Helper()
 	want := wantedStaffFigures(t, h)
 	for c := range m.state.Conversations.All() {
-		team := "team " + orEmptyText(teamName(m.state, c.Assignment.Team))
+		team := "team " + stringOrEmpty(teamName(m.state, c.Assignment.Team))
 		if c.Status == store.StatusOpen && c.Assignment.Assignee == 0 && c.Assignment.State != store.StateOutbound {
 			want[team+"/waiting"]++
 			want[team+"/longest_wait_seconds"] = max(want[team+"/longest_wait_seconds"], float64((m.nowMs-c.Assignment.SinceMs)/1000))
@@ -259,17 +259,17 @@ func compareOverview(t *testing.T, h http.Handler, m *machine, registry *prometh
 		if c.Status == store.StatusOpen && !c.Lead && (c.Assignment.Assignee != 0 || c.Assignment.Offered != 0) {
 			want[team+"/open"]++
 		}
-		if level := viewWait(m.state, &c).ServiceLevel; level != nil && level.EndedAt == (momentOf(0)) {
+		if level := viewConversationWait(m.state, &c).ServiceLevel; level != nil && level.EndedAt == (formatTimestamp(0)) {
 			want[team+map[bool]string{true: "/overdue", false: "/due"}[level.Breached]]++
 		}
 	}
-	today := figuresOfJSON(reported[map[string]any](t, h, "/v1/reports/waiting?from="+m.Now().UTC().Format(time.DateOnly)))
+	today := figuresOfJSON(getReport[map[string]any](t, h, "/v1/reports/waiting?from="+m.Now().UTC().Format(time.DateOnly)))
 	for name, n := range today {
 		if strings.HasPrefix(name, "team ") && strings.Contains(name, "/service_level/") {
 			want[name] = n
 		}
 	}
-	overview := figuresOfJSON(reported[map[string]any](t, h, "/v1/reports/overview"))
+	overview := figuresOfJSON(getReport[map[string]any](t, h, "/v1/reports/overview"))
 	families, err := registry.Gather()
 	if err != nil {
 		t.Fatal(err)
@@ -302,7 +302,7 @@ func compareOverview(t *testing.T, h http.Handler, m *machine, registry *prometh
 		want["all /"+figure] = today["all /"+figure]
 	}
 	want["all /longest_wait_seconds"] = max(want["team /longest_wait_seconds"], want["team t/longest_wait_seconds"], want["team u/longest_wait_seconds"])
-	sameFigures(t, "overview", overview, want)
+	assertSameFigures(t, "overview", overview, want)
 }
 
 // wantedStaffFigures derives the overview's figures about members from the teams' rotations and
@@ -320,8 +320,8 @@ func wantedStaffFigures(t *testing.T, h http.Handler) map[string]float64 {
 	for _, team := range []string{"t", "u"} {
 		want["team "+team+"/service_level/target_percent"] = float64(targetOf("i").percent)
 		used, slots := 0, 0
-		for _, member := range reported[rotation](t, h, "/v1/teams/"+team+"/rotation").Members {
-			available := reported[struct{ Presence struct{ Status string } }](t, h, "/v1/agents/"+member.Agent).Presence.Status == "available"
+		for _, member := range getReport[rotation](t, h, "/v1/teams/"+team+"/rotation").Members {
+			available := getReport[struct{ Presence struct{ Status string } }](t, h, "/v1/agents/"+member.Agent).Presence.Status == "available"
 			groups := []string{"team " + team, "all "}
 			if counted[member.Agent] {
 				groups = groups[:1]

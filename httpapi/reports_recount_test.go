@@ -12,9 +12,9 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// A recount derives the waiting time report from the definitions in reports.md. It shares no
+// A reportRecount derives the waiting time report from the definitions in reports.md. It shares no
 // code with the ledger: it reads whole records, one conversation at a time, and searches them.
-type recount struct {
+type reportRecount struct {
 	s            *store.State
 	fromMs, toMs int64
 	nowMs        int64
@@ -39,18 +39,18 @@ type stateAfter struct {
 
 const recountWithinMs = 90_000
 
-// A deskTarget is a service level target, and its hours in the seeds that use working hours.
-type deskTarget struct {
+// A recountTarget is a service level target, and its hours in the seeds that use working hours.
+type recountTarget struct {
 	percent  int
 	withinMs int64
 	hours    string
 }
 
-func targetOf(inbox store.InboxID) deskTarget {
+func targetOf(inbox store.InboxID) recountTarget {
 	if inbox == "chat" {
-		return deskTarget{90, 45_000, "inbox"}
+		return recountTarget{90, 45_000, "inbox"}
 	}
-	return deskTarget{80, 120_000, "office"}
+	return recountTarget{80, 120_000, "office"}
 }
 
 // recountHours says which time counts in the report's durations, and whether the targets use
@@ -68,7 +68,7 @@ var deskSchedules = map[string][][2]string{
 }
 
 // elapsedMs returns the time between fromMs and toMs that counts for the current request.
-func (r *recount) elapsedMs(hours string, fromMs, toMs int64) (ms int64) {
+func (r *reportRecount) elapsedMs(hours string, fromMs, toMs int64) (ms int64) {
 	if hours == "inbox" && r.inbox == "chat" {
 		hours = "late"
 	}
@@ -88,7 +88,7 @@ func (r *recount) elapsedMs(hours string, fromMs, toMs int64) (ms int64) {
 	return ms
 }
 
-func (r *recount) all() {
+func (r *reportRecount) all() {
 	histories := map[store.ConversationHandle][]store.Record{}
 	for rec := range r.s.Records.From(store.RecordID{}) {
 		if isOutcome(rec) {
@@ -118,7 +118,7 @@ func fromCustomer(rec store.Record) bool {
 }
 
 // requests splits a conversation's history where a customer comes with a request.
-func (r *recount) requests(history []store.Record) (list [][]stateAfter) {
+func (r *reportRecount) requests(history []store.Record) (list [][]stateAfter) {
 	var at stateAfter
 	for i, rec := range history {
 		if isOutcome(rec) {
@@ -158,7 +158,7 @@ func (r *recount) requests(history []store.Record) (list [][]stateAfter) {
 }
 
 // replier returns the person who replied in a step.
-func (r *recount) replier(at stateAfter) (store.AgentHandle, bool) {
+func (r *reportRecount) replier(at stateAfter) (store.AgentHandle, bool) {
 	if at.Event != store.MessageSent || at.Automatic {
 		return 0, false
 	}
@@ -171,8 +171,8 @@ func (r *recount) replier(at stateAfter) (store.AgentHandle, bool) {
 
 func (at stateAfter) active() bool { return !at.pending && !at.closed }
 
-// restart returns when the customer last began to wait for a person.
-func restart(steps []stateAfter) int64 {
+// waitRestartMs returns when the customer last began to wait for a person.
+func waitRestartMs(steps []stateAfter) int64 {
 	for i := len(steps) - 1; i > 0; i-- {
 		if steps[i].active() && !steps[i-1].active() || !steps[i].closed && steps[i-1].closed {
 			return steps[i].TimeMs
@@ -181,7 +181,7 @@ func restart(steps []stateAfter) int64 {
 	return steps[0].TimeMs
 }
 
-func (r *recount) request(steps []stateAfter) {
+func (r *reportRecount) request(steps []stateAfter) {
 	first, last := steps[0], steps[len(steps)-1]
 	r.inbox = r.s.Inboxes.IDOf(first.Inbox)
 	assigned := slices.IndexFunc(steps, func(at stateAfter) bool { return at.person != 0 })
@@ -218,13 +218,13 @@ func (r *recount) request(steps []stateAfter) {
 		r.count(r.groups(first.TimeMs, first.Inbox, last.Team), "waiting")
 		r.waited(steps, last.personMs, 0)
 	case assigned >= 0:
-		r.waited(steps, restart(steps[:assigned+1]), steps[assigned].TimeMs)
+		r.waited(steps, waitRestartMs(steps[:assigned+1]), steps[assigned].TimeMs)
 	default:
 		r.count(groups, "unassigned")
 	}
 	r.firstReply(steps, answered, groups)
 	if abandoned {
-		r.wait(groups, "abandoned", restart(steps), closed.TimeMs)
+		r.wait(groups, "abandoned", waitRestartMs(steps), closed.TimeMs)
 	} else if last.closed && first.Inbox != 0 {
 		start := steps[slices.IndexFunc(steps, func(at stateAfter) bool { return !at.pending })].TimeMs
 		r.wait(append(groups, r.agent(first.TimeMs, last.person)...), "resolution", start, closed.TimeMs)
@@ -233,7 +233,7 @@ func (r *recount) request(steps []stateAfter) {
 
 // timeByTeam adds up the time from fromMs to toMs by the team that had the request, and returns the
 // teams in the order in which they last had it.
-func (r *recount) timeByTeam(steps []stateAfter, hours string, fromMs, toMs int64) (spentMs map[store.TeamHandle]int64, order []store.TeamHandle) {
+func (r *reportRecount) timeByTeam(steps []stateAfter, hours string, fromMs, toMs int64) (spentMs map[store.TeamHandle]int64, order []store.TeamHandle) {
 	spentMs = map[store.TeamHandle]int64{}
 	for i, at := range steps {
 		untilMs := int64(math.MaxInt64)
@@ -249,10 +249,10 @@ func (r *recount) timeByTeam(steps []stateAfter, hours string, fromMs, toMs int6
 }
 
 // teamOf returns the team in which the customer waited longest.
-func (r *recount) teamOf(steps []stateAfter, answered int, closed stateAfter) (team store.TeamHandle) {
-	fromMs, toMs := restart(steps), r.nowMs
+func (r *reportRecount) teamOf(steps []stateAfter, answered int, closed stateAfter) (team store.TeamHandle) {
+	fromMs, toMs := waitRestartMs(steps), r.nowMs
 	if answered >= 0 {
-		if fromMs, toMs = restart(steps[:answered+1]), steps[answered].TimeMs; steps[answered].pending {
+		if fromMs, toMs = waitRestartMs(steps[:answered+1]), steps[answered].TimeMs; steps[answered].pending {
 			fromMs = toMs
 		}
 	} else if closed.closed {
@@ -271,7 +271,7 @@ func (r *recount) teamOf(steps []stateAfter, answered int, closed stateAfter) (t
 }
 
 // waited adds a wait for an assignee: in parts for the teams, and whole for the other groups.
-func (r *recount) waited(steps []stateAfter, fromMs, toMs int64) {
+func (r *reportRecount) waited(steps []stateAfter, fromMs, toMs int64) {
 	first, last := steps[0], steps[len(steps)-1]
 	spentMs, _ := r.timeByTeam(steps, r.hours.report, fromMs, cmp.Or(toMs, r.nowMs))
 	ofTeam := func(group string) bool { return strings.HasPrefix(group, "team ") }
@@ -283,7 +283,7 @@ func (r *recount) waited(steps []stateAfter, fromMs, toMs int64) {
 }
 
 // serviceLevel counts a request's outcomes for its groups. Every request at the desk has a target.
-func (r *recount) serviceLevel(steps []stateAfter, groups []string, abandoned bool) {
+func (r *reportRecount) serviceLevel(steps []stateAfter, groups []string, abandoned bool) {
 	count := func(groups []string, outcome string) {
 		r.count(groups, "service_level/"+outcome)
 		for _, group := range groups {
@@ -302,7 +302,7 @@ func (r *recount) serviceLevel(steps []stateAfter, groups []string, abandoned bo
 }
 
 // wasClosed reports whether the conversation was closed before a reopening, and had had a request.
-func (r *recount) wasClosed(rec store.Record) bool {
+func (r *reportRecount) wasClosed(rec store.Record) bool {
 	for at := rec.Previous; at != 0; at = rec.Previous {
 		if rec, _ = r.s.Records.At(at); fromCustomer(rec) || rec.Event == store.ConversationOpened && rec.Routing.State != store.StateOutbound {
 			return true
@@ -311,7 +311,7 @@ func (r *recount) wasClosed(rec store.Record) bool {
 	return false
 }
 
-func (r *recount) firstReply(steps []stateAfter, answered int, groups []string) {
+func (r *reportRecount) firstReply(steps []stateAfter, answered int, groups []string) {
 	cameMs, last := steps[0].TimeMs, steps[len(steps)-1]
 	owner, figures := last.person, []string{"first_reply"}
 	if steps[0].Inbox == 0 {
@@ -319,7 +319,7 @@ func (r *recount) firstReply(steps []stateAfter, answered int, groups []string) 
 	}
 	switch {
 	case answered >= 0:
-		at, start := steps[answered], restart(steps[:answered+1])
+		at, start := steps[answered], waitRestartMs(steps[:answered+1])
 		if at.pending {
 			start = at.TimeMs
 		}
@@ -333,13 +333,13 @@ func (r *recount) firstReply(steps []stateAfter, answered int, groups []string) 
 	default:
 		r.count(groups, "unanswered")
 		for _, figure := range figures {
-			r.reply(groups, figure, cameMs, restart(steps), last, last.person, 0)
+			r.reply(groups, figure, cameMs, waitRestartMs(steps), last, last.person, 0)
 		}
 	}
 	r.count(r.agent(cameMs, owner), "came")
 }
 
-func (r *recount) laterReplies(steps []stateAfter, answered int) {
+func (r *reportRecount) laterReplies(steps []stateAfter, answered int) {
 	for i := answered + 1; answered >= 0 && i < len(steps); i++ {
 		wrote := steps[i]
 		if !fromCustomer(wrote.Record) {
@@ -360,7 +360,7 @@ func (r *recount) laterReplies(steps []stateAfter, answered int) {
 }
 
 // expectOutcome works out from the times alone whether the request met its target.
-func (r *recount) expectOutcome(steps []stateAfter, answered int) {
+func (r *reportRecount) expectOutcome(steps []stateAfter, answered int) {
 	target, startMs := targetOf(r.inbox), int64(0)
 	if !r.hours.targets {
 		target.hours = "always"
@@ -389,7 +389,7 @@ func (r *recount) expectOutcome(steps []stateAfter, answered int) {
 	}
 }
 
-func (r *recount) reply(groups []string, figure string, countedMs, fromMs int64, at stateAfter, by store.AgentHandle, toMs int64) {
+func (r *reportRecount) reply(groups []string, figure string, countedMs, fromMs int64, at stateAfter, by store.AgentHandle, toMs int64) {
 	if r.wait(groups, figure, fromMs, toMs); by == at.person {
 		fromMs = max(fromMs, at.personMs)
 	}
@@ -397,11 +397,11 @@ func (r *recount) reply(groups []string, figure string, countedMs, fromMs int64,
 }
 
 // wait adds a wait, which is ongoing if toMs is 0.
-func (r *recount) wait(groups []string, figure string, fromMs, toMs int64) {
+func (r *reportRecount) wait(groups []string, figure string, fromMs, toMs int64) {
 	r.took(groups, figure, r.elapsedMs(r.hours.report, fromMs, cmp.Or(toMs, r.nowMs)), toMs == 0)
 }
 
-func (r *recount) took(groups []string, figure string, ms int64, ongoing bool) {
+func (r *reportRecount) took(groups []string, figure string, ms int64, ongoing bool) {
 	for _, group := range groups {
 		r.waits[group+"/"+figure] = append(r.waits[group+"/"+figure], ms)
 	}
@@ -414,25 +414,25 @@ func (r *recount) took(groups []string, figure string, ms int64, ongoing bool) {
 	}
 }
 
-func (r *recount) count(groups []string, figure string) {
+func (r *reportRecount) count(groups []string, figure string) {
 	for _, group := range groups {
 		r.counts[group+"/"+figure]++
 	}
 }
 
-func (r *recount) groups(ms int64, inbox store.InboxHandle, team store.TeamHandle) []string {
+func (r *reportRecount) groups(ms int64, inbox store.InboxHandle, team store.TeamHandle) []string {
 	if ms < r.fromMs || ms >= r.toMs {
 		return nil
 	}
 	t := time.UnixMilli(ms).In(r.zone)
-	groups := []string{"all ", "team " + orEmptyText(teamName(r.s, team)), "day " + t.Format(time.DateOnly), "hour " + strings.ToLower(t.Format("Mon 15"))}
+	groups := []string{"all ", "team " + stringOrEmpty(teamName(r.s, team)), "day " + t.Format(time.DateOnly), "hour " + strings.ToLower(t.Format("Mon 15"))}
 	if inbox != 0 {
 		groups = append(groups, "inbox "+*inboxName(r.s, inbox))
 	}
 	return groups
 }
 
-func (r *recount) agent(ms int64, agent store.AgentHandle) []string {
+func (r *reportRecount) agent(ms int64, agent store.AgentHandle) []string {
 	if agent == 0 || ms < r.fromMs || ms >= r.toMs {
 		return nil
 	}
@@ -440,7 +440,7 @@ func (r *recount) agent(ms int64, agent store.AgentHandle) []string {
 }
 
 // figures returns every figure that is not zero.
-func (r *recount) figures() map[string]float64 {
+func (r *reportRecount) figures() map[string]float64 {
 	all := map[string]float64{}
 	for name, n := range r.counts {
 		all[name] = float64(n)

@@ -10,29 +10,29 @@ import (
 	"time"
 )
 
-// reported asks for a report.
-func reported[V any](t *testing.T, h http.Handler, path string, headers ...string) (view V) {
+// getReport asks for a report.
+func getReport[V any](t *testing.T, h http.Handler, path string, headers ...string) (view V) {
 	t.Helper()
-	r := do(h, "GET", path, "", headers...)
+	r := doRequest(h, "GET", path, "", headers...)
 	if err := json.Unmarshal([]byte(r.body), &view); err != nil || r.status != http.StatusOK {
 		t.Fatal(path, r.status, r.body, err)
 	}
 	return view
 }
 
-// A shownWaiting is what a client reads.
-type shownWaiting struct {
+// A waitingReportJSON is what a client reads.
+type waitingReportJSON struct {
 	From, To   time.Time
 	All        waitingFigures
 	Hours      []hourWaiting
 	WaitingNow []struct{ Conversation string } `json:"waiting_now"`
 }
 
-// write has customers write, each a conversation of her own.
-func write(t *testing.T, h http.Handler, inbox string, from, to int) {
+// sendCustomerMessages has customers write, each a conversation of her own.
+func sendCustomerMessages(t *testing.T, h http.Handler, inbox string, from, to int) {
 	t.Helper()
 	for i := from; i < to; i++ {
-		if r := do(h, "POST", "/v1/inboxes/"+inbox+"/messages", fmt.Sprintf(`{"id":"M%d","from":{"address":"+1555%04d"}}`, i, i)); r.status != http.StatusCreated {
+		if r := doRequest(h, "POST", "/v1/inboxes/"+inbox+"/messages", fmt.Sprintf(`{"id":"M%d","from":{"address":"+1555%04d"}}`, i, i)); r.status != http.StatusCreated {
 			t.Fatal(r.status, r.body)
 		}
 	}
@@ -41,13 +41,13 @@ func write(t *testing.T, h http.Handler, inbox string, from, to int) {
 // TestTurnsAddUp: the fair shares are all turns, and each difference is what was taken over
 // less what was lost, by the reasons for it.
 func TestTurnsAddUp(t *testing.T) {
-	h := newHandler(t, newMachine(t))
-	setUp(t, h)
-	do(h, "PUT", "/v1/agents/c", `{"name":"C"}`)
-	do(h, "PUT", "/v1/agents/c/presence", `{"status":"in_break"}`)
-	do(h, "PUT", "/v1/teams/t/members/c", ``)
-	write(t, h, "i", 0, 30)
-	got := reported[turnsReport](t, h, "/v1/reports/turns?team=t")
+	h := newHandler(t, newFakeCluster(t))
+	setUpTeamAndInbox(t, h)
+	doRequest(h, "PUT", "/v1/agents/c", `{"name":"C"}`)
+	doRequest(h, "PUT", "/v1/agents/c/presence", `{"status":"in_break"}`)
+	doRequest(h, "PUT", "/v1/teams/t/members/c", ``)
+	sendCustomerMessages(t, h, "i", 0, 30)
+	got := getReport[turnsReport](t, h, "/v1/reports/turns?team=t")
 	fair := 0.0
 	for _, agent := range got.Agents {
 		lost := 0.0
@@ -70,26 +70,26 @@ func TestTurnsAddUp(t *testing.T) {
 
 	// From now on she is no member: nothing is due to her any more. A turn that is given back
 	// was none.
-	do(h, "DELETE", "/v1/teams/t/members/c", "")
-	write(t, h, "i", 30, 40)
-	newest := reported[struct{ Items []struct{ ID string } }](t, h, "/v1/decisions?sort=-id&limit=1").Items[0].ID
-	if r := do(h, "POST", "/v1/decisions/"+newest+"/refund", `{"reason":"spam"}`); r.status != http.StatusOK {
+	doRequest(h, "DELETE", "/v1/teams/t/members/c", "")
+	sendCustomerMessages(t, h, "i", 30, 40)
+	newest := getReport[struct{ Items []struct{ ID string } }](t, h, "/v1/decisions?sort=-id&limit=1").Items[0].ID
+	if r := doRequest(h, "POST", "/v1/decisions/"+newest+"/refund", `{"reason":"spam"}`); r.status != http.StatusOK {
 		t.Fatal(r.status, r.body)
 	}
-	got = reported[turnsReport](t, h, "/v1/reports/turns")
+	got = getReport[turnsReport](t, h, "/v1/reports/turns")
 	if c := got.Agents[2]; got.Turns != 39 || c.FairShare != 10 {
 		t.Errorf("later: %+v", got)
 	}
 }
 
-// TestWeighedTurns: a fair share goes by the weights of those who were there.
-func TestWeighedTurns(t *testing.T) {
-	h := newHandler(t, newMachine(t))
-	setUp(t, h)
-	do(h, "PATCH", "/v1/teams/t", `{"members":[{"agent":"a","weight":3},{"agent":"b"}],"rotation":{"strategy":"weighted"}}`)
-	write(t, h, "i", 0, 40)
+// TestWeightedFairShare: a fair share goes by the weights of those who were there.
+func TestWeightedFairShare(t *testing.T) {
+	h := newHandler(t, newFakeCluster(t))
+	setUpTeamAndInbox(t, h)
+	doRequest(h, "PATCH", "/v1/teams/t", `{"members":[{"agent":"a","weight":3},{"agent":"b"}],"rotation":{"strategy":"weighted"}}`)
+	sendCustomerMessages(t, h, "i", 0, 40)
 	for i, want := range []float64{30, 10} {
-		if agent := reported[turnsReport](t, h, "/v1/reports/turns").Agents[i]; agent.FairShare != want || agent.Turns != int(want) {
+		if agent := getReport[turnsReport](t, h, "/v1/reports/turns").Agents[i]; agent.FairShare != want || agent.Turns != int(want) {
 			t.Errorf("%+v, want %v", agent, want)
 		}
 	}
@@ -98,18 +98,18 @@ func TestWeighedTurns(t *testing.T) {
 // TestWaitingIsMeasured: reports give the time to assignment and to the first reply, and
 // include waits that have not ended.
 func TestWaitingIsMeasured(t *testing.T) {
-	m := newMachine(t)
+	m := newFakeCluster(t)
 	h := newHandler(t, m)
-	setUp(t, h)
-	write(t, h, "m", 0, 5) // nobody gets them by themselves
-	list := reported[struct{ Items []struct{ ID string } }](t, h, "/v1/conversations?inbox=m").Items
+	setUpTeamAndInbox(t, h)
+	sendCustomerMessages(t, h, "m", 0, 5) // nobody gets them by themselves
+	list := getReport[struct{ Items []struct{ ID string } }](t, h, "/v1/conversations?inbox=m").Items
 	for i, minutes := range []int{1, 9, 20} {
 		m.nowMs += int64(minutes) * time.Minute.Milliseconds()
-		do(h, "POST", "/v1/conversations/"+list[i].ID+"/claim", "", actorHeader, "agent:a")
-		do(h, "POST", "/v1/conversations/"+list[i].ID+"/messages", fmt.Sprintf(`{"id":"R%d","direction":"outbound"}`, i), actorHeader, "agent:a")
+		doRequest(h, "POST", "/v1/conversations/"+list[i].ID+"/claim", "", actorHeader, "agent:a")
+		doRequest(h, "POST", "/v1/conversations/"+list[i].ID+"/messages", fmt.Sprintf(`{"id":"R%d","direction":"outbound"}`, i), actorHeader, "agent:a")
 	}
-	do(h, "POST", "/v1/conversations/"+list[3].ID+"/close", "")
-	got := reported[shownWaiting](t, h, "/v1/reports/waiting?zone=Asia/Kolkata")
+	doRequest(h, "POST", "/v1/conversations/"+list[3].ID+"/close", "")
+	got := getReport[waitingReportJSON](t, h, "/v1/reports/waiting?zone=Asia/Kolkata")
 	all := got.All
 	if all.Came != 5 || all.Waited.Count != 3 || *all.Waited.Median != 600 || *all.Waited.P95 != 1800 || *all.Waited.Longest != 1800 {
 		t.Errorf("waited: %+v", all)
@@ -123,7 +123,7 @@ func TestWaitingIsMeasured(t *testing.T) {
 	if hour := got.Hours[0]; hour.Day != "sat" || hour.Hour != 14 || hour.Came != 5 { // 09:00 in UTC
 		t.Errorf("the hour is %+v", hour)
 	}
-	if none := reported[shownWaiting](t, h, "/v1/reports/waiting?inbox=i").All; none.Came != 0 || none.Waited.Median != nil {
+	if none := getReport[waitingReportJSON](t, h, "/v1/reports/waiting?inbox=i").All; none.Came != 0 || none.Waited.Median != nil {
 		t.Errorf("of another inbox: %+v", none)
 	}
 }
@@ -147,25 +147,25 @@ func TestWaitingMeansTheSameEverywhere(t *testing.T) {
 		"closed":                   {[]string{"snooze", "close"}, 1},
 	} {
 		t.Run(name, func(t *testing.T) {
-			m := newestMachine(t)
+			m := newClusterAtLatestLevel(t)
 			h := newHandler(t, m)
-			setUp(t, h)
-			do(h, "PUT", "/v1/agents/bot", `{"name":"Bot","kind":"bot"}`)
-			write(t, h, "m", 0, 2)
+			setUpTeamAndInbox(t, h)
+			doRequest(h, "PUT", "/v1/agents/bot", `{"name":"Bot","kind":"bot"}`)
+			sendCustomerMessages(t, h, "m", 0, 2)
 			type list struct{ Items []struct{ ID string } }
-			path := "/v1/conversations/" + reported[list](t, h, "/v1/conversations").Items[0].ID
+			path := "/v1/conversations/" + getReport[list](t, h, "/v1/conversations").Items[0].ID
 			requests := map[string][3]string{"snooze": {"POST", "/snooze", `{"until":"` + m.Now().Add(time.Hour).Format(time.RFC3339) + `"}`},
 				"reopen": {"POST", "/reopen"}, "close": {"POST", "/close"}, "assign": {"PUT", "/assignee", `{"agent":"a"}`},
 				"bot": {"PUT", "/assignee", `{"agent":"bot"}`}, "unassign": {"DELETE", "/assignee"}, "transfer": {"PUT", "/team", `{"team":"t"}`}}
 			for _, step := range c.steps {
-				if r := do(h, requests[step][0], path+requests[step][1], requests[step][2]); r.status >= http.StatusBadRequest {
+				if r := doRequest(h, requests[step][0], path+requests[step][1], requests[step][2]); r.status >= http.StatusBadRequest {
 					t.Fatal(step, r.status, r.body)
 				}
 			}
-			report := reported[shownWaiting](t, h, "/v1/reports/waiting")
+			report := getReport[waitingReportJSON](t, h, "/v1/reports/waiting")
 			for source, got := range map[string]int{
-				"the overview": reported[struct{ All struct{ Waiting int } }](t, h, "/v1/reports/overview").All.Waiting,
-				"the list":     len(reported[list](t, h, "/v1/conversations?status=open&state=waiting,offered,held,manual").Items),
+				"the overview": getReport[struct{ All struct{ Waiting int } }](t, h, "/v1/reports/overview").All.Waiting,
+				"the list":     len(getReport[list](t, h, "/v1/conversations?status=open&state=waiting,offered,held,manual").Items),
 				"the report":   report.All.Waiting, "waiting_now": len(report.WaitingNow),
 			} {
 				if got != c.waiting {
@@ -181,28 +181,28 @@ func TestWaitingMeansTheSameEverywhere(t *testing.T) {
 
 // TestReportsCountWhatOneSees: who has no access to an inbox learns nothing of it.
 func TestReportsCountWhatOneSees(t *testing.T) {
-	h := newHandler(t, newMachine(t))
-	setUp(t, h)
-	write(t, h, "i", 0, 4)
-	do(h, "PUT", "/v1/inboxes/i/access/b", "")
+	h := newHandler(t, newFakeCluster(t))
+	setUpTeamAndInbox(t, h)
+	sendCustomerMessages(t, h, "i", 0, 4)
+	doRequest(h, "PUT", "/v1/inboxes/i/access/b", "")
 	for agent, want := range map[string]int{"a": 0, "b": 4} {
-		if got := reported[turnsReport](t, h, "/v1/reports/turns", actorHeader, "agent:"+agent); got.Turns != want {
+		if got := getReport[turnsReport](t, h, "/v1/reports/turns", actorHeader, "agent:"+agent); got.Turns != want {
 			t.Errorf("agent %s sees %d turns, want %d", agent, got.Turns, want)
 		}
-		if got := reported[shownWaiting](t, h, "/v1/reports/waiting", actorHeader, "agent:"+agent); got.All.Came != want {
+		if got := getReport[waitingReportJSON](t, h, "/v1/reports/waiting", actorHeader, "agent:"+agent); got.All.Came != want {
 			t.Errorf("agent %s sees %d conversations, want %d", agent, got.All.Came, want)
 		}
 	}
 }
 
-// TestReportAsTable: what people write never becomes a formula, and numbers stay numbers.
-func TestReportAsTable(t *testing.T) {
-	h := newHandler(t, newMachine(t))
-	setUp(t, h)
-	do(h, "PATCH", "/v1/agents/a", `{"name":"=1+1, \"x\""}`)
-	do(h, "PUT", "/v1/agents/b/presence", `{"status":"away"}`)
-	write(t, h, "i", 0, 4)
-	r := do(h, "GET", "/v1/reports/turns", "", "Accept", "text/csv")
+// TestReportAsCSV: what people write never becomes a formula, and numbers stay numbers.
+func TestReportAsCSV(t *testing.T) {
+	h := newHandler(t, newFakeCluster(t))
+	setUpTeamAndInbox(t, h)
+	doRequest(h, "PATCH", "/v1/agents/a", `{"name":"=1+1, \"x\""}`)
+	doRequest(h, "PUT", "/v1/agents/b/presence", `{"status":"away"}`)
+	sendCustomerMessages(t, h, "i", 0, 4)
+	r := doRequest(h, "GET", "/v1/reports/turns", "", "Accept", "text/csv")
 	if !strings.HasPrefix(r.header.Get("Content-Type"), "text/csv") || !strings.HasPrefix(r.body, "agent,name,turns,") {
 		t.Errorf("%v %s", r.header, r.body)
 	}
@@ -211,14 +211,14 @@ func TestReportAsTable(t *testing.T) {
 			t.Errorf("%q is missing in %s", want, r.body)
 		}
 	}
-	if r := do(h, "GET", "/v1/reports/waiting?format=csv", ""); !strings.HasPrefix(r.body, "\ufeffby,key,came,") || !strings.Contains(r.body, "\r\ninbox,i,4,") {
+	if r := doRequest(h, "GET", "/v1/reports/waiting?format=csv", ""); !strings.HasPrefix(r.body, "\ufeffby,key,came,") || !strings.Contains(r.body, "\r\ninbox,i,4,") {
 		t.Errorf("%s", r.body)
 	}
 }
 
-// TestReportsAreAskedWell: what is wrong is named.
-func TestReportsAreAskedWell(t *testing.T) {
-	h := newHandler(t, newMachine(t))
+// TestReportParameterValidation: what is wrong is named.
+func TestReportParameterValidation(t *testing.T) {
+	h := newHandler(t, newFakeCluster(t))
 	for query, want := range map[string]string{
 		"from=yesterday":                    `"parameter":"from"`,
 		"from=2026-12-02&to=2026-12-01":     `must be later than from`,
@@ -227,54 +227,54 @@ func TestReportsAreAskedWell(t *testing.T) {
 		"team=nobody":                       `there is no team`,
 		"from=2026-12-01&until=2026-12-01x": `unknown parameter`,
 	} {
-		if r := do(h, "GET", "/v1/reports/turns?"+query, ""); r.status < 400 || !strings.Contains(r.body, want) {
+		if r := doRequest(h, "GET", "/v1/reports/turns?"+query, ""); r.status < 400 || !strings.Contains(r.body, want) {
 			t.Errorf("%s: %d %s", query, r.status, r.body)
 		}
 	}
-	day := reported[shownWaiting](t, h, "/v1/reports/waiting?from=2026-12-01&to=2026-12-01&zone=Europe/Berlin")
+	day := getReport[waitingReportJSON](t, h, "/v1/reports/waiting?from=2026-12-01&to=2026-12-01&zone=Europe/Berlin")
 	if day.From.Hour() != 23 || day.To.Sub(day.From) != 24*time.Hour {
 		t.Errorf("one day is from %s to %s", day.From, day.To)
 	}
 }
 
-// TestReportsAfterForgetting: a node that has counted from the beginning says the same as one
+// TestReportsAfterHistoryExpires: a node that has counted from the beginning says the same as one
 // that has just started, and since when the figures are whole.
-func TestReportsAfterForgetting(t *testing.T) {
-	m := newMachine(t)
-	desk(t, m)
+func TestReportsAfterHistoryExpires(t *testing.T) {
+	m := newFakeCluster(t)
+	setUpInboxWithTeam(t, m)
 	old := newHandler(t, m)
-	write(t, old, "sms", 0, 20)
-	before := reported[shownWaiting](t, old, "/v1/reports/waiting").All.Came
-	young := forgetSome(t, m)
-	write(t, old, "sms", 20, 25)
+	sendCustomerMessages(t, old, "sms", 0, 20)
+	before := getReport[waitingReportJSON](t, old, "/v1/reports/waiting").All.Came
+	young := expireOldestRecords(t, m)
+	sendCustomerMessages(t, old, "sms", 20, 25)
 	for _, path := range []string{"/v1/reports/turns", "/v1/reports/waiting"} {
-		first, second := do(old, "GET", path, ""), do(newHandler(t, m), "GET", path, "")
+		first, second := doRequest(old, "GET", path, ""), doRequest(newHandler(t, m), "GET", path, "")
 		if first.body != second.body || !strings.Contains(first.body, `"truncated":true`) || strings.Contains(first.body, `"kept_since":null`) {
 			t.Errorf("%s: one says\n%s\nand the other\n%s", path, first.body, second.body)
 		}
 	}
-	if after := reported[shownWaiting](t, old, "/v1/reports/waiting").All.Came; before != 20 || after < 5 {
+	if after := getReport[waitingReportJSON](t, old, "/v1/reports/waiting").All.Came; before != 20 || after < 5 {
 		t.Errorf("%d came before, and %d are left with %s", before, after, young)
 	}
 }
 
 // TestDeclinedTurns: who declines an offer has had her turn, and loses it by that.
 func TestDeclinedTurns(t *testing.T) {
-	h := newHandler(t, newMachine(t))
-	setUp(t, h)
-	do(h, "PATCH", "/v1/teams/t", `{"rotation":{"offer_seconds":30}}`)
+	h := newHandler(t, newFakeCluster(t))
+	setUpTeamAndInbox(t, h)
+	doRequest(h, "PATCH", "/v1/teams/t", `{"rotation":{"offer_seconds":30}}`)
 	for i := range 8 {
-		write(t, h, "i", i, i+1)
+		sendCustomerMessages(t, h, "i", i, i+1)
 		for range 2 { // a declines, and b accepts
-			for _, offer := range reported[struct{ Items []struct{ ID, Agent string } }](t, h, "/v1/offers").Items {
-				answer := map[string]string{"a": "/decline", "b": "/accept"}[offer.Agent]
-				if r := do(h, "POST", "/v1/offers/"+offer.ID+answer, ""); r.status != http.StatusOK {
+			for _, offer := range getReport[struct{ Items []struct{ ID, Agent string } }](t, h, "/v1/offers").Items {
+				result := map[string]string{"a": "/decline", "b": "/accept"}[offer.Agent]
+				if r := doRequest(h, "POST", "/v1/offers/"+offer.ID+result, ""); r.status != http.StatusOK {
 					t.Fatal(r.status, r.body)
 				}
 			}
 		}
 	}
-	got := reported[turnsReport](t, h, "/v1/reports/turns").Agents
+	got := getReport[turnsReport](t, h, "/v1/reports/turns").Agents
 	if a := got[0]; a.Turns != 0 || a.FairShare != 4 || a.Lost[0].Reason != "declined" || a.Lost[0].Turns != 4 {
 		t.Errorf("who declined: %+v", a)
 	}

@@ -12,7 +12,7 @@ type turnsReport struct {
 	reportPeriod
 	// The time from which team membership is known. Earlier turns use the oldest known
 	// membership. Null if it is known for the whole period.
-	MembersSince moment       `json:"members_since"`
+	MembersSince timestamp    `json:"members_since"`
 	PerAgent     bool         `json:"per_agent"` // Whether figures per agent are switched on. If not, `agents` is empty.
 	Turns        int          `json:"turns"`     // The total number of turns.
 	Agents       []agentTurns `json:"agents"`    // The agents who had a turn, were members of a team that gave one, or got work as an account's owner.
@@ -37,7 +37,7 @@ type requirementTurns struct {
 
 // A turnAdjustment is a supervisor's correction of a member's turns.
 type turnAdjustment struct {
-	At     moment        `json:"at"`     // When the correction was made.
+	At     timestamp     `json:"at"`     // When the correction was made.
 	Team   store.TeamID  `json:"team"`   // The team's id.
 	Agent  store.AgentID `json:"agent"`  // The agent's id.
 	Kind   string        `json:"kind"`   // Whether turns were credited or skipped, or pending ones were cancelled.
@@ -89,13 +89,13 @@ type lostTurns struct {
 	Turns  float64 `json:"turns"`  // The part of the agent's fair share that went to others.
 }
 
-func getTurnsReport(a *api, c *call) (answer, error) {
-	r, err := reportOf(a, c)
+func getTurnsReport(a *api, c *request) (response, error) {
+	r, err := parseReportRequest(a, c)
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
 	shares := a.ledger.Turns(r.view, r.about)
-	view := turnsReport{r.shown, momentOf(shares.MembersSinceMs), !r.view.Settings.Reports.HideAgents, shares.Turns, []agentTurns{}, shares.ToAccountOwners, []turnAdjustment{},
+	view := turnsReport{r.shown, formatTimestamp(shares.MembersSinceMs), !r.view.Settings.Reports.HideAgents, shares.Turns, []agentTurns{}, shares.ToAccountOwners, []turnAdjustment{},
 		[]requirementTurns{}, shares.Requirements.Relaxations, shares.Requirements.Relaxed}
 	for _, row := range shares.Requirements.Demands {
 		view.Requirements = append(view.Requirements, requirementTurns(row))
@@ -106,27 +106,27 @@ func getTurnsReport(a *api, c *call) (answer, error) {
 	phrases := map[store.AgentHandle]string{}
 	for _, one := range shares.Adjustments {
 		phrases[one.Agent] += "; " + one.Phrase()
-		view.Adjustments = append(view.Adjustments, turnAdjustment{momentOf(one.Ms), r.view.Teams.IDOf(one.Team), r.view.Agents.IDOf(one.Agent),
+		view.Adjustments = append(view.Adjustments, turnAdjustment{formatTimestamp(one.Ms), r.view.Teams.IDOf(one.Team), r.view.Agents.IDOf(one.Agent),
 			one.Kind, one.Turns, orNull(one.Reason), one.Actor})
 	}
 	for _, share := range shares.Agents {
-		shown := viewShare(r.view, share)
+		shown := viewAgentTurns(r.view, share)
 		shown.Text += phrases[share.Agent]
 		view.Agents = append(view.Agents, shown)
 	}
-	return showReport(c, r.view, "turns", view)
+	return reportResponse(c, r.view, "turns", view)
 }
 
-func viewShare(v *store.State, share report.Share) agentTurns {
+func viewAgentTurns(v *store.State, share report.Share) agentTurns {
 	agent, _ := v.Agents.Get(share.Agent)
 	view := agentTurns{
-		Agent: string(agent.ID), Name: agent.Name, Turns: share.Turns, FairShare: turnsOf(share.Fair), Difference: turnsOf(100*share.Turns - share.Fair),
-		TakenOver: turnsOf(share.Gained), Lost: []lostTurns{}, Text: share.Sentence(), AsAccountOwner: share.AsAccountOwner,
+		Agent: string(agent.ID), Name: agent.Name, Turns: share.Turns, FairShare: hundredthsToTurns(share.Fair), Difference: hundredthsToTurns(100*share.Turns - share.Fair),
+		TakenOver: hundredthsToTurns(share.Gained), Lost: []lostTurns{}, Text: share.Sentence(), AsAccountOwner: share.AsAccountOwner,
 		Gains: []gainedTurns{}, Actions: []agentAction{},
 	}
 	for cause, turns := range share.Gains {
 		if turns != 0 {
-			view.Gains = append(view.Gains, gainedTurns{report.GainWordings[cause].Name, turnsOf(turns)})
+			view.Gains = append(view.Gains, gainedTurns{report.GainWordings[cause].Name, hundredthsToTurns(turns)})
 		}
 	}
 	for action, times := range share.Actions {
@@ -138,12 +138,12 @@ func viewShare(v *store.State, share report.Share) agentTurns {
 		view.Text += fmt.Sprintf("; %d more as account owner, without a turn", share.AsAccountOwner)
 	}
 	for _, lost := range share.Lost {
-		view.Lost = append(view.Lost, lostTurns{lost.Reason, lost.Times, turnsOf(lost.Turns)})
+		view.Lost = append(view.Lost, lostTurns{lost.Reason, lost.Times, hundredthsToTurns(lost.Turns)})
 	}
 	return view
 }
 
-func turnsOf(hundredths int) float64 { return float64(hundredths) / 100 }
+func hundredthsToTurns(hundredths int) float64 { return float64(hundredths) / 100 }
 
 // table has a column for every skip reason, so that tables for different periods line up.
 func (r turnsReport) table() report.Table {

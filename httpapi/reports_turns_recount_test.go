@@ -16,31 +16,31 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// A roster changes the teams' members, weights and strategies at random, and refunds turns. It
+// A teamMutator changes the teams' members, weights and strategies at random, and refunds turns. It
 // remembers what it set, so that the recount of fair shares does not rely on stored revisions.
-type roster struct {
+type teamMutator struct {
 	t       *testing.T
 	h       http.Handler
-	m       *machine
+	m       *fakeCluster
 	random  *rand.Rand
-	lineups map[string][]lineup // by team, oldest first
-	latest  store.RecordID      // the newest turn seen so far
+	lineups map[string][]teamSettings // by team, oldest first
+	latest  store.RecordID            // the newest turn seen so far
 }
 
-// A lineup is a team's settings for the records that follow after.
-type lineup struct {
+// A teamSettings is a team's settings for the records that follow after.
+type teamSettings struct {
 	after    store.RecordID
 	weights  map[string]float64
 	weighted bool
 }
 
-func newRoster(t *testing.T, h http.Handler, m *machine, seed uint64) *roster {
+func newTeamMutator(t *testing.T, h http.Handler, m *fakeCluster, seed uint64) *teamMutator {
 	t.Helper()
-	return &roster{t: t, h: h, m: m, random: rand.New(rand.NewPCG(seed, 97)), lineups: map[string][]lineup{
+	return &teamMutator{t: t, h: h, m: m, random: rand.New(rand.NewPCG(seed, 97)), lineups: map[string][]teamSettings{
 		"t": {{weights: map[string]float64{"a": 1, "b": 1}}}, "u": {{weights: map[string]float64{"b": 1, "c": 1}}}}}
 }
 
-func (r *roster) playStep(i int) {
+func (r *teamMutator) playStep(i int) {
 	switch i % 40 {
 	case 10:
 		r.change([]string{"t", "u"}[r.random.IntN(2)])
@@ -50,13 +50,13 @@ func (r *roster) playStep(i int) {
 				r.latest = rec.ID
 			}
 		}
-		do(r.h, "POST", "/v1/decisions/"+r.latest.String()+"/refund", "") // may have been refunded already
+		doRequest(r.h, "POST", "/v1/decisions/"+r.latest.String()+"/refund", "") // may have been refunded already
 	}
 }
 
-func (r *roster) change(team string) {
+func (r *teamMutator) change(team string) {
 	strategy := []string{"weighted", "round_robin", "least_open"}[r.random.IntN(3)]
-	next := lineup{r.m.state.Records.Newest(), map[string]float64{}, strategy == "weighted"}
+	next := teamSettings{r.m.state.Records.Newest(), map[string]float64{}, strategy == "weighted"}
 	var members []string
 	absent := r.random.IntN(5)
 	for i, agent := range []string{"a", "b", "c"} {
@@ -66,7 +66,7 @@ func (r *roster) change(team string) {
 		}
 	}
 	body := fmt.Sprintf(`{"members":[%s],"rotation":{"strategy":%q}}`, strings.Join(members, ","), strategy)
-	if got := do(r.h, "PATCH", "/v1/teams/"+team, body); got.status != http.StatusOK {
+	if got := doRequest(r.h, "PATCH", "/v1/teams/"+team, body); got.status != http.StatusOK {
 		r.t.Fatal(got.body)
 	}
 	r.lineups[team] = append(r.lineups[team], next)
@@ -86,7 +86,7 @@ func (c turnRecount) skip(team, agent, reason string) {
 	c.earned[seat], c.skipped[seat] = 0, reason
 }
 
-func (c turnRecount) take(team, agent string, members lineup) {
+func (c turnRecount) take(team, agent string, members teamSettings) {
 	weightOf := func(member string) float64 {
 		if members.weighted {
 			return members.weights[member]
@@ -122,7 +122,7 @@ func (c turnRecount) end() map[string]float64 {
 	return c.figures
 }
 
-func (r *roster) recount(fromMs int64, exercised map[string]bool) map[string]float64 {
+func (r *teamMutator) recount(fromMs int64, exercised map[string]bool) map[string]float64 {
 	s, refunded := r.m.state, map[store.RecordID]bool{}
 	for rec := range s.Records.From(store.RecordID{}) {
 		refunded[rec.Refunds] = true
@@ -149,7 +149,7 @@ func (r *roster) recount(fromMs int64, exercised map[string]bool) map[string]flo
 }
 
 // lineupOf returns the settings that applied to a turn.
-func (r *roster) lineupOf(team string, rec store.Record, exercised map[string]bool) (then lineup) {
+func (r *teamMutator) lineupOf(team string, rec store.Record, exercised map[string]bool) (then teamSettings) {
 	for _, one := range r.lineups[team] {
 		if one.after.Compare(rec.ID) < 0 {
 			then = one
@@ -166,9 +166,9 @@ func (r *roster) lineupOf(team string, rec store.Record, exercised map[string]bo
 	return then
 }
 
-func (r *roster) compareTurns(fromMs int64, exercised map[string]bool) {
+func (r *teamMutator) compareTurns(fromMs int64, exercised map[string]bool) {
 	path := "/v1/reports/turns?from=" + time.UnixMilli(fromMs).UTC().Format(time.RFC3339)
-	shown := reported[struct {
+	shown := getReport[struct {
 		Turns  int
 		Agents []agentTurns
 	}](r.t, r.h, path)
@@ -191,7 +191,7 @@ func (r *roster) compareTurns(fromMs int64, exercised map[string]bool) {
 			r.t.Errorf("%s: %s is %v, want %v", path, name, got[name], want[name])
 		}
 	}
-	table, err := csv.NewReader(strings.NewReader(do(r.h, "GET", path, "", "Accept", contentCSV).body)).ReadAll()
+	table, err := csv.NewReader(strings.NewReader(doRequest(r.h, "GET", path, "", "Accept", contentTypeCSV).body)).ReadAll()
 	if err != nil || len(table) != 1+len(shown.Agents) {
 		r.t.Fatal(table, err)
 	}

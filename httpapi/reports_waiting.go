@@ -46,33 +46,33 @@ type previousWaiting struct {
 // part of the wait in `waited`, and the current team has the request in `waiting`, so the first sum
 // does not hold for these teams.
 type waitingFigures struct {
-	Came       int        `json:"came"`       // The number of requests that arrived.
-	Leads      int        `json:"leads"`      // The number of them that are leads.
-	Returning  int        `json:"returning"`  // The number of them that reopened a closed conversation.
-	Waited     tookFigure `json:"waited"`     // The time to assignment.
-	Waiting    int        `json:"waiting"`    // The number that need an assignee now, including requeued ones.
-	Unassigned int        `json:"unassigned"` // The number closed without ever being assigned.
-	Unanswered int        `json:"unanswered"` // The number without a reply yet.
-	Silent     int        `json:"silent"`     // The number closed without a reply.
-	Pending    int        `json:"pending"`    // The number that no person has had, and that are with a bot, awaiting a handoff or snoozed.
+	Came       int           `json:"came"`       // The number of requests that arrived.
+	Leads      int           `json:"leads"`      // The number of them that are leads.
+	Returning  int           `json:"returning"`  // The number of them that reopened a closed conversation.
+	Waited     durationStats `json:"waited"`     // The time to assignment.
+	Waiting    int           `json:"waiting"`    // The number that need an assignee now, including requeued ones.
+	Unassigned int           `json:"unassigned"` // The number closed without ever being assigned.
+	Unanswered int           `json:"unanswered"` // The number without a reply yet.
+	Silent     int           `json:"silent"`     // The number closed without a reply.
+	Pending    int           `json:"pending"`    // The number that no person has had, and that are with a bot, awaiting a handoff or snoozed.
 	// The waits of customers who left: their conversation was closed unassigned and unanswered, and
 	// not by an agent or a rule.
-	Abandoned tookFigure `json:"abandoned"`
+	Abandoned durationStats `json:"abandoned"`
 	replyFigures
 }
 
 // replyFigures are the figures that also apply to a single agent.
 type replyFigures struct {
-	FirstReply tookFigure  `json:"first_reply"`   // The time to the first reply, excluding bots. Leads count as in `speed_to_lead`.
-	NextReply  tookFigure  `json:"next_reply"`    // The time from each later customer message to its reply.
-	Resolution tookFigure  `json:"resolution"`    // The time to closing, excluding leads and abandoned requests.
-	ToLead     tookFigure  `json:"speed_to_lead"` // The time until a lead was worked or, without `keep_open`, assigned.
-	Level      levelFigure `json:"service_level"`
+	FirstReply durationStats     `json:"first_reply"`   // The time to the first reply, excluding bots. Leads count as in `speed_to_lead`.
+	NextReply  durationStats     `json:"next_reply"`    // The time from each later customer message to its reply.
+	Resolution durationStats     `json:"resolution"`    // The time to closing, excluding leads and abandoned requests.
+	ToLead     durationStats     `json:"speed_to_lead"` // The time until a lead was worked or, without `keep_open`, assigned.
+	Level      serviceLevelStats `json:"service_level"`
 }
 
-// A tookFigure is the statistics of waits. The durations include ongoing waits, with their
+// A durationStats is the statistics of waits. The durations include ongoing waits, with their
 // length so far, and are null if there are no waits.
-type tookFigure struct {
+type durationStats struct {
 	Count   int  `json:"count"`           // The number of completed waits.
 	Ongoing int  `json:"ongoing"`         // The number of customers who are still waiting. Always 0 for `resolution` and `abandoned`.
 	Within  *int `json:"within"`          // The number of completed waits of at most `within_seconds`; null without that parameter.
@@ -82,9 +82,9 @@ type tookFigure struct {
 	Longest *int `json:"longest_seconds"` // The maximum.
 }
 
-// A levelFigure is the outcomes of service level targets. Each counts with its request, at
+// A serviceLevelStats is the outcomes of service level targets. Each counts with its request, at
 // the time of arrival.
-type levelFigure struct {
+type serviceLevelStats struct {
 	Met       int      `json:"met"`       // The number of customers who were answered in time.
 	Breached  int      `json:"breached"`  // The number who were not, including those who are still waiting.
 	Abandoned int      `json:"abandoned"` // The number who left before their deadline. They count as not met.
@@ -129,22 +129,22 @@ type dayWaiting struct {
 
 // A waitingNowView is a conversation that is still unassigned.
 type waitingNowView struct {
-	Conversation string `json:"conversation"` // The conversation's id.
-	Since        moment `json:"since"`        // When the conversation began to wait.
+	Conversation string    `json:"conversation"` // The conversation's id.
+	Since        timestamp `json:"since"`        // When the conversation began to wait.
 }
 
 const comparePrevious = "previous"
 
-func getWaitingReport(a *api, c *call) (answer, error) {
-	r, err := reportOf(a, c)
+func getWaitingReport(a *api, c *request) (response, error) {
+	r, err := parseReportRequest(a, c)
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
-	q, compare, err := r.question(c)
+	q, compare, err := r.parseWaitingQuery(c)
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
-	show := waitingViewer{r.view, q.WithinMs > 0}
+	show := waitingRenderer{r.view, q.WithinMs > 0}
 	times := a.ledger.Waiting(r.view, q)
 	view := waitingReport{reportPeriod: r.shown, PerAgent: q.PerAgent, waitingGroups: show.groups(times), Hours: []hourWaiting{}, WaitingNow: []waitingNowView{}}
 	for _, t := range times.Hours {
@@ -152,18 +152,18 @@ func getWaitingReport(a *api, c *call) (answer, error) {
 	}
 	for _, w := range times.Waiting {
 		if row, known := r.view.Conversations.Get(w.Conversation); known { // the ledger can be newer than the view
-			view.WaitingNow = append(view.WaitingNow, waitingNowView{string(row.ID), momentOf(w.SinceMs)})
+			view.WaitingNow = append(view.WaitingNow, waitingNowView{string(row.ID), formatTimestamp(w.SinceMs)})
 		}
 	}
 	if compare {
 		q.Period = q.Previous(r.nowMs, r.zone)
 		view.Previous = &previousWaiting{r.periodOf(q.FromMs, q.ToMs), show.groups(a.ledger.Waiting(r.view, q))}
 	}
-	return showReport(c, r.view, "waiting", view)
+	return reportResponse(c, r.view, "waiting", view)
 }
 
-// question parses the parameters that only the waiting time report has.
-func (r askedReport) question(c *call) (q report.Question, compare bool, err error) {
+// parseWaitingQuery parses the parameters that only the waiting time report has.
+func (r reportRequest) parseWaitingQuery(c *request) (q report.Question, compare bool, err error) {
 	q = report.Question{Period: r.about, Zone: r.zone, NowMs: r.nowMs, PerAgent: !r.view.Settings.Reports.HideAgents}
 	within, err := c.query.number("within_seconds", 1, store.MaxSeconds, 0)
 	if err != nil {
@@ -172,25 +172,25 @@ func (r askedReport) question(c *call) (q report.Question, compare bool, err err
 	q.WithinMs = int64(within) * 1000
 	var known bool
 	if q.Clock, known = store.ClockNamed(r.view, c.query["hours"]); !known {
-		return q, false, invalid(inQuery("hours", "unknown_schedule", fmt.Sprintf("there is no schedule %q; use always, inbox or a schedule's id", clip(c.query["hours"]))))
+		return q, false, validationProblem(queryError("hours", "unknown_schedule", fmt.Sprintf("there is no schedule %q; use always, inbox or a schedule's id", truncateInput(c.query["hours"]))))
 	}
 	with, compare := c.query["compare"]
 	switch {
 	case compare && with != comparePrevious:
-		err = invalid(inQuery("compare", "unknown_value", fmt.Sprintf("%q is not one of %s", clip(with), comparePrevious)))
+		err = validationProblem(queryError("compare", "unknown_value", fmt.Sprintf("%q is not one of %s", truncateInput(with), comparePrevious)))
 	case compare && (q.FromMs == 0 || q.FromMs > r.nowMs):
-		err = invalid(inQuery("from", "required", "a comparison needs a period that has started; set from to a time in the past"))
+		err = validationProblem(queryError("from", "required", "a comparison needs a period that has started; set from to a time in the past"))
 	}
 	return q, compare, err
 }
 
-// A waitingViewer renders the figures of one request.
-type waitingViewer struct {
+// A waitingRenderer renders the figures of one request.
+type waitingRenderer struct {
 	v      *store.State
 	within bool // within_seconds was given
 }
 
-func (w waitingViewer) groups(times report.Times) waitingGroups {
+func (w waitingRenderer) groups(times report.Times) waitingGroups {
 	view := waitingGroups{w.figures(times.All), []teamWaiting{}, []inboxWaiting{}, []agentWaiting{}, []dayWaiting{}}
 	for _, t := range times.Teams {
 		view.Teams = append(view.Teams, teamWaiting{teamName(w.v, t.Team), w.figures(t.Figures)})
@@ -213,16 +213,16 @@ func (w waitingViewer) groups(times report.Times) waitingGroups {
 // weekdayName returns the abbreviation that schedules use, such as "mon".
 func weekdayName(day time.Weekday) string { return strings.ToLower(day.String()[:3]) }
 
-func (w waitingViewer) figures(f report.Figures) waitingFigures {
-	return waitingFigures{f.Came, f.Leads, f.Returning, w.took(f.Waited), f.Waited.Ongoing, f.Unassigned, f.Replied.Ongoing, f.Silent, f.Pending, w.took(f.Abandoned), w.replies(f)}
+func (w waitingRenderer) figures(f report.Figures) waitingFigures {
+	return waitingFigures{f.Came, f.Leads, f.Returning, w.durationStats(f.Waited), f.Waited.Ongoing, f.Unassigned, f.Replied.Ongoing, f.Silent, f.Pending, w.durationStats(f.Abandoned), w.replies(f)}
 }
 
-func (w waitingViewer) replies(f report.Figures) replyFigures {
-	return replyFigures{w.took(f.Replied), w.took(f.RepliedLater), w.took(f.Resolved), w.took(f.ToLead), viewLevel(f.Level)}
+func (w waitingRenderer) replies(f report.Figures) replyFigures {
+	return replyFigures{w.durationStats(f.Replied), w.durationStats(f.RepliedLater), w.durationStats(f.Resolved), w.durationStats(f.ToLead), viewServiceLevelStats(f.Level)}
 }
 
-func (w waitingViewer) took(s report.Span) tookFigure {
-	view := tookFigure{Count: s.Count, Ongoing: s.Ongoing}
+func (w waitingRenderer) durationStats(s report.Span) durationStats {
+	view := durationStats{Count: s.Count, Ongoing: s.Ongoing}
 	if w.within {
 		view.Within = &s.Within
 	}
@@ -232,8 +232,8 @@ func (w waitingViewer) took(s report.Span) tookFigure {
 	return view
 }
 
-func viewLevel(l report.Level) levelFigure {
-	view := levelFigure{Met: l.Met, Breached: l.Breached, Abandoned: l.Abandoned}
+func viewServiceLevelStats(l report.Level) serviceLevelStats {
+	view := serviceLevelStats{Met: l.Met, Breached: l.Breached, Abandoned: l.Abandoned}
 	if percent, known := l.Percent(); known {
 		view.Percent = &percent
 	}

@@ -10,16 +10,16 @@ import (
 // waitingColumns are the columns of the waiting time report. Spreadsheets refer to them by
 // position, so new ones go at the end.
 var waitingColumns = slices.Concat(
-	[]string{"by", "key", "came"}, tookColumns("waited"), []string{"waiting", "unassigned"}, tookColumns("first_reply"),
-	[]string{"unanswered", "silent", "pending"}, tookColumns("next_reply"), []string{"next_reply_ongoing"}, tookColumns("resolution"), levelColumns,
+	[]string{"by", "key", "came"}, durationColumns("waited"), []string{"waiting", "unassigned"}, durationColumns("first_reply"),
+	[]string{"unanswered", "silent", "pending"}, durationColumns("next_reply"), []string{"next_reply_ongoing"}, durationColumns("resolution"), levelColumns,
 	[]string{"leads", "returning", "waited_mean_seconds", "first_reply_mean_seconds", "next_reply_mean_seconds", "resolution_mean_seconds",
 		"waited_within", "first_reply_within", "next_reply_within", "resolution_within", "period"},
-	tookColumns("speed_to_lead"), []string{"speed_to_lead_mean_seconds", "speed_to_lead_within"},
-	tookColumns("abandoned"), []string{"abandoned_mean_seconds", "abandoned_within", "service_level_abandoned"})
+	durationColumns("speed_to_lead"), []string{"speed_to_lead_mean_seconds", "speed_to_lead_within"},
+	durationColumns("abandoned"), []string{"abandoned_mean_seconds", "abandoned_within", "service_level_abandoned"})
 
 var levelColumns = []string{"service_level_met", "service_level_breached", "service_level_percent", "service_level_target_percent"}
 
-func tookColumns(name string) []string {
+func durationColumns(name string) []string {
 	return []string{name, name + "_median_seconds", name + "_p95_seconds", name + "_longest_seconds"}
 }
 
@@ -34,12 +34,12 @@ func (r waitingReport) table() report.Table {
 
 func (g waitingGroups) rows(period string, hours []hourWaiting) (rows [][]any) {
 	add := func(by, key string, f waitingFigures) {
-		rows = append(rows, slices.Concat([]any{by, key}, f.cells(by == "agent"), []any{period}, f.ToLead.cells(), []any{cell(f.ToLead.Mean), cell(f.ToLead.Within)},
-			f.Abandoned.cells(), []any{cell(f.Abandoned.Mean), cell(f.Abandoned.Within), f.Level.Abandoned}))
+		rows = append(rows, slices.Concat([]any{by, key}, f.cells(by == "agent"), []any{period}, f.ToLead.cells(), []any{csvCell(f.ToLead.Mean), csvCell(f.ToLead.Within)},
+			f.Abandoned.cells(), []any{csvCell(f.Abandoned.Mean), csvCell(f.Abandoned.Within), f.Level.Abandoned}))
 	}
 	add("all", "", g.All)
 	for _, f := range g.Teams {
-		add("team", orEmptyText(f.Team), f.waitingFigures)
+		add("team", stringOrEmpty(f.Team), f.waitingFigures)
 	}
 	for _, f := range g.Inboxes {
 		add("inbox", f.Inbox, f.waitingFigures)
@@ -67,27 +67,27 @@ func (f waitingFigures) cells(ofAgent bool) []any {
 	}
 	return slices.Concat([]any{f.Came}, shared(f.Waited.cells()...), shared(f.Waiting, f.Unassigned), f.FirstReply.cells(),
 		[]any{f.Unanswered}, shared(f.Silent, f.Pending), f.NextReply.cells(), []any{f.NextReply.Ongoing}, f.Resolution.cells(), f.Level.cells(),
-		shared(f.Leads, f.Returning), []any{cell(f.Waited.Mean), cell(f.FirstReply.Mean), cell(f.NextReply.Mean), cell(f.Resolution.Mean),
-			cell(f.Waited.Within), cell(f.FirstReply.Within), cell(f.NextReply.Within), cell(f.Resolution.Within)})
+		shared(f.Leads, f.Returning), []any{csvCell(f.Waited.Mean), csvCell(f.FirstReply.Mean), csvCell(f.NextReply.Mean), csvCell(f.Resolution.Mean),
+			csvCell(f.Waited.Within), csvCell(f.FirstReply.Within), csvCell(f.NextReply.Within), csvCell(f.Resolution.Within)})
 }
 
-func (f tookFigure) cells() []any {
-	return []any{f.Count, cell(f.Median), cell(f.P95), cell(f.Longest)}
+func (f durationStats) cells() []any {
+	return []any{f.Count, csvCell(f.Median), csvCell(f.P95), csvCell(f.Longest)}
 }
 
-func (f levelFigure) cells() []any {
-	return []any{f.Met, f.Breached, cell(f.Percent), cell(f.TargetPercent)}
+func (f serviceLevelStats) cells() []any {
+	return []any{f.Met, f.Breached, csvCell(f.Percent), csvCell(f.TargetPercent)}
 }
 
-// cell returns a number as a CSV cell, which is empty for null.
-func cell[N int | float64](n *N) any {
+// csvCell returns a number as a CSV cell, which is empty for null.
+func csvCell[N int | float64](n *N) any {
 	if n == nil {
 		return ""
 	}
 	return *n
 }
 
-func orEmptyText(s *string) string {
+func stringOrEmpty(s *string) string {
 	if s == nil {
 		return ""
 	}

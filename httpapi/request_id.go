@@ -13,8 +13,8 @@ import (
 // client can supply its own id, and a W3C Trace Context traceparent.
 
 const (
-	requestHeader = "X-Request-Id"
-	traceHeader   = "Traceparent"
+	requestIDHeader = "X-Request-Id"
+	traceHeader     = "Traceparent"
 
 	maxRequestIDBytes = 128
 )
@@ -33,27 +33,27 @@ func MarkOf(ctx context.Context) Mark {
 	return m
 }
 
-// numbered is the outermost middleware. It ensures that the request has a valid id, and sets it
+// withRequestID is the outermost middleware. It ensures that the request has a valid id, and sets it
 // in both the request and response headers.
-func numbered(next http.Handler) http.Handler {
+func withRequestID(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		id := r.Header[requestHeader]
+		id := r.Header[requestIDHeader]
 		if len(id) != 1 || !isRequestID(id[0]) {
 			id = []string{newRequestID()}
-			r.Header[requestHeader] = id
+			r.Header[requestIDHeader] = id
 		}
-		w.Header()[requestHeader] = id
+		w.Header()[requestIDHeader] = id
 		next.ServeHTTP(w, r)
 	})
 }
 
 // requestID returns the id that numbered ensured.
-func requestID(r *http.Request) string { return r.Header.Get(requestHeader) }
+func requestID(r *http.Request) string { return r.Header.Get(requestIDHeader) }
 
-func markOf(r *http.Request) Mark {
+func requestMark(r *http.Request) Mark {
 	m := Mark{Request: requestID(r)}
 	if trace := r.Header[traceHeader]; len(trace) == 1 {
-		m.Trace = traceparentOf(trace[0])
+		m.Trace = normalizeTraceparent(trace[0])
 	}
 	return m
 }
@@ -82,9 +82,9 @@ func newRequestID() string {
 	return hex.EncodeToString(b[:])
 }
 
-// traceparentOf validates a traceparent and returns it in version 00, or "" if it is invalid.
+// normalizeTraceparent validates a traceparent and returns it in version 00, or "" if it is invalid.
 // The trace and span ids must not be all zeros. Extra fields of later versions are dropped.
-func traceparentOf(text string) string {
+func normalizeTraceparent(text string) string {
 	const example = "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01"
 	if len(text) < len(example) || text[:2] == "ff" || len(text) > len(example) && (text[:2] == "00" || text[len(example)] != '-') {
 		return ""

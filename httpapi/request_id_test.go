@@ -17,7 +17,7 @@ const someTrace = "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01"
 // TestRequestID: each answer says the id of its call, that of the client if it is a good one, and
 // so does a problem.
 func TestRequestID(t *testing.T) {
-	h := newHandler(t, newMachine(t))
+	h := newHandler(t, newFakeCluster(t))
 	for _, c := range []struct {
 		sent string
 		kept bool
@@ -57,21 +57,21 @@ func TestTraceparent(t *testing.T) {
 		"00_4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01": "",
 		"": "",
 	} {
-		if got := traceparentOf(sent); got != want {
+		if got := normalizeTraceparent(sent); got != want {
 			t.Errorf("of %q %q is passed on, want %q", sent, got, want)
 		}
 	}
 }
 
-// logged makes a call with its marks and returns what the log says of it.
-func logged(t *testing.T, level hclog.Level, m *machine, method, path, body string) (lines []map[string]any) {
+// captureRequestLog makes a call with its marks and returns what the log says of it.
+func captureRequestLog(t *testing.T, level hclog.Level, m *fakeCluster, method, path, body string) (lines []map[string]any) {
 	t.Helper()
 	var log bytes.Buffer
 	h, err := New(Options{Cluster: m, Logger: hclog.New(&hclog.LoggerOptions{Level: level, Output: &log, JSONFormat: true}), Timeout: 5 * time.Second})
 	if err != nil {
 		t.Fatal(err)
 	}
-	do(h, method, path, body, "Content-Type", "application/json", "X-Request-Id", "r1", "Traceparent", someTrace)
+	doRequest(h, method, path, body, "Content-Type", "application/json", "X-Request-Id", "r1", "Traceparent", someTrace)
 	for line := range strings.Lines(log.String()) {
 		fields := map[string]any{}
 		if err := json.Unmarshal([]byte(line), &fields); err != nil {
@@ -82,16 +82,16 @@ func logged(t *testing.T, level hclog.Level, m *machine, method, path, body stri
 	return lines
 }
 
-// TestCallLog: a call that fails has one line, which says nothing of people; one that is well has
+// TestRequestLog: a call that fails has one line, which says nothing of people; one that is well has
 // one at debug.
-func TestCallLog(t *testing.T) {
-	m := newMachine(t)
-	m.fail = trouble{"no_leader", "unknown", time.Second}
-	lines := logged(t, hclog.Info, m, "PUT", "/v1/agents/ann?x=secret", `{"name":"Ann Smith"}`)
+func TestRequestLog(t *testing.T) {
+	m := newFakeCluster(t)
+	m.fail = unavailableError{"no_leader", "unknown", time.Second}
+	lines := captureRequestLog(t, hclog.Info, m, "PUT", "/v1/agents/ann?x=secret", `{"name":"Ann Smith"}`)
 	if len(lines) != 0 {
 		t.Errorf("a mistake of the client is logged: %v", lines)
 	}
-	lines = logged(t, hclog.Info, m, "PUT", "/v1/agents/ann", `{"name":"Ann Smith"}`)
+	lines = captureRequestLog(t, hclog.Info, m, "PUT", "/v1/agents/ann", `{"name":"Ann Smith"}`)
 	if len(lines) != 1 {
 		t.Fatalf("a call that fails has %d lines: %v", len(lines), lines)
 	}
@@ -112,10 +112,10 @@ func TestCallLog(t *testing.T) {
 		t.Errorf("the log tells of people: %s", text)
 	}
 	m.fail = nil
-	if lines = logged(t, hclog.Info, m, "GET", "/v1/agents", ""); len(lines) != 0 {
+	if lines = captureRequestLog(t, hclog.Info, m, "GET", "/v1/agents", ""); len(lines) != 0 {
 		t.Errorf("a call that is well is logged: %v", lines)
 	}
-	if lines = logged(t, hclog.Debug, m, "GET", "/v1/agents", ""); len(lines) != 1 || lines[0]["@message"] != "request completed" {
+	if lines = captureRequestLog(t, hclog.Debug, m, "GET", "/v1/agents", ""); len(lines) != 1 || lines[0]["@message"] != "request completed" {
 		t.Errorf("at debug the log says %v", lines)
 	}
 }
@@ -129,28 +129,28 @@ func toJSON(t *testing.T, v any) string {
 	return string(text)
 }
 
-// TestJudgeCall: which calls are worth a warning.
-func TestJudgeCall(t *testing.T) {
-	usual, probe := &route{kind: reads}, &route{kind: probes}
-	flood := answer{body: tooManyConnections()}
+// TestClassifyRequest: which calls are worth a warning.
+func TestClassifyRequest(t *testing.T) {
+	usual, probe := &route{kind: kindRead}, &route{kind: kindProbe}
+	flood := response{body: tooManyConnectionsProblem()}
 	for _, c := range []struct {
 		name   string
 		rt     *route
-		got    answer
+		got    response
 		status int
 		took   time.Duration
-		want   callJudgement
+		want   requestLogClass
 	}{
-		{"good", usual, answer{}, 200, 999 * time.Millisecond, callWell},
-		{"slow", usual, answer{}, 200, time.Second, callSlow},
-		{"slow mistake", usual, answer{}, 400, 2 * time.Second, callSlow},
-		{"failed", usual, answer{}, 503, 0, callFailed},
-		{"failed by us", usual, answer{}, 500, 0, callFailed},
-		{"a long download", usual, answer{body: &download{}}, 200, time.Minute, callWell},
-		{"not ready", probe, answer{}, 503, 0, callWell},
-		{"kept out in a flood", usual, flood, 503, 0, callWell},
+		{"good", usual, response{}, 200, 999 * time.Millisecond, requestOK},
+		{"slow", usual, response{}, 200, time.Second, requestSlow},
+		{"slow mistake", usual, response{}, 400, 2 * time.Second, requestSlow},
+		{"failed", usual, response{}, 503, 0, requestFailed},
+		{"failed by us", usual, response{}, 500, 0, requestFailed},
+		{"a long download", usual, response{body: &snapshotDownload{}}, 200, time.Minute, requestOK},
+		{"not ready", probe, response{}, 503, 0, requestOK},
+		{"kept out in a flood", usual, flood, 503, 0, requestOK},
 	} {
-		if got := judgeCall(c.rt, c.got, c.status, c.took); got != c.want {
+		if got := classifyRequest(c.rt, c.got, c.status, c.took); got != c.want {
 			t.Errorf("%s: judged %d, want %d", c.name, got, c.want)
 		}
 	}

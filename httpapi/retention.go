@@ -8,17 +8,17 @@ import (
 )
 
 var retentionRoutes = []route{
-	{reads, "GET", "/v1/cluster/retention", "cluster.read", nil, shows[retentionView](getRetention), doc{
+	{kindRead, "GET", "/v1/cluster/retention", "cluster.read", nil, readAction[retentionView](getRetention), routeDoc{
 		id: "getRetention", summary: "Get the retention period of closed conversations", tag: "cluster",
-		call: "/v1/cluster/retention",
+		examplePath: "/v1/cluster/retention",
 	}},
-	{writes, "PUT", "/v1/cluster/retention", "cluster.write", nil, takes[fsm.PutRetention, retentionView](putRetention), doc{
-		id: "putRetention", summary: "Set the retention period of closed conversations", tag: "cluster", answers: okOrCreated,
-		about: "Closed conversations with no activity for longer than this period are deleted, oldest first. By default each " +
+	{kindWrite, "PUT", "/v1/cluster/retention", "cluster.write", nil, bodyAction[fsm.PutRetention, retentionView](putRetention), routeDoc{
+		id: "putRetention", summary: "Set the retention period of closed conversations", tag: "cluster", statuses: okOrCreated,
+		description: "Closed conversations with no activity for longer than this period are deleted, oldest first. By default each " +
 			"is first archived to the backup destinations. Deletion cannot be undone. Events keep the conversation's id, " +
 			"and an inbox that uses `last_assignee` still routes the customer's next message to the same agent.",
-		refusals: []store.Reason{store.NotPermitted, store.UpgradeUnfinished},
-		call:     "/v1/cluster/retention", sent: `{"closed_days":365}`,
+		rejections:  []store.Reason{store.NotPermitted, store.UpgradeUnfinished},
+		examplePath: "/v1/cluster/retention", exampleBody: `{"closed_days":365}`,
 	}},
 }
 
@@ -33,7 +33,7 @@ type retentionView struct {
 	Problem   *string `json:"problem"`   // Why due conversations are not being deleted, and what to do; null if no problem is known.
 }
 
-func (v retentionView) version() uint64 { return v.Revision }
+func (v retentionView) revisionNumber() uint64 { return v.Revision }
 
 // maxDue caps the count of conversations due for deletion.
 const maxDue = 10_000
@@ -56,16 +56,16 @@ func viewRetention(v *store.State) retentionView {
 	return view
 }
 
-func getRetention(a *api, c *call) (answer, error) {
-	v, err := a.view(c)
+func getRetention(a *api, c *request) (response, error) {
+	v, err := a.readState(c)
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
 	view := viewRetention(v)
 	if view.Due > 0 && v.Settings.Retention.Archived {
 		nodes, err := a.cluster.Nodes(c.ctx)
 		if err != nil {
-			return answer{}, err
+			return response{}, err
 		}
 		for _, n := range nodes {
 			if n.Leader && n.Backups != nil {
@@ -73,30 +73,30 @@ func getRetention(a *api, c *call) (answer, error) {
 			}
 		}
 	}
-	return show(v, view)
+	return okResponse(v, view)
 }
 
-var retentionInput = inputOf[fsm.PutRetention]()
+var retentionInput = newCommandInput[fsm.PutRetention]()
 
-func putRetention(a *api, c *call) (answer, error) {
-	command, err := retentionInput.read(c)
+func putRetention(a *api, c *request) (response, error) {
+	command, err := retentionInput.decode(c)
 	if err == nil && command.Archives() {
-		err = refuseWithoutBackups(a, c)
+		err = requireBackupsOnVoters(a, c)
 	}
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
-	return carryOut(a, c, command, func(d done) (retentionView, error) { return viewRetention(d.view), nil })
+	return proposeAndRender(a, c, command, func(d applied) (retentionView, error) { return viewRetention(d.state), nil })
 }
 
-// refuseWithoutBackups rejects archiving while a node that can become leader has no backup
+// requireBackupsOnVoters rejects archiving while a node that can become leader has no backup
 // destination. Replays, and clusters below the required feature level, are left to the command.
-func refuseWithoutBackups(a *api, c *call) error {
-	if err := catchUp(a, c); err != nil {
+func requireBackupsOnVoters(a *api, c *request) error {
+	if err := awaitFirstLeaderContact(a, c); err != nil {
 		return err
 	}
 	v := a.cluster.View(0)
-	if _, repeated := v.Keys.Operation(c.key, v.NowMs); repeated || v.Semantics < retentionSemantics {
+	if _, repeated := v.Keys.Operation(c.key, v.NowMs); repeated || v.Semantics < retentionFeatureLevel {
 		return nil
 	}
 	nodes, err := a.cluster.Nodes(c.ctx)
@@ -112,9 +112,9 @@ func refuseWithoutBackups(a *api, c *call) error {
 	if len(without) == 0 {
 		return nil
 	}
-	return memberProblem(&MemberRefusal{"no_backups", "expired conversations cannot be archived while " + strings.Join(without, " or ") +
+	return membershipProblem(&MemberRefusal{"no_backups", "expired conversations cannot be archived while " + strings.Join(without, " or ") +
 		` is the leader; set backup.to on that node, or set archive to "none" to delete without archiving`})
 }
 
-// retentionSemantics is the feature level that introduced conversation retention.
-const retentionSemantics = 5
+// retentionFeatureLevel is the feature level that introduced conversation retention.
+const retentionFeatureLevel = 5

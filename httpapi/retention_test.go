@@ -10,7 +10,7 @@ import (
 
 // TestRetention: what cannot be meant is refused with the field, and changes nothing.
 func TestRetention(t *testing.T) {
-	h := newHandler(t, newMachine(t))
+	h := newHandler(t, newFakeCluster(t))
 	for _, c := range []struct {
 		method, body string
 		status       int
@@ -25,7 +25,7 @@ func TestRetention(t *testing.T) {
 		{"PUT", `{"closed_days":90}`, 200, `{"closed_days":90,"archive":"backups"`},
 		{"PUT", `{"closed_days":null}`, 200, `"closed_days":null,"archive":null`},
 	} {
-		if r := do(h, c.method, "/v1/cluster/retention", c.body); r.status != c.status || !strings.Contains(r.body, c.says) {
+		if r := doRequest(h, c.method, "/v1/cluster/retention", c.body); r.status != c.status || !strings.Contains(r.body, c.says) {
 			t.Errorf("%s %s: %d %s, want %d %s", c.method, c.body, r.status, r.body, c.status, c.says)
 		}
 	}
@@ -34,17 +34,17 @@ func TestRetention(t *testing.T) {
 // TestRetentionNeedsBackups: where a node that may lead can keep no copy, that is refused with the
 // two ways out; what is repeated is not judged anew.
 func TestRetentionNeedsBackups(t *testing.T) {
-	m := newMachine(t)
+	m := newFakeCluster(t)
 	m.state.Semantics = store.Semantics
 	h := newHandler(t, m)
 	node := func(id string, replica bool, every int64) NodeStatus {
 		return NodeStatus{ID: id, Reachable: true, NodeCondition: NodeCondition{NodePlace: NodePlace{ReadReplica: replica}, NodeProcess: NodeProcess{}.WithBackups(every, 0, "", "")}}
 	}
 	m.nodes = []NodeStatus{node("n1", false, 3600), node("n2", false, 0), node("n3", false, 0), node("n4", true, 0), {ID: "n5"}}
-	put := func(body string, status int, says ...string) {
+	put := func(body string, status int, detail ...string) {
 		t.Helper()
-		r := do(h, "PUT", "/v1/cluster/retention", body, "Idempotency-Key", "k"+body)
-		for _, part := range says {
+		r := doRequest(h, "PUT", "/v1/cluster/retention", body, "Idempotency-Key", "k"+body)
+		for _, part := range detail {
 			if r.status != status || !strings.Contains(r.body, part) {
 				t.Errorf("%s: %d %s, want %d %s", body, r.status, r.body, status, part)
 			}
@@ -58,29 +58,29 @@ func TestRetentionNeedsBackups(t *testing.T) {
 	put(`{"closed_days":90}`, 200, `"archive":"backups"`)
 }
 
-// TestForgottenConversation: whoever asks for it is told that it has left, and its decisions go
+// TestExpiredConversation: whoever asks for it is told that it has left, and its decisions go
 // on naming it.
-func TestForgottenConversation(t *testing.T) {
-	m := newMachine(t)
+func TestExpiredConversation(t *testing.T) {
+	m := newFakeCluster(t)
 	h := newHandler(t, m)
-	do(h, "PUT", "/v1/inboxes/sms", `{"name":"SMS"}`)
-	do(h, "POST", "/v1/conversations", `{"id":"c1","inbox":"sms","from":{"address":"+15550111"}}`)
-	if r := do(h, "POST", "/v1/conversations/c1/close", ""); r.status != 200 {
+	doRequest(h, "PUT", "/v1/inboxes/sms", `{"name":"SMS"}`)
+	doRequest(h, "POST", "/v1/conversations", `{"id":"c1","inbox":"sms","from":{"address":"+15550111"}}`)
+	if r := doRequest(h, "POST", "/v1/conversations/c1/close", ""); r.status != 200 {
 		t.Fatalf("close: %d %s", r.status, r.body)
 	}
-	do(h, "PUT", "/v1/cluster/retention", `{"closed_days":7,"archive":"none"}`)
-	m.pass(8 * 24 * time.Hour)
+	doRequest(h, "PUT", "/v1/cluster/retention", `{"closed_days":7,"archive":"none"}`)
+	m.advanceTime(8 * 24 * time.Hour)
 
 	const left = "was closed and has been deleted under the retention policy"
 	for _, path := range []string{"/v1/conversations/c1", "/v1/conversations/c1/decisions", "/v1/conversations/c1/story"} {
-		if r := do(h, "GET", path, ""); r.status != 404 || !strings.Contains(r.body, left) {
+		if r := doRequest(h, "GET", path, ""); r.status != 404 || !strings.Contains(r.body, left) {
 			t.Errorf("%s: %d %s", path, r.status, r.body)
 		}
 	}
-	if r := do(h, "GET", "/v1/conversations/c2", ""); r.status != 404 || strings.Contains(r.body, left) {
+	if r := doRequest(h, "GET", "/v1/conversations/c2", ""); r.status != 404 || strings.Contains(r.body, left) {
 		t.Errorf("one that never was: %d %s", r.status, r.body)
 	}
-	if r := do(h, "GET", "/v1/decisions", ""); !strings.Contains(r.body, `"conversation":"c1"`) {
+	if r := doRequest(h, "GET", "/v1/decisions", ""); !strings.Contains(r.body, `"conversation":"c1"`) {
 		t.Errorf("its decisions: %s", r.body)
 	}
 }

@@ -19,20 +19,20 @@ import (
 // A revisionView is one revision of a resource. `at` and `actor` are null if the resource
 // predates revision tracking or was created by a message.
 type revisionView struct {
-	Revision uint64  `json:"revision"` // The revision number, as in the resource's `ETag` at the time.
-	At       moment  `json:"at"`       // When the revision was created.
-	Actor    *string `json:"actor"`    // The actor who made the change.
-	Asserted bool    `json:"asserted"` // Whether the actor was only asserted, not authenticated.
+	Revision uint64    `json:"revision"` // The revision number, as in the resource's `ETag` at the time.
+	At       timestamp `json:"at"`       // When the revision was created.
+	Actor    *string   `json:"actor"`    // The actor who made the change.
+	Asserted bool      `json:"asserted"` // Whether the actor was only asserted, not authenticated.
 }
 
 // A revisionDetail is a revision and its contents.
 type revisionDetail struct {
 	revisionView
-	Configuration configuration `json:"configuration"` // The resource as GET returns it, without computed fields.
+	Configuration resourceConfiguration `json:"configuration"` // The resource as GET returns it, without computed fields.
 }
 
-// A configuration is a resource as GET returns it, without computed fields.
-type configuration map[string]any
+// A resourceConfiguration is a resource as GET returns it, without computed fields.
+type resourceConfiguration map[string]any
 
 // A diffView is the differences between two revisions.
 type diffView struct {
@@ -53,7 +53,7 @@ type changeView struct {
 // A revisable is a noun whose resources have revisions.
 type revisable struct {
 	noun store.Noun
-	find func(c *call, v *store.State, id string) (handle uint64, ok bool)
+	find func(c *request, v *store.State, id string) (handle uint64, ok bool)
 	view func(v *store.State, r store.Revision) (any, error)
 	drop []string // computed fields to omit
 }
@@ -62,7 +62,7 @@ type revisable struct {
 // examples create.
 func (n revisable) routes(example string) []route {
 	name := n.noun.String()
-	a, Name, all := "a "+name, strings.ToUpper(name[:1])+name[1:], plurals[name]
+	a, Name, all := "a "+name, strings.ToUpper(name[:1])+name[1:], resourcePlurals[name]
 	if strings.ContainsRune("aeiou", rune(name[0])) {
 		a = "an " + name
 	}
@@ -71,23 +71,23 @@ func (n revisable) routes(example string) []route {
 		may = "contacts.read" // accounts have no permissions of their own
 	}
 	return []route{
-		{reads, "GET", path, may, nil, lists[revisionView](n.listRevisions), doc{
+		{kindRead, "GET", path, may, nil, listAction[revisionView](n.listRevisions), routeDoc{
 			id: "list" + Name + "Revisions", summary: "List the revisions of " + a,
-			about: "Returns up to 50 revisions, newest first, on a single page. Each shows who made the change and when.",
-			call:  strings.Replace(path, "{id}", example, 1),
+			description: "Returns up to 50 revisions, newest first, on a single page. Each shows who made the change and when.",
+			examplePath: strings.Replace(path, "{id}", example, 1),
 		}},
-		{reads, "GET", path + "/{revision}", may, nil, shows[revisionDetail](n.getRevision), doc{
+		{kindRead, "GET", path + "/{revision}", may, nil, readAction[revisionDetail](n.getRevision), routeDoc{
 			id: "get" + Name + "Revision", summary: "Get a revision of " + a,
 		}},
-		{reads, "GET", path + "/{revision}/diff", may, []string{"against", "explain"}, shows[diffView](n.getDiff), doc{
+		{kindRead, "GET", path + "/{revision}/diff", may, []string{"against", "explain"}, readAction[diffView](n.getDiff), routeDoc{
 			id: "diff" + Name + "Revisions", summary: "Compare revisions of " + a,
-			about: "Compares the revision with the previous one, or with `against`. For lists, it shows the added and removed elements.",
+			description: "Compares the revision with the previous one, or with `against`. For lists, it shows the added and removed elements.",
 		}},
 	}
 }
 
 // configuration renders a revision through its JSON view, so that the fields match GET exactly.
-func (n revisable) configuration(v *store.State, r store.Revision) (configuration, error) {
+func (n revisable) configuration(v *store.State, r store.Revision) (resourceConfiguration, error) {
 	view, err := n.view(v, r)
 	if err != nil {
 		return nil, err
@@ -96,7 +96,7 @@ func (n revisable) configuration(v *store.State, r store.Revision) (configuratio
 	if err != nil {
 		return nil, fmt.Errorf("render revision: %w", err)
 	}
-	var shown configuration
+	var shown resourceConfiguration
 	if err := json.Unmarshal(data, &shown); err != nil {
 		return nil, fmt.Errorf("render revision: %w", err)
 	}
@@ -108,33 +108,33 @@ func (n revisable) configuration(v *store.State, r store.Revision) (configuratio
 }
 
 func viewRevision(r store.Revision) revisionView {
-	return revisionView{r.Revision, momentOf(r.TimeMs), orNull(r.Actor), r.Via == asserted}
+	return revisionView{r.Revision, formatTimestamp(r.TimeMs), orNull(r.Actor), r.Via == viaAsserted}
 }
 
-// all returns the revisions of the resource in the path, oldest first. If none is stored, it
+// revisionsFromPath returns the revisions of the resource in the path, oldest first. If none is stored, it
 // returns the current state as the only one.
-func (n revisable) all(a *api, c *call) (*store.State, []store.Revision, error) {
-	v, err := a.view(c)
+func (n revisable) revisionsFromPath(a *api, c *request) (*store.State, []store.Revision, error) {
+	v, err := a.readState(c)
 	if err != nil {
 		return nil, nil, err
 	}
 	handle, ok := n.find(c, v, c.path["id"])
 	if !ok {
-		return nil, nil, absent(v, n.noun.String(), c.path["id"])
+		return nil, nil, notFoundError(v, n.noun.String(), c.path["id"])
 	}
-	thing := store.Subject{Noun: n.noun, Handle: handle}
+	subject := store.Subject{Noun: n.noun, Handle: handle}
 	var list []store.Revision
-	for r := range v.Revisions.Of(thing) {
+	for r := range v.Revisions.Of(subject) {
 		list = append(list, r)
 	}
 	if len(list) == 0 {
-		now, _ := store.PresentRevision(v, thing)
+		now, _ := store.PresentRevision(v, subject)
 		list = append(list, now)
 	}
 	number, _ := strconv.ParseUint(c.path["revision"], 10, 64) // choose reports a bad number
 	against, _ := strconv.ParseUint(c.query["against"], 10, 64)
 	for _, seq := range []uint64{number, max(number, 1) - 1, against} { // these may be archived
-		r, kept := v.Revisions.InForce(thing, seq)
+		r, kept := v.Revisions.InForce(subject, seq)
 		at, listed := slices.BinarySearchFunc(list, r.Revision, func(r store.Revision, n uint64) int { return cmp.Compare(r.Revision, n) })
 		if kept && !listed {
 			list = slices.Insert(list, at, r)
@@ -144,37 +144,37 @@ func (n revisable) all(a *api, c *call) (*store.State, []store.Revision, error) 
 }
 
 // listRevisions returns all retained revisions on one page, newest first.
-func (n revisable) listRevisions(a *api, c *call) (answer, error) {
-	v, all, err := n.all(a, c)
+func (n revisable) listRevisions(a *api, c *request) (response, error) {
+	v, all, err := n.revisionsFromPath(a, c)
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
 	list := listView{Items: []any{}}
 	for i := len(all) - 1; i >= 0; i-- {
 		list.Items = append(list.Items, viewRevision(all[i]))
 	}
-	return show(v, list)
+	return okResponse(v, list)
 }
 
-func (n revisable) getRevision(a *api, c *call) (answer, error) {
-	v, all, err := n.all(a, c)
+func (n revisable) getRevision(a *api, c *request) (response, error) {
+	v, all, err := n.revisionsFromPath(a, c)
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
-	at, err := n.choose(v, c, all, c.path["revision"])
+	at, err := n.findRevision(v, c, all, c.path["revision"])
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
 	shown, err := n.configuration(v, all[at])
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
-	return show(v, revisionDetail{viewRevision(all[at]), shown})
+	return okResponse(v, revisionDetail{viewRevision(all[at]), shown})
 }
 
-// choose returns the index of the revision with the given number, or a problem that names the
+// findRevision returns the index of the revision with the given number, or a problem that names the
 // retained range.
-func (n revisable) choose(v *store.State, c *call, all []store.Revision, text string) (int, error) {
+func (n revisable) findRevision(v *store.State, c *request, all []store.Revision, text string) (int, error) {
 	number, err := strconv.ParseUint(text, 10, 64)
 	inForce := ""
 	for i := len(all) - 1; i >= 0 && err == nil; i-- {
@@ -186,40 +186,40 @@ func (n revisable) choose(v *store.State, c *call, all []store.Revision, text st
 			break
 		}
 	}
-	p := newProblem(http.StatusNotFound, string(store.NotFound), refusals[store.NotFound].title,
-		fmt.Sprintf("%s %q has no revision %q%s; retained revisions: %d, from %d to %d", n.noun, clip(c.path["id"]), clip(text), inForce,
+	p := newProblem(http.StatusNotFound, string(store.NotFound), rejections[store.NotFound].title,
+		fmt.Sprintf("%s %q has no revision %q%s; retained revisions: %d, from %d to %d", n.noun, truncateInput(c.path["id"]), truncateInput(text), inForce,
 			len(all), all[0].Revision, all[len(all)-1].Revision))
 	p.index = v.Index
 	return 0, p
 }
 
 // getDiff compares a revision with the one in `against`, or else with its predecessor.
-func (n revisable) getDiff(a *api, c *call) (answer, error) {
-	explained, err := c.explained()
+func (n revisable) getDiff(a *api, c *request) (response, error) {
+	explained, err := c.wantsExplanations()
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
-	v, all, err := n.all(a, c)
+	v, all, err := n.revisionsFromPath(a, c)
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
-	at, err := n.choose(v, c, all, c.path["revision"])
+	at, err := n.findRevision(v, c, all, c.path["revision"])
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
 	against := max(at-1, 0)
 	if text, given := c.query["against"]; given {
-		if against, err = n.choose(v, c, all, text); err != nil {
-			return answer{}, err
+		if against, err = n.findRevision(v, c, all, text); err != nil {
+			return response{}, err
 		}
 	}
 	before, err := n.configuration(v, all[against])
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
 	after, err := n.configuration(v, all[at])
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
 	view := diffView{Revision: all[at].Revision, Against: all[against].Revision, Changes: []changeView{}}
 	compare := explain.Compare
@@ -233,5 +233,5 @@ func (n revisable) getDiff(a *api, c *call) (answer, error) {
 	if explained {
 		view.Explanation = explain.Changes(v, all[at], changes)
 	}
-	return show(v, view)
+	return okResponse(v, view)
 }

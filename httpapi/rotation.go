@@ -24,13 +24,13 @@ type cursorView struct {
 }
 
 type creditView struct {
-	Agent       *string `json:"agent"`
-	Reason      string  `json:"reason"`      // `refund`, `returned`, or `credited` by a supervisor.
-	Turns       uint32  `json:"turns"`       // How many times the agent still goes first.
-	Decision    *string `json:"decision"`    // The id of the decision whose turn was refunded.
-	Inbox       *string `json:"inbox"`       // For a refund, the inbox of the ring that it applies to.
-	Restriction *string `json:"restriction"` // For a refund, the restriction that it applies to.
-	ExpiresAt   moment  `json:"expires_at"`  // When the credit expires.
+	Agent       *string   `json:"agent"`
+	Reason      string    `json:"reason"`      // `refund`, `returned`, or `credited` by a supervisor.
+	Turns       uint32    `json:"turns"`       // How many times the agent still goes first.
+	Decision    *string   `json:"decision"`    // The id of the decision whose turn was refunded.
+	Inbox       *string   `json:"inbox"`       // For a refund, the inbox of the ring that it applies to.
+	Restriction *string   `json:"restriction"` // For a refund, the restriction that it applies to.
+	ExpiresAt   timestamp `json:"expires_at"`  // When the credit expires.
 }
 
 // Values of creditView.Reason.
@@ -43,7 +43,7 @@ const (
 // upcomingTurns is the number of future turns shown.
 const upcomingTurns = 10
 
-func viewTurns(v *store.State, row store.Team, inbox store.InboxHandle) rotationTurns {
+func viewRotationTurns(v *store.State, row store.Team, inbox store.InboxHandle) rotationTurns {
 	view := rotationTurns{Cursors: []cursorView{}, Credits: []creditView{}, Next: []*string{}}
 	for cursor := range v.Cursors.OfTeam(row.Handle) {
 		view.Cursors = append(view.Cursors, cursorView{inboxName(v, cursor.Inbox), orNull(cursor.Restriction), agentName(v, cursor.Agent)})
@@ -51,7 +51,7 @@ func viewTurns(v *store.State, row store.Team, inbox store.InboxHandle) rotation
 	for credit := range v.Credits.Of(row.Handle) {
 		shown := creditView{
 			Agent: agentName(v, credit.Agent), Reason: creditReturned, Turns: credit.Turns(), Decision: orNull(credit.Decision.String()),
-			Inbox: inboxName(v, credit.Inbox), Restriction: orNull(credit.Restriction), ExpiresAt: momentOf(credit.ExpiresMs),
+			Inbox: inboxName(v, credit.Inbox), Restriction: orNull(credit.Restriction), ExpiresAt: formatTimestamp(credit.ExpiresMs),
 		}
 		if !credit.Decision.IsZero() {
 			shown.Reason = creditRefund
@@ -92,7 +92,7 @@ func viewFallback(v *store.State, steps []store.FallbackStep) fallbackView {
 	return view
 }
 
-type requiresView struct {
+type requirementView struct {
 	Language *string `json:"language"` // A language that the agent must speak.
 	Region   *string `json:"region"`   // A region that the agent must cover.
 	Skill    *string `json:"skill"`    // A skill that the agent must have.
@@ -116,8 +116,8 @@ type relaxationView struct {
 	Level        uint8  `json:"level"`         // The minimum level from then on; 0 if the skill is no longer required.
 }
 
-func viewRequires(r store.Requirement, relaxed *store.Relaxation) requiresView {
-	view := requiresView{Language: orNull(r.Language), Region: orNull(r.Region), Skill: orNull(r.Skill), Not: r.Not}
+func viewRequirement(r store.Requirement, relaxed *store.Relaxation) requirementView {
+	view := requirementView{Language: orNull(r.Language), Region: orNull(r.Region), Skill: orNull(r.Skill), Not: r.Not}
 	for _, need := range r.Skills {
 		shown := requiredSkillView{Skill: need.Skill, Level: max(need.Level, 1)}
 		for _, step := range need.Relax {
@@ -140,46 +140,46 @@ type rotationView struct {
 	Per        string       `json:"per"`         // Whether there is one ring per team or per inbox.
 	OrderStale bool         `json:"order_stale"` // Whether a rename has left the ring out of name order.
 	rotationTurns
-	Members []seatView  `json:"members"` // The members, in turn order.
-	Waiting waitingView `json:"waiting"`
+	Members []memberView `json:"members"` // The members, in turn order.
+	Waiting queueView    `json:"waiting"`
 }
 
-// A seatView is a member's state in the rotation.
-type seatView struct {
-	Agent           *string `json:"agent"`
-	Eligible        bool    `json:"eligible"`          // Whether the member can be picked now.
-	Reason          *string `json:"reason"`            // The skip reason, if the member is not eligible.
-	Position        uint32  `json:"position"`          // The member's position in the member list.
-	Draining        bool    `json:"draining"`          // Whether the member has just returned and is receiving queued conversations in batches.
-	Allowance       *uint32 `json:"allowance"`         // How many more queued conversations the member can get in this batch; null for no limit.
-	NextAllowanceAt moment  `json:"next_allowance_at"` // When the next batch starts.
+// A memberView is a member's state in the rotation.
+type memberView struct {
+	Agent           *string   `json:"agent"`
+	Eligible        bool      `json:"eligible"`          // Whether the member can be picked now.
+	Reason          *string   `json:"reason"`            // The skip reason, if the member is not eligible.
+	Position        uint32    `json:"position"`          // The member's position in the member list.
+	Draining        bool      `json:"draining"`          // Whether the member has just returned and is receiving queued conversations in batches.
+	Allowance       *uint32   `json:"allowance"`         // How many more queued conversations the member can get in this batch; null for no limit.
+	NextAllowanceAt timestamp `json:"next_allowance_at"` // When the next batch starts.
 	// The member's open conversations that count against `capacity`.
 	Open uint32 `json:"open"`
 	// The member's limit in this team or overall, whichever leaves fewer free slots; null for none.
 	Capacity *uint32 `json:"capacity"`
-	seatBalance
+	memberBalance
 }
 
-// A seatBalance is a member's standing in the current period, and their pending corrections.
-type seatBalance struct {
-	Rate *rateUse `json:"rate"` // The member's use of the team's rate limit or quota; null if they have none.
+// A memberBalance is a member's standing in the current period, and their pending corrections.
+type memberBalance struct {
+	Rate *rateUsage `json:"rate"` // The member's use of the team's rate limit or quota; null if they have none.
 	// Under `fewest_given`, the member's assignments in the current period, less refunds; otherwise null.
 	Total    *uint32 `json:"total"`
 	Skips    uint32  `json:"skips"`    // How many turns the member is still to skip.
 	Credited uint32  `json:"credited"` // How many turns that a supervisor credited are still unused.
 }
 
-// A rateUse is how much of a rate limit or quota a member has used.
-type rateUse struct {
-	Used     uint32 `json:"used"`      // The automatic assignments in the current window or period.
-	Limit    uint32 `json:"limit"`     // The member's limit.
-	ResumeAt moment `json:"resume_at"` // When the limit allows another assignment; null if it does now.
+// A rateUsage is how much of a rate limit or quota a member has used.
+type rateUsage struct {
+	Used     uint32    `json:"used"`      // The automatic assignments in the current window or period.
+	Limit    uint32    `json:"limit"`     // The member's limit.
+	ResumeAt timestamp `json:"resume_at"` // When the limit allows another assignment; null if it does now.
 }
 
-func viewSeatBalance(v *store.State, team store.Team, m store.Member) seatBalance {
-	view := seatBalance{Skips: m.PendingSkips(), Credited: fsm.CreditedTurns(v, m)}
+func viewMemberBalance(v *store.State, team store.Team, m store.Member) memberBalance {
+	view := memberBalance{Skips: m.PendingSkips(), Credited: fsm.CreditedTurns(v, m)}
 	if limit := team.Rate.Of(m.Agent); limit > 0 {
-		view.Rate = &rateUse{store.RateUsed(v, team, m), limit, momentOf(m.RateMs)}
+		view.Rate = &rateUsage{store.RateUsed(v, team, m), limit, formatTimestamp(m.RateMs)}
 	}
 	if total, kept := store.PeriodTotal(v, team, m); kept {
 		view.Total = &total
@@ -187,11 +187,11 @@ func viewSeatBalance(v *store.State, team store.Team, m store.Member) seatBalanc
 	return view
 }
 
-// A waitingView is the state of a team's queue.
-type waitingView struct {
-	Count       uint32 `json:"count"`        // The number of queued conversations.
-	OldestSince moment `json:"oldest_since"` // When the longest-waiting conversation in the queue began to wait.
-	Alerted     bool   `json:"alerted"`      // Whether the oldest has waited longer than `alert_after_seconds`.
+// A queueView is the state of a team's queue.
+type queueView struct {
+	Count       uint32    `json:"count"`        // The number of queued conversations.
+	OldestSince timestamp `json:"oldest_since"` // When the longest-waiting conversation in the queue began to wait.
+	Alerted     bool      `json:"alerted"`      // Whether the oldest has waited longer than `alert_after_seconds`.
 }
 
 // viewRotation renders a team's rotation, with the next turns of the ring that serves inbox. A
@@ -199,7 +199,7 @@ type waitingView struct {
 func viewRotation(v *store.State, row store.Team, inbox store.InboxHandle) rotationView {
 	view := rotationView{
 		Team: row.ID, Strategy: row.Rotation.Strategy.String(), Order: row.Rotation.Order.String(), Per: row.Rotation.Per.String(),
-		rotationTurns: viewTurns(v, row, inbox), Members: []seatView{}, Waiting: viewWaiting(v, row.Handle),
+		rotationTurns: viewRotationTurns(v, row, inbox), Members: []memberView{}, Waiting: viewQueue(v, row.Handle),
 	}
 	var before store.Agent
 	position := fsm.Positions(v, row)
@@ -207,15 +207,15 @@ func viewRotation(v *store.State, row store.Team, inbox store.InboxHandle) rotat
 		agent, _ := v.Agents.Get(m.Agent)
 		view.OrderStale = view.OrderStale || row.Rotation.Order == store.OrderName && before.SortKey > agent.SortKey
 		before = agent
-		view.Members = append(view.Members, viewSeat(v, row, agent, m, position(m)))
+		view.Members = append(view.Members, viewMember(v, row, agent, m, position(m)))
 	}
 	return view
 }
 
-func viewSeat(v *store.State, team store.Team, agent store.Agent, m store.Member, position uint32) seatView {
-	view := seatView{
+func viewMember(v *store.State, team store.Team, agent store.Agent, m store.Member, position uint32) memberView {
+	view := memberView{
 		Agent: orNull(agent.ID), Eligible: m.Eligible(), Position: position,
-		Draining: m.Draining, NextAllowanceAt: momentOf(m.AllowanceMs), seatBalance: viewSeatBalance(v, team, m),
+		Draining: m.Draining, NextAllowanceAt: formatTimestamp(m.AllowanceMs), memberBalance: viewMemberBalance(v, team, m),
 	}
 	open, limit := fsm.SeatLoad(v, m.Team, m.Agent)
 	view.Open, view.Capacity = open, limitOrNull(limit)
@@ -228,45 +228,45 @@ func viewSeat(v *store.State, team store.Team, agent store.Agent, m store.Member
 	return view
 }
 
-func viewWaiting(v *store.State, team store.TeamHandle) waitingView {
+func viewQueue(v *store.State, team store.TeamHandle) queueView {
 	queue, ok := v.Queues.Get(team)
 	if !ok {
-		return waitingView{}
+		return queueView{}
 	}
-	view := waitingView{Count: queue.Waiting, Alerted: queue.Alerted}
+	view := queueView{Count: queue.Waiting, Alerted: queue.Alerted}
 	if c, waits := store.OldestIn(v.Conversations, team); waits {
-		view.OldestSince = momentOf(c.Assignment.SinceMs)
+		view.OldestSince = formatTimestamp(c.Assignment.SinceMs)
 	}
 	return view
 }
 
-func getRotation(a *api, c *call) (answer, error) {
-	v, row, err := a.team(c)
+func getRotation(a *api, c *request) (response, error) {
+	v, row, err := a.teamFromPath(c)
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
 	var inbox store.Inbox
 	if id, given := c.query["inbox"]; given {
 		var ok bool
 		if inbox, ok = v.Inboxes.ByID(store.InboxID(id)); !ok || inbox.Team != row.Handle {
-			return answer{}, unknownFilter(v, "inbox", "inbox", id)
+			return response{}, unknownFilterError(v, "inbox", "inbox", id)
 		}
 	}
-	return show(v, viewRotation(v, row, inbox.Handle))
+	return okResponse(v, viewRotation(v, row, inbox.Handle))
 }
 
-func getMember(a *api, c *call) (answer, error) {
-	v, row, err := a.team(c)
+func getMember(a *api, c *request) (response, error) {
+	v, row, err := a.teamFromPath(c)
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
 	agent, ok := v.Agents.ByID(store.AgentID(c.path["agent"]))
 	if !ok {
-		return answer{}, absent(v, "agent", c.path["agent"])
+		return response{}, notFoundError(v, "agent", c.path["agent"])
 	}
 	m, ok := v.Members.Of(row.Handle, agent.Handle)
 	if !ok {
-		return answer{}, absent(v, "member", c.path["agent"])
+		return response{}, notFoundError(v, "member", c.path["agent"])
 	}
-	return show(v, shownSeat{viewSeat(v, row, agent, m, fsm.Positions(v, row)(m)), row.Revision})
+	return okResponse(v, memberWithRevision{viewMember(v, row, agent, m, fsm.Positions(v, row)(m)), row.Revision})
 }

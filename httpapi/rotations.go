@@ -3,32 +3,32 @@ package httpapi
 import "github.com/rondohq/rondo/fsm/store"
 
 var rotationsRoutes = []route{
-	{reads, "GET", "/v1/rotations", "teams.read", listing(), lists[rotationView](listRotations), doc{
+	{kindRead, "GET", "/v1/rotations", "teams.read", listParameters(), listAction[rotationView](listRotations), routeDoc{
 		id: "listRotations", summary: "List rotations", tag: "teams",
-		about: "Returns the rotation of every team, sorted by team id.",
-		call:  "/v1/rotations",
+		description: "Returns the rotation of every team, sorted by team id.",
+		examplePath: "/v1/rotations",
 	}},
 }
 
 // listRotations returns getRotation's view for every team, so that an overview needs one
 // request.
-func listRotations(a *api, c *call) (answer, error) {
-	l, v, err := listed(a, c, 1)
+func listRotations(a *api, c *request) (response, error) {
+	l, v, err := beginList(a, c, 1)
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
 	after := store.TeamID("")
 	if l.after != nil {
 		after = store.TeamID(l.after[0])
 	}
 	rows := v.Teams.BackID(after)
-	if !l.falling {
+	if !l.descending {
 		if after != "" {
 			after += "\x00" // the smallest id after it
 		}
 		rows = v.Teams.FromID(after)
 	}
-	return show(v, page(l.limit, rowsOf[store.Team]{
+	return okResponse(v, buildPage(l.limit, pageSource[store.Team]{
 		rows:  rows,
 		token: func(row store.Team) pageToken { return l.token(string(row.ID)) },
 		view: func(row store.Team) (any, int) {

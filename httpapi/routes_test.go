@@ -37,10 +37,10 @@ func TestRouteTable(t *testing.T) {
 			t.Errorf("%s stands twice in the table", name)
 		}
 		seen[name] = true
-		if changes := rt.method != http.MethodGet && rt.kind != beats && rt.kind != previews; changes != rt.changes() {
-			t.Errorf("%s: changes() is %v", name, rt.changes())
+		if changes := rt.method != http.MethodGet && rt.kind != kindHeartbeat && rt.kind != kindPreview; changes != rt.isWrite() {
+			t.Errorf("%s: changes() is %v", name, rt.isWrite())
 		}
-		if rt.handle == nil && rt.path != "/metrics" && rt.kind != streams && rt.kind != batches {
+		if rt.handler == nil && rt.path != "/metrics" && rt.kind != kindStream && rt.kind != kindBatch {
 			t.Errorf("%s has no handler", name)
 		}
 	}
@@ -63,27 +63,27 @@ func TestRouteTable(t *testing.T) {
 
 // commandOf returns the command that a route proposes, as far as its row says so.
 func commandOf(rt route) (fsm.Command, bool) {
-	if rt.body == nil || !rt.changes() {
+	if rt.bodyType == nil || !rt.isWrite() {
 		return nil, false
 	}
-	command, ok := reflect.Zero(rt.body).Interface().(fsm.Command)
+	command, ok := reflect.Zero(rt.bodyType).Interface().(fsm.Command)
 	return command, ok
 }
 
 // TestPathsFillCommands: each variable of a path is a field of the command of its route.
 func TestPathsFillCommands(t *testing.T) {
 	for _, rt := range routes {
-		if rt.body == nil || !rt.body.Implements(of[fsm.Command]()) {
+		if rt.bodyType == nil || !rt.bodyType.Implements(typeOf[fsm.Command]()) {
 			continue
 		}
 		for _, v := range pathVariable.FindAllStringSubmatch(rt.path, -1) {
 			found := false
-			for i := range rt.body.NumField() {
-				name, _, _ := strings.Cut(rt.body.Field(i).Tag.Get("json"), ",")
+			for i := range rt.bodyType.NumField() {
+				name, _, _ := strings.Cut(rt.bodyType.Field(i).Tag.Get("json"), ",")
 				found = found || name == v[1] || v[1] == "id" && i == 0
 			}
 			if !found {
-				t.Errorf("%s %s: %s has no field for %s", rt.method, rt.path, rt.body, v[0])
+				t.Errorf("%s %s: %s has no field for %s", rt.method, rt.path, rt.bodyType, v[0])
 			}
 		}
 	}
@@ -118,11 +118,11 @@ func TestEveryReasonHasAStatus(t *testing.T) {
 		t.Fatalf("only %d reasons found; have they moved?", len(found))
 	}
 	for reason := range found {
-		if as, ok := refusals[reason]; !ok || as.title == "" || as.status < 400 || as.status > 503 {
+		if as, ok := rejections[reason]; !ok || as.title == "" || as.status < 400 || as.status > 503 {
 			t.Errorf("the reason %q has no status and title", reason)
 		}
 	}
-	for reason, as := range refusals {
+	for reason, as := range rejections {
 		if !found[reason] {
 			t.Errorf("%q is no reason of the state", reason)
 		}
@@ -135,29 +135,29 @@ func TestEveryReasonHasAStatus(t *testing.T) {
 // TestUnknownReason: a state of a newer version may refuse for reasons that this
 // binary has no words for.
 func TestUnknownReason(t *testing.T) {
-	p := refused(&store.Rejection{Reason: "moon_phase", Detail: "the moon is full"}, store.IdempotencyKey{})
+	p := rejectionProblem(&store.Rejection{Reason: "moon_phase", Detail: "the moon is full"}, store.IdempotencyKey{})
 	if p.body.Status != http.StatusConflict || p.body.Code != "moon_phase" || p.body.Detail != "the moon is full" {
 		t.Errorf("%+v", p.body)
 	}
 }
 
-// TestLater: who is to come back later is told when, and under which key.
-func TestLater(t *testing.T) {
-	m := newMachine(t)
+// TestRetryAfterAndKeyInErrors: who is to come back later is told when, and under which key.
+func TestRetryAfterAndKeyInErrors(t *testing.T) {
+	m := newFakeCluster(t)
 	m.state.Settings.MaxKeys = uint64(m.state.Keys.Len())
-	r := do(newHandler(t, m), "POST", "/v1/conversations", `{"inbox":"sms","contact":"ann"}`, "Idempotency-Key", "k")
+	r := doRequest(newHandler(t, m), "POST", "/v1/conversations", `{"inbox":"sms","contact":"ann"}`, "Idempotency-Key", "k")
 	if r.status != 429 || r.header.Get("Retry-After") != "60" || r.code(t) != "too_many_keys" || !strings.Contains(r.body, `"outcome":"rejected","key":"k"`) {
 		t.Errorf("%d %v %s", r.status, r.header, r.body)
 	}
-	p := refused(&store.Rejection{Reason: store.Expired}, store.IdempotencyKey{Source: store.KeyClient, Text: "k"})
-	if p.body.Status != 503 || p.retryAfter == 0 || p.body.retrial == nil || *p.body.retrial != (retrial{Outcome: outcomeRejected, Key: "k"}) {
+	p := rejectionProblem(&store.Rejection{Reason: store.Expired}, store.IdempotencyKey{Source: store.KeyClient, Text: "k"})
+	if p.body.Status != 503 || p.retryAfter == 0 || p.body.retryInfo == nil || *p.body.retryInfo != (retryInfo{Outcome: outcomeRejected, Key: "k"}) {
 		t.Errorf("%+v", p)
 	}
 }
 
 func TestPrincipals(t *testing.T) {
-	a := &api{cluster: newMachine(t)}
-	a.authState = newAuthState(a, AccessOptions{})
+	a := &api{cluster: newFakeCluster(t)}
+	a.auth = newAuthenticator(a, AccessOptions{})
 	for _, test := range []struct {
 		headers   []string
 		name, via string
@@ -181,7 +181,7 @@ func TestPrincipals(t *testing.T) {
 		if test.headers != nil {
 			r.Header[actorHeader] = test.headers
 		}
-		p, err := a.identify(r, &route{permission: "agents.read"})
+		p, err := a.authenticate(r, &route{permission: "agents.read"})
 		if p.Name != test.name || p.Via != test.via || (err == nil) != (test.name != "") {
 			t.Errorf("%q: %+v, %v", test.headers, p, err)
 		}

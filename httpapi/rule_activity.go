@@ -13,32 +13,32 @@ import (
 const maxActivityEntries = 100_000
 
 var ruleActivityRoutes = []route{
-	{reads, "GET", "/v1/rule-activity", "rules.read", nil, shows[ruleActivityView](getRuleActivity), doc{
+	{kindRead, "GET", "/v1/rule-activity", "rules.read", nil, readAction[ruleActivityView](getRuleActivity), routeDoc{
 		id: "getRuleActivity", summary: "Get rule activity", tag: "rules",
-		about: "Returns how often each rule has run and when it last ran, over roughly the last 100,000 retained log entries. A waiting run counts when it ends.",
-		call:  "/v1/rule-activity",
+		description: "Returns how often each rule has run and when it last ran, over roughly the last 100,000 retained log entries. A waiting run counts when it ends.",
+		examplePath: "/v1/rule-activity",
 	}},
 }
 
 // A ruleActivityView is the run counts of rules.
 type ruleActivityView struct {
-	Since moment        `json:"since"` // The start of the counted period; null if there are no events yet.
-	Items []ruleRanView `json:"items"` // The rules that have run, in evaluation order.
+	Since timestamp          `json:"since"` // The start of the counted period; null if there are no events yet.
+	Items []ruleRunCountView `json:"items"` // The rules that have run, in evaluation order.
 }
 
-// A ruleRanView is the run count of one rule.
-type ruleRanView struct {
+// A ruleRunCountView is the run count of one rule.
+type ruleRunCountView struct {
 	Rule   store.RuleID `json:"rule"`    // The rule's id.
 	Ran    uint64       `json:"ran"`     // The number of runs.
-	LastAt moment       `json:"last_at"` // When the latest run ended.
+	LastAt timestamp    `json:"last_at"` // When the latest run ended.
 }
 
-func getRuleActivity(a *api, c *call) (answer, error) {
-	v, err := a.view(c)
+func getRuleActivity(a *api, c *request) (response, error) {
+	v, err := a.readState(c)
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
-	return show(v, a.ran.upTo(v))
+	return okResponse(v, a.ran.countUpTo(v))
 }
 
 // A ruleActivity counts rule runs. The zero value is ready to use.
@@ -46,29 +46,29 @@ type ruleActivity struct {
 	mu      sync.Mutex
 	sinceMs int64
 	next    store.RecordID // first record not yet counted
-	ran     map[store.RuleHandle]ruleTally
+	ran     map[store.RuleHandle]ruleRunCount
 }
 
-type ruleTally struct {
+type ruleRunCount struct {
 	count  uint64
 	lastMs int64
 }
 
-func (r *ruleActivity) upTo(v *store.State) ruleActivityView {
+func (r *ruleActivity) countUpTo(v *store.State) ruleActivityView {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	newest := v.Records.Newest()
 	if r.ran == nil || newest.Index > r.next.Index+maxActivityEntries {
-		r.ran, r.sinceMs = map[store.RuleHandle]ruleTally{}, 0
+		r.ran, r.sinceMs = map[store.RuleHandle]ruleRunCount{}, 0
 		r.next = store.RecordID{Index: newest.Index - min(newest.Index, maxActivityEntries)}
 	}
 	for rec := range v.Records.From(r.next) {
 		r.count(rec)
 	}
-	view := ruleActivityView{Since: momentOf(r.sinceMs), Items: []ruleRanView{}}
+	view := ruleActivityView{Since: formatTimestamp(r.sinceMs), Items: []ruleRunCountView{}}
 	for row := range v.Rules.InOrder() {
 		if tally, ok := r.ran[row.Handle]; ok {
-			view.Items = append(view.Items, ruleRanView{row.ID, tally.count, momentOf(tally.lastMs)})
+			view.Items = append(view.Items, ruleRunCountView{row.ID, tally.count, formatTimestamp(tally.lastMs)})
 		}
 	}
 	return view
@@ -80,6 +80,6 @@ func (r *ruleActivity) count(rec store.Record) {
 	}
 	r.next = store.RecordID{Index: rec.ID.Index, N: rec.ID.N + 1}
 	if rec.Event == store.RuleRan {
-		r.ran[rec.Rule] = ruleTally{r.ran[rec.Rule].count + 1, rec.TimeMs}
+		r.ran[rec.Rule] = ruleRunCount{r.ran[rec.Rule].count + 1, rec.TimeMs}
 	}
 }

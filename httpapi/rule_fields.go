@@ -30,10 +30,10 @@ type ruleFieldView struct {
 	About      string   `json:"about"`     // A one-sentence description.
 }
 
-func listRuleFields(a *api, c *call) (answer, error) {
-	v, err := a.view(c)
+func listRuleFields(a *api, c *request) (response, error) {
+	v, err := a.readState(c)
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
 	view := ruleFieldsView{Items: []ruleFieldView{}}
 	for _, f := range fsm.ConditionFields() {
@@ -44,11 +44,11 @@ func listRuleFields(a *api, c *call) (answer, error) {
 		}
 		view.Items = append(view.Items, shown)
 	}
-	return show(v, view)
+	return okResponse(v, view)
 }
 
-// ruleTrial is the input of a rule test.
-type ruleTrial struct {
+// ruleTestBody is the input of a rule test.
+type ruleTestBody struct {
 	// The conversation to test with. Alternatively, set `contact` and `inbox` to test a new
 	// conversation.
 	Conversation store.ConversationID `json:"conversation"`
@@ -57,20 +57,20 @@ type ruleTrial struct {
 	Form         string               `json:"form"`    // The form to treat as submitted.
 }
 
-var ruleTrialShape = shapeOf[ruleTrial]()
+var ruleTestShape = shapeOf[ruleTestBody]()
 
-// A ruleTrialView is the result of a rule test: whether the rule would match if its trigger
+// A ruleTestView is the result of a rule test: whether the rule would match if its trigger
 // fired now.
-type ruleTrialView struct {
-	Rule  store.RuleID    `json:"rule"`  // The rule's id.
-	State string          `json:"state"` // The rule's state.
-	Index uint64          `json:"index"` // The Raft index of the state used for the test.
-	Draft ruleAnswerView  `json:"draft"` // The result for the draft.
-	Live  *ruleAnswerView `json:"live"`  // The result for the published version, even if paused; null if the rule was never published.
+type ruleTestView struct {
+	Rule  store.RuleID   `json:"rule"`  // The rule's id.
+	State string         `json:"state"` // The rule's state.
+	Index uint64         `json:"index"` // The Raft index of the state used for the test.
+	Draft ruleMatchView  `json:"draft"` // The result for the draft.
+	Live  *ruleMatchView `json:"live"`  // The result for the published version, even if paused; null if the rule was never published.
 }
 
-// A ruleAnswerView is the result of evaluating a rule: whether it matches and, if not, why.
-type ruleAnswerView struct {
+// A ruleMatchView is the result of evaluating a rule: whether it matches and, if not, why.
+type ruleMatchView struct {
 	On      string `json:"on"`      // The rule's trigger.
 	Answers bool   `json:"answers"` // Whether the rule would match.
 	// A JSON pointer to the first part of the rule that failed; null if the rule would match.
@@ -78,64 +78,64 @@ type ruleAnswerView struct {
 	Because *string `json:"because"` // A description of the value found there; null if the rule would match.
 }
 
-func tryRule(a *api, c *call) (answer, error) {
-	trial, err := read[ruleTrial](c, ruleTrialShape)
+func testRule(a *api, c *request) (response, error) {
+	trial, err := decodeBody[ruleTestBody](c, ruleTestShape)
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
-	v, err := a.view(c)
+	v, err := a.readState(c)
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
 	rule, ok := v.Rules.ByID(store.RuleID(c.path["id"]))
 	if !ok {
-		return answer{}, absent(v, "rule", c.path["id"])
+		return response{}, notFoundError(v, "rule", c.path["id"])
 	}
-	question, err := trial.question(c, v)
+	question, err := trial.resolve(c, v)
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
-	view := ruleTrialView{Rule: rule.ID, State: rule.State.String(), Index: v.Index, Draft: viewRuleAnswer(rule.Draft, fsm.TryRule(rule.Draft, v, question))}
+	view := ruleTestView{Rule: rule.ID, State: rule.State.String(), Index: v.Index, Draft: viewRuleMatch(rule.Draft, fsm.TryRule(rule.Draft, v, question))}
 	if rule.Live != nil {
-		live := viewRuleAnswer(*rule.Live, fsm.TryRule(*rule.Live, v, question))
+		live := viewRuleMatch(*rule.Live, fsm.TryRule(*rule.Live, v, question))
 		view.Live = &live
 	}
-	return answer{status: http.StatusOK, body: view, index: v.Index}, nil
+	return response{status: http.StatusOK, body: view, index: v.Index}, nil
 }
 
-func viewRuleAnswer(b store.RuleBody, r store.RuleTrialResult) ruleAnswerView {
-	return ruleAnswerView{On: b.On.On, Answers: r.Answers, Pointer: orNull(r.Pointer), Because: orNull(r.Says)}
+func viewRuleMatch(b store.RuleBody, r store.RuleTrialResult) ruleMatchView {
+	return ruleMatchView{On: b.On.On, Answers: r.Answers, Pointer: orNull(r.Pointer), Because: orNull(r.Says)}
 }
 
-// question resolves the ids in the test. Anything that the caller may not see is not found.
-func (t ruleTrial) question(c *call, v *store.State) (q fsm.RuleTrial, err error) {
+// resolve resolves the ids in the test. Anything that the caller may not see is not found.
+func (t ruleTestBody) resolve(c *request, v *store.State) (q fsm.RuleTrial, err error) {
 	q.Form = t.Form
 	switch byHand := t.Inbox != "" || t.Contact != ""; {
 	case t.Conversation != "" && byHand:
-		return q, invalid(inBody("/conversation", "ambiguous", "set either conversation, or inbox and contact, but not both"))
+		return q, validationProblem(bodyError("/conversation", "ambiguous", "set either conversation, or inbox and contact, but not both"))
 	case t.Conversation == "" && !byHand:
-		return q, invalid(inBody("/conversation", "required", "set either conversation, or inbox and contact"))
+		return q, validationProblem(bodyError("/conversation", "required", "set either conversation, or inbox and contact"))
 	case t.Conversation != "":
-		row, ok := visible(c, v, string(t.Conversation))
+		row, ok := findVisibleConversation(c, v, string(t.Conversation))
 		if !ok {
-			return q, absent(v, "conversation", string(t.Conversation))
+			return q, notFoundError(v, "conversation", string(t.Conversation))
 		}
 		q.Conversation = row.Handle
 		return q, nil
 	}
 	if t.Contact == "" {
-		return q, invalid(inBody("/contact", "required", "is required with inbox"))
+		return q, validationProblem(bodyError("/contact", "required", "is required with inbox"))
 	}
 	if r := c.principal.caller(v).Lacks("contacts.read"); r != nil {
-		return q, refused(r, store.IdempotencyKey{})
+		return q, rejectionProblem(r, store.IdempotencyKey{})
 	}
 	contact, ok := v.Contacts.ByID(t.Contact)
 	if !ok {
-		return q, absentContact(v, string(t.Contact))
+		return q, contactNotFound(v, string(t.Contact))
 	}
 	inbox, ok := v.Inboxes.ByID(t.Inbox)
 	if !ok && t.Inbox != "" {
-		return q, absent(v, "inbox", string(t.Inbox))
+		return q, notFoundError(v, "inbox", string(t.Inbox))
 	}
 	q.Contact, q.Inbox = contact.Handle, inbox.Handle
 	return q, nil

@@ -27,8 +27,8 @@ func TestDeepRules(t *testing.T) {
 		`{"when":` + strings.Repeat(`{"all":[`, 10_000):                                                        "too_deep",
 		`{"steps":` + strings.Repeat(`[{"branch":{"then":`, 5_000) + `[]` + strings.Repeat("}}]", 5_000) + `}`: "too_deep",
 	} {
-		c := &call{route: &routes[0], body: []byte(body)}
-		_, err := read[deepBody](c, s)
+		c := &request{route: &routes[0], body: []byte(body)}
+		_, err := decodeBody[deepBody](c, s)
 		code := ""
 		if len(c.fieldErrors) > 0 {
 			code = c.fieldErrors[0].Code
@@ -41,14 +41,14 @@ func TestDeepRules(t *testing.T) {
 
 // TestRuleFields: the catalogue has all that is needed to write a condition.
 func TestRuleFields(t *testing.T) {
-	h := newHandler(t, newMachine(t))
-	if r := do(h, "GET", "/v1/rules/fields", ""); r.status != 200 || !strings.Contains(r.body, `"contact.tags"`) || !strings.Contains(r.body, `"has_any"`) {
+	h := newHandler(t, newFakeCluster(t))
+	if r := doRequest(h, "GET", "/v1/rules/fields", ""); r.status != 200 || !strings.Contains(r.body, `"contact.tags"`) || !strings.Contains(r.body, `"has_any"`) {
 		t.Errorf("%d %s", r.status, r.body)
 	}
-	if r := do(h, "POST", "/v1/rules/none/test", `{"contact":"p"}`); r.status != 404 {
+	if r := doRequest(h, "POST", "/v1/rules/none/test", `{"contact":"p"}`); r.status != 404 {
 		t.Errorf("%d %s", r.status, r.body)
 	}
-	if r := do(h, "POST", "/v1/rules/none/test", `{"contacts":"p"}`); r.status != 400 || !strings.Contains(r.body, `did you mean \"contact\"`) {
+	if r := doRequest(h, "POST", "/v1/rules/none/test", `{"contacts":"p"}`); r.status != 400 || !strings.Contains(r.body, `did you mean \"contact\"`) {
 		t.Errorf("%d %s", r.status, r.body)
 	}
 }

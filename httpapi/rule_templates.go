@@ -55,51 +55,51 @@ func templateParameters() []string {
 	return names
 }
 
-func describeTemplateParameters() map[string]parameter {
+func describeTemplateParameters() map[string]parameterDoc {
 	all, err := ruletemplate.All()
 	if err != nil {
 		return nil
 	}
-	described := map[string]parameter{}
+	described := map[string]parameterDoc{}
 	for _, t := range all {
 		for _, p := range t.Parameters {
 			schema := `{"type":"string","maxLength":2000}`
 			if p.Kind == ruletemplate.KindTeams {
 				schema = `{"type":"string","maxLength":2000,"pattern":"^[^,]+=[^,]+(,[^,]+=[^,]+)*$"}`
 			}
-			described[p.Name] = parameter{"For templates with this parameter: " + p.About + ".", schema}
+			described[p.Name] = parameterDoc{"For templates with this parameter: " + p.About + ".", schema}
 		}
 	}
 	return described
 }
 
-func listTemplates(a *api, c *call) (answer, error) {
-	v, err := a.view(c)
+func listTemplates(a *api, c *request) (response, error) {
+	v, err := a.readState(c)
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
 	all, err := ruletemplate.All()
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
 	list := listView{Items: []any{}}
 	for _, t := range all {
 		list.Items = append(list.Items, viewTemplate(t))
 	}
-	return show(v, list)
+	return okResponse(v, list)
 }
 
-func getTemplate(a *api, c *call) (answer, error) {
-	v, err := a.view(c)
+func getTemplate(a *api, c *request) (response, error) {
+	v, err := a.readState(c)
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
 	t, ok, err := ruletemplate.Named(c.path["name"])
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
 	if !ok {
-		return answer{}, absent(v, "template", c.path["name"])
+		return response{}, notFoundError(v, "template", c.path["name"])
 	}
 	view := viewTemplate(t)
 	values := maps.Clone(map[string]string(c.query))
@@ -108,23 +108,23 @@ func getTemplate(a *api, c *call) (answer, error) {
 	}
 	needed := slices.ContainsFunc(t.Parameters, ruletemplate.Parameter.Required)
 	if len(values) == 0 && needed {
-		return show(v, view)
+		return okResponse(v, view)
 	}
 	filled, fieldErrors, err := t.Fill(values)
 	if err != nil {
-		return answer{}, fmt.Errorf("fill in template: %w", err)
+		return response{}, fmt.Errorf("fill in template: %w", err)
 	}
 	if len(fieldErrors) > 0 {
 		var list []fieldError
 		for _, f := range fieldErrors {
-			list = append(list, inQuery(f.Parameter, f.Code, f.Detail))
+			list = append(list, queryError(f.Parameter, f.Code, f.Detail))
 		}
-		return answer{}, invalid(list[:min(len(list), maxFieldErrors)]...)
+		return response{}, validationProblem(list[:min(len(list), maxFieldErrors)]...)
 	}
 	if v.Semantics < ruletemplate.KeepOpenSince {
 		ruletemplate.WithoutKeepOpen(filled.Document)
 	}
 	view.Rule = filled.Document
-	view.Findings = viewFindings(rulelint.Rule(v, store.RuleID(""), filled.RuleBody, worldOf(a, v)))
-	return show(v, view)
+	view.Findings = viewFindings(rulelint.Rule(v, store.RuleID(""), filled.RuleBody, lintEnvironment(a, v)))
+	return okResponse(v, view)
 }

@@ -11,14 +11,14 @@ import (
 )
 
 var runRoutes = []route{
-	{reads, "GET", "/v1/runs/{id}", "rules.read", nil, shows[runView](getRun), doc{
+	{kindRead, "GET", "/v1/runs/{id}", "rules.read", nil, readAction[runView](getRun), routeDoc{
 		id: "getRun", summary: "Get a waiting rule run", tag: "rules",
-		about: "A run exists only while it is waiting. Its outcome is recorded in a `rule.ran` event and in the conversation's timeline.",
+		description: "A run exists only while it is waiting. Its outcome is recorded in a `rule.ran` event and in the conversation's timeline.",
 	}},
-	{writes, "DELETE", "/v1/runs/{id}", "rules.write", nil, takes[fsm.EndRun, runEndView](deleteRun), doc{
+	{kindWrite, "DELETE", "/v1/runs/{id}", "rules.write", nil, bodyAction[fsm.EndRun, runEndView](deleteRun), routeDoc{
 		id: "endRun", summary: "End a rule run", tag: "rules",
-		about:    "The remaining steps do not run. A conversation that was left to the run is routed by its inbox's settings.",
-		refusals: []store.Reason{store.NotPermitted},
+		description: "The remaining steps do not run. A conversation that was left to the run is routed by its inbox's settings.",
+		rejections:  []store.Reason{store.NotPermitted},
 	}},
 }
 
@@ -29,20 +29,20 @@ var endRunShape = shapeOf[fsm.EndRun]()
 
 // A runView is an execution of a rule that is currently waiting.
 type runView struct {
-	ID           string  `json:"id"`            // The run's numeric id.
-	Rule         *string `json:"rule"`          // The rule's id.
-	Edition      uint64  `json:"rule_revision"` // The published version that the run started with and will finish on.
-	Conversation *string `json:"conversation"`  // The conversation's id; null if the run concerns only a contact.
-	Contact      *string `json:"contact"`       // The contact's id.
-	Because      *string `json:"because"`       // The id of the event that triggered the run.
-	Actor        *string `json:"actor"`         // The actor who triggered the run.
-	For          string  `json:"waits_for"`     // What ends the wait.
-	Until        moment  `json:"until"`         // When the wait ends; null if there is no deadline.
-	Schedule     *string `json:"schedule"`      // The schedule that must open or close.
-	Tries        *uint8  `json:"tries"`         // The number of webhook attempts started so far.
-	Step         uint16  `json:"step"`          // The index of the next step, counting from 0 in document order, including nested steps.
-	Place        *string `json:"place"`         // The next step's outline number, such as `2.1` for the first step inside the second; null if the run ends after the wait.
-	Left         bool    `json:"left"`          // Whether the conversation's assignment is left to this run. Anyone can claim it meanwhile.
+	ID           string    `json:"id"`            // The run's numeric id.
+	Rule         *string   `json:"rule"`          // The rule's id.
+	Edition      uint64    `json:"rule_revision"` // The published version that the run started with and will finish on.
+	Conversation *string   `json:"conversation"`  // The conversation's id; null if the run concerns only a contact.
+	Contact      *string   `json:"contact"`       // The contact's id.
+	Because      *string   `json:"because"`       // The id of the event that triggered the run.
+	Actor        *string   `json:"actor"`         // The actor who triggered the run.
+	For          string    `json:"waits_for"`     // What ends the wait.
+	Until        timestamp `json:"until"`         // When the wait ends; null if there is no deadline.
+	Schedule     *string   `json:"schedule"`      // The schedule that must open or close.
+	Tries        *uint8    `json:"tries"`         // The number of webhook attempts started so far.
+	Step         uint16    `json:"step"`          // The index of the next step, counting from 0 in document order, including nested steps.
+	Place        *string   `json:"place"`         // The next step's outline number, such as `2.1` for the first step inside the second; null if the run ends after the wait.
+	Left         bool      `json:"left"`          // Whether the conversation's assignment is left to this run. Anyone can claim it meanwhile.
 }
 
 func viewRun(v *store.State, row store.Run) runView {
@@ -55,7 +55,7 @@ func viewRun(v *store.State, row store.Run) runView {
 	view := runView{
 		ID: row.Handle.String(), Rule: ruleName(v, row.Rule), Edition: row.Edition,
 		Conversation: conversationName(v, row.Conversation), Contact: orNull(customer.ID), Because: orNull(row.Because.String()), Actor: orNull(row.By),
-		For: row.Pending.For.String(), Until: momentOf(row.Pending.DueMs), Schedule: orNull(schedule.ID),
+		For: row.Pending.For.String(), Until: formatTimestamp(row.Pending.DueMs), Schedule: orNull(schedule.ID),
 		Step: row.At, Left: row.Pending.Left,
 	}
 	if place, _ := fsm.StepPlace(v, row.Rule, row.Edition, row.At); place != "" {
@@ -67,43 +67,43 @@ func viewRun(v *store.State, row store.Run) runView {
 	return view
 }
 
-// seesRun reports whether the caller may see the run's conversation, if it has one.
-func seesRun(c *call, v *store.State, row store.Run) bool {
+// canSeeRun reports whether the caller may see the run's conversation, if it has one.
+func canSeeRun(c *request, v *store.State, row store.Run) bool {
 	conversation, ok := v.Conversations.Get(row.Conversation)
-	return !ok || sees(c, v, conversation)
+	return !ok || canSeeConversation(c, v, conversation)
 }
 
-// runOf parses the run id in the path.
-func runOf(c *call) (store.RunHandle, bool) {
+// runFromPath parses the run id in the path.
+func runFromPath(c *request) (store.RunHandle, bool) {
 	n, err := strconv.ParseUint(c.path["id"], 10, 64)
 	return store.RunHandle(n), err == nil && n != 0
 }
 
-func getRun(a *api, c *call) (answer, error) {
-	v, err := a.view(c)
+func getRun(a *api, c *request) (response, error) {
+	v, err := a.readState(c)
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
-	handle, named := runOf(c)
+	handle, named := runFromPath(c)
 	row, ok := v.Runs.Get(handle)
-	if !named || !ok || !seesRun(c, v, row) {
-		return answer{}, absent(v, "waiting run", c.path["id"])
+	if !named || !ok || !canSeeRun(c, v, row) {
+		return response{}, notFoundError(v, "waiting run", c.path["id"])
 	}
-	return show(v, viewRun(v, row))
+	return okResponse(v, viewRun(v, row))
 }
 
 // listRuns lists a rule's waiting runs by published version, then by age.
-func listRuns(a *api, c *call) (answer, error) {
-	l, v, err := listed(a, c, 2)
+func listRuns(a *api, c *request) (response, error) {
+	l, v, err := beginList(a, c, 2)
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
 	rule, ok := v.Rules.ByID(store.RuleID(c.path["id"]))
 	if !ok {
-		return answer{}, absent(v, "rule", c.path["id"])
+		return response{}, notFoundError(v, "rule", c.path["id"])
 	}
-	return byPair(v, l, rowsOf[store.Run]{
-		rows: v.Runs.OfRule(rule.Handle, 0, 0), keep: func(row store.Run) bool { return seesRun(c, v, row) },
+	return listByNumberPair(v, l, pageSource[store.Run]{
+		rows: v.Runs.OfRule(rule.Handle, 0, 0), keep: func(row store.Run) bool { return canSeeRun(c, v, row) },
 		view: func(row store.Run) (any, int) { return viewRun(v, row), 0 },
 	}, func(row store.Run) (uint64, uint64) { return row.Edition, uint64(row.Handle) },
 		func(edition, handle uint64) iter.Seq[store.Run] {
@@ -117,26 +117,26 @@ type runEndView struct {
 	Outcome string `json:"outcome"` // Always `ended`.
 }
 
-func deleteRun(a *api, c *call) (answer, error) {
-	handle, named := runOf(c)
+func deleteRun(a *api, c *request) (response, error) {
+	handle, named := runFromPath(c)
 	if !named {
-		return answer{}, newProblem(http.StatusNotFound, string(store.NotFound), refusals[store.NotFound].title,
-			fmt.Sprintf("%q is not a run id; ids are numbers, such as 42", clip(c.path["id"])))
+		return response{}, newProblem(http.StatusNotFound, string(store.NotFound), rejections[store.NotFound].title,
+			fmt.Sprintf("%q is not a run id; ids are numbers, such as 42", truncateInput(c.path["id"])))
 	}
-	command, err := decode(c, endRunShape, func(p *fsm.EndRun) {
+	command, err := decodeCommand(c, endRunShape, func(p *fsm.EndRun) {
 		if p.Run != 0 && p.Run != handle {
-			c.fieldErrors = append(c.fieldErrors, inBody("/run", "differs", fmt.Sprintf("is %s in the body but %s in the path; omit it from the body", p.Run, handle)))
+			c.fieldErrors = append(c.fieldErrors, bodyError("/run", "differs", fmt.Sprintf("is %s in the body but %s in the path; omit it from the body", p.Run, handle)))
 		}
 		p.Run = handle
 	})
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
 	d, err := a.propose(c, command)
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
-	return d.answer(runEndView{command.Run.String(), fsm.OutcomeEnded}), nil
+	return d.response(runEndView{command.Run.String(), fsm.OutcomeEnded}), nil
 }
 
 // An eventRun is the event fields for runs, notes, offers and escalations.

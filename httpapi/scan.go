@@ -22,18 +22,18 @@ const maxDepth = 40
 // encoding/json would accept wrong case, duplicate fields and invalid UTF-8, and would report
 // only one error, without its location.
 func scan(data []byte, s *shape, fieldErrors *[]fieldError) bool {
-	in := scanner{lexer: lexer{data: data, fieldErrors: fieldErrors}, path: make([]step, 0, 2)}
-	return in.body(s)
+	in := scanner{lexer: lexer{data: data, fieldErrors: fieldErrors}, path: make([]pathElement, 0, 2)}
+	return in.scanBody(s)
 }
 
 // scanPatch is like scan for a merge patch, in which null may also delete a map entry.
 func scanPatch(data []byte, s *shape, fieldErrors *[]fieldError) bool {
 	in := scanner{lexer: lexer{data: data, fieldErrors: fieldErrors}, merging: true}
-	return in.body(s)
+	return in.scanBody(s)
 }
 
-// body scans the whole input.
-func (in *scanner) body(s *shape) bool {
+// scanBody scans the whole input.
+func (in *scanner) scanBody(s *shape) bool {
 	data, fieldErrors := in.data, in.fieldErrors
 	if !utf8.Valid(data) {
 		for in.at < len(data) {
@@ -43,23 +43,23 @@ func (in *scanner) body(s *shape) bool {
 			}
 			in.at += n
 		}
-		return in.broken("encoding", "the body is not valid UTF-8")
+		return in.syntaxError("encoding", "the body is not valid UTF-8")
 	}
-	in.space()
+	in.skipSpace()
 	if in.peek() != '{' && in.at < len(data) {
 		before := len(*fieldErrors)
-		if !in.value(nil) {
+		if !in.scanValue(nil) {
 			return false
 		}
-		*fieldErrors = append((*fieldErrors)[:before], inBody("", "type", "the body must be an object"))
+		*fieldErrors = append((*fieldErrors)[:before], bodyError("", "type", "the body must be an object"))
 		return false
 	}
-	if !in.value(s) {
+	if !in.scanValue(s) {
 		return false
 	}
-	in.space()
+	in.skipSpace()
 	if in.at < len(data) {
-		return in.broken("trailing", "unexpected data after the JSON object")
+		return in.syntaxError("trailing", "unexpected data after the JSON object")
 	}
 	return true
 }
@@ -67,12 +67,12 @@ func (in *scanner) body(s *shape) bool {
 // A scanner is a lexer that tracks the path to the current value.
 type scanner struct {
 	lexer
-	path    []step // from the root to the current value
-	merging bool   // the input is a merge patch
+	path    []pathElement // from the root to the current value
+	merging bool          // the input is a merge patch
 }
 
-// A step is one path element: a field name or an array index.
-type step struct {
+// A pathElement is one path element: a field name or an array index.
+type pathElement struct {
 	name   []byte
 	index  int
 	chosen bool // the name is a map key
@@ -87,90 +87,90 @@ func (in *scanner) pointer() string {
 			b.WriteString(strconv.Itoa(s.index))
 			continue
 		}
-		name := strings.ReplaceAll(clip(string(s.name)), "~", "~0")
+		name := strings.ReplaceAll(truncateInput(string(s.name)), "~", "~0")
 		b.WriteString(strings.ReplaceAll(name, "/", "~1"))
 	}
 	return b.String()
 }
 
-func (in *scanner) fieldError(code, format string, args ...any) {
+func (in *scanner) addError(code, format string, args ...any) {
 	if len(*in.fieldErrors) < maxFieldErrors {
-		*in.fieldErrors = append(*in.fieldErrors, inBody(in.pointer(), code, fmt.Sprintf(format, args...)))
+		*in.fieldErrors = append(*in.fieldErrors, bodyError(in.pointer(), code, fmt.Sprintf(format, args...)))
 	}
 }
 
-// stranger is the shape of the value of an unknown field.
-var stranger = &shape{kind: anything}
+// unknownFieldShape is the shape of the value of an unknown field.
+var unknownFieldShape = &shape{kind: shapeAny}
 
-// value scans one value and validates it against s. A nil s accepts anything. It returns false
+// scanValue scans one value and validates it against s. A nil s accepts anything. It returns false
 // on a syntax error.
-func (in *scanner) value(s *shape) bool {
+func (in *scanner) scanValue(s *shape) bool {
 	if s == nil {
-		s = stranger
+		s = unknownFieldShape
 	}
 	if len(in.path) > maxDepth {
-		return in.broken("too_deep", fmt.Sprintf("values are nested more than %d levels deep", maxDepth))
+		return in.syntaxError("too_deep", fmt.Sprintf("values are nested more than %d levels deep", maxDepth))
 	}
 	start := in.at
 	var found string
 	var ok bool
 	switch b := in.peek(); {
 	case b == '{':
-		if s.kind == mapping || s.kind == object {
-			return in.object(s)
+		if s.kind == shapeMap || s.kind == shapeObject {
+			return in.scanObject(s)
 		}
-		found, ok = "an object", in.object(stranger)
+		found, ok = "an object", in.scanObject(unknownFieldShape)
 	case b == '[':
-		if s.kind == array {
-			return in.array(s)
+		if s.kind == shapeArray {
+			return in.scanArray(s)
 		}
-		found, ok = "an array", in.array(stranger)
+		found, ok = "an array", in.scanArray(unknownFieldShape)
 	case b == '"':
-		found, ok = "a string", in.str()
+		found, ok = "a string", in.scanString()
 	case b == '-' || b >= '0' && b <= '9':
-		found, ok = "a number", in.number()
+		found, ok = "a number", in.scanNumber()
 	case b == 't':
-		found, ok = "true", in.word("true")
+		found, ok = "true", in.scanLiteral("true")
 	case b == 'f':
-		found, ok = "false", in.word("false")
+		found, ok = "false", in.scanLiteral("false")
 	case b == 'n':
-		found, ok = "null", in.word("null")
+		found, ok = "null", in.scanLiteral("null")
 	default:
 		return in.expected("a value")
 	}
 	if ok {
-		in.judge(s, found, in.data[start:in.at])
+		in.validate(s, found, in.data[start:in.at])
 	}
 	return ok
 }
 
-// judge validates a scalar or an unexpected container against s. A null field counts as omitted,
+// validate validates a scalar or an unexpected container against s. A null field counts as omitted,
 // so that clients can send back a response unchanged.
-func (in *scanner) judge(s *shape, found string, raw []byte) {
+func (in *scanner) validate(s *shape, found string, raw []byte) {
 	last := len(in.path) - 1
 	switch {
-	case s.kind == anything:
-	case s.kind == opaque:
+	case s.kind == shapeAny:
+	case s.kind == shapeOpaque:
 		if err := s.try(raw); err != nil {
-			in.fieldError("type", "%s", strings.TrimPrefix(err.Error(), "it "))
+			in.addError("type", "%s", strings.TrimPrefix(err.Error(), "it "))
 		}
 	case found == "null" && last >= 0 && in.path[last].name != nil && (in.merging || !in.path[last].chosen):
-	case s.kind == text && found == "a string", s.kind == boolean && (found == "true" || found == "false"):
-	case s.kind == whole && found == "a number":
+	case s.kind == shapeString && found == "a string", s.kind == shapeBool && (found == "true" || found == "false"):
+	case s.kind == shapeInteger && found == "a number":
 		if _, err := strconv.ParseUint(string(raw), 10, s.bits); err != nil {
-			in.fieldError("out_of_range", "%s is not an integer from 0 to %d", clip(string(raw)), uint64(1)<<s.bits-1)
+			in.addError("out_of_range", "%s is not an integer from 0 to %d", truncateInput(string(raw)), uint64(1)<<s.bits-1)
 		}
 	default:
-		in.fieldError("type", "must be %s, not %s", wanted[s.kind], found)
+		in.addError("type", "must be %s, not %s", shapeDescriptions[s.kind], found)
 	}
 }
 
-// object scans an object, including its braces.
-func (in *scanner) object(s *shape) bool {
+// scanObject scans an object, including its braces.
+func (in *scanner) scanObject(s *shape) bool {
 	in.at++
 	var seen seenFields
 	for first := true; ; first = false {
-		in.space()
+		in.skipSpace()
 		if first && in.peek() == '}' {
 			in.at++
 			return true
@@ -179,22 +179,22 @@ func (in *scanner) object(s *shape) bool {
 		if in.peek() != '"' {
 			return in.expected(`a quoted field name, such as "name",`)
 		}
-		if !in.str() {
+		if !in.scanString() {
 			return false
 		}
-		name := unquoted(in.data[start:in.at])
-		in.space()
+		name := unquoteName(in.data[start:in.at])
+		in.skipSpace()
 		if in.peek() != ':' {
 			return in.expected("a colon")
 		}
 		in.at++
-		in.space()
-		in.path = append(in.path, step{name: name, chosen: s.kind == mapping})
-		if !in.value(in.fieldOf(s, name, &seen)) {
+		in.skipSpace()
+		in.path = append(in.path, pathElement{name: name, chosen: s.kind == shapeMap})
+		if !in.scanValue(in.fieldShape(s, name, &seen)) {
 			return false
 		}
 		in.path = in.path[:len(in.path)-1]
-		in.space()
+		in.skipSpace()
 		switch in.peek() {
 		case ',':
 			in.at++
@@ -207,21 +207,21 @@ func (in *scanner) object(s *shape) bool {
 	}
 }
 
-// array scans an array, including its brackets.
-func (in *scanner) array(s *shape) bool {
+// scanArray scans an array, including its brackets.
+func (in *scanner) scanArray(s *shape) bool {
 	in.at++
 	for n := 0; ; n++ {
-		in.space()
+		in.skipSpace()
 		if n == 0 && in.peek() == ']' {
 			in.at++
 			return true
 		}
-		in.path = append(in.path, step{index: n})
-		if !in.value(s.of) {
+		in.path = append(in.path, pathElement{index: n})
+		if !in.scanValue(s.elem) {
 			return false
 		}
 		in.path = in.path[:len(in.path)-1]
-		in.space()
+		in.skipSpace()
 		switch in.peek() {
 		case ',':
 			in.at++
@@ -240,23 +240,23 @@ type seenFields struct {
 	names   map[string]struct{} // keys of a mapping
 }
 
-// fieldOf returns a field's shape, and reports an unknown or duplicate field.
-func (in *scanner) fieldOf(s *shape, name []byte, seen *seenFields) *shape {
-	twice, next := false, s.of
+// fieldShape returns a field's shape, and reports an unknown or duplicate field.
+func (in *scanner) fieldShape(s *shape, name []byte, seen *seenFields) *shape {
+	twice, next := false, s.elem
 	switch s.kind {
-	case mapping:
+	case shapeMap:
 		if seen.names == nil {
 			seen.names = map[string]struct{}{}
 		}
 		_, twice = seen.names[string(name)]
 		seen.names[string(name)] = struct{}{}
-	case object:
+	case shapeObject:
 		f, known := s.fields[string(name)]
-		if !known && slices.Contains(s.dropped, string(name)) {
+		if !known && slices.Contains(s.ignored, string(name)) {
 			return nil
 		}
 		if !known {
-			in.unknown(s, string(name))
+			in.reportUnknownField(s, string(name))
 			return nil
 		}
 		bit := uint64(1) << f.number
@@ -264,24 +264,24 @@ func (in *scanner) fieldOf(s *shape, name []byte, seen *seenFields) *shape {
 		seen.numbers |= bit
 	}
 	if twice {
-		in.fieldError("duplicate_field", "duplicate field")
+		in.addError("duplicate_field", "duplicate field")
 	}
 	return next
 }
 
-func (in *scanner) unknown(s *shape, name string) {
+func (in *scanner) reportUnknownField(s *shape, name string) {
 	if len(*in.fieldErrors) >= maxFieldErrors {
 		return // skip the costly search for a suggestion
 	}
-	if near := s.nearest(name); near != "" {
-		in.fieldError("unknown_field", "unknown field; did you mean %q?", near)
+	if near := s.closestField(name); near != "" {
+		in.addError("unknown_field", "unknown field; did you mean %q?", near)
 		return
 	}
-	in.fieldError("unknown_field", "unknown field; valid fields are %s", strings.Join(s.known(), ", "))
+	in.addError("unknown_field", "unknown field; valid fields are %s", strings.Join(s.fieldNames(), ", "))
 }
 
-// unquoted returns the text of a quoted name.
-func unquoted(quoted []byte) []byte {
+// unquoteName returns the text of a quoted name.
+func unquoteName(quoted []byte) []byte {
 	inner := quoted[1 : len(quoted)-1]
 	if bytes.IndexByte(inner, '\\') < 0 {
 		return inner

@@ -11,7 +11,7 @@ import (
 )
 
 const (
-	shownTurns = 10
+	maxTransitions = 10
 
 	// lookAheadMs limits the search for transitions. It is long enough for a schedule that opens
 	// once a year.
@@ -21,10 +21,10 @@ const (
 // A scheduleStateView is the state of a schedule at a point in time.
 type scheduleStateView struct {
 	Schedule    store.ScheduleID `json:"schedule"`    // The schedule's id.
-	At          moment           `json:"at"`          // The point in time.
+	At          timestamp        `json:"at"`          // The point in time.
 	Open        bool             `json:"open"`        // Whether the schedule is open at that time.
 	Shifts      []onShiftView    `json:"shifts"`      // The shifts that are active at that time.
-	NextChange  moment           `json:"next_change"` // The time of the next transition; null if there is none within 400 days.
+	NextChange  timestamp        `json:"next_change"` // The time of the next transition; null if there is none within 400 days.
 	Transitions []transitionView `json:"transitions"` // Up to ten next transitions.
 }
 
@@ -38,16 +38,16 @@ type onShiftView struct {
 
 // A transitionView is a change in a schedule's state.
 type transitionView struct {
-	At     moment   `json:"at"`     // When the change happens.
-	Open   bool     `json:"open"`   // Whether the schedule is open afterwards.
-	Shifts []string `json:"shifts"` // The shifts that are active afterwards.
+	At     timestamp `json:"at"`     // When the change happens.
+	Open   bool      `json:"open"`   // Whether the schedule is open afterwards.
+	Shifts []string  `json:"shifts"` // The shifts that are active afterwards.
 
 	People []onShiftView `json:"people"` // The agents on each of those shifts.
 }
 
-// peopleFrom returns row with a horizon that covers ms. It keeps the stored horizon if that
+// scheduleCovering returns row with a horizon that covers ms. It keeps the stored horizon if that
 // does.
-func peopleFrom(row store.Schedule, ms int64) (store.Schedule, error) {
+func scheduleCovering(row store.Schedule, ms int64) (store.Schedule, error) {
 	if row.Ahead.FromMs <= ms && ms < row.Ahead.UntilMs {
 		return row, nil
 	}
@@ -59,40 +59,40 @@ func peopleFrom(row store.Schedule, ms int64) (store.Schedule, error) {
 	return row, nil
 }
 
-func getScheduleState(a *api, c *call) (answer, error) {
-	asked, err := askedMoment(c)
+func getScheduleState(a *api, c *request) (response, error) {
+	requested, err := parseAtParameter(c)
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
-	v, row, err := scheduleNamed(a, c)
+	v, row, err := scheduleFromPath(a, c)
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
-	if asked == 0 {
-		asked = v.NowMs
+	if requested == 0 {
+		requested = v.NowMs
 	}
-	on, turns, err := turnsFrom(row, asked)
+	on, turns, err := transitionsFrom(row, requested)
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
-	view := scheduleStateView{Schedule: row.ID, At: momentOf(asked), Open: on&1 == 1, Shifts: []onShiftView{}, Transitions: []transitionView{}}
-	people, err := peopleFrom(row, asked)
+	view := scheduleStateView{Schedule: row.ID, At: formatTimestamp(requested), Open: on&1 == 1, Shifts: []onShiftView{}, Transitions: []transitionView{}}
+	people, err := scheduleCovering(row, requested)
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
-	for shift := range people.OnShift(asked) {
+	for shift := range people.OnShift(requested) {
 		view.Shifts = append(view.Shifts, viewOnShift(v, shift.Name, shift.Agents))
 	}
-	for _, t := range turns[:min(shownTurns, len(turns))] {
-		shown := transitionView{At: momentOf(t.AtMs), Open: t.On&1 == 1, Shifts: []string{}, People: []onShiftView{}}
+	for _, t := range turns[:min(maxTransitions, len(turns))] {
+		shown := transitionView{At: formatTimestamp(t.AtMs), Open: t.On&1 == 1, Shifts: []string{}, People: []onShiftView{}}
 		for i, shift := range row.Hours.Shifts {
 			if t.On>>(1+i)&1 == 1 {
 				shown.Shifts = append(shown.Shifts, shift.Name)
 			}
 		}
 		if t.AtMs >= people.Ahead.UntilMs {
-			if people, err = peopleFrom(row, t.AtMs); err != nil {
-				return answer{}, err
+			if people, err = scheduleCovering(row, t.AtMs); err != nil {
+				return response{}, err
 			}
 		}
 		for shift := range people.OnShift(t.AtMs) {
@@ -101,28 +101,28 @@ func getScheduleState(a *api, c *call) (answer, error) {
 		view.Transitions = append(view.Transitions, shown)
 	}
 	if len(turns) > 0 {
-		view.NextChange = momentOf(turns[0].AtMs)
+		view.NextChange = formatTimestamp(turns[0].AtMs)
 	}
-	return show(v, view)
+	return okResponse(v, view)
 }
 
-// askedMoment parses the at parameter. It returns 0 for now.
-func askedMoment(c *call) (ms int64, err error) {
+// parseAtParameter parses the at parameter. It returns 0 for now.
+func parseAtParameter(c *request) (ms int64, err error) {
 	text, given := c.query["at"]
 	if !given {
 		return 0, nil
 	}
 	at, err := time.Parse(time.RFC3339, text)
 	if err != nil || at.Year() < 1990 || at.Year() >= 2100 {
-		return 0, invalid(inQuery("at", "format", fmt.Sprintf("%q is not an RFC 3339 timestamp from 1990 to 2099, such as 2026-11-21T09:14:02Z", clip(text))))
+		return 0, validationProblem(queryError("at", "format", fmt.Sprintf("%q is not an RFC 3339 timestamp from 1990 to 2099, such as 2026-11-21T09:14:02Z", truncateInput(text))))
 	}
 	return at.UnixMilli(), nil
 }
 
-// turnsFrom returns the state at ms and the next transitions. It uses the stored horizon as far
+// transitionsFrom returns the state at ms and the next transitions. It uses the stored horizon as far
 // as that reaches, because the cluster acts on it, and computes the rest from the current
 // definition.
-func turnsFrom(row store.Schedule, ms int64) (on uint32, turns []store.Flip, err error) {
+func transitionsFrom(row store.Schedule, ms int64) (on uint32, turns []store.Flip, err error) {
 	zone, err := hours.Load(row.Zone)
 	if err != nil {
 		return 0, nil, fmt.Errorf("evaluate schedule: %w", err)
@@ -141,7 +141,7 @@ func turnsFrom(row store.Schedule, ms int64) (on uint32, turns []store.Flip, err
 		on = horizon.Of(zone, row.Hours, ms).On
 		last = on
 	}
-	for until := from; len(turns) < shownTurns && until < ms+lookAheadMs; from = until {
+	for until := from; len(turns) < maxTransitions && until < ms+lookAheadMs; from = until {
 		ahead := horizon.Of(zone, row.Hours, from)
 		until = ahead.UntilMs
 		if ahead.On != last { // a transition exactly at the boundary
@@ -155,7 +155,7 @@ func turnsFrom(row store.Schedule, ms int64) (on uint32, turns []store.Flip, err
 
 func viewOnShift(v *store.State, name string, roster store.Roster) onShiftView {
 	view := onShiftView{Name: name, Agents: []store.AgentID{}}
-	for _, id := range agentsOf(v, roster) {
+	for _, id := range rosterAgentIDs(v, roster) {
 		if agent, _ := v.Agents.ByID(id); agent.Suspended {
 			view.Suspended = append(view.Suspended, id)
 		} else {
@@ -165,8 +165,8 @@ func viewOnShift(v *store.State, name string, roster store.Roster) onShiftView {
 	return view
 }
 
-// agentsOf expands a roster to sorted agent ids.
-func agentsOf(v *store.State, roster store.Roster) []store.AgentID {
+// rosterAgentIDs expands a roster to sorted agent ids.
+func rosterAgentIDs(v *store.State, roster store.Roster) []store.AgentID {
 	list := []store.AgentID{}
 	add := func(h store.AgentHandle) {
 		if agent, ok := v.Agents.Get(h); ok && !agent.Removed {

@@ -14,16 +14,16 @@ import (
 )
 
 var secretsKeyRoutes = []route{
-	{operates, "GET", "/v1/cluster/secrets-key", "cluster.read", nil, lists[KeyHolder](listKeyHolders), doc{
+	{kindOperator, "GET", "/v1/cluster/secrets-key", "cluster.read", nil, listAction[KeyHolder](listKeyHolders), routeDoc{
 		id: "listKeyHolders", summary: "List encryption key holders", tag: "cluster",
-		about: "Queries every node and reports whether it can decrypt connector and webhook secrets. Returns a single page.",
-		call:  "/v1/cluster/secrets-key",
+		description: "Queries every node and reports whether it can decrypt connector and webhook secrets. Returns a single page.",
+		examplePath: "/v1/cluster/secrets-key",
 	}},
-	{administers, "POST", "/v1/cluster/secrets-key", "cluster.write", nil, takes[secretsKeyBody, keyHoldersView](spreadSecretsKey), doc{
+	{kindAdmin, "POST", "/v1/cluster/secrets-key", "cluster.write", nil, bodyAction[secretsKeyBody, keyHoldersView](distributeSecretsKey), routeDoc{
 		id: "spreadSecretsKey", summary: "Distribute the encryption key", tag: "cluster",
-		about: "Copies the encryption key for secrets to every node, including new and restored ones. The key is encrypted in " +
+		description: "Copies the encryption key for secrets to every node, including new and restored ones. The key is encrypted in " +
 			"transit. If no node has a key, one is generated. " + repeatText,
-		call: "/v1/cluster/secrets-key",
+		examplePath: "/v1/cluster/secrets-key",
 	}},
 }
 
@@ -50,18 +50,18 @@ type keyHoldersView struct {
 }
 
 const (
-	holdsKey    = "holds"
-	lacksKey    = "lacks"
-	unreachable = "unreachable"
+	holdsKey          = "holds"
+	lacksKey          = "lacks"
+	holderUnreachable = "unreachable"
 )
 
-// neighbourTimeout limits requests to other nodes about encryption keys.
-const neighbourTimeout = 2 * time.Second
+// peerTimeout limits requests to other nodes about encryption keys.
+const peerTimeout = 2 * time.Second
 
-func listKeyHolders(a *api, c *call) (answer, error) {
+func listKeyHolders(a *api, c *request) (response, error) {
 	list := listView{Items: []any{}}
-	holders := a.holders(c.ctx)
-	if !keepsSecrets(a.cluster.View(0)) && !slices.ContainsFunc(holders, func(h KeyHolder) bool { return len(h.Keys) > 0 }) {
+	holders := a.keyHolders(c.ctx)
+	if !hasEncryptedSecrets(a.cluster.View(0)) && !slices.ContainsFunc(holders, func(h KeyHolder) bool { return len(h.Keys) > 0 }) {
 		for i := range holders {
 			if holders[i].State == lacksKey {
 				holders[i].State = holdsKey
@@ -71,11 +71,11 @@ func listKeyHolders(a *api, c *call) (answer, error) {
 	for _, h := range holders {
 		list.Items = append(list.Items, h)
 	}
-	return answer{status: http.StatusOK, body: list}, nil
+	return response{status: http.StatusOK, body: list}, nil
 }
 
-// keepsSecrets reports whether any connector or webhook has an encrypted secret.
-func keepsSecrets(v *store.State) bool {
+// hasEncryptedSecrets reports whether any connector or webhook has an encrypted secret.
+func hasEncryptedSecrets(v *store.State) bool {
 	for c := range v.Connectors.Listed() {
 		if len(c.Secrets) > 0 {
 			return true
@@ -89,59 +89,59 @@ func keepsSecrets(v *store.State) bool {
 	return false
 }
 
-func spreadSecretsKey(a *api, c *call) (answer, error) {
-	body, err := read[secretsKeyBody](c, secretsKeyShape)
+func distributeSecretsKey(a *api, c *request) (response, error) {
+	body, err := decodeBody[secretsKeyBody](c, secretsKeyShape)
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
 	if _, err := a.keys.Add(body.Keys); err != nil {
-		return answer{}, invalid(inBody("/keys", "format", err.Error()))
+		return response{}, validationProblem(bodyError("/keys", "format", err.Error()))
 	}
-	if err := a.spread(c.ctx); err != nil {
-		return answer{}, err
+	if err := a.distributeKeys(c.ctx); err != nil {
+		return response{}, err
 	}
-	return answer{status: http.StatusOK, body: keyHoldersView{a.holders(c.ctx)}, outcome: outcomeCommitted}, nil
+	return response{status: http.StatusOK, body: keyHoldersView{a.keyHolders(c.ctx)}, outcome: outcomeCommitted}, nil
 }
 
-// seal encrypts an external system's secret. The cluster's first secret triggers key generation.
-func (n *neighbourhood) seal(ctx context.Context, place, text string) (store.Sealed, error) {
+// encryptSecret encrypts an external system's secret. The cluster's first secret triggers key generation.
+func (n *peers) encryptSecret(ctx context.Context, place, text string) (store.Sealed, error) {
 	sealed, err := n.keys.Seal(place, text)
 	if !errors.Is(err, keyring.ErrNoKey) {
 		return sealed, err
 	}
-	if n.dry { // nothing decrypts a secret in a dry run, so any unique bytes will do
+	if n.dryRun { // nothing decrypts a secret in a dry run, so any unique bytes will do
 		return store.Sealed(keyring.New()), nil
 	}
-	if err := n.spread(ctx); err != nil {
+	if err := n.distributeKeys(ctx); err != nil {
 		return nil, err
 	}
 	return n.keys.Seal(place, text)
 }
 
-// spread copies every node's encryption keys to all reachable nodes, generating one if there is
+// distributeKeys copies every node's encryption keys to all reachable nodes, generating one if there is
 // none. If two nodes generate keys concurrently, the next call gives both to every node.
-func (n *neighbourhood) spread(ctx context.Context) error {
-	each(ctx, n.Others(), func(ctx context.Context, _ int, node store.NodeID) {
-		_ = n.fetch(ctx, node) // unreachable nodes show up in the list of holders
+func (n *peers) distributeKeys(ctx context.Context) error {
+	forEachNode(ctx, n.Others(), func(ctx context.Context, _ int, node store.NodeID) {
+		_ = n.fetchKeys(ctx, node) // unreachable nodes show up in the list of holders
 	})
 	if len(n.keys.IDs()) == 0 {
 		if _, err := n.keys.Add(keyring.New()); err != nil {
 			return err
 		}
 	}
-	each(ctx, n.Others(), func(ctx context.Context, _ int, node store.NodeID) {
-		_, _ = n.Ask(ctx, node, append([]byte{askToFetch}, n.Self()...)) // likewise
+	forEachNode(ctx, n.Others(), func(ctx context.Context, _ int, node store.NodeID) {
+		_, _ = n.Ask(ctx, node, append([]byte{peerFetchKeys}, n.Self()...)) // likewise
 	})
 	return nil
 }
 
-// fetch copies another node's encryption keys.
-func (n *neighbourhood) fetch(ctx context.Context, from store.NodeID) error {
+// fetchKeys copies another node's encryption keys.
+func (n *peers) fetchKeys(ctx context.Context, from store.NodeID) error {
 	box, err := keyring.NewTraveller()
 	if err != nil {
 		return err
 	}
-	packed, err := n.Ask(ctx, from, append([]byte{askForKeys}, box.Address()...))
+	packed, err := n.Ask(ctx, from, append([]byte{peerExportKeys}, box.Address()...))
 	if err != nil {
 		return err
 	}
@@ -149,14 +149,14 @@ func (n *neighbourhood) fetch(ctx context.Context, from store.NodeID) error {
 	return err
 }
 
-// holders asks every node which encryption keys it has.
-func (n *neighbourhood) holders(ctx context.Context) []KeyHolder {
+// keyHolders asks every node which encryption keys it has.
+func (n *peers) keyHolders(ctx context.Context) []KeyHolder {
 	others := n.Others()
 	held := make([][]keyring.ID, len(others))
 	list := make([]KeyHolder, len(others))
-	each(ctx, others, func(ctx context.Context, i int, node store.NodeID) {
-		list[i] = KeyHolder{Node: node, State: unreachable}
-		ids, err := n.whichKeys(ctx, node)
+	forEachNode(ctx, others, func(ctx context.Context, i int, node store.NodeID) {
+		list[i] = KeyHolder{Node: node, State: holderUnreachable}
+		ids, err := n.listPeerKeys(ctx, node)
 		if err == nil {
 			list[i].State, held[i] = holdsKey, ids
 		}
@@ -181,9 +181,9 @@ func (n *neighbourhood) holders(ctx context.Context) []KeyHolder {
 	return list
 }
 
-// whichKeys returns the ids of another node's encryption keys.
-func (n *neighbourhood) whichKeys(ctx context.Context, node store.NodeID) (ids []keyring.ID, err error) {
-	names, err := n.Ask(ctx, node, []byte{askWhichKeys})
+// listPeerKeys returns the ids of another node's encryption keys.
+func (n *peers) listPeerKeys(ctx context.Context, node store.NodeID) (ids []keyring.ID, err error) {
+	names, err := n.Ask(ctx, node, []byte{peerListKeys})
 	for name := range slices.Chunk(names, len(keyring.ID{})) {
 		if len(name) == len(keyring.ID{}) {
 			ids = append(ids, keyring.ID(name))
@@ -192,13 +192,13 @@ func (n *neighbourhood) whichKeys(ctx context.Context, node store.NodeID) (ids [
 	return ids, err
 }
 
-// each calls do for all nodes concurrently, within neighbourTimeout.
-func each(ctx context.Context, nodes []store.NodeID, do func(ctx context.Context, i int, node store.NodeID)) {
-	ctx, cancel := context.WithTimeout(ctx, neighbourTimeout)
+// forEachNode calls do for all nodes concurrently, within peerTimeout.
+func forEachNode(ctx context.Context, nodes []store.NodeID, do func(ctx context.Context, i int, node store.NodeID)) {
+	ctx, cancel := context.WithTimeout(ctx, peerTimeout)
 	defer cancel()
-	var asked sync.WaitGroup
+	var requested sync.WaitGroup
 	for i, node := range nodes {
-		asked.Go(func() { do(ctx, i, node) })
+		requested.Go(func() { do(ctx, i, node) })
 	}
-	asked.Wait()
+	requested.Wait()
 }

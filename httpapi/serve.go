@@ -19,44 +19,44 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// A call is a parsed request, ready for its handler.
-type call struct {
+// A request is a parsed request, ready for its handler.
+type request struct {
 	ctx         context.Context
 	route       *route
 	path        map[string]string // path variables
-	query       query
+	query       queryParams
 	principal   Principal
 	key         store.IdempotencyKey // set for writes
 	body        []byte               // set for writes and previews; valid until the handler returns
 	fieldErrors []fieldError         // found in the body so far
 
-	conditions
-	lanes   lanes
-	request *http.Request // for content negotiation
-	fresh   freshness
-	seen    *store.State // the last view read
-	shown   *store.State // the view that the response is rendered from
-	applied uint64       // this node's applied index at the last repeated poll
-	loans   loans
+	preconditions
+	lanes        lanes
+	httpRequest  *http.Request // for content negotiation
+	freshness    freshness
+	lastRead     *store.State // the last view read
+	renderedFrom *store.State // the view that the response is rendered from
+	lastApplied  uint64       // this node's applied index at the last repeated poll
+	borrowed     borrowedStates
 }
 
-// conditions are the preconditions and the context of a write.
-type conditions struct {
-	precondition fsm.Precondition
-	match, none  []uint64       // revisions from If-Match and If-None-Match; see settle
-	amends       *fsm.Amendment // set for a PATCH
-	part         *part          // set within a change set
-	line         *batchLine     // set within a batch
-	audited      string         // what the audit log says of the change, besides the route
-	proposed     bool           // the request may have reached the log; until then its outcome is rejected
+// preconditions are the preconditions and the context of a write.
+type preconditions struct {
+	precondition         fsm.Precondition
+	ifMatch, ifNoneMatch []uint64       // revisions from If-Match and If-None-Match; see settle
+	amends               *fsm.Amendment // set for a PATCH
+	part                 *changeSetPart // set within a change set
+	line                 *batchLine     // set within a batch
+	auditDetail          string         // what the audit log says of the change, besides the route
+	proposed             bool           // the request may have reached the log; until then its outcome is rejected
 }
 
-func (c conditions) any() bool {
-	return c.precondition.Demand != fsm.AsksNothing || len(c.none) > 0
+func (c preconditions) isConditional() bool {
+	return c.precondition.Demand != fsm.AsksNothing || len(c.ifNoneMatch) > 0
 }
 
-// An answer is a handler's response.
-type answer struct {
+// An response is a handler's response.
+type response struct {
 	status   int
 	body     any // encoded as JSON; a string is sent as plain text, a document verbatim
 	index    uint64
@@ -69,107 +69,107 @@ type answer struct {
 	header     http.Header   // additional headers; may be nil
 }
 
-// serve handles one request, then audits, counts and logs it.
-func (a *api) serve(w http.ResponseWriter, r *http.Request, rt *route, by Principal) {
+// serveRequest handles one request, then audits, counts and logs it.
+func (a *api) serveRequest(w http.ResponseWriter, r *http.Request, rt *route, by Principal) {
 	started := time.Now()
-	c := &call{route: rt, principal: by, lanes: a.lanes, request: r}
-	got := a.answer(w, r, c)
-	status := a.write(w, got)
-	c.loans.giveBack()
-	a.audit.note(w.Header(), r, c, got)
+	c := &request{route: rt, principal: by, lanes: a.lanes, httpRequest: r}
+	got := a.runRequest(w, r, c)
+	status := a.writeResponse(w, got)
+	c.borrowed.releaseAll()
+	a.auditor.record(w.Header(), r, c, got)
 	took := time.Since(started)
-	a.meter.answered(rt, status, took)
-	a.meter.resolved(got)
-	logCall(a, r, rt, got, status, took-c.fresh.wait)
+	a.metrics.countRequest(rt, status, took)
+	a.metrics.countOutcome(got)
+	logRequest(a, r, rt, got, status, took-c.freshness.wait)
 }
 
-// answer runs the request and converts any error to a problem response. It also recovers from
+// runRequest runs the request and converts any error to a problem response. It also recovers from
 // panics, so that a bug fails only one request.
-func (a *api) answer(w http.ResponseWriter, r *http.Request, c *call) (got answer) {
+func (a *api) runRequest(w http.ResponseWriter, r *http.Request, c *request) (got response) {
 	rt := c.route
 	defer func() {
 		if cause := recover(); cause != nil {
 			a.log.Error("request handler panicked", "request", requestID(r), "method", rt.method, "route", rt.path, "panic", cause, "stack", string(debug.Stack()))
-			got = problemAnswer(undecided(http.StatusInternalServerError, codeInternal, "internal error; see this node's log for the cause", c), rt)
+			got = problemResponse(retryableProblem(http.StatusInternalServerError, codeInternal, "internal error; see this node's log for the cause", c), rt)
 		}
 	}()
-	buffer := buffers.Get().(*bytes.Buffer)
-	defer release(buffer)
+	buffer := bufferPool.Get().(*bytes.Buffer)
+	defer releaseBuffer(buffer)
 	err := a.lanes.precheck(r.Context(), rt)
 	if err == nil {
-		err = a.begin(w, r, c, buffer)
+		err = a.parseRequest(w, r, c, buffer)
 	}
 	if err == nil {
-		if got, err = admit(a, w, r, c); err == nil {
+		if got, err = runInLane(a, w, r, c); err == nil {
 			return got
 		}
 	}
-	p := problemOf(err, c)
-	p.tell(r.Context())
-	return problemAnswer(p, rt)
+	p := toProblem(err, c)
+	p.notifyConnection(r.Context())
+	return problemResponse(p, rt)
 }
 
-// admit takes a lane slot and runs the handler. The body must already be read, or slow clients
+// runInLane takes a lane slot and runs the handler. The body must already be read, or slow clients
 // would hold slots.
-func admit(a *api, w http.ResponseWriter, r *http.Request, c *call) (answer, error) {
+func runInLane(a *api, w http.ResponseWriter, r *http.Request, c *request) (response, error) {
 	leave, err := a.lanes.enter(r.Context(), c.route)
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
 	defer leave()
-	ctx, cancel := context.WithTimeout(r.Context(), a.timeout+c.fresh.wait)
+	ctx, cancel := context.WithTimeout(r.Context(), a.timeout+c.freshness.wait)
 	defer cancel()
-	c.ctx = context.WithValue(ctx, markKey{}, markOf(r))
-	if a.lanes.of(c.route) == a.lanes.operators {
+	c.ctx = context.WithValue(ctx, markKey{}, requestMark(r))
+	if a.lanes.laneFor(c.route) == a.lanes.operators {
 		c.ctx = context.WithValue(c.ctx, operatorKey{}, true)
 	}
-	c.proposed = c.route.kind == administers || c.route.kind == enters // their handlers bypass api.propose
-	return handle(a, w, c)
+	c.proposed = c.route.kind == kindAdmin || c.route.kind == kindSignIn // their handlers bypass api.propose
+	return runHandler(a, w, c)
 }
 
-// begin parses the parts of a request that are common to all routes of a kind.
-func (a *api) begin(w http.ResponseWriter, r *http.Request, c *call, buffer *bytes.Buffer) (err error) {
+// parseRequest parses the parts of a request that are common to all routes of a kind.
+func (a *api) parseRequest(w http.ResponseWriter, r *http.Request, c *request, buffer *bytes.Buffer) (err error) {
 	if c.query, err = parseQuery(r.URL.RawQuery, c.route); err != nil {
 		return err
 	}
 	c.path = mux.Vars(r)
 	if c.route.method == http.MethodPatch {
-		if err = refusePatch(r); err != nil {
+		if err = rejectOtherPatchFormats(r); err != nil {
 			return err
 		}
 	}
 	switch c.route.kind {
-	case writes, administers:
-		if c.key, err = keyOf(r, c.principal, time.Now()); err != nil {
+	case kindWrite, kindAdmin:
+		if c.key, err = requestIdempotencyKey(r, c.principal, time.Now()); err != nil {
 			return err
 		}
-	case messages:
-		if err = refuseKey(r); err != nil {
+	case kindMessage:
+		if err = rejectIdempotencyKey(r); err != nil {
 			return err
 		}
-	case beats, enters:
-	case reads, resolves, operates:
-		c.fresh, err = freshnessOf(c.query, c.route)
+	case kindHeartbeat, kindSignIn:
+	case kindRead, kindOperatorRead, kindOperator:
+		c.freshness, err = parseFreshness(c.query, c.route)
 		return err
-	case previews:
-		if c.fresh, err = freshnessOf(c.query, c.route); err != nil {
+	case kindPreview:
+		if c.freshness, err = parseFreshness(c.query, c.route); err != nil {
 			return err
 		}
-		return receive(a, w, r, c, buffer)
+		return readRequestBody(a, w, r, c, buffer)
 	default:
 		return nil
 	}
-	if c.conditions, err = conditionsOf(r); err != nil {
+	if c.preconditions, err = parsePreconditions(r); err != nil {
 		return err
 	}
-	if (c.route.kind == administers || c.route.kind == beats || c.route.kind == enters) && c.conditions.any() {
-		return invalid(inHeader("If-Match", "unsupported", "this route does not support conditional requests; omit the header"))
+	if (c.route.kind == kindAdmin || c.route.kind == kindHeartbeat || c.route.kind == kindSignIn) && c.preconditions.isConditional() {
+		return validationProblem(headerError("If-Match", "unsupported", "this route does not support conditional requests; omit the header"))
 	}
-	return receive(a, w, r, c, buffer)
+	return readRequestBody(a, w, r, c, buffer)
 }
 
-// receive reads the request body.
-func receive(a *api, w http.ResponseWriter, r *http.Request, c *call, buffer *bytes.Buffer) (err error) {
+// readRequestBody reads the request body.
+func readRequestBody(a *api, w http.ResponseWriter, r *http.Request, c *request, buffer *bytes.Buffer) (err error) {
 	if r.ContentLength < 0 || r.ContentLength > smallBodyBytes {
 		leave, err := a.lanes.enterLarge()
 		if err != nil {
@@ -177,82 +177,82 @@ func receive(a *api, w http.ResponseWriter, r *http.Request, c *call, buffer *by
 		}
 		defer leave()
 	}
-	c.body, err = readBody(w, r, buffer, cmp.Or(c.route.most, maxBodyBytes), time.Now().Add(a.timeout))
+	c.body, err = readBody(w, r, buffer, cmp.Or(c.route.maxBodyBytes, maxBodyBytes), time.Now().Add(a.timeout))
 	return err
 }
 
-// turnAway responds to a request that is rejected before its handler runs.
-func (a *api) turnAway(w http.ResponseWriter, r *http.Request, rt *route, by Principal, err error) {
-	c := &call{route: rt, principal: by}
-	p := problemOf(err, c)
-	p.tell(r.Context())
-	got := problemAnswer(p, rt)
-	a.meter.answered(rt, a.write(w, got), 0)
-	a.audit.note(w.Header(), r, c, got)
-	logCall(a, r, rt, got, p.body.Status, 0)
+// rejectRequest responds to a request that is rejected before its handler runs.
+func (a *api) rejectRequest(w http.ResponseWriter, r *http.Request, rt *route, by Principal, err error) {
+	c := &request{route: rt, principal: by}
+	p := toProblem(err, c)
+	p.notifyConnection(r.Context())
+	got := problemResponse(p, rt)
+	a.metrics.countRequest(rt, a.writeResponse(w, got), 0)
+	a.auditor.record(w.Header(), r, c, got)
+	logRequest(a, r, rt, got, p.body.Status, 0)
 }
 
-// refuse responds to a request that matches no route.
-func (a *api) refuse(w http.ResponseWriter, r *http.Request, p *problem) {
-	got := problemAnswer(p, noRoute)
-	a.meter.answered(noRoute, a.write(w, got), 0)
-	logCall(a, r, noRoute, got, p.body.Status, 0)
+// rejectUnrouted responds to a request that matches no route.
+func (a *api) rejectUnrouted(w http.ResponseWriter, r *http.Request, p *problem) {
+	got := problemResponse(p, noRoute)
+	a.metrics.countRequest(noRoute, a.writeResponse(w, got), 0)
+	logRequest(a, r, noRoute, got, p.body.Status, 0)
 }
 
 // noRoute gives unmatched requests fixed labels in metrics and logs.
-var noRoute = &route{kind: operates, method: "none", path: "none"}
+var noRoute = &route{kind: kindOperator, method: "none", path: "none"}
 
-func problemAnswer(p *problem, rt *route) answer {
-	got := answer{status: p.body.Status, body: p, index: p.index, replayed: p.replayed}
-	if rt.changes() {
+func problemResponse(p *problem, rt *route) response {
+	got := response{status: p.body.Status, body: p, index: p.index, replayed: p.replayed}
+	if rt.isWrite() {
 		got.outcome = outcomeRejected
-		if p.body.retrial != nil {
+		if p.body.retryInfo != nil {
 			got.outcome = p.body.Outcome
 		}
 	}
 	return got
 }
 
-var buffers = sync.Pool{New: func() any { return new(bytes.Buffer) }}
+var bufferPool = sync.Pool{New: func() any { return new(bytes.Buffer) }}
 
-// release returns a buffer to the pool, unless it has grown too large.
-func release(b *bytes.Buffer) {
+// releaseBuffer returns a buffer to the pool, unless it has grown too large.
+func releaseBuffer(b *bytes.Buffer) {
 	const keep = 256 << 10 // a page of 200 conversations fits
 	if b.Cap() <= keep {
 		b.Reset()
-		buffers.Put(b)
+		bufferPool.Put(b)
 	}
 }
 
-// A streamed body is too large to buffer, and writes itself.
-type streamed interface {
-	send(w http.ResponseWriter, got answer, log hclog.Logger) int
+// A streamedBody body is too large to buffer, and writes itself.
+type streamedBody interface {
+	send(w http.ResponseWriter, got response, log hclog.Logger) int
 }
 
-// unreadable replaces a response that could not be encoded with a problem, which always can be.
+// encodingFailureResponse replaces a response that could not be encoded with a problem, which always can be.
 // The command's outcome is preserved.
-func unreadable(got answer) answer {
+func encodingFailureResponse(got response) response {
 	got.status = http.StatusInternalServerError
 	got.body = newProblem(got.status, codeInternal, unavailableTitle(codeInternal), "failed to encode the response; see this node's log for the cause")
 	return got
 }
 
-// write sends a response and returns its status. It ignores write errors, which mean that the
+// writeResponse sends a response and returns its status. It ignores write errors, which mean that the
 // client disconnected.
-func (a *api) write(w http.ResponseWriter, got answer) int {
-	if s, ok := got.body.(streamed); ok {
-		return s.send(w, got, a.log.With("request", w.Header().Get(requestHeader)))
+func (a *api) writeResponse(w http.ResponseWriter, got response) int {
+	if s, ok := got.body.(streamedBody); ok {
+		return s.send(w, got, a.log.With("request", w.Header().Get(requestIDHeader)))
 	}
-	buffer := buffers.Get().(*bytes.Buffer)
-	defer release(buffer)
+	buffer := bufferPool.Get().(*bytes.Buffer)
+	defer releaseBuffer(buffer)
 	header := w.Header()
 	maps.Copy(header, got.header)
 	contentType, body := "application/json", got.body
 	retryAfter := got.retryAfter
 	if p, ok := got.body.(*problem); ok {
-		told := p.body
-		told.Request = header.Get(requestHeader)
-		contentType, body = "application/problem+json", &told
+		reported := p.body
+		reported.Request = header.Get(requestIDHeader)
+		contentType, body = "application/problem+json", &reported
 		retryAfter = p.retryAfter
 		p.setHeaders(header)
 	}
@@ -260,7 +260,7 @@ func (a *api) write(w http.ResponseWriter, got answer) int {
 		header.Set("Retry-After", strconv.Itoa(int((retryAfter+time.Second-1)/time.Second)))
 	}
 	text, plain := body.(string)
-	if doc, ok := body.(document); ok {
+	if doc, ok := body.(rawBody); ok {
 		contentType, text = doc.contentType, doc.text
 		buffer.WriteString(text)
 	} else if plain {
@@ -270,9 +270,9 @@ func (a *api) write(w http.ResponseWriter, got answer) int {
 			header.Set("Rondo-Index", strconv.FormatUint(got.index, 10))
 		}
 	} else {
-		if err := encode(buffer, body); err != nil {
+		if err := encodeBody(buffer, body); err != nil {
 			a.log.Error("failed to encode a response", "error", err)
-			return a.write(w, unreadable(got))
+			return a.writeResponse(w, encodingFailureResponse(got))
 		}
 		if got.index == 0 {
 			got.index = a.cluster.View(0).Index
@@ -286,7 +286,7 @@ func (a *api) write(w http.ResponseWriter, got answer) int {
 }
 
 // setHeaders sets the headers that describe a response's body and outcome.
-func (got *answer) setHeaders(header http.Header, contentType string, length int) {
+func (got *response) setHeaders(header http.Header, contentType string, length int) {
 	values := make([]string, 0, 6) // one allocation for all, where Header.Set makes one each
 	set := func(canonicalName, value string) {
 		if value != "" {
@@ -298,7 +298,7 @@ func (got *answer) setHeaders(header http.Header, contentType string, length int
 	set("Content-Length", strconv.Itoa(length))
 	set("Cache-Control", "no-store")
 	set("X-Content-Type-Options", "nosniff")
-	set("Etag", etag(got.body))
+	set("Etag", etagOf(got.body))
 	set("Rondo-Outcome", got.outcome)
 	if got.eventless {
 		set("Rondo-Events", "none")

@@ -18,9 +18,9 @@ import (
 	"github.com/rondohq/rondo/rotation"
 )
 
-// A shiftPlan edits one schedule that controls the presence of a team.
-type shiftPlan struct {
-	*machine
+// A shiftFixture edits one schedule that controls the presence of a team.
+type shiftFixture struct {
+	*fakeCluster
 	t       *testing.T
 	h       http.Handler
 	rng     *rand.Rand
@@ -30,29 +30,29 @@ type shiftPlan struct {
 	created int
 }
 
-func newShiftPlan(t *testing.T, zone, start string) *shiftPlan {
-	p := &shiftPlan{machine: newestMachine(t), t: t, zone: store.Must(hours.Load(zone)), put: fsm.PutSchedule{ID: "s", Name: "S", Zone: zone, Presence: true}}
-	p.h = newHandler(t, p.machine)
-	p.pass(store.Must(time.Parse(time.RFC3339, start)).Sub(p.Now()))
+func newShiftFixture(t *testing.T, zone, start string) *shiftFixture {
+	p := &shiftFixture{fakeCluster: newClusterAtLatestLevel(t), t: t, zone: store.Must(hours.Load(zone)), put: fsm.PutSchedule{ID: "s", Name: "S", Zone: zone, Presence: true}}
+	p.h = newHandler(t, p.fakeCluster)
+	p.advanceTime(store.Must(time.Parse(time.RFC3339, start)).Sub(p.Now()))
 	p.request("PUT", "/v1/teams/care", `{"name":"Care"}`, nil)
 	p.request("PUT", "/v1/inboxes/chat", `{"name":"Chat","assignment":{"mode":"rotation","team":"care"}}`, nil)
 	p.request("PUT", "/v1/groups/pool", `{"name":"Pool"}`, nil)
 	for range 7 {
-		p.hire()
+		p.addAgent()
 	}
 	return p
 }
 
-func (p *shiftPlan) request(method, path, body string, into any) string {
+func (p *shiftFixture) request(method, path, body string, into any) string {
 	p.t.Helper()
-	r := do(p.h, method, path, body)
+	r := doRequest(p.h, method, path, body)
 	if r.status > 299 || into != nil && json.Unmarshal([]byte(r.body), into) != nil {
 		p.t.Fatalf("%s %s %s: %s", method, path, body, r.body)
 	}
 	return r.body
 }
 
-func (p *shiftPlan) hire() store.AgentID {
+func (p *shiftFixture) addAgent() store.AgentID {
 	id := fmt.Sprint("a", p.created)
 	p.created++
 	p.request("PUT", "/v1/agents/"+id, `{"name":"`+id+`"}`, nil)
@@ -62,15 +62,15 @@ func (p *shiftPlan) hire() store.AgentID {
 	return store.AgentID(id)
 }
 
-func (p *shiftPlan) save() {
+func (p *shiftFixture) save() {
 	p.t.Helper()
-	if err := lookAhead(&api{cluster: p.machine}, &p.put); err != nil {
+	if err := addScheduleHorizon(&api{cluster: p.fakeCluster}, &p.put); err != nil {
 		p.t.Fatal(err)
 	}
-	p.call(p.t, p.put)
+	p.mustApply(p.t, p.put)
 }
 
-func (p *shiftPlan) stateAt(at time.Time) (state struct {
+func (p *shiftFixture) stateAt(at time.Time) (state struct {
 	Shifts      []onShiftView
 	Transitions []struct {
 		At     time.Time
@@ -90,12 +90,12 @@ func byShift(list []onShiftView) map[string][]store.AgentID {
 	return on
 }
 
-func (p *shiftPlan) dutyAt(at time.Time) map[string][]store.AgentID {
+func (p *shiftFixture) dutyAt(at time.Time) map[string][]store.AgentID {
 	return byShift(p.stateAt(at).Shifts)
 }
 
 // check compares presence and routing with the agents that the state lists.
-func (p *shiftPlan) check(after string) {
+func (p *shiftFixture) check(after string) {
 	p.t.Helper()
 	on := slices.Concat(slices.Collect(maps.Values(p.dutyAt(p.Now())))...)
 	v := p.View(0)
@@ -117,15 +117,15 @@ func (p *shiftPlan) check(after string) {
 	p.request("POST", "/v1/conversations/"+id+"/close", `{}`, nil)
 }
 
-func (p *shiftPlan) anyAgent() store.AgentID { return p.agents[p.rng.IntN(len(p.agents))] }
+func (p *shiftFixture) anyAgent() store.AgentID { return p.agents[p.rng.IntN(len(p.agents))] }
 
-func (p *shiftPlan) anyShift() *fsm.Shift { return &p.put.Shifts[p.rng.IntN(len(p.put.Shifts))] }
+func (p *shiftFixture) anyShift() *fsm.Shift { return &p.put.Shifts[p.rng.IntN(len(p.put.Shifts))] }
 
 // wait passes time, and compares the state with the transitions that were announced before.
-func (p *shiftPlan) wait() {
+func (p *shiftFixture) wait() {
 	before := p.stateAt(p.Now())
-	p.pass(time.Duration(1+p.rng.IntN(10)) * 30 * time.Minute)
-	for k := newExtender(Options{Cluster: p.machine}); k.look(context.Background()) != keepRest; {
+	p.advanceTime(time.Duration(1+p.rng.IntN(10)) * 30 * time.Minute)
+	for k := newScheduleExtender(Options{Cluster: p.fakeCluster}); k.runOnce(context.Background()) != extendInterval; {
 		p.apply()
 	}
 	want, complete := before.Shifts, false
@@ -141,7 +141,7 @@ func (p *shiftPlan) wait() {
 }
 
 // cover adds a cover for some hours of today, and checks every hour around it.
-func (p *shiftPlan) cover() {
+func (p *shiftFixture) cover() {
 	year, month, day := p.Now().In(p.zone).Date()
 	hour := func(h int) time.Time { return time.Date(year, month, day, h, 30, 0, 0, p.zone) }
 	before := map[int]map[string][]store.AgentID{}
@@ -153,7 +153,7 @@ func (p *shiftPlan) cover() {
 	from, agent, shift := p.rng.IntN(20), p.anyAgent(), p.anyShift().Name
 	to := from + 1 + p.rng.IntN(4)
 	p.put.Exceptions = append(p.put.Exceptions, fsm.ScheduleException{Date: hour(12).Format(time.DateOnly), Shift: shift,
-		From: timeText(uint16(60 * from)), To: timeText(uint16(60 * to)), Agents: []fsm.RosterEntry{{Agent: agent}}})
+		From: formatTimeOfDay(uint16(60 * from)), To: formatTimeOfDay(uint16(60 * to)), Agents: []fsm.RosterEntry{{Agent: agent}}})
 	p.save()
 	for h, want := range before {
 		if from <= h && h < to {
@@ -166,7 +166,7 @@ func (p *shiftPlan) cover() {
 }
 
 // swap exchanges the agents of a shift today and tomorrow.
-func (p *shiftPlan) swap() {
+func (p *shiftFixture) swap() {
 	shift, today := p.anyShift(), p.Now().In(p.zone)
 	dates := []string{today.Format(time.DateOnly), today.AddDate(0, 0, 1).Format(time.DateOnly)}
 	for i, date := range dates {
@@ -182,7 +182,7 @@ func (p *shiftPlan) swap() {
 }
 
 // keepsDuty runs an edit that adds or removes agent, and checks that other agents keep their duty.
-func (p *shiftPlan) keepsDuty(agent store.AgentID, edit func()) {
+func (p *shiftFixture) keepsDuty(agent store.AgentID, edit func()) {
 	before := p.dutyAt(p.Now())
 	edit()
 	after := p.dutyAt(p.Now())
@@ -194,7 +194,7 @@ func (p *shiftPlan) keepsDuty(agent store.AgentID, edit func()) {
 	}
 }
 
-func (p *shiftPlan) toggle() {
+func (p *shiftFixture) toggle() {
 	shift, entry := p.anyShift(), fsm.RosterEntry{Agent: p.anyAgent()}
 	if at := slices.Index(shift.Agents, entry); at >= 0 {
 		shift.Agents = slices.Delete(shift.Agents, at, at+1)
@@ -204,7 +204,7 @@ func (p *shiftPlan) toggle() {
 	p.keepsDuty(entry.Agent, p.save)
 }
 
-func (p *shiftPlan) dismiss() {
+func (p *shiftFixture) removeAgent() {
 	agent := p.anyAgent()
 	p.keepsDuty(agent, func() { p.request("DELETE", "/v1/agents/"+string(agent), "", nil) })
 	p.agents = slices.DeleteFunc(p.agents, func(id store.AgentID) bool { return id == agent })
@@ -218,7 +218,7 @@ func (p *shiftPlan) dismiss() {
 	p.put.Exceptions = slices.DeleteFunc(p.put.Exceptions, func(e fsm.ScheduleException) bool { return len(e.Agents) == 0 })
 	p.check("a deletion")
 	p.save()
-	p.hire()
+	p.addAgent()
 }
 
 func rosterOf(ids ...store.AgentID) (list []fsm.RosterEntry) {
@@ -233,7 +233,7 @@ func TestPresenceStateAndRoutingAgreeOnShifts(t *testing.T) {
 		{"Europe/Berlin", "2027-03-26T12:10:00Z"}, {"Europe/Berlin", "2027-10-29T12:10:00Z"},
 		{"America/New_York", "2027-03-13T00:10:00Z"}, {"Australia/Lord_Howe", "2027-04-02T00:10:00Z"},
 	} {
-		p := newShiftPlan(t, c.zone, c.start)
+		p := newShiftFixture(t, c.zone, c.start)
 		p.rng = rand.New(rand.NewPCG(uint64(seed), 1))
 		p.put.Shifts = []fsm.Shift{
 			{Name: "day", Days: store.WeekdayNames[:6], From: "06:00", To: "18:00", Agents: append(rosterOf("a0"), fsm.RosterEntry{Group: "pool"})},
@@ -246,9 +246,9 @@ func TestPresenceStateAndRoutingAgreeOnShifts(t *testing.T) {
 			run  func()
 		}{
 			{"waiting", p.wait}, {"waiting", p.wait}, {"waiting", p.wait}, {"a cover", p.cover}, {"a swap", p.swap}, {"a roster edit", p.toggle}, {"a roster edit", p.toggle},
-			{"a replacement", p.dismiss},
+			{"a replacement", p.removeAgent},
 			{"removing covers", func() { p.put.Exceptions = p.put.Exceptions[:len(p.put.Exceptions)/2]; p.save() }},
-			{"new hours", func() { p.put.Shifts[0].From = timeText(uint16(60 * p.rng.IntN(16))); p.save() }},
+			{"new hours", func() { p.put.Shifts[0].From = formatTimeOfDay(uint16(60 * p.rng.IntN(16))); p.save() }},
 			{"a group edit", func() {
 				p.request("PUT", "/v1/groups/pool", `{"name":"Pool","members":[{"agent":"`+string(p.anyAgent())+`"}]}`, nil)
 			}},
@@ -270,7 +270,7 @@ func TestPresenceStateAndRoutingAgreeOnShifts(t *testing.T) {
 }
 
 func TestRotationContinuesFromTheCurrentTurn(t *testing.T) {
-	p := newShiftPlan(t, "UTC", "2027-01-13T12:00:00Z") // a Wednesday in the second turn
+	p := newShiftFixture(t, "UTC", "2027-01-13T12:00:00Z") // a Wednesday in the second turn
 	p.put.Shifts = []fsm.Shift{{Name: "duty", Days: []string{"sat", "sun"}, From: "00:00", To: "24:00", Rotate: "weekly", RotateFrom: "2027-01-04"}}
 	for _, c := range []struct{ roster, weekends string }{
 		{"a0 a1 a2 a3", "a1 a2 a3 a0"},
@@ -297,7 +297,7 @@ func TestRotationContinuesFromTheCurrentTurn(t *testing.T) {
 }
 
 func TestExtraDaysAndGaps(t *testing.T) {
-	p := newShiftPlan(t, "UTC", "2027-01-04T08:00:00Z")
+	p := newShiftFixture(t, "UTC", "2027-01-04T08:00:00Z")
 	const weekdays = `"days":["mon","tue","wed","thu","fri"],"from":"09:00","to":"17:00"`
 	for exceptions, want := range map[string]string{
 		``: "[]",

@@ -25,12 +25,12 @@ type browser struct {
 	cookie string
 }
 
-func (b *browser) ask(method, path, body string, headers ...string) reply {
+func (b *browser) request(method, path, body string, headers ...string) testResponse {
 	b.t.Helper()
 	if b.cookie != "" {
 		headers = append(headers, "Cookie", sessionCookie+"="+b.cookie)
 	}
-	r := do(b.h, method, overHTTPS+path, body, headers...)
+	r := doRequest(b.h, method, overHTTPS+path, body, headers...)
 	for _, c := range (&http.Response{Header: r.header}).Cookies() {
 		if c.Name != sessionCookie {
 			continue
@@ -45,9 +45,9 @@ func (b *browser) ask(method, path, body string, headers ...string) reply {
 	return r
 }
 
-func (b *browser) must(method, path, body string, headers ...string) reply {
+func (b *browser) mustRequest(method, path, body string, headers ...string) testResponse {
 	b.t.Helper()
-	r := b.ask(method, path, body, headers...)
+	r := b.request(method, path, body, headers...)
 	if r.status >= 300 {
 		b.t.Fatalf("%s %s: %d %s", method, path, r.status, r.body)
 	}
@@ -55,20 +55,20 @@ func (b *browser) must(method, path, body string, headers ...string) reply {
 }
 
 // signIn returns a browser in which somebody has signed in.
-func (b browser) signIn(name, password string) (*browser, reply) {
+func (b browser) signIn(name, password string) (*browser, testResponse) {
 	b.cookie = ""
 	body, err := json.Marshal(signInBody{name, password, true})
 	if err != nil {
 		b.t.Fatal(err)
 	}
-	r := b.ask("POST", "/v1/sign-in", string(body))
+	r := b.request("POST", "/v1/sign-in", string(body))
 	return &b, r
 }
 
-// invited returns the secret of a new invitation.
-func (b *browser) invited(g guarded, id string) string {
+// invite returns the secret of a new invitation.
+func (b *browser) invite(g securedAPI, id string) string {
 	b.t.Helper()
-	r := g.must(b.t, "admin", "POST", "/v1/agents/"+id+"/invite", "")
+	r := g.mustRequest(b.t, "admin", "POST", "/v1/agents/"+id+"/invite", "")
 	_, rest, _ := strings.Cut(r.body, passwordPage+"#")
 	link, _, _ := strings.Cut(rest, `"`)
 	if !secret.Is(link) {
@@ -77,15 +77,15 @@ func (b *browser) invited(g guarded, id string) string {
 	return link
 }
 
-// newPerson is a cluster that controls access, and ann's browser: she has set a password.
-func newPerson(t *testing.T) (guarded, *browser) {
+// newSignedInBrowser is a cluster that controls access, and ann's browser: she has set a password.
+func newSignedInBrowser(t *testing.T) (securedAPI, *browser) {
 	t.Helper()
-	g := newGuarded(t)
-	g.must(t, "admin", "PUT", "/v1/agents/ann", `{"name":"Ann <b>","email":"Ann@example.com"}`)
+	g := newSecuredAPI(t)
+	g.mustRequest(t, "admin", "PUT", "/v1/agents/ann", `{"name":"Ann <b>","email":"Ann@example.com"}`)
 	b := &browser{t: t, h: g.handler}
-	link := b.invited(g, "ann")
-	b.must("POST", "/v1/password", `{"secret":"`+link+`","password":"`+annsPassword+`","cookie":true}`)
-	if r := b.ask("POST", "/v1/password", `{"secret":"`+link+`","password":"`+annsPassword+`"}`); r.status != 409 || codeOf(r) != "link_used" {
+	link := b.invite(g, "ann")
+	b.mustRequest("POST", "/v1/password", `{"secret":"`+link+`","password":"`+annsPassword+`","cookie":true}`)
+	if r := b.request("POST", "/v1/password", `{"secret":"`+link+`","password":"`+annsPassword+`"}`); r.status != 409 || problemCode(r) != "link_used" {
 		t.Errorf("a link works twice: %d %s", r.status, r.body)
 	}
 	return g, b
@@ -94,62 +94,62 @@ func newPerson(t *testing.T) (guarded, *browser) {
 // TestPeopleSignIn: a link, a password, a cookie, and who she is then; and out again,
 // everywhere.
 func TestPeopleSignIn(t *testing.T) {
-	g, b := newPerson(t)
+	g, b := newSignedInBrowser(t)
 	const self = `"actor":"agent:ann"`
-	if r := b.must("GET", "/v1/self", ""); !strings.Contains(r.body, self) || !strings.Contains(r.body, `"role":"agent"`) || strings.Contains(r.body, `"signed_in":null`) {
+	if r := b.mustRequest("GET", "/v1/self", ""); !strings.Contains(r.body, self) || !strings.Contains(r.body, `"role":"agent"`) || strings.Contains(r.body, `"signed_in":null`) {
 		t.Errorf("who has set a password is not signed in: %s", r.body)
 	}
 	phone, r := b.signIn("ann@Example.com", annsPassword)
 	if r.status != 200 || phone.cookie == "" || strings.Contains(r.body, phone.cookie) {
 		t.Fatalf("by her e-mail address: %d %s", r.status, r.body)
 	}
-	phone.must("PUT", "/v1/agents/ann/presence", `{"status":"available"}`)
-	if r := phone.ask("PUT", "/v1/agents/mallory/presence", `{"status":"available"}`); r.status != 403 {
+	phone.mustRequest("PUT", "/v1/agents/ann/presence", `{"status":"available"}`)
+	if r := phone.request("PUT", "/v1/agents/mallory/presence", `{"status":"available"}`); r.status != 403 {
 		t.Errorf("an agent says who else is there: %d %s", r.status, r.body)
 	}
-	if r := phone.ask("PUT", "/v1/agents/ann/presence", `{"status":"away"}`, "Sec-Fetch-Site", "cross-site"); r.status != 403 || codeOf(r) != "cross_origin" {
+	if r := phone.request("PUT", "/v1/agents/ann/presence", `{"status":"away"}`, "Sec-Fetch-Site", "cross-site"); r.status != 403 || problemCode(r) != "cross_origin" {
 		t.Errorf("from another site: %d %s", r.status, r.body)
 	}
-	if r := phone.ask("GET", "/v1/self", "", "Sec-Fetch-Site", "cross-site"); r.status != 200 {
+	if r := phone.request("GET", "/v1/self", "", "Sec-Fetch-Site", "cross-site"); r.status != 200 {
 		t.Errorf("a link from another site: %d %s", r.status, r.body)
 	}
-	if r := g.ask("admin", "PUT", "/v1/agents/new", `{"name":"N"}`, "Sec-Fetch-Site", "cross-site", "Origin", "https://crm.example"); r.status != 201 {
+	if r := g.request("admin", "PUT", "/v1/agents/new", `{"name":"N"}`, "Sec-Fetch-Site", "cross-site", "Origin", "https://crm.example"); r.status != 201 {
 		t.Errorf("a program with a token is disturbed: %d %s", r.status, r.body)
 	}
 	was := phone.cookie
-	b.must("POST", "/v1/sign-out", "")
+	b.mustRequest("POST", "/v1/sign-out", "")
 	if b.cookie != "" {
 		t.Error("the browser keeps the cookie")
 	}
 	for _, cookie := range []string{was, "rondo_x"} {
 		phone.cookie = cookie
-		if r := phone.ask("GET", "/v1/agents", ""); r.status != 401 {
+		if r := phone.request("GET", "/v1/agents", ""); r.status != 401 {
 			t.Errorf("who signed out elsewhere is in still: %d %s", r.status, r.body)
 		}
 	}
-	if r := phone.must("POST", "/v1/sign-out", ""); !strings.Contains(r.body, `"agent":null`) {
+	if r := phone.mustRequest("POST", "/v1/sign-out", ""); !strings.Contains(r.body, `"agent":null`) {
 		t.Errorf("out twice: %s", r.body)
 	}
 }
 
 // TestSessionAsToken: programs for people send the secret of a session as a token.
 func TestSessionAsToken(t *testing.T) {
-	g, b := newPerson(t)
-	r := b.must("POST", "/v1/sign-in", `{"name":"ann","password":"`+annsPassword+`"}`)
+	g, b := newSignedInBrowser(t)
+	r := b.mustRequest("POST", "/v1/sign-in", `{"name":"ann","password":"`+annsPassword+`"}`)
 	_, rest, _ := strings.Cut(r.body, `"secret":"`)
 	text, _, _ := strings.Cut(rest, `"`)
 	if r.header.Get("Set-Cookie") != "" || !secret.Is(text) {
 		t.Fatalf("%v %s", r.header, r.body)
 	}
 	bearer := []string{secretHeader, "Bearer " + text}
-	if r := do(g.handler, "GET", "/v1/self", "", bearer...); !strings.Contains(r.body, `"actor":"agent:ann"`) {
+	if r := doRequest(g.handler, "GET", "/v1/self", "", bearer...); !strings.Contains(r.body, `"actor":"agent:ann"`) {
 		t.Errorf("%s", r.body)
 	}
-	if r := do(g.handler, "GET", "/v1/agents", "", append(bearer, actorHeader, "agent:mallory")...); r.status != 403 {
+	if r := doRequest(g.handler, "GET", "/v1/agents", "", append(bearer, actorHeader, "agent:mallory")...); r.status != 403 {
 		t.Errorf("she asks in the name of others: %d %s", r.status, r.body)
 	}
-	g.must(t, "admin", "DELETE", "/v1/agents/ann", "")
-	if r := do(g.handler, "GET", "/v1/self", "", bearer...); r.status != 401 {
+	g.mustRequest(t, "admin", "DELETE", "/v1/agents/ann", "")
+	if r := doRequest(g.handler, "GET", "/v1/self", "", bearer...); r.status != 401 {
 		t.Errorf("who was removed is in still: %d %s", r.status, r.body)
 	}
 }
@@ -157,29 +157,29 @@ func TestSessionAsToken(t *testing.T) {
 // TestWrongPasswords: the answer does not tell whether there is such an account, the next
 // one has to wait, and a colleague at her usual place need not.
 func TestWrongPasswords(t *testing.T) {
-	g, b := newPerson(t)
-	at := func(name, text, address string) reply {
+	g, b := newSignedInBrowser(t)
+	at := func(name, text, address string) testResponse {
 		r := httptest.NewRequest("POST", overHTTPS+"/v1/sign-in", strings.NewReader(`{"name":"`+name+`","password":"`+text+`"}`))
 		r.RemoteAddr = address + ":5000"
 		w := httptest.NewRecorder()
 		g.handler.ServeHTTP(w, r)
-		return reply{w.Code, w.Result().Header, unnumbered(w.Body.String(), w.Result().Header)}
+		return testResponse{w.Code, w.Result().Header, withoutRequestID(w.Body.String(), w.Result().Header)}
 	}
 	for i := range 5 {
 		known, unknown, bot := at("ann", "wrong", "198.51.100.7"), at("nobody", "wrong", "198.51.100.8"), at("mallory", "wrong", "198.51.100.9")
-		if known.status != 403 || codeOf(known) != "wrong_password" || known.body != unknown.body || bot.body != known.body {
+		if known.status != 403 || problemCode(known) != "wrong_password" || known.body != unknown.body || bot.body != known.body {
 			t.Errorf("try %d: %d %s\n%s\n%s", i, known.status, known.body, unknown.body, bot.body)
 		}
 	}
 	for _, name := range []string{"ann", "ANN", "nobody"} {
-		if r := at(name, annsPassword, "198.51.100.10"); r.status != 429 || codeOf(r) != "too_many_tries" || r.header.Get("Retry-After") != "1" {
+		if r := at(name, annsPassword, "198.51.100.10"); r.status != 429 || problemCode(r) != "too_many_tries" || r.header.Get("Retry-After") != "1" {
 			t.Errorf("the sixth try for %s: %d %v %s", name, r.status, r.header, r.body)
 		}
 	}
 	if _, r := b.signIn("ann", annsPassword); r.status != 200 {
 		t.Errorf("who comes from where she came before has to wait: %d %s", r.status, r.body)
 	}
-	g.pass(time.Second)
+	g.advanceTime(time.Second)
 	if r := at("ann", annsPassword, "198.51.100.10"); r.status != 200 {
 		t.Errorf("a second later: %d %s", r.status, r.body)
 	}
@@ -187,7 +187,7 @@ func TestWrongPasswords(t *testing.T) {
 
 // TestPasswordsTravelEncrypted, but on one machine.
 func TestPasswordsTravelEncrypted(t *testing.T) {
-	g, _ := newPerson(t)
+	g, _ := newSignedInBrowser(t)
 	body := `{"name":"ann","password":"` + annsPassword + `","cookie":true}`
 	for _, c := range []struct {
 		from, forwarded string
@@ -208,8 +208,8 @@ func TestPasswordsTravelEncrypted(t *testing.T) {
 
 // TestBadSignIns: what is no use is told, and no answer repeats a secret.
 func TestBadSignIns(t *testing.T) {
-	g, b := newPerson(t)
-	link := b.invited(g, "mallory")
+	g, b := newSignedInBrowser(t)
+	link := b.invite(g, "mallory")
 	for _, c := range []struct{ path, body, says string }{
 		{"/v1/sign-in", ``, "enter your agent id"},
 		{"/v1/sign-in", `{"name":"ann"}`, "enter your password"},
@@ -219,18 +219,18 @@ func TestBadSignIns(t *testing.T) {
 		{"/v1/password", `{"secret":"` + link + `","password":"hunter2hunt"}`, "11 characters"},
 		{"/v1/password", `{"secret":"` + secret.New() + `","password":"hunter2hunter2"}`, "already been used"},
 	} {
-		r := b.ask("POST", c.path, c.body)
+		r := b.request("POST", c.path, c.body)
 		if r.status < 400 || r.status > 409 || !strings.Contains(r.body, c.says) || strings.Contains(r.body, "hunter2") || strings.Contains(r.body, link) {
 			t.Errorf("%s %s: %d %s", c.path, c.body, r.status, r.body)
 		}
 	}
-	b.must("POST", "/v1/password", `{"secret":"`+link+`","password":"hunter2hunter2"}`)
+	b.mustRequest("POST", "/v1/password", `{"secret":"`+link+`","password":"hunter2hunter2"}`)
 }
 
 // TestStateHoldsHashes: neither a password nor a secret stands in a snapshot.
 func TestStateHoldsHashes(t *testing.T) {
-	g, b := newPerson(t)
-	link := b.invited(g, "mallory")
+	g, b := newSignedInBrowser(t)
+	link := b.invite(g, "mallory")
 	var snapshot strings.Builder
 	if err := g.View(0).WriteSnapshot(&snapshot); err != nil {
 		t.Fatal(err)
@@ -248,27 +248,27 @@ func TestStateHoldsHashes(t *testing.T) {
 // TestSignInWithoutControl: while access is not controlled a session names who acts, and a
 // cookie that is worth nothing any more disturbs nobody.
 func TestSignInWithoutControl(t *testing.T) {
-	m := newMachine(t)
+	m := newFakeCluster(t)
 	b := &browser{t: t, h: newHandler(t, m)}
-	b.must("PUT", "/v1/agents/ann", `{"name":"Ann"}`)
-	g := guarded{m, b.h, map[string]string{}}
-	b.must("POST", "/v1/password", `{"secret":"`+b.invited(g, "ann")+`","password":"`+annsPassword+`","cookie":true}`)
-	b.must("PUT", "/v1/agents/ann/presence", `{"status":"away"}`)
-	if r := b.must("GET", "/v1/agents/ann/presence/history", ""); !strings.Contains(r.body, `"agent:ann"`) {
+	b.mustRequest("PUT", "/v1/agents/ann", `{"name":"Ann"}`)
+	g := securedAPI{m, b.h, map[string]string{}}
+	b.mustRequest("POST", "/v1/password", `{"secret":"`+b.invite(g, "ann")+`","password":"`+annsPassword+`","cookie":true}`)
+	b.mustRequest("PUT", "/v1/agents/ann/presence", `{"status":"away"}`)
+	if r := b.mustRequest("GET", "/v1/agents/ann/presence/history", ""); !strings.Contains(r.body, `"agent:ann"`) {
 		t.Errorf("the session names nobody: %s", r.body)
 	}
 	was := b.cookie
-	b.must("POST", "/v1/sign-out", "")
+	b.mustRequest("POST", "/v1/sign-out", "")
 	b.cookie = was
-	if r := b.must("GET", "/v1/self", ""); !strings.Contains(r.body, anonymous) {
+	if r := b.mustRequest("GET", "/v1/self", ""); !strings.Contains(r.body, anonymousActor) {
 		t.Errorf("%s", r.body)
 	}
-	b.must("PUT", "/v1/agents/ann/presence", `{"status":"available"}`)
+	b.mustRequest("PUT", "/v1/agents/ann/presence", `{"status":"available"}`)
 }
 
 // TestSessionEnds: without use after twelve hours, in use after seven days.
 func TestSessionEnds(t *testing.T) {
-	g, idle := newPerson(t)
+	g, idle := newSignedInBrowser(t)
 	busy, _ := idle.signIn("ann", annsPassword)
 	lasted := map[string]time.Duration{}
 	for at := time.Duration(0); at < 8*24*time.Hour; at += 6 * time.Hour {
@@ -277,8 +277,8 @@ func TestSessionEnds(t *testing.T) {
 				lasted[b.cookie] = at + 6*time.Hour
 			}
 		}
-		g.apply(ofNode(fsm.NoteSessions{Marks: []store.SessionMark{store.MarkOf(secret.Hash(busy.cookie))}}, nodePrincipal))
-		g.pass(6 * time.Hour)
+		g.apply(newNodeItem(fsm.NoteSessions{Marks: []store.SessionMark{store.MarkOf(secret.Hash(busy.cookie))}}, nodePrincipal))
+		g.advanceTime(6 * time.Hour)
 	}
 	if lasted[idle.cookie] != 12*time.Hour || lasted[busy.cookie] != 7*24*time.Hour {
 		t.Errorf("without use a session lasted %s, in use %s", lasted[idle.cookie], lasted[busy.cookie])

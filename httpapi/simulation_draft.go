@@ -23,20 +23,20 @@ type replayable struct {
 }
 
 var replayables = map[store.Noun]replayable{
-	store.NounAgent: replayableOf(&agents), store.NounGroup: replayableOf(&groups), store.NounTeam: replayableOf(&teams),
-	store.NounInbox: replayableOf(&inboxes), store.NounSchedule: replayableOf(&schedules), store.NounContact: replayableOf(&contacts),
-	store.NounAccount: replayableOf(&accounts),
+	store.NounAgent: newReplayable(&agentResource), store.NounGroup: newReplayable(&groupResource), store.NounTeam: newReplayable(&teamResource),
+	store.NounInbox: newReplayable(&inboxResource), store.NounSchedule: newReplayable(&scheduleResource), store.NounContact: newReplayable(&contactResource),
+	store.NounAccount: newReplayable(&accountResource),
 }
 
-func replayableOf[ID ~string, H ~uint32 | ~uint64, R any, V versioned, P fsm.Command](n *noun[ID, H, R, V, P]) replayable {
+func newReplayable[ID ~string, H ~uint32 | ~uint64, R any, V versioned, P fsm.Command](n *resource[ID, H, R, V, P]) replayable {
 	return replayable{
 		body: func(v *store.State, r store.Revision) (map[string]any, error) {
 			view, err := n.revisable().view(v, r)
 			if err != nil {
 				return nil, err
 			}
-			shown, err := decodeObject(jsonOf(view))
-			body, _ := n.shape.writable(shown).(map[string]any)
+			shown, err := decodeObject(marshalView(view))
+			body, _ := n.shape.writableFields(shown).(map[string]any)
 			return body, err
 		},
 		command: func(body []byte) (fsm.Command, error) {
@@ -45,22 +45,22 @@ func replayableOf[ID ~string, H ~uint32 | ~uint64, R any, V versioned, P fsm.Com
 				return nil, fmt.Errorf("decode a revision as a request: %w", err)
 			}
 			for _, complete := range n.complete {
-				complete(&call{}, &command)
+				complete(&request{}, &command)
 			}
 			return command, nil
 		},
 	}
 }
 
-// translator converts the revisions of v, with a merge patch for some resources.
-func translator(v *store.State, patches map[store.Subject]map[string]any) simulate.Translate {
+// revisionTranslator converts the revisions of v, with a merge patch for some resources.
+func revisionTranslator(v *store.State, patches map[store.Subject]map[string]any) simulate.Translate {
 	return func(r store.Revision) (fsm.Command, error) {
 		n := replayables[r.Noun]
 		body, err := n.body(v, r)
 		if err != nil {
 			return nil, err
 		}
-		command, err := n.command(jsonOf(merge(body, patches[store.Subject{Noun: r.Noun, Handle: r.Handle}])))
+		command, err := n.command(marshalView(applyMergePatch(body, patches[store.Subject{Noun: r.Noun, Handle: r.Handle}])))
 		if put, isTeam := command.(fsm.PutTeam); isTeam && put.TimeZone != "" {
 			return withOffsets(put, r, v.NowMs)
 		}
@@ -75,7 +75,7 @@ func withOffsets(put fsm.PutTeam, r store.Revision, nowMs int64) (fsm.Command, e
 		put.Offsets = row.Zone.Offsets
 		return put, nil
 	}
-	zone, err := zoneOf("/time_zone", put.TimeZone)
+	zone, err := loadTimeZone("/time_zone", put.TimeZone)
 	if err != nil {
 		return nil, err
 	}
@@ -86,61 +86,61 @@ func withOffsets(put fsm.PutTeam, r store.Revision, nowMs int64) (fsm.Command, e
 // draftRights are the permissions of the changes that a draft may contain.
 var draftRights = []string{"agents.write", "groups.write", "teams.write", "inboxes.write", "schedules.write", "rules.write"}
 
-// draftOf makes the changes on a copy of the state, as the caller. It returns nil if there are none.
-func draftOf(a *api, c *call, current *store.State, changes []changeCall) (*simulate.Draft, error) {
+// buildDraft makes the changes on a copy of the state, as the caller. It returns nil if there are none.
+func buildDraft(a *api, c *request, current *store.State, changes []changeRequest) (*simulate.Draft, error) {
 	if len(changes) == 0 {
 		return nil, nil
 	}
 	d := &simulate.Draft{State: current.Clone()}
 	for i, one := range changes {
 		if fieldErrors := one.fieldErrors(fmt.Sprintf("/changes/%d", i)); len(fieldErrors) > 0 {
-			return nil, invalid(fieldErrors...)
+			return nil, validationProblem(fieldErrors...)
 		}
-		inner, err := one.call(c, d.State)
+		inner, err := one.toRequest(c, d.State)
 		if err == nil && !slices.Contains(draftRights, inner.route.permission) {
-			err = invalid(inQuery("path", "unsupported", "a draft can only change agents, groups, teams, inboxes, schedules and rules"))
+			err = validationProblem(queryError("path", "unsupported", "a draft can only change agents, groups, teams, inboxes, schedules and rules"))
 		}
 		if err == nil {
-			err = gather(a, inner)
+			err = collectCommand(a, inner)
 		}
 		if err != nil {
-			return nil, inChange(i, err)
+			return nil, errorInChange(i, err)
 		}
 	}
 	patches := map[store.Subject]map[string]any{}
 	for rec := range d.State.Records.From(store.RecordID{Index: current.Index + 1}) {
-		thing, changed := simulate.ChangedBy(&rec)
-		if !changed || slices.Contains(d.Changed, thing) {
+		subject, changed := simulate.ChangedBy(&rec)
+		if !changed || slices.Contains(d.Changed, subject) {
 			continue
 		}
-		d.Changed = append(d.Changed, thing)
+		d.Changed = append(d.Changed, subject)
 		var err error
-		if patches[thing], err = patchOf(current, d.State, thing); err != nil {
+		if patches[subject], err = configurationPatch(current, d.State, subject); err != nil {
 			return nil, err
 		}
 	}
-	d.Translate = translator(d.State, patches)
+	d.Translate = revisionTranslator(d.State, patches)
 	return d, nil
 }
 
-// patchOf returns the merge patch from a resource's configuration in one state to that in another.
-func patchOf(before, after *store.State, thing store.Subject) (map[string]any, error) {
-	n, hasFields := replayables[thing.Noun]
-	old, existed := store.PresentRevision(before, thing)
+// configurationPatch returns the merge patch from a resource's configuration in one state to that in another.
+func configurationPatch(before, after *store.State, subject store.Subject) (map[string]any, error) {
+	n, hasFields := replayables[subject.Noun]
+	old, existed := store.PresentRevision(before, subject)
 	if !hasFields || !existed {
 		return nil, nil
 	}
-	drafted, _ := store.PresentRevision(after, thing)
+	drafted, _ := store.PresentRevision(after, subject)
 	was, err := n.body(before, old)
 	if err != nil {
 		return nil, err
 	}
 	is, err := n.body(after, drafted)
-	return mergeDifference(was, is), err
+	return diffAsMergePatch(was, is), err
 }
 
-// mergeDifference is the inverse of merge.
-func mergeDifference(was, is map[string]any) map[string]any {
+// diffAsMergePatch is the inverse of merge.
+func diffAsMergePatch(was, is map[string]any) map[string]any {
 	patch := map[string]any{}
 	for name := range was {
 		if _, stays := is[name]; !stays {
@@ -152,7 +152,7 @@ func mergeDifference(was, is map[string]any) map[string]any {
 		switch inner, isObject := value.(map[string]any); {
 		case reflect.DeepEqual(was[name], value):
 		case wasObject && isObject:
-			patch[name] = mergeDifference(old, inner)
+			patch[name] = diffAsMergePatch(old, inner)
 		default:
 			patch[name] = value
 		}

@@ -20,8 +20,8 @@ import (
 const (
 	// jobPoll is how long a request waits for the result before it returns the progress.
 	jobPoll = 500 * time.Millisecond
-	// jobAbandoned is how long a job runs, or keeps its result, without a request for it.
-	jobAbandoned = 5 * time.Second
+	// jobIdleTimeout is how long a job runs, or keeps its result, without a request for it.
+	jobIdleTimeout = 5 * time.Second
 	// A job on a node works for jobSlice and then rests as long, so that it takes half of one core at most.
 	jobSlice = 5 * time.Millisecond
 	// maxJobTime and maxJobRecords bound a job on a node.
@@ -29,15 +29,15 @@ const (
 	maxJobRecords = 500_000
 )
 
-// jobs holds a node's one job.
-type jobs struct {
+// jobRunner holds a node's one job.
+type jobRunner struct {
 	offline *Offline // nil on a node
 
 	mu      sync.Mutex
-	current *job
+	current *simulationJob
 }
 
-type job struct {
+type simulationJob struct {
 	caller, request string
 	cancel          context.CancelFunc
 	abandon         *time.Timer
@@ -47,8 +47,8 @@ type job struct {
 	err             error
 }
 
-// A work computes a job's result.
-type work func(context.Context, simulate.Pace) (any, error)
+// A jobFunc computes a job's result.
+type jobFunc func(context.Context, simulate.Pace) (any, error)
 
 // A jobProgress is the status of a long computation.
 type jobProgress struct {
@@ -58,7 +58,7 @@ type jobProgress struct {
 
 // poll returns the progress of the request's job, and its result once it is done. prepare is called if
 // the job has yet to be started.
-func (j *jobs) poll(a *api, c *call, prepare func() (work, error)) (jobProgress, any, error) {
+func (j *jobRunner) poll(a *api, c *request, prepare func() (jobFunc, error)) (jobProgress, any, error) {
 	running, err := j.join(a, c, prepare)
 	if err != nil {
 		return jobProgress{}, nil, err
@@ -74,7 +74,7 @@ func (j *jobs) poll(a *api, c *call, prepare func() (work, error)) (jobProgress,
 }
 
 // join returns the request's job. A caller's new request replaces their previous one.
-func (j *jobs) join(a *api, c *call, prepare func() (work, error)) (*job, error) {
+func (j *jobRunner) join(a *api, c *request, prepare func() (jobFunc, error)) (*simulationJob, error) {
 	caller, request := fmt.Sprintln(c.principal.Name, c.principal.Via, ClientOf(c.ctx)), c.route.path+string(c.body)
 	j.mu.Lock()
 	defer j.mu.Unlock()
@@ -87,7 +87,7 @@ func (j *jobs) join(a *api, c *call, prepare func() (work, error)) (*job, error)
 		p.retryAfter = time.Second
 		return nil, p
 	case previous.request == request:
-		previous.abandon.Reset(jobAbandoned)
+		previous.abandon.Reset(jobIdleTimeout)
 		return previous, nil
 	}
 	do, err := prepare()
@@ -99,15 +99,15 @@ func (j *jobs) join(a *api, c *call, prepare func() (work, error)) (*job, error)
 		<-previous.ended
 	}
 	ctx, cancel := context.WithCancel(a.stopping)
-	started := &job{caller: caller, request: request, cancel: cancel, ended: make(chan struct{})}
-	started.abandon = time.AfterFunc(jobAbandoned, func() { j.drop(started) })
+	started := &simulationJob{caller: caller, request: request, cancel: cancel, ended: make(chan struct{})}
+	started.abandon = time.AfterFunc(jobIdleTimeout, func() { j.drop(started) })
 	j.current = started
 	go started.run(ctx, do, j.offline == nil)
 	return started, nil
 }
 
 // drop cancels a job, and frees the node for the next.
-func (j *jobs) drop(old *job) {
+func (j *jobRunner) drop(old *simulationJob) {
 	old.cancel()
 	<-old.ended
 	j.mu.Lock()
@@ -117,7 +117,7 @@ func (j *jobs) drop(old *job) {
 	}
 }
 
-func (j *job) run(ctx context.Context, do work, onNode bool) {
+func (j *simulationJob) run(ctx context.Context, do jobFunc, onNode bool) {
 	defer close(j.ended)
 	defer func() {
 		if cause := recover(); cause != nil { // it works on a copy, so the node is unharmed
@@ -142,10 +142,10 @@ func (j *job) run(ctx context.Context, do work, onNode bool) {
 
 // jobProblem converts the error of a job.
 func jobProblem(err error) error {
-	var asked *simulate.Error
+	var requested *simulate.Error
 	switch {
-	case errors.As(err, &asked):
-		return invalid(inBody("/"+asked.Field, asked.Code, asked.Detail))
+	case errors.As(err, &requested):
+		return validationProblem(bodyError("/"+requested.Field, requested.Code, requested.Detail))
 	case errors.Is(err, context.Canceled):
 		return newProblem(http.StatusConflict, "cancelled", "Simulation cancelled",
 			"the simulation was cancelled, because you started another or the node is stopping; send the request again")

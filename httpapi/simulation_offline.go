@@ -27,7 +27,7 @@ func (o *Offline) Handler() (http.Handler, error) {
 		state = o.Log.Current.Clone()
 	}
 	state.Settings.Access = false
-	return New(Options{Cluster: &stillCluster{state: state}, Copies: Copies{offline: o}})
+	return New(Options{Cluster: &frozenCluster{state: state}, Copies: Copies{offline: o}})
 }
 
 // history returns the history to simulate. o is nil on a node.
@@ -51,68 +51,70 @@ func (o *Offline) demand(v *store.State, team store.Team, counts func(store.Inbo
 
 var errOffline = errors.New("a backup or a log cannot be changed")
 
-// A stillCluster is a Cluster whose state and clock never change.
-type stillCluster struct {
-	stillNode
+// A frozenCluster is a Cluster whose state and clock never change.
+type frozenCluster struct {
+	frozenNode
 
 	state   *store.State
 	cloning sync.Mutex
 }
 
 // Propose implements Proposer.
-func (stillNode) Propose(context.Context, fsm.Item) (store.Outcome, uint64, error) {
+func (frozenNode) Propose(context.Context, fsm.Item) (store.Outcome, uint64, error) {
 	return store.Outcome{}, 0, errOffline
 }
 
 // ProposeInOrder implements Proposer.
-func (stillNode) ProposeInOrder(_ context.Context, items []fsm.Item, told func(store.Outcome, uint64, error)) {
+func (frozenNode) ProposeInOrder(_ context.Context, items []fsm.Item, reported func(store.Outcome, uint64, error)) {
 	for range items {
-		told(store.Outcome{}, 0, errOffline)
+		reported(store.Outcome{}, 0, errOffline)
 	}
 }
 
 // Read implements Cluster.
-func (c *stillCluster) Read(context.Context, bool, uint64) (*store.State, error) { return c.state, nil }
+func (c *frozenCluster) Read(context.Context, bool, uint64) (*store.State, error) {
+	return c.state, nil
+}
 
 // View implements Viewer.
-func (c *stillCluster) View(uint64) *store.State { return c.state }
+func (c *frozenCluster) View(uint64) *store.State { return c.state }
 
 // Borrow implements Viewer.
-func (c *stillCluster) Borrow(uint64) (*store.State, func()) { return c.state, func() {} }
+func (c *frozenCluster) Borrow(uint64) (*store.State, func()) { return c.state, func() {} }
 
 // Copy implements Viewer.
-func (c *stillCluster) Copy() *store.State {
+func (c *frozenCluster) Copy() *store.State {
 	c.cloning.Lock()
 	defer c.cloning.Unlock()
 	return c.state.Clone()
 }
 
 // Applied implements Cluster.
-func (c *stillCluster) Applied() uint64 { return c.state.Index }
+func (c *frozenCluster) Applied() uint64 { return c.state.Index }
 
 // Now implements virtualClock.
-func (c *stillCluster) Now() time.Time { return time.UnixMilli(c.state.NowMs) }
+func (c *frozenCluster) Now() time.Time { return time.UnixMilli(c.state.NowMs) }
 
-// A stillNode is the part of a stillCluster that does not depend on the state.
-type stillNode struct{}
+// A frozenNode is the part of a frozenCluster that does not depend on the state.
+type frozenNode struct{}
 
 // Changed implements Cluster.
-func (stillNode) Changed() <-chan struct{} { return nil }
+func (frozenNode) Changed() <-chan struct{} { return nil }
 
 // Await implements Cluster.
-func (stillNode) Await(context.Context, uint64) error { return errOffline }
+func (frozenNode) Await(context.Context, uint64) error { return errOffline }
 
 // Age implements Cluster.
-func (stillNode) Age() time.Duration { return 0 }
+func (frozenNode) Age() time.Duration { return 0 }
 
 // Nodes implements Cluster.
-func (stillNode) Nodes(context.Context) ([]NodeStatus, error) { return nil, nil }
+func (frozenNode) Nodes(context.Context) ([]NodeStatus, error) { return nil, nil }
 
 // Upgrade implements Cluster.
-func (stillNode) Upgrade() Upgrade { return Upgrade{Finished: true} }
+func (frozenNode) Upgrade() Upgrade { return Upgrade{Finished: true} }
 
 // Health implements Cluster.
-func (stillNode) Health() []Check { return nil }
+func (frozenNode) Health() []Check { return nil }
 
 // Alive implements Cluster.
-func (stillNode) Alive() error { return nil }
+func (frozenNode) Alive() error { return nil }

@@ -21,14 +21,14 @@ const jobText = "Nothing is changed, and no other system is called. The result c
 	"one request at a time, and responds to other callers with `429`."
 
 var simulationRoutes = []route{
-	{previews, "POST", "/v1/simulations", "reports.read", nil, takes[simulationRequest, simulationView](postSimulation).upTo(maxDraftBytes), doc{
+	{kindPreview, "POST", "/v1/simulations", "reports.read", nil, bodyAction[simulationRequest, simulationView](postSimulation).withMaxBody(maxDraftBytes), routeDoc{
 		id: "simulate", summary: "Try changes on past conversations", tag: "reports",
-		about: "Replays the recorded arrivals and presence on a copy of the state, once unchanged and once with the changes, and " +
+		description: "Replays the recorded arrivals and presence on a copy of the state, once unchanged and once with the changes, and " +
 			"compares both with what really happened. Each change needs the permission that making it would need. " + jobText,
 	}},
-	{previews, "POST", "/v1/staffing", "reports.read", nil, takes[staffingRequest, staffingView](postStaffing), doc{
+	{kindPreview, "POST", "/v1/staffing", "reports.read", nil, bodyAction[staffingRequest, staffingView](postStaffing), routeDoc{
 		id: "estimateStaffing", summary: "Estimate the agents that a team needs", tag: "reports",
-		about: "Estimates the agents needed in each hour of the week with Erlang's formulas, from the last eight weeks, and " +
+		description: "Estimates the agents needed in each hour of the week with Erlang's formulas, from the last eight weeks, and " +
 			"optionally confirms one hour by simulation. " + jobText,
 	}},
 }
@@ -52,9 +52,9 @@ type peopleSettings struct {
 
 // A simulationRequest is a period, and the changes to try on it.
 type simulationRequest struct {
-	Since   string       `json:"since"`   // The start of the period, as a timestamp or an age (`2h`, `7d`). The default is `7d`.
-	Until   string       `json:"until"`   // The end of the period, in the same form. The default is now.
-	Changes []changeCall `json:"changes"` // Up to 1000 changes to agents, groups, teams, inboxes, schedules and rules, as in `POST /v1/changes`.
+	Since   string          `json:"since"`   // The start of the period, as a timestamp or an age (`2h`, `7d`). The default is `7d`.
+	Until   string          `json:"until"`   // The end of the period, in the same form. The default is now.
+	Changes []changeRequest `json:"changes"` // Up to 1000 changes to agents, groups, teams, inboxes, schedules and rules, as in `POST /v1/changes`.
 	// For each agent whom the changes create without a shift, the id of an agent whose presence they get.
 	Like          map[store.AgentID]store.AgentID `json:"like"`
 	Team          store.TeamID                    `json:"team"`           // Counts only the conversations that this team gets.
@@ -95,20 +95,20 @@ type staffingView struct {
 
 var simulationShape, staffingShape = shapeOf[simulationRequest](), shapeOf[staffingRequest]()
 
-// durations converts fields in seconds, and collects those that are out of range.
-type durations struct{ faults []fieldError }
+// durationParser converts fields in seconds, and collects those that are out of range.
+type durationParser struct{ faults []fieldError }
 
-func (d *durations) ms(name string, seconds *uint32, otherwise int64) int64 {
+func (d *durationParser) ms(name string, seconds *uint32, otherwise int64) int64 {
 	if seconds == nil {
 		return otherwise * 1000
 	}
 	if *seconds > daySeconds {
-		d.faults = append(d.faults, inBody("/"+name, "out_of_range", fmt.Sprintf("%d is out of range; it must be from 0 to %d", *seconds, daySeconds)))
+		d.faults = append(d.faults, bodyError("/"+name, "out_of_range", fmt.Sprintf("%d is out of range; it must be from 0 to %d", *seconds, daySeconds)))
 	}
 	return int64(*seconds) * 1000
 }
 
-func (d *durations) model(p peopleSettings) simulate.Model {
+func (d *durationParser) model(p peopleSettings) simulate.Model {
 	model := simulate.Model{WrapUpMs: d.ms("wrap_up_seconds", &p.WrapUpSeconds, 0)}
 	if p.PatienceSeconds != nil {
 		model.PatienceMs = cmp.Or(d.ms("patience_seconds", p.PatienceSeconds, 0), simulate.NoPatienceLimit)
@@ -116,30 +116,30 @@ func (d *durations) model(p peopleSettings) simulate.Model {
 	return model
 }
 
-func (d *durations) instant(name, text string, nowMs int64) int64 {
+func (d *durationParser) instant(name, text string, nowMs int64) int64 {
 	at, err := filter.Time(text, time.UnixMilli(nowMs))
 	if err != nil {
-		d.faults = append(d.faults, inBody("/"+name, "syntax", err.Error()))
+		d.faults = append(d.faults, bodyError("/"+name, "syntax", err.Error()))
 	}
 	return at.UnixMilli()
 }
 
-// freshCopy returns a private state with every acknowledged write.
-func freshCopy(a *api, c *call) (*store.State, error) {
-	if _, err := a.view(c); err != nil {
+// copyCurrentState returns a private state with every acknowledged write.
+func copyCurrentState(a *api, c *request) (*store.State, error) {
+	if _, err := a.readState(c); err != nil {
 		return nil, err
 	}
 	return a.cluster.Copy(), nil
 }
 
-func postSimulation(a *api, c *call) (answer, error) {
-	asked, err := read[simulationRequest](c, simulationShape)
+func postSimulation(a *api, c *request) (response, error) {
+	requested, err := decodeBody[simulationRequest](c, simulationShape)
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
-	progress, result, err := a.jobs.poll(a, c, func() (work, error) { return prepareSimulation(a, c, asked) })
+	progress, result, err := a.jobs.poll(a, c, func() (jobFunc, error) { return prepareSimulation(a, c, requested) })
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
 	v := a.cluster.View(0)
 	comparison, _ := result.(*simulate.Comparison)
@@ -150,39 +150,39 @@ func postSimulation(a *api, c *call) (answer, error) {
 			return store.IsErased(&v.Contacts, row.Contact)
 		})
 	}
-	return show(v, simulationView{progress, comparison})
+	return okResponse(v, simulationView{progress, comparison})
 }
 
-func prepareSimulation(a *api, c *call, asked simulationRequest) (work, error) {
-	v, err := freshCopy(a, c)
+func prepareSimulation(a *api, c *request, requested simulationRequest) (jobFunc, error) {
+	v, err := copyCurrentState(a, c)
 	if err != nil {
 		return nil, err
 	}
-	var d durations
-	nowMs, translate := currentMs(a.cluster, v), translator(v, nil)
+	var d durationParser
+	nowMs, translate := currentMs(a.cluster, v), revisionTranslator(v, nil)
 	source := simulate.Source{State: v, Translate: translate, MaxRecords: maxJobRecords,
-		FromMs: d.instant("since", cmp.Or(asked.Since, "7d"), nowMs), ToMs: d.instant("until", cmp.Or(asked.Until, "0s"), nowMs)}
-	q := simulate.Question{Translate: translate, Model: d.model(asked.peopleSettings), WithinMs: d.ms("within_seconds", asked.WithinSeconds, 120), Team: asked.Team}
-	q.Model.FixedClosing = asked.FixedClosing
+		FromMs: d.instant("since", cmp.Or(requested.Since, "7d"), nowMs), ToMs: d.instant("until", cmp.Or(requested.Until, "0s"), nowMs)}
+	q := simulate.Question{Translate: translate, Model: d.model(requested.peopleSettings), WithinMs: d.ms("within_seconds", requested.WithinSeconds, 120), Team: requested.Team}
+	q.Model.FixedClosing = requested.FixedClosing
 	switch {
 	case len(d.faults) > 0:
-		return nil, invalid(d.faults...)
+		return nil, validationProblem(d.faults...)
 	case source.FromMs >= source.ToMs:
-		return nil, invalid(inBody("/since", "out_of_range", "must be earlier than the end of the period"))
-	case len(asked.Like) > 0 && len(asked.Changes) == 0:
-		return nil, invalid(inBody("/like", "unexpected", "there is no draft that creates the agent; add one"))
-	case len(asked.Changes) > maxDraftChanges:
-		return nil, invalid(inBody("/changes", "length", fmt.Sprintf("has %d changes; at most %d are allowed", len(asked.Changes), maxDraftChanges)))
+		return nil, validationProblem(bodyError("/since", "out_of_range", "must be earlier than the end of the period"))
+	case len(requested.Like) > 0 && len(requested.Changes) == 0:
+		return nil, validationProblem(bodyError("/like", "unexpected", "there is no draft that creates the agent; add one"))
+	case len(requested.Changes) > maxDraftChanges:
+		return nil, validationProblem(bodyError("/changes", "length", fmt.Sprintf("has %d changes; at most %d are allowed", len(requested.Changes), maxDraftChanges)))
 	}
-	if q.Draft, err = draftOf(a, c, v, asked.Changes); err != nil {
+	if q.Draft, err = buildDraft(a, c, v, requested.Changes); err != nil {
 		return nil, err
 	}
 	drafted := v
 	if q.Draft != nil {
-		q.Draft.Like, drafted = asked.Like, q.Draft.State
+		q.Draft.Like, drafted = requested.Like, q.Draft.State
 	}
-	if _, known := drafted.Teams.ByID(asked.Team); asked.Team != "" && !known {
-		return nil, invalid(inBody("/team", "unknown_team", fmt.Sprintf("there is no team %q", clip(string(asked.Team)))))
+	if _, known := drafted.Teams.ByID(requested.Team); requested.Team != "" && !known {
+		return nil, validationProblem(bodyError("/team", "unknown_team", fmt.Sprintf("there is no team %q", truncateInput(string(requested.Team)))))
 	}
 	if by := c.principal.caller(v); !by.Unlimited() {
 		q.Sees = func(id store.ConversationID) bool {
@@ -200,30 +200,30 @@ func prepareSimulation(a *api, c *call, asked simulationRequest) (work, error) {
 	}, nil
 }
 
-func postStaffing(a *api, c *call) (answer, error) {
-	asked, err := read[staffingRequest](c, staffingShape)
+func postStaffing(a *api, c *request) (response, error) {
+	requested, err := decodeBody[staffingRequest](c, staffingShape)
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
-	progress, result, err := a.jobs.poll(a, c, func() (work, error) { return prepareStaffing(a, c, asked) })
+	progress, result, err := a.jobs.poll(a, c, func() (jobFunc, error) { return prepareStaffing(a, c, requested) })
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
 	staffing, _ := result.(*simulate.Staffing)
-	return show(a.cluster.View(0), staffingView{progress, staffing})
+	return okResponse(a.cluster.View(0), staffingView{progress, staffing})
 }
 
-func prepareStaffing(a *api, c *call, asked staffingRequest) (work, error) {
-	v, err := freshCopy(a, c)
+func prepareStaffing(a *api, c *request, requested staffingRequest) (jobFunc, error) {
+	v, err := copyCurrentState(a, c)
 	if err != nil {
 		return nil, err
 	}
-	team, known := v.Teams.ByID(asked.Team)
+	team, known := v.Teams.ByID(requested.Team)
 	where := c.principal.caller(v).Narrow(v, store.Where{})
 	if !known || !where.Team.Has(team.Handle) {
-		return nil, invalid(inBody("/team", "unknown_team", fmt.Sprintf("there is no team %q that you can see", clip(string(asked.Team)))))
+		return nil, validationProblem(bodyError("/team", "unknown_team", fmt.Sprintf("there is no team %q that you can see", truncateInput(string(requested.Team)))))
 	}
-	q, err := asked.question(defaultZone(v, store.Where{Team: store.OneOf(team.Handle)}))
+	q, err := requested.toQuestion(defaultZone(v, store.Where{Team: store.OneOf(team.Handle)}))
 	if err != nil {
 		return nil, err
 	}
@@ -241,18 +241,18 @@ func prepareStaffing(a *api, c *call, asked staffingRequest) (work, error) {
 	}, nil
 }
 
-func (r staffingRequest) question(zone *time.Location) (simulate.StaffingQuestion, error) {
-	var d durations
+func (r staffingRequest) toQuestion(zone *time.Location) (simulate.StaffingQuestion, error) {
+	var d durationParser
 	percent := *cmp.Or(r.Percent, new(uint32(80)))
 	q := simulate.StaffingQuestion{Zone: zone, Model: d.model(r.peopleSettings), WorkMs: d.ms("work_seconds", &r.WorkSeconds, 0),
 		Goal: simulate.Goal{Percent: int(min(percent, math.MaxInt8)), WithinSeconds: d.ms("within_seconds", r.WithinSeconds, 120) / 1000}}
 	if percent < 1 || percent > 99 {
-		d.faults = append(d.faults, inBody("/percent", "out_of_range", fmt.Sprintf("%d is out of range; it must be from 1 to 99", percent)))
+		d.faults = append(d.faults, bodyError("/percent", "out_of_range", fmt.Sprintf("%d is out of range; it must be from 1 to 99", percent)))
 	}
 	if r.Zone != "" {
 		var err error
 		if q.Zone, err = hours.Load(r.Zone); err != nil {
-			d.faults = append(d.faults, inBody("/zone", "unknown_zone", err.Error()))
+			d.faults = append(d.faults, bodyError("/zone", "unknown_zone", err.Error()))
 		}
 	}
 	if r.At != "" {
@@ -260,12 +260,12 @@ func (r staffingRequest) question(zone *time.Location) (simulate.StaffingQuestio
 		day := slices.Index(simulate.Weekdays, name)
 		at, err := time.Parse("15:04", clock)
 		if day < 0 || err != nil || at.Minute() != 0 {
-			d.faults = append(d.faults, inBody("/at", "format", fmt.Sprintf(`%q is not a day and a full hour; use the form "mon 10:00"`, clip(r.At))))
+			d.faults = append(d.faults, bodyError("/at", "format", fmt.Sprintf(`%q is not a day and a full hour; use the form "mon 10:00"`, truncateInput(r.At))))
 		}
 		q.At = new(24*day + at.Hour())
 	}
 	if len(d.faults) > 0 {
-		return q, invalid(d.faults...)
+		return q, validationProblem(d.faults...)
 	}
 	return q, nil
 }

@@ -16,22 +16,22 @@ import (
 )
 
 func TestSimulationCoversWhatTheCallerSees(t *testing.T) {
-	m := newMachine(t)
+	m := newFakeCluster(t)
 	m.state.Semantics = store.Semantics
 	h := newHandler(t, m)
-	setUp(t, h)
-	do(h, "PUT", "/v1/inboxes/private", `{"name":"Private","access":[{"agent":"a"}],"assignment":{"mode":"rotation","team":"t"}}`)
-	write(t, h, "i", 0, 10)
-	write(t, h, "private", 10, 15)
-	ask := func(actor, body string) (got simulationView, r reply) {
+	setUpTeamAndInbox(t, h)
+	doRequest(h, "PUT", "/v1/inboxes/private", `{"name":"Private","access":[{"agent":"a"}],"assignment":{"mode":"rotation","team":"t"}}`)
+	sendCustomerMessages(t, h, "i", 0, 10)
+	sendCustomerMessages(t, h, "private", 10, 15)
+	ask := func(actor, body string) (got simulationView, r testResponse) {
 		for !got.Done {
-			if r = do(h, "POST", "/v1/simulations", body, actorHeader, actor); r.status != http.StatusOK || json.Unmarshal([]byte(r.body), &got) != nil {
+			if r = doRequest(h, "POST", "/v1/simulations", body, actorHeader, actor); r.status != http.StatusOK || json.Unmarshal([]byte(r.body), &got) != nil {
 				break
 			}
 		}
 		return got, r
 	}
-	before := do(h, "GET", "/v1/teams/t", "").body
+	before := doRequest(h, "GET", "/v1/teams/t", "").body
 	const draft = `{"changes":[{"method":"PATCH","path":"/v1/teams/t","body":{"capacity":{"open":1}}}]}`
 	if got, r := ask("system:boss", draft); !got.Done || got.Result.Columns.Draft.Conversations != 15 || got.Result.Verdict != simulate.VerdictWorse {
 		t.Errorf("without limits: %d %s", r.status, r.body)
@@ -42,7 +42,7 @@ func TestSimulationCoversWhatTheCallerSees(t *testing.T) {
 	if _, r := ask("agent:b", draft); r.status != http.StatusForbidden {
 		t.Errorf("a change that the caller may not make: %d %s", r.status, r.body)
 	}
-	if after := do(h, "GET", "/v1/teams/t", "").body; after != before {
+	if after := doRequest(h, "GET", "/v1/teams/t", "").body; after != before {
 		t.Errorf("the team changed: %s", after)
 	}
 }
@@ -51,8 +51,8 @@ func TestOneBoundedJobAtATime(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		a, started, worked := &api{stopping: t.Context()}, 0, time.Duration(0)
 		poll := func(caller, body string) (jobProgress, error) {
-			c := &call{ctx: t.Context(), route: &simulationRoutes[0], principal: Principal{Name: caller}, body: []byte(body)}
-			progress, _, err := a.jobs.poll(a, c, func() (work, error) {
+			c := &request{ctx: t.Context(), route: &simulationRoutes[0], principal: Principal{Name: caller}, body: []byte(body)}
+			progress, _, err := a.jobs.poll(a, c, func() (jobFunc, error) {
 				started++
 				return func(_ context.Context, pace simulate.Pace) (any, error) {
 					for worked = 0; ; worked += jobPoll {
@@ -80,14 +80,14 @@ func TestOneBoundedJobAtATime(t *testing.T) {
 		expect("ana", "first", http.StatusOK, 1)
 		expect("ben", "first", http.StatusTooManyRequests, 1)
 		expect("ana", "second", http.StatusOK, 2)
-		time.Sleep(2 * jobAbandoned) //tidy:sleep virtual time
+		time.Sleep(2 * jobIdleTimeout) //tidy:sleep virtual time
 		began := time.Now()
 		expect("ben", "first", http.StatusOK, 3)
 		var err error
 		for err == nil {
 			_, err = poll("ben", "first")
 		}
-		if took := time.Since(began); !strings.Contains(fmt.Sprint(err), "longer than 10 minutes") || took > maxJobTime+jobAbandoned || 2*worked > took {
+		if took := time.Since(began); !strings.Contains(fmt.Sprint(err), "longer than 10 minutes") || took > maxJobTime+jobIdleTimeout || 2*worked > took {
 			t.Errorf("%v after %s, with %s of work", err, took, worked)
 		}
 	})

@@ -12,37 +12,37 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// downloadStall is the timeout for each write of a download. There is no overall timeout.
-const downloadStall = 30 * time.Second
+// downloadStallTimeout is the timeout for each write of a download. There is no overall timeout.
+const downloadStallTimeout = 30 * time.Second
 
-// An exporter allows one snapshot download at a time, because each uses a CPU core and pins a
+// An snapshotExporter allows one snapshot download at a time, because each uses a CPU core and pins a
 // view.
-type exporter struct {
+type snapshotExporter struct {
 	write func(io.Writer, *store.State) error
 	slot  chan struct{}
 }
 
-func newExporter(write func(io.Writer, *store.State) error) *exporter {
-	return &exporter{write, make(chan struct{}, 1)}
+func newSnapshotExporter(write func(io.Writer, *store.State) error) *snapshotExporter {
+	return &snapshotExporter{write, make(chan struct{}, 1)}
 }
 
-// A download is a streamed snapshot response.
-type download struct {
+// A snapshotDownload is a streamed snapshot response.
+type snapshotDownload struct {
 	name  string
 	state *store.State
-	from  *exporter
+	from  *snapshotExporter
 }
 
 // getSnapshot returns a snapshot of every write acknowledged before the request, from any node.
 // With consistency=stale it uses local state, which is the only option without a quorum. The
 // stream has its own checksums; see cluster/archive.
-func getSnapshot(a *api, c *call) (answer, error) {
+func getSnapshot(a *api, c *request) (response, error) {
 	if a.exports == nil {
-		return answer{}, newProblem(http.StatusNotFound, "no_snapshots", "No snapshots", "this node was started without snapshots")
+		return response{}, newProblem(http.StatusNotFound, "no_snapshots", "No snapshots", "this node was started without snapshots")
 	}
-	v, err := a.view(c)
+	v, err := a.readState(c)
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
 	select {
 	case a.exports.slot <- struct{}{}:
@@ -50,15 +50,15 @@ func getSnapshot(a *api, c *call) (answer, error) {
 		p := newProblem(http.StatusTooManyRequests, codeTooBusy, unavailableTitle(codeTooBusy),
 			"a snapshot download is already in progress on this node; retry when it has finished, or use another node")
 		p.retryAfter = 5 * time.Second
-		return answer{}, p
+		return response{}, p
 	}
 	name := fmt.Sprintf("rondo-%d.snapshot", v.Index)
-	return answer{status: http.StatusOK, index: v.Index, body: &download{name, v, a.exports}}, nil
+	return response{status: http.StatusOK, index: v.Index, body: &snapshotDownload{name, v, a.exports}}, nil
 }
 
 // send streams the snapshot. The status is already sent when an error occurs, so the client sees
 // a truncated stream.
-func (d *download) send(w http.ResponseWriter, got answer, log hclog.Logger) int {
+func (d *snapshotDownload) send(w http.ResponseWriter, got response, log hclog.Logger) int {
 	defer func() { <-d.from.slot }()
 	header := w.Header()
 	header.Set("Content-Type", "application/octet-stream")
@@ -82,6 +82,6 @@ type deadlineWriter struct {
 
 // Write implements io.Writer. Test writers do not support deadlines.
 func (p *deadlineWriter) Write(piece []byte) (int, error) {
-	_ = p.deadlines.SetWriteDeadline(time.Now().Add(downloadStall))
+	_ = p.deadlines.SetWriteDeadline(time.Now().Add(downloadStallTimeout))
 	return p.ResponseWriter.Write(piece)
 }

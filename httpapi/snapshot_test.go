@@ -13,7 +13,7 @@ import (
 // TestSnapshotDownload: the view that was read, one at a time, and 404 on a node
 // that has none.
 func TestSnapshotDownload(t *testing.T) {
-	m := newMachine(t)
+	m := newFakeCluster(t)
 	entered, leave := make(chan struct{}), make(chan struct{})
 	handler, err := New(Options{Cluster: m, Copies: Copies{WriteSnapshot: func(w io.Writer, s *store.State) error {
 		if _, err := io.WriteString(w, "snapshot of "+s.ClusterID); err != nil {
@@ -43,7 +43,7 @@ func TestSnapshotDownload(t *testing.T) {
 		!strings.Contains(w.Header().Get("Content-Disposition"), ".snapshot") {
 		t.Errorf("%d %v %q", w.Code, w.Header(), w.Body)
 	}
-	m.fail = trouble{"no_leader", outcomeRejected, 0} // of the next read that asks the others
+	m.fail = unavailableError{"no_leader", outcomeRejected, 0} // of the next read that asks the others
 	go func() { first <- get("/v1/cluster/snapshot?consistency=stale") }()
 	select {
 	case <-entered:

@@ -33,11 +33,11 @@ func isModest(ctx context.Context) bool {
 
 const codeTooManyConnections = "too_many_connections"
 
-// tooManyConnections returns the problem for a non-operator request on a spare connection.
-func tooManyConnections() *problem {
+// tooManyConnectionsProblem returns the problem for a non-operator request on a spare connection.
+func tooManyConnectionsProblem() *problem {
 	p := newProblem(http.StatusServiceUnavailable, codeTooManyConnections, "Too many connections",
 		"this node has reached its connection limit; close idle connections, then retry or use another node")
 	p.retryAfter = time.Second
-	p.body.retrial = &retrial{Outcome: outcomeRejected}
+	p.body.retryInfo = &retryInfo{Outcome: outcomeRejected}
 	return p
 }

@@ -15,7 +15,7 @@ func Starting(checks func() []Check, metrics http.Handler) http.Handler {
 	if checks == nil {
 		checks = func() []Check { return nil }
 	}
-	return numbered(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	return withRequestID(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		header := w.Header()
 		header.Set("Cache-Control", "no-store")
 		header.Set("X-Content-Type-Options", "nosniff")
@@ -31,7 +31,7 @@ func Starting(checks func() []Check, metrics http.Handler) http.Handler {
 			}
 			var lines strings.Builder
 			for _, c := range checks() {
-				lines.WriteString(c.line())
+				lines.WriteString(c.formatLine())
 			}
 			header.Set("Retry-After", "1")
 			writeStarting(w, http.StatusServiceUnavailable, "text/plain; charset=utf-8", lines.String()+verdict)
@@ -43,7 +43,7 @@ func Starting(checks func() []Check, metrics http.Handler) http.Handler {
 			header.Set("Retry-After", "1")
 			header.Set("Rondo-Outcome", outcomeRejected)
 			p := newProblem(http.StatusServiceUnavailable, "not_ready", unavailableTitle("not_ready"), strings.TrimSuffix("this node is starting: "+strings.Join(doing, "; "), ": "))
-			p.body.retrial = &retrial{Outcome: outcomeRejected, Key: r.Header.Get("Idempotency-Key")}
+			p.body.retryInfo = &retryInfo{Outcome: outcomeRejected, Key: r.Header.Get("Idempotency-Key")}
 			p.body.Request = requestID(r)
 			body, err := json.Marshal(&p.body)
 			if err != nil {

@@ -21,11 +21,11 @@ type statusRow struct {
 }
 
 var (
-	typed    = []string{"Content-Type", "application/json"}
-	keyed    = []string{"Idempotency-Key", "k1"}
-	statuses = []statusRow{
-		{201, "", "POST", "/v1/conversations", `{"id":"c1","inbox":"m","contact":"p"}`, keyed, `"id":"c1"`},
-		{201, "", "POST", "/v1/conversations", `{"id":"c1","inbox":"m","contact":"p"}`, keyed, `"id":"c1"`},
+	contentTypeHeaders = []string{"Content-Type", "application/json"}
+	idempotencyHeaders = []string{"Idempotency-Key", "k1"}
+	statuses           = []statusRow{
+		{201, "", "POST", "/v1/conversations", `{"id":"c1","inbox":"m","contact":"p"}`, idempotencyHeaders, `"id":"c1"`},
+		{201, "", "POST", "/v1/conversations", `{"id":"c1","inbox":"m","contact":"p"}`, idempotencyHeaders, `"id":"c1"`},
 		{200, "", "POST", "/v1/conversations", `{"id":"c1","inbox":"m","contact":"p"}`, nil, `"id":"c1"`},
 		{200, "", "GET", "/v1/conversations/c1", "", nil, `"status":"open"`},
 		{200, "", "POST", "/v1/conversations/c1/claim", `{"agent":"a"}`, nil, `"assignee":"a"`},
@@ -54,21 +54,21 @@ var (
 		{415, "content_type", "PUT", "/v1/agents/x", "name=X", []string{"Content-Type", "application/x-www-form-urlencoded"}, "application/json"},
 
 		{422, "unknown_reference", "POST", "/v1/conversations", `{"id":"c2","inbox":"nowhere","contact":"p"}`, nil, `"pointer":"/inbox"`},
-		{422, "idempotency_key_reused", "POST", "/v1/conversations", `{"id":"c3","inbox":"m","contact":"p"}`, keyed, ""},
+		{422, "idempotency_key_reused", "POST", "/v1/conversations", `{"id":"c3","inbox":"m","contact":"p"}`, idempotencyHeaders, ""},
 	}
 
-	// promised are the statuses of the API; see the package's contract.
-	promised = []int{200, 201, 400, 401, 403, 404, 405, 409, 412, 413, 415, 422, 429, 503}
+	// documentedStatuses are the statuses of the API; see the package's contract.
+	documentedStatuses = []int{200, 201, 400, 401, 403, 404, 405, 409, 412, 413, 415, 422, 429, 503}
 )
 
 // TestStatusTable: each status that the API promises is the answer to a real
 // request, in the shape that is promised for it.
 func TestStatusTable(t *testing.T) {
-	m := newMachine(t)
+	m := newFakeCluster(t)
 	h := newHandler(t, m)
-	setUp(t, h)
+	setUpTeamAndInbox(t, h)
 	seen := map[int]bool{}
-	check := func(row statusRow, r reply) {
+	check := func(row statusRow, r testResponse) {
 		t.Helper()
 		seen[r.status] = true
 		if r.status != row.status || !strings.Contains(r.body, row.says) {
@@ -80,36 +80,36 @@ func TestStatusTable(t *testing.T) {
 	for _, row := range statuses {
 		headers := row.headers
 		if !slices.Contains(headers, "Content-Type") {
-			headers = slices.Concat(headers, typed)
+			headers = slices.Concat(headers, contentTypeHeaders)
 		}
-		check(row, do(h, row.method, row.path, row.body, headers...))
+		check(row, doRequest(h, row.method, row.path, row.body, headers...))
 	}
 
-	m.fail = trouble{"no_leader", outcomeUnknown, 2 * time.Second}
+	m.fail = unavailableError{"no_leader", outcomeUnknown, 2 * time.Second}
 	unknown := statusRow{503, "no_leader", "PUT", "/v1/agents/x", `{"name":"X"}`, []string{"Idempotency-Key", "k2"}, `"outcome":"unknown","key":"k2"`}
-	check(unknown, do(h, unknown.method, unknown.path, unknown.body, unknown.headers...))
-	m.fail = trouble{"no_leader", outcomeRejected, time.Second}
-	refused := statusRow{503, "no_leader", "PUT", "/v1/agents/x", `{"name":"X"}`, nil, `"outcome":"rejected","key":"minted-`}
-	check(refused, do(h, refused.method, refused.path, refused.body))
-	m.fail = trouble{"no_leader", outcomeRejected, time.Second} // one call has taken the other
+	check(unknown, doRequest(h, unknown.method, unknown.path, unknown.body, unknown.headers...))
+	m.fail = unavailableError{"no_leader", outcomeRejected, time.Second}
+	rejection := statusRow{503, "no_leader", "PUT", "/v1/agents/x", `{"name":"X"}`, nil, `"outcome":"rejected","key":"minted-`}
+	check(rejection, doRequest(h, rejection.method, rejection.path, rejection.body))
+	m.fail = unavailableError{"no_leader", outcomeRejected, time.Second} // one call has taken the other
 	read := statusRow{503, "no_leader", "GET", "/v1/agents", "", nil, `"outcome":"rejected"`}
-	check(read, do(h, read.method, read.path, ""))
+	check(read, doRequest(h, read.method, read.path, ""))
 	m.fail = nil
 	m.state.Settings.MaxKeys = 1
 	full := statusRow{429, "too_many_keys", "POST", "/v1/conversations", `{"inbox":"sms","contact":"ann"}`, nil, `"outcome":"rejected"`}
-	check(full, do(h, full.method, full.path, full.body))
+	check(full, doRequest(h, full.method, full.path, full.body))
 
-	for _, status := range promised {
+	for _, status := range documentedStatuses {
 		if !seen[status] {
 			t.Errorf("%d is promised, and no row shows it", status)
 		}
 	}
 	for status := range maps.Keys(seen) {
-		if !slices.Contains(promised, status) {
+		if !slices.Contains(documentedStatuses, status) {
 			t.Errorf("%d is not promised", status)
 		}
 	}
-	for reason, as := range refusals {
+	for reason, as := range rejections {
 		if !seen[as.status] {
 			t.Errorf("%s is answered with %d, which no row shows", reason, as.status)
 		}
@@ -117,7 +117,7 @@ func TestStatusTable(t *testing.T) {
 }
 
 // checkShape checks what every answer of its status has.
-func checkShape(t *testing.T, row statusRow, r reply) {
+func checkShape(t *testing.T, row statusRow, r testResponse) {
 	t.Helper()
 	what := row.method + " " + row.path
 	if r.header.Get("Rondo-Index") == "" {

@@ -13,26 +13,26 @@ import (
 // A story is a conversation's timeline: everything that happened to it, in order and in plain
 // language. The sentences can change at any time, so programs use the structured fields.
 
-// maxMoments limits a timeline to its newest entries.
-const maxMoments = 500
+// maxTimelineEntries limits a timeline to its newest entries.
+const maxTimelineEntries = 500
 
-// A storyView is a conversation's timeline.
-type storyView struct {
+// A timelineView is a conversation's timeline.
+type timelineView struct {
 	Conversation store.ConversationID `json:"conversation"`
-	Moments      []momentView         `json:"moments"`             // The entries, oldest first.
+	Moments      []timelineEntryView  `json:"moments"`             // The entries, oldest first.
 	Truncated    bool                 `json:"truncated,omitempty"` // Whether older entries were omitted or are no longer retained.
 }
 
-// A momentView is one entry in a timeline.
-type momentView struct {
-	ID       string  `json:"id"` // The event's id, as in `/v1/events`.
-	At       moment  `json:"at"` // When the event happened, in cluster time.
-	atMs     int64   // At in Unix milliseconds
-	Event    string  `json:"event"`         // The event type, as in `/v1/events`.
-	Actor    string  `json:"actor"`         // The actor who caused the event.
-	Sentence string  `json:"sentence"`      // A plain-language description.
-	Rule     *string `json:"rule"`          // The rule that caused the event, or whose run it reports.
-	Edition  *uint64 `json:"rule_revision"` // The rule's published version.
+// A timelineEntryView is one entry in a timeline.
+type timelineEntryView struct {
+	ID       string    `json:"id"` // The event's id, as in `/v1/events`.
+	At       timestamp `json:"at"` // When the event happened, in cluster time.
+	atMs     int64     // At in Unix milliseconds
+	Event    string    `json:"event"`         // The event type, as in `/v1/events`.
+	Actor    string    `json:"actor"`         // The actor who caused the event.
+	Sentence string    `json:"sentence"`      // A plain-language description.
+	Rule     *string   `json:"rule"`          // The rule that caused the event, or whose run it reports.
+	Edition  *uint64   `json:"rule_revision"` // The rule's published version.
 	// How a rule run ended. `done`: it completed. `failed`: it skipped a step that could not be
 	// performed. `too_many_steps`: it exceeded the limit on steps without a wait, on steps per
 	// triggering event, or on waits. `too_deep`: rules triggered each other too many times.
@@ -46,51 +46,51 @@ type momentView struct {
 	Decision *decisionView `json:"decision"`       // The decision, as returned by `GET /v1/decisions/{id}`.
 }
 
-func getStory(a *api, c *call) (answer, error) {
-	plain, err := wantsText(c)
+func getTimeline(a *api, c *request) (response, error) {
+	plain, err := wantsPlainText(c)
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
-	v, err := a.view(c)
+	v, err := a.readState(c)
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
-	row, ok := visible(c, v, c.path["id"])
+	row, ok := findVisibleConversation(c, v, c.path["id"])
 	if !ok {
-		return answer{}, absentConversation(c, v, c.path["id"])
+		return response{}, conversationNotFound(c, v, c.path["id"])
 	}
-	story := tellStory(v, row)
+	timeline := viewTimeline(v, row)
 	if plain {
-		return show(v, story.text())
+		return okResponse(v, timeline.plainText())
 	}
-	return show(v, story)
+	return okResponse(v, timeline)
 }
 
-// wantsText reports whether the request asks for plain text instead of JSON.
-func wantsText(c *call) (bool, error) {
+// wantsPlainText reports whether the request asks for plain text instead of JSON.
+func wantsPlainText(c *request) (bool, error) {
 	how, given := c.query["text"]
 	if given && how != "" && how != "true" {
-		return false, invalid(inQuery("text", "unknown_value", fmt.Sprintf("%q is not valid; use text without a value, or omit it", clip(how))))
+		return false, validationProblem(queryError("text", "unknown_value", fmt.Sprintf("%q is not valid; use text without a value, or omit it", truncateInput(how))))
 	}
 	return given, nil
 }
 
-func tellStory(v *store.State, row store.Conversation) storyView {
-	story := storyView{Conversation: row.ID, Moments: []momentView{}, Truncated: store.Truncated(v, row)}
+func viewTimeline(v *store.State, row store.Conversation) timelineView {
+	timeline := timelineView{Conversation: row.ID, Moments: []timelineEntryView{}, Truncated: store.Truncated(v, row)}
 	for rec := range v.History(row) {
-		if len(story.Moments) == maxMoments {
-			story.Truncated = true
+		if len(timeline.Moments) == maxTimelineEntries {
+			timeline.Truncated = true
 			break
 		}
-		story.Moments = append(story.Moments, viewMoment(v, rec))
+		timeline.Moments = append(timeline.Moments, viewTimelineEntry(v, rec))
 	}
-	slices.Reverse(story.Moments)
-	return story
+	slices.Reverse(timeline.Moments)
+	return timeline
 }
 
-func viewMoment(v *store.State, rec store.Record) momentView {
-	m := momentView{
-		ID: rec.ID.String(), At: momentOf(rec.TimeMs), atMs: rec.TimeMs, Event: rec.Event.String(), Actor: rec.Actor,
+func viewTimelineEntry(v *store.State, rec store.Record) timelineEntryView {
+	m := timelineEntryView{
+		ID: rec.ID.String(), At: formatTimestamp(rec.TimeMs), atMs: rec.TimeMs, Event: rec.Event.String(), Actor: rec.Actor,
 		Sentence: explain.Moment(v, rec), Outcome: orNull(rec.Outcome),
 	}
 	if rec.Event == store.ConversationNoted {
@@ -106,8 +106,8 @@ func viewMoment(v *store.State, rec store.Record) momentView {
 	return m
 }
 
-// text renders the timeline with one line per entry.
-func (s storyView) text() string {
+// plainText renders the timeline with one line per entry.
+func (s timelineView) plainText() string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "Conversation %s\n", s.Conversation)
 	if s.Truncated {

@@ -8,69 +8,69 @@ import (
 // These limits keep a summary fast however much work an agent has. A section that reaches one
 // sets Cut.
 const (
-	maxSummaryItems = 50
-	maxSummaryLooks = 5000   // conversations, and their records
-	maxSummarySeats = 20_000 // members, across all the agent's rings
+	maxSummaryItems          = 50
+	maxSummaryRecordsScanned = 5000   // conversations, and their records
+	maxSummarySeats          = 20_000 // members, across all the agent's rings
 )
 
 // A summaryView is a summary of what an agent missed.
 type summaryView struct {
-	Agent store.AgentID `json:"agent"` // The agent's id.
-	Since moment        `json:"since"` // The start of the period.
-	Now   moment        `json:"now"`   // The cluster time.
-	Offer *offerView    `json:"offer"` // The agent's open offer, if any.
-	Yours yoursSummary  `json:"yours"`
-	Taken takenSummary  `json:"taken"`
-	Wrote wroteSummary  `json:"wrote"`
-	Rings ringsSummary  `json:"rings"`
+	Agent store.AgentID      `json:"agent"` // The agent's id.
+	Since timestamp          `json:"since"` // The start of the period.
+	Now   timestamp          `json:"now"`   // The cluster time.
+	Offer *offerView         `json:"offer"` // The agent's open offer, if any.
+	Yours assignedSummary    `json:"yours"`
+	Taken reassignedSummary  `json:"taken"`
+	Wrote newMessagesSummary `json:"wrote"`
+	Rings ringsSummary       `json:"rings"`
 }
 
-// A yoursSummary is the open conversations assigned to the agent.
-type yoursSummary struct {
+// A assignedSummary is the open conversations assigned to the agent.
+type assignedSummary struct {
 	Count int                    `json:"count"` // The number of conversations, capped at 5,000.
 	Items []store.ConversationID `json:"items"`
 	Cut   bool                   `json:"cut"` // Whether there are more than are listed.
 }
 
-// A takenSummary is the conversations taken from the agent, newest first.
-type takenSummary struct {
-	Count int         `json:"count"` // The number of conversations, capped at 5,000.
-	Items []takenView `json:"items"`
-	Cut   bool        `json:"cut"` // Whether there are more than are listed.
+// A reassignedSummary is the conversations taken from the agent, newest first.
+type reassignedSummary struct {
+	Count int              `json:"count"` // The number of conversations, capped at 5,000.
+	Items []reassignedView `json:"items"`
+	Cut   bool             `json:"cut"` // Whether there are more than are listed.
 }
 
-// A takenView is a conversation that was taken from the agent.
-type takenView struct {
-	Conversation *string `json:"conversation"`
-	At           moment  `json:"at"`       // When the conversation was taken.
-	By           string  `json:"by"`       // The actor who took it.
-	Event        string  `json:"event"`    // The event type.
-	Assignee     *string `json:"assignee"` // The current assignee.
+// A reassignedView is a conversation that was taken from the agent.
+type reassignedView struct {
+	Conversation *string   `json:"conversation"`
+	At           timestamp `json:"at"`       // When the conversation was taken.
+	By           string    `json:"by"`       // The actor who took it.
+	Event        string    `json:"event"`    // The event type.
+	Assignee     *string   `json:"assignee"` // The current assignee.
 }
 
-// A wroteSummary is the agent's conversations with new messages.
-type wroteSummary struct {
-	Count int         `json:"count"` // The number of conversations. The scan stops after 5,000 events.
-	Items []wroteView `json:"items"`
-	Cut   bool        `json:"cut"` // Whether there may be more than are listed.
+// A newMessagesSummary is the agent's conversations with new messages.
+type newMessagesSummary struct {
+	Count int               `json:"count"` // The number of conversations. The scan stops after 5,000 events.
+	Items []newMessagesView `json:"items"`
+	Cut   bool              `json:"cut"` // Whether there may be more than are listed.
 }
 
-// A wroteView is one of the agent's conversations with new messages.
-type wroteView struct {
+// A newMessagesView is one of the agent's conversations with new messages.
+type newMessagesView struct {
 	Conversation store.ConversationID `json:"conversation"`
 	Contact      *string              `json:"contact"`  // The contact's id.
-	At           moment               `json:"at"`       // The time of the latest message.
+	At           timestamp            `json:"at"`       // The time of the latest message.
 	Messages     int                  `json:"messages"` // The number of new messages.
 }
 
 // A ringsSummary is the agent's position in each of their teams' rings.
 type ringsSummary struct {
-	Items []ringView `json:"items"`
-	Cut   bool       `json:"cut"` // Whether there are more than are listed.
+	Items []ringPositionView `json:"items"`
+	Cut   bool               `json:"cut"` // Whether there are more than are listed.
 }
 
-// A ringView is the agent's position in one ring.
-type ringView struct {
+// A ringPositionView is the agent's position in one ring.
+type ringPositionView struct {
 	Team     store.TeamID `json:"team"`
 	Inbox    *string      `json:"inbox"`    // The inbox, if the team has one ring per inbox.
 	Reason   *string      `json:"reason"`   // The skip reason, if the agent is not eligible.
@@ -79,33 +79,33 @@ type ringView struct {
 }
 
 // getSummary reports what happened since the agent last left, or since a given time.
-func getSummary(a *api, c *call) (answer, error) {
-	v, row, err := agentOf(a, c)
+func getSummary(a *api, c *request) (response, error) {
+	v, row, err := agentFromPath(a, c)
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
 	sinceMs := max(row.LeftMs, row.CreatedMs)
-	if ms, err := c.query.time("since"); err != nil {
-		return answer{}, err
+	if ms, err := c.query.timestamp("since"); err != nil {
+		return response{}, err
 	} else if ms > 0 {
 		sinceMs = ms
 	}
 	by := c.principal.caller(v)
-	view := summaryView{Agent: row.ID, Since: momentOf(sinceMs), Now: momentOf(v.NowMs), Taken: takenSince(v, by, row, sinceMs), Rings: ringsOf(v, row)}
+	view := summaryView{Agent: row.ID, Since: formatTimestamp(sinceMs), Now: formatTimestamp(v.NowMs), Taken: summarizeReassigned(v, by, row, sinceMs), Rings: summarizeRings(v, row)}
 	if offer, ok := v.Offers.OfAgent(row.Handle); ok {
 		shown := viewOffer(v, offer)
 		view.Offer = &shown
 	}
-	view.Yours, view.Wrote = yoursSince(v, by, row, sinceMs)
-	return show(v, view)
+	view.Yours, view.Wrote = summarizeAssigned(v, by, row, sinceMs)
+	return okResponse(v, view)
 }
 
-// yoursSince returns the agent's open conversations, and those with messages since sinceMs.
-func yoursSince(v *store.State, by fsm.Caller, agent store.Agent, sinceMs int64) (yours yoursSummary, wrote wroteSummary) {
-	yours.Items, wrote.Items = []store.ConversationID{}, []wroteView{}
-	looks := maxSummaryLooks
+// summarizeAssigned returns the agent's open conversations, and those with messages since sinceMs.
+func summarizeAssigned(v *store.State, by fsm.Caller, agent store.Agent, sinceMs int64) (yours assignedSummary, wrote newMessagesSummary) {
+	yours.Items, wrote.Items = []store.ConversationID{}, []newMessagesView{}
+	looks := maxSummaryRecordsScanned
 	for row := range store.OpenConversationsOf(v, agent.Handle) {
-		if yours.Count == maxSummaryLooks {
+		if yours.Count == maxSummaryRecordsScanned {
 			yours.Cut, wrote.Cut = true, true
 			break
 		}
@@ -115,7 +115,7 @@ func yoursSince(v *store.State, by fsm.Caller, agent store.Agent, sinceMs int64)
 		if yours.Count++; yours.Count <= maxSummaryItems {
 			yours.Items = append(yours.Items, row.ID)
 		}
-		heard, lastMs := wroteView{Conversation: row.ID}, int64(0)
+		heard, lastMs := newMessagesView{Conversation: row.ID}, int64(0)
 		for rec := range v.History(row) {
 			if looks--; looks < 0 || rec.TimeMs < sinceMs {
 				break
@@ -130,7 +130,7 @@ func yoursSince(v *store.State, by fsm.Caller, agent store.Agent, sinceMs int64)
 		}
 		if wrote.Count++; wrote.Count <= maxSummaryItems {
 			contact, _ := v.Contacts.Get(row.Contact)
-			heard.Contact, heard.At = orNull(contact.ID), momentOf(lastMs)
+			heard.Contact, heard.At = orNull(contact.ID), formatTimestamp(lastMs)
 			wrote.Items = append(wrote.Items, heard)
 		}
 	}
@@ -139,17 +139,17 @@ func yoursSince(v *store.State, by fsm.Caller, agent store.Agent, sinceMs int64)
 	return yours, wrote
 }
 
-// takenSince returns the conversations taken from the agent, newest first and once each. It
+// summarizeReassigned returns the conversations taken from the agent, newest first and once each. It
 // omits those that the agent gave away.
-func takenSince(v *store.State, by fsm.Caller, agent store.Agent, sinceMs int64) takenSummary {
-	taken := takenSummary{Items: []takenView{}}
+func summarizeReassigned(v *store.State, by fsm.Caller, agent store.Agent, sinceMs int64) reassignedSummary {
+	taken := reassignedSummary{Items: []reassignedView{}}
 	seen := map[store.ConversationHandle]bool{}
 	looks := 0
 	for rec := range store.LossesOf(v, agent) {
 		if rec.TimeMs < sinceMs {
 			break
 		}
-		if looks++; looks > maxSummaryLooks {
+		if looks++; looks > maxSummaryRecordsScanned {
 			taken.Cut = true
 			break
 		}
@@ -162,14 +162,14 @@ func takenSince(v *store.State, by fsm.Caller, agent store.Agent, sinceMs int64)
 			taken.Cut = true
 			continue
 		}
-		taken.Items = append(taken.Items, takenView{orNull(row.ID), momentOf(rec.TimeMs), rec.Actor, rec.Event.String(), agentName(v, row.Assignment.Assignee)})
+		taken.Items = append(taken.Items, reassignedView{orNull(row.ID), formatTimestamp(rec.TimeMs), rec.Actor, rec.Event.String(), agentName(v, row.Assignment.Assignee)})
 	}
 	return taken
 }
 
-// ringsOf returns the agent's position in each of their teams.
-func ringsOf(v *store.State, agent store.Agent) ringsSummary {
-	rings := ringsSummary{Items: []ringView{}}
+// summarizeRings returns the agent's position in each of their teams.
+func summarizeRings(v *store.State, agent store.Agent) ringsSummary {
+	rings := ringsSummary{Items: []ringPositionView{}}
 	budget := maxSummarySeats
 	for handle := range v.Members.TeamsOf(agent.Handle) {
 		team, _ := v.Teams.Get(handle)
@@ -181,7 +181,7 @@ func ringsOf(v *store.State, agent store.Agent) ringsSummary {
 				rings.Cut = true
 				return rings
 			}
-			view := ringView{Team: team.ID, Inbox: inboxName(v, p.Inbox), Eligible: p.Eligible}
+			view := ringPositionView{Team: team.ID, Inbox: inboxName(v, p.Inbox), Eligible: p.Eligible}
 			if seat.Eligible() {
 				view.Ahead = &p.Ahead
 			} else {

@@ -10,20 +10,22 @@ import (
 )
 
 func TestSuspendedAgentIsLockedOut(t *testing.T) {
-	g, b := newPerson(t)
+	g, b := newSignedInBrowser(t)
 	var token struct{ Secret string }
-	if err := json.Unmarshal([]byte(g.must(t, "admin", "PUT", "/v1/tokens/anns", `{"name":"Ann's","agent":"ann"}`).body), &token); err != nil {
+	if err := json.Unmarshal([]byte(g.mustRequest(t, "admin", "PUT", "/v1/tokens/anns", `{"name":"Ann's","agent":"ann"}`).body), &token); err != nil {
 		t.Fatal(err)
 	}
-	read := func() reply { return do(g.handler, "GET", "/v1/agents", "", "Authorization", "Bearer "+token.Secret) }
+	read := func() testResponse {
+		return doRequest(g.handler, "GET", "/v1/agents", "", "Authorization", "Bearer "+token.Secret)
+	}
 
-	g.must(t, "admin", "PATCH", "/v1/agents/ann", `{"suspended":true}`)
+	g.mustRequest(t, "admin", "PATCH", "/v1/agents/ann", `{"suspended":true}`)
 	for _, method := range []string{"PATCH", "PUT"} {
-		if r := g.must(t, "admin", method, "/v1/agents/ann", `{"name":"Ann"}`); !strings.Contains(r.body, `"suspended":true`) {
+		if r := g.mustRequest(t, "admin", method, "/v1/agents/ann", `{"name":"Ann"}`); !strings.Contains(r.body, `"suspended":true`) {
 			t.Errorf("a %s without the field reinstated the agent: %s", method, r.body)
 		}
 	}
-	if r := b.ask("GET", "/v1/agents", ""); r.status != 401 {
+	if r := b.request("GET", "/v1/agents", ""); r.status != 401 {
 		t.Errorf("the session: %d %s", r.status, r.body)
 	}
 	if r := read(); r.status != 403 || !strings.Contains(r.body, "is suspended") {
@@ -33,20 +35,20 @@ func TestSuspendedAgentIsLockedOut(t *testing.T) {
 		t.Errorf("the password: %d %s", r.status, r.body)
 	}
 
-	g.must(t, "admin", "PATCH", "/v1/agents/ann", `{"suspended":false}`)
+	g.mustRequest(t, "admin", "PATCH", "/v1/agents/ann", `{"suspended":false}`)
 	if _, r := b.signIn("ann", annsPassword); r.status != 200 || read().status != 200 {
 		t.Errorf("after reinstatement: the password %d, the token %d", r.status, read().status)
 	}
 }
 
 func TestSuspendedAgentCannotUseSingleSignOn(t *testing.T) {
-	l := newSSOLab(t)
+	l := newSSOFixture(t)
 	l.send("PATCH", "/v1/agents/sam", `{"suspended":true}`)
-	l.want("while suspended", nil, "problem=suspended")
+	l.wantSignIn("while suspended", nil, "problem=suspended")
 }
 
 func TestSuspendedAgentDoesNotWork(t *testing.T) {
-	m := newMachine(t)
+	m := newFakeCluster(t)
 	m.state.Semantics = store.Semantics
 	h := newHandler(t, m)
 	const week = `"days":["mon","tue","wed","thu","fri","sat","sun"],"from":"00:00","to":"24:00"`
@@ -60,18 +62,18 @@ func TestSuspendedAgentDoesNotWork(t *testing.T) {
 		{"POST", "/v1/conversations", `{"id":"c","inbox":"i","direction":"inbound","from":{"address":"p@example.com"}}`, `"id":"c"`},
 		{"PUT", "/v1/conversations/c/assignee", `{"agent":"ben"}`, `"title":"Agent is suspended"`},
 	} {
-		if r := do(h, step.method, step.path, step.body); !strings.Contains(r.body, step.want) {
+		if r := doRequest(h, step.method, step.path, step.body); !strings.Contains(r.body, step.want) {
 			t.Errorf("%s %s: %d %s, want %s", step.method, step.path, r.status, r.body, step.want)
 		}
 	}
 }
 
 func TestNotSuspendedNeedsNoUpgrade(t *testing.T) {
-	m := newMachine(t)
+	m := newFakeCluster(t)
 	m.state.Semantics = suspensionSince - 1
 	for _, suspended := range []bool{false, true} {
 		put := fsm.PutAgent{ID: "ana", Name: "Ana", Suspended: &suspended}
-		if err := agents.prepare(&api{cluster: m}, &put); err != nil || (put.Suspended != nil) != suspended {
+		if err := agentResource.prepare(&api{cluster: m}, &put); err != nil || (put.Suspended != nil) != suspended {
 			t.Errorf("suspended %t: %+v, %v", suspended, put, err)
 		}
 	}

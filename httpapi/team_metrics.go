@@ -46,13 +46,13 @@ func (teamMetrics) Describe(to chan<- *prometheus.Desc) {
 // Collect implements prometheus.Collector.
 func (m teamMetrics) Collect(to chan<- prometheus.Metric) {
 	v := m.api.cluster.View(0)
-	r := askedReport{view: v, zone: defaultZone(v, store.Where{}), nowMs: currentMs(m.api.cluster, v)}
+	r := reportRequest{view: v, zone: defaultZone(v, store.Where{}), nowMs: currentMs(m.api.cluster, v)}
 	r.about.Counts = func(store.InboxHandle, store.TeamHandle) bool { return true }
-	overview, ofInboxes := overviewOf(m.api, r)
+	overview, ofInboxes := computeOverview(m.api, r)
 	gauge := func(desc *prometheus.Desc, value float64, labels ...string) {
 		to <- prometheus.MustNewConstMetric(desc, prometheus.GaugeValue, value, labels...)
 	}
-	level := func(f levelFigure, labels ...string) {
+	level := func(f serviceLevelStats, labels ...string) {
 		if f.Percent == nil && f.TargetPercent == nil {
 			return
 		}
@@ -64,9 +64,9 @@ func (m teamMetrics) Collect(to chan<- prometheus.Metric) {
 			}
 		}
 	}
-	slices.SortFunc(overview.Teams, func(a, b teamOverview) int { return strings.Compare(orEmptyText(a.Team), orEmptyText(b.Team)) })
+	slices.SortFunc(overview.Teams, func(a, b teamOverview) int { return strings.Compare(stringOrEmpty(a.Team), stringOrEmpty(b.Team)) })
 	for _, t := range overview.Teams[:min(len(overview.Teams), maxMetricRows)] {
-		id := orEmptyText(t.Team)
+		id := stringOrEmpty(t.Team)
 		gauge(teamWaitingDesc, float64(t.Waiting), id)
 		gauge(teamLongestDesc, float64(t.LongestWait), id)
 		gauge(teamOverdueDesc, float64(t.Overdue), id)
@@ -77,7 +77,7 @@ func (m teamMetrics) Collect(to chan<- prometheus.Metric) {
 	inboxes := slices.Sorted(maps.Keys(ofInboxes))
 	for _, handle := range inboxes[:min(len(inboxes), maxMetricRows)] {
 		if id := inboxName(v, handle); id != nil {
-			level(viewLevel(ofInboxes[handle]), "inbox", *id)
+			level(viewServiceLevelStats(ofInboxes[handle]), "inbox", *id)
 		}
 	}
 }

@@ -6,105 +6,107 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-var teams = noun[store.TeamID, store.TeamHandle, store.Team, teamView, fsm.PutTeam]{
-	kind:     store.NounTeam,
-	rows:     func(v *store.State) table[store.TeamID, store.TeamHandle, store.Team] { return v.Teams },
-	key:      func(row store.Team) (store.TeamID, store.TeamHandle) { return row.ID, row.Handle },
-	view:     viewTeam,
-	input:    inputOf[fsm.PutTeam](),
-	warn:     func(view *teamView, warnings []warningView) { view.Warnings = warnings },
-	idle:     warnOfAbsentTeam,
-	review:   warnOfUnusedPause,
-	prepare:  listOffsets,
-	viewPast: func(v *store.State, row store.Team, r store.Revision) teamView { return viewTeamOf(v, row, r.Seats) },
+var teamResource = resource[store.TeamID, store.TeamHandle, store.Team, teamView, fsm.PutTeam]{
+	kind:         store.NounTeam,
+	rows:         func(v *store.State) resourceTable[store.TeamID, store.TeamHandle, store.Team] { return v.Teams },
+	key:          func(row store.Team) (store.TeamID, store.TeamHandle) { return row.ID, row.Handle },
+	view:         viewTeam,
+	commandInput: newCommandInput[fsm.PutTeam](),
+	setWarnings:  func(view *teamView, warnings []warningView) { view.Warnings = warnings },
+	warnOfNew:    warnOfAbsentTeam,
+	warnOfRow:    warnOfUnusedPause,
+	prepare:      addUTCOffsets,
+	viewPast: func(v *store.State, row store.Team, r store.Revision) teamView {
+		return viewTeamWithMembers(v, row, r.Seats)
+	},
 }
 
 var teamRoutes = append([]route{
-	{writes, "PUT", "/v1/teams/{id}", "teams.write", nil, teams.put(), doc{
-		id: "putTeam", summary: "Create or replace a team", answers: okOrCreated,
-		about:    "However the member list changes, existing members keep their position in the ring, and new members wait for their turn.",
-		refusals: []store.Reason{store.UnknownReference, store.TooManyTeams, store.FallbackCycle, store.LimitReached, store.NotPermitted},
-		call:     "/v1/teams/sales", sent: `{"name":"Sales","members":[{"agent":"mallory"}],"rotation":{"fallback":{"to":"wait"}}}`,
+	{kindWrite, "PUT", "/v1/teams/{id}", "teams.write", nil, teamResource.putAction(), routeDoc{
+		id: "putTeam", summary: "Create or replace a team", statuses: okOrCreated,
+		description: "However the member list changes, existing members keep their position in the ring, and new members wait for their turn.",
+		rejections:  []store.Reason{store.UnknownReference, store.TooManyTeams, store.FallbackCycle, store.LimitReached, store.NotPermitted},
+		examplePath: "/v1/teams/sales", exampleBody: `{"name":"Sales","members":[{"agent":"mallory"}],"rotation":{"fallback":{"to":"wait"}}}`,
 	}},
-	{writes, "PATCH", "/v1/teams/{id}", "teams.write", nil, teams.patch(), doc{
+	{kindWrite, "PATCH", "/v1/teams/{id}", "teams.write", nil, teamResource.patchAction(), routeDoc{
 		id: "patchTeam", summary: "Update a team",
-		about:    patchText,
-		refusals: []store.Reason{store.UnknownReference, store.TooManyTeams, store.Outdated, store.LimitReached, store.NotPermitted},
-		call:     "/v1/teams/sales", sent: `{"rotation":{"alert_after_seconds":600}}`,
+		description: patchText,
+		rejections:  []store.Reason{store.UnknownReference, store.TooManyTeams, store.Outdated, store.LimitReached, store.NotPermitted},
+		examplePath: "/v1/teams/sales", exampleBody: `{"rotation":{"alert_after_seconds":600}}`,
 	}},
-	{reads, "GET", "/v1/teams/{id}", "teams.read", nil, teams.get(), doc{
+	{kindRead, "GET", "/v1/teams/{id}", "teams.read", nil, teamResource.getAction(), routeDoc{
 		id: "getTeam", summary: "Get a team",
-		call: "/v1/teams/sales",
+		examplePath: "/v1/teams/sales",
 	}},
-	{reads, "GET", "/v1/teams", "teams.read", listing(), teams.list(), doc{
+	{kindRead, "GET", "/v1/teams", "teams.read", listParameters(), teamResource.listAction(), routeDoc{
 		id: "listTeams", summary: "List teams",
-		about: "Returns teams sorted by id.",
-		call:  "/v1/teams",
+		description: "Returns teams sorted by id.",
+		examplePath: "/v1/teams",
 	}},
-	{reads, "GET", "/v1/teams/{id}/rotation", "teams.read", []string{"inbox"}, shows[rotationView](getRotation), doc{
+	{kindRead, "GET", "/v1/teams/{id}/rotation", "teams.read", []string{"inbox"}, readAction[rotationView](getRotation), routeDoc{
 		id: "getRotation", summary: "Get a team's rotation",
-		about: "Returns the ring, the agent who had the last turn, the skip reason of each ineligible member, and the next turns.",
-		parameters: map[string]parameter{
+		description: "Returns the ring, the agent who had the last turn, the skip reason of each ineligible member, and the next turns.",
+		parameters: map[string]parameterDoc{
 			"inbox": {"Uses the ring that serves this inbox.", ""},
 		},
-		call: "/v1/teams/sales/rotation",
+		examplePath: "/v1/teams/sales/rotation",
 	}},
-	{writes, "POST", "/v1/teams/{id}/rotation/resort", "teams.write", nil, does[fsm.ResortRotation](teams.changed), doc{
+	{kindWrite, "POST", "/v1/teams/{id}/rotation/resort", "teams.write", nil, commandAction[fsm.ResortRotation](teamResource.renderChanged), routeDoc{
 		id: "resortRotation", summary: "Re-sort a rotation by name",
-		about: "Renaming an agent does not move them in the ring, and `order_stale` shows when the order is out of date. This " +
+		description: "Renaming an agent does not move them in the ring, and `order_stale` shows when the order is out of date. This " +
 			"request sorts by the current names. The agent who was next stays next. Rings that are not ordered by name do not change.",
-		call: "/v1/teams/sales/rotation/resort",
+		examplePath: "/v1/teams/sales/rotation/resort",
 	}},
-	{writes, "POST", "/v1/teams/{id}/rotation/skip", "teams.write", nil, does[fsm.SkipTurn](ringAfter), doc{
+	{kindWrite, "POST", "/v1/teams/{id}/rotation/skip", "teams.write", nil, commandAction[fsm.SkipTurn](renderRotation), routeDoc{
 		id: "skipTurn", summary: "Skip a member's next turns",
-		about: "The member's next turn, or as many as `turns`, goes to the following agent. Until then, the rotation shows them as `skipping`. A " +
+		description: "The member's next turn, or as many as `turns`, goes to the following agent. Until then, the rotation shows them as `skipping`. A " +
 			"skip stays pending while they are away. If no one else is eligible, they get the conversation anyway.",
-		refusals: []store.Reason{store.NotAMember, store.NotPermitted, store.UpgradeUnfinished},
-		call:     "/v1/teams/sales/rotation/skip", sent: `{"agent":"mallory","reason":"a long call"}`,
+		rejections:  []store.Reason{store.NotAMember, store.NotPermitted, store.UpgradeUnfinished},
+		examplePath: "/v1/teams/sales/rotation/skip", exampleBody: `{"agent":"mallory","reason":"a long call"}`,
 	}},
-	{writes, "DELETE", "/v1/teams/{id}/rotation/skip/{agent}", "teams.write", nil, does[fsm.UnskipTurn](ringAfter), doc{
+	{kindWrite, "DELETE", "/v1/teams/{id}/rotation/skip/{agent}", "teams.write", nil, commandAction[fsm.UnskipTurn](renderRotation), routeDoc{
 		id: "unskipTurn", summary: "Cancel a member's pending skips",
-		refusals: []store.Reason{store.NotAMember, store.NotPermitted, store.UpgradeUnfinished},
+		rejections: []store.Reason{store.NotAMember, store.NotPermitted, store.UpgradeUnfinished},
 	}},
-	{writes, "POST", "/v1/teams/{id}/rotation/credit", "teams.write", nil, does[fsm.CreditTurns](ringAfter), doc{
+	{kindWrite, "POST", "/v1/teams/{id}/rotation/credit", "teams.write", nil, commandAction[fsm.CreditTurns](renderRotation), routeDoc{
 		id: "creditTurns", summary: "Credit extra turns to a member",
-		about: "The member goes first for that many conversations that they are eligible for, within 31 days. Limits and quotas " +
+		description: "The member goes first for that many conversations that they are eligible for, within 31 days. Limits and quotas " +
 			"still apply. The turns report lists the credit with its reason.",
-		refusals: []store.Reason{store.NotAMember, store.NotPermitted, store.UpgradeUnfinished},
-		call:     "/v1/teams/sales/rotation/credit", sent: `{"agent":"mallory","turns":2,"reason":"two no-shows"}`,
+		rejections:  []store.Reason{store.NotAMember, store.NotPermitted, store.UpgradeUnfinished},
+		examplePath: "/v1/teams/sales/rotation/credit", exampleBody: `{"agent":"mallory","turns":2,"reason":"two no-shows"}`,
 	}},
-	{writes, "DELETE", "/v1/teams/{id}/rotation/credit/{agent}", "teams.write", nil, does[fsm.CancelCredits](ringAfter), doc{
+	{kindWrite, "DELETE", "/v1/teams/{id}/rotation/credit/{agent}", "teams.write", nil, commandAction[fsm.CancelCredits](renderRotation), routeDoc{
 		id: "cancelCredits", summary: "Cancel a member's credited turns",
-		refusals: []store.Reason{store.NotAMember, store.NotPermitted, store.UpgradeUnfinished},
+		rejections: []store.Reason{store.NotAMember, store.NotPermitted, store.UpgradeUnfinished},
 	}},
-	{reads, "GET", "/v1/teams/{id}/members/{agent}", "teams.read", nil, shows[seatView](getMember), doc{
+	{kindRead, "GET", "/v1/teams/{id}/members/{agent}", "teams.read", nil, readAction[memberView](getMember), routeDoc{
 		id: "getMember", summary: "Get a team member",
-		call: "/v1/teams/sales/members/mallory",
+		examplePath: "/v1/teams/sales/members/mallory",
 	}},
-	{writes, "PUT", "/v1/teams/{id}/members/{agent}", "teams.write", nil, does[fsm.PutMember](teams.changed), doc{
-		id: "putMember", summary: "Add a member to a team", answers: okOrCreated,
-		about:    "Adds one member without replacing the list, so concurrent edits do not overwrite each other. In a ring ordered by list, the member goes last.",
-		refusals: []store.Reason{store.TeamFull, store.TooManyTeams, store.LimitReached, store.NotPermitted},
-		call:     "/v1/teams/sales/members/mallory",
+	{kindWrite, "PUT", "/v1/teams/{id}/members/{agent}", "teams.write", nil, commandAction[fsm.PutMember](teamResource.renderChanged), routeDoc{
+		id: "putMember", summary: "Add a member to a team", statuses: okOrCreated,
+		description: "Adds one member without replacing the list, so concurrent edits do not overwrite each other. In a ring ordered by list, the member goes last.",
+		rejections:  []store.Reason{store.TeamFull, store.TooManyTeams, store.LimitReached, store.NotPermitted},
+		examplePath: "/v1/teams/sales/members/mallory",
 	}},
-	{writes, "DELETE", "/v1/teams/{id}/members/{agent}", "teams.write", []string{"conversations"}, does[fsm.DeleteMember](teams.changed), doc{
+	{kindWrite, "DELETE", "/v1/teams/{id}/members/{agent}", "teams.write", []string{"conversations"}, commandAction[fsm.DeleteMember](teamResource.renderChanged), routeDoc{
 		id: "deleteMember", summary: "Remove a member from a team",
-		about:    "By default the agent keeps their conversations. Other members' turns do not change.",
-		refusals: []store.Reason{store.ThroughGroup, store.NotPermitted},
+		description: "By default the agent keeps their conversations. Other members' turns do not change.",
+		rejections:  []store.Reason{store.ThroughGroup, store.NotPermitted},
 	}},
-	{writes, "DELETE", "/v1/teams/{id}", "teams.write", nil, does[fsm.DeleteTeam](teams.changed), doc{
+	{kindWrite, "DELETE", "/v1/teams/{id}", "teams.write", nil, commandAction[fsm.DeleteTeam](teamResource.renderChanged), routeDoc{
 		id: "deleteTeam", summary: "Delete a team",
-		about:    "Fails while anything routes to the team. Its queued conversations are routed again by their inboxes, and assigned conversations keep their assignee. " + removedText,
-		refusals: []store.Reason{store.InUse, store.NotPermitted},
+		description: "Fails while anything routes to the team. Its queued conversations are routed again by their inboxes, and assigned conversations keep their assignee. " + removedText,
+		rejections:  []store.Reason{store.InUse, store.NotPermitted},
 	}},
-}, teams.revisable().routes("sales")...)
+}, teamResource.revisable().routes("sales")...)
 
-// listOffsets adds the UTC offsets of the team's time zone to a command.
-func listOffsets(a *api, put *fsm.PutTeam) error {
+// addUTCOffsets adds the UTC offsets of the team's time zone to a command.
+func addUTCOffsets(a *api, put *fsm.PutTeam) error {
 	if put.TimeZone == "" {
 		return nil
 	}
-	zone, err := zoneOf("/time_zone", put.TimeZone)
+	zone, err := loadTimeZone("/time_zone", put.TimeZone)
 	if err != nil {
 		return err
 	}
@@ -112,18 +114,18 @@ func listOffsets(a *api, put *fsm.PutTeam) error {
 	return nil
 }
 
-// ringAfter renders the rotation of the team that a command changed.
-func ringAfter(d done) (rotationView, error) {
-	row, ok := d.view.Teams.Get(store.TeamHandle(d.Subject.Handle))
+// renderRotation renders the rotation of the team that a command changed.
+func renderRotation(d applied) (rotationView, error) {
+	row, ok := d.state.Teams.Get(store.TeamHandle(d.Subject.Handle))
 	if !ok {
-		return rotationView{}, errLost(d.Subject)
+		return rotationView{}, missingSubjectError(d.Subject)
 	}
-	return viewRotation(d.view, row, 0), nil
+	return viewRotation(d.state, row, 0), nil
 }
 
 const removedText = "Returns the deleted resource. Creating one with the same id restores its identity, for both past and future decisions."
 
-func (v teamView) looked() int { return len(v.Seats) }
+func (v teamView) rowsRead() int { return len(v.Seats) }
 
 // A teamView is a team and its assignment settings.
 type teamView struct {
@@ -132,10 +134,10 @@ type teamView struct {
 	Members []teamMemberView `json:"members"` // The agents and groups, in the order listed.
 	Seats   []*string        `json:"seats"`   // The ids of all agents in the team, with groups expanded and duplicates removed.
 
-	Supervisors []listedView   `json:"supervisors"` // The team's supervisors.
-	SelfJoin    bool           `json:"self_join"`   // Whether agents can join and leave the team themselves.
-	Rotation    rotationConfig `json:"rotation"`
-	Revision    uint64         `json:"revision"` // Increases with every change to this resource.
+	Supervisors []listedAgentView `json:"supervisors"` // The team's supervisors.
+	SelfJoin    bool              `json:"self_join"`   // Whether agents can join and leave the team themselves.
+	Rotation    rotationConfig    `json:"rotation"`
+	Revision    uint64            `json:"revision"` // Increases with every change to this resource.
 
 	teamRules
 	teamLimits
@@ -203,11 +205,11 @@ type rotationConfig struct {
 
 func viewTeam(v *store.State, row store.Team) teamView {
 	now, _ := store.PresentRevision(v, store.Subject{Noun: store.NounTeam, Handle: uint64(row.Handle)})
-	return viewTeamOf(v, row, now.Seats)
+	return viewTeamWithMembers(v, row, now.Seats)
 }
 
-// viewTeamOf renders a team with the given agents, in list order.
-func viewTeamOf(v *store.State, row store.Team, seats []store.AgentHandle) teamView {
+// viewTeamWithMembers renders a team with the given agents, in list order.
+func viewTeamWithMembers(v *store.State, row store.Team, seats []store.AgentHandle) teamView {
 	names := make([]*string, 0, len(seats))
 	var roster store.Roster
 	for _, agent := range seats {
@@ -218,7 +220,7 @@ func viewTeamOf(v *store.State, row store.Team, seats []store.AgentHandle) teamV
 		roster = row.Roster
 	}
 	return teamView{ID: row.ID, Name: row.Name, Members: viewTeamMembers(v, row, roster), Seats: names,
-		Supervisors: viewListed(v, row.Supervisors), SelfJoin: row.SelfJoin,
+		Supervisors: viewListedAgents(v, row.Supervisors), SelfJoin: row.SelfJoin,
 		teamRules: teamRules{
 			WhenAway: row.WhenAway.String(), DwellSeconds: row.DwellMs / 1000, UnassignOnClose: row.UnassignOnClose,
 			AutoAssign: !row.ByHand, HeldAlertSeconds: row.HeldAlertSeconds(),
@@ -240,15 +242,15 @@ func viewRotationConfig(v *store.State, r store.Rotation) rotationConfig {
 	}
 }
 
-// team returns the team named in the path.
-func (a *api) team(c *call) (*store.State, store.Team, error) {
-	v, err := a.view(c)
+// teamFromPath returns the team named in the path.
+func (a *api) teamFromPath(c *request) (*store.State, store.Team, error) {
+	v, err := a.readState(c)
 	if err != nil {
 		return nil, store.Team{}, err
 	}
 	row, ok := v.Teams.ByID(store.TeamID(c.path["id"]))
 	if !ok {
-		return nil, row, absent(v, "team", c.path["id"])
+		return nil, row, notFoundError(v, "team", c.path["id"])
 	}
 	return v, row, nil
 }

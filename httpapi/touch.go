@@ -13,28 +13,28 @@ const (
 	// longer rejects them all, because any may have been revoked. See route.monitors for the exception.
 	maxTokenAge = time.Minute
 
-	// touchTimeout limits the check with the other nodes, and is also the backoff after a failed
+	// freshnessCheckTimeout limits the check with the other nodes, and is also the backoff after a failed
 	// check.
-	touchTimeout = time.Second
+	freshnessCheckTimeout = time.Second
 )
 
-// monitors reports whether a route only shows the health of the nodes. Such routes accept the last
+// isMonitoring reports whether a route only shows the health of the nodes. Such routes accept the last
 // known tokens however stale they are: they matter most without a quorum, and expose no customer
 // data.
-func (rt *route) monitors() bool {
-	return rt.kind == probes || rt.kind == operates && (rt.permission == "cluster.read" || rt.permission == "metrics.read")
+func (rt *route) isMonitoring() bool {
+	return rt.kind == kindProbe || rt.kind == kindOperator && (rt.permission == "cluster.read" || rt.permission == "metrics.read")
 }
 
-// A touch confirms that this node's state is current. A node learns its staleness only from
+// A freshnessChecker confirms that this node's state is current. A node learns its staleness only from
 // requests that pass through it, so after an idle minute it must ask.
-type touch struct {
+type freshnessChecker struct {
 	mu     sync.Mutex // one caller checks, and the waiters share the result
 	failed time.Time
 }
 
-// renewed returns a view that is fresh enough for authentication: v, or else one confirmed by a
+// freshState returns a view that is fresh enough for authentication: v, or else one confirmed by a
 // linearizable read.
-func (t *touch) renewed(a *api, v *store.State) (*store.State, error) {
+func (t *freshnessChecker) freshState(a *api, v *store.State) (*store.State, error) {
 	if a.cluster.Age() <= maxTokenAge {
 		return v, nil
 	}
@@ -42,16 +42,16 @@ func (t *touch) renewed(a *api, v *store.State) (*store.State, error) {
 	defer t.mu.Unlock()
 	age := a.cluster.Age()
 	if age <= maxTokenAge {
-		return a.authState.newest(), nil
+		return a.auth.localState(), nil
 	}
-	if time.Since(t.failed) < touchTimeout {
-		return v, outOfTouch(age)
+	if time.Since(t.failed) < freshnessCheckTimeout {
+		return v, staleNodeProblem(age)
 	}
-	ctx, cancel := context.WithTimeout(a.stopping, touchTimeout)
+	ctx, cancel := context.WithTimeout(a.stopping, freshnessCheckTimeout)
 	defer cancel()
 	if _, err := a.cluster.Read(ctx, false, 0); err != nil {
 		t.failed = time.Now()
-		return v, outOfTouch(age)
+		return v, staleNodeProblem(age)
 	}
-	return a.authState.newest(), nil
+	return a.auth.localState(), nil
 }

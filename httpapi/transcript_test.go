@@ -43,7 +43,7 @@ func TestTranscripts(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			got := newScript(t).replay(string(want))
+			got := newTranscriptRunner(t).replay(string(want))
 			if *update {
 				if err := os.WriteFile(path, []byte(got), 0o644); err != nil {
 					t.Fatal(err)
@@ -66,29 +66,29 @@ func firstDifference(got, want string) string {
 	return fmt.Sprintf("got %d lines, want %d", len(g), len(w))
 }
 
-type script struct {
+type transcriptRunner struct {
 	t       *testing.T
 	out     strings.Builder
-	machine *machine
+	machine *fakeCluster
 	nodes   []*httptest.Server
 	ids     []string // minted, as they appeared
 	next    string   // page token of the last list
 }
 
-func newScript(t *testing.T) *script {
-	s := &script{t: t, machine: newMachine(t)}
+func newTranscriptRunner(t *testing.T) *transcriptRunner {
+	s := &transcriptRunner{t: t, machine: newFakeCluster(t)}
 	s.machine.impatient = true
 	for range 3 {
 		node := httptest.NewServer(newHandler(t, s.machine))
-		node.Client().Transport = checked(t, node.Client().Transport)
+		node.Client().Transport = contractCheckingTransport(t, node.Client().Transport)
 		t.Cleanup(node.Close)
 		s.nodes = append(s.nodes, node)
 	}
 	return s
 }
 
-// A request line and what belongs to it.
-type request struct {
+// A transcriptRequest line and what belongs to it.
+type transcriptRequest struct {
 	line    string
 	headers []string
 	shown   []string // fields of the answer; none: all
@@ -99,7 +99,7 @@ var (
 	ofRequest   = regexp.MustCompile(`^(\? |[A-Za-z-]+: )`)
 )
 
-func (s *script) replay(text string) string {
+func (s *transcriptRunner) replay(text string) string {
 	lines := strings.Split(strings.TrimSuffix(text, "\n"), "\n")
 	for i := 0; i < len(lines); i++ {
 		line := lines[i]
@@ -110,11 +110,11 @@ func (s *script) replay(text string) string {
 		switch {
 		case strings.HasPrefix(line, "#"), line == "":
 		case strings.HasPrefix(line, "+"):
-			s.pass(line[1:])
+			s.advanceTime(line[1:])
 		case strings.HasPrefix(line, "! "):
-			s.trouble(strings.Fields(line[2:]))
+			s.injectFailure(strings.Fields(line[2:]))
 		default:
-			rq := request{line: line}
+			rq := transcriptRequest{line: line}
 			for i+1 < len(lines) && ofRequest.MatchString(lines[i+1]) {
 				i++
 				fmt.Fprintln(&s.out, lines[i])
@@ -130,15 +130,15 @@ func (s *script) replay(text string) string {
 	return s.out.String()
 }
 
-func (s *script) pass(d string) {
+func (s *transcriptRunner) advanceTime(d string) {
 	step, err := time.ParseDuration(d)
 	if err != nil {
 		s.t.Fatal(err)
 	}
-	s.machine.pass(step)
+	s.machine.advanceTime(step)
 }
 
-func (s *script) trouble(words []string) {
+func (s *transcriptRunner) injectFailure(words []string) {
 	if words[0] == "lost" {
 		s.machine.lose = true
 		return
@@ -147,10 +147,10 @@ func (s *script) trouble(words []string) {
 	if err != nil {
 		s.t.Fatal(err)
 	}
-	s.machine.fail = trouble{words[0], words[1], retry}
+	s.machine.fail = unavailableError{words[0], words[1], retry}
 }
 
-func (s *script) send(rq request) {
+func (s *transcriptRunner) send(rq transcriptRequest) {
 	parts := requestLine.FindStringSubmatch(rq.line)
 	if parts == nil {
 		s.t.Fatalf("%q is no request", rq.line)
@@ -161,9 +161,9 @@ func (s *script) send(rq request) {
 	}
 	var body io.Reader
 	if parts[4] != "" {
-		body = strings.NewReader(s.known(parts[4]))
+		body = strings.NewReader(s.unmaskIDs(parts[4]))
 	}
-	hr, err := http.NewRequest(parts[2], node.URL+s.known(parts[3]), body)
+	hr, err := http.NewRequest(parts[2], node.URL+s.unmaskIDs(parts[3]), body)
 	if err != nil {
 		s.t.Fatal(err)
 	}
@@ -172,25 +172,25 @@ func (s *script) send(rq request) {
 		if !ok {
 			s.t.Fatalf("%q is neither a header nor a request", h)
 		}
-		hr.Header.Add(name, s.known(value))
+		hr.Header.Add(name, s.unmaskIDs(value))
 	}
 	resp, err := node.Client().Do(hr)
 	if err != nil {
 		s.t.Fatalf("%s: %v", rq.line, err)
 	}
 	defer func() { _ = resp.Body.Close() }()
-	answer, err := io.ReadAll(resp.Body)
+	result, err := io.ReadAll(resp.Body)
 	if err != nil {
 		s.t.Fatal(err)
 	}
-	s.print(resp, []byte(unnumbered(string(answer), resp.Header)), rq.shown)
+	s.print(resp, []byte(withoutRequestID(string(result), resp.Header)), rq.shown)
 }
 
 // shownHeaders are those a client looks at. Rondo-Index is there in any case and
 // only shown by its absence: it counts fences, too.
 var shownHeaders = []string{"Rondo-Outcome", "Idempotency-Replayed", "Retry-After", "Allow", "Content-Type"}
 
-func (s *script) print(resp *http.Response, body []byte, shown []string) {
+func (s *transcriptRunner) print(resp *http.Response, body []byte, shown []string) {
 	fmt.Fprintf(&s.out, "< %d", resp.StatusCode)
 	for _, name := range shownHeaders {
 		value := resp.Header.Get(name)
@@ -212,7 +212,7 @@ func (s *script) print(resp *http.Response, body []byte, shown []string) {
 	if len(body) == 0 {
 		return
 	}
-	body = s.masked(body)
+	body = s.maskIDs(body)
 	var list struct {
 		Next string `json:"next_page_token"`
 	}
@@ -237,7 +237,7 @@ func (s *script) print(resp *http.Response, body []byte, shown []string) {
 }
 
 // pick returns what stands at a path of fields; in a list, of each item.
-func (s *script) pick(body json.RawMessage, path []string) string {
+func (s *transcriptRunner) pick(body json.RawMessage, path []string) string {
 	if len(path) == 0 {
 		return string(body)
 	}
@@ -262,8 +262,8 @@ func (s *script) pick(body json.RawMessage, path []string) string {
 
 var mintedID = regexp.MustCompile(`[0-9a-f]{8}-[0-9a-f]{4}-7[0-9a-f]{3}-[0-9a-f]{4}-[0-9a-f]{12}`)
 
-// masked gives minted ids names that are the same in every run.
-func (s *script) masked(body []byte) []byte {
+// maskIDs gives minted ids names that are the same in every run.
+func (s *transcriptRunner) maskIDs(body []byte) []byte {
 	return mintedID.ReplaceAllFunc(body, func(id []byte) []byte {
 		for i, known := range s.ids {
 			if known == string(id) {
@@ -275,8 +275,8 @@ func (s *script) masked(body []byte) []byte {
 	})
 }
 
-// known is the inverse of masked.
-func (s *script) known(text string) string {
+// unmaskIDs is the inverse of masked.
+func (s *transcriptRunner) unmaskIDs(text string) string {
 	for i, id := range s.ids {
 		text = strings.ReplaceAll(text, fmt.Sprintf("<id-%d>", i+1), id)
 	}

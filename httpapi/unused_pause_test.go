@@ -8,11 +8,11 @@ import (
 )
 
 func TestPauseWithoutOffersGetsAWarning(t *testing.T) {
-	m := newMachine(t)
+	m := newFakeCluster(t)
 	m.state.Semantics = store.Semantics
 	h := newHandler(t, m)
 	for rotation, warns := range map[string]bool{`{"pause_after_missed":2}`: true, `{"pause_after_missed":2,"offer_seconds":30}`: false, `{}`: false} {
-		if r := do(h, "PUT", "/v1/teams/t", `{"name":"T","rotation":`+rotation+`}`); r.status >= 300 || strings.Contains(r.body, "pause_without_offers") != warns {
+		if r := doRequest(h, "PUT", "/v1/teams/t", `{"name":"T","rotation":`+rotation+`}`); r.status >= 300 || strings.Contains(r.body, "pause_without_offers") != warns {
 			t.Errorf("%s: %d %s", rotation, r.status, r.body)
 		}
 	}

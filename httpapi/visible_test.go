@@ -11,8 +11,8 @@ import (
 // doors were shut. c1 came by i.
 func withAccessControl(t *testing.T) http.Handler {
 	t.Helper()
-	h := newHandler(t, newMachine(t))
-	setUp(t, h)
+	h := newHandler(t, newFakeCluster(t))
+	setUpTeamAndInbox(t, h)
 	for _, step := range [][3]string{
 		{"PUT", "/v1/agents/boss", `{"name":"Boss","role":"admin"}`},
 		{"PUT", "/v1/agents/gone", `{"name":"Gone"}`},
@@ -33,7 +33,7 @@ func withAccessControl(t *testing.T) http.Handler {
 		{"PUT", "/v1/views/secrets", `{"name":"S","filter":"tag=secret"}`},
 		{"PUT", "/v1/views/own", `{"name":"O","owner":"a","filter":"assignee=a"}`},
 	} {
-		if r := do(h, step[0], step[1], step[2]); r.status > 201 {
+		if r := doRequest(h, step[0], step[1], step[2]); r.status > 201 {
 			t.Fatalf("%v: %s", step, r.body)
 		}
 	}
@@ -51,7 +51,7 @@ func TestConversationsWithAccessControl(t *testing.T) {
 	for actor, ids := range sees {
 		for _, id := range []string{"v1", "v2", "v3", "v4", "c1"} {
 			there := strings.Contains(" "+ids+" ", " "+id+" ")
-			decisions := do(h, "GET", "/v1/decisions?limit=200", "", actorHeader, actor)
+			decisions := doRequest(h, "GET", "/v1/decisions?limit=200", "", actorHeader, actor)
 			if has := strings.Contains(decisions.body, `"conversation":"`+id+`"`); has != there {
 				t.Errorf("%s, %s among decisions: %v", actor, id, has)
 			}
@@ -61,17 +61,17 @@ func TestConversationsWithAccessControl(t *testing.T) {
 				if !there {
 					want = hidden
 				}
-				r := do(h, "GET", path, "", actorHeader, actor)
+				r := doRequest(h, "GET", path, "", actorHeader, actor)
 				if r.status != want {
 					t.Errorf("%s, %s: %d, want %d", actor, path, r.status, want)
 				}
-				nobody := do(h, "GET", "/v1"+strings.Replace(path[3:], id, "x9", 1), "", actorHeader, actor)
+				nobody := doRequest(h, "GET", "/v1"+strings.Replace(path[3:], id, "x9", 1), "", actorHeader, actor)
 				if !there && strings.Contains(path[3:], id) && strings.ReplaceAll(r.body, id, "x9") != nobody.body {
 					t.Errorf("%s, %s: it shows that there is something:\n%s\n%s", actor, path, r.body, nobody.body)
 				}
 			}
 		}
-		got := strings.Join(pages(t, h, "/v1/conversations?limit=200")[0], " ")
+		got := strings.Join(collectPages(t, h, "/v1/conversations?limit=200")[0], " ")
 		if got != "v1 v2 v3 v4 c1" {
 			t.Fatalf("all are %s", got)
 		}
@@ -80,7 +80,7 @@ func TestConversationsWithAccessControl(t *testing.T) {
 
 func firstDecision(t *testing.T, h http.Handler, id string) string {
 	t.Helper()
-	list := pages(t, h, "/v1/conversations/"+id+"/decisions?limit=1")
+	list := collectPages(t, h, "/v1/conversations/"+id+"/decisions?limit=1")
 	if len(list) == 0 || len(list[0]) == 0 {
 		t.Fatalf("%s has no decisions", id)
 	}
@@ -92,37 +92,37 @@ func firstDecision(t *testing.T, h http.Handler, id string) string {
 func TestAsShowsNothingMore(t *testing.T) {
 	h := withAccessControl(t)
 	b := []string{actorHeader, "agent:b"}
-	if r := do(h, "GET", "/v1/conversations?assignee=a", ""); !strings.Contains(r.body, `"v2"`) {
+	if r := doRequest(h, "GET", "/v1/conversations?assignee=a", ""); !strings.Contains(r.body, `"v2"`) {
 		t.Fatalf("a has nothing: %s", r.body)
 	}
 	for _, query := range []string{"?as=a", "?assignee=me&as=a", "?assignee=me,none&as=a", "?assignee=a", "?assignee=a,b", "?assignee=none", "?follower=me&as=a", "?follower=a",
 		"?inbox=vip", "?contact=p", "?tag=secret", "?status=open,closed&as=boss", "?kind=conversation", "?unread=false", "?owner=none", "?sort=-activity", "?sort=-priority&as=a", "?team=t", "?state=manual"} {
-		r := do(h, "GET", "/v1/conversations"+query, "", b...)
+		r := doRequest(h, "GET", "/v1/conversations"+query, "", b...)
 		if r.status != 200 || strings.Contains(r.body, `"id":"v1"`) || strings.Contains(r.body, `"id":"v2"`) || strings.Contains(r.body, `"id":"v4"`) {
 			t.Errorf("%s: %d %s", query, r.status, r.body)
 		}
-		rows := len(pages(t, withHeaders(h, b...), "/v1/conversations"+query)[0])
+		rows := len(collectPages(t, withHeaders(h, b...), "/v1/conversations"+query)[0])
 		query, _, _ = strings.Cut(query, "?sort")
 		query, _, _ = strings.Cut(query, "&sort")
-		if count := do(h, "GET", "/v1/conversations/count"+query, "", b...); count.status != 200 || !strings.Contains(count.body, `"count":`+string(rune('0'+rows))) {
+		if count := doRequest(h, "GET", "/v1/conversations/count"+query, "", b...); count.status != 200 || !strings.Contains(count.body, `"count":`+string(rune('0'+rows))) {
 			t.Errorf("%s: there are %d, and it counts %s", query, rows, count.body)
 		}
 	}
-	for id := range builtIns {
-		r := do(h, "GET", "/v1/views/"+id+"/conversations?as=a&limit=200", "", b...)
+	for id := range builtInViews {
+		r := doRequest(h, "GET", "/v1/views/"+id+"/conversations?as=a&limit=200", "", b...)
 		if r.status != 200 || strings.Contains(r.body, `"id":"v1"`) || strings.Contains(r.body, `"id":"v2"`) {
 			t.Errorf("view %s: %d %s", id, r.status, r.body)
 		}
 	}
-	if r := do(h, "GET", "/v1/views/secrets/count?as=a", "", b...); r.status != 200 || !strings.Contains(r.body, `"count":0`) {
+	if r := doRequest(h, "GET", "/v1/views/secrets/count?as=a", "", b...); r.status != 200 || !strings.Contains(r.body, `"count":0`) {
 		t.Errorf("a shared view: %s", r.body)
 	}
 	for _, path := range []string{"/v1/views/own?x=", "/v1/views/own/conversations?as=a", "/v1/views/own/count?as=a", "/v1/views/own/revisions?x="} {
-		if r := do(h, "GET", strings.TrimSuffix(path, "?x="), "", b...); r.status != 404 {
+		if r := doRequest(h, "GET", strings.TrimSuffix(path, "?x="), "", b...); r.status != 404 {
 			t.Errorf("%s of somebody else: %d", path, r.status)
 		}
 	}
-	gone := do(h, "GET", "/v1/conversations?assignee=me&limit=200", "", actorHeader, "agent:gone")
+	gone := doRequest(h, "GET", "/v1/conversations?assignee=me&limit=200", "", actorHeader, "agent:gone")
 	if strings.Contains(gone.body, `"id":"`) {
 		t.Errorf("who was removed sees %s", gone.body)
 	}

@@ -10,27 +10,27 @@ import (
 	"github.com/rondohq/rondo/httpapi/auth/secret"
 )
 
-// A visit describes how a request reached this node. Browsers send the session cookie
+// A connectionInfo describes how a request reached this node. Browsers send the session cookie
 // automatically, even on cross-site requests, so writes must come from the same origin (see
 // cross_site.go).
-type visit struct {
+type connectionInfo struct {
 	address   string // client IP address, or its network for IPv6
-	nearby    bool   // from this machine, without a proxy
+	local     bool   // from this machine, without a proxy
 	encrypted bool   // over TLS, at least as far as a trusted proxy
-	onWay     string // value of wayCookie, during single sign-on
+	ssoState  string // value of ssoStateCookie, during single sign-on
 	prefix    string // path prefix behind a proxy, if it is known
 }
 
-func visitOf(r *http.Request) visit {
-	v := visit{address: clientAddress(r), nearby: isNearby(r), encrypted: r.TLS != nil || cameEncrypted(r.Context()), prefix: prefixOf(r)}
-	if c, err := r.Cookie(wayCookie); err == nil {
-		v.onWay = c.Value
+func newConnectionInfo(r *http.Request) connectionInfo {
+	v := connectionInfo{address: clientAddress(r), local: isLocalRequest(r), encrypted: r.TLS != nil || wasEncrypted(r.Context()), prefix: pathPrefix(r)}
+	if c, err := r.Cookie(ssoStateCookie); err == nil {
+		v.ssoState = c.Value
 	}
 	return v
 }
 
-// trusted reports whether the connection is safe for passwords and cookies.
-func (v visit) trusted() bool { return v.encrypted || v.nearby }
+// isTrusted reports whether the connection is safe for passwords and cookies.
+func (v connectionInfo) isTrusted() bool { return v.encrypted || v.local }
 
 type encryptedKey struct{}
 
@@ -39,7 +39,7 @@ func WithEncryption(ctx context.Context) context.Context {
 	return context.WithValue(ctx, encryptedKey{}, true)
 }
 
-func cameEncrypted(ctx context.Context) bool {
+func wasEncrypted(ctx context.Context) bool {
 	if marked, _ := ctx.Value(encryptedKey{}).(bool); marked {
 		return true
 	}
@@ -59,8 +59,8 @@ func clientAddress(r *http.Request) string {
 	return from.Addr().Unmap().String()
 }
 
-// isNearby reports whether a request comes from this machine without a proxy.
-func isNearby(r *http.Request) bool {
+// isLocalRequest reports whether a request comes from this machine without a proxy.
+func isLocalRequest(r *http.Request) bool {
 	from, err := netip.ParseAddrPort(r.RemoteAddr)
 	forwarded := len(r.Header["Forwarded"])+len(r.Header["X-Forwarded-For"]) > 0
 	return err == nil && from.Addr().Unmap().IsLoopback() && !forwarded
@@ -69,8 +69,8 @@ func isNearby(r *http.Request) bool {
 // sessionCookie holds the secret of a session.
 const sessionCookie = "rondo_session"
 
-// cookieOf returns the session cookie for a secret. An empty secret deletes the cookie.
-func (v visit) cookieOf(text string) *http.Cookie {
+// newSessionCookie returns the session cookie for a secret. An empty secret deletes the cookie.
+func (v connectionInfo) newSessionCookie(text string) *http.Cookie {
 	c := &http.Cookie{Name: sessionCookie, Value: text, Path: v.prefix + "/", HttpOnly: true, SameSite: http.SameSiteLaxMode, Secure: v.encrypted,
 		MaxAge: int((store.SessionMaxMs * time.Millisecond).Seconds())}
 	if text == "" {

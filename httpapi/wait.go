@@ -21,8 +21,8 @@ const (
 
 	// Each poll has a cost, so the interval grows with the number of waiters. There are at most
 	// 10,000 polls per second.
-	lookPause     = 20 * time.Millisecond
-	lookPauseEach = 100 * time.Microsecond
+	pollInterval          = 20 * time.Millisecond
+	pollIntervalPerWaiter = 100 * time.Microsecond
 )
 
 const codeIndexNotReached = "index_not_reached"
@@ -35,8 +35,8 @@ type freshness struct {
 	wait     time.Duration // long-poll timeout; 0: do not wait
 }
 
-// freshnessOf parses the parameters common to all reads.
-func freshnessOf(q query, rt *route) (f freshness, err error) {
+// parseFreshness parses the parameters common to all reads.
+func parseFreshness(q queryParams, rt *route) (f freshness, err error) {
 	if f.minIndex, err = q.number("min_index", 0, math.MaxUint64-1, 0); err != nil {
 		return f, err
 	}
@@ -45,86 +45,86 @@ func freshnessOf(q query, rt *route) (f freshness, err error) {
 	case how == "stale":
 		f.stale = true
 	default:
-		return f, invalid(inQuery("consistency", "unknown_value", fmt.Sprintf("%q is not one of linearizable, stale", clip(how))))
+		return f, validationProblem(queryError("consistency", "unknown_value", fmt.Sprintf("%q is not one of linearizable, stale", truncateInput(how))))
 	}
 	if f.maxStale, err = q.duration("max_stale", maxMaxStale); err != nil {
 		return f, err
 	}
 	if f.maxStale > 0 && !f.stale {
-		return f, invalid(inQuery("max_stale", "unexpected", "requires consistency=stale; other reads are never stale"))
+		return f, validationProblem(queryError("max_stale", "unexpected", "requires consistency=stale; other reads are never stale"))
 	}
 	if f.wait, err = q.duration("wait", maxWait); err != nil {
 		return f, err
 	}
-	if _, given := q["min_index"]; f.wait > 0 && !given && rt.kind != resolves {
-		return f, invalid(inQuery("wait", "incomplete", "requires min_index; set it to the Rondo-Index of your last response"))
+	if _, given := q["min_index"]; f.wait > 0 && !given && rt.kind != kindOperatorRead {
+		return f, validationProblem(queryError("wait", "incomplete", "requires min_index; set it to the Rondo-Index of your last response"))
 	}
 	return f, nil
 }
 
 // duration parses a parameter as a positive duration of at most most. It returns 0 if the
 // parameter is absent.
-func (q query) duration(name string, most time.Duration) (time.Duration, error) {
+func (q queryParams) duration(name string, limit time.Duration) (time.Duration, error) {
 	text, ok := q[name]
 	if !ok {
 		return 0, nil
 	}
 	d, err := time.ParseDuration(text)
-	if err != nil || d <= 0 || d > most {
-		return 0, invalid(inQuery(name, "out_of_range", fmt.Sprintf("%q is not a duration of up to %s, such as 30s or 500ms", clip(text), most)))
+	if err != nil || d <= 0 || d > limit {
+		return 0, validationProblem(queryError(name, "out_of_range", fmt.Sprintf("%q is not a duration of up to %s, such as 30s or 500ms", truncateInput(text), limit)))
 	}
 	return d, nil
 }
 
-// handle runs the handler. For a long poll, it repeats until there is a change or the wait times
+// runHandler runs the handler. For a long poll, it repeats until there is a change or the wait times
 // out.
-func handle(a *api, w http.ResponseWriter, c *call) (answer, error) {
-	if c.fresh.wait == 0 {
-		return respond(a, c)
+func runHandler(a *api, w http.ResponseWriter, c *request) (response, error) {
+	if c.freshness.wait == 0 {
+		return runAndRedact(a, c)
 	}
 	// The server's one-minute write timeout must not include the wait.
-	_ = http.NewResponseController(w).SetWriteDeadline(time.Now().Add(c.fresh.wait + 2*a.timeout))
-	ctx, cancel := context.WithTimeout(c.ctx, c.fresh.wait)
+	_ = http.NewResponseController(w).SetWriteDeadline(time.Now().Add(c.freshness.wait + 2*a.timeout))
+	ctx, cancel := context.WithTimeout(c.ctx, c.freshness.wait)
 	defer cancel()
 	for {
-		got, err := respond(a, c)
-		if c.seen == nil || isNews(c, got, err) || ctx.Err() != nil {
+		got, err := runAndRedact(a, c)
+		if c.lastRead == nil || endsLongPoll(c, got, err) || ctx.Err() != nil {
 			return got, err
 		}
-		looked := c.seen.Index
-		switch errWait := c.aside(func() error { return lookAgain(ctx, a, c, looked) }); {
-		case errors.Is(errWait, errEnough):
+		rowsRead := c.lastRead.Index
+		switch errWait := c.waitOutsideLane(func() error { return awaitNextPoll(ctx, a, c, rowsRead) }); {
+		case errors.Is(errWait, errWaitEnded):
 			return got, err // unchanged
 		case errWait != nil:
-			return answer{}, errWait
+			return response{}, errWait
 		}
 	}
 }
 
-// errEnough ends a long poll on timeout or shutdown.
-var errEnough = errors.New("no change before the wait ended")
+// errWaitEnded ends a long poll on timeout or shutdown.
+var errWaitEnded = errors.New("no change before the wait ended")
 
-// lookAgain blocks until this node has applied another entry and the poll interval has passed.
-func lookAgain(ctx context.Context, a *api, c *call, looked uint64) error {
+// awaitNextPoll blocks until this node has applied another entry and the poll interval has passed.
+func awaitNextPoll(ctx context.Context, a *api, c *request, rowsRead uint64) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	defer context.AfterFunc(a.stopping, cancel)()
-	pause := time.NewTimer(lookPause + time.Duration(len(a.lanes.waiting))*lookPauseEach)
+	pause := time.NewTimer(pollInterval + time.Duration(len(a.lanes.waiting))*pollIntervalPerWaiter)
 	defer pause.Stop()
-	if err := a.cluster.Await(ctx, max(looked, c.applied)+1); err != nil {
-		return errEnough
+	if err := a.cluster.Await(ctx, max(rowsRead, c.lastApplied)+1); err != nil {
+		return errWaitEnded
 	}
 	select {
 	case <-pause.C:
 	case <-ctx.Done():
-		return errEnough
+		return errWaitEnded
 	}
-	c.applied = a.cluster.Applied()
+	c.lastApplied = a.cluster.Applied()
 	return nil
 }
 
-// isNews reports whether a response should end a long poll.
-func isNews(c *call, got answer, err error) bool {
+// endsLongPoll reports whether a response should end a long poll.
+func endsLongPoll(c *request, got response, err error) bool {
 	var p *problem
 	if errors.As(err, &p) {
 		return p.body.Status != http.StatusNotFound // a missing resource may still appear
@@ -135,33 +135,33 @@ func isNews(c *call, got answer, err error) bool {
 	if op, ok := got.body.(operationView); ok {
 		return op.Outcome != outcomePending
 	}
-	if c.seen.Index <= c.fresh.minIndex {
+	if c.lastRead.Index <= c.freshness.minIndex {
 		return false
 	}
 	revision := uint64(0) // 0 for lists, where any change counts
 	if v, ok := got.body.(versioned); ok {
-		revision = v.version()
+		revision = v.revisionNumber()
 	}
-	return c.seen.Records.ChangedSince(revision, c.fresh.minIndex)
+	return c.lastRead.Records.ChangedSince(revision, c.freshness.minIndex)
 }
 
-// view returns the state for a read. The read is linearizable unless consistency=stale, and
+// readState returns the state for a read. The read is linearizable unless consistency=stale, and
 // never older than min_index. Later polls of a long poll use local state, which is at least as
 // new as the first.
-func (a *api) view(c *call) (*store.State, error) {
+func (a *api) readState(c *request) (*store.State, error) {
 	if c.part != nil {
 		return c.part.scratch, nil
 	}
 	if c.line != nil {
-		if err := c.line.look(); err != nil {
+		if err := c.line.awaitEarlierLines(); err != nil {
 			return nil, err
 		}
 	}
-	f := c.fresh
+	f := c.freshness
 	ctx, cancel := context.WithTimeout(c.ctx, a.timeout)
 	defer cancel()
 	if a.cluster.Applied() < f.minIndex {
-		err := c.aside(func() error {
+		err := c.waitOutsideLane(func() error {
 			ctx, cancel := context.WithCancel(ctx)
 			defer cancel()
 			defer context.AfterFunc(a.stopping, cancel)()
@@ -171,10 +171,10 @@ func (a *api) view(c *call) (*store.State, error) {
 			return nil, p
 		}
 		if err != nil {
-			return nil, notReached(a.cluster.Applied(), f.minIndex)
+			return nil, indexNotReachedProblem(a.cluster.Applied(), f.minIndex)
 		}
 	}
-	again := c.seen != nil
+	again := c.lastRead != nil
 	if f.maxStale > 0 && a.cluster.Age() > f.maxStale {
 		f.stale = false
 	}
@@ -182,8 +182,8 @@ func (a *api) view(c *call) (*store.State, error) {
 	if err != nil {
 		return nil, fmt.Errorf("read state: %w", err)
 	}
-	c.seen, c.shown = v, v
-	if !c.route.changes() { // access may have ended while the read waited
+	c.lastRead, c.renderedFrom = v, v
+	if !c.route.isWrite() { // access may have ended while the read waited
 		if err := c.principal.reauthorize(v, c.route); err != nil {
 			return nil, err
 		}
@@ -191,23 +191,23 @@ func (a *api) view(c *call) (*store.State, error) {
 	return v, nil
 }
 
-// notReached returns the problem for a min_index that was not reached in time.
-func notReached(applied, index uint64) *problem {
+// indexNotReachedProblem returns the problem for a min_index that was not reached in time.
+func indexNotReachedProblem(applied, index uint64) *problem {
 	p := newProblem(http.StatusServiceUnavailable, codeIndexNotReached, "Index not reached",
 		fmt.Sprintf("this node has applied entry %d but not yet entry %d; retry later or use another node", applied, index))
 	p.retryAfter = time.Second
-	p.body.retrial = &retrial{Outcome: outcomeRejected, Index: applied}
+	p.body.retryInfo = &retryInfo{Outcome: outcomeRejected, Index: applied}
 	return p
 }
 
-// aside releases the request's lane slot while wait blocks.
-func (c *call) aside(wait func() error) error {
+// waitOutsideLane releases the request's lane slot while wait blocks.
+func (c *request) waitOutsideLane(wait func() error) error {
 	select {
 	case c.lanes.waiting <- struct{}{}:
 	default:
-		return crowded(cap(c.lanes.waiting), "waiting requests")
+		return tooBusyProblem(cap(c.lanes.waiting), "waiting requests")
 	}
-	lane, client := c.lanes.of(c.route), ClientOf(c.ctx)
+	lane, client := c.lanes.laneFor(c.route), ClientOf(c.ctx)
 	lane.Leave(client)
 	defer func() {
 		<-c.lanes.waiting

@@ -15,14 +15,14 @@ type warningView struct {
 	Detail string `json:"detail"`
 }
 
-// namedByRules returns the warning that published rules refer to a deleted resource, with the
+// warnOfRuleReferences returns the warning that published rules refer to a deleted resource, with the
 // ids of the rules that still do. A replay may find other rules, or none, in which case the
 // generic warning is used.
-func namedByRules(d done, noun store.Noun, id string) []warningView {
+func warnOfRuleReferences(d applied, resourceKind store.Noun, id string) []warningView {
 	if d.Warnings&store.WarnNamedByRules == 0 {
 		return nil
 	}
-	rules := fsm.RulesNaming(d.view, noun, id)
+	rules := fsm.RulesNaming(d.state, resourceKind, id)
 	if len(rules) == 0 {
 		return nil
 	}
@@ -35,7 +35,7 @@ func namedByRules(d done, noun store.Noun, id string) []warningView {
 		more = fmt.Sprintf(" and %d more", n)
 	}
 	return []warningView{{"named_by_rules", fmt.Sprintf("published rules refer to this %s: %s%s; remove the references and publish the rules again (GET /v1/rules/{id}/lint?of=live shows where)",
-		noun, strings.Join(names, ", "), more)}}
+		resourceKind, strings.Join(names, ", "), more)}}
 }
 
 // warnOfManualInbox warns if an inbox names a team but is in manual mode, the default.

@@ -7,12 +7,12 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// TestWarningsAreSaid: every warning of the state is shown, and the edge says a thing
+// TestEveryWarningIsShown: every warning of the state is shown, and the edge says a thing
 // once.
-func TestWarningsAreSaid(t *testing.T) {
+func TestEveryWarningIsShown(t *testing.T) {
 	all := store.Warnings(math.MaxUint32)
-	if said := viewWarnings(all); len(said) != len(all.Names()) || len(said) < 20 {
-		t.Errorf("the state knows %q, and said are %v", all.Names(), said)
+	if stated := viewWarnings(all); len(stated) != len(all.Names()) || len(stated) < 20 {
+		t.Errorf("the state knows %q, and said are %v", all.Names(), stated)
 	}
 	got := viewWarnings(store.WarnAssigneeAbsent|store.WarnAssigneeNotMember, warningView{"assignee_absent", "x"})
 	if len(got) != 2 || got[0].Detail != "x" || got[1].Code != "assignee_not_member" {

@@ -25,15 +25,15 @@ var deliveryStates = []string{deliverySending, deliveryRetrying, deliveryGivenUp
 
 // A deliveryView is an event that has not been delivered to a webhook.
 type deliveryView struct {
-	Event        string  `json:"event"`          // The event's id.
-	Type         string  `json:"type"`           // The event type, such as `conversation.opened`.
-	At           moment  `json:"at"`             // When the event happened.
-	Conversation *string `json:"conversation"`   // The conversation that the event concerns.
-	State        string  `json:"state"`          // `sending`, `retrying` (an attempt failed) or `given_up`.
-	Tries        uint8   `json:"tries"`          // The number of failed attempts.
-	FirstTriedAt moment  `json:"first_tried_at"` // The time of the first attempt; null if there has been none.
-	LastTriedAt  moment  `json:"last_tried_at"`  // The time of the latest failed attempt.
-	NextTryAt    moment  `json:"next_try_at"`    // The time of the next attempt; null unless the state is `retrying`.
+	Event        string    `json:"event"`          // The event's id.
+	Type         string    `json:"type"`           // The event type, such as `conversation.opened`.
+	At           timestamp `json:"at"`             // When the event happened.
+	Conversation *string   `json:"conversation"`   // The conversation that the event concerns.
+	State        string    `json:"state"`          // `sending`, `retrying` (an attempt failed) or `given_up`.
+	Tries        uint8     `json:"tries"`          // The number of failed attempts.
+	FirstTriedAt timestamp `json:"first_tried_at"` // The time of the first attempt; null if there has been none.
+	LastTriedAt  timestamp `json:"last_tried_at"`  // The time of the latest failed attempt.
+	NextTryAt    timestamp `json:"next_try_at"`    // The time of the next attempt; null unless the state is `retrying`.
 	failureView
 }
 
@@ -66,28 +66,28 @@ func deliveryState(d store.Delivery) string {
 
 func viewDelivery(v *store.State, d store.Delivery) deliveryView {
 	rec, _ := v.Records.ByID(d.Event)
-	view := deliveryView{Event: d.Event.String(), Type: rec.Event.String(), At: momentOf(rec.TimeMs), Conversation: conversationName(v, rec.Conversation),
-		State: deliveryState(d), Tries: d.Tries, FirstTriedAt: momentOf(d.FirstMs), LastTriedAt: momentOf(d.LastMs), failureView: viewFailure(d.Failure, d.Status)}
+	view := deliveryView{Event: d.Event.String(), Type: rec.Event.String(), At: formatTimestamp(rec.TimeMs), Conversation: conversationName(v, rec.Conversation),
+		State: deliveryState(d), Tries: d.Tries, FirstTriedAt: formatTimestamp(d.FirstMs), LastTriedAt: formatTimestamp(d.LastMs), failureView: viewFailure(d.Failure, d.Status)}
 	if view.State == deliveryRetrying {
-		view.NextTryAt = momentOf(d.DueMs)
+		view.NextTryAt = formatTimestamp(d.DueMs)
 	}
 	return view
 }
 
-func listDeliveries(a *api, c *call) (answer, error) {
-	l, v, err := listed(a, c, 2)
+func listDeliveries(a *api, c *request) (response, error) {
+	l, v, err := beginList(a, c, 2)
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
 	state, given := c.query["state"]
 	if given && !slices.Contains(deliveryStates, state) {
-		return answer{}, invalid(inQuery("state", "unknown_value", strconv.Quote(clip(state))+" is not one of sending, retrying, given_up"))
+		return response{}, validationProblem(queryError("state", "unknown_value", strconv.Quote(truncateInput(state))+" is not one of sending, retrying, given_up"))
 	}
 	row, ok := v.Webhooks.ByID(store.WebhookID(c.path["id"]))
 	if !ok {
-		return answer{}, absent(v, "webhook", c.path["id"])
+		return response{}, notFoundError(v, "webhook", c.path["id"])
 	}
-	return byPair(v, l, rowsOf[store.Delivery]{
+	return listByNumberPair(v, l, pageSource[store.Delivery]{
 		rows: v.Deliveries.Of(row.Handle), keep: func(d store.Delivery) bool { return !given || deliveryState(d) == state },
 		view: func(d store.Delivery) (any, int) { return viewDelivery(v, d), 1 },
 	}, func(d store.Delivery) (uint64, uint64) { return d.Event.Index, uint64(d.Event.N) },
@@ -98,55 +98,55 @@ func listDeliveries(a *api, c *call) (answer, error) {
 
 // A webhookTestView is the result of sending a test event.
 type webhookTestView struct {
-	ID     string `json:"webhook_id"` // The `webhook-id` header that was sent.
-	Taken  bool   `json:"taken"`      // Whether the server responded with 2xx.
-	At     moment `json:"at"`         // When the attempt ended; null if it did not end in time.
-	TookMs uint32 `json:"took_ms"`    // The duration of the attempt.
+	ID     string    `json:"webhook_id"` // The `webhook-id` header that was sent.
+	Taken  bool      `json:"taken"`      // Whether the server responded with 2xx.
+	At     timestamp `json:"at"`         // When the attempt ended; null if it did not end in time.
+	TookMs uint32    `json:"took_ms"`    // The duration of the attempt.
 	failureView
 }
 
-var testWebhookInput = inputOf[fsm.TestWebhook]()
+var testWebhookInput = newCommandInput[fsm.TestWebhook]()
 
 // testWebhook has the leader send a test event, and waits for the result.
-func testWebhook(a *api, c *call) (answer, error) {
-	command, err := testWebhookInput.read(c)
+func testWebhook(a *api, c *request) (response, error) {
+	command, err := testWebhookInput.decode(c)
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
 	d, err := a.propose(c, command)
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
 	ctx, cancel := context.WithTimeout(c.ctx, testTimeout)
 	defer cancel()
-	d.view = awaitTest(ctx, a, d)
+	d.state = awaitWebhookTest(ctx, a, d)
 	test := store.WebhookTest{}
-	if row, ok := d.view.Webhooks.Get(store.WebhookHandle(d.Subject.Handle)); ok && row.Test.Seq == d.Seq { //nolint:gosec // it was one
+	if row, ok := d.state.Webhooks.Get(store.WebhookHandle(d.Subject.Handle)); ok && row.Test.Seq == d.Seq { //nolint:gosec // it was one
 		test = row.Test
 	}
-	return d.answer(webhookTestView{ID: webhook.TestID(d.Seq), Taken: test.AnsweredMs != 0 && test.Failure == "", At: momentOf(test.AnsweredMs), TookMs: test.TookMs,
+	return d.response(webhookTestView{ID: webhook.TestID(d.Seq), Taken: test.AnsweredMs != 0 && test.Failure == "", At: formatTimestamp(test.AnsweredMs), TookMs: test.TookMs,
 		failureView: viewFailure(test.Failure, test.Status)}), nil
 }
 
 // testTimeout is how long a request waits for the result of a test event.
 const testTimeout = webhook.TestTimeout + 2*time.Second
 
-// awaitTest returns a view in which the test has finished or was superseded. On timeout it
+// awaitWebhookTest returns a view in which the test has finished or was superseded. On timeout it
 // returns the newest view.
-func awaitTest(ctx context.Context, a *api, d done) *store.State {
+func awaitWebhookTest(ctx context.Context, a *api, d applied) *store.State {
 	for {
 		changed := a.cluster.Changed()
 		// Use the newest view: a cached one at d's index may predate the result.
 		view := a.cluster.View(0)
 		row, ok := view.Webhooks.Get(store.WebhookHandle(d.Subject.Handle)) //nolint:gosec // it was one
-		if !ok || row.Test.Seq != d.Seq || row.Test.AnsweredMs != 0 || !waitFor(ctx, changed) {
+		if !ok || row.Test.Seq != d.Seq || row.Test.AnsweredMs != 0 || !waitForChange(ctx, changed) {
 			return view
 		}
 	}
 }
 
-// waitFor blocks until changed is closed. It returns false if ctx has ended.
-func waitFor(ctx context.Context, changed <-chan struct{}) bool {
+// waitForChange blocks until changed is closed. It returns false if ctx has ended.
+func waitForChange(ctx context.Context, changed <-chan struct{}) bool {
 	select {
 	case <-changed:
 		return ctx.Err() == nil

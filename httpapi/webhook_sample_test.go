@@ -9,10 +9,10 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// TestAnswerToASampleIsSeen, also on a cluster where nothing else happens: no other call has a
+// TestWebhookTestResultOnIdleCluster, also on a cluster where nothing else happens: no other call has a
 // newer view made.
-func TestAnswerToASampleIsSeen(t *testing.T) {
-	m := newMachine(t)
+func TestWebhookTestResultOnIdleCluster(t *testing.T) {
+	m := newFakeCluster(t)
 	tell := func(command fsm.Command, key string) store.Outcome {
 		t.Helper()
 		out, _, err := m.Propose(t.Context(), fsm.NewItem(command, "system:node", "", store.IdempotencyKey{Source: store.KeyMinted, Text: key}))
@@ -22,15 +22,15 @@ func TestAnswerToASampleIsSeen(t *testing.T) {
 		return out
 	}
 	tell(fsm.PutWebhook{ID: "crm", Name: "CRM", URL: "https://crm.example.com/", Types: []string{"agent.changed"}, NewWebhookSecret: fsm.NewWebhookSecret{Given: store.Sealed("sealed")}}, "put")
-	asked := tell(fsm.TestWebhook{Webhook: "crm"}, "test")
-	d := done{Outcome: asked, view: m.View(asked.Index)}
+	requested := tell(fsm.TestWebhook{Webhook: "crm"}, "test")
+	d := applied{Outcome: requested, state: m.View(requested.Index)}
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
 	seen := make(chan *store.State)
-	go func() { seen <- awaitTest(ctx, &api{cluster: m}, d) }()
-	row, _ := d.view.Webhooks.ByID("crm")
-	tell(fsm.ReportDeliveries{Term: d.view.Term, Webhooks: []fsm.DeliveryReport{{
-		Webhook: row.Handle, Era: row.Era, Position: row.Position, Test: store.WebhookTest{Seq: asked.Seq, AnsweredMs: 1, Status: 204},
+	go func() { seen <- awaitWebhookTest(ctx, &api{cluster: m}, d) }()
+	row, _ := d.state.Webhooks.ByID("crm")
+	tell(fsm.ReportDeliveries{Term: d.state.Term, Webhooks: []fsm.DeliveryReport{{
+		Webhook: row.Handle, Era: row.Era, Position: row.Position, Test: store.WebhookTest{Seq: requested.Seq, AnsweredMs: 1, Status: 204},
 	}}}, "report")
 	if row, _ := (<-seen).Webhooks.ByID("crm"); row.Test.Status != 204 {
 		t.Errorf("the call ends with %+v", row.Test)

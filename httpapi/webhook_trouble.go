@@ -20,8 +20,8 @@ type webhookTroubleView struct {
 	// `gone`: disabled because its server responded with 410. `failing`: disabled because
 	// deliveries failed for three days. `late`: deliveries have failed for more than ten
 	// minutes. `missed`: within the last day, events expired before they could be delivered.
-	Trouble string `json:"trouble"`
-	Since   moment `json:"since"` // When deliveries began to fail or, for `missed`, when the latest event was missed.
+	Trouble string    `json:"trouble"`
+	Since   timestamp `json:"since"` // When deliveries began to fail or, for `missed`, when the latest event was missed.
 }
 
 // troubledWebhooks returns the webhooks that need attention, sorted by id.
@@ -31,11 +31,11 @@ func troubledWebhooks(v *store.State) []webhookTroubleView {
 		switch {
 		case row.Off == store.OffByPerson:
 		case row.Off != store.WebhookIsOn:
-			list = append(list, webhookTroubleView{row.ID, row.Off.String(), momentOf(row.FailingMs)})
+			list = append(list, webhookTroubleView{row.ID, row.Off.String(), formatTimestamp(row.FailingMs)})
 		case row.FailingMs != 0 && v.NowMs-row.FailingMs >= lateMs:
-			list = append(list, webhookTroubleView{row.ID, "late", momentOf(row.FailingMs)})
+			list = append(list, webhookTroubleView{row.ID, "late", formatTimestamp(row.FailingMs)})
 		case row.MissedMs != 0 && v.NowMs-row.MissedMs < missedMs:
-			list = append(list, webhookTroubleView{row.ID, "missed", momentOf(row.MissedMs)})
+			list = append(list, webhookTroubleView{row.ID, "missed", formatTimestamp(row.MissedMs)})
 		}
 	}
 	return list

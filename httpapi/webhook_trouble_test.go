@@ -36,7 +36,7 @@ func TestTroubledWebhooks(t *testing.T) {
 		what  string
 		forMs int64
 	}{{"b-gone: gone", 1000}, {"c-failing: failing", 1000}, {"e-late: late", lateMs}, {"g-missed: missed", missedMs - 1}} {
-		want = append(want, trouble.what+" since "+*momentOf(now - trouble.forMs))
+		want = append(want, trouble.what+" since "+*formatTimestamp(now - trouble.forMs))
 	}
 	if !slices.Equal(got, want) {
 		t.Errorf("%q, want %q", got, want)

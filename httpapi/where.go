@@ -11,10 +11,10 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// where resolves a list's filters and narrows them to what the caller may see. An agent sees the
+// resolveFilters resolves a list's filters and narrows them to what the caller may see. An agent sees the
 // inboxes they can access and, if they ask only for those, their own conversations.
-func (c *call) where(v *store.State, list conversationList) (store.Where, error) {
-	r, err := c.resolver(v)
+func (c *request) resolveFilters(v *store.State, list conversationList) (store.Where, error) {
+	r, err := c.newFilterResolver(v)
 	if err != nil {
 		return store.Where{}, err
 	}
@@ -30,44 +30,44 @@ func (c *call) where(v *store.State, list conversationList) (store.Where, error)
 	return c.principal.caller(v).Narrow(v, where), nil
 }
 
-// A resolver converts the ids in a filter to handles.
-type resolver struct {
+// A filterResolver converts the ids in a filter to handles.
+type filterResolver struct {
 	v       *store.State
 	me      store.Agent // the agent that `me` refers to; zero: none
 	lenient bool        // an unknown id matches nothing instead of failing
 }
 
-func (c *call) resolver(v *store.State) (*resolver, error) {
-	r := &resolver{v: v, me: actingAgent(c, v)}
+func (c *request) newFilterResolver(v *store.State) (*filterResolver, error) {
+	r := &filterResolver{v: v, me: actingAgent(c, v)}
 	if id, given := c.query["as"]; given {
 		row, ok := v.Agents.ByID(store.AgentID(id))
 		if r.me = row; !ok {
-			return nil, unknownFilter(v, "as", "agent", id)
+			return nil, unknownFilterError(v, "as", "agent", id)
 		}
 	}
 	return r, nil
 }
 
 // actingAgent returns the calling agent, or the zero value if the caller is not a known agent.
-func actingAgent(c *call, v *store.State) store.Agent {
+func actingAgent(c *request, v *store.State) store.Agent {
 	return fsm.NewCaller(v, c.principal.Name, nil).Agent
 }
 
-func (r *resolver) where(f filter.Filter) (w store.Where, err error) {
+func (r *filterResolver) where(f filter.Filter) (w store.Where, err error) {
 	for _, field := range filter.Fields() {
 		values, given := f[field]
 		if !given {
 			continue
 		}
-		if err := r.field(&w, field, values); err != nil {
+		if err := r.addField(&w, field, values); err != nil {
 			return w, err
 		}
 	}
 	return w, nil
 }
 
-// field adds one filter field to w.
-func (r *resolver) field(w *store.Where, field string, values []string) (err error) {
+// addField adds one filter field to w.
+func (r *filterResolver) addField(w *store.Where, field string, values []string) (err error) {
 	v := r.v
 	switch field {
 	case filter.Assignee:
@@ -75,22 +75,22 @@ func (r *resolver) field(w *store.Where, field string, values []string) (err err
 	case filter.Owner:
 		w.Owner, err = r.agents(field, values, true)
 	case filter.Follower:
-		err = r.followed(w, values)
+		err = r.addFollowed(w, values)
 	case filter.Team:
-		w.Team, err = handles(r, field, "team", values, func(id string) (store.TeamHandle, bool) {
+		w.Team, err = resolveHandles(r, field, "team", values, func(id string) (store.TeamHandle, bool) {
 			row, ok := v.Teams.ByID(store.TeamID(id))
 			return row.Handle, ok || id == filter.None // a team with that id takes precedence
 		})
 	case filter.Inbox:
 		var inboxes store.AnyOf[store.InboxHandle]
-		inboxes, err = handles(r, field, "inbox", values, func(id string) (store.InboxHandle, bool) {
+		inboxes, err = resolveHandles(r, field, "inbox", values, func(id string) (store.InboxHandle, bool) {
 			row, ok := v.Inboxes.ByID(store.InboxID(id))
 			return row.Handle, ok
 		})
 		w.Inbox = w.Inbox.And(inboxes)
 	case filter.Contact:
 		var contacts store.AnyOf[store.ContactHandle]
-		contacts, err = handles(r, field, "contact", values, func(id string) (store.ContactHandle, bool) {
+		contacts, err = resolveHandles(r, field, "contact", values, func(id string) (store.ContactHandle, bool) {
 			row, ok := v.Contacts.ByID(store.ContactID(id))
 			return row.Handle, ok
 		})
@@ -100,16 +100,16 @@ func (r *resolver) field(w *store.Where, field string, values []string) (err err
 	case filter.Tag:
 		w.Tags = append(w.Tags, store.OneOf(values...))
 	case filter.OpenedAfter, filter.OpenedBefore, filter.ReturnedAfter:
-		err = r.age(w, field, values[0])
+		err = r.addAgeBound(w, field, values[0])
 	default:
-		plainly(w, field, values)
+		addPlainFilter(w, field, values)
 	}
 	return err
 }
 
-// plainly adds a field with enum or numeric values, which the filter parser has already
+// addPlainFilter adds a field with enum or numeric values, which the filter parser has already
 // validated.
-func plainly(w *store.Where, field string, values []string) {
+func addPlainFilter(w *store.Where, field string, values []string) {
 	yes := func(word string) store.AnyOf[uint8] {
 		var list []uint8
 		for _, value := range values {
@@ -154,14 +154,14 @@ func plainly(w *store.Where, field string, values []string) {
 }
 
 // agents resolves agent ids and `me`. It also accepts `none` if nobody is true.
-func (r *resolver) agents(field string, values []string, nobody bool) (store.AnyOf[store.AgentHandle], error) {
+func (r *filterResolver) agents(field string, values []string, nobody bool) (store.AnyOf[store.AgentHandle], error) {
 	if slices.Contains(values, filter.Me) && r.me.Handle == 0 {
-		return nil, invalid(inQuery(field, "unexpected", "`me` needs an agent; send the header Rondo-Actor: agent:ID, or set as=ID"))
+		return nil, validationProblem(queryError(field, "unexpected", "`me` needs an agent; send the header Rondo-Actor: agent:ID, or set as=ID"))
 	}
 	if slices.Contains(values, filter.None) && !nobody {
-		return nil, invalid(inQuery(field, "unexpected", "`none` is not allowed here; use agent ids or `me`"))
+		return nil, validationProblem(queryError(field, "unexpected", "`none` is not allowed here; use agent ids or `me`"))
 	}
-	return handles(r, field, "agent", values, func(id string) (store.AgentHandle, bool) {
+	return resolveHandles(r, field, "agent", values, func(id string) (store.AgentHandle, bool) {
 		switch id {
 		case filter.Me:
 			return r.me.Handle, true
@@ -173,8 +173,8 @@ func (r *resolver) agents(field string, values []string, nobody bool) (store.Any
 	})
 }
 
-// followed restricts w to the contacts that the given agents follow.
-func (r *resolver) followed(w *store.Where, values []string) error {
+// addFollowed restricts w to the contacts that the given agents follow.
+func (r *filterResolver) addFollowed(w *store.Where, values []string) error {
 	agents, err := r.agents(filter.Follower, values, false)
 	if err != nil {
 		return err
@@ -187,11 +187,11 @@ func (r *resolver) followed(w *store.Where, values []string) error {
 	return nil
 }
 
-// age adds a bound on a time. Relative ages use the state's clock.
-func (r *resolver) age(w *store.Where, field, value string) error {
+// addAgeBound adds a bound on a time. Relative ages use the state's clock.
+func (r *filterResolver) addAgeBound(w *store.Where, field, value string) error {
 	at, err := filter.Time(value, time.UnixMilli(r.v.NowMs))
 	if err != nil {
-		return invalid(inQuery(field, "format", err.Error()))
+		return validationProblem(queryError(field, "format", err.Error()))
 	}
 	ms := max(at.UnixMilli(), 1)
 	switch field {
@@ -205,8 +205,8 @@ func (r *resolver) age(w *store.Where, field, value string) error {
 	return nil
 }
 
-// handles resolves ids to handles.
-func handles[H cmp.Ordered](r *resolver, field, noun string, values []string, find func(id string) (H, bool)) (store.AnyOf[H], error) {
+// resolveHandles resolves ids to handles.
+func resolveHandles[H cmp.Ordered](r *filterResolver, field, resourceKind string, values []string, find func(id string) (H, bool)) (store.AnyOf[H], error) {
 	var list []H
 	for _, id := range values {
 		handle, ok := find(id)
@@ -214,7 +214,7 @@ func handles[H cmp.Ordered](r *resolver, field, noun string, values []string, fi
 		case ok:
 			list = append(list, handle)
 		case !r.lenient:
-			return nil, unknownFilter(r.v, field, noun, id)
+			return nil, unknownFilterError(r.v, field, resourceKind, id)
 		}
 	}
 	return store.OneOf(list...), nil
@@ -232,10 +232,10 @@ func inboxesOfKind(v *store.State, kinds []string) store.AnyOf[store.InboxHandle
 	return store.OneOf(list...)
 }
 
-// A builtIn is a built-in view, which has no row in the state.
-type builtIn struct{ name, filter, sort string }
+// A builtInView is a built-in view, which has no row in the state.
+type builtInView struct{ name, filter, sort string }
 
-var builtIns = map[string]builtIn{
+var builtInViews = map[string]builtInView{
 	"mine":       {"Yours", "assignee=me&status=open", "-" + sortActivity},
 	"team":       {"Team inbox", "assignee=none&status=open&state=waiting,held,manual", "-" + sortActivity}, // plus a team filter; see builtInTeam
 	"unassigned": {"Unassigned", "assignee=none&status=open&state=waiting,held,manual", "-" + sortActivity},
@@ -249,16 +249,16 @@ var builtIns = map[string]builtIn{
 // builtInTeam returns the team filter of the built-in team view: the team in the query, or else
 // the teams that `me` belongs to or is a named supervisor of. A supervisor or admin who has no such
 // team is responsible for all of them.
-func builtInTeam(c *call, v *store.State) (filter.Filter, error) {
+func builtInTeam(c *request, v *store.State) (filter.Filter, error) {
 	if _, given := c.query[filter.Team]; given {
 		return filter.Filter{}, nil // the query's own filter already applies it
 	}
-	r, err := c.resolver(v)
+	r, err := c.newFilterResolver(v)
 	if err != nil {
 		return nil, err
 	}
 	if r.me.Handle == 0 {
-		return nil, invalid(inQuery(filter.Team, "unexpected", fmt.Sprintf("a team is required; set team=ID, or send the header %s: agent:ID to use all of that agent's teams", actorHeader)))
+		return nil, validationProblem(queryError(filter.Team, "unexpected", fmt.Sprintf("a team is required; set team=ID, or send the header %s: agent:ID to use all of that agent's teams", actorHeader)))
 	}
 	var teams []string
 	for team := range v.Members.TeamsOf(r.me.Handle) {
