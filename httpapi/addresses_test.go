@@ -93,7 +93,7 @@ func normalizeAllAddresses(t *testing.T, m *fakeCluster) (entries uint64) {
 	t.Helper()
 	begun := m.View(0).Index
 	for range 10_000 {
-		if newAddressNormalizer(Options{Cluster: m}).runOnce(context.Background()) == normalizeInterval { // as if another one led each time
+		if newAddressNormalizer(jobOptions{Cluster: m}).runOnce(context.Background()) == normalizeInterval { // as if another one led each time
 			return m.View(0).Index - begun
 		}
 	}

@@ -160,14 +160,14 @@ func setNameSortKey(_ *request, p *fsm.PutAgent) {
 	}
 }
 
-// suspensionSince is the feature level from which an agent can be suspended.
-const suspensionSince = 10
+// suspensionFeatureLevel is the feature level from which an agent can be suspended.
+const suspensionFeatureLevel = 10
 
 // omitNotSuspended lets a client send back the `suspended: false` that it has read while the cluster
 // is at a feature level that rejects the field.
 func omitNotSuspended(a *api, put *fsm.PutAgent) error {
 	v := a.cluster.View(0)
-	if row, _ := v.Agents.ByID(put.ID); v.Semantics < suspensionSince && !row.Suspended && put.Suspended != nil && !*put.Suspended {
+	if row, _ := v.Agents.ByID(put.ID); v.Semantics < suspensionFeatureLevel && !row.Suspended && put.Suspended != nil && !*put.Suspended {
 		put.Suspended = nil
 	}
 	return nil

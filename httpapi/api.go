@@ -3,17 +3,14 @@ package httpapi
 import (
 	"context"
 	"errors"
-	"fmt"
 	"io"
 	"net/http"
-	"sync/atomic"
 	"time"
 
 	"github.com/hashicorp/go-hclog"
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/rondohq/rondo/fsm"
-	"github.com/rondohq/rondo/fsm/query/report"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/auth/keyring"
 	"github.com/rondohq/rondo/httpapi/auth/openid"
@@ -209,41 +206,6 @@ type Copies struct {
 	offline *Offline // set by Offline.Handler
 }
 
-// api holds what all handlers share. It is immutable after New.
-type api struct {
-	cluster        Cluster
-	log            hclog.Logger
-	version        string
-	timeout        time.Duration
-	metricsHandler http.Handler
-	lanes          lanes
-
-	stopping context.Context // the node's lifetime, not a request's
-	metrics  *metrics
-	ledger   report.Ledger // source data for reports
-	ran      ruleActivity
-	jobs     jobRunner // simulations
-
-	inFlightKeys     inFlightKeys
-	exports          *snapshotExporter // nil: no snapshot downloads
-	backups          Backups           // nil: backups are off
-	events           *eventServer
-	operator         Operator
-	renewer          *leaseRenewer
-	previews         chan struct{} // semaphore for running previews
-	batches, dryRuns atomic.Int64
-
-	auth        *authenticator
-	rateLimiter *rateLimiter
-	auditor     *auditor // nil: no audit log
-	heard       connectorActivity
-	peers
-	webhookAllowed func(url string) bool   // nil: no URL is allowed
-	adminHosts     func(*store.State) bool // see Trust
-	presets        Presets                 // nil: no presets
-	insight        Insight                 // nil: no diagnostics
-}
-
 // New returns the handler for all routes. The handler is safe for concurrent use, and responds
 // with 503 after the cluster shuts down. The server should set ReadHeaderTimeout, ReadTimeout
 // and IdleTimeout, because the handler only limits its own run time and the bodies it reads.
@@ -272,36 +234,33 @@ func New(o Options) (http.Handler, error) {
 	if o.Timeout <= 0 {
 		o.Timeout = DefaultTimeout
 	}
-	a := &api{
-		cluster: o.Cluster, log: o.Logger, version: o.Version, timeout: o.Timeout,
-		metricsHandler: o.MetricsHandler, lanes: newLanes(o), stopping: o.Stopping,
-		operator: o.Operator, backups: o.Backups, renewer: newLeaseRenewer(o), previews: make(chan struct{}, maxPreviews), webhookAllowed: o.WebhookAllowed, adminHosts: o.AdminHosts, presets: o.Presets, insight: o.Insight,
+	a, err := newAPI(apiConfig{
+		Cluster: o.Cluster, Logger: o.Logger, Version: o.Version, Timeout: o.Timeout, Stopping: o.Stopping, Routes: indexedRoutes,
+		MaxInFlight: o.MaxInFlight, MaxOperators: o.MaxOperators, MaxWaiting: o.MaxWaiting,
+		Access: o.Access, OpenID: o.OpenID, Rates: o.Rates, Audit: o.Audit, Registry: o.Registry, MetricsHandler: o.MetricsHandler,
+		Neighbours: o.Neighbours, Keys: o.Keys, WebhookAllowed: o.WebhookAllowed, AdminHosts: o.AdminHosts,
+	})
+	if err != nil {
+		return nil, err
 	}
-	if o.WriteSnapshot != nil {
-		a.exports = newSnapshotExporter(o.WriteSnapshot)
+	if err := setUpResources(a, o); err != nil {
+		return nil, err
 	}
-	a.jobs.offline = o.offline
-	a.events = newEventServer(a, o.Events)
-	a.auth, a.auditor = newAuthenticator(a, o.Access), newAuditor(a, o.Audit)
-	a.auth.sso = o.OpenID
-	if o.Registry != nil {
-		var err error
-		if a.metrics, err = newMetrics(o.Registry,
-			func() float64 { return float64(a.lanes.regular.Within()) },
-			func() float64 { return float64(a.events.open.Load()) },
-		); err != nil {
-			return nil, err
-		}
-		if err := o.Registry.Register(teamMetrics{a}); err != nil {
-			return nil, fmt.Errorf("register team metrics: %w", err)
-		}
+	handler := newRouter(a)
+	a.startServing(handler)
+	return handler, nil
+}
+
+// setUpResources gives each resource package that has state its part of the options.
+func setUpResources(a *api, o Options) error {
+	setUpOperator(a, operatorConfig{Operator: o.Operator, Backups: o.Backups, WriteSnapshot: o.WriteSnapshot, Insight: o.Insight, Authority: o.Authority, OpenAPI: openAPI})
+	setUpTeams(a)
+	setUpBatch(a, o.Presets)
+	if err := setUpEvents(a, o.Events, o.Registry); err != nil {
+		return err
 	}
-	a.rateLimiter = newRateLimiter(o.Rates, a.metrics)
-	a.peers = newPeers(o.Trust)
-	if o.Stopping.Done() != nil { // otherwise the goroutine would leak
-		go a.ledger.Follow(o.Stopping, func() *store.State { return o.Cluster.View(0) })
+	if err := setUpIntegrations(a, o.Hosts, o.Registry); err != nil {
+		return err
 	}
-	routes := a.router()
-	a.startServing(routes)
-	return routes, nil
+	return setUpReports(a, (*offlineHistory)(o.offline), o.Registry)
 }

@@ -44,7 +44,7 @@ type StoreArchive func(ctx context.Context, v *store.State, write func(io.Writer
 // leader stops between the two steps, the next leader archives the same conversations again. It
 // uses the Cluster, Logger and Timeout of o, and returns when ctx ends. Each node runs it once,
 // in its own goroutine.
-func ArchiveConversations(ctx context.Context, o Options, node leaderloop.Node, keep StoreArchive) {
+func ArchiveConversations(ctx context.Context, o jobOptions, node leaderloop.Node, keep StoreArchive) {
 	leaderloop.Do(ctx, node, leaderloop.Duty{Look: newArchiver(o, keep).runOnce})
 }
 
@@ -60,7 +60,7 @@ type archiver struct {
 	archived []fsm.ArchivedConversation
 }
 
-func newArchiver(o Options, keep StoreArchive) *archiver {
+func newArchiver(o jobOptions, keep StoreArchive) *archiver {
 	a := &archiver{cluster: o.Cluster, log: o.Logger, timeout: cmp.Or(o.Timeout, DefaultTimeout), store: keep}
 	if a.log == nil {
 		a.log = hclog.NewNullLogger()

@@ -79,7 +79,7 @@ func remainingConversations(m *fakeCluster) (ids string) {
 func TestArchiveConversations(t *testing.T) {
 	m, h := newClusterWithExpiredConversations(t)
 	to := &memoryArchive{during: func() { doRequest(h, "PUT", "/v1/conversations/b/tags/late", "") }}
-	a := newArchiver(Options{Cluster: m}, to.store)
+	a := newArchiver(jobOptions{Cluster: m}, to.store)
 	if rest := a.runOnce(t.Context()); rest != 0 || to.ids(t) != "abc" || remainingConversations(m) != "b" {
 		t.Fatalf("copied %q, left %q, rests for %v", to.ids(t), remainingConversations(m), rest)
 	}
@@ -116,7 +116,7 @@ func TestArchiveWaits(t *testing.T) {
 // TestArchiveFails: without a copy nothing is forgotten.
 func TestArchiveFails(t *testing.T) {
 	m, h := newClusterWithExpiredConversations(t)
-	a := newArchiver(Options{Cluster: m}, (&memoryArchive{fail: errors.New("the place is full")}).store)
+	a := newArchiver(jobOptions{Cluster: m}, (&memoryArchive{fail: errors.New("the place is full")}).store)
 	if rest := a.runOnce(t.Context()); rest != archiveRetry || remainingConversations(m) != "abc" {
 		t.Errorf("left %q, and it rests for %v", remainingConversations(m), rest)
 	}
@@ -131,13 +131,13 @@ func TestArchiveFails(t *testing.T) {
 func TestArchiveUnderTwoLeaders(t *testing.T) {
 	m, h := newClusterWithExpiredConversations(t)
 	to := &memoryArchive{during: func() { m.fail = unavailableError{"no_leader", "rejected", 0} }}
-	first := newArchiver(Options{Cluster: m}, to.store)
+	first := newArchiver(jobOptions{Cluster: m}, to.store)
 	if rest := first.runOnce(t.Context()); rest != archiveInterval || remainingConversations(m) != "abc" || len(first.archived) != 3 {
 		t.Fatalf("left %q, and it rests for %v", remainingConversations(m), rest)
 	}
 	doRequest(h, "POST", "/v1/conversations/c/reopen", "")
 	to.during = nil
-	next := newArchiver(Options{Cluster: m}, to.store)
+	next := newArchiver(jobOptions{Cluster: m}, to.store)
 	if next.runOnce(t.Context()); to.ids(t) != "ab" || remainingConversations(m) != "c" {
 		t.Errorf("the next one copied %q, and left %q", to.ids(t), remainingConversations(m))
 	}

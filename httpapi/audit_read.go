@@ -77,7 +77,7 @@ func getAudit(a *api, c *request) (response, error) {
 		return response{}, err
 	}
 	if acceptsNDJSON(c.httpRequest) && c.httpRequest.Method != http.MethodHead {
-		return a.auditor.stream(c, q)
+		return a.auditor.streamAuditLog(c, q)
 	}
 	list := listView{Items: []any{}}
 	token := func(p audit.Position) *string {
@@ -112,7 +112,7 @@ type auditStream struct {
 	limit int // maximum number of entries; 0: no limit
 }
 
-func (u *auditor) stream(c *request, q audit.Query) (response, error) {
+func (u *auditor) streamAuditLog(c *request, q audit.Query) (response, error) {
 	select {
 	case u.streams <- struct{}{}:
 	default:

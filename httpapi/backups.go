@@ -97,10 +97,10 @@ const destinationTimeout = 8 * time.Second
 
 // requireBackups returns the node's Backups, or a problem if it has none.
 func requireBackups(a *api) (Backups, error) {
-	if a.backups == nil {
+	if operatorStateOf(a).Backups == nil {
 		return nil, membershipProblem(&MemberRefusal{"no_backups", "backups are not configured on this node"})
 	}
-	return a.backups, nil
+	return operatorStateOf(a).Backups, nil
 }
 
 func listBackups(a *api, c *request) (response, error) {

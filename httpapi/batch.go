@@ -66,8 +66,8 @@ const (
 // serveBatch serves a whole batch.
 func serveBatch(a *api, w http.ResponseWriter, r *http.Request, rt *route, by Principal) {
 	notifyAuthenticated(r.Context())
-	defer a.batches.Add(-1)
-	s, err := beginBatch(a, w, r, rt, by, a.batches.Add(1))
+	defer batchStateOf(a).batches.Add(-1)
+	s, err := beginBatch(a, w, r, rt, by, batchStateOf(a).batches.Add(1))
 	if err == nil && s.dry {
 		defer s.endDryRun()
 		err = s.beginDryRun()
@@ -120,10 +120,10 @@ func beginBatch(a *api, w http.ResponseWriter, r *http.Request, rt *route, by Pr
 // authorize returns the principal for the next line, and rejects a route that it may not use now.
 func (s *batchStream) authorize(rt *route) (Principal, error) {
 	v := s.api.auth.view()
-	if err := s.by.reauthorize(v, s.route); err != nil {
-		return s.by, err
+	if err := s.principal.reauthorize(v, s.route); err != nil {
+		return s.principal, err
 	}
-	return s.by, s.by.authorize(v, rt)
+	return s.principal, s.principal.authorize(v, rt)
 }
 
 // parseBatchKey returns the idempotency key from which line keys are derived, or "".

@@ -33,30 +33,15 @@ var (
 	// dryRunActions are the writes allowed besides those of whole resources. Other handlers may
 	// have effects outside the state.
 	dryRunActions = []string{"/v1/agents/{id}/presence", "/v1/conversations", "/v1/conversations/{id}/assignee", "/v1/rules/{id}/publish", "/v1/rules/{id}/pause"}
-
-	dryRunReadRoutes []*route
 )
 
-func init() {
-	for i, rt := range routes {
-		if rt.method == http.MethodGet && slices.Contains(dryRunReads, rt.path) {
-			dryRunReadRoutes = append(dryRunReadRoutes, &routes[i])
-		}
-	}
-}
-
 // dryRunRoute returns the route and path variables of a line of a dry run.
-func dryRunRoute(method, path string) (*route, map[string]string, error) {
+func dryRunRoute(routes *routeIndex, method, path string) (*route, map[string]string, error) {
 	if method == http.MethodGet {
-		parts := strings.Split(path, "/")
-		for _, rt := range dryRunReadRoutes {
-			if strings.Count(rt.path, "/")+1 == len(parts) {
-				if variables, ok := matchPathPattern(rt.path, parts); ok {
-					return rt, variables, nil
-				}
-			}
+		if rt, variables := routes.findReadRoute(path, dryRunReads); rt != nil {
+			return rt, variables, nil
 		}
-	} else if rt, variables := findWriteRoute(method, path); rt != nil && rt.kind == kindWrite {
+	} else if rt, variables := routes.findWriteRoute(method, path); rt != nil && rt.kind == kindWrite {
 		if wholeResource := method != http.MethodPost && strings.Count(rt.path, "/") <= 3; wholeResource || slices.Contains(dryRunActions, rt.path) {
 			return rt, variables, nil
 		}
@@ -69,7 +54,7 @@ func dryRunRoute(method, path string) (*route, map[string]string, error) {
 // endDryRun, even after an error.
 func (s *batchStream) beginDryRun() error {
 	a := s.api
-	if a.dryRuns.Add(1) > maxDryRuns {
+	if batchStateOf(a).dryRuns.Add(1) > maxDryRuns {
 		return tooBusyProblem(maxDryRuns, "dry runs")
 	}
 	ctx, cancel := context.WithTimeout(s.request.Context(), a.timeout)
@@ -77,16 +62,11 @@ func (s *batchStream) beginDryRun() error {
 	if _, err := a.cluster.Read(ctx, false, 0); err != nil { // so that the copy has every acknowledged write
 		return fmt.Errorf("read state: %w", err)
 	}
-	s.target = &api{
-		cluster: &dryRunCluster{Cluster: a.cluster, state: a.cluster.Copy()},
-		log:     a.log, version: a.version, timeout: a.timeout, lanes: a.lanes, stopping: a.stopping,
-		auth: a.auth, peers: peers{keys: a.keys, authority: a.authority, dryRun: true},
-		webhookAllowed: a.webhookAllowed, adminHosts: a.adminHosts, presets: a.presets, insight: a.insight,
-	}
+	s.target = a.forDryRun(&dryRunCluster{Cluster: a.cluster, state: a.cluster.Copy()})
 	return nil
 }
 
-func (s *batchStream) endDryRun() { s.api.dryRuns.Add(-1) }
+func (s *batchStream) endDryRun() { batchStateOf(s.api).dryRuns.Add(-1) }
 
 // A dryRunCluster applies proposals to a private state. It is not safe for concurrent use.
 type dryRunCluster struct {

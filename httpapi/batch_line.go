@@ -65,7 +65,7 @@ type lineResult struct {
 // newLine parses a line. A parse error becomes the line's result.
 func (s *batchStream) newLine(from rawBatchLine) *batchLine {
 	l := &batchLine{stream: s, number: from.number, items: make(chan *fsm.Item), results: make(chan proposalResult, 1), ended: make(chan struct{})}
-	l.request = &request{route: s.route, principal: s.by, body: from.text, lanes: s.api.lanes, httpRequest: s.request}
+	l.request = &request{route: s.route, principal: s.principal, body: from.text, lanes: s.api.lanes, httpRequest: s.request}
 	if from.long {
 		l.err = tooLargeProblem(fmt.Sprintf("the line exceeds %d bytes; send this request separately", maxLineBytes))
 		return l
@@ -88,10 +88,10 @@ func (l *batchLine) resolveRoute(requested batchRequest) error {
 	if err != nil || address.Host != "" {
 		return validationProblem(bodyError("/path", "format", "must be an API path, such as /v1/contacts/ann"))
 	}
-	rt, variables := findWriteRoute(requested.Method, address.EscapedPath())
+	rt, variables := l.stream.api.routes.findWriteRoute(requested.Method, address.EscapedPath())
 	switch {
 	case l.stream.dry:
-		if rt, variables, err = dryRunRoute(requested.Method, address.EscapedPath()); err != nil {
+		if rt, variables, err = dryRunRoute(l.stream.api.routes, requested.Method, address.EscapedPath()); err != nil {
 			return err
 		}
 	case rt == nil:
@@ -114,7 +114,7 @@ func (l *batchLine) resolveRoute(requested batchRequest) error {
 		return validationProblem(bodyError("/if_match", "format", revisionPattern))
 	}
 	if !l.stream.dry { // a line of a dry run never pauses, so the next one starts after it has ended
-		c.line = l
+		c.sequencer = l
 	}
 	if c.key, err = l.idempotencyKey(requested.Key); err != nil {
 		return err

@@ -16,11 +16,11 @@ import (
 
 // A batchStream is a batch in progress.
 type batchStream struct {
-	api     *api
-	request *http.Request
-	route   *route
-	by      Principal
-	taken   int // number of the last line started
+	api       *api
+	request   *http.Request
+	route     *route
+	principal Principal
+	taken     int // number of the last line started
 
 	key    string // base of the lines' idempotency keys; "": none
 	stops  bool   // stop after the first rejection
@@ -49,7 +49,7 @@ func newBatchStream(a *api, w http.ResponseWriter, r *http.Request, rt *route, b
 		limit = 1
 	}
 	return &batchStream{
-		api: a, request: r, route: rt, by: by, key: key, stops: stops, target: a, in: newBatchInput(w, r, limit),
+		api: a, request: r, route: rt, principal: by, key: key, stops: stops, target: a, in: newBatchInput(w, r, limit),
 		idle: make(chan *batchLine),
 		out:  batchOutput{to: w, control: http.NewResponseController(w), chunks: make(chan []*batchLine, 1)},
 	}
@@ -177,7 +177,7 @@ var errRejectedLine = errors.New("a line was rejected")
 func (s *batchStream) runUntilProposal(ctx context.Context, t *batchSequence, l *batchLine) error {
 	err := t.enterLane(ctx, s)
 	for err == nil {
-		wait := s.api.rateLimiter.batchLineDelay(ctx, s.by)
+		wait := s.api.rateLimiter.batchLineDelay(ctx, s.principal)
 		if wait == 0 {
 			s.start(ctx, l)
 			if err := t.collectItem(ctx, s.api, l); err != nil || len(t.items) < maxCommandsUnderContention || !s.contention.othersActive(s.api) {

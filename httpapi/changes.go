@@ -97,6 +97,11 @@ func (p *changeSetPart) propose(a *api, c *request, command fsm.Command) (applie
 	return applied{}, errCommandCollected
 }
 
+func (p *changeSetPart) currentState() *store.State { return p.scratch }
+
+// partOf returns the change of a request that toRequest built.
+func partOf(c *request) *changeSetPart { return c.sandbox.(*changeSetPart) }
+
 func notAllowedInChangeSet(rt *route) *problem {
 	return validationProblem(queryError("path", "unsupported", fmt.Sprintf("%s %s is not allowed in a change set; send it separately", rt.method, rt.path)))
 }
@@ -164,7 +169,7 @@ func (s changeSet) attempt(a *api, c *request) (response, error) {
 	calls, scratch := make([]*request, len(s.Changes)), a.cluster.Copy()
 	var command fsm.MakeChanges
 	for i, one := range s.Changes {
-		if calls[i], err = one.toRequest(c, scratch); err != nil {
+		if calls[i], err = one.toRequest(a, c, scratch); err != nil {
 			return response{}, errorInChange(i, err)
 		}
 		if known {
@@ -176,7 +181,7 @@ func (s changeSet) attempt(a *api, c *request) (response, error) {
 		if err = collectCommand(a, calls[i]); err != nil {
 			return response{}, errorInChange(i, err)
 		}
-		command.Changes = append(command.Changes, *calls[i].part.change)
+		command.Changes = append(command.Changes, *partOf(calls[i]).change)
 	}
 	d, err := a.propose(c, command)
 	if err != nil {
@@ -190,19 +195,19 @@ func (s changeSet) attempt(a *api, c *request) (response, error) {
 }
 
 // toRequest converts the change to a request that reads from scratch.
-func (one changeRequest) toRequest(c *request, scratch *store.State) (*request, error) {
+func (one changeRequest) toRequest(a *api, c *request, scratch *store.State) (*request, error) {
 	address, err := url.Parse(one.Path)
 	if err != nil || address.Host != "" {
 		return nil, validationProblem(queryError("path", "format", "must be an API path, such as /v1/teams/sales"))
 	}
-	rt, variables := findWriteRoute(one.Method, address.EscapedPath())
+	rt, variables := a.routes.findWriteRoute(one.Method, address.EscapedPath())
 	if rt == nil || rt.kind != kindWrite || rt.permission == "changes.make" {
 		return nil, validationProblem(queryError("path", "no_route", fmt.Sprintf("no route for %s %s; see GET /openapi.yaml for all routes", truncateInput(one.Method), truncateInput(one.Path))))
 	}
 	if err := c.principal.authorize(scratch, rt); err != nil {
 		return nil, err
 	}
-	inner := &request{ctx: c.ctx, route: rt, path: variables, principal: c.principal, body: one.Body, preconditions: preconditions{part: &changeSetPart{scratch: scratch}}, lanes: c.lanes, httpRequest: c.httpRequest}
+	inner := &request{ctx: c.ctx, route: rt, path: variables, principal: c.principal, body: one.Body, preconditions: preconditions{sandbox: &changeSetPart{scratch: scratch}}, lanes: c.lanes, httpRequest: c.httpRequest}
 	if len(one.Body) == 0 || string(one.Body) == "null" {
 		inner.body = []byte("{}")
 	}
@@ -245,68 +250,13 @@ func (one changeRequest) precondition() (fsm.Precondition, error) {
 // renderChangeResult runs the handler a second time to render the outcome of its command.
 func renderChangeResult(a *api, c *request, all applied, i int) changeResultView {
 	result := all.Each[i]
-	c.part.scratch = all.state
-	c.part.done = &applied{Outcome: store.Outcome{Result: result, Seq: all.Seq, Index: all.Index, Replayed: all.Replayed}, state: all.state}
-	view := changeResultView{Status: successStatus(c.part.done.Outcome)}
+	partOf(c).scratch = all.state
+	partOf(c).done = &applied{Outcome: store.Outcome{Result: result, Seq: all.Seq, Index: all.Index, Replayed: all.Replayed}, state: all.state}
+	view := changeResultView{Status: successStatus(partOf(c).done.Outcome)}
 	if got, err := c.route.handler(a, c); err == nil {
 		view.Status, view.Body = got.status, got.body
 	}
 	return view
-}
-
-// A routeKey is a route lookup key: the method, the path segment after /v1/, and the number of
-// segments.
-type routeKey struct {
-	method, noun string
-	parts        int
-}
-
-// changingRoutes indexes the write routes for change sets and batches.
-var changingRoutes = map[routeKey][]*route{}
-
-func init() {
-	for i, rt := range routes {
-		if parts := strings.Split(rt.path, "/"); len(parts) > 2 && slices.Contains(writeMethods, rt.method) {
-			at := routeKey{rt.method, parts[2], len(parts)}
-			changingRoutes[at] = append(changingRoutes[at], &routes[i])
-		}
-	}
-}
-
-// findWriteRoute returns the write route for an escaped path, and the path variables.
-func findWriteRoute(method, path string) (*route, map[string]string) {
-	parts := strings.Split(path, "/")
-	if len(parts) < 3 {
-		return nil, nil
-	}
-	resourceKind, err := url.PathUnescape(parts[2])
-	if err != nil {
-		return nil, nil
-	}
-	for _, rt := range changingRoutes[routeKey{method, resourceKind, len(parts)}] {
-		if variables, ok := matchPathPattern(rt.path, parts); ok {
-			return rt, variables
-		}
-	}
-	return nil, nil
-}
-
-// matchPathPattern returns the variables of a route's path pattern, which must have as many segments as parts.
-func matchPathPattern(pattern string, parts []string) (map[string]string, bool) {
-	variables := map[string]string{}
-	for i, part := range parts {
-		var name string
-		name, pattern, _ = strings.Cut(pattern, "/")
-		text, err := url.PathUnescape(part)
-		variable, isVariable := strings.CutPrefix(name, "{")
-		switch {
-		case err != nil, !isVariable && name != text, text == "" && i > 0:
-			return nil, false
-		case isVariable:
-			variables[strings.TrimSuffix(variable, "}")] = text
-		}
-	}
-	return variables, true
 }
 
 // errorInChange rewrites a problem to point into change i of a change set.

@@ -107,8 +107,9 @@ type emptyBody struct{}
 var (
 	addNodeShape  = shapeOf[addNodeBody]()
 	transferShape = shapeOf[transferBody]()
-	emptyShape    = shapeOf[emptyBody]()
 )
+
+var emptyShape = shapeOf[emptyBody]()
 
 // nodeChangeView is the node that was added or removed.
 type nodeChangeView struct {
@@ -136,10 +137,10 @@ func decodeBody[T any](c *request, s *shape) (body T, err error) {
 
 // requireOperator returns the node's Operator, or a problem if it has none.
 func requireOperator(a *api) (Operator, error) {
-	if a.operator == nil {
+	if operatorStateOf(a).Operator == nil {
 		return nil, newProblem(http.StatusNotFound, "no_operator", "Not available", "this node was started without support for membership changes")
 	}
-	return a.operator, nil
+	return operatorStateOf(a).Operator, nil
 }
 
 func addNode(a *api, c *request) (response, error) {

@@ -64,7 +64,7 @@ func checkSending(t connectorTest) {
 	if why := whyRelayFails(t.api, t.connector); why != "" {
 		t.addProblem(codeRelayFailed, "relay_url", "%s", why)
 	}
-	if why := outbound.CannotSend(t.connector, time.Now().UnixMilli(), t.egress.hosts().Allow); why != "" && t.connector.SendsReplies() {
+	if why := outbound.CannotSend(t.connector, time.Now().UnixMilli(), integrationsStateOf(t.api).egress.hosts().Allow); why != "" && t.connector.SendsReplies() {
 		t.addProblem("not_set_up", store.MessageSetting, "to send assignment messages, the connector %s", why)
 	}
 }
@@ -97,8 +97,8 @@ func testNotifier(t connectorTest, v *store.State, to store.AgentID) error {
 		t.view.Explanation = "The settings are complete. Name an agent to send a test message."
 		return nil
 	}
-	network := SendingNetwork(t.keys, leaderProposer{t.cluster}, t.egress.client, t.egress.hosts)
-	network.TLS = t.egress.smtpTLS
+	network := SendingNetwork(t.keys, leaderProposer{t.cluster}, integrationsStateOf(t.api).egress.client, integrationsStateOf(t.api).egress.hosts)
+	network.TLS = integrationsStateOf(t.api).egress.smtpTLS
 	if f := network.SendTest(t.request.ctx, t.connector, agent); f != nil {
 		t.addProblem("not_sent", "", "%s", f.Error())
 		return nil

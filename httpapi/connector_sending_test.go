@@ -47,9 +47,9 @@ func TestTestMessageStoresTheRotatedRefreshToken(t *testing.T) {
 		"console":"https://rondo.example.com","auth":"refresh_token","client_id":"app","token_url":%q},
 		"secrets":{"client_secret":"hush-0123456789abcdef","refresh_token":"first-0123456789abcdef"}}`, listener.Addr(), tokens.URL))
 	a := &api{cluster: p.fakeCluster}
-	a.keys, a.egress = p.keys, newEgressClient(func() egress.Hosts { return hosts })
-	a.egress.smtpTLS = &tls.Config{RootCAs: x509.NewCertPool(), MinVersion: tls.VersionTLS12}
-	a.egress.smtpTLS.RootCAs.AddCert(donor.Certificate())
+	a.keys, integrationsStateOf(a).egress = p.keys, newEgressClient(func() egress.Hosts { return hosts })
+	integrationsStateOf(a).egress.smtpTLS = &tls.Config{RootCAs: x509.NewCertPool(), MinVersion: tls.VersionTLS12}
+	integrationsStateOf(a).egress.smtpTLS.RootCAs.AddCert(donor.Certificate())
 	for _, want := range []string{"first-0123456789abcdef+", "first-0123456789abcdef++"} {
 		var result connectorTestView
 		connector, _ := p.View(0).Connectors.ByID("mail")

@@ -75,7 +75,7 @@ func fetchSources(ctx context.Context, a *api, v *store.State, connector store.C
 	ctx, cancel := context.WithTimeout(ctx, sourcesTimeout)
 	defer cancel()
 	account := helpdesk.Account{Kind: connector.Kind, Setting: connector.Setting, Secret: func(name string) string { return secrets[name] }}
-	list, err = account.Sources(ctx, a.egress.client)
+	list, err = account.Sources(ctx, integrationsStateOf(a).egress.client)
 	if f, failed := errors.AsType[*provider.Failure](err); failed {
 		return nil, string(f.Reason), f
 	}

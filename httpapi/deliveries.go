@@ -28,12 +28,8 @@ const deliveriesPath = "/v1/connectors/{id}/deliveries"
 // not stored anyway.
 const maxDeliveryBytes = 768 << 10
 
-// maxMetaDeliveryBytes is the limit for Meta, which batches up to 3 MB. maxHugeBodies bounds the
-// memory of such bodies, which are read before their signature can be checked.
-const (
-	maxMetaDeliveryBytes = 3 << 20
-	maxHugeBodies        = 32
-)
+// maxMetaDeliveryBytes is the limit for Meta, which batches up to 3 MB.
+const maxMetaDeliveryBytes = 3 << 20
 
 // deliveryRoute identifies deliveries in metrics and logs.
 var deliveryRoute = &route{kind: kindMessage, method: http.MethodPost, path: deliveriesPath}
@@ -76,8 +72,8 @@ func serveDelivery(a *api, w http.ResponseWriter, r *http.Request) (status int, 
 		}
 	}
 	if rejection == nil {
-		a.metrics.countDelivery(connector, "taken")
-		a.heard.record(a, fsm.ConnectorNote{ID: connector.ID, Event: true})
+		integrationsStateOf(a).metrics.countDelivery(connector, "taken")
+		integrationsStateOf(a).activity.record(a, fsm.ConnectorNote{ID: connector.ID, Event: true})
 		return response.send(w), nil
 	}
 	if rejection.reason == codeNoSecretKey {
@@ -87,10 +83,10 @@ func serveDelivery(a *api, w http.ResponseWriter, r *http.Request) (status int, 
 	}
 	if connector.ID != "" {
 		if rejection.status == http.StatusTooManyRequests {
-			a.metrics.countDelivery(connector, "busy")
+			integrationsStateOf(a).metrics.countDelivery(connector, "busy")
 		} else {
-			a.metrics.countDelivery(connector, rejection.reason)
-			a.heard.record(a, fsm.ConnectorNote{ID: connector.ID, Refused: 1, Reason: rejection.reason, Detail: fsm.Fitting(rejection.detail, store.MaxAttributeRunes)})
+			integrationsStateOf(a).metrics.countDelivery(connector, rejection.reason)
+			integrationsStateOf(a).activity.record(a, fsm.ConnectorNote{ID: connector.ID, Refused: 1, Reason: rejection.reason, Detail: fsm.Fitting(rejection.detail, store.MaxAttributeRunes)})
 		}
 	}
 	if response != nil {
@@ -228,7 +224,7 @@ func processDelivery(a *api, r *http.Request, c store.Connector, body []byte) (*
 		return nil, &deliveryRejection{http.StatusInternalServerError, codeInternal, "internal error"}
 	}
 	for _, e := range received.Events {
-		a.metrics.countProviderEvent(c, e)
+		integrationsStateOf(a).metrics.countProviderEvent(c, e)
 	}
 	switch rejection := commitEvents(a, r, c, received.Events); {
 	case rejection == nil:

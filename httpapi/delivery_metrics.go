@@ -28,8 +28,8 @@ type unknownTypes struct {
 	known map[[2]string]bool // kind of connector and type
 }
 
-func newDeliveryMetrics() deliveryMetrics {
-	return deliveryMetrics{
+func newDeliveryMetrics() *deliveryMetrics {
+	return &deliveryMetrics{
 		deliveries: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: "rondo_connector_deliveries_total",
 			Help: "Incoming deliveries from messaging providers, by connector, connector kind and result (taken, or the rejection reason).",
@@ -47,14 +47,14 @@ func newDeliveryMetrics() deliveryMetrics {
 }
 
 // countDelivery counts a delivery.
-func (m *metrics) countDelivery(c store.Connector, result string) {
+func (m *deliveryMetrics) countDelivery(c store.Connector, result string) {
 	if m != nil {
 		m.deliveries.WithLabelValues(string(c.ID), c.Kind, result).Inc()
 	}
 }
 
 // countProviderEvent counts an event of a delivery.
-func (m *metrics) countProviderEvent(c store.Connector, e connectors.Event) {
+func (m *deliveryMetrics) countProviderEvent(c store.Connector, e connectors.Event) {
 	if m == nil {
 		return
 	}

@@ -25,7 +25,6 @@ const (
 	// relayTimeout leaves time to commit within Twilio's deadline of 15 seconds.
 	relayTimeout = 8 * time.Second
 
-	maxRelays             = 256 // concurrent, per node
 	maxRelayResponseBytes = 64 << 10
 
 	codeRelayFailed = "relay_failed"
@@ -76,7 +75,7 @@ func relayDelivery(ctx context.Context, a *api, c store.Connector, channel conne
 	}
 	d = connectors.Relayed(channel, d, secrets, target)
 	d.Header.Add("Via", via)
-	response, why := postRelayed(ctx, a.egress.client, d)
+	response, why := postRelayed(ctx, integrationsStateOf(a).egress.client, d)
 	switch {
 	case response == nil:
 		return nil, &deliveryRejection{http.StatusBadGateway, codeRelayFailed, "the delivery was not relayed: " + why}
@@ -122,7 +121,7 @@ func whyRelayFails(a *api, c store.Connector) string {
 		return ""
 	}
 	target, _ = connectors.CutLogin(target)
-	if _, err := a.egress.hosts().Target(target); err != nil {
+	if _, err := integrationsStateOf(a).egress.hosts().Target(target); err != nil {
 		return "deliveries cannot be relayed: " + err.Error()
 	}
 	return ""

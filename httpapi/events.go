@@ -357,7 +357,7 @@ func (s *eventStream) bufferEvents(n *eventBatch, to streamViewer) (done bool) {
 			return false
 		}
 		rowsRead++
-		if s.filter.matches(rec) {
+		if s.filter.accepts(rec) {
 			s.send(to, newFeedEvent(n.view, rec))
 		}
 		s.position = rec.ID
@@ -367,7 +367,7 @@ func (s *eventStream) bufferEvents(n *eventBatch, to streamViewer) (done bool) {
 
 func (s *eventStream) send(to streamViewer, shown *feedEvent) {
 	s.position = shown.record.ID
-	if s.filter.matches(shown.record) && to.by.SeesRecord(to.view, shown.record) {
+	if s.filter.accepts(shown.record) && to.by.SeesRecord(to.view, shown.record) {
 		switch {
 		case s.filter.Assignments && shown.record.ChangesAssignee():
 			s.writer.writeEvent(s.encodeAssignment(to, shown))

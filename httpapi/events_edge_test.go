@@ -148,7 +148,7 @@ func TestEventsReachManyStreams(t *testing.T) {
 	now := m.View(0)
 	want := make([][]string, len(filters))
 	for i, text := range filters {
-		q, err := parseQuery(text, &eventRoutes[0])
+		q, err := parseQuery(text, &routes[slices.IndexFunc(routes, func(rt route) bool { return rt.path == "/v1/events" })])
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -157,7 +157,7 @@ func TestEventsReachManyStreams(t *testing.T) {
 			t.Fatal(err)
 		}
 		for rec := range now.Records.From(nextRecordID(before.Records.Newest())) {
-			if f.matches(rec) {
+			if f.accepts(rec) {
 				want[i] = append(want[i], rec.ID.String())
 			}
 		}

@@ -107,9 +107,9 @@ func parseIncludeDetails(v *store.State, p Principal, q queryParams, assignments
 	return true, nil
 }
 
-// matches reports whether a record matches. The agent filter matches records about the agent, and
+// accepts reports whether a record matches. The agent filter matches records about the agent, and
 // decisions that assign to or from the agent.
-func (f *eventFilter) matches(rec store.Record) bool {
+func (f *eventFilter) accepts(rec store.Record) bool {
 	return f.Matches(&rec) &&
 		(f.conversation == 0 || rec.Conversation == f.conversation) &&
 		(f.notify == 0 || slices.ContainsFunc(rec.Notices, func(n store.Notice) bool {

@@ -31,7 +31,7 @@ const (
 // It does so once a day, or within a minute if a schedule has no horizon or this binary has
 // newer time zone data. Failed proposals are retried. It uses the Cluster, Logger and Timeout of
 // o, and returns when ctx ends. Each node runs it once, in its own goroutine.
-func KeepSchedules(ctx context.Context, o Options, node leaderloop.Node) {
+func KeepSchedules(ctx context.Context, o jobOptions, node leaderloop.Node) {
 	leaderloop.Do(ctx, node, leaderloop.Duty{Look: newScheduleExtender(o).runOnce})
 }
 
@@ -43,7 +43,7 @@ type scheduleExtender struct {
 	stuck   map[store.ScheduleID]uint64 // revisions with an unknown time zone, so that each is logged once
 }
 
-func newScheduleExtender(o Options) *scheduleExtender {
+func newScheduleExtender(o jobOptions) *scheduleExtender {
 	k := &scheduleExtender{cluster: o.Cluster, log: o.Logger, timeout: o.Timeout, stuck: map[store.ScheduleID]uint64{}}
 	if k.log == nil {
 		k.log = hclog.NewNullLogger()

@@ -24,7 +24,7 @@ func newExtenderFixture(t *testing.T) *extenderFixture {
 	m := newFakeCluster(t)
 	put := fsm.PutSchedule{ID: "office", Name: "Office", Zone: "Europe/Berlin", Weekly: []fsm.WeeklyHours{{Days: []string{"mon", "sat"}, From: "09:00", To: "17:00"}}}
 	m.apply(fsm.NewItem(put, "system:test", "", store.IdempotencyKey{Source: store.KeyMinted, Text: "put"}))
-	return &extenderFixture{m, t, newScheduleExtender(Options{Cluster: m})}
+	return &extenderFixture{m, t, newScheduleExtender(jobOptions{Cluster: m})}
 }
 
 func (k *extenderFixture) row() store.Schedule {
@@ -97,7 +97,7 @@ func TestTwoExtendersWriteOnce(t *testing.T) {
 	k.k.extendDue(context.Background(), view)
 	first := k.row()
 	view = view.Clone()
-	newScheduleExtender(Options{Cluster: k.fakeCluster}).extendDue(context.Background(), view)
+	newScheduleExtender(jobOptions{Cluster: k.fakeCluster}).extendDue(context.Background(), view)
 	if second := k.row(); !reflect.DeepEqual(first.Ahead, second.Ahead) {
 		t.Errorf("it was written twice: %d, then %d", first.Ahead.UntilMs, second.Ahead.UntilMs)
 	}

@@ -108,7 +108,7 @@ func recordHeartbeats(a *api, c *request, ids []store.AgentID) (*store.State, er
 		if lease.PeriodMs == 0 {
 			continue
 		}
-		if !a.renewer.recordHeartbeat(id, time.Duration(lease.PeriodMs)*time.Millisecond) {
+		if !teamsStateOf(a).renewer.recordHeartbeat(id, time.Duration(lease.PeriodMs)*time.Millisecond) {
 			return nil, tooManyLeasesProblem()
 		}
 		if lease.Awaiting {
@@ -120,7 +120,7 @@ func recordHeartbeats(a *api, c *request, ids []store.AgentID) (*store.State, er
 	}
 	// If this fails, the renewer retries. The response then shows the old presence, and the next
 	// heartbeat the new one.
-	if index := a.renewer.renew(c.ctx, awaited, c.principal); index > 0 {
+	if index := teamsStateOf(a).renewer.renew(c.ctx, awaited, c.principal); index > 0 {
 		return a.cluster.View(index), nil
 	}
 	return v, nil

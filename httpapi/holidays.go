@@ -92,7 +92,7 @@ func applyHolidays(a *api, c *request, body holidaysBody) (response, error) {
 	if err != nil {
 		return response{}, validationProblem(bodyError("/ics", "malformed", err.Error()))
 	}
-	if v.Semantics < uidsSince {
+	if v.Semantics < uidsFeatureLevel {
 		found.UIDs = nil // older nodes cannot read them
 		for i := range found.Days {
 			found.Days[i].UID = ""
@@ -180,8 +180,8 @@ func (v *holidaysView) mergeHolidays(now []exceptionView, found hours.Holidays, 
 	return exceptions
 }
 
-// uidsSince is the feature level from which a schedule stores which event closed a date.
-const uidsSince = 3
+// uidsFeatureLevel is the feature level from which a schedule stores which event closed a date.
+const uidsFeatureLevel = 3
 
 // storedUID returns the stored form of an event's UID, which is a hash if the UID is too long or
 // has control characters.

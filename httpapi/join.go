@@ -129,17 +129,17 @@ func createJoinToken(a *api, c *request) (response, error) {
 	if err != nil {
 		return response{}, err
 	}
-	if a.authority == nil {
+	if operatorStateOf(a).Authority == nil {
 		return response{}, noAuthorityProblem()
 	}
-	pin, err := a.authority.Pin()
+	pin, err := operatorStateOf(a).Authority.Pin()
 	if err != nil {
 		return response{}, fmt.Errorf("create a join token: %w", err)
 	}
 	if _, err := a.cluster.Read(c.ctx, false, 0); err != nil {
 		return response{}, fmt.Errorf("read the cluster time: %w", err)
 	}
-	if _, behind := a.authority.Clock(); behind {
+	if _, behind := operatorStateOf(a).Authority.Clock(); behind {
 		return response{}, newProblem(http.StatusConflict, "time_behind", "Cluster time is behind",
 			"cannot create a join token, because cluster time is behind the nodes' clocks and the token would expire early; "+
 				"if the clocks are wrong, correct them, and otherwise run rondo cluster accept-time")
@@ -189,7 +189,7 @@ func joinCluster(a *api, c *request) (response, error) {
 		return response{}, validationProblem(bodyError("/csr", "format", "send a signed certificate signing request in PEM format, with the node id as its common name and valid host names"))
 	case !c.principal.encrypted:
 		return response{}, forbiddenProblem("a node can join only over HTTPS")
-	case a.authority == nil:
+	case operatorStateOf(a).Authority == nil:
 		return response{}, noAuthorityProblem()
 	}
 	command := fsm.UseJoinToken{Node: store.NodeID(request.Subject.CommonName), Key: sha256.Sum256(request.RawSubjectPublicKeyInfo), Hash: secret.Hash(body.Secret)}
@@ -197,7 +197,7 @@ func joinCluster(a *api, c *request) (response, error) {
 	if err != nil {
 		return response{}, fmt.Errorf("look up the join token: %w", err)
 	}
-	now, _ := a.authority.Clock()
+	now, _ := operatorStateOf(a).Authority.Clock()
 	if no := joinRejection(command, v, now); no != nil {
 		if err := a.rateLimiter.recordInvalidToken(c.principal.address); err != nil {
 			return response{}, err
@@ -205,7 +205,7 @@ func joinCluster(a *api, c *request) (response, error) {
 		return response{}, rejectionProblem(no, store.IdempotencyKey{})
 	}
 	// Sign first, so that a failure spends no use. Nothing is sent unless the cluster accepts.
-	credentials, err := a.authority.Admit(request)
+	credentials, err := operatorStateOf(a).Authority.Admit(request)
 	if err != nil {
 		return response{}, fmt.Errorf("sign the certificate of %s: %w", command.Node, err)
 	}

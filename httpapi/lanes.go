@@ -40,7 +40,14 @@ const (
 	laneConcurrencyDivisor = 4
 )
 
-func newLanes(o Options) lanes {
+// Limits for providers' deliveries. maxHugeBodies bounds the memory of bodies of several megabytes,
+// which are read before their signature can be checked.
+const (
+	maxHugeBodies = 32
+	maxRelays     = 256 // concurrent, per node
+)
+
+func newLanes(o apiConfig) lanes {
 	lane := func(limit int) *fairqueue.Gate {
 		return fairqueue.New(max(limit/laneConcurrencyDivisor, 1), limit, o.Timeout)
 	}

@@ -6,9 +6,9 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// lintMs is how far ahead lint looks for uncovered hours. Four weeks distinguishes weekly gaps
+// lintHorizonMs is how far ahead lint looks for uncovered hours. Four weeks distinguishes weekly gaps
 // from one-off gaps. It is less than the horizon, even a day after the last extension.
-const lintMs = 28 * 24 * 3600 * 1000
+const lintHorizonMs = 28 * 24 * 3600 * 1000
 
 // lintScheduleLookup returns a schedule lookup for lint. It uses the horizons stored in v, because
 // those are what the cluster acts on. The function caches its results and is not safe for
@@ -29,7 +29,7 @@ func lintScheduleLookup(v *store.State) func(store.ScheduleID) (rulelint.Schedul
 }
 
 func lintSchedule(v *store.State, row store.Schedule) rulelint.Schedule {
-	s := rulelint.Schedule{Name: row.Zone, Open: rulelint.Span{FromMs: v.NowMs, ToMs: v.NowMs + lintMs}}
+	s := rulelint.Schedule{Name: row.Zone, Open: rulelint.Span{FromMs: v.NowMs, ToMs: v.NowMs + lintHorizonMs}}
 	if zone, err := hours.Load(row.Zone); err == nil { // an unknown zone becomes a finding
 		s.Zone = zone
 	}

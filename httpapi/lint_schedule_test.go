@@ -69,7 +69,7 @@ func TestLintSchedule(t *testing.T) {
 	v := m.View(0)
 	reported := lintScheduleLookup(v)
 	s, ok := reported("office")
-	if !ok || s.Name != "Europe/Berlin" || s.Zone == nil || s.Open != (rulelint.Span{FromMs: v.NowMs, ToMs: v.NowMs + lintMs}) {
+	if !ok || s.Name != "Europe/Berlin" || s.Zone == nil || s.Open != (rulelint.Span{FromMs: v.NowMs, ToMs: v.NowMs + lintHorizonMs}) {
 		t.Fatalf("%v, %+v", ok, s)
 	}
 	if !slices.Equal(s.Hours, []rulelint.Span{s.Open}) {
@@ -96,7 +96,7 @@ func TestLintSchedule(t *testing.T) {
 	}
 
 	row, _ := v.Schedules.ByID("office")
-	row.Ahead.UntilMs = v.NowMs + lintMs - 1
+	row.Ahead.UntilMs = v.NowMs + lintHorizonMs - 1
 	if s := lintSchedule(v, row); s.Open != (rulelint.Span{}) || len(s.Hours) != 0 || len(s.Shifts[0].Hours) != 0 {
 		t.Errorf("of what is not known it is told %+v", s)
 	}

@@ -17,14 +17,13 @@ type metrics struct {
 	unknown   prometheus.Counter
 	replays   prometheus.Counter
 	limited   *prometheus.CounterVec
-	deliveryMetrics
 }
 
 // A gaugeFunc is evaluated on every scrape.
 type gaugeFunc func() float64
 
 // newMetrics registers the API's metrics. It fails if registry already has them.
-func newMetrics(registry *prometheus.Registry, inFlight, openStreams gaugeFunc) (*metrics, error) {
+func newMetrics(registry *prometheus.Registry, inFlight gaugeFunc) (*metrics, error) {
 	m := &metrics{
 		requests: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: "rondo_http_requests_total",
@@ -52,21 +51,27 @@ func newMetrics(registry *prometheus.Registry, inFlight, openStreams gaugeFunc) 
 		Name: "rondo_http_rate_limited_total",
 		Help: "Requests rejected with 429 rate_limited, by limit: token, address or wrong_tokens (per address).",
 	}, []string{"limit"})
-	m.deliveryMetrics = newDeliveryMetrics()
-	streams := prometheus.NewGaugeFunc(prometheus.GaugeOpts{
-		Name: "rondo_event_streams_open",
-		Help: "Open event streams.",
-	}, openStreams)
 	gauge := prometheus.NewGaugeFunc(prometheus.GaugeOpts{
 		Name: "rondo_http_requests_in_flight",
 		Help: "HTTP requests in flight, excluding operator requests.",
 	}, inFlight)
-	for _, c := range []prometheus.Collector{m.requests, m.durations, m.streams, m.unknown, m.replays, m.limited, m.deliveries, m.arrived, m.unread, streams, gauge} {
-		if err := registry.Register(c); err != nil {
-			return nil, fmt.Errorf("register API metrics: %w", err)
-		}
+	if err := registerMetrics(registry, m.requests, m.durations, m.streams, m.unknown, m.replays, m.limited, gauge); err != nil {
+		return nil, err
 	}
 	return m, nil
+}
+
+// registerMetrics adds collectors to registry, unless it is nil.
+func registerMetrics(registry *prometheus.Registry, collectors ...prometheus.Collector) error {
+	if registry == nil {
+		return nil
+	}
+	for _, c := range collectors {
+		if err := registry.Register(c); err != nil {
+			return fmt.Errorf("register API metrics: %w", err)
+		}
+	}
+	return nil
 }
 
 // countRequest counts one request.

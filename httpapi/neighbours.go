@@ -34,9 +34,6 @@ type peers struct {
 	keys    *keyring.Keys // decrypt the secrets of external systems
 	handler http.Handler  // all routes
 	dryRun  bool          // in a dry run, which must not generate a key
-
-	authority Authority // nil: this node cannot admit others
-	egress    egressClient
 }
 
 // handlePeerRequest handles a request from another node.
@@ -74,15 +71,15 @@ func (noPeers) Ask(context.Context, store.NodeID, []byte) ([]byte, error) {
 
 func (noPeers) Answer(func(context.Context, []byte) ([]byte, error)) {}
 
-// newPeers returns a neighbourhood that serves no requests until open is called.
-func newPeers(t Trust) peers {
-	if t.Neighbours == nil {
-		t.Neighbours = noPeers{}
+// newPeers returns peers that serve no requests until startServing is called.
+func newPeers(others Neighbours, keys *keyring.Keys) peers {
+	if others == nil {
+		others = noPeers{}
 	}
-	if t.Keys == nil {
-		t.Keys = new(keyring.Keys)
+	if keys == nil {
+		keys = new(keyring.Keys)
 	}
-	return peers{Neighbours: t.Neighbours, keys: t.Keys, authority: t.Authority, egress: newEgressClient(t.Hosts)}
+	return peers{Neighbours: others, keys: keys}
 }
 
 // startServing starts serving requests from other nodes.

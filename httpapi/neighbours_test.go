@@ -60,7 +60,7 @@ func newPeerNetwork(t *testing.T) *peerNetwork {
 		if err != nil {
 			t.Fatal(err)
 		}
-		s.nodes[id] = &peerNode{peers: newPeers(Trust{Keys: keys, Neighbours: fakeNeighbours{s, id}})}
+		s.nodes[id] = &peerNode{peers: newPeers(fakeNeighbours{s, id}, keys)}
 		s.nodes[id].startServing(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 			body, _ := io.ReadAll(r.Body)
 			w.Header().Set("Content-Type", "text/xml")

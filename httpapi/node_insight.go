@@ -58,10 +58,10 @@ type profileFile struct{}
 
 // requireInsight returns the node's Insight, or a problem if it has none.
 func requireInsight(a *api) (Insight, error) {
-	if a.insight == nil {
+	if operatorStateOf(a).Insight == nil {
 		return nil, newProblem(http.StatusNotFound, "no_insight", "Not available", "this node was started without diagnostics")
 	}
-	return a.insight, nil
+	return operatorStateOf(a).Insight, nil
 }
 
 func getNodeSettings(a *api, _ *request) (response, error) {

@@ -166,7 +166,7 @@ func (n *resource[ID, H, R, V, P]) patchAction() action { return bodyAction[P, V
 
 func (n *resource[ID, H, R, V, P]) patchable() patchable {
 	return patchable{
-		noun: n.kind, of: n.shape,
+		kind: n.kind, shape: n.shape,
 		view: func(v *store.State, id string) (versioned, bool) {
 			row, ok := n.rows(v).ByID(ID(id))
 			return n.view(v, row), ok
@@ -189,7 +189,7 @@ func (n *resource[ID, H, R, V, P]) patchable() patchable {
 // revisable adapts the noun for the revision routes.
 func (n *resource[ID, H, R, V, P]) revisable() revisable {
 	return revisable{
-		noun: n.kind, drop: n.computed,
+		kind: n.kind, drop: n.computed,
 		find: func(c *request, v *store.State, id string) (uint64, bool) {
 			row, ok := n.find(c, v, id)
 			_, handle := n.key(row)

@@ -9,7 +9,7 @@ import (
 
 // openAPI is the OpenAPI document. It is generated from the route table, the request and
 // response types, and the handlers' responses to example requests. A test fails if it is
-// stale; scripts/generate regenerates it. The generator is in openapi_*.go, behind the build tag
+// stale; scripts/generate regenerates it. The generator is in internal/openapi, behind the build tag
 // openapi.
 //
 //go:embed openapi.yaml
@@ -34,8 +34,8 @@ var okOrCreated = []int{http.StatusOK, http.StatusCreated}
 // A rawBody is a response body that is sent verbatim.
 type rawBody struct{ contentType, text string }
 
-func getOpenAPI(*api, *request) (response, error) {
-	return response{status: http.StatusOK, body: rawBody{"application/yaml", openAPI}}, nil
+func getOpenAPI(a *api, _ *request) (response, error) {
+	return response{status: http.StatusOK, body: rawBody{"application/yaml", operatorStateOf(a).OpenAPI}}, nil
 }
 
 // OpenAPI returns the document that /openapi.yaml serves.

@@ -18,6 +18,10 @@ import (
 	"github.com/rondohq/rondo/httpapi/auth/keyring"
 )
 
+// GenerateOpenAPI returns the contents of openapi.yaml. The working directory must be the
+// repository root.
+func GenerateOpenAPI() (string, error) { return generateDocument(routes, exampleAPI) }
+
 // exampleAPI returns a handler with an empty state, for executing examples and probes. Its clock
 // and encryption key are fixed, so that the document is the same in every run.
 func exampleAPI(tempDir string) (http.Handler, error) {

@@ -26,6 +26,8 @@ type generator struct {
 	schemas  *yaml.Node                 // components by name
 	samples  map[string]exampleExchange // by method and path
 	begun    map[string]bool            // names of the schemas already started, to stop at recursive types
+	routes   []route
+	startAPI func(tempDir string) (http.Handler, error)
 	tempDir  string
 	errs     []error
 }
@@ -40,7 +42,7 @@ func (g *generator) errorf(format string, args ...any) {
 
 // newAPI returns a handler with an empty state.
 func (g *generator) newAPI() http.Handler {
-	h, err := exampleAPI(g.tempDir)
+	h, err := g.startAPI(g.tempDir)
 	if err != nil {
 		g.errorf("start the example API: %w", err)
 		return http.NotFoundHandler()
@@ -48,10 +50,11 @@ func (g *generator) newAPI() http.Handler {
 	return h
 }
 
-// GenerateOpenAPI returns the contents of openapi.yaml. Descriptions come from the route table and
+// generateDocument returns the contents of openapi.yaml. Descriptions come from the route table and
 // from comments in the source, so the working directory must be the repository root. Request
-// schemas come from probing the handlers, and examples from executing them.
-func GenerateOpenAPI() (string, error) {
+// schemas come from probing the handlers, and examples from executing them. startAPI must return a
+// handler with an empty state and a fixed clock.
+func generateDocument(routes []route, startAPI func(tempDir string) (http.Handler, error)) (string, error) {
 	comments, err := readTypeComments()
 	if err != nil {
 		return "", err
@@ -61,11 +64,11 @@ func GenerateOpenAPI() (string, error) {
 		return "", err
 	}
 	defer func() { _ = os.RemoveAll(tempDir) }()
-	g := &generator{comments: comments, schemas: yamlMap(), samples: map[string]exampleExchange{}, begun: map[string]bool{}, tempDir: tempDir}
+	g := &generator{routes: routes, startAPI: startAPI, comments: comments, schemas: yamlMap(), samples: map[string]exampleExchange{}, begun: map[string]bool{}, tempDir: tempDir}
 	g.runExamples()
 	g.responseSchema(typeOf[problemBody]())
 	paths := yamlMap()
-	for _, path := range documentedPaths() {
+	for _, path := range documentedPaths(routes) {
 		item := yamlMap()
 		for i := range routes {
 			if rt := &routes[i]; rt.path == path {
@@ -101,7 +104,7 @@ const infoText = "Rondo assigns conversations to agents. A cluster of nodes make
 	"**Compatibility.** Later releases may add response fields and enum values. Ignore those that you do not recognise."
 
 // documentedPaths returns the paths in document order: the main resources first.
-func documentedPaths() []string {
+func documentedPaths(routes []route) []string {
 	list := pathsInMatchOrder(routes)
 	order := func(path string) int {
 		return slices.IndexFunc([]string{"/v1/agents", "/v1/teams", "/v1/inboxes", "/v1/contacts", "/v1/conversations", "/v1/decisions", "/v1/"},
@@ -114,7 +117,7 @@ func documentedPaths() []string {
 // runExamples executes the routes' example requests in order, against one state.
 func (g *generator) runExamples() {
 	h := g.newAPI()
-	for _, rt := range exampleRoutes() {
+	for _, rt := range exampleRoutes(g.routes) {
 		name := rt.method + " " + rt.path
 		r := executeExample(h, rt.method, rt.examplePath, rt.exampleBody)
 		if r.status >= http.StatusBadRequest {

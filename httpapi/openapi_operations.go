@@ -36,7 +36,7 @@ var exampleOrder = []string{
 }
 
 // exampleRoutes returns the routes that have an example, in execution order.
-func exampleRoutes() []*route {
+func exampleRoutes(routes []route) []*route {
 	var list []*route
 	for i := range routes {
 		if routes[i].examplePath != "" {

@@ -53,6 +53,9 @@ type subjectView struct {
 // outcomePending marks a request that this node is still processing.
 const outcomePending = "pending"
 
+// isPending keeps a long poll for the operation open.
+func (o operationView) isPending() bool { return o.Outcome == outcomePending }
+
 // getOperation looks up a request's outcome. It works on any node for as long as the key is
 // retained, and changes nothing. Resending the request with its key also resolves the outcome,
 // and applies the request if it never was.

@@ -25,8 +25,8 @@ const maxAttempts = 5
 
 // A patchable is a noun that supports PATCH.
 type patchable struct {
-	noun store.Noun
-	of   *shape // shape of the PUT body
+	kind  store.Noun
+	shape *shape // shape of the PUT body
 
 	view  func(v *store.State, id string) (versioned, bool)
 	put   handler // applies the merged body
@@ -61,7 +61,7 @@ func retryOnConflict(attempt func() (response, error)) (response, error) {
 // default.
 func (n patchable) read(c *request) (map[string]any, error) {
 	c.fieldErrors = nil
-	if !scanPatch(c.body, n.of, &c.fieldErrors) || len(c.fieldErrors) > 0 {
+	if !scanPatch(c.body, n.shape, &c.fieldErrors) || len(c.fieldErrors) > 0 {
 		return nil, validationProblem(c.fieldErrors[:min(len(c.fieldErrors), maxFieldErrors)]...)
 	}
 	requested, err := decodeObject(c.body)
@@ -85,9 +85,9 @@ func (n patchable) attempt(a *api, c *request, requested map[string]any, canonic
 	}
 	shown, ok := n.view(v, id)
 	if !ok {
-		return response{}, notFoundError(v, n.noun.String(), id)
+		return response{}, notFoundError(v, n.kind.String(), id)
 	}
-	if c.body, err = patchedBody(n.of, shown, requested); err != nil {
+	if c.body, err = patchedBody(n.shape, shown, requested); err != nil {
 		return response{}, err
 	}
 	c.amends = fsm.AmendmentOf(id, canonical, shown.revisionNumber())

@@ -162,12 +162,12 @@ func TestGetShowsEveryPutField(t *testing.T) {
 		}
 	}
 	for _, n := range patchables {
-		path := "/v1/" + resourcePlurals[n.noun.String()] + "/x"
+		path := "/v1/" + resourcePlurals[n.kind.String()] + "/x"
 		shown, err := decodeObject([]byte(doRequest(h, "GET", path, "").body))
 		if err != nil {
 			t.Fatal(err)
 		}
-		checkShown(t, path, n.of, shown)
+		checkShown(t, path, n.shape, shown)
 	}
 }
 
@@ -196,7 +196,7 @@ func TestEmptyPatch(t *testing.T) {
 	doRequest(h, "PUT", "/v1/inboxes/x", `{"name":"X","channel":{"kind":"sms","address":"+1"},"assignment":{"mode":"rotation","team":"x"}}`)
 	doRequest(h, "PUT", "/v1/contacts/x", `{"name":"X","addresses":["+2","+3"]}`)
 	for _, n := range patchables {
-		path := "/v1/" + resourcePlurals[n.noun.String()] + "/x"
+		path := "/v1/" + resourcePlurals[n.kind.String()] + "/x"
 		before := doRequest(h, "GET", path, "")
 		after := doRequest(h, "PATCH", path, `{}`)
 		if tag := before.header.Get("ETag"); after.status != http.StatusOK || tag == "" || after.header.Get("ETag") != tag {

@@ -88,7 +88,7 @@ func listPresets(a *api, c *request) (response, error) {
 	if err != nil {
 		return response{}, err
 	}
-	all, err := a.allPresets()
+	all, err := allPresets(a)
 	if err != nil {
 		return response{}, err
 	}
@@ -99,11 +99,11 @@ func listPresets(a *api, c *request) (response, error) {
 	return okResponse(v, list)
 }
 
-func (a *api) allPresets() ([]Preset, error) {
-	if a.presets == nil {
+func allPresets(a *api) ([]Preset, error) {
+	if batchStateOf(a).presets == nil {
 		return nil, nil
 	}
-	return a.presets.All()
+	return batchStateOf(a).presets.All()
 }
 
 func getPreset(a *api, c *request) (response, error) {
@@ -111,7 +111,7 @@ func getPreset(a *api, c *request) (response, error) {
 	if err != nil {
 		return response{}, err
 	}
-	all, err := a.allPresets()
+	all, err := allPresets(a)
 	if err != nil {
 		return response{}, err
 	}
@@ -126,7 +126,7 @@ func getPreset(a *api, c *request) (response, error) {
 	split := func(name string) []string {
 		return slices.DeleteFunc(strings.Split(c.query[name], ","), func(word string) bool { return word == "" })
 	}
-	subjects, err := a.presets.Things(view.Name, PresetNames{
+	subjects, err := batchStateOf(a).presets.Things(view.Name, PresetNames{
 		Team: c.query["team"], Inboxes: split("inboxes"), Members: c.query["members"], Admin: c.query["admin"], Set: split("set"),
 	})
 	if err != nil {

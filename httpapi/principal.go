@@ -32,10 +32,12 @@ type Principal struct {
 	connectionInfo
 }
 
+// anonymousActor is the actor of a request that names none.
+const anonymousActor = "system:anonymous"
+
 const (
-	anonymousActor = "system:anonymous"
-	viaAsserted    = "asserted"
-	ownerActor     = "system:owner" // the owner of the node's machine
+	viaAsserted = "asserted"
+	ownerActor  = "system:owner" // the owner of the node's machine
 )
 
 // authenticate authenticates the caller and authorizes the route. Every route passes through it

@@ -26,7 +26,7 @@ const (
 // that predate normalisation or were normalised with another region or older rules. Progress is
 // stored in the state, so the next leader resumes. It uses the Cluster, Logger and Timeout of o,
 // and returns when ctx ends. Each node runs it once, in its own goroutine.
-func KeepAddresses(ctx context.Context, o Options, node leaderloop.Node) {
+func KeepAddresses(ctx context.Context, o jobOptions, node leaderloop.Node) {
 	leaderloop.Do(ctx, node, leaderloop.Duty{Look: newAddressNormalizer(o).runOnce})
 }
 
@@ -37,7 +37,7 @@ type addressNormalizer struct {
 	timeout time.Duration
 }
 
-func newAddressNormalizer(o Options) *addressNormalizer {
+func newAddressNormalizer(o jobOptions) *addressNormalizer {
 	r := &addressNormalizer{cluster: o.Cluster, log: o.Logger, timeout: o.Timeout}
 	if r.log == nil {
 		r.log = hclog.NewNullLogger()

@@ -86,7 +86,7 @@ func (v *ruleMatchView) redact(r *redaction) {
 func (r *redaction) redactValue(v reflect.Value) bool {
 	switch v.Kind() {
 	case reflect.String:
-		return v.Type() != typeOf[store.ConversationID]() || r.canSeeConversation(v.String())
+		return v.Type() != reflect.TypeFor[store.ConversationID]() || r.canSeeConversation(v.String())
 	case reflect.Interface:
 		if v.IsNil() || v.Elem().IsZero() || !redactionPlanOf(v.Elem().Type()).sensitive {
 			return true
@@ -236,11 +236,11 @@ func isSensitive(t reflect.Type, seen map[reflect.Type]bool) bool {
 	case reflect.Map:
 		return isSensitive(t.Key(), seen) || isSensitive(t.Elem(), seen)
 	case reflect.Struct:
-		return reflect.PointerTo(t).Implements(typeOf[redactor]()) || slices.ContainsFunc(encodedFields(t), func(f reflect.StructField) bool {
+		return reflect.PointerTo(t).Implements(reflect.TypeFor[redactor]()) || slices.ContainsFunc(encodedFields(t), func(f reflect.StructField) bool {
 			return fieldResourceKind(f) != store.NounNone || isSensitive(f.Type, seen)
 		})
 	default:
-		return t.Kind() == reflect.Interface || t == typeOf[store.ConversationID]()
+		return t.Kind() == reflect.Interface || t == reflect.TypeFor[store.ConversationID]()
 	}
 }
 
@@ -256,7 +256,7 @@ func fieldResourceKind(f reflect.StructField) store.Noun {
 	name, _, _ := strings.Cut(f.Tag.Get("json"), ",")
 	text := f.Type.Kind() == reflect.String || f.Type.Kind() == reflect.Pointer && f.Type.Elem().Kind() == reflect.String
 	switch {
-	case text && (name == "conversation" || name == "id" && f.Type == typeOf[store.ConversationID]()):
+	case text && (name == "conversation" || name == "id" && f.Type == reflect.TypeFor[store.ConversationID]()):
 		return store.NounConversation
 	case text && name == "contact":
 		return store.NounContact

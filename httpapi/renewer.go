@@ -47,8 +47,8 @@ type bufferedLease struct {
 	fresh         bool // a heartbeat arrived since the last renewal
 }
 
-func newLeaseRenewer(o Options) *leaseRenewer {
-	return &leaseRenewer{cluster: o.Cluster, log: o.Logger, stopping: o.Stopping, timeout: o.Timeout,
+func newLeaseRenewer(a *api) *leaseRenewer {
+	return &leaseRenewer{cluster: a.cluster, log: a.log, stopping: a.stopping, timeout: a.timeout,
 		sooner: make(chan struct{}, 1), held: map[store.AgentID]*bufferedLease{}}
 }
 

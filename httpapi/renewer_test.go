@@ -175,7 +175,7 @@ func TestHeartbeatWithoutLeader(t *testing.T) {
 func TestBufferedLeaseLimit(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		x := newHeartbeatFixture(t, 1, 10)
-		r := newLeaseRenewer(Options{Cluster: x.cluster, Stopping: t.Context()})
+		r := newLeaseRenewer(&api{cluster: x.cluster, stopping: t.Context()})
 		r.running = true // nobody is to forget them
 		for i := range maxBufferedLeases {
 			if !r.recordHeartbeat(store.AgentID(fmt.Sprint(i)), time.Hour) {

@@ -62,7 +62,7 @@ func getOverviewReport(a *api, c *request) (response, error) {
 func computeOverview(a *api, r reportRequest) (overviewReport, map[store.InboxHandle]report.Level) {
 	year, month, day := time.UnixMilli(r.nowMs).In(r.zone).Date()
 	r.about.FromMs, r.about.ToMs = time.Date(year, month, day, 0, 0, 0, 0, r.zone).UnixMilli(), math.MaxInt64
-	o := a.ledger.Overview(r.view, r.teams, r.about, r.nowMs)
+	o := reportsStateOf(a).ledger.Overview(r.view, r.teams, r.about, r.nowMs)
 	view := overviewReport{formatTimestamp(r.nowMs), formatTimestamp(r.about.FromMs), r.zone.String(), viewLiveFigures(o.All, r.nowMs), []teamOverview{}}
 	for _, t := range o.Teams {
 		row := teamOverview{Team: orNull(t.Team.ID), Name: t.Team.Name, liveFigures: viewLiveFigures(t.Live, r.nowMs), Trouble: t.Trouble}

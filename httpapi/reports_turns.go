@@ -94,7 +94,7 @@ func getTurnsReport(a *api, c *request) (response, error) {
 	if err != nil {
 		return response{}, err
 	}
-	shares := a.ledger.Turns(r.view, r.about)
+	shares := reportsStateOf(a).ledger.Turns(r.view, r.about)
 	view := turnsReport{r.shown, formatTimestamp(shares.MembersSinceMs), !r.view.Settings.Reports.HideAgents, shares.Turns, []agentTurns{}, shares.ToAccountOwners, []turnAdjustment{},
 		[]requirementTurns{}, shares.Requirements.Relaxations, shares.Requirements.Relaxed}
 	for _, row := range shares.Requirements.Demands {

@@ -145,7 +145,7 @@ func getWaitingReport(a *api, c *request) (response, error) {
 		return response{}, err
 	}
 	show := waitingRenderer{r.view, q.WithinMs > 0}
-	times := a.ledger.Waiting(r.view, q)
+	times := reportsStateOf(a).ledger.Waiting(r.view, q)
 	view := waitingReport{reportPeriod: r.shown, PerAgent: q.PerAgent, waitingGroups: show.groups(times), Hours: []hourWaiting{}, WaitingNow: []waitingNowView{}}
 	for _, t := range times.Hours {
 		view.Hours = append(view.Hours, hourWaiting{weekdayName(t.Day), t.Hour, show.figures(t.Figures)})
@@ -157,7 +157,7 @@ func getWaitingReport(a *api, c *request) (response, error) {
 	}
 	if compare {
 		q.Period = q.Previous(r.nowMs, r.zone)
-		view.Previous = &previousWaiting{r.periodOf(q.FromMs, q.ToMs), show.groups(a.ledger.Waiting(r.view, q))}
+		view.Previous = &previousWaiting{r.periodOf(q.FromMs, q.ToMs), show.groups(reportsStateOf(a).ledger.Waiting(r.view, q))}
 	}
 	return reportResponse(c, r.view, "waiting", view)
 }

@@ -52,7 +52,7 @@ type changeView struct {
 
 // A revisable is a noun whose resources have revisions.
 type revisable struct {
-	noun store.Noun
+	kind store.Noun
 	find func(c *request, v *store.State, id string) (handle uint64, ok bool)
 	view func(v *store.State, r store.Revision) (any, error)
 	drop []string // computed fields to omit
@@ -61,13 +61,13 @@ type revisable struct {
 // routes returns a noun's revision routes. example is the id of a resource that the OpenAPI
 // examples create.
 func (n revisable) routes(example string) []route {
-	name := n.noun.String()
+	name := n.kind.String()
 	a, Name, all := "a "+name, strings.ToUpper(name[:1])+name[1:], resourcePlurals[name]
 	if strings.ContainsRune("aeiou", rune(name[0])) {
 		a = "an " + name
 	}
 	path, may := "/v1/"+all+"/{id}/revisions", all+".read"
-	if n.noun == store.NounAccount {
+	if n.kind == store.NounAccount {
 		may = "contacts.read" // accounts have no permissions of their own
 	}
 	return []route{
@@ -120,9 +120,9 @@ func (n revisable) revisionsFromPath(a *api, c *request) (*store.State, []store.
 	}
 	handle, ok := n.find(c, v, c.path["id"])
 	if !ok {
-		return nil, nil, notFoundError(v, n.noun.String(), c.path["id"])
+		return nil, nil, notFoundError(v, n.kind.String(), c.path["id"])
 	}
-	subject := store.Subject{Noun: n.noun, Handle: handle}
+	subject := store.Subject{Noun: n.kind, Handle: handle}
 	var list []store.Revision
 	for r := range v.Revisions.Of(subject) {
 		list = append(list, r)
@@ -187,7 +187,7 @@ func (n revisable) findRevision(v *store.State, c *request, all []store.Revision
 		}
 	}
 	p := newProblem(http.StatusNotFound, string(store.NotFound), rejections[store.NotFound].title,
-		fmt.Sprintf("%s %q has no revision %q%s; retained revisions: %d, from %d to %d", n.noun, truncateInput(c.path["id"]), truncateInput(text), inForce,
+		fmt.Sprintf("%s %q has no revision %q%s; retained revisions: %d, from %d to %d", n.kind, truncateInput(c.path["id"]), truncateInput(text), inForce,
 			len(all), all[0].Revision, all[len(all)-1].Revision))
 	p.index = v.Index
 	return 0, p
@@ -223,7 +223,7 @@ func (n revisable) getDiff(a *api, c *request) (response, error) {
 	}
 	view := diffView{Revision: all[at].Revision, Against: all[against].Revision, Changes: []changeView{}}
 	compare := explain.Compare
-	if n.noun == store.NounRule {
+	if n.kind == store.NounRule {
 		compare = explain.CompareDeep
 	}
 	changes := compare(map[string]any(before), map[string]any(after))

@@ -38,7 +38,7 @@ func getRuleActivity(a *api, c *request) (response, error) {
 	if err != nil {
 		return response{}, err
 	}
-	return okResponse(v, a.ran.countUpTo(v))
+	return okResponse(v, stateOf[ruleActivity](a).countUpTo(v))
 }
 
 // A ruleActivity counts rule runs. The zero value is ready to use.

@@ -45,8 +45,8 @@ type preconditions struct {
 	precondition         fsm.Precondition
 	ifMatch, ifNoneMatch []uint64       // revisions from If-Match and If-None-Match; see settle
 	amends               *fsm.Amendment // set for a PATCH
-	part                 *changeSetPart // set within a change set
-	line                 *batchLine     // set within a batch
+	sandbox              sandbox        // set within a change set
+	sequencer            sequencer      // set within a batch
 	auditDetail          string         // what the audit log says of the change, besides the route
 	proposed             bool           // the request may have reached the log; until then its outcome is rejected
 }

@@ -50,7 +50,7 @@ type shapeField struct {
 
 // shapeOf returns the shape of C. It panics on an unsupported type, which can happen only during
 // initialisation.
-func shapeOf[C any]() *shape { return shapeOfType(typeOf[C]()) }
+func shapeOf[C any]() *shape { return shapeOfType(reflect.TypeFor[C]()) }
 
 func shapeOfType(t reflect.Type) *shape { return shapeCache{}.of(t) }
 

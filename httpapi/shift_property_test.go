@@ -125,7 +125,7 @@ func (p *shiftFixture) anyShift() *fsm.Shift { return &p.put.Shifts[p.rng.IntN(l
 func (p *shiftFixture) wait() {
 	before := p.stateAt(p.Now())
 	p.advanceTime(time.Duration(1+p.rng.IntN(10)) * 30 * time.Minute)
-	for k := newScheduleExtender(Options{Cluster: p.fakeCluster}); k.runOnce(context.Background()) != extendInterval; {
+	for k := newScheduleExtender(jobOptions{Cluster: p.fakeCluster}); k.runOnce(context.Background()) != extendInterval; {
 		p.apply()
 	}
 	want, complete := before.Shifts, false

@@ -96,7 +96,7 @@ func buildDraft(a *api, c *request, current *store.State, changes []changeReques
 		if fieldErrors := one.fieldErrors(fmt.Sprintf("/changes/%d", i)); len(fieldErrors) > 0 {
 			return nil, validationProblem(fieldErrors...)
 		}
-		inner, err := one.toRequest(c, d.State)
+		inner, err := one.toRequest(a, c, d.State)
 		if err == nil && !slices.Contains(draftRights, inner.route.permission) {
 			err = validationProblem(queryError("path", "unsupported", "a draft can only change agents, groups, teams, inboxes, schedules and rules"))
 		}

@@ -31,7 +31,7 @@ const (
 
 // jobRunner holds a node's one job.
 type jobRunner struct {
-	offline *Offline // nil on a node
+	offline *offlineHistory // nil on a node
 
 	mu      sync.Mutex
 	current *simulationJob

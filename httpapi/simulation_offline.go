@@ -30,25 +30,6 @@ func (o *Offline) Handler() (http.Handler, error) {
 	return New(Options{Cluster: &frozenCluster{state: state}, Copies: Copies{offline: o}})
 }
 
-// history returns the history to simulate. o is nil on a node.
-func (o *Offline) history(source simulate.Source, pace simulate.Pace) (*simulate.History, error) {
-	if o != nil {
-		if o.Log != nil {
-			return o.Log, nil
-		}
-		source.Backup, source.MaxRecords = o.Backup, 0
-	}
-	return simulate.Recorded(source, pace)
-}
-
-// demand returns a team's demand. o is nil on a node.
-func (o *Offline) demand(v *store.State, team store.Team, counts func(store.InboxHandle) bool, pace simulate.Pace) (*simulate.Demand, error) {
-	if o != nil && o.Log != nil {
-		return o.Log.Demand(), nil
-	}
-	return simulate.RecordedDemand(v, team, v.NowMs-staffingWeeks*7*daySeconds*1000, counts, pace)
-}
-
 var errOffline = errors.New("a backup or a log cannot be changed")
 
 // A frozenCluster is a Cluster whose state and clock never change.

@@ -137,7 +137,7 @@ func postSimulation(a *api, c *request) (response, error) {
 	if err != nil {
 		return response{}, err
 	}
-	progress, result, err := a.jobs.poll(a, c, func() (jobFunc, error) { return prepareSimulation(a, c, requested) })
+	progress, result, err := reportsStateOf(a).jobs.poll(a, c, func() (jobFunc, error) { return prepareSimulation(a, c, requested) })
 	if err != nil {
 		return response{}, err
 	}
@@ -192,7 +192,7 @@ func prepareSimulation(a *api, c *request, requested simulationRequest) (jobFunc
 	}
 	return func(ctx context.Context, pace simulate.Pace) (any, error) {
 		const reading = 0.15 // of the work
-		h, err := a.jobs.offline.history(source, pace.Part(0, reading))
+		h, err := reportsStateOf(a).jobs.offline.history(source, pace.Part(0, reading))
 		if err != nil {
 			return nil, err
 		}
@@ -205,7 +205,7 @@ func postStaffing(a *api, c *request) (response, error) {
 	if err != nil {
 		return response{}, err
 	}
-	progress, result, err := a.jobs.poll(a, c, func() (jobFunc, error) { return prepareStaffing(a, c, requested) })
+	progress, result, err := reportsStateOf(a).jobs.poll(a, c, func() (jobFunc, error) { return prepareStaffing(a, c, requested) })
 	if err != nil {
 		return response{}, err
 	}
@@ -233,7 +233,7 @@ func prepareStaffing(a *api, c *request, requested staffingRequest) (jobFunc, er
 		if q.At != nil {
 			reading = 0.1
 		}
-		demand, err := a.jobs.offline.demand(v, team, where.Inbox.Has, pace.Part(0, reading))
+		demand, err := reportsStateOf(a).jobs.offline.demand(v, team, where.Inbox.Has, pace.Part(0, reading))
 		if err != nil {
 			return nil, err
 		}

@@ -52,7 +52,7 @@ func TestOneBoundedJobAtATime(t *testing.T) {
 		a, started, worked := &api{stopping: t.Context()}, 0, time.Duration(0)
 		poll := func(caller, body string) (jobProgress, error) {
 			c := &request{ctx: t.Context(), route: &simulationRoutes[0], principal: Principal{Name: caller}, body: []byte(body)}
-			progress, _, err := a.jobs.poll(a, c, func() (jobFunc, error) {
+			progress, _, err := reportsStateOf(a).jobs.poll(a, c, func() (jobFunc, error) {
 				started++
 				return func(_ context.Context, pace simulate.Pace) (any, error) {
 					for worked = 0; ; worked += jobPoll {

@@ -37,7 +37,7 @@ type snapshotDownload struct {
 // With consistency=stale it uses local state, which is the only option without a quorum. The
 // stream has its own checksums; see cluster/archive.
 func getSnapshot(a *api, c *request) (response, error) {
-	if a.exports == nil {
+	if operatorStateOf(a).exports == nil {
 		return response{}, newProblem(http.StatusNotFound, "no_snapshots", "No snapshots", "this node was started without snapshots")
 	}
 	v, err := a.readState(c)
@@ -45,7 +45,7 @@ func getSnapshot(a *api, c *request) (response, error) {
 		return response{}, err
 	}
 	select {
-	case a.exports.slot <- struct{}{}:
+	case operatorStateOf(a).exports.slot <- struct{}{}:
 	default:
 		p := newProblem(http.StatusTooManyRequests, codeTooBusy, unavailableTitle(codeTooBusy),
 			"a snapshot download is already in progress on this node; retry when it has finished, or use another node")
@@ -53,7 +53,7 @@ func getSnapshot(a *api, c *request) (response, error) {
 		return response{}, p
 	}
 	name := fmt.Sprintf("rondo-%d.snapshot", v.Index)
-	return response{status: http.StatusOK, index: v.Index, body: &snapshotDownload{name, v, a.exports}}, nil
+	return response{status: http.StatusOK, index: v.Index, body: &snapshotDownload{name, v, operatorStateOf(a).exports}}, nil
 }
 
 // send streams the snapshot. The status is already sent when an error occurs, so the client sees

@@ -70,7 +70,7 @@ func TestSuspendedAgentDoesNotWork(t *testing.T) {
 
 func TestNotSuspendedNeedsNoUpgrade(t *testing.T) {
 	m := newFakeCluster(t)
-	m.state.Semantics = suspensionSince - 1
+	m.state.Semantics = suspensionFeatureLevel - 1
 	for _, suspended := range []bool{false, true} {
 		put := fsm.PutAgent{ID: "ana", Name: "Ana", Suspended: &suspended}
 		if err := agentResource.prepare(&api{cluster: m}, &put); err != nil || (put.Suspended != nil) != suspended {

@@ -132,8 +132,8 @@ func endsLongPoll(c *request, got response, err error) bool {
 	if err != nil {
 		return true
 	}
-	if op, ok := got.body.(operationView); ok {
-		return op.Outcome != outcomePending
+	if op, ok := got.body.(interface{ isPending() bool }); ok {
+		return !op.isPending()
 	}
 	if c.lastRead.Index <= c.freshness.minIndex {
 		return false
@@ -149,11 +149,11 @@ func endsLongPoll(c *request, got response, err error) bool {
 // never older than min_index. Later polls of a long poll use local state, which is at least as
 // new as the first.
 func (a *api) readState(c *request) (*store.State, error) {
-	if c.part != nil {
-		return c.part.scratch, nil
+	if c.sandbox != nil {
+		return c.sandbox.currentState(), nil
 	}
-	if c.line != nil {
-		if err := c.line.awaitEarlierLines(); err != nil {
+	if c.sequencer != nil {
+		if err := c.sequencer.awaitEarlierLines(); err != nil {
 			return nil, err
 		}
 	}

@@ -1,6 +1,7 @@
 package httpapi
 
 import (
+	"context"
 	"fmt"
 	"math"
 	"net/http"
@@ -17,11 +18,23 @@ type applied struct {
 	eventless bool         // the command is known to have emitted no event
 }
 
+// A sandbox replaces the cluster for a request that is part of a change set.
+type sandbox interface {
+	currentState() *store.State
+	propose(a *api, c *request, command fsm.Command) (applied, error)
+}
+
+// A sequencer keeps a request in order with the other lines of its batch.
+type sequencer interface {
+	awaitEarlierLines() error
+	propose(ctx context.Context, item fsm.Item) (store.Outcome, uint64, error)
+}
+
 // propose submits a command to the cluster. Any result other than success is an error, usually a
 // *problem.
 func (a *api) propose(c *request, command fsm.Command) (applied, error) {
-	if c.part != nil {
-		return c.part.propose(a, c, command)
+	if c.sandbox != nil {
+		return c.sandbox.propose(a, c, command)
 	}
 	if err := awaitFirstLeaderContact(a, c); err != nil {
 		return applied{}, err
@@ -40,8 +53,8 @@ func (a *api) propose(c *request, command fsm.Command) (applied, error) {
 	var index uint64
 	c.proposed = true
 	for _, item.If = range demands {
-		if c.line != nil {
-			out, index, err = c.line.propose(c.ctx, item)
+		if c.sequencer != nil {
+			out, index, err = c.sequencer.propose(c.ctx, item)
 		} else {
 			out, index, err = a.cluster.Propose(c.ctx, item)
 		}
@@ -62,7 +75,7 @@ func (a *api) propose(c *request, command fsm.Command) (applied, error) {
 		p.index, p.replayed = view.Index, out.Replayed
 		return applied{}, p
 	}
-	return applied{out, view, c.route.kind == kindWrite && c.line == nil && causedNoEvent(view, out)}, nil
+	return applied{out, view, c.route.kind == kindWrite && c.sequencer == nil && causedNoEvent(view, out)}, nil
 }
 
 // awaitFirstLeaderContact waits until a node that has just started has reached a leader once. Before that its
